@@ -4,12 +4,8 @@ import (
 	"cmp"
 	"context"
 	"maps"
-	"net"
-	"net/netip"
 	"slices"
 	"time"
-
-	"github.com/erwik/erwik/storage"
 )
 
 // summary is an item of the list of services.
@@ -111,7 +107,7 @@ func (s *Services) describe(ctx context.Context, client, service string, healthy
 		index, latest, changed := v.index, v.latest[service], v.changed
 		v.mu.RUnlock()
 		if latest > after || index < after || ctx.Err() != nil || s.waits.Err() != nil { // index < after: this node has restarted
-			by := newAsker(client)
+			by := s.newAsker(client)
 			for i, st := range list {
 				if address := s.addressFor(by, st); address != st.Address {
 					list[i] = new(*st)
@@ -126,57 +122,6 @@ func (s *Services) describe(ctx context.Context, client, service string, healthy
 		case <-s.waits.Done():
 		}
 	}
-}
-
-// asker is who wants to reach instances.
-type asker struct {
-	address string // empty: some other machine
-	here    bool   // on this machine
-}
-
-func newAsker(address string) asker {
-	a, err := netip.ParseAddr(address)
-	return asker{address, err == nil && isOwn(a.Unmap())}
-}
-
-// addressFor returns HOST:PORT at which a client reaches an instance. One that listens on its own machine only is
-// reached at the address of its node, if at all.
-func (s *Services) addressFor(by asker, st *Status) string {
-	if st.outside == st.Address || by.here && st.owner == s.self {
-		return st.Address
-	}
-	if st.outside != "" {
-		return st.outside
-	}
-	return cmp.Or(s.outside(by.address, st.owner, st.Address), st.Address)
-}
-
-// outside returns the address of an instance for other machines, or "" if it is unknown.
-func (s *Services) outside(client string, node storage.NodeID, address string) string {
-	a, err := netip.ParseAddrPort(address)
-	if err != nil || !a.Addr().IsLoopback() {
-		return address
-	}
-	if at := s.nodeAddress(client, node); at.IsValid() {
-		return netip.AddrPortFrom(at, a.Port()).String()
-	}
-	return ""
-}
-
-// nodeAddress returns the address at which a client reaches a node. It is not valid if it is unknown.
-func (s *Services) nodeAddress(client string, node storage.NodeID) netip.Addr {
-	if a, err := netip.ParseAddr(s.cfg.Mesh.AddressOf(node)); err == nil || node != s.self {
-		return a
-	}
-	// Without neighbors, only the way to the client shows the address of this machine. This sends nothing. The
-	// address that stands for all others is from RFC 5737.
-	conn, err := net.Dial("udp", net.JoinHostPort(cmp.Or(client, "192.0.2.1"), "9"))
-	if err != nil {
-		return netip.Addr{}
-	}
-	defer conn.Close()
-	a, _ := netip.ParseAddrPort(conn.LocalAddr().String())
-	return a.Addr().Unmap()
 }
 
 // roundItem is an instance in an answer of Round.
@@ -203,7 +148,7 @@ func (s *Services) Round(client, service string, all, rotate bool) any {
 		}
 		s.view.mu.RUnlock()
 	}
-	by, items := newAsker(client), []roundItem{}
+	by, items := s.newAsker(client), []roundItem{}
 	for _, st := range list {
 		i := roundItem{ID: st.ID, Node: st.Node, Address: s.addressFor(by, st), Weight: st.Weight}
 		if all {

@@ -71,7 +71,7 @@ func (d *DNS) ServeDNS(w dns.ResponseWriter, q *dns.Msg) {
 	} else {
 		m.Authoritative = true
 		client, _, _ := net.SplitHostPort(w.RemoteAddr().String())
-		m.Rcode = d.answer(m, q.Question[0], newAsker(client))
+		m.Rcode = d.answer(m, q.Question[0], d.s.newAsker(client))
 	}
 	size := dns.MinMsgSize
 	if opt := q.IsEdns0(); opt != nil {

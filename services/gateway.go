@@ -192,7 +192,7 @@ func (s *Services) isInside(r *http.Request) bool {
 	}
 	a := from.Addr().Unmap().WithZone("")
 	return a.IsLoopback() || slices.ContainsFunc(s.cfg.Nets, func(n netip.Prefix) bool { return n.Contains(a) }) ||
-		slices.ContainsFunc(s.cfg.Mesh.Nodes(), func(id storage.NodeID) bool { return s.cfg.Mesh.AddressOf(id) == a.String() }) || isOwn(a)
+		slices.ContainsFunc(s.cfg.Mesh.Nodes(), func(id storage.NodeID) bool { return s.cfg.Mesh.AddressOf(id) == a.String() }) || s.isOwn(a)
 }
 
 // Named returns the service that a host name means, such as echo.service.erwik:8000.

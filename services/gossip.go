@@ -112,7 +112,7 @@ func (g *gossip) live(client string) map[string]Listing {
 	maps.DeleteFunc(all, func(_ string, l Listing) bool { return now.Unix()-l.Updated > int64(listingLives/time.Second) })
 	g.s.view.mu.RLock()
 	defer g.s.view.mu.RUnlock()
-	by, working := newAsker(client), make(map[string]bool)
+	by, working := g.s.newAsker(client), make(map[string]bool)
 	for _, service := range slices.Sorted(maps.Keys(g.s.view.services)) {
 		for _, st := range g.s.view.services[service] {
 			if st.State != Passing {

@@ -100,8 +100,9 @@ func TestRemovedInstance(t *testing.T) {
 // TestLists: an instance on a page is called only in networks that the operator allows.
 func TestLists(t *testing.T) {
 	m := newMesh()
-	a, b := m.node(t, "a"), m.node(t, "b")
-	a.cfg.Nets = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
+	b := m.node(t, "b")
+	m.nets = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
+	a := m.node(t, "a")
 	program := b.program("own", "", answer("registered"))
 	b.await("own=passing")
 	listed := b.listener(answer("listed"))

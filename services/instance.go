@@ -1,12 +1,13 @@
 package services
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net"
 	"net/netip"
+	"net/url"
 	"regexp"
-	"strconv"
 	"strings"
 	"time"
 
@@ -93,53 +94,56 @@ func refuse(field, text, next string) error {
 	return &Refusal{400, "bad_request", fmt.Sprintf("%q is refused: %s", field, text), next}
 }
 
-// parse reads the description of an instance, and fills in what it leaves out. from is the address of the
-// client.
-func parse(service, id string, body []byte, from netip.Addr, allowed func(netip.Addr) bool) (*Instance, error) {
-	switch {
-	case !validService.MatchString(service):
-		return nil, refuse("service", "it is not a name for DNS", "use up to 63 of a-z, 0-9 and -")
-	case !validID.MatchString(id):
-		return nil, refuse("id", "it has other characters", "use up to 64 letters, digits, dots, dashes and underscores")
-	case len(body) > maxDescription:
-		return nil, refuse("endpoints", fmt.Sprintf("the description has %d bytes", len(body)), fmt.Sprintf("use at most %d", maxDescription))
-	}
+// parse reads the description that a client registers. An address without a host means the client's own.
+func parse(service, id string, body []byte, client netip.Addr) (*Instance, error) {
 	i := &Instance{}
 	if err := json.Unmarshal(body, i); err != nil {
 		return nil, refuse("body", err.Error(), "send the description as JSON")
 	}
 	i.Service, i.ID = service, id
-	host, port, err := net.SplitHostPort(i.Address)
-	if err != nil {
+	written := i.Address
+	switch host, port, err := net.SplitHostPort(written); {
+	case err != nil:
 		return nil, refuse("address", err.Error(), "send HOST:PORT")
+	case host == "":
+		i.Address = net.JoinHostPort(client.String(), port)
+	case host == "localhost":
+		i.Address = net.JoinHostPort("127.0.0.1", port)
 	}
-	if n, err := strconv.ParseUint(port, 10, 16); err != nil || n == 0 {
-		return nil, refuse("address", "its port is no number up to 65535", "send HOST:PORT")
-	}
-	address := from
-	if host != "" {
-		if address, err = netip.ParseAddr(host); err != nil {
-			return nil, refuse("address", "its host is not an IP address", "send the address of the machine, or only :PORT")
-		}
-	}
-	if address = address.Unmap(); address != from && !allowed(address) {
-		return nil, &Refusal{403, "foreign_address", fmt.Sprintf("%s is not the address of the client, %s", address, from),
-			"register from that machine, or start the node with --service-net " + address.String()}
-	}
-	i.Address = net.JoinHostPort(address.String(), port)
-	if i.Weight == 0 {
-		i.Weight = 1
-	}
-	if i.Weight < 1 || i.Weight > maxWeight {
-		return nil, refuse("weight", "it is out of range", "use 1 to 100")
+	if u, err := url.Parse(i.Check.HTTP); err == nil && u.Scheme == "http" && (u.Host == written || u.Host == i.Address) {
+		i.Check.HTTP = u.RequestURI()
 	}
 	if text, err := json.Marshal(i); err != nil || len(text) > maxDescription {
 		return nil, refuse("endpoints", "the description is too long", fmt.Sprintf("use at most %d bytes; < > and & count as 6", maxDescription))
 	}
-	return i, i.Check.fill()
+	return i, i.normalize()
 }
 
-func (c *Check) fill() error {
+// normalize fills in the defaults, and refuses invalid values. Descriptions from other nodes need it, too.
+func (i *Instance) normalize() error {
+	i.Weight = cmp.Or(i.Weight, 1)
+	address, err := netip.ParseAddrPort(i.Address)
+	switch {
+	case !validService.MatchString(i.Service):
+		return refuse("service", "it is not a name for DNS", "use up to 63 of a-z, 0-9 and -")
+	case !validID.MatchString(i.ID):
+		return refuse("id", "it has other characters", "use up to 64 letters, digits, dots, dashes and underscores")
+	case err != nil || address.Port() == 0:
+		return refuse("address", "it is not an IP address with a port", "send one such as 10.0.0.5:9000, or only :9000")
+	case i.Weight < 1 || i.Weight > maxWeight:
+		return refuse("weight", "it is out of range", "use 1 to 100")
+	}
+	i.Address = netip.AddrPortFrom(address.Addr().Unmap(), address.Port()).String()
+	return i.Check.normalize()
+}
+
+// host returns the IP address of the instance.
+func (i *Instance) host() netip.Addr {
+	address, _ := netip.ParseAddrPort(i.Address) // normalize has checked it
+	return address.Addr()
+}
+
+func (c *Check) normalize() error {
 	if c.HTTP != "" && !strings.HasPrefix(c.HTTP, "/") {
 		return refuse("check.http", "it is not a path", "use a path such as /health; the check uses the address of the instance")
 	}

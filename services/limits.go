@@ -12,12 +12,13 @@ const (
 	minTTL         = time.Second
 )
 
-// The limits of the registry.
+// The limits of the registry. The replicated map holds 4,096 entries of a node. So maxOwn, maxChecks and
+// maxGossipEntries together must leave room for other kinds, and for deleted entries.
 const (
-	// maxOwn bounds the instances of a node, and maxOfClient those of one client.
-	maxOwn      = 1500        // the mesh carries 4,096 entries of a node: instances, results of checks and addresses
+	maxOwn      = 1000        // instances that registered at a node
+	maxOfClient = 500         // of these, from one client
+	maxChecks   = 1500        // instances that a node checks
 	deadTime    = time.Minute // after which a failing instance gives way to a new one
-	maxOfClient = 500
 )
 
 // shareResult is after how many seconds other nodes get the result of a check again, though it is the same.

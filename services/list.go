@@ -49,7 +49,7 @@ func parseLine(line string) (*Instance, error) {
 			return nil, refuse(option, "it has no meaning here", "use weight=2 and check=/health")
 		}
 	}
-	return i, i.Check.fill()
+	return i, i.Check.normalize()
 }
 
 // parseAddress returns HOST:PORT of http://HOST:PORT, whose host is an IP address. The port may be missing.

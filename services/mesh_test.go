@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"net/netip"
 	"slices"
 	"strings"
 	"sync"
@@ -26,15 +28,36 @@ type testMesh struct {
 	nodes map[storage.NodeID]*testNode
 	lost  map[storage.NodeID]bool
 	clock func() time.Time // of the lists; nil: time.Now
+	nets  []netip.Prefix   // of the nodes that start next
 }
 
 // testNode is a node with its services.
 type testNode struct {
 	*Services
-	t     testing.TB
-	mesh  *testMesh
-	store *storage.Store
-	name  string
+	t      testing.TB
+	mesh   *testMesh
+	store  *storage.Store
+	name   string
+	logged []string // guarded by mesh.mu
+}
+
+// Write takes a line of the node's log.
+func (n *testNode) Write(line []byte) (int, error) {
+	n.mesh.mu.Lock()
+	defer n.mesh.mu.Unlock()
+	n.logged = append(n.logged, string(line))
+	return len(line), nil
+}
+
+// wantLog requires exactly one line with a message and its source.
+func (n *testNode) wantLog(message, source string) {
+	n.t.Helper()
+	n.mesh.mu.Lock()
+	defer n.mesh.mu.Unlock()
+	found := slices.DeleteFunc(slices.Clone(n.logged), func(line string) bool { return !strings.Contains(line, message) })
+	if len(found) != 1 || !strings.Contains(found[0], source) {
+		n.t.Errorf("want one line with %q and %s in %q", message, source, n.logged)
+	}
 }
 
 func newMesh() *testMesh {
@@ -62,7 +85,7 @@ func (m *testMesh) node(t testing.TB, name string) *testNode {
 
 func (n *testNode) open() {
 	n.t.Helper()
-	s, err := Open(Config{Store: n.store, Mesh: n, Gossip: Gossip{clock: n.mesh.clock}})
+	s, err := Open(Config{Store: n.store, Mesh: n, Nets: n.mesh.nets, Logger: slog.New(slog.NewTextHandler(n, nil)), Gossip: Gossip{clock: n.mesh.clock}})
 	if err != nil {
 		n.t.Fatal(err)
 	}

@@ -4,9 +4,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"net/netip"
+	"reflect"
 	"time"
 
 	"github.com/erwik/erwik/storage"
@@ -19,9 +19,6 @@ type registration struct {
 	Expired  bool       `json:"expired,omitempty"` // it was not renewed in time; a restart forgets it
 }
 
-// warnEvery is the least time between two log lines about refused registrations.
-const warnEvery = 10 * time.Second
-
 // Register adds an instance, or replaces it. client is the address of the asking program.
 func (s *Services) Register(client, service, id string, body []byte) (any, error) {
 	from, err := netip.ParseAddr(client)
@@ -29,36 +26,43 @@ func (s *Services) Register(client, service, id string, body []byte) (any, error
 		return nil, fmt.Errorf("address of the client: %w", err)
 	}
 	from = from.Unmap().WithZone("")
-	i, err := parse(service, id, body, from, func(a netip.Addr) bool { return s.mayUse(from, a) })
-	if err != nil {
-		return nil, err
+	i, err := parse(service, id, body, from)
+	if err == nil {
+		err = s.register(from, i)
+	}
+	if refused, ok := errors.AsType[*Refusal](err); ok {
+		s.warn("registration refused: "+refused.Code, "client", client, "err", err)
+	}
+	return i, err
+}
+
+func (s *Services) register(from netip.Addr, i *Instance) error {
+	if host := i.host(); host != from && !s.inNets(i.Address) && !(s.isOwn(from) && s.isOwn(host)) {
+		return &Refusal{http.StatusForbidden, "foreign_address", fmt.Sprintf("%s is not the address of the client, %s", host, from),
+			"register from that machine, or start the node with --service-net " + host.String()}
 	}
 	s.registering.Lock()
 	defer s.registering.Unlock()
-	key := keyOf(s.self, service, id)
+	key := keyOf(s.self, i.Service, i.ID)
 	old := s.registration(key)
 	if old == nil {
 		if err := s.makeRoom(from); err != nil {
-			if time.Since(s.warned) > warnEvery {
-				s.warned = time.Now()
-				s.log.Warn("registration of a service refused", "client", from.String(), "service", service, "err", err)
-			}
-			return nil, &Refusal{http.StatusTooManyRequests, "too_many_instances", err.Error(), "remove others, or register at another node"}
+			return &Refusal{http.StatusTooManyRequests, "too_many_instances", err.Error(), "remove others, or register at another node"}
 		}
 	}
 	defer s.checks.renewed(key)
 	if old != nil && !old.Expired && equal(old.Instance, i) {
-		return i, nil
+		return nil
 	}
 	r := &registration{Instance: i, Client: from}
 	s.mu.Lock()
 	s.own[key] = r
 	s.mu.Unlock()
 	if err := errors.Join(s.keep(key, r), s.announce(i)); err != nil {
-		return nil, errors.Join(err, s.remove(key))
+		return errors.Join(err, s.remove(key))
 	}
 	s.refresh()
-	return i, nil
+	return nil
 }
 
 func (s *Services) registration(key string) *registration {
@@ -160,36 +164,4 @@ func (s *Services) expire(key string, late time.Duration) {
 	}
 }
 
-func equal(a, b *Instance) bool {
-	x, errX := json.Marshal(a)
-	y, errY := json.Marshal(b)
-	return errors.Join(errX, errY) == nil && string(x) == string(y)
-}
-
-// mayUse reports whether a client may name an address: one of the allowed networks, or of this machine if the
-// client runs here.
-func (s *Services) mayUse(client, address netip.Addr) bool {
-	for _, net := range s.cfg.Nets {
-		if net.Contains(address) {
-			return true
-		}
-	}
-	return isOwn(client) && isOwn(address)
-}
-
-// isOwn reports whether an address belongs to this machine.
-func isOwn(a netip.Addr) bool {
-	if a.IsLoopback() {
-		return true
-	}
-	all, err := net.InterfaceAddrs()
-	if err != nil {
-		return false
-	}
-	for _, own := range all {
-		if p, err := netip.ParsePrefix(own.String()); err == nil && p.Addr().Unmap() == a {
-			return true
-		}
-	}
-	return false
-}
+func equal(a, b *Instance) bool { return reflect.DeepEqual(a, b) }

@@ -11,7 +11,10 @@ import (
 	"net/netip"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
+
+	"golang.org/x/time/rate"
 
 	"github.com/erwik/erwik/storage"
 )
@@ -77,11 +80,13 @@ type Services struct {
 	gateway *gateway
 	gossip  *gossip
 
+	warnings sync.Map // message → *rate.Sometimes
+	machine  atomic.Pointer[machine]
+
 	registering sync.Mutex // held during each change of own; see [Services.Register]
 
 	mu     sync.Mutex
 	own    map[string]*registration // by key
-	warned time.Time                // when a refusal was last logged
 	lists  map[string][]*Instance   // that pages list, by page
 	listed uint64                   // changes with lists
 	direct map[string]*Instance     // listed ones that this node may call, by key
@@ -141,6 +146,15 @@ func (s *Services) Close() {
 	s.cancel()
 	s.gateway.close()
 	s.wg.Wait()
+}
+
+// warnEvery is the least time between two equal warnings.
+const warnEvery = 10 * time.Second
+
+// warn logs a warning that clients can cause at any rate. The message must be one of few.
+func (s *Services) warn(message string, args ...any) {
+	limit, _ := s.warnings.LoadOrStore(message, &rate.Sometimes{Interval: warnEvery})
+	limit.(*rate.Sometimes).Do(func() { s.log.Warn(message, args...) })
 }
 
 // keyOf returns the key of the facts about an instance. Keys of facts are short.

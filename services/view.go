@@ -91,7 +91,7 @@ func (s *Services) refresh() {
 	byKey := make(map[string][]result)
 	for _, f := range results {
 		var r result
-		if json.Unmarshal(f.Value, &r) == nil {
+		if json.Unmarshal(f.Value, &r) == nil && rank(r.State) >= 0 {
 			r.by = f.Owner
 			byKey[f.Key] = append(byKey[f.Key], r)
 		}
@@ -103,8 +103,8 @@ func (s *Services) refresh() {
 		i := v.decoded[id]
 		if i == nil {
 			i = &Instance{}
-			if err := json.Unmarshal(f.Value, i); err != nil || keyOf(f.Owner, i.Service, i.ID) != f.Key {
-				continue // a node of another version
+			if err := json.Unmarshal(f.Value, i); err != nil || i.normalize() != nil || keyOf(f.Owner, i.Service, i.ID) != f.Key {
+				continue // from a hostile node, or one of another version
 			}
 		}
 		decoded[id] = i

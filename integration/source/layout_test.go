@@ -125,7 +125,8 @@ var importers = map[string][]string{
 	"github.com/blevesearch":             {"wiki"},
 	"github.com/google/btree":            {"wiki"},
 	"golang.org/x/text":                  {"wiki"},
-	"golang.org/x/net":                   {"wiki"},
+	"golang.org/x/net":                   {"wiki", "services"},
+	"golang.org/x/time":                  {"services"},
 	"golang.org/x/crypto":                {"cluster"},
 	"github.com/prometheus":              {"wiki", "integration"}, // integration: the parser of what a node gives
 	"github.com/spf13":                   {"cmd"},
