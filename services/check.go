@@ -1,55 +1,25 @@
 package services
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"math/rand/v2"
 	"net"
 	"net/http"
-	"net/netip"
 	"slices"
 	"sync"
 	"syscall"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"github.com/erwik/erwik/storage"
 )
-
-// result is the finding of a node about an instance.
-type result struct {
-	Address string  `json:"address"` // that was checked
-	State   State   `json:"state"`
-	Reason  string  `json:"reason,omitempty"`
-	At      int64   `json:"at"` // Unix time
-	RTT     float64 `json:"rtt_ms"`
-
-	by storage.NodeID
-}
-
-// judge sets the state by the results of the nodes that check the instance.
-func (st *Status) judge(results []result) {
-	slices.SortFunc(results, func(a, b result) int { return cmp.Compare(rank(a.State), rank(b.State)) })
-	for _, r := range results {
-		if r.Address != st.Address {
-			continue // it was made before the instance has moved
-		}
-		if st.Checked == nil {
-			at := time.Unix(r.At, 0).UTC()
-			st.State, st.Reason, st.RTT, st.Checked, st.checker = r.State, r.Reason, r.RTT, &at, r.by
-		}
-		st.checkers = append(st.checkers, r.by)
-		st.confirmed = st.confirmed || r.State == Passing && r.by != st.owner
-	}
-}
-
-// rank orders states. The owner's quarantine counts first: it sees the calls. Otherwise one good result is
-// enough, because calls take the way over the owner.
-func rank(s State) int { return slices.Index([]State{Quarantined, Passing, Failing}, s) }
 
 // checks runs the health checks of this node.
 type checks struct {
@@ -73,31 +43,46 @@ type probe struct {
 func (c *checks) init(s *Services) {
 	c.s, c.running = s, make(map[string]*probe)
 	c.client = &http.Client{
-		Transport:     &http.Transport{DisableKeepAlives: true, DialContext: (&net.Dialer{}).DialContext},
-		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+		Transport:     &http.Transport{DisableKeepAlives: true, MaxResponseHeaderBytes: maxHeader},
+		CheckRedirect: noRedirects,
 	}
 }
+
+// noRedirects keeps a program from sending this node to a third party.
+func noRedirects(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 
 // update starts the checks that this node has to make, and stops the others.
 func (c *checks) update(all map[string][]*Status) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	mine := make(map[string]bool)
-	for _, list := range all {
-		for _, st := range list {
-			if st.State == Gone || !c.isMine(st) {
-				continue
+	var own, others []*Status
+	for _, service := range slices.Sorted(maps.Keys(all)) {
+		for _, st := range all[service] {
+			switch {
+			case st.State == Gone || !c.isMine(st):
+			case st.owner == c.s.self && !st.listed:
+				own = append(own, st)
+			default:
+				others = append(others, st)
 			}
-			mine[st.key] = true
-			p := c.running[st.key]
-			if p != nil && equal(&p.instance, &st.Instance) {
-				continue
-			}
-			if p != nil {
-				p.cancel()
-			}
-			c.start(st)
 		}
+	}
+	wanted := append(own, others...)
+	if len(wanted) > maxChecks {
+		c.s.warn("too many health checks", "wanted", len(wanted), "limit", maxChecks)
+		wanted = wanted[:maxChecks]
+	}
+	mine := make(map[string]bool)
+	for _, st := range wanted {
+		mine[st.key] = true
+		p := c.running[st.key]
+		if p != nil && p.instance.Address == st.Address && p.instance.Check == st.Check {
+			continue
+		}
+		if p != nil {
+			p.cancel()
+		}
+		c.start(st)
 	}
 	for key, p := range c.running {
 		if !mine[key] {
@@ -108,20 +93,22 @@ func (c *checks) update(all map[string][]*Status) {
 	}
 }
 
-// isMine reports whether this node checks an instance. The nodes share the work. The owner checks what
-// only it can reach, and takes over if another node finds a failure.
+// isMine reports whether this node checks an instance. The nodes share the work. The owner checks
+// as long as no other node finds that the instance works.
 func (c *checks) isMine(st *Status) bool {
-	if p := c.running[st.key]; st.listed {
-		return c.checksListed(st) || p != nil && time.Now().Before(p.barred)
+	if p := c.running[st.key]; p != nil && p.instance.Address == st.Address && time.Now().Before(p.barred) {
+		return true
 	}
-	host, _, _ := net.SplitHostPort(st.Address)
-	address, err := netip.ParseAddr(host)
-	local := err == nil && (address.IsLoopback() || address.IsLinkLocalUnicast()) || st.Check.TTL != 0
+	if st.listed {
+		return c.checksListed(st)
+	}
+	host := st.host()
+	local := host.IsLoopback() || host.IsUnspecified() || host.IsLinkLocalUnicast() || st.Check.TTL != 0
 	if st.owner == c.s.self {
-		p := c.running[st.key]
-		return local || !st.confirmed || p != nil && time.Now().Before(p.barred) || c.chosen(st) == c.s.self
+		return local || !st.confirmed || c.chosen(st) == c.s.self
 	}
-	return !local && c.chosen(st) == c.s.self
+	// Any other address may belong to a third party, or to another machine in this node's network.
+	return !local && (c.s.inNets(st.Address) || host.String() == c.s.cfg.Mesh.AddressOf(st.owner)) && c.chosen(st) == c.s.self
 }
 
 // chosen returns the node that checks an instance: the one with the highest hash. When it dies, the next one takes
@@ -147,11 +134,19 @@ func (c *checks) start(st *Status) {
 // run checks an instance at regular intervals. It publishes what has changed.
 func (c *checks) run(ctx context.Context, key string, p *probe) {
 	var last result
+	recoveries := rate.NewLimiter(rate.Every(barTime), maxRecoveries)
 	for {
 		began := time.Now()
 		r := c.look(ctx, p)
 		if ctx.Err() != nil {
 			return
+		}
+		if r.State == Passing && last.State != Passing && !recoveries.Allow() {
+			r = result{State: Quarantined, Reason: "its health changes too often"}
+			c.doubt(key, r.Reason, barTime)
+		}
+		if r.State != Passing && r.State != last.State {
+			c.s.warn("instance "+string(r.State), "service", p.instance.Service, "address", p.instance.Address, "reason", r.Reason)
 		}
 		r.Address, r.At, r.RTT = p.instance.Address, time.Now().Unix(), float64(time.Since(began).Microseconds())/1000
 		slower := r.RTT > 2*last.RTT+5 || last.RTT > 2*r.RTT+5
@@ -161,7 +156,7 @@ func (c *checks) run(ctx context.Context, key string, p *probe) {
 			c.mu.Unlock()
 			c.s.expire(key, late)
 		}
-		if r.State != last.State || r.Reason != last.Reason || slower && r.At-last.At >= 10 || r.At-last.At >= shareResult {
+		if r.State != last.State || (slower || r.Reason != last.Reason) && r.At-last.At >= 10 || r.At-last.At >= shareResult {
 			text, err := json.Marshal(r)
 			c.mu.Lock()
 			if err == nil && c.running[key] == p { // otherwise the result would stay for ever

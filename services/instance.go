@@ -189,6 +189,7 @@ type Status struct {
 	owner     storage.NodeID
 	key       string
 	confirmed bool             // a node other than the owner finds that it works
+	doubted   time.Time        // since when it passes without a result that says so
 	listed    bool             // it did not register
 	outside   string           // Address for other machines, if it is known
 	checker   storage.NodeID   // whose result counts

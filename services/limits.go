@@ -21,6 +21,12 @@ const (
 	deadTime    = time.Minute // after which a failing instance gives way to a new one
 )
 
+// maxRecoveries is how often an instance may recover in quick succession. All nodes get each change of its state.
+const maxRecoveries = 10
+
+// maxHeader bounds the header of an answer of an instance, in bytes.
+const maxHeader = 256 << 10
+
 // shareResult is after how many seconds other nodes get the result of a check again, though it is the same.
 const shareResult = 300
 

@@ -135,19 +135,21 @@ func (s *Services) publish(now map[string][]*Status) {
 		for _, st := range all {
 			before := old[st.key]
 			delete(old, st.key)
+			if st.awaitOwner(before) {
+				v.facts = 0 // the next refresh looks again
+			}
 			if before != nil && before.State == st.State {
 				st.Since = before.Since
 			} else if st.Since.IsZero() {
 				st.Since = time.Now()
 			}
-			if before == nil || before.State != st.State || before.Reason != st.Reason || before.Address != st.Address {
+			if before == nil || before.State != st.State || before.Reason != st.Reason || !equal(&before.Instance, &st.Instance) {
 				changes = append(changes, st)
 			}
 		}
 	}
 	v.index++
 	for _, st := range old { // their node is lost, or has removed them
-		v.latest[st.Service] = v.index
 		if st.listed || s.cfg.Mesh.Reaches(st.owner) {
 			removed = append(removed, st.Address, st.outside)
 			gone := *st
@@ -161,6 +163,8 @@ func (s *Services) publish(now map[string][]*Status) {
 			}
 			if time.Since(gone.Since) < goneTime {
 				now[gone.Service] = append(now[gone.Service], &gone)
+			} else {
+				v.latest[gone.Service] = v.index
 			}
 		}
 	}
