@@ -71,7 +71,7 @@ func newGossip(s *Services, cfg Gossip) *gossip {
 	if cfg.clock == nil {
 		cfg.clock = time.Now
 	}
-	return &gossip{s: s, cfg: cfg, clock: cfg.clock, client: &http.Client{Timeout: connectTime}, heard: make(map[string]Listing), shared: make(map[string]Listing), removed: make(map[string]int64)}
+	return &gossip{s: s, cfg: cfg, clock: cfg.clock, client: &http.Client{Timeout: connectTime, CheckRedirect: noRedirects}, heard: make(map[string]Listing), shared: make(map[string]Listing), removed: make(map[string]int64)}
 }
 
 // run sends the list to others, at regular intervals.
@@ -151,10 +151,8 @@ func (g *gossip) own() string {
 	return g.cfg.Own()
 }
 
-// step sends the list to some programs, and returns which took it. It also reads the lists of the peers, and forgets old
-// entries.
+// step sends the list to some programs, and returns which took it. It also reads the lists of the peers.
 func (g *gossip) step(ctx context.Context) []string {
-	g.forget()
 	took := []string{}
 	for _, to := range g.choose() {
 		host, _, _ := net.SplitHostPort(to)
@@ -232,11 +230,9 @@ func (g *gossip) remove(addresses []string) {
 		}
 	}
 	g.mu.Unlock()
-	if len(addresses) > 0 {
-		g.forget()
-	}
 }
 
+// forget drops entries that are too old to be instances.
 func (g *gossip) forget() {
 	oldest := g.clock().Add(-goneTime).Unix()
 	var old []string

@@ -75,7 +75,7 @@ func (s *Services) refresh() {
 	var hash maphash.Hash
 	hash.SetSeed(v.seed)
 	s.mu.Lock()
-	fmt.Fprint(&hash, time.Now().Unix()/60, " ", s.listed, " ") // time forgets lost nodes
+	fmt.Fprint(&hash, s.gossip.clock().Unix()/60, " ", s.listed, " ") // time forgets lost nodes and old addresses
 	s.mu.Unlock()
 	for _, all := range [][]Fact{instances, results, s.cfg.Mesh.List(Listings)} {
 		for _, f := range all {
@@ -117,6 +117,7 @@ func (s *Services) refresh() {
 	s.addListed(now, byKey)
 	s.publish(now)
 	s.checks.update(now)
+	s.gossip.forget()
 }
 
 // publish replaces the view, and reports what has changed.
