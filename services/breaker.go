@@ -24,7 +24,8 @@ type innerTransport struct{ g *gateway }
 
 // RoundTrip implements http.RoundTripper.
 func (t innerTransport) RoundTrip(r *http.Request) (*http.Response, error) {
-	key := r.Header.Get(keyHeader)
+	key, othersWork := r.Header.Get(keyHeader), r.Header.Get(othersHeader) != ""
+	r.Header.Del(othersHeader)
 	r.Header.Del(keyHeader)
 	i := t.g.s.registered(key)
 	if i == nil {
@@ -38,8 +39,17 @@ func (t innerTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 		return nil, fmt.Errorf("%w: it is busy", errNoInstance)
 	}
 	r.URL.Scheme, r.URL.Host = "http", i.Address
-	answer, err := b.Execute(func() (*http.Response, error) { return t.g.direct.RoundTrip(r) })
-	if err != nil {
+	if r.Body != nil && r.Body != http.NoBody {
+		r.Body = callerBody{r.Body}
+	}
+	answer, err := b.Execute(func() (*http.Response, error) {
+		answer, err := t.g.direct.RoundTrip(r)
+		if err == nil && answer.StatusCode >= 500 && othersWork { // an error of all instances is due to the call
+			err = errStatus
+		}
+		return answer, err
+	})
+	if answer == nil {
 		<-b.calls
 		if r.Context().Err() == nil {
 			t.g.s.checks.doubt(key, "", 0)
@@ -48,6 +58,23 @@ func (t innerTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	answer.Body = &countedBody{ReadCloser: answer.Body, done: sync.OnceFunc(func() { <-b.calls })}
 	return answer, nil
+}
+
+var (
+	errStatus     = errors.New("the instance answers with an error")
+	errCallerBody = errors.New("read the body of the call")
+)
+
+// callerBody marks errors of the caller's body, so that they do not count against the instance.
+type callerBody struct{ io.ReadCloser }
+
+// Read implements io.Reader.
+func (b callerBody) Read(p []byte) (int, error) {
+	n, err := b.ReadCloser.Read(p)
+	if err != nil && err != io.EOF {
+		err = fmt.Errorf("%w: %w", errCallerBody, err)
+	}
+	return n, err
 }
 
 // countedBody ends a call when its answer was read.
@@ -86,7 +113,7 @@ func (g *gateway) breaker(key string) *breaker {
 			ReadyToTrip: func(c gobreaker.Counts) bool { return c.ConsecutiveFailures >= badCalls },
 			IsSuccessful: func(err error) bool { // the health check finds programs that do not listen
 				var dial *net.OpError
-				return err == nil || errors.Is(err, context.Canceled) || errors.As(err, &dial) && dial.Op == "dial"
+				return err == nil || errors.Is(err, context.Canceled) || errors.Is(err, errCallerBody) || errors.As(err, &dial) && dial.Op == "dial"
 			},
 			OnStateChange: func(key string, _, to gobreaker.State) {
 				if to == gobreaker.StateOpen {

@@ -16,8 +16,11 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// keyHeader names the instance in a call between nodes.
-const keyHeader = "Erwik-Instance"
+// The headers of a call between nodes.
+const (
+	keyHeader    = "Erwik-Instance"    // names the instance
+	othersHeader = "Erwik-Others-Work" // other instances answer without errors
+)
 
 // gateway passes calls to instances, over the nodes that own them.
 type gateway struct {
@@ -76,7 +79,7 @@ func newGateway(s *Services) *gateway {
 	g := &gateway{s: s, breakers: make(map[string]*breaker), nodes: nodeListener{make(chan net.Conn), make(chan struct{}), new(sync.Once)}}
 	g.direct = &http.Transport{
 		DialContext: (&net.Dialer{Timeout: connectTime}).DialContext, MaxIdleConnsPerHost: maxIdle, IdleConnTimeout: idleTime,
-		ResponseHeaderTimeout: answerTime, DisableCompression: true,
+		ResponseHeaderTimeout: answerTime, MaxResponseHeaderBytes: maxHeader, DisableCompression: true,
 	}
 	g.mesh = &http.Transport{
 		DialContext: func(ctx context.Context, _, address string) (net.Conn, error) {
@@ -93,10 +96,19 @@ func newGateway(s *Services) *gateway {
 	}
 	log := slog.NewLogLogger(s.log.Handler(), slog.LevelDebug)
 	g.proxy = &httputil.ReverseProxy{
-		Rewrite: func(r *httputil.ProxyRequest) { r.SetXForwarded() }, Transport: g, BufferPool: &buffers{}, ErrorLog: log, ErrorHandler: g.fail,
+		Rewrite: func(r *httputil.ProxyRequest) {
+			r.Out.URL.RawQuery = r.In.URL.RawQuery // ReverseProxy drops parameters that Go can't parse
+			r.SetXForwarded()
+		},
+		Transport: g, BufferPool: &buffers{}, ErrorLog: log, ErrorHandler: g.fail,
 	}
 	inner := &httputil.ReverseProxy{
-		Rewrite:   func(r *httputil.ProxyRequest) { r.Out.Header["X-Forwarded-For"] = r.In.Header["X-Forwarded-For"] },
+		Rewrite: func(r *httputil.ProxyRequest) {
+			r.Out.URL.RawQuery = r.In.URL.RawQuery
+			for _, name := range []string{"X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto"} {
+				r.Out.Header[name] = r.In.Header[name]
+			}
+		},
 		Transport: innerTransport{g}, BufferPool: &buffers{}, ErrorLog: log,
 		ErrorHandler: func(w http.ResponseWriter, r *http.Request, err error) {
 			if isUnsent(err) {
@@ -135,6 +147,7 @@ type callKey struct{}
 type call struct {
 	service string
 	inside  bool // the caller may use all services
+	shared  bool // the service shares the origin of the wiki
 }
 
 // callPath begins the addresses of all services.
@@ -144,7 +157,7 @@ const callPath = "/-/call/"
 // and path is the rest of the address, with its escapes. On a name of its own, path is empty.
 func (s *Services) Call(w http.ResponseWriter, r *http.Request, service, path string) {
 	shared := path != ""
-	r = r.WithContext(context.WithValue(r.Context(), callKey{}, call{service, s.isInside(r)}))
+	r = r.WithContext(context.WithValue(r.Context(), callKey{}, call{service, s.isInside(r), shared}))
 	if shared {
 		plain, err := url.PathUnescape(path)
 		if err != nil {
@@ -160,7 +173,7 @@ func (s *Services) Call(w http.ResponseWriter, r *http.Request, service, path st
 		w.Header().Del("Cross-Origin-Resource-Policy")
 		w = &guardedWriter{ResponseWriter: w, root: root, host: r.Host}
 	}
-	r.Header.Del(keyHeader)
+	r.Header.Del(othersHeader)
 	s.gateway.proxy.ServeHTTP(w, r)
 }
 

@@ -16,12 +16,9 @@ type guardedWriter struct {
 // WriteHeader implements http.ResponseWriter.
 func (w *guardedWriter) WriteHeader(code int) {
 	if !w.done {
-		w.done = code >= 200 || code == http.StatusSwitchingProtocols
+		w.done = code >= 200
 		h := w.Header()
-		for _, name := range []string{"Set-Cookie", "Clear-Site-Data", "Service-Worker-Allowed", "Access-Control-Allow-Credentials",
-			"Content-Security-Policy-Report-Only", "Strict-Transport-Security", "Alt-Svc", "NEL", "Report-To", "Reporting-Endpoints"} {
-			h.Del(name)
-		}
+		dropOriginHeaders(h)
 		if to := h.Get("Location"); to != "" {
 			h.Set("Location", w.below(to))
 		}
@@ -29,6 +26,14 @@ func (w *guardedWriter) WriteHeader(code int) {
 		h.Set("X-Content-Type-Options", "nosniff")
 	}
 	w.ResponseWriter.WriteHeader(code)
+}
+
+// dropOriginHeaders removes the headers that change how a browser treats the whole origin.
+func dropOriginHeaders(h http.Header) {
+	for _, name := range []string{"Set-Cookie", "Clear-Site-Data", "Service-Worker-Allowed", "Access-Control-Allow-Credentials",
+		"Content-Security-Policy-Report-Only", "Strict-Transport-Security", "Alt-Svc", "NEL", "Report-To", "Reporting-Endpoints"} {
+		h.Del(name)
+	}
 }
 
 // below moves an address of the service below its root.

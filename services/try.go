@@ -47,10 +47,14 @@ func (g *gateway) RoundTrip(r *http.Request) (*http.Response, error) {
 			again, answered = g.untilFailing(r, st)
 		}
 		again.Body = body()
+		if slices.ContainsFunc(all, func(other *Status) bool { return other != st && !other.lastFailed.Load() }) {
+			again.Header.Set(othersHeader, "1")
+		}
 		if answer, err = g.send(again, st); !answered() && err == nil {
 			answer.Body.Close()
 			answer, err = nil, errNoAnswer
 		}
+		st.lastFailed.Store(err != nil || answer.StatusCode >= 500)
 		unsent := isUnsent(err)
 		if err == nil {
 			unsent = whole && answer.Header.Get(unsentHeader) != ""
@@ -63,6 +67,9 @@ func (g *gateway) RoundTrip(r *http.Request) (*http.Response, error) {
 		if answer != nil {
 			answer.Body.Close()
 		}
+	}
+	if err == nil && to.shared && answer.StatusCode == http.StatusSwitchingProtocols { // it bypasses guardedWriter
+		dropOriginHeaders(answer.Header)
 	}
 	return answer, err
 }

@@ -9,6 +9,7 @@ import (
 	"hash/maphash"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/erwik/erwik/storage"
@@ -136,6 +137,9 @@ func (s *Services) publish(now map[string][]*Status) {
 		for _, st := range all {
 			before := old[st.key]
 			delete(old, st.key)
+			if st.lastFailed = new(atomic.Bool); before != nil {
+				st.lastFailed = before.lastFailed
+			}
 			if st.awaitOwner(before) {
 				v.facts = 0 // the next refresh looks again
 			}
