@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/miekg/dns"
+	"golang.org/x/net/netutil"
 )
 
 // The zones that this node answers for. Others are refused.
@@ -20,9 +21,10 @@ const (
 )
 
 const (
-	maxRecords = 64   // instances in one answer
-	maxPacket  = 1232 // bytes of an answer over UDP, which no network splits (DNS Flag Day 2020)
-	dnsTime    = 5 * time.Second
+	maxRecords  = 64   // instances in one answer
+	maxPacket   = 1232 // bytes of an answer over UDP, which no network splits (DNS Flag Day 2020)
+	maxDNSConns = 256  // over TCP
+	dnsTime     = 5 * time.Second
 )
 
 // DNS answers DNS queries for services and nodes, over UDP and TCP.
@@ -34,24 +36,51 @@ type DNS struct {
 
 // OpenDNS listens on an address such as ":8053".
 func (s *Services) OpenDNS(address string) (*DNS, error) {
-	listener, err := net.Listen("tcp", address)
+	listener, packets, err := listenBoth(address)
+	for try := 0; err != nil && strings.HasSuffix(address, ":0") && try < 10; try++ { // a free TCP port may be taken for UDP
+		listener, packets, err = listenBoth(address)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("listen for DNS: %w", err)
 	}
-	packets, err := net.ListenPacket("udp", listener.Addr().String())
-	if err != nil {
-		return nil, errors.Join(fmt.Errorf("listen for DNS: %w", err), listener.Close())
-	}
 	d := &DNS{s: s, ended: make(chan error, 2)}
 	d.udp = &dns.Server{PacketConn: packets, Handler: d, ReadTimeout: dnsTime, WriteTimeout: dnsTime}
-	d.tcp = &dns.Server{Listener: listener, Handler: d, ReadTimeout: dnsTime, WriteTimeout: dnsTime, MaxTCPQueries: 1000}
+	d.tcp = &dns.Server{Listener: netutil.LimitListener(listener, maxDNSConns), Handler: d, ReadTimeout: dnsTime, WriteTimeout: dnsTime, MaxTCPQueries: 1000}
 	for _, server := range []*dns.Server{d.udp, d.tcp} {
 		started := make(chan struct{})
 		server.NotifyStartedFunc = func() { close(started) }
+		server.DecorateWriter = func(w dns.Writer) dns.Writer { return answerWriter{w, s} }
 		go func() { d.ended <- server.ActivateAndServe() }() // Close ends it and waits
 		<-started
 	}
 	return d, nil
+}
+
+// listenBoth opens one port for TCP and UDP.
+func listenBoth(address string) (net.Listener, net.PacketConn, error) {
+	listener, err := net.Listen("tcp", address)
+	if err != nil {
+		return nil, nil, err
+	}
+	packets, err := net.ListenPacket("udp", listener.Addr().String())
+	if err != nil {
+		return nil, nil, errors.Join(err, listener.Close())
+	}
+	return listener, packets, nil
+}
+
+// answerWriter logs the senders of malformed queries. The library answers these without calling ServeDNS.
+type answerWriter struct {
+	dns.Writer
+	s *Services
+}
+
+// Write implements dns.Writer. The fourth byte of an answer ends in its result code (RFC 1035, 4.1.1).
+func (w answerWriter) Write(answer []byte) (int, error) {
+	if to, ok := w.Writer.(dns.ResponseWriter); ok && answer[3]&0xf == dns.RcodeFormatError {
+		w.s.warn("malformed DNS query", "client", to.RemoteAddr().String())
+	}
+	return w.Writer.Write(answer)
 }
 
 // Address returns the address that DNS listens on.
@@ -68,6 +97,8 @@ func (d *DNS) ServeDNS(w dns.ResponseWriter, q *dns.Msg) {
 	m.SetReply(q)
 	if len(q.Question) != 1 || q.Opcode != dns.OpcodeQuery {
 		m.Rcode = dns.RcodeFormatError
+	} else if opt := q.IsEdns0(); opt != nil && opt.Version() != 0 {
+		m.Rcode = dns.RcodeBadVers // RFC 6891, 6.1.3
 	} else {
 		m.Authoritative = true
 		client, _, _ := net.SplitHostPort(w.RemoteAddr().String())
@@ -88,14 +119,17 @@ func (d *DNS) ServeDNS(w dns.ResponseWriter, q *dns.Msg) {
 // answer adds the records for a question, and returns the result code.
 func (d *DNS) answer(m *dns.Msg, q dns.Question, by asker) int {
 	name := strings.ToLower(strings.TrimSuffix(q.Name, "."))
+	if name == serviceZone || name == "_tcp."+serviceZone || name == nodeZone || name == "erwik" {
+		return d.none(m, q)
+	}
 	if service, ok := strings.CutSuffix(name, "."+serviceZone); ok {
+		if label, ok := strings.CutSuffix(service, "._tcp"); ok { // as libraries ask for SRV (RFC 2782)
+			service = strings.TrimPrefix(label, "_")
+		}
 		return d.service(m, q, service, by)
 	}
 	if node, ok := strings.CutSuffix(name, "."+nodeZone); ok {
 		return d.node(m, q, node, by)
-	}
-	if name == serviceZone || name == nodeZone || name == "erwik" {
-		return d.none(m, q)
 	}
 	m.Authoritative = false
 	return dns.RcodeRefused

@@ -50,6 +50,14 @@ func TestDNS(t *testing.T) {
 			t.Errorf("the target %s has no address: %v", target, a)
 		}
 	}
+	if a := ask(t, d, "_echo._tcp.service.erwik.", dns.TypeSRV); len(a.Answer) != 2 {
+		t.Errorf("SRV as in RFC 2782: %v", a)
+	}
+	future := new(dns.Msg).SetQuestion("echo.service.erwik.", dns.TypeA).SetEdns0(maxPacket, false)
+	future.IsEdns0().SetVersion(1)
+	if a, err := dns.Exchange(future, d.Address()); err != nil || a.Rcode != dns.RcodeBadVers {
+		t.Errorf("EDNS version 1: %v, %v", a, err)
+	}
 	if a := ask(t, d, "a.node.erwik.", dns.TypeA); len(a.Answer) != 1 || a.Answer[0].(*dns.A).A.String() != "192.0.2.1" {
 		t.Errorf("node: %v", a)
 	}
