@@ -1,0 +1,95 @@
+package services
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+	"time"
+)
+
+// TestTakeover: an instance keeps its calls while its check moves to another node.
+func TestTakeover(t *testing.T) {
+	m := newMesh()
+	a, owner, checker := m.node(t, "a"), m.node(t, "b"), m.node(t, "c")
+	owner.Close() // the test shares their facts
+	checker.Close()
+	key := keyOf(owner.self, "echo", "one")
+	report := func(n *testNode, state State) {
+		n.Set(Checks, key, fmt.Appendf(nil, `{"address":"127.0.0.1:9","state":%q}`, state))
+	}
+	want := func(when string, working int) {
+		t.Helper()
+		if a.refresh(); a.Working()["echo"] != working {
+			t.Errorf("%s: %v work, want %d", when, a.Working(), working)
+		}
+	}
+	owner.Set(Instances, key, []byte(`{"service":"echo","id":"one","address":"127.0.0.1:9","weight":1}`))
+	want("before the first check", 0)
+	report(checker, Passing)
+	want("after the first check", 1)
+	m.lose(checker, true)
+	want("the checker died", 1)
+	m.lose(checker, false)
+	want("the checker is back", 1)
+	report(checker, Failing)
+	want("only the checker fails to reach it", 1)
+	a.await("one=failing") // the owner stays silent
+	report(owner, Passing)
+	want("the owner reaches it", 1)
+	report(owner, Failing)
+	want("both fail to reach it", 0)
+}
+
+// TestWaitForDescription: a client that waits for a change also gets a new version or weight.
+func TestWaitForDescription(t *testing.T) {
+	n := newMesh().node(t, "a")
+	n.register("one", "127.0.0.1:9", `,"version":"1","check":{"ttl":"1h"}`)
+	n.await("one=passing")
+	_, index := n.describe(t.Context(), "", "echo", false, 0, 0)
+	n.register("one", "127.0.0.1:9", `,"version":"2","check":{"ttl":"1h"}`)
+	const wait = 10 * time.Second
+	begin := time.Now()
+	if items, _ := n.describe(t.Context(), "", "echo", false, index, wait); time.Since(begin) >= wait || items[0].Version != "2" {
+		t.Errorf("version %s after %s", items[0].Version, time.Since(begin))
+	}
+}
+
+// TestSameRequestEverywhere: a program gets the same request over its own node and over another one.
+func TestSameRequestEverywhere(t *testing.T) {
+	m := newMesh()
+	a, b := m.node(t, "a"), m.node(t, "b")
+	a.program("one", "", func(w http.ResponseWriter, r *http.Request) {
+		io.WriteString(w, r.Header.Get("X-Forwarded-Proto")+"://"+r.Header.Get("X-Forwarded-Host")+r.RequestURI)
+	})
+	for _, n := range []*testNode{a, b} {
+		n.await("one=passing")
+		const want = "http://echo.service.erwik/x?p=a;b=100%"
+		r, w := httptest.NewRequest("GET", want, nil), httptest.NewRecorder()
+		r.RemoteAddr = "127.0.0.1:1"
+		if n.Call(w, r, "echo", ""); w.Body.String() != want {
+			t.Errorf("over %s: %s, want %s", n.name, w.Body, want)
+		}
+	}
+}
+
+// TestSpellings: people write localhost, and the whole URL of a check.
+func TestSpellings(t *testing.T) {
+	n := newMesh().node(t, "a")
+	for body, valid := range map[string]bool{
+		`{"address":"localhost:9","check":{"http":"/up"}}`:                    true,
+		`{"address":"localhost:9","check":{"http":"http://localhost:9/up"}}`:  true,
+		`{"address":":9","check":{"http":"http://127.0.0.1:9/up"}}`:           true,
+		`{"address":":9","check":{"http":"http://127.0.0.1:99/up"}}`:          false,
+		`{"address":":9","check":{"http":"http://127.0.0.1:9@192.0.2.1/up"}}`: false,
+	} {
+		got, err := n.Register("127.0.0.1", "echo", "one", []byte(body))
+		if i, _ := got.(*Instance); (err == nil) != valid || valid && i.Address+i.Check.HTTP != "127.0.0.1:9/up" {
+			t.Errorf("%s: %+v, %v", body, got, err)
+		}
+	}
+	if _, err := n.Register("198.51.100.7", "echo", "two", []byte(`{"address":"localhost:9"}`)); err == nil {
+		t.Error("another machine registered a port of the node")
+	}
+}
