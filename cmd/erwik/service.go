@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -54,16 +55,18 @@ The node checks the instance, and remembers it over a restart.`,
 					return fmt.Errorf("read description: %w", err)
 				}
 			}
-			i.Check.Interval, i.Check.Timeout, i.Check.TTL = services.Duration(interval), services.Duration(timeout), services.Duration(ttl)
-			if check != "" {
-				path, ok := strings.CutPrefix(check, "http:")
-				if !ok && check != "tcp" {
-					return usageError{fmt.Errorf("--check %q: want http:/PATH or tcp", check)}
-				}
-				i.Check.HTTP = path
-				if check == "tcp" {
-					i.Check.HTTP = ""
-				}
+			i.Check.Interval = cmp.Or(services.Duration(interval), i.Check.Interval)
+			i.Check.Timeout = cmp.Or(services.Duration(timeout), i.Check.Timeout)
+			i.Check.TTL = cmp.Or(services.Duration(ttl), i.Check.TTL)
+			switch {
+			case check == "tcp":
+				i.Check.HTTP = ""
+			case strings.HasPrefix(check, "http://"):
+				i.Check.HTTP = check
+			case strings.HasPrefix(check, "http:"):
+				i.Check.HTTP = strings.TrimPrefix(check, "http:")
+			case check != "":
+				return usageError{fmt.Errorf("--check %q: want http:/PATH or tcp", check)}
 			}
 			if _, _, err := net.SplitHostPort(i.Address); err != nil {
 				return usageError{fmt.Errorf("--address %q: want HOST:PORT, or only :PORT", i.Address)}
