@@ -15,12 +15,12 @@ const maxEdits = 2000
 
 // lead makes the next decision if this node is the leader. It returns when to look again.
 func (m *Main) lead() time.Duration {
+	if _, err := m.missing(1); err != nil { // waiting fetches go on if nothing is missing
+		m.log.Warn("look for edits that the git branch main lacks", "err", err)
+	}
 	quorum, last, leading := m.cfg.Quorum.Leading()
 	if !leading {
 		m.stuckSince = time.Time{}
-		if _, err := m.missing(1); err != nil {
-			m.log.Warn("look for edits that the git branch main lacks", "err", err)
-		}
 		return time.Minute
 	}
 	if last != m.number || quorum != m.quorum && quorum.First != m.number+1 {
