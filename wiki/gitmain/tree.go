@@ -186,13 +186,13 @@ func (t *treeChange) commit(d *format.Decision, edits []storage.Revision) error 
 	return t.c.Add(t.c.Put(gitrepo.Commit, commitText(tree, tip, d.Time, edits)))
 }
 
-// restoreFiles adds uploaded files again that had given way to a folder of the same name.
+// restoreFiles adds pages and files again that had given way to a folder of the same name.
 func (t *treeChange) restoreFiles(tree storage.Hash, emptied []string) (storage.Hash, error) {
 	before := len(t.files)
 	for _, folder := range emptied {
-		path, isPage, ok := wikiPath(folder)
+		path, _, ok := wikiPath(folder)
 		changed := slices.ContainsFunc(t.files, func(f gitrepo.File) bool { return f.Path == folder })
-		if isPage || !ok || changed {
+		if !ok || changed {
 			continue
 		}
 		heads, err := t.m.headsOf(path)
