@@ -2,7 +2,6 @@ package gitmain
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -311,7 +310,7 @@ func (m *Main) editedHeads(e *edit) ([]storage.Hash, error) {
 }
 
 // saveRenamed saves an edit of a page that was renamed since the version on main, at its new name. It reports false for
-// other edits, and for one that conflicts.
+// other edits, and for one that the new page refuses. The caller saves these at the old name.
 func (m *Main) saveRenamed(c *gitrepo.Change, e *edit, heads []storage.Hash) (saved bool, err error) {
 	name, isPage := page.NameOfPath(e.path)
 	if !isPage || e.blob.IsZero() || m.cfg.Pages.RenamedTo(name) == "" {
@@ -330,10 +329,7 @@ func (m *Main) saveRenamed(c *gitrepo.Change, e *edit, heads []storage.Hash) (sa
 	_, err = m.cfg.Pages.Save(m.ctx, page.Edit{
 		Name: name, Text: text, Base: heads, Author: author, Summary: strings.ToValidUTF8(summary[:min(len(summary), page.MaxSummary)], ""),
 	})
-	if conflict := (*page.ConflictError)(nil); errors.As(err, &conflict) {
-		return false, nil
-	}
-	return err == nil, err
+	return err == nil, nil
 }
 
 // content stores the content of a file, until release is called. release may be nil.
