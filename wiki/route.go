@@ -117,7 +117,7 @@ func (h *Handler) table(calls map[string]server.OperatorCall) []row {
 		{"/register/{what:register_instance}", "Takes a service from another program.", nil, methods{"POST": h.ForEditors(on(h.api.PostRegistry))}},
 		{"/system/sitemap.json", "Lists the pages for Federated Wiki.", costly, methods{"GET": h.api.GetSitemap}},
 		{"/favicon.png", "Serves the flag of the wiki for Federated Wiki.", view, methods{"GET": h.api.GetFlag}},
-		{"/{page:[a-z0-9-]+\\.json}", "Reads a page for Federated Wiki.", costly, methods{"GET": h.federated}},
+		{"/{page:[a-z0-9-]+\\.json}", "Reads a page for Federated Wiki, unless a page has this name.", costly, methods{"GET": h.federated, "POST": h.html.PostPage}},
 		{"/robots.txt", "Asks search engines to leave out lists.", view, methods{"GET": robots}},
 		{"/favicon.ico", "Serves the icon of the wiki.", view, methods{"GET": h.html.Icon}},
 		{"/sitemap.xml", "", view, methods{"GET": h.nothing}},
@@ -133,11 +133,16 @@ func (h *Handler) getPage(w http.ResponseWriter, r *http.Request) error {
 	return h.html.GetPage(w, r)
 }
 
-// federated serves a page for Federated Wiki, or one whose name ends in .json.
+// federated serves a page for Federated Wiki. A page whose name ends in .json wins, and so does its editor.
 func (h *Handler) federated(w http.ResponseWriter, r *http.Request) error {
+	if name, err := page.ParseName(mux.Vars(r)["page"]); err == nil {
+		if p, err := h.Pages.Page(r.Context(), name); err != nil || p.Live || r.URL.Query().Has("edit") {
+			return h.getPage(w, r)
+		}
+	}
 	err := h.api.GetFederated(w, r)
 	if errors.Is(err, page.ErrNoPage) {
-		return h.html.GetPage(w, r)
+		return h.getPage(w, r)
 	}
 	return err
 }

@@ -22,6 +22,7 @@ func sample(route string) string {
 	} {
 		route = strings.ReplaceAll(route, pattern, value)
 	}
+	route = strings.Replace(route, `{page:[a-z0-9-]+\.json}`, "page.json", 1)
 	return regexp.MustCompile(`\{what:(\w+)[^}]*\}`).ReplaceAllString(route, "$1")
 }
 
@@ -46,6 +47,7 @@ var changing = map[string]struct{ body, contentType string }{
 	"POST /wiki.git/git-receive-pack":    {"0000", "application/x-git-receive-pack-request"},
 	"POST /-/files/":                     {uploadBody, uploadType},
 	"POST /-/files/Page":                 {uploadBody, uploadType},
+	"POST /page.json":                    {"text=x&base=current&action=save", "application/x-www-form-urlencoded"},
 	"POST /Page":                         {"text=x&base=current&action=save", "application/x-www-form-urlencoded"},
 }
 
@@ -114,7 +116,7 @@ func TestEditToken(t *testing.T) {
 		method, target, _ := strings.Cut(name, " ")
 		for _, authorization := range []string{"", "Bearer", "Bearer ", "Bearer wrong", "Basic secret", "secret"} {
 			answer := w.do(method, target, request.body, "Content-Type", request.contentType, "Authorization", authorization)
-			if want := map[bool]int{true: 401, false: 403}[target != "/Page"]; answer.Code != want {
+			if want := map[bool]int{true: 401, false: 403}[target != "/Page" && target != "/page.json"]; answer.Code != want {
 				t.Errorf("%s with %q: status %d, want %d", name, authorization, answer.Code, want)
 			}
 		}
