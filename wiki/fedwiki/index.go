@@ -2,9 +2,12 @@ package fedwiki
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
+	"unicode"
 )
 
 // Index finds pages by their slugs. Its methods may be called concurrently.
@@ -27,15 +30,26 @@ func NewIndex() *Index {
 	return &Index{pages: make(map[string]*Entry), bySlug: make(map[string][]string)}
 }
 
+// ownSlug returns the slug under which the sitemap lists a page. A hash stands for other scripts, which [Slug] drops.
+func ownSlug(name string) string {
+	slug := Slug(Title(name))
+	if slug != "" && !strings.ContainsFunc(name, func(r rune) bool { return unicode.IsLetter(r) && !unicode.Is(unicode.Latin, r) }) {
+		return slug
+	}
+	return strings.TrimLeft(fmt.Sprintf("%s-%.6x", slug, sha256.Sum256([]byte(name))), "-")
+}
+
+// slugsOf returns all slugs that lead to a page.
 func slugsOf(name string) []string {
-	all := []string{Slug(Title(name)), Slug(name), Slug(name[strings.LastIndexByte(name, '/')+1:])}
+	all := []string{ownSlug(name), Slug(Title(name)), Slug(name), Slug(name[strings.LastIndexByte(name, '/')+1:])}
+	all = slices.DeleteFunc(all, func(slug string) bool { return slug != all[0] && strings.Trim(slug, "-") == "" })
 	slices.Sort(all)
 	return slices.Compact(all)
 }
 
 // Set enters a page. date is in milliseconds.
 func (x *Index) Set(name, text string, date int64) {
-	e := &Entry{Slug: Slug(Title(name)), Title: Title(name), Date: date, Synopsis: strings.Clone(Synopsis(text))}
+	e := &Entry{Slug: ownSlug(name), Title: Title(name), Date: date, Synopsis: strings.Clone(Synopsis(text))}
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if x.pages[name] == nil {
