@@ -71,6 +71,17 @@ func TestServiceList(t *testing.T) {
 		t.Logf("%d instances after %s", count, took)
 	}
 	same(3)
+	n.mustPut("Many", strings.Repeat("Above\n```services\necho\n```\nBelow\n\n", 60))
+	eventually(t, "a page shows 50 lists, and the text around them", func() error {
+		_, page, _ := n.do("GET", "/Many", nil, nil)
+		_, json, _ := n.do("GET", "/many.json", nil, nil)
+		story, _, _ := strings.Cut(string(json), `"journal"`)
+		got := []int{len(row.FindAll(page, -1)), strings.Count(story, `"address"`), strings.Count(story, "Above"), strings.Count(story, "Below")}
+		if want := []int{150, 150, 60, 60}; !slices.Equal(got, want) {
+			return fmt.Errorf("%v, want %v", got, want)
+		}
+		return nil
+	})
 	for _, p := range programs {
 		p.Close()
 		break

@@ -193,7 +193,7 @@ func TestServices(t *testing.T) {
 	if failed.Load() > 0 {
 		t.Errorf("%d of %d calls failed", failed.Load(), calls.Load())
 	}
-	t.Logf("%d calls, none failed", calls.Load())
+	t.Logf("%d calls", calls.Load())
 	w.cut("e1", "e2")
 	w.cut("e1", "e3")
 	for host, n := range map[string]*node{"e1": all[0], "e3": all[1]} {

@@ -78,9 +78,12 @@ func (h *Handler) GetFederated(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if h.Services != nil {
+		room := server.MaxShownServices
 		for i, item := range answer.Story {
-			if text, _ := item["text"].(string); len(server.ServiceLists(text)) > 0 {
-				if answer.Story[i], err = h.serviceItem(r, item, text, isSet(r.URL.Query().Get("rotate"))); err != nil {
+			text, _ := item["text"].(string)
+			if services := h.servicesIn(text, room); len(services) > 0 {
+				room -= len(services)
+				if answer.Story[i], err = h.serviceItem(r, item, services, isSet(r.URL.Query().Get("rotate"))); err != nil {
 					return err
 				}
 			}
@@ -118,7 +121,7 @@ func (h *Handler) journal(name page.Name, title string, p *page.Page) ([]fedwiki
 }
 
 // serviceItem lists the working instances of the services that a block names, as an ordered list.
-func (h *Handler) serviceItem(r *http.Request, old fedwiki.Item, text string, rotate bool) (fedwiki.Item, error) {
+func (h *Handler) serviceItem(r *http.Request, old fedwiki.Item, services []string, rotate bool) (fedwiki.Item, error) {
 	var b strings.Builder
 	type instance struct {
 		Service string `json:"service"`
@@ -126,7 +129,7 @@ func (h *Handler) serviceItem(r *http.Request, old fedwiki.Item, text string, ro
 		Node    string `json:"node,omitempty"`
 	}
 	instances := []instance{}
-	for _, service := range h.servicesIn(text) {
+	for _, service := range services {
 		var round struct{ Instances []instance }
 		answer, err := json.Marshal(h.Services.Round(limit.HostName(r.RemoteAddr), service, false, rotate))
 		if err == nil {
@@ -147,11 +150,11 @@ func (h *Handler) serviceItem(r *http.Request, old fedwiki.Item, text string, ro
 	return fedwiki.Item{"type": "markdown", "id": old["id"], "text": b.String(), "instances": instances}, nil
 }
 
-// servicesIn returns the services that the lists of a text name, in their order.
-func (h *Handler) servicesIn(text string) (all []string) {
+// servicesIn returns the first services that the lists of a text name, in their order.
+func (h *Handler) servicesIn(text string, most int) (all []string) {
 	for _, at := range server.ServiceLists(text) {
 		for line := range strings.Lines(text[at[0]:at[1]]) {
-			if service, _, err := h.Services.ServiceOfLine(line); err == nil && !slices.Contains(all, service) {
+			if service, err := h.ShownService(line); err == nil && len(all) < most && !slices.Contains(all, service) {
 				all = append(all, service)
 			}
 		}

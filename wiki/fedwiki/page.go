@@ -88,7 +88,7 @@ func Story(text string) []Item {
 // alias matches [[Page|text]], which Federated Wiki lacks.
 var alias = regexp.MustCompile(`\[\[([^\[\]|]+)\|[^\[\]]*\]\]`)
 
-// split cuts a text at its blank lines, but not within a block of code.
+// split cuts a text at its blank lines and around blocks of code, but not within these.
 func split(text string) (parts []string) {
 	var part strings.Builder
 	end := func() {
@@ -103,7 +103,15 @@ func split(text string) (parts []string) {
 		switch {
 		case fence != "" && strings.HasPrefix(bare, fence) && strings.Trim(bare, fence[:1]) == "":
 			fence = ""
+			if line[0] != ' ' { // an indented block belongs to its list
+				part.WriteString(line)
+				end()
+				continue
+			}
 		case fence == "" && (strings.HasPrefix(bare, "```") || strings.HasPrefix(bare, "~~~")):
+			if line[0] != ' ' {
+				end()
+			}
 			fence = bare[:len(bare)-len(strings.TrimLeft(bare, bare[:1]))]
 		case fence == "" && bare == "":
 			end()

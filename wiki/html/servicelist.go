@@ -13,9 +13,6 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// maxTableServices is how many services a table within a page shows.
-const maxTableServices = 20
-
 // listBlock matches what the renderer makes of a block "services".
 var listBlock = regexp.MustCompile(`(?s)<pre data-language="services"><code class="language-services">(.*?)</code></pre>`)
 
@@ -25,8 +22,12 @@ func (h *Handler) showLists(r *http.Request, body []byte) ([]byte, error) {
 		return body, nil
 	}
 	var failed error
+	room := server.MaxShownServices
 	shown := listBlock.ReplaceAllFunc(body, func(block []byte) []byte {
-		table, err := h.serviceTable(r, html.UnescapeString(string(listBlock.FindSubmatch(block)[1])))
+		if room == 0 {
+			return block
+		}
+		table, err := h.serviceTable(r, &room, html.UnescapeString(string(listBlock.FindSubmatch(block)[1])))
 		if err != nil {
 			failed = err
 		}
@@ -35,8 +36,8 @@ func (h *Handler) showLists(r *http.Request, body []byte) ([]byte, error) {
 	return shown, failed
 }
 
-// serviceTable shows all instances of the services that some lines name.
-func (h *Handler) serviceTable(r *http.Request, lines string) ([]byte, error) {
+// serviceTable shows all instances of the services that some lines name. It subtracts their number from room.
+func (h *Handler) serviceTable(r *http.Request, room *int, lines string) ([]byte, error) {
 	show := &web.ServiceTable{Chrome: &web.Chrome{}}
 	var names []string
 	checked := time.Time{}
@@ -44,15 +45,13 @@ func (h *Handler) serviceTable(r *http.Request, lines string) ([]byte, error) {
 		if strings.TrimSpace(line) == "" {
 			continue
 		}
-		name, _, err := h.Services.ServiceOfLine(line)
-		if alone := strings.TrimSpace(line); !strings.ContainsAny(alone, " \t") { // the registered instances of a service
-			name, err = alone, nil
-		}
+		name, err := h.ShownService(line)
 		if err != nil {
 			p := server.ProblemOf(err)
 			_, why, _ := strings.Cut(p.Detail, ": ")
 			show.Wrong = append(show.Wrong, web.Mistake{Line: strings.TrimSpace(line), Why: sentence(why) + " " + sentence(p.Next)})
-		} else if !slices.Contains(names, name) && len(names) < maxTableServices {
+		} else if !slices.Contains(names, name) && *room > 0 {
+			*room--
 			names = append(names, name)
 		}
 	}

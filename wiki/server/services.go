@@ -67,6 +67,18 @@ func ServiceLists(text string) (lists [][2]int) {
 	return lists
 }
 
+// MaxShownServices bounds the services that the lists of one page show, because each can have many instances.
+const MaxShownServices = 50
+
+// ShownService returns the service that a line of a list shows. A name alone shows the registered instances.
+func (s *Server) ShownService(line string) (string, error) {
+	if words := strings.Fields(line); len(words) == 1 {
+		return words[0], nil
+	}
+	service, _, err := s.Services.ServiceOfLine(line)
+	return service, err
+}
+
 // enter notes what a page gives to the registry of services, and to other wikis.
 func (s *Server) enter(p *page.Page) {
 	if s.Services != nil {
