@@ -93,3 +93,21 @@ func TestSpellings(t *testing.T) {
 		t.Error("another machine registered a port of the node")
 	}
 }
+
+// TestNodeDiesUnnoticed: calls succeed before the mesh knows that a node with many instances, or a relay, has died.
+func TestNodeDiesUnnoticed(t *testing.T) {
+	m := newMesh()
+	dead, relayed, n := m.node(t, "a"), m.node(t, "b"), m.node(t, "c")
+	for _, id := range []string{"1", "2", "3", "4"} {
+		dead.program(id, "", answer("dead"))
+	}
+	relayed.program("5", "", answer("alive"))
+	n.await("1=passing", "2=passing", "3=passing", "4=passing", "5=passing")
+	dead.failDials.Store(1000)
+	relayed.failDials.Store(1)
+	for _, method := range []string{"GET", "POST"} {
+		if got := text(t, n.get(method, "/")); got != "alive" {
+			t.Errorf("%s: %q", method, got)
+		}
+	}
+}

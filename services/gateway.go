@@ -90,7 +90,11 @@ func newGateway(s *Services) *gateway {
 			}
 			ctx, cancel := context.WithTimeout(ctx, connectTime)
 			defer cancel()
-			return s.cfg.Mesh.DialNode(ctx, node)
+			conn, err := s.cfg.Mesh.DialNode(ctx, node)
+			if err != nil {
+				return nil, &net.OpError{Op: "dial", Net: "mesh", Err: err} // for isUnsent
+			}
+			return conn, nil
 		},
 		MaxIdleConnsPerHost: maxIdle, IdleConnTimeout: idleTime, ResponseHeaderTimeout: answerTime, DisableCompression: true,
 	}

@@ -50,6 +50,11 @@ const (
 	frozenTime  = 5 * time.Second // a program that fails its health check for so long will not answer a call
 	answerTime  = time.Minute
 	idleTime    = time.Minute
+	// maxTries bounds the tries of one call, and maxSent those that may have reached an instance.
+	maxTries = 10
+	maxSent  = 3
+	// rerouteTime is the pause before the second try at a node. The mesh finds another path in this time.
+	rerouteTime = 100 * time.Millisecond
 	// maxBuffered is the largest body, in bytes, with which a call can be repeated.
 	maxBuffered = 64 << 10
 	// maxCalls bounds the calls to one instance at the same time.

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -34,11 +35,12 @@ type testMesh struct {
 // testNode is a node with its services.
 type testNode struct {
 	*Services
-	t      testing.TB
-	mesh   *testMesh
-	store  *storage.Store
-	name   string
-	logged []string // guarded by mesh.mu
+	t         testing.TB
+	mesh      *testMesh
+	store     *storage.Store
+	name      string
+	failDials atomic.Int32 // so many connections to it fail next
+	logged    []string     // guarded by mesh.mu
 }
 
 // Write takes a line of the node's log.
@@ -151,8 +153,8 @@ func (n *testNode) DialNode(_ context.Context, node storage.NodeID) (net.Conn, e
 	n.mesh.mu.Lock()
 	far, lost := n.mesh.nodes[node], n.mesh.lost[node]
 	n.mesh.mu.Unlock()
-	if lost {
-		return nil, &net.OpError{Op: "dial", Err: errors.New("no path")}
+	if lost || far.failDials.Add(-1) >= 0 {
+		return nil, errors.New("no path")
 	}
 	near, conn := net.Pipe()
 	go far.ServeNode(conn)

@@ -20,7 +20,7 @@ func repeatable(r *http.Request) bool {
 	return slices.Contains([]string{"GET", "HEAD", "OPTIONS", "PUT", "DELETE"}, r.Method) && r.Header.Get("Upgrade") == ""
 }
 
-// RoundTrip implements http.RoundTripper. It tries the instances of a service one after the other.
+// RoundTrip implements http.RoundTripper. It passes a call to an instance that the caller may use.
 func (g *gateway) RoundTrip(r *http.Request) (*http.Response, error) {
 	to, _ := r.Context().Value(callKey{}).(call)
 	fits := func(st *Status) bool { return to.inside || st.External }
@@ -34,44 +34,61 @@ func (g *gateway) RoundTrip(r *http.Request) (*http.Response, error) {
 	default:
 		return nil, &Refusal{Status: http.StatusNotFound, Text: fmt.Sprintf("there is no service %q; see /-/services", to.service)}
 	}
+	answer, err := g.tryAll(r, all)
+	if err == nil && to.shared && answer.StatusCode == http.StatusSwitchingProtocols { // it bypasses guardedWriter
+		dropOriginHeaders(answer.Header)
+	}
+	return answer, err
+}
+
+// tryAll sends a request to one instance after the other, until one answers or a repetition could do harm. A node
+// that can't be reached gets one more try at the end, because its relay may just have died.
+func (g *gateway) tryAll(r *http.Request, all []*Status) (*http.Response, error) {
 	body, whole, err := readBody(r)
 	if err != nil {
 		return nil, err
 	}
-	var answer *http.Response
-	all = all[:min(len(all), 3)]
-	for i, st := range all {
-		last := i == len(all)-1
-		again, answered := r.Clone(r.Context()), func() bool { return true }
-		if !last && whole && repeatable(r) {
-			again, answered = g.untilFailing(r, st)
+	mayRepeat := whole && repeatable(r)
+	var unreached []*Status
+	for queue, tries, sent := all, 1, 0; ; tries++ {
+		st := queue[0]
+		queue = queue[1:]
+		second := slices.Contains(unreached, st)
+		if second {
+			time.Sleep(rerouteTime)
 		}
+		again := r.Clone(r.Context())
 		again.Body = body()
 		if slices.ContainsFunc(all, func(other *Status) bool { return other != st && !other.lastFailed.Load() }) {
 			again.Header.Set(othersHeader, "1")
 		}
-		if answer, err = g.send(again, st); !answered() && err == nil {
-			answer.Body.Close()
-			answer, err = nil, errNoAnswer
+		send := g.send
+		if mayRepeat && len(queue) > 0 {
+			send = g.sendUntilFailing
 		}
+		answer, err := send(again, st)
 		st.lastFailed.Store(err != nil || answer.StatusCode >= 500)
 		unsent := isUnsent(err)
 		if err == nil {
 			unsent = whole && answer.Header.Get(unsentHeader) != ""
 			answer.Header.Del(unsentHeader)
+			if answer.StatusCode != http.StatusBadGateway && answer.StatusCode != http.StatusServiceUnavailable {
+				return answer, nil
+			}
+		} else if st.owner != g.s.self && !second && (unsent || !errors.Is(err, context.DeadlineExceeded)) {
+			queue = slices.DeleteFunc(slices.Clone(queue), func(other *Status) bool { return other.owner == st.owner })
+			queue, unreached = append(queue, st), append(unreached, st)
 		}
-		failed := err != nil || answer.StatusCode == http.StatusBadGateway || answer.StatusCode == http.StatusServiceUnavailable
-		if !failed || last || r.Context().Err() != nil || !unsent && !(whole && repeatable(r)) {
-			break
+		if !unsent {
+			sent++
+		}
+		if !unsent && !mayRepeat || len(queue) == 0 || sent == maxSent || tries == maxTries || r.Context().Err() != nil {
+			return answer, err
 		}
 		if answer != nil {
 			answer.Body.Close()
 		}
 	}
-	if err == nil && to.shared && answer.StatusCode == http.StatusSwitchingProtocols { // it bypasses guardedWriter
-		dropOriginHeaders(answer.Header)
-	}
-	return answer, err
 }
 
 // unsentHeader marks the answer of another node if the instance has got nothing of the call.
@@ -84,25 +101,26 @@ func isUnsent(err error) bool {
 		errors.Is(err, gobreaker.ErrTooManyRequests)
 }
 
-// errNoAnswer means that an instance stopped working before it answered.
-var errNoAnswer = errors.New("the instance has stopped working")
-
-// untilFailing returns a copy of a request that is given up if the health check of its instance fails. The caller
-// must call answered, which reports false if that has happened.
-func (g *gateway) untilFailing(r *http.Request, st *Status) (again *http.Request, answered func() bool) {
+// sendUntilFailing is send, but gives up if the instance fails its health check before it answers.
+func (g *gateway) sendUntilFailing(r *http.Request, st *Status) (*http.Response, error) {
 	ctx, cancel := context.WithCancel(r.Context())
-	var over atomic.Bool
 	waiting, end := context.WithCancel(ctx)
+	defer end()
+	var over atomic.Bool
 	timer := time.AfterFunc(slowAnswer, func() {
 		if g.s.awaitFailure(waiting, st) && over.CompareAndSwap(false, true) {
 			cancel()
 		}
 	})
-	return r.Clone(ctx), func() bool {
-		timer.Stop()
-		end()
-		return over.CompareAndSwap(false, true)
+	defer timer.Stop()
+	answer, err := g.send(r.WithContext(ctx), st)
+	if over.CompareAndSwap(false, true) {
+		return answer, err
 	}
+	if err == nil {
+		answer.Body.Close()
+	}
+	return nil, fmt.Errorf("call %s: the instance has stopped working: %w", st.Service, context.DeadlineExceeded)
 }
 
 // readBody returns a function that gives the body for each try, and whether it can give it after a try has used it.
