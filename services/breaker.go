@@ -8,7 +8,6 @@ import (
 	"net"
 	"net/http"
 	"sync"
-	"time"
 
 	"github.com/sony/gobreaker/v2"
 )
@@ -35,7 +34,7 @@ func (t innerTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	select {
 	case b.calls <- struct{}{}:
 	default:
-		t.g.s.checks.doubt(key, fmt.Sprintf("it has %d calls at once", maxCalls), time.Second)
+		t.g.s.checks.doubt(key, "")
 		return nil, fmt.Errorf("%w: it is busy", errNoInstance)
 	}
 	r.URL.Scheme, r.URL.Host = "http", i.Address
@@ -52,7 +51,7 @@ func (t innerTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	if answer == nil {
 		<-b.calls
 		if r.Context().Err() == nil {
-			t.g.s.checks.doubt(key, "", 0)
+			t.g.s.checks.doubt(key, "")
 		}
 		return nil, err
 	}
@@ -98,6 +97,14 @@ func (b *countedBody) Write(p []byte) (int, error) {
 	return w.Write(p)
 }
 
+// isFull reports whether an instance of this node has as many open calls as it may have.
+func (g *gateway) isFull(key string) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	b := g.breakers[key]
+	return b != nil && len(b.calls) == maxCalls
+}
+
 // breaker returns the circuit breaker of an instance.
 func (g *gateway) breaker(key string) *breaker {
 	g.mu.Lock()
@@ -117,7 +124,7 @@ func (g *gateway) breaker(key string) *breaker {
 			},
 			OnStateChange: func(key string, _, to gobreaker.State) {
 				if to == gobreaker.StateOpen {
-					g.s.checks.doubt(key, fmt.Sprintf("%d calls in a row failed", badCalls), barTime)
+					g.s.checks.doubt(key, fmt.Sprintf("%d calls in a row failed", badCalls))
 				}
 			},
 		})

@@ -96,7 +96,7 @@ func (c *checks) update(all map[string][]*Status) {
 // isMine reports whether this node checks an instance. The nodes share the work. The owner checks
 // as long as no other node finds that the instance works.
 func (c *checks) isMine(st *Status) bool {
-	if p := c.running[st.key]; p != nil && p.instance.Address == st.Address && time.Now().Before(p.barred) {
+	if p := c.running[st.key]; p != nil && p.instance.Address == st.Address && (time.Now().Before(p.barred) || c.s.gateway.isFull(st.key)) {
 		return true
 	}
 	if st.listed {
@@ -137,13 +137,13 @@ func (c *checks) run(ctx context.Context, key string, p *probe) {
 	recoveries := rate.NewLimiter(rate.Every(barTime), maxRecoveries)
 	for {
 		began := time.Now()
-		r := c.look(ctx, p)
+		r := c.look(ctx, key, p)
 		if ctx.Err() != nil {
 			return
 		}
 		if r.State == Passing && last.State != Passing && !recoveries.Allow() {
 			r = result{State: Quarantined, Reason: "its health changes too often"}
-			c.doubt(key, r.Reason, barTime)
+			c.doubt(key, r.Reason)
 		}
 		if r.State != Passing && r.State != last.State {
 			c.s.warn("instance "+string(r.State), "service", p.instance.Service, "address", p.instance.Address, "reason", r.Reason)
@@ -171,6 +171,7 @@ func (c *checks) run(ctx context.Context, key string, p *probe) {
 		select {
 		case <-timer.C:
 		case <-p.now:
+			time.Sleep(time.Until(began.Add(minInterval))) // each failed call asks for a check
 		case <-ctx.Done():
 		}
 		timer.Stop()
@@ -184,12 +185,15 @@ func (c *checks) publish(key string, value []byte) {
 }
 
 // look makes one check.
-func (c *checks) look(ctx context.Context, p *probe) result {
+func (c *checks) look(ctx context.Context, key string, p *probe) result {
 	c.mu.Lock()
 	renewed, barred, why := p.renewed, p.barred, p.why
 	c.mu.Unlock()
 	if time.Now().Before(barred) {
 		return result{State: Quarantined, Reason: why}
+	}
+	if c.s.gateway.isFull(key) {
+		return result{State: Quarantined, Reason: fmt.Sprintf("it has %d calls at once", maxCalls)}
 	}
 	check := p.instance.Check
 	if ttl := time.Duration(check.TTL); ttl != 0 {
@@ -261,9 +265,8 @@ func (p *probe) check() {
 	}
 }
 
-// doubt checks an instance at once, because a call has failed. With why, it first stays out of use for some
-// time.
-func (c *checks) doubt(key, why string, bar time.Duration) {
+// doubt checks an instance at once, because a call has failed. With why, it first stays out of use for barTime.
+func (c *checks) doubt(key, why string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	p := c.running[key]
@@ -277,7 +280,7 @@ func (c *checks) doubt(key, why string, bar time.Duration) {
 		return
 	}
 	if why != "" {
-		p.barred, p.why = time.Now().Add(bar), why
+		p.barred, p.why = time.Now().Add(barTime), why
 	}
 	p.check()
 }

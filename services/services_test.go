@@ -1,8 +1,10 @@
 package services
 
 import (
+	"context"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -101,14 +103,12 @@ func TestFailedCalls(t *testing.T) {
 // TestSlowProgram: a program that never answers holds a limited number of calls.
 func TestSlowProgram(t *testing.T) {
 	n := newMesh().node(t, "a")
-	release := make(chan struct{})
-	n.program("slow", `,"check":{"http":"/health"}`, func(_ http.ResponseWriter, r *http.Request) {
-		if r.URL.Path != "/health" {
-			<-release
-		}
-	})
+	held, release := context.WithCancel(t.Context())
+	defer release()
+	n.program("slow", `,"check":{"ttl":"1h"}`, func(_ http.ResponseWriter, _ *http.Request) { <-held.Done() })
+	n.gateway.direct.DialContext = new(net.Dialer).DialContext // a busy machine may need long for so many connections
 	n.await("slow=passing")
-	ended := make(chan int)
+	ended := make(chan int, maxCalls+1)
 	for range maxCalls + 1 {
 		go func() { ended <- n.get("GET", "/").StatusCode }()
 	}
@@ -116,7 +116,7 @@ func TestSlowProgram(t *testing.T) {
 		t.Errorf("one call too many: %d", code)
 	}
 	n.await("slow=quarantined")
-	close(release)
+	release()
 	for range maxCalls {
 		if code := <-ended; code != http.StatusOK {
 			t.Errorf("a call that waited: %d", code)
