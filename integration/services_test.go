@@ -194,6 +194,8 @@ func TestServices(t *testing.T) {
 		t.Errorf("%d of %d calls failed", failed.Load(), calls.Load())
 	}
 	t.Logf("%d calls", calls.Load())
+	eventually(t, "e1 finds e3", every(all[0], "e3", 5))
+	awaitMeasured(t, all...)
 	w.cut("e1", "e2")
 	w.cut("e1", "e3")
 	for host, n := range map[string]*node{"e1": all[0], "e3": all[1]} {
@@ -206,6 +208,26 @@ func TestServices(t *testing.T) {
 			return err
 		})
 		t.Logf("after a cut, %s leads only to its own side after %s (bar 15 s)", n.name, took)
+	}
+}
+
+// awaitMeasured waits until all nodes have links to one another, and have used them. Before that, a link has the long
+// timeout of a slow one.
+func awaitMeasured(t *testing.T, all ...*node) {
+	t.Helper()
+	for _, n := range all {
+		eventually(t, n.name+" has all links", func() error {
+			if links := n.mustStatus().Neighbors; len(links) != len(all)-1 {
+				return fmt.Errorf("%+v", links)
+			}
+			return nil
+		})
+	}
+	for round := range 3 {
+		for _, n := range all {
+			n.mustPut(n.name, fmt.Sprintln(round))
+			awaitEqual(t, all...)
+		}
 	}
 }
 
