@@ -189,6 +189,7 @@ type Status struct {
 
 	owner      storage.NodeID
 	key        string
+	version    uint64           // of its description; 0 if it is listed
 	confirmed  bool             // a node other than the owner finds that it works
 	doubted    time.Time        // since when it passes without a result that says so
 	lastFailed *atomic.Bool     // the last call from this node ended with an error

@@ -114,8 +114,9 @@ func (n *testNode) Set(t Topic, key string, value []byte) error {
 func (n *testNode) List(t Topic) (all []Fact) {
 	n.mesh.mu.Lock()
 	defer n.mesh.mu.Unlock()
+	topic := fmt.Sprint(t)
 	for id, f := range n.mesh.facts {
-		if strings.HasPrefix(id, fmt.Sprint(t)) && !n.mesh.lost[f.Owner] {
+		if strings.HasPrefix(id, topic) && !n.mesh.lost[f.Owner] {
 			all = append(all, f)
 		}
 	}

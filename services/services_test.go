@@ -199,28 +199,25 @@ func TestMoved(t *testing.T) {
 func TestTooManyInstances(t *testing.T) {
 	n := newMesh().node(t, "a")
 	for i := range maxOfClient {
-		ttl := "1h"
-		if i == 7 {
-			ttl = "1s"
-		}
-		n.register(fmt.Sprint("i", i), "127.0.0.1:9", `,"check":{"ttl":"`+ttl+`","interval":"200ms"}`)
+		n.register(fmt.Sprint("i", i), "127.0.0.1:9", `,"check":{"ttl":"1h","interval":"1h"}`)
 	}
 	add := func() error {
 		_, err := n.Register("127.0.0.1", "echo", "new", []byte(`{"address":":9","check":{"ttl":"1h"}}`))
 		return err
 	}
 	if err := add(); err == nil {
-		t.Error("one too many was accepted")
+		t.Fatal("one too many was accepted")
 	}
+	n.register("i7", "127.0.0.1:9", "") // nothing listens there
 	for index, ended := uint64(0), false; !ended; {
 		_, index = n.Describe(t.Context(), "", "echo", false, index, time.Minute)
-		n.view.mu.Lock()
+		n.view.refresh.Lock()
 		for _, st := range n.view.services["echo"] {
 			if st.ID == "i7" && st.State == Failing {
 				st.Since, ended = st.Since.Add(-deadTime), true
 			}
 		}
-		n.view.mu.Unlock()
+		n.view.refresh.Unlock()
 	}
 	if err := add(); err != nil {
 		t.Errorf("a failing instance does not give way: %v", err)

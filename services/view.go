@@ -109,7 +109,7 @@ func (s *Services) refresh() {
 			}
 		}
 		decoded[id] = i
-		st := &Status{Instance: *i, Node: s.cfg.Mesh.NameOf(f.Owner), State: Unknown, owner: f.Owner, key: f.Key}
+		st := &Status{Instance: *i, Node: s.cfg.Mesh.NameOf(f.Owner), State: Unknown, owner: f.Owner, key: f.Key, version: f.Version}
 		st.outside = s.outside("", f.Owner, i.Address)
 		st.judge(byKey[f.Key])
 		now[i.Service] = append(now[i.Service], st)
@@ -148,7 +148,7 @@ func (s *Services) publish(now map[string][]*Status) {
 			} else if st.Since.IsZero() {
 				st.Since = time.Now()
 			}
-			if before == nil || before.State != st.State || before.Reason != st.Reason || !equal(&before.Instance, &st.Instance) {
+			if before == nil || before.State != st.State || before.Reason != st.Reason || before.version != st.version || before.Weight != st.Weight {
 				changes = append(changes, st)
 			}
 		}
