@@ -82,7 +82,7 @@ func savePages(b *testing.B, url string) {
 	for b.Loop() {
 		<-next.C
 		begin := time.Now()
-		r, err := http.NewRequest(http.MethodPut, fmt.Sprintf("%s/-/api/v1/pages/%s-%d", url, b.Name(), len(times)), strings.NewReader(body))
+		r, err := http.NewRequest(http.MethodPut, fmt.Sprintf("%s/-/api/v1/pages/%s-%d", url, b.Name(), begin.UnixNano()), strings.NewReader(body))
 		if err != nil {
 			b.Fatal(err)
 		}
