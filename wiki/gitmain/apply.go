@@ -70,6 +70,9 @@ func (m *Main) reset() error {
 	if err := batch.Commit(table.Synced); err != nil {
 		return err
 	}
+	m.mu.Lock()
+	m.saves, m.pushed = m.saves+1, 0 // the new history may lack saves that the old one had
+	m.mu.Unlock()
 	return m.load()
 }
 
