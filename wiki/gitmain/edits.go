@@ -2,6 +2,7 @@ package gitmain
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -329,7 +330,10 @@ func (m *Main) saveRenamed(c *gitrepo.Change, e *edit, heads []storage.Hash) (sa
 	_, err = m.cfg.Pages.Save(m.ctx, page.Edit{
 		Name: name, Text: text, Base: heads, Author: author, Summary: strings.ToValidUTF8(summary[:min(len(summary), page.MaxSummary)], ""),
 	})
-	return err == nil, nil
+	if errors.As(err, new(*page.ConflictError)) || errors.As(err, new(*page.EditError)) {
+		return false, nil
+	}
+	return err == nil, err
 }
 
 // content stores the content of a file, until release is called. release may be nil.
