@@ -101,8 +101,10 @@ func TestNodeDiesUnnoticed(t *testing.T) {
 	for _, id := range []string{"1", "2", "3", "4"} {
 		dead.program(id, "", answer("dead"))
 	}
-	relayed.program("5", "", answer("alive"))
-	n.await("1=passing", "2=passing", "3=passing", "4=passing", "5=passing")
+	stopped := relayed.program("5", `,"check":{"ttl":"1h"}`, answer("stopped"))
+	stopped.Close()
+	relayed.program("6", "", answer("alive"))
+	n.await("1=passing", "2=passing", "3=passing", "4=passing", "5=passing", "6=passing")
 	dead.failDials.Store(1000)
 	relayed.failDials.Store(1)
 	for _, method := range []string{"GET", "POST"} {

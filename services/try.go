@@ -75,9 +75,12 @@ func (g *gateway) tryAll(r *http.Request, all []*Status) (*http.Response, error)
 			if answer.StatusCode != http.StatusBadGateway && answer.StatusCode != http.StatusServiceUnavailable {
 				return answer, nil
 			}
-		} else if st.owner != g.s.self && !second && (unsent || !errors.Is(err, context.DeadlineExceeded)) {
+		} else if st.owner != g.s.self && (unsent || !errors.Is(err, context.DeadlineExceeded)) {
+			siblings := slices.DeleteFunc(slices.Clone(queue), func(other *Status) bool { return other.owner != st.owner })
 			queue = slices.DeleteFunc(slices.Clone(queue), func(other *Status) bool { return other.owner == st.owner })
-			queue, unreached = append(queue, st), append(unreached, st)
+			if !second {
+				queue, unreached = slices.Concat(queue, []*Status{st}, siblings), append(unreached, st)
+			}
 		}
 		if !unsent {
 			sent++
