@@ -265,7 +265,7 @@ func (p *probe) check() {
 	}
 }
 
-// doubt checks an instance at once, because a call has failed. With why, it first stays out of use for barTime.
+// doubt checks an instance at once. With why, it first stays out of use for barTime.
 func (c *checks) doubt(key, why string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -32,7 +32,7 @@ const shareResult = 300
 
 // The limits of lists.
 const (
-	maxOnPages = 2000 // instances of all pages: each is checked
+	maxOnPages = 2000 // instances of all pages
 	maxOnPage  = 200  // instances of one page
 	// maxGossipEntries bounds the addresses that this node has from programs outside the mesh.
 	maxGossipEntries = 1000

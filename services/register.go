@@ -62,6 +62,9 @@ func (s *Services) register(from netip.Addr, i *Instance) error {
 		return errors.Join(err, s.remove(key))
 	}
 	s.refresh()
+	if old != nil {
+		s.checks.doubt(key, "") // a new version may work where the old one failed
+	}
 	return nil
 }
 
