@@ -103,13 +103,13 @@ func split(text string) (parts []string) {
 		switch {
 		case fence != "" && strings.HasPrefix(bare, fence) && strings.Trim(bare, fence[:1]) == "":
 			fence = ""
-			if line[0] != ' ' { // an indented block belongs to its list
+			if line[0] == bare[0] { // an indented block belongs to its list
 				part.WriteString(line)
 				end()
 				continue
 			}
 		case fence == "" && (strings.HasPrefix(bare, "```") || strings.HasPrefix(bare, "~~~")):
-			if line[0] != ' ' {
+			if line[0] == bare[0] {
 				end()
 			}
 			fence = bare[:len(bare)-len(strings.TrimLeft(bare, bare[:1]))]
