@@ -192,7 +192,9 @@ func TestBrowserDraft(t *testing.T) {
 	b.editor(n, "Page")
 	b.write("hour", "day")
 	b.editor(n, "Page")
-	b.click(`[data-restored] button`) // Discard draft
+	b.click(`[data-restored] button`)                                               // Discard draft
+	evaluate[bool](b, `(drafts.of("Page").then(() => window.stored = true), true)`) // it follows the deletion
+	b.await(`window.stored === true`)
 	if got := b.editor(n, "Page"); got != "an hour of hard work\n\ntwo\n\nby somebody else\n" {
 		t.Errorf("after the draft was discarded the editor holds %q", got)
 	}

@@ -58,10 +58,10 @@ func (n *node) tip() (string, error) {
 	return hash, err
 }
 
-// voting waits until a number of nodes vote about git.
+// voting waits until a number of nodes vote about git. A link cost that was measured under load stays for a minute.
 func voting(t testing.TB, n *node, voters int) time.Duration {
 	t.Helper()
-	return eventually(t, fmt.Sprintf("%d voters", voters), func() error {
+	return within(t, 3*patience, fmt.Sprintf("%d voters", voters), func() error {
 		var s struct {
 			Leader string
 			Voters []string
@@ -225,8 +225,8 @@ func TestMainInPartition(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i := range 100 {
-		<-time.After(100 * time.Millisecond) // the pace of people
-		for k, n := range []*node{few[i%2], most[i%3]} {
+		<-time.After(100 * time.Millisecond)                // the pace of people
+		for k, n := range []*node{few[i%2], most[i%20%3]} { // one node for each page, so that nothing conflicts
 			page, text := fmt.Sprintf("Side%d-%d", k, i%20), fmt.Sprintf("text %d\n", i)
 			n.mustPut(page, text)
 			texts[page] = text

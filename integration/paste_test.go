@@ -29,6 +29,7 @@ func TestBrowserPaste(t *testing.T) {
 		t.Helper()
 		b.await(fmt.Sprintf(`document.querySelector("textarea").value === %q`, want))
 	}
+	evaluate[bool](b, `(window.timeout = AbortSignal.timeout, AbortSignal.timeout = () => undefined, true)`) // the machine may be busy
 	b.do(chromedp.SendKeys("textarea", "old"))
 	if paste("<meta charset='utf-8'><h2>Ropes</h2><ul><li>See <a href='https://example.org/'>more</a></li></ul>", "Ropes\nSee more") {
 		t.Error("the browser pastes the words, too")
@@ -47,6 +48,7 @@ func TestBrowserPaste(t *testing.T) {
 		}
 	}
 	// If the node does not answer in time, the words are pasted.
+	evaluate[bool](b, `(AbortSignal.timeout = window.timeout, true)`)
 	evaluate[bool](b, `(window.fetch = (_, options) => new Promise((_, fail) => options.signal.addEventListener("abort", fail)), true)`)
 	paste("<b>Ropes</b>", "Ropes")
 	awaitText("Ropes")

@@ -106,9 +106,9 @@ func recoverTooEarly(t *testing.T, alone bool) {
 func TestMainAfterMistakes(t *testing.T) {
 	for name, mistake := range map[string]struct {
 		nodes int
-		make  func(all []*node, save func(on *node))
+		make  func(t *testing.T, all []*node, save func(on *node))
 	}{
-		"two recoveries": {3, func(all []*node, save func(*node)) {
+		"two recoveries": {3, func(t *testing.T, all []*node, save func(*node)) {
 			all[2].kill()
 			for range 3 {
 				save(all[0])
@@ -123,7 +123,7 @@ func TestMainAfterMistakes(t *testing.T) {
 			all[0].start().awaitReady()
 			all[1].start().awaitReady()
 		}},
-		"old backup of a voter": {3, func(all []*node, save func(*node)) {
+		"old backup of a voter": {3, func(t *testing.T, all []*node, save func(*node)) {
 			all[2].kill()
 			back := keep(t, all[2])
 			all[2].start().awaitReady()
@@ -141,7 +141,7 @@ func TestMainAfterMistakes(t *testing.T) {
 			}
 			all[0].start().awaitReady()
 		}},
-		"old backup of the only voter": {2, func(all []*node, save func(*node)) {
+		"old backup of the only voter": {2, func(t *testing.T, all []*node, save func(*node)) {
 			all[0].kill()
 			back := keep(t, all[0])
 			all[0].start().awaitReady()
@@ -152,7 +152,7 @@ func TestMainAfterMistakes(t *testing.T) {
 			back()
 			all[0].start().awaitReady()
 		}},
-		"no votes on the only node": {1, func(all []*node, save func(*node)) {
+		"no votes on the only node": {1, func(t *testing.T, all []*node, save func(*node)) {
 			all[0].kill()
 			if err := errors.Join(os.RemoveAll(filepath.Join(all[0].dir, "quorum")), os.RemoveAll(filepath.Join(all[0].dir, "git"))); err != nil {
 				t.Fatal(err)
@@ -175,7 +175,7 @@ func TestMainAfterMistakes(t *testing.T) {
 				sameMain(t, patience, map[string]string{page: texts[page]}, on)
 			}
 			save(all[0])
-			mistake.make(all, save)
+			mistake.make(t, all, save)
 			for _, n := range all {
 				save(n)
 			}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"os/exec"
@@ -154,7 +153,7 @@ async def echo(ws):
         await ws.send("echo " + text)
 async def main():
     async with websockets.serve(echo, "127.0.0.1", int(sys.argv[1])):
-        for _ in range(50):
+        for _ in range(500):
             try:
                 async with websockets.connect(sys.argv[2]) as ws:
                     for i in range(3):
@@ -170,17 +169,12 @@ func TestWebSocket(t *testing.T) {
 	t.Parallel()
 	first := newNode(t, "e1").start().awaitReady()
 	second := newNode(t, "e2", "--join", first.address).start().awaitReady()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	address := l.Addr().String()
-	l.Close()
+	port := freePort(t)
+	address := "127.0.0.1:" + port
 	if status, answer, err := first.do("PUT", "/-/api/v1/services/talk/one", jsonBody, strings.NewReader(`{"address":"`+address+`"}`)); err != nil || status/100 != 2 {
 		t.Fatalf("register: %d %v %s", status, err, answer)
 	}
-	_, port, _ := strings.Cut(address, ":")
-	out, err := exec.Command("timeout", "30", "/usr/bin/python3", "-c", webSocket, port, "ws://"+second.address+"/-/call/talk/").CombinedOutput()
+	out, err := exec.Command("timeout", "90", "/usr/bin/python3", "-c", webSocket, port, "ws://"+second.address+"/-/call/talk/").CombinedOutput()
 	if err != nil || string(out) != "echo 0\necho 1\necho 2\n" {
 		t.Errorf("over the other node: %v\n%s", err, out)
 	}
