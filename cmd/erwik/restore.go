@@ -72,8 +72,7 @@ func afterRestore(b storage.Backup, data string, asNew bool) string {
 	switch {
 	case asNew:
 		return "To join the wiki again:   " + serve + " --name NAME --join HOST:PORT --token TOKEN\n" +
-			"As a wiki of its own:     " + serve + " --name NAME\n" +
-			"For git, also run there:  erwik network recover --data " + quoted(data) + "\n"
+			"As a wiki of its own:     " + serve + " --name NAME\n"
 	case b.Members > 1:
 		return "Start the node:  " + serve + " --name " + quoted(b.Name) + "\n" +
 			"The old node must never run again. Later saves come back from the other nodes.\n" +
