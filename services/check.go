@@ -134,6 +134,7 @@ func (c *checks) start(st *Status) {
 // run checks an instance at regular intervals. It publishes what has changed.
 func (c *checks) run(ctx context.Context, key string, p *probe) {
 	var last result
+	pace := rate.NewLimiter(rate.Every(minInterval), 1) // each failed call asks for a check
 	recoveries := rate.NewLimiter(rate.Every(barTime), maxRecoveries)
 	for {
 		began := time.Now()
@@ -171,7 +172,7 @@ func (c *checks) run(ctx context.Context, key string, p *probe) {
 		select {
 		case <-timer.C:
 		case <-p.now:
-			time.Sleep(time.Until(began.Add(minInterval))) // each failed call asks for a check
+			pace.Wait(ctx) // it fails only when ctx ends
 		case <-ctx.Done():
 		}
 		timer.Stop()

@@ -55,7 +55,11 @@ func (g *gateway) tryAll(r *http.Request, all []*Status) (*http.Response, error)
 		queue = queue[1:]
 		second := slices.Contains(unreached, st)
 		if second {
-			time.Sleep(rerouteTime)
+			select {
+			case <-time.After(rerouteTime):
+			case <-r.Context().Done():
+				return nil, r.Context().Err()
+			}
 		}
 		again := r.Clone(r.Context())
 		again.Body = body()
