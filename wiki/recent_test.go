@@ -44,7 +44,7 @@ func TestRecentImport(t *testing.T) {
 		if strings.Contains(answer.Body.String(), "Notes/Page 1<") || strings.Contains(answer.Body.String(), "Older changes") {
 			t.Error("the page lists all of the import")
 		}
-		if strings.Contains(answer.Body.String(), "2014") {
+		if regexp.MustCompile(`\b2014\b`).Match(answer.Body.Bytes()) { // not within a hash
 			t.Error("the import is shown among the changes of 2014")
 		}
 	}
