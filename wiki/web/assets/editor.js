@@ -211,11 +211,14 @@
     }
 
     // cancel discards the draft. The next page offers to bring it back.
-    function cancel() {
+    async function cancel(click) {
+      const to = click.currentTarget.href;
+      click.preventDefault(); // leaving at once could abort the deletion
       try {
         if (text.value !== opened.text) sessionStorage.setItem("erwik cancelled", JSON.stringify(current()));
       } catch (_) { /* it is too long */ }
-      forget();
+      await forget();
+      location.assign(to);
     }
 
     // changed shows the author that somebody else has saved the page.
