@@ -68,9 +68,9 @@ func (c *checks) update(all map[string][]*Status) {
 		}
 	}
 	wanted := append(own, others...)
-	if len(wanted) > maxChecks {
-		c.s.warn("too many health checks", "wanted", len(wanted), "limit", maxChecks)
-		wanted = wanted[:maxChecks]
+	if len(wanted) > maxProbes {
+		c.s.warn("too many health checks", "wanted", len(wanted), "limit", maxProbes)
+		wanted = wanted[:maxProbes]
 	}
 	mine := make(map[string]bool)
 	for _, st := range wanted {

@@ -182,8 +182,8 @@ func TestManyChecks(t *testing.T) {
 	}
 	n.refresh()
 	n.register("one", "127.0.0.1:9", "")
-	if got := n.checks.running; len(got) != maxChecks || got[keyOf(n.self, "echo", "one")] == nil {
-		t.Errorf("%d checks, want %d with that of the registered instance", len(got), maxChecks)
+	if got := n.checks.running; len(got) != maxProbes || got[keyOf(n.self, "echo", "one")] == nil {
+		t.Errorf("%d checks, want %d with that of the registered instance", len(got), maxProbes)
 	}
 }
 

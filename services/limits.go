@@ -12,12 +12,12 @@ const (
 	minTTL         = time.Second
 )
 
-// The limits of the registry. The replicated map holds 4,096 entries of a node. So maxOwn, maxChecks and
+// The limits of the registry. The replicated map holds 4,096 entries of a node. So maxOwn, maxProbes and
 // maxGossipEntries together must leave room for other kinds, and for deleted entries.
 const (
 	maxOwn      = 1000        // instances that registered at a node
 	maxOfClient = 500         // of these, from one client
-	maxChecks   = 1500        // instances that a node checks
+	maxProbes   = 1500        // instances that a node checks
 	deadTime    = time.Minute // after which a failing instance gives way to a new one
 )
 
