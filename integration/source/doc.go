@@ -1,3 +1,3 @@
-// Package source checks the source of erwik: its imports, package comments, sizes, words,
+// Package source checks the source of erwik: its imports, package comments, sizes,
 // and the table of limits in docs/OPERATING.md. It has only tests.
 package source
