@@ -158,7 +158,7 @@ func TestOddNames(t *testing.T) {
 func TestRefusedNames(t *testing.T) {
 	w := newWorld(t, nil)
 	for _, path := range []string{"/..", "/a/../b", "/../../x", "/.git/config", "/a//b", "//example.org", "/a%00b", "/a%0Ab", "/%2e%2e/x", "/%20a",
-		"/x.git", "/system", "/system/x", "/registry/x", "/_x", "/%ff", "/" + strings.Repeat("x", 201), "/a%2F%2Fb", "/..%2f..%2fx", "/-%2F..%2Fx%00"} {
+		"/x.git", "/system", "/system/x", "/%ff", "/" + strings.Repeat("x", 201), "/a%2F%2Fb", "/..%2f..%2fx", "/-%2F..%2Fx%00"} {
 		for _, method := range []string{"GET", "POST"} {
 			answer := w.do(method, path, "text=x&action=save", "Content-Type", "application/x-www-form-urlencoded")
 			if answer.Code != 400 && !(strings.HasPrefix(path, "/-") && answer.Code == 404) {

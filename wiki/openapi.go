@@ -41,16 +41,18 @@ func describe(version string, table []row) object {
 			paths[path] = route
 		}
 		var parameters []object
+		example := path
 		for _, found := range parameter.FindAllStringSubmatch(row.Path, -1) {
 			schema := object{"type": "string"}
 			if strings.Trim(found[2], "abcdefghijklmnopqrstuvwxyz_|") == "" && found[2] != "" {
-				schema["enum"] = strings.Split(found[2], "|")
+				values := strings.Split(found[2], "|")
+				schema["enum"], example = values, strings.Replace(example, "{"+found[1]+"}", values[0], 1)
 			}
 			parameters = append(parameters, object{"name": found[1], "in": "path", "required": true, "schema": schema})
 		}
 		for method := range row.Methods {
 			answers := object{"2XX": object{"description": "It worked."}, "default": object{"description": "A page with the reason."}}
-			if server.IsForPrograms(path) || strings.HasPrefix(path, server.FilesPath) {
+			if server.IsForPrograms(example) || strings.HasPrefix(path, server.FilesPath) {
 				answers["default"] = object{"$ref": "#/components/responses/Problem"}
 			}
 			operation := object{"summary": row.Summary, "responses": answers}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"path/filepath"
 	"strings"
@@ -71,6 +72,7 @@ func (n *node) gitFindings() (all []finding) {
 	for where, err := range n.main.MirrorErrors() {
 		all = append(all, finding{levelAct, "git", "the mirror " + where + " gets no changes: " + err.Error(), "check its address, name and password in --mirror"})
 	}
+	all = append(all, n.omittedFindings()...)
 	s := n.gitStatus()
 	switch {
 	case s.Problem != "":
@@ -80,6 +82,30 @@ func (n *node) gitFindings() (all []finding) {
 			"start them again. If they are lost for good, run  erwik network recover"})
 	}
 	return all
+}
+
+// maxOmitted bounds the names that omittedFindings lists.
+const maxOmitted = 50
+
+// omittedFindings lists the pages and files that clones lack.
+func (n *node) omittedFindings() []finding {
+	var names []string
+	total := 0
+	err := n.main.Omitted(func(name string) {
+		if total++; total <= maxOmitted {
+			names = append(names, name)
+		}
+	})
+	switch {
+	case err != nil:
+		return []finding{{levelAct, "git", "list the pages that clones lack: " + err.Error(), "check the disk"}}
+	case total == 0:
+		return nil
+	case total > maxOmitted:
+		names = append(names, fmt.Sprintf("and %d more", total-maxOmitted))
+	}
+	return []finding{{levelNote, "git", "clones and mirrors lack these pages and files because of their names: " + strings.Join(names, ", "),
+		"to have them in git, move them out of _*, registry and register; exports and backups include them"}}
 }
 
 func (a *app) networkRecover() *cobra.Command {

@@ -90,6 +90,7 @@ func (a *app) importHistory(c *cobra.Command, path, data string, e *editFlags, f
 	fmt.Fprint(a.stderr, describe(&report, files), files.exceptions())
 	done, err := a.stream(c.Context(), key, report.Revisions, func(send func(*importLine) error) error {
 		return plan.Each(func(r gitsource.Revision) error {
+			files.remapped.add(string(r.Name))
 			line := importLine{
 				Path: string(r.Name), Text: string(r.Text), Deleted: r.Delete, Author: r.Author, Time: r.Time,
 				Summary: r.Summary, Source: r.Source, Parents: &r.Parents,
@@ -105,6 +106,9 @@ func (a *app) importHistory(c *cobra.Command, path, data string, e *editFlags, f
 	}
 	uploaded, err := a.importFiles(c.Context(), files, key, e)
 	if err != nil {
+		return err
+	}
+	if err := a.warnCollisions(c.Context(), files.remapped); err != nil {
 		return err
 	}
 	done.Files, done.Skipped = uploaded.Files, done.Skipped+uploaded.Skipped

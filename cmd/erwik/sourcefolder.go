@@ -26,6 +26,7 @@ type sourceFolder struct {
 	files     []source                                            // attachments
 	refused   []*refusal                                          // neither pages nor attachments
 	renamed   leftOut
+	remapped  remapped
 	hidden    leftOut
 	temporary leftOut // copies that editors and systems make
 	links     leftOut // links and special files
@@ -34,7 +35,7 @@ type sourceFolder struct {
 
 func newSourceFolder(open func(file string) (io.ReadSeekCloser, int64, error)) *sourceFolder {
 	return &sourceFolder{
-		open: open, renamed: leftOut{Reason: "renamed"}, hidden: leftOut{Reason: "hidden"},
+		open: open, remapped: remapped{}, renamed: leftOut{Reason: "renamed"}, hidden: leftOut{Reason: "hidden"},
 		temporary: leftOut{Reason: "temporary file"}, links: leftOut{Reason: "link or special file"},
 		web: website{layout: leftOut{Reason: "layout of web pages"}},
 	}
@@ -71,6 +72,7 @@ func (f *sourceFolder) add(path string) {
 	}
 	if same, err := page.ParseName(written); err != nil || string(same) != name {
 		f.renamed.add(path + " to " + name)
+		f.remapped.add(name)
 	}
 	*list = append(*list, source{name, path})
 }

@@ -9,11 +9,14 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"strings"
 	"time"
 
 	"github.com/schollz/progressbar/v3"
 	"github.com/spf13/cobra"
+
+	"github.com/erwik/erwik/wiki/page"
 )
 
 func (a *app) importCommand() *cobra.Command {
@@ -95,8 +98,41 @@ func (a *app) importFolder(c *cobra.Command, path, data string, e *editFlags, dr
 	if err != nil {
 		return err
 	}
+	if err := a.warnCollisions(c.Context(), f.remapped); err != nil {
+		return err
+	}
 	done.Files, done.Skipped, done.Failed = files.Files, done.Skipped+files.Skipped, done.Failed+files.Failed+len(f.refused)
 	return a.reportImport(done, "page")
+}
+
+// remapped is the set of original names that an import puts below page.ImportedFolder.
+type remapped map[string]bool
+
+// add notes the name that a file gets in the wiki.
+func (r remapped) add(name string) {
+	if original, ok := strings.CutPrefix(name, page.ImportedFolder); ok && strings.HasPrefix(original, "_") {
+		r[original] = true
+	}
+}
+
+// warnCollisions names the pages and files that the wiki has under both their original and their remapped name.
+func (a *app) warnCollisions(ctx context.Context, names remapped) error {
+	if len(names) == 0 {
+		return nil
+	}
+	type item struct {
+		Path string `json:"path"`
+	}
+	warn := func(i item, _ json.RawMessage) error {
+		if names[i.Path] {
+			fmt.Fprintf(a.stderr, "erwik: the wiki already has %q; it is unchanged, and the imported one is %q\n", i.Path, page.ImportedFolder+i.Path)
+		}
+		return nil
+	}
+	return errors.Join(
+		eachItem(ctx, a, "pages", url.Values{"prefix": {"_"}, "order": {"name"}}, warn),
+		eachItem(ctx, a, "files", url.Values{"prefix": {"_"}}, warn),
+	)
 }
 
 // tally is the result of an import.

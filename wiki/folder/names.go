@@ -39,10 +39,18 @@ func newNames(prefix page.Name) names {
 func (n names) path(file string) (string, error) {
 	if page.IsPageFile(file) {
 		name, err := page.NameOfFile(n.disk + file)
-		return name.Path(), err
+		return n.belowPrefix(name.Path()), err
 	}
 	name, err := page.FileNameOfDisk(n.disk + file)
-	return name.Path(), err
+	return n.belowPrefix(name.Path()), err
+}
+
+// belowPrefix undoes the mapping to page.ImportedFolder if the prefix caused it.
+func (n names) belowPrefix(git string) string {
+	if strings.HasPrefix(n.prefix, "_") {
+		return strings.TrimPrefix(git, page.ImportedFolder)
+	}
+	return git
 }
 
 // file returns where the page or file at a git path lies in the folder. Its name stays as

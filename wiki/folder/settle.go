@@ -112,6 +112,9 @@ func (f *Folder) compare(ctx context.Context, root *os.Root, git string) (c *com
 		if ignored(file) {
 			return nil, unfit("the folder leaves out files with such a name; rename it in the wiki")
 		}
+		if other, err := f.names.path(file); err == nil && other != git {
+			return nil, unfit("the file of this name belongs to %s; rename it in the wiki", other)
+		}
 		if err := f.sameFile(git, file); err != nil {
 			return nil, err
 		}

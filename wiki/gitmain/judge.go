@@ -97,7 +97,7 @@ func betterName(file string) string {
 		return ""
 	}
 	name, err := page.NameOfFile(file)
-	if err != nil || name.File() == file {
+	if err != nil || name.File() == file || isOmitted(name.Path()) {
 		return ""
 	}
 	if norm.NFC.String(file) == name.File() {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"path"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -213,8 +214,8 @@ func (m *Main) committed(all []storage.Committed) {
 				}
 			}
 		case c.Kind == storage.KindPush:
-			tip, err := storage.ParseHash(c.Path[len(format.PushPath(storage.Hash{}))-40:])
-			if err == nil && !c.Hidden {
+			tip, err := storage.ParseHash(path.Base(c.Path)) // watchers get invalid commits, too
+			if err == nil && !c.Hidden && c.Path == format.PushPath(tip) {
 				m.requests = append(m.requests[max(len(m.requests)-maxRequests+1, 0):], request{format.Push{Tip: tip, Pack: c.Hash}, m.cfg.Clock()})
 				urgent = true
 			}

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/page"
 )
 
 const (
@@ -75,11 +74,6 @@ func describe(edits []storage.Revision) (author storage.Ident, message string) {
 		message += "\nCo-authored-by: " + name
 	}
 	return author, message
-}
-
-func shown(path string) string {
-	name, _ := page.ShownPath(path)
-	return strings.TrimPrefix(name, page.FilesFolder)
 }
 
 // summary returns one line about an edit.

@@ -33,25 +33,6 @@ type treeChange struct {
 	conflicts map[string][]string // git path → lines of conflictsPath; changed paths only
 }
 
-// gitPath returns the path of a page or file on main. It is the one in an export.
-func gitPath(path string) (string, bool) {
-	if name, ok := page.NameOfPath(path); ok {
-		return name.File(), true
-	}
-	name, ok := page.FileOfPath(path)
-	return name.Disk(), ok
-}
-
-// wikiPath is the inverse of gitPath. It reports false for files that only git has.
-func wikiPath(file string) (path string, isPage, ok bool) {
-	if page.IsPageFile(file) {
-		name, err := page.NameOfFile(file)
-		return name.Path(), true, err == nil && name.File() == file
-	}
-	name, err := page.FileNameOfDisk(file)
-	return name.Path(), false, err == nil && name.Disk() == file
-}
-
 func headsKey(path string) []byte { return append([]byte{'H'}, path...) }
 
 func (m *Main) headsOf(path string) ([]storage.Head, error) {

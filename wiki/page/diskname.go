@@ -13,7 +13,7 @@ import (
 )
 
 // File returns the name of the file that an export writes for the page, with
-// "/" between folders. It is the inverse of [NameOfFile].
+// "/" between folders. It is the inverse of [NameOfFile], but see [ImportedFolder].
 func (n Name) File() string { return mapSegments(n.Path(), toDisk) }
 
 // pageEndings are the endings of Markdown files, in upper or lower case.
@@ -47,8 +47,8 @@ func NameOfFile(file string) (Name, error) {
 	return ParseName(imported(strings.TrimSuffix(file, storage.PageSuffix)))
 }
 
-// ImportedFolder takes the files and folders whose names begin with "_", because no name
-// in the wiki may begin so. Links to _attachments/x.png find them there.
+// ImportedFolder takes the top-level files and folders whose names begin with "_". Repeated imports
+// and synced folders rely on this mapping. Links to _attachments/x.png find them there.
 const ImportedFolder = "Imported/"
 
 func imported(name string) string {
@@ -59,7 +59,7 @@ func imported(name string) string {
 }
 
 // Disk returns the name under which an export writes the file, with "/" between
-// folders. It is the inverse of [FileNameOfDisk].
+// folders. It is the inverse of [FileNameOfDisk], but see [ImportedFolder].
 func (n FileName) Disk() string { return mapSegments(string(n), toDisk) }
 
 // FileNameOfDisk returns the name of the file that a file of an imported folder

@@ -45,7 +45,7 @@ func TestExportIsNoRepository(t *testing.T) {
 }
 
 func FuzzDisk(f *testing.F) {
-	for _, seed := range []string{"a?", "a%3F", "a%253F?", "%2Egit", ".x", "-%41", "nul", "\u200d\u200d.git", "x~1%25.", "%25%25%3F%3F"} {
+	for _, seed := range []string{"a?", "_a?", "a%3F", "a%253F?", "%2Egit", ".x", "-%41", "nul", "\u200d\u200d.git", "x~1%25.", "%25%25%3F%3F"} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, raw string) {
@@ -54,6 +54,11 @@ func FuzzDisk(f *testing.F) {
 			return
 		}
 		disk := name.Disk()
+		if strings.HasPrefix(string(name), "_") {
+			if name, err = page.ParseFileName(page.ImportedFolder + string(name)); err != nil {
+				return // too long
+			}
+		}
 		if back, err := page.FileNameOfDisk(disk); err != nil || back != name {
 			t.Fatalf("%q on disk is %q, which comes back as %q (%v)", name, disk, back, err)
 		}

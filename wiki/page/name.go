@@ -100,13 +100,14 @@ func refuseSegment(s string) (why, do string) {
 	return "", ""
 }
 
-// reserved reports whether no name may begin with this segment.
+// reserved reports whether no name may begin with this segment. The list must never grow: that
+// would hide stored pages. New routes go below /-/.
 func reserved(first string) bool {
 	switch first {
-	case "-", "system", "registry", "register", "robots.txt", "sitemap.xml", "wiki.git":
+	case "-", "system", "robots.txt", "sitemap.xml", "wiki.git":
 		return true
 	}
-	return strings.HasPrefix(first, "favicon.") || strings.HasPrefix(first, "_")
+	return strings.HasPrefix(first, "favicon.")
 }
 
 // isControl reports whether r steers the display instead of being shown:

@@ -23,8 +23,8 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// format is the number of the index's format. Change it with the fields or the words.
-const format = "5"
+// format is the number of the index's format. Change it with the fields, the words or the set of valid names.
+const format = "6"
 
 const (
 	// batchPages is how many pages are indexed together.

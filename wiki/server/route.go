@@ -106,7 +106,7 @@ func ToBarePath(w http.ResponseWriter, r *http.Request) {
 // taken, programs are refused before their body is read.
 func (s *Server) serve(w *recorder, r *http.Request, route Route, run Action) error {
 	if r.Method != http.MethodGet && r.Method != http.MethodHead {
-		program := r.Method != http.MethodPost || IsForPrograms(route.Path) // forms are read first, so that the answer can show their text
+		program := r.Method != http.MethodPost || IsForPrograms(r.URL.Path) // forms are read first, so that the answer can show their text
 		if program && s.Limits.Saves.Full() {
 			return s.Limits.Saves.Refuse(limit.ErrBusy)
 		}
@@ -147,7 +147,11 @@ func routeLabel(route string) string {
 
 // IsForPrograms reports whether an address is only for programs.
 func IsForPrograms(path string) bool {
-	return strings.HasPrefix(path, APIPrefix) || strings.HasPrefix(path, "/registry/") || strings.HasPrefix(path, "/register/")
+	switch path { // the gossip interface; its neighbors are pages
+	case "/registry/list", "/registry/get_ip", "/registry/perform_update", "/registry/register_instance", "/registry/register_all", "/register/register_instance":
+		return true
+	}
+	return strings.HasPrefix(path, APIPrefix)
 }
 
 // fail answers with an error, as a problem for programs and a page for people.
