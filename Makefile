@@ -4,9 +4,14 @@ GO ?= go
 DOCKER ?= docker
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unknown)
 LDFLAGS := -s -w -X main.version=$(VERSION)
+BUILDFLAGS ?= -trimpath
 DATA ?= data
+# Only the race detector needs cgo; every other variant would compile all dependencies again.
+export CGO_ENABLED := 0
+# The seed of the property tests; 0 picks a random one.
+export RAPID_SEED ?= 1
 # What the tests run, and the Debian package that has it.
-TOOLS := git:git ip:iproute2 tc:iproute2 nft:nftables pgrep:procps unshare:util-linux nsenter:util-linux \
+TOOLS := gcc:build-essential git:git ip:iproute2 tc:iproute2 nft:nftables pgrep:procps unshare:util-linux nsenter:util-linux \
 	chromium:chromium dockerd:docker.io docker:docker.io iptables:iptables docker-compose:docker-compose syncthing:syncthing \
 	curl:curl dig:dnsutils kdig:knot-dnsutils dnsperf:dnsperf wrk:wrk knotd:knot node:nodejs npm:npm
 # Where the tests find the npm package wiki, which is Federated Wiki.
@@ -17,19 +22,28 @@ PACKAGES := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/erwik-tests
 DECODERS := events:FuzzEvent events:FuzzRecord cluster/replicated:FuzzEntry cluster/mesh:FuzzFrame cluster:FuzzRecords \
 	storage/format:FuzzParseEntry wiki/page:FuzzName wiki/gitsource:FuzzBundle wiki/githttp:FuzzRequest services:FuzzDNS
 
-# The packages whose tests need neither root nor a network, and the tests that repeat
-# something many times.
+# The packages whose tests need neither root nor a network.
 UNITS = $$($(GO) list ./... | grep -v /integration$$)
-SLOW := Test(IdleSlowLink|FileOverSlowLink|LongPageOverSlowLink|SlowLink|Traffic|Containers)$$
-VOLUME := Test(Seeds|CostOfBlame|RecentImport|ManyLongVersions|InterruptedImport|PlantedBugs|Corruption|CrashSeeds|CrashInRepair|Partitions|RandomTexts|HostileTexts|ManySavers)$$
+# Those of them that `make race` runs: not the commands, nor the large suites of code without goroutines.
+RACY ?= $$($(GO) list ./... | grep -vE '/(cmd/|integration|cluster/mesh$$|wiki/(markdown|merge|fromhtml)$$)')
+# Tests that repeat something many times.
+VOLUME := Test(Seeds|CostOfBlame|RecentImport|ManyLongVersions|InterruptedImport|Corruption|CrashSeeds|CrashInRepair|Partitions|RandomTexts|HostileTexts|ManySavers)$$
+# Tests that call timing.Target.
+TIMED := ^Test(Ban|Fifty|FileOverSlowLink|FrozenProgram|Gossip|HardTexts|Hostile|Introduction|LargeBlockIsRefusedAtOnce|ManyServices|Services|SlowLink)$$
+TAGS := nightly,compat
 
-.PHONY: help build image release film run check test test-most test-rest test-deps race sim mutants bench fuzz fuzz-decoders nightly nightly-mesh nightly-disk nightly-idle lint cover clean
+# STAGE is `go test` with one line per package, the output of failed tests and a count. All events go to bin/tests.
+STAGE = @mkdir -p bin/tests && echo '== $@' && $(GO) tool gotestsum --format pkgname --format-icons text --format-hide-empty-pkg \
+	--jsonfile bin/tests/$@.json --raw-command -- env $(STAGE_ENV) $(GO) test -json -count=1 -timeout 30m
+
+.PHONY: help build image release film run check test test-units test-integration test-most test-rest test-deps race compat \
+	sim mutants bench bench-timing fuzz fuzz-decoders nightly nightly-mesh nightly-disk nightly-idle lint cover clean
 
 help: ## print the targets
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  make %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 build: ## build the static binary bin/erwik
-	CGO_ENABLED=0 $(GO) build -trimpath -ldflags '$(LDFLAGS)' -o bin/erwik ./cmd/erwik
+	$(GO) build $(BUILDFLAGS) -ldflags '$(LDFLAGS)' -o bin/erwik ./cmd/erwik
 
 image: build .env ## build the container image erwik (Docker); then: docker-compose up
 	@mkdir -p bin/image/data && cp bin/erwik bin/image/
@@ -42,7 +56,7 @@ release: ## build binaries for Linux, macOS and Windows in bin/release, with che
 	@rm -rf bin/release && mkdir -p bin/release
 	@for os in linux darwin windows; do for arch in amd64 arm64; do \
 	  file=erwik-$$os-$$arch; [ $$os = windows ] && file=$$file.exe; echo "bin/release/$$file"; \
-	  GOOS=$$os GOARCH=$$arch CGO_ENABLED=0 $(GO) build -trimpath -ldflags '$(LDFLAGS)' -o bin/release/$$file ./cmd/erwik || exit 1; \
+	  GOOS=$$os GOARCH=$$arch $(GO) build -trimpath -ldflags '$(LDFLAGS)' -o bin/release/$$file ./cmd/erwik || exit 1; \
 	done; done
 	@cd bin/release && sha256sum erwik-* >SHA256SUMS
 
@@ -62,44 +76,58 @@ test-deps: ## install what the tests need (Debian, as root)
 	@[ -d $(PACKAGES)/node_modules/wiki ] || npm install --no-audit --no-fund --prefix $(PACKAGES) wiki@0.40.2
 	@[ "$$(id -u)" = 0 ] || { echo "The tests in network namespaces and containers need root: sudo make test" >&2; exit 1; }
 
-test: test-deps lint build ## run every test, verbosely, then the race detector and the fuzzers; nothing is skipped
-	@set -o pipefail; $(MAKE) -j2 test-most test-rest 2>&1 | tee bin/test.log || { \
-	  echo; echo "These failed, each with the lines before it:"; \
-	  grep -aE -B 15 '^ *--- FAIL|^panic: |DATA RACE|^FAIL.*\[' bin/test.log | cut -c1-500 | tail -n 200; exit 1; }
+test: test-deps ## run lint, unit tests, the race detector and integration tests, one after the other
+	@rm -rf bin/tests
+	@$(MAKE) -j1 --no-print-directory lint build BUILDFLAGS=
+	@$(MAKE) -j1 --no-print-directory --keep-going test-units race test-integration; status=$$?; \
+	  echo '== slowest tests'; cat bin/tests/*.json | $(GO) tool gotestsum tool slowest --num 10; \
+	  count() { cat bin/tests/*.json | grep -c "\"Action\":\"$$1\".*\"Test\":"; }; \
+	  echo "== $$(count pass) passed, $$(count fail) failed, $$(count skip) skipped, in $$SECONDS s"; exit $$status
 
-test-most:
-	CGO_ENABLED=0 $(GO) test -v -count=1 -parallel 8 -timeout 40m -skip '$(SLOW)' ./...
+test-units:
+	$(STAGE) $(UNITS)
 
-test-rest: # these run beside the others: the first ones wait most of the time
-	CGO_ENABLED=0 $(GO) test -v -count=1 -parallel 8 -timeout 40m -run '$(SLOW)' ./integration
-	$(MAKE) race fuzz-decoders
+race: STAGE_ENV = CGO_ENABLED=1
+race: ## run the unit tests of packages with goroutines, with the race detector
+	$(STAGE) -race -vet=off -skip '$(VOLUME)' $(RACY)
+
+test-integration: # its parallel tests mostly wait
+	$(STAGE) -parallel 12 ./integration
+
+test-most: test-units test-integration
+
+test-rest: race fuzz-decoders
 
 check: lint ## run lint and the unit tests, without root or network
 	$(GO) test -skip '$(VOLUME)' $(UNITS)
 
-race: ## run the unit tests of packages with goroutines, with the race detector
-	$(GO) test -race -count=1 -timeout 30m -skip '$(VOLUME)' ./cluster ./cluster/quorum ./events/... ./storage/... \
-	  ./services ./wiki ./wiki/catalog ./wiki/folder ./wiki/gitmain ./wiki/limit ./wiki/page ./wiki/search ./wiki/server
+compat: ## check the Go API and a rolling upgrade against the last release, built from history
+	$(GO) test -tags compat -count=1 -timeout 30m ./integration/compat
 
 sim: ## simulate the mesh and crash the store: make sim SEEDS=10000
 	$(GO) test -v -count=1 -timeout 24h -run 'TestSeeds' ./cluster/mesh -seeds $(or $(SEEDS),1000)
 	ERWIK_SEEDS=$(or $(SEEDS),1000) $(GO) test -v -count=1 -timeout 24h -run 'TestCrashSeeds' ./storage
 
 mutants: ## build each planted mistake into the mesh, and print what finds it and how soon
-	$(GO) test -v -count=1 -timeout 1h -run 'TestPlantedBugs' ./cluster/mesh -mutant-share 1 -mutant-seeds $(or $(SEEDS),1000) $(if $(MUTANT),-mutant $(MUTANT))
+	$(GO) test -v -count=1 -timeout 1h -tags nightly -run 'TestPlantedBugs' ./cluster/mesh -mutant-share 1 -mutant-seeds $(or $(SEEDS),1000) $(if $(MUTANT),-mutant $(MUTANT))
 
-bench: build ## run the benchmarks beside their limits, and write docs/BENCH.md
-	$(GO) run ./integration/bench -erwik bin/erwik -out docs/BENCH.md
+bench: build ## run the benchmarks, write docs/BENCH.md, and check the timing targets (as root, on an idle machine)
+	$(GO) run ./integration/bench -erwik bin/erwik -out docs/BENCH.md; status=$$?; $(MAKE) bench-timing && exit $$status
+
+bench-timing: test-deps
+	set -o pipefail; ERWIK_TIMING=1 $(GO) test -v -count=1 -p 1 -parallel 1 -timeout 1h -tags nightly -run '$(TIMED)' ./... | \
+	  grep -vE '^=== |^PASS$$|no test'
 
 fuzz-decoders: ## run the fuzz targets of what comes from outside for 10 s each, two at a time
 	@printf './%s\n' $(DECODERS) | GO=$(GO) xargs -P 2 -I{} .ci/fuzz {} 10s
 
-nightly: build ## 10,000 seeds, 1,000 kills, 10,000 damaged directories, a slow link for 15 minutes, all fuzz targets for 2 minutes
-	$(MAKE) -j3 -Otarget nightly-mesh nightly-disk nightly-idle
-	ERWIK_KILLS=1000 ERWIK_CROWD_SAVES=1000 $(GO) test -v -count=1 -timeout 2h -run 'TestKillNine|TestFifty' ./integration
+nightly: test-deps build ## fifty nodes, mutants, 10,000 seeds, 1,000 kills, 10,000 damaged directories, idle links, live fuzzing
+	$(MAKE) -j1 nightly-mesh nightly-disk nightly-idle
+	ERWIK_KILLS=1000 ERWIK_CROWD_SAVES=1000 $(GO) test -v -count=1 -timeout 2h -tags nightly -run 'TestKillNine|TestFifty|TestManyServices' ./integration
+	$(MAKE) race RAPID_SEED=0 RACY="$$(echo $(UNITS))"
 	$(MAKE) fuzz FUZZTIME=2m
 
-nightly-mesh: # the parts of nightly that run beside one another
+nightly-mesh:
 	$(MAKE) sim SEEDS=10000
 	$(MAKE) mutants
 
@@ -108,7 +136,7 @@ nightly-disk:
 	ERWIK_PARTITIONS=10000 $(GO) test -v -count=1 -timeout 1h -run 'TestPartitions' ./wiki/page
 
 nightly-idle:
-	ERWIK_IDLE_MINUTES=15 $(GO) test -v -count=1 -timeout 1h -run 'TestIdleSlowLink' ./integration
+	ERWIK_IDLE_MINUTES=15 $(GO) test -v -count=1 -timeout 1h -tags nightly -run 'TestIdleSlowLink|TestTraffic' ./integration
 
 fuzz: ## run each fuzz target for 20 s (FUZZTIME), two at a time
 	@for p in $$($(GO) list ./...); do for f in $$($(GO) test -list '^Fuzz' $$p | grep '^Fuzz'); do echo "$$p:$$f"; done; done | \
@@ -116,8 +144,8 @@ fuzz: ## run each fuzz target for 20 s (FUZZTIME), two at a time
 
 lint: ## gofmt, vet and staticcheck find nothing to change
 	@out=$$(gofmt -l $$(git ls-files '*.go')); [ -z "$$out" ] || { echo "gofmt would change: $$out"; exit 1; }
-	$(GO) vet ./...
-	$(GO) tool staticcheck ./...
+	$(GO) vet -tags $(TAGS) ./...
+	$(GO) tool staticcheck -tags $(TAGS) ./...
 
 cover: ## test coverage of each package
 	$(GO) test -cover ./storage/... ./events/... ./wiki/... ./cluster/...

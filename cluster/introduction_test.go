@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/erwik/erwik/internal/timing"
 )
 
 // TestIntroduction: a newcomer reaches a member that has no way to its sponsor. The member lets
@@ -43,9 +45,7 @@ func TestIntroduction(t *testing.T) {
 	began := time.Now()
 	d := start(t, "d", a.address())
 	knows(b, d)
-	if took := time.Since(began); took > admissionWait/2 {
-		t.Errorf("b knows d after %s", took)
-	}
+	timing.Target(t, "b knows d", time.Since(began), admissionWait/2)
 	save(t, d.cfg.Store, "P.md", "of d")
 	awaitEqual(t, a, b, d)
 	if !b.cfg.Store.IsMember(d.self) {

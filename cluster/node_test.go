@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/internal/timing"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -63,7 +64,7 @@ func eventually(t testing.TB, what string, check func() error) {
 		if err = check(); err == nil {
 			return
 		}
-		<-time.After(5 * time.Millisecond)
+		timing.Pause(5 * time.Millisecond)
 	}
 	t.Fatalf("%s: %v", what, err)
 }

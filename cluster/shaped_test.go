@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/erwik/erwik/internal/timing"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -50,7 +51,7 @@ func (c *shapedConn) passed(n int) {
 	rate := c.of.rate
 	c.of.mu.Unlock()
 	if rate > 0 {
-		<-time.After(time.Duration(n) * time.Second / time.Duration(rate))
+		timing.Pause(time.Duration(n) * time.Second / time.Duration(rate))
 	}
 }
 

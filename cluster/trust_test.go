@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/internal/timing"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -56,7 +57,7 @@ func TestFloodingNeighbor(t *testing.T) {
 						for range 50 { // more would overflow the queue of the link
 							b.hub.Send(a.self, frame)
 						}
-						<-time.After(5 * time.Millisecond)
+						timing.Pause(5 * time.Millisecond)
 					}
 				}
 			}()

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/erwik/erwik/internal/timing"
 )
 
 // banLimit is in what time every connected node must have shut a banned one out.
@@ -56,11 +58,7 @@ func TestBan(t *testing.T) {
 	for _, n := range []*node{e1, e2} {
 		eventually(t, "e3 is gone from "+n.name, func() error { return gone(n) })
 	}
-	if took := time.Since(began); took > banLimit {
-		t.Errorf("gone after %s", took)
-	} else {
-		t.Logf("gone from both after %s", took)
-	}
+	timing.Target(t, "gone from both", time.Since(began), banLimit)
 	e3.mustPut("After", "the ban")
 	e3.mustPut("Of e1", "taken over")
 	e2.mustPut("Of e2 too", "the others go on")

@@ -13,6 +13,7 @@ import (
 // and `docker-compose up`. All nodes get all pages, saves avoid a slow link from e1 to
 // e3, and each container recovers from a restart.
 func TestContainers(t *testing.T) {
+	t.Parallel()
 	e := newEngine(t)
 	mark := time.Now()
 	lap := func(what string, args ...any) {
@@ -20,7 +21,8 @@ func TestContainers(t *testing.T) {
 		t.Logf("%6.1f s  %s", time.Since(mark).Seconds(), e.did)
 		mark = time.Now()
 	}
-	e.must("make", "image")
+	e.must("install", "-D", erwik, "bin/erwik")
+	e.must("make", "--old-file=build", "image", "BUILDFLAGS=")
 	lap("make image")
 	e.must("docker-compose", "up", "--detach")
 	lap("docker-compose up")
@@ -39,7 +41,7 @@ func TestContainers(t *testing.T) {
 	e.throttle("e1", "e3")
 	e.awaitSlow(all)
 	lap("the link is slow: %v", costs(t, e1))
-	e.scenario(all)
+	awaitRelayed(t, e1, all[2])
 	lap("scenario")
 
 	for i, restart := range []struct {
@@ -175,50 +177,6 @@ func (e *engine) awaitSlow(all []*node) {
 			}
 			return err
 		})
-	}
-}
-
-// scenario saves on e1 and looks how the saves come to e3.
-func (e *engine) scenario(all []*node) {
-	e.t.Helper()
-	e1, e3 := all[0], all[2]
-	arrivals := e3.watch()
-	const saves = 20
-	begun := make(map[string]time.Time)
-	next := time.NewTicker(500 * time.Millisecond)
-	defer next.Stop()
-	for i := range saves {
-		at := time.Now()
-		begun[e1.mustPut("MyPantsAreMelting", fmt.Sprintf("line %d\n", i)).Commit] = at
-		<-next.C
-	}
-	var lags []time.Duration
-	for len(lags) < saves {
-		select {
-		case c := <-arrivals:
-			if at, ours := begun[c.Args.Checksum]; ours {
-				lags = append(lags, c.at.Sub(at))
-			}
-		case <-time.After(patience):
-			e.t.Fatalf("e3 announced %d of %d saves", len(lags), saves)
-		}
-	}
-	slices.Sort(lags)
-	through := 0
-	for c := range begun {
-		var s story
-		if err := e3.get("commits/"+c, &s); err != nil {
-			e.t.Fatal(err)
-		}
-		for _, h := range s.Hops {
-			if h.Node == "e3" && h.HeardFrom == "e2" && h.PulledFrom == "e2" {
-				through++
-			}
-		}
-	}
-	e.t.Logf("%d saves on e1: on e3 after %v (median), %v (slowest); %d pulled from e2", saves, lags[saves/2], lags[saves-1], through)
-	if through < saves*3/4 { // a notice that finds the slow link idle may be first
-		e.t.Errorf("only %d of %d saves came to e3 through e2", through, saves)
 	}
 }
 

@@ -2,7 +2,8 @@
 // on loopback and in network namespaces of its own, kills them, slows their links, and
 // checks their answers over HTTP.
 //
-// It imports no other package of erwik, except in benchmarks.
+// Tests that keep the processor busy, such as those with a browser, run one at a time.
+// Tests that mostly wait call t.Parallel. The longest ones have the build tag nightly.
 //
 // The tests need root, network namespaces and the tools that `make test` installs.
 // Without them they fail with a message. All traffic stays on loopback or inside the

@@ -14,7 +14,6 @@ import (
 
 // TestBrowserTools types into the editor as people do: lists, marks, and links to pages.
 func TestBrowserTools(t *testing.T) {
-	t.Parallel()
 	n := newNode(t, "e1").start().awaitReady()
 	if _, _, err := n.put("Harbour", "x\n"); err != nil {
 		t.Fatal(err)
@@ -65,7 +64,6 @@ func TestBrowserTools(t *testing.T) {
 // TestBrowserFiles: files go where they were dropped, while the author goes on writing. Saving waits for them, and Undo
 // still works.
 func TestBrowserFiles(t *testing.T) {
-	t.Parallel()
 	n := newNode(t, "e1").start().awaitReady()
 	b := newBrowser(t)
 	b.editor(n, "Page")
@@ -89,7 +87,6 @@ func TestBrowserFiles(t *testing.T) {
 
 // TestBrowserTabs: a second tab leaves the draft of the first one alone.
 func TestBrowserTabs(t *testing.T) {
-	t.Parallel()
 	n := newNode(t, "e1").start().awaitReady()
 	n.mustPut("Page", "one\n")
 	b := newBrowser(t)
@@ -106,7 +103,6 @@ func TestBrowserTabs(t *testing.T) {
 
 // TestBrowserManyVersions: people choose between three versions as between two.
 func TestBrowserManyVersions(t *testing.T) {
-	t.Parallel()
 	n := newNode(t, "e1").start().awaitReady()
 	b := newBrowser(t)
 	b.editor(n, "Page")
@@ -125,7 +121,6 @@ func TestBrowserManyVersions(t *testing.T) {
 
 // TestBrowserPart: Edit opens the part of the text to which the reader has scrolled.
 func TestBrowserPart(t *testing.T) {
-	t.Parallel()
 	n := newNode(t, "e1").start().awaitReady()
 	text := ""
 	for i := range 30 {

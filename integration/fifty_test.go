@@ -1,3 +1,5 @@
+//go:build nightly
+
 package integration
 
 import (
@@ -15,6 +17,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/erwik/erwik/internal/timing"
 )
 
 const crowd = 50
@@ -25,7 +29,7 @@ func half(i int) (host string) { return []string{"a", "b"}[i*2/crowd] }
 
 // TestFifty runs fifty processes: they join at once, a save reaches all, they
 // rest, one is killed, and two halves of 25 with 1,000 saves each come together.
-// It logs the figures, and asserts outcomes with generous bounds.
+// It asserts outcomes and bytes; its times are targets of `make bench`.
 func TestFifty(t *testing.T) {
 	w := newNetwork(t, "a", "b")
 	nodes := make([]*node, crowd)
@@ -53,41 +57,12 @@ func TestFifty(t *testing.T) {
 	started.Wait()
 	t.Logf("all ready after %v", time.Since(begin).Round(10*time.Millisecond))
 	gently(t, "a full mesh and equal tables", func() error { return fullMesh(nodes) })
-	t.Logf("a full mesh and equal tables after %v (bar 30 s)", time.Since(begin).Round(10*time.Millisecond))
+	timing.Target(t, "a full mesh and equal tables", time.Since(begin), 30*time.Second)
 
 	w.rest(t, nodes)
 	spread(t, nodes)
 	w.death(t, nodes)
 	w.halves(t, nodes)
-}
-
-// fullMesh is nil when every node has a link to every other one, and says of
-// every pair that it is up.
-func fullMesh(nodes []*node) error {
-	for _, n := range nodes {
-		var rows []struct{ From, To, State string }
-		if err := n.get("network/links", &rows); err != nil {
-			return err
-		}
-		up := map[string]bool{}
-		for _, r := range rows {
-			if r.State == "up" {
-				up[r.From+"-"+r.To] = true
-			}
-		}
-		var lacks []string
-		for _, a := range nodes {
-			for _, b := range nodes {
-				if a != b && !up[a.name+"-"+b.name] {
-					lacks = append(lacks, a.name+"-"+b.name)
-				}
-			}
-		}
-		if len(lacks) > 0 {
-			return fmt.Errorf("%s lacks %d links: %.10q", n.name, len(lacks), lacks)
-		}
-	}
-	return nil
 }
 
 // rest looks at memory and idle traffic.
@@ -99,7 +74,7 @@ func (w *network) rest(t *testing.T, nodes []*node) {
 	for range windows { // what forming has left over takes its time
 		const span = 15 * time.Second
 		before := w.carried()
-		<-time.After(span)
+		timing.Pause(span)
 		if rate = float64(w.carried()-before) / span.Seconds() / links; rate <= bar {
 			break
 		}
@@ -133,22 +108,6 @@ func (w *network) carried() int {
 	return sum
 }
 
-// resident is the anonymous memory that a process holds, in bytes: the pages of
-// the binary are shared by all processes.
-func resident(t testing.TB, n *node) int {
-	t.Helper()
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", n.cmd.Process.Pid))
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, rest, _ := strings.Cut(string(text), "RssAnon:")
-	kib, err := strconv.Atoi(strings.Fields(rest)[0])
-	if err != nil {
-		t.Fatal(err)
-	}
-	return kib << 10
-}
-
 // spread makes saves and times each one until it is on all nodes.
 func spread(t *testing.T, nodes []*node) {
 	arrivals := make([]<-chan commitEvent, len(nodes))
@@ -174,30 +133,10 @@ func spread(t *testing.T, nodes []*node) {
 			}
 		}
 		times = append(times, last.Sub(begin))
-		<-time.After(100 * time.Millisecond)
+		timing.Pause(100 * time.Millisecond)
 	}
 	slices.Sort(times)
-	t.Logf("a save is on all %d nodes after %v (median, bar 150 ms), %v (slowest of %d)", crowd,
-		times[saves/2].Round(100*time.Microsecond), times[saves-1].Round(100*time.Microsecond), saves)
-	if times[saves/2] > time.Second {
-		t.Errorf("a save takes too long: %v", times)
-	}
-}
-
-// receive yields events until the reader stops, and fails when none comes.
-func receive(t *testing.T, arrivals <-chan commitEvent) func(func(commitEvent) bool) {
-	return func(yield func(commitEvent) bool) {
-		for {
-			select {
-			case e := <-arrivals:
-				if !yield(e) {
-					return
-				}
-			case <-time.After(patience):
-				t.Fatal("an event does not come")
-			}
-		}
-	}
+	timing.Target(t, "a save is on all nodes, median", times[saves/2], 150*time.Millisecond)
 }
 
 // death kills a node and waits until all others know.
@@ -225,7 +164,7 @@ func (w *network) death(t *testing.T, nodes []*node) {
 		}
 		return nil
 	})
-	t.Logf("all know that a killed node is dead after %v (bar 5 s)", took.Round(10*time.Millisecond))
+	timing.Target(t, "all know that a killed node is dead", took, 5*time.Second)
 	victim.start().awaitReady()
 	gently(t, "a full mesh again", func() error { return fullMesh(nodes) })
 	t.Logf("back in a full mesh %v after it was killed", time.Since(begin).Round(10*time.Millisecond))
@@ -263,8 +202,8 @@ func (w *network) halves(t *testing.T, nodes []*node) {
 	w.heal("a", "b")
 	took := awaitEqualFast(t, nodes)
 	bytes := w.carried() - before
-	t.Logf("25|25 with %d saves on each side: equal digests %v after healing (bar 15 s for 1,000 each); texts missing %d bytes, %d of IP (%.2f)",
-		saves, took.Round(10*time.Millisecond), lacking, bytes, float64(bytes)/float64(lacking))
+	timing.Target(t, "equal digests after healing", took, 15*time.Second)
+	t.Logf("25|25 with %d saves on each side: texts missing %d bytes, %d of IP (%.2f)", saves, lacking, bytes, float64(bytes)/float64(lacking))
 }
 
 // awaitEqualFast asks one node of each half until they agree, then all, so that
@@ -282,19 +221,4 @@ func awaitEqualFast(t *testing.T, nodes []*node) time.Duration {
 		}
 		return nil
 	})
-}
-
-// gently polls with pauses: asking fifty nodes of everything is work for them.
-func gently(t *testing.T, what string, check func() error) time.Duration {
-	t.Helper()
-	begin := time.Now()
-	var err error
-	for time.Since(begin) < 2*patience {
-		if err = check(); err == nil {
-			return time.Since(begin)
-		}
-		<-time.After(250 * time.Millisecond)
-	}
-	t.Fatalf("%s: %v", what, err)
-	return 0
 }

@@ -14,6 +14,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/erwik/erwik/internal/timing"
 )
 
 // fileInfo is a file as the list of a node has it.
@@ -85,7 +87,9 @@ func (n *node) fetched() (chunks map[string]int, kept int) {
 // TestFileWhileEditsGoOn copies 50 MiB while pages are saved on all nodes. One
 // node is killed in the middle of it: it goes on where it was.
 func TestFileWhileEditsGoOn(t *testing.T) {
-	all := mesh(t, "e1", "e2", "e3")
+	w, all := threeHosts(t)
+	// The copy to e2 is throttled, so that it is still under way when e2 is killed.
+	w.sh("tc -n %s qdisc add dev p1 root tbf rate 16mbit burst 64k latency 20ms", w.space("sw"))
 	data := randomBytes(50<<20 + 12345)
 	stop, ended := make(chan struct{}), make(chan int, 2)
 	end := sync.OnceFunc(func() { close(stop) })
@@ -98,7 +102,7 @@ func TestFileWhileEditsGoOn(t *testing.T) {
 				case <-stop:
 					ended <- saves
 					return
-				default:
+				case <-time.After(20 * time.Millisecond):
 					if _, _, err := n.put(fmt.Sprintf("Page-%d-%d", i, saves%20), fmt.Sprintf("text %d\n", saves)); err != nil {
 						t.Errorf("a save failed: %v", err)
 						ended <- saves
@@ -112,7 +116,7 @@ func TestFileWhileEditsGoOn(t *testing.T) {
 	victim := all[1]
 	middle := func() error {
 		f, err := victim.file("large.bin")
-		if err == nil && (f.Missing > f.Size*8/10 || f.Missing == 0) {
+		if err == nil && (f.Missing > f.Size*9/10 || f.Missing == 0) {
 			err = fmt.Errorf("%d bytes of %d are missing", f.Missing, f.Size)
 		}
 		return err
@@ -120,7 +124,8 @@ func TestFileWhileEditsGoOn(t *testing.T) {
 	eventually(t, "the copy is under way", middle)
 	victim.kill()
 	before, _ := victim.fetched()
-	victim.log = &tail{}
+	w.sh("tc -n %s qdisc del dev p1 root", w.space("sw"))
+	victim.log, victim.address = &tail{}, ":8000"
 	victim.start().awaitReady()
 	took := victim.awaitFile("large.bin", data)
 	all[2].awaitFile("large.bin", data)
@@ -211,12 +216,10 @@ func TestFileOverSlowLink(t *testing.T) {
 		lags = append(lags, await(s.Commit).Sub(begun))
 		pieces = append(pieces, e2.parts()-before)
 		moving(e2.parts())
-		<-time.After(time.Duration(i) * 300 * time.Millisecond) // so that edits come at different moments of a piece
+		timing.Pause(time.Duration(i) * 300 * time.Millisecond) // so that edits come at different moments of a piece
 	}
 	t.Logf("edits of 1 KiB cross in %v; bytes of the file that arrived at the same time: %v", lags, pieces)
-	if slices.Max(lags) > 30*time.Second {
-		t.Errorf("edits wait for the file: %v", lags)
-	}
+	timing.Target(t, "the slowest edit", slices.Max(lags), 30*time.Second)
 	assertNobodyDead(t, e1, e2)
 	kept := e2.parts()
 	w.mend("e1", "e2")

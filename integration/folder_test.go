@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"github.com/chromedp/chromedp"
+
+	"github.com/erwik/erwik/internal/timing"
 )
 
 // folderRest waits until a node has compared all files of its folder.
@@ -121,7 +123,7 @@ func TestFoldersUnderFire(t *testing.T) {
 				w.cut("e1", cut)
 			}
 		}
-		<-time.After(time.Duration(rng.IntN(60)) * time.Millisecond)
+		timing.Pause(time.Duration(rng.IntN(60)) * time.Millisecond)
 	}
 	if cut != "" {
 		w.heal("e1", cut)

@@ -10,6 +10,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/erwik/erwik/internal/timing"
 )
 
 // gitURL is the address of the wiki as a git repository.
@@ -136,6 +138,7 @@ func sameMain(t testing.TB, patience time.Duration, texts map[string]string, nod
 // TestMainAfterKills kills the leader again and again while people edit. All nodes then have
 // one history with every acknowledged save.
 func TestMainAfterKills(t *testing.T) {
+	t.Parallel()
 	all := mesh(t, "e1", "e2", "e3")
 	for i, n := range all {
 		n.args = []string{"--join", all[(i+1)%3].address}
@@ -167,7 +170,7 @@ func TestMainAfterKills(t *testing.T) {
 	}
 	var elections []time.Duration
 	for range 4 {
-		<-time.After(5 * time.Second) // edits go on
+		timing.Pause(5 * time.Second) // edits go on
 		var s struct{ Leader string }
 		eventually(t, "a leader", func() error {
 			if err := all[0].get("status", &s); err != nil || s.Leader == "" {
@@ -200,6 +203,7 @@ func TestMainAfterKills(t *testing.T) {
 // TestMainInPartition splits five nodes while both sides edit. Main moves on the larger side only, and has
 // all edits afterwards. A clone from the smaller side goes on without a conflict.
 func TestMainInPartition(t *testing.T) {
+	t.Parallel()
 	hosts := []string{"e1", "e2", "e3", "e4", "e5"}
 	w := newNetwork(t, hosts...)
 	var all []*node
@@ -225,7 +229,7 @@ func TestMainInPartition(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i := range 100 {
-		<-time.After(100 * time.Millisecond)                // the pace of people
+		timing.Pause(100 * time.Millisecond)                // the pace of people
 		for k, n := range []*node{few[i%2], most[i%20%3]} { // one node for each page, so that nothing conflicts
 			page, text := fmt.Sprintf("Side%d-%d", k, i%20), fmt.Sprintf("text %d\n", i)
 			n.mustPut(page, text)

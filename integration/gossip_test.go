@@ -4,23 +4,30 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"math/rand/v2"
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"os/exec"
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/erwik/erwik/internal/timing"
 )
 
-// freePort returns a port on which nothing listens. The kernel gives none like it to clients.
+// portsTaken counts the ports that freePort has tried.
+var portsTaken atomic.Int64
+
+// freePort returns a port for a program that cannot bind port 0, or must keep its port over a restart.
+// It lies below the kernel's ephemeral range, and no other test of this run gets it.
 func freePort(t testing.TB) string {
 	t.Helper()
 	for range 100 {
-		port := strconv.Itoa(20_000 + rand.IntN(10_000))
+		port := strconv.Itoa(20_000 + (100*os.Getpid()+int(portsTaken.Add(1)))%10_000)
 		listener, err := net.Listen("tcp", "127.0.0.1:"+port)
 		if err != nil {
 			continue
@@ -81,7 +88,7 @@ func TestGossip(t *testing.T) {
 	}
 	both := []string{service, address}
 	slices.Sort(both)
-	t.Logf("a new program: %s (bar: three rounds of 1 s)", same(both...))
+	timing.Target(t, "a new program is listed, in rounds of 1 s", same(both...), 3*time.Second)
 	stop()
 	stop = gossiper(t, port)
 	t.Logf("after its restart: %s", same(both...))

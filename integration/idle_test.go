@@ -1,13 +1,16 @@
+//go:build nightly
+
 package integration
 
 import (
-	"errors"
 	"os"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/erwik/erwik/internal/timing"
 )
 
 // TestIdleSlowLink lets a link of 2,000 bit/s rest: it carries next to nothing,
@@ -29,7 +32,7 @@ func TestIdleSlowLink(t *testing.T) {
 	e1.awaitNodes(2)
 	e2.awaitNodes(2)
 	within(t, 2*patience, "the link is up", func() error { return linked([]*node{e1, e2}) })
-	<-time.After(75 * time.Second) // what the start has left over
+	timing.Pause(75 * time.Second) // what the start has left over
 	connections := func() (list []string) {
 		for _, line := range strings.Split(w.sh("ip netns exec %s ss -Htn state established src %s", w.space("e1"), w.ip("e1")), "\n") {
 			if f := strings.Fields(line); len(f) >= 4 {
@@ -40,7 +43,7 @@ func TestIdleSlowLink(t *testing.T) {
 		return list
 	}
 	held, before, begin := connections(), w.traffic("e1"), time.Now()
-	<-time.After(time.Duration(minutes) * time.Minute)
+	timing.Pause(time.Duration(minutes) * time.Minute)
 	rate := float64(w.traffic("e1")-before) / time.Since(begin).Seconds()
 	t.Logf("idle for %d minutes at 2,000 bit/s: %.1f bytes of IP a second, both directions together (bar 30); connections %v", minutes, rate, held)
 	if rate > 2*30 {
@@ -50,15 +53,4 @@ func TestIdleSlowLink(t *testing.T) {
 		t.Errorf("connections changed: %v, then %v", held, now)
 	}
 	nobodyDead(t, []*node{e1, e2})
-}
-
-var errNotReady = errors.New("not ready")
-
-// readyNow is nil when the node says that it is ready.
-func readyNow(n *node) error {
-	s, err := n.status()
-	if err == nil && !s.Ready {
-		err = errNotReady
-	}
-	return err
 }

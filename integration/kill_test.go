@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/erwik/erwik/internal/timing"
 )
 
 func contains(text []byte, part string) bool { return bytes.Contains(text, []byte(part)) }
@@ -62,7 +64,7 @@ func TestKillNine(t *testing.T) {
 		if cycle%10 == 9 {
 			victims = []int{0, 1, 2} // a power failure
 		}
-		<-time.After(time.Duration(20+rng.IntN(180)) * time.Millisecond) // the moment of the kill
+		timing.Pause(time.Duration(20+rng.IntN(180)) * time.Millisecond) // the moment of the kill
 		for _, v := range victims {
 			alive[v].Store(false)
 			all[v].kill()

@@ -17,11 +17,13 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/erwik/erwik/internal/timing"
 )
 
 // patience is how long a test waits for what it expects. It asserts outcomes,
 // not times, so it is generous.
-const patience = 60 * time.Second
+const patience = 2 * time.Minute
 
 const sharedSecret = "erws1.tests7tests7tests7tests7" // as `erwik token secret` prints it
 
@@ -273,13 +275,12 @@ func within(t testing.TB, patience time.Duration, what string, check func() erro
 	t.Helper()
 	start := time.Now()
 	var err error
-	poll := time.NewTicker(5 * time.Millisecond)
-	defer poll.Stop()
 	for time.Since(start) < patience {
 		if err = check(); err == nil {
 			return time.Since(start)
 		}
-		<-poll.C
+		// Long waits poll less often: parallel tests would keep the machine busy with it.
+		timing.Pause(min(5*time.Millisecond+time.Since(start)/20, 250*time.Millisecond))
 	}
 	t.Fatalf("%s: not within %s: %v", what, patience, err)
 	return 0

@@ -30,6 +30,7 @@ func dialFrom(t *testing.T, from, to string) net.Conn {
 // TestSlowClients checks that very slow clients are disconnected, that slow ones are
 // served, and that others notice neither.
 func TestSlowClients(t *testing.T) {
+	t.Parallel()
 	a := newNode(t, "e1").start().awaitReady()
 	a.put("Page", "text")
 	var dribblers []net.Conn
@@ -133,7 +134,12 @@ func TestOverload(t *testing.T) {
 	var mu sync.Mutex
 	kept, refused, wrong := 0, 0, ""
 	var wg sync.WaitGroup
-	end := time.Now().Add(4 * time.Second)
+	deadline := time.Now().Add(patience)
+	more := func() bool {
+		mu.Lock()
+		defer mu.Unlock()
+		return (kept < 2000 || refused < 100) && wrong == "" && time.Now().Before(deadline)
+	}
 	for client := range 1600 {
 		wg.Go(func() {
 			conn, err := net.DialTimeout("tcp", a.address, patience)
@@ -145,7 +151,7 @@ func TestOverload(t *testing.T) {
 			}
 			defer conn.Close()
 			in := bufio.NewReader(conn)
-			for i := 0; time.Now().Before(end); i++ {
+			for i := 0; more(); i++ {
 				body, _ := json.Marshal(map[string]any{"text": fmt.Sprint(i, text), "author": "Ann", "base": []string{"current"}})
 				fmt.Fprintf(conn, "PUT /-/api/v1/pages/P-%d-%d HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s", client, i, len(body), body)
 				answer, err := http.ReadResponse(in, nil)
@@ -170,7 +176,7 @@ func TestOverload(t *testing.T) {
 			}
 		})
 	}
-	for time.Now().Before(end) {
+	for more() {
 		for _, path := range []string{"/Seen", "/-/healthz", "/-/readyz", "/-/api/v1/status"} {
 			if status, _, err := a.do("GET", path, nil, nil); err != nil || status != 200 {
 				t.Errorf("GET %s: %d, %v", path, status, err)

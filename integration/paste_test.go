@@ -9,7 +9,6 @@ import (
 
 // TestBrowserPaste pastes what other programs put on the clipboard.
 func TestBrowserPaste(t *testing.T) {
-	t.Parallel()
 	n := newNode(t, "e1").start().awaitReady()
 	b := newBrowser(t)
 	b.do(chromedp.Navigate("http://"+n.address+"/Page?edit"), chromedp.WaitVisible("[data-tools]"))

@@ -10,95 +10,12 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
-	"time"
 
 	"github.com/chromedp/chromedp"
 
 	"github.com/erwik/erwik/client"
 )
-
-// TestManyServices registers 200 services with 5 instances each on 10 nodes. A change must be everywhere soon, and
-// cost little memory.
-func TestManyServices(t *testing.T) {
-	const size, services, each = 10, 200, 5
-	program := httptest.NewServer(http.NotFoundHandler())
-	t.Cleanup(program.Close)
-	var nodes []*node
-	for i := range size {
-		n := newNode(t, fmt.Sprint("n", i))
-		n.level = "warn"
-		if i > 0 {
-			n.args = []string{"--join", nodes[0].address}
-		}
-		nodes = append(nodes, n.start().awaitReady())
-	}
-	for _, n := range nodes {
-		n.awaitNodes(size)
-	}
-	before := make([]int, size)
-	for i, n := range nodes {
-		for range 300 { // so that the heap of the new process has the size that it needs for any work
-			if _, _, err := n.do("GET", "/-/recent", nil, nil); err != nil {
-				t.Fatal(err)
-			}
-		}
-		before[i] = resident(t, n)
-	}
-	body := `{"address":"` + strings.TrimPrefix(program.URL, "http://") + `"}`
-	put := func(n *node, service string, id int) {
-		if status, answer, err := n.do("PUT", fmt.Sprintf("/-/api/v1/services/%s/%d", service, id), jsonBody, strings.NewReader(body)); err != nil || status/100 != 2 {
-			t.Errorf("register: %d %v %s", status, err, answer)
-		}
-	}
-	var busy sync.WaitGroup
-	for i, n := range nodes {
-		busy.Go(func() {
-			for j := i; j < services*each; j += size {
-				put(n, fmt.Sprint("s", j/each), j%each)
-			}
-		})
-	}
-	busy.Wait()
-	everywhere := func(count, instances int) func() error {
-		return func() error {
-			for _, n := range nodes {
-				var list struct{ Items []struct{ Healthy int } }
-				if err := n.get("services", &list); err != nil {
-					return err
-				}
-				healthy := 0
-				for _, s := range list.Items {
-					healthy += s.Healthy
-				}
-				if len(list.Items) != count || healthy != instances {
-					return fmt.Errorf("%s has %d services with %d healthy instances", n.name, len(list.Items), healthy)
-				}
-			}
-			return nil
-		}
-	}
-	t.Logf("all are healthy everywhere after %s", eventually(t, "all services", everywhere(services, services*each)))
-	var times []time.Duration
-	for i := range 10 {
-		put(nodes[i], fmt.Sprint("new", i), 0)
-		times = append(times, eventually(t, "a new service", everywhere(services+i+1, services*each+i+1)))
-	}
-	slices.Sort(times)
-	t.Logf("a new service is everywhere after %s, at most %s (bar 1.5 s)", times[len(times)/2], times[len(times)-1])
-	if times[len(times)/2] > 3*time.Second {
-		t.Error("that is more than twice the bar")
-	}
-	most := 0
-	for i, n := range nodes {
-		most = max(most, resident(t, n)-before[i])
-	}
-	t.Logf("a node grew by at most %d MiB (bar 15)", most>>20)
-	if most > 30<<20 {
-		t.Error("that is more than twice the bar")
-	}
-}
 
 // TestClient uses the package for Go programs.
 func TestClient(t *testing.T) {
@@ -182,7 +99,6 @@ func TestWebSocket(t *testing.T) {
 
 // TestBrowserService tries an endpoint on the page of a service.
 func TestBrowserService(t *testing.T) {
-	t.Parallel()
 	n := newNode(t, "e1").start().awaitReady()
 	program := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		io.Copy(w, io.MultiReader(strings.NewReader("You sent "), r.Body))

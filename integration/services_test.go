@@ -14,6 +14,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/erwik/erwik/internal/timing"
 )
 
 // echoVariable makes this test program an echo service on the address that it holds.
@@ -118,8 +120,9 @@ func (n *node) seen(w *network, host string) (ways []string, err error) {
 }
 
 // TestServices registers a program on two of three nodes. The third one finds both in every way. Killed programs and
-// nodes disappear within 3 s, and no call fails.
+// nodes disappear, and no call fails.
 func TestServices(t *testing.T) {
+	t.Parallel()
 	w := newNetwork(t, "e1", "e2", "e3")
 	var all []*node
 	for _, host := range w.hosts {
@@ -173,12 +176,7 @@ func TestServices(t *testing.T) {
 			calls.Add(1)
 		}
 	})
-	const limit = 3 * time.Second
-	check := func(what string, took time.Duration) {
-		if t.Logf("%s: gone after %s", what, took); took > 2*limit {
-			t.Errorf("%s: that is more than twice the bar of %s", what, limit)
-		}
-	}
+	check := func(what string, took time.Duration) { timing.Target(t, what+" is gone", took, 3*time.Second) }
 	stop["e1"]()
 	check("a killed program", eventually(t, "e1 is gone", every(all[1], "e1", 0)))
 	stop["e1"] = all[0].program("e1")
@@ -207,7 +205,7 @@ func TestServices(t *testing.T) {
 			}
 			return err
 		})
-		t.Logf("after a cut, %s leads only to its own side after %s (bar 15 s)", n.name, took)
+		timing.Target(t, "after a cut, "+n.name+" routes only to its own side", took, 15*time.Second)
 	}
 }
 

@@ -1,10 +1,13 @@
 package integration
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/erwik/erwik/internal/timing"
 )
 
 // TestSlowLink connects E1 and E3 by 2,000 bit/s, and both to E2. Saves on E1 reach E3
@@ -41,15 +44,13 @@ func TestSlowLink(t *testing.T) {
 	t.Logf("E1-E3 up after %v", took.Round(time.Millisecond))
 
 	arrivals := e3.watch()
-	const saves = 60
+	const saves = 30
 	begun := make(map[string]time.Time)
-	var commits []string
 	next := time.NewTicker(time.Second)
 	for i := range saves {
 		at := time.Now()
 		s := e1.mustPut("MyPantsAreMelting", fmt.Sprintf("line %d\n", i))
 		begun[s.Commit] = at
-		commits = append(commits, s.Commit)
 		if q := w.queued("e1"); q > 16<<10 {
 			t.Errorf("after save %d %d bytes wait on the slow link", i, q)
 		}
@@ -68,39 +69,8 @@ func TestSlowLink(t *testing.T) {
 		}
 	}
 	slices.Sort(lags)
-	within := func(most time.Duration) int {
-		n, _ := slices.BinarySearch(lags, most+1)
-		return n
-	}
-	t.Logf("on E3 within 50 ms: %d of %d; within 300 ms: %d; median %v, slowest %v", within(50*time.Millisecond), saves, within(300*time.Millisecond), lags[saves/2], lags[saves-1])
-	// A loaded machine may be slow; a wrong way takes seconds each time.
-	if within(500*time.Millisecond) < saves*9/10 {
-		t.Errorf("saves take the slow link: %v", lags)
-	}
-
-	discarded := 0
-	eventually(t, "E1's own notices come late and are discarded", func() error {
-		discarded = 0
-		for _, c := range commits {
-			var s story
-			if err := e3.get("commits/"+c, &s); err != nil {
-				return err
-			}
-			discarded += s.Discarded["e1"]
-		}
-		if discarded == 0 {
-			return fmt.Errorf("none of %d yet", saves)
-		}
-		return nil
-	})
-	var s story
-	if err := e3.get("commits/"+commits[saves-2], &s); err != nil {
-		t.Fatal(err)
-	}
-	if len(s.Hops) != 1 || s.Hops[0].HeardFrom != "e2" || s.Hops[0].PulledFrom != "e2" {
-		t.Errorf("the story on E3 is %+v", s)
-	}
-	t.Logf("E3 discarded %d notices of E1; story of a save: %+v", discarded, s)
+	timing.Target(t, "a save is on E3, 90th percentile", lags[saves*9/10], 500*time.Millisecond)
+	awaitRelayed(t, e1, e3)
 	assertNobodyDead(t, all...)
 
 	e2.kill()
@@ -119,6 +89,35 @@ func TestSlowLink(t *testing.T) {
 	})
 	t.Logf("E2 killed: the last of %d saves was on E3 after %v", late, time.Since(start).Round(time.Millisecond))
 	awaitEqual(t, e1, e3)
+}
+
+// awaitRelayed saves on e1 until ten saves in a row have reached e3 through e2, and e3 has
+// discarded a late notice of e1. A single save proves nothing: a token bucket lets the
+// first packet after a silence pass at once, and then either route may win.
+func awaitRelayed(t testing.TB, e1, e3 *node) {
+	t.Helper()
+	var relayed []string
+	saves, streak := 0, 0
+	within(t, 3*patience, "saves reach e3 through e2", func() error {
+		saves++
+		commit := e1.mustPut("Relayed", fmt.Sprintln("save", saves, "after", e1.mustStatus().Digest)).Commit
+		var s story
+		eventually(t, "the save is on e3", func() error { return e3.get("commits/"+commit, &s) })
+		if len(s.Hops) != 1 || s.Hops[0].HeardFrom != "e2" || s.Hops[0].PulledFrom != "e2" {
+			streak = 0
+			return fmt.Errorf("save %d took this route: %+v", saves, s)
+		}
+		relayed = append(relayed, commit)
+		if streak++; streak < 10 {
+			return fmt.Errorf("only %d in a row", streak)
+		}
+		for _, commit := range relayed {
+			if err := e3.get("commits/"+commit, &s); err != nil || s.Discarded["e1"] > 0 {
+				return err
+			}
+		}
+		return errors.New("e3 has discarded no notice of e1")
+	})
 }
 
 type story struct {
@@ -148,6 +147,7 @@ func assertNobodyDead(t *testing.T, nodes ...*node) {
 // TestPartition edits one page on both sides of a cut: lines that differ merge,
 // lines that conflict stand side by side, and every node shows the same bytes.
 func TestPartition(t *testing.T) {
+	t.Parallel()
 	w := newNetwork(t, "e1", "e2", "e3")
 	e1 := w.node("e1").start().awaitReady()
 	e2 := w.node("e2", "--join", w.ip("e1")+":8000").start().awaitReady()

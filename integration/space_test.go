@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"golang.org/x/sys/unix"
@@ -23,13 +24,16 @@ type network struct {
 	hosts  []string
 }
 
+// networksMade keeps the namespaces of parallel tests apart.
+var networksMade atomic.Int64
+
 // newNetwork makes the namespaces; host i has the address 10.79.0.<i+1>.
 func newNetwork(t testing.TB, hosts ...string) *network {
 	t.Helper()
 	if os.Geteuid() != 0 {
 		t.Fatal("this test makes network namespaces and needs root: sudo make test")
 	}
-	w := &network{t: t, prefix: fmt.Sprintf("erwik%d-%s-", os.Getpid(), strings.ToLower(t.Name()[4:min(len(t.Name()), 10)])), hosts: hosts}
+	w := &network{t: t, prefix: fmt.Sprintf("erwik%d-%d-", os.Getpid(), networksMade.Add(1)), hosts: hosts}
 	sw := w.space("sw")
 	t.Cleanup(func() {
 		for _, h := range append(hosts, "sw") {

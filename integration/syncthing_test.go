@@ -73,6 +73,7 @@ func visibleFiles(dir string) (map[string]string, error) {
 // TestSyncthing shares the folder of e2 with a fourth place, by Syncthing. Edits at all four
 // arrive everywhere, and nothing goes round in circles.
 func TestSyncthing(t *testing.T) {
+	t.Parallel()
 	const pages, rounds = 5, 10
 	places := []string{t.TempDir(), t.TempDir(), t.TempDir()} // e1, e2, and the fourth place
 	e1 := newNode(t, "e1", "--folder", places[0]).start().awaitReady()

@@ -1,29 +1,15 @@
+//go:build nightly
+
 package integration
 
 import (
-	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
 	"time"
-)
 
-// traffic returns the bytes of IP, both directions together, that have passed
-// a host's interface.
-func (w *network) traffic(host string) int {
-	w.t.Helper()
-	var links []struct {
-		Stats struct {
-			RX, TX struct{ Bytes, Packets int }
-		} `json:"stats64"`
-	}
-	if err := json.Unmarshal([]byte(w.sh("ip -n %s -s -j link show e0", w.space(host))), &links); err != nil || len(links) != 1 {
-		w.t.Fatalf("counters of %s: %v", host, err)
-	}
-	const ethernet = 14
-	s := links[0].Stats
-	return s.RX.Bytes + s.TX.Bytes - ethernet*(s.RX.Packets+s.TX.Packets)
-}
+	"github.com/erwik/erwik/internal/timing"
+)
 
 // decisionBytes is the cost of a decision about the git branch main on a link. There is one in 4 s, at most.
 const decisionBytes = 1200
@@ -57,10 +43,10 @@ func TestTraffic(t *testing.T) {
 		})
 	}
 	put(0)
-	<-time.After(20 * time.Second) // what the start has left over
+	timing.Pause(20 * time.Second) // what the start has left over
 	idle := func(span time.Duration) float64 {
 		before, begin := w.traffic("e1"), time.Now()
-		<-time.After(span)
+		timing.Pause(span)
 		return float64(w.traffic("e1")-before) / time.Since(begin).Seconds()
 	}
 	rate := idle(30 * time.Second)
@@ -76,9 +62,9 @@ func TestTraffic(t *testing.T) {
 	before, begin := w.traffic("e1"), time.Now()
 	for i := range edits {
 		put(i + 1)
-		<-time.After(2 * time.Second)
+		timing.Pause(2 * time.Second)
 	}
-	<-time.After(3 * time.Second)
+	timing.Pause(3 * time.Second)
 	made := decisions() - earlier
 	each := (float64(w.traffic("e1")-before-made*decisionBytes) - rate*time.Since(begin).Seconds()) / edits
 	t.Logf("idle: %.1f bytes of IP a second (bar 60); a one-line edit of a page of 4 KB: %.0f bytes (bar 700), and %d decisions about main", rate, each, made)

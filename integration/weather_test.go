@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"github.com/erwik/erwik/internal/timing"
 )
 
 // drop installs a rule that drops packets from a at b's door; undo removes it.
@@ -68,6 +70,7 @@ func everywhere(t *testing.T, what string, nodes []*node, page, commit string) t
 // TestOneWayCut drops packets from e1 to e3, but not from e3 to e1. Both nodes report
 // the link as down, and saves go through e2. After the fault, the link comes back.
 func TestOneWayCut(t *testing.T) {
+	t.Parallel()
 	w, all := threeHosts(t)
 	undo := w.drop("e1", "e3", "")
 	down := within(t, 2*patience, "both ends say that the link is down", func() error {
@@ -115,14 +118,15 @@ func linked(nodes []*node) error {
 // TestFlapping: the link of e1 and e3 is cut and mended every second or so,
 // twenty times, while both save.
 func TestFlapping(t *testing.T) {
+	t.Parallel()
 	w, all := threeHosts(t)
 	for i := range 20 {
 		w.cut("e1", "e3")
 		s := all[2*(i%2)].mustPut(fmt.Sprintf("Page%d", i), "during the cut\n")
 		everywhere(t, "a save while the link flaps", all, fmt.Sprintf("Page%d", i), s.Commit)
-		<-time.After(700 * time.Millisecond)
+		timing.Pause(700 * time.Millisecond)
 		w.heal("e1", "e3")
-		<-time.After(700 * time.Millisecond)
+		timing.Pause(700 * time.Millisecond)
 	}
 	nobodyDead(t, all)
 	took := awaitEqual(t, all...)
@@ -132,11 +136,12 @@ func TestFlapping(t *testing.T) {
 
 // TestLoss: every fifth packet between any two nodes is lost, in each direction.
 func TestLoss(t *testing.T) {
+	t.Parallel()
 	w, all := threeHosts(t)
 	for _, from := range w.hosts {
 		for _, at := range w.hosts {
 			if from != at {
-				w.drop(from, at, "numgen random mod 100 < 20")
+				w.drop(from, at, "numgen inc mod 5 == 0")
 			}
 		}
 	}

@@ -1,6 +1,7 @@
 package services
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"net/http"
@@ -49,10 +50,10 @@ func TestWaitForDescription(t *testing.T) {
 	n.await("one=passing")
 	_, index := n.describe(t.Context(), "", "echo", false, 0, 0)
 	n.register("one", "127.0.0.1:9", `,"version":"2","check":{"ttl":"1h"}`)
-	const wait = 10 * time.Second
-	begin := time.Now()
-	if items, _ := n.describe(t.Context(), "", "echo", false, index, wait); time.Since(begin) >= wait || items[0].Version != "2" {
-		t.Errorf("version %s after %s", items[0].Version, time.Since(begin))
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	if items, _ := n.describe(ctx, "", "echo", false, index, time.Hour); ctx.Err() != nil || items[0].Version != "2" {
+		t.Errorf("the change did not end the wait: %v, %+v", ctx.Err(), items)
 	}
 }
 

@@ -102,7 +102,7 @@ func FuzzDNS(f *testing.F) {
 		}
 		good[0], good[1] = 0xAB, 0xCD
 		conn.Write(good)
-		conn.SetReadDeadline(time.Now().Add(5 * time.Second))
+		conn.SetReadDeadline(time.Now().Add(time.Minute))
 		answer := make([]byte, 1<<16)
 		for {
 			size, err := conn.Read(answer)

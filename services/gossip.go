@@ -154,7 +154,7 @@ func (g *gossip) own() string {
 // step sends the list to some programs, and returns which took it. It also reads the lists of the peers.
 func (g *gossip) step(ctx context.Context) []string {
 	took := []string{}
-	for _, to := range g.choose() {
+	for _, to := range g.choose(rand.Shuffle) {
 		host, _, _ := net.SplitHostPort(to)
 		text, err := json.Marshal(g.live(host))
 		if err != nil {
@@ -199,9 +199,9 @@ func (g *gossip) ask(ctx context.Context, method, address string, body []byte) (
 }
 
 // choose returns random programs: the peers first, then those in the lists that this node may call.
-func (g *gossip) choose() []string {
+func (g *gossip) choose(shuffle func(n int, swap func(i, j int))) []string {
 	peers := slices.Clone(g.cfg.Peers)
-	rand.Shuffle(len(peers), func(i, j int) { peers[i], peers[j] = peers[j], peers[i] })
+	shuffle(len(peers), func(i, j int) { peers[i], peers[j] = peers[j], peers[i] })
 	var others []string
 	if len(peers) > 0 && len(peers) < g.cfg.FanOut {
 		g.mu.Lock()

@@ -127,12 +127,13 @@ func TestLists(t *testing.T) {
 
 // TestSpread prints after how many rounds all programs know a new one.
 func TestSpread(t *testing.T) {
+	rng := rand.New(rand.NewPCG(1, 1))
 	const tries = 20
 	last := 0.0
 	for size := 8; size <= 128; size *= 2 {
 		total, worst := 0, 0
 		for range tries {
-			rounds := spreadRounds(size, 2)
+			rounds := spreadRounds(rng, size, 2)
 			total, worst = total+rounds, max(worst, rounds)
 		}
 		mean := float64(total) / tries
@@ -145,7 +146,7 @@ func TestSpread(t *testing.T) {
 }
 
 // spreadRounds simulates programs that all know each other, one of which has news.
-func spreadRounds(size, fanOut int) int {
+func spreadRounds(rng *rand.Rand, size, fanOut int) int {
 	nodes := make([]*gossip, size)
 	peers := make([]string, size)
 	for i := range peers {
@@ -155,12 +156,12 @@ func spreadRounds(size, fanOut int) int {
 	for i := range nodes {
 		nodes[i] = newGossip(quiet, Gossip{Peers: slices.Delete(slices.Clone(peers), i, i+1), FanOut: fanOut})
 	}
-	nodes[rand.IntN(size)].heard["news"] = Listing{"news", time.Now().Unix()}
+	nodes[rng.IntN(size)].heard["news"] = Listing{"news", time.Now().Unix()}
 	for round := 1; ; round++ {
 		var got []string
 		for _, n := range nodes {
 			if n.heard["news"].App != "" {
-				got = append(got, n.choose()...)
+				got = append(got, n.choose(rng.Shuffle)...)
 			}
 		}
 		for _, to := range got {

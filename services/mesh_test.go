@@ -207,7 +207,7 @@ func (n *testNode) awaitSet(want ...string) {
 
 func (n *testNode) awaitStates(order func([]string), want []string) {
 	n.t.Helper()
-	index, got, end := uint64(0), []string(nil), time.Now().Add(20*time.Second)
+	index, got, end := uint64(0), []string(nil), time.Now().Add(time.Minute)
 	for time.Now().Before(end) {
 		var items any
 		items, index = n.Describe(n.t.Context(), "", "echo", false, index, time.Second)

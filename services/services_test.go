@@ -11,6 +11,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/erwik/erwik/internal/timing"
 )
 
 func answer(text string) http.HandlerFunc {
@@ -134,7 +136,7 @@ func TestRunningCall(t *testing.T) {
 		if r.URL.Path == "/job" {
 			calls.Add(1)
 			begun <- true
-			<-time.After(slowAnswer + 2*time.Second)
+			timing.Pause(slowAnswer + 2*time.Second)
 		}
 		answer("done")(w, r)
 	}
@@ -250,9 +252,7 @@ func TestFrozenProgram(t *testing.T) {
 			t.Errorf("the answer is %q", got)
 		}
 	}
-	if took := time.Since(begin); took > answerTime/2 {
-		t.Errorf("the answers took %v", took)
-	}
+	timing.Target(t, "both responses", time.Since(begin), answerTime/2)
 }
 
 // TestAddressForOthers: who asks from another machine does not get the address of a node for itself.

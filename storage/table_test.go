@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/erwik/erwik/internal/timing"
 )
 
 // The largest page has its own block. If it is damaged, reader and repair quickly return
@@ -42,9 +44,7 @@ func TestLargeBlockIsRefusedAtOnce(t *testing.T) {
 		}
 	}
 	defer s.Close()
-	if took := time.Since(begin); took > 20*time.Second {
-		t.Errorf("it took %v", took)
-	}
+	timing.Target(t, "refusal and repair", time.Since(begin), 20*time.Second)
 	if !s.Damage().Repaired || !namesPlace.MatchString(log.String()) {
 		t.Errorf("repaired %t: %s", s.Damage().Repaired, log.String())
 	}

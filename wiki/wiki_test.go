@@ -85,7 +85,7 @@ func (w *world) awaitBody(target string, wants ...string) {
 	w.t.Helper()
 	again := time.NewTicker(time.Millisecond)
 	defer again.Stop()
-	for late := time.After(10 * time.Second); ; {
+	for late := time.After(time.Minute); ; {
 		answer := w.get(target)
 		if !slices.ContainsFunc(wants, func(want string) bool { return !strings.Contains(answer.Body.String(), want) }) {
 			return

@@ -62,7 +62,11 @@ func TestQuorumsDoNotMix(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		conn.SetReadDeadline(time.Now().Add(500 * time.Millisecond))
+		wait := time.Minute // for the refusal
+		if terms[0] == terms[1] {
+			wait = 500 * time.Millisecond // an accepted connection stays silent
+		}
+		conn.SetReadDeadline(time.Now().Add(wait))
 		_, err = conn.Read(make([]byte, 1))
 		if accepted := errors.Is(err, os.ErrDeadlineExceeded); accepted != (terms[0] == terms[1]) {
 			t.Errorf("terms %v: accepted %v, %v", terms, accepted, err)

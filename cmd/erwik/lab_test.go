@@ -8,6 +8,7 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/erwik/erwik/cluster"
@@ -47,7 +48,35 @@ func TestParseRate(t *testing.T) {
 	}
 }
 
-// TestWire: a wire keeps its speed and the deadlines. A cut closes its connections.
+// TestWireRate: the connections of a wire share its rate in each direction, and keep their deadlines.
+func TestWireRate(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWire()
+		w.rate = 4000
+		near, far := net.Pipe()
+		c := &wireConn{Conn: near, wire: w, closed: make(chan struct{})}
+		defer c.Close()
+		go io.Copy(io.Discard, far)
+		begin := time.Now()
+		if _, err := c.Write(make([]byte, 1400-wireOverhead)); err != nil || time.Since(begin) != 350*time.Millisecond {
+			t.Errorf("1,400 bytes passed in %s: %v", time.Since(begin), err)
+		}
+		if wait := w.reserve(1, 1000-wireOverhead); wait != 250*time.Millisecond {
+			t.Errorf("1,000 bytes the other way pass in %s", wait)
+		}
+		back := &wireConn{wire: w, node: 1, closed: make(chan struct{})}
+		begin = time.Now()
+		if err := back.hold(outward, 100-wireOverhead); err != nil || time.Since(begin) != 275*time.Millisecond {
+			t.Errorf("100 bytes behind them, on another connection, passed in %s: %v", time.Since(begin), err)
+		}
+		c.SetWriteDeadline(time.Now().Add(20 * time.Millisecond))
+		if _, err := c.Write(make([]byte, 1400)); !errors.Is(err, os.ErrDeadlineExceeded) {
+			t.Errorf("a write past its deadline: %v", err)
+		}
+	})
+}
+
+// TestWire: a cut closes the connections of a wire, and refuses new ones until it is mended.
 func TestWire(t *testing.T) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -72,27 +101,7 @@ func TestWire(t *testing.T) {
 	}
 	far := <-ends
 	defer far.Close()
-	begin := time.Now()
-	if _, err := io.WriteString(c, strings.Repeat("x", 1348)); err != nil {
-		t.Fatal(err)
-	}
-	if took := time.Since(begin); took < 340*time.Millisecond { // 1,400 bytes at 4,000 bytes per second
-		t.Errorf("1,400 bytes passed in %s", took)
-	}
-	if wait := w.reserve(1, 948); wait < 200*time.Millisecond || wait > 300*time.Millisecond {
-		t.Errorf("1,000 bytes the other way pass in %s", wait)
-	}
-	back := &wireConn{wire: w, node: 1, closed: make(chan struct{})}
-	begin = time.Now()
-	if err := back.hold(outward, 1); err != nil || time.Since(begin) < 200*time.Millisecond {
-		t.Errorf("a connection of the other node shares nothing with the bytes before it: %v in %s", err, time.Since(begin))
-	}
-	c.SetWriteDeadline(time.Now().Add(20 * time.Millisecond))
-	if _, err := io.WriteString(c, strings.Repeat("x", 1400)); !errors.Is(err, os.ErrDeadlineExceeded) {
-		t.Errorf("a write past its deadline: %v", err)
-	}
 	w.setCut(true)
-	c.SetDeadline(time.Time{})
 	if _, err := c.Read(make([]byte, 1)); err == nil {
 		t.Error("a cut wire is read from")
 	}

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/erwik/erwik/internal/timing"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -105,7 +106,7 @@ type slowStart struct {
 }
 
 func (c *slowStart) Write(b []byte) (int, error) {
-	c.first.Do(func() { <-time.After(c.wait) })
+	c.first.Do(func() { timing.Pause(c.wait) })
 	return c.Conn.Write(b)
 }
 
@@ -115,12 +116,14 @@ func TestRoundTripIsOfTheLink(t *testing.T) {
 	a, b := newEnd(t, 1), newEnd(t, 2)
 	const wait = 2 * time.Second
 	near, far := tcpPair(t)
+	begin := time.Now()
 	go b.hub.Accept(a.id, &slowStart{Conn: far, wait: wait})
 	if err := a.hub.Dial(context.Background(), b.id, near); err != nil {
 		t.Fatal(err)
 	}
 	within(t, a.ups, "up at the dialer")
-	if rtt := within(t, a.rtts, "round trip"); rtt <= 0 || rtt >= wait/4 {
+	// However slow the machine is, the round trip and the silence do not overlap.
+	if rtt := within(t, a.rtts, "round trip"); rtt <= 0 || rtt+wait > time.Since(begin) {
 		t.Errorf("a round trip of %v, of which %v were the far end's silence", rtt, wait)
 	}
 }

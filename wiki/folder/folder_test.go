@@ -19,7 +19,7 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// patience is how long a test waits for what it expects.
+// patience is how long a test waits for what it expects. It ends before the first periodic scan, so only the watcher can pass a test.
 const patience = 30 * time.Second
 
 // shared is a folder that is kept equal to a wiki.
@@ -534,14 +534,10 @@ func TestEditAfterRename(t *testing.T) {
 	s.awaitPage("b/1", "1\n")
 	s.awaitPage("b/deep/2", "2\n")
 	s.awaitRest()
-	begin := time.Now()
 	s.write("b/1.md", "one\n")
 	s.write("b/deep/2.md", "two\n")
 	s.awaitPage("b/1", "one\n")
 	s.awaitPage("b/deep/2", "two\n")
-	if took := time.Since(begin); took > patience/2 {
-		t.Errorf("only the scan saw the edits, after %s", took)
-	}
 }
 
 // TestWrittenWhileRemoved: a user saves a file while the node removes it, because its page
@@ -557,7 +553,6 @@ func TestWrittenWhileRemoved(t *testing.T) {
 		s.awaitPage(page.Name(fmt.Sprintf("n%d", i)), fmt.Sprintln("note", i))
 	}
 	s.awaitRest()
-	begin := time.Now()
 	for i := range pages {
 		name := page.Name(fmt.Sprintf("n%d", i))
 		_, err := s.pages.Save(t.Context(), page.Edit{Name: name, Delete: true, OnTop: true})
@@ -567,9 +562,6 @@ func TestWrittenWhileRemoved(t *testing.T) {
 	}
 	for i := range pages {
 		s.awaitPage(page.Name(fmt.Sprintf("n%d", i)), "again\n")
-	}
-	if took := time.Since(begin); took > patience/2 {
-		t.Errorf("only the scan saw the files, after %s", took)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/erwik/erwik/internal/timing"
 	"github.com/erwik/erwik/wiki/fromhtml"
 )
 
@@ -72,7 +73,6 @@ func TestHostile(t *testing.T) {
 }
 
 func testHostile(t *testing.T, size int) {
-	const patience = 5 * time.Second // the longest takes 0.6 s on a free machine
 	fill := func(s string) string { return strings.Repeat(s, size/len(s)) }
 	for name, source := range map[string]string{
 		"a million elements": strings.Repeat("<b>", 1_000_000) + "x", "nested div": fill("<div>") + "x", "div and text": fill("<div>x"), "lists": fill("<ul><li>x"), "lists and lines": strings.Repeat("<ul><li>", 12) + fill("x<br>"),
@@ -88,9 +88,7 @@ func testHostile(t *testing.T, size int) {
 		t.Run(name, func(t *testing.T) {
 			start := time.Now()
 			text, err := paste(source)
-			if took := time.Since(start); took > patience {
-				t.Errorf("%d bytes took %v", len(source), took)
-			}
+			timing.Target(t, "conversion", time.Since(start), 5*time.Second)
 			if err != nil && !errors.Is(err, fromhtml.ErrTooLarge) {
 				t.Error(err)
 			}

@@ -13,7 +13,7 @@ import (
 func TestFetchAfterDecision(t *testing.T) {
 	w := newWikiAt(t, func() time.Time { return time.Unix(1_800_000_000, 0) })
 	w.save("Home", "hello\n")
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	if !w.main.await(ctx, w.main.showsAll) {
 		t.Errorf("a fetch still waits after %d decisions", w.main.Decisions())

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/erwik/erwik/internal/timing"
 	"github.com/erwik/erwik/wiki/merge"
 )
 
@@ -62,9 +63,9 @@ func TestHardTexts(t *testing.T) {
 			took := time.Since(start)
 			runtime.ReadMemStats(&after)
 			allocated := after.TotalAlloc - before.TotalAlloc
-			t.Logf("%v, %d MiB", took, allocated>>20)
-			if took > mostTime || allocated > mostMemory {
-				t.Errorf("%v and %d MiB, at most %v and %d MiB", took, allocated>>20, mostTime, mostMemory>>20)
+			timing.Target(t, "merge and diff", took, mostTime)
+			if allocated > mostMemory {
+				t.Errorf("%d MiB allocated, at most %d", allocated>>20, mostMemory>>20)
 			}
 		})
 	}

@@ -15,7 +15,7 @@ func TestChanges(t *testing.T) {
 	save(t, s, "A", "one\n")
 	save(t, s, "B", "two\n")
 	save(t, s, "A", "three\n")
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	var got []string
 	var position uint64

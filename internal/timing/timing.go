@@ -1,0 +1,25 @@
+// Package timing holds the two uses that tests have for the wall clock: targets, which
+// only `make bench` enforces, and pauses that are part of a scenario. Everything else
+// waits for a condition or runs under testing/synctest, so that a busy machine fails no test.
+package timing
+
+import (
+	"os"
+	"testing"
+	"time"
+)
+
+// Target logs a measured duration beside its target. A miss fails the test only if
+// ERWIK_TIMING is set, as `make bench` does for the tests that the Makefile lists in TIMED.
+func Target(t testing.TB, what string, got, target time.Duration) {
+	t.Helper()
+	report := t.Logf
+	if got > target && os.Getenv("ERWIK_TIMING") != "" {
+		report = t.Errorf
+	}
+	report("%s: %v (target %v)", what, got.Round(100*time.Microsecond), target)
+}
+
+// Pause lets time pass as part of a scenario: the pace of a user or of a poll, the length
+// of an outage. The test must hold however much longer the pause turns out to be.
+func Pause(d time.Duration) { time.Sleep(d) }
