@@ -133,6 +133,7 @@ nightly-mesh:
 
 nightly-disk:
 	ERWIK_CORRUPTIONS=10000 $(GO) test -v -count=1 -timeout 1h -run 'TestCorruption' ./storage
+	ERWIK_DAMAGE_ROUNDS=50 $(GO) test -count=1 -timeout 1h -parallel 8 -run 'TestCorruptionOfEveryFile' ./integration
 	ERWIK_PARTITIONS=10000 $(GO) test -v -count=1 -timeout 1h -run 'TestPartitions' ./wiki/page
 
 nightly-idle:

@@ -15,12 +15,9 @@ import (
 	"github.com/cockroachdb/pebble/v2/bloom"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/storage/internal/engine"
 	"github.com/erwik/erwik/storage/recovery"
 )
-
-// databaseFormat is Pebble's newest stable format. Pebble upgrades older databases when
-// it opens them.
-const databaseFormat = pebble.FormatNewest
 
 const (
 	databaseName = "pebble"
@@ -37,7 +34,7 @@ func (s *Store) openPebble(name string) error {
 	}
 	opts := &pebble.Options{
 		FS:                    recovery.NewFS(s.fs, dir, func(err error) { s.log.Warn("length of manifest not recorded", "err", err) }),
-		FormatMajorVersion:    databaseFormat,
+		FormatMajorVersion:    engine.Format,
 		Logger:                pebbleLog{s},
 		CacheSize:             blockCacheSize + 2*int64(memTable), // Pebble counts up to two memtables in it
 		MemTableSize:          memTable,

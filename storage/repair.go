@@ -10,6 +10,7 @@ import (
 	"syscall"
 
 	"github.com/erwik/erwik/storage/datadir"
+	"github.com/erwik/erwik/storage/internal/engine"
 	"github.com/erwik/erwik/storage/recovery"
 )
 
@@ -154,17 +155,8 @@ func isDamage(err error) bool {
 	return errors.Is(err, ErrCorrupt) || errors.Is(err, os.ErrNotExist) || errors.Is(err, syscall.EIO) || errors.Is(err, recovery.ErrNoManifest)
 }
 
-// isContentError reports whether an error of Pebble's Open is about the content of files,
-// even if Pebble does not mark it as corruption. Errors of the operating system, of a closed
-// store and of a newer format are not.
-func isContentError(err error) bool {
-	for _, other := range []error{os.ErrPermission, syscall.ENOSPC, syscall.EDQUOT, syscall.EROFS, syscall.EMFILE, syscall.ENFILE, syscall.ENOMEM, ErrClosed} {
-		if errors.Is(err, other) {
-			return false
-		}
-	}
-	return !strings.Contains(err.Error(), "format major version")
-}
+// isContentError reports whether an error of Pebble's Open is about the content of files.
+func isContentError(err error) bool { return !errors.Is(err, ErrClosed) && engine.IsContentError(err) }
 
 // repairFormat moves a damaged file "format" away if the directory has a valid key. Open
 // then writes the file again.

@@ -36,11 +36,11 @@ func (q *Quorum) Unavailable() error {
 	return ErrNoLeader
 }
 
-// IsLost reports whether most voters can't be reached, or none is known.
+// IsLost reports whether most voters can't be reached, none is known, or they have long failed to elect a leader.
 func (q *Quorum) IsLost() bool {
 	voters, here := q.Status().Voters, q.cfg.Mesh.Reachable()
 	away := slices.DeleteFunc(slices.Clone(voters), func(id storage.NodeID) bool { return slices.Contains(here, id) })
-	return q.Unavailable() != nil && 2*len(away) >= len(voters)
+	return q.Unavailable() != nil && 2*len(away) >= len(voters) || q.Leaderless() > lostTime
 }
 
 // decideTime is how long a decision may take.
@@ -90,6 +90,9 @@ func (q *Quorum) Synced(ctx context.Context, spans []storage.Span) ([]uint64, er
 			a, err := q.ask(q.ctx, m.id, question)
 			if err != nil {
 				q.log.Debug("ask a voter", "voter", m.id, "err", err)
+			}
+			if a.Quorum != v.id.String() { // it is suspended, and would hold the others back
+				a.Ends = nil
 			}
 			replies <- a.Ends
 		})

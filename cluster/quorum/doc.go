@@ -11,6 +11,10 @@
 // When a majority has stored a decision, the leader saves it as a commit of kind decision. So all nodes
 // get it in the same way as pages. A new leader first saves what the old one left.
 //
+// A voter with a full disk stops Raft until there is space again. One with damaged state sets it aside, and takes no
+// part in elections until it has the leader's log. If the nodes confirm that too few of them can vote, one begins a
+// new quorum.
+//
 // # Guarantees
 //
 //  1. No two decisions of a quorum have the same number.
@@ -29,4 +33,5 @@
 // [{"log","after","up_to"}...]. The answer names the quorum, how far the node has Raft's log, and a sequence
 // for each log.
 // Raft's log and votes are in a table: 'l' index(8) → term, time(8), type(1), data; 's' name → value.
+// The file mark holds the number of writes to it(8).
 package quorum

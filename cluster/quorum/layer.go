@@ -67,6 +67,9 @@ func (l *layer) Close() error {
 
 // Dial implements raft.StreamLayer.
 func (l *layer) Dial(address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
+	if l.v.catchingUp.Load() {
+		return nil, errCatchingUp
+	}
 	ctx, cancel := context.WithTimeout(l.q.ctx, timeout)
 	defer cancel()
 	conn, err := l.q.dial(ctx, string(address), forRaft)
@@ -185,7 +188,8 @@ func (q *Quorum) Serve(from storage.NodeID, plain net.Conn) {
 		id, err := readQuorum(conn)
 		v := q.current()
 		// A new voter votes for anybody, so only the leader may add it. Votes of two quorums must not mix.
-		if err != nil || v == nil && from != q.Status().Leader || v != nil && v.id != id {
+		leaderOnly := v == nil || v.catchingUp.Load()
+		if err != nil || q.Suspended() != nil || leaderOnly && from != q.Status().Leader || v != nil && v.id != id {
 			conn.Close()
 			return
 		}

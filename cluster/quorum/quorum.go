@@ -4,10 +4,8 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"errors"
 	"log/slog"
 	"net"
-	"os"
 	"slices"
 	"sync"
 	"time"
@@ -65,6 +63,8 @@ type Quorum struct {
 	last         Status               // the last one with a leader
 	unnamedSince time.Time            // since when the leader does not name this node as a voter
 	asked        map[storage.Hash]int // requests of this node, by commit
+	suspended    error                // see Suspended
+	lastLed      time.Time            // when a leader was last known, or the start
 
 	connsMu sync.Mutex // may be taken while mu is held
 	conns   map[*memberConn]storage.NodeID
@@ -74,27 +74,24 @@ type Quorum struct {
 	seen  map[storage.NodeID]time.Time // when the leader could last reach a node
 	unfit map[storage.NodeID]unfit
 	slow  map[storage.NodeID]time.Time // since when the link to a voter is slow
+
+	polled  time.Time // when mustTakeOver last asked the other nodes
+	lostLog bool      // damaged state was set aside, so this node has voted before
 }
 
 // manageEvery is how often a node looks after its part in the quorum.
 const manageEvery = time.Second
 
-// Open takes up the part that this node had before, and looks after it.
+// Open takes up the part that this node had before, and looks after it. If it can't, the node goes on
+// without; see [Quorum.Suspended].
 func Open(cfg Config) (*Quorum, error) {
 	q := &Quorum{cfg: cfg, log: cfg.Logger, self: cfg.Store.Node(), notify: func() {}, askers: make(map[string]*asker), asked: make(map[storage.Hash]int), unfit: make(map[storage.NodeID]unfit), slow: make(map[storage.NodeID]time.Time), conns: make(map[*memberConn]storage.NodeID), silent: make(map[storage.NodeID]silence)}
 	if q.log == nil {
 		q.log = slog.New(slog.DiscardHandler)
 	}
 	q.ctx, q.cancel = context.WithCancel(context.Background())
-	if _, err := os.Stat(cfg.Dir); err == nil {
-		_, err := q.join(format.QuorumID{})
-		if errors.Is(err, errNoName) { // the first start was cut off
-			err = os.RemoveAll(cfg.Dir)
-		}
-		if err != nil {
-			return nil, err
-		}
-	}
+	q.lastLed = time.Now()
+	q.checkDisk()
 	q.wg.Go(q.run)
 	return q, nil
 }
@@ -134,17 +131,20 @@ func (q *Quorum) run() {
 // manage looks after the part of this node.
 func (q *Quorum) manage() {
 	q.pruneConns()
+	if !q.checkDisk() {
+		return
+	}
 	v := q.current()
 	switch {
+	case q.mustTakeOver(v):
+		q.takeOver()
 	case v == nil:
 		if q.mayFound() {
 			if err := q.found(format.QuorumID{Term: 1, First: 1, Founder: q.self}); err != nil {
 				q.log.Error("begin the quorum for git", "err", err)
 			}
-		} else if q.isAlone() { // after a restore; gitmain corrects the number
-			if err := q.Recover(1); err != nil {
-				q.log.Error("begin a new quorum for git", "err", err)
-			}
+		} else if q.isAlone() { // after a restore
+			q.takeOver()
 		}
 	case v.raft.State() == raft.Leader:
 		if q.superseded(v) {
@@ -162,6 +162,8 @@ func (q *Quorum) manage() {
 			q.leave("other nodes vote now")
 		case v.raft.LastIndex() == 0 && q.mayFound():
 			q.leave("its first start was cut off")
+		case v.catchingUp.Load():
+			q.finishCatchUp(v)
 		}
 	}
 }
@@ -205,7 +207,7 @@ func (q *Quorum) announce(value []byte) {
 // mayFound reports whether this node has to begin the first quorum: it is the founder of the mesh, and
 // there is no quorum.
 func (q *Quorum) mayFound() bool {
-	if !q.cfg.Mesh.Joined() || len(q.cfg.Mesh.List(replicated.KindQuorum)) > 0 {
+	if q.lostLog || !q.cfg.Mesh.Joined() || len(q.cfg.Mesh.List(replicated.KindQuorum)) > 0 {
 		return false
 	}
 	if all, err := q.cfg.Store.Quorums(); err != nil || len(all) > 0 {

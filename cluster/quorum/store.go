@@ -1,9 +1,12 @@
 package quorum
 
 import (
+	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"maps"
 	"sync"
 	"time"
 
@@ -13,11 +16,15 @@ import (
 	"github.com/erwik/erwik/storage/table"
 )
 
-// raftStore keeps Raft's log and its votes in a table.
+// raftStore keeps Raft's log and its votes in a table. Raft panics if it can't read an entry, so the log is
+// read once and stays in memory. Snapshots keep it short.
 type raftStore struct {
 	db          *table.Table
 	mu          sync.Mutex
+	entries     map[uint64]raft.Log
 	first, last uint64 // 0: the log is empty
+	writes      uint64 // see writesKey
+	mark        string // path of the file that counts them, too
 }
 
 var errNoValue = errors.New("not found") // Raft compares the text
@@ -26,20 +33,32 @@ func indexKey(i uint64) []byte { return binary.BigEndian.AppendUint64([]byte{'l'
 func valueKey(k []byte) []byte { return append([]byte{'s'}, k...) }
 
 func openStore(db *table.Table) (*raftStore, error) {
-	s := &raftStore{db: db}
-	last, err := db.Last([]byte{'l'}, []byte{'l' + 1})
-	if err != nil || last == nil {
-		return s, err
-	}
-	s.last = binary.BigEndian.Uint64(last[1:])
-	err = db.Scan([]byte{'l'}, []byte{'l' + 1}, func(key, _ []byte) error {
-		s.first = binary.BigEndian.Uint64(key[1:])
-		return errNoValue // the first one is enough
+	s := &raftStore{db: db, entries: make(map[uint64]raft.Log)}
+	err := db.Scan([]byte{'l'}, []byte{'l' + 1}, func(key, value []byte) error {
+		if len(key) != 9 || len(value) < 17 {
+			return fmt.Errorf("%w: raft log: entry %x has %d bytes", table.ErrDamaged, key, len(value))
+		}
+		s.add(raft.Log{
+			Index: binary.BigEndian.Uint64(key[1:]), Term: binary.BigEndian.Uint64(value),
+			AppendedAt: time.Unix(0, int64(binary.BigEndian.Uint64(value[8:]))), Type: raft.LogType(value[16]), Data: bytes.Clone(value[17:]),
+		})
+		return nil
 	})
-	if errors.Is(err, errNoValue) {
-		err = nil
-	}
 	return s, err
+}
+
+func (s *raftStore) add(l raft.Log) {
+	s.entries[l.Index], s.first, s.last = l, cmp.Or(s.first, l.Index), l.Index
+}
+
+// checkAfter returns an error unless the log has all entries after an index. Call it before Raft starts.
+func (s *raftStore) checkAfter(index uint64) error {
+	for i := index + 1; i <= s.last; i++ {
+		if _, found := s.entries[i]; !found {
+			return fmt.Errorf("%w: raft log: entry %d of %d is missing", table.ErrDamaged, i, s.last)
+		}
+	}
+	return nil
 }
 
 // FirstIndex implements raft.LogStore.
@@ -58,19 +77,13 @@ func (s *raftStore) LastIndex() (uint64, error) {
 
 // GetLog implements raft.LogStore.
 func (s *raftStore) GetLog(i uint64, l *raft.Log) error {
-	value, err := s.db.Get(indexKey(i))
-	if errors.Is(err, table.ErrNotFound) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	e, found := s.entries[i]
+	if !found {
 		return raft.ErrLogNotFound
 	}
-	if err != nil {
-		return err
-	}
-	if len(value) < 17 {
-		return fmt.Errorf("raft log: entry %d has %d bytes", i, len(value))
-	}
-	l.Index, l.Term = i, binary.BigEndian.Uint64(value)
-	l.AppendedAt = time.Unix(0, int64(binary.BigEndian.Uint64(value[8:])))
-	l.Type, l.Data = raft.LogType(value[16]), value[17:]
+	*l = e
 	return nil
 }
 
@@ -88,15 +101,14 @@ func (s *raftStore) StoreLogs(all []*raft.Log) error {
 		value = binary.BigEndian.AppendUint64(value, uint64(l.AppendedAt.UnixNano()))
 		batch.Set(indexKey(l.Index), append(append(value, byte(l.Type)), l.Data...))
 	}
-	if err := batch.Commit(table.Synced); err != nil {
-		return err
-	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.first == 0 {
-		s.first = all[0].Index
+	if err := s.commit(batch); err != nil {
+		return err
 	}
-	s.last = all[len(all)-1].Index
+	for _, l := range all {
+		s.add(*l)
+	}
 	return nil
 }
 
@@ -104,11 +116,12 @@ func (s *raftStore) StoreLogs(all []*raft.Log) error {
 func (s *raftStore) DeleteRange(from, to uint64) error {
 	batch := s.db.NewBatch()
 	batch.DeleteRange(indexKey(from), indexKey(to+1))
-	if err := batch.Commit(table.Synced); err != nil {
-		return err
-	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if err := s.commit(batch); err != nil {
+		return err
+	}
+	maps.DeleteFunc(s.entries, func(i uint64, _ raft.Log) bool { return from <= i && i <= to })
 	if from <= s.first {
 		s.first = to + 1
 	}
@@ -125,7 +138,9 @@ func (s *raftStore) DeleteRange(from, to uint64) error {
 func (s *raftStore) Set(key, value []byte) error {
 	batch := s.db.NewBatch()
 	batch.Set(valueKey(key), value)
-	return batch.Commit(table.Synced)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.commit(batch)
 }
 
 // Get implements raft.StableStore.

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -27,6 +28,11 @@ type voter struct {
 	net   *raft.NetworkTransport
 	db    *table.Table
 	state *state
+
+	logs       *raftStore
+	snapshots  raft.SnapshotStore
+	verified   time.Time   // when manage last verified the snapshot
+	catchingUp atomic.Bool // see catchingUpKey
 }
 
 // The settings of Raft. A new leader is there two to three seconds after the old one has died.
@@ -38,16 +44,22 @@ const (
 	connections   = 2 // open connections to each voter
 )
 
-// join starts Raft, unless it runs. The node does not vote before the leader of the quorum adds it. A zero id
-// continues what this node had before.
+// join starts Raft, unless it runs. The node does not vote before the leader of the quorum adds it.
 func (q *Quorum) join(id format.QuorumID) (*layer, error) {
+	how := joinAsNew
+	if q.Status().Voter {
+		how = joinAsVoter
+	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.ctx.Err() != nil {
 		return nil, q.ctx.Err()
 	}
+	if q.suspended != nil {
+		return nil, q.suspended
+	}
 	if q.voter == nil {
-		v, err := q.start(id, false)
+		v, err := q.start(id, how)
 		if err != nil {
 			return nil, fmt.Errorf("open quorum in %s: %w", q.cfg.Dir, err)
 		}
@@ -60,7 +72,10 @@ func (q *Quorum) join(id format.QuorumID) (*layer, error) {
 func (q *Quorum) found(id format.QuorumID) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	v, err := q.start(id, true)
+	if q.suspended != nil {
+		return q.suspended
+	}
+	v, err := q.start(id, bootstrap)
 	if err == nil {
 		q.voter = v
 	}
@@ -70,10 +85,20 @@ func (q *Quorum) found(id format.QuorumID) error {
 // quorumKey is the key of the quorum's name.
 var quorumKey = []byte("quorum")
 
-// start starts Raft. The caller holds mu. found begins the quorum.
-func (q *Quorum) start(id format.QuorumID, found bool) (v *voter, err error) {
+// startMode says with which state Raft starts.
+type startMode int
+
+const (
+	resume      startMode = iota // what this node had before, with the quorum's name
+	bootstrap                    // as the only voter of a new quorum
+	joinAsNew                    // empty, until the leader adds it
+	joinAsVoter                  // empty, although the leader counts on its vote
+)
+
+// start starts Raft. The caller holds mu.
+func (q *Quorum) start(id format.QuorumID, how startMode) (_ *voter, err error) {
 	log := hclog.New(&hclog.LoggerOptions{Name: "raft", Level: hclog.Warn, Output: logWriter{q.log}, DisableTime: true})
-	v = &voter{state: &state{}, layer: &layer{q: q, conns: make(chan net.Conn), closed: make(chan struct{})}}
+	v := &voter{id: id, state: &state{}, layer: &layer{q: q, conns: make(chan net.Conn), closed: make(chan struct{})}}
 	v.layer.v = v
 	if v.db, err = table.Open(filepath.Join(q.cfg.Dir, "log"), nil, q.log); err != nil {
 		return nil, err
@@ -83,38 +108,66 @@ func (q *Quorum) start(id format.QuorumID, found bool) (v *voter, err error) {
 			err = errors.Join(err, v.layer.Close(), v.db.Close())
 		}
 	}()
-	logs, err := openStore(v.db)
-	if err != nil {
+	if v.snapshots, err = raft.NewFileSnapshotStoreWithLogger(q.cfg.Dir, 1, log); err != nil {
 		return nil, err
 	}
-	if !id.IsZero() {
-		err = logs.Set(quorumKey, []byte(id.String()))
-	} else {
-		id, err = logs.quorum()
-	}
-	if err != nil {
+	if err := v.openLog(q.cfg.Dir); err != nil {
 		return nil, err
 	}
-	v.id, v.state.kept.Last = id, id.First-1
-	snapshots, err := raft.NewFileSnapshotStoreWithLogger(q.cfg.Dir, 1, log)
-	if err != nil {
+	if err := v.loadRole(how); err != nil {
 		return nil, err
 	}
+	v.state.kept.Last = v.id.First - 1
 	v.net = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{Stream: v.layer, MaxPool: connections, Timeout: decideTime, Logger: log})
 	cfg := raft.DefaultConfig()
 	cfg.LocalID, cfg.Logger, cfg.NoLegacyTelemetry = raft.ServerID(q.self.String()), log, true
 	cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLeaseTimeout = electionTime, electionTime, leaseTime
 	cfg.SnapshotThreshold, cfg.TrailingLogs = snapshotAfter, keptEntries
-	if found {
+	if how == bootstrap {
 		only := raft.Configuration{Servers: []raft.Server{{ID: cfg.LocalID, Address: raft.ServerAddress(cfg.LocalID)}}}
-		if err = raft.BootstrapCluster(cfg, logs, logs, snapshots, v.net, only); err != nil {
+		if err = raft.BootstrapCluster(cfg, v.logs, v.logs, v.snapshots, v.net, only); err != nil {
 			return nil, errors.Join(err, v.net.Close())
 		}
 	}
-	if v.raft, err = raft.NewRaft(cfg, v.state, logs, logs, snapshots, v.net); err != nil {
+	if v.raft, err = raft.NewRaft(cfg, v.state, v.logs, v.logs, v.snapshots, v.net); err != nil {
 		return nil, errors.Join(err, v.net.Close())
 	}
 	return v, nil
+}
+
+// openLog reads the log, and checks that it continues the snapshot.
+func (v *voter) openLog(dir string) (err error) {
+	if v.logs, err = openStore(v.db); err != nil {
+		return err
+	}
+	if err := v.logs.checkMark(filepath.Join(dir, markName)); err != nil {
+		return err
+	}
+	index, err := verifySnapshot(v.snapshots, dir)
+	if err != nil {
+		return err
+	}
+	v.verified = time.Now()
+	return v.logs.checkAfter(index)
+}
+
+// loadRole stores and reads in which quorum this node votes, and whether it has to catch up first.
+func (v *voter) loadRole(how startMode) (err error) {
+	if how == joinAsVoter { // before the name, without which the folder is dropped
+		if err := v.logs.SetUint64([]byte(catchingUpKey), 1); err != nil {
+			return err
+		}
+	}
+	catchingUp, err := v.logs.GetUint64([]byte(catchingUpKey))
+	if err != nil && !errors.Is(err, errNoValue) {
+		return err
+	}
+	v.catchingUp.Store(catchingUp == 1)
+	if how != resume {
+		return v.logs.Set(quorumKey, []byte(v.id.String()))
+	}
+	v.id, err = v.logs.quorum()
+	return err
 }
 
 // stopVoting ends Raft. The caller holds mu.

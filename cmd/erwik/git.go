@@ -8,7 +8,9 @@ import (
 	"fmt"
 	"net/http"
 	"path/filepath"
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -21,6 +23,7 @@ import (
 
 // openGit opens the branch main, and this node's part in agreeing on it.
 func (n *node) openGit(s *settings) (err error) {
+	n.dataDir = s.data
 	if n.quorum, err = quorum.Open(quorum.Config{Store: n.store, Mesh: n.member, Dir: filepath.Join(s.data, "quorum"), Logger: n.log}); err != nil {
 		return err
 	}
@@ -73,15 +76,44 @@ func (n *node) gitFindings() (all []finding) {
 		all = append(all, finding{levelAct, "git", "the mirror " + where + " gets no changes: " + err.Error(), "check its address, name and password in --mirror"})
 	}
 	all = append(all, n.omittedFindings()...)
+	all = append(all, rebuiltFindings(n.dataDir)...)
+	if err := n.quorum.Suspended(); err != nil {
+		all = append(all, finding{levelAct, "git", "this node does not vote about the history: " + err.Error(), "free space or repair the disk; it then votes again by itself"})
+	}
 	s := n.gitStatus()
 	switch {
 	case s.Problem != "":
 		return append(all, finding{levelAct, "git", "this node does not serve git: " + s.Problem, "pages are not affected"})
 	case s.Waits && s.Decisions > 0:
-		return append(all, finding{levelAct, "git", "clones get no new edits, because most of the nodes that agree on the history can't be reached: " + strings.Join(s.Voters, ", "),
-			"start them again. If they are lost for good, run  erwik network recover"})
+		return append(all, n.leaderlessFinding())
 	}
 	return all
+}
+
+// electionTolerance is how long running voters may take to elect a leader.
+const electionTolerance = 30 * time.Second
+
+// leaderlessFinding says why the quorum has no leader.
+func (n *node) leaderlessFinding() finding {
+	voters, reachable := n.quorum.Status().Voters, n.member.Reachable()
+	if len(voters) == 0 { // any member could be one
+		voters = n.store.Members()
+	}
+	var away []string
+	for _, id := range voters {
+		if !slices.Contains(reachable, id) {
+			away = append(away, cmp.Or(n.member.NameOf(id), id.Short()))
+		}
+	}
+	switch waited := n.quorum.Leaderless(); {
+	case len(away) > 0 && n.quorum.IsLost():
+		return finding{levelAct, "git", "clones get no new edits, because nodes that agree on the history can't be reached: " + strings.Join(away, ", "),
+			"start them again. If they are lost for good, run  erwik network recover"}
+	case waited > electionTolerance:
+		return finding{levelAct, "git", "clones get no new edits: the nodes that agree on the history run, but have had no leader for " + ago(waited),
+			"run  erwik doctor  on each of them. If it finds no cause, run  erwik network recover"}
+	}
+	return finding{levelNote, "git", "a leader for the history is being elected", "wait a moment"}
 }
 
 // maxOmitted bounds the names that omittedFindings lists.

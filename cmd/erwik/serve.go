@@ -67,6 +67,7 @@ type node struct {
 	// folders are kept equal to the wiki.
 	folders []*folder.Folder
 	log     *slog.Logger
+	dataDir string
 	// certEnds is the expiry time of the HTTPS certificate, or zero.
 	certEnds time.Time
 }

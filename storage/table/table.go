@@ -8,12 +8,15 @@
 //  1. A batch is written as a whole, or not at all.
 //  2. After a crash, the table holds all batches up to some point in their order. Batches that
 //     were committed with [Synced] are not lost.
+//  3. Damaged files cause [ErrDamaged], never a panic. Only damage near the end of the write-ahead log
+//     goes unnoticed: it loses the last batches, like a crash.
 //
 // All methods may be called concurrently, except those of one [Batch]. Pebble runs goroutines of
 // its own; Close ends them, and waits for running calls.
 package table
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -21,6 +24,9 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/erwik/erwik/storage/internal/engine"
+	"github.com/erwik/erwik/storage/recovery"
 )
 
 // The memory of a table, in bytes.
@@ -39,7 +45,8 @@ var (
 // Durability says whether a batch survives a loss of power from the moment it is committed.
 type Durability bool
 
-// The two kinds of durability. A batch that is only Buffered survives the end of the process.
+// The two kinds of durability. A batch that is only Buffered survives Close, but a crash of the
+// process can lose it.
 const (
 	Synced   Durability = true
 	Buffered Durability = false
@@ -50,6 +57,10 @@ type Table struct {
 	db     *pebble.DB
 	mu     sync.RWMutex // held for reading by each call, because a closed Pebble must not be called
 	closed bool
+
+	once    sync.Once
+	damage  error
+	damaged chan struct{} // closed after damage is set
 }
 
 // begin begins a call, which must end with t.mu.RUnlock if there is no error.
@@ -64,15 +75,37 @@ func (t *Table) begin() error {
 
 // Open opens a table, or creates it. Nil for fs means the disk.
 func Open(dir string, fs vfs.FS, log *slog.Logger) (*Table, error) {
-	opts := &pebble.Options{
-		FS: fs, FormatMajorVersion: pebble.FormatNewest, Logger: quiet{log}, CacheSize: cacheSize, MemTableSize: memTableSize,
-		MaxOpenFiles: 100, EventListener: &pebble.EventListener{},
+	if fs == nil {
+		fs = vfs.Default
 	}
-	db, err := pebble.Open(dir, opts)
-	if err != nil {
-		return nil, fmt.Errorf("open table %s: %w", dir, err)
+	t := &Table{damaged: make(chan struct{})}
+	if err := t.open(dir, fs, cmp.Or(log, slog.New(slog.DiscardHandler))); err != nil {
+		return nil, fmt.Errorf("open table %s: %w", dir, t.classify(err))
 	}
-	return &Table{db: db}, nil
+	return t, nil
+}
+
+func (t *Table) open(dir string, fs vfs.FS, log *slog.Logger) (err error) {
+	defer func() {
+		if caught := recover(); caught != nil { // see quiet.Fatalf
+			if err, _ = caught.(error); err == nil {
+				err = fmt.Errorf("%v", caught)
+			}
+		}
+	}()
+	if d, err := pebble.Peek(dir, fs); err == nil {
+		if err := recovery.CheckDatabase(fs, dir, d); err != nil {
+			return err
+		}
+	}
+	t.db, err = pebble.Open(dir, &pebble.Options{
+		FS:                 recovery.NewFS(fs, dir, func(err error) { log.Warn("length of manifest not recorded", "err", err) }),
+		FormatMajorVersion: engine.Format, Logger: quiet{log}, CacheSize: cacheSize, MemTableSize: memTableSize, MaxOpenFiles: 100,
+		EventListener: &pebble.EventListener{
+			DataCorruption: func(info pebble.DataCorruptionInfo) { t.classify(fmt.Errorf("%s: %w", info.Path, info.Details)) }, // the default is fatal
+		},
+	})
+	return err
 }
 
 // Close closes the table.
@@ -97,7 +130,7 @@ func (t *Table) Get(key []byte) ([]byte, error) {
 		return nil, ErrNotFound
 	}
 	if err != nil {
-		return nil, fmt.Errorf("table: read: %w", err)
+		return nil, fmt.Errorf("table: read: %w", t.classify(err))
 	}
 	defer closer.Close()
 	return append([]byte{}, value...), nil
@@ -114,7 +147,7 @@ func (t *Table) Scan(from, to []byte, fn func(key, value []byte) error) (err err
 	if err != nil {
 		return fmt.Errorf("table: scan: %w", err)
 	}
-	defer func() { err = errors.Join(err, it.Close()) }()
+	defer func() { err = errors.Join(err, t.classify(it.Close())) }()
 	for ok := it.First(); ok; ok = it.Next() {
 		if err := fn(it.Key(), it.Value()); err != nil {
 			return err
@@ -133,7 +166,7 @@ func (t *Table) Last(from, to []byte) (key []byte, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("table: scan: %w", err)
 	}
-	defer func() { err = errors.Join(err, it.Close()) }()
+	defer func() { err = errors.Join(err, t.classify(it.Close())) }()
 	if it.Last() {
 		key = append([]byte{}, it.Key()...)
 	}
@@ -196,5 +229,10 @@ func (q quiet) Errorf(format string, args ...any) {
 // Fatalf must not return.
 func (q quiet) Fatalf(format string, args ...any) {
 	q.Errorf(format, args...)
+	for _, arg := range args {
+		if err, ok := arg.(error); ok { // open has to tell a full disk from damage
+			panic(err)
+		}
+	}
 	panic(fmt.Sprintf(format, args...))
 }

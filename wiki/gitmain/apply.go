@@ -41,6 +41,9 @@ func (m *Main) applyNext() (applied bool, err error) {
 		}
 		return again, err
 	}
+	if m.cfg.Store.DiskFull() { // Pebble panics if a write fails
+		return false, storage.ErrDiskFull
+	}
 	if d.Push != nil {
 		err = m.applyPush(d)
 	} else {
@@ -73,7 +76,7 @@ func (m *Main) reset() error {
 	m.mu.Lock()
 	m.saves, m.pushed = m.saves+1, 0 // the new history may lack saves that the old one had
 	m.mu.Unlock()
-	return m.load()
+	return m.load(m.db)
 }
 
 // applyLogs makes a commit of main from the commits of the wiki that a decision names.

@@ -57,7 +57,6 @@ type Config struct {
 type Main struct {
 	cfg      Config
 	log      *slog.Logger
-	db       *table.Table
 	ctx      context.Context
 	cancel   context.CancelFunc
 	wg       sync.WaitGroup
@@ -78,6 +77,7 @@ type Main struct {
 	}
 
 	mu       sync.Mutex
+	db       *table.Table // only the goroutine replaces db and repo, so it reads them without mu
 	repo     *gitrepo.Repo
 	failed   error         // why git is not served
 	changed  chan struct{} // closed after each step
@@ -110,12 +110,12 @@ func Open(cfg Config) (*Main, error) {
 	if m.log == nil {
 		m.log = slog.New(slog.DiscardHandler)
 	}
-	var err error
-	if m.db, err = table.Open(cfg.Dir, nil, m.log); err != nil {
-		return nil, fmt.Errorf("open git branch: %w", err)
+	err := m.openTable()
+	if errors.Is(err, table.ErrDamaged) {
+		err = m.rebuild(err)
 	}
-	if err := m.load(); err != nil {
-		return nil, fmt.Errorf("open git branch: %w", errors.Join(err, m.db.Close()))
+	if err != nil {
+		return nil, fmt.Errorf("open git branch: %w", err)
 	}
 	m.ctx, m.cancel = context.WithCancel(context.Background())
 	m.unwatch = cfg.Store.Watch(m.committed)
@@ -124,9 +124,9 @@ func Open(cfg Config) (*Main, error) {
 	return m, nil
 }
 
-// load reads the state of the table.
-func (m *Main) load() error {
-	state, err := m.db.Get([]byte{'S'})
+// load reads the state of a table, and makes it the current one.
+func (m *Main) load(db *table.Table) error {
+	state, err := db.Get([]byte{'S'})
 	if err == nil && len(state) > 8 {
 		m.number = binary.BigEndian.Uint64(state)
 		m.quorum, err = format.ParseQuorumID(string(state[8:]))
@@ -137,13 +137,13 @@ func (m *Main) load() error {
 		return err
 	}
 	m.applied.Store(m.number)
-	repo, err := gitrepo.Open(m.db, m.openFile)
+	repo, err := gitrepo.Open(db, m.openFile)
 	if err != nil {
 		return err
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.repo = repo
+	m.db, m.repo = db, repo
 	return nil
 }
 
@@ -265,17 +265,24 @@ func (m *Main) wakeUp() {
 // run applies decisions, and makes them while this node leads.
 func (m *Main) run() {
 	for {
+		old := m.db
+		known := old.Err() != nil
 		wait := m.step()
 		m.mu.Lock()
 		close(m.changed)
 		m.changed = make(chan struct{})
 		m.mu.Unlock()
+		damaged := m.db.Damaged()
+		if known && m.db == old { // the step could not replace it
+			damaged = nil
+		}
 		timer := time.NewTimer(wait)
 		select {
 		case <-m.ctx.Done():
 			timer.Stop()
 			return
 		case <-m.wake:
+		case <-damaged:
 		case <-timer.C:
 		}
 		timer.Stop()
@@ -284,10 +291,20 @@ func (m *Main) run() {
 
 // step does what can be done now. It returns when to look again, if nothing happens before.
 func (m *Main) step() (wait time.Duration) {
-	for {
+	if damage := m.db.Err(); damage != nil {
+		if err := m.rebuild(damage); err != nil {
+			m.fail(err)
+			return time.Minute
+		}
+	}
+	for m.ctx.Err() == nil {
 		began := time.Now()
 		applied, err := m.applyNext()
+		if errors.Is(err, storage.ErrDiskFull) {
+			return time.Second
+		}
 		if errors.Is(err, errIncomplete) {
+			m.fail(nil)
 			return max(retryEvery, 10*time.Since(began)) // a large decision takes long to try
 		}
 		if err != nil {

@@ -1,8 +1,8 @@
 // Package search finds pages by their words.
 //
 // An [Index] is a cache in a folder of its own. It follows the change feed, so it never
-// delays a save. If it is missing, damaged or of another format, it is built again from
-// the pages. The library bleve keeps and searches it.
+// delays a save. If it is missing, damaged, of another format, or was not closed, it is built
+// again from the pages. The library bleve keeps and searches it.
 //
 // # Words
 //

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/blevesearch/bleve/v2"
@@ -50,64 +51,82 @@ type Index struct {
 	pages    *page.Service
 	markdown *markdown.Renderer
 	log      *slog.Logger
-	bleve    bleve.Index
+	dir      string
 	changes  chan page.Change
 	stop     context.CancelFunc
 	running  context.Context
 	writer   sync.WaitGroup
+	starters []page.Change // for a rebuild; they belong to the writer
+
+	mu       sync.RWMutex // held for reading while bleve is used
+	bleve    bleve.Index  // belongs to the writer while damage is set, and is nil after Close
+	damage   atomic.Pointer[error]
+	segments segments
 }
 
 // Open opens the index in a folder, or begins an empty one there. An empty folder name
 // keeps the index in memory. Feed it with [Index.Add] from [Index.Position] on.
 func Open(dir string, pages *page.Service, renderer *markdown.Renderer, log *slog.Logger) (*Index, error) {
-	opened, err := open(dir)
+	opened, err := open(dir, log)
 	if err != nil {
 		return nil, fmt.Errorf("open search index: %w", err)
 	}
-	x := &Index{pages: pages, markdown: renderer, log: log, bleve: opened, changes: make(chan page.Change)}
+	x := &Index{pages: pages, markdown: renderer, log: log, dir: dir, bleve: opened, changes: make(chan page.Change)}
 	x.running, x.stop = context.WithCancel(context.Background())
 	x.writer.Go(x.write)
 	return x, nil
 }
 
-func open(dir string) (bleve.Index, error) {
-	if dir == "" {
-		return bleve.NewMemOnly(newMapping())
-	}
-	config := map[string]any{ // the folder is a cache
+func bleveConfig() map[string]any {
+	return map[string]any{ // the folder is a cache
 		"unsafe_batch": true, "bolt_timeout": "5s",
 		"scorchPersisterOptions": map[string]any{"PersisterNapTimeMSec": persistWait.Milliseconds()},
 		"scorchMergePlanOptions": map[string]any{"FloorSegmentSize": smallFile},
 	}
-	old, err := bleve.OpenUsing(dir, config)
-	if err == nil {
-		if found, err := old.GetInternal([]byte("format")); err == nil && string(found) == format {
-			return old, nil
+}
+
+// open opens the index in dir if it is intact and of this format, or else an empty one.
+func open(dir string, log *slog.Logger) (index bleve.Index, err error) {
+	if dir == "" {
+		return create(dir)
+	}
+	damage := guarded(func() error {
+		if sealed, err := unseal(dir); err != nil || !sealed {
+			return err
 		}
-		err = old.Close()
+		old, err := bleve.OpenUsing(dir, bleveConfig())
+		if err != nil { // no damage: it was closed before bleve had persisted anything
+			log.Debug("the search index is incomplete", "err", err)
+			return nil
+		}
+		if found, err := old.GetInternal([]byte("format")); err != nil || string(found) != format {
+			return errors.Join(err, old.Close())
+		}
+		index = old
+		return nil
+	})
+	if damage != nil {
+		err = setAside(dir, damage, log)
 	}
-	if err != nil && !errors.Is(err, bleve.ErrorIndexPathDoesNotExist) {
-		err = fmt.Errorf("the old one is dropped: %w", err)
+	if err != nil || index != nil {
+		return index, err
 	}
-	if removed := os.RemoveAll(dir); removed != nil {
-		return nil, errors.Join(err, removed)
+	return create(dir)
+}
+
+// create replaces dir by an empty index.
+func create(dir string) (bleve.Index, error) {
+	if dir == "" {
+		return bleve.NewMemOnly(newMapping())
 	}
-	if err := os.MkdirAll(filepath.Dir(dir), 0o700); err != nil {
+	if err := errors.Join(os.RemoveAll(dir), os.MkdirAll(filepath.Dir(dir), 0o700)); err != nil {
 		return nil, err
 	}
-	index, err := bleve.NewUsing(dir, newMapping(), scorch.Name, scorch.Name, config)
+	index, err := bleve.NewUsing(dir, newMapping(), scorch.Name, scorch.Name, bleveConfig())
 	if err != nil {
 		return nil, err
 	}
 	return index, index.SetInternal([]byte("format"), []byte(format))
-}
-
-// discard makes the next start build the index again.
-func (x *Index) discard(why error) {
-	x.log.Error("the search index is damaged; restart the node to build it again", "err", why)
-	if err := x.bleve.SetInternal([]byte("format"), []byte("damaged")); err != nil {
-		x.log.Error("mark the search index as damaged", "err", err)
-	}
 }
 
 // document is a page in the index. Its texts are folded words.
@@ -140,7 +159,11 @@ func newMapping() mapping.IndexMapping {
 
 // Position returns the position in the change feed up to which all changes are indexed.
 func (x *Index) Position() uint64 {
-	value, err := x.bleve.GetInternal([]byte("position"))
+	var value []byte
+	err := x.use(func(index bleve.Index) (err error) {
+		value, err = index.GetInternal([]byte("position"))
+		return err
+	})
 	if err != nil || len(value) != 8 {
 		return 0
 	}
@@ -161,12 +184,26 @@ func (x *Index) Add(c page.Change) {
 func (x *Index) Close() error {
 	x.stop()
 	x.writer.Wait()
-	return x.bleve.Close()
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	index := x.bleve
+	if index == nil {
+		return nil
+	}
+	intact := x.damage.Load() == nil && x.segments.verify(index) == nil
+	x.bleve = nil
+	if err := guarded(index.Close); err != nil || !intact || x.dir == "" {
+		return err
+	}
+	return seal(x.dir)
 }
 
 // write indexes the changes in batches, until Close.
 func (x *Index) write() {
-	for wait := batchWait; ; {
+	for wait := batchWait; x.running.Err() == nil; {
+		if damage := x.damage.Load(); damage != nil {
+			x.rebuild(*damage)
+		}
 		select {
 		case c := <-x.changes:
 			x.writeBatch(c, wait)
@@ -179,14 +216,30 @@ func (x *Index) write() {
 	}
 }
 
-// writeBatch indexes a change and those that come within a time. Of several changes of a
-// page, only the last one counts.
+// batch collects changes. Of several changes of a page, only the last one counts.
+type batch struct {
+	pages map[page.Name]page.Change
+	size  int    // of the texts
+	last  uint64 // position in the change feed
+}
+
+func newBatch() *batch { return &batch{pages: make(map[page.Name]page.Change)} }
+
+func (b *batch) add(c page.Change) {
+	b.size += len(c.Text) - textOf(b.pages[c.Name])
+	b.pages[c.Name], b.last = c, max(b.last, c.Position)
+}
+
+func (b *batch) isFull() bool { return len(b.pages) >= batchPages || b.size >= batchBytes }
+
+// writeBatch indexes a change and those that come within a time.
 func (x *Index) writeBatch(c page.Change, wait time.Duration) {
-	pages, size, last := make(map[page.Name]page.Change), 0, uint64(0)
+	b := newBatch()
 	for late := time.After(wait); ; {
-		size += len(c.Text) - textOf(pages[c.Name])
-		pages[c.Name], last = c, max(last, c.Position)
-		if len(pages) >= batchPages || size >= batchBytes {
+		if c.Position == 0 {
+			x.starters = append(x.starters, c)
+		}
+		if b.add(c); b.isFull() {
 			break
 		}
 		select {
@@ -198,16 +251,25 @@ func (x *Index) writeBatch(c page.Change, wait time.Duration) {
 		}
 		break
 	}
-	batch := x.bleve.NewBatch()
-	for _, c := range pages {
-		x.addTo(batch, c)
+	err := x.use(func(index bleve.Index) error { return x.apply(index, b) })
+	if err != nil && x.running.Err() == nil { // later batches would move the position past these pages
+		x.damage.CompareAndSwap(nil, &err)
 	}
-	if last > 0 {
-		batch.SetInternal([]byte("position"), binary.BigEndian.AppendUint64(nil, last))
+}
+
+// apply writes a batch to an index.
+func (x *Index) apply(index bleve.Index, b *batch) error {
+	documents := index.NewBatch()
+	for _, c := range b.pages {
+		x.addTo(documents, c)
 	}
-	if err := x.bleve.Batch(batch); err != nil {
-		x.log.Error("index pages for the search", "err", err)
+	if err := x.running.Err(); err != nil { // addTo has left pages out
+		return err
 	}
+	if b.last > 0 {
+		documents.SetInternal([]byte("position"), binary.BigEndian.AppendUint64(nil, b.last))
+	}
+	return index.Batch(documents)
 }
 
 // textOf returns the length of a page's text.

@@ -83,7 +83,7 @@ func TestDamagedIndex(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	err = errors.Join(older.SetInternal([]byte("format"), []byte("4")), older.SetInternal([]byte("position"), []byte("\x00\x00\x00\x00\x00\x00\x00\x01")), older.Close())
+	err = errors.Join(older.SetInternal([]byte("format"), []byte("4")), older.SetInternal([]byte("position"), []byte("\x00\x00\x00\x00\x00\x00\x00\x01")), older.Close(), seal(dir))
 	if err != nil {
 		t.Fatal(err)
 	}

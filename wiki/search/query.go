@@ -88,15 +88,13 @@ func (x *Index) find(ctx context.Context, parts []part, typos bool, skip, limit 
 }
 
 func (x *Index) run(ctx context.Context, q query.Query, skip, limit int) (found *bleve.SearchResult, err error) {
-	defer func() {
-		if caught := recover(); caught != nil { // bleve trusts its files
-			err = fmt.Errorf("the index is damaged: %v", caught)
-			x.discard(err)
-		}
-	}()
 	request := bleve.NewSearchRequestOptions(q, limit, skip, false)
 	request.SortBy([]string{"-_score", "_id"})
-	return x.bleve.SearchInContext(ctx, request)
+	err = x.use(func(index bleve.Index) (err error) {
+		found, err = index.SearchInContext(ctx, request)
+		return err
+	})
+	return found, err
 }
 
 // part is a word, a phrase or a filter of a query.

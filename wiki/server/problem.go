@@ -16,6 +16,7 @@ import (
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/search"
 )
 
 // VersionEntry is one of the versions of a page in conflict.
@@ -241,6 +242,7 @@ var problemTable = []struct {
 	{errNotJSON, 415, "not_json", "send Content-Type: application/json"},
 	{limit.ErrMemory, 503, "busy", "try again in a moment"},
 	{limit.ErrBusy, 503, "busy", "try again in a few seconds, or use another node"},
+	{search.ErrRebuilding, 503, "busy", "try again in a moment, or use another node"},
 	{limit.ErrShare, 429, "busy", "try again in a few seconds"},
 	{errTooManyReaders, 503, "too_many_readers", "try again later, or read from another node"},
 	{storage.ErrDiskFull, 507, "disk_full", "free space on the node's disk, or save on another node"},

@@ -1,0 +1,112 @@
+package quorum
+
+import (
+	"errors"
+	"math"
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/erwik/erwik/cluster/replicated"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
+)
+
+const (
+	// takeOverTime is how long the first node waits without a leader before it looks whether one can still be
+	// elected. Each further node, in the order of ids, waits that much longer.
+	takeOverTime = 4 * time.Second
+	// lostTime is how long a quorum may have no leader before an operator may replace it, even if its voters run.
+	lostTime = 30 * time.Second
+)
+
+// catchingUpKey is 1 while the leader counts this node as a voter, although it has lost its log. It could help to elect a
+// leader that lacks committed entries, so it talks to the announced leader only.
+const catchingUpKey = "catching up"
+
+var errCatchingUp = errors.New("this voter has lost its log, and takes no part in elections until it has caught up")
+
+// finishCatchUp lets a voter take part in elections again once it has all that the leader has committed.
+func (q *Quorum) finishCatchUp(v *voter) {
+	_, leader := q.leader()
+	if leader.IsZero() {
+		return
+	}
+	a, err := q.ask(q.ctx, leader.String(), nil)
+	if err != nil || a.Quorum != v.id.String() || v.raft.LastIndex() < a.Applied {
+		return
+	}
+	if err := v.logs.SetUint64([]byte(catchingUpKey), 0); err != nil {
+		q.log.Warn("vote about git again", "err", err)
+		return
+	}
+	v.catchingUp.Store(false)
+	q.log.Info("this node has caught up, and votes about git again")
+}
+
+// Leaderless returns for how long this node has known no leader, or 0.
+func (q *Quorum) Leaderless() time.Duration {
+	led := q.Unavailable() == nil
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if led {
+		q.lastLed = time.Now()
+		return 0
+	}
+	return time.Since(q.lastLed)
+}
+
+// mustTakeOver reports whether the other nodes confirm that no leader can be elected, because too many voters have
+// lost their logs or are suspended. A node that does not respond confirms nothing: it may be behind a partition.
+func (q *Quorum) mustTakeOver(v *voter) bool {
+	waited := q.Leaderless()
+	if waited < takeOverTime || time.Since(q.polled) < takeOverTime || !q.cfg.Mesh.Joined() {
+		return false
+	}
+	reachable := slices.SortedFunc(slices.Values(q.cfg.Mesh.Reachable()), storage.NodeID.Compare)
+	if waited < time.Duration(1+slices.Index(reachable, q.self))*takeOverTime {
+		return false
+	}
+	q.polled = time.Now()
+	abstains := func(id storage.NodeID) bool {
+		if id == q.self || !slices.Contains(reachable, id) {
+			return false
+		}
+		a, err := q.ask(q.ctx, id.String(), nil)
+		return err == nil && a.Quorum == ""
+	}
+	if v == nil { // any member could be a voter
+		forgotten := q.cfg.Mesh.List(replicated.KindForgotten)
+		return !slices.ContainsFunc(q.cfg.Store.Members(), func(id storage.NodeID) bool {
+			return id != q.self && !slices.ContainsFunc(forgotten, func(e *replicated.Entry) bool { return e.Key == id.String() }) && !abstains(id)
+		})
+	}
+	voters, lost := voterIDs(v.members()), 0
+	for _, name := range voters {
+		if id, err := storage.ParseNodeID(name); err == nil && abstains(id) {
+			lost++
+		}
+	}
+	return lost > 0 && 2*lost >= len(voters)
+}
+
+// takeOver begins a new quorum after the last decision of the most important one. If main ends elsewhere, its
+// owner calls Recover with the right number.
+func (q *Quorum) takeOver() {
+	next := uint64(1)
+	all, err := q.cfg.Store.Quorums()
+	if len(all) > 0 {
+		next = all[0].First + uint64(sort.Search(math.MaxInt32, func(i int) bool {
+			found, readErr := q.cfg.Store.History(format.DecisionPath(all[0], all[0].First+uint64(i)), 0, 1)
+			err = errors.Join(err, readErr)
+			return len(found) == 0
+		}))
+	}
+	if err == nil {
+		q.log.Warn("too few nodes can vote about git; this one begins a new quorum", "decision", next)
+		err = q.Recover(next)
+	}
+	if err != nil {
+		q.log.Error("begin a new quorum for git", "err", err)
+	}
+}

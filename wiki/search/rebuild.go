@@ -1,0 +1,104 @@
+package search
+
+import (
+	"errors"
+	"log/slog"
+	"time"
+
+	"github.com/blevesearch/bleve/v2"
+
+	"github.com/erwik/erwik/storage/datadir"
+)
+
+// ErrRebuilding means that the index was damaged, and does not have all pages again yet.
+var ErrRebuilding = errors.New("the search index is being rebuilt")
+
+// rebuildPause is the time between two attempts to rebuild the index.
+const rebuildPause = 10 * time.Second
+
+// use calls fn with the verified index. Damage makes the writer rebuild it.
+func (x *Index) use(fn func(bleve.Index) error) error {
+	x.mu.RLock()
+	defer x.mu.RUnlock()
+	if x.damage.Load() != nil {
+		return ErrRebuilding
+	}
+	if x.bleve == nil {
+		return bleve.ErrorIndexClosed
+	}
+	err := guarded(func() error {
+		if err := x.segments.verify(x.bleve); err != nil {
+			return err
+		}
+		return fn(x.bleve)
+	})
+	if errors.Is(err, errDamaged) {
+		x.damage.CompareAndSwap(nil, &err)
+		return ErrRebuilding
+	}
+	return err
+}
+
+// setAside moves a damaged index away.
+func setAside(dir string, damage error, log *slog.Logger) error {
+	if dir == "" {
+		return nil
+	}
+	log.Error("the search index is damaged; it is set aside and rebuilt", "kept", datadir.Aside(dir), "err", damage)
+	return datadir.SetAside(dir)
+}
+
+// rebuild replaces a damaged index by a complete one, unless Close comes first. Changes wait meanwhile.
+func (x *Index) rebuild(damage error) {
+	x.mu.Lock() // waits for running queries; later ones see the damage
+	old := x.bleve
+	x.bleve = nil
+	x.mu.Unlock()
+	if err := errors.Join(guarded(old.Close), setAside(x.dir, damage, x.log)); err != nil {
+		x.log.Warn("drop the damaged search index", "err", err)
+	}
+	for x.running.Err() == nil {
+		index, err := create(x.dir)
+		if err == nil {
+			if err = x.fill(index); err == nil {
+				x.bleve = index
+				x.damage.Store(nil)
+				return
+			}
+			err = errors.Join(err, index.Close())
+		}
+		if x.running.Err() == nil {
+			x.log.Error("rebuild the search index", "err", err)
+		}
+		select {
+		case <-x.running.Done():
+		case <-time.After(rebuildPause):
+		}
+	}
+}
+
+// fill indexes all pages that exist now.
+func (x *Index) fill(index bleve.Index) error {
+	b, end := newBatch(), x.pages.Position()
+	for _, c := range x.starters {
+		b.add(c)
+	}
+	for c, err := range x.pages.Changes(x.running, 0) {
+		if err != nil {
+			return err
+		}
+		if c.Page == nil {
+			break
+		}
+		if b.add(c); c.Position >= end {
+			break
+		}
+		if b.isFull() {
+			if err := x.apply(index, b); err != nil {
+				return err
+			}
+			b = newBatch()
+		}
+	}
+	return x.apply(index, b)
+}
