@@ -79,3 +79,14 @@ func TestMetricsBehindProxy(t *testing.T) {
 		}
 	}
 }
+
+func TestProbesAcceptAnyHost(t *testing.T) {
+	w := newWorld(t, func(c *server.Config) { c.Names = []string{"e1"} })
+	for path, want := range map[string]int{"/-/healthz": 200, "/-/readyz": 200, "/-/healthz/../api/v1/status": 421, "/-/metrics": 421} {
+		response := httptest.NewRecorder()
+		w.handler.ServeHTTP(response, httptest.NewRequest("GET", "http://balancer.example"+path, nil))
+		if response.Code != want {
+			t.Errorf("%s: status %d, want %d", path, response.Code, want)
+		}
+	}
+}

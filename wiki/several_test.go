@@ -207,8 +207,13 @@ func TestManyLongVersions(t *testing.T) {
 		t.Errorf("an answer of %d bytes", answer.Body.Len())
 	}
 	got := decode(t, answer)
-	if versions := len(got["versions"].([]any)); versions != 5 || got["versions_left_out"] != 5.0 {
-		t.Errorf("%d texts, %v left out, want 5 and 5", versions, got["versions_left_out"])
+	if versions := len(got["versions"].([]any)); versions != 10 || got["versions_left_out"] != 5.0 {
+		t.Errorf("%d versions, %v left out, want 10 and 5", versions, got["versions_left_out"])
+	}
+	for i, v := range got["versions"].([]any) {
+		if v := v.(map[string]any); (v["left_out"] == true) != (i >= 5) || (v["text"] == "") != (i >= 5) {
+			t.Errorf("version %d: left_out is %v, with the text %.20q", i, v["left_out"], v["text"])
+		}
 	}
 	if editor := w.get("/Page?edit"); !strings.Contains(editor.Body.String(), "versions are too long to be shown here") {
 		t.Error("the editor of a page in conflict does not say what it leaves out")

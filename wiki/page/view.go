@@ -43,6 +43,8 @@ type View struct {
 	// hash, deletions left out. Versions holds all texts.
 	Conflict bool
 	Versions []Version // at most MaxShown, in order of their smallest hash; only in a conflict
+	// LeftOut are heads whose texts did not fit into Versions; with those, at most MaxShown.
+	LeftOut []*storage.Commit
 	// Distinct is the number of different versions, 1 for most pages. Beyond MaxShown or
 	// maxVersionBytes, each head counts as a version, even if texts are equal.
 	Distinct int
@@ -163,6 +165,11 @@ func (v *View) group(g Graph) ([]Version, error) {
 	var versions []Version
 	index := map[identity]int{}
 	left := maxVersionBytes
+	leaveOut := func(c *storage.Commit) {
+		if v.Distinct++; len(versions)+len(v.LeftOut) < MaxShown {
+			v.LeftOut = append(v.LeftOut, c)
+		}
+	}
 	for _, h := range v.Heads {
 		c, err := g.Commit(h)
 		if err != nil {
@@ -176,7 +183,7 @@ func (v *View) group(g Graph) ([]Version, error) {
 		}
 		version := Version{Commit: c, Heads: []storage.Hash{h}, Deleted: c.Kind == storage.KindDelete}
 		if len(versions) == MaxShown || left < 0 {
-			v.Distinct++ // counted without reading the text
+			leaveOut(c) // without reading the text
 			continue
 		}
 		if version.Text, err = textOf(g, c); err != nil {
@@ -188,7 +195,7 @@ func (v *View) group(g Graph) ([]Version, error) {
 			continue
 		}
 		if left -= len(version.Text); left < 0 {
-			v.Distinct++
+			leaveOut(c)
 			continue
 		}
 		index[id] = len(versions)

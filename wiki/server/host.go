@@ -69,6 +69,9 @@ func (f *front) checkHost(r *http.Request) error {
 	if f.names == nil || r.Host == "" { // HTTP/1.0 has no Host; browsers never use it
 		return nil
 	}
+	if r.URL.Path == "/-/healthz" || r.URL.Path == "/-/readyz" { // load balancers probe under any name
+		return nil
+	}
 	name := strings.ToLower(strings.TrimSuffix(limit.HostName(r.Host), "."))
 	if name == "localhost" || slices.Contains(f.names, name) {
 		return nil

@@ -26,6 +26,7 @@ type VersionEntry struct {
 	Author  string         `json:"author"`
 	Time    time.Time      `json:"time"`
 	Text    string         `json:"text"`
+	LeftOut bool           `json:"left_out,omitempty"` // Text is empty because of its length; ?rev= has it
 }
 
 // movedError: the page has a new name.
@@ -43,7 +44,7 @@ func (e *movedError) Error() string {
 // VersionEntries lists the versions of a page in conflict.
 func VersionEntries(v *page.View) (list []VersionEntry) {
 	for _, v := range v.Versions {
-		list = append(list, VersionEntry{v.Heads, v.Deleted, v.Commit.Author.Name, v.Commit.Author.When(), string(v.Text)})
+		list = append(list, VersionEntry{Heads: v.Heads, Deleted: v.Deleted, Author: v.Commit.Author.Name, Time: v.Commit.Author.When(), Text: string(v.Text)})
 	}
 	return list
 }
@@ -116,7 +117,7 @@ type conflictTexts struct {
 	Heads   []storage.Hash `json:"heads"`
 	// Versions are the current versions, if the page is in conflict.
 	Versions     []VersionEntry `json:"versions,omitempty"`
-	VersionsLeft int            `json:"versions_left_out,omitempty"` // left out because they are long; Heads lists them
+	VersionsLeft int            `json:"versions_left_out,omitempty"` // texts left out because they are long; Heads lists them
 }
 
 // ProblemOf returns the answer to a request that failed with err.
@@ -256,6 +257,9 @@ var problemTable = []struct {
 
 func textsOf(e *page.ConflictError) *conflictTexts {
 	texts := &conflictTexts{Marked: e.Marked.Text, Heads: e.Current.Heads, Versions: VersionEntries(e.Current), VersionsLeft: e.Current.Omitted()}
+	for _, c := range e.Current.LeftOut {
+		texts.Versions = append(texts.Versions, VersionEntry{Heads: []storage.Hash{c.Hash}, Deleted: c.Kind == storage.KindDelete, Author: c.Author.Name, Time: c.Author.When(), LeftOut: true})
+	}
 	if e.Base != nil {
 		texts.Base = new(string(e.Base))
 	}
