@@ -3,11 +3,7 @@ package cluster
 import (
 	"context"
 	"crypto/tls"
-	"errors"
-	"fmt"
-	"net"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -15,40 +11,26 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-const (
-	// handshakeTime is long, because a TLS handshake takes 13 s on a link of 2,000
-	// bit/s.
-	handshakeTime = 60 * time.Second
-	// redialAfter is the time until a second connection attempt starts beside the
-	// first. The time doubles with each further attempt.
-	redialAfter = 3 * time.Second
-	// If a dial waits longer than giveWayFrom for its first answer, it gives the
-	// other end the time giveWay to open the link. It checks this every giveWayLook.
-	giveWayFrom = 500 * time.Millisecond
-	giveWay     = 1500 * time.Millisecond // shorter than firstByteTime, for the first byte on a slow link
-	giveWayLook = 100 * time.Millisecond
-	// meshKeepAlive is the interval of TCP keep-alive probes. Heartbeats detect dead
-	// links sooner. The probes only keep address translators from dropping idle pull
-	// connections, so they are rare.
-	meshKeepAlive = 5 * time.Minute
-)
-
 // connections holds the pull connections and the linked neighbors.
 type connections struct {
-	mu      sync.Mutex
-	pulls   map[storage.NodeID]*pullConn
-	dialing map[storage.NodeID]chan struct{}
-	joined  map[storage.NodeID]string // address of the join
-	linked  map[storage.NodeID]bool
-	limits  map[storage.NodeID]*peerLimits
-	closed  bool
+	mu        sync.Mutex
+	pulls     map[storage.NodeID]*pullConn
+	dialing   map[storage.NodeID]chan struct{}
+	joined    map[storage.NodeID]string    // address of the join
+	reached   map[storage.NodeID]string    // address that worked last
+	linked    map[storage.NodeID]time.Time // since when
+	neighbors map[storage.NodeID]*neighbor
+	limits    map[storage.NodeID]*peerLimits
+	closed    bool
 }
 
 func (c *connections) init() {
 	c.pulls = make(map[storage.NodeID]*pullConn)
 	c.dialing = make(map[storage.NodeID]chan struct{})
 	c.joined = make(map[storage.NodeID]string)
-	c.linked = make(map[storage.NodeID]bool)
+	c.reached = make(map[storage.NodeID]string)
+	c.linked = make(map[storage.NodeID]time.Time)
+	c.neighbors = make(map[storage.NodeID]*neighbor)
 	c.limits = make(map[storage.NodeID]*peerLimits)
 }
 
@@ -65,165 +47,17 @@ func (c *connections) closeAll() {
 	}
 }
 
-var errLinked = errors.New("cluster: link already established")
-
-// remember stores the address at which a node was reached.
-func (n *Node) remember(id storage.NodeID, address string) {
-	n.conns.mu.Lock()
-	defer n.conns.mu.Unlock()
-	n.conns.joined[id] = address
-}
-
-// dialTCP connects to address. If the first attempt gets no answer for redialAfter,
-// it starts more attempts beside it, and takes the first that succeeds. The reason is
-// TCP: it repeats an unanswered first packet only after 1, 3, 7, 15 and 31 s. No
-// attempt is cancelled, because an answer can take a minute on a busy slow link.
-func dialTCP(ctx context.Context, address string) (net.Conn, error) {
-	ctx, cancel := context.WithCancel(ctx)
-	var tries sync.WaitGroup
-	defer tries.Wait()
-	defer cancel()
-	type result struct {
-		conn net.Conn
-		err  error
-	}
-	done := make(chan result)
-	running := 0
-	try := func() {
-		running++
-		tries.Go(func() {
-			conn, err := (&net.Dialer{KeepAlive: meshKeepAlive}).DialContext(ctx, "tcp", address)
-			select {
-			case done <- result{conn, err}:
-			case <-ctx.Done():
-				if conn != nil {
-					conn.Close()
-				}
-			}
-		})
-	}
-	wait := redialAfter
-	again := time.NewTimer(wait)
-	defer again.Stop()
-	try()
-	for {
-		select {
-		case r := <-done:
-			running--
-			if r.err == nil || running == 0 || !timedOut(r.err) {
-				return r.conn, r.err
-			}
-		case <-again.C:
-			try()
-			wait *= 2
-			again.Reset(wait)
-		case <-ctx.Done():
-			return nil, context.Cause(ctx)
-		}
-	}
-}
-
-func timedOut(err error) bool {
-	var slow net.Error
-	return errors.As(err, &slow) && slow.Timeout()
-}
-
-// dialTLS connects to address and verifies the keys of both ends.
-func (n *Node) dialTLS(ctx context.Context, address, proto string, want storage.NodeID) (*tls.Conn, error) {
-	ctx, cancel := context.WithTimeout(ctx, handshakeTime)
-	defer cancel()
-	began := time.Now()
-	conn, err := n.cfg.Dial(ctx, address)
-	if err != nil {
-		return nil, fmt.Errorf("dial %s: %w", address, err)
-	}
-	if proto == protoLink && n.yieldToPeer(ctx, want, time.Since(began)) {
-		conn.Close()
-		return nil, errLinked
-	}
-	counted := &countedConn{Conn: conn}
-	secure := tls.Client(counted, n.clientTLS(proto, want))
-	if err := secure.HandshakeContext(ctx); err != nil {
-		conn.Close()
-		return nil, fmt.Errorf("verify key of %s: %w", address, err)
-	}
-	if peer, err := peerKey(secure.ConnectionState()); err == nil {
-		counted.belongs(n.health.peer(peer))
-	}
-	n.sawOwn(conn.LocalAddr())
-	return secure, nil
-}
-
-// yieldToPeer reports whether the far end has opened the link in the meantime. After a
-// network failure both ends dial at the same time, and one link would be discarded.
-// So the node with the higher id waits for the other one.
-func (n *Node) yieldToPeer(ctx context.Context, peer storage.NodeID, waited time.Duration) bool {
-	_, up := n.hub.UpSince(peer)
-	if up || waited < giveWayFrom || n.self.Compare(peer) < 0 {
-		return up
-	}
-	look := time.NewTicker(giveWayLook)
-	defer look.Stop()
-	for end := time.Now().Add(giveWay); !up && time.Now().Before(end); _, up = n.hub.UpSince(peer) {
-		select {
-		case <-look.C:
-		case <-ctx.Done():
-			return false
-		}
-	}
-	return up
-}
-
-// dialAny tries all addresses of a node.
-func (n *Node) dialAny(ctx context.Context, id storage.NodeID, addresses []string, proto string) (*tls.Conn, error) {
-	n.conns.mu.Lock()
-	if joined := n.conns.joined[id]; joined != "" && !slices.Contains(addresses, joined) {
-		addresses = append(slices.Clone(addresses), joined)
-	}
-	n.conns.mu.Unlock()
-	err := fmt.Errorf("dial node %s: no known address", id)
-	for _, address := range addresses {
-		var conn *tls.Conn
-		if conn, err = n.dialTLS(ctx, address, proto, id); err == nil || errors.Is(err, errLinked) {
-			return conn, err
-		}
-	}
-	return nil, err
-}
-
-// dialLink dials a neighbor for the core.
-func (n *Node) dialLink(d mesh.Dial) {
-	var conn *tls.Conn
-	err := errLinked
-	if _, up := n.hub.UpSince(d.Node); !up {
-		conn, err = n.dialAny(n.ctx, d.Node, d.Addresses, protoLink)
-	}
-	if _, up := n.hub.UpSince(d.Node); err == nil && up {
-		// The neighbor was faster. A second link would replace the first, and the
-		// neighbor would dial again.
-		conn.Close()
-		err = errLinked
-	}
-	if err == nil {
-		err = n.hub.Dial(n.ctx, d.Node, conn)
-	}
-	if err != nil {
-		n.log.Debug("dial", "node", d.Node.Short(), "err", err)
-		if !errors.Is(err, errLinked) {
-			n.health.failed(d.Node, strings.Join(d.Addresses, ", "), err)
-		}
-		n.put(func(c *mesh.Core, now mesh.Time) { c.DialFailed(now, d.Node) })
-	}
-}
-
 // Up implements link.Handler, as Frame and Down do.
 func (n *Node) Up(peer storage.NodeID, rtt time.Duration, remote string) {
 	defer n.files.up(peer)
 	n.health.up(peer)
 	n.conns.mu.Lock()
-	n.conns.linked[peer] = true
+	n.conns.linked[peer] = time.Now()
 	n.conns.mu.Unlock()
-	n.put(func(c *mesh.Core, now mesh.Time) { c.LinkUp(now, peer, mesh.LinkInfo{RTT: rtt, Address: remote}) })
+	link, _ := n.hub.Info(peer)
+	n.neighbor(peer).dialsBack.Store(link.Accepted && link.Signals)
+	info := mesh.LinkInfo{RTT: rtt, Address: remote, Handshake: link.Handshake}
+	n.put(func(c *mesh.Core, now mesh.Time) { c.LinkUp(now, peer, info) })
 }
 
 // Frame passes a neighbor's frame to the core.
@@ -243,13 +77,14 @@ func (n *Node) Frame(peer storage.NodeID, frame []byte) {
 	})
 }
 
-// Down reports a closed link to the core, and ends the pulls over it.
+// Down reports a closed link to the core, and ends the streams with that neighbor.
 func (n *Node) Down(peer storage.NodeID, reason error) {
 	n.log.Debug("link down", "node", peer.Short(), "reason", reason)
 	if reason != nil {
 		n.health.failed(peer, "the link", reason)
 	}
 	n.conns.mu.Lock()
+	age := time.Since(n.conns.linked[peer])
 	delete(n.conns.linked, peer)
 	pulls := n.conns.pulls[peer]
 	n.conns.mu.Unlock()
@@ -257,6 +92,9 @@ func (n *Node) Down(peer storage.NodeID, reason error) {
 		pulls.close(reason)
 	}
 	n.files.down(peer, reason)
+	if age > youngLink {
+		n.closeStreams(peer)
+	}
 	n.put(func(c *mesh.Core, now mesh.Time) { c.LinkDown(now, peer) })
 }
 
@@ -314,19 +152,9 @@ func (n *Node) dialPull(ctx context.Context, peer storage.NodeID, wait chan stru
 	return p, nil
 }
 
-// AddressesOf returns where other nodes reach a node: HOST:PORT each.
-func (n *Node) AddressesOf(node storage.NodeID) (addresses []string) {
-	n.do(func(c *mesh.Core, _ mesh.Time) {
-		if r := c.EventRecord(node); r != nil {
-			addresses = r.Addresses
-		}
-	})
-	return addresses
-}
-
 // dialPeer connects to a known node.
 func (n *Node) dialPeer(ctx context.Context, peer storage.NodeID, proto string) (*pullConn, error) {
-	conn, err := n.dialAny(ctx, peer, n.AddressesOf(peer), proto)
+	conn, err := n.openStream(ctx, peer, proto)
 	if err != nil {
 		return nil, err
 	}
@@ -382,28 +210,10 @@ func (n *Node) serve(conn *tls.Conn, proto string) error {
 	switch proto {
 	case protoLink:
 		return n.hub.Accept(peer, conn)
-	case protoPull:
-		p := newPullConn(n, peer, conn)
-		if err := n.addPull(p); err != nil {
-			return err
-		}
-		n.runPull(p)
-		return nil
-	case protoFile:
-		p := newPullConn(n, peer, conn)
-		p.file = true
-		n.runPull(p)
-		return nil
 	case protoJoin:
 		return n.serveJoin(conn, peer)
-	case protoCall:
-		return n.serveCall(conn)
-	case protoQuorum:
-		if serve := n.quorum.Load(); serve != nil {
-			(*serve)(peer, conn)
-			return nil
-		}
+	case protoBack:
+		return n.acceptDialBack(peer, conn)
 	}
-	conn.Close()
-	return errors.New("cluster: unknown protocol " + proto)
+	return n.serveStream(peer, conn, proto)
 }

@@ -27,8 +27,9 @@
 // # Formats
 //
 // All protocols share one port. ALPN selects erwik-link (package events/link),
-// erwik-pull, erwik-file or erwik-join. A connection without TLS is HTTP. All integers
-// are big endian.
+// erwik-join, erwik-back (dialback.go), or a protocol of streams (stream.go): erwik-pull,
+// erwik-file, erwik-call, erwik-quorum and erwik-tunnel. A connection without TLS is HTTP.
+// All integers are big endian.
 //
 // A frame on erwik-pull is a length (4 bytes, at most 2 MiB + 64 KiB), a type (1
 // byte), the pull's number (8 bytes) and a body. Both ends may send requests.

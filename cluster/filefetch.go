@@ -240,6 +240,7 @@ func (n *Node) fetchPiece(ctx context.Context, l queue, m storage.MissingChunk, 
 	n.files.mu.Lock()
 	p := n.files.peer(from)
 	p.length[l], p.shunned = nextLength(l, length, got, took), retry{}
+	n.files.waitingSince = time.Now()
 	n.files.mu.Unlock()
 	return got, nil
 }

@@ -49,6 +49,8 @@ type files struct {
 	flight map[storage.ChunkID]*flight
 	avoid  map[storage.ChunkID]map[storage.NodeID]retry
 	peers  map[storage.NodeID]*filePeer
+	// waitingSince is when a chunk became missing, or a piece arrived last. Zero: nothing is missing.
+	waitingSince time.Time
 }
 
 // urgentChunk is a chunk that a reader waits for.
@@ -154,7 +156,7 @@ func (f *files) run(l queue) {
 // step fetches one chunk, or returns the time to sleep.
 func (f *files) step(l queue) time.Duration {
 	n := f.node
-	if n.cfg.Store.Stats().Incomplete == 0 {
+	if !f.noteMissing() {
 		return idleTime
 	}
 	sources, healthy := n.fileSources(l)
@@ -171,6 +173,30 @@ func (f *files) step(l queue) time.Duration {
 	f.end(m.ID, l)
 	f.record(l, m, from, err)
 	return 0
+}
+
+// noteMissing reports whether chunks are missing, and notes since when.
+func (f *files) noteMissing() bool {
+	missing := f.node.cfg.Store.Stats().Incomplete > 0
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if !missing {
+		f.waitingSince = time.Time{}
+	} else if f.waitingSince.IsZero() {
+		f.waitingSince = time.Now()
+	}
+	return missing
+}
+
+// stalled returns for how long chunks have been missing without a piece arriving.
+func (f *files) stalled() time.Duration {
+	f.noteMissing()
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.waitingSince.IsZero() {
+		return 0
+	}
+	return time.Since(f.waitingSince)
 }
 
 // begin assigns a chunk to a queue. The fast queue takes chunks away from the slow

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"context"
 	"net"
 	"slices"
 	"sync"
@@ -14,16 +15,18 @@ import (
 // health holds what the operator may want to know. The number of nodes and of alarm
 // kinds bounds its size.
 type health struct {
-	mu     sync.Mutex
-	peers  map[storage.NodeID]*peerNotes
-	alarms []Alarm
-	joiner Incident // the last refused join
+	mu       sync.Mutex
+	peers    map[storage.NodeID]*peerNotes
+	alarms   []Alarm
+	joiner   Incident // the last refused join
+	stranger Incident // the last refused connection of an unknown node
 }
 
 // peerNotes holds facts about one node.
 type peerNotes struct {
 	in, out atomic.Uint64 // bytes on the wire
 	trouble Incident      // last failure; a new link clears it
+	pull    Incident      // failure of the last pull
 	ahead   time.Duration // how far its clock was ahead at its last save
 }
 
@@ -91,6 +94,22 @@ func (h *health) refusedJoin(from string, err error) {
 	h.joiner = incident(from, err)
 }
 
+func (h *health) refusedStranger(from string, err error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.stranger = incident(from, err)
+}
+
+// pulled stores why a pull from a node failed, or with nil that it worked.
+func (h *health) pulled(id storage.NodeID, err error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.notes(id).pull = Incident{}
+	if err != nil {
+		h.notes(id).pull = incident("a pull", err)
+	}
+}
+
 // saw estimates how far a node's clock is ahead, from the time of a new commit.
 func (h *health) saw(id storage.NodeID, made, now time.Time) {
 	h.mu.Lock()
@@ -119,6 +138,7 @@ type PeerHealth struct {
 	mesh.Health
 	BytesIn, BytesOut uint64        // bytes of all connections since the start, with TLS
 	Trouble           Incident      // last failure, if the link is down
+	PullTrouble       Incident      // failure of the last pull from it
 	ClockAhead        time.Duration // how far its clock is ahead, at least; 0 means not ahead
 }
 
@@ -132,6 +152,11 @@ type Health struct {
 	Ready     bool
 	JoinError error
 	Refused   Incident // the last refused join
+	// Stranger is the last connection of a node that takes this one for a member of its mesh, but is
+	// unknown here.
+	Stranger Incident
+	// FilesStalled is for how long parts of files have been missing without one arriving.
+	FilesStalled time.Duration
 }
 
 // Health returns the state of this node and its mesh.
@@ -140,12 +165,13 @@ func (n *Node) Health() Health {
 	n.do(func(c *mesh.Core, _ mesh.Time) { known = c.Health() })
 	h := Health{Listen: n.cfg.Listen, Advertise: n.cfg.Advertise, Addresses: n.state.ownAddresses()}
 	h.Ready, h.JoinError = n.Ready()
+	h.FilesStalled = n.files.stalled()
 	n.health.mu.Lock()
 	defer n.health.mu.Unlock()
-	h.Alarms, h.Refused = slices.Clone(n.health.alarms), n.health.joiner
+	h.Alarms, h.Refused, h.Stranger = slices.Clone(n.health.alarms), n.health.joiner, n.health.stranger
 	for _, k := range known {
 		p := n.health.notes(k.ID)
-		h.Peers = append(h.Peers, PeerHealth{Health: k, BytesIn: p.in.Load(), BytesOut: p.out.Load(), Trouble: p.trouble, ClockAhead: p.ahead})
+		h.Peers = append(h.Peers, PeerHealth{Health: k, BytesIn: p.in.Load(), BytesOut: p.out.Load(), Trouble: p.trouble, PullTrouble: p.pull, ClockAhead: p.ahead})
 	}
 	return h
 }
@@ -156,6 +182,23 @@ type countedConn struct {
 	received atomic.Int64
 	early    [2]atomic.Uint64 // received and sent, until the node is known
 	peer     atomic.Pointer[peerNotes]
+	release  atomic.Pointer[func() bool] // undoes closeWith
+}
+
+// closeWith closes the connection when ctx ends. It replaces an earlier call.
+func (c *countedConn) closeWith(ctx context.Context) {
+	release := context.AfterFunc(ctx, func() { c.Conn.Close() })
+	if earlier := c.release.Swap(&release); earlier != nil {
+		(*earlier)()
+	}
+}
+
+// Close implements net.Conn.
+func (c *countedConn) Close() error {
+	if release := c.release.Load(); release != nil {
+		(*release)()
+	}
+	return c.Conn.Close()
 }
 
 // Read implements net.Conn.

@@ -29,9 +29,16 @@ const (
 	protoQuorum = "erwik-quorum"
 	// protoCall carries calls of services; see relay.go.
 	protoCall = "erwik-call"
+	// protoTunnel carries a TLS connection between two nodes without a link; see relay.go.
+	protoTunnel = "erwik-tunnel"
+	// protoBack is a connection that its listener has asked for; see dialback.go.
+	protoBack = "erwik-back"
 )
 
-var errNotAdmitted = errors.New("cluster: node is not a member")
+var (
+	errNotAdmitted = errors.New("cluster: node is not a member")
+	errUnknownNode = fmt.Errorf("%w, and never was", errNotAdmitted)
+)
 
 // introductionID marks the extension of a certificate that holds an introduction. It is below
 // the arc for examples, because only erwik reads it.
@@ -98,8 +105,14 @@ func (n *Node) serverTLS(proto string) *tls.Config {
 		if proto == protoLink && !n.cfg.Store.IsMember(id) && n.introduced(id, state.PeerCertificates[0]) {
 			return nil
 		}
+		if proto == protoBack && n.dialBacks.expects(id) { // as if this node had dialed
+			return nil
+		}
 		if proto != protoJoin && !n.awaitAdmission(id) {
 			n.count("not_admitted")
+			if !n.cfg.Store.Accepts(id) {
+				return fmt.Errorf("%w: %s", errUnknownNode, id)
+			}
 			return fmt.Errorf("%w: %s", errNotAdmitted, id)
 		}
 		return nil

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"crypto/hmac"
@@ -67,7 +68,7 @@ func joinExporter(conn *tls.Conn) ([]byte, error) {
 }
 
 func writeJoin(conn net.Conn, m joinMessage) error {
-	m.Version = joinVersion
+	m.Version = cmp.Or(m.Version, joinVersion)
 	text, err := json.Marshal(m)
 	if err != nil {
 		return fmt.Errorf("encode join: %w", err)
@@ -93,7 +94,7 @@ func readJoin(conn net.Conn) (m joinMessage, err error) {
 		return m, fmt.Errorf("read join: %w", err)
 	}
 	if m.Version != joinVersion {
-		return m, fmt.Errorf("read join: version %d, want %d", m.Version, joinVersion)
+		return m, versionMismatch(m.Version)
 	}
 	return m, nil
 }
@@ -146,7 +147,15 @@ func (n *Node) serveJoin(conn *tls.Conn, from storage.NodeID) error {
 		return errors.New("cluster: too many running joins")
 	}
 	conn.SetDeadline(time.Now().Add(joinTime))
+	refuse := func(err error) error {
+		n.count("join_refused")
+		n.health.refusedJoin(conn.RemoteAddr().String(), err)
+		return errors.Join(err, writeJoin(conn, joinMessage{Error: err.Error()}))
+	}
 	asked, err := readJoin(conn)
+	if errors.Is(err, ErrVersion) {
+		return refuse(err)
+	}
 	if err != nil {
 		return err
 	}
@@ -156,9 +165,7 @@ func (n *Node) serveJoin(conn *tls.Conn, from storage.NodeID) error {
 	}
 	secret, err := n.checkJoin(exporter, asked, from)
 	if err != nil {
-		n.count("join_refused")
-		n.health.refusedJoin(conn.RemoteAddr().String(), err)
-		return errors.Join(err, writeJoin(conn, joinMessage{Error: err.Error()}))
+		return refuse(err)
 	}
 	admit := func() error { return n.admit(n.cfg.Store.Admit, from, asked.Name) }
 	if secret == n.cfg.Secret {
@@ -227,7 +234,7 @@ func (n *Node) join(address string, token Token) {
 		}
 		n.setJoinError(fmt.Errorf("join %s: %w", address, err))
 		level := slog.LevelWarn
-		if ready, _ := n.Ready(); ready && !errors.Is(err, errRefused) {
+		if ready, _ := n.Ready(); ready && !errors.Is(err, errRefused) && !errors.Is(err, ErrVersion) {
 			level = slog.LevelDebug // already a member, so this is no problem
 		}
 		n.log.Log(n.ctx, level, "join", "address", address, "err", err, "retry_in", wait.String())
@@ -255,6 +262,16 @@ func (n *Node) joinOnce(address string, token Token) error {
 	if peer == n.self {
 		return nil // own address
 	}
+	member := n.cfg.Store.IsMember(peer)
+	if member {
+		n.foundAt(peer, address) // whatever becomes of the token
+	}
+	if token.Secret == "" {
+		if member {
+			return nil
+		}
+		return fmt.Errorf("%w: that node is not in this node's mesh, so the join needs a token or a secret", errRefused)
+	}
 	exporter, err := joinExporter(conn)
 	if err != nil {
 		return err
@@ -263,6 +280,9 @@ func (n *Node) joinOnce(address string, token Token) error {
 		return err
 	}
 	answer, err := readJoin(conn)
+	if errors.Is(err, io.EOF) {
+		return n.explainHangUp(ctx, address, peer, err)
+	}
 	if err != nil {
 		return err
 	}
@@ -276,7 +296,7 @@ func (n *Node) joinOnce(address string, token Token) error {
 	if err != nil || !hmac.Equal(proof, joinProof(token.Secret, roleListener, exporter)) {
 		return errors.New("the other node does not know the secret; possibly a man in the middle")
 	}
-	n.remember(peer, address)
+	n.foundAt(peer, address)
 	if err := n.admit(n.cfg.Store.AdmitSponsor, peer, answer.Name); err != nil {
 		return err
 	}

@@ -34,6 +34,13 @@ const (
 	// at the same time. One more is refused.
 	maxPullConns = 8
 	maxServed    = 16
+	// maxOpening bounds the streams to one neighbor that are being opened; further ones wait.
+	// maxOpenTime bounds the opening of one, however slow its path is.
+	maxOpening  = 16
+	maxOpenTime = 2 * time.Minute
+	// maxHops bounds the nodes that relay one stream, and maxRelayed the streams that this node relays.
+	maxHops    = 8
+	maxRelayed = 1024
 	// maxServedPerSecond bounds the requests of one neighbor in one second. Further ones
 	// wait for the next second.
 	maxServedPerSecond = 4000

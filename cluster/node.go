@@ -33,7 +33,7 @@ type Config struct {
 	Advertise  string   // HOST:PORT that other nodes dial; "" means detected
 	Secret     string   // shared secret for joins; "" allows only tokens
 	Join       []string // HOST:PORT of nodes to join
-	Token      Token    // proves this node to the nodes in Join
+	Token      Token    // proves this node to the nodes in Join; members need none
 	Logger     *slog.Logger
 	// Dial connects to HOST:PORT of another node. The default is TCP.
 	Dial func(ctx context.Context, address string) (net.Conn, error)
@@ -86,8 +86,8 @@ type Node struct {
 
 	quorum    atomic.Pointer[func(storage.NodeID, net.Conn)]
 	calls     atomic.Pointer[func(net.Conn)]
-	callBacks callBacks
-	relayed   atomic.Int64 // connections for calls between other nodes
+	dialBacks dialBacks
+	relayed   atomic.Int64 // streams between other nodes
 }
 
 // ErrClosed ends all running work of a closed node.
@@ -108,7 +108,6 @@ func Open(cfg Config) (*Node, error) {
 	if n.log == nil {
 		n.log = slog.New(slog.DiscardHandler)
 	}
-	n.callBacks.waiting, n.callBacks.closed = make(map[[callKeySize]byte]chan net.Conn), make(map[storage.NodeID]time.Time)
 	n.ctx, n.cancel = context.WithCancelCause(context.Background())
 	n.inbox.init()
 	n.conns.init()
@@ -122,7 +121,7 @@ func Open(cfg Config) (*Node, error) {
 	if err := n.openCore(); err != nil {
 		return nil, fmt.Errorf("start mesh: %w", err)
 	}
-	if n.hub, err = link.Open(n.self, n, n.log); err != nil {
+	if n.hub, err = link.Open(n.self, linkHandler{n}, n.log); err != nil {
 		return nil, fmt.Errorf("start mesh: %w", err)
 	}
 	n.wg.Go(n.loop)
@@ -156,7 +155,7 @@ func (n *Node) openCore() error {
 		return err
 	}
 	n.core = core
-	if err := n.readAdmission(); err != nil {
+	if err := errors.Join(n.readAdmission(), n.readReached()); err != nil {
 		return err
 	}
 	kept, err := n.cfg.Store.ReadState(statePrefix)
@@ -313,6 +312,7 @@ func (n *Node) updateMembers() {
 	n.admissions.notify()
 	for _, id := range out {
 		n.conns.closePeer(id, errNotAdmitted)
+		n.closeStreams(id)
 		n.hub.Drop(id, errNotAdmitted.Error())
 	}
 }

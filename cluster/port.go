@@ -315,6 +315,9 @@ func (p *Port) secure(conn net.Conn, web *webConn, asked func()) error {
 	}})
 	if err := secure.HandshakeContext(p.node.ctx); err != nil {
 		p.node.count("handshake")
+		if errors.Is(err, errUnknownNode) {
+			p.node.health.refusedStranger(addressOf(conn.RemoteAddr()), err)
+		}
 		conn.Close()
 		return fmt.Errorf("TLS handshake: %w", err)
 	}
@@ -363,7 +366,8 @@ func (p *Port) beginHandshake(conn net.Conn) (done func(), err error) {
 }
 
 func isMesh(proto string) bool {
-	return proto == protoLink || proto == protoPull || proto == protoJoin || proto == protoFile || proto == protoQuorum || proto == protoCall
+	_, stream := streamProtocols[proto]
+	return stream || proto == protoLink || proto == protoJoin || proto == protoBack
 }
 
 func (p *Port) choose(hello *tls.ClientHelloInfo) (*tls.Config, error) {

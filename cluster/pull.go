@@ -10,6 +10,12 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
+// pullSilence is how long a pull may have waited for its first byte before its connection is
+// replaced. A NAT can drop an idle connection without a word, while the link stays up.
+const pullSilence = 50 * time.Second
+
+var errSilent = errors.New("cluster: no response")
+
 // pull fetches the commits that the core wants, and reports the outcome to it.
 func (n *Node) pull(ctx context.Context, p mesh.Pull) {
 	spans := make([]storage.Span, len(p.Ranges))
@@ -17,10 +23,14 @@ func (n *Node) pull(ctx context.Context, p mesh.Pull) {
 		// The upper end is open, so newer commits of the source arrive too.
 		spans[i] = storage.Span{Log: r.Log, After: r.After}
 	}
-	_, err := n.pullConn(ctx, p.From) // the time to connect says nothing about the speed of the link
+	conn, err := n.pullConn(ctx, p.From) // the time to connect says nothing about the speed of the link
 	start, bytes := time.Now(), 0
 	if err == nil {
+		before := conn.received()
 		bytes, err = n.pullSpans(ctx, p.From, p.ID, spans, 0)
+		if conn.received() == before && time.Since(start) > pullSilence {
+			conn.close(errSilent)
+		}
 	}
 	if errors.Is(err, errNoDeltaBase) { // repeat the pull without deltas
 		bytes, err = n.pullSpans(ctx, p.From, p.ID, spans, requestNoDeltas)
@@ -29,6 +39,9 @@ func (n *Node) pull(ctx context.Context, p mesh.Pull) {
 	// The core has cancelled the pull, or the node closes. cancelPull also ends ctx.
 	cancelled := ctx.Err() != nil
 	n.cancelPull(p.ID)
+	if !cancelled || conn == nil {
+		n.health.pulled(p.From, err)
+	}
 	if cancelled {
 		return
 	}

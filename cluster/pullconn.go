@@ -22,7 +22,7 @@ const (
 	frameCancel  = 4
 	frameLocate  = 5
 	frameStories = 6
-	// frameCallBack asks for a connection for calls; see relay.go.
+	// frameCallBack asks for a connection for calls; see dialback.go.
 	frameCallBack = 9
 
 	pullHead     = 4 + 1 + 8

@@ -3,7 +3,6 @@ package cluster
 import (
 	"context"
 	"maps"
-	"net"
 	"slices"
 	"sync"
 
@@ -51,30 +50,6 @@ func (s *state) ownAddresses() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return slices.Clone(s.addresses)
-}
-
-// sawOwn stores an address at which a neighbor reached this node. Configured
-// addresses take precedence.
-func (n *Node) sawOwn(local net.Addr) {
-	tcp, ok := local.(*net.TCPAddr)
-	host, port, err := net.SplitHostPort(n.cfg.Listen)
-	if !ok || err != nil || n.cfg.Advertise != "" || host != "" && !net.ParseIP(host).IsUnspecified() {
-		return
-	}
-	address := net.JoinHostPort(tcp.IP.String(), port)
-	n.state.mu.Lock()
-	known := slices.Contains(n.state.addresses, address) || len(n.state.addresses) >= events.MaxAddresses
-	if !known {
-		n.state.addresses = append(n.state.addresses, address)
-	}
-	n.state.mu.Unlock()
-	if !known {
-		n.put(func(c *mesh.Core, now mesh.Time) {
-			if err := n.setSelf(c, now); err != nil {
-				n.log.Error("own address", "err", err)
-			}
-		})
-	}
 }
 
 func (n *Node) joined() {

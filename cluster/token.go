@@ -20,7 +20,8 @@ import (
 )
 
 const (
-	minSecret    = 22 // bytes of a shared secret that a person chose
+	minSecret    = 16 // bytes of a shared secret that a person chose
+	minRandom    = 22 // bytes of a secret that erwik made; a shorter one was cut off
 	tokenPrefix  = "erw1."
 	secretPrefix = "erws1." // of random secrets, and of stretched ones
 	tokensName   = "tokens.json"
@@ -53,7 +54,7 @@ func ParseToken(text string) (Token, error) {
 	if rest, found := strings.CutPrefix(text, tokenPrefix); found {
 		node, secret, found := strings.Cut(rest, ".")
 		id, err := storage.ParseNodeID(node)
-		if err != nil || !found || len(secret) < minSecret {
+		if err != nil || !found || len(secret) < minRandom {
 			return Token{}, errors.New("cluster: damaged join token; copy the whole line that `erwik token` printed")
 		}
 		return Token{Node: id, Secret: secret}, nil
@@ -61,7 +62,7 @@ func ParseToken(text string) (Token, error) {
 	if len(text) < minSecret {
 		return Token{}, fmt.Errorf("the shared secret has %d bytes, want at least %d. Create one: erwik token secret", len(text), minSecret)
 	}
-	if strings.HasPrefix(text, secretPrefix) {
+	if strings.HasPrefix(text, secretPrefix) && len(text) >= minRandom {
 		return Token{Secret: text}, nil
 	}
 	return Token{Secret: stretch(text)}, nil
@@ -70,14 +71,14 @@ func ParseToken(text string) (Token, error) {
 type issued struct {
 	Secret  string           `json:"secret"`
 	Expires time.Time        `json:"expires"`
-	Uses    int              `json:"uses"` // nodes that joined with it
+	Uses    int              `json:"uses"` // nodes that may join with it; release 6f13a3f wrote none, which counts as 1
 	Used    []storage.NodeID `json:"used,omitempty"`
 }
 
 // admits reports whether a node may join with the token. A node may join again with
 // the same token.
 func (t *issued) admits(node storage.NodeID) bool {
-	return len(t.Used) < t.Uses || slices.Contains(t.Used, node)
+	return len(t.Used) < max(t.Uses, 1) || slices.Contains(t.Used, node)
 }
 
 // IssueToken creates a token for a number of nodes, and stores it in dir. The running

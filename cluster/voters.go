@@ -15,7 +15,7 @@ func (n *Node) ServeQuorum(serve func(from storage.NodeID, conn net.Conn)) { n.q
 
 // DialQuorum connects to another node for the quorum.
 func (n *Node) DialQuorum(ctx context.Context, node storage.NodeID) (net.Conn, error) {
-	return n.dialAny(ctx, node, n.AddressesOf(node), protoQuorum)
+	return asConn(n.openStream(ctx, node, protoQuorum))
 }
 
 // Reachable returns all nodes that a path leads to, this one included.
@@ -31,10 +31,14 @@ func (n *Node) LinkCost(a, b storage.NodeID) (cost time.Duration) {
 }
 
 // Detour reports whether the link to a node is slow, and a faster way leads over another one.
+// Without a link, it reports whether the path over other nodes is slow.
 func (n *Node) Detour(node storage.NodeID) (detour bool) {
 	n.do(func(c *mesh.Core, _ mesh.Time) {
-		next := c.NextHop(node)
-		detour = !next.IsZero() && next != node && c.LinkCost(n.self, node) >= routing.Slow
+		path := c.PathTo(node)
+		if path.Linked {
+			path.Cost = c.LinkCost(n.self, node)
+		}
+		detour = !path.Next.IsZero() && path.Next != node && path.Cost >= routing.Slow
 	})
 	return detour
 }

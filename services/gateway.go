@@ -88,8 +88,6 @@ func newGateway(s *Services) *gateway {
 			if err != nil {
 				return nil, err
 			}
-			ctx, cancel := context.WithTimeout(ctx, connectTime)
-			defer cancel()
 			conn, err := s.cfg.Mesh.DialNode(ctx, node)
 			if err != nil {
 				return nil, &net.OpError{Op: "dial", Net: "mesh", Err: err} // for isUnsent

@@ -51,6 +51,7 @@ type Mesh interface {
 	// AddressOf returns the host at which other nodes reach a node, or "".
 	AddressOf(node storage.NodeID) string
 	// DialNode opens a connection to [Services.ServeNode] of another node, over others if necessary.
+	// It must set its own deadline, because only the mesh knows how slow the path is.
 	DialNode(ctx context.Context, node storage.NodeID) (net.Conn, error)
 }
 

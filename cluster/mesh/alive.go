@@ -107,12 +107,13 @@ func (c *Core) dialFailed(peer storage.NodeID) {
 
 // Introduction returns what a node shows that dials another one: the records of its sponsors,
 // the founder's first, and its own. The other one accepts them if it knows one of these nodes,
-// even before the admission arrives. After a first link it returns nothing.
+// even before the admission arrives. After a first link it returns nothing, until
+// [Core.Refused].
 func (c *Core) Introduction(to storage.NodeID) (all []*replicated.Entry) {
 	if n := c.table.byID[to]; n != nil && n.met {
 		return nil
 	}
-	for n := c.self(); n != nil && n.entry != nil && len(all) < MaxIntroduction; n = c.table.byID[n.record.Sponsor] {
+	for n := c.self(); n != nil && n.entry != nil && !n.legacy && len(all) < MaxIntroduction; n = c.table.byID[n.record.Sponsor] {
 		all = append(all, n.entry)
 		if n.record == nil || n.record.Sponsor == n.id || n.record.Sponsor.IsZero() {
 			break

@@ -29,6 +29,7 @@ func (c *Core) receiveBeat(l *link, b *beat) {
 
 // holdsAll notes that a node holds everything that is here.
 func (c *Core) holdsAll(n *node) {
+	n.link.lag = lagWatch{}
 	for _, l := range c.vector.logs {
 		n.holdsUpTo(l, l.held)
 	}
@@ -91,6 +92,9 @@ func (c *Core) receiveOrigins(l *link, theirs []originSum) {
 		delete(sums, shortID(o.id))
 		if listed && sum != shortSum(o.sum) || !listed && o.sum != 0 {
 			c.answerLogs(l, o)
+			if o.id != l.node.id {
+				l.lag.observe(c.now, lagKey{origin: o}, lagState{sum: sum})
+			}
 		}
 	}
 	known := slices.SortedFunc(maps.Keys(c.table.banned), storage.NodeID.Compare)
@@ -139,6 +143,7 @@ func (c *Core) receiveLogs(l *link, item *logsItem) {
 		for _, of := range o.logs {
 			if of.id.Nonce >= item.from && of.id.Nonce <= item.to && of.held > listed[of.id.Nonce] {
 				c.queueHave(l, of, false)
+				l.lag.observe(c.now, lagKey{log: of}, lagState{sequence: listed[of.id.Nonce]})
 			}
 		}
 	}

@@ -74,6 +74,9 @@ type Entry struct {
 type LinkInfo struct {
 	RTT     time.Duration // from the handshake
 	Address string        // of the neighbor, for people
+	// Handshake is how long the link took to come up. Until the link is measured, a long one makes
+	// the core as patient as with a slow link.
+	Handshake time.Duration
 }
 
 // Core is the state of one node's mesh.
@@ -178,6 +181,14 @@ func (c *Core) DialFailed(now Time, peer storage.NodeID) {
 	c.dialFailed(peer)
 }
 
+// Refused reports that a node has refused this one as a stranger. It may have been restored from an
+// old backup, so it gets the introduction again.
+func (c *Core) Refused(peer storage.NodeID) {
+	if n := c.table.byID[peer]; n != nil {
+		n.met = false
+	}
+}
+
 // Receive takes one frame of a neighbor. It does not keep the slice.
 func (c *Core) Receive(now Time, peer storage.NodeID, frame []byte) {
 	defer c.begin(now)()
@@ -261,6 +272,9 @@ func (c *Core) Heard(now Time, peer storage.NodeID) {
 	defer c.begin(now)()
 	if n := c.table.byID[peer]; n != nil && n.link != nil {
 		n.link.heard = c.now
+		if n.link.slow() { // one response can take minutes
+			n.link.lag.progressed(c.now)
+		}
 	}
 }
 

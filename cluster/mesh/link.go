@@ -19,6 +19,8 @@ type link struct {
 	since     Time
 	heard     Time // when the neighbor last said anything
 	rtt       time.Duration
+	handshake time.Duration
+	greeted   bool          // a frame has arrived
 	guesses   int           // further measurements that may correct the round trip at once
 	speed     int64         // bytes a second, as pulls measured it; 0 = unknown
 	usual     time.Duration // measured time for a notice and the pull of 1 KiB
@@ -39,6 +41,7 @@ type link struct {
 	queue  queue
 	said   map[replicated.Ref]*replicated.Entry // what came from the neighbor
 	quota  quota
+	lag    lagWatch
 }
 
 // has reports whether the neighbor has sent an entry, or a newer one.
@@ -68,9 +71,9 @@ func (l *link) beatEvery() time.Duration {
 	return beatEvery
 }
 
-// patience is how long a neighbor may be silent. It is long while the link is not measured yet.
+// patience is how long a neighbor may be silent. Until the link is measured, its handshake decides.
 func (l *link) patience() time.Duration {
-	if l.slow() || l.guesses > 0 {
+	if l.slow() || l.guesses > 0 && l.handshake >= slowCost {
 		return silence * beatSlow
 	}
 	return silence * beatEvery
@@ -92,7 +95,7 @@ func (c *Core) linkUp(peer storage.NodeID, info LinkInfo) {
 	if old != nil {
 		c.linkDown(old)
 	}
-	l := &link{node: n, since: c.now, heard: c.now, rtt: max(info.RTT, time.Millisecond), number: c.rng.Uint64N(1 << 20), said: map[replicated.Ref]*replicated.Entry{}}
+	l := &link{node: n, since: c.now, heard: c.now, handshake: info.Handshake, rtt: max(info.RTT, time.Millisecond), number: c.rng.Uint64N(1 << 20), said: map[replicated.Ref]*replicated.Entry{}}
 	if l.guesses = 1; info.RTT == 0 {
 		l.guesses = 2
 	}
@@ -208,7 +211,7 @@ func (c *Core) receive(peer storage.NodeID, b []byte) {
 		return
 	}
 	l := n.link
-	if !c.mayRead(l, len(b)) {
+	if !c.mayRead(l, len(b)) || !c.speaksOurProtocol(l, b) {
 		return
 	}
 	f, err := parseFrame(b)

@@ -32,6 +32,8 @@ func (o *Outputs) Empty() bool {
 //	self         own incarnation, 8 bytes big endian
 //	known/<id>   a node that this one knows, with its record, if it has one
 //	own/<key>    an own entry that a new incarnation states again
+//	node/<id>    read only: a node record of format 1
+//	gone/<id>    read only: a forgotten node, in format 1
 type Persist struct {
 	Key   string
 	Value []byte
@@ -97,6 +99,7 @@ const (
 	AlarmTwin      AlarmKind = "twin"       // another process uses this node's key
 	AlarmFull      AlarmKind = "full"       // a limit was reached
 	AlarmState     AlarmKind = "state"      // stored state is damaged
+	AlarmVersion   AlarmKind = "version"    // a neighbor runs a release that cannot talk to this one
 	AlarmBanned    AlarmKind = "banned"
 	AlarmHostile   AlarmKind = "hostile" // a neighbor breaks the rules again and again
 	AlarmDead      AlarmKind = "dead"

@@ -137,7 +137,7 @@ func (c *Core) signRecord() {
 	}
 	slices.SortFunc(r.Links, func(a, b LinkCost) int { return cmp.Compare(string(a.To[:]), string(b.To[:])) })
 	self := c.self()
-	self.record = &r
+	self.record, self.recordAt = &r, c.now
 	self.entry = c.put(replicated.KindNode, "", r.Append(nil))
 }
 

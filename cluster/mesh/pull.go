@@ -13,6 +13,7 @@ type pull struct {
 	from     *node
 	logs     []*log
 	ranges   []Range
+	began    Time
 	progress Time // when anything last came
 }
 
@@ -116,7 +117,7 @@ func (c *Core) dispatch() {
 		if i < 0 {
 			p.nextID++
 			i = len(made)
-			made = append(made, &pull{id: p.nextID, from: from, progress: c.now})
+			made = append(made, &pull{id: p.nextID, from: from, began: c.now, progress: c.now})
 			p.open = append(p.open, made[i])
 		}
 		o := made[i]
@@ -139,6 +140,9 @@ func (c *Core) lacks(l *log) bool {
 func (c *Core) pullProgress(id uint64, bytes int) {
 	if p := c.pulls.find(id); p != nil && bytes > 0 {
 		p.progress = c.now
+		if c.now.Sub(p.began) > pullTime { // short pulls can bring the same useless bytes again and again
+			c.delivering(p.from)
+		}
 		if p.from.link != nil {
 			p.from.link.heard = c.now
 		}
@@ -168,6 +172,7 @@ func (c *Core) pullDone(id uint64, bytes int, took time.Duration) {
 		c.measured(link, 0)
 	}
 	if commits > 0 {
+		c.delivering(p.from)
 		c.pulls.size = (3*c.pulls.size + int64(bytes)/int64(commits)) / 4
 	}
 	c.closePull(p)

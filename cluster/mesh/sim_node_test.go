@@ -34,6 +34,7 @@ type simNode struct {
 	left   bool          // for good
 	clone  bool          // has another's key
 	lies   bool
+	hidden bool    // behind NAT: it dials, but cannot be dialed
 	writes []write // not synced yet, in order
 	syncAt Time
 	state  []Persist // not synced yet, in order

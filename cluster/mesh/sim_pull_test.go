@@ -115,7 +115,7 @@ func (w *world) fetch(n, from *simNode, ranges []Range, alive func() bool, came 
 	if p == nil || !p.up {
 		return
 	}
-	w.deliver(p, p.dir(n), w.transmit(p, n, 120+60*len(ranges)), func() {
+	w.request(n, from, 120+60*len(ranges), func() {
 		if !from.up {
 			return // the pull stands still until it is given up
 		}

@@ -37,6 +37,7 @@ type swarm struct {
 	lies                bool // one member lies
 	bans                bool // one member is banned, and goes on
 	absence             bool // after rest, one node is away for a minute
+	nat                 bool // every second node moves behind a NAT of its own
 	saves               int
 	safety              time.Duration
 }
@@ -147,6 +148,7 @@ func runSeed(seed uint64, prepare func(*world, *swarm)) *world {
 	w := newWorld(seed)
 	s := chooseSwarm(w)
 	w.tickEvery = w.between(50*time.Millisecond, 250*time.Millisecond)
+	s.nat = seed%2 == 1 && s.survivesNAT()
 	if prepare != nil {
 		prepare(w, &s)
 	}
@@ -160,6 +162,9 @@ func runSeed(seed uint64, prepare func(*world, *swarm)) *world {
 	}
 	w.assembleFirst(first)
 	w.run(15 * time.Second)
+	if s.nat {
+		w.hideEverySecond()
+	}
 	if s.quiet {
 		w.copies = map[copyKey]int{}
 	}

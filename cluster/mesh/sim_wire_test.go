@@ -62,7 +62,7 @@ func (w *world) connect(from, to *simNode) {
 	if to != from {
 		p = w.pair(from, to)
 	}
-	if p == nil || !p.exists || to.id == from.id {
+	if p == nil || !p.exists || to.id == from.id || to.hidden {
 		fail(200 * time.Millisecond)
 		return
 	}

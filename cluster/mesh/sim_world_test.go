@@ -195,16 +195,17 @@ type wirePair struct {
 	built   time.Duration // latency at first
 	rate    int64         // bytes a second in each direction
 	// by direction: 0 = a to b, 1 = b to a
-	busy    [2]Time
-	arrived [2]Time // of the last frame: the wire keeps the order
-	blocked [2]bool
-	clogged [2]bool
-	stuck   [2][]func() // what waits where it is clogged
-	epoch   int
-	up      bool
-	upSince Time
-	bytes   [2]int64
-	frames  int
+	busy       [2]Time
+	arrived    [2]Time // of the last frame: the wire keeps the order
+	blocked    [2]bool
+	clogged    [2]bool
+	stuck      [2][]func() // what waits where it is clogged
+	epoch      int
+	dialedBack int // the epoch in which a dial-back has opened a stream
+	up         bool
+	upSince    Time
+	bytes      [2]int64
+	frames     int
 }
 
 const frameOverhead = 94 // IP, TCP, TLS, NATS

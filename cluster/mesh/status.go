@@ -41,6 +41,8 @@ type LinkRow struct {
 	To    string  `json:"to"`
 	State string  `json:"state"` // "up", or "half" if only From lists it
 	Cost  float64 `json:"cost_ms"`
+	Age   float64 `json:"age_s"` // since this node got the record of From, or read it from disk
+	Via   string  `json:"via"`   // the neighbor that sent the record; "" for an own link, or if it came from disk or a join
 }
 
 // RouteInfo is an item of network/routes.
@@ -50,6 +52,7 @@ type RouteInfo struct {
 	Path  []string `json:"path"` // to the node itself
 	Cost  float64  `json:"cost_ms"`
 	State string   `json:"state"`
+	Age   float64  `json:"age_s"` // of the oldest record on the path
 }
 
 // NeighborInfo is an item of status.neighbors.
@@ -60,6 +63,8 @@ type NeighborInfo struct {
 	RTT    float64        `json:"rtt_ms"`
 	Speed  int64          `json:"bytes_per_s"` // as pulls measured it; 0 = unknown
 	Behind uint64         `json:"behind_commits"`
+	// BehindFor is for how many seconds it has lacked commits that are here.
+	BehindFor float64 `json:"behind_s"`
 }
 
 func millis(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
@@ -164,7 +169,10 @@ func (c *Core) Links() []LinkRow {
 			if b == nil || b.record == nil {
 				continue
 			}
-			row := LinkRow{From: c.nameOf(a), To: c.nameOf(b), State: "half", Cost: millis(l.Step.Cost())}
+			row := LinkRow{From: c.nameOf(a), To: c.nameOf(b), State: "half", Cost: millis(l.Step.Cost()), Age: c.now.Sub(a.recordAt).Seconds()}
+			if a.recordFrom != nil {
+				row.Via = c.nameOf(a.recordFrom)
+			}
 			if _, up := b.record.link(a.id); up {
 				row.State = "up"
 			}
@@ -185,6 +193,7 @@ func (c *Core) Routes() []RouteInfo {
 		r := RouteInfo{To: c.nameOf(n), State: string(c.stateOf(n)), Path: []string{}}
 		for _, hop := range c.routes().To(n.place) {
 			r.Path = append(r.Path, c.nameOf(c.table.nodes[hop]))
+			r.Age = max(r.Age, c.now.Sub(c.table.nodes[hop].recordAt).Seconds())
 		}
 		if len(r.Path) > 0 {
 			r.Via, r.Cost = r.Path[0], millis(c.routes().Cost[n.place])
@@ -205,14 +214,7 @@ func (c *Core) Reachable() (all []storage.NodeID) {
 }
 
 // NextHop returns the first node on the fastest path to another one, or zero.
-func (c *Core) NextHop(to storage.NodeID) (next storage.NodeID) {
-	if n := c.table.byID[to]; n != nil {
-		if path := c.routes().To(n.place); len(path) > 0 {
-			next = c.table.nodes[path[0]].id
-		}
-	}
-	return next
-}
+func (c *Core) NextHop(to storage.NodeID) (next storage.NodeID) { return c.PathTo(to).Next }
 
 // Distant reports whether only paths over slow links lead to some node.
 func (c *Core) Distant() bool {
@@ -246,6 +248,9 @@ func (c *Core) Neighbors() []NeighborInfo {
 			continue
 		}
 		info := NeighborInfo{ID: n.id, Name: c.nameOf(n), State: "up", RTT: millis(n.link.rtt), Speed: n.link.speed, Behind: c.lag(n)}
+		if info.Behind > 0 && n.lagsAt != 0 {
+			info.BehindFor = c.now.Sub(n.lagsAt).Seconds()
+		}
 		if n.link.slow() {
 			info.State = "slow"
 		}
@@ -325,6 +330,10 @@ type Health struct {
 	Leads     uint64 // commits that it is known to hold, and that are missing here
 	LeadsFor  float64
 	Forked    bool // it signed two commits for one place of its log
+	// StalledIn is for how long commits that it holds have not come closer, although a link was up.
+	// StalledOut is for how long it has lacked commits of this node without storing any.
+	StalledIn, StalledOut float64
+	Outdated              bool // it runs a release that cannot talk to this one
 }
 
 // Health describes all other nodes, by name.
@@ -333,9 +342,10 @@ func (c *Core) Health() (all []Health) {
 		if n == c.self() {
 			continue
 		}
-		h := Health{ID: n.id, Name: c.nameOf(n), State: c.stateOf(n), Addresses: n.record.Addresses, Version: n.record.Version, Link: "down", Lacks: c.lag(n), Leads: c.lead(n)}
+		h := Health{ID: n.id, Name: c.nameOf(n), State: c.stateOf(n), Addresses: n.record.Addresses, Version: n.record.Version, Link: "down", Lacks: c.lag(n), Leads: c.lead(n), Outdated: n.outdated}
 		if n.link != nil {
 			h.Link, h.RTT = "up", n.link.rtt.Seconds()
+			h.StalledIn, h.StalledOut = c.stalledIn(n).Seconds(), c.stalledOut(n).Seconds()
 			if n.link.slow() {
 				h.Link = "slow"
 			}
@@ -373,6 +383,7 @@ func (c *Core) tickLag() {
 	if c.now.Sub(c.lagAt) < time.Second {
 		return
 	}
+	c.tickStalls(min(c.now.Sub(c.lagAt), beatEvery)) // time in which this process was suspended does not count
 	c.lagAt = c.now
 	note := func(at *Time, commits uint64) {
 		if commits == 0 {

@@ -22,10 +22,17 @@ type node struct {
 	// none, or if an operator removed the node.
 	entry  *replicated.Entry
 	record *Record
-	link   *link
-	met    bool // there was a link
-	dial   dial
-	alive  alive
+	// legacy says that record comes from disk in format 1. Then entry has no value, and is not in the map.
+	legacy bool
+	// outdated says that the node spoke protocol 1 on its last link.
+	outdated bool
+	// recordAt is when the record arrived, and recordFrom the neighbor that sent it, or nil.
+	recordAt   Time
+	recordFrom *node
+	link       *link
+	met        bool // there was a link
+	dial       dial
+	alive      alive
 	// lagsAt is since when it lacks commits that are here, and leadsAt the opposite; 0: it does not.
 	lagsAt, leadsAt Time
 	faults          int // since faultsAt: messages that no honest node sends
@@ -88,7 +95,7 @@ func (c *Core) know(id storage.NodeID) {
 // persistNode keeps a node and its record for the next start.
 func (c *Core) persistNode(n *node) {
 	value := []byte{}
-	if n.entry != nil {
+	if n.entry != nil && !n.legacy {
 		value = n.entry.Append(nil)
 	}
 	c.persist("known/"+n.id.String(), value, false)
@@ -229,6 +236,7 @@ func (c *Core) learn(e *replicated.Entry, from *link) {
 		from.said[e.Ref()] = e
 	}
 	if r != nil {
+		n.recordAt, n.recordFrom = c.now, sender
 		c.setRecord(n, e, r)
 	}
 	if e.Kind == replicated.KindForgotten {
@@ -240,7 +248,7 @@ func (c *Core) learn(e *replicated.Entry, from *link) {
 // setRecord stores the record of another node.
 func (c *Core) setRecord(n *node, e *replicated.Entry, r *Record) {
 	isNew := n.record == nil || n.entry.Incarnation != e.Incarnation
-	n.entry, n.record, n.sponsor = e, r, r.Sponsor
+	n.entry, n.record, n.sponsor, n.legacy, n.outdated = e, r, r.Sponsor, false, false
 	c.table.pathsOld = true
 	c.persistNode(n)
 	c.obeyForgotten()
@@ -307,6 +315,12 @@ func (c *Core) restoreState(p Persist) {
 		}
 		c.own.kept[key] = p.Value
 		return
+	case kind == "gone": // format 1; the record of a forgotten node was deleted with it
+		return
+	case kind == "node":
+		if c.restoreLegacy(p.Value) {
+			return
+		}
 	case kind == "known":
 		id, err := storage.ParseNodeID(key)
 		if err != nil || c.table.banned[id] {
@@ -323,7 +337,7 @@ func (c *Core) restoreState(p Persist) {
 		r := wire.NewReader(p.Value)
 		if e := replicated.Read(&r); r.Done() == nil && e.Owner == id {
 			if record, err := parseRecord(e.Value); err == nil && c.table.entries.Put(e) {
-				n.entry, n.record, n.sponsor = e, record, record.Sponsor
+				n.entry, n.record, n.sponsor, n.legacy, n.recordAt = e, record, record.Sponsor, false, c.now
 				return
 			}
 		}

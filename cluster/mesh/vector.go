@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/erwik/erwik/events"
 	"github.com/erwik/erwik/storage"
@@ -33,6 +34,7 @@ type log struct {
 	retryAt Time
 	storing Time // until then, a commit that came inside a notice is being stored
 	digAt   Time
+	stalled time.Duration // for how long a neighbor has had more, without progress
 }
 
 // origin is one node's part of the vector.
@@ -95,6 +97,7 @@ func (c *Core) setHeld(l *log, sequence uint64, tip storage.Hash) {
 	l.origin.sum += sum - l.sum
 	c.vector.sum += sum - l.sum
 	l.held, l.tip, l.sum = sequence, tip, sum
+	l.stalled = 0
 }
 
 func (c *Core) restoreHead(h Head) {

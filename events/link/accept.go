@@ -46,6 +46,7 @@ func (h *Hub) Accept(peer storage.NodeID, conn net.Conn) error {
 	}
 	to := "t." + token(peer)
 	l.publish = func(frame []byte) error { return h.local.Publish(to, frame) }
+	l.publishSignal = func(message []byte) error { return h.local.Publish(signalToDialer+token(peer), message) }
 	l.stop = func() { pipe.Close() }
 	go l.run()
 	pass := h.pass(token(peer))

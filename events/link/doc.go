@@ -12,8 +12,8 @@
 //
 //  1. A frame arrives whole and once, or not at all. The frames of a link arrive in order.
 //  2. The key of the TLS connection decides who sent a frame. [Hub.Accept] writes the
-//     neighbor's identity into the CONNECT. The server then allows it a single subject for
-//     publishing, and a single one for subscribing.
+//     neighbor's identity into the CONNECT. The server then allows it only the subjects of
+//     its own link.
 //  3. Each call of Up is followed by one call of Down.
 //  4. [Hub.Send] never waits. If the queue of a link is full, the link is closed.
 //
@@ -28,4 +28,8 @@
 // The dialer publishes to e.<t> and subscribes to t.<t>, where <t> is the first 13
 // characters of its node id. The payload of a message is one frame. The dialer begins with
 // an empty payload; then the link is up at both ends.
+//
+// Signals go to the acceptor on s.<t>, and to the dialer on d.<t>. A dialer that reads them
+// subscribes before its first message. An acceptor that does not read them refuses that
+// subscription, and the link goes on.
 package link

@@ -27,7 +27,7 @@ const (
 	handshakeTime = 60 * time.Second
 	// writeTime bounds one write.
 	writeTime = 5 * time.Minute
-	// maxSubs bounds the subscriptions of one connection. Each needs one.
+	// maxSubs bounds the subscriptions of one connection. Each needs two.
 	maxSubs = 4
 	// raceTime is the age up to which an existing link may come from a dial at the
 	// same time. It grows with three times the duration of the dial. An older link is
@@ -90,6 +90,9 @@ func Open(self storage.NodeID, handler Handler, log *slog.Logger) (*Hub, error) 
 	if err == nil {
 		_, err = h.local.Subscribe("e.*", h.fromDialers)
 	}
+	if err == nil {
+		_, err = h.local.Subscribe(signalToAcceptor+"*", h.signalFromDialer)
+	}
 	if err == nil { // otherwise the first message of a dialer could be lost
 		err = h.local.FlushTimeout(handshakeTime)
 	}
@@ -148,8 +151,8 @@ func (a authenticator) Check(c server.ClientAuthentication) bool {
 		return true
 	}
 	c.RegisterUser(&server.User{Username: user, Permissions: &server.Permissions{
-		Publish:   &server.SubjectPermission{Allow: []string{"e." + user}},
-		Subscribe: &server.SubjectPermission{Allow: []string{"t." + user}},
+		Publish:   &server.SubjectPermission{Allow: []string{"e." + user, signalToAcceptor + user}},
+		Subscribe: &server.SubjectPermission{Allow: []string{"t." + user, signalToDialer + user}},
 	}})
 	return true
 }
@@ -196,10 +199,7 @@ func (h *Hub) remove(l *Link) {
 // Send sends a frame to peer, or drops it without a link. The caller must not change
 // the frame afterwards. Calls must not overlap.
 func (h *Hub) Send(peer storage.NodeID, frame []byte) {
-	h.mu.Lock()
-	l := h.links[peer]
-	h.mu.Unlock()
-	if l != nil {
+	if l := h.link(peer); l != nil {
 		l.send(frame)
 	}
 }
@@ -217,10 +217,7 @@ func (h *Hub) UpSince(peer storage.NodeID) (at time.Time, ok bool) {
 
 // Drop closes the link to peer.
 func (h *Hub) Drop(peer storage.NodeID, reason string) {
-	h.mu.Lock()
-	l := h.links[peer]
-	h.mu.Unlock()
-	if l != nil {
+	if l := h.link(peer); l != nil {
 		l.fail(errors.New(reason))
 	}
 }
@@ -236,6 +233,9 @@ func (h *Hub) Dial(ctx context.Context, peer storage.NodeID, conn net.Conn) erro
 		nats.PingInterval(time.Hour), nats.MaxPingsOutstanding(5), nats.IgnoreDiscoveredServers(), nats.SkipHostLookup(),
 		nats.ClosedHandler(func(*nats.Conn) { close(down) }),
 		nats.ErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) {
+			if errors.Is(err, nats.ErrPermissionViolation) {
+				l.signalsRefused.Store(true)
+			}
 			h.log.Debug("link", "node", peer.Short(), "err", err)
 		})) // else stderr
 	if err != nil {
@@ -251,9 +251,13 @@ func (h *Hub) Dial(ctx context.Context, peer storage.NodeID, conn net.Conn) erro
 		return err
 	}
 	l.publish = func(frame []byte) error { return nc.Publish("e."+token(h.self), frame) }
+	l.publishSignal = func(message []byte) error { return nc.Publish(signalToAcceptor+token(h.self), message) }
 	l.stop = nc.Close
 	l.up(rtt)
 	_, err = nc.Subscribe("t."+token(h.self), func(m *nats.Msg) { l.frame(m.Data) })
+	if err == nil {
+		_, err = nc.Subscribe(signalToDialer+token(h.self), func(m *nats.Msg) { h.deliverSignal(peer, m.Data) })
+	}
 	if err == nil {
 		err = l.publish(nil)
 	}

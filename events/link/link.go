@@ -24,6 +24,10 @@ type Link struct {
 	failed   chan struct{} // closed by the first call of fail
 	done     chan struct{} // closed after Down
 
+	publishSignal  func(message []byte) error
+	signals        chan []byte
+	signalsRefused atomic.Bool // the acceptor's server does not allow their subjects
+
 	mu     sync.Mutex // orders the calls of the handler
 	isUp   bool
 	isDown bool
@@ -34,7 +38,7 @@ type Link struct {
 
 func newLink(h *Hub, peer storage.NodeID, conn net.Conn, accepted bool) *Link {
 	l := &Link{
-		hub: h, peer: peer, accepted: accepted, born: time.Now(),
+		hub: h, peer: peer, accepted: accepted, born: time.Now(), signals: make(chan []byte, queueLength),
 		queue: make(chan []byte, queueLength), failed: make(chan struct{}), done: make(chan struct{}),
 	}
 	l.conn = &watchedConn{Conn: conn, failed: l.fail, begun: l.born}
@@ -82,6 +86,11 @@ func (l *Link) run() {
 		select {
 		case frame := <-l.queue:
 			if err := l.publish(frame); err != nil {
+				l.fail(err)
+			}
+			continue
+		case message := <-l.signals:
+			if err := l.publishSignal(message); err != nil {
 				l.fail(err)
 			}
 			continue

@@ -1,0 +1,195 @@
+package cluster
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/storage"
+)
+
+const (
+	// handshakeTime is long, because a TLS handshake takes 13 s on a link of 2,000
+	// bit/s.
+	handshakeTime = 60 * time.Second
+	// redialAfter is the time until a second connection attempt starts beside the
+	// first. The time doubles with each further attempt.
+	redialAfter = 3 * time.Second
+	// If a dial waits longer than giveWayFrom for its first answer, it gives the
+	// other end the time giveWay to open the link. It checks this every giveWayLook.
+	giveWayFrom = 500 * time.Millisecond
+	giveWay     = 1500 * time.Millisecond // shorter than firstByteTime, for the first byte on a slow link
+	giveWayLook = 100 * time.Millisecond
+	// meshKeepAlive is the interval of TCP keep-alive probes. Heartbeats detect dead
+	// links sooner. The probes only keep address translators from dropping idle pull
+	// connections, so they are rare.
+	meshKeepAlive = 5 * time.Minute
+)
+
+var errLinked = errors.New("cluster: link already established")
+
+// dialTCP connects to address. If the first attempt gets no answer for redialAfter,
+// it starts more attempts beside it, and takes the first that succeeds. The reason is
+// TCP: it repeats an unanswered first packet only after 1, 3, 7, 15 and 31 s. No
+// attempt is cancelled, because an answer can take a minute on a busy slow link.
+func dialTCP(ctx context.Context, address string) (net.Conn, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	var tries sync.WaitGroup
+	defer tries.Wait()
+	defer cancel()
+	type result struct {
+		conn net.Conn
+		err  error
+	}
+	done := make(chan result)
+	running := 0
+	try := func() {
+		running++
+		tries.Go(func() {
+			conn, err := (&net.Dialer{KeepAlive: meshKeepAlive}).DialContext(ctx, "tcp", address)
+			select {
+			case done <- result{conn, err}:
+			case <-ctx.Done():
+				if conn != nil {
+					conn.Close()
+				}
+			}
+		})
+	}
+	wait := redialAfter
+	again := time.NewTimer(wait)
+	defer again.Stop()
+	try()
+	for {
+		select {
+		case r := <-done:
+			running--
+			if r.err == nil || running == 0 || !timedOut(r.err) {
+				return r.conn, r.err
+			}
+		case <-again.C:
+			try()
+			wait *= 2
+			again.Reset(wait)
+		case <-ctx.Done():
+			return nil, context.Cause(ctx)
+		}
+	}
+}
+
+func timedOut(err error) bool {
+	var slow net.Error
+	return errors.As(err, &slow) && slow.Timeout()
+}
+
+// dialTLS connects to address and verifies the keys of both ends.
+func (n *Node) dialTLS(ctx context.Context, address, proto string, want storage.NodeID) (*tls.Conn, error) {
+	return n.dialAddress(ctx, address, proto, want, func() {})
+}
+
+// dialAddress is dialTLS, and calls connected before the TLS handshake.
+func (n *Node) dialAddress(ctx context.Context, address, proto string, want storage.NodeID, connected func()) (*tls.Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, handshakeTime)
+	defer cancel()
+	began := time.Now()
+	conn, err := n.cfg.Dial(ctx, address)
+	if err != nil {
+		return nil, fmt.Errorf("dial %s: %w", address, err)
+	}
+	connected()
+	if proto == protoLink && n.yieldToPeer(ctx, want, time.Since(began)) {
+		conn.Close()
+		return nil, errLinked
+	}
+	counted := &countedConn{Conn: conn}
+	secure := tls.Client(counted, n.clientTLS(proto, want))
+	if err := secure.HandshakeContext(ctx); err != nil {
+		conn.Close()
+		return nil, fmt.Errorf("verify key of %s: %w", address, err)
+	}
+	if peer, err := peerKey(secure.ConnectionState()); err == nil {
+		counted.belongs(n.health.peer(peer))
+	}
+	n.sawOwn(conn.LocalAddr())
+	return secure, nil
+}
+
+// yieldToPeer reports whether the far end has opened the link in the meantime. After a
+// network failure both ends dial at the same time, and one link would be discarded.
+// So the node with the higher id waits for the other one.
+func (n *Node) yieldToPeer(ctx context.Context, peer storage.NodeID, waited time.Duration) bool {
+	_, up := n.hub.UpSince(peer)
+	if up || waited < giveWayFrom || n.self.Compare(peer) < 0 {
+		return up
+	}
+	look := time.NewTicker(giveWayLook)
+	defer look.Stop()
+	for end := time.Now().Add(giveWay); !up && time.Now().Before(end); _, up = n.hub.UpSince(peer) {
+		select {
+		case <-look.C:
+		case <-ctx.Done():
+			return false
+		}
+	}
+	return up
+}
+
+// dialAny tries all addresses of a node. It calls connected when one of them responds.
+func (n *Node) dialAny(ctx context.Context, id storage.NodeID, advertised []string, proto string, connected func()) (*tls.Conn, error) {
+	addresses := n.candidates(id, advertised)
+	if len(addresses) == 0 {
+		return nil, fmt.Errorf("dial node %s: no known address", id)
+	}
+	var attempts []attempt
+	for _, address := range addresses {
+		attempts = append(attempts, func(ctx context.Context, addressConnected func()) (*tls.Conn, error) {
+			return n.dialAddress(ctx, address, proto, id, func() { addressConnected(); connected() })
+		})
+	}
+	conn, winner, err := firstOf(ctx, redialAfter, attempts)
+	if err == nil {
+		n.remember(id, addresses[winner])
+	}
+	return conn, err
+}
+
+// dialLink dials a neighbor for the core.
+func (n *Node) dialLink(d mesh.Dial) {
+	var conn *tls.Conn
+	err := errLinked
+	if _, up := n.hub.UpSince(d.Node); !up {
+		conn, err = n.dialAny(n.ctx, d.Node, d.Addresses, protoLink, func() {})
+	}
+	if _, up := n.hub.UpSince(d.Node); err == nil && up {
+		// The neighbor was faster. A second link would replace the first, and the
+		// neighbor would dial again.
+		conn.Close()
+		err = errLinked
+	}
+	if err == nil {
+		err = n.hub.Dial(n.ctx, d.Node, conn)
+	}
+	if err != nil {
+		n.log.Debug("dial", "node", d.Node.Short(), "err", err)
+		if !errors.Is(err, errLinked) {
+			n.health.failed(d.Node, strings.Join(d.Addresses, ", "), err)
+		}
+		if isTLSAlert(err) {
+			n.put(func(c *mesh.Core, _ mesh.Time) { c.Refused(d.Node) })
+		}
+		n.put(func(c *mesh.Core, now mesh.Time) { c.DialFailed(now, d.Node) })
+	}
+}
+
+// isTLSAlert reports whether the far end has refused the handshake. crypto/tls has no exported type
+// for the alerts that it receives.
+func isTLSAlert(err error) bool {
+	var op *net.OpError
+	return errors.As(err, &op) && op.Op == "remote error"
+}
