@@ -80,13 +80,16 @@ func (n *node) diagnose(ctx context.Context) (any, error) {
 	r.Findings = append(r.Findings, n.storeFindings()...)
 	r.Findings = append(r.Findings, addressFindings(ctx, &h)...)
 	for _, a := range h.Alarms {
-		r.Findings = append(r.Findings, alarmFinding(a))
+		if a.Kind != mesh.AlarmVersion { // the report about that node has it, as long as it holds
+			r.Findings = append(r.Findings, alarmFinding(a))
+		}
 	}
 	if !h.Refused.At.IsZero() && time.Since(h.Refused.At) < time.Hour {
 		r.Findings = append(r.Findings, finding{levelNote, "joins", fmt.Sprintf("refused a join from %s, %s ago: %s", h.Refused.With, ago(time.Since(h.Refused.At)), h.Refused.What),
 			"if it was your node, create a join token here: erwik token"})
 	}
 	r.Findings = append(r.Findings, meshFindings(&h)...)
+	r.Findings = append(r.Findings, stallFindings(&h)...)
 	r.Findings = append(r.Findings, n.folderFindings()...)
 	r.Findings = append(r.Findings, n.gitFindings()...)
 	if !n.certEnds.IsZero() && time.Until(n.certEnds) < 14*24*time.Hour {
@@ -128,6 +131,9 @@ func (n *node) joinFinding(h *cluster.Health) finding {
 
 // joinAdvice returns the solution for a failing join.
 func joinAdvice(err error) string {
+	if errors.Is(err, cluster.ErrVersion) {
+		return upgradeAdvice
+	}
 	if strings.Contains(err.Error(), "is banned") {
 		return "export the pages with  erwik export,  then join again with a new data directory"
 	}
@@ -279,13 +285,14 @@ func neighborFinding(p *cluster.PeerHealth) neighborReport {
 	default:
 		r.Text = fmt.Sprintf("%s for %s; %s. Its later saves are unknown", p.State, ago(seconds(p.GoneFor)), balance(&r))
 		r.Level, r.Do = levelAct, dialAdvice(r.LastError, nil)+fmt.Sprintf(". If it will not come back, run  erwik network forget %s", p.Name)
-		if p.State == mesh.StateUnreachable {
+		if p.State == mesh.StateUnreachable && seconds(p.GoneFor) < lagTolerance {
 			r.Level, r.Do = levelNote, "wait a moment"
 		}
 	}
 	if r.Reachable && r.Level == levelOK && (p.LacksFor > lagTolerance.Seconds() || p.LeadsFor > lagTolerance.Seconds()) {
 		r.Level, r.Do = levelNote, "if this does not change, check the network between them:  erwik network links"
 	}
+	r.noteStall(p)
 	if p.ClockAhead > clockTolerance {
 		r.Text += fmt.Sprintf("; its clock is at least %s ahead of this one", ago(p.ClockAhead))
 		r.Level = levelAct

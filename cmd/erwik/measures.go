@@ -45,7 +45,7 @@ func (n *node) samples(yield func(metrics.Sample)) {
 		yield(metrics.Sample{Name: row.name, Help: row.help, Counter: true, Value: float64(row.value)})
 	}
 	alarms := make(map[string]uint64)
-	for _, kind := range []mesh.AlarmKind{mesh.AlarmLostSaves, mesh.AlarmFork, mesh.AlarmTwin, mesh.AlarmFull, mesh.AlarmState, mesh.AlarmDead, mesh.AlarmAlive, mesh.AlarmBanned, mesh.AlarmHostile} {
+	for _, kind := range []mesh.AlarmKind{mesh.AlarmLostSaves, mesh.AlarmFork, mesh.AlarmTwin, mesh.AlarmFull, mesh.AlarmState, mesh.AlarmDead, mesh.AlarmAlive, mesh.AlarmBanned, mesh.AlarmHostile, mesh.AlarmVersion} {
 		alarms[string(kind)] = 0 // from the start, so that monitoring notices the first alarm
 	}
 	dropped := map[string]uint64{"join_refused": 0, "handshake": 0, "connection_flood": 0}

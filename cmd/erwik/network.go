@@ -88,9 +88,9 @@ func printLinks(w *tabwriter.Writer, raw json.RawMessage) error {
 	if err := json.Unmarshal(raw, &rows); err != nil {
 		return err
 	}
-	fmt.Fprintln(w, "FROM\tTO\tSTATE\tCOST")
+	fmt.Fprintln(w, "FROM\tTO\tSTATE\tCOST\tKNOWN FOR\tFROM WHOM")
 	for _, l := range rows {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%.0fms\n", l.From, l.To, l.State, l.Cost)
+		fmt.Fprintf(w, "%s\t%s\t%s\t%.0fms\t%s\t%s\n", l.From, l.To, l.State, l.Cost, seconds(l.Age).Truncate(time.Second), orDash(l.Via))
 	}
 	return nil
 }
@@ -116,9 +116,9 @@ func printRoutes(w *tabwriter.Writer, raw json.RawMessage) error {
 	if err := json.Unmarshal(raw, &rows); err != nil {
 		return err
 	}
-	fmt.Fprintln(w, "TO\tPATH\tCOST\tSTATE")
+	fmt.Fprintln(w, "TO\tPATH\tCOST\tSTATE\tKNOWN FOR")
 	for _, r := range rows {
-		fmt.Fprintf(w, "%s\t%s\t%.0fms\t%s\n", r.To, orDash(strings.Join(r.Path, " → ")), r.Cost, r.State)
+		fmt.Fprintf(w, "%s\t%s\t%.0fms\t%s\t%s\n", r.To, orDash(strings.Join(r.Path, " → ")), r.Cost, r.State, seconds(r.Age).Truncate(time.Second))
 	}
 	return nil
 }
@@ -346,6 +346,7 @@ func (a *app) statusCommand() *cobra.Command {
 					Name, State   string
 					RTT           float64 `json:"rtt_ms"`
 					BehindCommits uint64  `json:"behind_commits"`
+					BehindFor     float64 `json:"behind_s"`
 				}
 				Folders []folder.Status
 			}
@@ -373,7 +374,7 @@ func (a *app) statusCommand() *cobra.Command {
 				for _, n := range s.Neighbors {
 					behind := "in sync"
 					if n.BehindCommits > 0 {
-						behind = "behind " + several(n.BehindCommits, "commit")
+						behind = fmt.Sprintf("behind %s (%.1fs)", several(n.BehindCommits, "commit"), n.BehindFor)
 					}
 					fmt.Fprintf(w, "  %s\t%s\t%.1fms\t%s\n", n.Name, n.State, n.RTT, behind)
 				}

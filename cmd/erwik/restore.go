@@ -78,5 +78,6 @@ func afterRestore(b storage.Backup, data string, asNew bool) string {
 			"The old node must never run again. Later saves come back from the other nodes.\n" +
 			"When the node has found them, look for problems:  erwik doctor\n"
 	}
-	return "Start the node:  " + serve + " --name " + quoted(b.Name) + "\nThe old node must never run again.\n"
+	return "Start the node:  " + serve + " --name " + quoted(b.Name) + "\nThe old node must never run again.\n" +
+		"If it has joined a mesh since the backup, or has a new address, add:  --join HOST:PORT --token TOKEN\n"
 }

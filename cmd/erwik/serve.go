@@ -83,6 +83,9 @@ func (a *app) serve(ctx context.Context, s *settings) error {
 	if err != nil {
 		return err
 	}
+	if s.weakSecret {
+		log.Warn("the shared secret is short, and may be guessed; replace it on all nodes with one from: erwik token secret", "advised_bytes", advisedSecret)
+	}
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT)
 	defer signal.Stop(signals)
@@ -226,6 +229,9 @@ func open(s *settings, log *slog.Logger, damaged func(what string)) (n *node, ad
 	}})
 	if err != nil {
 		return nil, nil, explainData(s.data, err)
+	}
+	if err := s.checkJoin(n.store); err != nil {
+		return nil, nil, errors.Join(err, n.store.Close())
 	}
 	addr = listener.Addr()
 	n.member, err = cluster.Open(cluster.Config{

@@ -5,7 +5,6 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"io/fs"
 	"net"
 	"net/url"
 	"os"
@@ -30,6 +29,7 @@ type settings struct {
 	join                                []string
 	token, tokenFile                    string
 	secret, secretFile                  string
+	weakSecret                          bool // shorter than advisedSecret
 	editTokenFile, editToken            string
 	logFormat, logLevel                 string
 	drain                               time.Duration
@@ -87,7 +87,11 @@ func (s *settings) fill(c *cobra.Command, getenv func(string) string) error {
 	}
 	file := map[string]any{}
 	if s.config != "" {
-		if _, err := toml.DecodeFile(s.config, &file); err != nil {
+		text, err := readTextFile(s.config)
+		if err == nil {
+			_, err = toml.Decode(text, &file)
+		}
+		if err != nil {
 			return fmt.Errorf("read settings: %w", err)
 		}
 		for key := range file {
@@ -273,89 +277,6 @@ func setFlag(f *pflag.Flag, origin string, values []string) error {
 		}
 	}
 	return nil
-}
-
-func (s *settings) secrets(getenv func(string) string, file map[string]any) error {
-	if s.secret = getenv("ERWIK_SECRET"); s.secret == "" {
-		v, isText := file["secret"].(string)
-		if _, found := file["secret"]; found && !isText {
-			return usageError{errors.New("secret: put it in quotes")}
-		}
-		s.secret = v
-	}
-	if s.secretFile != "" {
-		text, err := readSecret("secret", s.secretFile, "erwik token secret")
-		if err != nil {
-			return err
-		}
-		if s.secret = text; strings.TrimSpace(s.secret) == "" {
-			return usageError{fmt.Errorf("secret file %s is empty", s.secretFile)}
-		}
-	}
-	if s.secret = strings.TrimSpace(s.secret); s.secret != "" {
-		token, err := cluster.ParseToken(s.secret)
-		if err != nil {
-			return usageError{err}
-		}
-		s.secret = token.Secret
-	}
-	if s.tokenFile != "" {
-		if s.token != "" {
-			return usageError{errors.New("--token-file and --token: use only one of them")}
-		}
-		text, err := os.ReadFile(s.tokenFile)
-		if err != nil {
-			return fmt.Errorf("read join token: %w", err)
-		}
-		s.token = strings.TrimSpace(string(text))
-		if err := s.checkToken(); err != nil {
-			return usageError{err}
-		}
-	}
-	if s.editTokenFile != "" {
-		text, err := readSecret("edit token", s.editTokenFile, newEditToken)
-		if err != nil {
-			return err
-		}
-		if s.editToken = strings.TrimSpace(text); len(s.editToken) < minEditToken {
-			return usageError{fmt.Errorf("edit token in %s: %d bytes, want at least %d. Create one: %s", s.editTokenFile, len(s.editToken), minEditToken, newEditToken)}
-		}
-	}
-	return nil
-}
-
-// readSecret reads a file that holds a secret. create is a command that prints a new one.
-func readSecret(what, file, create string) (string, error) {
-	text, err := os.ReadFile(file)
-	if errors.Is(err, fs.ErrNotExist) {
-		return "", fmt.Errorf("read %s: %w\n  To create one: %s > %s", what, err, create, quoted(file))
-	}
-	if err != nil {
-		return "", fmt.Errorf("read %s: %w", what, err)
-	}
-	return string(text), nil
-}
-
-const (
-	// minEditToken is the length of the shortest edit token in bytes.
-	minEditToken = 8
-	// newEditToken is a command that prints an edit token.
-	newEditToken = "head -c 12 /dev/urandom | base64"
-)
-
-// joinToken returns the token for the join, or the shared secret.
-func (s *settings) joinToken() (cluster.Token, error) {
-	text := s.token
-	if text == "" {
-		text = s.secret
-	}
-	if len(s.join) == 0 {
-		return cluster.Token{}, nil
-	}
-	if text == "" {
-		return cluster.Token{}, usageError{fmt.Errorf("--join needs --token or a secret. Get a join token on the other node: erwik token --data DIR")}
-	}
-	return cluster.ParseToken(text)
 }
 
 func defaultData(getenv func(string) string) string {

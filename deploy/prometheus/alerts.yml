@@ -85,7 +85,7 @@ groups:
           summary: "acknowledged saves are missing on {{ $labels.instance }}"
           action: "Look at its disk, and keep the other nodes up: what is missing is pulled back from them."
       - alert: ErwikMeshAlarm
-        expr: increase(erwik_alarms_total{kind=~"fork|twin|full|state|lost_saves|hostile"}[10m]) > 0
+        expr: increase(erwik_alarms_total{kind=~"fork|twin|full|state|lost_saves|hostile|version"}[10m]) > 0
         labels:
           severity: critical
         annotations:

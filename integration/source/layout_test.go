@@ -127,7 +127,7 @@ var importers = map[string][]string{
 	"github.com/microcosm-cc/bluemonday": {"wiki"},
 	"github.com/blevesearch":             {"wiki"},
 	"github.com/google/btree":            {"wiki"},
-	"golang.org/x/text":                  {"wiki"},
+	"golang.org/x/text":                  {"wiki", "cmd"},
 	"golang.org/x/net":                   {"wiki", "services"},
 	"golang.org/x/time":                  {"services"},
 	"golang.org/x/crypto":                {"cluster"},

@@ -1,0 +1,134 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"strings"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+
+	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/storage"
+)
+
+// secrets reads the shared secret, the join token and the edit token.
+func (s *settings) secrets(getenv func(string) string, file map[string]any) error {
+	if s.secret = getenv("ERWIK_SECRET"); s.secret == "" {
+		v, isText := file["secret"].(string)
+		if _, found := file["secret"]; found && !isText {
+			return usageError{errors.New("secret: put it in quotes")}
+		}
+		s.secret = v
+	}
+	if s.secretFile != "" {
+		text, err := readSecret("secret", s.secretFile, "erwik token secret")
+		if err != nil {
+			return err
+		}
+		if s.secret = text; strings.TrimSpace(s.secret) == "" {
+			return usageError{fmt.Errorf("secret file %s is empty", s.secretFile)}
+		}
+	}
+	if s.secret = strings.TrimSpace(s.secret); s.secret != "" {
+		token, err := cluster.ParseToken(s.secret)
+		if err != nil {
+			return usageError{err}
+		}
+		s.secret, s.weakSecret = token.Secret, len(s.secret) < advisedSecret
+	}
+	if s.tokenFile != "" {
+		if s.token != "" {
+			return usageError{errors.New("--token-file and --token: use only one of them")}
+		}
+		text, err := readTextFile(s.tokenFile)
+		if err != nil {
+			return fmt.Errorf("read join token: %w", err)
+		}
+		s.token = strings.TrimSpace(text)
+		if err := s.checkToken(); err != nil {
+			return usageError{err}
+		}
+	}
+	if s.editTokenFile != "" {
+		text, err := readSecret("edit token", s.editTokenFile, newEditToken)
+		if err != nil {
+			return err
+		}
+		if s.editToken = strings.TrimSpace(text); len(s.editToken) < minEditToken {
+			return usageError{fmt.Errorf("edit token in %s: %d bytes, want at least %d. Create one: %s", s.editTokenFile, len(s.editToken), minEditToken, newEditToken)}
+		}
+	}
+	return nil
+}
+
+// readSecret reads a file that holds a secret. create is a command that prints a new one.
+func readSecret(what, file, create string) (string, error) {
+	text, err := readTextFile(file)
+	if errors.Is(err, fs.ErrNotExist) {
+		return "", fmt.Errorf("read %s: %w\n  To create one: %s > %s", what, err, create, quoted(file))
+	}
+	if err != nil {
+		return "", fmt.Errorf("read %s: %w", what, err)
+	}
+	return text, nil
+}
+
+const (
+	// advisedSecret is the length in bytes below which a shared secret gets a warning.
+	advisedSecret = 22
+	// minEditToken is the length of the shortest edit token in bytes.
+	minEditToken = 8
+	// newEditToken is a command that prints an edit token.
+	newEditToken = "head -c 12 /dev/urandom | base64"
+)
+
+var errJoinNeedsToken = usageError{errors.New("--join needs --token or a secret. Get a join token on the other node: erwik token --data DIR")}
+
+// joinToken returns the token for the join, or the shared secret. A node that has run before may
+// have neither; see checkJoin.
+func (s *settings) joinToken() (cluster.Token, error) {
+	text := s.token
+	if text == "" {
+		text = s.secret
+	}
+	if len(s.join) == 0 {
+		return cluster.Token{}, nil
+	}
+	if text == "" {
+		if _, err := storage.ReadNodeID(s.data); err != nil {
+			return cluster.Token{}, errJoinNeedsToken
+		}
+		return cluster.Token{}, nil
+	}
+	return cluster.ParseToken(text)
+}
+
+// checkJoin refuses --join without a token, unless the node is a member of a mesh already.
+func (s *settings) checkJoin(store *storage.Store) error {
+	if len(s.join) > 0 && s.token == "" && s.secret == "" && len(store.Members())+len(store.FormerMembers()) == 1 {
+		return errJoinNeedsToken
+	}
+	return nil
+}
+
+// maxTextFile bounds a file with settings or a secret, in bytes.
+const maxTextFile = 1 << 20
+
+// readTextFile reads a file as UTF-8. It follows a byte order mark, because Windows PowerShell writes
+// UTF-16. Without one, the bytes stay as they are: a secret may be binary.
+func readTextFile(name string) (string, error) {
+	file, err := os.Open(name)
+	if err != nil {
+		return "", err
+	}
+	defer file.Close()
+	text, err := io.ReadAll(io.LimitReader(transform.NewReader(file, unicode.BOMOverride(transform.Nop)), maxTextFile+1))
+	if len(text) > maxTextFile {
+		return "", fmt.Errorf("%s: more than %s", name, size(maxTextFile))
+	}
+	return string(text), err
+}
