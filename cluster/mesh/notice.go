@@ -52,6 +52,7 @@ func (c *Core) receiveNotice(from *link, item *noticeItem) {
 	l.open.AddAll(&open)
 	if len(item.content) > 0 && l.held == at-1 && l.pull == 0 && c.now >= l.storing {
 		l.storing = c.now.Add(pullTime)
+		l.carrier = from.node
 		content := append([]byte(nil), item.content...)
 		c.out.Store = append(c.out.Store, Carried{From: from.node.id, Log: l.id, Sequence: at, Hash: e.Commit.Hash, Content: content})
 	}

@@ -113,6 +113,10 @@ func (c *Core) dispatch() {
 			left = append(left, l)
 			continue
 		}
+		if c.awaitsRelay(l, from) {
+			left = append(left, l)
+			continue
+		}
 		i := slices.IndexFunc(made, func(o *pull) bool { return o.from == from && len(o.ranges) < MaxRanges })
 		if i < 0 {
 			p.nextID++
@@ -217,7 +221,7 @@ func (c *Core) tickPulls() {
 	for _, p := range slices.Clone(c.pulls.open) {
 		idle := c.now.Sub(p.progress)
 		other := func(l *log) bool { return c.best(l, p.from) != nil }
-		if idle > pullTimeSlow || idle > max(pullTime, 8*p.from.link.cost) && !p.from.link.slow() && slices.ContainsFunc(p.logs, other) {
+		if c.overtaken(p) || idle > pullTimeSlow || idle > max(pullTime, 8*p.from.link.cost) && !p.from.link.slow() && slices.ContainsFunc(p.logs, other) {
 			c.out.Cancel = append(c.out.Cancel, p.id)
 			c.pullFailed(p.id)
 		}

@@ -26,10 +26,12 @@ type log struct {
 	content []byte       // that commit, if it is short
 	next    events.Event // newest one that notices have announced
 	heard   *node        // who sent next first
+	carrier *node        // who last sent a commit inside a notice
 	open    events.Set   // nodes that must be notified when its commit is here
 	ready   bool         // it is, and they were not notified yet
 
 	pull    uint64 // the open pull that asks for it; 0 = none
+	relay   relayWait
 	tried   events.Set
 	retryAt Time
 	storing Time // until then, a commit that came inside a notice is being stored
@@ -200,7 +202,7 @@ func (c *Core) stored(l *log, e *Entry) {
 	if !e.Own && l.next.Commit.Sequence >= e.Sequence { // perhaps a notice of a later commit came before this one was stored
 		s.heard = l.heard
 		if s.pulled == nil {
-			s.pulled = l.heard
+			s.pulled = cmp.Or(l.carrier, l.heard)
 		}
 	}
 	if known || e.Own {
