@@ -1,7 +1,8 @@
-# The image holds one static binary and an empty data directory, nothing else.
-# `make image` builds the binary with Go on this machine; no network is needed.
+# The image holds two static binaries, root certificates and an empty data directory.
+# `make image` prepares them on this machine; no base image is needed.
 FROM scratch
-COPY bin/image/erwik /
+COPY bin/image/erwik bin/image/erwik-shape /
+COPY bin/image/etc /etc
 COPY --chown=65532:65532 bin/image/data /data
 ENV ERWIK_DATA=/data
 USER 65532:65532

@@ -6,6 +6,8 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 LDFLAGS := -s -w -X main.version=$(VERSION)
 BUILDFLAGS ?= -trimpath
 DATA ?= data
+# The root certificates that go into the image.
+CA_BUNDLE ?= $(firstword $(wildcard /etc/ssl/certs/ca-certificates.crt /etc/pki/tls/certs/ca-bundle.crt /etc/ssl/ca-bundle.pem /etc/ssl/cert.pem))
 # Only the race detector needs cgo; every other variant would compile all dependencies again.
 export CGO_ENABLED := 0
 # The seed of the property tests; 0 picks a random one.
@@ -13,7 +15,8 @@ export RAPID_SEED ?= 1
 # What the tests run, and the Debian package that has it.
 TOOLS := gcc:build-essential git:git ip:iproute2 tc:iproute2 nft:nftables pgrep:procps unshare:util-linux nsenter:util-linux \
 	chromium:chromium dockerd:docker.io docker:docker.io iptables:iptables docker-compose:docker-compose syncthing:syncthing \
-	curl:curl dig:dnsutils kdig:knot-dnsutils dnsperf:dnsperf wrk:wrk knotd:knot node:nodejs npm:npm
+	curl:curl dig:dnsutils kdig:knot-dnsutils dnsperf:dnsperf wrk:wrk knotd:knot node:nodejs npm:npm \
+	jq:jq update-ca-certificates:ca-certificates
 # Where the tests find the npm package wiki, which is Federated Wiki.
 PACKAGES := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/erwik-tests
 
@@ -37,7 +40,7 @@ STAGE = @mkdir -p bin/tests && echo '== $@' && $(GO) tool gotestsum --format pkg
 	--jsonfile bin/tests/$@.json --raw-command -- env $(STAGE_ENV) $(GO) test -json -count=1 -timeout 30m
 
 .PHONY: help build image release film run check test test-units test-integration test-most test-rest test-deps race compat \
-	sim mutants bench bench-timing fuzz fuzz-decoders nightly nightly-mesh nightly-disk nightly-idle lint cover clean
+	sim mutants scale bench bench-timing fuzz fuzz-decoders nightly nightly-mesh nightly-disk nightly-idle lint cover clean
 
 help: ## print the targets
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  make %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -45,8 +48,12 @@ help: ## print the targets
 build: ## build the static binary bin/erwik
 	$(GO) build $(BUILDFLAGS) -ldflags '$(LDFLAGS)' -o bin/erwik ./cmd/erwik
 
-image: build .env ## build the container image erwik (Docker); then: docker-compose up
-	@mkdir -p bin/image/data && cp bin/erwik bin/image/
+image: build .env ## build the container image erwik (Docker); then: docker compose up
+	@[ -s "$(CA_BUNDLE)" ] || { echo "No root certificates found: install ca-certificates, or set CA_BUNDLE to a PEM file" >&2; exit 1; }
+	@mkdir -p bin/image/data bin/image/etc/ssl/certs && cp bin/erwik bin/image/
+	@install -m 644 "$(CA_BUNDLE)" bin/image/etc/ssl/certs/ca-certificates.crt
+	$(GO) build $(BUILDFLAGS) -ldflags '-s -w' -o bin/image/erwik-shape ./cmd/erwik-shape
+	@chmod -R a+rX bin/image
 	$(DOCKER) build -t erwik .
 
 .env: | build ## make the secret by which the nodes in containers join one another
@@ -111,6 +118,10 @@ sim: ## simulate the mesh and crash the store: make sim SEEDS=10000
 mutants: ## build each planted mistake into the mesh, and print what finds it and how soon
 	$(GO) test -v -count=1 -timeout 1h -tags nightly -run 'TestPlantedBugs' ./cluster/mesh -mutant-share 1 -mutant-seeds $(or $(SEEDS),1000) $(if $(MUTANT),-mutant $(MUTANT))
 
+scale: ## count what a save costs as the simulated mesh grows, into bin/scale.md: make scale SIZES=10,30,100
+	@mkdir -p bin
+	$(GO) test -v -count=1 -timeout 2h -tags nightly -run 'TestScale$$' ./cluster/mesh $(if $(SIZES),-scale $(SIZES)) -scale-out $(CURDIR)/bin/scale.md
+
 bench: build ## run the benchmarks, write docs/BENCH.md, and check the timing targets (as root, on an idle machine)
 	$(GO) run ./integration/bench -erwik bin/erwik -out docs/BENCH.md; status=$$?; $(MAKE) bench-timing && exit $$status
 
@@ -129,7 +140,7 @@ nightly: test-deps build ## fifty nodes, mutants, 10,000 seeds, 1,000 kills, 10,
 
 nightly-mesh:
 	$(MAKE) sim SEEDS=10000
-	$(MAKE) mutants
+	$(MAKE) mutants scale
 
 nightly-disk:
 	ERWIK_CORRUPTIONS=10000 $(GO) test -v -count=1 -timeout 1h -run 'TestCorruption' ./storage

@@ -1,17 +1,25 @@
 package integration
 
 import (
+	"crypto/x509"
+	"errors"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/erwik/erwik/internal/timing"
 )
 
-// TestContainers follows the README with a container engine of its own: `make image`
-// and `docker-compose up`. All nodes get all pages, saves avoid a slow link from e1 to
-// e3, and each container recovers from a restart.
+// containers counts those of docker-compose.yml: three nodes, and a shaper at each end of the slow link.
+const containers = 5
+
+// TestContainers runs `make image` and the shipped compose file, unchanged, on an engine of
+// its own. Saves avoid the throttled link, which outlasts the restart of any container. The
+// compose file of the first release works with the same image and volumes.
 func TestContainers(t *testing.T) {
 	t.Parallel()
 	e := newEngine(t)
@@ -38,7 +46,8 @@ func TestContainers(t *testing.T) {
 	}
 	e.checkImage()
 
-	e.throttle("e1", "e3")
+	e.followReadme()
+	lap("the commands of the README")
 	e.awaitSlow(all)
 	lap("the link is slow: %v", costs(t, e1))
 	awaitRelayed(t, e1, all[2])
@@ -51,10 +60,12 @@ func TestContainers(t *testing.T) {
 		{"docker restart", "e2", func(c string) { e.must("docker", "restart", c) }},
 		{"docker restart", "e1", func(c string) { e.must("docker", "restart", c) }},
 		{"docker restart", "e3", func(c string) { e.must("docker", "restart", c) }},
+		{"docker restart", "e1-shape", func(c string) { e.must("docker", "restart", c) }},
+		{"kill -9 of its process", "e3-shape", func(string) { e.kill("e3-shape") }},
 		{"kill -9 of its process", "e1", func(string) { e.kill("e1") }},
 		{"docker kill, docker start", "e3", func(c string) { e.must("docker", "kill", c); e.must("docker", "start", c) }},
-		{"docker stop, docker start", "e1", func(c string) { e.must("docker", "stop", c); e.must("docker", "start", c) }},
-		{"docker-compose restart of all", "e1", func(string) { e.must("docker-compose", "restart") }},
+		{"docker stop, docker start", "e1", e.stopAndStart},
+		{"docker-compose restart of all nodes", "e1", func(string) { e.must("docker-compose", "restart", "e1", "e2", "e3") }},
 	} {
 		before := e.started(restart.service)
 		restart.how(e.container(restart.service))
@@ -70,22 +81,63 @@ func TestContainers(t *testing.T) {
 		lap("%s: %s, healed", restart.service, restart.what)
 	}
 	e.awaitHealthy()
-	e.throttle("e1", "e3")
 	e.awaitSlow(all)
 	lap("all healthy, the link is slow again: %v", costs(t, e1))
 
 	awaitEqual(t, all...)
 	digest := e1.mustStatus().Digest
 	e.must("docker-compose", "down")
-	e.must("docker-compose", "up", "--detach")
+	e.must("docker-compose", "--file", "integration/testdata/compose-6f13a3f.yml", "--project-directory", ".", "up", "--detach")
 	e.awaitWell(all)
+	e.awaitHealthy()
 	for _, n := range all {
 		p, err := n.page("Home")
 		if s := n.mustStatus(); err != nil || s.Digest != digest || !slices.Equal(p.Heads, page.Heads) {
 			t.Errorf("%s after down and up: %+v, %v, digest %.8s, was %.8s", n.name, p, err, s.Digest, digest)
 		}
 	}
-	lap("docker-compose down and up: the volumes kept all")
+	lap("down, and up with the file of 6f13a3f: the volumes kept all")
+
+	e.must("env", "ERWIK_LINK_RATE=64000", "docker-compose", "up", "--detach")
+	e.awaitShaped("64Kbit")
+	lap("another rate")
+}
+
+// followReadme runs the README's proof, until it shows a save that came through e2 and whose late notice was discarded.
+func (e *engine) followReadme() {
+	e.t.Helper()
+	readme, err := os.ReadFile("../README.md")
+	script := regexp.MustCompile("(?s)```sh\n(commits=.*?)```").FindSubmatch(readme)
+	if script == nil {
+		e.t.Fatalf("the README has no such commands: %v", err)
+	}
+	within(e.t, 3*patience, "the README's proof", func() error {
+		out := e.must("nsenter", "--net=/run/netns/"+e.space, "sh", "-ec", string(script[1]))
+		e.t.Log("\n" + out)
+		if !strings.Contains(out, "from e2, late notices of e1 discarded: 1") {
+			return errors.New(out)
+		}
+		return nil
+	})
+}
+
+// stopAndStart keeps e1 down until its shaper has noticed. The shaper must not exit
+// before e1 is back, because the engine would not start it again.
+func (e *engine) stopAndStart(container string) {
+	e.t.Helper()
+	waits := func() int {
+		return strings.Count(e.must("docker", "logs", e.container("e1-shape")), "waits until it runs again")
+	}
+	before := waits()
+	e.must("docker", "stop", container)
+	eventually(e.t, "e1-shape notices that its node is down", func() error {
+		if waits() == before {
+			return errors.New("it has logged nothing")
+		}
+		return nil
+	})
+	timing.Pause(2 * time.Second)
+	e.must("docker", "start", container)
 }
 
 // kill ends the first process of a container as a crash would.
@@ -102,12 +154,13 @@ func (e *engine) started(service string) string {
 	return strings.TrimSpace(e.must("docker", "inspect", "-f", "{{.State.StartedAt}}", e.container(service)))
 }
 
-// awaitWell waits until every node lists all nodes as alive.
+// awaitWell waits until every node lists all nodes as alive, and the link is throttled.
 func (e *engine) awaitWell(all []*node) {
 	e.t.Helper()
 	for _, n := range all {
 		n.awaitNodes(len(all))
 	}
+	e.awaitShaped("2Kbit")
 }
 
 // awaitHealthy waits until every container's own check says so.
@@ -116,7 +169,7 @@ func (e *engine) awaitHealthy() {
 	eventually(e.t, "all containers are healthy", func() error {
 		said := strings.Split(strings.TrimSpace(e.must("docker", "ps", "--all", "--format", "{{.Names}} {{.Status}}")), "\n")
 		well := func(line string) bool { return strings.HasSuffix(line, "(healthy)") }
-		if len(said) != 3 || slices.ContainsFunc(said, func(line string) bool { return !well(line) }) {
+		if len(said) != containers || slices.ContainsFunc(said, func(line string) bool { return !well(line) }) {
 			return fmt.Errorf("%q", said)
 		}
 		return nil
@@ -180,10 +233,13 @@ func (e *engine) awaitSlow(all []*node) {
 	}
 }
 
-// checkImage: nothing in it but the binary and a data directory, which
-// belongs to the user under whom it runs; the secret is not in it.
+// checkImage: a node runs unprivileged and can read root certificates; the secret is not in the image.
 func (e *engine) checkImage() {
 	e.t.Helper()
+	roots := "/proc/" + e.process("e1") + "/root/etc/ssl/certs/ca-certificates.crt"
+	if pem, err := e.inside("find", roots, "-perm", "-o=r", "-exec", "cat", "{}", ";"); err != nil || !x509.NewCertPool().AppendCertsFromPEM([]byte(pem)) {
+		e.t.Errorf("the image has no readable root certificates: %v: %.200s", err, pem)
+	}
 	if user := strings.TrimSpace(e.must("docker", "inspect", "-f", "{{.Config.User}}", e.container("e1"))); user != "65532:65532" {
 		e.t.Errorf("a node runs as user %q", user)
 	}

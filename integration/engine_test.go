@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"net"
 	"net/http"
+	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -202,19 +203,21 @@ func (e *engine) inside(args ...string) (string, error) {
 	return e.try("nsenter", append([]string{"--target", e.first, "--mount", "--pid", "--"}, args...)...)
 }
 
-// throttle limits what two containers send each other to 2,000 bit/s. A container has
-// a new network namespace, without this limit, after each start.
-func (e *engine) throttle(a, b string) {
+// awaitShaped waits until the kernel limits what e1 and e3 send to each other's current address, to a rate as tc prints it.
+func (e *engine) awaitShaped(rate string) {
 	e.t.Helper()
-	for _, p := range [][2]string{{a, b}, {b, a}} {
-		to := strings.TrimSpace(e.must("docker", "inspect", "-f", "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}", e.container(p[1])))
-		script := "set -e; ip link set dev eth0 gso_max_segs 1; tc qdisc del dev eth0 root 2>/dev/null || true\n"
-		for _, line := range slowTo(to, "2kbit") {
-			script += "tc " + strings.Replace(line, "dev e0", "dev eth0", 1) + "\n"
-		}
-		if out, err := e.inside("nsenter", "--net=/proc/"+e.process(p[0])+"/ns/net", "sh", "-c", script); err != nil {
-			e.t.Fatalf("throttle %s: %v: %s", p[0], err, out)
-		}
+	for _, p := range [][2]string{{"e1", "e3"}, {"e3", "e1"}} {
+		eventually(e.t, "the limit is in place in "+p[0], func() error {
+			to, err := netip.ParseAddr(strings.TrimSpace(e.must("docker", "inspect", "-f", "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}", e.container(p[1]))))
+			if err != nil {
+				return err
+			}
+			out, err := e.inside("nsenter", "--net=/proc/"+e.process(p[0])+"/ns/net", "sh", "-c", "tc class show dev eth0; tc filter show dev eth0")
+			if err == nil && (!strings.Contains(out, "rate "+rate) || !strings.Contains(out, fmt.Sprintf("match %x/ffffffff at 16", to.AsSlice()))) {
+				err = fmt.Errorf("tc says %q", out)
+			}
+			return err
+		})
 	}
 }
 

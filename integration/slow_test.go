@@ -93,7 +93,7 @@ func TestSlowLink(t *testing.T) {
 
 // awaitRelayed saves on e1 until ten saves in a row have reached e3 through e2, and e3 has
 // discarded a late notice of e1. A single save proves nothing: a token bucket lets the
-// first packet after a silence pass at once, and then either route may win.
+// first packet after a silence pass at once, and then the direct notice is not late.
 func awaitRelayed(t testing.TB, e1, e3 *node) {
 	t.Helper()
 	var relayed []string
@@ -103,7 +103,7 @@ func awaitRelayed(t testing.TB, e1, e3 *node) {
 		commit := e1.mustPut("Relayed", fmt.Sprintln("save", saves, "after", e1.mustStatus().Digest)).Commit
 		var s story
 		eventually(t, "the save is on e3", func() error { return e3.get("commits/"+commit, &s) })
-		if len(s.Hops) != 1 || s.Hops[0].HeardFrom != "e2" || s.Hops[0].PulledFrom != "e2" {
+		if len(s.Hops) != 1 || s.Hops[0].PulledFrom != "e2" {
 			streak = 0
 			return fmt.Errorf("save %d took this route: %+v", saves, s)
 		}

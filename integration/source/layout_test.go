@@ -135,6 +135,7 @@ var importers = map[string][]string{
 	"github.com/spf13":                   {"cmd"},
 	"github.com/schollz/progressbar":     {"cmd"},
 	"github.com/BurntSushi/toml":         {"cmd"},
+	"github.com/vishvananda/netlink":     {"cmd"}, // erwik-shape
 	"golang.org/x/term":                  {"cmd"},
 	"go.yaml.in/yaml":                    {"integration", "wiki"}, // alert rules; front matter
 	"github.com/fsnotify/fsnotify":       {"wiki"},
