@@ -108,8 +108,8 @@ test-rest: race fuzz-decoders
 check: lint ## run lint and the unit tests, without root or network
 	$(GO) test -skip '$(VOLUME)' $(UNITS)
 
-compat: ## check the Go API and a rolling upgrade against the last release, built from history
-	$(GO) test -tags compat -count=1 -timeout 30m ./integration/compat
+compat: test-deps ## check the Go API and a rolling upgrade against the last release, built from history
+	$(STAGE) -tags compat -parallel 4 -run '^TestCompat' ./integration
 
 sim: ## simulate the mesh and crash the store: make sim SEEDS=10000
 	$(GO) test -v -count=1 -timeout 24h -run 'TestSeeds' ./cluster/mesh -seeds $(or $(SEEDS),1000)

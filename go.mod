@@ -138,6 +138,7 @@ require (
 )
 
 tool (
+	golang.org/x/exp/cmd/apidiff
 	gotest.tools/gotestsum
 	honnef.co/go/tools/cmd/staticcheck
 )

@@ -3,6 +3,7 @@ package integration
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -42,7 +43,10 @@ type node struct {
 	ended   chan struct{} // closed when the process has
 	log     *tail
 	level   string // of its log
+	binary  string // of an earlier release; "" = the one under test
 }
+
+func (n *node) executable() string { return cmp.Or(n.binary, erwik) }
 
 // tail keeps the end of what a process says.
 type tail struct {
@@ -84,9 +88,9 @@ func (n *node) start(args ...string) *node {
 	}
 	all := append([]string{"serve", "--listen", listen, "--data", n.dir, "--name", n.name, "--log-level", n.level}, n.args...)
 	all = append(all, args...)
-	name := erwik
+	name := n.executable()
 	if n.space != "" {
-		name, all = "ip", append([]string{"netns", "exec", n.space, erwik}, all...)
+		name, all = "ip", append([]string{"netns", "exec", n.space, name}, all...)
 	}
 	n.cmd = exec.Command(name, all...)
 	n.cmd.Env = append(os.Environ(), n.env...)
