@@ -39,7 +39,7 @@ func TestRobin(t *testing.T) {
 	dir, port := t.TempDir(), freePort(t)
 	for name, text := range map[string]string{
 		"conf": fmt.Sprintf(knotConfig, port, dir),
-		"zone": "@ 60 SOA ns admin 1 60 60 60 60\n@ 60 NS ns\nns 60 A 127.0.0.1\necho 60 TXT stays\n",
+		"zone": "@ 60 SOA ns admin 1 60 60 60 60\n@ 60 NS ns\nns 60 A 127.0.0.1\necho 60 TXT stays\nalias 60 CNAME ns\n",
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
@@ -71,24 +71,41 @@ func TestRobin(t *testing.T) {
 		}
 		return nil
 	})
-	run(erwik, "robin", "example.org", "--service", "echo", "--every", "5", "--records", "1", "--server", "127.0.0.1:"+port, "--node", "http://"+n.address)
-	for _, want := range []string{"10.0.0.1", "10.0.0.2", "10.0.0.3", "10.0.0.1"} {
-		t.Logf("the zone leads to %s after %s", want, eventually(t, want, func() error {
+	eventually(t, "all instances pass", func() error {
+		var round struct{ Instances []struct{} }
+		if err := n.get("round/echo", &round); err != nil || len(round.Instances) != 3 {
+			return fmt.Errorf("%d do: %v", len(round.Instances), err)
+		}
+		return nil
+	})
+	robin := []string{"robin", "example.org", "--service", "echo", "--server", "127.0.0.1:" + port, "--node", "http://" + n.address}
+	for name, want := range map[string]string{"all.example.org": "10.0.0.1 10.0.0.2 10.0.0.3", "alias.example.org": "is a CNAME"} {
+		cmd := exec.Command(erwik, append(robin, "--once", "--name", name)...)
+		cmd.Env = append(os.Environ(), "ERWIK_ZONE_KEY=HMAC-SHA256:Robin:c2VjcmV0IG9mIHRoZSB0ZXN0") // case does not matter
+		if out, err := cmd.CombinedOutput(); !strings.Contains(string(out), want) {
+			t.Errorf("%s: %v: %s", name, err, out)
+		}
+	}
+	resolves := func(want string) {
+		eventually(t, "the name resolves to "+want, func() error {
 			if got := record("A"); got != want {
 				return errors.New(got)
 			}
 			return nil
-		}))
-		for range 5 {
-			var round struct{}
-			if err := n.get("round/echo", &round); err != nil {
-				t.Fatal(err)
-			}
+		})
+	}
+	run(erwik, append(robin, "--every", "5", "--records", "1")...)
+	resolves("10.0.0.1")
+	for range 5 {
+		if err := n.get("round/echo", &struct{}{}); err != nil {
+			t.Fatal(err)
 		}
 	}
+	resolves("10.0.0.2")
 	if _, _, err := n.do("DELETE", "/-/api/v1/services/echo/10.0.0.2", nil, nil); err != nil {
 		t.Fatal(err)
 	}
+	resolves("10.0.0.3")
 	if got := record("TXT"); got != `"stays"` {
 		t.Errorf("the other record is %s", got)
 	}

@@ -11,7 +11,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -31,9 +30,11 @@ func (a *app) robinCommand() *cobra.Command {
 		Use: "robin ZONE", Short: "Write the addresses of a service into a DNS zone, in turn", Args: cobra.ExactArgs(1),
 		Long: `Write the addresses of a service into a DNS zone that another server keeps.
 
-They are written when an instance comes or goes, and rotated after some calls. A zone
-keeps its records while no instance works. Addresses such as 127.0.0.1, which only one
-machine can use, are left out. The key is in --key-file or ERWIK_ZONE_KEY:
+They are written when an instance comes or goes, and rotated after some calls, at most
+once a minute. A zone keeps its records while no instance works. Addresses such as
+127.0.0.1, which only one machine can use, are left out.
+
+The key is in --key-file or ERWIK_ZONE_KEY:
 a TSIG key as NAME:SECRET or ALGORITHM:NAME:SECRET for rfc2136, else the token of the
 provider. Run this on one machine only.`,
 		Example: "  erwik robin example.org --service echo --every 100 --server ns1.example.org:53\n  erwik robin example.org --service echo --provider digitalocean --dry-run",
@@ -44,7 +45,8 @@ provider. Run this on one machine only.`,
 			}
 			o.name = cmp.Or(o.name, o.service+"."+args[0])
 			o.once = o.once || o.dryRun && o.every == 0
-			return a.robin(c.Context(), &o, z)
+			r := robin{robinOptions: o, zone: z, lookup: a.instancesOf, stdout: a.stdout, stderr: a.stderr}
+			return r.run(c.Context())
 		},
 	})
 	f := c.Flags()
@@ -97,73 +99,6 @@ func (o *robinOptions) open(a *app, name string) (zone.Zone, error) {
 		u.Algorithm, u.Key, u.Secret = parts[0], parts[1], parts[2]
 	}
 	return u, nil
-}
-
-// zoneTime bounds one change of a zone.
-const zoneTime = 30 * time.Second
-
-// robin writes the addresses until the context ends. z is nil for a dry run.
-func (a *app) robin(ctx context.Context, o *robinOptions, z zone.Zone) error {
-	var written []netip.Addr
-	rotated, calls, warned := 0, uint64(0), false
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
-	for {
-		now, asked, err := a.instancesOf(ctx, o.service)
-		switch {
-		case err != nil && (o.once || ctx.Err() != nil):
-			return err
-		case err != nil:
-			fmt.Fprintf(a.stderr, "erwik: %v; trying again\n", err)
-		case len(now) == 0:
-			err := fmt.Errorf("no instance of %s works at an address that other machines can use; the zone stays as it is", o.service)
-			if o.once {
-				return err
-			}
-			if !warned {
-				fmt.Fprintf(a.stderr, "erwik: %v\n", err)
-			}
-			warned = true
-		default:
-			warned = false
-			if written == nil {
-				calls = asked
-			}
-			if o.every > 0 && asked-calls >= uint64(o.every) {
-				rotated, calls = rotated+1, asked
-			}
-			at := rotated % len(now)
-			next := slices.Concat(now[at:], now[:at])
-			if o.records > 0 {
-				next = next[:min(len(next), o.records)]
-			}
-			if slices.Equal(next, written) {
-				break
-			}
-			if z != nil {
-				writing, cancel := context.WithTimeout(ctx, zoneTime)
-				err = z.Set(writing, o.name, next)
-				cancel()
-			}
-			if err != nil && o.once {
-				return err
-			}
-			if err != nil {
-				fmt.Fprintf(a.stderr, "erwik: %v; trying again\n", err)
-				break
-			}
-			fmt.Fprintf(a.stdout, "%s %s\n", o.name, joined(next))
-			written = next
-		}
-		if o.once {
-			return nil
-		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return nil
-		}
-	}
 }
 
 func joined(all []netip.Addr) string {

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/netip"
 	"net/url"
+	"slices"
 	"strings"
 )
 
@@ -25,7 +26,8 @@ type oceanRecord struct {
 	TTL  int    `json:"ttl"`
 }
 
-// Set implements Zone. It changes the records that exist, so that the name always has one.
+// Set implements Zone. It changes the records that exist, so that the name always has one. Records with a
+// wanted address stay, so a new order costs no write.
 func (d *DigitalOcean) Set(ctx context.Context, name string, addresses []netip.Addr) error {
 	sub, err := below(name, d.Zone)
 	if err != nil {
@@ -49,18 +51,22 @@ func (d *DigitalOcean) Set(ctx context.Context, name string, addresses []netip.A
 		return fmt.Errorf("read %s at DigitalOcean: %w", d.Zone, err)
 	}
 	old := make(map[string][]oceanRecord)
+	missing := slices.Clone(addresses)
 	for _, r := range list.Records {
-		if r.Name == sub && (r.Type == "A" || r.Type == "AAAA") {
+		if r.Name != sub || r.Type != "A" && r.Type != "AAAA" {
+			continue
+		}
+		address, _ := netip.ParseAddr(r.Data) // an invalid one is not wanted
+		if i := slices.Index(missing, address); i >= 0 {
+			missing = slices.Delete(missing, i, i+1)
+		} else {
 			old[r.Type] = append(old[r.Type], r)
 		}
 	}
-	for _, a := range addresses {
+	for _, a := range missing {
 		record := oceanRecord{Type: kindOf(a), Name: sub, Data: a.String(), TTL: TTL}
 		if have := old[record.Type]; len(have) > 0 {
 			old[record.Type] = have[1:]
-			if have[0].Data == record.Data {
-				continue
-			}
 			err = send(http.MethodPut, fmt.Sprint("/", have[0].ID), &record)
 		} else {
 			err = send(http.MethodPost, "", &record)

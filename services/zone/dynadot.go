@@ -1,15 +1,15 @@
 package zone
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/netip"
 	"net/url"
-	"slices"
-	"strings"
+	"time"
 )
 
 // Dynadot changes a zone at Dynadot. Its API replaces all records of a zone at once, so only one program may use it
@@ -17,103 +17,88 @@ import (
 type Dynadot struct {
 	Zone, Key string
 	API       string // https://api.dynadot.com, but for tests
+
+	ttl time.Duration
 }
 
-type dynadotRecord struct {
-	Host  string `json:"Subhost"`
-	Type  string `json:"RecordType"`
-	Value string `json:"Value"`
-	More  string `json:"Value2"` // such as the priority of a mail server
-}
+// ZoneTTL returns the TTL that the last Set found, or 0. Dynadot has one for the whole zone, which Set leaves as it is.
+func (d *Dynadot) ZoneTTL() time.Duration { return d.ttl }
 
-// dynadotAnswer is the part that all answers have.
-type dynadotAnswer struct {
-	Code   json.Number `json:"ResponseCode"`
-	Status string      `json:"Status"`
-	Error  string      `json:"Error"`
-}
+// dynadotStatus is the part that all responses have. Errors come with HTTP status 200.
+type dynadotStatus struct{ Status, Error string }
 
-func (a *dynadotAnswer) err() error {
-	if a.Status != "success" {
-		return fmt.Errorf("%s %s", a.Status, a.Error)
+// err returns the error of a command. If the command never ran, as with a bad key or a rate limit, general has the reason.
+func (s dynadotStatus) err(general dynadotStatus) error {
+	if s.Status == "success" {
+		return nil
 	}
-	return nil
+	return errors.New(cmp.Or(s.Error, general.Error, s.Status, general.Status, "the response has no status"))
 }
 
-// Set implements Zone.
+// Set implements Zone. It refuses a zone that it could not write back whole, and verifies the result.
 func (d *Dynadot) Set(ctx context.Context, name string, addresses []netip.Addr) error {
 	sub, err := below(name, d.Zone)
 	if err != nil {
 		return err
 	}
-	var now struct {
-		Answer struct {
-			dynadotAnswer
-			Zone struct {
-				Settings struct {
-					Type string          `json:"Type"`
-					TTL  json.Number     `json:"TTL"`
-					Main []dynadotRecord `json:"MainDomains"`
-					Sub  []dynadotRecord `json:"SubDomains"`
-				} `json:"NameServerSettings"`
-			} `json:"GetDns"`
-		} `json:"GetDnsResponse"`
-	}
-	query := url.Values{"key": {d.Key}, "domain": {d.Zone}, "command": {"get_dns"}}
-	if err = d.get(ctx, query, &now); err == nil {
-		err = now.Answer.err()
-	}
-	settings := now.Answer.Zone.Settings
-	if err == nil && settings.Type != "Dynadot DNS" {
-		err = fmt.Errorf("its name servers are %q; choose Dynadot DNS first", settings.Type)
-	}
+	old, err := d.read(ctx)
 	if err != nil {
-		return fmt.Errorf("read %s at Dynadot: %w", d.Zone, err)
+		return err
 	}
-	isOld := func(r dynadotRecord) bool {
-		return strings.EqualFold(r.Host, sub) && (strings.EqualFold(r.Type, "A") || strings.EqualFold(r.Type, "AAAA"))
+	seconds, _ := old.TTL.Int64() // 0 if the zone names none
+	d.ttl = time.Duration(seconds) * time.Second
+	if old.isAlias(sub) {
+		return aliasError(name)
 	}
-	records := &settings.Sub
-	if sub == "" {
-		records = &settings.Main
+	want := old.with(sub, addresses)
+	if len(want.without(old))+len(old.without(want)) == 0 {
+		return nil
 	}
-	*records = slices.DeleteFunc(*records, isOld)
-	for _, a := range addresses {
-		*records = append(*records, dynadotRecord{Host: sub, Type: kindOf(a), Value: a.String()})
+	if err := want.validate(); err != nil {
+		return fmt.Errorf("%s at Dynadot stays unchanged: %w", d.Zone, err)
 	}
-	query.Set("command", "set_dns2")
-	if ttl := settings.TTL.String(); ttl != "" {
-		query.Set("ttl", ttl)
-	}
-	add := func(kind string, records []dynadotRecord) {
-		for i, r := range records {
-			n := fmt.Sprint(i)
-			if kind == "sub" {
-				query.Set("subdomain"+n, r.Host)
-			}
-			query.Set(kind+"_record_type"+n, strings.ToLower(r.Type))
-			query.Set(kind+"_record"+n, r.Value)
-			if r.More != "" {
-				query.Set(kind+"_recordx"+n, r.More)
-			}
-		}
-	}
-	add("main", settings.Main)
-	add("sub", settings.Sub)
-	var done struct {
-		Answer dynadotAnswer `json:"SetDnsResponse"`
-	}
-	if err = d.get(ctx, query, &done); err == nil {
-		err = done.Answer.err()
+	var response struct{ SetDNSResponse, Response dynadotStatus }
+	if err = d.get(ctx, "set_dns2", want.query(), &response); err == nil {
+		err = response.SetDNSResponse.err(response.Response)
 	}
 	if err != nil {
 		return fmt.Errorf("set %s at Dynadot: %w", name, err)
 	}
+	got, err := d.read(ctx)
+	if err != nil {
+		return fmt.Errorf("verify the change: %w", err)
+	}
+	if lost, extra := want.without(got), got.without(want); len(lost)+len(extra) > 0 {
+		return fmt.Errorf("%s at Dynadot differs from what was written; check the zone: missing %q, unexpected %q", d.Zone, lost, extra)
+	}
 	return nil
 }
 
+func (d *Dynadot) read(ctx context.Context) (dynadotZone, error) {
+	var response struct {
+		Response       dynadotStatus
+		GetDNSResponse struct {
+			dynadotStatus
+			GetDNS struct{ NameServerSettings dynadotZone }
+		}
+	}
+	err := d.get(ctx, "get_dns", url.Values{}, &response)
+	if err == nil {
+		err = response.GetDNSResponse.err(response.Response)
+	}
+	z := response.GetDNSResponse.GetDNS.NameServerSettings
+	if err == nil && z.Type != "Dynadot DNS" {
+		err = fmt.Errorf("its name servers are %q; choose Dynadot DNS first", z.Type)
+	}
+	if err != nil {
+		return z, fmt.Errorf("read %s at Dynadot: %w", d.Zone, err)
+	}
+	return z, nil
+}
+
 // get sends a command. Errors do not show the key, which is in the address.
-func (d *Dynadot) get(ctx context.Context, query url.Values, answer any) error {
+func (d *Dynadot) get(ctx context.Context, command string, query url.Values, answer any) error {
+	maps.Copy(query, url.Values{"key": {d.Key}, "domain": {d.Zone}, "command": {command}})
 	err := call(ctx, http.MethodGet, d.API+"/api3.json?"+query.Encode(), "", nil, answer)
 	var failed *url.Error
 	if errors.As(err, &failed) {

@@ -1,7 +1,7 @@
 // Package zone writes addresses into DNS zones that other servers keep.
 //
 // It changes only the A and AAAA records of one name. If a provider refuses a change, the error says so, and the next
-// call of Set may repeat it.
+// call of Set may repeat it. If the error has a method RetryAfter() time.Duration, that call should wait so long.
 package zone
 
 import (
@@ -29,6 +29,13 @@ const TTL = 60
 
 // maxAnswer is the longest answer of a provider, in bytes.
 const maxAnswer = 4 << 20
+
+// updateTime bounds a dynamic update. The library's default of 2 s would win over the context.
+const updateTime = 30 * time.Second
+
+func aliasError(name string) error {
+	return fmt.Errorf("%s is a CNAME, which can't have addresses; remove it, or choose another name", name)
+}
 
 func kindOf(a netip.Addr) string {
 	if a.Is4() {
@@ -64,6 +71,8 @@ func (u *Update) Set(ctx context.Context, name string, addresses []netip.Addr) e
 	}
 	m := new(dns.Msg).SetUpdate(dns.Fqdn(u.Zone))
 	head := dns.RR_Header{Name: dns.Fqdn(name), Class: dns.ClassINET, Ttl: TTL}
+	// A server ignores addresses for an alias, and reports success (RFC 2136, 3.4.2.2).
+	m.RRsetNotUsed([]dns.RR{&dns.ANY{Hdr: dns.RR_Header{Name: head.Name, Rrtype: dns.TypeCNAME}}})
 	for _, kind := range []uint16{dns.TypeA, dns.TypeAAAA} {
 		h := head
 		h.Rrtype = kind
@@ -78,13 +87,16 @@ func (u *Update) Set(ctx context.Context, name string, addresses []netip.Addr) e
 			m.Insert([]dns.RR{&dns.AAAA{Hdr: h, AAAA: a.AsSlice()}})
 		}
 	}
-	client := &dns.Client{Net: "tcp"}
+	client := &dns.Client{Net: "tcp", Timeout: updateTime}
 	if u.Key != "" {
-		key := dns.Fqdn(u.Key)
+		key := dns.CanonicalName(u.Key)
 		client.TsigSecret = map[string]string{key: u.Secret}
-		m.SetTsig(key, dns.Fqdn(u.Algorithm), 300, time.Now().Unix())
+		m.SetTsig(key, dns.CanonicalName(u.Algorithm), 300, time.Now().Unix())
 	}
 	answer, _, err := client.ExchangeContext(ctx, m, u.Server)
+	if err == nil && answer.Rcode == dns.RcodeYXRrset {
+		err = aliasError(name)
+	}
 	if err == nil && answer.Rcode != dns.RcodeSuccess {
 		err = fmt.Errorf("it answers %s", dns.RcodeToString[answer.Rcode])
 	}
@@ -114,7 +126,7 @@ func call(ctx context.Context, method, url, token string, body io.Reader, answer
 		return err
 	}
 	if a.StatusCode/100 != 2 {
-		return fmt.Errorf("%s: %.300s", a.Status, text)
+		return &statusError{fmt.Sprintf("%s: %.300s", a.Status, text), retryAfter(a.Header, time.Now())}
 	}
 	if answer == nil {
 		return nil

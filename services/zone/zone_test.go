@@ -2,14 +2,20 @@ package zone
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
-	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
 	"slices"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/miekg/dns"
+
+	"github.com/erwik/erwik/internal/timing"
 )
 
 var addresses = []netip.Addr{netip.MustParseAddr("192.0.2.2"), netip.MustParseAddr("2001:db8::1"), netip.MustParseAddr("192.0.2.1")}
@@ -73,33 +79,60 @@ func TestDigitalOcean(t *testing.T) {
 	}
 }
 
-// TestDynadot: the other records of the zone are sent back as they were.
-func TestDynadot(t *testing.T) {
-	var set []string
+// TestDigitalOceanRotation: the same addresses in another order, or another spelling, cost no write.
+func TestDigitalOceanRotation(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		query := r.URL.Query()
-		if query.Get("command") == "set_dns2" {
-			for name, value := range query {
-				set = append(set, name+"="+value[0])
-			}
-			io.WriteString(w, `{"SetDnsResponse":{"ResponseCode":0,"Status":"success"}}`)
-			return
+		if r.Method != http.MethodGet {
+			t.Errorf("%s %s", r.Method, r.URL)
 		}
-		io.WriteString(w, `{"GetDnsResponse":{"ResponseCode":0,"Status":"success","GetDns":{"NameServerSettings":{"Type":"Dynadot DNS","TTL":"300",
-			"MainDomains":[{"RecordType":"MX","Value":"mail.example.net","Value2":"10"}],
-			"SubDomains":[{"Subhost":"echo","RecordType":"A","Value":"192.0.2.1"},{"Subhost":"www","RecordType":"A","Value":"192.0.2.8"}]}}}}`)
+		json.NewEncoder(w).Encode(map[string][]oceanRecord{"domain_records": {
+			{1, "A", "echo", "192.0.2.1", TTL}, {2, "A", "echo", "192.0.2.2", TTL}, {3, "AAAA", "echo", "2001:DB8:0::1", TTL},
+		}})
 	}))
 	defer server.Close()
-	if err := (&Dynadot{Zone: "example.org", Key: "secret", API: server.URL}).Set(t.Context(), "echo.example.org", addresses[:2]); err != nil {
+	if err := (&DigitalOcean{Zone: "example.org", API: server.URL}).Set(t.Context(), "echo.example.org", addresses); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestRetryAfter(t *testing.T) {
+	now := time.Unix(1000, 0).UTC()
+	for want, header := range map[time.Duration]http.Header{
+		time.Minute: {"Retry-After": {now.Add(time.Minute).Format(http.TimeFormat)}},
+		time.Hour:   {"Ratelimit-Remaining": {"0"}, "Ratelimit-Reset": {"4600"}},
+		0:           {"Ratelimit-Remaining": {"7"}, "Ratelimit-Reset": {"4600"}},
+	} {
+		if got := retryAfter(header, now); got != want {
+			t.Errorf("%v: %v, want %v", header, got, want)
+		}
+	}
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Retry-After", "42")
+		w.WriteHeader(http.StatusTooManyRequests)
+	}))
+	defer server.Close()
+	err := (&DigitalOcean{Zone: "example.org", API: server.URL}).Set(t.Context(), "example.org", addresses)
+	if limited, ok := errors.AsType[*statusError](err); !ok || limited.RetryAfter() != 42*time.Second {
+		t.Errorf("got %#v", err)
+	}
+}
+
+// TestSlowUpdate: a name server may take longer than the library's default of 2 s.
+func TestSlowUpdate(t *testing.T) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
 		t.Fatal(err)
 	}
-	slices.Sort(set)
-	want := []string{
-		"command=set_dns2", "domain=example.org", "key=secret", "main_record0=mail.example.net", "main_record_type0=mx", "main_recordx0=10",
-		"sub_record0=192.0.2.8", "sub_record1=192.0.2.2", "sub_record2=2001:db8::1", "sub_record_type0=a", "sub_record_type1=a", "sub_record_type2=aaaa",
-		"subdomain0=www", "subdomain1=echo", "subdomain2=echo", "ttl=300",
+	server := &dns.Server{
+		Listener: listener, ReadTimeout: time.Minute, MsgAcceptFunc: func(dns.Header) dns.MsgAcceptAction { return dns.MsgAccept },
+		Handler: dns.HandlerFunc(func(w dns.ResponseWriter, q *dns.Msg) {
+			timing.Pause(2500 * time.Millisecond)
+			w.WriteMsg(new(dns.Msg).SetReply(q))
+		}),
 	}
-	if !slices.Equal(set, want) {
-		t.Errorf("sent %v, want %v", set, want)
+	go server.ActivateAndServe()
+	defer server.Shutdown()
+	if err := (&Update{Zone: "example.org", Server: listener.Addr().String()}).Set(t.Context(), "example.org", addresses); err != nil {
+		t.Error(err)
 	}
 }

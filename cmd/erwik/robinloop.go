@@ -1,0 +1,115 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/erwik/erwik/services/zone"
+)
+
+// The pace of robin. DigitalOcean allows 5,000 requests an hour, and a change takes two or three.
+const (
+	zoneTime       = 30 * time.Second // bounds one change of a zone
+	zoneWriteGap   = 5 * time.Second  // between two changes; it doubles after each failure
+	maxZoneBackoff = 5 * time.Minute
+	maxRetryAfter  = time.Hour
+	zoneTTL        = zone.TTL * time.Second // resolvers would miss a quicker rotation
+)
+
+// robin keeps the addresses of a service in a DNS zone.
+type robin struct {
+	robinOptions
+	zone           zone.Zone // nil for a dry run
+	lookup         func(ctx context.Context, service string) (addresses []netip.Addr, calls uint64, err error)
+	stdout, stderr io.Writer
+
+	written   []netip.Addr // nil if the content of the zone is unknown
+	rotations int
+	calls     uint64 // at the last rotation
+	rotateAt  time.Time
+	writeAt   time.Time
+	backoff   time.Duration
+	warnedTTL bool
+}
+
+// run updates the zone until the context ends. It prints a lasting error once.
+func (r *robin) run(ctx context.Context) error {
+	if r.once {
+		return r.step(ctx)
+	}
+	reported := ""
+	for {
+		if err := r.step(ctx); err == nil {
+			reported = ""
+		} else if ctx.Err() == nil && err.Error() != reported {
+			reported = err.Error()
+			fmt.Fprintf(r.stderr, "erwik: %v; trying again\n", err)
+		}
+		select {
+		case <-time.After(max(time.Second, time.Until(r.writeAt))):
+		case <-ctx.Done():
+			return nil
+		}
+	}
+}
+
+// step writes the addresses if they have changed, or if a rotation is due.
+func (r *robin) step(ctx context.Context) error {
+	all, calls, err := r.lookup(ctx, r.service)
+	if err != nil {
+		return err
+	}
+	if len(all) == 0 {
+		return fmt.Errorf("no instance of %s works at an address that other machines can use; the zone stays as it is", r.service)
+	}
+	if r.written == nil || calls < r.calls { // a restarted node counts from 0
+		r.calls = calls
+	}
+	if r.every > 0 && calls-r.calls >= uint64(r.every) && !time.Now().Before(r.rotateAt) {
+		r.rotations, r.calls, r.rotateAt = r.rotations+1, calls, time.Now().Add(zoneTTL)
+	}
+	at := r.rotations % len(all)
+	next := slices.Concat(all[at:], all[:at])
+	if r.records > 0 {
+		next = next[:min(len(next), r.records)]
+	}
+	if slices.Equal(next, r.written) {
+		return nil
+	}
+	if err := r.write(ctx, next); err != nil {
+		r.written = nil // a part of the change may have been applied
+		return err
+	}
+	r.written = next
+	fmt.Fprintf(r.stdout, "%s %s\n", r.name, joined(next))
+	return nil
+}
+
+// write changes the zone, and sets the earliest time of the next change.
+func (r *robin) write(ctx context.Context, addresses []netip.Addr) error {
+	if r.zone == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, zoneTime)
+	defer cancel()
+	err := r.zone.Set(ctx, r.name, addresses)
+	if r.backoff = min(max(2*r.backoff, zoneWriteGap), maxZoneBackoff); err == nil {
+		r.backoff = zoneWriteGap
+	}
+	wait := r.backoff
+	var limited interface{ RetryAfter() time.Duration }
+	if errors.As(err, &limited) {
+		wait = max(wait, min(limited.RetryAfter(), maxRetryAfter))
+	}
+	r.writeAt = time.Now().Add(wait)
+	if z, ok := r.zone.(interface{ ZoneTTL() time.Duration }); ok && z.ZoneTTL() > zoneTTL && !r.warnedTTL {
+		r.warnedTTL = true
+		fmt.Fprintf(r.stderr, "erwik: the zone's TTL is %v, so resolvers keep old addresses that long; lower it at the provider\n", z.ZoneTTL())
+	}
+	return err
+}
