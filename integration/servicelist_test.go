@@ -88,3 +88,23 @@ func TestServiceList(t *testing.T) {
 	}
 	same(2)
 }
+
+// TestListedButNotCalled: a node says why a listed address gets no calls.
+func TestListedButNotCalled(t *testing.T) {
+	n := newNode(t, "e1").start().awaitReady()
+	post := func(path, body string) string {
+		status, text, err := n.do("POST", path, jsonBody, strings.NewReader(body))
+		if err != nil || status/100 != 2 {
+			t.Fatalf("POST %s: %d %v %s", path, status, err, text)
+		}
+		return string(text)
+	}
+	if got := post("/-/api/v1/round/echo", `{"address":"127.0.0.1:9"}`); !strings.Contains(got, "--service-net") {
+		t.Errorf("no warning in %s", got)
+	}
+	post("/registry/register_all", `{"127.0.0.1:1":{"app_name":"My_App"},"localhost:2":{"app_name":"app"}}`)
+	out, err := run("service", "ls", "--node", "http://"+n.address)
+	if err != nil || !strings.Contains(out, `"My_App" is not a name for DNS`) || !strings.Contains(out, "its host is not an IP address") {
+		t.Errorf("service ls: %v\n%s", err, out)
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"net"
 	"net/http"
 	"net/netip"
 	"net/url"
@@ -44,6 +45,9 @@ func (g *gossip) put(in input, known map[string]Listing) error {
 	case in.Updated != nil:
 		l.Updated = int64(max(*in.Updated, 0))
 	}
+	if l.Updated < now.Add(-goneTime).Unix() { // some programs never drop an entry
+		return nil
+	}
 	if old, ok := known[in.Address]; ok && old.Updated >= l.Updated {
 		return nil
 	}
@@ -66,14 +70,22 @@ func (g *gossip) put(in input, known map[string]Listing) error {
 	if !news {
 		return nil
 	}
-	text, err := json.Marshal(struct {
-		Address string `json:"address"`
-		Listing
-	}{in.Address, l})
+	text, err := json.Marshal(sharedListing{in.Address, g.peerAt(in.Address), l})
 	if err != nil {
 		return err
 	}
 	return g.s.cfg.Mesh.Set(Listings, listingKey(in.Address), text)
+}
+
+// peerAt returns HOST:PORT of the peer at a bare IP address, or "". Peers list themselves
+// as /registry/get_ip names them, which is without their port.
+func (g *gossip) peerAt(address string) string {
+	for _, peer := range g.cfg.Peers {
+		if host, _, _ := net.SplitHostPort(peer); host == address {
+			return peer
+		}
+	}
+	return ""
 }
 
 // validHost matches host names that could exist. The last part of a name is no number.

@@ -2,9 +2,11 @@ package services
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"maps"
 	"math/rand/v2"
@@ -20,6 +22,13 @@ import (
 type Listing struct {
 	App     string `json:"app_name"`
 	Updated int64  `json:"last_update"` // Unix time
+}
+
+// sharedListing is a Listing as other nodes get it.
+type sharedListing struct {
+	Address string `json:"address"`
+	Peer    string `json:"peer,omitempty"` // Address with the port that it lacks, if that is known
+	Listing
 }
 
 // Gossip configures the exchange with programs outside the mesh.
@@ -94,10 +103,7 @@ func (g *gossip) all() map[string]Listing {
 	all := maps.Clone(g.heard)
 	g.mu.Unlock()
 	for _, f := range g.s.cfg.Mesh.List(Listings) {
-		var l struct {
-			Address string `json:"address"`
-			Listing
-		}
+		var l sharedListing
 		if json.Unmarshal(f.Value, &l) == nil && l.Updated > all[l.Address].Updated {
 			all[l.Address] = l.Listing
 		}
@@ -130,18 +136,37 @@ func (g *gossip) live(client string) map[string]Listing {
 	return all
 }
 
-// instances returns the entries that can be instances of services.
-func (g *gossip) instances() (all []*Instance) {
-	now := g.clock().Unix()
-	known := g.all()
-	for _, address := range slices.Sorted(maps.Keys(known)) {
-		if l := known[address]; now-l.Updated <= int64(goneTime/time.Second) && l.App != ownApp {
-			if i, err := parseLine(l.App + " " + address); err == nil && len(strings.Fields(l.App)) == 1 {
-				all = append(all, i)
-			}
+// instances returns the entries that can be instances of services, and why the others can't, by address.
+func (g *gossip) instances() (all []*Instance, ignored map[string]string) {
+	peers := make(map[string]string)
+	for _, f := range g.s.cfg.Mesh.List(Listings) {
+		var l sharedListing
+		if json.Unmarshal(f.Value, &l) == nil {
+			peers[l.Address] = max(peers[l.Address], l.Peer) // the same on all nodes
 		}
 	}
-	return all
+	now, known := g.clock().Unix(), g.all()
+	ignored = make(map[string]string)
+	for _, address := range slices.Sorted(maps.Keys(known)) {
+		l := known[address]
+		if now-l.Updated > int64(goneTime/time.Second) || l.App == ownApp {
+			continue
+		}
+		if !validService.MatchString(strings.TrimSpace(l.App)) {
+			ignored[address] = fmt.Sprintf("%q is not a name for DNS; use up to 63 of a-z, 0-9 and -", l.App)
+		} else if i, err := parseLine(l.App + " " + cmp.Or(peers[address], address)); err != nil {
+			ignored[address] = err.Error()
+		} else {
+			all = append(all, i)
+		}
+	}
+	return all, ignored
+}
+
+// Ignored returns why entries of the gossip interface are not instances of a service, by address.
+func (s *Services) Ignored() map[string]string {
+	_, ignored := s.gossip.instances()
+	return ignored
 }
 
 func (g *gossip) own() string {

@@ -51,6 +51,32 @@ func TestListings(t *testing.T) {
 	}
 }
 
+// TestExpiredListings: entries that a program never drops leave room for live ones.
+func TestExpiredListings(t *testing.T) {
+	n := newMesh().node(t, "a")
+	list := map[string]Listing{"127.0.0.2:80": {"echo", time.Now().Unix()}}
+	for i := range maxGossipEntries {
+		list[fmt.Sprint("127.0.0.1:", i+1)] = Listing{"echo", time.Now().Add(-time.Hour).Unix()}
+	}
+	body, _ := json.Marshal(list)
+	if refused, err := n.AnnounceAll(body); err != nil || len(refused) > 0 || len(n.gossip.all()) != 1 {
+		t.Errorf("%d entries are kept; refused: %v, %v", len(n.gossip.all()), refused, err)
+	}
+}
+
+// TestPeerWithoutPort: a peer that lists itself by its IP address is an instance at its real port, on all nodes.
+func TestPeerWithoutPort(t *testing.T) {
+	m := newMesh()
+	a, b := m.node(t, "a"), m.node(t, "b")
+	g := newGossip(a.Services, Gossip{Peers: []string{"127.0.0.2:8000"}})
+	for _, address := range []string{"127.0.0.2", "127.0.0.3"} {
+		if err := g.put(input{Address: address, App: "echo"}, nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+	b.await("127.0.0.2:8000=unknown", "127.0.0.3:80=unknown")
+}
+
 func TestValidAddress(t *testing.T) {
 	for address, want := range map[string]bool{
 		"10.0.0.1:80": true, "10.0.0.1": true, "::1": true, "[::1]:80": true, "http://10.0.0.1:80/": true, "e1:80": true, "my_app.example": true, "e-1.example.org.:80": true,

@@ -112,7 +112,8 @@ func (s *Services) addListed(now map[string][]*Status, results map[string][]resu
 		}
 	}
 	direct := make(map[string]*Instance)
-	for _, i := range append(s.listedOnPages(), s.gossip.instances()...) {
+	gossiped, _ := s.gossip.instances()
+	for _, i := range append(s.listedOnPages(), gossiped...) {
 		if id := i.Service + " " + i.Address; seen[id] {
 			continue
 		} else {
@@ -141,6 +142,9 @@ func (s *Services) listedOnPages() (all []*Instance) {
 	}
 	return all
 }
+
+// MayCall reports whether this node checks and calls a listed instance at HOST:PORT.
+func (s *Services) MayCall(address string) bool { return s.inNets(address) }
 
 // inNets reports whether the operator allows calls to HOST:PORT.
 func (s *Services) inNets(address string) bool {

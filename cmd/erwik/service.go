@@ -6,11 +6,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"net/http"
 	"net/url"
 	"os"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"text/tabwriter"
@@ -180,6 +182,7 @@ func (a *app) serviceList() *cobra.Command {
 					Instances, Healthy int
 					Nodes              []string
 				}
+				Ignored map[string]string
 			}
 			raw, err := a.get(c.Context(), "services", nil, &list)
 			if err != nil {
@@ -192,6 +195,9 @@ func (a *app) serviceList() *cobra.Command {
 			fmt.Fprintln(w, "SERVICE\tWORKING\tNODES")
 			for _, s := range list.Items {
 				fmt.Fprintf(w, "%s\t%d of %d\t%s\n", s.Service, s.Healthy, s.Instances, strings.Join(s.Nodes, ", "))
+			}
+			for _, address := range slices.Sorted(maps.Keys(list.Ignored)) {
+				fmt.Fprintf(a.stderr, "erwik: the gossip entry %q is not a service: %s\n", address, list.Ignored[address])
 			}
 			return w.Flush()
 		},

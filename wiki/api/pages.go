@@ -44,6 +44,7 @@ type saveAnswer struct {
 	// SameLine: the save and another edit changed one line; Diff shows it.
 	SameLine bool   `json:"same_line,omitempty"`
 	Diff     string `json:"diff,omitempty"`
+	Warning  string `json:"warning,omitempty"`
 }
 
 func saveAnswerOf(s page.Saved) saveAnswer {
@@ -170,6 +171,10 @@ func (h *Handler) PutPage(w http.ResponseWriter, r *http.Request) error {
 
 // saveJSON saves an edit and answers with the result.
 func (h *Handler) saveJSON(w http.ResponseWriter, r *http.Request, e page.Edit) error {
+	return h.saveWithWarning(w, r, e, "")
+}
+
+func (h *Handler) saveWithWarning(w http.ResponseWriter, r *http.Request, e page.Edit, warning string) error {
 	saved, err := h.save(w, r, e)
 	if err != nil {
 		return err
@@ -179,7 +184,9 @@ func (h *Handler) saveJSON(w http.ResponseWriter, r *http.Request, e page.Edit) 
 		status = http.StatusCreated
 		w.Header().Set("Location", server.APIPrefix+"v1/pages"+server.PageURL(e.Name))
 	}
-	return server.AnswerJSON(w, r, status, saveAnswerOf(saved))
+	response := saveAnswerOf(saved)
+	response.Warning = warning
+	return server.AnswerJSON(w, r, status, response)
 }
 
 // save saves an edit. An If-Match that names the current version stands for a missing base.

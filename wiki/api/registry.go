@@ -104,7 +104,11 @@ func (h *Handler) ChangeRound(w http.ResponseWriter, r *http.Request) error {
 	} else {
 		e.Text = []byte(withLine(cmp.Or(kept, "# "+service+"\n"), line))
 	}
-	return h.saveJSON(w, r, e)
+	warning := ""
+	if lists, ok := h.Services.(listExplainer); ok && r.Method == http.MethodPost && !lists.MayCall(address) {
+		warning = "this node will not call " + address + "; it gets calls only if the --service-net of some node includes it"
+	}
+	return h.saveWithWarning(w, r, e, warning)
 }
 
 // withoutInstance removes the lines about an instance from the lists of a text.

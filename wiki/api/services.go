@@ -22,10 +22,24 @@ type indexed struct {
 	Index uint64 `json:"index"`
 }
 
+// listExplainer is a registry that can say why a listed address gets no calls.
+type listExplainer interface {
+	// Ignored returns why entries of the gossip interface are not instances, by address.
+	Ignored() map[string]string
+	MayCall(address string) bool
+}
+
 // ListServices serves GET services.
 func (h *Handler) ListServices(w http.ResponseWriter, r *http.Request) error {
-	items, index := h.Services.List()
-	return server.AnswerJSON(w, r, http.StatusOK, indexed{items, index})
+	var list struct {
+		indexed
+		Ignored map[string]string `json:"ignored,omitempty"`
+	}
+	list.Items, list.Index = h.Services.List()
+	if lists, ok := h.Services.(listExplainer); ok {
+		list.Ignored = lists.Ignored()
+	}
+	return server.AnswerJSON(w, r, http.StatusOK, list)
 }
 
 // ListInstances serves GET network/services.
