@@ -7,7 +7,6 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"sync"
 
 	"github.com/sony/gobreaker/v2"
 )
@@ -15,7 +14,7 @@ import (
 // breaker keeps calls from an instance whose last calls failed, and bounds their number.
 type breaker struct {
 	*gobreaker.CircuitBreaker[*http.Response]
-	calls chan struct{}
+	calls *quota
 }
 
 // innerTransport passes requests to instances of this node.
@@ -23,7 +22,7 @@ type innerTransport struct{ g *gateway }
 
 // RoundTrip implements http.RoundTripper.
 func (t innerTransport) RoundTrip(r *http.Request) (*http.Response, error) {
-	key, othersWork := r.Header.Get(keyHeader), r.Header.Get(othersHeader) != ""
+	key, blamed := r.Header.Get(keyHeader), r.Header.Get(othersHeader) != ""
 	r.Header.Del(othersHeader)
 	r.Header.Del(keyHeader)
 	i := t.g.s.registered(key)
@@ -31,11 +30,10 @@ func (t innerTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 		return nil, fmt.Errorf("%w: it has just been removed", errNoInstance)
 	}
 	b := t.g.breaker(key)
-	select {
-	case b.calls <- struct{}{}:
-	default:
+	release, ok := b.calls.acquire(callerOf(r))
+	if !ok {
 		t.g.s.checks.doubt(key, "")
-		return nil, fmt.Errorf("%w: it is busy", errNoInstance)
+		return nil, fmt.Errorf("%w: it has too many open calls, in all or from this client", errNoInstance)
 	}
 	r.URL.Scheme, r.URL.Host = "http", i.Address
 	if r.Body != nil && r.Body != http.NoBody {
@@ -43,19 +41,22 @@ func (t innerTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	answer, err := b.Execute(func() (*http.Response, error) {
 		answer, err := t.g.direct.RoundTrip(r)
-		if err == nil && answer.StatusCode >= 500 && othersWork { // an error of all instances is due to the call
+		if err == nil && answer.StatusCode >= 500 {
 			err = errStatus
+		}
+		if err != nil && !blamed {
+			err = excusedError{err}
 		}
 		return answer, err
 	})
 	if answer == nil {
-		<-b.calls
+		release()
 		if r.Context().Err() == nil {
 			t.g.s.checks.doubt(key, "")
 		}
 		return nil, err
 	}
-	answer.Body = &countedBody{ReadCloser: answer.Body, done: sync.OnceFunc(func() { <-b.calls })}
+	answer.Body = &countedBody{ReadCloser: answer.Body, done: release}
 	return answer, nil
 }
 
@@ -63,6 +64,11 @@ var (
 	errStatus     = errors.New("the instance answers with an error")
 	errCallerBody = errors.New("read the body of the call")
 )
+
+// excusedError is a failure that the request may have caused. It does not count against the instance.
+type excusedError struct{ error }
+
+func (e excusedError) Unwrap() error { return e.error }
 
 // callerBody marks errors of the caller's body, so that they do not count against the instance.
 type callerBody struct{ io.ReadCloser }
@@ -102,7 +108,7 @@ func (g *gateway) isFull(key string) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	b := g.breakers[key]
-	return b != nil && len(b.calls) == maxCalls
+	return b != nil && b.calls.exhausted()
 }
 
 // breaker returns the circuit breaker of an instance.
@@ -114,13 +120,14 @@ func (g *gateway) breaker(key string) *breaker {
 		if len(g.breakers) > 2*maxOwn {
 			clear(g.breakers)
 		}
-		b = &breaker{calls: make(chan struct{}, maxCalls)}
+		b = &breaker{calls: newQuota(maxCalls, maxCallsOfClient)}
 		b.CircuitBreaker = gobreaker.NewCircuitBreaker[*http.Response](gobreaker.Settings{
 			Name: key, Timeout: barTime, MaxRequests: 3,
 			ReadyToTrip: func(c gobreaker.Counts) bool { return c.ConsecutiveFailures >= badCalls },
-			IsSuccessful: func(err error) bool { // the health check finds programs that do not listen
+			IsExcluded: func(err error) bool { // the health check finds programs that do not listen
 				var dial *net.OpError
-				return err == nil || errors.Is(err, context.Canceled) || errors.Is(err, errCallerBody) || errors.As(err, &dial) && dial.Op == "dial"
+				_, excused := errors.AsType[excusedError](err)
+				return excused || errors.Is(err, context.Canceled) || errors.Is(err, errCallerBody) || errors.As(err, &dial) && dial.Op == "dial"
 			},
 			OnStateChange: func(key string, _, to gobreaker.State) {
 				if to == gobreaker.StateOpen {

@@ -11,20 +11,20 @@ import (
 	"time"
 
 	"github.com/miekg/dns"
-	"golang.org/x/net/netutil"
 )
 
-// The zones that this node answers for. Others are refused.
+// The one zone that this node serves, and the names in it. Other zones are refused.
 const (
+	apex        = "erwik."
+	nameServer  = "ns." + apex
 	serviceZone = "service.erwik"
 	nodeZone    = "node.erwik"
 )
 
 const (
-	maxRecords  = 64   // instances in one answer
-	maxPacket   = 1232 // bytes of an answer over UDP, which no network splits (DNS Flag Day 2020)
-	maxDNSConns = 256  // over TCP
-	dnsTime     = 5 * time.Second
+	maxRecords = 64   // instances in one answer
+	maxPacket  = 1232 // bytes of an answer over UDP, which no network splits (DNS Flag Day 2020)
+	dnsTime    = 5 * time.Second
 )
 
 // DNS answers DNS queries for services and nodes, over UDP and TCP.
@@ -45,7 +45,10 @@ func (s *Services) OpenDNS(address string) (*DNS, error) {
 	}
 	d := &DNS{s: s, ended: make(chan error, 2)}
 	d.udp = &dns.Server{PacketConn: packets, Handler: d, ReadTimeout: dnsTime, WriteTimeout: dnsTime}
-	d.tcp = &dns.Server{Listener: netutil.LimitListener(listener, maxDNSConns), Handler: d, ReadTimeout: dnsTime, WriteTimeout: dnsTime, MaxTCPQueries: 1000}
+	listener = quotaListener{listener, newQuota(maxDNSConns, maxDNSConnsOfClient), func(client string) {
+		s.warn("too many DNS connections", "client", client)
+	}}
+	d.tcp = &dns.Server{Listener: listener, Handler: d, ReadTimeout: dnsTime, WriteTimeout: dnsTime, MaxTCPQueries: 1000}
 	for _, server := range []*dns.Server{d.udp, d.tcp} {
 		started := make(chan struct{})
 		server.NotifyStartedFunc = func() { close(started) }
@@ -117,40 +120,67 @@ func (d *DNS) ServeDNS(w dns.ResponseWriter, q *dns.Msg) {
 }
 
 // answer adds the records for a question, and returns the result code.
-func (d *DNS) answer(m *dns.Msg, q dns.Question, by asker) int {
-	name := strings.ToLower(strings.TrimSuffix(q.Name, "."))
-	if name == serviceZone || name == "_tcp."+serviceZone || name == nodeZone || name == "erwik" {
-		return d.none(m, q)
+func (d *DNS) answer(m *dns.Msg, q dns.Question, by asker) (code int) {
+	if !dns.IsSubDomain(apex, q.Name) || q.Qclass != dns.ClassINET && q.Qclass != dns.ClassANY || q.Qtype == dns.TypeAXFR || q.Qtype == dns.TypeIXFR {
+		m.Authoritative = false
+		return dns.RcodeRefused
 	}
-	if service, ok := strings.CutSuffix(name, "."+serviceZone); ok {
+	types := []uint16{q.Qtype}
+	if q.Qtype == dns.TypeANY { // gets one of the name's record sets (RFC 8482, 4.1)
+		types = []uint16{dns.TypeA, dns.TypeAAAA, dns.TypeTXT, dns.TypeSOA}
+	}
+	for _, q.Qtype = range types {
+		if code = d.resolve(m, q, by); len(m.Answer) > 0 {
+			return code
+		}
+	}
+	m.Ns = append(m.Ns, soa()) // RFC 2308, 3
+	return code
+}
+
+// resolve adds the records of one type for a name of the zone, and returns the result code.
+func (d *DNS) resolve(m *dns.Msg, q dns.Question, by asker) int {
+	name := dns.CanonicalName(q.Name)
+	head := dns.RR_Header{Name: q.Name, Rrtype: q.Qtype, Class: dns.ClassINET}
+	switch name {
+	case apex:
+		switch q.Qtype {
+		case dns.TypeSOA:
+			m.Answer = append(m.Answer, soa())
+		case dns.TypeNS:
+			m.Answer = append(m.Answer, &dns.NS{Hdr: head, Ns: nameServer})
+		}
+		return dns.RcodeSuccess
+	case nameServer:
+		if rr := addressRecord(head, d.s.nodeAddress(by.address, d.s.self)); rr != nil {
+			m.Answer = append(m.Answer, rr)
+		}
+		return dns.RcodeSuccess
+	case serviceZone + ".", "_tcp." + serviceZone + ".", nodeZone + ".": // they have names below them (RFC 8020)
+		return dns.RcodeSuccess
+	}
+	if service, ok := strings.CutSuffix(name, "."+serviceZone+"."); ok {
 		if label, ok := strings.CutSuffix(service, "._tcp"); ok { // as libraries ask for SRV (RFC 2782)
 			service = strings.TrimPrefix(label, "_")
 		}
 		return d.service(m, q, service, by)
 	}
-	if node, ok := strings.CutSuffix(name, "."+nodeZone); ok {
+	if node, ok := strings.CutSuffix(name, "."+nodeZone+"."); ok {
 		return d.node(m, q, node, by)
 	}
-	m.Authoritative = false
-	return dns.RcodeRefused
+	return dns.RcodeNameError
 }
 
-// none adds the record that says how long an empty answer counts: not at all.
-func (d *DNS) none(m *dns.Msg, q dns.Question) int {
-	zone := serviceZone
-	if strings.HasSuffix(strings.ToLower(q.Name), nodeZone+".") {
-		zone = nodeZone
-	}
-	m.Ns = append(m.Ns, &dns.SOA{
-		Hdr: dns.RR_Header{Name: zone + ".", Rrtype: dns.TypeSOA, Class: dns.ClassINET}, Ns: "ns." + zone + ".", Mbox: "erwik." + zone + ".",
+// soa returns the zone's SOA record. Its TTL of 0 keeps resolvers from caching empty responses.
+func soa() dns.RR {
+	return &dns.SOA{
+		Hdr: dns.RR_Header{Name: apex, Rrtype: dns.TypeSOA, Class: dns.ClassINET}, Ns: nameServer, Mbox: "hostmaster." + apex,
 		Serial: uint32(time.Now().Unix()), Refresh: 60, Retry: 60, Expire: 60,
-	})
-	return dns.RcodeSuccess
+	}
 }
 
 func (d *DNS) service(m *dns.Msg, q dns.Question, service string, by asker) int {
 	if !d.s.has(service, func(*Status) bool { return true }) {
-		d.none(m, q)
 		return dns.RcodeNameError
 	}
 	head := dns.RR_Header{Name: q.Name, Rrtype: q.Qtype, Class: dns.ClassINET}
@@ -187,9 +217,6 @@ func (d *DNS) service(m *dns.Msg, q dns.Question, service string, by asker) int 
 			m.Answer = append(m.Answer, &dns.TXT{Hdr: head, Txt: text})
 		}
 	}
-	if len(m.Answer) == 0 {
-		return d.none(m, q)
-	}
 	return dns.RcodeSuccess
 }
 
@@ -225,9 +252,6 @@ func (d *DNS) node(m *dns.Msg, q dns.Question, name string, by asker) int {
 		if rr := addressRecord(head, address); rr != nil {
 			m.Answer = append(m.Answer, rr)
 		}
-	}
-	if len(m.Answer) == 0 {
-		d.none(m, q)
 	}
 	if !found {
 		return dns.RcodeNameError

@@ -3,16 +3,22 @@ package services
 import (
 	"net"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/miekg/dns"
 )
 
+func exchange(q *dns.Msg, d *DNS) (*dns.Msg, error) {
+	response, _, err := (&dns.Client{Timeout: time.Minute}).Exchange(q, d.Address())
+	return response, err
+}
+
 func ask(t *testing.T, d *DNS, name string, kind uint16) *dns.Msg {
 	t.Helper()
 	q := new(dns.Msg).SetQuestion(name, kind)
-	a, err := dns.Exchange(q, d.Address())
+	a, err := exchange(q, d)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -55,7 +61,7 @@ func TestDNS(t *testing.T) {
 	}
 	future := new(dns.Msg).SetQuestion("echo.service.erwik.", dns.TypeA).SetEdns0(maxPacket, false)
 	future.IsEdns0().SetVersion(1)
-	if a, err := dns.Exchange(future, d.Address()); err != nil || a.Rcode != dns.RcodeBadVers {
+	if a, err := exchange(future, d); err != nil || a.Rcode != dns.RcodeBadVers {
 		t.Errorf("EDNS version 1: %v, %v", a, err)
 	}
 	if a := ask(t, d, "a.node.erwik.", dns.TypeA); len(a.Answer) != 1 || a.Answer[0].(*dns.A).A.String() != "192.0.2.1" {
@@ -66,6 +72,74 @@ func TestDNS(t *testing.T) {
 			t.Errorf("%s: %s, want %s", name, dns.RcodeToString[a.Rcode], dns.RcodeToString[code])
 		}
 	}
+}
+
+// TestZone: the node serves the one zone erwik, in class IN, and every empty response has its SOA.
+func TestZone(t *testing.T) {
+	n := newMesh().node(t, "a")
+	d, err := n.OpenDNS("127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer d.Close()
+	n.register("one", "127.0.0.1:9", steadyCheck)
+	n.await("one=passing")
+	for question, want := range map[string]string{
+		"erwik. IN SOA":              "NOERROR SOA",
+		"ERWIK. IN NS":               "NOERROR NS",
+		"erwik. IN ANY":              "NOERROR SOA",
+		"erwik. IN A":                "NOERROR; erwik. SOA",
+		"ns.erwik. IN A":             "NOERROR A",
+		"service.erwik. IN SOA":      "NOERROR; erwik. SOA",
+		"echo.service.erwik. IN ANY": "NOERROR A",
+		"echo.service.erwik. IN MX":  "NOERROR; erwik. SOA",
+		"a.node.erwik. IN ANY":       "NOERROR A",
+		"x.erwik. IN A":              "NXDOMAIN; erwik. SOA",
+		"x.node.erwik. IN ANY":       "NXDOMAIN; erwik. SOA",
+		"echo.service.erwik. CH A":   "REFUSED",
+		"erwik. IN AXFR":             "REFUSED",
+		"noterwik. IN A":             "REFUSED",
+	} {
+		words := strings.Fields(question)
+		q := new(dns.Msg).SetQuestion(words[0], dns.StringToType[words[2]])
+		q.Question[0].Qclass = dns.StringToClass[words[1]]
+		response, err := exchange(q, d)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := dns.RcodeToString[response.Rcode]
+		for _, rr := range response.Answer {
+			got += " " + dns.TypeToString[rr.Header().Rrtype]
+		}
+		for _, rr := range response.Ns {
+			got += "; " + rr.Header().Name + " " + dns.TypeToString[rr.Header().Rrtype]
+		}
+		if got != want {
+			t.Errorf("%s: %s, want %s", question, got, want)
+		}
+	}
+}
+
+// TestDNSConnectionsOfOneClient: a client that opens as many connections as the server has does not keep another one out.
+func TestDNSConnectionsOfOneClient(t *testing.T) {
+	n := newMesh().node(t, "a")
+	d, err := n.OpenDNS("127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer d.Close()
+	for range maxDNSConns {
+		conn, err := net.Dial("tcp", d.Address())
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer conn.Close()
+	}
+	other := dns.Client{Net: "tcp", Timeout: time.Minute, Dialer: &net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 2)}}}
+	if _, _, err := other.Exchange(new(dns.Msg).SetQuestion(apex, dns.TypeSOA), d.Address()); err != nil {
+		t.Errorf("another client: %v", err)
+	}
+	n.wantLog("too many DNS connections", "127.0.0.1")
 }
 
 // FuzzDNS sends packets. The server must stay, and answer the next question.

@@ -19,6 +19,7 @@
 //  3. Checks and calls go only to addresses of the client that registered them, or in a network that the
 //     operator has allowed.
 //  4. A service that is called below /-/call/ gets no cookies and tokens of the wiki, and can't set any.
+//  5. A client whose requests fail at every instance, or that holds many calls open, quarantines none.
 //
 // # Goroutines
 //

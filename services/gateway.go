@@ -19,7 +19,7 @@ import (
 // The headers of a call between nodes.
 const (
 	keyHeader    = "Erwik-Instance"    // names the instance
-	othersHeader = "Erwik-Others-Work" // other instances answer without errors
+	othersHeader = "Erwik-Others-Work" // a failure of this call counts against the instance
 )
 
 // gateway passes calls to instances, over the nodes that own them.
@@ -27,7 +27,7 @@ type gateway struct {
 	s      *Services
 	direct *http.Transport // to instances of this node
 	mesh   *http.Transport // to other nodes
-	proxy  *httputil.ReverseProxy
+	proxy  http.Handler
 	inner  *http.Server // answers the calls of other nodes
 	nodes  nodeListener
 
@@ -97,13 +97,16 @@ func newGateway(s *Services) *gateway {
 		MaxIdleConnsPerHost: maxIdle, IdleConnTimeout: idleTime, ResponseHeaderTimeout: answerTime, DisableCompression: true,
 	}
 	log := slog.NewLogLogger(s.log.Handler(), slog.LevelDebug)
-	g.proxy = &httputil.ReverseProxy{
+	g.proxy = fullDuplex(&httputil.ReverseProxy{
 		Rewrite: func(r *httputil.ProxyRequest) {
 			r.Out.URL.RawQuery = r.In.URL.RawQuery // ReverseProxy drops parameters that Go can't parse
 			r.SetXForwarded()
+			if r.In.URL.Scheme == "https" { // as a trusted proxy has reported
+				r.Out.Header.Set("X-Forwarded-Proto", "https")
+			}
 		},
 		Transport: g, BufferPool: &buffers{}, ErrorLog: log, ErrorHandler: g.fail,
-	}
+	})
 	inner := &httputil.ReverseProxy{
 		Rewrite: func(r *httputil.ProxyRequest) {
 			r.Out.URL.RawQuery = r.In.URL.RawQuery
@@ -119,7 +122,7 @@ func newGateway(s *Services) *gateway {
 			g.fail(w, r, err)
 		},
 	}
-	g.inner = &http.Server{Handler: inner, ReadHeaderTimeout: answerTime, IdleTimeout: 2 * idleTime, ErrorLog: log}
+	g.inner = &http.Server{Handler: fullDuplex(inner), ReadHeaderTimeout: answerTime, IdleTimeout: 2 * idleTime, ErrorLog: log}
 	s.wg.Go(func() { g.inner.Serve(g.nodes) })
 	return g
 }

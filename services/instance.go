@@ -9,7 +9,6 @@ import (
 	"net/url"
 	"regexp"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/erwik/erwik/storage"
@@ -187,14 +186,14 @@ type Status struct {
 	Checked *time.Time `json:"checked"` // when the last result was published
 	RTT     float64    `json:"rtt_ms"`
 
-	owner      storage.NodeID
-	key        string
-	version    uint64           // of its description; 0 if it is listed
-	confirmed  bool             // a node other than the owner finds that it works
-	doubted    time.Time        // since when it passes without a result that says so
-	lastFailed *atomic.Bool     // the last call from this node ended with an error
-	listed     bool             // it did not register
-	outside    string           // Address for other machines, if it is known
-	checker    storage.NodeID   // whose result counts
-	checkers   []storage.NodeID // all with a result
+	owner     storage.NodeID
+	key       string
+	version   uint64           // of its description; 0 if it is listed
+	confirmed bool             // a node other than the owner finds that it works
+	doubted   time.Time        // since when it passes without a result that says so
+	outcomes  *outcomes        // of the calls from this node
+	listed    bool             // it did not register
+	outside   string           // Address for other machines, if it is known
+	checker   storage.NodeID   // whose result counts
+	checkers  []storage.NodeID // all with a result
 }

@@ -57,11 +57,20 @@ const (
 	rerouteTime = 100 * time.Millisecond
 	// maxBuffered is the largest body, in bytes, with which a call can be repeated.
 	maxBuffered = 64 << 10
-	// maxCalls bounds the calls to one instance at the same time.
-	maxCalls = 512
+	// maxCalls bounds the calls to one instance at the same time, and maxCallsOfClient those of one client.
+	maxCalls         = 1024
+	maxCallsOfClient = 512
+	// maxRemembered bounds the successful requests that a node remembers for each instance.
+	maxRemembered = 32
 	// badCalls failures in a row keep an instance out of use for barTime.
 	badCalls = 5
 	barTime  = 10 * time.Second
 	// maxIdle bounds the unused connections to one instance or node.
 	maxIdle = 256
+)
+
+// The limits of DNS over TCP.
+const (
+	maxDNSConns         = 256
+	maxDNSConnsOfClient = 32
 )

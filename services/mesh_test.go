@@ -224,9 +224,13 @@ func (n *testNode) awaitStates(order func([]string), want []string) {
 
 // get calls the service over a node.
 func (n *testNode) get(method, path string, headers ...string) *http.Response {
-	n.t.Helper()
+	return n.getFrom("127.0.0.1", method, path, headers...)
+}
+
+// getFrom is get for the client at an IP address.
+func (n *testNode) getFrom(client, method, path string, headers ...string) *http.Response {
 	r := httptest.NewRequest(method, "/", http.NoBody)
-	r.RemoteAddr = "127.0.0.1:1"
+	r.RemoteAddr = net.JoinHostPort(client, "1")
 	for _, h := range headers {
 		name, value, _ := strings.Cut(h, ": ")
 		r.Header.Set(name, value)

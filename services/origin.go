@@ -1,7 +1,11 @@
 package services
 
 import (
+	"cmp"
+	"net"
 	"net/http"
+	"net/netip"
+	"net/url"
 	"strings"
 )
 
@@ -45,7 +49,31 @@ func (w *guardedWriter) below(location string) string {
 	if !strings.HasPrefix(path, "/") || strings.HasPrefix(path, "//") {
 		return location
 	}
+	if rest, ok := strings.CutPrefix(path, w.root); ok && (rest == "" || strings.ContainsAny(rest[:1], "/?#")) {
+		return path // the service obeys X-Forwarded-Prefix
+	}
 	return w.root + path
+}
+
+// hideInstance turns a redirect to the instance's own address, which the caller may be unable to reach, into a path.
+func hideInstance(h http.Header, st *Status) {
+	to, err := url.Parse(h.Get("Location"))
+	if err != nil || to.Host == "" || to.Scheme != "http" && to.Scheme != "" {
+		return
+	}
+	_, port, _ := net.SplitHostPort(st.Address)
+	address := net.JoinHostPort(to.Hostname(), port)
+	ip, _ := netip.ParseAddr(to.Hostname())
+	local := ip.IsLoopback() || ip.IsUnspecified() || strings.EqualFold(to.Hostname(), "localhost")
+	if cmp.Or(to.Port(), "80") != port || !local && address != st.Address && address != st.outside {
+		return
+	}
+	to.Scheme, to.Host, to.User, to.Path = "", "", nil, cmp.Or(to.Path, "/")
+	path := to.String()
+	if strings.HasPrefix(path, "//") { // it would name a host
+		path = "/." + path
+	}
+	h.Set("Location", path)
 }
 
 // Write implements http.ResponseWriter.

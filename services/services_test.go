@@ -102,7 +102,7 @@ func TestFailedCalls(t *testing.T) {
 	b.await("bad=quarantined", "good=passing")
 }
 
-// TestSlowProgram: a program that never answers holds a limited number of calls.
+// TestSlowProgram: a program that never answers holds a limited number of calls, and one client only a part of them.
 func TestSlowProgram(t *testing.T) {
 	n := newMesh().node(t, "a")
 	held, release := context.WithCancel(t.Context())
@@ -110,12 +110,17 @@ func TestSlowProgram(t *testing.T) {
 	n.program("slow", `,"check":{"ttl":"1h"}`, func(_ http.ResponseWriter, _ *http.Request) { <-held.Done() })
 	n.gateway.direct.DialContext = new(net.Dialer).DialContext // a busy machine may need long for so many connections
 	n.await("slow=passing")
-	ended := make(chan int, maxCalls+1)
-	for range maxCalls + 1 {
-		go func() { ended <- n.get("GET", "/").StatusCode }()
-	}
-	if code := <-ended; code != http.StatusServiceUnavailable {
-		t.Errorf("one call too many: %d", code)
+	ended := make(chan int, 2*maxCalls)
+	for client := range maxCalls / maxCallsOfClient {
+		if n.gateway.isFull(keyOf(n.self, "echo", "slow")) {
+			t.Fatalf("%d clients hold all calls", client)
+		}
+		for range maxCallsOfClient + 1 {
+			go func() { ended <- n.getFrom(fmt.Sprint("127.0.0.", client+1), "GET", "/").StatusCode }()
+		}
+		if code := <-ended; code != http.StatusServiceUnavailable {
+			t.Errorf("one call too many: %d", code)
+		}
 	}
 	n.await("slow=quarantined")
 	release()

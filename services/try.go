@@ -49,6 +49,7 @@ func (g *gateway) tryAll(r *http.Request, all []*Status) (*http.Response, error)
 		return nil, err
 	}
 	mayRepeat := whole && repeatable(r)
+	attempt := attemptOf(g.s.view.seed, r, body, whole)
 	var unreached []*Status
 	for queue, tries, sent := all, 1, 0; ; tries++ {
 		st := queue[0]
@@ -62,8 +63,15 @@ func (g *gateway) tryAll(r *http.Request, all []*Status) (*http.Response, error)
 			}
 		}
 		again := r.Clone(r.Context())
-		again.Body = body()
-		if slices.ContainsFunc(all, func(other *Status) bool { return other != st && !other.lastFailed.Load() }) {
+		switch {
+		case !whole:
+			again.Body = io.NopCloser(r.Body)
+		case len(body) > 0:
+			again.Body = io.NopCloser(bytes.NewReader(body))
+		default:
+			again.Body = http.NoBody
+		}
+		if attempt.blames(st, all) {
 			again.Header.Set(othersHeader, "1")
 		}
 		send := g.send
@@ -71,11 +79,12 @@ func (g *gateway) tryAll(r *http.Request, all []*Status) (*http.Response, error)
 			send = g.sendUntilFailing
 		}
 		answer, err := send(again, st)
-		st.lastFailed.Store(err != nil || answer.StatusCode >= 500)
+		st.outcomes.record(attempt, err != nil || answer.StatusCode >= 500)
 		unsent := isUnsent(err)
 		if err == nil {
 			unsent = whole && answer.Header.Get(unsentHeader) != ""
 			answer.Header.Del(unsentHeader)
+			hideInstance(answer.Header, st)
 			if answer.StatusCode != http.StatusBadGateway && answer.StatusCode != http.StatusServiceUnavailable {
 				return answer, nil
 			}
@@ -130,16 +139,16 @@ func (g *gateway) sendUntilFailing(r *http.Request, st *Status) (*http.Response,
 	return nil, fmt.Errorf("call %s: the instance has stopped working: %w", st.Service, context.DeadlineExceeded)
 }
 
-// readBody returns a function that gives the body for each try, and whether it can give it after a try has used it.
-func readBody(r *http.Request) (body func() io.ReadCloser, whole bool, err error) {
+// readBody buffers a short body, so that the call can be repeated. It leaves other bodies unread, and reports false.
+func readBody(r *http.Request) (body []byte, whole bool, err error) {
 	if r.Body == nil || r.Body == http.NoBody {
-		return func() io.ReadCloser { return http.NoBody }, true, nil
+		return nil, true, nil
 	}
 	if r.ContentLength < 0 || r.ContentLength > maxBuffered {
-		return func() io.ReadCloser { return io.NopCloser(r.Body) }, false, nil
+		return nil, false, nil
 	}
-	text, err := io.ReadAll(io.LimitReader(r.Body, maxBuffered))
-	return func() io.ReadCloser { return io.NopCloser(bytes.NewReader(text)) }, true, err
+	body, err = io.ReadAll(io.LimitReader(r.Body, maxBuffered))
+	return body, true, err
 }
 
 // send passes a request to one instance.

@@ -9,7 +9,6 @@ import (
 	"hash/maphash"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/erwik/erwik/storage"
@@ -137,8 +136,10 @@ func (s *Services) publish(now map[string][]*Status) {
 		for _, st := range all {
 			before := old[st.key]
 			delete(old, st.key)
-			if st.lastFailed = new(atomic.Bool); before != nil {
-				st.lastFailed = before.lastFailed
+			if before != nil {
+				st.outcomes = before.outcomes
+			} else {
+				st.outcomes = new(outcomes)
 			}
 			if st.awaitOwner(before) {
 				v.facts = 0 // the next refresh looks again

@@ -1,0 +1,55 @@
+package services
+
+import (
+	"io"
+	"net/http"
+	"sync/atomic"
+)
+
+// fullDuplex lets a handler read the request body after its response has begun. By default,
+// net/http discards the unread bytes at that moment, which cuts them out of a proxied upload.
+func fullDuplex(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.ContentLength != 0 {
+			// Only a writer without a connection lacks this, and it discards nothing.
+			_ = http.NewResponseController(w).EnableFullDuplex()
+			body := &upload{ReadCloser: r.Body}
+			w, r = duplexWriter{w, body}, r.WithContext(r.Context())
+			r.Body = body
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+// upload is a request body that knows whether it was read to its end.
+type upload struct {
+	io.ReadCloser
+	complete atomic.Bool
+}
+
+// Read implements io.Reader.
+func (u *upload) Read(p []byte) (int, error) {
+	n, err := u.ReadCloser.Read(p)
+	if err == io.EOF {
+		u.complete.Store(true)
+	}
+	return n, err
+}
+
+// duplexWriter ends the connection after a response that began during the upload. The
+// instance may never read the rest, and the server must not take it for the next request.
+type duplexWriter struct {
+	http.ResponseWriter
+	body *upload
+}
+
+// WriteHeader implements http.ResponseWriter.
+func (w duplexWriter) WriteHeader(code int) {
+	if code >= 200 && !w.body.complete.Load() {
+		w.Header().Set("Connection", "close")
+	}
+	w.ResponseWriter.WriteHeader(code)
+}
+
+// Unwrap lets http.ResponseController reach the connection.
+func (w duplexWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
