@@ -80,15 +80,25 @@ func (n *node) gitFindings() (all []finding) {
 	if err := n.quorum.Suspended(); err != nil {
 		all = append(all, finding{levelAct, "git", "this node does not vote about the history: " + err.Error(), "free space or repair the disk; it then votes again by itself"})
 	}
+	if err := n.main.MergeError(); err != nil {
+		all = append(all, finding{levelAct, "git", "another history of main is not merged yet: " + err.Error(),
+			"start the nodes that had it; the merge is retried. Or merge it in a clone that has it: git pull --no-rebase --allow-unrelated-histories && git push"})
+	}
 	s := n.gitStatus()
 	switch {
 	case s.Problem != "":
 		return append(all, finding{levelAct, "git", "this node does not serve git: " + s.Problem, "pages are not affected"})
 	case s.Waits && s.Decisions > 0:
 		return append(all, n.leaderlessFinding())
+	case s.Leader != "" && n.main.Stalled() > stallTolerance && !n.quorum.Slow():
+		return append(all, finding{levelAct, "git", "clones have got no new edits for " + ago(n.main.Stalled()) + ", although " + s.Leader + " leads",
+			"run  erwik doctor  on " + strings.Join(s.Voters, ", ") + ", and look for full disks and incomplete files"})
 	}
 	return all
 }
+
+// stallTolerance is how long saves may wait for main without slow links.
+const stallTolerance = time.Minute
 
 // electionTolerance is how long running voters may take to elect a leader.
 const electionTolerance = 30 * time.Second
@@ -148,9 +158,9 @@ func (a *app) networkRecover() *cobra.Command {
 
 Pages and files are not affected by such a loss. This node then decides alone about the
 git branch main, until other nodes have joined it. Run this on one node, and only if the
-lost nodes will not come back: decisions that only they had are lost, and clones with
-them need "git pull --rebase". This needs the operator key, so run it on the machine of
-the node.`,
+lost nodes will not come back soon: commits that only they had are missing from main
+until they return, and are merged then. This needs the operator key, so run it on the
+machine of the node.`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			key, err := a.findKey(c, data)
 			if err != nil {

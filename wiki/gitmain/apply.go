@@ -4,6 +4,8 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
+	"time"
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
@@ -24,11 +26,11 @@ func (m *Main) applyNext() (applied bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	if strayed {
-		m.log.Warn("other decisions about the git branch main count; its history is made again")
-		return true, m.reset()
-	}
 	tip, _ := m.repo.Tip()
+	if strayed {
+		m.log.Warn("other decisions about the git branch main count; this node follows them, and its own history will be merged")
+		return true, m.reset(tip)
+	}
 	d, err := m.next(quorums, m.number+1, tip, m.quorum)
 	if err != nil {
 		return false, err
@@ -37,12 +39,24 @@ func (m *Main) applyNext() (applied bool, err error) {
 		again, err := m.computedOther(tip)
 		if again {
 			m.log.Warn("this node has computed another commit of the git branch main; its history is made again")
-			err = m.reset()
+			err = m.reset(storage.Hash{})
 		}
 		return again, err
 	}
+	err = m.apply(d)
+	return err == nil, err
+}
+
+// apply adds the commits of a decision that follows the tip.
+func (m *Main) apply(d *format.Decision) (err error) {
+	if err := m.ctx.Err(); err != nil {
+		return err
+	}
+	if tip, _ := m.repo.Tip(); d.After != tip {
+		return fmt.Errorf("decision %d follows %s, not %s", d.Number, d.After, tip)
+	}
 	if m.cfg.Store.DiskFull() { // Pebble panics if a write fails
-		return false, storage.ErrDiskFull
+		return storage.ErrDiskFull
 	}
 	if d.Push != nil {
 		err = m.applyPush(d)
@@ -53,23 +67,36 @@ func (m *Main) applyNext() (applied bool, err error) {
 		err = errIncomplete
 	}
 	if err != nil {
-		return false, fmt.Errorf("decision %d: %w", d.Number, err)
+		return fmt.Errorf("decision %d: %w", d.Number, err)
 	}
 	m.mu.Lock()
 	if c := m.prepared.change; c != nil && !c.Current(m.repo) {
 		c.Drop()
 		m.prepared = prepared{}
 	}
+	m.merge.wanted = m.merge.wanted || d.Quorum != m.quorum
+	m.waitingSince = time.Time{}
 	m.mu.Unlock()
 	m.number, m.quorum, m.decided = d.Number, d.Quorum, m.cfg.Clock()
 	m.applied.Store(d.Number)
-	return true, nil
+	return nil
 }
 
-// reset deletes the branch, so that it is made again from the first decision.
-func (m *Main) reset() error {
+// reset deletes the branch, so that it is made again from the first decision. A former tip that is not zero has to
+// return to main before git is served again.
+func (m *Main) reset(former storage.Hash) error {
+	var tips []byte
+	m.mu.Lock()
+	m.failed, m.merge.settled = errMerging, nil
+	for _, h := range slices.Concat([]storage.Hash{former}, m.merge.former) {
+		if !h.IsZero() && len(tips) < maxFormer*len(h) {
+			tips = append(tips, h[:]...)
+		}
+	}
+	m.mu.Unlock()
 	batch := m.db.NewBatch()
 	batch.DeleteRange([]byte{0}, []byte{0xff})
+	batch.Set([]byte{'F'}, tips)
 	if err := batch.Commit(table.Synced); err != nil {
 		return err
 	}

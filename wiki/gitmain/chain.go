@@ -31,11 +31,13 @@ func (s followed) encode() []byte {
 }
 
 // followedAt reads a decision that main follows. Number 0 is before the first one.
-func (m *Main) followedAt(number uint64) (s followed, err error) {
+func (m *Main) followedAt(number uint64) (followed, error) { return followedIn(m.db, number) }
+
+func followedIn(db *table.Table, number uint64) (s followed, err error) {
 	if number == 0 {
 		return s, nil
 	}
-	value, err := m.db.Get(followedKey(number))
+	value, err := db.Get(followedKey(number))
 	if err != nil {
 		return s, fmt.Errorf("read decision %d of main: %w", number, err)
 	}
@@ -53,6 +55,11 @@ func (m *Main) decision(q format.QuorumID, number uint64, after storage.Hash) (l
 	found, err := m.cfg.Store.History(format.DecisionPath(q, number), 0, maxCopies)
 	if err != nil {
 		return nil, err
+	}
+	if len(found) > 1 {
+		m.mu.Lock()
+		m.merge.wanted = true
+		m.mu.Unlock()
 	}
 	for _, r := range found {
 		text, err := m.cfg.Store.Content(r.Hash)

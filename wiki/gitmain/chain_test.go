@@ -75,27 +75,25 @@ func TestOtherDecisions(t *testing.T) {
 				w.save(fmt.Sprint("P", i), "text\n")
 				w.awaitMain(fmt.Sprint("P", i), "text\n")
 			}
+			before := w.awaitMain("P3", "text\n")
 			w.repeat(2, late.quorum(w), late.seconds)
 			w.save("Last", "last\n")
-			tip := w.awaitMain("Last", "last\n")
-			w.quorum.setDown(errNoCommit)
-			again, err := Open(Config{Store: w.store, Pages: w.pages, Quorum: w.quorum, Dir: t.TempDir(), Rules: merge.RulesVersion})
+			w.awaitMain("Last", "last\n")
+			if repo, _ := w.main.Repo(); !repo.Has(before) {
+				t.Error("main is served without its former tip")
+			}
+			again, err := Open(Config{Store: w.store, Pages: w.pages, Quorum: &single{down: errNoCommit}, Dir: t.TempDir(), Rules: merge.RulesVersion})
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer again.Close()
-			same := func() bool {
-				repo, err := again.Repo()
-				now, _ := repo.Tip()
-				return err == nil && now == tip
-			}
-			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
-			defer cancel()
-			if !again.await(ctx, same) {
-				repo, err := again.Repo()
-				now, _ := repo.Tip()
-				t.Errorf("a node that gets all decisions at once has %s, %v, want %s", now, err, tip)
-			}
+			w.until("a node that gets all decisions at once has the same tip", func() bool {
+				first, _ := w.main.Repo()
+				second, err := again.Repo()
+				want, _ := first.Tip()
+				got, _ := second.Tip()
+				return err == nil && got == want
+			})
 		})
 	}
 }

@@ -17,6 +17,9 @@
 // wikis. All nodes choose the same chain of decisions, each of which follows the commit before it. If an
 // earlier decision belongs elsewhere, main is made again. A leader that can't go on begins a new quorum.
 //
+// The decisions off that chain are orphans. The leader replays them in a temporary repository, and pushes a merge
+// of their tip and main. Until then, a node that has served their commits refuses git.
+//
 // # Guarantees
 //
 //  1. Commits of main depend only on the decisions, and on the commits that these name.
@@ -24,10 +27,11 @@
 //  3. Each decision holds the hash of the commit before it. A node that computes another one reports
 //     an error, and does not serve git.
 //  4. The cost of a decision depends on the changes, not on the size of the wiki.
+//  5. A commit that was on main on any node becomes an ancestor of main on all, unless a ban revokes its decision.
 //
 // # Goroutines
 //
-// [Open] starts one, which applies decisions and makes them. [Main.Close] ends it and waits.
+// [Open] starts one that applies decisions and makes them, and one that merges orphans. [Main.Close] ends them and waits.
 //
 // # Keys of the table
 //
@@ -36,6 +40,8 @@
 //	'S'          → last decision(8), its quorum
 //	'D' number(8) → tip before the decision(20), SHA-256 of its text, its quorum
 //	'P'          → tip of main before the last push, until main contains its edits
+//	'F'          → former tips that have to return to main(20 each)
+//	'O' number(8), the value of 'D' → tip after an orphan(20)
 //	'L' log(40)  → sequence(8), hash(20): how far main contains the log
 //	'H' path     → heads of the path on main, as in package storage
 package gitmain

@@ -43,6 +43,9 @@ func (m *Main) planEdits(c *gitrepo.Change, base storage.Hash) (all []edit, err 
 	if err != nil {
 		return nil, err
 	}
+	if !changesWiki(final) { // such as the merge of another history, whose edits are in the logs already
+		return nil, nil
+	}
 	texts := make(map[string]storage.Hash) // git path → blob after the commits that were read
 	made := make(map[string]storage.Hash)  // git path → blob of the last edit
 	var group []edit                       // of one commit
@@ -92,6 +95,15 @@ func (m *Main) planEdits(c *gitrepo.Change, base storage.Hash) (all []edit, err 
 	}
 	all = slices.DeleteFunc(all, func(e edit) bool { return e.passing && !renamed[e.path] })
 	return all, parseCommits(c, all)
+}
+
+func changesWiki(files map[string]storage.Hash) bool {
+	for file := range files {
+		if _, _, ok := wikiPath(file); ok {
+			return true
+		}
+	}
+	return false
 }
 
 // withRenames finds pages whose whole text went to a new page in the same commit. Their deletions then follow the new

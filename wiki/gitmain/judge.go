@@ -16,6 +16,7 @@ import (
 // judge checks the files of a push.
 type judge struct {
 	c       *gitrepo.Change
+	old     storage.Hash // the tree of main
 	report  func(string)
 	onlyGit []string // files that the wiki does not show
 }
@@ -64,7 +65,7 @@ func (j *judge) content(e gitrepo.Edit) error {
 	}
 	if !isPage {
 		if len(o.Data) > storage.MaxFile {
-			return fmt.Errorf("%s has %d MB; a file may have %d MB", e.Path, len(o.Data)>>20, storage.MaxFile>>20)
+			return fmt.Errorf("%s has %d bytes; a file may have %d (%d MiB)", e.Path, len(o.Data), storage.MaxFile, storage.MaxFile>>20)
 		}
 		return nil
 	}
@@ -72,7 +73,12 @@ func (j *judge) content(e gitrepo.Edit) error {
 	if err != nil {
 		return err
 	}
+	before, err := j.c.File(j.old, e.Path)
+	if err != nil {
+		return err
+	}
 	switch {
+	case !bytes.Equal(before, page.PlainText(before)): // it was cloned like this; saving the edit converts it
 	case bytes.HasPrefix(text, []byte("\ufeff")):
 		file := quoted(e.Path)
 		return fmt.Errorf("%s begins with a byte order mark. Remove it: git show HEAD:%s | tail -c +4 >%s && git commit --amend --no-edit %s", e.Path, file, file, file)

@@ -44,6 +44,9 @@ func (m *Main) lead() time.Duration {
 			d.Time, d.Rules = 0, 0
 			return m.decide(d)
 		}
+		if m.isHeld() {
+			return retryEvery
+		}
 		if due := m.due(); due > 0 {
 			if due < time.Minute {
 				due = min(due, wishEvery)

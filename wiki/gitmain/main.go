@@ -8,7 +8,9 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"os"
 	"path"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -90,6 +92,9 @@ type Main struct {
 	reordered bool // another quorum may be the most important one
 	requests  []request
 	prepared  prepared // the last push that was read
+	merge     reconciliation
+	// waitingSince is since when saves wait although no decision is applied, or zero.
+	waitingSince time.Time
 
 	applied atomic.Uint64 // copy of number
 	mirrors sync.Map      // address → error of the last push
@@ -110,6 +115,9 @@ func Open(cfg Config) (*Main, error) {
 	if m.log == nil {
 		m.log = slog.New(slog.DiscardHandler)
 	}
+	if err := os.RemoveAll(m.sideDir()); err != nil { // left by a crash
+		return nil, fmt.Errorf("open git branch: %w", err)
+	}
 	err := m.openTable()
 	if errors.Is(err, table.ErrDamaged) {
 		err = m.rebuild(err)
@@ -121,6 +129,7 @@ func Open(cfg Config) (*Main, error) {
 	m.unwatch = cfg.Store.Watch(m.committed)
 	cfg.Quorum.Notify(m.wakeUp)
 	m.wg.Go(m.run)
+	m.wg.Go(m.reconcile)
 	return m, nil
 }
 
@@ -141,9 +150,16 @@ func (m *Main) load(db *table.Table) error {
 	if err != nil {
 		return err
 	}
+	former, err := db.Get([]byte{'F'})
+	if err != nil && !errors.Is(err, table.ErrNotFound) {
+		return err
+	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.db, m.repo = db, repo
+	m.db, m.repo, m.merge = db, repo, reconciliation{wanted: true, since: time.Now()}
+	for tip := range slices.Chunk(former, len(storage.Hash{})) {
+		m.merge.former = append(m.merge.former, storage.Hash(tip))
+	}
 	return nil
 }
 
@@ -195,6 +211,9 @@ func (m *Main) Decisions() uint64 { return m.applied.Load() }
 func (m *Main) Repo() (*gitrepo.Repo, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if m.failed == nil && m.lacksFormer() && time.Since(m.merge.since) < withholdTime {
+		return m.repo, errMerging
+	}
 	return m.repo, m.failed
 }
 
@@ -208,7 +227,9 @@ func (m *Main) committed(all []storage.Committed) {
 		switch {
 		case c.Kind == storage.KindDecision:
 			urgent = true
-			if q, number, err := format.ParseDecisionPath(c.Path); err == nil && number <= m.applied.Load() {
+			q, number, err := format.ParseDecisionPath(c.Path)
+			m.merge.wanted = m.merge.wanted || number != m.applied.Load()+1 || q != m.merge.quorum
+			if err == nil && number <= m.applied.Load() {
 				if old := m.late[q]; len(m.late) < maxLate && (old == 0 || number < old) {
 					m.late[q] = number
 				}
@@ -269,6 +290,11 @@ func (m *Main) run() {
 		known := old.Err() != nil
 		wait := m.step()
 		m.mu.Lock()
+		if m.saves == m.included {
+			m.waitingSince = time.Time{}
+		} else if m.waitingSince.IsZero() {
+			m.waitingSince = m.cfg.Clock()
+		}
 		close(m.changed)
 		m.changed = make(chan struct{})
 		m.mu.Unlock()
@@ -300,6 +326,9 @@ func (m *Main) step() (wait time.Duration) {
 	for m.ctx.Err() == nil {
 		began := time.Now()
 		applied, err := m.applyNext()
+		if !applied || err != nil {
+			m.settle(err == nil)
+		}
 		if errors.Is(err, storage.ErrDiskFull) {
 			return time.Second
 		}
@@ -317,6 +346,26 @@ func (m *Main) step() (wait time.Duration) {
 	}
 	m.fail(nil)
 	return m.lead()
+}
+
+// settle publishes where main stands, if all decisions are applied.
+func (m *Main) settle(complete bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.merge.settled, m.merge.quorum = nil, m.quorum
+	if tip, _ := m.repo.Tip(); complete {
+		m.merge.settled = &position{m.db, m.repo, m.quorum, m.number, tip}
+	}
+}
+
+// Stalled returns for how long main has not moved although saves wait for it, or 0.
+func (m *Main) Stalled() time.Duration {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.waitingSince.IsZero() {
+		return 0
+	}
+	return m.cfg.Clock().Sub(m.waitingSince)
 }
 
 // fail sets or clears why git is not served.
@@ -362,6 +411,7 @@ var errNoCommit = errors.New("the history for git is not ready yet; try again in
 // Refresh waits a moment until main has all saves of this node. It returns an error rather than let
 // git take an empty branch for the whole wiki.
 func (m *Main) Refresh(ctx context.Context) error {
+	m.awaitServed(ctx)
 	wait := freshTime
 	if m.empty() {
 		wait = firstTime
@@ -378,6 +428,16 @@ func (m *Main) Refresh(ctx context.Context) error {
 		return nil
 	}
 	return cmp.Or(m.cfg.Quorum.Unavailable(), errNoCommit)
+}
+
+// awaitServed waits a moment for a merge or a rebuild to end.
+func (m *Main) awaitServed(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, firstTime)
+	defer cancel()
+	m.await(ctx, func() bool {
+		_, err := m.Repo()
+		return !errors.Is(err, errMerging) && !errors.Is(err, errRebuilding)
+	})
 }
 
 func (m *Main) empty() bool {

@@ -35,7 +35,8 @@ func TestFrozenNames(t *testing.T) {
 
 // TestOmittedNames: neither saves nor pushes of omitted names reach the other side.
 func TestOmittedNames(t *testing.T) {
-	w := newWikiAt(t, hurried())
+	t.Parallel()
+	w := newWiki(t)
 	w.save("register", "wiki\n")
 	w.save("Home", "hello\n")
 	w.awaitMain("Home", "hello\n")

@@ -33,12 +33,12 @@ const (
 	// longest time that it waits.
 	lookEvery = 5 * time.Second
 	pushTime  = 10 * time.Minute
+	// Without slow links, a push waits decisionTime for its decision, and a second more for each minPackRate bytes.
+	decisionTime = time.Minute
+	minPackRate  = 4 << 10
 	// editsTime is how long an accepted push waits for its edits of pages.
 	editsTime = time.Minute
 )
-
-// errNoAnswer means that a push got no decision.
-var errNoAnswer = errors.New("the wiki did not answer in time; run 'git pull' to see whether it has your commits")
 
 // Push makes a commit the newest one of main. pack has the objects that main lacks. It returns when
 // the changed pages can be read here. report gets lines for the person who pushes.
@@ -47,7 +47,7 @@ func (m *Main) Push(ctx context.Context, tip storage.Hash, pack io.Reader, repor
 	defer cancel()
 	upload, err := m.cfg.Store.Upload(ctx, pack, storage.MaxFile)
 	if errors.Is(err, storage.ErrTooLarge) {
-		return fmt.Errorf("it has more than %d MB, which is also the limit of a file. Bring it with 'erwik import', or push some of your commits first: git push origin HEAD~1:refs/heads/main", storage.MaxFile>>20)
+		return fmt.Errorf("it has more than %d MiB, which is also the limit of a file. Bring it with 'erwik import', or push some of your commits first: git push origin HEAD~1:refs/heads/main", storage.MaxFile>>20)
 	}
 	if err != nil {
 		return err
@@ -57,35 +57,41 @@ func (m *Main) Push(ctx context.Context, tip storage.Hash, pack io.Reader, repor
 	if err != nil {
 		return err
 	}
-	_, err = m.cfg.Store.Save(ctx, storage.Draft{
-		Kind: storage.KindPush, Path: format.PushPath(tip), Content: upload.Manifest().Encode(), Author: storage.Ident{Name: "git"}, Message: "git push\n",
+	if err := m.submit(ctx, base, tip, upload.Manifest(), report); err != nil {
+		return err
+	}
+	if err := m.awaitLeader(ctx, editsTime, "the leader to save your changes as pages", report, m.haveSaved(edits)); err != nil {
+		report("Your commits are accepted. The pages follow soon.")
+		return nil
+	}
+	m.reportConflicts(ctx, edits, report)
+	return nil
+}
+
+// submit asks the leader to move main from base to tip, whose objects are in a stored pack, and waits for the decision.
+func (m *Main) submit(ctx context.Context, base, tip storage.Hash, pack *storage.Manifest, report func(string)) error {
+	_, err := m.cfg.Store.Save(ctx, storage.Draft{
+		Kind: storage.KindPush, Path: format.PushPath(tip), Content: pack.Encode(), Author: storage.Ident{Name: "git"}, Message: "git push\n",
 	})
 	if err != nil {
 		return err
 	}
-	done := m.cfg.Quorum.Request(tip)
-	defer done()
+	defer m.cfg.Quorum.Request(tip)()
+	limit := pushTime
+	if !m.cfg.Quorum.Slow() {
+		limit = min(limit, decisionTime+time.Duration(pack.Size/minPackRate)*time.Second)
+	}
 	accepted := false
-	err = m.awaitLeader(ctx, report, func() bool {
+	err = m.awaitLeader(ctx, limit, "the leader and most voters to store your commits", report, func() bool {
 		repo, _ := m.Repo()
 		now, _ := repo.Tip() // before Has, because main can move in between
 		accepted = repo.Has(tip)
 		return accepted || now != base
 	})
 	if err == nil && !accepted {
-		err = githttp.ErrFetchFirst
+		return githttp.ErrFetchFirst
 	}
-	if err != nil {
-		return err
-	}
-	ctx, cancel = context.WithTimeout(ctx, editsTime)
-	defer cancel()
-	if err := m.awaitLeader(ctx, report, m.haveSaved(edits)); err != nil {
-		report("Your commits are accepted. The pages follow soon.")
-		return nil
-	}
-	m.reportConflicts(ctx, edits, report)
-	return nil
+	return err
 }
 
 // reportConflicts names the pages and files that are in conflict after a push.
@@ -108,9 +114,10 @@ func (m *Main) reportConflicts(ctx context.Context, edits []edit, report func(st
 	}
 }
 
-// awaitLeader waits until done returns true. It gives up when there is no leader.
-func (m *Main) awaitLeader(ctx context.Context, report func(string), done func() bool) error {
-	for ctx.Err() == nil && m.ctx.Err() == nil {
+// awaitLeader waits until done returns true, and keeps reporting what for. It gives up after limit, or as soon as it
+// knows why the wait is in vain.
+func (m *Main) awaitLeader(ctx context.Context, limit time.Duration, what string, report func(string), done func() bool) error {
+	for began := m.cfg.Clock(); ctx.Err() == nil && m.ctx.Err() == nil && m.cfg.Clock().Sub(began) < limit; {
 		look, cancel := context.WithTimeout(ctx, lookEvery)
 		ready := m.await(look, done)
 		cancel()
@@ -120,16 +127,26 @@ func (m *Main) awaitLeader(ctx context.Context, report func(string), done func()
 		if err := m.cfg.Quorum.Unavailable(); err != nil {
 			return fmt.Errorf("%w. Pages can still be edited in the browser", err)
 		}
-		report("The wiki takes over your changes …")
+		if _, err := m.Repo(); err != nil && !errors.Is(err, errMerging) {
+			return err
+		}
+		if m.cfg.Store.DiskFull() {
+			return fmt.Errorf("%w; pull from another node to see whether it has your commits", storage.ErrDiskFull)
+		}
+		report("Waiting for " + what + " …")
 	}
-	return errNoAnswer
+	return fmt.Errorf("gave up waiting for %s. Run 'git pull' to see whether the wiki has them; "+
+		"'erwik doctor' on the voters shows full disks and broken links", what)
 }
 
 // check reads a pushed pack, and returns why it can't be on main. base is the tip of main that
 // it follows.
 func (m *Main) check(ctx context.Context, tip storage.Hash, manifest *storage.Manifest, report func(string)) (base storage.Hash, edits []edit, err error) {
-	if err := m.awaitLeader(ctx, report, func() bool { return m.cfg.Quorum.Unavailable() == nil }); err != nil {
+	if err := m.awaitLeader(ctx, decisionTime, "a leader to take your commits", report, func() bool { return m.cfg.Quorum.Unavailable() == nil }); err != nil {
 		return base, nil, err
+	}
+	if len(m.checking) > 0 {
+		report("Waiting for the check of another push …")
 	}
 	select {
 	case m.checking <- struct{}{}:
@@ -157,7 +174,7 @@ func (m *Main) check(ctx context.Context, tip storage.Hash, manifest *storage.Ma
 	if now != tip || !base.IsZero() && !c.Follows(tip, base) {
 		return base, nil, githttp.ErrNotFastForward
 	}
-	j := judge{c: c, report: report}
+	j := judge{c: c, old: old, report: report}
 	if err := c.Edits(base, j.name); err != nil {
 		return base, nil, err
 	}

@@ -38,7 +38,8 @@ func noise(seed byte, size int) string {
 
 // TestDamagedWhileServing: a clone runs into a damaged block. A later one gets the same history.
 func TestDamagedWhileServing(t *testing.T) {
-	w := newWikiAt(t, hurried())
+	t.Parallel()
+	w := newWiki(t)
 	a := w.clone("a")
 	const size = 3 << 20 // more than the table keeps in memory
 	w.write(a, ".large", noise(1, size))

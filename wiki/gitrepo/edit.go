@@ -1,6 +1,7 @@
 package gitrepo
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,9 +13,10 @@ import (
 type File struct {
 	Path string
 	Blob storage.Hash // zero: it is deleted
+	Mode string       // empty: an existing file keeps its mode
 }
 
-// ChangeFiles stages the tree that has some files changed. Existing files keep their mode. Where a
+// ChangeFiles stages the tree that has some files changed. Where a
 // file and a folder have the same name, the folder stays; git allows only one of them. emptied
 // lists the folders that have disappeared.
 func (c *Change) ChangeFiles(tree storage.Hash, files []File) (now storage.Hash, emptied []string, err error) {
@@ -81,9 +83,9 @@ func (c *Change) changeFolder(prefix string, tree storage.Hash, files []File, em
 		case s.set.Blob.IsZero():
 			s.file = nil
 		case s.file == nil:
-			s.file = &Entry{Mode: ModeFile, Name: []byte(name), Hash: s.set.Blob}
+			s.file = &Entry{Mode: cmp.Or(s.set.Mode, ModeFile), Name: []byte(name), Hash: s.set.Blob}
 		default:
-			s.file = &Entry{Mode: s.file.Mode, Name: []byte(name), Hash: s.set.Blob}
+			s.file = &Entry{Mode: cmp.Or(s.set.Mode, s.file.Mode), Name: []byte(name), Hash: s.set.Blob}
 		}
 		if len(s.below) == 0 {
 			continue
