@@ -68,6 +68,14 @@ func (h *Handler) gitPush(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
+// refuseLFS responds in the format whose message git-lfs prints.
+func refuseLFS(w http.ResponseWriter, r *http.Request) error {
+	w.Header().Set("Content-Type", "application/vnd.git-lfs+json")
+	server.Answer(w, r, http.StatusNotFound, []byte(`{"message":"erwik does not support Git LFS. `+
+		`Commit the files themselves, up to 64 MiB each: git lfs migrate export --include='*'"}`))
+	return nil
+}
+
 // askForToken makes git ask for a name and a password.
 func askForToken(w http.ResponseWriter) error {
 	w.Header().Set("WWW-Authenticate", `Basic realm="erwik: any name, and the edit token as the password"`)

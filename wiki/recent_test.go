@@ -159,3 +159,21 @@ func TestRecentFeed(t *testing.T) {
 	w.put("New", "x\n")
 	wantStatus(t, w.get("/-/recent.atom", "If-None-Match", etag), 200)
 }
+
+// TestFeedID: the id of a feed depends on its filter, but not on the host name (RFC 4287, 4.2.6).
+func TestFeedID(t *testing.T) {
+	w := newWorld(t, nil)
+	id := func(target string) string {
+		var feed struct {
+			ID string `xml:"id"`
+		}
+		if err := xml.Unmarshal(w.get(target).Body.Bytes(), &feed); err != nil {
+			t.Fatal(err)
+		}
+		return feed.ID
+	}
+	all, elsewhere, shop := id("/-/recent.atom"), id("http://localhost:8000/-/recent.atom"), id("/-/recent.atom?in=Shop")
+	if all != elsewhere || all == shop {
+		t.Errorf("%s, under another name %s, filtered %s", all, elsewhere, shop)
+	}
+}

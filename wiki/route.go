@@ -111,6 +111,7 @@ func (h *Handler) table(calls map[string]server.OperatorCall) []row {
 		{githttp.Path + "/info/refs", "Lists the branches for git.", view, methods{"GET": h.gitReferences}},
 		{githttp.Path + "/git-upload-pack", "Sends commits to git.", nil, methods{"POST": h.gitFetch}},
 		{githttp.Path + "/git-receive-pack", "Takes a push of git.", nil, methods{"POST": h.gitPush}},
+		{githttp.Path + "/info/lfs/{rest:(?s:.*)}", "", view, methods{"GET": refuseLFS, "POST": refuseLFS}},
 		{githttp.Path + "/{rest:(?s:.*)}", "", view, methods{"GET": h.nothing}},
 		{"/registry/{what:list|get_ip|perform_update}", "Exchanges lists of services with other programs.", view, methods{"GET": on(h.api.GetRegistry)}},
 		{"/registry/{what:register_instance|register_all}", "Takes services from other programs.", nil, methods{"POST": h.ForEditors(on(h.api.PostRegistry))}},

@@ -58,7 +58,7 @@ const (
 )
 
 // harmless are routes that take POST but change nothing.
-var harmless = []string{"POST /-/login", "POST /-/name", "POST /wiki.git/git-upload-pack", "POST /-/none", "PUT /-/none", "DELETE /-/none"}
+var harmless = []string{"POST /-/login", "POST /-/name", "POST /wiki.git/git-upload-pack", "POST /wiki.git/info/lfs/none", "POST /-/none", "PUT /-/none", "DELETE /-/none"}
 
 const operatorKey = "00112233"
 

@@ -73,7 +73,11 @@ func (n *node) gitStatus() server.GitStatus {
 // gitFindings reports problems of the branch main.
 func (n *node) gitFindings() (all []finding) {
 	for where, err := range n.main.MirrorErrors() {
-		all = append(all, finding{levelAct, "git", "the mirror " + where + " gets no changes: " + err.Error(), "check its address, name and password in --mirror"})
+		do := "check its address, name and password in --mirror"
+		if strings.HasPrefix(where, "ssh://") {
+			do = "SSH needs an agent with the key (SSH_AUTH_SOCK) and the host in ~/.ssh/known_hosts; or use an https:// address with a token"
+		}
+		all = append(all, finding{levelAct, "git", "the mirror " + where + " gets no changes: " + err.Error(), do})
 	}
 	all = append(all, n.omittedFindings()...)
 	all = append(all, rebuiltFindings(n.dataDir)...)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 	"sync"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/protocol/packp"
 	"github.com/go-git/go-git/v5/plumbing/transport"
 	"github.com/go-git/go-git/v5/plumbing/transport/client"
+	"github.com/go-git/go-git/v5/plumbing/transport/http"
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/gitrepo"
@@ -22,19 +24,44 @@ const (
 	// time between two attempts that fail.
 	mirrorEvery = 5 * time.Second
 	mirrorRetry = 10 * time.Minute
-	// mirrorTime bounds one push.
+	// mirrorTime bounds one step of a push.
 	mirrorTime = 30 * time.Minute
 )
 
 // Mirror pushes main to another repository after each change, until Close. The URL may hold a name and
-// a password.
+// a password, or a token; no message shows them. SSH needs an agent.
 func (m *Main) Mirror(url string) error {
-	to, err := transport.NewEndpoint(url)
+	to, err := parseRemote(url)
 	if err != nil {
-		return fmt.Errorf("mirror %.200q: %w", url, err)
+		return err
 	}
 	m.wg.Go(func() { m.mirror(to) })
 	return nil
+}
+
+// remote is another repository. Its credentials are apart from its address, which go-git puts into errors.
+type remote struct {
+	endpoint *transport.Endpoint
+	auth     transport.AuthMethod // nil for SSH, where go-git asks the agent
+}
+
+func parseRemote(url string) (remote, error) {
+	endpoint, err := transport.NewEndpoint(url)
+	// go-git takes a URL with a mistyped scheme, credentials included, for a path.
+	user, _, hasUser := strings.Cut(url, "@")
+	if err != nil || hasUser && strings.Contains(user, ":") && !strings.Contains(user, "://") {
+		return remote{}, fmt.Errorf("mirror …%.200s: malformed URL; write https://NAME:TOKEN@HOST/PATH, with special characters of the token as %%XX",
+			url[strings.LastIndexByte(url, '@')+1:])
+	}
+	to := remote{endpoint: endpoint}
+	if endpoint.Protocol == "http" || endpoint.Protocol == "https" {
+		if endpoint.User != "" || endpoint.Password != "" {
+			to.auth = &http.BasicAuth{Username: endpoint.User, Password: endpoint.Password}
+		}
+		endpoint.User = ""
+	}
+	endpoint.Password = ""
+	return to, nil
 }
 
 // MirrorErrors returns why mirrors do not get the changes, by their address.
@@ -47,10 +74,10 @@ func (m *Main) MirrorErrors() map[string]error {
 	return all
 }
 
-func (m *Main) mirror(to *transport.Endpoint) {
+func (m *Main) mirror(to remote) {
 	var done storage.Hash
-	public := *to
-	public.User, public.Password = "", ""
+	public := *to.endpoint
+	public.User = ""
 	where := public.String()
 	for wait := mirrorEvery; ; {
 		m.await(m.ctx, func() bool {
@@ -62,8 +89,7 @@ func (m *Main) mirror(to *transport.Endpoint) {
 			return
 		}
 		repo, _ := m.Repo()
-		tip, _ := repo.Tip()
-		if err := pushTo(m.ctx, repo, tip, to); err == nil {
+		if tip, err := pushTo(m.ctx, repo, to); err == nil {
 			m.mirrors.Delete(where)
 			done, wait = tip, mirrorEvery
 			m.log.Debug("git mirror", "to", where, "commit", tip.String())
@@ -80,22 +106,38 @@ func (m *Main) mirror(to *transport.Endpoint) {
 	}
 }
 
-// pushTo makes a commit the tip of main in another repository.
-func pushTo(ctx context.Context, repo *gitrepo.Repo, tip storage.Hash, to *transport.Endpoint) (err error) {
+// pushTo brings main of another repository up to date, and returns its new tip. It pushes in steps, because go-git
+// holds a whole pack in memory.
+func pushTo(ctx context.Context, repo *gitrepo.Repo, to remote) (storage.Hash, error) {
+	goal, _ := repo.Tip()
+	for last := (storage.Hash{}); ; {
+		tip, err := pushStep(ctx, repo, to)
+		if err != nil || tip == goal || repo.Follows(tip, goal) {
+			return tip, err
+		}
+		if tip == last {
+			return tip, fmt.Errorf("it accepts commit %s, but its branch main does not move", tip)
+		}
+		last = tip
+	}
+}
+
+// pushStep makes one push, and returns the new tip of the other repository.
+func pushStep(ctx context.Context, repo *gitrepo.Repo, to remote) (tip storage.Hash, err error) {
 	ctx, cancel := context.WithTimeout(ctx, mirrorTime)
 	defer cancel()
-	protocol, err := client.NewClient(to)
+	protocol, err := client.NewClient(to.endpoint)
 	if err != nil {
-		return err
+		return tip, err
 	}
-	session, err := protocol.NewReceivePackSession(to, nil)
+	session, err := protocol.NewReceivePackSession(to.endpoint, to.auth)
 	if err != nil {
-		return err
+		return tip, err
 	}
 	defer func() { err = errors.Join(err, session.Close()) }()
 	refs, err := session.AdvertisedReferencesContext(ctx)
 	if err != nil && !errors.Is(err, transport.ErrEmptyRemoteRepository) {
-		return err
+		return tip, err
 	}
 	request := packp.NewReferenceUpdateRequest()
 	var old storage.Hash
@@ -103,19 +145,12 @@ func pushTo(ctx context.Context, repo *gitrepo.Repo, tip storage.Hash, to *trans
 		request = packp.NewReferenceUpdateRequestFromCapabilities(refs.Capabilities)
 		old = storage.Hash(refs.References[string(plumbing.Main)])
 	}
-	if old == tip {
-		return nil
+	if !old.IsZero() && !repo.Has(old) {
+		return tip, fmt.Errorf("its branch main has commit %s, which this wiki does not have; push to an empty repository", old)
 	}
-	want := &gitrepo.Fetch{Wants: []storage.Hash{tip}}
-	if !old.IsZero() {
-		if !repo.Follows(tip, old) {
-			return fmt.Errorf("its branch main has commit %s, which this wiki does not have; push to an empty repository", old)
-		}
-		want.Haves = []storage.Hash{old}
-	}
-	pack, err := repo.Select(want, gitrepo.Cut{})
-	if err != nil {
-		return err
+	tip, pack, err := nextStep(repo, old)
+	if err != nil || pack == nil {
+		return tip, err
 	}
 	out, in := io.Pipe()
 	var writing sync.WaitGroup
@@ -128,5 +163,21 @@ func pushTo(ctx context.Context, repo *gitrepo.Repo, tip storage.Hash, to *trans
 	if err == nil && report != nil {
 		err = report.Error()
 	}
-	return err
+	return tip, err
+}
+
+// nextStep returns a descendant of old whose pack has at most stepSize bytes, or else the first one. Without any,
+// it returns old and no pack.
+func nextStep(repo *gitrepo.Repo, old storage.Hash) (storage.Hash, *gitrepo.Pack, error) {
+	for later := repo.Descendants(old); len(later) > 0; later = later[:len(later)/2] {
+		tip := later[len(later)-1]
+		pack, err := repo.Select(&gitrepo.Fetch{Wants: []storage.Hash{tip}, Haves: []storage.Hash{old}}, gitrepo.Cut{})
+		if err == nil && len(later) > 1 {
+			err = pack.Write(&boundedBuffer{limit: stepSize}, true)
+		}
+		if !errors.Is(err, storage.ErrTooLarge) {
+			return tip, pack, err
+		}
+	}
+	return old, nil, nil
 }

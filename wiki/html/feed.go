@@ -6,6 +6,7 @@ import (
 	"encoding/xml"
 	"fmt"
 	"net/http"
+	"net/url"
 	"time"
 
 	"github.com/erwik/erwik/storage"
@@ -58,7 +59,8 @@ func (h *Handler) RecentFeed(w http.ResponseWriter, r *http.Request) error {
 	}
 	address := site + "/-/recent.atom" + filter.query("")
 	feed := &atomFeed{
-		ID: address, Title: h.Web.Site() + ": " + filter.title(), Updated: atomTime(0),
+		ID:    "urn:erwik:recent:" + h.Node.String() + ":" + url.QueryEscape(filter.query("")), // the same under every host name
+		Title: h.Web.Site() + ": " + filter.title(), Updated: atomTime(0),
 		Links: []atomLink{{"self", "application/atom+xml", address}, {"alternate", "text/html", site + "/-/recent" + filter.query("")}},
 	}
 	changes := h.readChanges(filter, 0)
