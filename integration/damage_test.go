@@ -216,3 +216,22 @@ func TestLeaderWithFullDisk(t *testing.T) {
 	healthy.kill() // now its vote is needed
 	full.pushFiles("Again.md", "again\n")
 }
+
+// TestDoctorDuringElection: a healthy node does not call itself unreachable just after its start.
+func TestDoctorDuringElection(t *testing.T) {
+	t.Parallel()
+	n := newNode(t, "e1").start().awaitReady()
+	n.pushFiles("Home.md", "hello\n")
+	n.stop()
+	var report struct {
+		Findings []struct{ Level, About, Text string }
+	}
+	if err := n.start().awaitReady().get("doctor", &report); err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range report.Findings {
+		if f.About == "git" && f.Level == "act" {
+			t.Error(f.Text)
+		}
+	}
+}

@@ -76,6 +76,9 @@ func (q *Quorum) mustTakeOver(v *voter) bool {
 		return err == nil && a.Quorum == ""
 	}
 	if v == nil { // any member could be a voter
+		if slices.ContainsFunc(reachable, func(id storage.NodeID) bool { return !q.cfg.Store.IsMember(id) }) {
+			return false // the list of members is behind
+		}
 		forgotten := q.cfg.Mesh.List(replicated.KindForgotten)
 		return !slices.ContainsFunc(q.cfg.Store.Members(), func(id storage.NodeID) bool {
 			return id != q.self && !slices.ContainsFunc(forgotten, func(e *replicated.Entry) bool { return e.Key == id.String() }) && !abstains(id)
