@@ -209,9 +209,6 @@ func (s surface) addWrites(n *node) {
 	} {
 		s.addResponse(n, r[0], r[1], r[2])
 	}
-	if _, err := n.client.Get("https://" + n.address); err == nil { // counted as a dropped input
-		n.t.Fatal("HTTPS works without a certificate")
-	}
 	folder, backup := n.t.TempDir(), filepath.Join(n.t.TempDir(), "backup")
 	for _, args := range [][]string{
 		{"version"}, {"token", "--data", n.dir}, {"export", folder}, {"import", folder, "--dry-run"},

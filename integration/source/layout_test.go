@@ -122,6 +122,7 @@ var importers = map[string][]string{
 	"github.com/nats-io/nats-server":     {"events"},
 	"github.com/klauspost/compress":      {"cluster", "storage", "wiki"},
 	"github.com/gorilla/mux":             {"wiki"},
+	"github.com/yuin/goldmark-emoji":     {"wiki"},
 	"github.com/yuin/goldmark":           {"wiki"},
 	"github.com/JohannesKaufmann":        {"wiki"}, // HTML to Markdown
 	"github.com/microcosm-cc/bluemonday": {"wiki"},

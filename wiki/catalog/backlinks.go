@@ -78,6 +78,9 @@ func (c *Catalog) contextOf(ctx context.Context, from page.Name, link int) (arou
 // keysOf returns the last parts of the names of a page or file, in lower case.
 func keysOf(e *entry) []string {
 	keys := []string{lastPart(strings.ToLower(e.name))}
+	if slices.ContainsFunc(indexNames, func(index string) bool { return strings.EqualFold(index, keys[0]) }) {
+		keys = append(keys, lastPart(strings.ToLower(page.Name(e.name).Folder())), ".", "..")
+	}
 	for _, alias := range e.aliases {
 		keys = append(keys, lastPart(strings.ToLower(alias)))
 	}
@@ -114,11 +117,15 @@ func linkKeys(l markdown.Reference) (keys []string) {
 		return slices.Compact([]string{target, withoutSuffix(target)})
 	}
 	for at := len(target); at > 0; at = strings.LastIndexByte(target[:at], '#') {
-		key := lastPart(strings.TrimSpace(target[:at]))
-		keys = append(keys, key, withoutSuffix(key), withHyphens(key))
+		name := strings.Trim(target[:at], " /")
+		key := lastPart(name)
+		keys = append(keys, asNamespace(name), key, withoutSuffix(key), withHyphens(key))
 		if len(keys) >= maxLinkKeys {
 			break
 		}
+	}
+	if l.Label != "" {
+		keys = append(keys, linkKeys(markdown.Reference{Target: l.Label, Wiki: true})...)
 	}
 	return slices.Compact(keys)
 }

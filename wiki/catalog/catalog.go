@@ -89,7 +89,7 @@ func (c *Catalog) Apply(ctx context.Context, p *page.Page) error {
 		e.aliases, e.tags = outline.Properties.Aliases, outline.Tags()
 		e.links = make([]markdown.Reference, len(outline.Links))
 		for i, l := range outline.Links {
-			e.links[i] = markdown.Reference{Target: l.Target, Wiki: l.Wiki}
+			e.links[i] = markdown.Reference{Target: l.Target, Wiki: l.Wiki, Label: l.Label}
 		}
 	}
 	c.mu.Lock()

@@ -9,8 +9,9 @@
 //
 // A link means the page of exactly its name. Without one, it means the page of the same
 // name in other capitals, then a page whose name ends with the target, then a page with
-// that alias. Of several, the one in the fewest folders counts, then the first in the
-// order of the bytes. So nodes with the same pages resolve links alike.
+// that alias. Of several, the one that shares most folders with the linking page counts, then the
+// one in the fewest folders, then the first in the order of the bytes. So nodes with the same pages
+// resolve links alike. A link to a folder means its page index, _index or README.
 //
 // # Cost
 //

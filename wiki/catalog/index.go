@@ -1,7 +1,9 @@
 package catalog
 
 import (
+	"cmp"
 	"slices"
+	"sort"
 	"strings"
 
 	"github.com/erwik/erwik/wiki/page"
@@ -41,7 +43,7 @@ func (x index) remove(e *entry) {
 }
 
 // maxSameEnd is how many pages with the same last part of the name a link is compared
-// with.
+// with, in each folder around its page.
 const maxSameEnd = 1000
 
 // How a name fits the target of a link, the best first.
@@ -55,30 +57,87 @@ const (
 func (x index) exists(name string) bool { return x.byName[name] != nil }
 
 // find implements finder.
-func (x index) find(target string, file bool) (name string, ok bool) {
-	if e, _ := x.best(target, file, nil); e != nil {
-		return e.name, true
+func (x index) find(q lookup) (name string, ok bool) {
+	if m := x.best(q, nil); m.entry != nil {
+		return m.name, true
 	}
 	return "", false
 }
 
-// best returns the page or file that a target means, if there is none of exactly this name.
-// It returns nil if there is none at all. Hidden names do not count.
-func (x index) best(target string, file bool, hidden map[string]bool) (found *entry, fit int) {
-	folded, whole := strings.ToLower(target), strings.ToLower(target)
-	if file {
-		whole = page.FilesFolder + folded
+// lookup is the target of a link that is no exact name.
+type lookup struct {
+	target string
+	file   bool
+	folder string // of the linking page
+}
+
+// match is a page or file that fits a lookup.
+type match struct {
+	*entry
+	fit    int
+	shared string // the folders that it shares with the linking page, each with its slash
+}
+
+// before reports whether a link prefers m to another match.
+func (m match) before(other match) bool {
+	return cmp.Or(m.fit-other.fit, len(other.shared)-len(m.shared), compare(m.entry, other.entry)) < 0
+}
+
+// best returns what a target means; its entry is nil if nothing fits. Hidden names do not count.
+func (x index) best(q lookup, hidden map[string]bool) match {
+	folded, root := strings.ToLower(q.target), ""
+	if q.file {
+		root = page.FilesFolder
 	}
 	end := lastPart(folded)
-	for fit, list := range [][]*entry{x.byFold[whole], x.byEnd[end], x.byAlias[folded]} {
-		for _, e := range list[:min(len(list), maxSameEnd)] {
-			fits := fit == otherCapitals || e.isFile() == file && (fit == sameAlias || strings.HasSuffix(strings.ToLower(e.name), "/"+folded))
-			if fits && !hidden[e.name] {
-				return e, fit
+	for fit, list := range [...][]*entry{x.byFold[root+folded], x.byEnd[end], x.byAlias[folded]} {
+		fits := func(e *entry) bool {
+			return !hidden[e.name] && (fit == otherCapitals ||
+				e.isFile() == q.file && (fit == sameAlias || end == folded || strings.HasSuffix(strings.ToLower(e.name), "/"+folded)))
+		}
+		for folder := q.folder; len(list) > 0; folder = page.Name(folder).Folder() {
+			shared := strings.TrimPrefix(folder+"/", "/")
+			if e := firstBelow(list, root+shared, fits); e != nil {
+				return match{e, fit, shared}
+			}
+			if folder == "" {
+				break
 			}
 		}
 	}
-	return nil, 0
+	return match{}
+}
+
+// firstBelow returns the first fitting entry with a prefix. The list is ordered by compare, so such
+// entries are adjacent at each depth.
+func firstBelow(list []*entry, prefix string, fits func(*entry) bool) *entry {
+	for left := maxSameEnd; len(list) > 0; {
+		depth := strings.Count(list[0].name, "/")
+		level := list[:sort.Search(len(list), func(i int) bool { return strings.Count(list[i].name, "/") > depth })]
+		for _, e := range level[sort.Search(len(level), func(i int) bool { return level[i].name >= prefix }):] {
+			if left--; left < 0 || !strings.HasPrefix(e.name, prefix) {
+				break
+			}
+			if fits(e) {
+				return e
+			}
+		}
+		list = list[len(level):]
+	}
+	return nil
+}
+
+// rival returns a page that fits a lookup and is as near as the best one, or "". A page right in the
+// shared folder has none.
+func (x index) rival(q lookup) string {
+	best := x.best(q, nil)
+	if best.entry == nil || x.exists(q.target) || strings.EqualFold(best.name, best.shared+q.target) {
+		return ""
+	}
+	if next := x.best(q, map[string]bool{best.name: true}); next.entry != nil && next.fit == best.fit && next.shared == best.shared {
+		return next.name
+	}
+	return ""
 }
 
 // compare orders pages with the same short name: fewest folders first, then by bytes.

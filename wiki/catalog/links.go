@@ -16,17 +16,17 @@ import (
 type finder interface {
 	exists(name string) bool
 	// find returns what a target means if nothing has exactly this name.
-	find(target string, file bool) (name string, ok bool)
+	find(q lookup) (name string, ok bool)
 }
 
 // exists implements finder. It asks the store, because the catalog may be behind.
 func (c *Catalog) exists(name string) bool { return c.pages.Exists(name) }
 
 // find implements finder.
-func (c *Catalog) find(target string, file bool) (name string, ok bool) {
+func (c *Catalog) find(q lookup) (name string, ok bool) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	return c.index.find(target, file)
+	return c.index.find(q)
 }
 
 // LinksOf returns what resolves the links of a page.
@@ -46,9 +46,22 @@ func (l *links) Resolve(target string, wiki bool) (string, bool) {
 			return string(name), true
 		}
 	}
-	for _, name := range names {
-		if name, ok := l.find(name, false); ok {
+	if !wiki { // a path names its folder exactly, which counts before similar names elsewhere
+		folder, _ := l.absolute(target)
+		if name := indexOf(l, norm.NFC.String(folder)); name != "" && target != "/" {
 			return name, true
+		}
+	}
+	for _, name := range names {
+		if name, ok := l.find(lookup{name, false, l.from.Folder()}); ok {
+			return name, true
+		}
+	}
+	for _, name := range names {
+		for _, index := range indexNames {
+			if name, ok := l.find(lookup{name + "/" + index, false, l.from.Folder()}); ok {
+				return name, true
+			}
 		}
 	}
 	// A missing file, such as a picture, is not a wanted page.
@@ -78,6 +91,9 @@ func (l *links) readings(target string, wiki bool) (names []string) {
 		if strings.Contains(name, " ") { // GitHub's wikis have files like Page-name.md
 			add(withHyphens(name))
 		}
+		if strings.Contains(name, "/") {
+			add(asNamespace(name))
+		}
 		return names
 	}
 	if name, ok := l.absolute(target); ok {
@@ -88,6 +104,31 @@ func (l *links) readings(target string, wiki bool) (names []string) {
 	}
 	return names
 }
+
+// Rival implements markdown.Ambiguities.
+func (l *links) Rival(target string) string {
+	l.catalog.mu.RLock()
+	defer l.catalog.mu.RUnlock()
+	return l.catalog.index.rival(lookup{norm.NFC.String(withoutSuffix(target)), false, l.from.Folder()})
+}
+
+// indexNames are the pages that stand for their folder, the preferred one first.
+var indexNames = []string{"index", "_index", "README"}
+
+// IndexOf returns the page that stands for a folder, or "".
+func (c *Catalog) IndexOf(folder string) page.Name { return page.Name(indexOf(c, folder)) }
+
+func indexOf(f finder, folder string) string {
+	for _, index := range indexNames {
+		if name := path.Join(folder, index); f.exists(name) {
+			return name
+		}
+	}
+	return ""
+}
+
+// asNamespace returns the name of the file in which Logseq keeps a page such as Boats/Gull.
+func asNamespace(name string) string { return strings.ReplaceAll(name, "/", "___") }
 
 func withHyphens(name string) string { return strings.ReplaceAll(name, " ", "-") }
 
@@ -139,7 +180,7 @@ func (l *links) File(target string, wiki bool) (name string, image, ok bool) {
 		}
 	}
 	for _, name := range names {
-		if name, ok := l.find(name, true); ok {
+		if name, ok := l.find(lookup{name, true, l.from.Folder()}); ok {
 			return name, page.FileName(name).IsImage(), true
 		}
 	}

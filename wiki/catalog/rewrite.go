@@ -51,15 +51,14 @@ func (m *moving) exists(name string) bool {
 }
 
 // find implements finder.
-func (m *moving) find(target string, file bool) (name string, ok bool) {
+func (m *moving) find(q lookup) (name string, ok bool) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	found, fit := m.index.best(target, file, m.hidden)
-	moved, movedFit := m.moved.best(target, file, nil)
-	if found == nil || moved != nil && cmp.Or(movedFit-fit, compare(moved, found)) < 0 {
+	found, moved := m.index.best(q, m.hidden), m.moved.best(q, nil)
+	if found.entry == nil || moved.entry != nil && moved.before(found) {
 		found = moved
 	}
-	if found == nil {
+	if found.entry == nil {
 		return "", false
 	}
 	return found.name, true
@@ -109,6 +108,7 @@ func (c *Catalog) rewrite(ctx context.Context, p *movePlan, from *page.Page, ren
 	}
 	last := 0
 	for _, l := range outline.Links {
+		l = l.Meant(p.before.linksOf(from.Name))
 		was, want, still := p.leads(l, from.Name, renamed)
 		sameBase := l.Wiki || from.Name.Folder() == renamed.Folder()
 		if was == "" || was == want && still && sameBase || l.Start < last { // several links can use one definition
@@ -182,6 +182,9 @@ func (p *movePlan) markdownTarget(l markdown.Reference, from, renamed page.Name,
 	}
 	if first, _, _ := strings.Cut(target, "/"); prefix == "" && strings.Contains(first, ":") {
 		prefix = "./" // otherwise it would be the scheme of an address
+	}
+	if l.HTML {
+		return prefix + strings.NewReplacer("'", "%27", "&", "%26", "=", "%3D").Replace(markdown.URL(target)[1:])
 	}
 	if brackets {
 		return prefix + strings.NewReplacer("<", "%3C", ">", "%3E", "%", "%25", "#", "%23", "?", "%3F", `\`, "%5C").Replace(target)

@@ -47,7 +47,7 @@ func (h *Handler) folderPage(w http.ResponseWriter, r *http.Request, folder stri
 	last := ""
 	for _, c := range children {
 		item := web.FolderItem{Link: web.Link{URL: markdown.URL(c.Path), Text: c.Name}, Pages: c.Pages}
-		if c.Pages > 0 && c.Page {
+		if c.Pages > 0 && (c.Page || h.Catalog.IndexOf(c.Path) != "") {
 			item.URL = folderURL(c.Path)
 		}
 		if first := firstLetter(c.Name); first != last && len(children) >= minLetters {

@@ -317,6 +317,11 @@ func (h *Handler) missingPage(w http.ResponseWriter, r *http.Request, p *page.Pa
 		return nil
 	}
 	if len(to) == 0 && h.Catalog.Count(string(p.Name)) > 0 && !r.URL.Query().Has("saved") {
+		if index := h.Catalog.IndexOf(string(p.Name)); index != "" {
+			w.Header()["Cache-Control"] = server.ValueNoCache
+			http.Redirect(w, r, server.PageURL(index), http.StatusTemporaryRedirect)
+			return nil
+		}
 		return h.folderPage(w, r, string(p.Name))
 	}
 	if p.Latest == nil && followsLink(r) {

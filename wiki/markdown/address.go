@@ -2,6 +2,8 @@ package markdown
 
 import (
 	"bytes"
+	"regexp"
+	"slices"
 	"unicode"
 	"unicode/utf8"
 
@@ -12,8 +14,23 @@ import (
 )
 
 // addressParser makes links of bare addresses, by the extension for autolinks
-// of GitHub Flavored Markdown: https://, http://, www. and e-mail.
+// of GitHub Flavored Markdown: www., e-mail, and those with one of linkSchemes.
 type addressParser struct{}
+
+// linkSchemes are the schemes that links may have.
+var linkSchemes = []string{"http", "https", "mailto", "tel", "ssh", "sftp", "smb", "ftp", "ftps"}
+
+func isLinkScheme(scheme string) bool { return slices.Contains(linkSchemes, scheme) }
+
+var (
+	schemePattern = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9+.-]{0,31}:`)
+	phonePattern  = regexp.MustCompile(`^:\+?[0-9][0-9().-]{1,30}[0-9]\b`)
+)
+
+// schemeOf returns the scheme of an address in lower case, or "".
+func schemeOf(address []byte) string {
+	return string(bytes.ToLower(bytes.TrimSuffix(schemePattern.Find(address), []byte(":"))))
+}
 
 // maxDomain is the greatest length of a domain, in bytes.
 const maxDomain = 255
@@ -36,11 +53,12 @@ func (p addressParser) Parse(parent ast.Node, block text.Reader, pc parser.Conte
 	}
 	kind, end := ast.AutoLinkURL, 0
 	if word := line[skip:]; bytes.HasPrefix(word, []byte("www.")) {
+		word = beforeMarkup(word, pc)
 		if domain := domainEnd(word[4:]); domain > 0 {
 			end = addressEnd(word, 4+domain)
 		}
 	} else {
-		kind, end = ast.AutoLinkEmail, mailEnd(word)
+		kind, end = ast.AutoLinkEmail, mailEnd(word, pc)
 	}
 	if end <= 0 {
 		return nil
@@ -71,16 +89,19 @@ func (addressParser) parseScheme(parent ast.Node, block text.Reader, pc parser.C
 		scheme--
 	}
 	kind, end := ast.AutoLinkURL, 0
-	switch string(bytes.ToLower(words[scheme:])) {
-	case "http", "https":
-		if bytes.HasPrefix(line, []byte("://")) {
+	switch name := string(bytes.ToLower(words[scheme:])); name {
+	case "tel":
+		end = len(phonePattern.Find(line[:min(len(line), 40)]))
+	case "mailto":
+		if mail := mailEnd(line[1:], pc); mail > 0 {
+			kind, end = ast.AutoLinkEmail, 1+mail
+		}
+	default:
+		if isLinkScheme(name) && bytes.HasPrefix(line, []byte("://")) {
+			line = beforeMarkup(line, pc)
 			if domain := domainEnd(line[3:]); domain > 0 {
 				end = addressEnd(line, 3+domain)
 			}
-		}
-	case "mailto":
-		if mail := mailEnd(line[1:]); mail > 0 {
-			kind, end = ast.AutoLinkEmail, 1+mail
 		}
 	}
 	if end == 0 {
@@ -96,7 +117,15 @@ func (addressParser) parseScheme(parent ast.Node, block text.Reader, pc parser.C
 }
 
 // mailEnd returns the length of the e-mail address that begins s, or 0.
-func mailEnd(s []byte) int {
+func mailEnd(s []byte, pc parser.Context) int {
+	// goldmark allows all of RFC 5322 before the @, which includes the marks of code and emphasis.
+	at := bytes.IndexFunc(s[:min(len(s), maxDomain)], func(r rune) bool {
+		return r >= utf8.RuneSelf || !util.IsAlphaNumeric(byte(r)) && !bytes.ContainsRune([]byte(".+-_'&"), r)
+	})
+	if at <= 0 || s[at] != '@' || !util.IsAlphaNumeric(s[0]) {
+		return 0
+	}
+	s = beforeMarkup(s, pc)
 	end := util.FindEmailIndex(s)
 	if end <= 0 {
 		return 0
@@ -105,7 +134,46 @@ func mailEnd(s []byte) int {
 	if bytes.IndexByte(domain, '.') < 0 || end < len(s) && (s[end] == '-' || s[end] == '_') {
 		return 0
 	}
+	if end+1 < len(s) && s[end] == ':' { // a place for git or scp
+		return 0
+	}
 	return end
+}
+
+// beforeMarkup returns the word that begins s, up to code, a footnote, bold text, or the mark that
+// closes the emphasis around it.
+func beforeMarkup(s []byte, pc parser.Context) []byte {
+	open, end := openMarks(pc), 0
+	for ; end < len(s); end++ {
+		c, next := s[end], byte(' ')
+		if end+1 < len(s) {
+			next = s[end+1]
+		}
+		closes := bytes.IndexByte(open, c) >= 0 && (c == '*' || c == next || c != '=' && !util.IsAlphaNumeric(next))
+		if closes || util.IsSpace(c) || c == '`' || c == '*' && next == '*' || c == '[' && next == '^' {
+			break
+		}
+	}
+	stateOf(pc).budget.spend(costStep * end)
+	return s[:end]
+}
+
+// openMarks returns the characters of the emphasis that is probably open. goldmark matches marks only at
+// the end of a paragraph, so this counts the last few.
+func openMarks(pc parser.Context) (open []byte) {
+	const lookBack = 8
+	var closed []byte
+	for d, i := pc.LastDelimiter(), 0; d != nil && i < lookBack; d, i = d.PreviousDelimiter, i+1 {
+		switch at := bytes.IndexByte(closed, d.Char); {
+		case d.CanOpen && at >= 0:
+			closed = slices.Delete(closed, at, at+1)
+		case d.CanOpen:
+			open = append(open, d.Char)
+		case d.CanClose:
+			closed = append(closed, d.Char)
+		}
+	}
+	return open
 }
 
 // domainEnd returns the length of the domain that begins s, or 0. Its last two

@@ -36,7 +36,7 @@ func balance(page []byte) []byte {
 				for count[tag] > 0 && end() != tag {
 				}
 				continue
-			case tag == atom.Br || tag == atom.Hr || tag == atom.Img || tag == atom.Input: // they have no end tag
+			case tag == atom.Br || tag == atom.Wbr || tag == atom.Hr || tag == atom.Img || tag == atom.Input: // they have no end tag
 			case len(open) > 0 && open[len(open)-1] == tag && (tag == atom.A || tag == atom.P || tag == atom.Li || tag == atom.Td || tag == atom.Tr || tag == atom.Dd || tag == atom.Dt):
 				end() // as browsers do
 				fallthrough

@@ -41,6 +41,18 @@ type calloutTitle struct {
 	words string // the name of the type, if the author wrote no title
 }
 
+// newCalloutTitle returns the title of a callout. Without words, it shows the name of the type.
+func newCalloutTitle(kind, fold string, words text.Segment) *calloutTitle {
+	title := &calloutTitle{class: "callout" + calloutLooks[kind], fold: fold}
+	if !words.IsEmpty() {
+		title.Lines().Append(words)
+	} else {
+		letter, size := utf8.DecodeRuneInString(kind)
+		title.words = string(unicode.ToUpper(letter)) + strings.ReplaceAll(kind[size:], "-", " ")
+	}
+	return title
+}
+
 // Kind implements ast.Node.
 func (*calloutTitle) Kind() ast.NodeKind { return kindCalloutTitle }
 
@@ -67,14 +79,8 @@ func (callouts) Transform(node *ast.Paragraph, reader text.Reader, pc parser.Con
 	}
 	stateOf(pc).budget.spend(5 * costNode)
 	kind := strings.ToLower(strings.TrimSpace(string(found[1]) + string(found[3]) + string(found[4])))
-	title := &calloutTitle{class: "callout" + calloutLooks[kind], fold: string(found[2])}
 	words := first.WithStart(min(first.Start+len(found[0]), first.Stop))
-	if words = words.TrimRightSpace(reader.Source()); !words.IsEmpty() {
-		title.Lines().Append(words)
-	} else {
-		letter, size := utf8.DecodeRuneInString(kind)
-		title.words = string(unicode.ToUpper(letter)) + strings.ReplaceAll(kind[size:], "-", " ")
-	}
+	title := newCalloutTitle(kind, string(found[2]), words.TrimRightSpace(reader.Source()))
 	quotation.InsertBefore(quotation, node, title)
 	if lines.Len() == 1 {
 		quotation.RemoveChild(quotation, node)

@@ -10,14 +10,19 @@
 //   - ==highlights==, %%comments%%, which are hidden, and #tags;
 //   - formulas, $x^2$ and $$x^2$$, which are shown as they were written.
 //
+// It also reads the admonitions and attribute lists of MkDocs and Docusaurus, [[label|Page]] and
+// :emoji: of GitHub's wikis, and the "key:: value" properties of Logseq.
+//
 // YAML or TOML at the very start is shown apart, as properties. Raw HTML is allowed as far
-// as it is harmless. Its links and images get the same addresses as those of Markdown.
+// as it is harmless; other tags are shown as text. Its links and images get the same addresses
+// as those of Markdown.
 //
 // # Guarantees
 //
 //  1. What [Renderer.Render] returns holds no script, no handler, no style, no
 //     frame, no form, no comment, and only links with the schemes http, https,
-//     mailto or none. All HTML made of Markdown has passed an allow-list.
+//     mailto, tel, ssh, sftp, smb, ftp, ftps or none.
+//     All HTML made of Markdown has passed an allow-list.
 //  2. It holds no id with a colon except those of footnotes, so a page can't
 //     pass its parts for those of the user interface around it, whose ids
 //     begin with "ui:".

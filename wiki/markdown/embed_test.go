@@ -43,7 +43,7 @@ func TestEmbeds(t *testing.T) {
 		"Parts":  "# Top\n\na\n\n## Part\n\nb\n\n### Below\n\nc\n\n## Next\n\nd",
 		"Blocks": "a ^first\n\nb\n\n- c\n- d ^item\n\n|t|\n|-|\n\n^table\n\n> e\n\n^quote\n\n![[One]]^picture",
 		"Notes":  "a[^1]\n\n## Part\n\nb[^2]\n\n[^1]: first\n\n[^2]: second",
-		"Main":   "![[One]]", "Circle": "![[Circle]]\n\n![[Main]]", "Open": "</div><b><div>a <i>b\n\n</b>\n\n<!-- c\n\nd", "Long": strings.Repeat("> ", 200),
+		"Main":   "![[One]]", "Circle": "![[Circle]]\n\n![[Main]]", "Open": "</div><b><div class=x>a <i class=x>b\n\n</b>\n\n<!-- c\n\nd", "Long": strings.Repeat("> ", 200),
 	}
 	from := func(address, words, html string) string {
 		return `<div class="embed"><a href="/` + address + `" class="wikilink from">` + words + "</a>\n" + html + "\n</div>"
@@ -68,7 +68,7 @@ func TestEmbeds(t *testing.T) {
 			"\n<div class=\"footnotes\" role=\"doc-endnotes\">\n<hr>\n<ol>\n<li id=\"fn:1\">\n<p>y <a href=\"#fnref:1\" class=\"footnote-backref\" role=\"doc-backlink\">↩︎</a></p>\n</li>\n</ol>\n</div>"},
 		{"itself", "![[Main]]", `<p><a href="/Main" class="wikilink">Main</a></p>`},
 		{"circle", "![[Circle]]", from("Circle", "Circle", `<p><a href="/Circle" class="wikilink">Circle</a></p>`+"\n"+`<p><a href="/Main" class="wikilink">Main</a></p>`)},
-		{"open comment", "![[Open]]\n\nc", from("Open", "Open", "<b><div>a <i>b\n</i></div></b>") + "\n<p>c</p>"},
+		{"open comment", "![[Open]]\n\nc", from("Open", "Open", "<b><div>a <i>b\n</i></div></b>\n<p>&lt;!-- c</p>\n<p>d</p>") + "\n<p>c</p>"},
 		{"too complex", "![[Long]]\n\nc", `<p><a href="/Long" class="wikilink">Long</a></p>` + "\n<p>c</p>"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

@@ -73,7 +73,7 @@ func (embedParser) Parse(_ ast.Node, block text.Reader, pc parser.Context) ast.N
 		n = s.embedPage(image, target, words == file)
 	}
 	written, _, _ := strings.Cut(inside, "|")
-	s.note(n, strings.TrimSuffix(written, `\`), segment.Start+3)
+	s.note(n, strings.TrimSuffix(written, `\`), segment.Start+3, "", 0)
 	block.Advance(end + 2)
 	return n
 }

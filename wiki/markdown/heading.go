@@ -1,6 +1,7 @@
 package markdown
 
 import (
+	"bytes"
 	"strconv"
 	"strings"
 	"unicode"
@@ -38,7 +39,11 @@ func (headingTransformer) Transform(root *ast.Document, reader text.Reader, pc p
 func (s *renderState) heading(n *ast.Heading, source []byte) {
 	s.budget.spend(2 * costNode)
 	words := plainText(n, source)
-	id := s.ids.generate(slug(words))
+	id := slug(withShortCodes(n, words))
+	if chosen, ok := n.AttributeString("id"); ok && !bytes.HasPrefix(chosen.([]byte), []byte("^")) {
+		id = string(chosen.([]byte))
+	}
+	id = s.ids.generate(id)
 	n.SetAttributeString("id", []byte(id))
 	words = strings.Join(strings.Fields(words), " ")
 	s.doc.Headings = append(s.doc.Headings, Heading{n.Level, id, words})
@@ -71,10 +76,14 @@ func wordsOf(n ast.Node, source []byte, mark ast.Node) (words string, at int) {
 				b.WriteByte('\n')
 			}
 		case *ast.String:
-			if n.IsCode() { // raw HTML with an address
+			if n.IsCode() { // resolved HTML
 				b.WriteString(htmlText(n.Value))
 			} else {
 				b.Write(n.Value)
+			}
+		case *ast.RawHTML:
+			if name, _ := tagName(n.Segments.Value(source)); separatesWords(name) {
+				b.WriteByte('\n')
 			}
 		case *ast.AutoLink:
 			b.Write(n.Label(source))

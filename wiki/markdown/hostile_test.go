@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"golang.org/x/net/html"
+	"golang.org/x/net/html/atom"
 
 	"github.com/erwik/erwik/wiki/markdown"
 )
@@ -12,9 +13,12 @@ import (
 // safe walks HTML and looks for anything that a browser would run or load.
 func safe(t testing.TB, what string, source []byte) {
 	t.Helper()
-	nodes, err := html.ParseFragment(strings.NewReader(string(source)), &html.Node{Type: html.ElementNode, Data: "div", DataAtom: 0})
+	nodes, err := html.ParseFragment(strings.NewReader(string(source)), &html.Node{Type: html.ElementNode, Data: "div", DataAtom: atom.Div})
 	if err != nil {
-		return // too deep for the walker; nothing deep passes the renderer's own bound
+		if !strings.Contains(err.Error(), "exceeds") { // the parser's limit of depth
+			t.Fatal(err)
+		}
+		return
 	}
 	for _, root := range nodes {
 		checkNode(t, what, root)
@@ -58,7 +62,7 @@ func checkNode(t testing.TB, what string, n *html.Node) {
 			t.Errorf("%.60q: src %q", what, a.Val)
 		case a.Key == "href":
 			scheme, _, found := strings.Cut(value, ":")
-			if found && !strings.ContainsAny(scheme, "/?#") && scheme != "http" && scheme != "https" && scheme != "mailto" {
+			if found && !strings.ContainsAny(scheme, "/?#") && !strings.Contains(" http https mailto tel ssh sftp smb ftp ftps ", " "+scheme+" ") {
 				t.Errorf("%.60q: href %q", what, a.Val)
 			}
 		}

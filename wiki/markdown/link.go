@@ -106,13 +106,12 @@ func (s *renderState) resolve(n ast.Node, source []byte) {
 		case *ast.AutoLink:
 			s.resolveAddress(child, source)
 		case *ast.RawHTML:
-			s.rawHTML(child, child.Segments.Value(source))
+			s.rawHTML(child, child.Segments.Sliced(0, child.Segments.Len()), source)
 		case *ast.HTMLBlock:
-			lines := child.Lines().Value(source)
 			if child.HasClosure() {
-				lines = append(lines, child.ClosureLine.Value(source)...)
+				child.Lines().Append(child.ClosureLine)
 			}
-			s.rawHTML(child, lines)
+			s.rawHTML(child, child.Lines().Sliced(0, child.Lines().Len()), source)
 		}
 		child = next
 	}
@@ -125,6 +124,13 @@ func (s *renderState) resolveLink(n *ast.Link) {
 	}
 	destination := string(unescape(n.Destination))
 	s.noteDestination(n, n.Destination)
+	if scheme := schemeOf([]byte(destination)); scheme != "" && !isLinkScheme(scheme) && scheme != "data" {
+		shown := ast.NewString([]byte(" (" + destination + ")")) // it cannot be a link, but readers can copy it
+		shown.SetRaw(true)
+		n.Parent().InsertAfter(n.Parent(), n, shown)
+		replaceByWords(n)
+		return
+	}
 	address, class := s.link(destination)
 	if address != destination { // an unchanged destination keeps its escapes
 		n.Destination = []byte(address)

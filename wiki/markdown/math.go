@@ -24,6 +24,9 @@ func (mathParser) Parse(parent ast.Node, block text.Reader, pc parser.Context) a
 	if end < 2 || util.IsSpace(line[1]) || util.IsSpace(line[end-1]) || end+1 < len(line) && util.IsNumeric(line[end+1]) {
 		return nil
 	}
+	if bytes.ContainsAny(line[2:max(2, end-1)], "`") || line[end-1] == '`' && line[1] != '`' { // the second $ is in code
+		return nil
+	}
 	block.Advance(end + 1)
 	return ast.NewRawTextSegment(at.WithStop(at.Start + end + 1))
 }

@@ -26,21 +26,31 @@ type counts struct {
 	brackets   []bracket
 }
 
-// meters returns the options that put the meters into a parser.
+// meters returns goldmark's default parsers, behind the meters and the filters of markup.go.
 func meters() []parser.Option {
 	var inline []util.PrioritizedValue
 	for _, p := range parser.DefaultInlineParsers() {
 		switch p.Priority {
 		case 200:
 			p.Value = linkMeter{p.Value.(parser.InlineParser), p.Value.(parser.CloseBlocker)}
-		case 100, 300, 400:
+		case 100:
 			p.Value = spanMeter{p.Value.(parser.InlineParser)}
+		case 300:
+			p.Value = bracketedAddress{spanMeter{p.Value.(parser.InlineParser)}}
+		case 400:
+			p.Value = inlineMarkup{spanMeter{p.Value.(parser.InlineParser)}}
 		}
 		inline = append(inline, p)
 	}
+	blocks := parser.DefaultBlockParsers()
+	for i, p := range blocks {
+		if p.Value == parser.NewHTMLBlockParser() {
+			blocks[i].Value = blockMarkup{parser.NewHTMLBlockParser()}
+		}
+	}
 	return []parser.Option{
 		parser.WithInlineParsers(append(inline, util.Prioritized(extensionMeter{}, 0))...),
-		parser.WithBlockParsers(append(parser.DefaultBlockParsers(), util.Prioritized(blockMeter{}, 0))...),
+		parser.WithBlockParsers(append(blocks, util.Prioritized(blockMeter{}, 0))...),
 		parser.WithParagraphTransformers(append(parser.DefaultParagraphTransformers(), util.Prioritized(paragraphMeter{}, 0))...),
 		parser.WithASTTransformers(util.Prioritized(depthMeter{}, -1)),
 	}

@@ -20,6 +20,9 @@ type Outline struct {
 	Properties Properties
 	// Links are in the order of the text. They lead to pages and files of this wiki.
 	Links []Reference
+	// Addresses are those of links and images that leave the wiki, unless the text shows them.
+	Addresses []string
+	Headings  []Heading
 
 	tags   []string // in the text
 	source []byte   // behind the properties
@@ -32,8 +35,13 @@ type Reference struct {
 	Target string
 	// Wiki is set for [[Target]] and ![[Target]]. Such a target begins at the root.
 	Wiki bool
+	// HTML is set for the address of an <a> or <img>.
+	HTML bool
+	// Label is what a wikilink has behind "|", as it was written. See [Reference.Meant].
+	Label string
 	// Start and End enclose the target in the text, as it was written.
 	Start, End int
+	labelStart int
 	node       ast.Node
 }
 
@@ -42,10 +50,11 @@ type Reference struct {
 func (r *Renderer) Outline(ctx context.Context, source []byte) (*Outline, error) {
 	properties, body := cutProperties(source)
 	o := &Outline{Properties: parseProperties(properties), source: body}
+	o.Properties.addPageFields(body)
 	for _, at := range propertyLink.FindAllSubmatchIndex(properties, maxValues) {
 		if at[2] >= 0 && len(o.Properties.All) > 0 { // a wikilink; TOML has [[tables]]
 			start := cap(source) - cap(properties) + at[2]
-			o.Links = append(o.Links, Reference{strings.TrimSpace(decodeTarget.Replace(string(properties[at[2]:at[3]]))), true, start, start + at[3] - at[2], nil})
+			o.Links = append(o.Links, wikiReference(string(properties[at[2]:at[3]]), start))
 		}
 	}
 	state := newState(ctx, noLinks{})
@@ -55,7 +64,7 @@ func (r *Renderer) Outline(ctx context.Context, source []byte) (*Outline, error)
 		o.Links = nil
 		return o, nil
 	}
-	o.Title, o.root = state.doc.Title, root
+	o.Title, o.Headings, o.root = state.doc.Title, state.doc.Headings, root
 	slices.SortStableFunc(o.Links, func(a, b Reference) int { return cmp.Compare(a.Start, b.Start) })
 	return o, err
 }
@@ -69,36 +78,72 @@ func (noLinks) Page() string                                       { return "" }
 func (noLinks) Read(context.Context, string) (Source, error)       { return Source{}, nil }
 func (noLinks) File(target string, wiki bool) (string, bool, bool) { return target, false, true }
 
-// note records a wikilink whose target begins at start.
-func (s *renderState) note(n ast.Node, target string, start int) {
+// note records a wikilink whose target begins at start. label is what stands behind "|", at labelStart.
+func (s *renderState) note(n ast.Node, target string, start int, label string, labelStart int) {
 	if o := s.outline; o != nil {
-		start += s.offset
-		o.Links = append(o.Links, Reference{strings.TrimSpace(decodeTarget.Replace(target)), true, start, start + len(target), n})
+		r := wikiReference(target, s.offset+start)
+		r.node, r.Label, r.labelStart = n, label, s.offset+labelStart
+		o.Links = append(o.Links, r)
 	}
 }
 
-// noteDestination records the link of Markdown with this destination, unless it leaves
-// the wiki. The destination is a part of the source, so their capacities give its place.
+func wikiReference(written string, start int) Reference {
+	return Reference{Target: strings.TrimSpace(decodeTarget.Replace(written)), Wiki: true, Start: start, End: start + len(written)}
+}
+
+// noteDestination records the link of Markdown with this destination. The destination is a part of
+// the source, so their capacities give its place.
 func (s *renderState) noteDestination(n ast.Node, destination []byte) {
 	o := s.outline
-	if o == nil {
+	if o == nil || len(destination) == 0 {
 		return
 	}
-	path, _, ok := local(string(unescape(destination)))
-	start := cap(o.source) - cap(destination)
-	if !ok || path == "" || start < 0 || start >= len(o.source) || &o.source[start] != &destination[0] {
+	if start := cap(o.source) - cap(destination); start >= 0 && start < len(o.source) && &o.source[start] == &destination[0] {
+		s.noteAddress(Reference{node: n}, string(unescape(destination)), destination, start)
+	}
+}
+
+// noteAddress records an address, which the text spells as written from start on.
+func (s *renderState) noteAddress(r Reference, address string, written []byte, start int) {
+	o := s.outline
+	path, _, ok := local(address)
+	if !ok && !strings.HasPrefix(address, "data:") {
+		o.Addresses = append(o.Addresses, address)
+	}
+	if path == "" {
 		return
 	}
-	if i := bytes.IndexByte(destination, '#'); i >= 0 {
-		destination = destination[:i]
+	for i, c := range written {
+		if c == '#' && i > 0 && written[i-1] != '&' { // the "#" of an entity begins no fragment
+			written = written[:i]
+			break
+		}
 	}
-	start += s.offset
-	o.Links = append(o.Links, Reference{path, false, start, start + len(destination), n})
+	r.Target, r.Start, r.End = path, s.offset+start, s.offset+start+len(written)
+	o.Links = append(o.Links, r)
+}
+
+// Meant returns the reading of a link that counts. GitHub's wikis write [[label|Page]], so the
+// label is the target if only it is a page.
+func (r Reference) Meant(links Links) Reference {
+	if r.Label == "" {
+		return r
+	}
+	swapped := wikiReference(r.Label, r.labelStart)
+	swapped.node, r.Label = r.node, ""
+	if _, exists := r.find(links); !exists && !strings.HasPrefix(r.Target, "#") {
+		if name, exists := swapped.find(links); exists && !strings.HasPrefix("/"+name, filesAddress) {
+			return swapped
+		}
+	}
+	return r
 }
 
 // Find returns the page or file that a link means, and whether it exists. The name is
 // empty if the link can't lead to one.
-func (r Reference) Find(links Links) (name string, exists bool) {
+func (r Reference) Find(links Links) (name string, exists bool) { return r.Meant(links).find(links) }
+
+func (r Reference) find(links Links) (name string, exists bool) {
 	if !r.Wiki {
 		if !strings.HasPrefix(r.Target, filesAddress) {
 			if name, ok := links.Resolve(r.Target, false); ok {
@@ -188,8 +233,6 @@ func (o *Outline) Text() string {
 		switch n := n.(type) {
 		case *ast.CodeBlock, *ast.FencedCodeBlock:
 			b.Write(n.Lines().Value(o.source))
-		case *ast.HTMLBlock:
-			b.WriteString(htmlText(n.Lines().Value(o.source)))
 		default:
 			if first := n.FirstChild(); first == nil || first.Type() != ast.TypeInline {
 				return ast.WalkContinue, nil
@@ -211,9 +254,23 @@ func htmlText(source []byte) string {
 	for {
 		switch tokens.Next() {
 		case html.ErrorToken: // the end
-			return b.String()
+			return strings.Trim(b.String(), "\n")
 		case html.TextToken:
 			b.Write(tokens.Text())
+		default:
+			if name, _ := tokens.TagName(); separatesWords(string(name)) {
+				b.WriteByte('\n')
+			}
 		}
 	}
+}
+
+// separatesWords reports whether an element begins a new line or cell.
+func separatesWords(element string) bool {
+	switch element {
+	case "br", "hr", "p", "div", "li", "ul", "ol", "dt", "dd", "tr", "td", "th", "caption", "figcaption", "summary", "blockquote", "pre",
+		"section", "center", "h1", "h2", "h3", "h4", "h5", "h6":
+		return true
+	}
+	return false
 }

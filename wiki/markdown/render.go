@@ -13,7 +13,6 @@ import (
 	"github.com/microcosm-cc/bluemonday"
 	"github.com/yuin/goldmark"
 	"github.com/yuin/goldmark/ast"
-	"github.com/yuin/goldmark/extension"
 	"github.com/yuin/goldmark/parser"
 	"github.com/yuin/goldmark/renderer/html"
 	"github.com/yuin/goldmark/text"
@@ -45,6 +44,13 @@ type Links interface {
 	Page() string
 	// Read returns the text of another page. It is called for pages that exist.
 	Read(ctx context.Context, name string) (Source, error)
+}
+
+// Ambiguities is implemented by [Links] that know when a short name fits several pages.
+type Ambiguities interface {
+	// Rival returns another page that the target of a wikilink fits as well as the one to which it
+	// resolves, or "".
+	Rival(target string) string
 }
 
 // Source is the text of a page that another one embeds.
@@ -92,10 +98,12 @@ func New() *Renderer {
 		parser.WithInlineParsers(
 			util.Prioritized(commentParser{}, 110), util.Prioritized(mathParser{}, 120), util.Prioritized(embedParser{}, 140),
 			util.Prioritized(wikilinkParser{}, 150), util.Prioritized(tagParser{}, 160), util.Prioritized(addressParser{}, 999),
+			util.Prioritized(attributeParser{}, 170), util.Prioritized(emojiParser{}, 180),
 		),
-		parser.WithBlockParsers(util.Prioritized(commentBlockParser{}, 90)),
+		parser.WithBlockParsers(util.Prioritized(commentBlockParser{}, 90), util.Prioritized(admonitionParser{}, 95)),
+		parser.WithParagraphTransformers(util.Prioritized(editorFields{}, 40)),
 		parser.WithASTTransformers(
-			util.Prioritized(headingTransformer{}, 400), util.Prioritized(linkTransformer{}, 500),
+			util.Prioritized(textTransformer{}, 300), util.Prioritized(headingTransformer{}, 400), util.Prioritized(linkTransformer{}, 500),
 			util.Prioritized(directionTransformer{}, 600),
 		),
 	)
@@ -107,8 +115,7 @@ func New() *Renderer {
 	r.markdown = goldmark.New(
 		goldmark.WithParser(parser.NewParser(options...)),
 		goldmark.WithExtensions(
-			extension.NewTable(extension.WithTableCellAlignMethod(extension.TableCellAlignAttribute)),
-			strikethrough{}, tasks{}, callouts{}, codeBlocks{}, highlights{}, embeds{r}, footnotes(),
+			tables{}, strikethrough{}, tasks{}, callouts{}, codeBlocks{}, highlights{}, embeds{r}, footnotes(),
 		),
 		goldmark.WithRendererOptions(html.WithUnsafe()),
 	)
@@ -119,10 +126,9 @@ func New() *Renderer {
 // it lets through.
 func newPolicy(ids string) *bluemonday.Policy {
 	p := bluemonday.NewPolicy()
-	p.AllowElements("p", "br", "hr", "h1", "h2", "h3", "h4", "h5", "h6", "div", "span", "section",
-		"blockquote", "pre", "code", "kbd", "samp", "var", "sub", "sup", "small", "mark", "abbr", "cite", "q", "dfn",
-		"em", "strong", "b", "i", "u", "s", "del", "ins", "ul", "ol", "li", "dl", "dt", "dd",
-		"table", "thead", "tbody", "tfoot", "tr", "th", "td", "caption", "details", "summary", "figure", "figcaption")
+	elements := strings.Fields(pairedElements + " " + unpairedElements)
+	p.AllowElements(elements...)
+	p.AllowNoAttrs().OnElements(elements...)
 	if ids != "" {
 		p.AllowAttrs("id").Matching(regexp.MustCompile("^(" + ids + ")$")).Globally()
 	}
@@ -142,7 +148,7 @@ func newPolicy(ids string) *bluemonday.Policy {
 	p.AllowAttrs("value").Matching(regexp.MustCompile(`^[0-9]{1,7}$`)).OnElements("input")
 	p.AllowAttrs("checked", "disabled").Matching(regexp.MustCompile(`^$`)).OnElements("input")
 	p.AllowAttrs("href").OnElements("a")
-	p.AllowURLSchemes("http", "https", "mailto")
+	p.AllowURLSchemes(linkSchemes...)
 	p.AllowRelativeURLs(true)
 	p.RequireParseableURLs(true)
 	p.RequireNoFollowOnFullyQualifiedLinks(true)

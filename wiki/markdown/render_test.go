@@ -71,10 +71,10 @@ func TestRender(t *testing.T) {
 		{"table", "|a|b|\n|-|:-:|\n|1|2|", "<table>\n<thead>\n<tr>\n<th>a</th>\n<th align=\"center\">b</th>\n</tr>\n</thead>\n<tbody>\n<tr>\n<td>1</td>\n<td align=\"center\">2</td>\n</tr>\n</tbody>\n</table>"},
 		{"task list", "- [x] done", "<ul>\n<li><input aria-label=\"Done\" checked=\"\" disabled=\"\" type=\"checkbox\" value=\"2\"> done</li>\n</ul>"},
 		{"harmless html", "a<kbd>Ctrl</kbd>", `<p>a<kbd>Ctrl</kbd></p>`},
-		{"script", "a<script>alert(1)</script>b", `<p>ab</p>`},
+		{"script", "a<script>alert(1)</script>b", `<p>a&lt;script&gt;alert(1)&lt;/script&gt;b</p>`},
 		{"comment", "a<!-- x -->b", `<p>ab</p>`},
 		{"handler", `<p onclick="x" style="y">a</p>`, `<p>a</p>`},
-		{"scheme", "[x](javascript:alert(1))", `<p>x</p>`},
+		{"scheme", "[x](javascript:alert(1))", `<p>x (javascript:alert(1))</p>`},
 		{"id of the interface", `<p id="ui:content">a</p>`, `<p>a</p>`},
 	}
 	r := markdown.New()

@@ -46,36 +46,71 @@ func (wikilinkParser) Parse(_ ast.Node, block text.Reader, pc parser.Context) as
 	if strings.ContainsAny(inside, "[]") {
 		return nil
 	}
-	target, _, labelled := strings.Cut(inside, "|")
-	labelAt := 2
+	target, label, labelled := strings.Cut(inside, "|")
+	targetAt, labelAt := segment.Start+2, segment.Start+end-len(label)
 	if labelled {
-		labelAt += len(target) + 1
 		target = strings.TrimSuffix(target, `\`) // a table needs \|
 	}
 	s := stateOf(pc)
 	s.budget.spend(2 * costLink)
-	decoded := decodeTarget.Replace(target)
-	destination, class, ok := s.wikilink(decoded)
-	if !ok {
+	if labelled && s.isLabelFirst(target, label) {
+		target, label, targetAt, labelAt = label, target, labelAt, targetAt
+	}
+	words := text.NewSegment(targetAt, targetAt+len(target))
+	if labelled {
+		words = text.NewSegment(labelAt, labelAt+len(label))
+	}
+	words = words.TrimLeftSpace(block.Source())
+	if words = words.TrimRightSpace(block.Source()); words.IsEmpty() {
 		return nil
 	}
-	link := ast.NewLink()
-	link.Destination = []byte(destination)
-	link.SetAttributeString("class", []byte(class))
-	label := text.NewSegment(segment.Start+labelAt, segment.Start+end)
-	label = label.TrimLeftSpace(block.Source())
-	label = label.TrimRightSpace(block.Source())
-	if label.IsEmpty() {
-		return nil
+	link, decoded := ast.NewLink(), decodeTarget.Replace(target)
+	if isWebAddress(target) {
+		link.Destination = bytes.TrimSpace(block.Source()[targetAt : targetAt+len(target)])
+	} else {
+		destination, class, ok := s.wikilink(decoded)
+		if !ok {
+			return nil
+		}
+		link.Destination = []byte(destination)
+		link.SetAttributeString("class", []byte(class))
+		if hint := s.ambiguity(decoded); hint != nil {
+			link.SetAttributeString("title", hint)
+		}
+		s.note(link, target, targetAt, label, labelAt)
 	}
 	if labelled || decoded == target {
-		link.AppendChild(link, ast.NewTextSegment(label))
+		link.AppendChild(link, ast.NewTextSegment(words))
 	} else {
 		link.AppendChild(link, ast.NewString([]byte(strings.TrimSpace(decoded))))
 	}
-	s.note(link, target, segment.Start+2)
 	block.Advance(end + 2)
 	return link
+}
+
+// isLabelFirst reports whether a wikilink has the order of GitHub's wikis; see [Reference.Meant].
+func (s *renderState) isLabelFirst(first, second string) bool {
+	if _, class, ok := s.wikilink(decodeTarget.Replace(first)); ok && class == "wikilink" || isWebAddress(first) {
+		return false
+	}
+	page, _ := s.find(decodeTarget.Replace(second))
+	return page != "" || isWebAddress(second)
+}
+
+func isWebAddress(target string) bool {
+	target = strings.TrimSpace(target)
+	return strings.HasPrefix(target, "https://") || strings.HasPrefix(target, "http://")
+}
+
+// ambiguity returns the hint for a link whose target fits several pages, or nil.
+func (s *renderState) ambiguity(target string) []byte {
+	name, _ := splitTarget(target)
+	if links, ok := s.links.(Ambiguities); ok && name != "" {
+		if rival := links.Rival(name); rival != "" {
+			return []byte("Ambiguous link: it could also mean " + rival)
+		}
+	}
+	return nil
 }
 
 // wikilink returns the address and class of a wikilink.
