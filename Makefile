@@ -30,7 +30,7 @@ UNITS = $$($(GO) list ./... | grep -v /integration$$)
 # Those of them that `make race` runs: not the commands, nor the large suites of code without goroutines.
 RACY ?= $$($(GO) list ./... | grep -vE '/(cmd/|integration|cluster/mesh$$|wiki/(markdown|merge|fromhtml)$$)')
 # Tests that repeat something many times.
-VOLUME := Test(Seeds|CostOfBlame|RecentImport|ManyLongVersions|InterruptedImport|Corruption|CrashSeeds|CrashInRepair|Partitions|RandomTexts|HostileTexts|ManySavers)$$
+VOLUME := Test(MergeInSteps|MirrorInSteps|Seeds|CostOfBlame|RecentImport|ManyLongVersions|InterruptedImport|Corruption|CrashSeeds|CrashInRepair|Partitions|RandomTexts|HostileTexts|ManySavers)$$
 # Tests that call timing.Target.
 TIMED := ^Test(Ban|Fifty|FileOverSlowLink|FrozenProgram|Gossip|HardTexts|Hostile|Introduction|LargeBlockIsRefusedAtOnce|ManyServices|Services|SlowLink)$$
 TAGS := nightly,compat
