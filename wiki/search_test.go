@@ -74,3 +74,39 @@ func TestSearch(t *testing.T) {
 		t.Errorf("after the edit: %q", got)
 	}
 }
+
+func TestSearchRanking(t *testing.T) {
+	w := newWorld(t, nil)
+	filler := strings.Repeat("Lorem ipsum dolor sit amet. ", 3000)
+	for name, text := range map[string]string{
+		"Bills": "Use the [portal](https://ledger.oldhost.test/start), <a href='smb://nas/Tax%20returns'>too</a>.", "Pump": "---\nowner: Quentin\n---\nOil it.",
+		"One": "A driver in C++17.", "Two": "A client in C#.", "C": "Vitamin C helps.", "Fruit": "| Sorts |\n|---|\n| fig<br>plum |",
+		"Fa": "کیف ۴۲", "Ja": "サーバーA", "De": "Donau\u00addampfer in Łódź",
+		"Runbook": "# Database failover\n\nRun `pg_ctl promote -D /srv`.", "Other": "We promote pg_ctl, plan d.",
+		"Log":      "What to do when it is down: ask. " + filler + "The database has a needle and a quota.",
+		"Handbook": "## Quotas\n\nAsk the office.", "Chat": "Quotas, ask the office.", "Refund policy": "Within a month.",
+	} {
+		w.write(name, text)
+	}
+	w.write("Last", "zeppelin")
+	w.awaitBody(api+"search?q=zeppelin", "Last")
+	for query, want := range map[string]string{
+		"ledger.oldhost.test": "Bills", "tax returns": "Bills", "Quentin": "Pump", "C++": "One", "c#": "Two", "plum": "Fruit",
+		"كيف": "Fa", "42": "Fa", "ｻｰﾊﾞｰ": "Ja", "Donaudampfer": "De", "lodz": "De",
+		"pg_ctl promote -D": "Runbook", "pg_ctl promote -D /srv": "Runbook", "pg_ctl -failover": "Other",
+		"what to do when the database is down": "Runbook", "quota": "Handbook", "refunded policies": "Refund policy",
+		"how do I get a refund for my purchase?": "Refund policy",
+	} {
+		if got := w.values("search?q="+url.QueryEscape(query), "path"); len(got) == 0 || got[0] != want {
+			t.Errorf("%s: %q, want %s first", query, got, want)
+		}
+	}
+	wantBody(t, w.get(api+"search?q=needles"), "has a <mark>needle</mark> and")
+	for _, long := range []string{strings.Repeat("x", 501), strings.Repeat("x+", 65)} {
+		for _, path := range []string{api + "search?q=", "/-/search?q="} {
+			response := w.get(path + long)
+			wantStatus(t, response, 400)
+			wantBody(t, response, "query is too long")
+		}
+	}
+}

@@ -2,16 +2,17 @@
 //
 // An [Index] is a cache in a folder of its own. It follows the change feed, so it never
 // delays a save. If it is missing, damaged, of another format, or was not closed, it is built
-// again from the pages. The library bleve keeps and searches it.
+// again from the pages. The library bleve keeps it; rank.go scores its postings by BM25.
 //
 // # Words
 //
 // A word is a run of letters and digits. Characters of scripts without spaces, such as
-// Chinese, Japanese and Thai, are words of their own. Capitals and accents do not count.
+// Chinese, Japanese and Thai, are words of their own. Capitals, accents and letter forms
+// do not count. Property values and the addresses of links are words of their page.
 //
 // # Queries
 //
-//	tyre pump        pages with both words, or words that begin like these
+//	tyre pump        pages with both words, their English inflections, or words that begin like them
 //	"flat tyre"      the words in this order
 //	-flat            no pages with this word; also before a phrase or one of the following
 //	tag:shop, #shop  pages with this tag, or one below it such as #shop/tools
@@ -20,6 +21,12 @@
 //
 // A word is also found in a longer one, such as user in getUserName. It is found at the end of
 // long words, such as Haltestelle in Straßenbahnhaltestelle.
+//
+// C++ and C# are words of their own. -D does not leave out pages that have "-D" themselves, so a
+// pasted command finds its page.
+//
+// Three or more words are a question: English stop words are optional, and pages that lack some
+// words are listed too if few have all. A query has at most 500 bytes and 64 words.
 //
 // If no page has all words, words that differ in one or two letters count too. If there is
 // still none, pages with one of the words are found.

@@ -8,24 +8,19 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/blevesearch/bleve/v2"
-	"github.com/blevesearch/bleve/v2/analysis/analyzer/custom"
-	"github.com/blevesearch/bleve/v2/analysis/analyzer/keyword"
-	"github.com/blevesearch/bleve/v2/analysis/tokenizer/whitespace"
 	"github.com/blevesearch/bleve/v2/index/scorch"
-	"github.com/blevesearch/bleve/v2/mapping"
 
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
 
 // format is the number of the index's format. Change it with the fields, the words or the set of valid names.
-const format = "6"
+const format = "7"
 
 const (
 	// batchPages is how many pages are indexed together.
@@ -41,8 +36,6 @@ const (
 	// smallFile is in pages. Smaller files of the index are merged first. The default of bleve
 	// would merge all files of a small wiki at each save.
 	smallFile = 100
-	// maxText is how much of a page is indexed, in bytes.
-	maxText = 1 << 20
 )
 
 // Index is an index of all pages. Make one with [Open] and Close it. Its methods may be
@@ -62,6 +55,7 @@ type Index struct {
 	bleve    bleve.Index  // belongs to the writer while damage is set, and is nil after Close
 	damage   atomic.Pointer[error]
 	segments segments
+	length   atomic.Pointer[textLength]
 }
 
 // Open opens the index in a folder, or begins an empty one there. An empty folder name
@@ -117,7 +111,7 @@ func open(dir string, log *slog.Logger) (index bleve.Index, err error) {
 // create replaces dir by an empty index.
 func create(dir string) (bleve.Index, error) {
 	if dir == "" {
-		return bleve.NewMemOnly(newMapping())
+		return bleve.NewUsing("", newMapping(), scorch.Name, scorch.Name, nil)
 	}
 	if err := errors.Join(os.RemoveAll(dir), os.MkdirAll(filepath.Dir(dir), 0o700)); err != nil {
 		return nil, err
@@ -127,34 +121,6 @@ func create(dir string) (bleve.Index, error) {
 		return nil, err
 	}
 	return index, index.SetInternal([]byte("format"), []byte(format))
-}
-
-// document is a page in the index. Its texts are folded words.
-type document struct {
-	Name, Title, Text string
-	Author            string
-	Parts             string // of longer words, see partsOf
-	Tags, Folders     []string
-}
-
-// newMapping describes the fields of a document.
-func newMapping() mapping.IndexMapping {
-	m := bleve.NewIndexMapping()
-	// The texts are words with spaces between them already. The names are right, so
-	// there is no error.
-	_ = m.AddCustomAnalyzer("words", map[string]any{"type": custom.Name, "tokenizer": whitespace.Name})
-	page := bleve.NewDocumentStaticMapping()
-	for name, analyzer := range map[string]string{
-		"Name": "words", "Title": "words", "Text": "words", "Author": "words", "Parts": "words", "Tags": keyword.Name, "Folders": keyword.Name,
-	} {
-		field := bleve.NewTextFieldMapping()
-		field.Analyzer, field.Store, field.IncludeInAll, field.DocValues = analyzer, false, false, false
-		field.IncludeTermVectors = analyzer == "words" && name != "Parts"
-		page.AddFieldMappingsAt(name, field)
-	}
-	m.DefaultMapping = page
-	m.StoreDynamic, m.IndexDynamic, m.DocValuesDynamic = false, false, false
-	return m
 }
 
 // Position returns the position in the change feed up to which all changes are indexed.
@@ -294,23 +260,7 @@ func (x *Index) addTo(batch *bleve.Batch, c page.Change) {
 	if err != nil {
 		return // the node stops
 	}
-	text := outline.Text()
-	text = text[:min(len(text), maxText)]
-	title := strings.Join(append(outline.Properties.Aliases, outline.Title), "\n")
-	d := document{Name: folded(c.Name.Title()), Title: folded(title), Text: folded(text), Parts: partsOf(c.Name.Title(), title, text)}
-	if c.Latest != nil {
-		d.Author = folded(c.Latest.Author.Name)
-	}
-	for _, tag := range outline.Tags() {
-		for tag != "" { // a page with #team/alpha has #team, too
-			d.Tags = append(d.Tags, fold(tag))
-			tag = tag[:max(0, strings.LastIndexByte(tag, '/'))]
-		}
-	}
-	for folder := c.Name.Folder(); folder != ""; folder = page.Name(folder).Folder() {
-		d.Folders = append(d.Folders, strings.ToLower(folder))
-	}
-	if err := batch.Index(id, d); err != nil {
+	if err := batch.Index(id, newDocument(c.Page, outline)); err != nil {
 		x.log.Error("index a page for the search", "page", id, "err", err)
 	}
 }

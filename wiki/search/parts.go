@@ -6,21 +6,17 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
-
-	"github.com/blevesearch/bleve/v2"
-	"github.com/blevesearch/bleve/v2/search/query"
 )
 
 const (
 	minCompound = 10     // letters of a word that is also found by its end
 	minEnd      = 5      // letters of such an end
 	maxParts    = 10_000 // parts of a page; the rest is left out
-	partWeight  = 0.5
-	backwards   = "<" // begins a word that is written backwards; no other word has it
+	backwards   = "<"    // begins a word that is written backwards; no other word has it
 )
 
 // partsOf returns what else the words of a page are found by, each once: "username" and "name"
-// for getUserName. Long words are also written backwards, since the end of a word is then
+// for getUserName, and "c++" for C++. Long words are also written backwards, since the end of a word is then
 // the beginning.
 func partsOf(texts ...string) string {
 	parts := make(map[string]bool)
@@ -29,6 +25,9 @@ func partsOf(texts ...string) string {
 			word := text[w.from:min(w.to, w.from+maxWord)]
 			if len(parts) >= maxParts {
 				break
+			}
+			if symbol := withSymbols(text, w); symbol != "" {
+				parts[symbol] = true
 			}
 			for i := range word {
 				if i > 0 && beginsPart(word, i) {
@@ -63,17 +62,21 @@ func reversed(word string) string {
 	return backwards + string(runes)
 }
 
-// inLonger returns queries for longer words that have a word as a part or at their end.
-func inLonger(word string) (any []query.Query) {
-	begins := []string{word}
-	if utf8.RuneCountInString(word) >= minEnd {
-		begins = append(begins, reversed(word))
+// withSymbols returns a word of a text with the symbols that make it another word: c++, c#, .net, and the
+// option -d or --force, with one hyphen. It returns "" for a plain word.
+func withSymbols(text string, w span) string {
+	before, after := text[:w.from], text[w.to:]
+	for _, suffix := range []string{"++", "#"} {
+		if rest, found := strings.CutPrefix(after, suffix); found {
+			if next, _ := utf8.DecodeRuneInString(rest); !unicode.IsLetter(next) {
+				return fold(text[w.from:w.to]) + suffix
+			}
+		}
 	}
-	for _, begin := range begins {
-		q := bleve.NewPrefixQuery(begin)
-		q.SetField("Parts")
-		q.SetBoost(partWeight)
-		any = append(any, q)
+	for _, prefix := range []string{"--", "-", "."} {
+		if rest, found := strings.CutSuffix(before, prefix); found && (rest == "" || strings.IndexByte(" \t\n([{|\"'", rest[len(rest)-1]) >= 0) {
+			return prefix[:1] + fold(text[w.from:w.to])
+		}
 	}
-	return any
+	return ""
 }

@@ -1,121 +1,123 @@
 package search
 
 import (
-	"cmp"
-	"context"
 	"html"
+	"math/bits"
 	"slices"
 	"strings"
-
-	"github.com/blevesearch/bleve/v2/search"
-
-	"github.com/erwik/erwik/wiki/page"
+	"unicode/utf8"
 )
 
 const (
-	wordsBefore = 6        // of the first found word
-	wordsShown  = 28       // in a snippet
-	maxRead     = 64 << 10 // bytes of a page that are read for its snippet
-	maxTitle    = 200      // bytes
+	wordsBefore = 6  // of the first found word
+	wordsShown  = 28 // in a snippet
+	maxPlaces   = 64 // found words of a page, among which the best stretch is chosen
 )
 
-// result describes a page that was found by these parts of a query. It returns nil if the
-// page was deleted since then.
-func (x *Index) result(ctx context.Context, name page.Name, parts []part) (*Result, error) {
-	p, err := x.pages.Page(ctx, name)
-	if err != nil || !p.Live {
-		return nil, err
-	}
-	outline, err := x.markdown.Outline(ctx, p.Text[:min(len(p.Text), maxRead)])
-	if err != nil {
-		return nil, err
-	}
-	text := strings.ToValidUTF8(outline.Text(), "")
-	var places []int // of words, from 0
-	for _, similar := range []bool{false, true} {
-		i := 0
-		for w := range words(text) {
-			if matches(fold(text[w.from:w.to]), parts, similar) {
-				places = append(places, i)
-			}
-			i++
+// marker finds the words of a query in the text of a result.
+type marker struct {
+	query
+	marks    map[string]int // folded words, with the number of their part
+	initials [256]bool      // first bytes of those, as a text may spell them
+	wanted   uint64         // a bit for each part that a snippet should show
+	inLonger bool           // words that contain a word of the query count
+}
+
+func newMarker(q query, marks map[string]int) marker {
+	m := marker{query: q, marks: marks}
+	for word, part := range marks {
+		m.initials[word[0]], m.initials[word[0]&^' '] = true, true // with its capital
+		if p := q.parts[part]; !p.filler && !p.not {
+			m.wanted |= 1 << part
 		}
-		if len(places) > 0 {
+	}
+	return m
+}
+
+// partOf returns the bit of the part that a word matches, or 0.
+func (m *marker) partOf(word string) uint64 {
+	if !m.inLonger && word[0] < utf8.RuneSelf && !m.initials[word[0]] {
+		return 0
+	}
+	word = fold(word)
+	number, found := m.marks[word]
+	if !found && m.inLonger {
+		number = slices.IndexFunc(m.parts, func(p part) bool { return p.isWord() && !p.filler && strings.Contains(word, p.terms[0]) })
+		found = number >= 0
+	}
+	if !found || m.parts[number].filler {
+		return 0
+	}
+	return 1 << number
+}
+
+// bestStart returns where the first stretch with the most parts of the query begins, in bytes.
+func (m *marker) bestStart(text string) (start int, found bool) {
+	type place struct {
+		word, start int
+		part        uint64
+	}
+	var near []place
+	var starts [wordsBefore + 1]int // of the last words
+	i, most, places := -1, 0, 0
+	for w := range words(text) {
+		i++
+		starts[i%len(starts)] = w.from
+		p := place{word: i, part: m.partOf(text[w.from:w.to]) & m.wanted}
+		if p.part == 0 {
+			continue
+		}
+		if i > 2*wordsBefore {
+			p.start = starts[(i+1)%len(starts)]
+		}
+		near = append(slices.DeleteFunc(near, func(old place) bool { return i-old.word >= wordsShown-2*wordsBefore }), p)
+		var parts uint64
+		for _, p := range near {
+			parts |= p.part
+		}
+		if count := bits.OnesCount64(parts); count > most {
+			start, most = near[0].start, count
+		}
+		if places++; parts == m.wanted || places == maxPlaces {
 			break
 		}
 	}
-	title := strings.ToValidUTF8(outline.Title[:min(len(outline.Title), maxTitle)], "")
-	return &Result{name, cmp.Or(title, name.Title()), snippet(text, places)}, nil
+	return start, most > 0
 }
 
-// matches reports whether a folded word is one of a query, or begins like it.
-func matches(word string, parts []part, similar bool) bool {
-	for _, p := range parts {
-		if p.filter != "" || p.not {
-			continue
-		}
-		for _, term := range p.terms {
-			if word == term || !p.phrase && len(p.terms) == 1 && strings.HasPrefix(word, term) {
-				return true
-			}
-			if similar && len(term) >= 4 {
-				if strings.Contains(word, term) {
-					return true
-				}
-				if distance, over := search.LevenshteinDistanceMax(word, term, 2); !over && distance <= 2 {
-					return true
-				}
-			}
-		}
-	}
-	return false
-}
-
-// snippet returns the part of a text with the most found words, as HTML.
-func snippet(text string, places []int) string {
-	first := 0
-	if len(places) > 0 && densest(places) > 2*wordsBefore {
-		first = densest(places) - wordsBefore
+// snippet returns the best stretch of a text as HTML.
+func (m marker) snippet(text string) string {
+	start, found := m.bestStart(text)
+	if !found && m.wanted != 0 {
+		m.inLonger = true
+		start, _ = m.bestStart(text)
 	}
 	var b strings.Builder
-	text = strings.TrimSpace(text)
-	i, last := 0, -1 // number of the word, end of the written part
+	if text = text[start:]; start > 0 {
+		b.WriteString("… ")
+	}
+	shown, last := 0, 0
 	for w := range words(text) {
-		if i >= first+wordsShown {
+		if shown++; shown > wordsShown {
 			b.WriteString(" …")
-			return strings.Join(strings.Fields(b.String()), " ")
+			last = len(text)
+			break
 		}
-		if i >= first {
-			if last < 0 && i > 0 {
-				b.WriteString("… ")
-			} else if last >= 0 {
-				b.WriteString(html.EscapeString(text[last:w.from]))
-			}
-			word := html.EscapeString(strings.ToValidUTF8(text[w.from:min(w.to, w.from+2*maxWord)], ""))
-			if _, ok := slices.BinarySearch(places, i); ok {
-				word = "<mark>" + word + "</mark>"
-			}
-			b.WriteString(word)
-			last = w.to
+		word := clipped(text[w.from:w.to])
+		if m.partOf(text[w.from:w.to]) != 0 {
+			word = "<mark>" + word + "</mark>"
 		}
-		i++
+		b.WriteString(clipped(text[last:w.from]) + word)
+		last = w.to
 	}
-	if rest := text[max(last, 0):]; len(rest) < maxWord {
-		b.WriteString(html.EscapeString(rest))
-	}
+	b.WriteString(clipped(text[last:]))
 	return strings.Join(strings.Fields(b.String()), " ")
 }
 
-// densest returns the first of the places that has the most others soon after it.
-func densest(places []int) int {
-	best, most, end := places[0], 0, 0
-	for i, at := range places {
-		for end < len(places) && places[end] < at+wordsShown-wordsBefore {
-			end++
-		}
-		if end-i > most {
-			best, most = at, end-i
-		}
+// clipped returns the HTML of a word or of a gap between words, shortened if it is very long.
+func clipped(text string) string {
+	if len(text) > 2*maxWord {
+		text = strings.ToValidUTF8(text[:2*maxWord], "") + "…"
 	}
-	return best
+	return html.EscapeString(text)
 }

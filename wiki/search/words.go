@@ -15,19 +15,16 @@ type span struct{ from, to int }
 // words yields the words of a text.
 func words(text string) iter.Seq[span] {
 	return func(yield func(span) bool) {
-		from := -1
+		from, alone := -1, false
 		for at, r := range text {
-			alone := standsAlone(r)
-			if from >= 0 && (alone || !inWord(r)) {
-				if !yield(span{from, at}) {
-					return
-				}
-				from = -1
+			begins, next := inWord(r), standsAlone(r)
+			if from >= 0 && (begins && !alone && !next || r >= utf8.RuneSelf && clings(r)) {
+				continue
 			}
-			switch {
-			case alone && !yield(span{at, at + utf8.RuneLen(r)}):
+			if from >= 0 && !yield(span{from, at}) {
 				return
-			case !alone && from < 0 && inWord(r):
+			}
+			if from, alone = -1, next; begins {
 				from = at
 			}
 		}
@@ -38,18 +35,38 @@ func words(text string) iter.Seq[span] {
 }
 
 func inWord(r rune) bool {
+	if r < utf8.RuneSelf {
+		return 'a' <= r|' ' && r|' ' <= 'z' || '0' <= r && r <= '9'
+	}
 	return unicode.IsLetter(r) || unicode.IsDigit(r) || unicode.IsMark(r)
+}
+
+// clings reports whether a character belongs to the one before it: an invisible one, or a sound mark of kana.
+func clings(r rune) bool {
+	return isInvisible(r) || r == '\u3099' || r == '\u309a' || r == 'ﾞ' || r == 'ﾟ'
+}
+
+// isInvisible reports soft hyphens, joiners and variation selectors.
+func isInvisible(r rune) bool {
+	return r == '\u00ad' || r == '\u200d' || r == '\u2060' || r >= '\ufe00' && unicode.Is(unicode.Variation_Selector, r)
 }
 
 // spaceless are the scripts that write no spaces between words.
 var spaceless = []*unicode.RangeTable{unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Thai, unicode.Lao, unicode.Khmer, unicode.Myanmar, unicode.Tibetan}
 
-func standsAlone(r rune) bool { return r >= 0x0e00 && inWord(r) && unicode.In(r, spaceless...) }
+func standsAlone(r rune) bool {
+	return r >= 0x0e00 && inWord(r) && (unicode.In(r, spaceless...) || r == 'ー' || r == 'ｰ')
+}
 
 // maxWord is the length of a longer word that is indexed, in bytes.
 const maxWord = 64
 
-// fold makes words equal that differ in capitals, accents or width alone.
+// letterForms unifies letters that keyboards and habits spell differently, and that Unicode does not decompose.
+var letterForms = strings.NewReplacer("ß", "ss", "æ", "ae", "œ", "oe", "ø", "o", "ł", "l", "đ", "d", "ı", "i", "ς", "σ",
+	"\u06a9", "\u0643", "\u06cc", "\u064a", "\u0649", "\u064a", // Persian kaf and yeh, alef maksura
+	"\u0629", "\u0647", "\u0671", "\u0627", "\u0640", "") // teh marbuta, alef wasla, tatweel
+
+// fold makes words equal that differ in capitals, accents, width or letter forms alone.
 func fold(word string) string {
 	word = word[:min(len(word), maxWord)]
 	ascii := true
@@ -60,12 +77,15 @@ func fold(word string) string {
 		return strings.ToLower(word)
 	}
 	bare := strings.Map(func(r rune) rune {
-		if '\u0300' <= r && r <= '\u036f' || '\u0591' <= r && r <= '\u05c7' || '\u064b' <= r && r <= '\u065f' || r == '\u0670' {
+		if '\u0300' <= r && r <= '\u036f' || '\u0591' <= r && r <= '\u05c7' || '\u064b' <= r && r <= '\u065f' || r == '\u0670' || isInvisible(r) {
 			return -1 // an accent, or a vowel sign of Hebrew or Arabic
+		}
+		if '\u0660' <= r && r <= '\u0669' || '\u06f0' <= r && r <= '\u06f9' { // Arabic and Persian digits
+			return '0' + r&0xf
 		}
 		return unicode.ToLower(r)
 	}, norm.NFKD.String(strings.ToValidUTF8(word, "")))
-	return norm.NFKC.String(strings.ReplaceAll(bare, "ß", "ss"))
+	return norm.NFKC.String(letterForms.Replace(bare))
 }
 
 // folded returns the folded words of a text, with spaces between them. It has as many

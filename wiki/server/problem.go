@@ -243,6 +243,7 @@ var problemTable = []struct {
 	{errNotJSON, 415, "not_json", "send Content-Type: application/json"},
 	{limit.ErrMemory, 503, "busy", "try again in a moment"},
 	{limit.ErrBusy, 503, "busy", "try again in a few seconds, or use another node"},
+	{search.ErrTooLong, 400, "query_too_long", "search for fewer words"},
 	{search.ErrRebuilding, 503, "busy", "try again in a moment, or use another node"},
 	{limit.ErrShare, 429, "busy", "try again in a few seconds"},
 	{errTooManyReaders, 503, "too_many_readers", "try again later, or read from another node"},

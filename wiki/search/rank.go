@@ -1,0 +1,190 @@
+package search
+
+import (
+	"math"
+	"strings"
+	"unicode/utf8"
+)
+
+// Pages are ranked by BM25 (Robertson and Zaragoza, "The Probabilistic Relevance Framework: BM25 and
+// Beyond", 2009), summed over weighted fields. bleve's own scorer would give each form of a word its own
+// rarity, so that the oddest form wins; here they count as one term.
+const (
+	saturation = 1.2  // k1
+	lengthBias = 0.75 // b
+)
+
+// scoredField is a field in which words are searched.
+type scoredField struct {
+	name   string
+	weight float32
+	usual  float32 // length in words; 0: the average of the index
+}
+
+var scoredFields = []scoredField{{fieldName, 2, 2}, {fieldTitle, 1.5, 4}, {fieldHeadings, 0.7, 20}, {fieldText, 1, 0}}
+
+// What counts for one occurrence of a word of the query.
+const (
+	sameStemWeight = 0.8
+	prefixWeight   = 0.3
+	typoWeight     = 0.3
+	partWeight     = 0.3 // of a longer word
+	tagWeight      = 1.5
+	fillerWeight   = 0.2
+	symbolWeight   = 2 // with the same symbols, in addition
+	literalWeight  = 1 // the whole query as a phrase, in addition
+)
+
+// scores has a number for each document; 0 means no match.
+type scores []float32
+
+func (s scores) matches() (count int) {
+	for _, score := range s {
+		if score > 0 {
+			count++
+		}
+	}
+	return count
+}
+
+// scorer scores the parts of one query.
+type scorer struct {
+	*reader
+	usualText float32
+	typos     bool           // similar words count
+	marks     map[string]int // words of the index that have matched, with the number of their part
+	part      int
+	frequency scores // all zero between calls of addField
+}
+
+// rarity is the inverse document frequency.
+func (s *scorer) rarity(found scores) float32 {
+	n := float64(found.matches())
+	return float32(math.Log(1 + (float64(s.pages)-n+0.5)/(n+0.5)))
+}
+
+// score returns how well each document matches a part, before its rarity counts.
+func (s *scorer) score(p part) scores {
+	found, tag := make(scores, s.slots), fold(strings.TrimPrefix(p.value, "#"))
+	switch {
+	case p.filter == "tag", p.hash && (p.not || s.has(fieldTags, tag)): // without such a tag, #shop is a word
+		s.add(found, 1, fieldTags, tag)
+	case p.filter == "in":
+		s.add(found, 1, fieldFolders, strings.ToLower(strings.Trim(p.value, "/")))
+	case p.filter == "by":
+		s.add(found, 1, fieldAuthor, p.terms...)
+	case p.phrase || p.not || p.filler || len(p.terms) > 1:
+		s.addPhrase(found, p.terms)
+	default:
+		s.addWord(found, p.terms[0])
+	}
+	if p.symbol != "" {
+		s.applySymbol(found, p)
+	}
+	return found
+}
+
+// applySymbol prefers the pages that spell a part with the same symbols.
+func (s *scorer) applySymbol(found scores, p part) {
+	spelled := make(scores, s.slots)
+	s.add(spelled, symbolWeight, fieldParts, p.symbol)
+	isOption := p.symbol[0] == '-'
+	isName := !isOption && (p.not || p.symbol[0] != '.' && spelled.matches() > 0) // C++ is not C, but .pdf is in plan.pdf
+	for doc := range found {
+		switch {
+		case p.not && isOption && spelled[doc] > 0, isName && spelled[doc] == 0: // a page with -D is what a pasted command means
+			found[doc] = 0
+		case found[doc] > 0:
+			found[doc] += spelled[doc]
+		}
+	}
+}
+
+// add gives the same score to each document with the terms.
+func (s *scorer) add(found scores, score float32, field string, terms ...string) {
+	for p := range s.postings(field, terms...) {
+		found[p.doc] += score
+	}
+}
+
+// variant is a term or phrase of the index that counts for a part of the query.
+type variant struct {
+	terms  []string
+	weight float32
+}
+
+func (s *scorer) addField(found scores, f scoredField, variants ...variant) {
+	if f.usual == 0 {
+		f.usual = s.usualText
+	}
+	for _, v := range variants {
+		for p := range s.postings(f.name, v.terms...) {
+			s.frequency[p.doc] += v.weight * p.count / (1 - lengthBias + lengthBias*p.length/f.usual)
+		}
+		for _, term := range v.terms {
+			if _, known := s.marks[term]; !known {
+				s.marks[term] = s.part
+			}
+		}
+	}
+	for doc, frequency := range s.frequency {
+		if frequency > 0 {
+			found[doc] += f.weight * frequency * (saturation + 1) / (frequency + saturation)
+			s.frequency[doc] = 0
+		}
+	}
+}
+
+func (s *scorer) addPhrase(found scores, terms []string) {
+	for _, f := range scoredFields {
+		s.addField(found, f, variant{terms, 1})
+	}
+}
+
+func (s *scorer) addWord(found scores, word string) {
+	letters := utf8.RuneCountInString(word)
+	for _, f := range scoredFields {
+		s.addField(found, f, s.variants(f.name, word)...)
+	}
+	s.add(found, tagWeight, fieldTags, word)
+	var longer []string
+	if letters > 1 {
+		longer = s.withPrefix(fieldParts, word)
+	}
+	if letters >= minEnd {
+		longer = append(longer, s.withPrefix(fieldParts, reversed(word))...)
+	}
+	for _, term := range longer {
+		for p := range s.postings(fieldParts, term) {
+			found[p.doc] = max(found[p.doc], partWeight)
+		}
+	}
+	if letters < 4 || !s.typos && found.matches() > 0 {
+		return
+	}
+	for _, f := range scoredFields {
+		var similar []variant
+		for _, term := range s.similar(f.name, word, min(2, letters-3)) {
+			similar = append(similar, variant{[]string{term}, typoWeight})
+		}
+		s.addField(found, f, similar...)
+	}
+}
+
+// variants returns a word, and the words of a field that have its stem or begin with it.
+func (s *scorer) variants(field, word string) []variant {
+	all, root := []variant{{[]string{word}, 1}}, stem(word)
+	if utf8.RuneCountInString(word) == 1 {
+		return all
+	}
+	for _, term := range s.withPrefix(field, stemPrefix(word, root)) {
+		switch {
+		case term == word:
+		case stem(term) == root, term+"s" == word: // the plural of many languages
+			all = append(all, variant{[]string{term}, sameStemWeight})
+		case strings.HasPrefix(term, word):
+			all = append(all, variant{[]string{term}, prefixWeight})
+		}
+	}
+	return all
+}
