@@ -14,6 +14,7 @@ import (
 	"github.com/schollz/progressbar/v3"
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/internal/errno"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -73,7 +74,7 @@ func (a *app) openBackup(ctx context.Context, c *cobra.Command, data string) (io
 		return nil, err
 	}
 	response, err := a.open(ctx, http.MethodGet, "/-/api/v1/backup", nil, key, nil, "")
-	if errors.Is(err, syscall.ECONNREFUSED) && !named && !asked {
+	if errno.IsRefused(err) && !named && !asked {
 		return openStopped(ctx, data)
 	}
 	if err != nil {

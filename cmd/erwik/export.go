@@ -11,11 +11,11 @@ import (
 	"os"
 	"path"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/internal/errno"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -92,7 +92,7 @@ func (e *exporter) write(count *int, name, file string, content io.Reader) error
 	if err == nil {
 		out, err = e.root.Create(file)
 	}
-	if err != nil && !errors.Is(err, syscall.ENOSPC) {
+	if err != nil && !errno.IsDiskFull(err) {
 		e.fail(name, err)
 		return nil
 	}

@@ -80,7 +80,7 @@ func TestImportRule(t *testing.T) {
 		"wiki":        {"events", "internal", "storage"},
 		"services":    {"events", "storage"},
 		"client":      {},
-		"cmd":         {"cluster", "events", "services", "storage", "wiki"},
+		"cmd":         {"cluster", "events", "internal", "services", "storage", "wiki"},
 		"integration": {"client"}, // otherwise it runs the binary
 	}
 	seen := make(map[string]bool)

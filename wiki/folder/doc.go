@@ -8,7 +8,8 @@
 //  2. When a file or its page changes, both are compared with the baseline, and one of them
 //     is updated (decide.go, settle.go).
 //  3. A changed file is saved as an edit on its own base, beside newer edits. So the page
-//     is their merge, or a conflict, as after a cut between nodes.
+//     is their merge, or a conflict, as after a cut between nodes. A save that may come
+//     from an outdated editor buffer is always a conflict (stale.go).
 //  4. A file is replaced at once, and only if it still has the bytes that were read
 //     (replace.go). While a page is in conflict, its file keeps its text.
 //

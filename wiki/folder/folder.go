@@ -11,6 +11,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -46,19 +47,28 @@ type Folder struct {
 	baselines *baselines
 	jobs      *queue
 	watcher   *fsnotify.Watcher
+	platform  platform
+	events    chan fsnotify.Event
+	lost      chan struct{} // events were dropped
+
+	// Only the goroutine that scans uses these.
+	polling     bool           // some directories are not watched
+	descriptors map[string]int // held for each watched directory
 
 	ctx  context.Context
 	stop context.CancelFunc
 	done sync.WaitGroup
 
-	mu      sync.Mutex  // guards all below
-	dir     fs.FileInfo // of the folder; nil while it is not there
-	same    bool        // upper and lower case make different files
-	gone    map[string]time.Time
-	asking  bool            // many files vanished
-	allowed map[string]bool // pages that may be deleted
-	unfit   map[string]string
-	last    time.Time
+	mu       sync.Mutex  // guards all below
+	dir      fs.FileInfo // of the folder; nil while it is not there
+	same     bool        // upper and lower case make different files
+	gone     map[string]time.Time
+	departed map[string]map[string]bool // git paths whose files may have moved, by last segment
+	recased  map[string]bool            // files that were renamed in case only
+	asking   bool                       // many files vanished
+	allowed  map[string]bool            // pages that may be deleted
+	unfit    map[string]string
+	last     time.Time
 }
 
 // Status describes a folder. Everybody may see its JSON, so that has no paths.
@@ -76,7 +86,9 @@ type Status struct {
 }
 
 // Open begins to keep the folder and the wiki equal.
-func Open(cfg Config) (*Folder, error) {
+func Open(cfg Config) (*Folder, error) { return openOn(cfg, platformOf(runtime.GOOS)) }
+
+func openOn(cfg Config, p platform) (*Folder, error) {
 	f, err := open(cfg)
 	if err != nil {
 		return nil, fmt.Errorf("open folder %s: %w", cfg.Dir, err)
@@ -86,7 +98,9 @@ func Open(cfg Config) (*Folder, error) {
 			return nil, errors.Join(err, f.watcher.Close())
 		}
 	}
+	f.platform = p
 	f.jobs = newQueue(workers, f.settle)
+	f.done.Go(func() { f.drain(f.watcher.Events, f.watcher.Errors) })
 	f.done.Go(f.saveBaselines)
 	f.done.Go(f.start)
 	return f, nil
@@ -125,6 +139,8 @@ func open(cfg Config) (*Folder, error) {
 	}
 	f := &Folder{
 		cfg: cfg, names: newNames(cfg.Prefix), baselines: known, watcher: watcher, same: true,
+		platform: platformOf(runtime.GOOS), events: make(chan fsnotify.Event, maxEvents), lost: make(chan struct{}, 1),
+		descriptors: map[string]int{}, departed: map[string]map[string]bool{}, recased: map[string]bool{},
 		gone: map[string]time.Time{}, allowed: map[string]bool{}, unfit: map[string]string{},
 	}
 	f.ctx, f.stop = context.WithCancel(context.Background())

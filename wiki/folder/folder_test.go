@@ -255,28 +255,6 @@ func (s *shared) awaitRestSoon() {
 	})
 }
 
-// TestStaleEditor: an editor shows an old text while others change the page, and then
-// writes it with one edit.
-func TestStaleEditor(t *testing.T) {
-	old := "milk\n\nbread\n\neggs\n\ncheese\n"
-	s := share(t, map[string]string{"a.md": old})
-	s.awaitPage("a", old)
-	for _, edit := range []string{"oat milk", "soy milk", "rice milk"} {
-		text := strings.Replace(old, "milk", edit, 1)
-		s.edit("a", text)
-		s.awaitFile("a.md", text)
-	}
-	s.awaitRest()
-	s.write("a.md", strings.Replace(old, "cheese", "ten cheeses", 1))
-	want := strings.NewReplacer("milk", "rice milk", "cheese", "ten cheeses").Replace(old)
-	s.awaitPage("a", want)
-	s.awaitFile("a.md", want)
-	s.awaitRest()
-	saved := strings.Replace(old, "cheese", "ten cheeses", 1)
-	s.write("a.md", saved) // the same again: a user wants this text
-	s.awaitPage("a", saved)
-}
-
 // TestConflict: a file and the page change the same words. The file keeps its text, and
 // gets the result when a user has decided.
 func TestConflict(t *testing.T) {

@@ -1,6 +1,7 @@
 package folder
 
 import (
+	"path"
 	"time"
 )
 
@@ -17,6 +18,7 @@ const (
 // wasDeleted reports whether a user deleted a file that is gone. Otherwise its page is kept, and
 // no newer text is written: its disk may be missing.
 func (f *Folder) wasDeleted(git string) bool {
+	f.depart(git)
 	total := f.baselines.count()
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -50,6 +52,10 @@ func (f *Folder) notGone(git string) {
 	defer f.mu.Unlock()
 	delete(f.gone, git)
 	delete(f.allowed, git)
+	name := path.Base(git)
+	if delete(f.departed[name], git); len(f.departed[name]) == 0 {
+		delete(f.departed, name)
+	}
 	f.asking = f.asking && len(f.gone) > 0
 }
 

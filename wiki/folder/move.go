@@ -2,7 +2,6 @@ package folder
 
 import (
 	"context"
-	"path"
 	"slices"
 
 	"github.com/erwik/erwik/storage"
@@ -12,26 +11,11 @@ import (
 // takeMove renames the page of a file that got another name, so that its history stays one.
 // It returns nil if the file is new.
 func (f *Folder) takeMove(ctx context.Context, c *compared) (*baseline, error) {
-	if c.disk.size == 0 || !f.baselines.hasSum(c.disk.sum) {
-		return nil, nil
+	old, err := f.findOrigin(ctx, c)
+	if old.baseline == nil || err != nil {
+		return nil, err
 	}
-	isPage := c.shown.isPage()
-	gone := func(git string, n *baseline) bool {
-		if n.Sum != c.disk.sum || !n.known() || (&shown{git: git}).isPage() != isPage {
-			return false
-		}
-		d, err := look(c.root, n.File)
-		return err == nil && !d.there
-	}
-	from, old := f.baselines.find(func(git string, n *baseline) bool { // of equal files, the one with this name
-		return path.Base(n.File) == path.Base(c.baseline.File) && gone(git, n)
-	})
-	if old == nil {
-		from, old = f.baselines.find(gone)
-	}
-	if old == nil {
-		return nil, nil
-	}
+	from := old.git
 	step, heads, err := f.planMove(ctx, from, c.shown.git)
 	if step == nil || err != nil {
 		return nil, err
@@ -43,10 +27,12 @@ func (f *Folder) takeMove(ctx context.Context, c *compared) (*baseline, error) {
 	}
 	f.baselines.set(from, nil)
 	f.notGone(from)
-	if !slices.Equal(heads, old.Heads) {
-		return (&baseline{File: c.baseline.File}).updated(c.disk, old.Heads), nil // the page is newer than the file
+	// The next comparison reads the file again, and saves what changed on the way.
+	moved := &baseline{File: c.baseline.File, Heads: old.Heads, Sum: old.Sum, Older: old.Older, checked: true}
+	if slices.Equal(heads, old.Heads) { // otherwise the page is newer than the file
+		moved.Heads = []storage.Hash{commit.Hash}
 	}
-	return (&baseline{File: c.baseline.File}).updated(c.disk, []storage.Hash{commit.Hash}), nil
+	return moved, nil
 }
 
 // planMove returns the move of a page or file and its heads. The step is nil if it can't move;

@@ -20,7 +20,9 @@ func IsTemporary(file string) bool { return temporary.MatchString(file) }
 func isHidden(file string) bool { return strings.HasPrefix(file, ".") || strings.Contains(file, "/.") }
 
 // ignored reports whether a file never enters the wiki.
-func ignored(file string) bool { return isHidden(file) || IsTemporary(file) }
+func ignored(file string) bool {
+	return isHidden(file) || IsTemporary(file) || PlaceholderOf(file) != ""
+}
 
 // names maps the files of a folder to the git paths of pages and files of the wiki.
 type names struct {

@@ -120,7 +120,8 @@ func (f *Folder) compare(ctx context.Context, root *os.Root, git string) (c *com
 		}
 		c.baseline = &baseline{File: file}
 	}
-	if c.disk, err = look(root, c.baseline.File); err != nil {
+	if c.disk, err = f.locate(root, c.baseline.File); err != nil {
+		f.notGone(git)
 		return nil, err
 	}
 	n, d := c.baseline, c.disk

@@ -1,6 +1,7 @@
 package folder
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -22,21 +23,23 @@ const scanEvery = time.Minute
 func (f *Folder) watch() {
 	tick := time.NewTicker(scanEvery)
 	defer tick.Stop()
+	poll := time.NewTimer(f.platform.pollEvery)
+	defer poll.Stop()
 	for {
 		select {
 		case <-f.ctx.Done():
 			return
 		case <-tick.C:
 			f.scan(false)
-		case err := <-f.watcher.Errors:
-			if err != nil {
-				f.cfg.Logger.Warn("watch the folder", "err", err)
-				f.scan(true)
+		case <-poll.C:
+			if f.polling {
+				f.scanFiles(false)
 			}
-		case e, open := <-f.watcher.Events:
-			if open {
-				f.event(e)
-			}
+			poll.Reset(f.platform.pollEvery)
+		case <-f.lost:
+			f.scan(true)
+		case e := <-f.events:
+			f.event(e)
 		}
 	}
 }
@@ -48,14 +51,19 @@ func (f *Folder) event(e fsnotify.Event) {
 	if file == "." && left {
 		f.scan(false)
 	}
+	file = cmp.Or(PlaceholderOf(file), file)
 	if err != nil || ignored(file) {
 		return
 	}
 	if left {
 		f.unwatch(e.Name)
 		for _, git := range f.baselines.paths(func(n *baseline) bool { return strings.HasPrefix(n.File+"/", file+"/") }) {
+			f.depart(git)
 			f.jobs.Add(git, quiet)
 		}
+	}
+	if e.Has(fsnotify.Create) && f.platform.descriptors > 0 {
+		f.polling = true // the next scan counts the descriptors again
 	}
 	if info, err := os.Lstat(e.Name); err != nil || !info.IsDir() {
 		f.touch(file)
@@ -67,9 +75,11 @@ func (f *Folder) event(e fsnotify.Event) {
 // unwatch forgets a folder and those in it. If they were renamed, their events would come with
 // the old names.
 func (f *Folder) unwatch(dir string) {
+	delete(f.descriptors, dir)
 	for _, watched := range f.watcher.WatchList() {
 		if watched == dir || strings.HasPrefix(watched, dir+string(filepath.Separator)) {
 			_ = f.watcher.Remove(watched) // it may be gone
+			delete(f.descriptors, watched)
 		}
 	}
 }
@@ -93,7 +103,7 @@ func (f *Folder) place(file string) (git string, ok bool) {
 		err = f.sameFile(git, file)
 	}
 	if err != nil {
-		if _, statErr := os.Lstat(filepath.Join(f.cfg.Dir, file)); statErr == nil {
+		if f.listed(file) {
 			f.setUnfit(file, err)
 		}
 		return "", false
@@ -110,14 +120,21 @@ func (f *Folder) sameFile(git, file string) error {
 	same := f.same
 	f.mu.Unlock()
 	n := f.baselines.get(git)
-	if n == nil && !same {
+	byCase := n == nil && !same
+	if byCase {
 		_, n = f.baselines.find(func(_ string, n *baseline) bool { return n.File != file && strings.EqualFold(n.File, file) })
 	}
 	if n == nil || n.File == file {
 		return nil
 	}
-	if _, err := os.Lstat(filepath.Join(f.cfg.Dir, n.File)); err == nil {
+	if f.listed(n.File) {
 		return unfit("the file %s has the same name in the wiki; rename one of them", n.File)
+	}
+	if byCase { // takeMove renames the page
+		f.mu.Lock()
+		defer f.mu.Unlock()
+		f.recased[n.File] = true
+		return nil
 	}
 	moved := *n // only its file was renamed
 	moved.File = file
@@ -147,8 +164,8 @@ func (f *Folder) walk(dir string, fn func(file string, d fs.DirEntry)) {
 			}
 			return nil
 		case d.IsDir():
-			if err := f.watcher.Add(filepath.Join(f.cfg.Dir, file)); err != nil && f.ctx.Err() == nil {
-				f.setUnfit(file, fmt.Errorf("changes are only seen every %s: %w", scanEvery, err))
+			if err := f.watchDir(file); err != nil && f.ctx.Err() == nil {
+				f.setUnfit(file, fmt.Errorf("changes are only seen every %s: %w", pollEvery, err))
 			}
 			return nil
 		case d.Type().IsRegular():
@@ -176,24 +193,7 @@ func (f *Folder) scan(all bool) {
 	for _, what := range unfit {
 		f.jobs.Add(what, 0)
 	}
-	seen := map[string]bool{}
-	known := f.baselines.byFile()
-	f.walk(".", func(file string, d fs.DirEntry) {
-		info, err := d.Info()
-		if n, ok := known[file]; ok && !all && err == nil && info.Size() == n.Size && info.ModTime().UnixNano() == n.Time {
-			seen[n.git] = true
-			return
-		}
-		if git, ok := f.place(file); ok {
-			seen[git] = true
-			f.jobs.Add(git, 0)
-		}
-	})
-	for _, n := range known {
-		if !seen[n.git] {
-			f.jobs.Add(n.git, 0)
-		}
-	}
+	f.scanFiles(all)
 	if !all {
 		return
 	}
@@ -202,6 +202,34 @@ func (f *Folder) scan(all bool) {
 		f.cfg.Logger.Error("list pages for the folder", "err", err)
 	}
 	for _, git := range pages {
+		f.jobs.Add(git, 0)
+	}
+}
+
+// scanFiles queues the files that changed or vanished, or all of them.
+func (f *Folder) scanFiles(all bool) {
+	var due []string
+	seen := map[string]bool{}
+	known := f.baselines.byFile()
+	f.polling = false
+	f.walk(".", func(file string, d fs.DirEntry) {
+		info, err := d.Info()
+		if n, ok := known[file]; ok && !all && err == nil && info.Size() == n.Size && info.ModTime().UnixNano() == n.Time {
+			seen[n.git] = true
+			return
+		}
+		if git, ok := f.place(file); ok {
+			seen[git] = true
+			due = append(due, git)
+		}
+	})
+	for _, n := range known {
+		if !seen[n.git] {
+			f.depart(n.git)
+			due = append(due, n.git)
+		}
+	}
+	for _, git := range due {
 		f.jobs.Add(git, 0)
 	}
 }

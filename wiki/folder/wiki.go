@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/merge"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -131,9 +130,13 @@ func (f *Folder) savePage(ctx context.Context, c *compared) (page.Saved, error) 
 		return page.Saved{}, err
 	}
 	name, _ := page.NameOfPath(c.shown.git)
-	e := page.Edit{Name: name, Text: text, Beside: true, Author: f.cfg.Author}
-	if e.Base, err = f.findBase(ctx, c.baseline, text); err != nil {
+	e := page.Edit{Name: name, Text: text, Base: c.baseline.Heads, Beside: true, Author: f.cfg.Author}
+	stale, err := f.mayBeStale(ctx, c.baseline, string(text))
+	if err != nil {
 		return page.Saved{}, err
+	}
+	if stale { // versions without a common ancestor conflict on every node
+		e.Base, e.Summary = nil, staleSummary
 	}
 	saved, err := f.cfg.Pages.Save(ctx, e)
 	if conflict := (*page.ConflictError)(nil); errors.As(err, &conflict) { // it was moved and edited
@@ -145,47 +148,6 @@ func (f *Folder) savePage(ctx context.Context, c *compared) (page.Saved, error) 
 		return f.cfg.Pages.Save(ctx, e)
 	}
 	return saved, err
-}
-
-// findBase returns the heads whose text was probably edited. An editor may hold a text for
-// hours, and then write it over a newer one. So the most similar text is the base. An old
-// text that comes back unchanged is an edit of the latest one.
-func (f *Folder) findBase(ctx context.Context, n *baseline, text []byte) ([]storage.Hash, error) {
-	best, fewest := n.Heads, -1
-	for i := len(n.Older); i >= 0 && len(n.Older) > 0; i-- {
-		heads := n.Heads
-		if i < len(n.Older) {
-			heads = n.Older[i]
-		}
-		v, err := page.ViewOf(ctx, f.cfg.Store, heads)
-		if err != nil {
-			return nil, fmt.Errorf("read what %s showed before: %w", n.File, err)
-		}
-		if i < len(n.Older) && bytes.Equal(v.Text, text) {
-			return n.Heads, nil
-		}
-		changes, err := countChanges(ctx, v.Text, text)
-		if err != nil {
-			return nil, err
-		}
-		if fewest < 0 || changes < fewest {
-			best, fewest = heads, changes
-		}
-	}
-	return best, nil
-}
-
-// countChanges counts the lines that differ, up to 10,000.
-func countChanges(ctx context.Context, old, new []byte) (n int, err error) {
-	hunks, left, err := merge.Diff(ctx, string(old), string(new), 10_000)
-	for _, h := range hunks {
-		for _, line := range h.Lines {
-			if line.Op != merge.Same {
-				n++
-			}
-		}
-	}
-	return n + left, err
 }
 
 func (f *Folder) saveFile(ctx context.Context, c *compared) (page.Saved, error) {

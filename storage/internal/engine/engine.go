@@ -6,9 +6,10 @@ import (
 	"errors"
 	"os"
 	"strings"
-	"syscall"
 
 	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/erwik/erwik/internal/errno"
 )
 
 // Format is the format of all databases. Pebble upgrades a database irreversibly when it opens
@@ -19,10 +20,8 @@ const Format = pebble.FormatValueSeparation
 // does not mark it as corruption. Exhausted resources, missing permissions, a held lock and a newer
 // format are not.
 func IsContentError(err error) bool {
-	for _, other := range []error{os.ErrPermission, syscall.ENOSPC, syscall.EDQUOT, syscall.EROFS, syscall.EMFILE, syscall.ENFILE, syscall.ENOMEM, syscall.EAGAIN} {
-		if errors.Is(err, other) {
-			return false
-		}
+	if errors.Is(err, os.ErrPermission) || errno.IsDiskFull(err) || errno.IsUnavailable(err) {
+		return false
 	}
 	return !strings.Contains(err.Error(), "format major version") && !strings.Contains(err.Error(), "lock held")
 }

@@ -1,0 +1,53 @@
+package folder
+
+import (
+	"io/fs"
+	"log/slog"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/fsnotify/fsnotify"
+)
+
+// OpenAs opens a folder with the watch rules of another system. Its top-level files are found in
+// any case.
+func OpenAs(cfg Config, goos string) (*Folder, error) {
+	p := platformOf(goos)
+	p.pollEvery, p.descriptors = 20*time.Millisecond, min(p.descriptors, 4)
+	p.look = func(root *os.Root, file string) (*diskFile, error) {
+		entries, _ := fs.ReadDir(root.FS(), ".")
+		for _, e := range entries {
+			if strings.EqualFold(e.Name(), file) {
+				file = e.Name()
+			}
+		}
+		return look(root, file)
+	}
+	return openOn(cfg, p)
+}
+
+// IgnoreCase overrides what the folder has found out about its file system.
+func (f *Folder) IgnoreCase() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.same = false
+}
+
+// Watched returns the watched directories.
+func (f *Folder) Watched() []string { return f.watcher.WatchList() }
+
+func TestEventsNeverBlockTheWatcher(t *testing.T) {
+	f := &Folder{cfg: Config{Logger: slog.New(slog.DiscardHandler)}, events: make(chan fsnotify.Event, 2), lost: make(chan struct{}, 1)}
+	events := make(chan fsnotify.Event)
+	f.done.Go(func() { f.drain(events, nil) })
+	for range 100 {
+		events <- fsnotify.Event{}
+	}
+	close(events)
+	f.done.Wait()
+	if len(f.events) != 2 || len(f.lost) != 1 {
+		t.Errorf("%d events and %d scans are pending, want 2 and 1", len(f.events), len(f.lost))
+	}
+}
