@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"golang.org/x/net/html"
@@ -22,10 +23,21 @@ type Document struct {
 	// Links are the addresses of links and pictures in the text. Layout are those of styles,
 	// scripts and pictures around it.
 	Links, Layout []string
+	// Ancestors are the pages above a Confluence page, the topmost first.
+	Ancestors []Ancestor
+	// Byline says who created and last changed a Confluence page. Author and Modified describe the
+	// last change, as far as the byline could be read.
+	Byline, Author string
+	Modified       time.Time
+	// Anchors has the words of each heading, by the ids that links use.
+	Anchors map[string]string
+	// HeadingAt may be set to find the heading of another page at which an address points.
+	HeadingAt func(address string) string
+	// Dropped counts what the Markdown lacks, by description. [Document.Markdown] completes it.
+	Dropped map[string]int
 
 	content *html.Node
-	// anchors has the words of each heading, by the ids that links use.
-	anchors map[string]string
+	classes map[string][]atom.Atom // formats of CSS classes
 }
 
 // Paste reads HTML from the clipboard.
@@ -34,7 +46,7 @@ func Paste(source []byte) (*Document, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &Document{content: root}
+	d := &Document{content: root, Dropped: map[string]int{}, classes: classFormats(root)}
 	d.remove(root, false)
 	return d, nil
 }
@@ -49,8 +61,13 @@ func Read(source []byte) (*Document, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &Document{Title: title(root), anchors: make(map[string]string)}
+	d := &Document{Title: title(root), Anchors: map[string]string{}, Dropped: map[string]int{}, classes: classFormats(root)}
 	main := mainPart(root)
+	if hasClass(main, "wiki-content") {
+		d.readMetadata(root)
+	}
+	addComments(root, main)
+	d.drop(layoutWords, visibleWords(root, main))
 	attached := attachments(root)
 	d.addresses(root, &d.Layout, main)
 	d.remove(main, true)
@@ -153,8 +170,8 @@ func title(root *html.Node) string {
 // leftOut are the elements that are no text. In a file, furniture is left out, too.
 var (
 	leftOut = []atom.Atom{
-		atom.Head, atom.Title, atom.Script, atom.Style, atom.Link, atom.Meta, atom.Template, atom.Noscript, atom.Svg, atom.Math, atom.Iframe, atom.Object, atom.Embed,
-		atom.Canvas, atom.Audio, atom.Video, atom.Button, atom.Select, atom.Textarea, atom.Noembed, atom.Noframes, atom.Map, atom.Dialog,
+		atom.Svg, atom.Math, atom.Iframe, atom.Object, atom.Embed, atom.Canvas, atom.Audio, atom.Video,
+		atom.Button, atom.Select, atom.Textarea, atom.Map, atom.Dialog,
 	}
 	furniture = []atom.Atom{atom.Nav, atom.Footer}
 )
@@ -169,8 +186,11 @@ func (d *Document) remove(n *html.Node, whole bool) {
 		role := attribute(child, "role")
 		switch {
 		case child.Type != html.ElementNode:
-		case slices.Contains(leftOut, child.DataAtom),
+		case slices.Contains(leftOut, child.DataAtom):
+			d.replaceObject(child)
+		case slices.Contains(invisible, child.DataAtom),
 			whole && (slices.Contains(furniture, child.DataAtom) || role == "navigation" || role == "contentinfo" || isDecoration(child)):
+			d.drop(layoutWords, visibleWords(child, nil))
 			n.RemoveChild(child)
 		default:
 			d.remove(child, whole)
@@ -189,7 +209,7 @@ func (d *Document) addresses(n *html.Node, list *[]string, except *html.Node) {
 		if child == except {
 			continue
 		}
-		keys := []string{"src", fullPicture}
+		keys := []string{"src", "data-src", fullPicture}
 		if child.DataAtom == atom.Link || child.DataAtom == atom.A && except == nil {
 			keys = []string{"href"}
 		}
@@ -248,7 +268,7 @@ func (d *Document) addAnchors(heading *html.Node) {
 	note := func(n *html.Node) {
 		for _, key := range []string{"id", "name"} {
 			if id := attribute(n, key); id != "" {
-				d.anchors[id] = words
+				d.Anchors[id] = words
 			}
 		}
 	}

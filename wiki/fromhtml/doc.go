@@ -8,9 +8,10 @@
 //
 //  1. A text of [MaxHTML] bytes takes less than a second. Elements that are nested too
 //     deeply become plain text.
-//  2. All links have the scheme http, https or mailto, or lead to a name that the caller
+//  2. All links have a scheme that pages allow, or lead to a name that the caller
 //     gave. Of others, only the words remain.
 //  3. The same HTML with the same names gives the same bytes.
+//  4. Every visible word is in the Markdown, or counted in [Document.Dropped].
 //
 // The package starts no goroutine, and has no state.
 package fromhtml

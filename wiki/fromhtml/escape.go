@@ -26,7 +26,7 @@ var (
 // marks are pairs of a character and what replaces it.
 var marks = func() []string {
 	pairs := []string{"<", string(less), ">", string(more)}
-	for _, c := range "\\`*_[]#~=%-+.)!&|" {
+	for _, c := range "\\`*_[]#~=%-+.)!&|{^$:" {
 		pairs = append(pairs, string(c), escapeMark+string(c))
 	}
 	return pairs
@@ -34,6 +34,9 @@ var marks = func() []string {
 
 // entity matches what a browser would decode.
 var entity = regexp.MustCompile(`^(#\d{1,7}|#[xX][0-9a-fA-F]{1,6}|[A-Za-z][A-Za-z0-9]{1,30});`)
+
+// colons matches what makes the colon before it an emoji, a property or an admonition.
+var colons = regexp.MustCompile(`^(:(\s|$|` + escapeMark + `:)|[a-z+-][\w` + escapeMark + `+-]*:)`)
 
 // escape replaces the marks by backslashes where the next character would have a meaning.
 func escape(source string) string {
@@ -60,6 +63,8 @@ func escape(source string) string {
 			r, marked = '<', unicode.IsLetter(after) || after == '/' || after == '!' || after == '?'
 		case r == more:
 			r, marked = '>', begin
+		case marked && r == ':':
+			marked = colons.MatchString(rest[:min(len(rest), 60)])
 		case marked:
 			marked = hasMeaning(r, before, after, begin) || r == '&' && entity.MatchString(rest[:min(len(rest), 40)])
 		}
@@ -81,7 +86,7 @@ func hasMeaning(r, before, after rune, begin bool) bool {
 	case '[', '`':
 		return true
 	case '\\':
-		return unicode.IsPunct(after) || unicode.IsSymbol(after) || after == '\n'
+		return unicode.IsPunct(after) || unicode.IsSymbol(after) || after == '\n' || after == less || after == more
 	case '*':
 		return !spaceAfter || !unicode.IsSpace(before) || begin
 	case '_':
@@ -101,7 +106,13 @@ func hasMeaning(r, before, after rune, begin bool) bool {
 	case '.', ')':
 		return begin && unicode.IsDigit(before) && spaceAfter
 	case '!':
-		return after == '['
+		return after == '[' || begin && after == '!'
+	case '{':
+		return true
+	case '^':
+		return !isWord(before) && !spaceAfter
+	case '$':
+		return !spaceAfter && !unicode.IsDigit(after)
 	}
 	return false
 }

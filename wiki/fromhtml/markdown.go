@@ -1,11 +1,13 @@
 package fromhtml
 
 import (
+	"bytes"
 	"fmt"
 	"regexp"
 	"strings"
 
 	"github.com/JohannesKaufmann/html-to-markdown/v2/converter"
+	"github.com/JohannesKaufmann/html-to-markdown/v2/marker"
 	"github.com/JohannesKaufmann/html-to-markdown/v2/plugin/base"
 	"github.com/JohannesKaufmann/html-to-markdown/v2/plugin/commonmark"
 	"github.com/JohannesKaufmann/html-to-markdown/v2/plugin/strikethrough"
@@ -18,6 +20,7 @@ import (
 // Markdown returns the text, which ends with a line break unless it is empty. Call it once,
 // as it changes the document.
 func (d *Document) Markdown(names Names) (string, error) {
+	d.applyFormats(d.content, nil, nil)
 	d.prepare(d.content, names, false)
 	joinTexts(d.content)
 	if length(d.content, 0) > page.MaxText {
@@ -39,6 +42,9 @@ func (d *Document) Markdown(names Names) (string, error) {
 		w.WriteString(n.Attr[0].Val)
 		return converter.RenderSuccess
 	}, converter.PriorityEarly)
+	c.Register.Renderer(renderFormat, converter.PriorityEarly)
+	c.Register.Renderer(renderMergedTable, converter.PriorityEarly)
+	c.Register.RendererFor("blockquote", converter.TagTypeBlock, renderQuote, converter.PriorityEarly)
 	c.Register.PostRenderer(tidy, converter.PriorityLate-1) // while a block of code is one line
 	source, err := c.ConvertNode(d.content)
 	if err != nil {
@@ -48,6 +54,21 @@ func (d *Document) Markdown(names Names) (string, error) {
 		return "", nil
 	}
 	return escape(string(source)) + "\n", nil
+}
+
+var (
+	blankLines = regexp.MustCompile(`[ \t]*\n(\s*\n)+`)
+	quoteLines = strings.NewReplacer("\n", "\n> ", string(marker.MarkerCodeBlockNewline), string(marker.MarkerCodeBlockNewline)+"> ")
+)
+
+// renderQuote replaces the library's renderer, which quotes only the first line of a code block.
+func renderQuote(ctx converter.Context, w converter.Writer, n *html.Node) converter.RenderStatus {
+	var b bytes.Buffer
+	ctx.RenderChildNodes(ctx, &b, n)
+	if content := strings.TrimSpace(b.String()); content != "" {
+		w.WriteString("\n\n> " + quoteLines.Replace(blankLines.ReplaceAllString(content, "\n\n")) + "\n\n")
+	}
+	return converter.RenderSuccess
 }
 
 // item matches an item of a list, with its indent.

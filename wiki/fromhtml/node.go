@@ -45,7 +45,7 @@ func hasClass(n *html.Node, class string) bool {
 func textOf(n *html.Node) string {
 	var b strings.Builder
 	for child := range n.Descendants() {
-		if child.Type == html.TextNode {
+		if child.Type == html.TextNode && (child.Parent == n || child.Parent.DataAtom != atom.Style) {
 			b.WriteString(child.Data)
 		}
 	}

@@ -38,7 +38,7 @@ func (d *Document) prepare(n *html.Node, names Names, code bool) {
 			child.Data = mark.Replace(child.Data)
 		}
 		if child.Type == html.ElementNode {
-			d.prepare(child, names, code || child.DataAtom == atom.Pre || child.DataAtom == atom.Code)
+			d.prepare(child, names, code || isCode(child))
 			d.prepareElement(child, names)
 		}
 		child = next
@@ -46,22 +46,24 @@ func (d *Document) prepare(n *html.Node, names Names, code bool) {
 }
 
 func (d *Document) prepareElement(n *html.Node, names Names) {
+	if prepareTask(n) {
+		return
+	}
 	switch n.DataAtom {
 	case atom.A:
 		d.link(n, names)
 	case atom.Img:
-		picture(n, names)
-	case atom.Span, atom.Font, atom.B, atom.I, atom.Strong, atom.Em:
-		style(n)
+		d.picture(n, names)
+	case atom.Span, atom.Font:
+		unwrap(n)
 	case atom.Input:
-		if attribute(n, "type") == "checkbox" && n.Parent.DataAtom != atom.Body {
-			n.Parent.InsertBefore(task(slices.ContainsFunc(n.Attr, func(a html.Attribute) bool { return a.Key == "checked" })), n)
+		if attribute(n, "type") != "hidden" {
+			d.drop(lostObjects, 1)
+			d.drop(objectWords, len(strings.Fields(cmp.Or(attribute(n, "value"), attribute(n, "placeholder")))))
 		}
 		n.Parent.RemoveChild(n)
-	case atom.Li:
-		if hasClass(n.Parent, "inline-task-list") {
-			n.InsertBefore(task(hasClass(n, "checked")), n.FirstChild)
-		}
+	case atom.Summary:
+		rename(n, atom.P)
 	case atom.Pre:
 		language(n)
 	case atom.Dt:
@@ -73,10 +75,44 @@ func (d *Document) prepareElement(n *html.Node, names Names) {
 		rename(n, atom.P)
 		n.AppendChild(words)
 	case atom.Table:
-		prepareTable(n)
+		d.prepareTable(n)
 	case atom.Div:
 		callout(n)
 	}
+}
+
+// prepareTask writes the state of a task, in the notations of common editors. It reports whether
+// that has replaced n.
+func prepareTask(n *html.Node) (replaced bool) {
+	state := cmp.Or(attribute(n, "aria-checked"), attribute(n, "data-checked"), attribute(n, "data-task-state"))
+	done := state == "true" || state == "DONE" || hasClass(n, "checked") || hasClass(n, "checkbox-on") ||
+		slices.ContainsFunc(n.Attr, func(a html.Attribute) bool { return a.Key == "checked" })
+	kind := strings.ToLower(attribute(n, "type"))
+	switch {
+	case n.DataAtom == atom.Input && (kind == "checkbox" || kind == "radio"), hasClass(n, "checkbox-on"), hasClass(n, "checkbox-off"):
+		n.Parent.InsertBefore(task(done), n)
+		unwrap(n)
+		return true
+	case state != "", n.DataAtom == atom.Li && hasClass(n.Parent, "inline-task-list"):
+		for at := range n.Descendants() {
+			if at.Type == html.TextNode && strings.TrimSpace(at.Data) != "" {
+				for at.Parent != n && !isBlock(at.Parent) {
+					at = at.Parent
+				}
+				if !hasTask(at) {
+					at.Parent.InsertBefore(task(done), at)
+				}
+				return false
+			}
+		}
+		n.AppendChild(task(done))
+	}
+	return false
+}
+
+func hasTask(n *html.Node) bool {
+	is := func(n *html.Node) bool { box := attribute(n, asWritten); return box == "[x]" || box == "[ ]" }
+	return is(n) || find(n, is) != nil
 }
 
 func task(done bool) *html.Node {
@@ -86,28 +122,7 @@ func task(done bool) *html.Node {
 	return verbatim("[ ] ", "x ")
 }
 
-var (
-	boldStyle   = regexp.MustCompile(`(?i)font-weight:\s*(bold|[6-9]00)`)
-	normalStyle = regexp.MustCompile(`(?i)font-weight:\s*(normal|400)`)
-	italicStyle = regexp.MustCompile(`(?i)font-style:\s*italic`)
-	brush       = regexp.MustCompile(`brush:\s*([\w+#-]+)`)
-)
-
-// style makes bold and italic elements of styles, as Google Docs writes them.
-func style(n *html.Node) {
-	css := attribute(n, "style")
-	switch {
-	case n.DataAtom == atom.B && normalStyle.MatchString(css):
-		unwrap(n)
-	case n.DataAtom != atom.Span && n.DataAtom != atom.Font:
-	case boldStyle.MatchString(css):
-		rename(n, atom.Strong)
-	case italicStyle.MatchString(css):
-		rename(n, atom.Em)
-	default:
-		unwrap(n)
-	}
-}
+var brush = regexp.MustCompile(`brush:\s*([\w+#-]+)`)
 
 // language notes the language of code, as Confluence names it.
 func language(n *html.Node) {
@@ -128,7 +143,7 @@ func callout(n *html.Node) {
 		}
 		title := ""
 		if first := find(n, func(n *html.Node) bool { return hasClass(n, "title") }); first != nil {
-			title = " " + plainWords(first)
+			title = " " + textOf(first)
 			first.Parent.RemoveChild(first)
 		}
 		rename(n, atom.Blockquote)
@@ -145,29 +160,46 @@ func (d *Document) link(n *html.Node, names Names) {
 			n.AppendChild(text(file))
 		}
 	}
-	if heading, ok := d.anchors[strings.TrimPrefix(address, "#")]; ok && strings.HasPrefix(address, "#") {
+	if heading, ok := d.Anchors[strings.TrimPrefix(address, "#")]; ok && strings.HasPrefix(address, "#") {
 		if !wikilink(n, "#"+heading) {
+			d.drop(lostAnchors, 1)
 			unwrap(n)
 		}
 		return
 	}
 	name, ok := names(address)
+	if _, anchor, _ := strings.Cut(address, "#"); ok && anchor != "" {
+		if d.HeadingAt != nil {
+			if heading := d.HeadingAt(address); heading != "" && wikilink(n, name+"#"+heading) {
+				return
+			}
+		}
+		d.drop(lostAnchors, 1)
+	}
 	switch {
 	case ok && !strings.HasPrefix(name, page.FilesFolder) && wikilink(n, name):
 		return
 	case ok:
 		address = markdown.URL(strings.TrimPrefix(name, page.FilesFolder))
 	case !isAddress(address):
+		if address != "" {
+			d.drop(lostLinks, 1)
+		}
 		unwrap(n)
 		return
 	}
-	n.Attr = []html.Attribute{{Key: "href", Val: address}}
+	n.Attr = []html.Attribute{{Key: "href", Val: strings.ReplaceAll(address, "|", "%7C")}}
+	if find(n, isBlock) != nil {
+		(&line{}).join(n)
+		wrap(n, []atom.Atom{atom.P})
+	}
 }
 
 // isAddress reports whether an address works from everywhere.
 func isAddress(address string) bool {
 	u, err := url.Parse(address)
-	return err == nil && (u.Host != "" && (u.Scheme == "http" || u.Scheme == "https") || u.Scheme == "mailto" && u.Opaque != "")
+	return err == nil && (u.Host != "" && slices.Contains([]string{"http", "https", "ssh", "sftp", "smb", "ftp", "ftps"}, u.Scheme) ||
+		(u.Scheme == "mailto" || u.Scheme == "tel") && u.Opaque != "")
 }
 
 // maxLabel is the greatest length of the words and of the name in a wikilink, in bytes.
@@ -196,14 +228,14 @@ func plainWords(n *html.Node) string { return unmarked.Replace(textOf(n)) }
 const fullPicture = "data-image-src"
 
 // picture gives a picture the address of its file. One that cannot be found is left out.
-func picture(n *html.Node, names Names) {
+func (d *Document) picture(n *html.Node, names Names) {
 	words := cmp.Or(attribute(n, "data-emoji-fallback"), attribute(n, "alt"), attribute(n, "data-linked-resource-default-alias"))
 	if hasClass(n, "emoticon") {
-		n.Parent.InsertBefore(text(words), n)
+		n.Parent.InsertBefore(text(mark.Replace(words)), n)
 		n.Parent.RemoveChild(n)
 		return
 	}
-	for _, key := range []string{fullPicture, "src"} {
+	for _, key := range []string{fullPicture, "data-src", "src"} {
 		address := attribute(n, key)
 		name, ok := names(address)
 		if ok {
@@ -215,5 +247,6 @@ func picture(n *html.Node, names Names) {
 			return
 		}
 	}
+	d.drop(lostImages, 1)
 	n.Parent.RemoveChild(n)
 }

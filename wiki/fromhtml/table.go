@@ -1,6 +1,7 @@
 package fromhtml
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -13,7 +14,8 @@ import (
 const maxCells = 20_000
 
 // prepareTable prepares a table. Markdown has neither tables in tables nor lines in cells.
-func prepareTable(n *html.Node) {
+func (d *Document) prepareTable(n *html.Node) {
+	moveStrays(n, n)
 	rows, columns, cells, spanned := 0, 0, 0, 0
 	nested, real := false, hasClass(n, "confluenceTable")
 	for child := range n.Descendants() {
@@ -38,14 +40,52 @@ func prepareTable(n *html.Node) {
 	}
 	layout := nested && !real // it only arranges other elements
 	if layout || cells <= 1 || max(rows*columns, spanned) > 2*cells+maxCells {
+		if cells > 1 {
+			d.drop(lostGeometry, 1)
+		}
 		flatten(n)
 		return
+	}
+	if nested {
+		d.drop(lostGeometry, 1)
 	}
 	for child := range n.Descendants() {
 		if isCell(child) {
 			(&line{}).join(child)
 		}
 	}
+	for child := range n.Descendants() { // a bar would end the cell, even in code or in an image
+		if child.Type == html.TextNode {
+			child.Data = markBars.Replace(child.Data)
+		} else if child.DataAtom == atom.Img {
+			child.Attr[0].Val = strings.ReplaceAll(child.Attr[0].Val, "|", "%7C")
+			child.Attr[1].Val = markBars.Replace(child.Attr[1].Val)
+		}
+	}
+}
+
+var markBars = strings.NewReplacer(escapeMark+"|", escapeMark+"|", "|", escapeMark+"|")
+
+// moveStrays moves captions and whatever else lies outside the cells before the table, where
+// browsers show it.
+func moveStrays(table, n *html.Node) {
+	for _, child := range slices.Collect(n.ChildNodes()) {
+		switch {
+		case isCell(child) && n.DataAtom == atom.Tr, child.Type == html.TextNode && strings.TrimSpace(child.Data) == "":
+		case child.DataAtom == atom.Tr, isRowGroup(child) && child.DataAtom != atom.Table:
+			moveStrays(table, child)
+		case child.DataAtom != atom.Table && find(child, func(n *html.Node) bool { return n.DataAtom == atom.Tr }) != nil:
+			moveStrays(table, child) // a form around rows, or an unclosed column group
+			unwrap(child)
+		default:
+			n.RemoveChild(child)
+			table.Parent.InsertBefore(element(atom.Div, child), table)
+		}
+	}
+}
+
+func isRowGroup(n *html.Node) bool {
+	return n.DataAtom == atom.Table || n.DataAtom == atom.Thead || n.DataAtom == atom.Tbody || n.DataAtom == atom.Tfoot
 }
 
 // tableOf returns the table around a cell.
@@ -59,7 +99,7 @@ func tableOf(cell *html.Node) *html.Node {
 func isCell(n *html.Node) bool { return n.DataAtom == atom.Td || n.DataAtom == atom.Th }
 
 // maxSpan is how many rows or columns a cell can take.
-const maxSpan = 100
+const maxSpan = 99
 
 // span returns how many rows or columns a cell takes, and corrects its attribute.
 func span(cell *html.Node, key string) int {
@@ -172,7 +212,7 @@ func (l *line) code(n *html.Node) {
 
 func isBlock(n *html.Node) bool {
 	switch n.DataAtom {
-	case atom.Address, atom.Article, atom.Aside, atom.Blockquote, atom.Center, atom.Dd, atom.Details, atom.Div, atom.Dl, atom.Fieldset, atom.Figure, atom.Form,
+	case atom.Address, atom.Article, atom.Aside, atom.Blockquote, atom.Center, atom.Dd, atom.Details, atom.Div, atom.Dl, atom.Fieldset, atom.Figure, atom.Figcaption, atom.Footer, atom.Nav, atom.Form,
 		atom.H1, atom.H2, atom.H3, atom.H4, atom.H5, atom.H6, atom.Header, atom.Li, atom.Main, atom.Ol, atom.P, atom.Section, atom.Summary, atom.Ul,
 		atom.Table, atom.Caption, atom.Thead, atom.Tbody, atom.Tfoot, atom.Tr:
 		return true

@@ -32,7 +32,7 @@ type builder struct {
 	open    []*html.Node      // the root and the elements around the next token
 	indent  int               // lists and quotations in open
 	ignored map[atom.Atom]int // start tags that were too deep, whose end tags are ignored, too
-	hidden  bool              // the next text is no text, but a script or a style
+	hidden  bool              // the next text is no text, but a script
 	text    strings.Builder   // text since the last tag
 	nodes   int
 }
@@ -60,7 +60,7 @@ func parse(source []byte) (*html.Node, error) {
 			b.endText()
 			t := z.Token()
 			b.hidden = slices.Contains(scripts, t.DataAtom)
-			if t.DataAtom != 0 { // of an unknown element, only the content counts
+			if t.DataAtom != 0 && t.DataAtom != atom.Head { // of an unknown element, only the content counts
 				b.start(&html.Node{Type: html.ElementNode, Data: t.Data, DataAtom: t.DataAtom, Attr: t.Attr})
 			}
 		case html.EndTagToken:
@@ -72,7 +72,7 @@ func parse(source []byte) (*html.Node, error) {
 }
 
 // scripts are the elements whose text is not for readers.
-var scripts = []atom.Atom{atom.Script, atom.Style, atom.Iframe, atom.Noembed, atom.Noframes, atom.Textarea}
+var scripts = []atom.Atom{atom.Script, atom.Iframe, atom.Noembed, atom.Noframes}
 
 // plainCharacter drops control characters, and those that stand for others in the result.
 func plainCharacter(r rune) rune {
@@ -104,7 +104,6 @@ var ends = map[atom.Atom]struct{ ended, around []atom.Atom }{
 	atom.Tbody: {sections, []atom.Atom{atom.Table}},
 	atom.Tfoot: {sections, []atom.Atom{atom.Table}},
 	atom.A:     {[]atom.Atom{atom.A}, blocks},
-	atom.Body:  {[]atom.Atom{atom.Head}, nil},
 }
 
 // sections are the parts of a table, which end one another.
@@ -125,7 +124,7 @@ var voids = []atom.Atom{
 // forms are the elements that mean nothing within themselves.
 var forms = []atom.Atom{
 	atom.B, atom.Strong, atom.I, atom.Em, atom.S, atom.Strike, atom.Del, atom.U, atom.Ins, atom.Code, atom.Kbd, atom.Samp, atom.Tt, atom.Var,
-	atom.Small, atom.Big, atom.Sub, atom.Sup, atom.Mark, atom.Pre, atom.H1, atom.H2, atom.H3, atom.H4, atom.H5, atom.H6,
+	atom.Small, atom.Big, atom.Mark, atom.Pre, atom.H1, atom.H2, atom.H3, atom.H4, atom.H5, atom.H6,
 }
 
 // start opens an element, and ends those that cannot hold it.
@@ -135,6 +134,9 @@ func (b *builder) start(n *html.Node) {
 		}
 	} else if slices.Contains(blocks, n.DataAtom) {
 		b.endWithin([]atom.Atom{atom.P}, blocks)
+	}
+	if isCell(n) && isRowGroup(b.top()) {
+		b.start(element(atom.Tr))
 	}
 	if slices.Contains(voids, n.DataAtom) {
 		b.top().AppendChild(n)

@@ -1,0 +1,63 @@
+package fromhtml
+
+import (
+	"regexp"
+	"slices"
+	"time"
+
+	"golang.org/x/net/html"
+	"golang.org/x/net/html/atom"
+)
+
+// Ancestor is a page above another one in Confluence's page tree.
+type Ancestor struct{ Title, Address string }
+
+// lastDate matches the date that ends an English byline.
+var lastDate = regexp.MustCompile(`\w{3} \d{1,2}, \d{4}$`)
+
+// readMetadata reads the place and the authors of a Confluence page.
+func (d *Document) readMetadata(root *html.Node) {
+	if crumbs := find(root, func(n *html.Node) bool { return attribute(n, "id") == "breadcrumbs" }); crumbs != nil {
+		for n := range crumbs.Descendants() {
+			if n.DataAtom == atom.A {
+				d.Ancestors = append(d.Ancestors, Ancestor{textOf(n), attribute(n, "href")})
+			}
+		}
+		d.Ancestors = d.Ancestors[min(1, len(d.Ancestors)):] // the first is the space
+	}
+	byline := find(root, func(n *html.Node) bool { return hasClass(n, "page-metadata") })
+	if byline == nil {
+		return
+	}
+	d.Byline = textOf(byline)
+	d.Modified, _ = time.Parse("Jan 2, 2006", lastDate.FindString(d.Byline)) // Byline keeps other forms
+	for n := range byline.Descendants() {
+		if hasClass(n, "author") || hasClass(n, "editor") {
+			d.Author = textOf(n)
+		}
+	}
+}
+
+// addComments moves the comments that lie beside the content of a page to its end.
+func addComments(root, content *html.Node) {
+	section := find(root, func(n *html.Node) bool { id := attribute(n, "id"); return id == "comments" || id == "comments-section" })
+	if section != nil && level(section) > 0 {
+		for section != nil && !hasClass(section, "pageSection") {
+			section = section.Parent
+		}
+	}
+	if section == nil || contains(content, section) || contains(section, content) {
+		return
+	}
+	for _, n := range slices.Collect(section.ChildNodes()) {
+		if n.DataAtom == atom.Table { // a row for each comment
+			flatten(n)
+		}
+	}
+	section.Parent.RemoveChild(section)
+	content.AppendChild(section)
+}
+
+func contains(outer, n *html.Node) bool {
+	return n == outer || slices.Contains(slices.Collect(n.Ancestors()), outer)
+}

@@ -1,0 +1,69 @@
+package fromhtml
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"golang.org/x/net/html"
+	"golang.org/x/net/html/atom"
+)
+
+// The keys of [Document.Dropped].
+const (
+	layoutWords  = "words of menus, headers and footers"
+	objectWords  = "words in controls, drawings and formulas"
+	lostObjects  = "controls, drawings, formulas and players"
+	lostImages   = "images that were not found"
+	lostLinks    = "targets of links"
+	lostAnchors  = "anchors of links"
+	lostGeometry = "table layouts"
+)
+
+// invisible are the elements whose text a browser does not show.
+var invisible = []atom.Atom{atom.Title, atom.Script, atom.Style, atom.Link, atom.Meta, atom.Template, atom.Noscript, atom.Noembed, atom.Noframes}
+
+func (d *Document) drop(what string, n int) {
+	if n > 0 {
+		d.Dropped[what] += n
+	}
+}
+
+// visibleWords counts the words that a browser shows of n, without those in except.
+func visibleWords(n, except *html.Node) (words int) {
+	if n == except || slices.Contains(invisible, n.DataAtom) {
+		return 0
+	}
+	if n.Type == html.TextNode {
+		return len(strings.Fields(n.Data))
+	}
+	for child := range n.ChildNodes() {
+		words += visibleWords(child, except)
+	}
+	return words
+}
+
+// replaceObject replaces an element that pages cannot hold by a link to its content or by its
+// formula, or counts it.
+func (d *Document) replaceObject(n *html.Node) {
+	address, tex := cmp.Or(attribute(n, "src"), attribute(n, "data")), attribute(n, "alttext")
+	for child := range n.Descendants() {
+		if child.DataAtom == atom.Source {
+			address = cmp.Or(address, attribute(child, "src"))
+		} else if attribute(child, "encoding") == "application/x-tex" {
+			tex = textOf(child)
+		}
+	}
+	switch {
+	case tex != "":
+		n.Parent.InsertBefore(element(atom.Code, text(strings.Map(plainCharacter, tex))), n)
+	case address != "" && !strings.HasPrefix(address, "data:"):
+		link := element(atom.A, text(strings.Map(plainCharacter, cmp.Or(attribute(n, "title"), address))))
+		link.Attr = []html.Attribute{{Key: "href", Val: address}}
+		n.Parent.InsertBefore(element(atom.P, link), n)
+	default:
+		d.drop(lostObjects, 1)
+		d.drop(objectWords, visibleWords(n, nil))
+	}
+	n.Parent.RemoveChild(n)
+}
