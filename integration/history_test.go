@@ -191,7 +191,7 @@ func (n *node) importUntil(source string, commits int) {
 func TestImportHistory(t *testing.T) {
 	source, repository := historySource(t)
 	e1 := newNode(t, "e1").start().awaitReady()
-	out, err := exec.Command(erwik, "import", source, "--dry-run", "--json").Output()
+	out, err := exec.Command(erwik, "import", source, "--dry-run", "--json", "--node", "http://"+e1.address).Output()
 	var report struct{ Revisions, Pages, Commits int }
 	if err == nil {
 		err = json.Unmarshal(out, &report)

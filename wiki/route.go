@@ -75,6 +75,8 @@ func (h *Handler) table(calls map[string]server.OperatorCall) []row {
 		{v1 + "files", "Lists files by name.", costly, methods{"GET": h.files.List}},
 		{v1 + "backup", "Sends a backup of the whole node, for the operator.", nil, methods{"GET": h.api.GetBackup}},
 		{v1 + "import", "Imports pages with their history, for the operator.", nil, methods{"POST": h.api.Import}},
+		{v1 + "import/items", "Imports the current versions of pages, and merges them with later edits.", nil, methods{"POST": h.ForEditors(h.api.ImportItems)}},
+		{v1 + "import/files/{path:(?s:.+)}", "Imports the current version of a file.", nil, methods{"PUT": h.ForEditors(h.api.ImportFile)}},
 	}
 	for _, name := range slices.Sorted(maps.Keys(calls)) {
 		rows = append(rows, row{v1 + name, "Does the same as erwik " + strings.ReplaceAll(name, "/", " ") + ", for the operator.", nil, methods{"POST": h.api.Operator(calls[name])}})

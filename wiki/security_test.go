@@ -34,6 +34,8 @@ var changing = map[string]struct{ body, contentType string }{
 	"POST /-/api/v1/revert":              {`{"path":"Page","rev":"REV"}`, "application/json"},
 	"POST /-/api/v1/restore":             {`{"path":"Gone"}`, "application/json"},
 	"POST /-/api/v1/import":              {`{"path":"New","text":"x"}`, "application/x-ndjson"},
+	"POST /-/api/v1/import/items":        {`{"source":"s","items":[{"path":"New","text":"x"}]}`, "application/json"},
+	"PUT /-/api/v1/import/files/Page":    {"bytes", ""},
 	"PUT /-/api/v1/services/echo/one":    {`{"address":":9000"}`, "application/json"},
 	"DELETE /-/api/v1/services/echo/one": {"", ""},
 	"POST /-/api/v1/round/echo":          {`{"address":"10.0.0.5:9000"}`, "application/json"},

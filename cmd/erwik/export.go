@@ -159,3 +159,23 @@ func (e *exporter) files(ctx context.Context) error {
 		return e.write(&e.fileCount, string(f.Path), f.Path.Disk(), response.Body)
 	})
 }
+
+// foundPage is a page on the node.
+type foundPage struct {
+	Text     string `json:"text"`
+	Conflict bool   `json:"conflict"`
+}
+
+// page returns a page, or nil if it does not exist.
+func (a *app) page(ctx context.Context, name string) (*foundPage, error) {
+	var p foundPage
+	_, err := a.get(ctx, "pages/"+pagePath(name), nil, &p)
+	var missing *problem
+	if errors.As(err, &missing) && missing.Status == http.StatusNotFound {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	return &p, nil
+}

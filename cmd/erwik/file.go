@@ -3,8 +3,6 @@ package main
 import (
 	"bufio"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -221,69 +219,4 @@ func (a *app) fileList() *cobra.Command {
 			return w.Flush()
 		},
 	})
-}
-
-// importFiles uploads the attachments of a folder, except unchanged ones.
-func (a *app) importFiles(ctx context.Context, f *sourceFolder, key string, e *editFlags) (t tally, err error) {
-	if len(f.files) == 0 {
-		return t, nil
-	}
-	there := make(map[page.FileName]fileInfo)
-	err = a.eachFile(ctx, "", func(f fileInfo, _ json.RawMessage) error {
-		there[f.Path] = f
-		return nil
-	})
-	if err != nil {
-		return t, err
-	}
-	bar := a.progress(len(f.files), "uploading", "files")
-	defer bar.Finish()
-	for _, file := range f.files {
-		same, err := a.importFile(ctx, f, file, there, key, e)
-		var p *problem
-		switch {
-		case errors.As(err, &p) && p.Status/100 == 4 && p.Status != http.StatusUnauthorized:
-			t.Failed++
-			fmt.Fprintf(a.stderr, "erwik: %s: %v\n", file.file, err)
-		case isRefusal(err):
-			t.Failed++
-			fmt.Fprintf(a.stderr, "erwik: %v\n", err)
-		case err != nil:
-			return t, err
-		case same:
-			t.Skipped++
-		default:
-			t.Files++
-		}
-		bar.Add(1)
-	}
-	return t, nil
-}
-
-// importFile uploads one file, and reports whether it was unchanged.
-func (a *app) importFile(ctx context.Context, f *sourceFolder, s source, there map[page.FileName]fileInfo, key string, e *editFlags) (same bool, err error) {
-	file, size, err := f.openFile(s)
-	if err != nil {
-		return false, err
-	}
-	defer file.Close()
-	old, found := there[page.FileName(s.name)]
-	if found && size == 0 && old.Size > 0 {
-		return false, &refusal{s.file, errors.New("skipped, because it is empty and the file in the wiki is not")}
-	}
-	if found && old.Size == size && !old.Conflict {
-		sum := sha256.New()
-		if _, err := io.Copy(sum, file); err != nil {
-			return false, fmt.Errorf("read %s: %w", s.file, err)
-		}
-		same = hex.EncodeToString(sum.Sum(nil)) == old.SHA256
-		if same && old.Missing == 0 {
-			return true, nil
-		}
-		if _, err := file.Seek(0, io.SeekStart); err != nil {
-			return false, fmt.Errorf("read %s: %w", s.file, err)
-		}
-	}
-	_, _, err = a.sendFile(ctx, http.MethodPut, s.name, file, size, key, e)
-	return same, err
 }

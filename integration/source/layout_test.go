@@ -91,6 +91,9 @@ func TestImportRule(t *testing.T) {
 			t.Errorf("%s: a new top-level package; add it to this rule and to docs/DESIGN.md", s.path)
 		}
 		seen[from] = true
+		if s.pkg() == "internal/importer" {
+			allowed = []string{"storage", "wiki"}
+		}
 		for _, p := range imports(s) {
 			if p == module+"internal/timing" && s.isTest() {
 				continue

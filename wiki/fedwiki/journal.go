@@ -47,8 +47,11 @@ func Journal(title string, revisions []Revision) []Action {
 			}
 			after = id
 		}
-		if !slices.Equal(ids(now), ids(story)) {
-			add(Action{Type: "move", Order: ids(story)})
+		for i, item := range story { // the client moves only the item that an action names
+			if at := indexOf(now, item.field("id")); at > i {
+				now = slices.Insert(slices.Delete(now, at, at+1), i, item)
+				add(Action{Type: "move", ID: item.field("id"), Order: ids(now)})
+			}
 		}
 		before = story
 	}

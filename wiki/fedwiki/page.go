@@ -150,6 +150,22 @@ func Text(story []Item) string {
 	return strings.TrimSuffix(b.String(), "\n")
 }
 
+// ExtractImages turns the items of a [Text] that hold their image as a data: URL into Markdown
+// images. store returns the address of such an image, or "" to leave its item as it is.
+func ExtractImages(text string, store func(data string) (address string)) string {
+	return pluginBlock.ReplaceAllStringFunc(text, func(block string) string {
+		if i := plugin(block); i.field("type") == "image" {
+			if address := store(i.field("url")); address != "" {
+				i["url"] = address
+				return i.markdown()
+			}
+		}
+		return block
+	})
+}
+
+var pluginBlock = regexp.MustCompile("(?ms)^" + pluginStart + ".*?" + pluginEnd + "$")
+
 // externalLink matches [http://example.org text].
 var externalLink = regexp.MustCompile(`\[(https?://[^\s\]]+)\s+([^\]]+)\]`)
 

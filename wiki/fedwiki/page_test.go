@@ -2,6 +2,7 @@ package fedwiki
 
 import (
 	"encoding/json"
+	"slices"
 	"testing"
 	"time"
 )
@@ -59,5 +60,22 @@ func TestItems(t *testing.T) {
 	back := Story(text)
 	if len(back) != 3 || back[2].field("type") != "graphviz" || back[2].field("id") != "3" {
 		t.Errorf("back: %v", back)
+	}
+}
+
+// TestMoves replays moves as the client does: the named item goes behind its predecessor in the order.
+func TestMoves(t *testing.T) {
+	const before, after = "a\n\nb\n\nc\n\nd\n", "d\n\nb\n\na\n\nc\n"
+	order := ids(Story(before))
+	for _, a := range Journal("t", []Revision{{Text: before}, {Text: after}})[1:] {
+		order = slices.DeleteFunc(order, func(id string) bool { return id == a.ID })
+		to := 0
+		if i := slices.Index(a.Order, a.ID); i > 0 {
+			to = slices.Index(order, a.Order[i-1]) + 1
+		}
+		order = slices.Insert(order, to, a.ID)
+	}
+	if want := ids(Story(after)); !slices.Equal(order, want) {
+		t.Errorf("%q, want %q", order, want)
 	}
 }

@@ -86,13 +86,13 @@ func hasMeaning(r, before, after rune, begin bool) bool {
 	case '[', '`':
 		return true
 	case '\\':
-		return unicode.IsPunct(after) || unicode.IsSymbol(after) || after == '\n' || after == less || after == more
+		return unicode.IsPunct(after) || unicode.IsSymbol(after) || spaceAfter || after == less || after == more
 	case '*':
 		return !spaceAfter || !unicode.IsSpace(before) || begin
 	case '_':
 		return !spaceAfter && !isWord(before) || !unicode.IsSpace(before) && !isWord(after)
 	case '~':
-		return after == '~' || !unicode.IsSpace(before)
+		return !spaceAfter || !unicode.IsSpace(before)
 	case '%':
 		return after == '%'
 	case '=':

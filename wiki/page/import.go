@@ -136,8 +136,8 @@ func (im *Importer) Add(ctx context.Context, line int, r Record) error {
 // errSkip is a record that this node holds.
 var errSkip = errors.New("wiki: imported before")
 
-// draft turns a record into a draft that follows the current heads and the batch.
-func (im *Importer) draft(ctx context.Context, r *Record) (storage.Draft, error) {
+// Draft validates a record, and returns its commit without parents.
+func (r Record) Draft() (storage.Draft, error) {
 	r.Text = PlainText(r.Text)
 	d := storage.Draft{Kind: storage.KindPage, Path: r.Name.Path(), Content: r.Text, Import: r.Source}
 	if r.File != "" {
@@ -154,7 +154,14 @@ func (im *Importer) draft(ctx context.Context, r *Record) (storage.Draft, error)
 	if d.Author, err = importAuthor(r.Author, r.Time); err != nil {
 		return d, err
 	}
-	if d.Message, err = parseSummary(r.Summary, storage.MaxMessage); err != nil {
+	d.Message, err = parseSummary(r.Summary, storage.MaxMessage)
+	return d, err
+}
+
+// draft turns a record into a draft that follows the current heads and the batch.
+func (im *Importer) draft(ctx context.Context, r *Record) (storage.Draft, error) {
+	d, err := r.Draft()
+	if err != nil {
 		return d, err
 	}
 	if r.Source != "" {

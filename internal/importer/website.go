@@ -1,18 +1,16 @@
-package main
+package importer
 
 import (
-	"bytes"
-	"cmp"
-	"errors"
 	"fmt"
 	"io"
 	"net/url"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
+	"time"
 	"unicode/utf8"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/fromhtml"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -23,7 +21,37 @@ type website struct {
 	// names are the pages and files of the wiki, by the files of the source. Those of
 	// attachments begin with page.FilesFolder.
 	names  map[string]string
-	layout leftOut // styles, scripts and pictures that only the layout has
+	layout Group // styles, scripts and pictures that only the layout has
+
+	exported bool                         // files are named by the ids of their pages
+	flat     map[string]string            // by file: the name that a nested page has without its ancestors
+	anchors  map[string]map[string]string // by file and id: headings
+	byID     map[string]string            // files
+	byTitle  map[string]string            // files, by directory and title
+	spaces   map[string]string            // directories, by the key of their Confluence space
+}
+
+func newWebsite() website {
+	return website{
+		layout: Group{Reason: "layout of web pages"}, names: map[string]string{}, flat: map[string]string{}, anchors: map[string]map[string]string{},
+		byID: map[string]string{}, byTitle: map[string]string{}, spaces: map[string]string{},
+	}
+}
+
+// fileAt returns the file of the source to which an address in another one leads, or "".
+func (w *website) fileAt(from, address string) (file, anchor string) {
+	u, err := url.Parse(address)
+	if err != nil {
+		return "", ""
+	}
+	if local := fileOfAddress(from, address); local != "" {
+		for _, file := range []string{local, path.Join(local, "index.html")} {
+			if _, ok := w.names[file]; ok {
+				return file, u.Fragment
+			}
+		}
+	}
+	return w.fileOnServer(from, u), u.Fragment
 }
 
 // isHTML reports whether a file is a web page, by its name.
@@ -41,13 +69,13 @@ func (f *sourceFolder) addWebsite() error {
 	markdown := len(f.pages) > 0 // its links may lead to any file
 	taken := make(map[string]int)
 	for _, s := range f.pages {
-		taken[s.name]++
+		taken[strings.TrimPrefix(s.name, f.prefix)]++
 		f.web.names[s.file] = s.name
 	}
 	for _, s := range f.files {
 		f.web.names[s.file] = page.FilesFolder + s.name
 	}
-	titles := make(map[string]string)
+	titles, ancestors := make(map[string]string), make(map[string][]fromhtml.Ancestor)
 	used, layout := make(map[string]bool), make(map[string]bool)
 	for _, file := range f.web.files {
 		d, err := f.readHTML(file)
@@ -57,7 +85,8 @@ func (f *sourceFolder) addWebsite() error {
 		if err != nil {
 			return err
 		}
-		titles[file] = nameOfTitle(file, d.Title)
+		f.web.index(file, d)
+		titles[file], ancestors[file] = nameOfTitle(file, d.Title), d.Ancestors
 		taken[titles[file]]++
 		for _, address := range d.Links {
 			used[fileOfAddress(file, address)] = true
@@ -76,13 +105,11 @@ func (f *sourceFolder) addWebsite() error {
 			}
 			name = string(own)
 		}
-		f.pages = append(f.pages, source{name, file})
-		f.renamed.add(file + " to " + name)
+		name = f.place(name)
+		f.pages = append(f.pages, source{name: name, file: file})
 		f.web.names[file] = name
-		if id := pageID.FindStringSubmatch(file); id != nil {
-			f.web.names[pageIDs+id[1]] = name
-		}
 	}
+	f.nest(ancestors)
 	f.files = slices.DeleteFunc(f.files, func(s source) bool {
 		out := !markdown && layout[s.file] && !used[s.file]
 		if out {
@@ -92,12 +119,6 @@ func (f *sourceFolder) addWebsite() error {
 	})
 	return nil
 }
-
-// Confluence ends the names of exported files with the number of the page, and uses it in
-// addresses that it could not change.
-var pageID = regexp.MustCompile(`(?:^|[/_])(\d+)\.html$`)
-
-const pageIDs = "?pageId=" // begins the names of pages by their numbers; no file has such a name in an address
 
 // nameOfTitle returns the name of the page with a title, in the folder of its file. It is
 // empty if the title is no name.
@@ -138,7 +159,7 @@ func (f *sourceFolder) readHTML(name string) (*fromhtml.Document, error) {
 	}
 	defer file.Close()
 	if size > fromhtml.MaxHTML {
-		return nil, &refusal{name, fromhtml.ErrTooLarge}
+		return nil, &refusal{name, fmt.Errorf("%d bytes, at most %d in an HTML file; split it", size, fromhtml.MaxHTML)}
 	}
 	text, err := io.ReadAll(io.LimitReader(file, fromhtml.MaxHTML+1))
 	if err != nil {
@@ -152,46 +173,41 @@ func (f *sourceFolder) readHTML(name string) (*fromhtml.Document, error) {
 }
 
 // convertHTML returns the Markdown of a page. Its links lead to the names in the wiki.
-func (f *sourceFolder) convertHTML(p source) ([]byte, error) {
+func (f *sourceFolder) convertHTML(p source) (item api.ImportItem, err error) {
 	d, err := f.readHTML(p.file)
 	if err != nil {
-		return nil, err
+		return item, err
+	}
+	d.HeadingAt = func(address string) string {
+		file, anchor := f.web.fileAt(p.file, address)
+		return f.web.anchors[file][anchor]
 	}
 	text, err := d.Markdown(func(address string) (string, bool) {
-		if u, err := url.Parse(address); err == nil && u.Query().Has("pageId") {
-			name, ok := f.web.names[pageIDs+u.Query().Get("pageId")]
-			return name, ok
+		if name := f.embed(address); name != "" {
+			return page.FilesFolder + name, true
 		}
-		file := fileOfAddress(p.file, address)
-		name, ok := f.web.names[cmp.Or(file, " ")]
-		if !ok && file != "" {
-			name, ok = f.web.names[path.Join(file, "index.html")]
-		}
+		file, _ := f.web.fileAt(p.file, address)
+		name, ok := f.web.names[file]
 		return name, ok
 	})
 	if err == nil && len(text) > page.MaxText {
 		err = fromhtml.ErrTooLarge
 	}
 	if err != nil {
-		return nil, &refusal{p.file, err}
+		return item, &refusal{p.file, err}
 	}
 	if d.Title != "" && d.Title != page.Name(p.name).Title() && !strings.HasPrefix(text, "# ") {
 		text = "# " + d.Title + "\n\n" + text
 	}
-	return []byte(text), nil
-}
-
-// refuseMediaWiki returns a *refusal if a file is a dump of MediaWiki.
-func refuseMediaWiki(name string, file io.Reader) error {
-	if !strings.EqualFold(path.Ext(name), ".xml") {
-		return nil
+	for reason, n := range d.Dropped {
+		f.drop(reason, p.file, n)
 	}
-	start, err := io.ReadAll(io.LimitReader(file, 1000))
-	if err != nil {
-		return fmt.Errorf("read %s: %w", name, err)
+	item = api.ImportItem{Path: p.name, Text: text}
+	if _, err := page.ParseAuthor(d.Author); err == nil && len(d.Byline) <= page.MaxSummary {
+		item.Author, item.Summary = d.Author, d.Byline
 	}
-	if bytes.Contains(start, []byte("<mediawiki")) {
-		return &refusal{name, errors.New("this is a dump of MediaWiki; convert the text of its pages to Markdown first, for example with pandoc --from mediawiki --to gfm")}
+	if d.Modified.Unix() > 0 {
+		item.Time = d.Modified.Add(12 * time.Hour) // the same day in most time zones
 	}
-	return nil
+	return item, nil
 }

@@ -1,0 +1,130 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/erwik/erwik/internal/importer"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// importFlags are the flags of erwik import.
+type importFlags struct {
+	editFlags
+	data, branch, into           string
+	dryRun, noHistory, overwrite bool
+}
+
+func (a *app) importCommand() *cobra.Command {
+	var f importFlags
+	c := a.client(&cobra.Command{
+		Use: "import SOURCE", Short: "Import a folder or an Obsidian vault, or a git repository with its history", Args: cobra.ExactArgs(1),
+		Long: `Import a folder, an Obsidian vault, an HTML export of Confluence, a git repository
+or a git bundle.
+
+Markdown files (.md) and web pages (.html) become pages, and all other files become
+attachments. Links between them work as before. Hidden files and temporary files are
+skipped.
+
+From a repository or a bundle, the whole history of the pages is imported. It keeps
+authors, times, messages, merges, renames and deletions. Attachments come from the
+newest commit. This needs the operator key, so run it on the machine of the node,
+with --data. The same holds for a JSON export of Federated Wiki.
+
+Repeating an import changes nothing. A changed source file is merged with later edits
+in the wiki, and deleted pages stay deleted. An unrelated page of the same name becomes
+a conflict that keeps both texts. --dry-run predicts all this.`,
+		Example: "  erwik import ~/notes --into Team -m \"my notes\"\n  erwik import wiki.bundle --data wiki --dry-run",
+		RunE:    func(c *cobra.Command, args []string) error { return a.runImport(c, args[0], &f) },
+	})
+	f.addAuthor(a, c)
+	c.Flags().StringSliceVar(&f.base, "base", nil, `commits from which the files are derived; "current" is the same as --overwrite`)
+	c.Flags().StringVar(&f.branch, "branch", "", "branch of a git repository or bundle (default: HEAD, main or master)")
+	c.Flags().StringVar(&f.into, "into", "", "put all pages and files below this `PREFIX`")
+	c.Flags().BoolVar(&f.overwrite, "overwrite", false, "replace the wiki's versions, and restore deleted pages; their history stays")
+	c.Flags().BoolVar(&f.dryRun, "dry-run", false, "show what would be imported, and change nothing")
+	c.Flags().BoolVar(&f.noHistory, "no-history", false, "import only the current files of a git repository")
+	a.dataFlag(c, &f.data)
+	return c
+}
+
+// options checks the flags against the kind of the source.
+func (f *importFlags) options(c *cobra.Command, path string) (kind importer.Kind, o importer.Options, err error) {
+	o = importer.Options{Overwrite: f.overwrite || slices.Contains(f.base, "current"), Base: f.base, Branch: f.branch, Author: f.author, Summary: f.summary}
+	if f.into != "" {
+		if o.Into, err = page.ParseName(strings.Trim(f.into, "/")); err != nil {
+			return 0, o, usageError{fmt.Errorf("--into: %w", err)}
+		}
+	}
+	if kind, err = importer.Detect(path); err != nil {
+		return 0, o, err
+	}
+	if kind == importer.Git && f.noHistory {
+		kind = importer.Folder
+	}
+	if kind == importer.Folder && f.branch != "" {
+		return 0, o, usageError{fmt.Errorf("--branch: %s has no git history", path)}
+	}
+	for _, flag := range []string{"author", "message", "base"} {
+		if kind == importer.Git && c.Flags().Changed(flag) {
+			return 0, o, usageError{fmt.Errorf("--%s: not possible with a git history; to import only the files, add --no-history", flag)}
+		}
+	}
+	return kind, o, nil
+}
+
+func (a *app) runImport(c *cobra.Command, path string, f *importFlags) error {
+	kind, options, err := f.options(c, path)
+	if err != nil {
+		return err
+	}
+	key, err := a.findKey(c, f.data)
+	if err != nil && kind != importer.Folder && !f.dryRun {
+		if kind == importer.Git {
+			err = fmt.Errorf("%w\n  To import only the current files, add --no-history; this needs no operator key", err)
+		}
+		return err
+	}
+	start, node, bar := time.Now(), &importNode{a, key}, &stageBar{app: a}
+	defer bar.finish()
+	options.Progress = bar.set
+	im, err := importer.Open(c.Context(), path, kind, options)
+	if err != nil {
+		return err
+	}
+	defer im.Close()
+	r := importReport{kind: kind}
+	r.result, err = im.Predict(c.Context(), node)
+	r.summary = im.Summary()
+	bar.finish()
+	if _, usage := errors.AsType[usageError](err); err != nil && f.dryRun && !usage { // the summary needs no node
+		r.result = &importer.Result{Failed: len(r.summary.Refused), Warnings: []string{"merges and conflicts cannot be predicted: " + err.Error()}}
+	} else if err != nil {
+		return err
+	}
+	for _, err := range r.summary.Refused {
+		fmt.Fprintf(a.stderr, "erwik: %v\n", err)
+	}
+	if f.dryRun {
+		err = a.printPrediction(r)
+	} else {
+		fmt.Fprint(a.stderr, r.describeSource())
+		if r.result, err = im.Run(c.Context(), node); err != nil {
+			return err
+		}
+		bar.finish()
+		err = a.printImport(r, time.Since(start))
+	}
+	for _, warning := range r.result.Warnings {
+		fmt.Fprintf(a.stderr, "erwik: %s\n", warning)
+	}
+	if err == nil && r.result.Failed > 0 && (!f.dryRun || kind == importer.Folder) {
+		return silentError{fmt.Errorf("%d failed", r.result.Failed)}
+	}
+	return err
+}

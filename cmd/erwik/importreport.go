@@ -1,0 +1,166 @@
+package main
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/importer"
+	"github.com/erwik/erwik/wiki/gitsource"
+)
+
+// importReport is what an import prints.
+type importReport struct {
+	kind    importer.Kind
+	summary importer.Summary
+	result  *importer.Result
+}
+
+// importDetails are the JSON fields that a dry run and an import share.
+type importDetails struct {
+	Files    int                            `json:"files"`
+	Failed   int                            `json:"failed"`
+	Renamed  int                            `json:"renamed"`
+	LeftOut  []importer.Group               `json:"left_out"`
+	Dropped  []importer.Group               `json:"dropped"`
+	Outcomes map[api.ImportOutcome][]string `json:"outcomes"`
+}
+
+func (r importReport) details(files int) importDetails {
+	return importDetails{files, r.result.Failed, r.summary.Renamed.Files, r.summary.Skipped, r.summary.Dropped, r.result.Outcomes}
+}
+
+// printPrediction prints the result of a dry run.
+func (a *app) printPrediction(r importReport) error {
+	if !a.json {
+		_, err := fmt.Fprintf(a.stdout, "%s%snothing was written (--dry-run)\n", r.describeSource(), r.describeOutcomes(true))
+		return err
+	}
+	pages := r.summary.Pages
+	if r.summary.Git != nil {
+		pages = r.summary.Git.Pages
+	}
+	return a.printJSON(struct {
+		*gitsource.Report
+		importDetails
+		Pages int `json:"pages"`
+	}{r.summary.Git, r.details(r.summary.Files), pages})
+}
+
+// printImport prints the result of an import.
+func (a *app) printImport(r importReport, took time.Duration) error {
+	if a.json {
+		return a.printJSON(struct {
+			Done    int     `json:"done"`
+			Skipped int     `json:"skipped"`
+			Digest  string  `json:"digest"`
+			Seconds float64 `json:"seconds"`
+			importDetails
+		}{r.result.Done, r.result.Skipped, r.result.Digest, took.Seconds(), r.details(r.result.Files)})
+	}
+	what := several(r.result.Done, "revision")
+	if r.kind == importer.Folder {
+		what = several(r.result.Done, "page")
+	}
+	if r.result.Files > 0 {
+		what += ", " + several(r.result.Files, "file")
+	}
+	_, err := fmt.Fprintf(a.stdout, "imported %s, %d unchanged, %d failed, in %.1f s\n%s", what, r.result.Skipped, r.result.Failed, took.Seconds(), r.describeOutcomes(false))
+	return err
+}
+
+// describeSource says what an import takes, renames, skips and drops.
+func (r importReport) describeSource() string {
+	var b strings.Builder
+	s, failing := r.summary, ""
+	if r.result.Failed > 0 {
+		failing = fmt.Sprintf(", %d cannot be imported", r.result.Failed)
+	}
+	switch r.kind {
+	case importer.Git:
+		b.WriteString(describeHistory(s.Git, s.Files))
+	case importer.Federated:
+		fmt.Fprintf(&b, "%s of Federated Wiki with %s%s\n", several(s.Pages, "page"), several(s.Revisions, "revision"), failing)
+	case importer.Folder:
+		fmt.Fprintf(&b, "%s, %s%s\n", several(s.Pages, "page"), several(s.Files, "other file"), failing)
+	}
+	files := func(g importer.Group) string { return several(g.Files, "file") + " " + examples(g.Examples, g.Files) }
+	if s.Renamed.Files > 0 {
+		fmt.Fprintf(&b, "renamed: %s\n", files(s.Renamed))
+	}
+	for _, g := range s.Skipped {
+		fmt.Fprintf(&b, "skipped, %s: %s\n", g.Reason, files(g))
+	}
+	for _, g := range s.Dropped {
+		fmt.Fprintf(&b, "dropped, %s: %d in %s\n", g.Reason, g.Count, files(g))
+	}
+	return b.String()
+}
+
+// maxOutcomeNames is how many pages a line of the report names; --json lists all.
+const maxOutcomeNames = 10
+
+// describeOutcomes names the pages and files that meet something in the wiki. With all, it counts the others, too.
+func (r importReport) describeOutcomes(all bool) string {
+	var b strings.Builder
+	outcomes := r.result.Outcomes
+	if all && outcomes != nil {
+		fmt.Fprintf(&b, "%d new, %d unchanged\n", len(outcomes[api.ImportCreated]), len(outcomes[api.ImportUnchanged]))
+	}
+	for _, line := range []struct {
+		outcome api.ImportOutcome
+		label   string
+	}{
+		{api.ImportUpdated, "updated"},
+		{api.ImportMerged, "merged with edits in the wiki"},
+		{api.ImportOverwritten, "overwritten"},
+		{api.ImportKeptDeleted, "deleted in the wiki, not restored"},
+		{api.ImportConflict, "in conflict, both versions kept"},
+	} {
+		if names := outcomes[line.outcome]; len(names) > 0 {
+			fmt.Fprintf(&b, "%s: %d %s\n", line.label, len(names), examples(names[:min(len(names), maxOutcomeNames)], len(names)))
+		}
+	}
+	return b.String()
+}
+
+// examples formats the first names of a total.
+func examples(names []string, total int) string {
+	var quoted []string
+	for _, name := range names {
+		quoted = append(quoted, strconv.Quote(name))
+	}
+	if total > len(names) {
+		quoted = append(quoted, "…")
+	}
+	return "(" + strings.Join(quoted, ", ") + ")"
+}
+
+// describeHistory formats the summary of a git repository.
+func describeHistory(r *gitsource.Report, files int) string {
+	var b strings.Builder
+	day := func(t time.Time) string { return t.Format("2006-01-02") }
+	fmt.Fprintf(&b, "%s (%s): %s with %d merges, from %s to %s\n",
+		strings.TrimPrefix(r.Branch, "refs/heads/"), short(r.Tip), several(r.Commits, "commit"), r.Merges, day(r.First), day(r.Last))
+	fmt.Fprintf(&b, "%s of %s, %d of them current; %s, %s\n",
+		several(r.Revisions, "revision"), several(r.PagesEver, "page"), r.Pages, several(r.Renames, "rename"), several(r.Deletes, "deletion"))
+	if r.Shallow {
+		fmt.Fprintln(&b, "the repository is a shallow clone, so its older history is missing")
+	}
+	if files > 0 {
+		fmt.Fprintf(&b, "%s of the newest commit, without older versions\n", several(files, "other file"))
+	}
+	for _, s := range r.Skipped {
+		if s.Reason == gitsource.NotMarkdown {
+			continue // the files say more
+		}
+		more := ""
+		if s.Files > len(s.Examples) {
+			more = ", …"
+		}
+		fmt.Fprintf(&b, "skipped, %s: %s, %s (%q%s)\n", s.Reason, several(s.Files, "file"), several(s.Changes, "change"), s.Examples, more)
+	}
+	return b.String()
+}

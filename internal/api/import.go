@@ -1,0 +1,74 @@
+package api
+
+import "time"
+
+// MaxImportItems is the number of items in one [ImportRequest].
+const MaxImportItems = 256
+
+// ImportOptions apply to all items of an import.
+type ImportOptions struct {
+	// Source is any string that is the same whenever the same folder is imported.
+	Source string `json:"source"`
+	// Related lists the origins, from earlier results, that are this source under another name.
+	Related []string `json:"related,omitempty"`
+	// Base lists commits, by their first digits, from which the items are known to be derived.
+	Base      []string `json:"base,omitempty"`
+	Overwrite bool     `json:"overwrite,omitempty"`
+	DryRun    bool     `json:"dry_run,omitempty"`
+}
+
+// ImportRequest is the body of POST import/items.
+type ImportRequest struct {
+	ImportOptions
+	Items []ImportItem `json:"items"`
+}
+
+// ImportItem is the current version of a page or file in a source.
+type ImportItem struct {
+	Path string `json:"path"`
+	Text string `json:"text,omitempty"`
+	// SHA256 makes the item a file. PUT import/files/{path} sends its content.
+	SHA256  string    `json:"sha256,omitempty"`
+	Author  string    `json:"author,omitempty"`
+	Summary string    `json:"summary,omitempty"`
+	Time    time.Time `json:"time,omitzero"` // counts only for the operator
+	// First and Last are the sources of the page's revisions in POST import, if it has a history.
+	First string `json:"first,omitempty"`
+	Last  string `json:"last,omitempty"`
+	// Deleted asks, in a dry run, about a history whose last revision deletes the page.
+	Deleted bool `json:"deleted,omitempty"`
+}
+
+// ImportOutcome is what an import does with an item.
+type ImportOutcome string
+
+// The outcomes of an import.
+const (
+	ImportCreated     ImportOutcome = "created"
+	ImportUnchanged   ImportOutcome = "unchanged"    // the wiki has or had this version
+	ImportUpdated     ImportOutcome = "updated"      // only the source changed
+	ImportMerged      ImportOutcome = "merged"       // both changed
+	ImportConflict    ImportOutcome = "conflict"     // both versions are kept
+	ImportKeptDeleted ImportOutcome = "kept_deleted" // the wiki deleted it
+	ImportOverwritten ImportOutcome = "overwritten"
+	ImportFailed      ImportOutcome = "failed"
+)
+
+// ImportResult is the outcome for one item.
+type ImportResult struct {
+	Path    string        `json:"path"` // differs from the item's if the wiki renamed the page
+	Outcome ImportOutcome `json:"outcome"`
+	Detail  string        `json:"detail,omitempty"` // why it failed
+	// Origin identifies who made the revision that the item equals or resembles most, unless this
+	// source did. OtherSource is set if that is known to be an import of another source.
+	Origin      string `json:"origin,omitempty"`
+	OtherSource bool   `json:"other_source,omitempty"`
+	// Incomplete is set for an unchanged file of which the node lacks bytes.
+	Incomplete bool `json:"incomplete,omitempty"`
+}
+
+// ImportResponse has a result for each item, in order.
+type ImportResponse struct {
+	Items  []ImportResult `json:"items"`
+	Digest string         `json:"digest"`
+}

@@ -1,0 +1,69 @@
+package importer
+
+import (
+	"context"
+	"io"
+
+	"github.com/erwik/erwik/wiki/gitsource"
+)
+
+// openGit reads the pages of a repository or bundle with their history, and its other files as of
+// the newest commit.
+func (im *Import) openGit(ctx context.Context, path string) error {
+	repository, err := gitsource.Open(path, im.options.Branch)
+	if err != nil {
+		return err
+	}
+	im.closer = repository
+	plan, err := repository.Plan(ctx, im.options.Progress)
+	if err != nil {
+		return err
+	}
+	im.git = new(plan.Report())
+	f, files := im.folder, map[string]gitsource.File{}
+	f.openRaw = func(path string) (io.ReadCloser, int64, error) {
+		content, err := plan.Read(files[path])
+		if err != nil {
+			return nil, 0, err
+		}
+		return inMemory(content)
+	}
+	for _, file := range plan.Files() {
+		files[file.Path] = file
+		f.add(file.Path)
+	}
+	im.history.each = func(visit func(revision) error) error {
+		return plan.Each(func(r gitsource.Revision) (err error) {
+			line := revision{Path: f.place(string(r.Name)), Deleted: r.Delete, Author: r.Author, Time: r.Time, Summary: r.Summary, Source: r.Source, Parents: r.Parents}
+			if r.From != nil {
+				line.From = &origin{f.place(string(r.From.Name)), r.From.Source}
+			}
+			if line.Text, err = f.relocateLinks(ctx, f.revisionText(r)); err != nil {
+				return err
+			}
+			return visit(line)
+		})
+	}
+	if f.prefix != "" {
+		err = plan.Each(func(r gitsource.Revision) error { f.noteTarget(f.place(string(r.Name))); return nil })
+	}
+	if err != nil {
+		return err
+	}
+	return im.history.findTips()
+}
+
+// revisionText resolves a Git LFS pointer. One without content stays, as later revisions need their parent.
+func (f *sourceFolder) revisionText(r gitsource.Revision) string {
+	object, err := gitsource.OpenLFS(f.path, r.Text)
+	text := string(r.Text)
+	if object != nil {
+		defer object.Close()
+		text, err = readText(r.Name.Path(), object)
+	}
+	if err != nil {
+		f.drop("texts of pages that are Git LFS pointers", r.Name.Path(), 1)
+		return string(r.Text)
+	}
+	return text
+}

@@ -1,0 +1,124 @@
+package importer
+
+import (
+	"bufio"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/erwik/erwik/internal/api"
+)
+
+// revision is one line of POST import.
+type revision struct {
+	Path    string    `json:"path"`
+	Text    string    `json:"text,omitempty"`
+	Deleted bool      `json:"deleted,omitempty"`
+	Author  string    `json:"author"`
+	Time    time.Time `json:"time"`
+	Summary string    `json:"summary"`
+	Source  string    `json:"source"`
+	Parents []string  `json:"parents"` // never nil, which would mean the current heads
+	From    *origin   `json:"from,omitempty"`
+}
+
+type origin struct {
+	Path   string `json:"path"`
+	Source string `json:"source"`
+}
+
+// history holds the pages that a source has with their revisions.
+type history struct {
+	each      func(func(revision) error) error // parents first
+	tips      []*api.ImportItem                // the last revision of each page
+	revisions int
+}
+
+func (h *history) findTips() error {
+	tips := map[string]*api.ImportItem{}
+	return h.each(func(r revision) error {
+		tip := tips[r.Path]
+		if tip == nil {
+			tip = &api.ImportItem{Path: r.Path, First: r.Source}
+			tips[r.Path], h.tips = tip, append(h.tips, tip)
+		}
+		tip.Text, tip.Deleted, tip.Author, tip.Last = r.Text, r.Deleted, r.Author, r.Source
+		h.revisions++
+		return nil
+	})
+}
+
+// sendHistory streams the revisions of all pages, except where they would revive a name that the
+// wiki has deleted or renamed.
+func (im *Import) sendHistory(ctx context.Context, node Node, result *Result) error {
+	if im.history.each == nil {
+		return nil
+	}
+	wanted := map[string]bool{}
+	for _, e := range filter(im.entries, func(e *entry) bool { return e.tip != nil && e.tip.First != "" }) {
+		wanted[e.name] = e.result.Outcome != api.ImportKeptDeleted && e.result.Path == e.name
+		e.streamed = wanted[e.name] && e.result.Outcome != api.ImportOverwritten
+	}
+	reader, writer := io.Pipe()
+	sent := make(chan error, 1)
+	go func() {
+		err := im.history.write(writer, wanted)
+		writer.CloseWithError(err)
+		sent <- err
+	}()
+	response, err := node.Stream(ctx, reader)
+	if err == nil {
+		defer response.Close()
+		err = im.readProgress(response, result)
+	}
+	reader.Close()
+	if sendErr := <-sent; sendErr != nil && !errors.Is(sendErr, io.ErrClosedPipe) { // otherwise the node has ended the stream
+		err = fmt.Errorf("import: read source: %w", sendErr)
+	}
+	return err
+}
+
+func (h *history) write(to io.Writer, wanted map[string]bool) error {
+	w := bufio.NewWriterSize(to, 256<<10)
+	encoder := json.NewEncoder(w)
+	encoder.SetEscapeHTML(false)
+	err := h.each(func(r revision) error {
+		if !wanted[r.Path] {
+			return nil
+		}
+		if r.From != nil && !wanted[r.From.Path] {
+			r.From = nil
+		}
+		return encoder.Encode(r)
+	})
+	return errors.Join(err, w.Flush())
+}
+
+// readProgress follows the response of POST import.
+func (im *Import) readProgress(body io.Reader, r *Result) error {
+	for lines := json.NewDecoder(body); ; {
+		var p struct {
+			Done, Skipped, Failed int
+			Failures              []struct{ Path, Detail string }
+			Final                 bool
+			Error                 string
+		}
+		if err := lines.Decode(&p); err != nil {
+			return fmt.Errorf("import interrupted: %w. Run it again to continue", err)
+		}
+		for _, f := range p.Failures {
+			r.Warnings = append(r.Warnings, f.Path+": "+f.Detail)
+		}
+		im.options.Progress("importing", p.Done+p.Skipped+p.Failed, im.history.revisions)
+		if p.Error != "" {
+			return fmt.Errorf("import interrupted: %s. Run it again to continue", p.Error)
+		}
+		if p.Final {
+			r.Done, r.Skipped, r.Failed = r.Done+p.Done, r.Skipped+p.Skipped, r.Failed+p.Failed
+			return nil
+		}
+	}
+}

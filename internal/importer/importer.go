@@ -1,0 +1,129 @@
+// Package importer brings folders, HTML exports, git repositories and exports of Federated Wiki
+// into a node.
+//
+// [Open] reads a source, [Import.Predict] asks the node what it would do, and [Import.Run] does it.
+// The node decides about merges and conflicts, so a prediction follows the same rules as the import.
+// What cannot be imported is counted in the [Summary] or in the [Result].
+package importer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/wiki/gitsource"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// Node is the node that receives an import.
+type Node interface {
+	// Submit imports pages, or predicts the outcomes for pages and files.
+	Submit(ctx context.Context, request api.ImportRequest) (api.ImportResponse, error)
+	// Upload imports one file.
+	Upload(ctx context.Context, options api.ImportOptions, item api.ImportItem, content io.Reader, size int64) (api.ImportResponse, error)
+	// Stream sends revisions to POST import, and returns the response body while it does.
+	Stream(ctx context.Context, revisions io.Reader) (io.ReadCloser, error)
+	// Names lists the pages and files whose names begin with prefix.
+	Names(ctx context.Context, prefix string) ([]string, error)
+}
+
+// Options configure an import. Only Progress is required.
+type Options struct {
+	Into            page.Name // the folder that receives everything
+	Overwrite       bool
+	Base            []string // commits from which the source is derived
+	Branch          string
+	Author, Summary string // where the source names none
+	Progress        func(stage string, done, total int)
+}
+
+// Kind is a kind of source.
+type Kind int
+
+// The kinds of sources. All but Folder need the operator key.
+const (
+	Folder Kind = iota
+	Git
+	Federated
+)
+
+const sourceHint = "SOURCE is a folder of Markdown files, a git repository or a git bundle"
+
+// Detect returns the kind of the source at a path.
+func Detect(path string) (Kind, error) {
+	info, err := os.Stat(path)
+	switch {
+	case err != nil:
+		return 0, fmt.Errorf("import: %w. %s", err, sourceHint)
+	case info.IsDir() && gitsource.IsRepository(path):
+		return Git, nil
+	case info.IsDir():
+		return Folder, nil
+	case strings.EqualFold(filepath.Ext(path), ".json"):
+		return Federated, nil
+	}
+	f, err := os.Open(path)
+	if err != nil {
+		return 0, fmt.Errorf("import: %w", err)
+	}
+	defer f.Close()
+	if err := refuseMediaWiki(path, f); err != nil {
+		return 0, fmt.Errorf("import: %w", err)
+	}
+	start := make([]byte, 32)
+	if n, _ := f.ReadAt(start, 0); !gitsource.IsBundle(start[:n]) {
+		return 0, fmt.Errorf("import: %s is not a git bundle. %s", path, sourceHint)
+	}
+	return Git, nil
+}
+
+// Import is an open source. It is used by one goroutine.
+type Import struct {
+	options Options
+	request api.ImportOptions
+	folder  *sourceFolder
+	history history
+	git     *gitsource.Report
+	entries []*entry // set by Predict
+	closer  io.Closer
+}
+
+// Open reads a source. The caller closes the import.
+func Open(ctx context.Context, path string, kind Kind, o Options) (*Import, error) {
+	location, err := filepath.Abs(path)
+	if err == nil {
+		location, err = filepath.EvalSymlinks(location)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("import: %w", err)
+	}
+	im := &Import{options: o, folder: newSourceFolder(path, o.Into), request: api.ImportOptions{Source: location, Base: o.Base, Overwrite: o.Overwrite}}
+	switch kind {
+	case Folder:
+		err = im.openFolder(path)
+	case Git:
+		err = im.openGit(ctx, path)
+	case Federated:
+		err = im.openFederated(ctx, path)
+	}
+	if err == nil {
+		err = im.folder.check()
+	}
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("import %s: %w", path, err), im.Close())
+	}
+	return im, nil
+}
+
+// Close releases the source.
+func (im *Import) Close() error {
+	if im.closer == nil {
+		return nil
+	}
+	return im.closer.Close()
+}

@@ -1,0 +1,119 @@
+package importer
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// maxRelated is how many earlier imports a source can be recognized as.
+const maxRelated = 16
+
+// Predict asks the node what the import would do, and changes nothing.
+func (im *Import) Predict(ctx context.Context, node Node) (*Result, error) {
+	if err := im.keepFlatNames(ctx, node); err != nil {
+		return nil, err
+	}
+	im.entries = nil
+	for _, s := range slices.Concat(im.folder.pages, im.folder.files) {
+		im.entries = append(im.entries, &entry{source: s})
+	}
+	for _, tip := range im.history.tips {
+		im.entries = append(im.entries, &entry{source: source{name: tip.Path, file: tip.Path}, tip: tip})
+	}
+	if err := im.submit(ctx, node, im.entries, true); err != nil {
+		return nil, err
+	}
+	if im.request.Related = relatedOrigins(im.entries); len(im.request.Related) > 0 {
+		conflicts := filter(im.entries, func(e *entry) bool { return e.result.Outcome == api.ImportConflict })
+		if err := im.submit(ctx, node, conflicts, true); err != nil {
+			return nil, err
+		}
+	}
+	r := im.newResult()
+	for _, e := range im.entries {
+		r.add(e)
+	}
+	return r, im.warnCollisions(ctx, node, r)
+}
+
+// relatedOrigins recognizes a source that has moved, or that an earlier release imported: of the
+// names that it shares with an origin, most have the same content. A tie suffices unless the origin
+// is known to be another directory.
+func relatedOrigins(entries []*entry) (related []string) {
+	lead, needed := map[string]int{}, map[string]int{}
+	for _, e := range entries {
+		if e.result.OtherSource {
+			needed[e.result.Origin] = 1
+		}
+		switch e.result.Outcome {
+		case api.ImportUnchanged:
+			lead[e.result.Origin]++
+		case api.ImportConflict:
+			lead[e.result.Origin]--
+		}
+	}
+	for origin, n := range lead {
+		if origin != "" && n >= needed[origin] {
+			related = append(related, origin)
+		}
+	}
+	slices.SortFunc(related, func(a, b string) int { return cmp.Or(lead[b]-lead[a], cmp.Compare(a, b)) })
+	return related[:min(len(related), maxRelated)]
+}
+
+// keepFlatNames gives up Confluence's page tree if the wiki has most of its pages under the flat
+// names of earlier releases, so that they are not imported twice.
+func (im *Import) keepFlatNames(ctx context.Context, node Node) error {
+	var flat, nested []*entry
+	web := &im.folder.web
+	for _, s := range im.folder.pages {
+		if name, ok := web.flat[s.file]; ok {
+			flat = append(flat, &entry{tip: &api.ImportItem{Path: name}})
+			nested = append(nested, &entry{tip: &api.ImportItem{Path: s.name}})
+		}
+	}
+	if err := im.submit(ctx, node, slices.Concat(flat, nested), true); err != nil {
+		return err
+	}
+	taken := func(e *entry) bool { return e.result.Outcome != api.ImportCreated }
+	if n := len(filter(flat, taken)); 2*n <= len(flat) || n <= len(filter(nested, taken)) {
+		return nil
+	}
+	for i, s := range im.folder.pages {
+		if name, ok := web.flat[s.file]; ok {
+			im.folder.pages[i].name, web.names[s.file] = name, name
+		}
+	}
+	return nil
+}
+
+// warnCollisions names what the wiki has under the original name of something that the import puts
+// into a folder.
+func (im *Import) warnCollisions(ctx context.Context, node Node, r *Result) error {
+	folder, begin := im.folder.prefix, ""
+	if folder == "" {
+		folder, begin = page.ImportedFolder, "_"
+	}
+	moved := map[string]bool{}
+	for _, e := range im.entries {
+		if strings.HasPrefix(e.name, folder+begin) {
+			moved[e.name] = true
+		}
+	}
+	if len(moved) == 0 {
+		return nil
+	}
+	names, err := node.Names(ctx, begin)
+	for _, name := range names {
+		if moved[folder+name] {
+			r.Warnings = append(r.Warnings, fmt.Sprintf("the wiki already has %q; it is unchanged, and the imported one is %q", name, folder+name))
+		}
+	}
+	return err
+}

@@ -1,0 +1,136 @@
+package importer
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// entry is a page or file on its way to the node.
+type entry struct {
+	source
+	tip      *api.ImportItem // set for a page that is not read from a file
+	result   api.ImportResult
+	streamed bool // its history was sent instead
+}
+
+func (e *entry) writes() bool {
+	return !slices.Contains([]api.ImportOutcome{api.ImportUnchanged, api.ImportKeptDeleted, api.ImportFailed}, e.result.Outcome)
+}
+
+func filter(entries []*entry, keep func(*entry) bool) []*entry {
+	return slices.DeleteFunc(slices.Clone(entries), func(e *entry) bool { return !keep(e) })
+}
+
+// Run imports the source, after a successful Predict.
+func (im *Import) Run(ctx context.Context, node Node) (*Result, error) {
+	r := im.newResult()
+	if err := im.sendHistory(ctx, node, r); err != nil {
+		return nil, err
+	}
+	pages := filter(im.entries, func(e *entry) bool { return e.sum == "" && !e.streamed && e.writes() })
+	if err := im.submit(ctx, node, pages, false); err != nil {
+		return nil, err
+	}
+	files := filter(im.entries, func(e *entry) bool { return e.sum != "" && (e.writes() || e.result.Incomplete) })
+	for i, e := range files {
+		if err := im.upload(ctx, node, e); err != nil {
+			return nil, fmt.Errorf("import %s: %w", e.file, err)
+		}
+		im.options.Progress("uploading", i+1, len(files))
+	}
+	for _, e := range im.entries {
+		r.add(e)
+	}
+	last, err := node.Submit(ctx, api.ImportRequest{ImportOptions: im.request})
+	if err != nil {
+		return nil, err
+	}
+	r.Digest = last.Digest
+	return r, im.warnCollisions(ctx, node, r)
+}
+
+// item reads what the node needs to know about an entry.
+func (im *Import) item(ctx context.Context, e *entry) (item api.ImportItem, err error) {
+	switch {
+	case e.tip != nil:
+		return *e.tip, nil
+	case e.sum != "":
+		item = api.ImportItem{Path: e.name, SHA256: e.sum}
+	default:
+		if item, err = im.folder.readPage(e.source); err == nil && !isHTML(e.file) {
+			item.Text, err = im.folder.relocateLinks(ctx, item.Text)
+		}
+	}
+	item.Author = cmp.Or(item.Author, im.options.Author)
+	item.Summary = strings.TrimSpace(im.options.Summary + "\n\n" + item.Summary)
+	return item, err
+}
+
+// submit sends entries in batches of about one page's maximum size, and stores their results.
+func (im *Import) submit(ctx context.Context, node Node, entries []*entry, dryRun bool) error {
+	request := api.ImportRequest{ImportOptions: im.request}
+	request.DryRun = dryRun
+	stage, done, size := "importing", 0, 0
+	if dryRun {
+		stage = "checking"
+	}
+	flush := func() error {
+		if len(request.Items) == 0 {
+			return nil
+		}
+		response, err := node.Submit(ctx, request)
+		if err == nil {
+			err = setResults(entries[done:done+len(request.Items)], response)
+		}
+		request.Items, done, size = nil, done+len(request.Items), 0
+		im.options.Progress(stage, done, len(entries))
+		return err
+	}
+	for _, e := range entries {
+		item, err := im.item(ctx, e)
+		if err != nil {
+			return err
+		}
+		n := len(item.Text) + len(item.Path) + len(item.Author) + len(item.Summary)
+		if len(request.Items) == api.MaxImportItems || size+n > page.MaxText {
+			if err := flush(); err != nil {
+				return err
+			}
+		}
+		request.Items, size = append(request.Items, item), size+n
+	}
+	return flush()
+}
+
+func (im *Import) upload(ctx context.Context, node Node, e *entry) error {
+	item, err := im.item(ctx, e)
+	if err != nil {
+		return err
+	}
+	content, size, err := im.folder.open(e.file)
+	if err != nil {
+		return err
+	}
+	defer content.Close()
+	response, err := node.Upload(ctx, im.request, item, content, size)
+	if err != nil {
+		return err
+	}
+	return setResults([]*entry{e}, response)
+}
+
+func setResults(entries []*entry, response api.ImportResponse) error {
+	if len(response.Items) != len(entries) {
+		return fmt.Errorf("import: the node sent %d results for %d items", len(response.Items), len(entries))
+	}
+	for i, e := range entries {
+		e.result = response.Items[i]
+	}
+	return nil
+}

@@ -1,0 +1,89 @@
+package api
+
+import (
+	"encoding/hex"
+	"errors"
+	"io"
+	"net/http"
+	"time"
+
+	"github.com/gorilla/mux"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/ingest"
+	"github.com/erwik/erwik/wiki/metrics"
+	"github.com/erwik/erwik/wiki/server"
+)
+
+// ImportItems serves POST import/items, which imports the current versions of pages.
+func (h *Handler) ImportItems(w http.ResponseWriter, r *http.Request) error {
+	var request api.ImportRequest
+	if err := h.ReadJSON(w, r, &request); err != nil {
+		return err
+	}
+	return h.ingest(w, r, request, nil)
+}
+
+// ImportFile serves PUT import/files/{path}, which imports the current version of a file.
+func (h *Handler) ImportFile(w http.ResponseWriter, r *http.Request) error {
+	if r.ContentLength > storage.MaxFile {
+		return server.ErrFileTooLarge
+	}
+	body := h.HoldBody(w, r, r.Body)
+	defer body.Release()
+	if err := body.Grow(storage.MaxChunk); err != nil {
+		return err
+	}
+	upload, err := h.Store.Upload(r.Context(), body, storage.MaxFile)
+	body.Release()
+	switch {
+	case errors.Is(err, storage.ErrTooLarge):
+		return server.ErrFileTooLarge
+	case errors.Is(err, io.ErrUnexpectedEOF):
+		return server.BadRequest("body", "it ended early")
+	case err != nil:
+		return err
+	}
+	defer func() {
+		if err := upload.Release(); err != nil {
+			h.Log.Error("release an imported file", "err", err)
+		}
+	}()
+	query, content := r.URL.Query(), upload.Manifest()
+	sum := hex.EncodeToString(content.SHA256[:])
+	if query.Get("sha256") != sum {
+		return server.BadRequest("sha256", "the body has the SHA-256 %s; the file changed or was cut off", sum)
+	}
+	return h.ingest(w, r, api.ImportRequest{
+		ImportOptions: api.ImportOptions{Source: query.Get("source"), Related: query["related"], Base: query["base"], Overwrite: query.Get("overwrite") == "true"},
+		Items:         []api.ImportItem{{Path: mux.Vars(r)["path"], SHA256: sum, Author: query.Get("author"), Summary: query.Get("summary")}},
+	}, content)
+}
+
+func (h *Handler) ingest(w http.ResponseWriter, r *http.Request, request api.ImportRequest, upload *storage.Manifest) error {
+	if request.Source == "" {
+		return server.BadRequest("source", "it is missing")
+	}
+	if max(len(request.Items), len(request.Related), len(request.Base)) > api.MaxImportItems {
+		return server.BadRequest("body", "a list has more than %d entries", api.MaxImportItems)
+	}
+	if !h.Guard.IsOperator(r) {
+		for i := range request.Items {
+			request.Items[i].Time = time.Time{}
+		}
+	}
+	leave, err := h.Limits.Saves.Enter(r.Context(), h.ClientOf(r))
+	if err != nil {
+		return err
+	}
+	batch := ingest.Batch{Store: h.Store, Pages: h.Pages, Options: request.ImportOptions, Upload: upload}
+	defer leave()
+	results, err := batch.Apply(r.Context(), request.Items)
+	h.Metrics.Commits(metrics.OriginImport, batch.Commits)
+	if err != nil {
+		return err
+	}
+	digest := h.Store.Stats().Digest
+	return server.AnswerJSON(w, r, http.StatusOK, api.ImportResponse{Items: results, Digest: hex.EncodeToString(digest[:])})
+}
