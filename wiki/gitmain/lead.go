@@ -10,9 +10,6 @@ import (
 	"github.com/erwik/erwik/storage/format"
 )
 
-// maxEdits bounds the edits in one decision, so that a large import becomes several commits.
-const maxEdits = 2000
-
 // lead makes the next decision if this node is the leader. It returns when to look again.
 func (m *Main) lead() time.Duration {
 	if _, err := m.missing(1); err != nil { // waiting fetches go on if nothing is missing
@@ -134,6 +131,8 @@ func (m *Main) due() time.Duration {
 	switch {
 	case m.upToDate():
 		return time.Minute
+	case m.atAuthor:
+		every = turnEvery
 	case m.behind, m.cfg.Quorum.Requested(storage.Hash{}):
 		every = wantedEvery
 	case m.cfg.Quorum.Slow():
@@ -245,11 +244,12 @@ func (m *Main) addLogs(d *format.Decision, pushed map[storage.LogID]uint64) erro
 			return nil
 		}
 	}
-	last := uint64(math.MaxUint64)
+	next := cut{last: math.MaxUint64}
 	if pushed == nil {
-		last = lastArrival(changed)
+		next = nextCut(changed)
 	}
-	m.behind = last != math.MaxUint64
+	last := next.last
+	m.behind, m.atAuthor = last != math.MaxUint64, next.atAuthor
 	for i, a := range changed {
 		end := min(a.upTo, synced[i])
 		if first := slices.IndexFunc(a.edits, func(e placed) bool { return e.Arrival > last }); first >= 0 {
@@ -268,20 +268,4 @@ func (m *Main) addLogs(d *format.Decision, pushed map[storage.LogID]uint64) erro
 		d.Logs = append(d.Logs, head)
 	}
 	return nil
-}
-
-// lastArrival returns the arrival of the last edit that fits into a decision. Parents arrive before
-// their children, so none is left out.
-func lastArrival(changed []logChange) uint64 {
-	var arrivals []uint64
-	for _, a := range changed {
-		for _, e := range a.edits {
-			arrivals = append(arrivals, e.Arrival)
-		}
-	}
-	if len(arrivals) <= maxEdits {
-		return math.MaxUint64
-	}
-	slices.Sort(arrivals)
-	return arrivals[maxEdits-1]
 }

@@ -71,6 +71,7 @@ type Main struct {
 	number     uint64          // of the last decision
 	decided    time.Time       // when the last decision was made here
 	behind     bool            // there are more edits than fit into a decision
+	atAuthor   bool            // it ended where the author changes
 	remade     bool            // main was made again, because this node had computed another commit
 	stuckSince time.Time       // since when this node leads a quorum that can't go on
 	saved      struct {        // the last push whose edits were saved, and the ends of their logs
@@ -268,6 +269,7 @@ const (
 	// them, and decideEvery without one. With slow links it is slowEvery, because a decision takes
 	// 800 bytes on each link.
 	wantedEvery = time.Second
+	turnEvery   = 20 * time.Millisecond // after a decision that ended where the author changes
 	decideEvery = 4 * time.Second
 	slowEvery   = 30 * time.Second
 	// wishEvery is how often the leader looks whether a git client waits for a decision.
