@@ -76,6 +76,9 @@ func mark(ctx context.Context, g Graph, base *View, sources []source) (Marked, e
 		if err != nil {
 			return Marked{}, err
 		}
+		if !marks {
+			result = result.Widened(m.Text, string(s.text))
+		}
 		m.Text = result.WithMarkers(above, s.name, m.Marker)
 		above, heads, marks = "all above", append(heads, s.heads...), marks || !result.Clean()
 	}

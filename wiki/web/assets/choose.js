@@ -14,7 +14,7 @@
     const lines = text.split(/(?<=\n)/), found = [];
     const owner = (words) => {
       const [, who, where] = /^\w+ by (.*?)(, on [^,]*)?$/.exec(words) || [, words];
-      return (who === "anonymous" ? "Somebody" : who) + "’s" + (where || "");
+      return (who === "anonymous" ? "Anonymous" : who) + "’s" + (where || "");
     };
     const name = (words) => undo ? { yours: "Without this change", current: "As it is now" }[words] : words === "yours" ? "Yours" : words !== "current" ? owner(words) : others ? others + "’s" : "Theirs";
     const isMark = (line, sign) => line.startsWith(sign.repeat(size)) && /^( |\r?\n|$)/.test(line.slice(size));
@@ -56,6 +56,12 @@
     return [a.slice(0, from).join(""), mark.textContent ? mark : "", a.slice(a.length - end).join("")];
   }
 
+  // combinable reports whether all versions in a row make a new text that repeats no line.
+  function combinable(versions) {
+    const sides = versions.map((words) => [...new Set(words.split("\n").filter((line) => /[\p{L}\p{N}]/u.test(line)))]);
+    return versions.filter((words) => words.trim()).length > 1 && new Set(sides.flat()).size === sides.flat().length;
+  }
+
   function ask(form) {
     const text = form.elements.text, size = Number(form.elements.marker.value), whole = text.value;
     const all = size ? places(whole, size, form.elements.others.value, "undo" in form.dataset) : [];
@@ -70,7 +76,7 @@
       legend.append(place.heading || document.body.dataset.page.split("/").pop(), badge);
       set.append(legend);
       const answers = newest.map(([name, words], k) => [name, words, newest[k ? 0 : 1][1]]);
-      if (!("undo" in form.dataset)) answers.push([newest.length > 2 ? "All" : "Both", newest.map(([, words]) => words).join("")]);
+      if (!("undo" in form.dataset) && combinable(newest.map(([, words]) => words))) answers.push([newest.length > 2 ? "All" : "Both", newest.map(([, words]) => words).join("")]);
       for (const [name, words, other] of answers) {
         const label = document.createElement("label"), radio = document.createElement("input"), who = document.createElement("b"), what = document.createElement("span");
         radio.type = "radio";
