@@ -209,7 +209,7 @@ func TestBrowserNodeDown(t *testing.T) {
 	b.write("one", "two")
 	n.kill()
 	b.click(saveButton)
-	b.await(`document.querySelector("[data-draft]").textContent.includes("no answer from this node")`)
+	b.await(`document.querySelector("[data-unsaved]").textContent.includes("no answer from this node")`)
 	b.write("two", "two and three")
 	n.start().awaitReady()
 	b.await(pageSaved)
@@ -249,7 +249,7 @@ func TestBrowserCancel(t *testing.T) {
 }
 
 // TestBrowserElsewhere: while Bob writes, Ann saves the same page, and his editor says so. Then his
-// node ends, and he saves his text on the other one.
+// node ends, and he saves his text on the other one. The first node does not offer the old draft as unsaved.
 func TestBrowserElsewhere(t *testing.T) {
 	nodes := mesh(t, "elm", "oak")
 	elm, oak := nodes[0], nodes[1]
@@ -273,4 +273,14 @@ func TestBrowserElsewhere(t *testing.T) {
 	}
 	b.click(`[data-toast] a`) // See what changed
 	b.await(`document.querySelector(".lines .add")?.textContent.includes("THREE")`)
+
+	elm.start().awaitReady()
+	awaitEqual(t, nodes...)
+	b.editor(elm, "Page")
+	b.await(`document.querySelector("[data-restored]").textContent.includes("went to oak")`)
+	if got := b.written(); got != oak.rawText("Page") {
+		t.Errorf("the editor of the first node holds %q", got)
+	}
+	b.click(`[data-restored] button`)
+	b.await(`document.querySelector("textarea").value.endsWith("three\n")`)
 }

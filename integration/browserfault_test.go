@@ -83,7 +83,7 @@ func TestBrowserLostAnswer(t *testing.T) {
 	b.write("two", "two\n\nA paragrph of mine.")
 	fault.Store(loseAnswer)
 	b.click(saveButton)
-	b.await(draftStatus + `.includes("no answer from this node")`)
+	b.await(`document.querySelector("[data-unsaved]").textContent.includes("no answer from this node")`)
 	b.write("paragrph", "paragraph")
 	fault.Store(passSaves)
 	b.await(pageSaved)

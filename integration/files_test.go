@@ -294,3 +294,29 @@ func TestBadFileRequests(t *testing.T) {
 type endless struct{}
 
 func (endless) Read(b []byte) (int, error) { clear(b); return len(b), nil }
+
+// TestUploadsOfOneName: two nodes get different pictures under one name before they meet. Each page keeps its own.
+func TestUploadsOfOneName(t *testing.T) {
+	nodes := mesh(t, "e1", "e2")
+	for i, n := range nodes {
+		other := nodes[1-i]
+		other.kill()
+		if i > 0 {
+			n.start().awaitReady()
+		}
+		n.putFile("image.png", []byte(n.name))
+		n.mustPut(n.name, "![[image.png]]")
+	}
+	nodes[0].start().awaitReady()
+	for _, n := range nodes {
+		eventually(t, "each page shows its own picture", func() error {
+			for _, page := range []string{"e1", "e2"} {
+				_, text, _ := n.do("GET", "/"+page+".md", nil, nil)
+				if _, got, _ := n.do("GET", "/-/files/"+strings.Trim(string(text), "![]\n"), nil, nil); string(got) != page {
+					return fmt.Errorf("%s: %q shows %q", page, text, got)
+				}
+			}
+			return nil
+		})
+	}
+}

@@ -375,7 +375,7 @@ func TestFileConflict(t *testing.T) {
 	if shown := w.get("/-/files/a.txt").Body.String(); shown != texts[0] {
 		t.Errorf("shown is %q, the smallest head has %q", shown, texts[0])
 	}
-	if page := w.get("/-/files/a.txt?history").Body.String(); !strings.Contains(page, "2 versions") {
+	if page := w.get("/-/files/a.txt?history").Body.String(); !strings.Contains(page, "Both versions") {
 		t.Errorf("the page of the file does not say it: %s", page)
 	}
 	w.awaitBody("/-/conflicts", `href="/-/files/a.txt"`, `Conflicts <span class="n">1</span>`)

@@ -504,7 +504,7 @@ func TestMeshPage(t *testing.T) {
 	wantBody(t, w.get("/-/nodes"), "e2 is catching up", `<circle`, `class="edge slow"`, "e1 to e3: slow, 9.0 s", "&lt;host&gt;:1",
 		"Still needs 12 edits", "1.5 ms", "In sync, through e2", "4.0 s",
 		"<strong>e2</strong> got it from e1, after a notice from e1, 38 ms", "notices that came late: 2 of e1", `data-live="change`, "e3 runs another version of erwik")
-	wantBody(t, w.get("/Page"), `<span data-spread="whole">on all 3 nodes</span>`, "2 of 3 nodes in sync")
+	wantBody(t, w.get("/Page"), `<span data-spread="whole">on all 3 nodes</span>`, "1 node catching up")
 	if nodes := decode(t, w.get(api+"pages/Page"))["nodes"].(fields); nodes["ms"] != 38.0 {
 		t.Errorf("nodes %v", nodes)
 	}

@@ -71,7 +71,7 @@ func TestUndoFirstVersion(t *testing.T) {
 	wantBody(t, w.get("/"), "Welcome")
 	wantStatus(t, w.form("/Page", "action", "undo", "rev", w.put("Page", "nonsense\n")), 303)
 	gone := w.get("/Page?diff=")
-	wantBody(t, gone, "Somebody deleted Page")
+	wantBody(t, gone, "Anonymous deleted Page")
 	wantStatus(t, w.form("/Page", "action", "undo", "rev", field(t, gone, "rev")), 303)
 	wantBody(t, w.get("/Page"), "<p>nonsense</p>")
 }

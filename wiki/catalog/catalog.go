@@ -65,6 +65,16 @@ func New(pages *page.Service, renderer *markdown.Renderer) *Catalog {
 // Names returns a number that changes whenever links could lead elsewhere.
 func (c *Catalog) Names() uint64 { return c.names.Load() }
 
+// Heading returns the title of a page, or "" if that only repeats its name.
+func (c *Catalog) Heading(name page.Name) string {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	if e := c.byName[string(name)]; e != nil && !strings.EqualFold(e.title, name.Title()) {
+		return e.title
+	}
+	return ""
+}
+
 // Apply enters a page or file that has changed.
 func (c *Catalog) Apply(ctx context.Context, p *page.Page) error {
 	name := string(p.Name)

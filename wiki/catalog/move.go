@@ -12,6 +12,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -105,6 +106,7 @@ type movePlan struct {
 	updated map[page.Name]bool // pages whose links change, by their new names
 	// before and after know where links lead.
 	before, after *moving
+	only          func(markdown.Reference) bool // chooses among the links that would change; nil: all
 }
 
 // planNames finds the new names of all pages and files that move.

@@ -114,6 +114,9 @@ func (c *Catalog) rewrite(ctx context.Context, p *movePlan, from *page.Page, ren
 		if was == "" || was == want && still && sameBase || l.Start < last { // several links can use one definition
 			continue
 		}
+		if p.only != nil && !p.only(l) {
+			continue
+		}
 		var written string
 		if l.Wiki {
 			written = p.wikiTarget(l, renamed, was, want)

@@ -23,9 +23,9 @@ const filesLength = 100
 // ListPage serves GET /-/files/: the list, and the form for a new one.
 func (h *Handler) ListPage(w http.ResponseWriter, r *http.Request) error {
 	query := r.URL.Query()
-	show := &web.Files{Chrome: h.Chrome(r, "Files"), Prefix: query.Get("prefix"), Form: h.fileForm(r)}
+	show := &web.Files{Chrome: h.Chrome(r, "Files"), Prefix: query.Get("prefix"), Query: strings.TrimSpace(query.Get("q")), Form: h.fileForm(r)}
 	show.Form.Path = query.Get("path")
-	files, next, err := h.Pages.Files(show.Prefix, query.Get("cursor"), filesLength)
+	files, next, err := h.Pages.FindFiles(show.Prefix, show.Query, query.Get("cursor"), filesLength)
 	if err != nil {
 		return err
 	}
@@ -34,7 +34,7 @@ func (h *Handler) ListPage(w http.ResponseWriter, r *http.Request) error {
 		show.Items = append(show.Items, h.fileRow(f.Shown, f.Name, f.Conflict))
 	}
 	if next != "" {
-		show.NextURL = server.FilesPath + "?" + url.Values{"prefix": {show.Prefix}, "cursor": {next}}.Encode()
+		show.NextURL = server.FilesPath + "?" + url.Values{"prefix": {show.Prefix}, "q": {show.Query}, "cursor": {next}}.Encode()
 	}
 	return server.AnswerPage(w, r, http.StatusOK, h.Web, "files", show)
 }
@@ -43,11 +43,16 @@ func (h *Handler) fileForm(r *http.Request) web.FileForm {
 	return web.FileForm{Action: server.FilesPath, NeedToken: !h.Guard.MayEdit(r), Most: web.Size(storage.MaxFile)}
 }
 
+// previewBytes is the largest image that a list shows. The browser loads it whole.
+const previewBytes = 512 << 10
+
 // fileRow describes a revision of a file.
 func (h *Handler) fileRow(v *page.FileVersion, name page.FileName, conflict bool) web.FileRow {
 	row := web.FileRow{Revision: h.Revision(v.Commit), Name: string(name), Conflict: conflict}
+	row.Folder = row.Name[:strings.LastIndex(row.Name, "/")+1]
 	if v.Manifest != nil {
 		row.Size = web.Size(v.Manifest.Size)
+		row.Preview = name.IsImage() && v.Missing == 0 && v.Manifest.Size <= previewBytes
 	}
 	if v.Missing > 0 {
 		row.Missing = web.Size(v.Missing)

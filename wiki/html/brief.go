@@ -65,6 +65,9 @@ func brief(hunks []merge.Hunk) string {
 					return briefWords(line.Spans, other.Spans)
 				}
 			}
+			if next := hunk.Lines[i+1:]; len(next) > 0 && next[0].Op == merge.Add && strings.TrimSpace(next[0].Text) != "" {
+				return clip(line.Text) + " → " + clip(next[0].Text)
+			}
 			return "− " + clip(line.Text)
 		}
 	}

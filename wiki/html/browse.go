@@ -52,7 +52,7 @@ func (h *Handler) folderPage(w http.ResponseWriter, r *http.Request, folder stri
 		}
 		if first := firstLetter(c.Name); first != last && len(children) >= minLetters {
 			item.Group, last = first, first
-			show.Letters = append(show.Letters, web.Link{URL: letterURL(folder, c.Name), Text: first})
+			show.Letters = append(show.Letters, web.Link{URL: letterURL(first), Text: first})
 		}
 		show.Items = append(show.Items, item)
 	}
@@ -71,10 +71,9 @@ func firstLetter(name string) string {
 	return strings.ToUpper(string(first))
 }
 
-// letterURL leads to the first entry with a letter.
-func letterURL(folder, name string) string {
-	return "#" + url.PathEscape("ui:"+firstLetter(name))
-}
+// letterURL leads to the first entry with a letter. The colon is escaped, or the template would take
+// what stands before it for an unsafe scheme.
+func letterURL(letter string) string { return "#ui%3A" + url.PathEscape(letter) }
 
 // SearchPage serves GET /-/search?q=&in=.
 func (h *Handler) SearchPage(w http.ResponseWriter, r *http.Request) error {
@@ -105,7 +104,7 @@ func (h *Handler) SearchPage(w http.ResponseWriter, r *http.Request) error {
 		show.NextURL = "/-/search?" + url.Values{"q": {asked}, "cursor": {strconv.Itoa(skip + listLength/4)}}.Encode()
 	}
 	if name, err := page.ParseName(show.Chrome.Query); err == nil && !isFiltered(asked) && !h.Pages.IsLive(name) {
-		show.Create = &web.Link{URL: server.PageURL(name), Text: string(name)}
+		show.Create = &web.Link{URL: h.createURL(name), Text: string(name)}
 	}
 	return server.AnswerPage(w, r, http.StatusOK, h.Web, "search", show)
 }
@@ -203,14 +202,22 @@ func (h *Handler) NewPage(w http.ResponseWriter, r *http.Request) error {
 			show.Notices = []web.Notice{{Class: "bad", Text: sentence(server.ProblemOf(err).Detail)}}
 		case twin != "":
 			show.Notices = []web.Notice{{Class: "warn", Text: "There is a page “" + string(twin) + "” already.", Links: []web.Link{
-				{URL: server.PageURL(twin), Text: "Open it"}, {URL: server.PageURL(name) + "?edit", Text: "Write “" + string(name) + "” all the same"},
+				{URL: server.PageURL(twin), Text: "Open it"}, {URL: h.createURL(name), Text: "Write “" + string(name) + "” all the same"},
 			}}}
 		default:
-			http.Redirect(w, r, server.PageURL(name)+"?edit", http.StatusSeeOther)
+			http.Redirect(w, r, h.createURL(name), http.StatusSeeOther)
 			return nil
 		}
 	}
 	return server.AnswerPage(w, r, http.StatusOK, h.Web, "new", show)
+}
+
+// createURL is the editor of exactly this name, even if the name redirects to a renamed page.
+func (h *Handler) createURL(name page.Name) string {
+	if h.Pages.Holds(name) && !h.Pages.IsLive(name) {
+		return server.PageURL(name) + "?edit&new"
+	}
+	return server.PageURL(name) + "?edit"
 }
 
 // twinOf returns a page whose name differs from a new one only in capitals, or "".
@@ -219,7 +226,7 @@ func (h *Handler) twinOf(name page.Name) page.Name {
 		return ""
 	}
 	for _, s := range h.Catalog.Suggest(string(name), 3) {
-		if strings.EqualFold(string(s.Name), string(name)) {
+		if strings.EqualFold(string(s.Name), string(name)) && h.Pages.IsLive(s.Name) {
 			return s.Name
 		}
 	}

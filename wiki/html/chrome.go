@@ -65,8 +65,9 @@ const (
 
 // menu is the list of pages beside a page, for a state of the catalog.
 type menu struct {
-	names uint64
-	html  template.HTML
+	names   uint64
+	heading string // of the open page
+	html    template.HTML
 }
 
 // menuCacheBytes bounds the menus that are kept, because writing one takes longer than the rest of a page.
@@ -74,21 +75,21 @@ const menuCacheBytes = 4 << 20
 
 // menu returns the list of pages, open as far as a page.
 func (h *Handler) menu(open string) template.HTML {
-	names := h.Catalog.Names()
-	if m, ok := h.menus.Get(open); ok && m.names == names {
+	names, heading := h.Catalog.Names(), h.Catalog.Heading(page.Name(open))
+	if m, ok := h.menus.Get(open); ok && m.names == names && m.heading == heading {
 		return m.html
 	}
-	html, err := h.Web.Tree(h.tree("", open))
+	html, err := h.Web.Tree(h.tree("", open, heading))
 	if err != nil {
 		h.Log.Error("menu", "err", err)
 		return ""
 	}
-	h.menus.Put(open, menu{names, html}, len(html)+len(open))
+	h.menus.Put(open, menu{names, heading, html}, len(html)+len(open))
 	return html
 }
 
-// tree returns the menu below a folder, open as far as a page.
-func (h *Handler) tree(folder, open string) (all []web.Branch) {
+// tree returns the menu below a folder, open as far as a page, which has this heading.
+func (h *Handler) tree(folder, open, heading string) (all []web.Branch) {
 	limit := maxRootBranches
 	if folder != "" {
 		limit = maxBranches
@@ -100,12 +101,16 @@ func (h *Handler) tree(folder, open string) (all []web.Branch) {
 	}
 	isHere := func(c catalog.Child) bool { return c.Name == here }
 	if next != "" && here != "" && !slices.ContainsFunc(children, isHere) {
+		all = append(all, web.Branch{Link: web.Link{URL: folderURL(folder), Text: "Earlier pages, from " + children[0].Name + " …"}})
 		children, _ = h.Catalog.ChildrenFrom(folder, here, limit)
 	}
 	for _, c := range children {
 		b := web.Branch{Link: web.Link{URL: markdown.URL(c.Path), Text: c.Name}, Pages: c.Pages, Current: c.Path == open}
+		if b.Current {
+			b.Title = heading
+		}
 		if b.Open = isHere(c) && open != "" && c.Pages > 0; b.Open && (below || c.Pages <= maxBranches) {
-			b.Below = h.tree(c.Path, open)
+			b.Below = h.tree(c.Path, open, heading)
 		}
 		all = append(all, b)
 	}
@@ -235,6 +240,8 @@ func (h *Handler) headerState() (web.State, []meshNode) {
 		return web.State{Class: "warn", Text: "On its own. Keep writing, your edits are safe here."}, nodes
 	case reached < all:
 		return web.State{Class: "warn", Text: fmt.Sprintf("%d of %d nodes in reach", reached, all)}, nodes
+	case synced < all:
+		return web.State{Class: "off", Text: web.Plural(all-synced, "node") + " catching up"}, nodes
 	default:
 		return web.State{Text: fmt.Sprintf("%d of %d nodes in sync", synced, all)}, nodes
 	}

@@ -37,6 +37,15 @@ func (h *Handler) conflictPage(w http.ResponseWriter, r *http.Request, p *page.P
 			}
 			version.Body = template.HTML(doc.Whole())
 		}
+		if v.Deleted {
+			to, err := h.Pages.MovedBy(v.Commit.Hash)
+			if err != nil {
+				return err
+			}
+			if to != "" {
+				version.RenamedTo = &web.Link{URL: server.PageURL(to), Text: string(to)}
+			}
+		}
 		show.Versions = append(show.Versions, version)
 	}
 	if v := p.Versions; len(v) == 2 && !v[0].Deleted && !v[1].Deleted {
@@ -99,8 +108,9 @@ func howToChoose(m page.Marked) string {
 // changedDifferently names the authors of conflicting versions.
 func changedDifferently(p *page.Page) string {
 	names := authors(p.Versions)
-	if slices.ContainsFunc(p.Versions, func(v page.Version) bool { return v.Deleted }) {
-		return people(names) + " changed or deleted this page at the same time."
+	edits := slices.DeleteFunc(slices.Clone(p.Versions), func(v page.Version) bool { return v.Deleted })
+	if deletions := slices.DeleteFunc(slices.Clone(p.Versions), func(v page.Version) bool { return !v.Deleted }); len(deletions) > 0 {
+		return people(authors(deletions)) + " removed this page while " + people(authors(edits)) + " changed it."
 	}
 	if len(names) == 1 {
 		return people(names) + " changed this page differently on several nodes."
@@ -132,7 +142,7 @@ func authorsOf(commits []*storage.Commit) []string {
 // person is how a sentence calls the author of an edit.
 func person(name string) string {
 	if name == "anonymous" {
-		return "Somebody"
+		return "Anonymous"
 	}
 	return name
 }

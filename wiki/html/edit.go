@@ -332,6 +332,9 @@ func (h *Handler) failEdit(w http.ResponseWriter, r *http.Request, f *pageForm, 
 	}
 	h.LogProblem(r, p, err)
 	server.SetProblemHeaders(w.Header(), p, err)
+	if conflict, ok := errors.AsType[*page.ConflictError](err); ok {
+		f.name = conflict.Name // the edit may have followed a rename
+	}
 	now := &page.Page{Name: f.name, View: &page.View{}}
 	if f.name != "" {
 		if found, pageErr := h.Pages.Page(r.Context(), f.name); pageErr == nil {

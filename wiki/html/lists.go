@@ -33,7 +33,12 @@ func (h *Handler) historyPage(w http.ResponseWriter, r *http.Request, name page.
 		return err
 	}
 	show := &web.History{Chrome: h.pageChrome(r, name, "history"), Base: JoinBase(p.Heads)}
-	show.Chrome.Missing = !p.Live
+	show.Chrome.Missing, show.Heading = !p.Live, h.Catalog.Heading(name)
+	if p.Conflict {
+		show.Several = "In conflict"
+	} else if len(p.Heads) > 1 {
+		show.Several = "Merged into the current text"
+	}
 	shown := make([]*web.Revision, len(revisions))
 	for i, c := range revisions {
 		shown[i] = new(h.Revision(c.Commit))

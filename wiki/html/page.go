@@ -324,6 +324,17 @@ func (h *Handler) missingPage(w http.ResponseWriter, r *http.Request, p *page.Pa
 		}
 		return h.folderPage(w, r, string(p.Name))
 	}
+	if p.Latest == nil {
+		folder, err := h.Pages.FolderMovedTo(p.Name)
+		if err != nil {
+			return err
+		}
+		if folder != "" {
+			w.Header()["Cache-Control"] = server.ValueNoCache
+			http.Redirect(w, r, server.PageURL(folder), http.StatusTemporaryRedirect)
+			return nil
+		}
+	}
 	if p.Latest == nil && followsLink(r) {
 		w.Header().Set("Cache-Control", "no-store")
 		http.Redirect(w, r, server.PageURL(p.Name)+"?edit", http.StatusSeeOther)

@@ -16,7 +16,7 @@ var (
 	fieldStart = regexp.MustCompile(`^([\pL][\pL\pN_.-]{0,60})::(?:\s|$)`)
 	// editorState matches the properties in which Logseq keeps the state of its editor.
 	editorState = regexp.MustCompile(`^(?:(?:collapsed|heading|query-table|query-sort-desc):: (?:true|false|[1-6])|id:: [0-9a-f-]{36}|` +
-		`(?:created-at|updated-at):: \d{13}|(?:background-color|query-sort-by|card-(?:last|next|repeats|ease)[a-z-]*|logseq\.[\w.-]+):: \S+|query-properties:: \[.*\])$`)
+		`(?:created-at|updated-at|todo|doing|done|now|later):: \d{13}|(?:background-color|query-sort-by|card-(?:last|next|repeats|ease)[a-z-]*|logseq\.[\w.-]+):: \S+|query-properties:: \[.*\])$`)
 )
 
 // isField is a quick test before the patterns.

@@ -179,7 +179,7 @@ func (s *Service) NewestDeleted(before uint64, limit int) (pages []Listed, next 
 	}
 	deleted := pages[:0]
 	for _, p := range pages {
-		to, err := s.movedBy(p.Heads[0].Hash)
+		to, err := s.MovedBy(p.Heads[0].Hash)
 		if err != nil {
 			return nil, 0, err
 		}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/erwik/erwik/storage"
 )
@@ -117,10 +118,16 @@ func (s *Service) FileHistory(name FileName, before uint64, limit int) ([]storag
 
 // Files lists live files whose names begin with prefix, as Pages does pages.
 func (s *Service) Files(prefix, after string, limit int) (files []*File, next string, err error) {
+	return s.FindFiles(prefix, "", after, limit)
+}
+
+// FindFiles is Files for the names that contain a text, in whatever case.
+func (s *Service) FindFiles(prefix, text, after string, limit int) (files []*File, next string, err error) {
+	text = strings.ToLower(text)
 	read := func(after string, limit int) ([]storage.PathHeads, error) { return s.store.Files(prefix, after, limit) }
 	return collect(after, limit, read, func(p storage.PathHeads) (*File, bool, error) {
 		name, ok := FileOfPath(p.Path)
-		if !ok {
+		if !ok || !strings.Contains(strings.ToLower(string(name)), text) {
 			return nil, false, nil
 		}
 		f, err := s.FileAt(name, p.Heads)

@@ -23,7 +23,7 @@ func (s *Service) MovedTo(ctx context.Context, p *Page) ([]Name, error) {
 			if at.Live {
 				break
 			}
-			name, err := s.movedBy(h)
+			name, err := s.MovedBy(h)
 			if err != nil {
 				return nil, err
 			}
@@ -61,7 +61,7 @@ func (s *Service) RenamedTo(old Name) Name {
 func (s *Service) renamed(old Name) []Name {
 	heads, err := s.store.Heads(old.Path())
 	if err != nil || !slices.ContainsFunc(heads, func(h storage.Head) bool {
-		to, err := s.movedBy(h.Hash)
+		to, err := s.MovedBy(h.Hash)
 		return err == nil && to != ""
 	}) {
 		return nil
@@ -77,29 +77,48 @@ func (s *Service) renamed(old Name) []Name {
 	return slices.DeleteFunc(to, func(name Name) bool { return !s.IsLive(name) })
 }
 
-// movedBy returns where a page went that the commit h deleted, or "". A move
-// saves the page under its new name just before it deletes the old one, so the two
-// commits follow each other in their log.
-func (s *Service) movedBy(h storage.Hash) (Name, error) {
-	gone, err := s.store.Commit(h)
-	if err != nil {
-		return "", fmt.Errorf("read commit %s: %w", h, err)
+// MovedBy returns where a page went that the commit h deleted, or "". A deletion that only settles a
+// conflict with a move leads to the same place.
+func (s *Service) MovedBy(h storage.Hash) (Name, error) {
+	queue := []storage.Hash{h}
+	for i := 0; i < min(len(queue), MaxShown); i++ {
+		gone, err := s.store.Commit(queue[i])
+		if err != nil {
+			return "", fmt.Errorf("read commit %s: %w", queue[i], err)
+		}
+		arrival, err := s.arrivalOf(gone)
+		if err != nil {
+			return "", err
+		}
+		if arrival != nil {
+			name, _ := NameOfPath(arrival.Path)
+			return name, nil
+		}
+		if gone.Kind == storage.KindDelete && len(gone.Parents) > 1 {
+			queue = append(queue, gone.Parents...)
+		}
 	}
+	return "", nil
+}
+
+// arrivalOf returns the commit under the new name if gone is the deletion of a move, or nil. A move
+// saves the page under its new name just before it deletes the old one, so the two commits follow
+// each other in their log.
+func (s *Service) arrivalOf(gone *storage.Commit) (*storage.Commit, error) {
 	if gone.Kind != storage.KindDelete || gone.Previous.IsZero() {
-		return "", nil
+		return nil, nil
 	}
 	c, err := s.store.Commit(gone.Previous)
 	if errors.Is(err, storage.ErrNotFound) {
-		return "", nil
+		return nil, nil
 	}
 	if err != nil {
-		return "", fmt.Errorf("read commit %s: %w", gone.Previous, err)
+		return nil, fmt.Errorf("read commit %s: %w", gone.Previous, err)
 	}
 	if c.From == nil || c.From.Path != gone.Path || !slices.Contains(gone.Parents, c.From.Commit) {
-		return "", nil
+		return nil, nil
 	}
-	name, _ := NameOfPath(c.Path)
-	return name, nil
+	return c, nil
 }
 
 // followMove directs an edit of a moved page to the new name, and reports whether it did. An
@@ -111,6 +130,11 @@ func (s *Service) followMove(ctx context.Context, e *Edit, gone *View) (bool, er
 	to, err := s.MovedTo(ctx, &Page{Name: e.Name, View: gone})
 	if err != nil || len(to) != 1 {
 		return false, err
+	}
+	if missing, err := s.missingBase(e.Base, e.Name.Path()); err == nil && len(missing) == 0 {
+		if moved, err := s.followLineage(e, gone.Heads); err != nil || moved { // the last page of this name may be another one
+			return moved, err
+		}
 	}
 	e.oldPath, e.Name = e.Name.Path(), to[0]
 	return true, nil

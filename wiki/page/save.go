@@ -2,6 +2,7 @@ package page
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -119,6 +120,11 @@ func (s *Service) planCommit(ctx context.Context, e *Edit, heads []storage.Head,
 	case len(e.Base) > 0:
 		if err := s.findBase(ctx, e); err != nil {
 			return nil, err
+		}
+		if cur.Live {
+			if moved, err := s.followLineage(e, set); err != nil || moved {
+				return nil, cmp.Or(err, storage.ErrHeadsMoved)
+			}
 		}
 		if newer, err = notAncestors(s.store, set, e.Base); err != nil {
 			return nil, err

@@ -15,7 +15,7 @@ import (
 
 var stopWords = sync.OnceValue(func() analysis.TokenMap {
 	words := analysis.NewTokenMap()
-	_ = words.LoadBytes(en.EnglishStopWords) // reading from memory cannot fail
+	_ = words.LoadBytes(en.EnglishStopWords)        // reading from memory cannot fail
 	words.LoadLine("can will get need want please") // frequent in questions
 	return words
 })

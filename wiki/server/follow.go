@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strconv"
 	"sync"
@@ -81,8 +82,10 @@ func (s *Server) followAll(what string, load func(context.Context) error, fn fun
 // followState keeps the number of conflicts and the catalog current, and then updates open
 // browsers.
 func (s *Server) followState() {
+	reconcile := &reconciler{Server: s, due: map[page.Name]bool{}}
+	s.following.Go(func() { reconcile.retry(s.running) })
 	load := func(ctx context.Context) error {
-		if err := s.conflicts.load(ctx, s.Pages); err != nil {
+		if err := errors.Join(s.conflicts.load(ctx, s.Pages), reconcile.load()); err != nil {
 			return err
 		}
 		return s.Catalog.Load(ctx)
@@ -90,12 +93,14 @@ func (s *Server) followState() {
 	s.followAll("list pages", load, func(c page.Change) {
 		defer s.Catalog.Reach(c.Position)
 		if c.Page == nil {
+			reconcile.caughtUp(s.running)
 			return
 		}
 		s.conflicts.set(c.Name, c.Conflict)
 		if err := s.Catalog.Apply(s.running, c.Page); err != nil && s.running.Err() == nil {
 			s.Log.Error("read the links of a page", "page", c.Name, "err", err)
 		}
+		reconcile.note(c.Page)
 		if s.PageEvents.Readers() > 0 {
 			s.PageEvents.Publish(newChangeEvent(c))
 		}
@@ -157,6 +162,12 @@ func (c *conflictCount) set(name page.Name, conflict bool) {
 		delete(c.found, name)
 	}
 	c.count.Store(int64(len(c.found)))
+}
+
+func (c *conflictCount) has(name page.Name) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.found[name]
 }
 
 // Count returns the number of conflicts.

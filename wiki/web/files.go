@@ -4,9 +4,11 @@ package web
 type FileRow struct {
 	Revision
 	Name     string
+	Folder   string // with a slash at its end; empty at the top
 	Size     string // size for people; empty if the revision deletes the file
 	Missing  string // size of the chunks that this node lacks, or empty
 	Conflict bool
+	Preview  bool // an image that is small enough to be shown in the list
 }
 
 // FileForm is the form for an upload.
@@ -24,6 +26,7 @@ type Files struct {
 	*Chrome
 	Items      []FileRow
 	Prefix     string
+	Query      string // what the names contain
 	NextURL    string
 	Form       FileForm
 	Missing    string // the requested file, if it is missing; then no list is shown

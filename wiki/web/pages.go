@@ -75,8 +75,9 @@ type Move struct {
 // Version is one of several texts of a page in conflict.
 type Version struct {
 	Revision
-	Body    template.HTML
-	TooLong bool // only a link is shown
+	Body      template.HTML
+	TooLong   bool  // only a link is shown
+	RenamedTo *Link // where the page went, if this deletion is a rename
 }
 
 // Conflict is a page in conflict.
@@ -116,6 +117,8 @@ type Edit struct {
 // History is the list of a page's revisions.
 type History struct {
 	*Chrome
+	Heading string // of the page, if it says more than its name
+	Several string // how the page relates to its current versions, if there are several
 	Days    []Day
 	NextURL string
 	Before  *Link // the history under an old name, or nil

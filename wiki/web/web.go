@@ -160,7 +160,8 @@ type State struct{ Class, Text string }
 // Branch is a page or folder in the menu.
 type Branch struct {
 	Link
-	Pages   int // in this folder and below
+	Title   string // the heading of the page, if it says more than its name
+	Pages   int    // in this folder and below
 	Open    bool
 	Current bool
 	Below   []Branch

@@ -21,7 +21,7 @@ const drafts = (function () {
     });
   }
 
-  // put keeps a draft: its key, page, text, base, marker, and the time at.
+  // put keeps a draft: its key, page, text, base, marker, the time at, and the node to which it went.
   function put(draft) { return run("readwrite", (all) => all.put(draft)); }
 
   try {

@@ -47,6 +47,7 @@
     const gone = new AbortController(); // ends the listeners of this editor
     let key = draft ? draft.key : newKey();
     let restored = null, timer = 0, rendering = null, saving = false, kept = true;
+    let handed = null; // the node to which the author took the draft, and its text then
 
     function newKey() { return Date.now().toString(36) + Math.random().toString(36).slice(2, 8); }
     function say(words, ...buttons) { status.textContent = words; status.append(...buttons); }
@@ -65,7 +66,7 @@
       return b;
     }
 
-    function current() { return { key, page, text: text.value, base: base.value, marker: marker.value, at: Date.now() }; }
+    function current() { return { key, page, text: text.value, base: base.value, marker: marker.value, at: Date.now(), went: handed?.text === text.value ? handed.node : "" }; }
     // keep stores the draft, and returns whether the browser has it.
     async function keep() {
       clearTimeout(timer);
@@ -86,8 +87,17 @@
     async function restore() {
       const all = await drafts.of(page).catch(() => []), isNew = (d) => d.text.trimEnd() !== opened.text.trimEnd();
       all.filter((d) => !isNew(d)).forEach((d) => drafts.remove(d.key).catch(() => {}));
-      const old = all.find(isNew);
+      const old = all.find((d) => isNew(d) && !d.went) ?? all.find(isNew);
       if (!old || text.value !== opened.text) return; // the author was quicker
+      if (!old.went) { resume(old); return; }
+      const back = button("Bring it back", () => { if (text.value !== opened.text) keep(); resume(old); });
+      bar("restored", "Your draft of " + timeOf(old) + " went to " + old.went + ". This is the page as it is saved here.", back, button("Discard draft", () => {
+        drafts.remove(old.key).catch(() => {});
+        bar("restored", "");
+      }));
+    }
+    function timeOf(draft) { return new Date(draft.at).toLocaleString("en-GB", { dateStyle: "medium", timeStyle: "short" }); }
+    function resume(old) {
       key = old.key;
       tabs.postMessage({ ask: key });
       text.value = restored = old.text;
@@ -98,7 +108,7 @@
       form.querySelector("[data-marks]").hidden = !old.marker;
       show();
       const changed = old.base === opened.base ? "" : " The page has changed since then. Saving merges both.";
-      bar("restored", "Your unsaved draft of " + new Date(old.at).toLocaleString("en-GB", { dateStyle: "medium", timeStyle: "short" }) + " is back." + changed, button("Discard draft", () => {
+      bar("restored", "Your unsaved draft of " + timeOf(old) + " is back." + changed, button("Discard draft", () => {
         forget();
         startAgain("");
         say("The draft is discarded.");
@@ -192,22 +202,40 @@
         const busy = answer && (answer.status > 501 && answer.status < 505 || answer.status === 429 && !html.includes("data-editor"));
         if (answer && !busy) {
           saving = false;
+          bar("unsaved", "");
           refused(html, answer);
           return;
         }
         document.dispatchEvent(new CustomEvent("wiki:nodes", { detail: { class: "warn", text: "This node does not answer" } }));
         if (elsewhere) {
           elsewhere.hidden = false;
-          const draft = brought + encodeURIComponent(JSON.stringify({ text: text.value, base: base.value, marker: marker.value }));
-          for (const link of elsewhere.children) link.hash = draft;
+          packDraft();
         }
         const why = answer ? "This node can't save now." : "Not saved yet: no answer from this node.";
         await new Promise((again) => {
           const timer = setTimeout(again, pause * 1000);
-          say(why + " Your text is safe in this browser. Trying again in " + pause + " seconds. ",
+          say("");
+          bar("unsaved", why + " Your text is safe in this browser. Trying again in " + pause + " seconds. ",
             button("Try now", () => { clearTimeout(timer); again(); }));
         });
       }
+    }
+
+    // packDraft puts the text into the links to other nodes.
+    function packDraft() {
+      const draft = brought + encodeURIComponent(JSON.stringify({ text: text.value, base: base.value, marker: marker.value }));
+      for (const link of elsewhere.children) link.hash = draft;
+    }
+
+    // handOver takes the draft to another node. The copy that stays here says where it went.
+    async function handOver(click) {
+      const link = click.target.closest("a");
+      if (!link) return;
+      click.preventDefault();
+      packDraft();
+      handed = { node: link.dataset.node, text: text.value };
+      await keep();
+      location.assign(link.href);
     }
 
     // cancel discards the draft. The next page offers to bring it back.
@@ -226,7 +254,7 @@
       if (change.page !== page || saving || base.value.includes(change.commit)) return;
       const now = await fetch("/-/api/v1/pages/" + encodeURIComponent(page)).then((r) => r.json()).catch(() => ({}));
       if (now.heads && now.heads.join(" ") === base.value) return;
-      const who = !now.author || now.author === "anonymous" ? "Somebody" : now.author;
+      const who = !now.author || now.author === "anonymous" ? "Anonymous" : now.author;
       bar("news", change.live ? who + " has just saved this page. Your edit will be merged." : who + " has just deleted this page. Your text is safe here.");
     }
 
@@ -265,6 +293,7 @@
       }, 300);
     });
     text.addEventListener("scroll", scroll);
+    elsewhere?.addEventListener("click", handOver);
     form.addEventListener("formdata", (e) => { // programs expect that the last line has an end, too
       const words = e.formData.get("text");
       if (words && !words.endsWith("\n")) e.formData.set("text", words + "\n");

@@ -72,6 +72,22 @@
     copyButtons();
     headingLinks();
     tasks();
+    wholeWords();
+  }
+
+  // wholeWords keeps names such as db-prod-01 on one line in tables. CSS cannot forbid a break at a hyphen.
+  function wholeWords() {
+    for (const table of document.querySelectorAll(".text table")) {
+      const walker = document.createTreeWalker(table, NodeFilter.SHOW_TEXT), texts = [];
+      while (walker.nextNode()) if (/\S-\S/.test(walker.currentNode.data)) texts.push(walker.currentNode);
+      for (const text of texts) {
+        const parts = new DocumentFragment();
+        for (const word of text.data.split(/(\s+)/)) {
+          parts.append(word.length <= 40 && word.includes("-") ? Object.assign(document.createElement("span"), { className: "word", textContent: word }) : word);
+        }
+        text.replaceWith(parts);
+      }
+    }
   }
 
   // copyButtons puts a button on each block of code.

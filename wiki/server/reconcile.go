@@ -1,0 +1,98 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// reconciler finishes what concurrent saves have left undone: it carries edits to pages that were renamed
+// meanwhile, and separates uploads of one name. It does so by ordinary saves, so views and merges stay
+// functions of the commits.
+type reconciler struct {
+	*Server
+	mu      sync.Mutex
+	current bool               // the catalog has all changes
+	due     map[page.Name]bool // pages and files with several heads
+}
+
+// load finds what was left undone at the last stop.
+func (r *reconciler) load() error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for after := ""; ; {
+		list, err := r.Store.Diverged(after, page.MaxList)
+		if err != nil || len(list) == 0 {
+			return err
+		}
+		for _, p := range list {
+			if name, ok := page.ShownPath(p.Path); ok {
+				r.due[page.Name(name)] = true
+			}
+			after = p.Path
+		}
+	}
+}
+
+// note takes a change that the catalog has entered.
+func (r *reconciler) note(p *page.Page) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.current = false
+	if len(p.Heads) > 1 {
+		r.due[p.Name] = true
+	}
+	if r.conflicts.Count() == 0 {
+		return
+	}
+	for _, file := range r.Catalog.LinkedFiles(p.Name) { // a link is saved after its upload
+		if r.conflicts.has(file) {
+			r.due[file] = true
+		}
+	}
+}
+
+// caughtUp must be called whenever the catalog has all changes.
+func (r *reconciler) caughtUp(ctx context.Context) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.current = true
+	r.run(ctx)
+}
+
+// retry runs until ctx ends. The content of a file arrives after its commit, and is no change.
+func (r *reconciler) retry(ctx context.Context) {
+	for ctx.Err() == nil {
+		r.mu.Lock()
+		if r.current {
+			r.run(ctx)
+		}
+		r.mu.Unlock()
+		pause(ctx, time.Second)
+	}
+}
+
+func (r *reconciler) run(ctx context.Context) {
+	for name := range r.due {
+		var err error
+		if file, ok := strings.CutPrefix(string(name), page.FilesFolder); ok {
+			err = r.Catalog.SplitUploads(ctx, page.FileName(file), r.Store.Node())
+		} else {
+			err = r.Pages.CarryEdits(ctx, name, r.Store.Node())
+		}
+		if ctx.Err() != nil {
+			return
+		}
+		if errors.Is(err, storage.ErrHeadsMoved) || errors.Is(err, storage.ErrMissingChunk) {
+			continue
+		}
+		if delete(r.due, name); err != nil {
+			r.Log.Warn("concurrent saves are left as they are", "page", name, "err", err)
+		}
+	}
+}
