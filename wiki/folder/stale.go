@@ -1,10 +1,15 @@
 package folder
 
 import (
+	"bytes"
 	"context"
+	"encoding/hex"
+	"errors"
 	"fmt"
+	"io"
 	"slices"
 
+	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/similar"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -19,16 +24,15 @@ func (f *Folder) mayBeStale(ctx context.Context, n *baseline, text string) (bool
 	if len(n.Older) == 0 {
 		return false, nil
 	}
-	latest, err := page.ViewOf(ctx, f.cfg.Store, n.Heads)
+	after, err := f.textAt(ctx, n.Heads)
 	if err != nil {
 		return false, fmt.Errorf("read the baseline of %s: %w", n.File, err)
 	}
 	for _, heads := range slices.Backward(n.Older) {
-		older, err := page.ViewOf(ctx, f.cfg.Store, heads)
+		before, err := f.textAt(ctx, heads)
 		if err != nil {
 			return false, fmt.Errorf("read what %s showed before: %w", n.File, err)
 		}
-		before, after := string(older.Text), string(latest.Text)
 		if similar.Quotes(text, before, after) {
 			continue
 		}
@@ -37,4 +41,37 @@ func (f *Folder) mayBeStale(ctx context.Context, n *baseline, text string) (bool
 		}
 	}
 	return false, nil
+}
+
+// textAt returns what a file showed at some heads.
+func (f *Folder) textAt(ctx context.Context, heads []storage.Hash) (string, error) {
+	c, err := f.cfg.Store.Commit(heads[0])
+	if err != nil {
+		return "", err
+	}
+	if name, ok := page.FileOfPath(c.Path); ok && c.Kind == storage.KindFile {
+		v, err := f.cfg.Pages.FileRevision(name, c.Hash)
+		if errors.Is(err, page.ErrNoRevision) { // a ban has revoked it
+			return c.Hash.String(), nil
+		}
+		if err != nil {
+			return "", err
+		}
+		return attachmentText(v.Manifest, func(w io.Writer) error { return f.copyChunks(ctx, w, v) }), nil
+	}
+	v, err := page.ViewOf(ctx, f.cfg.Store, heads)
+	if err != nil {
+		return "", err
+	}
+	return string(v.Text), nil
+}
+
+// attachmentText returns the text of an attachment. One that is binary, large or unreadable is
+// represented by its hash, which never shows that an edit was seen.
+func attachmentText(m *storage.Manifest, write func(io.Writer) error) string {
+	var b bytes.Buffer
+	if m.Size <= page.MaxText && write(&b) == nil && page.CheckText(b.Bytes()) == nil {
+		return b.String()
+	}
+	return hex.EncodeToString(m.SHA256[:])
 }

@@ -1,12 +1,14 @@
 package folder_test
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -146,5 +148,29 @@ func TestOtherPlatforms(t *testing.T) {
 		s.sync.IgnoreCase()
 		s.must(os.Rename(s.path("note.md"), s.path("Note.md")))
 		s.awaitMove("note", "Note")
+	}
+}
+
+func TestAttachmentSavedAfterWikiEdit(t *testing.T) {
+	for saved, conflict := range map[string]bool{"a,1\nb,2\nc,3\n": false, "a,1\nc,3\n": true, "a,1\nb,2\n\x00": true} {
+		s := share(t, nil)
+		for _, text := range []string{"a,1\n", "a,1\nb,2\n"} {
+			upload, err := s.store.Upload(t.Context(), strings.NewReader(text), storage.MaxFile)
+			s.must(err)
+			_, err = s.pages.SaveFile(t.Context(), page.FileEdit{Name: "t.csv", Manifest: upload.Manifest(), OnTop: true})
+			s.must(errors.Join(err, upload.Release()))
+			s.awaitFile("t.csv", text)
+		}
+		s.awaitRest()
+		s.write("t.csv", saved)
+		s.await("the save", func() error {
+			f, err := s.pages.File("t.csv")
+			if err == nil && (f.Conflict != conflict || !conflict && f.Shown.Manifest.Size != int64(len(saved))) {
+				err = fmt.Errorf("%q: conflict %v", saved, f.Conflict)
+			}
+			return err
+		})
+		s.awaitRest()
+		s.awaitFile("t.csv", saved)
 	}
 }

@@ -163,12 +163,28 @@ func (f *Folder) saveFile(ctx context.Context, c *compared) (page.Saved, error) 
 	if err != nil {
 		return page.Saved{}, err
 	}
-	name, _ := page.FileOfPath(c.shown.git)
 	saved := page.Saved{}
 	if err = errChanged; upload.Manifest().SHA256 == c.disk.sum {
-		saved, err = f.cfg.Pages.SaveFile(ctx, page.FileEdit{Name: name, Manifest: upload.Manifest(), Base: c.baseline.Heads, Beside: true, Author: f.cfg.Author})
+		saved, err = f.saveUpload(ctx, c, upload.Manifest(), in)
 	}
 	return saved, errors.Join(err, upload.Release())
+}
+
+// saveUpload saves an attachment whose content is in the store.
+func (f *Folder) saveUpload(ctx context.Context, c *compared, m *storage.Manifest, content io.ReaderAt) (page.Saved, error) {
+	name, _ := page.FileOfPath(c.shown.git)
+	e := page.FileEdit{Name: name, Manifest: m, Base: c.baseline.Heads, Beside: true, Author: f.cfg.Author}
+	stale, err := f.mayBeStale(ctx, c.baseline, attachmentText(m, func(w io.Writer) error {
+		_, err := io.Copy(w, io.NewSectionReader(content, 0, m.Size))
+		return err
+	}))
+	if err != nil {
+		return page.Saved{}, err
+	}
+	if stale {
+		e.Base, e.Summary = nil, staleSummary
+	}
+	return f.cfg.Pages.SaveFile(ctx, e)
 }
 
 // writeOut writes what readers see to the file.
