@@ -12,8 +12,8 @@ import (
 // Ancestor is a page above another one in Confluence's page tree.
 type Ancestor struct{ Title, Address string }
 
-// lastDate matches the date that ends an English byline.
-var lastDate = regexp.MustCompile(`\w{3} \d{1,2}, \d{4}$`)
+// lastDate matches the date that ends a byline, in the forms that are unambiguous.
+var lastDate = regexp.MustCompile(`(\w{3} \d{1,2}, \d{4}|\d{1,2}\.\d{1,2}\.\d{4}|\d{4}-\d\d-\d\d)$`)
 
 // readMetadata reads the place and the authors of a Confluence page.
 func (d *Document) readMetadata(root *html.Node) {
@@ -30,7 +30,11 @@ func (d *Document) readMetadata(root *html.Node) {
 		return
 	}
 	d.Byline = textOf(byline)
-	d.Modified, _ = time.Parse("Jan 2, 2006", lastDate.FindString(d.Byline)) // Byline keeps other forms
+	for _, layout := range []string{"Jan 2, 2006", "2.1.2006", time.DateOnly} {
+		if day, err := time.Parse(layout, lastDate.FindString(d.Byline)); err == nil {
+			d.Modified = day
+		}
+	}
 	for n := range byline.Descendants() {
 		if hasClass(n, "author") || hasClass(n, "editor") {
 			d.Author = textOf(n)

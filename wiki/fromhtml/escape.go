@@ -63,6 +63,9 @@ func escape(source string) string {
 			r, marked = '<', unicode.IsLetter(after) || after == '/' || after == '!' || after == '?'
 		case r == more:
 			r, marked = '>', begin
+		case marked && r == '$': // a formula would show the backslashes and markup in it
+			inside, _, closed := strings.Cut(source[i:], "$")
+			marked = closed && !unicode.IsSpace(after) && !strings.Contains(inside, "\n\n")
 		case marked && r == ':':
 			marked = colons.MatchString(rest[:min(len(rest), 60)])
 		case marked:
@@ -111,8 +114,6 @@ func hasMeaning(r, before, after rune, begin bool) bool {
 		return true
 	case '^':
 		return !isWord(before) && !spaceAfter
-	case '$':
-		return !spaceAfter && !unicode.IsDigit(after)
 	}
 	return false
 }

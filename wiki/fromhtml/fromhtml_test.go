@@ -49,6 +49,9 @@ func TestMarkdown(t *testing.T) {
 		{"bar in code in a cell", "<table><tr><th>a<th>b<tr><td><pre>ls | sort</pre><td>c</table>", "| a | b |\n|---|---|\n| `ls \\| sort` | c |"},
 		{"tasks of other editors", `<ul><li><div class="checkbox checkbox-on"></div> a<li><div class="checkbox checkbox-off"></div> b<li aria-checked="true"><p>c</ul>`, "- [x] a\n- [ ] b\n- [x] c"},
 		{"code in a quotation", "<blockquote><pre>a\nb</pre></blockquote>", "> ```\n> a\n> b\n> ```"},
+		{"adjacent code", "<s><code>a</code></s><s><kbd>b</kbd> c</s>", "~~`a`<!-- -->`b` c~~"},
+		{"struck task", `<ul><li style="text-decoration:line-through"><input type=checkbox checked>a</ul>`, "- [x] ~~a~~"},
+		{"dollars", "<p>$HOME</p>$a*$", "$HOME\n\n\\$a\\*$"},
 		{"frame", `<iframe src="https://example.org/v" title="Film"></iframe><a href="tel:+123">call</a>`, "[Film](https://example.org/v)\n\n[call](tel:+123)"},
 		{"links to pages", `See <a href="Install_1.html">the <span>client</span></a>, <a href="Install_1.html">Install the client</a> and <a href="p.html"><b>plan</b></a>.`, "See [[Install the client|the client]], [[Install the client]] and [**plan**](/Team/Plan)."},
 		{"link in a table", `<table><tr><th>a<th>b<tr><td><a href="p.html">plan</a><td></table>`, "| a | b |\n|---|---|\n| [[Team/Plan\\|plan]] |  |"},
@@ -172,4 +175,13 @@ func FuzzPaste(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestBylineDates(t *testing.T) {
+	for written, want := range map[string]string{"Mar 3, 2020": "2020-03-03", "04.02.2015": "2015-02-04", "2015-02-04": "2015-02-04", "01/02/2024": "0001-01-01"} {
+		d, err := fromhtml.Read([]byte(strings.Replace(export, "Mar 3, 2020", written, 1)))
+		if err != nil || d.Modified.Format(time.DateOnly) != want || d.Author != "Ann" || !strings.HasSuffix(d.Byline, written) {
+			t.Errorf("%s: %+v, %v", written, d, err)
+		}
+	}
 }

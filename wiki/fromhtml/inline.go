@@ -72,7 +72,7 @@ func (d *Document) applyFormats(n *html.Node, active, pending []atom.Atom) {
 			}
 		}
 		switch {
-		case child.Type == html.TextNode && strings.TrimSpace(child.Data) == "":
+		case child.Type == html.TextNode && strings.TrimSpace(child.Data) == "", child.DataAtom == atom.Input:
 		case isCode(child):
 			d.formatsInCode(child)
 			if child.DataAtom != atom.Pre {
@@ -153,6 +153,14 @@ func renderFormat(ctx converter.Context, w converter.Writer, n *html.Node) conve
 	return converter.RenderSuccess
 }
 
+// separateCode keeps the backticks of adjacent code spans apart.
+func separateCode(_ converter.Context, w converter.Writer, n *html.Node) converter.RenderStatus {
+	if before := n.PrevSibling; before != nil && isCode(n) && isCode(before) && !breaksLine(n) && !breaksLine(before) {
+		w.WriteString("<!-- -->")
+	}
+	return converter.RenderTryNext
+}
+
 // isDelimited reports whether CommonMark's flanking rules surely let delimiters enclose n.
 func isDelimited(n *html.Node) bool {
 	first := func(s string) (rune, int) { return utf8.DecodeRuneInString(strings.TrimPrefix(s, escapeMark)) }
@@ -169,7 +177,7 @@ func isDelimited(n *html.Node) bool {
 			return false
 		}
 		r, _ := edge(inside.Data)
-		return r == ' ' || isWord(r) && formats[n.Parent.DataAtom] == 0
+		return unicode.IsSpace(r) || isWord(r) && formats[n.Parent.DataAtom] == 0
 	}
 	return flanks(n.PrevSibling, n.FirstChild, utf8.DecodeLastRuneInString, first) && flanks(n.NextSibling, n.LastChild, first, utf8.DecodeLastRuneInString)
 }

@@ -42,6 +42,7 @@ func (d *Document) Markdown(names Names) (string, error) {
 		w.WriteString(n.Attr[0].Val)
 		return converter.RenderSuccess
 	}, converter.PriorityEarly)
+	c.Register.Renderer(separateCode, converter.PriorityEarly)
 	c.Register.Renderer(renderFormat, converter.PriorityEarly)
 	c.Register.Renderer(renderMergedTable, converter.PriorityEarly)
 	c.Register.RendererFor("blockquote", converter.TagTypeBlock, renderQuote, converter.PriorityEarly)
