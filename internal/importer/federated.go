@@ -99,7 +99,8 @@ func (im *Import) openFederated(ctx context.Context, path string) error {
 		}
 		return nil
 	}
-	return im.history.findTips()
+	im.history.revisions += len(all)
+	return im.history.each(im.history.tipCollector())
 }
 
 // name gives the pages their names, and returns those that have one.

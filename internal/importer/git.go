@@ -32,8 +32,8 @@ func (im *Import) openGit(ctx context.Context, path string) error {
 		files[file.Path] = file
 		f.add(file.Path)
 	}
-	im.history.each = func(visit func(revision) error) error {
-		return plan.Each(func(r gitsource.Revision) (err error) {
+	convert := func(visit func(revision) error) func(gitsource.Revision) error {
+		return func(r gitsource.Revision) (err error) {
 			line := revision{Path: f.place(string(r.Name)), Deleted: r.Delete, Author: r.Author, Time: r.Time, Summary: r.Summary, Source: r.Source, Parents: r.Parents}
 			if r.From != nil {
 				line.From = &origin{f.place(string(r.From.Name)), r.From.Source}
@@ -42,15 +42,16 @@ func (im *Import) openGit(ctx context.Context, path string) error {
 				return err
 			}
 			return visit(line)
-		})
+		}
 	}
+	im.history.revisions = im.git.Revisions
+	im.history.each = func(visit func(revision) error) error { return plan.Each(convert(visit)) }
 	if f.prefix != "" {
-		err = plan.Each(func(r gitsource.Revision) error { f.noteTarget(f.place(string(r.Name))); return nil })
+		if err := plan.Ends(func(r gitsource.Revision) error { f.noteTarget(f.place(string(r.Name))); return nil }); err != nil {
+			return err
+		}
 	}
-	if err != nil {
-		return err
-	}
-	return im.history.findTips()
+	return plan.Ends(convert(im.history.tipCollector()))
 }
 
 // revisionText resolves a Git LFS pointer. One without content stays, as later revisions need their parent.

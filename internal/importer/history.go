@@ -37,18 +37,18 @@ type history struct {
 	revisions int
 }
 
-func (h *history) findTips() error {
+// tipCollector returns a function that fills tips from revisions in order.
+func (h *history) tipCollector() func(revision) error {
 	tips := map[string]*api.ImportItem{}
-	return h.each(func(r revision) error {
+	return func(r revision) error {
 		tip := tips[r.Path]
 		if tip == nil {
 			tip = &api.ImportItem{Path: r.Path, First: r.Source}
 			tips[r.Path], h.tips = tip, append(h.tips, tip)
 		}
 		tip.Text, tip.Deleted, tip.Author, tip.Last = r.Text, r.Deleted, r.Author, r.Source
-		h.revisions++
 		return nil
-	})
+	}
 }
 
 // sendHistory streams the revisions of all pages, except where they would revive a name that the

@@ -30,10 +30,28 @@ type Origin struct {
 }
 
 // Each calls fn with every revision, parents first.
-func (p *Plan) Each(fn func(Revision) error) error {
+func (p *Plan) Each(fn func(Revision) error) error { return p.each(func(int) bool { return true }, fn) }
+
+// Ends is like Each, but reads only the first and the last revision of each page.
+func (p *Plan) Ends(fn func(Revision) error) error {
+	first, last := map[page.Name]int{}, map[page.Name]int{}
+	name := func(i int) page.Name { return p.files.all[p.revisions[i].file].name }
+	for i := range p.revisions {
+		if _, ok := first[name(i)]; !ok {
+			first[name(i)] = i
+		}
+		last[name(i)] = i
+	}
+	return p.each(func(i int) bool { return first[name(i)] == i || last[name(i)] == i }, fn)
+}
+
+func (p *Plan) each(wanted func(i int) bool, fn func(Revision) error) error {
 	var at int32 = -1
 	var out Revision
 	for i := range p.revisions {
+		if !wanted(i) {
+			continue
+		}
 		r := &p.revisions[i]
 		if r.commit != at {
 			at = r.commit
