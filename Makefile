@@ -31,6 +31,9 @@ UNITS = $$($(GO) list ./... | grep -v /integration$$)
 RACY ?= $$($(GO) list ./... | grep -vE '/(cmd/|integration|cluster/mesh$$|wiki/(markdown|merge|fromhtml)$$)')
 # Tests that repeat something many times.
 VOLUME := Test(MergeInSteps|MirrorInSteps|Seeds|CostOfBlame|RecentImport|ManyLongVersions|InterruptedImport|Corruption|CrashSeeds|CrashInRepair|Partitions|RandomTexts|HostileTexts|ManySavers)$$
+# Tests that mostly compute. The race detector makes them ten times slower, so it gets them only in `make nightly`.
+COMPUTING := Test(BansConverge|BranchesConverge|CrashAtEveryFileOperation|DamagedBackup|HistoriesAreGits|ManifestMustReplay|ManySmallEditsOfALargePageArrive|RangeGivesArrivals|RepairWithBans|SignedBy.*|TablesAreCached|ViewsDoNotGrow)$$
+RACE_SKIP = $(VOLUME)|$(COMPUTING)
 # Tests that call timing.Target.
 TIMED := ^Test(Ban|Fifty|FileOverSlowLink|FrozenProgram|Gossip|HardTexts|Hostile|Introduction|LargeBlockIsRefusedAtOnce|ManyServices|Services|SlowLink)$$
 TAGS := nightly,compat
@@ -91,15 +94,15 @@ test: test-deps ## run lint, unit tests, the race detector and integration tests
 	  count() { cat bin/tests/*.json | grep -c "\"Action\":\"$$1\".*\"Test\":"; }; \
 	  echo "== $$(count pass) passed, $$(count fail) failed, $$(count skip) skipped, in $$SECONDS s"; exit $$status
 
-test-units:
-	$(STAGE) $(UNITS)
+test-units: # several packages mostly wait
+	$(STAGE) -p 4 $(UNITS)
 
 race: STAGE_ENV = CGO_ENABLED=1
 race: ## run the unit tests of packages with goroutines, with the race detector
-	$(STAGE) -race -vet=off -skip '$(VOLUME)' $(RACY)
+	$(STAGE) -p 4 -race -vet=off -skip '$(RACE_SKIP)' $(RACY)
 
 test-integration: # its parallel tests mostly wait
-	$(STAGE) -parallel 12 ./integration
+	$(STAGE) -parallel 20 ./integration
 
 test-most: test-units test-integration
 
@@ -135,7 +138,7 @@ fuzz-decoders: ## run the fuzz targets of what comes from outside for 10 s each,
 nightly: test-deps build ## fifty nodes, mutants, 10,000 seeds, 1,000 kills, 10,000 damaged directories, idle links, live fuzzing
 	$(MAKE) -j1 nightly-mesh nightly-disk nightly-idle
 	ERWIK_KILLS=1000 ERWIK_CROWD_SAVES=1000 $(GO) test -v -count=1 -timeout 2h -tags nightly -run 'TestKillNine|TestFifty|TestManyServices' ./integration
-	$(MAKE) race RAPID_SEED=0 RACY="$$(echo $(UNITS))"
+	$(MAKE) race RAPID_SEED=0 RACE_SKIP='$$(VOLUME)' RACY="$$(echo $(UNITS))"
 	$(MAKE) fuzz FUZZTIME=2m
 
 nightly-mesh:

@@ -72,6 +72,7 @@ func TestBadRequests(t *testing.T) {
 
 // TestGarbageOnThePort sends bytes that are neither HTTP nor a node's handshake.
 func TestGarbageOnThePort(t *testing.T) {
+	t.Parallel()
 	all := mesh(t, "e1", "e2")
 	n := all[0]
 	_, foreign, _ := ed25519.GenerateKey(rand.Reader)

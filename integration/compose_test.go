@@ -21,7 +21,6 @@ const containers = 5
 // its own. Saves avoid the throttled link, which outlasts the restart of any container. The
 // compose file of the first release works with the same image and volumes.
 func TestContainers(t *testing.T) {
-	t.Parallel()
 	e := newEngine(t)
 	mark := time.Now()
 	lap := func(what string, args ...any) {
@@ -45,6 +44,8 @@ func TestContainers(t *testing.T) {
 		t.Errorf("e1 on port 8000: %+v, %v", p, err)
 	}
 	e.checkImage()
+	t.Parallel() // only now, so that the slow link comes up while the sequential tests run
+	mark = time.Now()
 
 	e.followReadme()
 	lap("the commands of the README")

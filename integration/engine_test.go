@@ -76,6 +76,8 @@ func (e *engine) start(socket string) {
 	}
 	in := func(name string) string { return filepath.Join(e.dir, name) }
 	cmd := exec.Command("nsenter", "--net=/run/netns/"+e.space, "unshare", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc",
+		// The engine's files stay in memory: writing them out would stall the syncs of parallel tests.
+		"sh", "-ec", `mkdir "$0"; mount -t tmpfs tmpfs "$0"; exec "$@"`, in("data"),
 		"dockerd", "--host", socket, "--data-root", in("data"), "--exec-root", in("exec"), "--pidfile", in("pid"), "--config-file", in("daemon.json"))
 	cmd.Env, cmd.Stdout, cmd.Stderr = e.env, e.log, e.log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}

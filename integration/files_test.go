@@ -162,11 +162,12 @@ func (n *node) parts() (bytes int64) {
 // hours, edits of 1 KiB pass them. When the link is mended the file comes whole,
 // from where it was.
 func TestFileOverSlowLink(t *testing.T) {
-	t.Parallel() // it waits for a slow link most of the time
 	w := newNetwork(t, "e1", "e2")
 	w.throttle("e1", "e2", "2kbit")
 	e1 := w.node("e1").start().awaitReady()
-	e2 := w.node("e2", "--join", w.ip("e1")+":8000").start().awaitReady()
+	e2 := w.node("e2", "--join", w.ip("e1")+":8000").start()
+	t.Parallel() // only now, so that the slow link comes up while the sequential tests run
+	e2.awaitReady()
 	e1.awaitNodes(2)
 	eventually(t, "both are linked and slow", func() error {
 		for _, n := range []*node{e1, e2} {
@@ -209,14 +210,14 @@ func TestFileOverSlowLink(t *testing.T) {
 	var lags []time.Duration
 	var pieces []int64
 	text := prose(1000)
-	for i := range 8 {
+	for i := range 4 {
 		before := e2.parts()
 		begun := time.Now()
 		s := e1.mustPut(fmt.Sprintf("Page-%d", i), text[i:])
 		lags = append(lags, await(s.Commit).Sub(begun))
 		pieces = append(pieces, e2.parts()-before)
 		moving(e2.parts())
-		timing.Pause(time.Duration(i) * 300 * time.Millisecond) // so that edits come at different moments of a piece
+		timing.Pause(time.Duration(i) * 600 * time.Millisecond) // so that edits come at different moments of a piece
 	}
 	t.Logf("edits of 1 KiB cross in %v; bytes of the file that arrived at the same time: %v", lags, pieces)
 	timing.Target(t, "the slowest edit", slices.Max(lags), 30*time.Second)

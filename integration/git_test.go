@@ -138,12 +138,12 @@ func sameMain(t testing.TB, patience time.Duration, texts map[string]string, nod
 // TestMainAfterKills kills the leader again and again while people edit. All nodes then have
 // one history with every acknowledged save.
 func TestMainAfterKills(t *testing.T) {
-	t.Parallel()
 	all := mesh(t, "e1", "e2", "e3")
 	for i, n := range all {
 		n.args = []string{"--join", all[(i+1)%3].address}
 	}
 	t.Logf("three voters after %s", voting(t, all[0], 3))
+	t.Parallel() // only now: voters are chosen by latency, which the start of other tests would distort
 	var mu sync.Mutex
 	texts := make(map[string]string)
 	stop := make(chan struct{})
@@ -203,7 +203,6 @@ func TestMainAfterKills(t *testing.T) {
 // TestMainInPartition splits five nodes while both sides edit. Main moves on the larger side only, and has
 // all edits afterwards. A clone from the smaller side goes on without a conflict.
 func TestMainInPartition(t *testing.T) {
-	t.Parallel()
 	hosts := []string{"e1", "e2", "e3", "e4", "e5"}
 	w := newNetwork(t, hosts...)
 	var all []*node
@@ -215,6 +214,7 @@ func TestMainInPartition(t *testing.T) {
 		all = append(all, n.start().awaitReady())
 	}
 	t.Logf("five voters after %s", voting(t, all[0], 5))
+	t.Parallel() // only now: voters are chosen by latency, which the start of other tests would distort
 	texts := map[string]string{"Home": "before\n"}
 	all[0].mustPut("Home", texts["Home"])
 	sameMain(t, patience, texts, all...)

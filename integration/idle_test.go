@@ -3,6 +3,7 @@
 package integration
 
 import (
+	"errors"
 	"os"
 	"slices"
 	"strconv"
@@ -53,4 +54,15 @@ func TestIdleSlowLink(t *testing.T) {
 		t.Errorf("connections changed: %v, then %v", held, now)
 	}
 	nobodyDead(t, []*node{e1, e2})
+}
+
+var errNotReady = errors.New("not ready")
+
+// readyNow is nil when the node says that it is ready.
+func readyNow(n *node) error {
+	s, err := n.status()
+	if err == nil && !s.Ready {
+		err = errNotReady
+	}
+	return err
 }

@@ -47,6 +47,7 @@ func TestKillNine(t *testing.T) {
 				}
 				n := all[(worker+i)%3]
 				if !alive[(worker+i)%3].Load() {
+					timing.Pause(time.Millisecond)
 					continue
 				}
 				page := fmt.Sprintf("K-%d-%d", worker, i)

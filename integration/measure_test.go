@@ -2,11 +2,6 @@ package integration
 
 import (
 	"encoding/json"
-	"fmt"
-	"os"
-	"strconv"
-	"strings"
-	"testing"
 )
 
 // traffic returns the bytes of IP, both directions together, that have passed
@@ -24,20 +19,4 @@ func (w *network) traffic(host string) int {
 	const ethernet = 14
 	s := links[0].Stats
 	return s.RX.Bytes + s.TX.Bytes - ethernet*(s.RX.Packets+s.TX.Packets)
-}
-
-// resident is the anonymous memory that a process holds, in bytes: the pages of
-// the binary are shared by all processes.
-func resident(t testing.TB, n *node) int {
-	t.Helper()
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", n.cmd.Process.Pid))
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, rest, _ := strings.Cut(string(text), "RssAnon:")
-	kib, err := strconv.Atoi(strings.Fields(rest)[0])
-	if err != nil {
-		t.Fatal(err)
-	}
-	return kib << 10
 }

@@ -14,12 +14,12 @@ import (
 // through E2 at once. E1's own notices arrive seconds later and are discarded. Then E2
 // is killed, and E3 still gets every save over the slow link.
 func TestSlowLink(t *testing.T) {
-	t.Parallel() // it waits for a slow link most of the time
 	w := newNetwork(t, "e1", "e2", "e3")
 	w.throttle("e1", "e3", "2kbit")
 	e1 := w.node("e1").start().awaitReady()
 	e2 := w.node("e2", "--join", w.ip("e1")+":8000").start().awaitReady()
 	e3 := w.node("e3", "--join", w.ip("e2")+":8000").start().awaitReady()
+	t.Parallel() // only now, so that the slow link comes up while the sequential tests run
 	all := []*node{e1, e2, e3}
 	for _, n := range all {
 		n.awaitNodes(3)
