@@ -192,6 +192,9 @@ func (c *Core) tickLinks() {
 		// One side sends heartbeats, and the other acknowledges them. If they don't arrive, the
 		// other side sends some, too.
 		due := c.cfg.Self.Compare(n.id) < 0 && c.now >= l.beatAt || l.toldSlow != l.measuresSlow()
+		// Only the sender measures the link, so the other side sends one a minute: or else a cost
+		// from a busy moment would stay, and keep the node from becoming a voter.
+		due = due || !l.slow() && c.now.Sub(max(l.beatAt, l.since)) >= signCosts
 		if !due && c.now.Sub(l.sentAt) < l.beatEvery()*3/2 {
 			continue
 		}
