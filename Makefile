@@ -102,7 +102,7 @@ race: ## run the unit tests of packages with goroutines, with the race detector
 	$(STAGE) -p 4 -race -vet=off -skip '$(RACE_SKIP)' $(RACY)
 
 test-integration: # its parallel tests mostly wait
-	$(STAGE) -parallel 20 ./integration
+	$(STAGE) -parallel 12 ./integration
 
 test-most: test-units test-integration
 

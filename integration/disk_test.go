@@ -58,7 +58,6 @@ func TestDamagedDiskHeals(t *testing.T) {
 // TestDamagedWhileRunning flips bytes in all tables and in a chunk of a running node.
 // Readers get no wrong byte. The node restarts within its process, and recovers.
 func TestDamagedWhileRunning(t *testing.T) {
-	t.Parallel()
 	all := mesh(t, "e1", "e2")
 	victim := all[1]
 	data := randomBytes(1<<20 + 1000)

@@ -23,7 +23,6 @@ func wikiPackage(t testing.TB) string {
 
 // TestFederatedWiki opens a page of erwik in the browser of a real Federated Wiki.
 func TestFederatedWiki(t *testing.T) {
-	t.Parallel()
 	n := newNode(t, "e1").start().awaitReady()
 	n.put("Boats", "# Boats\n\nThe blue boat leaks. See [[Repairs]].\n", "current")
 	n.put("Repairs", "# Repairs\n\nUse tar.\n", "current")

@@ -49,7 +49,6 @@ func TestRecoverMain(t *testing.T) {
 // TestRecoverTooEarly lets one voter decide alone, although the other two come back. The old quorum and the new one
 // must not mix: main only grows, and still does after another restart.
 func TestRecoverTooEarly(t *testing.T) {
-	t.Parallel()
 	for name, alone := range map[string]bool{"without a save": false, "with a save": true} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -105,7 +104,6 @@ func recoverTooEarly(t *testing.T, alone bool) {
 // TestMainAfterMistakes: operators restore old backups of voters, or begin a new quorum on two nodes. All nodes have one
 // history afterwards, with all saves, and go on.
 func TestMainAfterMistakes(t *testing.T) {
-	t.Parallel()
 	for name, mistake := range map[string]struct {
 		nodes int
 		make  func(t *testing.T, all []*node, save func(on *node))

@@ -275,7 +275,6 @@ func lineWith(text, part string) string {
 
 // TestHostileRegistrations: no client can make a node check or call a third party, or fill it.
 func TestHostileRegistrations(t *testing.T) {
-	t.Parallel()
 	n := newNode(t, "e1").start().awaitReady()
 	put := func(id, body string) (int, string) {
 		status, answer, err := n.do("PUT", "/-/api/v1/services/echo/"+id, jsonBody, strings.NewReader(body))
@@ -301,8 +300,8 @@ func TestHostileRegistrations(t *testing.T) {
 		}
 	}
 	refused := 0
-	for i := range 600 {
-		if status, _ := put(fmt.Sprint("i", i), `{"address":":9","check":{"interval":"1h"}}`); status == 429 {
+	for i := range 600 { // they all pass: one that has failed for a minute would give way
+		if status, _ := put(fmt.Sprint("i", i), `{"address":":9","check":{"interval":"1h","ttl":"1h"}}`); status == 429 {
 			refused++
 		}
 	}

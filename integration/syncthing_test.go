@@ -3,7 +3,6 @@ package integration
 import (
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -37,12 +36,7 @@ func newSyncthing(t *testing.T, folder string) *syncthing {
 		t.Fatal(err)
 	}
 	s.id = strings.TrimSpace(string(id))
-	port, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	s.address = port.Addr().String()
-	port.Close()
+	s.address = "127.0.0.1:" + freePort(t)
 	return s
 }
 
@@ -73,7 +67,6 @@ func visibleFiles(dir string) (map[string]string, error) {
 // TestSyncthing shares the folder of e2 with a fourth place, by Syncthing. Edits at all four
 // arrive everywhere, and nothing goes round in circles.
 func TestSyncthing(t *testing.T) {
-	t.Parallel()
 	const pages, rounds = 5, 10
 	places := []string{t.TempDir(), t.TempDir(), t.TempDir()} // e1, e2, and the fourth place
 	e1 := newNode(t, "e1", "--folder", places[0]).start().awaitReady()
@@ -81,6 +74,7 @@ func TestSyncthing(t *testing.T) {
 	here, there := newSyncthing(t, places[1]), newSyncthing(t, places[2])
 	here.start(t, there)
 	there.start(t, here)
+	draft := filepath.Join(t.TempDir(), "draft") // renamed into place, so that no node sees a truncated file
 	want := map[string]string{}
 	equal := func() {
 		t.Helper()
@@ -108,7 +102,7 @@ func TestSyncthing(t *testing.T) {
 				} else {
 					e2.mustPut(name, text, info.Heads...)
 				}
-			} else if err := os.WriteFile(filepath.Join(places[place], name+".md"), []byte(text), 0o666); err != nil {
+			} else if err := errors.Join(os.WriteFile(draft, []byte(text), 0o666), os.Rename(draft, filepath.Join(places[place], name+".md"))); err != nil {
 				t.Fatal(err)
 			}
 		}
