@@ -172,5 +172,10 @@ func TestAttachmentSavedAfterWikiEdit(t *testing.T) {
 		})
 		s.awaitRest()
 		s.awaitFile("t.csv", saved)
+		last, err := s.pages.FileHistory("t.csv", 0, 1)
+		s.must(err)
+		if len(last[0].Parents) == 0 {
+			t.Errorf("%q looks like an unrelated upload", saved)
+		}
 	}
 }

@@ -181,8 +181,12 @@ func (f *Folder) saveUpload(ctx context.Context, c *compared, m *storage.Manifes
 	if err != nil {
 		return page.Saved{}, err
 	}
-	if stale {
-		e.Base, e.Summary = nil, staleSummary
+	if stale { // a sibling conflicts, and is not mistaken for an unrelated upload
+		missed, err := f.cfg.Store.Commit(c.baseline.Heads[0])
+		if err != nil {
+			return page.Saved{}, err
+		}
+		e.Base, e.Summary = missed.Parents, staleSummary
 	}
 	return f.cfg.Pages.SaveFile(ctx, e)
 }
