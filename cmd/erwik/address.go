@@ -4,42 +4,16 @@ import (
 	"cmp"
 	"fmt"
 	"net"
-	"os"
-	"path/filepath"
-	"strings"
 
 	"github.com/spf13/cobra"
+
+	"github.com/erwik/erwik/internal/node"
 )
-
-// addressName is the file in the data directory with the address that other nodes
-// dial.
-const addressName = "address"
-
-// noteAddress writes this file for "erwik token".
-func noteAddress(s *settings, listens net.Addr) error {
-	text := cmp.Or(s.advertise, listens.String()) + "\n"
-	_, err := writeWhole(filepath.Join(s.data, addressName), 0o600, strings.NewReader(text))
-	return err
-}
-
-// notedAddress returns where the node with the data directory dir listens. The host is empty
-// if it listens on all addresses of the machine. It returns false if the node has never run.
-func notedAddress(dir string) (host, port string, ok bool) {
-	text, err := os.ReadFile(filepath.Join(dir, addressName))
-	if err != nil {
-		return "", "", false
-	}
-	host, port, err = net.SplitHostPort(strings.TrimSpace(string(text)))
-	if net.ParseIP(host).IsUnspecified() {
-		host = ""
-	}
-	return host, port, err == nil
-}
 
 // joinAddress returns the --join address of the node with the data directory dir, or a
 // placeholder, and a warning if other machines cannot use it.
 func joinAddress(dir string) (address, warning string) {
-	host, port, ok := notedAddress(dir)
+	host, port, ok := node.NotedAddress(dir)
 	switch {
 	case !ok:
 		return "HOST:PORT", ""
@@ -76,7 +50,13 @@ func (a *app) findNode(c *cobra.Command) {
 	if data == nil || !data.Changed || c.Flags().Lookup("node") == nil || c.Flags().Changed("node") || a.getenv("ERWIK_NODE") != "" {
 		return
 	}
-	if host, port, ok := notedAddress(data.Value.String()); ok {
+	if host, port, ok := node.NotedAddress(data.Value.String()); ok {
 		a.node = "http://" + net.JoinHostPort(cmp.Or(host, "127.0.0.1"), port)
 	}
+}
+
+// isLocal reports whether a host is this machine.
+func isLocal(host string) bool {
+	ip := net.ParseIP(host)
+	return host == "localhost" || ip != nil && ip.IsLoopback()
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"os"
 	"os/signal"
 	"syscall"
@@ -14,7 +13,9 @@ import (
 	"github.com/schollz/progressbar/v3"
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/errno"
+	"github.com/erwik/erwik/internal/words"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -73,7 +74,7 @@ func (a *app) openBackup(ctx context.Context, c *cobra.Command, data string) (io
 	if err != nil {
 		return nil, err
 	}
-	response, err := a.open(ctx, http.MethodGet, "/-/api/v1/backup", nil, key, nil, "")
+	response, err := a.api(key).Open(ctx, apiclient.Request{Path: "/-/api/v1/backup"})
 	if errno.IsRefused(err) && !named && !asked {
 		return openStopped(ctx, data)
 	}
@@ -142,7 +143,7 @@ func (a *app) writeBackup(from io.Reader, file string) error {
 		return fmt.Errorf("backup to %s: %w", place, err)
 	}
 	if about.Incomplete > 0 {
-		fmt.Fprintf(a.stderr, "erwik: %s incomplete in the backup, because this node has not received all of their content yet\n", several(about.Incomplete, "file"))
+		fmt.Fprintf(a.stderr, "erwik: %s incomplete in the backup, because this node has not received all of their content yet\n", words.Count(about.Incomplete, "file"))
 	}
 	seconds := time.Since(begin).Seconds()
 	if a.json && file != "-" {
@@ -154,9 +155,9 @@ func (a *app) writeBackup(from io.Reader, file string) error {
 
 // contents names what a backup has.
 func contents(b storage.Backup) string {
-	text := several(b.Pages, "page")
+	text := words.Count(b.Pages, "page")
 	if b.Files > 0 {
-		text += " and " + several(b.Files, "file")
+		text += " and " + words.Count(b.Files, "file")
 	}
 	return text
 }

@@ -8,6 +8,9 @@ import (
 	"unicode/utf8"
 
 	"github.com/spf13/cobra"
+
+	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/words"
 )
 
 func (a *app) pageBlame() *cobra.Command {
@@ -21,7 +24,7 @@ func (a *app) pageBlame() *cobra.Command {
 			}
 			var lines []line
 			all, width := []json.RawMessage{}, 0
-			err := eachItem(c.Context(), a, "blame/"+pagePath(args[0]), url.Values{}, func(l line, raw json.RawMessage) error {
+			err := apiclient.Each(c.Context(), a.api(""), "blame/"+pagePath(args[0]), url.Values{}, func(l line, raw json.RawMessage) error {
 				lines, all, width = append(lines, l), append(all, raw), max(width, utf8.RuneCountInString(l.Author))
 				return nil
 			})
@@ -37,7 +40,7 @@ func (a *app) pageBlame() *cobra.Command {
 				if l.Commit != "" {
 					when = localTime(l.Time)
 				}
-				if _, err := fmt.Fprintf(a.stdout, "%-10s  %-*s  %-16s  %*d  %s\n", orDash(short(l.Commit)), width, l.Author, when, digits, l.Line, l.Text); err != nil {
+				if _, err := fmt.Fprintf(a.stdout, "%-10s  %-*s  %-16s  %*d  %s\n", words.OrDash(short(l.Commit)), width, l.Author, when, digits, l.Line, l.Text); err != nil {
 					return err
 				}
 			}

@@ -9,6 +9,9 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/words"
 )
 
 func (a *app) doctorCommand() *cobra.Command {
@@ -28,7 +31,7 @@ edit token.`,
 					return err
 				}
 			}
-			var r report
+			var r api.Report
 			ctx, cancel := context.WithTimeout(c.Context(), answerTime)
 			defer cancel()
 			raw, err := a.call(ctx, request{method: http.MethodGet, path: "doctor", key: key})
@@ -41,7 +44,7 @@ edit token.`,
 			if a.json {
 				err = a.printJSON(raw)
 			} else {
-				err = r.print(a.stdout)
+				err = printReport(a.stdout, &r)
 			}
 			if err == nil && !r.OK {
 				return silentError{errors.New("you must act")}
@@ -55,21 +58,21 @@ edit token.`,
 
 // noDiagnosis adds advice to an error if the node did not answer.
 func (a *app) noDiagnosis(err error) error {
-	var p *problem
+	var p *api.Problem
 	if errors.As(err, &p) {
 		return err
 	}
 	return fmt.Errorf("%w\n  Start it:  erwik serve --data DIR", err)
 }
 
-// print writes the report as text.
-func (r *report) print(w io.Writer) error {
+// printReport writes the report as text.
+func printReport(w io.Writer, r *api.Report) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "node %s  %s\n", r.Name, r.Version)
 	acts := 0
-	line := func(f finding, extra string) {
+	line := func(f api.Finding, extra string) {
 		level := f.Level
-		if level == levelAct {
+		if level == api.LevelAct {
 			level = "ACT"
 			acts++
 		}
@@ -87,9 +90,9 @@ func (r *report) print(w io.Writer) error {
 	for _, n := range r.Neighbors {
 		extra := ""
 		if n.LastError != "" {
-			extra = fmt.Sprintf("%s (%s ago)", n.LastError, ago(seconds(n.ErrorAge)))
+			extra = fmt.Sprintf("%s (%s ago)", n.LastError, words.Duration(api.Seconds(n.ErrorAge)))
 		}
-		line(n.finding, extra)
+		line(n.Finding, extra)
 	}
 	switch acts {
 	case 0:

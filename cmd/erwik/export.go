@@ -15,7 +15,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/errno"
+	"github.com/erwik/erwik/internal/words"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -62,9 +65,9 @@ func (e *exporter) report(dir string) error {
 			return err
 		}
 	} else {
-		what := several(e.pageCount, "page")
+		what := words.Count(e.pageCount, "page")
 		if e.fileCount > 0 {
-			what += " and " + several(e.fileCount, "file")
+			what += " and " + words.Count(e.fileCount, "file")
 		}
 		fmt.Fprintf(e.stdout, "exported %s to %s in %.1f s\n", what, dir, seconds)
 	}
@@ -132,7 +135,7 @@ func (e *exporter) pages(ctx context.Context) error {
 		Path page.Name `json:"path"`
 	}
 	query := url.Values{"order": {"name"}} // a new edit must not move pages
-	return eachItem(ctx, e.app, "pages", query, func(p item, _ json.RawMessage) error {
+	return apiclient.Each(ctx, e.app.api(""), "pages", query, func(p item, _ json.RawMessage) error {
 		found, err := e.page(ctx, string(p.Path))
 		if found == nil { // deleted in the meantime
 			return err
@@ -147,8 +150,8 @@ func (e *exporter) pages(ctx context.Context) error {
 
 func (e *exporter) files(ctx context.Context) error {
 	return e.eachFile(ctx, "", func(f fileInfo, _ json.RawMessage) error {
-		response, err := e.open(ctx, http.MethodGet, filePath(string(f.Path)), nil, "", nil, "")
-		if p := (*problem)(nil); errors.As(err, &p) {
+		response, err := e.api("").Open(ctx, apiclient.Request{Path: filePath(string(f.Path))})
+		if p := (*api.Problem)(nil); errors.As(err, &p) {
 			e.fail(string(f.Path), err)
 			return nil
 		}
@@ -170,7 +173,7 @@ type foundPage struct {
 func (a *app) page(ctx context.Context, name string) (*foundPage, error) {
 	var p foundPage
 	_, err := a.get(ctx, "pages/"+pagePath(name), nil, &p)
-	var missing *problem
+	var missing *api.Problem
 	if errors.As(err, &missing) && missing.Status == http.StatusNotFound {
 		return nil, nil
 	}

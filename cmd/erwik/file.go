@@ -17,6 +17,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/words"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -49,15 +51,7 @@ type savedFile struct {
 
 // sendFile uploads or deletes a file. length -1 means unknown.
 func (a *app) sendFile(ctx context.Context, method, name string, body io.Reader, length int64, key string, e *editFlags) (s savedFile, raw json.RawMessage, err error) {
-	response, err := a.openSized(ctx, method, filePath(name), e.query(), key, body, length, "application/octet-stream")
-	if err != nil {
-		return s, nil, err
-	}
-	defer response.Body.Close()
-	if raw, err = a.readAll(response.Body); err == nil {
-		err = a.decode(raw, &s)
-	}
-	return s, raw, err
+	return apiclient.Do[savedFile](ctx, a.api(key), apiclient.Request{Method: method, Path: filePath(name), Query: e.query(), Body: body, Length: length, ContentType: "application/octet-stream"})
 }
 
 func (a *app) filePut() *cobra.Command {
@@ -92,7 +86,7 @@ func (a *app) filePut() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.print(raw, "saved %s %s, %s\n", s.Path, short(s.Commit), several(s.Size, "byte"))
+			return a.print(raw, "saved %s %s, %s\n", s.Path, short(s.Commit), words.Count(s.Size, "byte"))
 		},
 	}))
 	c.Flags().BoolVar(&allowEmpty, "allow-empty", false, "save the file even if standard input is empty")
@@ -109,7 +103,7 @@ func (a *app) fileGet() *cobra.Command {
 			if rev != "" {
 				query.Set("rev", rev)
 			}
-			response, err := a.open(c.Context(), http.MethodGet, filePath(args[0]), query, "", nil, "")
+			response, err := a.api("").Open(c.Context(), apiclient.Request{Path: filePath(args[0]), Query: query})
 			if err != nil {
 				return orCreate(err, "erwik file put", args[0])
 			}
@@ -186,7 +180,7 @@ type fileInfo struct {
 
 // eachFile calls fn with each file whose name begins with prefix.
 func (a *app) eachFile(ctx context.Context, prefix string, fn func(f fileInfo, raw json.RawMessage) error) error {
-	return eachItem(ctx, a, "files", url.Values{"prefix": {prefix}}, fn)
+	return apiclient.Each(ctx, a.api(""), "files", url.Values{"prefix": {prefix}}, fn)
 }
 
 func (a *app) fileList() *cobra.Command {
@@ -205,7 +199,7 @@ func (a *app) fileList() *cobra.Command {
 					note = "  several versions"
 				}
 				if f.Missing > 0 {
-					note += fmt.Sprintf("  not on this node yet: %s", several(f.Missing, "byte"))
+					note += fmt.Sprintf("  not on this node yet: %s", words.Count(f.Missing, "byte"))
 				}
 				_, err := fmt.Fprintf(w, "%d\t%s\t%s\t%s%s\n", f.Size, localTime(f.Time), f.Author, f.Path, note)
 				return err

@@ -4,13 +4,15 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"path/filepath"
 	"strings"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/words"
 )
 
 // hint returns the solution for a problem: a command, if there is one. Otherwise it returns
 // the hint of the node, which describes HTTP requests. method and path are those of the request.
-func (a *app) hint(p *problem, method, path string) string {
+func (a *app) hint(p *api.Problem, method, path string) string {
 	isFile := strings.HasPrefix(path, filePath(""))
 	switch p.Code {
 	case "no_page":
@@ -45,47 +47,11 @@ func (a *app) hint(p *problem, method, path string) string {
 	return p.Next
 }
 
-// refused is the answer to a call of the operator that does not fit the state of the node. next
-// says what to do instead.
-type refused struct {
-	error
-	next string
-}
-
-// Problem returns the parts of an answer to a program.
-func (r *refused) Problem() (status int, code, next string) {
-	return http.StatusBadRequest, "bad_request", r.next
-}
-
 // orCreate adds the command that creates the missing page or file.
 func orCreate(err error, command, name string) error {
-	var p *problem
+	var p *api.Problem
 	if errors.As(err, &p) && (p.Code == "no_page" || p.Code == "no_file") { // hint has set p.Next to "see: COMMAND"
-		p.Next = fmt.Sprintf("to create it: %s %s; to list all: %s", command, quoted(name), strings.TrimPrefix(p.Next, "see: "))
+		p.Next = fmt.Sprintf("to create it: %s %s; to list all: %s", command, words.Quote(name), strings.TrimPrefix(p.Next, "see: "))
 	}
 	return err
-}
-
-// quoted quotes a name for the shell.
-func quoted(name string) string {
-	if strings.ContainsAny(name, " \t'\"\\$`&|;<>()*?[]{}#~!%") {
-		return "'" + strings.ReplaceAll(name, "'", `'\''`) + "'"
-	}
-	return name
-}
-
-// unquoted returns the name that quoted has quoted.
-func unquoted(text string) string {
-	if inner, ok := strings.CutPrefix(text, "'"); ok {
-		return strings.ReplaceAll(strings.TrimSuffix(inner, "'"), `'\''`, "'")
-	}
-	return text
-}
-
-// absolute returns the absolute path of a file, quoted for a shell.
-func absolute(path string) string {
-	if full, err := filepath.Abs(path); err == nil {
-		path = full
-	}
-	return quoted(path)
 }

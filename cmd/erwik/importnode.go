@@ -11,6 +11,7 @@ import (
 	"strconv"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/apiclient"
 )
 
 // importNode implements importer.Node over HTTP.
@@ -21,7 +22,7 @@ type importNode struct {
 
 func (n *importNode) Submit(ctx context.Context, body api.ImportRequest) (response api.ImportResponse, err error) {
 	raw, err := n.app.call(ctx, request{method: http.MethodPost, path: "import/items", body: body, key: n.key})
-	if p, ok := errors.AsType[*problem](err); ok {
+	if p, ok := errors.AsType[*api.Problem](err); ok {
 		switch {
 		case n.key != "" && (p.Status == http.StatusUnauthorized || p.Status == http.StatusForbidden):
 			n.key = "" // it is another node's; the edit token may do
@@ -41,23 +42,17 @@ func (n *importNode) Upload(ctx context.Context, o api.ImportOptions, item api.I
 		"source": {o.Source}, "related": o.Related, "base": o.Base, "overwrite": {strconv.FormatBool(o.Overwrite)},
 		"sha256": {item.SHA256}, "author": {item.Author}, "summary": {item.Summary},
 	}
-	sent, err := n.app.openSized(ctx, http.MethodPut, "/-/api/v1/import/files/"+pagePath(item.Path), query, n.key, content, size, "application/octet-stream")
-	if p, ok := errors.AsType[*problem](err); ok && p.Status/100 == 4 && p.Status != http.StatusUnauthorized {
+	response, _, err = apiclient.Do[api.ImportResponse](ctx, n.app.api(n.key), apiclient.Request{
+		Method: http.MethodPut, Path: apiclient.Prefix + "import/files/" + pagePath(item.Path), Query: query, Body: content, Length: size, ContentType: "application/octet-stream",
+	})
+	if p, ok := errors.AsType[*api.Problem](err); ok && p.Status/100 == 4 && p.Status != http.StatusUnauthorized {
 		return api.ImportResponse{Items: []api.ImportResult{{Path: item.Path, Outcome: api.ImportFailed, Detail: p.Error()}}}, nil
-	}
-	if err != nil {
-		return response, err
-	}
-	defer sent.Body.Close()
-	raw, err := n.app.readAll(sent.Body)
-	if err == nil {
-		err = n.app.decode(raw, &response)
 	}
 	return response, err
 }
 
 func (n *importNode) Stream(ctx context.Context, revisions io.Reader) (io.ReadCloser, error) {
-	response, err := n.app.open(ctx, http.MethodPost, "/-/api/v1/import", nil, n.key, revisions, "application/x-ndjson")
+	response, err := n.app.api(n.key).Open(ctx, apiclient.Request{Method: http.MethodPost, Path: apiclient.Prefix + "import", Body: revisions, ContentType: "application/x-ndjson"})
 	if err != nil {
 		return nil, err
 	}
@@ -69,8 +64,8 @@ func (n *importNode) Names(ctx context.Context, prefix string) (names []string, 
 		names = append(names, item.Path)
 		return nil
 	}
-	if err = eachItem(ctx, n.app, "pages", url.Values{"prefix": {prefix}, "order": {"name"}}, add); err == nil {
-		err = eachItem(ctx, n.app, "files", url.Values{"prefix": {prefix}}, add)
+	if err = apiclient.Each(ctx, n.app.api(""), "pages", url.Values{"prefix": {prefix}, "order": {"name"}}, add); err == nil {
+		err = apiclient.Each(ctx, n.app.api(""), "files", url.Values{"prefix": {prefix}}, add)
 	}
 	return names, err
 }

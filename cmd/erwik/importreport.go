@@ -8,6 +8,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/importer"
+	"github.com/erwik/erwik/internal/words"
 	"github.com/erwik/erwik/wiki/gitsource"
 )
 
@@ -60,12 +61,12 @@ func (a *app) printImport(r importReport, took time.Duration) error {
 			importDetails
 		}{r.result.Done, r.result.Skipped, r.result.Digest, took.Seconds(), r.details(r.result.Files)})
 	}
-	what := several(r.result.Done, "revision")
+	what := words.Count(r.result.Done, "revision")
 	if r.kind == importer.Folder {
-		what = several(r.result.Done, "page")
+		what = words.Count(r.result.Done, "page")
 	}
 	if r.result.Files > 0 {
-		what += ", " + several(r.result.Files, "file")
+		what += ", " + words.Count(r.result.Files, "file")
 	}
 	_, err := fmt.Fprintf(a.stdout, "imported %s, %d unchanged, %d failed, in %.1f s\n%s", what, r.result.Skipped, r.result.Failed, took.Seconds(), r.describeOutcomes(false))
 	return err
@@ -82,11 +83,13 @@ func (r importReport) describeSource() string {
 	case importer.Git:
 		b.WriteString(describeHistory(s.Git, s.Files))
 	case importer.Federated:
-		fmt.Fprintf(&b, "%s of Federated Wiki with %s%s\n", several(s.Pages, "page"), several(s.Revisions, "revision"), failing)
+		fmt.Fprintf(&b, "%s of Federated Wiki with %s%s\n", words.Count(s.Pages, "page"), words.Count(s.Revisions, "revision"), failing)
 	case importer.Folder:
-		fmt.Fprintf(&b, "%s, %s%s\n", several(s.Pages, "page"), several(s.Files, "other file"), failing)
+		fmt.Fprintf(&b, "%s, %s%s\n", words.Count(s.Pages, "page"), words.Count(s.Files, "other file"), failing)
 	}
-	files := func(g importer.Group) string { return several(g.Files, "file") + " " + examples(g.Examples, g.Files) }
+	files := func(g importer.Group) string {
+		return words.Count(g.Files, "file") + " " + examples(g.Examples, g.Files)
+	}
 	if s.Renamed.Files > 0 {
 		fmt.Fprintf(&b, "renamed: %s\n", files(s.Renamed))
 	}
@@ -143,14 +146,14 @@ func describeHistory(r *gitsource.Report, files int) string {
 	var b strings.Builder
 	day := func(t time.Time) string { return t.Format("2006-01-02") }
 	fmt.Fprintf(&b, "%s (%s): %s with %d merges, from %s to %s\n",
-		strings.TrimPrefix(r.Branch, "refs/heads/"), short(r.Tip), several(r.Commits, "commit"), r.Merges, day(r.First), day(r.Last))
+		strings.TrimPrefix(r.Branch, "refs/heads/"), short(r.Tip), words.Count(r.Commits, "commit"), r.Merges, day(r.First), day(r.Last))
 	fmt.Fprintf(&b, "%s of %s, %d of them current; %s, %s\n",
-		several(r.Revisions, "revision"), several(r.PagesEver, "page"), r.Pages, several(r.Renames, "rename"), several(r.Deletes, "deletion"))
+		words.Count(r.Revisions, "revision"), words.Count(r.PagesEver, "page"), r.Pages, words.Count(r.Renames, "rename"), words.Count(r.Deletes, "deletion"))
 	if r.Shallow {
 		fmt.Fprintln(&b, "the repository is a shallow clone, so its older history is missing")
 	}
 	if files > 0 {
-		fmt.Fprintf(&b, "%s of the newest commit, without older versions\n", several(files, "other file"))
+		fmt.Fprintf(&b, "%s of the newest commit, without older versions\n", words.Count(files, "other file"))
 	}
 	for _, s := range r.Skipped {
 		if s.Reason == gitsource.NotMarkdown {
@@ -160,7 +163,7 @@ func describeHistory(r *gitsource.Report, files int) string {
 		if s.Files > len(s.Examples) {
 			more = ", …"
 		}
-		fmt.Fprintf(&b, "skipped, %s: %s, %s (%q%s)\n", s.Reason, several(s.Files, "file"), several(s.Changes, "change"), s.Examples, more)
+		fmt.Fprintf(&b, "skipped, %s: %s, %s (%q%s)\n", s.Reason, words.Count(s.Files, "file"), words.Count(s.Changes, "change"), s.Examples, more)
 	}
 	return b.String()
 }

@@ -7,6 +7,8 @@ import (
 	"io"
 	"strings"
 	"testing"
+
+	"github.com/erwik/erwik/internal/lab"
 )
 
 // TestLabList: a running lab lists its nodes and cut links, as text and as JSON.
@@ -33,11 +35,11 @@ func TestLabList(t *testing.T) {
 	if text, ok := ask("cut", "e1-e2"); !ok {
 		t.Errorf("cut: %q", text)
 	}
-	var now labFacts
+	var now lab.State
 	if text, ok := ask("list", "--json"); !ok || json.Unmarshal([]byte(text), &now) != nil {
 		t.Fatalf("list --json: %q", text)
 	}
-	if len(now.Nodes) != 3 || len(now.Links) != 1 || !now.Nodes[0].Running || now.Nodes[0].Name != "e1" || !strings.HasPrefix(now.Nodes[0].URL, "http://127.0.0.1:") || now.Links[0] != (linkFacts{Link: "e1-e2", Cut: true}) {
+	if len(now.Nodes) != 3 || len(now.Links) != 1 || !now.Nodes[0].Running || now.Nodes[0].Name != "e1" || !strings.HasPrefix(now.Nodes[0].URL, "http://127.0.0.1:") || now.Links[0] != (lab.LinkState{Link: "e1-e2", Cut: true}) {
 		t.Errorf("facts %+v", now)
 	}
 	if text, ok := ask("list"); !ok || !strings.Contains(text, "e1-e2  cut\n") {

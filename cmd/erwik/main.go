@@ -13,6 +13,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/erwik/erwik/events"
+	"github.com/erwik/erwik/internal/apiclient"
 )
 
 // version is set by the linker.
@@ -65,7 +66,7 @@ func run(ctx context.Context, args []string, getenv func(string) string, stdin i
 	}
 	fmt.Fprintf(stderr, "erwik: %v\n", err)
 	var usage usageError
-	if errors.As(err, &usage) || isUsage(err) {
+	if errors.As(err, &usage) || errors.Is(err, apiclient.ErrURL) || isUsage(err) {
 		fmt.Fprintf(stderr, "  see: %s --help\n", command.CommandPath())
 		return exitUsage
 	}

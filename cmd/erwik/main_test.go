@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/erwik/erwik/internal/node"
 )
 
 // TestMain lets the test binary act as the command in scripts.
@@ -129,7 +131,7 @@ func TestOperatorKeyStaysOnThisMachine(t *testing.T) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := operatorKey(dir); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, "operator.key"), []byte(strings.Repeat("k", 52)), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	for node, want := range map[string]string{"http://wiki.invalid:8000": "on another machine", "http://127.0.0.1:1": "connection refused"} {
@@ -143,7 +145,7 @@ func TestOperatorKeyStaysOnThisMachine(t *testing.T) {
 
 // TestSummary: on a terminal, serve prints the URL, the data directory and who can edit.
 func TestSummary(t *testing.T) {
-	open, closed := summary(&settings{data: "my wiki"}, "127.0.0.1:8000"), summary(&settings{data: "wiki", editToken: "secret"}, "127.0.0.1:8000")
+	open, closed := summary(&settings{Config: node.Config{Data: "my wiki"}}, "127.0.0.1:8000"), summary(&settings{Config: node.Config{Data: "wiki", EditToken: "secret"}}, "127.0.0.1:8000")
 	for _, want := range []string{"http://127.0.0.1:8000\n", "everybody", "erwik token --data 'my wiki'\n"} {
 		if !strings.Contains(open, want) {
 			t.Errorf("no %q in:\n%s", want, open)

@@ -16,9 +16,11 @@ import (
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/mesh"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/node"
+	"github.com/erwik/erwik/internal/words"
 	"github.com/erwik/erwik/wiki/folder"
-	"github.com/erwik/erwik/wiki/server"
 )
 
 func (a *app) networkCommand() *cobra.Command {
@@ -60,13 +62,6 @@ func (a *app) networkList(what, about string, show func(*tabwriter.Writer, json.
 	})
 }
 
-func orDash(text string) string {
-	if text == "" {
-		return "-"
-	}
-	return text
-}
-
 func printNodes(w *tabwriter.Writer, raw json.RawMessage) error {
 	var rows []mesh.NodeInfo
 	if err := json.Unmarshal(raw, &rows); err != nil {
@@ -78,7 +73,7 @@ func printNodes(w *tabwriter.Writer, raw json.RawMessage) error {
 		if n.RTT > 0 {
 			rtt = fmt.Sprintf("%.1fms", n.RTT)
 		}
-		fmt.Fprintf(w, "%s\t%s…\t%s\t%s\t%s\t%s\t%s\n", n.Name, n.ID.String()[:8], orDash(n.Address), n.State, rtt, orDash(n.Via), n.Version)
+		fmt.Fprintf(w, "%s\t%s…\t%s\t%s\t%s\t%s\t%s\n", n.Name, n.ID.String()[:8], words.OrDash(n.Address), n.State, rtt, words.OrDash(n.Via), n.Version)
 	}
 	return nil
 }
@@ -90,7 +85,7 @@ func printLinks(w *tabwriter.Writer, raw json.RawMessage) error {
 	}
 	fmt.Fprintln(w, "FROM\tTO\tSTATE\tCOST\tKNOWN FOR\tFROM WHOM")
 	for _, l := range rows {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%.0fms\t%s\t%s\n", l.From, l.To, l.State, l.Cost, seconds(l.Age).Truncate(time.Second), orDash(l.Via))
+		fmt.Fprintf(w, "%s\t%s\t%s\t%.0fms\t%s\t%s\n", l.From, l.To, l.State, l.Cost, api.Seconds(l.Age).Truncate(time.Second), words.OrDash(l.Via))
 	}
 	return nil
 }
@@ -106,7 +101,7 @@ func printPending(w *tabwriter.Writer, raw json.RawMessage) error {
 	}
 	fmt.Fprintln(w, "FOR\tWHAT\tWHY IT WAITS")
 	for _, p := range rows {
-		fmt.Fprintf(w, "%s\t%s\t%s\n", orDash(p.To), p.What, p.Reason)
+		fmt.Fprintf(w, "%s\t%s\t%s\n", words.OrDash(p.To), p.What, p.Reason)
 	}
 	return nil
 }
@@ -118,7 +113,7 @@ func printRoutes(w *tabwriter.Writer, raw json.RawMessage) error {
 	}
 	fmt.Fprintln(w, "TO\tPATH\tCOST\tSTATE\tKNOWN FOR")
 	for _, r := range rows {
-		fmt.Fprintf(w, "%s\t%s\t%.0fms\t%s\t%s\n", r.To, orDash(strings.Join(r.Path, " → ")), r.Cost, r.State, seconds(r.Age).Truncate(time.Second))
+		fmt.Fprintf(w, "%s\t%s\t%.0fms\t%s\t%s\n", r.To, words.OrDash(strings.Join(r.Path, " → ")), r.Cost, r.State, api.Seconds(r.Age).Truncate(time.Second))
 	}
 	return nil
 }
@@ -148,7 +143,7 @@ func (a *app) networkEvents() *cobra.Command {
 			if format != "" {
 				query.Set("format", format)
 			}
-			response, err := a.open(c.Context(), http.MethodGet, "/-/api/v1/events", query, "", nil, "")
+			response, err := a.api("").Open(c.Context(), apiclient.Request{Path: "/-/api/v1/events", Query: query})
 			if err != nil {
 				return err
 			}
@@ -222,7 +217,7 @@ func printBans(w *tabwriter.Writer, raw json.RawMessage) error {
 		if b.Void != "" {
 			counts = "no: " + b.Void
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", orDash(b.Name), b.Node, b.By, localTime(b.At), counts)
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", words.OrDash(b.Name), b.Node, b.By, localTime(b.At), counts)
 	}
 	return nil
 }
@@ -261,43 +256,6 @@ issued the ban, or on one that is closer to the founder of the mesh, because it 
 the operator key.`, nil, a.printDone("no longer banned:"))
 }
 
-// onBan is the operator's call that bans a node.
-func (n *node) onBan(ctx context.Context, body []byte) (any, error) {
-	var asked struct {
-		Node         string `json:"node"`
-		WithAdmitted bool   `json:"with_admitted"`
-	}
-	if err := json.Unmarshal(body, &asked); err != nil || asked.Node == "" {
-		return nil, errors.New(`request body: want {"node": name or id}`)
-	}
-	return n.member.Ban(ctx, asked.Node, asked.WithAdmitted)
-}
-
-// onNode returns the handler of an operator's call about one node.
-func onNode(do func(ctx context.Context, node string) (storage.NodeID, error)) server.OperatorCall {
-	return func(ctx context.Context, body []byte) (any, error) {
-		var asked struct {
-			Node string `json:"node"`
-		}
-		if err := json.Unmarshal(body, &asked); err != nil || asked.Node == "" {
-			return nil, errors.New(`request body: want {"node": name or id}`)
-		}
-		id, err := do(ctx, asked.Node)
-		if err != nil {
-			return nil, err
-		}
-		return map[string]string{"node": id.String()}, nil
-	}
-}
-
-func (n *node) onForget(_ context.Context, name string) (storage.NodeID, error) {
-	id, err := n.member.Forget(name)
-	if errors.Is(err, cluster.ErrSelf) {
-		err = &refused{err, "stop this node, then run the command on another one"}
-	}
-	return id, err
-}
-
 func (a *app) dataFlag(c *cobra.Command, data *string) {
 	def := a.getenv("ERWIK_DATA")
 	if def == "" {
@@ -312,7 +270,7 @@ func (a *app) findKey(c *cobra.Command, data string) (string, error) {
 	if key := a.getenv("ERWIK_OPERATOR_KEY"); key != "" {
 		return key, nil
 	}
-	key, err := readOperatorKey(data)
+	key, err := node.ReadOperatorKey(data)
 	if !c.Flags().Changed("data") && a.getenv("ERWIK_DATA") == "" && !a.nodeIsHere() {
 		err = fmt.Errorf("read operator key: %s is on another machine", a.node)
 	}
@@ -365,7 +323,7 @@ func (a *app) statusCommand() *cobra.Command {
 				}
 				fmt.Fprintf(a.stdout, "node %s  %s  %s\npages %d  commits %d  digest %s\n", s.Name, s.Version, ready, s.Pages, s.Commits, short(s.Digest))
 				if s.Staged > 0 {
-					fmt.Fprintf(a.stdout, "pending: %s with missing parents\n", several(s.Staged, "commit"))
+					fmt.Fprintf(a.stdout, "pending: %s with missing parents\n", words.Count(s.Staged, "commit"))
 				}
 				if s.Regressed {
 					fmt.Fprintln(a.stdout, "acknowledged saves are missing; neighbors are sending them back")
@@ -374,12 +332,12 @@ func (a *app) statusCommand() *cobra.Command {
 				for _, n := range s.Neighbors {
 					behind := "in sync"
 					if n.BehindCommits > 0 {
-						behind = fmt.Sprintf("behind %s (%.1fs)", several(n.BehindCommits, "commit"), n.BehindFor)
+						behind = fmt.Sprintf("behind %s (%.1fs)", words.Count(n.BehindCommits, "commit"), n.BehindFor)
 					}
 					fmt.Fprintf(w, "  %s\t%s\t%.1fms\t%s\n", n.Name, n.State, n.RTT, behind)
 				}
 				for _, f := range s.Folders {
-					fmt.Fprintf(w, "  folder %s\t%s\t%s\n", f.Name, several(f.Files, "file"), folderState(f))
+					fmt.Fprintf(w, "  folder %s\t%s\t%s\n", f.Name, words.Count(f.Files, "file"), folderState(f))
 				}
 				err = w.Flush()
 			}

@@ -13,6 +13,10 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/words"
 )
 
 func (a *app) pageCommand() *cobra.Command {
@@ -51,7 +55,7 @@ func (a *app) pageGet() *cobra.Command {
 				return orCreate(err, "erwik page put", args[0])
 			}
 			if p.Conflict && !a.json {
-				fmt.Fprintf(a.stderr, "erwik: %s is in conflict; this is one of its versions. See: erwik page get --json %s, or %s/%s\n", args[0], quoted(args[0]), strings.TrimSuffix(a.node, "/"), pagePath(args[0]))
+				fmt.Fprintf(a.stderr, "erwik: %s is in conflict; this is one of its versions. See: erwik page get --json %s, or %s/%s\n", args[0], words.Quote(args[0]), strings.TrimSuffix(a.node, "/"), pagePath(args[0]))
 			}
 			return a.print(raw, "%s", p.Text)
 		},
@@ -93,7 +97,7 @@ type saved struct {
 func (a *app) save(c *cobra.Command, verb string, r request, keep func() string) error {
 	raw, err := a.call(c.Context(), r)
 	if err != nil {
-		var p *problem
+		var p *api.Problem
 		if errors.As(err, &p) && p.Code == "conflict" && keep != nil {
 			if file := keep(); file != "" {
 				return fmt.Errorf("%w\n  your text is in %s", err, file)
@@ -110,7 +114,7 @@ func (a *app) save(c *cobra.Command, verb string, r request, keep func() string)
 		merged = ", merged with newer edits"
 	}
 	if s.SameLine {
-		merged += "; both edits changed the same line, see: erwik page diff " + quoted(s.Path)
+		merged += "; both edits changed the same line, see: erwik page diff " + words.Quote(s.Path)
 	}
 	return a.print(raw, "%s %s %s%s\n", verb, s.Path, short(s.Commit), merged)
 }
@@ -242,7 +246,7 @@ func (a *app) fullHash(c *cobra.Command, name, begin string) (string, error) {
 		return begin, nil
 	}
 	var found []string
-	err := eachItem(c.Context(), a, "history/"+pagePath(name), url.Values{}, func(r revision, _ json.RawMessage) error {
+	err := apiclient.Each(c.Context(), a.api(""), "history/"+pagePath(name), url.Values{}, func(r revision, _ json.RawMessage) error {
 		if strings.HasPrefix(r.Commit, begin) {
 			found = append(found, r.Commit)
 		}
@@ -252,7 +256,7 @@ func (a *app) fullHash(c *cobra.Command, name, begin string) (string, error) {
 		return "", err
 	}
 	if len(found) != 1 {
-		return "", fmt.Errorf("%s of %s begin with %q; see: erwik page log %s", several(len(found), "revision"), name, begin, quoted(name))
+		return "", fmt.Errorf("%s of %s begin with %q; see: erwik page log %s", words.Count(len(found), "revision"), name, begin, words.Quote(name))
 	}
 	return found[0], nil
 }
@@ -351,7 +355,7 @@ func (a *app) pageList() *cobra.Command {
 		RunE: func(c *cobra.Command, args []string) error {
 			all := []json.RawMessage{}
 			query := url.Values{"order": {"name"}, "prefix": {strings.Join(args, "")}}
-			err := eachItem(c.Context(), a, "pages", query, func(p revision, raw json.RawMessage) error {
+			err := apiclient.Each(c.Context(), a.api(""), "pages", query, func(p revision, raw json.RawMessage) error {
 				if a.json {
 					all = append(all, raw)
 					return nil
@@ -379,7 +383,7 @@ func (a *app) conflictsCommand() *cobra.Command {
 			}
 			all := []json.RawMessage{}
 			w := tabwriter.NewWriter(a.stdout, 0, 0, 2, ' ', 0)
-			err := eachItem(c.Context(), a, "conflicts", url.Values{}, func(p item, raw json.RawMessage) error {
+			err := apiclient.Each(c.Context(), a.api(""), "conflicts", url.Values{}, func(p item, raw json.RawMessage) error {
 				all = append(all, raw)
 				if a.json {
 					return nil

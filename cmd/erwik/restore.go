@@ -9,6 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/internal/node"
+	"github.com/erwik/erwik/internal/words"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -45,7 +47,7 @@ its own until it joins another node.`,
 			about, err := storage.Restore(ctx, storage.Config{Dir: data}, io.TeeReader(from, bar), asNew)
 			bar.Finish()
 			if errors.Is(err, storage.ErrLocked) {
-				return explainData(data, err)
+				return node.ExplainData(data, err)
 			}
 			if err != nil {
 				return err
@@ -68,16 +70,16 @@ its own until it joins another node.`,
 
 // afterRestore returns what to do next.
 func afterRestore(b storage.Backup, data string, asNew bool) string {
-	serve := "erwik serve --data " + quoted(data)
+	serve := "erwik serve --data " + words.Quote(data)
 	switch {
 	case asNew:
 		return "To join the wiki again:   " + serve + " --name NAME --join HOST:PORT --token TOKEN\n" +
 			"As a wiki of its own:     " + serve + " --name NAME\n"
 	case b.Members > 1:
-		return "Start the node:  " + serve + " --name " + quoted(b.Name) + "\n" +
+		return "Start the node:  " + serve + " --name " + words.Quote(b.Name) + "\n" +
 			"The old node must never run again. Later saves come back from the other nodes.\n" +
 			"When the node has found them, look for problems:  erwik doctor\n"
 	}
-	return "Start the node:  " + serve + " --name " + quoted(b.Name) + "\nThe old node must never run again.\n" +
+	return "Start the node:  " + serve + " --name " + words.Quote(b.Name) + "\nThe old node must never run again.\n" +
 		"If it has joined a mesh since the backup, or has a new address, add:  --join HOST:PORT --token TOKEN\n"
 }

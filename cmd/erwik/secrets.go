@@ -12,44 +12,44 @@ import (
 	"golang.org/x/text/transform"
 
 	"github.com/erwik/erwik/cluster"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/internal/words"
 )
 
 // secrets reads the shared secret, the join token and the edit token.
 func (s *settings) secrets(getenv func(string) string, file map[string]any) error {
-	if s.secret = getenv("ERWIK_SECRET"); s.secret == "" {
+	if s.Secret = getenv("ERWIK_SECRET"); s.Secret == "" {
 		v, isText := file["secret"].(string)
 		if _, found := file["secret"]; found && !isText {
 			return usageError{errors.New("secret: put it in quotes")}
 		}
-		s.secret = v
+		s.Secret = v
 	}
 	if s.secretFile != "" {
 		text, err := readSecret("secret", s.secretFile, "erwik token secret")
 		if err != nil {
 			return err
 		}
-		if s.secret = text; strings.TrimSpace(s.secret) == "" {
+		if s.Secret = text; strings.TrimSpace(s.Secret) == "" {
 			return usageError{fmt.Errorf("secret file %s is empty", s.secretFile)}
 		}
 	}
-	if s.secret = strings.TrimSpace(s.secret); s.secret != "" {
-		token, err := cluster.ParseToken(s.secret)
+	if s.Secret = strings.TrimSpace(s.Secret); s.Secret != "" {
+		token, err := cluster.ParseToken(s.Secret)
 		if err != nil {
 			return usageError{err}
 		}
-		s.secret, s.weakSecret = token.Secret, len(s.secret) < advisedSecret
+		s.Secret, s.weakSecret = token.Secret, len(s.Secret) < advisedSecret
 	}
 	if s.tokenFile != "" {
-		if s.token != "" {
+		if s.Token != "" {
 			return usageError{errors.New("--token-file and --token: use only one of them")}
 		}
 		text, err := readTextFile(s.tokenFile)
 		if err != nil {
 			return fmt.Errorf("read join token: %w", err)
 		}
-		s.token = strings.TrimSpace(text)
-		if err := s.checkToken(); err != nil {
+		s.Token = strings.TrimSpace(text)
+		if err := s.CheckToken(); err != nil {
 			return usageError{err}
 		}
 	}
@@ -58,8 +58,8 @@ func (s *settings) secrets(getenv func(string) string, file map[string]any) erro
 		if err != nil {
 			return err
 		}
-		if s.editToken = strings.TrimSpace(text); len(s.editToken) < minEditToken {
-			return usageError{fmt.Errorf("edit token in %s: %d bytes, want at least %d. Create one: %s", s.editTokenFile, len(s.editToken), minEditToken, newEditToken)}
+		if s.EditToken = strings.TrimSpace(text); len(s.EditToken) < minEditToken {
+			return usageError{fmt.Errorf("edit token in %s: %d bytes, want at least %d. Create one: %s", s.editTokenFile, len(s.EditToken), minEditToken, newEditToken)}
 		}
 	}
 	return nil
@@ -69,7 +69,7 @@ func (s *settings) secrets(getenv func(string) string, file map[string]any) erro
 func readSecret(what, file, create string) (string, error) {
 	text, err := readTextFile(file)
 	if errors.Is(err, fs.ErrNotExist) {
-		return "", fmt.Errorf("read %s: %w\n  To create one: %s > %s", what, err, create, quoted(file))
+		return "", fmt.Errorf("read %s: %w\n  To create one: %s > %s", what, err, create, words.Quote(file))
 	}
 	if err != nil {
 		return "", fmt.Errorf("read %s: %w", what, err)
@@ -86,35 +86,6 @@ const (
 	newEditToken = "head -c 12 /dev/urandom | base64"
 )
 
-var errJoinNeedsToken = usageError{errors.New("--join needs --token or a secret. Get a join token on the other node: erwik token --data DIR")}
-
-// joinToken returns the token for the join, or the shared secret. A node that has run before may
-// have neither; see checkJoin.
-func (s *settings) joinToken() (cluster.Token, error) {
-	text := s.token
-	if text == "" {
-		text = s.secret
-	}
-	if len(s.join) == 0 {
-		return cluster.Token{}, nil
-	}
-	if text == "" {
-		if _, err := storage.ReadNodeID(s.data); err != nil {
-			return cluster.Token{}, errJoinNeedsToken
-		}
-		return cluster.Token{}, nil
-	}
-	return cluster.ParseToken(text)
-}
-
-// checkJoin refuses --join without a token, unless the node is a member of a mesh already.
-func (s *settings) checkJoin(store *storage.Store) error {
-	if len(s.join) > 0 && s.token == "" && s.secret == "" && len(store.Members())+len(store.FormerMembers()) == 1 {
-		return errJoinNeedsToken
-	}
-	return nil
-}
-
 // maxTextFile bounds a file with settings or a secret, in bytes.
 const maxTextFile = 1 << 20
 
@@ -128,7 +99,7 @@ func readTextFile(name string) (string, error) {
 	defer file.Close()
 	text, err := io.ReadAll(io.LimitReader(transform.NewReader(file, unicode.BOMOverride(transform.Nop)), maxTextFile+1))
 	if len(text) > maxTextFile {
-		return "", fmt.Errorf("%s: more than %s", name, size(maxTextFile))
+		return "", fmt.Errorf("%s: more than %s", name, words.Size(maxTextFile))
 	}
 	return string(text), err
 }

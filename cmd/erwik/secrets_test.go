@@ -32,7 +32,7 @@ func TestFilesAsWindowsSavesThem(t *testing.T) {
 		s, c := &settings{}, &cobra.Command{}
 		s.flags(c.Flags())
 		s.config, s.tokenFile, s.secretFile, s.editTokenFile = write(`site = "Büro"`), write(token), write(secret), write("pass phrase")
-		if err := s.fill(c, func(string) string { return "" }); err != nil || s.site != "Büro" || s.token != token || s.secret != secret || s.editToken != "pass phrase" {
+		if err := s.fill(c, func(string) string { return "" }); err != nil || s.Site != "Büro" || s.Token != token || s.Secret != secret || s.EditToken != "pass phrase" {
 			t.Errorf("%v: %v: %+v", form, err, s)
 		}
 	}

@@ -20,6 +20,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/internal/words"
 	"github.com/erwik/erwik/services"
 )
 
@@ -82,7 +83,7 @@ The node checks the instance, and remembers it over a restart.`,
 			}
 			state, reason := a.awaitCheck(c.Context(), args[0], i.ID)
 			if state != "" && state != string(services.Passing) {
-				fmt.Fprintf(a.stderr, "erwik: it gets no calls yet, because it is %s: %s\n", state, orDash(reason))
+				fmt.Fprintf(a.stderr, "erwik: it gets no calls yet, because it is %s: %s\n", state, words.OrDash(reason))
 			}
 			see := "erwik service describe " + args[0]
 			if c.Flags().Changed("node") {
@@ -214,7 +215,7 @@ func printInstances(w *tabwriter.Writer, raw json.RawMessage) error {
 	}
 	fmt.Fprintln(w, "SERVICE\tID\tNODE\tADDRESS\tSTATE")
 	for _, i := range rows {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", i.Service, i.ID, orDash(i.Node), i.Address, i.State)
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", i.Service, i.ID, words.OrDash(i.Node), i.Address, i.State)
 	}
 	return nil
 }
@@ -248,7 +249,7 @@ func (a *app) serviceDescribe() *cobra.Command {
 			w := tabwriter.NewWriter(a.stdout, 0, 0, 2, ' ', 0)
 			fmt.Fprintln(w, "ID\tNODE\tADDRESS\tSTATE\tANSWERS IN\tREASON")
 			for _, i := range items {
-				fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%.1fms\t%s\n", i.ID, orDash(i.Node), i.Address, i.State, i.RTT, orDash(i.Reason))
+				fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%.1fms\t%s\n", i.ID, words.OrDash(i.Node), i.Address, i.State, i.RTT, words.OrDash(i.Reason))
 			}
 			return w.Flush()
 		},
@@ -289,7 +290,7 @@ func (a *app) serviceWatch() *cobra.Command {
 				}
 				now := make(map[string]string)
 				for _, i := range items {
-					name := orDash(i.Node) + " " + i.ID
+					name := words.OrDash(i.Node) + " " + i.ID
 					now[name] = i.State + " " + i.Address + " " + i.Reason
 					if now[name] != last[name] {
 						fmt.Fprintf(a.stdout, "%s  %s  %s\n", time.Now().Format(time.TimeOnly), name, strings.TrimSpace(now[name]))

@@ -24,7 +24,7 @@ func TestValuesInFile(t *testing.T) {
 		return s, s.fill(c, func(string) string { return "" })
 	}
 	s, err := load("name = \"e1\"\nproxy = [\"10.0.0.1\", \"10.0.0.2\"]\nurl = \"https://a.example\"\nconnections-from = 7\ndrain = \"3s\"\n")
-	if err != nil || s.name != "e1" || !slices.Equal(s.proxies, []string{"10.0.0.1", "10.0.0.2"}) || !slices.Equal(s.urls, []string{"https://a.example"}) || s.connectionsFrom != 7 {
+	if err != nil || s.Name != "e1" || !slices.Equal(s.Proxies, []string{"10.0.0.1", "10.0.0.2"}) || !slices.Equal(s.URLs, []string{"https://a.example"}) || s.ConnectionsFrom != 7 {
 		t.Errorf("%+v, %v", s, err)
 	}
 	for _, text := range []string{`name = ["e1", "e2"]`, `name = ["e1"]`, `name = []`, `listen = [":1", ":2"]`, `connections-from = [7]`, `name = {a = 1}`, `proxy = [["10.0.0.1"]]`, `url = [{a = 1}]`} {

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/internal/words"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -41,7 +42,7 @@ the node by --data or --node.`,
 			}
 			address, warning := joinAddress(data)
 			fmt.Fprintln(a.stdout, token)
-			fmt.Fprintf(a.stderr, "The token is valid for %s, for %s. On the new machine, save it in a file and run:\n  erwik serve --join %s --token-file FILE\n%s", ttl, several(uses, "node"), address, warning)
+			fmt.Fprintf(a.stderr, "The token is valid for %s, for %s. On the new machine, save it in a file and run:\n  erwik serve --join %s --token-file FILE\n%s", ttl, words.Count(uses, "node"), address, warning)
 			return nil
 		},
 	})
@@ -75,7 +76,7 @@ func (a *app) ownerOfToken(c *cobra.Command, data string) (dir string, id storag
 		if s.Data == "" {
 			return "", id, fmt.Errorf("create token: %s is on another machine\n  Run this there, with --data DIR", a.node)
 		}
-		data = unquoted(s.Data)
+		data = words.Unquote(s.Data)
 	}
 	if id, err = storage.ReadNodeID(data); err != nil {
 		return "", id, fmt.Errorf("%w\n  Start the node once, or name its data directory with --data", err)

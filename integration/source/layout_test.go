@@ -67,21 +67,39 @@ func imports(s source) (paths []string) {
 	return paths
 }
 
-// top is the first folder of a package of ours.
-func top(pkg string) string { first, _, _ := strings.Cut(pkg, "/"); return first }
+// top is the first folder of a package of ours; below internal, the first two.
+func top(pkg string) string {
+	parts := strings.Split(pkg, "/")
+	if parts[0] == "internal" {
+		return path.Join(parts[:2]...)
+	}
+	return parts[0]
+}
 
 // TestImportRule limits the imports between top-level packages.
 func TestImportRule(t *testing.T) {
+	// All may import the leaves. Features never import one another: internal/node connects them.
+	leaves := []string{"internal/api", "internal/errno", "internal/lru", "internal/timing", "internal/words"}
 	may := map[string][]string{
-		"internal":    {},
-		"storage":     {"internal"},
-		"events":      {"storage"},
-		"cluster":     {"events", "storage"},
-		"wiki":        {"events", "internal", "storage"},
-		"services":    {"events", "storage"},
-		"client":      {},
-		"cmd":         {"cluster", "events", "internal", "services", "storage", "wiki"},
-		"integration": {"client"}, // otherwise it runs the binary
+		"storage": {},
+		"events":  {"storage"},
+		"cluster": {"events", "storage"},
+
+		"wiki":     {"events", "storage"},
+		"services": {"events", "storage"},
+
+		"internal/doctor": {"cluster", "storage", "wiki"},
+		"internal/node":   {"cluster", "internal/doctor", "services", "storage", "wiki"},
+
+		"client":             {},
+		"internal/apiclient": {},
+		"internal/importer":  {"storage", "wiki"},
+		"internal/lab":       {"cluster", "internal/apiclient", "internal/node", "storage"},
+		"cmd":                {"cluster", "events", "internal/apiclient", "internal/importer", "internal/lab", "internal/node", "services", "storage", "wiki"},
+		"integration":        {"client"}, // otherwise it runs the binary
+	}
+	for _, leaf := range leaves {
+		may[leaf] = nil
 	}
 	seen := make(map[string]bool)
 	for _, s := range sources(t) {
@@ -91,13 +109,8 @@ func TestImportRule(t *testing.T) {
 			t.Errorf("%s: a new top-level package; add it to this rule and to docs/DESIGN.md", s.path)
 		}
 		seen[from] = true
-		if s.pkg() == "internal/importer" {
-			allowed = []string{"storage", "wiki"}
-		}
+		allowed = slices.Concat(allowed, leaves)
 		for _, p := range imports(s) {
-			if p == module+"internal/timing" && s.isTest() {
-				continue
-			}
 			if to, ours := strings.CutPrefix(p, module); ours && top(to) != from && !slices.Contains(allowed, top(to)) {
 				t.Errorf("%s imports %s: %s may import only %v of ours", s.path, p, from, allowed)
 			}

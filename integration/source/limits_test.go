@@ -26,7 +26,7 @@ func TestLimitsTable(t *testing.T) {
 		written[m[2]] = m[1]
 	}
 	found := 0
-	for _, file := range []string{"wiki/server/limits.go", "wiki/html/limits.go", "wiki/limit/guesses.go", "wiki/limit/progress.go", "cluster/limits.go", "wiki/page/limits.go", "cmd/erwik/serve.go", "cluster/mesh/limits.go", "storage/limits.go", "services/limits.go"} {
+	for _, file := range []string{"wiki/server/limits.go", "wiki/html/limits.go", "wiki/limit/guesses.go", "wiki/limit/progress.go", "cluster/limits.go", "wiki/page/limits.go", "cmd/erwik/serve.go", "internal/node/http.go", "cluster/mesh/limits.go", "storage/limits.go", "services/limits.go"} {
 		for name, want := range constantsOf(t, file) {
 			got, listed := written[name]
 			if !listed {

@@ -1,6 +1,8 @@
 package api
 
-import "time"
+import (
+	"time"
+)
 
 // MaxImportItems is the number of items in one [ImportRequest].
 const MaxImportItems = 256

@@ -1,4 +1,4 @@
-package main
+package node
 
 import (
 	"maps"
@@ -22,7 +22,7 @@ const (
 const maxServiceSamples = 1000
 
 // samples returns the metrics of the mesh, the disk and the port.
-func (n *node) samples(yield func(metrics.Sample)) {
+func (n *Node) samples(yield func(metrics.Sample)) {
 	h := n.member.Health()
 	states := map[string]float64{string(mesh.StateSelf): 1, string(mesh.StateAlive): 0, string(mesh.StateUnreachable): 0, string(mesh.StateDead): 0}
 	for i := range h.Peers {
@@ -74,7 +74,7 @@ func (n *node) samples(yield func(metrics.Sample)) {
 }
 
 // diskSamples returns the metrics of the disk and of its damage.
-func (n *node) diskSamples(yield func(metrics.Sample)) {
+func (n *Node) diskSamples(yield func(metrics.Sample)) {
 	disk, damage := n.store.Disk(), n.store.Damage()
 	last, now := n.store.Scrubbed()
 	repaired, ended := 0.0, 0.0

@@ -1,11 +1,9 @@
-package main
+package node
 
 import (
 	"fmt"
 	"io"
-	"log/slog"
 	"net/http"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -20,10 +18,7 @@ func BenchmarkSave(b *testing.B) {
 	nodes, url := openThree(b)
 	b.Run("quorum", func(b *testing.B) { savePages(b, url) })
 	for _, n := range nodes {
-		if err := n.main.Close(); err != nil {
-			b.Error(err)
-		}
-		if err := n.quorum.Close(); err != nil {
+		if err := n.closeGit(); err != nil {
 			b.Error(err)
 		}
 	}
@@ -31,18 +26,12 @@ func BenchmarkSave(b *testing.B) {
 }
 
 // openThree opens three nodes and waits until all of them vote. It returns the URL of the leader.
-func openThree(b *testing.B) (nodes []*node, leader string) {
+func openThree(b *testing.B) (nodes []*Node, leader string) {
 	urls := map[string]string{}
-	log, secret, join := slog.New(slog.DiscardHandler), cluster.NewSecret(), []string(nil)
+	secret, join := cluster.NewSecret(), []string(nil)
 	for i := range 3 {
-		s := &settings{listen: "127.0.0.1:0", data: filepath.Join(b.TempDir(), "data"), name: fmt.Sprint("e", i+1), secret: secret, join: join}
-		n, addr, err := open(s, log, nil)
-		if err != nil {
-			b.Fatal(err)
-		}
-		go n.server.Serve(n.port.HTTP())
-		b.Cleanup(func() { closeWithoutQuorum(b, n) })
-		nodes, join, urls[s.name] = append(nodes, n), []string{addr.String()}, "http://"+addr.String()
+		n := start(b, Config{Name: fmt.Sprint("e", i+1), Secret: secret, Join: join})
+		nodes, join, urls[n.cfg.Name] = append(nodes, n), []string{n.Addr().String()}, "http://"+n.Addr().String()
 	}
 	poll := time.NewTicker(50 * time.Millisecond)
 	defer poll.Stop()
@@ -55,22 +44,6 @@ func openThree(b *testing.B) (nodes []*node, leader string) {
 		if s := nodes[0].gitStatus(); len(s.Voters) == 3 && s.Leader != "" {
 			return nodes, urls[s.Leader]
 		}
-	}
-}
-
-// closeWithoutQuorum closes a node whose branch main and quorum are closed.
-func closeWithoutQuorum(b *testing.B, n *node) {
-	n.wiki.Close()
-	if err := n.server.Close(); err != nil {
-		b.Error(err)
-	}
-	n.services.Close()
-	n.member.Close()
-	if err := n.port.Close(); err != nil {
-		b.Error(err)
-	}
-	if err := n.store.Close(); err != nil {
-		b.Error(err)
 	}
 }
 

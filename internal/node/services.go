@@ -1,11 +1,10 @@
-package main
+package node
 
 import (
 	"context"
 	"encoding/json"
 	"fmt"
 	"net"
-	"net/netip"
 	"slices"
 
 	"github.com/erwik/erwik/cluster"
@@ -83,8 +82,8 @@ func (e serviceEvent) JSON() []byte { return e.json }
 func (e serviceEvent) Erlang() []byte { return e.erlang }
 
 // gossip returns how this node talks to programs outside the mesh.
-func (s *settings) gossip(n *node) services.Gossip {
-	return services.Gossip{Peers: s.registryPeers, Every: s.gossipInterval, FanOut: s.gossipFanOut, Own: func() string {
+func (s *Config) gossip(n *Node) services.Gossip {
+	return services.Gossip{Peers: s.RegistryPeers, Every: s.GossipInterval, FanOut: s.GossipFanOut, Own: func() string {
 		for _, address := range n.member.AddressesOf(n.store.Node()) {
 			return address
 		}
@@ -92,43 +91,9 @@ func (s *settings) gossip(n *node) services.Gossip {
 	}}
 }
 
-// checkServices refuses invalid settings about services.
-func (s *settings) checkServices() error {
-	if _, port, err := net.SplitHostPort(s.dns); s.dns != "" && (err != nil || !isPort(port) && port != "0") {
-		return fmt.Errorf("--dns %q: want HOST:PORT or :PORT, such as :8053", s.dns)
-	}
-	for _, peer := range s.registryPeers {
-		if !canBeDialed(peer) {
-			return fmt.Errorf("--registry-peer %q: want HOST:PORT of a program", peer)
-		}
-	}
-	if s.gossipFanOut < 1 {
-		return fmt.Errorf("--gossip-fanout %d: want 1 or more", s.gossipFanOut)
-	}
-	if s.gossipInterval <= 0 {
-		return fmt.Errorf("--gossip-interval %s: want more than 0", s.gossipInterval)
-	}
-	_, err := s.serviceNetworks()
-	return err
-}
-
-// serviceNetworks reads the values of --service-net.
-func (s *settings) serviceNetworks() (nets []netip.Prefix, err error) {
-	for _, text := range s.serviceNets {
-		net, err := netip.ParsePrefix(text)
-		if address, addressErr := netip.ParseAddr(text); addressErr == nil {
-			net, err = netip.PrefixFrom(address, address.BitLen()), nil
-		}
-		if err != nil {
-			return nil, fmt.Errorf("--service-net %q: want a network such as 10.0.0.0/24", text)
-		}
-		nets = append(nets, net)
-	}
-	return nets, nil
-}
-
 // openServices opens the registry of services, and DNS if it is wanted.
-func (n *node) openServices(s *settings) error {
+func (n *Node) openServices() error {
+	s := &n.cfg
 	nets, err := s.serviceNetworks()
 	if err != nil {
 		return err
@@ -136,13 +101,15 @@ func (n *node) openServices(s *settings) error {
 	if n.services, err = services.Open(services.Config{Store: n.store, Mesh: serviceMesh{n.member}, Nets: nets, Gossip: s.gossip(n), Logger: n.log, Publish: func(st services.Status) { n.feed.Publish(newServiceEvent(st)) }}); err != nil {
 		return err
 	}
+	n.onClose(func() error { n.services.Close(); return nil })
 	n.member.ServeCalls(n.services.ServeNode)
-	if s.dns != "" {
-		if n.dns, err = n.services.OpenDNS(s.dns); err != nil {
-			n.services.Close()
+	if s.DNS != "" {
+		dns, err := n.services.OpenDNS(s.DNS)
+		if err != nil {
 			return fmt.Errorf("%w. Choose another address with --dns", err)
 		}
-		n.log.Info("DNS", "address", n.dns.Address())
+		n.onClose(dns.Close)
+		n.log.Info("DNS", "address", dns.Address())
 	}
 	return nil
 }

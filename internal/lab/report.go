@@ -1,19 +1,22 @@
-package main
+package lab
 
 import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/words"
 	"github.com/erwik/erwik/storage"
 )
 
 // labReport saves pages, and prints the route of each.
 type labReport struct {
-	a     *app
+	o     *Options
 	lab   *lab
 	saves []labSave
 	took  map[string][]time.Duration // node → time from the save to the copy
@@ -41,23 +44,23 @@ const (
 	labLate = 15 * time.Second
 )
 
-func (r *labReport) run(ctx context.Context, o *labOptions) error {
+func (r *labReport) run(ctx context.Context, o *Options) error {
 	r.took = make(map[string][]time.Duration)
 	tick := time.NewTimer(0)
 	defer tick.Stop()
-	for i := range o.saves {
+	for i := range o.Saves {
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
 			return nil
 		}
-		tick.Reset(o.every)
+		tick.Reset(o.Every)
 		if r.lab.get(r.lab.names[0]) == nil {
 			return fmt.Errorf("save on %s: the node was killed", r.lab.names[0])
 		}
 		path := fmt.Sprintf("Scene-%d", i+1)
 		begin := time.Now()
-		h, err := r.a.saveOn(ctx, r.lab.address(r.lab.names[0]), path, fmt.Sprintf("# Scene %d\n\nSaved on e1 at %s.\n", i+1, begin.UTC().Format(time.RFC3339)))
+		h, err := saveOn(ctx, r.lab.address(r.lab.names[0]), path, fmt.Sprintf("# Scene %d\n\nSaved on e1 at %s.\n", i+1, begin.UTC().Format(time.RFC3339)))
 		if err != nil {
 			return err
 		}
@@ -102,21 +105,21 @@ func (r *labReport) watch(ctx context.Context, s labSave, answered time.Duration
 		}
 	}
 	r.saves = append(r.saves, s)
-	if r.a.json {
+	if r.o.JSON {
 		text, err := json.Marshal(s)
 		if err == nil {
-			fmt.Fprintf(r.a.stdout, "%s\n", text)
+			fmt.Fprintf(r.o.Out, "%s\n", text)
 		}
 		return
 	}
 	slices.SortStableFunc(s.Nodes, func(a, b labArrival) int { return int(1000 * (a.After - b.After)) })
-	r.a.printf("%-9s saved on %s, answered after %.1f ms\n", s.Page, r.lab.names[0], float64(answered.Microseconds())/1000)
+	r.o.printf("%-9s saved on %s, answered after %.1f ms\n", s.Page, r.lab.names[0], float64(answered.Microseconds())/1000)
 	for _, t := range s.Nodes {
-		r.a.printf("          %s  %6.1f ms  notified by %s, pulled from %s\n", t.Node, t.After, orDash(t.HeardFrom), orDash(t.PulledFrom))
+		r.o.printf("          %s  %6.1f ms  notified by %s, pulled from %s\n", t.Node, t.After, words.OrDash(t.HeardFrom), words.OrDash(t.PulledFrom))
 	}
 	for _, name := range r.lab.names[1:] {
 		if _, found := arrived[name]; !found {
-			r.a.printf("          %s  missing after %s\n", name, labPatience)
+			r.o.printf("          %s  missing after %s\n", name, labPatience)
 		}
 	}
 }
@@ -152,7 +155,7 @@ func (r *labReport) sum(ctx context.Context) {
 		slow = slow || w.speed() > 0 && !w.isCut()
 	}
 	if slow {
-		r.a.printf("\nwaiting for late notices on the slow link …\n")
+		r.o.printf("\nwaiting for late notices on the slow link …\n")
 	}
 	_, last := discarded()
 	quiet := time.Now()
@@ -166,31 +169,47 @@ func (r *labReport) sum(ctx context.Context) {
 		}
 	}
 	lines, _ := discarded()
-	r.a.printf("\n%s on %s:\n", several(len(r.saves), "save"), r.lab.names[0])
+	r.o.printf("\n%s on %s:\n", words.Count(len(r.saves), "save"), r.lab.names[0])
 	for _, name := range r.lab.names[1:] {
 		took := r.took[name]
 		mid := median(took)
 		if len(took) == 0 {
-			r.a.printf("  %s has none of them\n", name)
+			r.o.printf("  %s has none of them\n", name)
 			continue
 		}
-		r.a.printf("  %s has %d, median %.1f ms, slowest %.1f ms\n", name, len(took), float64(mid.Microseconds())/1000, float64(took[len(took)-1].Microseconds())/1000)
+		r.o.printf("  %s has %d, median %.1f ms, slowest %.1f ms\n", name, len(took), float64(mid.Microseconds())/1000, float64(took[len(took)-1].Microseconds())/1000)
 	}
 	for _, line := range lines {
-		r.a.printf("  %s\n", line)
+		r.o.printf("  %s\n", line)
 	}
 	digests := map[string][]string{}
 	for _, name := range r.lab.running() {
 		if n := r.lab.get(name); n != nil {
-			d := n.store.Stats().Digest.String()
+			d := n.Store().Stats().Digest.String()
 			digests[d] = append(digests[d], name)
 		}
 	}
 	if len(digests) == 1 {
 		for d := range digests {
-			r.a.printf("  all nodes have digest %s\n", d)
+			r.o.printf("  all nodes have digest %s\n", d)
 		}
 	} else {
-		r.a.printf("  the nodes differ: %v\n", digests)
+		r.o.printf("  the nodes differ: %v\n", digests)
 	}
+}
+
+// median sorts all, and returns the median.
+func median(all []time.Duration) time.Duration {
+	slices.Sort(all)
+	if len(all) == 0 {
+		return 0
+	}
+	return all[len(all)/2]
+}
+
+// saveOn saves a page through the API of the node at an address.
+func saveOn(ctx context.Context, address, path, text string) (storage.Hash, error) {
+	client := &apiclient.Client{URL: "http://" + address}
+	saved, _, err := apiclient.Send[struct{ Commit storage.Hash }](ctx, client, http.MethodPut, "pages/"+path, map[string]any{"text": text, "author": "lab", "base": []string{"current"}})
+	return saved.Commit, err
 }

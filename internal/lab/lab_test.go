@@ -1,4 +1,4 @@
-package main
+package lab
 
 import (
 	"errors"
@@ -6,34 +6,12 @@ import (
 	"log/slog"
 	"net"
 	"os"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/internal/node"
 )
-
-// TestOnlyNode: doctor calls a node the only one if it needs no other, but not while it
-// joins.
-func TestOnlyNode(t *testing.T) {
-	for _, tt := range []struct {
-		name   string
-		health cluster.Health
-		want   bool
-	}{
-		{"alone", cluster.Health{Ready: true}, true},
-		{"joining", cluster.Health{}, false},
-		{"join failed", cluster.Health{JoinError: errors.New("refused")}, false},
-		{"has neighbors", cluster.Health{Ready: true, Peers: make([]cluster.PeerHealth, 1)}, false},
-	} {
-		var out strings.Builder
-		r := &report{Findings: meshFindings(&tt.health)}
-		if err := r.print(&out); err != nil || strings.Contains(out.String(), "only node") != tt.want {
-			t.Errorf("%s: %v, %s", tt.name, err, out.String())
-		}
-	}
-}
 
 func TestParseRate(t *testing.T) {
 	for text, want := range map[string]int64{"2kbps": 250, "400": 50, "10Mbps": 1_250_000, "1e3bps": 125, "1gbps": 125_000_000} {
@@ -118,7 +96,7 @@ func TestWire(t *testing.T) {
 }
 
 func TestLabPartitionAndKill(t *testing.T) {
-	l := newLab(t.TempDir(), 3, testLogger(t))
+	l := newLab(t.TempDir(), 3, node.Config{Logger: testLogger(t)})
 	defer func() {
 		if err := l.close(); err != nil {
 			t.Error(err)
@@ -137,8 +115,7 @@ func TestLabPartitionAndKill(t *testing.T) {
 		}
 		w.setCut(true)
 	}
-	a := &app{getenv: func(string) string { return "" }}
-	h, err := a.saveOn(t.Context(), l.address("e1"), "Apart", "x")
+	h, err := saveOn(t.Context(), l.address("e1"), "Apart", "x")
 	if err != nil {
 		t.Fatal(err)
 	}

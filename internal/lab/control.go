@@ -1,4 +1,4 @@
-package main
+package lab
 
 import (
 	"context"
@@ -13,8 +13,6 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
-
-	"github.com/spf13/cobra"
 )
 
 // labSocket is the socket of a running lab. Only its user can open it.
@@ -80,39 +78,8 @@ func (l *lab) command(w http.ResponseWriter, r *http.Request) {
 	l.list(w)
 }
 
-// labControls returns the commands that control a running lab.
-func (a *app) labControls() []*cobra.Command {
-	control := func(verb, arg, about, example string) *cobra.Command {
-		c := &cobra.Command{
-			Use: strings.TrimSpace(verb + " " + arg), Short: about, Args: cobra.NoArgs,
-			RunE: func(c *cobra.Command, args []string) error {
-				return a.labAsk(c.Context(), verb, strings.Join(args, ""))
-			},
-		}
-		if arg != "" {
-			c.Args, c.Example = cobra.ExactArgs(1), "  erwik lab "+example
-		}
-		return c
-	}
-	list := control("list", "", "List the nodes of the running lab", "")
-	list.RunE = func(c *cobra.Command, _ []string) error {
-		if a.json {
-			return a.labAsk(c.Context(), "list", "json")
-		}
-		return a.labAsk(c.Context(), "list", "")
-	}
-	list.Flags().BoolVar(&a.json, "json", false, "print JSON")
-	return []*cobra.Command{
-		control("cut", "LINK", "Cut a link of the running lab", "cut e1-e3"),
-		control("mend", "LINK", "Mend a link that was cut", "mend e1-e3"),
-		control("kill", "NODE", "Kill a node", "kill e2"),
-		control("start", "NODE", "Start a node that was killed", "start e2"),
-		list,
-	}
-}
-
-// labAsk sends a command to the running lab, and prints the answer.
-func (a *app) labAsk(ctx context.Context, verb, what string) error {
+// Ask sends a command to the running lab, and prints the answer.
+func Ask(ctx context.Context, out io.Writer, verb, what string) error {
 	client := &http.Client{Timeout: 30 * time.Second, Transport: &http.Transport{
 		DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
 			return (&net.Dialer{}).DialContext(ctx, "unix", labSocket())
@@ -136,6 +103,6 @@ func (a *app) labAsk(ctx context.Context, verb, what string) error {
 	if answer.StatusCode != http.StatusOK {
 		return errors.New(strings.TrimSpace(string(text)))
 	}
-	_, err = a.stdout.Write(text)
+	_, err = out.Write(text)
 	return err
 }

@@ -1,12 +1,10 @@
-package main
+package lab
 
 import (
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"log/slog"
 	"net"
 	"os"
 	"path/filepath"
@@ -17,13 +15,14 @@ import (
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/internal/node"
 	"github.com/erwik/erwik/storage"
 )
 
 // lab is a mesh of nodes in this process. Its wires can be slowed down and cut.
 type lab struct {
 	dir    string
-	log    *slog.Logger
+	shared node.Config
 	secret string
 	names  []string // e1, e2, …
 
@@ -33,16 +32,13 @@ type lab struct {
 	home  map[string]string   // name → address, which stays the same after a restart
 }
 
-type labNode struct {
-	*node
-	served chan struct{}
-}
+type labNode struct{ *node.Node }
 
 const maxLabNodes = 32
 
 // newLab creates the wires, and starts no node.
-func newLab(dir string, count int, log *slog.Logger) *lab {
-	l := &lab{dir: dir, log: log, secret: cluster.NewSecret(), wires: make(map[string]*wire), nodes: make(map[string]*labNode), home: make(map[string]string)}
+func newLab(dir string, count int, shared node.Config) *lab {
+	l := &lab{dir: dir, shared: shared, secret: cluster.NewSecret(), wires: make(map[string]*wire), nodes: make(map[string]*labNode), home: make(map[string]string)}
 	for i := range count {
 		l.names = append(l.names, fmt.Sprintf("e%d", i+1))
 		for j := range i {
@@ -61,7 +57,7 @@ func (l *lab) wire(link string) (*wire, error) {
 	if w := l.wires[b+"-"+a]; w != nil {
 		return w, nil
 	}
-	return nil, usageError{fmt.Errorf("link %q: unknown; the nodes are %s, and a link is written %s-%s", link, strings.Join(l.names, ", "), l.names[0], l.names[len(l.names)-1])}
+	return nil, OptionError{fmt.Errorf("link %q: unknown; the nodes are %s, and a link is written %s-%s", link, strings.Join(l.names, ", "), l.names[0], l.names[len(l.names)-1])}
 }
 
 // dialer returns the dial function of a node.
@@ -91,33 +87,30 @@ func (l *lab) dialer(self string) func(context.Context, string) (net.Conn, error
 func (l *lab) start(name string) error {
 	i := slices.Index(l.names, name)
 	if i < 0 {
-		return usageError{fmt.Errorf("node %q: unknown; the nodes are %s", name, strings.Join(l.names, ", "))}
+		return OptionError{fmt.Errorf("node %q: unknown; the nodes are %s", name, strings.Join(l.names, ", "))}
 	}
 	l.mu.Lock()
 	running, home := l.nodes[name] != nil, l.home[name]
-	s := settings{listen: home, data: filepath.Join(l.dir, name), name: name, secret: l.secret, site: "lab: " + name, drain: time.Second, dial: l.dialer(name)}
+	s := l.shared
+	s.Listen, s.Data, s.Name, s.Site = home, filepath.Join(l.dir, name), name, "lab: "+name
+	s.Secret, s.Drain, s.Dial, s.Logger = l.secret, time.Millisecond, l.dialer(name), s.Logger.With("node", name)
 	if home == "" {
-		s.listen = "127.0.0.1:0"
+		s.Listen = "127.0.0.1:0"
 	}
 	if i > 0 {
-		s.join = []string{l.home[l.names[i-1]]}
+		s.Join = []string{l.home[l.names[i-1]]}
 	}
 	l.mu.Unlock()
 	if running {
 		return fmt.Errorf("start %s: already running", name)
 	}
-	n, addr, err := open(&s, l.log.With("node", name), nil)
+	n, err := node.Start(s)
 	if err != nil {
 		return fmt.Errorf("start %s: %w", name, err)
 	}
-	ln := &labNode{node: n, served: make(chan struct{})}
-	go func() {
-		defer close(ln.served)
-		n.server.Serve(n.port.HTTP())
-	}()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.nodes[name], l.home[name] = ln, addr.String()
+	l.nodes[name], l.home[name] = &labNode{n}, n.Addr().String()
 	return nil
 }
 
@@ -138,8 +131,7 @@ func (l *lab) kill(name string) error {
 			mend = append(mend, w)
 		}
 	}
-	err := n.close(time.Millisecond)
-	<-n.served
+	err := n.Close()
 	for _, w := range mend {
 		w.setCut(false)
 	}
@@ -181,7 +173,7 @@ func (n *labNode) peers() (rows []mesh.NodeInfo, err error) {
 }
 
 func (n *labNode) network(what string, rows any) error {
-	list, err := n.member.Network(what)
+	list, err := n.Member().Network(what)
 	if err != nil {
 		return err
 	}
@@ -209,7 +201,7 @@ type labRoute struct {
 }
 
 func (n *labNode) story(h storage.Hash) (s labRoute, found bool) {
-	route, found := n.member.Story(h)
+	route, found := n.Member().Story(h)
 	if !found || recode(route, &s) != nil {
 		return s, false
 	}
@@ -283,69 +275,4 @@ func (l *lab) running() (names []string) {
 		}
 	}
 	return names
-}
-
-// list prints all nodes and changed wires.
-func (l *lab) list(w io.Writer) {
-	now := l.facts()
-	for _, n := range now.Nodes {
-		state := ""
-		if !n.Running {
-			state = "  (killed)"
-		}
-		fmt.Fprintf(w, "%s  %s%s\n", n.Name, n.URL, state)
-	}
-	for _, link := range now.Links {
-		if link.Cut {
-			fmt.Fprintf(w, "%s  cut\n", link.Link)
-		} else {
-			fmt.Fprintf(w, "%s  %s\n", link.Link, shownRate(link.BytesPerSecond))
-		}
-	}
-}
-
-// labFacts is the state of a lab: its nodes, and the links that are cut or slow.
-type labFacts struct {
-	Nodes []nodeFacts `json:"nodes"`
-	Links []linkFacts `json:"links"`
-}
-
-type nodeFacts struct {
-	Name    string `json:"name"`
-	URL     string `json:"url"`
-	Running bool   `json:"running"`
-}
-
-type linkFacts struct {
-	Link           string `json:"link"`
-	Cut            bool   `json:"cut"`
-	BytesPerSecond int64  `json:"bytes_per_s"` // 0 means not throttled
-}
-
-func (l *lab) facts() labFacts {
-	now := labFacts{Nodes: []nodeFacts{}, Links: []linkFacts{}}
-	for _, name := range l.names {
-		l.mu.Lock()
-		home, running := l.home[name], l.nodes[name] != nil
-		l.mu.Unlock()
-		now.Nodes = append(now.Nodes, nodeFacts{name, "http://" + home, running})
-	}
-	for link, wire := range l.wires {
-		if rate, cut := wire.speed(), wire.isCut(); cut || rate > 0 {
-			now.Links = append(now.Links, linkFacts{link, cut, rate})
-		}
-	}
-	slices.SortFunc(now.Links, func(a, b linkFacts) int { return strings.Compare(a.Link, b.Link) })
-	return now
-}
-
-func shownRate(bytes int64) string {
-	bits := float64(bytes * 8)
-	switch {
-	case bits >= 1e6:
-		return fmt.Sprintf("%g Mbit/s", bits/1e6)
-	case bits >= 1e3:
-		return fmt.Sprintf("%g kbit/s", bits/1e3)
-	}
-	return fmt.Sprintf("%g bit/s", bits)
 }

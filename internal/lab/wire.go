@@ -1,4 +1,4 @@
-package main
+package lab
 
 import (
 	"context"
@@ -201,7 +201,7 @@ func (c *wireConn) Close() error {
 func parseThrottle(text string) (link string, rate int64, err error) {
 	link, speed, found := strings.Cut(text, "=")
 	if !found {
-		return "", 0, usageError{fmt.Errorf("--throttle %q: write it like e1-e3=2kbps", text)}
+		return "", 0, OptionError{fmt.Errorf("--throttle %q: write it like e1-e3=2kbps", text)}
 	}
 	rate, err = parseRate(speed)
 	return link, rate, err
@@ -222,7 +222,7 @@ func parseRate(text string) (int64, error) {
 	}
 	bits, err := strconv.ParseFloat(number, 64)
 	if bits *= scale; err != nil || !(bits >= 400 && bits <= 1e12) { // also refuses nan
-		return 0, usageError{fmt.Errorf("speed %q: write it like 2kbps or 10mbps, from 400 bps on", text)}
+		return 0, OptionError{fmt.Errorf("speed %q: write it like 2kbps or 10mbps, from 400 bps on", text)}
 	}
 	return int64(bits / 8), nil
 }

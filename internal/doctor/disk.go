@@ -1,0 +1,105 @@
+package doctor
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/words"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/datadir"
+)
+
+func (n *Node) diskFinding() api.Finding {
+	d := n.Store.Disk()
+	text := fmt.Sprintf("%s of %s free; below %s saves are refused", words.Size(d.Free), words.Size(d.Size), words.Size(d.Reserve))
+	switch {
+	case d.Size == 0:
+		return api.Finding{Level: api.LevelNote, About: "disk", Text: "free space is unknown"}
+	case n.Store.DiskFull():
+		return advise(api.LevelAct, "disk", "disk full: saves are refused, reading works; "+text, "free some space; then saves work again")
+	case d.Free < d.Size/diskTight && d.Free < 4*d.Reserve:
+		return advise(api.LevelAct, "disk", text, "free some space, or saves will be refused")
+	}
+	return api.Finding{Level: api.LevelOK, About: "disk", Text: text}
+}
+
+func (n *Node) storeFindings() []api.Finding {
+	s := n.Store.Stats()
+	all := []api.Finding{{Level: api.LevelOK, About: "pages", Text: strings.Join([]string{words.Count(s.Pages, "page"), words.Count(s.Files, "file"), words.Count(s.Commits, "commit")}, ", ")}}
+	if err := n.Store.Failed(); err != nil {
+		all = append(all, advise(api.LevelAct, "saves", "saves are refused, because a write failed: "+err.Error(), "check the disk, then restart the node"))
+	}
+	if s.Regressed {
+		all = append(all, advise(api.LevelAct, "saves", "acknowledged saves are missing; neighbors send them back",
+			"check the disk; keep the other nodes running until this note disappears"))
+	}
+	all = append(all, damageFindings(n.Store.Damage())...)
+	if last, _ := n.Store.Scrubbed(); !last.Ended.IsZero() {
+		all = append(all, api.Finding{Level: api.LevelOK, About: "scrub", Text: fmt.Sprintf("last check of all data %s ago: %s, %s, %d damaged",
+			words.Duration(time.Since(last.Ended)), words.Count(last.Commits, "commit"), words.Size(last.Bytes), last.Found)})
+	}
+	if s.Pending > 0 {
+		all = append(all, api.Finding{Level: api.LevelNote, About: "saves", Text: "parents are missing, and are being fetched: " + words.Count(s.Pending, "commit")})
+	}
+	if s.Incomplete > 0 {
+		all = append(all, advise(api.LevelNote, "files", fmt.Sprintf("incomplete: %s", words.Count(s.Incomplete, "file revision")),
+			"wait; if files stay incomplete, start the nodes that have them"))
+	}
+	return all
+}
+
+// damageFindings reports damage of the database.
+func damageFindings(d storage.Damage) (all []api.Finding) {
+	if d.What != "" {
+		all = append(all, advise(api.LevelNote, "disk", "a database file is damaged: "+d.What,
+			"check the disk; the node restarts and repairs the file"))
+	}
+	if d.Repaired {
+		all = append(all, advise(api.LevelNote, "disk", "the database was damaged and repaired at the last start; the damaged copy is in "+d.Kept,
+			"check the disk. Delete the copy once this node has the same digest as a neighbor"))
+	}
+	if d.Detached > 0 {
+		all = append(all, advise(api.LevelNote, "saves", "earlier commits were damaged, and neighbors send them back; affected: "+words.Count(d.Detached, "commit"),
+			"keep the other nodes running until this note disappears"))
+	}
+	return all
+}
+
+// rebuiltFindings reports the folders of the data directory that were damaged and set aside.
+func rebuiltFindings(data string) (all []api.Finding) {
+	for _, name := range []string{"git", "quorum", "search"} {
+		kept := datadir.Aside(filepath.Join(data, name))
+		if _, err := os.Stat(kept); err == nil {
+			all = append(all, advise(api.LevelNote, "disk", name+"/ was damaged and has been replaced; no page was affected", "check the disk, then delete "+kept))
+		}
+	}
+	return all
+}
+
+// folderFindings reports the problems of the folders.
+func (n *Node) folderFindings() (all []api.Finding) {
+	for _, s := range n.Folders {
+		about := "folder " + s.Dir
+		switch {
+		case s.Missing:
+			all = append(all, advise(api.LevelAct, about, "it is not there; its pages are kept", "mount its disk, or create it again, or start without --folder"))
+		case s.Gone > 0:
+			all = append(all, advise(api.LevelAct, about, "vanished at once: "+words.Count(s.Gone, "file")+"; their pages are kept",
+				"to write the files again:  erwik folder restore.  To delete their pages, too:  erwik folder confirm"))
+		case s.Waiting > 0:
+			all = append(all, api.Finding{Level: api.LevelOK, About: about, Text: words.Count(s.Files, "file") + ", waiting to be compared: " + words.Count(s.Waiting, "file")})
+		default:
+			all = append(all, api.Finding{Level: api.LevelOK, About: about, Text: words.Count(s.Files, "file") + ", equal to the wiki"})
+		}
+		for _, what := range slices.Sorted(maps.Keys(s.Unfit)) {
+			all = append(all, advise(api.LevelNote, about, what+" is only on one side: "+s.Unfit[what], "rename or change it"))
+		}
+	}
+	return all
+}

@@ -1,0 +1,56 @@
+package doctor
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/internal/api"
+)
+
+func TestStallsNeedAction(t *testing.T) {
+	for _, c := range []struct {
+		peer        mesh.Health
+		level, text string
+	}{
+		{mesh.Health{State: mesh.StateAlive, Leads: 1, StalledIn: 60}, api.LevelAct, "have not arrived for 1m0s"},
+		{mesh.Health{State: mesh.StateAlive, Via: "e2", Lacks: 1, StalledOut: 60}, api.LevelAct, "stored none of them for 1m0s"},
+		{mesh.Health{State: mesh.StateAlive, Leads: 900, LeadsFor: 600, StalledIn: 2}, api.LevelNote, "misses 900"},
+		{mesh.Health{State: mesh.StateUnreachable, GoneFor: 5}, api.LevelNote, "unreachable"},
+		{mesh.Health{State: mesh.StateUnreachable, GoneFor: 60}, api.LevelAct, "unreachable for 1m0s"},
+		{mesh.Health{State: mesh.StateUnreachable, Outdated: true}, api.LevelAct, "version mismatch"},
+	} {
+		if got := neighborFinding(&cluster.PeerHealth{Health: c.peer}); got.Level != c.level || !strings.Contains(got.Text, c.text) {
+			t.Errorf("got %+v, want %s and %q", got.Finding, c.level, c.text)
+		}
+	}
+	if got := stallFindings(&cluster.Health{FilesStalled: time.Minute}); len(got) != 1 || got[0].Level != api.LevelAct {
+		t.Errorf("stalled files: %+v", got)
+	}
+	if got := stallFindings(&cluster.Health{FilesStalled: time.Second}); len(got) != 0 {
+		t.Errorf("files on their way: %+v", got)
+	}
+}
+
+// TestOnlyNode: doctor calls a node the only one if it needs no other, but not while it
+// joins.
+func TestOnlyNode(t *testing.T) {
+	for _, tt := range []struct {
+		name   string
+		health cluster.Health
+		want   bool
+	}{
+		{"alone", cluster.Health{Ready: true}, true},
+		{"joining", cluster.Health{}, false},
+		{"join failed", cluster.Health{JoinError: errors.New("refused")}, false},
+		{"has neighbors", cluster.Health{Ready: true, Peers: make([]cluster.PeerHealth, 1)}, false},
+	} {
+		if got := fmt.Sprint(meshFindings(&tt.health)); strings.Contains(got, "only node") != tt.want {
+			t.Errorf("%s: %s", tt.name, got)
+		}
+	}
+}

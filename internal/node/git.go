@@ -1,0 +1,63 @@
+package node
+
+import (
+	"cmp"
+	"errors"
+	"path/filepath"
+
+	"github.com/erwik/erwik/cluster/quorum"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/gitmain"
+	"github.com/erwik/erwik/wiki/merge"
+	"github.com/erwik/erwik/wiki/server"
+)
+
+// openGit opens the branch main, and this node's part in agreeing on it.
+func (n *Node) openGit() (err error) {
+	s := &n.cfg
+	if n.quorum, err = quorum.Open(quorum.Config{Store: n.store, Mesh: n.member, Dir: filepath.Join(s.Data, "quorum"), Logger: n.log}); err != nil {
+		return err
+	}
+	n.member.ServeQuorum(n.quorum.Serve)
+	n.main, err = gitmain.Open(gitmain.Config{
+		Store: n.store, Pages: n.wiki.Pages, Quorum: n.quorum, Dir: filepath.Join(s.Data, "git"), Rules: merge.RulesVersion, Logger: n.log,
+	})
+	if err != nil {
+		return errors.Join(err, n.quorum.Close())
+	}
+	n.closeGit = n.onClose(func() error { return errors.Join(n.main.Close(), n.quorum.Close()) })
+	n.wiki.ServeGit(n.main)
+	for _, url := range s.Mirrors {
+		if err := n.main.Mirror(url); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// gitStatus returns the state of the branch main.
+func (n *Node) gitStatus() server.GitStatus {
+	q := n.quorum.Status()
+	s := server.GitStatus{Voter: q.Voter, Term: q.Term, Decisions: n.main.Decisions()}
+	names := func(ids ...storage.NodeID) (all []string) {
+		for _, id := range ids {
+			all = append(all, cmp.Or(n.member.NameOf(id), id.Short()))
+		}
+		return all
+	}
+	s.Voters = names(q.Voters...)
+	if !q.Leader.IsZero() {
+		s.Leader = names(q.Leader)[0]
+	}
+	repo, err := n.main.Repo()
+	if tip, _ := repo.Tip(); !tip.IsZero() {
+		s.Main = tip.String()
+	}
+	switch {
+	case err != nil:
+		s.Problem = err.Error()
+	case n.quorum.Unavailable() != nil:
+		s.Waits = true
+	}
+	return s
+}

@@ -1,0 +1,122 @@
+package node
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/doctor"
+	"github.com/erwik/erwik/internal/words"
+	"github.com/erwik/erwik/wiki"
+	"github.com/erwik/erwik/wiki/folder"
+	"github.com/erwik/erwik/wiki/metrics"
+	"github.com/erwik/erwik/wiki/server"
+)
+
+func (n *Node) openWiki() (err error) {
+	s := &n.cfg
+	n.wiki, err = wiki.NewHandler(server.Config{
+		Store: n.store, Mesh: n.member, ReadRemote: n.member.ReadThrough, MeshEvents: n.feed, Site: s.Site, NodeName: s.Name, Version: s.Version,
+		EditToken: s.EditToken, Names: s.names(n.https), URLs: s.URLs, Proxies: s.Proxies, Trusted: s.trusted(), OperatorKey: n.operatorKey, Logger: n.log,
+		SearchDir: filepath.Join(s.Data, "search"), DataDir: absolute(s.Data), Ready: n.ready,
+		Git: n.gitStatus, Services: n.services, Private: s.Private, Commit: sourceCommit(), Sources: []metrics.Source{n.samples}, Folders: n.folderStatus,
+		Doctor: func(ctx context.Context) (any, error) { return n.diagnose(ctx), nil },
+		OperatorCalls: map[string]server.OperatorCall{
+			"folder/confirm":  n.onFolders((*folder.Folder).Confirm),
+			"folder/restore":  n.onFolders((*folder.Folder).Restore),
+			"network/ban":     n.onBan,
+			"network/unban":   onNode(n.member.Unban),
+			"network/recover": n.onRecover,
+			"network/forget":  onNode(n.onForget),
+		},
+	})
+	if err == nil {
+		n.closeWiki = n.onClose(func() error { n.wiki.Close(); return nil })
+	}
+	return err
+}
+
+func (n *Node) ready() (ready bool, reason string) {
+	ready, err := n.member.Ready()
+	if err != nil {
+		return ready, err.Error()
+	}
+	return ready, "joining"
+}
+
+func (n *Node) diagnose(ctx context.Context) *api.Report {
+	examined := doctor.Node{
+		Store: n.store, Member: n.member, Quorum: n.quorum, Main: n.main, Git: n.gitStatus(), Folders: n.folderStatus(),
+		DataDir: n.cfg.Data, Version: n.cfg.Version, CertEnds: n.certEnds,
+	}
+	return examined.Diagnose(ctx)
+}
+
+func (n *Node) serveHTTP() error {
+	web := newServer(n.wiki, n.log)
+	web.RegisterOnShutdown(n.services.EndWaits)
+	var serving sync.WaitGroup
+	serving.Go(func() { n.failed <- web.Serve(n.port.HTTP()) })
+	n.onClose(func() error {
+		defer serving.Wait()
+		closeErr := errors.Join(n.closeFolders(), n.closeWiki()) // the wiki's event streams would hold up the shutdown
+		ctx, cancel := context.WithTimeout(context.Background(), n.cfg.Drain)
+		defer cancel()
+		if err := web.Shutdown(ctx); err != nil {
+			return fmt.Errorf("shutdown: requests still running after %s: %w", n.cfg.Drain, errors.Join(err, web.Close(), closeErr))
+		}
+		return closeErr
+	})
+	return nil
+}
+
+// Limits of HTTP requests.
+const (
+	headerTime  = 5 * time.Second // for the whole header
+	idleTime    = 2 * time.Minute // between two requests of a connection
+	maxHeader   = 16 << 10        // bytes of the header
+	headerSlack = 4 << 10         // net/http allows this much more
+)
+
+func newServer(handler http.Handler, log *slog.Logger) *http.Server {
+	return &http.Server{
+		Handler: handler, ReadHeaderTimeout: headerTime, IdleTimeout: idleTime, MaxHeaderBytes: maxHeader - headerSlack,
+		ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelDebug),
+	}
+}
+
+// names returns the host names under which this node serves pages.
+func (s *Config) names(https *tls.Config) []string {
+	names := []string{s.Name}
+	if host, err := os.Hostname(); err == nil {
+		short, _, _ := strings.Cut(host, ".")
+		names = append(names, host, short, short+".local")
+	}
+	if host, _, err := net.SplitHostPort(s.Advertise); err == nil {
+		names = append(names, host)
+	}
+	if https != nil && https.Certificates[0].Leaf != nil {
+		names = append(names, https.Certificates[0].Leaf.DNSNames...)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// absolute returns the absolute path of a file, quoted for a shell.
+func absolute(path string) string {
+	if full, err := filepath.Abs(path); err == nil {
+		path = full
+	}
+	return words.Quote(path)
+}

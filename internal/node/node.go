@@ -1,0 +1,100 @@
+// Package node assembles one node. It is the only package that knows all features: each declares the
+// interfaces that it needs, and a step of [Start] connects them.
+package node
+
+import (
+	"cmp"
+	"crypto/tls"
+	"errors"
+	"log/slog"
+	"net"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/cluster/quorum"
+	"github.com/erwik/erwik/services"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki"
+	"github.com/erwik/erwik/wiki/folder"
+	"github.com/erwik/erwik/wiki/gitmain"
+	"github.com/erwik/erwik/wiki/server"
+)
+
+// Node is a running node.
+type Node struct {
+	cfg     Config
+	log     *slog.Logger
+	closers []func() error // Close calls the last one first
+	failed  chan error
+
+	token       cluster.Token
+	https       *tls.Config // nil without a certificate
+	certEnds    time.Time
+	operatorKey string
+	listener    net.Listener
+	feed        *server.Feed
+
+	store        *storage.Store
+	member       *cluster.Node
+	port         *cluster.Port
+	services     *services.Services
+	wiki         *wiki.Handler
+	closeWiki    func() error
+	quorum       *quorum.Quorum
+	main         *gitmain.Main
+	closeGit     func() error
+	folders      []*folder.Folder
+	closeFolders func() error
+}
+
+// Start opens all parts of a node and serves them. If it fails, nothing stays open.
+func Start(cfg Config) (*Node, error) {
+	n := &Node{cfg: cfg, log: cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)), feed: server.NewFeed(), failed: make(chan error, 1)}
+	steps := []func() error{ // each may use what the earlier ones opened
+		n.readCredentials,
+		n.listen,
+		n.openStore,
+		n.openMesh,
+		n.openServices,
+		n.openWiki,
+		n.openGit,
+	}
+	if !cfg.DryRun {
+		steps = append(steps, n.openFolders, n.noteAddress, n.serveHTTP)
+	}
+	for _, step := range steps {
+		if err := step(); err != nil {
+			return nil, errors.Join(err, n.Close())
+		}
+	}
+	return n, nil
+}
+
+// Close finishes running requests, and closes the parts in the reverse order of their start.
+func (n *Node) Close() (err error) {
+	for _, closer := range slices.Backward(n.closers) {
+		err = errors.Join(err, closer())
+	}
+	return err
+}
+
+// onClose adds a step to Close. The returned function takes that step earlier; it runs only once.
+func (n *Node) onClose(closer func() error) func() error {
+	once := sync.OnceValue(closer)
+	n.closers = append(n.closers, once)
+	return once
+}
+
+// Addr is where the node listens.
+func (n *Node) Addr() net.Addr { return n.listener.Addr() }
+
+// Failed delivers the error with which the HTTP server has stopped.
+func (n *Node) Failed() <-chan error { return n.failed }
+
+// Store is valid until Close.
+func (n *Node) Store() *storage.Store { return n.store }
+
+// Member is the node's part in the mesh, valid until Close.
+func (n *Node) Member() *cluster.Node { return n.member }
