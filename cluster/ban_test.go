@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -84,7 +85,7 @@ func TestBan(t *testing.T) {
 			t.Errorf("%s has %d pages", n.cfg.Name, got)
 		}
 		list, err := n.Network("bans")
-		if err != nil || len(list.([]banInfo)) != 1 || list.([]banInfo)[0].Name != "c" || list.([]banInfo)[0].Void != "" {
+		if err != nil || len(list.([]api.Ban)) != 1 || list.([]api.Ban)[0].Name != "c" || list.([]api.Ban)[0].Void != "" {
 			t.Errorf("bans: %+v, %v", list, err)
 		}
 	}

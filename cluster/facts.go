@@ -10,6 +10,7 @@ import (
 
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/cluster/replicated"
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -75,24 +76,6 @@ func (n *Node) Spread(h storage.Hash) (have, of int, took time.Duration) {
 	return have, of, took
 }
 
-// story is the answer of commits/{hash}.
-type story struct {
-	Commit    storage.Hash   `json:"commit"`
-	Path      string         `json:"path"` // name of the page or file
-	Page      string         `json:"page"` // the same
-	Log       storage.LogID  `json:"log"`
-	Sequence  uint64         `json:"sequence"`
-	Hops      []hop          `json:"hops"`
-	Discarded map[string]int `json:"discarded_notices"`
-}
-
-type hop struct {
-	Node       string    `json:"node"`
-	HeardFrom  string    `json:"heard_from"`
-	PulledFrom string    `json:"pulled_from"`
-	At         time.Time `json:"at"`
-}
-
 // Story returns how a commit reached this node, and how many late notices were
 // discarded.
 func (n *Node) Story(h storage.Hash) (any, bool) {
@@ -100,20 +83,20 @@ func (n *Node) Story(h storage.Hash) (any, bool) {
 	return s, found
 }
 
-func (n *Node) story(h storage.Hash) (story, bool) {
+func (n *Node) story(h storage.Hash) (api.Story, bool) {
 	c, err := n.cfg.Store.Commit(h)
 	if err != nil {
-		return story{Hops: []hop{}, Discarded: map[string]int{}}, false
+		return api.Story{Hops: []api.Hop{}, Discarded: map[string]int{}}, false
 	}
 	name := n.cfg.PageName(c.Path)
-	s := story{Commit: h, Path: name, Page: name, Log: c.Log, Sequence: c.Sequence, Hops: []hop{}, Discarded: map[string]int{}}
+	s := api.Story{Commit: h, Path: name, Page: name, Log: c.Log, Sequence: c.Sequence, Hops: []api.Hop{}, Discarded: map[string]int{}}
 	n.do(func(core *mesh.Core, now mesh.Time) {
 		route, found := core.Story(h)
 		if !found {
 			return
 		}
 		at := time.Now().Add(-now.Sub(route.At)).UTC()
-		s.Hops = append(s.Hops, hop{core.NodeName(n.self), route.HeardFrom, route.PulledFrom, at})
+		s.Hops = append(s.Hops, api.Hop{Node: core.NodeName(n.self), HeardFrom: route.HeardFrom, PulledFrom: route.PulledFrom, At: at})
 		if route.Discarded != nil {
 			s.Discarded = route.Discarded
 		}
@@ -175,33 +158,19 @@ func notOne(node string, found []mesh.NodeInfo) error {
 	return fmt.Errorf("node %q: %d nodes have this name; use one of %s, or an id; see: erwik network nodes", node, len(found), strings.Join(names, ", "))
 }
 
-// banInfo is an item of network/bans.
-type banInfo struct {
-	Node storage.NodeID `json:"node"`
-	Name string         `json:"name"` // last known name
-	By   string         `json:"by"`   // name of the issuer
-	At   time.Time      `json:"at"`   // by the clock of the issuer
-	Void string         `json:"void"` // why the ban has no effect, or ""
-}
-
-func (n *Node) bans() []banInfo {
-	all := []banInfo{}
+func (n *Node) bans() []api.Ban {
+	all := []api.Ban{}
 	bans := n.cfg.Store.Bans()
 	n.do(func(c *mesh.Core, _ mesh.Time) {
 		for _, b := range bans {
-			all = append(all, banInfo{b.Node, b.Name, c.NodeName(b.By), b.At, b.Void})
+			all = append(all, api.Ban{Node: b.Node, Name: b.Name, By: c.NodeName(b.By), At: b.At, Void: b.Void})
 		}
 	})
 	return all
 }
 
 // Banned is the answer to a ban.
-type Banned struct {
-	Node storage.NodeID `json:"node"`
-	// Admitted are the names of the members that only this node let in, and those they let in.
-	Admitted     []string `json:"admitted"`
-	WithAdmitted bool     `json:"with_admitted"` // they are banned, too
-}
+type Banned api.Banned
 
 // Ban bans a node, by its id or name, and on request also those that it admitted. See
 // [storage.Store.Ban]. An unknown node can be banned by its id.

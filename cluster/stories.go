@@ -11,6 +11,7 @@ import (
 
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/events"
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -24,10 +25,14 @@ const (
 // links that answer within 0.7 s. The hops are sorted by time, by each node's own
 // clock.
 func (n *Node) Stories(ctx context.Context, hashes []storage.Hash) []any {
+	return api.Map(n.gatherStories(ctx, hashes), func(s api.Story) any { return s })
+}
+
+func (n *Node) gatherStories(ctx context.Context, hashes []storage.Hash) []api.Story {
 	hashes = hashes[:min(len(hashes), maxStories)]
 	ctx, cancel := context.WithTimeout(ctx, storyTime)
 	defer cancel()
-	out := make([]story, len(hashes))
+	out := make([]api.Story, len(hashes))
 	for i, h := range hashes {
 		out[i], _ = n.story(h)
 	}
@@ -50,12 +55,10 @@ func (n *Node) Stories(ctx context.Context, hashes []storage.Hash) []any {
 		})
 	}
 	wg.Wait()
-	list := make([]any, len(out))
 	for i := range out {
-		slices.SortStableFunc(out[i].Hops, func(a, b hop) int { return a.At.Compare(b.At) })
-		list[i] = out[i]
+		slices.SortStableFunc(out[i].Hops, func(a, b api.Hop) int { return a.At.Compare(b.At) })
 	}
-	return list
+	return out
 }
 
 // quick returns the neighbors on healthy links.
@@ -71,7 +74,7 @@ func (n *Node) quick() (peers []storage.NodeID) {
 }
 
 // askStories asks one neighbor for its stories.
-func (n *Node) askStories(ctx context.Context, peer storage.NodeID, hashes []storage.Hash) ([]story, error) {
+func (n *Node) askStories(ctx context.Context, peer storage.NodeID, hashes []storage.Hash) ([]api.Story, error) {
 	conn, err := n.pullConn(ctx, peer)
 	if err != nil {
 		return nil, err
@@ -87,7 +90,7 @@ func (n *Node) askStories(ctx context.Context, peer storage.NodeID, hashes []sto
 	if len(answer) > maxStoryAnswer {
 		return nil, fmt.Errorf("cluster: answer of %d bytes, at most %d", len(answer), maxStoryAnswer)
 	}
-	var list []story
+	var list []api.Story
 	if err := json.Unmarshal(answer, &list); err != nil {
 		return nil, fmt.Errorf("read stories: %w", err)
 	}
@@ -102,7 +105,7 @@ func (p *pullConn) stories(body []byte) ([]byte, error) {
 	if len(body)%20 != 0 || len(body) > 20*maxStories {
 		return nil, errors.New("cluster: malformed list of hashes")
 	}
-	list := make([]story, 0, maxStories)
+	list := make([]api.Story, 0, maxStories)
 	for ; len(body) > 0; body = body[20:] {
 		s, _ := p.node.story(storage.Hash(body[:20]))
 		list = append(list, s)

@@ -17,17 +17,12 @@ import (
 	"strings"
 	"time"
 	"unicode"
+
+	"github.com/erwik/erwik/internal/api"
 )
 
-// input is an entry as programs write it.
-type input struct {
-	Address string   `json:"address"`
-	App     string   `json:"app_name"`
-	Updated *float64 `json:"last_update"` // nil: now
-}
-
 // put takes an entry over, if it is newer than the known one.
-func (g *gossip) put(in input, known map[string]Listing) error {
+func (g *gossip) put(in api.Announcement, known map[string]Listing) error {
 	now := g.clock()
 	l := Listing{App: in.App, Updated: now.Unix()}
 	isBad := func(r rune) bool { return unicode.IsControl(r) || r == unicode.ReplacementChar }
@@ -122,7 +117,7 @@ func listingKey(address string) string {
 
 // Announce takes one entry of the gossip interface over.
 func (s *Services) Announce(body []byte) error {
-	var in input
+	var in api.Announcement
 	if err := json.Unmarshal(body, &in); err != nil {
 		return refuse("body", err.Error(), `send {"address","app_name","last_update"} as JSON`)
 	}
@@ -138,7 +133,7 @@ func (s *Services) AnnounceAll(body []byte) (refused map[string]string, err erro
 	refused = make(map[string]string)
 	known := s.gossip.all()
 	for _, address := range slices.Sorted(maps.Keys(all)) {
-		var in input
+		var in api.Announcement
 		err := json.Unmarshal(all[address], &in)
 		if in.Address = address; err == nil {
 			err = s.gossip.put(in, known)

@@ -6,28 +6,20 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/erwik/erwik/internal/api"
 )
 
-// summary is an item of the list of services.
-type summary struct {
-	Service   string   `json:"service"`
-	Instances int      `json:"instances"`
-	Healthy   int      `json:"healthy"`
-	Nodes     []string `json:"nodes"`
-	Doc       string   `json:"doc,omitempty"`
-	External  bool     `json:"external,omitempty"`
-	// Calls is how often this node was asked for the service since its start.
-	Calls uint64 `json:"calls"`
-}
-
 // List returns all services by name, and the index of the state.
-func (s *Services) List() (items any, index uint64) {
+func (s *Services) List() (items any, index uint64) { return s.summaries() }
+
+func (s *Services) summaries() (items []api.Service, index uint64) {
 	v := &s.view
 	v.mu.RLock()
 	defer v.mu.RUnlock()
-	list := []summary{}
+	list := []api.Service{}
 	for name, all := range v.services {
-		sum := summary{Service: name, Nodes: []string{}, Calls: v.turns[name]}
+		sum := api.Service{Service: name, Nodes: []string{}, Calls: v.turns[name]}
 		for _, st := range all {
 			if sum.Instances++; st.State == Passing {
 				sum.Healthy++
@@ -39,7 +31,7 @@ func (s *Services) List() (items any, index uint64) {
 		}
 		list = append(list, sum)
 	}
-	slices.SortFunc(list, func(a, b summary) int { return cmp.Compare(a.Service, b.Service) })
+	slices.SortFunc(list, func(a, b api.Service) int { return cmp.Compare(a.Service, b.Service) })
 	return list, v.index
 }
 
@@ -74,7 +66,9 @@ func (s *Services) Working() map[string]int {
 }
 
 // Instances returns the instances of all services as a client reaches them.
-func (s *Services) Instances(client string) any {
+func (s *Services) Instances(client string) any { return s.allInstances(client) }
+
+func (s *Services) allInstances(client string) []*Status {
 	s.view.mu.RLock()
 	names := slices.Sorted(maps.Keys(s.view.services))
 	s.view.mu.RUnlock()
@@ -124,20 +118,13 @@ func (s *Services) describe(ctx context.Context, client, service string, healthy
 	}
 }
 
-// roundItem is an instance in an answer of Round.
-type roundItem struct {
-	ID      string     `json:"id"`
-	Node    string     `json:"node"`
-	Address string     `json:"address"`
-	Weight  int        `json:"weight"`
-	State   State      `json:"state,omitempty"`
-	RTT     *float64   `json:"rtt_ms,omitempty"`
-	Checked *time.Time `json:"checked,omitempty"`
-}
-
 // Round returns the healthy instances of a service as a client reaches them. With rotate, the next answer begins with
 // another one. With all, others follow, and each has its state.
 func (s *Services) Round(client, service string, all, rotate bool) any {
+	return s.round(client, service, all, rotate)
+}
+
+func (s *Services) round(client, service string, all, rotate bool) api.Round {
 	list := s.turn(service, rotate, nil)
 	if all {
 		s.view.mu.RLock()
@@ -148,16 +135,13 @@ func (s *Services) Round(client, service string, all, rotate bool) any {
 		}
 		s.view.mu.RUnlock()
 	}
-	by, items := s.newAsker(client), []roundItem{}
+	by, items := s.newAsker(client), []api.RoundItem{}
 	for _, st := range list {
-		i := roundItem{ID: st.ID, Node: st.Node, Address: s.addressFor(by, st), Weight: st.Weight}
+		i := api.RoundItem{ID: st.ID, Node: st.Node, Address: s.addressFor(by, st), Weight: st.Weight}
 		if all {
-			i.State, i.RTT, i.Checked = st.State, &st.RTT, st.Checked
+			i.State, i.RTT, i.Checked = string(st.State), &st.RTT, st.Checked
 		}
 		items = append(items, i)
 	}
-	return struct {
-		Service   string      `json:"service"`
-		Instances []roundItem `json:"instances"`
-	}{service, items}
+	return api.Round{Service: service, Instances: items}
 }

@@ -16,13 +16,12 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/erwik/erwik/internal/api"
 )
 
 // Listing is an entry of the gossip interface, whose maps have addresses as keys.
-type Listing struct {
-	App     string `json:"app_name"`
-	Updated int64  `json:"last_update"` // Unix time
-}
+type Listing api.Listing
 
 // sharedListing is a Listing as other nodes get it.
 type sharedListing struct {

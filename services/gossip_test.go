@@ -11,6 +11,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/erwik/erwik/internal/api"
 )
 
 func TestListings(t *testing.T) {
@@ -70,7 +72,7 @@ func TestPeerWithoutPort(t *testing.T) {
 	a, b := m.node(t, "a"), m.node(t, "b")
 	g := newGossip(a.Services, Gossip{Peers: []string{"127.0.0.2:8000"}})
 	for _, address := range []string{"127.0.0.2", "127.0.0.3"} {
-		if err := g.put(input{Address: address, App: "echo"}, nil); err != nil {
+		if err := g.put(api.Announcement{Address: address, App: "echo"}, nil); err != nil {
 			t.Fatal(err)
 		}
 	}

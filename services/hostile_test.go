@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/miekg/dns"
+
+	"github.com/erwik/erwik/internal/api"
 )
 
 // forge shares an instance of echo and a result about it, without the checks of Register.
@@ -157,16 +159,16 @@ func TestFullGossipList(t *testing.T) {
 	m.clock = func() time.Time { return time.Unix(now.Load(), 0) }
 	n := m.node(t, "a")
 	for i := range maxGossipEntries {
-		if err := n.gossip.put(input{Address: fmt.Sprint("10.0.0.1:", i+1), App: "Old App"}, nil); err != nil {
+		if err := n.gossip.put(api.Announcement{Address: fmt.Sprint("10.0.0.1:", i+1), App: "Old App"}, nil); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if n.gossip.put(input{Address: "10.0.0.2:80", App: "new"}, nil) == nil {
+	if n.gossip.put(api.Announcement{Address: "10.0.0.2:80", App: "new"}, nil) == nil {
 		t.Error("one too many was accepted")
 	}
 	now.Add(int64(goneTime/time.Second) + 1)
 	n.refresh()
-	if err := n.gossip.put(input{Address: "10.0.0.2:80", App: "new"}, nil); err != nil {
+	if err := n.gossip.put(api.Announcement{Address: "10.0.0.2:80", App: "new"}, nil); err != nil {
 		t.Error(err)
 	}
 }

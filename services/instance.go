@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -35,14 +36,7 @@ type Instance struct {
 }
 
 // Endpoint describes one request that a service answers.
-type Endpoint struct {
-	Method   string          `json:"method"`
-	Path     string          `json:"path"`
-	Summary  string          `json:"summary,omitempty"`
-	Request  json.RawMessage `json:"request,omitempty"`  // JSON Schema
-	Response json.RawMessage `json:"response,omitempty"` // JSON Schema
-	Example  json.RawMessage `json:"example,omitempty"`  // a body that can be sent
-}
+type Endpoint api.Endpoint
 
 // Check says how to find out whether an instance works. Without HTTP and TTL, its port must accept a
 // connection.

@@ -21,6 +21,10 @@ type registration struct {
 
 // Register adds an instance, or replaces it. client is the address of the asking program.
 func (s *Services) Register(client, service, id string, body []byte) (any, error) {
+	return s.registerJSON(client, service, id, body)
+}
+
+func (s *Services) registerJSON(client, service, id string, body []byte) (*Instance, error) {
 	from, err := netip.ParseAddr(client)
 	if err != nil {
 		return nil, fmt.Errorf("address of the client: %w", err)

@@ -60,9 +60,6 @@ func (h *Handler) gitFetch(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h *Handler) gitPush(w http.ResponseWriter, r *http.Request) error {
-	if !h.Guard.MayEdit(r) {
-		return askForToken(w)
-	}
 	limit.FreeBody(r)
 	h.git.Receive(w, r)
 	return nil

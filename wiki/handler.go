@@ -1,14 +1,17 @@
 package wiki
 
 import (
+	"encoding/json"
 	"net/http"
 
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/api"
 	"github.com/erwik/erwik/wiki/files"
 	"github.com/erwik/erwik/wiki/githttp"
 	"github.com/erwik/erwik/wiki/html"
+	"github.com/erwik/erwik/wiki/internal/mount"
 	"github.com/erwik/erwik/wiki/server"
 )
 
@@ -20,8 +23,11 @@ type Handler struct {
 	files  *files.Handler
 	git    *githttp.Handler
 	router *mux.Router
-	// openAPI describes all routes.
-	openAPI object
+
+	host      *mount.Host
+	rows      []route.Route
+	intercept route.Interceptor // may be nil
+	openAPI   func() (json.RawMessage, error)
 }
 
 // NewHandler returns the handler of all addresses of a wiki. An error is a mistake in cfg.
@@ -36,20 +42,20 @@ func NewHandler(cfg server.Config) (*Handler, error) {
 		return nil, err
 	}
 	h.files = &files.Handler{Handler: h.html}
-	h.router = h.routes(cfg.OperatorCalls)
+	if err := h.mount(&cfg); err != nil {
+		s.Close()
+		return nil, err
+	}
 	return h, nil
 }
 
 // ServeHTTP implements http.Handler.
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if h.callService(w, r) {
+	if h.intercept != nil && h.intercept(h.host, w, r) {
 		return
 	}
 	gitToken(r)
-	r, ok := h.Accept(w, r)
-	if !ok {
-		return
+	if r, ok := h.host.Admit(w, r); ok {
+		h.router.ServeHTTP(w, r)
 	}
-	server.SetSecurityHeaders(w.Header())
-	h.router.ServeHTTP(w, r)
 }

@@ -7,8 +7,7 @@ import (
 	"testing"
 )
 
-// TestOpenAPI: the description has all routes but those that lead nowhere. A validator from
-// npm has checked its form: @seriousme/openapi-schema-validator.
+// TestOpenAPI: the description has all routes but those that lead nowhere.
 func TestOpenAPI(t *testing.T) {
 	w := newWorld(t, nil)
 	answer := w.get("/-/openapi.json")

@@ -5,14 +5,11 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/events"
+	"github.com/erwik/erwik/internal/api"
 )
 
 // PendingInfo is an item of network/pending: something that this node has put off.
-type PendingInfo struct {
-	To     string `json:"to"`   // neighbor for which it waits; "" for a pull that has no source yet
-	What   string `json:"what"` // with the page or the node that it is about
-	Reason string `json:"reason"`
-}
+type PendingInfo api.Pending
 
 // Pending lists all messages and pulls that wait, and why.
 func (c *Core) Pending() []PendingInfo {

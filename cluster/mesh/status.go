@@ -9,6 +9,7 @@ import (
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/events"
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -36,24 +37,10 @@ type NodeInfo struct {
 }
 
 // LinkRow is an item of network/links: one direction of a link, as From measures it.
-type LinkRow struct {
-	From  string  `json:"from"`
-	To    string  `json:"to"`
-	State string  `json:"state"` // "up", or "half" if only From lists it
-	Cost  float64 `json:"cost_ms"`
-	Age   float64 `json:"age_s"` // since this node got the record of From, or read it from disk
-	Via   string  `json:"via"`   // the neighbor that sent the record; "" for an own link, or if it came from disk or a join
-}
+type LinkRow api.Link
 
 // RouteInfo is an item of network/routes.
-type RouteInfo struct {
-	To    string   `json:"to"`
-	Via   string   `json:"via"`
-	Path  []string `json:"path"` // to the node itself
-	Cost  float64  `json:"cost_ms"`
-	State string   `json:"state"`
-	Age   float64  `json:"age_s"` // of the oldest record on the path
-}
+type RouteInfo api.Route
 
 // NeighborInfo is an item of status.neighbors.
 type NeighborInfo struct {

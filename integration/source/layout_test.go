@@ -79,17 +79,18 @@ func top(pkg string) string {
 // TestImportRule limits the imports between top-level packages.
 func TestImportRule(t *testing.T) {
 	// All may import the leaves. Features never import one another: internal/node connects them.
-	leaves := []string{"internal/api", "internal/errno", "internal/lru", "internal/timing", "internal/words"}
+	leaves := []string{"internal/api", "internal/errno", "internal/lru", "internal/route", "internal/timing", "internal/words"}
 	may := map[string][]string{
 		"storage": {},
 		"events":  {"storage"},
 		"cluster": {"events", "storage"},
 
-		"wiki":     {"events", "storage"},
-		"services": {"events", "storage"},
+		"internal/registry": {},
+		"wiki":              {"events", "internal/registry", "storage"}, // Config.Services implies the registry's routes
+		"services":          {"events", "storage"},
 
 		"internal/doctor": {"cluster", "storage", "wiki"},
-		"internal/node":   {"cluster", "internal/doctor", "services", "storage", "wiki"},
+		"internal/node":   {"cluster", "internal/doctor", "internal/registry", "services", "storage", "wiki"},
 
 		"client":             {},
 		"internal/apiclient": {},
@@ -101,6 +102,7 @@ func TestImportRule(t *testing.T) {
 	for _, leaf := range leaves {
 		may[leaf] = nil
 	}
+	may["internal/api"] = []string{"storage"} // hashes and IDs
 	seen := make(map[string]bool)
 	for _, s := range sources(t) {
 		from := top(s.pkg())
@@ -137,6 +139,8 @@ var importers = map[string][]string{
 	"github.com/nats-io/nats.go":         {"events"},
 	"github.com/nats-io/nats-server":     {"events"},
 	"github.com/klauspost/compress":      {"cluster", "storage", "wiki"},
+	"github.com/invopop/jsonschema":      {"internal/route"},
+	"github.com/getkin/kin-openapi":      {"internal/node"}, // tests of the OpenAPI document
 	"github.com/gorilla/mux":             {"wiki"},
 	"github.com/yuin/goldmark-emoji":     {"wiki"},
 	"github.com/yuin/goldmark":           {"wiki"},

@@ -17,12 +17,23 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/doctor"
+	"github.com/erwik/erwik/internal/registry"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/words"
+	"github.com/erwik/erwik/services"
 	"github.com/erwik/erwik/wiki"
-	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/metrics"
 	"github.com/erwik/erwik/wiki/server"
 )
+
+// routes returns the routes that are mounted beside the wiki's. It runs before the wiki opens.
+func (n *Node) routes() []route.Route {
+	return slices.Concat(
+		n.statusRoutes(),
+		n.operatorRoutes(),
+		registry.Routes(services.Typed{Services: n.services}),
+	)
+}
 
 func (n *Node) openWiki() (err error) {
 	s := &n.cfg
@@ -31,15 +42,8 @@ func (n *Node) openWiki() (err error) {
 		EditToken: s.EditToken, Names: s.names(n.https), URLs: s.URLs, Proxies: s.Proxies, Trusted: s.trusted(), OperatorKey: n.operatorKey, Logger: n.log,
 		SearchDir: filepath.Join(s.Data, "search"), DataDir: absolute(s.Data), Ready: n.ready,
 		Git: n.gitStatus, Services: n.services, Private: s.Private, Commit: sourceCommit(), Sources: []metrics.Source{n.samples}, Folders: n.folderStatus,
-		Doctor: func(ctx context.Context) (any, error) { return n.diagnose(ctx), nil },
-		OperatorCalls: map[string]server.OperatorCall{
-			"folder/confirm":  n.onFolders((*folder.Folder).Confirm),
-			"folder/restore":  n.onFolders((*folder.Folder).Restore),
-			"network/ban":     n.onBan,
-			"network/unban":   onNode(n.member.Unban),
-			"network/recover": n.onRecover,
-			"network/forget":  onNode(n.onForget),
-		},
+		Topology: n.member.Topology(), Registry: services.Typed{Services: n.services},
+		Routes: n.routes(), Intercept: registry.Gateway(n.services),
 	})
 	if err == nil {
 		n.closeWiki = n.onClose(func() error { n.wiki.Close(); return nil })

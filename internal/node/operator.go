@@ -12,6 +12,8 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/wiki/folder"
@@ -45,33 +47,64 @@ func ReadOperatorKey(dir string) (string, error) {
 	return key, nil
 }
 
-// onBan is the operator's call that bans a node.
-func (n *Node) onBan(ctx context.Context, body []byte) (any, error) {
-	var asked struct {
-		Node         string `json:"node"`
-		WithAdmitted bool   `json:"with_admitted"`
+func (n *Node) operatorRoutes() []route.Route {
+	return []route.Route{
+		operatorRoute("folder/confirm", "Deletes the pages of files that vanished from a folder.", route.Returns(n.onFolders((*folder.Folder).Confirm))),
+		operatorRoute("folder/restore", "Rewrites the files that vanished from a folder.", route.Returns(n.onFolders((*folder.Folder).Restore))),
+		operatorRoute("network/ban", "Bans a node from the mesh.", aboutNode(n.onBan)),
+		operatorRoute("network/unban", "Revokes the bans of a node.", onNode(n.member.Unban)),
+		operatorRoute("network/forget", "Removes a node that will not come back.", onNode(n.onForget)),
+		operatorRoute("network/recover", "Starts a new quorum after most voters were lost.", route.Returns(n.onRecover)),
 	}
-	if err := json.Unmarshal(body, &asked); err != nil || asked.Node == "" {
-		return nil, errors.New(`request body: want {"node": name or id}`)
+}
+
+// operatorRoute reports unknown errors with status 400 and their text, which the operator may see.
+func operatorRoute(path, summary string, h route.Handler) route.Route {
+	serve := h.Serve
+	h.Serve = func(c route.Call) error {
+		err := serve(c)
+		if err != nil && server.ProblemOf(err).Status == http.StatusInternalServerError {
+			return server.BadRequest("request", "%v", err)
+		}
+		return err
 	}
-	return n.member.Ban(ctx, asked.Node, asked.WithAdmitted)
+	return route.Route{Method: http.MethodPost, Path: route.V1 + path, Summary: summary, Permission: route.Operate, Handler: h}
+}
+
+var errNoNode = errors.New(`request body: want {"node": name or id}`)
+
+// aboutNode is like [route.JSON], but accepts every content type and unknown fields, as scripts expect of these routes.
+func aboutNode[Request, Response any](serve func(context.Context, Request) (Response, error)) route.Handler {
+	return route.Returns(func(c route.Call) (response Response, err error) {
+		body, err := c.Body(server.MaxJSONBody)
+		if err != nil {
+			return response, err
+		}
+		var request Request
+		if json.Unmarshal(body, &request) != nil {
+			return response, errNoNode
+		}
+		return serve(c.Context(), request)
+	}).Accepts(route.Of[Request]())
+}
+
+func (n *Node) onBan(ctx context.Context, request api.BanRequest) (api.Banned, error) {
+	if request.Node == "" {
+		return api.Banned{}, errNoNode
+	}
+	banned, err := n.member.Ban(ctx, request.Node, request.WithAdmitted)
+	return api.Banned(banned), err
 }
 
 // onNode returns the handler of an operator's call about one node.
-func onNode(do func(ctx context.Context, node string) (storage.NodeID, error)) server.OperatorCall {
-	return func(ctx context.Context, body []byte) (any, error) {
-		var asked struct {
-			Node string `json:"node"`
+func onNode(do func(ctx context.Context, node string) (storage.NodeID, error)) route.Handler {
+	return aboutNode(func(ctx context.Context, request api.NodeRequest) (api.NodeResponse, error) {
+		if request.Node == "" {
+			return api.NodeResponse{}, errNoNode
 		}
-		if err := json.Unmarshal(body, &asked); err != nil || asked.Node == "" {
-			return nil, errors.New(`request body: want {"node": name or id}`)
-		}
-		id, err := do(ctx, asked.Node)
-		if err != nil {
-			return nil, err
-		}
-		return map[string]string{"node": id.String()}, nil
-	}
+		id, err := do(ctx, request.Node)
+		return api.NodeResponse{Node: id}, err
+	})
 }
 
 func (n *Node) onForget(_ context.Context, name string) (storage.NodeID, error) {
@@ -83,27 +116,24 @@ func (n *Node) onForget(_ context.Context, name string) (storage.NodeID, error) 
 }
 
 // onRecover is the operator's call that begins a new quorum.
-func (n *Node) onRecover(context.Context, []byte) (any, error) {
+func (n *Node) onRecover(route.Call) (api.Empty, error) {
 	if !n.quorum.IsLost() {
-		return nil, &refused{errors.New("recover: nothing is lost; enough of the nodes that agree on the history for git can be reached"), "there is nothing to do; erwik doctor lists problems"}
+		return api.Empty{}, &refused{errors.New("recover: nothing is lost; enough of the nodes that agree on the history for git can be reached"), "there is nothing to do; erwik doctor lists problems"}
 	}
-	if err := n.quorum.Recover(n.main.Decisions() + 1); err != nil {
-		return nil, err
-	}
-	return json.RawMessage("{}"), nil
+	return api.Empty{}, n.quorum.Recover(n.main.Decisions() + 1)
 }
 
 // onFolders returns the handler of an operator's answer about files that vanished.
-func (n *Node) onFolders(answer func(*folder.Folder) int) server.OperatorCall {
-	return func(context.Context, []byte) (any, error) {
+func (n *Node) onFolders(answer func(*folder.Folder) int) func(route.Call) (api.FolderResponse, error) {
+	return func(route.Call) (api.FolderResponse, error) {
 		files := 0
 		for _, f := range n.folders {
 			files += answer(f)
 		}
 		if files == 0 {
-			return nil, &refused{errors.New("no files are waiting for a decision"), "there is nothing to do; erwik status shows the folders"}
+			return api.FolderResponse{}, &refused{errors.New("no files are waiting for a decision"), "there is nothing to do; erwik status shows the folders"}
 		}
-		return map[string]int{"files": files}, nil
+		return api.FolderResponse{Files: files}, nil
 	}
 }
 

@@ -3,9 +3,8 @@ package api
 import (
 	"net/http"
 	"strconv"
-	"time"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 )
@@ -30,17 +29,9 @@ func (h *Handler) GetBlame(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	type item struct {
-		Line    int           `json:"line"`
-		Text    string        `json:"text"`
-		Author  string        `json:"author"`
-		Time    *time.Time    `json:"time"`
-		Commit  *storage.Hash `json:"commit"` // null: the text comes with the program
-		Earlier bool          `json:"earlier,omitempty"`
-	}
-	items := make([]item, len(lines))
+	items := make([]api.BlamedLine, len(lines))
 	for i, l := range lines {
-		items[i] = item{Line: l.Number, Text: l.Text, Earlier: l.Earlier}
+		items[i] = api.BlamedLine{Line: l.Number, Text: l.Text, Earlier: l.Earlier}
 		if l.By != nil {
 			items[i].Author, items[i].Time, items[i].Commit = l.By.Author.Name, new(l.By.Author.When()), &l.By.Hash
 		}

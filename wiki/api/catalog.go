@@ -8,6 +8,7 @@ import (
 
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/search"
@@ -76,24 +77,21 @@ func (h *Handler) ListWanted(w http.ResponseWriter, r *http.Request) error {
 
 // ListOrphans serves GET orphans, the pages to which no other page links.
 func (h *Handler) ListOrphans(w http.ResponseWriter, r *http.Request) error {
-	type item struct {
-		Path page.Name `json:"path"`
-	}
 	limit, err := server.LimitOf(r)
 	if err != nil {
 		return err
 	}
 	names, next := h.Catalog.Orphans(page.Name(r.URL.Query().Get("cursor")), limit)
-	items := make([]item, len(names))
+	items := make([]api.Orphan, len(names))
 	for i, name := range names {
-		items[i].Path = name
+		items[i].Path = string(name)
 	}
 	return answerList(w, r, items, string(next))
 }
 
 // answerList answers with a list, which is never null.
 func answerList[T any](w http.ResponseWriter, r *http.Request, items []T, next string) error {
-	return server.AnswerJSON(w, r, http.StatusOK, server.ListOf(orEmpty(items), next))
+	return server.AnswerJSON(w, r, http.StatusOK, api.ListOf(items, next))
 }
 
 // tagged lists the pages with a tag, by name.
@@ -125,14 +123,12 @@ func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	answer := struct {
-		server.List
-		Total int `json:"total"`
-	}{Total: total}
 	next := ""
 	if skip+limit < min(total, search.MaxFound) {
 		next = strconv.Itoa(skip + limit)
 	}
-	answer.List = server.ListOf(orEmpty(results), next)
-	return server.AnswerJSON(w, r, http.StatusOK, answer)
+	hits := api.Map(results, func(r search.Result) api.SearchHit {
+		return api.SearchHit{Path: string(r.Name), Title: r.Title, Snippet: r.Snippet}
+	})
+	return server.AnswerJSON(w, r, http.StatusOK, api.SearchResponse{List: api.ListOf(hits, next), Total: total})
 }

@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/fromhtml"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -13,9 +14,7 @@ import (
 
 // Convert serves POST convert, which turns pasted HTML into Markdown. It changes nothing.
 func (h *Handler) Convert(w http.ResponseWriter, r *http.Request) error {
-	var body struct {
-		HTML string `json:"html"`
-	}
+	var body api.ConvertRequest
 	if err := h.ReadJSON(w, r, &body); err != nil {
 		return err
 	}
@@ -36,7 +35,7 @@ func (h *Handler) Convert(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	return server.AnswerJSON(w, r, http.StatusOK, map[string]string{"text": text})
+	return server.AnswerJSON(w, r, http.StatusOK, api.Converted{Text: text})
 }
 
 // namesHere finds the pages and files to which addresses of this wiki lead.

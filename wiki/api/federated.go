@@ -3,7 +3,6 @@ package api
 import (
 	"bytes"
 	"crypto/sha256"
-	"encoding/json"
 	"fmt"
 	"image"
 	"image/color"
@@ -16,6 +15,7 @@ import (
 
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/fedwiki"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/page"
@@ -83,9 +83,7 @@ func (h *Handler) GetFederated(w http.ResponseWriter, r *http.Request) error {
 			text, _ := item["text"].(string)
 			if services := h.servicesIn(text, room); len(services) > 0 {
 				room -= len(services)
-				if answer.Story[i], err = h.serviceItem(r, item, services, isSet(r.URL.Query().Get("rotate"))); err != nil {
-					return err
-				}
+				answer.Story[i] = h.serviceItem(r, item, services, route.IsSet(r.URL.Query().Get("rotate")))
 			}
 		}
 	}
@@ -121,7 +119,7 @@ func (h *Handler) journal(name page.Name, title string, p *page.Page) ([]fedwiki
 }
 
 // serviceItem lists the working instances of the services that a block names, as an ordered list.
-func (h *Handler) serviceItem(r *http.Request, old fedwiki.Item, services []string, rotate bool) (fedwiki.Item, error) {
+func (h *Handler) serviceItem(r *http.Request, old fedwiki.Item, services []string, rotate bool) fedwiki.Item {
 	var b strings.Builder
 	type instance struct {
 		Service string `json:"service"`
@@ -130,24 +128,15 @@ func (h *Handler) serviceItem(r *http.Request, old fedwiki.Item, services []stri
 	}
 	instances := []instance{}
 	for _, service := range services {
-		var round struct{ Instances []instance }
-		answer, err := json.Marshal(h.Services.Round(limit.HostName(r.RemoteAddr), service, false, rotate))
-		if err == nil {
-			err = json.Unmarshal(answer, &round)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("list %s: %w", service, err)
-		}
-		for _, i := range round.Instances {
-			i.Service = service
-			instances = append(instances, i)
+		for _, i := range h.Registry.Round(limit.HostName(r.RemoteAddr), service, false, rotate).Instances {
+			instances = append(instances, instance{service, i.Address, i.Node})
 			fmt.Fprintf(&b, "%d. %s http://%s\n", len(instances), service, i.Address)
 		}
 	}
 	if len(instances) == 0 { // show the lines themselves
-		return old, nil
+		return old
 	}
-	return fedwiki.Item{"type": "markdown", "id": old["id"], "text": b.String(), "instances": instances}, nil
+	return fedwiki.Item{"type": "markdown", "id": old["id"], "text": b.String(), "instances": instances}
 }
 
 // servicesIn returns the first services that the lists of a text name, in their order.

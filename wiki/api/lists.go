@@ -3,10 +3,10 @@ package api
 import (
 	"net/http"
 	"strings"
-	"time"
 
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -21,19 +21,14 @@ func (h *Handler) ListPages(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	type item struct {
-		Path  page.Name      `json:"path"`
-		Title string         `json:"title"`
-		Heads []storage.Hash `json:"heads"`
-	}
-	items := make([]item, len(pages))
+	items := make([]api.PageItem, len(pages))
 	for i, p := range pages {
-		items[i] = item{Path: p.Name, Title: p.Name.Title()}
+		items[i] = api.PageItem{Path: string(p.Name), Title: p.Name.Title()}
 		for _, head := range p.Heads {
 			items[i].Heads = append(items[i].Heads, head.Hash)
 		}
 	}
-	return server.AnswerJSON(w, r, http.StatusOK, server.ListOf(items, next))
+	return server.AnswerJSON(w, r, http.StatusOK, api.ListOf(items, next))
 }
 
 // listPages lists pages as the query asks: the last changed first, or by name. A list
@@ -58,40 +53,17 @@ func (h *Handler) listPages(r *http.Request, limit int) (pages []page.Listed, ne
 	}
 }
 
-// revisionEntry is a revision in a list.
-type revisionEntry struct {
-	Commit     storage.Hash   `json:"commit"`
-	Path       string         `json:"path"`
-	Kind       storage.Kind   `json:"kind"`
-	Author     string         `json:"author"`
-	Time       time.Time      `json:"time"`
-	Node       string         `json:"node"`
-	Summary    string         `json:"summary"`
-	Parents    []storage.Hash `json:"parents"`
-	Generation uint64         `json:"generation"`
-	Log        storage.LogID  `json:"log"`
-	Sequence   uint64         `json:"sequence"`
-	From       *fromEntry     `json:"from,omitempty"`
-	Source     string         `json:"source,omitempty"` // what it was imported from: a git commit
-}
-
-// fromEntry is the origin of a moved page.
-type fromEntry struct {
-	Path   string       `json:"path"`
-	Commit storage.Hash `json:"commit"`
-}
-
-func revisionEntries(revisions []storage.Revision) []revisionEntry {
-	items := make([]revisionEntry, len(revisions))
+func revisionEntries(revisions []storage.Revision) []api.Revision {
+	items := make([]api.Revision, len(revisions))
 	for i, c := range revisions {
-		items[i] = revisionEntry{
+		items[i] = api.Revision{
 			Commit: c.Hash, Path: server.ShownPath(c.Path), Kind: c.Kind,
 			Author: c.Author.Name, Time: c.Author.When(), Node: c.Committer.Name,
 			Summary: c.Message, Parents: orEmpty(c.Parents), Generation: c.Generation,
 			Log: c.Log, Sequence: c.Sequence, Source: c.Import,
 		}
 		if c.From != nil {
-			items[i].From = &fromEntry{server.ShownPath(c.From.Path), c.From.Commit}
+			items[i].From = &api.Origin{Path: server.ShownPath(c.From.Path), Commit: c.From.Commit}
 		}
 	}
 	return items
@@ -147,7 +119,7 @@ func (h *Handler) revisionList(w http.ResponseWriter, r *http.Request, list func
 		return err
 	}
 	revisions, next := server.CutList(limit, revisions)
-	return server.AnswerJSON(w, r, http.StatusOK, server.ListOf(revisionEntries(revisions), next))
+	return server.AnswerJSON(w, r, http.StatusOK, api.ListOf(revisionEntries(revisions), next))
 }
 
 func (h *Handler) GetDiff(w http.ResponseWriter, r *http.Request) error {
@@ -171,12 +143,7 @@ func (h *Handler) GetDiff(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	answer := struct {
-		Path page.Name     `json:"path"`
-		From *storage.Hash `json:"from"`
-		To   *storage.Hash `json:"to"` // null: a merge of the heads
-		Diff string        `json:"diff"`
-	}{Path: name, Diff: unified}
+	answer := api.Diff{Path: string(name), Diff: unified}
 	if d.To != nil {
 		answer.To = &d.To.Hash
 	}
@@ -199,19 +166,12 @@ func (h *Handler) ListConflicts(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	type item struct {
-		Path     page.Name      `json:"path"`
-		Heads    []storage.Hash `json:"heads"`
-		Versions int            `json:"versions"`
-		Author   string         `json:"author"`
-		Time     time.Time      `json:"time"`
-	}
-	items := make([]item, len(pages))
+	items := make([]api.Conflict, len(pages))
 	for i, p := range pages {
 		newest := p.Newest()
-		items[i] = item{p.Name, p.Heads, p.Distinct, newest.Author.Name, newest.Author.When()}
+		items[i] = api.Conflict{Path: string(p.Name), Heads: p.Heads, Versions: p.Distinct, Author: newest.Author.Name, Time: newest.Author.When()}
 	}
-	return server.AnswerJSON(w, r, http.StatusOK, server.ListOf(items, server.CursorOf(next)))
+	return server.AnswerJSON(w, r, http.StatusOK, api.ListOf(items, server.CursorOf(next)))
 }
 
 func (h *Handler) GetCommit(w http.ResponseWriter, r *http.Request) error {
@@ -220,11 +180,11 @@ func (h *Handler) GetCommit(w http.ResponseWriter, r *http.Request) error {
 		return server.BadRequest("hash", "%v", err)
 	}
 	if r.URL.Query().Get("nodes") == "all" {
-		if _, ok := h.Mesh.Story(hash); ok {
-			return server.AnswerJSON(w, r, http.StatusOK, h.Mesh.Stories(r.Context(), []storage.Hash{hash})[0])
+		if _, ok := h.Topology.Story(hash); ok {
+			return server.AnswerJSON(w, r, http.StatusOK, h.Topology.Stories(r.Context(), []storage.Hash{hash})[0])
 		}
 	}
-	if story, ok := h.Mesh.Story(hash); ok {
+	if story, ok := h.Topology.Story(hash); ok {
 		return server.AnswerJSON(w, r, http.StatusOK, story)
 	}
 	c, err := h.Store.Commit(hash)
@@ -232,15 +192,9 @@ func (h *Handler) GetCommit(w http.ResponseWriter, r *http.Request) error {
 		return server.ErrNoCommit
 	}
 	name := server.ShownPath(c.Path)
-	return server.AnswerJSON(w, r, http.StatusOK, struct {
-		Commit    storage.Hash   `json:"commit"`
-		Path      string         `json:"path"`
-		Page      string         `json:"page"`
-		Log       storage.LogID  `json:"log"`
-		Sequence  uint64         `json:"sequence"`
-		Hops      []any          `json:"hops"`
-		Discarded map[string]int `json:"discarded_notices"`
-	}{c.Hash, name, name, c.Log, c.Sequence, []any{}, map[string]int{}})
+	return server.AnswerJSON(w, r, http.StatusOK, api.Story{
+		Commit: c.Hash, Path: name, Page: name, Log: c.Log, Sequence: c.Sequence, Hops: []api.Hop{}, Discarded: map[string]int{},
+	})
 }
 
 func (h *Handler) GetNetwork(w http.ResponseWriter, r *http.Request) error {

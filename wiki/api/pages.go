@@ -6,49 +6,18 @@ import (
 	"errors"
 	"net/http"
 	"strings"
-	"time"
 
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 )
 
-// pageAnswer is the answer to GET pages/{path}.
-type pageAnswer struct {
-	Path     page.Name             `json:"path"`
-	Title    string                `json:"title"`
-	Text     string                `json:"text"`
-	Heads    []storage.Hash        `json:"heads"`
-	Commit   *storage.Hash         `json:"commit"` // null for a merge of heads and for a conflict
-	Author   string                `json:"author"`
-	Time     *time.Time            `json:"time"`
-	Tags     []string              `json:"tags"`
-	Conflict bool                  `json:"conflict"`
-	Versions []server.VersionEntry `json:"versions,omitempty"`
-	// VersionsLeft counts those that are not listed, for their length; Heads names them.
-	VersionsLeft int               `json:"versions_left_out,omitempty"`
-	Nodes        server.NodesEntry `json:"nodes"`
-	// Through names the node that the page was read from, while this one copies.
-	Through string `json:"through,omitempty"`
-}
-
-// saveAnswer is the answer to a save.
-type saveAnswer struct {
-	Path   page.Name      `json:"path"`
-	Commit storage.Hash   `json:"commit"`
-	Heads  []storage.Hash `json:"heads"`
-	Merged bool           `json:"merged"`
-	// SameLine: the save and another edit changed one line; Diff shows it.
-	SameLine bool   `json:"same_line,omitempty"`
-	Diff     string `json:"diff,omitempty"`
-	Warning  string `json:"warning,omitempty"`
-}
-
-func saveAnswerOf(s page.Saved) saveAnswer {
-	a := saveAnswer{Path: s.Name, Commit: s.Commit.Hash, Heads: orEmpty(s.Heads), Merged: s.Merged, SameLine: s.SameLine}
+func saveAnswerOf(s page.Saved) api.Saved {
+	a := api.Saved{Path: string(s.Name), Commit: s.Commit.Hash, Heads: orEmpty(s.Heads), Merged: s.Merged, SameLine: s.SameLine}
 	if s.SameLine {
 		a.Diff = server.PageURL(s.Name) + "?diff=.." + s.Commit.Hash.String()
 	}
@@ -104,9 +73,9 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 	return server.AnswerJSON(w, r, http.StatusOK, a)
 }
 
-func (h *Handler) describePage(p *page.Page) *pageAnswer {
-	a := &pageAnswer{
-		Path: p.Name, Heads: orEmpty(p.Heads), Conflict: p.Conflict, Nodes: server.NodesEntry{Have: 1, Of: 1},
+func (h *Handler) describePage(p *page.Page) *api.Page {
+	a := &api.Page{
+		Path: string(p.Name), Heads: orEmpty(p.Heads), Conflict: p.Conflict, Nodes: api.Spread{Have: 1, Of: 1},
 	}
 	if p.Latest == nil {
 		return a
@@ -114,11 +83,12 @@ func (h *Handler) describePage(p *page.Page) *pageAnswer {
 	by := cmp.Or(p.TextCommit(), p.Latest)
 	a.Author = by.Author.Name
 	a.Time = new(by.Author.When())
-	a.Nodes = h.Spread(by.Hash)
+	a.Nodes = api.Spread(h.Spread(by.Hash))
 	if c := p.Commit(); c != nil {
 		a.Commit = &c.Hash
 	}
-	a.Versions, a.VersionsLeft = server.VersionEntries(p.View), p.Omitted()
+	a.Versions = api.Map(server.VersionEntries(p.View), func(v server.VersionEntry) api.Version { return api.Version(v) })
+	a.VersionsLeft = p.Omitted()
 	return a
 }
 
@@ -129,11 +99,11 @@ func (h *Handler) apiRevision(w http.ResponseWriter, r *http.Request, name page.
 		return err
 	}
 	hash := c.Hash
-	a := &pageAnswer{
-		Path: name, Heads: []storage.Hash{hash}, Commit: &hash,
+	a := &api.Page{
+		Path: string(name), Heads: []storage.Hash{hash}, Commit: &hash,
 		Author: c.Author.Name, Time: new(c.Author.When()),
 	}
-	a.Nodes = h.Spread(hash)
+	a.Nodes = api.Spread(h.Spread(hash))
 	if err := h.readText(r.Context(), a, text); err != nil {
 		return err
 	}
@@ -141,12 +111,12 @@ func (h *Handler) apiRevision(w http.ResponseWriter, r *http.Request, name page.
 }
 
 // readText fills in a text, with its title and tags.
-func (h *Handler) readText(ctx context.Context, a *pageAnswer, text []byte) error {
+func (h *Handler) readText(ctx context.Context, a *api.Page, text []byte) error {
 	outline, err := h.Markdown.Outline(ctx, text)
 	if err != nil {
 		return err
 	}
-	a.Text, a.Title, a.Tags = string(text), cmp.Or(outline.Title, a.Path.Title()), orEmpty(outline.Tags())
+	a.Text, a.Title, a.Tags = string(text), cmp.Or(outline.Title, page.Name(a.Path).Title()), orEmpty(outline.Tags())
 	return nil
 }
 
@@ -155,7 +125,7 @@ func (h *Handler) PutPage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	var body PutBody
+	var body api.SaveRequest
 	if err := h.ReadJSON(w, r, &body); err != nil {
 		return err
 	}
@@ -239,7 +209,7 @@ func (h *Handler) DeletePage(w http.ResponseWriter, r *http.Request) error {
 
 // Move serves POST move.
 func (h *Handler) Move(w http.ResponseWriter, r *http.Request) error {
-	var body MoveBody
+	var body api.MoveRequest
 	if err := h.ReadJSON(w, r, &body); err != nil {
 		return err
 	}
@@ -254,15 +224,7 @@ func (h *Handler) Move(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	answer := struct {
-		From    string         `json:"from"`
-		Path    page.Name      `json:"path"`
-		Commit  *storage.Hash  `json:"commit,omitempty"` // of the first page; missing in a dry run
-		Heads   []storage.Hash `json:"heads,omitempty"`
-		Pages   int            `json:"pages"`
-		Files   int            `json:"files"`
-		Updated []page.Name    `json:"updated"` // pages whose links were changed
-	}{From: body.From, Path: moved.Name, Pages: moved.Pages, Files: moved.Files, Updated: orEmpty(moved.Updated)}
+	answer := api.Moved{From: body.From, Path: string(moved.Name), Pages: moved.Pages, Files: moved.Files, Updated: api.Map(moved.Updated, func(n page.Name) string { return string(n) })}
 	if moved.Commit == nil {
 		return server.AnswerJSON(w, r, http.StatusOK, answer)
 	}
@@ -272,7 +234,7 @@ func (h *Handler) Move(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h *Handler) Revert(w http.ResponseWriter, r *http.Request) error {
-	var body RevertBody
+	var body api.RevertRequest
 	if err := h.ReadJSON(w, r, &body); err != nil {
 		return err
 	}
@@ -297,7 +259,7 @@ func (h *Handler) Revert(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h *Handler) Restore(w http.ResponseWriter, r *http.Request) error {
-	var body RestoreBody
+	var body api.RestoreRequest
 	if err := h.ReadJSON(w, r, &body); err != nil {
 		return err
 	}

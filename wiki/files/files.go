@@ -13,6 +13,7 @@ import (
 
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/markdown"
@@ -155,17 +156,6 @@ func matchFile(r *http.Request, e *page.FileEdit) {
 	}
 }
 
-// fileAnswer is the answer to a save of a file.
-type fileAnswer struct {
-	Path   page.FileName  `json:"path"`
-	Commit storage.Hash   `json:"commit"`
-	Heads  []storage.Hash `json:"heads"`
-	Merged bool           `json:"merged"`
-	Size   int64          `json:"size"`
-	SHA256 string         `json:"sha256,omitempty"`
-	Link   string         `json:"link,omitempty"` // what stands in a wikilink: ![[Link]]
-}
-
 func (h *Handler) Put(w http.ResponseWriter, r *http.Request) error {
 	name, err := fileName(r)
 	if err != nil {
@@ -189,7 +179,10 @@ func (h *Handler) Put(w http.ResponseWriter, r *http.Request) error {
 		status = http.StatusCreated
 		w.Header().Set("Location", fileURL(name))
 	}
-	return server.AnswerJSON(w, r, status, fileAnswer{name, saved.Commit.Hash, saved.Heads, false, m.Size, hex.EncodeToString(m.SHA256[:]), markdown.WikiTarget(string(name))})
+	return server.AnswerJSON(w, r, status, api.SavedFile{
+		Path: string(name), Commit: saved.Commit.Hash, Heads: saved.Heads,
+		Size: m.Size, SHA256: hex.EncodeToString(m.SHA256[:]), Link: markdown.WikiTarget(string(name)),
+	})
 }
 
 // saveFile takes the bytes of a file in and saves it.
@@ -252,20 +245,7 @@ func (h *Handler) Delete(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return server.AnswerJSON(w, r, http.StatusOK, fileAnswer{Path: name, Commit: saved.Commit.Hash, Heads: saved.Heads})
-}
-
-// fileItem is a file in a list.
-type fileItem struct {
-	Path     page.FileName  `json:"path"`
-	Size     int64          `json:"size"`
-	SHA256   string         `json:"sha256"`
-	Commit   storage.Hash   `json:"commit"`
-	Heads    []storage.Hash `json:"heads"`
-	Time     time.Time      `json:"time"`
-	Author   string         `json:"author"`
-	Missing  int64          `json:"missing"` // bytes that are not on this node yet
-	Conflict bool           `json:"conflict"`
+	return server.AnswerJSON(w, r, http.StatusOK, api.SavedFile{Path: string(name), Commit: saved.Commit.Hash, Heads: saved.Heads})
 }
 
 func (h *Handler) List(w http.ResponseWriter, r *http.Request) error {
@@ -278,13 +258,13 @@ func (h *Handler) List(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	items := make([]fileItem, len(files))
+	items := make([]api.File, len(files))
 	for i, f := range files {
 		v := f.Shown
-		items[i] = fileItem{
-			Path: f.Name, Size: v.Manifest.Size, SHA256: hex.EncodeToString(v.Manifest.SHA256[:]), Commit: v.Hash, Heads: f.Heads,
+		items[i] = api.File{
+			Path: string(f.Name), Size: v.Manifest.Size, SHA256: hex.EncodeToString(v.Manifest.SHA256[:]), Commit: v.Hash, Heads: f.Heads,
 			Time: v.Author.When(), Author: v.Author.Name, Missing: v.Missing, Conflict: f.Conflict,
 		}
 	}
-	return server.AnswerJSON(w, r, http.StatusOK, server.ListOf(items, next))
+	return server.AnswerJSON(w, r, http.StatusOK, api.ListOf(items, next))
 }

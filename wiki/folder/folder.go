@@ -19,6 +19,7 @@ import (
 
 	"github.com/fsnotify/fsnotify"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -72,18 +73,7 @@ type Folder struct {
 }
 
 // Status describes a folder. Everybody may see its JSON, so that has no paths.
-type Status struct {
-	Name    string            `json:"name"` // the last part of Dir
-	Dir     string            `json:"-"`
-	Prefix  string            `json:"prefix,omitempty"`
-	Files   int               `json:"files"`             // equal to their pages, or in conflict
-	Waiting int               `json:"waiting"`           // to be compared
-	Changed time.Time         `json:"changed,omitzero"`  // the last change in either direction
-	Missing bool              `json:"missing,omitempty"` // the folder is not there
-	Gone    int               `json:"gone,omitempty"`    // files that vanished at once; a user must confirm
-	OneSide int               `json:"one_side,omitempty"`
-	Unfit   map[string]string `json:"-"` // the files and pages that stay on one side → reason
-}
+type Status api.Folder
 
 // Open begins to keep the folder and the wiki equal.
 func Open(cfg Config) (*Folder, error) { return openOn(cfg, platformOf(runtime.GOOS)) }

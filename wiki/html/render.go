@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -17,10 +18,7 @@ import (
 )
 
 func (h *Handler) Preview(w http.ResponseWriter, r *http.Request) error {
-	var body struct {
-		Path string `json:"path"`
-		Text string `json:"text"`
-	}
+	var body api.PreviewRequest
 	if err := h.ReadJSON(w, r, &body); err != nil {
 		return err
 	}
@@ -36,7 +34,7 @@ func (h *Handler) Preview(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	return server.AnswerJSON(w, r, http.StatusOK, map[string]any{"html": html})
+	return server.AnswerJSON(w, r, http.StatusOK, api.Preview{HTML: string(html)})
 }
 
 // cachedPage is the text of a page as it was rendered for some heads.

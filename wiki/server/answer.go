@@ -10,18 +10,14 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
 
 // NodesEntry counts the nodes that hold a commit.
-type NodesEntry struct {
-	Have int `json:"have"`
-	Of   int `json:"of"`
-	// Took is the time until all nodes had it, in milliseconds, if known.
-	Took float64 `json:"ms,omitempty"`
-}
+type NodesEntry api.Spread
 
 // Milliseconds returns d in milliseconds, for JSON.
 func Milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }

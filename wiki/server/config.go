@@ -6,6 +6,9 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/registry"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/metrics"
@@ -43,6 +46,15 @@ type Observer interface {
 	Stories(ctx context.Context, hashes []storage.Hash) []any
 }
 
+// Topology is the typed form of [Observer].
+type Topology interface {
+	Nodes() []api.Node
+	Links() []api.Link
+	Neighbors() []api.Neighbor
+	Story(h storage.Hash) (api.Story, bool)
+	Stories(ctx context.Context, hashes []storage.Hash) []api.Story
+}
+
 // Mesh connects the wiki to other nodes. [Alone] is the mesh of a single node.
 type Mesh interface {
 	page.Fetcher
@@ -60,6 +72,8 @@ type Config struct {
 	Store Store
 	// Mesh connects to other nodes. Nil for a single node.
 	Mesh Mesh
+	// Topology describes Mesh. Nil: its untyped results are converted.
+	Topology Topology
 	// MeshEvents holds the events of the mesh. Nil: a new feed.
 	MeshEvents *Feed
 	// ReadRemote reads pages that this node has not copied yet. Nil for a single node.
@@ -90,6 +104,12 @@ type Config struct {
 	Private bool
 	// Services is the registry of services. Nil: there is none.
 	Services Services
+	// Registry is the typed form of Services. Nil: its untyped results are converted.
+	Registry registry.Registry
+	// Routes are the routes of other features. They take precedence over pages.
+	Routes []route.Route
+	// Intercept sees each request before routing. Nil: the gateway of Services, if any.
+	Intercept route.Interceptor
 	// Git returns the state of the git branch main. Nil: there is none.
 	Git func() GitStatus
 	// Names are the allowed host names, besides IP addresses and localhost. Nil: all.

@@ -11,8 +11,8 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
-	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/page"
@@ -20,14 +20,7 @@ import (
 )
 
 // VersionEntry is one of the versions of a page in conflict.
-type VersionEntry struct {
-	Heads   []storage.Hash `json:"heads"`
-	Deleted bool           `json:"deleted"`
-	Author  string         `json:"author"`
-	Time    time.Time      `json:"time"`
-	Text    string         `json:"text"`
-	LeftOut bool           `json:"left_out,omitempty"` // Text is empty because of its length; ?rev= has it
-}
+type VersionEntry api.Version
 
 // movedError: the page has a new name.
 type movedError struct{ to []page.Name }
@@ -97,24 +90,24 @@ func (e *methodError) Error() string {
 // Problem is an answer of RFC 9457, with a code for programs, what to do next,
 // and the texts of a conflict.
 type Problem struct {
-	Type      string `json:"type"`
-	Title     string `json:"title"`
-	Status    int    `json:"status"`
-	Detail    string `json:"detail"`
-	Code      string `json:"code"`
-	Next      string `json:"next"`
+	Type      string `json:"type" jsonschema:"required"`
+	Title     string `json:"title" jsonschema:"required"`
+	Status    int    `json:"status" jsonschema:"required"`
+	Detail    string `json:"detail" jsonschema:"required"`
+	Code      string `json:"code" jsonschema:"required"`
+	Next      string `json:"next" jsonschema:"required"`
 	To        string `json:"to,omitempty"` // the new name of a page that was moved
-	RequestID string `json:"request_id"`
+	RequestID string `json:"request_id" jsonschema:"required"`
 	*conflictTexts
 }
 
 // conflictTexts are the fields that a conflict adds to a problem.
 type conflictTexts struct {
-	Base    *string        `json:"base"`
-	Current *string        `json:"current"` // null: the page is deleted
-	Yours   *string        `json:"yours"`   // null: you asked to delete it
+	Base    *string        `json:"base" jsonschema:"nullable"`
+	Current *string        `json:"current" jsonschema:"nullable"` // null: the page is deleted
+	Yours   *string        `json:"yours" jsonschema:"nullable"`   // null: you asked to delete it
 	Marked  string         `json:"merged_with_markers"`
-	Heads   []storage.Hash `json:"heads"`
+	Heads   []storage.Hash `json:"heads" jsonschema:"nullable"`
 	// Versions are the current versions, if the page is in conflict.
 	Versions     []VersionEntry `json:"versions,omitempty"`
 	VersionsLeft int            `json:"versions_left_out,omitempty"` // texts left out because they are long; Heads lists them

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/fedwiki"
@@ -27,6 +28,7 @@ import (
 type Server struct {
 	Store      Store
 	Mesh       Mesh
+	Topology   Topology
 	Pages      *page.Service
 	Markdown   *markdown.Renderer
 	Catalog    *catalog.Catalog
@@ -47,6 +49,7 @@ type Server struct {
 	Git        func() GitStatus
 	OnMain     func(commit storage.Hash) bool // the git branch main has it; nil without git
 	Services   Services                       // nil for a wiki without services
+	Registry   registry.Registry              // the typed form of Services
 	Federated  *fedwiki.Index
 	Private    bool // see Config
 	// ReadRemote reads pages that this node has not copied yet. Nil for a single node.
@@ -99,6 +102,12 @@ func New(cfg Config) (*Server, error) {
 	}
 	if s.Mesh == nil {
 		s.Mesh = Alone{Node: s.Node, Name: s.NodeName, Version: cfg.Version}
+	}
+	if s.Topology = cfg.Topology; s.Topology == nil {
+		s.Topology = untypedMesh{s.Mesh, s.Log}
+	}
+	if s.Registry = cfg.Registry; s.Registry == nil && s.Services != nil {
+		s.Registry = untypedServices{s.Services, s.Log}
 	}
 	var err error
 	if s.front, err = newFront(&cfg); err != nil {

@@ -3,62 +3,20 @@ package api
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"net/http"
 	"strings"
 
 	"github.com/gorilla/mux"
 
-	"github.com/erwik/erwik/wiki/limit"
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 )
 
-// maxRegistry is the largest map of addresses that a program may send, in bytes.
-const maxRegistry = 1 << 20
-
-// GetRegistry serves the reading part of the gossip interface.
-func (h *Handler) GetRegistry(w http.ResponseWriter, r *http.Request) error {
-	w.Header().Set("Cache-Control", "no-store")
-	switch mux.Vars(r)["what"] {
-	case "list":
-		return server.AnswerJSON(w, r, http.StatusOK, h.Services.Listed(limit.HostName(r.RemoteAddr)))
-	case "perform_update":
-		return server.AnswerJSON(w, r, http.StatusOK, map[string]any{"sent_to": h.Services.SendList(r.Context())})
-	}
-	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
-	_, err := io.WriteString(w, limit.HostName(r.RemoteAddr))
-	return err
-}
-
-// PostRegistry serves the writing part of the gossip interface.
-func (h *Handler) PostRegistry(w http.ResponseWriter, r *http.Request) error {
-	body, err := h.ReadBody(w, r, maxRegistry)
-	if err != nil {
-		return err
-	}
-	if mux.Vars(r)["what"] == "register_instance" {
-		if err := h.Services.Announce(body); err != nil {
-			return err
-		}
-		return server.AnswerJSON(w, r, http.StatusOK, map[string]string{"status": "ok"})
-	}
-	refused, err := h.Services.AnnounceAll(body)
-	if err != nil {
-		return err
-	}
-	return server.AnswerJSON(w, r, http.StatusOK, map[string]any{"status": "ok", "refused": refused})
-}
-
 // ChangeRound serves POST and DELETE round/{service}: it edits the list on the page Services/{service}.
 func (h *Handler) ChangeRound(w http.ResponseWriter, r *http.Request) error {
 	service := mux.Vars(r)["service"]
-	var body struct {
-		Address string `json:"address"`
-		Weight  int    `json:"weight"`
-		Check   string `json:"check"`
-		Author  string `json:"author"`
-	}
+	var body api.RoundRequest
 	body.Address = r.URL.Query().Get("address")
 	if r.Method == http.MethodPost || body.Address == "" {
 		if err := h.ReadJSON(w, r, &body); err != nil {
@@ -105,7 +63,7 @@ func (h *Handler) ChangeRound(w http.ResponseWriter, r *http.Request) error {
 		e.Text = []byte(withLine(cmp.Or(kept, "# "+service+"\n"), line))
 	}
 	warning := ""
-	if lists, ok := h.Services.(listExplainer); ok && r.Method == http.MethodPost && !lists.MayCall(address) {
+	if lists, ok := h.Services.(interface{ MayCall(address string) bool }); ok && r.Method == http.MethodPost && !lists.MayCall(address) {
 		warning = "this node will not call " + address + "; it gets calls only if the --service-net of some node includes it"
 	}
 	return h.saveWithWarning(w, r, e, warning)

@@ -1,0 +1,66 @@
+package cluster
+
+import (
+	"context"
+
+	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/storage"
+)
+
+// Topology describes the mesh as one node sees it, in the types of the HTTP API.
+type Topology struct{ node *Node }
+
+// Topology returns the typed form of Network, Neighbors, Story and Stories.
+func (n *Node) Topology() Topology { return Topology{n} }
+
+func readCore[T any](n *Node, read func(*mesh.Core) T) (result T) {
+	n.do(func(c *mesh.Core, _ mesh.Time) { result = read(c) })
+	return result
+}
+
+func apiNode(n mesh.NodeInfo) api.Node {
+	return api.Node{ID: n.ID.String(), Name: n.Name, Address: n.Address, State: string(n.State), Version: n.Version, MergeRules: n.MergeRules, RTT: n.RTT, Via: n.Via}
+}
+
+func apiLink(l mesh.LinkRow) api.Link { return api.Link(l) }
+
+// Nodes lists all nodes by name.
+func (t Topology) Nodes() []api.Node { return api.Map(readCore(t.node, (*mesh.Core).Nodes), apiNode) }
+
+// Links lists both directions of all links.
+func (t Topology) Links() []api.Link { return api.Map(readCore(t.node, (*mesh.Core).Links), apiLink) }
+
+// Graph returns the nodes and links of one moment.
+func (t Topology) Graph() api.Graph {
+	g := readCore(t.node, (*mesh.Core).Graph)
+	return api.Graph{Nodes: api.Map(g.Nodes, apiNode), Links: api.Map(g.Links, apiLink)}
+}
+
+// Routes lists the route to each other node.
+func (t Topology) Routes() []api.Route {
+	return api.Map(readCore(t.node, (*mesh.Core).Routes), func(r mesh.RouteInfo) api.Route { return api.Route(r) })
+}
+
+// Pending lists the messages and pulls that wait.
+func (t Topology) Pending() []api.Pending {
+	return api.Map(readCore(t.node, (*mesh.Core).Pending), func(p mesh.PendingInfo) api.Pending { return api.Pending(p) })
+}
+
+// Neighbors lists the nodes with a direct link.
+func (t Topology) Neighbors() []api.Neighbor {
+	return api.Map(readCore(t.node, (*mesh.Core).Neighbors), func(n mesh.NeighborInfo) api.Neighbor {
+		return api.Neighbor{ID: n.ID.String(), Name: n.Name, State: n.State, RTT: n.RTT, Speed: n.Speed, Behind: n.Behind, BehindFor: n.BehindFor}
+	})
+}
+
+// Bans lists all bans, including void ones.
+func (t Topology) Bans() []api.Ban { return t.node.bans() }
+
+// Story is [Node.Story].
+func (t Topology) Story(h storage.Hash) (api.Story, bool) { return t.node.story(h) }
+
+// Stories is [Node.Stories].
+func (t Topology) Stories(ctx context.Context, hashes []storage.Hash) []api.Story {
+	return t.node.gatherStories(ctx, hashes)
+}

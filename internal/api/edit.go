@@ -1,0 +1,84 @@
+package api
+
+import (
+	"github.com/erwik/erwik/storage/format"
+)
+
+// SaveRequest is the body of PUT pages/{path}.
+type SaveRequest struct {
+	Text    *string  `json:"text" jsonschema:"required"`
+	Summary string   `json:"summary,omitempty"`
+	Author  string   `json:"author,omitempty"`
+	Base    []string `json:"base,omitempty"`
+}
+
+// MoveRequest is the body of POST move.
+type MoveRequest struct {
+	From        string   `json:"from" jsonschema:"required"`
+	To          string   `json:"to" jsonschema:"required"`
+	Author      string   `json:"author,omitempty"`
+	Summary     string   `json:"summary,omitempty"`
+	Base        []string `json:"base,omitempty"`
+	UpdateLinks *bool    `json:"update_links,omitempty"` // nil is true
+	DryRun      bool     `json:"dry_run,omitempty"`
+}
+
+// RevertRequest is the body of POST revert.
+type RevertRequest struct {
+	Path    string   `json:"path" jsonschema:"required"`
+	Rev     string   `json:"rev" jsonschema:"required"`
+	Author  string   `json:"author,omitempty"`
+	Summary string   `json:"summary,omitempty"`
+	Base    []string `json:"base,omitempty"`
+}
+
+// RestoreRequest is the body of POST restore.
+type RestoreRequest struct {
+	Path    string `json:"path" jsonschema:"required"`
+	Author  string `json:"author,omitempty"`
+	Summary string `json:"summary,omitempty"`
+}
+
+// Saved is the response to an edit of a page.
+type Saved struct {
+	Path   string        `json:"path"`
+	Commit format.Hash   `json:"commit"`
+	Heads  []format.Hash `json:"heads"`
+	Merged bool          `json:"merged"`
+	// SameLine: the save and another edit changed one line; Diff shows it.
+	SameLine bool   `json:"same_line,omitempty"`
+	Diff     string `json:"diff,omitempty"`
+	Warning  string `json:"warning,omitempty"`
+}
+
+// Moved is the response of POST move.
+type Moved struct {
+	From    string        `json:"from"`
+	Path    string        `json:"path"`
+	Commit  *format.Hash  `json:"commit,omitempty"` // of the first page; missing in a dry run
+	Heads   []format.Hash `json:"heads,omitempty"`
+	Pages   int           `json:"pages"`
+	Files   int           `json:"files"`
+	Updated []string      `json:"updated"` // pages whose links were changed
+}
+
+// ConvertRequest is the body of POST convert.
+type ConvertRequest struct {
+	HTML string `json:"html"`
+}
+
+// Converted is the response of POST convert.
+type Converted struct {
+	Text string `json:"text"`
+}
+
+// PreviewRequest is the body of POST preview.
+type PreviewRequest struct {
+	Path string `json:"path" jsonschema:"required"`
+	Text string `json:"text"`
+}
+
+// Preview is the response of POST preview.
+type Preview struct {
+	HTML string `json:"html"`
+}

@@ -1,0 +1,31 @@
+package api
+
+import (
+	"time"
+
+	"github.com/erwik/erwik/storage/format"
+)
+
+// SavedFile is the response to an upload or deletion of a file.
+type SavedFile struct {
+	Path   string        `json:"path"`
+	Commit format.Hash   `json:"commit"`
+	Heads  []format.Hash `json:"heads"`
+	Merged bool          `json:"merged"`
+	Size   int64         `json:"size"`
+	SHA256 string        `json:"sha256,omitempty"`
+	Link   string        `json:"link,omitempty"` // what stands in a wikilink: ![[Link]]
+}
+
+// File is an item of GET files.
+type File struct {
+	Path     string        `json:"path"`
+	Size     int64         `json:"size"`
+	SHA256   string        `json:"sha256"`
+	Commit   format.Hash   `json:"commit"`
+	Heads    []format.Hash `json:"heads"`
+	Time     time.Time     `json:"time"`
+	Author   string        `json:"author"`
+	Missing  int64         `json:"missing"` // bytes that are not on this node yet
+	Conflict bool          `json:"conflict"`
+}

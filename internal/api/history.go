@@ -1,0 +1,48 @@
+package api
+
+import (
+	"time"
+
+	"github.com/erwik/erwik/storage/format"
+)
+
+// Origin is where a moved page came from.
+type Origin struct {
+	Path   string      `json:"path"`
+	Commit format.Hash `json:"commit"`
+}
+
+// Revision is an item of GET history/{path} and GET recent.
+type Revision struct {
+	Commit     format.Hash   `json:"commit"`
+	Path       string        `json:"path"`
+	Kind       format.Kind   `json:"kind"`
+	Author     string        `json:"author"`
+	Time       time.Time     `json:"time"`
+	Node       string        `json:"node"`
+	Summary    string        `json:"summary"`
+	Parents    []format.Hash `json:"parents"`
+	Generation uint64        `json:"generation"`
+	Log        format.LogID  `json:"log"`
+	Sequence   uint64        `json:"sequence"`
+	From       *Origin       `json:"from,omitempty"`
+	Source     string        `json:"source,omitempty"` // what it was imported from: a git commit
+}
+
+// Diff is the response of GET diff/{path}.
+type Diff struct {
+	Path string       `json:"path"`
+	From *format.Hash `json:"from" jsonschema:"nullable"`
+	To   *format.Hash `json:"to" jsonschema:"nullable"` // null: a merge of the heads
+	Diff string       `json:"diff"`
+}
+
+// BlamedLine is an item of GET blame/{path}.
+type BlamedLine struct {
+	Line    int          `json:"line"`
+	Text    string       `json:"text"`
+	Author  string       `json:"author"`
+	Time    *time.Time   `json:"time" jsonschema:"nullable"`
+	Commit  *format.Hash `json:"commit" jsonschema:"nullable"` // null: the text comes with the program
+	Earlier bool         `json:"earlier,omitempty"`
+}

@@ -1,0 +1,78 @@
+package api
+
+import (
+	"time"
+
+	"github.com/erwik/erwik/storage/format"
+)
+
+// Page is the response of GET pages/{path}.
+type Page struct {
+	Path     string        `json:"path"`
+	Title    string        `json:"title"`
+	Text     string        `json:"text"`
+	Heads    []format.Hash `json:"heads"`
+	Commit   *format.Hash  `json:"commit" jsonschema:"nullable"` // null for a merge of heads and for a conflict
+	Author   string        `json:"author"`
+	Time     *time.Time    `json:"time" jsonschema:"nullable"`
+	Tags     []string      `json:"tags"`
+	Conflict bool          `json:"conflict"`
+	Versions []Version     `json:"versions,omitempty"`
+	// VersionsLeft counts those that are not listed, for their length; Heads names them.
+	VersionsLeft int    `json:"versions_left_out,omitempty"`
+	Nodes        Spread `json:"nodes"`
+	// Through names the node that the page was read from, while this one copies.
+	Through string `json:"through,omitempty"`
+}
+
+// Version is one of the versions of a page in conflict.
+type Version struct {
+	Heads   []format.Hash `json:"heads"`
+	Deleted bool          `json:"deleted"`
+	Author  string        `json:"author"`
+	Time    time.Time     `json:"time"`
+	Text    string        `json:"text"`
+	LeftOut bool          `json:"left_out,omitempty"` // Text is empty because of its length; ?rev= has it
+}
+
+// Spread counts the nodes that hold a commit.
+type Spread struct {
+	Have int `json:"have"`
+	Of   int `json:"of"`
+	// Took is the time until all nodes had it, in milliseconds, if known.
+	Took float64 `json:"ms,omitempty"`
+}
+
+// PageItem is an item of GET pages.
+type PageItem struct {
+	Path  string        `json:"path"`
+	Title string        `json:"title"`
+	Heads []format.Hash `json:"heads"`
+}
+
+// Conflict is an item of GET conflicts.
+type Conflict struct {
+	Path     string        `json:"path"`
+	Heads    []format.Hash `json:"heads"`
+	Versions int           `json:"versions"`
+	Author   string        `json:"author"`
+	Time     time.Time     `json:"time"`
+}
+
+// Orphan is an item of GET orphans.
+type Orphan struct {
+	Path string `json:"path"`
+}
+
+// SearchHit is a page that a search found.
+type SearchHit struct {
+	Path    string `json:"path"`
+	Title   string `json:"title"`
+	Snippet string `json:"snippet"` // escaped HTML, with <mark>
+}
+
+// SearchResponse is the response of GET search.
+type SearchResponse struct {
+	List[SearchHit]
+	Total int `json:"total"`
+}

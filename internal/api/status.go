@@ -1,0 +1,48 @@
+package api
+
+import (
+	"time"
+
+	"github.com/erwik/erwik/storage/format"
+)
+
+// Status is the response of GET status.
+type Status struct {
+	Node         format.NodeID           `json:"node"`
+	Name         string                  `json:"name"`
+	Version      string                  `json:"version"`
+	Ready        bool                    `json:"ready"`
+	Reason       string                  `json:"reason,omitempty"`
+	Pages        uint64                  `json:"pages"`
+	Files        uint64                  `json:"files"`
+	Commits      uint64                  `json:"commits"`
+	Digest       string                  `json:"digest"`
+	Vector       map[format.LogID]uint64 `json:"vector"`
+	Staged       int                     `json:"staged"`
+	Regressed    bool                    `json:"regressed,omitempty"`
+	FilesMissing int                     `json:"files_missing"`
+	Voter        bool                    `json:"voter"`
+	Leader       *string                 `json:"leader" jsonschema:"nullable"`
+	Voters       []string                `json:"voters"`
+	Term         uint64                  `json:"term"`
+	Cut          uint64                  `json:"cut"`
+	Main         *string                 `json:"main" jsonschema:"nullable"`
+	Neighbors    []Neighbor              `json:"neighbors"`
+	Folders      []Folder                `json:"folders,omitempty"`
+	// Data is the data directory, quoted for a shell. Only readers at this machine see it.
+	Data string `json:"data,omitempty"`
+}
+
+// Folder is the state of a synced folder.
+type Folder struct {
+	Name    string            `json:"name"` // the last part of Dir
+	Dir     string            `json:"-"`
+	Prefix  string            `json:"prefix,omitempty"`
+	Files   int               `json:"files"`             // equal to their pages, or in conflict
+	Waiting int               `json:"waiting"`           // to be compared
+	Changed time.Time         `json:"changed,omitzero"`  // the last change in either direction
+	Missing bool              `json:"missing,omitempty"` // the folder is not there
+	Gone    int               `json:"gone,omitempty"`    // files that vanished at once; a user must confirm
+	OneSide int               `json:"one_side,omitempty"`
+	Unfit   map[string]string `json:"-"` // the files and pages that stay on one side → reason
+}

@@ -1,0 +1,41 @@
+package node
+
+import (
+	"maps"
+	"net/http"
+	"slices"
+
+	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
+)
+
+func (n *Node) statusRoutes() []route.Route {
+	return []route.Route{{
+		Method: http.MethodGet, Path: route.V1 + "doctor", Summary: "Lists problems of the node, and what to do.",
+		Permission: route.Monitor, Limit: route.Status, Handler: route.Returns(func(c route.Call) (*api.Report, error) {
+			c.NoStore()
+			return n.diagnose(c.Context()), nil
+		}),
+	}, {
+		Method: http.MethodGet, Path: route.V1 + "network/{what:nodes|links|routes|graph|pending|bans}", Summary: "Describes the mesh.",
+		Permission: route.Read, Limit: route.Costly, Handler: networkHandler(n.member.Topology()),
+	}}
+}
+
+// networkHandler serves all lists from one route, because they share a label in the metrics.
+func networkHandler(t cluster.Topology) route.Handler {
+	lists := map[string]route.Handler{
+		"nodes": snapshot(t.Nodes), "links": snapshot(t.Links), "routes": snapshot(t.Routes),
+		"graph": snapshot(t.Graph), "pending": snapshot(t.Pending), "bans": snapshot(t.Bans),
+	}
+	h := route.Handler{Serve: func(c route.Call) error { return lists[c.Var("what")].Serve(c) }}
+	for _, what := range slices.Sorted(maps.Keys(lists)) {
+		h.Response = append(h.Response, lists[what].Response...)
+	}
+	return h
+}
+
+func snapshot[T any](read func() T) route.Handler {
+	return route.Returns(func(route.Call) (T, error) { return read(), nil })
+}

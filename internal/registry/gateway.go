@@ -1,0 +1,64 @@
+package registry
+
+import (
+	"cmp"
+	"fmt"
+	"net"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/erwik/erwik/internal/route"
+)
+
+const callPath = "/-/call/"
+
+// Proxy forwards requests to the instances of services.
+type Proxy interface {
+	// Named returns the service that a host name means.
+	Named(host string) (service string, ok bool)
+	// Call forwards a request. path is the part below /-/call/{service}, or empty for a service's own host name.
+	Call(w http.ResponseWriter, r *http.Request, service, path string)
+}
+
+// Gateway intercepts requests below /-/call/, and all for hosts below .service.erwik.
+func Gateway(proxy Proxy) route.Interceptor { return gateway{proxy}.intercept }
+
+type gateway struct{ Proxy }
+
+func (g gateway) intercept(front route.Front, w http.ResponseWriter, r *http.Request) bool {
+	if client := front.FromClient(r); client != r { // a trusted proxy has named the client, so its headers hide nobody
+		client.Header = r.Header.Clone()
+		client.Header.Del("X-Forwarded-For")
+		r = client
+	} else if front.Proxied(r) { // other headers of a proxy mean the same
+		r.Header.Set("X-Forwarded-For", "unknown")
+	}
+	if service, ok := g.Named(r.Host); ok {
+		g.Call(w, r, service, "")
+		return true
+	}
+	rest, ok := strings.CutPrefix(r.URL.EscapedPath(), callPath)
+	if !ok {
+		return false
+	}
+	if r, ok = front.Admit(w, r); !ok {
+		return true
+	}
+	service, path, below := strings.Cut(rest, "/")
+	if err := front.CheckOrigin(r); err != nil {
+		if r.Header.Get("Origin") == "null" { // a page of the service
+			_, port, _ := net.SplitHostPort(r.Host)
+			http.Error(w, fmt.Sprintf("The forms of this service work only at http://%s.service.erwik:%s/", service, cmp.Or(port, "80")), http.StatusForbidden)
+			return true
+		}
+		front.WriteError(w, r, err)
+		return true
+	}
+	if !below { // links of the page would lead elsewhere
+		http.Redirect(w, r, (&url.URL{Path: callPath + service + "/", RawQuery: r.URL.RawQuery}).String(), http.StatusPermanentRedirect)
+		return true
+	}
+	g.Call(w, r, service, "/"+path)
+	return true
+}

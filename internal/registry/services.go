@@ -1,0 +1,69 @@
+package registry
+
+import (
+	"net/netip"
+	"strconv"
+	"time"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
+)
+
+// maxInstance is the largest description of an instance, in bytes.
+const maxInstance = 16 << 10
+
+// ListServices serves GET services.
+func (h Handlers) ListServices(route.Call) (api.ServiceList, error) {
+	items, index := h.Registry.List()
+	return api.ServiceList{Items: items, Index: index, Ignored: h.Registry.Ignored()}, nil
+}
+
+// ListInstances serves GET network/services.
+func (h Handlers) ListInstances(c route.Call) ([]api.InstanceStatus, error) {
+	return h.Registry.Instances(c.Client()), nil
+}
+
+// GetService serves GET services/{service}, as a long poll if the query has wait.
+func (h Handlers) GetService(c route.Call) (list api.InstanceList, err error) {
+	query := c.R.URL.Query()
+	var index uint64
+	var wait time.Duration
+	if text := query.Get("index"); text != "" {
+		if index, err = strconv.ParseUint(text, 10, 64); err != nil {
+			return list, route.BadRequest("index", "%.50q is not a number", text)
+		}
+	}
+	if text := query.Get("wait"); text != "" {
+		if wait, err = time.ParseDuration(text); err != nil || wait < 0 {
+			return list, route.BadRequest("wait", "%.50q is not a time such as 30s", text)
+		}
+	}
+	client := c.Client()
+	if route.IsSet(query.Get("outside")) {
+		client = ""
+	}
+	return h.Registry.Describe(c.Context(), client, c.Var("service"), route.IsSet(query.Get("healthy")), index, wait), nil
+}
+
+// GetRound serves GET round/{service}.
+func (h Handlers) GetRound(c route.Call) (api.Round, error) {
+	c.NoStore()
+	return h.Registry.Round(c.Client(), c.Var("service"), route.IsSet(c.Query("all")), true), nil
+}
+
+// PutInstance serves PUT services/{service}/{id}.
+func (h Handlers) PutInstance(c route.Call) (api.Instance, error) {
+	body, err := c.Body(maxInstance)
+	if err != nil {
+		return api.Instance{}, err
+	}
+	if address, err := netip.ParseAddr(c.Client()); err == nil && address.Unmap().IsLoopback() && c.Host.Proxied(c.R) {
+		return api.Instance{}, route.BadRequest("client", "a proxy hides its address; register at the node itself, or name the proxy with --proxy")
+	}
+	return h.Registry.Register(c.Client(), c.Var("service"), c.Var("id"), body)
+}
+
+// DeleteInstance serves DELETE services/{service}/{id}.
+func (h Handlers) DeleteInstance(c route.Call) error {
+	return h.Registry.Deregister(c.Var("service"), c.Var("id"))
+}

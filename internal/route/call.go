@@ -1,0 +1,73 @@
+package route
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"strings"
+)
+
+// Host is the server on which routes are mounted. Bodies that it reads count towards its memory limits.
+type Host interface {
+	Principal(r *http.Request) Principal
+	Var(r *http.Request, name string) string
+	// Client returns the IP address of the client.
+	Client(r *http.Request) string
+	// Proxied reports whether the request has the headers of a proxy.
+	Proxied(r *http.Request) bool
+	ReadBody(w http.ResponseWriter, r *http.Request, maxBytes int64) ([]byte, error)
+	ReadJSON(w http.ResponseWriter, r *http.Request, into any) error
+	WriteJSON(w http.ResponseWriter, r *http.Request, status int, value any) error
+	WritePage(w http.ResponseWriter, r *http.Request, page Page) error
+}
+
+// Call is a request that is being served.
+type Call struct {
+	W    http.ResponseWriter
+	R    *http.Request
+	Host Host
+}
+
+// Context ends when the client leaves.
+func (c Call) Context() context.Context { return c.R.Context() }
+
+// Principal returns the caller.
+func (c Call) Principal() Principal { return c.Host.Principal(c.R) }
+
+// Client returns the IP address of the caller.
+func (c Call) Client() string { return c.Host.Client(c.R) }
+
+// Var returns a variable of the path.
+func (c Call) Var(name string) string { return c.Host.Var(c.R, name) }
+
+// Query returns a query parameter, or "".
+func (c Call) Query(name string) string { return c.R.URL.Query().Get(name) }
+
+// IsSet reports whether the value of a query parameter switches it on.
+func IsSet(value string) bool {
+	return value != "" && value != "0" && !strings.EqualFold(value, "false")
+}
+
+// Body reads the request body, and refuses a longer one with status 413.
+func (c Call) Body(maxBytes int64) ([]byte, error) { return c.Host.ReadBody(c.W, c.R, maxBytes) }
+
+// NoStore keeps the response out of caches.
+func (c Call) NoStore() { c.W.Header().Set("Cache-Control", "no-store") }
+
+// Error is an error response. Errors that the host does not know become status 500.
+type Error struct {
+	Status int
+	Code   string // for programs, such as "not_found"
+	Detail string
+	Next   string // what the caller can do
+}
+
+func (e *Error) Error() string { return e.Detail }
+
+// Problem returns the fields of the response.
+func (e *Error) Problem() (status int, code, next string) { return e.Status, e.Code, e.Next }
+
+// BadRequest returns the error for an invalid part of a request.
+func BadRequest(part, format string, args ...any) error {
+	return &Error{http.StatusBadRequest, "bad_request", part + ": " + fmt.Sprintf(format, args...), "correct it and try again"}
+}

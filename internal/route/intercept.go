@@ -1,0 +1,21 @@
+package route
+
+import "net/http"
+
+// Interceptor sees each request before routing, and reports whether it has responded.
+// No permission, limiter or check applies unless it asks the [Front].
+type Interceptor func(Front, http.ResponseWriter, *http.Request) bool
+
+// Front holds the checks that the server applies before routing.
+type Front interface {
+	// FromClient returns r itself, or a copy with the client that a trusted proxy has named.
+	FromClient(r *http.Request) *http.Request
+	// Proxied reports whether the request has the headers of a proxy.
+	Proxied(r *http.Request) bool
+	// Admit sets the security headers. If the host name is not the node's, it responds and returns false.
+	Admit(w http.ResponseWriter, r *http.Request) (*http.Request, bool)
+	// CheckOrigin refuses cross-site requests with unsafe methods.
+	CheckOrigin(r *http.Request) error
+	// WriteError responds with an error page.
+	WriteError(w http.ResponseWriter, r *http.Request, err error)
+}

@@ -1,0 +1,61 @@
+package mount
+
+import (
+	"net/http"
+	"slices"
+
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/wiki/limit"
+	"github.com/erwik/erwik/wiki/server"
+)
+
+// Bind groups rows by path, in the order of first mention. Each action enforces its row's permission.
+func (h *Host) Bind(rows []route.Route) (paths []server.Route) {
+	limiters := map[route.Limit]*limit.Requests{route.View: h.Limits.Views, route.Costly: h.Limits.Costly, route.Status: h.Limits.Status}
+	for _, row := range rows {
+		i := slices.IndexFunc(paths, func(p server.Route) bool { return p.Path == row.Path })
+		if i < 0 {
+			i, paths = len(paths), append(paths, server.Route{Path: row.Path, Summary: row.Summary, Methods: server.Methods{}})
+		}
+		if row.Method == http.MethodGet {
+			paths[i].ReadLimiter = limiters[row.Limit]
+		}
+		paths[i].Methods[row.Method] = h.enforce(row)
+	}
+	return paths
+}
+
+func (h *Host) enforce(row route.Route) server.Action {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		call := route.Call{W: w, R: r, Host: h}
+		switch {
+		case principal{h.Guard, r}.Can(row.Permission):
+			return row.Handler.Serve(call)
+		case row.Challenge != nil:
+			return row.Challenge(call)
+		case row.Permission == route.Operate:
+			return server.ErrNotOperator
+		}
+		return server.ErrNoToken
+	}
+}
+
+// principal verifies credentials on demand, so that page views hash nothing.
+type principal struct {
+	guard   *server.Guard
+	request *http.Request
+}
+
+func (p principal) Can(permission route.Permission) bool {
+	switch permission {
+	case route.Public, route.Read:
+		return true
+	case route.Edit:
+		return p.guard.MayEdit(p.request)
+	case route.Monitor:
+		return p.guard.MaySeeMetrics(p.request)
+	case route.Operate:
+		return p.guard.IsOperator(p.request)
+	}
+	return false
+}
