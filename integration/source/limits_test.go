@@ -7,48 +7,99 @@ import (
 	"go/types"
 	"os"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 )
 
-// TestLimitsTable: the numbers in the table of docs/OPERATING.md are those of the
-// constants that it names, and every constant of the front door is in it.
+// limitRows names the constants behind the rows of the manual's limits, in the order of their figures.
+var limitRows = []struct{ label, constants string }{
+	{"texts of one conflict", "maxVersionBytes"},
+	{"blame", "MaxBlame maxBlameSteps stepsOfRevision"},
+	{"client connections", "maxConnections"},
+	{"connections per address (IPv6: /64)", "DefaultConnectionsFrom"},
+	{"connections before a request or TLS hello", "maxSilent firstByteTime"},
+	{"refusals being sent", "maxRefusals refusalTime"},
+	{"concurrent TLS handshakes", "maxHandshakes maxHandshakesFrom maxHandshakesTrusted"},
+	{"request header", "maxHeader headerTime"},
+	{"keep-alive", "idleTime"},
+	{"request body", "bodyProgress bodyWindow skipTime"},
+	{"slow reader", "writeProgress sendBuffer"},
+	{"views, also cached ones", "maxViews maxViewsWaiting"},
+	{"histories, diffs, lists", "maxCostly maxCostlyWaiting"},
+	{"saves with a complete body", "maxSaves maxSavesWaiting"},
+	{"previews and paste conversions", "maxPreviews maxPreviewsWaiting"},
+	{"status, doctor, metrics", "maxStatus maxStatusWaiting"},
+	{"git clones and fetches", "maxPacks maxPacksWaiting"},
+	{"concurrent work", "maxRenders maxEditMerges maxViewMerges"},
+	{"wrong edit tokens per address", "freeGuesses maxGuessWait guessMemory maxGuessers"},
+	{"`Retry-After`", "retryMin retryMax"},
+	{"event subscribers", "maxReaders feedBuffer"},
+	{"buffered request bodies", "maxBodyMemory smallBody"},
+	{"buffered responses", "maxAnswerMemory largeAnswer conflictCost"},
+	{"caches", "defaultCacheBytes viewCacheCost"},
+	{"never-connected nodes per sponsor", "maxUnseen"},
+	{"handshake waiting for an admission", "admissionWait"},
+	{"commits waiting for a parent", "maxPending maxPendingBytes maxPendingOfLog maxPendingBytesOfLog"},
+	{"messages per neighbor", "maxBytes maxChecks maxInboxFrom"},
+	{"pull and file connections per neighbor", "maxPullConns"},
+	{"responses per neighbor", "maxServed maxServedPerSecond"},
+	{"streams being opened per neighbor", "maxOpening maxOpenTime"},
+	{"relayed streams", "maxRelayed maxHops"},
+	{"pulls", "MaxPulls"},
+	{"instances", "maxOwn maxOfClient maxDescription"},
+	{"health checks per node", "maxProbes"},
+	{"instances on pages", "maxOnPage maxOnPages"},
+	{"gossip entries", "maxGossipEntries maxGossipText"},
+	{"open calls per instance", "maxCalls maxCallsOfClient connectTime answerTime"},
+	{"DNS connections over TCP", "maxDNSConns maxDNSConnsOfClient"},
+}
+
+// TestLimitsTable: the limits in docs/OPERATING.md are those of the code, and none that clients meet is missing.
 func TestLimitsTable(t *testing.T) {
 	text, err := os.ReadFile("../../docs/OPERATING.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, table, _ := strings.Cut(string(text), "\n## Limits\n")
-	written := make(map[string]string)
-	for _, m := range regexp.MustCompile("(\\d+[a-z]*)[^|`;,]*\\(`(\\w+)`\\)").FindAllStringSubmatch(table, -1) {
-		written[m[2]] = m[1]
-	}
-	found := 0
+	values, undocumented := make(map[string]int64), make(map[string]string)
 	for _, file := range []string{"wiki/server/limits.go", "wiki/html/limits.go", "wiki/limit/guesses.go", "wiki/limit/progress.go", "cluster/limits.go", "wiki/page/limits.go", "cmd/erwik/serve.go", "internal/node/http.go", "cluster/mesh/limits.go", "storage/limits.go", "services/limits.go"} {
-		for name, want := range constantsOf(t, file) {
-			got, listed := written[name]
-			if !listed {
-				if strings.HasPrefix(file, "wiki/") || file == "cluster/limits.go" {
-					t.Errorf("%s: %s is not in the table", file, name)
-				}
-				continue
+		for name, value := range constantsOf(t, file) {
+			if _, taken := values[name]; !taken {
+				values[name] = value
 			}
-			found++
-			n, err := strconv.ParseInt(got, 10, 64)
-			if d, durationErr := time.ParseDuration(got); err != nil && durationErr == nil {
-				n, err = int64(d), nil
+			if strings.HasPrefix(file, "wiki/") || file == "cluster/limits.go" {
+				undocumented[name] = file
 			}
-			if err != nil || n != want {
-				t.Errorf("%s: %s is %d, the table says %s", file, name, want, got)
-			}
-			delete(written, name)
 		}
 	}
-	if found < 30 || len(written) > 0 {
-		t.Errorf("%d constants found; the table names %v, which are in no file of limits", found, written)
+	for _, row := range limitRows {
+		_, cell, _ := strings.Cut(string(text), "\n| "+row.label+" |")
+		cell, _, _ = strings.Cut(cell, "|")
+		figures := figuresOf(cell)
+		for name := range strings.FieldsSeq(row.constants) {
+			delete(undocumented, name)
+			at := slices.Index(figures, values[name])
+			if at < 0 {
+				t.Errorf("%s is %d, but the row %q says %q", name, values[name], row.label, cell)
+			}
+			figures = figures[at+1:]
+		}
 	}
+	for name, file := range undocumented {
+		t.Errorf("%s: %s is not in limitRows", file, name)
+	}
+}
+
+// figuresOf returns the numbers in a text, with sizes in bytes and durations in nanoseconds.
+func figuresOf(text string) (figures []int64) {
+	units := map[string]int64{"": 1, "KiB": 1 << 10, "MiB": 1 << 20, "s": int64(time.Second), "min": int64(time.Minute)}
+	for _, m := range regexp.MustCompile(`(\d[\d,]*)(?: (KiB|MiB|s|min)\b)?`).FindAllStringSubmatch(text, -1) {
+		n, _ := strconv.ParseInt(strings.ReplaceAll(m[1], ",", ""), 10, 64)
+		figures = append(figures, n*units[m[2]])
+	}
+	return figures
 }
 
 // constantsOf evaluates the constants of a file; durations in nanoseconds.
