@@ -23,7 +23,7 @@ PACKAGES := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/erwik-tests
 # Each decoder of what comes from outside: event, entry of the map, frame, pull answer,
 # commit, page name, bundle.
 DECODERS := events:FuzzEvent events:FuzzRecord cluster/replicated:FuzzEntry cluster/mesh:FuzzFrame cluster:FuzzRecords \
-	storage/format:FuzzParseEntry wiki/page:FuzzName wiki/gitsource:FuzzBundle wiki/githttp:FuzzRequest services:FuzzDNS
+	storage/format:FuzzParseEntry storage/format:FuzzEnvelope wiki/page:FuzzName wiki/gitsource:FuzzBundle wiki/githttp:FuzzRequest services:FuzzDNS
 
 # The packages whose tests need neither root nor a network.
 UNITS = $$($(GO) list ./... | grep -v /integration$$)

@@ -207,13 +207,21 @@ func (n *Node) serve(conn *tls.Conn, proto string) error {
 		return err
 	}
 	n.sawOwn(conn.LocalAddr())
-	switch proto {
-	case protoLink:
-		return n.hub.Accept(peer, conn)
-	case protoJoin:
-		return n.serveJoin(conn, peer)
-	case protoBack:
-		return n.acceptDialBack(peer, conn)
-	}
 	return n.serveStream(peer, conn, proto)
+}
+
+func (n *Node) acceptPull(peer storage.NodeID, conn *tls.Conn) error {
+	p := newPullConn(n, peer, conn)
+	if err := n.addPull(p); err != nil {
+		return err
+	}
+	n.runPull(p)
+	return nil
+}
+
+func (n *Node) acceptFilePull(peer storage.NodeID, conn *tls.Conn) error {
+	p := newPullConn(n, peer, conn)
+	p.file = true
+	n.runPull(p)
+	return nil
 }

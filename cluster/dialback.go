@@ -150,7 +150,7 @@ func (n *Node) serveDialBack(id dialBackID, proto string) {
 	refuse := func(err error) {
 		_ = n.hub.Signal(id.peer, id.signal(signalFailed, err.Error())) // without it, the request times out
 	}
-	if _, known := streamProtocols[proto]; !known {
+	if n.protocol(proto).reach == noStream {
 		refuse(errors.New("unknown protocol"))
 		return
 	}

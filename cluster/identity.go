@@ -47,9 +47,10 @@ var introductionID = asn1.ObjectIdentifier{2, 999, 1}
 // maxIntroduction is in bytes. See mesh.Core.Introduction.
 const maxIntroduction = 16 << 10
 
-// certificate wraps the node's key, and an introduction if it is not empty. All its other fields
-// are ignored.
-func certificate(key ed25519.PrivateKey, introduction []byte) (tls.Certificate, error) {
+// certificate wraps the node's key, its capabilities, and an introduction if it is not empty. All its
+// other fields are ignored.
+func (n *Node) certificate(introduction []byte) (tls.Certificate, error) {
+	key := n.key
 	template := x509.Certificate{
 		SerialNumber: big.NewInt(1),
 		NotBefore:    time.Unix(0, 0),
@@ -57,6 +58,9 @@ func certificate(key ed25519.PrivateKey, introduction []byte) (tls.Certificate, 
 	}
 	if len(introduction) > 0 {
 		template.ExtraExtensions = []pkix.Extension{{Id: introductionID, Value: introduction}}
+	}
+	if len(n.cfg.Capabilities) > 0 {
+		template.ExtraExtensions = append(template.ExtraExtensions, pkix.Extension{Id: capabilitiesID, Value: n.announcement()})
 	}
 	der, err := x509.CreateCertificate(rand.Reader, &template, &template, key.Public(), key)
 	if err != nil {
@@ -101,6 +105,9 @@ func (n *Node) serverTLS(proto string) *tls.Config {
 		}
 		if id == n.self {
 			return errors.New("cluster: far end is this node itself")
+		}
+		if err := n.checkCapabilities(id, state); err != nil && proto != protoJoin { // a join is told the reason
+			return err
 		}
 		if proto == protoLink && !n.cfg.Store.IsMember(id) && n.introduced(id, state.PeerCertificates[0]) {
 			return nil
@@ -147,7 +154,7 @@ func (n *Node) introduction(to storage.NodeID) tls.Certificate {
 		}
 	})
 	if len(b) > 0 && len(b) <= maxIntroduction {
-		if cert, err := certificate(n.key, b); err == nil {
+		if cert, err := n.certificate(b); err == nil {
 			return cert
 		}
 	}
@@ -223,7 +230,7 @@ func (n *Node) clientTLS(proto string, want storage.NodeID) *tls.Config {
 		if !want.IsZero() && id != want {
 			return fmt.Errorf("cluster: node %s… is at this address, not node %s…. If that one has moved, set its --advertise", id.Short(), want.Short())
 		}
-		return nil
+		return n.checkCapabilities(id, state)
 	}
 	return c
 }

@@ -164,6 +164,9 @@ func (n *Node) serveJoin(conn *tls.Conn, from storage.NodeID) error {
 		return err
 	}
 	secret, err := n.checkJoin(exporter, asked, from)
+	if err == nil {
+		err = n.checkCapabilities(from, conn.ConnectionState())
+	}
 	if err != nil {
 		return refuse(err)
 	}

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/events"
 	"github.com/erwik/erwik/events/link"
 	"github.com/erwik/erwik/storage"
@@ -29,12 +30,14 @@ type Config struct {
 	// MergeRules is the version of the merge rules of this node. The list of nodes
 	// marks nodes with other rules.
 	MergeRules uint64
-	Listen     string   // HOST:PORT of the port
-	Advertise  string   // HOST:PORT that other nodes dial; "" means detected
-	Secret     string   // shared secret for joins; "" allows only tokens
-	Join       []string // HOST:PORT of nodes to join
-	Token      Token    // proves this node to the nodes in Join; members need none
-	Logger     *slog.Logger
+	// Capabilities name what this binary supports, each in one word.
+	Capabilities []string
+	Listen       string   // HOST:PORT of the port
+	Advertise    string   // HOST:PORT that other nodes dial; "" means detected
+	Secret       string   // shared secret for joins; "" allows only tokens
+	Join         []string // HOST:PORT of nodes to join
+	Token        Token    // proves this node to the nodes in Join; members need none
+	Logger       *slog.Logger
 	// Dial connects to HOST:PORT of another node. The default is TCP.
 	Dial func(ctx context.Context, address string) (net.Conn, error)
 	// PageName turns a git path into the page name in events.
@@ -84,10 +87,10 @@ type Node struct {
 
 	lacking atomic.Uint64 // commits that neighbors have and this node misses
 
-	quorum    atomic.Pointer[func(storage.NodeID, net.Conn)]
-	calls     atomic.Pointer[func(net.Conn)]
-	dialBacks dialBacks
-	relayed   atomic.Int64 // streams between other nodes
+	protocols    protocols
+	capabilities capabilities
+	dialBacks    dialBacks
+	relayed      atomic.Int64 // streams between other nodes
 }
 
 // ErrClosed ends all running work of a closed node.
@@ -114,8 +117,9 @@ func Open(cfg Config) (*Node, error) {
 	n.state.init()
 	n.health.init()
 	n.files.init(n)
+	n.initProtocols()
 	var err error
-	if n.cert, err = certificate(n.key, nil); err != nil {
+	if n.cert, err = n.certificate(nil); err != nil {
 		return nil, err
 	}
 	if err := n.openCore(); err != nil {
@@ -155,7 +159,7 @@ func (n *Node) openCore() error {
 		return err
 	}
 	n.core = core
-	if err := errors.Join(n.readAdmission(), n.readReached()); err != nil {
+	if err := errors.Join(n.readAdmission(), n.readReached(), n.readRequired()); err != nil {
 		return err
 	}
 	kept, err := n.cfg.Store.ReadState(statePrefix)
@@ -184,7 +188,10 @@ func (n *Node) openCore() error {
 	} else if host, _, err := net.SplitHostPort(n.cfg.Listen); err == nil && host != "" && !net.ParseIP(host).IsUnspecified() {
 		n.state.addresses = []string{n.cfg.Listen}
 	}
-	return n.setSelf(core, n.now())
+	if err := n.setSelf(core, n.now()); err != nil || len(n.cfg.Capabilities) == 0 {
+		return err
+	}
+	return core.Set(n.now(), replicated.KindCapabilities, "", n.announcement())
 }
 
 func head(log storage.LogID, at storage.Position) mesh.Head {

@@ -191,7 +191,7 @@ func liarOf(t *testing.T, victim *Node, proto string, answer func(p *pullConn, i
 	n.conns.init()
 	n.self, n.key = n.cfg.Store.Node(), n.cfg.Store.Key()
 	var err error
-	if n.cert, err = certificate(n.key, nil); err != nil {
+	if n.cert, err = n.certificate(nil); err != nil {
 		t.Fatal(err)
 	}
 	if err := victim.cfg.Store.Admit(t.Context(), n.self, "liar"); err != nil {

@@ -323,7 +323,7 @@ func (p *Port) secure(conn net.Conn, web *webConn, asked func()) error {
 	}
 	conn.SetDeadline(time.Time{})
 	done()
-	if proto := secure.ConnectionState().NegotiatedProtocol; isMesh(proto) {
+	if proto := secure.ConnectionState().NegotiatedProtocol; p.node.speaks(proto) {
 		if peer, err := peerKey(secure.ConnectionState()); err == nil && p.node.cfg.Store.IsMember(peer) {
 			counted.belongs(p.node.health.peer(peer)) // unknown nodes get no notes
 			web.forget()
@@ -365,13 +365,8 @@ func (p *Port) beginHandshake(conn net.Conn) (done func(), err error) {
 	}), nil
 }
 
-func isMesh(proto string) bool {
-	_, stream := streamProtocols[proto]
-	return stream || proto == protoLink || proto == protoJoin || proto == protoBack
-}
-
 func (p *Port) choose(hello *tls.ClientHelloInfo) (*tls.Config, error) {
-	if i := slices.IndexFunc(hello.SupportedProtos, isMesh); i >= 0 {
+	if i := slices.IndexFunc(hello.SupportedProtos, p.node.speaks); i >= 0 {
 		return p.node.serverTLS(hello.SupportedProtos[i]), nil
 	}
 	if p.https == nil {

@@ -13,21 +13,15 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// ServeCalls passes connections for calls of services to a package that knows their protocol.
-func (n *Node) ServeCalls(serve func(net.Conn)) { n.calls.Store(&serve) }
+// ServeCalls is [Node.HandleStream] for [StreamCalls].
+func (n *Node) ServeCalls(serve func(net.Conn)) {
+	_ = n.HandleStream(StreamCalls, func(_ storage.NodeID, conn net.Conn) { serve(conn) }) // the name is valid
+}
 
 // DialNode opens a connection to the services of another node: directly, or over the nodes on the
 // fastest path. It sets its own deadline, which follows the cost of the link.
 func (n *Node) DialNode(ctx context.Context, node storage.NodeID) (net.Conn, error) {
-	return asConn(n.openStream(ctx, node, protoCall))
-}
-
-// asConn keeps a nil pointer from becoming a net.Conn that is not nil.
-func asConn(conn *tls.Conn, err error) (net.Conn, error) {
-	if err != nil {
-		return nil, err
-	}
-	return conn, nil
+	return n.OpenStream(ctx, node, protoCall)
 }
 
 // routeHeader begins a routed stream: its destination, and how many nodes may still relay it.
@@ -63,11 +57,7 @@ func (n *Node) serveRouted(peer storage.NodeID, conn *tls.Conn, proto string) er
 	case proto == protoTunnel:
 		return n.serveTunnel(conn)
 	}
-	if serve := n.calls.Load(); serve != nil {
-		(*serve)(conn)
-		return nil
-	}
-	return conn.Close()
+	return n.deliver(proto, storage.NodeID{}, conn)
 }
 
 // relay copies between conn and the next node until one of them closes.
@@ -96,7 +86,7 @@ func (n *Node) relay(conn net.Conn, node storage.NodeID, proto string, hops byte
 // openTunnel runs a TLS handshake with node inside a routed stream, so that both ends prove their
 // keys to each other and not merely to the relays.
 func (n *Node) openTunnel(ctx context.Context, node storage.NodeID, proto string, cost time.Duration) (*tls.Conn, error) {
-	ctx, cancel := context.WithTimeout(ctx, streamProtocols[proto].openTime(cost))
+	ctx, cancel := context.WithTimeout(ctx, n.protocol(proto).openTime(cost))
 	defer cancel()
 	outer, err := n.openStream(ctx, node, protoTunnel)
 	if err != nil {
@@ -116,7 +106,7 @@ func (n *Node) serveTunnel(outer net.Conn) error {
 	defer cancel()
 	inner := tls.Server(outer, &tls.Config{MinVersion: tls.VersionTLS13, GetConfigForClient: func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
 		for _, proto := range hello.SupportedProtos {
-			if streamProtocols[proto].reach == endToEnd {
+			if n.protocol(proto).reach == endToEnd {
 				return n.serverTLS(proto), nil
 			}
 		}

@@ -15,31 +15,6 @@ import (
 // A stream is an authenticated connection with another node for one protocol. Every protocol
 // except links and joins opens its streams with openStream.
 
-// reach says how the streams of a protocol get to their node.
-type reach int
-
-const (
-	neighborsOnly reach = iota // never relayed: the data is stored and forwarded
-	hopByHop                   // along the fastest path; relays see the bytes
-	endToEnd                   // over the own link, or else in a tunnel that relays cannot read
-)
-
-// streamProtocol describes one protocol that runs on streams.
-type streamProtocol struct {
-	reach reach
-	// minOpenTime is the deadline for opening a stream over a path without cost. It is short where
-	// the caller can try another node.
-	minOpenTime time.Duration
-}
-
-var streamProtocols = map[string]streamProtocol{
-	protoPull:   {neighborsOnly, handshakeTime},
-	protoFile:   {neighborsOnly, handshakeTime},
-	protoCall:   {hopByHop, 2 * time.Second},
-	protoTunnel: {hopByHop, handshakeTime},
-	protoQuorum: {endToEnd, handshakeTime},
-}
-
 const (
 	// handshakeCosts is the time of a TCP and a TLS handshake as a multiple of the link's cost,
 	// with a margin for other traffic.
@@ -50,7 +25,7 @@ const (
 )
 
 // openTime is the deadline for opening a stream over a path. It allows for a dial and a dial-back.
-func (p streamProtocol) openTime(cost time.Duration) time.Duration {
+func (p protocol) openTime(cost time.Duration) time.Duration {
 	return min(p.minOpenTime+2*handshakeCosts*cost, maxOpenTime)
 }
 
@@ -109,7 +84,7 @@ func (n *Node) pathTo(node storage.NodeID) (path mesh.Path) {
 // openStream opens a stream to a node: it dials, asks for a dial-back, or goes through relays.
 // The deadline follows the cost of the path. ctx bounds only the opening.
 func (n *Node) openStream(ctx context.Context, node storage.NodeID, proto string) (*tls.Conn, error) {
-	switch streamProtocols[proto].reach {
+	switch n.protocol(proto).reach {
 	case hopByHop:
 		return n.openRouted(ctx, node, proto, maxHops)
 	case endToEnd:
@@ -123,7 +98,7 @@ func (n *Node) openStream(ctx context.Context, node storage.NodeID, proto string
 // openDirect opens a stream to a neighbor. It begins with the direction that has worked last.
 func (n *Node) openDirect(ctx context.Context, peer storage.NodeID, proto string) (*tls.Conn, error) {
 	nb, cost := n.neighbor(peer), n.pathTo(peer).LinkCost
-	ctx, cancel := context.WithTimeout(ctx, streamProtocols[proto].openTime(cost))
+	ctx, cancel := context.WithTimeout(ctx, n.protocol(proto).openTime(cost))
 	defer cancel()
 	defer context.AfterFunc(nb.ctx, cancel)()
 	select {
@@ -151,32 +126,4 @@ func (n *Node) openDirect(ctx context.Context, peer storage.NodeID, proto string
 	}
 	nb.own(conn)
 	return conn, nil
-}
-
-// serveStream serves a stream that peer has opened. It may return before the stream ends.
-func (n *Node) serveStream(peer storage.NodeID, conn *tls.Conn, proto string) error {
-	n.neighbor(peer).own(conn)
-	switch proto {
-	case protoPull:
-		p := newPullConn(n, peer, conn)
-		if err := n.addPull(p); err != nil {
-			return err
-		}
-		n.runPull(p)
-		return nil
-	case protoFile:
-		p := newPullConn(n, peer, conn)
-		p.file = true
-		n.runPull(p)
-		return nil
-	case protoCall, protoTunnel:
-		return n.serveRouted(peer, conn, proto)
-	case protoQuorum:
-		if serve := n.quorum.Load(); serve != nil {
-			(*serve)(peer, conn)
-			return nil
-		}
-	}
-	conn.Close()
-	return fmt.Errorf("cluster: protocol %q is not served", proto)
 }

@@ -177,3 +177,32 @@ func TestFirstOf(t *testing.T) {
 		})
 	}
 }
+
+// TestNamedStream: two hidden nodes speak a protocol that their relay does not know.
+func TestNamedStream(t *testing.T) {
+	var f firewalls
+	public := f.start(t, "public")
+	a, b := f.start(t, "a", public.address()), f.start(t, "b", public.address())
+	greet := func(from storage.NodeID, conn net.Conn) {
+		io.WriteString(conn, from.String())
+		conn.Close()
+	}
+	if err := errors.Join(a.HandleStream("erwik-test", greet), b.HandleStream("erwik-test", greet)); err != nil {
+		t.Fatal(err)
+	}
+	awaitStreams(t, a, b)
+	eventually(t, "a stream through the relay", func() error {
+		if got := greeting(a.OpenStream(t.Context(), b.self, "erwik-test")); got != a.self.String() {
+			return errors.New(got)
+		}
+		return nil
+	})
+	if _, err := a.OpenStream(t.Context(), public.self, "erwik-test"); err == nil {
+		t.Error("a node without the protocol took the stream")
+	}
+	for _, name := range []string{protoPull, protoJoin, protoTunnel, "http/1.1"} {
+		if _, err := a.OpenStream(t.Context(), b.self, name); err == nil || a.HandleStream(name, greet) == nil {
+			t.Errorf("a feature may use %s", name)
+		}
+	}
+}

@@ -10,12 +10,14 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// ServeQuorum passes connections between voters to a package that knows their protocol.
-func (n *Node) ServeQuorum(serve func(from storage.NodeID, conn net.Conn)) { n.quorum.Store(&serve) }
+// ServeQuorum is [Node.HandleStream] for [StreamQuorum].
+func (n *Node) ServeQuorum(serve func(from storage.NodeID, conn net.Conn)) {
+	_ = n.HandleStream(StreamQuorum, serve) // the name is valid
+}
 
 // DialQuorum connects to another node for the quorum.
 func (n *Node) DialQuorum(ctx context.Context, node storage.NodeID) (net.Conn, error) {
-	return asConn(n.openStream(ctx, node, protoQuorum))
+	return n.OpenStream(ctx, node, protoQuorum)
 }
 
 // Reachable returns all nodes that a path leads to, this one included.

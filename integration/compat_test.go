@@ -66,6 +66,7 @@ func TestCompat(t *testing.T) {
 		"RollingUpgrade":  func(t *testing.T) { checkRollingUpgrade(t, last) },
 		"MixedBehindNAT":  func(t *testing.T) { checkMixedBehindNAT(t, last) },
 		"VersionMismatch": func(t *testing.T) { checkVersionMismatch(t, first) },
+		"Records":         func(t *testing.T) { checkRecords(t, last) },
 		"FreshData":       func(t *testing.T) { checkFreshData(t, first, last) },
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -138,6 +138,10 @@ func (s *Store) Record(h Hash) (Record, error) {
 		return Record{}, ErrClosed
 	}
 	defer s.endCall()
+	return s.checkedRecord(h)
+}
+
+func (s *Store) checkedRecord(h Hash) (Record, error) {
 	p, err := s.readLocation(h)
 	if err != nil {
 		return Record{}, fmt.Errorf("read commit %s: %w", h, err)

@@ -36,6 +36,7 @@ const (
 
 	KindDecision = format.KindDecision
 	KindPush     = format.KindPush
+	KindRecord   = format.KindRecord
 
 	MaxContent = format.MaxContent
 	MaxFile    = format.MaxFile

@@ -276,6 +276,12 @@ func (c *Core) forget(id storage.NodeID) bool {
 	return true
 }
 
+// Forgotten reports whether an operator has removed a node, and it has not come back.
+func (c *Core) Forgotten(id storage.NodeID) bool {
+	n := c.table.byID[id]
+	return n != nil && n.entry != nil && n.record == nil
+}
+
 // obeyForgotten hides the records of removed nodes, whoever removed them. If this node was removed although it
 // runs, it comes back with a new incarnation.
 func (c *Core) obeyForgotten() {

@@ -85,19 +85,22 @@ func TestImportRule(t *testing.T) {
 		"events":  {"storage"},
 		"cluster": {"events", "storage"},
 
+		"internal/record":     {"storage"},
+		"internal/capability": {"internal/record", "storage"},
+
 		"internal/registry": {},
 		"wiki":              {"events", "internal/registry", "storage"}, // Config.Services implies the registry's routes
 		"services":          {"events", "storage"},
 
 		"internal/doctor": {"cluster", "storage", "wiki"},
-		"internal/node":   {"cluster", "internal/doctor", "internal/registry", "services", "storage", "wiki"},
+		"internal/node":   {"cluster", "internal/capability", "internal/doctor", "internal/registry", "services", "storage", "wiki"},
 
 		"client":             {},
 		"internal/apiclient": {},
 		"internal/importer":  {"storage", "wiki"},
 		"internal/lab":       {"cluster", "internal/apiclient", "internal/node", "storage"},
 		"cmd":                {"cluster", "events", "internal/apiclient", "internal/importer", "internal/lab", "internal/node", "services", "storage", "wiki"},
-		"integration":        {"client"}, // otherwise it runs the binary
+		"integration":        {"client", "internal/record", "storage"}, // otherwise it runs the binary
 	}
 	for _, leaf := range leaves {
 		may[leaf] = nil

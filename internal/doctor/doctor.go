@@ -29,6 +29,9 @@ type Node struct {
 	DataDir  string
 	Version  string
 	CertEnds time.Time // when the HTTPS certificate expires, or zero
+	// Supported lists the capabilities of this binary, and Lacking the members without one.
+	Supported []string
+	Lacking   func(capability string) ([]string, error)
 }
 
 const (
@@ -63,6 +66,7 @@ func (n *Node) Diagnose(ctx context.Context) *api.Report {
 	r.Findings = append(r.Findings, stallFindings(&h)...)
 	r.Findings = append(r.Findings, n.folderFindings()...)
 	r.Findings = append(r.Findings, n.gitFindings()...)
+	r.Findings = append(r.Findings, n.capabilityFindings()...)
 	if !n.CertEnds.IsZero() && time.Until(n.CertEnds) < 14*24*time.Hour {
 		r.Findings = append(r.Findings, advise(api.LevelAct, "certificate", "the HTTPS certificate expires "+n.CertEnds.UTC().Format(time.RFC3339), "renew it and restart the node"))
 	}

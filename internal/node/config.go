@@ -51,6 +51,8 @@ type Config struct {
 	// Damaged and Fatal are as in [storage.Config].
 	Damaged func(what string)
 	Fatal   func(error)
+
+	capabilities []string // for tests of other releases; nil means those of this one
 }
 
 // Check refuses invalid settings.

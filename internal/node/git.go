@@ -5,6 +5,7 @@ import (
 	"errors"
 	"path/filepath"
 
+	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/quorum"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/gitmain"
@@ -18,7 +19,9 @@ func (n *Node) openGit() (err error) {
 	if n.quorum, err = quorum.Open(quorum.Config{Store: n.store, Mesh: n.member, Dir: filepath.Join(s.Data, "quorum"), Logger: n.log}); err != nil {
 		return err
 	}
-	n.member.ServeQuorum(n.quorum.Serve)
+	if err := n.member.HandleStream(cluster.StreamQuorum, n.quorum.Serve); err != nil {
+		return errors.Join(err, n.quorum.Close())
+	}
 	n.main, err = gitmain.Open(gitmain.Config{
 		Store: n.store, Pages: n.wiki.Pages, Quorum: n.quorum, Dir: filepath.Join(s.Data, "git"), Rules: merge.RulesVersion, Logger: n.log,
 	})

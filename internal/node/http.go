@@ -62,7 +62,7 @@ func (n *Node) ready() (ready bool, reason string) {
 func (n *Node) diagnose(ctx context.Context) *api.Report {
 	examined := doctor.Node{
 		Store: n.store, Member: n.member, Quorum: n.quorum, Main: n.main, Git: n.gitStatus(), Folders: n.folderStatus(),
-		DataDir: n.cfg.Data, Version: n.cfg.Version, CertEnds: n.certEnds,
+		DataDir: n.cfg.Data, Version: n.cfg.Version, CertEnds: n.certEnds, Supported: n.cfg.capabilities, Lacking: n.capabilities.Lacking,
 	}
 	return examined.Diagnose(ctx)
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/quorum"
+	"github.com/erwik/erwik/internal/capability"
 	"github.com/erwik/erwik/services"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki"
@@ -39,6 +40,7 @@ type Node struct {
 	store        *storage.Store
 	member       *cluster.Node
 	port         *cluster.Port
+	capabilities *capability.Tracker
 	services     *services.Services
 	wiki         *wiki.Handler
 	closeWiki    func() error
@@ -51,12 +53,16 @@ type Node struct {
 
 // Start opens all parts of a node and serves them. If it fails, nothing stays open.
 func Start(cfg Config) (*Node, error) {
+	if cfg.capabilities == nil {
+		cfg.capabilities = supported()
+	}
 	n := &Node{cfg: cfg, log: cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)), feed: server.NewFeed(), failed: make(chan error, 1)}
 	steps := []func() error{ // each may use what the earlier ones opened
 		n.readCredentials,
 		n.listen,
 		n.openStore,
 		n.openMesh,
+		n.openCapabilities,
 		n.openServices,
 		n.openWiki,
 		n.openGit,

@@ -102,7 +102,9 @@ func (n *Node) openServices() error {
 		return err
 	}
 	n.onClose(func() error { n.services.Close(); return nil })
-	n.member.ServeCalls(n.services.ServeNode)
+	if err := n.member.HandleStream(cluster.StreamCalls, func(_ storage.NodeID, conn net.Conn) { n.services.ServeNode(conn) }); err != nil {
+		return err
+	}
 	if s.DNS != "" {
 		dns, err := n.services.OpenDNS(s.DNS)
 		if err != nil {

@@ -22,6 +22,8 @@ const (
 	// KindDecision adds to the git branch main, and KindPush holds the objects of a git push.
 	KindDecision Kind = "decision"
 	KindPush     Kind = "push"
+	// KindRecord holds an [Envelope].
+	KindRecord Kind = "record"
 )
 
 // kindRules is a row of the table of kinds.
@@ -34,7 +36,8 @@ type kindRules struct {
 	check func(c *Commit, content []byte) error
 }
 
-// kinds is the table of kinds. A new kind is a row here.
+// kinds is the table of kinds. Older binaries store a new kind as invalid, and an upgrade keeps that
+// flag, so features use [KindRecord] instead of adding a row.
 var kinds = map[Kind]kindRules{
 	KindPage:   {heads: true, listed: true, check: checkPage},
 	KindFile:   {heads: true, listed: true, chunks: true, check: checkFile},
@@ -45,6 +48,7 @@ var kinds = map[Kind]kindRules{
 
 	KindDecision: {check: checkDecision},
 	KindPush:     {chunks: true, check: checkPush},
+	KindRecord:   {check: checkRecord},
 }
 
 // Listed reports whether commits of this kind change a page or a file.

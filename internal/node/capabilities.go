@@ -1,0 +1,15 @@
+package node
+
+import (
+	"github.com/erwik/erwik/internal/capability"
+)
+
+// supported lists the capabilities of this binary. A name is never removed.
+func supported() []string { return []string{"records"} }
+
+func (n *Node) openCapabilities() (err error) {
+	if n.capabilities, err = capability.Open(n.store, n.member, n.log); err == nil {
+		n.onClose(n.capabilities.Close)
+	}
+	return err
+}

@@ -1,0 +1,177 @@
+package record
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
+)
+
+type replica struct {
+	*Table[string]
+	t *testing.T
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// replicas returns members of one mesh, which the first has founded.
+func replicas(t *testing.T, count int) (all []replica) {
+	for i := range count {
+		store, err := storage.Open(storage.Config{Dir: "data", FS: vfs.NewMem(), Name: fmt.Sprint("e", i)})
+		must(t, err)
+		r := replica{Open[string](store, "note"), t}
+		t.Cleanup(func() { must(t, errors.Join(r.Close(), store.Close())) })
+		if all = append(all, r); i > 0 {
+			must(t, all[0].store.Admit(t.Context(), store.Node(), store.Name()))
+			must(t, store.AdmitSponsor(t.Context(), all[0].store.Node(), "e0"))
+		}
+	}
+	converge(all)
+	return all
+}
+
+// pull takes up to most commits that an author has written from another replica.
+func (r replica) pull(from, author replica, most int) {
+	for log := range from.store.Vector() {
+		if log.Node != author.store.Node() {
+			continue
+		}
+		var commits []storage.Record
+		must(r.t, from.store.Range([]storage.Span{{Log: log, After: r.store.Position(log).Sequence}}, func(c storage.Record) bool {
+			commits = append(commits, c)
+			return len(commits) < most
+		}))
+		if len(commits) > 0 {
+			_, err := r.store.Receive(r.t.Context(), commits)
+			must(r.t, err)
+		}
+	}
+}
+
+func converge(all []replica) {
+	for _, from := range all {
+		for _, r := range all {
+			r.pull(from, from, 1000)
+		}
+	}
+}
+
+func (r replica) state() (text string) {
+	all, err := r.All()
+	must(r.t, err)
+	for _, found := range all {
+		text += found.Key + "=" + found.Value
+		for _, v := range found.Concurrent {
+			text += "|" + v.Value
+		}
+		text += " "
+	}
+	return text
+}
+
+// TestSameStateInAnyOrder writes, deletes, repeats, bans and unbans at random, while commits spread
+// a few at a time. All members end with one state, which a table that reads everything at once has too.
+func TestSameStateInAnyOrder(t *testing.T) {
+	for seed := range uint64(100) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			random, all := rand.New(rand.NewPCG(seed, 0)), replicas(t, 4)
+			pick := func() replica { return all[random.IntN(len(all))] }
+			founder, suspect := all[0].store, all[3].store.Node()
+			for step := range 120 {
+				r, key := pick(), fmt.Sprint("k", random.IntN(3))
+				switch action := random.IntN(20); {
+				case action == 0 && founder.IsBanned(suspect):
+					must(t, founder.Unban(t.Context(), suspect))
+				case action == 0:
+					must(t, founder.Ban(t.Context(), suspect, "e3"))
+				case action > 7 || r.store.IsBanned(r.store.Node()):
+					r.pull(pick(), pick(), 1+random.IntN(4))
+				case action == 1:
+					must(t, r.Delete(t.Context(), key))
+				case action == 2:
+					before := r.state()
+					if must(t, r.Repeat(t.Context(), key)); r.state() != before {
+						t.Fatalf("a repetition made %s of %s", r.state(), before)
+					}
+				default:
+					must(t, r.Put(t.Context(), key, fmt.Sprint(step)))
+				}
+				r.state()
+			}
+			converge(all)
+			fresh := replica{Open[string](founder, "note"), t}
+			defer fresh.Close()
+			for i, r := range all {
+				if got, want := r.state(), fresh.state(); got != want && founder.IsMember(r.store.Node()) {
+					t.Errorf("e%d has %s, want %s", i, got, want)
+				}
+			}
+		})
+	}
+}
+
+func TestBansRefold(t *testing.T) {
+	all := replicas(t, 3)
+	founder, witness, suspect := all[0], all[1], all[2]
+	want := func(state string) {
+		t.Helper()
+		if got := witness.state(); got != state {
+			t.Fatalf("got %q, want %q", got, state)
+		}
+	}
+	must(t, founder.Put(t.Context(), "a", "first"))
+	converge(all)
+	must(t, errors.Join(suspect.Put(t.Context(), "a", "second"), suspect.Put(t.Context(), "b", "vouched")))
+	witness.pull(suspect, suspect, 9)
+	must(t, witness.Repeat(t.Context(), "b"))
+	want("a=second b=vouched ")
+	must(t, founder.store.Ban(t.Context(), suspect.store.Node(), "e2"))
+	witness.pull(founder, founder, 9)
+	want("a=first b=vouched ")
+	must(t, founder.store.Unban(t.Context(), suspect.store.Node()))
+	witness.pull(founder, founder, 9)
+	want("a=second b=vouched ")
+
+	must(t, errors.Join(founder.Put(t.Context(), "a", "unaware"), witness.Put(t.Context(), "a", "third"), witness.Delete(t.Context(), "b")))
+	converge(all)
+	want("a=third|unaware ")
+	must(t, witness.Put(t.Context(), "a", "resolved"))
+	want("a=resolved ")
+	if s := witness.store.Stats(); s.Commits != 0 || s.Digest != (storage.Digest{}) {
+		t.Errorf("records count as pages: %+v", s)
+	}
+}
+
+func TestUnknownFieldsAreKept(t *testing.T) {
+	type user struct {
+		Name   string
+		Mail   string `json:",omitempty"`
+		Limits struct{ Pages int }
+	}
+	store := replicas(t, 1)[0].store
+	newer, older := Open[json.RawMessage](store, "user"), Open[user](store, "user")
+	must(t, newer.Put(t.Context(), "u", []byte(`{"Name":"a","Mail":"m","Role":"admin","Limits":{"Pages":1,"Files":2}}`)))
+	must(t, older.Put(t.Context(), "u", user{Name: "b"}))
+	if r, err := newer.Get("u"); err != nil || string(r.Value) != `{"Limits":{"Files":2,"Pages":0},"Name":"b","Role":"admin"}` {
+		t.Errorf("got %s, %v", r.Value, err)
+	}
+	must(t, newer.Put(t.Context(), "u", []byte(`[]`)))
+	if r, err := older.Get("u"); err != nil || r.Err == nil {
+		t.Errorf("a value of another type gives %+v, %v", r, err)
+	}
+	if err := older.Put(t.Context(), "u", user{Name: strings.Repeat("x", format.MaxRecordValue)}); !errors.Is(err, storage.ErrTooLarge) {
+		t.Errorf("a value above the limit: %v", err)
+	}
+}

@@ -1,0 +1,43 @@
+package storage
+
+import (
+	"encoding/binary"
+	"fmt"
+)
+
+// Envelopes calls fn with the content of each durable, valid commit of [KindRecord] whose path begins
+// with prefix, in the order of the paths. It leaves out those that a ban has revoked.
+//
+// It checks each commit itself, because a binary that did not know the kind has flagged it as invalid.
+func (s *Store) Envelopes(prefix string, fn func(path string, content []byte) error) error {
+	if !s.beginCall() {
+		return ErrClosed
+	}
+	defer s.endCall()
+	durable := s.pub.arrival.Load()
+	return s.scan(pathKey(nil, keyPage, prefix), func(key, _ []byte) error {
+		if len(key) < 10 {
+			return fmt.Errorf("%w: key of a record is cut", ErrCorrupt)
+		}
+		arrival := binary.BigEndian.Uint64(key[len(key)-8:])
+		if key[len(key)-9] != partEntry || arrival > durable {
+			return nil
+		}
+		value, err := s.get(arrivalKey(nil, arrival))
+		if err != nil {
+			return fmt.Errorf("read arrival %d: %w", arrival, err)
+		}
+		a, err := parseArrival(value)
+		if err != nil || a.revoked {
+			return err
+		}
+		r, err := s.checkedRecord(a.hash)
+		if err != nil || r.Kind != KindRecord {
+			return err
+		}
+		if checkContent(r.Commit, r.Content, nil) != nil {
+			return nil
+		}
+		return fn(r.Path, r.Content)
+	})
+}
