@@ -84,7 +84,7 @@ func (b *bench) folder() error {
 	time.Sleep(20 * time.Second) // the search index is complete
 	before, begin := nodes[0].processor(), time.Now()
 	time.Sleep(time.Minute)
-	b.bar("a core with such a folder at rest", 100*(nodes[0].processor()-before).Seconds()/time.Since(begin).Seconds(), 1, "%", false)
+	b.bar("idle CPU with such a folder, share of one core", 100*(nodes[0].processor()-before).Seconds()/time.Since(begin).Seconds(), 1, "%", false)
 	return nil
 }
 

@@ -87,9 +87,9 @@ func (b *bench) git() error {
 	}{{"git clone", clones, 1.5}, {"git fetch of a commit", fetches, 1}, {"git push of a commit", pushes, 1}} {
 		ours, theirs := median(f.times[0]), median(f.times[1])
 		fmt.Printf("%s: erwik %v, git http-backend %v\n", f.what, ours.Round(time.Millisecond), theirs.Round(time.Millisecond))
-		b.bar(f.what+", time of git's own server", ours.Seconds()/theirs.Seconds(), f.bar, "", false)
+		b.bar(f.what+", time relative to git's own server", ours.Seconds()/theirs.Seconds(), f.bar, "", false)
 	}
-	b.bar("git clone, bytes of git's own server", bytes[0]/bytes[1], 1.2, "", false)
+	b.bar("git clone, bytes relative to git's own server", bytes[0]/bytes[1], 1.2, "", false)
 	return nil
 }
 

@@ -70,11 +70,11 @@ func (b *bench) history() error {
 	if os.Getenv("ERWIK_CORPUS") == "" {
 		// The generated history has small folders, which cost git a third of the time;
 		// for erwik, which checks a signature for each revision, all are alike.
-		fmt.Printf("first copy of a history, time of git clone's: %.3f (the bar is for tldr-pages)\n", ratio)
+		fmt.Printf("initial sync of a history, time relative to git clone: %.3f (the bar is for tldr-pages)\n", ratio)
 	} else {
-		b.bar("first copy of a history, time of git clone's", ratio, 1, "", false)
+		b.bar("initial sync of a history, time relative to git clone", ratio, 1, "", false)
 	}
-	b.bar("first copy of a history, bytes of git clone's", median(ourBytes)/median(gitBytes), 0.7, "", false)
+	b.bar("initial sync of a history, bytes relative to git clone", median(ourBytes)/median(gitBytes), 0.7, "", false)
 	return b.historyDisk("history-b0", revisions)
 }
 
@@ -155,9 +155,9 @@ func (b *bench) importHistory(a *process, bundle string) (revisions int, err err
 		return 0, err
 	}
 	fmt.Printf("import of %d revisions: %.2f s\n", got.Done, got.Seconds)
-	b.bar("import of a history, revisions a second", float64(got.Done)/got.Seconds, 1500, "", true)
-	b.bar("most anonymous memory of the importer", float64(most)/(1<<20), 300, "MiB", false)
-	b.bar("most anonymous memory of its node", float64(mostNode)/(1<<20), 200, "MiB", false)
+	b.bar("import of a history, revisions per second", float64(got.Done)/got.Seconds, 1500, "", true)
+	b.bar("peak anonymous memory of the importer", float64(most)/(1<<20), 300, "MiB", false)
+	b.bar("peak anonymous memory of its node", float64(mostNode)/(1<<20), 200, "MiB", false)
 	return got.Done, nil
 }
 

@@ -4,7 +4,7 @@
 // over HTTP. Rounds alternate, and the median of five counts. A bar that is
 // missed is printed as such; the exit status is 1.
 //
-//	go run ./integration/bench -erwik bin/erwik [-only latency,copy,history,files,saves,views,size,folder,gateway,git,overload,overload-shared,dribble]
+//	go run ./integration/bench -erwik bin/erwik [-only latency,copy,history,files,saves,views,size,folder,gateway,git,search,overload,overload-shared,dribble]
 //
 // ERWIK_CORPUS may name the folder with tldr-pages.bundle; without it
 // copies are of made-up pages and histories of the same number and size.
@@ -50,7 +50,7 @@ func main() {
 	flag.StringVar(&b.erwik, "erwik", "bin/erwik", "the binary")
 	flag.IntVar(&b.rounds, "rounds", 5, "alternating rounds of each comparison")
 	flag.DurationVar(&b.length, "length", 2*time.Second, "of one round")
-	flag.StringVar(&only, "only", "latency,copy,history,files,saves,views,size,folder,gateway,git", "which to run")
+	flag.StringVar(&only, "only", "latency,copy,history,files,saves,views,size,folder,gateway,git,search", "which to run")
 	flag.StringVar(&out, "out", "", "file that gets the figures as a table of Markdown")
 	flag.Parse()
 	err := b.run(strings.Split(only, ","))
@@ -77,7 +77,7 @@ func (b *bench) run(only []string) error {
 	if b.erwik, err = filepath.Abs(b.erwik); err != nil {
 		return err
 	}
-	parts := map[string]func() error{"latency": b.latency, "copy": b.copy, "files": b.files, "saves": b.saves, "views": b.views, "size": b.size, "folder": b.folder, "history": b.history, "gateway": b.gateway, "git": b.git, "overload": b.overload, "overload-shared": b.overloadShared, "dribble": b.dribble}
+	parts := map[string]func() error{"latency": b.latency, "copy": b.copy, "files": b.files, "saves": b.saves, "views": b.views, "size": b.size, "folder": b.folder, "history": b.history, "gateway": b.gateway, "git": b.git, "search": b.search, "overload": b.overload, "overload-shared": b.overloadShared, "dribble": b.dribble}
 	for _, name := range only {
 		part, found := parts[name]
 		if !found {
@@ -102,19 +102,27 @@ func (b *bench) bar(what string, got, limit float64, unit string, atLeast bool) 
 		sign = ">="
 	}
 	fmt.Printf("%-52s %10.3f %s   bar %s %g   %s\n", what, got, unit, sign, limit, verdict)
-	fmt.Fprintf(&b.figures, "| %s | %.3g %s | %s %g | %s |\n", what, got, unit, sign, limit, verdict)
+	fmt.Fprintf(&b.figures, "| %s | %s |\n", what, strings.TrimSpace(threeDigits(got)+" "+unit))
+}
+
+func threeDigits(v float64) string {
+	if v >= 100 {
+		return fmt.Sprintf("%.0f", v)
+	}
+	return fmt.Sprintf("%.3g", v)
 }
 
 // report is the page of the last figures.
 func (b *bench) report() string {
 	return fmt.Sprintf(`# Benchmarks
 
-`+"`make bench`"+` wrote this page on %s, on a machine with %d cores. Each figure compares erwik with the bare
-operation in the same run.
+`+"`make bench`"+` writes this page, and prints each figure beside its target. The machine has %d cores, which nodes and load generators
+share. A ratio is the median of %d alternating rounds of erwik and its peer. The history is that of tldr-pages, and the notes are the
+SilverBullet manual, both found through `+"`ERWIK_CORPUS`"+`; without it, generated pages stand in and search is left out.
 
-| what | figure | bar | |
-|---|--:|--:|---|
-%s`, time.Now().UTC().Format("2 January 2006"), runtime.NumCPU(), &b.figures)
+| measure | figure |
+|---|--:|
+%s`, runtime.NumCPU(), b.rounds, &b.figures)
 }
 
 func (b *bench) node(name string, args ...string) (*process, error) {

@@ -202,7 +202,7 @@ func (b *bench) saves() error {
 		}
 		fmt.Printf("%3d clients: %6.0f saves/s (p50 %.2f ms, p99 %.2f ms); limit %6.0f/s (p50 %.2f ms, p99 %.2f ms)\n",
 			clients, r.rate, ms(r.p50), ms(r.p99), limit.rate, ms(limit.p50), ms(limit.p99))
-		b.bar(fmt.Sprintf("saves a second of the limit's, %d clients", clients), r.rate/limit.rate, bar, "", true)
+		b.bar(fmt.Sprintf("save throughput at concurrency %d, relative to bare Go and Pebble", clients), r.rate/limit.rate, bar, "", true)
 	}
 	return nil
 }
@@ -285,7 +285,7 @@ func (b *bench) size() error {
 			return err
 		}
 		fmt.Printf("%3d clients: %.0f saves/s at 100,000 pages, %.0f at 1,000\n", clients, r.rate, l.rate)
-		b.bar(fmt.Sprintf("saves at 100,000 pages of those at 1,000, %d clients", clients), r.rate/l.rate, 0.8, "", true)
+		b.bar(fmt.Sprintf("save throughput at concurrency %d with 100,000 pages, relative to 1,000 pages", clients), r.rate/l.rate, 0.8, "", true)
 	}
 	small.rest()
 	large.rest()
@@ -296,7 +296,7 @@ func (b *bench) size() error {
 		return err
 	}
 	fmt.Printf("hot page views, 64 connections: %.0f/s at 100,000 pages, %.0f at 1,000\n", r.rate, l.rate)
-	b.bar("views at 100,000 pages of those at 1,000", r.rate/l.rate, 0.8, "", true)
+	b.bar("view throughput with 100,000 pages, relative to 1,000 pages", r.rate/l.rate, 0.8, "", true)
 	return nil
 }
 
