@@ -67,6 +67,7 @@ func TestCompat(t *testing.T) {
 		"MixedBehindNAT":  func(t *testing.T) { checkMixedBehindNAT(t, last) },
 		"VersionMismatch": func(t *testing.T) { checkVersionMismatch(t, first) },
 		"Records":         func(t *testing.T) { checkRecords(t, last) },
+		"ImportAtOldNode": func(t *testing.T) { checkImportAtOldNode(t, last) },
 		"FreshData":       func(t *testing.T) { checkFreshData(t, first, last) },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -132,5 +133,30 @@ func checkMixedBehindNAT(t *testing.T, old release) {
 		laptop.command("service", "register", "hidden", "--address", ":9000")
 		awaitEqual(t, pub, laptop)
 		pub.awaitCall("hidden", "laptop GET /")
+	}
+}
+
+// checkImportAtOldNode: the command imports into a node that is not upgraded yet, and overwrites only on request.
+func checkImportAtOldNode(t *testing.T, old release) {
+	n, source := newNetwork(t, "a").node("a").restartAs(old.binary), t.TempDir()
+	for _, name := range []string{"Edited.md", "Deleted.md", "Same 100%.md", "plan.png"} {
+		if err := os.WriteFile(filepath.Join(source, name), []byte("source\n"), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	n.binary = "" // for the commands
+	n.command("import", source, "--into", "Old")
+	n.awaitFile("Old/plan.png", []byte("source\n"))
+	n.mustPut("Old/Edited", "later\n", "current")
+	n.command("page", "rm", "Old/Deleted")
+	out, err := n.here(erwik, "import", source, "--into", "Old")
+	if exitStatus(err) != 1 || !strings.Contains(out, "cannot merge an import") || !strings.Contains(out, "1 failed") || n.rawText("Old/Edited") != "later\n" {
+		t.Errorf("second import: %v\n%s", err, out)
+	}
+	if status, _, _ := n.do("GET", "/Old/Deleted.md", nil, nil); status != 404 {
+		t.Errorf("the deleted page has status %d", status)
+	}
+	if n.command("import", source, "--into", "Old", "--overwrite"); n.rawText("Old/Edited") != "source\n" {
+		t.Error("--overwrite has left the edit")
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/importer"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -90,7 +91,7 @@ func (a *app) runImport(c *cobra.Command, path string, f *importFlags) error {
 		}
 		return err
 	}
-	start, node, bar := time.Now(), &importNode{a, key}, &stageBar{app: a}
+	start, node, bar := time.Now(), &importer.Remote{Operator: a.api(key), Editor: a.api("")}, &stageBar{app: a}
 	defer bar.finish()
 	options.Progress = bar.set
 	im, err := importer.Open(c.Context(), path, kind, options)
@@ -102,7 +103,7 @@ func (a *app) runImport(c *cobra.Command, path string, f *importFlags) error {
 	r.result, err = im.Predict(c.Context(), node)
 	r.summary = im.Summary()
 	bar.finish()
-	if _, usage := errors.AsType[usageError](err); err != nil && f.dryRun && !usage { // the summary needs no node
+	if err != nil && f.dryRun && !errors.Is(err, apiclient.ErrURL) { // the summary needs no node
 		r.result = &importer.Result{Failed: len(r.summary.Refused), Warnings: []string{"merges and conflicts cannot be predicted: " + err.Error()}}
 	} else if err != nil {
 		return err

@@ -97,7 +97,7 @@ func TestImportRule(t *testing.T) {
 
 		"client":             {},
 		"internal/apiclient": {},
-		"internal/importer":  {"storage", "wiki"},
+		"internal/importer":  {"internal/apiclient", "storage", "wiki"},
 		"internal/lab":       {"cluster", "internal/apiclient", "internal/node", "storage"},
 		"cmd":                {"cluster", "events", "internal/apiclient", "internal/importer", "internal/lab", "internal/node", "services", "storage", "wiki"},
 		"integration":        {"client", "internal/record", "storage"}, // otherwise it runs the binary

@@ -1,0 +1,91 @@
+package importer
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"net/http"
+	"net/url"
+	"strconv"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/apiclient"
+)
+
+// Remote is a [Node] that is reached over HTTP.
+type Remote struct {
+	// Operator may have the key of another node, or none; Editor is used then.
+	Operator, Editor *apiclient.Client
+
+	legacy bool // the node runs release b2de6ee
+}
+
+// Submit implements Node.
+func (n *Remote) Submit(ctx context.Context, request api.ImportRequest) (api.ImportResponse, error) {
+	if n.legacy {
+		return n.submitLegacy(ctx, request)
+	}
+	response, _, err := apiclient.Send[api.ImportResponse](ctx, n.Operator, http.MethodPost, "import/items", request)
+	switch status := statusOf(err); {
+	case n.Operator != n.Editor && (status == http.StatusUnauthorized || status == http.StatusForbidden):
+		n.Operator = n.Editor
+	case status == http.StatusNotFound:
+		n.legacy = true
+	default:
+		return response, err
+	}
+	return n.Submit(ctx, request)
+}
+
+// statusOf returns 0 unless err is a response of the node.
+func statusOf(err error) int {
+	if p, ok := errors.AsType[*api.Problem](err); ok {
+		return p.Status
+	}
+	return 0
+}
+
+// refusesItem reports whether the import can go on with the next item.
+func refusesItem(err error) bool {
+	return statusOf(err)/100 == 4 && statusOf(err) != http.StatusUnauthorized
+}
+
+// Upload implements Node.
+func (n *Remote) Upload(ctx context.Context, o api.ImportOptions, item api.ImportItem, content io.Reader, size int64) (response api.ImportResponse, err error) {
+	query := url.Values{
+		"source": {o.Source}, "related": o.Related, "base": o.Base, "overwrite": {strconv.FormatBool(o.Overwrite)},
+		"sha256": {item.SHA256}, "author": {item.Author}, "summary": {item.Summary},
+	}
+	if n.legacy {
+		return n.uploadLegacy(ctx, o, item, content, size)
+	}
+	response, _, err = apiclient.Do[api.ImportResponse](ctx, n.Operator, apiclient.Request{
+		Method: http.MethodPut, Path: apiclient.Prefix + "import/files/" + url.PathEscape(item.Path), Query: query, Body: content, Length: size, ContentType: "application/octet-stream",
+	})
+	if refusesItem(err) {
+		return api.ImportResponse{Items: []api.ImportResult{{Path: item.Path, Outcome: api.ImportFailed, Detail: err.Error()}}}, nil
+	}
+	return response, err
+}
+
+// Stream implements Node.
+func (n *Remote) Stream(ctx context.Context, revisions io.Reader) (io.ReadCloser, error) {
+	response, err := n.Operator.Open(ctx, apiclient.Request{Method: http.MethodPost, Path: apiclient.Prefix + "import", Body: revisions, ContentType: "application/x-ndjson"})
+	if err != nil {
+		return nil, err
+	}
+	return response.Body, nil
+}
+
+// Names implements Node.
+func (n *Remote) Names(ctx context.Context, prefix string) (names []string, err error) {
+	add := func(item struct{ Path string }, _ json.RawMessage) error {
+		names = append(names, item.Path)
+		return nil
+	}
+	if err = apiclient.Each(ctx, n.Editor, "pages", url.Values{"prefix": {prefix}, "order": {"name"}}, add); err == nil {
+		err = apiclient.Each(ctx, n.Editor, "files", url.Values{"prefix": {prefix}}, add)
+	}
+	return names, err
+}
