@@ -28,7 +28,7 @@ func TestMenuSaysWhatItLeavesOut(t *testing.T) {
 		w.write(fmt.Sprint("A", i), "x")
 	}
 	w.write("Ops/Runbook", "x")
-	w.awaitBody("/Ops/Runbook", "Earlier pages, from A0")
+	w.awaitBody("/Ops/Runbook", "Earlier pages, from A<")
 }
 
 func TestFindFilesByName(t *testing.T) {

@@ -101,7 +101,7 @@ func (h *Handler) tree(folder, open, heading string) (all []web.Branch) {
 	}
 	isHere := func(c catalog.Child) bool { return c.Name == here }
 	if next != "" && here != "" && !slices.ContainsFunc(children, isHere) {
-		all = append(all, web.Branch{Link: web.Link{URL: folderURL(folder), Text: "Earlier pages, from " + children[0].Name + " …"}})
+		all = append(all, web.Branch{Link: web.Link{URL: folderURL(folder), Text: "Earlier pages, from " + firstLetter(children[0].Name)}})
 		children, _ = h.Catalog.ChildrenFrom(folder, here, limit)
 	}
 	for _, c := range children {
