@@ -147,7 +147,7 @@ func (a *app) writeBackup(from io.Reader, file string) error {
 	}
 	seconds := time.Since(begin).Seconds()
 	if a.json && file != "-" {
-		return a.printJSON(map[string]any{"backup": about, "bytes": size, "seconds": seconds})
+		return a.printJSON(backupOutput{Backup: about, Bytes: size, Seconds: seconds})
 	}
 	_, err = fmt.Fprintf(report, "copied %s of node %s to %s, %.1f MB in %.1f s\n", contents(about), about.Name, place, float64(size)/1e6, seconds)
 	return err

@@ -3,12 +3,10 @@ package main
 import (
 	"bytes"
 	"cmp"
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"net/url"
 	"os"
 	"strings"
@@ -16,47 +14,13 @@ import (
 	"unicode/utf8"
 
 	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
-
-// request is a call of the API.
-type request struct {
-	method string
-	path   string // below /-/api/v1/, escaped
-	query  url.Values
-	body   any
-	key    string // operator key or edit token
-}
 
 // api returns the client for the node. Without an operator key, it sends the edit token.
 func (a *app) api(key string) *apiclient.Client {
 	return &apiclient.Client{URL: a.node, Key: cmp.Or(key, a.getenv("ERWIK_EDIT_TOKEN")), Advise: a.hint}
-}
-
-// call sends a JSON request, and returns the JSON answer.
-func (a *app) call(ctx context.Context, r request) (raw json.RawMessage, err error) {
-	if r.body == nil {
-		_, raw, err = apiclient.Do[json.RawMessage](ctx, a.api(r.key), apiclient.Request{Method: r.method, Path: apiclient.Prefix + r.path, Query: r.query})
-	} else {
-		_, raw, err = apiclient.Send[json.RawMessage](ctx, a.api(r.key), r.method, r.path, r.body)
-	}
-	return raw, err
-}
-
-// get decodes the answer of a GET request into v.
-func (a *app) get(ctx context.Context, path string, query url.Values, v any) (json.RawMessage, error) {
-	text, err := a.call(ctx, request{method: http.MethodGet, path: path, query: query})
-	if err == nil && v != nil {
-		err = a.decode(text, v)
-	}
-	return text, err
-}
-
-func (a *app) decode(text json.RawMessage, v any) error {
-	if err := json.Unmarshal(text, v); err != nil {
-		return fmt.Errorf("read the answer of %s: %w", a.node, err)
-	}
-	return nil
 }
 
 // print prints an answer as JSON if --json is set, otherwise as text.
@@ -88,6 +52,14 @@ func pagePath(name string) string {
 
 // short returns the first digits of a commit hash.
 func short(hash string) string { return hash[:min(len(hash), 10)] }
+
+// shortHash is short for a commit that may be absent.
+func shortHash(commit *storage.Hash) string {
+	if commit == nil {
+		return ""
+	}
+	return short(commit.String())
+}
 
 func localTime(t time.Time) string { return t.Local().Format("2006-01-02 15:04") }
 

@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/words"
 )
 
@@ -31,15 +31,11 @@ edit token.`,
 					return err
 				}
 			}
-			var r api.Report
 			ctx, cancel := context.WithTimeout(c.Context(), answerTime)
 			defer cancel()
-			raw, err := a.call(ctx, request{method: http.MethodGet, path: "doctor", key: key})
+			r, raw, err := apiclient.Get[api.Report](ctx, a.api(key), "doctor", nil)
 			if err != nil {
 				return a.noDiagnosis(err)
-			}
-			if err := a.decode(raw, &r); err != nil {
-				return err
 			}
 			if a.json {
 				err = a.printJSON(raw)

@@ -61,7 +61,7 @@ type exporter struct {
 func (e *exporter) report(dir string) error {
 	seconds := time.Since(e.start).Seconds()
 	if e.json {
-		if err := e.printJSON(map[string]any{"pages": e.pageCount, "files": e.fileCount, "failed": len(e.failed), "seconds": seconds}); err != nil {
+		if err := e.printJSON(exportOutput{Pages: e.pageCount, Files: e.fileCount, Failed: len(e.failed), Seconds: seconds}); err != nil {
 			return err
 		}
 	} else {
@@ -123,62 +123,40 @@ func (e *exporter) sameFile(a, b string) bool {
 }
 
 func (e *exporter) pages(ctx context.Context) error {
-	var status struct {
-		Pages int `json:"pages"`
-	}
-	if _, err := e.get(ctx, "status", nil, &status); err != nil {
+	status, _, err := apiclient.Get[api.Status](ctx, e.api(""), "status", nil)
+	if err != nil {
 		return err
 	}
-	bar := e.progress(status.Pages, "exporting", "pages")
+	bar := e.progress(int(status.Pages), "exporting", "pages")
 	defer bar.Finish()
-	type item struct {
-		Path page.Name `json:"path"`
-	}
 	query := url.Values{"order": {"name"}} // a new edit must not move pages
-	return apiclient.Each(ctx, e.app.api(""), "pages", query, func(p item, _ json.RawMessage) error {
-		found, err := e.page(ctx, string(p.Path))
-		if found == nil { // deleted in the meantime
+	return apiclient.Each(ctx, e.app.api(""), "pages", query, func(p api.PageItem, _ json.RawMessage) error {
+		found, _, err := apiclient.Get[api.Page](ctx, e.api(""), "pages/"+pagePath(p.Path), nil)
+		if problem, ok := errors.AsType[*api.Problem](err); ok && problem.Status == http.StatusNotFound {
+			return nil // deleted in the meantime
+		}
+		if err != nil {
 			return err
 		}
 		if found.Conflict {
 			fmt.Fprintf(e.stderr, "erwik: %q is in conflict, so only one of its versions was exported\n", p.Path)
 		}
 		bar.Add(1)
-		return e.write(&e.pageCount, string(p.Path), p.Path.File(), strings.NewReader(found.Text))
+		return e.write(&e.pageCount, p.Path, page.Name(p.Path).File(), strings.NewReader(found.Text))
 	})
 }
 
 func (e *exporter) files(ctx context.Context) error {
-	return e.eachFile(ctx, "", func(f fileInfo, _ json.RawMessage) error {
-		response, err := e.api("").Open(ctx, apiclient.Request{Path: filePath(string(f.Path))})
+	return e.eachFile(ctx, "", func(f api.File, _ json.RawMessage) error {
+		response, err := e.api("").Open(ctx, apiclient.Request{Path: filePath(f.Path)})
 		if p := (*api.Problem)(nil); errors.As(err, &p) {
-			e.fail(string(f.Path), err)
+			e.fail(f.Path, err)
 			return nil
 		}
 		if err != nil {
 			return fmt.Errorf("export file %q: %w", f.Path, err)
 		}
 		defer response.Body.Close()
-		return e.write(&e.fileCount, string(f.Path), f.Path.Disk(), response.Body)
+		return e.write(&e.fileCount, f.Path, page.FileName(f.Path).Disk(), response.Body)
 	})
-}
-
-// foundPage is a page on the node.
-type foundPage struct {
-	Text     string `json:"text"`
-	Conflict bool   `json:"conflict"`
-}
-
-// page returns a page, or nil if it does not exist.
-func (a *app) page(ctx context.Context, name string) (*foundPage, error) {
-	var p foundPage
-	_, err := a.get(ctx, "pages/"+pagePath(name), nil, &p)
-	var missing *api.Problem
-	if errors.As(err, &missing) && missing.Status == http.StatusNotFound {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	return &p, nil
 }

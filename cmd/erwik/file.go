@@ -13,13 +13,12 @@ import (
 	"path/filepath"
 	"strings"
 	"text/tabwriter"
-	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/words"
-	"github.com/erwik/erwik/wiki/page"
 )
 
 func (a *app) fileCommand() *cobra.Command {
@@ -41,17 +40,9 @@ func (e *editFlags) query() url.Values {
 	return url.Values{"base": e.base, "summary": {e.summary}, "author": {e.author}}
 }
 
-type savedFile struct {
-	Path   string   `json:"path"`
-	Commit string   `json:"commit"`
-	Heads  []string `json:"heads"`
-	Size   int64    `json:"size"`
-	SHA256 string   `json:"sha256"`
-}
-
 // sendFile uploads or deletes a file. length -1 means unknown.
-func (a *app) sendFile(ctx context.Context, method, name string, body io.Reader, length int64, key string, e *editFlags) (s savedFile, raw json.RawMessage, err error) {
-	return apiclient.Do[savedFile](ctx, a.api(key), apiclient.Request{Method: method, Path: filePath(name), Query: e.query(), Body: body, Length: length, ContentType: "application/octet-stream"})
+func (a *app) sendFile(ctx context.Context, method, name string, body io.Reader, length int64, key string, e *editFlags) (s api.SavedFile, raw json.RawMessage, err error) {
+	return apiclient.Do[api.SavedFile](ctx, a.api(key), apiclient.Request{Method: method, Path: filePath(name), Query: e.query(), Body: body, Length: length, ContentType: "application/octet-stream"})
 }
 
 func (a *app) filePut() *cobra.Command {
@@ -86,7 +77,7 @@ func (a *app) filePut() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.print(raw, "saved %s %s, %s\n", s.Path, short(s.Commit), words.Count(s.Size, "byte"))
+			return a.print(raw, "saved %s %s, %s\n", s.Path, shortHash(&s.Commit), words.Count(s.Size, "byte"))
 		},
 	}))
 	c.Flags().BoolVar(&allowEmpty, "allow-empty", false, "save the file even if standard input is empty")
@@ -124,7 +115,7 @@ func (a *app) fileGet() *cobra.Command {
 				return fmt.Errorf("write %s: %w", args[0], err)
 			}
 			if a.json {
-				return a.printJSON(map[string]any{"path": args[0], "size": n, "type": response.Header.Get("Content-Type"), "file": out})
+				return a.printJSON(downloadOutput{Path: args[0], Size: n, Type: response.Header.Get("Content-Type"), File: out})
 			}
 			return nil
 		},
@@ -162,24 +153,13 @@ func (a *app) fileRemove() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.print(raw, "deleted %s %s\n", s.Path, short(s.Commit))
+			return a.print(raw, "deleted %s %s\n", s.Path, shortHash(&s.Commit))
 		},
 	}))
 }
 
-// fileInfo is an entry in a list of files.
-type fileInfo struct {
-	Path     page.FileName `json:"path"`
-	Size     int64         `json:"size"`
-	SHA256   string        `json:"sha256"`
-	Time     time.Time     `json:"time"`
-	Author   string        `json:"author"`
-	Missing  int64         `json:"missing"`
-	Conflict bool          `json:"conflict"`
-}
-
 // eachFile calls fn with each file whose name begins with prefix.
-func (a *app) eachFile(ctx context.Context, prefix string, fn func(f fileInfo, raw json.RawMessage) error) error {
+func (a *app) eachFile(ctx context.Context, prefix string, fn func(f api.File, raw json.RawMessage) error) error {
 	return apiclient.Each(ctx, a.api(""), "files", url.Values{"prefix": {prefix}}, fn)
 }
 
@@ -189,7 +169,7 @@ func (a *app) fileList() *cobra.Command {
 		RunE: func(c *cobra.Command, args []string) error {
 			all := []json.RawMessage{}
 			w := tabwriter.NewWriter(a.stdout, 0, 0, 2, ' ', 0)
-			err := a.eachFile(c.Context(), strings.Join(args, ""), func(f fileInfo, raw json.RawMessage) error {
+			err := a.eachFile(c.Context(), strings.Join(args, ""), func(f api.File, raw json.RawMessage) error {
 				if a.json {
 					all = append(all, raw)
 					return nil

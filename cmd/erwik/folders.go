@@ -5,12 +5,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/words"
-	"github.com/erwik/erwik/wiki/folder"
 )
 
 // folderState describes the state of a folder for erwik status.
-func folderState(s folder.Status) string {
+func folderState(s api.Folder) string {
 	switch {
 	case s.Missing:
 		return "not there; its pages are kept"
@@ -47,15 +48,11 @@ func (a *app) folderCall(verb, about, done string) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			raw, err := a.call(c.Context(), request{method: http.MethodPost, path: "folder/" + verb, body: map[string]string{}, key: key})
+			response, raw, err := apiclient.Send[api.FolderResponse](c.Context(), a.api(key), http.MethodPost, "folder/"+verb, api.Empty{})
 			if err != nil {
 				return err
 			}
-			var answer struct{ Files int }
-			if err := a.decode(raw, &answer); err != nil {
-				return err
-			}
-			return a.print(raw, "%s: %d\n", done, answer.Files)
+			return a.print(raw, "%s: %d\n", done, response.Files)
 		},
 	})
 	a.dataFlag(c, &data)

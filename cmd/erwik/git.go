@@ -4,6 +4,9 @@ import (
 	"net/http"
 
 	"github.com/spf13/cobra"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/apiclient"
 )
 
 func (a *app) networkRecover() *cobra.Command {
@@ -22,7 +25,7 @@ machine of the node.`,
 			if err != nil {
 				return err
 			}
-			raw, err := a.call(c.Context(), request{method: http.MethodPost, path: "network/recover", body: map[string]any{}, key: key})
+			_, raw, err := apiclient.Send[api.Empty](c.Context(), a.api(key), http.MethodPost, "network/recover", api.Empty{})
 			if err != nil {
 				return err
 			}

@@ -3,9 +3,9 @@ package main
 import (
 	"bufio"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
 	"strings"
@@ -14,13 +14,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/erwik/erwik/cluster"
-	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/node"
 	"github.com/erwik/erwik/internal/words"
-	"github.com/erwik/erwik/wiki/folder"
 )
 
 func (a *app) networkCommand() *cobra.Command {
@@ -30,23 +27,23 @@ func (a *app) networkCommand() *cobra.Command {
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
 	c.AddCommand(
-		a.networkList("nodes", "List all nodes of the mesh", printNodes),
-		a.networkList("links", "List all links and their costs", printLinks),
-		a.networkList("routes", "List the route to each node", printRoutes),
-		a.networkList("graph", "Draw the nodes and their links", printGraph),
-		a.networkList("services", "List the instances of all services", printInstances),
-		a.networkList("pending", "List messages and pulls that wait, and why", printPending),
-		a.networkList("bans", "List banned nodes", printBans),
+		networkList(a, "nodes", "List all nodes of the mesh", printNodes),
+		networkList(a, "links", "List all links and their costs", printLinks),
+		networkList(a, "routes", "List the route to each node", printRoutes),
+		networkList(a, "graph", "Draw the nodes and their links", printGraph),
+		networkList(a, "services", "List the instances of all services", printInstances),
+		networkList(a, "pending", "List messages and pulls that wait, and why", printPending),
+		networkList(a, "bans", "List banned nodes", printBans),
 		a.networkEvents(), a.networkForget(), a.networkBan(), a.networkUnban(), a.networkRecover(),
 	)
 	return c
 }
 
-func (a *app) networkList(what, about string, show func(*tabwriter.Writer, json.RawMessage) error) *cobra.Command {
+func networkList[List any](a *app, what, about string, show func(io.Writer, List)) *cobra.Command {
 	return a.client(&cobra.Command{
 		Use: what, Short: about, Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			raw, err := a.get(c.Context(), "network/"+what, nil, nil)
+			list, raw, err := apiclient.Get[List](c.Context(), a.api(""), "network/"+what, nil)
 			if err != nil {
 				return err
 			}
@@ -54,75 +51,49 @@ func (a *app) networkList(what, about string, show func(*tabwriter.Writer, json.
 				return a.printJSON(raw)
 			}
 			w := tabwriter.NewWriter(a.stdout, 0, 0, 2, ' ', 0)
-			if err := show(w, raw); err != nil {
-				return fmt.Errorf("read the answer of %s: %w", a.node, err)
-			}
+			show(w, list)
 			return w.Flush()
 		},
 	})
 }
 
-func printNodes(w *tabwriter.Writer, raw json.RawMessage) error {
-	var rows []mesh.NodeInfo
-	if err := json.Unmarshal(raw, &rows); err != nil {
-		return err
-	}
+func printNodes(w io.Writer, rows []api.Node) {
 	fmt.Fprintln(w, "NAME\tID\tADDRESS\tSTATE\tRTT\tVIA\tVERSION")
 	for _, n := range rows {
 		rtt := "-"
 		if n.RTT > 0 {
 			rtt = fmt.Sprintf("%.1fms", n.RTT)
 		}
-		fmt.Fprintf(w, "%s\t%s…\t%s\t%s\t%s\t%s\t%s\n", n.Name, n.ID.String()[:8], words.OrDash(n.Address), n.State, rtt, words.OrDash(n.Via), n.Version)
+		fmt.Fprintf(w, "%s\t%.8s…\t%s\t%s\t%s\t%s\t%s\n", n.Name, n.ID, words.OrDash(n.Address), n.State, rtt, words.OrDash(n.Via), n.Version)
 	}
-	return nil
 }
 
-func printLinks(w *tabwriter.Writer, raw json.RawMessage) error {
-	var rows []mesh.LinkRow
-	if err := json.Unmarshal(raw, &rows); err != nil {
-		return err
-	}
+func printLinks(w io.Writer, rows []api.Link) {
 	fmt.Fprintln(w, "FROM\tTO\tSTATE\tCOST\tKNOWN FOR\tFROM WHOM")
 	for _, l := range rows {
 		fmt.Fprintf(w, "%s\t%s\t%s\t%.0fms\t%s\t%s\n", l.From, l.To, l.State, l.Cost, api.Seconds(l.Age).Truncate(time.Second), words.OrDash(l.Via))
 	}
-	return nil
 }
 
-func printPending(w *tabwriter.Writer, raw json.RawMessage) error {
-	var rows []mesh.PendingInfo
-	if err := json.Unmarshal(raw, &rows); err != nil {
-		return err
-	}
+func printPending(w io.Writer, rows []api.Pending) {
 	if len(rows) == 0 {
 		fmt.Fprintln(w, "Nothing waits.")
-		return nil
+		return
 	}
 	fmt.Fprintln(w, "FOR\tWHAT\tWHY IT WAITS")
 	for _, p := range rows {
 		fmt.Fprintf(w, "%s\t%s\t%s\n", words.OrDash(p.To), p.What, p.Reason)
 	}
-	return nil
 }
 
-func printRoutes(w *tabwriter.Writer, raw json.RawMessage) error {
-	var rows []mesh.RouteInfo
-	if err := json.Unmarshal(raw, &rows); err != nil {
-		return err
-	}
+func printRoutes(w io.Writer, rows []api.Route) {
 	fmt.Fprintln(w, "TO\tPATH\tCOST\tSTATE\tKNOWN FOR")
 	for _, r := range rows {
 		fmt.Fprintf(w, "%s\t%s\t%.0fms\t%s\t%s\n", r.To, words.OrDash(strings.Join(r.Path, " → ")), r.Cost, r.State, api.Seconds(r.Age).Truncate(time.Second))
 	}
-	return nil
 }
 
-func printGraph(w *tabwriter.Writer, raw json.RawMessage) error {
-	var graph mesh.GraphInfo
-	if err := json.Unmarshal(raw, &graph); err != nil {
-		return err
-	}
+func printGraph(w io.Writer, graph api.Graph) {
 	for _, n := range graph.Nodes {
 		fmt.Fprintf(w, "%s\t%s\n", n.Name, n.State)
 		for _, l := range graph.Links {
@@ -131,7 +102,6 @@ func printGraph(w *tabwriter.Writer, raw json.RawMessage) error {
 			}
 		}
 	}
-	return nil
 }
 
 func (a *app) networkEvents() *cobra.Command {
@@ -167,9 +137,8 @@ func (a *app) networkEvents() *cobra.Command {
 	return c
 }
 
-// operatorCall is a command that calls network/VERB with the operator key. options are further
-// fields of the request.
-func (a *app) operatorCall(verb, about, long string, options map[string]*bool, show func(node string, answer json.RawMessage) error) *cobra.Command {
+// operatorCall is a command that calls network/VERB with the operator key.
+func operatorCall[Request, Response any](a *app, verb, about, long string, request func(node string) Request, text func(node string, r Response) string) *cobra.Command {
 	data := ""
 	c := a.client(&cobra.Command{
 		Use: verb + " NODE", Short: about, Args: cobra.ExactArgs(1), Long: long,
@@ -178,15 +147,11 @@ func (a *app) operatorCall(verb, about, long string, options map[string]*bool, s
 			if err != nil {
 				return err
 			}
-			body := map[string]any{"node": args[0]}
-			for name, value := range options {
-				body[name] = *value
-			}
-			raw, err := a.call(c.Context(), request{method: http.MethodPost, path: "network/" + verb, body: body, key: key})
+			response, raw, err := apiclient.Send[Response](c.Context(), a.api(key), http.MethodPost, "network/"+verb, request(args[0]))
 			if err != nil {
 				return err
 			}
-			return show(args[0], raw)
+			return a.print(raw, "%s", text(args[0], response))
 		},
 	})
 	a.dataFlag(c, &data)
@@ -194,23 +159,18 @@ func (a *app) operatorCall(verb, about, long string, options map[string]*bool, s
 }
 
 func (a *app) networkForget() *cobra.Command {
-	return a.operatorCall("forget", "Remove a node that will not come back", `Remove a node, by name or id, from the lists of all nodes. Its pages stay.
+	return operatorCall(a, "forget", "Remove a node that will not come back", `Remove a node, by name or id, from the lists of all nodes. Its pages stay.
 If several nodes have the same name, use the longer names of "erwik network nodes".
-This needs the operator key, so run it on the machine of the node.`, nil, a.printDone("forgotten"))
+This needs the operator key, so run it on the machine of the node.`, nodeRequest, doneText("forgotten"))
 }
 
-func (a *app) printDone(done string) func(string, json.RawMessage) error {
-	return func(node string, raw json.RawMessage) error { return a.print(raw, "%s %s\n", done, node) }
+func nodeRequest(node string) api.NodeRequest { return api.NodeRequest{Node: node} }
+
+func doneText(done string) func(string, api.NodeResponse) string {
+	return func(node string, _ api.NodeResponse) string { return done + " " + node + "\n" }
 }
 
-func printBans(w *tabwriter.Writer, raw json.RawMessage) error {
-	var rows []struct {
-		Node, Name, By, Void string
-		At                   time.Time
-	}
-	if err := json.Unmarshal(raw, &rows); err != nil {
-		return err
-	}
+func printBans(w io.Writer, rows []api.Ban) {
 	fmt.Fprintln(w, "NAME\tID\tBY\tAT\tCOUNTS")
 	for _, b := range rows {
 		counts := "yes"
@@ -219,41 +179,37 @@ func printBans(w *tabwriter.Writer, raw json.RawMessage) error {
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", words.OrDash(b.Name), b.Node, b.By, localTime(b.At), counts)
 	}
-	return nil
 }
 
 func (a *app) networkBan() *cobra.Command {
 	with := false
-	c := a.operatorCall("ban", "Ban a node from the mesh", `Ban a node, by name or id, from the mesh.
+	request := func(node string) api.BanRequest { return api.BanRequest{Node: node, WithAdmitted: with} }
+	c := operatorCall(a, "ban", "Ban a node from the mesh", `Ban a node, by name or id, from the mesh.
 
 All nodes close their links with it, and refuse it even with a new join token. Its
 saves that this node already has stay; later ones are not shown. Bans that the node
 issued itself no longer count. The nodes that it admitted stay members, unless you add
 --with-admitted. A node can't ban its own sponsor, through which it joined. This needs
 the operator key, so run it on the machine of the node. "erwik network bans" lists all
-bans, and "erwik network unban" takes them back.`, map[string]*bool{"with_admitted": &with}, func(node string, raw json.RawMessage) error {
-		var b cluster.Banned
-		if err := json.Unmarshal(raw, &b); err != nil {
-			return fmt.Errorf("read the answer of %s: %w", a.node, err)
-		}
+bans, and "erwik network unban" takes them back.`, request, func(node string, b api.Banned) string {
 		text := "banned " + node + "\n"
 		if len(b.Admitted) > 0 && b.WithAdmitted {
 			text += "banned with it, because it admitted them: " + strings.Join(b.Admitted, ", ") + "\n"
 		} else if len(b.Admitted) > 0 {
 			text += "It admitted these nodes, which stay members: " + strings.Join(b.Admitted, ", ") + "\nTo ban them as well:  erwik network ban " + node + " --with-admitted\n"
 		}
-		return a.print(raw, "%s", text)
+		return text
 	})
 	c.Flags().BoolVar(&with, "with-admitted", false, "also ban the nodes that it admitted, and those that they admitted")
 	return c
 }
 
 func (a *app) networkUnban() *cobra.Command {
-	return a.operatorCall("unban", "Take back the bans of a node", `Take back the bans of a node, by its id or the name that "erwik network bans" shows.
+	return operatorCall(a, "unban", "Take back the bans of a node", `Take back the bans of a node, by its id or the name that "erwik network bans" shows.
 
 The node is a member again, and its hidden saves are shown. Run this on the node that
 issued the ban, or on one that is closer to the founder of the mesh, because it needs
-the operator key.`, nil, a.printDone("no longer banned:"))
+the operator key.`, nodeRequest, doneText("no longer banned:"))
 }
 
 func (a *app) dataFlag(c *cobra.Command, data *string) {
@@ -294,23 +250,9 @@ func (a *app) statusCommand() *cobra.Command {
 	return a.client(&cobra.Command{
 		Use: "status", Short: "Show the state of the node; exit status 1 if it is not ready", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			var s struct {
-				Node, Name, Version, Reason, Digest string
-				Ready                               bool
-				Pages, Commits                      uint64
-				Staged                              int
-				Regressed                           bool
-				Neighbors                           []struct {
-					Name, State   string
-					RTT           float64 `json:"rtt_ms"`
-					BehindCommits uint64  `json:"behind_commits"`
-					BehindFor     float64 `json:"behind_s"`
-				}
-				Folders []folder.Status
-			}
 			ctx, cancel := context.WithTimeout(c.Context(), answerTime)
 			defer cancel()
-			raw, err := a.get(ctx, "status", nil, &s)
+			s, raw, err := apiclient.Get[api.Status](ctx, a.api(""), "status", nil)
 			if err != nil {
 				return err
 			}
@@ -331,8 +273,8 @@ func (a *app) statusCommand() *cobra.Command {
 				w := tabwriter.NewWriter(a.stdout, 0, 0, 2, ' ', 0)
 				for _, n := range s.Neighbors {
 					behind := "in sync"
-					if n.BehindCommits > 0 {
-						behind = fmt.Sprintf("behind %s (%.1fs)", words.Count(n.BehindCommits, "commit"), n.BehindFor)
+					if n.Behind > 0 {
+						behind = fmt.Sprintf("behind %s (%.1fs)", words.Count(n.Behind, "commit"), n.BehindFor)
 					}
 					fmt.Fprintf(w, "  %s\t%s\t%.1fms\t%s\n", n.Name, n.State, n.RTT, behind)
 				}

@@ -10,7 +10,6 @@ import (
 	"path"
 	"strings"
 	"text/tabwriter"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -46,11 +45,7 @@ func (a *app) pageGet() *cobra.Command {
 				}
 				query.Set("rev", full)
 			}
-			var p struct {
-				Text     string `json:"text"`
-				Conflict bool   `json:"conflict"`
-			}
-			raw, err := a.get(c.Context(), "pages/"+pagePath(args[0]), query, &p)
+			p, raw, err := apiclient.Get[api.Page](c.Context(), a.api(""), "pages/"+pagePath(args[0]), query)
 			if err != nil {
 				return orCreate(err, "erwik page put", args[0])
 			}
@@ -84,29 +79,9 @@ func (e *editFlags) addAuthor(a *app, c *cobra.Command) {
 // errNotUTF8 is returned before JSON would replace the invalid bytes.
 var errNotUTF8 = errors.New("the text is not valid UTF-8")
 
-type saved struct {
-	Path   string   `json:"path"`
-	Commit string   `json:"commit"`
-	Heads  []string `json:"heads"`
-	Merged bool     `json:"merged"`
-	// SameLine means that another edit changed the same line.
-	SameLine bool `json:"same_line"`
-}
-
-// save sends an edit, and prints the result. On a conflict, keep stores the text.
-func (a *app) save(c *cobra.Command, verb string, r request, keep func() string) error {
-	raw, err := a.call(c.Context(), r)
+// printSaved prints the result of an edit, or returns its error.
+func (a *app) printSaved(verb string, s api.Saved, raw json.RawMessage, err error) error {
 	if err != nil {
-		var p *api.Problem
-		if errors.As(err, &p) && p.Code == "conflict" && keep != nil {
-			if file := keep(); file != "" {
-				return fmt.Errorf("%w\n  your text is in %s", err, file)
-			}
-		}
-		return err
-	}
-	var s saved
-	if err := a.decode(raw, &s); err != nil {
 		return err
 	}
 	merged := ""
@@ -116,7 +91,7 @@ func (a *app) save(c *cobra.Command, verb string, r request, keep func() string)
 	if s.SameLine {
 		merged += "; both edits changed the same line, see: erwik page diff " + words.Quote(s.Path)
 	}
-	return a.print(raw, "%s %s %s%s\n", verb, s.Path, short(s.Commit), merged)
+	return a.print(raw, "%s %s %s%s\n", verb, s.Path, shortHash(&s.Commit), merged)
 }
 
 func (a *app) pagePut() *cobra.Command {
@@ -134,16 +109,14 @@ func (a *app) pagePut() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			r := request{method: http.MethodPut, path: "pages/" + pagePath(args[0]), body: map[string]any{
-				"text": string(text), "summary": e.summary, "author": e.author, "base": base,
-			}}
-			return a.save(c, "saved", r, func() string {
-				file := path.Base(args[0]) + ".mine.md"
-				if os.WriteFile(file, text, 0o600) != nil {
-					return ""
+			request := api.SaveRequest{Text: new(string(text)), Summary: e.summary, Author: e.author, Base: base}
+			saved, raw, err := apiclient.Send[api.Saved](c.Context(), a.api(""), http.MethodPut, "pages/"+pagePath(args[0]), request)
+			if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == "conflict" {
+				if file := path.Base(args[0]) + ".mine.md"; os.WriteFile(file, text, 0o600) == nil {
+					return fmt.Errorf("%w\n  your text is in %s", err, file)
 				}
-				return file
-			})
+			}
+			return a.printSaved("saved", saved, raw, err)
 		},
 	}))
 	c.Flags().BoolVar(&allowEmpty, "allow-empty", false, "save the page even if the text is empty")
@@ -160,7 +133,8 @@ func (a *app) pageRemove() *cobra.Command {
 				return err
 			}
 			query := url.Values{"base": {strings.Join(base, ",")}, "summary": {e.summary}, "author": {e.author}}
-			return a.save(c, "deleted", request{method: http.MethodDelete, path: "pages/" + pagePath(args[0]), query: query}, nil)
+			saved, raw, err := apiclient.Do[api.Saved](c.Context(), a.api(""), apiclient.Request{Method: http.MethodDelete, Path: apiclient.Prefix + "pages/" + pagePath(args[0]), Query: query})
+			return a.printSaved("deleted", saved, raw, err)
 		},
 	}))
 }
@@ -170,15 +144,19 @@ func (a *app) pageMove() *cobra.Command {
 	return e.add(a, a.client(&cobra.Command{
 		Use: "mv FROM TO", Short: "Rename a page", Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
-			body := map[string]any{"from": args[0], "to": args[1], "author": e.author, "summary": e.summary}
+			body := api.MoveRequest{From: args[0], To: args[1], Author: e.author, Summary: e.summary}
 			if c.Flags().Changed("base") {
 				base, err := a.fullHashes(c, args[0], e.base)
 				if err != nil {
 					return err
 				}
-				body["base"] = base
+				body.Base = base
 			}
-			return a.save(c, "moved", request{method: http.MethodPost, path: "move", body: body}, nil)
+			moved, raw, err := apiclient.Send[api.Moved](c.Context(), a.api(""), http.MethodPost, "move", body)
+			if err != nil {
+				return err
+			}
+			return a.print(raw, "moved %s %s\n", moved.Path, shortHash(moved.Commit))
 		},
 	}))
 }
@@ -204,8 +182,9 @@ func (a *app) pageRevert() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			body := map[string]any{"path": args[0], "rev": full, "author": e.author, "summary": e.summary, "base": base}
-			return a.save(c, "reverted", request{method: http.MethodPost, path: "revert", body: body}, nil)
+			body := api.RevertRequest{Path: args[0], Rev: full, Author: e.author, Summary: e.summary, Base: base}
+			saved, raw, err := apiclient.Send[api.Saved](c.Context(), a.api(""), http.MethodPost, "revert", body)
+			return a.printSaved("reverted", saved, raw, err)
 		},
 	}))
 	c.Flags().StringVar(&rev, "rev", "", "revision to restore")
@@ -217,27 +196,13 @@ func (a *app) pageRestore() *cobra.Command {
 	c := a.client(&cobra.Command{
 		Use: "restore PATH", Short: "Restore a deleted page", Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			body := map[string]any{"path": args[0], "author": e.author, "summary": e.summary}
-			return a.save(c, "restored", request{method: http.MethodPost, path: "restore", body: body}, nil)
+			body := api.RestoreRequest{Path: args[0], Author: e.author, Summary: e.summary}
+			saved, raw, err := apiclient.Send[api.Saved](c.Context(), a.api(""), http.MethodPost, "restore", body)
+			return a.printSaved("restored", saved, raw, err)
 		},
 	})
 	e.addAuthor(a, c)
 	return c
-}
-
-type revision struct {
-	Commit  string    `json:"commit"`
-	Path    string    `json:"path"`
-	Kind    string    `json:"kind"`
-	Author  string    `json:"author"`
-	Time    time.Time `json:"time"`
-	Node    string    `json:"node"`
-	Summary string    `json:"summary"`
-	Parents []string  `json:"parents"`
-}
-
-type revisions struct {
-	Items []revision `json:"items"`
 }
 
 // fullHash completes an abbreviated commit hash.
@@ -246,9 +211,9 @@ func (a *app) fullHash(c *cobra.Command, name, begin string) (string, error) {
 		return begin, nil
 	}
 	var found []string
-	err := apiclient.Each(c.Context(), a.api(""), "history/"+pagePath(name), url.Values{}, func(r revision, _ json.RawMessage) error {
-		if strings.HasPrefix(r.Commit, begin) {
-			found = append(found, r.Commit)
+	err := apiclient.Each(c.Context(), a.api(""), "history/"+pagePath(name), url.Values{}, func(r api.Revision, _ json.RawMessage) error {
+		if strings.HasPrefix(r.Commit.String(), begin) {
+			found = append(found, r.Commit.String())
 		}
 		return nil
 	})
@@ -282,8 +247,7 @@ func (a *app) pageLog() *cobra.Command {
 		Use: "log PATH", Short: "List the revisions of a page, newest first", Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			query := url.Values{"limit": {fmt.Sprint(limit)}}
-			var list revisions
-			raw, err := a.get(c.Context(), "history/"+pagePath(args[0]), query, &list)
+			list, raw, err := apiclient.Get[api.List[api.Revision]](c.Context(), a.api(""), "history/"+pagePath(args[0]), query)
 			if err != nil {
 				return err
 			}
@@ -296,7 +260,7 @@ func (a *app) pageLog() *cobra.Command {
 				if r.Kind == "delete" {
 					what = strings.TrimSpace("(deleted) " + what)
 				}
-				fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", short(r.Commit), localTime(r.Time), r.Author, r.Node, what)
+				fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", shortHash(&r.Commit), localTime(r.Time), r.Author, r.Node, what)
 			}
 			return w.Flush()
 		},
@@ -315,13 +279,13 @@ func (a *app) pageDiff() *cobra.Command {
 			if len(args) > 2 {
 				to = args[2]
 			} else {
-				var list revisions
-				if _, err := a.get(c.Context(), "history/"+pagePath(name), url.Values{"limit": {"1"}}, &list); err != nil {
+				list, _, err := apiclient.Get[api.List[api.Revision]](c.Context(), a.api(""), "history/"+pagePath(name), url.Values{"limit": {"1"}})
+				if err != nil {
 					return err
 				}
-				to = list.Items[0].Commit
+				to = list.Items[0].Commit.String()
 				if len(list.Items[0].Parents) > 0 {
-					from = list.Items[0].Parents[0]
+					from = list.Items[0].Parents[0].String()
 				}
 			}
 			if len(args) > 1 {
@@ -337,10 +301,7 @@ func (a *app) pageDiff() *cobra.Command {
 				}
 				query.Set(key, hash)
 			}
-			var d struct {
-				Diff string `json:"diff"`
-			}
-			raw, err := a.get(c.Context(), "diff/"+pagePath(name), query, &d)
+			d, raw, err := apiclient.Get[api.Diff](c.Context(), a.api(""), "diff/"+pagePath(name), query)
 			if err != nil {
 				return err
 			}
@@ -355,7 +316,7 @@ func (a *app) pageList() *cobra.Command {
 		RunE: func(c *cobra.Command, args []string) error {
 			all := []json.RawMessage{}
 			query := url.Values{"order": {"name"}, "prefix": {strings.Join(args, "")}}
-			err := apiclient.Each(c.Context(), a.api(""), "pages", query, func(p revision, raw json.RawMessage) error {
+			err := apiclient.Each(c.Context(), a.api(""), "pages", query, func(p api.PageItem, raw json.RawMessage) error {
 				if a.json {
 					all = append(all, raw)
 					return nil
@@ -375,15 +336,9 @@ func (a *app) conflictsCommand() *cobra.Command {
 	return a.client(&cobra.Command{
 		Use: "conflicts", Short: "List pages in conflict", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			type item struct {
-				Path     string    `json:"path"`
-				Versions int       `json:"versions"`
-				Author   string    `json:"author"`
-				Time     time.Time `json:"time"`
-			}
 			all := []json.RawMessage{}
 			w := tabwriter.NewWriter(a.stdout, 0, 0, 2, ' ', 0)
-			err := apiclient.Each(c.Context(), a.api(""), "conflicts", url.Values{}, func(p item, raw json.RawMessage) error {
+			err := apiclient.Each(c.Context(), a.api(""), "conflicts", url.Values{}, func(p api.Conflict, raw json.RawMessage) error {
 				all = append(all, raw)
 				if a.json {
 					return nil
@@ -395,7 +350,7 @@ func (a *app) conflictsCommand() *cobra.Command {
 				return err
 			}
 			if a.json {
-				return a.printJSON(map[string]any{"items": all, "next": nil})
+				return a.printJSON(api.ListOf(all, ""))
 			}
 			if len(all) == 0 {
 				fmt.Fprintln(a.stderr, "no page is in conflict")

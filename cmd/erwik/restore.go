@@ -54,7 +54,7 @@ its own until it joins another node.`,
 			}
 			seconds := time.Since(begin).Seconds()
 			if a.json {
-				return a.printJSON(map[string]any{"backup": about, "data": data, "seconds": seconds})
+				return a.printJSON(restoreOutput{Backup: about, Data: data, Seconds: seconds})
 			}
 			fmt.Fprint(a.stderr, afterRestore(about, data, asNew))
 			_, err = fmt.Fprintf(a.stdout, "restored %s of node %s, as of %s, to %s in %.1f s\n", contents(about), about.Name, localTime(about.Time), data, seconds)

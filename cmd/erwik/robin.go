@@ -2,26 +2,22 @@ package main
 
 import (
 	"cmp"
-	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"net/netip"
-	"net/url"
 	"os"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/internal/robin"
 	"github.com/erwik/erwik/services/zone"
 )
 
 // robinOptions say which addresses to write where.
 type robinOptions struct {
-	service, name, provider, server, keyFile string
-	every, records                           int
-	once, dryRun                             bool
+	robin.Options
+	provider, server, keyFile string
+	dryRun                    bool
 }
 
 func (a *app) robinCommand() *cobra.Command {
@@ -43,28 +39,27 @@ provider. Run this on one machine only.`,
 			if err != nil {
 				return err
 			}
-			o.name = cmp.Or(o.name, o.service+"."+args[0])
-			o.once = o.once || o.dryRun && o.every == 0
-			r := robin{robinOptions: o, zone: z, lookup: a.instancesOf, stdout: a.stdout, stderr: a.stderr}
-			return r.run(c.Context())
+			o.Name = cmp.Or(o.Name, o.Service+"."+args[0])
+			o.Once = o.Once || o.dryRun && o.Every == 0
+			return robin.Run(c.Context(), o.Options, a.api(""), z, a.stdout, a.stderr)
 		},
 	})
 	f := c.Flags()
-	f.StringVar(&o.service, "service", "", "the service")
-	f.StringVar(&o.name, "name", "", "name of the records (default: SERVICE.ZONE)")
-	f.IntVar(&o.every, "every", 0, "rotate after so many calls; 0 = only when an instance comes or goes")
-	f.IntVar(&o.records, "records", 0, "write only so many addresses, the first ones; 0 = all")
+	f.StringVar(&o.Service, "service", "", "the service")
+	f.StringVar(&o.Name, "name", "", "name of the records (default: SERVICE.ZONE)")
+	f.IntVar(&o.Every, "every", 0, "rotate after so many calls; 0 = only when an instance comes or goes")
+	f.IntVar(&o.Records, "records", 0, "write only so many addresses, the first ones; 0 = all")
 	f.StringVar(&o.provider, "provider", "rfc2136", "rfc2136, digitalocean or dynadot")
 	f.StringVar(&o.server, "server", "", "HOST:PORT of the name server for rfc2136; the address of the API for others")
 	f.StringVar(&o.keyFile, "key-file", "", "file with the key (or set ERWIK_ZONE_KEY)")
-	f.BoolVar(&o.once, "once", false, "write once, and end")
+	f.BoolVar(&o.Once, "once", false, "write once, and end")
 	f.BoolVar(&o.dryRun, "dry-run", false, "print the addresses, and write nothing")
 	return c
 }
 
 // open returns the zone, or nil for a dry run.
 func (o *robinOptions) open(a *app, name string) (zone.Zone, error) {
-	if o.service == "" {
+	if o.Service == "" {
 		return nil, usageError{errors.New("--service is missing")}
 	}
 	key := a.getenv("ERWIK_ZONE_KEY")
@@ -99,47 +94,4 @@ func (o *robinOptions) open(a *app, name string) (zone.Zone, error) {
 		u.Algorithm, u.Key, u.Secret = parts[0], parts[1], parts[2]
 	}
 	return u, nil
-}
-
-func joined(all []netip.Addr) string {
-	texts := make([]string, len(all))
-	for i, a := range all {
-		texts[i] = a.String()
-	}
-	return strings.Join(texts, " ")
-}
-
-// instancesOf returns the addresses of the instances that work, and how often the node was asked for them.
-func (a *app) instancesOf(ctx context.Context, service string) (all []netip.Addr, calls uint64, err error) {
-	var list struct {
-		Items []struct {
-			Service, Address string
-			Calls            uint64
-		}
-	}
-	read := func(path string, query url.Values) error {
-		raw, err := a.get(ctx, path, query, nil)
-		if err == nil {
-			err = json.Unmarshal(raw, &list)
-		}
-		return err
-	}
-	if err := read("services", nil); err != nil {
-		return nil, 0, err
-	}
-	for _, s := range list.Items {
-		if s.Service == service {
-			calls = s.Calls
-		}
-	}
-	list.Items = nil
-	if err := read("services/"+url.PathEscape(service), url.Values{"healthy": {"1"}, "outside": {"1"}}); err != nil {
-		return nil, 0, err
-	}
-	for _, i := range list.Items {
-		if a, err := netip.ParseAddrPort(i.Address); err == nil && !a.Addr().IsLoopback() && !slices.Contains(all, a.Addr()) {
-			all = append(all, a.Addr())
-		}
-	}
-	return all, calls, nil
 }

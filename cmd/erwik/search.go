@@ -8,6 +8,9 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/apiclient"
 )
 
 func (a *app) searchCommand() *cobra.Command {
@@ -18,14 +21,7 @@ func (a *app) searchCommand() *cobra.Command {
   erwik search '"flat tyre" in:Guides by:ann'`,
 		RunE: func(c *cobra.Command, args []string) error {
 			query := url.Values{"q": {strings.Join(args, " ")}, "limit": {strconv.Itoa(limit)}}
-			var found struct {
-				Items []struct {
-					Path    string `json:"path"`
-					Snippet string `json:"snippet"`
-				} `json:"items"`
-				Total int `json:"total"`
-			}
-			raw, err := a.get(c.Context(), "search", query, &found)
+			found, raw, err := apiclient.Get[api.SearchResponse](c.Context(), a.api(""), "search", query)
 			if err != nil {
 				return err
 			}

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"net"
 	"net/http"
@@ -20,6 +21,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/words"
 	"github.com/erwik/erwik/services"
 )
@@ -77,7 +80,7 @@ The node checks the instance, and remembers it over a restart.`,
 			if i.ID == "" {
 				i.ID = instanceID(i.Address)
 			}
-			raw, err := a.call(c.Context(), request{method: http.MethodPut, path: "services/" + url.PathEscape(args[0]) + "/" + url.PathEscape(i.ID), body: i})
+			_, raw, err := apiclient.Send[api.Instance](c.Context(), a.api(""), http.MethodPut, "services/"+url.PathEscape(args[0])+"/"+url.PathEscape(i.ID), i)
 			if err != nil {
 				return err
 			}
@@ -119,11 +122,8 @@ func (a *app) awaitCheck(ctx context.Context, service, id string) (state, reason
 	defer cancel()
 	index := uint64(0)
 	for {
-		var list struct {
-			Items []serviceInfo
-			Index uint64
-		}
-		if _, err := a.get(ctx, "services/"+url.PathEscape(service), url.Values{"wait": {"1s"}, "index": {strconv.FormatUint(index, 10)}}, &list); err != nil {
+		list, _, err := apiclient.Get[api.InstanceList](ctx, a.api(""), "services/"+url.PathEscape(service), url.Values{"wait": {"1s"}, "index": {strconv.FormatUint(index, 10)}})
+		if err != nil {
 			return state, reason
 		}
 		index = list.Index
@@ -168,24 +168,11 @@ func instanceID(address string) string {
 	return strings.Trim(host[:min(len(host), 50)], "-.") + "-" + port
 }
 
-type indexedList struct {
-	Items json.RawMessage `json:"items"`
-	Index uint64          `json:"index"`
-}
-
 func (a *app) serviceList() *cobra.Command {
 	return a.client(&cobra.Command{
 		Use: "ls", Short: "List all services", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			var list struct {
-				Items []struct {
-					Service            string
-					Instances, Healthy int
-					Nodes              []string
-				}
-				Ignored map[string]string
-			}
-			raw, err := a.get(c.Context(), "services", nil, &list)
+			list, raw, err := apiclient.Get[api.ServiceList](c.Context(), a.api(""), "services", nil)
 			if err != nil {
 				return err
 			}
@@ -205,42 +192,22 @@ func (a *app) serviceList() *cobra.Command {
 	})
 }
 
-func printInstances(w *tabwriter.Writer, raw json.RawMessage) error {
-	var rows []struct {
-		Service string
-		serviceInfo
-	}
-	if err := json.Unmarshal(raw, &rows); err != nil {
-		return err
-	}
+func printInstances(w io.Writer, rows []api.InstanceStatus) {
 	fmt.Fprintln(w, "SERVICE\tID\tNODE\tADDRESS\tSTATE")
 	for _, i := range rows {
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", i.Service, i.ID, words.OrDash(i.Node), i.Address, i.State)
 	}
-	return nil
-}
-
-// serviceInfo is an instance in the answers of the node.
-type serviceInfo struct {
-	ID, Node, Address, State, Reason string
-	RTT                              float64 `json:"rtt_ms"`
-	Since                            time.Time
 }
 
 func (a *app) serviceDescribe() *cobra.Command {
 	return a.client(&cobra.Command{
 		Use: "describe SERVICE", Short: "List the instances of a service and their state", Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			var list indexedList
-			raw, err := a.get(c.Context(), "services/"+url.PathEscape(args[0]), nil, &list)
+			list, raw, err := apiclient.Get[api.InstanceList](c.Context(), a.api(""), "services/"+url.PathEscape(args[0]), nil)
 			if err != nil {
 				return err
 			}
-			var items []serviceInfo
-			if err := a.decode(list.Items, &items); err != nil {
-				return err
-			}
-			if len(items) == 0 {
+			if len(list.Items) == 0 {
 				return fmt.Errorf("no instance of %s is registered; see: erwik service ls", args[0])
 			}
 			if a.json {
@@ -248,7 +215,7 @@ func (a *app) serviceDescribe() *cobra.Command {
 			}
 			w := tabwriter.NewWriter(a.stdout, 0, 0, 2, ' ', 0)
 			fmt.Fprintln(w, "ID\tNODE\tADDRESS\tSTATE\tANSWERS IN\tREASON")
-			for _, i := range items {
+			for _, i := range list.Items {
 				fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%.1fms\t%s\n", i.ID, words.OrDash(i.Node), i.Address, i.State, i.RTT, words.OrDash(i.Reason))
 			}
 			return w.Flush()
@@ -260,7 +227,7 @@ func (a *app) serviceRemove() *cobra.Command {
 	return a.client(&cobra.Command{
 		Use: "rm SERVICE ID", Short: "Remove an instance, at the node where it was registered", Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
-			_, err := a.call(c.Context(), request{method: http.MethodDelete, path: "services/" + url.PathEscape(args[0]) + "/" + url.PathEscape(args[1])})
+			_, _, err := apiclient.Do[api.Empty](c.Context(), a.api(""), apiclient.Request{Method: http.MethodDelete, Path: apiclient.Prefix + "services/" + url.PathEscape(args[0]) + "/" + url.PathEscape(args[1])})
 			if err != nil {
 				return err
 			}
@@ -275,21 +242,17 @@ func (a *app) serviceWatch() *cobra.Command {
 		RunE: func(c *cobra.Command, args []string) error {
 			index, last := uint64(0), make(map[string]string)
 			for {
-				var list indexedList
 				query := url.Values{"wait": {"30s"}, "index": {strconv.FormatUint(index, 10)}}
-				if _, err := a.get(c.Context(), "services/"+url.PathEscape(args[0]), query, &list); err != nil {
+				list, _, err := apiclient.Get[api.InstanceList](c.Context(), a.api(""), "services/"+url.PathEscape(args[0]), query)
+				if err != nil {
 					if errors.Is(err, context.Canceled) {
 						return nil
 					}
 					return err
 				}
 				index = list.Index
-				var items []serviceInfo
-				if err := a.decode(list.Items, &items); err != nil {
-					return err
-				}
 				now := make(map[string]string)
-				for _, i := range items {
+				for _, i := range list.Items {
 					name := words.OrDash(i.Node) + " " + i.ID
 					now[name] = i.State + " " + i.Address + " " + i.Reason
 					if now[name] != last[name] {

@@ -7,6 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/words"
 	"github.com/erwik/erwik/storage"
 )
@@ -38,7 +40,7 @@ the node by --data or --node.`,
 				return err
 			}
 			if a.json {
-				return a.printJSON(map[string]any{"token": token.String(), "node": id, "uses": uses, "expires": time.Now().Add(ttl).UTC().Format(time.RFC3339)})
+				return a.printJSON(tokenOutput{Token: token.String(), Node: id, Uses: uses, Expires: time.Now().Add(ttl).UTC().Format(time.RFC3339)})
 			}
 			address, warning := joinAddress(data)
 			fmt.Fprintln(a.stdout, token)
@@ -64,13 +66,10 @@ can join one another without tokens.`,
 // ownerOfToken returns the data directory and the id of the node that a token is for. Without
 // --data, the node of --node names its directory.
 func (a *app) ownerOfToken(c *cobra.Command, data string) (dir string, id storage.NodeID, err error) {
-	var s struct {
-		Node storage.NodeID
-		Data string
-	}
+	var s api.Status
 	isNamed := c.Flags().Changed("node") || a.getenv("ERWIK_NODE") != "" && a.getenv("ERWIK_DATA") == ""
 	if isNamed && !c.Flags().Changed("data") {
-		if _, err := a.get(c.Context(), "status", nil, &s); err != nil {
+		if s, _, err = apiclient.Get[api.Status](c.Context(), a.api(""), "status", nil); err != nil {
 			return "", id, err
 		}
 		if s.Data == "" {

@@ -99,7 +99,8 @@ func TestImportRule(t *testing.T) {
 		"internal/apiclient": {},
 		"internal/importer":  {"internal/apiclient", "storage", "wiki"},
 		"internal/lab":       {"cluster", "internal/apiclient", "internal/node", "storage"},
-		"cmd":                {"cluster", "events", "internal/apiclient", "internal/importer", "internal/lab", "internal/node", "services", "storage", "wiki"},
+		"internal/robin":     {"internal/apiclient", "services"},
+		"cmd":                {"cluster", "events", "internal/apiclient", "internal/importer", "internal/lab", "internal/node", "internal/robin", "services", "storage", "wiki"},
 		"integration":        {"client", "internal/record", "storage"}, // otherwise it runs the binary
 	}
 	for _, leaf := range leaves {

@@ -2,7 +2,6 @@ package lab
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
@@ -14,7 +13,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster"
-	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/node"
 	"github.com/erwik/erwik/storage"
 )
@@ -161,51 +160,9 @@ func (l *lab) close() error {
 	return errors.Join(err, os.RemoveAll(l.dir))
 }
 
-// links returns the links that a node knows.
-func (n *labNode) links() (rows []mesh.LinkRow, err error) {
-	err = n.network("links", &rows)
-	return rows, err
-}
-
-func (n *labNode) peers() (rows []mesh.NodeInfo, err error) {
-	err = n.network("nodes", &rows)
-	return rows, err
-}
-
-func (n *labNode) network(what string, rows any) error {
-	list, err := n.Member().Network(what)
-	if err != nil {
-		return err
-	}
-	return recode(list, rows)
-}
-
-// recode converts a value through JSON.
-func recode(from, to any) error {
-	text, err := json.Marshal(from)
-	if err != nil {
-		return err
-	}
-	return json.Unmarshal(text, to)
-}
-
-// labRoute is the way of a commit to one node.
-type labRoute struct {
-	Hops []struct {
-		Node       string    `json:"node"`
-		HeardFrom  string    `json:"heard_from"`
-		PulledFrom string    `json:"pulled_from"`
-		At         time.Time `json:"at"`
-	} `json:"hops"`
-	Discarded map[string]int `json:"discarded_notices"`
-}
-
-func (n *labNode) story(h storage.Hash) (s labRoute, found bool) {
-	route, found := n.Member().Story(h)
-	if !found || recode(route, &s) != nil {
-		return s, false
-	}
-	return s, len(s.Hops) > 0
+func (n *labNode) story(h storage.Hash) (s api.Story, found bool) {
+	s, found = n.Member().Topology().Story(h)
+	return s, found && len(s.Hops) > 0
 }
 
 // missing names a node or link that is not up yet. It returns "" if all are up.
@@ -215,12 +172,8 @@ func (l *lab) missing() (missing string) {
 		if n == nil {
 			continue
 		}
-		peers, err := n.peers()
-		if err != nil {
-			return err.Error()
-		}
 		alive := 0
-		for _, p := range peers {
+		for _, p := range n.Member().Topology().Nodes() {
 			if p.State == "alive" || p.State == "self" {
 				alive++
 			}
@@ -228,11 +181,7 @@ func (l *lab) missing() (missing string) {
 		if alive < len(l.running()) {
 			return fmt.Sprintf("%s sees %d of %d nodes", name, alive, len(l.running()))
 		}
-		rows, err := n.links()
-		if err != nil {
-			return err.Error()
-		}
-		if missing := l.missingLink(rows); missing != "" {
+		if missing := l.missingLink(n.Member().Topology().Links()); missing != "" {
 			return name + " does not know yet: " + missing
 		}
 	}
@@ -240,7 +189,7 @@ func (l *lab) missing() (missing string) {
 }
 
 // missingLink names a link that is not in the rows of a node, or returns "".
-func (l *lab) missingLink(rows []mesh.LinkRow) string {
+func (l *lab) missingLink(rows []api.Link) string {
 	for link, w := range l.wires {
 		a, b, _ := strings.Cut(link, "-")
 		if w.isCut() || l.get(a) == nil || l.get(b) == nil {

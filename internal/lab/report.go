@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/words"
 	"github.com/erwik/erwik/storage"
@@ -210,6 +211,6 @@ func median(all []time.Duration) time.Duration {
 // saveOn saves a page through the API of the node at an address.
 func saveOn(ctx context.Context, address, path, text string) (storage.Hash, error) {
 	client := &apiclient.Client{URL: "http://" + address}
-	saved, _, err := apiclient.Send[struct{ Commit storage.Hash }](ctx, client, http.MethodPut, "pages/"+path, map[string]any{"text": text, "author": "lab", "base": []string{"current"}})
+	saved, _, err := apiclient.Send[api.Saved](ctx, client, http.MethodPut, "pages/"+path, api.SaveRequest{Text: &text, Author: "lab", Base: []string{"current"}})
 	return saved.Commit, err
 }

@@ -219,11 +219,7 @@ func (e stateEvent) Erlang() []byte { return fmt.Appendf(nil, "{nodes, %q}", e.T
 
 // headerState returns the nodes, and describes them in a few words.
 func (h *Handler) headerState() (web.State, []meshNode) {
-	nodes, err := h.meshNodes()
-	if err != nil {
-		h.Log.Error("describe the mesh", "err", err)
-		return web.State{Class: "off", Text: "Nodes"}, nil
-	}
+	nodes := h.meshNodes()
 	reached, synced := 0, 0
 	for _, n := range nodes {
 		if n.reached() {
@@ -234,7 +230,9 @@ func (h *Handler) headerState() (web.State, []meshNode) {
 		}
 	}
 	switch all := len(nodes); {
-	case all <= 1:
+	case all == 0: // the mesh could not be read
+		return web.State{Class: "off", Text: "Nodes"}, nil
+	case all == 1:
 		return web.State{Class: "off", Text: "1 node"}, nodes
 	case reached == 1:
 		return web.State{Class: "warn", Text: "On its own. Keep writing, your edits are safe here."}, nodes

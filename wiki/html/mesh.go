@@ -2,7 +2,6 @@ package html
 
 import (
 	"encoding/hex"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"net/http"
@@ -11,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/server"
@@ -27,76 +27,25 @@ const maxNodeServices = 20
 const slowCost = 500 // milliseconds
 
 type meshNode struct {
-	ID      string  `json:"id"`
-	Name    string  `json:"name"`
-	Address string  `json:"address"`
-	State   string  `json:"state"` // "self", "alive" or another one
-	RTT     float64 `json:"rtt_ms"`
-	Via     string  `json:"via"`
-	Rules   uint64  `json:"merge_rules"`
-
+	api.Node
 	behind uint64 // commits that it still lacks, if it is a neighbor
 }
 
 // reached reports whether this node can reach n, or is it.
 func (n meshNode) reached() bool { return n.State == "self" || n.State == "alive" }
 
-type meshLink struct {
-	From  string  `json:"from"`
-	To    string  `json:"to"`
-	State string  `json:"state"`
-	Cost  float64 `json:"cost_ms"`
-}
-
-type meshNeighbor struct {
-	ID     string  `json:"id"`
-	State  string  `json:"state"`
-	RTT    float64 `json:"rtt_ms"`
-	Behind uint64  `json:"behind_commits"`
-}
-
-type meshStory struct {
-	Hops []struct {
-		Node       string    `json:"node"`
-		HeardFrom  string    `json:"heard_from"`
-		PulledFrom string    `json:"pulled_from"`
-		At         time.Time `json:"at"`
-	} `json:"hops"`
-	Discarded map[string]int `json:"discarded_notices"`
-}
-
-// facts converts a value of the mesh to the type that its JSON has.
-func facts[T any](from any) (to T, err error) {
-	text, err := json.Marshal(from)
-	if err == nil {
-		err = json.Unmarshal(text, &to)
-	}
-	if err != nil {
-		return to, fmt.Errorf("read the state of the mesh: %w", err)
-	}
-	return to, nil
-}
-
 // NodesPage serves GET /-/nodes.
 func (h *Handler) NodesPage(w http.ResponseWriter, r *http.Request) error {
 	show := &web.Mesh{Chrome: h.Chrome(r, "Nodes"), Self: h.NodeName, DataDir: h.DataDir(r)}
 	digest := h.Store.Stats().Digest
 	show.Digest = hex.EncodeToString(digest[:6])
-	nodes, err := h.meshNodes()
-	if err != nil {
-		return err
-	}
-	h.describeNodes(show, nodes)
-	if err := h.nodeServices(show); err != nil {
-		return err
-	}
+	h.describeNodes(show, h.meshNodes())
+	h.nodeServices(show)
 	for _, f := range h.Folders() {
 		show.Folders = append(show.Folders, describeFolder(f, show.DataDir))
 	}
 	show.GitURL, show.GitProblem = server.GitURL(r), describeGit(h.Git())
-	if err := h.meshLinks(show); err != nil {
-		return err
-	}
+	h.meshLinks(show)
 	if err := h.meshSaves(r, show); err != nil {
 		return err
 	}
@@ -138,26 +87,15 @@ func describeFolder(f folder.Status, data string) web.DiskFolder {
 }
 
 // meshNodes returns all nodes, with the state of their links to this one.
-func (h *Handler) meshNodes() ([]meshNode, error) {
-	list, err := h.Mesh.Network("nodes")
-	if err != nil {
-		return nil, err
-	}
-	nodes, err := facts[[]meshNode](list)
-	if err != nil {
-		return nil, err
-	}
-	neighbors, err := facts[[]meshNeighbor](h.Mesh.Neighbors())
-	if err != nil {
-		return nil, err
-	}
-	for _, m := range neighbors {
+func (h *Handler) meshNodes() []meshNode {
+	nodes := api.Map(h.Topology.Nodes(), func(n api.Node) meshNode { return meshNode{Node: n} })
+	for _, m := range h.Topology.Neighbors() {
 		i := slices.IndexFunc(nodes, func(n meshNode) bool { return n.ID == m.ID })
 		if i >= 0 {
 			nodes[i].RTT, nodes[i].behind = m.RTT, m.Behind
 		}
 	}
-	return nodes, nil
+	return nodes
 }
 
 // describeNodes fills the first sentence and the table of nodes.
@@ -184,7 +122,7 @@ func (h *Handler) describeNodes(show *web.Mesh, nodes []meshNode) {
 		if n.Via != "" {
 			row.Text += ", through " + n.Via
 		}
-		if own >= 0 && n.Rules != nodes[own].Rules {
+		if own >= 0 && n.MergeRules != nodes[own].MergeRules {
 			others = append(others, n.Name)
 		}
 		show.Nodes = append(show.Nodes, row)
@@ -210,15 +148,11 @@ func (h *Handler) describeNodes(show *web.Mesh, nodes []meshNode) {
 }
 
 // nodeServices adds the services that run on each node.
-func (h *Handler) nodeServices(show *web.Mesh) error {
-	if h.Services == nil {
-		return nil
+func (h *Handler) nodeServices(show *web.Mesh) {
+	if h.Registry == nil {
+		return
 	}
-	items, _ := h.Services.List()
-	list, err := facts[[]struct {
-		Service string
-		Nodes   []string
-	}](items)
+	list, _ := h.Registry.List()
 	for _, s := range list {
 		for i := range show.Nodes {
 			if n := &show.Nodes[i]; slices.Contains(s.Nodes, n.Name) && len(n.Services) < maxNodeServices {
@@ -226,26 +160,16 @@ func (h *Handler) nodeServices(show *web.Mesh) error {
 			}
 		}
 	}
-	return err
 }
 
-func (h *Handler) meshLinks(show *web.Mesh) error {
-	list, err := h.Mesh.Network("links")
-	if err != nil {
-		return err
-	}
-	links, err := facts[[]meshLink](list)
-	if err != nil {
-		return err
-	}
-	for _, l := range links {
+func (h *Handler) meshLinks(show *web.Mesh) {
+	for _, l := range h.Topology.Links() {
 		row := web.MeshLink{From: l.From, To: l.To, State: l.State, Cost: web.Took(l.Cost), Millis: l.Cost}
 		if l.Cost >= slowCost {
 			row.State = "slow"
 		}
 		show.Links = append(show.Links, row)
 	}
-	return nil
 }
 
 func (h *Handler) meshSaves(r *http.Request, show *web.Mesh) error {
@@ -257,10 +181,7 @@ func (h *Handler) meshSaves(r *http.Request, show *web.Mesh) error {
 	for i, c := range revisions {
 		hashes[i] = c.Hash
 	}
-	stories, err := facts[[]meshStory](h.Mesh.Stories(r.Context(), hashes))
-	if err != nil {
-		return err
-	}
+	stories := h.Topology.Stories(r.Context(), hashes)
 	for i, c := range revisions {
 		e := web.MeshSave{Revision: h.Revision(c.Commit)}
 		var saved time.Time

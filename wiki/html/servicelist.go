@@ -56,10 +56,7 @@ func (h *Handler) serviceTable(r *http.Request, room *int, lines string) ([]byte
 		}
 	}
 	for _, name := range names {
-		s, all, err := h.readService(r, name)
-		if err != nil {
-			return nil, err
-		}
+		s, all := h.readService(r, name)
 		if len(all) == 0 {
 			show.Wrong = append(show.Wrong, web.Mistake{Line: name, Why: "No program has registered by this name."})
 		}

@@ -11,39 +11,15 @@ import (
 
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// instance is an item of services/{service}.
-type instance struct {
-	ID        string            `json:"id"`
-	Node      string            `json:"node"`
-	Address   string            `json:"address"`
-	Version   string            `json:"version"`
-	Doc       string            `json:"doc"`
-	Source    string            `json:"source"`
-	Owner     string            `json:"owner"`
-	Labels    map[string]string `json:"labels"`
-	State     string            `json:"state"`
-	Reason    string            `json:"reason"`
-	Since     time.Time         `json:"since"`
-	Checked   *time.Time        `json:"checked"`
-	RTT       float64           `json:"rtt_ms"`
-	Endpoints []struct {
-		Method   string          `json:"method"`
-		Path     string          `json:"path"`
-		Summary  string          `json:"summary"`
-		Request  json.RawMessage `json:"request"`
-		Response json.RawMessage `json:"response"`
-		Example  json.RawMessage `json:"example"`
-	} `json:"endpoints"`
-}
-
-// row describes an instance for readers.
-func (i *instance) row() web.ServiceRow {
+// instanceRow describes an instance for readers.
+func instanceRow(i *api.InstanceStatus) web.ServiceRow {
 	r := web.ServiceRow{Node: i.Node, ID: i.ID, Address: i.Address, Version: i.Version, Reason: i.Reason}
 	if i.Node == "" { // a page lists it
 		r.Node, r.ID, r.Address = i.Address, "", ""
@@ -76,14 +52,13 @@ func answerTime(ms float64) string {
 }
 
 // readService reads a service as its page shows it.
-func (h *Handler) readService(r *http.Request, name string) (web.Service, []instance, error) {
-	items, _ := h.Services.Describe(r.Context(), limit.HostName(r.RemoteAddr), name, false, 0, 0)
-	all, err := facts[[]instance](items)
+func (h *Handler) readService(r *http.Request, name string) (web.Service, []api.InstanceStatus) {
+	all := h.Registry.Describe(r.Context(), limit.HostName(r.RemoteAddr), name, false, 0, 0).Items
 	s := web.Service{Name: name, URL: "/-/services/" + url.PathEscape(name), CallURL: "/-/call/" + url.PathEscape(name) + "/"}
 	for i := range all {
 		x := &all[i]
 		s.Doc, s.Source, s.Owner = cmp.Or(s.Doc, x.Doc), cmp.Or(s.Source, x.Source), cmp.Or(s.Owner, x.Owner)
-		row := x.row()
+		row := instanceRow(x)
 		s.Failing = s.Failing || x.State != "passing" && x.State != "unknown"
 		if x.State == "passing" {
 			s.Working++
@@ -100,7 +75,7 @@ func (h *Handler) readService(r *http.Request, name string) (web.Service, []inst
 	if !strings.HasPrefix(s.Source, "https://") && !strings.HasPrefix(s.Source, "http://") {
 		s.Source = ""
 	}
-	return s, all, err
+	return s, all
 }
 
 // maxServices is how many services the list shows.
@@ -110,17 +85,10 @@ const maxServices = 500
 func (h *Handler) ServicesPage(w http.ResponseWriter, r *http.Request) error {
 	show := &web.ServicesList{Chrome: h.Chrome(r, "Services"), Host: hostAndPort(r)}
 	show.Chrome.Active = "services"
-	items, _ := h.Services.List()
-	list, err := facts[[]struct{ Service string }](items)
-	if err != nil {
-		return err
-	}
+	list, _ := h.Registry.List()
 	var down []string
 	for _, item := range list[:min(len(list), maxServices)] {
-		s, _, err := h.readService(r, item.Service)
-		if err != nil {
-			return err
-		}
+		s, _ := h.readService(r, item.Service)
 		if s.Working == 0 && s.Failing {
 			down = append(down, s.Name)
 		}
@@ -147,10 +115,7 @@ func hostAndPort(r *http.Request) string {
 // ServicePage serves GET /-/services/{service}, which is made from the descriptions of the instances.
 func (h *Handler) ServicePage(w http.ResponseWriter, r *http.Request) error {
 	name := mux.Vars(r)["service"]
-	s, all, err := h.readService(r, name)
-	if err != nil {
-		return err
-	}
+	s, all := h.readService(r, name)
 	if len(all) == 0 {
 		return server.ErrNoRoute
 	}

@@ -1,4 +1,6 @@
-package main
+// Package robin keeps the addresses of a service's healthy instances in an external DNS zone, and
+// rotates them within the rate limits of the providers.
+package robin
 
 import (
 	"context"
@@ -7,8 +9,11 @@ import (
 	"io"
 	"net/netip"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/services/zone"
 )
 
@@ -21,9 +26,24 @@ const (
 	zoneTTL        = zone.TTL * time.Second // resolvers would miss a quicker rotation
 )
 
+// Options say which addresses to write.
+type Options struct {
+	Service string
+	Name    string // of the records
+	Every   int    // calls between two rotations; 0: none
+	Records int    // the maximum number of addresses; 0: all
+	Once    bool
+}
+
+// Run updates a zone from a node's registry until ctx ends, and prints each change. A nil zone is a dry run.
+func Run(ctx context.Context, o Options, node *apiclient.Client, z zone.Zone, stdout, stderr io.Writer) error {
+	r := robin{Options: o, zone: z, lookup: registry{node}.lookup, stdout: stdout, stderr: stderr}
+	return r.run(ctx)
+}
+
 // robin keeps the addresses of a service in a DNS zone.
 type robin struct {
-	robinOptions
+	Options
 	zone           zone.Zone // nil for a dry run
 	lookup         func(ctx context.Context, service string) (addresses []netip.Addr, calls uint64, err error)
 	stdout, stderr io.Writer
@@ -39,7 +59,7 @@ type robin struct {
 
 // run updates the zone until the context ends. It prints a lasting error once.
 func (r *robin) run(ctx context.Context) error {
-	if r.once {
+	if r.Once {
 		return r.step(ctx)
 	}
 	reported := ""
@@ -60,23 +80,23 @@ func (r *robin) run(ctx context.Context) error {
 
 // step writes the addresses if they have changed, or if a rotation is due.
 func (r *robin) step(ctx context.Context) error {
-	all, calls, err := r.lookup(ctx, r.service)
+	all, calls, err := r.lookup(ctx, r.Service)
 	if err != nil {
 		return err
 	}
 	if len(all) == 0 {
-		return fmt.Errorf("no instance of %s works at an address that other machines can use; the zone stays as it is", r.service)
+		return fmt.Errorf("no instance of %s works at an address that other machines can use; the zone stays as it is", r.Service)
 	}
 	if r.written == nil || calls < r.calls { // a restarted node counts from 0
 		r.calls = calls
 	}
-	if r.every > 0 && calls-r.calls >= uint64(r.every) && !time.Now().Before(r.rotateAt) {
+	if r.Every > 0 && calls-r.calls >= uint64(r.Every) && !time.Now().Before(r.rotateAt) {
 		r.rotations, r.calls, r.rotateAt = r.rotations+1, calls, time.Now().Add(zoneTTL)
 	}
 	at := r.rotations % len(all)
 	next := slices.Concat(all[at:], all[:at])
-	if r.records > 0 {
-		next = next[:min(len(next), r.records)]
+	if r.Records > 0 {
+		next = next[:min(len(next), r.Records)]
 	}
 	if slices.Equal(next, r.written) {
 		return nil
@@ -86,7 +106,7 @@ func (r *robin) step(ctx context.Context) error {
 		return err
 	}
 	r.written = next
-	fmt.Fprintf(r.stdout, "%s %s\n", r.name, joined(next))
+	fmt.Fprintf(r.stdout, "%s %s\n", r.Name, strings.Join(api.Map(next, netip.Addr.String), " "))
 	return nil
 }
 
@@ -97,7 +117,7 @@ func (r *robin) write(ctx context.Context, addresses []netip.Addr) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, zoneTime)
 	defer cancel()
-	err := r.zone.Set(ctx, r.name, addresses)
+	err := r.zone.Set(ctx, r.Name, addresses)
 	if r.backoff = min(max(2*r.backoff, zoneWriteGap), maxZoneBackoff); err == nil {
 		r.backoff = zoneWriteGap
 	}

@@ -1,4 +1,4 @@
-package main
+package robin
 
 import (
 	"context"
@@ -48,7 +48,7 @@ func TestRobinPace(t *testing.T) {
 			z := &tt.zone
 			z.began = time.Now()
 			var stderr strings.Builder
-			r := robin{robinOptions: robinOptions{every: 10}, zone: z, stdout: io.Discard, stderr: &stderr}
+			r := robin{Options: Options{Every: 10}, zone: z, stdout: io.Discard, stderr: &stderr}
 			r.lookup = func(context.Context, string) ([]netip.Addr, uint64, error) {
 				all := []netip.Addr{netip.MustParseAddr("192.0.2.1"), netip.MustParseAddr("192.0.2.2"), netip.MustParseAddr("192.0.2.3")}
 				if time.Since(z.began) >= 100*time.Second {

@@ -1,0 +1,35 @@
+package main
+
+import "github.com/erwik/erwik/storage"
+
+// What --json prints for commands whose result is not a response of the node.
+type (
+	backupOutput struct {
+		Backup  storage.Backup `json:"backup"`
+		Bytes   int64          `json:"bytes"`
+		Seconds float64        `json:"seconds"`
+	}
+	restoreOutput struct {
+		Backup  storage.Backup `json:"backup"`
+		Data    string         `json:"data"`
+		Seconds float64        `json:"seconds"`
+	}
+	exportOutput struct {
+		Failed  int     `json:"failed"`
+		Files   int     `json:"files"`
+		Pages   int     `json:"pages"`
+		Seconds float64 `json:"seconds"`
+	}
+	downloadOutput struct {
+		File string `json:"file"`
+		Path string `json:"path"`
+		Size int64  `json:"size"`
+		Type string `json:"type"`
+	}
+	tokenOutput struct {
+		Expires string         `json:"expires"`
+		Node    storage.NodeID `json:"node"`
+		Token   string         `json:"token"`
+		Uses    int            `json:"uses"`
+	}
+)
