@@ -8,8 +8,8 @@ import (
 	"errors"
 	"io"
 	"net/http"
-	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/metrics"
@@ -19,39 +19,6 @@ import (
 
 // maxImportLine is the longest line of an import, in bytes.
 const maxImportLine = server.MaxJSONBody
-
-// importLine is one revision in the stream of POST import.
-type importLine struct {
-	Path    string    `json:"path"`
-	Text    string    `json:"text"`
-	Deleted bool      `json:"deleted"`
-	Author  string    `json:"author"`
-	Time    time.Time `json:"time"`
-	Summary string    `json:"summary"`
-	Parents []string  `json:"parents"`
-	Source  string    `json:"source"`
-	From    *struct {
-		Path   string `json:"path"`
-		Source string `json:"source"`
-	} `json:"from"`
-}
-
-// importProgress is one line of the answer.
-type importProgress struct {
-	Done     int             `json:"done"`
-	Skipped  int             `json:"skipped"`
-	Failed   int             `json:"failed"`
-	Failures []importFailure `json:"failures,omitempty"`
-	Final    bool            `json:"final,omitempty"`
-	Digest   string          `json:"digest,omitempty"`
-	Error    string          `json:"error,omitempty"`
-}
-
-type importFailure struct {
-	Line   int       `json:"line"`
-	Path   page.Name `json:"path"`
-	Detail string    `json:"detail"`
-}
 
 // Import saves a stream of revisions, and reports its progress while it reads.
 func (h *Handler) Import(w http.ResponseWriter, r *http.Request) error {
@@ -68,10 +35,10 @@ func (h *Handler) Import(w http.ResponseWriter, r *http.Request) error {
 	defer func() { h.Metrics.Commits(metrics.OriginImport, im.Tally.Done) }()
 	encoder := json.NewEncoder(w)
 	reported := 0
-	report := func(p importProgress) error {
+	report := func(p api.ImportProgress) error {
 		p.Done, p.Skipped, p.Failed = im.Tally.Done, im.Tally.Skipped, im.Tally.Failed
 		for _, f := range im.TakeFailures() {
-			p.Failures = append(p.Failures, importFailure{f.Line, f.Name, f.Err.Error()})
+			p.Failures = append(p.Failures, api.ImportFailure{Line: f.Line, Path: string(f.Name), Detail: f.Err.Error()})
 		}
 		if err := encoder.Encode(p); err != nil {
 			return err
@@ -95,7 +62,7 @@ func (h *Handler) Import(w http.ResponseWriter, r *http.Request) error {
 		}
 		if sum := im.Tally.Done + im.Tally.Skipped + im.Tally.Failed; sum >= reported+256 {
 			reported = sum
-			if err := report(importProgress{}); err != nil {
+			if err := report(api.ImportProgress{}); err != nil {
 				return nil // the client is gone; it will resume
 			}
 		}
@@ -107,20 +74,20 @@ func (h *Handler) Import(w http.ResponseWriter, r *http.Request) error {
 		return h.endImport(report, err)
 	}
 	digest := h.Store.Stats().Digest
-	_ = report(importProgress{Final: true, Digest: hex.EncodeToString(digest[:])}) // an error means that the client has left
+	_ = report(api.ImportProgress{Final: true, Digest: hex.EncodeToString(digest[:])}) // an error means that the client has left
 	return nil
 }
 
 // endImport reports in the answer, which has begun, why the import ended early.
-func (h *Handler) endImport(report func(importProgress) error, err error) error {
+func (h *Handler) endImport(report func(api.ImportProgress) error, err error) error {
 	h.Log.Warn("import ended early", "err", err)
-	_ = report(importProgress{Final: true, Error: server.ProblemOf(err).Detail}) // an error means that the client has left
+	_ = report(api.ImportProgress{Final: true, Error: server.ProblemOf(err).Detail}) // an error means that the client has left
 	return nil
 }
 
 // importOne imports one line.
 func (h *Handler) importOne(r *http.Request, im *page.Importer, number int, line []byte) error {
-	var in importLine
+	var in api.ImportRevision
 	if err := server.ParseJSON(line, &in); err != nil {
 		im.Fail(number, "", err)
 		return nil
