@@ -5,6 +5,10 @@
 // the time, the network and the disk. Saves never wait for the core or for other
 // nodes.
 //
+// Features add named streams with [Node.HandleStream] and [Node.OpenStream].
+// Nodes announce capabilities, and refuse peers that lack an active one (capabilities.go).
+// Records (package internal/record) replicate as ordinary commits.
+//
 // # Guarantees
 //
 //  1. Both ends of a connection prove their keys by TLS 1.3, before any other data is

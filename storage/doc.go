@@ -4,6 +4,8 @@
 // of each path. It does not merge pages and does not talk to
 // other nodes. Package [github.com/erwik/erwik/storage/format] defines the commits.
 //
+// Records, which also activate capabilities, are commits that package internal/record reads.
+//
 // # Guarantees
 //
 //  1. When [Store.Save] returns nil, the commits are on the disk. One synced batch

@@ -33,7 +33,7 @@ type Kind uint8
 const (
 	KindNode         Kind = 1 // the record of a node; its key is empty
 	KindForgotten    Kind = 2 // a node that an operator removed: its id in text, and its last incarnation
-	KindQuorum       Kind = 3 // the owner leads the quorum: its name, then the voters, a line each
+	KindQuorum       Kind = 3 // the owner leads the quorum: a line with its name and Raft term, then one for each voter
 	KindPush         Kind = 4 // the owner waits for a decision about a git push; its key is the newest commit
 	KindInstance     Kind = 5 // an instance of a service that registered at the owner
 	KindCheck        Kind = 6 // what the owner found out about an instance

@@ -13,13 +13,16 @@
 //	parent <hash>                          none or more, strictly ascending
 //	author <name> <address> <seconds> <zone>      the person, as claimed
 //	committer <node> <node@host> <seconds> +0000  the node
-//	erwik 1 <kind> <generation>            kind: page, file, delete, admit, ban; generation: 1 + the highest of the parents
+//	erwik 1 <kind> <generation>            generation: 1 + the highest of the parents
 //	erwik-log <log> <sequence> <hash>      hash of the previous commit of the log, or 40 zeros
 //	erwik-page <path>                      git path; all bytes but A-Za-z0-9-._~/ as %XX
 //	erwik-sha256 <64 hex>                  of "erwik content 1" 00 kind 00 path 00 content
 //	erwik-from <path> <hash>               only after a rename
 //	erwik-source <40 or 64 hex>            only after an import
 //	gpgsig <SSH signature>                 namespace git, SHA-512, Ed25519, 70 columns
+//
+// The kinds are page, file, delete, admit, ban, unban, decision, push and record.
+// docs/PROTOCOL.md specifies their contents.
 //
 // A log is named <node id>.<16 hex>. The node id is the base32 of the node's public
 // key.

@@ -1,4 +1,5 @@
 // Package merge merges and compares texts. It knows nothing of pages or commits.
+// docs/MERGE.md specifies the rules.
 //
 // # How a merge works
 //
@@ -20,7 +21,8 @@
 //  2. Exchanging the sides changes no byte of a clean merge.
 //  3. Where git merges cleanly, the result is the same, except for a few texts that repeat
 //     lines.
-//  4. No merge or diff of texts of 1 MiB takes more than a second or 64 MiB.
+//  4. On the hard texts of 1 MiB in TestHardTexts, a merge and a diff together allocate at
+//     most 160 MiB. Their time target is 5 s.
 //  5. The work stops when its context ends. Then there is no result.
 //
 // All functions may be called concurrently.
