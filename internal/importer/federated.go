@@ -75,7 +75,7 @@ func (im *Import) openFederated(ctx context.Context, path string) error {
 	if site.root, err = im.openRoot(filepath.Dir(path)); err != nil {
 		return err
 	}
-	var all []revision
+	var all []api.ImportRevision
 	for _, p := range site.name(pages) {
 		revisions, err := site.revisions(ctx, p)
 		switch {
@@ -91,7 +91,7 @@ func (im *Import) openFederated(ctx context.Context, path string) error {
 			all = append(all, revisions...)
 		}
 	}
-	im.history.each = func(visit func(revision) error) error {
+	im.history.each = func(visit func(api.ImportRevision) error) error {
 		for _, r := range all {
 			if err := visit(r); err != nil {
 				return err
@@ -125,12 +125,12 @@ func (s *federatedSite) name(pages []fedwiki.Page) (named []fedwiki.Page) {
 	return named
 }
 
-func (s *federatedSite) revisions(ctx context.Context, p fedwiki.Page) (all []revision, err error) {
+func (s *federatedSite) revisions(ctx context.Context, p fedwiki.Page) (all []api.ImportRevision, err error) {
 	parents := []string{}
 	for i, r := range p.Revisions() {
 		// The hash is of the unconverted text, so that it matches what earlier releases imported.
 		sum := sha256.Sum256(fmt.Append(nil, p.Title, "\x00", i, "\x00", r.Text))
-		line := revision{
+		line := api.ImportRevision{
 			Path: s.byTitle[p.Title], Author: cmp.Or(r.Author, "Federated Wiki"), Time: r.Time.UTC().Truncate(time.Second),
 			Source: hex.EncodeToString(sum[:]), Parents: parents,
 		}

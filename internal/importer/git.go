@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/gitsource"
 )
 
@@ -32,11 +33,11 @@ func (im *Import) openGit(ctx context.Context, path string) error {
 		files[file.Path] = file
 		f.add(file.Path)
 	}
-	convert := func(visit func(revision) error) func(gitsource.Revision) error {
+	convert := func(visit func(api.ImportRevision) error) func(gitsource.Revision) error {
 		return func(r gitsource.Revision) (err error) {
-			line := revision{Path: f.place(string(r.Name)), Deleted: r.Delete, Author: r.Author, Time: r.Time, Summary: r.Summary, Source: r.Source, Parents: r.Parents}
+			line := api.ImportRevision{Path: f.place(string(r.Name)), Deleted: r.Delete, Author: r.Author, Time: r.Time, Summary: r.Summary, Source: r.Source, Parents: r.Parents}
 			if r.From != nil {
-				line.From = &origin{f.place(string(r.From.Name)), r.From.Source}
+				line.From = &api.ImportOrigin{Path: f.place(string(r.From.Name)), Source: r.From.Source}
 			}
 			if line.Text, err = f.relocateLinks(ctx, f.revisionText(r)); err != nil {
 				return err
@@ -45,7 +46,7 @@ func (im *Import) openGit(ctx context.Context, path string) error {
 		}
 	}
 	im.history.revisions = im.git.Revisions
-	im.history.each = func(visit func(revision) error) error { return plan.Each(convert(visit)) }
+	im.history.each = func(visit func(api.ImportRevision) error) error { return plan.Each(convert(visit)) }
 	if f.prefix != "" {
 		if err := plan.Ends(func(r gitsource.Revision) error { f.noteTarget(f.place(string(r.Name))); return nil }); err != nil {
 			return err

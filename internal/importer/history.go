@@ -7,40 +7,21 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"time"
 
 	"github.com/erwik/erwik/internal/api"
 )
 
-// revision is one line of POST import.
-type revision struct {
-	Path    string    `json:"path"`
-	Text    string    `json:"text,omitempty"`
-	Deleted bool      `json:"deleted,omitempty"`
-	Author  string    `json:"author"`
-	Time    time.Time `json:"time"`
-	Summary string    `json:"summary"`
-	Source  string    `json:"source"`
-	Parents []string  `json:"parents"` // never nil, which would mean the current heads
-	From    *origin   `json:"from,omitempty"`
-}
-
-type origin struct {
-	Path   string `json:"path"`
-	Source string `json:"source"`
-}
-
 // history holds the pages that a source has with their revisions.
 type history struct {
-	each      func(func(revision) error) error // parents first
-	tips      []*api.ImportItem                // the last revision of each page
+	each      func(func(api.ImportRevision) error) error // parents first
+	tips      []*api.ImportItem                          // the last revision of each page
 	revisions int
 }
 
 // tipCollector returns a function that fills tips from revisions in order.
-func (h *history) tipCollector() func(revision) error {
+func (h *history) tipCollector() func(api.ImportRevision) error {
 	tips := map[string]*api.ImportItem{}
-	return func(r revision) error {
+	return func(r api.ImportRevision) error {
 		tip := tips[r.Path]
 		if tip == nil {
 			tip = &api.ImportItem{Path: r.Path, First: r.Source}
@@ -85,7 +66,7 @@ func (h *history) write(to io.Writer, wanted map[string]bool) error {
 	w := bufio.NewWriterSize(to, 256<<10)
 	encoder := json.NewEncoder(w)
 	encoder.SetEscapeHTML(false)
-	err := h.each(func(r revision) error {
+	err := h.each(func(r api.ImportRevision) error {
 		if !wanted[r.Path] {
 			return nil
 		}
@@ -100,12 +81,7 @@ func (h *history) write(to io.Writer, wanted map[string]bool) error {
 // readProgress follows the response of POST import.
 func (im *Import) readProgress(body io.Reader, r *Result) error {
 	for lines := json.NewDecoder(body); ; {
-		var p struct {
-			Done, Skipped, Failed int
-			Failures              []struct{ Path, Detail string }
-			Final                 bool
-			Error                 string
-		}
+		var p api.ImportProgress
 		if err := lines.Decode(&p); err != nil {
 			return fmt.Errorf("import interrupted: %w. Run it again to continue", err)
 		}

@@ -20,7 +20,7 @@ func (n *Remote) submitLegacy(ctx context.Context, request api.ImportRequest) (r
 		outcome, err := n.predictLegacy(ctx, request.ImportOptions, item)
 		if err == nil && !request.DryRun && item.SHA256 == "" && (outcome == api.ImportCreated || outcome == api.ImportOverwritten) {
 			_, _, err = apiclient.Send[struct{}](ctx, n.Operator, http.MethodPut, "pages/"+url.PathEscape(item.Path),
-				legacyEdit{item.Text, item.Author, item.Summary, legacyBase(request.ImportOptions)})
+				api.SaveRequest{Text: &item.Text, Author: item.Author, Summary: item.Summary, Base: legacyBase(request.ImportOptions)})
 		}
 		result, err := legacyResult(item, outcome, err)
 		if err != nil {
@@ -31,13 +31,6 @@ func (n *Remote) submitLegacy(ctx context.Context, request api.ImportRequest) (r
 	status, _, err := apiclient.Get[struct{ Digest string }](ctx, n.Editor, "status", nil)
 	response.Digest = status.Digest
 	return response, err
-}
-
-type legacyEdit struct {
-	Text    string   `json:"text"`
-	Author  string   `json:"author"`
-	Summary string   `json:"summary"`
-	Base    []string `json:"base,omitempty"`
 }
 
 func (n *Remote) uploadLegacy(ctx context.Context, o api.ImportOptions, item api.ImportItem, content io.Reader, size int64) (api.ImportResponse, error) {
@@ -99,7 +92,7 @@ func (n *Remote) compareLegacy(ctx context.Context, item api.ImportItem) (live, 
 		live = len(files.Items) > 0 && files.Items[0].Path == item.Path
 		return live, live && files.Items[0].SHA256 == item.SHA256, err
 	}
-	p, _, err := apiclient.Get[struct{ Text string }](ctx, n.Editor, "pages/"+url.PathEscape(item.Path), nil)
+	p, _, err := apiclient.Get[api.Page](ctx, n.Editor, "pages/"+url.PathEscape(item.Path), nil)
 	if statusOf(err) == http.StatusNotFound {
 		return false, false, nil
 	}
