@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"unicode"
 )
 
 // The commits that count as releases.
@@ -61,6 +62,7 @@ func (n *node) restartAs(binary string) *node {
 func TestCompat(t *testing.T) {
 	first, last := buildRelease(t, firstRelease), buildRelease(t, lastRelease)
 	t.Run("GoAPI", func(t *testing.T) { checkGoAPI(t, last) })
+	t.Run("UnicodeTables", checkUnicodeTables)
 	t.Run("SurfaceOnlyGrows", checkSurfaceOnlyGrows)
 	for name, test := range map[string]func(*testing.T){
 		"RollingUpgrade":  func(t *testing.T) { checkRollingUpgrade(t, last) },
@@ -83,6 +85,13 @@ func checkGoAPI(t *testing.T, old release) {
 	tool(t, old.source, apidiff, "-m", "-w", api, module)
 	if changes := tool(t, "..", apidiff, "-m", "-incompatible", api, module); changes != "" {
 		t.Errorf("incompatible with %s:\n%s", old.commit, changes)
+	}
+}
+
+// checkUnicodeTables guards the branch main, which every node computes with the letters of its toolchain.
+func checkUnicodeTables(t *testing.T) {
+	if unicode.Version != "15.0.0" {
+		t.Errorf("this Go has Unicode %s: merges and names with newer letters would differ from those of earlier releases; freeze the tables first", unicode.Version)
 	}
 }
 
