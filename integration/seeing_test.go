@@ -71,6 +71,7 @@ var promised = map[string][]string{
 // TestMetricsMove: every promised metric is there, with its labels, and moves
 // with a save, a copy, a merge, a conflict and a refusal.
 func TestMetricsMove(t *testing.T) {
+	t.Parallel()
 	a := newNode(t, "e1").start().awaitReady()
 	b := newNode(t, "e2", "--join", a.address).start().awaitReady()
 	var before, after map[string]*dto.MetricFamily
