@@ -104,7 +104,7 @@ func New() *Renderer {
 		parser.WithParagraphTransformers(util.Prioritized(editorFields{}, 40)),
 		parser.WithASTTransformers(
 			util.Prioritized(textTransformer{}, 300), util.Prioritized(headingTransformer{}, 400), util.Prioritized(linkTransformer{}, 500),
-			util.Prioritized(directionTransformer{}, 600),
+			util.Prioritized(directionTransformer{}, 600), util.Prioritized(orphanNotes{}, 700),
 		),
 	)
 	r := &Renderer{

@@ -112,6 +112,13 @@ func TestHeadings(t *testing.T) {
 	}
 }
 
+func TestFootnotesWithoutReferenceAreShown(t *testing.T) {
+	wantHTML(t, [][2]string{
+		{"[^a]: lonely", `<li id="fn:1"><p>lonely`},
+		{"x[^a]\n\n[^a]: first\n\n[^a]: second", `<li id="fn:2"><p>second`},
+	})
+}
+
 func TestFootnote(t *testing.T) {
 	doc, err := markdown.New().Render(t.Context(), []byte("a[^1]\n\n[^1]: note"), fakeLinks{})
 	if err != nil {
