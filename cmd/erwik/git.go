@@ -12,8 +12,8 @@ import (
 func (a *app) networkRecover() *cobra.Command {
 	data := ""
 	c := a.client(&cobra.Command{
-		Use: "recover", Short: "Let git go on after most of the nodes that agree on its history were lost", Args: cobra.NoArgs,
-		Long: `Let git go on after most of the nodes that agree on its history were lost for good.
+		Use: "recover", Short: "Restore git after a majority of its voters was lost", Args: cobra.NoArgs,
+		Long: `Restore git after a majority of its voters was lost for good.
 
 Pages and files are not affected by such a loss. This node then decides alone about the
 git branch main, until other nodes have joined it. Run this on one node, and only if the

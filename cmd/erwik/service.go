@@ -100,7 +100,7 @@ The node checks the instance, and remembers it over a restart.`,
 	f.StringVar(&i.ID, "id", "", "name of the instance (default: name of this machine and the port)")
 	f.StringVar(&check, "check", "", "health check: http:/PATH, or tcp (default)")
 	f.DurationVar(&interval, "interval", 0, "time between two checks (default 1s)")
-	f.DurationVar(&timeout, "timeout", 0, "time for the answer to a check (default 1s)")
+	f.DurationVar(&timeout, "timeout", 0, "timeout of a health check (default 1s)")
 	f.DurationVar(&ttl, "ttl", 0, "the program has to register again within this time")
 	f.StringVar(&i.Version, "version", "", "version of the program")
 	f.StringVar(&i.Doc, "doc", "", "page or URL about the service")

@@ -45,7 +45,7 @@ func (s *settings) flags(f *pflag.FlagSet) {
 	f.IntVar(&s.ConnectionsFrom, "connections-from", cluster.DefaultConnectionsFrom, "open connections for each client address, without those of the mesh; 0 = no limit")
 	f.StringArrayVar(&s.Proxies, "proxy", nil, "address of a trusted proxy, whose X-Forwarded headers are used; repeatable")
 	f.StringArrayVar(&s.URLs, "url", nil, "public URL of the wiki, such as https://wiki.example; repeatable")
-	f.StringArrayVar(&s.Folders, "folder", nil, "DIR or DIR=Prefix: keep a folder and the wiki equal, in both directions; repeatable")
+	f.StringArrayVar(&s.Folders, "folder", nil, "DIR or DIR=Prefix: sync a folder with the wiki in both directions; repeatable")
 	f.BoolVar(&s.Private, "private", false, "keep pages of other sites, such as Federated Wiki, from reading this wiki in a reader's browser")
 	f.StringVar(&s.DNS, "dns", "", "answer DNS queries for services and nodes on this address, such as :8053")
 	f.StringArrayVar(&s.ServiceNets, "service-net", nil, "network in which instances of services may be, such as 10.0.0.0/24, besides the machine that registers them; repeatable")
