@@ -73,7 +73,6 @@ func (b *bench) run(only []string) error {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	b.dir = dir
 	if b.erwik, err = filepath.Abs(b.erwik); err != nil {
 		return err
 	}
@@ -82,6 +81,9 @@ func (b *bench) run(only []string) error {
 		part, found := parts[name]
 		if !found {
 			return fmt.Errorf("there is no part %q", name)
+		}
+		if b.dir, err = os.MkdirTemp(dir, name); err != nil { // parts choose their file names independently
+			return err
 		}
 		if err := part(); err != nil {
 			return fmt.Errorf("%s: %w", name, err)
