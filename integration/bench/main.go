@@ -1,22 +1,20 @@
-// Command bench measures erwik beside the limit of the bare operation, in one
-// run: saves beside a Go server with one synced Pebble batch, page views beside
-// a Go server that writes the same bytes, the copy of a history beside git clone
-// over HTTP. Rounds alternate, and the median of five counts. A bar that is
-// missed is printed as such; the exit status is 1.
+// Command bench measures erwik beside its peers and the limits of the bare operations, and writes one report.
+// The exit status is 1 if a part fails or a target is missed.
 //
-//	go run ./integration/bench -erwik bin/erwik [-only latency,copy,history,files,saves,views,size,folder,gateway,git,search,overload,overload-shared,dribble]
+//	go run ./integration/bench -erwik bin/erwik [-only saves,views] [-out FILE]
 //
-// ERWIK_CORPUS may name the folder with tldr-pages.bundle; without it
-// copies are of made-up pages and histories of the same number and size.
+// table.go lists the parts. ERWIK_CORPUS may name a folder with tldr-pages.bundle and notes/; without it,
+// input of about the same size is generated.
 package main
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
+	"runtime/debug"
 	"strings"
 	"time"
 )
@@ -27,7 +25,9 @@ type bench struct {
 	rounds     int
 	length     time.Duration
 	missed     int
-	figures    strings.Builder // rows of a table of Markdown
+	corpus     string          // "": input is generated
+	rows       strings.Builder // of the running part, in Markdown
+	sections   strings.Builder // of the finished parts
 
 	generatorCore int // on which generators of load run; -1: all
 }
@@ -45,86 +45,67 @@ func main() {
 		}
 		return
 	}
-	b := &bench{generatorCore: -1}
+	b := &bench{generatorCore: -1, corpus: os.Getenv("ERWIK_CORPUS")}
 	only, out := "", ""
 	flag.StringVar(&b.erwik, "erwik", "bin/erwik", "the binary")
-	flag.IntVar(&b.rounds, "rounds", 5, "alternating rounds of each comparison")
-	flag.DurationVar(&b.length, "length", 2*time.Second, "of one round")
-	flag.StringVar(&only, "only", "latency,copy,history,files,saves,views,size,folder,gateway,git,search", "which to run")
+	flag.IntVar(&b.rounds, "rounds", 3, "alternating rounds of each comparison")
+	flag.DurationVar(&b.length, "length", time.Second, "of one round")
+	flag.StringVar(&only, "only", "", "comma-separated parts to run instead of the usual ones")
 	flag.StringVar(&out, "out", "", "file that gets the figures as a table of Markdown")
 	flag.Parse()
-	err := b.run(strings.Split(only, ","))
-	if err == nil && out != "" {
-		err = os.WriteFile(out, []byte(b.report()), 0o644)
-	}
-	if err != nil {
+	if err := b.run(only, out); err != nil {
 		fmt.Fprintln(os.Stderr, "bench:", err)
 		os.Exit(1)
 	}
-	if b.missed > 0 {
-		fmt.Printf("%d bars missed\n", b.missed)
-		os.Exit(1)
-	}
 }
 
-func (b *bench) run(only []string) error {
-	dir, err := os.MkdirTemp("", "erwik-bench-")
+// run goes on after a part has failed, and rewrites the report after each part.
+func (b *bench) run(only, out string) error {
+	parts, err := choose(b.parts(), only)
 	if err != nil {
 		return err
 	}
-	defer os.RemoveAll(dir)
+	if b.rounds < 1 || b.length < 100*time.Millisecond {
+		return errors.New("-rounds must be at least 1, and -length at least 100ms")
+	}
 	if b.erwik, err = filepath.Abs(b.erwik); err != nil {
 		return err
 	}
-	parts := map[string]func() error{"latency": b.latency, "copy": b.copy, "files": b.files, "saves": b.saves, "views": b.views, "size": b.size, "folder": b.folder, "history": b.history, "gateway": b.gateway, "git": b.git, "search": b.search, "overload": b.overload, "overload-shared": b.overloadShared, "dribble": b.dribble}
-	for _, name := range only {
-		part, found := parts[name]
-		if !found {
-			return fmt.Errorf("there is no part %q", name)
-		}
-		if b.dir, err = os.MkdirTemp(dir, name); err != nil { // parts choose their file names independently
-			return err
-		}
-		if err := part(); err != nil {
-			return fmt.Errorf("%s: %w", name, err)
+	_, err = exec.LookPath(b.erwik)
+	if err = errors.Join(err, checkNeeds(parts)); err != nil {
+		return err
+	}
+	var failures []error
+	for _, p := range parts {
+		failures = append(failures, b.runPart(p))
+		if out != "" {
+			failures = append(failures, os.WriteFile(out, []byte(b.report()), 0o644))
 		}
 	}
-	return nil
+	if b.missed > 0 {
+		failures = append(failures, fmt.Errorf("targets missed: %d", b.missed))
+	}
+	return errors.Join(failures...)
 }
 
-// bar prints one figure beside its limit.
-func (b *bench) bar(what string, got, limit float64, unit string, atLeast bool) {
-	verdict := "met"
-	if atLeast && got < limit || !atLeast && got > limit {
-		verdict = "MISSED"
-		b.missed++
+// runPart runs a part in a folder of its own.
+func (b *bench) runPart(p part) (err error) {
+	begin := time.Now()
+	defer func() {
+		if caught := recover(); caught != nil {
+			err = fmt.Errorf("panic: %v\n%s", caught, debug.Stack())
+		}
+		if b.endSection(p, err != nil); err != nil {
+			err = fmt.Errorf("%s: %w", p.name, err)
+			fmt.Println(err)
+		}
+		fmt.Printf("== %s took %.0f s\n", p.name, time.Since(begin).Seconds())
+	}()
+	if b.dir, err = os.MkdirTemp("", "erwik-bench-"); err != nil {
+		return err
 	}
-	sign := "<="
-	if atLeast {
-		sign = ">="
-	}
-	fmt.Printf("%-52s %10.3f %s   bar %s %g   %s\n", what, got, unit, sign, limit, verdict)
-	fmt.Fprintf(&b.figures, "| %s | %s |\n", what, strings.TrimSpace(threeDigits(got)+" "+unit))
-}
-
-func threeDigits(v float64) string {
-	if v >= 100 {
-		return fmt.Sprintf("%.0f", v)
-	}
-	return fmt.Sprintf("%.3g", v)
-}
-
-// report is the page of the last figures.
-func (b *bench) report() string {
-	return fmt.Sprintf(`# Benchmarks
-
-`+"`make bench`"+` writes this page, and prints each figure beside its target. The machine has %d cores, which nodes and load generators
-share. A ratio is the median of %d alternating rounds of erwik and its peer. The history is that of tldr-pages, and the notes are the
-SilverBullet manual, both found through `+"`ERWIK_CORPUS`"+`; without it, generated pages stand in and search is left out.
-
-| measure | figure |
-|---|--:|
-%s`, runtime.NumCPU(), b.rounds, &b.figures)
+	defer os.RemoveAll(b.dir)
+	return p.run()
 }
 
 func (b *bench) node(name string, args ...string) (*process, error) {

@@ -1,0 +1,75 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// part is one section of the report.
+type part struct {
+	name   string
+	run    func() error
+	method string   // what it measures and how, in Markdown
+	needs  []string // programs in PATH, or absolute paths
+	extra  bool     // it runs only if -only names it
+}
+
+func (b *bench) parts() []part {
+	git := []string{"git", gitBackend}
+	return []part{
+		{name: "views", run: b.views, method: "The limit is a bare `net/http` server that writes the same bytes from memory."},
+		{name: "saves", run: b.saves, method: "Pages of 1,500 bytes. The limit is a Go server with one synced Pebble batch per request."},
+		{name: "search", run: b.search, method: "Ranking on one copy of the notes."},
+		{name: "size", run: b.size, method: "The same load on a wiki of 100,000 short pages and on one of 1,000."},
+		{name: "latency", run: b.latency, method: "From a PUT on node A to the event that node B sends after its own disk sync."},
+		{name: "copy", run: b.copy, needs: []string{"git", "diff"}, method: "One node imports 7,426 pages, and an empty one joins."},
+		{name: "history", run: b.history, needs: git, method: "One node imports the history. Empty nodes join, until their digests are equal."},
+		{name: "git", run: b.git, needs: git, method: "A node as a git remote, beside `git http-backend` with the same history."},
+		{name: "files", run: b.files, method: "Saves while a large file travels between two nodes."},
+		{name: "folder", run: b.folder, method: "Three nodes each keep a folder equal to the wiki."},
+		{name: "gateway", run: b.gateway, needs: []string{"nginx", "wrk"}, method: "The gateway and nginx as proxies of the same backend."},
+		{name: "overload", run: b.overload, extra: true, method: "More requests than a node can answer, sent from another core."},
+		{name: "overload-shared", run: b.overloadShared, extra: true, method: "Overload, with node and clients on the same cores."},
+		{name: "dribble", run: b.dribble, extra: true, method: "One visitor beside 5,000 slow clients."},
+	}
+}
+
+// choose returns the parts in a comma-separated list, or the usual ones if it is empty.
+func choose(all []part, list string) (chosen []part, err error) {
+	if list == "" {
+		return slices.DeleteFunc(all, func(p part) bool { return p.extra }), nil
+	}
+	var names []string
+	for _, p := range all {
+		names = append(names, p.name)
+	}
+	for name := range strings.SplitSeq(list, ",") {
+		at := slices.Index(names, name)
+		if at < 0 {
+			return nil, fmt.Errorf("there is no part %q; choose from %s", name, strings.Join(names, ", "))
+		}
+		chosen = append(chosen, all[at])
+	}
+	return chosen, nil
+}
+
+// checkNeeds names everything that the parts need and this machine lacks.
+func checkNeeds(parts []part) (missing error) {
+	for _, p := range parts {
+		for _, need := range p.needs {
+			_, err := exec.LookPath(need)
+			if filepath.IsAbs(need) {
+				_, err = os.Stat(need)
+			}
+			if err != nil {
+				missing = errors.Join(missing, fmt.Errorf("part %s needs %s: run make bench-deps as root", p.name, need))
+			}
+		}
+	}
+	return missing
+}
