@@ -55,6 +55,7 @@ type Index struct {
 	bleve    bleve.Index  // belongs to the writer while damage is set, and is nil after Close
 	damage   atomic.Pointer[error]
 	segments segments
+	names    nameCache
 	length   atomic.Pointer[textLength]
 }
 

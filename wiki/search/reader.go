@@ -17,11 +17,14 @@ type reader struct {
 	ctx      context.Context
 	snapshot *scorch.IndexSnapshot
 	pages    int
-	slots    int // all document numbers are below it
+	slots    int                    // all document numbers are below it
+	names    []string               // by document number
+	visible  func(path string) bool // nil: all pages
+	verdicts []verdict              // of visible, by document number
 	err      error
 }
 
-func newReader(ctx context.Context, x bleve.Index) (*reader, error) {
+func newReader(ctx context.Context, x bleve.Index, names *nameCache) (*reader, error) {
 	inner, err := x.Advanced()
 	if err != nil {
 		return nil, err
@@ -35,6 +38,7 @@ func newReader(ctx context.Context, x bleve.Index) (*reader, error) {
 		r.pages += int(s.Count())
 		r.slots += int(s.FullSize())
 	}
+	r.names = names.of(r)
 	return r, nil
 }
 
@@ -55,7 +59,7 @@ func postingOf(d *index.TermFieldDoc, count int) posting {
 	return posting{int(d.ID.Value()), float32(count), float32(1 / (d.Norm * d.Norm))}
 }
 
-// postings yields the documents that have terms one after the other.
+// postings yields the visible documents that have terms one after the other.
 func (r *reader) postings(field string, terms ...string) iter.Seq[posting] {
 	return func(yield func(posting) bool) {
 		lists := make([]index.TermFieldReader, len(terms))
@@ -73,7 +77,11 @@ func (r *reader) postings(field string, terms ...string) iter.Seq[posting] {
 		case 0:
 		case 1:
 			for buffer := new(index.TermFieldDoc); ; {
-				if d, err := lists[0].Next(buffer.Reset()); !r.ok(err) || d == nil || !yield(postingOf(d, int(d.Freq))) {
+				d, err := lists[0].Next(buffer.Reset())
+				if !r.ok(err) || d == nil {
+					return
+				}
+				if p := postingOf(d, int(d.Freq)); r.sees(p.doc) && !yield(p) {
 					return
 				}
 			}
@@ -96,7 +104,7 @@ func (r *reader) intersect(lists []index.TermFieldReader, yield func(posting) bo
 			next, agreed = doc, 0
 		}
 		if agreed++; agreed == len(lists) {
-			if count := countPhrases(at); count > 0 && !yield(postingOf(&at[0], count)) {
+			if count := countPhrases(at); count > 0 && r.sees(int(next)) && !yield(postingOf(&at[0], count)) {
 				return
 			}
 			next, agreed = next+1, 0
@@ -129,32 +137,32 @@ func (r *reader) has(field, term string) bool {
 const maxVariants = 2000
 
 func (r *reader) withPrefix(field, prefix string) []string {
-	return r.terms(r.snapshot.FieldDictPrefix(field, []byte(prefix)))
+	dict, err := r.snapshot.FieldDictPrefix(field, []byte(prefix))
+	return r.terms(field, dict, err)
 }
 
 func (r *reader) similar(field, term string, distance int) []string {
-	return r.terms(r.snapshot.FieldDictFuzzy(field, term, distance, ""))
+	dict, err := r.snapshot.FieldDictFuzzy(field, term, distance, "")
+	return r.terms(field, dict, err)
 }
 
-func (r *reader) terms(dict index.FieldDict, err error) (all []string) {
+// terms reads up to maxVariants terms. Those of hidden pages do not count towards that limit.
+func (r *reader) terms(field string, dict index.FieldDict, err error) (all []string) {
 	if !r.ok(err) {
 		return nil
 	}
 	defer dict.Close()
-	for len(all) < maxVariants {
+	for checked := 0; len(all) < maxVariants; {
 		entry, err := dict.Next()
 		if !r.ok(err) || entry == nil {
 			break
 		}
-		all = append(all, entry.Term)
+		if all = append(all, entry.Term); len(all) == maxVariants && r.visible != nil {
+			checked += len(slices.DeleteFunc(all[checked:], func(term string) bool { return !r.has(field, term) }))
+			all = all[:checked]
+		}
 	}
 	return all
-}
-
-func (r *reader) nameOf(doc int) string {
-	name, err := r.snapshot.ExternalID(index.NewIndexInternalID(nil, uint64(doc)))
-	r.ok(err)
-	return name
 }
 
 // shown returns the field Shown of a page.

@@ -52,7 +52,7 @@ func setAside(dir string, damage error, log *slog.Logger) error {
 func (x *Index) rebuild(damage error) {
 	x.mu.Lock() // waits for running queries; later ones see the damage
 	old := x.bleve
-	x.bleve = nil
+	x.bleve, x.names = nil, nameCache{} // the next index uses the same segment ids
 	x.mu.Unlock()
 	if err := errors.Join(guarded(old.Close), setAside(x.dir, damage, x.log)); err != nil {
 		x.log.Warn("drop the damaged search index", "err", err)

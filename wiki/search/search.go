@@ -30,27 +30,37 @@ type Result struct {
 // Search returns the pages that match a query, the best first, after the first skip ones. Total is how
 // many match. See the package comment for the language. Errors: [ErrTooLong], [ErrRebuilding].
 func (x *Index) Search(ctx context.Context, text string, skip, limit int) (results []Result, total int, err error) {
+	return x.SearchVisible(ctx, text, skip, limit, nil)
+}
+
+// SearchVisible is [Index.Search] among the pages that visible accepts; nil accepts all. The words of other pages affect
+// neither results, order, total nor the fallback to similar words. Only the size of the wiki and its average page length
+// still enter the scores. visible gets the name of each candidate at most once, in the caller's goroutine.
+func (x *Index) SearchVisible(
+	ctx context.Context, text string, skip, limit int, visible func(path string) bool,
+) (results []Result, total int, err error) {
 	q, err := parse(text)
 	if err != nil || len(q.parts) == 0 || skip >= MaxFound {
 		return nil, 0, err
 	}
 	err = x.use(func(index bleve.Index) (err error) {
-		r, err := newReader(ctx, index)
+		r, err := newReader(ctx, index, &x.names)
 		if err != nil {
 			return err
 		}
 		defer func() { err = errors.Join(err, r.close()) }()
 		s := &scorer{reader: r, usualText: x.usualText(r), marks: map[string]int{}, frequency: make(scores, r.slots)}
+		r.restrict(visible) // after usualText, which all readers share
 		hits := s.find(q)
 		total = len(hits)
 		marker := newMarker(q, s.marks)
 		for _, h := range r.best(hits, skip, limit) {
-			p, err := x.pages.Page(ctx, page.Name(h.name))
+			p, err := x.pages.Page(ctx, page.Name(r.names[h.doc]))
 			if err != nil {
 				return err
 			}
 			if p.Live { // the index may be a moment behind
-				title, text, _ := strings.Cut(r.shown(h.name), "\n")
+				title, text, _ := strings.Cut(r.shown(r.names[h.doc]), "\n")
 				results = append(results, Result{p.Name, title, marker.snippet(text)})
 			}
 		}
@@ -89,7 +99,6 @@ type hit struct {
 	doc   int
 	score float32
 	words int // how many words of the query it has
-	name  string
 }
 
 // find returns the pages that match a query, in no order.
@@ -155,18 +164,29 @@ func (s *scorer) gather(q query) (hits []hit, words int) {
 	return hits, words
 }
 
-// best returns one page of hits with their names: by score, then by name.
+// best returns one page of hits: by score, then by name. It overwrites hits.
 func (r *reader) best(hits []hit, skip, limit int) []hit {
-	order := func(a, b hit) int { return cmp.Or(cmp.Compare(b.score, a.score), strings.Compare(a.name, b.name)) }
-	slices.SortFunc(hits, order)
 	end := min(skip+limit, len(hits))
 	if skip >= end {
 		return nil
 	}
-	named := 0
-	for ; named < len(hits) && hits[named].score >= hits[end-1].score; named++ {
-		hits[named].name = r.nameOf(hits[named].doc)
+	order := func(a, b hit) int {
+		if a.score != b.score {
+			return cmp.Compare(b.score, a.score)
+		}
+		return strings.Compare(r.names[a.doc], r.names[b.doc])
 	}
-	slices.SortFunc(hits[:named], order)
-	return hits[skip:end]
+	top := hits[:end] // these are sorted; candidates gather behind them
+	slices.SortFunc(top, order)
+	for _, h := range hits[end:] {
+		if order(h, top[end-1]) > 0 {
+			continue
+		}
+		if top = append(top, h); len(top) == 2*end {
+			slices.SortFunc(top, order)
+			top = top[:end]
+		}
+	}
+	slices.SortFunc(top, order)
+	return top[skip:end]
 }
