@@ -1,18 +1,38 @@
 package route
 
+import "slices"
+
 // Permission is what a route requires of its caller. The zero value is invalid.
 type Permission string
 
-// The permissions.
+// The permissions. In a wiki without access rules, everybody may read.
 const (
-	Public  Permission = "public"  // reveals no content: assets, login, health checks
-	Read    Permission = "read"    // reveals content; every principal has it
-	Edit    Permission = "edit"    // needs the edit token, if the wiki has one
-	Monitor Permission = "monitor" // needs a token, or a client on the node's machine
-	Operate Permission = "operate" // needs the operator key
+	Public   Permission = "public"    // reveals no content: assets, login, health checks
+	ReadSome Permission = "read-some" // may read some folder; the handler must filter by [Principal.CanRead]
+	Read     Permission = "read"      // may read the top of the wiki, and so its nodes and services
+	ReadAll  Permission = "read-all"  // may read every page
+	EditSome Permission = "edit-some" // may write in some folder; the handler must ask [Principal.CanWrite]
+	Edit     Permission = "edit"      // an editor, or a visitor who may write at the top of the wiki
+	Account  Permission = "account"   // a user
+	Monitor  Permission = "monitor"   // has a token, or is a client on the node's machine
+	Admin    Permission = "admin"     // an admin, or the operator
+	Operate  Permission = "operate"   // has the operator key
 )
 
-// Principal is the caller of a request.
-type Principal interface {
-	Can(Permission) bool
+var permissions = []Permission{Public, ReadSome, Read, ReadAll, EditSome, Edit, Account, Monitor, Admin, Operate}
+
+// Grants is a set of permissions.
+type Grants uint16
+
+// If adds permissions under a condition.
+func (g Grants) If(condition bool, add ...Permission) Grants {
+	if condition {
+		for _, p := range add {
+			g |= p.bit()
+		}
+	}
+	return g
 }
+
+// bit is 0 for an invalid permission.
+func (p Permission) bit() Grants { return 1 << (slices.Index(permissions, p) + 1) >> 1 }

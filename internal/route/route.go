@@ -58,7 +58,7 @@ func Check(routes []Route) error {
 	seen := make(map[string]bool)
 	for _, r := range routes {
 		switch {
-		case !slices.Contains([]Permission{Public, Read, Edit, Monitor, Operate}, r.Permission):
+		case !slices.Contains(permissions, r.Permission):
 			return fmt.Errorf("route %s: no valid permission is declared", r)
 		case !slices.Contains(methods, r.Method) || !strings.HasPrefix(r.Path, "/"):
 			return fmt.Errorf("route %s: want one of %v, and an absolute path", r, methods)

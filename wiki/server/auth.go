@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/limit"
 )
 
@@ -27,6 +28,8 @@ type Guard struct {
 	cookie   string // value of the cookie, which does not reveal the token
 	guesses  *limit.Guesses
 	log      *slog.Logger
+
+	authority route.Authority // nil: there are no accounts
 }
 
 func newGuard(editToken, operatorKey string, guesses *limit.Guesses, log *slog.Logger) *Guard {
@@ -61,24 +64,31 @@ func bearer(r *http.Request) string {
 	return strings.TrimSpace(token)
 }
 
-// MayEdit reports whether the request may change pages.
-func (g *Guard) MayEdit(r *http.Request) bool {
-	if g.edit == nil {
-		return true
+// Identify returns the caller of a request.
+func (g *Guard) Identify(r *http.Request) route.Principal {
+	c := route.Credentials{Bearer: bearer(r), Unlocked: g.edit == nil, Local: isLocal(r), ViaProxy: r.Context().Value(viaProxy{}) != nil}
+	if c.Bearer != "" {
+		c.Operator, c.EditToken = matches(g.operator, c.Bearer), matches(g.edit, c.Bearer)
+	} else if g.edit != nil {
+		c.EditToken = slices.ContainsFunc(r.CookiesNamed(editCookie), func(cookie *http.Cookie) bool {
+			return subtle.ConstantTimeCompare([]byte(cookie.Value), []byte(g.cookie)) == 1
+		})
 	}
-	if token := bearer(r); token != "" {
-		return matches(g.edit, token) || matches(g.operator, token)
+	if g.authority == nil {
+		return c.Principal()
 	}
-	cookie, err := r.Cookie(editCookie)
-	return err == nil && subtle.ConstantTimeCompare([]byte(cookie.Value), []byte(g.cookie)) == 1
+	return g.authority.Identify(r, c)
 }
+
+// MayEdit reports whether the request may change some pages.
+func (g *Guard) MayEdit(r *http.Request) bool { return g.Identify(r).Can(route.EditSome) }
 
 // IsOperator reports whether the request knows the operator key.
 func (g *Guard) IsOperator(r *http.Request) bool { return matches(g.operator, bearer(r)) }
 
 // MaySeeMetrics allows requests from this machine, and those with the token.
 func (g *Guard) MaySeeMetrics(r *http.Request) bool {
-	return isLocal(r) || matches(g.edit, bearer(r)) || matches(g.operator, bearer(r))
+	return g.Identify(r).Can(route.Monitor)
 }
 
 // setCookie lets the browser edit from now on.

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"context"
 	"fmt"
 	"net"
 	"net/http"
@@ -91,13 +92,16 @@ func (f *front) isProxy(remote string) bool {
 	return err == nil && slices.Contains(f.proxies, address.Unmap())
 }
 
+// viaProxy marks the context of a request that a trusted proxy has sent.
+type viaProxy struct{}
+
 // withClientAddress returns a request with the client and host that a trusted proxy
 // forwarded.
 func (f *front) withClientAddress(r *http.Request) *http.Request {
 	if !f.isProxy(r.RemoteAddr) {
 		return r
 	}
-	plain := *r
+	plain := r.WithContext(context.WithValue(r.Context(), viaProxy{}, true))
 	if host := r.Header.Get("X-Forwarded-Host"); host != "" {
 		plain.Host = host
 	}
@@ -117,7 +121,7 @@ func (f *front) withClientAddress(r *http.Request) *http.Request {
 			break
 		}
 	}
-	return &plain
+	return plain
 }
 
 // Secure reports whether the client uses HTTPS, to this node or to the proxy.

@@ -29,33 +29,13 @@ func (h *Host) enforce(row route.Route) server.Action {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		call := route.Call{W: w, R: r, Host: h}
 		switch {
-		case principal{h.Guard, r}.Can(row.Permission):
+		case h.Principal(r).Can(row.Permission):
 			return row.Handler.Serve(call)
 		case row.Challenge != nil:
 			return row.Challenge(call)
-		case row.Permission == route.Operate:
+		case row.Permission == route.Operate || row.Permission == route.Admin:
 			return server.ErrNotOperator
 		}
 		return server.ErrNoToken
 	}
-}
-
-// principal verifies credentials on demand, so that page views hash nothing.
-type principal struct {
-	guard   *server.Guard
-	request *http.Request
-}
-
-func (p principal) Can(permission route.Permission) bool {
-	switch permission {
-	case route.Public, route.Read:
-		return true
-	case route.Edit:
-		return p.guard.MayEdit(p.request)
-	case route.Monitor:
-		return p.guard.MaySeeMetrics(p.request)
-	case route.Operate:
-		return p.guard.IsOperator(p.request)
-	}
-	return false
 }

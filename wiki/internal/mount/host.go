@@ -19,7 +19,7 @@ type Host struct {
 	Layout func(http.ResponseWriter, *http.Request, route.Page) error
 }
 
-func (h *Host) Principal(r *http.Request) route.Principal { return principal{h.Guard, r} }
+func (h *Host) Principal(r *http.Request) route.Principal { return h.Guard.Identify(r) }
 
 func (*Host) Var(r *http.Request, name string) string { return mux.Vars(r)[name] }
 

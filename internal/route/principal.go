@@ -1,0 +1,65 @@
+package route
+
+import "net/http"
+
+// TokenPrefix begins the tokens of users.
+const TokenPrefix = "erwu_"
+
+// Principal is the caller of a request, with the rights that it had when it was identified.
+type Principal struct {
+	Identity
+	Grants        Grants
+	Reads, Writes *Scope
+	// Accounts is whether the wiki has users, access rules or single sign-on.
+	Accounts bool
+	// Refusal, if not nil, says why the caller has no rights at all, such as a revoked token.
+	Refusal *Error
+}
+
+// Identity names a user. It is zero for visitors, the edit token and the operator.
+type Identity struct {
+	User  string // an ID that is never reused
+	Name  string
+	Token string // the ID of the token that was shown; empty for a browser's login
+}
+
+// Can reports whether p has a permission.
+func (p Principal) Can(permission Permission) bool {
+	return permission == Public || p.Grants&permission.bit() != 0
+}
+
+// CanRead reports whether p may know of a page, or of a file named below "-/files/".
+func (p Principal) CanRead(name string) bool { return p.Can(ReadSome) && p.Reads.Has(name) }
+
+// CanWrite reports whether p may create, change or delete a page or file.
+func (p Principal) CanWrite(name string) bool { return p.Can(EditSome) && p.Writes.Has(name) }
+
+// Credentials is what the server has found out about a request by itself.
+type Credentials struct {
+	Bearer    string // the token of the Authorization header
+	Operator  bool   // Bearer is the operator key
+	EditToken bool   // the shared edit token was shown, as Bearer or by its cookie
+	Unlocked  bool   // the node has no edit token
+	Local     bool   // the client is on the node's machine
+	ViaProxy  bool   // a trusted proxy has sent the request
+}
+
+// Principal returns the caller in a wiki without accounts.
+func (c Credentials) Principal() Principal {
+	return Principal{Grants: Grants(0).If(true, ReadSome, Read, ReadAll).
+		If(c.Operator || c.EditToken || c.Unlocked, EditSome, Edit).
+		If(c.Operator || c.Local || c.EditToken && c.Bearer != "", Monitor).
+		If(c.Operator, Admin, Operate)}
+}
+
+// Authority decides who a caller is, and what it may do.
+type Authority interface {
+	// Identify is cheap enough to be called for every event of a stream.
+	Identify(r *http.Request, c Credentials) Principal
+	// Audience returns a text that is equal for names with the same readers, and empty if everybody may read.
+	Audience(name string) string
+	// Changed is closed when any result of the other methods may have changed.
+	Changed() <-chan struct{}
+	// Strip removes the headers by which Identify recognizes users, other than tokens and cookies.
+	Strip(http.Header)
+}
