@@ -1,6 +1,7 @@
 package search
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -55,13 +56,12 @@ func (x *Index) SearchVisible(
 		total = len(hits)
 		marker := newMarker(q, s.marks)
 		for _, h := range r.best(hits, skip, limit) {
-			p, err := x.pages.Page(ctx, page.Name(r.names[h.doc]))
-			if err != nil {
+			name := page.Name(r.names[h.doc])
+			if x.pages.IsLive(name) { // the index may be a moment behind
+				title, text, _ := strings.Cut(r.shown(h.doc), "\n")
+				results = append(results, Result{name, title, marker.snippet(text)})
+			} else if _, err := x.pages.Page(ctx, name); err != nil { // IsLive hides errors
 				return err
-			}
-			if p.Live { // the index may be a moment behind
-				title, text, _ := strings.Cut(r.shown(r.names[h.doc]), "\n")
-				results = append(results, Result{p.Name, title, marker.snippet(text)})
 			}
 		}
 		return nil
@@ -155,6 +155,7 @@ func (s *scorer) gather(q query) (hits []hit, words int) {
 			had[p.doc] = 1
 		}
 	}
+	hits = make([]hit, 0, len(had)-bytes.Count(had, []byte{0}))
 	for doc, count := range had {
 		if count > 0 && !out[doc] {
 			coverage := float32(1+count) / float32(1+words)

@@ -1,0 +1,138 @@
+package search
+
+import (
+	"iter"
+
+	"github.com/blevesearch/bleve/v2/index/scorch"
+	segment "github.com/blevesearch/scorch_segment_api/v2"
+)
+
+// Postings are read from the segments directly. bleve's own reader opens all dictionaries again for
+// each term, and copies each position.
+
+// posting says how often a field of a document has a term or phrase.
+type posting struct {
+	doc           int
+	count, length float32 // length: words of the field
+}
+
+// cursor walks the postings of a term in one segment. The next term reuses its buffers.
+type cursor struct {
+	list     segment.PostingsList
+	iterator segment.PostingsIterator
+	at       segment.Posting
+}
+
+// postings yields the visible documents that have terms one after the other. Loops over it must not nest.
+func (r *reader) postings(field string, terms ...string) iter.Seq[posting] {
+	return func(yield func(posting) bool) {
+		if len(terms) == 0 || !r.ok(r.ctx.Err()) {
+			return
+		}
+		for len(r.cursors) < len(terms) {
+			r.cursors = append(r.cursors, cursor{})
+		}
+		cursors, segments, first := r.cursors[:len(terms)], r.snapshot.Segments(), 0
+		for i, dictionary := range r.dictionariesOf(field) {
+			if r.start(cursors, terms, segments[i], dictionary) {
+				for p, count := r.next(cursors); p != nil; p, count = r.next(cursors) {
+					doc, norm := first+int(p.Number()), p.Norm()
+					if r.sees(doc) && !yield(posting{doc, float32(count), float32(1 / (norm * norm))}) {
+						return
+					}
+				}
+			}
+			first += int(segments[i].FullSize())
+		}
+	}
+}
+
+// dictionariesOf returns the dictionary of a field in each segment.
+func (r *reader) dictionariesOf(field string) []segment.TermDictionary {
+	if known, ok := r.dictionaries[field]; ok {
+		return known
+	}
+	var all []segment.TermDictionary
+	for _, s := range r.snapshot.Segments() {
+		dictionary, err := s.Segment().Dictionary(field)
+		if !r.ok(err) {
+			return nil
+		}
+		all = append(all, dictionary)
+	}
+	r.dictionaries[field] = all
+	return all
+}
+
+// start puts each cursor before the first posting of its term. It reports whether the segment has all terms.
+func (r *reader) start(cursors []cursor, terms []string, s *scorch.SegmentSnapshot, dictionary segment.TermDictionary) bool {
+	for i, term := range terms {
+		c := &cursors[i]
+		r.term = append(r.term[:0], term...)
+		list, err := dictionary.PostingsList(r.term, s.Deleted(), c.list)
+		if !r.ok(err) || list.Count() == 0 {
+			return false
+		}
+		c.list, c.iterator, c.at = list, list.Iterator(true, true, len(terms) > 1, c.iterator), nil
+	}
+	return true
+}
+
+// next returns the next document in which the terms of the cursors are adjacent, and how often; nil at the end.
+func (r *reader) next(cursors []cursor) (segment.Posting, int) {
+	for {
+		p, err := cursors[0].iterator.Next()
+		if !r.ok(err) || p == nil {
+			return nil, 0
+		}
+		if len(cursors) == 1 {
+			return p, int(p.Frequency())
+		}
+		if cursors[0].at = p; !r.align(cursors) {
+			return nil, 0
+		}
+		if count := r.countPhrases(cursors); count > 0 {
+			return cursors[0].at, count
+		}
+	}
+}
+
+// align advances the cursors to the first document that all have, from that of the first cursor on.
+func (r *reader) align(cursors []cursor) bool {
+	doc := cursors[0].at.Number()
+	for i, agreed := 1, 1; agreed < len(cursors); i = (i + 1) % len(cursors) {
+		c := &cursors[i]
+		if c.at == nil || c.at.Number() < doc {
+			var err error
+			if c.at, err = c.iterator.Advance(doc); !r.ok(err) || c.at == nil {
+				return false
+			}
+		}
+		if agreed++; c.at.Number() > doc {
+			doc, agreed = c.at.Number(), 1
+		}
+	}
+	return true
+}
+
+// countPhrases counts the places at which the terms of aligned cursors follow one another.
+func (r *reader) countPhrases(cursors []cursor) int {
+	ends := r.positions[:0] // of the phrases so far
+	for _, l := range cursors[0].at.Locations() {
+		ends = append(ends, l.Pos())
+	}
+	r.positions = ends
+	for _, c := range cursors[1:] {
+		longer, rest := ends[:0], c.at.Locations()
+		for _, end := range ends {
+			for len(rest) > 0 && rest[0].Pos() <= end {
+				rest = rest[1:]
+			}
+			if len(rest) > 0 && rest[0].Pos() == end+1 {
+				longer = append(longer, end+1)
+			}
+		}
+		ends = longer
+	}
+	return len(ends)
+}
