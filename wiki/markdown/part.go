@@ -1,6 +1,7 @@
 package markdown
 
 import (
+	"bytes"
 	"errors"
 	"regexp"
 
@@ -25,6 +26,9 @@ func (blockNames) Transform(node *ast.Paragraph, reader text.Reader, _ parser.Co
 	last := lines.At(lines.Len() - 1)
 	line := last.Value(source)
 	line = line[max(0, len(line)-100):]
+	if bytes.IndexByte(line, '^') < 0 { // much cheaper than the pattern
+		return
+	}
 	found := blockName.FindSubmatchIndex(line)
 	if found == nil {
 		return
