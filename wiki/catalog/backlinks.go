@@ -98,7 +98,7 @@ func (c *Catalog) candidates(targets ...*entry) (all []*entry) {
 		}
 	}
 	for key := range keys {
-		for e := range c.linking[key] {
+		for _, e := range c.linking[key] {
 			if !seen[e] {
 				seen[e] = true
 				all = append(all, new(*e))

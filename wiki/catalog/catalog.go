@@ -46,8 +46,19 @@ type entry struct {
 	title   string
 	aliases []string
 	tags    []string
-	links   []markdown.Reference
+	links   []link
 	leads   []lead // where the links lead, each name once and in their order
+}
+
+// link is what the catalog keeps of a [markdown.Reference], in less than a third of its size.
+type link struct {
+	text  string // the target, then the label
+	label int32  // where the label begins
+	wiki  bool
+}
+
+func (l link) reference() markdown.Reference {
+	return markdown.Reference{Target: l.text[:l.label], Label: l.text[l.label:], Wiki: l.wiki}
 }
 
 // New returns an empty catalog. Give it the changes of pages with [Catalog.Apply], and
@@ -97,9 +108,9 @@ func (c *Catalog) Apply(ctx context.Context, p *page.Page) error {
 			e.title = strings.ToValidUTF8(outline.Title[:min(len(outline.Title), maxTitle)], "")
 		}
 		e.aliases, e.tags = outline.Properties.Aliases, outline.Tags()
-		e.links = make([]markdown.Reference, len(outline.Links))
+		e.links = make([]link, len(outline.Links))
 		for i, l := range outline.Links {
-			e.links[i] = markdown.Reference{Target: l.Target, Wiki: l.Wiki, Label: l.Label}
+			e.links[i] = link{l.Target + l.Label, int32(len(l.Target)), l.Wiki}
 		}
 	}
 	c.mu.Lock()
@@ -170,11 +181,8 @@ func (c *Catalog) count(name string, n int) {
 func (c *Catalog) link(e *entry) {
 	c.stale[e] = true
 	for _, l := range e.links {
-		for _, key := range linkKeys(l) {
-			if c.linking[key] == nil {
-				c.linking[key] = make(map[*entry]bool)
-			}
-			c.linking[key][e] = true
+		for _, key := range linkKeys(l.reference()) {
+			insert(c.linking, key, e, nameOrder)
 		}
 	}
 	for name := range e.allTags() {
@@ -189,10 +197,8 @@ func (c *Catalog) link(e *entry) {
 // unlink forgets the tags and links of a page.
 func (c *Catalog) unlink(e *entry) {
 	for _, l := range e.links {
-		for _, key := range linkKeys(l) {
-			if delete(c.linking[key], e); len(c.linking[key]) == 0 {
-				delete(c.linking, key)
-			}
+		for _, key := range linkKeys(l.reference()) {
+			drop(c.linking, key, e, nameOrder)
 		}
 	}
 	for name := range e.allTags() {

@@ -14,8 +14,8 @@ import (
 // graph knows where the links of all pages lead. Links that edits may have turned are looked
 // up again before the next question.
 type graph struct {
-	linking   map[string]map[*entry]bool // pages with links, by what the links can mean; see linkKeys
-	linked    map[string][]*entry        // pages that link to a name, ordered by name
+	linking   map[string][]*entry // pages with links, by what the links can mean; see linkKeys
+	linked    map[string][]*entry // pages that link to a name, ordered by name
 	wanted    *btree.BTreeG[listed]
 	orphans   *btree.BTreeG[listed]
 	stale     map[*entry]bool // pages whose links must be looked up again
@@ -37,7 +37,7 @@ type listed struct {
 func newGraph() graph {
 	mostLinks := func(a, b listed) bool { return a.links > b.links || a.links == b.links && a.name < b.name }
 	return graph{
-		linking: make(map[string]map[*entry]bool), linked: make(map[string][]*entry),
+		linking: make(map[string][]*entry), linked: make(map[string][]*entry),
 		wanted: btree.NewG(32, mostLinks), orphans: btree.NewG(32, mostLinks),
 		stale: make(map[*entry]bool), staleKeys: make(map[string]bool),
 	}
@@ -57,7 +57,7 @@ func (c *Catalog) readGraph() {
 
 func (c *Catalog) lookUpLinks() {
 	for key := range c.staleKeys {
-		for e := range c.linking[key] {
+		for _, e := range c.linking[key] {
 			c.stale[e] = true
 		}
 	}
@@ -65,7 +65,7 @@ func (c *Catalog) lookUpLinks() {
 		var leads []lead
 		from := &links{c.index, c, page.Name(e.name)}
 		for i, l := range e.links {
-			to, exists := l.Find(from)
+			to, exists := l.reference().Find(from)
 			if !exists && to != "" {
 				to = cmp.Or(string(c.pages.RenamedTo(page.Name(to))), to)
 			}
@@ -79,8 +79,7 @@ func (c *Catalog) lookUpLinks() {
 			c.setLeads(e, leads)
 		}
 	}
-	clear(c.stale)
-	clear(c.staleKeys)
+	c.stale, c.staleKeys = make(map[*entry]bool), make(map[string]bool) // cleared maps would keep their size
 }
 
 // setLeads enters where the links of a page lead.

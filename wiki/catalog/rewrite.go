@@ -89,8 +89,8 @@ func (c *Catalog) linkingPages(p *movePlan) []string {
 		if p.names[e.name] != "" || linking[e.name] {
 			continue
 		}
-		linking[e.name] = slices.ContainsFunc(e.links, func(l markdown.Reference) bool {
-			was, want, still := p.leads(l, from, from)
+		linking[e.name] = slices.ContainsFunc(e.links, func(l link) bool {
+			was, want, still := p.leads(l.reference(), from, from)
 			return was != want || !still
 		})
 	}

@@ -99,7 +99,7 @@ func (c *Catalog) LinkedFiles(name page.Name) (files []page.Name) {
 	if e := c.byName[string(name)]; e != nil {
 		from := &links{c.index, c, name}
 		for _, l := range e.links {
-			if to, _ := l.Find(from); strings.HasPrefix(to, page.FilesFolder) {
+			if to, _ := l.reference().Find(from); strings.HasPrefix(to, page.FilesFolder) {
 				files = append(files, page.Name(to))
 			}
 		}
