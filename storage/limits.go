@@ -11,6 +11,9 @@ const (
 	maxPendingBytesOfLog = 8 << 20
 	// blockCacheSize bounds the blocks of the database in memory, in bytes.
 	blockCacheSize = 16 << 20
+	// memTableSize is in bytes. An idle Pebble keeps two memtables in memory, and four write-ahead logs of
+	// this size on the disk.
+	memTableSize = 8 << 20
 	// maxBatchDrafts and maxBatchBytes bound one Save or Receive. More returns
 	// ErrTooLarge.
 	maxBatchDrafts = 4096

@@ -28,7 +28,7 @@ const (
 // openPebble opens the database with settings that suit the size of the disk.
 func (s *Store) openPebble(name string) error {
 	dir := filepath.Join(s.cfg.Dir, name)
-	memTable := uint64(32 << 20)
+	memTable := uint64(memTableSize)
 	if s.space.IsSmall() {
 		memTable = 1 << 20
 	}

@@ -22,6 +22,7 @@ type tx struct {
 	lognum         uint32
 	logs           map[LogID]logState
 	heads          map[string][]Head
+	stored         PathHeads // the last heads that were read; each commit needs them several times
 	added          map[Hash]commitInfo
 	admissions     []admission
 	bans           []ban
@@ -89,7 +90,14 @@ func (t *tx) headsOf(path string) ([]Head, error) {
 	if heads, found := t.heads[path]; found {
 		return heads, nil
 	}
-	return t.s.readHeads(path)
+	if path != t.stored.Path {
+		heads, err := t.s.readHeads(path)
+		if err != nil {
+			return nil, err
+		}
+		t.stored = PathHeads{path, heads}
+	}
+	return t.stored.Heads, nil
 }
 
 // readInfo reads a commit by its hash. It looks at the heads of path first, because most
