@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"bytes"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -117,8 +118,15 @@ func appendRecord(dst []byte, r storage.Record, base contentOf) []byte {
 // the rest.
 func commonEnds(a, b []byte) (start, end int) {
 	most := min(len(a), len(b))
+	const step = 128 // bytes.Equal is much faster than a loop
+	for start+step <= most && bytes.Equal(a[start:][:step], b[start:][:step]) {
+		start += step
+	}
 	for start < most && a[start] == b[start] {
 		start++
+	}
+	for end+step <= most-start && bytes.Equal(a[len(a)-end-step:][:step], b[len(b)-end-step:][:step]) {
+		end += step
 	}
 	for end < most-start && a[len(a)-1-end] == b[len(b)-1-end] {
 		end++
