@@ -15,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/memory"
 	"github.com/erwik/erwik/internal/node"
 	"github.com/erwik/erwik/internal/words"
 )
@@ -43,6 +44,13 @@ const memoryLimit = 432 << 20
 func (a *app) serve(ctx context.Context, s *settings) error {
 	if a.getenv("GOMEMLIMIT") == "" {
 		debug.SetMemoryLimit(memoryLimit)
+	}
+	if a.getenv("GOGC") == "" {
+		tuning, stop := context.WithCancel(ctx)
+		var tuner sync.WaitGroup
+		tuner.Go(func() { memory.Tune(tuning) })
+		defer tuner.Wait()
+		defer stop()
 	}
 	log, err := a.logger(s)
 	if err != nil {

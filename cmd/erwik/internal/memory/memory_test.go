@@ -1,0 +1,27 @@
+package memory
+
+import (
+	"slices"
+	"testing"
+)
+
+func TestReleasesOnceAfterEachLargeBurst(t *testing.T) {
+	var a activity
+	var releases []int
+	for look, mebibytes := range []uint64{50, 90, 90, 90, 99, 99, 99, 99, 99, 104, 104, 104, 104, 120, 120, 120, 120} {
+		if a.shouldRelease(mebibytes << 20) {
+			releases = append(releases, look)
+		}
+	}
+	if want := []int{7, 16}; !slices.Equal(releases, want) {
+		t.Errorf("released at looks %v, want %v", releases, want)
+	}
+}
+
+func TestOnlySmallHeapsGetMoreRoom(t *testing.T) {
+	for live, want := range map[uint64]int{0: 200, 40 << 20: 160, 64 << 20: 100, 1 << 30: 100} {
+		if got := percentFor(live); got != want {
+			t.Errorf("GOGC for %d bytes is %d, want %d", live, got, want)
+		}
+	}
+}
