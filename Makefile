@@ -17,6 +17,10 @@ TOOLS := gcc:build-essential git:git ip:iproute2 tc:iproute2 nft:nftables pgrep:
 	chromium:chromium dockerd:docker.io docker:docker.io iptables:iptables docker-compose:docker-compose syncthing:syncthing \
 	curl:curl dig:dnsutils kdig:knot-dnsutils dnsperf:dnsperf wrk:wrk knotd:knot node:nodejs npm:npm \
 	jq:jq update-ca-certificates:ca-certificates
+# The same for the benchmarks, by path.
+BENCH_TOOLS := /usr/sbin/nginx:nginx-light /usr/bin/sqlite3:sqlite3 /usr/sbin/php-fpm*:php-fpm /usr/share/dokuwiki:dokuwiki
+# The commit that bench-quick compares the working tree with.
+BASE ?= HEAD
 # Where the tests find the npm package wiki, which is Federated Wiki.
 PACKAGES := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/erwik-tests
 
@@ -43,7 +47,7 @@ STAGE = @mkdir -p bin/tests && echo '== $@' && $(GO) tool gotestsum --format pkg
 	--jsonfile bin/tests/$@.json --raw-command -- env $(STAGE_ENV) $(GO) test -json -count=1 -timeout 30m
 
 .PHONY: help build image release film run check test test-units test-integration test-most test-rest test-deps race compat \
-	sim mutants scale bench bench-timing fuzz fuzz-decoders nightly nightly-mesh nightly-disk nightly-idle lint cover clean
+	sim mutants scale bench bench-deps bench-quick bench-timing fuzz fuzz-decoders nightly nightly-mesh nightly-disk nightly-idle lint cover clean
 
 help: ## print the targets
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  make %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -125,7 +129,18 @@ scale: ## count what a save costs as the simulated mesh grows, into bin/scale.md
 	@mkdir -p bin
 	$(GO) test -v -count=1 -timeout 2h -tags nightly -run 'TestScale$$' ./cluster/mesh $(if $(SIZES),-scale $(SIZES)) -scale-out $(CURDIR)/bin/scale.md
 
-bench: build ## run the benchmarks, write docs/BENCH.md, and check the timing targets (as root, on an idle machine)
+bench-deps: test-deps ## install the peers of the benchmarks (Debian, as root)
+	@need=; for t in $(BENCH_TOOLS); do compgen -G "$${t%%:*}" >/dev/null || need="$$need $${t##*:}"; done; \
+	[ -z "$$need" ] || { apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends $$need; }
+
+bench-quick: build ## compare views, saves, search and idle memory with another commit, in a minute: make bench-quick BASE=HEAD~1
+	@set -eo pipefail; commit=$$(git rev-parse --verify -q '$(BASE)^{commit}') || { echo "BASE=$(BASE) is no commit" >&2; exit 1; }; \
+	base="$(CURDIR)/bin/erwik-$$commit"; if [ ! -x "$$base" ]; then \
+	  tree=$$(mktemp -d); trap 'rm -rf "$$tree"' EXIT; git archive $$commit | tar -x -C "$$tree"; \
+	  $(GO) build -C "$$tree" $(BUILDFLAGS) -o "$$base" ./cmd/erwik; fi; \
+	$(GO) run ./integration/bench -erwik bin/erwik -base "$$base" -only quick
+
+bench: bench-deps build ## run the benchmarks, write docs/BENCH.md, and check the timing targets (as root, on an idle machine)
 	$(GO) run ./integration/bench -erwik bin/erwik -out docs/BENCH.md; status=$$?; $(MAKE) bench-timing && exit $$status
 
 bench-timing: test-deps

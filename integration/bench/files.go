@@ -138,7 +138,7 @@ func (b *bench) files() error {
 		b.rounds, copied.Seconds()/float64(b.rounds), len(with))
 	fmt.Printf("save on A to event on B: median %.3f ms with, %.3f without; 99th percentile %.3f with, %.3f without; slowest %.3f with, %.3f without\n",
 		at(with, 50), at(without, 50), at(with, 99), at(without, 99), ms(with[len(with)-1]), ms(without[len(without)-1]))
-	b.bar("save latency during a file transfer, 99th percentile, relative to idle", at(with, 99)/at(without, 99), 1.5, "", false)
+	b.add(row{"save latency during a file transfer, 99th percentile", at(with, 99), "ms", "idle", at(without, 99), atMost(1.5)})
 	return nil
 }
 

@@ -81,7 +81,10 @@ func (b *bench) folder() error {
 	}
 	slices.Sort(times)
 	b.bar("saved file until it is in the folder of another node", median(times), 300, "ms", false)
-	time.Sleep(20 * time.Second) // the search index is complete
+	for _, n := range nodes {
+		n.rest()
+	}
+	time.Sleep(5 * time.Second) // the search index reaches the disk
 	before, begin := nodes[0].processor(), time.Now()
 	time.Sleep(time.Minute)
 	b.bar("idle CPU with such a folder, share of one core", 100*(nodes[0].processor()-before).Seconds()/time.Since(begin).Seconds(), 1, "%", false)

@@ -86,10 +86,9 @@ func (b *bench) git() error {
 		bar   float64
 	}{{"git clone", clones, 1.5}, {"git fetch of a commit", fetches, 1}, {"git push of a commit", pushes, 1}} {
 		ours, theirs := median(f.times[0]), median(f.times[1])
-		fmt.Printf("%s: erwik %v, git http-backend %v\n", f.what, ours.Round(time.Millisecond), theirs.Round(time.Millisecond))
-		b.bar(f.what+", time relative to git's own server", ours.Seconds()/theirs.Seconds(), f.bar, "", false)
+		b.add(row{f.what, ms(ours), "ms", "git http-backend", ms(theirs), atMost(f.bar)})
 	}
-	b.bar("git clone, bytes relative to git's own server", bytes[0]/bytes[1], 1.2, "", false)
+	b.add(row{"git clone, traffic", bytes[0] / 1e6, "MB", "git http-backend", bytes[1] / 1e6, atMost(1.2)})
 	return nil
 }
 

@@ -64,17 +64,12 @@ func (b *bench) history() error {
 		gits, gitBytes = append(gits, time.Since(begin)), append(gitBytes, float64(pg.count()))
 		os.RemoveAll(clone)
 	}
-	fmt.Printf("first copy: %.2f s, %.2f MB; git clone --bare over HTTP: %.2f s, %.2f MB (medians of %d)\n",
-		median(ours).Seconds(), median(ourBytes)/1e6, median(gits).Seconds(), median(gitBytes)/1e6, b.rounds)
-	ratio := median(ours).Seconds() / median(gits).Seconds()
-	if os.Getenv("ERWIK_CORPUS") == "" {
-		// The generated history has small folders, which cost git a third of the time;
-		// for erwik, which checks a signature for each revision, all are alike.
-		fmt.Printf("initial sync of a history, time relative to git clone: %.3f (the bar is for tldr-pages)\n", ratio)
-	} else {
-		b.bar("initial sync of a history, time relative to git clone", ratio, 1, "", false)
+	var want target // none for the generated history, whose small folders cost git a third of the time
+	if b.corpus != "" {
+		want = atMost(1)
 	}
-	b.bar("initial sync of a history, bytes relative to git clone", median(ourBytes)/median(gitBytes), 0.7, "", false)
+	b.add(row{"first copy of a history", median(ours).Seconds(), "s", "git clone --bare", median(gits).Seconds(), want})
+	b.add(row{"its traffic", median(ourBytes) / 1e6, "MB", "git clone --bare", median(gitBytes) / 1e6, atMost(0.7)})
 	return b.historyDisk("history-b0", revisions)
 }
 

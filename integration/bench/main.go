@@ -22,6 +22,7 @@ import (
 // bench is one run.
 type bench struct {
 	erwik, dir string
+	base       string // another build, for the part quick
 	rounds     int
 	length     time.Duration
 	missed     int
@@ -48,6 +49,7 @@ func main() {
 	b := &bench{generatorCore: -1, corpus: os.Getenv("ERWIK_CORPUS")}
 	only, out := "", ""
 	flag.StringVar(&b.erwik, "erwik", "bin/erwik", "the binary")
+	flag.StringVar(&b.base, "base", "", "the binary that -only quick compares with")
 	flag.IntVar(&b.rounds, "rounds", 3, "alternating rounds of each comparison")
 	flag.DurationVar(&b.length, "length", time.Second, "of one round")
 	flag.StringVar(&only, "only", "", "comma-separated parts to run instead of the usual ones")

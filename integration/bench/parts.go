@@ -185,72 +185,16 @@ func (b *bench) saves() error {
 		return err
 	}
 	defer l.stop()
-	text := prose(rand.New(rand.NewPCG(3, 3)), 1500)
-	request := func(client, i int, buf []byte) []byte {
-		return put(buf, fmt.Sprintf("P-%d-%d", client, i%8), client, i, text)
-	}
 	for _, c := range []struct {
 		clients int
-		bar     float64
-	}{{1, 0.6}, {32, 0.45}, {128, 0.45}} {
-		clients, bar := c.clients, c.bar
-		r, limit, err := b.alternate(
-			func() (result, error) { return load(a.address, clients, b.length, request) },
-			func() (result, error) { return load(l.address, clients, b.length, request) })
+		target  float64
+	}{{1, 0.65}, {32, 0.5}, {128, 0.55}} {
+		r, limit, err := b.alternate(b.loading(a, c.clients, putOwn("P")), b.loading(l, c.clients, putOwn("P")))
 		if err != nil {
 			return err
 		}
-		fmt.Printf("%3d clients: %6.0f saves/s (p50 %.2f ms, p99 %.2f ms); limit %6.0f/s (p50 %.2f ms, p99 %.2f ms)\n",
-			clients, r.rate, ms(r.p50), ms(r.p99), limit.rate, ms(limit.p50), ms(limit.p99))
-		b.bar(fmt.Sprintf("save throughput at concurrency %d, relative to bare Go and Pebble", clients), r.rate/limit.rate, bar, "", true)
+		b.add(row{fmt.Sprint("saves at concurrency ", c.clients), r.rate, "/s", "Go and Pebble", limit.rate, atLeast(c.target)})
 	}
-	return nil
-}
-
-// viewers is how many clients read pages at once.
-const viewers = 8
-
-func (b *bench) views() error {
-	a, err := b.node("views")
-	if err != nil {
-		return err
-	}
-	defer a.stop()
-	rng := rand.New(rand.NewPCG(4, 4))
-	var page []byte
-	for size := 8000; len(page) < 12<<10; size += 500 { // until the page has 12 KB of HTML
-		c, err := newClient(a.address)
-		if err != nil {
-			return err
-		}
-		if _, err := c.do(put(nil, "Hot", 0, size, prose(rng, size))); err != nil {
-			return err
-		}
-		if _, err := c.do([]byte("GET /Hot HTTP/1.1\r\nHost: localhost\r\n\r\n")); err != nil {
-			return err
-		}
-		page = slices.Clone(c.body)
-		c.conn.Close()
-	}
-	if err := os.WriteFile(filepath.Join(b.dir, "page.html"), page, 0o644); err != nil {
-		return err
-	}
-	l, err := b.limit("view")
-	if err != nil {
-		return err
-	}
-	defer l.stop()
-	request := func(_, _ int, buf []byte) []byte {
-		return append(buf, "GET /Hot HTTP/1.1\r\nHost: localhost\r\n\r\n"...)
-	}
-	r, limit, err := b.alternate(
-		func() (result, error) { return load(a.address, viewers, b.length, request) },
-		func() (result, error) { return load(l.address, viewers, b.length, request) })
-	if err != nil {
-		return err
-	}
-	fmt.Printf("hot page of %d bytes, %d connections: %.0f views/s; limit %.0f/s\n", len(page), viewers, r.rate, limit.rate)
-	b.bar("page view while 8 clients read as fast as they can, 99th percentile", ms(r.p99), 30, "ms", false)
 	return nil
 }
 
@@ -284,8 +228,7 @@ func (b *bench) size() error {
 		if err != nil {
 			return err
 		}
-		fmt.Printf("%3d clients: %.0f saves/s at 100,000 pages, %.0f at 1,000\n", clients, r.rate, l.rate)
-		b.bar(fmt.Sprintf("save throughput at concurrency %d with 100,000 pages, relative to 1,000 pages", clients), r.rate/l.rate, 0.8, "", true)
+		b.add(row{fmt.Sprint("saves with 100,000 pages at concurrency ", clients), r.rate, "/s", "1,000 pages", l.rate, atLeast(0.8)})
 	}
 	small.rest()
 	large.rest()
@@ -295,17 +238,12 @@ func (b *bench) size() error {
 	if err != nil {
 		return err
 	}
-	fmt.Printf("hot page views, 64 connections: %.0f/s at 100,000 pages, %.0f at 1,000\n", r.rate, l.rate)
-	b.bar("view throughput with 100,000 pages, relative to 1,000 pages", r.rate/l.rate, 0.8, "", true)
+	b.add(row{"views with 100,000 pages", r.rate, "/s", "1,000 pages", l.rate, atLeast(0.8)})
 	return nil
 }
 
 // filled starts a node and imports made-up pages.
 func (b *bench) filled(name string, pages int) (*process, error) {
-	p, err := b.node(name)
-	if err != nil {
-		return nil, err
-	}
 	folder := filepath.Join(b.dir, name+"-pages")
 	rng := rand.New(rand.NewPCG(6, 6))
 	for i := range pages {
@@ -317,5 +255,5 @@ func (b *bench) filled(name string, pages int) (*process, error) {
 			return nil, err
 		}
 	}
-	return p, run(b.erwik, "import", folder, "--node", "http://"+p.address, "--data", filepath.Join(b.dir, name))
+	return b.nodeWith(name, folder)
 }

@@ -22,17 +22,22 @@ type part struct {
 func (b *bench) parts() []part {
 	git := []string{"git", gitBackend}
 	return []part{
-		{name: "views", run: b.views, method: "The limit is a bare `net/http` server that writes the same bytes from memory."},
+		{name: "views", run: b.views, method: viewsMethod},
+		{name: "peers", run: b.peers, method: peersMethod, needs: []string{"wrk", "nginx", phpFPM(), dokuWikiRoot, "node", fedWikiProgram()}},
+		{name: "second-node", run: b.secondNode, method: secondNodeMethod},
+		{name: "notes", run: b.notes, method: notesMethod, needs: []string{"sqlite3"}},
 		{name: "saves", run: b.saves, method: "Pages of 1,500 bytes. The limit is a Go server with one synced Pebble batch per request."},
 		{name: "search", run: b.search, method: "Ranking on one copy of the notes."},
 		{name: "size", run: b.size, method: "The same load on a wiki of 100,000 short pages and on one of 1,000."},
 		{name: "latency", run: b.latency, method: "From a PUT on node A to the event that node B sends after its own disk sync."},
 		{name: "copy", run: b.copy, needs: []string{"git", "diff"}, method: "One node imports 7,426 pages, and an empty one joins."},
 		{name: "history", run: b.history, needs: git, method: "One node imports the history. Empty nodes join, until their digests are equal."},
+		{name: "long-history", run: b.longHistory, needs: git, method: longHistoryMethod},
 		{name: "git", run: b.git, needs: git, method: "A node as a git remote, beside `git http-backend` with the same history."},
 		{name: "files", run: b.files, method: "Saves while a large file travels between two nodes."},
 		{name: "folder", run: b.folder, method: "Three nodes each keep a folder equal to the wiki."},
 		{name: "gateway", run: b.gateway, needs: []string{"nginx", "wrk"}, method: "The gateway and nginx as proxies of the same backend."},
+		{name: "quick", run: b.quick, extra: true, method: "This build beside another, each with five copies of the notes."},
 		{name: "overload", run: b.overload, extra: true, method: "More requests than a node can answer, sent from another core."},
 		{name: "overload-shared", run: b.overloadShared, extra: true, method: "Overload, with node and clients on the same cores."},
 		{name: "dribble", run: b.dribble, extra: true, method: "One visitor beside 5,000 slow clients."},
