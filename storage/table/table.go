@@ -100,7 +100,8 @@ func (t *Table) open(dir string, fs vfs.FS, log *slog.Logger) (err error) {
 	}
 	t.db, err = pebble.Open(dir, &pebble.Options{
 		FS:                 recovery.NewFS(fs, dir, func(err error) { log.Warn("length of manifest not recorded", "err", err) }),
-		FormatMajorVersion: engine.Format, Logger: quiet{log}, CacheSize: cacheSize, MemTableSize: memTableSize, MaxOpenFiles: 100,
+		FormatMajorVersion: engine.Format, Logger: quiet{log}, MemTableSize: memTableSize, MaxOpenFiles: 100,
+		CacheSize: cacheSize + 2*memTableSize, // Pebble counts up to two memtables in it
 		EventListener: &pebble.EventListener{
 			DataCorruption: func(info pebble.DataCorruptionInfo) { t.classify(fmt.Errorf("%s: %w", info.Path, info.Details)) }, // the default is fatal
 		},
