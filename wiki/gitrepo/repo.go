@@ -69,6 +69,7 @@ type Repo struct {
 	objects *lru.Cache[storage.Hash, Object]
 	deltas  *lru.Cache[[2]storage.Hash, item] // entries that were computed for a fetch, by object and base
 	writers sync.Pool                         // of *zlib.Writer
+	readers sync.Pool                         // of zlib
 
 	mu      sync.RWMutex
 	commits []commit
@@ -210,7 +211,7 @@ func (r *Repo) Object(h storage.Hash) (Object, error) {
 		o.File, o.Size = storage.Hash(value), s.size
 		return o, nil
 	}
-	if o.Data, err = inflate(value, s.size); err == nil && !s.base.IsZero() {
+	if o.Data, err = r.inflate(value, s.size); err == nil && !s.base.IsZero() {
 		var base Object
 		if base, err = r.Object(s.base); err == nil {
 			o.Data, err = packfile.PatchDelta(base.Data, o.Data)
@@ -223,12 +224,17 @@ func (r *Repo) Object(h storage.Hash) (Object, error) {
 	return o, nil
 }
 
-func inflate(b []byte, size int64) ([]byte, error) {
-	z, err := zlib.NewReader(bytes.NewReader(b))
+func (r *Repo) inflate(b []byte, size int64) (_ []byte, err error) {
+	z, reused := r.readers.Get().(io.Reader)
+	if reused {
+		err = z.(zlib.Resetter).Reset(bytes.NewReader(b), nil)
+	} else {
+		z, err = zlib.NewReader(bytes.NewReader(b))
+	}
 	if err != nil {
 		return nil, err
 	}
-	defer z.Close()
+	defer r.readers.Put(z)
 	data := make([]byte, size)
 	_, err = io.ReadFull(z, data)
 	return data, err
