@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/internal/lru"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -200,6 +201,9 @@ func (n *Node) storeFrame(ctx context.Context, peer storage.NodeID, body []byte,
 			diverged = true
 			n.spawn(func() { n.findFork(peer, log) })
 		}
+		if got.Accepted+got.Known == len(records) && got.Pending == 0 {
+			recent.dropParents(records...)
+		}
 		used += got.Accepted + got.Pending + got.Known
 		records, size = nil, 0
 		return nil
@@ -304,33 +308,34 @@ func (n *Node) missing(hashes []storage.Hash) (missing []storage.Hash) {
 	return missing
 }
 
-// contents holds recent contents of a pull, to which its deltas apply. Its size is
-// bounded.
+// contents holds recent contents of a pull, to which its deltas apply.
 type contents struct {
-	by    map[storage.Hash][]byte
-	order []storage.Hash
-	size  int
+	cache *lru.Cache[storage.Hash, []byte]
 }
 
-const maxContents = 8 << 20
+// The bytes of contents of one pull. The sender needs fewer: a parent often shares a disk block with its child.
+const (
+	maxSentContents     = 8 << 20
+	maxReceivedContents = 32 << 20
+)
 
-func newContents() *contents { return &contents{by: make(map[storage.Hash][]byte)} }
+func newContents() *contents { return contentsUpTo(maxReceivedContents) }
 
-func (c *contents) get(h storage.Hash) ([]byte, bool) {
-	content, found := c.by[h]
-	return content, found
-}
+func contentsUpTo(limit int) *contents { return &contents{lru.New[storage.Hash, []byte](limit, nil)} }
+
+func (c *contents) get(h storage.Hash) ([]byte, bool) { return c.cache.Get(h) }
 
 func (c *contents) add(r storage.Record) {
-	if _, twice := c.by[r.Hash]; twice {
-		return
+	if _, twice := c.cache.Get(r.Hash); !twice {
+		c.cache.Put(r.Hash, r.Content, len(r.Content)+200)
 	}
-	c.by[r.Hash] = r.Content
-	c.order = append(c.order, r.Hash)
-	c.size += len(r.Content) + 64
-	for c.size > maxContents {
-		c.size -= len(c.by[c.order[0]]) + 64
-		delete(c.by, c.order[0])
-		c.order = c.order[1:]
+}
+
+// dropParents makes room, since few commits have a second child. The store must have the parents.
+func (c *contents) dropParents(records ...storage.Record) {
+	for _, r := range records {
+		for _, parent := range r.Parents {
+			c.cache.Delete(parent)
+		}
 	}
 }

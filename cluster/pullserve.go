@@ -101,7 +101,7 @@ func (p *pullConn) answer(body []byte, id uint64, stop chan struct{}) error {
 	if err != nil {
 		return err
 	}
-	store, recent := p.node.cfg.Store, newContents()
+	store, recent := p.node.cfg.Store, contentsUpTo(maxSentContents)
 	base := contentOf(func(h storage.Hash) ([]byte, bool) {
 		if content, found := recent.get(h); found {
 			return content, true
@@ -138,6 +138,7 @@ func (p *pullConn) answer(body []byte, id uint64, stop chan struct{}) error {
 			}
 		}
 		batch = appendRecord(batch, r, base)
+		recent.dropParents(r)
 		recent.add(r)
 		if len(batch) >= batchTarget {
 			failed = flush()
