@@ -12,22 +12,28 @@ import (
 const (
 	longPages     = 6500
 	longRevisions = 69_000
+	longCache     = "long-history-1" // change the number with the generator
 
 	longHistoryMethod = "A generated history: 6,500 pages of 2 to 10 KB, and 69,000 revisions spread evenly over them. " +
-		"An empty node joins an idle one, until their digests are equal. One round."
+		"An empty node joins an idle one, until their digests are equal. One round. The first run takes minutes longer: it leaves the " +
+		"repository and the data of the sending node in `erwik-tests/" + longCache + "`, in the user's cache folder."
 )
 
 func (b *bench) longHistory() error {
-	repository := filepath.Join(b.dir, "git", "long.git")
-	if err := makeLongHistory(repository); err != nil {
+	cache, err := b.cachedLongHistory()
+	if err != nil {
 		return err
 	}
-	source, err := b.nodeWith("source", repository)
+	if err := run("cp", "-a", filepath.Join(cache, "source"), b.dir); err != nil {
+		return err
+	}
+	source, err := b.node("source")
 	if err != nil {
 		return err
 	}
 	defer source.stop()
-	server, err := b.limitOf("git", filepath.Dir(repository))
+	source.rest()
+	server, err := b.limitOf("git", cache)
 	if err != nil {
 		return err
 	}
@@ -48,6 +54,29 @@ func (b *bench) longHistory() error {
 	}
 	b.add(row{"first copy of a long history", time.Since(begin).Seconds(), "s", "git clone", cloned.Seconds(), atMost(2)})
 	return nil
+}
+
+// cachedLongHistory returns a folder with the repository long.git, and with source, the data of a node that has imported it.
+func (b *bench) cachedLongHistory() (string, error) {
+	dir, err := os.UserCacheDir()
+	if err != nil {
+		return "", err
+	}
+	dir = filepath.Join(dir, "erwik-tests", longCache)
+	complete, repository := filepath.Join(dir, "complete"), filepath.Join(dir, "long.git")
+	if _, err := os.Stat(complete); err == nil {
+		return dir, nil
+	}
+	fmt.Println("generating and importing the long history, once, in", dir)
+	if err := errors.Join(os.RemoveAll(dir), makeLongHistory(repository)); err != nil {
+		return "", err
+	}
+	source, err := (&bench{erwik: b.erwik, dir: dir}).nodeWith("source", repository)
+	if err != nil {
+		return "", err
+	}
+	source.stop()
+	return dir, writeFile(complete, "")
 }
 
 // makeLongHistory creates a bare repository, packed with deltas like one on a server.

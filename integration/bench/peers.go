@@ -16,8 +16,9 @@ import (
 const (
 	dokuWikiRoot = "/usr/share/dokuwiki"
 
-	peersMethod = "`wrk` reads the same 4 KB of text as HTML over 32 connections, after a round that warms caches. DokuWiki is " +
-		"Debian's, behind nginx and four PHP-FPM workers with OPcache, without access control. Federated Wiki runs in production mode."
+	peersMethod = "`wrk` reads the same 4 KB of text over 32 connections, after a round that warms caches. DokuWiki is " +
+		"Debian's, behind nginx and four PHP-FPM workers with OPcache, without access control. " +
+		"Federated Wiki sends JSON, which its browser client renders; the others send HTML."
 
 	// Both take a folder, the address of PHP-FPM, and a user. nginx also takes its own address.
 	fpmConfig = `[global]
@@ -145,7 +146,7 @@ func fedWiki(dir string, paragraphs []string) (peerWiki, error) {
 	cmd := exec.Command("node", fedWikiProgram(), "--host", host, "--port", port, "--data", dir, "--security_legacy",
 		"--packageDir", filepath.Dir(filepath.Dir(fedWikiProgram())))
 	cmd.Env = append(os.Environ(), "NODE_ENV=production")
-	return peerWiki{"Federated Wiki", "http://" + address + "/hot.html", []*exec.Cmd{cmd}},
+	return peerWiki{"Federated Wiki", "http://" + address + "/hot.json", []*exec.Cmd{cmd}},
 		errors.Join(err, jsonErr, writeFile(filepath.Join(dir, "pages", "hot"), string(page)))
 }
 
