@@ -141,6 +141,15 @@ func (m *Main) due() time.Duration {
 	return every - m.cfg.Clock().Sub(m.decided)
 }
 
+// isAwaited reports whether a git client may be waiting for main.
+func (m *Main) isAwaited() bool {
+	m.mu.Lock()
+	pushes, unserved := slices.Clone(m.requests), m.failed != nil
+	m.mu.Unlock()
+	return unserved || m.cfg.Quorum.Requested(storage.Hash{}) ||
+		slices.ContainsFunc(pushes, func(r request) bool { return m.cfg.Quorum.Requested(r.push.Tip) })
+}
+
 // decide makes a decision. The next step applies it.
 func (m *Main) decide(d *format.Decision) time.Duration {
 	if err := m.cfg.Quorum.Decide(d); err != nil && m.ctx.Err() == nil {

@@ -19,6 +19,7 @@ import (
 	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/storage/table"
 	"github.com/erwik/erwik/wiki/gitrepo"
+	"github.com/erwik/erwik/wiki/internal/pace"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -326,7 +327,7 @@ func (m *Main) step() (wait time.Duration) {
 		}
 	}
 	for m.ctx.Err() == nil {
-		began := time.Now()
+		began, work := time.Now(), pace.Begin(m.cfg.Pages.Position)
 		applied, err := m.applyNext()
 		if !applied || err != nil {
 			m.settle(err == nil)
@@ -345,6 +346,7 @@ func (m *Main) step() (wait time.Duration) {
 		if !applied {
 			break
 		}
+		work.Yield(m.ctx, m.isAwaited)
 	}
 	m.fail(nil)
 	return m.lead()

@@ -15,6 +15,7 @@ import (
 	"github.com/blevesearch/bleve/v2"
 	"github.com/blevesearch/bleve/v2/index/scorch"
 
+	"github.com/erwik/erwik/wiki/internal/pace"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -218,6 +219,7 @@ func (x *Index) writeBatch(c page.Change, wait time.Duration) {
 		}
 		break
 	}
+	defer pace.Begin(x.pages.Position).Yield(x.running, nil)
 	err := x.use(func(index bleve.Index) error { return x.apply(index, b) })
 	if err != nil && x.running.Err() == nil { // later batches would move the position past these pages
 		x.damage.CompareAndSwap(nil, &err)
