@@ -128,6 +128,11 @@ type Item struct {
 // Name returns the type of the event.
 func (i *Item) Name() string { return i.event.Type.String() }
 
+// Commit returns the commit that the event announces, if it is a commit event.
+func (i *Item) Commit() (storage.Hash, bool) {
+	return i.event.Commit.Hash, i.event.Type == events.TypeCommit
+}
+
 // JSON returns the event as one line of JSON.
 func (i *Item) JSON() []byte { return i.json() }
 

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/githttp"
 	"github.com/erwik/erwik/wiki/gitmain"
@@ -46,11 +47,11 @@ func (h *Handler) aboutGit(w http.ResponseWriter, r *http.Request) error {
 	return server.AnswerText(w, r, http.StatusOK, "This is the whole wiki as a git repository. To copy it:\n\n  git clone "+server.GitURL(r)+"\n")
 }
 
-func (h *Handler) gitReferences(w http.ResponseWriter, r *http.Request) error {
-	if githttp.IsPush(r) && !h.Guard.MayEdit(r) {
-		return askForToken(w)
+func (h *Handler) gitReferences(c route.Call) error {
+	if githttp.IsPush(c.R) && !c.Principal().Can(route.EditSome) {
+		return askForToken(c)
 	}
-	h.git.References(w, r)
+	h.git.References(c.W, c.R)
 	return nil
 }
 
@@ -59,9 +60,14 @@ func (h *Handler) gitFetch(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-func (h *Handler) gitPush(w http.ResponseWriter, r *http.Request) error {
-	limit.FreeBody(r)
-	h.git.Receive(w, r)
+// gitPush needs the right to read everything too, because a pushed tree can name any object of main.
+func (h *Handler) gitPush(c route.Call) error {
+	p := c.Principal()
+	if !p.Can(route.ReadAll) {
+		return askForToken(c)
+	}
+	limit.FreeBody(c.R)
+	h.git.Receive(c.W, c.R.WithContext(gitmain.WithWriteCheck(c.Context(), p.CheckWrite)))
 	return nil
 }
 
@@ -73,9 +79,18 @@ func refuseLFS(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// askForToken makes git ask for a name and a password.
-func askForToken(w http.ResponseWriter) error {
-	w.Header().Set("WWW-Authenticate", `Basic realm="erwik: any name, and the edit token as the password"`)
-	http.Error(w, "To push, send the edit token as the password.", http.StatusUnauthorized)
+// askForToken makes git ask for a name and a password, or tells a known user what is missing.
+func askForToken(c route.Call) error {
+	const rights = "Git needs the right to read every page, and a push the right to edit."
+	switch p := c.Principal(); {
+	case p.User != "":
+		http.Error(c.W, rights+" This token of "+p.Name+" lacks it.", http.StatusForbidden)
+	case p.Accounts:
+		c.W.Header().Set("WWW-Authenticate", `Basic realm="erwik: any name, and a token as the password"`)
+		http.Error(c.W, rights+" Send a token as the password.", http.StatusUnauthorized)
+	default:
+		c.W.Header().Set("WWW-Authenticate", `Basic realm="erwik: any name, and the edit token as the password"`)
+		http.Error(c.W, "To push, send the edit token as the password.", http.StatusUnauthorized)
+	}
 	return nil
 }

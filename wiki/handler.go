@@ -7,8 +7,6 @@ import (
 	"github.com/gorilla/mux"
 
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/wiki/api"
-	"github.com/erwik/erwik/wiki/files"
 	"github.com/erwik/erwik/wiki/githttp"
 	"github.com/erwik/erwik/wiki/html"
 	"github.com/erwik/erwik/wiki/internal/mount"
@@ -18,15 +16,14 @@ import (
 // Handler serves a wiki over HTTP. Make one with [NewHandler] and Close it.
 type Handler struct {
 	*server.Server
-	api    *api.Handler
-	html   *html.Handler
-	files  *files.Handler
+	site   *html.Handler
 	git    *githttp.Handler
 	router *mux.Router
 
 	host      *mount.Host
 	rows      []route.Route
 	intercept route.Interceptor // may be nil
+	loginPage route.Func        // may be nil
 	openAPI   func() (json.RawMessage, error)
 }
 
@@ -36,12 +33,11 @@ func NewHandler(cfg server.Config) (*Handler, error) {
 	if err != nil {
 		return nil, err
 	}
-	h := &Handler{Server: s, api: &api.Handler{Server: s}, git: withoutGit()}
-	if h.html, err = html.New(s, cfg.Site, cfg.CacheBytes); err != nil {
+	h := &Handler{Server: s, loginPage: cfg.LoginPage, git: withoutGit()}
+	if h.site, err = html.New(s, cfg.Site, cfg.CacheBytes); err != nil {
 		s.Close()
 		return nil, err
 	}
-	h.files = &files.Handler{Handler: h.html}
 	if err := h.mount(&cfg); err != nil {
 		s.Close()
 		return nil, err

@@ -1,6 +1,7 @@
 package wiki
 
 import (
+	"cmp"
 	"fmt"
 	"html/template"
 	"maps"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/wiki/api"
 	"github.com/erwik/erwik/wiki/internal/mount"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
@@ -32,7 +34,10 @@ func (h *Handler) mount(cfg *server.Config) error {
 	h.openAPI = sync.OnceValues(h.describe)
 	h.router = mux.NewRouter().SkipClean(true)
 	for _, r := range h.Routes() {
-		if err := h.router.Path(r.Path).Handler(h.Dispatch(r)).GetError(); err != nil {
+		// mux tries the routes in turn. Comparing their fixed beginnings first spares most regular expressions.
+		prefix, _, _ := strings.Cut(r.Path, "{")
+		begins := func(r *http.Request, _ *mux.RouteMatch) bool { return strings.HasPrefix(r.URL.Path, prefix) }
+		if err := h.router.MatcherFunc(begins).Path(r.Path).Handler(h.Dispatch(r)).GetError(); err != nil {
 			return fmt.Errorf("route %s: %w", r.Path, err)
 		}
 	}
@@ -48,20 +53,20 @@ func (h *Handler) defaultRoutes(cfg *server.Config) []route.Route {
 	rows, untyped := registry.Routes(h.Registry), route.Media("application/json")
 	if h.Registry == nil {
 		for i := range rows {
-			rows[i].Handler.Serve = adapt(h.nothing)
+			rows[i].Handler.Serve = plain(h.nothing)
 		}
 	}
 	rows = append(rows, route.Route{
 		Method: "GET", Path: route.V1 + "doctor", Summary: "Lists problems of the node, and what to do.",
-		Permission: route.Monitor, Limit: route.Status, Handler: responds(h.api.GetDoctor, untyped),
+		Permission: route.Monitor, Limit: route.Status, Handler: responds(h.api(inAPI.GetDoctor), untyped),
 	}, route.Route{
 		Method: "GET", Path: route.V1 + "network/{what:nodes|links|routes|graph|pending|bans}", Summary: "Describes the mesh.",
-		Permission: route.Read, Limit: route.Costly, Handler: responds(h.api.GetNetwork, untyped),
+		Permission: route.Read, Limit: route.Costly, Handler: responds(h.api(inAPI.GetNetwork), untyped),
 	})
 	for _, name := range slices.Sorted(maps.Keys(cfg.OperatorCalls)) {
 		rows = append(rows, route.Route{
 			Method: "POST", Path: route.V1 + name, Summary: "Does the same as erwik " + strings.ReplaceAll(name, "/", " ") + ", for the operator.",
-			Permission: route.Operate, Handler: responds(h.api.Operator(cfg.OperatorCalls[name]), untyped),
+			Permission: route.Operate, Handler: responds(plain((&api.Handler{Server: h.Server}).Operator(cfg.OperatorCalls[name])), untyped),
 		})
 	}
 	return slices.DeleteFunc(rows, func(row route.Route) bool {
@@ -71,26 +76,22 @@ func (h *Handler) defaultRoutes(cfg *server.Config) []route.Route {
 
 // layout responds with a feature's content between the wiki's header and footer.
 func (h *Handler) layout(w http.ResponseWriter, r *http.Request, p route.Page) error {
-	return server.AnswerPage(w, r, http.StatusOK, h.html.Web, "feature", struct {
+	return server.AnswerPage(w, r, cmp.Or(p.Status, http.StatusOK), h.site.Web, "feature", struct {
 		*web.Chrome
 		Body template.HTML
-	}{h.html.Chrome(r, p.Title), p.Body})
+	}{h.site.ViewFor(h.Guard.Identify(r)).Chrome(r, p.Title), p.Body})
 }
 
-func (h *Handler) ifServices(action server.Action) server.Action {
+func (h *Handler) ifServices(serve route.Func) route.Func {
 	if h.Services == nil {
-		return h.nothing
+		return plain(h.nothing)
 	}
-	return action
+	return serve
 }
 
-// responds declares the response of an action that writes it itself.
-func responds(action server.Action, response []route.Body) route.Handler {
-	return route.Handler{Serve: adapt(action), Response: response}
-}
-
-func adapt(action server.Action) route.Func {
-	return func(c route.Call) error { return action(c.W, c.R) }
+// responds declares the response of a function that writes it itself.
+func responds(serve route.Func, response []route.Body) route.Handler {
+	return route.Handler{Serve: serve, Response: response}
 }
 
 func optional(request []route.Body) []route.Body {

@@ -8,6 +8,9 @@ import (
 
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/wiki/api"
+	"github.com/erwik/erwik/wiki/internal/mount"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 )
@@ -16,25 +19,41 @@ import (
 const unused = "/-/{rest:(?s:.*)}"
 
 // getPage serves a page, or who wrote it.
-func (h *Handler) getPage(w http.ResponseWriter, r *http.Request) error {
+func getPage(h inHTML, w http.ResponseWriter, r *http.Request) error {
 	if r.URL.RawQuery != "" && r.URL.Query().Has("blame") {
-		return h.html.BlamePage(w, r)
+		return h.BlamePage(w, r)
 	}
-	return h.html.GetPage(w, r)
+	return h.GetPage(w, r)
 }
 
 // federated serves a page for Federated Wiki. A page whose name ends in .json wins, and so does its editor.
-func (h *Handler) federated(w http.ResponseWriter, r *http.Request) error {
+func federated(h inHTML, w http.ResponseWriter, r *http.Request) error {
 	if name, err := page.ParseName(mux.Vars(r)["page"]); err == nil {
 		if p, err := h.Pages.Page(r.Context(), name); err != nil || p.Live || r.URL.Query().Has("edit") {
-			return h.getPage(w, r)
+			return getPage(h, w, r)
 		}
 	}
-	err := h.api.GetFederated(w, r)
+	err := (&api.Handler{Server: h.Server}).GetFederated(w, r)
 	if errors.Is(err, page.ErrNoPage) {
-		return h.getPage(w, r)
+		return getPage(h, w, r)
 	}
 	return err
+}
+
+// loginForm asks for a password, or for the edit token.
+func (h *Handler) loginForm(c route.Call) error {
+	if c.Principal().Accounts && h.loginPage != nil && !c.R.URL.Query().Has("token") {
+		return h.loginPage(c)
+	}
+	return h.html(inHTML.LoginForm)(c)
+}
+
+// statusForMonitors keeps the status of a closed wiki readable on the node's own machine.
+func (h *Handler) statusForMonitors(c route.Call) error {
+	if !c.Principal().Can(route.Monitor) {
+		return mount.Refuse(c.Principal(), route.Read)
+	}
+	return h.api(inAPI.GetStatus)(c)
 }
 
 // nothing answers for unused addresses. An address with extra slashes at the end leads to

@@ -25,7 +25,9 @@ func (a *app) hint(p *api.Problem, method, path string) string {
 		}
 		return "see: erwik page log PATH"
 	case "no_token":
-		return "set the variable ERWIK_EDIT_TOKEN to the edit token"
+		return "set the variable ERWIK_EDIT_TOKEN to the edit token, or to a token from: erwik user token NAME"
+	case "readers_change", "confirm":
+		return "to go ahead, add --yes"
 	case "not_operator":
 		return fmt.Sprintf("the node at %s has another operator key. Name its data directory with --data, or set ERWIK_OPERATOR_KEY to the content of its operator.key", a.node)
 	case "conflict":

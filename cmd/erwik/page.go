@@ -141,10 +141,11 @@ func (a *app) pageRemove() *cobra.Command {
 
 func (a *app) pageMove() *cobra.Command {
 	var e editFlags
-	return e.add(a, a.client(&cobra.Command{
+	var yes bool
+	c := e.add(a, a.client(&cobra.Command{
 		Use: "mv FROM TO", Short: "Rename a page", Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
-			body := api.MoveRequest{From: args[0], To: args[1], Author: e.author, Summary: e.summary}
+			body := api.MoveRequest{From: args[0], To: args[1], Author: e.author, Summary: e.summary, Confirm: yes}
 			if c.Flags().Changed("base") {
 				base, err := a.fullHashes(c, args[0], e.base)
 				if err != nil {
@@ -159,6 +160,8 @@ func (a *app) pageMove() *cobra.Command {
 			return a.print(raw, "moved %s %s\n", moved.Path, shortHash(moved.Commit))
 		},
 	}))
+	c.Flags().BoolVar(&yes, "yes", false, "move it even if that changes who can read")
+	return c
 }
 
 func (a *app) pageRevert() *cobra.Command {

@@ -21,6 +21,7 @@ type MoveRequest struct {
 	Base        []string `json:"base,omitempty"`
 	UpdateLinks *bool    `json:"update_links,omitempty"` // nil is true
 	DryRun      bool     `json:"dry_run,omitempty"`
+	Confirm     bool     `json:"confirm,omitempty"` // the move may change who can read
 }
 
 // RevertRequest is the body of POST revert.

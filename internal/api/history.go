@@ -18,6 +18,7 @@ type Revision struct {
 	Path       string        `json:"path"`
 	Kind       format.Kind   `json:"kind"`
 	Author     string        `json:"author"`
+	User       string        `json:"user,omitempty"` // the ID of the author, if logged in; otherwise the name is a claim
 	Time       time.Time     `json:"time"`
 	Node       string        `json:"node"`
 	Summary    string        `json:"summary"`

@@ -14,6 +14,9 @@ func (n *Node) statusRoutes() []route.Route {
 	return []route.Route{{
 		Method: http.MethodGet, Path: route.V1 + "doctor", Summary: "Lists problems of the node, and what to do.",
 		Permission: route.Monitor, Limit: route.Status, Handler: route.Returns(func(c route.Call) (*api.Report, error) {
+			if p := c.Principal(); !p.Can(route.ReadAll) { // findings name pages
+				return nil, p.Deny("read all pages")
+			}
 			c.NoStore()
 			return n.diagnose(c.Context()), nil
 		}),

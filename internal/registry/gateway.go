@@ -26,6 +26,15 @@ func Gateway(proxy Proxy) route.Interceptor { return gateway{proxy}.intercept }
 
 type gateway struct{ Proxy }
 
+// forward calls a service without erwik's credentials. Who may not read the wiki counts as an outside caller.
+func (g gateway) forward(front route.Front, w http.ResponseWriter, r *http.Request, service, path string) {
+	if !front.Principal(r).Can(route.Read) {
+		r.Header.Set("X-Forwarded-For", "unknown")
+	}
+	front.StripCredentials(r)
+	g.Call(w, r, service, path)
+}
+
 func (g gateway) intercept(front route.Front, w http.ResponseWriter, r *http.Request) bool {
 	if client := front.FromClient(r); client != r { // a trusted proxy has named the client, so its headers hide nobody
 		client.Header = r.Header.Clone()
@@ -35,7 +44,7 @@ func (g gateway) intercept(front route.Front, w http.ResponseWriter, r *http.Req
 		r.Header.Set("X-Forwarded-For", "unknown")
 	}
 	if service, ok := g.Named(r.Host); ok {
-		g.Call(w, r, service, "")
+		g.forward(front, w, r, service, "")
 		return true
 	}
 	rest, ok := strings.CutPrefix(r.URL.EscapedPath(), callPath)
@@ -59,6 +68,6 @@ func (g gateway) intercept(front route.Front, w http.ResponseWriter, r *http.Req
 		http.Redirect(w, r, (&url.URL{Path: callPath + service + "/", RawQuery: r.URL.RawQuery}).String(), http.StatusPermanentRedirect)
 		return true
 	}
-	g.Call(w, r, service, "/"+path)
+	g.forward(front, w, r, service, "/"+path)
 	return true
 }

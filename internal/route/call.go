@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"net/url"
 	"strings"
 )
 
@@ -26,13 +27,27 @@ type Call struct {
 	W    http.ResponseWriter
 	R    *http.Request
 	Host Host
+
+	principal  Principal
+	identified bool
+}
+
+// As returns the call with a principal that is known already.
+func (c Call) As(p Principal) Call {
+	c.principal, c.identified = p, true
+	return c
 }
 
 // Context ends when the client leaves.
 func (c Call) Context() context.Context { return c.R.Context() }
 
 // Principal returns the caller.
-func (c Call) Principal() Principal { return c.Host.Principal(c.R) }
+func (c Call) Principal() Principal {
+	if c.identified {
+		return c.principal
+	}
+	return c.Host.Principal(c.R)
+}
 
 // Client returns the IP address of the caller.
 func (c Call) Client() string { return c.Host.Client(c.R) }
@@ -50,6 +65,41 @@ func IsSet(value string) bool {
 
 // Body reads the request body, and refuses a longer one with status 413.
 func (c Call) Body(maxBytes int64) ([]byte, error) { return c.Host.ReadBody(c.W, c.R, maxBytes) }
+
+// maxForm bounds the body of a form, in bytes.
+const maxForm = 256 << 10
+
+// Form reads a URL-encoded form.
+func (c Call) Form() (url.Values, error) {
+	body, err := c.Body(maxForm)
+	if err != nil {
+		return nil, err
+	}
+	form, err := url.ParseQuery(string(body))
+	if err != nil {
+		return nil, BadRequest("form", "%v", err)
+	}
+	return form, nil
+}
+
+// Secure reports whether the client uses HTTPS, to the node or to a trusted proxy.
+func (c Call) Secure() bool { return c.R.TLS != nil || c.R.URL.Scheme == "https" }
+
+// Origin returns the scheme and host by which the client has reached the node.
+func (c Call) Origin() string {
+	if c.Secure() {
+		return "https://" + c.R.Host
+	}
+	return "http://" + c.R.Host
+}
+
+// Redirect responds by sending a browser to a path of this wiki. Any other address becomes the start page.
+func (c Call) Redirect(path string) {
+	if !strings.HasPrefix(path, "/") || strings.HasPrefix(path, "//") || strings.ContainsAny(path, "\\\r\n\t") {
+		path = "/"
+	}
+	http.Redirect(c.W, c.R, path, http.StatusSeeOther)
+}
 
 // NoStore keeps the response out of caches.
 func (c Call) NoStore() { c.W.Header().Set("Cache-Control", "no-store") }

@@ -80,6 +80,8 @@ func NoContent(serve Func) Handler {
 type Page struct {
 	Title string        // also the heading
 	Body  template.HTML // not escaped again; inline scripts and styles are blocked
+	// Status is that of the response; 0 means 200.
+	Status int
 }
 
 // HTML responds with the result inside the page layout.

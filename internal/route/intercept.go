@@ -14,6 +14,10 @@ type Front interface {
 	Proxied(r *http.Request) bool
 	// Admit sets the security headers. If the host name is not the node's, it responds and returns false.
 	Admit(w http.ResponseWriter, r *http.Request) (*http.Request, bool)
+	// Principal returns the caller of a request that FromClient has returned.
+	Principal(r *http.Request) Principal
+	// StripCredentials removes everything from a request by which erwik recognizes a caller.
+	StripCredentials(r *http.Request)
 	// CheckOrigin refuses cross-site requests with unsafe methods.
 	CheckOrigin(r *http.Request) error
 	// WriteError responds with an error page.

@@ -119,7 +119,7 @@ func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	results, total, err := h.Server.Search.Search(r.Context(), r.URL.Query().Get("q"), skip, limit)
+	results, total, err := h.Find(r.Context(), r.URL.Query().Get("q"), skip, limit)
 	if err != nil {
 		return err
 	}

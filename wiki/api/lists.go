@@ -8,6 +8,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 )
@@ -58,7 +59,7 @@ func revisionEntries(revisions []storage.Revision) []api.Revision {
 	for i, c := range revisions {
 		items[i] = api.Revision{
 			Commit: c.Hash, Path: server.ShownPath(c.Path), Kind: c.Kind,
-			Author: c.Author.Name, Time: c.Author.When(), Node: c.Committer.Name,
+			Author: c.Author.Name, User: scoped.UserOf(c.Commit), Time: c.Author.When(), Node: c.Committer.Name,
 			Summary: c.Message, Parents: orEmpty(c.Parents), Generation: c.Generation,
 			Log: c.Log, Sequence: c.Sequence, Source: c.Import,
 		}
@@ -179,6 +180,10 @@ func (h *Handler) GetCommit(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return server.BadRequest("hash", "%v", err)
 	}
+	c, err := h.Store.Commit(hash)
+	if err != nil && h.Principal.Accounts { // hidden, or only announced
+		return server.ErrNoCommit
+	}
 	if r.URL.Query().Get("nodes") == "all" {
 		if _, ok := h.Topology.Story(hash); ok {
 			return server.AnswerJSON(w, r, http.StatusOK, h.Topology.Stories(r.Context(), []storage.Hash{hash})[0])
@@ -187,7 +192,6 @@ func (h *Handler) GetCommit(w http.ResponseWriter, r *http.Request) error {
 	if story, ok := h.Topology.Story(hash); ok {
 		return server.AnswerJSON(w, r, http.StatusOK, story)
 	}
-	c, err := h.Store.Commit(hash)
 	if err != nil {
 		return server.ErrNoCommit
 	}

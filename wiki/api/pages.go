@@ -219,7 +219,7 @@ func (h *Handler) Move(w http.ResponseWriter, r *http.Request) error {
 	}
 	moved, err := h.Server.Move(w, r, catalog.Move{
 		From: body.From, To: body.To, Base: e.Base, Author: body.Author, Summary: body.Summary,
-		UpdateLinks: body.UpdateLinks == nil || *body.UpdateLinks, DryRun: body.DryRun,
+		UpdateLinks: body.UpdateLinks == nil || *body.UpdateLinks, DryRun: body.DryRun, Allow: h.AllowMove(body.Confirm),
 	})
 	if err != nil {
 		return err

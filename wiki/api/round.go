@@ -15,6 +15,9 @@ import (
 
 // ChangeRound serves POST and DELETE round/{service}: it edits the list on the page Services/{service}.
 func (h *Handler) ChangeRound(w http.ResponseWriter, r *http.Request) error {
+	if h.Services == nil {
+		return server.ErrNoRoute
+	}
 	service := mux.Vars(r)["service"]
 	var body api.RoundRequest
 	body.Address = r.URL.Query().Get("address")

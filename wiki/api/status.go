@@ -15,6 +15,9 @@ func (h *Handler) GetStatus(w http.ResponseWriter, r *http.Request) error {
 		reason = ""
 	}
 	stats, git := h.Store.Stats(), h.Git()
+	if h.Principal.Reads != nil {
+		stats.Pages, stats.Files = min(stats.Pages, uint64(h.Catalog.Count(""))), 0
+	}
 	data := h.DataDir(r)
 	if data == server.UnknownDir {
 		data = ""

@@ -21,7 +21,7 @@ type Backlink struct {
 // ordered by name, after a cursor. An empty next is the end.
 func (c *Catalog) Backlinks(ctx context.Context, name, after string, limit int) (all []Backlink, next string, err error) {
 	c.readGraph()
-	linked := c.linked[name]
+	linked := c.linkers(name)
 	at, found := slices.BinarySearchFunc(linked, &entry{name: after}, nameOrder)
 	if found {
 		at++
@@ -99,7 +99,7 @@ func (c *Catalog) candidates(targets ...*entry) (all []*entry) {
 	}
 	for key := range keys {
 		for _, e := range c.linking[key] {
-			if !seen[e] {
+			if !seen[e] && c.writes.Has(e.name) {
 				seen[e] = true
 				all = append(all, new(*e))
 			}

@@ -11,6 +11,7 @@ import (
 	"github.com/google/btree"
 
 	"github.com/erwik/erwik/internal/lru"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -18,13 +19,20 @@ import (
 // Catalog is the list of all pages and files. Its methods may be called concurrently.
 // It starts no goroutine.
 type Catalog struct {
-	pages    *page.Service
+	pages         *page.Service
+	reads, writes *route.Scope // see Within
+	// Watch gets each page that is entered. It may only be set before Load.
+	Watch func(*page.Page)
+	*entries
+}
+
+// entries is the state that all views of a catalog share.
+type entries struct {
+	whole    *Catalog // the view that hides nothing
 	markdown *markdown.Renderer
 	loaded   chan struct{} // closed when all pages were read
 	contexts *lru.Cache[linkID, string]
 	names    atomic.Uint64 // changes when a name or an alias comes or goes
-	// Watch gets each page that is entered. It may only be set before Load.
-	Watch func(*page.Page)
 
 	mu      sync.RWMutex  // guards all below
 	reached uint64        // position in the change feed
@@ -64,13 +72,15 @@ func (l link) reference() markdown.Reference {
 // New returns an empty catalog. Give it the changes of pages with [Catalog.Apply], and
 // their positions with [Catalog.Reach].
 func New(pages *page.Service, renderer *markdown.Renderer) *Catalog {
-	return &Catalog{
-		pages: pages, markdown: renderer, loaded: make(chan struct{}), news: make(chan struct{}),
+	c := &Catalog{pages: pages}
+	c.entries = &entries{
+		whole: c, markdown: renderer, loaded: make(chan struct{}), news: make(chan struct{}),
 		contexts: lru.New[linkID, string](contextBytes, nil),
 		index:    newIndex(), graph: newGraph(),
 		ordered: btree.NewG(32, func(a, b *entry) bool { return a.key < b.key }),
 		tags:    make(map[string]*tag), folders: make(map[string]int),
 	}
+	return c
 }
 
 // Names returns a number that changes whenever links could lead elsewhere.
@@ -80,7 +90,7 @@ func (c *Catalog) Names() uint64 { return c.names.Load() }
 func (c *Catalog) Heading(name page.Name) string {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	if e := c.byName[string(name)]; e != nil && !strings.EqualFold(e.title, name.Title()) {
+	if e := c.byName[string(name)]; e != nil && !c.hides(e) && !strings.EqualFold(e.title, name.Title()) {
 		return e.title
 	}
 	return ""

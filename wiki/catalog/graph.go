@@ -34,8 +34,9 @@ type listed struct {
 	name  string
 }
 
+func mostLinks(a, b listed) bool { return a.links > b.links || a.links == b.links && a.name < b.name }
+
 func newGraph() graph {
-	mostLinks := func(a, b listed) bool { return a.links > b.links || a.links == b.links && a.name < b.name }
 	return graph{
 		linking: make(map[string][]*entry), linked: make(map[string][]*entry),
 		wanted: btree.NewG(32, mostLinks), orphans: btree.NewG(32, mostLinks),
@@ -49,7 +50,7 @@ func (c *Catalog) readGraph() {
 	if len(c.stale)+len(c.staleKeys) > 0 {
 		c.mu.RUnlock()
 		c.mu.Lock()
-		c.lookUpLinks()
+		c.whole.lookUpLinks()
 		c.mu.Unlock()
 		c.mu.RLock()
 	}
@@ -128,7 +129,7 @@ type Wanted struct {
 func (c *Catalog) Wanted(skip, limit int) (all []Wanted, more bool) {
 	c.readGraph()
 	defer c.mu.RUnlock()
-	c.wanted.Ascend(func(item listed) bool {
+	c.visibleWanted().Ascend(func(item listed) bool {
 		if skip--; skip >= 0 {
 			return true
 		}
@@ -136,7 +137,7 @@ func (c *Catalog) Wanted(skip, limit int) (all []Wanted, more bool) {
 			return false
 		}
 		w := Wanted{Name: page.Name(item.name)}
-		for _, e := range c.linked[item.name] {
+		for _, e := range c.linkers(item.name) {
 			w.From = append(w.From, page.Name(e.name))
 		}
 		all = append(all, w)
@@ -150,7 +151,7 @@ func (c *Catalog) Wanted(skip, limit int) (all []Wanted, more bool) {
 func (c *Catalog) Orphans(after page.Name, limit int) (all []page.Name, next page.Name) {
 	c.readGraph()
 	defer c.mu.RUnlock()
-	c.orphans.AscendGreaterOrEqual(listed{name: string(after) + "\x00"}, func(item listed) bool {
+	c.visibleOrphans().AscendGreaterOrEqual(listed{name: string(after) + "\x00"}, func(item listed) bool {
 		if len(all) == limit {
 			next = all[limit-1]
 			return false

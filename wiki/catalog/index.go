@@ -6,6 +6,7 @@ import (
 	"sort"
 	"strings"
 
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -69,6 +70,7 @@ type lookup struct {
 	target string
 	file   bool
 	folder string // of the linking page
+	within *route.Scope
 }
 
 // match is a page or file that fits a lookup.
@@ -92,7 +94,7 @@ func (x index) best(q lookup, hidden map[string]bool) match {
 	end := lastPart(folded)
 	for fit, list := range [...][]*entry{x.byFold[root+folded], x.byEnd[end], x.byAlias[folded]} {
 		fits := func(e *entry) bool {
-			return !hidden[e.name] && (fit == otherCapitals ||
+			return !hidden[e.name] && q.within.Has(e.name) && (fit == otherCapitals ||
 				e.isFile() == q.file && (fit == sameAlias || end == folded || strings.HasSuffix(strings.ToLower(e.name), "/"+folded)))
 		}
 		for folder := q.folder; len(list) > 0; folder = page.Name(folder).Folder() {
@@ -131,7 +133,7 @@ func firstBelow(list []*entry, prefix string, fits func(*entry) bool) *entry {
 // shared folder has none.
 func (x index) rival(q lookup) string {
 	best := x.best(q, nil)
-	if best.entry == nil || x.exists(q.target) || strings.EqualFold(best.name, best.shared+q.target) {
+	if best.entry == nil || x.exists(q.target) && q.within.Has(q.target) || strings.EqualFold(best.name, best.shared+q.target) {
 		return ""
 	}
 	if next := x.best(q, map[string]bool{best.name: true}); next.entry != nil && next.fit == best.fit && next.shared == best.shared {

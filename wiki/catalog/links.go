@@ -53,13 +53,13 @@ func (l *links) Resolve(target string, wiki bool) (string, bool) {
 		}
 	}
 	for _, name := range names {
-		if name, ok := l.find(lookup{name, false, l.from.Folder()}); ok {
+		if name, ok := l.find(lookup{name, false, l.from.Folder(), l.catalog.reads}); ok {
 			return name, true
 		}
 	}
 	for _, name := range names {
 		for _, index := range indexNames {
-			if name, ok := l.find(lookup{name + "/" + index, false, l.from.Folder()}); ok {
+			if name, ok := l.find(lookup{name + "/" + index, false, l.from.Folder(), l.catalog.reads}); ok {
 				return name, true
 			}
 		}
@@ -109,7 +109,7 @@ func (l *links) readings(target string, wiki bool) (names []string) {
 func (l *links) Rival(target string) string {
 	l.catalog.mu.RLock()
 	defer l.catalog.mu.RUnlock()
-	return l.catalog.index.rival(lookup{norm.NFC.String(withoutSuffix(target)), false, l.from.Folder()})
+	return l.catalog.index.rival(lookup{norm.NFC.String(withoutSuffix(target)), false, l.from.Folder(), l.catalog.reads})
 }
 
 // indexNames are the pages that stand for their folder, the preferred one first.
@@ -180,7 +180,7 @@ func (l *links) File(target string, wiki bool) (name string, image, ok bool) {
 		}
 	}
 	for _, name := range names {
-		if name, ok := l.find(lookup{name, true, l.from.Folder()}); ok {
+		if name, ok := l.find(lookup{name, true, l.from.Folder(), l.catalog.reads}); ok {
 			return name, page.FileName(name).IsImage(), true
 		}
 	}

@@ -67,6 +67,13 @@ func (c *Catalog) Reach(position uint64) {
 	c.news = make(chan struct{})
 }
 
+// Reached returns the position of the change feed up to which all changes are entered.
+func (c *Catalog) Reached() uint64 {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return c.reached
+}
+
 // await returns when all changes up to a position are entered.
 func (c *Catalog) await(ctx context.Context, position uint64) error {
 	for {

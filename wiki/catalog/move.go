@@ -27,6 +27,8 @@ type Move struct {
 	Retitle         bool // a first heading that is the old name becomes the new one
 	DryRun          bool // save nothing
 	Author, Summary string
+	// Allow, if not nil, gets the old and new name of all that moves, before anything is saved. Its error refuses the move.
+	Allow func(from, to string) error
 }
 
 // Moved describes what a move has changed, or would change.
@@ -68,6 +70,13 @@ func (c *Catalog) Move(ctx context.Context, m Move) (*Moved, error) {
 		return nil, err
 	}
 	all := slices.Sorted(maps.Keys(p.names))
+	if m.Allow != nil {
+		for _, old := range all {
+			if err := m.Allow(old, p.names[old]); err != nil {
+				return nil, err
+			}
+		}
+	}
 	if m.UpdateLinks {
 		p.before, p.after = c.beforeAndAfter(p.names)
 		all = append(all, c.linkingPages(p)...)

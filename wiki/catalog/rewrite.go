@@ -47,7 +47,7 @@ func (m *moving) exists(name string) bool {
 	}
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	return m.index.exists(name)
+	return m.index.exists(name) && m.reads.Has(name)
 }
 
 // find implements finder.

@@ -41,7 +41,7 @@ func (c *Catalog) Suggest(query string, limit int) []Suggestion {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	c.ordered.Ascend(func(e *entry) bool {
-		if r := e.rank(strings.Join(words, " "), words); r < noMatch {
+		if r := e.rank(strings.Join(words, " "), words); r < noMatch && !c.hides(e) {
 			m := match{r, e}
 			at, _ := slices.BinarySearchFunc(best, m, func(a, b match) int {
 				return cmp.Or(cmp.Compare(a.rank, b.rank), cmp.Compare(len(a.name), len(b.name)), cmp.Compare(a.key, b.key))

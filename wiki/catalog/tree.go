@@ -45,11 +45,15 @@ func (c *Catalog) children(folder, after, behind string, limit int) (all []Child
 			return all, ""
 		}
 		name, _, below := strings.Cut(found.name[len(prefix):], "/")
+		from = &entry{key: orderOf(prefix+name) + "\x01"}
+		child := Child{Name: name, Path: prefix + name, Page: !below && !c.hides(found), Pages: c.pagesBelow(prefix + name)}
+		if !child.Page && child.Pages == 0 {
+			continue
+		}
 		if len(all) == limit {
 			return all, all[limit-1].Name
 		}
-		all = append(all, Child{Name: name, Path: prefix + name, Page: !below, Pages: c.folders[prefix+name]})
-		from = &entry{key: orderOf(prefix+name) + "\x01"}
+		all = append(all, child)
 	}
 	return all, ""
 }
@@ -58,7 +62,7 @@ func (c *Catalog) children(folder, after, behind string, limit int) (all []Child
 func (c *Catalog) Count(folder string) int {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	return c.folders[folder]
+	return c.pagesBelow(folder)
 }
 
 type tag struct {
@@ -76,9 +80,10 @@ type Tag struct {
 func (c *Catalog) Tags(after string, limit int) (all []Tag, next string) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	keys, next := Cut(slices.Sorted(maps.Keys(c.tags)), after, limit)
+	tags := c.visibleTags()
+	keys, next := Cut(slices.Sorted(maps.Keys(tags)), after, limit)
 	for _, key := range keys {
-		all = append(all, Tag{c.tags[key].name, len(c.tags[key].pages)})
+		all = append(all, tags[key])
 	}
 	return all, next
 }
@@ -93,7 +98,9 @@ func (c *Catalog) Tagged(name string) []page.Name {
 	}
 	all := make([]page.Name, 0, len(t.pages))
 	for e := range t.pages {
-		all = append(all, page.Name(e.name))
+		if !c.hides(e) {
+			all = append(all, page.Name(e.name))
+		}
 	}
 	slices.Sort(all)
 	return all

@@ -8,10 +8,21 @@ import (
 	"strings"
 	"sync"
 	"unicode"
+
+	"github.com/erwik/erwik/internal/route"
 )
 
 // Index finds pages by their slugs. Its methods may be called concurrently.
 type Index struct {
+	scope *route.Scope
+	*entries
+}
+
+// Within returns the part of the index that a reader may see.
+func (x *Index) Within(scope *route.Scope) *Index { return &Index{scope, x.entries} }
+
+// entries is the state that all views of an index share.
+type entries struct {
 	mu     sync.RWMutex
 	pages  map[string]*Entry   // by name
 	bySlug map[string][]string // names; links may leave out the folders
@@ -27,7 +38,7 @@ type Entry struct {
 
 // NewIndex returns an empty index.
 func NewIndex() *Index {
-	return &Index{pages: make(map[string]*Entry), bySlug: make(map[string][]string)}
+	return &Index{entries: &entries{pages: make(map[string]*Entry), bySlug: make(map[string][]string)}}
 }
 
 // ownSlug returns the slug under which the sitemap lists a page. A hash stands for other scripts, which [Slug] drops.
@@ -80,7 +91,7 @@ func (x *Index) Remove(name string) {
 func (x *Index) Find(slug string) (name string, ok bool) {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
-	names := x.bySlug[slug]
+	names := slices.DeleteFunc(slices.Clone(x.bySlug[slug]), func(name string) bool { return !x.scope.Has(name) })
 	if len(names) == 0 {
 		return "", false
 	}
@@ -96,8 +107,10 @@ func (x *Index) Find(slug string) (name string, ok bool) {
 func (x *Index) List(limit int) []Entry {
 	x.mu.RLock()
 	all := make([]Entry, 0, len(x.pages))
-	for _, e := range x.pages {
-		all = append(all, *e)
+	for name, e := range x.pages {
+		if x.scope.Has(name) {
+			all = append(all, *e)
+		}
 	}
 	x.mu.RUnlock()
 	slices.SortFunc(all, func(a, b Entry) int { return cmp.Or(cmp.Compare(b.Date, a.Date), strings.Compare(a.Slug, b.Slug)) })

@@ -59,6 +59,9 @@ func (h *Handler) Get(w http.ResponseWriter, r *http.Request) error {
 			return page.ErrNoFile
 		}
 		w.Header().Set("Cache-Control", "public, max-age=31536000, immutable")
+		if h.Audience(name.Shown()) != "" {
+			w.Header().Set("Cache-Control", "private, no-cache")
+		}
 		return h.sendFile(w, r, name, v)
 	}
 	f, err := h.Pages.File(name)

@@ -40,7 +40,7 @@ func (h *Handler) ListPage(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h *Handler) fileForm(r *http.Request) web.FileForm {
-	return web.FileForm{Action: server.FilesPath, NeedToken: !h.Guard.MayEdit(r), Most: web.Size(storage.MaxFile)}
+	return web.FileForm{Action: server.FilesPath, NeedToken: !h.Principal.Accounts && !h.Guard.MayEdit(r), Most: web.Size(storage.MaxFile)}
 }
 
 // previewBytes is the largest image that a list shows. The browser loads it whole.
@@ -180,7 +180,8 @@ func (h *Handler) uploadForm(w http.ResponseWriter, r *http.Request, name page.F
 
 // uploadPart saves the file of a form.
 func (h *Handler) uploadPart(w http.ResponseWriter, r *http.Request, name page.FileName, fields url.Values, part *multipart.Part) error {
-	if err := h.Guard.AuthorizeForm(w, r, fields); err != nil {
+	h, err := h.authorize(w, r, fields)
+	if err != nil {
 		return err
 	}
 	if part.FileName() == "" {
@@ -209,7 +210,8 @@ func (h *Handler) uploadPart(w http.ResponseWriter, r *http.Request, name page.F
 
 // fileAction does what a form without a file asks for.
 func (h *Handler) fileAction(w http.ResponseWriter, r *http.Request, name page.FileName, form url.Values) error {
-	if err := h.Guard.AuthorizeForm(w, r, form); err != nil {
+	h, err := h.authorize(w, r, form)
+	if err != nil {
 		return err
 	}
 	if name == "" || form.Get("action") != "delete" {
@@ -220,4 +222,10 @@ func (h *Handler) fileAction(w http.ResponseWriter, r *http.Request, name page.F
 	}
 	http.Redirect(w, r, fileURL(name)+"?history", http.StatusSeeOther)
 	return nil
+}
+
+// authorize returns the handler for the sender of a form.
+func (h *Handler) authorize(w http.ResponseWriter, r *http.Request, form url.Values) (*Handler, error) {
+	view, err := h.Authorize(w, r, form)
+	return &Handler{view}, err
 }

@@ -182,8 +182,10 @@ func (m *Main) check(ctx context.Context, tip storage.Hash, manifest *storage.Ma
 		return base, nil, err
 	}
 	j.summarize()
-	edits, err = m.planEdits(c, base)
-	return base, edits, err
+	if edits, err = m.planEdits(c, base); err != nil {
+		return base, nil, err
+	}
+	return base, edits, checkWrites(ctx, c, old, edits)
 }
 
 // prepared is a push that was read, and may become part of main.

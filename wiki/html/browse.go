@@ -14,6 +14,7 @@ import (
 
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -89,7 +90,7 @@ func (h *Handler) SearchPage(w http.ResponseWriter, r *http.Request) error {
 		asked += ` in:"` + folder + `"`
 		show.Chrome.Query = asked
 	}
-	results, total, err := h.Search.Search(r.Context(), asked, skip, listLength/4)
+	results, total, err := h.Find(r.Context(), asked, skip, listLength/4)
 	if err != nil {
 		return err
 	}
@@ -264,6 +265,12 @@ const shownUpdated = 20
 
 // whyNotMoved describes why a page can't have a new name, or returns nil for other errors.
 func whyNotMoved(err error, to string) *web.Notice {
+	if errors.Is(err, server.ErrReadersChange) {
+		return &web.Notice{Class: "warn", Text: "Not renamed yet: other access rules hold at “" + to + "”, so this changes who can read."}
+	}
+	if denied, ok := errors.AsType[*route.Error](err); ok && denied.Status == http.StatusForbidden {
+		return &web.Notice{Class: "bad", Text: sentence(denied.Detail)}
+	}
 	if errors.Is(err, page.ErrPageExists) {
 		return &web.Notice{Class: "bad", Text: "There is a page “" + to + "” already. Choose another name.", Links: []web.Link{{URL: markdown.URL(to), Text: "Open it"}}}
 	}
@@ -292,6 +299,7 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, name page.Nam
 	status := http.StatusOK
 	if refused != nil {
 		status, show.Notices = http.StatusConflict, []web.Notice{*refused}
+		show.Confirm = refused.Class == "warn"
 	}
 	links, next, err := h.Catalog.Backlinks(r.Context(), string(name), "", shownUpdated)
 	if err != nil {
@@ -299,7 +307,7 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, name page.Nam
 	}
 	show.Updated = linkItems(slices.DeleteFunc(links, func(l catalog.Backlink) bool { // links of starter pages do not change
 		from, err := h.Pages.Page(r.Context(), l.Name)
-		return err == nil && from.Starter
+		return err == nil && from.Starter || !h.Principal.Writes.Has(string(l.Name))
 	}))
 	if next != "" {
 		show.MoreUpdated = "And more."

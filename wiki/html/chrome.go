@@ -13,6 +13,7 @@ import (
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
+	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -26,10 +27,27 @@ func (h *Handler) Chrome(r *http.Request, title string) *web.Chrome { return h.f
 
 // frame returns the frame of a page. The menu is open as far as a wiki page.
 func (h *Handler) frame(r *http.Request, title, open string) *web.Chrome {
-	return &web.Chrome{
-		Title: title, Me: keptAuthor(r), Node: h.NodeName, Nodes: h.nodes.get(h), Conflicts: h.Conflicts(), Services: h.hasServices(),
-		Pages: h.Catalog.Count(""), Tree: h.menu(open), NoIndex: true,
-	}
+	reader := h.reader(r)
+	c := &web.Chrome{Title: title, Me: reader.name, Account: reader.account, Node: h.NodeName, Pages: h.Catalog.Count(""), Tree: h.menu(open), NoIndex: true}
+	h.surroundings().fill(c)
+	return c
+}
+
+// surroundings is what the frame of every page shows of the wiki and the mesh. Cached views compare it, so
+// whatever else the frame comes to show belongs here or in [reader].
+type surroundings struct {
+	names     uint64 // stands for the menu and the number of pages
+	nodes     web.State
+	conflicts int
+	services  bool
+}
+
+func (h *Handler) surroundings() surroundings {
+	return surroundings{h.Catalog.Names(), h.nodes.get(h), h.Conflicts(), h.hasServices()}
+}
+
+func (s surroundings) fill(c *web.Chrome) {
+	c.Nodes, c.Conflicts, c.Services = s.nodes, s.conflicts, s.services
 }
 
 // hasServices reports whether a program has registered, so that the menu needs the list.
@@ -44,6 +62,7 @@ func (h *Handler) hasServices() bool {
 func (h *Handler) pageChrome(r *http.Request, name page.Name, active string) *web.Chrome {
 	c := h.frame(r, name.Title(), string(name))
 	c.Page, c.URL, c.Active, c.NoIndex = string(name), server.PageURL(name), active, active != ""
+	c.Locked = h.Principal.User != "" && !h.mayWrite(r, name)
 	if name == starter.Home && active == "" {
 		c.Active = "home"
 	}
@@ -76,7 +95,8 @@ const menuCacheBytes = 4 << 20
 // menu returns the list of pages, open as far as a page.
 func (h *Handler) menu(open string) template.HTML {
 	names, heading := h.Catalog.Names(), h.Catalog.Heading(page.Name(open))
-	if m, ok := h.menus.Get(open); ok && m.names == names && m.heading == heading {
+	key := h.scoped(page.Name(open))
+	if m, ok := h.menus.Get(key); ok && m.names == names && m.heading == heading {
 		return m.html
 	}
 	html, err := h.Web.Tree(h.tree("", open, heading))
@@ -84,7 +104,7 @@ func (h *Handler) menu(open string) template.HTML {
 		h.Log.Error("menu", "err", err)
 		return ""
 	}
-	h.menus.Put(open, menu{names, heading, html}, len(html)+len(open))
+	h.menus.Put(key, menu{names, heading, html}, len(html)+len(open))
 	return html
 }
 
@@ -132,7 +152,7 @@ func folderURL(folder string) string {
 func (h *Handler) Revision(c *storage.Commit) web.Revision {
 	r := web.Revision{
 		Hash: c.Hash.String(), Short: c.Hash.String()[:10], Page: server.ShownPath(c.Path),
-		Author: person(c.Author.Name), Node: c.Committer.Name, Summary: c.Message,
+		Author: person(c.Author.Name), Unverified: h.Principal.Accounts && scoped.UserOf(c) == "", Node: c.Committer.Name, Summary: c.Message,
 		Time: web.At(c.Author.When()), Deleted: c.Kind == storage.KindDelete, First: len(c.Parents) == 0,
 	}
 	if name, ok := page.FileOfPath(c.Path); ok {

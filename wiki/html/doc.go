@@ -1,18 +1,19 @@
 // Package html serves pages, forms and lists for people.
 //
-// Package markdown renders the texts, and package web the pages around them. Rendered pages
-// are cached; each view checks that their heads and links are current. The state of the
+// Package markdown renders the texts, and package web the pages around them. Whole responses
+// are cached by what the reader may see; each view checks that their inputs are current. The state of the
 // nodes is read in the background, so that no page waits for the mesh.
 package html
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"net/http"
+	"sync"
 
 	"github.com/erwik/erwik/internal/lru"
 	"github.com/erwik/erwik/wiki/metrics"
-	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
 )
@@ -20,9 +21,16 @@ import (
 // Handler has an action for each address of the user interface.
 type Handler struct {
 	*server.Server
-	Web      *web.Writer
-	rendered *lru.Cache[page.Name, *cachedPage]
-	menus    *lru.Cache[string, menu] // by the page that is open
+	Web *web.Writer
+	*caches
+}
+
+// caches is the state that the views of all principals share.
+type caches struct {
+	views    *lru.Cache[viewKey, *cachedView]
+	buffers  sync.Pool
+	rendered *lru.Cache[scopedName, *cachedPage]
+	menus    *lru.Cache[scopedName, menu] // by the page that is open
 	rows     *lru.Cache[manyKey, many]
 	renders  chan struct{} // slots for pages that are rendered
 	nodes    nodesState
@@ -35,12 +43,15 @@ func New(s *server.Server, site string, cacheBytes int) (*Handler, error) {
 	if err != nil {
 		return nil, fmt.Errorf("parse templates: %w", err)
 	}
-	h := &Handler{
-		menus: lru.New[string, menu](menuCacheBytes, nil), rows: lru.New[manyKey, many](keptRows, nil),
-		Server: s, Web: writer, renders: make(chan struct{}, maxRenders),
-		rendered: lru.New[page.Name, *cachedPage](cmp.Or(cacheBytes, defaultCacheBytes), nil),
+	cacheBytes = cmp.Or(cacheBytes, defaultCacheBytes)
+	h := &Handler{Server: s, Web: writer, caches: &caches{
+		menus: lru.New[scopedName, menu](menuCacheBytes, nil), rows: lru.New[manyKey, many](keptRows, nil),
+		renders: make(chan struct{}, maxRenders), buffers: sync.Pool{New: func() any { return new(bytes.Buffer) }},
+		rendered: lru.New[scopedName, *cachedPage](cacheBytes, nil), views: lru.New[viewKey, *cachedView](viewCacheFactor*cacheBytes, nil),
+	}}
+	s.ShowError = func(w http.ResponseWriter, r *http.Request, err error) {
+		h.ViewFor(s.Guard.Identify(r)).failPage(w, r, err)
 	}
-	s.ShowError = h.failPage
 	s.Metrics.Add(h.samples)
 	s.Every(nodesFor, h.sendNodes())
 	return h, nil

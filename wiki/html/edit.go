@@ -13,6 +13,7 @@ import (
 
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/markdown"
@@ -64,7 +65,8 @@ func (h *Handler) editPage(w http.ResponseWriter, r *http.Request, name page.Nam
 		}
 	}
 	show.Author = keptAuthor(r)
-	show.NeedToken = !h.Guard.MayEdit(r)
+	show.NeedToken = !h.Principal.Accounts && !h.Guard.MayEdit(r)
+	show.Notices = append(show.Notices, h.whyReadOnly(name)...)
 	w.Header().Set("Cache-Control", "no-store")
 	return server.AnswerPage(w, r, http.StatusOK, h.Web, "edit", show)
 }
@@ -88,7 +90,7 @@ func (h *Handler) fillOld(show *web.Edit, name page.Name, rev string) error {
 // editor is the empty editor of a page.
 func (h *Handler) editor(r *http.Request, p *page.Page) *web.Edit {
 	show := &web.Edit{Chrome: h.pageChrome(r, p.Name, "edit"), Base: JoinBase(p.Heads), Heading: "Edit " + string(p.Name)}
-	show.Chrome.Editor = true
+	show.Chrome.Editor, show.Uploads, show.Login = true, h.uploadFolder(p.Name), h.Principal.User
 	if !p.Live {
 		show.Heading, show.Chrome.Missing = "Create "+string(p.Name), true
 	}
@@ -101,6 +103,7 @@ func (h *Handler) editor(r *http.Request, p *page.Page) *web.Edit {
 func (h *Handler) fillIn(show *web.Edit, f *pageForm) {
 	show.Text, show.Base, show.Marker = f.text, f.values.Get("base"), f.marker()
 	show.Summary, show.Author, show.Others = f.values.Get("summary"), f.values.Get("author"), f.values.Get("others")
+	show.Login = cmp.Or(show.Login, f.values.Get("login"))
 }
 
 // saveFunc is Save, or something that ends in it.
@@ -159,8 +162,8 @@ func (h *Handler) PostPage(w http.ResponseWriter, r *http.Request) error {
 	if err == nil {
 		return nil
 	}
-	if !values.Has("text") && errors.Is(err, server.ErrNoToken) {
-		http.Redirect(w, r, "/-/login?"+url.Values{"next": {r.URL.EscapedPath()}}.Encode(), http.StatusSeeOther)
+	if !values.Has("text") && server.ProblemOf(err).Code == route.CodeLogin {
+		http.Redirect(w, r, loginURL(r.URL.EscapedPath()), http.StatusSeeOther)
 		return nil
 	}
 	if conflict, ok := errors.AsType[*page.ConflictError](err); ok && !values.Has("text") { // an undo
@@ -177,7 +180,8 @@ func (h *Handler) PostPage(w http.ResponseWriter, r *http.Request) error {
 
 // act runs the action of the form's button.
 func (h *Handler) act(w http.ResponseWriter, r *http.Request, f *pageForm) error {
-	if err := h.Guard.AuthorizeForm(w, r, f.values); err != nil {
+	h, err := h.Authorize(w, r, f.values)
+	if err != nil {
 		return err
 	}
 	action := f.values.Get("action")
@@ -222,7 +226,12 @@ func (h *Handler) act(w http.ResponseWriter, r *http.Request, f *pageForm) error
 			return h.afterSave(w, r, e, at(rev, h.Pages.Revert))
 		}
 		if c, _, err := h.Pages.Revision(f.name, rev); err == nil && c.From != nil {
-			return h.rename(w, r, catalog.Move{From: f.moved(), To: server.ShownPath(c.From.Path), UpdateLinks: true, Retitle: true, Author: e.Author, Summary: e.Summary})
+			back := server.ShownPath(c.From.Path)
+			err := h.rename(w, r, catalog.Move{From: f.moved(), To: back, UpdateLinks: true, Retitle: true, Author: e.Author, Summary: e.Summary, Allow: h.AllowMove(false)})
+			if errors.Is(err, server.ErrReadersChange) {
+				return h.movePage(w, r, f.name, back, whyNotMoved(err, back))
+			}
+			return err
 		}
 		return h.afterSave(w, r, e, at(rev, h.Pages.Undo))
 	case "move":
@@ -232,6 +241,7 @@ func (h *Handler) act(w http.ResponseWriter, r *http.Request, f *pageForm) error
 		}
 		err := h.rename(w, r, catalog.Move{
 			From: f.moved(), To: to, Base: e.Base, UpdateLinks: !f.values.Has("keep_links"), Retitle: true, Author: e.Author, Summary: e.Summary,
+			Allow: h.AllowMove(f.values.Get("confirm") == to),
 		})
 		if notice := whyNotMoved(err, to); notice != nil {
 			return h.movePage(w, r, f.name, to, notice)
@@ -327,7 +337,7 @@ func (h *Handler) tick(w http.ResponseWriter, r *http.Request, e page.Edit, f *p
 // failEdit shows the editor again, with the text that could not be saved.
 func (h *Handler) failEdit(w http.ResponseWriter, r *http.Request, f *pageForm, err error) error {
 	p := server.ProblemOf(err)
-	if errors.Is(err, server.ErrNoToken) {
+	if p.Code == route.CodeLogin {
 		p.Status = http.StatusForbidden
 	}
 	h.LogProblem(r, p, err)
@@ -349,6 +359,9 @@ func (h *Handler) failEdit(w http.ResponseWriter, r *http.Request, f *pageForm, 
 	h.fillIn(show, f)
 	show.NeedToken = errors.Is(err, server.ErrNoToken)
 	notice := web.Notice{Class: "bad", Text: "Not saved. Your text is still below. " + sentence(p.Detail) + " " + sentence(p.Next)}
+	if show.NeedLogin = p.Code == route.CodeLogin && !show.NeedToken; show.NeedLogin {
+		notice.Text = "Not saved yet: " + p.Detail + ". Your text is still below."
+	}
 	if show.NeedToken {
 		notice.Text = "Not saved yet: this wiki asks for its edit token. Your text is still below."
 		if f.values.Get("token") != "" {

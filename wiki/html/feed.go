@@ -45,7 +45,7 @@ type atomEntry struct {
 
 // RecentFeed serves GET /-/recent.atom?in=&author=, the newest changes for feed readers.
 func (h *Handler) RecentFeed(w http.ResponseWriter, r *http.Request) error {
-	etag := fmt.Sprintf(`"%.12s-%d"`, h.Store.Node(), h.Store.LastArrival())
+	etag := fmt.Sprintf(`"%.12s-%d%s"`, h.Store.Node(), h.Store.LastArrival(), h.Principal.User)
 	header := w.Header()
 	header.Set("ETag", etag)
 	header["Cache-Control"] = server.ValueNoCache

@@ -8,4 +8,6 @@ const (
 	maxRenders = 4
 	// defaultCacheBytes bounds the cache of rendered pages.
 	defaultCacheBytes = 32 << 20
+	// viewCacheFactor times as much bounds the cache of whole responses, which counts the rendered pages again.
+	viewCacheFactor = 3
 )

@@ -30,6 +30,7 @@ type many struct {
 type manyKey struct {
 	filter changeFilter
 	at     uint64
+	scope  string
 }
 
 // inRow reports whether a change belongs to the same row as the one after it.
@@ -69,7 +70,7 @@ func (r *changeReader) row() ([]storage.Revision, *many, error) {
 func (r *changeReader) rest(c *storage.Revision) (*many, error) {
 	all := &many{oldest: *c}
 	for {
-		if known, ok := r.h.rows.Get(manyKey{r.filter, all.oldest.Arrival}); ok {
+		if known, ok := r.h.rows.Get(manyKey{r.filter, all.oldest.Arrival, r.h.Principal.Reads.Key()}); ok {
 			all.add(&known)
 			r.jump(all.oldest.Arrival)
 			continue
@@ -80,7 +81,7 @@ func (r *changeReader) rest(c *storage.Revision) (*many, error) {
 		}
 		if older == nil || !inRow(older, &all.oldest) {
 			if all.changes > 0 {
-				r.h.rows.Put(manyKey{r.filter, c.Arrival}, *all, 1)
+				r.h.rows.Put(manyKey{r.filter, c.Arrival, r.h.Principal.Reads.Key()}, *all, 1)
 			}
 			all.cut = older == nil && !r.end
 			return all, nil

@@ -1,10 +1,6 @@
 package html
 
 import (
-	"bytes"
-	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"html/template"
@@ -15,6 +11,7 @@ import (
 
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/markdown"
@@ -29,6 +26,9 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 	raw := mux.Vars(r)["page"]
 	if raw == "" {
 		raw = string(starter.Home)
+	}
+	if r.URL.RawQuery == "" && h.serveCached(w, r, page.Name(raw)) { // only valid names are cached
+		return nil
 	}
 	if bare := strings.TrimRight(raw, "/"); bare != raw && bare != "" {
 		if name, err := page.ParseName(bare); err == nil {
@@ -128,7 +128,14 @@ func (h *Handler) rawText(w http.ResponseWriter, r *http.Request, raw string) er
 
 // livePage sends a page.
 func (h *Handler) livePage(w http.ResponseWriter, r *http.Request, p *page.Page) error {
-	show, err := h.article(r, p)
+	text, err := h.document(r.Context(), p)
+	if err != nil {
+		return err
+	}
+	if r.URL.RawQuery == "" && !p.Starter && !hasLists(text.doc.HTML) {
+		return h.serveAndCache(w, r, p, text)
+	}
+	show, err := h.article(r, p, text.doc)
 	if err != nil {
 		return err
 	}
@@ -144,72 +151,6 @@ func (h *Handler) livePage(w http.ResponseWriter, r *http.Request, p *page.Page)
 	}
 	show.Saved = h.savedNotice(r, p)
 	return h.answerArticle(w, r, show)
-}
-
-// article fills in the text of a page.
-func (h *Handler) article(r *http.Request, p *page.Page) (*web.Page, error) {
-	doc, err := h.document(r.Context(), p)
-	if err != nil {
-		return nil, err
-	}
-	body, err := h.showLists(r, doc.HTML)
-	if err != nil {
-		return nil, err
-	}
-	show := &web.Page{Chrome: h.pageChrome(r, p.Name, ""), Body: template.HTML(body), Base: JoinBase(p.Heads)}
-	if p.Starter { // its commands are for this node
-		show.Body = template.HTML(strings.ReplaceAll(string(doc.HTML), "--data DIR", "--data "+template.HTMLEscapeString(h.DataDir(r))))
-	}
-	show.Tasks = bytes.Contains(doc.HTML, []byte(`type="checkbox"`)) && h.Guard.MayEdit(r)
-	show.Chrome.Contents = contentsOf(doc)
-	setHeading(show, doc)
-	if p.Latest != nil {
-		rev := h.Revision(p.Latest)
-		show.Chrome.Revision = &rev
-		if c := p.TextCommit(); c != nil {
-			show.Chrome.Commit = c.Hash.String()
-		}
-		if s := h.Spread(p.Latest.Hash); s.Of > 1 {
-			show.Spread = &web.State{Class: "partial", Text: fmt.Sprintf("on %d of %d nodes", s.Have, s.Of)}
-			if s.Have >= s.Of {
-				show.Spread = &web.State{Class: "whole", Text: fmt.Sprintf("on all %d nodes", s.Of)}
-			}
-		}
-	}
-	return show, nil
-}
-
-// answerArticle sends a page with an entity tag.
-func (h *Handler) answerArticle(w http.ResponseWriter, r *http.Request, show *web.Page) error {
-	var buffer bytes.Buffer
-	if err := h.Web.Write(&buffer, "page", show); err != nil {
-		return err
-	}
-	sum := sha256.Sum256(buffer.Bytes())
-	etag := `"` + hex.EncodeToString(sum[:12]) + `"`
-	header := w.Header()
-	header["Content-Type"], header["Cache-Control"], header["Etag"] = server.ValueHTML, server.ValueNoCache, []string{etag}
-	if match := r.Header.Get("If-None-Match"); match != "" && server.ETagMatches(match, etag) {
-		w.WriteHeader(http.StatusNotModified)
-		return nil
-	}
-	server.Answer(w, r, http.StatusOK, buffer.Bytes())
-	return nil
-}
-
-// shownBacklinks is how many pages "Linked from" names beside a page.
-const shownBacklinks = 8
-
-func (h *Handler) backlinks(ctx context.Context, name page.Name) (*web.Backlinks, error) {
-	links, next, err := h.Catalog.Backlinks(ctx, string(name), "", shownBacklinks)
-	if err != nil || len(links) == 0 {
-		return nil, err
-	}
-	show := &web.Backlinks{Items: linkItems(links)}
-	if next != "" {
-		show.More = "/-/backlinks" + server.PageURL(name)
-	}
-	return show, nil
 }
 
 // linkItems lists the pages that link to another one.
@@ -261,7 +202,11 @@ func (h *Handler) mergedWith(p *page.Page) string {
 
 // lentPage shows a page that another node has, while this one still copies.
 func (h *Handler) lentPage(w http.ResponseWriter, r *http.Request, p *page.Page, from string) error {
-	show, err := h.article(r, p)
+	text, err := h.document(r.Context(), p)
+	if err != nil {
+		return err
+	}
+	show, err := h.article(r, p, text.doc)
 	if err != nil {
 		return err
 	}
@@ -335,7 +280,7 @@ func (h *Handler) missingPage(w http.ResponseWriter, r *http.Request, p *page.Pa
 			return nil
 		}
 	}
-	if p.Latest == nil && followsLink(r) {
+	if p.Latest == nil && followsLink(r) && h.Principal.Writes.Has(string(p.Name)) {
 		w.Header().Set("Cache-Control", "no-store")
 		http.Redirect(w, r, server.PageURL(p.Name)+"?edit", http.StatusSeeOther)
 		return nil
@@ -429,6 +374,10 @@ func (h *Handler) movedFrom(r *http.Request, p *page.Page) string {
 // failPage answers with err as a page for people.
 func (h *Handler) failPage(w http.ResponseWriter, r *http.Request, err error) {
 	p := server.ProblemOf(err)
+	if h.Principal.Accounts && p.Code == route.CodeLogin && r.Method == http.MethodGet && strings.Contains(r.Header.Get("Accept"), "text/html") {
+		http.Redirect(w, r, loginURL(r.URL.RequestURI()), http.StatusSeeOther)
+		return
+	}
 	h.LogProblem(r, p, err)
 	server.SetProblemHeaders(w.Header(), p, err)
 	chrome := h.Chrome(r, p.Title)

@@ -42,40 +42,46 @@ type cachedPage struct {
 	heads []storage.Hash
 	doc   *markdown.Document
 	names uint64 // state of the catalog at that time
-	// checked is the last arrival at which the links were as they are shown.
-	checked atomic.Uint64
+	// linked is whether the links were found current while the catalog had all changes. From then on they
+	// can only change together with names.
+	linked atomic.Bool
 }
 
 // document returns the rendered text of a page, from the cache if its heads and links are
 // the same as then.
-func (h *Handler) document(ctx context.Context, p *page.Page) (*markdown.Document, error) {
-	arrival, names := h.Store.LastArrival(), h.Catalog.Names() // before the links are looked at
-	if e, ok := h.rendered.Get(p.Name); ok && slices.Equal(e.heads, p.Heads) && e.names == names && h.linksAreCurrent(e, arrival) {
-		return e.doc, nil
+func (h *Handler) document(ctx context.Context, p *page.Page) (*cachedPage, error) {
+	if e, ok := h.rendered.Get(h.scoped(p.Name)); ok && slices.Equal(e.heads, p.Heads) && h.isCurrent(e) {
+		return e, nil
 	}
+	names := h.Catalog.Names() // before the links are looked at
 	doc, err := h.renderText(ctx, p.Name, p.Text, h.Markdown.Render)
 	if err != nil {
 		return nil, err
 	}
 	e := &cachedPage{heads: p.Heads, doc: doc, names: names}
-	e.checked.Store(arrival)
 	cost := 1024 + len(doc.HTML)
 	for name := range doc.Pages {
 		cost += 128 + len(name)
 	}
-	h.rendered.Put(p.Name, e, cost)
-	return doc, nil
+	h.rendered.Put(h.scoped(p.Name), e, cost)
+	return e, nil
 }
 
-// linksAreCurrent reports whether the pages linked to still exist, or still do not, and
+// isCurrent reports whether the pages linked to still exist, or still do not, and
 // whether embedded pages are unchanged.
-func (h *Handler) linksAreCurrent(e *cachedPage, arrival uint64) bool {
-	if e.checked.Load() == arrival {
-		return true
+func (h *Handler) isCurrent(e *cachedPage) bool {
+	position := h.settled()
+	if e.names != h.Catalog.Names() {
+		return false
 	}
-	for name, existed := range e.doc.Pages {
-		if h.Pages.Leads(name) != existed {
-			return false
+	if position == 0 || !e.linked.Load() {
+		for name, existed := range e.doc.Pages {
+			if h.Pages.Leads(name) != existed {
+				return false
+			}
+		}
+		if position != 0 && position == h.settled() {
+			e.linked.Store(true)
 		}
 	}
 	for name, version := range e.doc.Embedded {
@@ -83,7 +89,6 @@ func (h *Handler) linksAreCurrent(e *cachedPage, arrival uint64) bool {
 			return false
 		}
 	}
-	e.checked.Store(arrival)
 	return true
 }
 

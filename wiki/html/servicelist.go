@@ -16,9 +16,13 @@ import (
 // listBlock matches what the renderer makes of a block "services".
 var listBlock = regexp.MustCompile(`(?s)<pre data-language="services"><code class="language-services">(.*?)</code></pre>`)
 
+func hasLists(body []byte) bool {
+	return bytes.Contains(body, []byte(`<pre data-language="services">`))
+}
+
 // showLists replaces the lists of services in a rendered page by tables with their states.
 func (h *Handler) showLists(r *http.Request, body []byte) ([]byte, error) {
-	if h.Services == nil || !bytes.Contains(body, []byte(`<pre data-language="services">`)) {
+	if h.Services == nil || !hasLists(body) {
 		return body, nil
 	}
 	var failed error

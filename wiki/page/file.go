@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -179,7 +180,7 @@ func (e *FileConflictError) Error() string {
 
 // CheckFile returns the error that SaveFile would return, before the upload.
 func (s *Service) CheckFile(ctx context.Context, e FileEdit) error {
-	if err := e.check(); err != nil {
+	if err := cmp.Or(e.check(), s.checkWrite(e.Name.Shown())); err != nil {
 		return err
 	}
 	_, err := s.fileBase(ctx, &e)
@@ -201,7 +202,7 @@ func (e *FileEdit) check() error {
 // Errors: *[EditError], *[FileConflictError], [ErrUnknownBase], [ErrNoFile] (for a
 // delete), [ErrBusy], and those of storage.
 func (s *Service) SaveFile(ctx context.Context, e FileEdit) (Saved, error) {
-	if err := e.check(); err != nil {
+	if err := cmp.Or(e.check(), s.checkWrite(e.Name.Shown())); err != nil {
 		return Saved{}, err
 	}
 	for range maxTries {

@@ -22,7 +22,7 @@ const maxTries = 1000
 // Errors: *[EditError], *[ConflictError], [ErrUnknownBase], [ErrNoPage] (for a delete),
 // [ErrBusy], and those of storage.
 func (s *Service) Save(ctx context.Context, e Edit) (Saved, error) {
-	if err := e.check(); err != nil {
+	if err := cmp.Or(e.check(), s.checkWrite(string(e.Name))); err != nil {
 		return Saved{}, err
 	}
 	hasSlot := false // released when Save returns, or another edit would be merged on the same heads

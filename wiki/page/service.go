@@ -55,15 +55,18 @@ type Config struct {
 // Service reads and edits the pages of one node. Its methods may be called
 // concurrently. It starts no goroutine.
 type Service struct {
-	store   Store
-	fetch   Fetcher
-	starter func(Name) ([]byte, bool)
-	clock   func() time.Time
-	log     *slog.Logger
-	views   *lru.Cache[string, *View]  // views of pages with several heads
-	marked  *lru.Cache[string, Marked] // texts with conflict markers, of pages in conflict
-	viewing chan struct{}              // slots for merges of heads
-	merging chan struct{}              // slots for merges of edits
+	store      Store
+	whole      Store // store without the filter of Through; cached views come from it
+	checkWrite func(name string) error
+	fetch      Fetcher
+	starter    func(Name) ([]byte, bool)
+	filtered   bool
+	clock      func() time.Time
+	log        *slog.Logger
+	views      *lru.Cache[string, *View]  // views of pages with several heads
+	marked     *lru.Cache[string, Marked] // texts with conflict markers, of pages in conflict
+	viewing    chan struct{}              // slots for merges of heads
+	merging    chan struct{}              // slots for merges of edits
 }
 
 // fetchTime is how long an edit waits for a base that only others have.
@@ -91,7 +94,8 @@ var (
 // NewService returns a service on cfg.Store.
 func NewService(cfg Config) *Service {
 	s := &Service{
-		store: cfg.Store, fetch: cfg.Fetch, starter: cfg.Starter, clock: cfg.Clock,
+		store: cfg.Store, whole: cfg.Store, checkWrite: func(string) error { return nil },
+		fetch: cfg.Fetch, starter: cfg.Starter, clock: cfg.Clock,
 		log:     cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)),
 		views:   lru.New[string, *View](viewCacheCost, nil),
 		marked:  lru.New[string, Marked](viewCacheCost, nil),
@@ -154,7 +158,7 @@ func (s *Service) PageAt(ctx context.Context, name Name, heads []storage.Head) (
 func (s *Service) viewOf(ctx context.Context, heads []storage.Hash) (*View, error) {
 	if len(heads) > 1 {
 		if v, ok := s.views.Get(setKey(heads)); ok {
-			return v, nil
+			return s.reread(v)
 		}
 		select {
 		case s.viewing <- struct{}{}:
@@ -174,9 +178,9 @@ func (s *Service) viewWithin(ctx context.Context, heads []storage.Hash) (*View, 
 	}
 	key := setKey(heads)
 	if v, ok := s.views.Get(key); ok {
-		return v, nil
+		return s.reread(v)
 	}
-	v, err := ViewOf(ctx, s.store, heads)
+	v, err := ViewOf(ctx, s.whole, heads)
 	if err != nil {
 		return nil, err
 	}
@@ -185,7 +189,7 @@ func (s *Service) viewWithin(ctx context.Context, heads []storage.Hash) (*View, 
 		cost += len(version.Text)
 	}
 	s.views.Put(key, v, cost)
-	return v, nil
+	return s.reread(v)
 }
 
 func setKey(heads []storage.Hash) string {

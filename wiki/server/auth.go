@@ -112,13 +112,37 @@ func (s *Server) ForEditors(run Action) Action {
 // AuthorizeForm returns an error if the sender of a form may not edit. The form may hold the
 // token.
 func (g *Guard) AuthorizeForm(w http.ResponseWriter, r *http.Request, form url.Values) error {
-	if g.MayEdit(r) {
+	p := g.Identify(r)
+	switch token := form.Get("token"); {
+	case token != "" && g.edit != nil && p.User == "":
+		if err := g.Login(w, r, token); err != nil && !p.Can(route.EditSome) {
+			return err
+		}
 		return nil
+	case p.Can(route.EditSome):
+		return nil
+	case p.Accounts:
+		return p.Deny("edit")
 	}
-	if form.Get("token") == "" {
-		return ErrNoToken
+	return ErrNoToken
+}
+
+// Strip removes erwik's credentials from a request, and leaves those of other programs.
+func (g *Guard) Strip(r *http.Request) {
+	_, password, _ := r.BasicAuth()
+	if token := cmp.Or(bearer(r), password); token != "" &&
+		(strings.HasPrefix(token, route.TokenPrefix) || matches(g.edit, token) || matches(g.operator, token)) {
+		r.Header.Del("Authorization")
 	}
-	return g.Login(w, r, form.Get("token"))
+	if cookies := strings.Join(r.Header["Cookie"], "; "); strings.Contains(cookies, "erwik_") {
+		others := slices.DeleteFunc(strings.Split(cookies, ";"), func(c string) bool { return strings.HasPrefix(strings.TrimSpace(c), "erwik_") })
+		if r.Header.Del("Cookie"); len(others) > 0 {
+			r.Header.Set("Cookie", strings.TrimSpace(strings.Join(others, ";")))
+		}
+	}
+	if g.authority != nil {
+		g.authority.Strip(r.Header)
+	}
 }
 
 // Login lets a browser edit, by a cookie, if it sent the edit token.
@@ -130,12 +154,13 @@ func (g *Guard) Login(w http.ResponseWriter, r *http.Request, token string) erro
 		return err
 	}
 	g.setCookie(w, r)
+	r.AddCookie(&http.Cookie{Name: editCookie, Value: g.cookie}) // for the rest of this request
 	return nil
 }
 
 // checkBearer returns an error for a client with too many wrong tokens.
 func (g *Guard) checkBearer(r *http.Request) error {
-	if token := bearer(r); token != "" && g.edit != nil {
+	if token := bearer(r); token != "" && g.edit != nil && !strings.HasPrefix(token, route.TokenPrefix) {
 		if err := g.check(r, token, g.edit, g.operator); errors.Is(err, limit.ErrGuesses) {
 			return err
 		}

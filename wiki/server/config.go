@@ -108,6 +108,10 @@ type Config struct {
 	Registry registry.Registry
 	// Routes are the routes of other features. They take precedence over pages.
 	Routes []route.Route
+	// Authority identifies users and knows their rights. Nil: there are no accounts.
+	Authority route.Authority
+	// LoginPage replaces the form for the edit token while the wiki has accounts.
+	LoginPage route.Func
 	// Intercept sees each request before routing. Nil: the gateway of Services, if any.
 	Intercept route.Interceptor
 	// Git returns the state of the git branch main. Nil: there is none.

@@ -15,20 +15,25 @@ const (
 
 // Stream serves a feed as server-sent events.
 func Stream(feed *Feed) Action {
-	return func(w http.ResponseWriter, r *http.Request) error { return stream(feed, nil, w, r) }
+	return func(w http.ResponseWriter, r *http.Request) error { return stream(feed, nil, nil, w, r) }
+}
+
+// StreamEvents serves the events of the mesh that the caller may see.
+func (s *Server) StreamEvents(w http.ResponseWriter, r *http.Request) error {
+	return stream(s.MeshEvents, nil, s.mayReceive, w, r)
 }
 
 // StreamChanges serves the pages that changed and, with ?nodes, the state of the nodes.
 // Browsers allow few connections to one host, so both share a stream.
 func (s *Server) StreamChanges(w http.ResponseWriter, r *http.Request) error {
 	if r.URL.Query().Has("nodes") {
-		return stream(s.PageEvents, s.NodeEvents, w, r)
+		return stream(s.PageEvents, s.NodeEvents, s.mayReceive, w, r)
 	}
-	return stream(s.PageEvents, nil, w, r)
+	return stream(s.PageEvents, nil, s.mayReceive, w, r)
 }
 
 // stream sends the events of a feed, and of another one unless it is nil, as they arrive.
-func stream(feed, other *Feed, w http.ResponseWriter, r *http.Request) error {
+func stream(feed, other *Feed, allow func(*http.Request, Event) bool, w http.ResponseWriter, r *http.Request) error {
 	erlang := false
 	switch format := r.URL.Query().Get("format"); format {
 	case "erlang":
@@ -63,7 +68,9 @@ func stream(feed, other *Feed, w http.ResponseWriter, r *http.Request) error {
 		alive := true
 		select {
 		case e := <-reader.events:
-			alive = out.event(e, erlang, reader.dropped.Swap(0))
+			if allow == nil || allow(r, e) {
+				alive = out.event(e, erlang, reader.dropped.Swap(0))
+			}
 		case <-pulse.C:
 			alive = out.send([]byte(": alive\n\n"))
 		case <-r.Context().Done():

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/starter"
@@ -173,8 +174,26 @@ func (c *conflictCount) has(name page.Name) bool {
 // Count returns the number of conflicts.
 func (c *conflictCount) Count() int { return int(c.count.Load()) }
 
+// within counts the conflicts that a reader may see.
+func (c *conflictCount) within(scope *route.Scope) (n int) {
+	if scope == nil || c.Count() == 0 {
+		return c.Count()
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for name := range c.found {
+		if scope.Has(string(name)) {
+			n++
+		}
+	}
+	return n
+}
+
 // changeEvent is a change of a page for live readers.
-type changeEvent struct{ json, erlang []byte }
+type changeEvent struct {
+	name         page.Name
+	json, erlang []byte
+}
 
 func (changeEvent) Name() string { return "change" }
 
@@ -193,5 +212,5 @@ func newChangeEvent(c page.Change) changeEvent {
 		v.Commit = &by.Hash
 	}
 	text, _ := json.Marshal(v) // cannot fail for texts
-	return changeEvent{text, fmt.Appendf(nil, "{change, %s}", strconv.Quote(string(c.Name)))}
+	return changeEvent{c.Name, text, fmt.Appendf(nil, "{change, %s}", strconv.Quote(string(c.Name)))}
 }

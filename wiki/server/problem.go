@@ -225,6 +225,7 @@ var problemTable = []struct {
 	{ErrNoRoute, 404, "not_found", "the page Help/API lists the addresses"},
 	{page.ErrUnknownBase, 409, "unknown_base", "read the page again and redo the edit on its present heads"},
 	{page.ErrPageExists, 409, "page_exists", "choose another name, or edit that page"},
+	{ErrReadersChange, 409, "readers_change", `if that is intended, send "confirm": true`},
 	{page.ErrInConflict, 409, "in_conflict", "resolve the conflict first"},
 	{page.ErrBusy, 409, "busy", "read the page again and retry"},
 	{errChanged, 412, "changed", "read it again, redo the change on that version, and send its ETag"},

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
 	"time"
@@ -36,6 +37,23 @@ func (s *Server) Move(w http.ResponseWriter, r *http.Request, m catalog.Move) (m
 		return page.Saved{Unchanged: m.DryRun}, err
 	})
 	return moved, err
+}
+
+// ErrReadersChange refuses a move that would change who can read, until it is confirmed.
+var ErrReadersChange = errors.New("wiki: other access rules hold at the new name, so the move changes who can read")
+
+// AllowMove returns the function for [catalog.Move.Allow] that checks the principal's rights.
+func (s *Server) AllowMove(confirmed bool) func(from, to string) error {
+	if !s.Principal.Accounts {
+		return nil
+	}
+	return func(from, to string) error {
+		err := cmp.Or(s.Principal.CheckWrite(from), s.Principal.CheckWrite(to))
+		if err == nil && !confirmed && s.Audience(from) != s.Audience(to) {
+			return ErrReadersChange
+		}
+		return err
+	}
 }
 
 // countSave counts the result of a save that began at a time.

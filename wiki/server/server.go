@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/registry"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/fedwiki"
@@ -56,7 +57,15 @@ type Server struct {
 	ReadRemote ReadRemote
 	// ShowError answers a reader with a page about an error.
 	ShowError func(w http.ResponseWriter, r *http.Request, err error)
+	// Principal is the caller for whom [Server.For] has made this view. It is zero in a wiki without accounts.
+	Principal route.Principal
+	*shared
+}
 
+// shared is the state that all views of a server share.
+type shared struct {
+	whole       *Server // the view that hides nothing
+	lists       serviceLists
 	dataDir     string
 	front       *front
 	conflicts   *conflictCount
@@ -78,8 +87,11 @@ func New(cfg Config) (*Server, error) {
 		Store: cfg.Store, Mesh: cfg.Mesh, MeshEvents: cmp.Or(cfg.MeshEvents, NewFeed()), PageEvents: NewFeed(), NodeEvents: NewFeed(),
 		Metrics: metrics.New(cmp.Or(cfg.Version, "unknown"), cmp.Or(cfg.Commit, "unknown")),
 		Log:     cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)),
-		Node:    cfg.Store.Node(), Version: cfg.Version, Ready: cfg.Ready, Doctor: cfg.Doctor, Folders: cfg.Folders, ReadRemote: cfg.ReadRemote, dataDir: cfg.DataDir,
-		conflicts: &conflictCount{found: make(map[page.Name]bool)}, trusted: cfg.Trusted,
+		Node:    cfg.Store.Node(), Version: cfg.Version, Ready: cfg.Ready, Doctor: cfg.Doctor, Folders: cfg.Folders, ReadRemote: cfg.ReadRemote,
+	}
+	s.shared = &shared{
+		whole: s, dataDir: cfg.DataDir, trusted: cfg.Trusted,
+		conflicts: &conflictCount{found: make(map[page.Name]bool)}, lists: serviceLists{byPage: map[string]string{}},
 	}
 	s.Services, s.Private = cfg.Services, cfg.Private
 	s.NodeName = cmp.Or(cfg.NodeName, s.Node.Short())
@@ -91,6 +103,7 @@ func New(cfg Config) (*Server, error) {
 		clock = time.Now
 	}
 	s.Guard = newGuard(cfg.EditToken, cfg.OperatorKey, limit.NewGuesses(clock), s.Log)
+	s.Guard.authority = cfg.Authority
 	if s.Ready == nil {
 		s.Ready = func() (bool, string) { return true, "" }
 	}
@@ -131,6 +144,9 @@ func New(cfg Config) (*Server, error) {
 	s.running, s.stop = context.WithCancel(context.Background())
 	s.followState()
 	s.fillSearch()
+	if s.Services != nil && cfg.Authority != nil {
+		s.following.Go(s.followRules)
+	}
 	return s, nil
 }
 
@@ -150,7 +166,7 @@ func (s *Server) Accept(w http.ResponseWriter, r *http.Request) (*http.Request, 
 }
 
 // Conflicts returns the number of pages and files in conflict.
-func (s *Server) Conflicts() int { return s.conflicts.Count() }
+func (s *Server) Conflicts() int { return s.conflicts.within(s.Principal.Reads) }
 
 // Background runs fn in a goroutine that Close waits for. After Close it does nothing.
 func (s *Server) Background(fn func()) {

@@ -89,7 +89,7 @@ func (s *Server) enter(p *page.Page) {
 				lines += text[at[0]:at[1]]
 			}
 		}
-		s.Services.SetList(string(p.Name), lines)
+		s.setServiceList(string(p.Name), lines)
 	}
 	if !p.Live {
 		s.Federated.Remove(string(p.Name))

@@ -66,6 +66,7 @@ type Move struct {
 	*Chrome
 	Notices     []Notice
 	Base, To    string
+	Confirm     bool // the move changes who can read
 	Below       int  // pages in the folder of its name
 	IsFolder    bool // there is no page of this name, only a folder
 	Updated     []ListItem
@@ -101,6 +102,9 @@ type Edit struct {
 	Heading   string
 	Notices   []Notice
 	NeedToken bool
+	NeedLogin bool
+	Login     string // the user who began the edit
+	Uploads   string // the folder for dropped files, with its slash
 	Base      string // hashes, separated by blanks
 	Text      string
 	Marker    int    // length of the conflict markers in Text, or 0

@@ -144,6 +144,8 @@ type Chrome struct {
 	Contents  []Heading
 	Backlinks *Backlinks
 	Me        string // name of the reader, or empty
+	Account   Account
+	Locked    bool // the reader may not change the page
 	Node      string
 	Nodes     State // of the mesh
 	Conflicts int
@@ -152,6 +154,15 @@ type Chrome struct {
 	Query     string
 	Tree      template.HTML // see [Writer.Tree]
 	Site      string        // the Writer sets it
+}
+
+// Account is the reader's standing in a wiki with accounts.
+type Account struct {
+	Enabled  bool
+	User     string // the ID; empty for a visitor
+	Admin    bool
+	ReadOnly bool // a user who may write nowhere
+	Outside  bool // may read nothing
 }
 
 // State is a state in words. Its class is empty, warn, bad or off.
@@ -205,6 +216,7 @@ type Revision struct {
 	Page        string
 	PageURL     string
 	Author      string
+	Unverified  bool // the wiki has accounts, and the author was not logged in
 	Node        string
 	Summary     string
 	Change      string // what changed, for a revision without a summary; or empty

@@ -24,18 +24,3 @@ func (h *Host) Bind(rows []route.Route) (paths []server.Route) {
 	}
 	return paths
 }
-
-func (h *Host) enforce(row route.Route) server.Action {
-	return func(w http.ResponseWriter, r *http.Request) error {
-		call := route.Call{W: w, R: r, Host: h}
-		switch {
-		case h.Principal(r).Can(row.Permission):
-			return row.Handler.Serve(call)
-		case row.Challenge != nil:
-			return row.Challenge(call)
-		case row.Permission == route.Operate || row.Permission == route.Admin:
-			return server.ErrNotOperator
-		}
-		return server.ErrNoToken
-	}
-}

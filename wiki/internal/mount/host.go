@@ -44,3 +44,5 @@ func (h *Host) Admit(w http.ResponseWriter, r *http.Request) (*http.Request, boo
 	}
 	return r, ok
 }
+
+func (h *Host) StripCredentials(r *http.Request) { h.Guard.Strip(r) }

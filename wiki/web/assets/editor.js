@@ -66,7 +66,7 @@
       return b;
     }
 
-    function current() { return { key, page, text: text.value, base: base.value, marker: marker.value, at: Date.now(), went: handed?.text === text.value ? handed.node : "" }; }
+    function current() { return { key, page, user: document.body.dataset.user, text: text.value, base: base.value, marker: marker.value, at: Date.now(), went: handed?.text === text.value ? handed.node : "" }; }
     // keep stores the draft, and returns whether the browser has it.
     async function keep() {
       clearTimeout(timer);
@@ -305,7 +305,7 @@
       preview.scrollIntoView();
     });
     const problems = [];
-    const uploaded = acceptFiles(form, page, say, (problem) => {
+    const uploaded = acceptFiles(form, say, (problem) => {
       problems.push(problem);
       bar("failed", problems.join(" "), button("Close", solved));
     });

@@ -4,7 +4,7 @@
 
 // acceptFiles takes the files for a form. It calls say with what happens, and fail with what went
 // wrong. Its result waits for the running uploads, and returns whether they succeeded.
-function acceptFiles(form, page, say, fail) {
+function acceptFiles(form, say, fail) {
   const { text, author } = form.elements;
   const places = new Set(); // where running uploads go in the text
   let length = text.value.length, last = Promise.resolve(), failures = 0;
@@ -39,7 +39,7 @@ function acceptFiles(form, page, say, fail) {
   // upload sends a file. If there is another one of its name, it gets a new name.
   async function upload(file, [name, ending], tries, place) {
     const suffix = tries === 1 ? "" : tries < 4 ? "-" + tries : "-" + now() + "-" + tries;
-    const path = page.slice(0, page.lastIndexOf("/") + 1) + name + suffix + ending;
+    const path = form.dataset.uploads + name + suffix + ending;
     say("Uploading " + path + " …");
     let answer = null, about = {};
     try {

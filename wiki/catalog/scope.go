@@ -1,0 +1,105 @@
+package catalog
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/google/btree"
+
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/starter"
+)
+
+// Within returns the catalog for one caller, who uses pages: it knows only the names in reads, and its
+// moves change only those in writes. It is for queries and moves, and shares all entries with c.
+func (c *Catalog) Within(pages *page.Service, reads, writes *route.Scope) *Catalog {
+	return &Catalog{pages: pages, reads: reads, writes: writes, entries: c.entries}
+}
+
+func (c *Catalog) hides(e *entry) bool { return !c.reads.Has(e.name) }
+
+// pagesBelow counts the visible pages below a folder. The caller holds the lock.
+func (c *Catalog) pagesBelow(folder string) (n int) {
+	if n = c.folders[folder]; n == 0 || c.reads == nil {
+		return n
+	}
+	if !c.reads.Has(folder) {
+		n = 0
+	}
+	prefix := strings.TrimPrefix(folder+"/", "/")
+	for border, inside := range c.reads.Borders() {
+		if border == folder || !strings.HasPrefix(border, prefix) {
+			continue
+		}
+		pages := c.folders[border]
+		if c.byName[border] != nil {
+			pages++
+		}
+		if !inside {
+			pages = -pages
+		}
+		n += pages
+	}
+	return n
+}
+
+// linkers returns the visible pages that link to a name. The caller holds the lock, and must not change them.
+func (c *Catalog) linkers(name string) []*entry {
+	switch {
+	case c.reads == nil:
+		return c.linked[name]
+	case !c.reads.Has(name):
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(c.linked[name]), c.hides)
+}
+
+// visibleWanted returns the wanted pages, counting only visible links. The caller holds the lock.
+func (c *Catalog) visibleWanted() *btree.BTreeG[listed] {
+	if c.reads == nil {
+		return c.wanted
+	}
+	wanted := btree.NewG(32, mostLinks)
+	c.wanted.Ascend(func(item listed) bool {
+		if item.links = len(c.linkers(item.name)); item.links > 0 {
+			wanted.ReplaceOrInsert(item)
+		}
+		return true
+	})
+	return wanted
+}
+
+// visibleOrphans returns the visible pages to which no visible page links. The caller holds the lock.
+func (c *Catalog) visibleOrphans() *btree.BTreeG[listed] {
+	if c.reads == nil {
+		return c.orphans
+	}
+	orphans := btree.NewG(32, mostLinks)
+	c.ordered.Ascend(func(e *entry) bool {
+		if !c.hides(e) && e.name != string(starter.Home) && len(c.linkers(e.name)) == 0 {
+			orphans.ReplaceOrInsert(listed{name: e.name})
+		}
+		return true
+	})
+	return orphans
+}
+
+// visibleTags returns the tags of visible pages by their keys. The caller holds the lock.
+func (c *Catalog) visibleTags() map[string]Tag {
+	all := make(map[string]Tag, len(c.tags))
+	for key, t := range c.tags {
+		pages := len(t.pages)
+		if c.reads != nil {
+			for e := range t.pages {
+				if c.hides(e) {
+					pages--
+				}
+			}
+		}
+		if pages > 0 {
+			all[key] = Tag{t.name, pages}
+		}
+	}
+	return all
+}

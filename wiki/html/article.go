@@ -1,0 +1,95 @@
+package html
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"html/template"
+	"net/http"
+	"strings"
+
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/markdown"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// article fills in the text of a page.
+func (h *Handler) article(r *http.Request, p *page.Page, doc *markdown.Document) (*web.Page, error) {
+	body, err := h.showLists(r, doc.HTML)
+	if err != nil {
+		return nil, err
+	}
+	show := h.around(r, p, doc)
+	show.Body = template.HTML(body)
+	if p.Starter { // its commands are for this node
+		show.Body = template.HTML(strings.ReplaceAll(string(doc.HTML), "--data DIR", "--data "+template.HTMLEscapeString(h.DataDir(r))))
+	}
+	return show, nil
+}
+
+// around returns a page without its text.
+func (h *Handler) around(r *http.Request, p *page.Page, doc *markdown.Document) *web.Page {
+	show := &web.Page{Chrome: h.pageChrome(r, p.Name, ""), Base: JoinBase(p.Heads)}
+	show.Tasks = bytes.Contains(doc.HTML, []byte(`type="checkbox"`)) && h.mayWrite(r, p.Name)
+	show.Chrome.Contents = contentsOf(doc)
+	setHeading(show, doc)
+	if p.Latest != nil {
+		show.Chrome.Revision = new(h.Revision(p.Latest))
+		if c := p.TextCommit(); c != nil {
+			show.Chrome.Commit = c.Hash.String()
+		}
+		if spread := h.spreadOf(p.Latest.Hash); spread.Text != "" {
+			show.Spread = &spread
+		}
+	}
+	return show
+}
+
+// spreadOf says how many nodes hold a commit. It is zero on a single node.
+func (h *Handler) spreadOf(commit storage.Hash) web.State {
+	switch s := h.Spread(commit); {
+	case s.Of <= 1:
+		return web.State{}
+	case s.Have >= s.Of:
+		return web.State{Class: "whole", Text: fmt.Sprintf("on all %d nodes", s.Of)}
+	default:
+		return web.State{Class: "partial", Text: fmt.Sprintf("on %d of %d nodes", s.Have, s.Of)}
+	}
+}
+
+// answerArticle sends a page with an entity tag.
+func (h *Handler) answerArticle(w http.ResponseWriter, r *http.Request, show *web.Page) error {
+	var buffer bytes.Buffer
+	if err := h.Web.Write(&buffer, "page", show); err != nil {
+		return err
+	}
+	sum := sha256.Sum256(buffer.Bytes())
+	etag := `"` + hex.EncodeToString(sum[:12]) + `"`
+	header := w.Header()
+	header["Content-Type"], header["Cache-Control"], header["Etag"] = server.ValueHTML, server.ValueNoCache, []string{etag}
+	if match := r.Header.Get("If-None-Match"); match != "" && server.ETagMatches(match, etag) {
+		w.WriteHeader(http.StatusNotModified)
+		return nil
+	}
+	server.Answer(w, r, http.StatusOK, buffer.Bytes())
+	return nil
+}
+
+// shownBacklinks is how many pages "Linked from" names beside a page.
+const shownBacklinks = 8
+
+func (h *Handler) backlinks(ctx context.Context, name page.Name) (*web.Backlinks, error) {
+	links, next, err := h.Catalog.Backlinks(ctx, string(name), "", shownBacklinks)
+	if err != nil || len(links) == 0 {
+		return nil, err
+	}
+	show := &web.Backlinks{Items: linkItems(links)}
+	if next != "" {
+		show.More = "/-/backlinks" + server.PageURL(name)
+	}
+	return show, nil
+}

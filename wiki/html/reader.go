@@ -1,0 +1,87 @@
+package html
+
+import (
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// ViewFor returns the handler as a principal may use it; see [server.Server.For].
+func (h *Handler) ViewFor(p route.Principal) *Handler {
+	if view := h.For(p); view != h.Server {
+		return &Handler{Server: view, Web: h.Web, caches: h.caches}
+	}
+	return h
+}
+
+// scopedName is the key of a cache whose values depend on what the reader may see.
+type scopedName struct {
+	name  page.Name
+	scope string
+}
+
+func (h *Handler) scoped(name page.Name) scopedName { return scopedName{name, h.Principal.Reads.Key()} }
+
+// reader is what the frame of a page shows about the caller.
+type reader struct {
+	name    string
+	account web.Account
+}
+
+func (h *Handler) reader(r *http.Request) reader {
+	p := &h.Principal
+	if !p.Accounts {
+		return reader{name: keptAuthor(r)}
+	}
+	return reader{p.Name, web.Account{
+		Enabled: true, User: p.User, Admin: p.Can(route.Admin), ReadOnly: p.User != "" && !p.Can(route.EditSome), Outside: !p.Can(route.ReadSome),
+	}}
+}
+
+func (h *Handler) mayWrite(r *http.Request, name page.Name) bool {
+	if h.Principal.Accounts {
+		return h.Principal.CanWrite(string(name))
+	}
+	return h.Guard.MayEdit(r)
+}
+
+// Authorize returns the handler for the sender of a form, which may hold the edit token. It refuses a form
+// whose login has ended, so that the edit is not saved under another name.
+func (h *Handler) Authorize(w http.ResponseWriter, r *http.Request, form url.Values) (*Handler, error) {
+	if form.Get("login") != "" && h.Principal.User == "" {
+		return nil, &route.Error{Status: http.StatusUnauthorized, Code: route.CodeLogin, Detail: "your login has ended", Next: "log in again"}
+	}
+	if err := h.Guard.AuthorizeForm(w, r, form); err != nil {
+		return nil, err
+	}
+	return h.ViewFor(h.Guard.Identify(r)), nil
+}
+
+func loginURL(next string) string { return "/-/login?" + url.Values{"next": {next}}.Encode() }
+
+// uploadFolder returns where files go that are dropped on a page: beside it, unless other rules hold there.
+func (h *Handler) uploadFolder(name page.Name) string {
+	folder := name.Folder()
+	if h.Audience(folder) != h.Audience(string(name)) || !h.Principal.Writes.Has(folder) {
+		folder = string(name)
+	}
+	return strings.TrimPrefix(folder+"/", "/")
+}
+
+// whyReadOnly explains in the editor why the page cannot be saved. It is empty in a wiki without accounts.
+func (h *Handler) whyReadOnly(name page.Name) []web.Notice {
+	switch p := &h.Principal; {
+	case !p.Accounts || p.CanWrite(string(name)):
+		return nil
+	case p.User != "":
+		return []web.Notice{{Class: "warn", Text: "You may not change pages here. Ask an admin."}}
+	}
+	return []web.Notice{{Class: "warn", Text: "To save here, you need an account.", Links: []web.Link{
+		{URL: loginURL(server.PageURL(name) + "?edit"), Text: "Log in"},
+	}}}
+}

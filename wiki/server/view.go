@@ -1,0 +1,110 @@
+package server
+
+import (
+	"context"
+	"io"
+	"net/http"
+	"time"
+
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/folder"
+	"github.com/erwik/erwik/wiki/internal/scoped"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/search"
+)
+
+// For returns the server as a principal may use it: what it may not read is missing from Store, Pages,
+// Catalog, Federated and [Server.Find], and what it may not write is refused. Handlers get nothing else.
+func (s *Server) For(p route.Principal) *Server {
+	whole := s.whole
+	if !p.Accounts {
+		return whole
+	}
+	view := *whole
+	view.Principal, view.Search = p, nil
+	view.Store = scopedStore{scoped.New(whole.Store, p), whole.Store}
+	view.Pages = whole.Pages.Through(view.Store, p.Reads.Has, p.CheckWrite)
+	view.Catalog = whole.Catalog.Within(view.Pages, p.Reads, p.Writes)
+	view.Federated = whole.Federated.Within(p.Reads)
+	if p.Reads != nil {
+		view.Folders = func() []folder.Status { return nil } // their states name files
+	}
+	if !p.Can(route.Admin) {
+		view.ReadRemote = nil // a neighbor's page may be under a rule that has not arrived
+	}
+	if !p.Can(route.Read) {
+		view.Services, view.Registry = nil, nil
+	}
+	return &view
+}
+
+type scopedStore struct {
+	page.Store
+	unnamed
+}
+
+// unnamed is the part of [Store] that takes no name of a page or file.
+type unnamed interface {
+	FileChunks
+	Node() storage.NodeID
+	Stats() storage.Stats
+	Vector() map[storage.LogID]uint64
+	Backup(ctx context.Context, w io.Writer) error
+}
+
+// Find searches the pages that the principal may read.
+func (s *Server) Find(ctx context.Context, query string, skip, limit int) (results []search.Result, total int, err error) {
+	if s.Principal.Reads == nil {
+		return s.whole.Search.Search(ctx, query, skip, limit)
+	}
+	return s.whole.Search.SearchVisible(ctx, query, skip, limit, s.Principal.Reads.Has)
+}
+
+// Audience returns a text that is equal for names with the same readers, and empty if everybody may read.
+func (s *Server) Audience(name string) string {
+	if s.Guard.authority == nil {
+		return ""
+	}
+	return s.Guard.authority.Audience(name)
+}
+
+// RightsChanged is closed when anybody's rights may have changed.
+func (s *Server) RightsChanged() <-chan struct{} {
+	if s.Guard.authority == nil {
+		return nil
+	}
+	return s.Guard.authority.Changed()
+}
+
+// commitWait is how long the event of a commit waits for the commit itself.
+const commitWait = 5 * time.Second
+
+// mayReceive reports whether the caller of a stream may get an event, by its present rights.
+func (s *Server) mayReceive(r *http.Request, e Event) bool {
+	p := s.Guard.Identify(r)
+	if !p.Accounts || p.Can(route.Admin) {
+		return true
+	}
+	switch e := e.(type) {
+	case changeEvent:
+		return p.CanRead(string(e.name))
+	case interface{ Commit() (storage.Hash, bool) }:
+		if hash, isCommit := e.Commit(); isCommit { // its name may be cut, and its rule still on the way
+			c := s.awaitCommit(r.Context(), hash)
+			return c != nil && s.Guard.Identify(r).CanRead(ShownPath(c.Path))
+		}
+	}
+	return true
+}
+
+func (s *Server) awaitCommit(ctx context.Context, hash storage.Hash) *storage.Commit {
+	ctx, cancel := context.WithTimeout(ctx, commitWait)
+	defer cancel()
+	for ; ctx.Err() == nil; pause(ctx, 20*time.Millisecond) {
+		if c, err := s.whole.Store.Commit(hash); err == nil {
+			return c
+		}
+	}
+	return nil
+}

@@ -1,0 +1,42 @@
+package wiki
+
+import (
+	"net/http"
+
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/wiki/api"
+	"github.com/erwik/erwik/wiki/files"
+	"github.com/erwik/erwik/wiki/html"
+	"github.com/erwik/erwik/wiki/server"
+)
+
+// Routes reach pages only through the adapters of this file, which hand them the view of their principal.
+
+// Short names for method expressions in the route table.
+type (
+	inAPI   = *api.Handler
+	inHTML  = *html.Handler
+	inFiles = *files.Handler
+)
+
+// action is a method of one of the handlers.
+type action[H any] func(H, http.ResponseWriter, *http.Request) error
+
+func (h *Handler) api(serve action[inAPI]) route.Func {
+	return func(c route.Call) error { return serve(&api.Handler{Server: h.For(c.Principal())}, c.W, c.R) }
+}
+
+func (h *Handler) html(serve action[inHTML]) route.Func {
+	return func(c route.Call) error { return serve(h.site.ViewFor(c.Principal()), c.W, c.R) }
+}
+
+func (h *Handler) files(serve action[inFiles]) route.Func {
+	return func(c route.Call) error {
+		return serve(&files.Handler{Handler: h.site.ViewFor(c.Principal())}, c.W, c.R)
+	}
+}
+
+// plain adapts an action that reads no pages.
+func plain(serve server.Action) route.Func {
+	return func(c route.Call) error { return serve(c.W, c.R) }
+}
