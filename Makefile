@@ -16,9 +16,9 @@ export RAPID_SEED ?= 1
 TOOLS := gcc:build-essential git:git ip:iproute2 tc:iproute2 nft:nftables pgrep:procps unshare:util-linux nsenter:util-linux \
 	chromium:chromium dockerd:docker.io docker:docker.io iptables:iptables docker-compose:docker-compose syncthing:syncthing \
 	curl:curl dig:dnsutils kdig:knot-dnsutils dnsperf:dnsperf wrk:wrk knotd:knot node:nodejs npm:npm \
-	jq:jq update-ca-certificates:ca-certificates
+	clang:clang wasm-ld:lld jq:jq update-ca-certificates:ca-certificates
 # The same for the benchmarks, by path.
-BENCH_TOOLS := /usr/sbin/nginx:nginx-light /usr/bin/sqlite3:sqlite3 /usr/sbin/php-fpm*:php-fpm /usr/share/dokuwiki:dokuwiki
+BENCH_TOOLS := /usr/bin/gunicorn:gunicorn /usr/sbin/nginx:nginx-light /usr/bin/sqlite3:sqlite3 /usr/sbin/php-fpm*:php-fpm /usr/share/dokuwiki:dokuwiki
 # The commit that bench-quick compares the working tree with.
 BASE ?= HEAD
 # Where the tests find the npm package wiki, which is Federated Wiki.
@@ -78,11 +78,13 @@ film: build ## make the pictures of the README again, with Chromium
 	$(GO) run ./integration/film -erwik bin/erwik -out docs
 
 run: build ## build, and serve a wiki on :8000 from the folder data
-	./bin/erwik serve --data $(DATA)
+	./bin/erwik serve --data $(DATA) --runtime wasm,js
 
 test-deps: ## install what the tests need (Debian, as root)
 	@need=; for t in $(TOOLS); do command -v $${t%%:*} >/dev/null || need="$$need $${t##*:}"; done; \
 	/usr/bin/python3 -c 'import pygit2' 2>/dev/null || need="$$need python3-pygit2"; \
+	[ -d /usr/include/wasm32-wasi ] || need="$$need wasi-libc"; \
+	[ -f "$$(clang --target=wasm32-wasi -print-libgcc-file-name 2>/dev/null)" ] || need="$$need libclang-rt-dev-wasm32"; \
 	for m in websockets flask requests; do /usr/bin/python3 -c "import $$m" 2>/dev/null || need="$$need python3-$$m"; done; \
 	if [ -n "$$need" ]; then \
 	  if [ "$$(id -u)" = 0 ]; then apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -y -q $$need; \
@@ -132,6 +134,7 @@ scale: ## count what a save costs as the simulated mesh grows, into bin/scale.md
 bench-deps: test-deps ## install the peers of the benchmarks (Debian, as root)
 	@need=; for t in $(BENCH_TOOLS); do compgen -G "$${t%%:*}" >/dev/null || need="$$need $${t##*:}"; done; \
 	[ -z "$$need" ] || { apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends $$need; }
+	@[ -d $(PACKAGES)/node_modules/workerd ] || npm install --no-audit --no-fund --prefix $(PACKAGES) workerd@1.20261117.1
 
 bench-quick: build ## compare views, saves, search and idle memory with another commit, in a minute: make bench-quick BASE=HEAD~1
 	@set -eo pipefail; commit=$$(git rev-parse --verify -q '$(BASE)^{commit}') || { echo "BASE=$(BASE) is no commit" >&2; exit 1; }; \

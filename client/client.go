@@ -138,7 +138,8 @@ func Call(ctx context.Context, service, method, path string, body io.Reader) (*h
 	return answer, nil
 }
 
-func send(ctx context.Context, method, path string, body io.Reader) (*http.Response, error) {
+// newRequest returns a request to the node.
+func newRequest(ctx context.Context, method, path string, body io.Reader) (*http.Request, error) {
 	node := os.Getenv("ERWIK_NODE")
 	if node == "" {
 		node = "http://127.0.0.1:8000"
@@ -150,6 +151,14 @@ func send(ctx context.Context, method, path string, body io.Reader) (*http.Respo
 	r.Header.Set("Accept", "application/json, */*;q=0.5")
 	if token := os.Getenv("ERWIK_EDIT_TOKEN"); token != "" {
 		r.Header.Set("Authorization", "Bearer "+token)
+	}
+	return r, nil
+}
+
+func send(ctx context.Context, method, path string, body io.Reader) (*http.Response, error) {
+	r, err := newRequest(ctx, method, path, body)
+	if err != nil {
+		return nil, err
 	}
 	answer, err := http.DefaultClient.Do(r)
 	if err != nil {

@@ -46,7 +46,7 @@ func newEngine(t testing.TB) *engine {
 	if err != nil {
 		t.Fatal(err)
 	}
-	e := &engine{t: t, dir: dir, tree: filepath.Join(dir, "erwik"), space: fmt.Sprintf("erwik%d-engine", os.Getpid()), log: &tail{}}
+	e := &engine{t: t, dir: dir, tree: filepath.Join(dir, "erwik"), space: filepath.Base(dir), log: &tail{}}
 	t.Cleanup(func() {
 		exec.Command("ip", "netns", "del", e.space).Run()
 		if err := os.RemoveAll(dir); err != nil {

@@ -43,6 +43,9 @@ func (g *gossip) put(in api.Announcement, known map[string]Listing) error {
 	if l.Updated < now.Add(-goneTime).Unix() { // some programs never drop an entry
 		return nil
 	}
+	if err := g.s.refuseReserved(in.App); err != nil {
+		return err
+	}
 	if old, ok := known[in.Address]; ok && old.Updated >= l.Updated {
 		return nil
 	}

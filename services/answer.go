@@ -19,7 +19,8 @@ func (s *Services) summaries() (items []api.Service, index uint64) {
 	defer v.mu.RUnlock()
 	list := []api.Service{}
 	for name, all := range v.services {
-		sum := api.Service{Service: name, Nodes: []string{}, Calls: v.turns[name]}
+		reservation, _ := s.reservation(name)
+		sum := api.Service{Service: name, External: reservation.External, Nodes: []string{}, Calls: v.turns[name]}
 		for _, st := range all {
 			if sum.Instances++; st.State == Passing {
 				sum.Healthy++
@@ -55,7 +56,9 @@ func (s *Services) Working() map[string]int {
 	defer s.view.mu.RUnlock()
 	counts := make(map[string]int, len(s.view.services))
 	for name, all := range s.view.services {
-		counts[name] = 0
+		if reservation, _ := s.reservation(name); !reservation.OnDemand { // 0 would raise an alert
+			counts[name] = 0
+		}
 		for _, st := range all {
 			if st.State == Passing {
 				counts[name]++

@@ -9,6 +9,8 @@ import (
 	"net/http"
 
 	"github.com/sony/gobreaker/v2"
+
+	"github.com/erwik/erwik/internal/upstream"
 )
 
 // breaker keeps calls from an instance whose last calls failed, and bounds their number.
@@ -25,6 +27,9 @@ func (t innerTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	key, blamed := r.Header.Get(keyHeader), r.Header.Get(othersHeader) != ""
 	r.Header.Del(othersHeader)
 	r.Header.Del(keyHeader)
+	if h := t.g.s.hostedAt(key); h != nil {
+		return t.g.s.callHosted(h, r)
+	}
 	i := t.g.s.registered(key)
 	if i == nil {
 		return nil, fmt.Errorf("%w: it has just been removed", errNoInstance)
@@ -33,7 +38,7 @@ func (t innerTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	release, ok := b.calls.acquire(callerOf(r))
 	if !ok {
 		t.g.s.checks.doubt(key, "")
-		return nil, fmt.Errorf("%w: it has too many open calls, in all or from this client", errNoInstance)
+		return nil, errTooManyCalls
 	}
 	r.URL.Scheme, r.URL.Host = "http", i.Address
 	if r.Body != nil && r.Body != http.NoBody {
@@ -56,13 +61,14 @@ func (t innerTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 		}
 		return nil, err
 	}
-	answer.Body = &countedBody{ReadCloser: answer.Body, done: release}
+	answer.Body = upstream.OnClose(answer.Body, release)
 	return answer, nil
 }
 
 var (
-	errStatus     = errors.New("the instance answers with an error")
-	errCallerBody = errors.New("read the body of the call")
+	errStatus       = errors.New("the instance answers with an error")
+	errTooManyCalls = fmt.Errorf("%w: it has too many open calls, in all or from this client", errNoInstance)
+	errCallerBody   = errors.New("read the body of the call")
 )
 
 // excusedError is a failure that the request may have caused. It does not count against the instance.
@@ -80,27 +86,6 @@ func (b callerBody) Read(p []byte) (int, error) {
 		err = fmt.Errorf("%w: %w", errCallerBody, err)
 	}
 	return n, err
-}
-
-// countedBody ends a call when its answer was read.
-type countedBody struct {
-	io.ReadCloser
-	done func()
-}
-
-// Close implements io.Closer.
-func (b *countedBody) Close() error {
-	b.done()
-	return b.ReadCloser.Close()
-}
-
-// Write lets a proxy use the connection after a change of the protocol.
-func (b *countedBody) Write(p []byte) (int, error) {
-	w, ok := b.ReadCloser.(io.Writer)
-	if !ok {
-		return 0, errors.ErrUnsupported
-	}
-	return w.Write(p)
 }
 
 // isFull reports whether an instance of this node has as many open calls as it may have.

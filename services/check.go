@@ -59,7 +59,7 @@ func (c *checks) update(all map[string][]*Status) {
 	for _, service := range slices.Sorted(maps.Keys(all)) {
 		for _, st := range all[service] {
 			switch {
-			case st.State == Gone || !c.isMine(st):
+			case st.State == Gone || st.deployed || !c.isMine(st):
 			case st.owner == c.s.self && !st.listed:
 				own = append(own, st)
 			default:

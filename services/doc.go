@@ -12,6 +12,8 @@
 // Instances can also be listed: on a page of the wiki, or by a program outside the mesh that exchanges lists with a
 // node. Any node that may call such an instance owns it.
 //
+// The names of deployed services are reserved for the instances of runtimes; see [Hosting].
+//
 // # Guarantees
 //
 //  1. An instance gets no calls before a check has passed, and none while no path leads to its node.

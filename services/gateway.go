@@ -13,23 +13,39 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lru"
+	"github.com/erwik/erwik/internal/upstream"
 	"github.com/erwik/erwik/storage"
 )
 
 // The headers of a call between nodes.
 const (
-	keyHeader    = "Erwik-Instance"    // names the instance
-	othersHeader = "Erwik-Others-Work" // a failure of this call counts against the instance
+	keyHeader    = "Erwik-Instance"        // names the instance
+	othersHeader = "Erwik-Others-Work"     // a failure of this call counts against the instance
+	holdsHeader  = "Erwik-Holds"           // only asks whether the instance holds this transaction
+	callerHeader = "Erwik-Calling-Service" // names the service whose guest calls
 )
+
+// dropInnerHeaders removes the headers that only a gateway may set.
+func dropInnerHeaders(h http.Header) {
+	for _, name := range []string{othersHeader, holdsHeader, callerHeader, api.DepthHeader} {
+		delete(h, name)
+	}
+}
 
 // gateway passes calls to instances, over the nodes that own them.
 type gateway struct {
-	s      *Services
-	direct *http.Transport // to instances of this node
-	mesh   *http.Transport // to other nodes
-	proxy  http.Handler
-	inner  *http.Server // answers the calls of other nodes
-	nodes  nodeListener
+	s       *Services
+	direct  *upstream.Transport // to instances of this node
+	mesh    *http.Transport     // to other nodes
+	patient *http.Transport     // to their runtimes, which have the timeout of each service
+	proxy   http.Handler
+	inner   *http.Server // answers the calls of other nodes
+	nodes   nodeListener
+
+	waiting  *quota                      // by service
+	bindings *lru.Cache[string, binding] // by transaction
 
 	mu       sync.Mutex
 	breakers map[string]*breaker // by key of an instance of this node
@@ -77,10 +93,11 @@ func (l nodeListener) Addr() net.Addr { return &net.TCPAddr{} }
 
 func newGateway(s *Services) *gateway {
 	g := &gateway{s: s, breakers: make(map[string]*breaker), nodes: nodeListener{make(chan net.Conn), make(chan struct{}), new(sync.Once)}}
-	g.direct = &http.Transport{
+	g.waiting, g.bindings = newQuota(maxWaiting, maxWaitingForOne), lru.New[string, binding](maxTransactions, nil)
+	g.direct = upstream.New(&http.Transport{
 		DialContext: (&net.Dialer{Timeout: connectTime}).DialContext, MaxIdleConnsPerHost: maxIdle, IdleConnTimeout: idleTime,
 		ResponseHeaderTimeout: answerTime, MaxResponseHeaderBytes: maxHeader, DisableCompression: true,
-	}
+	})
 	g.mesh = &http.Transport{
 		DialContext: func(ctx context.Context, _, address string) (net.Conn, error) {
 			host, _, _ := net.SplitHostPort(address)
@@ -96,6 +113,8 @@ func newGateway(s *Services) *gateway {
 		},
 		MaxIdleConnsPerHost: maxIdle, IdleConnTimeout: idleTime, ResponseHeaderTimeout: answerTime, DisableCompression: true,
 	}
+	g.patient = g.mesh.Clone()
+	g.patient.ResponseHeaderTimeout = 0
 	log := slog.NewLogLogger(s.log.Handler(), slog.LevelDebug)
 	g.proxy = fullDuplex(&httputil.ReverseProxy{
 		Rewrite: func(r *httputil.ProxyRequest) {
@@ -132,6 +151,7 @@ func (g *gateway) close() {
 	g.nodes.Close()
 	g.direct.CloseIdleConnections()
 	g.mesh.CloseIdleConnections()
+	g.patient.CloseIdleConnections()
 }
 
 // plainConn hides that a connection uses TLS. net/http refuses its protocol (ALPN).
@@ -153,6 +173,7 @@ type call struct {
 	service string
 	inside  bool // the caller may use all services
 	shared  bool // the service shares the origin of the wiki
+	depth   int  // how many calls of guests wait for this one
 }
 
 // callPath begins the addresses of all services.
@@ -162,7 +183,7 @@ const callPath = "/-/call/"
 // and path is the rest of the address, with its escapes. On a name of its own, path is empty.
 func (s *Services) Call(w http.ResponseWriter, r *http.Request, service, path string) {
 	shared := path != ""
-	r = r.WithContext(context.WithValue(r.Context(), callKey{}, call{service, s.isInside(r), shared}))
+	r = r.WithContext(context.WithValue(r.Context(), callKey{}, call{service: service, inside: s.isInside(r), shared: shared}))
 	if shared {
 		plain, err := url.PathUnescape(path)
 		if err != nil {
@@ -178,7 +199,7 @@ func (s *Services) Call(w http.ResponseWriter, r *http.Request, service, path st
 		w.Header().Del("Cross-Origin-Resource-Policy")
 		w = &guardedWriter{ResponseWriter: w, root: root, host: r.Host}
 	}
-	r.Header.Del(othersHeader)
+	dropInnerHeaders(r.Header)
 	s.gateway.proxy.ServeHTTP(w, r)
 }
 

@@ -187,6 +187,7 @@ type Status struct {
 	doubted   time.Time        // since when it passes without a result that says so
 	outcomes  *outcomes        // of the calls from this node
 	listed    bool             // it did not register
+	deployed  bool             // a runtime hosts and checks it
 	outside   string           // Address for other machines, if it is known
 	checker   storage.NodeID   // whose result counts
 	checkers  []storage.NodeID // all with a result

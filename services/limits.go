@@ -1,6 +1,8 @@
 package services
 
-import "time"
+import (
+	"time"
+)
 
 // The limits of a description.
 const (
@@ -73,4 +75,14 @@ const (
 const (
 	maxDNSConns         = 256
 	maxDNSConnsOfClient = 32
+)
+
+// The limits of deployed services.
+const (
+	// maxWaiting bounds the calls that wait for an instance to start, and maxWaitingForOne those of one service.
+	maxWaiting       = 4096
+	maxWaitingForOne = 1024
+	// An instance holds maxTransactions, each for transactionTime after its last call.
+	maxTransactions = 65536
+	transactionTime = time.Minute
 )

@@ -114,7 +114,7 @@ func (s *Services) addListed(now map[string][]*Status, results map[string][]resu
 	direct := make(map[string]*Instance)
 	gossiped, _ := s.gossip.instances()
 	for _, i := range append(s.listedOnPages(), gossiped...) {
-		if id := i.Service + " " + i.Address; seen[id] {
+		if id := i.Service + " " + i.Address; seen[id] || s.refuseReserved(i.Service) != nil {
 			continue
 		} else {
 			seen[id] = true

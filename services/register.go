@@ -41,6 +41,9 @@ func (s *Services) registerJSON(client, service, id string, body []byte) (*Insta
 }
 
 func (s *Services) register(from netip.Addr, i *Instance) error {
+	if err := s.refuseReserved(i.Service); err != nil {
+		return err
+	}
 	if host := i.host(); host != from && !s.inNets(i.Address) && !(s.isOwn(from) && s.isOwn(host)) {
 		return &Refusal{http.StatusForbidden, "foreign_address", fmt.Sprintf("%s is not the address of the client, %s", host, from),
 			"register from that machine, or start the node with --service-net " + host.String()}

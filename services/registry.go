@@ -82,14 +82,16 @@ type Services struct {
 	gossip  *gossip
 
 	warnings sync.Map // message → *rate.Sometimes
+	reserved atomic.Pointer[reservations]
 	machine  atomic.Pointer[machine]
 
 	registering sync.Mutex // held during each change of own; see [Services.Register]
 
 	mu     sync.Mutex
 	own    map[string]*registration // by key
+	hosted map[string]*hosted       // by key
 	lists  map[string][]*Instance   // that pages list, by page
-	listed uint64                   // changes with lists
+	listed uint64                   // changes with lists and reservations
 	direct map[string]*Instance     // listed ones that this node may call, by key
 }
 
@@ -107,6 +109,8 @@ func Open(cfg Config) (*Services, error) {
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	s.waits, s.endWait = context.WithCancel(s.ctx)
+	s.hosted = make(map[string]*hosted)
+	s.reserved.Store(&reservations{})
 	s.view.init()
 	s.checks.init(s)
 	s.gateway = newGateway(s)

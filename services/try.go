@@ -23,18 +23,11 @@ func repeatable(r *http.Request) bool {
 // RoundTrip implements http.RoundTripper. It passes a call to an instance that the caller may use.
 func (g *gateway) RoundTrip(r *http.Request) (*http.Response, error) {
 	to, _ := r.Context().Value(callKey{}).(call)
-	fits := func(st *Status) bool { return to.inside || st.External }
-	all := g.s.turn(to.service, true, fits)
-	switch {
-	case len(all) > 0:
-	case g.s.has(to.service, fits):
-		return nil, fmt.Errorf("%w: %s", errNoInstance, to.service)
-	case !to.inside:
-		return nil, &Refusal{Status: http.StatusForbidden, Text: "this service is not for callers from outside"}
-	default:
-		return nil, &Refusal{Status: http.StatusNotFound, Text: fmt.Sprintf("there is no service %q; see /-/services", to.service)}
+	all, err := g.choose(r, to)
+	if err != nil {
+		return nil, err
 	}
-	answer, err := g.tryAll(r, all)
+	answer, err := g.tryAll(r, all, to.depth)
 	if err == nil && to.shared && answer.StatusCode == http.StatusSwitchingProtocols { // it bypasses guardedWriter
 		dropOriginHeaders(answer.Header)
 	}
@@ -43,14 +36,15 @@ func (g *gateway) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // tryAll sends a request to one instance after the other, until one answers or a repetition could do harm. A node
 // that can't be reached gets one more try at the end, because its relay may just have died.
-func (g *gateway) tryAll(r *http.Request, all []*Status) (*http.Response, error) {
+func (g *gateway) tryAll(r *http.Request, all []*Status, depth int) (*http.Response, error) {
 	body, whole, err := readBody(r)
 	if err != nil {
 		return nil, err
 	}
-	mayRepeat := whole && repeatable(r)
+	mayRepeat := whole && repeatable(r) && depth <= 1 // repetitions at each level of nested calls would multiply
 	attempt := attemptOf(g.s.view.seed, r, body, whole)
 	var unreached []*Status
+	woke := false
 	for queue, tries, sent := all, 1, 0; ; tries++ {
 		st := queue[0]
 		queue = queue[1:]
@@ -97,6 +91,9 @@ func (g *gateway) tryAll(r *http.Request, all []*Status) (*http.Response, error)
 		}
 		if !unsent {
 			sent++
+		}
+		if len(queue) == 0 && !woke && (unsent || mayRepeat && err != nil && st.owner != g.s.self) {
+			queue, woke = g.lastResort(r, all), true
 		}
 		if !unsent && !mayRepeat || len(queue) == 0 || sent == maxSent || tries == maxTries || r.Context().Err() != nil {
 			return answer, err
@@ -163,5 +160,8 @@ func (g *gateway) send(r *http.Request, st *Status) (*http.Response, error) {
 		r.Header.Set(keyHeader, st.key) // the node that checks it reaches it
 	}
 	r.URL.Scheme, r.URL.Host = "http", owner.String()
+	if st.deployed {
+		return g.patient.RoundTrip(r)
+	}
 	return g.mesh.RoundTrip(r)
 }

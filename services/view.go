@@ -36,7 +36,7 @@ type view struct {
 	seed     maphash.Seed
 	facts    uint64 // hash of the facts that it was made of
 
-	decoded map[factID]*Instance // used by refresh only
+	decoded map[factID]*announced // used by refresh only
 	refresh sync.Mutex
 }
 
@@ -49,7 +49,7 @@ type factID struct {
 func (v *view) init() {
 	v.services, v.turns, v.latest = make(map[string][]*Status), make(map[string]uint64), make(map[string]uint64)
 	v.seed = maphash.MakeSeed()
-	v.changed, v.decoded, v.index = make(chan struct{}), make(map[factID]*Instance), 1
+	v.changed, v.decoded, v.index = make(chan struct{}), make(map[factID]*announced), 1
 }
 
 // follow keeps the view up to date.
@@ -97,18 +97,21 @@ func (s *Services) refresh() {
 		}
 	}
 	now := make(map[string][]*Status)
-	decoded := make(map[factID]*Instance, len(instances))
+	decoded := make(map[factID]*announced, len(instances))
 	for _, f := range instances {
 		id := factID{f.Owner, f.Key, f.Version}
 		i := v.decoded[id]
 		if i == nil {
-			i = &Instance{}
+			i = &announced{}
 			if err := json.Unmarshal(f.Value, i); err != nil || i.normalize() != nil || keyOf(f.Owner, i.Service, i.ID) != f.Key {
 				continue // from a hostile node, or one of another version
 			}
 		}
 		decoded[id] = i
-		st := &Status{Instance: *i, Node: s.cfg.Mesh.NameOf(f.Owner), State: Unknown, owner: f.Owner, key: f.Key, version: f.Version}
+		if _, reserved := s.reservation(i.Service); reserved != i.Deployed {
+			continue
+		}
+		st := &Status{Instance: i.Instance, deployed: i.Deployed, Node: s.cfg.Mesh.NameOf(f.Owner), State: Unknown, owner: f.Owner, key: f.Key, version: f.Version}
 		st.outside = s.outside("", f.Owner, i.Address)
 		st.judge(byKey[f.Key])
 		now[i.Service] = append(now[i.Service], st)
@@ -156,7 +159,7 @@ func (s *Services) publish(now map[string][]*Status) {
 	}
 	v.index++
 	for _, st := range old { // their node is lost, or has removed them
-		if st.listed || s.cfg.Mesh.Reaches(st.owner) {
+		if _, reserved := s.reservation(st.Service); st.listed || reserved != st.deployed || s.cfg.Mesh.Reaches(st.owner) {
 			removed = append(removed, st.Address, st.outside)
 			gone := *st
 			gone.State, gone.Reason = Gone, "it was removed"
@@ -184,6 +187,11 @@ func (s *Services) publish(now map[string][]*Status) {
 		if len(now[name]) == 0 && at+forgetAfter < v.index { // no client waits for it any more
 			delete(v.latest, name)
 			delete(v.turns, name)
+		}
+	}
+	for name := range s.reserved.Load().names {
+		if now[name] == nil {
+			now[name] = []*Status{}
 		}
 	}
 	v.services = now

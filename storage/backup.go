@@ -28,6 +28,7 @@ import (
 //	database/<n>     keys and values of the database, in order: length of the key, key,
 //	                 length of the value, value; lengths are varints
 //	chunks/<64 hex>  the chunks that these commits need and that this node has
+//	blobs/...        see backupblobs.go
 //
 // It does not depend on the files of Pebble. It leaves out everything that a start makes
 // again, and what must not exist twice: votes about main, and join tokens.
@@ -89,6 +90,9 @@ func (s *Store) Backup(ctx context.Context, w io.Writer) error {
 	}
 	if err == nil {
 		err = s.backupChunks(ctx, out, chunks)
+	}
+	if err == nil {
+		err = s.backupBlobs(ctx, out)
 	}
 	if err == nil {
 		err = out.Close()

@@ -136,6 +136,8 @@ func (r *restorer) take(name string, content []byte) error {
 		return r.takeChunk(id, content)
 	case strings.HasPrefix(name, databasePart):
 		return r.takeDatabase(content)
+	case strings.HasPrefix(name, blobPart):
+		return r.takeBlob(name, content)
 	case name == datadir.KeyName, name == datadir.OperatorKeyName:
 		r.keys[name] = slices.Clone(content)
 		return nil
@@ -216,7 +218,7 @@ func (r *restorer) undo() error {
 
 // removeData removes everything that a restore makes but the files "format" and "lock".
 func (r *restorer) removeData() (err error) {
-	for _, name := range []string{databaseName, chunksName, datadir.KeyName, datadir.OperatorKeyName} {
+	for _, name := range []string{databaseName, chunksName, blobsName, datadir.KeyName, datadir.OperatorKeyName} {
 		err = errors.Join(err, r.s.fs.RemoveAll(filepath.Join(r.s.cfg.Dir, name)))
 	}
 	return err

@@ -39,6 +39,7 @@ const (
 	KindCheck        Kind = 6 // what the owner found out about an instance
 	KindListing      Kind = 7 // an address that a program outside the mesh sent to the owner
 	KindCapabilities Kind = 8 // what the owner's binary supports, separated by spaces; its key is empty
+	KindRuntime      Kind = 9 // what the owner offers to host, or, with a service as its key, the instances that it runs
 )
 
 // Entry is a fact that its owner has signed.

@@ -74,6 +74,7 @@ func (a *app) openBackup(ctx context.Context, c *cobra.Command, data string) (io
 	if err != nil {
 		return nil, err
 	}
+	a.gatherBlobs(ctx, a.api(key))
 	response, err := a.api(key).Open(ctx, apiclient.Request{Path: "/-/api/v1/backup"})
 	if errno.IsRefused(err) && !named && !asked {
 		return openStopped(ctx, data)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/internal/node"
+	"github.com/erwik/erwik/internal/runtime"
 )
 
 // settings are the settings of serve: those of the node, and where they come from.
@@ -52,6 +53,11 @@ func (s *settings) flags(f *pflag.FlagSet) {
 	f.StringArrayVar(&s.RegistryPeers, "registry-peer", nil, "HOST:PORT of a program outside the mesh, with which this node exchanges lists of services; repeatable")
 	f.DurationVar(&s.GossipInterval, "gossip-interval", 5*time.Second, "time between two exchanges with such programs")
 	f.IntVar(&s.GossipFanOut, "gossip-fanout", 2, "how many of them get it each time")
+	f.StringSliceVar(&s.Runtime, "runtime", nil, "drivers with which this node hosts services: wasm, js, and for trusted code process, container")
+	f.IntVar(&s.Capacity, "capacity", runtime.DefaultCapacity, "sum of the costs of the services that this node hosts")
+	f.StringArrayVar(&s.Labels, "label", nil, "KEY=VALUE that services can prefer; repeatable")
+	f.IntVar(&s.HostCost, "host-cost", 0, "hosts with a lower cost get instances first")
+	f.StringVar(&s.RuntimeCache, "runtime-cache", "", "directory for the caches of compilers (default: in the data directory)")
 	f.StringArrayVar(&s.Mirrors, "mirror", nil, "URL of a git repository that gets every change of the wiki; repeatable")
 	f.BoolVar(&s.DryRun, "dry-run", false, "only print what --folder would change at first")
 	f.StringVar(&s.config, "config", "", "TOML file with settings; the keys are the names of the flags")

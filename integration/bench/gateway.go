@@ -72,7 +72,7 @@ func (b *bench) gateway() error {
 		ratios = append(ratios, ours/theirs)
 		fmt.Printf("calls a second over erwik %.0f, over nginx %.0f\n", ours, theirs)
 	}
-	b.bar("gateway throughput, relative to nginx", median(ratios), 0.4, "", true)
+	b.bar("gateway throughput, relative to nginx", median(ratios), 0.5, "", true)
 	return nil
 }
 

@@ -79,7 +79,7 @@ func top(pkg string) string {
 // TestImportRule limits the imports between top-level packages.
 func TestImportRule(t *testing.T) {
 	// All may import the leaves. Features never import one another: internal/node connects them.
-	leaves := []string{"internal/api", "internal/errno", "internal/lru", "internal/route", "internal/timing", "internal/words"}
+	leaves := []string{"internal/api", "internal/errno", "internal/lru", "internal/route", "internal/timing", "internal/upstream", "internal/words"}
 	may := map[string][]string{
 		"storage": {},
 		"events":  {"storage"},
@@ -88,19 +88,23 @@ func TestImportRule(t *testing.T) {
 		"internal/record":     {"storage"},
 		"internal/capability": {"internal/record", "storage"},
 
+		"internal/blob":    {"storage"},
+		"internal/runtime": {"internal/blob", "internal/record", "storage"},
+		"examples":         {},
+
 		"internal/registry": {},
 		"wiki":              {"events", "internal/registry", "storage"}, // Config.Services implies the registry's routes
 		"services":          {"events", "storage"},
 
 		"internal/doctor": {"cluster", "storage", "wiki"},
-		"internal/node":   {"cluster", "internal/capability", "internal/doctor", "internal/registry", "services", "storage", "wiki"},
+		"internal/node":   {"cluster", "internal/capability", "internal/blob", "internal/doctor", "internal/record", "internal/registry", "internal/runtime", "services", "storage", "wiki"},
 
 		"client":             {},
 		"internal/apiclient": {},
 		"internal/importer":  {"internal/apiclient", "storage", "wiki"},
 		"internal/lab":       {"cluster", "internal/apiclient", "internal/node", "storage"},
 		"internal/robin":     {"internal/apiclient", "services"},
-		"cmd":                {"cluster", "events", "internal/apiclient", "internal/importer", "internal/lab", "internal/node", "internal/robin", "services", "storage", "wiki"},
+		"cmd":                {"cluster", "events", "internal/apiclient", "internal/importer", "internal/lab", "internal/node", "internal/robin", "internal/runtime", "services", "storage", "wiki"},
 		"integration":        {"client", "internal/record", "storage"}, // otherwise it runs the binary
 	}
 	for _, leaf := range leaves {
@@ -153,7 +157,12 @@ var importers = map[string][]string{
 	"github.com/blevesearch":             {"wiki"},
 	"github.com/google/btree":            {"wiki"},
 	"golang.org/x/text":                  {"wiki", "cmd"},
-	"golang.org/x/net":                   {"wiki", "services"},
+	"golang.org/x/net":                   {"wiki", "services", "internal/runtime"},
+	"github.com/dop251/goja":             {"internal/runtime"},
+	"github.com/tetratelabs/wazero":      {"internal/runtime"},
+	"github.com/landlock-lsm":            {"internal/runtime"},
+	"golang.org/x/mod":                   {"internal/runtime"},
+	"golang.org/x/sync":                  {"internal/runtime"},
 	"golang.org/x/time":                  {"services"},
 	"golang.org/x/crypto":                {"cluster"},
 	"github.com/prometheus":              {"wiki", "integration"}, // integration: the parser of what a node gives

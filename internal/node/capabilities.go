@@ -5,7 +5,7 @@ import (
 )
 
 // supported lists the capabilities of this binary. A name is never removed.
-func supported() []string { return []string{"records"} }
+func supported() []string { return []string{"records", runtimeCapability} }
 
 func (n *Node) openCapabilities() (err error) {
 	if n.capabilities, err = capability.Open(n.store, n.member, n.log); err == nil {

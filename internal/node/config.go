@@ -44,6 +44,11 @@ type Config struct {
 	GossipInterval time.Duration
 	GossipFanOut   int
 
+	Runtime            []string // drivers; the program's main must hand child.Argument to guest.Main
+	RuntimeCache       string
+	Capacity, HostCost int
+	Labels             []string // each KEY=VALUE
+
 	// Logger: nil logs nothing.
 	Logger *slog.Logger
 	// Dial connects to other nodes. Nil means TCP.
@@ -144,6 +149,9 @@ func (s *Config) checkServices() error {
 	}
 	if s.GossipInterval <= 0 {
 		return fmt.Errorf("--gossip-interval %s: want more than 0", s.GossipInterval)
+	}
+	if _, err := s.offer(); err != nil {
+		return err
 	}
 	_, err := s.serviceNetworks()
 	return err

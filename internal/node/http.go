@@ -31,6 +31,7 @@ func (n *Node) routes() []route.Route {
 	return slices.Concat(
 		n.statusRoutes(),
 		n.operatorRoutes(),
+		n.runtime.Routes(),
 		registry.Routes(services.Typed{Services: n.services}),
 	)
 }
@@ -42,7 +43,7 @@ func (n *Node) openWiki() (err error) {
 		EditToken: s.EditToken, Names: s.names(n.https), URLs: s.URLs, Proxies: s.Proxies, Trusted: s.trusted(), OperatorKey: n.operatorKey, Logger: n.log,
 		SearchDir: filepath.Join(s.Data, "search"), DataDir: absolute(s.Data), Ready: n.ready,
 		Git: n.gitStatus, Services: n.services, Private: s.Private, Commit: sourceCommit(), Sources: []metrics.Source{n.samples}, Folders: n.folderStatus,
-		Topology: n.member.Topology(), Registry: services.Typed{Services: n.services},
+		Topology: n.member.Topology(), Registry: panelRegistry{services.Typed{Services: n.services}, n.runtime},
 		Routes: n.routes(), Intercept: registry.Gateway(n.services),
 	})
 	if err == nil {

@@ -14,7 +14,9 @@ import (
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/quorum"
+	"github.com/erwik/erwik/internal/blob"
 	"github.com/erwik/erwik/internal/capability"
+	"github.com/erwik/erwik/internal/runtime"
 	"github.com/erwik/erwik/services"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki"
@@ -42,6 +44,8 @@ type Node struct {
 	port         *cluster.Port
 	capabilities *capability.Tracker
 	services     *services.Services
+	blobs        *blob.Store
+	runtime      *runtime.Runtime
 	wiki         *wiki.Handler
 	closeWiki    func() error
 	quorum       *quorum.Quorum
@@ -64,11 +68,13 @@ func Start(cfg Config) (*Node, error) {
 		n.openMesh,
 		n.openCapabilities,
 		n.openServices,
+		n.openBlobs,
+		n.openRuntime,
 		n.openWiki,
 		n.openGit,
 	}
 	if !cfg.DryRun {
-		steps = append(steps, n.openFolders, n.noteAddress, n.serveHTTP)
+		steps = append(steps, n.openFolders, n.startRuntime, n.noteAddress, n.serveHTTP)
 	}
 	for _, step := range steps {
 		if err := step(); err != nil {

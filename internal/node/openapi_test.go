@@ -171,6 +171,13 @@ func TestOpenAPI(t *testing.T) {
 		backup /system/sitemap.json /welcome-visitors.json /A /A.md /-/files/a.txt /-/nodes /-/services/echo /-/recent.atom /-/metrics /-/healthz`) {
 		c.do(200, "GET", path, "")
 	}
+	c.do(200, "POST", "blobs", `"content"`)
+	c.do(200, "POST", "blobs/gather", "")
+	c.do(400, "POST", "deployments", `{"name": "Not a name"}`)
+	recordDeployment(t, c.node, "deployed")
+	c.do(200, "GET", "deployments", "")
+	c.do(200, "GET", "deployments/deployed/logs?cursor=", "")
+	c.do(204, "DELETE", "deployments/deployed", "")
 	c.do(200, "POST", "network/ban", `{"node": "e2"}`)
 	c.do(200, "GET", "network/bans", "")
 	c.do(200, "POST", "network/unban", `{"node": "e2"}`)

@@ -3,6 +3,7 @@ package registry
 import (
 	"net/netip"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
@@ -12,15 +13,34 @@ import (
 // maxInstance is the largest description of an instance, in bytes.
 const maxInstance = 16 << 10
 
+// HideDocs removes the names of pages that a reader may not know of, in place.
+func HideDocs(reader route.Principal, all []api.InstanceStatus) []api.InstanceStatus {
+	for i := range all {
+		all[i].Doc = visibleDoc(reader, all[i].Doc)
+	}
+	return all
+}
+
+func visibleDoc(reader route.Principal, doc string) string {
+	if strings.Contains(doc, "://") || reader.CanRead(doc) {
+		return doc
+	}
+	return ""
+}
+
 // ListServices serves GET services.
-func (h Handlers) ListServices(route.Call) (api.ServiceList, error) {
+func (h Handlers) ListServices(c route.Call) (api.ServiceList, error) {
 	items, index := h.Registry.List()
+	reader := c.Principal()
+	for i := range items {
+		items[i].Doc = visibleDoc(reader, items[i].Doc)
+	}
 	return api.ServiceList{Items: items, Index: index, Ignored: h.Registry.Ignored()}, nil
 }
 
 // ListInstances serves GET network/services.
 func (h Handlers) ListInstances(c route.Call) ([]api.InstanceStatus, error) {
-	return h.Registry.Instances(c.Client()), nil
+	return HideDocs(c.Principal(), h.Registry.Instances(c.Client())), nil
 }
 
 // GetService serves GET services/{service}, as a long poll if the query has wait.
@@ -42,7 +62,9 @@ func (h Handlers) GetService(c route.Call) (list api.InstanceList, err error) {
 	if route.IsSet(query.Get("outside")) {
 		client = ""
 	}
-	return h.Registry.Describe(c.Context(), client, c.Var("service"), route.IsSet(query.Get("healthy")), index, wait), nil
+	list = h.Registry.Describe(c.Context(), client, c.Var("service"), route.IsSet(query.Get("healthy")), index, wait)
+	list.Items = HideDocs(c.Principal(), list.Items)
+	return list, nil
 }
 
 // GetRound serves GET round/{service}.

@@ -2,6 +2,7 @@ package html
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -12,6 +13,8 @@ import (
 	"github.com/gorilla/mux"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/registry"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -54,6 +57,11 @@ func answerTime(ms float64) string {
 // readService reads a service as its page shows it.
 func (h *Handler) readService(r *http.Request, name string) (web.Service, []api.InstanceStatus) {
 	all := h.Registry.Describe(r.Context(), limit.HostName(r.RemoteAddr), name, false, 0, 0).Items
+	all = registry.HideDocs(h.Guard.Identify(r), all)
+	return describeService(name, all), all
+}
+
+func describeService(name string, all []api.InstanceStatus) web.Service {
 	s := web.Service{Name: name, URL: "/-/services/" + url.PathEscape(name), CallURL: "/-/call/" + url.PathEscape(name) + "/"}
 	for i := range all {
 		x := &all[i]
@@ -75,7 +83,30 @@ func (h *Handler) readService(r *http.Request, name string) (web.Service, []api.
 	if !strings.HasPrefix(s.Source, "https://") && !strings.HasPrefix(s.Source, "http://") {
 		s.Source = ""
 	}
-	return s, all
+	return s
+}
+
+// panels is a registry that describes deployed services itself.
+type panels interface {
+	Panel(ctx context.Context, reader route.Principal, service string, details bool) (api.Panel, error)
+}
+
+// readDeployed is readService for the pages of services. A deployed one has its description even without an instance.
+func (h *Handler) readDeployed(r *http.Request, name string, details bool) (web.Service, []api.InstanceStatus, error) {
+	s, all := h.readService(r, name)
+	deployments, ok := h.Registry.(panels)
+	if !ok {
+		return s, all, nil
+	}
+	reader := h.Guard.Identify(r)
+	panel, err := deployments.Panel(r.Context(), reader, name, details)
+	if panel.Body != "" {
+		working := s.Working
+		all = registry.HideDocs(reader, []api.InstanceStatus{{Instance: panel.Description}})
+		s = describeService(name, all)
+		s.Deployment, s.Working, s.Failing = panel.Body, working, panel.Short
+	}
+	return s, all, err
 }
 
 // maxServices is how many services the list shows.
@@ -88,7 +119,10 @@ func (h *Handler) ServicesPage(w http.ResponseWriter, r *http.Request) error {
 	list, _ := h.Registry.List()
 	var down []string
 	for _, item := range list[:min(len(list), maxServices)] {
-		s, _ := h.readService(r, item.Service)
+		s, _, err := h.readDeployed(r, item.Service, false)
+		if err != nil {
+			return err
+		}
 		if s.Working == 0 && s.Failing {
 			down = append(down, s.Name)
 		}
@@ -115,9 +149,9 @@ func hostAndPort(r *http.Request) string {
 // ServicePage serves GET /-/services/{service}, which is made from the descriptions of the instances.
 func (h *Handler) ServicePage(w http.ResponseWriter, r *http.Request) error {
 	name := mux.Vars(r)["service"]
-	s, all := h.readService(r, name)
-	if len(all) == 0 {
-		return server.ErrNoRoute
+	s, all, err := h.readDeployed(r, name, true)
+	if err != nil || len(all) == 0 {
+		return cmp.Or(err, server.ErrNoRoute)
 	}
 	show := &web.ServicePage{Chrome: h.Chrome(r, name), Service: s, Host: hostAndPort(r)}
 	show.Chrome.Active = "services"

@@ -5,6 +5,7 @@ import (
 	"context"
 	"net/http"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -46,14 +47,16 @@ var fence = regexp.MustCompile("^ {0,3}(`{3,}|~{3,})[ \\t]*([^`\\s]*)[^`]*$")
 
 // ServiceLists returns where the blocks "services" of a text are, without their fences. A block within another
 // one is an example.
-func ServiceLists(text string) (lists [][2]int) {
+func ServiceLists(text string) (lists [][2]int) { return codeBlocks(text, "services") }
+
+func codeBlocks(text string, languages ...string) (lists [][2]int) {
 	open, begin, at := "", -1, 0 // begin is -1 in a block of another language
 	for line := range strings.Lines(text) {
 		found := fence.FindStringSubmatch(line)
 		switch {
 		case found == nil:
 		case open == "":
-			if open, begin = found[1], -1; found[2] == "services" {
+			if open, begin = found[1], -1; slices.Contains(languages, found[2]) {
 				begin = at + len(line)
 			}
 		case strings.HasPrefix(found[1], open) && found[2] == "":

@@ -1,5 +1,9 @@
 package web
 
+import (
+	"html/template"
+)
+
 // ServicesList is the list of all services.
 type ServicesList struct {
 	*Chrome
@@ -20,6 +24,7 @@ type Service struct {
 	Working     int
 	Failing     bool // an instance does not answer
 	Rows        []ServiceRow
+	Deployment  template.HTML // takes the place of Rows if the mesh runs the service
 }
 
 // ServiceRow is an instance of a service.

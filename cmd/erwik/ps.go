@@ -1,0 +1,107 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/url"
+	"text/tabwriter"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/apiclient"
+)
+
+func (a *app) psCommand() *cobra.Command {
+	var data string
+	c := a.client(&cobra.Command{
+		Use: "ps", Short: "List the instances of deployed services", Args: cobra.NoArgs,
+		RunE: func(c *cobra.Command, _ []string) (err error) {
+			key := ""
+			if c.Flags().Changed("data") {
+				if key, err = a.findKey(c, data); err != nil {
+					return err
+				}
+			}
+			list, _, err := apiclient.Get[api.List[api.Deployment]](c.Context(), a.api(key), "deployments", nil)
+			if err != nil {
+				return err
+			}
+			if !a.json {
+				return a.printDeployments(list.Items)
+			}
+			instances := []api.DeployedInstance{}
+			for _, d := range list.Items {
+				instances = append(instances, d.Instances...)
+			}
+			return a.printJSON(instances)
+		},
+	})
+	a.dataFlag(c, &data)
+	return c
+}
+
+func (a *app) printDeployments(all []api.Deployment) error {
+	if len(all) == 0 {
+		_, err := fmt.Fprintln(a.stdout, "nothing is deployed; see: erwik run --help")
+		return err
+	}
+	w := tabwriter.NewWriter(a.stdout, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(w, "SERVICE\tVERSION\tNODE\tSTATE\tLOAD\tWHY")
+	for _, d := range all {
+		for _, i := range d.Instances {
+			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d%%\t%s\n", i.Service, i.Version, i.Node, i.State, i.Load, i.Reason)
+		}
+		note := func(version, state, why string) {
+			fmt.Fprintf(w, "%s\t%s\t-\t%s\t-\t%s\n", d.Service, version, state, why)
+		}
+		if d.Shortage != "" {
+			note(d.Versions[0].Version, "pending", d.Shortage)
+		} else if len(d.Instances) == 0 {
+			note(d.Versions[0].Version, "idle", "the next call starts an instance")
+		}
+		if d.Failure != "" {
+			note("-", "rejected", d.Failure)
+		}
+	}
+	return w.Flush()
+}
+
+func (a *app) logsCommand() *cobra.Command {
+	c := &cobra.Command{Use: "logs NAME", Short: "Print the log of a deployed service, from all nodes", Args: cobra.ExactArgs(1)}
+	follow := c.Flags().BoolP("follow", "f", false, "keep printing new lines")
+	return a.asDeployer(c, func(ctx context.Context, client *apiclient.Client, args []string) error {
+		for query := (url.Values{}); ; {
+			logs, _, err := apiclient.Get[api.Logs](ctx, client, deploymentPath(args[0])+"/logs", query)
+			if err := cmp.Or(err, a.printLogs(logs)); err != nil || !*follow {
+				return err
+			}
+			query.Set("cursor", logs.Next)
+			select {
+			case <-time.After(time.Second):
+			case <-ctx.Done():
+				return nil
+			}
+		}
+	})
+}
+
+func (a *app) printLogs(logs api.Logs) (err error) {
+	for _, node := range logs.Unreached {
+		fmt.Fprintf(a.stderr, "erwik: %s did not send its lines\n", node)
+	}
+	for _, line := range logs.Items {
+		if a.json {
+			err = json.NewEncoder(a.stdout).Encode(line)
+		} else {
+			_, err = fmt.Fprintln(a.stdout, line.Time.Local().Format(time.DateTime), line.Node, line.Version, line.Text)
+		}
+		if err != nil {
+			break
+		}
+	}
+	return err
+}

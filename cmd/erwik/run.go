@@ -1,0 +1,174 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/http"
+	"net/url"
+	"os"
+	"path"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/runtime/bundle"
+	"github.com/erwik/erwik/internal/words"
+	"github.com/erwik/erwik/storage/datadir"
+)
+
+// deploymentCommands returns the commands about services that the mesh runs itself.
+func (a *app) deploymentCommands() []*cobra.Command {
+	return []*cobra.Command{a.runCommand(), a.psCommand(), a.logsCommand(), a.stopCommand(), a.rollbackCommand()}
+}
+
+// asDeployer completes a command with a client that has the operator key, or else the user's token.
+func (a *app) asDeployer(c *cobra.Command, run func(context.Context, *apiclient.Client, []string) error) *cobra.Command {
+	var data string
+	a.dataFlag(a.client(c), &data)
+	c.RunE = func(c *cobra.Command, args []string) error {
+		client := a.api("")
+		if named := c.Flags().Changed("data"); named || client.Key == "" || a.getenv("ERWIK_OPERATOR_KEY") != "" {
+			key, err := a.findKey(c, data)
+			if client.Key = key; err != nil {
+				return fmt.Errorf("%w, or with an admin's token", err)
+			}
+		}
+		return run(c.Context(), client, args)
+	}
+	return c
+}
+
+func (a *app) runCommand() *cobra.Command {
+	var options runOptions
+	c := &cobra.Command{
+		Use: "run SOURCE", Short: "Build a service, and keep it running on the mesh", Args: cobra.ExactArgs(1),
+		Long: `Build a service, and keep it running on the nodes that have --runtime. The command
+returns when the service is healthy. It needs an admin's token, or the operator key (--data).
+
+SOURCE is a git URL with an optional #ref:dir, a directory, a .wasm or .js file,
+wiki:Page with an optional #revision, or image:NAME.
+
+Running a name again deploys a new version, with only the settings given this time.
+If it fails to build or start, the old version keeps serving.`,
+		Example: `  erwik run https://git.example/shop.git#main:api --min 2 --data wiki
+  erwik run wiki:Greeter --min 0 --data wiki
+  erwik run ./site --driver process --command 'python3 -m http.server $PORT' --data wiki`,
+	}
+	options.flags(c.Flags())
+	return a.asDeployer(c, func(ctx context.Context, client *apiclient.Client, args []string) error {
+		spec, err := options.resolve(c.Flags(), args[0])
+		if err != nil {
+			return usageError{err}
+		}
+		if isPath(args[0]) {
+			if spec.Upload, err = uploadSource(ctx, client, args[0]); err != nil {
+				return err
+			}
+		}
+		body, err := json.Marshal(spec)
+		if err != nil {
+			return err
+		}
+		return a.followDeployment(ctx, client, "deployments", body)
+	})
+}
+
+// isPath reports whether a source names a file or directory on this machine.
+func isPath(source string) bool {
+	_, err := os.Stat(source)
+	return err == nil || !strings.Contains(source, ":")
+}
+
+func uploadSource(ctx context.Context, client *apiclient.Client, source string) (id string, err error) {
+	info, err := os.Stat(source)
+	if err != nil {
+		return "", fmt.Errorf("%w\n  SOURCE is a git URL, a directory, a .wasm or .js file, wiki:Page or image:NAME", err)
+	}
+	dir, name := source, "."
+	if !info.IsDir() {
+		dir, name = filepath.Dir(source), filepath.Base(source)
+	}
+	var packed bytes.Buffer
+	if err := bundle.Pack(&packed, withoutNodeData{os.DirFS(dir).(fs.ReadLinkFS)}, name); err != nil {
+		return "", fmt.Errorf("read %s: %w", source, err)
+	}
+	blob, _, err := apiclient.Do[api.Blob](ctx, client, apiclient.Request{
+		Method: http.MethodPost, Path: apiclient.Prefix + "blobs", Body: &packed, Length: int64(packed.Len()), ContentType: "application/gzip",
+	})
+	return blob.ID, err
+}
+
+// withoutNodeData hides the data directories of nodes, so that "erwik run . --data wiki" uploads no keys.
+type withoutNodeData struct{ fs.ReadLinkFS }
+
+func (w withoutNodeData) ReadDir(name string) ([]fs.DirEntry, error) {
+	if _, err := fs.Stat(w.ReadLinkFS, path.Join(name, datadir.OperatorKeyName)); err == nil {
+		return nil, nil
+	}
+	return fs.ReadDir(w.ReadLinkFS, name)
+}
+
+// followDeployment posts a change, and prints its progress.
+func (a *app) followDeployment(ctx context.Context, client *apiclient.Client, path string, body []byte) error {
+	response, err := client.Open(ctx, apiclient.Request{
+		Method: http.MethodPost, Path: apiclient.Prefix + path, Body: bytes.NewReader(body), ContentType: "application/json",
+	})
+	if err != nil {
+		return err
+	}
+	defer response.Body.Close()
+	for in := json.NewDecoder(response.Body); ; {
+		var e api.DeployEvent
+		switch err := in.Decode(&e); {
+		case err != nil:
+			return fmt.Errorf("the node stopped reporting: %w\n  See what runs: erwik ps", err)
+		case e.Error != "":
+			return errors.New(e.Error)
+		case e.Version == "":
+			fmt.Fprintln(a.stderr, e.Progress)
+		case a.json:
+			return a.printJSON(e)
+		default:
+			_, err := fmt.Fprintf(a.stdout, "%s %s is ready at %s/-/call/%[1]s/\n", e.Service, e.Version, strings.TrimSuffix(a.node, "/"))
+			return err
+		}
+	}
+}
+
+func deploymentPath(service string) string { return "deployments/" + url.PathEscape(service) }
+
+func (a *app) rollbackCommand() *cobra.Command {
+	c := &cobra.Command{Use: "rollback NAME", Short: "Go back to the previous version of a service", Args: cobra.ExactArgs(1)}
+	return a.asDeployer(c, func(ctx context.Context, client *apiclient.Client, args []string) error {
+		return a.followDeployment(ctx, client, deploymentPath(args[0])+"/rollback", nil)
+	})
+}
+
+func (a *app) stopCommand() *cobra.Command {
+	c := &cobra.Command{Use: "stop NAME", Short: "Stop a deployed service, and forget its versions", Args: cobra.ExactArgs(1)}
+	return a.asDeployer(c, func(ctx context.Context, client *apiclient.Client, args []string) error {
+		request := apiclient.Request{Method: http.MethodDelete, Path: apiclient.Prefix + deploymentPath(args[0])}
+		if _, _, err := apiclient.Do[struct{}](ctx, client, request); err != nil {
+			return err
+		}
+		return a.print(fmt.Appendf(nil, `{"service":%q}`, args[0]), "stopped %s\n", args[0])
+	})
+}
+
+// gatherBlobs has the node fetch the deployed services that only other nodes hold, for its backup.
+func (a *app) gatherBlobs(ctx context.Context, client *apiclient.Client) {
+	request := apiclient.Request{Method: http.MethodPost, Path: apiclient.Prefix + "blobs/gather"}
+	got, _, err := apiclient.Do[api.GatheredBlobs](ctx, client, request)
+	if problem, ok := errors.AsType[*api.Problem](err); ok && problem.Status >= 500 { // older nodes lack the route
+		fmt.Fprintf(a.stderr, "erwik: the backup may lack deployed services: %v\n", err)
+	} else if got.Missing > 0 {
+		fmt.Fprintf(a.stderr, "erwik: the backup lacks %s of deployed services, which no reachable node has\n", words.Count(got.Missing, "blob"))
+	}
+}

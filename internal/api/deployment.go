@@ -1,0 +1,141 @@
+package api
+
+import (
+	"html/template"
+	"time"
+)
+
+// ServiceSpec says what to run, and how. Times are written like "30s", sizes like "128MiB".
+type ServiceSpec struct {
+	Name string `json:"name" jsonschema:"required"`
+	// From is a git URL with an optional #ref:dir, wiki:Page with an optional #revision, or image:NAME.
+	// With Upload, it only describes the origin.
+	From     string            `json:"from"`
+	Upload   string            `json:"upload,omitempty"` // the ID of a blob with a gzipped tar archive
+	Poll     string            `json:"poll"`
+	Driver   string            `json:"driver,omitempty"`
+	Command  []string          `json:"command,omitempty"`
+	Sidecars []Sidecar         `json:"sidecars,omitempty"`
+	Env      map[string]string `json:"env,omitempty"`
+	Check    string            `json:"check,omitempty"` // a path that a healthy instance answers with 2xx
+
+	Memory      string `json:"memory"`
+	Timeout     string `json:"timeout"`
+	Concurrency int    `json:"concurrency,omitempty"`
+	CPUs        int    `json:"cpus,omitempty"`
+
+	Min       int               `json:"min"`
+	Max       int               `json:"max"`
+	PerNode   bool              `json:"per_node,omitempty"`
+	Cost      int               `json:"cost"`
+	Prefer    map[string]string `json:"prefer,omitempty"`
+	ScaleUp   int               `json:"scale_up"`
+	ScaleDown int               `json:"scale_down"`
+	Cooldown  string            `json:"cooldown"`
+
+	External  bool       `json:"external,omitempty"`
+	Stateful  bool       `json:"stateful,omitempty"`
+	Doc       string     `json:"doc,omitempty"`
+	Source    string     `json:"source,omitempty"`
+	Endpoints []Endpoint `json:"endpoints,omitempty"`
+}
+
+// DefaultServiceSpec returns the values of the fields that a request omits.
+func DefaultServiceSpec() ServiceSpec {
+	return ServiceSpec{
+		Poll: "1m", Memory: "128MiB", Timeout: "30s", Min: 1, Max: 4, Cost: 1, ScaleUp: 80, ScaleDown: 50, Cooldown: "1m",
+	}
+}
+
+// Sidecar is a process or container that starts and ends with an instance.
+type Sidecar struct {
+	Image   string   `json:"image,omitempty"`
+	Command []string `json:"command,omitempty"`
+}
+
+// DeployEvent is a line of the response to a deployment or rollback. The last one has Version or Error.
+type DeployEvent struct {
+	Progress string `json:"progress,omitempty"`
+	Service  string `json:"service,omitempty"`
+	Version  string `json:"version,omitempty"`
+	Error    string `json:"error,omitempty"`
+}
+
+// Deployment is an item of GET deployments.
+type Deployment struct {
+	Service   string             `json:"service"`
+	Versions  []DeployedVersion  `json:"versions"` // the current one, then the previous one
+	Instances []DeployedInstance `json:"instances"`
+	Shortage  string             `json:"shortage,omitempty"` // why fewer instances run than the minimum
+	Failure   string             `json:"failure,omitempty"`  // why the source's newest commit is not deployed
+	Spec      *ServiceSpec       `json:"spec,omitempty"`     // for admins only
+}
+
+// DeployedVersion is a version of a [Deployment].
+type DeployedVersion struct {
+	Version  string    `json:"version"`
+	Driver   string    `json:"driver"`
+	From     string    `json:"from,omitempty"`
+	Revision string    `json:"revision,omitempty"`
+	Time     time.Time `json:"time"`
+}
+
+// DeployedInstance is an instance of a [Deployment].
+type DeployedInstance struct {
+	Service string    `json:"service"`
+	Version string    `json:"version"`
+	Node    string    `json:"node"`
+	State   string    `json:"state"` // starting, running, draining or failed
+	ID      string    `json:"id"`
+	Load    int       `json:"load"`   // percent of the concurrency
+	Reason  string    `json:"reason"` // why it runs there, drains, or has failed
+	Since   time.Time `json:"since"`
+}
+
+// LogLine is a line that a service or its host has written.
+type LogLine struct {
+	Time    time.Time `json:"time"`
+	Node    string    `json:"node"`
+	Version string    `json:"version"`
+	Text    string    `json:"text"`
+}
+
+// Logs is the response of GET deployments/{service}/logs. The oldest line comes first.
+type Logs struct {
+	Items     []LogLine `json:"items"`
+	Next      string    `json:"next"`                // the cursor for later lines
+	Unreached []string  `json:"unreached,omitempty"` // hosts whose lines are missing
+}
+
+// Blob is the response of POST blobs.
+type Blob struct {
+	ID string `json:"id"`
+}
+
+// GatheredBlobs is the response of POST blobs/gather.
+type GatheredBlobs struct {
+	Missing int `json:"missing"` // pinned blobs that no reachable node has
+}
+
+// Reservation is what the registry knows about a deployed name, even while it has no instance.
+type Reservation struct {
+	External, Stateful bool
+	OnDemand           bool // having no instance is normal
+}
+
+// Panel describes a deployment on the pages of services.
+type Panel struct {
+	Body        template.HTML
+	Description Instance
+	Short       bool // it cannot have its minimum of instances
+}
+
+// The headers of calls to deployed services.
+const (
+	// TransactionHeader keeps the calls with one value on one instance of a stateful service.
+	TransactionHeader = "Erwik-Transaction"
+	// InstanceHeader restricts a call to the instance with that ID.
+	InstanceHeader = "Erwik-Instance-Id"
+	// DepthHeader counts the calls that wait for this one. Only nodes and guests can set it.
+	DepthHeader = "Erwik-Depth"
+)

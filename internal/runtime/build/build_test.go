@@ -1,0 +1,57 @@
+package build
+
+import (
+	"io/fs"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+)
+
+func TestParseRepository(t *testing.T) {
+	for text, public := range map[string]string{
+		"https://ann:secret@git.example/a.git#v1:cmd/api/": "https://git.example/a.git#v1:cmd/api",
+		"git@git.example:team/a.git":                       "git@git.example:team/a.git",
+		"FILE:/home/ann/a#:sub":                            "file:a#HEAD:sub",
+		// These are refused.
+		"/home/ann/a": "", "../a@b:c": "", "ext::sh": "", "--option": "", "https://git.example/a#--option": "", "https://git.example/a#:../b": "",
+	} {
+		if r, err := ParseRepository(text); (err != nil) != (public == "") || err == nil && r.Public() != public {
+			t.Errorf("%s: %q, %v", text, r.Public(), err)
+		}
+	}
+}
+
+func FuzzParseRepository(f *testing.F) {
+	f.Add("ssh://git.example/a#main:b")
+	f.Fuzz(func(t *testing.T, text string) {
+		r, err := ParseRepository(text)
+		if err == nil && (!fs.ValidPath(r.Dir) || r.Ref[0] == '-' || r.Local() != strings.HasPrefix(r.URL, "file:")) {
+			t.Errorf("%q is accepted as %+v", text, r)
+		}
+	})
+}
+
+func TestDetect(t *testing.T) {
+	for _, c := range []struct{ files, driver, want string }{
+		{"Dockerfile main.go app.js", "", "wasm Go"}, {"Dockerfile main.go", "container", "container Dockerfile"},
+		{"Cargo.toml", "process", "process Rust"}, {"a.js ._a.js", "", "js "}, {"a.js index.js", "", "js "}, {"app.py", "process", "process "},
+		{"a.js b.js", "", " "}, {"main.go", "js", " "}, {"", "process", " "},
+	} {
+		plan, err := Detect(strings.Fields(c.files), ".", c.driver)
+		if got := plan.Driver + " " + plan.Language; got != c.want || (err != nil) != (got == " ") {
+			t.Errorf("%+v: %q, %v", c, got, err)
+		}
+	}
+}
+
+func TestDataWithinToolchainStaysHidden(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, fstest.MapFS{"bin/cc": {}, "var/data/key": {}, "var/other": {}, "link": {Data: []byte("var"), Mode: fs.ModeSymlink}}); err != nil {
+		t.Fatal(err)
+	}
+	if got := without(dir, dir+"/var/data"); !slices.Equal(got, []string{dir + "/bin", dir + "/var/other"}) {
+		t.Errorf("readable: %v", got)
+	}
+}

@@ -1,0 +1,164 @@
+package build
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"go/version"
+	"io"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"golang.org/x/mod/modfile"
+
+	"github.com/erwik/erwik/internal/runtime/driver"
+	"github.com/erwik/erwik/internal/runtime/pipe"
+)
+
+// toolchain is how a compiler is run, so that it leaves [Executable] in the source's folder.
+type toolchain struct {
+	home   string // where it is installed
+	cached bool   // it may write the cache, because it runs no code of the source
+	env    []string
+	steps  [][]string
+}
+
+// query asks an installed tool about itself, outside the source.
+func query(ctx context.Context, tool string, args ...string) (string, error) {
+	cmd := exec.CommandContext(ctx, tool, args...)
+	cmd.Dir = "/"
+	out, err := cmd.Output()
+	if errors.Is(err, exec.ErrNotFound) {
+		return "", fmt.Errorf("%w: %s is not installed", ErrToolchain, tool)
+	} else if err != nil {
+		return "", fmt.Errorf("%w: %s: %w", ErrToolchain, tool, err)
+	}
+	return strings.TrimSpace(string(out)), nil
+}
+
+func (b *Build) forC(ctx context.Context) (*toolchain, error) {
+	command := []string{"cc"}
+	if b.Driver == driver.Wasm {
+		command = []string{"clang", "--target=wasm32-wasi"}
+	}
+	// Linking a library without sources shows whether the linker and libc are there.
+	probe := []string{"-x", "c", os.DevNull, "-r", "-lc", "-o", filepath.Join(b.Work, "probe")}
+	if _, err := query(ctx, command[0], slices.Concat(command[1:], probe)...); err != nil {
+		return nil, fmt.Errorf("%w (Debian has gcc, and for wasm: clang lld wasi-libc libclang-rt-dev-wasm32)", err)
+	}
+	compiler, err := exec.LookPath(command[0])
+	if err == nil {
+		compiler, err = filepath.EvalSymlinks(compiler)
+	}
+	for _, name := range b.Files {
+		command = append(command, "./"+name)
+	}
+	command = append(command, "-O2", "-s", "-lm", "-o", Executable)
+	return &toolchain{home: filepath.Dir(filepath.Dir(compiler)), steps: [][]string{command}}, err
+}
+
+func (b *Build) forRust(ctx context.Context) (*toolchain, error) {
+	home, err := query(ctx, "rustc", "--print", "sysroot")
+	if err != nil {
+		return nil, err
+	}
+	install := []string{filepath.Join(home, "bin", "cargo"), "install", "--path", ".", "--root", b.Work}
+	if _, err := os.Stat(install[0]); err != nil {
+		return nil, fmt.Errorf("%w: cargo is not installed beside rustc", ErrToolchain)
+	}
+	if _, err := b.root.Stat(path.Join(b.Dir, "Cargo.lock")); err == nil {
+		install = append(install, "--locked")
+	}
+	if b.Driver == driver.Wasm {
+		targets := slices.DeleteFunc([]string{"wasm32-wasip1", "wasm32-wasi"}, func(target string) bool {
+			_, err := os.Stat(filepath.Join(home, "lib", "rustlib", target))
+			return err != nil
+		})
+		if len(targets) == 0 {
+			return nil, fmt.Errorf("%w: Rust has no WASI target; run: rustup target add wasm32-wasip1", ErrToolchain)
+		}
+		install = append(install, "--target", targets[0])
+	}
+	const takeOnly = `set -- "$0"/bin/*; [ $# = 1 ] || { echo "the package must have one binary"; exit 1; }; mv "$1" `
+	return &toolchain{
+		home: home, steps: [][]string{install, {"/bin/sh", "-c", takeOnly + Executable, b.Work}},
+		env: []string{"RUSTC=" + filepath.Join(home, "bin", "rustc"), "CARGO_TARGET_DIR=" + filepath.Join(b.Work, "target")},
+	}, nil
+}
+
+func (b *Build) forGo(ctx context.Context) (*toolchain, error) {
+	text, err := query(ctx, "go", "env", "-json", "GOROOT", "GOVERSION", "GOPROXY", "GOSUMDB", "GONOSUMDB")
+	if err != nil {
+		return nil, err
+	}
+	var settings map[string]string
+	if err := json.Unmarshal([]byte(text), &settings); err != nil {
+		return nil, fmt.Errorf("%w: go env: %w", ErrToolchain, err)
+	}
+	t := &toolchain{home: settings["GOROOT"], cached: true, env: []string{
+		"CGO_ENABLED=0", "GOTOOLCHAIN=local", "GOWORK=off",
+		"GOCACHE=" + filepath.Join(b.Cache, "go-build"), "GOPATH=" + filepath.Join(b.Cache, "go"),
+	}}
+	for name, value := range settings {
+		t.env = append(t.env, name+"="+value)
+	}
+	t.steps = [][]string{{
+		filepath.Join(t.home, "bin", "go"), "build", "-buildmode=exe", "-trimpath", "-buildvcs=false", "-modcacherw",
+		"-ldflags=-s", "-o", Executable, ".",
+	}}
+	importPath, err := b.importPath(settings["GOVERSION"])
+	if err != nil || b.Driver != driver.Wasm {
+		return t, err
+	}
+	t.env = append(t.env, "GOOS=wasip1", "GOARCH=wasm")
+	return t, b.addPipe(importPath)
+}
+
+// importPath returns that of the main package. It makes a module of a source that is none.
+func (b *Build) importPath(goVersion string) (string, error) {
+	for dir, below := path.Clean(b.Dir), ""; ; dir, below = path.Dir(dir), path.Join(path.Base(dir), below) {
+		text, err := b.readStart(path.Join(dir, "go.mod"))
+		if !errors.Is(err, fs.ErrNotExist) {
+			return path.Join(modfile.ModulePath(text), below), err
+		}
+		if dir == "." {
+			text = fmt.Appendf(nil, "module service\n\ngo %s\n", strings.TrimPrefix(version.Lang(goVersion), "go"))
+			return path.Join("service", below), b.root.WriteFile("go.mod", text, 0o644)
+		}
+	}
+}
+
+// readStart reads enough of a file for its module line or its imports.
+func (b *Build) readStart(name string) ([]byte, error) {
+	file, err := b.root.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	return io.ReadAll(io.LimitReader(file, 64<<10))
+}
+
+// addPipe links package pipe into a program, unless that is written for CGI.
+func (b *Build) addPipe(importPath string) error {
+	for _, name := range b.Files {
+		if text, err := b.readStart(path.Join(b.Dir, name)); err != nil || bytes.Contains(text, []byte(`"net/http/cgi"`)) {
+			return err
+		}
+	}
+	err := b.root.Mkdir(path.Join(b.Dir, "erwikpipe"), 0o755)
+	for name, text := range map[string]string{
+		"erwikpipe/mux.go":  pipe.Mux,
+		"erwikpipe/shim.go": pipe.Shim,
+		"erwikpipe.go":      fmt.Sprintf("package main\n\nimport _ %q\n", importPath+"/erwikpipe"),
+	} {
+		err = errors.Join(err, b.root.WriteFile(path.Join(b.Dir, name), []byte(text), 0o644))
+	}
+	return err
+}

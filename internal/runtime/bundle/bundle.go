@@ -1,0 +1,170 @@
+// Package bundle packs a folder into a gzipped tar archive, and unpacks one within limits. Equal files give equal
+// archives, and unpacking never writes outside its folder.
+package bundle
+
+import (
+	"archive/tar"
+	"cmp"
+	"compress/gzip"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+)
+
+// The limits of a bundle's content.
+const (
+	maxBytes = 512 << 20
+	maxFiles = 50_000
+)
+
+var errTooLarge = fmt.Errorf("the source has more than %d files or %d MiB", maxFiles, maxBytes>>20)
+
+// budget counts entries against the limits.
+type budget struct{ files, bytes int64 }
+
+func (b *budget) take(size int64) error {
+	if b.files++; b.files > maxFiles || size > maxBytes-b.bytes {
+		return errTooLarge
+	}
+	b.bytes += size
+	return nil
+}
+
+// Pack writes the file or folder name of fsys. It leaves out .git, and folders that are tagged as caches.
+func Pack(to io.Writer, fsys fs.FS, name string) error {
+	zip := gzip.NewWriter(to)
+	out := tar.NewWriter(zip)
+	var used budget
+	err := fs.WalkDir(fsys, name, func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || name == "." {
+			return err
+		}
+		if entry.IsDir() {
+			if _, err := fs.Stat(fsys, name+"/CACHEDIR.TAG"); err == nil || entry.Name() == ".git" {
+				return fs.SkipDir
+			}
+		}
+		header, err := headerOf(fsys, name, entry)
+		if err != nil {
+			return err
+		}
+		if err := cmp.Or(used.take(header.Size), out.WriteHeader(header)); err != nil || header.Size == 0 {
+			return err
+		}
+		file, err := fsys.Open(name)
+		if err != nil {
+			return err
+		}
+		defer file.Close()
+		_, err = io.Copy(out, file)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return cmp.Or(out.Close(), zip.Close())
+}
+
+func headerOf(fsys fs.FS, name string, entry fs.DirEntry) (*tar.Header, error) {
+	info, err := entry.Info()
+	switch {
+	case err != nil:
+		return nil, err
+	case info.IsDir():
+		return &tar.Header{Typeflag: tar.TypeDir, Name: name + "/", Mode: 0o755}, nil
+	case info.Mode().IsRegular():
+		return &tar.Header{Typeflag: tar.TypeReg, Name: name, Size: info.Size(), Mode: int64(modeOf(info))}, nil
+	case info.Mode()&fs.ModeSymlink != 0:
+		target, err := fs.ReadLink(fsys, name)
+		return &tar.Header{Typeflag: tar.TypeSymlink, Name: name, Linkname: target}, err
+	}
+	return nil, errIrregular(name)
+}
+
+func errIrregular(name string) error {
+	return fmt.Errorf("%s is not a file, folder or symbolic link", name)
+}
+
+func modeOf(info fs.FileInfo) fs.FileMode {
+	if info.Mode()&0o100 != 0 {
+		return 0o755
+	}
+	return 0o644
+}
+
+// Reader returns what [Pack] writes. The caller closes it.
+func Reader(fsys fs.FS, name string) io.ReadCloser {
+	r, w := io.Pipe()
+	go func() { w.CloseWithError(Pack(w, fsys, name)) }()
+	return r
+}
+
+// walk visits the entries of an archive, with cleaned names.
+func walk(from io.Reader, visit func(*tar.Header, io.Reader) error) error {
+	zip, err := gzip.NewReader(from)
+	if err != nil {
+		return fmt.Errorf("the source is not a gzipped tar archive: %w", err)
+	}
+	var used budget
+	for in := tar.NewReader(zip); ; {
+		header, err := in.Next()
+		if err == io.EOF {
+			return nil
+		}
+		if err == nil {
+			err = used.take(max(0, header.Size))
+		}
+		if err == nil && header.Typeflag != tar.TypeXGlobalHeader {
+			header.Name = path.Clean(header.Name)
+			err = visit(header, in)
+		}
+		if err != nil {
+			return fmt.Errorf("unpack the source: %w", err)
+		}
+	}
+}
+
+// List returns the names of the files that lie directly in a folder of an archive.
+func List(from io.Reader, dir string) (names []string, err error) {
+	err = walk(from, func(h *tar.Header, _ io.Reader) error {
+		if h.Typeflag != tar.TypeDir && path.Dir(h.Name) == path.Clean(dir) {
+			names = append(names, path.Base(h.Name))
+		}
+		return nil
+	})
+	return names, err
+}
+
+// Unpack creates a folder from an archive. Its symbolic links may point anywhere, so read it through [os.Root].
+func Unpack(from io.Reader, dir string) error {
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return err
+	}
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	return walk(from, func(h *tar.Header, content io.Reader) error {
+		if err := root.MkdirAll(path.Dir(h.Name), 0o755); err != nil {
+			return err
+		}
+		switch h.Typeflag {
+		case tar.TypeDir:
+			return root.MkdirAll(h.Name, 0o755)
+		case tar.TypeSymlink:
+			return root.Symlink(h.Linkname, h.Name)
+		case tar.TypeReg:
+			file, err := root.OpenFile(h.Name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, modeOf(h.FileInfo()))
+			if err != nil {
+				return err
+			}
+			_, err = io.Copy(file, content)
+			return errors.Join(err, file.Close())
+		}
+		return errIrregular(h.Name)
+	})
+}

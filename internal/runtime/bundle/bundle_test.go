@@ -1,0 +1,56 @@
+package bundle
+
+import (
+	"archive/tar"
+	"bytes"
+	"compress/gzip"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"testing/fstest"
+	"time"
+)
+
+func TestRoundTrip(t *testing.T) {
+	source := fstest.MapFS{
+		"run": {Data: []byte("x"), Mode: 0o700, ModTime: time.Now()}, "lib/ü.c": {}, "link": {Data: []byte("run"), Mode: fs.ModeSymlink},
+		".git/HEAD": {}, "target/CACHEDIR.TAG": {},
+	}
+	var first, second bytes.Buffer
+	dir := t.TempDir()
+	if err := errors.Join(Pack(&first, source, "."), Unpack(bytes.NewReader(first.Bytes()), dir), Pack(&second, os.DirFS(dir), ".")); err != nil {
+		t.Fatal(err)
+	}
+	if entries, _ := os.ReadDir(dir); len(entries) != 3 || !bytes.Equal(first.Bytes(), second.Bytes()) {
+		t.Errorf("the copy has %v, or another archive", entries)
+	}
+	if names, err := List(&first, "lib"); !slices.Equal(names, []string{"ü.c"}) {
+		t.Errorf("lib has %v, %v", names, err)
+	}
+}
+
+func TestUnpackStaysInside(t *testing.T) {
+	for name, headers := range map[string][]tar.Header{
+		"parent":    {{Name: "../out"}},
+		"link":      {{Name: "up", Typeflag: tar.TypeSymlink, Linkname: ".."}, {Name: "up/out"}},
+		"overwrite": {{Name: "a", Typeflag: tar.TypeSymlink, Linkname: "../out"}, {Name: "a"}},
+		"fifo":      {{Name: "a", Typeflag: tar.TypeFifo}},
+	} {
+		var packed bytes.Buffer
+		zip := gzip.NewWriter(&packed)
+		out := tar.NewWriter(zip)
+		for _, h := range headers {
+			out.WriteHeader(&h)
+		}
+		out.Close()
+		zip.Close()
+		dir := t.TempDir()
+		err := Unpack(&packed, filepath.Join(dir, "in"))
+		if entries, _ := os.ReadDir(dir); err == nil || len(entries) != 1 {
+			t.Errorf("%s: %v, and the parent has %v", name, err, entries)
+		}
+	}
+}

@@ -1,0 +1,161 @@
+// Package child starts erwik's own binary as a child process that does one job. The child inherits no environment,
+// and it ends, with all that it has started, when the node stops it or dies. Package guest is its main function.
+package child
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"os"
+	"os/exec"
+	"runtime"
+	"strings"
+	"time"
+)
+
+// Argument is the only argument of a child. Its job arrives as JSON on standard input, whose end means "stop".
+// It reports its own failure on standard output, and writes everything else to standard error.
+const Argument = "__guest"
+
+// stopTime is how long a child may take to stop its commands.
+const stopTime = 15 * time.Second
+
+// Job has one of its fields set.
+type Job struct {
+	JS, Wasm *Sandbox
+	Commands *Commands
+}
+
+// Sandbox is a script or module that the child itself serves over HTTP.
+type Sandbox struct {
+	File    string
+	Cache   string // folder for machine code
+	Socket  string // Unix socket to listen on; empty: only fill the cache
+	Node    string // URL for the guest's calls
+	Env     map[string]string
+	Memory  int64
+	Timeout time.Duration
+	CPUs    int
+}
+
+// Commands are programs that the child supervises.
+type Commands struct {
+	Dir      string
+	Env      []string
+	Steps    [][]string // run one after the other; each must succeed
+	Daemons  [][]string // then run together, until one ends
+	Cleanup  [][]string // run in the end, even if the node has died
+	Output   string     // file for the standard output of the steps; empty: the log
+	FileSize int64      // limit of each written file; 0: none
+	Confine  *Confinement
+}
+
+// Confinement lists all that confined commands may use.
+type Confinement struct {
+	Read, Write []string
+	Ports       []uint16 // for outgoing TCP
+}
+
+// Process is a running child.
+type Process struct {
+	cmd     *exec.Cmd
+	stdin   io.WriteCloser
+	sandbox bool
+	done    chan struct{}
+	err     error
+}
+
+// Start starts a child whose output goes to log. The caller must Stop it.
+func Start(job Job, log io.Writer) (*Process, error) {
+	self, err := executable()
+	if err != nil {
+		return nil, err
+	}
+	p := &Process{cmd: exec.Command(self, Argument), sandbox: job.Commands == nil, done: make(chan struct{})}
+	p.cmd.Args[0], p.cmd.Stderr = "erwik", log
+	p.cmd.Env = []string{"GOTRACEBACK=none", "GOGC=400"} // a collection would delay the start, and each call leaves a VM behind
+	p.cmd.SysProcAttr, p.cmd.WaitDelay = attributes(p.sandbox), time.Second
+	if p.stdin, err = p.cmd.StdinPipe(); err != nil {
+		return nil, err
+	}
+	started := make(chan error)
+	go p.run(started)
+	if err := <-started; err != nil {
+		return nil, err
+	}
+	if err := json.NewEncoder(p.stdin).Encode(job); err != nil {
+		p.Stop()
+		return nil, err
+	}
+	return p, nil
+}
+
+func (p *Process) run(started chan<- error) {
+	runtime.LockOSThread() // Linux sends the parent-death signal when the thread ends
+	defer runtime.UnlockOSThread()
+	defer close(p.done)
+	var failure strings.Builder
+	p.cmd.Stdout = &failure
+	err := p.cmd.Start()
+	if started <- err; err != nil {
+		return
+	}
+	p.err = p.cmd.Wait()
+	KillGroup(p.cmd.Process)
+	if failure.Len() > 0 {
+		p.err = errors.New(failure.String())
+	}
+}
+
+// Done is closed when the child has ended.
+func (p *Process) Done() <-chan struct{} { return p.done }
+
+// Wait waits for the child's end, and returns its failure, which contains none of a guest's output.
+func (p *Process) Wait() error {
+	<-p.done
+	return p.err
+}
+
+// Stop ends the child, and waits for that.
+func (p *Process) Stop() {
+	if p.stdin.Close(); p.sandbox { // it may be frozen, and has nothing to save
+		p.cmd.Process.Kill()
+	}
+	select {
+	case <-p.done:
+	case <-time.After(stopTime):
+		p.cmd.Process.Kill()
+		<-p.done
+	}
+}
+
+// Run does a job, unless ctx ends first.
+func Run(ctx context.Context, job Job, log io.Writer) error {
+	p, err := Start(job, log)
+	if err != nil {
+		return err
+	}
+	defer p.Stop()
+	select {
+	case <-p.done:
+		return p.err
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}
+
+// Inherit returns those of the node's variables that have the given names, for tools.
+func Inherit(names ...string) (env []string) {
+	for _, name := range names {
+		if value, found := os.LookupEnv(name); found {
+			env = append(env, name+"="+value)
+		}
+	}
+	return env
+}
+
+// DockerEnv returns the variables with which the docker command finds the operator's engine.
+func DockerEnv() []string {
+	return Inherit("PATH", "HOME", "DOCKER_HOST", "DOCKER_CONFIG", "DOCKER_CONTEXT", "DOCKER_BUILDKIT")
+}

@@ -1,0 +1,20 @@
+//go:build !linux
+
+package child
+
+import (
+	"errors"
+	"os"
+	"syscall"
+)
+
+// Other systems have no limits and no confinement. os_linux.go documents these functions.
+
+func executable() (string, error)          { return os.Executable() }
+func attributes(bool) *syscall.SysProcAttr { return nil }
+func KillGroup(leader *os.Process)         { leader.Kill() }
+func (p *Process) Memory() int64           { return 0 }
+func LimitData(int64) error                { return nil }
+func LimitFiles(int64) error               { return nil }
+func CanConfine() bool                     { return false }
+func (c *Confinement) Apply() error        { return errors.New("builds need Linux") }

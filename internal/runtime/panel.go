@@ -1,0 +1,120 @@
+package runtime
+
+import (
+	"context"
+	_ "embed"
+	"fmt"
+	"html/template"
+	"net/http"
+	"net/url"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
+)
+
+//go:embed panel.html
+var panelSource string
+
+var panels = sync.OnceValue(func() *template.Template { return template.Must(template.New("").Parse(panelSource)) })
+
+const (
+	panelLines   = 100
+	panelLogTime = 2 * time.Second
+)
+
+// panel is the part of the services pages that describes a deployment.
+type panel struct {
+	api.Deployment
+	Chart chart
+	Edit  *pendingEdit
+	Logs  *api.Logs // nil for readers who are no admins
+}
+
+// pendingEdit is a revision of a page whose script differs from the deployed one.
+type pendingEdit struct{ Revision, Script string }
+
+// Panel describes a deployed service for the list of services or, with details, for its own page.
+// It is empty for any other name.
+func (r *Runtime) Panel(ctx context.Context, reader route.Principal, service string, details bool) (api.Panel, error) {
+	record, err := r.table.Get(service)
+	if err != nil || !usable(record) {
+		return api.Panel{}, err
+	}
+	d := record.Value
+	p := panel{Deployment: d.describe(r.hosts(), reader), Chart: chartOf(r.loads.of(service)), Edit: r.pendingEdit(ctx, reader, d.Current)}
+	form := "summary"
+	if details {
+		form = "details"
+	}
+	if details && reader.Can(route.Admin) {
+		ctx, cancel := context.WithTimeout(ctx, panelLogTime)
+		defer cancel()
+		p.Logs = new(r.gatherLogs(ctx, service, url.Values{}))
+		p.Logs.Items = p.Logs.Items[max(0, len(p.Logs.Items)-panelLines):]
+	}
+	body, err := render(form, p)
+	return api.Panel{Body: body, Description: d.Current.Spec.description(), Short: p.Shortage != ""}, err
+}
+
+func render(name string, data any) (template.HTML, error) {
+	var out strings.Builder
+	err := panels().ExecuteTemplate(&out, name, data)
+	return template.HTML(out.String()), err
+}
+
+func (r *Runtime) pendingEdit(ctx context.Context, reader route.Principal, v *version) *pendingEdit {
+	page, _, ok := v.Spec.page()
+	if !ok || !reader.CanRead(page) {
+		return nil
+	}
+	script, revision, err := r.cfg.Script(ctx, page, "")
+	if deployed, _, _ := r.cfg.Script(ctx, page, v.Revision); err != nil || script == deployed {
+		return nil
+	}
+	return &pendingEdit{revision, script}
+}
+
+// approve deploys the revision of a page that the panel has shown, with the current settings.
+func (r *Runtime) approve(c route.Call) (route.Page, error) {
+	d, err := r.deployment(c.Var("service"))
+	if err != nil {
+		return route.Page{}, err
+	}
+	s := d.Current.Spec
+	s.From += "#" + c.Query("revision")
+	if page, revision, _ := s.page(); revision == "" || "wiki:"+page != d.Current.Spec.From || !c.Principal().CanRead(page) {
+		return route.Page{}, route.BadRequest("revision", "want a revision of the page that defines the service")
+	}
+	v, err := r.deploy(c.Context(), d, s, func(string) {})
+	if err != nil {
+		return route.Page{}, refusal(http.StatusUnprocessableEntity, "not_deployed", err.Error(), "see the log on the service's page")
+	}
+	body, err := render("approved", v)
+	return route.Page{Title: "Deployed", Body: body}, err
+}
+
+// chart holds SVG paths in a box of maxSamples by 100.
+type chart struct {
+	Load, Capacity      string
+	Peak, PeakInstances int
+}
+
+func chartOf(samples []sample) (c chart) {
+	for _, s := range samples {
+		c.Peak, c.PeakInstances = max(c.Peak, s.load), max(c.PeakInstances, s.instances)
+	}
+	top, left := max(100, c.Peak, 100*c.PeakInstances), maxSamples-len(samples)
+	steps := func(value func(sample) int) string {
+		path := fmt.Appendf(nil, "M0 100H%d", left)
+		for _, s := range samples {
+			path = fmt.Appendf(path, "V%dh1", 100-100*value(s)/top)
+		}
+		return string(path)
+	}
+	c.Load = steps(func(s sample) int { return s.load }) + "V100"
+	c.Capacity = steps(func(s sample) int { return 100 * s.instances })
+	return c
+}

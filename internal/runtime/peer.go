@@ -1,0 +1,131 @@
+package runtime
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"time"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/storage"
+)
+
+// Stream names the protocol between runtimes: one request as JSON, then replies until one is final.
+// The asking node cancels by closing the stream.
+const Stream = "erwik-runtime"
+
+// The operations.
+const (
+	opBuild = "build" // build a version, and start it on trial
+	opWake  = "wake"  // name a healthy instance, after starting one if necessary
+	opLogs  = "logs"
+)
+
+const (
+	maxRequest  = 1 << 20
+	maxReplies  = 64 << 20 // bytes
+	requestTime = 5 * time.Minute
+)
+
+type request struct {
+	Op      string   `json:"op"`
+	Service string   `json:"service,omitempty"`
+	After   int64    `json:"after,omitempty"`
+	Version *version `json:"version,omitempty"`
+}
+
+type reply struct {
+	Progress string `json:"progress,omitempty"`
+	Final    bool   `json:"final,omitempty"`
+	Error    string `json:"error,omitempty"`
+	// Faulty says that the error is the version's, so that other nodes need not try.
+	Faulty   bool          `json:"faulty,omitempty"`
+	Product  product       `json:"product,omitzero"`
+	Instance string        `json:"instance,omitempty"`
+	Lines    []api.LogLine `json:"lines,omitempty"`
+}
+
+// progress shows a line to whoever deploys. It is not called concurrently.
+type progress func(line string)
+
+func (p progress) printf(format string, args ...any) { p(fmt.Sprintf(format, args...)) }
+
+// ask sends a request to a node, which may be this one. Only builds need report.
+func (r *Runtime) ask(ctx context.Context, node storage.NodeID, q request, report progress) (reply, error) {
+	if node == r.self {
+		return r.answer(ctx, q, report)
+	}
+	conn, err := r.cfg.Mesh.OpenStream(ctx, node, Stream)
+	if err != nil {
+		return reply{}, err
+	}
+	defer conn.Close()
+	defer context.AfterFunc(ctx, func() { conn.Close() })()
+	if err := json.NewEncoder(conn).Encode(q); err != nil {
+		return reply{}, err
+	}
+	for in := json.NewDecoder(io.LimitReader(conn, maxReplies)); ; {
+		var a reply
+		switch err := in.Decode(&a); {
+		case err != nil:
+			return reply{}, fmt.Errorf("the connection ended: %w", cmp.Or(context.Cause(ctx), err))
+		case a.Error != "":
+			return a, errors.New(a.Error)
+		case a.Final:
+			return a, nil
+		case report != nil:
+			report(a.Progress)
+		}
+	}
+}
+
+// Serve takes over a stream of another node.
+func (r *Runtime) Serve(_ storage.NodeID, conn net.Conn) {
+	if !r.spawn(func() { r.serve(conn) }) {
+		conn.Close()
+	}
+}
+
+func (r *Runtime) serve(conn net.Conn) {
+	ctx, cancel := context.WithCancel(r.ctx)
+	defer cancel()
+	context.AfterFunc(ctx, func() { conn.Close() })
+	var q request
+	conn.SetReadDeadline(time.Now().Add(requestTime))
+	if json.NewDecoder(io.LimitReader(conn, maxRequest)).Decode(&q) != nil {
+		return
+	}
+	conn.SetReadDeadline(time.Time{})
+	r.spawn(func() {
+		io.Copy(io.Discard, conn)
+		cancel()
+	})
+	send := func(a reply) {
+		conn.SetWriteDeadline(time.Now().Add(requestTime))
+		if json.NewEncoder(conn).Encode(a) != nil {
+			cancel()
+		}
+	}
+	a, err := r.answer(ctx, q, func(line string) { send(reply{Progress: line}) })
+	if a.Final = true; err != nil {
+		a.Error = err.Error()
+	}
+	send(a)
+}
+
+func (r *Runtime) answer(ctx context.Context, q request, report progress) (reply, error) {
+	switch {
+	case q.Op == opBuild && q.Version != nil:
+		return r.buildAndTry(ctx, *q.Version, report)
+	case q.Op == opWake:
+		id, err := r.host.wake(ctx, q.Service)
+		return reply{Instance: id}, err
+	case q.Op == opLogs:
+		return reply{Lines: r.logs.after(q.Service, q.After)}, nil
+	}
+	return reply{}, fmt.Errorf("this release does not know the request %.20q", q.Op)
+}
