@@ -37,6 +37,8 @@ const (
 	// smallFile is in pages. Smaller files of the index are merged first. The default of bleve
 	// would merge all files of a small wiki at each save.
 	smallFile = 100
+	// filesPerTier is how many files of about the same size stay unmerged. A query looks up each term in each file.
+	filesPerTier = 4
 )
 
 // Index is an index of all pages. Make one with [Open] and Close it. Its methods may be
@@ -77,7 +79,7 @@ func bleveConfig() map[string]any {
 	return map[string]any{ // the folder is a cache
 		"unsafe_batch": true, "bolt_timeout": "5s",
 		"scorchPersisterOptions": map[string]any{"PersisterNapTimeMSec": persistWait.Milliseconds()},
-		"scorchMergePlanOptions": map[string]any{"FloorSegmentSize": smallFile},
+		"scorchMergePlanOptions": map[string]any{"FloorSegmentSize": smallFile, "MaxSegmentsPerTier": filesPerTier},
 	}
 }
 
