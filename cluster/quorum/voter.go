@@ -39,6 +39,8 @@ type voter struct {
 const (
 	electionTime  = time.Second
 	leaseTime     = 500 * time.Millisecond
+	// commitTime is how often an idle leader repeats its commit index. New entries are sent at once.
+	commitTime = 250 * time.Millisecond
 	snapshotAfter = 512 // entries
 	keptEntries   = 128
 	connections   = 2 // open connections to each voter
@@ -122,6 +124,7 @@ func (q *Quorum) start(id format.QuorumID, how startMode) (_ *voter, err error) 
 	cfg := raft.DefaultConfig()
 	cfg.LocalID, cfg.Logger, cfg.NoLegacyTelemetry = raft.ServerID(q.self.String()), log, true
 	cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLeaseTimeout = electionTime, electionTime, leaseTime
+	cfg.CommitTimeout = commitTime
 	cfg.SnapshotThreshold, cfg.TrailingLogs = snapshotAfter, keptEntries
 	if how == bootstrap {
 		only := raft.Configuration{Servers: []raft.Server{{ID: cfg.LocalID, Address: raft.ServerAddress(cfg.LocalID)}}}
