@@ -36,7 +36,7 @@ RACY ?= $$($(GO) list ./... | grep -vE '/(cmd/|integration|cluster/mesh$$|wiki/(
 # Tests that repeat something many times.
 VOLUME := Test(MergeInSteps|MirrorInSteps|Seeds|CostOfBlame|RecentImport|ManyLongVersions|InterruptedImport|Corruption|CrashSeeds|CrashInRepair|Partitions|RandomTexts|HostileTexts|ManySavers)$$
 # Tests that mostly compute. The race detector makes them ten times slower, so it gets them only in `make nightly`.
-COMPUTING := Test(BansConverge|BranchesConverge|CrashAtEveryFileOperation|DamagedBackup|HistoriesAreGits|ManifestMustReplay|ManySmallEditsOfALargePageArrive|RangeGivesArrivals|RepairWithBans|SignedBy.*|TablesAreCached|ViewsDoNotGrow)$$
+COMPUTING := Test(BansConverge|BranchesConverge|CachedViewsAreCurrent|Canary|RandomOrders|CrashAtEveryFileOperation|DamagedBackup|HistoriesAreGits|ManifestMustReplay|ManySmallEditsOfALargePageArrive|RangeGivesArrivals|RepairWithBans|SignedBy.*|TablesAreCached|ViewsDoNotGrow)$$
 RACE_SKIP = $(VOLUME)|$(COMPUTING)
 # Tests that call timing.Target.
 TIMED := ^Test(Ban|Fifty|FileOverSlowLink|FrozenProgram|Gossip|HardTexts|Hostile|Introduction|LargeBlockIsRefusedAtOnce|ManyServices|Services|SlowLink)$$
@@ -90,6 +90,7 @@ test-deps: ## install what the tests need (Debian, as root)
 	  if [ "$$(id -u)" = 0 ]; then apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -y -q $$need; \
 	  else echo "The tests need$$need. As root: make test-deps" >&2; exit 1; fi; fi
 	@[ -d $(PACKAGES)/node_modules/wiki ] || npm install --no-audit --no-fund --prefix $(PACKAGES) wiki@0.40.2
+	@[ -d $(PACKAGES)/oidc/node_modules/oidc-provider ] || npm install --no-audit --no-fund --prefix $(PACKAGES)/oidc oidc-provider@8.8.1
 	@[ "$$(id -u)" = 0 ] || { echo "The tests in network namespaces and containers need root: sudo make test" >&2; exit 1; }
 
 test: test-deps ## run lint, unit tests, the race detector and integration tests, one after the other

@@ -44,7 +44,8 @@ type joinMessage struct {
 	Proof   string `json:"proof,omitempty"`
 	Name    string `json:"name,omitempty"`
 	introduction
-	Error string `json:"error,omitempty"`
+	Greeting json.RawMessage `json:"greeting,omitempty"` // see Greeter; older releases ignore it
+	Error    string          `json:"error,omitempty"`
 }
 
 // introduction holds the nodes and entries of a mesh. A node sends it only to a far end that has
@@ -167,6 +168,13 @@ func (n *Node) serveJoin(conn *tls.Conn, from storage.NodeID) error {
 	if err == nil {
 		err = n.checkCapabilities(from, conn.ConnectionState())
 	}
+	var greeting json.RawMessage
+	if err == nil {
+		greeting, err = n.greeter().Greeting(n.ctx)
+	}
+	if err == nil {
+		err = n.greeter().Accept(n.ctx, from, asked.Greeting)
+	}
 	if err != nil {
 		return refuse(err)
 	}
@@ -181,7 +189,7 @@ func (n *Node) serveJoin(conn *tls.Conn, from storage.NodeID) error {
 	}
 	n.log.Info("node joined", "node", asked.Name, "id", from.String(), "address", conn.RemoteAddr().String())
 	proof := hex.EncodeToString(joinProof(secret, roleListener, exporter))
-	if err := writeJoin(conn, joinMessage{Proof: proof, Name: n.cfg.Name, introduction: n.introduce(from)}); err != nil {
+	if err := writeJoin(conn, joinMessage{Proof: proof, Name: n.cfg.Name, Greeting: greeting, introduction: n.introduce(from)}); err != nil {
 		return err
 	}
 	theirs, err := readJoin(conn)
@@ -279,7 +287,14 @@ func (n *Node) joinOnce(address string, token Token) error {
 	if err != nil {
 		return err
 	}
-	if err := writeJoin(conn, joinMessage{Proof: hex.EncodeToString(joinProof(token.Secret, roleDialer, exporter)), Name: n.cfg.Name}); err != nil {
+	if err := n.checkCapabilities(peer, conn.ConnectionState()); err != nil {
+		return fmt.Errorf("%w: %w", errRefused, err)
+	}
+	request := joinMessage{Proof: hex.EncodeToString(joinProof(token.Secret, roleDialer, exporter)), Name: n.cfg.Name}
+	if request.Greeting, err = n.greeter().Greeting(ctx); err != nil {
+		return err
+	}
+	if err := writeJoin(conn, request); err != nil {
 		return err
 	}
 	answer, err := readJoin(conn)
@@ -298,6 +313,9 @@ func (n *Node) joinOnce(address string, token Token) error {
 	proof, err := hex.DecodeString(answer.Proof)
 	if err != nil || !hmac.Equal(proof, joinProof(token.Secret, roleListener, exporter)) {
 		return errors.New("the other node does not know the secret; possibly a man in the middle")
+	}
+	if err := n.greeter().Accept(ctx, peer, answer.Greeting); err != nil {
+		return fmt.Errorf("%w: %w", errRefused, err)
 	}
 	n.foundAt(peer, address)
 	if err := n.admit(n.cfg.Store.AdmitSponsor, peer, answer.Name); err != nil {

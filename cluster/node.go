@@ -32,6 +32,7 @@ type Config struct {
 	MergeRules uint64
 	// Capabilities name what this binary supports, each in one word.
 	Capabilities []string
+	Greeter      Greeter  // may be nil
 	Listen       string   // HOST:PORT of the port
 	Advertise    string   // HOST:PORT that other nodes dial; "" means detected
 	Secret       string   // shared secret for joins; "" allows only tokens

@@ -68,6 +68,7 @@ func TestCompat(t *testing.T) {
 		"RollingUpgrade":  func(t *testing.T) { checkRollingUpgrade(t, last) },
 		"MixedBehindNAT":  func(t *testing.T) { checkMixedBehindNAT(t, last) },
 		"VersionMismatch": func(t *testing.T) { checkVersionMismatch(t, first) },
+		"RulesShutOut":    func(t *testing.T) { checkRulesShutOut(t, last) },
 		"Records":         func(t *testing.T) { checkRecords(t, last) },
 		"ImportAtOldNode": func(t *testing.T) { checkImportAtOldNode(t, last) },
 		"FreshData":       func(t *testing.T) { checkFreshData(t, first, last) },

@@ -47,11 +47,16 @@ func TestScreens(t *testing.T) {
 		"pages": "/-/pages", "search": "/-/search?q=wheel", "recent": "/-/recent", "deleted": "/-/deleted", "nodes": "/-/nodes", "tags": "/-/tags", "wanted": "/-/wanted", "files": "/-/files/",
 		"new": "/-/new", "name": "/-/name", "error": "/-/none",
 	}
+	newBrowser(t).inspect(n, screens)
+}
+
+// inspect checks and pictures screens, given by name and address, in both widths and colour schemes.
+func (b *browser) inspect(n *node, screens map[string]string) {
+	t := b.t
 	dir := filepath.Join("..", "bin", "screens")
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		t.Fatal(err)
 	}
-	b := newBrowser(t)
 	for _, window := range []struct {
 		name          string
 		width, height int64

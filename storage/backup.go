@@ -34,10 +34,12 @@ import (
 // again, and what must not exist twice: votes about main, and join tokens.
 const (
 	backupFormat = 1
-	aboutEntry   = "about"
-	databasePart = "database/"
-	chunkPart    = "chunks/"
-	backupStep   = 1 << 20 // bytes of the database in one entry, or a little more
+	// restrictedBackup is the same format for a wiki with access rules; see [Store.MarkRestricted].
+	restrictedBackup = 2
+	aboutEntry       = "about"
+	databasePart     = "database/"
+	chunkPart        = "chunks/"
+	backupStep       = 1 << 20 // bytes of the database in one entry, or a little more
 )
 
 // Backup describes a backup.
@@ -75,7 +77,11 @@ func (s *Store) Backup(ctx context.Context, w io.Writer) error {
 	if err != nil {
 		return err
 	}
-	about, err := json.Marshal(Backup{backupFormat, s.self, name, now, c.pages, c.files, c.commits, incomplete, members})
+	version := backupFormat
+	if datadir.IsRestricted(s.fs, s.cfg.Dir) {
+		version = restrictedBackup
+	}
+	about, err := json.Marshal(Backup{version, s.self, name, now, c.pages, c.files, c.commits, incomplete, members})
 	if err == nil {
 		err = out.Add(aboutEntry, about)
 	}
@@ -246,8 +252,8 @@ func readBackup(r io.Reader, fn func(name string, content []byte) error) (about 
 	if errors.Is(err, io.EOF) || err == nil && (name != aboutEntry || json.Unmarshal(content, &about) != nil) {
 		err = fmt.Errorf("%w: it does not begin with its description", archive.ErrDamaged)
 	}
-	if err == nil && about.Format != backupFormat {
-		err = fmt.Errorf("%w: the backup has format %d, this program reads %d. Use a newer erwik", ErrFormat, about.Format, backupFormat)
+	if err == nil && about.Format != backupFormat && about.Format != restrictedBackup {
+		err = fmt.Errorf("%w: the backup has format %d, this program reads up to %d. Use a newer erwik", ErrFormat, about.Format, restrictedBackup)
 	}
 	for err == nil {
 		if name, content, err = in.Next(); err == nil {

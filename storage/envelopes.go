@@ -10,6 +10,16 @@ import (
 //
 // It checks each commit itself, because a binary that did not know the kind has flagged it as invalid.
 func (s *Store) Envelopes(prefix string, fn func(path string, content []byte) error) error {
+	return s.RecordCommits(prefix, func(r Revision, content []byte) error {
+		if r.Revoked {
+			return nil
+		}
+		return fn(r.Path, content)
+	})
+}
+
+// RecordCommits is [Store.Envelopes] with the commits, the revoked ones included.
+func (s *Store) RecordCommits(prefix string, fn func(r Revision, content []byte) error) error {
 	if !s.beginCall() {
 		return ErrClosed
 	}
@@ -28,7 +38,7 @@ func (s *Store) Envelopes(prefix string, fn func(path string, content []byte) er
 			return fmt.Errorf("read arrival %d: %w", arrival, err)
 		}
 		a, err := parseArrival(value)
-		if err != nil || a.revoked {
+		if err != nil {
 			return err
 		}
 		r, err := s.checkedRecord(a.hash)
@@ -38,6 +48,6 @@ func (s *Store) Envelopes(prefix string, fn func(path string, content []byte) er
 		if checkContent(r.Commit, r.Content, nil) != nil {
 			return nil
 		}
-		return fn(r.Path, r.Content)
+		return fn(Revision{Commit: r.Commit, Arrival: arrival, Revoked: a.revoked}, r.Content)
 	})
 }

@@ -44,7 +44,7 @@ func Restore(ctx context.Context, cfg Config, from io.Reader, asNew bool) (about
 		return about, fmt.Errorf("restore to %s: %w", cfg.Dir, err)
 	}
 	if about, err = readBackup(from, r.take); err == nil {
-		err = r.finish()
+		err = r.finish(about.Format == restrictedBackup)
 	}
 	if err != nil {
 		return about, fmt.Errorf("restore to %s: %w", cfg.Dir, errors.Join(err, r.undo()))
@@ -181,7 +181,7 @@ func (r *restorer) takeChunk(name string, content []byte) error {
 }
 
 // finish makes everything durable. Writing the file "format" ends the restore.
-func (r *restorer) finish() error {
+func (r *restorer) finish(restricted bool) error {
 	s, dir := r.s, r.s.cfg.Dir
 	err := errors.Join(s.databaseError(s.db.Flush()), s.db.Close())
 	s.db = nil
@@ -198,6 +198,9 @@ func (r *restorer) finish() error {
 	}
 	if s.key, err = datadir.LoadKey(s.fs, dir, r.asNew, s.cfg.Random); err != nil {
 		return err
+	}
+	if restricted {
+		return s.MarkRestricted()
 	}
 	return datadir.WriteFile(s.fs, dir, datadir.FormatName, []byte(datadir.FormatText))
 }

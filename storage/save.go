@@ -38,6 +38,11 @@ func (s *Store) Save(ctx context.Context, drafts ...Draft) ([]*Commit, error) {
 	if len(drafts) == 0 || len(drafts) > maxBatchDrafts {
 		return nil, fmt.Errorf("%w: %d drafts in one save, at most %d", ErrTooLarge, len(drafts), maxBatchDrafts)
 	}
+	if gate := s.gate.Load(); gate != nil {
+		if err := (*gate).BeforeSave(ctx, drafts); err != nil {
+			return nil, err
+		}
+	}
 	now, size := s.cfg.Clock(), 0
 	commits := make([]*Commit, len(drafts))
 	for i := range drafts {

@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -47,6 +48,8 @@ type Store struct {
 	self      NodeID
 	highWater *datadir.HighWaterFile
 	lock      io.Closer
+	gate      atomic.Pointer[Gate]
+	marking   sync.Mutex // see MarkRestricted
 
 	// mu is the lock of the write path. It is held while commits get their sequence and
 	// signature and are applied to Pebble, never during a sync. Lock order: mu, pub.mu.

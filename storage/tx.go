@@ -396,6 +396,9 @@ func (t *tx) apply() error {
 			return s.poison(err)
 		}
 	}
+	if gate := s.gate.Load(); gate != nil {
+		(*gate).BeforeVisible(t.committed)
+	}
 	if err := s.db.ApplyNoSyncWait(t.batch, pebble.Sync); err != nil {
 		return s.poison(err)
 	}

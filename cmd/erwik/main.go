@@ -103,7 +103,7 @@ Write a page:            erwik page put Home -m "begin" < Home.md
 
 Environment variables:
   ERWIK_NODE          URL of the node (--node)
-  ERWIK_EDIT_TOKEN    edit token, if the node needs one
+  ERWIK_EDIT_TOKEN    a user's token or the edit token, if the node needs one
   ERWIK_AUTHOR        your name in the history (--author)
   ERWIK_DATA          data directory of the node (--data)
   ERWIK_OPERATOR_KEY  operator key, if the data directory is on another machine
@@ -117,6 +117,7 @@ Each flag of "erwik serve" has a variable too: ERWIK_ and the name of the flag.`
 	root.AddCommand(a.serveCommand(), a.labCommand(), a.tokenCommand(), a.statusCommand(), a.doctorCommand(), a.pageCommand(), a.fileCommand(), a.conflictsCommand(), a.searchCommand(),
 		a.importCommand(), a.exportCommand(), a.backupCommand(), a.restoreCommand(), a.folderCommand(), a.networkCommand(), a.serviceCommand(), a.robinCommand(), a.versionCommand())
 	root.AddCommand(a.deploymentCommands()...)
+	root.AddCommand(a.userCommand(), a.groupCommand(), a.accessCommand())
 	refuseUnknownHelp(root)
 	return root
 }

@@ -145,7 +145,7 @@ func TestOperatorKeyStaysOnThisMachine(t *testing.T) {
 
 // TestSummary: on a terminal, serve prints the URL, the data directory and who can edit.
 func TestSummary(t *testing.T) {
-	open, closed := summary(&settings{Config: node.Config{Data: "my wiki"}}, "127.0.0.1:8000"), summary(&settings{Config: node.Config{Data: "wiki", EditToken: "secret"}}, "127.0.0.1:8000")
+	open, closed := summary(&settings{Config: node.Config{Data: "my wiki"}}, "127.0.0.1:8000", true), summary(&settings{Config: node.Config{Data: "wiki", EditToken: "secret"}}, "127.0.0.1:8000", false)
 	for _, want := range []string{"http://127.0.0.1:8000\n", "everybody", "erwik token --data 'my wiki'\n"} {
 		if !strings.Contains(open, want) {
 			t.Errorf("no %q in:\n%s", want, open)

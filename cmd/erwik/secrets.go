@@ -53,6 +53,13 @@ func (s *settings) secrets(getenv func(string) string, file map[string]any) erro
 			return usageError{err}
 		}
 	}
+	if s.oidcSecretFile != "" {
+		text, err := readTextFile(s.oidcSecretFile)
+		if err != nil {
+			return fmt.Errorf("read OIDC client secret: %w", err)
+		}
+		s.Accounts.OIDC.ClientSecret = strings.TrimSpace(text)
+	}
 	if s.editTokenFile != "" {
 		text, err := readSecret("edit token", s.editTokenFile, newEditToken)
 		if err != nil {
@@ -97,6 +104,10 @@ func readTextFile(name string) (string, error) {
 		return "", err
 	}
 	defer file.Close()
+	return decodeText(name, file)
+}
+
+func decodeText(name string, file io.Reader) (string, error) {
 	text, err := io.ReadAll(io.LimitReader(transform.NewReader(file, unicode.BOMOverride(transform.Nop)), maxTextFile+1))
 	if len(text) > maxTextFile {
 		return "", fmt.Errorf("%s: more than %s", name, words.Size(maxTextFile))

@@ -101,12 +101,12 @@ func (a *app) serveOnce(ctx context.Context, s *settings, log *slog.Logger, sign
 	}
 	onTerminal := terminal(a.stdout)
 	if starts == 0 && onTerminal {
-		fmt.Fprint(a.stdout, summary(s, browserAddress(addr)))
+		fmt.Fprint(a.stdout, summary(s, browserAddress(addr), n.OpenToEdits()))
 	} else if starts == 0 {
 		fmt.Fprintf(a.stdout, "listening on http://%s\n", browserAddress(addr))
 	}
-	if tcp, ok := addr.(*net.TCPAddr); ok && !tcp.IP.IsLoopback() && s.EditToken == "" {
-		log.Warn("everybody who reaches this port can edit; restrict it with --edit-token-file")
+	if tcp, ok := addr.(*net.TCPAddr); ok && !tcp.IP.IsLoopback() && n.OpenToEdits() {
+		log.Warn("everybody who reaches this port can edit; restrict it with erwik access set, or --edit-token-file")
 	}
 	ready := make(chan struct{})
 	if !onTerminal {
@@ -145,10 +145,12 @@ func (a *app) serveOnce(ctx context.Context, s *settings, log *slog.Logger, sign
 }
 
 // summary returns what people need to know about a node that has just started.
-func summary(s *settings, address string) string {
+func summary(s *settings, address string, open bool) string {
 	editors := "everybody who reaches it; to require a token, add --edit-token-file FILE"
 	if s.EditToken != "" {
 		editors = "people with the edit token"
+	} else if !open {
+		editors = "as the rules say: erwik access ls"
 	}
 	return fmt.Sprintf("Your wiki:   http://%s\nData:        %s\nCan edit:    %s\nAdd a node:  erwik token --data %s\n",
 		address, s.Data, editors, words.Quote(s.Data))
@@ -159,7 +161,7 @@ func (a *app) announce(n *node.Node, stop <-chan struct{}, once *sync.Once) {
 	poll := time.NewTicker(20 * time.Millisecond)
 	defer poll.Stop()
 	for {
-		if ready, _ := n.Member().Ready(); ready {
+		if ready, _ := n.Ready(); ready {
 			once.Do(func() {
 				fmt.Fprintf(a.stdout, "ready node=%s name=%s digest=%s\n", n.Store().Node(), n.Store().Name(), n.Store().Stats().Digest)
 			})

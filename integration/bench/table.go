@@ -23,6 +23,7 @@ func (b *bench) parts() []part {
 	git := []string{"git", gitBackend}
 	return []part{
 		{name: "views", run: b.views, method: viewsMethod},
+		{name: "accounts", run: b.accounts, method: accountsMethod},
 		{name: "peers", run: b.peers, method: peersMethod, needs: []string{"wrk", "nginx", phpFPM(), dokuWikiRoot, "node", fedWikiProgram()}},
 		{name: "second-node", run: b.secondNode, method: secondNodeMethod},
 		{name: "notes", run: b.notes, method: notesMethod, needs: []string{"sqlite3"}},

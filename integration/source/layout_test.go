@@ -96,8 +96,10 @@ func TestImportRule(t *testing.T) {
 		"wiki":              {"events", "internal/registry", "storage"}, // Config.Services implies the registry's routes
 		"services":          {"events", "storage"},
 
+		"internal/access": {"internal/record", "storage"},
+
 		"internal/doctor": {"cluster", "storage", "wiki"},
-		"internal/node":   {"cluster", "internal/capability", "internal/blob", "internal/doctor", "internal/record", "internal/registry", "internal/runtime", "services", "storage", "wiki"},
+		"internal/node":   {"internal/access", "cluster", "internal/capability", "internal/blob", "internal/doctor", "internal/record", "internal/registry", "internal/runtime", "services", "storage", "wiki"},
 
 		"client":             {},
 		"internal/apiclient": {},
@@ -156,20 +158,22 @@ var importers = map[string][]string{
 	"github.com/microcosm-cc/bluemonday": {"wiki"},
 	"github.com/blevesearch":             {"wiki"},
 	"github.com/google/btree":            {"wiki"},
-	"golang.org/x/text":                  {"wiki", "cmd"},
+	"golang.org/x/text":                  {"internal/access", "wiki", "cmd"},
 	"golang.org/x/net":                   {"wiki", "services", "internal/runtime"},
 	"github.com/dop251/goja":             {"internal/runtime"},
 	"github.com/tetratelabs/wazero":      {"internal/runtime"},
 	"github.com/landlock-lsm":            {"internal/runtime"},
 	"golang.org/x/mod":                   {"internal/runtime"},
 	"golang.org/x/sync":                  {"internal/runtime"},
-	"golang.org/x/time":                  {"services"},
-	"golang.org/x/crypto":                {"cluster"},
+	"golang.org/x/time":                  {"internal/access", "services"},
+	"golang.org/x/crypto":                {"internal/access", "cluster"},
 	"github.com/prometheus":              {"wiki", "integration"}, // integration: the parser of what a node gives
 	"github.com/spf13":                   {"cmd"},
 	"github.com/schollz/progressbar":     {"cmd"},
 	"github.com/BurntSushi/toml":         {"cmd"},
 	"github.com/vishvananda/netlink":     {"cmd"}, // erwik-shape
+	"github.com/coreos/go-oidc":          {"internal/access"},
+	"golang.org/x/oauth2":                {"internal/access"},
 	"golang.org/x/term":                  {"cmd"},
 	"go.yaml.in/yaml":                    {"integration", "wiki"}, // alert rules; front matter
 	"github.com/fsnotify/fsnotify":       {"wiki"},

@@ -32,6 +32,8 @@ type Node struct {
 	// Supported lists the capabilities of this binary, and Lacking the members without one.
 	Supported []string
 	Lacking   func(capability string) ([]string, error)
+	// Features are the findings of features about themselves.
+	Features []api.Finding
 }
 
 const (
@@ -67,6 +69,7 @@ func (n *Node) Diagnose(ctx context.Context) *api.Report {
 	r.Findings = append(r.Findings, n.folderFindings()...)
 	r.Findings = append(r.Findings, n.gitFindings()...)
 	r.Findings = append(r.Findings, n.capabilityFindings()...)
+	r.Findings = append(r.Findings, n.Features...)
 	if !n.CertEnds.IsZero() && time.Until(n.CertEnds) < 14*24*time.Hour {
 		r.Findings = append(r.Findings, advise(api.LevelAct, "certificate", "the HTTPS certificate expires "+n.CertEnds.UTC().Format(time.RFC3339), "renew it and restart the node"))
 	}

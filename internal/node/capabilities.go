@@ -1,11 +1,12 @@
 package node
 
 import (
+	"github.com/erwik/erwik/internal/access"
 	"github.com/erwik/erwik/internal/capability"
 )
 
 // supported lists the capabilities of this binary. A name is never removed.
-func supported() []string { return []string{"records", runtimeCapability} }
+func supported() []string { return []string{"records", access.Capability, runtimeCapability} }
 
 func (n *Node) openCapabilities() (err error) {
 	if n.capabilities, err = capability.Open(n.store, n.member, n.log); err == nil {

@@ -32,6 +32,7 @@ type Config struct {
 	ConnectionsFrom int
 	Proxies, URLs   []string
 	Private         bool
+	Accounts        Accounts
 
 	Folders []string // each DIR or DIR=Prefix
 	Author  string   // of edits in the folders
@@ -64,6 +65,9 @@ type Config struct {
 func (s *Config) Check() error {
 	if _, port, err := net.SplitHostPort(s.Listen); err != nil || !isPort(port) && port != "0" {
 		return fmt.Errorf("--listen %q: want HOST:PORT or :PORT; port 0 picks a free port", s.Listen)
+	}
+	if err := s.checkAccounts(); err != nil {
+		return err
 	}
 	if storage.CheckIdentText(s.Name) != nil {
 		return fmt.Errorf("--name %q: want at most %d bytes of UTF-8 without control characters, < or >, and no space at either end", s.Name, storage.MaxIdent)

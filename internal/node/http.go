@@ -32,6 +32,7 @@ func (n *Node) routes() []route.Route {
 		n.statusRoutes(),
 		n.operatorRoutes(),
 		n.runtime.Routes(),
+		n.accessWeb.Routes(),
 		registry.Routes(services.Typed{Services: n.services}),
 	)
 }
@@ -41,9 +42,10 @@ func (n *Node) openWiki() (err error) {
 	n.wiki, err = wiki.NewHandler(server.Config{
 		Store: n.store, Mesh: n.member, ReadRemote: n.member.ReadThrough, MeshEvents: n.feed, Site: s.Site, NodeName: s.Name, Version: s.Version,
 		EditToken: s.EditToken, Names: s.names(n.https), URLs: s.URLs, Proxies: s.Proxies, Trusted: s.trusted(), OperatorKey: n.operatorKey, Logger: n.log,
-		SearchDir: filepath.Join(s.Data, "search"), DataDir: absolute(s.Data), Ready: n.ready,
+		SearchDir: filepath.Join(s.Data, "search"), DataDir: absolute(s.Data), Ready: n.Ready,
 		Git: n.gitStatus, Services: n.services, Private: s.Private, Commit: sourceCommit(), Sources: []metrics.Source{n.samples}, Folders: n.folderStatus,
 		Topology: n.member.Topology(), Registry: panelRegistry{services.Typed{Services: n.services}, n.runtime},
+		Authority: n.access, LoginPage: n.accessWeb.LoginPage,
 		Routes: n.routes(), Intercept: registry.Gateway(n.services),
 	})
 	if err == nil {
@@ -52,8 +54,12 @@ func (n *Node) openWiki() (err error) {
 	return err
 }
 
-func (n *Node) ready() (ready bool, reason string) {
+// Ready reports whether the node may be used, and otherwise why not.
+func (n *Node) Ready() (ready bool, reason string) {
 	ready, err := n.member.Ready()
+	if ready && n.access.Waiting() {
+		return false, "copying the access rules"
+	}
 	if err != nil {
 		return ready, err.Error()
 	}
@@ -64,6 +70,7 @@ func (n *Node) diagnose(ctx context.Context) *api.Report {
 	examined := doctor.Node{
 		Store: n.store, Member: n.member, Quorum: n.quorum, Main: n.main, Git: n.gitStatus(), Folders: n.folderStatus(),
 		DataDir: n.cfg.Data, Version: n.cfg.Version, CertEnds: n.certEnds, Supported: n.cfg.capabilities, Lacking: n.capabilities.Lacking,
+		Features: n.access.Findings(),
 	}
 	return examined.Diagnose(ctx)
 }

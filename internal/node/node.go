@@ -14,6 +14,8 @@ import (
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/quorum"
+	"github.com/erwik/erwik/internal/access"
+	accessweb "github.com/erwik/erwik/internal/access/web"
 	"github.com/erwik/erwik/internal/blob"
 	"github.com/erwik/erwik/internal/capability"
 	"github.com/erwik/erwik/internal/runtime"
@@ -43,6 +45,9 @@ type Node struct {
 	member       *cluster.Node
 	port         *cluster.Port
 	capabilities *capability.Tracker
+	access       *access.Directory
+	accessWeb    *accessweb.Handler
+	accessOpen   chan struct{} // closed once access is set
 	services     *services.Services
 	blobs        *blob.Store
 	runtime      *runtime.Runtime
@@ -61,12 +66,14 @@ func Start(cfg Config) (*Node, error) {
 		cfg.capabilities = supported()
 	}
 	n := &Node{cfg: cfg, log: cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)), feed: server.NewFeed(), failed: make(chan error, 1)}
+	n.accessOpen = make(chan struct{})
 	steps := []func() error{ // each may use what the earlier ones opened
 		n.readCredentials,
 		n.listen,
 		n.openStore,
 		n.openMesh,
 		n.openCapabilities,
+		n.openAccess,
 		n.openServices,
 		n.openBlobs,
 		n.openRuntime,

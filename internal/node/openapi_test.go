@@ -178,6 +178,7 @@ func TestOpenAPI(t *testing.T) {
 	c.do(200, "GET", "deployments", "")
 	c.do(200, "GET", "deployments/deployed/logs?cursor=", "")
 	c.do(204, "DELETE", "deployments/deployed", "")
+	c.accounts()
 	c.do(200, "POST", "network/ban", `{"node": "e2"}`)
 	c.do(200, "GET", "network/bans", "")
 	c.do(200, "POST", "network/unban", `{"node": "e2"}`)

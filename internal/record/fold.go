@@ -32,17 +32,41 @@ type Record[V any] struct {
 	Version[V]
 	// Concurrent is for features that merge, or report, what the winner did not know. The best comes first.
 	Concurrent []Version[V]
+	// Revoked are versions that only a banned node has written, and that nothing has replaced. They take no
+	// part in the fold, and other nodes may lack them.
+	Revoked []Version[V]
+}
+
+// Versions returns the winner and the concurrent versions, or nothing if there is no valid version.
+func (r Record[V]) Versions() []Version[V] {
+	if r.envelope == nil {
+		return nil
+	}
+	return append([]Version[V]{r.Version}, r.Concurrent...)
 }
 
 // fold computes a record from the contents of its commits, in any order and with any repetitions.
 // The highest clock wins, then the highest hash of the value.
-func fold[V any](contents [][]byte) (Record[V], error) {
+func fold[V any](valid, revoked [][]byte) (Record[V], error) {
+	done := make(map[ID]bool)
+	heads, validErr := headsOf[V](valid, done)
+	left, revokedErr := headsOf[V](revoked, done)
+	if err := cmp.Or(validErr, revokedErr); err != nil {
+		return Record[V]{}, err
+	}
+	if len(heads) == 0 {
+		return Record[V]{Key: left[0].envelope.Key, Version: Version[V]{Deleted: true}, Revoked: left}, nil
+	}
+	return Record[V]{heads[0].envelope.Key, heads[0], heads[1:], left}, nil
+}
+
+// headsOf returns the versions that are not replaced, the best first. done holds those replaced or taken already.
+func headsOf[V any](contents [][]byte, done map[ID]bool) ([]Version[V], error) {
 	var versions []Version[V]
-	done := make(map[ID]bool) // replaced, or taken already
 	for _, content := range contents {
 		e, err := format.ParseEnvelope(content)
 		if err != nil {
-			return Record[V]{}, err
+			return nil, err
 		}
 		versions = append(versions, Version[V]{ID: sha256.Sum256(content), Deleted: len(e.Value) == 0, envelope: e, sum: sha256.Sum256(e.Value)})
 	}
@@ -62,7 +86,7 @@ func fold[V any](contents [][]byte) (Record[V], error) {
 			done[id] = true
 		}
 	}
-	return Record[V]{heads[0].envelope.Key, heads[0], heads[1:]}, nil
+	return heads, nil
 }
 
 // next returns the envelope that replaces the versions of r. If there are too many, the rest stay concurrent.
@@ -71,7 +95,8 @@ func (r Record[V]) next(value []byte) *format.Envelope {
 	if r.envelope != nil {
 		e.Clock, e.Replaces = r.envelope.Clock+1, []ID{r.ID}
 	}
-	for _, v := range r.Concurrent[:min(len(r.Concurrent), format.MaxRecordReplaces-1)] {
+	others := slices.Concat(r.Concurrent, r.Revoked)
+	for _, v := range others[:min(len(others), format.MaxRecordReplaces-1)] {
 		e.Replaces = append(e.Replaces, v.ID)
 	}
 	return e

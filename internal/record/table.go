@@ -27,7 +27,9 @@ type Table[V any] struct {
 	unwatch    func()
 	changed    chan struct{}
 
-	writing sync.Mutex // makes the writes of this node follow one another
+	writing sync.Mutex // makes the writes of this node follow one another, and guards the next two
+	log     storage.LogID
+	inLog   map[ID]bool // versions that this table has written to log
 
 	mu     sync.Mutex
 	byPath map[string]Record[V]
@@ -77,36 +79,55 @@ func (t *Table[V]) Get(key string) (Record[V], error) {
 
 // All returns the records that are not deleted, ordered by key.
 func (t *Table[V]) All() ([]Record[V], error) {
+	all, err := t.AllWithRevoked()
+	slices.SortFunc(all, func(a, b Record[V]) int { return strings.Compare(a.Key, b.Key) })
+	return slices.DeleteFunc(all, func(r Record[V]) bool { return r.Deleted }), err
+}
+
+// AllWithRevoked returns all records in no order, also deleted ones and those with only revoked versions.
+func (t *Table[V]) AllWithRevoked() ([]Record[V], error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if err := t.refresh(); err != nil {
 		return nil, err
 	}
-	all := slices.SortedFunc(maps.Values(t.byPath), func(a, b Record[V]) int { return strings.Compare(a.Key, b.Key) })
-	return slices.DeleteFunc(all, func(r Record[V]) bool { return r.Deleted }), nil
+	return slices.AppendSeq(make([]Record[V], 0, len(t.byPath)), maps.Values(t.byPath)), nil
 }
 
 // Put replaces all versions that this node knows. When it returns nil, the value is on this node's disk.
 func (t *Table[V]) Put(ctx context.Context, key string, value V) error {
-	return t.write(ctx, key, func(r Record[V]) (*format.Envelope, error) {
+	return t.PutNoted(ctx, key, value, Note{})
+}
+
+// PutNoted is Put with a note.
+func (t *Table[V]) PutNoted(ctx context.Context, key string, value V, note Note) error {
+	return t.write(ctx, key, note, func(r Record[V]) (*format.Envelope, error) {
 		encoded, err := r.encodeOver(value)
 		return r.next(encoded), err
 	})
 }
 
+// Replace is PutNoted for a value that was computed from seen. Versions that have arrived since stay concurrent.
+func (t *Table[V]) Replace(ctx context.Context, seen Record[V], value V, note Note) error {
+	return t.write(ctx, seen.Key, note, func(Record[V]) (*format.Envelope, error) {
+		encoded, err := seen.encodeOver(value)
+		return seen.next(encoded), err
+	})
+}
+
 // Delete is Put with a tombstone. The old values stay in the logs.
 func (t *Table[V]) Delete(ctx context.Context, key string) error {
-	return t.write(ctx, key, func(r Record[V]) (*format.Envelope, error) { return r.next(nil), nil })
+	return t.write(ctx, key, Note{}, func(r Record[V]) (*format.Envelope, error) { return r.next(nil), nil })
 }
 
 // Repeat copies the winning version into this node's log, so that it outlives a ban of its author.
 // The version keeps its clock and ID, and so the state stays the same.
 func (t *Table[V]) Repeat(ctx context.Context, key string) error {
-	return t.write(ctx, key, func(r Record[V]) (*format.Envelope, error) { return r.envelope, nil })
+	return t.write(ctx, key, Note{}, func(r Record[V]) (*format.Envelope, error) { return r.envelope, nil })
 }
 
 // write saves the envelope that change returns, if any.
-func (t *Table[V]) write(ctx context.Context, key string, change func(Record[V]) (*format.Envelope, error)) error {
+func (t *Table[V]) write(ctx context.Context, key string, note Note, change func(Record[V]) (*format.Envelope, error)) error {
 	t.writing.Lock()
 	defer t.writing.Unlock()
 	r, err := t.Get(key)
@@ -117,16 +138,7 @@ func (t *Table[V]) write(ctx context.Context, key string, change func(Record[V])
 	if err != nil || e == nil {
 		return err
 	}
-	content, err := e.Encode()
-	if err == nil {
-		_, err = t.store.Save(ctx, storage.Draft{
-			Kind: storage.KindRecord, Path: format.RecordPath(t.recordType, key), Content: content, Author: storage.Ident{Name: t.store.Name()},
-		})
-	}
-	if err != nil {
-		return fmt.Errorf("write %s: %w", t.recordType, err)
-	}
-	return nil
+	return t.save(ctx, e, note)
 }
 
 func (t *Table[V]) folder() string { return format.RecordFolder(t.recordType) }
@@ -166,19 +178,24 @@ func (t *Table[V]) refresh() error {
 
 // load holds the history of one record in memory at a time.
 func (t *Table[V]) load(prefix string) error {
-	current, contents := "", [][]byte(nil)
+	var current string
+	var valid, revoked [][]byte
 	flush := func() (err error) {
-		if len(contents) > 0 {
-			t.byPath[current], err = fold[V](contents)
+		if len(valid)+len(revoked) > 0 {
+			t.byPath[current], err = fold[V](valid, revoked)
 		}
-		contents = nil
+		valid, revoked = nil, nil
 		return err
 	}
-	err := t.store.Envelopes(prefix, func(path string, content []byte) (err error) {
-		if path != current {
+	err := t.store.RecordCommits(prefix, func(r storage.Revision, content []byte) (err error) {
+		if r.Path != current {
 			err = flush()
 		}
-		current, contents = path, append(contents, content)
+		if current = r.Path; r.Revoked {
+			revoked = append(revoked, content)
+		} else {
+			valid = append(valid, content)
+		}
 		return err
 	})
 	return errors.Join(err, flush())

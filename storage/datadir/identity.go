@@ -19,6 +19,8 @@ import (
 const (
 	FormatName = "format"
 	FormatText = "erwik data directory, format 1\n"
+	// RestrictedText replaces FormatText once the wiki has access rules. The data is laid out the same.
+	RestrictedText = "erwik data directory, format 2\n"
 	// UnfinishedText is the content of FormatName while a backup is restored.
 	UnfinishedText  = "erwik data directory, unfinished restore\n"
 	KeyName         = "node.key"
@@ -40,14 +42,20 @@ func CheckFormat(fs vfs.FS, dir string) (fresh bool, err error) {
 		return true, nil
 	case err != nil:
 		return false, err
-	case string(b) == FormatText:
+	case string(b) == FormatText, string(b) == RestrictedText:
 		return false, nil
 	case string(b) == UnfinishedText:
 		return false, fmt.Errorf("%w: restore the backup again", ErrUnfinished)
 	case strings.HasPrefix(string(b), "erwik data directory, format "):
-		return false, fmt.Errorf("%w: %s has %q, this program reads format 1. Use a newer erwik. Nothing was changed", ErrFormat, path, strings.TrimSpace(string(b)))
+		return false, fmt.Errorf("%w: %s has %q, this program reads formats 1 and 2. Use a newer erwik. Nothing was changed", ErrFormat, path, strings.TrimSpace(string(b)))
 	}
 	return false, fmt.Errorf("%w: %s: not a data directory of erwik", ErrCorrupt, path)
+}
+
+// IsRestricted reports whether a data directory has format 2.
+func IsRestricted(fs vfs.FS, dir string) bool {
+	b, err := ReadFile(fs, filepath.Join(dir, FormatName))
+	return err == nil && string(b) == RestrictedText
 }
 
 // LoadKey reads the key of the node, or makes one if fresh is set. The lines of the

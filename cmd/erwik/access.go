@@ -1,0 +1,148 @@
+package main
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/words"
+)
+
+func (a *app) groupCommand() *cobra.Command {
+	add := a.forAdmin(&cobra.Command{
+		Use: "add GROUP [NAME...]", Short: "Add users to a group, which is created if need be", Args: cobra.MinimumNArgs(1),
+	}, func(c adminCall) error { return c.changeGroup(api.GroupRequest{Add: c.args[1:]}) })
+	remove := a.forAdmin(&cobra.Command{
+		Use: "rm GROUP [NAME...]", Short: "Remove users from a group; without names, the group itself", Args: cobra.MinimumNArgs(1),
+	}, func(c adminCall) error {
+		if len(c.args) > 1 {
+			return c.changeGroup(api.GroupRequest{Remove: c.args[1:]})
+		}
+		return c.change(apiclient.Request{Method: http.MethodDelete, Path: "groups/" + url.PathEscape(c.args[0])}, "removed the group "+c.args[0])
+	})
+	list := a.forAdmin(&cobra.Command{Use: "ls", Short: "List the groups", Args: cobra.NoArgs}, func(c adminCall) error {
+		return printList(c, "groups", "GROUP\tMEMBERS", func(g api.Group) []string { return []string{g.Name, strings.Join(g.Members, ",")} })
+	})
+	return parent(&cobra.Command{Use: "group", Short: "Manage groups of users"}, add, remove, list)
+}
+
+func (c adminCall) changeGroup(request api.GroupRequest) error {
+	body, err := json.Marshal(request)
+	if err != nil {
+		return err
+	}
+	return c.change(apiclient.Request{
+		Method: http.MethodPatch, Path: "groups/" + url.PathEscape(c.args[0]), Body: bytes.NewReader(body), ContentType: "application/json",
+	}, "changed the group "+c.args[0])
+}
+
+func (a *app) accessCommand() *cobra.Command {
+	list := a.forAdmin(&cobra.Command{Use: "ls", Short: "List the rules", Args: cobra.NoArgs}, func(c adminCall) error {
+		return printList(c, "access/rules", "FOLDER\tREAD\tWRITE", func(r api.Rule) []string {
+			a.warnAbout(r)
+			return []string{r.Folder, r.Read, r.Write}
+		})
+	})
+	remove := a.forAdmin(&cobra.Command{Use: "rm FOLDER", Short: "Let a folder follow its parent again", Args: cobra.ExactArgs(1)}, func(c adminCall) error {
+		request := apiclient.Request{Method: http.MethodDelete, Path: "access/rules", Query: url.Values{"folder": c.args}}
+		return c.change(request, "removed the rule for "+c.args[0])
+	})
+	check := a.forAdmin(&cobra.Command{
+		Use: "check PAGE [USER]", Short: "Show who may read and write a page, and by which rule", Args: cobra.RangeArgs(1, 2),
+	}, adminCall.checkAccess)
+	return parent(&cobra.Command{Use: "access", Short: "Set who may read and write folders"}, a.accessSet(), list, remove, check)
+}
+
+func (a *app) accessSet() *cobra.Command {
+	var request api.RuleRequest
+	c := a.forAdmin(&cobra.Command{
+		Use: "set FOLDER --read WHO --write WHO", Short: "Set who may read and write a folder", Args: cobra.ExactArgs(1),
+		Long: `Set who may read and write a folder, the page of its name, and its files.
+
+WHO is a list, with commas, of everyone, users, admins, @group and names. / is the whole
+wiki; the longest matching folder wins. Admins may always read and write.`,
+		Example: "  erwik access set / --read everyone --write users\n  erwik access set Board --read @board --write @board",
+	}, func(c adminCall) error {
+		if request.Folder = c.args[0]; len(request.Read) == 0 || len(request.Write) == 0 {
+			return usageError{errors.New("give both --read and --write")}
+		}
+		rule, raw, err := apiclient.Send[api.Rule](c.ctx, c.client, http.MethodPut, "access/rules", request)
+		if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == "confirm" && a.agrees(p.Detail) {
+			request.Confirm = true
+			rule, raw, err = apiclient.Send[api.Rule](c.ctx, c.client, http.MethodPut, "access/rules", request)
+		}
+		if err != nil {
+			return err
+		}
+		defer a.warnAbout(rule)
+		return a.print(raw, "%s: read %s; write %s\n", rule.Folder, rule.Read, rule.Write)
+	})
+	c.Flags().StringSliceVar(&request.Read, "read", nil, "who may read")
+	c.Flags().StringSliceVar(&request.Write, "write", nil, "who may write, if they may read and their role allows it")
+	c.Flags().BoolVar(&request.Confirm, "yes", false, "accept that the first rule shuts out older releases")
+	return c
+}
+
+// agrees asks on a terminal. Elsewhere the answer is no.
+func (a *app) agrees(warning string) bool {
+	if a.keyboard() == nil {
+		return false
+	}
+	fmt.Fprintf(a.stderr, "warning: %s\nGo ahead? [y/N] ", warning)
+	answer, _ := bufio.NewReader(a.stdin).ReadString('\n')
+	return strings.HasPrefix(strings.ToLower(answer), "y")
+}
+
+func (a *app) warnAbout(rule api.Rule) {
+	for _, warning := range rule.Warnings {
+		fmt.Fprintln(a.stderr, "warning:", warning)
+	}
+}
+
+func (c adminCall) checkAccess() error {
+	rights, _, err := apiclient.Get[api.Rights](c.ctx, c.client, "access/check", url.Values{"page": c.args[:1]})
+	if err != nil {
+		return err
+	}
+	describe := func(names []string) string { return words.OrDash(strings.Join(names, ", ")) }
+	if len(c.args) == 2 {
+		user, _, err := apiclient.Get[api.User](c.ctx, c.client, userPath(c.args[1]), nil)
+		if err != nil {
+			return err
+		}
+		other := func(name string) bool { return name != user.Name }
+		rights.Readers, rights.Writers = slices.DeleteFunc(rights.Readers, other), slices.DeleteFunc(rights.Writers, other)
+		describe = func(names []string) string { return []string{"no", "yes"}[len(names)] }
+	}
+	if c.json {
+		return c.printJSON(rights)
+	}
+	_, err = fmt.Fprintf(c.stdout, "rule:   %s (read %s; write %s)\nread:   %s\nwrite:  %s\n",
+		rights.Rule.Folder, rights.Rule.Read, rights.Rule.Write, describe(rights.Readers), describe(rights.Writers))
+	return err
+}
+
+// accountFlags adds the flags of serve about single sign-on.
+func (s *settings) accountFlags(f *pflag.FlagSet) {
+	a := &s.Accounts
+	f.StringVar(&a.OIDC.Issuer, "oidc-issuer", "", "URL of an OpenID provider for single sign-on")
+	f.StringVar(&a.OIDC.ClientID, "oidc-client-id", "", "the wiki's client ID there")
+	f.StringVar(&s.oidcSecretFile, "oidc-secret-file", "", "file with the client secret, unless the client is public")
+	f.StringArrayVar(&a.OIDC.Scopes, "oidc-scope", nil, "scope besides openid, profile and email, such as groups; repeatable")
+	f.StringVar(&a.OIDC.GroupsClaim, "oidc-groups-claim", "groups", "the claim that lists a user's groups")
+	f.StringVar(&a.AuthHeader, "auth-header", "", "header by which the --proxy names the logged-in user, such as Remote-User")
+	f.StringVar(&a.GroupsHeader, "auth-groups-header", "", "header by which it names the user's groups, with commas")
+	f.StringVar(&a.Role, "sso-role", "reader", "role of users who come by single sign-on for the first time")
+	f.BoolVar(&a.Merge, "merge-accounts", false, "join although both wikis have accounts; the admins of each become admins of both")
+}

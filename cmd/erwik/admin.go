@@ -1,0 +1,90 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/url"
+	"os"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/spf13/cobra"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/words"
+)
+
+// adminCall is a running command that needs an admin's token or the operator key.
+type adminCall struct {
+	*app
+	ctx    context.Context
+	client *apiclient.Client
+	args   []string
+}
+
+// forAdmin completes a command. An explicit --data or ERWIK_OPERATOR_KEY comes first, then a user's token in
+// ERWIK_EDIT_TOKEN, then the default data directory.
+func (a *app) forAdmin(c *cobra.Command, run func(adminCall) error) *cobra.Command {
+	var data string
+	a.dataFlag(a.client(c), &data)
+	c.RunE = func(c *cobra.Command, args []string) (err error) {
+		key := a.getenv("ERWIK_EDIT_TOKEN")
+		if c.Flags().Changed("data") || a.getenv("ERWIK_OPERATOR_KEY") != "" || !strings.HasPrefix(key, route.TokenPrefix) {
+			if key, err = a.findKey(c, data); err != nil {
+				return fmt.Errorf("%w\n  Set ERWIK_EDIT_TOKEN to an admin's token, or run this on the node's machine with --data DIR", errors.Unwrap(err))
+			}
+		}
+		return run(adminCall{a, c.Context(), a.api(key), args})
+	}
+	return c
+}
+
+// change sends a request whose response has no body, and reports what was done.
+func (c adminCall) change(request apiclient.Request, done string) error {
+	request.Path = apiclient.Prefix + request.Path
+	response, err := c.client.Open(c.ctx, request)
+	if err != nil {
+		return err
+	}
+	return errors.Join(response.Body.Close(), c.print(json.RawMessage("{}"), "%s\n", done))
+}
+
+// printList prints all items of a list as a table, whose cells end in tabs, or as a JSON array.
+func printList[Item any](c adminCall, path, heading string, row func(Item) []string) error {
+	items := []Item{}
+	err := apiclient.Each(c.ctx, c.client, path, url.Values{}, func(item Item, _ json.RawMessage) error {
+		items = append(items, item)
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	if c.json {
+		return c.printJSON(items)
+	}
+	w := tabwriter.NewWriter(c.stdout, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(w, heading)
+	for _, item := range items {
+		fmt.Fprintln(w, strings.Join(api.Map(row(item), words.OrDash), "\t"))
+	}
+	return w.Flush()
+}
+
+// parent returns a command that only has subcommands.
+func parent(c *cobra.Command, children ...*cobra.Command) *cobra.Command {
+	c.Args, c.RunE = onlyCommands, func(c *cobra.Command, _ []string) error { return c.Help() }
+	c.AddCommand(children...)
+	return c
+}
+
+// keyboard returns standard input if it is a terminal, or nil.
+func (a *app) keyboard() *os.File {
+	if f, ok := a.stdin.(*os.File); ok && terminal(f) {
+		return f
+	}
+	return nil
+}

@@ -1,0 +1,25 @@
+package access
+
+import "time"
+
+// docs/ACCESS.md lists these limits.
+const (
+	maxUsers, maxGroups, maxRules = 10_000, 1000, 1000
+	maxTokens                     = 100 // of one user
+	maxNamed                      = 200 // users and groups in a rule's list, or groups in a claim
+	maxName, maxLabel, maxSubject = 64, 100, 255
+	minPassword, maxPassword      = 10, 1024 // characters
+
+	// maxHashing passwords are hashed at once, each with hashMemory KiB, and maxHashWaiting wait.
+	maxHashing, maxHashWaiting = 2, 64
+	// An address may fail to log in freeAttempts times, a name five times as often, and then once per attemptEvery.
+	freeAttempts = 10
+	attemptEvery = 6 * time.Second
+
+	passwordSession     = 30 * 24 * time.Hour
+	providerSession     = 24 * time.Hour // so that a removal at the provider takes effect
+	linkTTL, maxLinkTTL = 72 * time.Hour, 30 * 24 * time.Hour
+
+	cachedLogins = 4096
+	syncWait     = 30 * time.Second
+)

@@ -1,0 +1,67 @@
+package access
+
+import (
+	"crypto/ed25519"
+	"encoding/base64"
+	"encoding/json"
+	"slices"
+	"time"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/storage"
+)
+
+// ticket is a statement that a node has signed and all members accept: a login, or a link to choose a
+// password. It ends when it expires, when its node is banned, and when the user's password changes.
+type ticket struct {
+	Node    storage.NodeID `json:"n"`
+	User    string         `json:"u"`
+	Stamp   string         `json:"s,omitempty"` // of the user's password
+	Expires int64          `json:"e"`
+	Session string         `json:"i,omitempty"` // the ID of a login
+	Issuer  string         `json:"b,omitempty"` // the admin who made a link
+	First   bool           `json:"f,omitempty"` // the link creates the first admin
+}
+
+// The purposes are signed too, so that no ticket passes for another kind, or for anything else that nodes sign.
+const forSession, forLink = "erwik session 1\x00", "erwik link 1\x00"
+
+func (d *Directory) sign(purpose string, t ticket) string {
+	t.Node = d.cfg.Store.Node()
+	body, _ := json.Marshal(t) // cannot fail for these fields
+	signature := ed25519.Sign(d.cfg.Store.Key(), append([]byte(purpose), body...))
+	return base64.RawURLEncoding.EncodeToString(append(signature, body...))
+}
+
+// parseTicket checks only the signature; see [state.honors].
+func parseTicket(purpose, text string) (t ticket, ok bool) {
+	raw, err := base64.RawURLEncoding.DecodeString(text)
+	if err != nil || len(raw) < ed25519.SignatureSize {
+		return t, false
+	}
+	signature, body := raw[:ed25519.SignatureSize], raw[ed25519.SignatureSize:]
+	ok = json.Unmarshal(body, &t) == nil && ed25519.Verify(t.Node[:], append([]byte(purpose), body...), signature)
+	return t, ok
+}
+
+func (s *state) honors(t ticket, now time.Time) bool {
+	_, exists := s.users[t.User]
+	switch {
+	case now.Unix() >= t.Expires, !slices.Contains(s.members, t.Node), len(s.awaited) > 0:
+		return false
+	case s.isRemoved(t.User), s.isRemoved(t.Session), s.passwords[t.User].Stamp != t.Stamp:
+		return false
+	case t.First:
+		return !exists && !s.hasAdmin()
+	}
+	return exists && (t.Issuer == "" || s.users[t.Issuer].Role == api.RoleAdmin)
+}
+
+func (s *state) hasAdmin() bool {
+	for _, u := range s.users {
+		if u.Role == api.RoleAdmin {
+			return true
+		}
+	}
+	return false
+}

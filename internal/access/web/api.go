@@ -1,0 +1,114 @@
+package web
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
+)
+
+func forAdmins(method, path, summary string, handler route.Handler, query ...route.Param) route.Route {
+	return route.Route{
+		Method: method, Path: route.V1 + path, Summary: summary, Permission: route.Admin, Limit: route.Costly, Handler: handler, Query: query,
+	}
+}
+
+// listing responds with a whole list; the limits of package access keep it short.
+func listing[T any](read func(route.Call) ([]T, error)) route.Handler {
+	return route.Returns(func(c route.Call) (api.List[T], error) {
+		items, err := read(c)
+		return api.ListOf(items, ""), err
+	})
+}
+
+func (h *Handler) userRoutes() []route.Route {
+	d := h.Directory
+	return []route.Route{
+		forAdmins("GET", "users", "Lists all users.", listing(func(route.Call) ([]api.User, error) { return d.Users() })),
+		forAdmins("POST", "users", "Adds a user.", route.JSON(func(c route.Call, r api.UserRequest) (api.User, error) {
+			return d.AddUser(c.Context(), actor(c), r)
+		})),
+		forAdmins("GET", "users/{user}", "Describes a user.", route.Returns(func(c route.Call) (api.User, error) {
+			return d.User(c.Var("user"))
+		})),
+		forAdmins("PATCH", "users/{user}", "Changes a user.", route.JSON(func(c route.Call, r api.UserRequest) (api.User, error) {
+			return d.SetUser(c.Context(), actor(c), c.Var("user"), r)
+		})),
+		forAdmins("DELETE", "users/{user}", "Removes a user, with all logins and tokens.", route.NoContent(func(c route.Call) error {
+			return d.RemoveUser(c.Context(), actor(c), c.Var("user"))
+		})),
+		forAdmins("GET", "users/{user}/tokens", "Lists the tokens of a user.", listing(func(c route.Call) ([]api.Token, error) {
+			return d.Tokens(c.Var("user"))
+		})),
+		forAdmins("POST", "users/{user}/tokens", "Creates a token.", route.JSON(func(c route.Call, r api.TokenRequest) (api.Token, error) {
+			return d.NewToken(c.Context(), actor(c), c.Var("user"), r)
+		})),
+		forAdmins("DELETE", "users/{user}/tokens/{id}", "Revokes a token.", route.NoContent(func(c route.Call) error {
+			return d.RevokeToken(c.Context(), actor(c), c.Var("user"), c.Var("id"))
+		})),
+		forAdmins("POST", "invitations", "Creates a link with which a person chooses a password.", route.JSON(h.invite)),
+		forAdmins("GET", "groups", "Lists all groups.", listing(func(route.Call) ([]api.Group, error) { return d.Groups() })),
+		forAdmins("PATCH", "groups/{group}", "Adds and removes members of a group.", route.NoContent(h.changeGroup).Accepts(route.Of[api.GroupRequest]())),
+		forAdmins("DELETE", "groups/{group}", "Removes a group.", route.NoContent(func(c route.Call) error {
+			return d.RemoveGroup(c.Context(), actor(c), c.Var("group"))
+		})),
+	}
+}
+
+func (h *Handler) ruleRoutes() []route.Route {
+	d := h.Directory
+	return []route.Route{
+		forAdmins("GET", "access/rules", "Lists all access rules.", listing(func(route.Call) ([]api.Rule, error) { return d.Rules() })),
+		forAdmins("PUT", "access/rules", "Sets who may read and write a folder.", route.JSON(h.setRule)),
+		forAdmins("DELETE", "access/rules", "Lets a folder follow its parent again.", route.NoContent(func(c route.Call) error {
+			return d.RemoveRule(c.Context(), actor(c), c.Query("folder"))
+		}), route.String("folder", "The folder; / is the whole wiki.")),
+		forAdmins("GET", "access/check", "Explains who may read and write a page.", route.Returns(h.rights),
+			route.String("page", "A page or folder.")),
+		forAdmins("GET", "access/audit", "Lists the changes of users, groups, tokens and rules.", route.Returns(h.audit),
+			route.String("cursor", "The field next of the previous response.")),
+	}
+}
+
+func (h *Handler) invite(c route.Call, request api.InvitationRequest) (api.Invitation, error) {
+	code, expires, err := h.Directory.Invite(c.Context(), actor(c), request)
+	origin := strings.TrimSuffix(cmp.Or(h.URL, c.Origin()), "/")
+	return api.Invitation{URL: origin + invitationPath + "?code=" + code, Expires: expires}, err
+}
+
+func (h *Handler) changeGroup(c route.Call) error {
+	var request api.GroupRequest
+	if err := c.Host.ReadJSON(c.W, c.R, &request); err != nil {
+		return err
+	}
+	return h.Directory.ChangeGroup(c.Context(), actor(c), c.Var("group"), request)
+}
+
+func (h *Handler) setRule(c route.Call, request api.RuleRequest) (api.Rule, error) {
+	rule, err := h.Directory.SetRule(c.Context(), actor(c), request)
+	if err == nil {
+		rule.Warnings = append(rule.Warnings, h.Warnings(c.Context(), strings.Trim(rule.Folder, "/"))...)
+	}
+	return rule, err
+}
+
+func (h *Handler) rights(c route.Call) (api.Rights, error) {
+	return h.Directory.Rights(c.Principal(), c.Query("page"), !h.EditToken)
+}
+
+const auditLength = 200
+
+func (h *Handler) audit(c route.Call) (list api.List[api.AuditEntry], err error) {
+	skip, err := strconv.ParseUint(cmp.Or(c.Query("cursor"), "0"), 10, 30)
+	if err != nil {
+		return list, route.BadRequest("cursor", "%.40q is none that this list has given", c.Query("cursor"))
+	}
+	entries, more, err := h.Directory.Audit(int(skip), auditLength)
+	if more {
+		return api.ListOf(entries, fmt.Sprint(skip+auditLength)), err
+	}
+	return api.ListOf(entries, ""), err
+}

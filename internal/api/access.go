@@ -1,0 +1,113 @@
+package api
+
+import "time"
+
+// Role bounds what a user may do anywhere.
+type Role string
+
+// The roles, from the narrowest.
+const (
+	RoleReader Role = "reader"
+	RoleEditor Role = "editor"
+	RoleAdmin  Role = "admin"
+)
+
+// User is an account.
+type User struct {
+	ID string `json:"id"`
+	// Name ends in "~" and the beginning of the ID while several users have it.
+	Name   string   `json:"name"`
+	Role   Role     `json:"role"`
+	Email  string   `json:"email,omitempty"`
+	Groups []string `json:"groups"`
+	Login  string   `json:"login"` // password, oidc, proxy or none
+}
+
+// UserRequest adds a user, or changes the fields that are set.
+type UserRequest struct {
+	Name     string  `json:"name,omitempty"`
+	Role     Role    `json:"role,omitempty"`
+	Password string  `json:"password,omitempty"`
+	Email    *string `json:"email,omitempty"`
+	// OIDCSubject or ProxyName binds the user to an identity of single sign-on.
+	OIDCSubject string `json:"oidc_subject,omitempty"`
+	ProxyName   string `json:"proxy_name,omitempty"`
+}
+
+// InvitationRequest asks for a link with which a person chooses a password.
+type InvitationRequest struct {
+	Name string `json:"name,omitempty"` // empty: the first admin, who also chooses the name
+	Role Role   `json:"role,omitempty"` // set: the user is new; empty: the link resets a password
+	TTL  string `json:"ttl,omitempty"`  // such as "72h"
+}
+
+// Invitation is a link that works once, on any node.
+type Invitation struct {
+	URL     string    `json:"url"`
+	Expires time.Time `json:"expires"`
+}
+
+// TokenRequest asks for a token of a user.
+type TokenRequest struct {
+	Label string `json:"label,omitempty"`
+	Scope string `json:"scope,omitempty"` // read, write or admin; empty: what the role allows now
+	TTL   string `json:"ttl,omitempty"`   // such as "720h"; empty: until it is revoked
+}
+
+// Token describes a token of a user.
+type Token struct {
+	ID      string    `json:"id"`
+	Label   string    `json:"label,omitempty"`
+	Scope   string    `json:"scope"`
+	Created time.Time `json:"created"`
+	Expires time.Time `json:"expires,omitzero"`
+	Secret  string    `json:"token,omitempty"` // only in the response that creates it
+}
+
+// Group is a named set of users.
+type Group struct {
+	Name    string   `json:"name"`
+	Members []string `json:"members"`
+}
+
+// GroupRequest changes the members of a group, and creates it if it only adds.
+type GroupRequest struct {
+	Add    []string `json:"add,omitempty"`
+	Remove []string `json:"remove,omitempty"`
+}
+
+// RuleRequest sets who may read and write a folder. Each list holds everyone, users, admins, @group or names.
+type RuleRequest struct {
+	Folder string   `json:"folder" jsonschema:"required"`
+	Read   []string `json:"read" jsonschema:"required"`
+	Write  []string `json:"write" jsonschema:"required"`
+	// Confirm accepts that the first rule shuts out older releases.
+	Confirm bool `json:"confirm,omitempty"`
+}
+
+// Rule says who may read and write a folder.
+type Rule struct {
+	Folder string `json:"folder"`
+	// Read and Write are lists with commas. After concurrent changes, " and " joins lists that must all match.
+	Read     string   `json:"read"`
+	Write    string   `json:"write"`
+	Warnings []string `json:"warnings,omitempty"`
+}
+
+// Rights explains who may read and write a page.
+type Rights struct {
+	Path string `json:"path"`
+	Rule Rule   `json:"rule"` // that governs it
+	// Readers and Writers are the users with the right, after "everyone" if visitors have it too.
+	Readers []string `json:"readers"`
+	Writers []string `json:"writers"`
+}
+
+// AuditEntry is a change of users, groups, tokens or rules.
+type AuditEntry struct {
+	Time   time.Time `json:"time"`
+	Actor  string    `json:"actor"`
+	Node   string    `json:"node"`
+	Action string    `json:"action"`
+	Banned bool      `json:"banned,omitempty"` // a ban of the node has revoked it
+}

@@ -1,0 +1,37 @@
+package storage
+
+import (
+	"context"
+
+	"github.com/erwik/erwik/storage/datadir"
+)
+
+// Gate sees commits earlier than a watcher does, so that access rules can precede the content they govern.
+type Gate interface {
+	// BeforeSave runs first in [Store.Save], which its error refuses. It may save other drafts.
+	BeforeSave(ctx context.Context, drafts []Draft) error
+	// BeforeVisible runs just before commits can be read, under the write lock. It must not call the store.
+	// Watchers get the same commits after the sync.
+	BeforeVisible(commits []Committed)
+}
+
+// SetGate installs the store's only gate, until the store is closed.
+func (s *Store) SetGate(g Gate) { s.gate.Store(&g) }
+
+// OwnLog returns the log that the next save continues. It is zero if that save will begin a new one.
+func (s *Store) OwnLog() LogID {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.mu.own
+}
+
+// MarkRestricted raises the format of the data directory and of its backups to 2, for ever. Nothing else
+// changes, but releases that would ignore access rules refuse both.
+func (s *Store) MarkRestricted() error {
+	s.marking.Lock()
+	defer s.marking.Unlock()
+	if datadir.IsRestricted(s.fs, s.cfg.Dir) {
+		return nil
+	}
+	return datadir.WriteFile(s.fs, s.cfg.Dir, datadir.FormatName, []byte(datadir.RestrictedText))
+}
