@@ -34,7 +34,7 @@ UNITS = $$($(GO) list ./... | grep -v /integration$$)
 # Those of them that `make race` runs: not the commands, nor the large suites of code without goroutines.
 RACY ?= $$($(GO) list ./... | grep -vE '/(cmd/|integration|cluster/mesh$$|wiki/(markdown|merge|fromhtml)$$)')
 # Tests that repeat something many times.
-VOLUME := Test(MergeInSteps|MirrorInSteps|Seeds|CostOfBlame|RecentImport|ManyLongVersions|InterruptedImport|Corruption|CrashSeeds|CrashInRepair|Partitions|RandomTexts|HostileTexts|ManySavers)$$
+VOLUME := Test(MergeInSteps|MirrorInSteps|Seeds|CostOfBlame|RecentImport|ManyLongVersions|InterruptedImport|Corruption|CrashSeeds|CrashInRepair|Partitions|RandomTexts|PlacementSeeds|StaleViews|HostileTexts|ManySavers)$$
 # Tests that mostly compute. The race detector makes them ten times slower, so it gets them only in `make nightly`.
 COMPUTING := Test(BansConverge|BranchesConverge|CachedViewsAreCurrent|Canary|RandomOrders|CrashAtEveryFileOperation|DamagedBackup|HistoriesAreGits|ManifestMustReplay|ManySmallEditsOfALargePageArrive|RangeGivesArrivals|RepairWithBans|SignedBy.*|TablesAreCached|ViewsDoNotGrow)$$
 RACE_SKIP = $(VOLUME)|$(COMPUTING)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -201,7 +203,8 @@ func TestRuntimeGo(t *testing.T) {
 
 	stop := e3.keepCalling(3, "hello-go/", "from Go")
 	for i := range 10 {
-		e1.mustOperate(append(deploy, "--env", fmt.Sprint("GREETING=Number ", i))...)
+		host := []string{"", "0.0.0.0", "localhost", "127.0.0.1", "::"}[i%5]
+		e1.mustOperate(append(deploy, "--env", "HOST="+host, "--env", fmt.Sprint("GREETING=Number ", i))...)
 		e1.awaitServed("hello-go/", fmt.Sprint("Number ", i))
 	}
 	if first := e3.awaitRunning("hello-go", 2)[0]; !strings.Contains(first.Reason, "preferred for node=e1") {
@@ -321,4 +324,34 @@ func TestRuntimePage(t *testing.T) {
 	if _, body, err := direct.do("GET", route.V1+"status", nil, nil); string(body) != "reviewed" {
 		t.Errorf("the instance's own port gives %q, %v", body, err)
 	}
+}
+
+// TestRuntimeShutdown: SIGTERM lets a call finish that cannot be repeated.
+func TestRuntimeShutdown(t *testing.T) {
+	t.Parallel()
+	all := hostMesh(t, "", "js")
+	called, release := make(chan struct{}), make(chan struct{})
+	serveEcho(t, func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/hold" {
+			close(called)
+			<-release
+			fmt.Fprint(w, "finished")
+		}
+	}, all...)
+	all[0].mustOperate("run", sourceDir(t, "a.js", `handle = () => call("echo", "/hold")`), "--name", "slow")
+	var calling sync.WaitGroup
+	defer calling.Wait()
+	defer close(release)
+	calling.Go(func() {
+		if _, body, err := all[0].do("POST", "/-/call/slow/", nil, nil); string(body) != "finished" {
+			t.Errorf("got %q, %v", body, err)
+		}
+	})
+	select {
+	case <-called:
+	case <-time.After(patience):
+		t.Fatal("the call has not arrived")
+	}
+	all[1].cmd.Process.Signal(syscall.SIGTERM)
+	all[0].awaitRunning("slow", 0)
 }

@@ -13,6 +13,9 @@ func clientOf(address string) string {
 	if err != nil {
 		return "unknown"
 	}
+	if a.Is4() {
+		return address
+	}
 	if a = a.Unmap(); a.Is4() {
 		return a.String()
 	}
@@ -44,14 +47,19 @@ func (q *quota) acquire(client string) (release func(), ok bool) {
 	}
 	q.used++
 	q.held[client]++
-	return sync.OnceFunc(func() {
+	released := false
+	return func() {
 		q.mu.Lock()
 		defer q.mu.Unlock()
+		if released {
+			return
+		}
+		released = true
 		q.used--
 		if q.held[client]--; q.held[client] == 0 {
 			delete(q.held, client)
 		}
-	}), true
+	}, true
 }
 
 func (q *quota) exhausted() bool {

@@ -236,8 +236,6 @@ func (s *Services) isInside(r *http.Request) bool {
 
 // Named returns the service that a host name means, such as echo.service.erwik:8000.
 func (s *Services) Named(host string) (service string, ok bool) {
-	if u, err := url.Parse("//" + host); err == nil {
-		host = u.Hostname()
-	}
+	host = (&url.URL{Host: host}).Hostname()
 	return strings.CutSuffix(strings.ToLower(strings.TrimSuffix(host, ".")), "."+serviceZone)
 }

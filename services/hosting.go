@@ -149,6 +149,7 @@ func (s *Services) callHosted(h *hosted, r *http.Request) (*http.Response, error
 		}
 		defer h.transactions.touch(id)
 	}
+	r.Header.Del(api.InstanceHeader) // a guest may pass its headers on to another service
 	response, err := h.transport.RoundTrip(r)
 	if err != nil {
 		release()

@@ -35,8 +35,8 @@ func (w *guardedWriter) WriteHeader(code int) {
 // dropOriginHeaders removes the headers that change how a browser treats the whole origin.
 func dropOriginHeaders(h http.Header) {
 	for _, name := range []string{"Set-Cookie", "Clear-Site-Data", "Service-Worker-Allowed", "Access-Control-Allow-Credentials",
-		"Content-Security-Policy-Report-Only", "Strict-Transport-Security", "Alt-Svc", "NEL", "Report-To", "Reporting-Endpoints"} {
-		h.Del(name)
+		"Content-Security-Policy-Report-Only", "Strict-Transport-Security", "Alt-Svc", "Nel", "Report-To", "Reporting-Endpoints"} {
+		delete(h, name) // net/http has made the keys canonical
 	}
 }
 
@@ -57,6 +57,9 @@ func (w *guardedWriter) below(location string) string {
 
 // hideInstance turns a redirect to the instance's own address, which the caller may be unable to reach, into a path.
 func hideInstance(h http.Header, st *Status) {
+	if len(h["Location"]) == 0 {
+		return
+	}
 	to, err := url.Parse(h.Get("Location"))
 	if err != nil || to.Host == "" || to.Scheme != "http" && to.Scheme != "" {
 		return

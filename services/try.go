@@ -41,8 +41,8 @@ func (g *gateway) tryAll(r *http.Request, all []*Status, depth int) (*http.Respo
 	if err != nil {
 		return nil, err
 	}
-	mayRepeat := whole && repeatable(r) && depth <= 1 // repetitions at each level of nested calls would multiply
-	attempt := attemptOf(g.s.view.seed, r, body, whole)
+	mayRepeat := whole && repeatable(r) && depth <= 1                   // repetitions at each level of nested calls would multiply
+	attempt := attemptOf(g.s.view.seed, r, body, whole && len(all) > 1) // a lone instance is compared with no other
 	var unreached []*Status
 	woke := false
 	for queue, tries, sent := all, 1, 0; ; tries++ {
@@ -56,7 +56,10 @@ func (g *gateway) tryAll(r *http.Request, all []*Status, depth int) (*http.Respo
 				return nil, r.Context().Err()
 			}
 		}
-		again := r.Clone(r.Context())
+		again := r // the proxy's own copy serves if there can be no other try
+		if len(all) > 1 || st.owner != g.s.self || st.deployed || !whole {
+			again = r.Clone(r.Context())
+		}
 		switch {
 		case !whole:
 			again.Body = io.NopCloser(r.Body)

@@ -97,7 +97,10 @@ func (n *Node) openRuntime() error {
 		},
 	})
 	if err == nil {
-		n.onClose(n.runtime.Close)
+		n.onClose(func() error {
+			n.runtime.Drain(n.cfg.Drain)
+			return n.runtime.Close()
+		})
 	}
 	return err
 }

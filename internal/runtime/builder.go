@@ -13,6 +13,7 @@ import (
 
 	"github.com/erwik/erwik/internal/blob"
 	"github.com/erwik/erwik/internal/runtime/build"
+	"github.com/erwik/erwik/internal/runtime/driver"
 )
 
 // buildAnywhere has a version built and tried by the best-ranked host that can, which is likely to run it too.
@@ -25,13 +26,12 @@ func (r *Runtime) buildAnywhere(ctx context.Context, v *version, report progress
 			continue
 		}
 		a, err := r.ask(ctx, h.id, request{Op: opBuild, Version: v}, report)
-		if err == nil || a.Faulty {
-			v.product = a.Product
+		if v.product = cmp.Or(a.Product, v.product); err == nil || a.Faulty {
 			return err
 		}
 		refusals = append(refusals, fmt.Sprintf("%s: %v", h.name, err))
 	}
-	return cmp.Or(context.Cause(ctx), fmt.Errorf("no host can build it: %s", strings.Join(refusals, "; ")))
+	return cmp.Or(context.Cause(ctx), fmt.Errorf("no host can build and start it: %s", strings.Join(refusals, "; ")))
 }
 
 // buildAndTry builds a version unless it has an artifact, and sees whether it becomes healthy.
@@ -51,7 +51,7 @@ func (r *Runtime) buildAndTry(ctx context.Context, v version, report progress) (
 		if err := r.build(ctx, &v, log); errors.Is(err, build.ErrToolchain) {
 			return reply{}, err
 		} else if err != nil {
-			return reply{Faulty: true}, fmt.Errorf("the build failed: %w", err)
+			return reply{Faulty: !errors.Is(err, errDiskFull) && !errors.Is(err, blob.ErrFull)}, fmt.Errorf("the build failed: %w", err)
 		}
 	}
 	log.note("trying %s on %s", v.ID, r.cfg.Store.Name())
@@ -59,7 +59,8 @@ func (r *Runtime) buildAndTry(ctx context.Context, v version, report progress) (
 	trial.log = log
 	defer context.AfterFunc(ctx, func() { trial.end(context.Cause(ctx)) })()
 	if err := trial.run(func() error { return nil }); err != nil {
-		return reply{Faulty: true}, fmt.Errorf("the service failed to start: %w", err)
+		// A process or container also depends on what its host has installed.
+		return reply{Faulty: driver.Sandboxed(v.Plan.Driver), Product: v.product}, fmt.Errorf("the service failed to start: %w", err)
 	}
 	for _, id := range v.blobs() {
 		r.secure(ctx, id, log)

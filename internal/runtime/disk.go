@@ -14,6 +14,8 @@ import (
 // spareModules is how many modules keep their machine code without a deployment.
 const spareModules = 4
 
+var errDiskFull = errors.New("the node's disk is nearly full")
+
 func (r *Runtime) workRoot() string { return filepath.Join(r.cfg.DataDir, "runtime", "work") }
 
 func (r *Runtime) codeCache(artifact blob.ID) string {
@@ -23,7 +25,7 @@ func (r *Runtime) codeCache(artifact blob.ID) string {
 // inFolder gives do an empty folder, and removes it afterwards.
 func (r *Runtime) inFolder(do func(dir string) error) error {
 	if r.cfg.Store.DiskFull() {
-		return errors.New("the node's disk is nearly full")
+		return errDiskFull
 	}
 	if err := os.MkdirAll(r.workRoot(), 0o700); err != nil {
 		return err

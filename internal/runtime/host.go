@@ -17,6 +17,7 @@ type host struct {
 
 	mu       sync.Mutex
 	services map[string]*hosted
+	leaving  bool
 }
 
 // hosted is a service on this node.
@@ -68,6 +69,20 @@ func (h *host) reconcile(all map[string]deployment, hosts hostViews) (busy bool)
 	return len(h.services) > 0
 }
 
+// leave retires all instances for good, and reports whether their calls have ended.
+func (h *host) leave() (idle bool) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.leaving, idle = true, true
+	for _, s := range h.services {
+		s.retire("", errClosed.Error())
+		for _, i := range s.instances {
+			idle = i.traffic.closeIfIdle() && idle
+		}
+	}
+	return idle
+}
+
 // The caller of the following methods holds mu.
 
 func (h *host) service(name string) *hosted {
@@ -103,7 +118,7 @@ func (h *host) place(s *hosted, v *version, hosts hostViews) {
 
 // start returns nil while too many older instances are draining, and during a shutdown.
 func (h *host) start(s *hosted, v *version, reason string) *instance {
-	if len(s.instances) >= maxInstances {
+	if len(s.instances) >= maxInstances || h.leaving {
 		return nil
 	}
 	if s.failure.Version != v.ID {

@@ -94,7 +94,17 @@ type lineWriter struct {
 
 func newLineWriter(emit func(text string)) *lineWriter { return &lineWriter{emit: emit} }
 
+// floodPause lets the output of a flood pile up in its pipe, so that dropping it takes little of the node's time.
+const floodPause = 2 * time.Millisecond
+
 func (w *lineWriter) Write(p []byte) (int, error) {
+	if w.split(p) {
+		<-time.After(floodPause)
+	}
+	return len(p), nil
+}
+
+func (w *lineWriter) split(p []byte) (flood bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if time.Since(w.second) >= time.Second {
@@ -106,7 +116,7 @@ func (w *lineWriter) Write(p []byte) (int, error) {
 			w.flush()
 		}
 	}
-	return len(p), nil
+	return w.count > maxLogRate || len(w.line) > maxLogLine
 }
 
 func (w *lineWriter) flush() {

@@ -27,14 +27,11 @@ type polled struct {
 }
 
 // poll starts the polls that are due at this node.
-func (p *poller) poll(r *Runtime, all map[string]deployment, hosts hostViews) {
-	if *p == nil {
-		*p = make(poller)
-	}
-	maps.DeleteFunc(*p, func(name string, _ *polled) bool { return all[name].Current == nil })
+func (p poller) poll(r *Runtime, all map[string]deployment, hosts hostViews) {
+	maps.DeleteFunc(p, func(name string, _ *polled) bool { return all[name].Current == nil })
 	for name, d := range all {
-		state := cmp.Or((*p)[name], &polled{last: time.Now()})
-		(*p)[name] = state
+		state := cmp.Or(p[name], &polled{last: time.Now()})
+		p[name] = state
 		if every := duration(d.Current.Spec.Poll); every == 0 || time.Since(state.last) < every {
 			continue
 		}

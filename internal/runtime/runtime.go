@@ -115,6 +115,14 @@ func (r *Runtime) Start() error {
 	return r.share("", hostFact{r.cfg.Offer, build.Platform})
 }
 
+// Drain lets the calls to this node's instances end, for at most a time. New ones go to other hosts.
+func (r *Runtime) Drain(limit time.Duration) {
+	ctx, cancel := context.WithTimeout(r.ctx, limit)
+	defer cancel()
+	for !r.host.leave() && sleep(ctx, 20*time.Millisecond) {
+	}
+}
+
 // Close ends all builds and guests, and waits for them.
 func (r *Runtime) Close() error {
 	r.mu.Lock()
@@ -163,7 +171,7 @@ func (r *Runtime) background(job string, do func() error) (started bool) {
 // follow does all periodic work. It sleeps while nothing is deployed.
 func (r *Runtime) follow() {
 	var all map[string]deployment
-	var polls poller
+	polls := make(poller)
 	var tidied time.Time
 	for pause := time.Duration(0); ; {
 		select {

@@ -84,7 +84,7 @@ func (h *host) pausesLong(service string) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	s := h.services[service]
-	return s != nil && time.Until(s.retry) > wakeBackoff
+	return h.leaving || s != nil && time.Until(s.retry) > wakeBackoff
 }
 
 // admit returns the oldest live instance of a service, or starts one.
@@ -105,5 +105,5 @@ func (h *host) admit(service string) (*instance, error) {
 	if i := h.start(s, d.Current, "a call found no instance; best-ranked host with room"); i != nil {
 		return i, nil
 	}
-	return nil, errors.New("earlier instances are still draining")
+	return nil, errors.New("it is draining its instances")
 }

@@ -147,7 +147,7 @@ func (b *Build) compile(ctx context.Context) error {
 		return err
 	}
 	env := slices.Concat(networkEnv(), tools.env, []string{"HOME=" + temp, "TMPDIR=" + temp})
-	confine := &child.Confinement{Read: readable(tools.home, b.Hidden), Write: []string{b.Work}, Ports: ports(env)}
+	confine := &child.Confinement{Read: readable(tools.paths, b.Hidden), Write: []string{b.Work}, Ports: ports(env)}
 	if tools.cached {
 		confine.Write = append(confine.Write, b.Cache)
 	}

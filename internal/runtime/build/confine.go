@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/internal/runtime/child"
@@ -19,16 +20,15 @@ func networkEnv() []string {
 }
 
 // readable lists what a toolchain may read. Most of /etc is left out, because the node's secrets may be there.
-func readable(toolchain, hidden string) (paths []string) {
+func readable(toolchain []string, hidden string) (paths []string) {
 	if real, err := filepath.EvalSymlinks(hidden); err == nil {
 		hidden = real
 	}
-	for _, path := range []string{
-		toolchain, "/usr/bin", "/usr/lib", "/usr/lib64", "/usr/libexec", "/usr/include", "/usr/share",
-		"/usr/local/bin", "/usr/local/lib", "/usr/local/include", "/bin", "/lib", "/lib64", "/nix/store",
+	for _, path := range slices.Concat(toolchain, installed("/"), installed("/usr"), installed("/usr/local"), []string{
+		"/usr/share", "/nix/store",
 		"/dev/urandom", "/dev/zero", "/etc/ld.so.cache", "/etc/hosts", "/etc/resolv.conf", "/etc/nsswitch.conf",
 		"/etc/ssl/certs", "/etc/ssl/openssl.cnf", "/etc/pki/ca-trust", os.Getenv("SSL_CERT_FILE"), os.Getenv("SSL_CERT_DIR"),
-	} {
+	}) {
 		if real, err := filepath.EvalSymlinks(path); err == nil && filepath.IsAbs(real) {
 			paths = append(paths, without(real, hidden)...)
 		}

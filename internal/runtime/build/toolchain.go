@@ -24,10 +24,18 @@ import (
 
 // toolchain is how a compiler is run, so that it leaves [Executable] in the source's folder.
 type toolchain struct {
-	home   string // where it is installed
-	cached bool   // it may write the cache, because it runs no code of the source
+	paths  []string // where it is installed
+	cached bool     // it may write the cache, because it runs no code of the source
 	env    []string
 	steps  [][]string
+}
+
+// installed lists the folders for programs below a prefix, which may be a home directory.
+func installed(prefix string) (paths []string) {
+	for _, name := range []string{"bin", "lib", "lib64", "libexec", "include", "share/wasi-sysroot"} {
+		paths = append(paths, filepath.Join(prefix, name))
+	}
+	return paths
 }
 
 // query asks an installed tool about itself, outside the source.
@@ -61,7 +69,7 @@ func (b *Build) forC(ctx context.Context) (*toolchain, error) {
 		command = append(command, "./"+name)
 	}
 	command = append(command, "-O2", "-s", "-lm", "-o", Executable)
-	return &toolchain{home: filepath.Dir(filepath.Dir(compiler)), steps: [][]string{command}}, err
+	return &toolchain{paths: installed(filepath.Dir(filepath.Dir(compiler))), steps: [][]string{command}}, err
 }
 
 func (b *Build) forRust(ctx context.Context) (*toolchain, error) {
@@ -88,7 +96,7 @@ func (b *Build) forRust(ctx context.Context) (*toolchain, error) {
 	}
 	const takeOnly = `set -- "$0"/bin/*; [ $# = 1 ] || { echo "the package must have one binary"; exit 1; }; mv "$1" `
 	return &toolchain{
-		home: home, steps: [][]string{install, {"/bin/sh", "-c", takeOnly + Executable, b.Work}},
+		paths: installed(home), steps: [][]string{install, {"/bin/sh", "-c", takeOnly + Executable, b.Work}},
 		env: []string{"RUSTC=" + filepath.Join(home, "bin", "rustc"), "CARGO_TARGET_DIR=" + filepath.Join(b.Work, "target")},
 	}, nil
 }
@@ -102,7 +110,7 @@ func (b *Build) forGo(ctx context.Context) (*toolchain, error) {
 	if err := json.Unmarshal([]byte(text), &settings); err != nil {
 		return nil, fmt.Errorf("%w: go env: %w", ErrToolchain, err)
 	}
-	t := &toolchain{home: settings["GOROOT"], cached: true, env: []string{
+	t := &toolchain{paths: []string{settings["GOROOT"]}, cached: true, env: []string{
 		"CGO_ENABLED=0", "GOTOOLCHAIN=local", "GOWORK=off",
 		"GOCACHE=" + filepath.Join(b.Cache, "go-build"), "GOPATH=" + filepath.Join(b.Cache, "go"),
 	}}
@@ -110,7 +118,7 @@ func (b *Build) forGo(ctx context.Context) (*toolchain, error) {
 		t.env = append(t.env, name+"="+value)
 	}
 	t.steps = [][]string{{
-		filepath.Join(t.home, "bin", "go"), "build", "-buildmode=exe", "-trimpath", "-buildvcs=false", "-modcacherw",
+		filepath.Join(settings["GOROOT"], "bin", "go"), "build", "-buildmode=exe", "-trimpath", "-buildvcs=false", "-modcacherw",
 		"-ldflags=-s", "-o", Executable, ".",
 	}}
 	importPath, err := b.importPath(settings["GOVERSION"])

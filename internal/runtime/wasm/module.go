@@ -1,5 +1,5 @@
 // Package wasm serves a WASI module over HTTP, with wazero. A module that was built with package pipe is a
-// long-lived server; any other is a CGI program. Neither has files or sockets. An endless loop can freeze the whole
+// long-lived server; any other is a CGI program. Neither has real files or sockets. An endless loop can freeze the whole
 // process, so the package belongs in a child that its parent watches.
 package wasm
 
@@ -18,6 +18,7 @@ import (
 	"runtime"
 	"slices"
 	"strconv"
+	"testing/fstest"
 	"time"
 
 	"github.com/tetratelabs/wazero"
@@ -164,7 +165,9 @@ func (m *Module) startServer(listener net.Listener, ended chan<- error) error {
 	if err != nil {
 		return err
 	}
-	config := m.config.WithStdin(stdin).WithEnv("PORT", strconv.Itoa(serverPort)).
+	etc := fstest.MapFS{"hosts": {Data: []byte("127.0.0.1 localhost\n")}} // for servers that listen on that name
+	config := m.config.WithFSConfig(wazero.NewFSConfig().WithFSMount(etc, "/etc")).WithStdin(stdin).
+		WithEnv("PORT", strconv.Itoa(serverPort)).
 		WithEnv("ERWIK_PORTS", strconv.Itoa(nodePort)).
 		WithEnv("ERWIK_NODE", fmt.Sprintf("http://127.0.0.1:%d%s", nodePort, node.Path)).
 		WithEnv("HTTP_PROXY", fmt.Sprintf("http://%s:@127.0.0.1:%d", path.Base(node.Path), nodePort))
