@@ -71,7 +71,8 @@ func (r *Runtime) pendingEdit(ctx context.Context, reader route.Principal, v *ve
 		return nil
 	}
 	script, revision, err := r.cfg.Script(ctx, page, "")
-	if deployed, _, _ := r.cfg.Script(ctx, page, v.Revision); err != nil || script == deployed {
+	script = strings.TrimSpace(script) // the text above it does not matter
+	if deployed, _, _ := r.cfg.Script(ctx, page, v.Revision); err != nil || script == strings.TrimSpace(deployed) {
 		return nil
 	}
 	return &pendingEdit{revision, script}
