@@ -355,3 +355,31 @@ func TestRuntimeShutdown(t *testing.T) {
 	all[1].cmd.Process.Signal(syscall.SIGTERM)
 	all[0].awaitRunning("slow", 0)
 }
+
+func TestRuntimeRoles(t *testing.T) {
+	t.Parallel()
+	n := hostMesh(t, "js")[0]
+	n.mustPut("Echo", "```js\n"+returning("hello")+"```\n")
+	as := make(map[string]map[string]string)
+	for _, role := range []string{"admin", "editor"} {
+		n.mustOperate("user", "add", "an-"+role, "--role", role)
+		token := regexp.MustCompile(route.TokenPrefix + `\S+`).FindString(n.mustOperate("user", "token", "an-"+role))
+		as[role] = map[string]string{"Authorization": "Bearer " + token, "Content-Type": "application/json"}
+	}
+	for _, c := range []struct {
+		role, from, want string
+		status           int
+	}{{"editor", "wiki:Echo", "admin", 403}, {"admin", "file://" + t.TempDir(), "operator key", 403}, {"admin", "wiki:Echo", `"version"`, 200}} {
+		spec := fmt.Sprintf(`{"name": "echo", "from": %q, "env": {"KEY": "hush"}}`, c.from)
+		if status, body, _ := n.do("POST", route.V1+"deployments", as[c.role], strings.NewReader(spec)); status != c.status || !contains(body, c.want) {
+			t.Errorf("%+v: %d %s", c, status, body)
+		}
+	}
+	for role, header := range as {
+		for path, private := range map[string]string{route.V1 + "deployments": "hush", "/-/services/echo": "erwik: trying"} {
+			if status, body, _ := n.do("GET", path, header, nil); status != 200 || contains(body, private) != (role == "admin") {
+				t.Errorf("%s as %s: %d %s", path, role, status, body)
+			}
+		}
+	}
+}

@@ -2,7 +2,6 @@ package main
 
 import (
 	"cmp"
-	"context"
 	"encoding/json"
 	"fmt"
 	"net/url"
@@ -73,16 +72,16 @@ func (a *app) printDeployments(all []api.Deployment) error {
 func (a *app) logsCommand() *cobra.Command {
 	c := &cobra.Command{Use: "logs NAME", Short: "Print the log of a deployed service, from all nodes", Args: cobra.ExactArgs(1)}
 	follow := c.Flags().BoolP("follow", "f", false, "keep printing new lines")
-	return a.asDeployer(c, func(ctx context.Context, client *apiclient.Client, args []string) error {
+	return a.forAdmin(c, func(call adminCall) error {
 		for query := (url.Values{}); ; {
-			logs, _, err := apiclient.Get[api.Logs](ctx, client, deploymentPath(args[0])+"/logs", query)
+			logs, _, err := apiclient.Get[api.Logs](call.ctx, call.client, deploymentPath(call.args[0])+"/logs", query)
 			if err := cmp.Or(err, a.printLogs(logs)); err != nil || !*follow {
 				return err
 			}
 			query.Set("cursor", logs.Next)
 			select {
 			case <-time.After(time.Second):
-			case <-ctx.Done():
+			case <-call.ctx.Done():
 				return nil
 			}
 		}

@@ -28,23 +28,6 @@ func (a *app) deploymentCommands() []*cobra.Command {
 	return []*cobra.Command{a.runCommand(), a.psCommand(), a.logsCommand(), a.stopCommand(), a.rollbackCommand()}
 }
 
-// asDeployer completes a command with a client that has the operator key, or else the user's token.
-func (a *app) asDeployer(c *cobra.Command, run func(context.Context, *apiclient.Client, []string) error) *cobra.Command {
-	var data string
-	a.dataFlag(a.client(c), &data)
-	c.RunE = func(c *cobra.Command, args []string) error {
-		client := a.api("")
-		if named := c.Flags().Changed("data"); named || client.Key == "" || a.getenv("ERWIK_OPERATOR_KEY") != "" {
-			key, err := a.findKey(c, data)
-			if client.Key = key; err != nil {
-				return fmt.Errorf("%w, or with an admin's token", err)
-			}
-		}
-		return run(c.Context(), client, args)
-	}
-	return c
-}
-
 func (a *app) runCommand() *cobra.Command {
 	var options runOptions
 	c := &cobra.Command{
@@ -62,13 +45,13 @@ If it fails to build or start, the old version keeps serving.`,
   erwik run ./site --driver process --command 'python3 -m http.server $PORT' --data wiki`,
 	}
 	options.flags(c.Flags())
-	return a.asDeployer(c, func(ctx context.Context, client *apiclient.Client, args []string) error {
-		spec, err := options.resolve(c.Flags(), args[0])
+	return a.forAdmin(c, func(call adminCall) error {
+		spec, err := options.resolve(c.Flags(), call.args[0])
 		if err != nil {
 			return usageError{err}
 		}
-		if isPath(args[0]) {
-			if spec.Upload, err = uploadSource(ctx, client, args[0]); err != nil {
+		if isPath(call.args[0]) {
+			if spec.Upload, err = uploadSource(call.ctx, call.client, call.args[0]); err != nil {
 				return err
 			}
 		}
@@ -76,7 +59,7 @@ If it fails to build or start, the old version keeps serving.`,
 		if err != nil {
 			return err
 		}
-		return a.followDeployment(ctx, client, "deployments", body)
+		return a.followDeployment(call.ctx, call.client, "deployments", body)
 	})
 }
 
@@ -146,19 +129,19 @@ func deploymentPath(service string) string { return "deployments/" + url.PathEsc
 
 func (a *app) rollbackCommand() *cobra.Command {
 	c := &cobra.Command{Use: "rollback NAME", Short: "Go back to the previous version of a service", Args: cobra.ExactArgs(1)}
-	return a.asDeployer(c, func(ctx context.Context, client *apiclient.Client, args []string) error {
-		return a.followDeployment(ctx, client, deploymentPath(args[0])+"/rollback", nil)
+	return a.forAdmin(c, func(call adminCall) error {
+		return a.followDeployment(call.ctx, call.client, deploymentPath(call.args[0])+"/rollback", nil)
 	})
 }
 
 func (a *app) stopCommand() *cobra.Command {
 	c := &cobra.Command{Use: "stop NAME", Short: "Stop a deployed service, and forget its versions", Args: cobra.ExactArgs(1)}
-	return a.asDeployer(c, func(ctx context.Context, client *apiclient.Client, args []string) error {
-		request := apiclient.Request{Method: http.MethodDelete, Path: apiclient.Prefix + deploymentPath(args[0])}
-		if _, _, err := apiclient.Do[struct{}](ctx, client, request); err != nil {
+	return a.forAdmin(c, func(call adminCall) error {
+		request := apiclient.Request{Method: http.MethodDelete, Path: apiclient.Prefix + deploymentPath(call.args[0])}
+		if _, _, err := apiclient.Do[struct{}](call.ctx, call.client, request); err != nil {
 			return err
 		}
-		return a.print(fmt.Appendf(nil, `{"service":%q}`, args[0]), "stopped %s\n", args[0])
+		return a.print(fmt.Appendf(nil, `{"service":%q}`, call.args[0]), "stopped %s\n", call.args[0])
 	})
 }
 

@@ -8,9 +8,11 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"time"
 
 	"github.com/erwik/erwik/internal/node"
+	"github.com/erwik/erwik/internal/words"
 )
 
 // Options describe a run. Errors name the flags of erwik lab.
@@ -71,6 +73,7 @@ func Run(ctx context.Context, o *Options) (err error) {
 	}
 	if o.Keep {
 		o.printf("\nThe nodes keep running until Ctrl-C. From another terminal: erwik lab cut e1-e2, mend e1-e2, kill e2, start e2, list.\n")
+		o.printf("To deploy a service: erwik run SOURCE --data %s\n", words.Quote(filepath.Join(dir, l.names[0])))
 		if !o.JSON {
 			l.list(o.Out)
 		}
