@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -29,7 +30,7 @@ func routeHeader(node storage.NodeID, hops byte) []byte { return append(node[:],
 
 // openRouted opens a stream to the next node on the fastest path, which relays it if necessary.
 func (n *Node) openRouted(ctx context.Context, node storage.NodeID, proto string, hops byte) (*tls.Conn, error) {
-	next := n.pathTo(node).Next
+	next := nextHop(n.pathTo(node), node, hops)
 	if next.IsZero() {
 		return nil, fmt.Errorf("open %s to node %s: no path leads there", proto, node.Short())
 	}
@@ -41,6 +42,15 @@ func (n *Node) openRouted(ctx context.Context, node storage.NodeID, proto string
 		return nil, errors.Join(err, conn.Close())
 	}
 	return conn, nil
+}
+
+// nextHop breaks routing loops. Each node knows the present cost only of its own links, so the neighbors of a busy
+// node can each take another for the faster way. A stream that has used half of its hops takes any direct link.
+func nextHop(path mesh.Path, node storage.NodeID, hops byte) storage.NodeID {
+	if path.Linked && hops <= maxHops/2 {
+		return node
+	}
+	return path.Next
 }
 
 // serveRouted reads the destination of a stream, and serves or relays it.
