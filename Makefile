@@ -52,10 +52,26 @@ STAGE = @mkdir -p bin/tests && echo '== $@' && $(GO) tool gotestsum --format pkg
 help: ## print the targets
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  make %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
+# The browser libraries that the binary embeds, below node_modules.
+WEB_LIBS := mermaid/dist/mermaid.min.js temml/dist/temml.min.js temml/dist/Temml-Local.css temml/dist/Temml.woff2
+
+node_modules/.package-lock.json: package-lock.json
+	npm ci
+
+wiki/web/libs/Temml.woff2.gz: node_modules/.package-lock.json
+	@for file in $(WEB_LIBS); do gzip -9n <node_modules/$$file >wiki/web/libs/$${file##*/}.gz || exit 1; done
+
+.PHONY: web-libs lint-scripts
+web-libs: wiki/web/libs/Temml.woff2.gz ## fetch the libraries for diagrams and formulas, with npm
+
+lint-scripts: node_modules/.package-lock.json ## ESLint finds nothing to change
+	node_modules/.bin/eslint --max-warnings 0
+
 build: ## build the static binary bin/erwik
+	@{ command -v npm >/dev/null && $(MAKE) -s web-libs; } || echo "Without npm and its registry, diagrams and formulas will appear as source." >&2
 	$(GO) build $(BUILDFLAGS) -ldflags '$(LDFLAGS)' -o bin/erwik ./cmd/erwik
 
-image: build .env ## build the container image erwik (Docker); then: docker compose up
+image: web-libs build .env ## build the container image erwik (Docker); then: docker compose up
 	@[ -s "$(CA_BUNDLE)" ] || { echo "No root certificates found: install ca-certificates, or set CA_BUNDLE to a PEM file" >&2; exit 1; }
 	@mkdir -p bin/image/data bin/image/etc/ssl/certs && cp bin/erwik bin/image/
 	@install -m 644 "$(CA_BUNDLE)" bin/image/etc/ssl/certs/ca-certificates.crt
@@ -66,7 +82,7 @@ image: build .env ## build the container image erwik (Docker); then: docker comp
 .env: | build ## make the secret by which the nodes in containers join one another
 	@umask 077 && printf 'ERWIK_SECRET=%s\n' "$$(bin/erwik token secret)" >.env
 
-release: ## build binaries for Linux, macOS and Windows in bin/release, with checksums
+release: web-libs ## build binaries for Linux, macOS and Windows in bin/release, with checksums
 	@rm -rf bin/release && mkdir -p bin/release
 	@for os in linux darwin windows; do for arch in amd64 arm64; do \
 	  file=erwik-$$os-$$arch; [ $$os = windows ] && file=$$file.exe; echo "bin/release/$$file"; \
@@ -91,11 +107,12 @@ test-deps: ## install what the tests need (Debian, as root)
 	  else echo "The tests need$$need. As root: make test-deps" >&2; exit 1; fi; fi
 	@[ -d $(PACKAGES)/node_modules/wiki ] || npm install --no-audit --no-fund --prefix $(PACKAGES) wiki@0.40.2
 	@[ -d $(PACKAGES)/oidc/node_modules/oidc-provider ] || npm install --no-audit --no-fund --prefix $(PACKAGES)/oidc oidc-provider@8.8.1
+	@[ -d $(PACKAGES)/mcp/node_modules/@modelcontextprotocol ] || npm install --no-audit --no-fund --prefix $(PACKAGES)/mcp @modelcontextprotocol/sdk@1.32.3
 	@[ "$$(id -u)" = 0 ] || { echo "The tests in network namespaces and containers need root: sudo make test" >&2; exit 1; }
 
 test: test-deps ## run lint, unit tests, the race detector and integration tests, one after the other
 	@rm -rf bin/tests
-	@$(MAKE) -j1 --no-print-directory lint build BUILDFLAGS=
+	@$(MAKE) -j1 --no-print-directory web-libs lint lint-scripts build BUILDFLAGS=
 	@$(MAKE) -j1 --no-print-directory --keep-going test-units race test-integration; status=$$?; \
 	  echo '== slowest tests'; cat bin/tests/*.json | $(GO) tool gotestsum tool slowest --num 10; \
 	  count() { cat bin/tests/*.json | grep -c "\"Action\":\"$$1\".*\"Test\":"; }; \

@@ -3,6 +3,7 @@ package integration
 import (
 	"context"
 	_ "embed"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -57,27 +58,25 @@ func (b *browser) inspect(n *node, screens map[string]string) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		t.Fatal(err)
 	}
-	for _, window := range []struct {
-		name          string
-		width, height int64
-	}{{"360", 360, 740}, {"1280", 1280, 900}} {
-		for _, scheme := range []string{"light", "dark"} {
-			b.do(chromedp.EmulateViewport(window.width, window.height), prefer(scheme))
-			for name, address := range screens {
-				b.do(chromedp.Navigate("http://" + n.address + address))
-				file := filepath.Join(dir, name+"-"+window.name+"-"+scheme+".png")
-				if err := os.WriteFile(file, b.picture(), 0o644); err != nil {
+	for name, address := range screens {
+		b.do(chromedp.Navigate("http://" + n.address + address))
+		b.await(`!document.querySelector(".math, [data-language=mermaid]") && !/need JavaScript|Read and write comments/.test(document.body.innerText)`)
+		for _, window := range []struct{ width, height int64 }{{360, 740}, {1280, 900}} {
+			b.do(chromedp.EmulateViewport(window.width, window.height))
+			for _, scheme := range []string{"light", "dark"} {
+				b.do(prefer(scheme))
+				if err := os.WriteFile(filepath.Join(dir, fmt.Sprintf("%s-%d-%s.png", name, window.width, scheme)), b.picture(), 0o644); err != nil {
 					t.Fatal(err)
-				}
-				if width := evaluate[int64](b, "document.documentElement.scrollWidth"); width > window.width {
-					t.Errorf("%s is %d px wide in a window of %d px", name, width, window.width)
 				}
 				if faint := evaluate[string](b, contrast); faint != "" {
 					t.Errorf("%s, %s: too little contrast: %s", name, scheme, faint)
 				}
-				if unnamed := b.unnamed(); len(unnamed) > 0 {
-					t.Errorf("%s: controls without a name: %v", name, unnamed)
-				}
+			}
+			if width := evaluate[int64](b, "document.documentElement.scrollWidth"); width > window.width {
+				t.Errorf("%s is %d px wide in a window of %d px", name, width, window.width)
+			}
+			if unnamed := b.unnamed(); len(unnamed) > 0 {
+				t.Errorf("%s: controls without a name: %v", name, unnamed)
 			}
 		}
 	}

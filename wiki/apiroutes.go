@@ -4,6 +4,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/catalog"
+	"github.com/erwik/erwik/wiki/internal/takeback"
 	"github.com/erwik/erwik/wiki/server"
 )
 
@@ -52,6 +53,8 @@ func (h *Handler) apiRoutes() []route.Route {
 			Handler: responds(h.api(inAPI.Move), route.Of[api.Moved]()).Accepts(route.Of[api.MoveRequest]())},
 		{Method: "POST", Path: route.V1 + "revert", Permission: route.EditSome, Summary: "Restores a revision of a page.",
 			Handler: responds(h.api(inAPI.Revert), route.Of[api.Saved]()).Accepts(route.Of[api.RevertRequest]())},
+		{Method: "POST", Path: route.V1 + "undo", Permission: route.EditSome, Summary: "Takes back the edits of one author, and keeps all others.",
+			Handler: route.JSON(h.undo)},
 		{Method: "POST", Path: route.V1 + "restore", Permission: route.EditSome, Summary: "Restores a deleted page.",
 			Handler: responds(h.api(inAPI.Restore), route.Of[api.Saved]()).Accepts(route.Of[api.RestoreRequest]())},
 		{Method: "POST", Path: route.V1 + "preview", Permission: route.EditSome, Summary: "Renders a text.",
@@ -98,4 +101,15 @@ func (h *Handler) apiRoutes() []route.Route {
 				route.String("source", "Identifies the imported folder; required."), route.String("related", "Another name of the source; repeatable."),
 				route.String("overwrite", "true replaces edits made in the wiki.")}},
 	}
+}
+
+func (h *Handler) undo(c route.Call, request api.UndoRequest) (list api.List[api.Undone], err error) {
+	leave, err := h.Limits.Costly.Enter(c.Context(), h.ClientOf(c.R))
+	if err != nil {
+		return list, err
+	}
+	defer leave()
+	view := h.For(c.Principal())
+	all, err := takeback.Run(c.Context(), view.Store, view.Pages, request)
+	return api.ListOf(all, ""), err
 }

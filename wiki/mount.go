@@ -76,6 +76,11 @@ func (h *Handler) defaultRoutes(cfg *server.Config) []route.Route {
 
 // layout responds with a feature's content between the wiki's header and footer.
 func (h *Handler) layout(w http.ResponseWriter, r *http.Request, p route.Page) error {
+	if p.Bare {
+		w.Header()["Content-Type"], w.Header()["Cache-Control"] = server.ValueHTML, server.ValueNoCache
+		server.Answer(w, r, cmp.Or(p.Status, http.StatusOK), []byte(p.Body))
+		return nil
+	}
 	return server.AnswerPage(w, r, cmp.Or(p.Status, http.StatusOK), h.site.Web, "feature", struct {
 		*web.Chrome
 		Body template.HTML

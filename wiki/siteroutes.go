@@ -55,6 +55,8 @@ func (h *Handler) siteRoutes() []route.Route {
 			Handler: responds(h.ifServices(h.html(inHTML.ServicesPage)), html)},
 		{Method: "GET", Path: "/-/services/{service}", Permission: route.Read, Summary: "Shows a service, and lets people try it.",
 			Handler: responds(h.ifServices(h.html(inHTML.ServicePage)), html)},
+		{Method: "GET", Path: "/-/offline", Permission: route.ReadSome, Summary: "Shows the pages and edits that the browser keeps.",
+			Handler: responds(h.html(inHTML.OfflinePage), html)},
 		{Method: "GET", Path: "/-/new", Permission: route.ReadSome, Summary: "Shows the form for a new page.",
 			Handler: responds(h.html(inHTML.NewPage), html)},
 		{Method: "GET", Path: "/-/name", Permission: route.ReadSome, Summary: "Keeps the name of the reader.",

@@ -31,15 +31,16 @@ type Kind uint8
 
 // The kinds. A new one gets the next number.
 const (
-	KindNode         Kind = 1 // the record of a node; its key is empty
-	KindForgotten    Kind = 2 // a node that an operator removed: its id in text, and its last incarnation
-	KindQuorum       Kind = 3 // the owner leads the quorum: a line with its name and Raft term, then one for each voter
-	KindPush         Kind = 4 // the owner waits for a decision about a git push; its key is the newest commit
-	KindInstance     Kind = 5 // an instance of a service that registered at the owner
-	KindCheck        Kind = 6 // what the owner found out about an instance
-	KindListing      Kind = 7 // an address that a program outside the mesh sent to the owner
-	KindCapabilities Kind = 8 // what the owner's binary supports, separated by spaces; its key is empty
-	KindRuntime      Kind = 9 // what the owner offers to host, or, with a service as its key, the instances that it runs
+	KindNode         Kind = 1  // the record of a node; its key is empty
+	KindForgotten    Kind = 2  // a node that an operator removed: its id in text, and its last incarnation
+	KindQuorum       Kind = 3  // the owner leads the quorum: a line with its name and Raft term, then one for each voter
+	KindPush         Kind = 4  // the owner waits for a decision about a git push; its key is the newest commit
+	KindInstance     Kind = 5  // an instance of a service that registered at the owner
+	KindCheck        Kind = 6  // what the owner found out about an instance
+	KindListing      Kind = 7  // an address that a program outside the mesh sent to the owner
+	KindCapabilities Kind = 8  // what the owner's binary supports, separated by spaces; its key is empty
+	KindRuntime      Kind = 9  // what the owner offers to host, or, with a service as its key, the instances that it runs
+	KindEditors      Kind = 16 // who has an editor open at the owner; its key is empty
 )
 
 // Entry is a fact that its owner has signed.

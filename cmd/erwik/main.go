@@ -117,7 +117,7 @@ Each flag of "erwik serve" has a variable too: ERWIK_ and the name of the flag.`
 	root.AddCommand(a.serveCommand(), a.labCommand(), a.tokenCommand(), a.statusCommand(), a.doctorCommand(), a.pageCommand(), a.fileCommand(), a.conflictsCommand(), a.searchCommand(),
 		a.importCommand(), a.exportCommand(), a.backupCommand(), a.restoreCommand(), a.folderCommand(), a.networkCommand(), a.serviceCommand(), a.robinCommand(), a.versionCommand())
 	root.AddCommand(a.deploymentCommands()...)
-	root.AddCommand(a.userCommand(), a.groupCommand(), a.accessCommand())
+	root.AddCommand(a.userCommand(), a.groupCommand(), a.accessCommand(), a.webhookCommand(), a.settingsCommand(), a.mcpCommand())
 	refuseUnknownHelp(root)
 	return root
 }

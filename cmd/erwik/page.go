@@ -27,7 +27,7 @@ func (a *app) pageCommand() *cobra.Command {
 		Args: onlyCommands,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
-	c.AddCommand(a.pageGet(), a.pagePut(), a.pageRemove(), a.pageMove(), a.pageLog(), a.pageDiff(), a.pageBlame(), a.pageRevert(), a.pageRestore(), a.pageList())
+	c.AddCommand(a.pageGet(), a.pagePut(), a.pageRemove(), a.pageMove(), a.pageLog(), a.pageDiff(), a.pageBlame(), a.pageRevert(), a.pageRestore(), a.pageList(), a.pageUndo())
 	return c
 }
 

@@ -53,12 +53,14 @@ func (s *settings) secrets(getenv func(string) string, file map[string]any) erro
 			return usageError{err}
 		}
 	}
-	if s.oidcSecretFile != "" {
-		text, err := readTextFile(s.oidcSecretFile)
-		if err != nil {
-			return fmt.Errorf("read OIDC client secret: %w", err)
+	for secret, file := range map[*string]string{&s.Accounts.OIDC.ClientSecret: s.oidcSecretFile, &s.Mail.Password: s.smtpPasswordFile} {
+		if file != "" {
+			text, err := readTextFile(file)
+			if err != nil {
+				return fmt.Errorf("read secret: %w", err)
+			}
+			*secret = strings.TrimSpace(text)
 		}
-		s.Accounts.OIDC.ClientSecret = strings.TrimSpace(text)
 	}
 	if s.editTokenFile != "" {
 		text, err := readSecret("edit token", s.editTokenFile, newEditToken)

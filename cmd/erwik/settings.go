@@ -23,7 +23,7 @@ type settings struct {
 	node.Config
 	config                               string
 	tokenFile, secretFile, editTokenFile string
-	oidcSecretFile                       string
+	oidcSecretFile, smtpPasswordFile     string
 	weakSecret                           bool // shorter than advisedSecret
 	logFormat, logLevel                  string
 }
@@ -42,6 +42,7 @@ func (s *settings) flags(f *pflag.FlagSet) {
 	f.StringVar(&s.TLSKey, "tls-key", "", "private key of the certificate")
 	f.StringVar(&s.editTokenFile, "edit-token-file", "", "file with the edit token; without one, everybody can edit")
 	s.accountFlags(f)
+	s.mailFlags(f)
 	f.StringVar(&s.logFormat, "log-format", "text", "text or json")
 	f.StringVar(&s.logLevel, "log-level", "info", "debug, info, warn or error")
 	f.DurationVar(&s.Drain, "drain", 10*time.Second, "time to finish requests after SIGTERM")

@@ -36,7 +36,7 @@ func sources(t *testing.T) (all []source) {
 		if err != nil {
 			return err
 		}
-		if d.IsDir() && (d.Name() == ".git" || d.Name() == "testdata" || d.Name() == "bin") {
+		if d.IsDir() && (d.Name() == ".git" || d.Name() == "testdata" || d.Name() == "bin" || d.Name() == "node_modules") {
 			return fs.SkipDir
 		}
 		if !strings.HasSuffix(name, ".go") {
@@ -109,6 +109,11 @@ func TestImportRule(t *testing.T) {
 		"cmd":                {"cluster", "events", "internal/apiclient", "internal/importer", "internal/lab", "internal/node", "internal/robin", "internal/runtime", "services", "storage", "wiki"},
 		"integration":        {"client", "internal/record", "storage"}, // otherwise it runs the binary
 	}
+	for _, feature := range []string{"internal/comment", "internal/notify", "internal/presence", "internal/setting", "internal/watch"} {
+		may[feature], may["internal/node"] = []string{"internal/record", "storage"}, append(may["internal/node"], feature)
+	}
+	may["internal/agent"] = []string{"internal/apiclient"}
+	may["internal/node"], may["cmd"] = append(may["internal/node"], "internal/agent"), append(may["cmd"], "internal/agent")
 	for _, leaf := range leaves {
 		may[leaf] = nil
 	}
@@ -173,6 +178,9 @@ var importers = map[string][]string{
 	"github.com/BurntSushi/toml":         {"cmd"},
 	"github.com/vishvananda/netlink":     {"cmd"}, // erwik-shape
 	"github.com/coreos/go-oidc":          {"internal/access"},
+	"github.com/modelcontextprotocol":    {"internal/agent"},
+	"github.com/wneessen/go-mail":        {"internal/notify"},
+	"github.com/emersion/go-smtp":        {"internal/node"}, // the mail server of tests
 	"golang.org/x/oauth2":                {"internal/access"},
 	"golang.org/x/term":                  {"cmd"},
 	"go.yaml.in/yaml":                    {"integration", "wiki"}, // alert rules; front matter

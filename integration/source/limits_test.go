@@ -39,7 +39,7 @@ var limitRows = []struct{ label, constants string }{
 	{"event subscribers", "maxReaders feedBuffer"},
 	{"buffered request bodies", "maxBodyMemory smallBody"},
 	{"buffered responses", "maxAnswerMemory largeAnswer conflictCost"},
-	{"caches", "defaultCacheBytes viewCacheCost"},
+	{"caches", "defaultCacheBytes viewCacheFactor viewCacheCost"},
 	{"never-connected nodes per sponsor", "maxUnseen"},
 	{"handshake waiting for an admission", "admissionWait"},
 	{"commits waiting for a parent", "maxPending maxPendingBytes maxPendingOfLog maxPendingBytesOfLog"},

@@ -97,7 +97,7 @@ func (d *Directory) Rights(by route.Principal, name string, unlocked bool) (api.
 		return api.Rights{}, err
 	}
 	if !by.CanRead(name) {
-		return api.Rights{}, refuse(http.StatusNotFound, "no_page", "check the name", "no such page")
+		return api.Rights{}, route.ErrNoPage
 	}
 	return read(d, func(s *state) (api.Rights, error) {
 		folder, r := s.ruleOf(name)

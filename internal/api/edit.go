@@ -10,6 +10,8 @@ type SaveRequest struct {
 	Summary string   `json:"summary,omitempty"`
 	Author  string   `json:"author,omitempty"`
 	Base    []string `json:"base,omitempty"`
+	// KeepBoth saves a text that conflicts as a second version, as a disconnected node does.
+	KeepBoth bool `json:"keep_both,omitempty"`
 }
 
 // MoveRequest is the body of POST move.

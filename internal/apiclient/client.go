@@ -2,6 +2,7 @@
 package apiclient
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -25,8 +26,9 @@ var ErrURL = errors.New("want a URL such as http://127.0.0.1:8000")
 
 // Client calls one node. Its error responses are returned as [*api.Problem].
 type Client struct {
-	URL string
-	Key string // edit token or operator key, if any
+	URL  string
+	Key  string       // edit token or operator key, if any
+	HTTP *http.Client // nil: the default client
 	// Advise, if not nil, replaces the advice of a problem, which speaks of HTTP requests.
 	Advise func(p *api.Problem, method, path string) string
 }
@@ -48,7 +50,7 @@ func (c *Client) Open(ctx context.Context, request Request) (*http.Response, err
 	if err != nil {
 		return nil, err
 	}
-	response, err := http.DefaultClient.Do(r)
+	response, err := cmp.Or(c.HTTP, http.DefaultClient).Do(r)
 	if err != nil {
 		return nil, c.explain(err)
 	}

@@ -29,6 +29,7 @@ func plantCanary(c caller) (commit string) {
 	commit = c.create(canaryPage, text)
 	c.create("Open", "walrus #open [[Nickname]] [[Before]]\n\n![[Nickname]]\n")
 	c.want(201, "PUT", "/-/files/"+canaryPage+".txt", canaryText)
+	c.want(204, "PUT", "editors/"+canaryPage+"?tab=1&name="+canaryText, "")
 	c.create("Before", "goes into hiding")
 	c.want(201, "POST", "move", `{"from": "Before", "to": "Vault/`+canaryText+`-in", "update_links": false}`)
 	c.create("Vault/"+canaryText+"-out", "comes out")
@@ -74,6 +75,7 @@ func probes(c caller, commit string) (all []probe) {
 			}
 		}
 	}
+	all = append(all, probe{"POST", "undo", `{"by": "typed", "since": "2000-01-01T00:00:00Z", "dry_run": true}`})
 	all = append(all, probe{"POST", "preview", `{"path": "Open", "text": "![[` + canaryPage + `]] [[` + canaryName + `]] [[Nickname]]"}`},
 		probe{"PUT", "pages/Open", `{"text": "x", "base": ["` + commit + `"]}`}, probe{"POST", "revert", `{"path": "Open", "rev": "` + commit + `"}`})
 	slices.SortFunc(all, func(a, b probe) int { return strings.Compare(fmt.Sprint(a), fmt.Sprint(b)) })
@@ -133,6 +135,9 @@ func TestCanary(t *testing.T) {
 		"reader": operator.addUser("reader", api.RoleReader), "editor": operator.addUser("editor", api.RoleEditor),
 	}
 	operator.want(204, "DELETE", "users/removed", "")
+	outsiders["reader"].want(204, "PUT", "watches?page=/", "")
+	operator.comment(canaryPage, "@editor "+canaryText, "")
+	operator.want(200, "PUT", "/-/files/"+canaryPage+".txt?base=current", canaryText+" again")
 	before := operator.want(200, "GET", "pages?order=name&prefix=Vault", "") + operator.want(200, "GET", "files?prefix=Vault", "")
 	for _, p := range all {
 		for role, c := range outsiders {

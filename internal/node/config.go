@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/internal/notify"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -33,6 +35,8 @@ type Config struct {
 	Proxies, URLs   []string
 	Private         bool
 	Accounts        Accounts
+	Mail            notify.Mail
+	NoWebhooks      bool
 
 	Folders []string // each DIR or DIR=Prefix
 	Author  string   // of edits in the folders
@@ -66,7 +70,7 @@ func (s *Config) Check() error {
 	if _, port, err := net.SplitHostPort(s.Listen); err != nil || !isPort(port) && port != "0" {
 		return fmt.Errorf("--listen %q: want HOST:PORT or :PORT; port 0 picks a free port", s.Listen)
 	}
-	if err := s.checkAccounts(); err != nil {
+	if err := cmp.Or(s.checkAccounts(), s.checkMail()); err != nil {
 		return err
 	}
 	if storage.CheckIdentText(s.Name) != nil {

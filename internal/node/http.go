@@ -33,6 +33,7 @@ func (n *Node) routes() []route.Route {
 		n.operatorRoutes(),
 		n.runtime.Routes(),
 		n.accessWeb.Routes(),
+		n.teamRoutes(),
 		registry.Routes(services.Typed{Services: n.services}),
 	)
 }
@@ -45,7 +46,7 @@ func (n *Node) openWiki() (err error) {
 		SearchDir: filepath.Join(s.Data, "search"), DataDir: absolute(s.Data), Ready: n.Ready,
 		Git: n.gitStatus, Services: n.services, Private: s.Private, Commit: sourceCommit(), Sources: []metrics.Source{n.samples}, Folders: n.folderStatus,
 		Topology: n.member.Topology(), Registry: panelRegistry{services.Typed{Services: n.services}, n.runtime},
-		Authority: n.access, LoginPage: n.accessWeb.LoginPage,
+		Authority: n.access, LoginPage: n.accessWeb.LoginPage, Team: true, LineBreaks: n.team.settings.LineBreaks,
 		Routes: n.routes(), Intercept: registry.Gateway(n.services),
 	})
 	if err == nil {
@@ -70,7 +71,7 @@ func (n *Node) diagnose(ctx context.Context) *api.Report {
 	examined := doctor.Node{
 		Store: n.store, Member: n.member, Quorum: n.quorum, Main: n.main, Git: n.gitStatus(), Folders: n.folderStatus(),
 		DataDir: n.cfg.Data, Version: n.cfg.Version, CertEnds: n.certEnds, Supported: n.cfg.capabilities, Lacking: n.capabilities.Lacking,
-		Features: n.access.Findings(),
+		Features: slices.Concat(n.access.Findings(), n.team.sender.Findings()),
 	}
 	return examined.Diagnose(ctx)
 }

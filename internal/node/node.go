@@ -52,6 +52,7 @@ type Node struct {
 	blobs        *blob.Store
 	runtime      *runtime.Runtime
 	wiki         *wiki.Handler
+	team         team
 	closeWiki    func() error
 	quorum       *quorum.Quorum
 	main         *gitmain.Main
@@ -77,11 +78,12 @@ func Start(cfg Config) (*Node, error) {
 		n.openServices,
 		n.openBlobs,
 		n.openRuntime,
+		n.openTeam,
 		n.openWiki,
 		n.openGit,
 	}
 	if !cfg.DryRun {
-		steps = append(steps, n.openFolders, n.startRuntime, n.noteAddress, n.serveHTTP)
+		steps = append(steps, n.openFolders, n.startRuntime, n.startTeam, n.noteAddress, n.serveHTTP)
 	}
 	for _, step := range steps {
 		if err := step(); err != nil {

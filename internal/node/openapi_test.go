@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
@@ -26,6 +27,7 @@ import (
 type contract struct {
 	*testing.T
 	node     *Node
+	token    string // of a user; empty: the operator key
 	router   routers.Router
 	untested map[*openapi3.Operation]string // with a response schema, but no successful request yet
 }
@@ -80,7 +82,7 @@ func (c *contract) do(status int, method, path, body string) []byte {
 	}
 	r := httptest.NewRequest(method, "http://localhost"+path, strings.NewReader(body))
 	r.RemoteAddr = "127.0.0.1:1"
-	r.Header.Set("Authorization", "Bearer "+c.node.operatorKey)
+	r.Header.Set("Authorization", "Bearer "+cmp.Or(c.token, c.node.operatorKey))
 	if body != "" {
 		r.Header.Set("Content-Type", "application/json")
 	}
@@ -179,6 +181,7 @@ func TestOpenAPI(t *testing.T) {
 	c.do(200, "GET", "deployments/deployed/logs?cursor=", "")
 	c.do(204, "DELETE", "deployments/deployed", "")
 	c.accounts()
+	c.team()
 	c.do(200, "POST", "network/ban", `{"node": "e2"}`)
 	c.do(200, "GET", "network/bans", "")
 	c.do(200, "POST", "network/unban", `{"node": "e2"}`)

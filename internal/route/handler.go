@@ -82,6 +82,8 @@ type Page struct {
 	Body  template.HTML // not escaped again; inline scripts and styles are blocked
 	// Status is that of the response; 0 means 200.
 	Status int
+	// Bare leaves out the layout, for a script that inserts Body into a page.
+	Bare bool
 }
 
 // HTML responds with the result inside the page layout.

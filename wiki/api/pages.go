@@ -136,7 +136,12 @@ func (h *Handler) PutPage(w http.ResponseWriter, r *http.Request) error {
 	if err := server.SetBase(&e, body.Base); err != nil {
 		return err
 	}
-	return h.saveJSON(w, r, e)
+	err = h.saveJSON(w, r, e)
+	if _, conflict := errors.AsType[*page.ConflictError](err); conflict && body.KeepBoth {
+		e.Beside = true
+		return h.saveJSON(w, r, e)
+	}
+	return err
 }
 
 // saveJSON saves an edit and answers with the result.

@@ -28,7 +28,7 @@ func (h *Handler) Chrome(r *http.Request, title string) *web.Chrome { return h.f
 // frame returns the frame of a page. The menu is open as far as a wiki page.
 func (h *Handler) frame(r *http.Request, title, open string) *web.Chrome {
 	reader := h.reader(r)
-	c := &web.Chrome{Title: title, Me: reader.name, Account: reader.account, Node: h.NodeName, Pages: h.Catalog.Count(""), Tree: h.menu(open), NoIndex: true}
+	c := &web.Chrome{Title: title, Me: reader.name, Account: reader.account, Team: h.Team, Node: h.NodeName, Pages: h.Catalog.Count(""), Tree: h.menu(open), NoIndex: true}
 	h.surroundings().fill(c)
 	return c
 }

@@ -51,6 +51,11 @@ func (h *Handler) editPage(w http.ResponseWriter, r *http.Request, name page.Nam
 	show := h.editor(r, p)
 	show.Chrome.From = h.movedFrom(r, p)
 	show.Text = string(p.Text)
+	if !p.Live {
+		if err := h.offerTemplates(r, show, name); err != nil {
+			return err
+		}
+	}
 	if p.Conflict {
 		marked, err := h.Pages.Marked(r.Context(), p)
 		if err != nil {

@@ -39,9 +39,10 @@ func (h *Handler) Preview(w http.ResponseWriter, r *http.Request) error {
 
 // cachedPage is the text of a page as it was rendered for some heads.
 type cachedPage struct {
-	heads []storage.Hash
-	doc   *markdown.Document
-	names uint64 // state of the catalog at that time
+	heads      []storage.Hash
+	doc        *markdown.Document
+	names      uint64 // state of the catalog at that time
+	lineBreaks bool
 	// linked is whether the links were found current while the catalog had all changes. From then on they
 	// can only change together with names.
 	linked atomic.Bool
@@ -53,12 +54,12 @@ func (h *Handler) document(ctx context.Context, p *page.Page) (*cachedPage, erro
 	if e, ok := h.rendered.Get(h.scoped(p.Name)); ok && slices.Equal(e.heads, p.Heads) && h.isCurrent(e) {
 		return e, nil
 	}
-	names := h.Catalog.Names() // before the links are looked at
+	names, lineBreaks := h.Catalog.Names(), h.LineBreaks() // before the links are looked at
 	doc, err := h.renderText(ctx, p.Name, p.Text, h.Markdown.Render)
 	if err != nil {
 		return nil, err
 	}
-	e := &cachedPage{heads: p.Heads, doc: doc, names: names}
+	e := &cachedPage{heads: p.Heads, doc: doc, names: names, lineBreaks: lineBreaks}
 	cost := 1024 + len(doc.HTML)
 	for name := range doc.Pages {
 		cost += 128 + len(name)
@@ -71,7 +72,7 @@ func (h *Handler) document(ctx context.Context, p *page.Page) (*cachedPage, erro
 // whether embedded pages are unchanged.
 func (h *Handler) isCurrent(e *cachedPage) bool {
 	position := h.settled()
-	if e.names != h.Catalog.Names() {
+	if e.names != h.Catalog.Names() || e.lineBreaks != h.LineBreaks() {
 		return false
 	}
 	if position == 0 || !e.linked.Load() {
@@ -117,6 +118,9 @@ func (h *Handler) renderUnlimited(ctx context.Context, name page.Name, text []by
 	select {
 	case <-h.Catalog.Loaded():
 	case <-wait.Done():
+	}
+	if h.LineBreaks() {
+		ctx = markdown.WithLineBreaks(ctx)
 	}
 	doc, err := render(ctx, text, h.Catalog.LinksOf(name))
 	if err != nil {

@@ -39,7 +39,11 @@ func (codeBlocks) render(w util.BufWriter, source []byte, node ast.Node, enterin
 	}
 	n := node.(*ast.FencedCodeBlock)
 	begin := "<pre><code>"
-	if name := string(n.Language(source)); languageName.MatchString(name) {
+	name := string(n.Language(source))
+	if _, isFormula := n.AttributeString("math"); isFormula {
+		name = "math"
+	}
+	if languageName.MatchString(name) {
 		title := name
 		if l := languages[strings.ToLower(name)]; l != nil {
 			title = l.title

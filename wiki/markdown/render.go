@@ -14,6 +14,7 @@ import (
 	"github.com/yuin/goldmark"
 	"github.com/yuin/goldmark/ast"
 	"github.com/yuin/goldmark/parser"
+	"github.com/yuin/goldmark/renderer"
 	"github.com/yuin/goldmark/renderer/html"
 	"github.com/yuin/goldmark/text"
 	"github.com/yuin/goldmark/util"
@@ -100,7 +101,7 @@ func New() *Renderer {
 			util.Prioritized(wikilinkParser{}, 150), util.Prioritized(tagParser{}, 160), util.Prioritized(addressParser{}, 999),
 			util.Prioritized(attributeParser{}, 170), util.Prioritized(emojiParser{}, 180),
 		),
-		parser.WithBlockParsers(util.Prioritized(commentBlockParser{}, 90), util.Prioritized(admonitionParser{}, 95)),
+		parser.WithBlockParsers(util.Prioritized(commentBlockParser{}, 90), util.Prioritized(admonitionParser{}, 95), util.Prioritized(mathBlockParser{}, 96)),
 		parser.WithParagraphTransformers(util.Prioritized(editorFields{}, 40)),
 		parser.WithASTTransformers(
 			util.Prioritized(textTransformer{}, 300), util.Prioritized(headingTransformer{}, 400), util.Prioritized(linkTransformer{}, 500),
@@ -117,7 +118,7 @@ func New() *Renderer {
 		goldmark.WithExtensions(
 			tables{}, strikethrough{}, tasks{}, callouts{}, codeBlocks{}, highlights{}, embeds{r}, footnotes(),
 		),
-		goldmark.WithRendererOptions(html.WithUnsafe()),
+		goldmark.WithRendererOptions(html.WithUnsafe(), renderer.WithNodeRenderers(util.Prioritized(mathParser{}, 500))),
 	)
 	return r
 }
@@ -133,7 +134,7 @@ func newPolicy(ids string) *bluemonday.Policy {
 		p.AllowAttrs("id").Matching(regexp.MustCompile("^(" + ids + ")$")).Globally()
 	}
 	p.AllowAttrs("class").Matching(regexp.MustCompile(
-		`^(callout( good| warn| bad)?|embed|wikilink( from)?|properties|tag|wikilink missing|missing|external-image|k|s|m|c|gi|gd|footnotes|footnote-ref|footnote-backref|task-list-item|contains-task-list|language-[A-Za-z0-9_+#.\-]{1,40})$`)).Globally()
+		`^(callout( good| warn| bad)?|embed|wikilink( from)?|properties|math|tag|wikilink missing|missing|external-image|k|s|m|c|gi|gd|footnotes|footnote-ref|footnote-backref|task-list-item|contains-task-list|language-[A-Za-z0-9_+#.\-]{1,40})$`)).Globally()
 	p.AllowAttrs("data-language").Matching(regexp.MustCompile(`^[A-Za-z0-9_+#. \-]{1,40}$`)).OnElements("pre")
 	p.AllowAttrs("role").Matching(regexp.MustCompile(`^doc-(noteref|backlink|endnotes)$`)).Globally()
 	p.AllowAttrs("lang").Matching(regexp.MustCompile(`^[A-Za-z0-9\-]{1,35}$`)).Globally()
@@ -240,6 +241,9 @@ func (r *Renderer) format(source []byte, state *renderState) (html []byte, err e
 		if err := choose(root, id); err != nil {
 			return nil, err
 		}
+	}
+	if state.budget.ctx.Value(lineBreaksKey{}) != nil {
+		hardenBreaks(root)
 	}
 	defer recoverAbort(&err)
 	state.out = &boundedOutput{make([]byte, 0, 2*len(source))}

@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -219,4 +220,17 @@ func (s *Service) FolderMovedTo(folder Name) (Name, error) {
 func (s *Service) Unrelated(a, b storage.Hash) (bool, error) {
 	common, err := bestCommonAncestors(s.store, []storage.Hash{a}, []storage.Hash{b})
 	return !slices.ContainsFunc(common, func(c *storage.Commit) bool { return c.Kind != storage.KindDelete }), err
+}
+
+// Locate returns the present name of the page that had a name at a revision, even if another page has taken
+// that name since. If the revision is unknown here, only the name is followed.
+func (s *Service) Locate(name Name, revision storage.Hash) Name {
+	if heads, err := s.store.Heads(name.Path()); err == nil && !sameSet(hashes(heads), []storage.Hash{revision}) {
+		if r, err := s.renameSince(hashes(heads), []storage.Hash{revision}); err == nil && r != nil {
+			if to, err := s.destination(r); err == nil && s.IsLive(to) {
+				return to
+			}
+		}
+	}
+	return cmp.Or(s.RenamedTo(name), name)
 }

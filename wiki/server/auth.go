@@ -182,3 +182,17 @@ func (g *Guard) check(r *http.Request, given string, valid ...[]byte) error {
 	}
 	return err
 }
+
+var openReader = []string{"/"}
+
+// ReaderTag returns the header Erwik-Reader: the user's ID, "/", and a text that changes with what the reader
+// may see. A browser drops its offline copies when it changes. The text must not let anybody guess hidden names.
+func (g *Guard) ReaderTag(p route.Principal) []string {
+	if p.Reads == nil && p.User == "" {
+		return openReader
+	}
+	var salted [2 * sha256.Size]byte
+	copy(salted[copy(salted[:], g.operator):], p.Reads.Key())
+	sum := sha256.Sum256(salted[:])
+	return []string{p.User + "/" + hex.EncodeToString(sum[:4])}
+}

@@ -112,6 +112,10 @@ type Config struct {
 	Authority route.Authority
 	// LoginPage replaces the form for the edit token while the wiki has accounts.
 	LoginPage route.Func
+	// Team is whether Routes has comments, watching and who is editing, so that pages offer them.
+	Team bool
+	// LineBreaks reports whether single line breaks are shown. Nil: they are not.
+	LineBreaks func() bool
 	// Intercept sees each request before routing. Nil: the gateway of Services, if any.
 	Intercept route.Interceptor
 	// Git returns the state of the git branch main. Nil: there is none.

@@ -150,6 +150,8 @@ func IsForPrograms(path string) bool {
 	switch path { // the gossip interface; its neighbors are pages
 	case "/registry/list", "/registry/get_ip", "/registry/perform_update", "/registry/register_instance", "/registry/register_all", "/register/register_instance":
 		return true
+	case "/-/mcp":
+		return true
 	}
 	return strings.HasPrefix(path, APIPrefix)
 }

@@ -53,6 +53,8 @@ type Server struct {
 	Registry   registry.Registry              // the typed form of Services
 	Federated  *fedwiki.Index
 	Private    bool // see Config
+	Team       bool // see Config
+	LineBreaks func() bool
 	// ReadRemote reads pages that this node has not copied yet. Nil for a single node.
 	ReadRemote ReadRemote
 	// ShowError answers a reader with a page about an error.
@@ -65,6 +67,7 @@ type Server struct {
 // shared is the state that all views of a server share.
 type shared struct {
 	whole       *Server // the view that hides nothing
+	activity    activityLog
 	lists       serviceLists
 	dataDir     string
 	front       *front
@@ -106,6 +109,9 @@ func New(cfg Config) (*Server, error) {
 	s.Guard.authority = cfg.Authority
 	if s.Ready == nil {
 		s.Ready = func() (bool, string) { return true, "" }
+	}
+	if s.Team, s.LineBreaks = cfg.Team, cfg.LineBreaks; s.LineBreaks == nil {
+		s.LineBreaks = func() bool { return false }
 	}
 	if s.Folders == nil {
 		s.Folders = func() []folder.Status { return nil }
@@ -230,7 +236,7 @@ func (s *Server) countCommits(commits []storage.Committed) {
 // Header values that never change, shared by all answers; net/http does not
 // write to them.
 var (
-	valuePolicy   = []string{web.Policy}
+	valuePolicy   = []string{web.Policy + "; frame-src 'self'; font-src 'self'"}
 	valueNosniff  = []string{"nosniff"}
 	valueReferrer = []string{"same-origin"}
 	ValueNoCache  = []string{"no-cache"}

@@ -103,6 +103,7 @@ type Edit struct {
 	Notices   []Notice
 	NeedToken bool
 	NeedLogin bool
+	Templates []Link // from which a new page can start
 	Login     string // the user who began the edit
 	Uploads   string // the folder for dropped files, with its slash
 	Base      string // hashes, separated by blanks

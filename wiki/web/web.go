@@ -16,7 +16,8 @@ import (
 	"time"
 )
 
-// Policy is the Content-Security-Policy under which all pages work.
+// Policy is the Content-Security-Policy under which all pages work. Diagrams and formulas also need
+// frames and fonts of the same site.
 const Policy = "default-src 'none'; style-src 'self'; script-src 'self'; img-src 'self' data:; connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
 
 //go:embed templates
@@ -35,7 +36,6 @@ type Writer struct {
 
 type asset struct {
 	body, packed []byte // packed by gzip
-	contentType  string
 }
 
 // Static is below which path the style sheet and its like are served.
@@ -44,17 +44,19 @@ const Static = "/-/static/"
 // New returns a writer for a wiki of this name.
 func New(site string) (*Writer, error) {
 	w := &Writer{site: site, assets: map[string]asset{}, addresses: map[string]string{}}
-	contentTypes := map[string]string{".css": "text/css; charset=utf-8", ".js": "text/javascript; charset=utf-8", ".svg": "image/svg+xml"}
+	w.addLibraries()
 	files, err := assets.ReadDir("assets")
 	if err != nil {
 		return nil, err
 	}
 	for _, entry := range files {
 		file := entry.Name()
-		contentType := contentTypes[path.Ext(file)]
 		body, err := assets.ReadFile("assets/" + file)
 		if err != nil {
 			return nil, fmt.Errorf("read asset: %w", err)
+		}
+		if file == "frame.js" { // its frame can load nothing
+			file, body = "frame.html", fmt.Appendf(nil, "<!doctype html><title>Diagrams</title><body><script>%s</script>", body)
 		}
 		var packed bytes.Buffer
 		pack := gzip.NewWriter(&packed)
@@ -66,7 +68,7 @@ func New(site string) (*Writer, error) {
 		}
 		sum := sha256.Sum256(body)
 		name := hex.EncodeToString(sum[:6]) + "/" + file
-		w.assets[name] = asset{body, packed.Bytes(), contentType}
+		w.assets[name] = asset{body, packed.Bytes()}
 		w.addresses[file] = Static + name
 	}
 	w.templates, err = template.New("").Funcs(template.FuncMap{
@@ -91,19 +93,15 @@ func (w *Writer) icon(name string) template.HTML {
 func (w *Writer) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 	a, ok := w.assets[strings.TrimPrefix(r.URL.Path, Static)]
 	if !ok {
-		http.NotFound(rw, r)
+		w.serveLibrary(rw, r)
 		return
 	}
-	h := rw.Header()
-	h.Set("Content-Type", a.contentType)
-	h.Set("Cache-Control", "public, max-age=31536000, immutable")
-	h.Set("Vary", "Accept-Encoding")
+	setAssetHeaders(rw.Header(), r, path.Base(r.URL.Path))
 	body := a.body
 	if AcceptsGzip(r) {
 		body = a.packed
-		h.Set("Content-Encoding", "gzip")
 	}
-	h.Set("Content-Length", fmt.Sprint(len(body)))
+	rw.Header().Set("Content-Length", fmt.Sprint(len(body)))
 	if r.Method == http.MethodHead {
 		return
 	}
@@ -145,6 +143,7 @@ type Chrome struct {
 	Backlinks *Backlinks
 	Me        string // name of the reader, or empty
 	Account   Account
+	Team      bool // the node has comments, watching and who is editing
 	Locked    bool // the reader may not change the page
 	Node      string
 	Nodes     State // of the mesh

@@ -41,7 +41,7 @@ func (s screen[Data]) routes(h *Handler, path string, permission route.Permissio
 	if s.act != nil {
 		rows = append(rows, route.Route{
 			Method: http.MethodPost, Path: path, Permission: permission, Summary: "Takes the forms of this page.",
-			Handler: handler.Accepts(route.Media("application/x-www-form-urlencoded")),
+			Handler: handler.Accepts(route.FormBody()),
 		})
 	}
 	return rows

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"strings"
 	"sync"
 	"time"
 
@@ -15,12 +16,18 @@ import (
 
 // enforce returns the action of a row, which runs its handler only for principals with its permission.
 func (h *Host) enforce(row route.Route) server.Action {
+	tagged := row.Method == http.MethodGet && !strings.HasPrefix(row.Path, "/-/static/") && !strings.HasPrefix(row.Path, server.FilesPath+"{") // not in shared caches
 	serve := func(w http.ResponseWriter, r *http.Request, p route.Principal) error {
 		call := route.Call{W: w, R: r, Host: h}.As(p)
 		if p.Accounts && row.Permission != route.Public {
 			w.Header()["Vary"] = []string{"Cookie, Authorization"}
 		}
-		switch {
+		if tagged {
+			w.Header()["Erwik-Reader"] = h.Guard.ReaderTag(p)
+		}
+		switch expected := r.Header["Erwik-Expect-User"]; {
+		case expected != nil && expected[0] != p.User: // an edit that was made offline
+			return p.Deny("save the edit of another user")
 		case p.Can(row.Permission) && row.Limit == route.Unlimited && row.Permission != route.Public:
 			return h.serveStream(row, call)
 		case p.Can(row.Permission):

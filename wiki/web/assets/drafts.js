@@ -45,6 +45,8 @@ const drafts = (function () {
       };
       return found;
     }),
+    // by returns the drafts of a logged-in user.
+    by: async (user) => (await run("readonly", (all) => all.getAll())).filter((d) => d.user === user),
     // of returns the drafts of a page, the newest first. Those of a logged-in user are only for that user.
     of: async (page) => (await run("readonly", (all) => all.index("page").getAll(page)))
       .filter((d) => !d.user || d.user === document.body.dataset.user).sort((a, b) => b.at - a.at),

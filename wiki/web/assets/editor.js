@@ -144,6 +144,7 @@
         if (!p) return;
         preview.querySelector(".text").innerHTML = p.html; // sanitised by the server
         preview.hidden = false;
+        document.dispatchEvent(new Event("wiki:text"));
         scroll();
       }).catch(() => {});
     }

@@ -22,7 +22,7 @@ function replaceText(text, words, from, to) {
       const button = e.target.closest("button");
       if (!button) return;
       if ("file" in button.dataset) chooseFile(text);
-      else wrap(text, button.dataset.wrap);
+      else if (button.dataset.wrap) wrap(text, button.dataset.wrap);
     });
     text.addEventListener("paste", (e) => { // an address on selected words makes them a link
       const address = e.clipboardData ? e.clipboardData.getData("text/plain").trim() : "", from = text.selectionStart, to = text.selectionEnd;

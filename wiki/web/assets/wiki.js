@@ -14,7 +14,8 @@
     state.ariaLabel = state.firstElementChild.textContent = e.detail.text;
   });
   document.addEventListener("visibilitychange", listen);
-  listen();
+  document.addEventListener("DOMContentLoaded", listen); // once all scripts listen
+  document.addEventListener("wiki:times", () => tellTimes(document));
   tellTimes(document);
   setInterval(() => tellTimes(document), 60000);
   enrich();
@@ -46,7 +47,8 @@
     if (document.hidden || source || !window.EventSource) return;
     const send = (name, detail) => document.dispatchEvent(new CustomEvent("wiki:" + name, { detail }));
     source = new EventSource("/-/api/v1/changes?nodes");
-    for (const name of ["change", "nodes"]) source.addEventListener(name, (e) => send(name, JSON.parse(e.data)));
+    for (const name of ["change", "nodes", "editors", "comments"]) source.addEventListener(name, (e) => send(name, JSON.parse(e.data)));
+    source.addEventListener("open", () => send("editors")); // they may have changed without the stream
     source.addEventListener("error", (e) => setTimeout(() => {
       if (e.target === source && source.readyState !== EventSource.OPEN) send("nodes", { class: "warn", text: "This node does not answer" });
     }, 5000));
@@ -251,6 +253,7 @@
       commit = document.body.dataset.commit = fresh.body.dataset.commit || "";
       tellTimes(document);
       enrich();
+      document.dispatchEvent(new Event("wiki:text"));
     }
     document.addEventListener("wiki:nodes", () => refresh(1));
     const spread = document.querySelector("[data-spread]");

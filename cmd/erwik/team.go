@@ -1,0 +1,126 @@
+package main
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/erwik/erwik/internal/agent"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/words"
+)
+
+func (a *app) mcpCommand() *cobra.Command {
+	return a.client(&cobra.Command{
+		Use: "mcp", Short: "Offer the wiki to an AI agent, by the Model Context Protocol on standard input", Args: cobra.NoArgs,
+		Long: "Offer the wiki to an AI agent, by the Model Context Protocol on standard input.\n\nIt acts with the name and rights of ERWIK_EDIT_TOKEN.",
+		RunE: func(c *cobra.Command, _ []string) error {
+			return agent.ServeStream(c.Context(), a.api(""), programVersion(), a.stdin, a.stdout)
+		},
+	})
+}
+
+func (a *app) pageUndo() *cobra.Command {
+	var request api.UndoRequest
+	var since string
+	c := a.client(&cobra.Command{
+		Use: "undo --by NAME --since TIME", Short: "Take back one author's edits, and keep everybody else's", Args: cobra.NoArgs,
+		Example: "  erwik page undo --by agent --since 2h --dry-run",
+		RunE: func(c *cobra.Command, _ []string) (err error) {
+			if request.Since, err = parseSince(since); request.By == "" || err != nil {
+				return usageError{cmp.Or(err, errors.New("--by is missing"))}
+			}
+			list, raw, err := apiclient.Send[api.List[api.Undone]](c.Context(), a.api(""), http.MethodPost, "undo", request)
+			if err != nil {
+				return err
+			}
+			return a.printUndone(request, list.Items, raw)
+		},
+	})
+	c.Flags().StringVar(&request.By, "by", "", "the author, as the history names them")
+	c.Flags().StringVar(&since, "since", "", "a time such as 2026-03-01, \"2026-03-01 14:30\" or RFC 3339, or a duration such as 2h")
+	c.Flags().BoolVar(&request.DryRun, "dry-run", false, "only print what would change")
+	c.Flags().StringVar(&request.Author, "author", author(a.getenv), "your name in the history (ERWIK_AUTHOR)")
+	return c
+}
+
+// parseSince reads a time without a zone as local time.
+func parseSince(text string) (time.Time, error) {
+	if ago, err := time.ParseDuration(text); err == nil && ago > 0 {
+		return time.Now().Add(-ago), nil
+	}
+	for _, layout := range []string{time.RFC3339, time.DateTime, "2006-01-02 15:04", "2006-01-02T15:04:05", "2006-01-02T15:04", time.DateOnly} {
+		if t, err := time.ParseInLocation(layout, text, time.Local); err == nil {
+			return t, nil
+		}
+	}
+	return time.Time{}, fmt.Errorf("--since %q: want a time such as 2026-03-01 or \"2026-03-01 14:30\", or a duration such as 2h", text)
+}
+
+func (a *app) printUndone(request api.UndoRequest, all []api.Undone, raw json.RawMessage) (failed error) {
+	var text strings.Builder
+	for _, u := range all {
+		fmt.Fprintf(&text, "%-9s  %s (%s)\n", u.Outcome, u.Path, cmp.Or(u.Detail, words.Count(u.Edits, "edit")))
+		if u.Detail != "" {
+			failed = errors.New("the failed pages were left alone; edit them by hand")
+		}
+	}
+	if len(all) == 0 {
+		fmt.Fprintf(&text, "no edits by %s since %s\n", request.By, localTime(request.Since))
+	} else if request.DryRun {
+		fmt.Fprintln(&text, "nothing was changed (--dry-run)")
+	}
+	return cmp.Or(a.print(raw, "%s", &text), failed)
+}
+
+func (a *app) webhookCommand() *cobra.Command {
+	var request api.WebhookRequest
+	add := a.forAdmin(&cobra.Command{Use: "add URL", Short: "Add a webhook, and print the secret that signs it", Args: cobra.ExactArgs(1)}, func(c adminCall) error {
+		request.URL = c.args[0]
+		hook, raw, err := apiclient.Send[api.Webhook](c.ctx, c.client, http.MethodPost, "webhooks", request)
+		if err != nil {
+			return err
+		}
+		return a.print(raw, "%s\n", hook.Secret)
+	})
+	add.Flags().StringVar(&request.Folder, "folder", "/", "send only what happens in this folder")
+	list := a.forAdmin(&cobra.Command{Use: "ls", Short: "List the webhooks", Args: cobra.NoArgs}, func(c adminCall) error {
+		return printList(c, "webhooks", "ID\tFOLDER\tURL", func(w api.Webhook) []string { return []string{w.ID, w.Folder, w.URL} })
+	})
+	remove := a.forAdmin(&cobra.Command{Use: "rm ID", Short: "Remove a webhook", Args: cobra.ExactArgs(1)}, func(c adminCall) error {
+		return c.change(apiclient.Request{Method: http.MethodDelete, Path: "webhooks/" + url.PathEscape(c.args[0])}, "removed "+c.args[0])
+	})
+	return parent(&cobra.Command{Use: "webhook", Short: "Tell other programs about edits and comments"}, add, list, remove)
+}
+
+func (a *app) settingsCommand() *cobra.Command {
+	c := &cobra.Command{Use: "settings", Short: "Show or change the settings that all nodes share", Args: cobra.NoArgs}
+	lineBreaks := c.Flags().Bool("line-breaks", false, "show single line breaks as breaks; --line-breaks=false ends it")
+	return a.forAdmin(c, func(call adminCall) error {
+		s, raw, err := apiclient.Get[api.Settings](call.ctx, call.client, "settings", nil)
+		if err == nil && c.Flags().Changed("line-breaks") {
+			s.LineBreaks = *lineBreaks
+			s, raw, err = apiclient.Send[api.Settings](call.ctx, call.client, http.MethodPut, "settings", s)
+		}
+		if err != nil {
+			return err
+		}
+		return a.print(raw, "line-breaks: %t\n", s.LineBreaks)
+	})
+}
+
+// mailFlags adds the flags of serve about e-mail.
+func (s *settings) mailFlags(f *pflag.FlagSet) {
+	f.StringVar(&s.Mail.Server, "smtp", "", "mail server for notifications: smtp://USER@HOST:587 or smtps://USER@HOST:465")
+	f.StringVar(&s.smtpPasswordFile, "smtp-password-file", "", "file with its password")
+	f.StringVar(&s.Mail.From, "mail-from", "", "the sender of mails, such as wiki@example.org")
+}

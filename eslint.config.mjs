@@ -1,0 +1,15 @@
+import js from "@eslint/js";
+import globals from "globals";
+
+const assets = "wiki/web/assets/";
+
+export default [
+  { ignores: ["bin/", "data/", "integration/testdata/runtime/"] }, // the last has faults on purpose
+  js.configs.recommended,
+  { rules: { eqeqeq: "error", "no-var": "error", "prefer-const": "error", "no-unused-vars": ["error", { vars: "local", caughtErrors: "none" }] } },
+  { files: ["**/*.js"], languageOptions: { sourceType: "script" } },
+  { files: ["**/*.mjs", "**/*.cjs", "integration/**/*.js"], languageOptions: { globals: globals.node } },
+  { files: [assets + "*.js"], languageOptions: { globals: globals.browser } },
+  { files: [assets + "worker.js"], languageOptions: { globals: globals.serviceworker } },
+  { ignores: [assets + "{choose,drafts,editor,paste,search,tools,upload,wiki}.js", "integration/contrast.js"] }, // older than this file
+];

@@ -1,0 +1,16 @@
+package html
+
+import (
+	"net/http"
+
+	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// OfflinePage serves GET /-/offline. Browsers keep it, and show it while the node is unreachable.
+func (h *Handler) OfflinePage(w http.ResponseWriter, r *http.Request) error {
+	return server.AnswerPage(w, r, http.StatusOK, h.Web, "offline", struct {
+		*web.Chrome
+		Elsewhere []web.Link
+	}{h.Chrome(r, "Offline pages"), h.elsewhere(r, "/")})
+}

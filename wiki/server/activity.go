@@ -1,0 +1,95 @@
+package server
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/scoped"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// maxActivity is how many of the last commits [Server.RecentActivity] covers.
+const maxActivity = 10_000
+
+// activityLog keeps the last changes in memory, from its first use on.
+type activityLog struct {
+	mu       sync.Mutex
+	changes  []api.Activity
+	position uint64
+}
+
+// RecentActivity returns the wanted ones of the last changes, the newest first. It checks no rights.
+func (s *Server) RecentActivity(wanted func(api.Activity) bool) (found []api.Activity, err error) {
+	log := &s.activity
+	log.mu.Lock()
+	defer log.mu.Unlock()
+	last := s.Store.LastArrival()
+	for log.position = max(log.position, last-min(last, maxActivity)); log.position < last; {
+		changes, next, err := s.activityAfter(log.position, false)
+		if err != nil {
+			return nil, err
+		}
+		log.changes, log.position = append(log.changes[max(0, len(log.changes)+len(changes)-maxActivity):], changes...), next
+	}
+	for _, a := range slices.Backward(log.changes) {
+		if wanted(a) {
+			found = append(found, a)
+		}
+	}
+	return found, nil
+}
+
+// OwnActivity returns some changes that this node has accepted after a position. At the end, next is after.
+func (s *Server) OwnActivity(after uint64) (changes []api.Activity, next uint64, err error) {
+	return s.activityAfter(after, true)
+}
+
+func (s *Server) activityAfter(position uint64, own bool) (changes []api.Activity, next uint64, err error) {
+	next = max(position, min(position+page.MaxList, s.Store.LastArrival()))
+	if next == position {
+		return nil, next, nil
+	}
+	revisions, err := s.whole.Store.Recent(next+1, int(next-position))
+	for _, r := range slices.Backward(revisions) {
+		if r.Arrival <= position || own && r.Log.Node != s.Node {
+			continue
+		}
+		a := api.Activity{
+			Kind: api.PageChanged, ID: r.Hash.String(), Page: ShownPath(r.Path), Author: r.Author.Name, User: scoped.UserOf(r.Commit),
+			Time: r.Committer.When().UTC(), Text: fmt.Sprintf("%.500s", strings.TrimSpace(r.Message)),
+		}
+		if r.Kind == storage.KindDelete {
+			a.Kind = api.PageDeleted
+		}
+		if strings.HasPrefix(a.Text, "moved from ") { // a recipient may not know both names
+			a.Text = "moved"
+		}
+		changes = append(changes, a)
+	}
+	return changes, next, err
+}
+
+// Announce tells the open browsers of those who may read some pages that something about them has changed.
+func (s *Server) Announce(event string, pages []string) {
+	for _, name := range pages {
+		if s.whole.Pages.Exists(name) { // otherwise its rule may not have arrived
+			s.NodeEvents.Publish(announcement{event, name})
+		}
+	}
+}
+
+type announcement struct{ event, page string }
+
+func (a announcement) Name() string { return a.event }
+
+func (a announcement) JSON() []byte {
+	text, _ := json.Marshal(map[string]string{"page": a.page}) // cannot fail for texts
+	return text
+}
+
+func (a announcement) Erlang() []byte { return fmt.Appendf(nil, "{%s, %q}", a.event, a.page) }

@@ -1,0 +1,84 @@
+// Shows formulas and diagrams. Their libraries load only when a text has one.
+/* global element, onText, temml */
+"use strict";
+
+(function () {
+  const addresses = document.currentScript.dataset;
+  const missing = "This build of erwik shows only the source. Build it where npm is installed.";
+  const patience = 20000; // ms for one diagram
+  const most = { diagrams: 100, formulas: 5000 }; // of one text
+  let temmlLoaded = null, frameLoaded = null, drawing = Promise.resolve();
+  let drawn = new Map(); // by source, so that typing in the editor draws nothing twice
+
+  function load(part) {
+    return new Promise((loaded, failed) => {
+      part.onload = () => loaded(part);
+      part.onerror = () => failed(new Error("The library did not load. Reload the page."));
+      document.body.append(part);
+    });
+  }
+
+  function explain(source, error) {
+    source.after(element("small", { className: "unshown", role: "note" }, error.message));
+  }
+
+  async function showFormula(source) {
+    if (!addresses.mathScript) throw new Error(missing);
+    temmlLoaded ??= Promise.all([
+      load(element("script", { src: addresses.mathScript })), load(element("link", { rel: "stylesheet", href: addresses.mathStyle })),
+    ]);
+    await temmlLoaded;
+    const text = source.textContent, isBlock = source.localName === "pre", displayMode = isBlock || text.startsWith("$$");
+    const shown = element("span", { className: displayMode ? "formula alone" : "formula" });
+    const tex = isBlock ? text : text.replace(/^\$+`?|`?\$+$/g, "");
+    temml.render(tex, shown, { displayMode, throwOnError: true, maxSize: [50, 500] });
+    for (const styled of shown.querySelectorAll("[style]")) styled.style.cssText = styled.getAttribute("style"); // the policy ignores the attribute
+    (source.closest(".code") ?? source).replaceWith(shown);
+  }
+
+  async function openFrame() {
+    const [frame, response] = await Promise.all([
+      load(element("iframe", { src: addresses.diagramFrame, className: "workshop", title: "Draws diagrams" })), fetch(addresses.diagramScript),
+    ]);
+    frame.contentWindow.postMessage({ library: await response.text() }, "*");
+    return frame.contentWindow;
+  }
+
+  // draw resolves to an SVG for each color scheme, or to an error. The frame gets one diagram at a time.
+  async function draw(diagram) {
+    const frame = await (frameLoaded ??= openFrame()), channel = new MessageChannel();
+    drawing = drawing.then(() => new Promise((done) => {
+      setTimeout(done, patience, { error: "This diagram takes too long." });
+      channel.port1.onmessage = ({ data }) => done(data);
+      frame.postMessage({ diagram }, "*", [channel.port2]);
+    }));
+    return drawing;
+  }
+
+  // showDiagram inserts an image, in which no script runs. Paper gets the light one.
+  async function showDiagram(source, earlier) {
+    if (!addresses.diagramScript) throw new Error(missing);
+    const text = source.textContent, address = (svg) => "data:image/svg+xml," + encodeURIComponent(svg);
+    drawn.set(text, drawn.get(text) ?? earlier.get(text) ?? draw(text));
+    const { light, dark, error } = await drawn.get(text);
+    if (error) throw new Error(error);
+    (source.closest(".code") ?? source).replaceWith(element("picture", { className: "diagram" },
+      element("source", { media: "screen and (prefers-color-scheme: dark)", srcset: address(dark) }),
+      element("img", { src: address(light), alt: "Diagram: " + text })));
+  }
+
+  function showAll(selector, limit, show) {
+    return Array.from(document.querySelectorAll(".text :is(" + selector + ")")).slice(0, limit + 1).map((source, i) =>
+      i < limit ? show(source).catch((error) => explain(source, error)) : explain(source, new Error("A page shows " + limit + " of these.")));
+  }
+
+  onText(async () => {
+    const earlier = drawn;
+    drawn = new Map();
+    await Promise.all([
+      ...showAll("span.math, pre[data-language=math i]", most.formulas, showFormula),
+      ...showAll("pre[data-language=mermaid i]", most.diagrams, (source) => showDiagram(source, earlier)),
+    ]);
+    document.dispatchEvent(new Event("wiki:figures"));
+  });
+})();

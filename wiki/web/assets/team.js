@@ -1,0 +1,51 @@
+// Shows who else is editing the page, whether the user watches it, and the unread items of the inbox.
+/* global element, onText, pagePath */
+"use strict";
+
+(function () {
+  const { page, user, me } = document.body.dataset;
+  const read = (path) => fetch("/-/api/v1/" + path).then((r) => r.ok ? r.json() : null).catch(() => null);
+  const send = (method, path) => fetch("/-/api/v1/" + path, { method, keepalive: true }).catch(() => null);
+  const editing = Boolean(document.querySelector("[data-editor]"));
+  let tab = Math.random().toString(36).slice(2, 12);
+  try {
+    tab = sessionStorage["erwik tab"] ??= tab; // so that the next page does not take this editor for another
+  } catch { /* storage is switched off */ }
+
+  async function showEditors() {
+    const list = await read("editors" + pagePath(page));
+    const names = [...new Set(list?.items.filter((e) => e.tab !== tab && e.name !== me).map((e) => e.name))];
+    const words = new Intl.ListFormat("en").format(names) + (names.length > 1 ? " are" : " is");
+    Object.assign(document.querySelector("[data-editors]"), {
+      hidden: names.length === 0, textContent: words + (editing ? " editing this page too. Your edits will be merged." : " editing"),
+    });
+  }
+
+  function announce(method) {
+    const name = document.querySelector("[data-editor]").elements.author.value;
+    send(method, "editors" + pagePath(page) + "?" + new URLSearchParams({ tab, name }));
+  }
+
+  async function showWatches() {
+    const watches = await read("watches"), inbox = document.querySelector("[data-unread]"), place = document.querySelector("[data-watch]");
+    if (!watches) return;
+    inbox.textContent = watches.unread || "";
+    if (!place) return;
+    const name = place.dataset.watch, watching = watches.items.includes(name);
+    const button = place.querySelector("button") ?? element("button", { className: "link" });
+    button.textContent = watching ? "Stop watching" : "Watch";
+    button.onclick = () => send(watching ? "DELETE" : "PUT", "watches?page=" + encodeURIComponent(name)).then(showWatches);
+    if (!button.isConnected) place.replaceChildren(button);
+  }
+
+  if (page && editing) {
+    addEventListener("pageshow", () => announce("PUT"));
+    addEventListener("pagehide", () => announce("DELETE"));
+    setInterval(announce, 30000, "PUT");
+  }
+  if (page && document.querySelector("[data-editors]")) {
+    document.addEventListener("wiki:editors", ({ detail }) => { if (!detail || detail.page === page) showEditors(); });
+    document.addEventListener(editing ? "editor" : "wiki:text", showEditors);
+  }
+  if (user && !editing) onText(showWatches);
+})();

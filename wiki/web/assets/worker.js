@@ -1,0 +1,214 @@
+// The service worker. It keeps copies of pages, serves them while the node is unreachable, and sends the edits
+// that were made meanwhile. The node names the reader and a tag of their rights in each response: when either
+// changes, all copies go. Unsent edits stay, and are sent only for the user who made them.
+"use strict";
+
+const shell = "/-/offline", stateKey = "/-/offline/state";
+const limits = { visited: 500, inFolders: 2000, images: 100, imageBytes: 5 << 20 };
+const patience = 8000, refreshEvery = 10 * 60000; // ms
+const pagePath = (name) => "/" + name.split("/").map(encodeURIComponent).join("/");
+const apiPath = (name) => "/-/api/v1/pages" + pagePath(name);
+const userOf = (reader) => reader.split("/")[0];
+const inFolder = (name, folder) => folder === "/" || (name + "/").startsWith(folder + "/");
+const copyOf = (address) => caches.match(address, { cacheName: "copies", ignoreVary: true });
+
+// The state: reader; pages, each with name, title, version, parts and the time it was kept; and the
+// folders and edits of all users.
+async function readState() {
+  const stored = await caches.match(stateKey, { cacheName: "state" });
+  return stored ? stored.json() : { reader: "/", pages: [], folders: [], edits: [], shellParts: [], refreshed: 0 };
+}
+
+// update changes the state and the copies, while nothing else does. It removes the parts that fall out of use.
+function update(change) {
+  return navigator.locks.request("state", async () => {
+    const state = await readState(), copies = await caches.open("copies");
+    const used = () => new Set([...state.shellParts, ...state.pages.flatMap((page) => page.parts)]), before = used();
+    await change(state, copies);
+    const after = used();
+    await Promise.all([...before].filter((part) => !after.has(part)).map((part) => copies.delete(part, { ignoreVary: true })));
+    await (await caches.open("state")).put(stateKey, Response.json(state));
+  });
+}
+
+async function ownState() {
+  const state = await readState(), own = (item) => item.user === userOf(state.reader);
+  return { ...state, folders: state.folders.filter(own).map((folder) => folder.name), edits: state.edits.filter(own) };
+}
+
+// noteReader drops all copies if a response is for another reader. The same user's pages are fetched again later.
+async function noteReader(response) {
+  const reader = response.headers.get("Erwik-Reader");
+  if (!reader || response.status >= 500 || reader === (await readState()).reader) return;
+  await update((state) => {
+    const again = userOf(reader) === userOf(state.reader) ? state.pages.map((page) => page.name).concat(state.again ?? []) : [];
+    Object.assign(state, { reader, again, pages: [], shellParts: [], refreshed: 0 });
+  });
+}
+
+// isAway tells an error of the node, or of a proxy in front of it, from a response of the wiki.
+const isAway = (response) => response.status >= 500 || response.status >= 404 && !response.headers.has("Erwik-Reader");
+const evict = (name) => update((state) => { state.pages = state.pages.filter((page) => page.name !== name); });
+
+async function ask(address) {
+  const response = await fetch(address, { redirect: "manual", signal: AbortSignal.timeout(refreshEvery) });
+  if (isAway(response)) throw new Error("This node does not respond.");
+  await noteReader(response);
+  return response;
+}
+
+// partsOf fetches the scripts, styles and images of a page. A part that is kept already has no response.
+async function partsOf(html) {
+  const attributes = ["src", "href", /class="math"|data-language="math"/i.test(html) && "data-math-\\w+", /data-language="mermaid"/i.test(html) && "data-diagram-\\w+"];
+  const find = (pattern) => new Set(Array.from(html.matchAll(pattern), (match) => match[1].replaceAll("&#39;", "'").replaceAll("&amp;", "&")));
+  const parts = new Map();
+  for (const asset of find(new RegExp(` (?:${attributes.filter(Boolean).join("|")})="(/-/static/[^"#]+)`, "g"))) {
+    parts.set(asset, await copyOf(asset) ? null : await fetch(asset));
+  }
+  for (const image of [...find(/<img [^>]*?src="(\/-\/files\/[^"]+)/g)].slice(0, limits.images)) {
+    const response = await fetch(image);
+    if (response.ok && response.headers.get("Content-Length") <= limits.imageBytes) parts.set(image, new Response(await response.blob(), response));
+    else response.body?.cancel();
+  }
+  return parts;
+}
+
+// store saves a page with its parts, unless the reader has changed since it was fetched.
+async function store(address, response, more, enter) {
+  const parts = new Map([...await partsOf(await response.clone().text()), [address, response], ...more]);
+  await update(async (state, copies) => {
+    if (state.reader !== response.headers.get("Erwik-Reader")) return;
+    try {
+      for (const [part, body] of parts) if (body?.ok) await copies.put(part, body);
+    } catch (full) {
+      await Promise.all([address, ...more.map(([part]) => part)].map((part) => copies.delete(part)));
+      throw full;
+    }
+    enter(state, [...parts.keys()]);
+  });
+}
+
+async function keep(name) {
+  const [html, json] = [await ask(pagePath(name)), await ask(apiPath(name))];
+  if (!html.ok || !json.ok) return evict(name);
+  const { title, heads } = await json.clone().json(), { folders } = await ownState();
+  return store(pagePath(name), html, [[apiPath(name), json]], (state, parts) => {
+    let visited = 0;
+    state.pages = [{ name, title, version: heads.join(), parts, kept: Date.now() }, ...state.pages.filter((page) => page.name !== name)]
+      .filter((page) => folders.some((folder) => inFolder(page.name, folder)) || visited++ < limits.visited);
+  });
+}
+
+async function listFolders(folders) {
+  const versions = new Map();
+  for (const folder of folders) {
+    for (let cursor = ""; cursor !== null;) {
+      const response = await ask("/-/api/v1/pages?" + new URLSearchParams({ order: "name", limit: 1000, prefix: folder === "/" ? "" : folder, cursor }));
+      const { items = [], next = null } = response.ok ? await response.json() : {};
+      for (const { path, heads } of items) if (inFolder(path, folder)) versions.set(path, heads.join());
+      if (versions.size > limits.inFolders) throw new Error(`Folders with more than ${limits.inFolders} pages in all cannot be kept.`);
+      cursor = next;
+    }
+  }
+  return versions;
+}
+
+// refresh brings the shell and the marked folders up to date, unless that was done lately.
+function refresh() {
+  return navigator.locks.request("refresh", async () => {
+    if (Date.now() - (await readState()).refreshed < refreshEvery) return;
+    const response = await ask(shell);
+    if (!response.ok) return;
+    await store(shell, response, [], (state, parts) => { state.shellParts = parts; });
+    const { folders, pages, again = [] } = await ownState(), wanted = await listFolders(folders);
+    const have = new Map(pages.filter((page) => folders.some((folder) => inFolder(page.name, folder))).map((page) => [page.name, page.version]));
+    const outdated = [...have.keys(), ...wanted.keys()].filter((name) => have.get(name) !== wanted.get(name));
+    for (const name of new Set([...again, ...outdated])) await keep(name);
+    await update((state) => Object.assign(state, { again: [], refreshed: Date.now() }));
+  });
+}
+
+// sendEdits saves the reader's edits. One that conflicts becomes a listed conflict; one that is refused stays here.
+function sendEdits() {
+  return navigator.locks.request("send", async () => {
+    for (const { id, user, page, text, base, author } of (await ownState()).edits) {
+      const response = await fetch(apiPath(page), {
+        method: "PUT", headers: { "Content-Type": "application/json", "Erwik-Expect-User": user },
+        body: JSON.stringify({ text, base, author, summary: "edited offline", keep_both: true }),
+      });
+      const { commit, detail } = await response.json();
+      await update((state) => {
+        state.edits = state.edits.filter((edit) => edit.id !== id || !commit).map((edit) => edit.id === id ? { ...edit, problem: detail } : edit);
+      });
+      if (commit) await keep(page);
+    }
+  });
+}
+
+const requests = {
+  state: () => {},
+  sync: async ({ page }) => {
+    await sendEdits();
+    if (page) await keep(page);
+    await refresh();
+  },
+  reconnect: () => ask(shell).then(sendEdits),
+  mark: async ({ folder, on }) => {
+    if (on) await listFolders([folder, ...(await ownState()).folders]);
+    await navigator.locks.request("refresh", () => update((state) => {
+      const user = userOf(state.reader);
+      state.folders = state.folders.filter((f) => f.user !== user || f.name !== folder).concat(on ? { user, name: folder } : []);
+      state.refreshed = 0;
+    }));
+    await refresh();
+  },
+  // queue replaces the edit that the editor began with. One from another tab stays, and is merged by the node.
+  queue: ({ edit, replaces }) => update((state) => {
+    state.edits = state.edits.filter((old) => old.id !== replaces).concat(edit ? { ...edit, id: crypto.randomUUID() } : []);
+  }),
+  clear: () => update(async (state) => {
+    const others = (item) => item.user !== userOf(state.reader);
+    Object.assign(state, { folders: state.folders.filter(others), edits: state.edits.filter(others), pages: [], again: [], shellParts: [], refreshed: 0, reader: "/" });
+    await caches.delete("copies");
+  }),
+};
+
+async function asOffline(copy) {
+  return new Response((await copy.text()).replace("<body", "<body data-offline"), copy);
+}
+
+async function navigate(request, { pathname, search }) {
+  const name = pathname === "/" ? "Home" : decodeURIComponent(pathname.slice(1)), fetched = fetch(request).catch(() => null);
+  const copy = pathname.startsWith("/-/") ? null : await copyOf(pagePath(name));
+  const hurried = copy && (search === "" || search === "?edit") || pathname === shell && await copyOf(shell);
+  const response = await Promise.race([fetched, new Promise((late) => { if (hurried) setTimeout(late, patience); })]);
+  if (response && !isAway(response)) {
+    await noteReader(response);
+    if (copy && !search && !response.ok) await evict(name);
+    return response;
+  }
+  const substitute = copy && !search ? copy : !response?.headers.has("X-Request-Id") && await copyOf(shell); // an error page of the node says more
+  return substitute ? asOffline(substitute) : await fetched ?? Response.error();
+}
+
+async function image(request) {
+  const copy = await copyOf(request.url), fetched = fetch(request);
+  if (!copy) return fetched;
+  const response = await Promise.race([fetched.catch(() => null), new Promise((late) => setTimeout(late, patience))]);
+  return response && (response.ok || response.status < 500 && response.headers.has("Content-Security-Policy")) ? response : copy;
+}
+
+self.addEventListener("install", () => self.skipWaiting());
+self.addEventListener("activate", (e) => e.waitUntil(self.clients.claim()));
+self.addEventListener("message", (e) => e.waitUntil((async () => {
+  const problem = await Promise.resolve(requests[e.data.type](e.data)).then(() => "", (error) => error.message);
+  e.ports[0].postMessage({ ...await ownState(), problem });
+})()));
+self.addEventListener("fetch", (e) => {
+  const { request } = e, url = new URL(request.url);
+  const respond = (response) => e.respondWith(response.catch(() => fetch(request))); // broken storage must not break the wiki
+  if (request.method !== "GET" || url.origin !== location.origin) return;
+  if (url.pathname.startsWith("/-/static/")) respond(copyOf(url.pathname).then((copy) => copy ?? fetch(request)));
+  else if (url.pathname.startsWith("/-/files/") && request.destination === "image") respond(image(request));
+  else if (request.mode === "navigate" && !/^\/-\/(call\/|api\/|files\/.|login\/oidc)/.test(url.pathname)) respond(navigate(request, url));
+});

@@ -1,0 +1,72 @@
+package web
+
+import (
+	"compress/gzip"
+	"crypto/sha256"
+	"embed"
+	"fmt"
+	"io"
+	"net/http"
+	"path"
+)
+
+//go:embed libs
+var libraries embed.FS
+
+// libraryNames are the files of make web-libs. They share a folder, because the style sheet names the font.
+var libraryNames = []string{"mermaid.min.js", "temml.min.js", "Temml-Local.css", "Temml.woff2"}
+
+// addLibraries gives addresses to the libraries that the binary has. They stay in it, compressed.
+func (w *Writer) addLibraries() {
+	sum := sha256.New()
+	for _, name := range libraryNames {
+		file, err := libraries.Open("libs/" + name + ".gz")
+		if err != nil {
+			return
+		}
+		_, _ = file.(io.Seeker).Seek(-8, io.SeekEnd) // gzip ends in a checksum and the length
+		_, _ = io.Copy(sum, file)
+	}
+	for _, name := range libraryNames {
+		w.addresses[name] = fmt.Sprintf("%s%.6x/%s", Static, sum.Sum(nil), name)
+	}
+}
+
+func (w *Writer) serveLibrary(rw http.ResponseWriter, r *http.Request) {
+	name := path.Base(r.URL.Path)
+	var body io.Reader
+	body, err := libraries.Open("libs/" + name + ".gz")
+	if err == nil && !AcceptsGzip(r) {
+		body, err = gzip.NewReader(body)
+	}
+	if err != nil || w.addresses[name] != r.URL.Path {
+		http.NotFound(rw, r)
+		return
+	}
+	setAssetHeaders(rw.Header(), r, name)
+	_, _ = io.Copy(rw, body) // a failure means that the client has left
+}
+
+// framePolicy makes the frame in which Mermaid runs a site of its own, which can load and reach nothing. It is
+// a header instead of an attribute, because no service worker serves a frame with that attribute.
+const framePolicy = "sandbox allow-scripts; default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; frame-ancestors 'self'"
+
+var contentTypes = map[string]string{
+	".css": "text/css; charset=utf-8", ".js": "text/javascript; charset=utf-8", ".svg": "image/svg+xml",
+	".html": "text/html; charset=utf-8", ".woff2": "font/woff2",
+}
+
+func setAssetHeaders(h http.Header, r *http.Request, name string) {
+	h.Set("Content-Type", contentTypes[path.Ext(name)])
+	h.Set("Cache-Control", "public, max-age=31536000, immutable")
+	h.Set("Vary", "Accept-Encoding")
+	if AcceptsGzip(r) {
+		h.Set("Content-Encoding", "gzip")
+	}
+	switch name {
+	case "frame.html":
+		h.Set("Content-Security-Policy", framePolicy)
+	case "worker.js":
+		h.Set("Service-Worker-Allowed", "/")
+	}
+}
