@@ -108,6 +108,7 @@ test-deps: ## install what the tests need (Debian, as root)
 	@[ -d $(PACKAGES)/node_modules/wiki ] || npm install --no-audit --no-fund --prefix $(PACKAGES) wiki@0.40.2
 	@[ -d $(PACKAGES)/oidc/node_modules/oidc-provider ] || npm install --no-audit --no-fund --prefix $(PACKAGES)/oidc oidc-provider@8.8.1
 	@[ -d $(PACKAGES)/mcp/node_modules/@modelcontextprotocol ] || npm install --no-audit --no-fund --prefix $(PACKAGES)/mcp @modelcontextprotocol/sdk@1.32.3
+	@[ -d $(PACKAGES)/nats/node_modules/nats ] || npm install --no-audit --no-fund --prefix $(PACKAGES)/nats nats@2.29.3
 	@[ "$$(id -u)" = 0 ] || { echo "The tests in network namespaces and containers need root: sudo make test" >&2; exit 1; }
 
 test: test-deps ## run lint, unit tests, the race detector and integration tests, one after the other

@@ -1,4 +1,5 @@
-// Package client lets Go programs register as services of an erwik mesh, find others and call them.
+// Package client lets Go programs register as services of an erwik mesh, find others and call them, exchange
+// messages, and store keys.
 //
 // It talks to one node, by default the one that the variable ERWIK_NODE names, or http://127.0.0.1:8000.
 // ERWIK_EDIT_TOKEN is sent if it is set. All functions may be called concurrently.
@@ -168,9 +169,12 @@ func send(ctx context.Context, method, path string, body io.Reader) (*http.Respo
 		return answer, nil
 	}
 	defer answer.Body.Close()
-	var problem struct{ Detail, Next string }
+	var problem struct{ Code, Detail, Next string }
 	if err := json.NewDecoder(io.LimitReader(answer.Body, 1<<20)).Decode(&problem); err != nil {
 		return nil, errors.New(answer.Status)
+	}
+	if problem.Code == "no_key" {
+		return nil, ErrNoKey
 	}
 	return nil, fmt.Errorf("%s; %s", problem.Detail, problem.Next)
 }

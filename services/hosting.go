@@ -124,6 +124,13 @@ func (h Hosting) CallFrom(w http.ResponseWriter, r *http.Request, caller, servic
 	h.gateway.proxy.ServeHTTP(w, r)
 }
 
+// Deliver passes on a request that the node has made from a message.
+func (h Hosting) Deliver(w http.ResponseWriter, r *http.Request, service string) {
+	r = r.WithContext(context.WithValue(r.Context(), callKey{}, call{service: service, inside: true}))
+	r.Host = service + "." + serviceZone
+	h.gateway.proxy.ServeHTTP(w, r)
+}
+
 func (s *Services) hostedAt(key string) *hosted {
 	s.mu.Lock()
 	defer s.mu.Unlock()

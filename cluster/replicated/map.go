@@ -40,6 +40,7 @@ const (
 	KindListing      Kind = 7  // an address that a program outside the mesh sent to the owner
 	KindCapabilities Kind = 8  // what the owner's binary supports, separated by spaces; its key is empty
 	KindRuntime      Kind = 9  // what the owner offers to host, or, with a service as its key, the instances that it runs
+	KindBroker       Kind = 10 // the owner runs a broker; its key is empty
 	KindEditors      Kind = 16 // who has an editor open at the owner; its key is empty
 )
 

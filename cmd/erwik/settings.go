@@ -61,6 +61,8 @@ func (s *settings) flags(f *pflag.FlagSet) {
 	f.StringArrayVar(&s.Labels, "label", nil, "KEY=VALUE that services can prefer; repeatable")
 	f.IntVar(&s.HostCost, "host-cost", 0, "hosts with a lower cost get instances first")
 	f.StringVar(&s.RuntimeCache, "runtime-cache", "", "directory for the caches of compilers (default: in the data directory)")
+	f.StringVar(&s.NATS, "nats", "", "accept NATS clients on this address, such as 127.0.0.1:4222")
+	f.StringVar(&s.NATSUpstream, "nats-upstream", "", "URL of a NATS cluster's leaf node port, to which this node attaches")
 	f.StringArrayVar(&s.Mirrors, "mirror", nil, "URL of a git repository that gets every change of the wiki; repeatable")
 	f.BoolVar(&s.DryRun, "dry-run", false, "only print what --folder would change at first")
 	f.StringVar(&s.config, "config", "", "TOML file with settings; the keys are the names of the flags")

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -187,6 +188,8 @@ func (a *app) userToken() *cobra.Command {
 	f.StringVar(&request.Scope, "scope", "", "read, write or admin (default: what the role allows)")
 	f.StringVar(&request.TTL, "ttl", "", "validity, such as 720h (default: until it is revoked)")
 	f.StringVar(&request.Label, "label", "", "what the token is for")
+	f.StringArrayVar(&request.Subjects, "subject", nil, "limit messages and storage to this subject, such as 'orders.>'; repeatable")
+	f.StringArrayVar(&request.Buckets, "bucket", nil, "limit messages and storage to this bucket; repeatable")
 	f.StringVar(&revoke, "revoke", "", "revoke the token with this `ID`")
 	f.BoolVar(&list, "list", false, "list the user's tokens")
 	return a.forAdmin(c, func(c adminCall) error {
@@ -210,6 +213,9 @@ func tokenRow(t api.Token) []string {
 	expires := "never"
 	if !t.Expires.IsZero() {
 		expires = localTime(t.Expires)
+	}
+	if t.Limited() {
+		t.Scope += " (" + strings.Join(slices.Concat(t.Subjects, t.Buckets), " ") + ")"
 	}
 	return []string{t.ID, t.Scope, localTime(t.Created), expires, t.Label}
 }

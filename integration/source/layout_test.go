@@ -79,7 +79,7 @@ func top(pkg string) string {
 // TestImportRule limits the imports between top-level packages.
 func TestImportRule(t *testing.T) {
 	// All may import the leaves. Features never import one another: internal/node connects them.
-	leaves := []string{"internal/api", "internal/errno", "internal/lru", "internal/route", "internal/timing", "internal/upstream", "internal/words"}
+	leaves := []string{"internal/api", "internal/errno", "internal/jsonline", "internal/lru", "internal/message", "internal/route", "internal/subject", "internal/timing", "internal/upstream", "internal/words"}
 	may := map[string][]string{
 		"storage": {},
 		"events":  {"storage"},
@@ -90,6 +90,8 @@ func TestImportRule(t *testing.T) {
 
 		"internal/blob":    {"storage"},
 		"internal/runtime": {"internal/blob", "internal/record", "storage"},
+		"internal/broker":  {"internal/record", "storage"},
+		"internal/kv":      {"internal/blob", "internal/record", "storage"},
 		"examples":         {},
 
 		"internal/registry": {},
@@ -99,7 +101,7 @@ func TestImportRule(t *testing.T) {
 		"internal/access": {"internal/record", "storage"},
 
 		"internal/doctor": {"cluster", "storage", "wiki"},
-		"internal/node":   {"internal/access", "cluster", "internal/capability", "internal/blob", "internal/doctor", "internal/record", "internal/registry", "internal/runtime", "services", "storage", "wiki"},
+		"internal/node":   {"internal/access", "cluster", "internal/capability", "internal/blob", "internal/broker", "internal/kv", "internal/doctor", "internal/record", "internal/registry", "internal/runtime", "services", "storage", "wiki"},
 
 		"client":             {},
 		"internal/apiclient": {},
@@ -151,8 +153,8 @@ var importers = map[string][]string{
 	"github.com/hashicorp":               {"cluster"},
 	"github.com/miekg/dns":               {"services"},
 	"github.com/sony/gobreaker":          {"services"},
-	"github.com/nats-io/nats.go":         {"events"},
-	"github.com/nats-io/nats-server":     {"events"},
+	"github.com/nats-io/nats.go":         {"events", "internal/broker", "integration"},
+	"github.com/nats-io/nats-server":     {"events", "internal/broker", "integration"},
 	"github.com/klauspost/compress":      {"cluster", "storage", "wiki"},
 	"github.com/invopop/jsonschema":      {"internal/route"},
 	"github.com/getkin/kin-openapi":      {"internal/node"}, // tests of the OpenAPI document
@@ -164,13 +166,13 @@ var importers = map[string][]string{
 	"github.com/blevesearch":             {"wiki"},
 	"github.com/google/btree":            {"wiki"},
 	"golang.org/x/text":                  {"internal/access", "wiki", "cmd"},
-	"golang.org/x/net":                   {"wiki", "services", "internal/runtime"},
+	"golang.org/x/net":                   {"internal/broker", "wiki", "services", "internal/runtime"},
 	"github.com/dop251/goja":             {"internal/runtime"},
 	"github.com/tetratelabs/wazero":      {"internal/runtime"},
 	"github.com/landlock-lsm":            {"internal/runtime"},
 	"golang.org/x/mod":                   {"internal/runtime"},
-	"golang.org/x/sync":                  {"internal/runtime"},
-	"golang.org/x/time":                  {"internal/access", "services"},
+	"golang.org/x/sync":                  {"internal/broker", "internal/runtime"},
+	"golang.org/x/time":                  {"internal/broker", "internal/access", "services"},
 	"golang.org/x/crypto":                {"internal/access", "cluster"},
 	"github.com/prometheus":              {"wiki", "integration"}, // integration: the parser of what a node gives
 	"github.com/spf13":                   {"cmd"},

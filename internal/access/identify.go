@@ -116,6 +116,9 @@ func (s *state) decide(who caller, rules map[string]rule) route.Principal {
 	if who.token != "" {
 		role = narrowerRole(role, s.tokens[who.token].Role)
 	}
+	if t := s.tokens[who.token]; t.Limited() {
+		p.Limits = &route.Limits{Subjects: t.Subjects, Buckets: t.Buckets}
+	}
 	edits := role == api.RoleEditor || role == api.RoleAdmin
 	if !edits {
 		writes = map[string]bool{"": false}

@@ -77,6 +77,7 @@ type token struct {
 	Label   string    `json:"label,omitempty"`
 	Created time.Time `json:"created"`
 	Expires time.Time `json:"expires,omitzero"`
+	api.TokenLimits
 }
 
 func (t token) narrow(token, bool) token { return t }

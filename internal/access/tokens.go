@@ -1,6 +1,7 @@
 package access
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/subject"
 )
 
 // scopes are the names of roles in tokens.
@@ -20,6 +22,12 @@ var scopes = []string{"read", "write", "admin"}
 
 // NewToken returns a token of a user with its secret, of which only a hash is kept.
 func (d *Directory) NewToken(ctx context.Context, by route.Identity, name string, request api.TokenRequest) (api.Token, error) {
+	if request.Limited() {
+		request.Scope = cmp.Or(request.Scope, "write")
+	}
+	if err := subject.CheckLimits(request.Subjects, request.Buckets); err != nil {
+		return api.Token{}, route.BadRequest("subjects and buckets", "%v", err)
+	}
 	ttl, err := parseTTL(request.TTL)
 	scope := slices.Index(scopes, request.Scope)
 	switch {
@@ -27,13 +35,15 @@ func (d *Directory) NewToken(ctx context.Context, by route.Identity, name string
 		return api.Token{}, err
 	case scope < 0 && request.Scope != "":
 		return api.Token{}, route.BadRequest("scope", "%.40q is none of read, write, admin", request.Scope)
+	case request.Limited() && request.Scope != "write": // an admin's token could make a wider one
+		return api.Token{}, route.BadRequest("scope", "a token for subjects or buckets has the scope write")
 	case len(request.Label) > maxLabel || strings.ContainsFunc(request.Label, unicode.IsControl):
 		return api.Token{}, route.BadRequest("label", "want one line of at most %d bytes", maxLabel)
 	}
 	id, now := newID(), d.cfg.Clock().UTC()
 	secret := route.TokenPrefix + id + "_" + rand.Text()
 	hash := sha256.Sum256([]byte(secret))
-	t := token{Hash: hash[:], Label: request.Label, Created: now}
+	t := token{Hash: hash[:], Label: request.Label, Created: now, TokenLimits: request.TokenLimits}
 	if ttl > 0 {
 		t.Expires = now.Add(ttl)
 	}
@@ -60,7 +70,10 @@ func (d *Directory) NewToken(ctx context.Context, by route.Identity, name string
 }
 
 func (t token) describe(id string) api.Token {
-	return api.Token{ID: id, Label: t.Label, Scope: scopes[max(0, slices.Index(roles, t.Role))], Created: t.Created, Expires: t.Expires}
+	return api.Token{
+		ID: id, Label: t.Label, Scope: scopes[max(0, slices.Index(roles, t.Role))], Created: t.Created, Expires: t.Expires,
+		TokenLimits: t.TokenLimits,
+	}
 }
 
 func (t token) expired(now time.Time) bool { return !t.Expires.IsZero() && !now.Before(t.Expires) }

@@ -52,7 +52,17 @@ type TokenRequest struct {
 	Label string `json:"label,omitempty"`
 	Scope string `json:"scope,omitempty"` // read, write or admin; empty: what the role allows now
 	TTL   string `json:"ttl,omitempty"`   // such as "720h"; empty: until it is revoked
+	TokenLimits
 }
+
+// TokenLimits, unless both lists are empty, names all subjects and buckets that a token may use.
+type TokenLimits struct {
+	Subjects []string `json:"subjects,omitempty"`
+	Buckets  []string `json:"buckets,omitempty"`
+}
+
+// Limited reports whether there are limits.
+func (l TokenLimits) Limited() bool { return len(l.Subjects)+len(l.Buckets) > 0 }
 
 // Token describes a token of a user.
 type Token struct {
@@ -62,6 +72,7 @@ type Token struct {
 	Created time.Time `json:"created"`
 	Expires time.Time `json:"expires,omitzero"`
 	Secret  string    `json:"token,omitempty"` // only in the response that creates it
+	TokenLimits
 }
 
 // Group is a named set of users.

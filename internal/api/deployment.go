@@ -33,6 +33,11 @@ type ServiceSpec struct {
 	ScaleDown int               `json:"scale_down"`
 	Cooldown  string            `json:"cooldown"`
 
+	On       string   `json:"on,omitempty"`       // the subject for whose messages it is called
+	To       string   `json:"to,omitempty"`       // the subject of its responses to them
+	Subjects []string `json:"subjects,omitempty"` // that its code may use
+	Buckets  []string `json:"buckets,omitempty"`
+
 	External  bool       `json:"external,omitempty"`
 	Stateful  bool       `json:"stateful,omitempty"`
 	Doc       string     `json:"doc,omitempty"`

@@ -6,6 +6,7 @@ package lru
 
 import (
 	"container/list"
+	"iter"
 	"sync"
 )
 
@@ -86,5 +87,18 @@ func (c *Cache[K, V]) remove(e *list.Element) {
 	c.cost -= old.cost
 	if c.evicted != nil {
 		c.evicted(old.key, old.value)
+	}
+}
+
+// All yields the values in no order, with the cache locked, and marks none as used.
+func (c *Cache[K, V]) All() iter.Seq2[K, V] {
+	return func(yield func(K, V) bool) {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		for key, e := range c.entries {
+			if !yield(key, e.Value.(*entry[K, V]).value) {
+				return
+			}
+		}
 	}
 }

@@ -78,6 +78,7 @@ func probes(c caller, commit string) (all []probe) {
 	all = append(all, probe{"POST", "undo", `{"by": "typed", "since": "2000-01-01T00:00:00Z", "dry_run": true}`})
 	all = append(all, probe{"POST", "preview", `{"path": "Open", "text": "![[` + canaryPage + `]] [[` + canaryName + `]] [[Nickname]]"}`},
 		probe{"PUT", "pages/Open", `{"text": "x", "base": ["` + commit + `"]}`}, probe{"POST", "revert", `{"path": "Open", "rev": "` + commit + `"}`})
+	all = append(all, probe{"GET", "topics/wiki.changed?from=start", ""})
 	slices.SortFunc(all, func(a, b probe) int { return strings.Compare(fmt.Sprint(a), fmt.Sprint(b)) })
 	return slices.Compact(all)
 }
@@ -113,7 +114,8 @@ func writeProbes(method, path, name, commit string, op *openapi3.Operation) (all
 // TestCanary walks the route table with every role. Who may not read the canary never gets its name or text,
 // gets the same responses for it as for a missing page, and changes nothing about it.
 func TestCanary(t *testing.T) {
-	operator := startAsOperator(t, Config{EditToken: "shared token"})
+	operator := startAsOperator(t, Config{EditToken: "shared token", NATS: "127.0.0.1:0"})
+	operator.want(200, "PUT", "retention/wiki.%3E", "{}")
 	n, commit := operator.node, plantCanary(operator)
 	all, insider := probes(operator, commit), operator.addUser("insider", api.RoleReader)
 	caller{t, n, nil}.want(200, "GET", "/Open", "", canaryText) // now in the caches

@@ -6,7 +6,9 @@ import (
 )
 
 // supported lists the capabilities of this binary. A name is never removed.
-func supported() []string { return []string{"records", access.Capability, runtimeCapability} }
+func supported() []string {
+	return []string{"records", access.Capability, runtimeCapability, kvCapability}
+}
 
 func (n *Node) openCapabilities() (err error) {
 	if n.capabilities, err = capability.Open(n.store, n.member, n.log); err == nil {

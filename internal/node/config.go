@@ -54,6 +54,8 @@ type Config struct {
 	Capacity, HostCost int
 	Labels             []string // each KEY=VALUE
 
+	NATS, NATSUpstream string
+
 	// Logger: nil logs nothing.
 	Logger *slog.Logger
 	// Dial connects to other nodes. Nil means TCP.
@@ -115,7 +117,7 @@ func (s *Config) Check() error {
 			return fmt.Errorf("--url %q: want a URL such as https://wiki.example", public)
 		}
 	}
-	return s.checkServices()
+	return cmp.Or(s.checkServices(), s.checkMessaging())
 }
 
 // CheckToken refuses an invalid join token. Otherwise the node would use it as a

@@ -32,6 +32,7 @@ func (n *Node) routes() []route.Route {
 		n.statusRoutes(),
 		n.operatorRoutes(),
 		n.runtime.Routes(),
+		n.messagingRoutes(),
 		n.accessWeb.Routes(),
 		n.teamRoutes(),
 		registry.Routes(services.Typed{Services: n.services}),
@@ -47,7 +48,7 @@ func (n *Node) openWiki() (err error) {
 		Git: n.gitStatus, Services: n.services, Private: s.Private, Commit: sourceCommit(), Sources: []metrics.Source{n.samples}, Folders: n.folderStatus,
 		Topology: n.member.Topology(), Registry: panelRegistry{services.Typed{Services: n.services}, n.runtime},
 		Authority: n.access, LoginPage: n.accessWeb.LoginPage, Team: true, LineBreaks: n.team.settings.LineBreaks,
-		Routes: n.routes(), Intercept: registry.Gateway(n.services),
+		Routes: n.routes(), Intercept: registry.Gateway(deferringProxy{n.services, n.broker}),
 	})
 	if err == nil {
 		n.closeWiki = n.onClose(func() error { n.wiki.Close(); return nil })
@@ -79,6 +80,9 @@ func (n *Node) diagnose(ctx context.Context) *api.Report {
 func (n *Node) serveHTTP() error {
 	web := newServer(n.wiki, n.log)
 	web.RegisterOnShutdown(n.services.EndWaits)
+	if n.broker != nil {
+		web.RegisterOnShutdown(n.broker.EndSubscriptions)
+	}
 	var serving sync.WaitGroup
 	serving.Go(func() { n.failed <- web.Serve(n.port.HTTP()) })
 	n.onClose(func() error {

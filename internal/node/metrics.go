@@ -65,6 +65,7 @@ func (n *Node) samples(yield func(metrics.Sample)) {
 	}
 	n.diskSamples(yield)
 	n.runtimeSamples(yield)
+	n.brokerSamples(yield)
 	working := n.services.Working()
 	for _, name := range slices.Sorted(maps.Keys(working))[:min(len(working), maxServiceSamples)] {
 		yield(metrics.Sample{Name: "erwik_service_working", Help: "Instances that get calls, by service.", Labels: [][2]string{{"service", name}}, Value: float64(working[name])})

@@ -17,7 +17,9 @@ import (
 	"github.com/erwik/erwik/internal/access"
 	accessweb "github.com/erwik/erwik/internal/access/web"
 	"github.com/erwik/erwik/internal/blob"
+	"github.com/erwik/erwik/internal/broker"
 	"github.com/erwik/erwik/internal/capability"
+	"github.com/erwik/erwik/internal/kv"
 	"github.com/erwik/erwik/internal/runtime"
 	"github.com/erwik/erwik/services"
 	"github.com/erwik/erwik/storage"
@@ -50,6 +52,8 @@ type Node struct {
 	accessOpen   chan struct{} // closed once access is set
 	services     *services.Services
 	blobs        *blob.Store
+	buckets      *kv.Store
+	broker       *broker.Broker // nil if it is off
 	runtime      *runtime.Runtime
 	wiki         *wiki.Handler
 	team         team
@@ -77,13 +81,15 @@ func Start(cfg Config) (*Node, error) {
 		n.openAccess,
 		n.openServices,
 		n.openBlobs,
+		n.openBuckets,
+		n.openBroker,
 		n.openRuntime,
 		n.openTeam,
 		n.openWiki,
 		n.openGit,
 	}
 	if !cfg.DryRun {
-		steps = append(steps, n.openFolders, n.startRuntime, n.startTeam, n.noteAddress, n.serveHTTP)
+		steps = append(steps, n.announcePages, n.openFolders, n.startRuntime, n.startTeam, n.noteAddress, n.serveHTTP)
 	}
 	for _, step := range steps {
 		if err := step(); err != nil {

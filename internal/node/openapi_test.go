@@ -123,7 +123,7 @@ const invalid = -1
 // startWithNeighbor returns the node e1, which syncs a folder, once it knows its neighbor e2.
 func startWithNeighbor(t *testing.T) *Node {
 	secret := cluster.NewSecret()
-	n := start(t, Config{Name: "e1", Secret: secret, Folders: []string{t.TempDir() + "=Synced"}})
+	n := start(t, Config{Name: "e1", NATS: "127.0.0.1:0", Secret: secret, Folders: []string{t.TempDir() + "=Synced"}})
 	start(t, Config{Name: "e2", Secret: secret, Join: []string{n.Addr().String()}})
 	poll, late := time.Tick(10*time.Millisecond), time.After(time.Minute)
 	for !slices.ContainsFunc(n.member.Topology().Neighbors(), func(n api.Neighbor) bool { return n.Name == "e2" }) {
@@ -180,6 +180,16 @@ func TestOpenAPI(t *testing.T) {
 	c.do(200, "GET", "deployments", "")
 	c.do(200, "GET", "deployments/deployed/logs?cursor=", "")
 	c.do(204, "DELETE", "deployments/deployed", "")
+	c.do(200, "PUT", "retention/orders.%3E", `{"for": "1h"}`)
+	c.do(200, "POST", "topics/orders.new", `"one"`)
+	c.do(404, "POST", "requests/nobody?timeout=1m", "")
+	c.do(200, "PUT", "kv/shop/a", `"durable"`)
+	c.do(200, "PUT", "kv/shop/b?ttl=1h", `"cached"`)
+	for path := range strings.FieldsSeq("topics kv kv/shop?limit=1&cursor=a kv/shop/a objects?uri=erwik://shop/a") {
+		c.do(200, "GET", path, "")
+	}
+	c.do(204, "DELETE", "kv/shop/a", "")
+	c.do(204, "DELETE", "retention/orders.%3E", "")
 	c.accounts()
 	c.team()
 	c.do(200, "POST", "network/ban", `{"node": "e2"}`)

@@ -68,7 +68,11 @@ func (s *Config) offer() (runtime.Offer, error) {
 func (n *Node) openBlobs() (err error) {
 	n.blobs, err = blob.Open(blob.Config{
 		Dir: filepath.Join(n.cfg.Data, "blobs"), Mesh: runtimeMesh{n.member},
-		Pinned: func() ([]blob.ID, error) { return n.runtime.Pinned() },
+		Pinned: func() ([]blob.ID, error) {
+			versions, err := n.runtime.Pinned()
+			objects, objectsErr := n.buckets.Pinned()
+			return append(versions, objects...), errors.Join(err, objectsErr)
+		},
 		Free: func() int64 {
 			if disk := n.store.Disk(); disk.Size > 0 {
 				return int64(disk.Free) - int64(disk.Reserve)
@@ -90,6 +94,7 @@ func (n *Node) openRuntime() error {
 	n.runtime, err = runtime.Open(runtime.Config{
 		Offer: offer, DataDir: data, CacheDir: cache, Listen: host, Store: n.store, Blobs: n.blobs, Mesh: runtimeMesh{n.member},
 		Registry: services.Hosting{Services: n.services}, Rank: placement.Rank, Logger: n.log,
+		Messaging: guestMessaging{n},
 		// The wiki opens later.
 		Entrance: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { n.wiki.ServeHTTP(w, r) }),
 		Script: func(ctx context.Context, page, revision string) (string, string, error) {

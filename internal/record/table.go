@@ -94,6 +94,19 @@ func (t *Table[V]) AllWithRevoked() ([]Record[V], error) {
 	return slices.AppendSeq(make([]Record[V], 0, len(t.byPath)), maps.Values(t.byPath)), nil
 }
 
+// Each is AllWithRevoked without a copy. visit must not use the table.
+func (t *Table[V]) Each(visit func(Record[V])) error {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if err := t.refresh(); err != nil {
+		return err
+	}
+	for _, r := range t.byPath {
+		visit(r)
+	}
+	return nil
+}
+
 // Put replaces all versions that this node knows. When it returns nil, the value is on this node's disk.
 func (t *Table[V]) Put(ctx context.Context, key string, value V) error {
 	return t.PutNoted(ctx, key, value, Note{})

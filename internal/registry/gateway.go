@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -21,6 +22,11 @@ type Proxy interface {
 	Call(w http.ResponseWriter, r *http.Request, service, path string)
 }
 
+// Deferrer is a Proxy that serves calls with [api.ReplyToHeader], by making them after it has responded.
+type Deferrer interface {
+	CallLater(w http.ResponseWriter, r *http.Request, caller route.Principal, call http.HandlerFunc) error
+}
+
 // Gateway intercepts requests below /-/call/, and all for hosts below .service.erwik.
 func Gateway(proxy Proxy) route.Interceptor { return gateway{proxy}.intercept }
 
@@ -28,11 +34,21 @@ type gateway struct{ Proxy }
 
 // forward calls a service without erwik's credentials. Who may not read the wiki counts as an outside caller.
 func (g gateway) forward(front route.Front, w http.ResponseWriter, r *http.Request, service, path string) {
-	if !front.Principal(r).Can(route.Read) {
+	caller := front.Principal(r)
+	if !caller.Can(route.Read) {
 		r.Header.Set("X-Forwarded-For", "unknown")
 	}
 	front.StripCredentials(r)
-	g.Call(w, r, service, path)
+	later, ok := g.Proxy.(Deferrer)
+	if !ok || r.Header[api.ReplyToHeader] == nil {
+		g.Call(w, r, service, path)
+		return
+	}
+	err := front.CheckOrigin(r)
+	if err == nil {
+		err = later.CallLater(w, r, caller, func(w http.ResponseWriter, r *http.Request) { g.Call(w, r, service, path) })
+	}
+	route.WriteProblem(w, err)
 }
 
 func (g gateway) intercept(front route.Front, w http.ResponseWriter, r *http.Request) bool {

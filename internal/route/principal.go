@@ -10,6 +10,8 @@ type Principal struct {
 	Identity
 	Grants        Grants
 	Reads, Writes *Scope
+	// Limits is nil if all subjects and buckets are open to an editor.
+	Limits *Limits
 	// Accounts is whether the wiki has users, access rules or single sign-on.
 	Accounts bool
 	// Refusal, if not nil, says why the caller has no rights at all, such as a revoked token.

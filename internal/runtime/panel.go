@@ -29,6 +29,7 @@ const (
 type panel struct {
 	api.Deployment
 	Chart chart
+	Flow  *drawing
 	Edit  *pendingEdit
 	Logs  *api.Logs // nil for readers who are no admins
 }
@@ -45,6 +46,7 @@ func (r *Runtime) Panel(ctx context.Context, reader route.Principal, service str
 	}
 	d := record.Value
 	p := panel{Deployment: d.describe(r.hosts(), reader), Chart: chartOf(r.loads.of(service)), Edit: r.pendingEdit(ctx, reader, d.Current)}
+	p.Flow = drawFlow(*r.flows.Load(), service)
 	form := "summary"
 	if details {
 		form = "details"

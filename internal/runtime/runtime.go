@@ -15,6 +15,7 @@ import (
 	"net/http"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/singleflight"
@@ -34,11 +35,12 @@ type Config struct {
 	CacheDir string // absolute; nodes of one operator may share it
 	Listen   string // the IP address on which instances get their ports
 
-	Store    *storage.Store
-	Blobs    *blob.Store
-	Mesh     Mesh
-	Registry Registry
-	Rank     placement.Ranking
+	Store     *storage.Store
+	Blobs     *blob.Store
+	Mesh      Mesh
+	Registry  Registry
+	Messaging Messaging
+	Rank      placement.Ranking
 	// Script returns the first js block of a page, and its revision. An empty revision means the current one.
 	Script func(ctx context.Context, page, revision string) (script, found string, err error)
 	// Entrance is the node's HTTP handler, whose checks also apply at the ports of instances.
@@ -76,6 +78,7 @@ type Runtime struct {
 	host  *host
 	logs  logs
 	loads loadHistory
+	flows atomic.Pointer[[]api.Flow]
 
 	ctx    context.Context
 	cancel context.CancelCauseFunc
@@ -198,7 +201,7 @@ func (r *Runtime) follow() {
 	}
 }
 
-// reserve tells the registry the deployed names.
+// reserve tells the registry the deployed names, and the broker their flows.
 func (r *Runtime) reserve() (map[string]deployment, error) {
 	r.reserving.Lock()
 	defer r.reserving.Unlock()
@@ -212,6 +215,9 @@ func (r *Runtime) reserve() (map[string]deployment, error) {
 		names[name] = api.Reservation{External: s.External, Stateful: s.Stateful, OnDemand: s.Min == 0 && !s.PerNode}
 	}
 	r.cfg.Registry.Reserve(names, r.wake)
+	flows := flowsOf(all)
+	r.flows.Store(&flows)
+	r.cfg.Messaging.SetFlows(flows)
 	return all, nil
 }
 

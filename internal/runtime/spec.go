@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/url"
 	"regexp"
-	"strconv"
 	"strings"
 	"time"
 
@@ -16,6 +15,7 @@ import (
 	"github.com/erwik/erwik/internal/runtime/build"
 	"github.com/erwik/erwik/internal/runtime/driver"
 	"github.com/erwik/erwik/internal/runtime/placement"
+	"github.com/erwik/erwik/internal/words"
 )
 
 // spec is a service's settings. Its accessors rely on check.
@@ -71,7 +71,7 @@ func (s *spec) check() error {
 			return route.BadRequest("env", "erwik sets %s itself", name)
 		}
 	}
-	return nil
+	return s.checkMessaging()
 }
 
 // checkFor refuses settings that the driver would ignore or misread.
@@ -109,19 +109,8 @@ func duration(text string) time.Duration {
 	return -1
 }
 
-// memory returns 0 for an invalid size. As in Docker, MB means MiB.
-func (s *spec) memory() int64 {
-	text := strings.ToLower(s.Memory)
-	number := strings.TrimRight(text, "kmgib")
-	units := map[string]float64{
-		"": 1, "k": 1 << 10, "ki": 1 << 10, "m": 1 << 20, "mi": 1 << 20, "g": 1 << 30, "gi": 1 << 30,
-	}
-	n, err := strconv.ParseFloat(strings.TrimSpace(number), 64)
-	if size := n * units[strings.TrimSuffix(text[len(number):], "b")]; err == nil && size > 0 && size < 1<<50 {
-		return int64(size)
-	}
-	return 0
-}
+// memory returns 0 for an invalid size.
+func (s *spec) memory() int64 { return words.ParseSize(s.Memory) }
 
 func (s *spec) timeout() time.Duration { return duration(s.Timeout) }
 

@@ -4,6 +4,7 @@ package words
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -57,4 +58,18 @@ func OrDash(text string) string {
 		return "-"
 	}
 	return text
+}
+
+// ParseSize reads a size such as 64MiB, and returns 0 for an invalid one. As in Docker, MB means MiB.
+func ParseSize(text string) int64 {
+	text = strings.ToLower(text)
+	number := strings.TrimRight(text, "kmgib")
+	units := map[string]float64{
+		"": 1, "k": 1 << 10, "ki": 1 << 10, "m": 1 << 20, "mi": 1 << 20, "g": 1 << 30, "gi": 1 << 30,
+	}
+	n, err := strconv.ParseFloat(strings.TrimSpace(number), 64)
+	if size := n * units[strings.TrimSuffix(text[len(number):], "b")]; err == nil && size > 0 && size < 1<<50 {
+		return int64(size)
+	}
+	return 0
 }

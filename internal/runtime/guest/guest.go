@@ -135,5 +135,8 @@ func (n node) call(parent, r *http.Request) (response *http.Response, err error)
 		return nil, errors.Unwrap(err) // without the secret URL
 	}
 	r.Header.Set(api.DepthHeader, parent.Header.Get(api.DepthHeader))
+	if hops := parent.Header[api.HopsHeader]; hops != nil {
+		r.Header[api.HopsHeader] = hops
+	}
 	return n.transport.RoundTrip(r.WithContext(parent.Context()))
 }

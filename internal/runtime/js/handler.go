@@ -106,6 +106,8 @@ func (in *invocation) bind(vm *goja.Runtime) {
 	vm.Set("env", env)
 	vm.Set("console", console)
 	vm.Set("call", in.call)
+	vm.Set("publish", in.publish)
+	vm.Set("kv", vm.NewDynamicObject(buckets{in}))
 }
 
 func (in *invocation) log(c goja.FunctionCall) goja.Value {

@@ -1,0 +1,120 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"time"
+	"unicode/utf8"
+
+	"github.com/spf13/cobra"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/subject"
+	"github.com/erwik/erwik/internal/words"
+)
+
+func (a *app) kvCommand() *cobra.Command {
+	return parent(&cobra.Command{Use: "kv", Short: "Store keys and objects in buckets"}, a.kvPut(), a.kvGet(), a.kvRemove(), a.kvList())
+}
+
+// keyFirst refuses a bucket and key that would name another path.
+func keyFirst(count cobra.PositionalArgs) cobra.PositionalArgs {
+	return cobra.MatchAll(count, func(_ *cobra.Command, args []string) error {
+		if len(args) < 2 {
+			return nil
+		}
+		if err := subject.CheckBucket(args[0]); err != nil {
+			return usageError{err}
+		}
+		if args[1] == "" {
+			return usageError{errors.New("the key is empty")}
+		}
+		return nil
+	})
+}
+
+func keyPath(args []string) string { return "kv/" + args[0] + "/" + url.PathEscape(args[1]) }
+
+func (a *app) kvPut() *cobra.Command {
+	c := &cobra.Command{
+		Use: "put BUCKET KEY VALUE", Short: "Store a value, and print its URI; - reads it from standard input",
+		Args: keyFirst(cobra.ExactArgs(3)),
+	}
+	ttl := c.Flags().String("ttl", "", "keep it only in the cache, for a time such as 10s (default: durable)")
+	return a.forEditor(c, func(c adminCall) error {
+		key, raw, err := apiclient.Do[api.Key](c.ctx, c.client, apiclient.Request{
+			Method: http.MethodPut, Path: apiclient.Prefix + keyPath(c.args), Query: url.Values{"ttl": {*ttl}}, Body: a.payload(c.args[2]),
+		})
+		if err != nil {
+			return err
+		}
+		return a.print(raw, "%s\n", key.URI)
+	})
+}
+
+func (a *app) kvGet() *cobra.Command {
+	c := &cobra.Command{Use: "get {BUCKET KEY | URI}", Short: "Print a value", Args: keyFirst(cobra.RangeArgs(1, 2))}
+	return a.forEditor(c, func(c adminCall) error {
+		request := apiclient.Request{Path: apiclient.Prefix + "objects", Query: url.Values{"uri": c.args}}
+		if len(c.args) == 2 {
+			request = apiclient.Request{Path: apiclient.Prefix + keyPath(c.args)}
+		}
+		response, err := c.client.Open(c.ctx, request)
+		if err != nil {
+			return err
+		}
+		defer response.Body.Close()
+		return a.printValue(response.Body)
+	})
+}
+
+func (a *app) printValue(from io.Reader) error {
+	if !a.json {
+		_, err := io.Copy(a.stdout, from)
+		if f, ok := a.stdout.(*os.File); ok && terminal(f) {
+			fmt.Fprintln(f)
+		}
+		return err
+	}
+	switch data, err := io.ReadAll(from); {
+	case err != nil:
+		return err
+	case utf8.Valid(data):
+		return a.printJSON(map[string]string{"data": string(data)})
+	default:
+		return a.printJSON(map[string][]byte{"data_base64": data})
+	}
+}
+
+func (a *app) kvRemove() *cobra.Command {
+	c := &cobra.Command{Use: "rm BUCKET KEY", Short: "Delete a key", Args: keyFirst(cobra.ExactArgs(2))}
+	return a.forEditor(c, func(c adminCall) error {
+		return c.change(apiclient.Request{Method: http.MethodDelete, Path: keyPath(c.args)}, "deleted "+c.args[1])
+	})
+}
+
+func (a *app) kvList() *cobra.Command {
+	c := &cobra.Command{Use: "ls [BUCKET]", Short: "List the buckets, or the keys of one", Args: cobra.MaximumNArgs(1)}
+	size := func(bytes int64) string { return words.Size(uint64(bytes)) }
+	return a.forEditor(c, func(c adminCall) error {
+		if len(c.args) == 0 {
+			return printList(c, "kv", "BUCKET\tKEYS\tUSED\tQUOTA\tOBJECTS", func(b api.Bucket) []string {
+				return []string{b.Bucket, fmt.Sprint(b.Keys), size(b.Used), size(b.Quota), size(b.ObjectBytes)}
+			})
+		}
+		if err := subject.CheckBucket(c.args[0]); err != nil {
+			return usageError{err}
+		}
+		return printList(c, "kv/"+c.args[0], "KEY\tKIND\tSIZE\tEXPIRES IN", func(k api.Key) []string {
+			if k.Expires.IsZero() {
+				return []string{k.Key, k.Kind, size(k.Size), ""}
+			}
+			return []string{k.Key, k.Kind, size(k.Size), words.Duration(max(0, time.Until(k.Expires)))}
+		})
+	})
+}

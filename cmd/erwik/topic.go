@@ -1,0 +1,152 @@
+package main
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/message"
+	"github.com/erwik/erwik/internal/subject"
+	"github.com/erwik/erwik/internal/words"
+)
+
+// forEditor completes a command that uses ERWIK_EDIT_TOKEN or, with --data, the operator key.
+func (a *app) forEditor(c *cobra.Command, run func(adminCall) error) *cobra.Command {
+	asOperator := a.forAdmin(c, run).RunE
+	c.RunE = func(c *cobra.Command, args []string) error {
+		if c.Flags().Changed("data") {
+			return asOperator(c, args)
+		}
+		return run(adminCall{a, c.Context(), a.api(cmp.Or(a.getenv("ERWIK_EDIT_TOKEN"), a.getenv("ERWIK_OPERATOR_KEY"))), args})
+	}
+	return c
+}
+
+// payload returns an argument, or standard input for "-".
+func (a *app) payload(argument string) io.Reader {
+	if argument == "-" {
+		return a.stdin
+	}
+	return strings.NewReader(argument)
+}
+
+// subjectFirst accepts a number of arguments, of which the first is a subject.
+func subjectFirst(count int) cobra.PositionalArgs {
+	return cobra.MatchAll(cobra.ExactArgs(count), func(_ *cobra.Command, args []string) error {
+		if err := subject.CheckPattern(args[0]); err != nil {
+			return usageError{fmt.Errorf("subject: %w", err)}
+		}
+		return nil
+	})
+}
+
+func (a *app) topicCommand() *cobra.Command {
+	return parent(&cobra.Command{Use: "topic", Short: "Publish, receive and keep messages"},
+		a.topicPublish(), a.topicSubscribe(), a.topicKeep(), a.topicList())
+}
+
+func (a *app) topicPublish() *cobra.Command {
+	c := &cobra.Command{Use: "pub SUBJECT DATA", Short: "Publish a message; - reads it from standard input", Args: subjectFirst(2)}
+	return a.forEditor(c, func(c adminCall) error {
+		p, raw, err := apiclient.Do[api.Published](c.ctx, c.client, apiclient.Request{
+			Method: http.MethodPost, Path: apiclient.Prefix + "topics/" + url.PathEscape(c.args[0]), Body: a.payload(c.args[1]),
+		})
+		if err != nil {
+			return err
+		}
+		if p.Copies == 0 {
+			return a.print(raw, "published to %s\n", p.Subject)
+		}
+		return a.print(raw, "published to %s, kept on %s\n", p.Subject, words.Count(p.Copies, "node"))
+	})
+}
+
+func (a *app) topicSubscribe() *cobra.Command {
+	c := &cobra.Command{
+		Use: "sub SUBJECT", Short: "Print messages, one payload per line", Args: subjectFirst(1),
+		Long: "Print messages, one payload per line. For payloads with line breaks, use --json. A replay ends by printing its cursor " +
+			"to standard error.",
+	}
+	queue := c.Flags().String("queue", "", "share the messages with the other members of this queue group")
+	from := c.Flags().String("from", "", "replay kept messages first: start, or a cursor")
+	count := c.Flags().Uint("count", 0, "end after this many messages (default: never)")
+	return a.forEditor(c, func(c adminCall) error {
+		response, err := c.client.Open(c.ctx, apiclient.Request{
+			Path: apiclient.Prefix + "topics/" + url.PathEscape(c.args[0]), Query: url.Values{"queue": {*queue}, "from": {*from}},
+		})
+		if err != nil {
+			return err
+		}
+		defer response.Body.Close()
+		cursor, err := a.printMessages(message.ReadEvents(response.Body), *count)
+		if cursor != "" && !a.json {
+			fmt.Fprintln(a.stderr, "to continue: --from", cursor)
+		}
+		if c.ctx.Err() != nil { // Ctrl-C
+			return nil
+		}
+		return err
+	})
+}
+
+func (a *app) printMessages(events message.Events, count uint) (cursor string, err error) {
+	for printed := uint(0); count == 0 || printed < count; {
+		e, err := events.Next()
+		switch {
+		case err != nil:
+		case e.Name == "warning":
+			fmt.Fprintln(a.stderr, "warning:", e.Detail)
+			continue
+		case e.Name != "message":
+			continue
+		case a.json:
+			err = json.NewEncoder(a.stdout).Encode(e.Message)
+		default:
+			_, err = fmt.Fprintln(a.stdout, strings.TrimSuffix(string(e.Payload()), "\n"))
+		}
+		if err != nil {
+			return cursor, err
+		}
+		printed, cursor = printed+1, cmp.Or(e.Cursor, cursor)
+	}
+	return cursor, nil
+}
+
+func (a *app) topicKeep() *cobra.Command {
+	c := &cobra.Command{Use: "keep SUBJECT", Short: "Keep the messages of a subject for late subscribers", Args: subjectFirst(1)}
+	age := c.Flags().String("for", "24h", "how long a message is kept")
+	size := c.Flags().String("max-bytes", "64MiB", "how much is kept of what one node has received; the oldest messages go first")
+	off := c.Flags().Bool("off", false, "stop keeping the subject")
+	return a.forEditor(c, func(c adminCall) error {
+		path, retention := "retention/"+url.PathEscape(c.args[0]), api.Retention{For: *age, MaxBytes: words.ParseSize(*size)}
+		if *off {
+			return c.change(apiclient.Request{Method: http.MethodDelete, Path: path}, c.args[0]+" is no longer kept")
+		}
+		if retention.MaxBytes == 0 {
+			return usageError{errors.New("--max-bytes: want a size such as 64MiB")}
+		}
+		t, raw, err := apiclient.Send[api.Topic](c.ctx, c.client, http.MethodPut, path, retention)
+		if err != nil {
+			return err
+		}
+		return a.print(raw, "keeping %s for %s, up to %s per node\n", t.Subject, *age, *size)
+	})
+}
+
+func (a *app) topicList() *cobra.Command {
+	c := &cobra.Command{Use: "ls", Short: "List the kept subjects, and what this node holds of them", Args: cobra.ExactArgs(0)}
+	return a.forEditor(c, func(c adminCall) error {
+		return printList(c, "topics", "SUBJECT\tFOR\tMAX\tMESSAGES HERE\tSIZE HERE", func(t api.Topic) []string {
+			return []string{t.Subject, t.For, words.Size(uint64(t.MaxBytes)), fmt.Sprint(t.Messages), words.Size(uint64(t.Bytes))}
+		})
+	})
+}

@@ -1,0 +1,81 @@
+package integration
+
+import (
+	"errors"
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/erwik/erwik/client"
+	"github.com/erwik/erwik/internal/api"
+)
+
+func TestMessagesDriveServices(t *testing.T) {
+	t.Parallel()
+	host := hostMesh(t, "js")[0]
+	n := newNode(t, "e2", "--nats="+vacantAddress(t).String(), "--join", host.address).start().awaitReady()
+	deploy := func(name, body string, flags ...string) {
+		source := sourceDir(t, "index.js", "function handle(r) {"+body+"}")
+		host.mustOperate(append([]string{"run", source, "--name", name}, flags...)...)
+	}
+	deploy("first", `if (r.body == "bad" || r.headers["erwik-attempt"] == 1) throw Error("not now"); return kv.put("b", "a/b c", r.body)`,
+		"--on", "in.*", "--to", "middle", "--bucket", "b")
+	deploy("second", `return kv.get(r.body) + " " + kv.get("b", "none")`, "--on", "middle", "--to", "out", "--bucket", "b", "--min", "0")
+	deploy("cycle", `publish("round", r.body); return ""`, "--on", "round", "--subject", "round")
+	deploy("nosy", `try { return eval(r.query.do) } catch (e) { return e.message }`)
+	awaitRoutes(host, n)
+	n.awaitServed("nosy/?do='up'", "up")
+	_, _, out := n.listenHTTP("", "out", "")
+	_, _, dead := n.listenHTTP("", "dead.first", "")
+	_, _, cycled := host.listenHTTP("", "dead.cycle", "")
+
+	conn := n.nats("")
+	noError(t, conn.Publish("in.a", []byte("bad")), conn.Publish("in.a", []byte("good")), conn.Publish("round", nil))
+	noError(t, holds(nextMessage(t, out).Data, "good null"), holds(nextMessage(t, cycled).Headers, "hop limit"))
+	letter := nextMessage(t, dead)
+	noError(t, holds(letter.Data, "bad"), holds(letter.Headers, "5 attempts failed"), holds(letter.Headers, "in.a"))
+
+	n.wantCall("nosy/?do='later'", http.StatusAccepted, "", api.ReplyToHeader, "out")
+	noError(t, holds(nextMessage(t, out).Data, "later"))
+	n.wantCall("nosy/", http.StatusForbidden, "", api.ReplyToHeader, "wiki.changed")
+	for code, want := range map[string]string{
+		"publish('out','x')": "may not publish to out", "kv.get('b','k')": "may not use the bucket b",
+		"call('-','api/v1/pages').body": "a guest can only", "call('first','',{headers:{'Erwik-Reply-To':'out'}}).body": "may not publish",
+	} {
+		n.expect("GET", "/-/call/nosy/?do="+code, "", want)
+	}
+	n.expect("GET", "/-/services", "", "<title>subject middle</title>")
+	n.expect("GET", "/-/services/first", "", "<title>service second</title>")
+	host.wantRefusal("only nodes publish", "run", "wiki:Home", "--on", "a", "--to", "wiki.changed")
+}
+
+func TestMessagesInGoClient(t *testing.T) {
+	t.Setenv("ERWIK_NODE", "http://"+hostMesh(t, "js")[0].address)
+	ctx, binary := t.Context(), "\xff\x00\n"
+	noError(t, client.Keep(ctx, "a.>", time.Hour, 0), client.Publish(ctx, "a.b/c", []byte(binary)))
+	topics, listErr := client.Topics(ctx)
+	sub, err := client.Subscribe(ctx, "*.*", client.SubscribeOptions{From: "start"})
+	noError(t, err, listErr, holds(topics, "[a.>]"))
+	defer sub.Close()
+	m, err := sub.Next()
+	noError(t, err, holds(m.Subject+string(m.Data), "a.b/c"+binary))
+	go func() {
+		m, _ := sub.Next()
+		client.Publish(ctx, m.Reply, append(m.Data, '!'))
+	}()
+	reply, err := client.Request(ctx, "b.ask", []byte("hello"))
+	noError(t, err, holds(string(reply), "hello!"))
+
+	bucket, key := client.Bucket("b"), "ä 100%?#/x"
+	uri, err := bucket.Put(ctx, key, strings.NewReader(binary), 0)
+	content, openErr := client.Open(ctx, uri)
+	noError(t, err, openErr)
+	value, err := io.ReadAll(content)
+	keys, listErr := bucket.Keys(ctx)
+	noError(t, err, listErr, content.Close(), holds(string(value), binary), holds(keys, key), bucket.Delete(ctx, key))
+	if _, err := bucket.Get(ctx, key); !errors.Is(err, client.ErrNoKey) {
+		t.Errorf("a deleted key: %v", err)
+	}
+}

@@ -1,0 +1,262 @@
+// Package journal stores a sequence of messages in a folder of append-only files, and forgets the oldest files.
+// Concurrent writers share their syncs. Readers see only what is synced. The package starts no goroutine.
+package journal
+
+import (
+	"bufio"
+	"cmp"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+)
+
+const (
+	maxSegment  = 4 << 20
+	minSegments = 8 // a full journal has at least so many, and loses one at a time
+)
+
+// Limits says how much a journal keeps.
+type Limits struct {
+	Age   time.Duration `json:"age"`
+	Bytes int64         `json:"bytes"`
+}
+
+// segment is a file, named after its first sequence number.
+type segment struct {
+	first   uint64
+	size    int64
+	written time.Time
+}
+
+// Journal is safe for concurrent use. After a failed write, it can only be read.
+type Journal struct {
+	dir string
+
+	writing chan struct{} // held while files change; segments and synced change under both locks
+	file    *os.File      // of the last segment; nil until the first write
+
+	mu       sync.Mutex
+	limits   Limits
+	segments []segment
+	buffer   []byte        // entries that wait for Sync
+	flushed  chan struct{} // closed and replaced after each sync
+	last     uint64
+	synced   uint64
+	failure  error
+}
+
+// Open opens the journal in a folder. If its end is torn or damaged, Open calls torn and then cuts it off.
+func Open(dir string, limits Limits, torn func() error) (*Journal, error) {
+	j := &Journal{dir: dir, limits: limits, writing: make(chan struct{}, 1), flushed: make(chan struct{})}
+	files, err := os.ReadDir(dir)
+	for _, file := range files {
+		first, _ := strconv.ParseUint(strings.TrimSuffix(file.Name(), ".log"), 10, 64)
+		if info, err := file.Info(); err == nil && first > 0 && filepath.Base(j.path(first)) == file.Name() {
+			j.segments = append(j.segments, segment{first, info.Size(), info.ModTime()})
+		}
+	}
+	if err == nil && len(j.segments) > 0 {
+		err = j.recover(&j.segments[len(j.segments)-1], torn)
+	}
+	j.synced = j.last
+	return j, err
+}
+
+func (j *Journal) recover(s *segment, torn func() error) error {
+	file, err := os.OpenFile(j.path(s.first), os.O_RDWR, 0)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	j.last, s.size = s.first-1, 0
+	for in := bufio.NewReader(file); ; {
+		switch e, size, err := readEntry(in); err {
+		case nil:
+			j.last, s.size = e.Sequence, s.size+size
+		case io.EOF:
+			return file.Sync()
+		case ErrDamaged:
+			if err := torn(); err != nil {
+				return err
+			}
+			return cmp.Or(file.Truncate(s.size), file.Sync())
+		default:
+			return err
+		}
+	}
+}
+
+func (j *Journal) path(first uint64) string {
+	return filepath.Join(j.dir, fmt.Sprintf("%020d.log", first))
+}
+
+// Append buffers an entry until Sync. It numbers one without a sequence number, and ignores one that it has.
+func (j *Journal) Append(e Entry) (sequence uint64, err error) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	if e.Sequence = cmp.Or(e.Sequence, j.last+1); j.failure != nil || e.Sequence <= j.last {
+		return e.Sequence, j.failure
+	}
+	grown := e.Append(j.buffer)
+	if len(grown)-len(j.buffer) > maxBody {
+		return 0, errors.New("the message is too large to keep")
+	}
+	j.buffer, j.last = grown, e.Sequence
+	return e.Sequence, nil
+}
+
+// Sync returns once all entries that were appended before the call are on disk.
+func (j *Journal) Sync() error {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	for target := j.last; j.synced < target; j.mu.Lock() {
+		if j.failure != nil {
+			return j.failure
+		}
+		flushed := j.flushed
+		j.mu.Unlock()
+		select {
+		case <-flushed:
+		case j.writing <- struct{}{}:
+			j.flush()
+			<-j.writing
+		}
+	}
+	return nil
+}
+
+func (j *Journal) flush() {
+	runtime.Gosched() // writers that are ready to run join this sync
+	j.mu.Lock()
+	buffer, limits, err := j.buffer, j.limits, j.failure
+	j.buffer = nil
+	j.mu.Unlock()
+	for len(buffer) > 0 && err == nil {
+		buffer, err = j.write(buffer, max(1, min(maxSegment, limits.Bytes/minSegments)))
+	}
+	j.evict() // Trim reports a lasting failure
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	close(j.flushed)
+	j.failure, j.flushed = err, make(chan struct{})
+}
+
+// write syncs entries until one segment is full, and returns the rest.
+func (j *Journal) write(entries []byte, segmentSize int64) (rest []byte, err error) {
+	sequence := binary.BigEndian.Uint64(entries[prefixSize:])
+	if n := len(j.segments); n == 0 || j.segments[n-1].size >= segmentSize {
+		err = j.begin(sequence)
+	} else if j.file == nil {
+		j.file, err = os.OpenFile(j.path(j.segments[n-1].first), os.O_WRONLY|os.O_APPEND, 0)
+	}
+	if err != nil {
+		return nil, err
+	}
+	s, end := &j.segments[len(j.segments)-1], 0
+	for end < len(entries) && s.size+int64(end) < segmentSize {
+		sequence = binary.BigEndian.Uint64(entries[end+prefixSize:])
+		end += prefixSize + int(binary.BigEndian.Uint32(entries[end:]))
+	}
+	_, err = j.file.Write(entries[:end])
+	if err := cmp.Or(err, j.file.Sync()); err != nil {
+		return nil, err
+	}
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	s.size, s.written, j.synced = s.size+int64(end), time.Now(), sequence
+	return entries[end:], nil
+}
+
+// begin adds an empty segment.
+func (j *Journal) begin(first uint64) (err error) {
+	j.file.Close() // it is synced, or nil
+	if j.file, err = os.OpenFile(j.path(first), os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600); err != nil {
+		return err
+	}
+	j.mu.Lock()
+	j.segments = append(j.segments, segment{first: first})
+	j.mu.Unlock()
+	return SyncDir(j.dir)
+}
+
+// SyncDir makes the names in a folder durable.
+func SyncDir(path string) error {
+	if runtime.GOOS == "windows" { // it cannot sync folders
+		return nil
+	}
+	dir, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	return errors.Join(dir.Sync(), dir.Close())
+}
+
+// Trim sets the limits, and removes the segments beyond them.
+func (j *Journal) Trim(limits Limits) error {
+	j.writing <- struct{}{}
+	defer func() { <-j.writing }()
+	j.mu.Lock()
+	j.limits = limits
+	j.mu.Unlock()
+	if n := len(j.segments); n > 0 && j.segments[n-1].size > 0 && time.Since(j.segments[n-1].written) > limits.Age {
+		if err := j.begin(j.synced + 1); err != nil { // its name preserves the sequence number
+			return err
+		}
+	}
+	return j.evict()
+}
+
+func (j *Journal) evict() error {
+	size := j.Stats().Bytes
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	for len(j.segments) > 1 && (size > j.limits.Bytes || time.Since(j.segments[0].written) > j.limits.Age) {
+		if err := os.Remove(j.path(j.segments[0].first)); err != nil && !os.IsNotExist(err) {
+			return err
+		}
+		size -= j.segments[0].size
+		j.segments = slices.Delete(j.segments, 0, 1)
+	}
+	return nil
+}
+
+// Stats describes what is on disk.
+type Stats struct {
+	Last, Entries uint64
+	Bytes         int64
+	Limits        Limits
+}
+
+// Stats counts expired entries until their segment is removed.
+func (j *Journal) Stats() Stats {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	stats := Stats{Last: j.synced, Limits: j.limits}
+	for _, s := range j.segments {
+		if stats.Bytes += s.size; stats.Entries == 0 && s.size > 0 {
+			stats.Entries = j.synced + 1 - s.first
+		}
+	}
+	return stats
+}
+
+// Close syncs the journal, and refuses further entries.
+func (j *Journal) Close() error {
+	err := j.Sync()
+	j.writing <- struct{}{}
+	defer func() { <-j.writing }()
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.failure = os.ErrClosed
+	j.file.Close() // it is synced, or nil
+	return err
+}

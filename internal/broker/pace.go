@@ -1,0 +1,78 @@
+package broker
+
+import (
+	"context"
+	"net"
+	"time"
+)
+
+const (
+	pacedChunk    = 256 // bytes; all that a page can find ahead of it on a slow link
+	packetSize    = 80  // what TLS, TCP and IP add
+	handshakeSize = 1024
+	linkShare     = 3  // the broker takes a third of a slow link
+	maxYield      = 16 // times the cost of the path; replication that is stuck must not stop messages for ever
+)
+
+// pacer spaces all writes to slow paths, which may share one link. No queue builds up in the network, so pages
+// never wait behind messages.
+type pacer struct {
+	replicating func() bool
+	turn        chan struct{}
+	free        time.Time // guarded by turn
+}
+
+func newPacer(replicating func() bool) *pacer {
+	return &pacer{replicating: replicating, turn: make(chan struct{}, 1)}
+}
+
+// wait returns when size bytes may be sent over a path.
+func (p *pacer) wait(ctx context.Context, cost time.Duration, size int) error {
+	select {
+	case p.turn <- struct{}{}:
+		defer func() { <-p.turn }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	sleep(ctx, time.Until(p.free))
+	for begun := time.Now(); p.replicating() && time.Since(begun) < maxYield*cost && sleep(ctx, watchEvery); {
+	}
+	p.free = time.Now().Add(linkShare * cost * time.Duration(size+packetSize) / 1024)
+	return ctx.Err()
+}
+
+// pacedConn is a stream that ends with its peer, and is paced while the path is slow.
+type pacedConn struct {
+	net.Conn
+	pacer  *pacer
+	peer   *peer
+	ctx    context.Context
+	cancel context.CancelFunc
+}
+
+func (p *pacer) wrap(to *peer, conn net.Conn) net.Conn {
+	ctx, cancel := context.WithCancel(to.ctx)
+	context.AfterFunc(ctx, func() { conn.Close() })
+	return &pacedConn{conn, p, to, ctx, cancel}
+}
+
+func (c *pacedConn) Write(data []byte) (written int, err error) {
+	for written < len(data) && err == nil {
+		size := len(data) - written
+		if path := c.peer.path.Load(); path.Slow {
+			size = min(size, pacedChunk)
+			if err := c.pacer.wait(c.ctx, path.Cost, size); err != nil {
+				return written, err
+			}
+		}
+		size, err = c.Conn.Write(data[written:][:size])
+		written += size
+	}
+	return written, err
+}
+
+// Close does not wait for TLS to say goodbye over a dead link.
+func (c *pacedConn) Close() error {
+	c.cancel()
+	return nil
+}

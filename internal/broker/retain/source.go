@@ -1,0 +1,96 @@
+package retain
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/erwik/erwik/internal/broker/journal"
+	"github.com/erwik/erwik/internal/jsonline"
+	"github.com/erwik/erwik/internal/subject"
+)
+
+// query begins a replay stream.
+type query struct {
+	Pattern string `json:"pattern"`
+	After   Cursor `json:"after"`
+}
+
+// part is what a node contributes to a replay.
+type part struct {
+	Origin   string        `json:"origin,omitempty"`
+	Batch    journal.Batch `json:"batch,omitempty"`
+	Warning  string        `json:"warning,omitempty"`
+	CaughtUp bool          `json:"caught_up,omitempty"`
+}
+
+// ServeReplay responds on a [ReplayStream] until the other node closes it.
+func (s *Store) ServeReplay(ctx context.Context, conn *jsonline.Conn) {
+	q, err := jsonline.Receive[query](conn)
+	if err != nil {
+		return
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	var watching sync.WaitGroup
+	watching.Go(func() {
+		io.Copy(io.Discard, conn)
+		cancel()
+	})
+	s.follow(ctx, q, func(p part) error { return jsonline.Send(conn, p) })
+	conn.Close()
+	watching.Wait()
+}
+
+// follow sends all that this node holds, and then new messages. Those of a reachable origin are left to it.
+func (s *Store) follow(ctx context.Context, q query, send func(part) error) error {
+	readers, recheck := map[*held]*journal.Reader{}, time.Tick(time.Second)
+	for first := true; ; first = false {
+		changed := *s.changed.Load()
+		for _, h := range s.all() {
+			if !subject.Overlap(h.Pattern, q.Pattern) || !first && slices.Contains(s.cfg.Mesh.Peers(), h.Node) {
+				continue
+			}
+			if readers[h] == nil {
+				readers[h] = h.Read(q.After[h.ID])
+			}
+			if err := s.sendNew(h, readers[h], q.Pattern, send); err != nil {
+				return err
+			}
+		}
+		if first {
+			if err := send(part{CaughtUp: true}); err != nil {
+				return err
+			}
+		}
+		select {
+		case <-changed:
+		case <-recheck:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+func (s *Store) sendNew(h *held, r *journal.Reader, pattern string, send func(part) error) error {
+	for end := h.Stats().Last; r.After < end; {
+		before := r.After
+		entries, err := r.Next()
+		p := part{Origin: h.ID}
+		if missed := r.After - before - uint64(len(entries)); err != nil {
+			p.Warning = fmt.Sprintf("node %s cannot read origin %s: %v", s.cfg.Mesh.NameOf(s.cfg.Self), h.ID, err)
+		} else if missed > 0 && before > 0 {
+			p.Warning = fmt.Sprintf("up to %d messages of node %s have expired unread", missed, s.cfg.Mesh.NameOf(h.Node))
+		}
+		p.Batch = journal.Pack(slices.DeleteFunc(entries, func(e journal.Entry) bool { return !subject.Covers(pattern, e.Subject) }))
+		if len(p.Batch) == 0 && p.Warning == "" {
+			continue
+		}
+		if err := send(p); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,51 @@
+// Package jsonline exchanges JSON values over a connection, one per line. Lines are bounded, and a reader
+// takes nothing from the connection that it does not also offer to its caller.
+package jsonline
+
+import (
+	"bufio"
+	"encoding/json"
+	"errors"
+	"net"
+	"time"
+)
+
+const maxLine = 4 << 20
+
+// Conn allows one reader and one writer at a time.
+type Conn struct {
+	net.Conn
+	in *bufio.Reader
+}
+
+// New wraps a connection.
+func New(conn net.Conn) *Conn { return &Conn{conn, bufio.NewReader(conn)} }
+
+// Read continues after the last line that was received.
+func (c *Conn) Read(p []byte) (int, error) { return c.in.Read(p) }
+
+// Send writes a value.
+func Send[T any](c *Conn, value T) error { return json.NewEncoder(c.Conn).Encode(value) }
+
+// Receive reads a value, and ignores unknown fields.
+func Receive[T any](c *Conn) (value T, err error) {
+	for line := []byte(nil); len(line) < maxLine; {
+		part, err := c.in.ReadSlice('\n')
+		if line = append(line, part...); err == nil {
+			err = json.Unmarshal(line, &value)
+		}
+		if err != bufio.ErrBufferFull {
+			return value, err
+		}
+	}
+	return value, errors.New("the peer sent a line that is too long")
+}
+
+// Ask sends a request and receives its response, within a time.
+func Ask[Response, Request any](c *Conn, request Request, limit time.Duration) (response Response, err error) {
+	c.SetDeadline(time.Now().Add(limit))
+	if err := Send(c, request); err != nil {
+		return response, err
+	}
+	return Receive[Response](c)
+}
