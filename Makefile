@@ -39,7 +39,7 @@ VOLUME := Test(MergeInSteps|MirrorInSteps|Seeds|CostOfBlame|RecentImport|ManyLon
 COMPUTING := Test(BansConverge|BranchesConverge|CachedViewsAreCurrent|Canary|RandomOrders|CrashAtEveryFileOperation|DamagedBackup|HistoriesAreGits|ManifestMustReplay|ManySmallEditsOfALargePageArrive|RangeGivesArrivals|RepairWithBans|SignedBy.*|TablesAreCached|ViewsDoNotGrow)$$
 RACE_SKIP = $(VOLUME)|$(COMPUTING)
 # Tests that call timing.Target.
-TIMED := ^Test(Ban|Fifty|FileOverSlowLink|FrozenProgram|Gossip|HardTexts|Hostile|Introduction|LargeBlockIsRefusedAtOnce|ManyServices|Services|SlowLink)$$
+TIMED := ^Test(Ban|Fifty|FileOverSlowLink|FrozenProgram|Gossip|HardTexts|Hostile|Introduction|LargeBlockIsRefusedAtOnce|ManyServices|MessagesOnSlowLink|Services|SlowLink)$$
 TAGS := nightly,compat
 
 # STAGE is `go test` with one line per package, the output of failed tests and a count. All events go to bin/tests.

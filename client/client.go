@@ -150,6 +150,9 @@ func newRequest(ctx context.Context, method, path string, body io.Reader) (*http
 		return nil, err
 	}
 	r.Header.Set("Accept", "application/json, */*;q=0.5")
+	if strings.HasPrefix(path, apiPrefix+"retention/") {
+		r.Header.Set("Content-Type", "application/json")
+	}
 	if token := os.Getenv("ERWIK_EDIT_TOKEN"); token != "" {
 		r.Header.Set("Authorization", "Bearer "+token)
 	}

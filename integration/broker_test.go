@@ -69,7 +69,7 @@ func (n *node) exchange(token, method, path, body string) string {
 	if path[0] != '/' {
 		path = route.V1 + path
 	}
-	header := map[string]string{}
+	header := map[string]string{"Content-Type": "application/json"}
 	if token != "" {
 		header["Authorization"] = "Bearer " + token
 	}

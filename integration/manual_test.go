@@ -16,7 +16,7 @@ import (
 // so a command is repeated until it succeeds with the documented output.
 func TestManual(t *testing.T) {
 	t.Parallel()
-	for _, file := range []string{"../README.md", "../docs/SERVICES.md", "../docs/RUNTIME.md"} {
+	for _, file := range []string{"../README.md", "../docs/SERVICES.md", "../docs/RUNTIME.md", "../docs/MESSAGING.md"} {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			shell := newManualShell(t)
 			for _, step := range manualSteps(t, file) {

@@ -151,9 +151,15 @@ func TestMessagesSurviveFaults(t *testing.T) {
 
 func TestMessagesUpstream(t *testing.T) {
 	t.Parallel()
+	t.Run("domain", func(t *testing.T) { testUpstream(t, "hub") })
+	t.Run("plain", func(t *testing.T) { testUpstream(t, "") })
+}
+
+func testUpstream(t *testing.T, domain string) {
+	t.Parallel()
 	leaf := vacantAddress(t)
 	hub, err := server.NewServer(&server.Options{
-		Host: "127.0.0.1", Port: -1, NoSigs: true, JetStream: true, JetStreamDomain: "hub", StoreDir: t.TempDir(),
+		Host: "127.0.0.1", Port: -1, NoSigs: true, JetStream: true, JetStreamDomain: domain, StoreDir: t.TempDir(),
 		LeafNode: server.LeafNodeOpts{Host: "127.0.0.1", Port: leaf.Port},
 	})
 	noError(t, err)
@@ -189,8 +195,15 @@ func TestMessagesUpstream(t *testing.T) {
 	noError(t, c1.Publish("other.changed", []byte("public")))
 	wantMessage(t, changes[0], "public")
 
-	js1, _ := c1.JetStream(nats.Domain("hub"))
-	js2, _ := c2.JetStream(nats.Domain("hub"))
+	js1, _ := c1.JetStream(nats.Domain(domain))
+	js2, _ := c2.JetStream(nats.Domain(domain))
+	_, err = js1.AddStream(&nats.StreamConfig{Name: "ordered"})
+	_, first := js1.Publish("ordered", nil, nats.ExpectLastSequence(0))
+	noError(t, err, first)
+	_, err = js2.Publish("ordered", nil, nats.ExpectLastSequence(0))
+	if noError(t, holds(err, "wrong last sequence")); domain == "" {
+		return // the upstream keeps its buckets from leaf nodes
+	}
 	locks, err := js1.CreateKeyValue(&nats.KeyValueConfig{Bucket: "locks"})
 	noError(t, err)
 	_, err = locks.Create("leader", []byte("e1"))
@@ -205,7 +218,9 @@ func TestMessagesOnSlowLink(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, "e1", "e2")
 	w.throttle("e1", "e2", "8kbit")
+	started := time.Now()
 	all := w.brokers("e1", "e2")
+	t.Log("route after", time.Since(started))
 	publisher, flood := all[0].nats(""), listenNATS(t, all[1].nats(""), "flood", "")
 	eventually(t, "the queue overflows", func() error {
 		for range 200 {
@@ -214,6 +229,7 @@ func TestMessagesOnSlowLink(t *testing.T) {
 		return holds(all[0].log, "the queue of a slow link is full")
 	})
 	wantMessage(t, flood, "")
+	t.Log("first message after", time.Since(started))
 	commit, begun := all[0].mustPut("Urgent", "text").Commit, time.Now()
 	all[1].awaitBody("pages/Urgent", commit)
 	timing.Target(t, "a save crosses the flooded link", time.Since(begun), 3*time.Second)

@@ -39,6 +39,8 @@ func serveLimit(what, dir string) error {
 		}
 		defer db.Close()
 		handler = saveLimit(db)
+	case "nats", "jetstream":
+		return serveNATS(what == "jetstream", dir)
 	case "git": // dir holds the repositories
 		handler = gitLimit(dir)
 	default:
