@@ -11,6 +11,7 @@ import (
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lru"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -61,7 +62,7 @@ func (n *Node) Neighbors() (list any) {
 // Spread returns how many of all nodes have a commit. took is the time until all
 // nodes had it, or 0 if unknown.
 func (n *Node) Spread(h storage.Hash) (have, of int, took time.Duration) {
-	at, err := n.cfg.Store.Locate(h)
+	at, err := n.locate(h)
 	n.coreMu.Lock()
 	defer n.coreMu.Unlock()
 	if err != nil {
@@ -75,6 +76,23 @@ func (n *Node) Spread(h storage.Hash) (have, of int, took time.Duration) {
 	}
 	return have, of, took
 }
+
+// cachedPlaces is for how many commits a page view needs neither the database nor its write lock.
+const cachedPlaces = 8192
+
+// locate returns the place of a commit, which changes only when its log forks.
+func (n *Node) locate(h storage.Hash) (at storage.Span, err error) {
+	places := n.places.Load()
+	at, found := places.Get(h)
+	if !found {
+		if at, err = n.cfg.Store.Locate(h); err == nil {
+			places.Put(h, at, 1)
+		}
+	}
+	return at, err
+}
+
+func (n *Node) forgetPlaces() { n.places.Store(lru.New[storage.Hash, storage.Span](cachedPlaces, nil)) }
 
 // Story returns how a commit reached this node, and how many late notices were
 // discarded.

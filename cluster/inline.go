@@ -96,6 +96,9 @@ const maxQueuedContent = 4 << 20
 // committed queues commits that the store has published. The store calls it inside
 // a save, so it never waits.
 func (n *Node) committed(commits []storage.Committed) {
+	if slices.ContainsFunc(commits, func(c storage.Committed) bool { return c.Fork != nil }) {
+		n.forgetPlaces()
+	}
 	size := int64(0)
 	for _, c := range commits {
 		size += int64(len(c.Content))

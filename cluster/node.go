@@ -18,6 +18,7 @@ import (
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/events"
 	"github.com/erwik/erwik/events/link"
+	"github.com/erwik/erwik/internal/lru"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -61,6 +62,7 @@ type Node struct {
 	files  files
 	pieces chan struct{} // bounds the pieces that are read at the same time
 	start  time.Time
+	places atomic.Pointer[lru.Cache[storage.Hash, storage.Span]] // see locate
 
 	ctx    context.Context // ends with the node
 	cancel context.CancelCauseFunc
@@ -113,6 +115,7 @@ func Open(cfg Config) (*Node, error) {
 		n.log = slog.New(slog.DiscardHandler)
 	}
 	n.ctx, n.cancel = context.WithCancelCause(context.Background())
+	n.forgetPlaces()
 	n.inbox.init()
 	n.conns.init()
 	n.state.init()

@@ -16,9 +16,9 @@ import (
 // Handler serves a wiki over HTTP. Make one with [NewHandler] and Close it.
 type Handler struct {
 	*server.Server
-	site   *html.Handler
-	git    *githttp.Handler
-	router *mux.Router
+	site               *html.Handler
+	git                *githttp.Handler
+	router, pageRouter *mux.Router
 
 	host      *mount.Host
 	rows      []route.Route
@@ -52,6 +52,6 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	gitToken(r)
 	if r, ok := h.host.Admit(w, r); ok {
-		h.router.ServeHTTP(w, r)
+		h.routerFor(r.URL.Path).ServeHTTP(w, r)
 	}
 }

@@ -32,17 +32,26 @@ func (h *Handler) mount(cfg *server.Config) error {
 		h.intercept = registry.Gateway(h.Services)
 	}
 	h.openAPI = sync.OnceValues(h.describe)
-	h.router = mux.NewRouter().SkipClean(true)
+	h.router, h.pageRouter = mux.NewRouter().SkipClean(true), mux.NewRouter().SkipClean(true)
 	for _, r := range h.Routes() {
 		// mux tries the routes in turn. Comparing their fixed beginnings first spares most regular expressions.
 		prefix, _, _ := strings.Cut(r.Path, "{")
 		begins := func(r *http.Request, _ *mux.RouteMatch) bool { return strings.HasPrefix(r.URL.Path, prefix) }
-		if err := h.router.MatcherFunc(begins).Path(r.Path).Handler(h.Dispatch(r)).GetError(); err != nil {
+		if err := h.routerFor(prefix).MatcherFunc(begins).Path(r.Path).Handler(h.Dispatch(r)).GetError(); err != nil {
 			return fmt.Errorf("route %s: %w", r.Path, err)
 		}
 	}
 	h.router.NotFoundHandler = h.Dispatch(server.Route{Path: "none", Methods: server.Methods{"GET": h.nothing}})
+	h.pageRouter.NotFoundHandler = h.router.NotFoundHandler
 	return nil
+}
+
+// routerFor spares pages the many routes below /-/.
+func (h *Handler) routerFor(path string) *mux.Router {
+	if strings.HasPrefix(path, "/-/") {
+		return h.router
+	}
+	return h.pageRouter
 }
 
 // Routes lists all routes, so that tests can check that they cover them.

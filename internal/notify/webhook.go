@@ -50,7 +50,9 @@ func (s *Sender) hooks() (map[string]webhook, error) {
 	all, err := s.webhooks.All()
 	hooks := make(map[string]webhook, len(all))
 	for _, r := range all {
-		hooks[r.Key] = r.Value
+		if len(r.Revoked) == 0 { // a webhook never changes, so a banned node has removed it
+			hooks[r.Key] = r.Value
+		}
 	}
 	return hooks, err
 }

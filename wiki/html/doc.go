@@ -13,6 +13,7 @@ import (
 	"sync"
 
 	"github.com/erwik/erwik/internal/lru"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/metrics"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
@@ -27,6 +28,7 @@ type Handler struct {
 
 // caches is the state that the views of all principals share.
 type caches struct {
+	handlers *lru.Cache[route.Principal, *Handler]
 	views    *lru.Cache[viewKey, *cachedView]
 	buffers  sync.Pool
 	rendered *lru.Cache[scopedName, *cachedPage]
@@ -45,13 +47,12 @@ func New(s *server.Server, site string, cacheBytes int) (*Handler, error) {
 	}
 	cacheBytes = cmp.Or(cacheBytes, defaultCacheBytes)
 	h := &Handler{Server: s, Web: writer, caches: &caches{
-		menus: lru.New[scopedName, menu](menuCacheBytes, nil), rows: lru.New[manyKey, many](keptRows, nil),
+		handlers: lru.New[route.Principal, *Handler](cachedHandlers, nil),
+		menus:    lru.New[scopedName, menu](menuCacheBytes, nil), rows: lru.New[manyKey, many](keptRows, nil),
 		renders: make(chan struct{}, maxRenders), buffers: sync.Pool{New: func() any { return new(bytes.Buffer) }},
 		rendered: lru.New[scopedName, *cachedPage](cacheBytes, nil), views: lru.New[viewKey, *cachedView](viewCacheFactor*cacheBytes, nil),
 	}}
-	s.ShowError = func(w http.ResponseWriter, r *http.Request, err error) {
-		h.ViewFor(s.Guard.Identify(r)).failPage(w, r, err)
-	}
+	s.ShowError = h.showError
 	s.Metrics.Add(h.samples)
 	s.Every(nodesFor, h.sendNodes())
 	return h, nil

@@ -13,10 +13,26 @@ import (
 
 // ViewFor returns the handler as a principal may use it; see [server.Server.For].
 func (h *Handler) ViewFor(p route.Principal) *Handler {
-	if view := h.For(p); view != h.Server {
-		return &Handler{Server: view, Web: h.Web, caches: h.caches}
+	if !p.Accounts && !h.Principal.Accounts {
+		return h
 	}
-	return h
+	view, found := h.handlers.Get(p)
+	if !found {
+		view = &Handler{Server: h.For(p), Web: h.Web, caches: h.caches}
+		h.handlers.Put(p, view, 1)
+	}
+	return view
+}
+
+// cachedHandlers is for how many principals ViewFor keeps its result.
+const cachedHandlers = 512
+
+// showError responds with a page about an error. A bearer token does not count for it: the page would show
+// whether a guess was right, although the guess itself was refused.
+func (h *Handler) showError(w http.ResponseWriter, r *http.Request, err error) {
+	r = r.Clone(r.Context())
+	r.Header.Del("Authorization")
+	h.ViewFor(h.Guard.Identify(r)).failPage(w, r, err)
 }
 
 // scopedName is the key of a cache whose values depend on what the reader may see.

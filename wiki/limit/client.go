@@ -34,5 +34,5 @@ func HostName(host string) string {
 // Proxied reports whether a request has passed a proxy.
 func Proxied(r *http.Request) bool {
 	return slices.ContainsFunc([]string{"X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-Ip", "Forwarded", "Via"},
-		func(name string) bool { return r.Header.Get(name) != "" })
+		func(name string) bool { return len(r.Header[name]) > 0 && r.Header[name][0] != "" })
 }
