@@ -27,6 +27,7 @@ func TestMessagesDriveServices(t *testing.T) {
 	deploy("nosy", `try { return eval(r.query.do) } catch (e) { return e.message }`)
 	awaitRoutes(host, n)
 	n.awaitServed("nosy/?do='up'", "up")
+	awaitEqual(t, host, n)
 	_, _, out := n.listenHTTP("", "out", "")
 	_, _, dead := n.listenHTTP("", "dead.first", "")
 	_, _, cycled := host.listenHTTP("", "dead.cycle", "")

@@ -85,6 +85,9 @@ func TestMessagesHaveLimits(t *testing.T) {
 	n.expect("POST", "topics/a", strings.Repeat("x", 1<<20+1), "too large")
 	n.expect("POST", "topics/a", strings.Repeat("x", 1<<20), "200 ")
 
+	_, refusal, err := n.do("POST", "/-/api/v1/topics/a", nil, io.MultiReader(strings.NewReader(strings.Repeat("x", 1<<20+9)))) // chunked
+	noError(t, err, holds(string(refusal), "the message is too large"))
+
 	conn := n.nats("")
 	for i := range 2000 {
 		conn.SubscribeSync(fmt.Sprint("s.", i))

@@ -220,7 +220,6 @@ func TestMessagesOnSlowLink(t *testing.T) {
 	w.throttle("e1", "e2", "8kbit")
 	started := time.Now()
 	all := w.brokers("e1", "e2")
-	t.Log("route after", time.Since(started))
 	publisher, flood := all[0].nats(""), listenNATS(t, all[1].nats(""), "flood", "")
 	eventually(t, "the queue overflows", func() error {
 		for range 200 {
@@ -230,7 +229,7 @@ func TestMessagesOnSlowLink(t *testing.T) {
 	})
 	wantMessage(t, flood, "")
 	t.Log("first message after", time.Since(started))
-	commit, begun := all[0].mustPut("Urgent", "text").Commit, time.Now()
+	commit, begun := all[0].mustPut("Urgent", prose(1000)).Commit, time.Now()
 	all[1].awaitBody("pages/Urgent", commit)
 	timing.Target(t, "a save crosses the flooded link", time.Since(begun), 3*time.Second)
 	if queued := w.queued("e1"); queued > 8<<10 {

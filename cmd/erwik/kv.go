@@ -100,11 +100,10 @@ func (a *app) kvRemove() *cobra.Command {
 
 func (a *app) kvList() *cobra.Command {
 	c := &cobra.Command{Use: "ls [BUCKET]", Short: "List the buckets, or the keys of one", Args: cobra.MaximumNArgs(1)}
-	size := func(bytes int64) string { return words.Size(uint64(bytes)) }
 	return a.forEditor(c, func(c adminCall) error {
 		if len(c.args) == 0 {
 			return printList(c, "kv", "BUCKET\tKEYS\tUSED\tQUOTA\tOBJECTS", func(b api.Bucket) []string {
-				return []string{b.Bucket, fmt.Sprint(b.Keys), size(b.Used), size(b.Quota), size(b.ObjectBytes)}
+				return []string{b.Bucket, fmt.Sprint(b.Keys), storedSize(b.Used), storedSize(b.Quota), storedSize(b.ObjectBytes)}
 			})
 		}
 		if err := subject.CheckBucket(c.args[0]); err != nil {
@@ -112,9 +111,17 @@ func (a *app) kvList() *cobra.Command {
 		}
 		return printList(c, "kv/"+c.args[0], "KEY\tKIND\tSIZE\tEXPIRES IN", func(k api.Key) []string {
 			if k.Expires.IsZero() {
-				return []string{k.Key, k.Kind, size(k.Size), ""}
+				return []string{k.Key, k.Kind, storedSize(k.Size), ""}
 			}
-			return []string{k.Key, k.Kind, size(k.Size), words.Duration(max(0, time.Until(k.Expires)))}
+			return []string{k.Key, k.Kind, storedSize(k.Size), words.Duration(max(0, time.Until(k.Expires)))}
 		})
 	})
+}
+
+// storedSize also tells small sizes apart.
+func storedSize(bytes int64) string {
+	if bytes < 1<<20 {
+		return fmt.Sprint(bytes, " B")
+	}
+	return words.Size(uint64(bytes))
 }

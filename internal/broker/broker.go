@@ -116,6 +116,9 @@ func (b *Broker) start() (err error) {
 	return err
 }
 
+// Admit lets NATS clients in, once the flows are set.
+func (b *Broker) Admit() { b.bus.Admit() }
+
 // EndSubscriptions ends those over HTTP, which would hold up the shutdown of the server.
 func (b *Broker) EndSubscriptions() { b.endStreams(errClosed) }
 

@@ -61,7 +61,7 @@ func detach(w http.ResponseWriter, r *http.Request) (*http.Request, error) {
 		return nil, route.BadRequest("body", "%v", err)
 	}
 	if len(body) > bus.MaxMessage {
-		return nil, errTooLarge(bus.MaxMessage)
+		return nil, errMessageSize
 	}
 	later := r.Clone(context.Background())
 	later.Body, later.ContentLength, later.TransferEncoding = io.NopCloser(bytes.NewReader(body)), int64(len(body)), nil

@@ -7,11 +7,11 @@ import (
 )
 
 const (
-	pacedChunk    = 256 // bytes; all that a page can find ahead of it on a slow link
-	packetSize    = 80  // what TLS, TCP and IP add
-	handshakeSize = 1024
-	linkShare     = 3  // the broker takes a third of a slow link
-	maxYield      = 16 // times the cost of the path; replication that is stuck must not stop messages for ever
+	greetingSize = 512 // bytes that follow the handshake of a stream at once
+	pacedChunk   = 256 // bytes; all that a page can find ahead of it on a slow link
+	packetSize   = 80  // what TLS, TCP and IP add
+	linkShare    = 3   // the broker takes a third of a slow link
+	busyShare    = 10  // and a tenth while commits are not known to have crossed it
 )
 
 // pacer spaces all writes to slow paths, which may share one link. No queue builds up in the network, so pages
@@ -35,9 +35,11 @@ func (p *pacer) wait(ctx context.Context, cost time.Duration, size int) error {
 		return ctx.Err()
 	}
 	sleep(ctx, time.Until(p.free))
-	for begun := time.Now(); p.replicating() && time.Since(begun) < maxYield*cost && sleep(ctx, watchEvery); {
+	share := linkShare
+	if p.replicating() {
+		share = busyShare
 	}
-	p.free = time.Now().Add(linkShare * cost * time.Duration(size+packetSize) / 1024)
+	p.free = time.Now().Add(cost * time.Duration(share*(size+packetSize)) / 1024)
 	return ctx.Err()
 }
 
@@ -48,25 +50,26 @@ type pacedConn struct {
 	peer   *peer
 	ctx    context.Context
 	cancel context.CancelFunc
+	sent   int64
 }
 
 func (p *pacer) wrap(to *peer, conn net.Conn) net.Conn {
 	ctx, cancel := context.WithCancel(to.ctx)
 	context.AfterFunc(ctx, func() { conn.Close() })
-	return &pacedConn{conn, p, to, ctx, cancel}
+	return &pacedConn{conn, p, to, ctx, cancel, 0}
 }
 
 func (c *pacedConn) Write(data []byte) (written int, err error) {
 	for written < len(data) && err == nil {
 		size := len(data) - written
-		if path := c.peer.path.Load(); path.Slow {
+		if path := c.peer.path.Load(); path.Slow && c.sent+int64(size) > greetingSize {
 			size = min(size, pacedChunk)
 			if err := c.pacer.wait(c.ctx, path.Cost, size); err != nil {
 				return written, err
 			}
 		}
 		size, err = c.Conn.Write(data[written:][:size])
-		written += size
+		written, c.sent = written+size, c.sent+int64(size)
 	}
 	return written, err
 }

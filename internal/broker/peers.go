@@ -85,7 +85,7 @@ func (ps *peers) Dial(ctx context.Context, node storage.NodeID, protocol string)
 	defer cancel()
 	defer context.AfterFunc(p.ctx, cancel)()
 	if p.slow() {
-		if err := ps.pacer.wait(ctx, p.path.Load().Cost, handshakeSize); err != nil {
+		if err := ps.pacer.wait(ctx, p.path.Load().Cost, 0); err != nil { // spaces the handshakes
 			return nil, err
 		}
 	}

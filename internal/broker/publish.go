@@ -17,6 +17,8 @@ import (
 	"github.com/erwik/erwik/internal/subject"
 )
 
+var errMessageSize = errTooLarge(bus.MaxMessage)
+
 func errTooLarge(limit int64) error {
 	return route.Refuse(http.StatusRequestEntityTooLarge, "too_large", "store it with erwik kv put, and send its URI",
 		"the message is too large: the limit is %d bytes, with headers", limit)
@@ -44,7 +46,7 @@ func (b *Broker) keep(m *nats.Msg) (retain.Receipt, error) {
 	rule, kept := b.rules.covering(m.Subject)
 	switch size := int64(m.Size() - len(m.Subject)); {
 	case size > bus.MaxMessage:
-		return retain.Receipt{}, errTooLarge(bus.MaxMessage)
+		return retain.Receipt{}, errMessageSize
 	case !kept:
 		return retain.Receipt{}, nil
 	case size > rule.Bytes:

@@ -76,13 +76,10 @@ func readMessage(c route.Call) (m *nats.Msg, err error) {
 	if err := c.Principal().CheckPublish(m.Subject); err != nil {
 		return nil, err
 	}
-	if c.R.ContentLength > bus.MaxMessage {
-		return nil, errTooLarge(bus.MaxMessage)
-	}
 	if hops := c.R.Header.Get(api.HopsHeader); hops != "" {
 		m.Header = nats.Header{api.HopsHeader: {hops}}
 	}
-	m.Data, err = c.Body(bus.MaxMessage)
+	m.Data, err = c.BodyOr(bus.MaxMessage, errMessageSize)
 	return m, err
 }
 
@@ -126,7 +123,7 @@ func (b *Broker) request(ctx context.Context, m *nats.Msg) (*nats.Msg, error) {
 	}
 	defer b.waiting.release()
 	if m.Size()-len(m.Subject) > bus.MaxMessage {
-		return nil, errTooLarge(bus.MaxMessage)
+		return nil, errMessageSize
 	}
 	return b.asking.RequestMsgWithContext(ctx, m)
 }

@@ -3,6 +3,7 @@ package kv
 import (
 	"cmp"
 	"io"
+	"net/http"
 	"net/url"
 	"strconv"
 	"strings"
@@ -14,6 +15,9 @@ import (
 )
 
 const maxPage = 500
+
+var errCachedSize = route.Refuse(http.StatusRequestEntityTooLarge, "too_large", "store it without a TTL",
+	"the value is too large: the cache takes at most %d MiB", maxCached>>20)
 
 // Routes returns the HTTP API of buckets.
 func (s *Store) Routes() []route.Route {
@@ -108,7 +112,7 @@ func (s *Store) servePut(c route.Call) (api.Key, error) {
 	if err != nil || ttl <= 0 || ttl > maxTTL {
 		return api.Key{}, route.BadRequest("ttl", "want a time such as 10s, above 0 and up to %.0fh", maxTTL.Hours())
 	}
-	data, err := c.Body(maxCached)
+	data, err := c.BodyOr(maxCached, errCachedSize)
 	if err != nil {
 		return api.Key{}, err
 	}

@@ -147,11 +147,12 @@ func (g guestMessaging) CallLater(w http.ResponseWriter, r *http.Request, caller
 	return g.broker.CallLater(w, r, caller, call)
 }
 
-// announcePages feeds wiki.changed.
-func (n *Node) announcePages() error {
+// startBroker admits clients, and feeds wiki.changed.
+func (n *Node) startBroker() error {
 	if n.broker == nil {
 		return nil
 	}
+	n.broker.Admit()
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	n.onClose(func() error { cancel(); running.Wait(); return nil })

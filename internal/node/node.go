@@ -89,7 +89,7 @@ func Start(cfg Config) (*Node, error) {
 		n.openGit,
 	}
 	if !cfg.DryRun {
-		steps = append(steps, n.announcePages, n.openFolders, n.startRuntime, n.startTeam, n.noteAddress, n.serveHTTP)
+		steps = append(steps, n.startBroker, n.openFolders, n.startRuntime, n.startTeam, n.noteAddress, n.serveHTTP)
 	}
 	for _, step := range steps {
 		if err := step(); err != nil {

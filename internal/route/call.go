@@ -66,6 +66,18 @@ func IsSet(value string) bool {
 // Body reads the request body, and refuses a longer one with status 413.
 func (c Call) Body(maxBytes int64) ([]byte, error) { return c.Host.ReadBody(c.W, c.R, maxBytes) }
 
+// BodyOr is Body with an error of the caller's choice for a longer one.
+func (c Call) BodyOr(maxBytes int64, tooLarge error) ([]byte, error) {
+	if c.R.ContentLength > maxBytes {
+		return nil, tooLarge
+	}
+	body, err := c.Body(maxBytes + 1) // with its own refusal, a host returns what it has read
+	if int64(len(body)) > maxBytes {
+		return nil, tooLarge
+	}
+	return body, err
+}
+
 // maxForm bounds the body of a form, in bytes.
 const maxForm = 256 << 10
 

@@ -50,7 +50,7 @@ func (guestHost) Proxied(*http.Request) bool                { return false }
 func (guestHost) ReadBody(_ http.ResponseWriter, r *http.Request, maxBytes int64) ([]byte, error) {
 	body, err := io.ReadAll(io.LimitReader(r.Body, maxBytes+1))
 	if int64(len(body)) > maxBytes {
-		return nil, route.Refuse(http.StatusRequestEntityTooLarge, "too_large", "send less", "the body has more than %d bytes", maxBytes)
+		return body, route.Refuse(http.StatusRequestEntityTooLarge, "too_large", "send less", "the body has more than %d bytes", maxBytes)
 	}
 	return body, err
 }

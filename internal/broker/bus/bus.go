@@ -14,6 +14,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -58,6 +59,9 @@ type Bus struct {
 	server  *server.Server
 	secret  string // admits the node's own connections and routes
 	clients clients
+	open    chan struct{} // closed by Admit
+	// Admit lets clients in. Until then they wait, so that the node misses none of their messages.
+	Admit   func()
 	warning *rate.Limiter
 	dropped atomic.Uint64
 }
@@ -65,6 +69,8 @@ type Bus struct {
 // Start starts a server, which the caller must Close.
 func Start(cfg Config) (*Bus, error) {
 	b := &Bus{cfg: cfg, secret: rand.Text(), clients: newClients(), warning: rate.NewLimiter(0.1, 10)}
+	b.open = make(chan struct{})
+	b.Admit = sync.OnceFunc(func() { close(b.open) })
 	options, err := b.options()
 	if err != nil {
 		return nil, err
@@ -139,6 +145,7 @@ func ParseUpstream(text string) (urls []*url.URL, err error) {
 
 // Close ends all connections.
 func (b *Bus) Close() {
+	b.Admit()
 	b.server.Shutdown()
 	b.server.WaitForShutdown()
 }

@@ -53,6 +53,7 @@ func (b authenticator) Check(c server.ClientAuthentication) bool {
 	if b.cfg.Listen == "" {
 		return false
 	}
+	<-b.open
 	p := b.cfg.Identify(token)
 	if !b.clients.admit(c, token, p) {
 		return false

@@ -25,7 +25,7 @@ const (
 )
 
 // ErrDamaged means that bytes are no entry.
-var ErrDamaged = errors.New("kept messages are damaged")
+var ErrDamaged = errors.New("they are damaged, or missing from this copy")
 
 // Append encodes the entry, as docs/PROTOCOL.md specifies.
 func (e Entry) Append(to []byte) []byte {

@@ -32,18 +32,26 @@ func (r *Reader) Next() (batch []Entry, err error) {
 		if last <= r.After {
 			break
 		}
-		if batch, err = r.read(s, oldest); err != nil {
-			if now, _, _ := r.locate(); now.first != s.first { // it has just been evicted
-				err = nil
+		if batch, err = r.read(s, oldest); err == nil && r.offset >= s.size && r.After < last {
+			if s.first <= last { // otherwise it is empty, because all has expired
+				err = ErrDamaged
 			} else {
-				err = fmt.Errorf("messages %d to %d: %w", r.After+1, last, err)
+				r.After = last
 			}
-			r.After = last
-		} else if r.offset >= s.size {
-			r.After = last
+		}
+		if err != nil {
+			err, r.After = r.explain(err, s, last), last
 		}
 	}
 	return batch, err
+}
+
+// explain returns nil if the segment has merely been evicted meanwhile.
+func (r *Reader) explain(err error, s segment, last uint64) error {
+	if now, _, _ := r.locate(); now.first != s.first {
+		return nil
+	}
+	return fmt.Errorf("messages %d to %d: %w", r.After+1, last, err)
 }
 
 // locate returns the segment to read, its last sequence number, and the time before which entries have expired.
