@@ -11,7 +11,9 @@ func (b *browser) editOffline(n *node, page, old, new string) {
 	b.t.Helper()
 	b.visit(n, "/"+page+"?edit", "merged when the node is back")
 	b.write(old, new)
-	b.submit("in this browser, and will show")
+	b.script(`document.querySelector("main button.go").click()`) // the banner may yet move the button
+	b.await(`location.search === ""`)
+	b.awaitText("in this browser, and will show")
 }
 
 func (n *node) awaitPage(path, text string) {

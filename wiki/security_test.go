@@ -33,6 +33,7 @@ var changing = map[string]struct{ body, contentType string }{
 	"POST /-/api/v1/move":                {`{"from":"Page","to":"New"}`, "application/json"},
 	"POST /-/api/v1/revert":              {`{"path":"Page","rev":"REV"}`, "application/json"},
 	"POST /-/api/v1/restore":             {`{"path":"Gone"}`, "application/json"},
+	"POST /-/api/v1/undo":                {`{"by":"ann","since":"2020-01-01T00:00:00Z"}`, "application/json"},
 	"POST /-/api/v1/import":              {`{"path":"New","text":"x"}`, "application/x-ndjson"},
 	"POST /-/api/v1/import/items":        {`{"source":"s","items":[{"path":"New","text":"x"}]}`, "application/json"},
 	"PUT /-/api/v1/import/files/Page":    {"bytes", ""},
@@ -164,7 +165,8 @@ func TestHeadersOfEveryRoute(t *testing.T) {
 	check := func(name string, answer *httptest.ResponseRecorder) {
 		t.Helper()
 		for header, want := range map[string]string{
-			"Content-Security-Policy": web.Policy, "X-Content-Type-Options": "nosniff", "Referrer-Policy": "same-origin",
+			"Content-Security-Policy": web.Policy + "; frame-src 'self'; font-src 'self'",
+			"X-Content-Type-Options":  "nosniff", "Referrer-Policy": "same-origin",
 		} {
 			if got := answer.Header().Get(header); got != want {
 				t.Errorf("%s: %s is %q, want %q", name, header, got, want)

@@ -10,6 +10,10 @@
   let tab = Math.random().toString(36).slice(2, 12);
   try {
     tab = sessionStorage["erwik tab"] ??= tab; // so that the next page does not take this editor for another
+    // A browser may drop the request that a page sends as it closes, so the next page repeats it.
+    const left = sessionStorage["erwik editing"], entered = editing ? page : "";
+    if (left && left !== entered) send("DELETE", "editors" + pagePath(left) + "?" + new URLSearchParams({ tab }));
+    sessionStorage["erwik editing"] = entered;
   } catch { /* storage is switched off */ }
 
   async function showEditors() {
