@@ -37,10 +37,10 @@ type voter struct {
 
 // The settings of Raft. A new leader is there two to three seconds after the old one has died.
 const (
-	electionTime  = time.Second
-	leaseTime     = 500 * time.Millisecond
+	electionTime = time.Second
+	leaseTime    = 500 * time.Millisecond
 	// commitTime is how often an idle leader repeats its commit index. New entries are sent at once.
-	commitTime = 250 * time.Millisecond
+	commitTime    = 250 * time.Millisecond
 	snapshotAfter = 512 // entries
 	keptEntries   = 128
 	connections   = 2 // open connections to each voter
