@@ -70,6 +70,7 @@ func TestCompat(t *testing.T) {
 		"VersionMismatch": func(t *testing.T) { checkVersionMismatch(t, first) },
 		"RulesShutOut":    func(t *testing.T) { checkRulesShutOut(t, last) },
 		"Records":         func(t *testing.T) { checkRecords(t, last) },
+		"Messages":        func(t *testing.T) { checkMessages(t, last) },
 		"ImportAtOldNode": func(t *testing.T) { checkImportAtOldNode(t, last) },
 		"FreshData":       func(t *testing.T) { checkFreshData(t, first, last) },
 	} {
