@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"context"
 	"net"
 	"slices"
 	"strings"
@@ -22,6 +23,15 @@ func (n *Node) AddressesOf(node storage.NodeID) (addresses []string) {
 		}
 	})
 	return addresses
+}
+
+// Dialable tries whether a node accepts a connection from this one, without a dial-back or a relay.
+func (n *Node) Dialable(ctx context.Context, node storage.NodeID) bool {
+	conn, err := n.dialAny(ctx, node, n.AddressesOf(node), protoCall, func() {})
+	if err == nil {
+		conn.Close()
+	}
+	return err == nil
 }
 
 // remember stores the address at which a node was reached.

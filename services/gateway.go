@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lru"
@@ -29,7 +30,7 @@ const (
 
 // dropInnerHeaders removes the headers that only a gateway may set.
 func dropInnerHeaders(h http.Header) {
-	for _, name := range []string{othersHeader, holdsHeader, callerHeader, api.DepthHeader} {
+	for _, name := range []string{othersHeader, holdsHeader, callerHeader, api.DepthHeader, api.CallerHeader, api.CallerNameHeader} {
 		delete(h, name)
 	}
 }
@@ -43,6 +44,7 @@ type gateway struct {
 	proxy   http.Handler
 	inner   *http.Server // answers the calls of other nodes
 	nodes   nodeListener
+	toll    atomic.Pointer[api.Toll]
 
 	waiting  *quota                      // by service
 	bindings *lru.Cache[string, binding] // by transaction
@@ -209,6 +211,9 @@ var errNoInstance = errors.New("no instance of the service works at the moment")
 func (g *gateway) fail(w http.ResponseWriter, r *http.Request, err error) {
 	if r.Context().Err() != nil {
 		return // the client has gone
+	}
+	if writeTollRefusal(w, err) {
+		return
 	}
 	code := http.StatusBadGateway
 	var refused *Refusal

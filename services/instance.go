@@ -33,6 +33,9 @@ type Instance struct {
 	External  bool       `json:"external,omitempty"`
 	Endpoints []Endpoint `json:"endpoints,omitempty"`
 	Check     Check      `json:"check"`
+	// Price is in credits per call. They go to Account, which the node derives from Owner.
+	Price   int64  `json:"price,omitempty"`
+	Account string `json:"account,omitempty"`
 }
 
 // Endpoint describes one request that a service answers.
@@ -124,6 +127,8 @@ func (i *Instance) normalize() error {
 		return refuse("id", "it has other characters", "use up to 64 letters, digits, dots, dashes and underscores")
 	case err != nil || address.Port() == 0:
 		return refuse("address", "it is not an IP address with a port", "send one such as 10.0.0.5:9000, or only :9000")
+	case i.Price < 0 || i.Price > api.MaxCredits:
+		return refuse("price", "it is out of range", fmt.Sprint("use 0 to ", int64(api.MaxCredits)))
 	case i.Weight < 1 || i.Weight > maxWeight:
 		return refuse("weight", "it is out of range", "use 1 to 100")
 	}

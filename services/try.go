@@ -23,10 +23,17 @@ func repeatable(r *http.Request) bool {
 // RoundTrip implements http.RoundTripper. It passes a call to an instance that the caller may use.
 func (g *gateway) RoundTrip(r *http.Request) (*http.Response, error) {
 	to, _ := r.Context().Value(callKey{}).(call)
+	if toll := g.toll.Load(); toll != nil {
+		return g.passToll(*toll, r, to)
+	}
 	all, err := g.choose(r, to)
 	if err != nil {
 		return nil, err
 	}
+	return g.deliver(r, all, to)
+}
+
+func (g *gateway) deliver(r *http.Request, all []*Status, to call) (*http.Response, error) {
 	answer, err := g.tryAll(r, all, to.depth)
 	if err == nil && to.shared && answer.StatusCode == http.StatusSwitchingProtocols { // it bypasses guardedWriter
 		dropOriginHeaders(answer.Header)
@@ -77,6 +84,7 @@ func (g *gateway) tryAll(r *http.Request, all []*Status, depth int) (*http.Respo
 		}
 		answer, err := send(again, st)
 		st.outcomes.record(attempt, err != nil || answer.StatusCode >= 500)
+		g.noteForwarded(r, st, err)
 		unsent := isUnsent(err)
 		if err == nil {
 			unsent = whole && answer.Header.Get(unsentHeader) != ""

@@ -15,13 +15,14 @@ import (
 	"github.com/cockroachdb/pebble/v2/bloom"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/storage/internal/engine"
 	"github.com/erwik/erwik/storage/recovery"
 )
 
 const (
 	databaseName = "pebble"
-	lockName     = "lock"
+	lockName     = datadir.LockName
 	chunksName   = "chunks"
 )
 

@@ -30,6 +30,7 @@ type Config struct {
 	Clock  func() time.Time // default: time.Now
 	Random io.Reader        // source of keys and log ids; default: crypto/rand
 	Fatal  func(error)      // called when a failed write has ended all writing; default: panic
+	Quota  uint64           // bytes in Dir beyond which writes get ErrDiskFull; default: no limit
 	// Damaged is called once, in its own goroutine, when a file of the database turns
 	// out to be damaged. The next Open repairs the database.
 	Damaged func(what string)
@@ -139,6 +140,7 @@ func (s *Store) open() (err error) {
 		return fmt.Errorf("node name %q: %w", s.cfg.Name, err)
 	}
 	s.space = datadir.NewSpace(s.fs, dir)
+	s.space.SetQuota(s.cfg.Quota)
 	s.chunks = chunk.NewDir(s.fs, filepath.Join(dir, chunksName), filepath.Join(dir, damagedName, chunksName), s.log)
 	// The repair comes first, because create removes "pebble.new".
 	if err := s.finishRepair(); err != nil {

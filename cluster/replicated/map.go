@@ -42,6 +42,8 @@ const (
 	KindRuntime      Kind = 9  // what the owner offers to host, or, with a service as its key, the instances that it runs
 	KindBroker       Kind = 10 // the owner runs a broker; its key is empty
 	KindEditors      Kind = 16 // who has an editor open at the owner; its key is empty
+	KindCharges      Kind = 12 // credits that the owner has charged and not yet recorded
+	KindOpinions     Kind = 13 // what the owner thinks of the other nodes; its key is empty
 )
 
 // Entry is a fact that its owner has signed.

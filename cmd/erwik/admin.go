@@ -55,8 +55,13 @@ func (c adminCall) change(request apiclient.Request, done string) error {
 
 // printList prints all items of a list as a table, whose cells end in tabs, or as a JSON array.
 func printList[Item any](c adminCall, path, heading string, row func(Item) []string) error {
+	return printQuery(c, path, url.Values{}, heading, row)
+}
+
+// printQuery is printList with query parameters.
+func printQuery[Item any](c adminCall, path string, query url.Values, heading string, row func(Item) []string) error {
 	items := []Item{}
-	err := apiclient.Each(c.ctx, c.client, path, url.Values{}, func(item Item, _ json.RawMessage) error {
+	err := apiclient.Each(c.ctx, c.client, path, query, func(item Item, _ json.RawMessage) error {
 		items = append(items, item)
 		return nil
 	})

@@ -14,6 +14,7 @@ import (
 
 	"github.com/erwik/erwik/events"
 	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/farm"
 	"github.com/erwik/erwik/internal/runtime/child"
 	"github.com/erwik/erwik/internal/runtime/guest"
 )
@@ -24,6 +25,9 @@ var version = ""
 func main() {
 	if len(os.Args) == 2 && os.Args[1] == child.Argument {
 		os.Exit(guest.Main())
+	}
+	if len(os.Args) == 2 && os.Args[1] == farm.Argument {
+		os.Exit(farmWiki())
 	}
 	os.Exit(run(context.Background(), os.Args[1:], os.Getenv, os.Stdin, os.Stdout, os.Stderr))
 }
@@ -116,6 +120,7 @@ Each flag of "erwik serve" has a variable too: ERWIK_ and the name of the flag.`
 	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return usageError{err} })
 	root.AddCommand(a.serveCommand(), a.labCommand(), a.tokenCommand(), a.statusCommand(), a.doctorCommand(), a.pageCommand(), a.fileCommand(), a.conflictsCommand(), a.searchCommand(),
 		a.importCommand(), a.exportCommand(), a.backupCommand(), a.restoreCommand(), a.folderCommand(), a.networkCommand(), a.serviceCommand(), a.robinCommand(), a.versionCommand())
+	root.AddCommand(a.creditCommand(), a.idCommand(), a.trustCommand(), a.policyCommand(), a.farmCommand())
 	root.AddCommand(a.deploymentCommands()...)
 	root.AddCommand(a.userCommand(), a.groupCommand(), a.accessCommand(), a.webhookCommand(), a.settingsCommand(), a.mcpCommand())
 	root.AddCommand(a.topicCommand(), a.kvCommand())

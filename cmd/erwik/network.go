@@ -64,6 +64,9 @@ func printNodes(w io.Writer, rows []api.Node) {
 		if n.RTT > 0 {
 			rtt = fmt.Sprintf("%.1fms", n.RTT)
 		}
+		if n.Backbone {
+			n.Version += "  backbone"
+		}
 		fmt.Fprintf(w, "%s\t%.8s…\t%s\t%s\t%s\t%s\t%s\n", n.Name, n.ID, words.OrDash(n.Address), n.State, rtt, words.OrDash(n.Via), n.Version)
 	}
 }

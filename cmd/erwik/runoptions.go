@@ -41,6 +41,8 @@ func (o *runOptions) flags(f *pflag.FlagSet) {
 	f.IntVar(&o.Concurrency, "concurrency", 0, "calls that an instance serves at once, and its full load (default: no limit, full at 8)")
 	f.IntVar(&o.CPUs, "cpus", 0, "cores that an instance may use (default: all)")
 	f.IntVar(&o.Cost, "cost", o.Cost, "how much of a host's capacity an instance takes")
+	f.Int64Var(&o.Price, "price", 0, "credits that a call costs")
+	f.StringVar(&o.Owner, "owner", "", "account that gets the price and pays the hosts (default: yours)")
 	f.StringArrayVar(&o.prefer, "prefer", nil, "KEY=VALUE: prefer hosts with this label, or node=NAME; repeatable")
 	f.IntVar(&o.ScaleUp, "scale-up", o.ScaleUp, "load in percent above which instances are added")
 	f.IntVar(&o.ScaleDown, "scale-down", o.ScaleDown, "load in percent below which one is removed")

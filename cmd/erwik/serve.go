@@ -56,6 +56,9 @@ func (a *app) serve(ctx context.Context, s *settings) error {
 	if err != nil {
 		return err
 	}
+	if s.logHost != "" {
+		log = log.With("host", s.logHost)
+	}
 	if s.weakSecret {
 		log.Warn("the shared secret is short, and may be guessed; replace it on all nodes with one from: erwik token secret", "advised_bytes", advisedSecret)
 	}

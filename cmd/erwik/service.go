@@ -105,7 +105,8 @@ The node checks the instance, and remembers it over a restart.`,
 	f.StringVar(&i.Version, "version", "", "version of the program")
 	f.StringVar(&i.Doc, "doc", "", "page or URL about the service")
 	f.StringVar(&i.Source, "source", "", "URL of the source")
-	f.StringVar(&i.Owner, "owner", "", "who keeps the service")
+	f.StringVar(&i.Owner, "owner", "", "who keeps the service; with --price, the account that is paid (default: yours, or the node's)")
+	f.Int64Var(&i.Price, "price", 0, "credits that a call costs")
 	f.StringToStringVar(&i.Labels, "label", nil, "NAME=VALUE; repeatable")
 	f.IntVar(&i.Weight, "weight", 0, "share of the calls, 1 to 100 (default 1)")
 	f.BoolVar(&i.External, "external", false, "let callers from outside use it")
@@ -157,6 +158,7 @@ func withFlags(d, flags services.Instance) services.Instance {
 	if flags.Weight > 0 {
 		d.Weight = flags.Weight
 	}
+	d.Price = cmp.Or(flags.Price, d.Price)
 	d.External = d.External || flags.External
 	return d
 }

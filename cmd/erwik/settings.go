@@ -26,6 +26,7 @@ type settings struct {
 	oidcSecretFile, smtpPasswordFile     string
 	weakSecret                           bool // shorter than advisedSecret
 	logFormat, logLevel                  string
+	logHost                              string // tells the wikis of a farm apart
 }
 
 func (s *settings) flags(f *pflag.FlagSet) {

@@ -185,6 +185,7 @@ func (a *app) userToken() *cobra.Command {
 		Long: "Print a new token of a user. It works as Authorization: Bearer, in ERWIK_EDIT_TOKEN and as git's password.",
 	}
 	f := c.Flags()
+	f.Int64Var(&request.Spend, "spend", 0, "credits that it may spend in all (default: none)")
 	f.StringVar(&request.Scope, "scope", "", "read, write or admin (default: what the role allows)")
 	f.StringVar(&request.TTL, "ttl", "", "validity, such as 720h (default: until it is revoked)")
 	f.StringVar(&request.Label, "label", "", "what the token is for")

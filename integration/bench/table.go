@@ -40,6 +40,8 @@ func (b *bench) parts() []part {
 		{name: "gateway", run: b.gateway, needs: []string{"nginx", "wrk"}, method: "The gateway and nginx as proxies of the same backend."},
 		{name: "runtime", run: b.runtime, needs: []string{"wrk", "go", "clang", "gunicorn", workerdProgram()}, method: runtimeMethod},
 		{name: "messages", run: b.messages, method: messagesMethod},
+		{name: "credits", run: b.credits, method: creditsMethod},
+		{name: "farm", run: b.farm, method: farmMethod},
 		{name: "quick", run: b.quick, extra: true, method: "This build beside another, each with five copies of the notes."},
 		{name: "overload", run: b.overload, extra: true, method: "More requests than a node can answer, sent from another core."},
 		{name: "overload-shared", run: b.overloadShared, extra: true, method: "Overload, with node and clients on the same cores."},

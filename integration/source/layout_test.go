@@ -100,6 +100,11 @@ func TestImportRule(t *testing.T) {
 
 		"internal/access": {"internal/record", "storage"},
 
+		"internal/credit":   {"internal/record", "storage"},
+		"internal/identity": {"storage"},
+		"internal/policy":   {"internal/record", "storage"},
+		"internal/trust":    {},
+
 		"internal/doctor": {"cluster", "storage", "wiki"},
 		"internal/node":   {"internal/access", "cluster", "internal/capability", "internal/blob", "internal/broker", "internal/kv", "internal/doctor", "internal/record", "internal/registry", "internal/runtime", "services", "storage", "wiki"},
 
@@ -107,8 +112,9 @@ func TestImportRule(t *testing.T) {
 		"internal/apiclient": {},
 		"internal/importer":  {"internal/apiclient", "storage", "wiki"},
 		"internal/lab":       {"cluster", "internal/apiclient", "internal/node", "storage"},
+		"internal/farm":      {"internal/apiclient", "storage"},
 		"internal/robin":     {"internal/apiclient", "services"},
-		"cmd":                {"cluster", "events", "internal/apiclient", "internal/importer", "internal/lab", "internal/node", "internal/robin", "internal/runtime", "services", "storage", "wiki"},
+		"cmd":                {"cluster", "events", "internal/apiclient", "internal/farm", "internal/identity", "internal/importer", "internal/lab", "internal/node", "internal/robin", "internal/runtime", "services", "storage", "wiki"},
 		"integration":        {"client", "internal/record", "storage"}, // otherwise it runs the binary
 	}
 	for _, feature := range []string{"internal/comment", "internal/notify", "internal/presence", "internal/setting", "internal/watch"} {
@@ -116,6 +122,7 @@ func TestImportRule(t *testing.T) {
 	}
 	may["internal/agent"] = []string{"internal/apiclient"}
 	may["internal/node"], may["cmd"] = append(may["internal/node"], "internal/agent"), append(may["cmd"], "internal/agent")
+	may["internal/node"] = append(may["internal/node"], "internal/credit", "internal/identity", "internal/policy", "internal/trust")
 	for _, leaf := range leaves {
 		may[leaf] = nil
 	}
@@ -166,13 +173,13 @@ var importers = map[string][]string{
 	"github.com/blevesearch":             {"wiki"},
 	"github.com/google/btree":            {"wiki"},
 	"golang.org/x/text":                  {"internal/access", "wiki", "cmd"},
-	"golang.org/x/net":                   {"internal/broker", "wiki", "services", "internal/runtime"},
+	"golang.org/x/net":                   {"cmd", "internal/broker", "wiki", "services", "internal/runtime"},
 	"github.com/dop251/goja":             {"internal/runtime"},
 	"github.com/tetratelabs/wazero":      {"internal/runtime"},
 	"github.com/landlock-lsm":            {"internal/runtime"},
 	"golang.org/x/mod":                   {"internal/runtime"},
 	"golang.org/x/sync":                  {"internal/broker", "internal/runtime"},
-	"golang.org/x/time":                  {"internal/broker", "internal/access", "services"},
+	"golang.org/x/time":                  {"internal/trust", "internal/broker", "internal/access", "services"},
 	"golang.org/x/crypto":                {"internal/access", "cluster"},
 	"github.com/prometheus":              {"wiki", "integration"}, // integration: the parser of what a node gives
 	"github.com/spf13":                   {"cmd"},

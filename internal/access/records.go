@@ -74,6 +74,7 @@ type token struct {
 	User    string    `json:"user"`
 	Hash    []byte    `json:"hash"` // SHA-256 of the whole token
 	Role    api.Role  `json:"role"` // the scope
+	Spend   int64     `json:"spend,omitempty"`
 	Label   string    `json:"label,omitempty"`
 	Created time.Time `json:"created"`
 	Expires time.Time `json:"expires,omitzero"`

@@ -31,6 +31,8 @@ func (d *Directory) NewToken(ctx context.Context, by route.Identity, name string
 	ttl, err := parseTTL(request.TTL)
 	scope := slices.Index(scopes, request.Scope)
 	switch {
+	case request.Spend < 0 || request.Spend > api.MaxCredits:
+		return api.Token{}, route.BadRequest("spend", "want 0 to %d", int64(api.MaxCredits))
 	case err != nil:
 		return api.Token{}, err
 	case scope < 0 && request.Scope != "":
@@ -43,7 +45,7 @@ func (d *Directory) NewToken(ctx context.Context, by route.Identity, name string
 	id, now := newID(), d.cfg.Clock().UTC()
 	secret := route.TokenPrefix + id + "_" + rand.Text()
 	hash := sha256.Sum256([]byte(secret))
-	t := token{Hash: hash[:], Label: request.Label, Created: now, TokenLimits: request.TokenLimits}
+	t := token{Hash: hash[:], Label: request.Label, Spend: request.Spend, Created: now, TokenLimits: request.TokenLimits}
 	if ttl > 0 {
 		t.Expires = now.Add(ttl)
 	}
@@ -71,7 +73,7 @@ func (d *Directory) NewToken(ctx context.Context, by route.Identity, name string
 
 func (t token) describe(id string) api.Token {
 	return api.Token{
-		ID: id, Label: t.Label, Scope: scopes[max(0, slices.Index(roles, t.Role))], Created: t.Created, Expires: t.Expires,
+		ID: id, Label: t.Label, Spend: t.Spend, Scope: scopes[max(0, slices.Index(roles, t.Role))], Created: t.Created, Expires: t.Expires,
 		TokenLimits: t.TokenLimits,
 	}
 }

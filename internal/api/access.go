@@ -49,6 +49,7 @@ type Invitation struct {
 
 // TokenRequest asks for a token of a user.
 type TokenRequest struct {
+	Spend int64  `json:"spend,omitempty"` // credits that it may spend in all
 	Label string `json:"label,omitempty"`
 	Scope string `json:"scope,omitempty"` // read, write or admin; empty: what the role allows now
 	TTL   string `json:"ttl,omitempty"`   // such as "720h"; empty: until it is revoked
@@ -69,6 +70,7 @@ type Token struct {
 	ID      string    `json:"id"`
 	Label   string    `json:"label,omitempty"`
 	Scope   string    `json:"scope"`
+	Spend   int64     `json:"spend,omitempty"`
 	Created time.Time `json:"created"`
 	Expires time.Time `json:"expires,omitzero"`
 	Secret  string    `json:"token,omitempty"` // only in the response that creates it

@@ -38,6 +38,11 @@ type ServiceSpec struct {
 	Subjects []string `json:"subjects,omitempty"` // that its code may use
 	Buckets  []string `json:"buckets,omitempty"`
 
+	// Price is in credits per call. Owner names who gets them and pays the hosts; the node derives Account from it.
+	Price   int64  `json:"price,omitempty"`
+	Owner   string `json:"owner,omitempty"`
+	Account Party  `json:"account,omitempty"`
+
 	External  bool       `json:"external,omitempty"`
 	Stateful  bool       `json:"stateful,omitempty"`
 	Doc       string     `json:"doc,omitempty"`
@@ -126,6 +131,8 @@ type GatheredBlobs struct {
 type Reservation struct {
 	External, Stateful bool
 	OnDemand           bool // having no instance is normal
+	Price              int64
+	Account            Party
 }
 
 // Panel describes a deployment on the pages of services.

@@ -14,8 +14,9 @@ type Node struct {
 	State      string  `json:"state"` // "self", "alive", "unreachable" or "dead"
 	Version    string  `json:"version"`
 	MergeRules uint64  `json:"merge_rules"`
-	RTT        float64 `json:"rtt_ms"` // of the own link; 0 without one
-	Via        string  `json:"via"`    // the first node on the path, if there is no own link
+	RTT        float64 `json:"rtt_ms"`             // of the own link; 0 without one
+	Via        string  `json:"via"`                // the first node on the path, if there is no own link
+	Backbone   bool    `json:"backbone,omitempty"` // others find it dialable, fast and reliable
 }
 
 // Neighbor is a node with a direct link.

@@ -42,6 +42,9 @@ type Instance struct {
 	External  bool       `json:"external,omitempty"`
 	Endpoints []Endpoint `json:"endpoints,omitempty"`
 	Check     Check      `json:"check"`
+	// Price is in credits per call. They go to Account, which the node derives from Owner.
+	Price   int64  `json:"price,omitempty"`
+	Account string `json:"account,omitempty"`
 }
 
 // Endpoint describes a request that a service accepts.

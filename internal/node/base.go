@@ -45,7 +45,10 @@ func (n *Node) listen() (err error) {
 
 func (n *Node) openStore() (err error) {
 	s := &n.cfg
-	if n.store, err = storage.Open(storage.Config{Dir: s.Data, Name: s.Name, Logger: n.log, Damaged: s.Damaged, Fatal: s.Fatal}); err != nil {
+	n.store, err = storage.Open(storage.Config{
+		Dir: s.Data, Name: s.Name, Logger: n.log, Damaged: s.Damaged, Fatal: s.Fatal, Quota: s.hosting.quota,
+	})
+	if err != nil {
 		return ExplainData(s.Data, err)
 	}
 	n.onClose(n.store.Close)

@@ -7,7 +7,7 @@ import (
 
 // supported lists the capabilities of this binary. A name is never removed.
 func supported() []string {
-	return []string{"records", access.Capability, runtimeCapability, kvCapability}
+	return []string{"records", access.Capability, runtimeCapability, sharingCapability, kvCapability}
 }
 
 func (n *Node) openCapabilities() (err error) {

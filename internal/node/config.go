@@ -64,6 +64,7 @@ type Config struct {
 	Damaged func(what string)
 	Fatal   func(error)
 
+	hosting      hosting
 	capabilities []string // for tests of other releases; nil means those of this one
 }
 

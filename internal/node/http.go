@@ -31,11 +31,12 @@ func (n *Node) routes() []route.Route {
 	return slices.Concat(
 		n.statusRoutes(),
 		n.operatorRoutes(),
-		n.runtime.Routes(),
+		n.unlessHosted(n.runtime.Routes()),
 		n.messagingRoutes(),
 		n.accessWeb.Routes(),
 		n.teamRoutes(),
-		registry.Routes(services.Typed{Services: n.services}),
+		n.sharing.routes(),
+		n.unlessHosted(registry.Handlers{Registry: services.Typed{Services: n.services}, Payee: n.sharing.ownerOf}.Routes()),
 	)
 }
 
@@ -48,7 +49,7 @@ func (n *Node) openWiki() (err error) {
 		Git: n.gitStatus, Services: n.services, Private: s.Private, Commit: sourceCommit(), Sources: []metrics.Source{n.samples}, Folders: n.folderStatus,
 		Topology: n.member.Topology(), Registry: panelRegistry{services.Typed{Services: n.services}, n.runtime},
 		Authority: n.access, LoginPage: n.accessWeb.LoginPage, Team: true, LineBreaks: n.team.settings.LineBreaks,
-		Routes: n.routes(), Intercept: registry.Gateway(deferringProxy{n.services, n.broker}),
+		Routes: n.routes(), Intercept: n.interceptor(),
 	})
 	if err == nil {
 		n.closeWiki = n.onClose(func() error { n.wiki.Close(); return nil })
@@ -72,7 +73,7 @@ func (n *Node) diagnose(ctx context.Context) *api.Report {
 	examined := doctor.Node{
 		Store: n.store, Member: n.member, Quorum: n.quorum, Main: n.main, Git: n.gitStatus(), Folders: n.folderStatus(),
 		DataDir: n.cfg.Data, Version: n.cfg.Version, CertEnds: n.certEnds, Supported: n.cfg.capabilities, Lacking: n.capabilities.Lacking,
-		Features: slices.Concat(n.access.Findings(), n.team.sender.Findings()),
+		Features: slices.Concat(n.access.Findings(), n.sharing.policy.Findings(), n.team.sender.Findings()),
 	}
 	return examined.Diagnose(ctx)
 }
@@ -115,6 +116,9 @@ func newServer(handler http.Handler, log *slog.Logger) *http.Server {
 
 // names returns the host names under which this node serves pages.
 func (s *Config) names(https *tls.Config) []string {
+	if s.hosted() {
+		return []string{s.hosting.host}
+	}
 	names := []string{s.Name}
 	if host, err := os.Hostname(); err == nil {
 		short, _, _ := strings.Cut(host, ".")

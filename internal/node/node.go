@@ -51,6 +51,7 @@ type Node struct {
 	accessWeb    *accessweb.Handler
 	accessOpen   chan struct{} // closed once access is set
 	services     *services.Services
+	sharing      *sharing
 	blobs        *blob.Store
 	buckets      *kv.Store
 	broker       *broker.Broker // nil if it is off
@@ -80,6 +81,7 @@ func Start(cfg Config) (*Node, error) {
 		n.openCapabilities,
 		n.openAccess,
 		n.openServices,
+		n.openSharing,
 		n.openBlobs,
 		n.openBuckets,
 		n.openBroker,
@@ -89,7 +91,7 @@ func Start(cfg Config) (*Node, error) {
 		n.openGit,
 	}
 	if !cfg.DryRun {
-		steps = append(steps, n.startBroker, n.openFolders, n.startRuntime, n.startTeam, n.noteAddress, n.serveHTTP)
+		steps = append(steps, n.startBroker, n.openFolders, n.startRuntime, n.startTeam, n.startSharing, n.noteAddress, n.serveHTTP)
 	}
 	for _, step := range steps {
 		if err := step(); err != nil {

@@ -62,5 +62,5 @@ func TestFailedStartLeaksNothing(t *testing.T) {
 func otherGoroutines() string {
 	stacks := make([]byte, 1<<20)
 	_, others, _ := strings.Cut(string(stacks[:runtime.Stack(stacks, true)]), "\n\n")
-	return others
+	return strings.Replace(others, "github.com/erwik/erwik/internal/node.TestMain", "TestMain", 1)
 }

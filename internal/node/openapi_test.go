@@ -179,6 +179,7 @@ func TestOpenAPI(t *testing.T) {
 	recordDeployment(t, c.node, "deployed")
 	c.do(200, "GET", "deployments", "")
 	c.do(200, "GET", "deployments/deployed/logs?cursor=", "")
+	c.sharing()
 	c.do(204, "DELETE", "deployments/deployed", "")
 	c.do(200, "PUT", "retention/orders.%3E", `{"for": "1h"}`)
 	c.do(200, "POST", "topics/orders.new", `"one"`)

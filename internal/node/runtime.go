@@ -17,7 +17,6 @@ import (
 	"github.com/erwik/erwik/internal/blob"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/runtime"
-	"github.com/erwik/erwik/internal/runtime/placement"
 	"github.com/erwik/erwik/services"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/metrics"
@@ -93,7 +92,7 @@ func (n *Node) openRuntime() error {
 	host, _, _ := net.SplitHostPort(n.Addr().String())
 	n.runtime, err = runtime.Open(runtime.Config{
 		Offer: offer, DataDir: data, CacheDir: cache, Listen: host, Store: n.store, Blobs: n.blobs, Mesh: runtimeMesh{n.member},
-		Registry: services.Hosting{Services: n.services}, Rank: placement.Rank, Logger: n.log,
+		Registry: services.Hosting{Services: n.services}, Rank: n.sharing.rank, Owner: n.sharing.ownerOf, Logger: n.log,
 		Messaging: guestMessaging{n},
 		// The wiki opens later.
 		Entrance: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { n.wiki.ServeHTTP(w, r) }),
@@ -111,6 +110,9 @@ func (n *Node) openRuntime() error {
 }
 
 func (n *Node) startRuntime() error {
+	if n.cfg.hosted() { // it must not even poll the sources of its mesh's deployments
+		return n.member.HandleStream(blob.Stream, n.blobs.Serve)
+	}
 	return cmp.Or(
 		n.member.HandleStream(blob.Stream, n.blobs.Serve),
 		n.member.HandleStream(runtime.Stream, n.runtime.Serve),

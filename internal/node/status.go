@@ -22,14 +22,14 @@ func (n *Node) statusRoutes() []route.Route {
 		}),
 	}, {
 		Method: http.MethodGet, Path: route.V1 + "network/{what:nodes|links|routes|graph|pending|bans}", Summary: "Describes the mesh.",
-		Permission: route.Read, Limit: route.Costly, Handler: networkHandler(n.member.Topology()),
+		Permission: route.Read, Limit: route.Costly, Handler: networkHandler(n.member.Topology(), n.sharing.nodes),
 	}}
 }
 
 // networkHandler serves all lists from one route, because they share a label in the metrics.
-func networkHandler(t cluster.Topology) route.Handler {
+func networkHandler(t cluster.Topology, nodes func() []api.Node) route.Handler {
 	lists := map[string]route.Handler{
-		"nodes": snapshot(t.Nodes), "links": snapshot(t.Links), "routes": snapshot(t.Routes),
+		"nodes": snapshot(nodes), "links": snapshot(t.Links), "routes": snapshot(t.Routes),
 		"graph": snapshot(t.Graph), "pending": snapshot(t.Pending), "bans": snapshot(t.Bans),
 	}
 	h := route.Handler{Serve: func(c route.Call) error { return lists[c.Var("what")].Serve(c) }}

@@ -2,7 +2,9 @@ package registry
 
 import (
 	"cmp"
+	"context"
 	"fmt"
+	"mime"
 	"net"
 	"net/http"
 	"net/url"
@@ -28,9 +30,21 @@ type Deferrer interface {
 }
 
 // Gateway intercepts requests below /-/call/, and all for hosts below .service.erwik.
-func Gateway(proxy Proxy) route.Interceptor { return gateway{proxy}.intercept }
+func Gateway(proxy Proxy) route.Interceptor { return gateway{Proxy: proxy}.intercept }
 
-type gateway struct{ Proxy }
+// Identifier reads the credentials of a request, which the proxy never sees. It returns what adds the caller to the
+// context of the call, or nil.
+type Identifier func(*http.Request, route.Principal) func(context.Context) context.Context
+
+// IdentifyingGateway is Gateway for a proxy that needs to know who calls.
+func IdentifyingGateway(proxy Proxy, identify Identifier) route.Interceptor {
+	return gateway{proxy, identify}.intercept
+}
+
+type gateway struct {
+	Proxy
+	identify Identifier // may be nil
+}
 
 // forward calls a service without erwik's credentials. Who may not read the wiki counts as an outside caller.
 func (g gateway) forward(front route.Front, w http.ResponseWriter, r *http.Request, service, path string) {
@@ -38,17 +52,30 @@ func (g gateway) forward(front route.Front, w http.ResponseWriter, r *http.Reque
 	if !caller.Can(route.Read) {
 		r.Header.Set("X-Forwarded-For", "unknown")
 	}
+	var withCaller func(context.Context) context.Context
+	if g.identify != nil {
+		withCaller = g.identify(r, caller)
+	}
 	front.StripCredentials(r)
 	later, ok := g.Proxy.(Deferrer)
 	if !ok || r.Header[api.ReplyToHeader] == nil {
-		g.Call(w, r, service, path)
+		g.Call(w, withContext(r, withCaller), service, path)
 		return
 	}
 	err := front.CheckOrigin(r)
 	if err == nil {
-		err = later.CallLater(w, r, caller, func(w http.ResponseWriter, r *http.Request) { g.Call(w, r, service, path) })
+		err = later.CallLater(w, r, caller, func(w http.ResponseWriter, r *http.Request) {
+			g.Call(w, withContext(r, withCaller), service, path)
+		})
 	}
 	route.WriteProblem(w, err)
+}
+
+func withContext(r *http.Request, derive func(context.Context) context.Context) *http.Request {
+	if derive == nil {
+		return r
+	}
+	return r.WithContext(derive(r.Context()))
 }
 
 func (g gateway) intercept(front route.Front, w http.ResponseWriter, r *http.Request) bool {
@@ -71,7 +98,10 @@ func (g gateway) intercept(front route.Front, w http.ResponseWriter, r *http.Req
 		return true
 	}
 	service, path, below := strings.Cut(rest, "/")
-	if err := front.CheckOrigin(r); err != nil {
+	if err := front.CheckOrigin(r); err != nil && preflighted(r) { // another site is an anonymous outside caller
+		front.StripCredentials(r)
+		r.Header.Set("X-Forwarded-For", "unknown")
+	} else if err != nil {
 		if r.Header.Get("Origin") == "null" { // a page of the service
 			_, port, _ := net.SplitHostPort(r.Host)
 			http.Error(w, fmt.Sprintf("The forms of this service work only at http://%s.service.erwik:%s/", service, cmp.Or(port, "80")), http.StatusForbidden)
@@ -86,4 +116,10 @@ func (g gateway) intercept(front route.Front, w http.ResponseWriter, r *http.Req
 	}
 	g.forward(front, w, r, service, "/"+path)
 	return true
+}
+
+// preflighted reports whether a browser sends a cross-site request only after the service has allowed it by CORS.
+func preflighted(r *http.Request) bool {
+	mediaType, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
+	return err == nil && mediaType == "application/json" && r.Header.Get("Origin") != "null"
 }

@@ -30,11 +30,17 @@ type Registry interface {
 }
 
 // Handlers serves a registry.
-type Handlers struct{ Registry Registry }
+type Handlers struct {
+	Registry Registry
+	// Payee returns the account of an instance with a price. If it is nil, prices are refused.
+	Payee func(by route.Principal, owner string, price int64) (api.Party, error)
+}
 
 // Routes returns the routes of a registry.
-func Routes(registry Registry) []route.Route {
-	h := Handlers{registry}
+func Routes(registry Registry) []route.Route { return Handlers{Registry: registry}.Routes() }
+
+// Routes returns the routes that h serves.
+func (h Handlers) Routes() []route.Route {
 	return []route.Route{{
 		Method: http.MethodGet, Path: route.V1 + "network/services", Summary: "Lists the instances of all services.",
 		Permission: route.Read, Handler: route.Returns(h.ListInstances),

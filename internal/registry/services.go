@@ -76,6 +76,9 @@ func (h Handlers) GetRound(c route.Call) (api.Round, error) {
 // PutInstance serves PUT services/{service}/{id}.
 func (h Handlers) PutInstance(c route.Call) (api.Instance, error) {
 	body, err := c.Body(maxInstance)
+	if err == nil {
+		body, err = h.withPayee(c.Principal(), body)
+	}
 	if err != nil {
 		return api.Instance{}, err
 	}

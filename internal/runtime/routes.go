@@ -76,6 +76,9 @@ func (r *Runtime) post(c route.Call) error {
 	if err := cmp.Or(err, s.check()); err != nil {
 		return err
 	}
+	if s.Account, err = r.cfg.Owner(c.Principal(), s.Owner, s.Price); err != nil {
+		return err
+	}
 	repository, isGit := s.repository()
 	page, _, isPage := s.page()
 	switch {

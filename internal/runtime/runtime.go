@@ -23,6 +23,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/blob"
 	"github.com/erwik/erwik/internal/record"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/runtime/build"
 	"github.com/erwik/erwik/internal/runtime/placement"
 	"github.com/erwik/erwik/storage"
@@ -41,6 +42,8 @@ type Config struct {
 	Registry  Registry
 	Messaging Messaging
 	Rank      placement.Ranking
+	// Owner returns the account of a new deployment, if it has one.
+	Owner func(by route.Principal, owner string, price int64) (api.Party, error)
 	// Script returns the first js block of a page, and its revision. An empty revision means the current one.
 	Script func(ctx context.Context, page, revision string) (script, found string, err error)
 	// Entrance is the node's HTTP handler, whose checks also apply at the ports of instances.
@@ -212,7 +215,9 @@ func (r *Runtime) reserve() (map[string]deployment, error) {
 	names := make(map[string]api.Reservation, len(all))
 	for name, d := range all {
 		s := &d.Current.Spec
-		names[name] = api.Reservation{External: s.External, Stateful: s.Stateful, OnDemand: s.Min == 0 && !s.PerNode}
+		names[name] = api.Reservation{
+			External: s.External, Stateful: s.Stateful, OnDemand: s.Min == 0 && !s.PerNode, Price: s.Price, Account: s.Account,
+		}
 	}
 	r.cfg.Registry.Reserve(names, r.wake)
 	flows := flowsOf(all)

@@ -46,6 +46,7 @@ func (s *spec) check() error {
 		{"min", s.Min >= 0, "0 or more"},
 		{"max", s.Max >= max(1, s.Min) && s.Max <= 1000, "1 to 1000, and at least min"},
 		{"cost", s.Cost >= 1 && s.Cost <= 1e6, "1 to 1000000"},
+		{"price", s.Price >= 0 && s.Price <= api.MaxCredits, fmt.Sprint("0 to ", int64(api.MaxCredits))},
 		{"scale-up", s.ScaleUp >= 2 && s.ScaleUp <= 100, "2 to 100 percent"},
 		{"scale-down", s.ScaleDown >= 1 && s.ScaleDown < s.ScaleUp, "at least 1 percent, and less than scale-up"},
 		{"concurrency", s.Concurrency >= 0 && s.Concurrency <= 1024, "1 to 1024, or 0 for no limit"},
@@ -115,7 +116,10 @@ func (s *spec) memory() int64 { return words.ParseSize(s.Memory) }
 func (s *spec) timeout() time.Duration { return duration(s.Timeout) }
 
 func (s *spec) description() api.Instance {
-	return api.Instance{Service: s.Name, Doc: s.Doc, Source: s.Source, Endpoints: s.Endpoints, External: s.External}
+	return api.Instance{
+		Service: s.Name, Doc: s.Doc, Source: s.Source, Endpoints: s.Endpoints, External: s.External,
+		Price: s.Price, Account: string(s.Account),
+	}
 }
 
 func (s *spec) placement() placement.Service {

@@ -13,11 +13,13 @@ type Space struct {
 	fs    vfs.FS
 	dir   string
 	total uint64 // 0 if unknown
+	quota uint64 // 0 if there is none
 	mu    struct {
 		sync.Mutex
 		checked time.Time
 		written uint64 // bytes since the last check
 		full    bool
+		left    uint64 // of the quota, at the last check
 	}
 }
 
@@ -47,6 +49,9 @@ func (s *Space) Usage() Usage {
 	if err != nil {
 		return Usage{}
 	}
+	if s.quota > 0 {
+		u.AvailBytes, u.TotalBytes = min(u.AvailBytes, s.quotaLeft()+s.reserve()), min(u.TotalBytes, s.quota+s.reserve())
+	}
 	return Usage{Free: u.AvailBytes, Size: u.TotalBytes, Reserve: s.reserve()}
 }
 
@@ -71,7 +76,13 @@ func (s *Space) Check(now time.Time, n int) error {
 			s.mu.full = u.AvailBytes < s.reserve()
 			fits = u.AvailBytes >= s.reserve()+uint64(n)
 		}
+		if s.quota > 0 {
+			s.mu.left = s.quotaLeft()
+		}
 		s.mu.checked, s.mu.written = now, 0
+	}
+	if s.quota > 0 && uint64(n) >= s.mu.left {
+		return errQuota
 	}
 	if s.mu.full || !fits {
 		return ErrDiskFull

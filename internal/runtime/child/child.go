@@ -25,6 +25,15 @@ const stopTime = 15 * time.Second
 type Job struct {
 	JS, Wasm *Sandbox
 	Commands *Commands
+	Function *Function
+}
+
+// Function is one call into a script. Its result is the only output.
+type Function struct {
+	Script, Name string
+	Arguments    []byte
+	Timeout      time.Duration
+	Memory       int64
 }
 
 // Sandbox is a script or module that the child itself serves over HTTP.

@@ -44,6 +44,9 @@ func do(job child.Job) error {
 		io.Copy(io.Discard, os.Stdin)
 		stop()
 	}()
+	if job.Function != nil {
+		return evaluate(ctx, job.Function)
+	}
 	if job.Commands != nil {
 		return supervise(ctx, job.Commands)
 	}

@@ -36,6 +36,8 @@ type Host struct {
 	ID     string
 	Labels map[string]string
 	Cost   int
+	// Reputation is what the mesh thinks of the host, from 0 to 100.
+	Reputation int
 	// Obstacle says why the host cannot start the current version now, or is empty.
 	Obstacle string
 

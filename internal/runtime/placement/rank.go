@@ -13,12 +13,13 @@ import (
 // and it must not depend on their load.
 type Ranking func(s Service, hosts []Host) []Host
 
-// Rank is the default [Ranking]: by preferred labels, then by host cost, then by rendezvous hash.
+// Rank is the default [Ranking]: by preferred labels, host cost, reputation, and last by rendezvous hash.
 func Rank(s Service, hosts []Host) []Host {
 	return slices.SortedFunc(slices.Values(hosts), func(a, b Host) int {
 		return cmp.Or(
 			cmp.Compare(len(s.preferred(b)), len(s.preferred(a))),
 			cmp.Compare(a.Cost, b.Cost),
+			cmp.Compare(b.Reputation, a.Reputation),
 			bytes.Compare(s.hash(a), s.hash(b)),
 		)
 	})

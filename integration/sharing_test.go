@@ -1,0 +1,135 @@
+package integration
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// awaitCommand repeats an operator's command until it succeeds and prints a pattern.
+func (n *node) awaitCommand(pattern string, args ...string) {
+	n.t.Helper()
+	eventually(n.t, fmt.Sprint(n.name, args), func() error {
+		if out, err := n.operate(args...); err != nil || !regexp.MustCompile("(?s)"+pattern).MatchString(out) {
+			return fmt.Errorf("%v, want %q:\n%s", err, pattern, out)
+		}
+		return nil
+	})
+}
+
+// awaitHTTP repeats a request until its response has a status and a text.
+func (n *node) awaitHTTP(status int, text, method, path, body string, header map[string]string) {
+	n.t.Helper()
+	eventually(n.t, method+" "+path, func() error {
+		got, response, err := n.do(method, path, header, strings.NewReader(body))
+		if err != nil || got != status || !strings.Contains(string(response), text) {
+			return fmt.Errorf("%v, status %d, want %d and %q: %.500s", err, got, status, text, response)
+		}
+		return nil
+	})
+}
+
+func (n *node) putExample(name string) saved {
+	text, err := os.ReadFile("../examples/" + name + ".md")
+	if err != nil {
+		n.t.Fatal(err)
+	}
+	return n.mustPut(name, string(text))
+}
+
+func (n *node) putScript(name, script string) saved { return n.mustPut(name, "```js\n"+script+"\n```") }
+
+func TestSharedNetwork(t *testing.T) {
+	t.Parallel()
+	nodes := hostMesh(t, "js", "js", "")
+	nodes[0].awaitCommand("enabled", "credit", "enable")
+	payForCalls(nodes)
+	transportText(nodes[0])
+	changePolicy(nodes)
+}
+
+func payForCalls(nodes []*node) {
+	e1, e3 := nodes[0], nodes[2]
+	e1.mustOperate("user", "invite", "ann", "--role", "reader")
+	e1.mustOperate("user", "invite", "bob", "--role", "reader")
+	e1.mustOperate("credit", "grant", "ann", "21")
+	ann := map[string]string{"Authorization": "Bearer " + strings.TrimSpace(e1.mustOperate("user", "token", "ann", "--spend", "50"))}
+	e1.putScript("Paid", `function handle(r) { return r.headers["erwik-caller"] }`)
+	e1.mustOperate("run", "wiki:Paid", "--price", "2", "--owner", "bob", "--prefer", "node=e1", "--external")
+	e3.awaitCommand("ann has 21\n", "credit", "balance", "ann")
+	for range 10 {
+		e3.awaitHTTP(200, "spiffe://erwik/user/", "GET", "/-/call/paid/", "", ann)
+	}
+	for _, n := range nodes {
+		n.awaitCommand("bob has 20\n", "credit", "balance", "bob")
+		n.awaitHTTP(402, `"price":2,"balance":1}`, "GET", "/-/call/paid/", "", ann)
+	}
+	e3.kill()
+	e3.start().awaitReady()
+	e3.awaitCommand(`calls +bob +-20 +paid`, "credit", "statement", "ann")
+
+	e1.putScript("Relay", `function handle() { return call("paid", "/").body }`)
+	e1.mustOperate("credit", "grant", "e1", "2")
+	e1.mustOperate("run", "wiki:Relay")
+	e1.awaitHTTP(200, "spiffe://erwik/service/relay", "GET", "/-/call/relay/", "", nil)
+	e1.awaitCommand("node:e1 has 0\n", "credit", "balance")
+	e1.awaitCommand("service:paid scores.*latency", "trust", "show", "paid")
+	e1.awaitHTTP(200, `"backbone":true`, "GET", "/-/api/v1/network/nodes", "", nil)
+
+	out, _ := run("id", "token", "--node", "http://"+e1.address, "--key", filepath.Join(e1.t.TempDir(), "key.pem"))
+	stranger := map[string]string{"Authorization": "Bearer " + regexp.MustCompile(`erwu_\S+`).FindString(out)}
+	e3.awaitHTTP(402, "no_credit", "GET", "/-/call/paid/", "", stranger)
+}
+
+// transportText sends what a browser sends for Federated Wiki's Transport plugin.
+func transportText(n *node) {
+	n.putExample("Transporter")
+	n.mustOperate("run", "wiki:Transporter", "--external")
+	for method, want := range map[string]string{"OPTIONS": "ready", "POST": `"text":"two"`} {
+		r, _ := http.NewRequest(method, "http://"+n.address+"/-/call/transporter/", strings.NewReader(`{"text": "one\n\ntwo"}`))
+		r.Header = http.Header{"Origin": {"http://fed.example"}, "Sec-Fetch-Site": {"cross-site"}, "Content-Type": {"application/json"}}
+		response, err := http.DefaultClient.Do(r)
+		if err != nil {
+			n.t.Fatal(err)
+		}
+		body, _ := io.ReadAll(response.Body)
+		response.Body.Close()
+		if !strings.Contains(string(body), want) || fmt.Sprint(response.Header["Access-Control-Allow-Origin"]) != "[*]" {
+			n.t.Errorf("%s: %v %s", method, response.Header, body)
+		}
+	}
+}
+
+func changePolicy(nodes []*node) {
+	e1, e2, e3 := nodes[0], nodes[1], nodes[2]
+	adopt := func(page string, revision saved, voters ...*node) {
+		e1.mustOperate("policy", "propose", page)
+		for _, n := range voters {
+			e1.awaitCommand("proposed: "+page, "policy", "show")
+			n.awaitCommand(page, "policy", "approve", revision.Commit)
+		}
+		for _, n := range nodes {
+			n.awaitCommand("adopted: "+page, "policy", "show")
+		}
+	}
+	adopt("Policy", e1.putExample("Policy"), e1, e2, e3)
+	e3.awaitCommand("price: +0 ", "credit", "rate")
+	e3.awaitCommand("e1, e2.*the same result", "policy", "explain", "paid")
+	e3.awaitCommand("tier new: 5 calls", "trust", "show", "key:"+strings.Repeat("ab", 32))
+
+	adopt("Dear", e1.putScript("Dear", "const rank = (_, hosts) => hosts.reverse(), price = () => 36000"), e2, e3)
+	e3.awaitCommand("e2, e1.*the same result", "policy", "explain", "paid")
+	e3.awaitCommand(`capacity +node:e. +-\d+ +paid`, "credit", "statement", "bob")
+
+	adopt("Loop", e1.putScript("Loop", "function rank() { for (;;); }"), e1, e3)
+	e1.awaitCommand("alarm: rank", "policy", "show")
+	e1.putExample("Greeter")
+	e1.mustOperate("run", "wiki:Greeter")
+	e3.awaitHTTP(200, "Hello", "GET", "/-/call/greeter/", "", nil)
+	e3.awaitHTTP(200, "ready", "GET", "/-/call/transporter/", "", nil)
+}

@@ -1,0 +1,181 @@
+package credit
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"time"
+)
+
+const (
+	// SyncEvery is how often the owner of a ledger calls Sync.
+	SyncEvery = time.Second
+	// recordAfter is how long a node's charges wait for their record. Others record them after twice that time,
+	// because the node may have lost them.
+	recordAfter    = 5 * time.Minute
+	slowShareEvery = time.Minute
+)
+
+// load reads the drafts of the last run, which are due for their records at once.
+func (l *Ledger) load() (err error) {
+	var sheets []sheet
+	if l.saved, err = l.disk.readDrafts(); err == nil && l.saved != nil {
+		err = json.Unmarshal(l.saved, &sheets)
+	}
+	if err != nil {
+		return fmt.Errorf("read charges: %w", err)
+	}
+	for _, s := range sheets {
+		l.drafts[s.sheetID] = &draft{sheet: s}
+	}
+	return nil
+}
+
+// Refresh takes up the records that have arrived, and the effects of bans.
+func (l *Ledger) Refresh() error {
+	l.writing.Lock()
+	defer l.writing.Unlock()
+	return l.refresh()
+}
+
+// refresh adds up the records without holding up calls. The caller holds writing.
+func (l *Ledger) refresh() error {
+	all, err := l.disk.readRecords()
+	if err != nil {
+		return err
+	}
+	fresh, recorded := newSums(), map[sheetID]sheet{}
+	maps.DeleteFunc(all.transfers, func(_ string, t transfer) bool { return t.invalid() })
+	for _, t := range all.transfers {
+		fresh.post(t.flow, t.Amount)
+	}
+	for _, s := range all.sheets {
+		if fresh.raise(recorded[s.sheetID], s) {
+			recorded[s.sheetID] = s
+		}
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for id, d := range l.drafts {
+		if l.mesh.Banned(id.Node) || !fresh.raise(recorded[id], d.sheet) {
+			delete(l.drafts, id)
+		} else if !d.since.IsZero() && recorded[id].sum() > l.recorded[id].sum() {
+			d.since = l.clock()
+		}
+	}
+	l.sums, l.enabled, l.transfers, l.recorded = fresh, all.enabled, all.transfers, recorded
+	return nil
+}
+
+// Sync reads the totals of other nodes, records those that are due, saves the rest, and shares this node's.
+func (l *Ledger) Sync(ctx context.Context) error {
+	l.writing.Lock()
+	defer l.writing.Unlock()
+	for node, values := range l.mesh.Shared() {
+		for _, value := range values {
+			if s := (sheet{}); json.Unmarshal(value, &s) == nil && s.Node == node && !l.mesh.Banned(node) {
+				l.learn(s)
+			}
+		}
+	}
+	crowded, now := len(l.copyDrafts(l.owns)) > maxShared, l.clock()
+	err := l.record(ctx, func(d *draft) bool {
+		age := now.Sub(d.since)
+		return age >= 2*recordAfter || l.owns(d) && (crowded || age >= recordAfter)
+	})
+	own := l.copyDrafts(l.owns)
+	return errors.Join(err, l.save(), l.share(own))
+}
+
+// Close records this run's charges. No call may be running.
+func (l *Ledger) Close() error {
+	l.writing.Lock()
+	defer l.writing.Unlock()
+	err := l.save()
+	l.record(context.Background(), l.owns) // if the disk is too full for this, the next run does it
+	return errors.Join(err, l.disk.close())
+}
+
+// owns reports whether this run writes a sheet. The caller holds mu.
+func (l *Ledger) owns(d *draft) bool { return d.Boot == l.last.Boot && d.Node == l.last.Node }
+
+// learn keeps a copy of a sheet if it is the highest so far.
+func (l *Ledger) learn(s sheet) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	d := cmp.Or(l.drafts[s.sheetID], &draft{l.recorded[s.sheetID], l.clock()})
+	if l.raise(d.sheet, s) {
+		d.sheet, l.drafts[s.sheetID] = s, d
+	}
+}
+
+func (l *Ledger) copyDrafts(want func(*draft) bool) (all []sheet) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, d := range l.drafts {
+		if want(d) {
+			all = append(all, d.clone())
+		}
+	}
+	slices.SortFunc(all, func(a, b sheet) int { return cmp.Or(cmp.Compare(a.Boot, b.Boot), a.Number-b.Number) })
+	return all
+}
+
+func (l *Ledger) record(ctx context.Context, due func(*draft) bool) error {
+	sheets := l.copyDrafts(due)
+	if len(sheets) == 0 {
+		return nil
+	}
+	for _, s := range sheets {
+		if err := l.disk.writeSheet(ctx, s); err != nil {
+			return err
+		}
+	}
+	return l.refresh()
+}
+
+func (l *Ledger) save() (err error) {
+	var text []byte
+	if all := l.copyDrafts(func(*draft) bool { return true }); all != nil {
+		text, err = json.Marshal(all)
+	}
+	if err != nil || bytes.Equal(text, l.saved) {
+		return err
+	}
+	if err = l.disk.writeDrafts(text); err == nil {
+		l.saved = text
+	}
+	return err
+}
+
+// share uses numbered keys, because deleted ones stay in the map.
+func (l *Ledger) share(own []sheet) (err error) {
+	if l.clock().Sub(l.sharedAt) < slowShareEvery && l.mesh.Slow() {
+		return nil
+	}
+	for len(l.shared) < min(len(own), maxShared) {
+		l.shared = append(l.shared, nil)
+	}
+	for i, old := range l.shared {
+		var text []byte
+		if i < len(own) {
+			if text, err = json.Marshal(own[i]); err != nil {
+				return err
+			}
+		}
+		if bytes.Equal(text, old) {
+			continue
+		}
+		if err := l.mesh.Share(strconv.Itoa(i), text); err != nil {
+			return err
+		}
+		l.shared[i], l.sharedAt = text, l.clock()
+	}
+	return nil
+}
