@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strconv"
 	"time"
 
@@ -78,11 +79,20 @@ func describeRate(r api.Rate) string {
 		r.Price, r.Used, r.Offered, r.Formula)
 }
 
+// negativeNumber matches the error of cobra, which takes -5 for a flag.
+var negativeNumber = regexp.MustCompile(`^unknown shorthand flag: '\d'`)
+
 func (a *app) creditTransfer(verb, about, path string) *cobra.Command {
 	var request api.TransferRequest
 	c := &cobra.Command{Use: verb + " ACCOUNT N", Short: about, Args: cobra.ExactArgs(2)}
 	c.Flags().StringVar(&request.Key, "key", "", "idempotency key, such as an invoice number; a repetition books nothing")
 	c.Flags().StringVar(&request.Memo, "memo", "", "text for the statement")
+	c.SetFlagErrorFunc(func(_ *cobra.Command, err error) error {
+		if negativeNumber.MatchString(err.Error()) {
+			err = errors.New("the amount must be above 0")
+		}
+		return usageError{err}
+	})
 	return a.forAdmin(c, func(c adminCall) (err error) {
 		request.Account = c.args[0]
 		if request.Amount, err = strconv.ParseInt(c.args[1], 10, 64); err != nil {
