@@ -370,7 +370,7 @@ func (p *Port) choose(hello *tls.ClientHelloInfo) (*tls.Config, error) {
 		return p.node.serverTLS(hello.SupportedProtos[i]), nil
 	}
 	if p.https == nil {
-		return nil, errors.New("cluster: HTTPS is not configured; use http://, or start erwik with --tls-cert and --tls-key")
+		return nil, errors.New("cluster: HTTPS is not configured; use http://, or start erwik with --acme, or --tls-cert and --tls-key")
 	}
 	return p.https, nil
 }

@@ -29,7 +29,7 @@ func TestContainers(t *testing.T) {
 		mark = time.Now()
 	}
 	e.must("install", "-D", erwik, "bin/erwik")
-	e.must("make", "--old-file=build", "image", "BUILDFLAGS=")
+	e.must("make", "--old-file=build", "--old-file=web-libs", "image", "BUILDFLAGS=")
 	lap("make image")
 	e.must("docker-compose", "up", "--detach")
 	lap("docker-compose up")

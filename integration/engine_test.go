@@ -130,7 +130,7 @@ func (e *engine) stop(unshare *os.Process, ended <-chan struct{}) {
 // copyTree copies all tracked and changed files, as a fresh clone would have them.
 func (e *engine) copyTree() {
 	e.t.Helper()
-	made := []string{"../.git", "../bin", "../data", "../.env"}
+	made := []string{"../.git", "../bin", "../data", "../.env", "../node_modules"}
 	err := filepath.WalkDir("..", func(name string, d fs.DirEntry, err error) error {
 		if err != nil || name == ".." {
 			return err

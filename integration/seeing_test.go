@@ -221,7 +221,7 @@ func known(t *testing.T, n *node) map[string]bool {
 // gives, and say what they must.
 func TestDeploy(t *testing.T) {
 	cert, key := selfSigned(t)
-	a := newNode(t, "e1", "--tls-cert", cert, "--tls-key", key).start().awaitReady()
+	a := newNode(t, "e1", "--tls-cert", cert, "--tls-key", key, "--backup-dir", t.TempDir()).start().awaitReady()
 	b := newNode(t, "e2", "--join", a.address).start().awaitReady()
 	var names map[string]bool
 	if status, answer, err := a.do("PUT", "/-/api/v1/services/echo/one", jsonBody, strings.NewReader(`{"address":":9"}`)); err != nil || status != 200 {

@@ -32,7 +32,7 @@ func (a *app) serviceCommand() *cobra.Command {
 		Use: "service", Short: "Register programs as services, and see where they run", Args: onlyCommands,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
-	c.AddCommand(a.serviceRegister(), a.serviceList(), a.serviceDescribe(), a.serviceRemove(), a.serviceWatch())
+	c.AddCommand(a.serviceRegister(), a.serviceList(), a.serviceDescribe(), a.serviceRemove(), a.serviceWatch(), a.serviceExport())
 	return c
 }
 

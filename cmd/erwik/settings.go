@@ -39,8 +39,14 @@ func (s *settings) flags(f *pflag.FlagSet) {
 	f.StringVar(&s.Token, "token", "", "join token that \"erwik token\" printed on the other node")
 	f.StringVar(&s.tokenFile, "token-file", "", "file with the join token; hides it from the process list")
 	f.StringVar(&s.secretFile, "secret-file", "", "file with the secret that all nodes share (or set ERWIK_SECRET)")
-	f.StringVar(&s.TLSCert, "tls-cert", "", "certificate for HTTPS")
+	f.StringVar(&s.TLSCert, "tls-cert", "", "certificate for HTTPS; reloaded when it changes")
 	f.StringVar(&s.TLSKey, "tls-key", "", "private key of the certificate")
+	f.BoolVar(&s.ACME.Enabled, "acme", false, "obtain and renew a certificate for each https --url; accepts the terms of the authority")
+	f.StringVar(&s.ACME.Directory, "acme-directory", "", "URL of the ACME authority (default: Let's Encrypt)")
+	f.StringVar(&s.ACME.Email, "acme-email", "", "contact address for the ACME authority")
+	f.StringVar(&s.Backups.Dir, "backup-dir", "", "write scheduled backups to this directory")
+	f.DurationVar(&s.Backups.Every, "backup-every", 24*time.Hour, "time between two scheduled backups")
+	f.IntVar(&s.Backups.Keep, "backup-keep", 7, "how many scheduled backups stay")
 	f.StringVar(&s.editTokenFile, "edit-token-file", "", "file with the edit token; without one, everybody can edit")
 	s.accountFlags(f)
 	s.mailFlags(f)
@@ -116,6 +122,11 @@ func (s *settings) fill(c *cobra.Command, getenv func(string) string) error {
 	if s.Author = author(getenv); s.Author == "" {
 		if u, err := user.Current(); err == nil {
 			s.Author = u.Username
+		}
+	}
+	for _, name := range []string{"backup-every", "backup-keep"} {
+		if f := c.Flags().Lookup(name); s.Backups.Dir == "" && (f.Changed || f.Value.String() != f.DefValue) {
+			return usageError{fmt.Errorf("--%s needs --backup-dir", name)}
 		}
 	}
 	if err := s.Check(); err != nil {

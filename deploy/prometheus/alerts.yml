@@ -113,4 +113,20 @@ groups:
           severity: warning
         annotations:
           summary: "the certificate of {{ $labels.instance }} ends within 14 days"
-          action: "Renew it, and restart the node."
+          action: "Replace the certificate files. With --acme, erwik doctor says why the renewal fails."
+      - alert: ErwikBackupFailed
+        expr: erwik_backup_failed == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the scheduled backup of {{ $labels.instance }} fails"
+          action: "erwik doctor names the cause. Earlier backups stay, and the node retries every five minutes."
+      - alert: ErwikBackupOverdue
+        expr: erwik_backup_deadline_seconds < time()
+        for: 15m
+        labels:
+          severity: critical
+        annotations:
+          summary: "the scheduled backup of {{ $labels.instance }} is overdue"
+          action: "Run erwik doctor, and check that the disk of --backup-dir responds."

@@ -123,6 +123,8 @@ func TestImportRule(t *testing.T) {
 	may["internal/agent"] = []string{"internal/apiclient"}
 	may["internal/node"], may["cmd"] = append(may["internal/node"], "internal/agent"), append(may["cmd"], "internal/agent")
 	may["internal/node"] = append(may["internal/node"], "internal/credit", "internal/identity", "internal/policy", "internal/trust")
+	may["internal/https"], may["internal/backup"], may["internal/kubernetes"] = []string{"storage"}, nil, nil
+	may["internal/node"], may["cmd"] = append(may["internal/node"], "internal/https", "internal/backup"), append(may["cmd"], "internal/kubernetes")
 	for _, leaf := range leaves {
 		may[leaf] = nil
 	}
@@ -172,15 +174,15 @@ var importers = map[string][]string{
 	"github.com/microcosm-cc/bluemonday": {"wiki"},
 	"github.com/blevesearch":             {"wiki"},
 	"github.com/google/btree":            {"wiki"},
-	"golang.org/x/text":                  {"internal/access", "wiki", "cmd"},
-	"golang.org/x/net":                   {"cmd", "internal/broker", "wiki", "services", "internal/runtime"},
+	"golang.org/x/text":                  {"internal/https", "internal/access", "wiki", "cmd"},
+	"golang.org/x/net":                   {"internal/https", "cmd", "internal/broker", "wiki", "services", "internal/runtime"},
 	"github.com/dop251/goja":             {"internal/runtime"},
 	"github.com/tetratelabs/wazero":      {"internal/runtime"},
 	"github.com/landlock-lsm":            {"internal/runtime"},
 	"golang.org/x/mod":                   {"internal/runtime"},
 	"golang.org/x/sync":                  {"internal/broker", "internal/runtime"},
 	"golang.org/x/time":                  {"internal/trust", "internal/broker", "internal/access", "services"},
-	"golang.org/x/crypto":                {"internal/access", "cluster"},
+	"golang.org/x/crypto":                {"internal/https", "internal/access", "cluster"},
 	"github.com/prometheus":              {"wiki", "integration"}, // integration: the parser of what a node gives
 	"github.com/spf13":                   {"cmd"},
 	"github.com/schollz/progressbar":     {"cmd"},

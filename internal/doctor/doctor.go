@@ -20,15 +20,14 @@ import (
 
 // Node is what a diagnosis looks at.
 type Node struct {
-	Store    *storage.Store
-	Member   *cluster.Node
-	Quorum   *quorum.Quorum
-	Main     *gitmain.Main
-	Git      server.GitStatus
-	Folders  []folder.Status
-	DataDir  string
-	Version  string
-	CertEnds time.Time // when the HTTPS certificate expires, or zero
+	Store   *storage.Store
+	Member  *cluster.Node
+	Quorum  *quorum.Quorum
+	Main    *gitmain.Main
+	Git     server.GitStatus
+	Folders []folder.Status
+	DataDir string
+	Version string
 	// Supported lists the capabilities of this binary, and Lacking the members without one.
 	Supported []string
 	Lacking   func(capability string) ([]string, error)
@@ -70,9 +69,6 @@ func (n *Node) Diagnose(ctx context.Context) *api.Report {
 	r.Findings = append(r.Findings, n.gitFindings()...)
 	r.Findings = append(r.Findings, n.capabilityFindings()...)
 	r.Findings = append(r.Findings, n.Features...)
-	if !n.CertEnds.IsZero() && time.Until(n.CertEnds) < 14*24*time.Hour {
-		r.Findings = append(r.Findings, advise(api.LevelAct, "certificate", "the HTTPS certificate expires "+n.CertEnds.UTC().Format(time.RFC3339), "renew it and restart the node"))
-	}
 	for i := range h.Peers {
 		r.Neighbors = append(r.Neighbors, neighborFinding(&h.Peers[i]))
 	}

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -20,10 +19,7 @@ func (n *Node) readCredentials() (err error) {
 	if n.token, err = n.cfg.joinToken(); err != nil {
 		return err
 	}
-	if n.https, err = n.cfg.https(); n.https != nil && n.https.Certificates[0].Leaf != nil {
-		n.certEnds = n.https.Certificates[0].Leaf.NotAfter
-	}
-	return err
+	return n.readCertificate()
 }
 
 func (n *Node) listen() (err error) {
@@ -98,17 +94,6 @@ func pageName(path string) string {
 		return ""
 	}
 	return name
-}
-
-func (s *Config) https() (*tls.Config, error) {
-	if s.TLSCert == "" && s.TLSKey == "" {
-		return nil, nil
-	}
-	cert, err := tls.LoadX509KeyPair(s.TLSCert, s.TLSKey)
-	if err != nil {
-		return nil, fmt.Errorf("read HTTPS certificate: %w", err)
-	}
-	return &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{cert}, NextProtos: []string{"http/1.1"}}, nil
 }
 
 // trusted returns whether an address belongs to the machine itself or to a proxy.

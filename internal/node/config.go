@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/internal/backup"
+	"github.com/erwik/erwik/internal/https"
 	"github.com/erwik/erwik/internal/notify"
 	"github.com/erwik/erwik/storage"
 )
@@ -30,6 +32,7 @@ type Config struct {
 	Token, Secret string
 
 	TLSCert, TLSKey string
+	ACME            https.ACME
 	EditToken       string
 	ConnectionsFrom int
 	Proxies, URLs   []string
@@ -42,6 +45,7 @@ type Config struct {
 	Author  string   // of edits in the folders
 	DryRun  bool     // neither sync folders nor serve HTTP; see [Node.TryFolders]
 	Mirrors []string
+	Backups backup.Plan
 
 	DNS            string
 	ServiceNets    []string
@@ -90,12 +94,6 @@ func (s *Config) Check() error {
 	if err := s.CheckToken(); err != nil {
 		return err
 	}
-	if s.TLSCert != "" && s.TLSKey == "" {
-		return errors.New("--tls-cert needs --tls-key, the private key of the certificate")
-	}
-	if s.TLSKey != "" && s.TLSCert == "" {
-		return errors.New("--tls-key needs --tls-cert, the certificate")
-	}
 	if s.Drain < 0 {
 		return fmt.Errorf("--drain %s: want 0 or more", s.Drain)
 	}
@@ -118,7 +116,7 @@ func (s *Config) Check() error {
 			return fmt.Errorf("--url %q: want a URL such as https://wiki.example", public)
 		}
 	}
-	return cmp.Or(s.checkServices(), s.checkMessaging())
+	return cmp.Or(s.checkHTTPS(), s.checkBackups(), s.checkServices(), s.checkMessaging())
 }
 
 // CheckToken refuses an invalid join token. Otherwise the node would use it as a

@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -17,6 +16,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/doctor"
+	"github.com/erwik/erwik/internal/https"
 	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/words"
@@ -44,7 +44,7 @@ func (n *Node) openWiki() (err error) {
 	s := &n.cfg
 	n.wiki, err = wiki.NewHandler(server.Config{
 		Store: n.store, Mesh: n.member, ReadRemote: n.member.ReadThrough, MeshEvents: n.feed, Site: s.Site, NodeName: s.Name, Version: s.Version,
-		EditToken: s.EditToken, Names: s.names(n.https), URLs: s.URLs, Proxies: s.Proxies, Trusted: s.trusted(), OperatorKey: n.operatorKey, Logger: n.log,
+		EditToken: s.EditToken, Names: s.names(n.certificate), URLs: s.URLs, Proxies: s.Proxies, Trusted: s.trusted(), OperatorKey: n.operatorKey, Logger: n.log,
 		SearchDir: filepath.Join(s.Data, "search"), DataDir: absolute(s.Data), Ready: n.Ready,
 		Git: n.gitStatus, Services: n.services, Private: s.Private, Commit: sourceCommit(), Sources: []metrics.Source{n.samples}, Folders: n.folderStatus,
 		Topology: n.member.Topology(), Registry: panelRegistry{services.Typed{Services: n.services}, n.runtime},
@@ -72,8 +72,14 @@ func (n *Node) Ready() (ready bool, reason string) {
 func (n *Node) diagnose(ctx context.Context) *api.Report {
 	examined := doctor.Node{
 		Store: n.store, Member: n.member, Quorum: n.quorum, Main: n.main, Git: n.gitStatus(), Folders: n.folderStatus(),
-		DataDir: n.cfg.Data, Version: n.cfg.Version, CertEnds: n.certEnds, Supported: n.cfg.capabilities, Lacking: n.capabilities.Lacking,
+		DataDir: n.cfg.Data, Version: n.cfg.Version, Supported: n.cfg.capabilities, Lacking: n.capabilities.Lacking,
 		Features: slices.Concat(n.access.Findings(), n.sharing.policy.Findings(), n.team.sender.Findings()),
+	}
+	if n.certificate != nil {
+		examined.Features = append(examined.Features, n.certificate.Finding())
+	}
+	if n.backups != nil {
+		examined.Features = append(examined.Features, n.backups.Finding())
 	}
 	return examined.Diagnose(ctx)
 }
@@ -105,17 +111,22 @@ const (
 	idleTime    = 2 * time.Minute // between two requests of a connection
 	maxHeader   = 16 << 10        // bytes of the header
 	headerSlack = 4 << 10         // net/http allows this much more
+
+	maxStreams = 100 // concurrent requests of an HTTP/2 connection
+	maxFrame   = 16 << 10
+	maxUnread  = 256 << 10 // bytes of their bodies that wait for a handler
 )
 
 func newServer(handler http.Handler, log *slog.Logger) *http.Server {
 	return &http.Server{
-		Handler: handler, ReadHeaderTimeout: headerTime, IdleTimeout: idleTime, MaxHeaderBytes: maxHeader - headerSlack,
+		Handler: https.PaceStreams(handler), ReadHeaderTimeout: headerTime, IdleTimeout: idleTime, MaxHeaderBytes: maxHeader - headerSlack,
+		HTTP2:    &http.HTTP2Config{MaxConcurrentStreams: maxStreams, MaxReadFrameSize: maxFrame, MaxReceiveBufferPerConnection: maxUnread},
 		ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelDebug),
 	}
 }
 
 // names returns the host names under which this node serves pages.
-func (s *Config) names(https *tls.Config) []string {
+func (s *Config) names(certificate *https.Keeper) []string {
 	if s.hosted() {
 		return []string{s.hosting.host}
 	}
@@ -127,8 +138,8 @@ func (s *Config) names(https *tls.Config) []string {
 	if host, _, err := net.SplitHostPort(s.Advertise); err == nil {
 		names = append(names, host)
 	}
-	if https != nil && https.Certificates[0].Leaf != nil {
-		names = append(names, https.Certificates[0].Leaf.DNSNames...)
+	if certificate != nil {
+		names = append(names, certificate.Names()...)
 	}
 	slices.Sort(names)
 	return slices.Compact(names)

@@ -70,8 +70,9 @@ func (n *Node) samples(yield func(metrics.Sample)) {
 	for _, name := range slices.Sorted(maps.Keys(working))[:min(len(working), maxServiceSamples)] {
 		yield(metrics.Sample{Name: "erwik_service_working", Help: "Instances that get calls, by service.", Labels: [][2]string{{"service", name}}, Value: float64(working[name])})
 	}
-	if !n.certEnds.IsZero() {
-		yield(metrics.Sample{Name: "erwik_tls_certificate_end_seconds", Help: "Expiry of the HTTPS certificate, in Unix seconds.", Value: float64(n.certEnds.Unix())})
+	n.backupSamples(yield)
+	if n.certificate != nil {
+		yield(metrics.Sample{Name: "erwik_tls_certificate_end_seconds", Help: "Expiry of the HTTPS certificate, in Unix seconds.", Value: float64(n.certificate.Expiry().Unix())})
 	}
 }
 

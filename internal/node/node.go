@@ -10,15 +10,16 @@ import (
 	"net"
 	"slices"
 	"sync"
-	"time"
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/quorum"
 	"github.com/erwik/erwik/internal/access"
 	accessweb "github.com/erwik/erwik/internal/access/web"
+	"github.com/erwik/erwik/internal/backup"
 	"github.com/erwik/erwik/internal/blob"
 	"github.com/erwik/erwik/internal/broker"
 	"github.com/erwik/erwik/internal/capability"
+	"github.com/erwik/erwik/internal/https"
 	"github.com/erwik/erwik/internal/kv"
 	"github.com/erwik/erwik/internal/runtime"
 	"github.com/erwik/erwik/services"
@@ -37,8 +38,8 @@ type Node struct {
 	failed  chan error
 
 	token       cluster.Token
-	https       *tls.Config // nil without a certificate
-	certEnds    time.Time
+	https       *tls.Config   // nil without HTTPS
+	certificate *https.Keeper // nil without HTTPS
 	operatorKey string
 	listener    net.Listener
 	feed        *server.Feed
@@ -64,6 +65,7 @@ type Node struct {
 	closeGit     func() error
 	folders      []*folder.Folder
 	closeFolders func() error
+	backups      *backup.Schedule // nil if they are off
 }
 
 // Start opens all parts of a node and serves them. If it fails, nothing stays open.
@@ -91,7 +93,8 @@ func Start(cfg Config) (*Node, error) {
 		n.openGit,
 	}
 	if !cfg.DryRun {
-		steps = append(steps, n.startBroker, n.openFolders, n.startRuntime, n.startTeam, n.startSharing, n.noteAddress, n.serveHTTP)
+		steps = append(steps, n.startBroker, n.openFolders, n.startRuntime, n.startTeam, n.startSharing,
+			n.keepCertificate, n.startBackups, n.noteAddress, n.serveHTTP)
 	}
 	for _, step := range steps {
 		if err := step(); err != nil {

@@ -1,0 +1,80 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"io"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/erwik/erwik/internal/api"
+)
+
+func hourly(t *testing.T) Config {
+	return Config{
+		Plan: Plan{Dir: t.TempDir(), Every: time.Hour, Keep: 2}, Node: "a", Logger: slog.New(slog.DiscardHandler),
+		Write:  func(context.Context, io.Writer) (int, error) { return 0, nil },
+		Verify: func(io.Reader) (int, error) { return 0, nil },
+	}
+}
+
+// run lets a schedule work for a simulated time, which begins on 2000-01-01, and checks its finding.
+func run(t *testing.T, cfg Config, d time.Duration, level, text string) {
+	t.Helper()
+	s := Start(cfg)
+	defer s.Close()
+	<-time.After(d)
+	synctest.Wait()
+	if f := s.Finding(); f.Level != level || !strings.Contains(f.Text, text) {
+		t.Errorf("got %+v, want %s with %q", f, level, text)
+	}
+}
+
+func wantFiles(t *testing.T, dir string, want ...string) {
+	t.Helper()
+	entries, err := os.ReadDir(dir)
+	if got := api.Map(entries, os.DirEntry.Name); err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %q, %v, want %q", got, err, want)
+	}
+}
+
+func TestRotationAcrossRestarts(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		cfg := hourly(t)
+		const future, foreign = "erwik-a-20990101T000000Z.backup", "erwik-b-19990101T000000Z.backup"
+		for _, name := range []string{future, foreign, ".erwik-a-partial"} {
+			if err := os.WriteFile(filepath.Join(cfg.Dir, name), nil, 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		for range 8 {
+			run(t, cfg, 25*time.Minute, api.LevelOK, " old")
+		}
+		wantFiles(t, cfg.Dir, "erwik-a-20000101T020000Z.backup", "erwik-a-20000101T030000Z.backup", future, foreign)
+	})
+}
+
+func TestFailuresKeepOldBackups(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		good := hourly(t)
+		run(t, good, time.Minute, api.LevelOK, " old")
+		full, damaged, hanging, unmounted, incomplete := good, good, good, good, good
+		full.Write = func(context.Context, io.Writer) (int, error) { return 0, errors.New("disk full") }
+		damaged.Verify = func(io.Reader) (int, error) { return 0, errors.New("wrong checksum") }
+		hanging.Write = func(ctx context.Context, _ io.Writer) (int, error) { <-ctx.Done(); return 0, ctx.Err() }
+		unmounted.Dir = filepath.Join(good.Dir, "disk", "wiki")
+		incomplete.Verify = func(io.Reader) (int, error) { return 2, nil }
+		run(t, hanging, 2*time.Hour, api.LevelAct, "overdue")
+		run(t, full, time.Hour, api.LevelAct, "failed: disk full")
+		run(t, damaged, time.Minute, api.LevelAct, "read back: wrong checksum")
+		run(t, unmounted, time.Minute, api.LevelAct, "no such file")
+		wantFiles(t, good.Dir, "erwik-a-20000101T000000Z.backup")
+		run(t, incomplete, 10*time.Minute, api.LevelNote, "lacks the content of 2 files")
+	})
+}

@@ -1,0 +1,113 @@
+package https
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"crypto/tls"
+	"encoding/hex"
+	"fmt"
+	"net"
+	"net/url"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/crypto/acme"
+	"golang.org/x/net/idna"
+)
+
+const (
+	orderTime = 5 * time.Minute
+	// Retries come 1, 5, 21 and 81 minutes after the first failure: authorities allow few failures an hour.
+	firstRetry, retryFactor = time.Minute, 4
+	// Timers stand still while a machine sleeps, so the clock is read at least this often.
+	longestWait = time.Hour
+)
+
+// ACME configures certificates from an authority. Using it accepts that authority's terms.
+type ACME struct {
+	Enabled   bool
+	Directory string // the authority's URL; empty means Let's Encrypt
+	Email     string // optional contact of the account
+}
+
+// Hosts returns the ASCII host names of those URLs that use HTTPS, or why no authority would certify them.
+func Hosts(urls []string) (hosts []string, err error) {
+	for _, public := range urls {
+		u, err := url.Parse(public)
+		if err != nil {
+			return nil, err
+		}
+		if u.Scheme != "https" {
+			continue
+		}
+		host, err := idna.Lookup.ToASCII(strings.TrimSuffix(u.Hostname(), "."))
+		if err != nil || net.ParseIP(host) != nil || !strings.Contains(host, ".") {
+			return nil, fmt.Errorf("%s has no domain name such as wiki.example", public)
+		}
+		hosts = append(hosts, host)
+	}
+	slices.Sort(hosts)
+	return slices.Compact(hosts), nil
+}
+
+// FromACME returns a keeper that orders one certificate for all hosts, and renews it after two thirds of
+// its lifetime. It keeps the account and the certificate below dir, and replaces them if they are damaged.
+func FromACME(cfg ACME, hosts []string, dir string) *Keeper {
+	cfg.Directory = cmp.Or(cfg.Directory, acme.LetsEncryptURL)
+	sum := sha256.Sum256([]byte(cfg.Directory)) // so that a staging certificate is never used in production
+	k := &Keeper{}
+	a := &authority{ACME: cfg, hosts: hosts, dir: filepath.Join(dir, hex.EncodeToString(sum[:8])), challenge: &k.challenge}
+	k.source = a
+	stored := filepath.Join(a.dir, certificateFile)
+	if cert, err := (files{stored, stored}).load(); err == nil {
+		k.current.Store(cert)
+	}
+	return k
+}
+
+// authority is a source on the acme package. Its wrapper autocert hides why a validation failed, and cannot be stopped.
+type authority struct {
+	ACME
+	hosts     []string
+	dir       string
+	challenge *atomic.Pointer[tls.Certificate]
+	retry     time.Duration // the last pause after a failure
+}
+
+func (a *authority) refresh(ctx context.Context, current *tls.Certificate) (*tls.Certificate, time.Duration, error) {
+	if wait := a.untilRenewal(current); wait > 0 {
+		return nil, wait, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, orderTime)
+	defer cancel()
+	cert, err := a.order(ctx)
+	if err != nil {
+		err = fmt.Errorf("order from %s: %w", a.Directory, err)
+	}
+	if wait := a.untilRenewal(cert); wait > 0 {
+		a.retry = 0
+		return cert, wait, err
+	}
+	if err == nil {
+		err = fmt.Errorf("the new certificate is due for renewal already, by this clock: %s", time.Now().Format(time.RFC3339))
+	}
+	a.retry = min(max(a.retry*retryFactor, firstRetry), longestWait)
+	return cert, a.retry, err
+}
+
+// untilRenewal returns how long cert needs no attention; 0 or less if it is due.
+func (a *authority) untilRenewal(cert *tls.Certificate) time.Duration {
+	if cert == nil || slices.ContainsFunc(a.hosts, func(host string) bool { return cert.Leaf.VerifyHostname(host) != nil }) {
+		return 0
+	}
+	lifetime := cert.Leaf.NotAfter.Sub(cert.Leaf.NotBefore)
+	return min(time.Until(cert.Leaf.NotAfter)-lifetime/3, longestWait)
+}
+
+func (a *authority) advice() string {
+	return "make port 443 of " + strings.Join(a.hosts, " and ") + " lead to this node alone; it retries within an hour, and at a restart"
+}
