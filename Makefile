@@ -40,13 +40,13 @@ COMPUTING := Test(BansConverge|BranchesConverge|CachedViewsAreCurrent|Canary|Ran
 RACE_SKIP = $(VOLUME)|$(COMPUTING)
 # Tests that call timing.Target.
 TIMED := ^Test(Ban|Fifty|FileOverSlowLink|FrozenProgram|Gossip|HardTexts|Hostile|Introduction|LargeBlockIsRefusedAtOnce|ManyServices|MessagesOnSlowLink|Services|SlowLink)$$
-TAGS := nightly,compat
+TAGS := nightly,compat,deploy
 
 # STAGE is `go test` with one line per package, the output of failed tests and a count. All events go to bin/tests.
 STAGE = @mkdir -p bin/tests && echo '== $@' && $(GO) tool gotestsum --format pkgname --format-icons text --format-hide-empty-pkg \
 	--jsonfile bin/tests/$@.json --raw-command -- env $(STAGE_ENV) $(GO) test -json -count=1 -timeout 30m
 
-.PHONY: help build image release film run check test test-units test-integration test-most test-rest test-deps race compat \
+.PHONY: help build image release package-files test-deploy film run check test test-units test-integration test-most test-rest test-deps race compat \
 	sim mutants scale bench bench-deps bench-quick bench-timing fuzz fuzz-decoders nightly nightly-mesh nightly-disk nightly-idle lint cover clean
 
 help: ## print the targets
@@ -82,13 +82,18 @@ image: web-libs build .env ## build the container image erwik (Docker); then: do
 .env: | build ## make the secret by which the nodes in containers join one another
 	@umask 077 && printf 'ERWIK_SECRET=%s\n' "$$(bin/erwik token secret)" >.env
 
-release: web-libs ## build binaries for Linux, macOS and Windows in bin/release, with checksums
+package-files: web-libs build # what a package holds besides the binary
+	@mkdir -p bin/package && for shell in bash zsh fish; do bin/erwik completion $$shell >bin/package/$$shell || exit 1; done
+	GO=$(GO) deploy/notices >bin/package/NOTICES
+
+release: package-files ## build binaries for Linux, macOS and Windows and Debian packages in bin/release, with checksums
 	@rm -rf bin/release && mkdir -p bin/release
 	@for os in linux darwin windows; do for arch in amd64 arm64; do \
 	  file=erwik-$$os-$$arch; [ $$os = windows ] && file=$$file.exe; echo "bin/release/$$file"; \
 	  GOOS=$$os GOARCH=$$arch $(GO) build -trimpath -ldflags '$(LDFLAGS)' -o bin/release/$$file ./cmd/erwik || exit 1; \
 	done; done
-	@cd bin/release && sha256sum erwik-* >SHA256SUMS
+	@for arch in amd64 arm64; do GO=$(GO) deploy/debian/build bin/release/erwik-linux-$$arch $$arch '$(VERSION)' bin/release || exit 1; done
+	@cp bin/package/NOTICES bin/release && cd bin/release && sha256sum erwik* NOTICES >SHA256SUMS
 
 film: build ## make the pictures of the README again, with Chromium
 	$(GO) run ./integration/film -erwik bin/erwik -out docs
@@ -138,6 +143,14 @@ check: lint ## run lint and the unit tests, without root or network
 
 compat: test-deps ## check the Go API and a rolling upgrade against the last release, built from history
 	$(STAGE) -tags compat -parallel 4 -run '^TestCompat' ./integration
+
+test-deploy: export PATH := $(PATH):$(PACKAGES)/deploy/bin
+test-deploy: test-deps package-files ## install the Debian package and the Helm chart, and run both (as root)
+	@command -v systemd-analyze >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends systemd
+	@hash kube-apiserver kubectl etcd helm 2>/dev/null || \
+	  micromamba create -qy -p $(PACKAGES)/deploy -c conda-forge kubernetes-server=1.34 kubernetes-client=1.34 etcd kubernetes-helm || \
+	  { echo "Install kube-apiserver, kubectl, etcd and helm, or micromamba, which fetches them" >&2; exit 1; }
+	$(STAGE) -tags deploy -run '^TestInstall' ./integration
 
 sim: ## simulate the mesh and crash the store: make sim SEEDS=10000
 	$(GO) test -v -count=1 -timeout 24h -run 'TestSeeds' ./cluster/mesh -seeds $(or $(SEEDS),1000)

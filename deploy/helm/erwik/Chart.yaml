@@ -1,0 +1,5 @@
+apiVersion: v2
+name: erwik
+description: A wiki that runs as a mesh
+version: 0.1.0
+kubeVersion: ">=1.30.0-0"

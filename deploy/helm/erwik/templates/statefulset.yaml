@@ -1,0 +1,95 @@
+{{- $name := .Release.Name }}
+{{- $domain := printf "%s.svc.%s" .Release.Namespace .Values.clusterDomain }}
+apiVersion: apps/v1
+kind: StatefulSet
+{{ include "erwik.metadata" . }}
+spec:
+  serviceName: {{ $name }}-nodes
+  replicas: {{ .Values.replicas }}
+  podManagementPolicy: Parallel # no node waits for another
+  minReadySeconds: 10
+  selector:
+    matchLabels: {{ include "erwik.selector" . }}
+  template:
+    metadata:
+      labels: {{ include "erwik.selector" . }}
+    spec:
+      automountServiceAccountToken: false
+      enableServiceLinks: false # a Service named erwik would set ERWIK_ variables
+      securityContext: {{ toJson .Values.podSecurityContext }}
+      imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
+      nodeSelector: {{ toJson .Values.nodeSelector }}
+      tolerations: {{ toJson .Values.tolerations }}
+      topologySpreadConstraints:
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {{ include "erwik.selector" . }}
+      containers:
+        - name: erwik
+          image: {{ required "set image to the erwik image in your registry" .Values.image | quote }}
+          args:
+            - serve
+            - --name=$(POD)
+            - --advertise=$(POD).{{ $name }}-nodes.{{ $domain }}:8000
+            # Two peers, so that the first pod finds the mesh again after losing its volume.
+            {{- range until (int (min 2 .Values.replicas)) }}
+            - --join={{ $name }}-{{ . }}.{{ $name }}-nodes.{{ $domain }}:8000
+            {{- end }}
+            {{- with .Values.ingress.host }}
+            - {{ printf "--url=%s://%s" $.Values.ingress.scheme . | quote }}
+            - --connections-from=0 # all clients have the controller's address
+            {{- end }}
+            - --url=http://{{ $name }}.{{ $domain }}:8000
+            {{- range .Values.args }}
+            - {{ quote . }}
+            {{- end }}
+          env:
+            - name: POD
+              valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - name: ERWIK_SECRET
+              valueFrom: {secretKeyRef: {name: {{ .Values.existingSecret | default $name | quote }}, key: secret}}
+            - name: ERWIK_DATA
+              value: /data/node # the top of a volume has lost+found
+            {{- range .Values.env }}
+            - {{ toJson . }}
+            {{- end }}
+          ports: [{name: http, containerPort: 8000}]
+          startupProbe: # an hour, in case the database needs a repair
+            httpGet: {port: http, path: /-/healthz}
+            periodSeconds: 5
+            failureThreshold: 720
+          livenessProbe:
+            httpGet: {port: http, path: /-/healthz}
+            timeoutSeconds: 5
+            failureThreshold: 30
+          readinessProbe:
+            httpGet: {port: http, path: /-/readyz}
+            timeoutSeconds: 5
+          lifecycle:
+            preStop: {sleep: {seconds: 5}} # until the Service has dropped the pod
+          resources: {{ toJson .Values.resources }}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: data, mountPath: /data}
+            - {name: tmp, mountPath: /tmp}
+            {{- range .Values.volumeMounts }}
+            - {{ toJson . }}
+            {{- end }}
+      volumes:
+        - {name: tmp, emptyDir: {}}
+        {{- range .Values.volumes }}
+        - {{ toJson . }}
+        {{- end }}
+  volumeClaimTemplates:
+    - metadata: {name: data}
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources: {requests: {storage: {{ quote .Values.storage.size }}}}
+        {{- with .Values.storage.className }}
+        storageClassName: {{ quote . }}
+        {{- end }}

@@ -1,0 +1,169 @@
+//go:build deploy
+
+package integration
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// controlPlane is a Kubernetes API server without nodes. Its namespace "team" enforces the restricted Pod Security level.
+type controlPlane struct {
+	*engine
+	prefix []string // of a command that reaches it
+}
+
+func newControlPlane(t *testing.T, e *engine) controlPlane {
+	w, dir := newNetwork(t, "kube"), t.TempDir()
+	cert, key := selfSigned(t)
+	signer := filepath.Join(dir, "signer.pem")
+	e.must("openssl", "genrsa", "-out", signer, "2048")
+	w.daemon("kube", "etcd", "--data-dir", dir+"/etcd")
+	w.daemon("kube", "kube-apiserver", "--etcd-servers=http://127.0.0.1:2379", "--advertise-address="+w.ip("kube"),
+		"--tls-cert-file="+cert, "--tls-private-key-file="+key, "--service-cluster-ip-range=10.96.0.0/24",
+		"--service-account-key-file="+signer, "--service-account-signing-key-file="+signer, "--service-account-issuer=https://localhost",
+		"--token-auth-file="+secretFile(t, "test,admin,1,system:masters"))
+	c := controlPlane{e, []string{"netns", "exec", w.space("kube"), "env", "-i", "PATH=" + os.Getenv("PATH"), "HOME=" + dir}}
+	c.kubectl("config", "set-cluster", "test", "--server=https://localhost:6443", "--certificate-authority="+cert)
+	c.kubectl("config", "set-credentials", "admin", "--token=test")
+	c.kubectl("config", "set-context", "test", "--cluster=test", "--user=admin", "--namespace=team")
+	c.kubectl("config", "use-context", "test")
+	eventually(t, "the API server is ready", func() error {
+		_, err := c.try("ip", c.command("kubectl", "get", "--raw=/readyz")...)
+		return err
+	})
+	c.kubectl("create", "namespace", "team")
+	c.kubectl("label", "namespace", "team", "pod-security.kubernetes.io/enforce=restricted", "pod-security.kubernetes.io/warn=restricted")
+	eventually(t, "an unrestricted workload draws a warning", func() error {
+		out, _ := c.try("ip", c.command("kubectl", "create", "deployment", "open", "--image=x", "--dry-run=server")...)
+		return holds(out, "would violate PodSecurity")
+	})
+	return c
+}
+
+func (c controlPlane) command(args ...string) []string { return slices.Concat(c.prefix, args) }
+
+func (c controlPlane) kubectl(args ...string) string {
+	c.t.Helper()
+	return c.must("ip", append(c.command("kubectl", "--warnings-as-errors"), args...)...)
+}
+
+func (c controlPlane) helm(args ...string) string {
+	c.t.Helper()
+	return c.must("ip", append(c.command("helm"), args...)...)
+}
+
+// validate returns the kinds in the manifests, if the API server accepts them without a warning.
+func (c controlPlane) validate(manifests string) string {
+	c.t.Helper()
+	return c.kubectl("create", "--dry-run=server", "--validate=strict", "-f", secretFile(c.t, manifests), "-o", "jsonpath={.kind} ")
+}
+
+func (c controlPlane) secret(name, key string) string {
+	return c.kubectl("get", "secret", name, "-o", "go-template={{base64decode .data."+key+"}}")
+}
+
+type probe struct{ HTTPGet struct{ Path string } }
+
+// runPod does the kubelet's part for a pod of the StatefulSet "wiki", under a user id as OpenShift assigns them.
+func (c controlPlane) runPod(ordinal int) *node {
+	var container struct {
+		Image string
+		Args  []string
+		Env   []struct {
+			Name, Value string
+			ValueFrom   struct{ SecretKeyRef struct{ Name, Key string } }
+		}
+		VolumeMounts                                []struct{ MountPath string }
+		StartupProbe, LivenessProbe, ReadinessProbe probe
+	}
+	field := func(path string) string {
+		return c.kubectl("get", "statefulset/wiki", "-o", "jsonpath={.spec."+path+"}")
+	}
+	noError(c.t, json.Unmarshal([]byte(field("template.spec.containers[0]")), &container))
+	pod, port := fmt.Sprint("wiki-", ordinal), fmt.Sprint(8100+ordinal)
+	args := []string{
+		"run", "--detach", "--name", pod, "--hostname", pod, "--publish=127.0.0.1:" + port + ":8000", "--no-healthcheck",
+		"--network=pods", "--network-alias", pod + "." + field("serviceName") + ".team.svc.cluster.local",
+		"--user=1000680000:0", "--read-only", "--cap-drop=ALL", "--security-opt=no-new-privileges",
+	}
+	for _, v := range container.Env {
+		if ref := v.ValueFrom.SecretKeyRef; ref.Name != "" {
+			v.Value = c.secret(ref.Name, ref.Key)
+		}
+		args = append(args, "--env", v.Name+"="+v.Value)
+	}
+	for _, mount := range container.VolumeMounts {
+		volume := c.t.TempDir()
+		noError(c.t, os.Chmod(volume, 0o770)) // as fsGroup does
+		args = append(args, "--volume", volume+":"+mount.MountPath)
+	}
+	args = append(args, container.Image)
+	for _, arg := range container.Args {
+		args = append(args, strings.ReplaceAll(arg, "$(POD)", pod))
+	}
+	c.must("docker", args...)
+	n := c.node(pod, port)
+	for _, p := range []probe{container.StartupProbe, container.LivenessProbe, container.ReadinessProbe} {
+		n.awaitBody(p.HTTPGet.Path, "200 ")
+	}
+	return n
+}
+
+func (c controlPlane) checkChart() {
+	chart := []string{"wiki", "deploy/helm/erwik", "--set=image=erwik"}
+	for values, kinds := range map[string]string{
+		"replicas=1": "PodDisruptionBudget Secret Service Service StatefulSet",
+		"existingSecret=own,podSecurityContext.fsGroup=null":                                     "Budget Service",
+		"storage.className=gp3,ingress.host=wiki.test,ingress.className=a,ingress.tlsSecret=tls": "StatefulSet Ingress",
+	} {
+		noError(c.t, holds(c.validate(c.helm(append([]string{"template", "--set", values}, chart...)...)), kinds))
+	}
+	c.helm(append([]string{"install"}, chart...)...)
+	secret := c.secret("wiki", "secret")
+	c.helm(append([]string{"upgrade", "--set=args={--site=Our wiki}"}, chart...)...)
+	noError(c.t, holds(c.secret("wiki", "secret"), secret))
+
+	c.must("docker", "network", "create", "pods")
+	pods := []*node{c.runPod(1), c.runPod(2), c.runPod(0)}
+	pods[0].mustPut("Plan", "on every pod\n")
+	for _, n := range pods {
+		n.awaitNodes(3)
+		n.awaitPage("/Plan", "on every pod")
+		n.awaitPage("/Plan", "Our wiki")
+	}
+	c.must("docker", "exec", "wiki-0", "/erwik", "user", "ls")
+	c.must("docker", "rm", "--force", "wiki-0")
+	c.runPod(0).awaitPage("/Plan", "on every pod") // with an empty volume
+}
+
+func (c controlPlane) checkExport() {
+	source := sourceDir(c.t, "Dockerfile", "FROM scratch\nCOPY server /\nSTOPSIGNAL KILL\nCMD [\"/server\"]",
+		"service.toml", "env = {NO = 'a: b'}\nprefer = {site = 'on'}\ncheck = '/'\nsidecars = [{command = ['/server', 'helper']}]")
+	c.must("gcc", "-static", "-o", source+"/server", "integration/testdata/runtime/server.c")
+	c.must("docker", "build", "-t", "shop", source)
+	n := c.node("e1", "8000")
+	n.space, n.env = c.space, append(n.env, c.env...)
+	n.start("--runtime", "container").awaitReady()
+	n.mustOperate("run", "image:shop", "--file", source+"/service.toml", "--external", "--stateful")
+	n.mustOperate("run", "image:shop", "--name", "3d", "--per-node")
+	for name, kinds := range map[string]string{"shop": "Secret Deployment HorizontalPodAutoscaler Service", "3d": "DaemonSet Service"} {
+		manifests := strings.ReplaceAll(n.mustOperate("service", "export", name, "--kubernetes"), "note:", "#")
+		noError(c.t, holds(c.validate(manifests), kinds))
+	}
+	n.stop()
+}
+
+func TestInstallOnKubernetes(t *testing.T) {
+	e := newEngine(t)
+	e.must("install", "-D", erwik, "bin/erwik")
+	e.must("make", "--old-file=build", "--old-file=web-libs", "image", "BUILDFLAGS=")
+	c := newControlPlane(t, e)
+	c.checkChart()
+	c.checkExport()
+}

@@ -1,0 +1,46 @@
+//go:build deploy
+
+package integration
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+)
+
+// atTop runs a command at the top of the repository.
+func atTop(t *testing.T, command ...string) string {
+	t.Helper()
+	cmd := exec.Command(command[0], command[1:]...)
+	cmd.Dir = ".."
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%q: %v\n%s", command, err, out)
+	}
+	return strings.TrimSpace(string(out))
+}
+
+// TestInstallPackage needs the files of `make package-files`.
+func TestInstallPackage(t *testing.T) {
+	dir, version := t.TempDir(), strings.TrimPrefix(atTop(t, "bin/erwik", "version"), "erwik ")
+	atTop(t, "deploy/debian/build", "bin/erwik", runtime.GOARCH, version, dir)
+	t.Log(atTop(t, "unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc",
+		"bash", "integration/testdata/package.sh", dir, version))
+}
+
+// TestInstallWithGo installs the last commit, with this repository in place of the module's git URL.
+func TestInstallWithGo(t *testing.T) {
+	const module = "github.com/erwik/erwik"
+	top, err := filepath.Abs("..")
+	noError(t, err)
+	bin, commit := t.TempDir(), atTop(t, "git", "rev-parse", "HEAD")
+	atTop(t, "unshare", "--net", "env", "-C", os.TempDir(), "GOBIN="+bin, "GOPRIVATE="+module, "GOSUMDB=off",
+		"GOPROXY=file://"+atTop(t, "go", "env", "GOMODCACHE")+"/cache/download",
+		"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=url.file://"+top+".insteadOf", "GIT_CONFIG_VALUE_0=https://"+module,
+		"go", "install", module+"/cmd/erwik@"+commit)
+	version := strings.TrimPrefix(atTop(t, bin+"/erwik", "version"), "erwik ")
+	noError(t, holds(atTop(t, "git", "rev-parse", version+"^{commit}"), commit))
+}
