@@ -132,6 +132,8 @@ func changeTokens(dir string, change func([]issued) ([]issued, error)) error {
 	if err := datadir.WriteFile(nil, dir, tokensName, text); err != nil {
 		return fmt.Errorf("write tokens: %w", err)
 	}
+	// Root may lack this right, in a container or on a network disk. If the node then cannot read them, it says so.
+	_ = errors.Join(handOver(lock.Name()), handOver(filepath.Join(dir, tokensName)))
 	return nil
 }
 

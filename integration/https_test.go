@@ -68,7 +68,7 @@ func contentOf(t testing.TB, file string) []byte {
 // It returns the variables that make a node use it, and its root certificate.
 func (w *network) pebble(t *testing.T, host string, validSeconds int) (env []string, root []byte, stop func()) {
 	cert, key := selfSigned(t)
-	config := secretFile(t, fmt.Sprintf(`{"pebble": {"listenAddress": "127.0.0.1:14000", "managementListenAddress": "127.0.0.1:15000",
+	config := plainFile(t, fmt.Sprintf(`{"pebble": {"listenAddress": "127.0.0.1:14000", "managementListenAddress": "127.0.0.1:15000",
 		"certificate": %q, "privateKey": %q, "tlsPort": 8000, "certificateValidityPeriod": %d}}`, cert, key, validSeconds))
 	w.daemon(host, "pebble-challtestsrv", "-defaultIPv6=", "-http01=", "-https01=", "-tlsalpn01=")
 	stop = w.daemon(host, "env", "PEBBLE_VA_NOSLEEP=1", "pebble", "-config", config, "-dnsserver", "127.0.0.1:8053")
@@ -147,3 +147,5 @@ func TestCertificateReload(t *testing.T) {
 		return err
 	})
 }
+
+func plainFile(t testing.TB, text string) string { return sourceDir(t, "file", text) + "/file" }

@@ -27,7 +27,7 @@ func newControlPlane(t *testing.T, e *engine) controlPlane {
 	w.daemon("kube", "kube-apiserver", "--etcd-servers=http://127.0.0.1:2379", "--advertise-address="+w.ip("kube"),
 		"--tls-cert-file="+cert, "--tls-private-key-file="+key, "--service-cluster-ip-range=10.96.0.0/24",
 		"--service-account-key-file="+signer, "--service-account-signing-key-file="+signer, "--service-account-issuer=https://localhost",
-		"--token-auth-file="+secretFile(t, "test,admin,1,system:masters"))
+		"--token-auth-file="+plainFile(t, "test,admin,1,system:masters"))
 	c := controlPlane{e, []string{"netns", "exec", w.space("kube"), "env", "-i", "PATH=" + os.Getenv("PATH"), "HOME=" + dir}}
 	c.kubectl("config", "set-cluster", "test", "--server=https://localhost:6443", "--certificate-authority="+cert)
 	c.kubectl("config", "set-credentials", "admin", "--token=test")
@@ -61,7 +61,7 @@ func (c controlPlane) helm(args ...string) string {
 // validate returns the kinds in the manifests, if the API server accepts them without a warning.
 func (c controlPlane) validate(manifests string) string {
 	c.t.Helper()
-	return c.kubectl("create", "--dry-run=server", "--validate=strict", "-f", secretFile(c.t, manifests), "-o", "jsonpath={.kind} ")
+	return c.kubectl("create", "--dry-run=server", "--validate=strict", "-f", plainFile(c.t, manifests), "-o", "jsonpath={.kind} ")
 }
 
 func (c controlPlane) secret(name, key string) string {

@@ -1,0 +1,5 @@
+//go:build !unix
+
+package cluster
+
+func handOver(string) error { return nil }

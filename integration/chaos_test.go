@@ -1,0 +1,188 @@
+package integration
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/erwik/erwik/internal/timing"
+)
+
+const (
+	chaosDisk         = 160 << 20
+	chaosPrice, funds = 2, 1_000_000
+)
+
+// chaos is a mesh of five nodes that is used while it is being broken. e4 is behind NAT, and e5 on a slow link.
+type chaos struct {
+	*network
+	nodes   []*node
+	token   string       // of the admin ann, who also pays for calls
+	backup  string       // of e3, from before the work
+	working sync.RWMutex // read-locked during each operation
+
+	mu      sync.Mutex
+	history []operation
+}
+
+// TestChaos checks the guarantees of all features under all faults. The seed fixes the faults, but not the timing.
+func TestChaos(t *testing.T) {
+	t.Parallel()
+	setting := func(name string) int {
+		value, _ := strconv.Atoi(os.Getenv(name))
+		return max(1, value)
+	}
+	seed, rounds := uint64(setting("ERWIK_CHAOS_SEED")), setting("ERWIK_CHAOS_ROUNDS")
+	t.Logf("ERWIK_CHAOS_SEED=%d ERWIK_CHAOS_ROUNDS=%d", seed, rounds)
+	c, random := newChaos(t, erwik), rand.New(rand.NewPCG(seed, 0))
+	stop := c.work(seed)
+	for round := range rounds {
+		c.breakAll(random, time.Duration(3+round%3*7)*time.Second) // longer ones outlast the failure detector
+		c.restore(c.nodes[2])
+	}
+	stop()
+	within(t, 2*patience, "all guarantees hold", c.check)
+}
+
+func newChaos(t *testing.T, binary string) *chaos {
+	w := newNetwork(t, "e1", "e2", "e3", "router", "e5")
+	c := &chaos{network: w, backup: filepath.Join(t.TempDir(), "e3.backup")}
+	c.nodes = []*node{w.node("e1"), w.node("e2"), w.node("e3"), w.behindNAT("router", "e4"), w.node("e5")}
+	for host, device := range map[string]string{"e5": "e0", "sw": "p4"} {
+		w.sh("ip netns exec %s tc qdisc add dev %s root tbf rate 512kbit burst 4k limit 64k", w.space(host), device)
+	}
+	for _, n := range c.nodes {
+		w.sh("mount -t tmpfs -o size=%d tmpfs %s", chaosDisk, filepath.Dir(n.dir))
+		t.Cleanup(func() { exec.Command("umount", "-l", filepath.Dir(n.dir)).Run() })
+		n.binary, n.level = binary, "info"
+		n.args = []string{"--listen=:8000", "--runtime=js", "--capacity=100", "--join", w.ip("e1") + ":8000"}
+		n.start().awaitReady()
+	}
+	e1 := c.nodes[0]
+	e1.awaitNodes(len(c.nodes))
+	for _, command := range []string{
+		"user add ann --role admin", "user add bob --role editor", "credit enable", fmt.Sprint("credit grant ann ", funds), "topic keep log",
+		fmt.Sprint("run ", sourceDir(t, "a.js", returning("paid")), " --name paid --min 2 --owner bob --price ", chaosPrice),
+	} {
+		eventually(t, command, func() error { // capabilities take a moment
+			_, err := c.command(e1, erwik, append(strings.Fields(command), "--data", e1.dir)...)
+			return err
+		})
+	}
+	var err error
+	c.token, err = c.command(e1, erwik, "user", "token", "ann", "--scope=admin", fmt.Sprint("--spend=", funds), "--data", e1.dir)
+	noError(t, err)
+	awaitEqual(t, c.nodes...)
+	c.nodes[2].mustOperate("backup", c.backup)
+	return c
+}
+
+// work runs each workload against random nodes. stop first waits until each has succeeded.
+func (c *chaos) work(seed uint64) (stop func()) {
+	ctx, cancel := context.WithCancel(c.t.Context())
+	var workers sync.WaitGroup
+	c.t.Cleanup(workers.Wait)
+	for i, load := range workloads() {
+		workers.Go(func() {
+			random := rand.New(rand.NewPCG(seed, uint64(i+1)))
+			for number := 0; ctx.Err() == nil; number++ {
+				c.perform(load, operation{kind: load.kind, number: number, node: c.nodes[random.IntN(len(c.nodes))]})
+				select {
+				case <-time.After(load.every):
+				case <-ctx.Done():
+				}
+			}
+		})
+	}
+	return func() {
+		for _, load := range workloads() {
+			eventually(c.t, "a successful "+load.kind, func() error {
+				if all := c.recorded(load.kind); !slices.ContainsFunc(all, operation.promised) {
+					return fmt.Errorf("only %v", all[max(0, len(all)-3):])
+				}
+				return nil
+			})
+		}
+		cancel()
+		workers.Wait()
+		for _, load := range workloads() {
+			all := c.recorded(load.kind)
+			c.t.Logf("%s: %d tried, %d promised", load.kind, len(all), countPromised(all))
+		}
+	}
+}
+
+// breakAll causes each kind of fault at a node of its own, two at a time.
+func (c *chaos) breakAll(random *rand.Rand, length time.Duration) {
+	faults := []func(*node) (mend func()){c.crash, c.pause, c.isolate, c.fillDisk}
+	victims, mendEarlier := random.Perm(len(c.nodes)), func() {}
+	for i, fault := range random.Perm(len(faults)) {
+		timing.Pause(length / 2)
+		mend := faults[fault](c.nodes[victims[i]])
+		timing.Pause(length / 2)
+		mendEarlier()
+		mendEarlier = mend
+	}
+	timing.Pause(length)
+	mendEarlier()
+}
+
+func (c *chaos) crash(n *node) (mend func()) {
+	c.t.Log("kill", n.name)
+	n.kill()
+	return func() {
+		c.excuse(n, func(o operation) bool { return o.kind == "call" }) // charges are synced later
+		n.start()
+	}
+}
+
+func (c *chaos) pause(n *node) (mend func()) {
+	c.t.Log("pause", n.name)
+	noError(c.t, n.cmd.Process.Signal(syscall.SIGSTOP))
+	return func() { noError(c.t, n.cmd.Process.Signal(syscall.SIGCONT)) }
+}
+
+func (c *chaos) isolate(n *node) (mend func()) {
+	c.t.Log("isolate", n.name)
+	port := fmt.Sprintf("ip -n %s link set p%d", c.space("sw"), slices.Index(c.nodes, n))
+	c.sh("%s nomaster", port)
+	return func() { c.sh("%s master br0", port) }
+}
+
+// fillDisk leaves less than the node's reserve.
+func (c *chaos) fillDisk(n *node) (mend func()) {
+	c.t.Log("fill the disk of", n.name)
+	var disk syscall.Statfs_t
+	noError(c.t, syscall.Statfs(n.dir, &disk))
+	c.sh("fallocate -l %d %s.ballast", int64(disk.Bavail)*disk.Bsize-12<<20, n.dir)
+	return func() { noError(c.t, os.Remove(n.dir+".ballast")) }
+}
+
+// restore replaces a node's disk with its old backup. What only that disk has would rightly be lost, so
+// the work stops until the saves and files have replicated.
+func (c *chaos) restore(n *node) {
+	c.t.Log("restore", n.name)
+	c.working.Lock()
+	defer c.working.Unlock()
+	awaitEqual(c.t, c.nodes...)
+	eventually(c.t, "e1 has all files", func() error {
+		_, status, err := c.request(c.nodes[0], c.token, "GET", "/-/api/v1/status", "")
+		return errors.Join(err, holds(status, `"files_missing":0`))
+	})
+	restart := c.crash(n)
+	c.excuse(n, func(o operation) bool { return o.oneCopy })
+	noError(c.t, os.RemoveAll(n.dir))
+	n.mustOperate("restore", c.backup)
+	restart()
+}
