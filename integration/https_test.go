@@ -89,7 +89,7 @@ func TestACME(t *testing.T) {
 	n.start()
 	eventually(t, "doctor names the cause", func() error {
 		out, _ := n.here(erwik, "doctor", "--node", "http://127.0.0.1:8001")
-		return errors.Join(holds(out, "ACT   certificate"), holds(out, "acme:error:connection"))
+		return errors.Join(holds(out, "ACT   certificate"), holds(out, "Failed to connect to 127.0.0.1:8000"))
 	})
 	for range 2 { // the second start must use the stored certificate
 		n.stop()

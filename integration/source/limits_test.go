@@ -24,6 +24,7 @@ var limitRows = []struct{ label, constants string }{
 	{"refusals being sent", "maxRefusals refusalTime"},
 	{"concurrent TLS handshakes", "maxHandshakes maxHandshakesFrom maxHandshakesTrusted"},
 	{"request header", "maxHeader headerTime"},
+	{"HTTP/2 connection", "maxStreams maxUnread maxFrame"},
 	{"keep-alive", "idleTime"},
 	{"request body", "bodyProgress bodyWindow skipTime"},
 	{"slow reader", "writeProgress sendBuffer"},
