@@ -88,27 +88,27 @@ func newChaos(t *testing.T, binary string) *chaos {
 	return c
 }
 
-// work runs each workload against random nodes. stop first waits until each has succeeded.
+// work runs each activity against random nodes. stop first waits until each has succeeded.
 func (c *chaos) work(seed uint64) (stop func()) {
 	ctx, cancel := context.WithCancel(c.t.Context())
 	var workers sync.WaitGroup
 	c.t.Cleanup(workers.Wait)
-	for i, load := range workloads() {
+	for i, act := range activities() {
 		workers.Go(func() {
 			random := rand.New(rand.NewPCG(seed, uint64(i+1)))
 			for number := 0; ctx.Err() == nil; number++ {
-				c.perform(load, operation{kind: load.kind, number: number, node: c.nodes[random.IntN(len(c.nodes))]})
+				c.perform(act, operation{kind: act.kind, number: number, node: c.nodes[random.IntN(len(c.nodes))]})
 				select {
-				case <-time.After(load.every):
+				case <-time.After(act.every):
 				case <-ctx.Done():
 				}
 			}
 		})
 	}
 	return func() {
-		for _, load := range workloads() {
-			eventually(c.t, "a successful "+load.kind, func() error {
-				if all := c.recorded(load.kind); !slices.ContainsFunc(all, operation.promised) {
+		for _, act := range activities() {
+			eventually(c.t, "a successful "+act.kind, func() error {
+				if all := c.recorded(act.kind); !slices.ContainsFunc(all, operation.promised) {
 					return fmt.Errorf("only %v", all[max(0, len(all)-3):])
 				}
 				return nil
@@ -116,9 +116,9 @@ func (c *chaos) work(seed uint64) (stop func()) {
 		}
 		cancel()
 		workers.Wait()
-		for _, load := range workloads() {
-			all := c.recorded(load.kind)
-			c.t.Logf("%s: %d tried, %d promised", load.kind, len(all), countPromised(all))
+		for _, act := range activities() {
+			all := c.recorded(act.kind)
+			c.t.Logf("%s: %d tried, %d promised", act.kind, len(all), countPromised(all))
 		}
 	}
 }

@@ -14,10 +14,10 @@ import (
 // check compares the history with what the nodes show through their public interfaces. It reports the
 // first node that breaks each guarantee, which is a fault only if it lasts.
 func (c *chaos) check() (all error) {
-	for _, load := range workloads() {
+	for _, act := range activities() {
 		for _, n := range c.nodes {
-			if err := load.check(c, n, c.recorded(load.kind)); err != nil {
-				all = errors.Join(all, fmt.Errorf("%s guarantee at %s: %w", load.kind, n.name, err))
+			if err := act.check(c, n, c.recorded(act.kind)); err != nil {
+				all = errors.Join(all, fmt.Errorf("%s guarantee at %s: %w", act.kind, n.name, err))
 				break
 			}
 		}

@@ -37,9 +37,9 @@ func TestCheckerFindsPlantedFaults(t *testing.T) {
 	var found error
 	eventually(t, "exactly the planted faults are found", func() error {
 		found = c.check()
-		for _, load := range workloads() {
-			if _, want := planted[load.kind]; want != (holds(found, load.kind+" guarantee") == nil) {
-				return errors.Join(errors.New("wrong verdict on "+load.kind), found)
+		for _, act := range activities() {
+			if _, want := planted[act.kind]; want != (holds(found, act.kind+" guarantee") == nil) {
+				return errors.Join(errors.New("wrong verdict on "+act.kind), found)
 			}
 		}
 		return nil

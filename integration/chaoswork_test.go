@@ -37,16 +37,16 @@ func countPromised(all []operation) int {
 	return len(all) - len(slices.DeleteFunc(slices.Clone(all), operation.promised))
 }
 
-// workload is a kind of operation, and the check of its guarantee at one node.
-type workload struct {
+// activity is a kind of operation, and the check of its guarantee at one node.
+type activity struct {
 	kind  string
 	every time.Duration
 	do    func(*chaos, *operation) error
 	check func(*chaos, *node, []operation) error
 }
 
-func workloads() []workload {
-	return []workload{
+func activities() []activity {
+	return []activity{
 		{"save", 200 * time.Millisecond, (*chaos).save, (*chaos).noSaveIsLost},
 		{"rename", time.Second, (*chaos).rename, forEach((*chaos).renamedPageExists)},
 		{"upload", 2 * time.Second, (*chaos).upload, forEach((*chaos).fileIsWhole)},
@@ -58,10 +58,10 @@ func workloads() []workload {
 	}
 }
 
-func (c *chaos) perform(load workload, o operation) {
+func (c *chaos) perform(act activity, o operation) {
 	c.working.RLock()
 	defer c.working.RUnlock()
-	o.err = load.do(c, &o)
+	o.err = act.do(c, &o)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.history = append(c.history, o)
