@@ -49,6 +49,7 @@ func TestMessagesDriveServices(t *testing.T) {
 	}
 	n.expect("GET", "/-/services", "", "<title>subject middle</title>")
 	n.expect("GET", "/-/services/first", "", "<title>service second</title>")
+	host.wantRefusal("must be free", "run", "wiki:Home", "--on", "a", "--price", "1")
 	host.wantRefusal("only nodes publish", "run", "wiki:Home", "--on", "a", "--to", "wiki.changed")
 }
 

@@ -144,15 +144,15 @@ func (c controlPlane) checkChart() {
 
 func (c controlPlane) checkExport() {
 	source := sourceDir(c.t, "Dockerfile", "FROM scratch\nCOPY server /\nSTOPSIGNAL KILL\nCMD [\"/server\"]",
-		"service.toml", "env = {NO = 'a: b'}\nprefer = {site = 'on'}\ncheck = '/'\nsidecars = [{command = ['/server', 'helper']}]")
+		"service.toml", "env = {ANY = 1, NO = 'a: b'}\nprefer = {site = 'on'}\ncheck = '/'\nsidecars = [{command = ['/server', 'helper']}]")
 	c.must("gcc", "-static", "-o", source+"/server", "integration/testdata/runtime/server.c")
 	c.must("docker", "build", "-t", "shop", source)
 	n := c.node("e1", "8000")
 	n.space, n.env = c.space, append(n.env, c.env...)
 	n.start("--runtime", "container").awaitReady()
 	n.mustOperate("run", "image:shop", "--file", source+"/service.toml", "--external", "--stateful")
-	n.mustOperate("run", "image:shop", "--name", "3d", "--per-node")
-	for name, kinds := range map[string]string{"shop": "Secret Deployment HorizontalPodAutoscaler Service", "3d": "DaemonSet Service"} {
+	n.mustOperate("run", "image:shop", "--name", "3d", "--per-node", "--env", "ANY=1")
+	for name, kinds := range map[string]string{"shop": "Secret Deployment HorizontalPodAutoscaler Service", "3d": "Secret DaemonSet Service"} {
 		manifests := strings.ReplaceAll(n.mustOperate("service", "export", name, "--kubernetes"), "note:", "#")
 		noError(c.t, holds(c.validate(manifests), kinds))
 	}

@@ -61,6 +61,7 @@ func payForCalls(nodes []*node) {
 	ann := map[string]string{"Authorization": "Bearer " + strings.TrimSpace(e1.mustOperate("user", "token", "ann", "--spend", "50"))}
 	e1.putScript("Paid", `function handle(r) { return r.headers["erwik-caller"] }`)
 	e1.mustOperate("run", "wiki:Paid", "--price", "2", "--owner", "bob", "--prefer", "node=e1", "--external")
+	e1.mustOperate("run", "wiki:Paid", "--price", "2", "--prefer", "node=e1", "--external") // it stays bob's
 	e3.awaitCommand("ann has 21\n", "credit", "balance", "ann")
 	for range 10 {
 		e3.awaitHTTP(200, "spiffe://erwik/user/", "GET", "/-/call/paid/", "", ann)

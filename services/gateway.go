@@ -28,10 +28,14 @@ const (
 	callerHeader = "Erwik-Calling-Service" // names the service whose guest calls
 )
 
-// dropInnerHeaders removes the headers that only a gateway may set.
+// dropInnerHeaders removes the headers that only a gateway may set, also with the underscores that CGI reads as dashes.
 func dropInnerHeaders(h http.Header) {
-	for _, name := range []string{othersHeader, holdsHeader, callerHeader, api.DepthHeader, api.CallerHeader, api.CallerNameHeader} {
-		delete(h, name)
+	for name := range h {
+		switch http.CanonicalHeaderKey(strings.ReplaceAll(name, "_", "-")) {
+		case othersHeader, holdsHeader, callerHeader, api.DepthHeader, api.CallerHeader, api.CallerNameHeader,
+			api.SubjectHeader, api.AttemptHeader, api.ErrorHeader:
+			delete(h, name)
+		}
 	}
 }
 

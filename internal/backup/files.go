@@ -8,22 +8,34 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"time"
 )
 
-// stampLayout ends a file's name. It sorts by time, and has no colon, which some file systems refuse.
-const stampLayout = "20060102T150405Z.backup"
+// Entry identifies a backup.
+type Entry struct {
+	Time       time.Time // when it began
+	Incomplete bool      // it lacks the content of some files
+}
+
+// layout ends a file's name. It sorts by time, and has no colon, which some file systems refuse.
+func (e Entry) layout() string {
+	if e.Incomplete {
+		return "20060102T150405Z.incomplete.backup"
+	}
+	return "20060102T150405Z.backup"
+}
 
 func (s *Schedule) prefix() string { return "erwik-" + s.cfg.Node + "-" }
 
-func (s *Schedule) file(at time.Time) string {
-	return filepath.Join(s.cfg.Dir, s.prefix()+at.UTC().Format(stampLayout))
+func (s *Schedule) file(e Entry) string {
+	return filepath.Join(s.cfg.Dir, s.prefix()+e.Time.UTC().Format(e.layout()))
 }
 
-// list returns the times of this node's backups, oldest first. It omits those from the future, which
+// list returns this node's backups, oldest first. It omits those from the future, which
 // a wrong clock has left: they would suspend the schedule, and displace newer ones.
-func (s *Schedule) list() (times []time.Time, err error) {
+func (s *Schedule) list() (all []Entry, err error) {
 	// Parents are not created: a missing one is probably a disk that is not mounted.
 	if err := os.Mkdir(s.cfg.Dir, 0o700); err != nil && !errors.Is(err, os.ErrExist) {
 		return nil, err
@@ -31,30 +43,32 @@ func (s *Schedule) list() (times []time.Time, err error) {
 	entries, err := os.ReadDir(s.cfg.Dir)
 	for _, entry := range entries {
 		stamp, ours := strings.CutPrefix(entry.Name(), s.prefix())
-		if at, err := time.Parse(stampLayout, stamp); ours && err == nil && entry.Type().IsRegular() && !at.After(time.Now()) {
-			times = append(times, at)
+		e := Entry{Incomplete: strings.Contains(stamp, "incomplete")}
+		if at, err := time.Parse(e.layout(), stamp); ours && err == nil && entry.Type().IsRegular() && !at.After(time.Now()) {
+			all = append(all, Entry{at, e.Incomplete})
 		}
 	}
-	return times, err
+	return all, err
 }
 
-func (s *Schedule) write(ctx context.Context, at time.Time) (lacking int, err error) {
+func (s *Schedule) write(ctx context.Context, at time.Time) (Entry, error) {
 	partial := filepath.Join(s.cfg.Dir, "."+s.prefix()+"partial")
 	os.Remove(partial) // a crash may have left it
 	file, err := os.OpenFile(partial, os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
-		return 0, err
+		return Entry{}, err
 	}
 	defer os.Remove(partial)
 	defer context.AfterFunc(ctx, func() { file.Close() })()
-	lacking, err = s.fill(ctx, file)
+	lacking, err := s.fill(ctx, file)
 	if err := errors.Join(err, file.Close()); err != nil {
-		return 0, err
+		return Entry{}, err
 	}
-	if err := os.Rename(partial, s.file(at)); err != nil {
-		return 0, err
+	written := Entry{at, lacking > 0}
+	if err := os.Rename(partial, s.file(written)); err != nil {
+		return Entry{}, err
 	}
-	return lacking, syncDir(s.cfg.Dir)
+	return written, syncDir(s.cfg.Dir)
 }
 
 func (s *Schedule) fill(ctx context.Context, file *os.File) (lacking int, err error) {
@@ -85,10 +99,13 @@ func syncDir(name string) error {
 	return errors.Join(dir.Sync(), dir.Close())
 }
 
-func (s *Schedule) prune(times []time.Time) error {
-	for _, at := range times[:max(0, len(times)-s.cfg.Keep)] {
-		if err := os.Remove(s.file(at)); err != nil {
-			return err
+// prune removes the oldest backups, but never the newest complete one.
+func (s *Schedule) prune(all []Entry) error {
+	for i, e := range all[:max(0, len(all)-s.cfg.Keep)] {
+		if e.Incomplete || slices.ContainsFunc(all[i+1:], func(later Entry) bool { return !later.Incomplete }) {
+			if err := os.Remove(s.file(e)); err != nil {
+				return err
+			}
 		}
 	}
 	return nil

@@ -40,10 +40,9 @@ type Config struct {
 
 // Status is the state of a [Schedule].
 type Status struct {
-	Last    time.Time // when the newest backup began; zero without one
+	Last    Entry     // the newest backup; zero without one
 	Overdue time.Time // when the next one is half an interval late
 	Failure error     // of the last attempt
-	Lacking int       // files without content in the last backup
 }
 
 // Schedule makes backups until it is closed.
@@ -85,15 +84,16 @@ func (s *Schedule) step(ctx context.Context) time.Duration {
 	status := s.Status()
 	earlier, err := s.list()
 	if err == nil {
-		if status.Last = (time.Time{}); len(earlier) > 0 {
+		if status.Last = (Entry{}); len(earlier) > 0 {
 			status.Last = earlier[len(earlier)-1]
 		}
 		s.report(status)
 	}
-	if now := time.Now().Truncate(time.Second); err == nil && now.Sub(status.Last) >= s.cfg.Every {
-		if status.Lacking, err = s.write(ctx, now); err == nil {
-			s.cfg.Logger.Info("backup written", "file", s.file(now), "incomplete_files", status.Lacking)
-			status.Last, earlier = now, append(earlier, now)
+	if now := time.Now().Truncate(time.Second); err == nil && now.Sub(status.Last.Time) >= s.cfg.Every {
+		var written Entry
+		if written, err = s.write(ctx, now); err == nil {
+			s.cfg.Logger.Info("backup written", "file", s.file(written))
+			status.Last, earlier = written, append(earlier, written)
 		}
 	}
 	if err == nil {
@@ -105,7 +105,7 @@ func (s *Schedule) step(ctx context.Context) time.Duration {
 		s.cfg.Logger.Error("backup failed", "err", err)
 		return min(retryAfter, s.cfg.Every)
 	}
-	return min(max(time.Until(status.Last.Add(s.cfg.Every)), time.Second), checkEvery)
+	return min(max(time.Until(status.Last.Time.Add(s.cfg.Every)), time.Second), checkEvery)
 }
 
 func (s *Schedule) report(status Status) {
@@ -119,8 +119,8 @@ func (s *Schedule) Status() Status {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	status, due := s.status, s.began
-	if !status.Last.IsZero() {
-		due = status.Last.Add(s.cfg.Every)
+	if !status.Last.Time.IsZero() {
+		due = status.Last.Time.Add(s.cfg.Every)
 	}
 	status.Overdue = due.Add(max(s.cfg.Every/2, leastGrace))
 	return status
@@ -130,8 +130,8 @@ func (s *Schedule) Status() Status {
 func (s *Schedule) Finding() api.Finding {
 	status := s.Status()
 	f := api.Finding{Level: api.LevelNote, About: "backup", Text: "there is none in " + s.cfg.Dir + " yet"}
-	if !status.Last.IsZero() {
-		f.Level, f.Text = api.LevelOK, fmt.Sprintf("%s is %s old", s.file(status.Last), words.Duration(time.Since(status.Last)))
+	if !status.Last.Time.IsZero() {
+		f.Level, f.Text = api.LevelOK, fmt.Sprintf("%s is %s old", s.file(status.Last), words.Duration(time.Since(status.Last.Time)))
 	}
 	switch {
 	case status.Failure != nil:
@@ -139,9 +139,9 @@ func (s *Schedule) Finding() api.Finding {
 		f.Do = "make that directory exist, with free space and writable for this node; it retries within five minutes"
 	case time.Now().After(status.Overdue):
 		f.Level, f.Text, f.Do = api.LevelAct, "overdue: "+f.Text, "check that its disk responds, or raise --backup-every"
-	case status.Lacking > 0:
+	case status.Last.Incomplete:
 		f.Level, f.Do = api.LevelNote, "start the nodes that have them"
-		f.Text += ", and lacks the content of " + words.Count(status.Lacking, "file")
+		f.Text += ", and lacks the content of some files"
 	}
 	return f
 }

@@ -75,6 +75,8 @@ func TestFailuresKeepOldBackups(t *testing.T) {
 		run(t, damaged, time.Minute, api.LevelAct, "read back: wrong checksum")
 		run(t, unmounted, time.Minute, api.LevelAct, "no such file")
 		wantFiles(t, good.Dir, "erwik-a-20000101T000000Z.backup")
-		run(t, incomplete, 10*time.Minute, api.LevelNote, "lacks the content of 2 files")
+		run(t, incomplete, 150*time.Minute, api.LevelNote, "lacks the content")
+		wantFiles(t, good.Dir, "erwik-a-20000101T000000Z.backup",
+			"erwik-a-20000101T040300Z.incomplete.backup", "erwik-a-20000101T050300Z.incomplete.backup")
 	})
 }

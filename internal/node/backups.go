@@ -42,6 +42,7 @@ func (n *Node) startBackups() error {
 func (n *Node) writeBackup(ctx context.Context, w io.Writer) (lacking int, err error) {
 	if lacking, err = n.blobs.Gather(ctx); err != nil { // pages are worth a backup all the same
 		n.log.Warn("the backup may lack deployed services and objects", "err", err)
+		lacking++
 	}
 	return lacking, n.store.Backup(ctx, w)
 }
@@ -57,7 +58,7 @@ func (n *Node) backupSamples(yield func(metrics.Sample)) {
 	yield(metrics.Sample{Name: "erwik_backup_failed", Help: "1 if the last scheduled backup failed.", Value: failed})
 	yield(metrics.Sample{
 		Name: "erwik_backup_last_seconds", Help: "Start of the newest scheduled backup, in Unix seconds; 0 = none.",
-		Value: float64(max(0, status.Last.Unix())),
+		Value: float64(max(0, status.Last.Time.Unix())),
 	})
 	yield(metrics.Sample{
 		Name: "erwik_backup_deadline_seconds", Help: "When the next scheduled backup is overdue, in Unix seconds.",

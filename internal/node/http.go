@@ -114,13 +114,16 @@ const (
 
 	maxStreams = 100 // concurrent requests of an HTTP/2 connection
 	maxFrame   = 16 << 10
-	maxUnread  = 256 << 10 // bytes of their bodies that wait for a handler
+	maxUnread  = 1 << 20 // bytes of their bodies that wait for a handler
 )
 
 func newServer(handler http.Handler, log *slog.Logger) *http.Server {
 	return &http.Server{
 		Handler: https.PaceStreams(handler), ReadHeaderTimeout: headerTime, IdleTimeout: idleTime, MaxHeaderBytes: maxHeader - headerSlack,
-		HTTP2:    &http.HTTP2Config{MaxConcurrentStreams: maxStreams, MaxReadFrameSize: maxFrame, MaxReceiveBufferPerConnection: maxUnread},
+		HTTP2: &http.HTTP2Config{
+			MaxConcurrentStreams: maxStreams, MaxReadFrameSize: maxFrame, MaxReceiveBufferPerConnection: maxUnread,
+			MaxReceiveBufferPerStream: maxUnread / 4, // so that one waiting upload blocks no other
+		},
 		ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelDebug),
 	}
 }

@@ -24,6 +24,9 @@ func (s *spec) checkMessaging() error {
 	if err := subject.CheckRooted(s.On); s.On != "" && err != nil {
 		return route.BadRequest("on", "%v", err)
 	}
+	if s.On != "" && s.Price > 0 {
+		return route.BadRequest("price", "messages have no payer, so a service with --on must be free")
+	}
 	if s.To != "" && s.On == "" {
 		return route.BadRequest("to", "it needs --on, the subject whose messages the service responds to")
 	}

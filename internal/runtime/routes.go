@@ -79,6 +79,9 @@ func (r *Runtime) post(c route.Call) error {
 	if s.Account, err = r.cfg.Owner(c.Principal(), s.Owner, s.Price); err != nil {
 		return err
 	}
+	if current := all[s.Name].Current; s.Owner == "" && current != nil && current.Spec.Account != "" {
+		s.Owner, s.Account = current.Spec.Owner, current.Spec.Account
+	}
 	repository, isGit := s.repository()
 	page, _, isPage := s.page()
 	switch {
