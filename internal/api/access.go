@@ -56,7 +56,7 @@ type TokenRequest struct {
 	TokenLimits
 }
 
-// TokenLimits, unless both lists are empty, names all subjects and buckets that a token may use.
+// TokenLimits names all subjects and buckets that a token may use, unless both lists are empty.
 type TokenLimits struct {
 	Subjects []string `json:"subjects,omitempty"`
 	Buckets  []string `json:"buckets,omitempty"`
