@@ -90,7 +90,7 @@ func TestLoginWhileFirstNodeIsDown(t *testing.T) {
 	nodes := mesh(t, "e1", "e2", "e3")
 	e1, e3 := nodes[0], nodes[2]
 	e1.mustPut("Board/Pay", "salaries")
-	e1.administer("user", "add", "ann", "--role", "editor", "--password-file", secretFile(t, testPassword))
+	e1.administer("user", "add", "ann", "--role", "editor", "--password-file", secretFile(t, testPassword+"\n  "))
 	e1.restrict("Board", "ann", "ann")
 	e1.mustPut("Last", "follows the rule in its log")
 	awaitEqual(t, nodes...)

@@ -134,3 +134,15 @@ func changePolicy(nodes []*node) {
 	e3.awaitHTTP(200, "Hello", "GET", "/-/call/greeter/", "", nil)
 	e3.awaitHTTP(200, "ready", "GET", "/-/call/transporter/", "", nil)
 }
+
+func TestBrowserCredits(t *testing.T) {
+	n, b := newNode(t, "elm").start().awaitReady(), newBrowser(t)
+	b.signUp(n, "ann")
+	b.await(`!document.querySelector("nav [href$=credits]")`)
+	n.awaitCommand("enabled", "credit", "enable")
+	n.mustOperate("credit", "grant", "ann", "120")
+	b.visit(n, "/", "Credits")
+	b.click("nav [href$=credits]")
+	b.awaitText("120")
+	b.inspect(n, map[string]string{"credits": "/-/credits"})
+}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -114,7 +115,9 @@ func (a *app) userPassword() *cobra.Command {
 	return c
 }
 
-// readPassword drops the line ends that editors add. On a terminal it asks twice, without echo.
+var blankEnds = regexp.MustCompile(`^\s*[\r\n]|[\r\n]\s*$`)
+
+// readPassword drops the line ends and blank lines that editors add. On a terminal it asks twice, without echo.
 func (a *app) readPassword(file string) (password string, err error) {
 	switch {
 	case file != "-":
@@ -124,7 +127,7 @@ func (a *app) readPassword(file string) (password string, err error) {
 	default:
 		password, err = a.askPassword()
 	}
-	switch password = strings.Trim(password, "\r\n"); {
+	switch password = blankEnds.ReplaceAllString(password, ""); {
 	case err != nil:
 		return "", fmt.Errorf("read password: %w", err)
 	case password == "":

@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
@@ -41,7 +42,7 @@ type Ledger struct {
 
 	mu sync.Mutex
 	sums
-	enabled     bool
+	enabled     atomic.Bool         // each page view reads it
 	transfers   map[string]transfer // replaced, never changed
 	recorded    map[sheetID]sheet   // likewise
 	drafts      map[sheetID]*draft
@@ -75,11 +76,7 @@ func open(node string, d disk, mesh Mesh, clock func() time.Time) (*Ledger, erro
 }
 
 // Enabled reports whether an admin has switched credits on.
-func (l *Ledger) Enabled() bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.enabled
-}
+func (l *Ledger) Enabled() bool { return l.enabled.Load() }
 
 // Balance returns the credits of an account.
 func (l *Ledger) Balance(account api.Party) int64 {

@@ -69,7 +69,8 @@ func (l *Ledger) refresh() error {
 			d.since = l.clock()
 		}
 	}
-	l.sums, l.enabled, l.transfers, l.recorded = fresh, all.enabled, all.transfers, recorded
+	l.sums, l.transfers, l.recorded = fresh, all.transfers, recorded
+	l.enabled.Store(all.enabled)
 	return nil
 }
 

@@ -48,7 +48,7 @@ func (n *Node) openWiki() (err error) {
 		SearchDir: filepath.Join(s.Data, "search"), DataDir: absolute(s.Data), Ready: n.Ready,
 		Git: n.gitStatus, Services: n.services, Private: s.Private, Commit: sourceCommit(), Sources: []metrics.Source{n.samples}, Folders: n.folderStatus,
 		Topology: n.member.Topology(), Registry: panelRegistry{services.Typed{Services: n.services}, n.runtime},
-		Authority: n.access, LoginPage: n.accessWeb.LoginPage, Team: true, LineBreaks: n.team.settings.LineBreaks,
+		Authority: n.access, LoginPage: n.accessWeb.LoginPage, Team: true, LineBreaks: n.team.settings.LineBreaks, Credits: n.sharing.ledger.Enabled,
 		Routes: n.routes(), Intercept: n.interceptor(),
 	})
 	if err == nil {

@@ -40,14 +40,15 @@ type surroundings struct {
 	nodes     web.State
 	conflicts int
 	services  bool
+	credits   bool
 }
 
 func (h *Handler) surroundings() surroundings {
-	return surroundings{h.Catalog.Names(), h.nodes.get(h), h.Conflicts(), h.hasServices()}
+	return surroundings{h.Catalog.Names(), h.nodes.get(h), h.Conflicts(), h.hasServices(), h.Credits != nil && h.Credits()}
 }
 
 func (s surroundings) fill(c *web.Chrome) {
-	c.Nodes, c.Conflicts, c.Services = s.nodes, s.conflicts, s.services
+	c.Nodes, c.Conflicts, c.Services, c.Credits = s.nodes, s.conflicts, s.services, s.credits
 }
 
 // hasServices reports whether a program has registered, so that the menu needs the list.

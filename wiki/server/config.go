@@ -116,6 +116,8 @@ type Config struct {
 	Team bool
 	// LineBreaks reports whether single line breaks are shown. Nil: they are not.
 	LineBreaks func() bool
+	// Credits reports whether the menu leads users to /-/credits. Nil: it does not.
+	Credits func() bool
 	// Intercept sees each request before routing. Nil: the gateway of Services, if any.
 	Intercept route.Interceptor
 	// Git returns the state of the git branch main. Nil: there is none.

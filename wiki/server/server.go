@@ -55,6 +55,7 @@ type Server struct {
 	Private    bool // see Config
 	Team       bool // see Config
 	LineBreaks func() bool
+	Credits    func() bool
 	// ReadRemote reads pages that this node has not copied yet. Nil for a single node.
 	ReadRemote ReadRemote
 	// ShowError answers a reader with a page about an error.
@@ -110,7 +111,7 @@ func New(cfg Config) (*Server, error) {
 	if s.Ready == nil {
 		s.Ready = func() (bool, string) { return true, "" }
 	}
-	if s.Team, s.LineBreaks = cfg.Team, cfg.LineBreaks; s.LineBreaks == nil {
+	if s.Team, s.Credits, s.LineBreaks = cfg.Team, cfg.Credits, cfg.LineBreaks; s.LineBreaks == nil {
 		s.LineBreaks = func() bool { return false }
 	}
 	if s.Folders == nil {

@@ -149,6 +149,7 @@ type Chrome struct {
 	Nodes     State // of the mesh
 	Conflicts int
 	Services  bool // programs have registered
+	Credits   bool // they are switched on
 	Pages     int  // of the wiki
 	Query     string
 	Tree      template.HTML // see [Writer.Tree]
