@@ -56,6 +56,7 @@ type Ledger struct {
 type draft struct {
 	sheet
 	since time.Time // when it got ahead, or its record last grew
+	seen  time.Time // when another node last shared it
 }
 
 type position struct {

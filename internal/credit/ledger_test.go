@@ -34,6 +34,21 @@ func TestOverdraftAndBan(t *testing.T) {
 	wantUnpaid(t, w.nodes[0].call(ann, "echo", 1), "no_credit", 0)
 }
 
+func TestRestoredNodeRegainsItsCharges(t *testing.T) {
+	w := newWorld(t, 2)
+	m := w.nodes[0]
+	w.must(m.grant("ann", 10, ""))
+	w.must(m.call(api.Caller{Party: "ann"}, "echo", 4))
+	if w.heal(orphanAfter); len(m.sheets) > 0 {
+		t.Errorf("recorded while they were shared: %v", m.sheets)
+	}
+	m.contents = m.backup.clone()
+	m.boot()
+	if w.heal(orphanAfter); m.ledger.Balance("ann") != 6 {
+		t.Errorf("balances: %v", m.ledger.balances)
+	}
+}
+
 func TestRunningCallsCount(t *testing.T) {
 	w, ann := newWorld(t, 1), api.Caller{Party: "ann", Token: "t", Cap: 7}
 	m := w.nodes[0]

@@ -17,8 +17,10 @@ const (
 	// SyncEvery is how often the owner of a ledger calls Sync.
 	SyncEvery = time.Second
 	// recordAfter is how long a node's charges wait for their record. Others record them after twice that time,
-	// because the node may have lost them.
-	recordAfter    = 5 * time.Minute
+	// because the node may be unable to.
+	recordAfter = 5 * time.Minute
+	// orphanAfter is how long others wait once the node no longer shares them: it is gone, or was restored.
+	orphanAfter    = 15 * time.Second
 	slowShareEvery = time.Minute
 )
 
@@ -88,7 +90,10 @@ func (l *Ledger) Sync(ctx context.Context) error {
 	crowded, now := len(l.copyDrafts(l.owns)) > maxShared, l.clock()
 	err := l.record(ctx, func(d *draft) bool {
 		age := now.Sub(d.since)
-		return age >= 2*recordAfter || l.owns(d) && (crowded || age >= recordAfter)
+		if l.owns(d) {
+			return crowded || age >= recordAfter
+		}
+		return age >= 2*recordAfter || now.Sub(d.seen) >= orphanAfter
 	})
 	own := l.copyDrafts(l.owns)
 	return errors.Join(err, l.save(), l.share(own))
@@ -110,7 +115,8 @@ func (l *Ledger) owns(d *draft) bool { return d.Boot == l.last.Boot && d.Node ==
 func (l *Ledger) learn(s sheet) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	d := cmp.Or(l.drafts[s.sheetID], &draft{l.recorded[s.sheetID], l.clock()})
+	d := cmp.Or(l.drafts[s.sheetID], &draft{sheet: l.recorded[s.sheetID], since: l.clock()})
+	d.seen = l.clock()
 	if l.raise(d.sheet, s) {
 		d.sheet, l.drafts[s.sheetID] = s, d
 	}

@@ -124,6 +124,10 @@ func neighborFinding(p *cluster.PeerHealth) api.NeighborReport {
 	switch {
 	case p.State == mesh.StateAlive && p.Via == "":
 		r.Text = fmt.Sprintf("reachable, link %s, %.1f ms; %s", p.Link, 1000*p.RTT, balance(&r))
+	case p.State == mesh.StateAlive && (p.Link == "up" || p.Link == "slow"):
+		r.Level = api.LevelNote
+		r.Text = fmt.Sprintf("reachable, link %s, but faster via %s; %s", p.Link, p.Via, balance(&r))
+		r.Do = "see  erwik network links"
 	case p.State == mesh.StateAlive:
 		r.Level = api.LevelNote
 		r.Text = fmt.Sprintf("reachable only via %s; %s", p.Via, balance(&r))
