@@ -72,9 +72,6 @@ func logged(summary string, err error) error {
 	return errors.New(summary)
 }
 
-// dataSlack allows for the address space that Go maps but does not use.
-const dataSlack = 256 << 20
-
 func serveJS(box *child.Sandbox, code []byte) error {
 	// The node watches the exact limit. This one stops an allocation that is too fast for it.
 	if err := child.LimitData(2*box.Memory + dataSlack); err != nil {
