@@ -1,6 +1,7 @@
 // Package timing holds the two uses that tests have for the wall clock: targets, which
 // only `make bench` enforces, and pauses that are part of a scenario. Everything else
 // waits for a condition or runs under testing/synctest, so that a busy machine fails no test.
+// For the same reason, it counts allocations without those of background work.
 package timing
 
 import (

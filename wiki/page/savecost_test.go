@@ -7,6 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/internal/timing"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -20,7 +21,7 @@ func TestSaveAllocations(t *testing.T) {
 	}
 	defer store.Close()
 	pages, text, count := page.NewService(page.Config{Store: store}), strings.Repeat("A line of text.\n", 100), 0
-	got := testing.AllocsPerRun(200, func() {
+	got := timing.FewestAllocs(50, func() {
 		count++
 		saved, err := pages.Save(t.Context(), page.Edit{Name: "Hot", Text: fmt.Append(nil, text, count), OnTop: true})
 		if err != nil || saved.Unchanged {

@@ -1,12 +1,16 @@
 package search
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/erwik/erwik/internal/timing"
+)
 
 // TestSearchAllocations fails if a query allocates for each matching page, or for each word of a result.
 func TestSearchAllocations(t *testing.T) {
 	x := indexOf(t, manyPages(500))
 	for query, most := range map[string]float64{"tyre": 480, `"flat tyre"`: 380, "other flat tyre": 1050} {
-		got := testing.AllocsPerRun(20, func() {
+		got := timing.FewestAllocs(20, func() {
 			if results, total, err := x.SearchVisible(t.Context(), query, 0, 10, isPublic); len(results) != 10 || total != 500 {
 				t.Fatalf("%s: %d of %d results, %v", query, len(results), total, err)
 			}
