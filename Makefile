@@ -47,7 +47,7 @@ STAGE = @mkdir -p bin/tests && echo '== $@' && $(GO) tool gotestsum --format pkg
 	--jsonfile bin/tests/$@.json --raw-command -- env $(STAGE_ENV) $(GO) test -json -count=1 -timeout 30m
 
 .PHONY: help build image release package-files test-deploy film run check test test-units test-integration test-most test-rest test-deps race compat \
-	sim mutants scale bench bench-deps bench-quick bench-timing fuzz fuzz-decoders nightly nightly-chaos nightly-mesh nightly-disk nightly-idle lint cover clean
+	sim mutants scale bench bench-deps bench-quick bench-timing fuzz fuzz-decoders nightly lint cover clean
 
 help: ## print the targets
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  make %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -185,11 +185,10 @@ bench-timing: test-deps
 fuzz-decoders: ## run the fuzz targets of what comes from outside for 10 s each, two at a time
 	@printf './%s\n' $(DECODERS) | GO=$(GO) xargs -P 2 -I{} .ci/fuzz {} 10s
 
-nightly: test-deps build ## fifty nodes, mutants, 10,000 seeds, 1,000 kills, 10,000 damaged directories, idle links, live fuzzing
-	$(MAKE) -j1 nightly-chaos nightly-mesh nightly-disk nightly-idle
-	ERWIK_KILLS=1000 ERWIK_CROWD_SAVES=1000 $(GO) test -v -count=1 -timeout 2h -tags nightly -run 'TestKillNine|TestFifty|TestManyServices' ./integration
-	$(MAKE) race RAPID_SEED=0 RACE_SKIP='$$(VOLUME)' RACY="$$(echo $(UNITS))"
-	$(MAKE) fuzz FUZZTIME=2m
+NIGHTLY := nightly-chaos nightly-mesh nightly-disk nightly-idle nightly-nodes nightly-race nightly-fuzz
+.PHONY: $(NIGHTLY)
+nightly: test-deps build ## faults in the whole product, mutants, 10,000 seeds, damaged disks, idle links, fifty nodes, live fuzzing
+	$(MAKE) -j1 --keep-going $(NIGHTLY)
 
 nightly-chaos:
 	ERWIK_CHAOS_SEED=$(or $(SEED),$$RANDOM) ERWIK_CHAOS_ROUNDS=6 $(GO) test -v -count=1 -timeout 1h -tags nightly -run 'TestChaos|TestChecker' ./integration
@@ -205,6 +204,15 @@ nightly-disk:
 
 nightly-idle:
 	ERWIK_IDLE_MINUTES=15 $(GO) test -v -count=1 -timeout 1h -tags nightly -run 'TestIdleSlowLink|TestTraffic' ./integration
+
+nightly-nodes:
+	ERWIK_KILLS=1000 ERWIK_CROWD_SAVES=1000 $(GO) test -v -count=1 -timeout 2h -tags nightly -run 'TestKillNine|TestFifty|TestManyServices' ./integration
+
+nightly-race:
+	$(MAKE) race RAPID_SEED=0 RACE_SKIP='$$(VOLUME)' RACY="$$(echo $(UNITS))"
+
+nightly-fuzz:
+	$(MAKE) fuzz FUZZTIME=2m
 
 fuzz: ## run each fuzz target for 20 s (FUZZTIME), two at a time
 	@for p in $$($(GO) list ./...); do for f in $$($(GO) test -list '^Fuzz' $$p | grep '^Fuzz'); do echo "$$p:$$f"; done; done | \
