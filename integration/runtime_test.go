@@ -230,12 +230,16 @@ func TestRuntimeScales(t *testing.T) {
 	stop()
 	e1.awaitRunning("slow", 1)
 
-	source := sourceDir(t, "a.js", returning("awake"))
+	source := sourceDir(t, "a.js", `function handle(request) { console.log(request.path); return "awake" }`)
 	e1.mustOperate("run", source, "--name", "lazy", "--min", "0", "--cooldown", "1s", "--prefer", "node=e2")
-	for range 2 {
+	for _, path := range []string{"/first", "/second"} {
 		e1.awaitRunning("lazy", 0)
-		e1.wantCall("lazy/", 200, "awake")
-		e1.awaitRunning("lazy", 1, "e1", "e3")
+		e1.wantCall("lazy"+path, 200, "awake")
+		// The instance may be gone a second later, but its log stays.
+		e1.awaitOutput(path, "logs", "lazy")
+		if log := e1.mustOperate("logs", "lazy"); !regexp.MustCompile(` e2 v1-\S+ ` + path).MatchString(log) {
+			t.Errorf("the preferred host did not serve %s:\n%s", path, log)
+		}
 	}
 	e1.mustOperate("run", source, "--name", "lazy", "--per-node")
 	e1.awaitRunning("lazy", 3)
