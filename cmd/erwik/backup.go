@@ -39,6 +39,7 @@ the node is stopped. "erwik restore" makes a node from the file.`,
 			}
 			ctx, stop := untilSignal(c.Context())
 			defer stop()
+			defer a.preserveOwner(data, existingNode)()
 			from, err := a.openBackup(ctx, c, data)
 			if err != nil {
 				return err

@@ -42,6 +42,7 @@ its own until it joins another node.`,
 				}
 				from = file
 			}
+			defer a.preserveOwner(data, futureNode)()
 			begin := time.Now()
 			bar := a.byteProgress(size, "restoring")
 			about, err := storage.Restore(ctx, storage.Config{Dir: data}, io.TeeReader(from, bar), asNew)

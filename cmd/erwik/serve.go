@@ -13,6 +13,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/coreos/go-systemd/v22/daemon"
 	"github.com/spf13/cobra"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/memory"
@@ -65,6 +66,7 @@ func (a *app) serve(ctx context.Context, s *settings) error {
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT)
 	defer signal.Stop(signals)
+	defer a.preserveOwner(s.Data, existingNode)()
 	var ready sync.Once
 	for starts := 0; ; starts++ {
 		again, err := a.serveOnce(ctx, s, log, signals, starts, &ready)
@@ -110,6 +112,10 @@ func (a *app) serveOnce(ctx context.Context, s *settings, log *slog.Logger, sign
 	}
 	if tcp, ok := addr.(*net.TCPAddr); ok && !tcp.IP.IsLoopback() && n.OpenToEdits() {
 		log.Warn("everybody who reaches this port can edit; restrict it with erwik access set, or --edit-token-file")
+	}
+	// systemd does not wait for a join: an absent peer must not hold up the boot.
+	if _, err := daemon.SdNotify(true, daemon.SdNotifyReady); err != nil {
+		log.Warn("systemd was not told that the node has started", "err", err)
 	}
 	ready := make(chan struct{})
 	if !onTerminal {

@@ -188,6 +188,7 @@ var importers = map[string][]string{
 	"github.com/schollz/progressbar":     {"cmd"},
 	"github.com/BurntSushi/toml":         {"cmd"},
 	"github.com/vishvananda/netlink":     {"cmd"}, // erwik-shape
+	"github.com/coreos/go-systemd":       {"cmd"},
 	"github.com/coreos/go-oidc":          {"internal/access"},
 	"github.com/modelcontextprotocol":    {"internal/agent"},
 	"github.com/wneessen/go-mail":        {"internal/notify"},
