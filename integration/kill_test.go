@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"slices"
 	"strconv"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -31,25 +31,13 @@ func TestKillNine(t *testing.T) {
 	rng := rand.New(rand.NewPCG(uint64(cycles), 9))
 	var mu sync.Mutex
 	acked := make(map[string]string) // commit by page: each page is saved once
-	var alive [3]atomic.Bool
-	stop := make(chan struct{})
+	targets := make(chan *node)
 	var wg sync.WaitGroup
-	for i := range all {
-		alive[i].Store(true)
-	}
 	for worker := range 6 {
 		wg.Go(func() {
-			for i := 0; ; i++ {
-				select {
-				case <-stop:
-					return
-				default:
-				}
-				n := all[(worker+i)%3]
-				if !alive[(worker+i)%3].Load() {
-					timing.Pause(time.Millisecond)
-					continue
-				}
+			i := 0
+			for n := range targets {
+				i++
 				page := fmt.Sprintf("K-%d-%d", worker, i)
 				s, _, err := n.put(page, fmt.Sprintf("text %d\n", i))
 				if err == nil {
@@ -60,22 +48,32 @@ func TestKillNine(t *testing.T) {
 			}
 		})
 	}
+	// save returns while its last saves are in flight. They are counted, not timed: a start takes longer
+	// with each page, so saving throughout would make the wiki grow exponentially.
+	save := func(count int, down ...int) {
+		for i := range count {
+			if !slices.Contains(down, i%3) {
+				targets <- all[i%3]
+			}
+		}
+	}
 	for cycle := range cycles {
 		victims := []int{rng.IntN(3)}
 		if cycle%10 == 9 {
 			victims = []int{0, 1, 2} // a power failure
 		}
-		timing.Pause(time.Duration(20+rng.IntN(180)) * time.Millisecond) // the moment of the kill
+		save(10)
+		timing.Pause(time.Duration(rng.IntN(200)) * time.Millisecond) // the last victim is catching up
+		save(6 + rng.IntN(40))
 		for _, v := range victims {
-			alive[v].Store(false)
 			all[v].kill()
 		}
+		save(10, victims...)
 		for _, v := range victims {
 			all[v].start()
-			alive[v].Store(true)
 		}
 	}
-	close(stop)
+	close(targets)
 	wg.Wait()
 	for _, n := range all {
 		n.awaitReady()
