@@ -25,7 +25,7 @@ import (
 // Instance describes this program. Only Service and Address are required.
 type Instance struct {
 	Service string `json:"-"`
-	ID      string `json:"-"` // default: the port of Address
+	ID      string `json:"-"` // default: the name of this machine and the port of Address
 	// Address is HOST:PORT, or only :PORT on this machine.
 	Address  string            `json:"address"`
 	Version  string            `json:"version,omitempty"`
@@ -49,7 +49,8 @@ type Registration struct {
 	done sync.WaitGroup
 }
 
-// Register registers this program, and again every few seconds until Close. It returns after the first time.
+// Register registers this program, and again every few seconds until Close. It waits up to three seconds
+// for the node's first health check, so that calls can follow at once.
 func Register(ctx context.Context, i Instance) (*Registration, error) {
 	if i.ID == "" {
 		host, _ := os.Hostname()
@@ -67,6 +68,7 @@ func Register(ctx context.Context, i Instance) (*Registration, error) {
 	if err := r.put(ctx, body); err != nil {
 		return nil, fmt.Errorf("register %s: %w", i.Service, err)
 	}
+	awaitFirstCheck(ctx, i.Service, i.ID)
 	running, stop := context.WithCancel(context.Background())
 	r.stop = stop
 	r.done.Go(func() {
@@ -139,6 +141,8 @@ func Call(ctx context.Context, service, method, path string, body io.Reader) (*h
 	return answer, nil
 }
 
+func editToken() string { return os.Getenv("ERWIK_EDIT_TOKEN") }
+
 // newRequest returns a request to the node.
 func newRequest(ctx context.Context, method, path string, body io.Reader) (*http.Request, error) {
 	node := os.Getenv("ERWIK_NODE")
@@ -153,7 +157,7 @@ func newRequest(ctx context.Context, method, path string, body io.Reader) (*http
 	if strings.HasPrefix(path, apiPrefix+"retention/") {
 		r.Header.Set("Content-Type", "application/json")
 	}
-	if token := os.Getenv("ERWIK_EDIT_TOKEN"); token != "" {
+	if token := editToken(); token != "" {
 		r.Header.Set("Authorization", "Bearer "+token)
 	}
 	return r, nil

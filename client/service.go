@@ -2,7 +2,6 @@ package client
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -43,7 +42,8 @@ func Fixed(service, id string) *Service { return &Service{name: service, instanc
 
 // Balance sends requests straight to the healthy instances, in turn and by their weights, and watches the node for
 // changes until Close. While the node is away, the last list stays in use. Requests with an Erwik-Transaction header,
-// and those that no instance takes, go through the gateway.
+// and those that no instance takes, go through the gateway. Only the node gets the token, so the gateway also serves
+// instances with a price, and deployed ones if ERWIK_EDIT_TOKEN is set.
 func Balance(ctx context.Context, service string) (*Service, error) {
 	s := &Service{name: service, direct: &http.Transport{
 		DialContext: (&net.Dialer{Timeout: 2 * time.Second}).DialContext, MaxIdleConnsPerHost: 64, IdleConnTimeout: watchTime,
@@ -68,24 +68,15 @@ func Balance(ctx context.Context, service string) (*Service, error) {
 
 // update reads the instances once they have changed after an index. It returns the new index, or 0 after an error.
 func (s *Service) update(ctx context.Context, index uint64, wait time.Duration) (uint64, error) {
-	ctx, cancel := context.WithTimeout(ctx, wait+watchTime)
-	defer cancel()
-	path := fmt.Sprintf("/-/api/v1/services/%s?healthy=1&index=%d&wait=%s", url.PathEscape(s.name), index, wait)
-	response, err := send(ctx, http.MethodGet, path, nil)
+	list, err := watch(ctx, s.name, index, wait)
 	if err != nil {
-		return 0, err
-	}
-	defer response.Body.Close()
-	var list struct {
-		Items []Instance
-		Index uint64
-	}
-	if err := json.NewDecoder(response.Body).Decode(&list); err != nil {
 		return 0, err
 	}
 	var addresses []string
 	for _, i := range list.Items {
-		addresses = append(addresses, slices.Repeat([]string{i.Address}, min(max(1, i.Weight), 100))...)
+		if i.State == "passing" && !i.needsGateway() {
+			addresses = append(addresses, slices.Repeat([]string{i.Address}, min(max(1, i.Weight), 100))...)
+		}
 	}
 	s.addresses.Store(&addresses)
 	return list.Index, nil

@@ -11,6 +11,7 @@ import (
 )
 
 func TestService(t *testing.T) {
+	t.Setenv("ERWIK_EDIT_TOKEN", "")
 	serve := func(handler http.HandlerFunc) *httptest.Server {
 		server := httptest.NewServer(handler)
 		t.Cleanup(server.Close)
@@ -19,7 +20,7 @@ func TestService(t *testing.T) {
 	named := func(name string) http.HandlerFunc {
 		return func(w http.ResponseWriter, r *http.Request) {
 			body, _ := io.ReadAll(r.Body)
-			fmt.Fprint(w, name, r.Header.Get(instanceHeader), r.URL.Path, string(body))
+			fmt.Fprint(w, name, r.Header.Get(instanceHeader), r.URL.Path, string(body), r.Header.Get("Authorization"))
 		}
 	}
 	a, b, lists := serve(named("a")), serve(named("b")), make(chan string, 1)
@@ -60,9 +61,19 @@ func TestService(t *testing.T) {
 	}
 	defer s.Close()
 	want(s, "node/-/call/echo/p!")
-	for range 3 { // when the third one fits into the channel, the first is in use
-		lists <- fmt.Sprintf(`{"address": %q, "weight": 2}, {"address": %q}`, a.Listener.Addr(), b.Listener.Addr())
+	list := func(fields string) {
+		for range 3 { // when the third one fits into the channel, the first is in use
+			lists <- fmt.Sprintf(`{"address": %q, "weight": 2, %s}, {"address": %q, %[2]s}`, a.Listener.Addr(), fields, b.Listener.Addr())
+		}
 	}
+	list(`"state": "passing", "deployed": true`)
+	want(s, "a/p!", "a/p!", "b/p!")
+	t.Setenv("ERWIK_EDIT_TOKEN", "secret")
+	for _, fields := range []string{`"state": "failing"`, `"state": "passing", "deployed": true`, `"state": "passing", "price": 1`} {
+		list(fields)
+		want(s, "node/-/call/echo/p!Bearer secret")
+	}
+	list(`"state": "passing"`)
 	want(s, "a/p!", "a/p!", "b/p!")
 	a.Close()
 	want(s, "b/p!", "b/p!", "b/p!")

@@ -35,13 +35,9 @@ func TestClient(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "it is found", func() error {
-		found, err := client.Resolve(ctx, "echo")
-		if err == nil && !slices.Equal(found, []string{address}) {
-			err = fmt.Errorf("found %v", found)
-		}
-		return err
-	})
+	if found, err := client.Resolve(ctx, "echo"); !slices.Equal(found, []string{address}) {
+		t.Fatalf("right after Register: %v, %v", found, err)
+	}
 	answer, err := client.Call(ctx, "echo", "POST", "/a?b=c", strings.NewReader("text"))
 	if err != nil {
 		t.Fatal(err)

@@ -50,6 +50,7 @@ func (t Typed) Listed(client string) map[string]api.Listing {
 func apiStatus(st *Status) api.InstanceStatus {
 	return api.InstanceStatus{
 		Instance: st.toAPI(), Node: st.Node, State: string(st.State), Reason: st.Reason, Since: st.Since, Checked: st.Checked, RTT: st.RTT,
+		Deployed: st.deployed,
 	}
 }
 

@@ -75,6 +75,8 @@ type InstanceStatus struct {
 	Since   time.Time  `json:"since"`
 	Checked *time.Time `json:"checked" jsonschema:"nullable"` // when the last result was published
 	RTT     float64    `json:"rtt_ms"`
+	// Deployed: a runtime hosts it, and its address applies the gateway's access rules.
+	Deployed bool `json:"deployed,omitempty"`
 }
 
 // InstanceList is the response of GET services/{service}.
