@@ -49,6 +49,7 @@ func TestSharedNetwork(t *testing.T) {
 	nodes := hostMesh(t, "js", "js", "")
 	nodes[0].awaitCommand("enabled", "credit", "enable")
 	payForCalls(nodes)
+	payForReplies(t, nodes[0])
 	transportText(nodes[0])
 	changePolicy(nodes)
 }
@@ -85,6 +86,23 @@ func payForCalls(nodes []*node) {
 	out, _ := run("id", "token", "--node", "http://"+e1.address, "--key", filepath.Join(e1.t.TempDir(), "key.pem"))
 	stranger := map[string]string{"Authorization": "Bearer " + regexp.MustCompile(`erwu_\S+`).FindString(out)}
 	e3.awaitHTTP(402, "no_credit", "GET", "/-/call/paid/", "", stranger)
+}
+
+// payForReplies checks that of two asynchronous calls, only the one whose response fits into a message is paid.
+func payForReplies(t *testing.T, n *node) {
+	n.putScript("Sized", `function handle(r) { return "x".repeat(r.query.size) }`)
+	n.mustOperate("run", "wiki:Sized", "--price", "3")
+	n.awaitHTTP(200, `"deployed":true`, "GET", "/-/api/v1/services/sized", "", nil)
+	n.mustOperate("user", "add", "cy", "--role", "editor")
+	n.mustOperate("credit", "grant", "cy", "10")
+	token := strings.TrimSpace(n.mustOperate("user", "token", "cy", "--spend", "10"))
+	_, _, replies := n.listenHTTP("", "replies", "")
+	const largest = 1<<20 - 1024
+	for size, want := range map[int]string{largest + 1: "too large", 3: "xxx"} {
+		n.wantCall(fmt.Sprint("sized/?size=", size), http.StatusAccepted, "", "Erwik-Reply-To", "replies", "Authorization", "Bearer "+token)
+		noError(t, holds(nextMessage(t, replies).Data, want))
+	}
+	noError(t, holds(n.mustOperate("credit", "balance", "cy"), "cy has 7\n"))
 }
 
 // transportText sends what a browser sends for Federated Wiki's Transport plugin.

@@ -81,6 +81,7 @@ type paidBody struct {
 	io.ReadCloser
 	request *http.Request
 	status  int
+	size    int64
 	took    time.Duration
 	settle  func(int, time.Duration)
 	once    sync.Once
@@ -90,9 +91,13 @@ func (b *paidBody) end(status int) { b.once.Do(func() { b.settle(status, b.took)
 
 func (b *paidBody) Read(p []byte) (int, error) {
 	n, err := b.ReadCloser.Read(p)
-	if err == io.EOF {
+	b.size += int64(n)
+	switch {
+	case route.ExceedsResponseLimit(b.request.Context(), b.size):
+		b.end(0) // the caller gets nothing, through no fault of the service
+	case err == io.EOF:
 		b.end(b.status)
-	} else if err != nil && b.request.Context().Err() == nil {
+	case err != nil && b.request.Context().Err() == nil:
 		b.end(http.StatusBadGateway)
 	}
 	return n, err

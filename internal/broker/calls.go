@@ -94,7 +94,7 @@ func (b *Broker) record(r *http.Request, call http.HandlerFunc) (w *response) {
 			w = &response{status: http.StatusBadGateway, body: []byte(cmp.Or(w.failure, "the response broke off"))}
 		}
 	}()
-	call(w, r.WithContext(ctx))
+	call(w, r.WithContext(route.WithResponseLimit(ctx, maxResult)))
 	return w
 }
 
