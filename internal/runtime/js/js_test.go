@@ -26,6 +26,7 @@ func TestHandle(t *testing.T) {
 		want   string // in the response, or after a failure in the log
 	}{
 		{`return [r.method, r.path, r.query.q, r.headers["x-y"], env.K].join()`, 200, "PUT,/a b,ü,z,v"},
+		{`return r.query.odd`, 200, "a;b 5%%"},
 		{`return {status: 418, body: r.body}`, 418, "\xff\x00"},
 		{`return {body: new Uint8Array([104, 105])}`, 200, "hi"},
 		{`return {body: {a: [1]}}`, 200, `{"a":[1]}`},
@@ -53,7 +54,7 @@ func TestHandle(t *testing.T) {
 			h.(*handler).Timeout = 10 * time.Millisecond
 		}
 		for range 2 {
-			w, r := httptest.NewRecorder(), httptest.NewRequest("PUT", "/a%20b?q=%C3%BC", strings.NewReader("\xff\x00"))
+			w, r := httptest.NewRecorder(), httptest.NewRequest("PUT", "/a%20b?q=%C3%BC&odd=a;b+5%25%", strings.NewReader("\xff\x00"))
 			r.Header.Set("X-Y", "z")
 			h.ServeHTTP(w, r)
 			if got := cmp.Or(log.String(), w.Body.String()); w.Code != c.status || !strings.Contains(got, c.want) {

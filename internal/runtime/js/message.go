@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"reflect"
+	"regexp"
 	"strings"
 	"unicode/utf8"
 
@@ -39,7 +40,7 @@ func (in *invocation) messageObject(header http.Header, body []byte) *goja.Objec
 
 func (in *invocation) requestObject(body []byte) *goja.Object {
 	object, query := in.messageObject(in.request.Header, body), in.vm.NewObject()
-	for name, values := range in.request.URL.Query() {
+	for name, values := range parseQuery(in.request.URL.RawQuery) {
 		query.Set(name, values[0])
 	}
 	object.Set("method", in.request.Method)
@@ -47,6 +48,19 @@ func (in *invocation) requestObject(body []byte) *goja.Object {
 	object.Set("query", query)
 	object.Set("url", in.request.URL.RequestURI())
 	return object
+}
+
+var escapeOrLiteral = regexp.MustCompile(`%[[:xdigit:]]{2}|[%;]`)
+
+// parseQuery takes semicolons and stray percent signs literally, as browsers do. Package url drops such parameters.
+func parseQuery(raw string) url.Values {
+	escaped := escapeOrLiteral.ReplaceAllStringFunc(raw, func(match string) string {
+		if len(match) == 1 {
+			return url.QueryEscape(match)
+		}
+		return match
+	})
+	return (&url.URL{RawQuery: escaped}).Query()
 }
 
 // response reads what handle has returned.
