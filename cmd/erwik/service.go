@@ -11,7 +11,6 @@ import (
 	"net"
 	"net/http"
 	"net/url"
-	"os"
 	"regexp"
 	"slices"
 	"strconv"
@@ -50,10 +49,10 @@ The node checks the instance, and remembers it over a restart.`,
   erwik service register echo --address 10.0.0.5:9000 --file echo.json`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if file != "" {
-				text, err := os.ReadFile(file)
+				text, err := readTextFile(file)
 				if err == nil {
 					described := services.Instance{}
-					if err = json.Unmarshal(text, &described); err == nil {
+					if err = json.Unmarshal([]byte(text), &described); err == nil {
 						i = withFlags(described, i)
 					}
 				}
@@ -77,8 +76,10 @@ The node checks the instance, and remembers it over a restart.`,
 			if _, _, err := net.SplitHostPort(i.Address); err != nil {
 				return usageError{fmt.Errorf("--address %q: want HOST:PORT, or only :PORT", i.Address)}
 			}
+			var before []string
 			if i.ID == "" {
 				i.ID = instanceID(i.Address)
+				before = a.addressesOf(c.Context(), args[0], i.ID)
 			}
 			_, raw, err := apiclient.Send[api.Instance](c.Context(), a.api(""), http.MethodPut, "services/"+url.PathEscape(args[0])+"/"+url.PathEscape(i.ID), i)
 			if err != nil {
@@ -88,6 +89,7 @@ The node checks the instance, and remembers it over a restart.`,
 			if state != "" && state != string(services.Passing) {
 				fmt.Fprintf(a.stderr, "erwik: it gets no calls yet, because it is %s: %s\n", state, words.OrDash(reason))
 			}
+			a.warnOfReplaced(c.Context(), args[0], i.ID, before)
 			see := "erwik service describe " + args[0]
 			if c.Flags().Changed("node") {
 				see += " --node " + a.node
@@ -112,6 +114,29 @@ The node checks the instance, and remembers it over a restart.`,
 	f.BoolVar(&i.External, "external", false, "let callers from outside use it")
 	f.StringVar(&file, "file", "", "description as JSON, with the endpoints")
 	return c
+}
+
+// addressesOf returns the addresses of the instances with an ID, or none if the node does not tell.
+func (a *app) addressesOf(ctx context.Context, service, id string) (addresses []string) {
+	list, _, err := apiclient.Get[api.InstanceList](ctx, a.api(""), "services/"+url.PathEscape(service), nil)
+	if err != nil {
+		return nil
+	}
+	for _, i := range list.Items {
+		if i.ID == id {
+			addresses = append(addresses, i.Address)
+		}
+	}
+	return addresses
+}
+
+// warnOfReplaced names the addresses that an ID has lost: programs with one port on two hosts get the same default ID.
+func (a *app) warnOfReplaced(ctx context.Context, service, id string, before []string) {
+	for _, address := range before {
+		if now := a.addressesOf(ctx, service, id); now != nil && !slices.Contains(now, address) {
+			fmt.Fprintf(a.stderr, "erwik: this replaces %s, which was %s too; to keep both, give each its own --id\n", address, id)
+		}
+	}
 }
 
 // firstCheckTime is how long a registration waits for the result of the first health check.
