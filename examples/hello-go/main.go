@@ -33,6 +33,10 @@ func main() {
 		size, _ := io.Copy(io.Discard, r.Body)
 		fmt.Fprintln(w, size)
 	})
+	host, set := os.LookupEnv("HOST")
+	if !set {
+		host = "127.0.0.1" // so that other machines cannot bypass the gateway
+	}
 	log.Print("listening")
-	log.Fatal(http.ListenAndServe(net.JoinHostPort(os.Getenv("HOST"), cmp.Or(os.Getenv("PORT"), "8080")), nil))
+	log.Fatal(http.ListenAndServe(net.JoinHostPort(host, cmp.Or(os.Getenv("PORT"), "8080")), nil))
 }
