@@ -87,6 +87,7 @@ func TestInbox(t *testing.T) {
 	operator := startAsOperator(t, Config{Secret: secret})
 	ann, bob := operator.addUser("ann", api.RoleEditor), operator.addUser("bob", api.RoleEditor)
 	operator.restrict("Boats/Hidden", "bob", "bob")
+	ann.want(400, "PUT", "watches", "", "page: it is required")
 	ann.want(204, "PUT", "watches?page=Boats/", "")
 	for _, name := range []string{"Boats/Gull", "Boats/Hidden", "Boatshed", "Other"} {
 		bob.create(name, "one")
@@ -139,9 +140,19 @@ func TestUndoByAuthor(t *testing.T) {
 	}
 	ann.want(404, "GET", "pages/Spam", "")
 	ann.want(404, "GET", "pages/Away", "")
-	if again := ann.want(200, "POST", "undo", request+"}"); strings.Count(again, "unchanged")+strings.Count(again, "failed") != 8 {
+
+	ann.overwrite("Deleted", "later\n")
+	ann.overwrite("New", "x\nb\nc\n") // what bot had written, but now by ann
+	again := ann.want(200, "POST", "undo", request+"}", `"Built","edits":1,"outcome":"failed"`)
+	if strings.Count(again, "unchanged") != 7 {
 		t.Errorf("a second time: %s", again)
 	}
+	for _, text := range []string{"spam", "more spam"} {
+		bot.want(200, "PUT", "pages/Mixed",
+			`{"text": "`+text+`", "base": ["current"], "summary": "undid the edits of bot since 2000-01-01T00:00:00Z"}`)
+	}
+	ann.want(200, "POST", "undo", request+"}", `"Mixed","edits":5,"outcome":"reverted"`)
+	ann.want(200, "GET", "/Mixed.md", "", "a\nann\nc\n")
 }
 
 func TestLineBreaksAndTemplates(t *testing.T) {

@@ -134,6 +134,9 @@ func (l *Lists) Distribute(activities []api.Activity) (map[string][]api.Activity
 
 // Set begins or ends watching a page or folder, with all below it.
 func (l *Lists) Set(ctx context.Context, by route.Principal, name string, watching bool) (err error) {
+	if name == "" {
+		return route.BadRequest("page", "it is required; / is the whole wiki")
+	}
 	if name == "/" {
 		name = ""
 	} else if name, err = l.wiki.ParseFolder(strings.Trim(name, "/")); err != nil {

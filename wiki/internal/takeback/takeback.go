@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -27,18 +26,23 @@ func Run(ctx context.Context, store page.Store, pages *page.Service, request api
 	if request.By == "" || request.Since.IsZero() {
 		return nil, route.BadRequest("body", "both by and since are required")
 	}
-	byPath, err := editsOf(ctx, store, request)
+	earlier := earlierUndos{request.By, map[storage.Hash]int64{}}
+	byPath, err := editsOf(ctx, store, request, earlier.visit)
 	if err != nil {
 		return nil, err
 	}
-	u := undo{request, store, pages, fmt.Sprintf("undid the edits of %s since %s", request.By, request.Since.UTC().Format(time.RFC3339))}
+	u := undo{request, store, pages, summaryPrefix(request.By) + request.Since.UTC().Format(time.RFC3339)}
 	return api.Map(slices.Sorted(maps.Keys(byPath)), func(path string) api.Undone {
 		shown, _ := page.ShownPath(path)
 		edits, change := byPath[path], u.page
 		if _, isFile := page.FileOfPath(path); isFile {
 			change = u.file
 		}
-		outcome, err := change(ctx, path, runsOf(edits))
+		runs := runsOf(slices.DeleteFunc(slices.Clone(edits), earlier.cover))
+		if len(runs) == 0 {
+			return api.Undone{Path: shown, Edits: len(edits), Outcome: "unchanged"}
+		}
+		outcome, err := change(ctx, path, runs)
 		if err != nil {
 			return api.Undone{Path: shown, Edits: len(edits), Outcome: "failed", Detail: strings.TrimPrefix(err.Error(), "wiki: ")}
 		}
@@ -47,7 +51,10 @@ func Run(ctx context.Context, store page.Store, pages *page.Service, request api
 }
 
 // editsOf reads the whole history, because edits do not arrive in the order of their times.
-func editsOf(ctx context.Context, store page.Store, request api.UndoRequest) (map[string][]*storage.Commit, error) {
+// visit sees all commits, the newest first.
+func editsOf(
+	ctx context.Context, store page.Store, request api.UndoRequest, visit func(*storage.Commit),
+) (map[string][]*storage.Commit, error) {
 	byPath, count := map[string][]*storage.Commit{}, 0
 	for before := uint64(0); count <= maxEdits; {
 		batch, err := store.Recent(before, page.MaxList)
@@ -55,6 +62,7 @@ func editsOf(ctx context.Context, store page.Store, request api.UndoRequest) (ma
 			return byPath, err
 		}
 		for _, r := range batch {
+			visit(r.Commit)
 			if before = r.Arrival; strings.EqualFold(r.Author.Name, request.By) && r.Author.Time >= request.Since.Unix() {
 				byPath[r.Path], count = append(byPath[r.Path], r.Commit), count+1
 			}
