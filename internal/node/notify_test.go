@@ -62,10 +62,8 @@ func receive[T any](t *testing.T, from <-chan T) (value T) {
 	return value
 }
 
-// TestMail: while the server refuses, the user loses a right and the node restarts.
-func TestMail(t *testing.T) {
-	box := &mailbox{received: make(chan *mail.Message, 10)}
-	server := smtp.NewServer(smtp.BackendFunc(func(*smtp.Conn) (smtp.Session, error) { return box, nil }))
+func serveMail(t *testing.T, server *smtp.Server) notify.Mail {
+	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -73,8 +71,33 @@ func TestMail(t *testing.T) {
 	var serving sync.WaitGroup
 	serving.Go(func() { _ = server.Serve(listener) })
 	t.Cleanup(func() { server.Close(); serving.Wait() })
+	return notify.Mail{Server: "smtp://" + listener.Addr().String(), From: "wiki@example.org"}
+}
 
-	operator := startAsOperator(t, Config{URLs: []string{"https://wiki.example"}, Mail: notify.Mail{Server: "smtp://" + listener.Addr().String(), From: "wiki@example.org"}})
+func TestMailToLocalServerThatNeedsTLS(t *testing.T) {
+	box := &mailbox{received: make(chan *mail.Message, 10)}
+	server := smtp.NewServer(smtp.BackendFunc(func(c *smtp.Conn) (smtp.Session, error) {
+		_, encrypted := c.TLSConnectionState()
+		box.open.Store(encrypted)
+		return box, nil
+	}))
+	selfSigned := httptest.NewTLSServer(nil)
+	selfSigned.Close()
+	server.TLSConfig = selfSigned.TLS
+	operator := startAsOperator(t, Config{URLs: []string{"https://wiki.example"}, Mail: serveMail(t, server)})
+	operator.addUser("ann", api.RoleReader)
+	operator.want(200, "PATCH", "users/ann", `{"email": "ann@example.org"}`)
+	operator.comment("Home", "@ann", "")
+	if to := receive(t, box.received).Header.Get("To"); to != "<ann@example.org>" {
+		t.Errorf("the mail went to %s", to)
+	}
+}
+
+// TestMail: while the server refuses, the user loses a right and the node restarts.
+func TestMail(t *testing.T) {
+	box := &mailbox{received: make(chan *mail.Message, 10)}
+	server := smtp.NewServer(smtp.BackendFunc(func(*smtp.Conn) (smtp.Session, error) { return box, nil }))
+	operator := startAsOperator(t, Config{URLs: []string{"https://wiki.example"}, Mail: serveMail(t, server)})
 	operator.addUser("ann", api.RoleReader).want(204, "PUT", "watches?page=/", "")
 	operator.want(200, "PATCH", "users/ann", `{"email": "ann@example.org"}`)
 	operator.want(200, "POST", "comments/Home", `{"author": "Zoë =?utf-8?q?=0ABcc:?=", "text": "a\r\n.\r\nBcc: x@example.org"}`)

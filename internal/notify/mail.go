@@ -3,6 +3,7 @@ package notify
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -49,7 +50,10 @@ func (m Mail) client() (*mail.Client, error) {
 	if server.Scheme == "smtps" {
 		options = append(options, mail.WithSSL())
 	} else if server.Hostname() == "localhost" || net.ParseIP(server.Hostname()).IsLoopback() {
-		options, auth = append(options, mail.WithTLSPolicy(mail.NoTLS)), mail.SMTPAuthPlainNoEnc
+		// A local server may insist on STARTTLS, but its certificate rarely names loopback. Plain text is
+		// acceptable here, so an unverified certificate is too.
+		unverified := mail.WithTLSConfig(&tls.Config{InsecureSkipVerify: true})
+		options, auth = append(options, mail.WithTLSPolicy(mail.TLSOpportunistic), unverified), mail.SMTPAuthPlainNoEnc
 	}
 	if server.User != nil {
 		options = append(options, mail.WithSMTPAuth(auth), mail.WithUsername(server.User.Username()), mail.WithPassword(m.Password))
