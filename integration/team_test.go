@@ -1,6 +1,7 @@
 package integration
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -16,6 +17,8 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/chromedp/cdproto/cdp"
+	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 )
@@ -38,13 +41,25 @@ func TestBrowserRunbook(t *testing.T) {
 	n.mustPut("Faults", "$\\frac{1$\n\n```mermaid\nflowchart LR\n  A --> [\n```\n")
 	b.visit(n, "/Runbook", "cost $5 and $10")
 	b.await(figuresShown + ` && document.querySelector("iframe").contentDocument === null`)
-	light := evaluate[string](b, `document.querySelector(".diagram img").currentSrc`)
+	const shown = `[...document.querySelectorAll(".diagram img")].map((i) => i.checkVisibility()).join()` // light, dark
+	b.await(shown + ` === "true,false"`)
 	b.do(prefer("dark"))
-	b.await(fmt.Sprintf(`![%q, ""].includes(document.querySelector(".diagram img").currentSrc)`, light))
+	b.await(shown + ` === "false,true"`)
 	b.editor(n, "Runbook")
 	b.await(figuresShown)
 	b.visit(n, "/Faults", `$\frac{1$`)
 	b.await(`document.querySelectorAll(".unshown").length === 2 && document.querySelector("pre").innerText.includes("A --> [")`)
+
+	n.mustPut("Paper", runbook+"\n"+strings.Repeat("|something", 20)+"\n"+strings.Repeat("|-", 20)+"\n")
+	b.visit(n, "/Paper", "something")
+	b.do(chromedp.Func(func(ctx context.Context, target *chromedp.Target) error {
+		_, err := cdp.Call(ctx, target, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
+			Media: "print", Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: "dark"}},
+		})
+		return err
+	}))
+	b.await(shown + ` === "true,false"`)
+	b.await(`[...document.querySelectorAll(".text table")].map((t) => t.scrollWidth <= t.clientWidth + 1).join() === "true,true"`)
 }
 
 // TestBrowserFirstView counts all bytes from the node, those for the offline copy included.

@@ -55,16 +55,15 @@
     return drawing;
   }
 
-  // showDiagram inserts an image, in which no script runs. Paper gets the light one.
+  // showDiagram inserts images, in which no script runs. CSS shows one, since a <picture> stays dark on paper.
   async function showDiagram(source, earlier) {
     if (!addresses.diagramScript) throw new Error(missing);
     const text = source.textContent, address = (svg) => "data:image/svg+xml," + encodeURIComponent(svg);
     drawn.set(text, drawn.get(text) ?? earlier.get(text) ?? draw(text));
     const { light, dark, error } = await drawn.get(text);
     if (error) throw new Error(error);
-    (source.closest(".code") ?? source).replaceWith(element("picture", { className: "diagram" },
-      element("source", { media: "screen and (prefers-color-scheme: dark)", srcset: address(dark) }),
-      element("img", { src: address(light), alt: "Diagram: " + text })));
+    (source.closest(".code") ?? source).replaceWith(element("div", { className: "diagram" },
+      ...[light, dark].map((svg) => element("img", { src: address(svg), alt: "Diagram: " + text }))));
   }
 
   function showAll(selector, limit, show) {
