@@ -2,9 +2,11 @@ package wiki_test
 
 import (
 	"fmt"
+	"net/http"
 	"testing"
 	"time"
 
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/server"
 )
 
@@ -37,4 +39,41 @@ func TestGuessesAreSlow(t *testing.T) {
 	if code := login("correct horse"); code != 303 {
 		t.Errorf("after a minute: %d", code)
 	}
+}
+
+// TestGuessesAtTheGateway: guesses stop working, but services still get their own tokens, and the wiki stays open.
+func TestGuessesAtTheGateway(t *testing.T) {
+	now := time.Unix(1_800_000_000, 0)
+	w := newWorld(t, func(c *server.Config) {
+		c.EditToken, c.Clock = "correct horse", func() time.Time { return now }
+		c.Intercept = func(front route.Front, w http.ResponseWriter, r *http.Request) bool {
+			if r.URL.Path != "/call" {
+				return false
+			}
+			editor := front.Principal(r).Can(route.Edit)
+			front.StripCredentials(r)
+			fmt.Fprintf(w, "%t [%s]", editor, r.Header.Get("Authorization"))
+			return true
+		}
+	})
+	const right = "Bearer correct horse"
+	wantBody(t, w.get("/call", "Authorization", right), "true []")
+	for i := range 10 {
+		token := fmt.Sprint("Bearer ", i)
+		wantBody(t, w.get("/call", "Authorization", token), "false ["+token+"]")
+	}
+	wantBody(t, w.get("/call", "Authorization", right), "false []")
+	wantStatus(t, w.get("/-/metrics", "Authorization", right), 200)
+	now = now.Add(time.Minute)
+	wantBody(t, w.get("/call", "Authorization", right), "true []")
+}
+
+func TestGuessesCountInRefusedRequests(t *testing.T) {
+	w := newWorld(t, func(c *server.Config) {
+		c.EditToken, c.Clock = "correct horse", func() time.Time { return time.Unix(1_800_000_000, 0) }
+	})
+	for i := range 10 {
+		wantStatus(t, w.do("POST", "/Page", "", "Origin", "http://other.example", "Authorization", fmt.Sprint("Bearer ", i)), 403)
+	}
+	wantStatus(t, w.get("/Page", "Authorization", "Bearer correct horse"), 429)
 }

@@ -47,7 +47,7 @@ func NewHandler(cfg server.Config) (*Handler, error) {
 
 // ServeHTTP implements http.Handler.
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if h.intercept != nil && h.intercept(h.host, w, r) {
+	if h.intercept != nil && h.intercept(mount.Front{Host: h.host}, w, r) {
 		return
 	}
 	gitToken(r)

@@ -13,6 +13,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/limit"
@@ -29,11 +30,14 @@ type Guard struct {
 	guesses  *limit.Guesses
 	log      *slog.Logger
 
+	// callGuesses counts apart from guesses, or the tokens of services would lock their callers out of the wiki.
+	callGuesses *limit.Guesses
+
 	authority route.Authority // nil: there are no accounts
 }
 
-func newGuard(editToken, operatorKey string, guesses *limit.Guesses, log *slog.Logger) *Guard {
-	g := &Guard{guesses: guesses, log: log}
+func newGuard(editToken, operatorKey string, clock func() time.Time, log *slog.Logger) *Guard {
+	g := &Guard{guesses: limit.NewGuesses(clock), callGuesses: limit.NewGuesses(clock), log: log}
 	if editToken != "" {
 		g.edit = hashSecret(editToken)
 		mac := hmac.New(sha256.New, []byte(cmp.Or(operatorKey, rand.Text()))) // without a secret, anybody could compute cookies for guessed tokens
@@ -78,6 +82,24 @@ func (g *Guard) Identify(r *http.Request) route.Principal {
 		return c.Principal()
 	}
 	return g.authority.Identify(r, c)
+}
+
+// IdentifyCall is Identify for a call to a service. An unknown token may be the service's own, so none is
+// refused; but after too many of them, the edit token is ignored while that client has to wait.
+func (g *Guard) IdentifyCall(r *http.Request) route.Principal {
+	if token := bearer(r); g.guessable(token) && !matches(g.operator, token) {
+		err := g.callGuesses.Check(limit.Client(r), token, func(given string) bool { return matches(g.edit, given) })
+		if errors.Is(err, limit.ErrGuesses) {
+			r = r.Clone(r.Context())
+			r.Header.Del("Authorization")
+		}
+	}
+	return g.Identify(r)
+}
+
+// guessable reports whether a token could be a guess at the edit token.
+func (g *Guard) guessable(token string) bool {
+	return token != "" && g.edit != nil && !strings.HasPrefix(token, route.TokenPrefix)
 }
 
 // MayEdit reports whether the request may change some pages.
@@ -158,10 +180,12 @@ func (g *Guard) Login(w http.ResponseWriter, r *http.Request, token string) erro
 	return nil
 }
 
-// checkBearer returns an error for a client with too many wrong tokens.
+// checkBearer returns an error for a client with too many wrong tokens. It then removes the token,
+// so that the error page does not show whether it was right.
 func (g *Guard) checkBearer(r *http.Request) error {
-	if token := bearer(r); token != "" && g.edit != nil && !strings.HasPrefix(token, route.TokenPrefix) {
+	if token := bearer(r); g.guessable(token) {
 		if err := g.check(r, token, g.edit, g.operator); errors.Is(err, limit.ErrGuesses) {
+			r.Header.Del("Authorization")
 			return err
 		}
 	}

@@ -57,10 +57,7 @@ func (s *Server) Dispatch(route Route) http.Handler {
 		defer limit.LeaveBody(r)
 		defer w.releaseMemory()
 		run := actions[r.Method]
-		err := s.front.checkOrigin(r)
-		if err == nil {
-			err = s.Guard.checkBearer(r)
-		}
+		err := cmp.Or(s.front.checkOrigin(r), s.Guard.checkBearer(r))
 		switch {
 		case r.Method == http.MethodOptions:
 			w.Header().Set("Allow", allow)

@@ -106,7 +106,7 @@ func New(cfg Config) (*Server, error) {
 	if clock == nil {
 		clock = time.Now
 	}
-	s.Guard = newGuard(cfg.EditToken, cfg.OperatorKey, limit.NewGuesses(clock), s.Log)
+	s.Guard = newGuard(cfg.EditToken, cfg.OperatorKey, clock, s.Log)
 	s.Guard.authority = cfg.Authority
 	if s.Ready == nil {
 		s.Ready = func() (bool, string) { return true, "" }
@@ -166,6 +166,7 @@ func (s *Server) Accept(w http.ResponseWriter, r *http.Request) (*http.Request, 
 	r = s.front.withClientAddress(r)
 	if err := s.front.checkHost(r); err != nil {
 		SetSecurityHeaders(w.Header())
+		r.Header.Del("Authorization") // nothing has counted it as a guess
 		s.fail(w, r, err)
 		return r, false
 	}

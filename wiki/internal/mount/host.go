@@ -12,7 +12,7 @@ import (
 	"github.com/erwik/erwik/wiki/server"
 )
 
-// Host implements [route.Host] and [route.Front].
+// Host implements [route.Host].
 type Host struct {
 	*server.Server
 	// Layout is needed only by routes that respond with a page.
@@ -46,3 +46,13 @@ func (h *Host) Admit(w http.ResponseWriter, r *http.Request) (*http.Request, boo
 }
 
 func (h *Host) StripCredentials(r *http.Request) { h.Guard.Strip(r) }
+
+// Front implements [route.Front]. Its requests bypass the router, and so the router's limit on wrong tokens.
+type Front struct{ *Host }
+
+func (f Front) Principal(r *http.Request) route.Principal { return f.Guard.IdentifyCall(r) }
+
+func (f Front) WriteError(w http.ResponseWriter, r *http.Request, err error) {
+	r.Header.Del("Authorization") // or the page would show whether a guess was right
+	f.ShowError(w, r, err)
+}
