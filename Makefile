@@ -215,7 +215,7 @@ nightly-fuzz:
 	$(MAKE) fuzz FUZZTIME=2m
 
 fuzz: ## run each fuzz target for 20 s (FUZZTIME), two at a time
-	@for p in $$($(GO) list ./...); do for f in $$($(GO) test -list '^Fuzz' $$p | grep '^Fuzz'); do echo "$$p:$$f"; done; done | \
+	@set -o pipefail; git grep -oE '^func Fuzz[[:alnum:]_]*' -- '*_test.go' | sed -E 's|(.*)/[^/]*:func |./\1:|' | \
 	  GO=$(GO) xargs -P 2 -I{} .ci/fuzz {} $(or $(FUZZTIME),20s)
 
 lint: ## gofmt, vet and staticcheck find nothing to change
