@@ -23,12 +23,14 @@ func atTop(t *testing.T, command ...string) string {
 	return strings.TrimSpace(string(out))
 }
 
-// TestInstallPackage needs the files of `make package-files`.
+// TestInstallPackage runs the package under systemd. It needs the files of `make package-files`.
 func TestInstallPackage(t *testing.T) {
 	dir, version := t.TempDir(), strings.TrimPrefix(atTop(t, "bin/erwik", "version"), "erwik ")
 	atTop(t, "deploy/debian/build", "bin/erwik", runtime.GOARCH, version, dir)
-	t.Log(atTop(t, "unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc",
-		"bash", "integration/testdata/package.sh", dir, version))
+	atTop(t, "cp", "-r", "examples/hello-c", dir)
+	atTop(t, "install", "-D", "integration/testdata/runtime/server.c", dir+"/server/server.c")
+	t.Log(atTop(t, "timeout", "--signal=KILL", "10m", "unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc",
+		"bash", "integration/testdata/boot.sh", "integration/testdata/package.sh", dir, version))
 }
 
 // TestInstallWithGo installs the last commit, with this repository in place of the module's git URL.

@@ -1,52 +1,74 @@
-# Installs, runs, upgrades and purges the package in the directory $1, whose version is $2.
-# It runs in namespaces of its own, where overlays keep all changes away from the machine.
+# Follows docs/INSTALL.md with the package in this directory, whose version is $1. Only boot.sh may run it.
 set -euo pipefail
-trap 'echo "failed in line $LINENO: $BASH_COMMAND"; cat /run/*.log' ERR
-[ $$ = 1 ]
-mount -t tmpfs -o mode=755 tmpfs /run
-for dir in /etc /usr /var; do
-	mkdir -p /run/{upper,work}$dir
-	mount -t overlay overlay -o lowerdir=$dir,upperdir=/run/upper$dir,workdir=/run/work$dir $dir
-done
-ip link set lo up
-cd /
+[ "$PWD" = /trial ]
+trap 'echo "failed in line $LINENO: $BASH_COMMAND"; journalctl --no-pager -n 60; cat ./*.log' ERR
 PATH=/usr/sbin:/usr/bin
-unit=/lib/systemd/system/erwik.service
+config=/etc/erwik/erwik.toml data=(--data /var/lib/erwik)
 
 await() { timeout 120 sh -c "until $1; do sleep 0.2; done" >/dev/null 2>&1; }
-setting() { sed -n "s/^$1=-\?//p" $unit; }
+service() { systemctl show --value --property "$1" erwik; }
+kept() { await 'erwik status' && [ "$(erwik page get Plan)" = kept ]; }
 
-# Starts the unit's command with its user and variables. No systemd runs here.
-start() {
-	setpriv --reuid "$(setting User)" --regid "$(setting User)" --init-groups --no-new-privs \
-		env -i $(grep -v '^#' "$(setting EnvironmentFile)") $(setting ExecStart) >>/run/first.log 2>&1 &
-	node=$!
-	await 'erwik status'
-}
-
-dpkg --path-include '/usr/share/*' --install "$1"/erwik_*.deb
-[ "$(erwik version)" = "erwik $2" ]
+# The package has all its parts, and starts nothing.
+dpkg --path-include '/usr/share/*' --install erwik_*.deb
+[ "$(erwik version)" = "erwik $1" ]
 grep -q '^==== github.com/hashicorp/raft@' /usr/share/doc/erwik/NOTICES
 grep -q '^==== npm:mermaid' /usr/share/doc/erwik/NOTICES
 bash -c '. /usr/share/bash-completion/completions/erwik && complete -p erwik'
-[ -z "$(systemd-analyze verify $unit 2>&1)" ]
-systemd-analyze security --offline=true --threshold=25 $unit | tail -1
+[ -z "$(systemd-analyze verify erwik.service 2>&1)" ]
+systemd-analyze security --threshold=25 erwik.service | tail -1
+[ "$(service ActiveState)" = inactive ]
 
-start
+# It serves a wiki that a second node joins.
+systemctl enable --now erwik
+erwik doctor
 echo kept | erwik page put Plan
-erwik token --data /var/lib/erwik >/run/token # as root
-erwik serve --listen :8001 --data /run/second --name second --join 127.0.0.1:8000 --token-file /run/token >/run/second.log 2>&1 &
-second=$!
+erwik token "${data[@]}" >token
+erwik serve --listen :8001 --data second --name second --join 127.0.0.1:8000 --token-file token >second.log 2>&1 &
 await 'erwik page get Plan --node http://127.0.0.1:8001'
-await 'ls /var/backups/erwik/*.backup'
-kill $node $second
-wait $node $second
+kill $!
+wait $!
 
-echo 'site = "Ours"' >>/etc/erwik/erwik.toml
-dpkg --install "$1"/erwik_*.deb
-grep -q Ours /etc/erwik/erwik.toml
+# systemd restarts a node that was killed, but not one with invalid settings.
+systemctl kill --signal KILL erwik
+await '[ "$(systemctl show --value --property NRestarts erwik)" = 1 ]'
+kept
+echo 'lsten = 1' >>$config
+systemctl restart erwik && false
+[ "$(service ActiveState)" = failed ]
+await 'journalctl -u erwik | grep lsten'
+sed -i /^lsten/d $config
+
+# The sandbox leaves room for a low port, for compilers and for each driver that needs no engine.
+printf 'dns = "127.0.0.1:53"\nruntime = ["js", "wasm", "process"]\n' >>$config
+systemctl restart erwik
+echo 'function handle() { return "from js" }' >script.js
+erwik run script.js "${data[@]}"
+erwik run hello-c "${data[@]}"
+erwik run server --driver process "${data[@]}"
+for name in script hello-c server; do curl -fsS http://127.0.0.1:8000/-/call/$name/; done
+[ -n "$(dig +short @127.0.0.1 script.service.erwik)" ]
+
+# A scheduled backup restores.
+systemctl stop erwik
+rm /var/backups/erwik/*.backup
+systemctl start erwik
+await 'ls /var/backups/erwik/*.backup'
+systemctl stop erwik
+mv /var/lib/erwik /var/lib/erwik.old
+erwik restore /var/backups/erwik/*.backup "${data[@]}"
+systemctl start erwik
+kept
+
+# An upgrade restarts the node and keeps its settings. A purge stops it and keeps its data.
+before=$(service MainPID)
+dpkg --install erwik_*.deb
+[ "$(service MainPID)" != "$before" ]
+grep -q ^dns $config
+kept
 dpkg --purge erwik
 [ ! -e /usr/bin/erwik ]
-dpkg --install "$1"/erwik_*.deb
-start
-[ "$(erwik page get Plan)" = kept ]
+[ "$(service ActiveState)" = inactive ]
+dpkg --install erwik_*.deb
+systemctl enable --now erwik
+kept
