@@ -9,7 +9,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"syscall"
@@ -39,11 +38,7 @@ type chaos struct {
 // TestChaos checks the guarantees of all features under all faults. The seed fixes the faults, but not the timing.
 func TestChaos(t *testing.T) {
 	t.Parallel()
-	setting := func(name string) int {
-		value, _ := strconv.Atoi(os.Getenv(name))
-		return max(1, value)
-	}
-	seed, rounds := uint64(setting("ERWIK_CHAOS_SEED")), setting("ERWIK_CHAOS_ROUNDS")
+	seed, rounds := uint64(setting(t, "ERWIK_CHAOS_SEED", 1)), setting(t, "ERWIK_CHAOS_ROUNDS", 1)
 	t.Logf("ERWIK_CHAOS_SEED=%d ERWIK_CHAOS_ROUNDS=%d", seed, rounds)
 	c, random := newChaos(t, erwik), rand.New(rand.NewPCG(seed, 0))
 	stop := c.work(seed)

@@ -86,10 +86,12 @@ func (c *chaos) noSaveIsLost(n *node, all []operation) error {
 }
 
 func (c *chaos) renamedPageExists(n *node, o operation) error {
-	if err := c.shows(n, c.token, "New/"+o.name(), o); err == nil || o.promised() {
-		return err
+	err := c.shows(n, c.token, "New/"+o.name(), o)
+	if o.promised() {
+		_, old, _ := c.request(n, c.token, "GET", "/-/api/v1/pages/Old/"+o.name(), "")
+		return errors.Join(err, holds(old, `"to":"New/`+o.name()))
 	}
-	if o.created {
+	if err != nil && o.created {
 		return c.shows(n, c.token, "Old/"+o.name(), o)
 	}
 	return nil
@@ -106,11 +108,21 @@ func (c *chaos) fileIsWhole(n *node, o operation) error {
 	return err
 }
 
-func (c *chaos) pushedPageExists(n *node, o operation) error {
-	if !o.promised() {
-		return nil
+// pushesAreOnMain checks that each pushed commit is in a clone with its own hash, and its page in the wiki.
+func (c *chaos) pushesAreOnMain(n *node, all []operation) error {
+	commits, err := c.command(n, "sh", "-ec", `git clone -q --bare "$WIKI" "$0"; git -C "$0" rev-list main`, c.t.TempDir())
+	if err != nil {
+		return err
 	}
-	return c.shows(n, c.token, o.name(), o)
+	return forEach(func(c *chaos, n *node, o operation) error {
+		if !o.promised() {
+			return nil
+		}
+		if !slices.Contains(strings.Fields(commits), o.commit) {
+			return fmt.Errorf("main lacks the commit %s", o.commit)
+		}
+		return c.shows(n, c.token, o.name(), o)
+	})(c, n, all)
 }
 
 func (c *chaos) ruleHolds(n *node, o operation) error {

@@ -21,10 +21,11 @@ type operation struct {
 	number  int
 	node    *node
 	err     error
-	created bool  // the page that it goes on to rename
-	oneCopy bool  // no second node is known to have its data
-	excused bool  // a fault may have undone it, as the manual says
-	broken  error // a guarantee that did not hold at once
+	commit  string // that it pushed
+	created bool   // the page that it goes on to rename
+	oneCopy bool   // no second node is known to have its data
+	excused bool   // a fault may have undone it, as the manual says
+	broken  error  // a guarantee that did not hold at once
 }
 
 func (o operation) name() string   { return fmt.Sprintf("%s%dx", o.kind, o.number) }
@@ -50,7 +51,7 @@ func activities() []activity {
 		{"save", 200 * time.Millisecond, (*chaos).save, (*chaos).noSaveIsLost},
 		{"rename", time.Second, (*chaos).rename, forEach((*chaos).renamedPageExists)},
 		{"upload", 2 * time.Second, (*chaos).upload, forEach((*chaos).fileIsWhole)},
-		{"push", 3 * time.Second, (*chaos).push, forEach((*chaos).pushedPageExists)},
+		{"push", 3 * time.Second, (*chaos).push, (*chaos).pushesAreOnMain},
 		{"rule", 3 * time.Second, (*chaos).setRule, forEach((*chaos).ruleHolds)},
 		{"deploy", 8 * time.Second, (*chaos).deploy, forEach((*chaos).serviceRuns)},
 		{"message", 300 * time.Millisecond, (*chaos).publish, (*chaos).replayIsComplete},
@@ -153,10 +154,10 @@ func (c *chaos) upload(o *operation) error {
 	return err
 }
 
-func (c *chaos) push(o *operation) error {
+func (c *chaos) push(o *operation) (err error) {
 	const script = `cd "$0"; git clone -q "$WIKI" .; echo "text of $1" >$1.md; git add .; git commit -qm $1
-		git push -q || { git pull -q --rebase; git push -q; }`
-	_, err := c.command(o.node, "sh", "-ec", script, c.t.TempDir(), o.name())
+		git push -q || { git pull -q --rebase; git push -q; }; git rev-parse HEAD`
+	o.commit, err = c.command(o.node, "sh", "-ec", script, c.t.TempDir(), o.name())
 	return err
 }
 

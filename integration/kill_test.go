@@ -4,9 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"slices"
-	"strconv"
 	"sync"
 	"testing"
 	"time"
@@ -20,10 +18,7 @@ func contains(text []byte, part string) bool { return bytes.Contains(text, []byt
 // over. No save that was acknowledged may be missing anywhere afterwards.
 // ERWIK_KILLS sets how often.
 func TestKillNine(t *testing.T) {
-	cycles := 60
-	if v, err := strconv.Atoi(os.Getenv("ERWIK_KILLS")); err == nil {
-		cycles = v
-	}
+	cycles := setting(t, "ERWIK_KILLS", 60)
 	all := mesh(t, "e1", "e2", "e3")
 	for i, n := range all {
 		n.args = []string{"--join", all[(i+1)%3].address}
