@@ -279,6 +279,9 @@ func (n *Node) act() {
 	for _, d := range o.Dial {
 		n.spawn(func() { n.dialLink(d) })
 	}
+	for _, r := range o.Readmit {
+		n.spawn(func() { n.readmit(r) })
+	}
 	for _, c := range o.Close {
 		n.spawn(func() { n.hub.Drop(c.Peer, c.Reason) })
 	}

@@ -148,6 +148,7 @@ func (c *Core) Tick(now Time) {
 	c.tickAlive()
 	c.tickDial()
 	c.tickLag()
+	c.tickReadmit()
 }
 
 // Introduce reports whether a link with a node may stand: it is known, or its introduction makes

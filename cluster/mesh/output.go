@@ -17,6 +17,7 @@ type Outputs struct {
 	Close   []Close
 	Events  []events.Event // for local readers; needs Watch
 	Alarms  []Alarm
+	Readmit []Readmit
 }
 
 // Take moves the outputs into o.
@@ -24,7 +25,7 @@ func (c *Core) Take(o *Outputs) { *o, c.out = c.out, Outputs{} }
 
 // Empty reports whether there is nothing to do.
 func (o *Outputs) Empty() bool {
-	return len(o.Persist)+len(o.Send)+len(o.Store)+len(o.Pull)+len(o.Cancel)+len(o.Dig)+len(o.Dial)+len(o.Close)+len(o.Events)+len(o.Alarms) == 0
+	return len(o.Persist)+len(o.Send)+len(o.Store)+len(o.Pull)+len(o.Cancel)+len(o.Dig)+len(o.Dial)+len(o.Close)+len(o.Events)+len(o.Alarms)+len(o.Readmit) == 0
 }
 
 // Persist is a value to keep; nil means delete.

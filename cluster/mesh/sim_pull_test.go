@@ -24,6 +24,9 @@ func (w *world) flush(n *simNode) {
 	for _, a := range out.Alarms {
 		w.alarmed(n, a)
 	}
+	for _, r := range out.Readmit {
+		n.save(r.Node)
+	}
 	if w.watch {
 		n.seen = append(n.seen, out.Events...)
 	}

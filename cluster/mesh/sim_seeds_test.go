@@ -14,7 +14,10 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-var seeds = flag.Int("seeds", 600, "number of simulation seeds to run")
+var (
+	seeds     = flag.Int("seeds", 600, "number of simulation seeds to run")
+	firstSeed = flag.Uint64("first-seed", 0, "the first of them, so that a long run can be split or resumed")
+)
 
 // swarm are the choices of one seed.
 type swarm struct {
@@ -268,7 +271,7 @@ func TestSeeds(t *testing.T) {
 		return
 	}
 	steps := 0
-	for seed := range uint64(*seeds) {
+	for seed := *firstSeed; seed < *firstSeed+uint64(*seeds); seed++ {
 		w := runSeed(seed, nil)
 		steps += w.steps
 		if w.failure != "" {

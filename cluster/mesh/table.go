@@ -33,6 +33,7 @@ type node struct {
 	met        bool // there was a link
 	dial       dial
 	alive      alive
+	readmitAt  Time // when its admission by this node counts as lost; 0: none is missing
 	// lagsAt is since when it lacks commits that are here, and leadsAt the opposite; 0: it does not.
 	lagsAt, leadsAt Time
 	faults          int // since faultsAt: messages that no honest node sends
