@@ -442,7 +442,7 @@ func TestDoctor(t *testing.T) {
 	expect(a, 0, "refused a join from 127.0.0.1")
 	b.kill()
 	a.put("Page", "text")
-	expect(a, 1, "ACT   node e2: dead for", "it missed at most", "and this node at least 0", "connection refused", "Start it there", "erwik network forget e2")
+	expect(a, 1, "ACT   node e2: dead for", "it missed at most", "and this node at least 0", "connection refused", "Start it there", "erwik network forget e2 --data DIR")
 	b.start().awaitReady()
 	expect(a, 0, "ok    node e2: reachable")
 	var facts struct {

@@ -13,7 +13,7 @@ func (n *Node) capabilityFindings() (all []api.Finding) {
 	required := n.Member.Required()
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(n.Supported, required)))) {
 		lacking, err := n.Lacking(name)
-		nodes, do := strings.Join(lacking, ", "), "upgrade and start them, or remove them with  erwik network forget"
+		nodes, do := strings.Join(lacking, ", "), "upgrade and start them, or remove them with  erwik network forget NODE --data DIR"
 		switch {
 		case err != nil:
 			return append(all, advise(api.LevelNote, "upgrade", err.Error(), "check the disk"))

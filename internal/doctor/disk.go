@@ -91,7 +91,7 @@ func (n *Node) folderFindings() (all []api.Finding) {
 			all = append(all, advise(api.LevelAct, about, "it is not there; its pages are kept", "mount its disk, or create it again, or start without --folder"))
 		case s.Gone > 0:
 			all = append(all, advise(api.LevelAct, about, "vanished at once: "+words.Count(s.Gone, "file")+"; their pages are kept",
-				"to write the files again:  erwik folder restore.  To delete their pages, too:  erwik folder confirm"))
+				"to write the files again:  erwik folder restore --data DIR.  To delete their pages, too:  erwik folder confirm --data DIR"))
 		case s.Waiting > 0:
 			all = append(all, api.Finding{Level: api.LevelOK, About: about, Text: words.Count(s.Files, "file") + ", waiting to be compared: " + words.Count(s.Waiting, "file")})
 		default:

@@ -61,7 +61,7 @@ func (n *Node) Diagnose(ctx context.Context) *api.Report {
 	}
 	if !h.Refused.At.IsZero() && time.Since(h.Refused.At) < time.Hour {
 		r.Findings = append(r.Findings, advise(api.LevelNote, "joins", fmt.Sprintf("refused a join from %s, %s ago: %s", h.Refused.With, words.Duration(time.Since(h.Refused.At)), h.Refused.What),
-			"if it was your node, create a join token here: erwik token"))
+			"if it was your node, create a join token here: erwik token --data DIR"))
 	}
 	r.Findings = append(r.Findings, meshFindings(&h)...)
 	r.Findings = append(r.Findings, stallFindings(&h)...)

@@ -63,11 +63,11 @@ func (n *Node) leaderlessFinding() api.Finding {
 	switch waited := n.Quorum.Leaderless(); {
 	case len(away) > 0 && n.Quorum.IsLost():
 		return advise(api.LevelAct, "git", "clones get no new edits, because nodes that agree on the history can't be reached: "+strings.Join(away, ", "),
-			"start them again. If they are lost for good, run  erwik network recover")
+			"start them again. If they are lost for good, run  erwik network recover --data DIR")
 
 	case waited > electionTolerance:
 		return advise(api.LevelAct, "git", "clones get no new edits: the nodes that agree on the history run, but have had no leader for "+words.Duration(waited),
-			"run  erwik doctor  on each of them. If it finds no cause, run  erwik network recover")
+			"run  erwik doctor  on each of them. If it finds no cause, run  erwik network recover --data DIR")
 
 	}
 	return advise(api.LevelNote, "git", "a leader for the history is being elected", "wait a moment")

@@ -20,7 +20,7 @@ func meshFindings(h *cluster.Health) []api.Finding {
 	if len(h.Peers) > 0 || !h.Ready || h.JoinError != nil {
 		return nil
 	}
-	return []api.Finding{{Level: api.LevelOK, About: "mesh", Text: "this is the only node; to add one, run  erwik token"}}
+	return []api.Finding{{Level: api.LevelOK, About: "mesh", Text: "this is the only node; to add one, run  erwik token --data DIR"}}
 }
 
 func (n *Node) joinFinding(h *cluster.Health) api.Finding {
@@ -94,15 +94,15 @@ func alarmFinding(a cluster.Alarm) api.Finding {
 	case mesh.AlarmLostSaves:
 		f.Level, f.Do = api.LevelNote, "neighbors send them back. If you did not restore a backup, check the disk"
 	case mesh.AlarmFork:
-		f.Do = "its disk was cloned or its key was stolen. Stop it, then run  erwik network ban " + a.Node
+		f.Do = "its disk was cloned or its key was stolen. Stop it, then run  erwik network ban " + a.Node + " --data DIR"
 	case mesh.AlarmTwin:
 		f.Do = "two nodes use the same node.key. Stop one, delete its node.key, and let it join again"
 	case mesh.AlarmFull:
-		f.Do = "the mesh has reached a limit. Remove old nodes:  erwik network forget"
+		f.Do = "the mesh has reached a limit. Remove old nodes:  erwik network forget NODE --data DIR"
 	case mesh.AlarmState:
 		f.Do = "check the disk: it returned damaged data. The node runs without this part"
 	case mesh.AlarmHostile:
-		f.Do = "check its machine; this node ignores its messages. If you do not trust it:  erwik network ban " + a.Node
+		f.Do = "check its machine; this node ignores its messages. If you do not trust it:  erwik network ban " + a.Node + " --data DIR"
 	case mesh.AlarmBanned:
 		f.Level, f.Do = api.LevelNote, "see  erwik network bans"
 	case mesh.AlarmDead:
@@ -134,7 +134,7 @@ func neighborFinding(p *cluster.PeerHealth) api.NeighborReport {
 		r.Do = "saves use the other route. For a direct link: " + dialAdvice(r.LastError, nil)
 	default:
 		r.Text = fmt.Sprintf("%s for %s; %s. Its later saves are unknown", p.State, words.Duration(api.Seconds(p.GoneFor)), balance(&r))
-		r.Level, r.Do = api.LevelAct, dialAdvice(r.LastError, nil)+fmt.Sprintf(". If it will not come back, run  erwik network forget %s", p.Name)
+		r.Level, r.Do = api.LevelAct, dialAdvice(r.LastError, nil)+fmt.Sprintf(". If it will not come back, run  erwik network forget %s --data DIR", p.Name)
 		if p.State == mesh.StateUnreachable && api.Seconds(p.GoneFor) < lagTolerance {
 			r.Level, r.Do = api.LevelNote, "wait a moment"
 		}
@@ -151,7 +151,7 @@ func neighborFinding(p *cluster.PeerHealth) api.NeighborReport {
 	if p.Forked {
 		r.Level = api.LevelAct
 		r.Text += "; its log has forked"
-		r.Do = strings.TrimPrefix(r.Do+". Its disk was cloned or its key was stolen. Stop it, then run  erwik network ban "+p.Name, ". ")
+		r.Do = strings.TrimPrefix(r.Do+". Its disk was cloned or its key was stolen. Stop it, then run  erwik network ban "+p.Name+" --data DIR", ". ")
 	}
 	return r
 }

@@ -26,7 +26,7 @@ func stallFindings(h *cluster.Health) (all []api.Finding) {
 			level = api.LevelAct
 		}
 		all = append(all, advise(level, "mesh", fmt.Sprintf("a node at %s takes this one for a member of its mesh, but is unknown here", s.With),
-			"if this node was restored from an old backup, run  erwik token  there, and start this node with its --join and --token"))
+			"if this node was restored from an old backup, run  erwik token --data DIR  there, and start this node with its --join and --token"))
 	}
 	return all
 }

@@ -41,7 +41,7 @@ func (f *Folder) wasDeleted(git string) bool {
 	if !f.asking {
 		f.asking = true
 		f.cfg.Logger.Warn("many files vanished from the folder; their pages are kept", "files", n, "dir", f.cfg.Dir,
-			"next", "erwik folder restore, to write them again; erwik folder confirm, to delete their pages, too")
+			"next", "erwik folder restore --data DIR, to write them again; erwik folder confirm --data DIR, to delete their pages, too")
 	}
 	return false
 }
