@@ -54,6 +54,7 @@ type exporter struct {
 	start     time.Time
 	pageCount int
 	fileCount int
+	partial   bool              // access rules restrict the caller
 	failed    []string          // reasons of failed exports
 	written   map[string]string // names in lower case
 }
@@ -61,7 +62,7 @@ type exporter struct {
 func (e *exporter) report(dir string) error {
 	seconds := time.Since(e.start).Seconds()
 	if e.json {
-		if err := e.printJSON(exportOutput{Pages: e.pageCount, Files: e.fileCount, Failed: len(e.failed), Seconds: seconds}); err != nil {
+		if err := e.printJSON(exportOutput{Pages: e.pageCount, Files: e.fileCount, Failed: len(e.failed), Seconds: seconds, Partial: e.partial}); err != nil {
 			return err
 		}
 	} else {
@@ -70,6 +71,9 @@ func (e *exporter) report(dir string) error {
 			what += " and " + words.Count(e.fileCount, "file")
 		}
 		fmt.Fprintf(e.stdout, "exported %s to %s in %.1f s\n", what, dir, seconds)
+	}
+	if e.partial {
+		fmt.Fprintln(e.stderr, "erwik: the export lacks what access rules hide from you. For all of it, set ERWIK_EDIT_TOKEN to an admin's token")
 	}
 	if len(e.failed) == 0 {
 		return nil
@@ -127,6 +131,7 @@ func (e *exporter) pages(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	e.partial = status.Partial
 	bar := e.progress(int(status.Pages), "exporting", "pages")
 	defer bar.Finish()
 	query := url.Values{"order": {"name"}} // a new edit must not move pages

@@ -19,6 +19,7 @@ type (
 		Files   int     `json:"files"`
 		Pages   int     `json:"pages"`
 		Seconds float64 `json:"seconds"`
+		Partial bool    `json:"partial,omitempty"` // access rules may have hidden pages and files
 	}
 	downloadOutput struct {
 		File string `json:"file"`

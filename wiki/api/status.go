@@ -15,7 +15,8 @@ func (h *Handler) GetStatus(w http.ResponseWriter, r *http.Request) error {
 		reason = ""
 	}
 	stats, git := h.Store.Stats(), h.Git()
-	if h.Principal.Reads != nil {
+	partial := h.Principal.Reads != nil
+	if partial {
 		stats.Pages, stats.Files = min(stats.Pages, uint64(h.Catalog.Count(""))), 0
 	}
 	data := h.DataDir(r)
@@ -27,7 +28,7 @@ func (h *Handler) GetStatus(w http.ResponseWriter, r *http.Request) error {
 		Pages: stats.Pages, Files: stats.Files, FilesMissing: stats.Incomplete, Commits: stats.Commits, Digest: hex.EncodeToString(stats.Digest[:]),
 		Vector: h.Store.Vector(), Staged: stats.Pending, Regressed: stats.Regressed,
 		Voter: git.Voter, Voters: append([]string{}, git.Voters...), Leader: orNull(git.Leader), Term: git.Term, Cut: git.Decisions, Main: orNull(git.Main),
-		Neighbors: h.Topology.Neighbors(), Data: data,
+		Neighbors: h.Topology.Neighbors(), Data: data, Partial: partial,
 		Folders: api.Map(h.Folders(), func(f folder.Status) api.Folder { return api.Folder(f) }),
 	})
 }
