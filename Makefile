@@ -185,7 +185,7 @@ bench-timing: test-deps
 fuzz-decoders: ## run the fuzz targets of what comes from outside for 10 s each, two at a time
 	@printf './%s\n' $(DECODERS) | GO=$(GO) xargs -P 2 -I{} .ci/fuzz {} 10s
 
-NIGHTLY := nightly-chaos nightly-mesh nightly-disk nightly-idle nightly-nodes nightly-race nightly-fuzz
+NIGHTLY := nightly-chaos nightly-mesh nightly-disk nightly-idle nightly-nodes nightly-kills nightly-race nightly-fuzz
 .PHONY: $(NIGHTLY)
 nightly: test-deps build ## faults in the whole product, mutants, 10,000 seeds, damaged disks, idle links, fifty nodes, live fuzzing
 	$(MAKE) -j1 --keep-going $(NIGHTLY)
@@ -206,7 +206,10 @@ nightly-idle:
 	ERWIK_IDLE_MINUTES=15 $(GO) test -v -count=1 -timeout 1h -tags nightly -run 'TestIdleSlowLink|TestTraffic' ./integration
 
 nightly-nodes:
-	ERWIK_KILLS=1000 ERWIK_CROWD_SAVES=1000 $(GO) test -v -count=1 -timeout 2h -tags nightly -run 'TestKillNine|TestFifty|TestManyServices' ./integration
+	ERWIK_CROWD_SAVES=1000 $(GO) test -v -count=1 -timeout 1h -tags nightly -run 'TestFifty|TestManyServices' ./integration
+
+nightly-kills:
+	ERWIK_KILLS=1000 $(GO) test -v -count=1 -timeout 2h -tags nightly -run 'TestKillNine' ./integration
 
 nightly-race:
 	$(MAKE) race RAPID_SEED=0 RACE_SKIP='$$(VOLUME)' RACY="$$(echo $(UNITS))"

@@ -18,12 +18,18 @@ func contains(text []byte, part string) bool { return bytes.Contains(text, []byt
 // over. No save that was acknowledged may be missing anywhere afterwards.
 // ERWIK_KILLS sets how often.
 func TestKillNine(t *testing.T) {
-	cycles := setting(t, "ERWIK_KILLS", 60)
+	const perMesh = 100 // each start reads all pages, so a mesh that kept growing would mostly be starting
+	for left := setting(t, "ERWIK_KILLS", 60); left > 0; left -= perMesh {
+		t.Run(fmt.Sprint(left), func(t *testing.T) { killNine(t, uint64(left), min(left, perMesh)) })
+	}
+}
+
+func killNine(t *testing.T, seed uint64, cycles int) {
 	all := mesh(t, "e1", "e2", "e3")
 	for i, n := range all {
 		n.args = []string{"--join", all[(i+1)%3].address}
 	}
-	rng := rand.New(rand.NewPCG(uint64(cycles), 9))
+	rng := rand.New(rand.NewPCG(seed, 9))
 	var mu sync.Mutex
 	acked := make(map[string]string) // commit by page: each page is saved once
 	targets := make(chan *node)
