@@ -21,16 +21,13 @@ import (
 	"github.com/erwik/erwik/internal/timing"
 )
 
-const crowd = 50
-
-// half is the namespace of a node of the crowd: the first 25 live in one, the
-// others in the other one. Inside a namespace all traffic is loopback.
-func half(i int) (host string) { return []string{"a", "b"}[i*2/crowd] }
-
 // TestFifty runs fifty processes: they join at once, a save reaches all, they
 // rest, one is killed, and two halves of 25 with 1,000 saves each come together.
 // It asserts outcomes and bytes; its times are targets of `make bench`.
+// ERWIK_CROWD sets another number of processes.
 func TestFifty(t *testing.T) {
+	crowd := setting(t, "ERWIK_CROWD", 50)
+	half := func(i int) (host string) { return []string{"a", "b"}[i*2/crowd] }
 	w := newNetwork(t, "a", "b")
 	nodes := make([]*node, crowd)
 	begin := time.Now()
@@ -67,6 +64,7 @@ func TestFifty(t *testing.T) {
 
 // rest looks at memory and idle traffic.
 func (w *network) rest(t *testing.T, nodes []*node) {
+	crowd := len(nodes)
 	links := float64(crowd * (crowd - 1) / 2)
 	begin := time.Now()
 	const bar, windows = 100, 4
@@ -120,7 +118,7 @@ func spread(t *testing.T, nodes []*node) {
 	const saves = 40
 	for i := range saves {
 		begin := time.Now()
-		s := nodes[(i*7)%crowd].mustPut(fmt.Sprintf("Page%d", i), "for everybody\n")
+		s := nodes[(i*7)%len(nodes)].mustPut(fmt.Sprintf("Page%d", i), "for everybody\n")
 		var last time.Time
 		for k := range arrivals {
 			for e := range receive(t, arrivals[k]) {
@@ -141,7 +139,7 @@ func spread(t *testing.T, nodes []*node) {
 
 // death kills a node and waits until all others know.
 func (w *network) death(t *testing.T, nodes []*node) {
-	victim := nodes[31]
+	victim := nodes[len(nodes)*5/8]
 	begin := time.Now()
 	victim.kill()
 	took := gently(t, "all know that a node is dead", func() error {
@@ -173,10 +171,7 @@ func (w *network) death(t *testing.T, nodes []*node) {
 // halves cuts the mesh in two, saves on both sides, and lets them heal.
 func (w *network) halves(t *testing.T, nodes []*node) {
 	w.cut("a", "b")
-	saves := 250
-	if v, err := strconv.Atoi(os.Getenv("ERWIK_CROWD_SAVES")); err == nil {
-		saves = v
-	}
+	crowd, saves := len(nodes), setting(t, "ERWIK_CROWD_SAVES", 250)
 	var missing atomic.Int64
 	var savers sync.WaitGroup
 	for at, n := range nodes {
@@ -197,13 +192,13 @@ func (w *network) halves(t *testing.T, nodes []*node) {
 	savers.Wait()
 	awaitEqual(t, nodes[:crowd/2]...)
 	awaitEqual(t, nodes[crowd/2:]...)
-	lacking := missing.Load() * crowd / 2
+	lacking := missing.Load() * int64(crowd) / 2
 	before := w.carried()
 	w.heal("a", "b")
 	took := awaitEqualFast(t, nodes)
 	bytes := w.carried() - before
 	timing.Target(t, "equal digests after healing", took, 15*time.Second)
-	t.Logf("25|25 with %d saves on each side: texts missing %d bytes, %d of IP (%.2f)", saves, lacking, bytes, float64(bytes)/float64(lacking))
+	t.Logf("two halves with %d saves on each side: texts missing %d bytes, %d of IP (%.2f)", saves, lacking, bytes, float64(bytes)/float64(lacking))
 }
 
 // awaitEqualFast asks one node of each half until they agree, then all, so that
@@ -211,7 +206,7 @@ func (w *network) halves(t *testing.T, nodes []*node) {
 func awaitEqualFast(t *testing.T, nodes []*node) time.Duration {
 	return gently(t, "equal digests", func() error {
 		first := nodes[0].mustStatus().Digest
-		if nodes[crowd-1].mustStatus().Digest != first {
+		if nodes[len(nodes)-1].mustStatus().Digest != first {
 			return errors.New("the halves differ")
 		}
 		for _, n := range nodes {

@@ -16,9 +16,10 @@ import (
 )
 
 // TestManyServices registers 200 services with 5 instances each on 10 nodes. A change must be everywhere soon, and
-// cost little memory.
+// cost little memory. ERWIK_SERVICES sets another number of services.
 func TestManyServices(t *testing.T) {
-	const size, services, each = 10, 200, 5
+	const size, each = 10, 5
+	services := setting(t, "ERWIK_SERVICES", 200)
 	program := httptest.NewServer(http.NotFoundHandler())
 	t.Cleanup(program.Close)
 	var nodes []*node
@@ -88,7 +89,7 @@ func TestManyServices(t *testing.T) {
 		most = max(most, resident(t, n)-before[i])
 	}
 	t.Logf("a node grew by at most %d MiB (bar 15)", most>>20)
-	if most > 30<<20 {
+	if most > 30<<20*max(1, services/200) {
 		t.Error("that is more than twice the bar")
 	}
 }

@@ -24,6 +24,7 @@ type bench struct {
 	erwik, dir string
 	base       string // another build, for the part quick
 	rounds     int
+	pages      int // to which the part growth grows
 	length     time.Duration
 	missed     int
 	corpus     string          // "": input is generated
@@ -51,6 +52,7 @@ func main() {
 	flag.StringVar(&b.erwik, "erwik", "bin/erwik", "the binary")
 	flag.StringVar(&b.base, "base", "", "the binary that -only quick compares with")
 	flag.IntVar(&b.rounds, "rounds", 3, "alternating rounds of each comparison")
+	flag.IntVar(&b.pages, "pages", 400_000, "to which -only growth grows a wiki")
 	flag.DurationVar(&b.length, "length", time.Second, "of one round")
 	flag.StringVar(&only, "only", "", "comma-separated parts to run instead of the usual ones")
 	flag.StringVar(&out, "out", "", "file that gets the figures as a table of Markdown")

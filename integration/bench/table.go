@@ -43,6 +43,7 @@ func (b *bench) parts() []part {
 		{name: "credits", run: b.credits, method: creditsMethod},
 		{name: "farm", run: b.farm, method: farmMethod},
 		{name: "quick", run: b.quick, extra: true, method: "This build beside another, each with five copies of the notes."},
+		{name: "growth", run: b.growth, extra: true, method: growthMethod},
 		{name: "overload", run: b.overload, extra: true, method: "More requests than a node can answer, sent from another core."},
 		{name: "overload-shared", run: b.overloadShared, extra: true, method: "Overload, with node and clients on the same cores."},
 		{name: "dribble", run: b.dribble, extra: true, method: "One visitor beside 5,000 slow clients."},
