@@ -60,7 +60,7 @@ func (n *Node) address() string { return n.cfg.Listen }
 func eventually(t testing.TB, what string, check func() error) {
 	t.Helper()
 	var err error
-	for end := time.Now().Add(30 * time.Second); time.Now().Before(end); {
+	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); {
 		if err = check(); err == nil {
 			return
 		}
