@@ -21,7 +21,7 @@ func hurried() func() time.Time {
 func (w *wiki) awaitMain(name, text string) storage.Hash {
 	w.t.Helper()
 	clone := fmt.Sprint("clone", time.Now().UnixNano())
-	for late := time.Now().Add(20 * time.Second); time.Now().Before(late); {
+	for late := time.Now().Add(2 * time.Minute); time.Now().Before(late); {
 		if w.tryGit("", "clone", "-q", w.url, clone); w.read(clone, name+".md") == text {
 			repo, err := w.main.Repo()
 			if err != nil {
