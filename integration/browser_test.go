@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/chromedp/chromedp"
+
+	"github.com/erwik/erwik/internal/timing"
 )
 
 // browser is a tab of a headless Chromium with a profile of its own.
@@ -40,6 +42,11 @@ func (b *browser) do(actions ...chromedp.Action[chromedp.Void]) {
 	for i, action := range actions {
 		ctx, cancel := context.WithTimeout(b.ctx, patience)
 		err := chromedp.Do(ctx, action)
+		// While a page loads, the browser renumbers its nodes. An action with an old number has done nothing.
+		for err != nil && ctx.Err() == nil && strings.Contains(strings.ToLower(err.Error()), "node with given id") {
+			timing.Pause(20 * time.Millisecond)
+			err = chromedp.Do(ctx, action)
+		}
 		cancel()
 		if err != nil {
 			b.t.Fatalf("browser, step %d: %v\n%s", i+1, err, evaluate[string](b, `location.href + "\n" + document.body.innerText`))
