@@ -131,7 +131,7 @@ func TestFileNames(t *testing.T) {
 }
 
 func FuzzName(f *testing.F) {
-	for _, seed := range []string{"Home", "a/b", ".", "..", "%2E", "%252E/x", "Cafe\u0301", "\xff", "x.git", "a//b", "system/1", "\u202e"} {
+	for _, seed := range []string{"Home", "a/b", ".", "..", "%2E", "%252E/x", "Cafe\u0301", "\xff", "x.git", "a//b", "system/1", "\u202e", "_"} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, raw string) {
@@ -152,7 +152,11 @@ func FuzzName(f *testing.F) {
 		if back, ok := page.NameOfPath(name.Path()); !ok || back != name {
 			t.Fatalf("path %q gives %q", name.Path(), back)
 		}
-		if back, err := page.NameOfFile(name.File()); err != nil || back != name {
+		want := name
+		if name[0] == '_' {
+			want, _ = page.ParseName(page.ImportedFolder + string(name)) // empty if that is too long
+		}
+		if back, err := page.NameOfFile(name.File()); back != want {
 			t.Fatalf("file %q of %q gives %q (%v)", name.File(), name, back, err)
 		}
 		if err := format.CheckPath(name.Path()); err != nil {
