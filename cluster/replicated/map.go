@@ -126,6 +126,7 @@ func (e *Entry) Newer(old *Entry) bool {
 type Map struct {
 	stable func(*Entry) []byte
 	owners map[storage.NodeID]*owner
+	byName index
 	digest uint64
 }
 
@@ -133,6 +134,7 @@ type Map struct {
 type owner struct {
 	incarnation uint64
 	entries     map[Ref]*Entry
+	sorted      []*Entry // by kind and key
 }
 
 // New returns an empty map. stable returns the part of a value that the digest covers. What
@@ -179,7 +181,8 @@ func (m *Map) Put(e *Entry) bool {
 		return false
 	}
 	m.digest += m.sum(e) - m.sum(old)
-	o.entries[ref] = e
+	o.entries[ref], o.sorted = e, putSorted(o.sorted, e, compareRefs)
+	m.byName.put(e)
 	return true
 }
 
@@ -194,6 +197,7 @@ func (m *Map) Remove(id storage.NodeID) {
 	if o := m.owners[id]; o != nil {
 		for _, e := range o.entries {
 			m.digest -= m.sum(e)
+			m.byName.remove(e)
 		}
 		delete(m.owners, id)
 	}
@@ -224,12 +228,11 @@ func (m *Map) Of(id storage.NodeID, kinds ...Kind) (all []*Entry) {
 	if o == nil {
 		return nil
 	}
-	for _, e := range o.entries {
+	for _, e := range o.sorted {
 		if len(kinds) == 0 || slices.Contains(kinds, e.Kind) {
 			all = append(all, e)
 		}
 	}
-	slices.SortFunc(all, func(a, b *Entry) int { return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Key, b.Key)) })
 	return all
 }
 

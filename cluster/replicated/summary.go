@@ -1,7 +1,6 @@
 package replicated
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
 	"slices"
@@ -51,17 +50,12 @@ type Summary struct {
 // owner would not do: an older entry that was lost would never be missed.
 func (m *Map) Summary(first Short, most int) Summary {
 	s := Summary{First: first, Last: Short{255, 255, 255, 255, 255, 255, 255, 255}}
-	for _, id := range m.Owners() {
-		for _, v := range Versions(m.Of(id)) {
-			if bytes.Compare(v.Name[:], first[:]) >= 0 {
-				s.Versions = append(s.Versions, v)
-			}
+	for item := range m.byName.between(s.First, s.Last) {
+		if len(s.Versions) == most {
+			s.Last = s.Versions[most-1].Name
+			break
 		}
-	}
-	slices.SortFunc(s.Versions, func(a, b Version) int { return bytes.Compare(a.Name[:], b.Name[:]) })
-	if len(s.Versions) > most {
-		s.Versions = s.Versions[:most]
-		s.Last = s.Versions[most-1].Name
+		s.Versions = append(s.Versions, item.version)
 	}
 	return s
 }
@@ -71,10 +65,6 @@ func (s *Summary) Next() (next Short, more bool) {
 	n := binary.BigEndian.Uint64(s.Last[:]) + 1
 	binary.BigEndian.PutUint64(next[:], n)
 	return next, n != 0
-}
-
-func (s *Summary) covers(name Short) bool {
-	return bytes.Compare(name[:], s.First[:]) >= 0 && bytes.Compare(name[:], s.Last[:]) <= 0
 }
 
 // Versions returns the versions of entries.
@@ -88,45 +78,46 @@ func Versions(entries []*Entry) (all []Version) {
 // Difference compares the map with the summary of another one. It returns the entries that
 // are newer here, and the names of those that are newer there.
 func (m *Map) Difference(s Summary) (here []*Entry, there []Short) {
-	others := make(map[Short]Version, len(s.Versions))
-	for _, v := range s.Versions {
-		others[v.Name] = v
-	}
-	for _, id := range m.Owners() {
-		for _, e := range m.Of(id) {
-			mine := e.version()
-			other, known := others[mine.Name]
-			delete(others, mine.Name)
-			switch {
-			case known && other.newer(mine):
-				there = append(there, mine.Name)
-			case known && mine.newer(other), !known && s.covers(mine.Name):
-				here = append(here, e)
-			}
+	listed := make(map[Short]*Entry, len(s.Versions)) // what each version of the summary stands for here
+	var outdated []*Entry
+	var missing []Short
+	for _, other := range s.Versions {
+		if _, repeated := listed[other.Name]; repeated {
+			continue
+		}
+		mine, found := m.byName.find(other.Name)
+		listed[other.Name] = mine.entry
+		switch {
+		case !found:
+			missing = append(missing, other.Name)
+		case other.newer(mine.version):
+			outdated = append(outdated, mine.entry)
+		case mine.version.newer(other):
+			here = append(here, mine.entry)
 		}
 	}
-	for _, v := range s.Versions {
-		if _, missing := others[v.Name]; missing {
-			there = append(there, v.Name)
+	for mine := range m.byName.between(s.First, s.Last) {
+		if listed[mine.version.Name] != mine.entry {
+			here = append(here, mine.entry)
 		}
 	}
-	return here, there
+	slices.SortFunc(here, compareRefs)
+	slices.SortFunc(outdated, compareRefs)
+	for _, e := range outdated {
+		there = append(there, e.Ref().Short())
+	}
+	return here, append(there, missing...)
 }
 
-// Named returns the entries with these names.
+// Named returns the entries with these names, by owner, kind and key.
 func (m *Map) Named(names []Short) (found []*Entry) {
-	wanted := make(map[Short]bool, len(names))
-	for _, n := range names {
-		wanted[n] = true
-	}
-	for _, id := range m.Owners() {
-		for _, e := range m.Of(id) {
-			if wanted[e.Ref().Short()] {
-				found = append(found, e)
-			}
+	for _, name := range names {
+		for item := range m.byName.between(name, name) {
+			found = append(found, item.entry)
 		}
 	}
-	return found
+	slices.SortFunc(found, compareRefs)
+	return slices.Compact(found)
 }
 
 // Append appends the encoded summary to dst.
