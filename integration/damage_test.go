@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -117,14 +118,28 @@ func TestCorruptionOfEveryFile(t *testing.T) {
 	}
 }
 
+// newerFormat is damage that cannot be told from the data directory of a later release.
+var newerFormat = regexp.MustCompile(`^erwik data directory, format [3-9]\n`)
+
+func wantRefusal(t *testing.T, n *node, cause string) {
+	t.Helper()
+	out, err := exec.Command("timeout", "60", erwik, "serve", "--listen", "127.0.0.1:0", "--data", n.dir).CombinedOutput()
+	if exitStatus(err) != 1 || !strings.Contains(string(out), cause) {
+		t.Errorf("want a refusal with %q, got %v: %s", cause, err, out)
+	}
+}
+
 func survivesDamage(t *testing.T, n *node, file, pushed string) {
 	key, _ := os.ReadFile(filepath.Join(n.dir, "operator.key"))
 	if file == "node.key" || len(key) < 32 {
-		out, err := exec.Command("timeout", "60", erwik, "serve", "--listen", "127.0.0.1:0", "--data", n.dir).CombinedOutput()
-		if exitStatus(err) != 1 || !strings.Contains(string(out), file) {
-			t.Errorf("%v: %s", err, out)
-		}
+		wantRefusal(t, n, file)
 		return
+	}
+	if text, _ := os.ReadFile(filepath.Join(n.dir, "format")); newerFormat.Match(text) {
+		wantRefusal(t, n, "this file is damaged: delete it")
+		if err := os.Remove(filepath.Join(n.dir, "format")); err != nil {
+			t.Fatal(err)
+		}
 	}
 	n.start().awaitReady()
 	eventually(t, "a save", func() error { _, _, err := n.put("After", "after\n"); return err })

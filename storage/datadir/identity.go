@@ -46,10 +46,18 @@ func CheckFormat(fs vfs.FS, dir string) (fresh bool, err error) {
 		return false, nil
 	case string(b) == UnfinishedText:
 		return false, fmt.Errorf("%w: restore the backup again", ErrUnfinished)
-	case strings.HasPrefix(string(b), "erwik data directory, format "):
-		return false, fmt.Errorf("%w: %s has %q, this program reads formats 1 and 2. Use a newer erwik. Nothing was changed", ErrFormat, path, strings.TrimSpace(string(b)))
+	case namesNewerFormat(string(b)):
+		return false, fmt.Errorf("%w: %s has %q, this program reads formats 1 and 2. Use a newer erwik. Nothing was changed. "+
+			"If no newer one has used the directory, this file is damaged: delete it", ErrFormat, path, strings.TrimSpace(string(b)))
 	}
 	return false, fmt.Errorf("%w: %s: not a data directory of erwik", ErrCorrupt, path)
+}
+
+// namesNewerFormat reports whether a later release may have written text. Any other unknown text is damage.
+func namesNewerFormat(text string) bool {
+	var number int
+	_, err := fmt.Sscanf(text, "erwik data directory, format %d", &number)
+	return err == nil && number > 2
 }
 
 // IsRestricted reports whether a data directory has format 2.
