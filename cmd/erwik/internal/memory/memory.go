@@ -13,7 +13,7 @@ import (
 
 const (
 	lookEvery = time.Second
-	// headroom is how much the heap may at least grow between two collections, in bytes.
+	// headroom is how much the heap may grow between two collections under load, in bytes.
 	headroom = 64 << 20
 	// A process is idle after idleLooks in a row, before each of which it has allocated less than idleBytes.
 	idleLooks = 3
@@ -35,19 +35,23 @@ func Tune(ctx context.Context) {
 		case <-look:
 		}
 		metrics.Read(samples)
-		if next := percentFor(samples[0].Value.Uint64()); next != percent {
+		live, allocated := samples[0].Value.Uint64(), samples[1].Value.Uint64()
+		if next := percentFor(live, allocated-a.last); next != percent {
 			percent = next
 			debug.SetGCPercent(percent)
 		}
-		if a.shouldRelease(samples[1].Value.Uint64()) {
+		if a.shouldRelease(allocated) {
 			debug.FreeOSMemory()
 			debug.FreeOSMemory() // a sync.Pool lets go in the second collection
 		}
 	}
 }
 
-// percentFor returns GOGC for a live heap. It is capped, because the heap may grow before the next look.
-func percentFor(live uint64) int { return int(min(max(100*headroom/max(live, 1), 100), 200)) }
+// percentFor returns GOGC for a live heap and the bytes allocated since the last look. Under a light load, collections
+// are rare without more room. The result is capped, because the heap may grow before the next look.
+func percentFor(live, allocated uint64) int {
+	return int(min(max(100*min(allocated, headroom)/max(live, 1), 100), 200))
+}
 
 // activity follows the total of allocated bytes.
 type activity struct {

@@ -20,8 +20,16 @@ func TestReleasesOnceAfterEachLargeBurst(t *testing.T) {
 
 func TestOnlySmallHeapsGetMoreRoom(t *testing.T) {
 	for live, want := range map[uint64]int{0: 200, 40 << 20: 160, 64 << 20: 100, 1 << 30: 100} {
-		if got := percentFor(live); got != want {
+		if got := percentFor(live, 1<<30); got != want {
 			t.Errorf("GOGC for %d bytes is %d, want %d", live, got, want)
+		}
+	}
+}
+
+func TestLightLoadGetsNoMoreRoom(t *testing.T) {
+	for allocated, want := range map[uint64]int{0: 100, 10 << 20: 100, 15 << 20: 150, 20 << 20: 200} {
+		if got := percentFor(10<<20, allocated); got != want {
+			t.Errorf("GOGC for 10 MiB that are live and %d bytes a second is %d, want %d", allocated, got, want)
 		}
 	}
 }
