@@ -53,6 +53,12 @@ func (n *Node) List(kind replicated.Kind) (all []*replicated.Entry) {
 	return all
 }
 
+// ListHash is [mesh.Core.ListHash]. It costs far less than a List.
+func (n *Node) ListHash() (sum uint64) {
+	n.do(func(c *mesh.Core, _ mesh.Time) { sum = c.ListHash() })
+	return sum
+}
+
 // Neighbors returns status.neighbors.
 func (n *Node) Neighbors() (list any) {
 	n.do(func(c *mesh.Core, _ mesh.Time) { list = c.Neighbors() })

@@ -62,11 +62,16 @@ func (s *Services) addressFor(by asker, st *Status) string {
 
 // outside returns the address of an instance for other machines, or "" if it is unknown.
 func (s *Services) outside(client string, node storage.NodeID, address string) string {
+	return replaceLoopback(address, func() netip.Addr { return s.nodeAddress(client, node) })
+}
+
+// replaceLoopback returns HOST:PORT with another host if it names loopback, or "" if that host is not valid.
+func replaceLoopback(address string, host func() netip.Addr) string {
 	a, err := netip.ParseAddrPort(address)
 	if err != nil || !a.Addr().IsLoopback() {
 		return address
 	}
-	if at := s.nodeAddress(client, node); at.IsValid() {
+	if at := host(); at.IsValid() {
 		return netip.AddrPortFrom(at, a.Port()).String()
 	}
 	return ""

@@ -56,10 +56,11 @@ func (c *checks) update(all map[string][]*Status) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var own, others []*Status
+	nodes := sync.OnceValue(c.s.cfg.Mesh.Nodes)
 	for _, service := range slices.Sorted(maps.Keys(all)) {
 		for _, st := range all[service] {
 			switch {
-			case st.State == Gone || st.deployed || !c.isMine(st):
+			case st.State == Gone || st.deployed || !c.isMine(st, nodes):
 			case st.owner == c.s.self && !st.listed:
 				own = append(own, st)
 			default:
@@ -95,7 +96,7 @@ func (c *checks) update(all map[string][]*Status) {
 
 // isMine reports whether this node checks an instance. The nodes share the work. The owner checks
 // as long as no other node finds that the instance works.
-func (c *checks) isMine(st *Status) bool {
+func (c *checks) isMine(st *Status, nodes func() []storage.NodeID) bool {
 	if p := c.running[st.key]; p != nil && p.instance.Address == st.Address && (time.Now().Before(p.barred) || c.s.gateway.isFull(st.key)) {
 		return true
 	}
@@ -105,17 +106,17 @@ func (c *checks) isMine(st *Status) bool {
 	host := st.host()
 	local := host.IsLoopback() || host.IsUnspecified() || host.IsLinkLocalUnicast() || st.Check.TTL != 0
 	if st.owner == c.s.self {
-		return local || !st.confirmed || c.chosen(st) == c.s.self
+		return local || !st.confirmed || chosen(st, nodes()) == c.s.self
 	}
 	// Any other address may belong to a third party, or to another machine in this node's network.
-	return !local && (c.s.inNets(st.Address) || host.String() == c.s.cfg.Mesh.AddressOf(st.owner)) && c.chosen(st) == c.s.self
+	return !local && (c.s.inNets(st.Address) || host.String() == c.s.cfg.Mesh.AddressOf(st.owner)) && chosen(st, nodes()) == c.s.self
 }
 
 // chosen returns the node that checks an instance: the one with the highest hash. When it dies, the next one takes
 // over.
-func (c *checks) chosen(st *Status) (best storage.NodeID) {
+func chosen(st *Status, nodes []storage.NodeID) (best storage.NodeID) {
 	var most [sha256.Size]byte
-	for _, node := range c.s.cfg.Mesh.Nodes() {
+	for _, node := range nodes {
 		if rank := rendezvous(st.key, node); best.IsZero() || slices.Compare(rank[:], most[:]) > 0 {
 			best, most = node, rank
 		}

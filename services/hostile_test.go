@@ -53,7 +53,7 @@ func TestCheckOfThirdParty(t *testing.T) {
 	for address, want := range map[string]bool{"198.51.100.7:80": false, "127.0.0.1:80": false, "192.0.2.1:80": true, "203.0.113.5:80": true} {
 		got := false
 		for i := range 64 { // so that a is chosen for some
-			got = got || a.checks.isMine(&Status{Instance: Instance{Address: address}, owner: owner.self, key: fmt.Sprint(i)})
+			got = got || a.checks.isMine(&Status{Instance: Instance{Address: address}, owner: owner.self, key: fmt.Sprint(i)}, a.cfg.Mesh.Nodes)
 		}
 		if got != want {
 			t.Errorf("%s is checked: %t, want %t", address, got, want)

@@ -196,4 +196,5 @@ type Status struct {
 	outside   string           // Address for other machines, if it is known
 	checker   storage.NodeID   // whose result counts
 	checkers  []storage.NodeID // all with a result
+	results   []*result        // that it was judged by
 }

@@ -104,16 +104,17 @@ func (s *Services) SetList(page, lines string) {
 }
 
 // addListed adds the instances of lists to the registered ones.
-func (s *Services) addListed(now map[string][]*Status, results map[string][]result) {
-	seen := make(map[string]bool)
-	for service, all := range now {
-		for _, st := range all {
-			seen[service+" "+st.Address], seen[service+" "+st.outside] = true, true
-		}
-	}
+func (s *Services) addListed(now map[string][]*Status, results map[string][]*result) {
+	seen := make(map[string]bool) // services, and addresses after their service
 	direct := make(map[string]*Instance)
 	gossiped, _ := s.gossip.instances()
 	for _, i := range append(s.listedOnPages(), gossiped...) {
+		if !seen[i.Service] {
+			seen[i.Service] = true
+			for _, st := range now[i.Service] {
+				seen[i.Service+" "+st.Address], seen[i.Service+" "+st.outside] = true, true
+			}
+		}
 		if id := i.Service + " " + i.Address; seen[id] || s.refuseReserved(i.Service) != nil {
 			continue
 		} else {

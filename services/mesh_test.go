@@ -2,6 +2,8 @@ package services
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -87,13 +89,20 @@ func (m *testMesh) node(t testing.TB, name string) *testNode {
 
 func (n *testNode) open() {
 	n.t.Helper()
-	s, err := Open(Config{Store: n.store, Mesh: n, Nets: n.mesh.nets, Logger: slog.New(slog.NewTextHandler(n, nil)), Gossip: Gossip{clock: n.mesh.clock}})
+	s, err := Open(Config{Store: n.store, Mesh: n, FactsHash: n.factsHash, Nets: n.mesh.nets, Logger: slog.New(slog.NewTextHandler(n, nil)), Gossip: Gossip{clock: n.mesh.clock}})
 	if err != nil {
 		n.t.Fatal(err)
 	}
 	n.mesh.mu.Lock()
 	n.Services = s
 	n.mesh.mu.Unlock()
+}
+
+func (n *testNode) factsHash() uint64 {
+	n.mesh.mu.Lock()
+	defer n.mesh.mu.Unlock()
+	sum := sha256.Sum256(fmt.Append(nil, n.mesh.turn, len(n.mesh.facts), n.mesh.lost))
+	return binary.BigEndian.Uint64(sum[:])
 }
 
 // Set implements Mesh.

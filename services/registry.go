@@ -64,6 +64,8 @@ type Config struct {
 	Logger *slog.Logger
 	// Publish reports a change of an instance. It must not block.
 	Publish func(Status)
+	// FactsHash changes whenever Mesh.List would. It spares an idle node the listing, and may be nil.
+	FactsHash func() uint64
 }
 
 // Services is the registry, as this node sees it.

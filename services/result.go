@@ -20,8 +20,9 @@ type result struct {
 }
 
 // judge sets the state by the results of the nodes that check the instance.
-func (st *Status) judge(results []result) {
-	slices.SortFunc(results, func(a, b result) int { return cmp.Compare(rank(a.State), rank(b.State)) })
+func (st *Status) judge(results []*result) {
+	st.results = slices.Clone(results)
+	slices.SortFunc(results, func(a, b *result) int { return cmp.Compare(rank(a.State), rank(b.State)) })
 	for _, r := range results {
 		if r.Address != st.Address {
 			continue // it was made before the instance has moved
@@ -33,6 +34,11 @@ func (st *Status) judge(results []result) {
 		st.checkers = append(st.checkers, r.by)
 		st.confirmed = st.confirmed || r.State == Passing && r.by != st.owner
 	}
+}
+
+// restsOn reports whether the state follows from exactly these results, and not from the time or a lost node.
+func (st *Status) restsOn(results []*result) bool {
+	return st.State != Gone && st.doubted.IsZero() && slices.Equal(st.results, results)
 }
 
 // rank orders states. A quarantine counts first, because it can result from calls. Otherwise one good result is

@@ -3,10 +3,9 @@ package services
 import (
 	"cmp"
 	"context"
-	"encoding/binary"
-	"encoding/json"
 	"fmt"
 	"hash/maphash"
+	"net/netip"
 	"slices"
 	"sync"
 	"time"
@@ -35,21 +34,24 @@ type view struct {
 	changed  chan struct{}        // closed at the next change
 	seed     maphash.Seed
 	facts    uint64 // hash of the facts that it was made of
+	mesh     uint64 // the same by Config.FactsHash
 
-	decoded map[factID]*announced // used by refresh only
-	refresh sync.Mutex
+	refresh   sync.Mutex // guards the fields below
+	instances factCache[announced]
+	results   factCache[result]
+	byKey     map[string]*Status // what services holds
 }
 
-type factID struct {
-	owner   storage.NodeID
-	key     string
-	version uint64
+// ownerInfo is what a refresh asks the mesh about a node: once, because each request waits for the mesh's lock.
+type ownerInfo struct {
+	name    string
+	address func() netip.Addr
 }
 
 func (v *view) init() {
 	v.services, v.turns, v.latest = make(map[string][]*Status), make(map[string]uint64), make(map[string]uint64)
 	v.seed = maphash.MakeSeed()
-	v.changed, v.decoded, v.index = make(chan struct{}), make(map[factID]*announced), 1
+	v.changed, v.byKey, v.index = make(chan struct{}), make(map[string]*Status), 1
 }
 
 // follow keeps the view up to date.
@@ -71,52 +73,57 @@ func (s *Services) refresh() {
 	v := &s.view
 	v.refresh.Lock()
 	defer v.refresh.Unlock()
-	instances, results := s.cfg.Mesh.List(Instances), s.cfg.Mesh.List(Checks)
 	var hash maphash.Hash
 	hash.SetSeed(v.seed)
 	s.mu.Lock()
 	fmt.Fprint(&hash, s.gossip.clock().Unix()/60, " ", s.listed, " ") // time forgets lost nodes and old addresses
 	s.mu.Unlock()
+	if s.cfg.FactsHash != nil {
+		facts, before := s.cfg.FactsHash(), v.mesh
+		if v.mesh = hash.Sum64() + facts; v.mesh == before && v.facts != 0 {
+			return
+		}
+		defer func() {
+			if s.cfg.FactsHash() != facts { // a node that was lost meanwhile may be back by the next refresh
+				v.mesh = 0
+			}
+		}()
+	}
+	instances, results := s.cfg.Mesh.List(Instances), s.cfg.Mesh.List(Checks)
 	for _, all := range [][]Fact{instances, results, s.cfg.Mesh.List(Listings)} {
 		for _, f := range all {
 			hash.Write(f.Owner[:])
 			hash.WriteString(f.Key)
-			hash.Write(binary.LittleEndian.AppendUint64(nil, f.Version))
+			maphash.WriteComparable(&hash, f.Version)
 		}
 	}
 	if hash.Sum64() == v.facts {
 		return
 	}
 	v.facts = hash.Sum64()
-	byKey := make(map[string][]result)
-	for _, f := range results {
-		var r result
-		if json.Unmarshal(f.Value, &r) == nil && rank(r.State) >= 0 {
-			r.by = f.Owner
-			byKey[f.Key] = append(byKey[f.Key], r)
-		}
+	byKey := make(map[string][]*result, len(results))
+	for f, r := range v.results.decode(results, decodeResult) {
+		byKey[f.Key] = append(byKey[f.Key], r)
 	}
 	now := make(map[string][]*Status)
-	decoded := make(map[factID]*announced, len(instances))
-	for _, f := range instances {
-		id := factID{f.Owner, f.Key, f.Version}
-		i := v.decoded[id]
-		if i == nil {
-			i = &announced{}
-			if err := json.Unmarshal(f.Value, i); err != nil || i.normalize() != nil || keyOf(f.Owner, i.Service, i.ID) != f.Key {
-				continue // from a hostile node, or one of another version
-			}
-		}
-		decoded[id] = i
+	owners := make(map[storage.NodeID]ownerInfo)
+	for f, i := range v.instances.decode(instances, decodeInstance) {
 		if _, reserved := s.reservation(i.Service); reserved != i.Deployed {
 			continue
 		}
-		st := &Status{Instance: i.Instance, deployed: i.Deployed, Node: s.cfg.Mesh.NameOf(f.Owner), State: Unknown, owner: f.Owner, key: f.Key, version: f.Version}
-		st.outside = s.outside("", f.Owner, i.Address)
-		st.judge(byKey[f.Key])
+		owner, known := owners[f.Owner]
+		if !known {
+			owner = ownerInfo{s.cfg.Mesh.NameOf(f.Owner), sync.OnceValue(func() netip.Addr { return s.nodeAddress("", f.Owner) })}
+			owners[f.Owner] = owner
+		}
+		outside, found := replaceLoopback(i.Address, owner.address), byKey[f.Key]
+		st := v.byKey[f.Key]
+		if st == nil || st.version != f.Version || st.Node != owner.name || st.outside != outside || !st.restsOn(found) {
+			st = &Status{Instance: i.Instance, deployed: i.Deployed, Node: owner.name, State: Unknown, owner: f.Owner, key: f.Key, version: f.Version, outside: outside}
+			st.judge(found)
+		}
 		now[i.Service] = append(now[i.Service], st)
 	}
-	v.decoded = decoded
 	s.addListed(now, byKey)
 	s.publish(now)
 	s.checks.update(now)
@@ -129,16 +136,13 @@ func (s *Services) publish(now map[string][]*Status) {
 	v.mu.Lock()
 	var changes []*Status
 	var removed []string
-	old := make(map[string]*Status)
-	for _, all := range v.services {
-		for _, st := range all {
-			old[st.key] = st
-		}
-	}
+	old := v.byKey
 	for _, all := range now {
 		for _, st := range all {
 			before := old[st.key]
-			delete(old, st.key)
+			if delete(old, st.key); before == st {
+				continue // readers share it
+			}
 			if before != nil {
 				st.outcomes = before.outcomes
 			} else {
@@ -177,8 +181,12 @@ func (s *Services) publish(now map[string][]*Status) {
 			}
 		}
 	}
+	clear(v.byKey)
 	for _, all := range now {
 		slices.SortFunc(all, func(a, b *Status) int { return cmp.Or(cmp.Compare(a.Node, b.Node), cmp.Compare(a.ID, b.ID)) })
+		for _, st := range all {
+			v.byKey[st.key] = st
+		}
 	}
 	for _, st := range changes {
 		v.latest[st.Service] = v.index

@@ -78,11 +78,24 @@ func (c *Core) Set(now Time, kind replicated.Kind, key string, value []byte) err
 // List returns the entries of a kind, by owner and key. It leaves out nodes that no path leads to.
 func (c *Core) List(kind replicated.Kind) (all []*replicated.Entry) {
 	for _, id := range c.table.entries.Owners() {
-		if n := c.table.byID[id]; n != nil && (n == c.self() || c.routes().Cost[n.place] < routing.Far) {
+		if n := c.table.byID[id]; n != nil && c.lists(n) {
 			all = append(all, c.table.entries.Of(id, kind)...)
 		}
 	}
 	return slices.DeleteFunc(all, func(e *replicated.Entry) bool { return e.Value == nil })
+}
+
+func (c *Core) lists(n *node) bool { return n == c.self() || c.routes().Cost[n.place] < routing.Far }
+
+// ListHash changes whenever [Core.List] would return other values, for any kind but that of records.
+func (c *Core) ListHash() uint64 {
+	sum := c.table.entries.Digest()
+	for _, n := range c.table.nodes {
+		if c.lists(n) {
+			sum += binary.BigEndian.Uint64(n.id[:])
+		}
+	}
+	return sum
 }
 
 // learnOwn hears of an own entry. If it is newer than what this node has, it was restored from

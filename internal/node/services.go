@@ -98,7 +98,7 @@ func (n *Node) openServices() error {
 	if err != nil {
 		return err
 	}
-	if n.services, err = services.Open(services.Config{Store: n.store, Mesh: serviceMesh{n.member}, Nets: nets, Gossip: s.gossip(n), Logger: n.log, Publish: func(st services.Status) { n.feed.Publish(newServiceEvent(st)) }}); err != nil {
+	if n.services, err = services.Open(services.Config{Store: n.store, Mesh: serviceMesh{n.member}, FactsHash: n.member.ListHash, Nets: nets, Gossip: s.gossip(n), Logger: n.log, Publish: func(st services.Status) { n.feed.Publish(newServiceEvent(st)) }}); err != nil {
 		return err
 	}
 	n.onClose(func() error { n.services.Close(); return nil })
