@@ -230,14 +230,6 @@ func (n *Node) admit(save func(context.Context, storage.NodeID, string) error, i
 	return nil
 }
 
-func (n *Node) readmit(r mesh.Readmit) {
-	if err := n.admit(n.cfg.Store.Admit, r.Node, r.Name); err != nil {
-		n.log.Error("repeat a lost admission", "node", r.Name, "err", err)
-		return
-	}
-	n.log.Info("repeated a lost admission", "node", r.Name, "id", r.Node.String())
-}
-
 // join repeats joinOnce until it succeeds.
 func (n *Node) join(address string, token Token) {
 	wait := joinRetryMin

@@ -54,7 +54,7 @@ func (n *Node) initProtocols() {
 	routed := func(name string) func(storage.NodeID, *tls.Conn) error {
 		return func(peer storage.NodeID, conn *tls.Conn) error { return n.serveRouted(peer, conn, name) }
 	}
-	n.protocols.handlers = make(map[string]StreamHandler)
+	n.protocols.handlers = map[string]StreamHandler{protoGreeting: n.serveGreeting}
 	n.protocols.byName = map[string]protocol{
 		protoLink:   {serve: func(peer storage.NodeID, conn *tls.Conn) error { return n.hub.Accept(peer, conn) }},
 		protoJoin:   {serve: func(peer storage.NodeID, conn *tls.Conn) error { return n.serveJoin(conn, peer) }},
@@ -64,6 +64,8 @@ func (n *Node) initProtocols() {
 		protoTunnel: {hopByHop, handshakeTime, routed(protoTunnel)},
 		protoCall:   {hopByHop, 2 * time.Second, routed(protoCall)},
 		protoQuorum: n.featureProtocol(protoQuorum),
+
+		protoGreeting: n.featureProtocol(protoGreeting),
 	}
 }
 

@@ -1,19 +1,63 @@
 package cluster
 
 import (
+	"context"
+	"encoding/json"
 	"errors"
+	"fmt"
+	"sync/atomic"
 	"testing"
+
+	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/storage"
 )
 
+// pickyGreeter refuses every greeting until it is told to agree.
+type pickyGreeter struct {
+	name   string
+	agrees atomic.Bool
+	heard  atomic.Pointer[json.RawMessage]
+}
+
+func (g *pickyGreeter) Greeting(context.Context) (json.RawMessage, error) {
+	return json.Marshal(g.name)
+}
+
+func (g *pickyGreeter) Accept(_ context.Context, _ storage.NodeID, greeting json.RawMessage) error {
+	defer g.heard.Store(&greeting)
+	if !g.agrees.Load() {
+		return errors.New("not yet")
+	}
+	return nil
+}
+
 // TestLostAdmission goes through a join without the sponsor's commit, which a restored backup would lack.
+// The newcomer can only dial out.
 func TestLostAdmission(t *testing.T) {
 	t.Parallel()
-	a, b := start(t, "a"), start(t, "b")
+	var f firewalls
+	sponsor := &pickyGreeter{name: "a"}
+	a := startWith(t, "a", func(c *Config) { c.Dial, c.Greeter = f.dial, sponsor })
+	b := startWith(t, "b", func(c *Config) {
+		c.Greeter = &pickyGreeter{name: "b"}
+		f.closed.Store(c.Listen, true)
+	})
 	welcome := a.introduce(b.self)
 	if err := errors.Join(b.admit(b.cfg.Store.AdmitSponsor, a.self, "a"), b.learn(welcome, a.self, true), b.setSponsor(a.self, welcome.Admission)); err != nil {
 		t.Fatal(err)
 	}
 	save(t, b.cfg.Store, "Plan.md", "only on b")
+	eventually(t, "the greeting of b", func() error {
+		if heard := sponsor.heard.Load(); heard == nil || string(*heard) != `"b"` {
+			return fmt.Errorf("a has heard %v", heard)
+		}
+		return nil
+	})
+	if a.readmit(mesh.Readmit{Node: b.self, Name: "b"}); a.cfg.Store.IsMember(b.self) {
+		t.Fatal("b is a member although its greeting was refused")
+	}
+	sponsor.agrees.Store(true)
+	a.readmit(mesh.Readmit{Node: b.self, Name: "b"}) // sooner than the core would
 	awaitEqual(t, a, b)
 	if !a.cfg.Store.IsMember(b.self) {
 		t.Error("b is no member at a")
