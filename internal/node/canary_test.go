@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"net/http"
 	"regexp"
 	"slices"
 	"strings"
@@ -176,6 +177,11 @@ func (c caller) leak(p probe) string {
 	}
 	absent := strings.NewReplacer(canaryName, missingName).Replace
 	other := c.send(p.method, absent(p.path), absent(p.body))
+	for range 3 { // the limit on failed logins may begin or end between the two; a true difference stays
+		if (w.Code == http.StatusTooManyRequests) != (other.Code == http.StatusTooManyRequests) {
+			w, other = c.send(p.method, p.path, p.body), c.send(p.method, absent(p.path), absent(p.body))
+		}
+	}
 	if have, want := hexadecimal.ReplaceAllString(absent(w.Body.String()), ""), hexadecimal.ReplaceAllString(other.Body.String(), ""); w.Code != other.Code ||
 		w.Code >= 400 && have != want {
 		return fmt.Sprintf("differs from a missing page: %d %.300s, not %d %.300s", w.Code, have, other.Code, want)
