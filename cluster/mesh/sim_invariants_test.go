@@ -61,6 +61,9 @@ func (w *world) checkPull(n *simNode, p Pull) {
 		if held := n.core.vector.byID[r.Log].held; r.After < held || r.Upto <= r.After {
 			w.fail("%s asks for %d to %d of a log and holds %d", n.name, r.After, r.Upto, held)
 		}
+		if n.core.vector.byID[r.Log].closed {
+			w.fail("%s pulls a log beyond its fork", n.name)
+		}
 	}
 }
 
