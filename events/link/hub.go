@@ -158,7 +158,7 @@ func (a authenticator) Check(c server.ClientAuthentication) bool {
 }
 
 // add registers l, and closes an older link to the same peer. If both ends dialled at
-// the same time, the link of the lower id stays.
+// the same time, the link of the lower id stays, unless it has failed.
 func (h *Hub) add(l *Link) error {
 	h.mu.Lock()
 	old := h.links[l.peer]
@@ -166,7 +166,7 @@ func (h *Hub) add(l *Link) error {
 		h.mu.Unlock()
 		return ErrClosed
 	}
-	if old != nil && old.dialer().Compare(l.dialer()) < 0 && time.Since(old.born) < raceTime+3*old.took {
+	if old != nil && old.working() && old.dialer().Compare(l.dialer()) < 0 && time.Since(old.born) < raceTime+3*old.took {
 		h.mu.Unlock()
 		return fmt.Errorf("%w: the peer has opened the link", ErrClosed)
 	}
@@ -206,9 +206,7 @@ func (h *Hub) Send(peer storage.NodeID, frame []byte) {
 
 // UpSince returns when the current link to peer was started.
 func (h *Hub) UpSince(peer storage.NodeID) (at time.Time, ok bool) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	l := h.links[peer]
+	l := h.link(peer)
 	if l == nil {
 		return at, false
 	}

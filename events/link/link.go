@@ -53,6 +53,16 @@ func (l *Link) dialer() storage.NodeID {
 	return l.hub.self
 }
 
+// working reports whether the link has not failed. It is false before the handler's Down is called.
+func (l *Link) working() bool {
+	select {
+	case <-l.failed:
+		return false
+	default:
+		return true
+	}
+}
+
 // up calls the handler once.
 func (l *Link) up(rtt time.Duration) {
 	l.mu.Lock()

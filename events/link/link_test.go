@@ -52,9 +52,15 @@ type end struct {
 
 func newEnd(t testing.TB, n byte) end {
 	t.Helper()
-	id := storage.NodeID(bytes.Repeat([]byte{n}, 32))
 	r := newRecorder()
-	h, err := Open(id, r, slog.New(slog.DiscardHandler))
+	return newEndWith(t, n, r, r)
+}
+
+// newEndWith opens a hub whose handler passes its calls on to r.
+func newEndWith(t testing.TB, n byte, r *recorder, handler Handler) end {
+	t.Helper()
+	id := storage.NodeID(bytes.Repeat([]byte{n}, 32))
+	h, err := Open(id, handler, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,7 +101,13 @@ func tcpPair(t testing.TB) (near, far net.Conn) {
 	if near, err = net.Dial("tcp", l.Addr().String()); err != nil {
 		t.Fatal(err)
 	}
-	return near, within(t, accepted, "connection")
+	far = within(t, accepted, "connection")
+	// Without a reference, the garbage collector would close an end that the test no longer uses.
+	t.Cleanup(func() {
+		near.Close()
+		far.Close()
+	})
+	return near, far
 }
 
 // slowStart is a connection whose far end is silent at first.
@@ -160,6 +172,50 @@ func TestDownIsReportedOnBothEnds(t *testing.T) {
 	a.hub.Drop(b.id, "test")
 	within(t, a.downs, "down")
 	within(t, b.downs, "down")
+}
+
+// slowDown is a Handler whose Down returns only once release is closed.
+type slowDown struct {
+	*recorder
+	release chan struct{}
+}
+
+func (s slowDown) Down(peer storage.NodeID, reason error) {
+	s.recorder.Down(peer, reason)
+	<-s.release
+}
+
+// TestFailedLinkGivesWay: a link that is still closing is no link. It does not count as a
+// simultaneous dial, in which the connection of the lower id would stay.
+func TestFailedLinkGivesWay(t *testing.T) {
+	handler := slowDown{newRecorder(), make(chan struct{})}
+	a, b := newEndWith(t, 1, handler.recorder, handler), newEnd(t, 2)
+	release := sync.OnceFunc(func() { close(handler.release) })
+	defer release()
+	connect(t, a, b)
+	a.hub.Drop(b.id, "test")
+	within(t, a.downs, "down at the dialer")
+	within(t, b.downs, "down at the other end")
+	if _, up := a.hub.UpSince(b.id); up {
+		t.Error("UpSince reports a link after Down")
+	}
+	if _, up := a.hub.Info(b.id); up {
+		t.Error("Info reports a link after Down")
+	}
+
+	near, far := tcpPair(t)
+	go a.hub.Accept(b.id, far)
+	dialed := make(chan error, 1)
+	go func() { dialed <- b.hub.Dial(t.Context(), a.id, near) }()
+	// Down stays blocked until a has accepted or refused the new connection.
+	for info, _ := a.hub.Info(b.id); !info.Accepted && len(dialed) == 0; info, _ = a.hub.Info(b.id) {
+		timing.Pause(time.Millisecond)
+	}
+	release()
+	if err := within(t, dialed, "end of the dial"); err != nil {
+		t.Fatal(err)
+	}
+	within(t, a.ups, "up of the new link")
 }
 
 func TestNewerLinkReplacesTheOlder(t *testing.T) {

@@ -58,10 +58,14 @@ func (h *Hub) Signal(peer storage.NodeID, message []byte) error {
 	}
 }
 
+// link returns the working link to peer, or nil. A failed link stays in h.links until it is closed.
 func (h *Hub) link(peer storage.NodeID) *Link {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.links[peer]
+	if l := h.links[peer]; l != nil && l.working() {
+		return l
+	}
+	return nil
 }
 
 // signalFromDialer receives the signals of accepted links.
