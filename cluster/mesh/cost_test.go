@@ -21,3 +21,23 @@ func TestCostRecovers(t *testing.T) {
 		}
 	}
 }
+
+// TestSlowLinkRecovers: an idle link that one end or both have found slow in a busy moment becomes fast again.
+func TestSlowLinkRecovers(t *testing.T) {
+	for _, mistaken := range [][]int{{0}, {1}, {0, 1}} {
+		w := triangle(1)
+		e1, e2 := w.nodes[0], w.nodes[1]
+		ends := []*link{e1.core.table.byID[e2.id].link, e2.core.table.byID[e1.id].link}
+		for _, i := range mistaken {
+			ends[i].rtt = 2 * time.Second
+			ends[i].measure()
+			ends[i].toldSlow, ends[1-i].slowThere = true, true
+		}
+		w.run(2 * beatSlow)
+		for i, l := range ends {
+			if l.slow() {
+				t.Errorf("ends %v found the link slow, and end %d still does, at a cost of %v", mistaken, i, l.cost)
+			}
+		}
+	}
+}

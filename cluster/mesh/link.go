@@ -194,7 +194,10 @@ func (c *Core) tickLinks() {
 		due := c.cfg.Self.Compare(n.id) < 0 && c.now >= l.beatAt || l.toldSlow != l.measuresSlow()
 		// Only the sender measures the link, so the other side sends one a minute: or else a cost
 		// from a busy moment would stay, and keep the node from becoming a voter.
-		due = due || !l.slow() && c.now.Sub(max(l.beatAt, l.since)) >= signCosts
+		idle := c.now.Sub(max(l.beatAt, l.since))
+		due = due || !l.slow() && idle >= signCosts
+		// For the same reason it sends them while it alone finds the link slow.
+		due = due || l.measuresSlow() && !l.slowThere && idle >= signCalm
 		if !due && c.now.Sub(l.sentAt) < l.beatEvery()*3/2 {
 			continue
 		}
