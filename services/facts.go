@@ -2,6 +2,7 @@ package services
 
 import (
 	"encoding/json"
+	"fmt"
 	"iter"
 
 	"github.com/erwik/erwik/storage"
@@ -26,8 +27,8 @@ type cachedFact[T any] struct {
 }
 
 // decode yields the valid facts with their values, which callers must not change, and forgets all other facts.
-// parse returns nil for a fact that is invalid: it is from a hostile node, or one of another version.
-func (c *factCache[T]) decode(facts []Fact, parse func(Fact) *T) iter.Seq2[Fact, *T] {
+// It calls invalid once for each version that parse refuses.
+func (c *factCache[T]) decode(facts []Fact, parse func(Fact) (*T, error), invalid func(Fact, error)) iter.Seq2[Fact, *T] {
 	return func(yield func(Fact, *T) bool) {
 		if c.round++; c.decoded == nil {
 			c.decoded = make(map[factID]cachedFact[T])
@@ -36,7 +37,10 @@ func (c *factCache[T]) decode(facts []Fact, parse func(Fact) *T) iter.Seq2[Fact,
 			id := factID{f.Owner, f.Key, f.Version}
 			cached, found := c.decoded[id]
 			if !found {
-				cached.value = parse(f)
+				var err error
+				if cached.value, err = parse(f); err != nil {
+					invalid(f, err)
+				}
 			}
 			c.decoded[id] = cachedFact[T]{cached.value, c.round}
 			if cached.value != nil && !yield(f, cached.value) {
@@ -51,18 +55,27 @@ func (c *factCache[T]) decode(facts []Fact, parse func(Fact) *T) iter.Seq2[Fact,
 	}
 }
 
-func decodeInstance(f Fact) *announced {
+func decodeInstance(f Fact) (*announced, error) {
 	i := &announced{}
-	if json.Unmarshal(f.Value, i) != nil || i.normalize() != nil || keyOf(f.Owner, i.Service, i.ID) != f.Key {
-		return nil
+	if err := json.Unmarshal(f.Value, i); err != nil {
+		return nil, fmt.Errorf("decode instance: %w", err)
 	}
-	return i
+	if err := i.normalize(); err != nil {
+		return nil, fmt.Errorf("instance %.64q of %.64q: %w", i.ID, i.Service, err)
+	}
+	if keyOf(f.Owner, i.Service, i.ID) != f.Key {
+		return nil, fmt.Errorf("instance %q of %q has the key of another one", i.ID, i.Service)
+	}
+	return i, nil
 }
 
-func decodeResult(f Fact) *result {
+func decodeResult(f Fact) (*result, error) {
 	r := &result{by: f.Owner}
-	if json.Unmarshal(f.Value, r) != nil || rank(r.State) < 0 {
-		return nil
+	if err := json.Unmarshal(f.Value, r); err != nil {
+		return nil, fmt.Errorf("decode health check: %w", err)
 	}
-	return r
+	if rank(r.State) < 0 {
+		return nil, fmt.Errorf("health check of %.64q has the unknown state %.32q", r.Address, r.State)
+	}
+	return r, nil
 }

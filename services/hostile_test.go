@@ -44,6 +44,25 @@ func TestForgedInstances(t *testing.T) {
 	a.await("state=unknown", "zero=passing")
 }
 
+// TestInvalidFactIsNamed: the log says whose announcement is ignored, and why.
+func TestInvalidFactIsNamed(t *testing.T) {
+	for cause, forge := range map[string]func(*testNode){
+		"weight":        func(n *testNode) { n.forge("one", "127.0.0.1:9", `,"weight":-1`, Passing) },
+		"unknown state": func(n *testNode) { n.forge("one", "127.0.0.1:9", "", "odd") },
+		"another one": func(n *testNode) {
+			n.Set(Instances, "key", []byte(`{"service":"echo","id":"one","address":"127.0.0.1:9"}`))
+		},
+	} {
+		m := newMesh()
+		a, other := m.node(t, "a"), m.node(t, "b")
+		other.Close()
+		forge(other)
+		a.refresh()
+		a.wantLog("invalid service announcement", "node=b")
+		a.wantLog("invalid service announcement", cause)
+	}
+}
+
 // TestCheckOfThirdParty: a member can't aim the health checks of other nodes at a foreign machine.
 func TestCheckOfThirdParty(t *testing.T) {
 	m := newMesh()

@@ -3,19 +3,13 @@ package services
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"hash/maphash"
-	"net/netip"
 	"slices"
 	"sync"
 	"time"
-
-	"github.com/erwik/erwik/storage"
 )
 
 const (
-	// followEvery is how often the facts of all nodes are read.
-	followEvery = 150 * time.Millisecond
 	// goneTime is how long an instance is listed after its node was lost.
 	goneTime = 10 * time.Minute
 	// forgetAfter is how many changes later a service without instances is forgotten.
@@ -33,101 +27,18 @@ type view struct {
 	latest   map[string]uint64    // the index of the last change of each service
 	changed  chan struct{}        // closed at the next change
 	seed     maphash.Seed
-	facts    uint64 // hash of the facts that it was made of
-	mesh     uint64 // the same by Config.FactsHash
 
 	refresh   sync.Mutex // guards the fields below
+	source    viewSource // zero: the next refresh makes the view again
 	instances factCache[announced]
 	results   factCache[result]
 	byKey     map[string]*Status // what services holds
-}
-
-// ownerInfo is what a refresh asks the mesh about a node: once, because each request waits for the mesh's lock.
-type ownerInfo struct {
-	name    string
-	address func() netip.Addr
 }
 
 func (v *view) init() {
 	v.services, v.turns, v.latest = make(map[string][]*Status), make(map[string]uint64), make(map[string]uint64)
 	v.seed = maphash.MakeSeed()
 	v.changed, v.byKey, v.index = make(chan struct{}), make(map[string]*Status), 1
-}
-
-// follow keeps the view up to date.
-func (s *Services) follow() {
-	tick := time.NewTicker(followEvery)
-	defer tick.Stop()
-	for {
-		s.refresh()
-		select {
-		case <-tick.C:
-		case <-s.ctx.Done():
-			return
-		}
-	}
-}
-
-// refresh reads all facts, and makes the view again if they have changed.
-func (s *Services) refresh() {
-	v := &s.view
-	v.refresh.Lock()
-	defer v.refresh.Unlock()
-	var hash maphash.Hash
-	hash.SetSeed(v.seed)
-	s.mu.Lock()
-	fmt.Fprint(&hash, s.gossip.clock().Unix()/60, " ", s.listed, " ") // time forgets lost nodes and old addresses
-	s.mu.Unlock()
-	if s.cfg.FactsHash != nil {
-		facts, before := s.cfg.FactsHash(), v.mesh
-		if v.mesh = hash.Sum64() + facts; v.mesh == before && v.facts != 0 {
-			return
-		}
-		defer func() {
-			if s.cfg.FactsHash() != facts { // a node that was lost meanwhile may be back by the next refresh
-				v.mesh = 0
-			}
-		}()
-	}
-	instances, results := s.cfg.Mesh.List(Instances), s.cfg.Mesh.List(Checks)
-	for _, all := range [][]Fact{instances, results, s.cfg.Mesh.List(Listings)} {
-		for _, f := range all {
-			hash.Write(f.Owner[:])
-			hash.WriteString(f.Key)
-			maphash.WriteComparable(&hash, f.Version)
-		}
-	}
-	if hash.Sum64() == v.facts {
-		return
-	}
-	v.facts = hash.Sum64()
-	byKey := make(map[string][]*result, len(results))
-	for f, r := range v.results.decode(results, decodeResult) {
-		byKey[f.Key] = append(byKey[f.Key], r)
-	}
-	now := make(map[string][]*Status)
-	owners := make(map[storage.NodeID]ownerInfo)
-	for f, i := range v.instances.decode(instances, decodeInstance) {
-		if _, reserved := s.reservation(i.Service); reserved != i.Deployed {
-			continue
-		}
-		owner, known := owners[f.Owner]
-		if !known {
-			owner = ownerInfo{s.cfg.Mesh.NameOf(f.Owner), sync.OnceValue(func() netip.Addr { return s.nodeAddress("", f.Owner) })}
-			owners[f.Owner] = owner
-		}
-		outside, found := replaceLoopback(i.Address, owner.address), byKey[f.Key]
-		st := v.byKey[f.Key]
-		if st == nil || st.version != f.Version || st.Node != owner.name || st.outside != outside || !st.restsOn(found) {
-			st = &Status{Instance: i.Instance, deployed: i.Deployed, Node: owner.name, State: Unknown, owner: f.Owner, key: f.Key, version: f.Version, outside: outside}
-			st.judge(found)
-		}
-		now[i.Service] = append(now[i.Service], st)
-	}
-	s.addListed(now, byKey)
-	s.publish(now)
-	s.checks.update(now)
-	s.gossip.forget()
 }
 
 // publish replaces the view, and reports what has changed.
@@ -149,7 +60,7 @@ func (s *Services) publish(now map[string][]*Status) {
 				st.outcomes = new(outcomes)
 			}
 			if st.awaitOwner(before) {
-				v.facts = 0 // the next refresh looks again
+				v.source = viewSource{} // the next refresh looks again
 			}
 			if before != nil && before.State == st.State {
 				st.Since = before.Since
