@@ -27,6 +27,7 @@ type peerNotes struct {
 	in, out atomic.Uint64 // bytes on the wire
 	trouble Incident      // last failure; a new link clears it
 	pull    Incident      // failure of the last pull
+	readmit Incident      // failure to repeat its lost admission
 	ahead   time.Duration // how far its clock was ahead at its last save
 }
 
@@ -110,6 +111,12 @@ func (h *health) pulled(id storage.NodeID, err error) {
 	}
 }
 
+func (h *health) readmitFailed(id storage.NodeID, err error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.notes(id).readmit = incident("an admission", err)
+}
+
 // saw estimates how far a node's clock is ahead, from the time of a new commit.
 func (h *health) saw(id storage.NodeID, made, now time.Time) {
 	h.mu.Lock()
@@ -139,6 +146,7 @@ type PeerHealth struct {
 	BytesIn, BytesOut uint64        // bytes of all connections since the start, with TLS
 	Trouble           Incident      // last failure, if the link is down
 	PullTrouble       Incident      // failure of the last pull from it
+	LostAdmission     Incident      // why its admission, which a restore has lost, could not be repeated yet
 	ClockAhead        time.Duration // how far its clock is ahead, at least; 0 means not ahead
 }
 
@@ -166,12 +174,20 @@ func (n *Node) Health() Health {
 	h := Health{Listen: n.cfg.Listen, Advertise: n.cfg.Advertise, Addresses: n.state.ownAddresses()}
 	h.Ready, h.JoinError = n.Ready()
 	h.FilesStalled = n.files.stalled()
+	members := make(map[storage.NodeID]bool, len(known))
+	for _, k := range known {
+		members[k.ID] = n.cfg.Store.IsMember(k.ID)
+	}
 	n.health.mu.Lock()
 	defer n.health.mu.Unlock()
 	h.Alarms, h.Refused, h.Stranger = slices.Clone(n.health.alarms), n.health.joiner, n.health.stranger
 	for _, k := range known {
 		p := n.health.notes(k.ID)
-		h.Peers = append(h.Peers, PeerHealth{Health: k, BytesIn: p.in.Load(), BytesOut: p.out.Load(), Trouble: p.trouble, PullTrouble: p.pull, ClockAhead: p.ahead})
+		if members[k.ID] {
+			p.readmit = Incident{}
+		}
+		h.Peers = append(h.Peers, PeerHealth{Health: k, BytesIn: p.in.Load(), BytesOut: p.out.Load(), Trouble: p.trouble, PullTrouble: p.pull,
+			LostAdmission: p.readmit, ClockAhead: p.ahead})
 	}
 	return h
 }

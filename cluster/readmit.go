@@ -18,6 +18,7 @@ const protoGreeting = "erwik-greeting"
 // barrier that hides restricted pages, is lost as well. So nobody is admitted without a new greeting.
 func (n *Node) readmit(r mesh.Readmit) {
 	if path := n.pathTo(r.Node); !path.Linked && path.Next.IsZero() {
+		n.health.readmitFailed(r.Node, errors.New("the node cannot be reached"))
 		return // the core asks again
 	}
 	err := n.acceptGreeting(r.Node)
@@ -28,6 +29,7 @@ func (n *Node) readmit(r mesh.Readmit) {
 	case err == nil:
 		n.log.Info("repeated a lost admission", "node", r.Name, "id", r.Node.String())
 	case n.ctx.Err() == nil:
+		n.health.readmitFailed(r.Node, err)
 		n.log.Warn("a restore has lost the admission of a node, so its saves do not replicate; if this lasts, join it again with a new token",
 			"node", r.Name, "err", err)
 	}

@@ -56,10 +56,16 @@ func TestLostAdmission(t *testing.T) {
 	if a.readmit(mesh.Readmit{Node: b.self, Name: "b"}); a.cfg.Store.IsMember(b.self) {
 		t.Fatal("b is a member although its greeting was refused")
 	}
+	if got := a.Health().Peers[0].LostAdmission.What; got != "not yet" {
+		t.Errorf("the health of b has the failure %q", got)
+	}
 	sponsor.agrees.Store(true)
 	a.readmit(mesh.Readmit{Node: b.self, Name: "b"}) // sooner than the core would
 	awaitEqual(t, a, b)
 	if !a.cfg.Store.IsMember(b.self) {
 		t.Error("b is no member at a")
+	}
+	if got := a.Health().Peers[0].LostAdmission; got != (Incident{}) {
+		t.Errorf("the health of b still has the failure %q", got.What)
 	}
 }

@@ -28,6 +28,10 @@ func TestStallsNeedAction(t *testing.T) {
 			t.Errorf("got %+v, want %s and %q", got.Finding, c.level, c.text)
 		}
 	}
+	lost := cluster.PeerHealth{Health: mesh.Health{State: mesh.StateAlive}, LostAdmission: cluster.Incident{What: "refused", At: time.Now()}}
+	if got := neighborFinding(&lost); got.Level != api.LevelAct || !strings.Contains(got.Text, "lost its admission") || !strings.HasSuffix(got.Text, ": refused") {
+		t.Errorf("lost admission: %+v", got.Finding)
+	}
 	if got := stallFindings(&cluster.Health{FilesStalled: time.Minute}); len(got) != 1 || got[0].Level != api.LevelAct {
 		t.Errorf("stalled files: %+v", got)
 	}

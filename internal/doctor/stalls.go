@@ -45,6 +45,9 @@ func noteStall(r *api.NeighborReport, p *cluster.PeerHealth) {
 	switch {
 	case p.Outdated:
 		r.Level, r.Text, r.Do = api.LevelAct, "version mismatch: it speaks mesh protocol 1, and exchanges nothing with this node", upgradeAdvice
+	case !p.LostAdmission.At.IsZero():
+		r.Text += "; a restore has lost its admission, so its saves do not replicate. Repeating it fails: " + p.LostAdmission.What
+		r.Level, r.Do = api.LevelAct, "start that node. If this lasts, run  erwik token --data DIR  here, and start it with this node's --join and --token"
 	case api.Seconds(p.StalledIn) >= lagTolerance:
 		r.Text += "; replication is stalled: its commits have not arrived for " + words.Duration(api.Seconds(p.StalledIn))
 		r.Level, r.Do = api.LevelAct, "one of the two nodes must be able to open new connections to the other; see also  erwik network pending"
