@@ -36,7 +36,7 @@ RACY ?= $$($(GO) list ./... | grep -vE '/(cmd/|integration|cluster/mesh$$|wiki/(
 # Tests that repeat something many times.
 VOLUME := Test(MergeInSteps|MirrorInSteps|Seeds|CostOfBlame|RecentImport|ManyLongVersions|InterruptedImport|Corruption|CrashSeeds|CrashInRepair|Partitions|RandomTexts|PlacementSeeds|StaleViews|HostileTexts|ManySavers)$$
 # Tests that mostly compute. The race detector makes them ten times slower, so it gets them only in `make nightly`.
-COMPUTING := Test(BansConverge|BranchesConverge|CachedViewsAreCurrent|Canary|RandomOrders|CrashAtEveryFileOperation|DamagedBackup|HistoriesAreGits|ManifestMustReplay|ManySmallEditsOfALargePageArrive|RangeGivesArrivals|RepairWithBans|SignedBy.*|TablesAreCached|ViewsDoNotGrow)$$
+COMPUTING := Test(BansConverge|BranchesConverge|CachedViewsAreCurrent|Canary|RandomOrders|CrashAtEveryFileOperation|DamagedBackup|GraphFollowsEdits|HistoriesAreGits|ManifestMustReplay|ManySmallEditsOfALargePageArrive|RangeGivesArrivals|RepairWithBans|SameStateInAnyOrder|SignedBy.*|TablesAreCached|ViewsDoNotGrow)$$
 RACE_SKIP = $(VOLUME)|$(COMPUTING)
 # Tests that call timing.Target.
 TIMED := ^Test(Ban|Fifty|FileOverSlowLink|FrozenProgram|Gossip|HardTexts|Hostile|Introduction|LargeBlockIsRefusedAtOnce|ManyServices|MessagesOnSlowLink|Services|SlowLink)$$

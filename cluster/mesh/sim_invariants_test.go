@@ -70,7 +70,7 @@ func (w *world) checkPull(n *simNode, p Pull) {
 // checkTable asserts that entries are signed, and that the vector does not run ahead of the disk.
 func (n *simNode) checkTable() {
 	for _, e := range n.core.Entries() {
-		if fakeSig(e.Owner, e.SignedBytes(nil)) != e.Sig {
+		if n.w.signed = e.SignedBytes(n.w.signed[:0]); fakeSig(e.Owner, n.w.signed) != e.Sig {
 			n.w.fail("%s has an entry of %s that it did not sign", n.name, n.core.NodeName(e.Owner))
 		}
 	}

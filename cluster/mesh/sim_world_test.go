@@ -81,6 +81,7 @@ type world struct {
 	made    []*simCommit
 	trace   uint64
 	failure string
+	signed  []byte // buffer of checkTable, which runs at every tick
 
 	loss, dup, reorder, pullFail float64
 	wandered                     bool

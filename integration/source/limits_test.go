@@ -64,9 +64,10 @@ func TestLimitsTable(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	all := sources(t)
 	values, undocumented := make(map[string]int64), make(map[string]string)
 	for _, file := range []string{"wiki/server/limits.go", "wiki/html/limits.go", "wiki/limit/guesses.go", "wiki/limit/progress.go", "cluster/limits.go", "wiki/page/limits.go", "cmd/erwik/serve.go", "internal/node/http.go", "cluster/mesh/limits.go", "storage/limits.go", "services/limits.go"} {
-		for name, value := range constantsOf(t, file) {
+		for name, value := range constantsOf(all, file) {
 			if _, taken := values[name]; !taken {
 				values[name] = value
 			}
@@ -104,10 +105,9 @@ func figuresOf(text string) (figures []int64) {
 }
 
 // constantsOf evaluates the constants of a file; durations in nanoseconds.
-func constantsOf(t *testing.T, file string) map[string]int64 {
-	t.Helper()
+func constantsOf(all []source, file string) map[string]int64 {
 	values := make(map[string]int64)
-	for _, s := range sources(t) {
+	for _, s := range all {
 		if s.path != file {
 			continue
 		}
