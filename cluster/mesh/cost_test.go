@@ -3,6 +3,8 @@ package mesh
 import (
 	"testing"
 	"time"
+
+	"github.com/erwik/erwik/storage"
 )
 
 // TestCostRecovers: both ends of an idle link correct a cost that they measured in a busy moment.
@@ -37,6 +39,31 @@ func TestSlowLinkRecovers(t *testing.T) {
 		for i, l := range ends {
 			if l.slow() {
 				t.Errorf("ends %v found the link slow, and end %d still does, at a cost of %v", mistaken, i, l.cost)
+			}
+		}
+	}
+}
+
+// TestPauseAfterLinkTest: a test that a busy machine has delayed is repeated soon, but one that has occupied a
+// thin link is not. Later pauses double.
+func TestPauseAfterLinkTest(t *testing.T) {
+	for took, want := range map[time.Duration][]time.Duration{
+		time.Millisecond: {10 * time.Second, 20 * time.Second, 40 * time.Second},
+		time.Second:      {20 * time.Second, 40 * time.Second, 80 * time.Second},
+		6 * time.Second:  {2 * time.Minute, 4 * time.Minute, 8 * time.Minute},
+		17 * time.Second: {4 * time.Minute, 8 * time.Minute, 16 * time.Minute},
+	} {
+		peer := storage.NodeID{2}
+		c := loneCore(t, peer)
+		c.LinkUp(1, peer, LinkInfo{RTT: 2 * time.Second})
+		l := c.table.byID[peer].link
+		c.answered(l, 2*time.Second)
+		for i, pause := range want {
+			l.queue.test = true
+			c.pump(l)
+			c.answered(l, took)
+			if got := l.retest.at.Sub(c.now); got != pause {
+				t.Errorf("test %d took %v: the next one is in %v, want %v", i, took, got, pause)
 			}
 		}
 	}

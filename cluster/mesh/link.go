@@ -33,11 +33,10 @@ type link struct {
 	number uint64 // of the last frame that wants an acknowledgement
 	ackDue uint64
 	flight flight
-	waits  bool          // something is queued, or an acknowledgement is due
-	beatAt Time          // when the next heartbeat is due
-	sentAt Time          // when the last frame left
-	testAt Time          // not before, a slow link is tested again
-	pause  time.Duration // until the test after that
+	waits  bool // something is queued, or an acknowledgement is due
+	beatAt Time // when the next heartbeat is due
+	sentAt Time // when the last frame left
+	retest retest
 	queue  queue
 	said   map[replicated.Ref]*replicated.Entry // what came from the neighbor
 	quota  quota
@@ -278,11 +277,14 @@ func (c *Core) answered(l *link, took time.Duration) {
 		}
 	case l.measuresSlow() && took < slowCost && !long:
 		// A short frame may pass a slow link quickly. A long one shows whether the link is quick.
-		l.queue.test = l.queue.test || c.now >= l.testAt
+		l.queue.test = l.queue.test || c.now >= l.retest.at
 	case long || took < l.rtt:
 		l.rtt = took
 	default:
 		l.rtt += (took - l.rtt) / 8
+	}
+	if long {
+		l.retest.answered(c.now, took)
 	}
 	if long && took < slowCost {
 		l.speed = 0

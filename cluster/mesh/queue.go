@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"math"
 	"slices"
-	"time"
 
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/events"
@@ -172,9 +171,7 @@ func (b *builder) fill() {
 		q.beat = !b.add(c.beatFor(b.link).append(nil))
 	}
 	if q.test {
-		l := b.link
-		l.pause = max(2*l.pause, 4*time.Minute)
-		l.testAt = c.now.Add(l.pause)
+		b.link.retest.sent(c.now)
 		q.test, b.long = false, true
 		b.body = append(binary.AppendUvarint(append(b.body, itemPadding), testSize), make([]byte, testSize)...)
 	}
