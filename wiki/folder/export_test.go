@@ -35,6 +35,13 @@ func (f *Folder) IgnoreCase() {
 	f.same = false
 }
 
+// UseTimers replaces time.AfterFunc for the delays before files are compared.
+func (f *Folder) UseTimers(after func(time.Duration, func()) *time.Timer) {
+	f.jobs.mu.Lock()
+	defer f.jobs.mu.Unlock()
+	f.jobs.after = after
+}
+
 // Watched returns the watched directories.
 func (f *Folder) Watched() []string { return f.watcher.WatchList() }
 

@@ -16,6 +16,7 @@ type queue struct {
 	jobs   map[string]*job
 	ready  []string
 	closed bool
+	after  func(time.Duration, func()) *time.Timer // time.AfterFunc, except in tests
 }
 
 // job is a path that waits or runs.
@@ -28,7 +29,7 @@ type job struct {
 }
 
 func newQueue(workers int, run func(path string)) *queue {
-	q := &queue{run: run, jobs: map[string]*job{}}
+	q := &queue{run: run, jobs: map[string]*job{}, after: time.AfterFunc}
 	q.wake = sync.NewCond(&q.mu)
 	for range workers {
 		q.workers.Go(q.work)
@@ -65,7 +66,7 @@ func (q *queue) schedule(path string, j *job, delay time.Duration) {
 		q.push(path, j)
 		return
 	}
-	j.timer = time.AfterFunc(delay, func() {
+	j.timer = q.after(delay, func() {
 		q.mu.Lock()
 		defer q.mu.Unlock()
 		if q.jobs[path] == j && !j.ready && !j.running {
