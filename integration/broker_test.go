@@ -158,6 +158,36 @@ func (n *node) listenHTTP(token, pattern, from string) (replayed []message.Messa
 	}
 }
 
+// replay returns the payloads of the kept messages that a node can reach now.
+func (n *node) replay(token, pattern string) (payloads []string, err error) {
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	defer cancel()
+	address := "http://" + n.address + route.V1 + "topics/" + url.PathEscape(pattern) + "?from=start"
+	r, err := http.NewRequestWithContext(ctx, "GET", address, nil)
+	if err != nil {
+		return nil, err
+	}
+	r.Header.Set("Authorization", "Bearer "+token)
+	response, err := n.client.Do(r)
+	if err != nil {
+		return nil, err
+	}
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		return nil, fmt.Errorf("replay: %s", response.Status)
+	}
+	events := message.ReadEvents(response.Body)
+	for {
+		e, err := events.Next()
+		if err != nil || e.Name == "live" {
+			return payloads, err
+		}
+		if e.Name == "message" {
+			payloads = append(payloads, e.Data)
+		}
+	}
+}
+
 func nextMessage(t testing.TB, events message.Events) message.Message {
 	t.Helper()
 	for {

@@ -11,22 +11,26 @@ import (
 	"testing"
 )
 
-// checkFreshData lets the releases write data, and opens it. With -update it adds the archives that
-// testdata/stored lacks; existing ones never change.
-func checkFreshData(t *testing.T, first, last release) {
+// checkFreshData lets a release write data, and opens it. With -update it adds the archive if testdata/stored
+// lacks it; existing ones never change.
+func checkFreshData(t *testing.T, r release) {
+	dir := recordMesh(t, r)
+	keepStored(t, dir, r.commit)
+	checkStoredMesh(t, dir)
+}
+
+// checkReopenedData is checkFreshData for data that a later release has opened meanwhile.
+func checkReopenedData(t *testing.T, first release) {
+	later := buildRelease(t, secondRelease)
 	dir := recordMesh(t, first)
 	keepStored(t, dir, first.commit)
 	w := storedNetwork(t)
 	for _, host := range []string{"e1", "e2"} {
-		n := w.storedNode(dir, host).restartAs(last.binary)
+		n := w.storedNode(dir, host).restartAs(later.binary)
 		eventually(t, "the search index", func() error { return n.get("search?q=heirloom", &struct{}{}) })
 		n.stop()
 	}
-	keepStored(t, dir, first.commit+"-opened-by-"+last.commit)
-	checkStoredMesh(t, dir)
-
-	dir = recordMesh(t, last)
-	keepStored(t, dir, last.commit)
+	keepStored(t, dir, first.commit+"-opened-by-"+later.commit)
 	checkStoredMesh(t, dir)
 }
 
@@ -37,21 +41,21 @@ func keepStored(t *testing.T, dir, name string) {
 	}
 }
 
+// joinToken returns a token that stays valid in stored data.
+func (n *node) joinToken() string {
+	var issued struct{ Token string }
+	noError(n.t, json.Unmarshal([]byte(n.asOperator("token", "--ttl", "876000h", "--json")), &issued))
+	return issued.Token
+}
+
 // recordMesh makes a stored mesh with a release.
 func recordMesh(t *testing.T, r release) (dir string) {
 	w, dir := storedNetwork(t), t.TempDir()
 	e1 := w.storedNode(dir, "e1").restartAs(r.binary)
-	token := func() string {
-		var issued struct{ Token string }
-		if err := json.Unmarshal([]byte(e1.command("token", "--data", e1.dir, "--ttl", "876000h", "--json")), &issued); err != nil {
-			t.Fatal(err)
-		}
-		return issued.Token
-	}
 	join := func(dir, host string) *node {
 		n := w.storedNode(dir, host)
 		n.binary = r.binary
-		n.start("--join", w.ip("e1")+":8000", "--token", token()).awaitReady()
+		n.start("--join", w.ip("e1")+":8000", "--token", e1.joinToken()).awaitReady()
 		n.mustPut("By-"+host, "heirloom of "+host+"\n")
 		awaitEqual(t, e1, n)
 		return n
@@ -84,7 +88,7 @@ func recordMesh(t *testing.T, r release) (dir string) {
 	awaitEqual(t, e1.restartAs(r.binary), e2)
 	e2.awaitNodes(2)
 
-	stored := storedMesh{Token: token()}
+	stored := storedMesh{Token: e1.joinToken()}
 	var tipErr, contentErr error
 	if r.commit != firstRelease {
 		sameMain(t, patience, nil, e1, e2)

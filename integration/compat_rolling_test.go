@@ -139,12 +139,6 @@ func checkRollingUpgrade(t *testing.T, old release) {
 	if lost := git(t, w.clone, append([]string{"rev-list", "^origin/main"}, w.pushed...)...); lost != "" {
 		t.Errorf("acknowledged pushes have left main:\n%s", lost)
 	}
-	for _, n := range all {
-		for _, alarm := range []string{"alarm=hostile", "alarm=state"} {
-			if strings.Contains(n.log.String(), alarm) {
-				t.Errorf("%s: %s", n.name, lineWith(n.log.String(), alarm))
-			}
-		}
-	}
+	wantNoAlarms(t, all...)
 	t.Logf("%d saves and %d pushes", len(w.texts)-len(w.pushed), len(w.pushed))
 }

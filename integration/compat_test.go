@@ -3,7 +3,9 @@
 package integration
 
 import (
+	"crypto/sha256"
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -11,15 +13,6 @@ import (
 	"testing"
 	"unicode"
 )
-
-// The commits that count as releases.
-const (
-	firstRelease = "6f13a3f"
-	lastRelease  = "b2de6ee"
-)
-
-// release is a commit of this repository, built from history.
-type release struct{ commit, source, binary string }
 
 func tool(t *testing.T, dir string, args ...string) string {
 	t.Helper()
@@ -33,24 +26,6 @@ func tool(t *testing.T, dir string, args ...string) string {
 	return strings.TrimSpace(string(out))
 }
 
-// buildRelease builds in a fixed folder, because the build cache depends on the path.
-func buildRelease(t *testing.T, commit string) release {
-	t.Helper()
-	if _, err := tryGit("..", "cat-file", "-e", commit); err != nil {
-		t.Fatalf("commit %s is not in this clone; fetch the whole history: git fetch --unshallow", commit)
-	}
-	cache, err := os.UserCacheDir()
-	r := release{commit, filepath.Join(cache, "erwik-tests", commit), filepath.Join(t.TempDir(), "erwik")}
-	if err := errors.Join(err, os.MkdirAll(r.source, 0o755)); err != nil {
-		t.Fatal(err)
-	}
-	archive := filepath.Join(t.TempDir(), "source.tar")
-	tool(t, "..", "git", "archive", "-o", archive, commit)
-	tool(t, r.source, "tar", "-xf", archive)
-	tool(t, r.source, "go", "build", "-buildvcs=false", "-ldflags", "-X main.version="+commit, "-o", r.binary, "./cmd/erwik")
-	return r
-}
-
 // restartAs restarts a node in a namespace with another binary; "" is the one under test.
 func (n *node) restartAs(binary string) *node {
 	n.t.Helper()
@@ -59,46 +34,116 @@ func (n *node) restartAs(binary string) *node {
 	return n.start().awaitReady()
 }
 
-func TestCompat(t *testing.T) {
-	first, last := buildRelease(t, firstRelease), buildRelease(t, lastRelease)
-	t.Run("GoAPI", func(t *testing.T) { checkGoAPI(t, last) })
-	t.Run("UnicodeTables", checkUnicodeTables)
-	t.Run("SurfaceOnlyGrows", checkSurfaceOnlyGrows)
-	for name, test := range map[string]func(*testing.T){
-		"RollingUpgrade":  func(t *testing.T) { checkRollingUpgrade(t, last) },
-		"MixedBehindNAT":  func(t *testing.T) { checkMixedBehindNAT(t, last) },
-		"VersionMismatch": func(t *testing.T) { checkVersionMismatch(t, first) },
-		"RulesShutOut":    func(t *testing.T) { checkRulesShutOut(t, last) },
-		"Records":         func(t *testing.T) { checkRecords(t, last) },
-		"Messages":        func(t *testing.T) { checkMessages(t, last) },
-		"ImportAtOldNode": func(t *testing.T) { checkImportAtOldNode(t, last) },
-		"FreshData":       func(t *testing.T) { checkFreshData(t, first, last) },
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			test(t)
-		})
+// withReleases runs a check against each of some releases in turn.
+func withReleases(t *testing.T, check func(*testing.T, release), commits ...string) {
+	for _, commit := range commits {
+		t.Run(commit, func(t *testing.T) { check(t, buildRelease(t, commit)) })
 	}
 }
 
-func checkGoAPI(t *testing.T, old release) {
+// TestCompatBuilds builds the releases before any other test starts a node.
+func TestCompatBuilds(t *testing.T) {
+	for _, commit := range []string{firstRelease, secondRelease, lastRelease} {
+		r := buildRelease(t, commit)
+		noError(t, holds(tool(t, ".", r.binary, "version"), commit))
+	}
+}
+
+func TestCompatRollingFeatures(t *testing.T) {
+	t.Parallel()
+	withReleases(t, checkRollingFeatures, lastRelease)
+}
+
+func TestCompatRollingUpgrade(t *testing.T) {
+	t.Parallel()
+	withReleases(t, checkRollingUpgrade, secondRelease, lastRelease)
+}
+
+func TestCompatMixedBehindNAT(t *testing.T) {
+	t.Parallel()
+	withReleases(t, checkMixedBehindNAT, secondRelease, lastRelease)
+}
+
+func TestCompatFreshData(t *testing.T) {
+	t.Parallel()
+	withReleases(t, checkFreshData, secondRelease, lastRelease)
+}
+
+func TestCompatReopenedData(t *testing.T) {
+	t.Parallel()
+	withReleases(t, checkReopenedData, firstRelease)
+}
+
+func TestCompatFreshFeatures(t *testing.T) {
+	t.Parallel()
+	withReleases(t, checkFreshFeatures, lastRelease)
+}
+
+func TestCompatSurfaceIsListed(t *testing.T) {
+	t.Parallel()
+	withReleases(t, checkSurfaceIsListed, lastRelease)
+}
+
+func TestCompatRulesShutOut(t *testing.T) {
+	t.Parallel()
+	withReleases(t, checkRulesShutOut, secondRelease)
+}
+
+func TestCompatRecords(t *testing.T) {
+	t.Parallel()
+	withReleases(t, checkRecords, secondRelease)
+}
+
+func TestCompatMessages(t *testing.T) {
+	t.Parallel()
+	withReleases(t, checkMessages, secondRelease)
+}
+
+func TestCompatImportAtOldNode(t *testing.T) {
+	t.Parallel()
+	withReleases(t, checkImportAtOldNode, secondRelease)
+}
+
+func TestCompatVersionMismatch(t *testing.T) {
+	t.Parallel()
+	withReleases(t, checkVersionMismatch, firstRelease)
+}
+
+func TestCompatGoAPI(t *testing.T) {
 	const module = "github.com/erwik/erwik"
-	apidiff, api := tool(t, "..", "go", "tool", "-n", "apidiff"), filepath.Join(t.TempDir(), "api")
-	tool(t, old.source, apidiff, "-m", "-w", api, module)
-	if changes := tool(t, "..", apidiff, "-m", "-incompatible", api, module); changes != "" {
-		t.Errorf("incompatible with %s:\n%s", old.commit, changes)
+	apidiff, now := tool(t, "..", "go", "tool", "-n", "apidiff"), filepath.Join(t.TempDir(), "api")
+	tool(t, "..", apidiff, "-m", "-w", now, module)
+	for _, commit := range []string{secondRelease, lastRelease} {
+		old := buildRelease(t, commit)
+		// The file's format belongs to the version of apidiff, whose path in the build cache is its hash.
+		name := fmt.Sprintf("%s-api-%.8x", commit, sha256.Sum256([]byte(apidiff)))
+		then := cached(t, name, func(path string) { tool(t, old.source, apidiff, "-m", "-w", path, module) })
+		if changes := tool(t, "..", apidiff, "-m", "-incompatible", then, now); changes != "" {
+			t.Errorf("incompatible with %s:\n%s", commit, changes)
+		}
 	}
 }
 
-// checkUnicodeTables guards the branch main, which every node computes with the letters of its toolchain.
-func checkUnicodeTables(t *testing.T) {
+// checkSurfaceIsListed: the list has all that can be enumerated of a release, so TestSurface guards it.
+func checkSurfaceIsListed(t *testing.T, r release) {
+	n := newNode(t, "e1")
+	n.binary = r.binary
+	found := enumerate(n.start().awaitReady(), r.source)
+	if unlisted := found.without(readSurface(t)); len(unlisted) > 0 {
+		t.Errorf("%s has what %s lacks:\n%s\nAdd it: go test ./integration -run TestSurface -update",
+			r.commit, surfaceFile, strings.Join(unlisted, "\n"))
+	}
+}
+
+// TestCompatUnicodeTables guards the branch main, which every node computes with the letters of its toolchain.
+func TestCompatUnicodeTables(t *testing.T) {
 	if unicode.Version != "15.0.0" {
 		t.Errorf("this Go has Unicode %s: merges and names with newer letters would differ from those of earlier releases; freeze the tables first", unicode.Version)
 	}
 }
 
-// checkSurfaceOnlyGrows: each line that the list ever had is still in it.
-func checkSurfaceOnlyGrows(t *testing.T) {
+// TestCompatSurfaceOnlyGrows: each line that the list ever had is still in it.
+func TestCompatSurfaceOnlyGrows(t *testing.T) {
 	listed := readSurface(t)
 	for line := range strings.SplitSeq(tool(t, ".", "git", "log", "-p", "--format=", "--", surfaceFile), "\n") {
 		if item, added := strings.CutPrefix(line, "+"); added && !strings.HasPrefix(item, "++") && !listed[item] {

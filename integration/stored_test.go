@@ -163,14 +163,20 @@ func checkStoredMesh(t *testing.T, dir string) {
 
 func TestStoredData(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"6f13a3f", "6f13a3f-opened-by-b2de6ee", "b2de6ee"} {
+	for _, name := range []string{"6f13a3f", "6f13a3f-opened-by-b2de6ee", "b2de6ee", "f1db717"} {
 		t.Run(name, func(t *testing.T) { checkStoredMesh(t, unpackStored(t, name)) })
 	}
 }
 
 func TestStoredBackup(t *testing.T) {
 	t.Parallel()
-	w, dir := storedNetwork(t), unpackStored(t, "b2de6ee")
+	for _, name := range []string{"b2de6ee", "f1db717"} {
+		t.Run(name, func(t *testing.T) { checkStoredBackup(t, unpackStored(t, name)) })
+	}
+}
+
+func checkStoredBackup(t *testing.T, dir string) {
+	w := storedNetwork(t)
 	e1 := w.storedNode(t.TempDir(), "e1")
 	e1.command("restore", filepath.Join(dir, "e1.backup"), "--data", e1.dir)
 	e1.start().awaitReady().wantStored(readStored(t, dir))

@@ -42,7 +42,7 @@ func readSurface(t *testing.T) surface {
 }
 
 // TestSurface: the binary still has every command, flag, variable, route, JSON field and metric of
-// the list, and the list has every new one that can be enumerated.
+// the list. It may have more; `make compat` demands that the list is complete for the last release.
 func TestSurface(t *testing.T) {
 	t.Parallel()
 	w, dir := storedNetwork(t), unpackStored(t, "b2de6ee")
@@ -52,16 +52,18 @@ func TestSurface(t *testing.T) {
 	n.awaitNodes(2)
 	n.awaitCall("echo", "e1")
 
-	listed, found := readSurface(t), surface{}
-	found.addCommand(t)
-	found.addSource(t)
-	found.addRoutes(n)
-	if unlisted := found.without(listed); len(unlisted) > 0 && !*update {
-		t.Errorf("not in %s:\n%s\nAdd them: go test ./integration -run TestSurface -update", surfaceFile, strings.Join(unlisted, "\n"))
-	}
+	w, dir = storedNetwork(t), unpackStored(t, storedFeatures)
+	f := readFeatures(t, dir)
+	featured := []*node{w.featureNode(dir, "e1").start().awaitReady(), w.featureNode(dir, "e2").start().awaitReady()}
+	f.want(featured...)
+
+	listed, found := readSurface(t), enumerate(n, "..")
 	found.addWrites(n)
 	eventually(t, "everything in "+surfaceFile, func() error { // lists fill as links and indexes come up
 		found.addReads(n)
+		for _, host := range featured { // one of them runs the service
+			found.addFeatureReads(host, f.Admin)
+		}
 		if gone := listed.without(found); len(gone) > 0 {
 			return fmt.Errorf("gone:\n%s", strings.Join(gone, "\n"))
 		}
@@ -81,12 +83,18 @@ var (
 	metricLabel = regexp.MustCompile(`(\w+)="`)
 )
 
+// enumerate returns the part of the surface that a node's binary and its source list by themselves.
+func enumerate(n *node, source string) surface {
+	s := surface{}
+	s.addCommand(n)
+	s.addSource(n.t, source)
+	s.addRoutes(n)
+	return s
+}
+
 // addCommand adds a command, its flags and its subcommands, from its help.
-func (s surface) addCommand(t *testing.T, words ...string) {
-	help, err := run(append(slices.Clone(words), "--help")...)
-	if err != nil {
-		t.Fatalf("help of %q: %v: %s", words, err, help)
-	}
+func (s surface) addCommand(n *node, words ...string) {
+	help := n.command(append(slices.Clone(words), "--help")...)
 	name := strings.Join(append([]string{"erwik"}, words...), " ")
 	s.add("command", name)
 	help, flags, _ := strings.Cut(help, "\nFlags:\n")
@@ -103,20 +111,20 @@ func (s surface) addCommand(t *testing.T, words ...string) {
 	}
 	_, commands, _ := strings.Cut(help, "\nAvailable Commands:\n")
 	for _, m := range helpCommand.FindAllStringSubmatch(commands, -1) {
-		s.addCommand(t, append(slices.Clone(words), m[1])...)
+		s.addCommand(n, append(slices.Clone(words), m[1])...)
 	}
 }
 
 // addSource adds names that no short run shows completely: variables, metrics and cookies, and the
 // fields of requests and of rare responses.
-func (s surface) addSource(t *testing.T) {
+func (s surface) addSource(t testing.TB, source string) {
 	patterns := map[string]*regexp.Regexp{
 		"variable": regexp.MustCompile(`(?:"|\$\{)(ERWIK_[A-Z_]+)`),
 		"name":     regexp.MustCompile(`"(erwik_[a-z_]+)"`),
 		"field":    regexp.MustCompile(`json:"(\w+)`),
 	}
 	notOurs := []string{".git", "bin", "node_modules", "integration", "testdata", "timing", "zone"} // zone has the fields of DNS providers
-	err := filepath.WalkDir("..", func(name string, d fs.DirEntry, err error) error {
+	err := filepath.WalkDir(source, func(name string, d fs.DirEntry, err error) error {
 		if err == nil && slices.Contains(notOurs, d.Name()) && d.IsDir() {
 			return fs.SkipDir
 		}
@@ -230,8 +238,23 @@ func (s surface) addReads(n *node) {
 		services/echo round/echo?all=1 /registry/list /system/sitemap.json /plain.json`) {
 		s.addResponse(n, "GET", path, "")
 	}
-	_, metrics, _ := n.do("GET", "/-/metrics", nil, nil)
-	for line := range strings.Lines(string(metrics)) {
+	s.addMetrics(n, "")
+}
+
+// addFeatureReads adds what a node shows to an admin while all features are in use.
+func (s surface) addFeatureReads(n *node, token string) {
+	for path := range strings.FieldsSeq(`users users/bob users/ann/tokens groups access/rules access/audit
+		access/check?page=Board/Pay comments/Plan settings kv kv/shop topics deployments
+		credit/balance credit/statement?account=ann credit/rate`) {
+		var document any
+		noError(n.t, n.getAs(token, path, &document))
+		s.addFields("GET "+path+" 200", "", document)
+	}
+	s.addMetrics(n, token)
+}
+
+func (s surface) addMetrics(n *node, token string) {
+	for line := range strings.Lines(n.exchange(token, "GET", "/-/metrics", "")) {
 		if nameAndType, ok := strings.CutPrefix(line, "# TYPE erwik_"); ok {
 			s.add("metric", "erwik_"+strings.TrimSpace(nameAndType))
 		} else if m := metricLine.FindStringSubmatch(line); m != nil {
