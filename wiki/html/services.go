@@ -163,7 +163,7 @@ func (h *Handler) ServicePage(w http.ResponseWriter, r *http.Request) error {
 				seen[id] = true
 				show.Endpoints = append(show.Endpoints, web.Endpoint{
 					Method: method, Path: e.Path, Summary: e.Summary, Request: indent(e.Request), Response: indent(e.Response), Example: indent(e.Example),
-					URL: s.CallURL + strings.TrimPrefix(e.Path, "/"), Get: method == "GET",
+					URL: tryURL(s.CallURL, method, e.Path), Get: method == "GET",
 				})
 			}
 		}

@@ -47,7 +47,7 @@ type ServicePage struct {
 type Endpoint struct {
 	Method, Path, Summary      string
 	Request, Response, Example string // JSON, or empty
-	URL                        string // of the gateway
+	URL                        string // of the gateway; empty if the request must not be tried
 	Get                        bool   // a link is enough to try it
 }
 

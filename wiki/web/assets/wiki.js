@@ -270,7 +270,16 @@ document.addEventListener("submit", async event => {
   out.hidden = false;
   out.textContent = "…";
   try {
-    const answer = await fetch(address, { method, body: form.querySelector("textarea").value, headers: { "Content-Type": "application/json" } });
+    // The request carries the reader's login, so neither its address nor a redirect may leave the service.
+    const service = new URL(location.pathname.replace("/-/services/", "/-/call/") + "/", location.href);
+    const target = new URL(address, location.href);
+    if (!target.href.startsWith(service.href)) throw new Error("the address lies outside the service");
+    const body = form.querySelector("textarea").value;
+    const answer = await fetch(target, { method, body, headers: { "Content-Type": "application/json" }, redirect: "manual" });
+    if (answer.type === "opaqueredirect") {
+      out.textContent = "The service answered with a redirect, which is not followed.";
+      return;
+    }
     out.textContent = answer.status + " " + answer.statusText + "\n" + (await answer.text()).slice(0, 100000);
   } catch (error) {
     out.textContent = "No answer: " + error.message;
