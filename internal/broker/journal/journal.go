@@ -1,9 +1,9 @@
 // Package journal stores a sequence of messages in a folder of append-only files, and forgets the oldest files.
-// Concurrent writers share their syncs. Readers see only what is synced. The package starts no goroutine.
+// Concurrent writers share their syncs. Readers see only what is synced. Damage costs only the entries that it
+// touches, and a copy can put them back. The package starts no goroutine.
 package journal
 
 import (
-	"bufio"
 	"cmp"
 	"encoding/binary"
 	"errors"
@@ -35,6 +35,11 @@ type segment struct {
 	first   uint64
 	size    int64
 	written time.Time
+
+	newest     bool // set only in copies of the value
+	generation int  // counts the repairs, which move entries
+	checked    time.Time
+	gaps       []Gap
 }
 
 // Journal is safe for concurrent use. After a failed write, it can only be read.
@@ -43,6 +48,8 @@ type Journal struct {
 
 	writing chan struct{} // held while files change; segments and synced change under both locks
 	file    *os.File      // of the last segment; nil until the first write
+
+	replacing sync.RWMutex // held by readers of files, and by Repair
 
 	mu       sync.Mutex
 	limits   Limits
@@ -54,45 +61,55 @@ type Journal struct {
 	failure  error
 }
 
-// Open opens the journal in a folder. If its end is torn or damaged, Open calls torn and then cuts it off.
-func Open(dir string, limits Limits, torn func() error) (*Journal, error) {
+// Open opens the journal in a folder. If its end cannot be read, Open calls unsure, because the last sequence
+// numbers may have been in use. It then cuts off what a crash has torn, and keeps any other damage.
+func Open(dir string, limits Limits, unsure func() error) (*Journal, error) {
 	j := &Journal{dir: dir, limits: limits, writing: make(chan struct{}, 1), flushed: make(chan struct{})}
-	files, err := os.ReadDir(dir)
-	for _, file := range files {
-		first, _ := strconv.ParseUint(strings.TrimSuffix(file.Name(), ".log"), 10, 64)
-		if info, err := file.Info(); err == nil && first > 0 && filepath.Base(j.path(first)) == file.Name() {
-			j.segments = append(j.segments, segment{first, info.Size(), info.ModTime()})
-		}
-	}
+	err := j.list()
 	if err == nil && len(j.segments) > 0 {
-		err = j.recover(&j.segments[len(j.segments)-1], torn)
+		err = j.recover(&j.segments[len(j.segments)-1], unsure)
 	}
 	j.synced = j.last
 	return j, err
 }
 
-func (j *Journal) recover(s *segment, torn func() error) error {
+// list finds the segments.
+func (j *Journal) list() error {
+	files, err := os.ReadDir(j.dir)
+	for _, file := range files {
+		first, _ := strconv.ParseUint(strings.TrimSuffix(file.Name(), ".log"), 10, 64)
+		if info, err := file.Info(); err == nil && first > 0 && filepath.Base(j.path(first)) == file.Name() {
+			j.segments = append(j.segments, segment{first: first, size: info.Size(), written: info.ModTime()})
+		}
+	}
+	return err
+}
+
+func (j *Journal) recover(s *segment, unsure func() error) error {
 	file, err := os.OpenFile(j.path(s.first), os.O_RDWR, 0)
 	if err != nil {
 		return err
 	}
 	defer file.Close()
-	j.last, s.size = s.first-1, 0
-	for in := bufio.NewReader(file); ; {
-		switch e, size, err := readEntry(in); err {
-		case nil:
-			j.last, s.size = e.Sequence, s.size+size
-		case io.EOF:
-			return file.Sync()
-		case ErrDamaged:
-			if err := torn(); err != nil {
-				return err
-			}
-			return cmp.Or(file.Truncate(s.size), file.Sync())
-		default:
+	data := make([]byte, s.size)
+	if _, err := io.ReadFull(file, data); err != nil {
+		return err
+	}
+	c := scan(data, s.first)
+	j.last = c.last
+	if len(c.gaps) == 0 || !c.gaps[len(c.gaps)-1].Open {
+		return file.Sync()
+	}
+	if err := unsure(); err != nil {
+		return err
+	}
+	if tail := c.gaps[len(c.gaps)-1]; isTorn(data[tail.offset:]) {
+		s.size = int64(tail.offset)
+		if err := file.Truncate(s.size); err != nil {
 			return err
 		}
 	}
+	return file.Sync()
 }
 
 func (j *Journal) path(first uint64) string {
@@ -179,11 +196,16 @@ func (j *Journal) write(entries []byte, segmentSize int64) (rest []byte, err err
 // begin adds an empty segment.
 func (j *Journal) begin(first uint64) (err error) {
 	j.file.Close() // it is synced, or nil
-	if j.file, err = os.OpenFile(j.path(first), os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600); err != nil {
+	if j.file, err = os.OpenFile(j.path(first), os.O_WRONLY|os.O_APPEND|os.O_CREATE|os.O_TRUNC, 0o600); err != nil {
 		return err
 	}
 	j.mu.Lock()
-	j.segments = append(j.segments, segment{first: first})
+	fresh := segment{first: first}
+	if n := len(j.segments); n > 0 && j.segments[n-1].first == first { // it had no intact entry
+		fresh.generation = j.segments[n-1].generation + 1
+		j.segments = j.segments[:n-1]
+	}
+	j.segments = append(j.segments, fresh)
 	j.mu.Unlock()
 	return SyncDir(j.dir)
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/erwik/erwik/internal/broker/journal"
 	"github.com/erwik/erwik/internal/jsonline"
+	"github.com/erwik/erwik/internal/words"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -23,6 +24,21 @@ var (
 	errRefused = errors.New("it refuses the copy")
 	errForked  = fmt.Errorf("%w: its copy is longer than the journal here", errRefused)
 )
+
+// copyOffer begins a copy stream.
+type copyOffer struct {
+	origin
+	Now time.Time `json:"now,omitzero"` // by the sender's clock, which dates the messages
+}
+
+// check refuses a copy that would count as expired on arrival.
+func (o copyOffer) check() error {
+	behind := time.Since(o.Now)
+	if o.Now.IsZero() || behind < max(o.Age, time.Minute) {
+		return nil
+	}
+	return fmt.Errorf("the clocks differ by %s, so it would expire at once; set both with NTP", words.Duration(behind))
+}
 
 // copyAck responds to the origin with which a copy stream begins, and to each batch.
 type copyAck struct {
@@ -57,6 +73,14 @@ func (c *copier) close() {
 	<-c.turn
 }
 
+// reset makes the copier begin again, after a copy has given the journal its end back.
+func (c *copier) reset(last uint64) {
+	c.turn <- struct{}{}
+	c.disconnect()
+	c.sent, c.forked = max(c.sent, last), false
+	<-c.turn
+}
+
 // Copy waits until a fast neighbor has synced a message, or there is none. It returns how many disks have it.
 func (s *Store) Copy(ctx context.Context, r Receipt) (copies int, err error) {
 	if len(s.cfg.Mesh.Neighbors()) == 0 {
@@ -85,7 +109,22 @@ func (s *Store) CopyAll(ctx context.Context) (failure error) {
 			}
 		}
 	}
+	s.noteCopying(failure)
 	return failure
+}
+
+// noteCopying keeps a failure for Findings, once it has outlasted the loss of a link.
+func (s *Store) noteCopying(failure error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	switch {
+	case failure == nil:
+		s.copyFailure, s.failingSince = nil, time.Time{}
+	case s.failingSince.IsZero():
+		s.failingSince = time.Now()
+	case time.Since(s.failingSince) > copyTime:
+		s.copyFailure = failure
+	}
 }
 
 // copyOnce tries each neighbor, beginning with the one that it used last.
@@ -147,7 +186,7 @@ func (s *Store) connect(ctx context.Context, h *held) (err error) {
 		return err
 	}
 	o.Limits = h.Stats().Limits
-	if c.copied, err = exchange(c.conn, o); err != nil {
+	if c.copied, err = exchange(c.conn, copyOffer{o, time.Now()}); err != nil {
 		return err
 	}
 	if c.forked = c.copied > c.sent; c.forked {
@@ -167,11 +206,14 @@ func exchange[Request any](conn *jsonline.Conn, request Request) (last uint64, e
 
 // ServeCopy stores what a neighbor sends on a [CopyStream], until that ends.
 func (s *Store) ServeCopy(from storage.NodeID, conn *jsonline.Conn) {
-	o, err := jsonline.Receive[origin](conn)
+	o, err := jsonline.Receive[copyOffer](conn)
 	if err != nil {
 		return
 	}
-	h, err := s.copyOf(from, o)
+	var h *held
+	if err = o.check(); err == nil {
+		h, err = s.copyOf(from, o.origin)
+	}
 	for err == nil {
 		err = s.receive(h, conn)
 	}

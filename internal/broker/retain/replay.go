@@ -60,7 +60,7 @@ type replay struct {
 // Replay delivers the kept messages after a cursor, and new ones, until ctx ends. Nodes that are unreachable are
 // named, and asked when they return.
 func (s *Store) Replay(ctx context.Context, pattern string, after Cursor, sink Sink) error {
-	r := &replay{Store: s, query: query{pattern, after}, sink: sink, arrivals: make(chan arrival), states: map[storage.NodeID]sourceState{}}
+	r := &replay{Store: s, query: query{Pattern: pattern, After: after}, sink: sink, arrivals: make(chan arrival), states: map[storage.NodeID]sourceState{}}
 	defer r.sources.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -144,7 +144,7 @@ func (r *replay) report() error {
 
 func (r *replay) ask(ctx context.Context, node storage.NodeID, state sourceState) {
 	r.states[node] = state
-	q := query{r.Pattern, maps.Clone(r.After)}
+	q := query{Pattern: r.Pattern, After: maps.Clone(r.After)}
 	arrive := func(a arrival) error {
 		select {
 		case r.arrivals <- a:

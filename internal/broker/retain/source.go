@@ -1,9 +1,12 @@
 package retain
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"math"
 	"slices"
 	"sync"
 	"time"
@@ -17,6 +20,9 @@ import (
 type query struct {
 	Pattern string `json:"pattern"`
 	After   Cursor `json:"after"`
+	// A repair wants only one origin, up to a sequence number. Release f1db717 ignores this, and sends more.
+	Origin string `json:"origin,omitempty"`
+	Until  uint64 `json:"until,omitempty"`
 }
 
 // part is what a node contributes to a replay.
@@ -53,10 +59,13 @@ func (s *Store) follow(ctx context.Context, q query, send func(part) error) erro
 			if !subject.Overlap(h.Pattern, q.Pattern) || !first && slices.Contains(s.cfg.Mesh.Peers(), h.Node) {
 				continue
 			}
+			if q.Origin != "" && q.Origin != h.ID {
+				continue
+			}
 			if readers[h] == nil {
 				readers[h] = h.Read(q.After[h.ID])
 			}
-			if err := s.sendNew(h, readers[h], q.Pattern, send); err != nil {
+			if err := s.sendNew(ctx, h, readers[h], q, send); err != nil {
 				return err
 			}
 		}
@@ -74,17 +83,23 @@ func (s *Store) follow(ctx context.Context, q query, send func(part) error) erro
 	}
 }
 
-func (s *Store) sendNew(h *held, r *journal.Reader, pattern string, send func(part) error) error {
-	for end := h.Stats().Last; r.After < end; {
+func (s *Store) sendNew(ctx context.Context, h *held, r *journal.Reader, q query, send func(part) error) error {
+	for end := min(h.Stats().Last, cmp.Or(q.Until, math.MaxUint64)); r.After < end; {
 		before := r.After
 		entries, err := r.Next()
+		if gap, ok := errors.AsType[journal.Gap](err); ok && q.Origin == "" && s.repairNow(ctx, h, gap) {
+			*r, err = *h.Read(gap.First - 1), nil
+		}
+		if q.Until > 0 {
+			entries = slices.DeleteFunc(entries, func(e journal.Entry) bool { return e.Sequence > q.Until })
+		}
 		p := part{Origin: h.ID}
 		if missed := r.After - before - uint64(len(entries)); err != nil {
 			p.Warning = fmt.Sprintf("node %s cannot read origin %s: %v", s.cfg.Mesh.NameOf(s.cfg.Self), h.ID, err)
 		} else if missed > 0 && before > 0 {
 			p.Warning = fmt.Sprintf("up to %d messages of node %s have expired unread", missed, s.cfg.Mesh.NameOf(h.Node))
 		}
-		p.Batch = journal.Pack(slices.DeleteFunc(entries, func(e journal.Entry) bool { return !subject.Covers(pattern, e.Subject) }))
+		p.Batch = journal.Pack(slices.DeleteFunc(entries, func(e journal.Entry) bool { return !subject.Covers(q.Pattern, e.Subject) }))
 		if len(p.Batch) == 0 && p.Warning == "" {
 			continue
 		}

@@ -3,13 +3,13 @@
 // An origin is the journal that one node writes for one kept pattern. The node copies it to one fast neighbor, in
 // order and from where that neighbor's copy ends. So every copy is a prefix of its origin, and a replay may read any
 // of them, in any order: what is not above the origin's last delivered sequence number is a duplicate.
+// For the same reason, any of them can replace the messages that a disk has damaged in another.
 package retain
 
 import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -30,7 +30,6 @@ import (
 const (
 	maxOrigins = 1024 // per node, with copies
 	idLength   = 10
-	originFile = "origin.json"
 	// writableFile marks the journal to which this node appends. It is removed when sequence numbers could repeat.
 	writableFile = "writable"
 )
@@ -72,19 +71,12 @@ type Rule struct {
 	journal.Limits
 }
 
-// origin describes a journal and all its copies.
-type origin struct {
-	ID      string         `json:"id"`
-	Node    storage.NodeID `json:"node"`
-	Created time.Time      `json:"created"`
-	Rule
-}
-
 // held is a journal on this node.
 type held struct {
 	origin
 	*journal.Journal
-	copier *copier
+	copier  *copier
+	repairs repairs
 }
 
 // Store holds the journals of one node. It is safe for concurrent use.
@@ -92,24 +84,30 @@ type Store struct {
 	cfg     Config
 	changed atomic.Pointer[chan struct{}]
 
-	mu       sync.Mutex
-	byID     map[string]*held
-	writable map[string]*held // by pattern
+	mu           sync.Mutex
+	byID         map[string]*held
+	writable     map[string]*held // by pattern
+	unreadable   map[string]error // journals, by ID
+	copyFailure  error            // that has lasted for a while
+	failingSince time.Time
 }
 
-// Open opens a store. It logs journals that it cannot read, and leaves them alone.
+// Open opens a store. It leaves journals that it cannot read alone; see [Store.Findings].
 func Open(cfg Config) (*Store, error) {
-	s := &Store{cfg: cfg, byID: map[string]*held{}, writable: map[string]*held{}}
+	s := &Store{cfg: cfg, byID: map[string]*held{}, writable: map[string]*held{}, unreadable: map[string]error{}}
 	s.changed.Store(new(make(chan struct{})))
-	folders, err := os.ReadDir(cfg.Dir)
-	if err != nil && !os.IsNotExist(err) {
+	ids, err := listIDs(cfg.Dir)
+	if err != nil {
 		return nil, err
 	}
-	for _, folder := range folders {
-		if id := folder.Name(); validID(id) {
-			if _, err := s.load(id); err != nil {
-				cfg.Logger.Error("kept messages are unreadable", "folder", s.path(id, ""), "err", err)
-			}
+	for _, id := range ids {
+		_, err := s.load(id)
+		if err == nil {
+			continue
+		}
+		if census, countErr := journal.Count(s.path(id, "")); countErr != nil || len(census.Files) > 0 { // otherwise it is empty
+			cfg.Logger.Error("kept messages are unreadable", "folder", s.path(id, ""), "err", err)
+			s.unreadable[id] = err
 		}
 	}
 	return s, nil
@@ -123,18 +121,30 @@ func (s *Store) path(id, file string) string { return filepath.Join(s.cfg.Dir, i
 
 // load opens a journal. The caller holds mu.
 func (s *Store) load(id string) (*held, error) {
-	h := &held{copier: newCopier()}
-	text, err := os.ReadFile(s.path(id, originFile))
-	if err := cmp.Or(err, json.Unmarshal(text, &h.origin)); err != nil || h.ID != id {
-		return nil, cmp.Or(err, journal.ErrDamaged)
+	o, whole, err := readOrigin(s.path(id, ""))
+	if err != nil {
+		return nil, err
 	}
+	if !whole && !s.cfg.DiskFull() {
+		if err := s.describe(o); err != nil {
+			s.cfg.Logger.Warn("renew the description of kept messages", "origin", id, "err", err)
+		}
+	}
+	h := &held{origin: o, copier: newCopier()}
+	h.repairs.turn = make(chan struct{}, 1)
+	unsure := false
 	h.Journal, err = journal.Open(s.path(id, ""), h.Limits, func() error {
-		s.cfg.Logger.Warn("cutting off the incomplete end of kept messages", "origin", id, "subject", h.Pattern)
+		s.cfg.Logger.Warn("kept messages have an unreadable end", "origin", id, "subject", h.Pattern)
+		unsure = true
 		return s.unmark(id)
 	})
 	if err != nil {
 		return nil, err
 	}
+	if unsure {
+		h.repairs.cutAt = h.Stats().Last + 1
+	}
+	delete(s.unreadable, id)
 	s.byID[id], h.copier.sent = h, h.Stats().Last
 	if _, err := os.Stat(s.path(id, writableFile)); err == nil && h.Node == s.cfg.Self {
 		s.writable[h.Pattern] = h
@@ -155,18 +165,6 @@ func (s *Store) create(o origin) (*held, error) {
 		return nil, err
 	}
 	return s.load(o.ID)
-}
-
-// describe replaces the file that describes an origin.
-func (s *Store) describe(o origin) error {
-	file, err := os.Create(s.path(o.ID, originFile+".new"))
-	if err != nil {
-		return err
-	}
-	if err := cmp.Or(json.NewEncoder(file).Encode(o), file.Sync(), file.Close()); err != nil {
-		return err
-	}
-	return cmp.Or(os.Rename(file.Name(), s.path(o.ID, originFile)), journal.SyncDir(s.path(o.ID, "")))
 }
 
 func (s *Store) unmark(id string) error {
