@@ -10,6 +10,7 @@ import (
 
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/cluster/replicated"
+	"github.com/erwik/erwik/internal/cause"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -119,5 +120,6 @@ func (n *Node) checkCapabilities(peer storage.NodeID, state tls.ConnectionState)
 }
 
 func errLacks(capability string) error {
-	return fmt.Errorf("the mesh uses %q, which the node's release does not support; upgrade it", capability)
+	err := fmt.Errorf("the mesh uses %q, which the node's release does not support; upgrade it", capability)
+	return cause.Mark(err, cause.ErrLacksCapability)
 }

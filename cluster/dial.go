@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/internal/cause"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -111,7 +112,7 @@ func (n *Node) dialAddress(ctx context.Context, address, proto string, want stor
 	secure := tls.Client(counted, n.clientTLS(proto, want))
 	if err := secure.HandshakeContext(ctx); err != nil {
 		conn.Close()
-		return nil, fmt.Errorf("verify key of %s: %w", address, err)
+		return nil, markAlert(cause.Mark(fmt.Errorf("verify key of %s: %w", address, err), cause.ErrHandshake))
 	}
 	if peer, err := peerKey(secure.ConnectionState()); err == nil {
 		counted.belongs(n.health.peer(peer))
@@ -178,7 +179,7 @@ func (n *Node) dialLink(d mesh.Dial) {
 	if err != nil {
 		n.log.Debug("dial", "node", d.Node.Short(), "err", err)
 		if !errors.Is(err, errLinked) {
-			n.health.failed(d.Node, strings.Join(d.Addresses, ", "), err)
+			n.health.failed(d.Node, strings.Join(d.Addresses, ", "), markAlert(err))
 		}
 		if isTLSAlert(err) {
 			n.put(func(c *mesh.Core, _ mesh.Time) { c.Refused(d.Node) })
@@ -192,4 +193,11 @@ func (n *Node) dialLink(d mesh.Dial) {
 func isTLSAlert(err error) bool {
 	var op *net.OpError
 	return errors.As(err, &op) && op.Op == "remote error"
+}
+
+func markAlert(err error) error {
+	if isTLSAlert(err) {
+		return cause.Mark(err, cause.ErrTurnedAway)
+	}
+	return err
 }

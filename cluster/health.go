@@ -36,6 +36,7 @@ type Incident struct {
 	What string
 	With string // address or node
 	At   time.Time
+	Err  error // whose text is What
 }
 
 // Alarm is an alarm of the mesh. Only the last one of each kind and node is kept.
@@ -73,7 +74,7 @@ func (h *health) notes(id storage.NodeID) *peerNotes {
 
 func incident(with string, err error) Incident {
 	text := err.Error()
-	return Incident{What: text[:min(len(text), maxTrouble)], With: with, At: time.Now()}
+	return Incident{What: text[:min(len(text), maxTrouble)], With: with, At: time.Now(), Err: err}
 }
 
 // failed stores a failure of a node. up clears it.

@@ -22,6 +22,7 @@ import (
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/events"
 	"github.com/erwik/erwik/events/wire"
+	"github.com/erwik/erwik/internal/cause"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -214,7 +215,7 @@ func (n *Node) checkJoin(exporter []byte, asked joinMessage, from storage.NodeID
 	return secret, err
 }
 
-var errRefused = errors.New("refused")
+var errRefused = cause.Mark(errors.New("refused"), cause.ErrJoinRefused)
 
 // errSpentToken means that a join token is used up or expired.
 var errSpentToken = errors.New("spent token")
@@ -306,6 +307,9 @@ func (n *Node) joinOnce(address string, token Token) error {
 	}
 	if answer.Error == errExpiredToken.Error() || answer.Error == errUsedToken.Error() {
 		return fmt.Errorf("%w: %w: %s", errRefused, errSpentToken, answer.Error)
+	}
+	if answer.Error == errBanned.Error() {
+		return fmt.Errorf("%w: %w", errRefused, cause.Mark(errBanned, cause.ErrBanned))
 	}
 	if answer.Error != "" {
 		return fmt.Errorf("%w: %.500s", errRefused, answer.Error)

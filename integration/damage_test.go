@@ -62,10 +62,12 @@ func (n *node) awaitResponse(path, want string) {
 }
 
 // TestCorruptionOfEveryFile flips a bit in each file of a data directory in turn, or truncates it. Only the loss of
-// a key stops the node, and only damage to the pages' own files costs data. ERWIK_DAMAGE_ROUNDS repeats this with more seeds.
+// a key stops the node, and only damage to the files of pages, objects and kept messages costs data.
+// ERWIK_DAMAGE_ROUNDS repeats this with more seeds.
 func TestCorruptionOfEveryFile(t *testing.T) {
 	t.Parallel()
-	intact := newNode(t, "e1").start().awaitReady()
+	intact := newNode(t, "e1", "--nats", "127.0.0.1:0").start().awaitReady()
+	intact.keepData()
 	tip := git(t, intact.pushFiles("Zoo.md", "a quokka\n", ".gitignore", "*.tmp\n"), "rev-parse", "HEAD")
 	if out, err := run("token", "--data", intact.dir); err != nil {
 		t.Fatalf("%v: %s", err, out)
@@ -95,7 +97,7 @@ func TestCorruptionOfEveryFile(t *testing.T) {
 		for seed := 0; seed < max(rounds, 1) && len(content) > 0; seed++ {
 			t.Run(fmt.Sprint(file, ",", seed), func(t *testing.T) {
 				t.Parallel()
-				n := newNode(t, "e1")
+				n := newNode(t, "e1", intact.args...)
 				if err := os.CopyFS(n.dir, os.DirFS(intact.dir)); err != nil {
 					t.Fatal(err)
 				}
@@ -150,6 +152,7 @@ func survivesDamage(t *testing.T, n *node, file, pushed string) {
 		}
 		return
 	}
+	n.wantDataOrFinding(file)
 	n.awaitResponse("/Zoo.md", "a quokka\n")
 	n.awaitResponse("/-/api/v1/search?q=quokka", `"Zoo"`)
 	if folder == "git" || folder == "quorum" {

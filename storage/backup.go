@@ -9,9 +9,12 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -28,18 +31,22 @@ import (
 //	database/<n>     keys and values of the database, in order: length of the key, key,
 //	                 length of the value, value; lengths are varints
 //	chunks/<64 hex>  the chunks that these commits need and that this node has
-//	blobs/...        see backupblobs.go
+//	blobs/..., topics/...  see backupfiles.go
+//	database/unread.<n>    empty; n more files than "about" says have turned out incomplete
 //
 // It does not depend on the files of Pebble. It leaves out everything that a start makes
 // again, and what must not exist twice: votes about main, and join tokens.
 const (
 	backupFormat = 1
-	// restrictedBackup is the same format for a wiki with access rules; see [Store.MarkRestricted].
-	restrictedBackup = 2
-	aboutEntry       = "about"
-	databasePart     = "database/"
-	chunkPart        = "chunks/"
-	backupStep       = 1 << 20 // bytes of the database in one entry, or a little more
+	// laterBackup is the same format, for what release b2de6ee must refuse: access rules and blobs.
+	laterBackup = 2
+	// messagesBackup also has kept messages.
+	messagesBackup = 3
+	unreadEntry    = "database/unread."
+	aboutEntry     = "about"
+	databasePart   = "database/"
+	chunkPart      = "chunks/"
+	backupStep     = 1 << 20 // bytes of the database in one entry, or a little more
 )
 
 // Backup describes a backup.
@@ -51,62 +58,122 @@ type Backup struct {
 	Pages      uint64    `json:"pages"`
 	Files      uint64    `json:"files"`
 	Commits    uint64    `json:"commits"`
-	Incomplete int       `json:"incomplete"` // files of which this node lacked chunks
+	Incomplete int       `json:"incomplete"` // files of which this node lacked chunks, and what else it should have had
 	Members    int       `json:"members"`    // of the mesh, this node included
+	// Inventory is nil if the backup does not say, as those of release f1db717 and earlier do not.
+	Inventory *Inventory `json:"inventory,omitempty"`
+}
+
+// description is the first entry of a backup.
+type description struct {
+	Backup
+	// Restricted: see [Store.MarkRestricted]. Earlier releases say it by the format alone.
+	Restricted *bool `json:"restricted,omitempty"`
+}
+
+func (d description) isRestricted() bool {
+	if d.Restricted == nil {
+		return d.Format == laterBackup
+	}
+	return *d.Restricted
 }
 
 // Backup writes all that this node needs to go on, as of one moment. Saves go on, and wait
 // only for that moment. It takes no space on the disk. The backup contains the private key.
-func (s *Store) Backup(ctx context.Context, w io.Writer) error {
+func (s *Store) Backup(ctx context.Context, w io.Writer) error { return s.BackupWith(ctx, w, nil) }
+
+// BackupWith is Backup with the data of other packages. Without a supplement, it adds the blobs that are pinned.
+func (s *Store) BackupWith(ctx context.Context, w io.Writer, supplement SupplementFunc) error {
 	if !s.beginCall() {
 		return ErrClosed
 	}
 	defer s.endCall()
-	now := s.cfg.Clock().UTC().Truncate(time.Second)
-	name, err := s.lastName()
-	if err != nil {
-		return fmt.Errorf("backup: %w", err)
-	}
-	members := len(s.Members())
-	s.mu.Lock()
-	snapshot, c, incomplete := s.db.NewSnapshot(), s.mu.counters, s.mu.incomplete
-	s.mu.Unlock()
-	defer snapshot.Close()
-
-	out, err := archive.NewWriter(w, now)
-	if err != nil {
-		return err
-	}
-	version := backupFormat
-	if datadir.IsRestricted(s.fs, s.cfg.Dir) {
-		version = restrictedBackup
-	}
-	about, err := json.Marshal(Backup{version, s.self, name, now, c.pages, c.files, c.commits, incomplete, members})
-	if err == nil {
-		err = out.Add(aboutEntry, about)
-	}
-	for _, name := range []string{datadir.KeyName, datadir.OperatorKeyName} {
-		if err == nil {
-			err = s.backupFile(out, name)
-		}
-	}
-	var chunks map[ChunkID]bool
-	if err == nil {
-		chunks, err = s.backupDatabase(ctx, out, snapshot)
-	}
-	if err == nil {
-		err = s.backupChunks(ctx, out, chunks)
-	}
-	if err == nil {
-		err = s.backupBlobs(ctx, out)
-	}
-	if err == nil {
-		err = out.Close()
-	}
-	if err != nil {
+	if err := s.backup(ctx, w, supplement); err != nil {
 		return fmt.Errorf("backup: %w", err)
 	}
 	return nil
+}
+
+func (s *Store) backup(ctx context.Context, w io.Writer, supplement SupplementFunc) error {
+	about := description{Backup: Backup{Node: s.self, Time: s.cfg.Clock().UTC().Truncate(time.Second), Members: len(s.Members())}}
+	s.mu.Lock()
+	snapshot, c := s.db.NewSnapshot(), s.mu.counters
+	about.Incomplete = s.mu.incomplete
+	s.mu.Unlock()
+	defer snapshot.Close()
+	about.Pages, about.Files, about.Commits = c.pages, c.files, c.commits
+	counted, err := s.MissingChunks(MissingChunk{}, math.MaxInt)
+	if err != nil {
+		return err
+	}
+	extra, err := s.describe(ctx, &about, supplement)
+	if err != nil {
+		return err
+	}
+	out, err := s.beginBackup(w, about)
+	if err != nil {
+		return err
+	}
+	chunks, err := s.backupDatabase(ctx, out, snapshot)
+	if err != nil {
+		return err
+	}
+	if err := s.backupChunks(ctx, out, chunks, counted); err != nil {
+		return err
+	}
+	if err := s.backupSupplement(ctx, out, extra); err != nil {
+		return err
+	}
+	return out.Close()
+}
+
+// describe completes a description with the data of other packages, and returns that.
+func (s *Store) describe(ctx context.Context, about *description, supplement SupplementFunc) (extra Supplement, err error) {
+	if supplement == nil {
+		extra, err = s.plainSupplement()
+	} else {
+		extra, err = supplement(ctx)
+		about.Inventory = &Inventory{Holds: append([]BackupItem{}, extra.Holds...), Lacks: append([]BackupItem{}, extra.Lacks...)}
+	}
+	if err != nil {
+		return extra, err
+	}
+	about.Incomplete += extra.unexpected()
+	about.Restricted = new(datadir.IsRestricted(s.fs, s.cfg.Dir))
+	switch {
+	case len(extra.Messages) > 0:
+		about.Format = messagesBackup
+	case len(extra.Blobs) > 0 || *about.Restricted:
+		about.Format = laterBackup
+	default:
+		about.Format = backupFormat
+	}
+	about.Name = extra.Name
+	if about.Name == "" {
+		about.Name, err = s.lastName()
+	}
+	return extra, err
+}
+
+// beginBackup writes the description and the keys.
+func (s *Store) beginBackup(w io.Writer, about description) (*archive.Writer, error) {
+	text, err := json.Marshal(about)
+	if err != nil {
+		return nil, err
+	}
+	out, err := archive.NewWriter(w, about.Time)
+	if err != nil {
+		return nil, err
+	}
+	if err := out.Add(aboutEntry, text); err != nil {
+		return nil, err
+	}
+	for _, name := range []string{datadir.KeyName, datadir.OperatorKeyName} {
+		if err := s.backupFile(out, name); err != nil {
+			return nil, err
+		}
+	}
+	return out, nil
 }
 
 // lastName returns the name of this node. If Open got none, it is that of one of the last saves.
@@ -135,13 +202,13 @@ func (s *Store) backupFile(out *archive.Writer, name string) error {
 	return out.Add(name, content)
 }
 
-// backupDatabase adds all keys, and returns the chunks that the commits name.
-func (s *Store) backupDatabase(ctx context.Context, out *archive.Writer, snapshot *pebble.Snapshot) (map[ChunkID]bool, error) {
+// backupDatabase adds all keys, and returns the chunks that the commits name, each with the arrival of one.
+func (s *Store) backupDatabase(ctx context.Context, out *archive.Writer, snapshot *pebble.Snapshot) (map[ChunkID]uint64, error) {
 	it, err := snapshot.NewIter(nil)
 	if err != nil {
 		return nil, s.databaseError(err)
 	}
-	chunks := make(map[ChunkID]bool)
+	chunks := make(map[ChunkID]uint64)
 	part, number := make([]byte, 0, backupStep+MaxContent), 0
 	flush := func() error {
 		number++
@@ -154,7 +221,7 @@ func (s *Store) backupDatabase(ctx context.Context, out *archive.Writer, snapsho
 		if isFileContent(key) {
 			if m, err := format.ParseManifest(value); err == nil { // otherwise the commit is invalid
 				for _, id := range m.Chunks {
-					chunks[id] = true
+					chunks[id] = binary.BigEndian.Uint64(key[len(key)-8:])
 				}
 			}
 		}
@@ -205,8 +272,9 @@ func eachPair(part []byte, fn func(key, value []byte) error) error {
 }
 
 // backupChunks adds the chunks that are here. The others are missing in the restored node,
-// too, and neighbors send them.
-func (s *Store) backupChunks(ctx context.Context, out *archive.Writer, chunks map[ChunkID]bool) error {
+// too, and neighbors send them. It notes those that the description has not counted.
+func (s *Store) backupChunks(ctx context.Context, out *archive.Writer, chunks map[ChunkID]uint64, counted []MissingChunk) error {
+	unread := map[uint64]bool{} // arrivals
 	buffer := make([]byte, MaxChunk)
 	for _, id := range slices.SortedFunc(maps.Keys(chunks), func(a, b ChunkID) int { return bytes.Compare(a[:], b[:]) }) {
 		if err := ctx.Err(); err != nil {
@@ -214,6 +282,7 @@ func (s *Store) backupChunks(ctx context.Context, out *archive.Writer, chunks ma
 		}
 		c, err := s.chunks.Read(id)
 		if errors.Is(err, ErrNotFound) {
+			unread[chunks[id]] = true
 			continue
 		}
 		if err != nil {
@@ -231,18 +300,25 @@ func (s *Store) backupChunks(ctx context.Context, out *archive.Writer, chunks ma
 			return err
 		}
 	}
-	return nil
+	for _, m := range counted {
+		delete(unread, m.Arrival)
+	}
+	if len(unread) == 0 {
+		return nil
+	}
+	return out.Add(unreadEntry+strconv.Itoa(len(unread)), nil) // to earlier releases, a part of the database without keys
 }
 
 // CheckBackup reads a backup to its end. It returns [archive.ErrDamaged] if the backup was
 // changed or cut off.
 func CheckBackup(r io.Reader) (Backup, error) {
-	return readBackup(r, func(string, []byte) error { return nil })
+	about, err := readBackup(r, func(string, []byte) error { return nil })
+	return about.Backup, err
 }
 
 // readBackup calls fn for each entry after the description. Only without an error were all
 // entries right.
-func readBackup(r io.Reader, fn func(name string, content []byte) error) (about Backup, err error) {
+func readBackup(r io.Reader, fn func(name string, content []byte) error) (about description, err error) {
 	in, err := archive.NewReader(r)
 	if err != nil {
 		return about, err
@@ -252,12 +328,16 @@ func readBackup(r io.Reader, fn func(name string, content []byte) error) (about 
 	if errors.Is(err, io.EOF) || err == nil && (name != aboutEntry || json.Unmarshal(content, &about) != nil) {
 		err = fmt.Errorf("%w: it does not begin with its description", archive.ErrDamaged)
 	}
-	if err == nil && about.Format != backupFormat && about.Format != restrictedBackup {
-		err = fmt.Errorf("%w: the backup has format %d, this program reads up to %d. Use a newer erwik", ErrFormat, about.Format, restrictedBackup)
+	if err == nil && (about.Format < backupFormat || about.Format > messagesBackup) {
+		err = fmt.Errorf("%w: the backup has format %d, this program reads up to %d. Use a newer erwik", ErrFormat, about.Format, messagesBackup)
 	}
 	for err == nil {
 		if name, content, err = in.Next(); err == nil {
 			err = fn(name, content)
+		}
+		if count, found := strings.CutPrefix(name, unreadEntry); found && err == nil {
+			unread, _ := strconv.Atoi(count)
+			about.Incomplete += unread
 		}
 	}
 	if errors.Is(err, io.EOF) {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -17,43 +18,59 @@ import (
 	"github.com/erwik/erwik/storage/format"
 )
 
-// The pinned blobs of deployed services are files that another package manages, and verifies when it reads them.
-// In a backup, each is a run of entries blobs/<64 hex>/<n>.
+// Blobs and kept messages are files that other packages manage, and verify when they read them. In a backup,
+// each is a run of entries: blobs/<64 hex>/<n>, or topics/<origin>/<file>/<n>.
 const (
-	blobsName = "blobs"
-	blobPart  = "blobs/"
+	blobsName  = "blobs"
+	blobPart   = "blobs/"
+	topicsName = "topics"
+	topicPart  = "topics/"
 )
 
 func (s *Store) pinnedBlobs() string { return filepath.Join(s.cfg.Dir, blobsName, "pinned") }
 
-func (s *Store) backupBlobs(ctx context.Context, out *archive.Writer) error {
+// plainSupplement is that of a caller that knows no pins.
+func (s *Store) plainSupplement() (Supplement, error) {
 	names, err := s.fs.List(s.pinnedBlobs())
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
-		return err
+		return Supplement{}, err
 	}
-	for _, name := range slices.Sorted(slices.Values(names)) {
-		if _, err := format.ParseChunkID(name); err != nil {
-			continue
+	return Supplement{Blobs: slices.DeleteFunc(names, func(name string) bool {
+		_, err := format.ParseChunkID(name)
+		return err != nil
+	})}, nil
+}
+
+func (s *Store) backupSupplement(ctx context.Context, out *archive.Writer, extra Supplement) error {
+	for _, id := range slices.Sorted(slices.Values(extra.Blobs)) {
+		pinned, cached := filepath.Join(s.pinnedBlobs(), id), filepath.Join(s.cfg.Dir, blobsName, "cached", id)
+		if err := s.backupRun(ctx, out, blobPart+id, pinned, cached, pinned); err != nil { // its pin may change meanwhile
+			return err
 		}
-		if err := s.backupBlob(ctx, out, name); err != nil {
+	}
+	for _, name := range extra.Messages {
+		err := s.backupRun(ctx, out, topicPart+name, filepath.Join(s.cfg.Dir, topicsName, filepath.FromSlash(name)))
+		if err != nil && !errors.Is(err, os.ErrNotExist) {
 			return err
 		}
 	}
 	return nil
 }
 
-func (s *Store) backupBlob(ctx context.Context, out *archive.Writer, name string) error {
-	file, err := s.fs.Open(filepath.Join(s.pinnedBlobs(), name))
-	if errors.Is(err, os.ErrNotExist) { // it has just lost its pin
-		return nil
-	} else if err != nil {
+// backupRun adds the first of the files that exists.
+func (s *Store) backupRun(ctx context.Context, out *archive.Writer, entry string, places ...string) error {
+	file, err := s.fs.Open(places[0])
+	if errors.Is(err, os.ErrNotExist) && len(places) > 1 {
+		return s.backupRun(ctx, out, entry, places[1:]...)
+	}
+	if err != nil {
 		return err
 	}
 	defer file.Close()
 	for number := 1; ; number++ {
 		part, err := io.ReadAll(io.LimitReader(file, backupStep))
 		if err == nil {
-			err = errors.Join(out.Add(fmt.Sprintf("%s%s/%d", blobPart, name, number), part), ctx.Err())
+			err = errors.Join(out.Add(fmt.Sprintf("%s/%d", entry, number), part), ctx.Err())
 		}
 		if err != nil || len(part) < backupStep {
 			return err
@@ -61,13 +78,24 @@ func (s *Store) backupBlob(ctx context.Context, out *archive.Writer, name string
 	}
 }
 
-// takeBlob appends an entry to its blob.
 func (r *restorer) takeBlob(entry string, part []byte) error {
 	name, _, _ := strings.Cut(strings.TrimPrefix(entry, blobPart), "/")
 	if _, err := format.ParseChunkID(name); err != nil {
 		return fmt.Errorf("%w: entry %s", archive.ErrDamaged, entry)
 	}
-	dir := r.s.pinnedBlobs()
+	return r.appendTo(r.s.pinnedBlobs(), name, part)
+}
+
+// takeMessages relies on package archive, whose names lead nowhere outside.
+func (r *restorer) takeMessages(entry string, part []byte) error {
+	if strings.Count(entry, "/") != 3 {
+		return fmt.Errorf("%w: entry %s", archive.ErrDamaged, entry)
+	}
+	dir, name := path.Split(path.Dir(entry))
+	return r.appendTo(filepath.Join(r.s.cfg.Dir, filepath.FromSlash(dir)), name, part)
+}
+
+func (r *restorer) appendTo(dir, name string, part []byte) error {
 	if err := datadir.MakeDir(r.s.fs, dir); err != nil {
 		return err
 	}

@@ -30,6 +30,18 @@ var ErrHasData = errors.New("storage: the directory has data")
 // With asNew, the node gets a new key, and forgets its neighbors and services. Otherwise the
 // old node must never run again: two nodes with one key would write two histories.
 func Restore(ctx context.Context, cfg Config, from io.Reader, asNew bool) (about Backup, err error) {
+	return RestoreWith(ctx, cfg, from, RestoreOptions{AsNew: asNew})
+}
+
+// RestoreOptions lets other packages decide about their values; see [State].
+type RestoreOptions struct {
+	AsNew bool     // as in [Restore]
+	Keep  []string // the names of values that AsNew keeps
+	Set   []State
+}
+
+// RestoreWith is Restore with options.
+func RestoreWith(ctx context.Context, cfg Config, from io.Reader, options RestoreOptions) (Backup, error) {
 	if cfg.FS == nil {
 		cfg.FS = vfs.Default
 	}
@@ -39,26 +51,30 @@ func Restore(ctx context.Context, cfg Config, from io.Reader, asNew bool) (about
 	if cfg.Clock == nil {
 		cfg.Clock = time.Now
 	}
-	r := &restorer{s: &Store{cfg: cfg, fs: cfg.FS, log: cfg.Logger}, ctx: ctx, asNew: asNew}
+	r := &restorer{s: &Store{cfg: cfg, fs: cfg.FS, log: cfg.Logger}, ctx: ctx, RestoreOptions: options}
 	if err := r.begin(); err != nil {
-		return about, fmt.Errorf("restore to %s: %w", cfg.Dir, err)
+		return Backup{}, fmt.Errorf("restore to %s: %w", cfg.Dir, err)
 	}
-	if about, err = readBackup(from, r.take); err == nil {
-		err = r.finish(about.Format == restrictedBackup)
+	about, err := readBackup(from, r.take)
+	if err == nil {
+		err = r.setValues()
+	}
+	if err == nil {
+		err = r.finish(about.isRestricted())
 	}
 	if err != nil {
-		return about, fmt.Errorf("restore to %s: %w", cfg.Dir, errors.Join(err, r.undo()))
+		return about.Backup, fmt.Errorf("restore to %s: %w", cfg.Dir, errors.Join(err, r.undo()))
 	}
 	copy(about.Node[:], r.s.key.Public().(ed25519.PublicKey))
-	return about, r.s.lock.Close()
+	return about.Backup, r.s.lock.Close()
 }
 
 // restorer fills a data directory. Until it has finished, the file "format" says so, and no
 // node starts there.
 type restorer struct {
-	s      *Store
-	ctx    context.Context
-	asNew  bool
+	s   *Store
+	ctx context.Context
+	RestoreOptions
 	made   bool              // the directory did not exist
 	keys   map[string][]byte // small files, which are written last
 	synced map[byte]ChunkID  // one chunk of each folder
@@ -138,6 +154,8 @@ func (r *restorer) take(name string, content []byte) error {
 		return r.takeDatabase(content)
 	case strings.HasPrefix(name, blobPart):
 		return r.takeBlob(name, content)
+	case strings.HasPrefix(name, topicPart):
+		return r.takeMessages(name, content)
 	case name == datadir.KeyName, name == datadir.OperatorKeyName:
 		r.keys[name] = slices.Clone(content)
 		return nil
@@ -149,7 +167,7 @@ func (r *restorer) takeDatabase(part []byte) error {
 	batch := r.s.db.NewBatchWithSize(len(part) + len(part)/8)
 	defer batch.Close()
 	err := eachPair(part, func(key, value []byte) error {
-		if r.asNew && ofNode(key) {
+		if r.AsNew && r.ofNode(key) {
 			return nil
 		}
 		return batch.Set(key, value, nil)
@@ -162,8 +180,19 @@ func (r *restorer) takeDatabase(part []byte) error {
 
 // ofNode reports whether a key belongs to the node, and not to the wiki: its neighbors, services
 // and folders, and the nodes that it has to admit.
-func ofNode(key []byte) bool {
-	return key[0] == keyState || key[0] == keyMeta && len(key) > 1 && key[1] == readmitName
+func (r *restorer) ofNode(key []byte) bool {
+	return key[0] == keyState && !slices.Contains(r.Keep, string(key[1:])) || key[0] == keyMeta && len(key) > 1 && key[1] == readmitName
+}
+
+func (r *restorer) setValues() error {
+	batch := r.s.db.NewBatch()
+	defer batch.Close()
+	for _, v := range r.Set {
+		if err := batch.Set(append([]byte{keyState}, v.Name...), v.Value, nil); err != nil {
+			return err
+		}
+	}
+	return r.s.commitUnsynced(batch)
 }
 
 func (r *restorer) takeChunk(name string, content []byte) error {
@@ -189,14 +218,14 @@ func (r *restorer) finish(restricted bool) error {
 		err = errors.Join(err, s.chunks.Sync([]ChunkID{id}))
 	}
 	for name, content := range r.keys {
-		if err == nil && !r.asNew {
+		if err == nil && !r.AsNew {
 			err = datadir.WriteFile(s.fs, dir, name, content)
 		}
 	}
 	if err != nil {
 		return err
 	}
-	if s.key, err = datadir.LoadKey(s.fs, dir, r.asNew, s.cfg.Random); err != nil {
+	if s.key, err = datadir.LoadKey(s.fs, dir, r.AsNew, s.cfg.Random); err != nil {
 		return err
 	}
 	if restricted {
@@ -221,7 +250,7 @@ func (r *restorer) undo() error {
 
 // removeData removes everything that a restore makes but the files "format" and "lock".
 func (r *restorer) removeData() (err error) {
-	for _, name := range []string{databaseName, chunksName, blobsName, datadir.KeyName, datadir.OperatorKeyName} {
+	for _, name := range []string{databaseName, chunksName, blobsName, topicsName, datadir.KeyName, datadir.OperatorKeyName} {
 		err = errors.Join(err, r.s.fs.RemoveAll(filepath.Join(r.s.cfg.Dir, name)))
 	}
 	return err

@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/url"
 	"os"
 	"os/signal"
+	"strconv"
 	"syscall"
 	"time"
 
@@ -15,16 +17,17 @@ import (
 
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/errno"
-	"github.com/erwik/erwik/internal/words"
+	"github.com/erwik/erwik/internal/node"
 	"github.com/erwik/erwik/storage"
 )
 
 func (a *app) backupCommand() *cobra.Command {
-	data := ""
+	data, messages := "", false
 	c := a.client(&cobra.Command{
 		Use: "backup FILE", Short: "Copy the whole node to one file, while it runs", Args: cobra.ExactArgs(1),
-		Long: `Copy the whole node to one file: pages, history, attachments, members and keys, as
-of one moment. People can go on saving.
+		Long: `Copy the whole node to one file: pages, history, attachments, accounts, objects,
+deployed services, members and keys, as of one moment. People can go on saving. Kept
+messages are included only with --messages. The command names whatever the file lacks.
 
 The file contains the private key of the node, so only its owner can read it. This needs
 the operator key, so run it on the machine of the node, with --data. It also works while
@@ -40,15 +43,16 @@ the node is stopped. "erwik restore" makes a node from the file.`,
 			ctx, stop := untilSignal(c.Context())
 			defer stop()
 			defer a.preserveOwner(data, existingNode)()
-			from, err := a.openBackup(ctx, c, data)
+			from, err := a.openBackup(ctx, c, data, messages)
 			if err != nil {
 				return err
 			}
 			defer from.Close()
-			return a.writeBackup(from, args[0])
+			return a.writeBackup(from, args[0], messages)
 		},
 	})
 	a.dataFlag(c, &data)
+	c.Flags().BoolVar(&messages, "messages", false, "include the kept messages that the node holds")
 	return c
 }
 
@@ -62,11 +66,11 @@ func untilSignal(ctx context.Context) (context.Context, context.CancelFunc) {
 
 // openBackup begins a backup. It asks the node, or reads the data directory if the node is
 // stopped.
-func (a *app) openBackup(ctx context.Context, c *cobra.Command, data string) (io.ReadCloser, error) {
+func (a *app) openBackup(ctx context.Context, c *cobra.Command, data string, messages bool) (io.ReadCloser, error) {
 	named := c.Flags().Changed("data") || a.getenv("ERWIK_DATA") != ""
 	asked := c.Flags().Changed("node") || a.getenv("ERWIK_NODE") != ""
 	if named && !asked {
-		from, err := openStopped(ctx, data)
+		from, err := openStopped(ctx, data, messages)
 		if !errors.Is(err, storage.ErrLocked) {
 			return from, err
 		}
@@ -76,9 +80,10 @@ func (a *app) openBackup(ctx context.Context, c *cobra.Command, data string) (io
 		return nil, err
 	}
 	a.gatherBlobs(ctx, a.api(key))
-	response, err := a.api(key).Open(ctx, apiclient.Request{Path: "/-/api/v1/backup"})
+	request := apiclient.Request{Path: apiclient.Prefix + "backup", Query: url.Values{"messages": {strconv.FormatBool(messages)}}}
+	response, err := a.api(key).Open(ctx, request)
 	if errno.IsRefused(err) && !named && !asked {
-		return openStopped(ctx, data)
+		return openStopped(ctx, data, messages)
 	}
 	if err != nil {
 		return nil, err
@@ -95,7 +100,7 @@ type stopped struct {
 
 // openStopped begins the backup of a stopped node. It returns storage.ErrLocked if the node
 // runs.
-func openStopped(ctx context.Context, data string) (io.ReadCloser, error) {
+func openStopped(ctx context.Context, data string, messages bool) (io.ReadCloser, error) {
 	if _, err := storage.ReadNodeID(data); err != nil {
 		return nil, fmt.Errorf("backup: %w", err)
 	}
@@ -107,7 +112,7 @@ func openStopped(ctx context.Context, data string) (io.ReadCloser, error) {
 	s := &stopped{reader, store, make(chan struct{})}
 	go func() {
 		defer close(s.done)
-		writer.CloseWithError(store.Backup(ctx, writer))
+		writer.CloseWithError(node.BackupStopped(ctx, store, data, writer, messages))
 	}()
 	return s, nil
 }
@@ -120,7 +125,7 @@ func (s *stopped) Close() error {
 }
 
 // writeBackup checks a backup while it writes it. A file appears only when it is whole.
-func (a *app) writeBackup(from io.Reader, file string) error {
+func (a *app) writeBackup(from io.Reader, file string, messages bool) error {
 	begin := time.Now()
 	bar := a.byteProgress(-1, "copying")
 	reader, writer := io.Pipe()
@@ -144,24 +149,17 @@ func (a *app) writeBackup(from io.Reader, file string) error {
 	if err != nil {
 		return fmt.Errorf("backup to %s: %w", place, err)
 	}
-	if about.Incomplete > 0 {
-		fmt.Fprintf(a.stderr, "erwik: %s incomplete in the backup, because this node has not received all of their content yet\n", words.Count(about.Incomplete, "file"))
+	a.warn(lacks(about))
+	if messages && about.Inventory == nil {
+		return fmt.Errorf("backup to %s: it lacks kept messages, because the node runs an earlier release; stop the node, and repeat this", place)
 	}
 	seconds := time.Since(begin).Seconds()
 	if a.json && file != "-" {
 		return a.printJSON(backupOutput{Backup: about, Bytes: size, Seconds: seconds})
 	}
-	_, err = fmt.Fprintf(report, "copied %s of node %s to %s, %.1f MB in %.1f s\n", contents(about), about.Name, place, float64(size)/1e6, seconds)
+	_, err = fmt.Fprintf(report, "copied %s of node %s to %s, %.1f MB in %.1f s\n%s",
+		contents(about), nodeOf(about), place, float64(size)/1e6, seconds, furtherContents(about))
 	return err
-}
-
-// contents names what a backup has.
-func contents(b storage.Backup) string {
-	text := words.Count(b.Pages, "page")
-	if b.Files > 0 {
-		text += " and " + words.Count(b.Files, "file")
-	}
-	return text
 }
 
 // byteProgress shows a progress bar on a terminal. total is -1 if it is unknown.

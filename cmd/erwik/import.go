@@ -30,7 +30,7 @@ or a git bundle.
 
 Markdown files (.md) and web pages (.html) become pages, and all other files become
 attachments. Links between them work as before. Hidden files and temporary files are
-skipped.
+skipped. Backups, keys and secret files of a node are refused.
 
 From a repository or a bundle, the whole history of the pages is imported. It keeps
 authors, times, messages, merges, renames and deletions. Attachments come from the
@@ -94,6 +94,9 @@ func (a *app) runImport(c *cobra.Command, path string, f *importFlags) error {
 	start, node, bar := time.Now(), &importer.Remote{Operator: a.api(key), Editor: a.api("")}, &stageBar{app: a}
 	defer bar.finish()
 	options.Progress = bar.set
+	if options.Secrets, err = node.Secrets(c.Context()); err != nil && !f.dryRun {
+		return err
+	}
 	im, err := importer.Open(c.Context(), path, kind, options)
 	if err != nil {
 		return err

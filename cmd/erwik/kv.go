@@ -49,12 +49,28 @@ func (a *app) kvPut() *cobra.Command {
 	return a.forEditor(c, func(c adminCall) error {
 		key, raw, err := apiclient.Do[api.Key](c.ctx, c.client, apiclient.Request{
 			Method: http.MethodPut, Path: apiclient.Prefix + keyPath(c.args), Query: url.Values{"ttl": {*ttl}}, Body: a.payload(c.args[2]),
+			Length: a.payloadSize(c.args[2]),
 		})
 		if err != nil {
 			return err
 		}
 		return a.print(raw, "%s\n", key.URI)
 	})
+}
+
+// payloadSize returns how much of a file is left on standard input, so that the node can refuse it before the
+// upload. It is 0 if that is unknown.
+func (a *app) payloadSize(argument string) int64 {
+	file, ok := a.stdin.(*os.File)
+	if argument != "-" || !ok {
+		return 0
+	}
+	info, statErr := file.Stat()
+	at, seekErr := file.Seek(0, io.SeekCurrent)
+	if statErr != nil || seekErr != nil || !info.Mode().IsRegular() || info.Size()-at < 1<<20 { // files below /proc lie about their size
+		return 0
+	}
+	return info.Size() - at
 }
 
 func (a *app) kvGet() *cobra.Command {

@@ -10,9 +10,10 @@ type (
 		Seconds float64        `json:"seconds"`
 	}
 	restoreOutput struct {
-		Backup  storage.Backup `json:"backup"`
-		Data    string         `json:"data"`
-		Seconds float64        `json:"seconds"`
+		Backup   storage.Backup `json:"backup"`
+		Data     string         `json:"data"`
+		Seconds  float64        `json:"seconds"`
+		Warnings []string       `json:"warnings"`
 	}
 	exportOutput struct {
 		Failed  int     `json:"failed"`

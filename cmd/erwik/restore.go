@@ -15,7 +15,7 @@ import (
 )
 
 func (a *app) restoreCommand() *cobra.Command {
-	data, asNew := "", false
+	data, options := "", node.RestoreOptions{}
 	c := &cobra.Command{
 		Use: "restore FILE", Short: "Make a data directory from a backup", Args: cobra.ExactArgs(1),
 		Long: `Make a data directory from a file of "erwik backup". The directory must be empty or
@@ -25,7 +25,11 @@ The restored node takes the place of the old one, which must never run again. Sa
 were made after the backup come back from the other nodes.
 
 With --as-new, the copy can run beside the old node. It gets a new key, and is a wiki of
-its own until it joins another node.`,
+its own until it joins another node.
+
+Users that were removed after the backup are back, and so are the logins and tokens that
+were ended since, unless another node still knows better. --end-logins ends all logins,
+links and tokens on all nodes, when this one starts. Passwords stay.`,
 		Example: "  erwik restore wiki.backup --data wiki\n  ssh other.example 'cat wiki.backup' | erwik restore - --data copy --as-new",
 		RunE: func(c *cobra.Command, args []string) error {
 			ctx, stop := untilSignal(c.Context())
@@ -45,7 +49,7 @@ its own until it joins another node.`,
 			defer a.preserveOwner(data, futureNode)()
 			begin := time.Now()
 			bar := a.byteProgress(size, "restoring")
-			about, err := storage.Restore(ctx, storage.Config{Dir: data}, io.TeeReader(from, bar), asNew)
+			about, err := node.Restore(ctx, data, io.TeeReader(from, bar), options)
 			bar.Finish()
 			if errors.Is(err, storage.ErrLocked) {
 				return node.ExplainData(data, err)
@@ -54,33 +58,58 @@ its own until it joins another node.`,
 				return err
 			}
 			seconds := time.Since(begin).Seconds()
+			warnings := restoreWarnings(about, options)
+			a.warn(warnings)
 			if a.json {
-				return a.printJSON(restoreOutput{Backup: about, Data: data, Seconds: seconds})
+				return a.printJSON(restoreOutput{Backup: about, Data: data, Seconds: seconds, Warnings: warnings})
 			}
-			fmt.Fprint(a.stderr, afterRestore(about, data, asNew))
-			_, err = fmt.Fprintf(a.stdout, "restored %s of node %s, as of %s, to %s in %.1f s\n", contents(about), about.Name, localTime(about.Time), data, seconds)
+			fmt.Fprint(a.stderr, afterRestore(about, data, options.AsNew))
+			_, err = fmt.Fprintf(a.stdout, "restored %s of node %s, as of %s, to %s in %.1f s\n%s",
+				contents(about), nodeOf(about), localTime(about.Time), data, seconds, furtherContents(about))
 			return err
 		},
 	}
 	a.dataFlag(c, &data)
 	c.Flags().Lookup("data").Usage = "data directory to make (ERWIK_DATA)"
-	c.Flags().BoolVar(&asNew, "as-new", false, "give the copy a new key, so that it can run beside the old node")
+	c.Flags().BoolVar(&options.AsNew, "as-new", false, "give the copy a new key, so that it can run beside the old node")
+	c.Flags().BoolVar(&options.EndLogins, "end-logins", false, "end all logins and tokens of all users, on all nodes")
 	c.Flags().BoolVar(&a.json, "json", false, "print JSON")
 	return c
 }
 
+// restoreWarnings says what the restored node lacks, and what it has that it should not.
+func restoreWarnings(b storage.Backup, options node.RestoreOptions) []string {
+	warnings := append([]string{}, lacks(b)...)
+	if b.Inventory == nil {
+		warnings = append(warnings, "the backup is from an earlier release: it has no kept messages, and does not say "+
+			"whether it lacks objects or deployed services. After the start, erwik doctor does")
+	}
+	if !node.MayHaveUsers(b) {
+		return warnings
+	}
+	back := "users that were removed after the backup are back, with the passwords and rights of that time, unless another " +
+		"node still knows better. Check:  erwik user ls  and  erwik access ls"
+	if options.EndLogins {
+		return append(warnings, back, "all logins and tokens end when the node starts")
+	}
+	return append(warnings, back, "old logins and tokens work again in the same way. To end all of them, restore with --end-logins")
+}
+
 // afterRestore returns what to do next.
 func afterRestore(b storage.Backup, data string, asNew bool) string {
-	serve := "erwik serve --data " + words.Quote(data)
+	serve, name := "erwik serve --data "+words.Quote(data), words.Quote(b.Name)
+	if nodeOf(b) != b.Name {
+		name = "NAME"
+	}
 	switch {
 	case asNew:
 		return "To join the wiki again:   " + serve + " --name NAME --join HOST:PORT --token TOKEN\n" +
 			"As a wiki of its own:     " + serve + " --name NAME\n"
 	case b.Members > 1:
-		return "Start the node:  " + serve + " --name " + words.Quote(b.Name) + "\n" +
+		return "Start the node:  " + serve + " --name " + name + "\n" +
 			"The old node must never run again. Later saves come back from the other nodes.\n" +
 			"When the node has found them, look for problems:  erwik doctor\n"
 	}
-	return "Start the node:  " + serve + " --name " + words.Quote(b.Name) + "\nThe old node must never run again.\n" +
+	return "Start the node:  " + serve + " --name " + name + "\nThe old node must never run again.\n" +
 		"If it has joined a mesh since the backup, or has a new address, add:  --join HOST:PORT --token TOKEN\n"
 }

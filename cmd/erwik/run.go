@@ -145,13 +145,13 @@ func (a *app) stopCommand() *cobra.Command {
 	})
 }
 
-// gatherBlobs has the node fetch the deployed services that only other nodes hold, for its backup.
+// gatherBlobs has the node fetch the objects and deployed services that only other nodes hold, for its backup.
 func (a *app) gatherBlobs(ctx context.Context, client *apiclient.Client) {
 	request := apiclient.Request{Method: http.MethodPost, Path: apiclient.Prefix + "blobs/gather"}
 	got, _, err := apiclient.Do[api.GatheredBlobs](ctx, client, request)
 	if problem, ok := errors.AsType[*api.Problem](err); ok && problem.Status >= 500 { // older nodes lack the route
-		fmt.Fprintf(a.stderr, "erwik: the backup may lack deployed services: %v\n", err)
+		fmt.Fprintf(a.stderr, "erwik: the backup may lack objects and deployed services: %v\n", err)
 	} else if got.Missing > 0 {
-		fmt.Fprintf(a.stderr, "erwik: the backup lacks %s of deployed services, which no reachable node has\n", words.Count(got.Missing, "blob"))
+		fmt.Fprintf(a.stderr, "erwik: no reachable node has %s of objects or deployed services\n", words.Count(got.Missing, "blob"))
 	}
 }

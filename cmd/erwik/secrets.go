@@ -6,6 +6,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"slices"
 	"strings"
 
 	"golang.org/x/text/encoding/unicode"
@@ -72,6 +73,12 @@ func (s *settings) secrets(getenv func(string) string, file map[string]any) erro
 		}
 	}
 	return nil
+}
+
+// secretFiles lists the files that may hold secrets. The config file can have passwords in URLs.
+func (s *settings) secretFiles() []string {
+	all := []string{s.config, s.tokenFile, s.secretFile, s.editTokenFile, s.oidcSecretFile, s.smtpPasswordFile, s.TLSKey}
+	return slices.DeleteFunc(all, func(file string) bool { return file == "" })
 }
 
 // readSecret reads a file that holds a secret. create is a command that prints a new one.

@@ -47,6 +47,7 @@ func (s *settings) flags(f *pflag.FlagSet) {
 	f.StringVar(&s.Backups.Dir, "backup-dir", "", "write scheduled backups to this directory")
 	f.DurationVar(&s.Backups.Every, "backup-every", 24*time.Hour, "time between two scheduled backups")
 	f.IntVar(&s.Backups.Keep, "backup-keep", 7, "how many scheduled backups stay")
+	f.BoolVar(&s.Backups.Messages, "backup-messages", false, "include kept messages in scheduled backups")
 	f.StringVar(&s.editTokenFile, "edit-token-file", "", "file with the edit token; without one, everybody can edit")
 	s.accountFlags(f)
 	s.mailFlags(f)
@@ -124,7 +125,7 @@ func (s *settings) fill(c *cobra.Command, getenv func(string) string) error {
 			s.Author = u.Username
 		}
 	}
-	for _, name := range []string{"backup-every", "backup-keep"} {
+	for _, name := range []string{"backup-every", "backup-keep", "backup-messages"} {
 		if f := c.Flags().Lookup(name); s.Backups.Dir == "" && (f.Changed || f.Value.String() != f.DefValue) {
 			return usageError{fmt.Errorf("--%s needs --backup-dir", name)}
 		}
@@ -132,6 +133,7 @@ func (s *settings) fill(c *cobra.Command, getenv func(string) string) error {
 	if err := s.Check(); err != nil {
 		return usageError{err}
 	}
+	s.SecretFiles = s.secretFiles()
 	return s.secrets(getenv, file)
 }
 

@@ -114,6 +114,14 @@ groups:
         annotations:
           summary: "the certificate of {{ $labels.instance }} ends within 14 days"
           action: "Replace the certificate files. With --acme, erwik doctor says why the renewal fails."
+      - alert: ErwikProblem
+        expr: erwik_problems > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has a problem with its {{ $labels.part }}"
+          action: "erwik doctor names it, and says what to do."
       - alert: ErwikBackupFailed
         expr: erwik_backup_failed == 1
         for: 15m

@@ -79,7 +79,7 @@ func top(pkg string) string {
 // TestImportRule limits the imports between top-level packages.
 func TestImportRule(t *testing.T) {
 	// All may import the leaves. Features never import one another: internal/node connects them.
-	leaves := []string{"internal/api", "internal/errno", "internal/jsonline", "internal/lru", "internal/message", "internal/route", "internal/subject", "internal/timing", "internal/upstream", "internal/words"}
+	leaves := []string{"internal/api", "internal/cause", "internal/errno", "internal/jsonline", "internal/lru", "internal/message", "internal/route", "internal/subject", "internal/timing", "internal/upstream", "internal/words"}
 	may := map[string][]string{
 		"storage": {},
 		"events":  {"storage"},
@@ -128,6 +128,11 @@ func TestImportRule(t *testing.T) {
 	for _, leaf := range leaves {
 		may[leaf] = nil
 	}
+	may["internal/clock"], may["internal/node"] = []string{"storage"}, append(may["internal/node"], "internal/clock")
+	may["internal/secret"] = []string{"storage"}
+	for _, guarded := range []string{"internal/importer", "internal/node", "wiki"} {
+		may[guarded] = append(may[guarded], "internal/secret")
+	}
 	may["internal/api"] = []string{"storage"} // hashes and IDs
 	seen := make(map[string]bool)
 	for _, s := range sources(t) {
@@ -164,7 +169,7 @@ var importers = map[string][]string{
 	"github.com/sony/gobreaker":          {"services"},
 	"github.com/nats-io/nats.go":         {"events", "internal/broker", "integration"},
 	"github.com/nats-io/nats-server":     {"events", "internal/broker", "integration"},
-	"github.com/klauspost/compress":      {"cluster", "storage", "wiki"},
+	"github.com/klauspost/compress":      {"cluster", "internal/secret", "storage", "wiki"},
 	"github.com/invopop/jsonschema":      {"internal/route"},
 	"github.com/getkin/kin-openapi":      {"internal/node"}, // tests of the OpenAPI document
 	"github.com/gorilla/mux":             {"wiki"},

@@ -78,6 +78,7 @@ type token struct {
 	Label   string    `json:"label,omitempty"`
 	Created time.Time `json:"created"`
 	Expires time.Time `json:"expires,omitzero"`
+	Epoch   string    `json:"epoch,omitempty"`
 	api.TokenLimits
 }
 
@@ -145,19 +146,20 @@ type tables struct {
 	rules     *record.Table[rule]
 	removals  *record.Table[removal]
 	barriers  *record.Table[barrier]
+	epochs    *record.Table[removal] // see epoch.go
 }
 
 func openTables(s *storage.Store) tables {
 	return tables{
 		record.Open[user](s, "access-user"), record.Open[password](s, "access-password"), record.Open[token](s, "access-token"),
 		record.Open[group](s, "access-group"), record.Open[rule](s, "access-rule"), record.Open[removal](s, "access-removal"),
-		record.Open[barrier](s, "access-barrier"),
+		record.Open[barrier](s, "access-barrier"), record.Open[removal](s, "access-epoch"),
 	}
 }
 
 func (t tables) close() error {
 	return errors.Join(t.users.Close(), t.passwords.Close(), t.tokens.Close(), t.groups.Close(), t.rules.Close(),
-		t.removals.Close(), t.barriers.Close())
+		t.removals.Close(), t.barriers.Close(), t.epochs.Close())
 }
 
 // narrowing is a value that combines with a concurrent or revoked one, without gaining a right.

@@ -22,6 +22,7 @@ type state struct {
 	rules     map[string]rule // by folder
 	removals  map[string]removal
 	members   []storage.NodeID
+	epoch     string
 
 	userNames, groupNames names
 	externals             map[external]string // → user; "" if the user was removed
@@ -49,6 +50,8 @@ func (d *Directory) load() (*state, error) {
 	s.passwords, _ = combine(s, d.passwords, password{})
 	s.tokens, _ = combine(s, d.tokens, token{})
 	s.removals, _ = combine(s, d.removals, removal{})
+	epochs, _ := combine(s, d.epochs, removal{})
+	s.epoch = epochOf(epochs)
 	rules, _ := combine(s, d.rules, rule{Read: condition{{}}, Write: condition{{}}})
 	for key, r := range rules {
 		s.rules[strings.TrimPrefix(key, "/")] = r
@@ -71,7 +74,9 @@ func (s *state) index() {
 			s.externals[u.External] = max(s.externals[u.External], id)
 		}
 	}
-	maps.DeleteFunc(s.tokens, func(id string, t token) bool { return s.isRemoved(id) || s.users[t.User].Role == "" })
+	maps.DeleteFunc(s.tokens, func(id string, t token) bool {
+		return s.isRemoved(id) || s.users[t.User].Role == "" || t.Epoch != s.epoch
+	})
 	maps.DeleteFunc(s.groups, func(id string, g group) bool { return s.isRemoved(id) || g.Name == "" })
 	for id, g := range s.groups {
 		s.groupNames.add(g.Name, id)

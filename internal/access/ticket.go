@@ -12,7 +12,7 @@ import (
 )
 
 // ticket is a statement that a node has signed and all members accept: a login, or a link to choose a
-// password. It ends when it expires, when its node is banned, and when the user's password changes.
+// password. It ends when it expires, when its node is banned, when the user's password changes, and with its epoch.
 type ticket struct {
 	Node    storage.NodeID `json:"n"`
 	User    string         `json:"u"`
@@ -21,6 +21,7 @@ type ticket struct {
 	Session string         `json:"i,omitempty"` // the ID of a login
 	Issuer  string         `json:"b,omitempty"` // the admin who made a link
 	First   bool           `json:"f,omitempty"` // the link creates the first admin
+	Epoch   string         `json:"p,omitempty"`
 }
 
 // The purposes are signed too, so that no ticket passes for another kind, or for anything else that nodes sign.
@@ -28,6 +29,9 @@ const forSession, forLink = "erwik session 1\x00", "erwik link 1\x00"
 
 func (d *Directory) sign(purpose string, t ticket) string {
 	t.Node = d.cfg.Store.Node()
+	if s, err := d.current(); err == nil { // otherwise no ticket is honored either
+		t.Epoch = s.epoch
+	}
 	body, _ := json.Marshal(t) // cannot fail for these fields
 	signature := ed25519.Sign(d.cfg.Store.Key(), append([]byte(purpose), body...))
 	return base64.RawURLEncoding.EncodeToString(append(signature, body...))
@@ -49,7 +53,7 @@ func (s *state) honors(t ticket, now time.Time) bool {
 	switch {
 	case now.Unix() >= t.Expires, !slices.Contains(s.members, t.Node), len(s.awaited) > 0:
 		return false
-	case s.isRemoved(t.User), s.isRemoved(t.Session), s.passwords[t.User].Stamp != t.Stamp:
+	case s.isRemoved(t.User), s.isRemoved(t.Session), s.passwords[t.User].Stamp != t.Stamp, t.Epoch != s.epoch:
 		return false
 	case t.First:
 		return !exists && !s.hasAdmin()

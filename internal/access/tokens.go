@@ -61,6 +61,7 @@ func (d *Directory) NewToken(ctx context.Context, by route.Identity, name string
 		if err := checkRoom("tokens of this user", len(s.tokensOf(t.User, now)), maxTokens); err != nil {
 			return err
 		}
+		t.Epoch = s.epoch
 		return d.tokens.PutNoted(ctx, id, t, note(by, "created the %s token %s for %s", t.describe(id).Scope, id, s.userName(t.User)))
 	})
 	if err != nil {

@@ -74,3 +74,9 @@ type ImportResponse struct {
 	Items  []ImportResult `json:"items"`
 	Digest string         `json:"digest"`
 }
+
+// ImportSecrets is the response of GET import/secrets.
+type ImportSecrets struct {
+	// Paths has the SHA-256, in hex, of the absolute path of each secret file, without symbolic links.
+	Paths []string `json:"paths"`
+}

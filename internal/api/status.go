@@ -47,4 +47,6 @@ type Folder struct {
 	Gone    int               `json:"gone,omitempty"`    // files that vanished at once; a user must confirm
 	OneSide int               `json:"one_side,omitempty"`
 	Unfit   map[string]string `json:"-"` // the files and pages that stay on one side → reason
+	// Withheld marks those of them that hold secrets.
+	Withheld map[string]bool `json:"-"`
 }

@@ -16,7 +16,7 @@ import (
 // Entry identifies a backup.
 type Entry struct {
 	Time       time.Time // when it began
-	Incomplete bool      // it lacks the content of some files
+	Incomplete bool      // it lacks something that it should have
 }
 
 // layout ends a file's name. It sorts by time, and has no colon, which some file systems refuse.
@@ -33,22 +33,28 @@ func (s *Schedule) file(e Entry) string {
 	return filepath.Join(s.cfg.Dir, s.prefix()+e.Time.UTC().Format(e.layout()))
 }
 
-// list returns this node's backups, oldest first. It omits those from the future, which
-// a wrong clock has left: they would suspend the schedule, and displace newer ones.
-func (s *Schedule) list() (all []Entry, err error) {
+// list returns this node's backups, oldest first. It sets those from the future apart, which a wrong clock has
+// left: they would suspend the schedule, and displace newer ones. They are not pruned, because it may be the
+// present clock that is wrong.
+func (s *Schedule) list() (all []Entry, future []string, err error) {
 	// Parents are not created: a missing one is probably a disk that is not mounted.
 	if err := os.Mkdir(s.cfg.Dir, 0o700); err != nil && !errors.Is(err, os.ErrExist) {
-		return nil, err
+		return nil, nil, err
 	}
 	entries, err := os.ReadDir(s.cfg.Dir)
 	for _, entry := range entries {
 		stamp, ours := strings.CutPrefix(entry.Name(), s.prefix())
 		e := Entry{Incomplete: strings.Contains(stamp, "incomplete")}
-		if at, err := time.Parse(e.layout(), stamp); ours && err == nil && entry.Type().IsRegular() && !at.After(time.Now()) {
+		at, err := time.Parse(e.layout(), stamp)
+		switch {
+		case !ours || err != nil || !entry.Type().IsRegular():
+		case at.After(time.Now()):
+			future = append(future, entry.Name())
+		default:
 			all = append(all, Entry{at, e.Incomplete})
 		}
 	}
-	return all, err
+	return all, future, err
 }
 
 func (s *Schedule) write(ctx context.Context, at time.Time) (Entry, error) {
@@ -72,7 +78,7 @@ func (s *Schedule) write(ctx context.Context, at time.Time) (Entry, error) {
 }
 
 func (s *Schedule) fill(ctx context.Context, file *os.File) (lacking int, err error) {
-	if lacking, err = s.cfg.Write(ctx, file); err != nil {
+	if err := s.cfg.Write(ctx, file); err != nil {
 		return 0, err
 	}
 	if err := file.Sync(); err != nil {
@@ -85,7 +91,7 @@ func (s *Schedule) fill(ctx context.Context, file *os.File) (lacking int, err er
 	if err != nil {
 		return 0, fmt.Errorf("read back: %w", err)
 	}
-	return lacking + incomplete, nil
+	return incomplete, nil
 }
 
 func syncDir(name string) error {

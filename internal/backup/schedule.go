@@ -23,17 +23,18 @@ const (
 
 // Plan says where backups go, how often, and how many stay.
 type Plan struct {
-	Dir   string
-	Every time.Duration // at least a second
-	Keep  int           // at least 1
+	Dir      string
+	Every    time.Duration // at least a second
+	Keep     int           // at least 1
+	Messages bool          // they include kept messages
 }
 
 // Config configures a [Schedule].
 type Config struct {
 	Plan
 	Node string // part of the file names; files of other nodes are left alone
-	// Write writes a backup, and Verify reads one. Both count the files whose content it lacks.
-	Write  func(context.Context, io.Writer) (lacking int, err error)
+	// Write writes a backup, and Verify reads one. It counts what the backup lacks.
+	Write  func(context.Context, io.Writer) error
 	Verify func(io.Reader) (lacking int, err error)
 	Logger *slog.Logger
 }
@@ -43,6 +44,7 @@ type Status struct {
 	Last    Entry     // the newest backup; zero without one
 	Overdue time.Time // when the next one is half an interval late
 	Failure error     // of the last attempt
+	Future  []string  // files that are dated later than now
 }
 
 // Schedule makes backups until it is closed.
@@ -82,7 +84,8 @@ func (s *Schedule) Close() error {
 // step makes a backup if one is due, and returns the time until the next step.
 func (s *Schedule) step(ctx context.Context) time.Duration {
 	status := s.Status()
-	earlier, err := s.list()
+	earlier, future, err := s.list()
+	status.Future = future
 	if err == nil {
 		if status.Last = (Entry{}); len(earlier) > 0 {
 			status.Last = earlier[len(earlier)-1]
@@ -126,8 +129,19 @@ func (s *Schedule) Status() Status {
 	return status
 }
 
-// Finding describes the status for erwik doctor.
-func (s *Schedule) Finding() api.Finding {
+// Findings describes the status for erwik doctor.
+func (s *Schedule) Findings() []api.Finding {
+	all := []api.Finding{s.finding()}
+	if future := s.Status().Future; len(future) > 0 {
+		all = append(all, api.Finding{
+			Level: api.LevelNote, About: "backup", Text: "dated in the future, and so never removed: " + words.List(future),
+			Do: "if this node's clock is right, delete them from " + s.cfg.Dir,
+		})
+	}
+	return all
+}
+
+func (s *Schedule) finding() api.Finding {
 	status := s.Status()
 	f := api.Finding{Level: api.LevelNote, About: "backup", Text: "there is none in " + s.cfg.Dir + " yet"}
 	if !status.Last.Time.IsZero() {
@@ -141,7 +155,7 @@ func (s *Schedule) Finding() api.Finding {
 		f.Level, f.Text, f.Do = api.LevelAct, "overdue: "+f.Text, "check that its disk responds, or raise --backup-every"
 	case status.Last.Incomplete:
 		f.Level, f.Do = api.LevelNote, "start the nodes that have them"
-		f.Text += ", and lacks the content of some files"
+		f.Text += ", and lacks the content of some files, objects or services"
 	}
 	return f
 }

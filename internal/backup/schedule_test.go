@@ -3,6 +3,7 @@ package backup
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"log/slog"
 	"os"
@@ -19,7 +20,7 @@ import (
 func hourly(t *testing.T) Config {
 	return Config{
 		Plan: Plan{Dir: t.TempDir(), Every: time.Hour, Keep: 2}, Node: "a", Logger: slog.New(slog.DiscardHandler),
-		Write:  func(context.Context, io.Writer) (int, error) { return 0, nil },
+		Write:  func(context.Context, io.Writer) error { return nil },
 		Verify: func(io.Reader) (int, error) { return 0, nil },
 	}
 }
@@ -31,7 +32,7 @@ func run(t *testing.T, cfg Config, d time.Duration, level, text string) {
 	defer s.Close()
 	<-time.After(d)
 	synctest.Wait()
-	if f := s.Finding(); f.Level != level || !strings.Contains(f.Text, text) {
+	if f := s.Findings(); f[0].Level != level || !strings.Contains(fmt.Sprint(f), text) {
 		t.Errorf("got %+v, want %s with %q", f, level, text)
 	}
 }
@@ -54,7 +55,7 @@ func TestRotationAcrossRestarts(t *testing.T) {
 			}
 		}
 		for range 8 {
-			run(t, cfg, 25*time.Minute, api.LevelOK, " old")
+			run(t, cfg, 25*time.Minute, api.LevelOK, "never removed: "+future)
 		}
 		wantFiles(t, cfg.Dir, "erwik-a-20000101T020000Z.backup", "erwik-a-20000101T030000Z.backup", future, foreign)
 	})
@@ -65,9 +66,9 @@ func TestFailuresKeepOldBackups(t *testing.T) {
 		good := hourly(t)
 		run(t, good, time.Minute, api.LevelOK, " old")
 		full, damaged, hanging, unmounted, incomplete := good, good, good, good, good
-		full.Write = func(context.Context, io.Writer) (int, error) { return 0, errors.New("disk full") }
+		full.Write = func(context.Context, io.Writer) error { return errors.New("disk full") }
 		damaged.Verify = func(io.Reader) (int, error) { return 0, errors.New("wrong checksum") }
-		hanging.Write = func(ctx context.Context, _ io.Writer) (int, error) { <-ctx.Done(); return 0, ctx.Err() }
+		hanging.Write = func(ctx context.Context, _ io.Writer) error { <-ctx.Done(); return ctx.Err() }
 		unmounted.Dir = filepath.Join(good.Dir, "disk", "wiki")
 		incomplete.Verify = func(io.Reader) (int, error) { return 2, nil }
 		run(t, hanging, 2*time.Hour, api.LevelAct, "overdue")

@@ -3,6 +3,7 @@ package blob
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"os"
@@ -13,9 +14,12 @@ import (
 
 // testMesh connects stores, which share their pins.
 type testMesh struct {
-	stores []*Store // nil: unreachable
-	pins   []ID
-	opened int
+	stores            []*Store
+	keepers           []*keeper
+	away, far, legacy map[int]bool
+	runs              map[int]uint64
+	pins              []ID
+	opened            int
 }
 
 type member struct {
@@ -23,33 +27,69 @@ type member struct {
 	self int
 }
 
-func (m member) Peers() (peers []Node) {
-	for i, s := range m.stores {
-		if s != nil && i != m.self {
-			peers = append(peers, Node{1, byte(i)})
+func (m member) Peers() (peers []Peer) {
+	for i := range m.stores {
+		if i != m.self && !m.away[i] {
+			peers = append(peers, Peer{Node{1, byte(i)}, fmt.Sprint("e", i), m.runs[i], !m.far[i] && !m.far[m.self]})
 		}
 	}
 	return peers
 }
 
+func (m member) Away() (names []string) {
+	for i := range m.stores {
+		if m.away[i] {
+			names = append(names, fmt.Sprint("e", i))
+		}
+	}
+	return names
+}
+
+// withoutList is the stream to a node that does not know opList.
+type withoutList struct{ net.Conn }
+
+func (c withoutList) Write(b []byte) (int, error) {
+	if len(b) == 1+len(noID) && b[0] == opList {
+		b = append([]byte{'?'}, b[1:]...)
+	}
+	return c.Conn.Write(b)
+}
+
 func (m member) OpenStream(_ context.Context, node Node, _ string) (net.Conn, error) {
 	near, far := net.Pipe()
 	m.opened++
-	go m.stores[node[1]].Serve(Node{}, far)
+	go m.stores[node[1]].Serve(Node{1, byte(m.self)}, far)
+	if m.legacy[int(node[1])] {
+		return withoutList{near}, nil
+	}
 	return near, nil
 }
 
 func newMesh(t *testing.T, size int) *testMesh {
-	m := &testMesh{}
+	m := &testMesh{away: map[int]bool{}, far: map[int]bool{}, legacy: map[int]bool{}, runs: map[int]uint64{}}
 	for i := range size {
 		s, err := Open(Config{
-			Dir: t.TempDir(), Limit: 10, Mesh: member{m, i},
-			Pinned: func() ([]ID, error) { return m.pins, nil }, Free: func() int64 { return 100 },
+			Dir: t.TempDir(), DamagedDir: t.TempDir(), Limit: 10, Mesh: member{m, i}, Pins: m.allPins,
+			Free: func() int64 { return 100 },
 		})
 		must(t, err)
-		m.stores = append(m.stores, s)
+		m.stores, m.keepers = append(m.stores, s), append(m.keepers, newKeeper(s))
 	}
 	return m
+}
+
+func (m *testMesh) allPins() (pins []Pin, err error) {
+	for _, id := range m.pins {
+		pins = append(pins, Pin{ID: id, Kind: "object", Name: "film", Remedy: "put it again"})
+	}
+	return pins, nil
+}
+
+// rounds gives nodes one round of the repair each.
+func (m *testMesh) rounds(t *testing.T, nodes ...int) {
+	for _, i := range nodes {
+		m.keepers[i].round(t.Context(), nil)
+	}
 }
 
 func must(t *testing.T, err error) {
@@ -93,16 +133,17 @@ func TestCopies(t *testing.T) {
 	a, b, c := m.stores[0], m.stores[1], m.stores[2]
 	id := put(t, a, "content")
 	m.pins = []ID{id}
-	must(t, errors.Join(a.Repair(t.Context()), b.Repair(t.Context()), c.Repair(t.Context())))
+	m.rounds(t, 0, 1, 2)
 	if b.find(id) == "" || c.find(id) != "" {
 		t.Fatal("want exactly two copies")
 	}
 	before := m.opened
-	if must(t, b.Repair(t.Context())); m.opened != before {
+	m.rounds(t, 0, 1, 2)
+	if m.opened != before {
 		t.Error("a repair without a change has caused traffic")
 	}
-	m.stores[0] = nil
-	must(t, b.Repair(t.Context()))
+	m.away[0] = true
+	m.rounds(t, 1)
 
 	must(t, os.WriteFile(b.find(id), []byte("damaged"), 0o600))
 	file, err := b.Get(t.Context(), id)
@@ -112,7 +153,8 @@ func TestCopies(t *testing.T) {
 		t.Errorf("got %q", text)
 	}
 	m.pins = append(m.pins, ID(strings.Repeat("0", 64)), "../pinned")
-	if missing, err := b.Gather(t.Context()); missing != 2 || err != nil {
-		t.Errorf("%d are missing, %v", missing, err)
+	pins, _ := b.Pins()
+	if missing, err := b.Gather(t.Context(), pins); len(missing) != 2 || err != nil {
+		t.Errorf("%v are missing, %v", missing, err)
 	}
 }

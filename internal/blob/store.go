@@ -1,7 +1,7 @@
 // Package blob stores immutable files by their SHA-256, within a size limit, and copies them between nodes on demand.
 //
 // Features say which blobs are pinned. A node never evicts its copy of a pinned blob, includes it in backups, and
-// sees to it that a second reachable node has one. The package starts no goroutine.
+// sees to it that a second node has one: see [Store.Run]. The package starts no goroutine.
 package blob
 
 import (
@@ -18,7 +18,11 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
+	"syscall"
 	"time"
+
+	"github.com/erwik/erwik/internal/api"
 )
 
 const (
@@ -53,12 +57,33 @@ func (id ID) Valid() bool {
 	return len(id) == 2*sha256.Size && strings.Trim(string(id), "0123456789abcdef") == ""
 }
 
+// Pin is a feature's need for a blob.
+type Pin struct {
+	ID   ID
+	Kind string // such as "object"
+	Name string // as users know it
+	// Remedy says what to do if the blob is lost. It is the same for many pins.
+	Remedy string
+	// AnyPath asks for the second copy even if only a slow path leads to another node.
+	AnyPath bool
+	Spare   bool // nothing fails today without it
+}
+
+func idsOf(pins []Pin) map[ID]bool {
+	ids := make(map[ID]bool, len(pins))
+	for _, pin := range pins {
+		ids[pin.ID] = true
+	}
+	return ids
+}
+
 // Config configures a [Store].
 type Config struct {
-	Dir    string
-	Limit  int64 // bytes of all blobs; 0 means 4 GiB
-	Mesh   Mesh
-	Pinned func() ([]ID, error)
+	Dir        string
+	DamagedDir string // on the same disk
+	Limit      int64  // bytes of all blobs; 0 means 4 GiB
+	Mesh       Mesh
+	Pins       func() ([]Pin, error)
 	// Free returns how many bytes the disk can spare.
 	Free func() int64
 }
@@ -69,14 +94,18 @@ type Store struct {
 	incoming chan struct{}
 	mu       sync.Mutex // held while files are moved or looked up
 
-	repairing sync.Mutex
-	copies    map[ID]Node // where Repair has found a second copy
+	holdings holdings
+	woken    chan struct{}
+	checks   chan chan struct{}
+	findings atomic.Pointer[[]api.Finding]
+	restored atomic.Int64 // damaged blobs that were replaced
 }
 
 // Open opens a store. Its folders appear with the first blob.
 func Open(cfg Config) (*Store, error) {
 	cfg.Limit = cmp.Or(cfg.Limit, defaultLimit)
 	s := &Store{cfg: cfg, incoming: make(chan struct{}, maxIncoming)}
+	s.woken, s.checks = make(chan struct{}, 1), make(chan chan struct{})
 	return s, os.RemoveAll(s.path(incomingDir, ""))
 }
 
@@ -114,7 +143,12 @@ func (s *Store) put(content io.Reader, want ID) (ID, error) {
 	case want != "" && id != want:
 		return "", fmt.Errorf("blob %.12s arrived damaged", want)
 	}
-	return id, s.admit(file.Name(), id, size)
+	if err := s.admit(file.Name(), id, size); err != nil {
+		return id, err
+	}
+	s.replaced(id)
+	s.Wake()
+	return id, nil
 }
 
 func hash(content io.Reader) (ID, int64, error) {
@@ -165,7 +199,7 @@ func (s *Store) find(id ID) string {
 	return ""
 }
 
-// openLocal opens and verifies this node's copy. It removes a damaged one.
+// openLocal opens and verifies this node's copy. It sets a damaged one aside.
 func (s *Store) openLocal(id ID) (*os.File, error) {
 	s.mu.Lock()
 	file, err := os.Open(s.find(id))
@@ -174,11 +208,12 @@ func (s *Store) openLocal(id ID) (*os.File, error) {
 		return nil, err
 	}
 	got, _, err := hash(io.NewSectionReader(file, 0, MaxSize))
-	switch {
-	case err != nil:
+	if err != nil && !errors.Is(err, syscall.EIO) {
 		return nil, errors.Join(err, file.Close())
-	case got != id:
-		return nil, errors.Join(fmt.Errorf("blob %.12s is damaged", id), file.Close(), os.Remove(file.Name()))
+	}
+	if err != nil || got != id {
+		file.Close()
+		return nil, errors.Join(fmt.Errorf("blob %.12s: %w", id, errDamaged), s.setAside(id))
 	}
 	return file, nil
 }
@@ -193,14 +228,11 @@ func (s *Store) Sweep() error {
 
 // sweep also makes room for more bytes, by evicting the least recently used blobs. The caller holds mu.
 func (s *Store) sweep(more int64) (pinned map[ID]bool, err error) {
-	ids, err := s.cfg.Pinned()
+	pins, err := s.cfg.Pins()
 	if err != nil {
 		return nil, err
 	}
-	pinned = make(map[ID]bool)
-	for _, id := range ids {
-		pinned[id] = true
-	}
+	pinned = idsOf(pins)
 	files, err := s.arrange(pinned)
 	if err != nil {
 		return nil, err

@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"net"
 	"os"
 	"slices"
@@ -19,12 +18,14 @@ import (
 )
 
 // Stream names the protocol. A request is an operation and an ID, and its response is yes or no.
-// Content is one gzip member, which follows the request of opPut, or the yes to opGet.
+// Content is one gzip member, which follows the request of opPut, or the yes to opGet and opList.
 const Stream = "erwik-blob"
 
 const (
-	opHas, opGet, opPut = 'H', 'G', 'P'
-	yes, no             = 'Y', 'N'
+	opHas, opGet, opPut    = 'H', 'G', 'P'
+	opList                 = 'L' // with noID; its content is a JSON array of IDs
+	noID                ID = "0000000000000000000000000000000000000000000000000000000000000000"
+	yes, no                = 'Y', 'N'
 	// stallTime ends a transfer that makes no progress.
 	stallTime = 2 * time.Minute
 )
@@ -34,10 +35,20 @@ var errDeclined = errors.New("the node declined")
 // Node identifies a member of the mesh.
 type Node = storage.NodeID
 
+// Peer is a reachable node that serves [Stream].
+type Peer struct {
+	Node Node
+	Name string
+	Run  uint64 // changes when it starts again
+	Near bool   // a fast path leads there
+}
+
 // Mesh leads to the stores of other nodes.
 type Mesh interface {
-	// Peers returns the reachable nodes that serve [Stream], without this one, the nearest first.
-	Peers() []Node
+	// Peers returns all but this node, the nearest first.
+	Peers() []Peer
+	// Away names the members that cannot be reached.
+	Away() []string
 	OpenStream(ctx context.Context, node Node, name string) (net.Conn, error)
 }
 
@@ -49,73 +60,87 @@ func (s *Store) Get(ctx context.Context, id ID) (*os.File, error) {
 	if file, err := s.openLocal(id); err == nil {
 		return file, nil
 	}
+	if err := s.fetch(ctx, id, s.cfg.Mesh.Peers()); err != nil {
+		return nil, err
+	}
+	return s.openLocal(id)
+}
+
+func (s *Store) fetch(ctx context.Context, id ID, from []Peer) error {
 	failure := fmt.Errorf("%w %.12s", ErrMissing, id)
-	for _, node := range s.cfg.Mesh.Peers() {
-		if err := s.ask(ctx, node, opGet, id, nil); err == nil {
-			return s.openLocal(id)
-		} else if !errors.Is(err, errDeclined) {
+	for _, peer := range from {
+		err := s.exchange(ctx, peer.Node, opGet, id, nil, func(content io.Reader) error {
+			_, err := s.put(content, id)
+			return err
+		})
+		if err == nil {
+			s.holdings.add(peer, id)
+			return nil
+		}
+		if errors.Is(err, errDeclined) {
+			s.holdings.remove(peer, id)
+		} else {
 			failure = fmt.Errorf("fetch blob %.12s: %w", id, err)
 		}
 	}
-	return nil, failure
+	return failure
 }
 
 // Replicate makes sure that another node has a blob of this node, if any is reachable.
 func (s *Store) Replicate(ctx context.Context, id ID) error {
-	_, err := s.replicate(ctx, id, s.cfg.Mesh.Peers())
+	return s.replicate(ctx, id, s.cfg.Mesh.Peers())
+}
+
+// ReplicateNearby is Replicate for the nodes to which a fast path leads.
+func (s *Store) ReplicateNearby(ctx context.Context, id ID) error {
+	return s.replicate(ctx, id, nearOnes(s.cfg.Mesh.Peers()))
+}
+
+func (s *Store) replicate(ctx context.Context, id ID, peers []Peer) error {
+	for _, peer := range peers {
+		if s.exchange(ctx, peer.Node, opHas, id, nil, nil) == nil {
+			s.holdings.add(peer, id)
+			return nil
+		}
+	}
+	return s.push(ctx, id, peers)
+}
+
+// push gives a blob to the first of the peers that takes it.
+func (s *Store) push(ctx context.Context, id ID, peers []Peer) error {
+	file, err := s.openLocal(id)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	for _, peer := range peers {
+		if err = s.exchange(ctx, peer.Node, opPut, id, io.NewSectionReader(file, 0, MaxSize), nil); err == nil {
+			s.holdings.add(peer, id)
+			return nil
+		}
+		err = fmt.Errorf("copy blob %.12s to node %s: %w", id, peer.Name, err)
+	}
 	return err
 }
 
-func (s *Store) replicate(ctx context.Context, id ID, peers []Node) (Node, error) {
-	file, err := s.openLocal(id)
-	if err != nil {
-		return Node{}, err
-	}
-	defer file.Close()
-	for _, op := range []byte{opHas, opPut} {
-		for _, node := range peers {
-			if err = s.ask(ctx, node, op, id, io.NewSectionReader(file, 0, MaxSize)); err == nil {
-				return node, nil
-			}
-			err = fmt.Errorf("copy blob %.12s to node %s: %w", id, node.Short(), err)
-		}
-	}
-	return Node{}, err
-}
-
-// Repair replicates this node's pinned blobs. It sends nothing while their known copies stay reachable.
-func (s *Store) Repair(ctx context.Context) error {
-	s.repairing.Lock()
-	defer s.repairing.Unlock()
-	ids, failure := s.cfg.Pinned()
-	peers, copies := s.cfg.Mesh.Peers(), make(map[ID]Node)
-	for _, id := range ids {
-		if copies[id] = s.copies[id]; len(peers) == 0 || slices.Contains(peers, copies[id]) {
-			continue
-		}
-		var err error
-		if copies[id], err = s.replicate(ctx, id, peers); !errors.Is(err, fs.ErrNotExist) {
-			failure = errors.Join(failure, err)
-		}
-	}
-	s.copies = copies
-	return failure
-}
-
-// Gather fetches all pinned blobs, so that a backup of this node has them. It counts those that it cannot get.
-func (s *Store) Gather(ctx context.Context) (missing int, err error) {
-	ids, err := s.cfg.Pinned()
-	for _, id := range ids {
-		if file, err := s.Get(ctx, id); err != nil {
-			missing++
-		} else {
+// Gather fetches and verifies blobs, so that a backup of this node has them. It returns those that it cannot get.
+func (s *Store) Gather(ctx context.Context, pins []Pin) (missing []Pin, err error) {
+	has := map[ID]bool{}
+	for id := range idsOf(pins) {
+		if file, err := s.Get(ctx, id); err == nil {
+			has[id] = true
 			file.Close()
 		}
 	}
-	return missing, errors.Join(err, s.Sweep())
+	missing = slices.DeleteFunc(slices.Clone(pins), func(pin Pin) bool { return has[pin.ID] })
+	return missing, errors.Join(ctx.Err(), s.Sweep())
 }
 
-func (s *Store) ask(ctx context.Context, node Node, op byte, id ID, content io.Reader) error {
+// Pins returns those of all features.
+func (s *Store) Pins() ([]Pin, error) { return s.cfg.Pins() }
+
+// exchange makes one request. content, if not nil, follows it, and take gets what follows the response.
+func (s *Store) exchange(ctx context.Context, node Node, op byte, id ID, content io.Reader, take func(io.Reader) error) error {
 	stream, err := s.cfg.Mesh.OpenStream(ctx, node, Stream)
 	if err != nil {
 		return err
@@ -123,7 +148,7 @@ func (s *Store) ask(ctx context.Context, node Node, op byte, id ID, content io.R
 	defer stream.Close()
 	defer context.AfterFunc(ctx, func() { stream.Close() })()
 	conn := progressConn{stream}
-	if _, err = conn.Write(append([]byte{op}, id...)); err == nil && op == opPut {
+	if _, err = conn.Write(append([]byte{op}, id...)); err == nil && content != nil {
 		err = send(conn, content)
 	}
 	var verdict [1]byte
@@ -135,14 +160,14 @@ func (s *Store) ask(ctx context.Context, node Node, op byte, id ID, content io.R
 		return err
 	case verdict[0] != yes:
 		return errDeclined
-	case op == opGet:
-		return s.receive(conn, id)
+	case take != nil:
+		return receive(conn, take)
 	}
 	return nil
 }
 
 // Serve responds to one request of another node, which notices any failure, and closes the stream.
-func (s *Store) Serve(_ Node, stream net.Conn) {
+func (s *Store) Serve(from Node, stream net.Conn) {
 	defer stream.Close()
 	conn := progressConn{stream}
 	var request [1 + 2*sha256.Size]byte
@@ -150,7 +175,11 @@ func (s *Store) Serve(_ Node, stream net.Conn) {
 		return
 	}
 	op, id := request[0], ID(request[1:])
-	if op == opPut && s.receive(conn, id) == nil {
+	if op == opList {
+		s.serveList(conn)
+		return
+	}
+	if op == opPut && s.accept(from, conn, id) == nil {
 		conn.Write([]byte{yes})
 		return
 	}
@@ -160,9 +189,24 @@ func (s *Store) Serve(_ Node, stream net.Conn) {
 		return
 	}
 	defer file.Close()
-	if conn.Write([]byte{yes}); op == opGet {
+	conn.Write([]byte{yes})
+	if op == opGet {
+		s.holdings.outdate(from)
 		send(conn, file)
 	}
+}
+
+// accept stores the content of opPut, and remembers that its sender has it too.
+func (s *Store) accept(from Node, conn net.Conn, id ID) error {
+	for _, peer := range s.cfg.Mesh.Peers() {
+		if peer.Node == from {
+			s.holdings.add(peer, id)
+		}
+	}
+	return receive(conn, func(content io.Reader) error {
+		_, err := s.put(content, id)
+		return err
+	})
 }
 
 func send(to io.Writer, content io.Reader) error {
@@ -172,13 +216,13 @@ func send(to io.Writer, content io.Reader) error {
 	return cmp.Or(err, zip.Close(), buffer.Flush())
 }
 
-func (s *Store) receive(from io.Reader, id ID) error {
+func receive(from io.Reader, take func(io.Reader) error) error {
 	zip, err := gzip.NewReader(from)
-	if err == nil {
-		zip.Multistream(false)
-		_, err = s.put(zip, id)
+	if err != nil {
+		return err
 	}
-	return err
+	zip.Multistream(false)
+	return take(zip)
 }
 
 // progressConn fails when a single read or write stalls.

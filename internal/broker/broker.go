@@ -112,6 +112,7 @@ func (b *Broker) start() (err error) {
 	)
 	b.spawn(b.watch)
 	b.spawn(b.tidy)
+	b.spawn(b.repair)
 	b.spawn(b.keepCaptured)
 	return err
 }
@@ -155,6 +156,7 @@ func (b *Broker) watch() {
 		rights := b.cfg.RightsChanged()
 		b.refreshPeers()
 		b.bus.Review()
+		b.bus.ReviewUpstream()
 		select {
 		case <-tick:
 		case <-rights:

@@ -29,6 +29,8 @@ const (
 	maxBytes     = 4 << 30 // of all rules
 )
 
+const ruleRecords, keeperRecords = "topic", "topic-keeper"
+
 // rules says which subjects are kept.
 type rules struct {
 	table    *record.Table[journal.Limits] // by pattern
@@ -42,7 +44,7 @@ type rules struct {
 }
 
 func (r *rules) open(store *storage.Store) {
-	r.table, r.keepers = record.Open[journal.Limits](store, "topic"), record.Open[struct{}](store, "topic-keeper")
+	r.table, r.keepers = record.Open[journal.Limits](store, ruleRecords), record.Open[struct{}](store, keeperRecords)
 	r.captured, r.captures = newMailbox(maxBuffered, new(atomic.Int64)), map[string]*nats.Subscription{}
 	r.current.Store(new([]retain.Rule))
 }

@@ -34,10 +34,7 @@ type records struct {
 
 // Open reads the ledger of a store. Close it before the store.
 func Open(store *storage.Store, mesh Mesh) (*Ledger, error) {
-	t := tables{
-		store, record.Open[struct{}](store, "credit"),
-		record.Open[transfer](store, "credit-transfer"), record.Open[sheet](store, "credit-sheet"),
-	}
+	t := openTables(store)
 	l, err := open(store.Node().String(), t, mesh, time.Now)
 	if err != nil {
 		return nil, errors.Join(err, t.close())
@@ -50,6 +47,13 @@ type tables struct {
 	settings  *record.Table[struct{}]
 	transfers *record.Table[transfer]
 	sheets    *record.Table[sheet]
+}
+
+func openTables(store *storage.Store) tables {
+	return tables{
+		store, record.Open[struct{}](store, "credit"),
+		record.Open[transfer](store, "credit-transfer"), record.Open[sheet](store, "credit-sheet"),
+	}
 }
 
 func (t tables) readRecords() (records, error) {

@@ -50,6 +50,7 @@ type Ledger struct {
 	lines       map[flow]position
 	heldByPayer map[api.Party]int64
 	heldByToken map[string]int64
+	failure     error // of the last Sync to store charges
 }
 
 // draft is a sheet that is ahead of its record.

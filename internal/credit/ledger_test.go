@@ -108,3 +108,20 @@ func TestTextStaysText(t *testing.T) {
 		}
 	}
 }
+
+func TestOverdraftIsAFinding(t *testing.T) {
+	m := newWorld(t, 1).nodes[0]
+	m.ledger.enabled.Store(true)
+	m.ledger.ChargeRent("host", []api.Tenancy{{Owner: "ann", Service: "echo", Units: 1}}, 3, time.Hour)
+	name := func(p api.Party) string { return string(p) }
+	if got := m.ledger.Findings(name); len(got) != 1 || !strings.HasSuffix(got[0].Text, "unable to pay: ann") {
+		t.Errorf("%+v", got)
+	}
+	if err := m.grant("ann", 3, ""); err != nil {
+		t.Fatal(err)
+	}
+	m.ledger.enabled.Store(true)
+	if got := m.ledger.Findings(name); len(got) != 1 || got[0].Level != api.LevelOK {
+		t.Errorf("after the remedy: %+v", got)
+	}
+}

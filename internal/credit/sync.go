@@ -96,7 +96,11 @@ func (l *Ledger) Sync(ctx context.Context) error {
 		return age >= 2*recordAfter || now.Sub(d.seen) >= orphanAfter
 	})
 	own := l.copyDrafts(l.owns)
-	return errors.Join(err, l.save(), l.share(own))
+	err = errors.Join(err, l.save())
+	l.mu.Lock()
+	l.failure = err
+	l.mu.Unlock()
+	return errors.Join(err, l.share(own))
 }
 
 // Close records this run's charges. No call may be running.

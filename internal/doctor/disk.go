@@ -97,8 +97,17 @@ func (n *Node) folderFindings() (all []api.Finding) {
 		default:
 			all = append(all, api.Finding{Level: api.LevelOK, About: about, Text: words.Count(s.Files, "file") + ", equal to the wiki"})
 		}
+		withheld := map[string][]string{} // by reason
 		for _, what := range slices.Sorted(maps.Keys(s.Unfit)) {
-			all = append(all, advise(api.LevelNote, about, what+" is only on one side: "+s.Unfit[what], "rename or change it"))
+			if why := s.Unfit[what]; s.Withheld[what] {
+				withheld[why] = append(withheld[why], what)
+			} else {
+				all = append(all, advise(api.LevelNote, about, what+" is only on one side: "+why, "rename or change it"))
+			}
+		}
+		for _, why := range slices.Sorted(maps.Keys(withheld)) {
+			all = append(all, advise(api.LevelNote, about, words.List(withheld[why])+": left out, because "+why,
+				"move it out of the folder; other programs may copy it from there"))
 		}
 	}
 	return all

@@ -31,7 +31,9 @@ type Node struct {
 	// Supported lists the capabilities of this binary, and Lacking the members without one.
 	Supported []string
 	Lacking   func(capability string) ([]string, error)
-	// Features are the findings of features about themselves.
+	// ClockAhead returns a measured difference of clocks, about which Features has the findings.
+	ClockAhead func(storage.NodeID) (ahead time.Duration, known bool)
+	// Features are the findings of all other parts about themselves.
 	Features []api.Finding
 }
 
@@ -70,7 +72,7 @@ func (n *Node) Diagnose(ctx context.Context) *api.Report {
 	r.Findings = append(r.Findings, n.capabilityFindings()...)
 	r.Findings = append(r.Findings, n.Features...)
 	for i := range h.Peers {
-		r.Neighbors = append(r.Neighbors, neighborFinding(&h.Peers[i]))
+		r.Neighbors = append(r.Neighbors, n.neighborReport(&h.Peers[i]))
 	}
 	for _, f := range r.Findings {
 		r.OK = r.OK && f.Level != api.LevelAct
@@ -78,6 +80,18 @@ func (n *Node) Diagnose(ctx context.Context) *api.Report {
 	for _, f := range r.Neighbors {
 		r.OK = r.OK && f.Level != api.LevelAct
 	}
+	return r
+}
+
+// neighborReport prefers a measured clock to the estimate from the node's last save, which may be outdated.
+func (n *Node) neighborReport(p *cluster.PeerHealth) api.NeighborReport {
+	ahead, measured := n.ClockAhead(p.ID)
+	if !measured {
+		return neighborFinding(p)
+	}
+	p.ClockAhead = 0
+	r := neighborFinding(p)
+	r.Clock, r.ClockBehind = max(0, ahead).Seconds(), max(0, -ahead).Seconds()
 	return r
 }
 

@@ -2,7 +2,6 @@ package doctor
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"strings"
@@ -11,7 +10,6 @@ import (
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/errno"
 	"github.com/erwik/erwik/internal/words"
 )
 
@@ -35,20 +33,6 @@ func (n *Node) joinFinding(h *cluster.Health) api.Finding {
 		level = api.LevelNote // already a member
 	}
 	return advise(level, "join", text, joinAdvice(h.JoinError))
-}
-
-// joinAdvice returns the solution for a failing join.
-func joinAdvice(err error) string {
-	if errors.Is(err, cluster.ErrVersion) {
-		return upgradeAdvice
-	}
-	if strings.Contains(err.Error(), "is banned") {
-		return "export the pages with  erwik export,  then join again with a new data directory"
-	}
-	if strings.Contains(err.Error(), "refused: ") {
-		return "the other node refuses this one. Run  erwik token --data DIR  there, and start this node with that --token"
-	}
-	return dialAdvice(err.Error(), err)
 }
 
 // addressFindings checks whether other nodes can reach this one.
@@ -96,7 +80,7 @@ func alarmFinding(a cluster.Alarm) api.Finding {
 	case mesh.AlarmFork:
 		f.Do = "its disk was cloned or its key was stolen. Stop it, then run  erwik network ban " + a.Node + " --data DIR"
 	case mesh.AlarmTwin:
-		f.Do = "two nodes use the same node.key. Stop one, delete its node.key, and let it join again"
+		f.Do = twinAdvice
 	case mesh.AlarmFull:
 		f.Do = "the mesh has reached a limit. Remove old nodes:  erwik network forget NODE --data DIR"
 	case mesh.AlarmState:
@@ -118,7 +102,9 @@ func neighborFinding(p *cluster.PeerHealth) api.NeighborReport {
 	r := api.NeighborReport{ID: p.ID.String(), Name: p.Name, Link: p.Link, Addresses: p.Addresses, Reachable: p.State == mesh.StateAlive,
 		Lacks: p.Lacks, LacksFor: p.LacksFor, Has: p.Leads, HasFor: p.LeadsFor, AsOf: p.GoneFor, Clock: p.ClockAhead.Seconds()}
 	r.Finding = api.Finding{Level: api.LevelOK, About: "node " + p.Name}
+	var failure error
 	if p.Link != "up" && p.Link != "slow" && !p.Trouble.At.IsZero() {
+		failure = p.Trouble.Err
 		r.LastError, r.ErrorAge = p.Trouble.What, time.Since(p.Trouble.At).Seconds()
 	}
 	switch {
@@ -131,10 +117,10 @@ func neighborFinding(p *cluster.PeerHealth) api.NeighborReport {
 	case p.State == mesh.StateAlive:
 		r.Level = api.LevelNote
 		r.Text = fmt.Sprintf("reachable only via %s; %s", p.Via, balance(&r))
-		r.Do = "saves use the other route. For a direct link: " + dialAdvice(r.LastError, nil)
+		r.Do = "saves use the other route. For a direct link: " + dialAdvice(failure)
 	default:
 		r.Text = fmt.Sprintf("%s for %s; %s. Its later saves are unknown", p.State, words.Duration(api.Seconds(p.GoneFor)), balance(&r))
-		r.Level, r.Do = api.LevelAct, dialAdvice(r.LastError, nil)+fmt.Sprintf(". If it will not come back, run  erwik network forget %s --data DIR", p.Name)
+		r.Level, r.Do = api.LevelAct, dialAdvice(failure)+fmt.Sprintf(". If it will not come back, run  erwik network forget %s --data DIR", p.Name)
 		if p.State == mesh.StateUnreachable && api.Seconds(p.GoneFor) < lagTolerance {
 			r.Level, r.Do = api.LevelNote, "wait a moment"
 		}
@@ -165,23 +151,4 @@ func balance(r *api.NeighborReport) string {
 		return fmt.Sprintf("it misses %s (for %s), this node misses %d", words.Count(r.Lacks, "commit"), words.Duration(api.Seconds(r.LacksFor)), r.Has)
 	}
 	return fmt.Sprintf("%s ago it missed at most %s, and this node at least %d", words.Duration(api.Seconds(r.AsOf)), words.Count(r.Lacks, "commit"), r.Has)
-}
-
-// dialAdvice returns the solution for an unreachable address.
-func dialAdvice(text string, err error) string {
-	switch {
-	case strings.Contains(text, "connection refused") || errno.IsRefused(err):
-		return "its machine answers, but erwik does not. Start it there, or correct its --advertise"
-	case strings.Contains(text, "no such host") || strings.Contains(text, "server misbehaving"):
-		return "its host name does not resolve. Correct DNS or /etc/hosts, or start it with --advertise and an IP address"
-	case strings.Contains(text, "timeout") || strings.Contains(text, "deadline") || strings.Contains(text, "no route") || strings.Contains(text, "unreachable"):
-		return "its machine does not answer. Is it on, and do firewalls allow TCP to this port?"
-	case strings.Contains(text, "remote error: tls:"):
-		return "it refuses this node. Run  erwik network bans  there; if this node is not banned, wait a moment"
-	case strings.Contains(text, "verify key") || strings.Contains(text, "tls:") || strings.Contains(text, "certificate"):
-		return "another node or a proxy answers at its address. Correct its --advertise"
-	case text == "":
-		return "is it running? Run  erwik doctor  there"
-	}
-	return "read its log, and run  erwik doctor  there"
 }

@@ -23,6 +23,10 @@ var (
 		// LOCK_VIOLATION, NO_SYSTEM_RESOURCES
 		windows: []syscall.Errno{4, 8, 14, 19, 32, 33, 1450},
 	}
+	unreachable = class{
+		posix:   []syscall.Errno{syscall.EHOSTUNREACH, syscall.ENETUNREACH, syscall.ETIMEDOUT},
+		windows: []syscall.Errno{10051, 10060, 10065}, // WSAENETUNREACH, WSAETIMEDOUT, WSAEHOSTUNREACH
+	}
 	refused = class{
 		posix:   []syscall.Errno{syscall.ECONNREFUSED},
 		windows: []syscall.Errno{1225, 10061}, // CONNECTION_REFUSED, WSAECONNREFUSED
@@ -42,3 +46,6 @@ func IsUnavailable(err error) bool { return unavailable.contains(runtime.GOOS, e
 
 // IsRefused reports whether nothing listens at an address.
 func IsRefused(err error) bool { return refused.contains(runtime.GOOS, err) }
+
+// IsUnreachable reports whether no answer comes from a machine.
+func IsUnreachable(err error) bool { return unreachable.contains(runtime.GOOS, err) }

@@ -90,6 +90,16 @@ func (p *Parties) node(name string) api.Node {
 	return api.Node{}
 }
 
+// namesakes returns the accounts of the nodes that share a name, which the mesh tells apart by "~" and an ID.
+func (p *Parties) namesakes(name string) (all []string) {
+	for _, n := range p.Nodes() {
+		if strings.HasPrefix(n.Name, name+"~") {
+			all = append(all, "node:"+n.Name)
+		}
+	}
+	return all
+}
+
 // Find returns the party with a URI, a name such as node:e1, or a bare name: that of a user, node or service.
 func (p *Parties) Find(text string) (api.Party, error) {
 	if path, ok := strings.CutPrefix(text, api.TrustDomain); ok {
@@ -116,6 +126,9 @@ func (p *Parties) Find(text string) (api.Party, error) {
 		return api.ServiceParty.Of(name), nil
 	case kind == "key" && keyErr == nil && len(key) == ed25519.PublicKeySize:
 		return api.KeyParty.Of(hex.EncodeToString(key)), nil
+	}
+	if namesakes := p.namesakes(name); mayBe("node") && len(namesakes) > 0 {
+		return "", route.Refuse(http.StatusConflict, "ambiguous", "name one of them", "several nodes are called %.100q: %s", name, strings.Join(namesakes, ", "))
 	}
 	return "", &route.Error{
 		Status: http.StatusNotFound, Code: "no_party", Detail: fmt.Sprintf("nobody is called %.100q", text),

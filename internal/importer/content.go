@@ -13,16 +13,27 @@ import (
 	"unicode/utf8"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/gitsource"
 	"github.com/erwik/erwik/wiki/page"
 )
 
-func inMemory(content []byte) (io.ReadCloser, int64, error) {
-	return io.NopCloser(bytes.NewReader(content)), int64(len(content)), nil
+// openFile is a file of the source.
+type openFile interface {
+	io.ReadCloser
+	io.ReaderAt
 }
 
-func withSize(file *os.File, err error) (io.ReadCloser, int64, error) {
+type memoryFile struct{ *bytes.Reader }
+
+func (memoryFile) Close() error { return nil }
+
+func inMemory(content []byte) (openFile, int64, error) {
+	return memoryFile{bytes.NewReader(content)}, int64(len(content)), nil
+}
+
+func withSize(file *os.File, err error) (openFile, int64, error) {
 	if err != nil {
 		return nil, 0, err
 	}
@@ -34,7 +45,7 @@ func withSize(file *os.File, err error) (io.ReadCloser, int64, error) {
 }
 
 // open returns the content of a file and its size. It resolves a Git LFS pointer, or refuses it.
-func (f *sourceFolder) open(name string) (io.ReadCloser, int64, error) {
+func (f *sourceFolder) open(name string) (openFile, int64, error) {
 	if content, ok := f.embedded[name]; ok {
 		return inMemory(content)
 	}
@@ -71,6 +82,9 @@ func (f *sourceFolder) readPage(p source) (item api.ImportItem, err error) {
 		return item, &refusal{p.file, fmt.Errorf("%d bytes, at most %d in a page; split it", size, page.MaxText)}
 	}
 	text, err := readText(p.file, file)
+	if err == nil {
+		err = refuseSecret(p.file, secret.CheckText([]byte(text)))
+	}
 	return api.ImportItem{Path: p.name, Text: text}, err
 }
 
@@ -99,6 +113,9 @@ func (f *sourceFolder) hashFile(name string) (string, error) {
 	defer file.Close()
 	if size > storage.MaxFile {
 		return "", &refusal{name, fmt.Errorf("%d bytes, at most %d in a file; make it smaller", size, storage.MaxFile)}
+	}
+	if err := refuseSecret(name, secret.Check(file, size)); err != nil {
+		return "", err
 	}
 	sum := sha256.New()
 	if err := refuseMediaWiki(name, io.TeeReader(file, sum)); err != nil {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -13,6 +12,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -21,9 +21,10 @@ import (
 // sourceFolder is the source of an import.
 type sourceFolder struct {
 	path     string
-	prefix   string                                          // of all names in the wiki: "" or "Team/"
-	openRaw  func(file string) (io.ReadCloser, int64, error) // with the size
+	prefix   string                                     // of all names in the wiki: "" or "Team/"
+	openRaw  func(file string) (openFile, int64, error) // with the size
 	renderer *markdown.Renderer
+	secrets  secret.Digests
 
 	pages        []source        // sorted by name
 	files        []source        // attachments
@@ -56,9 +57,10 @@ func newSourceFolder(path string, into page.Name) *sourceFolder {
 // source is a folder. Any other file becomes an attachment.
 func (f *sourceFolder) add(path string) {
 	name, written := path, path
-	var err error
+	err := f.checkPlace(path)
 	list := &f.files
 	switch {
+	case err != nil:
 	case folder.IsTemporary(path):
 		f.temporary.add(path)
 		return
@@ -183,7 +185,7 @@ func (im *Import) openRoot(dir string) (*os.Root, error) {
 	root, err := os.OpenRoot(dir)
 	if err == nil {
 		im.closer = root
-		im.folder.openRaw = func(file string) (io.ReadCloser, int64, error) { return withSize(root.Open(file)) }
+		im.folder.openRaw = func(file string) (openFile, int64, error) { return withSize(root.Open(file)) }
 	}
 	return root, err
 }

@@ -2,9 +2,9 @@ package importer
 
 import (
 	"context"
-	"io"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/wiki/gitsource"
 )
 
@@ -22,7 +22,7 @@ func (im *Import) openGit(ctx context.Context, path string) error {
 	}
 	im.git = new(plan.Report())
 	f, files := im.folder, map[string]gitsource.File{}
-	f.openRaw = func(path string) (io.ReadCloser, int64, error) {
+	f.openRaw = func(path string) (openFile, int64, error) {
 		content, err := plan.Read(files[path])
 		if err != nil {
 			return nil, 0, err
@@ -66,6 +66,10 @@ func (f *sourceFolder) revisionText(r gitsource.Revision) string {
 	if err != nil {
 		f.drop("texts of pages that are Git LFS pointers", r.Name.Path(), 1)
 		return string(r.Text)
+	}
+	if secret.CheckText([]byte(text)) != nil {
+		f.drop("private keys of nodes", r.Name.Path(), 1)
+		return secret.Redact(text)
 	}
 	return text
 }

@@ -16,6 +16,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/wiki/gitsource"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -38,7 +39,8 @@ type Options struct {
 	Overwrite       bool
 	Base            []string // commits from which the source is derived
 	Branch          string
-	Author, Summary string // where the source names none
+	Author, Summary string         // where the source names none
+	Secrets         secret.Digests // of the node's files that must stay out
 	Progress        func(stage string, done, total int)
 }
 
@@ -103,6 +105,7 @@ func Open(ctx context.Context, path string, kind Kind, o Options) (*Import, erro
 		return nil, fmt.Errorf("import: %w", err)
 	}
 	im := &Import{options: o, folder: newSourceFolder(path, o.Into), request: api.ImportOptions{Source: location, Base: o.Base, Overwrite: o.Overwrite}}
+	im.folder.secrets = o.Secrets
 	switch kind {
 	case Folder:
 		err = im.openFolder(path)

@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
@@ -17,8 +18,10 @@ import (
 )
 
 const (
-	maxBuckets = 64
-	maxInline  = 64 << 10 // a larger value is an object
+	maxBuckets = 64 // that have keys
+	// maxBucketsEver also counts emptied ones, whose writes stay in the logs.
+	maxBucketsEver = 256
+	maxInline      = 64 << 10 // a larger value is an object
 	// quota bounds all writes that a bucket ever gets, because the logs keep them.
 	quota       = 16 << 20
 	writeCost   = 1 << 10 // the commit around a value
@@ -91,18 +94,23 @@ func (s *Store) find(name string) (*bucket, error) {
 	return s.buckets[name], nil
 }
 
+// create returns the bucket for a write, if there is room for it.
 func (s *Store) create(ctx context.Context, name string) (*bucket, error) {
-	if b, err := s.find(name); b != nil || err != nil {
-		return b, err
-	}
-	s.mu.Lock()
 	all, err := s.names.All()
-	if len(all) >= maxBuckets {
-		err = errQuota("use one of them: erwik kv ls", "the mesh has %d buckets, which is its quota", maxBuckets)
-	} else if err == nil {
+	if err != nil {
+		return nil, err
+	}
+	if len(all) < maxBuckets {
+		if b, err := s.find(name); b != nil || err != nil {
+			return b, err
+		}
+	}
+	s.creating.Lock()
+	defer s.creating.Unlock()
+	exists, err := s.checkRoom(name)
+	if err == nil && !exists {
 		err = s.names.Put(ctx, name, struct{}{})
 	}
-	s.mu.Unlock()
 	if err != nil {
 		return nil, err
 	}
@@ -111,6 +119,40 @@ func (s *Store) create(ctx context.Context, name string) (*bucket, error) {
 		return nil, cmp.Or(err, fmt.Errorf("create the bucket %s: this node's records are revoked", name))
 	}
 	return b, nil
+}
+
+// checkRoom refuses a bucket that would be one too many once it has a key.
+func (s *Store) checkRoom(name string) (exists bool, err error) {
+	all, err := s.names.All()
+	exists = slices.ContainsFunc(all, func(r record.Record[struct{}]) bool { return r.Key == name })
+	if err != nil || len(all) < maxBuckets {
+		return exists, err
+	}
+	if used, err := s.hasKeys(name); used || err != nil {
+		return exists, err
+	}
+	if !exists && len(all) >= maxBucketsEver {
+		return false, errQuota("use one of them: erwik kv ls", "the mesh has had %d buckets, which is its quota", maxBucketsEver)
+	}
+	inUse := 0
+	for _, r := range all {
+		used, err := s.hasKeys(r.Key)
+		if err != nil {
+			return exists, err
+		}
+		if used {
+			inUse++
+		}
+	}
+	if inUse >= maxBuckets {
+		err = errQuota("use one of them, or empty one: erwik kv ls", "the mesh has %d buckets with keys, which is its quota", maxBuckets)
+	}
+	return exists, err
+}
+
+func (s *Store) hasKeys(bucket string) (found bool, err error) {
+	err = s.each(bucket, func(_ string, v value) { found = found || !v.Deleted })
+	return found, err
 }
 
 func errQuota(next, format string, args ...any) error {

@@ -36,6 +36,8 @@ type Store struct {
 	names *record.Table[struct{}] // of the buckets
 	cache *cache
 
+	creating sync.Mutex
+
 	mu      sync.Mutex
 	buckets map[string]*bucket // those that were used since the start
 }

@@ -15,8 +15,8 @@ func (s *Store) putObject(ctx context.Context, content io.Reader) (value, error)
 	const limit = blob.MaxSize + 1
 	counted := &io.LimitedReader{R: content, N: limit}
 	id, err := s.blobs.Put(counted)
-	if err == nil && len(s.cache.mesh.Nearby()) > 0 {
-		err = s.blobs.Replicate(ctx, id)
+	if err == nil {
+		err = s.blobs.ReplicateNearby(ctx, id)
 	}
 	return value{Blob: id, Size: limit - counted.N}, explainBlob(err)
 }
@@ -29,19 +29,26 @@ func explainBlob(err error) error {
 		return route.Refuse(http.StatusRequestEntityTooLarge, "too_large", "split the object", "%v", err)
 	case errors.Is(err, blob.ErrFull):
 		return errQuota("delete other objects, or free some space", "%v", err)
+	case errors.Is(err, blob.ErrMissing):
+		return route.Refuse(http.StatusServiceUnavailable, "unavailable", "erwik doctor says whether it is lost, or which node may have it", "%v", err)
 	}
 	return route.Refuse(http.StatusServiceUnavailable, "unavailable", "try again later", "%v", err)
 }
 
-// Pinned returns the blobs of all objects.
-func (s *Store) Pinned() (ids []blob.ID, err error) {
-	names, err := s.names.All()
-	for _, bucket := range names {
-		err = errors.Join(err, s.each(bucket.Key, func(_ string, v value) {
+// RecordPrefix begins the paths of the commits after which Pins may have another result.
+const RecordPrefix = ".erwik/records/kv-"
+
+const lostRemedy = "put it again with  erwik kv put BUCKET KEY - <FILE,  or delete it with  erwik kv rm BUCKET KEY"
+
+// Pins returns the blobs of all objects.
+func (s *Store) Pins() (pins []blob.Pin, err error) {
+	buckets, err := s.names.All()
+	for _, bucket := range buckets {
+		err = errors.Join(err, s.each(bucket.Key, func(key string, v value) {
 			if v.Blob != "" {
-				ids = append(ids, v.Blob)
+				pins = append(pins, blob.Pin{ID: v.Blob, Kind: "object", Name: v.describe(name{bucket.Key, key}).URI, Remedy: lostRemedy})
 			}
 		}))
 	}
-	return ids, err
+	return pins, err
 }

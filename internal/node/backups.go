@@ -29,7 +29,8 @@ func (n *Node) startBackups() error {
 		return nil
 	}
 	n.backups = backup.Start(backup.Config{
-		Plan: n.cfg.Backups, Node: n.store.Node().Short(), Logger: n.log, Write: n.writeBackup,
+		Plan: n.cfg.Backups, Node: n.store.Node().Short(), Logger: n.log,
+		Write: func(ctx context.Context, w io.Writer) error { return n.writeBackup(ctx, w, n.cfg.Backups.Messages) },
 		Verify: func(r io.Reader) (int, error) {
 			about, err := storage.CheckBackup(r)
 			return about.Incomplete, err
@@ -37,14 +38,6 @@ func (n *Node) startBackups() error {
 	})
 	n.onClose(n.backups.Close)
 	return nil
-}
-
-func (n *Node) writeBackup(ctx context.Context, w io.Writer) (lacking int, err error) {
-	if lacking, err = n.blobs.Gather(ctx); err != nil { // pages are worth a backup all the same
-		n.log.Warn("the backup may lack deployed services and objects", "err", err)
-		lacking++
-	}
-	return lacking, n.store.Backup(ctx, w)
 }
 
 func (n *Node) backupSamples(yield func(metrics.Sample)) {

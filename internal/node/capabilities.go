@@ -3,11 +3,12 @@ package node
 import (
 	"github.com/erwik/erwik/internal/access"
 	"github.com/erwik/erwik/internal/capability"
+	"github.com/erwik/erwik/internal/clock"
 )
 
 // supported lists the capabilities of this binary. A name is never removed.
 func supported() []string {
-	return []string{"records", access.Capability, runtimeCapability, sharingCapability, kvCapability}
+	return []string{"records", access.Capability, runtimeCapability, sharingCapability, kvCapability, clock.Capability, access.EpochCapability}
 }
 
 func (n *Node) openCapabilities() (err error) {

@@ -45,7 +45,9 @@ type Config struct {
 	Author  string   // of edits in the folders
 	DryRun  bool     // neither sync folders nor serve HTTP; see [Node.TryFolders]
 	Mirrors []string
-	Backups backup.Plan
+	// SecretFiles are the files from which settings and secrets were read. They never enter the wiki.
+	SecretFiles []string
+	Backups     backup.Plan
 
 	DNS            string
 	ServiceNets    []string
@@ -69,7 +71,8 @@ type Config struct {
 	Fatal   func(error)
 
 	hosting      hosting
-	capabilities []string // for tests of other releases; nil means those of this one
+	capabilities []string      // for tests of other releases; nil means those of this one
+	clockError   time.Duration // for tests: what the node adds when it compares clocks
 }
 
 // Check refuses invalid settings.

@@ -31,6 +31,7 @@ func (n *Node) routes() []route.Route {
 	return slices.Concat(
 		n.statusRoutes(),
 		n.operatorRoutes(),
+		n.secretRoutes(),
 		n.unlessHosted(n.runtime.Routes()),
 		n.messagingRoutes(),
 		n.accessWeb.Routes(),
@@ -49,7 +50,7 @@ func (n *Node) openWiki() (err error) {
 		Git: n.gitStatus, Services: n.services, Private: s.Private, Commit: sourceCommit(), Sources: []metrics.Source{n.samples}, Folders: n.folderStatus,
 		Topology: n.member.Topology(), Registry: panelRegistry{services.Typed{Services: n.services}, n.runtime},
 		Authority: n.access, LoginPage: n.accessWeb.LoginPage, Team: true, LineBreaks: n.team.settings.LineBreaks, Credits: n.sharing.ledger.Enabled,
-		Routes: n.routes(), Intercept: n.interceptor(),
+		Routes: n.routes(), Backup: n.writeBackup, Intercept: n.interceptor(),
 	})
 	if err == nil {
 		n.closeWiki = n.onClose(func() error { n.wiki.Close(); return nil })
@@ -73,13 +74,7 @@ func (n *Node) diagnose(ctx context.Context) *api.Report {
 	examined := doctor.Node{
 		Store: n.store, Member: n.member, Quorum: n.quorum, Main: n.main, Git: n.gitStatus(), Folders: n.folderStatus(),
 		DataDir: n.cfg.Data, Version: n.cfg.Version, Supported: n.cfg.capabilities, Lacking: n.capabilities.Lacking,
-		Features: slices.Concat(n.access.Findings(), n.sharing.policy.Findings(), n.team.sender.Findings()),
-	}
-	if n.certificate != nil {
-		examined.Features = append(examined.Features, n.certificate.Finding())
-	}
-	if n.backups != nil {
-		examined.Features = append(examined.Features, n.backups.Finding())
+		Features: n.askParts(ctx), ClockAhead: n.clocks.Ahead,
 	}
 	return examined.Diagnose(ctx)
 }

@@ -30,6 +30,9 @@ import (
 // kvCapability says that a node holds a share of the cache, and pins objects.
 const kvCapability = "kv"
 
+// topicsName is the folder of kept messages in the data directory.
+const topicsName = "topics"
+
 // messagingMesh connects the broker and the buckets to the mesh.
 type messagingMesh struct{ *cluster.Node }
 
@@ -97,7 +100,7 @@ func (n *Node) openBroker() (err error) {
 		Config: bus.Config{
 			Name: n.store.Node().String(), Listen: s.NATS, Upstream: s.NATSUpstream, TLS: n.https, Identify: n.identify, Logger: n.log,
 		},
-		Dir: filepath.Join(s.Data, "topics"), Store: n.store, Mesh: messagingMesh{n.member}, RightsChanged: n.access.Changed,
+		Dir: filepath.Join(s.Data, topicsName), Store: n.store, Mesh: messagingMesh{n.member}, RightsChanged: n.access.Changed,
 		Call: services.Hosting{Services: n.services}.Deliver,
 	})
 	if err != nil {

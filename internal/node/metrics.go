@@ -71,6 +71,7 @@ func (n *Node) samples(yield func(metrics.Sample)) {
 		yield(metrics.Sample{Name: "erwik_service_working", Help: "Instances that get calls, by service.", Labels: [][2]string{{"service", name}}, Value: float64(working[name])})
 	}
 	n.backupSamples(yield)
+	n.partSamples(yield)
 	if n.certificate != nil {
 		yield(metrics.Sample{Name: "erwik_tls_certificate_end_seconds", Help: "Expiry of the HTTPS certificate, in Unix seconds.", Value: float64(n.certificate.Expiry().Unix())})
 	}

@@ -19,9 +19,11 @@ import (
 	"github.com/erwik/erwik/internal/blob"
 	"github.com/erwik/erwik/internal/broker"
 	"github.com/erwik/erwik/internal/capability"
+	"github.com/erwik/erwik/internal/clock"
 	"github.com/erwik/erwik/internal/https"
 	"github.com/erwik/erwik/internal/kv"
 	"github.com/erwik/erwik/internal/runtime"
+	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/services"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki"
@@ -54,6 +56,8 @@ type Node struct {
 	services     *services.Services
 	sharing      *sharing
 	blobs        *blob.Store
+	clocks       *clock.Watch
+	audit        *secret.Audit
 	buckets      *kv.Store
 	broker       *broker.Broker // nil if it is off
 	runtime      *runtime.Runtime
@@ -82,6 +86,8 @@ func Start(cfg Config) (*Node, error) {
 		n.openMesh,
 		n.openCapabilities,
 		n.openAccess,
+		n.openClocks,
+		n.openAudit,
 		n.openServices,
 		n.openSharing,
 		n.openBlobs,
@@ -93,7 +99,7 @@ func Start(cfg Config) (*Node, error) {
 		n.openGit,
 	}
 	if !cfg.DryRun {
-		steps = append(steps, n.startBroker, n.openFolders, n.startRuntime, n.startTeam, n.startSharing,
+		steps = append(steps, n.endLogins, n.noteName, n.startBlobs, n.startBroker, n.openFolders, n.startRuntime, n.startTeam, n.startSharing,
 			n.keepCertificate, n.startBackups, n.noteAddress, n.serveHTTP)
 	}
 	for _, step := range steps {

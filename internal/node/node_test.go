@@ -22,6 +22,7 @@ func start(t testing.TB, cfg Config) *Node {
 		if err := n.Close(); err != nil {
 			t.Error(err)
 		}
+		wantAllClaimed(t, n)
 	})
 	return n
 }

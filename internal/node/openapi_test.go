@@ -170,7 +170,7 @@ func TestOpenAPI(t *testing.T) {
 		tree backlinks/B search?q=one suggest?q=a tags wanted orphans history/B diff/A blame/A blame/Home conflicts recent files
 		status doctor commits/` + rev + `?nodes=all network/nodes network/links network/routes network/graph network/pending
 		network/services services services/echo?index=0&wait=0s round/echo?all=1 /registry/list /registry/get_ip /registry/perform_update
-		backup /system/sitemap.json /welcome-visitors.json /A /A.md /-/files/a.txt /-/nodes /-/services/echo /-/recent.atom /-/metrics /-/healthz`) {
+		backup backup?messages=true import/secrets /system/sitemap.json /welcome-visitors.json /A /A.md /-/files/a.txt /-/nodes /-/services/echo /-/recent.atom /-/metrics /-/healthz`) {
 		c.do(200, "GET", path, "")
 	}
 	c.do(200, "POST", "blobs", `"content"`)

@@ -8,24 +8,21 @@ import (
 	"net"
 	"net/http"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/blob"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/runtime"
 	"github.com/erwik/erwik/services"
-	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/metrics"
 )
 
 // runtimeCapability says that a node serves the streams of the runtime and the blob store.
 const runtimeCapability = "runtime"
 
-// runtimeMesh connects the runtime and the blob store to the mesh.
+// runtimeMesh connects the runtime to the mesh.
 type runtimeMesh struct{ *cluster.Node }
 
 func (m runtimeMesh) Share(key string, value []byte) error {
@@ -36,18 +33,6 @@ func (m runtimeMesh) Facts() []runtime.Fact {
 	return api.Map(m.List(replicated.KindRuntime), func(e *replicated.Entry) runtime.Fact {
 		return runtime.Fact{Owner: e.Owner, Key: e.Key, Value: e.Value}
 	})
-}
-
-func (m runtimeMesh) Peers() []storage.NodeID {
-	announced := m.Announcements()
-	peers := slices.DeleteFunc(m.Health().Peers, func(p cluster.PeerHealth) bool {
-		return !slices.Contains(announced[p.ID], runtimeCapability)
-	})
-	order := map[string]int{"up": 0, "down": 1, "slow": 2} // without a link, the path has relays
-	slices.SortFunc(peers, func(a, b cluster.PeerHealth) int {
-		return cmp.Or(order[a.Link]-order[b.Link], cmp.Compare(a.RTT, b.RTT))
-	})
-	return api.Map(peers, func(p cluster.PeerHealth) storage.NodeID { return p.ID })
 }
 
 // offer reads the settings about hosting.
@@ -62,24 +47,6 @@ func (s *Config) offer() (runtime.Offer, error) {
 		o.Labels[key] = value
 	}
 	return o, o.Check()
-}
-
-func (n *Node) openBlobs() (err error) {
-	n.blobs, err = blob.Open(blob.Config{
-		Dir: filepath.Join(n.cfg.Data, "blobs"), Mesh: runtimeMesh{n.member},
-		Pinned: func() ([]blob.ID, error) {
-			versions, err := n.runtime.Pinned()
-			objects, objectsErr := n.buckets.Pinned()
-			return append(versions, objects...), errors.Join(err, objectsErr)
-		},
-		Free: func() int64 {
-			if disk := n.store.Disk(); disk.Size > 0 {
-				return int64(disk.Free) - int64(disk.Reserve)
-			}
-			return blob.MaxSize
-		},
-	})
-	return err
 }
 
 func (n *Node) openRuntime() error {
@@ -111,10 +78,9 @@ func (n *Node) openRuntime() error {
 
 func (n *Node) startRuntime() error {
 	if n.cfg.hosted() { // it must not even poll the sources of its mesh's deployments
-		return n.member.HandleStream(blob.Stream, n.blobs.Serve)
+		return nil
 	}
 	return cmp.Or(
-		n.member.HandleStream(blob.Stream, n.blobs.Serve),
 		n.member.HandleStream(runtime.Stream, n.runtime.Serve),
 		n.runtime.Start(),
 	)

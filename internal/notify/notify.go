@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"net/http"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
@@ -60,6 +61,9 @@ type Sender struct {
 	webhooks *record.Table[webhook]
 	client   *http.Client
 	outbox   *outbox
+
+	mu       sync.Mutex
+	troubles troubles
 }
 
 // Open reads the queues. Nothing is sent before [Sender.Run].
@@ -68,7 +72,7 @@ func Open(cfg Config) (*Sender, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read unsent notifications: %w", err)
 	}
-	return &Sender{cfg, record.Open[webhook](cfg.Store, "webhook"), newWebhookClient(), box}, nil
+	return &Sender{Config: cfg, webhooks: record.Open[webhook](cfg.Store, "webhook"), client: newWebhookClient(), outbox: box}, nil
 }
 
 // Close must follow the end of Run.
@@ -85,6 +89,7 @@ func (s *Sender) Run(ctx context.Context) {
 			if err = cmp.Or(err, s.collect(ctx), s.deliver(ctx, time.Now())); err != nil && !failing && ctx.Err() == nil {
 				s.Logger.Warn("queue notifications", "err", err)
 			}
+			s.noteFailure(err)
 			failing, again = err != nil, time.After(pollEvery)
 		}
 		select {
@@ -157,6 +162,7 @@ func (s *Sender) deliver(ctx context.Context, now time.Time) error {
 			return err
 		}
 		if dropped > 0 {
+			s.noteDropped(dropped)
 			s.Logger.Error("notifications dropped: too many or too old", "to", s.describe(q.recipient), "count", dropped)
 		}
 	}
@@ -168,17 +174,4 @@ func (s *Sender) describe(to recipient) string {
 		return "the user " + s.Wiki.PrincipalOf(to.User).Name
 	}
 	return "the webhook " + to.Webhook
-}
-
-// Findings reports recipients that cannot be reached.
-func (s *Sender) Findings() (all []api.Finding) {
-	for _, q := range s.outbox.all() {
-		if q.Failures > 0 {
-			all = append(all, api.Finding{
-				Level: api.LevelNote, About: "notifications", Do: "check the receiver; they are tried for three days",
-				Text: fmt.Sprintf("%d wait for %s: %s", len(q.Waiting), s.describe(q.recipient), q.Problem),
-			})
-		}
-	}
-	return all
 }

@@ -73,7 +73,7 @@ func (r *Runtime) hasBlob(ctx context.Context, id blob.ID) bool {
 	return err == nil && file.Close() == nil
 }
 
-// secure gives a blob its second copy. Behind a slow link, tidy finishes that after the deployment.
+// secure gives a blob its second copy. Behind a slow link, the blob store finishes that after the deployment.
 func (r *Runtime) secure(ctx context.Context, id blob.ID, log *lineWriter) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()

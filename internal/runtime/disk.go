@@ -8,7 +8,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/blob"
+	"github.com/erwik/erwik/internal/record"
+	"github.com/erwik/erwik/storage"
 )
 
 // spareModules is how many modules keep their machine code without a deployment.
@@ -38,28 +41,47 @@ func (r *Runtime) inFolder(do func(dir string) error) error {
 	return do(dir)
 }
 
-// Pinned returns the blobs of all current and previous versions.
-func (r *Runtime) Pinned() (ids []blob.ID, err error) {
-	records, err := r.table.All() // also those that only a newer release can run
-	for _, record := range records {
-		for _, v := range record.Value.versions() {
-			ids = append(ids, v.blobs()...)
+const recordType = "deployment"
+
+// RecordPrefix begins the paths of the commits after which Pins may have another result.
+const RecordPrefix = ".erwik/records/" + recordType + "/"
+
+// Pins returns the blobs of all current and previous versions.
+func (r *Runtime) Pins() ([]blob.Pin, error) { return pinsOf(r.table) }
+
+// ReadPins is Pins for a node that does not run.
+func ReadPins(store *storage.Store) ([]blob.Pin, error) {
+	table := record.Open[deployment](store, recordType)
+	defer table.Close()
+	return pinsOf(table)
+}
+
+func pinsOf(table *record.Table[deployment]) (pins []blob.Pin, err error) {
+	records, err := table.All() // also those that only a newer release can run
+	for _, r := range records {
+		for _, v := range r.Value.versions() {
+			pin := blob.Pin{
+				Kind: "service version", Name: r.Key + " " + v.ID, AnyPath: true,
+				Remedy: "deploy its source again with  erwik run,  or remove it with  erwik stop SERVICE",
+			}
+			if v != r.Value.Current {
+				pin.Spare, pin.Remedy = true, "no rollback can reach it, and the next deployment replaces it"
+			}
+			for _, pin.ID = range v.blobs() {
+				pins = append(pins, pin)
+			}
 		}
 	}
-	slices.Sort(ids)
-	return slices.Compact(ids), err
+	return pins, err
 }
 
-// tidy evicts what no version needs, and keeps a second copy of the rest.
-func (r *Runtime) tidy() error {
-	return errors.Join(r.cfg.Blobs.Sweep(), r.evictCode(), r.cfg.Blobs.Repair(r.ctx))
-}
-
+// evictCode removes machine code that no version needs.
 func (r *Runtime) evictCode() error {
-	pinned, err := r.Pinned()
+	pins, err := r.Pins()
 	if err != nil {
 		return err
 	}
+	pinned := api.Map(pins, func(pin blob.Pin) blob.ID { return pin.ID })
 	entries, _ := os.ReadDir(r.codeCache("")) // it appears with the first module
 	var spare []fs.FileInfo
 	for _, entry := range entries {

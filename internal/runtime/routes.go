@@ -147,6 +147,10 @@ func (r *Runtime) upload(c route.Call) (api.Blob, error) {
 }
 
 func (r *Runtime) gather(c route.Call) (api.GatheredBlobs, error) {
-	missing, err := r.cfg.Blobs.Gather(c.Context())
-	return api.GatheredBlobs{Missing: missing}, err
+	pins, err := r.cfg.Blobs.Pins()
+	if err != nil {
+		return api.GatheredBlobs{}, err
+	}
+	missing, err := r.cfg.Blobs.Gather(c.Context(), pins)
+	return api.GatheredBlobs{Missing: len(missing)}, err
 }

@@ -105,7 +105,7 @@ func Open(cfg Config) (*Runtime, error) {
 		cfg.Logger.Warn("remove the folders of earlier guests", "err", err)
 	}
 	r.ctx, r.cancel = context.WithCancelCause(context.Background())
-	r.table, r.host = record.Open[deployment](cfg.Store, "deployment"), newHost(r)
+	r.table, r.host = record.Open[deployment](cfg.Store, recordType), newHost(r)
 	if _, err := r.reserve(); err != nil {
 		return nil, errors.Join(err, r.Close())
 	}
@@ -198,7 +198,7 @@ func (r *Runtime) follow() {
 		}
 		r.loads.sample(all, hosts)
 		polls.poll(r, all, hosts)
-		if time.Since(tidied) >= tidyEvery && r.background("tidy", r.tidy) {
+		if time.Since(tidied) >= tidyEvery && r.background("tidy", r.evictCode) {
 			tidied = time.Now()
 		}
 	}

@@ -36,6 +36,21 @@ func Count[T int | int64 | uint64](n T, thing string) string {
 	return fmt.Sprintf("%d %s", n, thing)
 }
 
+// maxListed is how many names List spells out.
+const maxListed = 10
+
+// List formats names, such as "a, b, c and 7 more".
+func List(names []string) string { return ListOf(names, len(names)) }
+
+// ListOf is List for the first names of a total.
+func ListOf(names []string, total int) string {
+	names = names[:min(len(names), maxListed)]
+	if total <= len(names) {
+		return strings.Join(names, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names, ", "), total-len(names))
+}
+
 // Quote quotes a name for the shell.
 func Quote(name string) string {
 	if strings.ContainsAny(name, " \t'\"\\$`&|;<>()*?[]{}#~!%") {

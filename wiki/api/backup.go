@@ -1,9 +1,12 @@
 package api
 
 import (
+	"cmp"
+	"context"
 	"io"
 	"net/http"
 	"slices"
+	"strconv"
 
 	"github.com/erwik/erwik/wiki/server"
 )
@@ -28,14 +31,25 @@ func (h *Handler) GetBackup(w http.ResponseWriter, r *http.Request) error {
 	if !h.Guard.IsOperator(r) {
 		return server.ErrNotOperator
 	}
+	messages, err := strconv.ParseBool(cmp.Or(r.URL.Query().Get("messages"), "false"))
+	if err != nil {
+		return server.BadRequest("messages", "want true or false")
+	}
 	w.Header().Set("Content-Type", "application/zstd")
 	w.Header().Set("Cache-Control", "no-store")
 	if r.Method == http.MethodHead {
 		return nil
 	}
-	if err := h.Store.Backup(r.Context(), pieces{w}); err != nil {
+	if err := h.backup(r.Context(), pieces{w}, messages); err != nil {
 		h.Log.Warn("backup not finished", "err", err)
 		panic(http.ErrAbortHandler)
 	}
 	return nil
+}
+
+func (h *Handler) backup(ctx context.Context, w io.Writer, messages bool) error {
+	if h.Backup == nil {
+		return h.Store.Backup(ctx, w)
+	}
+	return h.Backup(ctx, w, messages)
 }

@@ -7,6 +7,8 @@ import (
 	"os"
 	"path"
 	"strings"
+
+	"github.com/erwik/erwik/internal/secret"
 )
 
 // openRoot opens the folder. It returns an error if another one has its name, until scan has
@@ -95,7 +97,7 @@ func (f *Folder) takeLeftover(root *os.Root, temp string) error {
 		return err
 	}
 	s := &shown{git: git}
-	d, err := read(root, temp, s.isPage())
+	d, err := readChecked(root, temp, s.isPage(), secret.Check)
 	if err != nil || !d.there {
 		return err
 	}

@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"unicode/utf8"
 
+	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -77,6 +78,11 @@ func look(root *os.Root, file string) (*diskFile, error) {
 
 // read returns a file with its hash, and for a page with its bytes.
 func read(root *os.Root, file string, isPage bool) (*diskFile, error) {
+	return readChecked(root, file, isPage, func(io.ReaderAt, int64) error { return nil })
+}
+
+// readChecked is read for a file whose content must pass a check.
+func readChecked(root *os.Root, file string, isPage bool, check func(io.ReaderAt, int64) error) (*diskFile, error) {
 	d, err := look(root, file)
 	if err != nil || !d.there {
 		return d, err
@@ -95,6 +101,9 @@ func read(root *os.Root, file string, isPage bool) (*diskFile, error) {
 		return nil, err
 	}
 	defer in.Close()
+	if err := check(in, d.size); err != nil {
+		return nil, err
+	}
 	sum := sha256.New()
 	if isPage {
 		d.raw, err = io.ReadAll(io.LimitReader(in, d.size+1))
@@ -124,5 +133,5 @@ func (d *diskFile) text() ([]byte, error) {
 	case len(text) > page.MaxText:
 		return nil, unfit("it has %d bytes; a page has at most %d", len(text), page.MaxText)
 	}
-	return text, nil
+	return text, secret.CheckText(text)
 }

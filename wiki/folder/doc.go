@@ -19,4 +19,5 @@
 //  2. No conflict marker enters a file. Its line ends and byte order mark stay.
 //  3. If many files vanish at once, their pages stay until a user confirms it.
 //  4. Links, hidden files, and the copies that editors make are neither read nor written.
+//  5. No backup, data directory, node key or file of [Config.Secrets] is read into the wiki.
 package folder

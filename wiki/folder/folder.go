@@ -24,7 +24,7 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// Config configures a Folder. All fields are required, except Prefix and Ready.
+// Config configures a Folder. All fields are required, except Prefix, Ready and Secrets.
 type Config struct {
 	Dir    string    // is created, unless it was in sync before
 	Prefix page.Name // the folder holds the pages below it; "" for all pages
@@ -35,6 +35,8 @@ type Config struct {
 	// compared, because a file that others have, too, would look new. Nil: always.
 	Ready  func() bool
 	Logger *slog.Logger
+	// Secrets are the paths of files that are neither read nor written, like backups and node keys.
+	Secrets []string
 }
 
 // workers is how many files are compared at once. Their saves share syncs of the disk.
@@ -69,6 +71,7 @@ type Folder struct {
 	asking   bool                       // many files vanished
 	allowed  map[string]bool            // pages that may be deleted
 	unfit    map[string]string
+	withheld map[string]bool // those of them that hold secrets
 	last     time.Time
 }
 
@@ -131,7 +134,7 @@ func open(cfg Config) (*Folder, error) {
 		cfg: cfg, names: newNames(cfg.Prefix), baselines: known, watcher: watcher, same: true,
 		platform: platformOf(runtime.GOOS), events: make(chan fsnotify.Event, maxEvents), lost: make(chan struct{}, 1),
 		descriptors: map[string]int{}, departed: map[string]map[string]bool{}, recased: map[string]bool{},
-		gone: map[string]time.Time{}, allowed: map[string]bool{}, unfit: map[string]string{},
+		gone: map[string]time.Time{}, allowed: map[string]bool{}, unfit: map[string]string{}, withheld: map[string]bool{},
 	}
 	f.ctx, f.stop = context.WithCancel(context.Background())
 	return f, nil
@@ -156,6 +159,7 @@ func (f *Folder) Status() Status {
 		s.Gone = len(f.gone)
 	}
 	s.Changed, s.Unfit, s.OneSide = f.last, maps.Clone(f.unfit), len(f.unfit)
+	s.Withheld = maps.Clone(f.withheld)
 	return s
 }
 
@@ -203,6 +207,10 @@ func (f *Folder) saveBaselines() {
 func (f *Folder) setUnfit(what string, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	delete(f.withheld, what)
+	if isSecret(err) {
+		f.withheld[what] = true
+	}
 	if err == nil {
 		delete(f.unfit, what)
 		return

@@ -9,6 +9,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -75,7 +76,7 @@ func (f *Folder) settle(git string) {
 	case f.ctx.Err() != nil:
 	case errors.Is(err, errChanged), errors.Is(err, errWait):
 		f.jobs.Add(git, 5*quiet)
-	case errors.As(err, &refused), cannotHold(err):
+	case errors.As(err, &refused), isSecret(err), cannotHold(err):
 		f.setUnfit(git, err)
 	default:
 		f.cfg.Logger.Error("compare a file with its page", "file", git, "err", err)
@@ -124,11 +125,15 @@ func (f *Folder) compare(ctx context.Context, root *os.Root, git string) (c *com
 		f.notGone(git)
 		return nil, err
 	}
+	if err := f.checkPlace(c); err != nil {
+		f.notGone(git)
+		return nil, err
+	}
 	n, d := c.baseline, c.disk
 	s := situation{known: n.known(), there: d.there, live: c.shown.live, conflict: c.shown.conflict, newer: !slices.Equal(n.Heads, c.shown.heads)}
 	s.changed = d.there && (!s.known || d.size != n.Size || d.time != n.Time)
 	if d.there && (s.changed || s.newer) {
-		if c.disk, err = read(root, n.File, c.shown.isPage()); err != nil {
+		if c.disk, err = readChecked(root, n.File, c.shown.isPage(), secret.Check); err != nil {
 			return nil, err
 		}
 		s.changed = !s.known || c.disk.sum != n.Sum

@@ -103,7 +103,7 @@ func Try(ctx context.Context, cfg Config) (*Preview, error) {
 	slices.Sort(paths)
 	for _, git := range slices.Compact(paths) {
 		c, err := f.compare(ctx, root, git)
-		if refused := (*unfitError)(nil); errors.As(err, &refused) {
+		if refused := (*unfitError)(nil); errors.As(err, &refused) || isSecret(err) {
 			f.setUnfit(git, err)
 			continue
 		}

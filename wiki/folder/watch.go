@@ -189,6 +189,7 @@ func (f *Folder) scan(all bool) {
 	f.mu.Lock()
 	unfit := slices.Collect(maps.Keys(f.unfit))
 	clear(f.unfit)
+	clear(f.withheld)
 	f.mu.Unlock()
 	for _, what := range unfit {
 		f.jobs.Add(what, 0)

@@ -98,6 +98,8 @@ type Config struct {
 	// Doctor returns the problems of the node, for GET doctor. Nil for a single
 	// node.
 	Doctor func(context.Context) (any, error)
+	// Backup writes a backup for GET backup, with kept messages if they are wanted. Nil: that of the store.
+	Backup func(ctx context.Context, w io.Writer, messages bool) error
 	// Folders returns the state of the folders that are kept equal to the wiki. Nil: none.
 	Folders func() []folder.Status
 	// Private keeps pages of other sites from reading the wiki in a reader's browser.

@@ -3,6 +3,7 @@ package server
 import (
 	"cmp"
 	"context"
+	"io"
 	"log/slog"
 	"net/http"
 	"sync"
@@ -45,7 +46,8 @@ type Server struct {
 	NodeName   string
 	Version    string
 	Ready      func() (ready bool, reason string)
-	Doctor     func(context.Context) (any, error) // nil for a single node
+	Doctor     func(context.Context) (any, error)                          // nil for a single node
+	Backup     func(ctx context.Context, w io.Writer, messages bool) error // see Config
 	Folders    func() []folder.Status
 	Git        func() GitStatus
 	OnMain     func(commit storage.Hash) bool // the git branch main has it; nil without git
@@ -91,7 +93,7 @@ func New(cfg Config) (*Server, error) {
 		Store: cfg.Store, Mesh: cfg.Mesh, MeshEvents: cmp.Or(cfg.MeshEvents, NewFeed()), PageEvents: NewFeed(), NodeEvents: NewFeed(),
 		Metrics: metrics.New(cmp.Or(cfg.Version, "unknown"), cmp.Or(cfg.Commit, "unknown")),
 		Log:     cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)),
-		Node:    cfg.Store.Node(), Version: cfg.Version, Ready: cfg.Ready, Doctor: cfg.Doctor, Folders: cfg.Folders, ReadRemote: cfg.ReadRemote,
+		Node:    cfg.Store.Node(), Version: cfg.Version, Ready: cfg.Ready, Doctor: cfg.Doctor, Backup: cfg.Backup, Folders: cfg.Folders, ReadRemote: cfg.ReadRemote,
 	}
 	s.shared = &shared{
 		whole: s, dataDir: cfg.DataDir, trusted: cfg.Trusted,

@@ -61,15 +61,17 @@ type Bus struct {
 	clients clients
 	open    chan struct{} // closed by Admit
 	// Admit lets clients in. Until then they wait, so that the node misses none of their messages.
-	Admit   func()
-	warning *rate.Limiter
-	dropped atomic.Uint64
+	Admit    func()
+	warning  *rate.Limiter
+	dropped  atomic.Uint64
+	upstream upstreamState
 }
 
 // Start starts a server, which the caller must Close.
 func Start(cfg Config) (*Bus, error) {
 	b := &Bus{cfg: cfg, secret: rand.Text(), clients: newClients(), warning: rate.NewLimiter(0.1, 10)}
 	b.open = make(chan struct{})
+	b.upstream.downSince = time.Now()
 	b.Admit = sync.OnceFunc(func() { close(b.open) })
 	options, err := b.options()
 	if err != nil {

@@ -1,0 +1,24 @@
+// Package cause names why a connection between two nodes has failed, so that doctor can choose its advice by the
+// error and not by its text. Marking an error leaves its text as it is.
+package cause
+
+import "errors"
+
+// The causes.
+var (
+	ErrLacksCapability = errors.New("the other node lacks a capability that the mesh uses")
+	ErrHandshake       = errors.New("the far end is not the expected node")
+	ErrTurnedAway      = errors.New("the other node has refused the handshake")
+	ErrJoinRefused     = errors.New("the other node has refused the join")
+	ErrBanned          = errors.New("this node is banned")
+)
+
+type marked struct {
+	error
+	cause error
+}
+
+func (m *marked) Unwrap() []error { return []error{m.error, m.cause} }
+
+// Mark returns an error with the text of err that is also cause.
+func Mark(err, cause error) error { return &marked{err, cause} }

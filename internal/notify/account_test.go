@@ -1,0 +1,45 @@
+package notify
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/storage"
+)
+
+func TestStuckRecipientNeedsAction(t *testing.T) {
+	store, err := storage.Open(storage.Config{Dir: "data", FS: vfs.NewMem()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer store.Close()
+	s, err := Open(Config{Store: store})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	for age, level := range map[time.Duration]string{time.Minute: api.LevelNote, 2 * stuckAfter: api.LevelAct} {
+		to := recipient{Webhook: "hook"}
+		addErr := s.outbox.add(map[recipient][]api.Activity{to: {{Time: time.Now().Add(-age)}}}, 0)
+		_, failErr := s.outbox.finish(to, 0, errors.New("status 500"), time.Now())
+		if got := s.Findings(); len(got) != 1 || got[0].Level != level {
+			t.Errorf("after %s: %+v", age, got)
+		}
+		var backup storage.Supplement
+		backupErr := Supplement(&backup, store)
+		_, sendErr := s.outbox.finish(to, 1, nil, time.Now())
+		if err := errors.Join(addErr, failErr, backupErr, sendErr); err != nil || len(s.Findings()) > 0 || len(backup.Holds) != 1 {
+			t.Errorf("%v, %+v, %+v", err, s.Findings(), backup)
+		}
+	}
+	s.noteDropped(3)
+	if got := fmt.Sprint(s.Findings()); !strings.Contains(got, "3 were dropped") {
+		t.Error(got)
+	}
+}

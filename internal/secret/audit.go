@@ -1,0 +1,297 @@
+package secret
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/words"
+	"github.com/erwik/erwik/storage"
+)
+
+const (
+	auditState = "secret/audit"
+	auditStep  = 1000 // commits between two saves of the state
+	maxLeaks   = 1000
+	maxPending = 10_000
+)
+
+// leak is an attachment that holds the key of a node.
+type leak struct {
+	Name string         `json:"name"`
+	Kind Kind           `json:"kind"`
+	Node storage.NodeID `json:"node"`
+}
+
+// progress is what an audit stores, so that each revision is read once.
+type progress struct {
+	Position uint64         `json:"position"`
+	Pending  []storage.Hash `json:"pending,omitempty"` // revisions whose content was not here yet
+	Leaks    []leak         `json:"leaks,omitempty"`
+}
+
+// AuditConfig configures an [Audit].
+type AuditConfig struct {
+	Store *storage.Store
+	// FileName returns the name of the attachment at a commit's path.
+	FileName func(path string) (name string, ok bool)
+	NameOf   func(storage.NodeID) string
+}
+
+// Audit looks for backups and node keys among all revisions of all attachments. It works only when asked.
+type Audit struct {
+	cfg     AuditConfig
+	ctx     context.Context
+	cancel  context.CancelFunc
+	reading sync.WaitGroup
+
+	mu      sync.Mutex
+	running chan struct{} // closed when the present pass ends; nil between passes
+	known   progress
+	failure error
+}
+
+// OpenAudit continues the audit of a store. Close it before the store.
+func OpenAudit(cfg AuditConfig) (*Audit, error) {
+	a := &Audit{cfg: cfg}
+	stored, err := cfg.Store.ReadState(auditState)
+	if err != nil {
+		return nil, err
+	}
+	renumbered := cfg.Store.Damage().Repaired
+	if len(stored) > 0 && (renumbered || json.Unmarshal(stored[0].Value, &a.known) != nil) {
+		a.known = progress{}
+		err = cfg.Store.PutState(storage.State{Name: auditState})
+	}
+	a.ctx, a.cancel = context.WithCancel(context.Background())
+	return a, err
+}
+
+// Close ends a running pass.
+func (a *Audit) Close() error {
+	a.mu.Lock()
+	a.cancel()
+	a.mu.Unlock()
+	a.reading.Wait()
+	return nil
+}
+
+// Check reads the revisions that are new. If ctx ends first, that goes on in the background.
+func (a *Audit) Check(ctx context.Context) {
+	select {
+	case <-a.begin():
+	case <-ctx.Done():
+	}
+}
+
+func (a *Audit) begin() <-chan struct{} {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.ctx.Err() != nil {
+		return a.ctx.Done()
+	}
+	if a.running != nil {
+		return a.running
+	}
+	a.running = make(chan struct{})
+	from := a.known
+	a.reading.Go(func() {
+		err := a.pass(from)
+		a.mu.Lock()
+		defer a.mu.Unlock()
+		close(a.running)
+		a.running, a.failure = nil, err
+	})
+	return a.running
+}
+
+func (a *Audit) pass(p progress) error {
+	pending := p.Pending
+	p.Pending, p.Leaks = nil, slices.Clone(p.Leaks)
+	for _, hash := range pending {
+		r, err := a.cfg.Store.Revision(hash)
+		if err == nil {
+			err = a.inspect(&p, r)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	for end := a.cfg.Store.LastArrival(); ; {
+		if err := a.step(&p); err != nil {
+			return err
+		}
+		if err := a.keep(p); err != nil || p.Position >= end {
+			return err
+		}
+	}
+}
+
+func (a *Audit) step(p *progress) error {
+	arrivals, next, err := a.cfg.Store.Arrivals(p.Position, auditStep)
+	if err != nil {
+		return err
+	}
+	for _, arrival := range arrivals {
+		if _, isFile := a.cfg.FileName(arrival.Path); !isFile {
+			continue
+		}
+		revisions, err := a.cfg.Store.History(arrival.Path, arrival.Number+1, 1)
+		if err == nil && len(revisions) == 1 && revisions[0].Kind == storage.KindFile {
+			err = a.inspect(p, revisions[0])
+		}
+		if err != nil {
+			return err
+		}
+	}
+	p.Position = next
+	return a.ctx.Err()
+}
+
+func (a *Audit) inspect(p *progress, r storage.Revision) error {
+	text, err := a.cfg.Store.Content(r.Hash)
+	if err != nil {
+		return err
+	}
+	manifest, err := storage.ParseManifest(text)
+	if err != nil {
+		return err
+	}
+	file := &storedFile{store: a.cfg.Store, chunks: manifest.Chunks, index: -1}
+	err = Check(file, manifest.Size)
+	found, isSecret := errors.AsType[*Error](err)
+	switch {
+	case errors.Is(err, storage.ErrNotFound) && len(p.Pending) < maxPending:
+		p.Pending = append(p.Pending, r.Hash)
+	case !isSecret && err != nil:
+		return err
+	case isSecret && found.Kind != CutOff && len(p.Leaks) < maxLeaks:
+		name, _ := a.cfg.FileName(r.Path)
+		p.Leaks = append(p.Leaks, leak{name, found.Kind, found.Node})
+	}
+	return a.ctx.Err()
+}
+
+// keep publishes the progress, and stores it if the disk has room.
+func (a *Audit) keep(p progress) error {
+	a.mu.Lock()
+	changed := p.Position != a.known.Position || len(p.Pending) != len(a.known.Pending)
+	a.known = p
+	a.mu.Unlock()
+	if !changed || a.cfg.Store.DiskFull() {
+		return nil
+	}
+	text, err := json.Marshal(p)
+	if err != nil {
+		return err
+	}
+	return a.cfg.Store.PutStateUnsynced(storage.State{Name: auditState, Value: text})
+}
+
+// storedFile reads an attachment, with one chunk in memory.
+type storedFile struct {
+	store   *storage.Store
+	chunks  []storage.ChunkID
+	index   int
+	content []byte
+}
+
+func (f *storedFile) ReadAt(b []byte, at int64) (n int, err error) {
+	for n < len(b) {
+		index, offset := int((at+int64(n))/storage.MaxChunk), (at+int64(n))%storage.MaxChunk
+		if index >= len(f.chunks) {
+			return n, io.EOF
+		}
+		if err := f.load(index); err != nil {
+			return n, err
+		}
+		more, err := bytes.NewReader(f.content).ReadAt(b[n:], offset)
+		n += more
+		if more == 0 {
+			return n, err
+		}
+	}
+	return n, nil
+}
+
+func (f *storedFile) load(index int) error {
+	if index == f.index {
+		return nil
+	}
+	chunk, err := f.store.OpenChunk(f.chunks[index])
+	if err != nil {
+		return err
+	}
+	defer chunk.Close()
+	f.index = -1
+	f.content = slices.Grow(f.content[:0], int(chunk.Size))[:chunk.Size]
+	if _, err := io.ReadFull(io.NewSectionReader(chunk, 0, chunk.Size), f.content); err != nil {
+		return err
+	}
+	f.index = index
+	return nil
+}
+
+// Findings names the attachments with the key of a node, and says what to replace. They need no action once that
+// node is no member.
+func (a *Audit) Findings() (all []api.Finding) {
+	a.mu.Lock()
+	leaks, failure, running := a.known.Leaks, a.failure, a.running != nil
+	a.mu.Unlock()
+	if failure != nil {
+		all = append(all, finding(api.LevelAct, "attachments cannot be checked for backups and keys: "+failure.Error(), "check the disk"))
+	}
+	if running {
+		all = append(all, finding(api.LevelNote, "attachments are still being checked for backups and keys", "ask again in a minute"))
+	}
+	var nodes []storage.NodeID
+	byNode := map[storage.NodeID][]leak{}
+	for _, l := range leaks {
+		if byNode[l.Node] == nil {
+			nodes = append(nodes, l.Node)
+		}
+		byNode[l.Node] = append(byNode[l.Node], l)
+	}
+	for _, node := range nodes {
+		all = append(all, a.findingAbout(node, byNode[node]))
+	}
+	return all
+}
+
+func (a *Audit) findingAbout(node storage.NodeID, leaks []leak) api.Finding {
+	names := slices.Compact(slices.Sorted(slices.Values(api.Map(leaks, func(l leak) string { return l.Name }))))
+	kind := NodeKey
+	if slices.ContainsFunc(leaks, func(l leak) bool { return l.Kind == Backup }) {
+		kind = Backup
+	}
+	what := strings.TrimSuffix(string(kind), " a node")
+	if !a.cfg.Store.IsMember(node) {
+		text := fmt.Sprintf("attachments or their history hold %s %s, which is no member: %s", what, node.Short(), words.List(names))
+		return finding(api.LevelNote, text, "")
+	}
+	name := a.cfg.NameOf(node)
+	text := fmt.Sprintf("attachments or their history hold %s %s, so their readers have its key: %s", what, name, words.List(names))
+	steps := []string{
+		"history cannot be purged, so replace the keys. Stop " + name + ", and run there:  erwik backup FILE --data DIR  and  " +
+			"erwik restore FILE --data NEW --as-new --end-logins.  Start it with NEW",
+	}
+	if len(a.cfg.Store.Members()) > 1 {
+		steps = append(steps, "Let it join again, then run  erwik network ban "+node.String()+" --data DIR")
+	}
+	if kind == Backup {
+		steps = append(steps, "A backup also holds all closed pages, the password hashes, the secrets of webhooks and the "+
+			"variables of deployed services: replace those passwords and secrets")
+	}
+	return finding(api.LevelAct, text, strings.Join(steps, ". "))
+}
+
+func finding(level, text, do string) api.Finding {
+	return api.Finding{Level: level, About: "secrets", Text: text, Do: do}
+}

@@ -1,0 +1,47 @@
+package folder_test
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/erwik/erwik/storage/datadir"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+func TestSecretsStayOut(t *testing.T) {
+	s := share(t, map[string]string{"A.md": "a\n", "Plain.md": "plain\n"})
+	s.awaitPage("Plain", "plain\n")
+	s.close()
+	s.cfg.Secrets = []string{s.path("conf/token"), s.path("Settings.md")}
+	s.open()
+	var backup bytes.Buffer
+	s.must(s.store.Backup(t.Context(), &backup))
+	key := "erwik node key 1\n" + strings.Repeat("ab", 32) + "\n"
+	s.write("old/format", datadir.FormatText)
+	for file, text := range map[string]string{
+		"holiday.jpg": backup.String(), "Key.md": "Our key:\n\n" + key, "Plain.md": key, "conf/token": "abcdefgh",
+		"old/pebble/000001.log": "closed pages", "Settings.md": "secret = 'x'\n",
+	} {
+		s.write(file, text)
+	}
+	s.await("seven secrets", func() error {
+		if withheld := s.sync.Status().Withheld; len(withheld) != 7 {
+			return fmt.Errorf("%v", withheld)
+		}
+		return nil
+	})
+	s.edit("Settings", "an editor's settings\n")
+	s.edit("A", "later\n")
+	s.awaitFile("A.md", "later\n")
+	s.awaitRest()
+	s.awaitPage("Key", "")
+	s.awaitPage("Plain", "plain\n")
+	files, _, err := s.pages.Files("", "", page.MaxList)
+	s.must(err)
+	if settings, _ := os.ReadFile(s.path("Settings.md")); len(files) > 0 || string(settings) != "secret = 'x'\n" {
+		t.Errorf("%d attachments; the settings are %q", len(files), settings)
+	}
+}
