@@ -1,7 +1,7 @@
-# The image holds two static binaries, root certificates and an empty data directory.
+# The image holds two static binaries, their licences, root certificates and an empty data directory.
 # `make image` prepares them on this machine; no base image is needed.
 FROM scratch
-COPY bin/image/erwik bin/image/erwik-shape /
+COPY bin/image/erwik bin/image/erwik-shape bin/image/LICENSE bin/image/NOTICES /
 COPY bin/image/etc /etc
 COPY --chown=65532:65532 bin/image/data /data
 ENV ERWIK_DATA=/data

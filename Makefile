@@ -73,7 +73,8 @@ build: ## build the static binary bin/erwik
 
 image: web-libs build .env ## build the container image erwik (Docker); then: docker compose up
 	@[ -s "$(CA_BUNDLE)" ] || { echo "No root certificates found: install ca-certificates, or set CA_BUNDLE to a PEM file" >&2; exit 1; }
-	@mkdir -p bin/image/data bin/image/etc/ssl/certs && cp bin/erwik bin/image/
+	@mkdir -p bin/image/data bin/image/etc/ssl/certs && cp bin/erwik LICENSE bin/image/
+	GO=$(GO) bash deploy/notices linux >bin/image/NOTICES
 	@install -m 644 "$(CA_BUNDLE)" bin/image/etc/ssl/certs/ca-certificates.crt
 	$(GO) build $(BUILDFLAGS) -ldflags '-s -w' -o bin/image/erwik-shape ./cmd/erwik-shape
 	@chmod -R a+rX bin/image

@@ -14,6 +14,8 @@ dpkg --path-include '/usr/share/*' --install erwik_*.deb
 [ "$(erwik version)" = "erwik $1" ]
 grep -q '^==== github.com/hashicorp/raft@' /usr/share/doc/erwik/NOTICES
 grep -q '^==== npm:mermaid' /usr/share/doc/erwik/NOTICES
+grep -q 'venn.js' /usr/share/doc/erwik/NOTICES # only in a file THIRD_PARTY_NOTICES
+grep -q '^Its source code.* github.com/hashicorp/raft@' /usr/share/doc/erwik/NOTICES
 bash -c '. /usr/share/bash-completion/completions/erwik && complete -p erwik'
 [ -z "$(systemd-analyze verify erwik.service 2>&1)" ]
 systemd-analyze security --threshold=25 erwik.service | tail -1
@@ -29,15 +31,25 @@ await 'erwik page get Plan --node http://127.0.0.1:8001'
 kill $!
 wait $!
 
-# systemd restarts a node that was killed, but not one with invalid settings.
+# systemd restarts a node that was killed or has crashed, and gives up on one with invalid settings.
 systemctl kill --signal KILL erwik
 await '[ "$(systemctl show --value --property NRestarts erwik)" = 1 ]'
 kept
+kill -ABRT "$(service MainPID)"
+await '[ "$(systemctl show --value --property NRestarts erwik)" = 2 ]'
+kept
+journalctl -u erwik | grep status=2/ >/dev/null
+[ "$(service OOMPolicy)" = continue ]
+mkdir -p /run/systemd/system/erwik.service.d
+printf '[Service]\nRestartSec=10ms\n' >/run/systemd/system/erwik.service.d/hurry.conf
+systemctl daemon-reload
 echo 'lsten = 1' >>$config
 systemctl restart erwik && false
+await 'journalctl -u erwik | grep "repeated too quickly"'
 [ "$(service ActiveState)" = failed ]
 await 'journalctl -u erwik | grep lsten'
 sed -i /^lsten/d $config
+systemctl reset-failed erwik
 
 # The sandbox leaves room for a low port, for compilers and for each driver that needs no engine.
 printf 'dns = "127.0.0.1:53"\nruntime = ["js", "wasm", "process"]\n' >>$config
