@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -27,6 +28,15 @@ var manifestTemplate string
 
 const maxStabilization = time.Hour // that an autoscaler accepts
 
+// The times of the mesh's health checks, in seconds.
+const (
+	checkEvery   = 2
+	checkTimeout = 3
+	startTime    = 180
+)
+
+const leastGrace = 30 // seconds; the default of Kubernetes
+
 var validLabel = regexp.MustCompile(`^[A-Za-z0-9]([\w.-]{0,61}[A-Za-z0-9])?$`)
 
 // workload is the input of the template.
@@ -36,6 +46,24 @@ type workload struct {
 	MemoryBytes   int64
 	Stabilization int    // seconds
 	EnvHash       string // so that new values restart the pods
+	health
+}
+
+// health holds the settings of the probes, and of the end of a pod. Times are in seconds.
+type health struct {
+	CheckEvery, CheckTimeout  int
+	StartChecks, FailedChecks int
+	Grace                     int
+}
+
+// healthFor does as the mesh, which replaces an instance that is unhealthy for longer than a call may take.
+func healthFor(callTimeout time.Duration) health {
+	call := int(math.Ceil(callTimeout.Seconds()))
+	return health{
+		CheckEvery: checkEvery, CheckTimeout: checkTimeout,
+		StartChecks: startTime / checkEvery, FailedChecks: (call+checkTimeout)/checkEvery + 2,
+		Grace: max(leastGrace, call),
+	}
 }
 
 // Export returns the manifests of a deployment, and notes about what will work differently.
@@ -71,6 +99,10 @@ func translate(spec api.ServiceSpec, image string) (w workload, notes []string, 
 	if err != nil {
 		return w, nil, fmt.Errorf("cooldown: %w", err)
 	}
+	timeout, err := time.ParseDuration(spec.Timeout)
+	if err != nil {
+		return w, nil, fmt.Errorf("timeout: %w", err)
+	}
 	if cooldown > maxStabilization {
 		notes = append(notes, "cooldown is one hour, the most that an autoscaler allows")
 	}
@@ -78,7 +110,10 @@ func translate(spec api.ServiceSpec, image string) (w workload, notes []string, 
 		ServiceSpec: spec, MemoryBytes: words.ParseSize(spec.Memory), Stabilization: int(min(cooldown, maxStabilization).Seconds()),
 		Containers: []api.Sidecar{{Image: image, Command: spec.Command}},
 		EnvHash:    fmt.Sprintf("%.4x", sha256.Sum256(fmt.Appendf(nil, "%q", spec.Env))),
+		health:     healthFor(timeout),
 	}
+	notes = append(notes, fmt.Sprintf("a pod that is replaced gets SIGTERM at once, and %d s to finish its calls; "+
+		"the mesh waits up to 15 minutes for them before it stops an instance", w.Grace))
 	w.Min, w.Prefer = max(1, spec.Min), map[string]string{}
 	if strings.IndexAny(w.Name, "0123456789") == 0 {
 		w.Name = strings.TrimRight(fmt.Sprintf("s%.62s", w.Name), "-")
@@ -104,6 +139,7 @@ func differences(spec *api.ServiceSpec) (notes []string) {
 	}{
 		{true, "calls bypass the gateway, with its access checks, prices, timeout and concurrency; ERWIK_NODE is not set"},
 		{true, "the image needs a numeric USER other than 0, or add runAsUser"},
+		{spec.Check == "", "without --check, the probes only connect, so a program that hangs is not replaced"},
 		{len(spec.Env) > 0, "the output has the values of the environment: keep it secret"},
 		{!spec.PerNode, "it scales by CPU use instead of open calls, which needs a metrics server"},
 		{!spec.PerNode && spec.Min == 0, "min is 1, because an autoscaler does not scale to zero"},

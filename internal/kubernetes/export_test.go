@@ -7,6 +7,14 @@ import (
 	"github.com/erwik/erwik/internal/api"
 )
 
+const wantLiveness = `
+          livenessProbe:
+            httpGet: {port: http, path: "/health"}
+            periodSeconds: 2
+            timeoutSeconds: 3
+            failureThreshold: 18
+`
+
 func TestExport(t *testing.T) {
 	type spec = api.ServiceSpec
 	for want, change := range map[string]func(*spec){
@@ -21,6 +29,10 @@ func TestExport(t *testing.T) {
 		`"NO": "eWVz"`:                  func(s *spec) { s.Env = map[string]string{"NO": "yes"} },
 		`- "$$(PORT)\n---\u0085"`:       func(s *spec) { s.Command = []string{"$(PORT)\n---\u0085"} },
 		`"site=main hall" is left out`:  func(s *spec) { s.Prefer = map[string]string{"site": "main hall"} },
+		"GracePeriodSeconds: 120":       func(s *spec) { s.Timeout = "2m" },
+		"30 s to finish its calls":      func(*spec) {},
+		"hangs is not replaced":         func(*spec) {},
+		wantLiveness:                    func(s *spec) { s.Check = "/health" },
 		"name it with --image":          func(s *spec) { s.From = "https://git.example/shop" },
 		"runs with the wasm driver":     func(s *spec) { s.Driver = "wasm" },
 	} {

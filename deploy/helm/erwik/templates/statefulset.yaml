@@ -42,6 +42,9 @@ spec:
             - --connections-from=0 # all clients have the controller's address
             {{- end }}
             - --url=http://{{ $name }}.{{ $domain }}:8000
+            - --url=http://{{ $name }}.{{ .Release.Namespace }}.svc:8000
+            - --url=http://{{ $name }}.{{ .Release.Namespace }}:8000
+            - --url=http://{{ $name }}:8000
             {{- range .Values.args }}
             - {{ quote . }}
             {{- end }}
