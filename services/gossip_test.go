@@ -77,6 +77,12 @@ func TestPeerWithoutPort(t *testing.T) {
 		}
 	}
 	b.await("127.0.0.2:8000=unknown", "127.0.0.3:80=unknown")
+	items, _ := b.Describe(t.Context(), "", "echo", false, 0, 0)
+	for _, st := range items.([]*Status) {
+		if strings.Contains(st.Reason, "80 is assumed") != (st.ID == "127.0.0.3:80") {
+			t.Errorf("%s has the reason %q", st.ID, st.Reason)
+		}
+	}
 }
 
 func TestValidAddress(t *testing.T) {

@@ -36,6 +36,8 @@ type Instance struct {
 	// Price is in credits per call. They go to Account, which the node derives from Owner.
 	Price   int64  `json:"price,omitempty"`
 	Account string `json:"account,omitempty"`
+
+	portGuessed bool // a page or another program has listed it without a port
 }
 
 // Endpoint describes one request that a service answers.

@@ -32,11 +32,11 @@ func parseLine(line string) (*Instance, error) {
 	if !validService.MatchString(i.Service) {
 		return nil, refuse("service", "it is not a name for DNS", "use up to 63 of a-z, 0-9 and -")
 	}
-	address, err := parseAddress(words[1])
+	address, guessed, err := parseAddress(words[1])
 	if err != nil {
 		return nil, refuse("address", err.Error(), "write http://, an IP address, a colon and the port")
 	}
-	i.Address, i.ID = address, address
+	i.Address, i.ID, i.portGuessed = address, address, guessed
 	for _, option := range words[2:] {
 		switch name, value, _ := strings.Cut(option, "="); name {
 		case "weight":
@@ -52,20 +52,20 @@ func parseLine(line string) (*Instance, error) {
 	return i, i.Check.normalize()
 }
 
-// parseAddress returns HOST:PORT of http://HOST:PORT, whose host is an IP address. The port may be missing.
-func parseAddress(text string) (string, error) {
+// parseAddress returns HOST:PORT of http://HOST:PORT, whose host is an IP address. A missing port is guessed to be 80.
+func parseAddress(text string) (address string, guessed bool, err error) {
 	if !strings.Contains(text, "://") {
 		text = "http://" + text
 	}
 	u, err := url.Parse(text)
 	if err != nil || u.Scheme != "http" || u.Path != "" && u.Path != "/" {
-		return "", errors.New("it is no plain address")
+		return "", false, errors.New("it is no plain address")
 	}
 	host, err := netip.ParseAddr(u.Hostname())
 	if err != nil {
-		return "", errors.New("its host is not an IP address")
+		return "", false, errors.New("its host is not an IP address")
 	}
-	return net.JoinHostPort(host.Unmap().String(), cmp.Or(u.Port(), "80")), nil
+	return net.JoinHostPort(host.Unmap().String(), cmp.Or(u.Port(), "80")), u.Port() == "", nil
 }
 
 // ServiceOfLine returns the service that a line of a list is about.
@@ -127,6 +127,9 @@ func (s *Services) addListed(now map[string][]*Status, results map[string][]*res
 			st.owner, direct[key] = s.self, i
 		} else if st.owner = st.checker; st.owner.IsZero() {
 			st.Reason = "no node may call it; add its network with --service-net"
+		}
+		if i.portGuessed && st.State != Passing {
+			st.Reason = strings.TrimPrefix(st.Reason+"; its address names no port, so 80 is assumed", "; ")
 		}
 		now[i.Service] = append(now[i.Service], st)
 	}
