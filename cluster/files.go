@@ -159,6 +159,9 @@ func (f *files) step(l queue) time.Duration {
 	if !f.noteMissing() {
 		return idleTime
 	}
+	if n.cfg.Store.DiskFull() { // no neighbor is to blame, and no piece would be kept
+		return time.Second
+	}
 	sources, healthy := n.fileSources(l)
 	m, from, wait := f.choose(l, sources, healthy)
 	if wait > 0 {
@@ -175,12 +178,13 @@ func (f *files) step(l queue) time.Duration {
 	return 0
 }
 
-// noteMissing reports whether chunks are missing, and notes since when.
+// noteMissing reports whether chunks are missing, and notes since when they could have arrived.
 func (f *files) noteMissing() bool {
 	missing := f.node.cfg.Store.Stats().Incomplete > 0
+	awaited := missing && !f.node.cfg.Store.DiskFull()
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if !missing {
+	if !awaited {
 		f.waitingSince = time.Time{}
 	} else if f.waitingSince.IsZero() {
 		f.waitingSince = time.Now()

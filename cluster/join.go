@@ -197,7 +197,11 @@ func (n *Node) serveJoin(conn *tls.Conn, from storage.NodeID) error {
 	if err != nil {
 		return err
 	}
-	return n.learn(theirs.introduction, from, false)
+	if err := n.learn(theirs.introduction, from, false); err != nil {
+		return err
+	}
+	n.joined() // nodes that wait for one another have now founded a mesh
+	return nil
 }
 
 func (n *Node) checkJoin(exporter []byte, asked joinMessage, from storage.NodeID) (secret string, err error) {
@@ -216,6 +220,8 @@ func (n *Node) checkJoin(exporter []byte, asked joinMessage, from storage.NodeID
 }
 
 var errRefused = cause.Mark(errors.New("refused"), cause.ErrJoinRefused)
+
+var errOwnAddress = errors.New("the address leads to this node")
 
 // errSpentToken means that a join token is used up or expired.
 var errSpentToken = errors.New("spent token")
@@ -238,6 +244,10 @@ func (n *Node) join(address string, token Token) {
 		err := n.joinOnce(address, token)
 		if err == nil {
 			n.joined()
+			return
+		}
+		if errors.Is(err, errOwnAddress) {
+			n.reachedSelf()
 			return
 		}
 		if ready, _ := n.Ready(); ready && errors.Is(err, errSpentToken) {
@@ -272,7 +282,7 @@ func (n *Node) joinOnce(address string, token Token) error {
 		return err
 	}
 	if peer == n.self {
-		return nil // own address
+		return errOwnAddress
 	}
 	member := n.cfg.Store.IsMember(peer)
 	if member {

@@ -16,6 +16,7 @@ type state struct {
 	mu        sync.Mutex
 	member    bool // has been in a mesh with other members
 	joinError error
+	own       int      // how many addresses of Config.Join lead to this node
 	addresses []string // own addresses, best first
 	counters  map[string]uint64
 	cancels   map[uint64]context.CancelFunc // cancels open pulls
@@ -58,6 +59,18 @@ func (n *Node) joined() {
 	n.state.member, n.state.joinError = true, nil
 }
 
+// reachedSelf notes that an address of Config.Join is the own one. An empty node goes on waiting for the
+// others, because they may have a wiki with access rules.
+func (n *Node) reachedSelf() {
+	hasPages := n.cfg.Store.Stats().Commits > 0
+	n.state.mu.Lock()
+	defer n.state.mu.Unlock()
+	n.state.own++
+	if hasPages || n.state.own == len(n.cfg.Join) {
+		n.state.member, n.state.joinError = true, nil
+	}
+}
+
 func (n *Node) setJoinError(err error) {
 	n.state.mu.Lock()
 	defer n.state.mu.Unlock()
@@ -71,6 +84,9 @@ func (n *Node) Ready() (bool, error) {
 	defer n.state.mu.Unlock()
 	return n.state.member || len(n.cfg.Join) == 0, n.state.joinError
 }
+
+// Behind reports whether a neighbor has commits that are missing here. It is cheap, and lags by a moment.
+func (n *Node) Behind() bool { return n.lacking.Load() > 0 }
 
 func (n *Node) count(reason string) { n.countN(reason, 1) }
 

@@ -5,6 +5,7 @@ package integration
 import (
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -71,7 +72,8 @@ func (c controlPlane) secret(name, key string) string {
 type probe struct{ HTTPGet struct{ Path string } }
 
 // runPod does the kubelet's part for a pod of the StatefulSet "wiki", under a user id as OpenShift assigns them.
-func (c controlPlane) runPod(ordinal int) *node {
+// It also returns the path of the readiness probe, which it does not wait for.
+func (c controlPlane) runPod(ordinal int) (_ *node, readiness string) {
 	var container struct {
 		Image string
 		Args  []string
@@ -109,10 +111,10 @@ func (c controlPlane) runPod(ordinal int) *node {
 	}
 	c.must("docker", args...)
 	n := c.node(pod, port)
-	for _, p := range []probe{container.StartupProbe, container.LivenessProbe, container.ReadinessProbe} {
+	for _, p := range []probe{container.StartupProbe, container.LivenessProbe} {
 		n.awaitBody(p.HTTPGet.Path, "200 ")
 	}
-	return n
+	return n, container.ReadinessProbe.HTTPGet.Path
 }
 
 func (c controlPlane) checkChart() {
@@ -130,7 +132,25 @@ func (c controlPlane) checkChart() {
 	noError(c.t, holds(c.secret("wiki", "secret"), secret))
 
 	c.must("docker", "network", "create", "pods")
-	pods := []*node{c.runPod(1), c.runPod(2), c.runPod(0)}
+	second, readiness := c.runPod(1)
+	second.awaitBody(readiness, "503 ") // it waits for another pod
+	third, _ := c.runPod(2)
+	first, _ := c.runPod(0)
+	pods := []*node{second, third, first}
+	for _, n := range pods {
+		n.awaitBody(readiness, "200 ")
+	}
+	for _, host := range []string{"wiki", "wiki.team", "wiki.team.svc", "wiki.team.svc.cluster.local"} {
+		r, err := http.NewRequest("GET", "http://"+first.address+"/", nil)
+		noError(c.t, err)
+		r.Host = host + ":8000"
+		response, err := first.client.Do(r)
+		noError(c.t, err)
+		noError(c.t, response.Body.Close(), holds(host+": "+response.Status, ": 200"))
+	}
+	for _, file := range []string{"LICENSE", "NOTICES"} {
+		c.must("docker", "cp", "wiki-0:/"+file, c.t.TempDir())
+	}
 	pods[0].mustPut("Plan", "on every pod\n")
 	for _, n := range pods {
 		n.awaitNodes(3)
@@ -139,7 +159,8 @@ func (c controlPlane) checkChart() {
 	}
 	c.must("docker", "exec", "wiki-0", "/erwik", "user", "ls")
 	c.must("docker", "rm", "--force", "wiki-0")
-	c.runPod(0).awaitPage("/Plan", "on every pod") // with an empty volume
+	first, _ = c.runPod(0) // with an empty volume
+	first.awaitPage("/Plan", "on every pod")
 }
 
 func (c controlPlane) checkExport() {

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net"
@@ -128,7 +129,7 @@ func Open(cfg Config) (*Services, error) {
 			continue
 		}
 		if r.Expired {
-			if err := cfg.Store.PutState(storage.State{Name: k.Name}); err != nil {
+			if err := cfg.Store.PutState(storage.State{Name: k.Name}); err != nil && !errors.Is(err, storage.ErrDiskFull) {
 				return nil, fmt.Errorf("open services: %w", err)
 			}
 			continue

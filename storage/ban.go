@@ -208,6 +208,9 @@ func (s *Store) loadBans() error {
 	if err != nil {
 		return err
 	}
+	if s.readOnly {
+		return s.needsSpace("a ban that a crash has interrupted")
+	}
 	t, err := s.applyRevocations(true, nil) // a crash interrupted this after the ban was stored
 	if err == nil {
 		err = errors.Join(t.batch.SyncWait(), t.batch.Close())

@@ -53,7 +53,7 @@ func (s *Store) removeChunks(ids []ChunkID) error {
 	if len(ids) == 0 {
 		return nil
 	}
-	if err := s.chunks.Remove(ids); err != nil {
+	if err := s.chunks.Remove(ids); err != nil || s.readOnly { // the next start removes their keys
 		return err
 	}
 	batch := s.db.NewBatch()
@@ -128,7 +128,7 @@ func (s *Store) AddPart(ctx context.Context, id ChunkID, at int64, data []byte) 
 		return ErrClosed
 	}
 	defer s.endCall()
-	if err := s.space.Check(s.cfg.Clock(), len(data)); err != nil {
+	if err := s.checkSpace(len(data)); err != nil {
 		return err
 	}
 	return s.chunks.AddPart(ctx, id, at, data)

@@ -35,7 +35,8 @@
 //     commits, in any order of arrival. It removes nothing.
 //
 //  9. After a failed write the store acknowledges nothing until a restart. While the
-//     disk is nearly full, saves return [ErrDiskFull] and reads go on.
+//     disk is nearly full, saves return [ErrDiskFull] and reads go on. Bans, urgent saves and
+//     received commits may use half of the reserve. On a full disk, [Open] only reads.
 //
 //  10. [Open] repairs a damaged database. It keeps what it can read, pulls the rest
 //     from neighbors, and keeps the damaged files.

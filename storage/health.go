@@ -31,6 +31,12 @@ func (d *damageLog) opened(s *Store) {
 	}
 }
 
+func (d *damageLog) isOpen() bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.mu.open
+}
+
 // reset forgets the damage of a database that was replaced.
 func (d *damageLog) reset() {
 	d.mu.Lock()
@@ -95,7 +101,7 @@ type Disk = datadir.Usage
 func (s *Store) Disk() Disk { return s.space.Usage() }
 
 // DiskFull reports whether saves are refused because the disk is nearly full.
-func (s *Store) DiskFull() bool { return s.space.Check(s.cfg.Clock(), 0) != nil }
+func (s *Store) DiskFull() bool { return s.checkSpace(0) != nil }
 
 // Failed returns the error that ended all writing, or nil.
 func (s *Store) Failed() error {

@@ -157,7 +157,7 @@ func (s *Store) countIncomplete() error {
 		}
 		return nil
 	})
-	if err != nil {
+	if err != nil || s.readOnly {
 		return err
 	}
 	return s.commitUnsynced(batch)
@@ -214,6 +214,9 @@ func (s *Store) RecheckChunks(h Hash) (missing int, err error) {
 		return 0, ErrClosed
 	}
 	defer s.endCall()
+	if s.readOnly {
+		return 0, ErrDiskFull
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	p, err := s.readLocation(h)

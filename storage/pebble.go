@@ -15,6 +15,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/bloom"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/internal/errno"
 	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/storage/internal/engine"
 	"github.com/erwik/erwik/storage/recovery"
@@ -33,8 +34,10 @@ func (s *Store) openPebble(name string) error {
 	if s.space.IsSmall() {
 		memTable = 1 << 20
 	}
+	paced := engine.Pace(recovery.NewFS(s.fs, dir, func(err error) { s.log.Warn("length of manifest not recorded", "err", err) }))
 	opts := &pebble.Options{
-		FS:                    recovery.NewFS(s.fs, dir, func(err error) { s.log.Warn("length of manifest not recorded", "err", err) }),
+		FS:                    paced,
+		ReadOnly:              s.readOnly,
 		FormatMajorVersion:    engine.Format,
 		Logger:                pebbleLog{s},
 		CacheSize:             blockCacheSize + 2*int64(memTable), // Pebble counts up to two memtables in it
@@ -47,7 +50,10 @@ func (s *Store) openPebble(name string) error {
 		DataCorruption: func(info pebble.DataCorruptionInfo) {
 			s.damage.report(s, fmt.Sprintf("file %s, keys %s: %v (%s)", info.Path, info.Bounds.String(), info.Details, cockroach.FlattenDetails(info.Details)))
 		},
-		BackgroundError: func(err error) { s.log.Error("database error in the background", "err", err) },
+		BackgroundError: func(err error) {
+			paced.Failed(err)
+			s.backgroundError(err)
+		},
 	}
 	for i := range opts.Levels {
 		opts.Levels[i].BlockSize = 32 << 10
@@ -70,6 +76,15 @@ func (s *Store) openPebble(name string) error {
 	}
 	s.db, s.files = db, files
 	return nil
+}
+
+// backgroundError reports a failed flush or compaction. Pebble repeats it without end, and its Open waits
+// for that. So a disk that is full although it reports free space, as under a user's quota, ends a start.
+func (s *Store) backgroundError(err error) {
+	if errno.IsDiskFull(err) && s.cfg.Fatal != nil && !s.damage.isOpen() {
+		s.cfg.Fatal(fmt.Errorf("open data directory %s: %w", s.cfg.Dir, datadir.WrapFull(err)))
+	}
+	s.log.Error("database error in the background", "err", err.Error()) // without its stack trace
 }
 
 // describe names the manifest and the options file, for errors that name no file.
@@ -112,6 +127,9 @@ func (s *Store) databaseError(err error) error {
 	}
 	if errors.Is(err, pebble.ErrClosed) {
 		return ErrClosed
+	}
+	if errors.Is(err, pebble.ErrReadOnly) {
+		return ErrDiskFull
 	}
 	return fmt.Errorf("storage: database: %w", err)
 }

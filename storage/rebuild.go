@@ -46,6 +46,9 @@ type repairResult struct {
 
 // repairDatabase builds a new database from the readable entries of the old one.
 func (s *Store) repairDatabase(reason string) error {
+	if s.readOnly {
+		return s.needsSpace("the repair of the damaged database")
+	}
 	s.log.Error("the database is damaged; repairing it", "why", reason)
 	folder, err := s.nextDamagedFolder()
 	if err != nil {

@@ -49,7 +49,7 @@ func (s *Store) Receive(ctx context.Context, records []Record) (Received, error)
 	if len(records) > maxBatchDrafts || size > maxBatchBytes {
 		return result, fmt.Errorf("%w: batch of %d records and %d bytes", ErrTooLarge, len(records), size)
 	}
-	if err := s.space.Check(s.cfg.Clock(), 2*size); err != nil {
+	if err := s.checkReceived(2 * size); err != nil {
 		return result, err
 	}
 	if !s.beginCall() {

@@ -56,7 +56,7 @@ func (s *Store) Save(ctx context.Context, drafts ...Draft) ([]*Commit, error) {
 	if size > maxBatchBytes {
 		return nil, fmt.Errorf("%w: save of %d bytes, at most %d", ErrTooLarge, size, maxBatchBytes)
 	}
-	if err := s.space.Check(now, 2*size); err != nil {
+	if err := s.checkDrafts(drafts, 2*size); err != nil {
 		return nil, err
 	}
 	if !s.beginCall() {

@@ -29,6 +29,9 @@ func (s *Store) PutState(values ...State) error { return s.putState(pebble.Sync,
 func (s *Store) PutStateUnsynced(values ...State) error { return s.putState(pebble.NoSync, values) }
 
 func (s *Store) putState(sync *pebble.WriteOptions, values []State) error {
+	if s.readOnly {
+		return ErrDiskFull
+	}
 	if !s.beginCall() {
 		return ErrClosed
 	}
@@ -156,7 +159,10 @@ func (s *Store) writeMembersCopy() error {
 
 // saveMembersCopy writes the file, unless the disk is nearly full.
 func (s *Store) saveMembersCopy() {
-	err := s.space.Check(s.cfg.Clock(), maxMembersCopy/64)
+	if s.readOnly {
+		return
+	}
+	err := s.checkSpace(maxMembersCopy / 64)
 	if err == nil {
 		err = s.writeMembersCopy()
 	}

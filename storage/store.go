@@ -31,6 +31,9 @@ type Config struct {
 	Random io.Reader        // source of keys and log ids; default: crypto/rand
 	Fatal  func(error)      // called when a failed write has ended all writing; default: panic
 	Quota  uint64           // bytes in Dir beyond which writes get ErrDiskFull; default: no limit
+	// Urgent are the prefixes of paths whose commits may use half of the disk's reserve, as bans and received
+	// commits do.
+	Urgent []string
 	// Damaged is called once, in its own goroutine, when a file of the database turns
 	// out to be damaged. The next Open repairs the database.
 	Damaged func(what string)
@@ -79,6 +82,8 @@ type Store struct {
 	chunkUse chunkUse
 	pub      publisher
 	space    *datadir.Space
+	reserve  reserveUse
+	readOnly bool   // the disk was too full at the start
 	files    string // names of Pebble's own files, for errors
 	calls    callCounter
 	damage   damageLog
@@ -88,7 +93,8 @@ type Store struct {
 
 // Open opens the store in cfg.Dir, or makes one. It repairs a damaged database, and
 // keeps the damaged files in "damaged". It returns ErrCorrupt if the key is damaged,
-// and ErrFormat if the format is too new.
+// and ErrFormat if the format is too new. On a full disk the store is [Store.ReadOnly]; if it would
+// have to write first, the error is ErrDiskFull.
 func Open(cfg Config) (*Store, error) {
 	if cfg.FS == nil {
 		cfg.FS = vfs.Default
@@ -107,6 +113,9 @@ func Open(cfg Config) (*Store, error) {
 	if err := s.open(); err != nil {
 		if s.lock != nil {
 			err = errors.Join(err, s.lock.Close())
+		}
+		if !errors.Is(err, ErrDiskFull) {
+			err = datadir.WrapFull(err)
 		}
 		return nil, fmt.Errorf("open data directory %s: %w", cfg.Dir, err)
 	}
@@ -129,6 +138,12 @@ func (s *Store) open() (err error) {
 	if err != nil {
 		return err
 	}
+	s.space = datadir.NewSpace(s.fs, dir)
+	s.space.SetQuota(s.cfg.Quota)
+	s.readOnly = s.shortage() > 0
+	if s.readOnly && fresh {
+		return s.needsSpace("a new wiki")
+	}
 	if s.key, err = datadir.LoadKey(s.fs, dir, fresh, s.cfg.Random); err != nil {
 		return err
 	}
@@ -139,8 +154,6 @@ func (s *Store) open() (err error) {
 	if err := (Ident{Name: s.cfg.Name, Email: s.cfg.Name + "@" + s.cfg.Host}).Check(); err != nil {
 		return fmt.Errorf("node name %q: %w", s.cfg.Name, err)
 	}
-	s.space = datadir.NewSpace(s.fs, dir)
-	s.space.SetQuota(s.cfg.Quota)
 	s.chunks = chunk.NewDir(s.fs, filepath.Join(dir, chunksName), filepath.Join(dir, damagedName, chunksName), s.log)
 	// The repair comes first, because create removes "pebble.new".
 	if err := s.finishRepair(); err != nil {
@@ -161,6 +174,9 @@ func (s *Store) open() (err error) {
 		if err := s.openDatabase(); err != nil {
 			return err
 		}
+	}
+	if s.readOnly {
+		s.log.Error("the disk is full; this node only reads until there is space", "missing_bytes", s.shortage())
 	}
 	s.saveMembersCopy()
 	s.damage.opened(s)
@@ -196,7 +212,7 @@ func (s *Store) readmit() error {
 		}
 		return nil
 	})
-	if err != nil || len(lost) == 0 {
+	if err != nil || len(lost) == 0 || s.readOnly {
 		return err
 	}
 	batch := s.db.NewBatch()

@@ -99,7 +99,7 @@ func (u *Upload) addChunk(ctx context.Context, id ChunkID, data []byte) error {
 	if _, twice := u.created[id]; twice || u.hold(id) {
 		return nil
 	}
-	if err := s.space.Check(s.cfg.Clock(), len(data)); err != nil {
+	if err := s.checkSpace(len(data)); err != nil {
 		return err
 	}
 	path, err := s.chunks.Create(ctx, data)

@@ -16,6 +16,7 @@ import (
 	"github.com/coreos/go-systemd/v22/daemon"
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/lograte"
 	"github.com/erwik/erwik/cmd/erwik/internal/memory"
 	"github.com/erwik/erwik/internal/node"
 	"github.com/erwik/erwik/internal/words"
@@ -73,15 +74,17 @@ func (a *app) serve(ctx context.Context, s *settings) error {
 		if !again || err != nil {
 			return err
 		}
-		log.Warn("restarting to repair the database")
 	}
 }
 
 // repairEvery is the shortest time between two restarts for a repair.
 const repairEvery = time.Minute
 
-// serveOnce runs a node until it is stopped, or until its database needs a repair.
-// The repair happens when the database is opened again.
+// spaceEvery is how often a node that started on a full disk looks for space.
+const spaceEvery = time.Second
+
+// serveOnce runs a node until it is stopped, or until its database must be opened again: for a repair,
+// or because a disk that was full at the start has space.
 func (a *app) serveOnce(ctx context.Context, s *settings, log *slog.Logger, signals chan os.Signal, starts int, readyOnce *sync.Once) (again bool, err error) {
 	damaged := make(chan string, 1)
 	begun := time.Now()
@@ -122,8 +125,18 @@ func (a *app) serveOnce(ctx context.Context, s *settings, log *slog.Logger, sign
 		go a.announce(n, ready, readyOnce)
 	}
 	var repair <-chan time.Time
+	var space <-chan time.Time
+	if readOnly, _ := n.Store().ReadOnly(); readOnly {
+		space = time.Tick(spaceEvery)
+	}
 	for serving := true; serving; {
 		select {
+		case <-space:
+			_, again = n.Store().ReadOnly()
+			if !again {
+				continue
+			}
+			log.Warn("the disk has space again; restarting to take saves")
 		case <-damaged:
 			wait := time.Duration(0)
 			if starts > 0 {
@@ -132,6 +145,7 @@ func (a *app) serveOnce(ctx context.Context, s *settings, log *slog.Logger, sign
 			repair = time.After(wait)
 			continue
 		case <-repair:
+			log.Warn("restarting to repair the database")
 			again = true
 		case <-signals:
 		case <-ctx.Done():
@@ -142,7 +156,7 @@ func (a *app) serveOnce(ctx context.Context, s *settings, log *slog.Logger, sign
 	close(ready)
 	if again {
 		if err := n.Close(); err != nil {
-			log.Warn("shutdown before the repair was not clean", "err", err)
+			log.Warn("shutdown before the restart was not clean", "err", err)
 		}
 		return true, nil
 	}
@@ -192,9 +206,9 @@ func (a *app) logger(s *settings) (*slog.Logger, error) {
 	opts := &slog.HandlerOptions{Level: level}
 	switch s.logFormat {
 	case "text":
-		return slog.New(slog.NewTextHandler(a.stderr, opts)), nil
+		return slog.New(lograte.Limit(slog.NewTextHandler(a.stderr, opts))), nil
 	case "json":
-		return slog.New(slog.NewJSONHandler(a.stderr, opts)), nil
+		return slog.New(lograte.Limit(slog.NewJSONHandler(a.stderr, opts))), nil
 	}
 	return nil, usageError{fmt.Errorf("--log-format %q: use text or json", s.logFormat)}
 }

@@ -23,7 +23,7 @@ func note(by route.Identity, format string, args ...any) record.Note {
 // Audit lists the changes made on all nodes, the newest first, behind the first skip ones.
 func (d *Directory) Audit(skip, limit int) (entries []api.AuditEntry, more bool, err error) {
 	var all []storage.Revision
-	err = d.cfg.Store.RecordCommits(recordPrefix, func(r storage.Revision, _ []byte) error {
+	err = d.cfg.Store.RecordCommits(RecordPrefix, func(r storage.Revision, _ []byte) error {
 		if r.Message != "" { // not a copy
 			all = append(all, r)
 		}

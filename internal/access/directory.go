@@ -5,6 +5,7 @@
 // to the narrower right. A version that a ban has revoked grants nothing, but still takes away.
 //
 // A node never serves content without its rule: see gate.go for later writes, and join.go for a new node.
+// doubt.go withholds rights while a node cannot know the present rules.
 package access
 
 import (
@@ -54,8 +55,12 @@ type Config struct {
 	SSO         SingleSignOn
 	// MergeAccounts allows a join although both wikis have accounts.
 	MergeAccounts bool
-	Logger        *slog.Logger
-	Clock         func() time.Time
+	// Joining reports whether this node is empty and still has to join a wiki, whose rules it cannot know.
+	// Stuck reports whether it cannot store commits that a neighbor has, which may take rights away.
+	// Both run for each request. Nil means never.
+	Joining, Stuck func() bool
+	Logger         *slog.Logger
+	Clock          func() time.Time
 }
 
 // Directory implements [route.Authority]. It is safe for concurrent use.
@@ -90,6 +95,7 @@ func Open(cfg Config) *Directory {
 	d.closed = ctx.Done()
 	var running sync.WaitGroup
 	running.Go(func() { d.maintain(ctx) })
+	running.Go(func() { d.announceDoubts(ctx) })
 	d.stop = func() {
 		cancel()
 		running.Wait()
@@ -110,13 +116,15 @@ func (d *Directory) Changed() <-chan struct{} { return *d.changed.Load() }
 // advance moves a position to the last of the commits that concerns access or membership.
 func (d *Directory) advance(position *atomic.Uint64, commits []storage.Committed) {
 	for _, c := range slices.Backward(commits) {
-		if c.MembersChanged || c.Kind == storage.KindAdmit || c.Kind == storage.KindRecord && strings.HasPrefix(c.Path, recordPrefix) {
+		if c.MembersChanged || c.Kind == storage.KindAdmit || c.Kind == storage.KindRecord && strings.HasPrefix(c.Path, RecordPrefix) {
 			position.Store(c.Arrival)
-			close(*d.changed.Swap(new(make(chan struct{}))))
+			d.announceChange()
 			return
 		}
 	}
 }
+
+func (d *Directory) announceChange() { close(*d.changed.Swap(new(make(chan struct{})))) }
 
 // current returns the state of all records that can be read.
 func (d *Directory) current() (*state, error) {

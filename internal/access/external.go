@@ -64,6 +64,8 @@ func (d *Directory) provision(ctx context.Context, s *state, claims Claims) (id 
 	switch {
 	case len(s.awaited) > 0:
 		return "", errAwaiting
+	case d.doubts().joining: // an account would make the join fail
+		return "", errJoining
 	case identity.Subject == "" || len(identity.Subject) > maxSubject || !utf8.ValidString(identity.Subject):
 		return "", route.BadRequest("identity", "want 1 to %d bytes of UTF-8", maxSubject)
 	case len(claimed) > maxNamed:

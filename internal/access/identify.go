@@ -26,6 +26,21 @@ type caller struct {
 // Identify implements [route.Authority]. The operator key works whatever the records say. r may be nil
 // for a token that came by another protocol.
 func (d *Directory) Identify(r *http.Request, c route.Credentials) route.Principal {
+	doubt := d.doubts() // before the records are read, because a doubt ends when they arrive
+	p := d.identify(r, c)
+	anonymous := p.User == "" && !c.EditToken
+	switch {
+	case c.Operator || p.Refusal != nil:
+	case doubt.joining && anonymous:
+		return withoutEdits(p)
+	case doubt.stuck && p.Accounts && !anonymous:
+		return d.asVisitor(p)
+	}
+	return p
+}
+
+// identify returns the caller by the records that are here.
+func (d *Directory) identify(r *http.Request, c route.Credentials) route.Principal {
 	s, err := d.current()
 	open, isToken := c.Principal(), strings.HasPrefix(c.Bearer, route.TokenPrefix) && !c.EditToken
 	who := caller{editToken: c.EditToken, unlocked: c.Unlocked, monitor: open.Can(route.Monitor)}
@@ -55,6 +70,7 @@ func (d *Directory) Identify(r *http.Request, c route.Credentials) route.Princip
 
 // PrincipalOf returns the present rights of a user, by ID. A removed user has none.
 func (d *Directory) PrincipalOf(user string) route.Principal {
+	doubt := d.doubts()
 	switch s, err := d.current(); {
 	case err != nil:
 		return refused(err, false)
@@ -62,6 +78,10 @@ func (d *Directory) PrincipalOf(user string) route.Principal {
 		return refused(errAwaiting, false)
 	case s.users[user].Role == "":
 		return refused(errRemoved, false)
+	case doubt.stuck:
+		p := refused(errStuck, false)
+		p.Name = s.userName(user)
+		return p
 	default:
 		return s.principal(caller{user: user})
 	}

@@ -63,7 +63,7 @@ func (d *Directory) greeting(s *state) (greeting, error) {
 		Outdated: !s.restricted && len(lacking) > 0, Merge: d.cfg.MergeAccounts,
 	}
 	logs, seen := map[storage.LogID][]*storage.Commit{}, map[record.ID]bool{}
-	err = d.cfg.Store.RecordCommits(recordPrefix, func(r storage.Revision, content []byte) error {
+	err = d.cfg.Store.RecordCommits(RecordPrefix, func(r storage.Revision, content []byte) error {
 		if id := sha256.Sum256(content); !r.Revoked && !seen[id] { // one copy is enough
 			seen[id], logs[r.Log] = true, append(logs[r.Log], r.Commit)
 		}

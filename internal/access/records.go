@@ -17,8 +17,8 @@ import (
 
 // This file defines the records, and how their concurrent versions combine. docs/PROTOCOL.md specifies both.
 
-// recordPrefix begins the paths of all records of this package.
-const recordPrefix = ".erwik/records/access-"
+// RecordPrefix begins the paths of all records of this package.
+const RecordPrefix = ".erwik/records/access-"
 
 // user is stored under its ID.
 type user struct {

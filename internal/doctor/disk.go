@@ -18,9 +18,14 @@ import (
 func (n *Node) diskFinding() api.Finding {
 	d := n.Store.Disk()
 	text := fmt.Sprintf("%s of %s free; below %s saves are refused", words.Size(d.Free), words.Size(d.Size), words.Size(d.Reserve))
+	readOnly, _ := n.Store.ReadOnly()
 	switch {
 	case d.Size == 0:
 		return api.Finding{Level: api.LevelNote, About: "disk", Text: "free space is unknown"}
+	case readOnly:
+		return advise(api.LevelAct, "disk", "disk full since the start: "+stuckEffects+"; "+text, "free some space; then the node restarts by itself")
+	case n.Store.DiskFull() && n.Store.RefusesCommits():
+		return advise(api.LevelAct, "disk", "disk full: "+stuckEffects+"; "+text, "free some space; then saves work again")
 	case n.Store.DiskFull():
 		return advise(api.LevelAct, "disk", "disk full: saves are refused, reading works; "+text, "free some space; then saves work again")
 	case d.Free < d.Size/diskTight && d.Free < 4*d.Reserve:

@@ -2,17 +2,22 @@ package doctor
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/words"
+	"github.com/erwik/erwik/storage"
 )
 
 // This file has the findings of doctor about replication that makes no progress.
 
 // upgradeAdvice is the remedy for a node that speaks mesh protocol 1.
 const upgradeAdvice = "upgrade all nodes that run release 6f13a3f; the saves of both sides then merge. See docs/UPGRADING.md"
+
+// stuckEffects describes a node whose disk has no room for the commits of its neighbors.
+const stuckEffects = "saves are refused, also those of other nodes, and closed pages are not served while a neighbor is ahead"
 
 // stallFindings reports stalls that belong to no known node.
 func stallFindings(h *cluster.Health) (all []api.Finding) {
@@ -48,6 +53,9 @@ func noteStall(r *api.NeighborReport, p *cluster.PeerHealth) {
 	case !p.LostAdmission.At.IsZero():
 		r.Text += "; a restore has lost its admission, so its saves do not replicate. Repeating it fails: " + p.LostAdmission.What
 		r.Level, r.Do = api.LevelAct, "start that node. If this lasts, run  erwik token --data DIR  here, and start it with this node's --join and --token"
+	case p.Leads > 0 && strings.Contains(p.PullTrouble.What, storage.ErrDiskFull.Error()):
+		r.Text += "; its commits do not fit on the disk of this node"
+		r.Level, r.Do = api.LevelAct, "free some space here"
 	case api.Seconds(p.StalledIn) >= lagTolerance:
 		r.Text += "; replication is stalled: its commits have not arrived for " + words.Duration(api.Seconds(p.StalledIn))
 		r.Level, r.Do = api.LevelAct, "one of the two nodes must be able to open new connections to the other; see also  erwik network pending"

@@ -49,7 +49,8 @@ func (n *Node) openAccess() error {
 	a := &n.cfg.Accounts
 	n.access = access.Open(access.Config{
 		Store: n.store, Capabilities: n.capabilities, Require: n.member.Require, PageName: pageName, ParseFolder: parseFolder,
-		SSO:           access.SingleSignOn{Issuer: a.OIDC.Issuer, UserHeader: a.AuthHeader, GroupsHeader: a.GroupsHeader, Role: api.Role(a.Role)},
+		SSO:     access.SingleSignOn{Issuer: a.OIDC.Issuer, UserHeader: a.AuthHeader, GroupsHeader: a.GroupsHeader, Role: api.Role(a.Role)},
+		Joining: n.awaitsWiki, Stuck: n.stuck,
 		MergeAccounts: a.Merge, Logger: n.log, Clock: time.Now,
 	})
 	n.onClose(n.access.Close)
@@ -59,6 +60,12 @@ func (n *Node) openAccess() error {
 	close(n.accessOpen)
 	return n.member.HandleStream(copiesStream, n.serveCopies)
 }
+
+// awaitsWiki reports whether this node is empty, and has not yet joined the mesh that it was told to.
+func (n *Node) awaitsWiki() bool { return !n.member.Joined() && n.store.Stats().Commits == 0 }
+
+// stuck reports whether a neighbor has commits that this node cannot store.
+func (n *Node) stuck() bool { return n.member.Behind() && n.store.RefusesCommits() }
 
 func parseFolder(folder string) (string, error) {
 	name, err := page.ParseName(folder)
@@ -85,7 +92,9 @@ func (g greeter) Accept(ctx context.Context, peer storage.NodeID, greeting json.
 	return g.access.Accept(ctx, peer, greeting)
 }
 
-// OpenToEdits reports whether visitors may write at the top of the wiki.
+// OpenToEdits reports whether visitors may write at the top of the wiki. For a node that waits for its first
+// join, it assumes a wiki without rules.
 func (n *Node) OpenToEdits() bool {
-	return n.access.Identify(nil, route.Credentials{Unlocked: n.cfg.EditToken == ""}).Can(route.Edit)
+	unlocked := n.cfg.EditToken == ""
+	return unlocked && n.awaitsWiki() || n.access.Identify(nil, route.Credentials{Unlocked: unlocked}).Can(route.Edit)
 }

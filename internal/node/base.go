@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"path/filepath"
 	"syscall"
 
 	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/internal/access"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/merge"
 	"github.com/erwik/erwik/wiki/page"
@@ -39,10 +41,14 @@ func (n *Node) listen() (err error) {
 	return nil
 }
 
+// capabilityRecords begins the paths of activations, one of which precedes the first access rule.
+const capabilityRecords = ".erwik/records/capability/"
+
 func (n *Node) openStore() (err error) {
 	s := &n.cfg
 	n.store, err = storage.Open(storage.Config{
 		Dir: s.Data, Name: s.Name, Logger: n.log, Damaged: s.Damaged, Fatal: s.Fatal, Quota: s.hosting.quota,
+		Urgent: []string{access.RecordPrefix, capabilityRecords},
 	})
 	if err != nil {
 		return ExplainData(s.Data, err)
@@ -71,6 +77,14 @@ func (n *Node) openMesh() (err error) {
 		return n.port.Close()
 	})
 	return nil
+}
+
+// searchDir returns the folder of the search index. On a full disk it is "", for an index in memory.
+func (n *Node) searchDir() string {
+	if readOnly, _ := n.store.ReadOnly(); readOnly {
+		return ""
+	}
+	return filepath.Join(n.cfg.Data, "search")
 }
 
 // ExplainData adds a solution to errors of the data directory.

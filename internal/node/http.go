@@ -46,7 +46,7 @@ func (n *Node) openWiki() (err error) {
 	n.wiki, err = wiki.NewHandler(server.Config{
 		Store: n.store, Mesh: n.member, ReadRemote: n.member.ReadThrough, MeshEvents: n.feed, Site: s.Site, NodeName: s.Name, Version: s.Version,
 		EditToken: s.EditToken, Names: s.names(n.certificate), URLs: s.URLs, Proxies: s.Proxies, Trusted: s.trusted(), OperatorKey: n.operatorKey, Logger: n.log,
-		SearchDir: filepath.Join(s.Data, "search"), DataDir: absolute(s.Data), Ready: n.Ready,
+		SearchDir: n.searchDir(), DataDir: absolute(s.Data), Ready: n.Ready,
 		Git: n.gitStatus, Services: n.services, Private: s.Private, Commit: sourceCommit(), Sources: []metrics.Source{n.samples}, Folders: n.folderStatus,
 		Topology: n.member.Topology(), Registry: panelRegistry{services.Typed{Services: n.services}, n.runtime},
 		Authority: n.access, LoginPage: n.accessWeb.LoginPage, Team: true, LineBreaks: n.team.settings.LineBreaks, Credits: n.sharing.ledger.Enabled,

@@ -34,5 +34,8 @@ func (g Grants) If(condition bool, add ...Permission) Grants {
 	return g
 }
 
+// Without removes permissions.
+func (g Grants) Without(remove ...Permission) Grants { return g &^ Grants(0).If(true, remove...) }
+
 // bit is 0 for an invalid permission.
 func (p Permission) bit() Grants { return 1 << (slices.Index(permissions, p) + 1) >> 1 }

@@ -14,7 +14,8 @@ type Principal struct {
 	Limits *Limits
 	// Accounts is whether the wiki has users, access rules or single sign-on.
 	Accounts bool
-	// Refusal, if not nil, says why the caller has no rights at all, such as a revoked token.
+	// Refusal, if not nil, says why the caller lacks its usual rights, such as a revoked token. At most those
+	// of a visitor are left.
 	Refusal *Error
 }
 

@@ -93,6 +93,7 @@ type rollout struct {
 // observe reports whether the version has replaced its predecessor. An error means that no host can run it.
 func (o *rollout) observe(hosts hostViews) (done bool, err error) {
 	var up, hopeful, upgrading int
+	var stuck []string // hosts that may never hear of the version
 	for id, h := range hosts {
 		p := h.place(o.v)
 		if p.Running && !o.healthy[id] {
@@ -107,7 +108,11 @@ func (o *rollout) observe(hosts hostViews) (done bool, err error) {
 		} else if o.failed[id] == "" {
 			hopeful++
 		}
-		if p.Outdated && (o.failed[id] == "" || h.misfit(o.v) != "") {
+		switch {
+		case !p.Outdated:
+		case h.DiskFull:
+			stuck = append(stuck, h.name)
+		case o.failed[id] == "" || h.misfit(o.v) != "":
 			upgrading++
 		}
 	}
@@ -116,6 +121,10 @@ func (o *rollout) observe(hosts hostViews) (done bool, err error) {
 		return false, fmt.Errorf("no host could start it: %s", cmp.Or(causes, hosts.obstacles(o.v)))
 	}
 	done = upgrading == 0 && (hopeful == 0 || up >= o.v.Spec.Min && !o.v.Spec.PerNode)
+	if done && len(stuck) > 0 {
+		slices.Sort(stuck)
+		o.report.printf("warning: the disk of %s is nearly full, so the previous version may go on running there", strings.Join(stuck, ", "))
+	}
 	if done && up < o.v.Spec.Min {
 		o.report.printf("warning: only %d of %d instances run: %s", up, o.v.Spec.Min, hosts.obstacles(o.v))
 	}

@@ -54,6 +54,8 @@ func (o Offer) Check() error {
 type hostFact struct {
 	Offer
 	Platform string `json:"platform"`
+	// DiskFull means that the host starts nothing, and may not hear of new versions. Older releases ignore it.
+	DiskFull bool `json:"disk_full,omitempty"`
 }
 
 // The states of an instance.
@@ -147,6 +149,9 @@ func (h *hostView) place(v *version) placement.Host {
 		if p.Load += i.Load; current && i.State == failed {
 			p.Obstacle = "the instance failed: " + i.Reason
 		}
+	}
+	if h.DiskFull && !p.Running && !p.Starting {
+		p.Obstacle = cmp.Or(h.misfit(v), "its disk is nearly full")
 	}
 	return p
 }

@@ -6,7 +6,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/erwik/erwik/internal/runtime/build"
 	"github.com/erwik/erwik/internal/runtime/placement"
 )
 
@@ -94,7 +93,7 @@ func (h *host) service(name string) *hosted {
 
 // view is this host as of now. A snapshot of the map may be older than the last admission.
 func (h *host) view() *hostView {
-	v := &hostView{hostFact{h.r.cfg.Offer, build.Platform}, h.r.self, h.r.cfg.Store.Name(), make(map[string][]instanceFact)}
+	v := &hostView{h.r.offer(), h.r.self, h.r.cfg.Store.Name(), make(map[string][]instanceFact)}
 	for name, s := range h.services {
 		v.instances[name] = s.shared
 	}

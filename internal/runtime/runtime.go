@@ -24,7 +24,6 @@ import (
 	"github.com/erwik/erwik/internal/blob"
 	"github.com/erwik/erwik/internal/record"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/internal/runtime/build"
 	"github.com/erwik/erwik/internal/runtime/placement"
 	"github.com/erwik/erwik/storage"
 )
@@ -118,7 +117,12 @@ func (r *Runtime) Start() error {
 	if len(r.cfg.Drivers) == 0 {
 		return nil
 	}
-	return r.share("", hostFact{r.cfg.Offer, build.Platform})
+	offer := r.offer()
+	if err := r.share("", offer); err != nil {
+		return err
+	}
+	r.spawn(func() { r.followDisk(offer) })
+	return nil
 }
 
 // Drain lets the calls to this node's instances end, for at most a time. New ones go to other hosts.

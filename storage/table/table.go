@@ -58,6 +58,8 @@ type Table struct {
 	mu     sync.RWMutex // held for reading by each call, because a closed Pebble must not be called
 	closed bool
 
+	readOnly bool
+
 	once    sync.Once
 	damage  error
 	damaged chan struct{} // closed after damage is set
@@ -75,10 +77,22 @@ func (t *Table) begin() error {
 
 // Open opens a table, or creates it. Nil for fs means the disk.
 func Open(dir string, fs vfs.FS, log *slog.Logger) (*Table, error) {
+	return openTable(dir, fs, log, false)
+}
+
+// OpenReadOnly opens an existing table without writing to the disk. An empty name opens an empty table in memory.
+func OpenReadOnly(dir string, log *slog.Logger) (*Table, error) {
+	if dir == "" {
+		return openTable("empty", vfs.NewMem(), log, false)
+	}
+	return openTable(dir, nil, log, true)
+}
+
+func openTable(dir string, fs vfs.FS, log *slog.Logger, readOnly bool) (*Table, error) {
 	if fs == nil {
 		fs = vfs.Default
 	}
-	t := &Table{damaged: make(chan struct{})}
+	t := &Table{damaged: make(chan struct{}), readOnly: readOnly}
 	if err := t.open(dir, fs, cmp.Or(log, slog.New(slog.DiscardHandler))); err != nil {
 		return nil, fmt.Errorf("open table %s: %w", dir, t.classify(err))
 	}
@@ -98,12 +112,17 @@ func (t *Table) open(dir string, fs vfs.FS, log *slog.Logger) (err error) {
 			return err
 		}
 	}
+	paced := engine.Pace(recovery.NewFS(fs, dir, func(err error) { log.Warn("length of manifest not recorded", "err", err) }))
 	t.db, err = pebble.Open(dir, &pebble.Options{
-		FS:                 recovery.NewFS(fs, dir, func(err error) { log.Warn("length of manifest not recorded", "err", err) }),
+		FS: paced, ReadOnly: t.readOnly,
 		FormatMajorVersion: engine.Format, Logger: quiet{log}, MemTableSize: memTableSize, MaxOpenFiles: 100,
 		CacheSize: cacheSize + 2*memTableSize, // Pebble counts up to two memtables in it
 		EventListener: &pebble.EventListener{
 			DataCorruption: func(info pebble.DataCorruptionInfo) { t.classify(fmt.Errorf("%s: %w", info.Path, info.Details)) }, // the default is fatal
+			BackgroundError: func(err error) {
+				paced.Failed(err)
+				log.Error("database error in the background", "err", err.Error())
+			},
 		},
 	})
 	return err

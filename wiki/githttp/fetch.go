@@ -126,9 +126,11 @@ func (f *fetcher) pack(cut gitrepo.Cut, bands bool, title string) error {
 	if !bands {
 		return pack.Write(f.out, f.offsets)
 	}
-	err = pack.Write(band{f.out, bandData}, f.offsets)
+	if err := pack.Write(band{f.out, bandData}, f.offsets); err != nil {
+		return err
+	}
 	f.out.flush()
-	return err
+	return nil
 }
 
 func (f *fetcher) writeCut(cut gitrepo.Cut) {

@@ -117,20 +117,18 @@ func (h *Handler) Fetch(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	respond(w, uploadPack+"-result", func(p pktWriter) error {
-		repo, err := h.Repo()
-		if err != nil {
-			return err
-		}
 		leave, err := h.Enter(r)
 		if err != nil {
 			return errors.New("too many clients fetch at this moment; try again soon")
 		}
 		defer leave()
-		f := &fetcher{repo: repo, in: pktReader{bufio.NewReader(bytes.NewReader(request))}, out: p}
-		if isV2(r) {
-			return f.v2()
-		}
-		return f.v0()
+		return h.surviveRebuild(r.Context(), p, func(repo *gitrepo.Repo, out pktWriter) error {
+			f := &fetcher{repo: repo, in: pktReader{bufio.NewReader(bytes.NewReader(request))}, out: out}
+			if isV2(r) {
+				return f.v2()
+			}
+			return f.v0()
+		})
 	})
 }
 

@@ -66,6 +66,7 @@ type Main struct {
 	unwatch  func()
 	wake     chan struct{}
 	checking chan struct{} // one push is checked at a time, because it needs memory
+	readOnly bool          // the disk was full at the start, so main stays as it is
 
 	// These belong to the goroutine.
 	quorum     format.QuorumID // of the last decision
@@ -120,11 +121,7 @@ func Open(cfg Config) (*Main, error) {
 	if err := os.RemoveAll(m.sideDir()); err != nil { // left by a crash
 		return nil, fmt.Errorf("open git branch: %w", err)
 	}
-	err := m.openTable()
-	if errors.Is(err, table.ErrDamaged) {
-		err = m.rebuild(err)
-	}
-	if err != nil {
+	if err := m.openFirstTable(); err != nil {
 		return nil, fmt.Errorf("open git branch: %w", err)
 	}
 	m.ctx, m.cancel = context.WithCancel(context.Background())
@@ -213,6 +210,9 @@ func (m *Main) Decisions() uint64 { return m.applied.Load() }
 func (m *Main) Repo() (*gitrepo.Repo, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if m.failed == nil && m.db.Err() != nil {
+		return m.repo, m.whyDamaged()
+	}
 	if m.failed == nil && m.lacksFormer() && time.Since(m.merge.since) < withholdTime {
 		return m.repo, errMerging
 	}
@@ -320,6 +320,9 @@ func (m *Main) run() {
 
 // step does what can be done now. It returns when to look again, if nothing happens before.
 func (m *Main) step() (wait time.Duration) {
+	if m.readOnly {
+		return time.Hour
+	}
 	if damage := m.db.Err(); damage != nil {
 		if err := m.rebuild(damage); err != nil {
 			m.fail(err)

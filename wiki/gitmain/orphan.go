@@ -178,6 +178,9 @@ func (m *Main) sideDir() string { return m.cfg.Dir + ".merge" }
 
 // withSide calls fn with an empty, temporary branch that follows no decisions by itself.
 func (m *Main) withSide(fn func(side *Main) error) (err error) {
+	if m.cfg.Store.DiskFull() {
+		return storage.ErrDiskFull
+	}
 	side := &Main{cfg: m.cfg, log: m.log, ctx: m.ctx}
 	side.cfg.Dir = m.sideDir()
 	defer func() { err = errors.Join(err, os.RemoveAll(side.cfg.Dir)) }()

@@ -124,10 +124,14 @@ func (g *Guard) setCookie(w http.ResponseWriter, r *http.Request) {
 // ForEditors refuses an action to clients that may not edit.
 func (s *Server) ForEditors(run Action) Action {
 	return func(w http.ResponseWriter, r *http.Request) error {
-		if !s.Guard.MayEdit(r) {
-			return ErrNoToken
+		p := s.Guard.Identify(r)
+		switch {
+		case p.Can(route.EditSome):
+			return run(w, r)
+		case p.Refusal != nil:
+			return p.Refusal
 		}
-		return run(w, r)
+		return ErrNoToken
 	}
 }
 
@@ -143,7 +147,7 @@ func (g *Guard) AuthorizeForm(w http.ResponseWriter, r *http.Request, form url.V
 		return nil
 	case p.Can(route.EditSome):
 		return nil
-	case p.Accounts:
+	case p.Accounts || p.Refusal != nil:
 		return p.Deny("edit")
 	}
 	return ErrNoToken

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/gorilla/mux"
+
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/server"
@@ -28,6 +30,8 @@ func (h *Host) enforce(row route.Route) server.Action {
 		switch expected := r.Header["Erwik-Expect-User"]; {
 		case expected != nil && expected[0] != p.User: // an edit that was made offline
 			return p.Deny("save the edit of another user")
+		case row.Permission == route.ReadSome && withholds(p, r):
+			return p.Refusal
 		case p.Can(row.Permission) && row.Limit == route.Unlimited && row.Permission != route.Public:
 			return h.serveStream(row, call)
 		case p.Can(row.Permission):
@@ -43,6 +47,24 @@ func (h *Host) enforce(row route.Route) server.Action {
 	return func(w http.ResponseWriter, r *http.Request) error { return serve(w, r, h.Principal(r)) }
 }
 
+// withholds reports whether a caller that has only a visitor's rights for now would get a wrong answer:
+// that a closed page is missing, or a list without such pages.
+func withholds(p route.Principal, r *http.Request) bool {
+	if p.Refusal == nil || !p.Can(route.ReadSome) || p.Can(route.ReadAll) {
+		return false
+	}
+	vars := mux.Vars(r)
+	name, isPage := vars["page"]
+	switch {
+	case !isPage:
+		name = vars["path"]
+	case name == "":
+		name = "Home"
+	}
+	bare := strings.TrimSuffix(strings.TrimSuffix(name, ".md"), ".json")
+	return name == "" || !p.CanRead(name) || !p.CanRead(bare)
+}
+
 // Refuse returns the error for a principal that lacks a permission.
 func Refuse(p route.Principal, lacks route.Permission) error {
 	switch {
@@ -50,7 +72,7 @@ func Refuse(p route.Principal, lacks route.Permission) error {
 		return server.ErrNotOperator
 	case lacks == route.Account:
 		return p.Deny("use this")
-	case !p.Accounts:
+	case !p.Accounts && p.Refusal == nil:
 		return server.ErrNoToken
 	}
 	return p.Deny(map[route.Permission]string{

@@ -1,0 +1,136 @@
+package storage
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/erwik/erwik/internal/words"
+	"github.com/erwik/erwik/storage/datadir"
+)
+
+// Saves and chunks stop where the reserve of the disk begins. Its first half is for commits that may take
+// rights away: urgent saves, and all that neighbors send, because a log has no gaps. The second half is
+// left to the databases.
+
+// reserveUse remembers whether received commits fit.
+type reserveUse struct {
+	mu      sync.Mutex
+	refused int       // the largest batch that did not fit and still would not, in bytes
+	checked time.Time // when full was computed
+	full    bool
+}
+
+const (
+	// refusalEvery is for how long [Store.RefusesCommits] keeps its result.
+	refusalEvery = 250 * time.Millisecond
+	// startSlack is what a start writes besides the content of the write-ahead logs, in bytes.
+	startSlack = 4 << 20
+)
+
+// checkSpace returns ErrDiskFull unless n more bytes leave the reserve untouched.
+func (s *Store) checkSpace(n int) error {
+	if s.readOnly {
+		return ErrDiskFull
+	}
+	return s.space.Check(s.cfg.Clock(), n)
+}
+
+// checkUrgent returns ErrDiskFull unless n more bytes leave half of the reserve. A quota stretches as far.
+func (s *Store) checkUrgent(n int) error {
+	err := s.checkSpace(n)
+	if err == nil || s.readOnly {
+		return err
+	}
+	disk, usageErr := s.fs.GetDiskUsage(s.cfg.Dir)
+	half := s.Disk().Reserve / 2
+	if usageErr != nil || disk.AvailBytes < half+uint64(n) {
+		return err
+	}
+	if s.cfg.Quota > 0 && uint64(datadir.Size(s.cfg.Dir))+uint64(n) > s.cfg.Quota+half {
+		return err
+	}
+	return nil
+}
+
+// checkDrafts returns ErrDiskFull if drafts of n bytes may not be saved.
+func (s *Store) checkDrafts(drafts []Draft, n int) error {
+	for i := range drafts {
+		if !s.isUrgent(&drafts[i]) {
+			return s.checkSpace(n)
+		}
+	}
+	return s.checkUrgent(n)
+}
+
+func (s *Store) isUrgent(d *Draft) bool {
+	return d.Kind == KindBan || slices.ContainsFunc(s.cfg.Urgent, func(prefix string) bool { return strings.HasPrefix(d.Path, prefix) })
+}
+
+// checkReceived returns ErrDiskFull if received commits of n bytes may not be stored.
+func (s *Store) checkReceived(n int) error {
+	err := s.checkUrgent(n)
+	if err != nil {
+		r := &s.reserve
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.refused, r.checked = max(r.refused, n), time.Time{}
+	}
+	return err
+}
+
+// RefusesCommits reports whether the store cannot take what neighbors send: half of the reserve is used, a
+// batch that they have sent would use more, or a write has failed.
+func (s *Store) RefusesCommits() bool {
+	r, now := &s.reserve, s.cfg.Clock()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	age := now.Sub(r.checked)
+	if age >= 0 && age < refusalEvery {
+		return r.full
+	}
+	r.checked, r.full = now, s.Failed() != nil || s.checkUrgent(r.refused) != nil
+	if !r.full {
+		r.refused = 0
+	}
+	return r.full
+}
+
+// ReadOnly reports whether Open found the disk too full to write. Then every write returns ErrDiskFull.
+// reopen is whether there is enough space by now, which only another Open can use.
+func (s *Store) ReadOnly() (readOnly, reopen bool) {
+	return s.readOnly, s.readOnly && s.shortage() == 0
+}
+
+// shortage returns how many more bytes must be free for a start that writes. Such a start turns the
+// write-ahead logs into tables, and cannot fail halfway: see [Store.backgroundError].
+func (s *Store) shortage() uint64 {
+	disk, err := s.fs.GetDiskUsage(s.cfg.Dir)
+	if err != nil || disk.TotalBytes == 0 {
+		return 0
+	}
+	reserve := s.Disk().Reserve
+	need := min(reserve, max(reserve/2, s.logBytes()+startSlack)) // some logs are only kept for reuse
+	return need - min(need, disk.AvailBytes)
+}
+
+// logBytes returns the size of the write-ahead logs.
+func (s *Store) logBytes() (bytes uint64) {
+	dir := filepath.Join(s.cfg.Dir, databaseName)
+	names, _ := s.fs.List(dir) // Open reports a missing or unreadable database
+	for _, name := range names {
+		info, err := s.fs.Stat(filepath.Join(dir, name))
+		if err == nil && strings.HasSuffix(name, ".log") {
+			bytes += uint64(info.Size())
+		}
+	}
+	return bytes
+}
+
+// needsSpace returns the error of a start that cannot go on without writing.
+func (s *Store) needsSpace(forWhat string) error {
+	return fmt.Errorf("%w: %s needs at least %s more", ErrDiskFull, forWhat, words.Size(s.shortage()))
+}
