@@ -36,7 +36,7 @@ func (p *PacedFS) Unwrap() vfs.FS { return p.FS }
 // Create makes a file for writing.
 func (p *PacedFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	if strings.HasSuffix(name, ".sst") && p.full.Swap(false) {
-		time.Sleep(retryPause)
+		<-time.After(retryPause)
 	}
 	return p.FS.Create(name, category)
 }

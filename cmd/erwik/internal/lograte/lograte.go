@@ -1,4 +1,5 @@
-// Package lograte bounds the rate at which a log repeats a warning or an error.
+// Package lograte bounds the rate at which a log repeats a warning or an error, so that one fault cannot fill a
+// disk. The first lines with each message always pass, and later ones count those that were left out.
 package lograte
 
 import (
@@ -6,8 +7,6 @@ import (
 	"log/slog"
 	"sync"
 	"time"
-
-	"golang.org/x/time/rate"
 
 	"github.com/erwik/erwik/internal/lru"
 )
@@ -36,7 +35,7 @@ type messages struct {
 }
 
 type message struct {
-	limiter *rate.Limiter
+	paid    time.Time // when the lines that have passed are made up for
 	dropped int
 }
 
@@ -46,13 +45,17 @@ func (all *messages) admit(text string, now time.Time) (passes bool, dropped int
 	defer all.mu.Unlock()
 	m, found := all.seen.Get(text)
 	if !found {
-		m = &message{limiter: rate.NewLimiter(rate.Every(every), burst)}
+		m = &message{}
 		all.seen.Put(text, m, 1)
 	}
-	if !m.limiter.AllowN(now, 1) {
+	if m.paid.Before(now) {
+		m.paid = now
+	}
+	if m.paid.Sub(now) > (burst-1)*every {
 		m.dropped++
 		return false, 0
 	}
+	m.paid = m.paid.Add(every)
 	dropped, m.dropped = m.dropped, 0
 	return true, dropped
 }
