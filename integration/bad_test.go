@@ -171,7 +171,9 @@ func TestJoinIsRefused(t *testing.T) {
 			}
 			return err
 		})
-		n.mustPut("Alone", "serves all the same")
+		if _, status, err := n.put("Alone", "nobody knows the rules"); status != http.StatusServiceUnavailable {
+			t.Errorf("a visitor's save before the join: status %d, %v", status, err)
+		}
 		if out, err := run("status", "--node", "http://"+n.address); exitStatus(err) != 1 {
 			t.Errorf("status of a node that is not ready exits %d: %s", exitStatus(err), out)
 		}
