@@ -1,8 +1,8 @@
 package doctor
 
 import (
+	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/erwik/erwik/cluster"
@@ -53,7 +53,7 @@ func noteStall(r *api.NeighborReport, p *cluster.PeerHealth) {
 	case !p.LostAdmission.At.IsZero():
 		r.Text += "; a restore has lost its admission, so its saves do not replicate. Repeating it fails: " + p.LostAdmission.What
 		r.Level, r.Do = api.LevelAct, "start that node. If this lasts, run  erwik token --data DIR  here, and start it with this node's --join and --token"
-	case p.Leads > 0 && strings.Contains(p.PullTrouble.What, storage.ErrDiskFull.Error()):
+	case p.Leads > 0 && errors.Is(p.PullTrouble.Err, storage.ErrDiskFull):
 		r.Text += "; its commits do not fit on the disk of this node"
 		r.Level, r.Do = api.LevelAct, "free some space here"
 	case api.Seconds(p.StalledIn) >= lagTolerance:
