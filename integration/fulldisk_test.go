@@ -58,18 +58,6 @@ func (d smallDisk) leave(free int64) {
 	}
 }
 
-// awaitFinding waits until the operator's doctor has a text.
-func (n *node) awaitFinding(want string) {
-	n.t.Helper()
-	key, err := os.ReadFile(filepath.Join(n.dir, "operator.key"))
-	noError(n.t, err)
-	operator := map[string]string{"Authorization": "Bearer " + strings.TrimSpace(string(key))}
-	eventually(n.t, "doctor at "+n.name, func() error {
-		_, body, err := n.do("GET", "/-/api/v1/doctor", operator, nil)
-		return errors.Join(err, holds(string(body), want))
-	})
-}
-
 // newReader adds a user, and returns a token.
 func (n *node) newReader(name string) (token string) {
 	n.t.Helper()
