@@ -78,7 +78,7 @@ func TestRemovalsOnFullDisk(t *testing.T) {
 	e1.awaitStatus(http.StatusOK, "/Open.md", dee)
 
 	disk.leave(belowReserve)
-	e1.awaitFinding("disk full")
+	e1.awaitFinding("ACT +disk: disk full")
 	if _, status, _ := e1.put("Refused", "text"); status != http.StatusInsufficientStorage {
 		t.Errorf("a save below the reserve: status %d", status)
 	}
@@ -94,7 +94,7 @@ func TestRemovalsOnFullDisk(t *testing.T) {
 	}
 
 	disk.leave(0)
-	e1.awaitFinding("also those of other nodes")
+	e1.awaitFinding("ACT +disk: .*also those of other nodes")
 	e2.mustOperate("user", "rm", "cy")
 	withheld := func() {
 		for _, path := range []string{"/Staff/Pay.md", "/Staff/Pay", "/-/api/v1/pages/Staff/Pay", "/-/api/v1/pages", "/wiki.git/info/refs"} {
@@ -102,14 +102,14 @@ func TestRemovalsOnFullDisk(t *testing.T) {
 		}
 		e1.awaitStatus(http.StatusOK, "/Open.md", dee)
 		e1.awaitResponse("/-/api/v1/search?q=quokka", `"Open"`)
-		e1.awaitFinding("do not fit on the disk of this node")
+		e1.awaitFinding("ACT +node e2: .*do not fit on the disk of this node")
 	}
 	withheld()
 	e1.kill()
 	disk.leave(0)
 	e1.start().awaitReady()
 	withheld()
-	e1.awaitFinding("disk full since the start")
+	e1.awaitFinding("ACT +disk: disk full since the start")
 	e2.stop()
 	e1.awaitStatus(http.StatusOK, "/Staff/Pay.md", dee) // like any node that is cut off
 	e2.start().awaitReady()
@@ -179,7 +179,7 @@ func TestDeployPastFullDisk(t *testing.T) {
 	e2.awaitResponse("/-/call/hello/", "one")
 
 	disk.leave(0)
-	e1.awaitFinding("also those of other nodes")
+	e1.awaitFinding("ACT +disk: .*also those of other nodes")
 	out := e2.mustOperate("run", version("two"))
 	noError(t, holds(out, "healthy on e2"), holds(out, "the disk of e1 is nearly full"))
 	e2.awaitResponse("/-/call/hello/", "two")
