@@ -292,8 +292,9 @@ func (m *Main) run() {
 		old := m.db
 		known := old.Err() != nil
 		wait := m.step()
+		full := m.cfg.Store.DiskFull() // then no other node is to blame
 		m.mu.Lock()
-		if m.saves == m.included {
+		if m.saves == m.included || full {
 			m.waitingSince = time.Time{}
 		} else if m.waitingSince.IsZero() {
 			m.waitingSince = m.cfg.Clock()
