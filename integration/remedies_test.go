@@ -42,7 +42,8 @@ func (n *node) checkData() error {
 	if status, body, err := n.do("GET", "/-/api/v1/kv/films/intro", nil, nil); err != nil || string(body) != film() {
 		return fmt.Errorf("the object: status %d, %v: %.200s", status, err, body)
 	}
-	out, err := n.here("timeout", "3", erwik, "topic", "sub", "orders.>", "--from", "start", "--count", fmt.Sprint(keptCount))
+	out, err := n.here("timeout", "30", erwik, "topic", "sub", "orders.>", "--from", "start", "--count", fmt.Sprint(keptCount),
+		"--node", "http://"+n.address)
 	if err != nil || len(regexp.MustCompile(`(?m)^order \d+$`).FindAllString(out, -1)) != keptCount {
 		return fmt.Errorf("the messages: %v: %s", err, out)
 	}
@@ -74,14 +75,7 @@ func (n *node) wantDataOrFinding(file string) {
 	case strings.HasPrefix(file, "blobs/"):
 		n.awaitFinding(`ACT +blobs: lost.*erwik://films/intro`)
 	case strings.HasPrefix(file, "topics/") && strings.HasSuffix(file, ".log"):
-		eventually(n.t, "doctor names the messages", func() error {
-			out, _ := n.operate("doctor")
-			cutBetween := regexp.MustCompile(`ok +kept messages: 1?\d message`) // looks like a journal that is not longer
-			if !strings.Contains(out, "kept messages: orders.>") && !cutBetween.MatchString(out) {
-				return fmt.Errorf("%s", out)
-			}
-			return nil
-		})
+		n.awaitFinding(`ACT +kept messages: orders.>.* cannot be read`)
 	case strings.HasPrefix(file, "topics/"):
 		eventually(n.t, "all data", n.checkData)
 	}
@@ -247,7 +241,7 @@ func TestRemedyForPublishedBackup(t *testing.T) {
 	}
 	leaking.putFile("old/holiday.jpg", content)
 	other.awaitFile("old/holiday.jpg", content)
-	other.command("file", "rm", "old/holiday.jpg")
+	other.command("file", "rm", "old/holiday.jpg", "--node", "http://"+other.address)
 	remedy := other.awaitFinding(`ACT +secrets: .*a backup of e2.*old/holiday.jpg`)
 	wantText(t, remedy, "--as-new --end-logins", "passwords")
 

@@ -110,6 +110,24 @@ func TestDamagedEnd(t *testing.T) {
 	}
 }
 
+func TestLostEndIsAGap(t *testing.T) {
+	for size, missing := range map[int64]string{-1: "messages 1 to 3", 0: "messages 1 to 3", 60: "message 3", 70: "message 3"} {
+		j, _ := open(t, t.TempDir(), 1<<20)
+		add(t, j, 3)
+		must(t, j.Close())
+		if size < 0 {
+			must(t, os.Remove(j.path(1)))
+		} else {
+			must(t, os.Truncate(j.path(1), size))
+		}
+		j, unsure := open(t, j.dir, 1<<20)
+		j.Scrub(time.Time{}, 1<<20)
+		if gaps := j.Gaps(); !unsure || len(gaps) != 1 || gaps[0].Messages() != missing {
+			t.Errorf("%d bytes: unsure: %v, %v", size, unsure, gaps)
+		}
+	}
+}
+
 func TestExpiryOfOnlyDamage(t *testing.T) {
 	data := Pack(numbered(1))
 	data[20] ^= 1

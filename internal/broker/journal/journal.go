@@ -69,6 +69,13 @@ func Open(dir string, limits Limits, unsure func() error) (*Journal, error) {
 	if err == nil && len(j.segments) > 0 {
 		err = j.recover(&j.segments[len(j.segments)-1], unsure)
 	}
+	if end := j.readEnd(); err == nil && end > j.last {
+		j.last = end // so that the rest is a gap
+		err = unsure()
+		if err == nil && len(j.segments) == 0 {
+			err = j.begin(1)
+		}
+	}
 	j.synced = j.last
 	return j, err
 }
@@ -200,7 +207,7 @@ func (j *Journal) begin(first uint64) (err error) {
 		return err
 	}
 	j.mu.Lock()
-	fresh := segment{first: first}
+	fresh := segment{first: first, written: time.Now()}
 	if n := len(j.segments); n > 0 && j.segments[n-1].first == first { // it had no intact entry
 		fresh.generation = j.segments[n-1].generation + 1
 		j.segments = j.segments[:n-1]
@@ -280,5 +287,6 @@ func (j *Journal) Close() error {
 	defer j.mu.Unlock()
 	j.failure = os.ErrClosed
 	j.file.Close() // it is synced, or nil
+	j.writeEnd(j.synced)
 	return err
 }

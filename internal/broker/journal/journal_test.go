@@ -3,6 +3,7 @@ package journal
 import (
 	"cmp"
 	"os"
+	"path/filepath"
 	"reflect"
 	"sync"
 	"testing"
@@ -62,12 +63,12 @@ func TestLimitsKeepTheNumbering(t *testing.T) {
 	want(t, j, 0, 81)
 }
 
-// TestDamage cuts the first and the last of three segments at each byte of their second entry.
+// TestDamage cuts the first and the last of three segments at each byte of their second entry, after a crash.
 func TestDamage(t *testing.T) {
 	for size := int64(30); size < 60; size++ {
 		j, _ := open(t, t.TempDir(), 480)
 		add(t, j, 6)
-		if err := cmp.Or(j.Close(), os.Truncate(j.path(1), size), os.Truncate(j.path(5), max(31, size))); err != nil {
+		if err := cmp.Or(j.Close(), os.Remove(filepath.Join(j.dir, endFile)), os.Truncate(j.path(1), size), os.Truncate(j.path(5), max(31, size))); err != nil {
 			t.Fatal(err)
 		}
 		j, torn := open(t, j.dir, 480)

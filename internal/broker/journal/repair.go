@@ -171,12 +171,17 @@ type Census struct {
 // Count reads the journal in a folder, which may be open elsewhere, and changes nothing.
 func Count(dir string) (c Census, err error) {
 	j := &Journal{dir: dir}
+	end := j.readEnd()
 	if err := j.list(); err != nil {
 		return c, err
 	}
 	for i, s := range j.segments {
 		s.newest = i == len(j.segments)-1
-		data, found := j.inspect(s, 0)
+		last := uint64(0) // a copy may skip numbers between its segments
+		if s.newest {
+			last = end
+		}
+		data, found := j.inspect(s, last)
 		c.Files = append(c.Files, filepath.Base(j.path(s.first)))
 		c.Entries += found.entries
 		for _, gap := range found.gaps {

@@ -57,7 +57,7 @@ func (s *Store) findingsOf(h *held) (all []api.Finding) {
 		text := fmt.Sprintf("%s: damage was repaired with %s from a copy", of, words.Count(r.restored, "message"))
 		all = append(all, finding(api.LevelNote, text, "check the disk"))
 	}
-	if r.cutAt == h.Stats().Last+1 && len(gaps) == 0 {
+	if r.cutAt == h.Stats().Last+1 && len(gaps) == 0 && r.restored == 0 {
 		all = append(all, finding(api.LevelNote, of+": the journal ended within a message at the last start",
 			"after a crash, that message was never acknowledged. Otherwise check the disk"))
 	}

@@ -26,10 +26,11 @@ func must(t *testing.T, err error) {
 
 // pair is an origin, node 1, and its copy, node 2.
 type pair struct {
-	t      *testing.T
-	stores [3]*Store
-	cut    bool
-	id     string
+	t       *testing.T
+	stores  [3]*Store
+	cut     bool
+	id      string
+	crashes bool // a node that is damaged does not stop cleanly
 }
 
 type side struct {
@@ -83,6 +84,9 @@ const firstSegment = "00000000000000000001.log"
 func (p *pair) damage(node byte, name string, change func([]byte) []byte) {
 	s := p.stores[node]
 	must(p.t, s.Close())
+	if p.crashes {
+		must(p.t, os.Remove(s.path(p.id, "end")))
+	}
 	data, err := os.ReadFile(s.path(p.id, name))
 	must(p.t, err)
 	must(p.t, os.WriteFile(s.path(p.id, name), change(data), 0o600))
@@ -126,9 +130,11 @@ func TestDamageComesBackFromACopy(t *testing.T) {
 		"first entry": flip(28), "a length": flip(32), "last entry": flip(149),
 		"truncated": func(data []byte) []byte { return data[:70] },
 	} {
-		for node := range byte(2) {
-			t.Run(fmt.Sprint(name, " at e", node+1), func(t *testing.T) {
+		for variant := range byte(4) {
+			node, crashed := variant%2, variant >= 2
+			t.Run(fmt.Sprint(name, " at e", node+1, ", crashed: ", crashed), func(t *testing.T) {
 				p := newPair(t, 5)
+				p.crashes = crashed
 				p.damage(node+1, firstSegment, change)
 				p.wantFinding(node+1, api.LevelNote, "damage was repaired")
 				p.cut = true
