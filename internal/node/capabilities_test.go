@@ -73,3 +73,31 @@ func TestCapabilityActivation(t *testing.T) {
 	awaitDiagnosis(t, office, "node old reachable", true)
 	awaitDiagnosis(t, office, "refuses nodes", false)
 }
+
+func TestAdviceAfterRollback(t *testing.T) {
+	secret := cluster.NewSecret()
+	office := start(t, Config{Name: "office", Secret: secret})
+	laptop := start(t, Config{Name: "laptop", Secret: secret, Join: []string{office.Addr().String()}})
+	awaitDiagnosis(t, office, "node laptop reachable", true)
+	awaitDiagnosis(t, office, "hold it back", false)
+	if err := errors.Join(office.capabilities.Activate(t.Context(), "records"), laptop.Close()); err != nil {
+		t.Fatal(err)
+	}
+	restart := func(capabilities []string) *Node {
+		cfg := laptop.cfg
+		cfg.Listen, cfg.capabilities = laptop.Addr().String(), capabilities
+		n, err := Start(cfg)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { n.Close() })
+		return n
+	}
+	old := restart([]string{})
+	awaitDiagnosis(t, office, "lacks what the mesh uses. Upgrade it", true)
+	if err := old.Close(); err != nil {
+		t.Fatal(err)
+	}
+	restart(nil)
+	awaitDiagnosis(t, office, "node laptop reachable", true)
+}
