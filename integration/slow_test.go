@@ -102,7 +102,13 @@ func awaitRelayed(t testing.TB, e1, e3 *node) {
 		saves++
 		commit := e1.mustPut("Relayed", fmt.Sprintln("save", saves, "after", e1.mustStatus().Digest)).Commit
 		var s story
-		eventually(t, "the save is on e3", func() error { return e3.get("commits/"+commit, &s) })
+		eventually(t, "the save is on e3", func() error {
+			err := e3.get("commits/"+commit, &s)
+			if err == nil && len(s.Hops) == 0 {
+				return errors.New("it is stored, but its route is not noted yet")
+			}
+			return err
+		})
 		if len(s.Hops) != 1 || s.Hops[0].PulledFrom != "e2" {
 			streak = 0
 			return fmt.Errorf("save %d took this route: %+v", saves, s)

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"maps"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -94,7 +95,11 @@ func enumerate(n *node, source string) surface {
 
 // addCommand adds a command, its flags and its subcommands, from its help.
 func (s surface) addCommand(n *node, words ...string) {
-	help := n.command(append(slices.Clone(words), "--help")...)
+	out, err := exec.Command(n.executable(), append(slices.Clone(words), "--help")...).CombinedOutput()
+	if err != nil {
+		n.t.Fatalf("help of %q: %v: %s", words, err, out)
+	}
+	help := string(out)
 	name := strings.Join(append([]string{"erwik"}, words...), " ")
 	s.add("command", name)
 	help, flags, _ := strings.Cut(help, "\nFlags:\n")
