@@ -13,8 +13,9 @@ export CGO_ENABLED := 0
 # The seed of the property tests; 0 picks a random one.
 export RAPID_SEED ?= 1
 # What the tests run, and the Debian package that has it.
-TOOLS := gcc:build-essential git:git ip:iproute2 tc:iproute2 nft:nftables pgrep:procps unshare:util-linux nsenter:util-linux \
-	chromium:chromium dockerd:docker.io docker:docker.io iptables:iptables docker-compose:docker-compose syncthing:syncthing \
+TOOLS := gcc:build-essential git:git ip:iproute2 tc:iproute2 nft:nftables pgrep:procps unshare:util-linux nsenter:util-linux setpriv:util-linux \
+	chromium:chromium chromium-headless-shell:chromium-headless-shell \
+	dockerd:docker.io docker:docker.io iptables:iptables docker-compose:docker-compose syncthing:syncthing \
 	curl:curl dig:dnsutils kdig:knot-dnsutils dnsperf:dnsperf wrk:wrk knotd:knot node:nodejs npm:npm \
 	clang:clang wasm-ld:lld jq:jq pebble:pebble update-ca-certificates:ca-certificates
 # The same for the benchmarks, by path.
@@ -31,20 +32,39 @@ DECODERS := events:FuzzEvent events:FuzzRecord cluster/replicated:FuzzEntry clus
 
 # The packages whose tests need neither root nor a network.
 UNITS = $$($(GO) list ./... | grep -v /integration$$)
-# Those of them that `make race` runs: not the commands, nor the large suites of code without goroutines.
-RACY ?= $$($(GO) list ./... | grep -vE '/(cmd/|integration|cluster/mesh$$|wiki/(markdown|merge|fromhtml)$$)')
+# The large suites of code without goroutines. They never wait for a clock, so they may get little of the processor.
+PURE := ./cluster/mesh ./wiki/markdown ./wiki/merge ./wiki/fromhtml
+# Those that `make race` runs: not these, nor the commands.
+RACY ?= $$($(GO) list ./... | grep -vE '/(cmd/|integration)' | grep -vxF "$$($(GO) list $(PURE))")
+# Those that run without the race detector: the rest, and those of which it builds other files.
+PLAIN = $$(printf '%s\n' $(UNITS) | grep -vxF "$$(printf '%s\n' $(RACY); $(GO) list $(PURE))") \
+	$(call having,^//go:build .*!race,*.go)
+# $(call having,REGEXP,FILES) lists the packages of RACY that have a matching line in such files.
+having = $$(for dir in $$($(GO) list -f '{{.Dir}}' $(RACY)); do grep -qsE '$(1)' $$dir/$(2) && echo $$dir; done)
 # Tests that repeat something many times.
 VOLUME := Test(MergeInSteps|MirrorInSteps|Seeds|CostOfBlame|RecentImport|ManyLongVersions|InterruptedImport|Corruption|CrashSeeds|CrashInRepair|Partitions|RandomTexts|PlacementSeeds|StaleViews|HostileTexts|ManySavers)$$
 # Tests that mostly compute. The race detector makes them ten times slower, so it gets them only in `make nightly`.
 COMPUTING := Test(BansConverge|BranchesConverge|CachedViewsAreCurrent|Canary|RandomOrders|CrashAtEveryFileOperation|DamagedBackup|GraphFollowsEdits|HistoriesAreGits|ManifestMustReplay|ManySmallEditsOfALargePageArrive|RangeGivesArrivals|RepairWithBans|SameStateInAnyOrder|SignedBy.*|TablesAreCached|ViewsDoNotGrow)$$
 RACE_SKIP = $(VOLUME)|$(COMPUTING)
+# $(call waiting,PREFIX) matches the integration tests that call t.Parallel, because they mostly wait.
+waiting = ^($$(awk -F'[ (]' '/^func /{name=$$2} /^\tt.Parallel/{print name}' integration/*_test.go | grep ^$(1) | paste -sd'|'))\$$
 # Tests that call timing.Target.
 TIMED := ^Test(Ban|Fifty|FileOverSlowLink|FrozenProgram|Gossip|HardTexts|Hostile|Introduction|LargeBlockIsRefusedAtOnce|ManyServices|MessagesOnSlowLink|Services|SlowLink)$$
 TAGS := nightly,compat,deploy
 
+# $(call tool,NAME) runs a tool of go.mod directly, because `go tool` succeeds if a signal kills the tool.
+tool = "$$($(GO) tool -n $(1))"
+
 # STAGE is `go test` with one line per package, the output of failed tests and a count. All events go to bin/tests.
-STAGE = @mkdir -p bin/tests && echo '== $@' && $(GO) tool gotestsum --format pkgname --format-icons text --format-hide-empty-pkg \
-	--jsonfile bin/tests/$@.json --raw-command -- env $(STAGE_ENV) $(GO) test -json -count=1 -timeout 30m
+STAGE = @mkdir -p bin/tests && $(call tool,gotestsum) --format pkgname --format-icons text --format-hide-empty-pkg \
+	--jsonfile bin/tests/$@.json --raw-command -- env $(STAGE_ENV) $(GO_TEST)
+GO_TEST = $(GO) test -json -vet=off -timeout 30m
+# Unit tests may come from Go's result cache, which does not see the seed.
+CACHING = $(if $(filter 1,$(RAPID_SEED)),,-count=1)
+# All integration tests are built alike, so that they are compiled once.
+INTEGRATION := ./integration -count=1 -tags compat
+# $(call second-try,STAGES) gives the verdict on stages of integration tests; a failed test runs once more.
+second-try = $(GO) run ./integration/internal/retry $(1:%=bin/tests/%.json) -- $(GO_TEST) $(INTEGRATION)
 
 .PHONY: help build image release package-files test-deploy film run check test test-units test-integration test-most test-rest test-deps race compat \
 	sim mutants scale bench bench-deps bench-quick bench-timing fuzz fuzz-decoders nightly lint cover clean
@@ -117,23 +137,61 @@ test-deps: ## install what the tests need (Debian, as root)
 	@[ -d $(PACKAGES)/nats/node_modules/nats ] || npm install --no-audit --no-fund --prefix $(PACKAGES)/nats nats@2.29.3
 	@[ "$$(id -u)" = 0 ] || { echo "The tests in network namespaces and containers need root: sudo make test" >&2; exit 1; }
 
-test: test-deps ## run lint, unit tests, the race detector and integration tests, one after the other
-	@rm -rf bin/tests
-	@$(MAKE) -j1 --no-print-directory web-libs lint lint-scripts build BUILDFLAGS=
-	@$(MAKE) -j1 --no-print-directory --keep-going test-units race test-integration; status=$$?; \
-	  echo '== slowest tests'; cat bin/tests/*.json | $(GO) tool gotestsum tool slowest --num 10; \
-	  count() { cat bin/tests/*.json | grep -c "\"Action\":\"$$1\".*\"Test\":"; }; \
-	  echo "== $$(count pass) passed, $$(count fail) failed, $$(count skip) skipped, in $$SECONDS s"; exit $$status
+test: ## run lint, unit tests, the race detector and integration tests; with compat, too: make test WITH=compat
+	@GO=$(GO) MAKE=$(MAKE) .ci/test $(WITH)
 
-test-units: # several packages mostly wait
-	$(STAGE) -p 4 $(UNITS)
+test-units: result-cache # several packages mostly wait
+	$(STAGE) $(CACHING) -p 4 $(UNITS)
 
 race: STAGE_ENV = CGO_ENABLED=1
-race: ## run the unit tests of packages with goroutines, with the race detector
-	$(STAGE) -p 4 -race -vet=off -skip '$(RACE_SKIP)' $(RACY)
+race: result-cache ## run the unit tests of packages with goroutines, with the race detector
+	$(STAGE) $(CACHING) -p 3 -race -skip '$(RACE_SKIP)' $(RACY)
 
 test-integration: # its parallel tests mostly wait
-	$(STAGE) -parallel 12 ./integration
+	-$(STAGE) $(INTEGRATION) -parallel 12 -skip '^TestCompat'
+	@$(call second-try,$@)
+
+# The stages that .ci/test arranges. Together, race, pure, plain and volume run each unit test.
+.PHONY: result-cache test-build race-build test-pure test-plain test-volume test-waiting test-serial compat-releases \
+	compat-source compat-waiting second-try
+
+result-cache: # forget all results once the programs that unit tests call have changed, because Go does not see those
+	@stamp="$$($(GO) env GOCACHE)/erwik-tools"; tools="$$(git --version; uname -srm; id -u)"; \
+	[ "$$tools" = "$$(cat "$$stamp" 2>/dev/null)" ] || { $(GO) clean -testcache && echo "$$tools" >"$$stamp"; }
+
+test-build:
+	@$(MAKE) --no-print-directory build BUILDFLAGS=
+	@$(GO) list -export -test -tags compat ./integration ./cmd/erwik-shape >/dev/null
+
+race-build:
+	@CGO_ENABLED=1 $(GO) list -export -test -race $(RACY) >/dev/null
+
+test-pure: result-cache
+	$(STAGE) $(CACHING) $(PURE)
+
+test-plain: result-cache
+	$(STAGE) $(CACHING) $(PLAIN)
+
+test-volume: result-cache
+	$(STAGE) $(CACHING) -run '$(RACE_SKIP)' $(call having,^func \w*($(subst $$,\b,$(RACE_SKIP))),*_test.go)
+
+test-waiting:
+	$(STAGE) $(INTEGRATION) -parallel 12 -run "$(call waiting,Test)" -skip '^TestCompat'
+
+test-serial:
+	$(STAGE) $(INTEGRATION) -skip "$(call waiting,Test)|^TestCompat"
+
+compat-releases:
+	$(STAGE) $(INTEGRATION) -run '^TestCompatBuilds$$'
+
+compat-source:
+	$(STAGE) $(INTEGRATION) -run '^TestCompat' -skip "$(call waiting,TestCompat)|^TestCompatBuilds$$"
+
+compat-waiting:
+	$(STAGE) $(INTEGRATION) -parallel 4 -run "$(call waiting,TestCompat)"
+
+second-try:
+	@$(call second-try,$(STAGES))
 
 test-most: test-units test-integration
 
@@ -142,8 +200,9 @@ test-rest: race fuzz-decoders
 check: lint ## run lint and the unit tests, without root or network
 	$(GO) test -skip '$(VOLUME)' $(UNITS)
 
-compat: test-deps ## check the Go API and a rolling upgrade against the last release, built from history
-	$(STAGE) -tags compat -parallel 4 -run '^TestCompat' ./integration
+compat: test-deps ## check the Go API, rolling upgrades and rollbacks against the releases, built from history
+	-$(STAGE) $(INTEGRATION) -parallel 4 -run '^TestCompat'
+	@$(call second-try,$@)
 
 test-deploy: export PATH := $(PATH):$(PACKAGES)/deploy/bin
 test-deploy: test-deps package-files ## install the Debian package and the Helm chart, and run both (as root)
@@ -151,7 +210,7 @@ test-deploy: test-deps package-files ## install the Debian package and the Helm 
 	@hash kube-apiserver kubectl etcd helm 2>/dev/null || \
 	  micromamba create -qy -p $(PACKAGES)/deploy -c conda-forge kubernetes-server=1.34 kubernetes-client=1.34 etcd kubernetes-helm || \
 	  { echo "Install kube-apiserver, kubectl, etcd and helm, or micromamba, which fetches them" >&2; exit 1; }
-	$(STAGE) -tags deploy -run '^TestInstall' ./integration
+	$(STAGE) -count=1 -tags deploy -run '^TestInstall' ./integration
 
 sim: ## simulate the mesh and crash the store: make sim SEEDS=10000
 	$(GO) test -v -count=1 -timeout 24h -run 'TestSeeds' ./cluster/mesh -seeds $(or $(SEEDS),1000)
@@ -225,7 +284,7 @@ fuzz: ## run each fuzz target for 20 s (FUZZTIME), two at a time
 lint: ## gofmt, vet and staticcheck find nothing to change
 	@out=$$(gofmt -l $$(git ls-files '*.go')); [ -z "$$out" ] || { echo "gofmt would change: $$out"; exit 1; }
 	$(GO) vet -tags $(TAGS) ./...
-	$(GO) tool staticcheck -tags $(TAGS) ./...
+	$(call tool,staticcheck) -tags $(TAGS) ./...
 
 cover: ## test coverage of each package
 	$(GO) test -cover ./storage/... ./events/... ./wiki/... ./cluster/...

@@ -19,6 +19,7 @@ func testMain(m *testing.M) int {
 		fmt.Fprintln(os.Stderr, echo(address))
 		return 1
 	}
+	defer chromium.close()
 	if erwik = os.Getenv("ERWIK_BINARY"); erwik != "" {
 		return m.Run()
 	}

@@ -185,8 +185,8 @@ func (n *node) killWithGuests() {
 }
 
 // TestRuntimeGo: a Go server from git outlives redeployments, its repository and its author's node.
+// It compiles, so it does not run beside the tests that wait.
 func TestRuntimeGo(t *testing.T) {
-	t.Parallel()
 	all := hostMesh(t, "wasm,js", "wasm,js", "wasm,js")
 	e1, e3, repository := all[0], all[2], t.TempDir()
 	commitSource(t, repository, "../examples")
