@@ -78,9 +78,10 @@ func TestPeopleTick(t *testing.T) {
 	n.mustPut("List", "- [ ] milk\n- [ ] bread\n\nNotes by Bob\n", "current")
 	b.click(`article li:nth-child(2) input`)
 	b.await(`document.querySelector("article").textContent.includes("by Bob") && document.querySelector("article li:nth-child(2) input").checked`)
-	if got := n.rawText("List"); got != "- [ ] milk\n- [x] bread\n\nNotes by Bob\n" {
-		t.Errorf("saved %q", got)
-	}
+	// If a live update brought Bob's text before the click, the box is ticked before the save arrives.
+	eventually(t, "the tick is saved", func() error {
+		return same(n.rawText("List"), "- [ ] milk\n- [x] bread\n\nNotes by Bob\n")
+	})
 }
 
 // TestPeopleChoose: after a conflict people choose, and never see a mark.
