@@ -1,6 +1,7 @@
 package integration
 
 import (
+	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -23,11 +24,12 @@ const keptCount = 20
 
 func film() string { return strings.Repeat("a long film\n", 10_000) }
 
-// keepData stores an object and kept messages.
+// keepData stores an attachment, an object and kept messages.
 func (n *node) keepData() {
 	n.t.Helper()
 	n.mustOperate("topic", "keep", "orders.>")
 	n.putFilm()
+	n.putFile("poster.png", []byte("a poster"))
 	for i := range keptCount {
 		n.awaitHTTP(http.StatusOK, "", "POST", "/-/api/v1/topics/orders.new", fmt.Sprint("order ", i), nil)
 	}
@@ -72,6 +74,8 @@ func (n *node) awaitWell() { n.t.Helper(); n.awaitFinding("all is well") }
 func (n *node) wantDataOrFinding(file string) {
 	n.t.Helper()
 	switch {
+	case strings.HasPrefix(file, "chunks/") && strings.HasSuffix(file, fmt.Sprintf("%x", sha256.Sum256([]byte("a poster")))[2:]):
+		n.awaitFinding(`(ACT|note) +files: .*poster.png`)
 	case strings.HasPrefix(file, "blobs/"):
 		n.awaitFinding(`ACT +blobs: lost.*erwik://films/intro`)
 	case strings.HasPrefix(file, "topics/") && strings.HasSuffix(file, ".log"):
@@ -135,12 +139,15 @@ func TestDamagedDataComesBack(t *testing.T) {
 	b := newNode(t, "e2", "--nats", "127.0.0.1:0", "--join", a.address).start().awaitReady()
 	b.awaitFinding(`ok +blobs: 1 .*1 of them on this node`)
 	b.awaitFinding(fmt.Sprint(`ok +kept messages: `, keptCount))
+	b.awaitFile("poster.png", []byte("a poster"))
 	for _, n := range []*node{b, a} {
 		n.stop()
+		n.flipBit("chunks/??/*")
 		for _, pattern := range []string{"blobs/pinned/*", "topics/*/*.log", "topics/*/origin.json"} {
 			n.flipBit(pattern)
 		}
 		n.start().awaitReady()
+		n.awaitFinding(`note +files: .*replaced since: poster.png`)
 		n.awaitFinding(`note +blobs: damaged on this disk, and replaced`)
 		n.awaitFinding(`note +kept messages: orders.>.*repaired with 1 message`)
 		n.awaitWell()
@@ -195,6 +202,47 @@ func TestRemediesForLostData(t *testing.T) {
 	n.start(hosting...).awaitReady().awaitWell()
 	n.awaitServed("hello/", "hi")
 	eventually(t, "all data of the backup", n.checkData)
+}
+
+func TestRemedyForDamagedAttachment(t *testing.T) {
+	t.Parallel()
+	n := newNode(t, "e1").start().awaitReady()
+	n.putFile("海报.png", []byte("a poster"))
+	n.flipBit("chunks/??/*")
+	wantText(t, n.awaitFinding(`ACT +files: damaged or gone.*海报.png`), "erwik file put")
+	n.putFile("again.png", []byte("a poster"))
+	n.awaitWell()
+	n.awaitFile("海报.png", []byte("a poster"))
+}
+
+func TestRemedyForFoundersBackup(t *testing.T) {
+	t.Parallel()
+	all := mesh(t, "e1", "e2")
+	all[1].mustPut("Plan", "kept\n")
+	backup, _, _ := all[0].backUp()
+	content, err := os.ReadFile(backup)
+	noError(t, err)
+	key, err := os.ReadFile(filepath.Join(all[1].dir, "operator.key"))
+	noError(t, err)
+	all[1].putFile("e1.bin", content)
+	all[1].putFile("op.txt", key)
+	wantText(t, all[1].awaitFinding(`ACT +secrets: .*a backup of e1`), "found a new one")
+	wantText(t, all[1].awaitFinding(`ACT +secrets: .*this node's operator key: op.txt`), "delete operator.key")
+	all[0].awaitFile("op.txt", key)
+	for _, n := range all {
+		n.stop()
+		backup, _, _ := n.backUp()
+		n.restoreFrom(backup, "--as-new", "--end-logins")
+	}
+	for _, n := range all {
+		n.start().awaitReady()
+	}
+	for _, n := range all {
+		n.awaitNodes(2)
+		n.awaitResponse("/Plan.md", "kept")
+		n.awaitFinding(`note +secrets: .*which is no member`)
+		n.awaitWell()
+	}
 }
 
 func TestRemedyForClonedNode(t *testing.T) {
@@ -282,4 +330,26 @@ func TestBrowserTryItFollowsNoRedirect(t *testing.T) {
 	if _, err := n.page("Planted"); err == nil {
 		t.Error("the request has reached the wiki")
 	}
+}
+
+// TestFolderAndRestoreOnFullDisk: the node's own disk has space, but another one does not.
+func TestFolderAndRestoreOnFullDisk(t *testing.T) {
+	t.Parallel()
+	elsewhere := newNode(t, "copy")
+	disk := onSmallDisk(t, elsewhere)
+	folder := filepath.Join(filepath.Dir(elsewhere.dir), "notes")
+	n := newNode(t, "e1", "--folder", folder).start().awaitReady()
+	n.mustPut("First", "first\n")
+	n.folderRest()
+	backup, _, _ := n.backUp()
+	disk.leave(0)
+	n.mustPut("Second", "second\n")
+	wantText(t, n.awaitFinding(`ACT +folder .*Second.md.*no space left`), "free some space")
+	elsewhere.wantRefusal("a node needs 16.0 MiB", "restore", backup)
+
+	disk.leave(40 << 20)
+	elsewhere.mustOperate("restore", backup)
+	n.awaitWell()
+	waiting := newNode(t, "e2", "--folder", t.TempDir(), "--join", "127.0.0.1:1").start()
+	waiting.awaitFinding(`note +folder .*not synced before this node has joined`)
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/internal/words"
 	"github.com/erwik/erwik/storage/archive"
 	"github.com/erwik/erwik/storage/chunk"
 	"github.com/erwik/erwik/storage/datadir"
@@ -101,7 +102,10 @@ func (r *restorer) begin() error {
 	s.calls.init()
 	s.space = datadir.NewSpace(s.fs, dir)
 	s.chunks = chunk.NewDir(s.fs, filepath.Join(dir, chunksName), filepath.Join(dir, damagedName, chunksName), s.log)
-	err = datadir.WriteFile(s.fs, dir, datadir.FormatName, []byte(datadir.UnfinishedText))
+	err = r.checkSpace(0)
+	if err == nil {
+		err = datadir.WriteFile(s.fs, dir, datadir.FormatName, []byte(datadir.UnfinishedText))
+	}
 	if err == nil {
 		err = r.removeData()
 	}
@@ -117,6 +121,9 @@ func (r *restorer) begin() error {
 	return nil
 }
 
+// unfinishedFormat is what a failed write of the file "format" leaves.
+const unfinishedFormat = datadir.FormatName + ".new"
+
 // checkEmpty returns ErrHasData unless a directory is empty, is missing, or has an unfinished
 // restore.
 func checkEmpty(fs vfs.FS, dir string) error {
@@ -131,11 +138,21 @@ func checkEmpty(fs vfs.FS, dir string) error {
 		return nil
 	}
 	for _, name := range names {
-		if name != lockName && name != "lost+found" {
+		if name != lockName && name != "lost+found" && name != unfinishedFormat {
 			return fmt.Errorf("%w, such as %s; choose a new one", ErrHasData, name)
 		}
 	}
 	return nil
+}
+
+// checkSpace keeps the reserve, because Pebble cannot bear a full disk, and the node needs it to take saves.
+func (r *restorer) checkSpace(n int) error {
+	err := r.s.space.Check(r.s.cfg.Clock(), n)
+	if err == nil {
+		return nil
+	}
+	disk := r.s.space.Usage()
+	return fmt.Errorf("%w: %s are left, and a node needs %s besides its data", err, words.Size(disk.Free), words.Size(disk.Reserve))
 }
 
 // take restores one entry.
@@ -143,7 +160,7 @@ func (r *restorer) take(name string, content []byte) error {
 	if err := r.ctx.Err(); err != nil {
 		return err
 	}
-	if err := r.s.space.Check(r.s.cfg.Clock(), 2*len(content)); err != nil { // Pebble can't bear a full disk
+	if err := r.checkSpace(2 * len(content)); err != nil {
 		return err
 	}
 	id, isChunk := strings.CutPrefix(name, chunkPart)
@@ -241,7 +258,8 @@ func (r *restorer) undo() error {
 	if s.db != nil {
 		err = s.db.Close()
 	}
-	err = errors.Join(err, r.removeData(), s.fs.Remove(filepath.Join(dir, datadir.FormatName)), s.lock.Close(), s.fs.Remove(filepath.Join(dir, lockName)))
+	err = errors.Join(err, r.removeData(), s.fs.RemoveAll(filepath.Join(dir, datadir.FormatName)), s.fs.RemoveAll(filepath.Join(dir, unfinishedFormat)))
+	err = errors.Join(err, s.lock.Close(), s.fs.Remove(filepath.Join(dir, lockName)))
 	if r.made {
 		err = errors.Join(err, s.fs.Remove(dir))
 	}

@@ -13,6 +13,8 @@ import (
 // folderState describes the state of a folder for erwik status.
 func folderState(s api.Folder) string {
 	switch {
+	case s.Postponed:
+		return "not synced before this node has caught up"
 	case s.Missing:
 		return "not there; its pages are kept"
 	case s.Gone > 0:

@@ -170,6 +170,7 @@ var importers = map[string][]string{
 	"github.com/nats-io/nats.go":         {"events", "internal/broker", "integration"},
 	"github.com/nats-io/nats-server":     {"events", "internal/broker", "integration"},
 	"github.com/klauspost/compress":      {"cluster", "internal/secret", "storage", "wiki"},
+	"github.com/mikelolasagasti/xz":      {"internal/secret"},
 	"github.com/invopop/jsonschema":      {"internal/route"},
 	"github.com/getkin/kin-openapi":      {"internal/node"}, // tests of the OpenAPI document
 	"github.com/gorilla/mux":             {"wiki"},

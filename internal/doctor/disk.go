@@ -40,7 +40,10 @@ func (n *Node) storeFindings() []api.Finding {
 	if err := n.Store.Failed(); err != nil {
 		all = append(all, advise(api.LevelAct, "saves", "saves are refused, because a write failed: "+err.Error(), "check the disk, then restart the node"))
 	}
-	if s.Regressed {
+	if s.Regressed && len(n.Store.Members()) == 1 {
+		all = append(all, advise(api.LevelAct, "saves", "acknowledged saves are missing, and there is no other node to send them",
+			"check the disk; a backup may have them"))
+	} else if s.Regressed {
 		all = append(all, advise(api.LevelAct, "saves", "acknowledged saves are missing; neighbors send them back",
 			"check the disk; keep the other nodes running until this note disappears"))
 	}
@@ -53,8 +56,8 @@ func (n *Node) storeFindings() []api.Finding {
 		all = append(all, api.Finding{Level: api.LevelNote, About: "saves", Text: "parents are missing, and are being fetched: " + words.Count(s.Pending, "commit")})
 	}
 	if s.Incomplete > 0 {
-		all = append(all, advise(api.LevelNote, "files", fmt.Sprintf("incomplete: %s", words.Count(s.Incomplete, "file revision")),
-			"wait; if files stay incomplete, start the nodes that have them"))
+		all = append(all, advise(api.LevelNote, "files", fmt.Sprintf("incomplete: %s (%s)", words.Count(s.Incomplete, "file revision"), listed(incompleteNames(n.Store))),
+			"wait; if files stay incomplete, start the nodes that have them, or upload the same content again"))
 	}
 	return all
 }
@@ -92,6 +95,10 @@ func (n *Node) folderFindings() (all []api.Finding) {
 	for _, s := range n.Folders {
 		about := "folder " + s.Dir
 		switch {
+		case s.Postponed:
+			all = append(all, advise(api.LevelNote, about, "it is not synced before this node has joined, and has the commits of its neighbors", "see the other findings"))
+		case s.Failure != "":
+			all = append(all, advise(api.LevelAct, about, "syncing fails: "+s.Failure, "check its disk and the node's, and free some space; it is tried again"))
 		case s.Missing:
 			all = append(all, advise(api.LevelAct, about, "it is not there; its pages are kept", "mount its disk, or create it again, or start without --folder"))
 		case s.Gone > 0:

@@ -108,6 +108,9 @@ func changesPins(c storage.Committed) bool {
 
 func (n *Node) backupBlobs(ctx context.Context, b *backupPlan) error {
 	why := "no reachable node has an intact copy"
+	if n.store.DiskFull() {
+		why = "this node has no intact copy, and no space to fetch one"
+	}
 	if n.member == nil {
 		why = "this node has no intact copy, and cannot fetch one while it is stopped"
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/erwik/erwik/internal/broker"
 	"github.com/erwik/erwik/internal/capability"
 	"github.com/erwik/erwik/internal/clock"
+	"github.com/erwik/erwik/internal/doctor"
 	"github.com/erwik/erwik/internal/https"
 	"github.com/erwik/erwik/internal/kv"
 	"github.com/erwik/erwik/internal/runtime"
@@ -58,6 +59,7 @@ type Node struct {
 	blobs        *blob.Store
 	clocks       *clock.Watch
 	audit        *secret.Audit
+	files        *doctor.Files
 	buckets      *kv.Store
 	broker       *broker.Broker // nil if it is off
 	runtime      *runtime.Runtime

@@ -42,6 +42,10 @@ func (n *Node) parts() []part {
 		{name: "caches", entries: []string{"search", "git", "quorum"}},
 
 		{
+			name:     "files",
+			check:    func(ctx context.Context) { n.files.Check(ctx) },
+			findings: func() []api.Finding { return n.files.Findings() },
+		}, {
 			name:     "access",
 			findings: func() []api.Finding { return n.access.Findings() },
 			backup:   n.fromStore(access.Supplement),

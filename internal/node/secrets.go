@@ -5,15 +5,18 @@ import (
 	"net/http"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/doctor"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
 
+// openAudit prepares the checks of attachments: for secrets, and for damage.
 func (n *Node) openAudit() (err error) {
+	n.files = &doctor.Files{Store: n.store, Fetch: n.member.FetchChunk}
 	n.audit, err = secret.OpenAudit(secret.AuditConfig{
-		Store:  n.store,
+		Store: n.store, OperatorKey: n.operatorKey,
 		NameOf: func(id storage.NodeID) string { return cmp.Or(n.member.NameOf(id), id.Short()) },
 		FileName: func(path string) (string, bool) {
 			name, ok := page.FileOfPath(path)

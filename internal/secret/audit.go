@@ -3,6 +3,7 @@ package secret
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -25,9 +26,10 @@ const (
 
 // leak is an attachment that holds the key of a node.
 type leak struct {
-	Name string         `json:"name"`
-	Kind Kind           `json:"kind"`
-	Node storage.NodeID `json:"node"`
+	Name   string         `json:"name"`
+	Kind   Kind           `json:"kind"`
+	Node   storage.NodeID `json:"node"`
+	Digest string         `json:"digest,omitempty"` // of an operator key
 }
 
 // progress is what an audit stores, so that each revision is read once.
@@ -41,8 +43,9 @@ type progress struct {
 type AuditConfig struct {
 	Store *storage.Store
 	// FileName returns the name of the attachment at a commit's path.
-	FileName func(path string) (name string, ok bool)
-	NameOf   func(storage.NodeID) string
+	FileName    func(path string) (name string, ok bool)
+	NameOf      func(storage.NodeID) string
+	OperatorKey string // of this node
 }
 
 // Audit looks for backups and node keys among all revisions of all attachments. It works only when asked.
@@ -174,7 +177,7 @@ func (a *Audit) inspect(p *progress, r storage.Revision) error {
 		return err
 	case isSecret && found.Kind != CutOff && len(p.Leaks) < maxLeaks:
 		name, _ := a.cfg.FileName(r.Path)
-		p.Leaks = append(p.Leaks, leak{name, found.Kind, found.Node})
+		p.Leaks = append(p.Leaks, leak{name, found.Kind, found.Node, digestOfKey(found.operatorKey)})
 	}
 	return a.ctx.Err()
 }
@@ -253,11 +256,22 @@ func (a *Audit) Findings() (all []api.Finding) {
 	}
 	var nodes []storage.NodeID
 	byNode := map[storage.NodeID][]leak{}
+	var withOperatorKey []string
 	for _, l := range leaks {
+		if l.Kind == OperatorKey { // only its own node can tell whether it is in use
+			if l.Digest == digestOfKey(a.cfg.OperatorKey) {
+				withOperatorKey = append(withOperatorKey, l.Name)
+			}
+			continue
+		}
 		if byNode[l.Node] == nil {
 			nodes = append(nodes, l.Node)
 		}
 		byNode[l.Node] = append(byNode[l.Node], l)
+	}
+	if len(withOperatorKey) > 0 {
+		all = append(all, finding(api.LevelAct, "attachments or their history hold this node's operator key: "+words.List(withOperatorKey),
+			"delete operator.key in the data directory, and restart the node"))
 	}
 	for _, node := range nodes {
 		all = append(all, a.findingAbout(node, byNode[node]))
@@ -278,18 +292,35 @@ func (a *Audit) findingAbout(node storage.NodeID, leaks []leak) api.Finding {
 	}
 	name := a.cfg.NameOf(node)
 	text := fmt.Sprintf("attachments or their history hold %s %s, so their readers have its key: %s", what, name, words.List(names))
-	steps := []string{
-		"history cannot be purged, so replace the keys. Stop " + name + ", and run there:  erwik backup FILE --data DIR  and  " +
-			"erwik restore FILE --data NEW --as-new --end-logins.  Start it with NEW",
-	}
-	if len(a.cfg.Store.Members()) > 1 {
-		steps = append(steps, "Let it join again, then run  erwik network ban "+node.String()+" --data DIR")
-	}
+	steps := []string{"history cannot be purged, so replace the keys", a.newKeySteps(node, name)}
 	if kind == Backup {
 		steps = append(steps, "A backup also holds all closed pages, the password hashes, the secrets of webhooks and the "+
 			"variables of deployed services: replace those passwords and secrets")
 	}
 	return finding(api.LevelAct, text, strings.Join(steps, ". "))
+}
+
+// newKeySteps says how to shut out the key of a member.
+func (a *Audit) newKeySteps(node storage.NodeID, name string) string {
+	const commands = "  erwik backup FILE --data DIR  and  erwik restore FILE --data NEW --as-new --end-logins.  "
+	members := a.cfg.Store.Members()
+	founder := slices.IndexFunc(members, func(id storage.NodeID) bool { return a.cfg.Store.Distance(id) == 0 })
+	switch {
+	case len(members) == 1:
+		return "Stop " + name + ", and run:" + commands + "Start it with NEW"
+	case founder < 0 || a.cfg.Store.Distance(node) == 0:
+		return "No node can ban " + name + ", which founded the mesh, so found a new one. Stop all nodes, and run on each:" +
+			commands + "Start one with NEW, and let the others join it with theirs"
+	}
+	return fmt.Sprintf("Stop %s, and run there:%sStart it with NEW, and let it join again. Then run  erwik network ban %s --data DIR  on %s",
+		name, commands, node, a.cfg.NameOf(members[founder]))
+}
+
+func digestOfKey(key string) string {
+	if key == "" {
+		return ""
+	}
+	return fmt.Sprintf("%x", sha256.Sum256([]byte(key)))
 }
 
 func finding(level, text, do string) api.Finding {

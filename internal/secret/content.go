@@ -4,20 +4,11 @@
 package secret
 
 import (
-	"archive/tar"
-	"archive/zip"
-	"bufio"
-	"bytes"
-	"compress/gzip"
 	"crypto/ed25519"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"io"
 	"regexp"
-	"time"
-
-	"github.com/klauspost/compress/zstd"
 
 	"github.com/erwik/erwik/storage"
 )
@@ -27,38 +18,26 @@ type Kind string
 
 // The kinds of secrets.
 const (
-	Backup  Kind = "a backup of a node"
-	NodeKey Kind = "the private key of a node"
-	// CutOff is compressed like a backup, and ends before it shows what it is. It may still be being written.
-	CutOff   Kind = "cut off, and may be the beginning of a backup"
+	Backup      Kind = "a backup of a node"
+	NodeKey     Kind = "the private key of a node"
+	OperatorKey Kind = "the operator key of a node"
+	// CutOff ends before it has shown all that it holds. It may still be being written.
+	CutOff   Kind = "an archive that is cut off, and may hold a backup"
 	NodeData Kind = "part of a node's data directory"
 	Setting  Kind = "a secret file of the node's settings"
 )
 
 // Error is a file that must stay out of the wiki.
 type Error struct {
-	Kind Kind
-	Node storage.NodeID // whose key the file holds, if its content says so
-	Time time.Time      // of a backup
+	Kind        Kind
+	Node        storage.NodeID // whose key the file holds, if its content says so
+	operatorKey string
 }
 
 func (e *Error) Error() string { return "it is " + string(e.Kind) + ", which must not enter the wiki" }
 
-const (
-	headSize = 4 << 10
-	// maxUnpacked bounds the bytes that one check decompresses, and maxDepth the archives within archives.
-	maxUnpacked = 256 << 20
-	maxDepth    = 4
-	maxWindow   = 128 << 20 // what zstd --long needs
-)
-
-var (
-	zstdMagic = []byte{0x28, 0xb5, 0x2f, 0xfd}
-	gzipMagic = []byte{0x1f, 0x8b}
-	zipMagic  = []byte("PK\x03\x04")
-	// keyText allows for the line ends, indentation and quoting that editors add.
-	keyText = regexp.MustCompile(`erwik node key 1[\s>]+([0-9a-f]{64})`)
-)
+// keyText allows for the line ends, indentation and quoting that editors add.
+var keyText = regexp.MustCompile(`erwik node key 1[\s>]+([0-9a-f]{64})`)
 
 // CheckText returns an [*Error] if a text holds a node key anywhere.
 func CheckText(text []byte) error {
@@ -76,19 +55,21 @@ func Redact(text string) string {
 	return keyText.ReplaceAllLiteralString(text, "(a node key was removed)")
 }
 
-// Check returns an [*Error] if a file is a backup or a node key, also within tar, zip, gzip and Zstandard files.
+// Check returns an [*Error] if a file is a backup or a key of a node, also within archives; see archive.go.
 // Any other error is one of reading it.
 func Check(file io.ReaderAt, size int64) error {
 	source := &watchedFile{ReaderAt: file}
 	s := &search{left: maxUnpacked}
-	found := s.inStream(io.NewSectionReader(source, 0, size), 0)
-	if found == nil {
-		found = s.inZip(source, size)
+	if !s.inZipFile(source, size) {
+		s.inStream(io.NewSectionReader(source, 0, size), 0)
 	}
-	if source.err != nil {
+	switch {
+	case source.err != nil:
 		return source.err
+	case s.found != nil:
+		return s.found
 	}
-	return found
+	return nil
 }
 
 // watchedFile tells a failure of the file from an invalid archive, which is no error.
@@ -103,108 +84,4 @@ func (f *watchedFile) ReadAt(b []byte, at int64) (int, error) {
 		f.err = err
 	}
 	return n, err
-}
-
-// search looks through one file. Its methods return an [*Error] or nil.
-type search struct{ left int64 }
-
-// unpacked counts what a decompressor yields against the limit of a search.
-type unpacked struct {
-	io.Reader
-	*search
-}
-
-func (u unpacked) Read(b []byte) (int, error) {
-	if u.left <= 0 {
-		return 0, io.EOF
-	}
-	n, err := u.Reader.Read(b)
-	u.left -= int64(n)
-	return n, err
-}
-
-func (s *search) inStream(stream io.Reader, depth int) error {
-	in := bufio.NewReaderSize(stream, headSize)
-	head, _ := in.Peek(headSize) // a shorter file is all head
-	switch {
-	case depth > maxDepth:
-		return nil
-	case bytes.HasPrefix(head, zstdMagic):
-		return s.inZstd(in, depth)
-	case bytes.HasPrefix(head, gzipMagic):
-		plain, err := gzip.NewReader(in)
-		if err != nil {
-			return nil
-		}
-		return s.inStream(unpacked{plain, s}, depth+1)
-	case len(head) > 262 && string(head[257:262]) == "ustar":
-		return s.inTar(in, depth)
-	}
-	return CheckText(bytes.ReplaceAll(head, []byte{0}, nil)) // UTF-16 too
-}
-
-func (s *search) inZstd(stream io.Reader, depth int) error {
-	decoder, err := zstd.NewReader(stream,
-		zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true), zstd.WithDecoderMaxWindow(maxWindow))
-	if err != nil {
-		return nil
-	}
-	defer decoder.Close()
-	plain := bufio.NewReader(unpacked{decoder, s})
-	if _, err := plain.Peek(1); depth == 0 && errors.Is(err, io.ErrUnexpectedEOF) {
-		return &Error{Kind: CutOff}
-	}
-	return s.inStream(plain, depth+1)
-}
-
-func (s *search) inTar(stream io.Reader, depth int) error {
-	entries := tar.NewReader(stream)
-	for first := true; ; first = false {
-		header, err := entries.Next()
-		if err != nil {
-			return nil
-		}
-		var found error
-		if first && header.Name == "about" {
-			found = describedBackup(entries)
-		} else {
-			found = s.inStream(entries, depth+1)
-		}
-		if found != nil {
-			return found
-		}
-	}
-}
-
-// describedBackup reads the entry with which every backup begins.
-func describedBackup(entry io.Reader) error {
-	var about storage.Backup
-	err := json.NewDecoder(io.LimitReader(entry, 1<<20)).Decode(&about)
-	if err != nil || about.Format == 0 || about.Node.IsZero() {
-		return nil
-	}
-	return &Error{Kind: Backup, Node: about.Node, Time: about.Time}
-}
-
-func (s *search) inZip(file io.ReaderAt, size int64) error {
-	magic := make([]byte, len(zipMagic))
-	if _, err := file.ReadAt(magic, 0); err != nil || !bytes.Equal(magic, zipMagic) {
-		return nil
-	}
-	archive, err := zip.NewReader(file, size)
-	if err != nil {
-		return nil
-	}
-	for _, entry := range archive.File {
-		content, err := entry.Open()
-		if err != nil {
-			continue
-		}
-		found := s.inStream(unpacked{content, s}, 1)
-		content.Close()
-		if found != nil || s.left <= 0 {
-			return found
-		}
-	}
-	return nil
 }

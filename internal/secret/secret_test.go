@@ -9,6 +9,7 @@ import (
 	"io"
 	"math/rand/v2"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -60,6 +61,14 @@ func zstandard(content []byte) []byte {
 	return w.EncodeAll(content, nil)
 }
 
+func piped(t *testing.T, program string, content []byte) []byte {
+	command := exec.Command(program)
+	command.Stdin = bytes.NewReader(content)
+	out, err := command.Output()
+	must(t, err)
+	return out
+}
+
 func tarred(name string, files ...[]byte) []byte {
 	var out bytes.Buffer
 	w := tar.NewWriter(&out)
@@ -107,26 +116,36 @@ func TestContent(t *testing.T) {
 		content []byte
 		want    Kind
 	}{
-		"backup":                   {s.backup, Backup},
-		"decompressed backup":      {unpacked, Backup},
-		"backup, compressed again": {gzipped(s.backup), Backup},
-		"backup in a zip":          {zipped(noise, s.backup), Backup},
-		"half a backup":            {s.backup[:len(s.backup)/2], CutOff},
-		"key":                      {s.key, NodeKey},
-		"key from PowerShell":      {utf16, NodeKey},
-		"packed data directory":    {gzipped(tarred("data/x", noise, s.key)), NodeKey},
-		"empty":                    {nil, ""},
-		"noise":                    {noise, ""},
-		"text about keys":          {[]byte("The file begins with\nerwik node key 1\nand a seed."), ""},
-		"another program's tar":    {zstandard(tarred("about", []byte(`{"format":1}`), noise)), ""},
-		"an office document":       {zipped(noise, noise), ""},
-		"a broken zip":             {zipped(noise)[:500], ""},
+		"backup":                           {s.backup, Backup},
+		"decompressed backup":              {unpacked, Backup},
+		"backup, compressed again":         {gzipped(s.backup), Backup},
+		"backup in a zip":                  {zipped(noise, s.backup), Backup},
+		"half a backup":                    {s.backup[:len(s.backup)/2], CutOff},
+		"key":                              {s.key, NodeKey},
+		"key from PowerShell":              {utf16, NodeKey},
+		"packed data directory":            {gzipped(tarred("data/x", noise, s.key)), NodeKey},
+		"empty":                            {nil, ""},
+		"noise":                            {noise, ""},
+		"text about keys":                  {[]byte("The file begins with\nerwik node key 1\nand a seed."), ""},
+		"another program's tar":            {zstandard(tarred("about", []byte(`{"format":1}`), noise)), ""},
+		"an office document":               {zipped(noise, noise), ""},
+		"half a zip":                       {zipped(noise, s.backup, noise)[:150<<10], Backup},
+		"half a zip, before the key":       {zipped(noise, s.key)[:500], CutOff},
+		"half a tar, before the key":       {gzipped(tarred("data/x", noise, s.key))[:50<<10], CutOff},
+		"a zip within a tar":               {tarred("x.zip", zipped(noise, s.key)), NodeKey},
+		"a broken file in a whole archive": {zipped(zstandard(noise)[:500], zipped(noise)[:500]), ""},
+		"from pzstd":                       {append([]byte("\x50\x2a\x4d\x18\x04\x00\x00\x00size"), zstandard(s.backup)...), Backup},
+		"operator key":                     {[]byte(strings.Repeat("AB27", 13) + "\r\n"), OperatorKey},
+		"xz":                               {piped(t, "xz", tarred("x", noise, s.key)), NodeKey},
+		"half an xz":                       {piped(t, "xz", tarred("x", noise, s.key))[:50<<10], CutOff},
+		"bzip2":                            {piped(t, "bzip2", s.backup), Backup},
+		"harmless xz":                      {piped(t, "xz", tarred("x", noise)), ""},
 	} {
 		err := Check(bytes.NewReader(c.content), int64(len(c.content)))
 		if got := kindOf(t, err); got != c.want {
 			t.Errorf("%s is %q, want %q", name, got, c.want)
 		}
-		if found, ok := errors.AsType[*Error](err); ok && c.want != CutOff && found.Node != s.store.Node() {
+		if found, ok := errors.AsType[*Error](err); ok && (c.want == Backup || c.want == NodeKey) && found.Node != s.store.Node() {
 			t.Errorf("%s belongs to %s", name, found.Node)
 		}
 	}

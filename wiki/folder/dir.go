@@ -47,6 +47,14 @@ func (f *Folder) findDir() (there, changed bool) {
 	if err != nil {
 		f.cfg.Logger.Warn("the folder cannot be used; its pages are kept", "dir", f.cfg.Dir, "err", err)
 	}
+	f.mu.Lock()
+	f.started = true
+	f.mu.Unlock()
+	if errors.Is(err, fs.ErrNotExist) {
+		f.setFailure("", nil)
+	} else {
+		f.setFailure("", err)
+	}
 	return err == nil, true
 }
 

@@ -73,6 +73,8 @@ type Folder struct {
 	unfit    map[string]string
 	withheld map[string]bool // those of them that hold secrets
 	last     time.Time
+	started  bool
+	failures map[string]error // by git path; "" stands for the folder
 }
 
 // Status describes a folder. Everybody may see its JSON, so that has no paths.
@@ -135,6 +137,7 @@ func open(cfg Config) (*Folder, error) {
 		platform: platformOf(runtime.GOOS), events: make(chan fsnotify.Event, maxEvents), lost: make(chan struct{}, 1),
 		descriptors: map[string]int{}, departed: map[string]map[string]bool{}, recased: map[string]bool{},
 		gone: map[string]time.Time{}, allowed: map[string]bool{}, unfit: map[string]string{}, withheld: map[string]bool{},
+		failures: map[string]error{},
 	}
 	f.ctx, f.stop = context.WithCancel(context.Background())
 	return f, nil
@@ -154,7 +157,12 @@ func (f *Folder) Status() Status {
 	s := Status{Name: filepath.Base(f.cfg.Dir), Dir: f.cfg.Dir, Prefix: string(f.cfg.Prefix), Files: f.baselines.count(), Waiting: f.jobs.Len()}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	s.Missing = f.dir == nil
+	if len(f.failures) > 0 {
+		first := slices.Min(slices.Collect(maps.Keys(f.failures)))
+		s.Failure = strings.TrimPrefix(first+": "+f.failures[first].Error(), ": ")
+	}
+	s.Postponed = !f.started
+	s.Missing = f.started && f.dir == nil
 	if f.asking {
 		s.Gone = len(f.gone)
 	}
@@ -207,6 +215,7 @@ func (f *Folder) saveBaselines() {
 func (f *Folder) setUnfit(what string, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	delete(f.failures, what)
 	delete(f.withheld, what)
 	if isSecret(err) {
 		f.withheld[what] = true
@@ -219,6 +228,17 @@ func (f *Folder) setUnfit(what string, err error) {
 		f.cfg.Logger.Warn("a file and its page differ", "file", what, "err", err)
 	}
 	f.unfit[what] = err.Error()
+}
+
+// setFailure notes an error that is no fault of a file; nil removes it.
+func (f *Folder) setFailure(what string, err error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if err == nil {
+		delete(f.failures, what)
+	} else {
+		f.failures[what] = err
+	}
 }
 
 func (f *Folder) changed() {

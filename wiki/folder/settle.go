@@ -80,6 +80,7 @@ func (f *Folder) settle(git string) {
 		f.setUnfit(git, err)
 	default:
 		f.cfg.Logger.Error("compare a file with its page", "file", git, "err", err)
+		f.setFailure(git, err)
 		f.jobs.Add(git, 10*time.Second)
 	}
 }

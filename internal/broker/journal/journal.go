@@ -177,7 +177,7 @@ func (j *Journal) flush() {
 // write syncs entries until one segment is full, and returns the rest.
 func (j *Journal) write(entries []byte, segmentSize int64) (rest []byte, err error) {
 	sequence := binary.BigEndian.Uint64(entries[prefixSize:])
-	if n := len(j.segments); n == 0 || j.segments[n-1].size >= segmentSize {
+	if n := len(j.segments); n == 0 || j.segments[n-1].size >= segmentSize || j.hasLostFile(j.segments[n-1]) {
 		err = j.begin(sequence)
 	} else if j.file == nil {
 		j.file, err = os.OpenFile(j.path(j.segments[n-1].first), os.O_WRONLY|os.O_APPEND, 0)
@@ -198,6 +198,23 @@ func (j *Journal) write(entries []byte, segmentSize int64) (rest []byte, err err
 	defer j.mu.Unlock()
 	s.size, s.written, j.synced = s.size+int64(end), time.Now(), sequence
 	return entries[end:], nil
+}
+
+// hasLostFile reports whether the file of the last segment was deleted, replaced or cut behind the journal's back, so
+// that what is appended to it would be lost. It leaves a file in its place, so that the gap outlasts a restart.
+func (j *Journal) hasLostFile(s segment) bool {
+	named, err := os.Stat(j.path(s.first))
+	if errors.Is(err, os.ErrNotExist) && os.MkdirAll(j.dir, 0o700) == nil {
+		os.WriteFile(j.path(s.first), nil, 0o600) // begin meets the same error
+	}
+	lost := err != nil || named.Size() != s.size
+	if open, err := j.file.Stat(); !lost && err == nil {
+		lost = !os.SameFile(named, open)
+	}
+	if lost {
+		j.update(s.first, func(s *segment) { s.checked = time.Time{} })
+	}
+	return lost
 }
 
 // begin adds an empty segment.

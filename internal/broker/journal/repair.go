@@ -148,7 +148,7 @@ func (j *Journal) replace(s *segment, data []byte) error {
 		j.file = nil
 	}
 	path := j.path(s.first)
-	err := datadir.WriteFile(nil, j.dir, filepath.Base(path), data)
+	err := errors.Join(os.MkdirAll(j.dir, 0o700), datadir.WriteFile(nil, j.dir, filepath.Base(path), data))
 	if err != nil {
 		os.Remove(path + ".new")
 	} else {

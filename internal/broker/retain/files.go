@@ -5,6 +5,8 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"strconv"
+	"strings"
 
 	"github.com/erwik/erwik/internal/broker/journal"
 )
@@ -32,6 +34,13 @@ func Journals(dir string) (all []Journal, err error) {
 			return nil, err
 		}
 		census.Files = append(census.Files, originFile, spareFile)
+		entries, _ := os.ReadDir(filepath.Join(dir, id)) // Count has just read it
+		for _, entry := range entries {
+			number, accepted := strings.CutPrefix(entry.Name(), acceptedPrefix)
+			if _, err := strconv.ParseUint(number, 10, 64); accepted && err == nil {
+				census.Files = append(census.Files, entry.Name())
+			}
+		}
 		for i, name := range census.Files {
 			census.Files[i] = path.Join(id, name)
 		}

@@ -14,6 +14,9 @@ import (
 // maxNamedGaps bounds the findings about one journal.
 const maxNamedGaps = 10
 
+// acceptedPrefix begins the names of the files by which the operator accepts a loss.
+const acceptedPrefix = "lost."
+
 func finding(level, text, do string) api.Finding {
 	return api.Finding{Level: level, About: "kept messages", Text: text, Do: do}
 }
@@ -63,7 +66,7 @@ func (s *Store) findingsOf(h *held) (all []api.Finding) {
 	}
 	for _, gap := range gaps[:min(len(gaps), maxNamedGaps)] {
 		text := fmt.Sprintf("%s: %s cannot be read", of, gap.Messages())
-		accepted := s.path(h.ID, fmt.Sprint("lost-", gap.First))
+		accepted := s.path(h.ID, fmt.Sprint(acceptedPrefix, gap.First))
 		_, notAccepted := os.Stat(accepted)
 		switch {
 		case notAccepted == nil:

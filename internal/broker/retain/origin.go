@@ -64,6 +64,23 @@ func readOrigin(dir string) (o origin, whole bool, err error) {
 	return o, false, mainErr
 }
 
+// redescribe puts back the description of a journal whose folder was deleted while the node ran.
+func (s *Store) redescribe(h *held) {
+	if _, err := os.Stat(s.path(h.ID, originFile)); !errors.Is(err, os.ErrNotExist) {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.byID[h.ID] != h { // it has expired
+		return
+	}
+	o := h.origin
+	o.Limits = h.Stats().Limits
+	if err := errors.Join(os.MkdirAll(s.path(h.ID, ""), 0o700), s.describe(o)); err != nil {
+		s.cfg.Logger.Warn("renew the description of kept messages", "origin", h.ID, "err", err)
+	}
+}
+
 // describe replaces the files that describe an origin.
 func (s *Store) describe(o origin) error {
 	text, err := json.Marshal(storedOrigin{o, o.sum()})

@@ -69,6 +69,7 @@ func (s *Store) scrub(before time.Time) {
 	left := int64(scrubStep)
 	for _, h := range s.all() {
 		left -= h.Scrub(before, left)
+		s.redescribe(h)
 	}
 }
 

@@ -170,6 +170,34 @@ func TestLossIsReportedUntilAccepted(t *testing.T) {
 	p.wantFinding(1, api.LevelNote, "accepted")
 }
 
+func TestDamagedEndWarnsAReplay(t *testing.T) {
+	p := newPair(t, 5)
+	p.cut, p.crashes = true, true
+	p.damage(1, firstSegment, flip(149))
+	p.wantFinding(1, api.LevelNote, "the last messages, from 5")
+	if got, warnings := p.local(1); len(got) != 4 || len(warnings) != 1 {
+		t.Errorf("got %v, %q", got, warnings)
+	}
+}
+
+func TestFolderVanishesUnderARunningNode(t *testing.T) {
+	p := newPair(t, 5)
+	s := p.stores[1]
+	must(t, os.RemoveAll(s.cfg.Dir))
+	_, err := s.Keep(s.all()[0].Rule, journal.Entry{Time: time.Now(), Subject: "a"})
+	must(t, err)
+	p.cut = true
+	s.Maintain(t.Context())
+	must(t, s.Close())
+	p.start(1, s.cfg.Dir)
+	p.wantFinding(1, api.LevelNote, "messages 1 to 5 cannot be read")
+	p.cut = false
+	p.wantFinding(1, api.LevelNote, "repaired with 5 messages")
+	if got, _ := p.local(1); len(got) != 6 {
+		t.Errorf("got %v", got)
+	}
+}
+
 func TestDescriptionSurvivesEveryBit(t *testing.T) {
 	p := newPair(t, 1)
 	dir := p.stores[1].path(p.id, "")

@@ -68,6 +68,11 @@ func (s *Store) follow(ctx context.Context, q query, send func(part) error) erro
 			if err := s.sendNew(ctx, h, readers[h], q, send); err != nil {
 				return err
 			}
+			if warning := s.endWarning(h); first && q.Origin == "" && warning != "" {
+				if err := send(part{Origin: h.ID, Warning: warning}); err != nil {
+					return err
+				}
+			}
 		}
 		if first {
 			if err := send(part{CaughtUp: true}); err != nil {
@@ -81,6 +86,16 @@ func (s *Store) follow(ctx context.Context, q query, send func(part) error) erro
 			return ctx.Err()
 		}
 	}
+}
+
+// endWarning describes damage after the last intact message of a journal, which no reader meets.
+func (s *Store) endWarning(h *held) string {
+	for _, gap := range h.Gaps() {
+		if gap.Open {
+			return fmt.Sprintf("node %s cannot read origin %s: %v", s.cfg.Mesh.NameOf(s.cfg.Self), h.ID, gap)
+		}
+	}
+	return ""
 }
 
 func (s *Store) sendNew(ctx context.Context, h *held, r *journal.Reader, q query, send func(part) error) error {
