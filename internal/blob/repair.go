@@ -13,7 +13,7 @@ import (
 const (
 	// roundPause separates two rounds of the repair, and is how often it looks for changes of the mesh.
 	roundPause = time.Second
-	// retryAfter is the pause after a failure, and the age from which a node looks for a blob that it lacks.
+	// retryAfter is the longest pause after a failure, and the age from which a node looks for a blob that it lacks.
 	// Until then, the node that has stored it sees to its copies.
 	retryAfter = time.Minute
 	listEvery  = time.Hour
@@ -28,6 +28,7 @@ type keeper struct {
 	verified map[ID]time.Time
 	refused  map[ID]refusal
 	peers    []Peer
+	changed  time.Time // when peers last did
 	next     time.Time // of the next round, if nothing changes
 
 	sending sync.WaitGroup // a copy over a slow path, which may take hours
@@ -141,6 +142,11 @@ func (k *keeper) dueIn(d time.Duration) {
 	}
 }
 
+// retryPause is short after the mesh has changed, because a node is reachable a moment before it serves blobs.
+func (k *keeper) retryPause() time.Duration {
+	return min(max(time.Since(k.changed)/2, roundPause), retryAfter)
+}
+
 // takeStock applies the pins, and returns them with the blobs on this disk.
 func (k *keeper) takeStock(now time.Time) (pins []Pin, local map[ID]bool, err error) {
 	if err := k.Sweep(); err != nil {
@@ -164,6 +170,7 @@ func (k *keeper) takeStock(now time.Time) (pins []Pin, local map[ID]bool, err er
 	peers := k.cfg.Mesh.Peers()
 	if !samePeers(peers, k.peers) {
 		clear(k.refused)
+		k.changed = time.Now()
 	}
 	k.peers = peers
 	local, err = k.local()
@@ -228,11 +235,11 @@ func (k *keeper) survey(ctx context.Context, peers []Peer, local map[ID]bool, si
 			}
 			due = true
 		}
-		if due && (time.Since(failed) > retryAfter || thorough && peer.Near) {
+		if due && (time.Since(failed) > k.retryPause() || thorough && peer.Near) {
 			k.list(ctx, peer, slices.Collect(maps.Keys(k.pinnedAt)))
 		}
-		if _, failed := k.holdings.asked(peer); !failed.IsZero() {
-			k.dueIn(retryAfter)
+		if _, failed := k.holdings.asked(peer); due && !failed.IsZero() {
+			k.dueIn(k.retryPause())
 		}
 	}
 }
@@ -257,7 +264,7 @@ func (k *keeper) fetchDamaged(ctx context.Context, local map[ID]bool) {
 			continue
 		}
 		if err := k.fetch(ctx, id, holders); err != nil {
-			k.dueIn(retryAfter)
+			k.dueIn(k.retryPause())
 			continue
 		}
 		local[id], k.verified[id] = true, time.Now()
@@ -271,7 +278,7 @@ func (k *keeper) copySingles(ctx context.Context, local map[ID]bool) {
 		if !local[id] || len(near) == 0 || ctx.Err() != nil || k.copiesOf(id, local, time.Time{}) >= 2 {
 			continue
 		}
-		if time.Since(k.refused[id].at) > retryAfter {
+		if time.Since(k.refused[id].at) > k.retryPause() {
 			err := k.push(ctx, id, near)
 			if errors.Is(err, os.ErrNotExist) || errors.Is(err, errDamaged) {
 				delete(local, id)
@@ -282,7 +289,7 @@ func (k *keeper) copySingles(ctx context.Context, local map[ID]bool) {
 			}
 			k.refused[id] = refusal{err, time.Now()}
 		}
-		k.dueIn(retryAfter)
+		k.dueIn(k.retryPause())
 	}
 }
 

@@ -95,6 +95,7 @@ func TestRefusedCopy(t *testing.T) {
 	m.stores[1].cfg.Limit = 1
 	m.wantFinding(t, 0, api.LevelAct, "no near one takes a copy")
 	before := m.opened
+	m.keepers[0].changed = time.Now().Add(-time.Hour)
 	m.rounds(t, 0)
 	if m.opened != before {
 		t.Error("it is tried again at once")
