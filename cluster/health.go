@@ -166,6 +166,8 @@ type Health struct {
 	Stranger Incident
 	// FilesStalled is for how long parts of files have been missing without one arriving.
 	FilesStalled time.Duration
+	// Unmet are the addresses of Config.Join that have not led to a member since empty nodes founded this mesh.
+	Unmet []string
 }
 
 // Health returns the state of this node and its mesh.
@@ -180,7 +182,6 @@ func (n *Node) Health() Health {
 		members[k.ID] = n.cfg.Store.IsMember(k.ID)
 	}
 	n.health.mu.Lock()
-	defer n.health.mu.Unlock()
 	h.Alarms, h.Refused, h.Stranger = slices.Clone(n.health.alarms), n.health.joiner, n.health.stranger
 	for _, k := range known {
 		p := n.health.notes(k.ID)
@@ -190,6 +191,8 @@ func (n *Node) Health() Health {
 		h.Peers = append(h.Peers, PeerHealth{Health: k, BytesIn: p.in.Load(), BytesOut: p.out.Load(), Trouble: p.trouble, PullTrouble: p.pull,
 			LostAdmission: p.readmit, ClockAhead: p.ahead})
 	}
+	n.health.mu.Unlock()
+	h.Unmet = n.unmetAmong(&h)
 	return h
 }
 

@@ -23,6 +23,7 @@ import (
 	"github.com/erwik/erwik/events"
 	"github.com/erwik/erwik/events/wire"
 	"github.com/erwik/erwik/internal/cause"
+	"github.com/erwik/erwik/internal/errno"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -46,6 +47,7 @@ type joinMessage struct {
 	Name    string `json:"name,omitempty"`
 	introduction
 	Greeting json.RawMessage `json:"greeting,omitempty"` // see Greeter; older releases ignore it
+	Seeking  bool            `json:"seeking,omitempty"`  // see Node.seeksWiki; older releases ignore it
 	Error    string          `json:"error,omitempty"`
 }
 
@@ -152,7 +154,7 @@ func (n *Node) serveJoin(conn *tls.Conn, from storage.NodeID) error {
 	refuse := func(err error) error {
 		n.count("join_refused")
 		n.health.refusedJoin(conn.RemoteAddr().String(), err)
-		return errors.Join(err, writeJoin(conn, joinMessage{Error: err.Error()}))
+		return errors.Join(err, writeJoin(conn, refusal(err)))
 	}
 	asked, err := readJoin(conn)
 	if errors.Is(err, ErrVersion) {
@@ -186,11 +188,13 @@ func (n *Node) serveJoin(conn *tls.Conn, from storage.NodeID) error {
 		err = useToken(n.cfg.Dir, secret, from, admit)
 	}
 	if err != nil {
-		return errors.Join(err, writeJoin(conn, joinMessage{Error: "store admission: " + err.Error()}))
+		return errors.Join(err, writeJoin(conn, refusal(fmt.Errorf("store admission: %w", err))))
 	}
+	n.noteFounding(asked)
 	n.log.Info("node joined", "node", asked.Name, "id", from.String(), "address", conn.RemoteAddr().String())
 	proof := hex.EncodeToString(joinProof(secret, roleListener, exporter))
-	if err := writeJoin(conn, joinMessage{Proof: proof, Name: n.cfg.Name, Greeting: greeting, introduction: n.introduce(from)}); err != nil {
+	answer := joinMessage{Proof: proof, Name: n.cfg.Name, Greeting: greeting, Seeking: n.seeksWiki(), introduction: n.introduce(from)}
+	if err := writeJoin(conn, answer); err != nil {
 		return err
 	}
 	theirs, err := readJoin(conn)
@@ -228,6 +232,16 @@ var errSpentToken = errors.New("spent token")
 
 var errBanned = errors.New("this node is banned from the mesh. Export its pages, then join again with a new data directory")
 
+var errPeerFull = errors.New("the disk of that node is too full to admit another")
+
+// refusal returns the message that refuses a join. The dialer recognizes some errors by their text.
+func refusal(err error) joinMessage {
+	if errors.Is(err, storage.ErrDiskFull) || errno.IsDiskFull(err) {
+		err = errPeerFull
+	}
+	return joinMessage{Error: err.Error()}
+}
+
 // admit makes a node a member by a commit.
 func (n *Node) admit(save func(context.Context, storage.NodeID, string) error, id storage.NodeID, name string) error {
 	if err := save(n.ctx, id, name); err != nil {
@@ -243,10 +257,12 @@ func (n *Node) join(address string, token Token) {
 	for n.ctx.Err() == nil {
 		err := n.joinOnce(address, token)
 		if err == nil {
+			n.meet(address)
 			n.joined()
 			return
 		}
 		if errors.Is(err, errOwnAddress) {
+			n.meet(address)
 			n.reachedSelf()
 			return
 		}
@@ -287,6 +303,7 @@ func (n *Node) joinOnce(address string, token Token) error {
 	member := n.cfg.Store.IsMember(peer)
 	if member {
 		n.foundAt(peer, address) // whatever becomes of the token
+		n.meet(address)
 	}
 	if token.Secret == "" {
 		if member {
@@ -302,6 +319,7 @@ func (n *Node) joinOnce(address string, token Token) error {
 		return fmt.Errorf("%w: %w", errRefused, err)
 	}
 	request := joinMessage{Proof: hex.EncodeToString(joinProof(token.Secret, roleDialer, exporter)), Name: n.cfg.Name}
+	request.Seeking = n.seeksWiki()
 	if request.Greeting, err = n.greeter().Greeting(ctx); err != nil {
 		return err
 	}
@@ -321,6 +339,9 @@ func (n *Node) joinOnce(address string, token Token) error {
 	if answer.Error == errBanned.Error() {
 		return fmt.Errorf("%w: %w", errRefused, cause.Mark(errBanned, cause.ErrBanned))
 	}
+	if answer.Error == errPeerFull.Error() {
+		return fmt.Errorf("%w: %w", errRefused, cause.Mark(errPeerFull, cause.ErrPeerFull))
+	}
 	if answer.Error != "" {
 		return fmt.Errorf("%w: %.500s", errRefused, answer.Error)
 	}
@@ -335,6 +356,8 @@ func (n *Node) joinOnce(address string, token Token) error {
 	if err := n.admit(n.cfg.Store.AdmitSponsor, peer, answer.Name); err != nil {
 		return err
 	}
+	n.meet(address)
+	n.noteFounding(answer)
 	if err := n.learn(answer.introduction, peer, true); err != nil {
 		return err
 	}

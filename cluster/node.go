@@ -88,7 +88,10 @@ type Node struct {
 	state  state
 	health health
 
+	meetings meetings
+
 	lacking atomic.Uint64 // commits that neighbors have and this node misses
+	behind  atomic.Bool   // see Behind
 
 	protocols    protocols
 	capabilities capabilities
@@ -163,7 +166,7 @@ func (n *Node) openCore() error {
 		return err
 	}
 	n.core = core
-	if err := errors.Join(n.readAdmission(), n.readReached(), n.readRequired()); err != nil {
+	if err := errors.Join(n.readAdmission(), n.readReached(), n.readUnmet(), n.readRequired()); err != nil {
 		return err
 	}
 	kept, err := n.cfg.Store.ReadState(statePrefix)
@@ -234,6 +237,7 @@ func (n *Node) loop() {
 			n.core.Watch(watched)
 			n.core.Tick(n.now())
 			n.lacking.Store(n.core.Lacking())
+			n.behind.Store(n.core.Behind())
 			n.act()
 			n.coreMu.Unlock()
 		}

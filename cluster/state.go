@@ -85,8 +85,9 @@ func (n *Node) Ready() (bool, error) {
 	return n.state.member || len(n.cfg.Join) == 0, n.state.joinError
 }
 
-// Behind reports whether a neighbor has commits that are missing here. It is cheap, and lags by a moment.
-func (n *Node) Behind() bool { return n.lacking.Load() > 0 }
+// Behind reports whether this node has learned of commits that are missing here, also if their holder is away
+// by now. It is cheap, and lags by a moment.
+func (n *Node) Behind() bool { return n.behind.Load() }
 
 func (n *Node) count(reason string) { n.countN(reason, 1) }
 

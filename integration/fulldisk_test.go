@@ -65,6 +65,15 @@ func (n *node) newReader(name string) (token string) {
 	return n.administer("user", "token", name)
 }
 
+// stopCleanly stops a node, and wants the status 0.
+func (n *node) stopCleanly() {
+	n.t.Helper()
+	n.stop()
+	if status := n.cmd.ProcessState.ExitCode(); status != 0 {
+		n.t.Errorf("exit status %d: %s", status, n.log)
+	}
+}
+
 // TestRemovalsOnFullDisk removes users while the disk of a node is low, then full to the last byte, and restarts it.
 func TestRemovalsOnFullDisk(t *testing.T) {
 	t.Parallel()
@@ -102,16 +111,24 @@ func TestRemovalsOnFullDisk(t *testing.T) {
 		}
 		e1.awaitStatus(http.StatusOK, "/Open.md", dee)
 		e1.awaitResponse("/-/api/v1/search?q=quokka", `"Open"`)
-		e1.awaitFinding("ACT +node e2: .*do not fit on the disk of this node")
 	}
+	const unfit = "ACT +node e2: .*do not fit on the disk of this node"
 	withheld()
+	e1.awaitFinding(unfit)
 	e1.kill()
 	disk.leave(0)
 	e1.start().awaitReady()
 	withheld()
 	e1.awaitFinding("ACT +disk: disk full since the start")
+	e1.awaitFinding(unfit)
+	e1.awaitFinding("ACT +node e2: .*it misses 0 commits .*this node misses [1-9]")
 	e2.stop()
-	e1.awaitStatus(http.StatusOK, "/Staff/Pay.md", dee) // like any node that is cut off
+	e1.awaitFinding("[a-zA-Z]+ +node e2: (unreachable|dead)")
+	withheld()
+	e1.stopCleanly()
+	disk.leave(0)
+	e1.start().awaitReady()
+	withheld()
 	e2.start().awaitReady()
 
 	disk.leave(plentyFree)
@@ -140,6 +157,8 @@ func TestStartOnFullDisk(t *testing.T) {
 	disk.leave(plentyFree)
 	n.start().awaitReady().mustPut("Kept", "kept\n")
 	sameMain(t, patience, map[string]string{"Kept": "kept\n"}, n)
+	backup := filepath.Join(t.TempDir(), "backup")
+	n.mustOperate("backup", backup)
 	n.stop()
 	disk.leave(0)
 	n.start().awaitReady()
@@ -154,10 +173,7 @@ func TestStartOnFullDisk(t *testing.T) {
 	}
 	out, _ := tryGit(t.TempDir(), "clone", n.gitURL())
 	noError(t, holds(out, "its disk is full"))
-	n.stop()
-	if status := n.cmd.ProcessState.ExitCode(); status != 0 {
-		t.Errorf("exit status %d: %s", status, n.log)
-	}
+	n.stopCleanly()
 
 	manifests, err := filepath.Glob(filepath.Join(n.dir, "pebble", "MANIFEST-*"))
 	noError(t, err)
@@ -166,6 +182,47 @@ func TestStartOnFullDisk(t *testing.T) {
 	}
 	disk.leave(0)
 	wantOneLine("the repair")
+
+	disk.leave(plentyFree)
+	noError(t, os.RemoveAll(n.dir))
+	n.mustOperate("restore", backup, "--end-logins")
+	disk.leave(1 << 20)
+	wantOneLine("the end of all logins")
+}
+
+// TestStopOnFullDisk stops a node whose disk has filled while it ran, and then one that started read-only.
+func TestStopOnFullDisk(t *testing.T) {
+	t.Parallel()
+	n := newNode(t, "e1")
+	disk := onSmallDisk(t, n)
+	n.start().awaitReady().mustOperate("credit", "enable")
+	n.mustPut("Kept", "kept\n")
+	ann := n.newReader("ann")
+	sameMain(t, patience, map[string]string{"Kept": "kept\n"}, n)
+	n.restrict("Kept", "users", "users")
+	disk.leave(0)
+	n.stopCleanly()
+
+	disk.leave(0)
+	n.start().awaitReady().awaitStatus(http.StatusOK, "/Kept.md", ann) // it has nobody to be behind
+	eventually(t, "a failed write of reputations", func() error { return holds(n.log, "maintain credits") })
+	n.stopCleanly()
+	noError(t, holds(n.log, "no saves are lost"))
+}
+
+// TestJoinRescuesLowNode adds a node to an only copy.
+func TestJoinRescuesLowNode(t *testing.T) {
+	t.Parallel()
+	e1 := newNode(t, "e1")
+	disk := onSmallDisk(t, e1)
+	e1.start().awaitReady().mustPut("Only", "copy\n")
+	disk.leave(4 << 20)
+	e1.awaitFinding("ACT +disk: .*also those of other nodes")
+	e2 := newNode(t, "e2", "--join", e1.address).start()
+	wantText(t, e2.awaitFinding("ACT +join: .*too full"), "free some space on the other node")
+
+	disk.leave(belowReserve)
+	e2.awaitReady().awaitResponse("/Only.md", "copy")
 }
 
 // TestDeployPastFullDisk replaces a service whose host cannot even store the new deployment.

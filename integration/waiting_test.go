@@ -37,6 +37,9 @@ func TestEmptyPodsFoundOneMesh(t *testing.T) {
 			}
 			all[replicas-1].pushFiles("Plan.md", "agreed\n")
 			sameMain(t, patience, map[string]string{"Plan": "agreed\n"}, all...)
+			for _, n := range all {
+				n.awaitWell()
+			}
 		})
 	}
 }
@@ -68,4 +71,31 @@ func TestEmptyPodWaits(t *testing.T) {
 		t.Errorf("an anonymous save after the join: status %d", status)
 	}
 	empty.mustPut("Open", "visitors edit again\n")
+}
+
+// TestPodsFoundWithoutTheirPeer starts two empty pods while the first one, which has the wiki, is away.
+func TestPodsFoundWithoutTheirPeer(t *testing.T) {
+	t.Parallel()
+	all := pods(t, 3)
+	away, empty := all[0], all[1:]
+	away.args = []string{"--advertise", away.address}
+	away.start().awaitReady().mustPut("Plan", "old\n")
+	away.stop()
+	for _, n := range empty {
+		n.start()
+	}
+	finding := "ACT +join: empty nodes have founded .* " + away.address
+	for _, n := range empty {
+		n.awaitReady().awaitFinding(finding)
+	}
+	empty[0].mustPut("New", "x\n")
+	empty[0].stop()
+	empty[0].start().awaitFinding(finding)
+
+	away.start()
+	for _, n := range empty {
+		n.awaitWell()
+	}
+	late := newNode(t, "late", "--join", away.address, "--join", "127.0.0.1:"+freePort(t))
+	late.start().awaitReady().awaitWell() // it has found a wiki
 }

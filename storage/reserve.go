@@ -13,8 +13,8 @@ import (
 )
 
 // Saves and chunks stop where the reserve of the disk begins. Its first half is for commits that may take
-// rights away: urgent saves, and all that neighbors send, because a log has no gaps. The second half is
-// left to the databases.
+// rights away: urgent saves, and all that neighbors send, because a log has no gaps. It also pays for
+// admissions, because a new node rescues an only copy. The second half is left to the databases.
 
 // reserveUse remembers whether received commits fit.
 type reserveUse struct {
@@ -67,7 +67,10 @@ func (s *Store) checkDrafts(drafts []Draft, n int) error {
 }
 
 func (s *Store) isUrgent(d *Draft) bool {
-	return d.Kind == KindBan || slices.ContainsFunc(s.cfg.Urgent, func(prefix string) bool { return strings.HasPrefix(d.Path, prefix) })
+	if d.Kind == KindBan || d.Kind == KindAdmit {
+		return true
+	}
+	return slices.ContainsFunc(s.cfg.Urgent, func(prefix string) bool { return strings.HasPrefix(d.Path, prefix) })
 }
 
 // checkReceived returns ErrDiskFull if received commits of n bytes may not be stored.

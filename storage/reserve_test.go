@@ -89,6 +89,7 @@ func TestHalfOfTheReserveIsForUrgentAndReceivedCommits(t *testing.T) {
 	want("a mixed save", save(page("Urgent.md", "x"), page("Page.md", "x")), ErrDiskFull)
 	want("a chunk", s.AddPart(t.Context(), ChunkID{1}, 0, []byte("x")), ErrDiskFull)
 	want("an urgent save", save(page("Urgent.md", "x")), nil)
+	want("an admission", s.Admit(t.Context(), openTest(t, vfs.NewMem(), "c").Node(), "c"), nil)
 	want("a small commit", receive("x"), nil)
 	wantRefusing(false)
 	want("a large commit", receive(strings.Repeat("x", MaxContent)), ErrDiskFull)

@@ -31,8 +31,8 @@ type Config struct {
 	Random io.Reader        // source of keys and log ids; default: crypto/rand
 	Fatal  func(error)      // called when a failed write has ended all writing; default: panic
 	Quota  uint64           // bytes in Dir beyond which writes get ErrDiskFull; default: no limit
-	// Urgent are the prefixes of paths whose commits may use half of the disk's reserve, as bans and received
-	// commits do.
+	// Urgent are the prefixes of paths whose commits may use half of the disk's reserve, as bans, admissions
+	// and received commits do.
 	Urgent []string
 	// Damaged is called once, in its own goroutine, when a file of the database turns
 	// out to be damaged. The next Open repairs the database.
@@ -174,9 +174,6 @@ func (s *Store) open() (err error) {
 		if err := s.openDatabase(); err != nil {
 			return err
 		}
-	}
-	if s.readOnly {
-		s.log.Error("the disk is full; this node only reads until there is space", "missing_bytes", s.shortage())
 	}
 	s.saveMembersCopy()
 	s.damage.opened(s)

@@ -29,7 +29,7 @@ func (c *Core) receiveBeat(l *link, b *beat) {
 
 // holdsAll notes that a node holds everything that is here.
 func (c *Core) holdsAll(n *node) {
-	n.link.lag = lagWatch{}
+	n.link.lag, n.heldBefore = lagWatch{}, nil
 	for _, l := range c.vector.logs {
 		n.holdsUpTo(l, l.held)
 	}
@@ -81,7 +81,8 @@ func shortSum(sum uint64) (s [6]byte) {
 	return s
 }
 
-// receiveOrigins answers with the heads of all logs of those origins that differ.
+// receiveOrigins answers with the heads of all logs of those origins that differ. Of the others, the
+// neighbor holds all that is here.
 func (c *Core) receiveOrigins(l *link, theirs []originSum) {
 	sums := make(map[[6]byte][6]byte, len(theirs))
 	for _, o := range theirs {
@@ -90,6 +91,11 @@ func (c *Core) receiveOrigins(l *link, theirs []originSum) {
 	for _, o := range c.vector.origins {
 		sum, listed := sums[shortID(o.id)]
 		delete(sums, shortID(o.id))
+		if listed && sum == shortSum(o.sum) {
+			for _, of := range o.logs {
+				l.node.holdsUpTo(of, of.held)
+			}
+		}
 		if listed && sum != shortSum(o.sum) || !listed && o.sum != 0 {
 			c.answerLogs(l, o)
 			if o.id != l.node.id {

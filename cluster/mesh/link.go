@@ -101,6 +101,7 @@ func (c *Core) linkUp(peer storage.NodeID, info LinkInfo) {
 	l.queue.init()
 	l.measure()
 	n.link, n.met, n.dial = l, true, dial{}
+	c.keepLead(n)
 	n.holds = nil // it may have lost commits
 	n.alive.seen, n.alive.lostAt = true, 0
 	l.queue.beat, l.waits = true, true

@@ -41,6 +41,8 @@ type node struct {
 
 	holds []uint64 // by number of a log: how far it is known to hold it
 	told  []uint64 // likewise: up to where it was notified, or left open in a copy
+	// heldBefore has the logs of which it held more than this node when a new link reset holds. See Core.Behind.
+	heldBefore map[*log]uint64
 }
 
 // table holds the nodes, and the map of their entries.

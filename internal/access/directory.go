@@ -56,7 +56,7 @@ type Config struct {
 	// MergeAccounts allows a join although both wikis have accounts.
 	MergeAccounts bool
 	// Joining reports whether this node is empty and still has to join a wiki, whose rules it cannot know.
-	// Stuck reports whether it cannot store commits that a neighbor has, which may take rights away.
+	// Stuck reports whether it cannot store commits that it has learned of, which may take rights away.
 	// Both run for each request. Nil means never.
 	Joining, Stuck func() bool
 	Logger         *slog.Logger

@@ -11,6 +11,7 @@ var (
 	ErrTurnedAway      = errors.New("the other node has refused the handshake")
 	ErrJoinRefused     = errors.New("the other node has refused the join")
 	ErrBanned          = errors.New("this node is banned")
+	ErrPeerFull        = errors.New("the disk of the other node is full")
 )
 
 type marked struct {

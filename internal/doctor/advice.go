@@ -8,6 +8,7 @@ import (
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/internal/cause"
 	"github.com/erwik/erwik/internal/errno"
+	"github.com/erwik/erwik/storage"
 )
 
 // This file chooses remedies for failed connections. It decides by errors, never by their text.
@@ -24,6 +25,10 @@ func joinAdvice(err error) string {
 		return upgradeAdvice
 	case errors.Is(err, cause.ErrBanned):
 		return "export the pages with  erwik export,  then join again with a new data directory"
+	case errors.Is(err, cause.ErrPeerFull):
+		return "free some space on the other node; this one keeps trying"
+	case errors.Is(err, storage.ErrDiskFull):
+		return "free some space here; the join is retried"
 	case errors.Is(err, cause.ErrJoinRefused) && !errors.Is(err, cause.ErrLacksCapability):
 		return "the other node refuses this one. Run  erwik token --data DIR  there, and start this node with that --token"
 	}

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/internal/cause"
+	"github.com/erwik/erwik/storage"
 )
 
 func TestAdviceFollowsTheErrorNotItsText(t *testing.T) {
@@ -26,10 +27,21 @@ func TestAdviceFollowsTheErrorNotItsText(t *testing.T) {
 		"network bans":       cause.Mark(cause.Mark(misleading, cause.ErrHandshake), cause.ErrTurnedAway),
 		"or a proxy answers": cause.Mark(misleading, cause.ErrHandshake),
 		"with that --token":  cause.Mark(misleading, cause.ErrJoinRefused),
+		"on the other node":  cause.Mark(cause.Mark(misleading, cause.ErrJoinRefused), cause.ErrPeerFull),
+		"some space here":    storage.ErrDiskFull,
 		"new data directory": cause.Mark(cause.Mark(misleading, cause.ErrJoinRefused), cause.ErrBanned),
 	} {
 		if got := joinAdvice(fmt.Errorf("join: %w", err)); !strings.Contains(got, want) {
 			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestLowNodeIsNotAskedToRecover(t *testing.T) {
+	for _, diskFull := range []bool{false, true} {
+		got := recoverAdvice(diskFull)
+		if !strings.Contains(got, "erwik network recover") || strings.Contains(got, "on another node") != diskFull {
+			t.Errorf("disk full is %v: %q", diskFull, got)
 		}
 	}
 }

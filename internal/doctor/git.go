@@ -63,14 +63,23 @@ func (n *Node) leaderlessFinding() api.Finding {
 	switch waited := n.Quorum.Leaderless(); {
 	case len(away) > 0 && n.Quorum.IsLost():
 		return advise(api.LevelAct, "git", "clones get no new edits, because nodes that agree on the history can't be reached: "+strings.Join(away, ", "),
-			"start them again. If they are lost for good, run  erwik network recover --data DIR")
+			"start them again. If they are lost for good, "+recoverAdvice(n.Store.DiskFull()))
 
 	case waited > electionTolerance:
 		return advise(api.LevelAct, "git", "clones get no new edits: the nodes that agree on the history run, but have had no leader for "+words.Duration(waited),
-			"run  erwik doctor  on each of them. If it finds no cause, run  erwik network recover --data DIR")
+			"run  erwik doctor  on each of them. If it finds no cause, "+recoverAdvice(n.Store.DiskFull()))
 
 	}
 	return advise(api.LevelNote, "git", "a leader for the history is being elected", "wait a moment")
+}
+
+// recoverAdvice says how to begin a new quorum, which a node below its reserve cannot do.
+func recoverAdvice(diskFull bool) string {
+	const advice = "run  erwik network recover --data DIR"
+	if diskFull {
+		return advice + "  on another node, or free some space here first"
+	}
+	return advice
 }
 
 // maxOmitted bounds the names that omittedFindings lists.

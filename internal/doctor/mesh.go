@@ -21,6 +21,16 @@ func meshFindings(h *cluster.Health) []api.Finding {
 	return []api.Finding{{Level: api.LevelOK, About: "mesh", Text: "this is the only node; to add one, run  erwik token --data DIR"}}
 }
 
+// UnmetFindings reports [cluster.Health.Unmet] for a wiki without access rules.
+func UnmetFindings(addresses []string) []api.Finding {
+	if len(addresses) == 0 {
+		return nil
+	}
+	return []api.Finding{advise(api.LevelAct, "join",
+		"empty nodes have founded this wiki, which has no access rules, without ever joining "+strings.Join(addresses, ", "),
+		"start that node, so that its pages and rules arrive. If it is gone for good, start this node without that --join")}
+}
+
 func (n *Node) joinFinding(h *cluster.Health) api.Finding {
 	switch {
 	case h.JoinError == nil && h.Ready:

@@ -17,7 +17,7 @@ import (
 const upgradeAdvice = "upgrade all nodes that run release 6f13a3f; the saves of both sides then merge. See docs/UPGRADING.md"
 
 // stuckEffects describes a node whose disk has no room for the commits of its neighbors.
-const stuckEffects = "saves are refused, also those of other nodes, and closed pages are not served while a neighbor is ahead"
+const stuckEffects = "saves are refused, also those of other nodes, and closed pages are not served once a neighbor is ahead"
 
 // stallFindings reports stalls that belong to no known node.
 func stallFindings(h *cluster.Health) (all []api.Finding) {

@@ -13,6 +13,7 @@ import (
 	"github.com/erwik/erwik/internal/access"
 	accessweb "github.com/erwik/erwik/internal/access/web"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/doctor"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
@@ -47,6 +48,11 @@ func (s *Config) checkAccounts() error {
 
 func (n *Node) openAccess() error {
 	a := &n.cfg.Accounts
+	n.behind = openBehindMark(n.cfg.Data, len(n.store.Members()) == 1, n.log)
+	n.onClose(func() error {
+		n.stuck() // marks what the node has learned in its last moment
+		return nil
+	})
 	n.access = access.Open(access.Config{
 		Store: n.store, Capabilities: n.capabilities, Require: n.member.Require, PageName: pageName, ParseFolder: parseFolder,
 		SSO:     access.SingleSignOn{Issuer: a.OIDC.Issuer, UserHeader: a.AuthHeader, GroupsHeader: a.GroupsHeader, Role: api.Role(a.Role)},
@@ -64,8 +70,17 @@ func (n *Node) openAccess() error {
 // awaitsWiki reports whether this node is empty, and has not yet joined the mesh that it was told to.
 func (n *Node) awaitsWiki() bool { return !n.member.Joined() && n.store.Stats().Commits == 0 }
 
-// stuck reports whether a neighbor has commits that this node cannot store.
-func (n *Node) stuck() bool { return n.member.Behind() && n.store.RefusesCommits() }
+// stuck reports whether this node has learned of commits that it cannot store.
+func (n *Node) stuck() bool { return n.behind.stuck(n.member.Behind(), n.store.RefusesCommits) }
+
+// foundingFindings warns of a wiki without rules that empty nodes have founded in the absence of a peer.
+func (n *Node) foundingFindings() []api.Finding {
+	rules, _ := n.access.Rules() // the findings about access have the error
+	if len(rules) > 0 {
+		return nil
+	}
+	return doctor.UnmetFindings(n.member.Health().Unmet)
+}
 
 func parseFolder(folder string) (string, error) {
 	name, err := page.ParseName(folder)

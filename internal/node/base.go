@@ -53,7 +53,7 @@ func (n *Node) openStore() (err error) {
 	if err != nil {
 		return ExplainData(s.Data, err)
 	}
-	n.onClose(n.store.Close)
+	n.onClose(func() error { return n.excuseFullDisk(n.store.Close()) })
 	if err := s.checkJoin(n.store); err != nil {
 		return err
 	}
@@ -81,7 +81,7 @@ func (n *Node) openMesh() (err error) {
 
 // searchDir returns the folder of the search index. On a full disk it is "", for an index in memory.
 func (n *Node) searchDir() string {
-	if readOnly, _ := n.store.ReadOnly(); readOnly {
+	if n.readOnly() {
 		return ""
 	}
 	return filepath.Join(n.cfg.Data, "search")

@@ -52,6 +52,7 @@ type Node struct {
 	port         *cluster.Port
 	capabilities *capability.Tracker
 	access       *access.Directory
+	behind       *behindMark
 	accessWeb    *accessweb.Handler
 	accessOpen   chan struct{} // closed once access is set
 	services     *services.Services
@@ -85,9 +86,15 @@ func Start(cfg Config) (*Node, error) {
 		n.readCredentials,
 		n.listen,
 		n.openStore,
+		n.checkReadOnlyStart,
 		n.openMesh,
 		n.openCapabilities,
 		n.openAccess,
+	}
+	if !cfg.DryRun {
+		steps = append(steps, n.endLogins)
+	}
+	steps = append(steps,
 		n.openClocks,
 		n.openAudit,
 		n.openServices,
@@ -99,9 +106,9 @@ func Start(cfg Config) (*Node, error) {
 		n.openTeam,
 		n.openWiki,
 		n.openGit,
-	}
+	)
 	if !cfg.DryRun {
-		steps = append(steps, n.endLogins, n.noteName, n.startBlobs, n.startBroker, n.openFolders, n.startRuntime, n.startTeam, n.startSharing,
+		steps = append(steps, n.noteName, n.startBlobs, n.startBroker, n.openFolders, n.startRuntime, n.startTeam, n.startSharing,
 			n.keepCertificate, n.startBackups, n.noteAddress, n.serveHTTP)
 	}
 	for _, step := range steps {
@@ -116,6 +123,9 @@ func Start(cfg Config) (*Node, error) {
 func (n *Node) Close() (err error) {
 	for _, closer := range slices.Backward(n.closers) {
 		err = errors.Join(err, closer())
+	}
+	if n.readOnly() { // it has taken no saves
+		return n.excuseFullDisk(err)
 	}
 	return err
 }

@@ -38,7 +38,7 @@ func (n *Node) parts() []part {
 	return []part{
 		// Package doctor examines these three itself, and package storage backs up the first.
 		{name: "store", entries: []string{"format", "lock", "node.key", "operator.key", "pebble", "chunks", "mark", "pool", "repair", "damaged"}},
-		{name: "mesh", entries: []string{addressName, "tokens.json", "tokens.json.lock"}},
+		{name: "mesh", entries: []string{addressName, "tokens.json", "tokens.json.lock", behindName}, findings: n.foundingFindings},
 		{name: "caches", entries: []string{"search", "git", "quorum"}},
 
 		{

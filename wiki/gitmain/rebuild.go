@@ -3,6 +3,7 @@ package gitmain
 import (
 	"errors"
 	"fmt"
+	"os"
 
 	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/storage/table"
@@ -36,7 +37,10 @@ func (m *Main) openFirstTable() error {
 
 // openReadOnly does without git if the table is missing, damaged or outdated, so that pages are still served.
 func (m *Main) openReadOnly() error {
-	err := m.adopt(table.OpenReadOnly(m.cfg.Dir, m.log))
+	_, err := os.Stat(m.cfg.Dir) // the table would call a missing folder damaged
+	if err == nil {
+		err = m.adopt(table.OpenReadOnly(m.cfg.Dir, m.log))
+	}
 	if err == nil {
 		err = m.checkApplied()
 	}

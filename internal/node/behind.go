@@ -1,0 +1,71 @@
+package node
+
+import (
+	"errors"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/erwik/erwik/storage/datadir"
+)
+
+// behindName is the file of a [behindMark]. It is empty, so that it fits on a full disk.
+const behindName = "behind"
+
+// behindMark remembers across restarts that a node lacks commits which it cannot store.
+type behindMark struct {
+	dir string
+	log *slog.Logger
+	set atomic.Bool // changes under mu
+
+	mu        sync.Mutex
+	inherited bool // an earlier run has set it, so what is missing is unknown
+	written   bool
+}
+
+// openBehindMark reads the mark. A node without other members has nobody to be behind.
+func openBehindMark(dir string, alone bool, log *slog.Logger) *behindMark {
+	_, err := os.Stat(filepath.Join(dir, behindName))
+	found := !errors.Is(err, fs.ErrNotExist)
+	m := &behindMark{dir: dir, log: log, inherited: found && !alone, written: found}
+	m.set.Store(found)
+	return m
+}
+
+// stuck reports whether the node refuses commits and knows that it lacks some, and updates the file.
+func (m *behindMark) stuck(behind bool, refuses func() bool) bool {
+	if !behind && !m.set.Load() {
+		return false
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	stuck := (behind || m.inherited) && refuses()
+	switch {
+	case stuck && !m.written:
+		err := m.write()
+		m.written = err == nil
+		if err != nil && !m.set.Load() {
+			m.log.Warn("a restart would forget that this node is behind", "err", err)
+		}
+	case !stuck && m.set.Load():
+		m.inherited, m.written = false, false
+		err := os.Remove(filepath.Join(m.dir, behindName))
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			m.log.Warn("remove the mark that this node is behind", "err", err)
+		}
+	}
+	m.set.Store(stuck)
+	return stuck
+}
+
+func (m *behindMark) write() error {
+	if err := os.WriteFile(filepath.Join(m.dir, behindName), nil, 0o600); err != nil {
+		return err
+	}
+	return datadir.SyncDir(vfs.Default, m.dir)
+}
