@@ -79,6 +79,9 @@ type watchedFile struct {
 }
 
 func (f *watchedFile) ReadAt(b []byte, at int64) (int, error) {
+	if at < 0 { // an invalid zip file asks for this
+		return 0, io.EOF
+	}
 	n, err := f.ReaderAt.ReadAt(b, at)
 	if err != nil && !errors.Is(err, io.EOF) {
 		f.err = err
