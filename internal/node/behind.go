@@ -9,8 +9,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
-
 	"github.com/erwik/erwik/storage/datadir"
 )
 
@@ -67,5 +65,5 @@ func (m *behindMark) write() error {
 	if err := os.WriteFile(filepath.Join(m.dir, behindName), nil, 0o600); err != nil {
 		return err
 	}
-	return datadir.SyncDir(vfs.Default, m.dir)
+	return datadir.SyncDir(nil, m.dir)
 }

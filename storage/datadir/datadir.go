@@ -101,8 +101,11 @@ func MakeDir(fs vfs.FS, dir string) error {
 	return nil
 }
 
-// SyncDir makes the names in dir durable.
+// SyncDir makes the names in dir durable. A nil fs is that of the operating system.
 func SyncDir(fs vfs.FS, dir string) error {
+	if fs == nil {
+		fs = vfs.Default
+	}
 	d, err := fs.OpenDir(dir)
 	if err != nil {
 		return fmt.Errorf("open %s: %w", dir, err)
