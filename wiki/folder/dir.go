@@ -85,7 +85,7 @@ func (f *Folder) takeLeftovers(root *os.Root) {
 			return nil // scan reports it
 		case d.IsDir() && file != "." && ignored(file):
 			return fs.SkipDir
-		case strings.HasPrefix(d.Name(), tempPrefix):
+		case ownTemp.MatchString(d.Name()):
 			if err := f.takeLeftover(root, file); err != nil {
 				f.cfg.Logger.Error("save a text that was written while the node stopped", "file", file, "err", err)
 			}

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path"
+	"regexp"
 	"strings"
 	"time"
 )
@@ -15,6 +16,10 @@ import (
 // A new file is written under a random name that begins with tempPrefix. When it is complete,
 // tempName names it, until the old file is replaced and removed.
 const tempPrefix = ".erwik-"
+
+// ownTemp matches both names. Other files with that prefix, such as a backup that is being written, are
+// neither read nor removed.
+var ownTemp = regexp.MustCompile(`(?s)^\.erwik-([0-9a-f]{32}-.+|[2-7]*[A-Za-z][A-Za-z2-7]*~?)$`)
 
 // lateWrites is how long a replaced file is watched. A program that opened it before may
 // still write to it.

@@ -45,3 +45,17 @@ func TestSecretsStayOut(t *testing.T) {
 		t.Errorf("%d attachments; the settings are %q", len(files), settings)
 	}
 }
+
+// TestUnfinishedBackupIsNoLeftover: backups are written under names that resemble the folder's own temporary files.
+func TestUnfinishedBackupIsNoLeftover(t *testing.T) {
+	unfinished := map[string]string{".erwik-b3gq-partial": "scheduled", ".erwik-2345672345": "by the command"}
+	s := share(t, unfinished)
+	s.write("A.md", "a\n")
+	s.awaitPage("A", "a\n")
+	for file, text := range unfinished {
+		s.awaitFile(file, text)
+	}
+	if files, _, err := s.pages.Files("", "", page.MaxList); err != nil || len(files) > 0 {
+		t.Errorf("%d attachments, %v", len(files), err)
+	}
+}
