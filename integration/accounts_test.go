@@ -77,7 +77,7 @@ func (b *browser) submit(text string, fields ...string) {
 	for field := range slices.Chunk(fields, 2) {
 		evaluate[string](b, fmt.Sprintf(`document.querySelector("main [name=%s]").value = %q`, field[0], field[1]))
 	}
-	b.click("main button.go")
+	b.script(`document.querySelector("main button.go").click()`) // a banner may move it away from a pointer
 	b.awaitText(text)
 }
 

@@ -144,6 +144,7 @@ func (b *browser) signUp(n *node, name string) {
 	b.t.Helper()
 	b.do(chromedp.Navigate(n.administer("user", "invite", name, "--role", "editor")))
 	b.submit("Inbox", "password", testPassword, "again", testPassword)
+	b.await(`location.pathname !== "/-/invitation" && document.readyState === "complete"`) // an earlier login shows the inbox too
 }
 
 func TestBrowserBlocks(t *testing.T) {
