@@ -121,7 +121,7 @@ func TestRemovalsOnFullDisk(t *testing.T) {
 	withheld()
 	e1.awaitFinding("ACT +disk: disk full since the start")
 	e1.awaitFinding(unfit)
-	e1.awaitFinding("ACT +node e2: .*it misses 0 commits .*this node misses [1-9]")
+	e1.awaitFinding("ACT +node e2: .*this node misses [1-9]")
 	e2.stop()
 	e1.awaitFinding("[a-zA-Z]+ +node e2: (unreachable|dead)")
 	withheld()

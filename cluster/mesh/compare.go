@@ -81,8 +81,7 @@ func shortSum(sum uint64) (s [6]byte) {
 	return s
 }
 
-// receiveOrigins answers with the heads of all logs of those origins that differ. Of the others, the
-// neighbor holds all that is here.
+// receiveOrigins answers with the heads of all logs of those origins that differ.
 func (c *Core) receiveOrigins(l *link, theirs []originSum) {
 	sums := make(map[[6]byte][6]byte, len(theirs))
 	for _, o := range theirs {
@@ -91,11 +90,6 @@ func (c *Core) receiveOrigins(l *link, theirs []originSum) {
 	for _, o := range c.vector.origins {
 		sum, listed := sums[shortID(o.id)]
 		delete(sums, shortID(o.id))
-		if listed && sum == shortSum(o.sum) {
-			for _, of := range o.logs {
-				l.node.holdsUpTo(of, of.held)
-			}
-		}
 		if listed && sum != shortSum(o.sum) || !listed && o.sum != 0 {
 			c.answerLogs(l, o)
 			if o.id != l.node.id {
