@@ -8,7 +8,7 @@ import (
 	"net/url"
 	"time"
 
-	"github.com/erwik/erwik/internal/subject"
+	"github.com/erwik/erwik/internal/lib/subject"
 )
 
 // ErrNoKey means that a key was never stored, is deleted, or has left the cache.

@@ -11,7 +11,7 @@ import (
 	"net/url"
 	"time"
 
-	"github.com/erwik/erwik/internal/message"
+	"github.com/erwik/erwik/internal/lib/message"
 )
 
 // Publish sends a message. If its subject is kept, it is on disk when Publish returns nil.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/cluster/replicated"
-	"github.com/erwik/erwik/internal/cause"
+	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/storage"
 )
 

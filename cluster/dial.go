@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/mesh"
-	"github.com/erwik/erwik/internal/cause"
+	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/storage"
 )
 

@@ -7,7 +7,7 @@
 //
 // Features add named streams with [Node.HandleStream] and [Node.OpenStream].
 // Nodes announce capabilities, and refuse peers that lack an active one (capabilities.go).
-// Records (package internal/record) replicate as ordinary commits.
+// Records (package internal/state/record) replicate as ordinary commits.
 //
 // # Guarantees
 //

@@ -11,7 +11,7 @@ import (
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/lru"
+	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/storage"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/erwik/erwik/internal/timing"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // TestIntroduction: a newcomer reaches a member that has no way to its sponsor. The member lets

@@ -22,8 +22,8 @@ import (
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/events"
 	"github.com/erwik/erwik/events/wire"
-	"github.com/erwik/erwik/internal/cause"
-	"github.com/erwik/erwik/internal/errno"
+	"github.com/erwik/erwik/internal/lib/cause"
+	"github.com/erwik/erwik/internal/lib/errno"
 	"github.com/erwik/erwik/storage"
 )
 

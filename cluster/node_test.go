@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/mesh"
-	"github.com/erwik/erwik/internal/timing"
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 )
 

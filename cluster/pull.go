@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/mesh"
-	"github.com/erwik/erwik/internal/lru"
+	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/storage"
 )
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/erwik/erwik/internal/timing"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // banLimit is in what time every connected node must have shut a banned one out.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"github.com/erwik/erwik/internal/message"
+	"github.com/erwik/erwik/internal/lib/message"
 	"github.com/erwik/erwik/internal/route"
 )
 

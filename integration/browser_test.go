@@ -9,7 +9,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"github.com/erwik/erwik/internal/timing"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // browser is a window of a headless Chromium, with cookies, storage and cache of its own.

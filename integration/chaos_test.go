@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/erwik/erwik/internal/timing"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 const (

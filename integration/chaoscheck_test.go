@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/erwik/erwik/internal/message"
+	"github.com/erwik/erwik/internal/lib/message"
 )
 
 // check compares the history with what the nodes show through their public interfaces. It reports the

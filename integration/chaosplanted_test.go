@@ -15,8 +15,8 @@ import (
 // exactly their three guarantees.
 func TestCheckerFindsPlantedFaults(t *testing.T) {
 	planted := map[string]struct{ file, right, wrong string }{
-		"call":    {"internal/credit/ledger.go", "call.Price, 1}", "50 * call.Price, 1}"},
-		"message": {"internal/broker/retain/store.go", "s.store(h, messages)", "s.store(h, messages[1:])"},
+		"call":    {"internal/commons/credit/ledger.go", "call.Price, 1}", "50 * call.Price, 1}"},
+		"message": {"internal/compute/broker/retain/store.go", "s.store(h, messages)", "s.store(h, messages[1:])"},
 		"rule":    {"internal/route/scope.go", "return inside\n", "return inside || found\n"},
 	}
 	replace := make(map[string]string)

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/erwik/erwik/internal/record"
+	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
 )
 

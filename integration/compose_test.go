@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/erwik/erwik/internal/timing"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // containers counts those of docker-compose.yml: three nodes, and a shaper at each end of the slow link.

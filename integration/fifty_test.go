@@ -18,7 +18,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/erwik/erwik/internal/timing"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // TestFifty runs fifty processes: they join at once, a save reaches all, they

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/erwik/erwik/internal/timing"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // gitURL is the address of the wiki as a git repository.

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/erwik/erwik/internal/timing"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // TestIdleSlowLink lets a link of 2,000 bit/s rest: it carries next to nothing,

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/erwik/erwik/internal/timing"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 func contains(text []byte, part string) bool { return bytes.Contains(text, []byte(part)) }

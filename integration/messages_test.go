@@ -13,8 +13,8 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 
-	"github.com/erwik/erwik/internal/message"
-	"github.com/erwik/erwik/internal/timing"
+	"github.com/erwik/erwik/internal/lib/message"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // TestMessagesThroughNAT: e1 and e3 are behind different NATs, so e2 relays their route.

@@ -19,7 +19,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/erwik/erwik/internal/timing"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // patience is how long a test waits for what it expects. It asserts outcomes,

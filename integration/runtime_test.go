@@ -18,8 +18,8 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/internal/timing"
 )
 
 // runtimeCache keeps the compiled standard library and modules between nodes, tests and runs.

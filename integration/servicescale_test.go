@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/erwik/erwik/internal/timing"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // TestManyServices registers 200 services with 5 instances each on 10 nodes. A change must be everywhere soon, and

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/erwik/erwik/internal/timing"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // TestSlowLink connects E1 and E3 by 2,000 bit/s, and both to E2. Saves on E1 reach E3

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/erwik/erwik/internal/timing"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // decisionBytes is the cost of a decision about the git branch main on a link. There is one in 4 s, at most.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/erwik/erwik/internal/timing"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // drop installs a rule that drops packets from a at b's door; undo removes it.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/sony/gobreaker/v2"
 
-	"github.com/erwik/erwik/internal/upstream"
+	"github.com/erwik/erwik/internal/lib/upstream"
 )
 
 // breaker keeps calls from an instance whose last calls failed, and bounds their number.

@@ -15,8 +15,8 @@ import (
 	"sync/atomic"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/lru"
-	"github.com/erwik/erwik/internal/upstream"
+	"github.com/erwik/erwik/internal/lib/lru"
+	"github.com/erwik/erwik/internal/lib/upstream"
 	"github.com/erwik/erwik/storage"
 )
 

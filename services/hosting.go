@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/upstream"
+	"github.com/erwik/erwik/internal/lib/upstream"
 	"github.com/erwik/erwik/storage"
 )
 

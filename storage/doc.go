@@ -4,7 +4,7 @@
 // of each path. It does not merge pages and does not talk to
 // other nodes. Package [github.com/erwik/erwik/storage/format] defines the commits.
 //
-// Records, which also activate capabilities, are commits that package internal/record reads.
+// Records, which also activate capabilities, are commits that package internal/state/record reads.
 //
 // # Guarantees
 //

@@ -15,7 +15,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/bloom"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/erwik/erwik/internal/errno"
+	"github.com/erwik/erwik/internal/lib/errno"
 	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/storage/internal/engine"
 	"github.com/erwik/erwik/storage/recovery"

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/erwik/erwik/internal/words"
+	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage/datadir"
 )
 

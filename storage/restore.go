@@ -15,7 +15,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/erwik/erwik/internal/words"
+	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage/archive"
 	"github.com/erwik/erwik/storage/chunk"
 	"github.com/erwik/erwik/storage/datadir"

@@ -15,8 +15,8 @@ import (
 
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/internal/timing"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/html"
 	"github.com/erwik/erwik/wiki/server"

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/erwik/erwik/internal/node"
+	"github.com/erwik/erwik/cmd/erwik/internal/node"
 )
 
 // joinAddress returns the --join address of the node with the data directory dir, or a

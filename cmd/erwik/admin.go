@@ -14,8 +14,8 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/internal/words"
 )
 
 // adminCall is a running command that needs an admin's token or the operator key.

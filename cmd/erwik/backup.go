@@ -15,9 +15,9 @@ import (
 	"github.com/schollz/progressbar/v3"
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/node"
 	"github.com/erwik/erwik/internal/apiclient"
-	"github.com/erwik/erwik/internal/errno"
-	"github.com/erwik/erwik/internal/node"
+	"github.com/erwik/erwik/internal/lib/errno"
 	"github.com/erwik/erwik/storage"
 )
 

@@ -17,8 +17,8 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
-	"github.com/erwik/erwik/internal/errno"
-	"github.com/erwik/erwik/internal/words"
+	"github.com/erwik/erwik/internal/lib/errno"
+	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/wiki/page"
 )
 

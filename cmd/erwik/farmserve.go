@@ -21,8 +21,8 @@ import (
 	"github.com/spf13/pflag"
 	"golang.org/x/net/netutil"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/farm"
 	"github.com/erwik/erwik/internal/apiclient"
-	"github.com/erwik/erwik/internal/farm"
 )
 
 type farmSettings struct {

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/words"
+	"github.com/erwik/erwik/internal/lib/words"
 )
 
 // hint returns the solution for a problem: a command, if there is one. Otherwise it returns

@@ -16,7 +16,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
-	"github.com/erwik/erwik/internal/identity"
+	"github.com/erwik/erwik/internal/commons/identity"
 	"github.com/erwik/erwik/storage/datadir"
 )
 

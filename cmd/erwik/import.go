@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer"
 	"github.com/erwik/erwik/internal/apiclient"
-	"github.com/erwik/erwik/internal/importer"
 	"github.com/erwik/erwik/wiki/page"
 )
 

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/importer"
-	"github.com/erwik/erwik/internal/words"
+	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/wiki/gitsource"
 )
 

@@ -14,8 +14,8 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
-	"github.com/erwik/erwik/internal/subject"
-	"github.com/erwik/erwik/internal/words"
+	"github.com/erwik/erwik/internal/lib/subject"
+	"github.com/erwik/erwik/internal/lib/words"
 )
 
 func (a *app) kvCommand() *cobra.Command {

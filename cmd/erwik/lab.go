@@ -10,9 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/erwik/erwik/internal/lab"
-	"github.com/erwik/erwik/internal/node"
-	"github.com/erwik/erwik/internal/runtime"
+	"github.com/erwik/erwik/cmd/erwik/internal/lab"
+	"github.com/erwik/erwik/cmd/erwik/internal/node"
+	"github.com/erwik/erwik/internal/compute/runtime"
 )
 
 func (a *app) labCommand() *cobra.Command {

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/erwik/erwik/internal/lab"
+	"github.com/erwik/erwik/cmd/erwik/internal/lab"
 )
 
 // TestLabList: a running lab lists its nodes and cut links, as text and as JSON.

@@ -12,11 +12,11 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/farm"
 	"github.com/erwik/erwik/events"
 	"github.com/erwik/erwik/internal/apiclient"
-	"github.com/erwik/erwik/internal/farm"
-	"github.com/erwik/erwik/internal/runtime/child"
-	"github.com/erwik/erwik/internal/runtime/guest"
+	"github.com/erwik/erwik/internal/compute/runtime/child"
+	"github.com/erwik/erwik/internal/compute/runtime/guest"
 )
 
 // version is set by the linker.

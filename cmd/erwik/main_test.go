@@ -17,7 +17,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/erwik/erwik/internal/node"
+	"github.com/erwik/erwik/cmd/erwik/internal/node"
 )
 
 // TestMain lets the test binary act as the command in scripts.

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/words"
+	"github.com/erwik/erwik/internal/lib/words"
 )
 
 func (a *app) policyCommand() *cobra.Command {

@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/erwik/erwik/internal/node"
-	"github.com/erwik/erwik/internal/words"
+	"github.com/erwik/erwik/cmd/erwik/internal/node"
+	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage"
 )
 

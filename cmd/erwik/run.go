@@ -18,8 +18,8 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
-	"github.com/erwik/erwik/internal/runtime/bundle"
-	"github.com/erwik/erwik/internal/words"
+	"github.com/erwik/erwik/internal/compute/runtime/bundle"
+	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage/datadir"
 )
 

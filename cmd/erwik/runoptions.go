@@ -16,7 +16,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/runtime"
+	"github.com/erwik/erwik/internal/compute/runtime"
 )
 
 // runOptions are the settings of erwik run, from its flags and its file.

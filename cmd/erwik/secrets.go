@@ -13,7 +13,7 @@ import (
 	"golang.org/x/text/transform"
 
 	"github.com/erwik/erwik/cluster"
-	"github.com/erwik/erwik/internal/words"
+	"github.com/erwik/erwik/internal/lib/words"
 )
 
 // secrets reads the shared secret, the join token and the edit token.

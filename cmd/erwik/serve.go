@@ -18,8 +18,8 @@ import (
 
 	"github.com/erwik/erwik/cmd/erwik/internal/lograte"
 	"github.com/erwik/erwik/cmd/erwik/internal/memory"
-	"github.com/erwik/erwik/internal/node"
-	"github.com/erwik/erwik/internal/words"
+	"github.com/erwik/erwik/cmd/erwik/internal/node"
+	"github.com/erwik/erwik/internal/lib/words"
 )
 
 func (a *app) serveCommand() *cobra.Command {

@@ -7,9 +7,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/kubernetes"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
-	"github.com/erwik/erwik/internal/kubernetes"
 )
 
 func (a *app) serviceExport() *cobra.Command {

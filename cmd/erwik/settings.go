@@ -14,8 +14,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/erwik/erwik/cluster"
-	"github.com/erwik/erwik/internal/node"
-	"github.com/erwik/erwik/internal/runtime"
+	"github.com/erwik/erwik/cmd/erwik/internal/node"
+	"github.com/erwik/erwik/internal/compute/runtime"
 )
 
 // settings are the settings of serve: those of the node, and where they come from.

@@ -9,7 +9,7 @@ import (
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
-	"github.com/erwik/erwik/internal/words"
+	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage"
 )
 

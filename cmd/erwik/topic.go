@@ -14,9 +14,9 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
-	"github.com/erwik/erwik/internal/message"
-	"github.com/erwik/erwik/internal/subject"
-	"github.com/erwik/erwik/internal/words"
+	"github.com/erwik/erwik/internal/lib/message"
+	"github.com/erwik/erwik/internal/lib/subject"
+	"github.com/erwik/erwik/internal/lib/words"
 )
 
 // forEditor completes a command that uses ERWIK_EDIT_TOKEN or, with --data, the operator key.

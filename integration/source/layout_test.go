@@ -9,7 +9,6 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -67,95 +66,6 @@ func imports(s source) (paths []string) {
 	return paths
 }
 
-// top is the first folder of a package of ours; below internal, the first two.
-func top(pkg string) string {
-	parts := strings.Split(pkg, "/")
-	if parts[0] == "internal" {
-		return path.Join(parts[:2]...)
-	}
-	return parts[0]
-}
-
-// TestImportRule limits the imports between top-level packages.
-func TestImportRule(t *testing.T) {
-	// All may import the leaves. Features never import one another: internal/node connects them.
-	leaves := []string{"internal/api", "internal/cause", "internal/errno", "internal/jsonline", "internal/lru", "internal/message", "internal/route", "internal/subject", "internal/timing", "internal/upstream", "internal/words"}
-	may := map[string][]string{
-		"storage": {},
-		"events":  {"storage"},
-		"cluster": {"events", "storage"},
-
-		"internal/record":     {"storage"},
-		"internal/capability": {"internal/record", "storage"},
-
-		"internal/blob":    {"storage"},
-		"internal/runtime": {"internal/blob", "internal/record", "storage"},
-		"internal/broker":  {"internal/record", "storage"},
-		"internal/kv":      {"internal/blob", "internal/record", "storage"},
-		"examples":         {},
-
-		"internal/registry": {},
-		"wiki":              {"events", "internal/registry", "storage"}, // Config.Services implies the registry's routes
-		"services":          {"events", "storage"},
-
-		"internal/access": {"internal/record", "storage"},
-
-		"internal/credit":   {"internal/record", "storage"},
-		"internal/identity": {"storage"},
-		"internal/policy":   {"internal/record", "storage"},
-		"internal/trust":    {},
-
-		"internal/doctor": {"cluster", "storage", "wiki"},
-		"internal/node":   {"internal/access", "cluster", "internal/capability", "internal/blob", "internal/broker", "internal/kv", "internal/doctor", "internal/record", "internal/registry", "internal/runtime", "services", "storage", "wiki"},
-
-		"client":             {},
-		"internal/apiclient": {},
-		"internal/importer":  {"internal/apiclient", "storage", "wiki"},
-		"internal/lab":       {"cluster", "internal/apiclient", "internal/node", "storage"},
-		"internal/farm":      {"internal/apiclient", "storage"},
-		"internal/robin":     {"internal/apiclient", "services"},
-		"cmd":                {"cluster", "events", "internal/apiclient", "internal/farm", "internal/identity", "internal/importer", "internal/lab", "internal/node", "internal/robin", "internal/runtime", "services", "storage", "wiki"},
-		"integration":        {"client", "internal/record", "storage"}, // otherwise it runs the binary
-	}
-	for _, feature := range []string{"internal/comment", "internal/notify", "internal/presence", "internal/setting", "internal/watch"} {
-		may[feature], may["internal/node"] = []string{"internal/record", "storage"}, append(may["internal/node"], feature)
-	}
-	may["internal/agent"] = []string{"internal/apiclient"}
-	may["internal/node"], may["cmd"] = append(may["internal/node"], "internal/agent"), append(may["cmd"], "internal/agent")
-	may["internal/node"] = append(may["internal/node"], "internal/credit", "internal/identity", "internal/policy", "internal/trust")
-	may["internal/https"], may["internal/backup"], may["internal/kubernetes"] = []string{"storage"}, nil, nil
-	may["internal/node"], may["cmd"] = append(may["internal/node"], "internal/https", "internal/backup"), append(may["cmd"], "internal/kubernetes")
-	for _, leaf := range leaves {
-		may[leaf] = nil
-	}
-	may["internal/clock"], may["internal/node"] = []string{"storage"}, append(may["internal/node"], "internal/clock")
-	may["internal/secret"] = []string{"storage"}
-	for _, guarded := range []string{"internal/importer", "internal/node", "wiki"} {
-		may[guarded] = append(may[guarded], "internal/secret")
-	}
-	may["internal/api"] = []string{"storage"} // hashes and IDs
-	seen := make(map[string]bool)
-	for _, s := range sources(t) {
-		from := top(s.pkg())
-		allowed, known := may[from]
-		if !known {
-			t.Errorf("%s: a new top-level package; add it to this rule and to docs/DESIGN.md", s.path)
-		}
-		seen[from] = true
-		allowed = slices.Concat(allowed, leaves)
-		for _, p := range imports(s) {
-			if to, ours := strings.CutPrefix(p, module); ours && top(to) != from && !slices.Contains(allowed, top(to)) {
-				t.Errorf("%s imports %s: %s may import only %v of ours", s.path, p, from, allowed)
-			}
-		}
-	}
-	for pkg := range may {
-		if !seen[pkg] {
-			t.Errorf("there is no package %s any more; strike it from the rule", pkg)
-		}
-	}
-}
-
 // importers lists the packages that may import a library.
 var importers = map[string][]string{
 	"github.com/cockroachdb/pebble":      {"storage", "integration"}, // integration: the bench's bare Pebble server
@@ -167,12 +77,12 @@ var importers = map[string][]string{
 	"github.com/hashicorp":               {"cluster"},
 	"github.com/miekg/dns":               {"services"},
 	"github.com/sony/gobreaker":          {"services"},
-	"github.com/nats-io/nats.go":         {"events", "internal/broker", "integration"},
-	"github.com/nats-io/nats-server":     {"events", "internal/broker", "integration"},
+	"github.com/nats-io/nats.go":         {"events", "internal/compute/broker", "integration"},
+	"github.com/nats-io/nats-server":     {"events", "internal/compute/broker", "integration"},
 	"github.com/klauspost/compress":      {"cluster", "internal/secret", "storage", "wiki"},
 	"github.com/mikelolasagasti/xz":      {"internal/secret"},
 	"github.com/invopop/jsonschema":      {"internal/route"},
-	"github.com/getkin/kin-openapi":      {"internal/node"}, // tests of the OpenAPI document
+	"github.com/getkin/kin-openapi":      {"cmd/erwik/internal/node"}, // tests of the OpenAPI document
 	"github.com/gorilla/mux":             {"wiki"},
 	"github.com/yuin/goldmark-emoji":     {"wiki"},
 	"github.com/yuin/goldmark":           {"wiki"},
@@ -180,33 +90,33 @@ var importers = map[string][]string{
 	"github.com/microcosm-cc/bluemonday": {"wiki"},
 	"github.com/blevesearch":             {"wiki"},
 	"github.com/google/btree":            {"wiki"},
-	"golang.org/x/text":                  {"internal/https", "internal/access", "wiki", "cmd"},
-	"golang.org/x/net":                   {"internal/https", "cmd", "internal/broker", "wiki", "services", "internal/runtime"},
-	"github.com/dop251/goja":             {"internal/runtime"},
-	"github.com/tetratelabs/wazero":      {"internal/runtime"},
-	"github.com/landlock-lsm":            {"internal/runtime"},
-	"golang.org/x/mod":                   {"internal/runtime"},
-	"golang.org/x/sync":                  {"internal/broker", "internal/runtime"},
-	"golang.org/x/time":                  {"internal/trust", "internal/broker", "internal/access", "services"},
-	"golang.org/x/crypto":                {"internal/https", "internal/access", "cluster"},
+	"golang.org/x/text":                  {"internal/operate/https", "internal/team/access", "wiki", "cmd/erwik"},
+	"golang.org/x/net":                   {"internal/operate/https", "cmd/erwik", "internal/compute/broker", "wiki", "services", "internal/compute/runtime"},
+	"github.com/dop251/goja":             {"internal/compute/runtime"},
+	"github.com/tetratelabs/wazero":      {"internal/compute/runtime"},
+	"github.com/landlock-lsm":            {"internal/compute/runtime"},
+	"golang.org/x/mod":                   {"internal/compute/runtime"},
+	"golang.org/x/sync":                  {"internal/compute/broker", "internal/compute/runtime"},
+	"golang.org/x/time":                  {"internal/commons/trust", "internal/compute/broker", "internal/team/access", "services"},
+	"golang.org/x/crypto":                {"internal/operate/https", "internal/team/access", "cluster"},
 	"github.com/prometheus":              {"wiki", "integration"}, // integration: the parser of what a node gives
-	"github.com/spf13":                   {"cmd"},
-	"github.com/schollz/progressbar":     {"cmd"},
-	"github.com/BurntSushi/toml":         {"cmd"},
-	"github.com/vishvananda/netlink":     {"cmd"}, // erwik-shape
-	"github.com/coreos/go-systemd":       {"cmd"},
-	"github.com/coreos/go-oidc":          {"internal/access"},
-	"github.com/modelcontextprotocol":    {"internal/agent"},
-	"github.com/wneessen/go-mail":        {"internal/notify"},
-	"github.com/emersion/go-smtp":        {"internal/node"}, // the mail server of tests
-	"golang.org/x/oauth2":                {"internal/access"},
-	"golang.org/x/term":                  {"cmd"},
+	"github.com/spf13":                   {"cmd/erwik"},
+	"github.com/schollz/progressbar":     {"cmd/erwik"},
+	"github.com/BurntSushi/toml":         {"cmd/erwik"},
+	"github.com/vishvananda/netlink":     {"cmd/erwik-shape"},
+	"github.com/coreos/go-systemd":       {"cmd/erwik"},
+	"github.com/coreos/go-oidc":          {"internal/team/access"},
+	"github.com/modelcontextprotocol":    {"internal/team/agent"},
+	"github.com/wneessen/go-mail":        {"internal/team/notify"},
+	"github.com/emersion/go-smtp":        {"cmd/erwik/internal/node"}, // the mail server of tests
+	"golang.org/x/oauth2":                {"internal/team/access"},
+	"golang.org/x/term":                  {"cmd/erwik"},
 	"go.yaml.in/yaml":                    {"integration", "wiki"}, // alert rules; front matter
 	"github.com/fsnotify/fsnotify":       {"wiki"},
 	"golang.org/x/sys":                   {"cluster", "integration", "wiki"},
 	"pgregory.net/rapid":                 {"storage", "events", "cluster", "wiki"}, // property tests
 	"github.com/chromedp":                {"integration"},                          // browser tests
-	"github.com/rogpeppe/go-internal":    {"cmd"},                                  // scripts of the command line
+	"github.com/rogpeppe/go-internal":    {"cmd/erwik"},                            // scripts of the command line
 }
 
 // TestLibraries keeps each library in few packages, so that it can be replaced.
@@ -221,7 +131,7 @@ func TestLibraries(t *testing.T) {
 				if p == library || strings.HasPrefix(p, library+"/") {
 					found = true
 					memory := s.isTest() && p == "github.com/cockroachdb/pebble/v2/vfs" // stores in memory
-					if !slices.Contains(packages, top(s.pkg())) && !memory {
+					if !within(s.pkg(), packages...) && !memory {
 						t.Errorf("%s imports %s; only %v may do so", s.path, p, packages)
 					}
 				}

@@ -66,7 +66,7 @@ func TestLimitsTable(t *testing.T) {
 	}
 	all := sources(t)
 	values, undocumented := make(map[string]int64), make(map[string]string)
-	for _, file := range []string{"wiki/server/limits.go", "wiki/html/limits.go", "wiki/limit/guesses.go", "wiki/limit/progress.go", "cluster/limits.go", "wiki/page/limits.go", "cmd/erwik/serve.go", "internal/node/http.go", "cluster/mesh/limits.go", "storage/limits.go", "services/limits.go"} {
+	for _, file := range []string{"wiki/server/limits.go", "wiki/html/limits.go", "wiki/limit/guesses.go", "wiki/limit/progress.go", "cluster/limits.go", "wiki/page/limits.go", "cmd/erwik/serve.go", "cmd/erwik/internal/node/http.go", "cluster/mesh/limits.go", "storage/limits.go", "services/limits.go"} {
 		for name, value := range constantsOf(all, file) {
 			if _, taken := values[name]; !taken {
 				values[name] = value

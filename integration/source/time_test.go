@@ -11,7 +11,7 @@ import (
 // TestNoSleeps rejects time.Sleep, and in tests a bare <-time.After, except under the fake clock
 // of testing/synctest and in the benchmarks.
 func TestNoSleeps(t *testing.T) {
-	exempt := []string{"integration/bench", "internal/timing"}
+	exempt := []string{"integration/bench", "internal/lib/timing"}
 	for _, s := range sources(t) {
 		if slices.Contains(exempt, s.pkg()) || slices.Contains(imports(s), "testing/synctest") {
 			continue

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/erwik/erwik/internal/subject"
+	"github.com/erwik/erwik/internal/lib/subject"
 )
 
 // Limits names all subjects and buckets that a token or a guest may use.

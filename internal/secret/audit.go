@@ -13,7 +13,7 @@ import (
 	"sync"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/words"
+	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage"
 )
 

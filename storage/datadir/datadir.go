@@ -11,7 +11,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/erwik/erwik/internal/errno"
+	"github.com/erwik/erwik/internal/lib/errno"
 )
 
 var (

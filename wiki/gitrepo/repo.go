@@ -11,7 +11,7 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/format/packfile"
 	"github.com/klauspost/compress/zlib"
 
-	"github.com/erwik/erwik/internal/lru"
+	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/table"
 )

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/erwik/erwik/internal/lru"
+	"github.com/erwik/erwik/internal/lib/lru"
 )
 
 // An address may guess wrong freeGuesses times. Then it waits, up to maxGuessWait, until

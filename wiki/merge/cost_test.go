@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/erwik/erwik/internal/timing"
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/wiki/merge"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/erwik/erwik/internal/lru"
+	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/storage"
 )
 

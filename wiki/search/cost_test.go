@@ -3,7 +3,7 @@ package search
 import (
 	"testing"
 
-	"github.com/erwik/erwik/internal/timing"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // TestSearchAllocations fails if a query allocates for each matching page, or for each word of a result.

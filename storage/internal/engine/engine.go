@@ -9,7 +9,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/erwik/erwik/internal/errno"
+	"github.com/erwik/erwik/internal/lib/errno"
 )
 
 // Format is the format of all databases. Pebble upgrades a database irreversibly when it opens

@@ -7,7 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/erwik/erwik/internal/errno"
+	"github.com/erwik/erwik/internal/lib/errno"
 )
 
 // retryPause is the time between two attempts to write a table to a full disk.

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/erwik/erwik/internal/lru"
+	"github.com/erwik/erwik/internal/lib/lru"
 )
 
 const (

@@ -1,0 +1,59 @@
+package doctor
+
+import (
+	"context"
+	"errors"
+	"net"
+
+	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/internal/lib/cause"
+	"github.com/erwik/erwik/internal/lib/errno"
+	"github.com/erwik/erwik/storage"
+)
+
+// This file chooses remedies for failed connections. It decides by errors, never by their text.
+
+// twinAdvice is the remedy for two nodes with one key.
+const twinAdvice = "two nodes use the same node.key. Stop the copy, and run there:  erwik backup FILE --data DIR  and  " +
+	"erwik restore FILE --data NEW --as-new.  Start it with NEW and a new --name, and let it join. " +
+	"Then restart the original, which ends this alarm"
+
+// joinAdvice returns the solution for a failing join.
+func joinAdvice(err error) string {
+	switch {
+	case errors.Is(err, cluster.ErrVersion):
+		return upgradeAdvice
+	case errors.Is(err, cause.ErrBanned):
+		return "export the pages with  erwik export,  then join again with a new data directory"
+	case errors.Is(err, cause.ErrPeerFull):
+		return "free some space on the other node; this one keeps trying"
+	case errors.Is(err, storage.ErrDiskFull):
+		return "free some space here; the join is retried"
+	case errors.Is(err, cause.ErrJoinRefused) && !errors.Is(err, cause.ErrLacksCapability):
+		return "the other node refuses this one. Run  erwik token --data DIR  there, and start this node with that --token"
+	}
+	return dialAdvice(err)
+}
+
+// dialAdvice returns the solution for an unreachable address. err is nil if no attempt has failed.
+func dialAdvice(err error) string {
+	_, unresolved := errors.AsType[*net.DNSError](err)
+	network, _ := errors.AsType[net.Error](err)
+	switch {
+	case err == nil:
+		return "is it running? Run  erwik doctor  there"
+	case errors.Is(err, cause.ErrLacksCapability):
+		return "it runs a release that lacks what the mesh uses. Upgrade it; see docs/UPGRADING.md"
+	case errno.IsRefused(err):
+		return "its machine answers, but erwik does not. Start it there, or correct its --advertise"
+	case unresolved:
+		return "its host name does not resolve. Correct DNS or /etc/hosts, or start it with --advertise and an IP address"
+	case network != nil && network.Timeout(), errors.Is(err, context.DeadlineExceeded), errno.IsUnreachable(err):
+		return "its machine does not answer. Is it on, and do firewalls allow TCP to this port?"
+	case errors.Is(err, cause.ErrTurnedAway):
+		return "it refuses this node. Run  erwik network bans  there; if this node is not banned, wait a moment"
+	case errors.Is(err, cause.ErrHandshake):
+		return "another node or a proxy answers at its address. Correct its --advertise"
+	}
+	return "read its log, and run  erwik doctor  there"
+}

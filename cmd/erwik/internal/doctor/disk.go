@@ -1,0 +1,126 @@
+package doctor
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/datadir"
+)
+
+func (n *Node) diskFinding() api.Finding {
+	d := n.Store.Disk()
+	text := fmt.Sprintf("%s of %s free; below %s saves are refused", words.Size(d.Free), words.Size(d.Size), words.Size(d.Reserve))
+	readOnly, _ := n.Store.ReadOnly()
+	switch {
+	case d.Size == 0:
+		return api.Finding{Level: api.LevelNote, About: "disk", Text: "free space is unknown"}
+	case readOnly:
+		return advise(api.LevelAct, "disk", "disk full since the start: "+stuckEffects+"; "+text, "free some space; then the node restarts by itself")
+	case n.Store.DiskFull() && n.Store.RefusesCommits():
+		return advise(api.LevelAct, "disk", "disk full: "+stuckEffects+"; "+text, "free some space; then saves work again")
+	case n.Store.DiskFull():
+		return advise(api.LevelAct, "disk", "disk full: saves are refused, reading works; "+text, "free some space; then saves work again")
+	case d.Free < d.Size/diskTight && d.Free < 4*d.Reserve:
+		return advise(api.LevelAct, "disk", text, "free some space, or saves will be refused")
+	}
+	return api.Finding{Level: api.LevelOK, About: "disk", Text: text}
+}
+
+func (n *Node) storeFindings() []api.Finding {
+	s := n.Store.Stats()
+	all := []api.Finding{{Level: api.LevelOK, About: "pages", Text: strings.Join([]string{words.Count(s.Pages, "page"), words.Count(s.Files, "file"), words.Count(s.Commits, "commit")}, ", ")}}
+	if err := n.Store.Failed(); err != nil {
+		all = append(all, advise(api.LevelAct, "saves", "saves are refused, because a write failed: "+err.Error(), "check the disk, then restart the node"))
+	}
+	if s.Regressed && len(n.Store.Members()) == 1 {
+		all = append(all, advise(api.LevelAct, "saves", "acknowledged saves are missing, and there is no other node to send them",
+			"check the disk; a backup may have them"))
+	} else if s.Regressed {
+		all = append(all, advise(api.LevelAct, "saves", "acknowledged saves are missing; neighbors send them back",
+			"check the disk; keep the other nodes running until this note disappears"))
+	}
+	all = append(all, damageFindings(n.Store.Damage())...)
+	if last, _ := n.Store.Scrubbed(); !last.Ended.IsZero() {
+		all = append(all, api.Finding{Level: api.LevelOK, About: "scrub", Text: fmt.Sprintf("last check of all data %s ago: %s, %s, %d damaged",
+			words.Duration(time.Since(last.Ended)), words.Count(last.Commits, "commit"), words.Size(last.Bytes), last.Found)})
+	}
+	if s.Pending > 0 {
+		all = append(all, api.Finding{Level: api.LevelNote, About: "saves", Text: "parents are missing, and are being fetched: " + words.Count(s.Pending, "commit")})
+	}
+	if s.Incomplete > 0 {
+		all = append(all, advise(api.LevelNote, "files", fmt.Sprintf("incomplete: %s (%s)", words.Count(s.Incomplete, "file revision"), listed(incompleteNames(n.Store))),
+			"wait; if files stay incomplete, start the nodes that have them, or upload the same content again"))
+	}
+	return all
+}
+
+// damageFindings reports damage of the database.
+func damageFindings(d storage.Damage) (all []api.Finding) {
+	if d.What != "" {
+		all = append(all, advise(api.LevelNote, "disk", "a database file is damaged: "+d.What,
+			"check the disk; the node restarts and repairs the file"))
+	}
+	if d.Repaired {
+		all = append(all, advise(api.LevelNote, "disk", "the database was damaged and repaired at the last start; the damaged copy is in "+d.Kept,
+			"check the disk. Delete the copy once this node has the same digest as a neighbor"))
+	}
+	if d.Detached > 0 {
+		all = append(all, advise(api.LevelNote, "saves", "earlier commits were damaged, and neighbors send them back; affected: "+words.Count(d.Detached, "commit"),
+			"keep the other nodes running until this note disappears"))
+	}
+	return all
+}
+
+// rebuiltFindings reports the folders of the data directory that were damaged and set aside.
+func rebuiltFindings(data string) (all []api.Finding) {
+	for _, name := range []string{"git", "quorum", "search"} {
+		kept := datadir.Aside(filepath.Join(data, name))
+		if _, err := os.Stat(kept); err == nil {
+			all = append(all, advise(api.LevelNote, "disk", name+"/ was damaged and has been replaced; no page was affected", "check the disk, then delete "+kept))
+		}
+	}
+	return all
+}
+
+// folderFindings reports the problems of the folders.
+func (n *Node) folderFindings() (all []api.Finding) {
+	for _, s := range n.Folders {
+		about := "folder " + s.Dir
+		switch {
+		case s.Postponed:
+			all = append(all, advise(api.LevelNote, about, "it is not synced before this node has joined, and has the commits of its neighbors", "see the other findings"))
+		case s.Failure != "":
+			all = append(all, advise(api.LevelAct, about, "syncing fails: "+s.Failure, "check its disk and the node's, and free some space; it is tried again"))
+		case s.Missing:
+			all = append(all, advise(api.LevelAct, about, "it is not there; its pages are kept", "mount its disk, or create it again, or start without --folder"))
+		case s.Gone > 0:
+			all = append(all, advise(api.LevelAct, about, "vanished at once: "+words.Count(s.Gone, "file")+"; their pages are kept",
+				"to write the files again:  erwik folder restore --data DIR.  To delete their pages, too:  erwik folder confirm --data DIR"))
+		case s.Waiting > 0:
+			all = append(all, api.Finding{Level: api.LevelOK, About: about, Text: words.Count(s.Files, "file") + ", waiting to be compared: " + words.Count(s.Waiting, "file")})
+		default:
+			all = append(all, api.Finding{Level: api.LevelOK, About: about, Text: words.Count(s.Files, "file") + ", equal to the wiki"})
+		}
+		withheld := map[string][]string{} // by reason
+		for _, what := range slices.Sorted(maps.Keys(s.Unfit)) {
+			if why := s.Unfit[what]; s.Withheld[what] {
+				withheld[why] = append(withheld[why], what)
+			} else {
+				all = append(all, advise(api.LevelNote, about, what+" is only on one side: "+why, "rename or change it"))
+			}
+		}
+		for _, why := range slices.Sorted(maps.Keys(withheld)) {
+			all = append(all, advise(api.LevelNote, about, words.List(withheld[why])+": left out, because "+why,
+				"move it out of the folder; other programs may copy it from there"))
+		}
+	}
+	return all
+}

@@ -1,0 +1,107 @@
+package doctor
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/words"
+)
+
+// gitFindings reports problems of the branch main.
+func (n *Node) gitFindings() (all []api.Finding) {
+	for where, err := range n.Main.MirrorErrors() {
+		do := "check its address, name and password in --mirror"
+		if strings.HasPrefix(where, "ssh://") {
+			do = "SSH needs an agent with the key (SSH_AUTH_SOCK) and the host in ~/.ssh/known_hosts; or use an https:// address with a token"
+		}
+		all = append(all, advise(api.LevelAct, "git", "the mirror "+where+" gets no changes: "+err.Error(), do))
+	}
+	all = append(all, n.omittedFindings()...)
+	all = append(all, rebuiltFindings(n.DataDir)...)
+	if err := n.Quorum.Suspended(); err != nil {
+		all = append(all, advise(api.LevelAct, "git", "this node does not vote about the history: "+err.Error(), "free space or repair the disk; it then votes again by itself"))
+	}
+	if err := n.Main.MergeError(); err != nil {
+		all = append(all, advise(api.LevelAct, "git", "another history of main is not merged yet: "+err.Error(),
+			"start the nodes that had it; the merge is retried. Or merge it in a clone that has it: git pull --no-rebase --allow-unrelated-histories && git push"))
+	}
+	s := n.Git
+	switch {
+	case s.Problem != "":
+		return append(all, advise(api.LevelAct, "git", "this node does not serve git: "+s.Problem, "pages are not affected"))
+	case s.Waits && s.Decisions > 0:
+		return append(all, n.leaderlessFinding())
+	case s.Leader != "" && n.Main.Stalled() > stallTolerance && !n.Quorum.Slow():
+		return append(all, advise(api.LevelAct, "git", "clones have got no new edits for "+words.Duration(n.Main.Stalled())+", although "+s.Leader+" leads",
+			"run  erwik doctor  on "+strings.Join(s.Voters, ", ")+", and look for full disks and incomplete files"))
+	}
+	return all
+}
+
+// stallTolerance is how long saves may wait for main without slow links.
+const stallTolerance = time.Minute
+
+// electionTolerance is how long running voters may take to elect a leader.
+const electionTolerance = 30 * time.Second
+
+// leaderlessFinding says why the quorum has no leader.
+func (n *Node) leaderlessFinding() api.Finding {
+	voters, reachable := n.Quorum.Status().Voters, n.Member.Reachable()
+	if len(voters) == 0 { // any member could be one
+		voters = n.Store.Members()
+	}
+	var away []string
+	for _, id := range voters {
+		if !slices.Contains(reachable, id) {
+			away = append(away, cmp.Or(n.Member.NameOf(id), id.Short()))
+		}
+	}
+	switch waited := n.Quorum.Leaderless(); {
+	case len(away) > 0 && n.Quorum.IsLost():
+		return advise(api.LevelAct, "git", "clones get no new edits, because nodes that agree on the history can't be reached: "+strings.Join(away, ", "),
+			"start them again. If they are lost for good, "+recoverAdvice(n.Store.DiskFull()))
+
+	case waited > electionTolerance:
+		return advise(api.LevelAct, "git", "clones get no new edits: the nodes that agree on the history run, but have had no leader for "+words.Duration(waited),
+			"run  erwik doctor  on each of them. If it finds no cause, "+recoverAdvice(n.Store.DiskFull()))
+
+	}
+	return advise(api.LevelNote, "git", "a leader for the history is being elected", "wait a moment")
+}
+
+// recoverAdvice says how to begin a new quorum, which a node below its reserve cannot do.
+func recoverAdvice(diskFull bool) string {
+	const advice = "run  erwik network recover --data DIR"
+	if diskFull {
+		return advice + "  on another node, or free some space here first"
+	}
+	return advice
+}
+
+// maxOmitted bounds the names that omittedFindings lists.
+const maxOmitted = 50
+
+// omittedFindings lists the pages and files that clones lack.
+func (n *Node) omittedFindings() []api.Finding {
+	var names []string
+	total := 0
+	err := n.Main.Omitted(func(name string) {
+		if total++; total <= maxOmitted {
+			names = append(names, name)
+		}
+	})
+	switch {
+	case err != nil:
+		return []api.Finding{advise(api.LevelAct, "git", "list the pages that clones lack: "+err.Error(), "check the disk")}
+	case total == 0:
+		return nil
+	case total > maxOmitted:
+		names = append(names, fmt.Sprintf("and %d more", total-maxOmitted))
+	}
+	return []api.Finding{advise(api.LevelNote, "git", "clones and mirrors lack these pages and files because of their names: "+strings.Join(names, ", "),
+		"to have them in git, move them out of _*, registry and register; exports and backups include them")}
+}

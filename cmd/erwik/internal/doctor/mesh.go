@@ -1,0 +1,164 @@
+package doctor
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"strings"
+	"time"
+
+	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/words"
+)
+
+// meshFindings reports a node without neighbors, unless it still has to join them.
+func meshFindings(h *cluster.Health) []api.Finding {
+	if len(h.Peers) > 0 || !h.Ready || h.JoinError != nil {
+		return nil
+	}
+	return []api.Finding{{Level: api.LevelOK, About: "mesh", Text: "this is the only node; to add one, run  erwik token --data DIR"}}
+}
+
+// UnmetFindings reports [cluster.Health.Unmet] for a wiki without access rules.
+func UnmetFindings(addresses []string) []api.Finding {
+	if len(addresses) == 0 {
+		return nil
+	}
+	return []api.Finding{advise(api.LevelAct, "join",
+		"empty nodes have founded this wiki, which has no access rules, without ever joining "+strings.Join(addresses, ", "),
+		"start that node, so that its pages and rules arrive. If it is gone for good, start this node without that --join")}
+}
+
+func (n *Node) joinFinding(h *cluster.Health) api.Finding {
+	switch {
+	case h.JoinError == nil && h.Ready:
+		return api.Finding{Level: api.LevelOK, About: "ready", Text: "the node is ready"}
+	case h.JoinError == nil:
+		return advise(api.LevelNote, "ready", "the node is joining", "wait a moment")
+	}
+	text, level := h.JoinError.Error(), api.LevelAct
+	if h.Ready {
+		level = api.LevelNote // already a member
+	}
+	return advise(level, "join", text, joinAdvice(h.JoinError))
+}
+
+// addressFindings checks whether other nodes can reach this one.
+func addressFindings(ctx context.Context, h *cluster.Health) (all []api.Finding) {
+	remote := false
+	for _, p := range h.Peers {
+		for _, a := range p.Addresses {
+			remote = remote || !loopback(a)
+		}
+	}
+	if len(h.Addresses) == 0 {
+		level := api.LevelNote
+		if len(h.Peers) > 0 {
+			level = api.LevelAct
+		}
+		return []api.Finding{advise(level, "address", "listening on "+h.Listen+"; the address for other nodes is unknown", "the first neighbor reveals it; otherwise start with --advertise HOST:PORT")}
+	}
+	for _, a := range h.Addresses {
+		if remote && loopback(a) {
+			all = append(all, advise(api.LevelAct, "address", "other nodes dial "+a+", which works only on this machine", "start with --advertise HOST:PORT, with a host that the other nodes can reach"))
+			continue
+		}
+		conn, err := (&net.Dialer{Timeout: probeTime}).DialContext(ctx, "tcp", a)
+		if err != nil {
+			all = append(all, advise(api.LevelNote, "address", fmt.Sprintf("other nodes dial %s, which does not answer this machine: %s", a, err), "if other nodes cannot reach it either, start with another --advertise HOST:PORT"))
+			continue
+		}
+		conn.Close()
+		all = append(all, api.Finding{Level: api.LevelOK, About: "address", Text: "other nodes dial " + a + ", which answers"})
+	}
+	return all
+}
+
+func loopback(address string) bool {
+	host, _, err := net.SplitHostPort(address)
+	return err == nil && (host == "localhost" || cluster.Loopback(host))
+}
+
+// alarmFinding explains an alarm of the mesh.
+func alarmFinding(a cluster.Alarm) api.Finding {
+	f := api.Finding{Level: api.LevelAct, About: "alarm " + string(a.Kind), Text: fmt.Sprintf("%s ago, about %s: %s", words.Duration(time.Since(a.At)), a.Node, a.Text)}
+	switch a.Kind {
+	case mesh.AlarmLostSaves:
+		f.Level, f.Do = api.LevelNote, "neighbors send them back. If you did not restore a backup, check the disk"
+	case mesh.AlarmFork:
+		f.Do = "its disk was cloned or its key was stolen. Stop it, then run  erwik network ban " + a.Node + " --data DIR"
+	case mesh.AlarmTwin:
+		f.Do = twinAdvice
+	case mesh.AlarmFull:
+		f.Do = "the mesh has reached a limit. Remove old nodes:  erwik network forget NODE --data DIR"
+	case mesh.AlarmState:
+		f.Do = "check the disk: it returned damaged data. The node runs without this part"
+	case mesh.AlarmHostile:
+		f.Do = "check its machine; this node ignores its messages. If you do not trust it:  erwik network ban " + a.Node + " --data DIR"
+	case mesh.AlarmBanned:
+		f.Level, f.Do = api.LevelNote, "see  erwik network bans"
+	case mesh.AlarmDead:
+		f.Level, f.Do = api.LevelNote, "see this node below; removed nodes are not listed"
+	default:
+		f.Do = "see docs/OPERATING.md"
+	}
+	return f
+}
+
+// neighborFinding reports the state of another node.
+func neighborFinding(p *cluster.PeerHealth) api.NeighborReport {
+	r := api.NeighborReport{ID: p.ID.String(), Name: p.Name, Link: p.Link, Addresses: p.Addresses, Reachable: p.State == mesh.StateAlive,
+		Lacks: p.Lacks, LacksFor: p.LacksFor, Has: p.Leads, HasFor: p.LeadsFor, AsOf: p.GoneFor, Clock: p.ClockAhead.Seconds()}
+	r.Finding = api.Finding{Level: api.LevelOK, About: "node " + p.Name}
+	var failure error
+	if p.Link != "up" && p.Link != "slow" && !p.Trouble.At.IsZero() {
+		failure = p.Trouble.Err
+		r.LastError, r.ErrorAge = p.Trouble.What, time.Since(p.Trouble.At).Seconds()
+	}
+	switch {
+	case p.State == mesh.StateAlive && p.Via == "":
+		r.Text = fmt.Sprintf("reachable, link %s, %.1f ms; %s", p.Link, 1000*p.RTT, balance(&r))
+	case p.State == mesh.StateAlive && (p.Link == "up" || p.Link == "slow"):
+		r.Level = api.LevelNote
+		r.Text = fmt.Sprintf("reachable, link %s, but faster via %s; %s", p.Link, p.Via, balance(&r))
+		r.Do = "see  erwik network links"
+	case p.State == mesh.StateAlive:
+		r.Level = api.LevelNote
+		r.Text = fmt.Sprintf("reachable only via %s; %s", p.Via, balance(&r))
+		r.Do = "saves use the other route. For a direct link: " + dialAdvice(failure)
+	default:
+		r.Text = fmt.Sprintf("%s for %s; %s. Its later saves are unknown", p.State, words.Duration(api.Seconds(p.GoneFor)), balance(&r))
+		r.Level, r.Do = api.LevelAct, dialAdvice(failure)+fmt.Sprintf(". If it will not come back, run  erwik network forget %s --data DIR", p.Name)
+		if p.State == mesh.StateUnreachable && api.Seconds(p.GoneFor) < lagTolerance {
+			r.Level, r.Do = api.LevelNote, "wait a moment"
+		}
+	}
+	if r.Reachable && r.Level == api.LevelOK && (p.LacksFor > lagTolerance.Seconds() || p.LeadsFor > lagTolerance.Seconds()) {
+		r.Level, r.Do = api.LevelNote, "if this does not change, check the network between them:  erwik network links"
+	}
+	noteStall(&r, p)
+	if p.ClockAhead > clockTolerance {
+		r.Text += fmt.Sprintf("; its clock is at least %s ahead of this one", words.Duration(p.ClockAhead))
+		r.Level = api.LevelAct
+		r.Do = strings.TrimPrefix(r.Do+". Set both clocks with NTP, because times in histories are wrong", ". ")
+	}
+	if p.Forked {
+		r.Level = api.LevelAct
+		r.Text += "; its log has forked"
+		r.Do = strings.TrimPrefix(r.Do+". Its disk was cloned or its key was stolen. Stop it, then run  erwik network ban "+p.Name+" --data DIR", ". ")
+	}
+	return r
+}
+
+// balance describes the missing commits of both sides.
+func balance(r *api.NeighborReport) string {
+	if r.Reachable {
+		if r.Lacks == 0 && r.Has == 0 {
+			return "in sync"
+		}
+		return fmt.Sprintf("it misses %s (for %s), this node misses %d", words.Count(r.Lacks, "commit"), words.Duration(api.Seconds(r.LacksFor)), r.Has)
+	}
+	return fmt.Sprintf("%s ago it missed at most %s, and this node at least %d", words.Duration(api.Seconds(r.AsOf)), words.Count(r.Lacks, "commit"), r.Has)
+}

@@ -1,0 +1,118 @@
+// Package lab runs a mesh of whole nodes in one process, over links that can be throttled and cut.
+// It needs no root, listens only on loopback, and deletes its data when it ends.
+package lab
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/erwik/erwik/cmd/erwik/internal/node"
+	"github.com/erwik/erwik/internal/lib/words"
+)
+
+// Options describe a run. Errors name the flags of erwik lab.
+type Options struct {
+	Nodes    int
+	Throttle []string // such as e1-e3=2kbps
+	Saves    int
+	Every    time.Duration
+	Keep     bool // run on until the context ends
+	JSON     bool // print only the saves, each as a line of JSON
+	Out      io.Writer
+	Node     node.Config // what all nodes share: Version, Logger and Fatal
+}
+
+// OptionError is a mistake in [Options].
+type OptionError struct{ error }
+
+func (o *Options) printf(format string, args ...any) {
+	if !o.JSON {
+		fmt.Fprintf(o.Out, format, args...)
+	}
+}
+
+// Run starts the nodes and saves pages.
+func Run(ctx context.Context, o *Options) (err error) {
+	if o.Nodes < 2 || o.Nodes > maxLabNodes || o.Saves < 0 || o.Every < 0 {
+		return OptionError{fmt.Errorf("--nodes is 2 to %d, --saves and --every are not negative", maxLabNodes)}
+	}
+	dir, err := os.MkdirTemp("", "erwik-lab-")
+	if err != nil {
+		return fmt.Errorf("create lab directory: %w", err)
+	}
+	l := newLab(dir, o.Nodes, o.Node)
+	defer func() { err = errors.Join(err, l.close()) }()
+	for _, t := range o.Throttle {
+		link, rate, err := parseThrottle(t)
+		if err != nil {
+			return err
+		}
+		w, err := l.wire(link)
+		if err != nil {
+			return err
+		}
+		w.rate = rate
+	}
+	closeControl, err := l.control()
+	if err != nil {
+		o.printf("other terminals cannot control this lab: %v\n", err)
+	} else {
+		defer closeControl()
+	}
+	if err := o.labUp(ctx, l); err != nil {
+		return err
+	}
+	story := &labReport{o: o, lab: l}
+	if err := story.run(ctx, o); err != nil {
+		return err
+	}
+	if o.Keep {
+		o.printf("\nThe nodes keep running until Ctrl-C. From another terminal: erwik lab cut e1-e2, mend e1-e2, kill e2, start e2, list.\n")
+		o.printf("To deploy a service: erwik run SOURCE --data %s\n", words.Quote(filepath.Join(dir, l.names[0])))
+		if !o.JSON {
+			l.list(o.Out)
+		}
+		<-ctx.Done()
+	}
+	return nil
+}
+
+// labUpTime bounds the start of the mesh. The handshake of a slow link takes 13 s.
+const labUpTime = 2 * time.Minute
+
+// labUp starts all nodes, and waits for all links.
+func (o *Options) labUp(ctx context.Context, l *lab) error {
+	begin := time.Now()
+	for _, name := range l.names {
+		if err := l.start(name); err != nil {
+			return err
+		}
+		o.printf("%s serves http://%s\n", name, l.address(name))
+	}
+	slow := false
+	for _, w := range l.wires {
+		slow = slow || w.speed() > 0
+	}
+	if slow {
+		o.printf("waiting for the links; a slow one needs some seconds …\n")
+	}
+	poll := time.NewTicker(10 * time.Millisecond)
+	defer poll.Stop()
+	for missing := l.missing(); missing != ""; missing = l.missing() {
+		if time.Since(begin) > labUpTime {
+			return fmt.Errorf("start mesh: not complete after %s: %s", labUpTime, missing)
+		}
+		select {
+		case <-poll.C:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	o.printf("all links are up after %s\n\n", time.Since(begin).Round(10*time.Millisecond))
+	return nil
+}

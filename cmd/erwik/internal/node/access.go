@@ -1,0 +1,115 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/url"
+	"time"
+
+	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access"
+	accessweb "github.com/erwik/erwik/internal/team/access/web"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// Accounts configures single sign-on, and joins of wikis with accounts.
+type Accounts struct {
+	OIDC                     accessweb.OIDC
+	AuthHeader, GroupsHeader string
+	Role                     string
+	Merge                    bool
+}
+
+func (s *Config) checkAccounts() error {
+	a := &s.Accounts
+	issuer, err := url.Parse(a.OIDC.Issuer)
+	switch {
+	case a.Role != "" && access.CheckRole(api.Role(a.Role)) != nil:
+		return fmt.Errorf("--sso-role %q: want reader, editor or admin", a.Role)
+	case a.AuthHeader != "" && len(s.Proxies) == 0:
+		return errors.New("--auth-header needs --proxy: only a trusted proxy may name users")
+	case a.GroupsHeader != "" && a.AuthHeader == "":
+		return errors.New("--auth-groups-header needs --auth-header")
+	case (a.OIDC.Issuer == "") != (a.OIDC.ClientID == ""):
+		return errors.New("--oidc-issuer and --oidc-client-id need each other")
+	case a.OIDC.Issuer == "":
+	case err != nil, issuer.Scheme != "https" && issuer.Hostname() != "localhost" && !cluster.Loopback(issuer.Hostname()):
+		return fmt.Errorf("--oidc-issuer %q: want a URL that begins with https://", a.OIDC.Issuer)
+	}
+	return nil
+}
+
+func (n *Node) openAccess() error {
+	a := &n.cfg.Accounts
+	n.behind = openBehindMark(n.cfg.Data, len(n.store.Members()) == 1, n.log)
+	n.onClose(func() error {
+		n.stuck() // marks what the node has learned in its last moment
+		return nil
+	})
+	n.access = access.Open(access.Config{
+		Store: n.store, Capabilities: n.capabilities, Require: n.member.Require, PageName: pageName, ParseFolder: parseFolder,
+		SSO:     access.SingleSignOn{Issuer: a.OIDC.Issuer, UserHeader: a.AuthHeader, GroupsHeader: a.GroupsHeader, Role: api.Role(a.Role)},
+		Joining: n.awaitsWiki, Stuck: n.stuck,
+		MergeAccounts: a.Merge, Logger: n.log, Clock: time.Now,
+	})
+	n.onClose(n.access.Close)
+	n.accessWeb = accessweb.New(accessweb.Config{
+		Directory: n.access, OIDC: a.OIDC, URL: cmp.Or(n.cfg.URLs...), EditToken: n.cfg.EditToken != "", Warnings: n.ruleWarnings,
+	})
+	close(n.accessOpen)
+	return n.member.HandleStream(copiesStream, n.serveCopies)
+}
+
+// awaitsWiki reports whether this node is empty, and has not yet joined the mesh that it was told to.
+func (n *Node) awaitsWiki() bool { return !n.member.Joined() && n.store.Stats().Commits == 0 }
+
+// stuck reports whether this node has learned of commits that it cannot store.
+func (n *Node) stuck() bool { return n.behind.stuck(n.member.Behind(), n.store.RefusesCommits) }
+
+// foundingFindings warns of a wiki without rules that empty nodes have founded in the absence of a peer.
+func (n *Node) foundingFindings() []api.Finding {
+	rules, _ := n.access.Rules() // the findings about access have the error
+	if len(rules) > 0 {
+		return nil
+	}
+	return doctor.UnmetFindings(n.member.Health().Unmet)
+}
+
+func parseFolder(folder string) (string, error) {
+	name, err := page.ParseName(folder)
+	if invalid, ok := errors.AsType[*page.NameError](err); ok {
+		err = route.BadRequest("folder", "%.100q is refused: %s", folder, invalid.Why)
+	}
+	return string(name), err
+}
+
+// greeter holds joins back until the accounts are open, because the mesh opens first.
+type greeter struct{ *Node }
+
+func (g greeter) Greeting(ctx context.Context) (json.RawMessage, error) {
+	select {
+	case <-g.accessOpen:
+		return g.access.Greeting()
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
+// Accept follows Greeting on both sides of a join.
+func (g greeter) Accept(ctx context.Context, peer storage.NodeID, greeting json.RawMessage) error {
+	return g.access.Accept(ctx, peer, greeting)
+}
+
+// OpenToEdits reports whether visitors may write at the top of the wiki. For a node that waits for its first
+// join, it assumes a wiki without rules.
+func (n *Node) OpenToEdits() bool {
+	unlocked := n.cfg.EditToken == ""
+	return unlocked && n.awaitsWiki() || n.access.Identify(nil, route.Credentials{Unlocked: unlocked}).Can(route.Edit)
+}

@@ -1,0 +1,110 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"io"
+
+	"github.com/erwik/erwik/internal/commons/credit"
+	"github.com/erwik/erwik/internal/compute/kv"
+	"github.com/erwik/erwik/internal/compute/runtime"
+	"github.com/erwik/erwik/internal/state/blob"
+	"github.com/erwik/erwik/internal/team/access"
+	"github.com/erwik/erwik/storage"
+)
+
+// This file makes one backup from all parts, and restores it. backups.go has the schedule.
+
+// nameState names the stored name of the node, for the backups that are made while it is stopped.
+const nameState = "node/name"
+
+// backupPlan is what the parts fill in.
+type backupPlan struct {
+	storage.Supplement
+	messages    bool       // kept messages are wanted
+	earlierPins []blob.Pin // from before the moment of the backup
+}
+
+// writeBackup writes a backup, with kept messages if they are wanted.
+func (n *Node) writeBackup(ctx context.Context, w io.Writer, messages bool) error {
+	plan := &backupPlan{messages: messages}
+	plan.Name = n.cfg.Name
+	plan.earlierPins, _ = n.blobs.Pins() // the part meets an error again
+	if n.sharing != nil {
+		if err := n.sharing.ledger.Flush(); err != nil {
+			n.log.Warn("the backup lacks the latest charges", "err", err)
+		}
+	}
+	return n.store.BackupWith(ctx, w, func(ctx context.Context) (storage.Supplement, error) {
+		for _, p := range n.parts() {
+			if p.backup == nil {
+				continue
+			}
+			if err := p.backup(ctx, plan); err != nil { // pages are worth a backup all the same
+				plan.Lacks = append(plan.Lacks, storage.BackupItem{Kind: "part", Count: 1, Names: []string{p.name}, Why: err.Error()})
+			}
+		}
+		return plan.Supplement, ctx.Err()
+	})
+}
+
+func (n *Node) storedName() (string, error) {
+	stored, err := n.store.ReadState(nameState)
+	if len(stored) == 0 {
+		return "", err
+	}
+	return string(stored[0].Value), err
+}
+
+func (n *Node) noteName() error {
+	name, err := n.storedName()
+	if err == nil && name != n.cfg.Name && !n.store.DiskFull() {
+		err = n.store.PutState(storage.State{Name: nameState, Value: []byte(n.cfg.Name)})
+	}
+	return err
+}
+
+// BackupStopped writes the backup of a node that does not run. store is that of the data directory dir.
+func BackupStopped(ctx context.Context, store *storage.Store, dir string, w io.Writer, messages bool) (err error) {
+	n := &Node{cfg: Config{Data: dir}, store: store}
+	if n.cfg.Name, err = n.storedName(); err != nil {
+		return err
+	}
+	versions := func() ([]blob.Pin, error) { return runtime.ReadPins(store) }
+	if n.blobs, err = blob.Open(n.blobConfig(noMesh{}, versions)); err != nil {
+		return err
+	}
+	n.buckets = kv.Open(store, n.blobs, nil)
+	err = n.writeBackup(ctx, w, messages)
+	return errors.Join(err, n.buckets.Close())
+}
+
+// RestoreOptions are those of erwik restore.
+type RestoreOptions struct {
+	AsNew     bool // see [storage.Restore]
+	EndLogins bool // the node ends all logins and tokens of its mesh when it starts
+}
+
+// Restore makes the data directory dir from a backup.
+func Restore(ctx context.Context, dir string, from io.Reader, o RestoreOptions) (storage.Backup, error) {
+	options := storage.RestoreOptions{AsNew: o.AsNew, Keep: []string{credit.SharedState}}
+	if o.EndLogins {
+		options.Set = append(options.Set, access.EndLogins())
+	}
+	return storage.RestoreWith(ctx, storage.Config{Dir: dir}, from, options)
+}
+
+// MayHaveUsers is false only if a backup says that it has none.
+func MayHaveUsers(b storage.Backup) bool {
+	if b.Inventory == nil {
+		return true
+	}
+	for _, item := range b.Inventory.Holds {
+		if item.Kind == access.BackupKind {
+			return true
+		}
+	}
+	return false
+}
+
+func (n *Node) endLogins() error { return n.access.EndLoginsIfAsked(context.Background()) }

@@ -1,0 +1,60 @@
+package node
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/erwik/erwik/internal/operate/backup"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/metrics"
+)
+
+const maxBackups = 10_000
+
+func (s *Config) checkBackups() error {
+	switch plan := s.Backups; {
+	case plan.Dir == "":
+	case plan.Every < time.Second:
+		return fmt.Errorf("--backup-every %s: want at least 1s", plan.Every)
+	case plan.Keep < 1 || plan.Keep > maxBackups:
+		return fmt.Errorf("--backup-keep %d: want 1 to %d", plan.Keep, maxBackups)
+	}
+	return nil
+}
+
+func (n *Node) startBackups() error {
+	if n.cfg.Backups.Dir == "" {
+		return nil
+	}
+	n.backups = backup.Start(backup.Config{
+		Plan: n.cfg.Backups, Node: n.store.Node().Short(), Logger: n.log,
+		Write: func(ctx context.Context, w io.Writer) error { return n.writeBackup(ctx, w, n.cfg.Backups.Messages) },
+		Verify: func(r io.Reader) (int, error) {
+			about, err := storage.CheckBackup(r)
+			return about.Incomplete, err
+		},
+	})
+	n.onClose(n.backups.Close)
+	return nil
+}
+
+func (n *Node) backupSamples(yield func(metrics.Sample)) {
+	if n.backups == nil {
+		return
+	}
+	status, failed := n.backups.Status(), 0.0
+	if status.Failure != nil {
+		failed = 1
+	}
+	yield(metrics.Sample{Name: "erwik_backup_failed", Help: "1 if the last scheduled backup failed.", Value: failed})
+	yield(metrics.Sample{
+		Name: "erwik_backup_last_seconds", Help: "Start of the newest scheduled backup, in Unix seconds; 0 = none.",
+		Value: float64(max(0, status.Last.Time.Unix())),
+	})
+	yield(metrics.Sample{
+		Name: "erwik_backup_deadline_seconds", Help: "When the next scheduled backup is overdue, in Unix seconds.",
+		Value: float64(status.Overdue.Unix()),
+	})
+}

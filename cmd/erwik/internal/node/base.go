@@ -1,0 +1,129 @@
+package node
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"syscall"
+
+	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/internal/team/access"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/merge"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// This file opens what every feature stands on: the port, the store and the mesh.
+
+func (n *Node) readCredentials() (err error) {
+	if n.token, err = n.cfg.joinToken(); err != nil {
+		return err
+	}
+	return n.readCertificate()
+}
+
+func (n *Node) listen() (err error) {
+	if n.listener, err = net.Listen("tcp", n.cfg.Listen); err != nil {
+		do := "Choose"
+		if errors.Is(err, syscall.EADDRINUSE) {
+			do = "Stop the program that uses it, or choose"
+		}
+		return fmt.Errorf("listen on %s: %w. %s another address with --listen", n.cfg.Listen, err, do)
+	}
+	n.onClose(func() error {
+		if n.port != nil { // it owns the listener
+			return nil
+		}
+		return n.listener.Close()
+	})
+	return nil
+}
+
+// capabilityRecords begins the paths of activations, one of which precedes the first access rule.
+const capabilityRecords = ".erwik/records/capability/"
+
+func (n *Node) openStore() (err error) {
+	s := &n.cfg
+	n.store, err = storage.Open(storage.Config{
+		Dir: s.Data, Name: s.Name, Logger: n.log, Damaged: s.Damaged, Fatal: s.Fatal, Quota: s.hosting.quota,
+		Urgent: []string{access.RecordPrefix, capabilityRecords},
+	})
+	if err != nil {
+		return ExplainData(s.Data, err)
+	}
+	n.onClose(func() error { return n.excuseFullDisk(n.store.Close()) })
+	if err := s.checkJoin(n.store); err != nil {
+		return err
+	}
+	n.operatorKey, err = operatorKey(s.Data)
+	return err
+}
+
+func (n *Node) openMesh() (err error) {
+	s := &n.cfg
+	n.member, err = cluster.Open(cluster.Config{
+		Store: n.store, Dir: s.Data, Name: s.Name, Version: s.Version, MergeRules: merge.RulesVersion, Listen: n.Addr().String(), Advertise: s.Advertise,
+		Secret: s.Secret, Join: s.Join, Token: n.token, Logger: n.log, Dial: s.Dial, PageName: pageName, Capabilities: s.capabilities,
+		Greeter: greeter{n}, Publish: func(i *cluster.Item) { n.feed.Publish(i) }, Watched: func() bool { return n.feed.Readers() > 0 },
+	})
+	if err != nil {
+		return err
+	}
+	n.port = cluster.OpenPort(n.listener, n.member, cluster.PortConfig{HTTPS: n.https, From: s.ConnectionsFrom, Trusted: s.trusted(), Logger: n.log})
+	n.onClose(func() error {
+		n.member.Close()
+		return n.port.Close()
+	})
+	return nil
+}
+
+// searchDir returns the folder of the search index. On a full disk it is "", for an index in memory.
+func (n *Node) searchDir() string {
+	if n.readOnly() {
+		return ""
+	}
+	return filepath.Join(n.cfg.Data, "search")
+}
+
+// ExplainData adds a solution to errors of the data directory.
+func ExplainData(dir string, err error) error {
+	var path *os.PathError
+	switch {
+	case !errors.Is(err, storage.ErrLocked):
+		return err
+	case errors.Is(err, syscall.ENOTDIR):
+		return fmt.Errorf("data directory %s: not a directory; choose another with --data", dir)
+	case errors.As(err, &path):
+		return fmt.Errorf("lock data directory %s: %w; choose another with --data", dir, path)
+	}
+	return fmt.Errorf("data directory %s: in use by another erwik; stop it, or choose another with --data", dir)
+}
+
+// pageName returns the name of a page or file for events, or "".
+func pageName(path string) string {
+	name, ok := page.ShownPath(path)
+	if !ok {
+		return ""
+	}
+	return name
+}
+
+// trusted returns whether an address belongs to the machine itself or to a proxy.
+func (s *Config) trusted() func(host string) bool {
+	proxies := make(map[string]bool)
+	for _, p := range s.Proxies {
+		proxies[net.ParseIP(p).String()] = true
+	}
+	return func(host string) bool {
+		if cluster.Loopback(host) {
+			return true
+		}
+		if len(proxies) == 0 {
+			return false
+		}
+		ip := net.ParseIP(host)
+		return ip != nil && proxies[ip.String()]
+	}
+}

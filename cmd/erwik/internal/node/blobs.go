@@ -1,0 +1,118 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/cluster/replicated"
+	"github.com/erwik/erwik/cluster/routing"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/compute/kv"
+	"github.com/erwik/erwik/internal/compute/runtime"
+	"github.com/erwik/erwik/internal/state/blob"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/datadir"
+)
+
+const blobsName = "blobs"
+
+// peersWith returns the other reachable nodes that have a capability, the nearest first.
+func peersWith(member *cluster.Node, capability string) (peers []blob.Peer) {
+	costs := map[storage.NodeID]int64{}
+	for _, e := range member.List(replicated.KindCapabilities) {
+		path := member.PathTo(e.Owner)
+		if path.Next.IsZero() || !slices.Contains(strings.Fields(string(e.Value)), capability) {
+			continue
+		}
+		costs[e.Owner] = int64(path.Cost)
+		peers = append(peers, blob.Peer{Node: e.Owner, Name: member.NameOf(e.Owner), Run: e.Incarnation, Near: path.Cost < routing.Slow})
+	}
+	slices.SortFunc(peers, func(a, b blob.Peer) int { return cmp.Compare(costs[a.Node], costs[b.Node]) })
+	return peers
+}
+
+// blobMesh connects the blob store to the mesh.
+type blobMesh struct{ *cluster.Node }
+
+func (m blobMesh) Peers() []blob.Peer { return peersWith(m.Node, runtimeCapability) }
+
+func (m blobMesh) Away() []string {
+	reachable := m.Reachable()
+	away := slices.DeleteFunc(m.CountedMembers(), func(id storage.NodeID) bool { return slices.Contains(reachable, id) })
+	return api.Map(away, func(id storage.NodeID) string { return cmp.Or(m.NameOf(id), id.Short()) })
+}
+
+// OpenStream goes around a slow link, as the cost in Peers does.
+func (m blobMesh) OpenStream(ctx context.Context, node storage.NodeID, name string) (net.Conn, error) {
+	return m.OpenFastStream(ctx, node, name)
+}
+
+// noMesh is that of a stopped node, which has no peers to open a stream to.
+type noMesh struct{ blob.Mesh }
+
+func (noMesh) Peers() []blob.Peer { return nil }
+
+func (n *Node) blobConfig(mesh blob.Mesh, versions func() ([]blob.Pin, error)) blob.Config {
+	dir := filepath.Join(n.cfg.Data, blobsName)
+	return blob.Config{
+		Dir: dir, DamagedDir: datadir.Aside(dir), Mesh: mesh,
+		Pins: func() ([]blob.Pin, error) {
+			pins, err := versions()
+			objects, objectsErr := n.buckets.Pins()
+			return append(pins, objects...), errors.Join(err, objectsErr)
+		},
+		Free: func() int64 {
+			if disk := n.store.Disk(); disk.Size > 0 {
+				return int64(disk.Free) - int64(disk.Reserve)
+			}
+			return blob.MaxSize
+		},
+	}
+}
+
+func (n *Node) openBlobs() (err error) {
+	versions := func() ([]blob.Pin, error) { return n.runtime.Pins() } // the runtime opens later
+	n.blobs, err = blob.Open(n.blobConfig(blobMesh{n.member}, versions))
+	return err
+}
+
+// startBlobs serves blobs and repairs them, on every node.
+func (n *Node) startBlobs() error {
+	unwatch := n.store.Watch(func(commits []storage.Committed) {
+		if slices.ContainsFunc(commits, changesPins) {
+			n.blobs.Wake()
+		}
+	})
+	ctx, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	running.Go(func() { n.blobs.Run(ctx) })
+	n.onClose(func() error {
+		unwatch()
+		cancel()
+		running.Wait()
+		return nil
+	})
+	return n.member.HandleStream(blob.Stream, n.blobs.Serve)
+}
+
+func changesPins(c storage.Committed) bool {
+	return c.MembersChanged || strings.HasPrefix(c.Path, kv.RecordPrefix) || strings.HasPrefix(c.Path, runtime.RecordPrefix)
+}
+
+func (n *Node) backupBlobs(ctx context.Context, b *backupPlan) error {
+	why := "no reachable node has an intact copy"
+	if n.store.DiskFull() {
+		why = "this node has no intact copy, and no space to fetch one"
+	}
+	if n.member == nil {
+		why = "this node has no intact copy, and cannot fetch one while it is stopped"
+	}
+	return n.blobs.Supplement(ctx, &b.Supplement, b.earlierPins, why)
+}

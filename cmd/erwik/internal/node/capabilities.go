@@ -1,0 +1,19 @@
+package node
+
+import (
+	"github.com/erwik/erwik/internal/operate/clock"
+	"github.com/erwik/erwik/internal/state/capability"
+	"github.com/erwik/erwik/internal/team/access"
+)
+
+// supported lists the capabilities of this binary. A name is never removed.
+func supported() []string {
+	return []string{"records", access.Capability, runtimeCapability, sharingCapability, kvCapability, clock.Capability, access.EpochCapability}
+}
+
+func (n *Node) openCapabilities() (err error) {
+	if n.capabilities, err = capability.Open(n.store, n.member, n.log); err == nil {
+		n.onClose(n.capabilities.Close)
+	}
+	return err
+}

@@ -1,0 +1,103 @@
+package node
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/internal/state/capability"
+)
+
+func awaitDiagnosis(t *testing.T, n *Node, text string, present bool) {
+	t.Helper()
+	poll, late := time.Tick(20*time.Millisecond), time.After(time.Minute)
+	for {
+		report := fmt.Sprint(n.diagnose(t.Context()))
+		if strings.Contains(report, text) == present {
+			return
+		}
+		select {
+		case <-poll:
+		case <-late:
+			t.Fatalf("%s: want %q to be there: %v\n%s", n.cfg.Name, text, present, report)
+		}
+	}
+}
+
+func TestCapabilityActivation(t *testing.T) {
+	secret, none := cluster.NewSecret(), []string{}
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	join := func(to *Node, name, data string, capabilities []string) *Node {
+		return start(t, Config{Name: name, Data: data, Secret: secret, Join: []string{to.Addr().String()}, capabilities: capabilities})
+	}
+	office := start(t, Config{Name: "office", Secret: secret})
+	laptop, old := join(office, "laptop", "", nil), join(office, "old", "", none)
+	awaitDiagnosis(t, office, "node laptop reachable", true)
+	awaitDiagnosis(t, office, "node old reachable", true)
+	awaitDiagnosis(t, office, "hold it back: old ", true)
+
+	// Announcements outlive both nodes' processes.
+	must(errors.Join(office.Close(), laptop.Close(), old.Close()))
+	office = start(t, office.cfg)
+	if err := office.capabilities.Activate(t.Context(), "records"); !errors.Is(err, capability.ErrHeldBack) || !strings.HasSuffix(err.Error(), "ban old") {
+		t.Fatalf("activation beside an old node: %v", err)
+	}
+	_, err := office.member.Forget("old")
+	must(err)
+	must(office.capabilities.Activate(t.Context(), "records"))
+
+	laptop = join(office, "laptop", laptop.cfg.Data, nil)
+	poll, late := time.Tick(20*time.Millisecond), time.After(time.Minute)
+	for !laptop.capabilities.Active("records") {
+		select {
+		case <-poll:
+		case <-late:
+			t.Fatal("the activation has not reached the laptop")
+		}
+	}
+	old = join(laptop, "old", old.cfg.Data, none)
+	awaitDiagnosis(t, old, `the mesh uses "records"`, true)
+	if reached := old.member.Reachable(); len(reached) != 1 {
+		t.Errorf("a node without the capability reaches %v", reached)
+	}
+	must(old.Close())
+	join(office, "old", old.cfg.Data, nil)
+	awaitDiagnosis(t, office, "node old reachable", true)
+	awaitDiagnosis(t, office, "refuses nodes", false)
+}
+
+func TestAdviceAfterRollback(t *testing.T) {
+	secret := cluster.NewSecret()
+	office := start(t, Config{Name: "office", Secret: secret})
+	laptop := start(t, Config{Name: "laptop", Secret: secret, Join: []string{office.Addr().String()}})
+	awaitDiagnosis(t, office, "node laptop reachable", true)
+	awaitDiagnosis(t, office, "hold it back", false)
+	if err := errors.Join(office.capabilities.Activate(t.Context(), "records"), laptop.Close()); err != nil {
+		t.Fatal(err)
+	}
+	restart := func(capabilities []string) *Node {
+		cfg := laptop.cfg
+		cfg.Listen, cfg.capabilities = laptop.Addr().String(), capabilities
+		n, err := Start(cfg)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { n.Close() })
+		return n
+	}
+	old := restart([]string{})
+	awaitDiagnosis(t, office, "lacks what the mesh uses. Upgrade it", true)
+	if err := old.Close(); err != nil {
+		t.Fatal(err)
+	}
+	restart(nil)
+	awaitDiagnosis(t, office, "node laptop reachable", true)
+}

@@ -1,0 +1,66 @@
+package node
+
+import (
+	"crypto/subtle"
+	"net/http"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/commons/policy"
+	"github.com/erwik/erwik/internal/compute/runtime"
+	"github.com/erwik/erwik/internal/registry"
+	"github.com/erwik/erwik/internal/route"
+)
+
+// hosting is the role of a node in a farm. Its admins are guests on the machine, so it runs and calls nothing for them.
+type hosting struct {
+	host, secret string
+	quota        uint64
+}
+
+// farmAddress stands for the farm, whichever address it has connected from.
+const farmAddress = "127.0.0.1"
+
+// InFarm makes the node a wiki of a farm, which proves itself with a secret.
+func (s *Config) InFarm(host, secret string, quota uint64) {
+	s.hosting, s.Proxies, s.NoWebhooks = hosting{host, secret, quota}, []string{farmAddress}, true
+}
+
+func (s *Config) hosted() bool { return s.hosting.host != "" }
+
+var errHosted = &route.Error{
+	Status: http.StatusForbidden, Code: "farm", Detail: "the wikis of a farm have no runtime and no services",
+	Next: "use a node of your own",
+}
+
+// unlessHosted makes routes refuse all changes in a farm.
+func (n *Node) unlessHosted(routes []route.Route) []route.Route {
+	for i := range routes {
+		if n.cfg.hosted() && routes[i].Method != http.MethodGet {
+			routes[i].Handler.Serve = func(route.Call) error { return errHosted }
+		}
+	}
+	return routes
+}
+
+func (n *Node) evaluator() policy.Evaluator {
+	if n.cfg.hosted() { // as if the script had no functions
+		return func(string, string, []byte) ([]byte, error) { return nil, nil }
+	}
+	return runtime.Evaluate
+}
+
+// interceptor is the gateway or, in a farm, the guard that lets only the farm and the operator in.
+func (n *Node) interceptor() route.Interceptor {
+	if !n.cfg.hosted() {
+		return registry.IdentifyingGateway(deferringProxy{n.services, n.broker}, n.sharing.identify)
+	}
+	return func(front route.Front, w http.ResponseWriter, r *http.Request) bool {
+		if subtle.ConstantTimeCompare([]byte(r.Header.Get(api.FarmHeader)), []byte(n.cfg.hosting.secret)) == 1 {
+			r.RemoteAddr = farmAddress + ":0"
+		} else if !front.Principal(r).Can(route.Operate) {
+			http.Error(w, "this port is for other nodes; the wiki is at "+n.cfg.hosting.host, http.StatusMisdirectedRequest)
+			return true
+		}
+		return false
+	}
+}

@@ -1,0 +1,152 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/internal/operate/https"
+	"github.com/erwik/erwik/internal/registry"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/services"
+	"github.com/erwik/erwik/wiki"
+	"github.com/erwik/erwik/wiki/metrics"
+	"github.com/erwik/erwik/wiki/server"
+)
+
+// routes returns the routes that are mounted beside the wiki's. It runs before the wiki opens.
+func (n *Node) routes() []route.Route {
+	return slices.Concat(
+		n.statusRoutes(),
+		n.operatorRoutes(),
+		n.secretRoutes(),
+		n.unlessHosted(n.runtime.Routes()),
+		n.messagingRoutes(),
+		n.accessWeb.Routes(),
+		n.teamRoutes(),
+		n.sharing.routes(),
+		n.unlessHosted(registry.Handlers{Registry: services.Typed{Services: n.services}, Payee: n.sharing.ownerOf}.Routes()),
+	)
+}
+
+func (n *Node) openWiki() (err error) {
+	s := &n.cfg
+	n.wiki, err = wiki.NewHandler(server.Config{
+		Store: n.store, Mesh: n.member, ReadRemote: n.member.ReadThrough, MeshEvents: n.feed, Site: s.Site, NodeName: s.Name, Version: s.Version,
+		EditToken: s.EditToken, Names: s.names(n.certificate), URLs: s.URLs, Proxies: s.Proxies, Trusted: s.trusted(), OperatorKey: n.operatorKey, Logger: n.log,
+		SearchDir: n.searchDir(), DataDir: absolute(s.Data), Ready: n.Ready,
+		Git: n.gitStatus, Services: n.services, Private: s.Private, Commit: sourceCommit(), Sources: []metrics.Source{n.samples}, Folders: n.folderStatus,
+		Topology: n.member.Topology(), Registry: panelRegistry{services.Typed{Services: n.services}, n.runtime},
+		Authority: n.access, LoginPage: n.accessWeb.LoginPage, Team: true, LineBreaks: n.team.settings.LineBreaks, Credits: n.sharing.ledger.Enabled,
+		Routes: n.routes(), Backup: n.writeBackup, Intercept: n.interceptor(),
+	})
+	if err == nil {
+		n.closeWiki = n.onClose(func() error { n.wiki.Close(); return nil })
+	}
+	return err
+}
+
+// Ready reports whether the node may be used, and otherwise why not.
+func (n *Node) Ready() (ready bool, reason string) {
+	ready, err := n.member.Ready()
+	if ready && n.access.Waiting() {
+		return false, "copying the access rules"
+	}
+	if err != nil {
+		return ready, err.Error()
+	}
+	return ready, "joining"
+}
+
+func (n *Node) diagnose(ctx context.Context) *api.Report {
+	examined := doctor.Node{
+		Store: n.store, Member: n.member, Quorum: n.quorum, Main: n.main, Git: n.gitStatus(), Folders: n.folderStatus(),
+		DataDir: n.cfg.Data, Version: n.cfg.Version, Supported: n.cfg.capabilities, Lacking: n.capabilities.Lacking,
+		Features: n.askParts(ctx), ClockAhead: n.clocks.Ahead,
+	}
+	return examined.Diagnose(ctx)
+}
+
+func (n *Node) serveHTTP() error {
+	web := newServer(n.wiki, n.log)
+	web.RegisterOnShutdown(n.services.EndWaits)
+	if n.broker != nil {
+		web.RegisterOnShutdown(n.broker.EndSubscriptions)
+	}
+	var serving sync.WaitGroup
+	serving.Go(func() { n.failed <- web.Serve(n.port.HTTP()) })
+	n.onClose(func() error {
+		defer serving.Wait()
+		closeErr := errors.Join(n.closeFolders(), n.closeWiki()) // the wiki's event streams would hold up the shutdown
+		ctx, cancel := context.WithTimeout(context.Background(), n.cfg.Drain)
+		defer cancel()
+		if err := web.Shutdown(ctx); err != nil {
+			return fmt.Errorf("shutdown: requests still running after %s: %w", n.cfg.Drain, errors.Join(err, web.Close(), closeErr))
+		}
+		return closeErr
+	})
+	return nil
+}
+
+// Limits of HTTP requests.
+const (
+	headerTime  = 5 * time.Second // for the whole header
+	idleTime    = 2 * time.Minute // between two requests of a connection
+	maxHeader   = 16 << 10        // bytes of the header
+	headerSlack = 4 << 10         // net/http allows this much more
+
+	maxStreams = 100 // concurrent requests of an HTTP/2 connection
+	maxFrame   = 16 << 10
+	maxUnread  = 1 << 20 // bytes of their bodies that wait for a handler
+)
+
+func newServer(handler http.Handler, log *slog.Logger) *http.Server {
+	return &http.Server{
+		Handler: https.PaceStreams(handler), ReadHeaderTimeout: headerTime, IdleTimeout: idleTime, MaxHeaderBytes: maxHeader - headerSlack,
+		HTTP2: &http.HTTP2Config{
+			MaxConcurrentStreams: maxStreams, MaxReadFrameSize: maxFrame, MaxReceiveBufferPerConnection: maxUnread,
+			MaxReceiveBufferPerStream: maxUnread / 4, // so that one waiting upload blocks no other
+		},
+		ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelDebug),
+	}
+}
+
+// names returns the host names under which this node serves pages.
+func (s *Config) names(certificate *https.Keeper) []string {
+	if s.hosted() {
+		return []string{s.hosting.host}
+	}
+	names := []string{s.Name}
+	if host, err := os.Hostname(); err == nil {
+		short, _, _ := strings.Cut(host, ".")
+		names = append(names, host, short, short+".local")
+	}
+	if host, _, err := net.SplitHostPort(s.Advertise); err == nil {
+		names = append(names, host)
+	}
+	if certificate != nil {
+		names = append(names, certificate.Names()...)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// absolute returns the absolute path of a file, quoted for a shell.
+func absolute(path string) string {
+	if full, err := filepath.Abs(path); err == nil {
+		path = full
+	}
+	return words.Quote(path)
+}

@@ -1,0 +1,206 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"crypto/subtle"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/cluster/replicated"
+	"github.com/erwik/erwik/cluster/routing"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/compute/broker"
+	"github.com/erwik/erwik/internal/compute/broker/bus"
+	"github.com/erwik/erwik/internal/compute/kv"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/services"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/metrics"
+)
+
+// kvCapability says that a node holds a share of the cache, and pins objects.
+const kvCapability = "kv"
+
+// topicsName is the folder of kept messages in the data directory.
+const topicsName = "topics"
+
+// messagingMesh connects the broker and the buckets to the mesh.
+type messagingMesh struct{ *cluster.Node }
+
+func (m messagingMesh) Announce() error { return m.Set(replicated.KindBroker, "", []byte("{}")) }
+
+func (m messagingMesh) Handle(protocol string, serve func(storage.NodeID, net.Conn)) error {
+	return m.HandleStream(protocol, serve)
+}
+
+func (m messagingMesh) Brokers() (paths []broker.Path) {
+	for _, e := range m.List(replicated.KindBroker) {
+		if p := m.PathTo(e.Owner); e.Key == "" && !p.Next.IsZero() {
+			slowLink := p.Linked && p.LinkCost >= routing.Slow
+			paths = append(paths, broker.Path{
+				Node: e.Owner, Cost: p.Cost, Slow: p.Cost >= routing.Slow,
+				Neighbor: p.Linked && !slowLink, Detour: slowLink && p.Next != e.Owner,
+			})
+		}
+	}
+	slices.SortStableFunc(paths, func(a, b broker.Path) int { return cmp.Compare(a.Cost, b.Cost) })
+	return paths
+}
+
+func (m messagingMesh) Replicating() bool {
+	return slices.ContainsFunc(m.Health().Peers, func(p cluster.PeerHealth) bool { return p.Link == "slow" && p.Lacks+p.Leads > 0 })
+}
+
+func (m messagingMesh) Nearby() (nodes []storage.NodeID) {
+	for node, capabilities := range m.Announcements() {
+		if p := m.PathTo(node); !p.Next.IsZero() && p.Cost < routing.Slow && slices.Contains(capabilities, kvCapability) {
+			nodes = append(nodes, node)
+		}
+	}
+	return nodes
+}
+
+func (s *Config) runsBroker() bool { return s.NATS != "" || len(s.Runtime) > 0 }
+
+func (s *Config) checkMessaging() error {
+	if _, port, err := net.SplitHostPort(s.NATS); s.NATS != "" && (err != nil || !isPort(port) && port != "0") {
+		return fmt.Errorf("--nats %q: want HOST:PORT, such as 127.0.0.1:4222", s.NATS)
+	}
+	switch _, err := bus.ParseUpstream(s.NATSUpstream); {
+	case s.NATSUpstream == "":
+	case err != nil:
+		return fmt.Errorf("--nats-upstream: %w", err)
+	case !s.runsBroker():
+		return errors.New("--nats-upstream needs --nats or --runtime")
+	}
+	return nil
+}
+
+func (n *Node) openBuckets() error {
+	n.buckets = kv.Open(n.store, n.blobs, messagingMesh{n.member})
+	n.onClose(n.buckets.Close)
+	return n.member.HandleStream(kv.Stream, n.buckets.Serve)
+}
+
+func (n *Node) openBroker() (err error) {
+	s := &n.cfg
+	if !s.runsBroker() || s.DryRun {
+		return nil
+	}
+	n.broker, err = broker.Open(broker.Config{
+		Config: bus.Config{
+			Name: n.store.Node().String(), Listen: s.NATS, Upstream: s.NATSUpstream, TLS: n.https, Identify: n.identify, Logger: n.log,
+		},
+		Dir: filepath.Join(s.Data, topicsName), Store: n.store, Mesh: messagingMesh{n.member}, RightsChanged: n.access.Changed,
+		Call: services.Hosting{Services: n.services}.Deliver,
+	})
+	if err != nil {
+		return fmt.Errorf("start the broker (--nats %q): %w", s.NATS, err)
+	}
+	if n.onClose(n.broker.Close); s.NATS != "" {
+		n.log.Info("NATS", "address", n.broker.Stats().Address)
+	}
+	return nil
+}
+
+// identify returns the rights of a token that came without HTTP.
+func (n *Node) identify(token string) route.Principal {
+	is := func(secret string) bool {
+		return secret != "" && subtle.ConstantTimeCompare([]byte(token), []byte(secret)) == 1
+	}
+	return n.access.Identify(nil, route.Credentials{
+		Bearer: token, Operator: is(n.operatorKey), EditToken: is(n.cfg.EditToken), Unlocked: n.cfg.EditToken == "",
+	})
+}
+
+func (n *Node) messagingRoutes() []route.Route {
+	return append(n.broker.Routes(), n.buckets.Routes()...)
+}
+
+// deferringProxy is a gateway that also makes asynchronous calls.
+type deferringProxy struct {
+	*services.Services
+	*broker.Broker
+}
+
+// guestMessaging implements runtime.Messaging.
+type guestMessaging struct{ *Node }
+
+func (g guestMessaging) SetFlows(flows []api.Flow) {
+	if g.broker == nil {
+		return
+	}
+	if err := g.broker.SetFlows(flows); err != nil {
+		g.log.Error("subscribe for services", "err", err)
+	}
+}
+
+func (g guestMessaging) Routes() []route.Route { return g.messagingRoutes() }
+
+func (g guestMessaging) CallLater(w http.ResponseWriter, r *http.Request, caller route.Principal, call http.HandlerFunc) error {
+	return g.broker.CallLater(w, r, caller, call)
+}
+
+// startBroker admits clients, and feeds wiki.changed.
+func (n *Node) startBroker() error {
+	if n.broker == nil {
+		return nil
+	}
+	n.broker.Admit()
+	ctx, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	n.onClose(func() error { cancel(); running.Wait(); return nil })
+	position := n.store.LastArrival()
+	running.Go(func() {
+		for ctx.Err() == nil {
+			position = n.announceAfter(ctx, position)
+			select {
+			case <-time.After(10 * time.Second):
+			case <-ctx.Done():
+			}
+		}
+	})
+	return nil
+}
+
+func (n *Node) announceAfter(ctx context.Context, position uint64) (reached uint64) {
+	for c, err := range n.wiki.Pages.Changes(ctx, position) {
+		if err != nil && ctx.Err() == nil {
+			n.log.Warn("read the changes for wiki.changed", "err", err)
+		}
+		if err != nil || c.Position <= position { // a ban repeats the feed
+			continue
+		}
+		if position = c.Position; c.Page == nil || c.File || c.Latest == nil {
+			continue
+		}
+		if joined, _ := n.member.Ready(); joined && n.broker.SpeaksFor(c.Latest.Log.Node) {
+			n.broker.PageChanged(api.ChangedPage{Path: string(c.Name), Commit: c.Latest.Hash.String(), Deleted: !c.Live})
+		}
+	}
+	return position
+}
+
+func (n *Node) brokerSamples(yield func(metrics.Sample)) {
+	if n.broker == nil {
+		return
+	}
+	emit := func(name, help string, value int) {
+		yield(metrics.Sample{Name: name, Help: help, Counter: strings.HasSuffix(name, "_total"), Value: float64(value)})
+	}
+	s := n.broker.Stats()
+	emit("erwik_broker_routes", "Other brokers to which this one is connected.", s.Routes)
+	emit("erwik_broker_upstreams", "1 while the upstream is connected.", s.Upstreams)
+	emit("erwik_broker_subscriptions", "Subscriptions that this broker knows, with those of other nodes.", s.Subscriptions)
+	emit("erwik_broker_slow_subscribers_total", "NATS connections that were closed because they did not read.", s.SlowSubscribers)
+	emit("erwik_broker_dropped_total", "Times that this node dropped messages; the log has the reasons.", int(s.Dropped))
+}

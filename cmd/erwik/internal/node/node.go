@@ -1,0 +1,150 @@
+// Package node assembles one node. It is the only package that knows all features: each declares the
+// interfaces that it needs, and a step of [Start] connects them.
+package node
+
+import (
+	"cmp"
+	"crypto/tls"
+	"errors"
+	"log/slog"
+	"net"
+	"slices"
+	"sync"
+
+	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/cluster/quorum"
+	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
+	"github.com/erwik/erwik/internal/compute/broker"
+	"github.com/erwik/erwik/internal/compute/kv"
+	"github.com/erwik/erwik/internal/compute/runtime"
+	"github.com/erwik/erwik/internal/operate/backup"
+	"github.com/erwik/erwik/internal/operate/clock"
+	"github.com/erwik/erwik/internal/operate/https"
+	"github.com/erwik/erwik/internal/secret"
+	"github.com/erwik/erwik/internal/state/blob"
+	"github.com/erwik/erwik/internal/state/capability"
+	"github.com/erwik/erwik/internal/team/access"
+	accessweb "github.com/erwik/erwik/internal/team/access/web"
+	"github.com/erwik/erwik/services"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki"
+	"github.com/erwik/erwik/wiki/folder"
+	"github.com/erwik/erwik/wiki/gitmain"
+	"github.com/erwik/erwik/wiki/server"
+)
+
+// Node is a running node.
+type Node struct {
+	cfg     Config
+	log     *slog.Logger
+	closers []func() error // Close calls the last one first
+	failed  chan error
+
+	token       cluster.Token
+	https       *tls.Config   // nil without HTTPS
+	certificate *https.Keeper // nil without HTTPS
+	operatorKey string
+	listener    net.Listener
+	feed        *server.Feed
+
+	store        *storage.Store
+	member       *cluster.Node
+	port         *cluster.Port
+	capabilities *capability.Tracker
+	access       *access.Directory
+	behind       *behindMark
+	accessWeb    *accessweb.Handler
+	accessOpen   chan struct{} // closed once access is set
+	services     *services.Services
+	sharing      *sharing
+	blobs        *blob.Store
+	clocks       *clock.Watch
+	audit        *secret.Audit
+	files        *doctor.Files
+	buckets      *kv.Store
+	broker       *broker.Broker // nil if it is off
+	runtime      *runtime.Runtime
+	wiki         *wiki.Handler
+	team         team
+	closeWiki    func() error
+	quorum       *quorum.Quorum
+	main         *gitmain.Main
+	closeGit     func() error
+	folders      []*folder.Folder
+	closeFolders func() error
+	backups      *backup.Schedule // nil if they are off
+}
+
+// Start opens all parts of a node and serves them. If it fails, nothing stays open.
+func Start(cfg Config) (*Node, error) {
+	if cfg.capabilities == nil {
+		cfg.capabilities = supported()
+	}
+	n := &Node{cfg: cfg, log: cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)), feed: server.NewFeed(), failed: make(chan error, 1)}
+	n.accessOpen = make(chan struct{})
+	steps := []func() error{ // each may use what the earlier ones opened
+		n.readCredentials,
+		n.listen,
+		n.openStore,
+		n.checkReadOnlyStart,
+		n.openMesh,
+		n.openCapabilities,
+		n.openAccess,
+	}
+	if !cfg.DryRun {
+		steps = append(steps, n.endLogins)
+	}
+	steps = append(steps,
+		n.openClocks,
+		n.openAudit,
+		n.openServices,
+		n.openSharing,
+		n.openBlobs,
+		n.openBuckets,
+		n.openBroker,
+		n.openRuntime,
+		n.openTeam,
+		n.openWiki,
+		n.openGit,
+	)
+	if !cfg.DryRun {
+		steps = append(steps, n.noteName, n.startBlobs, n.startBroker, n.openFolders, n.startRuntime, n.startTeam, n.startSharing,
+			n.keepCertificate, n.startBackups, n.noteAddress, n.serveHTTP)
+	}
+	for _, step := range steps {
+		if err := step(); err != nil {
+			return nil, errors.Join(err, n.Close())
+		}
+	}
+	return n, nil
+}
+
+// Close finishes running requests, and closes the parts in the reverse order of their start.
+func (n *Node) Close() (err error) {
+	for _, closer := range slices.Backward(n.closers) {
+		err = errors.Join(err, closer())
+	}
+	if n.readOnly() { // it has taken no saves
+		return n.excuseFullDisk(err)
+	}
+	return err
+}
+
+// onClose adds a step to Close. The returned function takes that step earlier; it runs only once.
+func (n *Node) onClose(closer func() error) func() error {
+	once := sync.OnceValue(closer)
+	n.closers = append(n.closers, once)
+	return once
+}
+
+// Addr is where the node listens.
+func (n *Node) Addr() net.Addr { return n.listener.Addr() }
+
+// Failed delivers the error with which the HTTP server has stopped.
+func (n *Node) Failed() <-chan error { return n.failed }
+
+// Store is valid until Close.
+func (n *Node) Store() *storage.Store { return n.store }
+
+// Member is the node's part in the mesh, valid until Close.
+func (n *Node) Member() *cluster.Node { return n.member }

@@ -1,0 +1,165 @@
+package node
+
+import (
+	"context"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/commons/credit"
+	"github.com/erwik/erwik/internal/compute/broker"
+	"github.com/erwik/erwik/internal/team/access"
+	"github.com/erwik/erwik/internal/team/notify"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/metrics"
+)
+
+// checkTime is how long doctor waits for the checks of the parts. Those that take longer say so in their findings.
+const checkTime = 4 * time.Second
+
+// part is something that stores data or works in the background. It runs its own repair, and answers for its data
+// to doctor, to the metrics and to backups. All fields but the name are optional.
+type part struct {
+	name string
+	// entries are the files and folders of the data directory that belong to it.
+	entries []string
+	// check brings its findings up to date, until ctx ends.
+	check func(ctx context.Context)
+	// findings returns at once, and asks no other node.
+	findings func() []api.Finding
+	// backup adds its data, and says what the backup holds and lacks. It also works while the node is stopped.
+	backup func(ctx context.Context, b *backupPlan) error
+}
+
+// parts lists all parts, also those that are switched off: their data may still be there.
+func (n *Node) parts() []part {
+	return []part{
+		// Package doctor examines these three itself, and package storage backs up the first.
+		{name: "store", entries: []string{"format", "lock", "node.key", "operator.key", "pebble", "chunks", "mark", "pool", "repair", "damaged"}},
+		{name: "mesh", entries: []string{addressName, "tokens.json", "tokens.json.lock", behindName}, findings: n.foundingFindings},
+		{name: "caches", entries: []string{"search", "git", "quorum"}},
+
+		{
+			name:     "files",
+			check:    func(ctx context.Context) { n.files.Check(ctx) },
+			findings: func() []api.Finding { return n.files.Findings() },
+		}, {
+			name:     "access",
+			findings: func() []api.Finding { return n.access.Findings() },
+			backup:   n.fromStore(access.Supplement),
+		}, {
+			name:     "secrets",
+			check:    func(ctx context.Context) { n.audit.Check(ctx) },
+			findings: func() []api.Finding { return n.audit.Findings() },
+		}, {
+			name:     "clock",
+			check:    func(ctx context.Context) { n.clocks.Check(ctx) },
+			findings: func() []api.Finding { return n.clocks.Findings() },
+		}, {
+			name:     "blobs",
+			entries:  []string{blobsName},
+			check:    func(ctx context.Context) { n.blobs.Check(ctx) },
+			findings: func() []api.Finding { return n.blobs.Findings() },
+			backup:   n.backupBlobs,
+		}, {
+			name:     "services",
+			entries:  []string{"runtime"},
+			findings: func() []api.Finding { return n.runtime.Findings() },
+		},
+		n.messagesPart(),
+		n.upstreamPart(),
+		{
+			name:     "credits",
+			findings: func() []api.Finding { return n.sharing.ledger.Findings(n.sharing.parties.Name) },
+			backup:   n.fromStore(credit.Supplement),
+		}, {
+			name:     "policy",
+			findings: func() []api.Finding { return n.sharing.policy.Findings() },
+		}, {
+			name:     "notifications",
+			findings: func() []api.Finding { return n.team.sender.Findings() },
+			backup:   n.fromStore(notify.Supplement),
+		},
+		n.certificatePart(),
+		n.schedulePart(),
+	}
+}
+
+func (n *Node) fromStore(supplement func(*storage.Supplement, *storage.Store) error) func(context.Context, *backupPlan) error {
+	return func(_ context.Context, b *backupPlan) error { return supplement(&b.Supplement, n.store) }
+}
+
+func (n *Node) messagesPart() part {
+	dir := filepath.Join(n.cfg.Data, topicsName)
+	p := part{
+		name:     "messages",
+		entries:  []string{topicsName},
+		findings: func() []api.Finding { return broker.Unattended(dir) },
+		backup: func(_ context.Context, b *backupPlan) error {
+			return broker.Supplement(&b.Supplement, n.store, dir, b.messages)
+		},
+	}
+	if n.broker != nil {
+		p.check, p.findings = n.broker.CheckKept, n.broker.KeptFindings
+	}
+	return p
+}
+
+func (n *Node) upstreamPart() part {
+	p := part{name: "upstream"}
+	if n.broker != nil {
+		p.check, p.findings = n.broker.CheckUpstream, n.broker.UpstreamFindings
+	}
+	return p
+}
+
+func (n *Node) certificatePart() part {
+	p := part{name: "certificate", entries: []string{"acme"}}
+	if n.certificate != nil {
+		p.findings = func() []api.Finding { return []api.Finding{n.certificate.Finding()} }
+	}
+	return p
+}
+
+func (n *Node) schedulePart() part {
+	p := part{name: "backups"}
+	if n.backups != nil {
+		p.findings = n.backups.Findings
+	}
+	return p
+}
+
+// askParts has every part check itself, and returns all findings.
+func (n *Node) askParts(ctx context.Context) (all []api.Finding) {
+	ctx, cancel := context.WithTimeout(ctx, checkTime)
+	defer cancel()
+	parts := n.parts()
+	var checking sync.WaitGroup
+	for _, p := range parts {
+		if p.check != nil {
+			checking.Go(func() { p.check(ctx) })
+		}
+	}
+	checking.Wait()
+	for _, p := range parts {
+		if p.findings != nil {
+			all = append(all, p.findings()...)
+		}
+	}
+	return all
+}
+
+func (n *Node) partSamples(yield func(metrics.Sample)) {
+	for _, p := range n.parts() {
+		if p.findings == nil {
+			continue
+		}
+		problems := slices.DeleteFunc(p.findings(), func(f api.Finding) bool { return f.Level != api.LevelAct })
+		yield(metrics.Sample{
+			Name: "erwik_problems", Help: "Findings that need the operator, by part of the node; erwik doctor lists them.",
+			Labels: [][2]string{{"part", p.name}}, Value: float64(len(problems)),
+		})
+	}
+}

@@ -1,0 +1,114 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"path/filepath"
+	"strings"
+
+	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/cluster/replicated"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/compute/runtime"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/services"
+	"github.com/erwik/erwik/wiki/metrics"
+)
+
+// runtimeCapability says that a node serves the streams of the runtime and the blob store.
+const runtimeCapability = "runtime"
+
+// runtimeMesh connects the runtime to the mesh.
+type runtimeMesh struct{ *cluster.Node }
+
+func (m runtimeMesh) Share(key string, value []byte) error {
+	return m.Set(replicated.KindRuntime, key, value)
+}
+
+func (m runtimeMesh) Facts() []runtime.Fact {
+	return api.Map(m.List(replicated.KindRuntime), func(e *replicated.Entry) runtime.Fact {
+		return runtime.Fact{Owner: e.Owner, Key: e.Key, Value: e.Value}
+	})
+}
+
+// offer reads the settings about hosting.
+func (s *Config) offer() (runtime.Offer, error) {
+	o := runtime.Offer{Capacity: s.Capacity, Cost: s.HostCost, Labels: make(map[string]string)}
+	o.Drivers = api.Map(s.Runtime, strings.TrimSpace)
+	for _, label := range s.Labels {
+		key, value, found := strings.Cut(label, "=")
+		if !found || key == "" {
+			return o, fmt.Errorf("--label %q: want KEY=VALUE", label)
+		}
+		o.Labels[key] = value
+	}
+	return o, o.Check()
+}
+
+func (n *Node) openRuntime() error {
+	offer, err := n.cfg.offer()
+	data, dataErr := filepath.Abs(n.cfg.Data)
+	cache, cacheErr := filepath.Abs(cmp.Or(n.cfg.RuntimeCache, filepath.Join(data, "runtime", "cache")))
+	if err := errors.Join(err, dataErr, cacheErr); err != nil {
+		return err
+	}
+	host, _, _ := net.SplitHostPort(n.Addr().String())
+	n.runtime, err = runtime.Open(runtime.Config{
+		Offer: offer, DataDir: data, CacheDir: cache, Listen: host, Store: n.store, Blobs: n.blobs, Mesh: runtimeMesh{n.member},
+		Registry: services.Hosting{Services: n.services}, Rank: n.sharing.rank, Owner: n.sharing.ownerOf, Logger: n.log,
+		Messaging: guestMessaging{n},
+		// The wiki opens later.
+		Entrance: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { n.wiki.ServeHTTP(w, r) }),
+		Script: func(ctx context.Context, page, revision string) (string, string, error) {
+			return n.wiki.Script(ctx, page, revision)
+		},
+	})
+	if err == nil {
+		n.onClose(func() error {
+			n.runtime.Drain(n.cfg.Drain)
+			return n.runtime.Close()
+		})
+	}
+	return err
+}
+
+func (n *Node) startRuntime() error {
+	if n.cfg.hosted() { // it must not even poll the sources of its mesh's deployments
+		return nil
+	}
+	return cmp.Or(
+		n.member.HandleStream(runtime.Stream, n.runtime.Serve),
+		n.runtime.Start(),
+	)
+}
+
+// panelRegistry is a registry whose pages also describe deployments.
+type panelRegistry struct {
+	services.Typed
+	runtime *runtime.Runtime
+}
+
+func (p panelRegistry) Panel(ctx context.Context, reader route.Principal, service string, details bool) (api.Panel, error) {
+	return p.runtime.Panel(ctx, reader, service, details)
+}
+
+// runtimeSamples returns the metrics of the services on this node.
+func (n *Node) runtimeSamples(yield func(metrics.Sample)) {
+	for _, u := range n.runtime.Usage() {
+		emit := func(name, help string, value float64) {
+			yield(metrics.Sample{
+				Name: name, Help: help, Counter: strings.HasSuffix(name, "_total"), Labels: [][2]string{{"service", u.Service}}, Value: value,
+			})
+		}
+		emit("erwik_runtime_instances", "Instances that run on this node.", float64(u.Running))
+		emit("erwik_runtime_load", "Their working calls, as a share of the concurrency of one.", float64(u.Load)/100)
+		emit("erwik_runtime_calls_total", "Calls to instances on this node.", float64(u.Calls))
+		emit("erwik_runtime_errors_total", "Calls that ended with a 5xx or without a response.", float64(u.Errors))
+		emit("erwik_runtime_call_seconds_total", "Time from calls to the start of their responses.", u.Time.Seconds())
+		emit("erwik_runtime_failures_total", "Instances that crashed, hung or failed to start.", float64(u.Failures))
+	}
+}

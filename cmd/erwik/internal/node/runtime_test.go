@@ -1,0 +1,20 @@
+package node
+
+import (
+	"testing"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/state/record"
+)
+
+// recordDeployment writes the record that a deployment at another node would bring.
+func recordDeployment(t *testing.T, n *Node, name string) {
+	spec := api.DefaultServiceSpec()
+	spec.Name = name
+	table := record.Open[map[string]any](n.store, "deployment")
+	defer table.Close()
+	current := map[string]any{"id": "v1-test", "spec": spec, "plan": map[string]string{"driver": "js"}}
+	if err := table.Put(t.Context(), name, map[string]any{"current": current}); err != nil {
+		t.Fatal(err)
+	}
+}

@@ -1,0 +1,41 @@
+package node
+
+import (
+	"cmp"
+	"net/http"
+
+	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/secret"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// openAudit prepares the checks of attachments: for secrets, and for damage.
+func (n *Node) openAudit() (err error) {
+	n.files = &doctor.Files{Store: n.store, Fetch: n.member.FetchChunk}
+	n.audit, err = secret.OpenAudit(secret.AuditConfig{
+		Store: n.store, OperatorKey: n.operatorKey,
+		NameOf: func(id storage.NodeID) string { return cmp.Or(n.member.NameOf(id), id.Short()) },
+		FileName: func(path string) (string, bool) {
+			name, ok := page.FileOfPath(path)
+			return string(name), ok
+		},
+	})
+	if err == nil {
+		n.onClose(n.audit.Close)
+	}
+	return err
+}
+
+func (n *Node) secretRoutes() []route.Route {
+	return []route.Route{{
+		Method: http.MethodGet, Path: route.V1 + "import/secrets", Permission: route.EditSome, Limit: route.Costly,
+		Summary: "Lets an import recognise the secret files of the node's settings.",
+		Handler: route.Returns(func(c route.Call) (api.ImportSecrets, error) {
+			c.NoStore()
+			return api.ImportSecrets{Paths: secret.Files(n.cfg.SecretFiles).Digests()}, nil
+		}),
+	}}
+}

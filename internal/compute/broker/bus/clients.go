@@ -1,0 +1,141 @@
+package bus
+
+import (
+	"cmp"
+	"crypto/subtle"
+	"fmt"
+	"maps"
+	"net"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/nats-io/nats-server/v2/server"
+	"golang.org/x/time/rate"
+
+	"github.com/erwik/erwik/internal/lib/lru"
+	"github.com/erwik/erwik/internal/lib/subject"
+	"github.com/erwik/erwik/internal/route"
+)
+
+// An address may try freeGuesses wrong edit tokens, and then one per guessTime.
+const (
+	freeGuesses = 10
+	guessTime   = 10 * time.Second
+	maxGuessers = 4096
+)
+
+// clients remembers on what grounds each connection was admitted.
+type clients struct {
+	mu       sync.Mutex
+	admitted map[uint64]admission
+	guesses  *lru.Cache[string, *rate.Limiter]
+}
+
+type admission struct {
+	token   string
+	readAll bool
+}
+
+func newClients() clients {
+	return clients{admitted: map[uint64]admission{}, guesses: lru.New[string, *rate.Limiter](maxGuessers, nil)}
+}
+
+type authenticator struct{ *Bus }
+
+// Check implements server.Authentication.
+func (b authenticator) Check(c server.ClientAuthentication) bool {
+	token := cmp.Or(c.GetOpts().Token, c.GetOpts().Password)
+	if subtle.ConstantTimeCompare([]byte(token), []byte(b.secret)) == 1 {
+		return true
+	}
+	if b.cfg.Listen == "" {
+		return false
+	}
+	<-b.open
+	p := b.cfg.Identify(token)
+	if !b.clients.admit(c, token, p) {
+		return false
+	}
+	c.RegisterUser(&server.User{Username: p.Name, Permissions: permissions(p)})
+	return true
+}
+
+func (cs *clients) admit(c server.ClientAuthentication, token string, p route.Principal) bool {
+	id := c.GetID()
+	host, _, _ := net.SplitHostPort(fmt.Sprint(c.RemoteAddress()))
+	if ip := net.ParseIP(host); ip.To4() == nil {
+		host = ip.Mask(net.CIDRMask(64, 128)).String()
+	}
+	cs.mu.Lock()
+	defer cs.mu.Unlock()
+	if guessable := token != "" && !strings.HasPrefix(token, route.TokenPrefix); guessable {
+		guesses, found := cs.guesses.Get(host)
+		if !found {
+			guesses = rate.NewLimiter(rate.Every(guessTime), freeGuesses)
+			cs.guesses.Put(host, guesses, 1)
+		}
+		if guesses.Tokens() < 1 || !p.Can(route.Edit) {
+			guesses.Allow()
+			return false
+		}
+	}
+	// After a second CONNECT, subscriptions would outlive the token that allowed them.
+	if _, again := cs.admitted[id]; again || !p.Can(route.Edit) {
+		return false
+	}
+	cs.admitted[id] = admission{token, p.Can(route.ReadAll)}
+	return true
+}
+
+// permissions tells the server what [route.Principal.CheckPublish] and CheckSubscribe decide for HTTP. It grants no
+// "response permission", with which a client could publish anywhere by sending itself a request.
+func permissions(p route.Principal) *server.Permissions {
+	publish := &server.SubjectPermission{Deny: []string{subject.Wiki, subject.System}}
+	subscribe := &server.SubjectPermission{Deny: []string{subject.System, "> " + LocalQueue + ">"}}
+	if !p.Can(route.ReadAll) {
+		subscribe.Deny = append(subscribe.Deny, subject.Wiki)
+	}
+	if p.Limits != nil {
+		publish.Allow = append(slices.Clone(p.Limits.Subjects), subject.Inboxes)
+		subscribe.Allow = append(slices.Clone(p.Limits.Subjects), "_INBOX."+p.Token+".>")
+		subscribe.Deny = append(subscribe.Deny, subject.Overreach(p.Limits.Subjects)...)
+	}
+	return &server.Permissions{Publish: publish, Subscribe: subscribe}
+}
+
+// Review disconnects clients whose rights have changed, and those that take too much memory.
+func (b *Bus) Review() {
+	b.clients.mu.Lock()
+	admitted := maps.Clone(b.clients.admitted)
+	b.clients.mu.Unlock()
+	for id, a := range admitted {
+		if p := b.cfg.Identify(a.token); !p.Can(route.Edit) || p.Can(route.ReadAll) != a.readAll {
+			b.server.DisconnectClientByID(id)
+		}
+		if b.server.GetClient(id) == nil {
+			b.clients.mu.Lock()
+			delete(b.clients.admitted, id)
+			b.clients.mu.Unlock()
+		}
+	}
+	if len(admitted) > 0 {
+		b.shed()
+	}
+}
+
+func (b *Bus) shed() {
+	list, err := b.server.Connz(&server.ConnzOptions{Sort: server.ByPending, Limit: maxConnections})
+	if err != nil {
+		b.warn("list the clients: %v", err)
+		return
+	}
+	pending := 0
+	for _, c := range slices.Backward(list.Conns) {
+		if pending += c.Pending; pending > maxPendingInAll || c.NumSubs > maxSubscriptions {
+			b.warn("disconnected %s, which has %d unread bytes and %d subscriptions", c.IP, c.Pending, c.NumSubs)
+			b.server.DisconnectClientByID(c.Cid)
+		}
+	}
+}

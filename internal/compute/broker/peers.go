@@ -1,0 +1,176 @@
+package broker
+
+import (
+	"context"
+	"errors"
+	"net"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/erwik/erwik/internal/lib/jsonline"
+	"github.com/erwik/erwik/storage"
+)
+
+const (
+	maxStreams    = 512 // that one peer has opened
+	minRoutePause = 100 * time.Millisecond
+	maxRoutePause = 2 * time.Second
+)
+
+// Mesh connects the nodes.
+type Mesh interface {
+	// Announce tells all nodes that this one runs a broker.
+	Announce() error
+	// Brokers returns the paths to the other reachable nodes that do, the nearest first.
+	Brokers() []Path
+	// Replicating reports whether commits wait to cross a slow link.
+	Replicating() bool
+	CountedMembers() []storage.NodeID
+	NameOf(node storage.NodeID) string
+	Handle(protocol string, serve func(from storage.NodeID, conn net.Conn)) error
+	OpenFastStream(ctx context.Context, node storage.NodeID, protocol string) (net.Conn, error)
+}
+
+// Path is the way to another broker.
+type Path struct {
+	Node     storage.NodeID
+	Cost     time.Duration // of sending 1 KiB
+	Slow     bool
+	Neighbor bool // a fast link leads there
+	Detour   bool // it goes around a slow link
+}
+
+// peer is another broker, for as long as its streams can stay as they are.
+type peer struct {
+	id      storage.NodeID
+	path    atomic.Pointer[Path]
+	ctx     context.Context
+	cancel  context.CancelFunc
+	streams slots
+	route   atomic.Pointer[net.Conn] // the one that it has opened last
+}
+
+func (p *peer) slow() bool { return p.path.Load().Slow }
+
+// peers implements retain.Mesh.
+type peers struct {
+	Mesh
+	pacer      *pacer
+	refreshing sync.Mutex
+	view       atomic.Pointer[peerView]
+}
+
+type peerView struct {
+	byID           map[storage.NodeID]*peer
+	all, neighbors []storage.NodeID
+}
+
+func newPeers(mesh Mesh) *peers {
+	ps := &peers{Mesh: mesh, pacer: newPacer(mesh.Replicating)}
+	ps.view.Store(&peerView{})
+	return ps
+}
+
+func (ps *peers) Peers() []storage.NodeID     { return ps.view.Load().all }
+func (ps *peers) Neighbors() []storage.NodeID { return ps.view.Load().neighbors }
+
+func (ps *peers) Dial(ctx context.Context, node storage.NodeID, protocol string) (*jsonline.Conn, error) {
+	p := ps.view.Load().byID[node]
+	if p == nil {
+		return nil, errors.New("it is unreachable")
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(p.ctx, cancel)()
+	if p.slow() {
+		if err := ps.pacer.wait(ctx, p.path.Load().Cost, 0); err != nil { // spaces the handshakes
+			return nil, err
+		}
+	}
+	conn, err := ps.OpenFastStream(ctx, node, protocol)
+	if err != nil {
+		return nil, err
+	}
+	return jsonline.New(ps.pacer.wrap(p, conn)), nil
+}
+
+func lower(a, b storage.NodeID) bool { return slices.Compare(a[:], b[:]) < 0 }
+
+// refreshPeers opens routes to new peers, and closes all streams of lost ones: a dead route would swallow its share
+// of each queue group's messages.
+func (b *Broker) refreshPeers() {
+	b.peers.refreshing.Lock()
+	defer b.peers.refreshing.Unlock()
+	old, view := b.peers.view.Load(), &peerView{byID: map[storage.NodeID]*peer{}}
+	for _, path := range b.cfg.Mesh.Brokers() {
+		p := old.byID[path.Node]
+		if p == nil || p.path.Load().Detour != path.Detour {
+			p = &peer{id: path.Node, streams: make(slots, maxStreams)}
+			p.ctx, p.cancel = context.WithCancel(b.ctx)
+		}
+		p.path.Store(&path)
+		if view.byID[p.id], view.all = p, append(view.all, p.id); path.Neighbor {
+			view.neighbors = append(view.neighbors, p.id)
+		}
+	}
+	b.peers.view.Store(view)
+	for id, p := range old.byID {
+		if view.byID[id] != p {
+			p.cancel()
+		}
+	}
+	for id, p := range view.byID {
+		if old.byID[id] != p && lower(b.cfg.Store.Node(), id) {
+			b.spawn(func() { b.keepRoute(p) })
+		}
+	}
+}
+
+func (b *Broker) keepRoute(p *peer) {
+	for pause := time.Duration(0); sleep(p.ctx, pause); pause = min(2*pause+minRoutePause, maxRoutePause) {
+		begun := time.Now()
+		conn, err := b.peers.Dial(p.ctx, p.id, routeStream)
+		if err == nil {
+			err = b.bus.Join(p.ctx, conn, p.slow)
+		}
+		b.cfg.Logger.Debug("a route of the broker has ended", "node", p.id.Short(), "err", err)
+		if time.Since(begun) > maxRoutePause {
+			pause = 0
+		}
+	}
+}
+
+func (b *Broker) serveRoute(p *peer, conn net.Conn) {
+	if old := p.route.Swap(&conn); old != nil {
+		(*old).Close()
+	}
+	b.bus.Join(p.ctx, conn, p.slow) // the other end logs, and dials again
+}
+
+// handle serves the streams of a protocol that peers open.
+func (b *Broker) handle(protocol string, serve func(*peer, net.Conn)) error {
+	return b.cfg.Mesh.Handle(protocol, func(from storage.NodeID, conn net.Conn) {
+		started := b.spawn(func() {
+			defer conn.Close()
+			b.refreshPeers()
+			if p := b.peers.view.Load().byID[from]; p != nil && p.streams.acquire("streams") == nil {
+				defer p.streams.release()
+				paced := b.peers.pacer.wrap(p, conn)
+				defer paced.Close()
+				serve(p, paced)
+			}
+		})
+		if !started {
+			conn.Close()
+		}
+	})
+}
+
+// SpeaksFor reports whether this node announces what another has done. Each reachable broker speaks for itself, and
+// the one with the lowest ID for all other nodes.
+func (b *Broker) SpeaksFor(node storage.NodeID) bool {
+	self := b.cfg.Store.Node()
+	return node == self || !slices.ContainsFunc(b.cfg.Mesh.Brokers(), func(p Path) bool { return p.Node == node || lower(p.Node, self) })
+}

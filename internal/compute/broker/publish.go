@@ -1,0 +1,131 @@
+package broker
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"time"
+
+	"github.com/nats-io/nats.go"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/compute/broker/bus"
+	"github.com/erwik/erwik/internal/compute/broker/journal"
+	"github.com/erwik/erwik/internal/compute/broker/retain"
+	"github.com/erwik/erwik/internal/lib/subject"
+	"github.com/erwik/erwik/internal/route"
+)
+
+var errMessageSize = errTooLarge(bus.MaxMessage)
+
+func errTooLarge(limit int64) error {
+	return route.Refuse(http.StatusRequestEntityTooLarge, "too_large", "store it with erwik kv put, and send its URI",
+		"the message is too large: the limit is %d bytes, with headers", limit)
+}
+
+// publish sends a message, once it is on disk if its subject is kept.
+func (b *Broker) publish(ctx context.Context, m *nats.Msg) (api.Published, error) {
+	receipt, err := b.keep(m)
+	if err == nil {
+		err = b.out.PublishMsg(m)
+	}
+	p := api.Published{Subject: m.Subject, Origin: receipt.Origin, Sequence: receipt.Sequence}
+	if err != nil || p.Origin == "" {
+		return p, err
+	}
+	if p.Copies, err = b.kept.Copy(ctx, receipt); err != nil {
+		err = route.Refuse(http.StatusServiceUnavailable, "not_copied", "publish it again; subscribers may get it twice",
+			"the message is on this node's disk only: %v", err)
+	}
+	return p, err
+}
+
+// keep checks the size of a message, and syncs it if its subject is kept.
+func (b *Broker) keep(m *nats.Msg) (retain.Receipt, error) {
+	rule, kept := b.rules.covering(m.Subject)
+	switch size := int64(m.Size() - len(m.Subject)); {
+	case size > bus.MaxMessage:
+		return retain.Receipt{}, errMessageSize
+	case !kept:
+		return retain.Receipt{}, nil
+	case size > rule.Bytes:
+		return retain.Receipt{}, errTooLarge(rule.Bytes)
+	}
+	receipt, err := b.kept.Keep(rule, entryOf(m))
+	if errors.Is(err, retain.ErrDiskFull) {
+		err = route.Refuse(http.StatusInsufficientStorage, "disk_full", "free some space, or use another node", "%v", err)
+	}
+	return receipt, err
+}
+
+// post publishes as a NATS client does: if the subject is kept, the disk follows a moment later.
+func (b *Broker) post(m *nats.Msg) {
+	if err := b.out.PublishMsg(m); err != nil {
+		b.bus.Drop(m.Subject + ": " + err.Error())
+	} else if _, kept := b.rules.covering(m.Subject); kept {
+		b.capture(m)
+	}
+}
+
+// PageChanged publishes to wiki.changed.
+func (b *Broker) PageChanged(change api.ChangedPage) {
+	data, _ := json.Marshal(change) // cannot fail for texts
+	b.post(&nats.Msg{Subject: "wiki.changed", Data: data, Header: nats.Header{"Content-Type": {"application/json"}}})
+}
+
+func entryOf(m *nats.Msg) journal.Entry {
+	return journal.Entry{Time: time.Now(), Subject: m.Subject, Header: m.Header, Data: m.Data}
+}
+
+func (b *Broker) capture(m *nats.Msg) {
+	if !b.rules.captured.put(m) {
+		b.bus.Drop("messages to keep arrive faster than the disk takes them")
+	}
+	if m.Reply != "" && b.cfg.Upstream == "" && b.bus.Subscribers(m.Subject) == 1 {
+		b.reply(m, nats.Header{"Status": {"503"}}, nil) // "no responders": the server took the capture for one
+	}
+}
+
+func (b *Broker) keepCaptured() {
+	for box := b.rules.captured; ; box.done() {
+		select {
+		case <-box.ready:
+			b.keepAll(box.take())
+		case <-b.ctx.Done():
+			return
+		}
+	}
+}
+
+func (b *Broker) keepAll(messages []*nats.Msg) {
+	batches := map[retain.Rule][]journal.Entry{}
+	for _, m := range messages {
+		if rule, kept := b.rules.covering(m.Subject); kept {
+			batches[rule] = append(batches[rule], entryOf(m))
+		}
+	}
+	for rule, entries := range batches {
+		if _, err := b.kept.Keep(rule, entries...); err != nil {
+			b.bus.Drop("keep " + rule.Pattern + ": " + err.Error())
+		}
+	}
+}
+
+// reply responds to a request, but only to an inbox: the node has rights that the sender lacks.
+func (b *Broker) reply(request *nats.Msg, header nats.Header, data []byte) {
+	if subject.Covers(subject.Inboxes, request.Reply) {
+		b.post(&nats.Msg{Subject: request.Reply, Header: header, Data: data})
+	}
+}
+
+// refuseJetStream responds to JetStream calls, which would wait for their timeout while anybody subscribes to ">".
+func (b *Broker) refuseJetStream() error {
+	const refusal = `{"error":{"code":503,"err_code":10076,` +
+		`"description":"JetStream not enabled: use erwik topic keep and erwik kv, or erwik serve --nats-upstream"}}`
+	if b.cfg.Upstream != "" {
+		return nil
+	}
+	_, err := b.in.QueueSubscribe("$JS.>", bus.LocalQueue+"jetstream", func(m *nats.Msg) { b.reply(m, nil, []byte(refusal)) })
+	return err
+}

@@ -1,0 +1,172 @@
+// Package build fetches sources from git, and turns them into artifacts for the drivers. Compilers run under Landlock:
+// they read only the system's programs, and write only their own folder and a cache. Without it, nothing is compiled.
+package build
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/erwik/erwik/internal/compute/runtime/bundle"
+	"github.com/erwik/erwik/internal/compute/runtime/child"
+	"github.com/erwik/erwik/internal/compute/runtime/driver"
+)
+
+const (
+	// Timeout bounds a build.
+	Timeout = 10 * time.Minute
+	// maxFile bounds each file that a build or fetch writes, and maxCache the cache between builds, in bytes.
+	maxFile  = 512 << 20
+	maxCache = 2 << 30
+	// Executable is the name of a compiled program for the process driver.
+	Executable = "erwik-service"
+)
+
+// ErrToolchain means that this node cannot do a build, though another may.
+var ErrToolchain = errors.New("missing toolchain")
+
+// Build is one build. All paths are absolute.
+type Build struct {
+	Plan
+	Source io.Reader // a bundle
+	Work   string    // an empty folder, which the caller removes in the end
+	Cache  string
+	Hidden string // stays unreadable even if it lies among the system's programs
+	Log    io.Writer
+
+	root *os.Root // of the unpacked source
+}
+
+// Result describes an artifact.
+type Result struct {
+	Platform string `json:"platform,omitempty"` // empty if it runs anywhere
+	Image    string `json:"image,omitempty"`
+}
+
+// Platform names this machine's system and architecture.
+const Platform = runtime.GOOS + "/" + runtime.GOARCH
+
+// Run builds, and passes the artifact to keep.
+func (b *Build) Run(ctx context.Context, keep func(io.Reader) error) (result Result, err error) {
+	ctx, cancel := context.WithTimeoutCause(ctx, Timeout, fmt.Errorf("the build took longer than %s", Timeout))
+	defer cancel()
+	if err := bundle.Unpack(b.Source, b.path(".")); err != nil {
+		return result, err
+	}
+	if b.root, err = os.OpenRoot(b.path(".")); err != nil {
+		return result, err
+	}
+	defer b.root.Close()
+	dir, err := b.root.OpenRoot(path.Clean(b.Dir))
+	if err != nil {
+		return result, err
+	}
+	defer dir.Close()
+	switch b.Language {
+	case verbatim:
+	case dockerfile:
+		result.Image, err = b.image(ctx)
+	default:
+		err = b.compile(ctx)
+	}
+	if err != nil {
+		return result, err
+	}
+	if b.Language != verbatim && b.Driver != driver.Wasm {
+		result.Platform = Platform
+	}
+	artifact, err := b.openArtifact(dir)
+	if err != nil {
+		return result, err
+	}
+	defer artifact.Close()
+	return result, keep(artifact)
+}
+
+func (b *Build) path(name string) string { return filepath.Join(b.Work, "source", name) }
+
+func (b *Build) openArtifact(dir *os.Root) (io.ReadCloser, error) {
+	name := Executable
+	switch {
+	case b.Driver == driver.Process:
+		return bundle.Reader(dir.FS(), "."), nil
+	case b.Language == dockerfile:
+		return os.Open(filepath.Join(b.Work, "image"))
+	case b.Language == verbatim && len(b.Files) == 1:
+		name = b.Files[0]
+	}
+	if info, err := dir.Stat(name); err == nil && !info.Mode().IsRegular() {
+		return nil, fmt.Errorf("%s is not a regular file", name)
+	}
+	return dir.Open(name)
+}
+
+// image builds a Dockerfile. Its steps run in containers, which see only the source.
+func (b *Build) image(ctx context.Context) (name string, err error) {
+	if _, err := exec.LookPath("docker"); err != nil {
+		return "", fmt.Errorf("%w: docker is not installed", ErrToolchain)
+	}
+	if _, err := b.root.Stat(path.Join(b.Dir, dockerfile)); err != nil { // the client would follow a link to anywhere
+		return "", err
+	}
+	name = "erwik-build:" + strings.ToLower(rand.Text())
+	return name, child.Run(ctx, child.Job{Commands: &child.Commands{
+		Dir: b.path(b.Dir), Env: child.DockerEnv(), FileSize: maxFile,
+		Steps: [][]string{
+			{"docker", "build", "--force-rm", "--label=erwik", "--tag", name, "."},
+			{"docker", "save", "--output", filepath.Join(b.Work, "image"), name},
+		},
+	}}, b.Log)
+}
+
+func (b *Build) compile(ctx context.Context) error {
+	prepare := map[string]func(context.Context) (*toolchain, error){golang: b.forGo, c: b.forC, rust: b.forRust}[b.Language]
+	if prepare == nil {
+		return fmt.Errorf("%w: this release does not compile %s", ErrToolchain, b.Language)
+	}
+	if !child.CanConfine() {
+		return fmt.Errorf("%w: compiling needs Landlock, in Linux 5.19 or later", ErrToolchain)
+	}
+	tools, err := prepare(ctx)
+	if err != nil {
+		return err
+	}
+	temp := filepath.Join(b.Work, "tmp")
+	if err := errors.Join(trim(b.Cache), os.MkdirAll(b.Cache, 0o700), os.Mkdir(temp, 0o700)); err != nil {
+		return err
+	}
+	env := slices.Concat(networkEnv(), tools.env, []string{"HOME=" + temp, "TMPDIR=" + temp})
+	confine := &child.Confinement{Read: readable(tools.paths, b.Hidden), Write: []string{b.Work}, Ports: ports(env)}
+	if tools.cached {
+		confine.Write = append(confine.Write, b.Cache)
+	}
+	return child.Run(ctx, child.Job{Commands: &child.Commands{
+		Dir: b.path(b.Dir), Env: env, Steps: tools.steps, FileSize: maxFile, Confine: confine,
+	}}, b.Log)
+}
+
+// trim empties a cache that has outgrown its limit.
+func trim(cache string) error {
+	var size int64
+	filepath.Walk(cache, func(_ string, info fs.FileInfo, err error) error {
+		if err == nil {
+			size += info.Size()
+		}
+		return nil
+	})
+	if size > maxCache {
+		return os.RemoveAll(cache)
+	}
+	return nil
+}

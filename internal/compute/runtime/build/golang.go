@@ -1,0 +1,108 @@
+package build
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"go/version"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"golang.org/x/mod/modfile"
+
+	"github.com/erwik/erwik/internal/compute/runtime/driver"
+	"github.com/erwik/erwik/internal/compute/runtime/pipe"
+)
+
+func (b *Build) forGo(ctx context.Context) (*toolchain, error) {
+	text, err := query(ctx, "go", "env", "-json", "GOROOT", "GOVERSION", "GOPROXY", "GOSUMDB", "GONOSUMDB")
+	if err != nil {
+		return nil, err
+	}
+	var settings map[string]string
+	if err := json.Unmarshal([]byte(text), &settings); err != nil {
+		return nil, fmt.Errorf("%w: go env: %w", ErrToolchain, err)
+	}
+	t := &toolchain{paths: []string{settings["GOROOT"]}, cached: true, env: []string{
+		"CGO_ENABLED=0", "GOTOOLCHAIN=local", "GOWORK=off",
+		"GOCACHE=" + filepath.Join(b.Cache, "go-build"), "GOPATH=" + filepath.Join(b.Cache, "go"),
+	}}
+	for name, value := range settings {
+		t.env = append(t.env, name+"="+value)
+	}
+	t.steps = [][]string{{
+		filepath.Join(settings["GOROOT"], "bin", "go"), "build", "-buildmode=exe", "-trimpath", "-buildvcs=false", "-modcacherw",
+		"-ldflags=-s", "-o", Executable, ".",
+	}}
+	importPath, err := b.importPath(settings["GOVERSION"])
+	if err != nil || b.Driver != driver.Wasm {
+		return t, err
+	}
+	t.env = append(t.env, "GOOS=wasip1", "GOARCH=wasm")
+	overlay, err := b.wildcardOverlay(settings["GOROOT"])
+	t.steps[0] = slices.Insert(t.steps[0], 2, "-overlay="+overlay)
+	return t, errors.Join(err, b.addPipe(importPath))
+}
+
+// wildcardOverlay lets the pipe reach a server that listens on 0.0.0.0 or [::]. Under wasip1, package net files
+// such a listener under that very address, but redirects every dial of it to loopback. The overlay ends that redirect.
+func (b *Build) wildcardOverlay(goroot string) (overlay string, err error) {
+	original, patched := filepath.Join(goroot, "src", "net", "ipsock_posix.go"), filepath.Join(b.Work, "ipsock.go")
+	text, err := os.ReadFile(original)
+	if err != nil {
+		return "", nil // another release of Go; all other addresses still work
+	}
+	text = bytes.Replace(text, []byte(`mode == "dial" && raddr.isWildcard()`), []byte("false"), 1)
+	list, err := json.Marshal(map[string]map[string]string{"Replace": {original: patched}})
+	overlay = filepath.Join(b.Work, "overlay.json")
+	return overlay, errors.Join(err, os.WriteFile(patched, text, 0o600), os.WriteFile(overlay, list, 0o600))
+}
+
+// importPath returns that of the main package. It makes a module of a source that is none.
+func (b *Build) importPath(goVersion string) (string, error) {
+	for dir, below := path.Clean(b.Dir), ""; ; dir, below = path.Dir(dir), path.Join(path.Base(dir), below) {
+		text, err := b.readStart(path.Join(dir, "go.mod"))
+		if !errors.Is(err, fs.ErrNotExist) {
+			return path.Join(modfile.ModulePath(text), below), err
+		}
+		if dir == "." {
+			text = fmt.Appendf(nil, "module service\n\ngo %s\n", strings.TrimPrefix(version.Lang(goVersion), "go"))
+			return path.Join("service", below), b.root.WriteFile("go.mod", text, 0o644)
+		}
+	}
+}
+
+// readStart reads enough of a file for its module line or its imports.
+func (b *Build) readStart(name string) ([]byte, error) {
+	file, err := b.root.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	return io.ReadAll(io.LimitReader(file, 64<<10))
+}
+
+// addPipe links package pipe into a program, unless that is written for CGI.
+func (b *Build) addPipe(importPath string) error {
+	for _, name := range b.Files {
+		if text, err := b.readStart(path.Join(b.Dir, name)); err != nil || bytes.Contains(text, []byte(`"net/http/cgi"`)) {
+			return err
+		}
+	}
+	err := b.root.Mkdir(path.Join(b.Dir, "erwikpipe"), 0o755)
+	for name, text := range map[string]string{
+		"erwikpipe/mux.go":  pipe.Mux,
+		"erwikpipe/shim.go": pipe.Shim,
+		"erwikpipe.go":      fmt.Sprintf("package main\n\nimport _ %q\n", importPath+"/erwikpipe"),
+	} {
+		err = errors.Join(err, b.root.WriteFile(path.Join(b.Dir, name), []byte(text), 0o644))
+	}
+	return err
+}

@@ -1,0 +1,112 @@
+package runtime
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/erwik/erwik/internal/compute/runtime/build"
+	"github.com/erwik/erwik/internal/compute/runtime/driver"
+	"github.com/erwik/erwik/internal/state/blob"
+)
+
+// buildAnywhere has a version built and tried by the best-ranked host that can, which is likely to run it too.
+func (r *Runtime) buildAnywhere(ctx context.Context, v *version, report progress) error {
+	hosts := r.hosts()
+	var refusals []string
+	for _, p := range r.rank(hosts, v) {
+		h := hosts[p.ID]
+		if !slices.Contains(h.Drivers, v.Plan.Driver) {
+			continue
+		}
+		a, err := r.ask(ctx, h.id, request{Op: opBuild, Version: v}, report)
+		if v.product = cmp.Or(a.Product, v.product); err == nil || a.Faulty {
+			return err
+		}
+		refusals = append(refusals, fmt.Sprintf("%s: %v", h.name, err))
+	}
+	return cmp.Or(context.Cause(ctx), fmt.Errorf("no host can build and start it: %s", strings.Join(refusals, "; ")))
+}
+
+// buildAndTry builds a version unless it has an artifact, and sees whether it becomes healthy.
+func (r *Runtime) buildAndTry(ctx context.Context, v version, report progress) (reply, error) {
+	if !slices.Contains(r.cfg.Drivers, v.Plan.Driver) || v.Platform != "" && v.Platform != build.Platform {
+		return reply{}, errors.New("it does not run such programs")
+	}
+	if err := v.check(); err != nil {
+		return reply{}, err
+	}
+	log := newLineWriter(func(text string) {
+		r.logs.add(v.Spec.Name, v.ID, text)
+		report(strings.TrimPrefix(text, "erwik: "))
+	})
+	defer log.Close()
+	if v.Source != "" && !r.hasBlob(ctx, v.Artifact) {
+		if err := r.build(ctx, &v, log); errors.Is(err, build.ErrToolchain) {
+			return reply{}, err
+		} else if err != nil {
+			return reply{Faulty: !errors.Is(err, errDiskFull) && !errors.Is(err, blob.ErrFull)}, fmt.Errorf("the build failed: %w", err)
+		}
+	}
+	log.note("trying %s on %s", v.ID, r.cfg.Store.Name())
+	trial := newInstance(r, &v, new(counters))
+	trial.log = log
+	defer context.AfterFunc(ctx, func() { trial.end(context.Cause(ctx)) })()
+	if err := trial.run(func() error { return nil }); err != nil {
+		// A process or container also depends on what its host has installed.
+		return reply{Faulty: driver.Sandboxed(v.Plan.Driver), Product: v.product}, fmt.Errorf("the service failed to start: %w", err)
+	}
+	for _, id := range v.blobs() {
+		r.secure(ctx, id, log)
+	}
+	return reply{Product: v.product}, nil
+}
+
+func (r *Runtime) hasBlob(ctx context.Context, id blob.ID) bool {
+	file, err := r.cfg.Blobs.Get(ctx, id)
+	return err == nil && file.Close() == nil
+}
+
+// secure gives a blob its second copy. Behind a slow link, the blob store finishes that after the deployment.
+func (r *Runtime) secure(ctx context.Context, id blob.ID, log *lineWriter) {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	if r.hasBlob(ctx, id) {
+		if err := r.cfg.Blobs.Replicate(ctx, id); err != nil {
+			log.note("warning: only one node holds this version so far: %v", err)
+		}
+	}
+}
+
+func (r *Runtime) build(ctx context.Context, v *version, log *lineWriter) error {
+	source, err := r.cfg.Blobs.Get(ctx, v.Source)
+	if err != nil {
+		return err
+	}
+	defer source.Close()
+	if v.Plan.Language != "" {
+		log.note("building %s for the %s driver on %s", v.Plan.Language, v.Plan.Driver, r.cfg.Store.Name())
+		select {
+		case r.building <- struct{}{}:
+			defer func() { <-r.building }()
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		}
+	}
+	return r.inFolder(func(work string) (err error) {
+		b := build.Build{
+			Plan: v.Plan, Source: source, Work: work, Cache: filepath.Join(r.cfg.CacheDir, "build"), Hidden: r.cfg.DataDir, Log: log,
+		}
+		v.Result, err = b.Run(ctx, func(artifact io.Reader) (err error) {
+			v.Artifact, err = r.cfg.Blobs.Put(artifact)
+			return err
+		})
+		return err
+	})
+}

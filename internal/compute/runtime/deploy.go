@@ -1,0 +1,132 @@
+package runtime
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/erwik/erwik/internal/compute/runtime/placement"
+)
+
+var errBusy = errors.New("this node is already deploying the service; try again when that has ended")
+
+// deploy makes a new version of old, which is zero for a new service, and returns when that is healthy.
+func (r *Runtime) deploy(ctx context.Context, old deployment, s spec, report progress) (*version, error) {
+	release, ok := r.claim("deploy " + s.Name)
+	if !ok {
+		return nil, errBusy
+	}
+	defer release()
+	v := &version{Number: 1, Origin: r.self, Spec: s}
+	if err := r.readSource(ctx, v, report); err != nil {
+		return nil, err
+	}
+	if err := v.check(); err != nil {
+		return nil, err
+	}
+	for _, earlier := range old.versions() {
+		v.Number = max(v.Number, earlier.Number+1)
+		if v.Source != "" && v.Source == earlier.Source && reflect.DeepEqual(v.Plan, earlier.Plan) {
+			v.product = earlier.product
+		}
+	}
+	v.ID = fmt.Sprintf("v%d-%s", v.Number, randomID(4))
+	if err := r.awaitRoom(ctx, v); err != nil {
+		return nil, err
+	}
+	if err := r.buildAnywhere(ctx, v, report); err != nil {
+		return nil, err
+	}
+	v.Time = time.Now().UTC()
+	return v, r.rollOut(ctx, old, deployment{Current: v, Previous: old.Current, Seen: v.Revision}, report)
+}
+
+// awaitRoom allows for a host that has just joined, and for a service that was just stopped.
+func (r *Runtime) awaitRoom(ctx context.Context, v *version) error {
+	for begun := time.Now(); r.hosts().able(v) == 0; {
+		if time.Since(begun) > placement.Period || !sleep(ctx, reconcileEvery) {
+			return fmt.Errorf("no host has room for it: %s", r.hosts().obstacles(v))
+		}
+	}
+	return nil
+}
+
+// rollOut records a deployment, and restores the old one if no host can start it. If ctx ends first, the hosts go on.
+func (r *Runtime) rollOut(ctx context.Context, old, next deployment, report progress) error {
+	v := next.Current
+	if err := r.replace(v.Spec.Name, old, next); err != nil {
+		return err
+	}
+	watch := rollout{v: v, report: report, healthy: make(map[string]bool), failed: make(map[string]string)}
+	for begun := time.Now(); sleep(ctx, 50*time.Millisecond); {
+		if now, _ := r.deployment(v.Spec.Name); now.id() != v.ID {
+			return errOvertaken
+		}
+		done, err := watch.observe(r.hosts())
+		switch {
+		case err != nil:
+			return errors.Join(err, r.replace(v.Spec.Name, next, old))
+		case done:
+			sleep(ctx, reconcileEvery) // until the gateways have read the same facts
+			return nil
+		case time.Since(begun) > rolloutTime:
+			return fmt.Errorf("%s is deployed, but still starting after %s; see erwik ps", v.ID, rolloutTime)
+		}
+	}
+	return context.Cause(ctx)
+}
+
+// rollout follows a new version through the facts of the hosts.
+type rollout struct {
+	v       *version
+	report  progress
+	healthy map[string]bool
+	failed  map[string]string // the last obstacle of each host that has had one
+}
+
+// observe reports whether the version has replaced its predecessor. An error means that no host can run it.
+func (o *rollout) observe(hosts hostViews) (done bool, err error) {
+	var up, hopeful, upgrading int
+	var stuck []string // hosts that may never hear of the version
+	for id, h := range hosts {
+		p := h.place(o.v)
+		if p.Running && !o.healthy[id] {
+			o.healthy[id] = true
+			o.report.printf("healthy on %s", h.name)
+		}
+		if p.Obstacle != "" {
+			o.failed[id] = h.name + ": " + p.Obstacle
+		}
+		if p.Running {
+			up++
+		} else if o.failed[id] == "" {
+			hopeful++
+		}
+		switch {
+		case !p.Outdated:
+		case h.DiskFull:
+			stuck = append(stuck, h.name)
+		case o.failed[id] == "" || h.misfit(o.v) != "":
+			upgrading++
+		}
+	}
+	if up+hopeful == 0 {
+		causes := strings.Join(slices.Sorted(maps.Values(o.failed)), "; ")
+		return false, fmt.Errorf("no host could start it: %s", cmp.Or(causes, hosts.obstacles(o.v)))
+	}
+	done = upgrading == 0 && (hopeful == 0 || up >= o.v.Spec.Min && !o.v.Spec.PerNode)
+	if done && len(stuck) > 0 {
+		slices.Sort(stuck)
+		o.report.printf("warning: the disk of %s is nearly full, so the previous version may go on running there", strings.Join(stuck, ", "))
+	}
+	if done && up < o.v.Spec.Min {
+		o.report.printf("warning: only %d of %d instances run: %s", up, o.v.Spec.Min, hosts.obstacles(o.v))
+	}
+	return done, nil
+}

@@ -1,0 +1,168 @@
+// Package driver starts the guests of the runtime. Whatever its driver, a guest is a child process that serves HTTP
+// at a local address, and that reaches its node only through a private URL.
+package driver
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/subtle"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"time"
+
+	"golang.org/x/net/netutil"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/compute/runtime/child"
+)
+
+// The names of the drivers.
+const (
+	Wasm      = "wasm"
+	JS        = "js"
+	Process   = "process"
+	Container = "container"
+)
+
+// maxConnections bounds the connections of a guest to its node.
+const maxConnections = 4096
+
+// Program is what a driver runs.
+type Program struct {
+	Artifact io.Reader // nil for an image from a registry
+	Image    string
+	Command  []string
+	Sidecars []api.Sidecar
+	Env      map[string]string
+	Memory   int64
+	Timeout  time.Duration
+	CPUs     int
+
+	Dir   string // an empty folder, which the caller removes in the end
+	Cache string // a folder that all guests with this artifact share
+	Log   io.Writer
+	Calls http.Handler // serves the guest's requests to its node
+}
+
+// Driver turns a program into the job of a child process, and sets the guest's address.
+type Driver interface {
+	plan(ctx context.Context, p *Program, g *Guest) (child.Job, error)
+}
+
+// Named returns a driver.
+func Named(name string) (Driver, error) {
+	switch name {
+	case Wasm, JS:
+		return sandbox{wasm: name == Wasm}, nil
+	case Process:
+		return process{}, nil
+	case Container:
+		return container{}, nil
+	}
+	return nil, fmt.Errorf("there is no driver %.50q; use wasm, js, process or container", name)
+}
+
+// Sandboxed reports whether a driver is fit for untrusted code.
+func Sandboxed(name string) bool { return name == Wasm || name == JS }
+
+// Guest is a started program, which may not listen yet.
+type Guest struct {
+	*child.Process
+	network, address string
+	cleanup          []func()
+}
+
+// Start starts a guest, which the caller must Stop. ctx bounds only the start.
+func Start(ctx context.Context, d Driver, p *Program) (*Guest, error) {
+	g := &Guest{}
+	job, err := d.plan(ctx, p, g)
+	if err == nil {
+		g.Process, err = child.Start(job, p.Log)
+	}
+	if err != nil {
+		g.Stop()
+		return nil, err
+	}
+	return g, nil
+}
+
+// Dial connects to the guest's HTTP server.
+func (g *Guest) Dial(ctx context.Context) (net.Conn, error) {
+	return new(net.Dialer).DialContext(ctx, g.network, g.address)
+}
+
+// Stop ends the guest, and waits for that.
+func (g *Guest) Stop() {
+	if g.Process != nil {
+		g.Process.Stop()
+	}
+	for _, f := range g.cleanup {
+		f()
+	}
+}
+
+// serveCalls returns the URL at which only this guest reaches calls. Its path is a secret, which is also the user
+// name for using the server as an HTTP proxy.
+func (g *Guest) serveCalls(host string, calls http.Handler) (string, error) {
+	listener, err := net.Listen("tcp", net.JoinHostPort(host, "0"))
+	if err != nil {
+		return "", err
+	}
+	secret := rand.Text()
+	server := &http.Server{Handler: guard(secret, calls), ReadHeaderTimeout: time.Minute, MaxHeaderBytes: 64 << 10}
+	var serving sync.WaitGroup
+	serving.Go(func() { server.Serve(netutil.LimitListener(listener, maxConnections)) })
+	g.cleanup = append(g.cleanup, func() { server.Close() }, serving.Wait)
+	return "http://" + listener.Addr().String() + "/" + secret, nil
+}
+
+func guard(secret string, next http.Handler) http.Handler {
+	login, below := "Basic "+base64.StdEncoding.EncodeToString([]byte(secret+":")), http.StripPrefix("/"+secret, next)
+	equal := func(a, b string) bool { return subtle.ConstantTimeCompare([]byte(a), []byte(b)) == 1 }
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch first, _, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, "/"), "/"); {
+		case equal(first, secret):
+			below.ServeHTTP(w, r)
+		case equal(r.Header.Get("Proxy-Authorization"), login):
+			next.ServeHTTP(w, r)
+		default:
+			http.Error(w, "use the whole URL in ERWIK_NODE", http.StatusForbidden)
+		}
+	})
+}
+
+// pickPort gives the guest a loopback port that is free at the moment.
+func (g *Guest) pickPort() (port string, err error) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return "", err
+	}
+	g.network, g.address = "tcp", listener.Addr().String()
+	_, port, _ = net.SplitHostPort(g.address)
+	return port, listener.Close()
+}
+
+// saveArtifact returns the path of a copy of the artifact.
+func (p *Program) saveArtifact() (string, error) {
+	file, err := os.Create(filepath.Join(p.Dir, "artifact"))
+	if err != nil {
+		return "", err
+	}
+	_, err = io.Copy(file, p.Artifact)
+	return file.Name(), errors.Join(err, file.Close())
+}
+
+func (p *Program) environment(port, node string) (env []string) {
+	for name, value := range p.Env {
+		env = append(env, name+"="+value)
+	}
+	return append(env, "PORT="+port, "ERWIK_NODE="+node)
+}

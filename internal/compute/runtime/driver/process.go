@@ -1,0 +1,34 @@
+package driver
+
+import (
+	"context"
+	"path/filepath"
+	"strconv"
+
+	"github.com/erwik/erwik/internal/compute/runtime/bundle"
+	"github.com/erwik/erwik/internal/compute/runtime/child"
+)
+
+// process runs commands in a copy of the built source, with the rights of the node's user.
+type process struct{}
+
+func (process) plan(_ context.Context, p *Program, g *Guest) (job child.Job, err error) {
+	home := filepath.Join(p.Dir, "app")
+	if err := bundle.Unpack(p.Artifact, home); err != nil {
+		return job, err
+	}
+	node, err := g.serveCalls("127.0.0.1", p.Calls)
+	if err != nil {
+		return job, err
+	}
+	port, err := g.pickPort()
+	env := []string{"PATH=/usr/local/bin:/usr/bin:/bin", "HOME=" + home}
+	if p.CPUs > 0 {
+		env = append(env, "GOMAXPROCS="+strconv.Itoa(p.CPUs))
+	}
+	c := &child.Commands{Dir: home, Env: append(env, p.environment(port, node)...), Daemons: [][]string{p.Command}}
+	for _, sidecar := range p.Sidecars {
+		c.Daemons = append(c.Daemons, sidecar.Command)
+	}
+	return child.Job{Commands: c}, err
+}

@@ -1,0 +1,56 @@
+package driver
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+
+	"github.com/erwik/erwik/internal/compute/runtime/child"
+)
+
+// maxSocketPath is the length of a Unix socket's path that all systems accept.
+const maxSocketPath = 100
+
+// sandbox runs a script or a WebAssembly module inside the child.
+type sandbox struct{ wasm bool }
+
+func (s sandbox) plan(_ context.Context, p *Program, g *Guest) (job child.Job, err error) {
+	box, err := p.sandbox()
+	if err != nil {
+		return job, err
+	}
+	if box.Socket = filepath.Join(p.Dir, "socket"); len(box.Socket) > maxSocketPath {
+		dir, err := os.MkdirTemp("", "erwik-")
+		if err != nil {
+			return job, err
+		}
+		g.cleanup = append(g.cleanup, func() { os.RemoveAll(dir) })
+		box.Socket = filepath.Join(dir, "socket")
+	}
+	g.network, g.address = "unix", box.Socket
+	if box.Node, err = g.serveCalls("127.0.0.1", p.Calls); s.wasm {
+		return child.Job{Wasm: box}, err
+	}
+	return child.Job{JS: box}, err
+}
+
+func (p *Program) sandbox() (*child.Sandbox, error) {
+	file, err := p.saveArtifact()
+	return &child.Sandbox{File: file, Cache: p.Cache, Env: p.Env, Memory: p.Memory, Timeout: p.Timeout, CPUs: p.CPUs}, err
+}
+
+// Precompile fills the cache for a WebAssembly module, on one core, without running it.
+func Precompile(ctx context.Context, p *Program) error {
+	box, err := p.sandbox()
+	if err != nil {
+		return err
+	}
+	box.CPUs = 1
+	return child.Run(ctx, child.Job{Wasm: box}, p.Log)
+}
+
+// Loaded reports whether a sandbox has compiled its guest. It is false for the other drivers.
+func (g *Guest) Loaded() bool {
+	_, err := os.Stat(g.address)
+	return g.network == "unix" && err == nil
+}

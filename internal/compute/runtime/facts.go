@@ -1,0 +1,198 @@
+package runtime
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/erwik/erwik/internal/compute/runtime/driver"
+	"github.com/erwik/erwik/internal/compute/runtime/placement"
+	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/storage"
+)
+
+// Fact is an entry of the replicated map. The empty key holds a hostFact, and a service's name its instanceFacts.
+type Fact struct {
+	Owner storage.NodeID
+	Key   string
+	Value []byte
+}
+
+// Offer is what a node is willing to host.
+type Offer struct {
+	Drivers  []string          `json:"drivers"`
+	Capacity int               `json:"capacity"` // the sum of the costs of its services
+	Labels   map[string]string `json:"labels,omitempty"`
+	Cost     int               `json:"cost,omitempty"`
+}
+
+// DefaultCapacity is that of a host whose operator names none.
+const DefaultCapacity = 32
+
+// Check returns an error that names the flag of an invalid setting.
+func (o Offer) Check() error {
+	for _, name := range o.Drivers {
+		if _, err := driver.Named(name); err != nil {
+			return fmt.Errorf("--runtime: %w", err)
+		}
+	}
+	switch {
+	case o.Capacity < 0:
+		return fmt.Errorf("--capacity %d: want 0 or more", o.Capacity)
+	case o.Cost < 0:
+		return fmt.Errorf("--host-cost %d: want 0 or more", o.Cost)
+	case !fits(o.Labels, maxLabels):
+		return fmt.Errorf("--label: want at most %d KiB in all", maxLabels>>10)
+	}
+	return nil
+}
+
+type hostFact struct {
+	Offer
+	Platform string `json:"platform"`
+	// DiskFull means that the host starts nothing, and may not hear of new versions. Older releases ignore it.
+	DiskFull bool `json:"disk_full,omitempty"`
+}
+
+// The states of an instance.
+const (
+	starting = "starting"
+	running  = "running"
+	draining = "draining"
+	failed   = "failed" // its host pauses before it tries again
+)
+
+type instanceFact struct {
+	ID      string    `json:"id"`
+	Version string    `json:"version"`
+	State   string    `json:"state"`
+	Cost    int       `json:"cost"`
+	Load    int       `json:"load,omitempty"`
+	Reason  string    `json:"reason"`
+	Since   time.Time `json:"since"`
+}
+
+func (i instanceFact) live() bool { return i.State == starting || i.State == running }
+
+// hostView is what one host has shared.
+type hostView struct {
+	hostFact
+	id        storage.NodeID
+	name      string
+	instances map[string][]instanceFact // by service
+}
+
+// hostViews is a snapshot of the reachable hosts, by the text of their IDs.
+type hostViews map[string]*hostView
+
+func (r *Runtime) share(key string, fact any) error {
+	value, err := json.Marshal(fact)
+	if err != nil {
+		return err
+	}
+	return r.cfg.Mesh.Share(key, value)
+}
+
+func (r *Runtime) hosts() hostViews {
+	facts, hosts := r.cfg.Mesh.Facts(), make(hostViews)
+	for _, f := range facts {
+		if offer := (hostFact{}); f.Key == "" && json.Unmarshal(f.Value, &offer) == nil {
+			hosts[f.Owner.String()] = &hostView{offer, f.Owner, r.cfg.Mesh.NameOf(f.Owner), make(map[string][]instanceFact)}
+		}
+	}
+	for _, f := range facts {
+		var instances []instanceFact
+		if h := hosts[f.Owner.String()]; h != nil && f.Key != "" && json.Unmarshal(f.Value, &instances) == nil {
+			h.instances[f.Key] = instances
+		}
+	}
+	return hosts
+}
+
+// misfit says why a version does not fit on the host, or is empty. The versions of one service share their cost,
+// so that a full host can still upgrade.
+func (h *hostView) misfit(v *version) string {
+	used := 0
+	for service, instances := range h.instances {
+		cost := 0
+		for _, i := range instances {
+			if service != v.Spec.Name && i.State != failed {
+				cost = max(cost, i.Cost)
+			}
+		}
+		used += cost
+	}
+	switch {
+	case !slices.Contains(h.Drivers, v.Plan.Driver):
+		return "its --runtime lacks the " + v.Plan.Driver + " driver"
+	case v.Platform != "" && v.Platform != h.Platform:
+		return "it cannot run programs for " + v.Platform
+	case used+v.Spec.Cost > h.Capacity:
+		return fmt.Sprintf("it is full: %d of its capacity of %d is used, and the service costs %d", used, h.Capacity, v.Spec.Cost)
+	}
+	return ""
+}
+
+// place describes the host with regard to a version.
+func (h *hostView) place(v *version) placement.Host {
+	p := placement.Host{ID: h.id.String(), Labels: map[string]string{"node": h.name}, Cost: h.Cost, Obstacle: h.misfit(v)}
+	maps.Copy(p.Labels, h.Labels)
+	for _, i := range h.instances[v.Spec.Name] {
+		current := i.Version == v.ID
+		p.Starting = p.Starting || current && i.State == starting
+		p.Running = p.Running || current && i.State == running
+		p.Outdated = p.Outdated || !current && i.live()
+		if p.Load += i.Load; current && i.State == failed {
+			p.Obstacle = "the instance failed: " + i.Reason
+		}
+	}
+	if h.DiskFull && !p.Running && !p.Starting {
+		p.Obstacle = cmp.Or(h.misfit(v), "its disk is nearly full")
+	}
+	return p
+}
+
+func (r *Runtime) rank(hosts hostViews, v *version) []placement.Host {
+	placed := make([]placement.Host, 0, len(hosts))
+	for _, id := range slices.Sorted(maps.Keys(hosts)) {
+		placed = append(placed, hosts[id].place(v))
+	}
+	return r.cfg.Rank(v.Spec.placement(), placed)
+}
+
+// obstacles says why no further host takes a version.
+func (hosts hostViews) obstacles(v *version) string {
+	if len(hosts) == 0 {
+		return "no reachable node hosts services; start one with: erwik serve --runtime " + v.Plan.Driver
+	}
+	var all []string
+	for _, h := range hosts {
+		if obstacle := h.place(v).Obstacle; obstacle != "" {
+			all = append(all, h.name+": "+obstacle)
+		}
+	}
+	slices.Sort(all)
+	return cmp.Or(strings.Join(all, "; "), "each host runs one instance, and there are no more hosts")
+}
+
+// able counts the hosts that run a version or could start it.
+func (hosts hostViews) able(v *version) (n int) {
+	for _, h := range hosts {
+		if p := h.place(v); p.Placed() || p.Obstacle == "" {
+			n++
+		}
+	}
+	return n
+}
+
+// shortage says why a version cannot have its minimum of instances, or is empty.
+func (hosts hostViews) shortage(v *version) string {
+	if able, want := hosts.able(v), max(1, v.Spec.Min); able < want {
+		return fmt.Sprintf("room for %d of %s: %s", able, words.Count(want, "instance"), hosts.obstacles(v))
+	}
+	return ""
+}

@@ -1,0 +1,53 @@
+package runtime
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/words"
+)
+
+// Findings reports the deployed services that do not run as they should, in the whole mesh.
+func (r *Runtime) Findings() (all []api.Finding) {
+	deployments, err := r.deployments()
+	if err != nil {
+		return []api.Finding{{Level: api.LevelAct, About: "services", Text: err.Error(), Do: "check the disk"}}
+	}
+	if len(deployments) == 0 {
+		return nil
+	}
+	hosts := r.hosts()
+	for _, name := range slices.Sorted(maps.Keys(deployments)) {
+		all = append(all, deployments[name].findings(hosts)...)
+	}
+	if len(all) == 0 {
+		text := words.Count(len(deployments), "deployed service") + ", with room on the hosts"
+		all = append(all, api.Finding{Level: api.LevelOK, About: "services", Text: text})
+	}
+	return all
+}
+
+func (d deployment) findings(hosts hostViews) (all []api.Finding) {
+	v := d.Current
+	name := v.Spec.Name
+	add := func(level, text, do string) {
+		all = append(all, api.Finding{Level: level, About: "service " + name, Text: text, Do: do})
+	}
+	instances, shortage := hosts.sample(name).instances, hosts.shortage(v)
+	onDemand := v.Spec.Min == 0 && !v.Spec.PerNode
+	switch {
+	case instances == 0 && hosts.able(v) == 0:
+		add(api.LevelAct, "it runs nowhere: "+hosts.obstacles(v), fmt.Sprintf(
+			"start a node with  --runtime %s,  or read  erwik logs %s.  If it is not needed:  erwik stop %[2]s", v.Plan.Driver, name))
+	case shortage != "":
+		add(api.LevelNote, shortage, "see  erwik ps")
+	case instances == 0 && !onDemand:
+		add(api.LevelNote, "it is starting", "wait a moment")
+	}
+	if d.Failure != "" {
+		add(api.LevelNote, "its source has changed, but was not deployed: "+d.Failure, "see  erwik ps")
+	}
+	return all
+}

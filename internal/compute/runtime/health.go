@@ -1,0 +1,127 @@
+package runtime
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"time"
+
+	"github.com/erwik/erwik/internal/compute/runtime/driver"
+)
+
+// engineSlack is the memory that a sandbox needs for connections and buffers, beside its guest.
+const engineSlack = 32 << 20
+
+// watchProcess returns why the guest must end: its process has exited, or has exceeded its memory.
+func (i *instance) watchProcess(healthy <-chan struct{}) error {
+	limit, errMemory := i.v.Spec.memory(), fmt.Errorf("out of memory: the limit is %s", i.v.Spec.Memory)
+	sandboxed := driver.Sandboxed(i.v.Plan.Driver)
+	var measure <-chan time.Time // Docker enforces the limit itself
+	if i.v.Plan.Driver == driver.Process {
+		measure = time.Tick(time.Second)
+	}
+	for {
+		select {
+		case <-healthy:
+			if healthy = nil; sandboxed { // neither the compiler nor the machine code counts
+				limit, measure = limit+i.guest.Memory()+engineSlack, time.Tick(reconcileEvery)
+			}
+		case <-measure:
+			if i.guest.Memory() > limit {
+				return errMemory
+			}
+		case <-i.guest.Done():
+			if i.log.Close(); i.log.outOfMemory() {
+				return errMemory
+			}
+			return cmp.Or(i.guest.Wait(), errors.New("the program has exited"))
+		}
+	}
+}
+
+// check asks for the service's check path. Without one, any response to "OPTIONS *" will do, which no handler sees.
+func (i *instance) check(ctx context.Context) error {
+	path := i.v.Spec.Check
+	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://localhost"+path, nil)
+	if err != nil {
+		return err
+	}
+	if path == "" {
+		r.Method, r.URL.Opaque = http.MethodOptions, "*"
+	}
+	response, err := i.client.RoundTrip(r)
+	if err != nil {
+		return errNoResponse
+	}
+	defer response.Body.Close()
+	io.CopyN(io.Discard, response.Body, 4<<10)
+	if path != "" && response.StatusCode/100 != 2 {
+		return fmt.Errorf("its health check returns %d", response.StatusCode)
+	}
+	return nil
+}
+
+var errNoResponse = errors.New("it does not respond on $PORT")
+
+func (i *instance) awaitHealth() error {
+	limit := startTime
+	if d := i.v.Plan.Driver; d == driver.Wasm || d == driver.Container {
+		limit = slowStartTime
+	}
+	ctx, cancel := context.WithTimeout(i.ctx, limit)
+	defer cancel()
+	var loaded time.Time
+	for begun := time.Now(); ; {
+		// Once a guest is loaded, the timeout of its calls bounds the rest.
+		if loaded.IsZero() && i.guest.Loaded() {
+			loaded = time.Now()
+			defer time.AfterFunc(max(i.v.Spec.timeout(), 5*suspectTime), cancel).Stop()
+		}
+		err := errNoResponse
+		if !loaded.IsZero() || !driver.Sandboxed(i.v.Plan.Driver) {
+			err = i.check(ctx)
+		}
+		if err == nil {
+			return nil
+		}
+		if !sleep(ctx, min(2*time.Millisecond+time.Since(begun)/20, reconcileEvery)) {
+			return cmp.Or(context.Cause(i.ctx), fmt.Errorf("not healthy after %s: %w", time.Since(begun).Round(time.Second), err))
+		}
+	}
+}
+
+// watchHealth returns nil when the instance is retired. A guest may be busy for as long as a call may take, so it
+// only loses its traffic at first.
+func (i *instance) watchHealth() error {
+	patience := i.v.Spec.timeout() + suspectTime
+	for passed, suspect := time.Now(), false; ; {
+		select {
+		case <-time.After(checkEvery):
+		case <-i.retired:
+			return nil
+		case <-i.ctx.Done():
+			return context.Cause(i.ctx)
+		}
+		ctx, cancel := context.WithTimeout(i.ctx, suspectTime)
+		err := i.check(ctx)
+		cancel()
+		if err == errNoResponse && i.traffic.respondedSince(passed) { // the check is only queued behind calls
+			err = nil
+		}
+		switch {
+		case i.ctx.Err() != nil:
+		case err == nil:
+			if passed = time.Now(); suspect {
+				i.mark("passing", "")
+			}
+		case time.Since(passed) > checkEvery+patience:
+			return fmt.Errorf("unhealthy for longer than the timeout of %s: %w", i.v.Spec.Timeout, err)
+		case !suspect:
+			i.mark("failing", err.Error())
+		}
+		suspect = err != nil
+	}
+}

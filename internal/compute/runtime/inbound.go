@@ -1,0 +1,86 @@
+package runtime
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/upstream"
+)
+
+// exitTime is how long a broken call waits for the guest's exit, to name its cause.
+const exitTime = 200 * time.Millisecond
+
+// RoundTrip passes a call from the gateway to the guest. The timeout applies until the response begins.
+func (i *instance) RoundTrip(r *http.Request) (*http.Response, error) {
+	if !i.traffic.add(1, 0) {
+		return nil, &net.OpError{Op: "dial", Net: "guest", Err: errRetired} // the gateway may try elsewhere
+	}
+	begun := time.Now()
+	ctx, cancel := context.WithCancel(r.Context())
+	timer := time.AfterFunc(i.v.Spec.timeout(), cancel)
+	queued := i.queue(ctx, r)
+	done := sync.OnceFunc(func() {
+		if cancel(); queued {
+			<-i.traffic.slots
+		}
+		i.traffic.add(-1, 0)
+	})
+	r.URL.Scheme, r.URL.Host = "http", "localhost"
+	response, err := i.client.RoundTrip(r.WithContext(ctx))
+	late := !timer.Stop()
+	i.traffic.record(begun, response)
+	if err == nil && !late {
+		response.Body = upstream.OnClose(response.Body, done)
+		return response, nil
+	}
+	if done(); err == nil {
+		response.Body.Close()
+	}
+	if late {
+		return i.timedOut(r), nil
+	}
+	return nil, i.explain(r, err)
+}
+
+// queue waits for one of the service's slots, and reports whether it has taken one. Nested calls need none, because
+// their callers may hold all of them.
+func (i *instance) queue(ctx context.Context, r *http.Request) bool {
+	if i.traffic.slots == nil || r.Header.Get(api.DepthHeader) != "" {
+		return false
+	}
+	select {
+	case i.traffic.slots <- struct{}{}:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
+// timedOut is a response instead of an error, so that the gateway does not repeat the call at every instance.
+func (i *instance) timedOut(r *http.Request) *http.Response {
+	text := fmt.Sprintf("the call exceeded the timeout of %s\n", i.v.Spec.Timeout)
+	i.log.note("%s %s: %s", r.Method, r.URL.EscapedPath(), strings.TrimSpace(text))
+	return &http.Response{
+		StatusCode: http.StatusGatewayTimeout, Header: http.Header{"Content-Type": {"text/plain; charset=utf-8"}},
+		Body: io.NopCloser(strings.NewReader(text)), ContentLength: int64(len(text)), Request: r,
+	}
+}
+
+// explain replaces the error of a connection, which names local paths.
+func (i *instance) explain(r *http.Request, err error) error {
+	if op, ok := errors.AsType[*net.OpError](err); ok && op.Op == "dial" {
+		return &net.OpError{Op: "dial", Net: "guest", Err: errNoResponse}
+	}
+	if r.Context().Err() != nil || sleep(i.ctx, exitTime) {
+		return fmt.Errorf("%s closed the connection without a valid response", i.v.Spec.Name)
+	}
+	return fmt.Errorf("%s failed during the call: %w", i.v.Spec.Name, context.Cause(i.ctx))
+}

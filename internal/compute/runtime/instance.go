@@ -1,0 +1,190 @@
+package runtime
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"golang.org/x/net/netutil"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/compute/runtime/build"
+	"github.com/erwik/erwik/internal/compute/runtime/driver"
+	"github.com/erwik/erwik/internal/lib/upstream"
+)
+
+// instance is one guest, from fetching its artifact to its end.
+type instance struct {
+	instanceFact // State, Reason, Since and Load are guarded by the host's lock
+
+	r       *Runtime
+	v       *version
+	log     *lineWriter
+	traffic *traffic
+	guest   *driver.Guest
+	client  *upstream.Transport
+
+	ctx     context.Context
+	end     context.CancelCauseFunc
+	ready   chan struct{} // closed when it is in the registry
+	retired chan struct{} // closed when it should drain
+}
+
+var errRetired = errors.New("the instance was retired")
+
+func randomID(length int) string { return strings.ToLower(rand.Text()[:length]) }
+
+func newInstance(r *Runtime, v *version, c *counters) *instance {
+	i := &instance{
+		instanceFact: instanceFact{ID: randomID(8), Version: v.ID, Cost: v.Spec.Cost},
+		r:            r, v: v, traffic: newTraffic(v.Spec.Concurrency, c),
+		log:   newLineWriter(func(text string) { r.logs.add(v.Spec.Name, v.ID, text) }),
+		ready: make(chan struct{}), retired: make(chan struct{}),
+	}
+	i.ctx, i.end = context.WithCancelCause(r.ctx)
+	return i
+}
+
+func (i *instance) enter(state, reason string) {
+	i.State, i.Reason, i.Since, i.Load = state, clip(reason, maxReason), time.Now().UTC().Truncate(time.Second), 0
+	if state == running {
+		reason = i.ID
+	}
+	i.log.note("%s: %s", state, reason)
+}
+
+// withProgram fetches the artifact of a version, and lends it to use.
+func (r *Runtime) withProgram(ctx context.Context, v *version, use func(*driver.Program) error) error {
+	s := &v.Spec
+	p := &driver.Program{
+		Image: v.Image, Command: s.Command, Sidecars: s.Sidecars, Env: s.Env, Memory: s.memory(), Timeout: s.timeout(),
+		CPUs: s.CPUs, Cache: r.codeCache(v.Artifact), Log: io.Discard,
+	}
+	if v.Plan.Driver == driver.Process && len(p.Command) == 0 {
+		p.Command = []string{"./" + build.Executable}
+	}
+	if v.Artifact != "" || v.Plan.Driver != driver.Container {
+		file, err := r.cfg.Blobs.Get(ctx, v.Artifact)
+		if err != nil {
+			return err
+		}
+		defer file.Close()
+		p.Artifact = file
+	}
+	return r.inFolder(func(dir string) error {
+		p.Dir = dir
+		return use(p)
+	})
+}
+
+// prepare does the slow parts of a start in advance.
+func (r *Runtime) prepare(v *version) error {
+	return r.withProgram(r.ctx, v, func(p *driver.Program) error {
+		if v.Plan.Driver != driver.Wasm {
+			return nil
+		}
+		ctx, cancel := context.WithTimeout(r.ctx, slowStartTime)
+		defer cancel()
+		return driver.Precompile(ctx, p)
+	})
+}
+
+// run starts the guest, calls use when it is healthy, and then stops it. i.ctx ends when the guest fails.
+func (i *instance) run(use func() error) (err error) {
+	defer func() { i.end(err) }()
+	d, err := driver.Named(i.v.Plan.Driver)
+	if err != nil {
+		return err
+	}
+	return i.r.withProgram(i.ctx, i.v, func(p *driver.Program) (err error) {
+		p.Log, p.Calls = i.log, i.hostCalls()
+		if i.guest, err = driver.Start(i.ctx, d, p); err != nil {
+			return err
+		}
+		i.client = upstream.New(&http.Transport{
+			DialContext:         func(ctx context.Context, _, _ string) (net.Conn, error) { return i.guest.Dial(ctx) },
+			MaxIdleConnsPerHost: 64, IdleConnTimeout: time.Minute, MaxResponseHeaderBytes: 256 << 10, DisableCompression: true,
+		})
+		defer i.client.CloseIdleConnections()
+		var watching sync.WaitGroup
+		defer watching.Wait()
+		defer i.guest.Stop()
+		healthy := make(chan struct{})
+		watching.Go(func() { i.end(i.watchProcess(healthy)) })
+		if err = i.awaitHealth(); err == nil {
+			close(healthy)
+			err = use()
+		}
+		i.end(err)
+		return err
+	})
+}
+
+// serve keeps a healthy guest in the registry until it fails or has drained. It never returns nil.
+func (i *instance) serve(registered func()) error {
+	address, closePort, err := i.openPort()
+	if err != nil {
+		return err
+	}
+	defer closePort()
+	entry, registry := i.v.Spec.description(), i.r.cfg.Registry
+	entry.ID, entry.Version, entry.Address = i.ID, i.Version, address
+	defer registry.Unhost(entry.Service, i.ID) // deleting facts cannot fail
+	if err := registry.Host(entry, i); err != nil {
+		return err
+	}
+	registered()
+	close(i.ready)
+	if err := i.watchHealth(); err != nil {
+		return err
+	}
+	i.mark("quarantined", "it is draining")
+	for begun := time.Now(); sleep(i.ctx, reconcileEvery) && time.Since(begun) < drainTime; {
+		if time.Since(begun) > lingerTime && !registry.InTransaction(entry.Service, i.ID) && i.traffic.closeIfIdle() {
+			break
+		}
+	}
+	return errRetired
+}
+
+func (i *instance) mark(state, reason string) {
+	if err := i.r.cfg.Registry.Mark(i.v.Spec.Name, i.ID, state, reason); err != nil {
+		i.end(err)
+	}
+}
+
+// openPort gives the instance an address for DNS. Requests to it enter the gateway, restricted to this instance.
+func (i *instance) openPort() (address string, closePort func(), err error) {
+	listener, err := net.Listen("tcp", net.JoinHostPort(i.r.cfg.Listen, "0"))
+	if err != nil {
+		return "", nil, err
+	}
+	at := *listener.Addr().(*net.TCPAddr)
+	if at.IP.IsUnspecified() {
+		at.IP = net.IPv4(127, 0, 0, 1) // the registry tells other machines the node's address
+	}
+	name := i.v.Spec.Name + ".service.erwik"
+	server := &http.Server{ReadHeaderTimeout: 5 * time.Second, IdleTimeout: time.Minute, MaxHeaderBytes: 16 << 10}
+	server.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		// Under any other name, a web page could reach the service by DNS rebinding.
+		host := strings.TrimSuffix((&url.URL{Host: r.Host}).Hostname(), ".")
+		if net.ParseIP(host) == nil && host != "localhost" && !strings.HasSuffix(host, ".erwik") {
+			http.Error(w, "call this instance by its address, or as "+name, http.StatusMisdirectedRequest)
+			return
+		}
+		r.Host = net.JoinHostPort(name, strconv.Itoa(at.Port))
+		r.Header.Set(api.InstanceHeader, i.ID)
+		i.r.cfg.Entrance.ServeHTTP(w, r)
+	})
+	var serving sync.WaitGroup
+	serving.Go(func() { server.Serve(netutil.LimitListener(listener, maxPortConnections)) })
+	return at.String(), func() { server.Close(); serving.Wait() }, nil
+}

@@ -1,0 +1,119 @@
+package runtime
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/erwik/erwik/internal/compute/runtime/build"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/blob"
+	"github.com/erwik/erwik/internal/state/record"
+	"github.com/erwik/erwik/storage"
+)
+
+// deployment is the record of a service, whose name is its key.
+type deployment struct {
+	Current  *version `json:"current"`
+	Previous *version `json:"previous,omitempty"`
+	// Seen is the commit that was deployed last. Polling ignores it, so that a rollback lasts until the next commit.
+	Seen    string `json:"seen,omitempty"`
+	Failure string `json:"failure,omitempty"` // of the last poll
+}
+
+// version is an artifact with its settings. It never changes once it is recorded.
+type version struct {
+	ID       string         `json:"id"` // the number, and letters that tell concurrent deployments apart
+	Number   int            `json:"number"`
+	Time     time.Time      `json:"time"`
+	Origin   storage.NodeID `json:"origin"` // the node that has read the source
+	Spec     spec           `json:"spec"`
+	Revision string         `json:"revision,omitempty"`
+	Source   blob.ID        `json:"source,omitempty"`
+	Plan     build.Plan     `json:"plan"`
+	product
+}
+
+// product is what a build adds to a version.
+type product struct {
+	Artifact blob.ID `json:"artifact,omitempty"`
+	build.Result
+}
+
+func (d deployment) versions() []*version {
+	return slices.DeleteFunc([]*version{d.Current, d.Previous}, func(v *version) bool { return v == nil })
+}
+
+// id is that of the current version, or empty if the service is not deployed.
+func (d deployment) id() string {
+	if d.Current == nil {
+		return ""
+	}
+	return d.Current.ID
+}
+
+func (v *version) blobs() []blob.ID {
+	return slices.DeleteFunc([]blob.ID{v.Source, v.Artifact}, func(id blob.ID) bool { return id == "" })
+}
+
+// check guards against the versions of other releases.
+func (v *version) check() error { return cmp.Or(v.Spec.check(), v.Spec.checkFor(v.Plan)) }
+
+func usable(r record.Record[deployment]) bool {
+	v := r.Value.Current
+	return r.Err == nil && v != nil && v.Spec.Name == r.Key && v.check() == nil
+}
+
+func (r *Runtime) deployments() (map[string]deployment, error) {
+	records, err := r.table.All()
+	all := make(map[string]deployment, len(records))
+	for _, record := range records {
+		if usable(record) {
+			all[record.Key] = record.Value
+		}
+	}
+	return all, err
+}
+
+func (r *Runtime) deployment(service string) (deployment, error) {
+	record, err := r.table.Get(service)
+	if err == nil && !usable(record) {
+		err = errNotDeployed(service)
+	}
+	return record.Value, err
+}
+
+func errNotDeployed(service string) error {
+	return &route.Error{
+		Status: http.StatusNotFound, Code: "no_deployment", Detail: fmt.Sprintf("no service %.70q is deployed", service),
+		Next: "see: erwik ps",
+	}
+}
+
+var errOvertaken = errors.New("the service was deployed again or stopped in the meantime")
+
+// replace writes next if the service still has the version of old. The zero deployment is a stopped service.
+func (r *Runtime) replace(service string, old, next deployment) error {
+	r.recording.Lock()
+	defer r.recording.Unlock()
+	now, err := r.table.Get(service)
+	switch {
+	case err != nil:
+	case usable(now) && now.Value.id() != old.id(), !usable(now) && old.Current != nil:
+		err = errOvertaken
+	case next.Current == nil:
+		err = r.table.Delete(r.ctx, service)
+	default:
+		err = r.table.Put(r.ctx, service, next)
+	}
+	if err == nil {
+		_, err = r.reserve()
+	}
+	if err != nil {
+		return err
+	}
+	return r.cfg.Blobs.Sweep()
+}

@@ -1,0 +1,156 @@
+package runtime
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/blob"
+)
+
+// Routes returns the HTTP interface of the runtime.
+func (r *Runtime) Routes() []route.Route {
+	const all, one = route.V1 + "deployments", route.V1 + "deployments/{service}"
+	events := route.Media(eventsType)
+	return []route.Route{{
+		Method: http.MethodGet, Path: all, Summary: "Lists deployed services, with their versions and instances.",
+		Permission: route.Read, Handler: route.Returns(r.list),
+	}, {
+		Method: http.MethodPost, Path: all, Summary: "Builds and runs a service, and streams the progress as lines of JSON.",
+		Permission: route.Admin, Handler: route.Handler{Serve: r.post, Request: route.Of[api.ServiceSpec](), Response: events},
+	}, {
+		Method: http.MethodDelete, Path: one, Summary: "Stops a deployed service.",
+		Permission: route.Admin, Handler: route.NoContent(r.stop),
+	}, {
+		Method: http.MethodPost, Path: one + "/rollback", Summary: "Swaps the current and the previous version of a service.",
+		Permission: route.Admin, Handler: route.Handler{Serve: r.rollback, Response: events},
+	}, {
+		Method: http.MethodGet, Path: one + "/logs", Summary: "Gathers the log of a service from all hosts.",
+		Permission: route.Admin, Limit: route.Unlimited, Handler: route.Returns(r.getLogs),
+		Query: []route.Param{route.String("cursor", "The field next of an earlier response.")},
+	}, {
+		Method: http.MethodPost, Path: route.V1 + "blobs", Summary: "Stores a source, as a gzipped tar archive, for a deployment.",
+		Permission: route.Admin, Handler: route.Returns(r.upload).Accepts(route.Media("*/*")),
+	}, {
+		Method: http.MethodPost, Path: route.V1 + "blobs/gather", Summary: "Fetches all pinned blobs, so that a backup of this node has them.",
+		Permission: route.Operate, Handler: route.Returns(r.gather),
+	}, {
+		Method: http.MethodPost, Path: "/-/services/{service}/approve", Permission: route.Admin, Handler: route.HTML(r.approve),
+	}}
+}
+
+const eventsType = "application/x-ndjson"
+
+// stream responds with the progress and the result of a change.
+func (r *Runtime) stream(c route.Call, change func(context.Context, progress) (*version, error)) error {
+	c.NoStore()
+	c.W.Header().Set("Content-Type", eventsType)
+	send := func(e api.DeployEvent) { // a client that has left ends the context
+		json.NewEncoder(c.W).Encode(e)
+		http.NewResponseController(c.W).Flush()
+	}
+	if v, err := change(c.Context(), func(line string) { send(api.DeployEvent{Progress: line}) }); err != nil {
+		send(api.DeployEvent{Error: err.Error()})
+	} else {
+		send(api.DeployEvent{Service: v.Spec.Name, Version: v.ID})
+	}
+	return nil
+}
+
+func refusal(status int, code, detail, next string) error {
+	return &route.Error{Status: status, Code: code, Detail: detail, Next: next}
+}
+
+func (r *Runtime) post(c route.Call) error {
+	s := spec(api.DefaultServiceSpec())
+	if err := c.Host.ReadJSON(c.W, c.R, &s); err != nil {
+		return err
+	}
+	all, err := r.deployments()
+	if err := cmp.Or(err, s.check()); err != nil {
+		return err
+	}
+	if s.Account, err = r.cfg.Owner(c.Principal(), s.Owner, s.Price); err != nil {
+		return err
+	}
+	if current := all[s.Name].Current; s.Owner == "" && current != nil && current.Spec.Account != "" {
+		s.Owner, s.Account = current.Spec.Owner, current.Spec.Account
+	}
+	repository, isGit := s.repository()
+	page, _, isPage := s.page()
+	switch {
+	case isGit && repository.Local() && !c.Principal().Can(route.Operate):
+		return refusal(http.StatusForbidden, "local_source", "a file: URL reads the node's disk, and needs the operator key",
+			"deploy with --data DIR, or name the folder itself to upload it")
+	case isPage && !c.Principal().CanRead(page):
+		return refusal(http.StatusForbidden, "forbidden", "this token may not read the page", "use another token")
+	case all[s.Name].Current == nil && len(all) >= maxDeployments:
+		return refusal(http.StatusTooManyRequests, "too_many_deployments",
+			fmt.Sprintf("the mesh has %d deployments, which is the limit", len(all)), "stop one: erwik stop NAME")
+	}
+	return r.stream(c, func(ctx context.Context, report progress) (*version, error) {
+		return r.deploy(ctx, all[s.Name], s, report)
+	})
+}
+
+func (r *Runtime) stop(c route.Call) error {
+	d, err := r.deployment(c.Var("service"))
+	if err != nil {
+		return err
+	}
+	return r.replace(c.Var("service"), d, deployment{})
+}
+
+func (r *Runtime) rollback(c route.Call) error {
+	d, err := r.deployment(c.Var("service"))
+	if err != nil {
+		return err
+	}
+	if d.Previous == nil || d.Previous.check() != nil {
+		return refusal(http.StatusConflict, "no_previous_version", "the service has no previous version", "deploy one with erwik run")
+	}
+	return r.stream(c, func(ctx context.Context, report progress) (*version, error) {
+		return d.Previous, r.rollOut(ctx, d, deployment{Current: d.Previous, Previous: d.Current, Seen: d.Seen}, report)
+	})
+}
+
+func (r *Runtime) getLogs(c route.Call) (api.Logs, error) {
+	c.NoStore()
+	cursor, err := url.ParseQuery(c.Query("cursor"))
+	if err != nil {
+		return api.Logs{}, route.BadRequest("cursor", "want the field next of an earlier response")
+	}
+	logs := r.gatherLogs(c.Context(), c.Var("service"), cursor)
+	if logs.Next == "" { // a failed or stopped deployment still has its log
+		_, err = r.deployment(c.Var("service"))
+	}
+	return logs, err
+}
+
+func (r *Runtime) upload(c route.Call) (api.Blob, error) {
+	id, err := r.cfg.Blobs.Put(c.R.Body)
+	switch {
+	case errors.Is(err, blob.ErrTooLarge):
+		err = refusal(http.StatusRequestEntityTooLarge, "too_large", err.Error(), "deploy a smaller folder")
+	case errors.Is(err, blob.ErrFull):
+		err = refusal(http.StatusInsufficientStorage, "blobs_full", err.Error(), "stop other services, or free some space")
+	case errors.Is(err, blob.ErrBusy):
+		err = refusal(http.StatusServiceUnavailable, "busy", err.Error(), "try again")
+	}
+	return api.Blob{ID: string(id)}, err
+}
+
+func (r *Runtime) gather(c route.Call) (api.GatheredBlobs, error) {
+	pins, err := r.cfg.Blobs.Pins()
+	if err != nil {
+		return api.GatheredBlobs{}, err
+	}
+	missing, err := r.cfg.Blobs.Gather(c.Context(), pins)
+	return api.GatheredBlobs{Missing: len(missing)}, err
+}

@@ -1,0 +1,241 @@
+// Package runtime builds services from source, and keeps them running on the mesh without a scheduler or a quorum.
+//
+// A deployment is a record that names the current and the previous version. It is written only after the new version
+// was built, has passed a trial start, and has its blobs on two nodes. Each host shares its instances in the replicated
+// map, and decides by package placement what it starts and retires itself. Healthy instances enter the service registry.
+//
+// Every node can deploy, route to and describe services. Only one with drivers builds and runs them.
+package runtime
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"net"
+	"net/http"
+	"os"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/singleflight"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/compute/runtime/placement"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/blob"
+	"github.com/erwik/erwik/internal/state/record"
+	"github.com/erwik/erwik/storage"
+)
+
+// Config connects a runtime to its node.
+type Config struct {
+	Offer
+	DataDir  string // absolute; builds cannot read it
+	CacheDir string // absolute; nodes of one operator may share it
+	Listen   string // the IP address on which instances get their ports
+
+	Store     *storage.Store
+	Blobs     *blob.Store
+	Mesh      Mesh
+	Registry  Registry
+	Messaging Messaging
+	Rank      placement.Ranking
+	// Owner returns the account of a new deployment, if it has one.
+	Owner func(by route.Principal, owner string, price int64) (api.Party, error)
+	// Script returns the first js block of a page, and its revision. An empty revision means the current one.
+	Script func(ctx context.Context, page, revision string) (script, found string, err error)
+	// Entrance is the node's HTTP handler, whose checks also apply at the ports of instances.
+	Entrance http.Handler
+	Logger   *slog.Logger
+}
+
+// Mesh connects the nodes.
+type Mesh interface {
+	// Share sets a fact of this node, or deletes it if value is nil.
+	Share(key string, value []byte) error
+	// Facts returns those of all reachable nodes, as of one moment.
+	Facts() []Fact
+	NameOf(node storage.NodeID) string
+	Reachable() []storage.NodeID
+	OpenStream(ctx context.Context, node storage.NodeID, name string) (net.Conn, error)
+}
+
+// Registry routes calls to instances; services.Hosting documents the methods.
+type Registry interface {
+	Reserve(names map[string]api.Reservation, wake func(context.Context, string) (storage.NodeID, string, error))
+	Host(instance api.Instance, transport http.RoundTripper) error
+	Mark(service, id, state, reason string) error
+	Unhost(service, id string) error
+	InTransaction(service, id string) bool
+	Named(host string) (service string, ok bool)
+	CallFrom(w http.ResponseWriter, r *http.Request, caller, service string, depth int)
+}
+
+// Runtime is the runtime of one node.
+type Runtime struct {
+	cfg   Config
+	self  storage.NodeID
+	table *record.Table[deployment]
+	host  *host
+	logs  logs
+	loads loadHistory
+	flows atomic.Pointer[[]api.Flow]
+
+	ctx    context.Context
+	cancel context.CancelCauseFunc
+	tasks  sync.WaitGroup
+
+	building  chan struct{} // one build at a time
+	recording sync.Mutex    // held from reading a deployment to writing it
+	reserving sync.Mutex
+	waking    singleflight.Group
+
+	mu      sync.Mutex
+	claimed map[string]bool // the jobs that are running
+}
+
+var errClosed = errors.New("the node is shutting down")
+
+// Open reserves the deployed names. Nothing runs before Start.
+func Open(cfg Config) (*Runtime, error) {
+	r := &Runtime{cfg: cfg, self: cfg.Store.Node(), building: make(chan struct{}, 1), claimed: make(map[string]bool)}
+	if err := os.RemoveAll(r.workRoot()); err != nil {
+		cfg.Logger.Warn("remove the folders of earlier guests", "err", err)
+	}
+	r.ctx, r.cancel = context.WithCancelCause(context.Background())
+	r.table, r.host = record.Open[deployment](cfg.Store, recordType), newHost(r)
+	if _, err := r.reserve(); err != nil {
+		return nil, errors.Join(err, r.Close())
+	}
+	return r, nil
+}
+
+// Start offers this node as a host, if it has drivers, and follows the deployments.
+func (r *Runtime) Start() error {
+	r.spawn(r.follow)
+	if len(r.cfg.Drivers) == 0 {
+		return nil
+	}
+	offer := r.offer()
+	if err := r.share("", offer); err != nil {
+		return err
+	}
+	r.spawn(func() { r.followDisk(offer) })
+	return nil
+}
+
+// Drain lets the calls to this node's instances end, for at most a time. New ones go to other hosts.
+func (r *Runtime) Drain(limit time.Duration) {
+	ctx, cancel := context.WithTimeout(r.ctx, limit)
+	defer cancel()
+	for !r.host.leave() && sleep(ctx, 20*time.Millisecond) {
+	}
+}
+
+// Close ends all builds and guests, and waits for them.
+func (r *Runtime) Close() error {
+	r.mu.Lock()
+	r.cancel(errClosed)
+	r.mu.Unlock()
+	r.tasks.Wait()
+	return r.table.Close()
+}
+
+// spawn runs a task that Close waits for, unless Close has begun.
+func (r *Runtime) spawn(task func()) (started bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if started = r.ctx.Err() == nil; started {
+		r.tasks.Go(task)
+	}
+	return started
+}
+
+// claim lets one job of a name run at a time.
+func (r *Runtime) claim(job string) (release func(), ok bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.claimed[job] {
+		return nil, false
+	}
+	r.claimed[job] = true
+	return func() {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		delete(r.claimed, job)
+	}, true
+}
+
+// background spawns a job unless it is running already, and logs its failure.
+func (r *Runtime) background(job string, do func() error) (started bool) {
+	release, ok := r.claim(job)
+	return ok && r.spawn(func() {
+		defer release()
+		if err := do(); err != nil && r.ctx.Err() == nil {
+			r.cfg.Logger.Warn("runtime job failed", "job", job, "err", err)
+		}
+	})
+}
+
+// follow does all periodic work. It sleeps while nothing is deployed.
+func (r *Runtime) follow() {
+	var all map[string]deployment
+	polls := make(poller)
+	var tidied time.Time
+	for pause := time.Duration(0); ; {
+		select {
+		case <-r.table.Changed():
+			if fresh, err := r.reserve(); err == nil {
+				all, tidied = fresh, time.Time{}
+			} else {
+				r.cfg.Logger.Error("read the deployments", "err", err)
+				sleep(r.ctx, tidyEvery)
+			}
+		case <-time.After(pause):
+		case <-r.ctx.Done():
+			return
+		}
+		hosts := r.hosts()
+		if pause = time.Hour; r.host.reconcile(all, hosts) || len(all) > 0 {
+			pause = reconcileEvery
+		}
+		r.loads.sample(all, hosts)
+		polls.poll(r, all, hosts)
+		if time.Since(tidied) >= tidyEvery && r.background("tidy", r.evictCode) {
+			tidied = time.Now()
+		}
+	}
+}
+
+// reserve tells the registry the deployed names, and the broker their flows.
+func (r *Runtime) reserve() (map[string]deployment, error) {
+	r.reserving.Lock()
+	defer r.reserving.Unlock()
+	all, err := r.deployments()
+	if err != nil {
+		return nil, err
+	}
+	names := make(map[string]api.Reservation, len(all))
+	for name, d := range all {
+		s := &d.Current.Spec
+		names[name] = api.Reservation{
+			External: s.External, Stateful: s.Stateful, OnDemand: s.Min == 0 && !s.PerNode, Price: s.Price, Account: s.Account,
+		}
+	}
+	r.cfg.Registry.Reserve(names, r.wake)
+	flows := flowsOf(all)
+	r.flows.Store(&flows)
+	r.cfg.Messaging.SetFlows(flows)
+	return all, nil
+}
+
+// sleep reports whether the time has passed before ctx ended.
+func sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-time.After(d):
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}

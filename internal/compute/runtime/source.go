@@ -1,0 +1,82 @@
+package runtime
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"testing/fstest"
+
+	"github.com/erwik/erwik/internal/compute/runtime/build"
+	"github.com/erwik/erwik/internal/compute/runtime/bundle"
+	"github.com/erwik/erwik/internal/compute/runtime/driver"
+	"github.com/erwik/erwik/internal/state/blob"
+)
+
+// readSource stores the source of a version as a blob, and sets its revision and plan.
+func (r *Runtime) readSource(ctx context.Context, v *version, report progress) (err error) {
+	s, dir := &v.Spec, "."
+	if image, ok := s.image(); ok {
+		if !validImage.MatchString(image) || cmp.Or(s.Driver, driver.Container) != driver.Container {
+			return errors.New("image:NAME needs the name of an image, and the container driver")
+		}
+		v.Plan.Driver, v.Image = driver.Container, image
+		return nil
+	}
+	if page, revision, ok := s.page(); ok {
+		err = r.readPage(ctx, v, page, revision)
+	} else if v.Source = blob.ID(s.Upload); v.Source == "" {
+		dir, err = r.readRepository(ctx, v, report)
+	}
+	if err != nil {
+		return err
+	}
+	file, err := r.cfg.Blobs.Get(ctx, v.Source)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	names, err := bundle.List(file, dir)
+	if err == nil {
+		v.Plan, err = build.Detect(names, dir, s.Driver)
+	}
+	return err
+}
+
+func (r *Runtime) readPage(ctx context.Context, v *version, page, revision string) (err error) {
+	script, revision, err := r.cfg.Script(ctx, page, revision)
+	if err != nil {
+		return err
+	}
+	packed := bundle.Reader(fstest.MapFS{"index.js": {Data: []byte(script)}}, ".")
+	defer packed.Close()
+	v.Revision, v.Spec.From, v.Spec.Doc = revision, "wiki:"+page, cmp.Or(v.Spec.Doc, page)
+	v.Source, err = r.cfg.Blobs.Put(packed)
+	return err
+}
+
+func (r *Runtime) readRepository(ctx context.Context, v *version, report progress) (dir string, err error) {
+	repository, err := build.ParseRepository(v.Spec.From)
+	if err != nil {
+		return "", fmt.Errorf("source: %w", err)
+	}
+	if !repository.Local() {
+		v.Spec.Source = cmp.Or(v.Spec.Source, repository.Public())
+	}
+	report.printf("fetching %s", repository.Public())
+	return repository.Dir, r.inFolder(func(work string) error {
+		revision, path, err := repository.Fetch(ctx, work, newLineWriter(report))
+		if err != nil {
+			return err
+		}
+		file, err := os.Open(path)
+		if err != nil {
+			return err
+		}
+		defer file.Close()
+		v.Revision = revision
+		v.Source, err = r.cfg.Blobs.Put(file)
+		return err
+	})
+}

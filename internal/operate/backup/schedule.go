@@ -1,0 +1,161 @@
+// Package backup writes a node's backups on a schedule. A file gets its name only after it was synced
+// and read back whole, and only then are older ones removed. The files are the schedule's only state.
+package backup
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/words"
+)
+
+const (
+	retryAfter = 5 * time.Minute
+	// Timers stand still while a machine sleeps, so the clock and the directory are read at least this often.
+	checkEvery = time.Minute
+	leastGrace = time.Minute
+)
+
+// Plan says where backups go, how often, and how many stay.
+type Plan struct {
+	Dir      string
+	Every    time.Duration // at least a second
+	Keep     int           // at least 1
+	Messages bool          // they include kept messages
+}
+
+// Config configures a [Schedule].
+type Config struct {
+	Plan
+	Node string // part of the file names; files of other nodes are left alone
+	// Write writes a backup, and Verify reads one. It counts what the backup lacks.
+	Write  func(context.Context, io.Writer) error
+	Verify func(io.Reader) (lacking int, err error)
+	Logger *slog.Logger
+}
+
+// Status is the state of a [Schedule].
+type Status struct {
+	Last    Entry     // the newest backup; zero without one
+	Overdue time.Time // when the next one is half an interval late
+	Failure error     // of the last attempt
+	Future  []string  // files that are dated later than now
+}
+
+// Schedule makes backups until it is closed.
+type Schedule struct {
+	cfg     Config
+	began   time.Time
+	cancel  context.CancelFunc
+	running sync.WaitGroup
+
+	mu     sync.Mutex
+	status Status
+}
+
+// Start begins with a backup, unless the directory has a recent one. It does not fail, because a missing
+// backup disk must not keep the wiki down: see [Schedule.Status].
+func Start(cfg Config) *Schedule {
+	ctx, cancel := context.WithCancel(context.Background())
+	s := &Schedule{cfg: cfg, began: time.Now(), cancel: cancel}
+	s.running.Go(func() {
+		for ctx.Err() == nil {
+			select {
+			case <-time.After(s.step(ctx)):
+			case <-ctx.Done():
+			}
+		}
+	})
+	return s
+}
+
+// Close abandons a running backup.
+func (s *Schedule) Close() error {
+	s.cancel()
+	s.running.Wait()
+	return nil
+}
+
+// step makes a backup if one is due, and returns the time until the next step.
+func (s *Schedule) step(ctx context.Context) time.Duration {
+	status := s.Status()
+	earlier, future, err := s.list()
+	status.Future = future
+	if err == nil {
+		if status.Last = (Entry{}); len(earlier) > 0 {
+			status.Last = earlier[len(earlier)-1]
+		}
+		s.report(status)
+	}
+	if now := time.Now().Truncate(time.Second); err == nil && now.Sub(status.Last.Time) >= s.cfg.Every {
+		var written Entry
+		if written, err = s.write(ctx, now); err == nil {
+			s.cfg.Logger.Info("backup written", "file", s.file(written))
+			status.Last, earlier = written, append(earlier, written)
+		}
+	}
+	if err == nil {
+		err = s.prune(earlier)
+	}
+	status.Failure = err
+	s.report(status)
+	if err != nil && ctx.Err() == nil {
+		s.cfg.Logger.Error("backup failed", "err", err)
+		return min(retryAfter, s.cfg.Every)
+	}
+	return min(max(time.Until(status.Last.Time.Add(s.cfg.Every)), time.Second), checkEvery)
+}
+
+func (s *Schedule) report(status Status) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.status = status
+}
+
+// Status does not touch the directory, so it responds while that hangs.
+func (s *Schedule) Status() Status {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	status, due := s.status, s.began
+	if !status.Last.Time.IsZero() {
+		due = status.Last.Time.Add(s.cfg.Every)
+	}
+	status.Overdue = due.Add(max(s.cfg.Every/2, leastGrace))
+	return status
+}
+
+// Findings describes the status for erwik doctor.
+func (s *Schedule) Findings() []api.Finding {
+	all := []api.Finding{s.finding()}
+	if future := s.Status().Future; len(future) > 0 {
+		all = append(all, api.Finding{
+			Level: api.LevelNote, About: "backup", Text: "dated in the future, and so never removed: " + words.List(future),
+			Do: "if this node's clock is right, delete them from " + s.cfg.Dir,
+		})
+	}
+	return all
+}
+
+func (s *Schedule) finding() api.Finding {
+	status := s.Status()
+	f := api.Finding{Level: api.LevelNote, About: "backup", Text: "there is none in " + s.cfg.Dir + " yet"}
+	if !status.Last.Time.IsZero() {
+		f.Level, f.Text = api.LevelOK, fmt.Sprintf("%s is %s old", s.file(status.Last), words.Duration(time.Since(status.Last.Time)))
+	}
+	switch {
+	case status.Failure != nil:
+		f.Level, f.Text = api.LevelAct, fmt.Sprintf("failed: %v; %s", status.Failure, f.Text)
+		f.Do = "make that directory exist, with free space and writable for this node; it retries within five minutes"
+	case time.Now().After(status.Overdue):
+		f.Level, f.Text, f.Do = api.LevelAct, "overdue: "+f.Text, "check that its disk responds, or raise --backup-every"
+	case status.Last.Incomplete:
+		f.Level, f.Do = api.LevelNote, "start the nodes that have them, and see that this one has space to fetch them"
+		f.Text += ", and lacks the content of some files, objects or services"
+	}
+	return f
+}

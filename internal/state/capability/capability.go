@@ -1,0 +1,154 @@
+// Package capability lets a mesh take up a feature that older nodes would misread. A capability can be
+// activated once every member that is not banned or forgotten has announced it. Activation is permanent
+// and replicated: from then on, nodes without the capability are refused.
+package capability
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/erwik/erwik/internal/state/record"
+	"github.com/erwik/erwik/storage"
+)
+
+// Mesh is the part of [cluster.Node] that announces and enforces capabilities.
+type Mesh interface {
+	Announcements() map[storage.NodeID][]string
+	CountedMembers() []storage.NodeID
+	NameOf(storage.NodeID) string
+	Require(capability string) error
+	Required() []string
+}
+
+// ErrHeldBack is the error of [Tracker.Activate] while a member lacks the capability.
+var ErrHeldBack = errors.New("not supported by all nodes")
+
+const (
+	statePrefix = "capabilities/" // and a node ID → its last announcement
+	syncEvery   = time.Second
+)
+
+// Tracker knows what each member supports, and what is active. It is safe for concurrent use.
+type Tracker struct {
+	store       *storage.Store
+	mesh        Mesh
+	activations *record.Table[struct{}] // by capability
+	stop        context.CancelFunc
+	running     sync.WaitGroup
+
+	mu        sync.Mutex
+	announced map[string][]string // by state name
+}
+
+// Open starts to follow the mesh, until Close.
+func Open(store *storage.Store, mesh Mesh, log *slog.Logger) (*Tracker, error) {
+	stored, err := store.ReadState(statePrefix)
+	if err != nil {
+		return nil, fmt.Errorf("read capabilities: %w", err)
+	}
+	ctx, stop := context.WithCancel(context.Background())
+	t := &Tracker{store: store, mesh: mesh, activations: record.Open[struct{}](store, "capability"), stop: stop, announced: map[string][]string{}}
+	for _, s := range stored {
+		t.announced[s.Name] = strings.Fields(string(s.Value))
+	}
+	t.running.Go(func() { t.follow(ctx, log) })
+	return t, nil
+}
+
+// Close must be called before the mesh and the store are closed.
+func (t *Tracker) Close() error {
+	t.stop()
+	t.running.Wait()
+	return t.activations.Close()
+}
+
+func (t *Tracker) follow(ctx context.Context, log *slog.Logger) {
+	tick := time.Tick(syncEvery)
+	for failing := false; ctx.Err() == nil; {
+		err := errors.Join(t.noteAnnouncements(), t.enforce())
+		changed := t.activations.Changed()
+		if err != nil && !failing {
+			log.Warn("track capabilities", "err", err)
+		}
+		if failing = err != nil; failing {
+			changed = nil // wait before the next attempt
+		}
+		select {
+		case <-tick:
+		case <-changed:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// noteAnnouncements stores what the reachable nodes announce, so that it still counts while they sleep.
+func (t *Tracker) noteAnnouncements() error {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for id, now := range t.mesh.Announcements() {
+		name := statePrefix + id.String()
+		if slices.Equal(t.announced[name], now) {
+			continue
+		}
+		if err := t.store.PutState(storage.State{Name: name, Value: []byte(strings.Join(now, " "))}); err != nil {
+			return err
+		}
+		t.announced[name] = now
+	}
+	return nil
+}
+
+// enforce makes the mesh require what any member has activated. No later ban takes that back.
+func (t *Tracker) enforce() error {
+	all, err := t.activations.All()
+	for _, r := range all {
+		err = errors.Join(err, t.mesh.Require(r.Key))
+	}
+	return err
+}
+
+// Lacking returns the sorted names of the members that have not announced a capability.
+func (t *Tracker) Lacking(capability string) (names []string, err error) {
+	if err := t.noteAnnouncements(); err != nil {
+		return nil, fmt.Errorf("store capabilities: %w", err)
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, id := range t.mesh.CountedMembers() {
+		if !slices.Contains(t.announced[statePrefix+id.String()], capability) {
+			names = append(names, cmp.Or(t.mesh.NameOf(id), id.Short()))
+		}
+	}
+	slices.Sort(names)
+	return names, nil
+}
+
+// Active reports whether a feature may use what older nodes would misread.
+func (t *Tracker) Active(capability string) bool {
+	return slices.Contains(t.mesh.Required(), capability)
+}
+
+// Activate makes a capability active on all nodes, for ever.
+func (t *Tracker) Activate(ctx context.Context, capability string) error {
+	if t.Active(capability) {
+		return nil
+	}
+	lacking, err := t.Lacking(capability)
+	if err != nil {
+		return err
+	}
+	if len(lacking) > 0 {
+		return fmt.Errorf("%s: %w; upgrade, forget or ban %s", capability, ErrHeldBack, strings.Join(lacking, ", "))
+	}
+	if err := t.activations.Put(ctx, capability, struct{}{}); err != nil {
+		return err
+	}
+	return t.enforce()
+}

@@ -1,0 +1,124 @@
+package access
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/subtle"
+	"encoding/base64"
+	"fmt"
+	"net/http"
+	"net/netip"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+	"unicode"
+
+	"golang.org/x/crypto/argon2"
+	"golang.org/x/text/unicode/norm"
+	"golang.org/x/time/rate"
+
+	"github.com/erwik/erwik/internal/lib/lru"
+)
+
+// The costs of Argon2id are those that OWASP recommends. A hash is stored as a PHC string.
+const (
+	hashMemory, hashPasses = 19 << 10, 2
+	hashPrefix             = "$argon2id$v=19$m=19456,t=2,p=1$"
+)
+
+// hasher bounds the memory and the queue of password hashing.
+type hasher struct{ running, admitted chan struct{} }
+
+func newHasher() *hasher {
+	return &hasher{make(chan struct{}, maxHashing), make(chan struct{}, maxHashing+maxHashWaiting)}
+}
+
+func (h *hasher) hash(ctx context.Context, plain string, salt []byte) (string, error) {
+	select {
+	case h.admitted <- struct{}{}:
+		defer func() { <-h.admitted }()
+	default:
+		return "", refuse(http.StatusServiceUnavailable, "busy", "try again in a few seconds", "too many logins at once")
+	}
+	select {
+	case h.running <- struct{}{}:
+		defer func() { <-h.running }()
+	case <-ctx.Done():
+		return "", ctx.Err()
+	}
+	key := argon2.IDKey([]byte(norm.NFKC.String(plain)), salt, hashPasses, hashMemory, 1, 32)
+	return hashPrefix + base64.RawStdEncoding.EncodeToString(salt) + "$" + base64.RawStdEncoding.EncodeToString(key), nil
+}
+
+// verify takes equally long if there is no password.
+func (h *hasher) verify(ctx context.Context, plain string, p password) (bool, error) {
+	encoded, _, _ := strings.Cut(strings.TrimPrefix(p.Hash, hashPrefix), "$")
+	salt, _ := base64.RawStdEncoding.DecodeString(encoded) // a damaged hash matches nothing
+	hash, err := h.hash(ctx, plain, salt)
+	return err == nil && subtle.ConstantTimeCompare([]byte(hash), []byte(p.Hash)) == 1, err
+}
+
+// newPassword refuses a weak password, and hashes a good one.
+func (h *hasher) newPassword(ctx context.Context, user, plain string) (password, error) {
+	if why := weakness(user, plain); why != "" {
+		return password{}, refuse(http.StatusBadRequest, "weak_password", "choose a few unrelated words", "the password %s", why)
+	}
+	hash, err := h.hash(ctx, plain, []byte(rand.Text()))
+	return password{hash, newID()}, err
+}
+
+func weakness(user, plain string) string {
+	const sequences = "012345678901234567890 09876543210 abcdefghijklmnopqrstuvwxyz qwertyuiopasdfghjklzxcvbnm 1q2w3e4r5t6y 1qaz2wsx3edc"
+	folded := foldName(plain)
+	word, runes := strings.TrimRight(folded, "0123456789!"), []rune(plain)
+	switch {
+	case len(runes) < minPassword:
+		return fmt.Sprintf("is too short: it has %d characters, and needs at least %d", len(runes), minPassword)
+	case len(runes) > maxPassword:
+		return fmt.Sprintf("has more than %d characters", maxPassword)
+	case strings.ContainsFunc(plain, unicode.IsControl):
+		return "has a line break or another control character, which cannot be typed at the login"
+	case len(slices.Compact(slices.Sorted(slices.Values(runes)))) < 5, strings.Contains(sequences, folded),
+		slices.Contains([]string{foldName(user), "password", "qwerty", "iloveyou", "welcome", "admin", "erwik"}, word):
+		return "is too easy to guess"
+	}
+	return ""
+}
+
+// attempts limits failed logins by address and by name.
+type attempts struct {
+	mu      sync.Mutex
+	buckets *lru.Cache[string, *rate.Limiter]
+}
+
+func newAttempts() *attempts {
+	return &attempts{buckets: lru.New[string, *rate.Limiter](2*maxUsers, nil)}
+}
+
+// begin counts an attempt. Call refund if it succeeds.
+func (a *attempts) begin(now time.Time, client, name string) (refund func(), err error) {
+	if address, err := netip.ParseAddr(client); err == nil && address.Unmap().Is6() {
+		client = netip.PrefixFrom(address, 64).Masked().String() // one subscriber has them all
+	}
+	name, _, _ = strings.Cut(foldName(name), "~")
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	byClient := a.bucket("address "+client, freeAttempts)
+	if byClient.TokensAt(now) >= 1 { // first, so that one client cannot evict the buckets of names
+		if byName := a.bucket(fmt.Sprintf("name %.*s", maxName, name), 5*freeAttempts); byName.TokensAt(now) >= 1 {
+			first, second := byClient.ReserveN(now, 1), byName.ReserveN(now, 1)
+			return func() { first.CancelAt(now); second.CancelAt(now) }, nil
+		}
+	}
+	return nil, refuse(http.StatusTooManyRequests, "wait", "wait a minute, then try again", "too many failed logins")
+}
+
+func (a *attempts) bucket(key string, burst int) *rate.Limiter {
+	bucket, found := a.buckets.Get(key)
+	if !found {
+		bucket = rate.NewLimiter(rate.Every(attemptEvery), burst)
+		a.buckets.Put(key, bucket, 1)
+	}
+	return bucket
+}

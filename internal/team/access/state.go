@@ -1,0 +1,136 @@
+package access
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/internal/lib/lru"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/storage"
+)
+
+// state is all records at one moment. It never changes.
+type state struct {
+	until <-chan struct{} // closed when it is outdated
+
+	users     map[string]user // without removed ones, as are tokens and groups
+	passwords map[string]password
+	tokens    map[string]token
+	groups    map[string]group
+	rules     map[string]rule // by folder
+	removals  map[string]removal
+	members   []storage.NodeID
+	epoch     string
+
+	userNames, groupNames names
+	externals             map[external]string // → user; "" if the user was removed
+	governing             map[string]rule     // by folder, with what they inherit
+	principals            *lru.Cache[caller, route.Principal]
+
+	accounts   bool   // the wiki has users, rules or single sign-on
+	restricted bool   // it has or had rules
+	awaited    []mark // records without which this node serves nothing
+
+	updateUser  updater[user]
+	updateGroup updater[group]
+	revoked     []func(context.Context) error // each writes what remains of a record after a ban
+	err         error                         // the first one while loading
+}
+
+func (d *Directory) load() (*state, error) {
+	s := &state{
+		userNames: names{}, groupNames: names{}, externals: map[external]string{}, rules: map[string]rule{}, governing: map[string]rule{},
+		members: d.cfg.Store.Members(), principals: lru.New[caller, route.Principal](cachedLogins, nil),
+	}
+	s.awaited, s.err = d.awaited() // first, so that all that counts as arrived is read below
+	s.users, s.updateUser = combine(s, d.users, user{})
+	s.groups, s.updateGroup = combine(s, d.groups, group{})
+	s.passwords, _ = combine(s, d.passwords, password{})
+	s.tokens, _ = combine(s, d.tokens, token{})
+	s.removals, _ = combine(s, d.removals, removal{})
+	epochs, _ := combine(s, d.epochs, removal{})
+	s.epoch = epochOf(epochs)
+	rules, _ := combine(s, d.rules, rule{Read: condition{{}}, Write: condition{{}}})
+	for key, r := range rules {
+		s.rules[strings.TrimPrefix(key, "/")] = r
+	}
+	s.index()
+	s.restricted = len(s.rules) > 0 || len(s.awaited) > 0
+	s.accounts = s.restricted || len(s.users) > 0 || d.cfg.SSO.Issuer != "" || d.cfg.SSO.UserHeader != ""
+	return s, s.err
+}
+
+func (s *state) index() {
+	for id, u := range s.users {
+		if s.isRemoved(id) || !slices.Contains(roles, u.Role) {
+			delete(s.users, id)
+			id = ""
+		} else {
+			s.userNames.add(u.Name, id)
+		}
+		if u.External != (external{}) {
+			s.externals[u.External] = max(s.externals[u.External], id)
+		}
+	}
+	maps.DeleteFunc(s.tokens, func(id string, t token) bool {
+		return s.isRemoved(id) || s.users[t.User].Role == "" || t.Epoch != s.epoch
+	})
+	maps.DeleteFunc(s.groups, func(id string, g group) bool { return s.isRemoved(id) || g.Name == "" })
+	for id, g := range s.groups {
+		s.groupNames.add(g.Name, id)
+	}
+	for _, folder := range slices.Sorted(maps.Keys(s.rules)) { // parents first
+		if r := s.rules[folder]; r.Own {
+			s.governing[folder] = r
+		} else if !r.removed() {
+			_, inherited := s.ruleOf(folder)
+			s.governing[folder] = r.narrow(inherited, false)
+		}
+	}
+}
+
+func (s *state) isRemoved(id string) bool {
+	_, removed := s.removals[id]
+	return removed
+}
+
+// ruleOf returns the rule that governs a page, file or folder. The zero rule lets everybody in.
+func (s *state) ruleOf(name string) (folder string, r rule) {
+	for folder := range route.Folders(name) {
+		if r, found := s.governing[folder]; found {
+			return folder, r
+		}
+	}
+	return "", rule{}
+}
+
+// groupsOf returns the IDs of a user's groups. A claimed name counts only if exactly one group has it.
+func (s *state) groupsOf(user string, claimed []string) (ids []string) {
+	for id, g := range s.groups {
+		if g.has(user) {
+			ids = append(ids, id)
+		}
+	}
+	for _, name := range slices.Concat(claimed, s.users[user].Claimed) {
+		name = strings.TrimPrefix(foldName(name), "/") // as Keycloak writes them
+		if found := s.groupNames[name]; len(found) == 1 && !slices.Contains(ids, found[0]) {
+			ids = append(ids, found[0])
+		}
+	}
+	return ids
+}
+
+func (s *state) userName(id string) string { return s.userNames.unique(s.users[id].Name, id) }
+
+func (s *state) groupName(id string) string { return s.groupNames.unique(s.groups[id].Name, id) }
+
+// read computes a result from the current state.
+func read[T any](d *Directory, fn func(*state) (T, error)) (result T, err error) {
+	s, err := d.current()
+	if err != nil {
+		return result, err
+	}
+	return fn(s)
+}

@@ -1,0 +1,56 @@
+// Package web serves the accounts of package access: the JSON API, the login by password and OpenID Connect,
+// the profile, and the pages of admins. The pages are plain forms, and need no script.
+package web
+
+import (
+	"context"
+	"embed"
+	"html/template"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"github.com/coreos/go-oidc/v3/oidc"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access"
+)
+
+// Config configures a [Handler].
+type Config struct {
+	Directory *access.Directory
+	OIDC      OIDC
+	// URL is the public address for links. Empty: the address of the request.
+	URL string
+	// EditToken is whether the node has a shared edit token.
+	EditToken bool
+	// Warnings returns what an admin should know after restricting a folder.
+	Warnings func(ctx context.Context, folder string) []string
+}
+
+// Handler has the routes about accounts. It starts no goroutine.
+type Handler struct {
+	Config
+	templates func() (*template.Template, error)
+	provider  atomic.Pointer[oidc.Provider] // nil until it was discovered
+}
+
+//go:embed templates
+var templates embed.FS
+
+// New returns a handler.
+func New(cfg Config) *Handler {
+	return &Handler{Config: cfg, templates: sync.OnceValues(func() (*template.Template, error) {
+		return template.New("").Funcs(template.FuncMap{
+			"join":  func(names []string) string { return strings.Join(names, ", ") },
+			"roles": func() []api.Role { return []api.Role{api.RoleReader, api.RoleEditor, api.RoleAdmin} },
+		}).ParseFS(templates, "templates/*.html")
+	})}
+}
+
+// Routes returns all routes but that of [Handler.LoginPage].
+func (h *Handler) Routes() []route.Route {
+	return slices.Concat(h.userRoutes(), h.ruleRoutes(), h.loginRoutes(), h.profileRoutes(), h.adminRoutes())
+}

@@ -1,0 +1,243 @@
+// Package comment keeps threads of comments on pages. Each comment is a record of its own, so comments never
+// conflict. It names the revision that it was written on, and belongs to whatever that page is called now.
+// Whoever may read that page sees the comment, and whoever may write it can comment.
+package comment
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"net/http"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/record"
+	"github.com/erwik/erwik/storage"
+)
+
+// docs/TEAM.md lists these limits.
+const (
+	maxText, maxQuote, maxContext = 10_000, 2000, 200 // bytes
+	maxOfPage, maxOfWiki          = 1000, 100_000
+	maxMentions                   = 50
+)
+
+// Wiki is what comments need of pages and users.
+type Wiki interface {
+	// Revision returns the newest commit of a page, which is zero for a starter page.
+	Revision(ctx context.Context, page string) (commit storage.Hash, exists bool, err error)
+	// Locate returns the present name of the page that had a name at a commit.
+	Locate(page string, commit storage.Hash) string
+	// Names changes whenever a result of Locate may have.
+	Names() uint64
+	// UserID returns "" if no user has the name.
+	UserID(name string) string
+	ParseAuthor(name string) (string, error)
+	// CarryRules makes the access rules of pages precede this node's next record.
+	CarryRules(ctx context.Context, pages ...string) error
+}
+
+// anchor is a page at a revision.
+type anchor struct {
+	Page   string       `json:"page"`
+	Commit storage.Hash `json:"commit,omitzero"`
+}
+
+// comment is stored under its ID.
+type comment struct {
+	api.Comment
+	api.Passage
+	anchor
+	Thread    string   `json:"thread"`
+	Depth     int      `json:"depth"` // how many comments of the thread its author saw; it orders them better than clocks
+	Mentioned []string `json:"mentioned,omitempty"`
+	Answered  []string `json:"answered,omitempty"`
+}
+
+// Board holds all comments. It starts no goroutine, and is safe for concurrent use.
+type Board struct {
+	wiki     Wiki
+	comments *record.Table[comment]
+	resolved *record.Table[[]string] // by thread: the comments that were resolved, so a concurrent reply reopens it
+	// Added gets each comment that this node accepts. Set it before the first request.
+	Added func(api.Activity)
+	index
+}
+
+// Open returns the comments in a store. Close it before the store.
+func Open(store *storage.Store, wiki Wiki) *Board {
+	return &Board{
+		wiki: wiki, comments: record.Open[comment](store, "comment"), resolved: record.Open[[]string](store, "comment-resolved"),
+		Added: func(api.Activity) {}, index: index{changed: map[string]bool{}},
+	}
+}
+
+// Close stops following the store.
+func (b *Board) Close() error { return errors.Join(b.comments.Close(), b.resolved.Close()) }
+
+// Threads returns the threads of a page, the oldest first.
+func (b *Board) Threads(ctx context.Context, by route.Principal, page string) ([]api.Thread, error) {
+	if _, err := b.find(ctx, by, page); err != nil {
+		return nil, err
+	}
+	byPage, _, err := b.current()
+	if err != nil {
+		return nil, err
+	}
+	var threads []api.Thread
+	for _, c := range byPage[page] { // a reply may arrive before its thread
+		at := slices.IndexFunc(threads, func(t api.Thread) bool { return t.ID == c.Thread })
+		if at < 0 {
+			at, threads = len(threads), append(threads, api.Thread{ID: c.Thread, Passage: c.Passage, Resolved: true})
+		}
+		resolved, err := b.resolved.Get(c.Thread)
+		if err != nil {
+			return nil, err
+		}
+		t := &threads[at]
+		t.Comments, t.Resolved = append(t.Comments, c.Comment), t.Resolved && slices.Contains(resolved.Value, c.ID)
+	}
+	return slices.DeleteFunc(threads, func(t api.Thread) bool {
+		return !slices.ContainsFunc(t.Comments, func(c api.Comment) bool { return c.Text != "" })
+	}), nil
+}
+
+func (b *Board) find(ctx context.Context, by route.Principal, page string) (anchor, error) {
+	commit, exists, err := b.wiki.Revision(ctx, page)
+	if err == nil && (!exists || !by.CanRead(page)) {
+		err = route.ErrNoPage
+	}
+	return anchor{page, commit}, err
+}
+
+// thread returns the thread that has a comment, for a principal who wants to change it.
+func (b *Board) thread(ctx context.Context, by route.Principal, page, id string) (api.Thread, error) {
+	threads, err := b.Threads(ctx, by, page)
+	if err := cmp.Or(by.CheckWrite(page), err); err != nil {
+		return api.Thread{}, err
+	}
+	for _, t := range threads {
+		if t.ID == id || slices.ContainsFunc(t.Comments, func(c api.Comment) bool { return c.ID == id }) {
+			return t, nil
+		}
+	}
+	return api.Thread{}, &route.Error{Status: http.StatusNotFound, Code: "no_comment", Detail: "the page has no such comment", Next: "list its comments again"}
+}
+
+// Add saves a comment.
+func (b *Board) Add(ctx context.Context, by route.Principal, page string, request api.CommentRequest) (api.Comment, error) {
+	id, text := strings.ToLower(rand.Text()[:16]), strings.TrimSpace(strings.ReplaceAll(request.Text, "\r\n", "\n"))
+	at, findErr := b.find(ctx, by, page)
+	author, authorErr := b.wiki.ParseAuthor(cmp.Or(by.Name, request.Author))
+	if err := cmp.Or(by.CheckWrite(page), findErr, authorErr, b.check(page, text, request.Passage)); err != nil {
+		return api.Comment{}, err
+	}
+	c := comment{
+		Comment: api.Comment{ID: id, Author: author, User: by.User, Time: time.Now().UTC(), Text: text},
+		Passage: request.Passage, anchor: at, Thread: id, Mentioned: b.mentioned(text),
+	}
+	if request.ReplyTo != "" {
+		t, err := b.thread(ctx, by, page, request.ReplyTo)
+		if err != nil {
+			return api.Comment{}, err
+		}
+		c.Thread, c.Depth, c.Passage = t.ID, len(t.Comments), api.Passage{}
+		c.Answered = distinct(api.Map(t.Comments, func(c api.Comment) string { return c.User }))
+	}
+	if err := b.wiki.CarryRules(ctx, page); err != nil {
+		return api.Comment{}, err
+	}
+	if err := b.comments.Put(ctx, id, c); err != nil {
+		return api.Comment{}, err
+	}
+	b.Added(c.activity(page))
+	return c.Comment, nil
+}
+
+func (b *Board) check(page, text string, p api.Passage) error {
+	byPage, total, err := b.current()
+	switch {
+	case text == "" || len(text) > maxText || !utf8.ValidString(text):
+		return route.BadRequest("text", "a comment has 1 to %d bytes of UTF-8, not %d", maxText, len(text))
+	case len(mention.FindAllString(text, maxMentions+1)) > maxMentions:
+		return route.BadRequest("text", "a comment mentions at most %d names", maxMentions)
+	case len(p.Quote) > maxQuote || max(len(p.Before), len(p.After)) > maxContext:
+		return route.BadRequest("quote", "it has at most %d bytes, and the text around it %d", maxQuote, maxContext)
+	case len(byPage[page]) >= maxOfPage || total >= maxOfWiki:
+		detail := fmt.Sprintf("a page holds %d comments, and a wiki %d", maxOfPage, maxOfWiki)
+		return &route.Error{Status: http.StatusConflict, Code: "limit", Detail: detail, Next: "write it on a page instead"}
+	}
+	return err
+}
+
+// mention matches @name, but neither an e-mail address nor the full stop after a name.
+var mention = regexp.MustCompile(`(?:^|[^\pL\pN])@([\pL\pN](?:[\pL\pN\pM._+@~-]*[\pL\pN\pM_])?)`)
+
+func (b *Board) mentioned(text string) []string {
+	return distinct(api.Map(mention.FindAllStringSubmatch(text, -1), func(match []string) string { return b.wiki.UserID(match[1]) }))
+}
+
+func distinct(ids []string) []string {
+	slices.Sort(ids)
+	return slices.DeleteFunc(slices.Compact(ids), func(id string) bool { return id == "" })
+}
+
+// Resolve closes a thread, or opens it again.
+func (b *Board) Resolve(ctx context.Context, by route.Principal, page string, request api.ResolveRequest) (api.Thread, error) {
+	t, err := b.thread(ctx, by, page, request.ID)
+	if err != nil || t.Resolved == request.Resolved {
+		return t, err
+	}
+	if t.Resolved = request.Resolved; !t.Resolved {
+		return t, b.resolved.Delete(ctx, t.ID)
+	}
+	return t, b.resolved.Put(ctx, t.ID, api.Map(t.Comments, func(c api.Comment) string { return c.ID }))
+}
+
+// Delete hides the text of a comment. That of a user needs this user or an admin.
+func (b *Board) Delete(ctx context.Context, by route.Principal, page, id string) error {
+	t, err := b.thread(ctx, by, page, id)
+	if err != nil {
+		return err
+	}
+	if !slices.ContainsFunc(t.Comments, func(c api.Comment) bool { return c.ID == id && mayDelete(by, c) }) {
+		return by.Deny("delete the comments of others")
+	}
+	stored, err := b.comments.Get(id)
+	if err != nil {
+		return err
+	}
+	stored.Value.Text = ""
+	return b.comments.Put(ctx, id, stored.Value)
+}
+
+func mayDelete(by route.Principal, c api.Comment) bool {
+	return c.User == "" || c.User == by.User || by.Can(route.Admin)
+}
+
+func (c comment) activity(page string) api.Activity {
+	return api.Activity{
+		Kind: api.CommentAdded, ID: c.ID, Page: page, Author: c.Author, User: c.User, Time: c.Time, Text: c.Text,
+		Mentioned: c.Mentioned, Answered: c.Answered,
+	}
+}
+
+// Activities returns the wanted comments, under the present names of their pages. It checks no rights.
+func (b *Board) Activities(wanted func(api.Activity) bool) (all []api.Activity, err error) {
+	byPage, _, err := b.current()
+	for page, comments := range byPage {
+		for _, c := range comments {
+			if a := c.activity(page); c.Text != "" && wanted(a) {
+				all = append(all, a)
+			}
+		}
+	}
+	return all, err
+}

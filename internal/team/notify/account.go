@@ -1,0 +1,86 @@
+package notify
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/storage"
+)
+
+// This file answers for the queues, to doctor and to backups.
+
+const (
+	// stuckAfter is how long a recipient may fail before the operator must act.
+	stuckAfter = time.Hour
+	// dropMemory is how long dropped notifications are reported.
+	dropMemory = 24 * time.Hour
+)
+
+// troubles is what has gone wrong apart from single recipients.
+type troubles struct {
+	failure   error // of the last attempt to queue
+	dropped   int   // within dropMemory of one another
+	droppedAt time.Time
+}
+
+func (s *Sender) noteFailure(err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.troubles.failure = err
+}
+
+func (s *Sender) noteDropped(count int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if time.Since(s.troubles.droppedAt) > dropMemory {
+		s.troubles.dropped = 0
+	}
+	s.troubles.dropped, s.troubles.droppedAt = s.troubles.dropped+count, time.Now()
+}
+
+// Findings reports recipients that cannot be reached, and notifications that were lost.
+func (s *Sender) Findings() (all []api.Finding) {
+	add := func(level, text, do string) {
+		all = append(all, api.Finding{Level: level, About: "notifications", Text: text, Do: do})
+	}
+	s.mu.Lock()
+	t := s.troubles
+	s.mu.Unlock()
+	if t.failure != nil {
+		add(api.LevelAct, fmt.Sprint("they cannot be queued: ", t.failure), "free some space, or check the disk")
+	}
+	for _, q := range s.outbox.all() {
+		if q.Failures == 0 {
+			continue
+		}
+		level := api.LevelNote
+		if time.Since(q.Waiting[0].Time) > stuckAfter || len(q.Waiting) >= maxQueued {
+			level = api.LevelAct
+		}
+		add(level, fmt.Sprintf("%d wait for %s: %s", len(q.Waiting), s.describe(q.recipient), q.Problem),
+			"check the receiver; they are tried for three days")
+	}
+	if time.Since(t.droppedAt) < dropMemory {
+		add(api.LevelNote, fmt.Sprintf("%d were dropped as too many or too old, the last %s ago", t.dropped, words.Duration(time.Since(t.droppedAt))),
+			"the log names their recipients")
+	}
+	return all
+}
+
+// Supplement says how many unsent notifications a backup holds. No sender need be open.
+func Supplement(to *storage.Supplement, store *storage.Store) error {
+	box, err := openOutbox(store)
+	if err != nil {
+		return err
+	}
+	unsent := storage.BackupItem{Kind: "unsent notification"}
+	for _, q := range box.all() {
+		unsent.Count += len(q.Waiting)
+	}
+	if unsent.Count > 0 {
+		to.Holds = append(to.Holds, unsent)
+	}
+	return nil
+}
