@@ -3,6 +3,7 @@ package task
 import (
 	"context"
 	"log/slog"
+	"reflect"
 	"time"
 )
 
@@ -16,22 +17,29 @@ type Loop struct {
 	Every time.Duration
 	// Retry is the pause after a failure, which Wake does not shorten. Zero means Every.
 	Retry time.Duration
-	// Wake is called before each step, so that no change during the step is missed. It may be nil.
-	Wake func() <-chan struct{}
+	// Wake lists what else starts a step. See [On].
+	Wake []Source
 }
+
+// Source returns a channel that is ready once something has changed, such as [Signal.Changed].
+// A loop calls it before each step, so that no change during the step is missed.
+type Source = func() <-chan struct{}
+
+// On lists the sources that wake a loop.
+func On(sources ...Source) []Source { return sources }
 
 // Run repeats step until ctx ends.
 func (l Loop) Run(ctx context.Context, step func(context.Context) error) {
 	logged := ""
 	for ctx.Err() == nil {
-		var woken <-chan struct{}
-		if l.Wake != nil {
-			woken = l.Wake()
+		woken := make([]<-chan struct{}, len(l.Wake))
+		for i, source := range l.Wake {
+			woken[i] = source()
 		}
 		err := step(ctx)
 		if err == nil {
 			logged = ""
-			wait(ctx, l.Every, woken)
+			Wait(ctx, l.Every, woken...)
 			continue
 		}
 		if l.Logger != nil && err.Error() != logged && ctx.Err() == nil {
@@ -44,7 +52,7 @@ func (l Loop) Run(ctx context.Context, step func(context.Context) error) {
 		case l.Every > 0:
 			Sleep(ctx, l.Every)
 		default:
-			wait(ctx, 0, woken)
+			Wait(ctx, 0, woken...)
 		}
 	}
 }
@@ -54,17 +62,20 @@ func (l Loop) Start(g *Group, step func(context.Context) error) {
 	g.Go(func(ctx context.Context) { l.Run(ctx, step) })
 }
 
-// wait returns when woken, when ctx ends, or after pause unless that is zero.
-func wait(ctx context.Context, pause time.Duration, woken <-chan struct{}) {
-	var due <-chan time.Time
+// Wait returns when one of the channels is ready, when ctx ends, or after pause unless that is zero.
+func Wait(ctx context.Context, pause time.Duration, channels ...<-chan struct{}) {
+	cases := []reflect.SelectCase{receive(ctx.Done())}
 	if pause > 0 {
-		due = time.After(pause)
+		cases = append(cases, receive(time.After(pause)))
 	}
-	select {
-	case <-due:
-	case <-woken:
-	case <-ctx.Done():
+	for _, c := range channels {
+		cases = append(cases, receive(c))
 	}
+	reflect.Select(cases)
+}
+
+func receive[T any](c <-chan T) reflect.SelectCase {
+	return reflect.SelectCase{Dir: reflect.SelectRecv, Chan: reflect.ValueOf(c)}
 }
 
 // Sleep reports whether the pause has passed before ctx ended.

@@ -67,7 +67,7 @@ func TestLoop(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				var signal Signal
-				c.loop.Wake = signal.Changed
+				c.loop.Wake = On(new(Signal).Changed, signal.Changed)
 				got := stepsOf(t, c.loop, c.step, func() {
 					time.Sleep(time.Second)
 					signal.Notify()
@@ -83,7 +83,7 @@ func TestLoop(t *testing.T) {
 func TestChangeDuringStepIsHeard(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var signal Signal
-		got := stepsOf(t, Loop{Wake: signal.Changed}, func(n int) error {
+		got := stepsOf(t, Loop{Wake: On(signal.Changed)}, func(n int) error {
 			if n == 1 {
 				signal.Notify()
 			}
