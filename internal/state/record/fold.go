@@ -45,48 +45,94 @@ func (r Record[V]) Versions() []Version[V] {
 	return append([]Version[V]{r.Version}, r.Concurrent...)
 }
 
-// fold computes a record from the contents of its commits, in any order and with any repetitions.
-// The highest clock wins, then the highest hash of the value.
-func fold[V any](valid, revoked [][]byte) (Record[V], error) {
-	done := make(map[ID]bool)
-	heads, validErr := headsOf[V](valid, done)
-	left, revokedErr := headsOf[V](revoked, done)
-	if err := cmp.Or(validErr, revokedErr); err != nil {
-		return Record[V]{}, err
-	}
-	if len(heads) == 0 {
-		return Record[V]{Key: left[0].envelope.Key, Version: Version[V]{Deleted: true}, Revoked: left}, nil
-	}
-	return Record[V]{heads[0].envelope.Key, heads[0], heads[1:], left}, nil
+// unwritten returns the record of a key that has no version.
+func unwritten[V any](key string) Record[V] {
+	return Record[V]{Key: key, Version: Version[V]{Deleted: true}}
 }
 
-// headsOf returns the versions that are not replaced, the best first. done holds those replaced or taken already.
-func headsOf[V any](contents [][]byte, done map[ID]bool) ([]Version[V], error) {
-	var versions []Version[V]
+// fold computes a record from the contents of its commits, in any order and with any repetitions.
+// It defines the state: [folded.with] must arrive at the same.
+func fold[V any](valid, revoked [][]byte) (*folded[V], error) {
+	versions, err := parseSorted[V](valid)
+	if err != nil {
+		return nil, err
+	}
+	banned, err := parseSorted[V](revoked)
+	if err != nil {
+		return nil, err
+	}
+	done := make(map[ID]bool)
+	heads := headsOf(versions, done)
+	f := &folded[V]{Record: recordOf(heads, headsOf(banned, done))}
+	for _, v := range slices.Backward(versions) {
+		f.past.note(v.envelope)
+	}
+	return f, nil
+}
+
+// recordOf needs at least one version.
+func recordOf[V any](heads, revoked []Version[V]) Record[V] {
+	if len(heads) == 0 {
+		r := unwritten[V](revoked[0].envelope.Key)
+		r.Revoked = revoked
+		return r
+	}
+	r := Record[V]{Key: heads[0].envelope.Key, Version: heads[0], Revoked: revoked}
+	r.Concurrent = append(r.Concurrent, heads[1:]...)
+	return r
+}
+
+// parse leaves the value encoded.
+func parse[V any](content []byte) (Version[V], error) {
+	e, err := format.ParseEnvelope(content)
+	if err != nil {
+		return Version[V]{}, err
+	}
+	v := Version[V]{ID: sha256.Sum256(content), Deleted: len(e.Value) == 0, envelope: e, sum: sha256.Sum256(e.Value)}
+	return v, nil
+}
+
+func (v Version[V]) decoded() Version[V] {
+	if !v.Deleted {
+		v.Err = json.Unmarshal(v.envelope.Value, &v.Value)
+	}
+	return v
+}
+
+// bestFirst orders versions: the highest clock wins, then the highest hash of the value.
+func bestFirst[V any](a, b Version[V]) int {
+	return cmp.Or(
+		cmp.Compare(b.envelope.Clock, a.envelope.Clock),
+		bytes.Compare(b.sum[:], a.sum[:]),
+		bytes.Compare(b.ID[:], a.ID[:]),
+	)
+}
+
+func parseSorted[V any](contents [][]byte) ([]Version[V], error) {
+	versions := make([]Version[V], 0, len(contents))
 	for _, content := range contents {
-		e, err := format.ParseEnvelope(content)
+		v, err := parse[V](content)
 		if err != nil {
 			return nil, err
 		}
-		versions = append(versions, Version[V]{ID: sha256.Sum256(content), Deleted: len(e.Value) == 0, envelope: e, sum: sha256.Sum256(e.Value)})
+		versions = append(versions, v)
 	}
-	slices.SortFunc(versions, func(a, b Version[V]) int {
-		return cmp.Or(cmp.Compare(b.envelope.Clock, a.envelope.Clock), bytes.Compare(b.sum[:], a.sum[:]), bytes.Compare(b.ID[:], a.ID[:]))
-	})
-	var heads []Version[V]
-	for _, v := range versions {
+	slices.SortFunc(versions, bestFirst)
+	return versions, nil
+}
+
+// headsOf returns the sorted versions that no better one replaces. done holds those replaced or taken already.
+func headsOf[V any](sorted []Version[V], done map[ID]bool) (heads []Version[V]) {
+	for _, v := range sorted {
 		if !done[v.ID] {
-			if !v.Deleted {
-				v.Err = json.Unmarshal(v.envelope.Value, &v.Value)
-			}
-			heads = append(heads, v)
+			heads = append(heads, v.decoded())
 		}
 		done[v.ID] = true
 		for _, id := range v.envelope.Replaces {
 			done[id] = true
 		}
 	}
-	return heads, nil
+	return heads
 }
 
 // next returns the envelope that replaces the versions of r. If there are too many, the rest stay concurrent.

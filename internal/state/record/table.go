@@ -4,13 +4,14 @@
 //
 // Every version stays in the logs for ever, and every member can read it. Frequent or short-lived data
 // belongs in the replicated map.
+//
+// A table reads all versions at its first use, and again when the members change. In between, it folds each new
+// version into what it holds. A feature that derives an index or a sum keeps it up to date with a [Feed].
 package record
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -25,35 +26,25 @@ type Table[V any] struct {
 	store      *storage.Store
 	recordType string
 	unwatch    func()
-	changed    chan struct{}
 
 	writing sync.Mutex // makes the writes of this node follow one another, and guards the next two
 	log     storage.LogID
 	inLog   map[ID]bool // versions that this table has written to log
 
 	mu     sync.Mutex
-	byPath map[string]Record[V]
+	byPath map[string]*folded[V]
+	feeds  []*Feed[V]
 
-	staleMu sync.Mutex      // taken inside the store's saves
-	stale   map[string]bool // paths to fold again; the type's folder stands for all
+	arrivals arrivals
 }
-
-// maxStale is the number of changed records above which all are read again.
-const maxStale = 1024
 
 // Open returns the table of a type, which is a word such as "bookmark". Close it before the store.
 func Open[V any](store *storage.Store, recordType string) *Table[V] {
-	t := &Table[V]{store: store, recordType: recordType, changed: make(chan struct{}, 1), byPath: map[string]Record[V]{}}
-	t.invalidate(t.folder())
-	t.unwatch = store.Watch(func(commits []storage.Committed) {
-		for _, c := range commits {
-			if c.MembersChanged {
-				t.invalidate(t.folder())
-			} else if c.Kind == storage.KindRecord && strings.HasPrefix(c.Path, t.folder()) {
-				t.invalidate(c.Path)
-			}
-		}
-	})
+	t := &Table[V]{store: store, recordType: recordType, byPath: map[string]*folded[V]{}}
+	t.arrivals.folder = format.RecordFolder(recordType)
+	t.arrivals.changed = make(chan struct{}, 1)
+	t.arrivals.outdateAll()
+	t.unwatch = store.Watch(t.arrivals.add)
 	return t
 }
 
@@ -64,17 +55,17 @@ func (t *Table[V]) Close() error {
 }
 
 // Changed tells one receiver that records may have changed since it last received.
-func (t *Table[V]) Changed() <-chan struct{} { return t.changed }
+func (t *Table[V]) Changed() <-chan struct{} { return t.arrivals.changed }
 
 // Get returns a record. One that was never written is Deleted.
 func (t *Table[V]) Get(key string) (Record[V], error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	err := t.refresh()
-	if r, found := t.byPath[format.RecordPath(t.recordType, key)]; found {
-		return r, err
+	if f := t.byPath[format.RecordPath(t.recordType, key)]; f != nil {
+		return f.Record, err
 	}
-	return Record[V]{Key: key, Version: Version[V]{Deleted: true}}, err
+	return unwritten[V](key), err
 }
 
 // All returns the records that are not deleted, ordered by key.
@@ -86,12 +77,9 @@ func (t *Table[V]) All() ([]Record[V], error) {
 
 // AllWithRevoked returns all records in no order, also deleted ones and those with only revoked versions.
 func (t *Table[V]) AllWithRevoked() ([]Record[V], error) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if err := t.refresh(); err != nil {
-		return nil, err
-	}
-	return slices.AppendSeq(make([]Record[V], 0, len(t.byPath)), maps.Values(t.byPath)), nil
+	var all []Record[V]
+	err := t.Each(func(r Record[V]) { all = append(all, r) })
+	return all, err
 }
 
 // Each is AllWithRevoked without a copy. visit must not use the table.
@@ -101,8 +89,8 @@ func (t *Table[V]) Each(visit func(Record[V])) error {
 	if err := t.refresh(); err != nil {
 		return err
 	}
-	for _, r := range t.byPath {
-		visit(r)
+	for _, f := range t.byPath {
+		visit(f.Record)
 	}
 	return nil
 }
@@ -154,62 +142,74 @@ func (t *Table[V]) write(ctx context.Context, key string, note Note, change func
 	return t.save(ctx, e, note)
 }
 
-func (t *Table[V]) folder() string { return format.RecordFolder(t.recordType) }
-
-func (t *Table[V]) invalidate(path string) {
-	t.staleMu.Lock()
-	defer t.staleMu.Unlock()
-	switch all := t.folder(); {
-	case path == all || len(t.stale) >= maxStale:
-		t.stale = map[string]bool{all: true}
-	case !t.stale[all]:
-		t.stale[path] = true
+// refresh takes up what has arrived. The caller holds mu.
+func (t *Table[V]) refresh() error {
+	err := t.apply(t.arrivals.take())
+	if err != nil {
+		t.arrivals.outdateAll()
+		return fmt.Errorf("read records of type %s: %w", t.recordType, err)
 	}
-	select {
-	case t.changed <- struct{}{}:
-	default:
-	}
+	return nil
 }
 
-// refresh folds the stale records again. The caller holds mu.
-func (t *Table[V]) refresh() error {
-	t.staleMu.Lock()
-	stale := slices.Collect(maps.Keys(t.stale))
-	clear(t.stale)
-	t.staleMu.Unlock()
-	for _, prefix := range stale {
-		if prefix == t.folder() {
-			clear(t.byPath)
+func (t *Table[V]) apply(news backlog) error {
+	if news.all {
+		for _, feed := range t.feeds {
+			feed.restart()
 		}
-		if err := t.load(prefix); err != nil {
-			t.invalidate(t.folder())
-			return fmt.Errorf("read records of type %s: %w", t.recordType, err)
+		clear(t.byPath)
+		return t.load(t.arrivals.folder)
+	}
+	for path, contents := range news.byPath {
+		f := t.byPath[path].withAll(contents)
+		if f != nil {
+			t.set(path, f)
+		} else if err := t.load(path); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-// load holds the history of one record in memory at a time.
+func (t *Table[V]) set(path string, f *folded[V]) {
+	for _, feed := range t.feeds {
+		feed.note(path, t.byPath[path])
+	}
+	t.byPath[path] = f
+}
+
+// load folds the records below a path from the store. It holds the history of one in memory at a time.
 func (t *Table[V]) load(prefix string) error {
 	var current string
 	var valid, revoked [][]byte
-	flush := func() (err error) {
-		if len(valid)+len(revoked) > 0 {
-			t.byPath[current], err = fold[V](valid, revoked)
+	flush := func() error {
+		if len(valid)+len(revoked) == 0 {
+			return nil
 		}
+		f, err := fold[V](valid, revoked)
+		if err != nil {
+			return err
+		}
+		t.set(current, f)
 		valid, revoked = nil, nil
-		return err
+		return nil
 	}
-	err := t.store.RecordCommits(prefix, func(r storage.Revision, content []byte) (err error) {
+	err := t.store.RecordCommits(prefix, func(r storage.Revision, content []byte) error {
 		if r.Path != current {
-			err = flush()
+			if err := flush(); err != nil {
+				return err
+			}
+			current = r.Path
 		}
-		if current = r.Path; r.Revoked {
+		if r.Revoked {
 			revoked = append(revoked, content)
 		} else {
 			valid = append(valid, content)
 		}
-		return err
+		return nil
 	})
-	return errors.Join(err, flush())
+	if err != nil {
+		return err
+	}
+	return flush()
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -16,7 +17,48 @@ import (
 
 type replica struct {
 	*Table[string]
-	t *testing.T
+	t      *testing.T
+	feed   *Feed[string]
+	mirror map[string]Record[string] // what the feed has said
+}
+
+func openReplica(t *testing.T, store *storage.Store) replica {
+	table := Open[string](store, "note")
+	return replica{table, t, table.Follow(), map[string]Record[string]{}}
+}
+
+// wantSameAsFresh compares the table, and what its feed adds up to, with a table that reads everything at once.
+func (r replica) wantSameAsFresh() {
+	r.t.Helper()
+	byKey := func(table *Table[string]) map[string]Record[string] {
+		all := map[string]Record[string]{}
+		must(r.t, table.Each(func(found Record[string]) { all[found.Key] = found }))
+		return all
+	}
+	fresh := Open[string](r.store, "note")
+	defer fresh.Close()
+	want := byKey(fresh)
+	if got := byKey(r.Table); !reflect.DeepEqual(got, want) {
+		r.t.Fatalf("the table has %+v, want %+v", got, want)
+	}
+	changes, err := r.feed.Next()
+	must(r.t, err)
+	if changes.All {
+		clear(r.mirror)
+	}
+	for old, now := range changes.Records() {
+		known, found := r.mirror[now.Key]
+		if !found {
+			known = unwritten[string](now.Key)
+		}
+		if !reflect.DeepEqual(old, known) {
+			r.t.Fatalf("the feed says that %+v was %+v", known, old)
+		}
+		r.mirror[now.Key] = now
+	}
+	if !reflect.DeepEqual(r.mirror, want) {
+		r.t.Fatalf("the feed adds up to %+v, want %+v", r.mirror, want)
+	}
 }
 
 func must(t *testing.T, err error) {
@@ -31,7 +73,7 @@ func replicas(t *testing.T, count int) (all []replica) {
 	for i := range count {
 		store, err := storage.Open(storage.Config{Dir: "data", FS: vfs.NewMem(), Name: fmt.Sprint("e", i)})
 		must(t, err)
-		r := replica{Open[string](store, "note"), t}
+		r := openReplica(t, store)
 		t.Cleanup(func() { must(t, errors.Join(r.Close(), store.Close())) })
 		if all = append(all, r); i > 0 {
 			must(t, all[0].store.Admit(t.Context(), store.Node(), store.Name()))
@@ -105,13 +147,17 @@ func TestSameStateInAnyOrder(t *testing.T) {
 					if must(t, r.Repeat(t.Context(), key)); r.state() != before {
 						t.Fatalf("a repetition made %s of %s", r.state(), before)
 					}
+				case action == 3:
+					must(t, r.Carry(t.Context(), key))
 				default:
 					must(t, r.Put(t.Context(), key, fmt.Sprint(step)))
 				}
-				r.state()
+				if random.IntN(3) == 0 { // otherwise several changes come at once
+					r.wantSameAsFresh()
+				}
 			}
 			converge(all)
-			fresh := replica{Open[string](founder, "note"), t}
+			fresh := openReplica(t, founder)
 			defer fresh.Close()
 			for i, r := range all {
 				if got, want := r.state(), fresh.state(); got != want && founder.IsMember(r.store.Node()) {
@@ -174,4 +220,48 @@ func TestUnknownFieldsAreKept(t *testing.T) {
 	if err := older.Put(t.Context(), "u", user{Name: strings.Repeat("x", format.MaxRecordValue)}); !errors.Is(err, storage.ErrTooLarge) {
 		t.Errorf("a value above the limit: %v", err)
 	}
+}
+
+func TestFeedNamesOnlyWhatHasChanged(t *testing.T) {
+	r := replicas(t, 1)[0]
+	want := func(all bool, count int) {
+		t.Helper()
+		changes, err := r.feed.Next()
+		if err != nil || changes.All != all || len(changes.list) != count {
+			t.Fatalf("all: %v, %d records, %v; want %v, %d", changes.All, len(changes.list), err, all, count)
+		}
+	}
+	must(t, r.Put(t.Context(), "a", "1"))
+	want(true, 1)
+	want(false, 0)
+	must(t, r.Put(t.Context(), "b", "1"))
+	must(t, r.Put(t.Context(), "b", "2"))
+	want(false, 1)
+	r.feed.Restart()
+	want(true, 2)
+}
+
+// TestUnreadTableStaysBounded lets more arrive than a table keeps until its next use.
+func TestUnreadTableStaysBounded(t *testing.T) {
+	r := replicas(t, 1)[0]
+	r.wantSameAsFresh()
+	writer := openReplica(t, r.store)
+	defer writer.Close()
+	for i := range 20 {
+		must(t, writer.Put(t.Context(), fmt.Sprint(i%3), strings.Repeat(fmt.Sprint(i%10), maxBacklogBytes/8)))
+	}
+	if held := r.arrivals.backlog.bytes; held > maxBacklogBytes {
+		t.Errorf("it holds %d bytes", held)
+	}
+	r.wantSameAsFresh()
+
+	commits := make([]storage.Committed, maxBacklogPaths+1)
+	for i := range commits {
+		commits[i].Commit = &storage.Commit{Kind: storage.KindRecord, Path: format.RecordPath("note", fmt.Sprint(i))}
+	}
+	r.arrivals.add(commits)
+	if news := r.arrivals.backlog; !news.all || len(news.byPath) > 0 {
+		t.Errorf("it holds %d paths", len(news.byPath))
+	}
+	r.wantSameAsFresh()
 }
