@@ -80,7 +80,21 @@ func (b *bench) endSection(p part, failed bool) {
 	b.rows.Reset()
 }
 
-const reportHead = "# Benchmarks\n\n" +
+// reportGuide has no figures, so that each stands once.
+const reportGuide = `Several sections measure views and saves, each with another wiki and load. Figures are comparable only within a row. These count:
+
+| question | section |
+|---|---|
+| How many page views does a node serve? | [views](#views) |
+| How many saves does it take? | [saves](#saves) |
+| How soon is a save on another node? | [latency](#latency) |
+| How fast is search, and how much memory does a node need? | [notes](#notes) |
+| How long does a new node take to join? | [history](#history), [long-history](#long-history) |
+
+The views and saves under accounts, peers, second-node and size serve only as comparisons: read their ratios.
+`
+
+const reportHead = "# Benchmarks\n\n" + reportGuide + "\n" +
 	"`make bench` writes this page from one run. `go run ./integration/bench -only NAME` repeats one section.\n" +
 	"`make bench-quick BASE=COMMIT` compares views, saves, search and idle memory with a build of another commit.\n" + `
 - **Hardware:** %d cores (%s), which servers and load generators share; %s/%s, %s.

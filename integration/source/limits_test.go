@@ -58,9 +58,70 @@ var limitRows = []struct{ label, constants string }{
 	{"DNS connections over TCP", "maxDNSConns maxDNSConnsOfClient"},
 }
 
-// TestLimitsTable: the limits in docs/OPERATING.md are those of the code, and none that clients meet is missing.
+// packageLimitRows does the same for the rows whose constants may be in any file of a package.
+var packageLimitRows = []struct{ pkg, label, constants string }{
+	{"wiki/search", "search query", "maxQuery maxQueryParts"},
+	{"wiki/server", "services shown on a page", "MaxShownServices"},
+	{"internal/team/access", "users, groups, rules", "maxUsers maxGroups maxRules"},
+	{"internal/team/access", "tokens of a user", "maxTokens"},
+	{"internal/team/access", "names in a rule's list, or groups in a claim", "maxNamed"},
+	{"internal/team/access", "password", "minPassword maxPassword"},
+	{"internal/team/access", "password checks", "maxHashing maxHashWaiting"},
+	{"internal/team/access", "failed logins, per node", "freeAttempts attemptEvery"},
+	{"internal/team/access", "login", "passwordSession providerSession"},
+	{"internal/team/access", "invitation link", "linkTTL maxLinkTTL"},
+	{"internal/team/comment", "comment", "maxText maxMentions"},
+	{"internal/team/comment", "comments", "maxOfPage maxOfWiki"},
+	{"internal/team/watch", "watches", "maxWatches"},
+	{"internal/team/watch", "inbox", "inboxLength"},
+	{"internal/team/notify", "webhooks", "maxWebhooks"},
+	{"internal/team/notify", "waiting notifications", "maxQueued maxAge"},
+	{"wiki/internal/takeback", "`page undo`", "maxEdits"},
+	{"wiki/fromhtml", "imported HTML file", "MaxHTML maxNodes"},
+	{"cmd/erwik/internal/importer", "images in `data:` URLs", "maxEmbedded"},
+	{"wiki/internal/ingest", "search for a page's previous import", "maxRevisions maxHistoryBytes"},
+	{"internal/compute/runtime", "deployments", "maxDeployments maxSpec maxSidecars"},
+	{"internal/compute/runtime/bundle", "source", "maxFiles maxBytes"},
+	{"internal/state/blob", "blobs", "MaxSize defaultLimit"},
+	{"internal/compute/runtime/build", "build", "Timeout maxCache"},
+	{"internal/compute/runtime", "start", "startTime slowStartTime"},
+	{"internal/compute/runtime", "memory", "engineSlack"},
+	{"internal/compute/runtime/js", "body for `js` and CGI", "maxBody"},
+	{"internal/compute/runtime/wasm", "body for `js` and CGI", "maxBody"},
+	{"internal/compute/runtime", "nested calls", "maxDepth maxOutgoing"},
+	{"services", "calls that wait for a start", "maxWaitingForOne maxWaiting"},
+	{"services", "transactions", "maxTransactions"},
+	{"internal/compute/runtime", "draining", "drainTime"},
+	{"internal/compute/runtime", "log per service and node", "maxLogLines maxLogLine maxLogRate"},
+	{"internal/compute/broker/bus", "message", "MaxMessage"},
+	{"internal/compute/broker/bus", "NATS connections per node", "maxConnections maxSubscriptions"},
+	{"internal/compute/broker/bus", "unread by a NATS client", "maxPending writeTime maxPendingInAll"},
+	{"internal/compute/broker", "subscriptions over HTTP", "maxSubscriptions"},
+	{"internal/compute/broker", "unread by one of them", "maxMailbox stallTime maxBuffered"},
+	{"internal/compute/broker", "open HTTP requests and asynchronous calls", "maxWaiting"},
+	{"internal/compute/broker", "flow, per node", "maxFlowCalls maxMailbox maxBuffered"},
+	{"internal/compute/broker", "slow path", "pacedChunk"},
+	{"internal/compute/broker/bus", "slow path", "maxQueuedSlow"},
+	{"internal/compute/broker", "kept patterns", "maxRules maxBytes"},
+	{"internal/compute/broker", "messages of NATS clients that wait for the disk", "maxBuffered"},
+	{"internal/compute/kv", "buckets with durable keys", "maxBuckets maxBucketsEver"},
+	{"internal/compute/kv", "quota of a bucket", "quota writeCost objectQuota"},
+	{"internal/compute/kv", "key", "maxKey"},
+	{"internal/state/blob", "object", "MaxSize"},
+	{"internal/compute/kv", "value with a TTL", "maxCached maxTTL"},
+	{"internal/compute/kv", "cache per node", "cacheSize"},
+	{"internal/api", "amount", "MaxCredits"},
+	{"internal/commons/credit", "memo, `--key` of a payment", "maxText"},
+	{"internal/commons/trust", "scored parties", "maxParties"},
+	{"internal/commons/policy", "policy script", "maxScript"},
+	{"internal/commons/policy", "results of a policy", "maxTiers maxPrice"},
+	{"cmd/erwik/internal/farm", "wikis of a farm", "maxWikis"},
+	{"cmd/erwik", "connections of a farm", "farmConnections"},
+}
+
+// TestLimitsTable: the limits in docs/LIMITS.md are those of the code, and none that clients meet is missing.
 func TestLimitsTable(t *testing.T) {
-	text, err := os.ReadFile("../../docs/OPERATING.md")
+	text, err := os.ReadFile("../../docs/LIMITS.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -77,38 +138,62 @@ func TestLimitsTable(t *testing.T) {
 		}
 	}
 	for _, row := range limitRows {
-		_, cell, _ := strings.Cut(string(text), "\n| "+row.label+" |")
-		cell, _, _ = strings.Cut(cell, "|")
-		figures := figuresOf(cell)
+		checkRow(t, string(text), row.label, row.constants, values)
 		for name := range strings.FieldsSeq(row.constants) {
 			delete(undocumented, name)
-			at := slices.Index(figures, values[name])
-			if at < 0 {
-				t.Errorf("%s is %d, but the row %q says %q", name, values[name], row.label, cell)
-			}
-			figures = figures[at+1:]
 		}
+	}
+	for _, row := range packageLimitRows {
+		checkRow(t, string(text), row.label, row.constants, constantsOf(all, row.pkg))
 	}
 	for name, file := range undocumented {
 		t.Errorf("%s: %s is not in limitRows", file, name)
 	}
 }
 
+// checkRow finds the values of the constants, in their order, in the first cell after the label.
+func checkRow(t *testing.T, page, label, constants string, values map[string]int64) {
+	t.Helper()
+	rows := strings.Split(page, "\n| "+label+" |")
+	if len(rows) != 2 {
+		t.Errorf("docs/LIMITS.md has %d rows %q, want one", len(rows)-1, label)
+		return
+	}
+	cell, _, _ := strings.Cut(rows[1], "|")
+	figures := figuresOf(cell)
+	for name := range strings.FieldsSeq(constants) {
+		value, found := values[name]
+		at := slices.Index(figures, value)
+		if !found {
+			t.Errorf("the row %q names the constant %s, which is gone or is no plain number", label, name)
+		} else if at < 0 {
+			t.Errorf("%s is %d, but the row %q says %q", name, value, label, cell)
+		}
+		figures = figures[at+1:]
+	}
+}
+
 // figuresOf returns the numbers in a text, with sizes in bytes and durations in nanoseconds.
 func figuresOf(text string) (figures []int64) {
-	units := map[string]int64{"": 1, "KiB": 1 << 10, "MiB": 1 << 20, "s": int64(time.Second), "min": int64(time.Minute)}
-	for _, m := range regexp.MustCompile(`(\d[\d,]*)(?: (KiB|MiB|s|min)\b)?`).FindAllStringSubmatch(text, -1) {
+	units := map[string]int64{
+		"": 1, "KiB": 1 << 10, "MiB": 1 << 20, "GiB": 1 << 30,
+		"s": int64(time.Second), "min": int64(time.Minute), "hours": int64(time.Hour), "days": int64(24 * time.Hour),
+	}
+	for _, m := range regexp.MustCompile(`(\d[\d,]*)(?: (KiB|MiB|GiB|s|min|hours|days)\b)?`).FindAllStringSubmatch(text, -1) {
 		n, _ := strconv.ParseInt(strings.ReplaceAll(m[1], ",", ""), 10, 64)
 		figures = append(figures, n*units[m[2]])
 	}
 	return figures
 }
 
-// constantsOf evaluates the constants of a file; durations in nanoseconds.
-func constantsOf(all []source, file string) map[string]int64 {
+// constantsOf evaluates the constants of a file or a package; durations in nanoseconds.
+func constantsOf(all []source, place string) map[string]int64 {
+	durations := map[string]time.Duration{
+		"time.Millisecond": time.Millisecond, "time.Second": time.Second, "time.Minute": time.Minute, "time.Hour": time.Hour,
+	}
 	values := make(map[string]int64)
 	for _, s := range all {
-		if s.path != file {
+		if s.isTest() || s.path != place && s.pkg() != place {
 			continue
 		}
 		for _, d := range s.file.Decls {
@@ -123,7 +208,7 @@ func constantsOf(all []source, file string) map[string]int64 {
 						continue
 					}
 					expr := types.ExprString(v.Values[i])
-					for unit, d := range map[string]time.Duration{"time.Second": time.Second, "time.Minute": time.Minute, "time.Millisecond": time.Millisecond} {
+					for unit, d := range durations {
 						expr = strings.ReplaceAll(expr, unit, strconv.FormatInt(int64(d), 10))
 					}
 					if value, err := types.Eval(token.NewFileSet(), nil, token.NoPos, expr); err == nil && value.Value != nil && value.Value.Kind() == constant.Int {

@@ -1,6 +1,6 @@
 package html
 
-// The limits of the user interface. docs/OPERATING.md lists them, and a test compares
+// The limits of the user interface. docs/LIMITS.md lists them, and a test compares
 // the two.
 const (
 	// maxRenders is how many pages are rendered at once; more wait. Expensive pages

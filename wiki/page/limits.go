@@ -1,6 +1,6 @@
 package page
 
-// The limits of views and merges. docs/OPERATING.md lists them, and a test compares
+// The limits of views and merges. docs/LIMITS.md lists them, and a test compares
 // the two.
 const (
 	// maxViewMerges and maxEditMerges are how many views of several heads are made at once,

@@ -8,7 +8,7 @@ import (
 	"github.com/erwik/erwik/wiki/metrics"
 )
 
-// The limits of requests. docs/OPERATING.md lists them, and a test
+// The limits of requests. docs/LIMITS.md lists them, and a test
 // compares the two.
 const (
 	// For each kind, the first number of requests is served at once, and the second may

@@ -2,7 +2,7 @@ package access
 
 import "time"
 
-// docs/ACCESS.md lists these limits.
+// docs/LIMITS.md lists these limits.
 const (
 	maxUsers, maxGroups, maxRules = 10_000, 1000, 1000
 	maxTokens                     = 100 // of one user

@@ -22,7 +22,7 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// docs/TEAM.md lists these limits.
+// docs/LIMITS.md lists these limits.
 const (
 	maxText, maxQuote, maxContext = 10_000, 2000, 200 // bytes
 	maxOfPage, maxOfWiki          = 1000, 100_000

@@ -19,7 +19,7 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// docs/TEAM.md lists these limits.
+// docs/LIMITS.md lists these limits.
 const (
 	maxWebhooks = 20
 	maxQueued   = 1000 // for one recipient

@@ -20,7 +20,7 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// docs/TEAM.md lists these limits.
+// docs/LIMITS.md lists these limits.
 const (
 	maxWatches  = 200 // of one user
 	inboxLength = 100
