@@ -116,7 +116,7 @@ release: package-files ## build binaries for Linux, macOS and Windows and Debian
 	@for arch in amd64 arm64; do GO=$(GO) deploy/debian/build bin/release/erwik-linux-$$arch $$arch '$(VERSION)' bin/release || exit 1; done
 	@cp bin/package/NOTICES bin/release && cd bin/release && sha256sum erwik* NOTICES >SHA256SUMS
 
-film: build ## make the pictures of the README again, with Chromium
+film: build ## make the pictures of the README and the manual again, with Chromium
 	$(GO) run ./integration/film -erwik bin/erwik -out docs
 
 run: build ## build, and serve a wiki on :8000 from the folder data

@@ -1,4 +1,4 @@
-// Command film makes the pictures of the README: a page, the state of the nodes, and a
+// Command film makes the pictures of the README and the manual: some screens, and a
 // short animation of a node that fails and comes back.
 //
 //	go run ./integration/film -erwik bin/erwik -out docs
@@ -131,13 +131,25 @@ func film(erwik, out string) error {
 			return fmt.Errorf("scene %d: %w", i+1, err)
 		}
 	}
-	return reel.write(filepath.Join(out, "heal.gif"))
+	if err := reel.write(filepath.Join(out, "heal.gif")); err != nil {
+		return err
+	}
+	if err := left.scale(1); err != nil {
+		return err
+	}
+	return stills(left, out)
 }
 
 // save saves a page on top of the current one.
 func save(n *node, name, text string) error {
 	body := fmt.Sprintf(`{"text":%q,"author":"Ann","base":["current"]}`, text)
-	r, err := http.NewRequest(http.MethodPut, "http://"+n.address+"/-/api/v1/pages/"+strings.ReplaceAll(name, " ", "%20"), strings.NewReader(body))
+	return send(n, http.MethodPut, "pages/"+name, body)
+}
+
+// send calls a route of the API with JSON.
+func send(n *node, method, route, body string) error {
+	address := "http://" + n.address + "/-/api/v1/" + strings.ReplaceAll(route, " ", "%20")
+	r, err := http.NewRequest(method, address, strings.NewReader(body))
 	if err != nil {
 		return err
 	}
@@ -148,7 +160,7 @@ func save(n *node, name, text string) error {
 	}
 	defer answer.Body.Close()
 	if answer.StatusCode >= 300 {
-		return fmt.Errorf("save %s: %s", name, answer.Status)
+		return fmt.Errorf("%s %s: %s", method, route, answer.Status)
 	}
 	return nil
 }

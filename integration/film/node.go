@@ -23,6 +23,7 @@ func (n *node) start() error {
 		listen = "127.0.0.1:0"
 	}
 	args := []string{"serve", "--listen", listen, "--data", filepath.Join(n.dir, n.name), "--name", n.name, "--site", "Bike shop", "--log-level", "error"}
+	args = append(args, "--runtime", "js")
 	if n.join != "" {
 		args = append(args, "--join", n.join)
 	}

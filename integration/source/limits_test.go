@@ -74,6 +74,7 @@ var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"internal/team/comment", "comments", "maxOfPage maxOfWiki"},
 	{"internal/team/watch", "watches", "maxWatches"},
 	{"internal/team/watch", "inbox", "inboxLength"},
+	{"wiki/server", "inbox", "maxActivity"},
 	{"internal/team/notify", "webhooks", "maxWebhooks"},
 	{"internal/team/notify", "waiting notifications", "maxQueued maxAge"},
 	{"wiki/internal/takeback", "`page undo`", "maxEdits"},
