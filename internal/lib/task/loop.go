@@ -1,7 +1,9 @@
 package task
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"log/slog"
 	"reflect"
 	"time"
@@ -28,6 +30,9 @@ type Source = func() <-chan struct{}
 // On lists the sources that wake a loop.
 func On(sources ...Source) []Source { return sources }
 
+// ErrIdle is returned by a step that has nothing to do until its loop is woken. It is no failure.
+var ErrIdle = errors.New("idle")
+
 // Run repeats step until ctx ends.
 func (l Loop) Run(ctx context.Context, step func(context.Context) error) {
 	logged := ""
@@ -37,23 +42,28 @@ func (l Loop) Run(ctx context.Context, step func(context.Context) error) {
 			woken[i] = source()
 		}
 		err := step(ctx)
-		if err == nil {
+		switch {
+		case err == nil:
 			logged = ""
 			Wait(ctx, l.Every, woken...)
-			continue
-		}
-		if l.Logger != nil && err.Error() != logged && ctx.Err() == nil {
-			l.Logger.Warn(l.What, "err", err)
-		}
-		logged = err.Error()
-		switch {
-		case l.Retry > 0:
-			Sleep(ctx, l.Retry)
-		case l.Every > 0:
-			Sleep(ctx, l.Every)
-		default:
+		case errors.Is(err, ErrIdle):
+			logged = ""
 			Wait(ctx, 0, woken...)
+		default:
+			if l.Logger != nil && err.Error() != logged && ctx.Err() == nil {
+				l.Logger.Warn(l.What, "err", err)
+			}
+			logged = err.Error()
+			l.pauseAfterFailure(ctx, woken)
 		}
+	}
+}
+
+func (l Loop) pauseAfterFailure(ctx context.Context, woken []<-chan struct{}) {
+	if pause := cmp.Or(l.Retry, l.Every); pause > 0 {
+		Sleep(ctx, pause)
+	} else {
+		Wait(ctx, 0, woken...)
 	}
 }
 

@@ -60,6 +60,7 @@ func TestLoop(t *testing.T) {
 	}{
 		"woken only":                {Loop{}, fine, []int{0, 1}},
 		"woken and periodic":        {Loop{Every: 4 * time.Second}, fine, []int{0, 1, 5, 9}},
+		"idle":                      {Loop{Every: 4 * time.Second}, func(int) error { return ErrIdle }, []int{0, 1}},
 		"a failure pauses":          {Loop{Retry: 3 * time.Second}, failFirst, []int{0, 3}},
 		"it pauses for a period":    {Loop{Every: 4 * time.Second}, failFirst, []int{0, 4, 8}},
 		"or waits for a new change": {Loop{}, failFirst, []int{0, 1}},

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage/datadir"
 )
 
@@ -119,7 +120,12 @@ func (d Dir) Add(s Settings) error {
 	if err := os.MkdirAll(d.folder(s.Host), 0o700); err != nil {
 		return err
 	}
-	return write(d, s.Host, settingsFile, s)
+	if err := write(d, s.Host, settingsFile, s); err != nil {
+		return err
+	}
+	now := time.Now()
+	os.Chtimes(d.folder(""), now, now) // for [meshedWikis]; without it, the farm notices within rescanEvery
+	return nil
 }
 
 // Remove ends the hosting of a wiki. With purge, it waits until the wiki has stopped, and deletes its data.
@@ -136,14 +142,12 @@ func (d Dir) Remove(ctx context.Context, host string, purge bool) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, 2*stopTime)
 	defer cancel()
-	for poll := time.Tick(50 * time.Millisecond); ; {
+	for {
 		lock, err := datadir.Lock(d.Data(host))
 		if err == nil {
 			return errors.Join(lock.Close(), os.RemoveAll(d.folder(host)))
 		}
-		select {
-		case <-poll:
-		case <-ctx.Done():
+		if !task.Sleep(ctx, 50*time.Millisecond) {
 			return fmt.Errorf("the data of %s is still in use, and was kept: %w", host, err)
 		}
 	}

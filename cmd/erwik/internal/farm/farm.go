@@ -3,17 +3,21 @@
 package farm
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"log/slog"
 	"maps"
 	"net/http"
 	"net/netip"
+	"slices"
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage/datadir"
 )
 
@@ -35,9 +39,8 @@ type Farm struct {
 	lock      io.Closer
 	transport *http.Transport
 	biller    *biller
-	ctx       context.Context
-	cancel    context.CancelFunc
-	running   sync.WaitGroup
+	running   *task.Group
+	meshed    meshedWikis // only tend uses it
 
 	mu        sync.Mutex
 	processes map[string]*process // by host
@@ -66,63 +69,57 @@ func Open(cfg Config) (*Farm, error) {
 			MaxIdleConnsPerHost: 64, IdleConnTimeout: time.Minute, ExpectContinueTimeout: time.Second, DisableCompression: true,
 		},
 	}
-	f.ctx, f.cancel = context.WithCancel(context.Background())
-	f.repeat(tendEvery, "read the wikis", f.tend)
+	f.running, f.meshed = task.NewGroup(context.Background()), meshedWikis{dir: cfg.Dir}
+	task.Loop{What: "read the wikis", Logger: cfg.Logger, Every: tendEvery}.Start(f.running, f.tend)
 	if cfg.Billing.Ledger != nil {
-		f.repeat(cfg.Billing.Every, "bill the wikis", func() error { return f.biller.billAll(f.ctx) })
+		task.Loop{What: "bill the wikis", Logger: cfg.Logger, Every: cfg.Billing.Every}.Start(f.running, f.biller.billAll)
 	}
 	return f, nil
 }
 
 // Close stops all wikis, and saves what they owe.
 func (f *Farm) Close() (err error) {
-	f.mu.Lock()
-	f.cancel()
-	f.mu.Unlock()
 	f.transport.CloseIdleConnections()
-	f.running.Wait()
+	f.running.Stop(nil)
 	if f.cfg.Billing.Ledger != nil {
-		err = f.biller.billAll(f.ctx)
+		err = f.biller.billAll(f.running.Context())
 	}
 	return errors.Join(err, f.lock.Close())
 }
 
-func (f *Farm) repeat(every time.Duration, what string, step func() error) {
-	f.running.Go(func() {
-		for tick, last := time.Tick(every), ""; f.ctx.Err() == nil; {
-			err := step()
-			if err != nil && err.Error() != last {
-				f.cfg.Logger.Error(what, "err", err)
-			}
-			last = fmt.Sprint(err)
-			select {
-			case <-tick:
-			case <-f.ctx.Done():
-			}
-		}
-	})
-}
-
-// tend starts the wikis that have a mesh, and stops idle, changed and removed ones.
-func (f *Farm) tend() error {
-	all, err := f.cfg.Dir.all()
+// tend starts the wikis that have a mesh, and stops idle, changed and removed ones. It reads no sleeping wiki.
+func (f *Farm) tend(context.Context) error {
+	hosts, failure := f.meshed.list(time.Now())
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	maps.DeleteFunc(f.failed, func(_ string, at time.Time) bool { return time.Since(at) >= restartAfter })
-	for _, s := range all {
-		if s.meshed() && f.processes[s.Host] == nil && f.mayStart(s) {
+	for _, host := range hosts {
+		if f.processes[host] != nil || !f.failed[host].IsZero() {
+			continue
+		}
+		s, err := f.cfg.Dir.settings(host)
+		if err == nil && s.meshed() {
 			f.start(s)
 		}
 	}
-	for host, p := range f.processes {
-		if s, _ := f.cfg.Dir.settings(host); s != p.Settings || p.idle() && time.Since(p.used) >= f.cfg.Idle {
-			p.stop()
-		}
+	for _, host := range slices.Sorted(maps.Keys(f.processes)) {
+		failure = cmp.Or(failure, f.review(f.processes[host]))
+	}
+	return failure
+}
+
+// review stops a wiki that is idle, changed or removed. One whose settings cannot be read runs on as it is.
+func (f *Farm) review(p *process) error {
+	s, err := f.cfg.Dir.settings(p.Host)
+	removed := errors.Is(err, fs.ErrNotExist)
+	changed := err == nil && s != p.Settings
+	unused := p.idle() && time.Since(p.used) >= f.cfg.Idle
+	if removed || changed || unused {
+		p.stop()
+		return nil
 	}
 	return err
 }
-
-func (f *Farm) mayStart(s Settings) bool { return f.ctx.Err() == nil && f.failed[s.Host].IsZero() }
 
 func (p *process) idle() bool { return p.busy == 0 && !p.meshed() }
 
@@ -160,7 +157,7 @@ func (f *Farm) claim(s Settings) (p, obstacle *process, err error) {
 		p.stop()
 		return nil, p, nil
 	case p != nil:
-	case !f.mayStart(s):
+	case f.running.Context().Err() != nil || !f.failed[s.Host].IsZero():
 		return nil, nil, errFailed
 	default:
 		if obstacle, err = f.makeRoom(); obstacle != nil || err != nil {

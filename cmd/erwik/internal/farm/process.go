@@ -47,9 +47,9 @@ type process struct {
 // start runs a wiki in the background. The caller holds mu.
 func (f *Farm) start(s Settings) *process {
 	p := &process{Job: Job{s, f.cfg.Dir.Data(s.Host), rand.Text()}, ready: make(chan struct{}), done: make(chan struct{})}
-	p.ctx, p.stop = context.WithCancel(f.ctx)
+	p.ctx, p.stop = context.WithCancel(f.running.Context())
 	f.processes[s.Host], p.used = p, time.Now()
-	f.running.Go(func() {
+	started := f.running.Go(func(context.Context) {
 		err := f.run(p)
 		f.mu.Lock()
 		defer f.mu.Unlock()
@@ -61,6 +61,10 @@ func (f *Farm) start(s Settings) *process {
 		delete(f.processes, s.Host)
 		close(p.done)
 	})
+	if !started { // the farm is closing
+		delete(f.processes, s.Host)
+		close(p.done)
+	}
 	return p
 }
 

@@ -35,7 +35,7 @@ func (f *Farm) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		refuse(w, r, http.StatusNotFound, "no_wiki", fmt.Sprintf("this farm has no wiki %s", host), "check the address")
 	case err != nil: // tend logs it
 		unavailable(w, r, errFailed)
-	case changes(r) && f.biller.unfunded(f.ctx, s):
+	case changes(r) && f.biller.unfunded(f.running.Context(), s):
 		refuse(w, r, http.StatusPaymentRequired, "no_credit", "this wiki is read-only, because its owner has no credits",
 			"go back to keep your text, and ask the owner to add credits")
 	default:
