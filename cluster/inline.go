@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/internal/lib/budget"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -91,7 +92,7 @@ func (n *Node) storeInline(c mesh.Carried) {
 }
 
 // maxQueuedContent bounds the contents of commits that wait for the core, in bytes.
-const maxQueuedContent = 4 << 20
+const maxQueuedContent = budget.InlineCommits
 
 // committed queues commits that the store has published. The store calls it inside
 // a save, so it never waits.

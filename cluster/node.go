@@ -83,6 +83,7 @@ type Node struct {
 
 	admissions admissions
 	out        mesh.Outputs
+	listed     listWatch
 
 	conns  connections
 	state  state
@@ -247,6 +248,7 @@ func (n *Node) loop() {
 // act executes the outputs of the core. The caller holds coreMu. It never waits for a
 // neighbor.
 func (n *Node) act() {
+	n.listed.check(n.core)
 	n.core.Take(&n.out)
 	o := &n.out
 	if o.Empty() {

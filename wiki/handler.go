@@ -16,6 +16,8 @@ import (
 // Handler serves a wiki over HTTP. Make one with [NewHandler] and Close it.
 type Handler struct {
 	*server.Server
+	siteName           string
+	cacheBytes         int
 	site               *html.Handler
 	git                *githttp.Handler
 	router, pageRouter *mux.Router
@@ -29,20 +31,54 @@ type Handler struct {
 
 // NewHandler returns the handler of all addresses of a wiki. An error is a mistake in cfg.
 func NewHandler(cfg server.Config) (*Handler, error) {
+	h, err := Open(cfg)
+	if err != nil {
+		return nil, err
+	}
+	if err := h.mount(&cfg); err != nil {
+		h.Close()
+		return nil, err
+	}
+	return h, nil
+}
+
+// Open is the first half of [NewHandler]: pages can be read and saved, so that other features can be built on
+// them. The handler must not get a request before [Handler.Mount]. Close it in any case.
+func Open(cfg server.Config) (*Handler, error) {
 	s, err := server.New(cfg)
 	if err != nil {
 		return nil, err
 	}
-	h := &Handler{Server: s, loginPage: cfg.LoginPage, git: withoutGit()}
-	if h.site, err = html.New(s, cfg.Site, cfg.CacheBytes); err != nil {
-		s.Close()
-		return nil, err
+	return &Handler{Server: s, git: withoutGit(), siteName: cfg.Site, cacheBytes: cfg.CacheBytes}, nil
+}
+
+// Mount is the second half of [NewHandler]; call it once. Of features, it reads Routes, OperatorCalls,
+// Intercept and LoginPage, which Open ignores. It also reads Sources, Registry, Git, Folders, Backup, Team,
+// LineBreaks and Credits; those that are nil keep what Open was given.
+func (h *Handler) Mount(features server.Config) error {
+	for _, source := range features.Sources {
+		h.Metrics.Add(source)
 	}
-	if err := h.mount(&cfg); err != nil {
-		s.Close()
-		return nil, err
+	if features.Registry != nil {
+		h.Registry = features.Registry
 	}
-	return h, nil
+	if features.Git != nil {
+		h.Git = features.Git
+	}
+	if features.Folders != nil {
+		h.Folders = features.Folders
+	}
+	if features.Backup != nil {
+		h.Backup = features.Backup
+	}
+	if features.LineBreaks != nil {
+		h.LineBreaks = features.LineBreaks
+	}
+	if features.Credits != nil {
+		h.Credits = features.Credits
+	}
+	h.Team = h.Team || features.Team
+	return h.mount(&features)
 }
 
 // ServeHTTP implements http.Handler.

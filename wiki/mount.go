@@ -15,6 +15,7 @@ import (
 	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/api"
+	"github.com/erwik/erwik/wiki/html"
 	"github.com/erwik/erwik/wiki/internal/mount"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
@@ -23,6 +24,11 @@ import (
 // mount builds the router from the wiki's routes and those of cfg. It neither cleans nor redirects
 // paths, because page.ParseName defines valid names.
 func (h *Handler) mount(cfg *server.Config) error {
+	site, err := html.New(h.Server, h.siteName, h.cacheBytes)
+	if err != nil {
+		return err
+	}
+	h.site, h.loginPage = site, cfg.LoginPage
 	h.host = &mount.Host{Server: h.Server, Layout: h.layout}
 	h.rows = slices.Concat(h.apiRoutes(), cfg.Routes, h.defaultRoutes(cfg), h.siteRoutes())
 	if err := route.Check(h.rows); err != nil {

@@ -40,12 +40,9 @@ func (a *app) serveCommand() *cobra.Command {
 	return c
 }
 
-// memoryLimit is the soft memory limit in bytes. GOMEMLIMIT takes precedence.
-const memoryLimit = 432 << 20
-
 func (a *app) serve(ctx context.Context, s *settings) error {
 	if a.getenv("GOMEMLIMIT") == "" {
-		debug.SetMemoryLimit(memoryLimit)
+		debug.SetMemoryLimit(s.MemoryLimit())
 	}
 	if a.getenv("GOGC") == "" {
 		tuning, stop := context.WithCancel(ctx)

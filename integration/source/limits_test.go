@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"go/ast"
 	"go/constant"
 	"go/token"
@@ -35,7 +36,7 @@ var limitRows = []struct{ label, constants string }{
 	{"status, doctor, metrics", "maxStatus maxStatusWaiting"},
 	{"git clones and fetches", "maxPacks maxPacksWaiting"},
 	{"concurrent work", "maxRenders maxEditMerges maxViewMerges"},
-	{"wrong edit tokens per address", "freeGuesses maxGuessWait guessMemory maxGuessers"},
+	{"wrong edit tokens per address", "freeTokens tokenEvery maxGuessers"},
 	{"`Retry-After`", "retryMin retryMax"},
 	{"event subscribers", "maxReaders feedBuffer"},
 	{"buffered request bodies", "maxBodyMemory smallBody"},
@@ -67,6 +68,7 @@ var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"internal/team/access", "names in a rule's list, or groups in a claim", "maxNamed"},
 	{"internal/team/access", "password", "minPassword maxPassword"},
 	{"internal/team/access", "password checks", "maxHashing maxHashWaiting"},
+	{budgets, "process", "node broker"},
 	{"internal/team/access", "failed logins, per node", "freeAttempts attemptEvery"},
 	{"internal/team/access", "login", "passwordSession providerSession"},
 	{"internal/team/access", "invitation link", "linkTTL maxLinkTTL"},
@@ -128,7 +130,7 @@ func TestLimitsTable(t *testing.T) {
 	}
 	all := sources(t)
 	values, undocumented := make(map[string]int64), make(map[string]string)
-	for _, file := range []string{"wiki/server/limits.go", "wiki/html/limits.go", "wiki/limit/guesses.go", "wiki/limit/progress.go", "cluster/limits.go", "wiki/page/limits.go", "cmd/erwik/serve.go", "cmd/erwik/internal/node/http.go", "cluster/mesh/limits.go", "storage/limits.go", "services/limits.go"} {
+	for _, file := range []string{"wiki/server/limits.go", "wiki/html/limits.go", "internal/secret/guess", "wiki/limit/progress.go", "cluster/limits.go", "wiki/page/limits.go", "cmd/erwik/internal/node/http.go", "cluster/mesh/limits.go", "storage/limits.go", "services/limits.go"} {
 		for name, value := range constantsOf(all, file) {
 			if _, taken := values[name]; !taken {
 				values[name] = value
@@ -192,6 +194,12 @@ func constantsOf(all []source, place string) map[string]int64 {
 	durations := map[string]time.Duration{
 		"time.Millisecond": time.Millisecond, "time.Second": time.Second, "time.Minute": time.Minute, "time.Hour": time.Hour,
 	}
+	known := map[string]int64{}
+	if place != budgets {
+		for name, size := range constantsOf(all, budgets) {
+			known["budget."+name] = size
+		}
+	}
 	values := make(map[string]int64)
 	for _, s := range all {
 		if s.isTest() || s.path != place && s.pkg() != place {
@@ -209,6 +217,12 @@ func constantsOf(all []source, place string) map[string]int64 {
 						continue
 					}
 					expr := types.ExprString(v.Values[i])
+					expr = identifier.ReplaceAllStringFunc(expr, func(name string) string {
+						if value := cmp.Or(known[name], values[name]); value != 0 {
+							return strconv.FormatInt(value, 10)
+						}
+						return name
+					})
 					for unit, d := range durations {
 						expr = strings.ReplaceAll(expr, unit, strconv.FormatInt(int64(d), 10))
 					}
@@ -221,3 +235,8 @@ func constantsOf(all []source, place string) map[string]int64 {
 	}
 	return values
 }
+
+// budgets is the package from which other constants take their sizes.
+const budgets = "internal/lib/budget"
+
+var identifier = regexp.MustCompile(`\b[A-Za-z][\w.]*`)

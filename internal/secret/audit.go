@@ -13,6 +13,7 @@ import (
 	"sync"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage"
 )
@@ -51,9 +52,7 @@ type AuditConfig struct {
 // Audit looks for backups and node keys among all revisions of all attachments. It works only when asked.
 type Audit struct {
 	cfg     AuditConfig
-	ctx     context.Context
-	cancel  context.CancelFunc
-	reading sync.WaitGroup
+	reading *task.Group
 
 	mu      sync.Mutex
 	running chan struct{} // closed when the present pass ends; nil between passes
@@ -73,18 +72,12 @@ func OpenAudit(cfg AuditConfig) (*Audit, error) {
 		a.known = progress{}
 		err = cfg.Store.PutState(storage.State{Name: auditState})
 	}
-	a.ctx, a.cancel = context.WithCancel(context.Background())
+	a.reading = task.NewGroup(context.Background())
 	return a, err
 }
 
 // Close ends a running pass.
-func (a *Audit) Close() error {
-	a.mu.Lock()
-	a.cancel()
-	a.mu.Unlock()
-	a.reading.Wait()
-	return nil
-}
+func (a *Audit) Close() error { return a.reading.Close() }
 
 // Check reads the revisions that are new. If ctx ends first, that goes on in the background.
 func (a *Audit) Check(ctx context.Context) {
@@ -97,21 +90,21 @@ func (a *Audit) Check(ctx context.Context) {
 func (a *Audit) begin() <-chan struct{} {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.ctx.Err() != nil {
-		return a.ctx.Done()
-	}
 	if a.running != nil {
 		return a.running
 	}
-	a.running = make(chan struct{})
 	from := a.known
-	a.reading.Go(func() {
+	started := a.reading.Go(func(context.Context) {
 		err := a.pass(from)
 		a.mu.Lock()
 		defer a.mu.Unlock()
 		close(a.running)
 		a.running, a.failure = nil, err
 	})
+	if !started {
+		return a.reading.Context().Done()
+	}
+	a.running = make(chan struct{})
 	return a.running
 }
 
@@ -155,7 +148,7 @@ func (a *Audit) step(p *progress) error {
 		}
 	}
 	p.Position = next
-	return a.ctx.Err()
+	return a.reading.Context().Err()
 }
 
 func (a *Audit) inspect(p *progress, r storage.Revision) error {
@@ -179,7 +172,7 @@ func (a *Audit) inspect(p *progress, r storage.Revision) error {
 		name, _ := a.cfg.FileName(r.Path)
 		p.Leaks = append(p.Leaks, leak{name, found.Kind, found.Node, digestOfKey(found.operatorKey)})
 	}
-	return a.ctx.Err()
+	return a.reading.Context().Err()
 }
 
 // keep publishes the progress, and stores it if the disk has room.

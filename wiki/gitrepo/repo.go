@@ -11,6 +11,7 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/format/packfile"
 	"github.com/klauspost/compress/zlib"
 
+	"github.com/erwik/erwik/internal/lib/budget"
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/table"
@@ -58,8 +59,8 @@ type Objects interface {
 
 // The caches of a repository, in bytes.
 const (
-	objectCache = 12 << 20
-	deltaCache  = 8 << 20
+	objectCache = budget.GitObjects
+	deltaCache  = budget.GitDeltas
 )
 
 // Repo is an open repository.

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/budget"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/internal/scoped"
@@ -91,7 +92,7 @@ type menu struct {
 }
 
 // menuCacheBytes bounds the menus that are kept, because writing one takes longer than the rest of a page.
-const menuCacheBytes = 4 << 20
+const menuCacheBytes = budget.Menus
 
 // menu returns the list of pages, open as far as a page.
 func (h *Handler) menu(open string) template.HTML {

@@ -1,5 +1,7 @@
 package html
 
+import "github.com/erwik/erwik/internal/lib/budget"
+
 // The limits of the user interface. docs/LIMITS.md lists them, and a test compares
 // the two.
 const (
@@ -7,7 +9,7 @@ const (
 	// then leave processor time for the others.
 	maxRenders = 4
 	// defaultCacheBytes bounds the cache of rendered pages.
-	defaultCacheBytes = 32 << 20
+	defaultCacheBytes = budget.RenderedPages
 	// viewCacheFactor times as much bounds the cache of whole responses, which counts the rendered pages again.
-	viewCacheFactor = 3
+	viewCacheFactor = 1 + budget.WholeViews/budget.RenderedPages
 )

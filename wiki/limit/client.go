@@ -3,25 +3,15 @@ package limit
 import (
 	"net"
 	"net/http"
-	"net/netip"
 	"slices"
 	"strings"
+
+	"github.com/erwik/erwik/internal/secret/guess"
 )
 
 // Client names the client of a request: its address or, with IPv6, its network of 64
 // bits.
-func Client(r *http.Request) string {
-	host := HostName(r.RemoteAddr)
-	address, err := netip.ParseAddr(host)
-	if err != nil {
-		return host
-	}
-	if address = address.Unmap(); address.Is4() {
-		return address.String()
-	}
-	network, _ := address.WithZone("").Prefix(64) // fits every IPv6 address
-	return network.String()
-}
+func Client(r *http.Request) string { return guess.Client(r.RemoteAddr) }
 
 // HostName returns a host without its port.
 func HostName(host string) string {

@@ -1,5 +1,7 @@
 package page
 
+import "github.com/erwik/erwik/internal/lib/budget"
+
 // The limits of views and merges. docs/LIMITS.md lists them, and a test compares
 // the two.
 const (
@@ -9,7 +11,7 @@ const (
 	maxViewMerges, maxEditMerges = 4, 4
 	// viewCacheCost bounds the cache of views of pages with several heads, in bytes of
 	// their texts; one of a quarter of that or less is kept.
-	viewCacheCost = 20 << 20
+	viewCacheCost = budget.MergedPages
 	// maxVersionBytes bounds the texts of a conflict. The versions beyond it are
 	// counted, not shown.
 	maxVersionBytes = 4 << 20

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/secret/guess"
 	"github.com/erwik/erwik/wiki/limit"
 )
 
@@ -27,7 +28,8 @@ type Guard struct {
 	edit     []byte // SHA-256 of the edit token; nil: everybody may edit
 	operator []byte // SHA-256 of the operator key; nil: no operator
 	cookie   string // value of the cookie, which does not reveal the token
-	guesses  *limit.Guesses
+	guesses  *guess.Limiter
+	clock    func() time.Time
 	log      *slog.Logger
 
 	// callGuesses counts apart from guesses, or the tokens of services would lock their callers out of the wiki.
@@ -36,8 +38,8 @@ type Guard struct {
 	authority route.Authority // nil: there are no accounts
 }
 
-func newGuard(editToken, operatorKey string, clock func() time.Time, log *slog.Logger) *Guard {
-	g := &Guard{guesses: limit.NewGuesses(clock), callGuesses: limit.NewGuesses(clock), log: log}
+func newGuard(editToken, operatorKey string, guesses *guess.Limiter, clock func() time.Time, log *slog.Logger) *Guard {
+	g := &Guard{guesses: cmp.Or(guesses, guess.ForTokens()), clock: clock, callGuesses: limit.NewGuesses(clock), log: log}
 	if editToken != "" {
 		g.edit = hashSecret(editToken)
 		mac := hmac.New(sha256.New, []byte(cmp.Or(operatorKey, rand.Text()))) // without a secret, anybody could compute cookies for guessed tokens
@@ -199,7 +201,7 @@ func (g *Guard) checkBearer(r *http.Request) error {
 // check compares a token with valid ones, and counts wrong ones.
 func (g *Guard) check(r *http.Request, given string, valid ...[]byte) error {
 	client := limit.Client(r)
-	err := g.guesses.Check(client, given, func(given string) bool {
+	err := g.guesses.Check(g.clock(), client, given, func(given string) bool {
 		return slices.ContainsFunc(valid, func(token []byte) bool { return matches(token, given) })
 	})
 	if errors.Is(err, limit.ErrGuesses) {

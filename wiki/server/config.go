@@ -9,6 +9,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/secret/guess"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/metrics"
@@ -90,6 +91,8 @@ type Config struct {
 	Sources []metrics.Source
 	// EditToken is required for edits. If empty, everybody may edit.
 	EditToken string
+	// Guesses counts wrong edit tokens together with the node's other ports. Nil: the wiki counts alone.
+	Guesses *guess.Limiter
 	// OperatorKey is required of the operator. If empty, there is no operator.
 	OperatorKey string
 	// OperatorCalls are more actions below /-/api/v1/, by path, such as

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net/http"
 
+	"github.com/erwik/erwik/internal/lib/budget"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/metrics"
 )
@@ -22,12 +23,12 @@ const (
 
 	// maxBodyMemory bounds the bytes of all bodies above smallBody whose answers
 	// have not begun; a further body is refused.
-	maxBodyMemory = 128 << 20
+	maxBodyMemory = budget.RequestBodies
 	smallBody     = 16 << 10
 	// maxAnswerMemory bounds the unsent bytes of answers above largeAnswer, and
 	// the texts of conflicts, each counted conflictCost times. Above the limit, views are
 	// refused, and a save that conflicts gets the answer "busy".
-	maxAnswerMemory = 128 << 20
+	maxAnswerMemory = budget.Responses
 	largeAnswer     = 64 << 10
 	conflictCost    = 4 // a conflict is written as JSON or HTML, into a buffer that grows
 	// retryMin and retryMax bound the random time, in seconds, after which a refused

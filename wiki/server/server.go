@@ -108,7 +108,7 @@ func New(cfg Config) (*Server, error) {
 	if clock == nil {
 		clock = time.Now
 	}
-	s.Guard = newGuard(cfg.EditToken, cfg.OperatorKey, clock, s.Log)
+	s.Guard = newGuard(cfg.EditToken, cfg.OperatorKey, cfg.Guesses, clock, s.Log)
 	s.Guard.authority = cfg.Authority
 	if s.Ready == nil {
 		s.Ready = func() (bool, string) { return true, "" }

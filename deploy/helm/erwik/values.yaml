@@ -20,7 +20,7 @@ storage:
 
 resources:
   requests: {cpu: 100m, memory: 256Mi}
-  limits: {memory: 768Mi}
+  limits: {memory: 1Gi}
 
 # On OpenShift, which assigns the ids, set fsGroup to null.
 podSecurityContext:

@@ -13,7 +13,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
@@ -35,9 +34,8 @@ type Config struct {
 	// Script returns the first js block of a page, and its revision. An empty revision means the current one.
 	Script func(ctx context.Context, page, revision string) (script, found string, err error)
 	// Prepare runs before a record quotes a page, and fails if a member cannot follow policies.
-	Prepare    func(ctx context.Context, page string) error
-	Candidates func(service string) (api.Candidates, error)
-	Logger     *slog.Logger
+	Prepare func(ctx context.Context, page string) error
+	Logger  *slog.Logger
 }
 
 // Policy has no goroutine, and is safe for concurrent use.

@@ -18,8 +18,16 @@ const (
 	minPrefix = 7 // digits of an abbreviated revision
 )
 
-// Routes returns the API.
-func (p *Policy) Routes() []route.Route {
+// Routes returns the API. candidatesOf describes a service and its possible hosts.
+func (p *Policy) Routes(candidatesOf func(service string) (api.Candidates, error)) []route.Route {
+	explain := func(c route.Call) (api.Explanation, error) {
+		c.NoStore()
+		candidates, err := candidatesOf(c.Var("service"))
+		if err != nil {
+			return api.Explanation{}, err
+		}
+		return p.explain(candidates), nil
+	}
 	return []route.Route{{
 		Method: http.MethodGet, Path: route.V1 + "policy", Summary: "Returns the policy, open proposals and alarms.",
 		Permission: route.Read, Handler: route.Returns(p.show),
@@ -31,7 +39,7 @@ func (p *Policy) Routes() []route.Route {
 		Permission: route.Operate, Handler: route.JSON(p.approve),
 	}, {
 		Method: http.MethodGet, Path: route.V1 + "policy/explain/{service}", Summary: "Replays the ranking of a service's hosts.",
-		Permission: route.Read, Limit: route.Costly, Handler: route.Returns(p.explain),
+		Permission: route.Read, Limit: route.Costly, Handler: route.Returns(explain),
 	}}
 }
 
@@ -156,12 +164,7 @@ func (p *Policy) approve(c route.Call, r api.ApprovalRequest) (shown api.Proposa
 	return p.describe(c, p.state.Load(), b.id), nil
 }
 
-func (p *Policy) explain(c route.Call) (api.Explanation, error) {
-	c.NoStore()
-	candidates, err := p.cfg.Candidates(c.Var("service"))
-	if err != nil {
-		return api.Explanation{}, err
-	}
+func (p *Policy) explain(candidates api.Candidates) api.Explanation {
 	order, d := p.rank(candidates)
 	e := api.Explanation{Ranking: api.Map(order, func(i int) string { return candidates.Hosts[i].Name })}
 	if d == nil {
@@ -172,5 +175,5 @@ func (p *Policy) explain(c route.Call) (api.Explanation, error) {
 	} else {
 		e.Decision, e.Replayed = d.Decision, d.replay()
 	}
-	return e, nil
+	return e
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/broker/journal"
 	"github.com/erwik/erwik/internal/compute/broker/retain"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
@@ -16,9 +17,9 @@ import (
 // This file answers for the broker's data, to doctor and to backups.
 
 // repair checks and repairs kept messages. It may wait for slow nodes, so it does not share the loop of tidy.
-func (b *Broker) repair() {
-	for sleep(b.ctx, tidyEvery) {
-		b.kept.Maintain(b.ctx)
+func (b *Broker) repair(ctx context.Context) {
+	for task.Sleep(ctx, tidyEvery) {
+		b.kept.Maintain(ctx)
 	}
 }
 

@@ -11,7 +11,6 @@ import (
 	"errors"
 	"net"
 	"net/http"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -20,6 +19,7 @@ import (
 	"github.com/erwik/erwik/internal/compute/broker/bus"
 	"github.com/erwik/erwik/internal/compute/broker/retain"
 	"github.com/erwik/erwik/internal/lib/jsonline"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 )
@@ -60,12 +60,10 @@ type Broker struct {
 	subscriptions slots
 	waiting       slots // requests and asynchronous calls
 
-	ctx        context.Context
-	cancel     context.CancelCauseFunc
+	tasks      *task.Group
+	ctx        context.Context // of tasks
 	streams    context.Context // of subscriptions
 	endStreams context.CancelCauseFunc
-	spawning   sync.Mutex
-	tasks      sync.WaitGroup
 }
 
 var (
@@ -87,7 +85,8 @@ func Open(cfg Config) (b *Broker, err error) {
 	if b.bus, err = bus.Start(cfg.Config); err != nil {
 		return nil, errors.Join(err, b.kept.Close())
 	}
-	b.ctx, b.cancel = context.WithCancelCause(context.Background())
+	b.tasks = task.NewGroup(context.Background())
+	b.ctx = b.tasks.Context()
 	b.streams, b.endStreams = context.WithCancelCause(b.ctx)
 	b.rules.open(cfg.Store)
 	if err := b.start(); err != nil {
@@ -110,10 +109,14 @@ func (b *Broker) start() (err error) {
 		b.handle(retain.ReplayStream, func(p *peer, conn net.Conn) { b.kept.ServeReplay(p.ctx, jsonline.New(conn)) }),
 		b.cfg.Mesh.Announce(),
 	)
-	b.spawn(b.watch)
-	b.spawn(b.tidy)
-	b.spawn(b.repair)
-	b.spawn(b.keepCaptured)
+	log := b.cfg.Logger
+	task.Loop{Every: watchEvery, Wake: task.On(b.cfg.RightsChanged)}.Start(b.tasks, b.review)
+	task.Loop{
+		What: "apply the rules of retention", Logger: log, Retry: tidyEvery, Wake: task.On(b.rules.table.Changed),
+	}.Start(b.tasks, func(context.Context) error { return b.applyRules() })
+	task.Loop{What: "maintain kept messages", Logger: log, Every: tidyEvery}.Start(b.tasks, b.tidy)
+	b.tasks.Go(b.repair)
+	b.tasks.Go(b.keepCaptured)
 	return err
 }
 
@@ -125,10 +128,7 @@ func (b *Broker) EndSubscriptions() { b.endStreams(errClosed) }
 
 // Close ends all work, and waits for that.
 func (b *Broker) Close() error {
-	b.spawning.Lock()
-	b.cancel(errClosed)
-	b.spawning.Unlock()
-	b.tasks.Wait()
+	b.tasks.Stop(errClosed)
 	b.asking.Close()
 	b.in.Close()
 	b.out.Close()
@@ -140,56 +140,17 @@ func (b *Broker) Close() error {
 // Stats returns the state of the NATS server.
 func (b *Broker) Stats() bus.Stats { return b.bus.Stats() }
 
-// spawn runs a task that Close waits for, unless Close has begun.
-func (b *Broker) spawn(task func()) (started bool) {
-	b.spawning.Lock()
-	defer b.spawning.Unlock()
-	if started = b.ctx.Err() == nil; started {
-		b.tasks.Go(task)
-	}
-	return started
-}
-
-// watch follows the mesh, the rights and the rules.
-func (b *Broker) watch() {
-	for tick := time.Tick(watchEvery); ; {
-		rights := b.cfg.RightsChanged()
-		b.refreshPeers()
-		b.bus.Review()
-		b.bus.ReviewUpstream()
-		select {
-		case <-tick:
-		case <-rights:
-		case <-b.rules.table.Changed():
-			if err := b.applyRules(); err != nil {
-				b.cfg.Logger.Error("apply the rules of retention", "err", err)
-				sleep(b.ctx, tidyEvery)
-			}
-		case <-b.ctx.Done():
-			return
-		}
-	}
+// review follows the mesh and the rights.
+func (b *Broker) review(context.Context) error {
+	b.refreshPeers()
+	b.bus.Review()
+	b.bus.ReviewUpstream()
+	return nil
 }
 
 // tidy expires and copies kept messages.
-func (b *Broker) tidy() {
-	for failing := false; sleep(b.ctx, tidyEvery); {
-		err := errors.Join(b.trim(), b.kept.CopyAll(b.ctx))
-		if err != nil && !failing && b.ctx.Err() == nil {
-			b.cfg.Logger.Warn("maintain kept messages", "err", err)
-		}
-		failing = err != nil
-	}
-}
-
-// sleep reports whether the time has passed before ctx ended.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
+func (b *Broker) tidy(ctx context.Context) error {
+	return errors.Join(b.trim(), b.kept.CopyAll(ctx))
 }
 
 // slots bounds concurrent work.

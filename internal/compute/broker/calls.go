@@ -36,7 +36,7 @@ func (b *Broker) CallLater(w http.ResponseWriter, r *http.Request, caller route.
 		return err
 	}
 	later, err := detach(w, r)
-	started := err == nil && b.spawn(func() {
+	started := err == nil && b.tasks.Go(func(context.Context) {
 		defer b.waiting.release()
 		later.Header.Set(api.CallHeader, id)
 		later.Header.Set(api.HopsHeader, strconv.Itoa(hops))

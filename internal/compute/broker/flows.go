@@ -19,6 +19,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/broker/bus"
 	"github.com/erwik/erwik/internal/lib/subject"
+	"github.com/erwik/erwik/internal/lib/task"
 )
 
 const (
@@ -78,7 +79,7 @@ func (b *Broker) startFlow(spec api.Flow) (stop func(), err error) {
 	}
 	ctx, cancel := context.WithCancel(b.ctx)
 	sub.SetClosedHandler(func(string) { cancel() })
-	b.spawn(func() { f.run(ctx) })
+	b.tasks.Go(func(context.Context) { f.run(ctx) })
 	return func() { sub.Drain() }, nil
 }
 
@@ -126,7 +127,7 @@ func (f *flow) handle(m *nats.Msg) error {
 		if attempt == maxAttempts {
 			return fmt.Errorf("%d attempts failed, the last with status %d: %.200s", attempt, response.status, response.body)
 		}
-		sleep(f.b.ctx, firstBackoff<<(attempt-1))
+		task.Sleep(f.b.ctx, task.Backoff{First: firstBackoff, Max: firstBackoff << maxAttempts}.After(attempt))
 	}
 	return errClosed
 }

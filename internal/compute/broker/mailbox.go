@@ -5,11 +5,13 @@ import (
 	"sync/atomic"
 
 	"github.com/nats-io/nats.go"
+
+	"github.com/erwik/erwik/internal/lib/budget"
 )
 
 const (
-	maxMailbox      = 16 << 20 // bytes that wait for one subscriber or flow
-	maxBuffered     = 64 << 20 // for all subscribers, for all flows, and for the disk
+	maxMailbox      = 16 << 20         // bytes that wait for one subscriber or flow
+	maxBuffered     = budget.Mailboxes // for all subscribers, for all flows, and for the disk
 	messageOverhead = 160
 )
 

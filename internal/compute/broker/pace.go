@@ -4,6 +4,8 @@ import (
 	"context"
 	"net"
 	"time"
+
+	"github.com/erwik/erwik/internal/lib/task"
 )
 
 const (
@@ -34,7 +36,7 @@ func (p *pacer) wait(ctx context.Context, cost time.Duration, size int) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	sleep(ctx, time.Until(p.free))
+	task.Sleep(ctx, time.Until(p.free))
 	share := linkShare
 	if p.replicating() {
 		share = busyShare

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/jsonline"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -123,13 +124,15 @@ func (b *Broker) refreshPeers() {
 	}
 	for id, p := range view.byID {
 		if old.byID[id] != p && lower(b.cfg.Store.Node(), id) {
-			b.spawn(func() { b.keepRoute(p) })
+			b.tasks.Go(func(context.Context) { b.keepRoute(p) })
 		}
 	}
 }
 
+// keepRoute opens the route to a peer, and again whenever it ends.
 func (b *Broker) keepRoute(p *peer) {
-	for pause := time.Duration(0); sleep(p.ctx, pause); pause = min(2*pause+minRoutePause, maxRoutePause) {
+	backoff := task.Backoff{First: minRoutePause, Max: maxRoutePause}
+	for failures := 0; task.Sleep(p.ctx, backoff.After(failures)); failures++ {
 		begun := time.Now()
 		conn, err := b.peers.Dial(p.ctx, p.id, routeStream)
 		if err == nil {
@@ -137,7 +140,7 @@ func (b *Broker) keepRoute(p *peer) {
 		}
 		b.cfg.Logger.Debug("a route of the broker has ended", "node", p.id.Short(), "err", err)
 		if time.Since(begun) > maxRoutePause {
-			pause = 0
+			failures = 0
 		}
 	}
 }
@@ -152,7 +155,7 @@ func (b *Broker) serveRoute(p *peer, conn net.Conn) {
 // handle serves the streams of a protocol that peers open.
 func (b *Broker) handle(protocol string, serve func(*peer, net.Conn)) error {
 	return b.cfg.Mesh.Handle(protocol, func(from storage.NodeID, conn net.Conn) {
-		started := b.spawn(func() {
+		started := b.tasks.Go(func(context.Context) {
 			defer conn.Close()
 			b.refreshPeers()
 			if p := b.peers.view.Load().byID[from]; p != nil && p.streams.acquire("streams") == nil {
@@ -166,11 +169,4 @@ func (b *Broker) handle(protocol string, serve func(*peer, net.Conn)) error {
 			conn.Close()
 		}
 	})
-}
-
-// SpeaksFor reports whether this node announces what another has done. Each reachable broker speaks for itself, and
-// the one with the lowest ID for all other nodes.
-func (b *Broker) SpeaksFor(node storage.NodeID) bool {
-	self := b.cfg.Store.Node()
-	return node == self || !slices.ContainsFunc(b.cfg.Mesh.Brokers(), func(p Path) bool { return p.Node == node || lower(p.Node, self) })
 }

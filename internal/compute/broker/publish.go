@@ -2,7 +2,6 @@ package broker
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"net/http"
 	"time"
@@ -68,12 +67,6 @@ func (b *Broker) post(m *nats.Msg) {
 	}
 }
 
-// PageChanged publishes to wiki.changed.
-func (b *Broker) PageChanged(change api.ChangedPage) {
-	data, _ := json.Marshal(change) // cannot fail for texts
-	b.post(&nats.Msg{Subject: "wiki.changed", Data: data, Header: nats.Header{"Content-Type": {"application/json"}}})
-}
-
 func entryOf(m *nats.Msg) journal.Entry {
 	return journal.Entry{Time: time.Now(), Subject: m.Subject, Header: m.Header, Data: m.Data}
 }
@@ -87,12 +80,12 @@ func (b *Broker) capture(m *nats.Msg) {
 	}
 }
 
-func (b *Broker) keepCaptured() {
+func (b *Broker) keepCaptured(ctx context.Context) {
 	for box := b.rules.captured; ; box.done() {
 		select {
 		case <-box.ready:
 			b.keepAll(box.take())
-		case <-b.ctx.Done():
+		case <-ctx.Done():
 			return
 		}
 	}

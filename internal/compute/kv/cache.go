@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/budget"
 	"github.com/erwik/erwik/internal/lib/jsonline"
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/route"
@@ -23,7 +24,7 @@ import (
 const Stream = "erwik-cache"
 
 const (
-	cacheSize     = 64 << 20 // per node
+	cacheSize     = budget.CachedValues // per node
 	entryOverhead = 200
 	maxCached     = 1 << 20
 	maxTTL        = 30 * 24 * time.Hour

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/compute/runtime/placement"
 )
 
 // Occupancy returns the capacity of all reachable hosts, and the services that run on this one.
@@ -25,13 +24,4 @@ func (r *Runtime) Occupancy() (all api.Capacity, here []api.Tenancy) {
 		}
 	}
 	return all, here
-}
-
-// Candidates returns a deployed service and the reachable hosts.
-func (r *Runtime) Candidates(service string) (placement.Service, []placement.Host, error) {
-	d, err := r.deployment(service)
-	if err != nil {
-		return placement.Service{}, nil, err
-	}
-	return d.Current.Spec.placement(), r.rank(r.hosts(), d.Current), nil
 }

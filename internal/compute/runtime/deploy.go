@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/compute/runtime/placement"
+	"github.com/erwik/erwik/internal/lib/task"
 )
 
 var errBusy = errors.New("this node is already deploying the service; try again when that has ended")
@@ -49,12 +50,19 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, s spec, report pro
 
 // awaitRoom allows for a host that has just joined, and for a service that was just stopped.
 func (r *Runtime) awaitRoom(ctx context.Context, v *version) error {
-	for begun := time.Now(); r.hosts().able(v) == 0; {
-		if time.Since(begun) > placement.Period || !sleep(ctx, reconcileEvery) {
-			return fmt.Errorf("no host has room for it: %s", r.hosts().obstacles(v))
+	ctx, cancel := context.WithTimeout(ctx, placement.Period)
+	defer cancel()
+	for {
+		changed := r.facts.Changed()
+		hosts := r.hosts()
+		if hosts.able(v) > 0 {
+			return nil
 		}
+		if ctx.Err() != nil {
+			return fmt.Errorf("no host has room for it: %s", hosts.obstacles(v))
+		}
+		task.Wait(ctx, 0, changed)
 	}
-	return nil
 }
 
 // rollOut records a deployment, and restores the old one if no host can start it. If ctx ends first, the hosts go on.
@@ -64,7 +72,7 @@ func (r *Runtime) rollOut(ctx context.Context, old, next deployment, report prog
 		return err
 	}
 	watch := rollout{v: v, report: report, healthy: make(map[string]bool), failed: make(map[string]string)}
-	for begun := time.Now(); sleep(ctx, 50*time.Millisecond); {
+	for begun := time.Now(); task.Sleep(ctx, 50*time.Millisecond); {
 		if now, _ := r.deployment(v.Spec.Name); now.id() != v.ID {
 			return errOvertaken
 		}
@@ -73,7 +81,7 @@ func (r *Runtime) rollOut(ctx context.Context, old, next deployment, report prog
 		case err != nil:
 			return errors.Join(err, r.replace(v.Spec.Name, next, old))
 		case done:
-			sleep(ctx, reconcileEvery) // until the gateways have read the same facts
+			task.Sleep(ctx, reconcileEvery) // until the gateways have read the same facts
 			return nil
 		case time.Since(begun) > rolloutTime:
 			return fmt.Errorf("%s is deployed, but still starting after %s; see erwik ps", v.ID, rolloutTime)

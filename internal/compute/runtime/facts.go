@@ -1,6 +1,7 @@
 package runtime
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"fmt"
@@ -15,11 +16,24 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// Fact is an entry of the replicated map. The empty key holds a hostFact, and a service's name its instanceFacts.
-type Fact struct {
-	Owner storage.NodeID
-	Key   string
-	Value []byte
+// hostEntry is the value of a host's fact: an object under the empty key, and an array under a service's name.
+type hostEntry struct {
+	host      *hostFact
+	instances []instanceFact
+}
+
+func (e hostEntry) MarshalJSON() ([]byte, error) {
+	if e.host != nil {
+		return json.Marshal(e.host)
+	}
+	return json.Marshal(e.instances)
+}
+
+func (e *hostEntry) UnmarshalJSON(text []byte) error {
+	if bytes.HasPrefix(text, []byte("[")) {
+		return json.Unmarshal(text, &e.instances)
+	}
+	return json.Unmarshal(text, &e.host)
 }
 
 // Offer is what a node is willing to host.
@@ -89,25 +103,15 @@ type hostView struct {
 // hostViews is a snapshot of the reachable hosts, by the text of their IDs.
 type hostViews map[string]*hostView
 
-func (r *Runtime) share(key string, fact any) error {
-	value, err := json.Marshal(fact)
-	if err != nil {
-		return err
-	}
-	return r.cfg.Mesh.Share(key, value)
-}
-
 func (r *Runtime) hosts() hostViews {
-	facts, hosts := r.cfg.Mesh.Facts(), make(hostViews)
-	for _, f := range facts {
-		if offer := (hostFact{}); f.Key == "" && json.Unmarshal(f.Value, &offer) == nil {
-			hosts[f.Owner.String()] = &hostView{offer, f.Owner, r.cfg.Mesh.NameOf(f.Owner), make(map[string][]instanceFact)}
-		}
-	}
-	for _, f := range facts {
-		var instances []instanceFact
-		if h := hosts[f.Owner.String()]; h != nil && f.Key != "" && json.Unmarshal(f.Value, &instances) == nil {
-			h.instances[f.Key] = instances
+	hosts := make(hostViews)
+	for _, f := range r.facts.All() { // the empty key comes first
+		id := f.Owner.String()
+		switch {
+		case f.Key == "" && f.Value.host != nil:
+			hosts[id] = &hostView{*f.Value.host, f.Owner, r.cfg.Mesh.NameOf(f.Owner), make(map[string][]instanceFact)}
+		case hosts[id] != nil && f.Value.host == nil:
+			hosts[id].instances[f.Key] = f.Value.instances
 		}
 	}
 	return hosts
@@ -154,14 +158,6 @@ func (h *hostView) place(v *version) placement.Host {
 		p.Obstacle = cmp.Or(h.misfit(v), "its disk is nearly full")
 	}
 	return p
-}
-
-func (r *Runtime) rank(hosts hostViews, v *version) []placement.Host {
-	placed := make([]placement.Host, 0, len(hosts))
-	for _, id := range slices.Sorted(maps.Keys(hosts)) {
-		placed = append(placed, hosts[id].place(v))
-	}
-	return r.cfg.Rank(v.Spec.placement(), placed)
 }
 
 // obstacles says why no further host takes a version.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
+	"github.com/erwik/erwik/internal/lib/task"
 )
 
 // engineSlack is the memory that a sandbox needs for connections and buffers, beside its guest.
@@ -87,7 +88,7 @@ func (i *instance) awaitHealth() error {
 		if err == nil {
 			return nil
 		}
-		if !sleep(ctx, min(2*time.Millisecond+time.Since(begun)/20, reconcileEvery)) {
+		if !task.Sleep(ctx, min(2*time.Millisecond+time.Since(begun)/20, reconcileEvery)) {
 			return cmp.Or(context.Cause(i.ctx), fmt.Errorf("not healthy after %s: %w", time.Since(begun).Round(time.Second), err))
 		}
 	}

@@ -1,12 +1,14 @@
 package runtime
 
 import (
+	"context"
 	"maps"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/erwik/erwik/internal/compute/runtime/placement"
+	"github.com/erwik/erwik/internal/lib/task"
 )
 
 // host admits, retires and shares the instances of this node.
@@ -29,7 +31,7 @@ type hosted struct {
 	counters  counters
 
 	failure instanceFact // the last one
-	backoff time.Duration
+	crashes int          // in a row
 	retry   time.Time
 }
 
@@ -121,13 +123,13 @@ func (h *host) start(s *hosted, v *version, reason string) *instance {
 		return nil
 	}
 	if s.failure.Version != v.ID {
-		s.backoff, s.retry = 0, time.Time{}
+		s.crashes, s.retry = 0, time.Time{}
 	} else if time.Since(s.retry) < maxBackoff {
 		reason = "restarted after a failure: " + s.failure.Reason
 	}
 	i := newInstance(h.r, v, &s.counters)
 	i.enter(starting, reason)
-	if !h.r.spawn(func() { h.keep(s, i) }) {
+	if !h.r.tasks.Go(func(context.Context) { h.keep(s, i) }) {
 		return nil
 	}
 	s.instances = append(s.instances, i)
@@ -156,15 +158,17 @@ func (h *host) publish(s *hosted) {
 	if time.Now().Before(s.retry) {
 		facts = append(facts, s.failure)
 	}
-	var err error
-	switch {
-	case slices.Equal(facts, s.shared):
-	case facts == nil:
-		err = h.r.cfg.Mesh.Share(s.name, nil)
-	default:
-		err = h.r.share(s.name, facts)
+	if slices.Equal(facts, s.shared) {
+		return
 	}
-	if s.shared = facts; err != nil {
+	s.shared = facts
+	var err error
+	if facts == nil {
+		err = h.r.facts.Delete(s.name)
+	} else {
+		err = h.r.facts.Put(s.name, hostEntry{instances: facts})
+	}
+	if err != nil {
 		h.r.cfg.Logger.Error("share the instances of a service", "service", s.name, "err", err)
 	}
 }
@@ -186,11 +190,12 @@ func (h *host) keep(s *hosted, i *instance) {
 	s.instances = slices.DeleteFunc(s.instances, func(other *instance) bool { return other == i })
 	if i.live() && h.r.ctx.Err() == nil {
 		if i.State == running && time.Since(i.Since) > maxBackoff {
-			s.backoff = 0
+			s.crashes = 0
 		}
 		i.enter(failed, err.Error())
-		s.backoff = min(max(2*s.backoff, minBackoff), maxBackoff)
-		s.failure, s.retry = i.instanceFact, time.Now().Add(s.backoff)
+		s.crashes++
+		pause := task.Backoff{First: minBackoff, Max: maxBackoff}.After(s.crashes)
+		s.failure, s.retry = i.instanceFact, time.Now().Add(pause)
 		s.counters.failures.Add(1)
 		h.r.cfg.Logger.Warn("instance failed", "service", s.name, "version", i.Version, "err", err)
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/upstream"
 )
 
@@ -79,7 +80,7 @@ func (i *instance) explain(r *http.Request, err error) error {
 	if op, ok := errors.AsType[*net.OpError](err); ok && op.Op == "dial" {
 		return &net.OpError{Op: "dial", Net: "guest", Err: errNoResponse}
 	}
-	if r.Context().Err() != nil || sleep(i.ctx, exitTime) {
+	if r.Context().Err() != nil || task.Sleep(i.ctx, exitTime) {
 		return fmt.Errorf("%s closed the connection without a valid response", i.v.Spec.Name)
 	}
 	return fmt.Errorf("%s failed during the call: %w", i.v.Spec.Name, context.Cause(i.ctx))

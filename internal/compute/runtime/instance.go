@@ -18,6 +18,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/runtime/build"
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/upstream"
 )
 
@@ -147,7 +148,7 @@ func (i *instance) serve(registered func()) error {
 		return err
 	}
 	i.mark("quarantined", "it is draining")
-	for begun := time.Now(); sleep(i.ctx, reconcileEvery) && time.Since(begun) < drainTime; {
+	for begun := time.Now(); task.Sleep(i.ctx, reconcileEvery) && time.Since(begun) < drainTime; {
 		if time.Since(begun) > lingerTime && !registry.InTransaction(entry.Service, i.ID) && i.traffic.closeIfIdle() {
 			break
 		}

@@ -1,6 +1,7 @@
 package runtime
 
 import (
+	"context"
 	"time"
 
 	"github.com/erwik/erwik/internal/compute/runtime/build"
@@ -14,17 +15,7 @@ func (r *Runtime) offer() hostFact {
 	return hostFact{Offer: r.cfg.Offer, Platform: build.Platform, DiskFull: r.cfg.Store.DiskFull()}
 }
 
-// followDisk shares the offer again whenever the disk fills up or has space again, until Close.
-func (r *Runtime) followDisk(shared hostFact) {
-	for sleep(r.ctx, diskEvery) {
-		now := r.offer()
-		if now.DiskFull == shared.DiskFull {
-			continue
-		}
-		if err := r.share("", now); err != nil {
-			r.cfg.Logger.Error("share the state of the disk", "err", err)
-			continue
-		}
-		shared = now
-	}
+// shareOffer tells the mesh if the offer has changed: the disk may have filled up, or have space again.
+func (r *Runtime) shareOffer(context.Context) error {
+	return r.facts.Put("", hostEntry{host: new(r.offer())})
 }

@@ -3,7 +3,6 @@ package runtime
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -11,6 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/jsonline"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -27,7 +27,7 @@ const (
 
 const (
 	maxRequest  = 1 << 20
-	maxReplies  = 64 << 20 // bytes
+	maxReply    = 64 << 20 // bytes
 	requestTime = 5 * time.Minute
 )
 
@@ -65,12 +65,13 @@ func (r *Runtime) ask(ctx context.Context, node storage.NodeID, q request, repor
 	}
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { conn.Close() })()
-	if err := json.NewEncoder(conn).Encode(q); err != nil {
+	lines := jsonline.NewLimited(conn, maxReply)
+	if err := jsonline.Send(lines, q); err != nil {
 		return reply{}, err
 	}
-	for in := json.NewDecoder(io.LimitReader(conn, maxReplies)); ; {
-		var a reply
-		switch err := in.Decode(&a); {
+	for {
+		a, err := jsonline.Receive[reply](lines)
+		switch {
 		case err != nil:
 			return reply{}, fmt.Errorf("the connection ended: %w", cmp.Or(context.Cause(ctx), err))
 		case a.Error != "":
@@ -85,7 +86,7 @@ func (r *Runtime) ask(ctx context.Context, node storage.NodeID, q request, repor
 
 // Serve takes over a stream of another node.
 func (r *Runtime) Serve(_ storage.NodeID, conn net.Conn) {
-	if !r.spawn(func() { r.serve(conn) }) {
+	if !r.tasks.Go(func(context.Context) { r.serve(conn) }) {
 		conn.Close()
 	}
 }
@@ -94,19 +95,20 @@ func (r *Runtime) serve(conn net.Conn) {
 	ctx, cancel := context.WithCancel(r.ctx)
 	defer cancel()
 	context.AfterFunc(ctx, func() { conn.Close() })
-	var q request
+	lines := jsonline.NewLimited(conn, maxRequest)
 	conn.SetReadDeadline(time.Now().Add(requestTime))
-	if json.NewDecoder(io.LimitReader(conn, maxRequest)).Decode(&q) != nil {
+	q, err := jsonline.Receive[request](lines)
+	if err != nil {
 		return
 	}
 	conn.SetReadDeadline(time.Time{})
-	r.spawn(func() {
+	r.tasks.Go(func(context.Context) {
 		io.Copy(io.Discard, conn)
 		cancel()
 	})
 	send := func(a reply) {
 		conn.SetWriteDeadline(time.Now().Add(requestTime))
-		if json.NewEncoder(conn).Encode(a) != nil {
+		if jsonline.Send(lines, a) != nil {
 			cancel()
 		}
 	}

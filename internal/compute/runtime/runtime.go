@@ -21,9 +21,10 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/compute/runtime/placement"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/blob"
+	"github.com/erwik/erwik/internal/state/fact"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
 )
@@ -38,9 +39,10 @@ type Config struct {
 	Store     *storage.Store
 	Blobs     *blob.Store
 	Mesh      Mesh
+	Facts     fact.Kind
 	Registry  Registry
 	Messaging Messaging
-	Rank      placement.Ranking
+	Ranker    Ranker // nil keeps the built-in order
 	// Owner returns the account of a new deployment, if it has one.
 	Owner func(by route.Principal, owner string, price int64) (api.Party, error)
 	// Script returns the first js block of a page, and its revision. An empty revision means the current one.
@@ -52,10 +54,6 @@ type Config struct {
 
 // Mesh connects the nodes.
 type Mesh interface {
-	// Share sets a fact of this node, or deletes it if value is nil.
-	Share(key string, value []byte) error
-	// Facts returns those of all reachable nodes, as of one moment.
-	Facts() []Fact
 	NameOf(node storage.NodeID) string
 	Reachable() []storage.NodeID
 	OpenStream(ctx context.Context, node storage.NodeID, name string) (net.Conn, error)
@@ -77,14 +75,14 @@ type Runtime struct {
 	cfg   Config
 	self  storage.NodeID
 	table *record.Table[deployment]
+	facts *fact.Table[hostEntry]
 	host  *host
 	logs  logs
 	loads loadHistory
 	flows atomic.Pointer[[]api.Flow]
 
-	ctx    context.Context
-	cancel context.CancelCauseFunc
-	tasks  sync.WaitGroup
+	tasks *task.Group
+	ctx   context.Context // of tasks
 
 	building  chan struct{} // one build at a time
 	recording sync.Mutex    // held from reading a deployment to writing it
@@ -103,7 +101,9 @@ func Open(cfg Config) (*Runtime, error) {
 	if err := os.RemoveAll(r.workRoot()); err != nil {
 		cfg.Logger.Warn("remove the folders of earlier guests", "err", err)
 	}
-	r.ctx, r.cancel = context.WithCancelCause(context.Background())
+	r.tasks = task.NewGroup(context.Background())
+	r.ctx = r.tasks.Context()
+	r.facts = fact.Open[hostEntry](cfg.Facts)
 	r.table, r.host = record.Open[deployment](cfg.Store, recordType), newHost(r)
 	if _, err := r.reserve(); err != nil {
 		return nil, errors.Join(err, r.Close())
@@ -113,15 +113,14 @@ func Open(cfg Config) (*Runtime, error) {
 
 // Start offers this node as a host, if it has drivers, and follows the deployments.
 func (r *Runtime) Start() error {
-	r.spawn(r.follow)
+	r.tasks.Go(r.follow)
 	if len(r.cfg.Drivers) == 0 {
 		return nil
 	}
-	offer := r.offer()
-	if err := r.share("", offer); err != nil {
+	if err := r.shareOffer(r.ctx); err != nil {
 		return err
 	}
-	r.spawn(func() { r.followDisk(offer) })
+	task.Loop{What: "share the state of the disk", Logger: r.cfg.Logger, Every: diskEvery}.Start(r.tasks, r.shareOffer)
 	return nil
 }
 
@@ -129,27 +128,14 @@ func (r *Runtime) Start() error {
 func (r *Runtime) Drain(limit time.Duration) {
 	ctx, cancel := context.WithTimeout(r.ctx, limit)
 	defer cancel()
-	for !r.host.leave() && sleep(ctx, 20*time.Millisecond) {
+	for !r.host.leave() && task.Sleep(ctx, 20*time.Millisecond) {
 	}
 }
 
 // Close ends all builds and guests, and waits for them.
 func (r *Runtime) Close() error {
-	r.mu.Lock()
-	r.cancel(errClosed)
-	r.mu.Unlock()
-	r.tasks.Wait()
+	r.tasks.Stop(errClosed)
 	return r.table.Close()
-}
-
-// spawn runs a task that Close waits for, unless Close has begun.
-func (r *Runtime) spawn(task func()) (started bool) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if started = r.ctx.Err() == nil; started {
-		r.tasks.Go(task)
-	}
-	return started
 }
 
 // claim lets one job of a name run at a time.
@@ -170,7 +156,7 @@ func (r *Runtime) claim(job string) (release func(), ok bool) {
 // background spawns a job unless it is running already, and logs its failure.
 func (r *Runtime) background(job string, do func() error) (started bool) {
 	release, ok := r.claim(job)
-	return ok && r.spawn(func() {
+	return ok && r.tasks.Go(func(context.Context) {
 		defer release()
 		if err := do(); err != nil && r.ctx.Err() == nil {
 			r.cfg.Logger.Warn("runtime job failed", "job", job, "err", err)
@@ -179,7 +165,7 @@ func (r *Runtime) background(job string, do func() error) (started bool) {
 }
 
 // follow does all periodic work. It sleeps while nothing is deployed.
-func (r *Runtime) follow() {
+func (r *Runtime) follow(ctx context.Context) {
 	var all map[string]deployment
 	polls := make(poller)
 	var tidied time.Time
@@ -190,10 +176,10 @@ func (r *Runtime) follow() {
 				all, tidied = fresh, time.Time{}
 			} else {
 				r.cfg.Logger.Error("read the deployments", "err", err)
-				sleep(r.ctx, tidyEvery)
+				task.Sleep(ctx, tidyEvery)
 			}
 		case <-time.After(pause):
-		case <-r.ctx.Done():
+		case <-ctx.Done():
 			return
 		}
 		hosts := r.hosts()
@@ -228,14 +214,4 @@ func (r *Runtime) reserve() (map[string]deployment, error) {
 	r.flows.Store(&flows)
 	r.cfg.Messaging.SetFlows(flows)
 	return all, nil
-}
-
-// sleep reports whether the time has passed before ctx ended.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }

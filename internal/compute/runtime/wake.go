@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/compute/runtime/placement"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -64,7 +65,7 @@ func (h *host) wake(ctx context.Context, service string) (id string, err error) 
 		i, err := h.admit(service)
 		if err != nil {
 			// The record may be on its way, a crash not yet recorded, or the pause after it about to end.
-			if time.Since(begun) < wakeBackoff && !h.pausesLong(service) && sleep(ctx, 20*time.Millisecond) {
+			if time.Since(begun) < wakeBackoff && !h.pausesLong(service) && task.Sleep(ctx, 20*time.Millisecond) {
 				continue
 			}
 			return "", err

@@ -15,11 +15,15 @@ const maxLine = 4 << 20
 // Conn allows one reader and one writer at a time.
 type Conn struct {
 	net.Conn
-	in *bufio.Reader
+	in    *bufio.Reader
+	limit int
 }
 
-// New wraps a connection.
-func New(conn net.Conn) *Conn { return &Conn{conn, bufio.NewReader(conn)} }
+// New wraps a connection whose lines have at most 4 MiB.
+func New(conn net.Conn) *Conn { return NewLimited(conn, maxLine) }
+
+// NewLimited wraps a connection whose lines have at most so many bytes, give or take a buffer.
+func NewLimited(conn net.Conn, limit int) *Conn { return &Conn{conn, bufio.NewReader(conn), limit} }
 
 // Read continues after the last line that was received.
 func (c *Conn) Read(p []byte) (int, error) { return c.in.Read(p) }
@@ -29,7 +33,7 @@ func Send[T any](c *Conn, value T) error { return json.NewEncoder(c.Conn).Encode
 
 // Receive reads a value, and ignores unknown fields.
 func Receive[T any](c *Conn) (value T, err error) {
-	for line := []byte(nil); len(line) < maxLine; {
+	for line := []byte(nil); len(line) < c.limit; {
 		part, err := c.in.ReadSlice('\n')
 		if line = append(line, part...); err == nil {
 			err = json.Unmarshal(line, &value)

@@ -7,10 +7,11 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/erwik/erwik/storage/datadir"
 )
 
 // Entry identifies a backup.
@@ -74,7 +75,7 @@ func (s *Schedule) write(ctx context.Context, at time.Time) (Entry, error) {
 	if err := os.Rename(partial, s.file(written)); err != nil {
 		return Entry{}, err
 	}
-	return written, syncDir(s.cfg.Dir)
+	return written, datadir.SyncDir(nil, s.cfg.Dir)
 }
 
 func (s *Schedule) fill(ctx context.Context, file *os.File) (lacking int, err error) {
@@ -92,17 +93,6 @@ func (s *Schedule) fill(ctx context.Context, file *os.File) (lacking int, err er
 		return 0, fmt.Errorf("read back: %w", err)
 	}
 	return incomplete, nil
-}
-
-func syncDir(name string) error {
-	if runtime.GOOS == "windows" { // it cannot sync directories
-		return nil
-	}
-	dir, err := os.Open(name)
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
 }
 
 // prune removes the oldest backups, but never the newest complete one.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
@@ -51,8 +52,7 @@ type Status struct {
 type Schedule struct {
 	cfg     Config
 	began   time.Time
-	cancel  context.CancelFunc
-	running sync.WaitGroup
+	running *task.Group
 
 	mu     sync.Mutex
 	status Status
@@ -61,25 +61,17 @@ type Schedule struct {
 // Start begins with a backup, unless the directory has a recent one. It does not fail, because a missing
 // backup disk must not keep the wiki down: see [Schedule.Status].
 func Start(cfg Config) *Schedule {
-	ctx, cancel := context.WithCancel(context.Background())
-	s := &Schedule{cfg: cfg, began: time.Now(), cancel: cancel}
-	s.running.Go(func() {
+	s := &Schedule{cfg: cfg, began: time.Now(), running: task.NewGroup(context.Background())}
+	s.running.Go(func(ctx context.Context) {
 		for ctx.Err() == nil {
-			select {
-			case <-time.After(s.step(ctx)):
-			case <-ctx.Done():
-			}
+			task.Sleep(ctx, s.step(ctx))
 		}
 	})
 	return s
 }
 
 // Close abandons a running backup.
-func (s *Schedule) Close() error {
-	s.cancel()
-	s.running.Wait()
-	return nil
-}
+func (s *Schedule) Close() error { return s.running.Close() }
 
 // step makes a backup if one is due, and returns the time until the next step.
 func (s *Schedule) step(ctx context.Context) time.Duration {

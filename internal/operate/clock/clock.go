@@ -12,6 +12,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/jsonline"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage"
 )
@@ -61,9 +62,7 @@ type comparison struct {
 // Watch is safe for concurrent use.
 type Watch struct {
 	cfg    Config
-	ctx    context.Context
-	cancel context.CancelFunc
-	asking sync.WaitGroup
+	asking *task.Group
 
 	mu   sync.Mutex
 	last map[storage.NodeID]*comparison
@@ -71,19 +70,11 @@ type Watch struct {
 
 // New returns a watch, which the caller must Close.
 func New(cfg Config) *Watch {
-	w := &Watch{cfg: cfg, last: map[storage.NodeID]*comparison{}}
-	w.ctx, w.cancel = context.WithCancel(context.Background())
-	return w
+	return &Watch{cfg: cfg, asking: task.NewGroup(context.Background()), last: map[storage.NodeID]*comparison{}}
 }
 
 // Close ends the comparisons that are running.
-func (w *Watch) Close() error {
-	w.mu.Lock()
-	w.cancel()
-	w.mu.Unlock()
-	w.asking.Wait()
-	return nil
-}
+func (w *Watch) Close() error { return w.asking.Close() }
 
 // Serve responds to another node, and closes the stream.
 func (w *Watch) Serve(_ storage.NodeID, stream net.Conn) {
@@ -119,27 +110,30 @@ func (w *Watch) begin(peer Peer) *comparison {
 	if peer.Near {
 		pause = nearPause
 	}
-	if c := w.last[peer.Node]; w.ctx.Err() != nil || c != nil && c.run == peer.Run && time.Since(c.began) < pause {
+	if c := w.last[peer.Node]; c != nil && c.run == peer.Run && time.Since(c.began) < pause {
 		return c
 	}
 	c := &comparison{run: peer.Run, began: time.Now(), done: make(chan struct{})}
-	w.last[peer.Node] = c
-	w.asking.Go(func() {
+	started := w.asking.Go(func(ctx context.Context) {
 		defer close(c.done)
-		ahead, err := w.compare(peer.Node)
+		ahead, err := w.compare(ctx, peer.Node)
 		c.ahead, c.valid = ahead, err == nil
 	})
+	if !started {
+		return nil
+	}
+	w.last[peer.Node] = c
 	return c
 }
 
 // compare returns the least difference that the time of the round trip allows.
-func (w *Watch) compare(node storage.NodeID) (ahead time.Duration, err error) {
-	stream, err := w.cfg.Open(w.ctx, node, Stream)
+func (w *Watch) compare(ctx context.Context, node storage.NodeID) (ahead time.Duration, err error) {
+	stream, err := w.cfg.Open(ctx, node, Stream)
 	if err != nil {
 		return 0, err
 	}
 	defer stream.Close()
-	defer context.AfterFunc(w.ctx, func() { stream.Close() })()
+	defer context.AfterFunc(ctx, func() { stream.Close() })()
 	sent := w.cfg.Now()
 	theirs, err := jsonline.Ask[reading](jsonline.New(stream), reading{sent}, exchangeTime)
 	if err != nil {

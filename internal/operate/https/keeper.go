@@ -9,13 +9,13 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"golang.org/x/crypto/acme"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/task"
 )
 
 const expiryWarning = 14 * 24 * time.Hour
@@ -37,22 +37,10 @@ type Keeper struct {
 	failure   atomic.Pointer[string]          // of the last refresh
 }
 
-// Start refreshes the certificate until stop is called. The port must accept connections by then.
-func (k *Keeper) Start(log *slog.Logger) (stop func()) {
-	ctx, cancel := context.WithCancel(context.Background())
-	var running sync.WaitGroup
-	running.Go(func() {
-		for {
-			select {
-			case <-time.After(k.refresh(ctx, log)):
-			case <-ctx.Done():
-				return
-			}
-		}
-	})
-	return func() {
-		cancel()
-		running.Wait()
+// Run refreshes the certificate until ctx ends. The port must accept connections by then.
+func (k *Keeper) Run(ctx context.Context, log *slog.Logger) {
+	for ctx.Err() == nil {
+		task.Sleep(ctx, k.refresh(ctx, log))
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
 )
@@ -21,6 +22,8 @@ import (
 // Mesh is the part of [cluster.Node] that announces and enforces capabilities.
 type Mesh interface {
 	Announcements() map[storage.NodeID][]string
+	// ListChanged returns a channel that is closed when Announcements may have other results.
+	ListChanged() <-chan struct{}
 	CountedMembers() []storage.NodeID
 	NameOf(storage.NodeID) string
 	Require(capability string) error
@@ -32,7 +35,7 @@ var ErrHeldBack = errors.New("not supported by all nodes")
 
 const (
 	statePrefix = "capabilities/" // and a node ID → its last announcement
-	syncEvery   = time.Second
+	retryAfter  = time.Second
 )
 
 // Tracker knows what each member supports, and what is active. It is safe for concurrent use.
@@ -40,8 +43,7 @@ type Tracker struct {
 	store       *storage.Store
 	mesh        Mesh
 	activations *record.Table[struct{}] // by capability
-	stop        context.CancelFunc
-	running     sync.WaitGroup
+	running     *task.Group
 
 	mu        sync.Mutex
 	announced map[string][]string // by state name
@@ -53,39 +55,23 @@ func Open(store *storage.Store, mesh Mesh, log *slog.Logger) (*Tracker, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read capabilities: %w", err)
 	}
-	ctx, stop := context.WithCancel(context.Background())
-	t := &Tracker{store: store, mesh: mesh, activations: record.Open[struct{}](store, "capability"), stop: stop, announced: map[string][]string{}}
+	t := &Tracker{
+		store: store, mesh: mesh, activations: record.Open[struct{}](store, "capability"),
+		running: task.NewGroup(context.Background()), announced: map[string][]string{},
+	}
 	for _, s := range stored {
 		t.announced[s.Name] = strings.Fields(string(s.Value))
 	}
-	t.running.Go(func() { t.follow(ctx, log) })
+	loop := task.Loop{
+		What: "track capabilities", Logger: log, Retry: retryAfter, Wake: task.On(mesh.ListChanged, t.activations.Changed),
+	}
+	loop.Start(t.running, func(context.Context) error { return errors.Join(t.noteAnnouncements(), t.enforce()) })
 	return t, nil
 }
 
 // Close must be called before the mesh and the store are closed.
 func (t *Tracker) Close() error {
-	t.stop()
-	t.running.Wait()
-	return t.activations.Close()
-}
-
-func (t *Tracker) follow(ctx context.Context, log *slog.Logger) {
-	tick := time.Tick(syncEvery)
-	for failing := false; ctx.Err() == nil; {
-		err := errors.Join(t.noteAnnouncements(), t.enforce())
-		changed := t.activations.Changed()
-		if err != nil && !failing {
-			log.Warn("track capabilities", "err", err)
-		}
-		if failing = err != nil; failing {
-			changed = nil // wait before the next attempt
-		}
-		select {
-		case <-tick:
-		case <-changed:
-		case <-ctx.Done():
-		}
-	}
+	return errors.Join(t.running.Close(), t.activations.Close())
 }
 
 // noteAnnouncements stores what the reachable nodes announce, so that it still counts while they sleep.

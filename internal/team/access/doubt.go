@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -27,14 +28,8 @@ const doubtsEvery = time.Second
 
 // announceDoubts closes [Directory.Changed] when the doubts change, until ctx ends.
 func (d *Directory) announceDoubts(ctx context.Context) {
-	tick := time.Tick(doubtsEvery)
 	var last doubts
-	for {
-		select {
-		case <-tick:
-		case <-ctx.Done():
-			return
-		}
+	for task.Sleep(ctx, doubtsEvery) {
 		now := d.doubts()
 		if now != last {
 			d.announceChange()

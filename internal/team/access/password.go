@@ -7,18 +7,15 @@ import (
 	"encoding/base64"
 	"fmt"
 	"net/http"
-	"net/netip"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 	"unicode"
 
 	"golang.org/x/crypto/argon2"
 	"golang.org/x/text/unicode/norm"
-	"golang.org/x/time/rate"
 
-	"github.com/erwik/erwik/internal/lib/lru"
+	"github.com/erwik/erwik/internal/secret/guess"
 )
 
 // The costs of Argon2id are those that OWASP recommends. A hash is stored as a PHC string.
@@ -87,38 +84,28 @@ func weakness(user, plain string) string {
 }
 
 // attempts limits failed logins by address and by name.
-type attempts struct {
-	mu      sync.Mutex
-	buckets *lru.Cache[string, *rate.Limiter]
-}
+type attempts struct{ byClient, byName *guess.Limiter }
 
 func newAttempts() *attempts {
-	return &attempts{buckets: lru.New[string, *rate.Limiter](2*maxUsers, nil)}
+	return &attempts{guess.New(freeAttempts, attemptEvery, maxUsers), guess.New(5*freeAttempts, attemptEvery, 2*maxUsers)}
 }
+
+var errAttempts = refuse(http.StatusTooManyRequests, "wait", "wait a minute, then try again", "too many failed logins")
 
 // begin counts an attempt. Call refund if it succeeds.
 func (a *attempts) begin(now time.Time, client, name string) (refund func(), err error) {
-	if address, err := netip.ParseAddr(client); err == nil && address.Unmap().Is6() {
-		client = netip.PrefixFrom(address, 64).Masked().String() // one subscriber has them all
+	refundClient, err := a.byClient.Begin(now, guess.Client(client)) // first, so that one client cannot evict names
+	if err != nil {
+		return nil, errAttempts
 	}
 	name, _, _ = strings.Cut(foldName(name), "~")
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	byClient := a.bucket("address "+client, freeAttempts)
-	if byClient.TokensAt(now) >= 1 { // first, so that one client cannot evict the buckets of names
-		if byName := a.bucket(fmt.Sprintf("name %.*s", maxName, name), 5*freeAttempts); byName.TokensAt(now) >= 1 {
-			first, second := byClient.ReserveN(now, 1), byName.ReserveN(now, 1)
-			return func() { first.CancelAt(now); second.CancelAt(now) }, nil
-		}
+	refundName, err := a.byName.Begin(now, fmt.Sprintf("%.*s", maxName, name))
+	if err != nil {
+		refundClient()
+		return nil, errAttempts
 	}
-	return nil, refuse(http.StatusTooManyRequests, "wait", "wait a minute, then try again", "too many failed logins")
-}
-
-func (a *attempts) bucket(key string, burst int) *rate.Limiter {
-	bucket, found := a.buckets.Get(key)
-	if !found {
-		bucket = rate.NewLimiter(rate.Every(attemptEvery), burst)
-		a.buckets.Put(key, bucket, 1)
-	}
-	return bucket
+	return func() {
+		refundClient()
+		refundName()
+	}, nil
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
@@ -83,21 +84,18 @@ func (s *Sender) Close() error {
 
 // Run sends until ctx ends. Without mail and webhooks, it only waits for the first webhook.
 func (s *Sender) Run(ctx context.Context) {
-	for failing := false; ctx.Err() == nil; {
-		var again <-chan time.Time
-		if hooks, err := s.hooks(); err != nil || len(hooks) > 0 || s.Mail.Server != "" || len(s.outbox.all()) > 0 {
-			if err = cmp.Or(err, s.collect(ctx), s.deliver(ctx, time.Now())); err != nil && !failing && ctx.Err() == nil {
-				s.Logger.Warn("queue notifications", "err", err)
-			}
-			s.noteFailure(err)
-			failing, again = err != nil, time.After(pollEvery)
+	loop := task.Loop{What: "queue notifications", Logger: s.Logger, Every: pollEvery, Wake: task.On(s.webhooks.Changed)}
+	loop.Run(ctx, func(ctx context.Context) error {
+		hooks, err := s.hooks()
+		if err == nil && len(hooks) == 0 && s.Mail.Server == "" && len(s.outbox.all()) == 0 {
+			return task.ErrIdle
 		}
-		select {
-		case <-again:
-		case <-s.webhooks.Changed():
-		case <-ctx.Done():
-		}
-	}
+		collectErr := s.collect(ctx)
+		deliverErr := s.deliver(ctx, time.Now())
+		err = cmp.Or(err, collectErr, deliverErr)
+		s.noteFailure(err)
+		return err
+	})
 }
 
 // collect queues the edits since the last call.

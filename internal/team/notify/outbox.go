@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -94,7 +95,8 @@ func (o *outbox) finish(to recipient, sent int, failure error, now time.Time) (d
 	q := queue{recipient: to, Waiting: slices.Clone(old.Waiting[sent:])}
 	if failure != nil {
 		q.Waiting = slices.DeleteFunc(q.Waiting, func(a api.Activity) bool { return now.Sub(a.Time) > maxAge })
-		q.Failures, q.Problem, q.Due = old.Failures+1, failure.Error(), now.Add(min(time.Second<<min(old.Failures, 20), maxBackoff))
+		q.Failures, q.Problem = old.Failures+1, failure.Error()
+		q.Due = now.Add(task.Backoff{First: time.Second, Max: maxBackoff}.After(q.Failures))
 	} else if to.User != "" {
 		q.Due = now.Add(mailPause)
 	}

@@ -4,8 +4,10 @@ package presence
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"fmt"
+	"log/slog"
 	"maps"
 	"net/http"
 	"slices"
@@ -14,7 +16,10 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/fact"
+	"github.com/erwik/erwik/storage"
 )
 
 const (
@@ -22,14 +27,18 @@ const (
 	maxShared       = 12 << 10 // bytes of its entry
 	maxName, maxTab = 64, 16
 	expiry          = 100 * time.Second // browsers repeat themselves every 30 s, or every minute in a hidden tab
+	shareEvery      = time.Second       // at most
 	slowPause       = time.Minute       // between two entries while the mesh has a slow link
 )
 
-// Mesh carries one value for each node.
-type Mesh interface {
-	Share(value []byte) error // nil takes it back
-	Others() [][]byte
-	Distant() bool // a node lies behind a slow link
+// Config connects a tracker to its node.
+type Config struct {
+	Self    storage.NodeID
+	Facts   fact.Kind
+	Distant func() bool // a node lies behind a slow link
+	// Announce tells open browsers the pages whose editors have changed.
+	Announce func(pages []string)
+	Logger   *slog.Logger
 }
 
 type editor struct {
@@ -37,9 +46,11 @@ type editor struct {
 	Page string `json:"page"`
 }
 
-// Tracker starts no goroutine; its owner calls [Tracker.Tick]. It is safe for concurrent use.
+// Tracker is safe for concurrent use. Its owner calls [Tracker.Run].
 type Tracker struct {
-	mesh Mesh
+	cfg     Config
+	facts   *fact.Table[[]editor]
+	changed task.Signal // own has changed
 
 	mu       sync.Mutex
 	own      map[editor]time.Time // when each was last heard of
@@ -49,23 +60,56 @@ type Tracker struct {
 }
 
 // New returns a tracker without editors.
-func New(mesh Mesh) *Tracker { return &Tracker{mesh: mesh, own: map[editor]time.Time{}} }
+func New(cfg Config) *Tracker {
+	return &Tracker{cfg: cfg, facts: fact.Open[[]editor](cfg.Facts), own: map[editor]time.Time{}}
+}
 
-// Tick forgets silent editors, and shares the rest if they have changed.
-func (t *Tracker) Tick(now time.Time) error {
+// Run shares this node's editors and announces changes, until ctx ends. It sleeps while nothing changes.
+func (t *Tracker) Run(ctx context.Context) {
+	loop := task.Loop{
+		What: "share who is editing", Logger: t.cfg.Logger, Every: shareEvery,
+		Wake: task.On(t.facts.Changed, t.changed.Changed),
+	}
+	loop.Run(ctx, func(context.Context) error {
+		err := t.share(time.Now())
+		if pages := t.takeChanged(); len(pages) > 0 {
+			t.cfg.Announce(pages)
+		}
+		if err == nil && t.empty() {
+			return task.ErrIdle
+		}
+		return err
+	})
+}
+
+func (t *Tracker) empty() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return len(t.own) == 0 && len(t.shared) == 0
+}
+
+// share forgets silent editors, and shares the rest if they have changed.
+func (t *Tracker) share(now time.Time) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	maps.DeleteFunc(t.own, func(_ editor, seen time.Time) bool { return now.Sub(seen) > expiry })
-	own := t.local()
-	if slices.Equal(own, t.shared) || now.Sub(t.sharedAt) < slowPause && t.mesh.Distant() {
+	own, waited := t.local(), now.Sub(t.sharedAt)
+	if slices.Equal(own, t.shared) || waited < shareEvery || waited < slowPause && t.cfg.Distant() {
 		return nil
 	}
-	for t.shared, t.sharedAt = own, now; len(own) > 0; own = own[:len(own)*3/4] {
-		if value, err := json.Marshal(own); err != nil || len(value) <= maxShared {
-			return cmp.Or(err, t.mesh.Share(value))
-		}
+	t.shared, t.sharedAt = own, now
+	for len(own) > 0 && encodedSize(own) > maxShared {
+		own = own[:len(own)*3/4]
 	}
-	return t.mesh.Share(nil)
+	if len(own) == 0 {
+		return t.facts.Delete("")
+	}
+	return t.facts.Put("", own)
+}
+
+func encodedSize(editors []editor) int {
+	text, _ := json.Marshal(editors) // cannot fail for texts
+	return len(text)
 }
 
 func (t *Tracker) local() []editor {
@@ -74,17 +118,16 @@ func (t *Tracker) local() []editor {
 
 func (t *Tracker) everywhere() []editor {
 	all := t.local()
-	for _, value := range t.mesh.Others() {
-		var theirs []editor
-		if json.Unmarshal(value, &theirs) == nil {
-			all = append(all, theirs...)
+	for _, f := range t.facts.All() {
+		if f.Owner != t.cfg.Self {
+			all = append(all, f.Value...)
 		}
 	}
 	return all
 }
 
-// TakeChanged returns the pages whose editors have changed since the last call.
-func (t *Tracker) TakeChanged() (pages []string) {
+// takeChanged returns the pages whose editors have changed since the last call.
+func (t *Tracker) takeChanged() (pages []string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	now, difference := t.everywhere(), map[editor]int{}
@@ -131,6 +174,7 @@ func (t *Tracker) set(c route.Call) error {
 	if e.Tab == "" || len(e.Tab) > maxTab || len(e.Page) > 1000 {
 		return route.BadRequest("tab", "want 1 to %d bytes, and the name of a page", maxTab)
 	}
+	defer t.changed.Notify()
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	maps.DeleteFunc(t.own, func(old editor, _ time.Time) bool { return old.Tab == e.Tab && old.Page == e.Page })

@@ -2,30 +2,86 @@ package presence
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
+
+	"github.com/erwik/erwik/internal/state/fact/facttest"
+	"github.com/erwik/erwik/storage"
 )
 
-type slowMesh struct{ shared [][]byte }
+// station is a running tracker, and what it has announced.
+type station struct {
+	*Tracker
+	announced chan []string
+}
 
-func (m *slowMesh) Share(value []byte) error { m.shared = append(m.shared, value); return nil }
-func (*slowMesh) Others() [][]byte           { return nil }
-func (*slowMesh) Distant() bool              { return true }
+func start(t *testing.T, m *facttest.Map, self storage.NodeID, distant bool) station {
+	s := station{announced: make(chan []string, 1000)}
+	s.Tracker = New(Config{
+		Self: self, Facts: m.At(self), Distant: func() bool { return distant },
+		Announce: func(pages []string) { s.announced <- pages },
+	})
+	go s.Run(t.Context())
+	return s
+}
+
+func (s station) open(page string) {
+	s.mu.Lock()
+	s.own[editor{Page: page}] = time.Now()
+	s.mu.Unlock()
+	s.changed.Notify()
+}
+
+func (s station) wantAnnounced(t *testing.T, when string, want ...string) {
+	t.Helper()
+	synctest.Wait()
+	var got []string
+	for len(s.announced) > 0 {
+		got = append(got, <-s.announced...)
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("%s: announced %q, want %q", when, got, want)
+	}
+}
+
+func TestEditorsComeAndGo(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var m facttest.Map
+		here, there := start(t, &m, storage.NodeID{1}, false), start(t, &m, storage.NodeID{2}, false)
+		there.open("Plan")
+		here.wantAnnounced(t, "at once", "Plan")
+		m.Hide(storage.NodeID{2}, true)
+		here.wantAnnounced(t, "in a partition", "Plan")
+		m.Hide(storage.NodeID{2}, false)
+		here.wantAnnounced(t, "after it", "Plan")
+		time.Sleep(expiry - time.Second)
+		here.wantAnnounced(t, "before the expiry")
+		time.Sleep(3 * time.Second)
+		here.wantAnnounced(t, "after the expiry", "Plan")
+	})
+}
 
 // TestSlowLink opens an editor each second for 90 seconds, and then lets all fall silent.
 func TestSlowLink(t *testing.T) {
-	mesh, now := &slowMesh{}, time.Now()
-	tracker := New(mesh)
-	for second := range 300 {
-		if now = now.Add(time.Second); second < 90 {
-			tracker.own[editor{Page: fmt.Sprint(strings.Repeat("x", 900), second)}] = now
+	synctest.Test(t, func(t *testing.T) {
+		var m facttest.Map
+		s := start(t, &m, storage.NodeID{1}, true)
+		for second := range 300 {
+			if second < 90 {
+				s.open(fmt.Sprint(strings.Repeat("x", 900), second))
+			}
+			time.Sleep(time.Second)
+			for _, e := range s.cfg.Facts.List() {
+				if len(e.Value) > maxShared {
+					t.Fatalf("an entry has %d bytes", len(e.Value))
+				}
+			}
 		}
-		if err := tracker.Tick(now); err != nil {
-			t.Fatal(err)
+		if left := s.cfg.Facts.List(); m.Sets() < 3 || m.Sets() > 5 || len(left) > 0 {
+			t.Errorf("%d entries were sent and %d are left; want at most one a minute, and none", m.Sets(), len(left))
 		}
-	}
-	if len(mesh.shared) != 5 || len(mesh.shared[1]) > maxShared || mesh.shared[4] != nil {
-		t.Errorf("want five bounded entries, the last one empty: %.40q", mesh.shared)
-	}
+	})
 }

@@ -14,6 +14,8 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access"
+	"github.com/erwik/erwik/internal/team/access/behind"
+	"github.com/erwik/erwik/internal/team/access/copies"
 	accessweb "github.com/erwik/erwik/internal/team/access/web"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
@@ -48,7 +50,7 @@ func (s *Config) checkAccounts() error {
 
 func (n *Node) openAccess() error {
 	a := &n.cfg.Accounts
-	n.behind = openBehindMark(n.cfg.Data, len(n.store.Members()) == 1, n.log)
+	n.behind = behind.Open(n.cfg.Data, len(n.store.Members()) == 1, n.log)
 	n.onClose(func() error {
 		n.stuck() // marks what the node has learned in its last moment
 		return nil
@@ -60,18 +62,34 @@ func (n *Node) openAccess() error {
 		MergeAccounts: a.Merge, Logger: n.log, Clock: time.Now,
 	})
 	n.onClose(n.access.Close)
-	n.accessWeb = accessweb.New(accessweb.Config{
-		Directory: n.access, OIDC: a.OIDC, URL: cmp.Or(n.cfg.URLs...), EditToken: n.cfg.EditToken != "", Warnings: n.ruleWarnings,
-	})
 	close(n.accessOpen)
-	return n.member.HandleStream(copiesStream, n.serveCopies)
+	return nil
+}
+
+func (n *Node) openAccessWeb() error {
+	s := &n.cfg
+	survey := copies.Survey{Self: n.store.Node(), Own: api.Map(s.Mirrors, copies.Mirror), Mesh: n.member, IsEmpty: n.hasNoPage}
+	folders, _ := s.sharedFolders() // openFolders reports the error
+	for _, f := range folders {
+		survey.Own = append(survey.Own, copies.Folder(f.dir, string(f.prefix)))
+	}
+	n.accessWeb = accessweb.New(accessweb.Config{
+		Directory: n.access, OIDC: s.Accounts.OIDC, URL: cmp.Or(s.URLs...), EditToken: s.EditToken != "",
+		Warnings: survey.Warnings,
+	})
+	return n.member.HandleStream(copies.Stream, survey.Serve)
+}
+
+func (n *Node) hasNoPage(folder string) bool {
+	below, _, err := n.wiki.Pages.Pages(folder+"/", "", 1)
+	return err == nil && len(below) == 0 && !n.wiki.Pages.Exists(folder)
 }
 
 // awaitsWiki reports whether this node is empty, and has not yet joined the mesh that it was told to.
 func (n *Node) awaitsWiki() bool { return !n.member.Joined() && n.store.Stats().Commits == 0 }
 
 // stuck reports whether this node has learned of commits that it cannot store.
-func (n *Node) stuck() bool { return n.behind.stuck(n.member.Behind(), n.store.RefusesCommits) }
+func (n *Node) stuck() bool { return n.behind.Stuck(n.member.Behind(), n.store.RefusesCommits) }
 
 // foundingFindings warns of a wiki without rules that empty nodes have founded in the absence of a peer.
 func (n *Node) foundingFindings() []api.Finding {

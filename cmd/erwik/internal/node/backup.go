@@ -30,8 +30,8 @@ func (n *Node) writeBackup(ctx context.Context, w io.Writer, messages bool) erro
 	plan := &backupPlan{messages: messages}
 	plan.Name = n.cfg.Name
 	plan.earlierPins, _ = n.blobs.Pins() // the part meets an error again
-	if n.sharing != nil {
-		if err := n.sharing.ledger.Flush(); err != nil {
+	if n.toll != nil {
+		if err := n.toll.Flush(); err != nil {
 			n.log.Warn("the backup lacks the latest charges", "err", err)
 		}
 	}

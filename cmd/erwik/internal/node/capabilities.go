@@ -1,6 +1,7 @@
 package node
 
 import (
+	"github.com/erwik/erwik/internal/commons/toll"
 	"github.com/erwik/erwik/internal/operate/clock"
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/team/access"
@@ -8,7 +9,7 @@ import (
 
 // supported lists the capabilities of this binary. A name is never removed.
 func supported() []string {
-	return []string{"records", access.Capability, runtimeCapability, sharingCapability, kvCapability, clock.Capability, access.EpochCapability}
+	return []string{"records", access.Capability, runtimeCapability, toll.Capability, kvCapability, clock.Capability, access.EpochCapability}
 }
 
 func (n *Node) openCapabilities() (err error) {

@@ -26,7 +26,7 @@ import (
 	"github.com/erwik/erwik/wiki/server"
 )
 
-// routes returns the routes that are mounted beside the wiki's. It runs before the wiki opens.
+// routes returns the routes that are mounted beside the wiki's.
 func (n *Node) routes() []route.Route {
 	return slices.Concat(
 		n.statusRoutes(),
@@ -36,26 +36,39 @@ func (n *Node) routes() []route.Route {
 		n.messagingRoutes(),
 		n.accessWeb.Routes(),
 		n.teamRoutes(),
-		n.sharing.routes(),
-		n.unlessHosted(registry.Handlers{Registry: services.Typed{Services: n.services}, Payee: n.sharing.ownerOf}.Routes()),
+		n.toll.Routes(n.runtime),
+		n.unlessHosted(registry.Handlers{Registry: services.Typed{Services: n.services}, Payee: n.toll.OwnerOf}.Routes()),
 	)
 }
 
+// openWiki opens the pages, on which other features build. mountWiki adds those features to it.
 func (n *Node) openWiki() (err error) {
 	s := &n.cfg
-	n.wiki, err = wiki.NewHandler(server.Config{
-		Store: n.store, Mesh: n.member, ReadRemote: n.member.ReadThrough, MeshEvents: n.feed, Site: s.Site, NodeName: s.Name, Version: s.Version,
-		EditToken: s.EditToken, Names: s.names(n.certificate), URLs: s.URLs, Proxies: s.Proxies, Trusted: s.trusted(), OperatorKey: n.operatorKey, Logger: n.log,
-		SearchDir: n.searchDir(), DataDir: absolute(s.Data), Ready: n.Ready,
-		Git: n.gitStatus, Services: n.services, Private: s.Private, Commit: sourceCommit(), Sources: []metrics.Source{n.samples}, Folders: n.folderStatus,
-		Topology: n.member.Topology(), Registry: panelRegistry{services.Typed{Services: n.services}, n.runtime},
-		Authority: n.access, LoginPage: n.accessWeb.LoginPage, Team: true, LineBreaks: n.team.settings.LineBreaks, Credits: n.sharing.ledger.Enabled,
-		Routes: n.routes(), Backup: n.writeBackup, Intercept: n.interceptor(),
+	n.wiki, err = wiki.Open(server.Config{
+		Store: n.store, SearchDir: n.searchDir(), DataDir: absolute(s.Data), Logger: n.log,
+		Mesh: n.member, Topology: n.member.Topology(), ReadRemote: n.member.ReadThrough, MeshEvents: n.feed, Ready: n.Ready,
+		Site: s.Site, NodeName: s.Name, Version: s.Version, Commit: sourceCommit(),
+		Names: s.names(n.certificate), URLs: s.URLs, Proxies: s.Proxies, Trusted: s.trusted(), Private: s.Private,
+		EditToken: s.EditToken, Guesses: n.guesses, OperatorKey: n.operatorKey, Authority: n.access,
+		Services: n.services,
 	})
-	if err == nil {
-		n.closeWiki = n.onClose(func() error { n.wiki.Close(); return nil })
+	if err != nil {
+		return err
 	}
-	return err
+	n.closeWiki = n.onClose(func() error {
+		n.wiki.Close()
+		return nil
+	})
+	return nil
+}
+
+func (n *Node) mountWiki() error {
+	return n.wiki.Mount(server.Config{
+		Routes: n.routes(), Intercept: n.interceptor(), LoginPage: n.accessWeb.LoginPage,
+		Registry: panelRegistry{services.Typed{Services: n.services}, n.runtime},
+		Git:      n.gitStatus, Folders: n.folderStatus, Backup: n.writeBackup, Sources: []metrics.Source{n.samples},
+		Team: true, LineBreaks: n.team.settings.LineBreaks, Credits: n.toll.CreditsEnabled,
+	})
 }
 
 // Ready reports whether the node may be used, and otherwise why not.

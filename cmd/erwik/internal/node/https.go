@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net/mail"
@@ -60,8 +61,7 @@ func (n *Node) readCertificate() (err error) {
 
 func (n *Node) keepCertificate() error {
 	if n.certificate != nil {
-		stop := n.certificate.Start(n.log)
-		n.onClose(func() error { stop(); return nil })
+		n.run(func(ctx context.Context) { n.certificate.Run(ctx, n.log) })
 	}
 	return nil
 }

@@ -6,13 +6,12 @@ import (
 	"crypto/subtle"
 	"errors"
 	"fmt"
+	"iter"
 	"net"
 	"net/http"
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
-	"time"
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/replicated"
@@ -21,6 +20,7 @@ import (
 	"github.com/erwik/erwik/internal/compute/broker"
 	"github.com/erwik/erwik/internal/compute/broker/bus"
 	"github.com/erwik/erwik/internal/compute/kv"
+	"github.com/erwik/erwik/internal/lib/budget"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/services"
 	"github.com/erwik/erwik/storage"
@@ -71,6 +71,9 @@ func (m messagingMesh) Nearby() (nodes []storage.NodeID) {
 
 func (s *Config) runsBroker() bool { return s.NATS != "" || len(s.Runtime) > 0 }
 
+// MemoryLimit returns the soft limit, in bytes, into which the budgets of such a node fit.
+func (s *Config) MemoryLimit() int64 { return budget.Process(s.runsBroker()) }
+
 func (s *Config) checkMessaging() error {
 	if _, port, err := net.SplitHostPort(s.NATS); s.NATS != "" && (err != nil || !isPort(port) && port != "0") {
 		return fmt.Errorf("--nats %q: want HOST:PORT, such as 127.0.0.1:4222", s.NATS)
@@ -98,7 +101,8 @@ func (n *Node) openBroker() (err error) {
 	}
 	n.broker, err = broker.Open(broker.Config{
 		Config: bus.Config{
-			Name: n.store.Node().String(), Listen: s.NATS, Upstream: s.NATSUpstream, TLS: n.https, Identify: n.identify, Logger: n.log,
+			Name: n.store.Node().String(), Listen: s.NATS, Upstream: s.NATSUpstream, TLS: n.https, Logger: n.log,
+			Identify: n.identify, Guesses: n.guesses,
 		},
 		Dir: filepath.Join(s.Data, topicsName), Store: n.store, Mesh: messagingMesh{n.member}, RightsChanged: n.access.Changed,
 		Call: services.Hosting{Services: n.services}.Deliver,
@@ -156,38 +160,28 @@ func (n *Node) startBroker() error {
 		return nil
 	}
 	n.broker.Admit()
-	ctx, cancel := context.WithCancel(context.Background())
-	var running sync.WaitGroup
-	n.onClose(func() error { cancel(); running.Wait(); return nil })
-	position := n.store.LastArrival()
-	running.Go(func() {
-		for ctx.Err() == nil {
-			position = n.announceAfter(ctx, position)
-			select {
-			case <-time.After(10 * time.Second):
-			case <-ctx.Done():
-			}
-		}
-	})
+	joined := func() bool {
+		ready, _ := n.member.Ready()
+		return ready
+	}
+	n.broker.PublishChanges(broker.PageFeed{Changes: n.pageChanges, Joined: joined})
 	return nil
 }
 
-func (n *Node) announceAfter(ctx context.Context, position uint64) (reached uint64) {
-	for c, err := range n.wiki.Pages.Changes(ctx, position) {
-		if err != nil && ctx.Err() == nil {
-			n.log.Warn("read the changes for wiki.changed", "err", err)
-		}
-		if err != nil || c.Position <= position { // a ban repeats the feed
-			continue
-		}
-		if position = c.Position; c.Page == nil || c.File || c.Latest == nil {
-			continue
-		}
-		if joined, _ := n.member.Ready(); joined && n.broker.SpeaksFor(c.Latest.Log.Node) {
-			n.broker.PageChanged(api.ChangedPage{Path: string(c.Name), Commit: c.Latest.Hash.String(), Deleted: !c.Live})
+// pageChanges is the wiki's change feed in the broker's types.
+func (n *Node) pageChanges(ctx context.Context, after uint64) iter.Seq2[broker.PageChange, error] {
+	return func(yield func(broker.PageChange, error) bool) {
+		for c, err := range n.wiki.Pages.Changes(ctx, after) {
+			change := broker.PageChange{Position: c.Position}
+			if err == nil && c.Page != nil && !c.File && c.Latest != nil {
+				change.Page = &api.ChangedPage{Path: string(c.Name), Commit: c.Latest.Hash.String(), Deleted: !c.Live}
+				change.Origin = c.Latest.Log.Node
+			}
+			if !yield(change, err) {
+				return
+			}
 		}
 	}
-	return position
 }
 
 func (n *Node) brokerSamples(yield func(metrics.Sample)) {

@@ -4,6 +4,7 @@ package node
 
 import (
 	"cmp"
+	"context"
 	"crypto/tls"
 	"errors"
 	"log/slog"
@@ -14,16 +15,20 @@ import (
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/quorum"
 	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
+	"github.com/erwik/erwik/internal/commons/toll"
 	"github.com/erwik/erwik/internal/compute/broker"
 	"github.com/erwik/erwik/internal/compute/kv"
 	"github.com/erwik/erwik/internal/compute/runtime"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/operate/backup"
 	"github.com/erwik/erwik/internal/operate/clock"
 	"github.com/erwik/erwik/internal/operate/https"
 	"github.com/erwik/erwik/internal/secret"
+	"github.com/erwik/erwik/internal/secret/guess"
 	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/team/access"
+	"github.com/erwik/erwik/internal/team/access/behind"
 	accessweb "github.com/erwik/erwik/internal/team/access/web"
 	"github.com/erwik/erwik/services"
 	"github.com/erwik/erwik/storage"
@@ -37,6 +42,7 @@ import (
 type Node struct {
 	cfg     Config
 	log     *slog.Logger
+	guesses *guess.Limiter // of the edit token, at all ports
 	closers []func() error // Close calls the last one first
 	failed  chan error
 
@@ -52,11 +58,11 @@ type Node struct {
 	port         *cluster.Port
 	capabilities *capability.Tracker
 	access       *access.Directory
-	behind       *behindMark
+	behind       *behind.Mark
 	accessWeb    *accessweb.Handler
 	accessOpen   chan struct{} // closed once access is set
 	services     *services.Services
-	sharing      *sharing
+	toll         *toll.Toll
 	blobs        *blob.Store
 	clocks       *clock.Watch
 	audit        *secret.Audit
@@ -81,7 +87,7 @@ func Start(cfg Config) (*Node, error) {
 		cfg.capabilities = supported()
 	}
 	n := &Node{cfg: cfg, log: cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)), feed: server.NewFeed(), failed: make(chan error, 1)}
-	n.accessOpen = make(chan struct{})
+	n.accessOpen, n.guesses = make(chan struct{}), guess.ForTokens()
 	steps := []func() error{ // each may use what the earlier ones opened
 		n.readCredentials,
 		n.listen,
@@ -98,18 +104,33 @@ func Start(cfg Config) (*Node, error) {
 		n.openClocks,
 		n.openAudit,
 		n.openServices,
-		n.openSharing,
+		n.openWiki,
+		n.openGit,
+		n.openAccessWeb,
+		n.openToll,
 		n.openBlobs,
 		n.openBuckets,
 		n.openBroker,
 		n.openRuntime,
 		n.openTeam,
-		n.openWiki,
-		n.openGit,
 	)
-	if !cfg.DryRun {
-		steps = append(steps, n.noteName, n.startBlobs, n.startBroker, n.openFolders, n.startRuntime, n.startTeam, n.startSharing,
-			n.keepCertificate, n.startBackups, n.noteAddress, n.serveHTTP)
+	if cfg.DryRun {
+		steps = append(steps, n.mountWiki)
+	} else {
+		steps = append(steps,
+			n.noteName,
+			n.startBlobs,
+			n.startBroker,
+			n.openFolders,
+			n.startBackups,
+			n.mountWiki,
+			n.startRuntime,
+			n.startTeam,
+			n.startToll,
+			n.keepCertificate,
+			n.noteAddress,
+			n.serveHTTP,
+		)
 	}
 	for _, step := range steps {
 		if err := step(); err != nil {
@@ -135,6 +156,15 @@ func (n *Node) onClose(closer func() error) func() error {
 	once := sync.OnceValue(closer)
 	n.closers = append(n.closers, once)
 	return once
+}
+
+// run keeps work going in the background, until Close reaches this point.
+func (n *Node) run(work ...func(context.Context)) {
+	group := task.NewGroup(context.Background())
+	for _, w := range work {
+		group.Go(w)
+	}
+	n.onClose(group.Close)
 }
 
 // Addr is where the node listens.

@@ -11,6 +11,7 @@ import (
 	"github.com/erwik/erwik/internal/commons/credit"
 	"github.com/erwik/erwik/internal/compute/broker"
 	"github.com/erwik/erwik/internal/team/access"
+	"github.com/erwik/erwik/internal/team/access/behind"
 	"github.com/erwik/erwik/internal/team/notify"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/metrics"
@@ -38,7 +39,7 @@ func (n *Node) parts() []part {
 	return []part{
 		// Package doctor examines these three itself, and package storage backs up the first.
 		{name: "store", entries: []string{"format", "lock", "node.key", "operator.key", "pebble", "chunks", "mark", "pool", "repair", "damaged"}},
-		{name: "mesh", entries: []string{addressName, "tokens.json", "tokens.json.lock", behindName}, findings: n.foundingFindings},
+		{name: "mesh", entries: []string{addressName, "tokens.json", "tokens.json.lock", behind.FileName}, findings: n.foundingFindings},
 		{name: "caches", entries: []string{"search", "git", "quorum"}},
 
 		{
@@ -72,11 +73,11 @@ func (n *Node) parts() []part {
 		n.upstreamPart(),
 		{
 			name:     "credits",
-			findings: func() []api.Finding { return n.sharing.ledger.Findings(n.sharing.parties.Name) },
+			findings: func() []api.Finding { return n.toll.CreditFindings() },
 			backup:   n.fromStore(credit.Supplement),
 		}, {
 			name:     "policy",
-			findings: func() []api.Finding { return n.sharing.policy.Findings() },
+			findings: func() []api.Finding { return n.toll.PolicyFindings() },
 		}, {
 			name:     "notifications",
 			findings: func() []api.Finding { return n.team.sender.Findings() },

@@ -6,11 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"net/http"
 	"path/filepath"
 	"strings"
 
-	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/runtime"
@@ -21,19 +19,6 @@ import (
 
 // runtimeCapability says that a node serves the streams of the runtime and the blob store.
 const runtimeCapability = "runtime"
-
-// runtimeMesh connects the runtime to the mesh.
-type runtimeMesh struct{ *cluster.Node }
-
-func (m runtimeMesh) Share(key string, value []byte) error {
-	return m.Set(replicated.KindRuntime, key, value)
-}
-
-func (m runtimeMesh) Facts() []runtime.Fact {
-	return api.Map(m.List(replicated.KindRuntime), func(e *replicated.Entry) runtime.Fact {
-		return runtime.Fact{Owner: e.Owner, Key: e.Key, Value: e.Value}
-	})
-}
 
 // offer reads the settings about hosting.
 func (s *Config) offer() (runtime.Offer, error) {
@@ -58,14 +43,10 @@ func (n *Node) openRuntime() error {
 	}
 	host, _, _ := net.SplitHostPort(n.Addr().String())
 	n.runtime, err = runtime.Open(runtime.Config{
-		Offer: offer, DataDir: data, CacheDir: cache, Listen: host, Store: n.store, Blobs: n.blobs, Mesh: runtimeMesh{n.member},
-		Registry: services.Hosting{Services: n.services}, Rank: n.sharing.rank, Owner: n.sharing.ownerOf, Logger: n.log,
-		Messaging: guestMessaging{n},
-		// The wiki opens later.
-		Entrance: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { n.wiki.ServeHTTP(w, r) }),
-		Script: func(ctx context.Context, page, revision string) (string, string, error) {
-			return n.wiki.Script(ctx, page, revision)
-		},
+		Offer: offer, DataDir: data, CacheDir: cache, Listen: host, Logger: n.log,
+		Store: n.store, Blobs: n.blobs, Mesh: n.member, Facts: n.facts(replicated.KindRuntime),
+		Registry: services.Hosting{Services: n.services}, Messaging: guestMessaging{n},
+		Ranker: n.toll, Owner: n.toll.OwnerOf, Entrance: n.wiki, Script: n.wiki.Script,
 	})
 	if err == nil {
 		n.onClose(func() error {
@@ -80,10 +61,10 @@ func (n *Node) startRuntime() error {
 	if n.cfg.hosted() { // it must not even poll the sources of its mesh's deployments
 		return nil
 	}
-	return cmp.Or(
-		n.member.HandleStream(runtime.Stream, n.runtime.Serve),
-		n.runtime.Start(),
-	)
+	if err := n.member.HandleStream(runtime.Stream, n.runtime.Serve); err != nil {
+		return err
+	}
+	return n.runtime.Start()
 }
 
 // panelRegistry is a registry whose pages also describe deployments.

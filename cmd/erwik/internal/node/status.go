@@ -22,7 +22,7 @@ func (n *Node) statusRoutes() []route.Route {
 		}),
 	}, {
 		Method: http.MethodGet, Path: route.V1 + "network/{what:nodes|links|routes|graph|pending|bans}", Summary: "Describes the mesh.",
-		Permission: route.Read, Limit: route.Costly, Handler: networkHandler(n.member.Topology(), n.sharing.nodes),
+		Permission: route.Read, Limit: route.Costly, Handler: networkHandler(n.member.Topology(), n.toll.Nodes),
 	}}
 }
 

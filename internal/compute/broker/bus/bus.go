@@ -22,8 +22,10 @@ import (
 	"github.com/nats-io/nats.go"
 	"golang.org/x/time/rate"
 
+	"github.com/erwik/erwik/internal/lib/budget"
 	"github.com/erwik/erwik/internal/lib/subject"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/secret/guess"
 )
 
 const (
@@ -37,7 +39,7 @@ const (
 	maxSubscriptions = 1024     // per connection
 	maxUpstreamSubs  = 1 << 16  // the server has one setting for clients and the upstream
 	maxPending       = 32 << 20 // bytes that wait for one connection
-	maxPendingInAll  = 128 << 20
+	maxPendingInAll  = budget.NATSClients
 	writeTime        = 5 * time.Second
 	startTime        = time.Minute
 	clusterName      = "erwik"
@@ -50,6 +52,7 @@ type Config struct {
 	Upstream string      // URLs of a NATS cluster's leaf node ports, with commas
 	TLS      *tls.Config // offered to clients; may be nil
 	Identify func(token string) route.Principal
+	Guesses  *guess.Limiter // counts wrong edit tokens; nil counts them apart from other ports
 	Logger   *slog.Logger
 }
 
@@ -69,7 +72,7 @@ type Bus struct {
 
 // Start starts a server, which the caller must Close.
 func Start(cfg Config) (*Bus, error) {
-	b := &Bus{cfg: cfg, secret: rand.Text(), clients: newClients(), warning: rate.NewLimiter(0.1, 10)}
+	b := &Bus{cfg: cfg, secret: rand.Text(), clients: newClients(cfg.Guesses), warning: rate.NewLimiter(0.1, 10)}
 	b.open = make(chan struct{})
 	b.upstream.downSince = time.Now()
 	b.Admit = sync.OnceFunc(func() { close(b.open) })

@@ -5,32 +5,23 @@ import (
 	"crypto/subtle"
 	"fmt"
 	"maps"
-	"net"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
-	"golang.org/x/time/rate"
 
-	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/lib/subject"
 	"github.com/erwik/erwik/internal/route"
-)
-
-// An address may try freeGuesses wrong edit tokens, and then one per guessTime.
-const (
-	freeGuesses = 10
-	guessTime   = 10 * time.Second
-	maxGuessers = 4096
+	"github.com/erwik/erwik/internal/secret/guess"
 )
 
 // clients remembers on what grounds each connection was admitted.
 type clients struct {
 	mu       sync.Mutex
 	admitted map[uint64]admission
-	guesses  *lru.Cache[string, *rate.Limiter]
+	guesses  *guess.Limiter
 }
 
 type admission struct {
@@ -38,8 +29,8 @@ type admission struct {
 	readAll bool
 }
 
-func newClients() clients {
-	return clients{admitted: map[uint64]admission{}, guesses: lru.New[string, *rate.Limiter](maxGuessers, nil)}
+func newClients(guesses *guess.Limiter) clients {
+	return clients{admitted: map[uint64]admission{}, guesses: cmp.Or(guesses, guess.ForTokens())}
 }
 
 type authenticator struct{ *Bus }
@@ -64,23 +55,15 @@ func (b authenticator) Check(c server.ClientAuthentication) bool {
 
 func (cs *clients) admit(c server.ClientAuthentication, token string, p route.Principal) bool {
 	id := c.GetID()
-	host, _, _ := net.SplitHostPort(fmt.Sprint(c.RemoteAddress()))
-	if ip := net.ParseIP(host); ip.To4() == nil {
-		host = ip.Mask(net.CIDRMask(64, 128)).String()
-	}
-	cs.mu.Lock()
-	defer cs.mu.Unlock()
-	if guessable := token != "" && !strings.HasPrefix(token, route.TokenPrefix); guessable {
-		guesses, found := cs.guesses.Get(host)
-		if !found {
-			guesses = rate.NewLimiter(rate.Every(guessTime), freeGuesses)
-			cs.guesses.Put(host, guesses, 1)
-		}
-		if guesses.Tokens() < 1 || !p.Can(route.Edit) {
-			guesses.Allow()
+	if token != "" && !strings.HasPrefix(token, route.TokenPrefix) { // others are too long to guess
+		who := guess.Client(fmt.Sprint(c.RemoteAddress()))
+		err := cs.guesses.Check(time.Now(), who, token, func(string) bool { return p.Can(route.Edit) })
+		if err != nil {
 			return false
 		}
 	}
+	cs.mu.Lock()
+	defer cs.mu.Unlock()
 	// After a second CONNECT, subscriptions would outlive the token that allowed them.
 	if _, again := cs.admitted[id]; again || !p.Can(route.Edit) {
 		return false

@@ -17,6 +17,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/erwik/erwik/storage/datadir"
 )
 
 const (
@@ -231,19 +233,7 @@ func (j *Journal) begin(first uint64) (err error) {
 	}
 	j.segments = append(j.segments, fresh)
 	j.mu.Unlock()
-	return SyncDir(j.dir)
-}
-
-// SyncDir makes the names in a folder durable.
-func SyncDir(path string) error {
-	if runtime.GOOS == "windows" { // it cannot sync folders
-		return nil
-	}
-	dir, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
+	return datadir.SyncDir(nil, j.dir)
 }
 
 // Trim sets the limits, and removes the segments beyond them.

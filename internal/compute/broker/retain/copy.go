@@ -9,6 +9,7 @@ import (
 
 	"github.com/erwik/erwik/internal/compute/broker/journal"
 	"github.com/erwik/erwik/internal/lib/jsonline"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage"
 )
@@ -92,9 +93,7 @@ func (s *Store) Copy(ctx context.Context, r Receipt) (copies int, err error) {
 		if copies, err = s.copyOnce(ctx, r.journal, r.Sequence); err == nil || errors.Is(err, errRefused) {
 			return copies, err
 		}
-		select {
-		case <-time.After(retryTime):
-		case <-ctx.Done():
+		if !task.Sleep(ctx, retryTime) {
 			return 1, err
 		}
 	}

@@ -25,6 +25,7 @@ import (
 	"github.com/erwik/erwik/internal/compute/broker/journal"
 	"github.com/erwik/erwik/internal/lib/jsonline"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/datadir"
 )
 
 const (
@@ -161,14 +162,14 @@ func (s *Store) create(o origin) (*held, error) {
 	if err == nil && o.Node == s.cfg.Self {
 		err = os.WriteFile(s.path(o.ID, writableFile), nil, 0o600)
 	}
-	if err := cmp.Or(err, s.describe(o), journal.SyncDir(s.cfg.Dir), journal.SyncDir(filepath.Dir(s.cfg.Dir))); err != nil {
+	if err := cmp.Or(err, s.describe(o), datadir.SyncDir(nil, s.cfg.Dir), datadir.SyncDir(nil, filepath.Dir(s.cfg.Dir))); err != nil {
 		return nil, err
 	}
 	return s.load(o.ID)
 }
 
 func (s *Store) unmark(id string) error {
-	return cmp.Or(os.RemoveAll(s.path(id, writableFile)), journal.SyncDir(s.path(id, "")))
+	return cmp.Or(os.RemoveAll(s.path(id, writableFile)), datadir.SyncDir(nil, s.path(id, "")))
 }
 
 // retire makes the next message of a journal's pattern begin a new origin.

@@ -9,11 +9,8 @@ import (
 	"strings"
 )
 
-// Ranking orders hosts for a service, the best first. All nodes must get the same order from the same hosts,
-// and it must not depend on their load.
-type Ranking func(s Service, hosts []Host) []Host
-
-// Rank is the default [Ranking]: by preferred labels, host cost, reputation, and last by rendezvous hash.
+// Rank orders hosts for a service, the best first, and alike on all nodes, whatever the load:
+// by preferred labels, host cost, reputation, and last by rendezvous hash.
 func Rank(s Service, hosts []Host) []Host {
 	return slices.SortedFunc(slices.Values(hosts), func(a, b Host) int {
 		return cmp.Or(

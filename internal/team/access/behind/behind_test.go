@@ -1,20 +1,13 @@
-package node
+package behind
 
 import (
-	"errors"
-	"fmt"
 	"log/slog"
-	"os"
-	"syscall"
 	"testing"
-
-	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/storage/datadir"
 )
 
 func TestBehindMarkOutlastsRestarts(t *testing.T) {
 	dir, log := t.TempDir(), slog.New(slog.DiscardHandler)
-	m := openBehindMark(dir, false, log)
+	m := Open(dir, false, log)
 	for _, step := range []struct {
 		name                                  string
 		restart, alone, behind, refuses, want bool
@@ -32,28 +25,10 @@ func TestBehindMarkOutlastsRestarts(t *testing.T) {
 		{name: "without other members", restart: true, alone: true, refuses: true},
 	} {
 		if step.restart {
-			m = openBehindMark(dir, step.alone, log)
+			m = Open(dir, step.alone, log)
 		}
-		if got := m.stuck(step.behind, func() bool { return step.refuses }); got != step.want {
+		if got := m.Stuck(step.behind, func() bool { return step.refuses }); got != step.want {
 			t.Errorf("%s: stuck is %v", step.name, got)
-		}
-	}
-}
-
-func TestFullDiskHidesNoOtherError(t *testing.T) {
-	full := &os.PathError{Op: "write", Path: "log", Err: syscall.ENOSPC}
-	for _, c := range []struct {
-		err  error
-		want bool
-	}{
-		{nil, false},
-		{syscall.EIO, false},
-		{full, true},
-		{errors.Join(datadir.WrapFull(full), storage.ErrDiskFull), true},
-		{fmt.Errorf("close: %w", errors.Join(full, syscall.EIO)), false},
-	} {
-		if got := onlyDiskFull(c.err); got != c.want {
-			t.Errorf("%v: got %v", c.err, got)
 		}
 	}
 }

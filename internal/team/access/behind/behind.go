@@ -1,4 +1,6 @@
-package node
+// Package behind remembers across restarts that a node on a full disk has heard of commits that it could not
+// store. They may hold access rules, so the node must not trust those that it has.
+package behind
 
 import (
 	"errors"
@@ -12,11 +14,11 @@ import (
 	"github.com/erwik/erwik/storage/datadir"
 )
 
-// behindName is the file of a [behindMark]. It is empty, so that it fits on a full disk.
-const behindName = "behind"
+// FileName is the file of a [Mark]. It is empty, so that it fits on a full disk.
+const FileName = "behind"
 
-// behindMark remembers across restarts that a node lacks commits which it cannot store.
-type behindMark struct {
+// Mark is a file in the data directory. It is safe for concurrent use.
+type Mark struct {
 	dir string
 	log *slog.Logger
 	set atomic.Bool // changes under mu
@@ -26,17 +28,17 @@ type behindMark struct {
 	written   bool
 }
 
-// openBehindMark reads the mark. A node without other members has nobody to be behind.
-func openBehindMark(dir string, alone bool, log *slog.Logger) *behindMark {
-	_, err := os.Stat(filepath.Join(dir, behindName))
+// Open reads the mark. A node without other members has nobody to be behind.
+func Open(dir string, alone bool, log *slog.Logger) *Mark {
+	_, err := os.Stat(filepath.Join(dir, FileName))
 	found := !errors.Is(err, fs.ErrNotExist)
-	m := &behindMark{dir: dir, log: log, inherited: found && !alone, written: found}
+	m := &Mark{dir: dir, log: log, inherited: found && !alone, written: found}
 	m.set.Store(found)
 	return m
 }
 
-// stuck reports whether the node refuses commits and knows that it lacks some, and updates the file.
-func (m *behindMark) stuck(behind bool, refuses func() bool) bool {
+// Stuck reports whether the node refuses commits and knows that it lacks some, and updates the file.
+func (m *Mark) Stuck(behind bool, refuses func() bool) bool {
 	if !behind && !m.set.Load() {
 		return false
 	}
@@ -52,7 +54,7 @@ func (m *behindMark) stuck(behind bool, refuses func() bool) bool {
 		}
 	case !stuck && m.set.Load():
 		m.inherited, m.written = false, false
-		err := os.Remove(filepath.Join(m.dir, behindName))
+		err := os.Remove(filepath.Join(m.dir, FileName))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			m.log.Warn("remove the mark that this node is behind", "err", err)
 		}
@@ -61,8 +63,8 @@ func (m *behindMark) stuck(behind bool, refuses func() bool) bool {
 	return stuck
 }
 
-func (m *behindMark) write() error {
-	if err := os.WriteFile(filepath.Join(m.dir, behindName), nil, 0o600); err != nil {
+func (m *Mark) write() error {
+	if err := os.WriteFile(filepath.Join(m.dir, FileName), nil, 0o600); err != nil {
 		return err
 	}
 	return datadir.SyncDir(nil, m.dir)

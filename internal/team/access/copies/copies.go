@@ -1,0 +1,111 @@
+// Package copies warns whoever sets an access rule about the mirrors and synced folders of all nodes, which
+// hold pages outside the reach of rules. Nodes ask one another at that moment; nothing is stored.
+package copies
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/erwik/erwik/internal/lib/jsonline"
+	"github.com/erwik/erwik/storage"
+)
+
+// Stream names the protocol: the node that is asked sends one line, a JSON array of [Copy].
+const Stream = "erwik-copies"
+
+const (
+	responseTime = 3 * time.Second
+	maxResponse  = 64 << 10 // bytes
+)
+
+// Copy is a mirror or synced folder.
+type Copy struct {
+	What   string `json:"what"`
+	Prefix string `json:"prefix"` // the part of the wiki that it holds
+}
+
+// Mirror describes a git mirror, without the password in its URL.
+func Mirror(url string) Copy {
+	return Copy{What: "the mirror " + url[strings.LastIndexByte(url, '@')+1:]}
+}
+
+// Folder describes a synced folder.
+func Folder(dir, prefix string) Copy { return Copy{"the synced folder " + dir, prefix} }
+
+// Mesh leads to the other members.
+type Mesh interface {
+	CountedMembers() []storage.NodeID
+	NameOf(node storage.NodeID) string
+	OpenStream(ctx context.Context, node storage.NodeID, name string) (net.Conn, error)
+}
+
+// Survey knows this node's copies, and asks for those of others.
+type Survey struct {
+	Self storage.NodeID
+	Own  []Copy
+	Mesh Mesh
+	// IsEmpty reports whether no page has a name or lies below it.
+	IsEmpty func(folder string) bool
+}
+
+// Serve responds to another node, and closes the stream.
+func (s Survey) Serve(_ storage.NodeID, conn net.Conn) {
+	defer conn.Close()
+	if conn.SetDeadline(time.Now().Add(responseTime)) == nil {
+		_ = jsonline.Send(jsonline.New(conn), s.Own) // the asking node reports a failure
+	}
+}
+
+// Warnings says where a new rule for a folder has no effect. It waits at most three seconds.
+func (s Survey) Warnings(ctx context.Context, folder string) []string {
+	members := s.Mesh.CountedMembers()
+	byMember := make([][]string, len(members))
+	var asking sync.WaitGroup
+	for i, node := range members {
+		asking.Go(func() { byMember[i] = s.warningsAbout(ctx, node, folder) })
+	}
+	asking.Wait()
+	warnings := slices.Concat(byMember...)
+	if folder != "" && s.IsEmpty(folder) {
+		warnings = append(warnings, "there is no page in "+folder+" yet; capitals count")
+	}
+	return warnings
+}
+
+func (s Survey) warningsAbout(ctx context.Context, node storage.NodeID, folder string) (warnings []string) {
+	name := cmp.Or(s.Mesh.NameOf(node), node.Short())
+	all, err := s.ask(ctx, node)
+	if err != nil {
+		return []string{name + " did not respond: it enforces the rule once it has it, and may have mirrors or synced folders"}
+	}
+	for _, c := range all {
+		if includes(c.Prefix, folder) || includes(folder, c.Prefix) {
+			warnings = append(warnings, fmt.Sprintf("%s of %s holds these pages, and obeys no rules", c.What, name))
+		}
+	}
+	return warnings
+}
+
+func (s Survey) ask(ctx context.Context, node storage.NodeID) ([]Copy, error) {
+	if node == s.Self {
+		return s.Own, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, responseTime)
+	defer cancel()
+	conn, err := s.Mesh.OpenStream(ctx, node, Stream)
+	if err != nil {
+		return nil, err
+	}
+	context.AfterFunc(ctx, func() { conn.Close() })
+	return jsonline.Receive[[]Copy](jsonline.NewLimited(conn, maxResponse))
+}
+
+func includes(folder, name string) bool {
+	return folder == "" || strings.HasPrefix(name+"/", folder+"/")
+}
