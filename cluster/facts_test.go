@@ -30,3 +30,22 @@ func TestManyFacts(t *testing.T) {
 		t.Errorf("%d facts were taken, and %d are listed; then %v", set, got, err)
 	}
 }
+
+func TestListChanged(t *testing.T) {
+	n := start(t, "e1")
+	changed := n.ListChanged()
+	n.List(replicated.KindListing)
+	select {
+	case <-changed:
+		t.Fatal("a notice without a change")
+	default:
+	}
+	if err := n.Set(replicated.KindListing, "a", []byte("x")); err != nil {
+		t.Fatal(err)
+	}
+	select {
+	case <-changed:
+	default:
+		t.Fatal("no notice of a change")
+	}
+}
