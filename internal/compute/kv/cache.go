@@ -16,6 +16,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/budget"
 	"github.com/erwik/erwik/internal/lib/jsonline"
 	"github.com/erwik/erwik/internal/lib/lru"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 )
@@ -74,25 +75,17 @@ type cache struct {
 	self    storage.NodeID
 	mesh    Mesh
 	entries *lru.Cache[name, entry]
-	ctx     context.Context
-	cancel  context.CancelFunc
-	serving sync.WaitGroup
+	serving *task.Group
 
 	mu    sync.Mutex
 	pools map[storage.NodeID]chan *jsonline.Conn // nil is the right to open a stream; the other end closes idle ones
 }
 
 func newCache(self storage.NodeID, mesh Mesh) *cache {
-	c := &cache{self: self, mesh: mesh, entries: lru.New[name, entry](cacheSize, nil), pools: map[storage.NodeID]chan *jsonline.Conn{}}
-	c.ctx, c.cancel = context.WithCancel(context.Background())
-	return c
-}
-
-func (c *cache) close() {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.cancel()
-	c.serving.Wait()
+	return &cache{
+		self: self, mesh: mesh, entries: lru.New[name, entry](cacheSize, nil), serving: task.NewGroup(context.Background()),
+		pools: map[storage.NodeID]chan *jsonline.Conn{},
+	}
 }
 
 func (c *cache) nodes() []storage.NodeID { return append(c.mesh.Nearby(), c.self) }
@@ -197,20 +190,23 @@ func (c *cache) apply(r request) (result response) {
 
 // Serve takes over a [Stream] of another node.
 func (s *Store) Serve(_ storage.NodeID, stream net.Conn) {
-	c := s.cache
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.ctx.Err() != nil {
+	started := s.cache.serving.Go(func(ctx context.Context) { s.cache.serve(ctx, stream) })
+	if !started {
 		stream.Close()
-		return
 	}
-	c.serving.Go(func() {
-		defer stream.Close()
-		defer context.AfterFunc(c.ctx, func() { stream.Close() })()
-		for conn := jsonline.New(stream); conn.SetDeadline(time.Now().Add(idleTime)) == nil; {
-			if r, err := jsonline.Receive[request](conn); err != nil || jsonline.Send(conn, c.apply(r)) != nil {
-				return
-			}
+}
+
+func (c *cache) serve(ctx context.Context, stream net.Conn) {
+	defer stream.Close()
+	defer context.AfterFunc(ctx, func() { stream.Close() })()
+	conn := jsonline.New(stream)
+	for conn.SetDeadline(time.Now().Add(idleTime)) == nil {
+		r, err := jsonline.Receive[request](conn)
+		if err != nil {
+			return
 		}
-	})
+		if err := jsonline.Send(conn, c.apply(r)); err != nil {
+			return
+		}
+	}
 }

@@ -3,18 +3,15 @@ package kv
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"fmt"
 	"net/http"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/internal/state/record"
-	"github.com/erwik/erwik/storage"
 )
 
 const (
@@ -73,13 +70,6 @@ func spent(r record.Record[value]) map[string]int64 {
 	return all
 }
 
-// bucket has a record type of its own, so that using it reads no other bucket.
-type bucket struct {
-	name    string
-	table   *record.Table[value]
-	writing sync.Mutex
-}
-
 // find returns nil if no durable key was ever written to the bucket.
 func (s *Store) find(name string) (*bucket, error) {
 	if r, err := s.names.Get(name); err != nil || r.Deleted {
@@ -88,8 +78,7 @@ func (s *Store) find(name string) (*bucket, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.buckets[name] == nil {
-		sum := sha256.Sum256([]byte(name))
-		s.buckets[name] = &bucket{name: name, table: record.Open[value](s.store, fmt.Sprintf("kv-%x", sum[:12]))}
+		s.buckets[name] = openBucket(s.store, name)
 	}
 	return s.buckets[name], nil
 }
@@ -150,9 +139,13 @@ func (s *Store) checkRoom(name string) (exists bool, err error) {
 	return exists, err
 }
 
-func (s *Store) hasKeys(bucket string) (found bool, err error) {
-	err = s.each(bucket, func(_ string, v value) { found = found || !v.Deleted })
-	return found, err
+func (s *Store) hasKeys(bucket string) (bool, error) {
+	b, err := s.find(bucket)
+	if b == nil {
+		return false, err
+	}
+	u, err := b.usage()
+	return u.Keys > 0, err
 }
 
 func errQuota(next, format string, args ...any) error {
@@ -184,39 +177,4 @@ func (s *Store) each(bucket string, visit func(key string, v value)) error {
 		return err
 	}
 	return b.table.Each(func(r record.Record[value]) { visit(r.Key, latest(r)) })
-}
-
-func (b *bucket) usage() (api.Bucket, error) {
-	u := api.Bucket{Bucket: b.name, Quota: quota}
-	err := b.table.Each(func(r record.Record[value]) {
-		v := latest(r)
-		for _, bytes := range v.Spent {
-			u.Used += bytes
-		}
-		if u.ObjectBytes += v.objectBytes(); !v.Deleted {
-			u.Keys++
-		}
-	})
-	return u, err
-}
-
-// write never refuses a deletion, of which each write allows one.
-func (b *bucket) write(ctx context.Context, self storage.NodeID, key string, v value) error {
-	b.writing.Lock()
-	defer b.writing.Unlock()
-	old, err := b.table.Get(key)
-	u, usageErr := b.usage()
-	cost := int64(writeCost + len(key) + len(v.Data))
-	switch {
-	case err != nil || usageErr != nil:
-		return cmp.Or(err, usageErr)
-	case !v.Deleted && u.Used+cost > quota:
-		return errQuota("use another bucket, and --ttl for values that change often",
-			"the bucket %s has used up its quota of %d MiB, which counts every write", b.name, quota>>20)
-	case v.Blob != "" && u.ObjectBytes-latest(old).objectBytes()+v.Size > objectQuota:
-		return errQuota("delete some of them", "the objects of the bucket %s would exceed its quota of %d GiB", b.name, objectQuota>>30)
-	}
-	v.Time, v.Spent = time.Now().UTC(), spent(old)
-	v.Spent[self.Short()] += cost
-	return b.table.Replace(ctx, old, v, record.Note{})
 }

@@ -36,7 +36,7 @@ type Store struct {
 	names *record.Table[struct{}] // of the buckets
 	cache *cache
 
-	creating sync.Mutex
+	creating, pinning sync.Mutex
 
 	mu      sync.Mutex
 	buckets map[string]*bucket // those that were used since the start
@@ -52,7 +52,7 @@ func Open(store *storage.Store, blobs *blob.Store, mesh Mesh) *Store {
 
 // Close ends the streams of the cache.
 func (s *Store) Close() (err error) {
-	s.cache.close()
+	s.cache.serving.Close()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, b := range s.buckets {
@@ -76,35 +76,33 @@ func (n name) check(p route.Principal) error {
 	return p.CheckBucket(n.Bucket)
 }
 
+func (n name) uri() string {
+	return (&url.URL{Scheme: "erwik", Host: n.Bucket, Path: "/" + n.Key}).String()
+}
+
 func (n name) describe(kind string, size int64) api.Key {
-	return api.Key{Key: n.Key, Kind: kind, Size: size, URI: (&url.URL{Scheme: "erwik", Host: n.Bucket, Path: "/" + n.Key}).String()}
+	return api.Key{Key: n.Key, Kind: kind, Size: size, URI: n.uri()}
 }
 
 func (n name) missing() error {
 	return route.Refuse(http.StatusNotFound, "no_key", "see: erwik kv ls "+n.Bucket, "the bucket %s has no key %q", n.Bucket, n.Key)
 }
 
-// get opens a value. A durable one hides a cached one.
-func (s *Store) get(ctx context.Context, n name) (content io.ReadCloser, size int64, err error) {
+// get returns a value, which has either data or a blob. A durable one hides a cached one.
+func (s *Store) get(ctx context.Context, n name) (value, error) {
 	v, err := s.durable(n)
-	if err != nil {
-		return nil, 0, err
+	if err != nil || !v.Deleted {
+		return v, err
 	}
-	if v.Blob != "" {
-		file, err := s.blobs.Get(ctx, v.Blob)
-		return file, v.Size, explainBlob(err)
+	cached, err := s.cache.askOwner(ctx, request{Op: opGet, name: n})
+	if !cached.Found {
+		return value{}, cmp.Or(err, n.missing())
 	}
-	if v.Deleted {
-		cached, err := s.cache.askOwner(ctx, request{Op: opGet, name: n})
-		if !cached.Found {
-			return nil, 0, cmp.Or(err, n.missing())
-		}
-		v.Data = cached.Data
-	}
-	return io.NopCloser(bytes.NewReader(v.Data)), int64(len(v.Data)), nil
+	return value{Data: cached.Data}, nil
 }
 
-func (s *Store) put(ctx context.Context, n name, content io.Reader) (api.Key, error) {
+// put stores a durable value. announced is its size, or negative if that is unknown.
+func (s *Store) put(ctx context.Context, n name, content io.Reader, announced int64) (api.Key, error) {
 	head, err := io.ReadAll(io.LimitReader(content, maxInline+1))
 	if err != nil {
 		return api.Key{}, route.BadRequest("body", "%v", err)
@@ -115,7 +113,7 @@ func (s *Store) put(ctx context.Context, n name, content io.Reader) (api.Key, er
 	}
 	v := value{Data: head, Size: int64(len(head))}
 	if len(head) > maxInline {
-		v, err = s.putObject(ctx, io.MultiReader(bytes.NewReader(head), content))
+		v, err = s.putObject(ctx, b, n.Key, io.MultiReader(bytes.NewReader(head), content), announced)
 	}
 	if err == nil {
 		err = b.write(ctx, s.store.Node(), n.Key, v)

@@ -1,6 +1,7 @@
 package kv
 
 import (
+	"bytes"
 	"cmp"
 	"io"
 	"net/http"
@@ -22,16 +23,16 @@ var errCachedSize = route.Refuse(http.StatusRequestEntityTooLarge, "too_large", 
 // Routes returns the HTTP API of buckets.
 func (s *Store) Routes() []route.Route {
 	const key = route.V1 + "kv/{bucket}/{key:.+}"
-	bytes := route.Media("application/octet-stream")
+	octets := route.Media("application/octet-stream")
 	rows := []route.Route{
 		{Method: "GET", Path: route.V1 + "kv", Summary: "Lists the buckets.", Limit: route.Costly, Handler: route.Returns(s.serveBuckets)},
 		{Method: "GET", Path: route.V1 + "kv/{bucket}", Summary: "Lists the keys of a bucket.", Limit: route.Costly,
 			Query:   []route.Param{route.Int("limit", "The most items."), route.String("cursor", "Continues after this key.")},
 			Handler: route.Returns(s.serveKeys)},
 		{Method: "GET", Path: key, Summary: "Sends a value.", Limit: route.Unlimited,
-			Handler: route.Handler{Response: bytes, Serve: func(c route.Call) error { return s.serveValue(c, nameOf(c)) }}},
+			Handler: route.Handler{Response: octets, Serve: func(c route.Call) error { return s.serveValue(c, nameOf(c)) }}},
 		{Method: "GET", Path: route.V1 + "objects", Summary: "Sends the value that a URI names.", Limit: route.Unlimited,
-			Query: []route.Param{route.String("uri", "erwik://BUCKET/KEY")}, Handler: route.Handler{Response: bytes, Serve: s.serveURI}},
+			Query: []route.Param{route.String("uri", "erwik://BUCKET/KEY")}, Handler: route.Handler{Response: octets, Serve: s.serveURI}},
 		{Method: "PUT", Path: key, Summary: "Stores the body as a value.",
 			Query:   []route.Param{route.String("ttl", "Keeps it only in the cache, for a time such as 10s.")},
 			Handler: route.Returns(s.servePut).Accepts([]route.Body{{MediaType: "*/*", Optional: true}})},
@@ -87,15 +88,36 @@ func (s *Store) serveValue(c route.Call, n name) error {
 	if err := n.check(c.Principal()); err != nil {
 		return err
 	}
-	content, size, err := s.get(c.Context(), n)
+	v, err := s.get(c.Context(), n)
 	if err != nil {
 		return err
 	}
-	defer content.Close()
-	c.Download()
-	c.W.Header().Set("Content-Length", strconv.FormatInt(size, 10))
-	io.Copy(c.W, content) // the client notices a short body
+	if v.Blob == "" {
+		send(c, bytes.NewReader(v.Data))
+		return nil
+	}
+	object, err := s.blobs.Read(c.Context(), v.Blob)
+	if err != nil {
+		return explainBlob(err)
+	}
+	defer object.Close()
+	c.W.Header().Set("Etag", `"`+string(v.Blob)+`"`)
+	send(c, io.NewSectionReader(object, 0, object.Size()))
+	if object.Err() != nil { // the status is out, so only a broken response can say it
+		panic(http.ErrAbortHandler)
+	}
 	return nil
+}
+
+// send responds with content, or with one range of it. A request for several ranges gets all.
+func send(c route.Call, content io.ReadSeeker) {
+	r := c.R
+	if strings.Contains(r.Header.Get("Range"), ",") {
+		r = r.Clone(c.Context())
+		r.Header.Del("Range")
+	}
+	c.Download()
+	http.ServeContent(c.W, r, "", time.Time{}, content)
 }
 
 func (s *Store) servePut(c route.Call) (api.Key, error) {
@@ -106,7 +128,7 @@ func (s *Store) servePut(c route.Call) (api.Key, error) {
 	case c.R.ContentLength > blob.MaxSize:
 		return api.Key{}, explainBlob(blob.ErrTooLarge)
 	case c.Query("ttl") == "":
-		return s.put(c.Context(), n, c.R.Body)
+		return s.put(c.Context(), n, c.R.Body, c.R.ContentLength)
 	}
 	ttl, err := time.ParseDuration(c.Query("ttl"))
 	if err != nil || ttl <= 0 || ttl > maxTTL {

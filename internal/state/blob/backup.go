@@ -14,7 +14,7 @@ const maxNamed = 100
 // Supplement adds the pinned blobs to a backup, after fetching those that it can, and says which it lacks.
 // earlier are the pins from before the moment of the backup, some of which may have ended since.
 func (s *Store) Supplement(ctx context.Context, to *storage.Supplement, earlier []Pin, why string) error {
-	pins, err := s.cfg.Pins()
+	pins, err := s.Pins()
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -70,10 +71,11 @@ func newMesh(t *testing.T, size int) *testMesh {
 	for i := range size {
 		s, err := Open(Config{
 			Dir: t.TempDir(), DamagedDir: t.TempDir(), Limit: 10, Mesh: member{m, i}, Pins: m.allPins,
-			Free: func() int64 { return 100 },
+			PinChanges: func(PinChanges) error { return nil },
+			Free:       func() int64 { return 100 },
 		})
 		must(t, err)
-		m.stores, m.keepers = append(m.stores, s), append(m.keepers, newKeeper(s))
+		m.stores, m.keepers = append(m.stores, s), append(m.keepers, newKeeper(t.Context(), s))
 	}
 	return m
 }
@@ -107,25 +109,25 @@ func put(t *testing.T, s *Store, text string) ID {
 }
 
 func TestEviction(t *testing.T) {
-	m := newMesh(t, 1)
-	s := m.stores[0]
-	kept, old := put(t, s, "kept"), put(t, s, "old!")
-	m.pins = []ID{kept}
-	fresh := put(t, s, "new!")
-	if s.find(kept) != s.path(pinnedDir, kept) || s.find(old) != "" {
-		t.Error("the unpinned blob should have made room")
-	}
-	m.pins = []ID{kept, fresh}
-	if _, err := s.Put(strings.NewReader("more")); !errors.Is(err, ErrFull) {
-		t.Errorf("beyond the limit: %v", err)
-	}
-	for _, id := range m.pins {
-		must(t, os.Chtimes(s.find(id), time.Time{}, time.Now().Add(-2*keepTime)))
-	}
-	m.pins = []ID{kept}
-	if must(t, s.Sweep()); s.find(kept) == "" || s.find(fresh) != "" {
-		t.Error("only the unpinned blob should have expired")
-	}
+	synctest.Test(t, func(t *testing.T) {
+		m := newMesh(t, 1)
+		s := m.stores[0]
+		kept, old := put(t, s, "kept"), put(t, s, "old!")
+		m.pins = []ID{kept}
+		fresh := put(t, s, "new!")
+		if s.find(kept) != s.path(pinnedDir, kept) || s.find(old) != "" {
+			t.Error("the unpinned blob should have made room")
+		}
+		m.pins = []ID{kept, fresh}
+		if _, err := s.Put(strings.NewReader("more")); !errors.Is(err, ErrFull) {
+			t.Errorf("beyond the limit: %v", err)
+		}
+		time.Sleep(2 * keepTime)
+		m.pins = []ID{kept}
+		if must(t, s.Sweep()); s.find(kept) == "" || s.find(fresh) != "" {
+			t.Error("only the unpinned blob should have expired")
+		}
+	})
 }
 
 func TestCopies(t *testing.T) {

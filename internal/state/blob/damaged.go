@@ -21,6 +21,7 @@ func (s *Store) setAside(id ID) error {
 	if path == "" {
 		return nil
 	}
+	s.forget(id)
 	if os.MkdirAll(s.cfg.DamagedDir, 0o700) == nil && move(path, s.damagedPath(id)) == nil {
 		return nil
 	}

@@ -3,6 +3,8 @@ package blob
 import (
 	"fmt"
 	"slices"
+	"strings"
+	"sync"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
@@ -13,14 +15,79 @@ type trouble struct{ level, text, do string }
 
 const copyRemedy = "to copy it anyway, run  erwik kv get URI >FILE  on another node"
 
-// Findings returns what the last round of Run has found.
-func (s *Store) Findings() []api.Finding {
-	var all []api.Finding
-	if found := s.findings.Load(); found != nil {
-		all = slices.Clone(*found)
-	} else {
-		all = append(all, finding(api.LevelNote, "they have not been checked yet", "wait a moment"))
+// verdict is what the repair has found about a pinned blob.
+type verdict struct {
+	pins     []Pin
+	local    bool
+	troubles []trouble // of each pin; nil if none has any
+}
+
+// verdicts is safe for concurrent use.
+type verdicts struct {
+	mu         sync.Mutex
+	checked    bool
+	failure    error
+	byID       map[ID]verdict
+	troubled   map[ID]bool
+	pins, here int
+}
+
+// set forgets a blob without pins. The caller holds mu.
+func (all *verdicts) set(id ID, v verdict) {
+	if all.byID == nil {
+		all.byID, all.troubled = map[ID]verdict{}, map[ID]bool{}
 	}
+	all.count(all.byID[id], -1)
+	all.count(v, 1)
+	all.byID[id], all.troubled[id] = v, true
+	if len(v.pins) == 0 {
+		delete(all.byID, id)
+	}
+	if v.troubles == nil {
+		delete(all.troubled, id)
+	}
+}
+
+func (all *verdicts) count(v verdict, sign int) {
+	all.pins += sign * len(v.pins)
+	if v.local {
+		all.here += sign * len(v.pins)
+	}
+}
+
+func (all *verdicts) findings() (found []api.Finding) {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	if !all.checked {
+		return append(found, finding(api.LevelNote, "they have not been checked yet", "wait a moment"))
+	}
+	if all.failure != nil {
+		text := "objects and deployed services cannot be checked: " + all.failure.Error()
+		return append(found, finding(api.LevelAct, text, "check the disk"))
+	}
+	names := map[trouble][]string{}
+	for id := range all.troubled {
+		v := all.byID[id]
+		for i, t := range v.troubles {
+			names[t] = append(names[t], v.pins[i].Kind+" "+v.pins[i].Name)
+		}
+	}
+	delete(names, trouble{})
+	for t, names := range names {
+		slices.Sort(names)
+		found = append(found, finding(t.level, t.text+": "+words.List(slices.Compact(names)), t.do))
+	}
+	slices.SortFunc(found, func(a, b api.Finding) int { return strings.Compare(a.Text, b.Text) })
+	if len(found) == 0 && all.pins > 0 {
+		text := fmt.Sprintf("%d for objects and deployed services, %d of them on this node", all.pins, all.here)
+		found = append(found, finding(api.LevelOK, text, ""))
+	}
+	return found
+}
+
+// Findings returns what Run has found.
+func (s *Store) Findings() []api.Finding {
+	all := s.verdicts.findings()
 	if n := s.restored.Load(); n > 0 {
 		all = append(all, finding(api.LevelNote, "damaged on this disk, and replaced since the start: "+words.Count(n, "blob"), "check the disk"))
 	}
@@ -31,39 +98,29 @@ func finding(level, text, do string) api.Finding {
 	return api.Finding{Level: level, About: "blobs", Text: text, Do: do}
 }
 
-// report publishes the findings.
-func (k *keeper) report(pins []Pin, local map[ID]bool, failure error) {
-	all := []api.Finding{}
-	if failure != nil {
-		all = append(all, finding(api.LevelAct, "objects and deployed services cannot be checked: "+failure.Error(), "check the disk"))
-	}
-	var away []string
-	if len(pins) > 0 {
-		away = k.cfg.Mesh.Away()
-	}
-	var order []trouble
-	names, here := map[trouble][]string{}, 0
-	for _, pin := range pins {
-		if local[pin.ID] {
-			here++
+// report publishes the verdicts on the open blobs.
+func (k *keeper) report(failure error) {
+	fresh := make(map[ID]verdict, len(k.open))
+	for id, b := range k.open {
+		v := verdict{pins: b.pins, local: b.local}
+		troubles := api.Map(b.pins, func(pin Pin) trouble { return k.troubleOf(pin, b.local, k.away) })
+		if slices.ContainsFunc(troubles, func(t trouble) bool { return t != trouble{} }) {
+			v.troubles = troubles
 		}
-		t := k.troubleOf(pin, local[pin.ID], away)
-		if t == (trouble{}) {
-			continue
-		}
-		if names[t] == nil {
-			order = append(order, t)
-		}
-		names[t] = append(names[t], pin.Kind+" "+pin.Name)
+		fresh[id] = v
 	}
-	for _, t := range order {
-		slices.Sort(names[t])
-		all = append(all, finding(t.level, t.text+": "+words.List(slices.Compact(names[t])), t.do))
+	k.verdicts.mu.Lock()
+	defer k.verdicts.mu.Unlock()
+	k.verdicts.checked, k.verdicts.failure = true, failure
+	for id, v := range fresh {
+		k.verdicts.set(id, v)
 	}
-	if len(all) == 0 && len(pins) > 0 {
-		all = append(all, finding(api.LevelOK, fmt.Sprintf("%d for objects and deployed services, %d of them on this node", len(pins), here), ""))
-	}
-	k.findings.Store(&all)
+}
+
+func (all *verdicts) forget(id ID) {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	all.set(id, verdict{})
 }
 
 // troubleOf returns the zero value if a blob has enough copies, or is too new to judge.

@@ -6,9 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
-	"io/fs"
 	"net"
-	"os"
 	"slices"
 	"sync"
 	"time"
@@ -107,33 +105,10 @@ func (h *holdings) find(id ID, peers []Peer, since time.Time) (holders, unasked 
 	return holders, unasked
 }
 
-// local returns the blobs on this node's disk, without verifying them.
-func (s *Store) local() (map[ID]bool, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	ids := map[ID]bool{}
-	for _, dir := range []string{pinnedDir, cachedDir} {
-		entries, err := os.ReadDir(s.path(dir, ""))
-		if err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return nil, err
-		}
-		for _, entry := range entries {
-			if id := ID(entry.Name()); id.Valid() {
-				ids[id] = true
-			}
-		}
-	}
-	return ids, nil
-}
-
 func (s *Store) serveList(conn net.Conn) {
-	local, err := s.local()
+	ids, err := s.local()
 	if err != nil {
 		return
-	}
-	ids := make([]ID, 0, len(local))
-	for id := range local {
-		ids = append(ids, id)
 	}
 	text, _ := json.Marshal(ids) // cannot fail for texts
 	conn.Write([]byte{yes})
@@ -141,7 +116,8 @@ func (s *Store) serveList(conn net.Conn) {
 }
 
 // list asks a node which blobs it has. One of release f1db717 declines that, and is asked for each wanted one.
-func (s *Store) list(ctx context.Context, peer Peer, wanted []ID) {
+// It reports whether the node has answered.
+func (s *Store) list(ctx context.Context, peer Peer, wanted []ID) bool {
 	at := time.Now()
 	var ids []ID
 	err := s.exchange(ctx, peer.Node, opList, noID, nil, func(content io.Reader) error {
@@ -151,6 +127,7 @@ func (s *Store) list(ctx context.Context, peer Peer, wanted []ID) {
 		ids, err = s.askEach(ctx, peer, wanted)
 	}
 	s.holdings.answered(peer, at, ids, err)
+	return err == nil
 }
 
 func (s *Store) askEach(ctx context.Context, peer Peer, wanted []ID) (ids []ID, err error) {

@@ -6,8 +6,9 @@ import (
 	"maps"
 	"os"
 	"slices"
-	"sync"
 	"time"
+
+	"github.com/erwik/erwik/internal/lib/task"
 )
 
 const (
@@ -22,17 +23,28 @@ const (
 )
 
 // keeper is the state of the repair. It belongs to the goroutine of Run.
+//
+// A round looks only at the open blobs: those whose pins or copies have changed, and those that still need work.
+// All are opened when the mesh changes, when a node has listed its blobs, once an hour, and for Check.
 type keeper struct {
 	*Store
 	pinnedAt map[ID]time.Time // since when each blob is known to be pinned
+	open     map[ID]*openBlob
 	verified map[ID]time.Time
 	refused  map[ID]refusal
 	peers    []Peer
+	away     []string
 	changed  time.Time // when peers last did
+	reviewed time.Time // when the disk was last scanned
 	next     time.Time // of the next round, if nothing changes
 
-	sending sync.WaitGroup // a copy over a slow path, which may take hours
-	farTurn chan struct{}  // held meanwhile
+	sending *task.Group   // a copy over a slow path, which may take hours
+	farTurn chan struct{} // held meanwhile
+}
+
+type openBlob struct {
+	pins  []Pin
+	local bool
 }
 
 // refusal is why no near node has taken a copy.
@@ -41,18 +53,18 @@ type refusal struct {
 	at  time.Time
 }
 
-func newKeeper(s *Store) *keeper {
+func newKeeper(ctx context.Context, s *Store) *keeper {
 	return &keeper{
-		Store: s, pinnedAt: map[ID]time.Time{}, verified: map[ID]time.Time{}, refused: map[ID]refusal{},
-		farTurn: make(chan struct{}, 1),
+		Store: s, pinnedAt: map[ID]time.Time{}, open: map[ID]*openBlob{}, verified: map[ID]time.Time{},
+		refused: map[ID]refusal{}, sending: task.NewGroup(ctx), farTurn: make(chan struct{}, 1),
 	}
 }
 
 // Run keeps the pinned blobs intact and on two nodes, until ctx ends. It verifies this node's after a start and
 // once a day, fetches damaged ones again, and copies those without a second holder; see [Pin.AnyPath].
 func (s *Store) Run(ctx context.Context) {
-	k := newKeeper(s)
-	defer k.sending.Wait()
+	k := newKeeper(ctx, s)
+	defer k.sending.Close()
 	for asked := (chan struct{})(nil); ctx.Err() == nil; asked = k.wait(ctx) {
 		k.round(ctx, asked)
 	}
@@ -109,31 +121,34 @@ func samePeers(a, b []Peer) bool {
 // round does all that is due. If it was asked for, it trusts nothing that it can quickly find out again.
 func (k *keeper) round(ctx context.Context, asked chan struct{}) {
 	began := time.Now()
-	k.next = began.Add(listEvery)
 	scrubbed, listed := began.Add(-scrubEvery), began.Add(-listEvery)
 	if asked != nil {
 		scrubbed, listed = began, began
 		clear(k.refused)
 	}
-	pins, local, err := k.takeStock(began)
-	if err == nil && len(pins) > 0 {
-		k.scrub(local, scrubbed)
-		k.survey(ctx, nearOnes(k.peers), local, listed, asked != nil)
-		k.report(pins, local, nil) // a transfer may take long
-		k.fetchDamaged(ctx, local)
-		k.copySingles(ctx, local)
-		k.copyFar(ctx, pins, local)
+	err := k.takeStock(began, !k.reviewed.After(listed) || asked != nil)
+	k.next = k.reviewed.Add(listEvery)
+	if err == nil {
+		k.scrub(scrubbed)
+		k.survey(ctx, nearOnes(k.peers), listed, asked != nil)
+		k.report(nil) // a transfer may take long
+		k.fetchDamaged(ctx)
+		k.copySingles(ctx)
+		k.copyFar()
 	}
-	k.report(pins, local, err)
+	k.report(err)
 	if asked != nil {
 		close(asked)
 	}
 	if err != nil {
-		k.dueIn(retryAfter)
-	} else if asked != nil || k.lacksDamaged(local) { // a handshake over a slow path takes many seconds
-		k.survey(ctx, k.peers, local, began.Add(-listEvery), true)
-		k.report(pins, local, nil)
+		k.next = time.Now().Add(retryAfter)
+		return
 	}
+	if asked != nil || len(k.lackedDamaged()) > 0 { // a handshake over a slow path takes many seconds
+		k.survey(ctx, k.peers, began.Add(-listEvery), true)
+		k.report(nil)
+	}
+	k.closeSettled(scrubbed, listed)
 }
 
 func (k *keeper) dueIn(d time.Duration) {
@@ -147,42 +162,97 @@ func (k *keeper) retryPause() time.Duration {
 	return min(max(time.Since(k.changed)/2, roundPause), retryAfter)
 }
 
-// takeStock applies the pins, and returns them with the blobs on this disk.
-func (k *keeper) takeStock(now time.Time) (pins []Pin, local map[ID]bool, err error) {
-	if err := k.Sweep(); err != nil {
-		return nil, nil, err
-	}
-	if pins, err = k.cfg.Pins(); err != nil {
-		return nil, nil, err
-	}
-	pinned := idsOf(pins)
-	for id := range pinned {
-		if k.pinnedAt[id].IsZero() {
-			k.pinnedAt[id] = now
+// takeStock applies the pins, and opens the blobs that the round must look at. A review opens all.
+func (k *keeper) takeStock(now time.Time, review bool) error {
+	if review {
+		if _, err := k.local(); err != nil {
+			return err
 		}
 	}
-	maps.DeleteFunc(k.pinnedAt, func(id ID, _ time.Time) bool { return !pinned[id] })
-	maps.DeleteFunc(k.verified, func(id ID, _ time.Time) bool { return !pinned[id] })
-	maps.DeleteFunc(k.refused, func(id ID, _ refusal) bool { return !pinned[id] })
-	if len(pins) == 0 {
-		return nil, nil, nil
+	if err := k.Sweep(); err != nil {
+		return err
 	}
-	peers := k.cfg.Mesh.Peers()
-	if !samePeers(peers, k.peers) {
+	if review {
+		k.reviewed = now
+	}
+	touched := k.takeTouched()
+	for id := range k.open {
+		touched[id] = true
+	}
+	for id := range touched {
+		k.reopen(id, now)
+	}
+	if len(k.pinnedAt) == 0 {
+		return nil
+	}
+	peers, away := k.cfg.Mesh.Peers(), slices.Sorted(slices.Values(k.cfg.Mesh.Away()))
+	moved := !samePeers(peers, k.peers)
+	if moved {
 		clear(k.refused)
 		k.changed = time.Now()
 	}
-	k.peers = peers
-	local, err = k.local()
-	return pins, local, err
+	if review || moved || !slices.Equal(away, k.away) {
+		k.openAll()
+	}
+	k.peers, k.away = peers, away
+	return nil
 }
 
-// scrub verifies those blobs that were not verified since a time, the longest ago first, and strikes damaged
-// ones from local.
-func (k *keeper) scrub(local map[ID]bool, since time.Time) {
+// reopen reads the state of a blob, and forgets it if it has no pin.
+func (k *keeper) reopen(id ID, now time.Time) {
+	pins, local := k.describe(id)
+	if len(pins) == 0 {
+		delete(k.open, id)
+		delete(k.pinnedAt, id)
+		delete(k.verified, id)
+		delete(k.refused, id)
+		k.verdicts.forget(id)
+		return
+	}
+	k.open[id] = &openBlob{pins, local}
+	if k.pinnedAt[id].IsZero() {
+		k.pinnedAt[id] = now
+	}
+}
+
+func (k *keeper) openAll() {
+	for id, pinnedAt := range k.pinnedAt {
+		if k.open[id] == nil {
+			k.reopen(id, pinnedAt)
+		}
+	}
+}
+
+// closeSettled keeps only those blobs open that need work, or whose verdict may change with time alone.
+func (k *keeper) closeSettled(scrubbed, listed time.Time) {
+	near, open := nearOnes(k.peers), map[ID]*openBlob{}
+	for id, b := range k.open {
+		single := k.copiesOf(id, listed) < 2
+		var unsettled bool
+		if b.local {
+			copyable := len(near) > 0 || len(k.peers) > 0 && b.anyPath()
+			unsettled = k.verified[id].Before(scrubbed) || single && copyable
+		} else {
+			holders, unasked := k.holdings.find(id, near, k.pinnedAt[id])
+			unanswered := len(unasked) > 0 || slices.ContainsFunc(holders, k.isHardToAsk)
+			unsettled = k.isDamaged(id) || single && (k.isNew(id) || unanswered)
+		}
+		if unsettled {
+			open[id] = b
+		}
+	}
+	k.open = open // a new map, because one that was large stays slow to walk
+}
+
+func (b *openBlob) anyPath() bool {
+	return slices.ContainsFunc(b.pins, func(pin Pin) bool { return pin.AnyPath })
+}
+
+// scrub verifies those blobs that were not verified since a time, the longest ago first.
+func (k *keeper) scrub(since time.Time) {
 	var due []ID
-	for id := range k.pinnedAt {
-		if local[id] && k.verified[id].Before(since) {
+	for id, b := range k.open {
+		if b.local && k.verified[id].Before(since) {
 			due = append(due, id)
 		}
 	}
@@ -193,50 +263,51 @@ func (k *keeper) scrub(local map[ID]bool, since time.Time) {
 			k.dueIn(0)
 			return
 		}
-		file, err := k.openLocal(id)
+		file, d, err := k.openLocal(id)
 		if err != nil {
-			delete(local, id)
+			k.open[id].local = false
 			continue
 		}
-		if info, err := file.Stat(); err == nil {
-			read += info.Size()
-		}
 		file.Close()
+		read += d.size
 		k.verified[id] = time.Now()
 	}
 }
 
-// copiesOf counts the reachable nodes that are known to have a blob, with this one.
-func (k *keeper) copiesOf(id ID, local map[ID]bool, listedSince time.Time) int {
+// copiesOf counts the reachable nodes that are known to have an open blob, with this one.
+func (k *keeper) copiesOf(id ID, listedSince time.Time) int {
 	holders, _ := k.holdings.find(id, k.peers, time.Time{})
 	holders = slices.DeleteFunc(holders, func(p Peer) bool {
 		listed, _ := k.holdings.asked(p)
 		return p.Near && listed.Before(listedSince) && k.pinnedAt[id].Before(listedSince)
 	})
-	if local[id] {
+	if k.open[id].local {
 		return len(holders) + 1
 	}
 	return len(holders)
 }
 
-// survey asks peers in turn for their blobs, until two holders of each pinned one are known. It trusts what they
+// survey asks peers in turn for their blobs, until two holders of each open one are known. It trusts what they
 // have said since a time. Unless thorough, it leaves new blobs to the nodes that have them.
-func (k *keeper) survey(ctx context.Context, peers []Peer, local map[ID]bool, since time.Time, thorough bool) {
+func (k *keeper) survey(ctx context.Context, peers []Peer, since time.Time, thorough bool) {
 	for _, peer := range peers {
 		listed, failed := k.holdings.asked(peer)
 		due := false
-		for id, pinnedAt := range k.pinnedAt {
-			if k.copiesOf(id, local, since) >= 2 || !listed.Before(since) && !listed.Before(pinnedAt) {
+		for id, b := range k.open {
+			if k.copiesOf(id, since) >= 2 || !listed.Before(since) && !listed.Before(k.pinnedAt[id]) {
 				continue
 			}
-			if !thorough && !local[id] && k.isNew(id) {
+			if !thorough && !b.local && k.isNew(id) {
 				k.dueIn(retryAfter)
 				continue
 			}
 			due = true
 		}
 		if due && (time.Since(failed) > k.retryPause() || thorough && peer.Near) {
-			k.list(ctx, peer, slices.Collect(maps.Keys(k.pinnedAt)))
+			answered := k.list(ctx, peer, slices.Collect(maps.Keys(k.pinnedAt)))
+			if answered { // it may have lost any of them
+				k.openAll()
+			}
 		}
 		if _, failed := k.holdings.asked(peer); due && !failed.IsZero() {
 			k.dueIn(k.retryPause())
@@ -249,16 +320,14 @@ func (k *keeper) isNew(id ID) bool {
 	return time.Since(k.pinnedAt[id]) < retryAfter && !k.isDamaged(id)
 }
 
-func (k *keeper) lacksDamaged(local map[ID]bool) bool {
-	return slices.ContainsFunc(k.damaged(), func(id ID) bool { return !local[id] && !k.pinnedAt[id].IsZero() })
+// lackedDamaged returns the pinned blobs of which this node has only a damaged copy.
+func (k *keeper) lackedDamaged() []ID {
+	return slices.DeleteFunc(k.damaged(), func(id ID) bool { return k.open[id] == nil || k.open[id].local })
 }
 
 // fetchDamaged replaces this node's damaged copies from near nodes.
-func (k *keeper) fetchDamaged(ctx context.Context, local map[ID]bool) {
-	for _, id := range k.damaged() {
-		if local[id] || k.pinnedAt[id].IsZero() {
-			continue
-		}
+func (k *keeper) fetchDamaged(ctx context.Context) {
+	for _, id := range k.lackedDamaged() {
 		holders, _ := k.holdings.find(id, nearOnes(k.peers), time.Time{})
 		if len(holders) == 0 {
 			continue
@@ -267,21 +336,21 @@ func (k *keeper) fetchDamaged(ctx context.Context, local map[ID]bool) {
 			k.dueIn(k.retryPause())
 			continue
 		}
-		local[id], k.verified[id] = true, time.Now()
+		k.open[id].local, k.verified[id] = true, time.Now()
 	}
 }
 
 // copySingles gives a near node each blob of this one that no other reachable node is known to have.
-func (k *keeper) copySingles(ctx context.Context, local map[ID]bool) {
+func (k *keeper) copySingles(ctx context.Context) {
 	near := nearOnes(k.peers)
-	for id := range k.pinnedAt {
-		if !local[id] || len(near) == 0 || ctx.Err() != nil || k.copiesOf(id, local, time.Time{}) >= 2 {
+	for id, b := range k.open {
+		if !b.local || len(near) == 0 || ctx.Err() != nil || k.copiesOf(id, time.Time{}) >= 2 {
 			continue
 		}
 		if time.Since(k.refused[id].at) > k.retryPause() {
 			err := k.push(ctx, id, near)
 			if errors.Is(err, os.ErrNotExist) || errors.Is(err, errDamaged) {
-				delete(local, id)
+				b.local = false
 			}
 			if err == nil {
 				delete(k.refused, id)
@@ -294,11 +363,14 @@ func (k *keeper) copySingles(ctx context.Context, local map[ID]bool) {
 }
 
 // copyFar begins to copy the blobs that may cross a slow path, if no node is near.
-func (k *keeper) copyFar(ctx context.Context, pins []Pin, local map[ID]bool) {
+func (k *keeper) copyFar() {
 	peers := k.peers
-	singles := slices.DeleteFunc(slices.Clone(pins), func(pin Pin) bool {
-		return !pin.AnyPath || !local[pin.ID] || k.copiesOf(pin.ID, local, time.Time{}) >= 2
-	})
+	var singles []ID
+	for id, b := range k.open {
+		if b.local && b.anyPath() && k.copiesOf(id, time.Time{}) < 2 {
+			singles = append(singles, id)
+		}
+	}
 	if len(singles) == 0 || len(peers) == 0 || len(nearOnes(peers)) > 0 {
 		return
 	}
@@ -308,14 +380,11 @@ func (k *keeper) copyFar(ctx context.Context, pins []Pin, local map[ID]bool) {
 	default:
 		return
 	}
-	k.sending.Go(func() {
+	k.sending.Go(func(ctx context.Context) {
 		defer func() { <-k.farTurn }()
-		for id := range idsOf(singles) {
+		for _, id := range singles {
 			if k.replicate(ctx, id, peers) != nil { // a later round tries again
-				select {
-				case <-time.After(retryAfter):
-				case <-ctx.Done():
-				}
+				task.Sleep(ctx, retryAfter)
 				return
 			}
 		}

@@ -3,6 +3,7 @@ package blob
 import (
 	"context"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -82,7 +83,7 @@ func TestVersionCrossesSlowPath(t *testing.T) {
 	id := m.pinAt(t, 0)
 	m.stores[0].cfg.Pins = func() ([]Pin, error) { return []Pin{{ID: id, AnyPath: true}}, nil }
 	m.rounds(t, 0)
-	m.keepers[0].sending.Wait()
+	m.keepers[0].farTurn <- struct{}{} // waits for the copy
 	if m.stores[1].find(id) == "" {
 		t.Error("there is no second copy")
 	}
@@ -142,7 +143,7 @@ func TestRunFollowsTheMesh(t *testing.T) {
 			m.away[1], m.runs[1] = false, m.runs[1]+1
 			mu.Unlock()
 			time.Sleep(3 * roundPause)
-			if local, _ := b.local(); !local[id] {
+			if local, _ := b.local(); !slices.Contains(local, id) {
 				t.Errorf("a node that %s gets no copy", event)
 			}
 		}

@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"os"
 	"slices"
 	"time"
 
@@ -52,20 +51,6 @@ type Mesh interface {
 	OpenStream(ctx context.Context, node Node, name string) (net.Conn, error)
 }
 
-// Get opens a verified blob, which it first fetches if this node has no intact copy.
-func (s *Store) Get(ctx context.Context, id ID) (*os.File, error) {
-	if !id.Valid() {
-		return nil, fmt.Errorf("%.80q is not the ID of a blob", id)
-	}
-	if file, err := s.openLocal(id); err == nil {
-		return file, nil
-	}
-	if err := s.fetch(ctx, id, s.cfg.Mesh.Peers()); err != nil {
-		return nil, err
-	}
-	return s.openLocal(id)
-}
-
 func (s *Store) fetch(ctx context.Context, id ID, from []Peer) error {
 	failure := fmt.Errorf("%w %.12s", ErrMissing, id)
 	for _, peer := range from {
@@ -79,6 +64,7 @@ func (s *Store) fetch(ctx context.Context, id ID, from []Peer) error {
 		}
 		if errors.Is(err, errDeclined) {
 			s.holdings.remove(peer, id)
+			s.touch(id)
 		} else {
 			failure = fmt.Errorf("fetch blob %.12s: %w", id, err)
 		}
@@ -108,7 +94,7 @@ func (s *Store) replicate(ctx context.Context, id ID, peers []Peer) error {
 
 // push gives a blob to the first of the peers that takes it.
 func (s *Store) push(ctx context.Context, id ID, peers []Peer) error {
-	file, err := s.openLocal(id)
+	file, _, err := s.openLocal(id)
 	if err != nil {
 		return err
 	}
@@ -135,9 +121,6 @@ func (s *Store) Gather(ctx context.Context, pins []Pin) (missing []Pin, err erro
 	missing = slices.DeleteFunc(slices.Clone(pins), func(pin Pin) bool { return has[pin.ID] })
 	return missing, errors.Join(ctx.Err(), s.Sweep())
 }
-
-// Pins returns those of all features.
-func (s *Store) Pins() ([]Pin, error) { return s.cfg.Pins() }
 
 // exchange makes one request. content, if not nil, follows it, and take gets what follows the response.
 func (s *Store) exchange(ctx context.Context, node Node, op byte, id ID, content io.Reader, take func(io.Reader) error) error {
@@ -183,7 +166,7 @@ func (s *Store) Serve(from Node, stream net.Conn) {
 		conn.Write([]byte{yes})
 		return
 	}
-	file, err := s.openLocal(id)
+	file, _, err := s.openLocal(id)
 	if err != nil {
 		conn.Write([]byte{no})
 		return

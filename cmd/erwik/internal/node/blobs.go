@@ -3,12 +3,10 @@ package node
 import (
 	"cmp"
 	"context"
-	"errors"
 	"net"
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/replicated"
@@ -16,6 +14,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/kv"
 	"github.com/erwik/erwik/internal/compute/runtime"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/datadir"
@@ -63,11 +62,8 @@ func (n *Node) blobConfig(mesh blob.Mesh, versions func() ([]blob.Pin, error)) b
 	dir := filepath.Join(n.cfg.Data, blobsName)
 	return blob.Config{
 		Dir: dir, DamagedDir: datadir.Aside(dir), Mesh: mesh,
-		Pins: func() ([]blob.Pin, error) {
-			pins, err := versions()
-			objects, objectsErr := n.buckets.Pins()
-			return append(pins, objects...), errors.Join(err, objectsErr)
-		},
+		Pins:       versions,
+		PinChanges: func(to blob.PinChanges) error { return n.buckets.PinChanges(to) }, // the buckets open later
 		Free: func() int64 {
 			if disk := n.store.Disk(); disk.Size > 0 {
 				return int64(disk.Free) - int64(disk.Reserve)
@@ -90,14 +86,11 @@ func (n *Node) startBlobs() error {
 			n.blobs.Wake()
 		}
 	})
-	ctx, cancel := context.WithCancel(context.Background())
-	var running sync.WaitGroup
-	running.Go(func() { n.blobs.Run(ctx) })
+	repair := task.NewGroup(context.Background())
+	repair.Go(n.blobs.Run)
 	n.onClose(func() error {
 		unwatch()
-		cancel()
-		running.Wait()
-		return nil
+		return repair.Close()
 	})
 	return n.member.HandleStream(blob.Stream, n.blobs.Serve)
 }
