@@ -66,6 +66,15 @@ type Activity struct {
 	Answered  []string `json:"answered,omitempty"`
 }
 
+// ActivityQuery asks for the activities that may concern a user. It is not sent anywhere.
+type ActivityQuery struct {
+	// Only those that mention or answer User can be wanted, and those below one of Folders since its time.
+	User    string
+	Folders map[string]time.Time
+	Wanted  func(Activity) bool
+	Most    int // comments
+}
+
 // Path returns the address that shows an activity.
 func (a Activity) Path() string {
 	switch page := (&url.URL{Path: "/" + a.Page}).EscapedPath(); {

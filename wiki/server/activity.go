@@ -50,11 +50,13 @@ func (s *Server) OwnActivity(after uint64) (changes []api.Activity, next uint64,
 }
 
 func (s *Server) activityAfter(position uint64, own bool) (changes []api.Activity, next uint64, err error) {
-	next = max(position, min(position+page.MaxList, s.Store.LastArrival()))
-	if next == position {
-		return nil, next, nil
+	arrivals, next, err := s.Store.Arrivals(position, page.MaxList)
+	if err != nil {
+		return nil, position, err
 	}
-	revisions, err := s.whole.Store.Recent(next+1, int(next-position))
+	// Asked for more than have arrived, Recent would search all older commits, most of which may be records.
+	arrivals = slices.DeleteFunc(arrivals, func(a storage.Arrival) bool { return a.Ban })
+	revisions, err := s.whole.Store.Recent(next+1, len(arrivals))
 	for _, r := range slices.Backward(revisions) {
 		if r.Arrival <= position || own && r.Log.Node != s.Node {
 			continue

@@ -8,11 +8,11 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"fmt"
 	"net/http"
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 	"unicode/utf8"
 
@@ -25,7 +25,8 @@ import (
 // docs/LIMITS.md lists these limits.
 const (
 	maxText, maxQuote, maxContext = 10_000, 2000, 200 // bytes
-	maxOfPage, maxOfWiki          = 1000, 100_000
+	maxOfPage                     = 1000              // without deleted comments
+	maxOfThread, maxOfWiki        = 1000, 100_000     // with them
 	maxMentions                   = 50
 )
 
@@ -33,7 +34,8 @@ const (
 type Wiki interface {
 	// Revision returns the newest commit of a page, which is zero for a starter page.
 	Revision(ctx context.Context, page string) (commit storage.Hash, exists bool, err error)
-	// Locate returns the present name of the page that had a name at a commit.
+	// Locate returns the present name of the page that had a name at a commit. That is the same name
+	// unless a commit has deleted it, as each rename does.
 	Locate(page string, commit storage.Hash) string
 	// Names changes whenever a result of Locate may have.
 	Names() uint64
@@ -68,45 +70,66 @@ type Board struct {
 	resolved *record.Table[[]string] // by thread: the comments that were resolved, so a concurrent reply reopens it
 	// Added gets each comment that this node accepts. Set it before the first request.
 	Added func(api.Activity)
-	index
+
+	mu      sync.Mutex // guards the rest
+	feed    *record.Feed[comment]
+	places  *places
+	index   index
+	changed map[string]bool // pages with new comments, until TakeChanged
 }
 
 // Open returns the comments in a store. Close it before the store.
 func Open(store *storage.Store, wiki Wiki) *Board {
+	comments := record.Open[comment](store, "comment")
 	return &Board{
-		wiki: wiki, comments: record.Open[comment](store, "comment"), resolved: record.Open[[]string](store, "comment-resolved"),
-		Added: func(api.Activity) {}, index: index{changed: map[string]bool{}},
+		wiki: wiki, comments: comments, resolved: record.Open[[]string](store, "comment-resolved"),
+		Added: func(api.Activity) {}, feed: comments.Follow(), places: openPlaces(store, wiki), changed: map[string]bool{},
 	}
 }
 
 // Close stops following the store.
-func (b *Board) Close() error { return errors.Join(b.comments.Close(), b.resolved.Close()) }
+func (b *Board) Close() error {
+	b.places.unwatch()
+	return errors.Join(b.comments.Close(), b.resolved.Close())
+}
 
 // Threads returns the threads of a page, the oldest first.
 func (b *Board) Threads(ctx context.Context, by route.Principal, page string) ([]api.Thread, error) {
 	if _, err := b.find(ctx, by, page); err != nil {
 		return nil, err
 	}
-	byPage, _, err := b.current()
+	var shown [][]*filed
+	err := b.read(func(x index) {
+		p := x.page(page)
+		for id := range p.shown {
+			shown = append(shown, slices.Clone(p.threads[id]))
+		}
+	})
 	if err != nil {
 		return nil, err
 	}
+	slices.SortFunc(shown, func(a, b []*filed) int { return byDepth(a[0], b[0]) })
 	var threads []api.Thread
-	for _, c := range byPage[page] { // a reply may arrive before its thread
-		at := slices.IndexFunc(threads, func(t api.Thread) bool { return t.ID == c.Thread })
-		if at < 0 {
-			at, threads = len(threads), append(threads, api.Thread{ID: c.Thread, Passage: c.Passage, Resolved: true})
-		}
-		resolved, err := b.resolved.Get(c.Thread)
+	for _, comments := range shown {
+		t, err := b.describe(comments)
 		if err != nil {
 			return nil, err
 		}
-		t := &threads[at]
-		t.Comments, t.Resolved = append(t.Comments, c.Comment), t.Resolved && slices.Contains(resolved.Value, c.ID)
+		threads = append(threads, t)
 	}
-	return slices.DeleteFunc(threads, func(t api.Thread) bool {
-		return !slices.ContainsFunc(t.Comments, func(c api.Comment) bool { return c.Text != "" })
-	}), nil
+	return threads, nil
+}
+
+// describe takes the comments of a thread. A reply may have arrived before the first.
+func (b *Board) describe(comments []*filed) (api.Thread, error) {
+	t := api.Thread{ID: comments[0].Thread, Passage: comments[0].Passage, Resolved: true}
+	resolved, err := b.resolved.Get(t.ID)
+	ids := slices.Sorted(slices.Values(resolved.Value))
+	for _, c := range comments {
+		_, found := slices.BinarySearch(ids, c.ID)
+		t.Comments, t.Resolved = append(t.Comments, c.Comment), t.Resolved && found
+	}
+	return t, err
 }
 
 func (b *Board) find(ctx context.Context, by route.Principal, page string) (anchor, error) {
@@ -119,16 +142,29 @@ func (b *Board) find(ctx context.Context, by route.Principal, page string) (anch
 
 // thread returns the thread that has a comment, for a principal who wants to change it.
 func (b *Board) thread(ctx context.Context, by route.Principal, page, id string) (api.Thread, error) {
-	threads, err := b.Threads(ctx, by, page)
-	if err := cmp.Or(by.CheckWrite(page), err); err != nil {
+	if err := by.CheckWrite(page); err != nil {
 		return api.Thread{}, err
 	}
-	for _, t := range threads {
-		if t.ID == id || slices.ContainsFunc(t.Comments, func(c api.Comment) bool { return c.ID == id }) {
-			return t, nil
-		}
+	if _, err := b.find(ctx, by, page); err != nil {
+		return api.Thread{}, err
 	}
-	return api.Thread{}, &route.Error{Status: http.StatusNotFound, Code: "no_comment", Detail: "the page has no such comment", Next: "list its comments again"}
+	var comments []*filed
+	err := b.read(func(x index) {
+		thread := id
+		if c := x.byKey[id]; c != nil && c.page == page {
+			thread = c.Thread
+		}
+		if p := x.page(page); p.shown[thread] > 0 {
+			comments = slices.Clone(p.threads[thread])
+		}
+	})
+	if err != nil {
+		return api.Thread{}, err
+	}
+	if comments == nil {
+		return api.Thread{}, route.Refuse(http.StatusNotFound, "no_comment", "list its comments again", "the page has no such comment")
+	}
+	return b.describe(comments)
 }
 
 // Add saves a comment.
@@ -148,6 +184,9 @@ func (b *Board) Add(ctx context.Context, by route.Principal, page string, reques
 		if err != nil {
 			return api.Comment{}, err
 		}
+		if len(t.Comments) >= maxOfThread {
+			return api.Comment{}, errLimit("begin a new thread", "a thread holds %d comments, deleted ones included", maxOfThread)
+		}
 		c.Thread, c.Depth, c.Passage = t.ID, len(t.Comments), api.Passage{}
 		c.Answered = distinct(api.Map(t.Comments, func(c api.Comment) string { return c.User }))
 	}
@@ -162,7 +201,8 @@ func (b *Board) Add(ctx context.Context, by route.Principal, page string, reques
 }
 
 func (b *Board) check(page, text string, p api.Passage) error {
-	byPage, total, err := b.current()
+	var ofPage, ofWiki int
+	err := b.read(func(x index) { ofPage, ofWiki = x.page(page).live, len(x.byKey) })
 	switch {
 	case text == "" || len(text) > maxText || !utf8.ValidString(text):
 		return route.BadRequest("text", "a comment has 1 to %d bytes of UTF-8, not %d", maxText, len(text))
@@ -170,11 +210,16 @@ func (b *Board) check(page, text string, p api.Passage) error {
 		return route.BadRequest("text", "a comment mentions at most %d names", maxMentions)
 	case len(p.Quote) > maxQuote || max(len(p.Before), len(p.After)) > maxContext:
 		return route.BadRequest("quote", "it has at most %d bytes, and the text around it %d", maxQuote, maxContext)
-	case len(byPage[page]) >= maxOfPage || total >= maxOfWiki:
-		detail := fmt.Sprintf("a page holds %d comments, and a wiki %d", maxOfPage, maxOfWiki)
-		return &route.Error{Status: http.StatusConflict, Code: "limit", Detail: detail, Next: "write it on a page instead"}
+	case ofPage >= maxOfPage:
+		return errLimit("delete some, or write it on a page instead", "a page holds %d comments", maxOfPage)
+	case ofWiki >= maxOfWiki:
+		return errLimit("write it on a page instead", "a wiki holds %d comments, deleted ones included", maxOfWiki)
 	}
 	return err
+}
+
+func errLimit(next, format string, limit int) error {
+	return route.Refuse(http.StatusConflict, "limit", next, format, limit)
 }
 
 // mention matches @name, but neither an e-mail address nor the full stop after a name.
@@ -227,17 +272,4 @@ func (c comment) activity(page string) api.Activity {
 		Kind: api.CommentAdded, ID: c.ID, Page: page, Author: c.Author, User: c.User, Time: c.Time, Text: c.Text,
 		Mentioned: c.Mentioned, Answered: c.Answered,
 	}
-}
-
-// Activities returns the wanted comments, under the present names of their pages. It checks no rights.
-func (b *Board) Activities(wanted func(api.Activity) bool) (all []api.Activity, err error) {
-	byPage, _, err := b.current()
-	for page, comments := range byPage {
-		for _, c := range comments {
-			if a := c.activity(page); c.Text != "" && wanted(a) {
-				all = append(all, a)
-			}
-		}
-	}
-	return all, err
 }

@@ -4,66 +4,208 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"sync"
+	"strings"
+	"time"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
 )
 
-// index finds comments by the present names of their pages. It is rebuilt on demand.
-type index struct {
-	mu       sync.Mutex
-	byPage   map[string][]comment // replaced, never changed
-	outdated bool
-	total    int
-	names    uint64
-	located  map[anchor]string // valid for names
-	changed  map[string]bool   // pages with new comments, until TakeChanged
+// filed is a comment under the present name of its page. It never changes.
+type filed struct {
+	comment
+	key, page string
 }
 
-func (b *Board) current() (byPage map[string][]comment, total int, err error) {
+func byTime(a, b *filed) int { return cmp.Or(a.Time.Compare(b.Time), strings.Compare(a.key, b.key)) }
+
+func byDepth(a, b *filed) int { return cmp.Or(cmp.Compare(a.Depth, b.Depth), byTime(a, b)) }
+
+// index finds comments by page, folder and user, so that no request reads all of them.
+type index struct {
+	byKey map[string]*filed
+	pages map[string]*pageIndex
+	// The comments that are not deleted, in the order of byTime: below each folder, and concerning each user.
+	byFolder, byUser map[string][]*filed
+}
+
+type pageIndex struct {
+	threads map[string][]*filed // in the order of byDepth
+	shown   map[string]int      // the threads with comments that are not deleted → how many
+	all     int
+	live    int // without deleted ones
+}
+
+func newIndex() index {
+	return index{map[string]*filed{}, map[string]*pageIndex{}, map[string][]*filed{}, map[string][]*filed{}}
+}
+
+// page returns an empty index for a page without comments.
+func (x index) page(name string) *pageIndex {
+	if p := x.pages[name]; p != nil {
+		return p
+	}
+	return &pageIndex{threads: map[string][]*filed{}, shown: map[string]int{}}
+}
+
+func (x index) add(c *filed) {
+	x.byKey[c.key] = c
+	x.change(c, 1)
+}
+
+func (x index) remove(c *filed) {
+	delete(x.byKey, c.key)
+	x.change(c, -1)
+}
+
+// change adds a comment to its lists if by is 1, and removes it if by is -1.
+func (x index) change(c *filed, by int) {
+	edit := func(lists map[string][]*filed, key string, order func(a, b *filed) int) {
+		at, _ := slices.BinarySearchFunc(lists[key], c, order)
+		switch {
+		case by > 0:
+			lists[key] = slices.Insert(lists[key], at, c)
+		case len(lists[key]) > 1:
+			lists[key] = slices.Delete(lists[key], at, at+1)
+		default:
+			delete(lists, key)
+		}
+	}
+	p := x.page(c.page)
+	edit(p.threads, c.Thread, byDepth)
+	p.all += by
+	x.pages[c.page] = p
+	if p.all == 0 {
+		delete(x.pages, c.page)
+	}
+	if c.Text == "" {
+		return
+	}
+	p.live += by
+	p.shown[c.Thread] += by
+	if p.shown[c.Thread] == 0 {
+		delete(p.shown, c.Thread)
+	}
+	for folder := range route.Folders(c.page) {
+		edit(x.byFolder, folder, byTime)
+	}
+	for _, user := range distinct(slices.Concat(c.Mentioned, c.Answered)) {
+		edit(x.byUser, user, byTime)
+	}
+}
+
+// read calls use with the current index, which use must not keep.
+func (b *Board) read(use func(index)) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	select {
-	case <-b.comments.Changed():
-		b.outdated = true
-	default:
-	}
-	if names := b.wiki.Names(); names != b.names || b.located == nil {
-		b.names, b.located, b.outdated = names, map[anchor]string{}, true
-	}
-	if b.outdated {
-		err = b.rebuild()
-	}
-	return b.byPage, b.total, err
-}
-
-func (b *Board) rebuild() error {
-	all, err := b.comments.All()
-	if err != nil {
+	if err := b.update(); err != nil {
+		b.feed.Restart()
 		return err
 	}
-	byPage := map[string][]comment{}
-	for _, r := range all {
-		page, known := b.located[r.Value.anchor]
-		if !known {
-			page = b.wiki.Locate(r.Value.Page, r.Value.Commit)
-			b.located[r.Value.anchor] = page
-		}
-		byPage[page] = append(byPage[page], r.Value)
-	}
-	for page, comments := range byPage {
-		slices.SortStableFunc(comments, func(a, b comment) int { return cmp.Or(a.Depth-b.Depth, a.Time.Compare(b.Time)) })
-		if b.byPage != nil && len(comments) != len(b.byPage[page]) {
-			b.changed[page] = true
-		}
-	}
-	b.byPage, b.total, b.outdated = byPage, len(all), false
+	use(b.index)
 	return nil
 }
 
+// update files the comments that have changed, and those whose pages have moved. The caller holds mu.
+func (b *Board) update() error {
+	changes, err := b.feed.Next()
+	if err != nil {
+		return err
+	}
+	left := b.places.moved()
+	before, first := b.index, b.index.byKey == nil
+	if changes.All {
+		b.index = newIndex()
+	}
+	due := map[string]*comment{} // nil if it is gone
+	for page := range left {
+		for _, thread := range b.index.page(page).threads {
+			for _, c := range thread {
+				due[c.key] = &c.comment
+			}
+		}
+	}
+	for _, now := range changes.Records() {
+		due[now.Key] = &now.Value
+		if now.Deleted {
+			due[now.Key] = nil
+		}
+	}
+	counts, err := b.refile(due)
+	if err != nil || first {
+		return err
+	}
+	if changes.All {
+		for name := range counts {
+			counts[name] = before.page(name).all
+		}
+	}
+	for name, count := range counts {
+		if b.index.page(name).all != count {
+			b.changed[name] = true
+		}
+	}
+	return nil
+}
+
+// refile returns the pages that it has filed comments under, with how many they had before.
+func (b *Board) refile(due map[string]*comment) (counts map[string]int, err error) {
+	counts = map[string]int{}
+	var fresh []*filed
+	for key, c := range due {
+		if c == nil {
+			continue
+		}
+		page, err := b.places.locate(c.anchor)
+		if err != nil {
+			return nil, err
+		}
+		fresh, counts[page] = append(fresh, &filed{*c, key, page}), b.index.page(page).all
+	}
+	for key := range due {
+		if old := b.index.byKey[key]; old != nil {
+			b.index.remove(old)
+		}
+	}
+	slices.SortFunc(fresh, byTime) // so that most go to the ends of their lists
+	for _, c := range fresh {
+		b.index.add(c)
+	}
+	return counts, nil
+}
+
 // TakeChanged returns the pages that have got comments since the last call.
-func (b *Board) TakeChanged() []string {
-	_, _, _ = b.current() // the next request reports an error
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	defer clear(b.changed)
-	return slices.Collect(maps.Keys(b.changed))
+func (b *Board) TakeChanged() (pages []string) {
+	_ = b.read(func(index) { // the next request reports an error
+		pages = slices.Collect(maps.Keys(b.changed))
+		clear(b.changed)
+	})
+	return pages
+}
+
+// Activities returns the newest comments that a query wants, under the present names of their pages, the newest
+// first. It checks no rights.
+func (b *Board) Activities(q api.ActivityQuery) ([]api.Activity, error) {
+	var found []*filed
+	err := b.read(func(x index) {
+		found = newest(x.byUser[q.User], time.Time{}, q)
+		for folder, since := range q.Folders {
+			found = append(found, newest(x.byFolder[folder], since, q)...)
+		}
+	})
+	slices.SortFunc(found, func(a, b *filed) int { return byTime(b, a) })
+	found = slices.Compact(found)
+	return api.Map(found[:min(len(found), q.Most)], func(c *filed) api.Activity { return c.activity(c.page) }), err
+}
+
+func newest(sorted []*filed, since time.Time, q api.ActivityQuery) (found []*filed) {
+	for _, c := range slices.Backward(sorted) {
+		if len(found) == q.Most || c.Time.Before(since) {
+			break
+		}
+		if q.Wanted(c.activity(c.page)) {
+			found = append(found, c)
+		}
+	}
+	return found
 }

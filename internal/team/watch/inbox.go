@@ -8,7 +8,6 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/internal/state/record"
 )
 
 // inbox is what concerns a user.
@@ -19,62 +18,72 @@ type inbox struct {
 	Offer   string // a page that the user may want to watch
 }
 
-// inbox returns the newest items. Of the changes of a page, only the last one is an item.
 func (l *Lists) inbox(by route.Principal) (inbox, error) {
-	watches, watchesErr := l.all()
-	interest := l.interestOf(by.User, watches[by.User])
-	all, activitiesErr := l.wiki.Activities(func(a api.Activity) bool { return interest.covers(a) && by.CanRead(a.Page) })
-	marks, marksErr := l.marks.Get(by.User)
+	interest, err := l.interestOf(by.User)
+	if err != nil {
+		return inbox{}, err
+	}
 	box := inbox{User: by.User, Watches: api.Watches{Items: []string{}}}
 	for _, name := range slices.Sorted(maps.Keys(interest.since)) {
 		if name == "" || by.CanRead(name) {
 			box.Items = append(box.Items, cmp.Or(name, "/"))
 		}
 	}
-	slices.SortStableFunc(all, func(a, b api.Activity) int { return b.Time.Compare(a.Time) })
-	read, changed := readMarks(marks), map[string]bool{}
-	for _, a := range all {
-		isChange := a.Kind != api.CommentAdded
-		if len(box.Entries) == inboxLength || isChange && changed[a.Page] {
-			continue
-		}
-		changed[a.Page] = changed[a.Page] || isChange
-		item := api.InboxItem{Activity: a, Read: slices.Contains(read, markOf(a.ID))}
-		if box.Entries = append(box.Entries, item); !item.Read {
+	activities, err := l.newest(by, interest)
+	if err != nil {
+		return inbox{}, err
+	}
+	read, err := l.marks.read(by.User, api.Map(activities, func(a api.Activity) string { return markOf(a.ID) }))
+	if err != nil {
+		return inbox{}, err
+	}
+	for _, a := range activities {
+		item := api.InboxItem{Activity: a, Read: read[markOf(a.ID)]}
+		box.Entries = append(box.Entries, item)
+		if !item.Read {
 			box.Unread++
 		}
 	}
-	return box, cmp.Or(watchesErr, activitiesErr, marksErr)
+	return box, nil
 }
 
-func markOf(id string) string { return id[:min(len(id), markLength)] }
-
-// readMarks unites what was read on both sides of a partition, the oldest first.
-func readMarks(r record.Record[[]string]) (all []string) {
-	for _, v := range r.Versions() {
-		for _, mark := range v.Value {
-			if !slices.Contains(all, mark) {
-				all = append(all, mark)
-			}
+// newest returns the activities of an inbox. Of the changes of a page, only the last one is among them.
+func (l *Lists) newest(by route.Principal, i interest) ([]api.Activity, error) {
+	all, err := l.wiki.Activities(api.ActivityQuery{
+		User: by.User, Folders: i.since, Most: inboxLength,
+		Wanted: func(a api.Activity) bool { return i.covers(a) && by.CanRead(a.Page) },
+	})
+	slices.SortStableFunc(all, func(a, b api.Activity) int { return b.Time.Compare(a.Time) })
+	kept, changed := all[:0], map[string]bool{}
+	for _, a := range all {
+		isChange := a.Kind != api.CommentAdded
+		if len(kept) == inboxLength || isChange && changed[a.Page] {
+			continue
 		}
+		changed[a.Page] = changed[a.Page] || isChange
+		kept = append(kept, a)
 	}
-	return all
+	return kept, err
 }
 
 // markRead ignores IDs that are not in the inbox.
 func (l *Lists) markRead(ctx context.Context, by route.Principal, ids []string) error {
 	l.marking.Lock()
 	defer l.marking.Unlock()
-	box, inboxErr := l.inbox(by)
-	stored, err := l.marks.Get(by.User)
-	marks, changed := readMarks(stored), false
-	for _, item := range box.Entries {
-		if mark := markOf(item.ID); item.Read || slices.Contains(ids, item.ID) { // those in use go to the end, and so are kept
-			marks, changed = append(slices.DeleteFunc(marks, func(m string) bool { return m == mark }), mark), changed || !item.Read
-		}
-	}
-	if err := cmp.Or(inboxErr, err); err != nil || !changed {
+	box, err := l.inbox(by)
+	if err != nil {
 		return err
 	}
-	return l.marks.Replace(ctx, stored, marks[max(0, len(marks)-keptMarks):], record.Note{})
+	var fresh []string
+	needed := map[string]bool{}
+	for _, item := range box.Entries {
+		needed[markOf(item.ID)] = true
+		if !item.Read && slices.Contains(ids, item.ID) {
+			fresh = append(fresh, markOf(item.ID))
+		}
+	}
+	if len(fresh) == 0 {
+		return nil
+	}
+	return l.marks.add(ctx, by.User, fresh, needed)
 }

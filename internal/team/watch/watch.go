@@ -24,14 +24,12 @@ import (
 const (
 	maxWatches  = 200 // of one user
 	inboxLength = 100
-	keptMarks   = 3 * inboxLength
-	markLength  = 10 // characters of an activity's ID
 )
 
 // Wiki is what watching needs of pages.
 type Wiki interface {
-	// Activities returns the wanted ones of the recent changes and all comments.
-	Activities(wanted func(api.Activity) bool) ([]api.Activity, error)
+	// Activities returns the wanted ones of the recent changes, and the newest wanted comments.
+	Activities(api.ActivityQuery) ([]api.Activity, error)
 	// Renamed returns where a page or folder has gone, or "".
 	Renamed(name string) string
 	// ParseFolder returns the normal form of the name of a page or folder.
@@ -49,40 +47,65 @@ type watch struct {
 type Lists struct {
 	wiki    Wiki
 	watches *record.Table[watch]
-	marks   *record.Table[[]string] // by user: what was read. Times would miss edits that a partition has delayed
+	marks   *marks
 	marking sync.Mutex
 
 	mu     sync.Mutex
-	byUser map[string][]watch // nil if outdated; otherwise never changed
+	feed   *record.Feed[watch]
+	byUser map[string]map[string]watch // and by key
 }
 
 // Open returns the watch lists in a store. Close them before the store.
 func Open(store *storage.Store, wiki Wiki) *Lists {
-	return &Lists{wiki: wiki, watches: record.Open[watch](store, "watch"), marks: record.Open[[]string](store, "watch-read")}
+	watches := record.Open[watch](store, "watch")
+	return &Lists{wiki: wiki, watches: watches, marks: openMarks(store), feed: watches.Follow()}
 }
 
 // Close stops following the store.
-func (l *Lists) Close() error { return errors.Join(l.watches.Close(), l.marks.Close()) }
+func (l *Lists) Close() error {
+	return errors.Join(l.watches.Close(), l.marks.slots.Close(), l.marks.lists.Close())
+}
 
-func (l *Lists) all() (map[string][]watch, error) {
+// update takes up the watches that have changed. The caller holds mu.
+func (l *Lists) update() error {
+	changes, err := l.feed.Next()
+	if err != nil {
+		return err
+	}
+	if changes.All {
+		l.byUser = map[string]map[string]watch{}
+	}
+	for old, now := range changes.Records() {
+		delete(l.byUser[old.Value.User], old.Key)
+		if len(l.byUser[old.Value.User]) == 0 {
+			delete(l.byUser, old.Value.User)
+		}
+		if now.Deleted {
+			continue
+		}
+		if l.byUser[now.Value.User] == nil {
+			l.byUser[now.Value.User] = map[string]watch{}
+		}
+		l.byUser[now.Value.User][now.Key] = now.Value
+	}
+	return nil
+}
+
+// of returns the watches of a user, ordered by their stored names.
+func (l *Lists) of(user string) ([]watch, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	select {
-	case <-l.watches.Changed():
-		l.byUser = nil
-	default:
-	}
-	if l.byUser == nil {
-		records, err := l.watches.All()
-		if err != nil {
-			return nil, err
-		}
-		l.byUser = map[string][]watch{}
-		for _, r := range records {
-			l.byUser[r.Value.User] = append(l.byUser[r.Value.User], r.Value)
-		}
-	}
-	return l.byUser, nil
+	err := l.update()
+	byName := func(a, b watch) int { return strings.Compare(a.Name, b.Name) }
+	return slices.SortedFunc(maps.Values(l.byUser[user]), byName), err
+}
+
+// watchers returns the users who watch anything.
+func (l *Lists) watchers() ([]string, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	err := l.update()
+	return slices.Collect(maps.Keys(l.byUser)), err
 }
 
 func (l *Lists) presentName(w watch) string { return cmp.Or(l.wiki.Renamed(w.Name), w.Name) }
@@ -93,12 +116,13 @@ type interest struct {
 	since map[string]time.Time
 }
 
-func (l *Lists) interestOf(user string, watches []watch) interest {
+func (l *Lists) interestOf(user string) (interest, error) {
+	watches, err := l.of(user)
 	i := interest{user, map[string]time.Time{}}
 	for _, w := range watches {
 		i.since[l.presentName(w)] = w.Since
 	}
-	return i
+	return i, err
 }
 
 func (i interest) covers(a api.Activity) bool {
@@ -115,21 +139,27 @@ func (i interest) covers(a api.Activity) bool {
 
 // Distribute returns the activities that concern each user, by ID. It checks no rights.
 func (l *Lists) Distribute(activities []api.Activity) (map[string][]api.Activity, error) {
-	watches, err := l.all()
-	users, byUser := slices.Collect(maps.Keys(watches)), map[string][]api.Activity{}
+	users, err := l.watchers()
+	if err != nil {
+		return nil, err
+	}
+	byUser := map[string][]api.Activity{}
 	for _, a := range activities {
 		users = append(append(users, a.Mentioned...), a.Answered...)
 	}
 	slices.Sort(users)
 	for _, user := range slices.Compact(users) {
-		interest := l.interestOf(user, watches[user])
+		interest, err := l.interestOf(user)
+		if err != nil {
+			return nil, err
+		}
 		for _, a := range activities {
 			if interest.covers(a) {
 				byUser[user] = append(byUser[user], a)
 			}
 		}
 	}
-	return byUser, err
+	return byUser, nil
 }
 
 // Set begins or ends watching a page or folder, with all below it.
@@ -142,8 +172,7 @@ func (l *Lists) Set(ctx context.Context, by route.Principal, name string, watchi
 	} else if name, err = l.wiki.ParseFolder(strings.Trim(name, "/")); err != nil {
 		return err
 	}
-	all, err := l.all()
-	own := all[by.User]
+	own, err := l.of(by.User)
 	at := slices.IndexFunc(own, func(w watch) bool { return w.Name == name || l.presentName(w) == name })
 	switch {
 	case err != nil || watching == (at >= 0):

@@ -49,9 +49,9 @@ func (*teamWiki) ParseAuthor(name string) (string, error) {
 	return author, err
 }
 
-func (w *teamWiki) Activities(wanted func(api.Activity) bool) ([]api.Activity, error) {
-	changes, changesErr := w.wiki.RecentActivity(wanted)
-	comments, err := w.team.comments.Activities(wanted)
+func (w *teamWiki) Activities(q api.ActivityQuery) ([]api.Activity, error) {
+	changes, changesErr := w.wiki.RecentActivity(q.Wanted)
+	comments, err := w.team.comments.Activities(q)
 	return append(changes, comments...), cmp.Or(changesErr, err)
 }
 
