@@ -79,6 +79,7 @@ type Directory struct {
 	applied, synced atomic.Uint64
 	changed         atomic.Pointer[chan struct{}]
 	folding         sync.Mutex
+	views           *views // folding guards it
 	folded          atomic.Pointer[state]
 }
 

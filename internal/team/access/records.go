@@ -1,7 +1,6 @@
 package access
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -170,34 +169,20 @@ type narrowing[V any] interface {
 // updater writes a value that was computed from a state. What has arrived since stays concurrent with it.
 type updater[V any] func(ctx context.Context, key string, value V, note record.Note) error
 
-// combine returns the values of a table by their keys. A record of which a ban has left nothing starts from
-// the zero value. A version that cannot be decoded counts as damaged.
-func combine[V narrowing[V]](s *state, t *record.Table[V], damaged V) (map[string]V, updater[V]) {
-	all, err := t.AllWithRevoked()
-	s.err = cmp.Or(s.err, err)
-	values := make(map[string]V, len(all))
-	for _, r := range all {
-		var value V
-		valid := r.Versions()
-		for i, v := range append(valid, r.Revoked...) {
-			if v.Err != nil {
-				v.Value = damaged
-			}
-			if revoked := i >= len(valid); i > 0 || revoked {
-				v.Value = value.narrow(v.Value, revoked)
-			}
-			value = v.Value
+// combine returns the value of a record. One of which a ban has left nothing starts from the zero value. A version
+// that cannot be decoded counts as damaged.
+func combine[V narrowing[V]](r record.Record[V], damaged V) (value V) {
+	valid := r.Versions()
+	for i, v := range append(valid, r.Revoked...) {
+		if v.Err != nil {
+			v.Value = damaged
 		}
-		if values[r.Key] = value; len(r.Revoked) > 0 { // other nodes may never get the revoked version
-			s.revoked = append(s.revoked, func(ctx context.Context) error { return t.Replace(ctx, r, value, record.Note{}) })
+		if revoked := i >= len(valid); i > 0 || revoked {
+			v.Value = value.narrow(v.Value, revoked)
 		}
+		value = v.Value
 	}
-	return values, func(ctx context.Context, key string, value V, note record.Note) error {
-		if i := slices.IndexFunc(all, func(r record.Record[V]) bool { return r.Key == key }); i >= 0 {
-			return t.Replace(ctx, all[i], value, note)
-		}
-		return t.PutNoted(ctx, key, value, note)
-	}
+	return value
 }
 
 // newID returns an ID of 80 random bits.

@@ -5,13 +5,14 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 )
 
-// state is all records at one moment. It never changes.
+// state is all records at one moment. It never changes, except that later removals show in it.
 type state struct {
 	until <-chan struct{} // closed when it is outdated
 
@@ -20,7 +21,7 @@ type state struct {
 	tokens    map[string]token
 	groups    map[string]group
 	rules     map[string]rule // by folder
-	removals  map[string]removal
+	removals  *sync.Map       // the IDs that have ended
 	members   []storage.NodeID
 	epoch     string
 
@@ -36,30 +37,27 @@ type state struct {
 	updateUser  updater[user]
 	updateGroup updater[group]
 	revoked     []func(context.Context) error // each writes what remains of a record after a ban
-	err         error                         // the first one while loading
 }
 
+// load returns the current state. The caller holds folding.
 func (d *Directory) load() (*state, error) {
-	s := &state{
-		userNames: names{}, groupNames: names{}, externals: map[external]string{}, rules: map[string]rule{}, governing: map[string]rule{},
-		members: d.cfg.Store.Members(), principals: lru.New[caller, route.Principal](cachedLogins, nil),
+	members := d.cfg.Store.Members()
+	awaited, err := d.awaited() // first, so that all that counts as arrived is read below
+	if err != nil {
+		return nil, err
 	}
-	s.awaited, s.err = d.awaited() // first, so that all that counts as arrived is read below
-	s.users, s.updateUser = combine(s, d.users, user{})
-	s.groups, s.updateGroup = combine(s, d.groups, group{})
-	s.passwords, _ = combine(s, d.passwords, password{})
-	s.tokens, _ = combine(s, d.tokens, token{})
-	s.removals, _ = combine(s, d.removals, removal{})
-	epochs, _ := combine(s, d.epochs, removal{})
-	s.epoch = epochOf(epochs)
-	rules, _ := combine(s, d.rules, rule{Read: condition{{}}, Write: condition{{}}})
-	for key, r := range rules {
-		s.rules[strings.TrimPrefix(key, "/")] = r
+	if d.views == nil {
+		d.views = newViews(d.tables)
 	}
-	s.index()
+	s, err := d.views.state()
+	if err != nil {
+		return nil, err
+	}
+	s.members, s.awaited = members, awaited
 	s.restricted = len(s.rules) > 0 || len(s.awaited) > 0
 	s.accounts = s.restricted || len(s.users) > 0 || d.cfg.SSO.Issuer != "" || d.cfg.SSO.UserHeader != ""
-	return s, s.err
+	s.principals = lru.New[caller, route.Principal](cachedLogins, nil)
+	return &s, nil
 }
 
 func (s *state) index() {
@@ -92,7 +90,7 @@ func (s *state) index() {
 }
 
 func (s *state) isRemoved(id string) bool {
-	_, removed := s.removals[id]
+	_, removed := s.removals.Load(id)
 	return removed
 }
 

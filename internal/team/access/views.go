@@ -1,0 +1,141 @@
+package access
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/erwik/erwik/internal/state/record"
+)
+
+// views keep the combined records between two states. Making a state then costs what is in force, and not what has
+// ever been; the end of a login, which is the most frequent change, costs nothing. They are not safe for concurrent use.
+type views struct {
+	users     *view[user]
+	passwords *view[password]
+	tokens    *view[token] // without removed ones, as are groups
+	groups    *view[group]
+	rules     *view[rule]
+	epochs    *view[removal]
+	removals  *view[removal] // hands its keys on to removed
+	removed   *sync.Map      // only grows, because a revoked removal still counts
+	indexed   *state         // nil if outdated
+}
+
+func newViews(t tables) *views {
+	return &views{
+		users: newView(t.users, user{}), passwords: newView(t.passwords, password{}), tokens: newView(t.tokens, token{}),
+		groups: newView(t.groups, group{}), rules: newView(t.rules, rule{Read: condition{{}}, Write: condition{{}}}),
+		epochs: newView(t.epochs, removal{}), removals: newView(t.removals, removal{}), removed: &sync.Map{},
+	}
+}
+
+// state returns the part of a state that follows from the tables alone.
+func (v *views) state() (state, error) {
+	outdate := func(string) { v.indexed = nil }
+	err := errors.Join(
+		v.users.update(outdate), v.groups.update(outdate), v.passwords.update(outdate), v.tokens.update(outdate),
+		v.removals.update(v.noteRemoval), v.epochs.update(outdate), v.rules.update(outdate),
+	)
+	if err != nil {
+		return state{}, err
+	}
+	if v.indexed == nil {
+		v.indexed = v.index()
+	}
+	s := *v.indexed
+	s.revoked = slices.Concat(v.users.restates(), v.groups.restates(), v.passwords.restates(), v.tokens.restates(),
+		v.removals.restates(), v.epochs.restates(), v.rules.restates())
+	return s, nil
+}
+
+func (v *views) noteRemoval(id string) {
+	v.removed.Store(id, nil)
+	delete(v.removals.current, id)
+	if v.users.current[id] != nil || v.groups.current[id] != nil || v.tokens.current[id] != nil {
+		v.indexed = nil
+	}
+}
+
+func (v *views) index() *state {
+	s := &state{
+		userNames: names{}, groupNames: names{}, externals: map[external]string{}, rules: map[string]rule{},
+		governing: map[string]rule{}, removals: v.removed,
+	}
+	maps.DeleteFunc(v.tokens.current, func(id string, _ *combined[token]) bool { return s.isRemoved(id) })
+	maps.DeleteFunc(v.groups.current, func(id string, _ *combined[group]) bool { return s.isRemoved(id) })
+	s.users, s.updateUser = v.users.values(), v.users.updater()
+	s.groups, s.updateGroup = v.groups.values(), v.groups.updater()
+	s.passwords, s.tokens, s.epoch = v.passwords.values(), v.tokens.values(), epochOf(v.epochs.values())
+	for key, r := range v.rules.values() {
+		s.rules[strings.TrimPrefix(key, "/")] = r
+	}
+	s.index()
+	return s
+}
+
+// view holds the combined values of one table.
+type view[V narrowing[V]] struct {
+	table   *record.Table[V]
+	feed    *record.Feed[V]
+	damaged V // stands for a version that cannot be decoded
+	current map[string]*combined[V]
+	revoked map[string]*combined[V] // those with revoked versions
+}
+
+// combined never changes.
+type combined[V any] struct {
+	value V
+	from  record.Record[V]
+}
+
+func newView[V narrowing[V]](t *record.Table[V], damaged V) *view[V] {
+	return &view[V]{t, t.Follow(), damaged, map[string]*combined[V]{}, map[string]*combined[V]{}}
+}
+
+// update calls changed with each key that it has combined again. No key leaves a table, so it never starts afresh.
+func (v *view[V]) update(changed func(key string)) error {
+	changes, err := v.feed.Next()
+	if err != nil {
+		return err
+	}
+	for _, now := range changes.Records() {
+		c := &combined[V]{combine(now, v.damaged), now}
+		v.current[now.Key] = c
+		delete(v.revoked, now.Key)
+		if len(now.Revoked) > 0 {
+			v.revoked[now.Key] = c
+		}
+		changed(now.Key)
+	}
+	return nil
+}
+
+func (v *view[V]) values() map[string]V {
+	values := make(map[string]V, len(v.current))
+	for key, c := range v.current {
+		values[key] = c.value
+	}
+	return values
+}
+
+func (v *view[V]) updater() updater[V] {
+	seen := maps.Clone(v.current)
+	return func(ctx context.Context, key string, value V, note record.Note) error {
+		if c := seen[key]; c != nil {
+			return v.table.Replace(ctx, c.from, value, note)
+		}
+		return v.table.PutNoted(ctx, key, value, note)
+	}
+}
+
+// restates returns what writes the remains of each record with a revoked version, which other nodes may never get.
+func (v *view[V]) restates() (all []func(context.Context) error) {
+	for _, c := range v.revoked {
+		all = append(all, func(ctx context.Context) error { return v.table.Replace(ctx, c.from, c.value, record.Note{}) })
+	}
+	return all
+}
