@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/erwik/erwik/internal/state/record"
@@ -17,6 +18,7 @@ const draftsState = "credit/drafts"
 
 // disk is what a ledger stores. Records replicate; drafts do not.
 type disk interface {
+	// readRecords returns what has changed since its last success.
 	readRecords() (records, error)
 	writeEnabled(context.Context) error
 	writeTransfer(ctx context.Context, key string, t transfer) error
@@ -28,8 +30,9 @@ type disk interface {
 
 type records struct {
 	enabled   bool
-	transfers map[string]transfer
-	sheets    []sheet // possibly several copies of each
+	all       bool                // these are all records, and those read before no longer count
+	transfers map[string]transfer // a zero one no longer counts
+	sheets    []sheet             // possibly several copies of each, and some that were read before
 }
 
 // Open reads the ledger of a store. Close it before the store.
@@ -47,29 +50,67 @@ type tables struct {
 	settings  *record.Table[struct{}]
 	transfers *record.Table[transfer]
 	sheets    *record.Table[sheet]
+
+	transferFeed *record.Feed[transfer]
+	sheetFeed    *record.Feed[sheet]
 }
 
 func openTables(store *storage.Store) tables {
-	return tables{
-		store, record.Open[struct{}](store, "credit"),
-		record.Open[transfer](store, "credit-transfer"), record.Open[sheet](store, "credit-sheet"),
-	}
+	transfers, sheets := record.Open[transfer](store, "credit-transfer"), record.Open[sheet](store, "credit-sheet")
+	return tables{store, record.Open[struct{}](store, "credit"), transfers, sheets, transfers.Follow(), sheets.Follow()}
 }
 
 func (t tables) readRecords() (records, error) {
-	enabled, err := t.settings.Get("enabled")
-	transfers, transfersErr := t.transfers.AllWithRevoked() // unlike All, it does not sort
-	sheets, sheetsErr := t.sheets.AllWithRevoked()
-	all := records{enabled: !enabled.Deleted, transfers: make(map[string]transfer, len(transfers))}
-	for _, r := range transfers {
-		if !r.Deleted && r.Err == nil {
-			all.transfers[r.Key] = r.Value
+	for {
+		found, usable, err := t.readChanges()
+		if usable {
+			return found, nil
+		}
+		t.transferFeed.Restart()
+		t.sheetFeed.Restart()
+		if err != nil {
+			return records{}, err
 		}
 	}
-	for _, r := range sheets {
-		all.sheets = append(all.sheets, copiesIn(r)...)
+}
+
+// readChanges reports whether the changes can be applied. Otherwise all records must be read.
+func (t tables) readChanges() (found records, usable bool, err error) {
+	enabled, settingsErr := t.settings.Get("enabled")
+	transfers, transfersErr := t.transferFeed.Next()
+	sheets, sheetsErr := t.sheetFeed.Next()
+	err = errors.Join(settingsErr, transfersErr, sheetsErr)
+	if err != nil || transfers.All != sheets.All {
+		return records{}, false, err
 	}
-	return all, errors.Join(err, transfersErr, sheetsErr)
+	found = records{enabled: !enabled.Deleted, all: transfers.All, transfers: map[string]transfer{}}
+	for _, now := range transfers.Records() {
+		found.transfers[now.Key] = transfer{}
+		if !now.Deleted && now.Err == nil {
+			found.transfers[now.Key] = now.Value
+		}
+	}
+	for old, now := range sheets.Records() {
+		copies := copiesIn(now)
+		if !outgrown(copiesIn(old), copies) {
+			return records{}, false, nil
+		}
+		found.sheets = append(found.sheets, copies...)
+	}
+	return found, true, nil
+}
+
+// outgrown reports whether each old copy is still there, or a higher one. Only a faulty node lowers a sheet.
+func outgrown(old, now []sheet) bool {
+	for _, was := range old {
+		kept := func(s sheet) bool {
+			return s.sheetID == was.sheetID && (s.sum() > was.sum() || slices.Equal(s.Lines, was.Lines))
+		}
+		if !slices.ContainsFunc(now, kept) {
+			return false
+		}
+	}
+	return true
 }
 
 func copiesIn(r record.Record[sheet]) (all []sheet) {

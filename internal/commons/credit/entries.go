@@ -98,6 +98,16 @@ func (s sums) post(f flow, amount int64) {
 	}
 }
 
+// add adds other sums, or subtracts them if sign is -1.
+func (s sums) add(other sums, sign int64) {
+	for account, balance := range other.balances {
+		s.balances[account] += sign * balance
+	}
+	for token, spent := range other.spent {
+		s.spent[token] += sign * spent
+	}
+}
+
 // raise replaces one copy of a sheet by another if that is newer, and reports whether it is.
 func (s sums) raise(old, fresh sheet) bool {
 	if !fresh.valid() || fresh.sum() <= old.sum() {

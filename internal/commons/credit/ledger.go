@@ -40,11 +40,9 @@ type Ledger struct {
 	sharedAt time.Time
 	rents    map[api.Tenancy]rent
 
-	mu sync.Mutex
-	sums
-	enabled     atomic.Bool         // each page view reads it
-	transfers   map[string]transfer // replaced, never changed
-	recorded    map[sheetID]sheet   // likewise
+	mu          sync.Mutex
+	books                   // its records change only while writing is held too
+	enabled     atomic.Bool // each page view reads it
 	drafts      map[sheetID]*draft
 	last        *draft // this run's newest sheet
 	lines       map[flow]position
@@ -67,7 +65,7 @@ type position struct {
 
 func open(node string, d disk, mesh Mesh, clock func() time.Time) (*Ledger, error) {
 	l := &Ledger{
-		disk: d, mesh: mesh, clock: clock, sums: newSums(), drafts: map[sheetID]*draft{}, lines: map[flow]position{},
+		disk: d, mesh: mesh, clock: clock, books: newBooks(), drafts: map[sheetID]*draft{}, lines: map[flow]position{},
 		last:        &draft{sheet: sheet{sheetID: sheetID{Node: node, Boot: rand.Text()}}},
 		heldByPayer: map[api.Party]int64{}, heldByToken: map[string]int64{},
 	}
@@ -170,6 +168,7 @@ func (l *Ledger) charge(e entry, now time.Time) {
 	at.draft.Lines[at.line].Amount += e.Amount
 	at.draft.Lines[at.line].Units += e.Units
 	l.post(e.flow, e.Amount)
+	l.ahead.post(e.flow, e.Amount)
 }
 
 // rent is what a tenancy has run up since its last charge.

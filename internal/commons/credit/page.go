@@ -44,17 +44,41 @@ func (all turnovers) add(name string, balance, given, taken int64) {
 	all[name] = turnover{name, t.Balance + balance, t.Given + given, t.Taken + taken}
 }
 
+// recent returns the entries since a day, with some older ones, and the balances of all accounts that have any entry.
+func (l *Ledger) recent(since time.Time) ([]transfer, map[api.Party]int64) {
+	l.writing.Lock()
+	defer l.writing.Unlock()
+	var days []folio
+	for day, f := range l.byDay {
+		if !day.Before(since) {
+			days = append(days, f)
+		}
+	}
+	entries := l.journal(days...)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	balances := maps.Clone(l.balances)
+	maps.DeleteFunc(balances, func(account api.Party, balance int64) bool {
+		return balance == 0 && l.byAccount[account].empty()
+	})
+	return entries, balances
+}
+
 // tally sums up all accounts, and the recent days of one or, without a subject, of all.
 func (l *Ledger) tally(subject api.Party) (accounts, days turnovers) {
 	accounts, days = turnovers{}, turnovers{}
 	since := dayOf(l.clock()).AddDate(0, 0, 1-shownDays)
-	for _, t := range l.journal() {
+	entries, balances := l.recent(since)
+	for account, balance := range balances {
+		accounts.add(string(account), balance, 0, 0)
+	}
+	for _, t := range entries {
 		used, day := t.Amount, t.Time.Format(time.DateOnly)
 		if t.Kind == kindGrant || t.Kind == kindTransfer || t.Time.Before(since) {
 			used = 0
 		}
-		accounts.add(string(t.Payee), t.Amount, used, 0)
-		accounts.add(string(t.Payer), -t.Amount, 0, used)
+		accounts.add(string(t.Payee), 0, used, 0)
+		accounts.add(string(t.Payer), 0, 0, used)
 		if used > 0 && cmp.Or(subject, t.Payee) == t.Payee {
 			days.add(day, 0, used, 0)
 		}

@@ -42,7 +42,7 @@ type machine struct {
 }
 
 func (m *machine) readRecords() (records, error) {
-	return records{true, maps.Clone(m.transfers), slices.Collect(maps.Values(m.sheets))}, nil
+	return records{true, false, maps.Clone(m.transfers), slices.Collect(maps.Values(m.sheets))}, nil
 }
 
 func (m *machine) writeTransfer(_ context.Context, key string, t transfer) error {
@@ -188,7 +188,7 @@ func TestSimulation(t *testing.T) {
 		w.heal(2 * recordAfter)
 		first, sum, booked := w.nodes[0].ledger, int64(0), map[string]int64{}
 		for _, m := range w.nodes {
-			if !maps.Equal(m.ledger.balances, first.balances) || len(m.ledger.drafts) > 0 {
+			if !maps.Equal(nonZero(m.ledger.balances), nonZero(first.balances)) || len(m.ledger.drafts) > 0 {
 				t.Fatalf("seed %d: %v with %d drafts, but elsewhere %v", seed, m.ledger.balances, len(m.ledger.drafts), first.balances)
 			}
 		}
@@ -198,7 +198,7 @@ func TestSimulation(t *testing.T) {
 		if sum != 0 || first.Balance(api.Mint) < -12*100 || first.Balance("owner") == 0 {
 			t.Errorf("seed %d: the sum is %d: %v", seed, sum, first.balances)
 		}
-		for _, e := range first.journal() {
+		for _, e := range first.journal(slices.Collect(maps.Values(first.byDay))...) {
 			booked[e.Memo] += e.Amount
 		}
 		for _, r := range runs {

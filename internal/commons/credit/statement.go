@@ -15,14 +15,22 @@ import (
 	"github.com/erwik/erwik/internal/api"
 )
 
-// journal returns all entries in no order. The charges of one day, payer, payee and service are one entry.
-func (l *Ledger) journal() []transfer {
-	l.mu.Lock()
-	transfers, sheets := l.transfers, maps.Clone(l.recorded)
-	for id, d := range l.drafts {
-		sheets[id] = d.clone()
+// journal returns the entries of some folios and of all drafts, in no order. The charges of one day, payer, payee
+// and service are one entry. The caller holds writing, so that copying the records holds up no call.
+func (l *Ledger) journal(folios ...folio) []transfer {
+	var transfers []transfer
+	sheets := map[sheetID]sheet{}
+	for _, f := range folios {
+		for key := range f.transfers {
+			transfers = append(transfers, l.transfers[key])
+		}
+		for id := range f.sheets {
+			sheets[id] = l.recorded[id]
+		}
 	}
-	l.mu.Unlock()
+	for _, s := range l.copyDrafts(func(*draft) bool { return true }) {
+		sheets[s.sheetID] = s
+	}
 	daily := map[transfer]transfer{}
 	for _, s := range sheets {
 		for _, line := range s.Lines {
@@ -31,12 +39,15 @@ func (l *Ledger) journal() []transfer {
 			daily[key] = transfer{entry{line.flow, daily[key].Amount + line.Amount, daily[key].Units + line.Units}, key.Time}
 		}
 	}
-	return slices.AppendSeq(slices.Collect(maps.Values(transfers)), maps.Values(daily))
+	return slices.AppendSeq(transfers, maps.Values(daily))
 }
 
 // statement returns the postings of an account, the newest first.
 func (l *Ledger) statement(account api.Party, name func(api.Party) string) (all []api.Posting) {
-	for _, t := range l.journal() {
+	l.writing.Lock()
+	entries := l.journal(l.byAccount[account])
+	l.writing.Unlock()
+	for _, t := range entries {
 		p := api.Posting{Time: t.Time, Kind: t.Kind, Memo: t.Memo, Units: t.Units}
 		if t.Payer == account {
 			p.Counterparty, p.Amount = name(t.Payee), -t.Amount

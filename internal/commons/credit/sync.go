@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"time"
@@ -46,33 +45,38 @@ func (l *Ledger) Refresh() error {
 	return l.refresh()
 }
 
-// refresh adds up the records without holding up calls. The caller holds writing.
+// refresh enters the records that have changed. The caller holds writing.
 func (l *Ledger) refresh() error {
-	all, err := l.disk.readRecords()
+	found, err := l.disk.readRecords()
 	if err != nil {
 		return err
 	}
-	fresh, recorded := newSums(), map[sheetID]sheet{}
-	maps.DeleteFunc(all.transfers, func(_ string, t transfer) bool { return t.invalid() })
-	for _, t := range all.transfers {
-		fresh.post(t.flow, t.Amount)
-	}
-	for _, s := range all.sheets {
-		if fresh.raise(recorded[s.sheetID], s) {
-			recorded[s.sheetID] = s
-		}
+	fresh := newBooks()
+	if found.all { // without holding up calls
+		fresh.enter(found)
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	before := make(map[sheetID]int64, len(l.drafts))
+	for id := range l.drafts {
+		before[id] = l.recorded[id].sum()
+	}
+	if found.all {
+		l.books = fresh
+	} else {
+		l.enter(found)
+	}
+	l.add(l.ahead, -1)
+	l.ahead = newSums()
 	for id, d := range l.drafts {
-		if l.mesh.Banned(id.Node) || !fresh.raise(recorded[id], d.sheet) {
+		if l.mesh.Banned(id.Node) || !l.ahead.raise(l.recorded[id], d.sheet) {
 			delete(l.drafts, id)
-		} else if !d.since.IsZero() && recorded[id].sum() > l.recorded[id].sum() {
+		} else if !d.since.IsZero() && l.recorded[id].sum() > before[id] {
 			d.since = l.clock()
 		}
 	}
-	l.sums, l.transfers, l.recorded = fresh, all.transfers, recorded
-	l.enabled.Store(all.enabled)
+	l.add(l.ahead, 1)
+	l.enabled.Store(found.enabled)
 	return nil
 }
 
@@ -122,6 +126,7 @@ func (l *Ledger) learn(s sheet) {
 	d := cmp.Or(l.drafts[s.sheetID], &draft{sheet: l.recorded[s.sheetID], since: l.clock()})
 	d.seen = l.clock()
 	if l.raise(d.sheet, s) {
+		l.ahead.raise(d.sheet, s)
 		d.sheet, l.drafts[s.sheetID] = s, d
 	}
 }

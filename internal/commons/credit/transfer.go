@@ -70,5 +70,8 @@ func (l *Ledger) book(ctx context.Context, kind string, payer api.Caller, payee 
 		}
 		defer l.Settle(hold, false)
 	}
-	return cmp.Or(l.disk.writeTransfer(ctx, key, transfer{e, l.clock().UTC()}), l.refresh())
+	if err := l.disk.writeTransfer(ctx, key, transfer{e, l.clock().UTC()}); err != nil {
+		return err
+	}
+	return l.refresh()
 }
