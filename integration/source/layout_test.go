@@ -83,7 +83,7 @@ var importers = map[string][]string{
 	"github.com/mikelolasagasti/xz":      {"internal/secret"},
 	"github.com/invopop/jsonschema":      {"internal/route"},
 	"github.com/getkin/kin-openapi":      {"cmd/erwik/internal/node"}, // tests of the OpenAPI document
-	"github.com/gorilla/mux":             {"wiki"},
+	"github.com/gorilla/mux":             {"wiki", "internal/route/routetest"},
 	"github.com/yuin/goldmark-emoji":     {"wiki"},
 	"github.com/yuin/goldmark":           {"wiki"},
 	"github.com/JohannesKaufmann":        {"wiki"}, // HTML to Markdown

@@ -1,0 +1,189 @@
+package capability
+
+import (
+	"errors"
+	"log/slog"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/internal/state/record"
+	"github.com/erwik/erwik/storage"
+)
+
+// fakeMesh has the members a and b, whose IDs begin with their names.
+type fakeMesh struct {
+	changed task.Signal
+
+	mu        sync.Mutex
+	reachable map[storage.NodeID][]string
+	required  []string
+	failure   error // of Require
+	reads     int
+}
+
+func (m *fakeMesh) ListChanged() <-chan struct{}      { return m.changed.Changed() }
+func (m *fakeMesh) CountedMembers() []storage.NodeID  { return []storage.NodeID{{'b'}, {'a'}} }
+func (m *fakeMesh) NameOf(node storage.NodeID) string { return string(node[:1]) }
+
+func (m *fakeMesh) Announcements() map[storage.NodeID][]string {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.reads++
+	return maps.Clone(m.reachable)
+}
+
+func (m *fakeMesh) Require(capability string) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.failure == nil {
+		m.required = append(m.required, capability)
+	}
+	return m.failure
+}
+
+func (m *fakeMesh) Required() []string {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return slices.Clone(m.required)
+}
+
+// reach makes one node the only reachable one, and lets the tracker notice.
+func (m *fakeMesh) reach(node byte, capabilities ...string) {
+	m.mu.Lock()
+	m.reachable = map[storage.NodeID][]string{{node}: capabilities}
+	m.mu.Unlock()
+	m.changed.Notify()
+	synctest.Wait()
+}
+
+func withStore(t *testing.T, test func(*testing.T, *storage.Store)) {
+	synctest.Test(t, func(t *testing.T) {
+		store, err := storage.Open(storage.Config{Dir: "data", FS: vfs.NewMem()})
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { store.Close() })
+		test(t, store)
+	})
+}
+
+func open(t *testing.T, store *storage.Store, mesh *fakeMesh) *Tracker {
+	tracker, err := Open(store, mesh, slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { tracker.Close() })
+	synctest.Wait()
+	return tracker
+}
+
+func wantLacking(t *testing.T, tracker *Tracker, want ...string) {
+	t.Helper()
+	got, err := tracker.Lacking("x")
+	if err != nil || !slices.Equal(got, want) {
+		t.Errorf("lacking: %v, %v; want %v", got, err, want)
+	}
+}
+
+// activateElsewhere writes the record as replication would.
+func activateElsewhere(t *testing.T, store *storage.Store) {
+	table := record.Open[struct{}](store, "capability")
+	defer table.Close()
+	if err := table.Put(t.Context(), "x", struct{}{}); err != nil {
+		t.Fatal(err)
+	}
+	synctest.Wait()
+}
+
+func TestActivationNeedsAllMembersAndLasts(t *testing.T) {
+	withStore(t, func(t *testing.T, store *storage.Store) {
+		mesh := new(fakeMesh)
+		tracker := open(t, store, mesh)
+		mesh.reach('a', "other")
+		err := tracker.Activate(t.Context(), "x")
+		if !errors.Is(err, ErrHeldBack) || !strings.HasSuffix(err.Error(), "ban a, b") || tracker.Active("x") {
+			t.Fatal(err)
+		}
+		mesh.reach('a', "other", "x")
+		mesh.reach('b', "x")
+		if err := tracker.Activate(t.Context(), "x"); err != nil || !tracker.Active("x") {
+			t.Fatal(err)
+		}
+		mesh.reach('b')
+		if err := tracker.Activate(t.Context(), "x"); err != nil {
+			t.Errorf("a rollback of one node takes the capability back: %v", err)
+		}
+		tracker.Close()
+		if !open(t, store, new(fakeMesh)).Active("x") {
+			t.Error("a restart takes the capability back")
+		}
+	})
+}
+
+func TestLastAnnouncementCountsAcrossRestarts(t *testing.T) {
+	withStore(t, func(t *testing.T, store *storage.Store) {
+		mesh := new(fakeMesh)
+		tracker := open(t, store, mesh)
+		mesh.reach('a', "x")
+		mesh.reach('b', "x")
+		mesh.reach('b') // rolled back
+		wantLacking(t, tracker, "b")
+		tracker.Close()
+		wantLacking(t, open(t, store, new(fakeMesh)), "b")
+	})
+}
+
+func TestTrackerWakesOnlyForNotices(t *testing.T) {
+	withStore(t, func(t *testing.T, store *storage.Store) {
+		mesh := new(fakeMesh)
+		tracker := open(t, store, mesh)
+		before := mesh.reads
+		time.Sleep(time.Minute)
+		synctest.Wait()
+		if mesh.reads != before {
+			t.Errorf("%d polls in an idle minute", mesh.reads-before)
+		}
+		activateElsewhere(t, store)
+		if !tracker.Active("x") {
+			t.Error("the record of another node is not enforced at once")
+		}
+	})
+}
+
+func TestFailedEnforcementIsRepeated(t *testing.T) {
+	withStore(t, func(t *testing.T, store *storage.Store) {
+		mesh := &fakeMesh{failure: errors.New("the disk is full")}
+		tracker := open(t, store, mesh)
+		activateElsewhere(t, store)
+		mesh.mu.Lock()
+		mesh.failure = nil
+		mesh.mu.Unlock()
+		time.Sleep(retryAfter)
+		synctest.Wait()
+		if !tracker.Active("x") {
+			t.Error("it is not active")
+		}
+	})
+}
+
+func TestNoActivationOnAFailedStore(t *testing.T) {
+	withStore(t, func(t *testing.T, store *storage.Store) {
+		mesh := new(fakeMesh)
+		tracker := open(t, store, mesh)
+		mesh.reach('a', "x")
+		store.Close()
+		mesh.reach('b', "x")
+		err := tracker.Activate(t.Context(), "x")
+		if err == nil || errors.Is(err, ErrHeldBack) || tracker.Active("x") {
+			t.Error(err)
+		}
+	})
+}
