@@ -41,6 +41,7 @@ func (b *bench) parts() []part {
 		{name: "runtime", run: b.runtime, needs: []string{"wrk", "go", "clang", "gunicorn", workerdProgram()}, method: runtimeMethod},
 		{name: "messages", run: b.messages, method: messagesMethod},
 		{name: "credits", run: b.credits, method: creditsMethod},
+		{name: "aging", run: b.aging, method: agingMethod},
 		{name: "farm", run: b.farm, method: farmMethod},
 		{name: "quick", run: b.quick, extra: true, method: "This build beside another, each with five copies of the notes."},
 		{name: "growth", run: b.growth, extra: true, method: growthMethod},
