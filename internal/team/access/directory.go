@@ -22,6 +22,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/lru"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -70,6 +71,7 @@ type Directory struct {
 	hasher   *hasher
 	attempts *attempts
 	sessions *lru.Cache[string, ticket] // cookies whose signatures were verified
+	audit    auditLog
 	stop     func()
 	closed   <-chan struct{}
 
@@ -90,7 +92,10 @@ func Open(cfg Config) *Directory {
 		sessions: lru.New[string, ticket](cachedLogins, nil),
 	}
 	d.changed.Store(new(make(chan struct{})))
-	unwatch := cfg.Store.Watch(func(commits []storage.Committed) { d.advance(&d.synced, commits) }) // after the tables
+	unwatch := cfg.Store.Watch(func(commits []storage.Committed) { // after the tables
+		d.audit.note(commits)
+		d.advance(&d.synced, commits)
+	})
 	cfg.Store.SetGate(gate{d})
 	ctx, cancel := context.WithCancel(context.Background())
 	d.closed = ctx.Done()
@@ -175,9 +180,9 @@ func (d *Directory) change(fn func(*state) error) error {
 
 // maintain does what follows from records of other nodes, until ctx ends.
 func (d *Directory) maintain(ctx context.Context) {
-	for ctx.Err() == nil {
-		changed, retry := d.Changed(), (<-chan time.Time)(nil)
-		err := d.change(func(s *state) (err error) {
+	loop := task.Loop{What: "maintain access rules", Logger: d.cfg.Logger, Retry: time.Second, Wake: task.On(d.Changed)}
+	loop.Run(ctx, func(ctx context.Context) error {
+		return d.change(func(s *state) (err error) {
 			if s.restricted {
 				err = d.shutOutOlderReleases()
 			}
@@ -186,16 +191,7 @@ func (d *Directory) maintain(ctx context.Context) {
 			}
 			return err
 		})
-		if err != nil && ctx.Err() == nil {
-			d.cfg.Logger.Warn("maintain access rules", "err", err)
-			retry = time.After(syncWait)
-		}
-		select {
-		case <-changed:
-		case <-retry:
-		case <-ctx.Done():
-		}
-	}
+	})
 }
 
 func (d *Directory) shutOutOlderReleases() error {

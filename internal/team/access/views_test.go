@@ -1,6 +1,7 @@
 package access
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"reflect"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/state/record/recordtest"
+	"github.com/erwik/erwik/storage"
 )
 
 // summary returns what rights follow from.
@@ -35,6 +37,11 @@ func TestStateEqualsOneFromScratch(t *testing.T) {
 		random, mesh, ctx := rand.New(rand.NewPCG(seed, 0)), recordtest.New(t, 3), t.Context()
 		nodes := api.Map(mesh.Stores, openTables)
 		kept := api.Map(nodes, newViews)
+		audits := api.Map(mesh.Stores, func(store *storage.Store) *auditLog {
+			audit := &auditLog{}
+			t.Cleanup(store.Watch(audit.note))
+			return audit
+		})
 		id := func(kind string) string { return fmt.Sprint(kind, random.IntN(6)) }
 		for step := range 200 {
 			at := random.IntN(3)
@@ -43,7 +50,7 @@ func TestStateEqualsOneFromScratch(t *testing.T) {
 			case 0, 1:
 				err = node.users.Put(ctx, id("u"), user{Name: id("n"), Role: roles[step%3], External: external{"i", id("s")}})
 			case 2:
-				err = node.passwords.Put(ctx, id("u"), password{Stamp: id("s")})
+				err = node.passwords.PutNoted(ctx, id("u"), password{Stamp: id("s")}, note(byOperator, "step %d", step))
 			case 3, 4:
 				err = node.tokens.Put(ctx, id("t"), token{User: id("u")})
 			case 5:
@@ -68,6 +75,11 @@ func TestStateEqualsOneFromScratch(t *testing.T) {
 				t.Fatalf("seed %d, step %d:\n got %v\nwant %v", seed, step, have, want)
 			}
 			fresh.close()
+			var audit auditLog
+			err = errors.Join(audits[at].update(mesh.Stores[at]), audit.update(mesh.Stores[at]))
+			if err != nil || !slices.Equal(audits[at].entries, audit.entries) {
+				t.Fatalf("seed %d, step %d: %v\n got %v\nwant %v", seed, step, err, audits[at].entries, audit.entries)
+			}
 		}
 	}
 }
@@ -85,4 +97,23 @@ func TestLogoutCombinesNothingAgain(t *testing.T) {
 	if after := got(r.current()); reflect.ValueOf(after.users).Pointer() != reflect.ValueOf(before.users).Pointer() {
 		t.Error("the users were indexed again")
 	}
+}
+
+func TestAuditPages(t *testing.T) {
+	r := newReplica(t, "a")
+	want := func(skip, limit int, want string) {
+		t.Helper()
+		entries, more, err := r.Audit(skip, limit)
+		actions := api.Map(entries, func(e api.AuditEntry) string { return e.Action })
+		if have := fmt.Sprint(actions, more, err); have != want {
+			t.Errorf("behind %d: got %s, want %s", skip, have, want)
+		}
+	}
+	r.add("ann", api.RoleEditor)
+	want(0, 2, "[added the editor ann] false <nil>")
+	r.add("bob", api.RoleReader)
+	r.add("cy", api.RoleReader)
+	want(0, 2, "[added the reader cy added the reader bob] true <nil>")
+	want(2, 2, "[added the editor ann] false <nil>")
+	want(9, 2, "[] false <nil>")
 }
