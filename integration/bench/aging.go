@@ -18,8 +18,9 @@ const (
 	agingTurns       = 6
 	agingPages       = 20
 
-	agingMethod = "The node's CPU time for one request. One node has served each kind of request 100 times, and another 10,000 times.\n" +
-		"Both then serve 300 more, in alternating turns of 50. Each comment mentions the user who marks it as read, and objects have 65 KiB."
+	agingMethod = "The node's CPU time for one request. One node has served each kind of request 100 times, " +
+		"and another 10,000 times.\nBoth then serve 300 more, in alternating turns of 50. " +
+		"Each comment mentions the user who marks it as read, and objects have 65 KiB."
 )
 
 // aged is a node that is used in the same ways again and again.

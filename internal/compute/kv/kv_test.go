@@ -255,6 +255,30 @@ func TestCache(t *testing.T) {
 	})
 }
 
+func TestPinsFollowABanOfTheBucket(t *testing.T) {
+	mesh := recordtest.New(t, 3)
+	founder, n, suspect := mesh.Stores[0], openNode(t, mesh.Stores[1]), openNode(t, mesh.Stores[2])
+	want := func(count int) {
+		t.Helper()
+		mesh.Heal()
+		if pins, err := n.blobs.Pins(); err != nil || len(pins) != count {
+			t.Errorf("got %v, %v; want %d pins", pins, err, count)
+		}
+	}
+	must(t, suspect.set("b", "k", strings.Repeat("x", maxInline+1)))
+	must(t, founder.Ban(t.Context(), suspect.store.Node(), "e2")) // before it has the bucket
+	must(t, suspect.store.Range([]storage.Span{{Log: suspect.store.OwnLog()}}, func(c storage.Record) bool {
+		_, err := n.store.Receive(t.Context(), []storage.Record{c})
+		return err == nil
+	}))
+	if pins, err := n.blobs.Pins(); err != nil || len(pins) != 1 {
+		t.Fatalf("before the ban: %v, %v", pins, err)
+	}
+	want(0)
+	must(t, founder.Unban(t.Context(), suspect.store.Node()))
+	want(1)
+}
+
 // TestSumsAndPinsEqualThoseFromScratch writes and deletes, while commits spread and bans come and go.
 func TestSumsAndPinsEqualThoseFromScratch(t *testing.T) {
 	for seed := range uint64(4) {

@@ -140,6 +140,9 @@ func (b *Board) find(ctx context.Context, by route.Principal, page string) (anch
 	return anchor{page, commit}, err
 }
 
+var errNoComment = route.Refuse(http.StatusNotFound, "no_comment", "list its comments again",
+	"the page has no such comment")
+
 // thread returns the thread that has a comment, for a principal who wants to change it.
 func (b *Board) thread(ctx context.Context, by route.Principal, page, id string) (api.Thread, error) {
 	if err := by.CheckWrite(page); err != nil {
@@ -162,7 +165,7 @@ func (b *Board) thread(ctx context.Context, by route.Principal, page, id string)
 		return api.Thread{}, err
 	}
 	if comments == nil {
-		return api.Thread{}, route.Refuse(http.StatusNotFound, "no_comment", "list its comments again", "the page has no such comment")
+		return api.Thread{}, errNoComment
 	}
 	return b.describe(comments)
 }
@@ -185,7 +188,8 @@ func (b *Board) Add(ctx context.Context, by route.Principal, page string, reques
 			return api.Comment{}, err
 		}
 		if len(t.Comments) >= maxOfThread {
-			return api.Comment{}, errLimit("begin a new thread", "a thread holds %d comments, deleted ones included", maxOfThread)
+			return api.Comment{}, errLimit("begin a new thread",
+				"a thread holds %d comments, deleted ones included", maxOfThread)
 		}
 		c.Thread, c.Depth, c.Passage = t.ID, len(t.Comments), api.Passage{}
 		c.Answered = distinct(api.Map(t.Comments, func(c api.Comment) string { return c.User }))
