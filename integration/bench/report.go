@@ -89,6 +89,7 @@ const reportGuide = `Several sections measure views and saves, each with another
 | How many saves does it take? | [saves](#saves) |
 | How soon is a save on another node? | [latency](#latency) |
 | How fast is search, and how much memory does a node need? | [notes](#notes) |
+| Does a write get slower over the years? | [aging](#aging) |
 | How long does a new node take to join? | [history](#history), [long-history](#long-history) |
 
 The views and saves under accounts, peers, second-node and size serve only as comparisons: read their ratios.

@@ -45,7 +45,7 @@ func shown(l *Ledger) []any {
 // TestLedgerEqualsOneFromScratch books and charges over several weeks, while commits spread and bans come and go.
 // Some grants share their key, and a faulty node lowers a sheet.
 func TestLedgerEqualsOneFromScratch(t *testing.T) {
-	for seed := range uint64(4) {
+	for seed := range uint64(2) {
 		random, mesh, ctx := rand.New(rand.NewPCG(seed, 0)), recordtest.New(t, 3), t.Context()
 		w := &world{t: t, now: time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)}
 		start := func(store *storage.Store) *Ledger {

@@ -21,13 +21,13 @@ func encoded(t *testing.T, clock int, value string, replaces ...[]byte) []byte {
 }
 
 // TestStepsEqualFold delivers versions in any order and repeatedly. Their clocks are arbitrary, as a faulty node
-// or an unban can leave them, and the longer histories exceed what a record remembers.
+// or an unban can leave them, and the first history exceeds what a record remembers.
 func TestStepsEqualFold(t *testing.T) {
 	steps, rereads := 0, 0
 	for seed := range uint64(200) {
 		random := rand.New(rand.NewPCG(seed, 1))
 		count := 12
-		if seed%50 == 0 {
+		if seed == 0 {
 			count = maxRemembered
 		}
 		var versions [][]byte

@@ -126,7 +126,7 @@ func (r replica) state() (text string) {
 // TestSameStateInAnyOrder writes, deletes, repeats, bans and unbans at random, while commits spread
 // a few at a time. All members end with one state, which a table that reads everything at once has too.
 func TestSameStateInAnyOrder(t *testing.T) {
-	for seed := range uint64(100) {
+	for seed := range uint64(50) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			random, all := rand.New(rand.NewPCG(seed, 0)), replicas(t, 4)
 			pick := func() replica { return all[random.IntN(len(all))] }

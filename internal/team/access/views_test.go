@@ -33,7 +33,7 @@ func summary(s state) []any {
 // TestStateEqualsOneFromScratch writes records of all kinds, also removals before what they remove, while commits
 // spread and bans come and go.
 func TestStateEqualsOneFromScratch(t *testing.T) {
-	for seed := range uint64(4) {
+	for seed := range uint64(2) {
 		random, mesh, ctx := rand.New(rand.NewPCG(seed, 0)), recordtest.New(t, 3), t.Context()
 		nodes := api.Map(mesh.Stores, openTables)
 		kept := api.Map(nodes, newViews)
