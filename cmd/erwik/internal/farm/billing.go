@@ -103,7 +103,7 @@ func (b *biller) unfunded(ctx context.Context, s Settings) bool {
 // billAll only saves the debts once ctx has ended.
 func (b *biller) billAll(ctx context.Context) error {
 	all, failure := b.dir.all()
-	owned := map[string]bool{}
+	owned, complete := map[string]bool{}, failure == nil
 	for _, s := range all {
 		if owned[s.Host] = s.Owner != ""; !owned[s.Host] {
 			continue
@@ -115,6 +115,9 @@ func (b *biller) billAll(ctx context.Context) error {
 		if err != nil {
 			failure = errors.Join(failure, fmt.Errorf("%s: %w", s.Host, err))
 		}
+	}
+	if !complete { // an unreadable wiki keeps its meter
+		return failure
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -133,13 +136,18 @@ func (b *biller) accrue(s Settings) (usage, error) {
 	}
 	m, now := b.meterOf(s.Host), time.Now()
 	byteDays := float64(datadir.Size(b.dir.Data(s.Host))) * now.Sub(m.since).Hours() / 24
-	u.Owed += (byteDays*float64(b.StoragePrice) + float64(m.traffic.Swap(0))*float64(b.TrafficPrice)) / (1 << 30)
-	m.since = now
+	traffic := m.traffic.Load()
+	u.Owed += (byteDays*float64(b.StoragePrice) + float64(traffic)*float64(b.TrafficPrice)) / (1 << 30)
 	if due := int64(min(u.Owed, api.MaxCredits)); due > 0 && u.Bill.Amount == 0 {
 		memo := fmt.Sprintf("storage and traffic of %.150s", s.Host)
 		u.Owed, u.Bill = u.Owed-float64(due), api.TransferRequest{Account: s.Owner, Amount: due, Key: rand.Text(), Memo: memo}
 	}
-	return u, write(b.dir, s.Host, usageFile, u)
+	if err := write(b.dir, s.Host, usageFile, u); err != nil {
+		return u, err
+	}
+	m.traffic.Add(-traffic)
+	m.since = now
+	return u, nil
 }
 
 func (b *biller) send(ctx context.Context, host string, u usage) error {

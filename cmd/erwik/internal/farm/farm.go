@@ -59,6 +59,19 @@ var (
 
 // Open starts a farm, which runs until Close.
 func Open(cfg Config) (*Farm, error) {
+	f, err := newFarm(cfg)
+	if err != nil {
+		return nil, err
+	}
+	task.Loop{What: "read the wikis", Logger: cfg.Logger, Every: tendEvery}.Start(f.running, f.tend)
+	if cfg.Billing.Ledger != nil {
+		task.Loop{What: "bill the wikis", Logger: cfg.Logger, Every: cfg.Billing.Every}.Start(f.running, f.biller.billAll)
+	}
+	return f, nil
+}
+
+// newFarm returns a farm that serves requests, and does no periodic work.
+func newFarm(cfg Config) (*Farm, error) {
 	lock, err := datadir.Lock(string(cfg.Dir))
 	if err != nil {
 		return nil, fmt.Errorf("lock %s: %w; is another erwik using it?", cfg.Dir, err)
@@ -70,10 +83,6 @@ func Open(cfg Config) (*Farm, error) {
 		},
 	}
 	f.running, f.meshed = task.NewGroup(context.Background()), meshedWikis{dir: cfg.Dir}
-	task.Loop{What: "read the wikis", Logger: cfg.Logger, Every: tendEvery}.Start(f.running, f.tend)
-	if cfg.Billing.Ledger != nil {
-		task.Loop{What: "bill the wikis", Logger: cfg.Logger, Every: cfg.Billing.Every}.Start(f.running, f.biller.billAll)
-	}
 	return f, nil
 }
 

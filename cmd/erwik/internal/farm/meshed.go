@@ -2,6 +2,7 @@ package farm
 
 import (
 	"os"
+	"slices"
 	"time"
 )
 
@@ -33,11 +34,16 @@ func (m *meshedWikis) list(now time.Time) ([]string, error) {
 		return m.hosts, m.failure
 	}
 	all, err := m.dir.all()
-	m.hosts, m.failure, m.scanned = nil, err, now
+	m.failure, m.scanned = err, now
+	if err == nil { // otherwise, a known one may be the unreadable one
+		m.hosts = nil
+	}
 	for _, s := range all {
 		if s.meshed() {
 			m.hosts = append(m.hosts, s.Host)
 		}
 	}
+	slices.Sort(m.hosts)
+	m.hosts = slices.Compact(m.hosts)
 	return m.hosts, m.failure
 }
