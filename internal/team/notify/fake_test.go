@@ -1,0 +1,180 @@
+package notify
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/route/routetest"
+	"github.com/erwik/erwik/storage"
+)
+
+// world is the wiki and the receivers of webhooks around a sender. In it, ann watches everything.
+type world struct {
+	t      *testing.T
+	store  *storage.Store
+	sender *Sender
+	api    *routetest.Server
+	stop   func()
+
+	mu      sync.Mutex
+	ann     route.Principal
+	renamed map[string]string
+	edits   []api.Activity // the position of each is its number, from 1
+	failure error          // of OwnChanges
+	polls   int
+	down    string // the host that responds with 500
+	stalls  bool
+	posts   []post
+}
+
+type post struct {
+	*http.Request
+	body string
+	at   time.Time
+}
+
+func newWorld(t *testing.T, m Mail) *world {
+	store, err := storage.Open(storage.Config{Dir: "data", FS: vfs.NewMem()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { store.Close() })
+	w := &world{t: t, store: store, ann: routetest.Operator()}
+	w.ann.Identity = route.Identity{User: "ann", Name: "ann"}
+	w.open(m)
+	return w
+}
+
+func (w *world) open(m Mail) {
+	cfg := Config{Store: w.store, Wiki: w, Mail: m, Site: "Club", URL: "https://club.example"}
+	cfg.Logger = slog.New(slog.DiscardHandler)
+	sender, err := Open(cfg)
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	w.t.Cleanup(func() { sender.Close() })
+	w.sender, w.api = sender, routetest.New(w.t, sender.Routes(), w.ann)
+}
+
+// run starts the sender, without a network.
+func (w *world) run() {
+	ctx, cancel := context.WithCancel(w.t.Context())
+	var running sync.WaitGroup
+	sender := w.sender
+	sender.client.Transport = w
+	running.Go(func() { sender.Run(ctx) })
+	w.stop = func() {
+		cancel()
+		running.Wait()
+	}
+	w.t.Cleanup(w.stop)
+}
+
+func inRunningWorld(t *testing.T, test func(*testing.T, *world)) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, Mail{})
+		w.run()
+		test(t, w)
+	})
+}
+
+func pass(d time.Duration) {
+	time.Sleep(d)
+	synctest.Wait()
+}
+
+// locked changes or reads the world while the sender runs.
+func (w *world) locked(do func()) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	do()
+}
+
+func change(page string) api.Activity {
+	return api.Activity{Kind: api.PageChanged, ID: page, Page: page, Author: "bob", Time: time.Now()}
+}
+
+func (w *world) edit(pages ...string) {
+	w.locked(func() { w.edits = append(w.edits, api.Map(pages, change)...) })
+}
+
+func (w *world) addHook(url, folder string) api.Webhook {
+	w.t.Helper()
+	request := fmt.Sprintf(`{"url":%q,"folder":%q}`, url, folder)
+	return routetest.Decode[api.Webhook](w.t, w.api.Do("POST", "webhooks", request))
+}
+
+// wantPosts checks the IDs that a host was sent, whether it took them or not.
+func (w *world) wantPosts(host, want string) {
+	w.t.Helper()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	var ids []string
+	for _, p := range w.posts {
+		if p.URL.Host == host {
+			ids = append(ids, p.Header.Get("Webhook-Id"))
+		}
+	}
+	if got := strings.Join(ids, " "); got != want {
+		w.t.Fatalf("%s got %.200q, want %.200q", host, got, want)
+	}
+}
+
+func (w *world) wantFinding(text string) {
+	w.t.Helper()
+	if got := fmt.Sprint(w.sender.Findings()); !strings.Contains(got, text) {
+		w.t.Errorf("got %s, want %s", got, text)
+	}
+}
+
+func (w *world) RoundTrip(r *http.Request) (*http.Response, error) {
+	body, _ := io.ReadAll(r.Body)
+	w.mu.Lock()
+	w.posts = append(w.posts, post{r, string(body), time.Now()})
+	down, stalls := w.down, w.stalls
+	w.mu.Unlock()
+	if stalls {
+		<-r.Context().Done()
+		return nil, errors.New("no response")
+	}
+	response := httptest.NewRecorder()
+	if r.URL.Host == down {
+		response.WriteHeader(http.StatusInternalServerError)
+	}
+	return response.Result(), nil
+}
+
+func (w *world) OwnChanges(after uint64) ([]api.Activity, uint64, error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.polls++
+	return w.edits[after:], uint64(len(w.edits)), w.failure
+}
+
+func (w *world) Distribute(all []api.Activity) (map[string][]api.Activity, error) {
+	return map[string][]api.Activity{"ann": all}, nil
+}
+
+func (w *world) PrincipalOf(string) route.Principal {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.ann
+}
+
+func (w *world) EmailOf(user string) string              { return user + "@club.example" }
+func (w *world) Renamed(page string) string              { return w.renamed[page] }
+func (w *world) ParseFolder(name string) (string, error) { return name, nil }
