@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/cluster/routing"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -22,6 +24,7 @@ type connections struct {
 	neighbors map[storage.NodeID]*neighbor
 	limits    map[storage.NodeID]*peerLimits
 	closed    bool
+	pullAdded task.Signal
 }
 
 func (c *connections) init() {
@@ -57,6 +60,9 @@ func (n *Node) Up(peer storage.NodeID, rtt time.Duration, remote string) {
 	link, _ := n.hub.Info(peer)
 	n.neighbor(peer).dialsBack.Store(link.Accepted && link.Signals)
 	info := mesh.LinkInfo{RTT: rtt, Address: remote, Handshake: link.Handshake}
+	if began, up := n.hub.UpSince(peer); up { // a listener's share ends with the dialer's first message
+		info.Handshake = time.Since(began)
+	}
 	n.put(func(c *mesh.Core, now mesh.Time) { c.LinkUp(now, peer, info) })
 }
 
@@ -113,19 +119,13 @@ func (n *Node) linked() []storage.NodeID {
 // pullConn returns the pull connection to peer, and opens it if necessary.
 func (n *Node) pullConn(ctx context.Context, peer storage.NodeID) (*pullConn, error) {
 	for {
-		n.conns.mu.Lock()
-		if p := n.conns.pulls[peer]; p != nil {
-			n.conns.mu.Unlock()
+		if p := n.conns.pullWith(peer); p != nil {
 			return p, nil
 		}
-		wait, dialing := n.conns.dialing[peer]
-		if !dialing {
-			wait = make(chan struct{})
-			n.conns.dialing[peer] = wait
-			n.conns.mu.Unlock()
-			return n.dialPull(ctx, peer, wait)
+		done, wait := n.conns.beginPullDial(peer)
+		if wait == nil {
+			return n.dialPull(ctx, peer, done)
 		}
-		n.conns.mu.Unlock()
 		select {
 		case <-wait:
 		case <-ctx.Done():
@@ -134,15 +134,64 @@ func (n *Node) pullConn(ctx context.Context, peer storage.NodeID) (*pullConn, er
 	}
 }
 
-func (n *Node) dialPull(ctx context.Context, peer storage.NodeID, wait chan struct{}) (*pullConn, error) {
-	defer func() {
-		n.conns.mu.Lock()
-		delete(n.conns.dialing, peer)
-		n.conns.mu.Unlock()
-		close(wait)
-	}()
+// beginPullDial notes that a pull connection with peer is being opened; call done afterwards. If one is being
+// opened already, it returns a channel that is closed after that.
+func (c *connections) beginPullDial(peer storage.NodeID) (done func(), wait <-chan struct{}) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if running := c.dialing[peer]; running != nil {
+		return nil, running
+	}
+	ended := make(chan struct{})
+	c.dialing[peer] = ended
+	return sync.OnceFunc(func() {
+		c.mu.Lock()
+		delete(c.dialing, peer)
+		c.mu.Unlock()
+		close(ended)
+	}), nil
+}
+
+func (c *connections) pullWith(peer storage.NodeID) *pullConn {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.pulls[peer]
+}
+
+// sharesPull reports whether both ends make do with one pull connection, because a handshake takes them long.
+func (n *Node) sharesPull(peer storage.NodeID) bool { return n.pathTo(peer).LinkCost >= routing.Slow }
+
+// untilPull returns a context that ends when there is a pull connection with peer. Call stop afterwards.
+func (n *Node) untilPull(parent context.Context, peer storage.NodeID) (ctx context.Context, stop func()) {
+	ctx, stop = context.WithCancel(parent)
+	n.spawn(func() {
+		defer stop()
+		for ctx.Err() == nil {
+			added := n.conns.pullAdded.Changed()
+			if n.conns.pullWith(peer) != nil {
+				return
+			}
+			task.Wait(ctx, 0, added)
+		}
+	})
+	return ctx, stop
+}
+
+func (n *Node) dialPull(ctx context.Context, peer storage.NodeID, done func()) (*pullConn, error) {
+	defer done()
+	if p := n.conns.pullWith(peer); p != nil { // it has come just now
+		return p, nil
+	}
+	if n.sharesPull(peer) {
+		var stop func()
+		ctx, stop = n.untilPull(ctx, peer)
+		defer stop()
+	}
 	p, err := n.dialPeer(ctx, peer, protoPull)
 	if err != nil {
+		if theirs := n.conns.pullWith(peer); theirs != nil {
+			return theirs, nil
+		}
 		return nil, err
 	}
 	if err := n.addPull(p); err != nil {
@@ -172,6 +221,7 @@ func (n *Node) addPull(p *pullConn) error {
 	}
 	if n.conns.pulls[p.peer] == nil {
 		n.conns.pulls[p.peer] = p
+		n.conns.pullAdded.Notify()
 	}
 	return nil
 }

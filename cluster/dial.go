@@ -6,11 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"strings"
 	"sync"
 	"time"
 
-	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/storage"
 )
@@ -35,11 +34,19 @@ const (
 
 var errLinked = errors.New("cluster: link already established")
 
+type sparingKey struct{}
+
+// sparing returns a context in which a dial opens one socket for each address, because it may cross a slow line.
+func sparing(ctx context.Context) context.Context { return context.WithValue(ctx, sparingKey{}, true) }
+
 // dialTCP connects to address. If the first attempt gets no answer for redialAfter,
 // it starts more attempts beside it, and takes the first that succeeds. The reason is
 // TCP: it repeats an unanswered first packet only after 1, 3, 7, 15 and 31 s. No
 // attempt is cancelled, because an answer can take a minute on a busy slow link.
 func dialTCP(ctx context.Context, address string) (net.Conn, error) {
+	if ctx.Value(sparingKey{}) != nil {
+		return (&net.Dialer{KeepAlive: meshKeepAlive}).DialContext(ctx, "tcp", address)
+	}
 	ctx, cancel := context.WithCancel(ctx)
 	var tries sync.WaitGroup
 	defer tries.Wait()
@@ -91,11 +98,11 @@ func timedOut(err error) bool {
 
 // dialTLS connects to address and verifies the keys of both ends.
 func (n *Node) dialTLS(ctx context.Context, address, proto string, want storage.NodeID) (*tls.Conn, error) {
-	return n.dialAddress(ctx, address, proto, want, func() {})
+	return n.dialAddress(ctx, address, proto, want, func(time.Duration) {})
 }
 
 // dialAddress is dialTLS, and calls connected before the TLS handshake.
-func (n *Node) dialAddress(ctx context.Context, address, proto string, want storage.NodeID, connected func()) (*tls.Conn, error) {
+func (n *Node) dialAddress(ctx context.Context, address, proto string, want storage.NodeID, connected func(took time.Duration)) (*tls.Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, handshakeTime)
 	defer cancel()
 	began := time.Now()
@@ -103,7 +110,11 @@ func (n *Node) dialAddress(ctx context.Context, address, proto string, want stor
 	if err != nil {
 		return nil, fmt.Errorf("dial %s: %w", address, err)
 	}
-	connected()
+	connected(time.Since(began))
+	if tcp, ok := conn.(*net.TCPConn); ok { // the kernel must not repeat the packets of an abandoned handshake
+		tcp.SetLinger(0)
+		defer tcp.SetLinger(-1)
+	}
 	if proto == protoLink && n.yieldToPeer(ctx, want, time.Since(began)) {
 		conn.Close()
 		return nil, errLinked
@@ -143,6 +154,16 @@ func (n *Node) yieldToPeer(ctx context.Context, peer storage.NodeID, waited time
 
 // dialAny tries all addresses of a node. It calls connected when one of them responds.
 func (n *Node) dialAny(ctx context.Context, id storage.NodeID, advertised []string, proto string, connected func()) (*tls.Conn, error) {
+	if n.pathTo(id).LinkCost >= routing.Slow {
+		ctx = sparing(ctx)
+	}
+	return n.dialInTurn(ctx, id, advertised, proto, redialAfter, func(time.Duration) { connected() })
+}
+
+// dialInTurn is dialAny. It tries the next address if one has not responded within stagger.
+func (n *Node) dialInTurn(
+	ctx context.Context, id storage.NodeID, advertised []string, proto string, stagger time.Duration, connected func(took time.Duration),
+) (*tls.Conn, error) {
 	addresses := n.candidates(id, advertised)
 	if len(addresses) == 0 {
 		return nil, fmt.Errorf("dial node %s: no known address", id)
@@ -150,42 +171,17 @@ func (n *Node) dialAny(ctx context.Context, id storage.NodeID, advertised []stri
 	var attempts []attempt
 	for _, address := range addresses {
 		attempts = append(attempts, func(ctx context.Context, addressConnected func()) (*tls.Conn, error) {
-			return n.dialAddress(ctx, address, proto, id, func() { addressConnected(); connected() })
+			return n.dialAddress(ctx, address, proto, id, func(took time.Duration) {
+				addressConnected()
+				connected(took)
+			})
 		})
 	}
-	conn, winner, err := firstOf(ctx, redialAfter, attempts)
+	conn, winner, err := firstOf(ctx, stagger, attempts)
 	if err == nil {
 		n.remember(id, addresses[winner])
 	}
 	return conn, err
-}
-
-// dialLink dials a neighbor for the core.
-func (n *Node) dialLink(d mesh.Dial) {
-	var conn *tls.Conn
-	err := errLinked
-	if _, up := n.hub.UpSince(d.Node); !up {
-		conn, err = n.dialAny(n.ctx, d.Node, d.Addresses, protoLink, func() {})
-	}
-	if _, up := n.hub.UpSince(d.Node); err == nil && up {
-		// The neighbor was faster. A second link would replace the first, and the
-		// neighbor would dial again.
-		conn.Close()
-		err = errLinked
-	}
-	if err == nil {
-		err = n.hub.Dial(n.ctx, d.Node, conn)
-	}
-	if err != nil {
-		n.log.Debug("dial", "node", d.Node.Short(), "err", err)
-		if !errors.Is(err, errLinked) {
-			n.health.failed(d.Node, strings.Join(d.Addresses, ", "), markAlert(err))
-		}
-		if isTLSAlert(err) {
-			n.put(func(c *mesh.Core, _ mesh.Time) { c.Refused(d.Node) })
-		}
-		n.put(func(c *mesh.Core, now mesh.Time) { c.DialFailed(now, d.Node) })
-	}
 }
 
 // isTLSAlert reports whether the far end has refused the handshake. crypto/tls has no exported type

@@ -163,6 +163,17 @@ func (n *Node) serveDialBack(id dialBackID, proto string) {
 		return
 	}
 	n.spawn(func() {
+		if proto == protoPull && n.sharesPull(id.peer) {
+			done, running := n.conns.beginPullDial(id.peer)
+			if running != nil { // the neighbor will use the connection that this node is opening
+				<-nb.dialing
+				return
+			}
+			defer done()
+			ctx, stop := n.untilPull(nb.ctx, id.peer)
+			defer stop()
+			context.AfterFunc(ctx, done)
+		}
 		conn, err := n.dialBack(nb.ctx, id.peer, protoBack, id.key[:])
 		<-nb.dialing
 		if err != nil {

@@ -178,7 +178,7 @@ func TestSlowDialLeavesANewLinkAlone(t *testing.T) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		a.dialLink(mesh.Dial{Node: id, Addresses: []string{b.address()}})
+		a.dialLink(t.Context(), mesh.Dial{Node: id, Addresses: []string{b.address()}}, func(input) {})
 	}()
 	<-dialing
 	close(bGoesOn)

@@ -255,6 +255,11 @@ func (n *Node) admit(save func(context.Context, storage.NodeID, string) error, i
 func (n *Node) join(address string, token Token) {
 	wait := joinRetryMin
 	for n.ctx.Err() == nil {
+		if n.reachesAgain(address) {
+			n.meet(address)
+			n.joined()
+			return
+		}
 		err := n.joinOnce(address, token)
 		if err == nil {
 			n.meet(address)

@@ -19,6 +19,7 @@ import (
 	"github.com/erwik/erwik/events"
 	"github.com/erwik/erwik/events/link"
 	"github.com/erwik/erwik/internal/lib/lru"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -84,12 +85,14 @@ type Node struct {
 	admissions admissions
 	out        mesh.Outputs
 	listed     listWatch
+	dials      linkDials
 
 	conns  connections
 	state  state
 	health health
 
-	meetings meetings
+	meetings   meetings
+	turnedAway task.Signal // an address of a member has refused this node, or has another key
 
 	lacking atomic.Uint64 // commits that neighbors have and this node misses
 	behind  atomic.Bool   // see Behind
@@ -119,6 +122,7 @@ func Open(cfg Config) (*Node, error) {
 		n.log = slog.New(slog.DiscardHandler)
 	}
 	n.ctx, n.cancel = context.WithCancelCause(context.Background())
+	n.dials = linkDials{}
 	n.forgetPlaces()
 	n.inbox.init()
 	n.conns.init()
@@ -282,8 +286,11 @@ func (n *Node) act() {
 	for _, d := range o.Dig {
 		n.spawn(func() { n.findFork(d.From, d.Log) })
 	}
+	for _, id := range o.Abandon {
+		n.dials.abandon(id)
+	}
 	for _, d := range o.Dial {
-		n.spawn(func() { n.dialLink(d) })
+		n.startDial(d)
 	}
 	for _, r := range o.Readmit {
 		n.spawn(func() { n.readmit(r) })

@@ -88,7 +88,11 @@ func (n *Node) openStream(ctx context.Context, node storage.NodeID, proto string
 	case hopByHop:
 		return n.openRouted(ctx, node, proto, maxHops)
 	case endToEnd:
-		if path := n.pathTo(node); !path.Linked && !path.Next.IsZero() {
+		switch path := n.pathTo(node); {
+		case path.Linked:
+		case path.Next.IsZero(): // streams follow links; only the core dials into the unknown
+			return nil, fmt.Errorf("open %s to node %s: no path leads there", proto, node.Short())
+		default:
 			return n.openTunnel(ctx, node, proto, path.Cost)
 		}
 	}

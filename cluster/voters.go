@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"fmt"
 	"net"
 	"time"
 
@@ -15,8 +16,11 @@ func (n *Node) ServeQuorum(serve func(from storage.NodeID, conn net.Conn)) {
 	_ = n.HandleStream(StreamQuorum, serve) // the name is valid
 }
 
-// DialQuorum connects to another node for the quorum.
+// DialQuorum connects to another node for the quorum, unless it lies behind a slow line: votes would fill that.
 func (n *Node) DialQuorum(ctx context.Context, node storage.NodeID) (net.Conn, error) {
+	if n.pathTo(node).Distant {
+		return nil, fmt.Errorf("node %s lies behind a slow line", node.Short())
+	}
 	return n.OpenStream(ctx, node, protoQuorum)
 }
 

@@ -68,43 +68,6 @@ func (c *Core) witness(dead *node) storage.NodeID {
 	return lowest
 }
 
-// dial is the state of reaching a node without a link.
-type dial struct {
-	out      bool
-	at       Time // the next try, or when the last one began
-	failures int
-}
-
-// soon makes the next try not later than t.
-func (d *dial) soon(t Time) {
-	if !d.out && (d.at == 0 || d.at > t) {
-		d.at = t
-	}
-}
-
-func (c *Core) tickDial() {
-	for _, n := range c.table.nodes[1:] {
-		d := &n.dial
-		if n.link != nil || n.record == nil || !n.known || len(n.record.Addresses) == 0 || c.now < d.at {
-			continue
-		}
-		if d.out && c.now.Sub(d.at) < dialTime {
-			continue
-		}
-		d.out, d.at = true, c.now
-		c.out.Dial = append(c.out.Dial, Dial{Node: n.id, Addresses: slices.Clone(n.record.Addresses)})
-	}
-}
-
-func (c *Core) dialFailed(peer storage.NodeID) {
-	n := c.table.byID[peer]
-	if n == nil || !n.dial.out {
-		return
-	}
-	most := min(signEvery/2<<min(n.dial.failures, 8), dialMost)
-	n.dial = dial{at: c.now.Add(c.between(most/2, most)), failures: n.dial.failures + 1}
-}
-
 // Introduction returns what a node shows that dials another one: the records of its sponsors,
 // the founder's first, and its own. The other one accepts them if it knows one of these nodes,
 // even before the admission arrives. After a first link it returns nothing, until

@@ -74,8 +74,7 @@ type Entry struct {
 type LinkInfo struct {
 	RTT     time.Duration // from the handshake
 	Address string        // of the neighbor, for people
-	// Handshake is how long the link took to come up. Until the link is measured, a long one makes
-	// the core as patient as with a slow link.
+	// Handshake is how long the link took to come up. After a long one, it begins as a slow link.
 	Handshake time.Duration
 }
 
@@ -91,7 +90,12 @@ type Core struct {
 	vector  vector
 	pulls   pulls
 	stories stories
+	site    site
+	probes  probes
+	patient pause // misses counts the unanswered dials
+	ticks   ticks
 
+	lateAt   Time // when this node was last found to be late
 	lagAt    Time // when tickLag looked last
 	drops    map[DropKey]uint64
 	raised   map[Alarm]bool
@@ -105,6 +109,7 @@ func New(cfg Config) (*Core, error) {
 		return nil, errors.New("mesh: config without Self, Sign or Verify")
 	}
 	c := &Core{cfg: cfg, rng: rand.New(rand.NewPCG(cfg.Seed[0], cfg.Seed[1])), drops: map[DropKey]uint64{}, raised: map[Alarm]bool{}}
+	c.site.size = 1
 	c.table.init()
 	c.vector.init()
 	c.stories.init()
@@ -140,12 +145,14 @@ func (c *Core) SetSelf(now Time, self Self) error {
 // Tick lets time pass. The shell calls it every TickEvery.
 func (c *Core) Tick(now Time) {
 	defer c.begin(now)()
+	c.ticks.ticked(c.now)
 	if c.table.pathsOld {
 		c.table.paths, c.table.pathsOld = nil, false
 	}
 	c.tickLinks()
 	c.tickPulls()
 	c.tickAlive()
+	c.tickSite()
 	c.tickDial()
 	c.tickLag()
 	c.tickReadmit()
@@ -166,6 +173,8 @@ func (c *Core) Introduce(now Time, id storage.NodeID, introduction ...*replicate
 func (c *Core) LinkUp(now Time, peer storage.NodeID, info LinkInfo) {
 	defer c.begin(now)()
 	c.linkUp(peer, info)
+	c.tickSite()
+	c.tickDial()
 }
 
 // LinkDown reports that a connection has ended.
@@ -173,6 +182,20 @@ func (c *Core) LinkDown(now Time, peer storage.NodeID) {
 	defer c.begin(now)()
 	if n := c.table.byID[peer]; n != nil && n.link != nil {
 		c.linkDown(n.link)
+	}
+}
+
+// DialAnswered reports that a Dial has got its TCP connection, and how long that took.
+func (c *Core) DialAnswered(now Time, peer storage.NodeID, took time.Duration) {
+	defer c.begin(now)()
+	c.dialAnswered(peer, took)
+}
+
+// DialVerified reports that a Dial has finished its TLS handshake.
+func (c *Core) DialVerified(now Time, peer storage.NodeID) {
+	defer c.begin(now)()
+	if n := c.table.byID[peer]; n != nil {
+		n.dial.verified = n.dial.way != notDialing
 	}
 }
 
@@ -292,6 +315,9 @@ func (c *Core) Watch(on bool) { c.watching = on }
 // begin sets the time of an input. The function that it returns ends the input.
 func (c *Core) begin(now Time) (end func()) {
 	c.now = max(c.now, now)
+	if c.ticks.overdue(c.now) {
+		c.lateAt = c.now
+	}
 	return func() {
 		c.signSoon()
 		c.dispatch()

@@ -61,7 +61,11 @@ func TestPauseAfterLinkTest(t *testing.T) {
 		for i, pause := range want {
 			l.queue.test = true
 			c.pump(l)
-			c.answered(l, took)
+			for c.answered(l, took); l.queue.test; c.answered(l, took) {
+				c.pump(l)
+			}
+			l.rtt = 2 * time.Second
+			l.measure()
 			if got := l.retest.at.Sub(c.now); got != pause {
 				t.Errorf("test %d took %v: the next one is in %v, want %v", i, took, got, pause)
 			}

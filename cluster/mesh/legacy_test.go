@@ -24,7 +24,7 @@ func TestLegacyRecordIsDialed(t *testing.T) {
 		c.Tick(Time(time.Second))
 		var out Outputs
 		c.Take(&out)
-		if want := []Dial{{peer, []string{"e2:8000"}}}; !reflect.DeepEqual(out.Dial, want) || len(out.Alarms) > 0 {
+		if want := []Dial{{Node: peer, Addresses: []string{"e2:8000"}, Probe: true}}; !reflect.DeepEqual(out.Dial, want) || len(out.Alarms) > 0 {
 			t.Errorf("%s: dials %v, alarms %v", name, out.Dial, out.Alarms)
 		}
 		if h := c.Health(); len(h) != 1 || h[0].Name != "e2" || h[0].Link != "down" || len(c.Entries()) != 1 {

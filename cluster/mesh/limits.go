@@ -17,7 +17,7 @@ const (
 	MaxIntroduction = 16      // records that a stranger may show
 	MaxStories      = 10_000  // commits whose way is remembered
 
-	testSize  = 4 << 10 // bytes that show how quick a link is: more than a shaper lets pass at once
+	testSize  = 4 << 10 // bytes of padding in a frame that tests a link
 	speedSize = 8 << 10 // bytes of a pull that shows the speed of a link
 	maxQueue  = 4096    // items of a kind that wait on one link
 	maxChecks = 4000    // signatures of one neighbor that are checked in a second
@@ -45,5 +45,6 @@ const (
 	pullTime     = 2 * time.Second // without progress: ask the next best, too
 	pullTimeSlow = time.Minute
 	dialTime     = time.Minute
+	maxDialTime  = 3 * dialTime    // with both handshakes
 	dialMost     = 8 * time.Second // between two tries
 )

@@ -15,32 +15,36 @@ const slowCost = routing.Slow
 
 // link is the connection to a neighbor.
 type link struct {
-	node      *node
-	since     Time
-	heard     Time // when the neighbor last said anything
-	rtt       time.Duration
-	handshake time.Duration
-	greeted   bool          // a frame has arrived
-	guesses   int           // further measurements that may correct the round trip at once
-	speed     int64         // bytes a second, as pulls measured it; 0 = unknown
-	usual     time.Duration // measured time for a notice and the pull of 1 KiB
-	slowThere bool          // the neighbor measures a slow link
-	toldSlow  bool          // the last heartbeat said so of this end
-	cost      time.Duration // the same, or how long an acknowledgement is late
+	node       *node
+	since      Time
+	heard      Time // when the neighbor last said anything
+	rtt        time.Duration
+	handshake  time.Duration
+	greeted    bool          // a frame has arrived
+	guesses    int           // further measurements that may correct the round trip at once
+	joinsSites bool          // no fast path led to the neighbor before
+	unproven   int           // frames of padding that must pass first
+	sluggishAt Time          // when the first of the latest sluggish answers came; 0: the last was quick
+	speed      int64         // bytes a second, as pulls measured it; 0 = unknown
+	usual      time.Duration // measured time for a notice and the pull of 1 KiB
+	slowThere  bool          // the neighbor measures a slow link
+	toldSlow   bool          // the last heartbeat said so of this end
+	cost       time.Duration // the same, or how long an acknowledgement is late
 	// signed is the cost that the own record names.
 	signed events.Step
 
-	number uint64 // of the last frame that wants an acknowledgement
-	ackDue uint64
-	flight flight
-	waits  bool // something is queued, or an acknowledgement is due
-	beatAt Time // when the next heartbeat is due
-	sentAt Time // when the last frame left
-	retest retest
-	queue  queue
-	said   map[replicated.Ref]*replicated.Entry // what came from the neighbor
-	quota  quota
-	lag    lagWatch
+	number  uint64 // of the last frame that wants an acknowledgement
+	ackDue  uint64
+	flight  flight
+	overdue flight // the oldest one that was taken for lost
+	waits   bool   // something is queued, or an acknowledgement is due
+	beatAt  Time   // when the next heartbeat is due
+	sentAt  Time   // when the last frame left
+	retest  retest
+	queue   queue
+	said    map[replicated.Ref]*replicated.Entry // what came from the neighbor
+	quota   quota
+	lag     lagWatch
 }
 
 // has reports whether the neighbor has sent an entry, or a newer one.
@@ -54,7 +58,7 @@ type flight struct {
 	number  uint64
 	sent    Time
 	notices []*notice
-	long    bool // it has padding, to test the link
+	padded  bool // it has padding, to test the link
 }
 
 // slow reports whether one end measures a slow link.
@@ -66,6 +70,17 @@ func (l *link) measuresSlow() bool { return l.usual >= slowCost }
 func (l *link) beatEvery() time.Duration {
 	if l.slow() {
 		return beatSlow
+	}
+	return beatEvery
+}
+
+// flightTime is how long a frame may be on its way before it counts as lost.
+func (l *link) flightTime() time.Duration {
+	switch {
+	case l.slow():
+		return beatSlow
+	case l.flight.padded || l.sluggishAt != 0:
+		return 2 * beatEvery
 	}
 	return beatEvery
 }
@@ -98,9 +113,11 @@ func (c *Core) linkUp(peer storage.NodeID, info LinkInfo) {
 	if l.guesses = 1; info.RTT == 0 {
 		l.guesses = 2
 	}
+	c.judgeHandshake(l)
 	l.queue.init()
 	l.measure()
-	n.link, n.met, n.dial = l, true, dial{}
+	c.dialEnded(n)
+	n.link, n.met, n.distance.cut = l, true, false
 	c.keepLead(n)
 	n.holds = nil // it may have lost commits
 	n.alive.seen, n.alive.lostAt = true, 0
@@ -116,6 +133,10 @@ func (c *Core) linkDown(l *link) {
 		return
 	}
 	n.link = nil
+	if l.slow() {
+		c.postponeDistant()
+	}
+	n.distance.nearSince = c.since(0, n.distance.nearSince != 0)
 	n.dial.soon(c.now.Add(c.between(gatherTime, time.Second)))
 	c.linksChanged()
 	c.pullsBroken(n)
@@ -140,36 +161,6 @@ func (c *Core) giveUp(l *link, reason string) {
 	c.linkDown(l)
 }
 
-// measure computes the cost from what was measured.
-func (l *link) measure() {
-	speed := l.speed
-	if speed == 0 {
-		speed = 10 << 20
-		if l.rtt >= slowCost {
-			speed = 250
-		}
-	}
-	l.usual = max(l.rtt/2+time.Duration(1024*int64(time.Second)/speed), time.Millisecond)
-	l.cost = l.usual
-}
-
-// measured takes a new measurement into account, or that an acknowledgement is late.
-func (c *Core) measured(l *link, late time.Duration) {
-	before := l.cost
-	l.measure()
-	l.cost = max(l.cost, late)
-	if l.cost >= 2*before || before >= 2*l.cost || (before >= slowCost) != (l.cost >= slowCost) {
-		c.table.paths = nil
-	}
-	if before < slowCost && l.cost >= slowCost {
-		c.reroute(l)
-	}
-	if signed := l.signed.Cost(); l.cost >= 2*signed || signed >= 2*l.cost {
-		c.own.costsDue = true
-		c.own.slowDue = c.own.slowDue || (signed >= slowCost) != (l.cost >= slowCost)
-	}
-}
-
 func (c *Core) tickLinks() {
 	for _, n := range c.table.nodes[1:] {
 		l := n.link
@@ -177,6 +168,7 @@ func (c *Core) tickLinks() {
 			continue
 		}
 		if c.now.Sub(l.heard) > l.patience() {
+			c.fellSilent(l)
 			c.giveUp(l, "no word for "+c.now.Sub(l.heard).Round(time.Second).String())
 			continue
 		}
@@ -185,8 +177,8 @@ func (c *Core) tickLinks() {
 			if late > 2*l.rtt+time.Second {
 				c.measured(l, late)
 			}
-			if late > beatEvery && !l.slow() || late > beatSlow {
-				l.flight, l.waits = flight{}, true // it was lost; comparing brings what it held
+			if late > l.flightTime() {
+				l.giveUpFlight()
 			}
 		}
 		// One side sends heartbeats, and the other acknowledges them. If they don't arrive, the
@@ -225,10 +217,11 @@ func (c *Core) receive(peer storage.NodeID, b []byte) {
 		c.drop(n, DropFrame)
 		return
 	}
-	l.heard = c.now
-	if f.ack != 0 && f.ack == l.flight.number {
-		c.answered(l, max(c.now.Sub(l.flight.sent), time.Microsecond))
+	if l.heard == l.since {
+		c.firstHeard(l)
 	}
+	l.heard = c.now
+	c.acknowledged(l, f.ack)
 	if f.number != 0 {
 		l.ackDue, l.waits = f.number, true
 	}
@@ -265,32 +258,6 @@ func (c *Core) receive(peer storage.NodeID, b []byte) {
 		}
 	}
 	c.noteSpread()
-}
-
-// answered notes how long the frame in flight and its acknowledgement took.
-func (c *Core) answered(l *link, took time.Duration) {
-	long := l.flight.long
-	l.flight, l.waits = flight{}, true
-	switch {
-	case l.guesses > 0: // the first answers may be late because a machine is busy
-		if l.guesses--; l.rtt == time.Millisecond || took < l.rtt {
-			l.rtt = took
-		}
-	case l.measuresSlow() && took < slowCost && !long:
-		// A short frame may pass a slow link quickly. A long one shows whether the link is quick.
-		l.queue.test = l.queue.test || c.now >= l.retest.at
-	case long || took < l.rtt:
-		l.rtt = took
-	default:
-		l.rtt += (took - l.rtt) / 8
-	}
-	if long {
-		l.retest.answered(c.now, took)
-	}
-	if long && took < slowCost {
-		l.speed = 0
-	}
-	c.measured(l, 0)
 }
 
 // quota counts what a neighbor has sent in the current second.

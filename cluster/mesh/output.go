@@ -13,6 +13,7 @@ type Outputs struct {
 	Pull    []Pull
 	Cancel  []uint64 // pulls by id: stop, and report nothing
 	Dig     []Dig
+	Abandon []storage.NodeID // dials, before those in Dial: stop, and report nothing
 	Dial    []Dial
 	Close   []Close
 	Events  []events.Event // for local readers; needs Watch
@@ -25,13 +26,15 @@ func (c *Core) Take(o *Outputs) { *o, c.out = c.out, Outputs{} }
 
 // Empty reports whether there is nothing to do.
 func (o *Outputs) Empty() bool {
-	return len(o.Persist)+len(o.Send)+len(o.Store)+len(o.Pull)+len(o.Cancel)+len(o.Dig)+len(o.Dial)+len(o.Close)+len(o.Events)+len(o.Alarms)+len(o.Readmit) == 0
+	return len(o.Persist)+len(o.Send)+len(o.Store)+len(o.Pull)+len(o.Cancel)+len(o.Dig)+len(o.Abandon)+len(o.Dial)+
+		len(o.Close)+len(o.Events)+len(o.Alarms)+len(o.Readmit) == 0
 }
 
 // Persist is a value to keep; nil means delete.
 //
 //	self         own incarnation, 8 bytes big endian
 //	known/<id>   a node that this one knows, with its record, if it has one
+//	known/<id>/distant  it lies behind a slow line
 //	own/<key>    an own entry that a new incarnation states again
 //	node/<id>    read only: a node record of format 1
 //	gone/<id>    read only: a forgotten node, in format 1
@@ -78,10 +81,13 @@ type Dig struct {
 	Log  storage.LogID
 }
 
-// Dial asks the shell to connect to a node. The answer is LinkUp or DialFailed.
+// Dial asks the shell to connect to a node. The shell reports DialAnswered, DialVerified and LinkUp,
+// or DialFailed. With Probe or Patient, the node may lie behind a slow line, and each address gets one socket.
 type Dial struct {
 	Node      storage.NodeID
 	Addresses []string
+	Probe     bool // it is abandoned within a second unless an address answers
+	Patient   bool
 }
 
 // Close asks the shell to drop the connection to a neighbor. The link is down already.

@@ -13,6 +13,7 @@ type Path struct {
 	Cost     time.Duration  // of that path
 	Linked   bool           // the node is a neighbor
 	LinkCost time.Duration  // of the own link with it
+	Distant  bool           // the node lies behind a slow line; a link that is late for a moment is none
 }
 
 // PathTo returns the path to a node.
@@ -24,6 +25,7 @@ func (c *Core) PathTo(id storage.NodeID) (p Path) {
 	if n.link != nil {
 		p.Linked, p.LinkCost = true, c.measuredCost(n.link)
 	}
+	p.Distant = c.behindLine(n)
 	routes := c.routes()
 	if hops := routes.To(n.place); len(hops) > 0 {
 		next := c.table.nodes[hops[0]]

@@ -78,6 +78,10 @@ func (c *Core) best(l *log, except *node) (best *node) {
 	return best
 }
 
+func (c *Core) pullsFrom(n *node) bool {
+	return slices.ContainsFunc(c.pulls.open, func(p *pull) bool { return p.from == n })
+}
+
 // busy reports whether a neighbor should not be asked now. A slow link carries one pull at a time.
 func (c *Core) busy(n *node) bool {
 	open := 0

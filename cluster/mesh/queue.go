@@ -112,8 +112,11 @@ func (c *Core) queueHave(l *link, of *log, confirm bool) {
 // pump sends the next frame, if the last one was acknowledged.
 func (c *Core) pump(l *link) {
 	b := builder{core: c, link: l, limit: MaxFrame / 2}
-	if l.slow() {
+	switch {
+	case l.slow() || l.sluggishAt != 0:
 		b.limit = 300
+	case l.unproven > 0:
+		b.limit = testSize / 2
 	}
 	l.waits = false
 	if l.flight.number == 0 {
@@ -121,7 +124,7 @@ func (c *Core) pump(l *link) {
 	}
 	if len(b.body) > 0 {
 		l.number++
-		l.flight = flight{l.number, c.now, b.notices, b.long}
+		l.flight = flight{l.number, c.now, b.notices, b.padded}
 		c.send(l, l.number, b.body)
 	} else if l.ackDue != 0 {
 		c.send(l, 0, nil)
@@ -153,7 +156,7 @@ type builder struct {
 	full  bool
 	// notices are those in body.
 	notices []*notice
-	long    bool
+	padded  bool
 }
 
 func (b *builder) add(item []byte) bool {
@@ -170,11 +173,6 @@ func (b *builder) fill() {
 	if q.beat {
 		q.beat = !b.add(c.beatFor(b.link).append(nil))
 	}
-	if q.test {
-		b.link.retest.sent(c.now)
-		q.test, b.long = false, true
-		b.body = append(binary.AppendUvarint(append(b.body, itemPadding), testSize), make([]byte, testSize)...)
-	}
 	for len(q.notices) > 0 && !b.full {
 		w := q.notices[0]
 		if item := c.noticeFor(b.link, w); item != nil {
@@ -185,6 +183,8 @@ func (b *builder) fill() {
 		}
 		q.notices = q.notices[1:]
 	}
+	b.pad()
+	b.addOwnRecord()
 	if q.origins && !b.full {
 		q.origins = !b.add(appendOrigins(nil, c.originSums()))
 	}
@@ -227,6 +227,35 @@ func (b *builder) fill() {
 			q.entries = q.entries[1:]
 		}
 	}
+}
+
+// addOwnRecord lets this node's record overtake the rest: until it arrives, others know no path across the link.
+func (b *builder) addOwnRecord() {
+	q, own := &b.link.queue, b.core.self().entry
+	if own == nil || b.full || !b.link.slow() {
+		return
+	}
+	if i := slices.Index(q.entries, own.Ref()); i >= 0 && b.add(appendEntries(nil, []*replicated.Entry{own})) {
+		q.entries = slices.Delete(q.entries, i, i+1)
+	}
+}
+
+// pad adds padding if the link is to be tested. Pages go first.
+func (b *builder) pad() {
+	c, l := b.core, b.link
+	size := testSize / 4
+	switch {
+	case l.unproven > 0 && !l.slow():
+		l.unproven--
+	case l.queue.test && len(b.notices) == 0 && !c.pullsFrom(l.node):
+		l.queue.test = false
+		size = l.retest.nextFrame(c.now)
+	default:
+		return
+	}
+	b.body = binary.AppendUvarint(append(b.body, itemPadding), uint64(size))
+	b.body = append(b.body, make([]byte, size)...)
+	b.padded = true
 }
 
 // next returns the next part of an answer, or nil at its end.
@@ -275,9 +304,19 @@ func (c *Core) noticeFor(l *link, w *notice) *noticeItem {
 		e.Sig = c.cfg.Sign(e.SignedBytes(nil))
 	}
 	item := &noticeItem{event: *e, exclude: events.ExcludeBut(open, e.Checksum())}
-	if l.node.holding(w.log) < e.Commit.Sequence && !l.slow() {
+	if c.carriesContent(l, w.log, e.Commit.Sequence) {
 		item.content = w.log.content
 	}
 	c.count.NoticesSent++
 	return item
+}
+
+// carriesContent reports whether a short commit travels inside its notice. A slow link carries it only if no fast
+// path leads to the neighbor, and unless the neighbor is known to lack earlier ones: a pull would bring it a second time.
+func (c *Core) carriesContent(l *link, of *log, sequence uint64) bool {
+	held := l.node.holding(of)
+	if l.slow() {
+		return (held == sequence-1 || held == 0) && !c.routes().Near.Has(l.node.place)
+	}
+	return held < sequence
 }

@@ -30,12 +30,13 @@ func (n *simNode) hide() {
 	}
 }
 
-// request sends bytes on a stream. A hidden neighbor must dial back first, once for each link.
+// request sends bytes on a stream. A hidden neighbor must dial back first, once for each link. On a
+// shared line, the handshake counts for other neighbors, too.
 func (w *world) request(from, to *simNode, bytes int, arrived func()) {
 	p := w.pair(from, to)
 	epoch := p.epoch
 	send := func(n *simNode, bytes int, then func()) { w.deliver(p, p.dir(n), w.transmit(p, n, bytes), then) }
-	if !to.hidden || p.dialedBack == epoch {
+	if !to.hidden && p.line == nil || p.dialedBack == epoch {
 		send(from, bytes, arrived)
 		return
 	}

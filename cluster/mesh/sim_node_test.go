@@ -34,7 +34,10 @@ type simNode struct {
 	left   bool          // for good
 	clone  bool          // has another's key
 	lies   bool
-	hidden bool    // behind NAT: it dials, but cannot be dialed
+	hidden bool // behind NAT: it dials, but cannot be dialed
+	off    bool // while it is down, its machine does not even refuse dials
+	site   int
+	dials  map[storage.NodeID]*simDial
 	writes []write // not synced yet, in order
 	syncAt Time
 	state  []Persist // not synced yet, in order
@@ -73,6 +76,7 @@ func (n *simNode) start() {
 	n.log = storage.LogID{}
 	n.writes, n.syncAt, n.pulls = nil, 0, map[uint64]bool{}
 	n.mem, n.digs = n.disk.clone(), map[storage.LogID]bool{}
+	n.dials, n.off = map[storage.NodeID]*simDial{}, false
 	clear(n.links)
 	if w.clocks && w.chance(0.5) {
 		n.skew = w.between(-24*time.Hour, 24*time.Hour)

@@ -21,6 +21,9 @@ func (w *world) flush(n *simNode) {
 	for _, id := range out.Cancel {
 		delete(n.pulls, id)
 	}
+	for _, id := range out.Abandon {
+		delete(n.dials, id)
+	}
 	for _, a := range out.Alarms {
 		w.alarmed(n, a)
 	}
@@ -56,7 +59,7 @@ func (w *world) flush(n *simNode) {
 	}
 	for _, d := range dials {
 		w.mix([]byte{byte(n.index), 4}, d.Node[:4])
-		w.connect(n, w.byAddress(d.Addresses[0]))
+		w.connect(n, w.byAddress(d.Addresses[0]), d)
 	}
 	for _, c := range closes {
 		if to := n.links[c.Peer]; to != nil {

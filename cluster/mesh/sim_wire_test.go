@@ -47,51 +47,6 @@ func (p *wirePair) cut() bool {
 	return p.blocked[0] || p.blocked[1] || p.clogged[0] || p.clogged[1]
 }
 
-// connect answers a dial.
-func (w *world) connect(from, to *simNode) {
-	life := from.life
-	fail := func(after time.Duration) {
-		w.in(after, func() {
-			if from.life == life && from.up {
-				from.core.DialFailed(w.now, to.id)
-				w.flush(from)
-			}
-		})
-	}
-	var p *wirePair
-	if to != from {
-		p = w.pair(from, to)
-	}
-	if p == nil || !p.exists || to.id == from.id || to.hidden {
-		fail(200 * time.Millisecond)
-		return
-	}
-	took := max(3*p.latency+time.Duration(1800*int64(time.Second)/p.rate), time.Millisecond)
-	w.in(took, func() {
-		switch {
-		case from.life != life || !from.up:
-		case p.up:
-			// the other side's dial came first
-		case !to.up || p.cut() || !to.core.Introduce(w.now, from.id, from.core.Introduction(to.id)...) || !from.core.Introduce(w.now, to.id):
-			fail(time.Second)
-		default:
-			w.displace(from, to)
-			w.displace(to, from)
-			p.epoch++
-			p.up, p.upSince = true, w.now
-			p.busy, p.arrived = [2]Time{w.now, w.now}, [2]Time{}
-			from.links[to.id], to.links[from.id] = to, from
-			info := LinkInfo{RTT: 2*p.latency + time.Duration(500*int64(time.Second)/p.rate)}
-			to.core.LinkUp(w.now, from.id, info)
-			w.flush(to)
-			if p.up {
-				from.core.LinkUp(w.now, to.id, info)
-				w.flush(from)
-			}
-		}
-	})
-}
-
 // displace ends n's connection with another process that has m's key.
 func (w *world) displace(n, m *simNode) {
 	if old := n.links[m.id]; old != nil && old != m {

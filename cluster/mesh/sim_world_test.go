@@ -86,7 +86,7 @@ type world struct {
 	loss, dup, reorder, pullFail float64
 	wandered                     bool
 	redundant                    int // commits that came to a store that had them
-	pulls                        int
+	pulls, dials                 int
 	pulled                       int
 	stored                       func(n *simNode, c *simCommit)
 	steps                        int
@@ -195,6 +195,7 @@ type wirePair struct {
 	latency time.Duration
 	built   time.Duration // latency at first
 	rate    int64         // bytes a second in each direction
+	line    *simLine      // that it shares with other pairs, or nil
 	// by direction: 0 = a to b, 1 = b to a
 	busy       [2]Time
 	arrived    [2]Time // of the last frame: the wire keeps the order
@@ -230,14 +231,24 @@ func (p *wirePair) other(n *simNode) *simNode {
 
 func (p *wirePair) slow() bool { return p.rate < 4000 }
 
-// transmit puts bytes on the wire and says when they arrive.
+// transmit puts bytes of a connection on the wire and says when they arrive.
 func (w *world) transmit(p *wirePair, from *simNode, bytes int) Time {
 	d := p.dir(from)
-	start := max(w.now, p.busy[d])
-	took := time.Duration(int64(bytes) * int64(time.Second) / p.rate)
-	p.busy[d] = start.Add(took)
-	p.bytes[d] += int64(bytes)
 	p.bytes[1-d] += tcpAck
-	p.arrived[d] = max(p.arrived[d], p.busy[d].Add(p.latency))
+	if p.line != nil {
+		p.line.send(w.now, p.other(from), tcpAck)
+	}
+	p.arrived[d] = max(p.arrived[d], w.occupy(p, from, bytes))
 	return p.arrived[d]
+}
+
+// occupy puts one packet on the wire and says when it arrives.
+func (w *world) occupy(p *wirePair, from *simNode, bytes int) Time {
+	d := p.dir(from)
+	p.bytes[d] += int64(bytes)
+	if p.line != nil {
+		return p.line.send(w.now, from, bytes).Add(p.latency)
+	}
+	p.busy[d] = max(w.now, p.busy[d]).Add(time.Duration(int64(bytes) * int64(time.Second) / p.rate))
+	return p.busy[d].Add(p.latency)
 }

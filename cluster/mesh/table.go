@@ -32,6 +32,7 @@ type node struct {
 	link       *link
 	met        bool // there was a link
 	dial       dial
+	distance   distance
 	alive      alive
 	readmitAt  Time // when its admission by this node counts as lost; 0: none is missing
 	// lagsAt is since when it lacks commits that are here, and leadsAt the opposite; 0: it does not.
@@ -154,6 +155,7 @@ func (c *Core) ban(id storage.NodeID) {
 		c.giveUp(n.link, "the node was banned")
 	}
 	t.entries.Remove(id)
+	c.setDistant(n, false)
 	n.entry, n.record, n.known, n.dial = nil, nil, false, dial{}
 	t.paths = nil
 	c.persist("known/"+id.String(), nil, false)
@@ -250,6 +252,9 @@ func (c *Core) learn(e *replicated.Entry, from *link) {
 
 // setRecord stores the record of another node.
 func (c *Core) setRecord(n *node, e *replicated.Entry, r *Record) {
+	if n.entry == nil {
+		n.distance.metAt = c.now
+	}
 	isNew := n.record == nil || n.entry.Incarnation != e.Incarnation
 	n.entry, n.record, n.sponsor, n.legacy, n.outdated = e, r, r.Sponsor, false, false
 	c.table.pathsOld = true
@@ -330,6 +335,8 @@ func (c *Core) restoreState(p Persist) {
 		if c.restoreLegacy(p.Value) {
 			return
 		}
+	case kind == "known" && c.restoreDistant(key):
+		return
 	case kind == "known":
 		id, err := storage.ParseNodeID(key)
 		if err != nil || c.table.banned[id] {
@@ -358,9 +365,15 @@ func (c *Core) restoreState(p Persist) {
 // routes returns the paths from this node.
 func (c *Core) routes() *routing.Paths {
 	t := &c.table
-	if t.paths != nil {
-		return t.paths
+	if t.paths == nil {
+		t.paths = c.graph().From(0)
 	}
+	return t.paths
+}
+
+// graph returns the own links, and those that the records of both ends list.
+func (c *Core) graph() *routing.Graph {
+	t := &c.table
 	g := routing.NewGraph(len(t.nodes))
 	for _, a := range t.nodes[1:] {
 		if a.link != nil && a.known {
@@ -383,6 +396,5 @@ func (c *Core) routes() *routing.Paths {
 			}
 		}
 	}
-	t.paths = g.From(0)
-	return t.paths
+	return g
 }

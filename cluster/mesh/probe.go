@@ -1,0 +1,185 @@
+package mesh
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// A node has one probe at a time. Pauses keep all probes of a site far below what a slow line carries. A refused or
+// unanswered probe says nothing about a line, and only a slow one makes its node distant.
+
+const (
+	// probeAnswerTime ends a probe before the kernel repeats its SYN, which it does after a second.
+	probeAnswerTime = 900 * time.Millisecond
+	// A handshake on a fast link takes at most probeHandshakeTime and probeRoundTrips.
+	probeHandshakeTime = time.Second
+	probeRoundTrips    = 6
+
+	// After a miss, a whole site probes once in dialMost. For briskTime after a cut it does so once in briskPause,
+	// and each node tries all others within briskRound.
+	briskTime  = time.Minute
+	briskPause = 2 * time.Second
+	briskRound = 30 * time.Second
+	// calmFactor prolongs that pause if there is no cut, or if a slow link leads out of the site.
+	calmFactor = 3
+	// searchPause is the first pause of a lone node that looks for its site. It grows with each miss, and with the site.
+	searchPause     = 100 * time.Millisecond
+	searchDoublings = 7
+	// While a slow path exists, a site probes distant nodes once in distantPause. That doubles distantDoublings times.
+	distantPause     = 5 * time.Minute
+	distantDoublings = 2
+)
+
+// probes holds the pauses between probes.
+type probes struct {
+	usual, distant pause
+	cutAt          Time // when a fast link last fell silent
+}
+
+type pause struct {
+	until  Time
+	misses int
+}
+
+// probe starts a probe of one of some nodes, if it is time.
+func (c *Core) probe(due []*node) {
+	if patient := c.dialing(patiently); c.dialing(probing) != nil || patient != nil && patient.dial.answeredAt != 0 {
+		return
+	}
+	var next *node
+	for _, n := range due {
+		if n.dial.way != notDialing || c.now < c.pauseFor(n).until {
+			continue
+		}
+		if next == nil || c.probeOrder(n, next) < 0 {
+			next = n
+		}
+	}
+	if next == nil {
+		return
+	}
+	if next.hopeless() { // even a link would prove nothing: the shaper may let a handshake pass
+		c.postponeDistant()
+		c.probes.distant.misses++
+	}
+	c.startDial(next, probing)
+}
+
+func (c *Core) probeOrder(a, b *node) int {
+	near := c.routes().Near
+	return cmp.Or(
+		trueFirst(!a.hopeless(), !b.hopeless()),
+		cmp.Compare(a.dial.failures, b.dial.failures),
+		trueFirst(near.Has(a.place), near.Has(b.place)),
+		c.likelier(a, b),
+	)
+}
+
+func (c *Core) pauseFor(n *node) *pause {
+	if n.hopeless() {
+		return &c.probes.distant
+	}
+	return &c.probes.usual
+}
+
+// superviseProbe ends a probe that is unanswered or slow. Time in which this node was late does not count.
+func (c *Core) superviseProbe(n *node) {
+	d := &n.dial
+	if d.answeredAt == 0 {
+		if c.now.Sub(max(d.at, c.lateAt)) >= probeAnswerTime {
+			c.missed(n)
+			c.abandon(n)
+		}
+		return
+	}
+	slowAnswer := d.rtt >= slowCost && c.lateAt < d.at
+	slowHandshake := c.now.Sub(max(d.answeredAt, c.lateAt)) >= probeHandshakeTime+probeRoundTrips*d.rtt
+	if !slowAnswer && !slowHandshake {
+		return
+	}
+	if c.routes().Near.Has(n.place) { // the slow link is its own, beside a fast path
+		d.way = freely
+		return
+	}
+	c.probes.usual.misses = max(c.probes.usual.misses, searchDoublings)
+	c.missed(n)
+	c.foundSlow(n)
+	if d.verified && !c.site.lined && c.dialing(patiently) == nil { // a burst has paid for most of a link, and none exists
+		d.way = patiently
+		return
+	}
+	c.abandon(n)
+}
+
+// probeFailed notes a refusal. One that came at once has cost nothing, unless it has crossed a slow line.
+func (c *Core) probeFailed(n *node) {
+	if n.distance.distant || c.now.Sub(max(n.dial.at, c.lateAt)) >= slowCost {
+		c.missed(n)
+	}
+}
+
+// missed begins the pause after a probe. That for hopeless nodes has begun with the probe.
+func (c *Core) missed(n *node) {
+	if n.hopeless() {
+		return
+	}
+	length := c.usualPause()
+	c.probes.usual.until = c.now.Add(c.between(length/2, length*3/2))
+	c.probes.usual.misses++
+}
+
+func (c *Core) usualPause() time.Duration {
+	s, p := &c.site, &c.probes
+	length := time.Duration(s.size) * dialMost
+	if s.lined || s.size > 1 && !c.isCut() {
+		length *= calmFactor
+	}
+	if !s.lined && p.usual.misses < searchDoublings && c.hasUntried() {
+		length = min(length, searchPause*time.Duration(s.size*s.size)<<p.usual.misses)
+	}
+	if p.cutAt != 0 && c.now.Sub(p.cutAt) < briskTime {
+		others := time.Duration(max(s.distant+s.unreachable, 1))
+		length = min(length, time.Duration(s.size)*briskPause, briskRound/others-probeAnswerTime)
+	}
+	return max(length, searchPause)
+}
+
+// hasUntried reports whether a node outside the site has not been dialled since it was lost.
+func (c *Core) hasUntried() bool {
+	return slices.ContainsFunc(c.table.nodes[1:], func(n *node) bool {
+		return n.record != nil && !n.distance.reachable && n.dial.way == notDialing && n.dial.failures == 0 && !n.hopeless()
+	})
+}
+
+// isCut reports whether a node outside the site was lost by a cut. Others were stopped, and dial when they start.
+func (c *Core) isCut() bool {
+	return slices.ContainsFunc(c.table.nodes[1:], func(n *node) bool { return n.distance.cut && n.distance.nearSince == 0 })
+}
+
+// postponeDistant begins a pause before the next probe of a hopeless node.
+func (c *Core) postponeDistant() {
+	each := dialMost
+	if c.site.lined {
+		each = distantPause
+	}
+	p := &c.probes.distant
+	length := time.Duration(c.site.size) * each << min(p.misses, distantDoublings)
+	p.until = c.now.Add(c.between(length/2, length*3/2))
+}
+
+// siteChanged adapts the pauses. If fast links have come, more may be there. If a line has come or gone, it is
+// about to be busy.
+func (p *probes) siteChanged(c *Core, before site) {
+	if c.site.size > before.size && !c.site.lined {
+		p.usual.until = 0
+	}
+	if c.site.size < before.size && !c.site.lined { // the others may be behind a cut now
+		p.usual.misses = 0
+		p.usual.until = min(p.usual.until, c.now.Add(c.usualPause()))
+	}
+	if c.site.lined != before.lined || c.site.size > 1 && before.size == 1 {
+		p.distant.misses = 0
+		c.postponeDistant()
+	}
+}
