@@ -1,5 +1,6 @@
 // Package broker carries the messages of services. NATS does the routing: each node runs a server (package bus), with
-// a route to every other one over a stream of the mesh. Nothing waits for a quorum, so each side of a partition works.
+// a route to every other one over a stream of the mesh; across a slow line, only while it is needed.
+// Nothing waits for a quorum, so each side of a partition works.
 //
 // The node at which a message enters the mesh does all further work for it: it keeps it if a rule says so (package
 // retain), and calls the services whose flows begin at its subject.
@@ -21,6 +22,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/jsonline"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/fact"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -37,6 +39,7 @@ type Config struct {
 	Dir   string // for kept messages
 	Store *storage.Store
 	Mesh  Mesh
+	Facts fact.Kind
 	// RightsChanged returns a channel that is closed when Identify may have other results.
 	RightsChanged func() <-chan struct{}
 	// Call passes a request to a service.
@@ -51,6 +54,10 @@ type Broker struct {
 	kept  *retain.Store
 	rules rules
 	flows flows
+
+	announcements *fact.Table[announcement]
+	listenedAt    time.Time // when it was last seen to have listeners; only announce uses it
+
 	// out publishes. It also captures messages to keep, and so misses those that publish has kept already.
 	out    *nats.Conn
 	in     *nats.Conn // subscribes
@@ -75,7 +82,7 @@ var (
 // Open starts a broker, which the caller must Close.
 func Open(cfg Config) (b *Broker, err error) {
 	b = &Broker{cfg: cfg, subscriptions: make(slots, maxSubscriptions), waiting: make(slots, maxWaiting)}
-	b.peers = newPeers(cfg.Mesh)
+	b.peers, b.announcements = newPeers(cfg.Mesh), fact.Open[announcement](cfg.Facts)
 	b.kept, err = retain.Open(retain.Config{
 		Dir: cfg.Dir, Self: cfg.Store.Node(), Mesh: b.peers, Keepers: b.keepers, DiskFull: cfg.Store.DiskFull, Logger: cfg.Logger,
 	})
@@ -107,7 +114,7 @@ func (b *Broker) start() (err error) {
 		b.handle(routeStream, b.serveRoute),
 		b.handle(retain.CopyStream, func(p *peer, conn net.Conn) { b.kept.ServeCopy(p.id, jsonline.New(conn)) }),
 		b.handle(retain.ReplayStream, func(p *peer, conn net.Conn) { b.kept.ServeReplay(p.ctx, jsonline.New(conn)) }),
-		b.cfg.Mesh.Announce(),
+		b.announce(b.ctx),
 	)
 	log := b.cfg.Logger
 	task.Loop{Every: watchEvery, Wake: task.On(b.cfg.RightsChanged)}.Start(b.tasks, b.review)
@@ -115,6 +122,7 @@ func (b *Broker) start() (err error) {
 		What: "apply the rules of retention", Logger: log, Retry: tidyEvery, Wake: task.On(b.rules.table.Changed),
 	}.Start(b.tasks, func(context.Context) error { return b.applyRules() })
 	task.Loop{What: "maintain kept messages", Logger: log, Every: tidyEvery}.Start(b.tasks, b.tidy)
+	task.Loop{What: "announce the broker", Logger: log, Every: listenEvery}.Start(b.tasks, b.announce)
 	b.tasks.Go(b.repair)
 	b.tasks.Go(b.keepCaptured)
 	return err

@@ -20,6 +20,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/route/routetest"
+	"github.com/erwik/erwik/internal/state/fact/facttest"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -37,6 +38,7 @@ type node struct {
 
 	mu       sync.Mutex
 	linked   []*node
+	distant  bool // slow paths lead to them
 	handlers map[string]func(storage.NodeID, net.Conn)
 }
 
@@ -57,11 +59,13 @@ func memoryStore(t *testing.T) *storage.Store {
 // service handles the calls of flows.
 type service = func(w http.ResponseWriter, r *http.Request, name string)
 
-func startNode(t *testing.T, call service) *node {
+func startNode(t *testing.T, call service) *node { return startNodeIn(t, new(facttest.Map), call) }
+
+func startNodeIn(t *testing.T, facts *facttest.Map, call service) *node {
 	n := &node{t: t, store: memoryStore(t), handlers: map[string]func(storage.NodeID, net.Conn){}}
 	n.open(Config{
 		Config: bus.Config{Name: n.store.Name(), Logger: slog.New(slog.DiscardHandler)},
-		Dir:    t.TempDir(), Store: n.store, Mesh: n, RightsChanged: n.changed.Changed, Call: call,
+		Dir:    t.TempDir(), Store: n.store, Mesh: n, Facts: facts.At(n.store.Node()), RightsChanged: n.changed.Changed, Call: call,
 	})
 	return n
 }
@@ -82,7 +86,6 @@ func (n *node) see(others ...*node) {
 	n.refreshPeers()
 }
 
-func (n *node) Announce() error                   { return nil }
 func (n *node) Replicating() bool                 { return false }
 func (n *node) NameOf(node storage.NodeID) string { return node.Short() }
 func (n *node) CountedMembers() []storage.NodeID  { return []storage.NodeID{n.store.Node()} }
@@ -91,7 +94,7 @@ func (n *node) Brokers() (all []Path) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for _, other := range n.linked {
-		all = append(all, Path{Node: other.store.Node(), Neighbor: true})
+		all = append(all, Path{Node: other.store.Node(), Neighbor: !n.distant, Slow: n.distant})
 	}
 	return all
 }

@@ -22,9 +22,7 @@ const (
 
 // Mesh connects the nodes.
 type Mesh interface {
-	// Announce tells all nodes that this one runs a broker.
-	Announce() error
-	// Brokers returns the paths to the other reachable nodes that do, the nearest first.
+	// Brokers returns the paths to the other reachable nodes that have a fact of Config.Facts, the nearest first.
 	Brokers() []Path
 	// Replicating reports whether commits wait to cross a slow link.
 	Replicating() bool
@@ -59,6 +57,7 @@ func (p *peer) slow() bool { return p.path.Load().Slow }
 type peers struct {
 	Mesh
 	pacer      *pacer
+	opening    chan struct{}
 	refreshing sync.Mutex
 	view       atomic.Pointer[peerView]
 }
@@ -69,7 +68,7 @@ type peerView struct {
 }
 
 func newPeers(mesh Mesh) *peers {
-	ps := &peers{Mesh: mesh, pacer: newPacer(mesh.Replicating)}
+	ps := &peers{Mesh: mesh, pacer: newPacer(mesh.Replicating), opening: make(chan struct{}, 1)}
 	ps.view.Store(&peerView{})
 	return ps
 }
@@ -85,9 +84,12 @@ func (ps *peers) Dial(ctx context.Context, node storage.NodeID, protocol string)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(p.ctx, cancel)()
-	if p.slow() {
-		if err := ps.pacer.wait(ctx, p.path.Load().Cost, 0); err != nil { // spaces the handshakes
-			return nil, err
+	if p.slow() { // one handshake at a time
+		select {
+		case ps.opening <- struct{}{}:
+			defer func() { <-ps.opening }()
+		case <-ctx.Done():
+			return nil, ctx.Err()
 		}
 	}
 	conn, err := ps.OpenFastStream(ctx, node, protocol)
@@ -129,20 +131,35 @@ func (b *Broker) refreshPeers() {
 	}
 }
 
-// keepRoute opens the route to a peer, and again whenever it ends.
+// keepRoute opens the route to a peer whenever it is wanted, and again when it ends.
 func (b *Broker) keepRoute(p *peer) {
-	backoff := task.Backoff{First: minRoutePause, Max: maxRoutePause}
-	for failures := 0; task.Sleep(p.ctx, backoff.After(failures)); failures++ {
+	for failures := 1; b.awaitRoute(p); failures++ {
 		begun := time.Now()
-		conn, err := b.peers.Dial(p.ctx, p.id, routeStream)
-		if err == nil {
-			err = b.bus.Join(p.ctx, conn, p.slow)
-		}
+		err := b.carryRoute(p)
 		b.cfg.Logger.Debug("a route of the broker has ended", "node", p.id.Short(), "err", err)
-		if time.Since(begun) > maxRoutePause {
-			failures = 0
+		backoff := task.Backoff{First: minRoutePause, Max: maxRoutePause}
+		if p.slow() {
+			backoff = task.Backoff{First: minFarPause, Max: maxFarPause}
+		}
+		if time.Since(begun) > backoff.Max {
+			failures = 1
+		}
+		for ended := time.Now(); time.Since(ended) < backoff.After(failures); {
+			if !task.Sleep(p.ctx, min(backoff.After(failures), maxRoutePause)) || !p.slow() {
+				break
+			}
 		}
 	}
+}
+
+func (b *Broker) carryRoute(p *peer) error {
+	ctx, stop := b.whileWanted(p)
+	defer stop()
+	conn, err := b.peers.Dial(ctx, p.id, routeStream)
+	if err != nil {
+		return err
+	}
+	return b.bus.Join(ctx, conn, p.slow)
 }
 
 func (b *Broker) serveRoute(p *peer, conn net.Conn) {

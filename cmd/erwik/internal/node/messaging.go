@@ -36,8 +36,6 @@ const topicsName = "topics"
 // messagingMesh connects the broker and the buckets to the mesh.
 type messagingMesh struct{ *cluster.Node }
 
-func (m messagingMesh) Announce() error { return m.Set(replicated.KindBroker, "", []byte("{}")) }
-
 func (m messagingMesh) Handle(protocol string, serve func(storage.NodeID, net.Conn)) error {
 	return m.HandleStream(protocol, serve)
 }
@@ -105,7 +103,7 @@ func (n *Node) openBroker() (err error) {
 			Identify: n.identify, Guesses: n.guesses,
 		},
 		Dir: filepath.Join(s.Data, topicsName), Store: n.store, Mesh: messagingMesh{n.member}, RightsChanged: n.access.Changed,
-		Call: services.Hosting{Services: n.services}.Deliver,
+		Facts: n.facts(replicated.KindBroker), Call: services.Hosting{Services: n.services}.Deliver,
 	})
 	if err != nil {
 		return fmt.Errorf("start the broker (--nats %q): %w", s.NATS, err)
