@@ -96,6 +96,8 @@ type Node struct {
 
 	lacking atomic.Uint64 // commits that neighbors have and this node misses
 	behind  atomic.Bool   // see Behind
+	copy    copyState
+	loans   loans
 
 	protocols    protocols
 	capabilities capabilities
@@ -129,6 +131,7 @@ func Open(cfg Config) (*Node, error) {
 	n.state.init()
 	n.health.init()
 	n.files.init(n)
+	n.loans.init()
 	n.initProtocols()
 	var err error
 	if n.cert, err = n.certificate(nil); err != nil {
@@ -140,6 +143,7 @@ func Open(cfg Config) (*Node, error) {
 	if n.hub, err = link.Open(n.self, linkHandler{n}, n.log); err != nil {
 		return nil, fmt.Errorf("start mesh: %w", err)
 	}
+	n.observeCopy()
 	n.wg.Go(n.loop)
 	for queue := range queues {
 		n.wg.Go(func() { n.files.run(queue) })
@@ -245,6 +249,7 @@ func (n *Node) loop() {
 			n.behind.Store(n.core.Behind())
 			n.act()
 			n.coreMu.Unlock()
+			n.observeCopy()
 		}
 	}
 }

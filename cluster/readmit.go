@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
@@ -41,20 +42,28 @@ func (n *Node) acceptGreeting(peer storage.NodeID) error {
 	if _, err := n.greeter().Greeting(ctx); err != nil { // as in a join, it comes before Accept
 		return err
 	}
-	conn, err := n.OpenStream(ctx, peer, protoGreeting)
+	greeting, err := n.askGreeting(ctx, peer)
 	if err != nil {
 		return err
+	}
+	return n.greeter().Accept(ctx, peer, greeting)
+}
+
+func (n *Node) askGreeting(ctx context.Context, peer storage.NodeID) (json.RawMessage, error) {
+	conn, err := n.OpenStream(ctx, peer, protoGreeting)
+	if err != nil {
+		return nil, err
 	}
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { conn.Close() })()
 	response, err := readJoin(conn)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if response.Error != "" {
-		return fmt.Errorf("greeting: %.500s", response.Error)
+		return nil, fmt.Errorf("greeting: %.500s", response.Error)
 	}
-	return n.greeter().Accept(ctx, peer, response.Greeting)
+	return response.Greeting, nil
 }
 
 func (n *Node) serveGreeting(from storage.NodeID, conn net.Conn) {

@@ -1,12 +1,14 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"time"
 
 	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -16,37 +18,72 @@ const (
 	maxHeads     = 64
 	maxHeadsPath = storage.MaxPath
 	frameHeads   = 8
-	// readThroughTime is how long a reader waits for a missing page.
-	readThroughTime = 2 * time.Second
-	readThroughEach = 700 * time.Millisecond // how long one neighbor may take
+	// readThroughTime is how long a reader waits for a neighbor's page. The first burst of a copy can
+	// fill the queue of a line for seconds.
+	readThroughTime = 5 * time.Second
 )
 
 var (
 	// ErrWhole means that this node misses nothing that its neighbors have.
-	ErrWhole = errors.New("cluster: nothing is missing")
-	errHeads = errors.New("cluster: answer has other heads than requested")
+	ErrWhole     = errors.New("cluster: nothing is missing")
+	errHeads     = errors.New("cluster: answer has other heads than requested")
+	errNoLender  = errors.New("cluster: no quick neighbor has all that is missing here")
+	errLongHeads = errors.New("cluster: the heads do not fit into one answer")
 )
 
-// ReadThrough asks neighbors for the heads of a path while this node is still
-// copying. It returns the head commits, then the commits that they follow, and the
-// name of the source. It verifies hashes and signatures, and stores nothing.
+// ReadThrough asks one of the [Node.Lenders] for the heads of a path. It returns the head commits, then
+// the commits that they follow, and the name of the source. Without heads and error, the source has no such
+// path. It verifies hashes and signatures, and stores nothing. It fails while the source has access rules
+// that are missing here.
 func (n *Node) ReadThrough(ctx context.Context, path string) (heads int, records []storage.Record, from string, err error) {
-	if n.lacking.Load() == 0 {
+	if n.lacking.Load() == 0 && n.Copying() == nil {
 		return 0, nil, "", ErrWhole
 	}
 	ctx, cancel := context.WithTimeout(ctx, readThroughTime)
 	defer cancel()
-	for _, peer := range n.quick() {
-		var failed error
-		if heads, records, failed = n.askHeads(ctx, peer, path); failed == nil && heads > 0 {
+	select {
+	case n.loans.slots <- struct{}{}:
+		defer func() { <-n.loans.slots }()
+	case <-ctx.Done():
+		return 0, nil, "", ctx.Err()
+	}
+	begin := time.Now()
+	err = errNoLender
+	for _, peer := range n.Lenders() {
+		heads, records, err = n.askHeads(ctx, peer, path)
+		if err == nil {
+			err = n.clearHeads(ctx, peer, records[:heads])
+		}
+		if err == nil {
+			n.loans.update(peer, func(state *lender) { state.failures = 0 })
 			return heads, records, n.NameOf(peer), nil
 		}
-		err = errors.Join(err, failed)
-		if ctx.Err() != nil {
-			break
+		n.log.Debug("read through a neighbor", "node", peer.Short(), "err", err)
+		if ctx.Err() == nil {
+			continue
+		}
+		if time.Since(begin) > readThroughTime/2 { // else the reader has left, or has waited for a slot
+			n.loans.pause(peer)
+		}
+		break
+	}
+	n.awaitEndOfCopy(ctx)
+	return 0, nil, "", err
+}
+
+// awaitEndOfCopy lets Copying catch up if the last commit has just arrived. Then the caller can tell that
+// it needs no neighbor any more.
+func (n *Node) awaitEndOfCopy(ctx context.Context) {
+	for {
+		if c := n.Copying(); c == nil || c.Missing == 0 {
+			return
+		}
+		behind := false
+		n.do(func(c *mesh.Core, _ mesh.Time) { behind = c.Lacking() > 0 || c.Behind() })
+		if behind || !task.Sleep(ctx, mesh.TickEvery/5) {
+			return
 		}
 	}
-	return 0, nil, "", err
 }
 
 // NameOf returns the name of a node for people.
@@ -61,9 +98,7 @@ func (n *Node) NameOf(id storage.NodeID) (name string) {
 
 // askHeads asks one neighbor.
 func (n *Node) askHeads(ctx context.Context, peer storage.NodeID, path string) (heads int, records []storage.Record, err error) {
-	ctx, cancel := context.WithTimeout(ctx, readThroughEach)
-	defer cancel()
-	conn, err := n.pullConn(ctx, peer)
+	conn, err := n.loanConn(ctx, peer)
 	if err != nil {
 		return 0, nil, err
 	}
@@ -106,7 +141,7 @@ func (p *pullConn) heads(body []byte) ([]byte, error) {
 	}
 	store := p.node.cfg.Store
 	found, err := store.Heads(string(body))
-	if err != nil || len(found) == 0 || len(found) > maxHeads {
+	if err != nil || len(found) == 0 {
 		return []byte{endComplete}, err
 	}
 	seen := make(map[storage.Hash]bool)
@@ -126,7 +161,7 @@ func (p *pullConn) heads(body []byte) ([]byte, error) {
 	for _, h := range found {
 		r, fits, err := add(h.Hash)
 		if err != nil || !fits {
-			return []byte{endComplete}, err // too much for a waiting reader
+			return nil, cmp.Or(err, errLongHeads)
 		}
 		parents = append(parents, r.Parents...)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/erwik/erwik/wiki/githttp"
 	"github.com/erwik/erwik/wiki/html"
 	"github.com/erwik/erwik/wiki/internal/mount"
+	"github.com/erwik/erwik/wiki/internal/through"
 	"github.com/erwik/erwik/wiki/server"
 )
 
@@ -87,6 +88,9 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	gitToken(r)
+	if h.Copying() != nil {
+		w.Header().Set(through.OutdatedHeader, "1")
+	}
 	if r, ok := h.host.Admit(w, r); ok {
 		h.routerFor(r.URL.Path).ServeHTTP(w, r)
 	}

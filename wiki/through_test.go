@@ -4,9 +4,13 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
+	wire "github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/server"
 )
@@ -66,3 +70,52 @@ func TestPagesAreReadThrough(t *testing.T) {
 		t.Errorf("a save on top of a page that is not here: %d %s", answer.Code, answer.Body)
 	}
 }
+
+// TestCopyingNodeSaysWhatItKnows: without a neighbor's answer, every form of a page is marked, also one that
+// is cached or asked for conditionally. With an answer, it is current and not marked.
+func TestCopyingNodeSaysWhatItKnows(t *testing.T) {
+	far := newWorld(t, nil)
+	first := far.put("Page", "first\n")
+	far.put("Page", "the current text\n", first)
+	var progress atomic.Pointer[wire.Copy]
+	reachable := false
+	near := newWorld(t, func(c *server.Config) {
+		c.Copying, c.Mesh = progress.Load, sharedByTwo{}
+		c.ReadRemote = func(_ context.Context, path string) (int, []storage.Record, string, error) {
+			found, err := far.store.Heads(path)
+			if !reachable || len(found) == 0 {
+				return 0, nil, "", errors.Join(err, errors.New("no answer"))
+			}
+			r, err := far.store.Record(found[0].Hash)
+			return 1, []storage.Record{r}, "e7", err
+		}
+	})
+	near.put("Page", "an old text\n")
+	forms := map[string]string{
+		"/Page": "may be outdated", "/Page?edit": "may be outdated", "/Page.md": "an old text", api + "pages/Page": `"outdated":true`,
+	}
+	for target, mark := range forms {
+		progress.Store(nil)
+		whole := near.get(target)
+		again := func() *httptest.ResponseRecorder {
+			return near.do("GET", target, "", "If-None-Match", whole.Header().Get("Etag"))
+		}
+		progress.Store(&wire.Copy{Held: 1, Missing: 99})
+		reachable = false
+		if got := again(); got.Header().Get("Erwik-Outdated") != "1" || !strings.Contains(got.Body.String(), mark) {
+			t.Errorf("%s without a neighbor: %d %v %.3000s", target, got.Code, got.Header(), got.Body)
+		}
+		if got := near.get("/Nowhere"); got.Code != http.StatusNotFound || !strings.Contains(got.Body.String(), "not here yet") {
+			t.Errorf("a missing page: %d %.3000s", got.Code, got.Body)
+		}
+		reachable = true
+		if got := again(); got.Header().Get("Erwik-Outdated") != "" || !strings.Contains(got.Body.String(), "the current text") {
+			t.Errorf("%s with a neighbor: %d %v %.3000s", target, got.Code, got.Header(), got.Body)
+		}
+	}
+}
+
+// sharedByTwo is a mesh in which the neighbor has every commit of this node.
+type sharedByTwo struct{ server.Alone }
+
+func (sharedByTwo) Spread(storage.Hash) (have, of int, took time.Duration) { return 2, 2, 0 }

@@ -267,6 +267,9 @@ func (a *app) statusCommand() *cobra.Command {
 					ready = "not ready: " + s.Reason
 				}
 				fmt.Fprintf(a.stdout, "node %s  %s  %s\npages %d  commits %d  digest %s\n", s.Name, s.Version, ready, s.Pages, s.Commits, short(s.Digest))
+				if s.Copying != nil {
+					fmt.Fprintln(a.stdout, copyLine(s.Copying))
+				}
 				if s.Partial {
 					fmt.Fprintln(a.stdout, "pages that access rules hide from you are not counted")
 				}

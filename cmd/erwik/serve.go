@@ -19,6 +19,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/lograte"
 	"github.com/erwik/erwik/cmd/erwik/internal/memory"
 	"github.com/erwik/erwik/cmd/erwik/internal/node"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
@@ -118,7 +119,11 @@ func (a *app) serveOnce(ctx context.Context, s *settings, log *slog.Logger, sign
 		log.Warn("systemd was not told that the node has started", "err", err)
 	}
 	ready := make(chan struct{})
-	if !onTerminal {
+	if onTerminal {
+		progress := task.NewGroup(ctx)
+		progress.Go(func(ctx context.Context) { a.showCopies(ctx, n.Member().Copying) })
+		defer progress.Close()
+	} else {
 		go a.announce(n, ready, readyOnce)
 	}
 	var repair <-chan time.Time

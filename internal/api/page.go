@@ -23,6 +23,8 @@ type Page struct {
 	Nodes        Spread `json:"nodes"`
 	// Through names the node that the page was read from, while this one copies.
 	Through string `json:"through,omitempty"`
+	// Outdated means that this node is copying, and may lack newer edits of the page.
+	Outdated bool `json:"outdated,omitempty"`
 }
 
 // Version is one of the versions of a page in conflict.

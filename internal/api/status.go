@@ -29,6 +29,8 @@ type Status struct {
 	Main         *string                 `json:"main" jsonschema:"nullable"`
 	Neighbors    []Neighbor              `json:"neighbors"`
 	Folders      []Folder                `json:"folders,omitempty"`
+	// Copying is set while the node lacks commits, in a first copy or after an absence.
+	Copying *Copy `json:"copying,omitempty"`
 	// Partial means that access rules may hide pages and files from the caller. Pages leaves those out, and Files is 0.
 	Partial bool `json:"partial,omitempty"`
 	// Data is the data directory, quoted for a shell. Only readers at this machine see it.

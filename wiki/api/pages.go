@@ -12,6 +12,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
+	"github.com/erwik/erwik/wiki/internal/through"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 )
@@ -46,24 +47,28 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 	if rev := query.Get("rev"); rev != "" {
 		return h.apiRevision(w, r, name, rev)
 	}
-	p, from, err := h.Lookup(r.Context(), name)
+	p, err := through.Read(h.Server, w, r, name)
 	if err != nil {
 		return err
 	}
 	if !p.Live {
-		return h.NoPage(r.Context(), p)
+		return p.NoPage(r.Context(), h.Server)
 	}
 	etag := server.ETagOfHeads(p.Heads)
 	w.Header()["Etag"] = []string{etag}
-	if match := r.Header.Get("If-None-Match"); match != "" && server.ETagMatches(match, etag) {
+	if match := r.Header.Get("If-None-Match"); match != "" && !p.Outdated && server.ETagMatches(match, etag) {
 		w.WriteHeader(http.StatusNotModified)
 		return nil
 	}
-	a := h.describePage(p)
+	a := h.describePage(p.Page)
 	if err := h.readText(r.Context(), a, p.Text); err != nil {
 		return err
 	}
-	if a.Through = from; from != "" {
+	a.Through, a.Outdated = p.From, p.Outdated
+	if p.Outdated { // a later 304 would keep the field
+		w.Header().Set("Cache-Control", "no-store")
+	}
+	if p.From != "" {
 		w.Header()["Cache-Control"] = server.ValueNoCache
 		a.Nodes.Have = 0 // this node does not hold the page
 	}
@@ -137,7 +142,9 @@ func (h *Handler) PutPage(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	err = h.saveJSON(w, r, e)
-	if _, conflict := errors.AsType[*page.ConflictError](err); conflict && body.KeepBoth {
+	_, conflict := errors.AsType[*page.ConflictError](err)
+	conflict = conflict || errors.Is(err, page.ErrUnknownBase) && h.Copying() != nil // a neighbor could not merge it
+	if conflict && body.KeepBoth {
 		e.Beside = true
 		return h.saveJSON(w, r, e)
 	}
@@ -165,7 +172,7 @@ func (h *Handler) saveWithWarning(w http.ResponseWriter, r *http.Request, e page
 }
 
 // save saves an edit. An If-Match that names the current version stands for a missing base.
-// If other nodes hold the page but this one does not, the base "current" means their heads.
+// If other nodes hold a newer page than this one, the base "current" means their heads.
 func (h *Handler) save(w http.ResponseWriter, r *http.Request, e page.Edit) (page.Saved, error) {
 	header := r.Header
 	conditional := header.Get("If-Match") != "" || header.Get("If-None-Match") != ""
@@ -173,8 +180,8 @@ func (h *Handler) save(w http.ResponseWriter, r *http.Request, e page.Edit) (pag
 		e.OnTop = e.OnTop || len(e.Base) == 0 && header.Get("If-Match") != ""
 		e.Allow = func(heads []storage.Hash, exists bool) error { return checkMatch(r, heads, exists) }
 	}
-	if (e.OnTop || conditional) && h.ReadRemote != nil && !h.Pages.Holds(e.Name) { // other nodes may hold the page
-		if p, from, err := h.Lookup(r.Context(), e.Name); err == nil && from != "" {
+	if (e.OnTop || conditional) && h.ReadRemote != nil && (h.Copying() != nil || !h.Pages.Holds(e.Name)) {
+		if p, err := through.Read(h.Server, nil, r, e.Name); err == nil && p.From != "" {
 			if err := checkMatch(r, p.Heads, p.Live); err != nil {
 				return page.Saved{}, err
 			}
@@ -183,7 +190,7 @@ func (h *Handler) save(w http.ResponseWriter, r *http.Request, e page.Edit) (pag
 			}
 		}
 	}
-	saved, err := h.Save(w, r, func() (page.Saved, error) { return h.Pages.Save(r.Context(), e) })
+	saved, err := h.Save(w, r, func() (page.Saved, error) { return through.Save(r.Context(), h.Server, e) })
 	return saved, err
 }
 

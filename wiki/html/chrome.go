@@ -242,6 +242,9 @@ func (e stateEvent) Erlang() []byte { return fmt.Appendf(nil, "{nodes, %q}", e.T
 // headerState returns the nodes, and describes them in a few words.
 func (h *Handler) headerState() (web.State, []meshNode) {
 	nodes := h.meshNodes()
+	if c := h.Copying(); c != nil {
+		return copyState(c), nodes
+	}
 	reached, synced := 0, 0
 	for _, n := range nodes {
 		if n.reached() {

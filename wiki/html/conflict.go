@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/through"
 	"github.com/erwik/erwik/wiki/merge"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -24,6 +25,9 @@ const maxDiffering = 200
 // conflictPage shows all versions side by side.
 func (h *Handler) conflictPage(w http.ResponseWriter, r *http.Request, p *page.Page) error {
 	show := &web.Conflict{Chrome: h.pageChrome(r, p.Name, "conflict"), Why: changedDifferently(p), More: p.Omitted()}
+	if w.Header().Get(through.OutdatedHeader) != "" {
+		show.Why += " " + stillCopying + " This page may be outdated."
+	}
 	show.Chrome.Asks = true
 	left := maxSideBySide
 	for _, v := range p.Versions {

@@ -16,6 +16,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
+	"github.com/erwik/erwik/wiki/internal/through"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/merge"
 	"github.com/erwik/erwik/wiki/page"
@@ -35,11 +36,12 @@ func JoinBase(heads []storage.Hash) string {
 
 // editPage serves GET /{page}?edit.
 func (h *Handler) editPage(w http.ResponseWriter, r *http.Request, name page.Name) error {
-	p, _, err := h.Lookup(r.Context(), name)
+	reading, err := through.Read(h.Server, w, r, name)
 	if err != nil {
 		return err
 	}
-	if !p.Live && !r.URL.Query().Has("new") {
+	p := reading.Page
+	if !p.Live && reading.From == "" && !r.URL.Query().Has("new") {
 		if to, err := h.Pages.MovedTo(r.Context(), p); err != nil {
 			return err
 		} else if len(to) == 1 {
@@ -71,6 +73,7 @@ func (h *Handler) editPage(w http.ResponseWriter, r *http.Request, name page.Nam
 	}
 	show.Author = keptAuthor(r)
 	show.NeedToken = !h.Principal.Accounts && !h.Guard.MayEdit(r)
+	show.Notices = append(show.Notices, copyNotices(reading)...)
 	show.Notices = append(show.Notices, h.whyReadOnly(name)...)
 	w.Header().Set("Cache-Control", "no-store")
 	return server.AnswerPage(w, r, http.StatusOK, h.Web, "edit", show)
@@ -208,12 +211,12 @@ func (h *Handler) act(w http.ResponseWriter, r *http.Request, f *pageForm) error
 			}
 		}
 		e.Text = []byte(f.text)
-		return h.afterSave(w, r, e, h.Pages.Save)
+		return h.afterSave(w, r, e, h.saveEdit)
 	case "task":
 		return h.tick(w, r, e, f)
 	case "delete":
 		e.Delete = true
-		return h.afterSave(w, r, e, h.Pages.Save)
+		return h.afterSave(w, r, e, h.saveEdit)
 	case "restore":
 		return h.afterSave(w, r, e, h.Pages.Restore)
 	case "revert", "undo":
@@ -226,7 +229,7 @@ func (h *Handler) act(w http.ResponseWriter, r *http.Request, f *pageForm) error
 				return err
 			}
 			if e.Text != nil {
-				return h.afterSave(w, r, e, h.Pages.Save)
+				return h.afterSave(w, r, e, h.saveEdit)
 			}
 			return h.afterSave(w, r, e, at(rev, h.Pages.Revert))
 		}
@@ -304,7 +307,7 @@ func (h *Handler) tick(w http.ResponseWriter, r *http.Request, e page.Edit, f *p
 	if err != nil || len(e.Base) == 0 {
 		return server.BadRequest("task", "it is none of this page; reload the page")
 	}
-	p, err := h.Pages.Page(r.Context(), f.name)
+	p, err := through.Read(h.Server, nil, r, f.name)
 	if err != nil {
 		return err
 	}
@@ -328,7 +331,7 @@ func (h *Handler) tick(w http.ResponseWriter, r *http.Request, e page.Edit, f *p
 			e.Summary = "opened a task again"
 		}
 	}
-	saved, err := h.Save(w, r, func() (page.Saved, error) { return h.Pages.Save(r.Context(), e) })
+	saved, err := h.Save(w, r, func() (page.Saved, error) { return h.saveEdit(r.Context(), e) })
 	if err != nil {
 		return err
 	}
@@ -352,8 +355,8 @@ func (h *Handler) failEdit(w http.ResponseWriter, r *http.Request, f *pageForm, 
 	}
 	now := &page.Page{Name: f.name, View: &page.View{}}
 	if f.name != "" {
-		if found, pageErr := h.Pages.Page(r.Context(), f.name); pageErr == nil {
-			now = found
+		if found, pageErr := through.Read(h.Server, nil, r, f.name); pageErr == nil {
+			now = found.Page
 		}
 	}
 	show := h.editor(r, now)
@@ -392,6 +395,9 @@ func (h *Handler) failEdit(w http.ResponseWriter, r *http.Request, f *pageForm, 
 			return markErr
 		}
 		notice.Text = "Not saved yet: no node in reach has the version that you edited. " + howToChoose(marked)
+		if h.Copying() != nil {
+			notice.Text = "Not saved yet: this node is still copying the wiki, and could not merge your edit. " + howToChoose(marked)
+		}
 		show.Base, show.Yours, show.Text, show.Marker = JoinBase(now.Heads), f.text, marked.Text, marked.Marker
 	}
 	show.Notices = []web.Notice{notice}

@@ -14,6 +14,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
+	"github.com/erwik/erwik/wiki/internal/through"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -27,7 +28,7 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 	if raw == "" {
 		raw = string(starter.Home)
 	}
-	if r.URL.RawQuery == "" && h.serveCached(w, r, page.Name(raw)) { // only valid names are cached
+	if r.URL.RawQuery == "" && h.Copying() == nil && h.serveCached(w, r, page.Name(raw)) { // only valid names are cached
 		return nil
 	}
 	if bare := strings.TrimRight(raw, "/"); bare != raw && bare != "" {
@@ -60,7 +61,7 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 	case query.Has("diff"):
 		return h.diffPage(w, r, name)
 	}
-	p, from, err := h.Lookup(r.Context(), name)
+	p, err := through.Read(h.Server, w, r, name)
 	if err != nil {
 		return err
 	}
@@ -73,14 +74,14 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 		return h.oldPage(w, r, name, rev)
 	}
 	switch {
+	case p.From != "" || p.Outdated:
+		return h.copiedPage(w, r, p)
 	case !p.Live:
-		return h.missingPage(w, r, p)
+		return h.missingPage(w, r, p.Page)
 	case p.Conflict:
-		return h.conflictPage(w, r, p)
-	case from != "":
-		return h.lentPage(w, r, p, from)
+		return h.conflictPage(w, r, p.Page)
 	}
-	return h.livePage(w, r, p)
+	return h.livePage(w, r, p.Page)
 }
 
 // redirectTo sends the reader to a page's one address.
@@ -105,17 +106,17 @@ func (h *Handler) rawText(w http.ResponseWriter, r *http.Request, raw string) er
 			return err
 		}
 	} else {
-		p, _, err := h.Lookup(r.Context(), name)
+		p, err := through.Read(h.Server, w, r, name)
 		if err != nil {
 			return err
 		}
 		if !p.Live {
-			return h.NoPage(r.Context(), p)
+			return p.NoPage(r.Context(), h.Server)
 		}
 		text = p.Text
 		etag := server.ETagOfHeads(p.Heads)
 		w.Header()["Etag"] = []string{etag}
-		if match := r.Header.Get("If-None-Match"); match != "" && server.ETagMatches(match, etag) {
+		if match := r.Header.Get("If-None-Match"); match != "" && !p.Outdated && server.ETagMatches(match, etag) {
 			w.WriteHeader(http.StatusNotModified)
 			return nil
 		}
@@ -198,20 +199,6 @@ func (h *Handler) mergedWith(p *page.Page) string {
 		}
 	}
 	return "another edit"
-}
-
-// lentPage shows a page that another node has, while this one still copies.
-func (h *Handler) lentPage(w http.ResponseWriter, r *http.Request, p *page.Page, from string) error {
-	text, err := h.document(r.Context(), p)
-	if err != nil {
-		return err
-	}
-	show, err := h.article(r, p, text.doc)
-	if err != nil {
-		return err
-	}
-	show.Notices = []web.Notice{{Class: "warn", Text: "This node is still copying the wiki. The page was read through " + from + "; its history follows."}}
-	return h.answerArticle(w, r, show)
 }
 
 // setHeading takes the heading of a text, or the name of the page.
@@ -331,7 +318,7 @@ func pageItem(name page.Name) web.ListItem {
 
 // deletePage asks whether to delete a page, again if it has changed since the question.
 func (h *Handler) deletePage(w http.ResponseWriter, r *http.Request, name page.Name, status int) error {
-	p, err := h.Pages.Page(r.Context(), name)
+	p, err := through.Read(h.Server, w, r, name)
 	if err != nil {
 		return err
 	}
@@ -344,7 +331,7 @@ func (h *Handler) deletePage(w http.ResponseWriter, r *http.Request, name page.N
 	if err != nil {
 		return err
 	}
-	show.Linked = linkedWords(len(links))
+	show.Linked, show.Notices = linkedWords(len(links)), copyNotices(p)
 	if status == http.StatusConflict {
 		show.Notices = []web.Notice{{
 			Class: "warn", Text: person(p.Latest.Author.Name) + " changed this page since you opened it.",

@@ -79,6 +79,10 @@ type Config struct {
 	MeshEvents *Feed
 	// ReadRemote reads pages that this node has not copied yet. Nil for a single node.
 	ReadRemote ReadRemote
+	// Copying returns the progress of a copy, or nil if the node lacks nothing. It is called for each request.
+	Copying func() *api.Copy
+	// SaveRemote has a neighbor save an edit whose base has not been copied yet. It may be nil.
+	SaveRemote func(ctx context.Context, by route.Identity, e page.Edit) (page.Saved, error)
 	// Ready reports whether the node is ready, and otherwise the reason. Nil: always.
 	Ready func() (ready bool, reason string)
 	// Site is the name of the wiki. Empty: "erwik".

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
@@ -60,6 +61,10 @@ type Server struct {
 	Credits    func() bool
 	// ReadRemote reads pages that this node has not copied yet. Nil for a single node.
 	ReadRemote ReadRemote
+	// Copying returns the progress of a copy, or nil if the node lacks nothing. It is called for each request.
+	Copying func() *api.Copy
+	// SaveRemote has a neighbor save an edit whose base has not been copied yet. It may be nil.
+	SaveRemote func(ctx context.Context, by route.Identity, e page.Edit) (page.Saved, error)
 	// ShowError answers a reader with a page about an error.
 	ShowError func(w http.ResponseWriter, r *http.Request, err error)
 	// Principal is the caller for whom [Server.For] has made this view. It is zero in a wiki without accounts.
@@ -115,6 +120,10 @@ func New(cfg Config) (*Server, error) {
 	}
 	if s.Team, s.Credits, s.LineBreaks = cfg.Team, cfg.Credits, cfg.LineBreaks; s.LineBreaks == nil {
 		s.LineBreaks = func() bool { return false }
+	}
+	s.Copying, s.SaveRemote = cfg.Copying, cfg.SaveRemote
+	if s.Copying == nil {
+		s.Copying = func() *api.Copy { return nil }
 	}
 	if s.Folders == nil {
 		s.Folders = func() []folder.Status { return nil }

@@ -3,13 +3,15 @@ package server
 import (
 	"context"
 
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
 
 // ReadRemote asks other nodes for the heads of a path while this node still copies their
 // pages. The first so many records are the heads, the rest their ancestors. from names
-// the node that answered. Without heads, no reachable node has the page.
+// the node that answered. Without heads, no reachable node has the page. It must fail while that node has
+// access rules that are missing here.
 type ReadRemote func(ctx context.Context, path string) (heads int, records []storage.Record, from string, err error)
 
 // Lookup reads a page. If this node has not copied it yet, another node answers, and
@@ -18,6 +20,9 @@ func (s *Server) Lookup(ctx context.Context, name page.Name) (p *page.Page, from
 	p, err = s.Pages.Page(ctx, name)
 	if err != nil || len(p.Heads) > 0 || s.ReadRemote == nil {
 		return p, "", err
+	}
+	if s.Principal.Accounts && !s.Principal.Can(route.Admin) { // its rights may be older than the page
+		return p, "", nil
 	}
 	heads, records, from, err := s.ReadRemote(ctx, name.Path())
 	if err != nil || heads == 0 {

@@ -30,9 +30,6 @@ func (s *Server) For(p route.Principal) *Server {
 	if p.Reads != nil {
 		view.Folders = func() []folder.Status { return nil } // their states name files
 	}
-	if !p.Can(route.Admin) {
-		view.ReadRemote = nil // a neighbor's page may be under a rule that has not arrived
-	}
 	if !p.Can(route.Read) {
 		view.Services, view.Registry = nil, nil
 	}

@@ -141,6 +141,12 @@ func (d *Directory) missing(marks []mark) []mark {
 	})
 }
 
+// Holds reports whether this node has all records about access that another node names in its greeting.
+func (d *Directory) Holds(message json.RawMessage) bool {
+	var theirs greeting
+	return json.Unmarshal(message, &theirs) == nil && len(d.missing(theirs.Marks)) == 0
+}
+
 // Waiting reports whether this node serves nothing because it lacks rules.
 func (d *Directory) Waiting() bool {
 	s, err := d.current()

@@ -50,7 +50,7 @@ func (n *Node) openWiki() (err error) {
 		Site: s.Site, NodeName: s.Name, Version: s.Version, Commit: sourceCommit(),
 		Names: s.names(n.certificate), URLs: s.URLs, Proxies: s.Proxies, Trusted: s.trusted(), Private: s.Private,
 		EditToken: s.EditToken, Guesses: n.guesses, OperatorKey: n.operatorKey, Authority: n.access,
-		Services: n.services,
+		Services: n.services, Copying: n.member.Copying, SaveRemote: n.saveRemote,
 	})
 	if err != nil {
 		return err

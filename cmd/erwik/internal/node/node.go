@@ -124,6 +124,7 @@ func Start(cfg Config) (*Node, error) {
 			n.openFolders,
 			n.startBackups,
 			n.mountWiki,
+			n.serveRemoteSaves,
 			n.startRuntime,
 			n.startTeam,
 			n.startToll,
