@@ -19,7 +19,7 @@ const containers = 5
 
 // TestContainers runs `make image` and the shipped compose file, unchanged, on an engine of
 // its own. Saves avoid the throttled link, which outlasts the restart of any container. The
-// compose file of the first release works with the same image and volumes.
+// compose file of the first release works with the same image and volumes. The one with two sites runs meanwhile.
 func TestContainers(t *testing.T) {
 	e := newEngine(t)
 	mark := time.Now()
@@ -44,6 +44,7 @@ func TestContainers(t *testing.T) {
 		t.Errorf("e1 on port 8000: %+v, %v", p, err)
 	}
 	e.checkImage()
+	checkSites := e.startSites()
 	t.Parallel() // only now, so that the slow link comes up while the sequential tests run
 	mark = time.Now()
 
@@ -53,6 +54,8 @@ func TestContainers(t *testing.T) {
 	lap("the link is slow: %v", costs(t, e1))
 	awaitRelayed(t, e1, all[2])
 	lap("scenario")
+	checkSites()
+	lap("two sites")
 
 	for i, restart := range []struct {
 		what, service string
@@ -168,7 +171,7 @@ func (e *engine) awaitWell(all []*node) {
 func (e *engine) awaitHealthy() {
 	e.t.Helper()
 	eventually(e.t, "all containers are healthy", func() error {
-		said := strings.Split(strings.TrimSpace(e.must("docker", "ps", "--all", "--format", "{{.Names}} {{.Status}}")), "\n")
+		said := strings.Split(strings.TrimSpace(e.must("docker", "ps", "--all", "--filter", "label=com.docker.compose.project=erwik", "--format", "{{.Names}} {{.Status}}")), "\n")
 		well := func(line string) bool { return strings.HasSuffix(line, "(healthy)") }
 		if len(said) != containers || slices.ContainsFunc(said, func(line string) bool { return !well(line) }) {
 			return fmt.Errorf("%q", said)

@@ -21,11 +21,13 @@ func (a *app) labCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "lab", Short: "Run a mesh of nodes in one process and watch edits travel",
 		Long: `Start a mesh of nodes in one process, save pages on e1, and show how each save
-travels. --throttle slows a link down. The lab needs no root, and leaves no files.
+travels. --throttle slows down a link, or a line that all links between two groups of
+nodes share. The lab needs no root, and leaves no files.
 
 With --keep, the nodes run until Ctrl-C. Control them from another terminal:
 erwik lab cut e1-e3, mend e1-e3, kill e2, start e2, list.`,
 		Example: `  erwik lab --throttle e1-e3=2kbps
+  erwik lab --nodes 4 --throttle e1,e2-e3,e4=2kbps
   erwik lab --nodes 5 --saves 5 --keep
   erwik lab cut e1-e2`,
 		Args: onlyCommands,
@@ -49,7 +51,7 @@ erwik lab cut e1-e3, mend e1-e3, kill e2, start e2, list.`,
 	}
 	f := c.Flags()
 	f.IntVar(&o.Nodes, "nodes", 3, "number of nodes")
-	f.StringArrayVar(&o.Throttle, "throttle", nil, "speed of a link, such as e1-e3=2kbps; repeatable")
+	f.StringArrayVar(&o.Throttle, "throttle", nil, "speed of a link, such as e1-e3=2kbps, or of a line, such as e1,e2-e3=2kbps; repeatable")
 	f.IntVar(&o.Saves, "saves", 15, "number of pages to save on e1")
 	f.DurationVar(&o.Every, "every", time.Second, "time between saves; 200ms if no link is throttled")
 	f.BoolVar(&o.Keep, "keep", false, "keep the nodes running until Ctrl-C")

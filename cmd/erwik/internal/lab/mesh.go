@@ -24,6 +24,7 @@ type lab struct {
 	shared node.Config
 	secret string
 	names  []string // e1, e2, …
+	lines  []*line
 
 	mu    sync.Mutex
 	wires map[string]*wire    // key: "e1-e2", the smaller number first
@@ -74,15 +75,11 @@ func (l *lab) dialer(self string) func(context.Context, string) (net.Conn, error
 		if err != nil {
 			return nil, fmt.Errorf("node %s: not in this lab", address)
 		}
-		node := 0
-		if self > to {
-			node = 1
-		}
-		return w.dial(ctx, node, address)
+		return w.dial(ctx, endOf(self, to), address)
 	}
 }
 
-// start starts a node. Each node joins the previous one.
+// start starts a node. Each node but the first joins an earlier one.
 func (l *lab) start(name string) error {
 	i := slices.Index(l.names, name)
 	if i < 0 {
@@ -97,7 +94,7 @@ func (l *lab) start(name string) error {
 		s.Listen = "127.0.0.1:0"
 	}
 	if i > 0 {
-		s.Join = []string{l.home[l.names[i-1]]}
+		s.Join = []string{l.home[l.sponsor(i)]}
 	}
 	l.mu.Unlock()
 	if running {
@@ -188,11 +185,12 @@ func (l *lab) missing() (missing string) {
 	return ""
 }
 
-// missingLink names a link that is not in the rows of a node, or returns "".
+// missingLink names a link that is not in the rows of a node, or returns "". No certain link
+// has to cross a line.
 func (l *lab) missingLink(rows []api.Link) string {
 	for link, w := range l.wires {
 		a, b, _ := strings.Cut(link, "-")
-		if w.isCut() || l.get(a) == nil || l.get(b) == nil {
+		if w.isCut() || w.line != nil || l.get(a) == nil || l.get(b) == nil {
 			continue
 		}
 		up := 0

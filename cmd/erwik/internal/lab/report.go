@@ -41,6 +41,8 @@ type labArrival struct {
 const (
 	// labPatience bounds the wait for one save.
 	labPatience = 3 * time.Second
+	// linePatience does so if a line is throttled, which no relay avoids.
+	linePatience = 45 * time.Second
 	// labLate bounds the wait for late notices at the end.
 	labLate = 15 * time.Second
 )
@@ -77,7 +79,11 @@ func (r *labReport) watch(ctx context.Context, s labSave, answered time.Duration
 	poll := time.NewTicker(2 * time.Millisecond)
 	defer poll.Stop()
 	var origin time.Time
-	for end := time.Now().Add(labPatience); ; {
+	patience := labPatience
+	if len(r.lab.lines) > 0 {
+		patience = linePatience
+	}
+	for end := time.Now().Add(patience); ; {
 		running := r.lab.running()
 		for _, name := range running {
 			n := r.lab.get(name)
@@ -120,7 +126,7 @@ func (r *labReport) watch(ctx context.Context, s labSave, answered time.Duration
 	}
 	for _, name := range r.lab.names[1:] {
 		if _, found := arrived[name]; !found {
-			r.o.printf("          %s  missing after %s\n", name, labPatience)
+			r.o.printf("          %s  missing after %s\n", name, patience)
 		}
 	}
 }
@@ -182,6 +188,9 @@ func (r *labReport) sum(ctx context.Context) {
 	}
 	for _, line := range lines {
 		r.o.printf("  %s\n", line)
+	}
+	for _, across := range r.lab.lines {
+		r.o.printf("  %s\n", r.lab.describeLine(across))
 	}
 	digests := map[string][]string{}
 	for _, name := range r.lab.running() {

@@ -12,13 +12,14 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/node"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
 // Options describe a run. Errors name the flags of erwik lab.
 type Options struct {
 	Nodes    int
-	Throttle []string // such as e1-e3=2kbps
+	Throttle []string // such as e1-e3=2kbps or e1,e2-e3,e4=2kbps
 	Saves    int
 	Every    time.Duration
 	Keep     bool // run on until the context ends
@@ -52,11 +53,9 @@ func Run(ctx context.Context, o *Options) (err error) {
 		if err != nil {
 			return err
 		}
-		w, err := l.wire(link)
-		if err != nil {
+		if err := l.throttle(link, rate); err != nil {
 			return err
 		}
-		w.rate = rate
 	}
 	closeControl, err := l.control()
 	if err != nil {
@@ -82,37 +81,56 @@ func Run(ctx context.Context, o *Options) (err error) {
 	return nil
 }
 
-// labUpTime bounds the start of the mesh. The handshake of a slow link takes 13 s.
+// labUpTime bounds each wait at the start of the mesh. The handshake of a slow link takes 13 s.
 const labUpTime = 2 * time.Minute
 
 // labUp starts all nodes, and waits for all links.
 func (o *Options) labUp(ctx context.Context, l *lab) error {
 	begin := time.Now()
-	for _, name := range l.names {
+	for i, name := range l.names {
+		if i > 0 && len(l.lines) > 0 { // else the nodes of a far site would found a wiki of their own
+			if err := awaitNothingMissing(ctx, l.get(l.sponsor(i)).missingJoin); err != nil {
+				return err
+			}
+		}
 		if err := l.start(name); err != nil {
 			return err
 		}
 		o.printf("%s serves http://%s\n", name, l.address(name))
 	}
-	slow := false
-	for _, w := range l.wires {
-		slow = slow || w.speed() > 0
-	}
-	if slow {
+	if len(o.Throttle) > 0 {
 		o.printf("waiting for the links; a slow one needs some seconds …\n")
 	}
-	poll := time.NewTicker(10 * time.Millisecond)
-	defer poll.Stop()
-	for missing := l.missing(); missing != ""; missing = l.missing() {
+	if err := awaitNothingMissing(ctx, l.missing); err != nil {
+		return err
+	}
+	took := time.Since(begin).Round(10 * time.Millisecond)
+	if len(l.lines) > 0 {
+		o.printf("all nodes reach each other after %s\n\n", took)
+	} else {
+		o.printf("all links are up after %s\n\n", took)
+	}
+	return nil
+}
+
+// awaitNothingMissing waits until missing returns "".
+func awaitNothingMissing(ctx context.Context, missing func() string) error {
+	begin := time.Now()
+	for what := missing(); what != ""; what = missing() {
 		if time.Since(begin) > labUpTime {
-			return fmt.Errorf("start mesh: not complete after %s: %s", labUpTime, missing)
+			return fmt.Errorf("start mesh: not complete after %s: %s", labUpTime, what)
 		}
-		select {
-		case <-poll.C:
-		case <-ctx.Done():
+		if !task.Sleep(ctx, 10*time.Millisecond) {
 			return ctx.Err()
 		}
 	}
-	o.printf("all links are up after %s\n\n", time.Since(begin).Round(10*time.Millisecond))
 	return nil
+}
+
+// missingJoin says that the node has not joined yet, or returns "". A node that was killed is nil.
+func (n *labNode) missingJoin() string {
+	if n == nil || n.Member().Joined() {
+		return ""
+	}
+	return n.Store().Name() + " has not joined"
 }

@@ -15,6 +15,9 @@ import (
 // wire simulates the network between two nodes. All their connections share its speed.
 // Each direction has its own. Each packet counts 52 additional bytes.
 type wire struct {
+	line *line // if not nil, its queue counts instead of idle
+	side int   // the end of the wire that is on the first side of line
+
 	mu    sync.Mutex
 	rate  int64 // bytes per second; 0 means unlimited
 	cut   bool
@@ -86,6 +89,9 @@ func (w *wire) setCut(cut bool) {
 // reserve reserves the wire for n bytes that a node sends, and returns how long they take
 // to pass.
 func (w *wire) reserve(node, n int) time.Duration {
+	if w.line != nil {
+		return w.line.queue.reserve(node^w.side, n)
+	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.rate == 0 {
