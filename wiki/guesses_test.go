@@ -77,3 +77,19 @@ func TestGuessesCountInRefusedRequests(t *testing.T) {
 	}
 	wantStatus(t, w.get("/Page", "Authorization", "Bearer correct horse"), 429)
 }
+
+func TestGuessesDoNotLockTheOperatorOut(t *testing.T) {
+	const key = "the key of the operator, which is too long to guess"
+	w := newWorld(t, func(c *server.Config) {
+		c.EditToken, c.OperatorKey = "correct horse", key
+		c.Clock = func() time.Time { return time.Unix(1_800_000_000, 0) }
+	})
+	for i := range 10 {
+		w.get("/-/metrics", "Authorization", fmt.Sprint("Bearer ", i))
+	}
+	refused := w.get("/-/metrics", "Authorization", "Bearer correct horse")
+	if after := refused.Header().Get("Retry-After"); refused.Code != 429 || after != "60" {
+		t.Errorf("the edit token gets %d, and should come again after %q", refused.Code, after)
+	}
+	wantStatus(t, w.get("/-/metrics", "Authorization", "Bearer "+key), 200)
+}

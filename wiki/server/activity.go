@@ -21,6 +21,7 @@ type activityLog struct {
 	mu       sync.Mutex
 	changes  []api.Activity
 	position uint64
+	readAt   uint64 // the last arrival when it was last read from its beginning; later bans make it outdated
 }
 
 // RecentActivity returns the wanted ones of the last changes, the newest first. It checks no rights.
@@ -28,13 +29,8 @@ func (s *Server) RecentActivity(wanted func(api.Activity) bool) (found []api.Act
 	log := &s.activity
 	log.mu.Lock()
 	defer log.mu.Unlock()
-	last := s.Store.LastArrival()
-	for log.position = max(log.position, last-min(last, maxActivity)); log.position < last; {
-		changes, next, err := s.activityAfter(log.position, false)
-		if err != nil {
-			return nil, err
-		}
-		log.changes, log.position = append(log.changes[max(0, len(log.changes)+len(changes)-maxActivity):], changes...), next
+	if err := s.updateActivity(log); err != nil {
+		return nil, err
 	}
 	for _, a := range slices.Backward(log.changes) {
 		if wanted(a) {
@@ -44,16 +40,43 @@ func (s *Server) RecentActivity(wanted func(api.Activity) bool) (found []api.Act
 	return found, nil
 }
 
-// OwnActivity returns some changes that this node has accepted after a position. At the end, next is after.
-func (s *Server) OwnActivity(after uint64) (changes []api.Activity, next uint64, err error) {
-	return s.activityAfter(after, true)
+func (s *Server) updateActivity(log *activityLog) error {
+	last := s.Store.LastArrival()
+	first := last - min(last, maxActivity)
+	if log.position <= first {
+		log.changes, log.position, log.readAt = nil, first, last
+	}
+	for log.position < last {
+		arrivals, next, err := s.Store.Arrivals(log.position, page.MaxList)
+		if err != nil {
+			return err
+		}
+		if slices.ContainsFunc(arrivals, func(a storage.Arrival) bool { return a.Ban && a.Number > log.readAt }) {
+			log.changes, log.position, log.readAt = nil, first, next // it has hidden older commits, or shown them again
+			continue
+		}
+		changes, err := s.activityOf(arrivals, log.position, next, false)
+		if err != nil {
+			return err
+		}
+		surplus := max(0, len(log.changes)+len(changes)-maxActivity)
+		log.changes, log.position = append(log.changes[surplus:], changes...), next
+	}
+	return nil
 }
 
-func (s *Server) activityAfter(position uint64, own bool) (changes []api.Activity, next uint64, err error) {
-	arrivals, next, err := s.Store.Arrivals(position, page.MaxList)
+// OwnActivity returns some changes that this node has accepted after a position. At the end, next is after.
+func (s *Server) OwnActivity(after uint64) (changes []api.Activity, next uint64, err error) {
+	arrivals, next, err := s.Store.Arrivals(after, page.MaxList)
 	if err != nil {
-		return nil, position, err
+		return nil, after, err
 	}
+	changes, err = s.activityOf(arrivals, after, next, true)
+	return changes, next, err
+}
+
+// activityOf describes the arrivals after position, up to next.
+func (s *Server) activityOf(arrivals []storage.Arrival, position, next uint64, own bool) (changes []api.Activity, err error) {
 	// Asked for more than have arrived, Recent would search all older commits, most of which may be records.
 	arrivals = slices.DeleteFunc(arrivals, func(a storage.Arrival) bool { return a.Ban })
 	revisions, err := s.whole.Store.Recent(next+1, len(arrivals))
@@ -73,7 +96,7 @@ func (s *Server) activityAfter(position uint64, own bool) (changes []api.Activit
 		}
 		changes = append(changes, a)
 	}
-	return changes, next, err
+	return changes, err
 }
 
 // Announce tells the open browsers of those who may read some pages that something about them has changed.

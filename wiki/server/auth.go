@@ -178,7 +178,7 @@ func (g *Guard) Login(w http.ResponseWriter, r *http.Request, token string) erro
 	if g.edit == nil {
 		return nil
 	}
-	if err := g.check(r, token, g.edit); err != nil {
+	if err := g.check(r, token); err != nil {
 		return err
 	}
 	g.setCookie(w, r)
@@ -189,8 +189,8 @@ func (g *Guard) Login(w http.ResponseWriter, r *http.Request, token string) erro
 // checkBearer returns an error for a client with too many wrong tokens. It then removes the token,
 // so that the error page does not show whether it was right.
 func (g *Guard) checkBearer(r *http.Request) error {
-	if token := bearer(r); g.guessable(token) {
-		if err := g.check(r, token, g.edit, g.operator); errors.Is(err, limit.ErrGuesses) {
+	if token := bearer(r); g.guessable(token) && !matches(g.operator, token) { // nobody guesses that key
+		if err := g.check(r, token); errors.Is(err, limit.ErrGuesses) {
 			r.Header.Del("Authorization")
 			return err
 		}
@@ -198,12 +198,10 @@ func (g *Guard) checkBearer(r *http.Request) error {
 	return nil
 }
 
-// check compares a token with valid ones, and counts wrong ones.
-func (g *Guard) check(r *http.Request, given string, valid ...[]byte) error {
+// check compares a token with the edit token, and counts wrong ones.
+func (g *Guard) check(r *http.Request, given string) error {
 	client := limit.Client(r)
-	err := g.guesses.Check(g.clock(), client, given, func(given string) bool {
-		return slices.ContainsFunc(valid, func(token []byte) bool { return matches(token, given) })
-	})
+	err := g.guesses.Check(g.clock(), client, given, func(given string) bool { return matches(g.edit, given) })
 	if errors.Is(err, limit.ErrGuesses) {
 		g.log.Warn("too many wrong tokens", "client", client)
 	}

@@ -118,7 +118,7 @@ func ProblemOf(err error) *Problem {
 	p := describe(err)
 	p.Type = "about:blank"
 	p.Title = http.StatusText(p.Status)
-	if p.Status == http.StatusInsufficientStorage {
+	if p.Status == http.StatusInsufficientStorage && p.Code != "quota" {
 		p.Title = "Disk nearly full"
 	}
 	p.Detail = cmp.Or(p.Detail, withoutPackages(err.Error()))
@@ -270,7 +270,7 @@ func textsOf(e *page.ConflictError) *conflictTexts {
 // LogProblem counts a problem, and notes a failure that is this node's own.
 func (s *Server) LogProblem(r *http.Request, p *Problem, err error) {
 	s.Metrics.Problem(p.Code)
-	if p.Status >= 500 && p.Status != http.StatusServiceUnavailable {
+	if p.Status >= 500 && p.Status != http.StatusServiceUnavailable && p.Code != "quota" {
 		s.Log.Error("request failed", "request_id", p.RequestID, "method", r.Method, "path", r.URL.Path, "status", p.Status, "err", err)
 		return
 	}
@@ -319,6 +319,9 @@ func SetProblemHeaders(header http.Header, p *Problem, err error) {
 		header.Set("Retry-After", retryAfter())
 		if p.Code == "file_missing" {
 			header.Set("Retry-After", "10")
+		}
+		if errors.Is(err, limit.ErrGuesses) {
+			header.Set("Retry-After", "60")
 		}
 	}
 }

@@ -19,7 +19,7 @@ import (
 
 const (
 	markLength = 10
-	slots      = 2 * inboxLength // of one user
+	slots      = 3 * inboxLength // of one user
 )
 
 func markOf(id string) string { return id[:min(len(id), markLength)] }

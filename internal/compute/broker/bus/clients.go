@@ -55,7 +55,7 @@ func (b authenticator) Check(c server.ClientAuthentication) bool {
 
 func (cs *clients) admit(c server.ClientAuthentication, token string, p route.Principal) bool {
 	id := c.GetID()
-	if token != "" && !strings.HasPrefix(token, route.TokenPrefix) { // others are too long to guess
+	if token != "" && !strings.HasPrefix(token, route.TokenPrefix) && !p.Can(route.Operate) { // others are too long to guess
 		who := guess.Client(fmt.Sprint(c.RemoteAddress()))
 		err := cs.guesses.Check(time.Now(), who, token, func(string) bool { return p.Can(route.Edit) })
 		if err != nil {

@@ -1,0 +1,52 @@
+package server_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/server"
+)
+
+func TestActivityFollowsBans(t *testing.T) {
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	var stores [2]*storage.Store
+	for i := range stores {
+		store, err := storage.Open(storage.Config{Dir: t.TempDir(), Name: fmt.Sprint("e", i)})
+		must(err)
+		t.Cleanup(func() { store.Close() })
+		stores[i] = store
+	}
+	here, other := stores[0], stores[1]
+	must(here.Admit(t.Context(), other.Node(), other.Name()))
+	must(here.Ban(t.Context(), other.Node(), other.Name()))
+	s, err := server.New(server.Config{Store: here})
+	must(err)
+	defer s.Close()
+	want := func(when string, count int) {
+		t.Helper()
+		all, err := s.RecentActivity(func(api.Activity) bool { return true })
+		if err != nil || len(all) != count {
+			t.Errorf("%s: %d changes, want %d: %v", when, len(all), count, err)
+		}
+	}
+	saved, err := other.Save(t.Context(), storage.Draft{Kind: storage.KindPage, Path: "One.md", Content: []byte("text"), Author: storage.Ident{Name: "ann"}})
+	must(err)
+	var records []storage.Record
+	must(other.Range([]storage.Span{{Log: saved[0].Log}}, func(r storage.Record) bool {
+		records = append(records, r)
+		return true
+	}))
+	_, err = here.Receive(t.Context(), records)
+	must(err)
+	want("while its node is banned", 0)
+	must(here.Unban(t.Context(), other.Node()))
+	want("after the unban", 1)
+	want("at the next look", 1)
+}
