@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/state/fact"
+	"github.com/erwik/erwik/internal/state/fact/facttest"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/internal/state/record/recordtest"
 	"github.com/erwik/erwik/storage"
@@ -21,11 +23,12 @@ func nonZero[Key comparable](sums map[Key]int64) map[Key]int64 {
 }
 
 // unshared is a mesh in which only records spread.
-type unshared struct{ store *storage.Store }
+type unshared struct {
+	fact.Kind
+	store *storage.Store
+}
 
-func (unshared) Share(string, []byte) error  { return nil }
-func (unshared) Shared() map[string][][]byte { return nil }
-func (unshared) Slow() bool                  { return false }
+func (unshared) Slow() bool { return false }
 
 func (m unshared) Banned(node string) bool {
 	id, err := storage.ParseNodeID(node)
@@ -49,7 +52,7 @@ func TestLedgerEqualsOneFromScratch(t *testing.T) {
 		random, mesh, ctx := rand.New(rand.NewPCG(seed, 0)), recordtest.New(t, 3), t.Context()
 		w := &world{t: t, now: time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)}
 		start := func(store *storage.Store) *Ledger {
-			l, err := open(store.Node().String(), openTables(store), unshared{store}, func() time.Time { return w.now })
+			l, err := open(store.Node().String(), openTables(store), unshared{new(facttest.Map).At(store.Node()), store}, func() time.Time { return w.now })
 			w.must(err)
 			return l
 		}

@@ -15,14 +15,12 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/state/fact"
 )
 
 // Mesh carries the totals that are not yet records.
 type Mesh interface {
-	// Share sets a value of this node, or deletes it if it is nil.
-	Share(key string, value []byte) error
-	// Shared returns the values of the reachable nodes, by their IDs.
-	Shared() map[string][][]byte
+	fact.Kind
 	Banned(node string) bool
 	// Slow reports whether frequent updates would crowd a link.
 	Slow() bool
@@ -30,13 +28,14 @@ type Mesh interface {
 
 // Ledger is one node's view of all accounts. It has no goroutine, and is safe for concurrent use.
 type Ledger struct {
-	disk  disk
-	mesh  Mesh
-	clock func() time.Time
+	disk    disk
+	mesh    Mesh
+	charges *fact.Table[sheet]
+	clock   func() time.Time
 
 	writing  sync.Mutex // held during all I/O, and guards the next four
 	saved    []byte
-	shared   [][]byte
+	shared   []sheet
 	sharedAt time.Time
 	rents    map[api.Tenancy]rent
 
@@ -65,7 +64,8 @@ type position struct {
 
 func open(node string, d disk, mesh Mesh, clock func() time.Time) (*Ledger, error) {
 	l := &Ledger{
-		disk: d, mesh: mesh, clock: clock, books: newBooks(), drafts: map[sheetID]*draft{}, lines: map[flow]position{},
+		disk: d, mesh: mesh, charges: fact.Open[sheet](mesh), clock: clock,
+		books: newBooks(), drafts: map[sheetID]*draft{}, lines: map[flow]position{},
 		last:        &draft{sheet: sheet{sheetID: sheetID{Node: node, Boot: rand.Text()}}},
 		heldByPayer: map[api.Party]int64{}, heldByToken: map[string]int64{},
 	}

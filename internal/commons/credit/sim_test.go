@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/state/fact"
+	"github.com/erwik/erwik/storage"
 )
 
 // world runs real ledgers on simulated disks and links.
@@ -55,25 +57,35 @@ func (m *machine) writeSheet(_ context.Context, s sheet) error {
 	return nil
 }
 
-func (m *machine) writeEnabled(context.Context) error   { return nil }
-func (m *machine) readDrafts() ([]byte, error)          { return m.drafts, nil }
-func (m *machine) writeDrafts(text []byte) error        { m.drafts = text; return nil }
-func (m *machine) close() error                         { return nil }
-func (m *machine) Share(key string, value []byte) error { m.values[key] = value; return nil }
-func (m *machine) Slow() bool                           { return false }
+func (m *machine) writeEnabled(context.Context) error { return nil }
+func (m *machine) readDrafts() ([]byte, error)        { return m.drafts, nil }
+func (m *machine) writeDrafts(text []byte) error      { m.drafts = text; return nil }
+func (m *machine) close() error                       { return nil }
+func (m *machine) Set(key string, value []byte) error { m.values[key] = value; return nil }
+func (m *machine) Slow() bool                         { return false }
 
 func (m *machine) Banned(node string) bool {
 	return slices.ContainsFunc(m.w.nodes, func(other *machine) bool { return other.name == node && other.banned })
 }
 
-func (m *machine) Shared() map[string][][]byte {
-	all := map[string][][]byte{}
+func (m *machine) List() (all []fact.Entry) {
 	for _, other := range m.w.nodes {
-		if other.side == m.side {
-			all[other.name] = slices.Collect(maps.Values(other.values))
+		owner, err := storage.ParseNodeID(other.name)
+		m.w.must(err)
+		for _, key := range slices.Sorted(maps.Keys(other.values)) {
+			if other.side == m.side {
+				all = append(all, fact.Entry{Owner: owner, Key: key, Value: other.values[key]})
+			}
 		}
 	}
 	return all
+}
+
+// Changed is always ready.
+func (m *machine) Changed() <-chan struct{} {
+	changed := make(chan struct{})
+	close(changed)
+	return changed
 }
 
 func (m *machine) boot() {
@@ -110,7 +122,7 @@ func newWorld(t *testing.T, nodes int) *world {
 	w := &world{t: t, now: time.Date(2030, 1, 1, 23, 30, 0, 0, time.UTC)}
 	for i := range nodes {
 		empty := contents{transfers: map[string]transfer{}, sheets: map[string]sheet{}}
-		w.nodes = append(w.nodes, &machine{w: w, name: fmt.Sprint("e", i), contents: empty, backup: empty.clone()})
+		w.nodes = append(w.nodes, &machine{w: w, name: storage.NodeID{byte(i + 1)}.String(), contents: empty, backup: empty.clone()})
 		w.nodes[i].boot()
 	}
 	return w

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strconv"
 	"time"
@@ -84,11 +85,9 @@ func (l *Ledger) refresh() error {
 func (l *Ledger) Sync(ctx context.Context) error {
 	l.writing.Lock()
 	defer l.writing.Unlock()
-	for node, values := range l.mesh.Shared() {
-		for _, value := range values {
-			if s := (sheet{}); json.Unmarshal(value, &s) == nil && s.Node == node && !l.mesh.Banned(node) {
-				l.learn(s)
-			}
+	for _, f := range l.charges.All() {
+		if node := f.Owner.String(); f.Value.Node == node && !l.mesh.Banned(node) {
+			l.learn(f.Value)
 		}
 	}
 	crowded, now := len(l.copyDrafts(l.owns)) > maxShared, l.clock()
@@ -171,27 +170,21 @@ func (l *Ledger) save() (err error) {
 }
 
 // share uses numbered keys, because deleted ones stay in the map.
-func (l *Ledger) share(own []sheet) (err error) {
-	if l.clock().Sub(l.sharedAt) < slowShareEvery && l.mesh.Slow() {
+func (l *Ledger) share(own []sheet) error {
+	own = own[:min(len(own), maxShared)]
+	if reflect.DeepEqual(own, l.shared) || l.clock().Sub(l.sharedAt) < slowShareEvery && l.mesh.Slow() {
 		return nil
 	}
-	for len(l.shared) < min(len(own), maxShared) {
-		l.shared = append(l.shared, nil)
-	}
-	for i, old := range l.shared {
-		var text []byte
-		if i < len(own) {
-			if text, err = json.Marshal(own[i]); err != nil {
-				return err
-			}
-		}
-		if bytes.Equal(text, old) {
-			continue
-		}
-		if err := l.mesh.Share(strconv.Itoa(i), text); err != nil {
+	for i, s := range own {
+		if err := l.charges.Put(strconv.Itoa(i), s); err != nil {
 			return err
 		}
-		l.shared[i], l.sharedAt = text, l.clock()
 	}
+	for i := len(own); i < maxShared; i++ {
+		if err := l.charges.Delete(strconv.Itoa(i)); err != nil {
+			return err
+		}
+	}
+	l.shared, l.sharedAt = own, l.clock()
 	return nil
 }

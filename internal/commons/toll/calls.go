@@ -104,21 +104,9 @@ func (t *Toll) OwnerOf(by route.Principal, owner string, price int64) (api.Party
 
 // creditMesh implements [credit.Mesh].
 type creditMesh struct {
-	charges fact.Kind
-	mesh    Mesh
-	store   *storage.Store
-}
-
-func (m creditMesh) Charges() fact.Kind { return m.charges }
-
-func (m creditMesh) Share(key string, value []byte) error { return m.charges.Set(key, value) }
-
-func (m creditMesh) Shared() map[string][][]byte {
-	all := map[string][][]byte{}
-	for _, e := range m.charges.List() {
-		all[e.Owner.String()] = append(all[e.Owner.String()], e.Value)
-	}
-	return all
+	fact.Kind
+	mesh  Mesh
+	store *storage.Store
 }
 
 func (m creditMesh) Banned(node string) bool {

@@ -98,3 +98,9 @@ func (s *Store) takeTouched() map[ID]bool {
 	s.touched = map[ID]bool{}
 	return touched
 }
+
+// PinnedBy replaces Config.Pins and Config.PinChanges, for features that need the store in order to open. Call it
+// before any other use of the store.
+func (s *Store) PinnedBy(pins func() ([]Pin, error), changes func(PinChanges) error) {
+	s.cfg.Pins, s.cfg.PinChanges = pins, changes
+}

@@ -71,10 +71,11 @@ func BackupStopped(ctx context.Context, store *storage.Store, dir string, w io.W
 		return err
 	}
 	versions := func() ([]blob.Pin, error) { return runtime.ReadPins(store) }
-	if n.blobs, err = blob.Open(n.blobConfig(noMesh{}, versions)); err != nil {
+	if n.blobs, err = blob.Open(n.blobConfig(noMesh{})); err != nil {
 		return err
 	}
 	n.buckets = kv.Open(store, n.blobs, nil)
+	n.blobs.PinnedBy(versions, n.buckets.PinChanges)
 	err = n.writeBackup(ctx, w, messages)
 	return errors.Join(err, n.buckets.Close())
 }

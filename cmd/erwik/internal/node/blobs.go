@@ -14,7 +14,6 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/kv"
 	"github.com/erwik/erwik/internal/compute/runtime"
-	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/datadir"
@@ -58,12 +57,10 @@ type noMesh struct{ blob.Mesh }
 
 func (noMesh) Peers() []blob.Peer { return nil }
 
-func (n *Node) blobConfig(mesh blob.Mesh, versions func() ([]blob.Pin, error)) blob.Config {
+func (n *Node) blobConfig(mesh blob.Mesh) blob.Config {
 	dir := filepath.Join(n.cfg.Data, blobsName)
 	return blob.Config{
 		Dir: dir, DamagedDir: datadir.Aside(dir), Mesh: mesh,
-		Pins:       versions,
-		PinChanges: func(to blob.PinChanges) error { return n.buckets.PinChanges(to) }, // the buckets open later
 		Free: func() int64 {
 			if disk := n.store.Disk(); disk.Size > 0 {
 				return int64(disk.Free) - int64(disk.Reserve)
@@ -74,9 +71,13 @@ func (n *Node) blobConfig(mesh blob.Mesh, versions func() ([]blob.Pin, error)) b
 }
 
 func (n *Node) openBlobs() (err error) {
-	versions := func() ([]blob.Pin, error) { return n.runtime.Pins() } // the runtime opens later
-	n.blobs, err = blob.Open(n.blobConfig(blobMesh{n.member}, versions))
+	n.blobs, err = blob.Open(n.blobConfig(blobMesh{n.member}))
 	return err
+}
+
+func (n *Node) pinBlobs() error {
+	n.blobs.PinnedBy(n.runtime.Pins, n.buckets.PinChanges)
+	return nil
 }
 
 // startBlobs serves blobs and repairs them, on every node.
@@ -86,12 +87,11 @@ func (n *Node) startBlobs() error {
 			n.blobs.Wake()
 		}
 	})
-	repair := task.NewGroup(context.Background())
-	repair.Go(n.blobs.Run)
 	n.onClose(func() error {
 		unwatch()
-		return repair.Close()
+		return nil
 	})
+	n.run(n.blobs.Run)
 	return n.member.HandleStream(blob.Stream, n.blobs.Serve)
 }
 

@@ -112,6 +112,7 @@ func Start(cfg Config) (*Node, error) {
 		n.openBuckets,
 		n.openBroker,
 		n.openRuntime,
+		n.pinBlobs,
 		n.openTeam,
 	)
 	if cfg.DryRun {
