@@ -245,7 +245,7 @@ bench-timing: test-deps
 fuzz-decoders: ## run the fuzz targets of what comes from outside for 10 s each, two at a time
 	@printf './%s\n' $(DECODERS) | GO=$(GO) xargs -P 2 -I{} .ci/fuzz {} 10s
 
-NIGHTLY := nightly-chaos nightly-mesh nightly-disk nightly-idle nightly-nodes nightly-kills nightly-race nightly-fuzz
+NIGHTLY := nightly-chaos nightly-mesh nightly-disk nightly-idle nightly-lines nightly-nodes nightly-kills nightly-race nightly-fuzz
 .PHONY: $(NIGHTLY)
 nightly: test-deps build ## faults in the whole product, mutants, 10,000 seeds, damaged disks, idle links, fifty nodes, live fuzzing
 	$(MAKE) -j1 --keep-going $(NIGHTLY)
@@ -264,6 +264,10 @@ nightly-disk:
 
 nightly-idle:
 	ERWIK_IDLE_MINUTES=15 $(GO) test -v -count=1 -timeout 1h -tags nightly -run 'TestIdleSlowLink|TestTraffic' ./integration
+
+nightly-lines:
+	$(GO) test -v -count=1 -timeout 2h -run 'Line|Site|Burst|Heals' ./cluster/mesh -line-seeds 16
+	ERWIK_TIMING=1 $(GO) test -v -count=1 -timeout 1h -parallel 5 -tags nightly -run 'TestLineTargets|TestLineTroubles' ./integration
 
 nightly-nodes:
 	ERWIK_CROWD_SAVES=1000 $(GO) test -v -count=1 -timeout 1h -tags nightly -run 'TestFifty|TestManyServices' ./integration

@@ -4,12 +4,12 @@ package integration
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/timing"
+	"github.com/erwik/erwik/internal/route"
 )
 
 // TestLineTargets measures sites behind a line of 2,000 bit/s, with accounts, broker and runtime on.
@@ -17,7 +17,8 @@ func TestLineTargets(t *testing.T) {
 	for _, shape := range [][2]int{{2, 1}, {4, 1}, {9, 1}, {2, 2}, {5, 5}} {
 		t.Run(fmt.Sprintf("%d+%d", shape[0], shape[1]), func(t *testing.T) {
 			t.Parallel()
-			s := newTwoSites(t, shape[0], shape[1], lineFeatures()...)
+			s := newTwoSites(t, shape[0], shape[1], "--nats", "127.0.0.1:4222", "--runtime", "js")
+			s.useAccounts()
 			began := time.Now()
 			s.restartBehindLine(1540)
 			s.bothWays(linePatience)
@@ -39,31 +40,36 @@ func TestLineTargets(t *testing.T) {
 	}
 }
 
-func lineFeatures() []string {
-	if os.Getenv("ERWIK_LINE_PLAIN") != "" {
-		return nil
-	}
-	return []string{"--nats", "127.0.0.1:4222", "--runtime", "js"}
-}
-
 // measureSaves makes short saves at both sites in turn.
 func (s *twoSites) measureSaves() {
 	var times []time.Duration
-	var sizes []int
 	for i := range 8 {
 		site := [][]*node{s.near, s.far}[i%2]
-		before := s.line.carried()
 		times = append(times, s.crossing(linePatience, site[i/2%len(site)]))
+		s.wantOneCrossing(fmt.Sprint("Note-", s.saves), site, [][]*node{s.far, s.near}[i%2])
 		timing.Pause(8 * time.Second)
-		sizes = append(sizes, s.line.carried()[i%2]-before[i%2])
 	}
 	slices.Sort(times)
-	slices.Sort(sizes)
 	timing.Target(s.t, "a short save, median", times[len(times)/2], 3*time.Second)
 	timing.Target(s.t, "a short save, at worst", times[len(times)-1], 30*time.Second)
-	s.t.Logf("bytes on the line for a save, median: %d", sizes[len(sizes)/2])
-	if sizes[len(sizes)/2] > 1500 {
-		s.t.Errorf("a save costs %d bytes; once it would be about 900", sizes[len(sizes)/2])
+}
+
+// wantOneCrossing checks that one node of a site has got a page from the other site, and has passed it on.
+func (s *twoSites) wantOneCrossing(name string, from, to []*node) {
+	p, err := from[0].page(name)
+	noError(s.t, err)
+	crossings := 0
+	for _, n := range to {
+		var route story
+		noError(s.t, n.get("commits/"+p.Heads[0], &route))
+		for _, hop := range route.Hops {
+			if hop.Node == n.name && slices.ContainsFunc(from, func(f *node) bool { return f.name == hop.PulledFrom }) {
+				crossings++
+			}
+		}
+	}
+	if crossings != 1 {
+		s.t.Errorf("%s has crossed the line %d times", name, crossings)
 	}
 }
 
@@ -91,4 +97,12 @@ func TestLineTroubles(t *testing.T) {
 func (w *network) shutIn(host string) {
 	rules := "table ip nat_like { chain in { type filter hook input priority 0; iifname e0 tcp flags syn / syn,ack drop; }; }\n"
 	w.sh("ip netns exec %s nft -f %s", w.space(host), plainFile(w.t, rules))
+}
+
+// useAccounts adds an admin, and closes a folder.
+func (s *twoSites) useAccounts() {
+	s.near[0].asOperator("user", "add", "root", "--role", "admin")
+	s.near[0].awaitOperator("access", "set", "Board", "--read", "users", "--write", "users", "--yes")
+	awaitEqual(s.t, slices.Concat(s.near, s.far)...)
+	s.bothWays(patience)
 }

@@ -95,7 +95,6 @@ type Core struct {
 	patient pause // misses counts the unanswered dials
 	ticks   ticks
 
-	lateAt   Time // when this node was last found to be late
 	lagAt    Time // when tickLag looked last
 	drops    map[DropKey]uint64
 	raised   map[Alarm]bool
@@ -315,9 +314,6 @@ func (c *Core) Watch(on bool) { c.watching = on }
 // begin sets the time of an input. The function that it returns ends the input.
 func (c *Core) begin(now Time) (end func()) {
 	c.now = max(c.now, now)
-	if c.ticks.overdue(c.now) {
-		c.lateAt = c.now
-	}
 	return func() {
 		c.signSoon()
 		c.dispatch()

@@ -72,3 +72,33 @@ func TestPauseAfterLinkTest(t *testing.T) {
 		}
 	}
 }
+
+// TestLateNodeKeepsItsLinksFast: answers that wait for a busy node say nothing about the link, but slow ones still do.
+func TestLateNodeKeepsItsLinksFast(t *testing.T) {
+	for name, c := range map[string]struct {
+		tickEvery time.Duration
+		wantSlow  bool
+	}{
+		"the node is late": {3 * time.Second, false},
+		"the link is slow": {TickEvery, true},
+	} {
+		peer := storage.NodeID{2}
+		core := loneCore(t, peer)
+		for range 3 {
+			core.Tick(core.now.Add(TickEvery))
+		}
+		core.LinkUp(core.now, peer, LinkInfo{RTT: time.Millisecond})
+		l := core.table.byID[peer].link
+		for range 10 {
+			l.queue.beat = true
+			core.pump(l)
+			for end := core.now.Add(3 * time.Second); core.now < end; {
+				core.Tick(core.now.Add(c.tickEvery))
+			}
+			core.Receive(core.now, peer, appendUvarints([]byte{frameVersion}, 0, l.flight.number))
+		}
+		if l.slow() != c.wantSlow || core.table.byID[peer].link != l {
+			t.Errorf("%s: the link costs %v", name, l.usual)
+		}
+	}
+}

@@ -97,7 +97,7 @@ func (c *Core) dialAnswered(peer storage.NodeID, rtt time.Duration) {
 	if n == nil || n.dial.way == notDialing || n.dial.answeredAt != 0 {
 		return
 	}
-	n.dial.answeredAt, n.dial.rtt, n.distance.answers = c.now, rtt, true
+	n.dial.answeredAt, n.dial.rtt, n.distance.answers = c.now, c.discounted(rtt), true
 	c.superviseDial(n)
 }
 
@@ -135,15 +135,15 @@ func (c *Core) dialing(how way) *node {
 	return nil
 }
 
-// likelier orders nodes by the chance that they answer this one: because they have done so, because they had a link
-// with it, or because their address resembles its own.
+// likelier orders nodes by the chance that they answer this one: because they have done so, because their address
+// resembles its own, or because they were the far end of its slow link.
 func (c *Core) likelier(a, b *node) int {
 	_, linkedA := a.record.link(c.cfg.Self)
 	_, linkedB := b.record.link(c.cfg.Self)
 	return cmp.Or(
 		trueFirst(a.distance.answers, b.distance.answers),
-		trueFirst(linkedA, linkedB),
 		cmp.Compare(c.likeness(b), c.likeness(a)),
+		trueFirst(linkedA && a.distance.distant, linkedB && b.distance.distant),
 	)
 }
 

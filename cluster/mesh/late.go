@@ -2,6 +2,7 @@ package mesh
 
 import (
 	"cmp"
+	"slices"
 	"time"
 )
 
@@ -10,25 +11,57 @@ import (
 const (
 	// maxTickPeriod is the longest time between two ticks that a shell may plan.
 	maxTickPeriod = 5 * TickEvery
-	// lateBy is how much later than usual a tick must be.
-	lateBy = 2 * TickEvery
+	// lateBy is how much later than usual a tick must be to count.
+	lateBy = TickEvery
+	// maxDelays is how many late ticks are remembered.
+	maxDelays = 64
 )
 
 // ticks notices when this node is late.
 type ticks struct {
 	last   Time
 	period time.Duration // the shortest time between two
+	delays []delay
+}
+
+// delay is the time by which the tick before a moment was late.
+type delay struct {
+	until Time
+	by    time.Duration
 }
 
 // ticked notes a tick.
 func (t *ticks) ticked(now Time) {
+	if by := t.overdue(now); by > 0 {
+		t.delays = append(t.delays[max(0, len(t.delays)+1-maxDelays):], delay{now, by})
+	}
 	if t.last != 0 {
 		t.period = max(TickEvery, min(cmp.Or(t.period, maxTickPeriod), now.Sub(t.last)))
 	}
 	t.last = now
 }
 
-// overdue reports whether the next tick should have come by now.
-func (t *ticks) overdue(now Time) bool {
-	return t.last != 0 && now.Sub(t.last) > cmp.Or(t.period, maxTickPeriod)+lateBy
+// overdue returns how late the next tick is, or 0.
+func (t *ticks) overdue(now Time) time.Duration {
+	by := now.Sub(t.last) - cmp.Or(t.period, maxTickPeriod)
+	if t.last == 0 || by < lateBy {
+		return 0
+	}
+	return by
 }
+
+// waited returns how much of the time since a moment is the network's. This node's delays count twice: they hold
+// up what it sends, and again what it reads.
+func (c *Core) waited(since Time) time.Duration {
+	late := c.ticks.overdue(c.now)
+	for _, d := range slices.Backward(c.ticks.delays) {
+		if d.until <= since {
+			break
+		}
+		late += d.by
+	}
+	return max(0, c.now.Sub(since)-2*late)
+}
+
+// discounted is waited for a duration that ends now.
+func (c *Core) discounted(took time.Duration) time.Duration { return c.waited(c.now.Add(-took)) }

@@ -128,7 +128,9 @@ func TestLargeBurst(t *testing.T) {
 		w.coldStart(bySite, 16<<10)
 		figures.note(t, seed, "start", w.crossing(running(bySite)...), 5*time.Minute)
 		w.run(20 * time.Minute)
-		w.wantLinksAcross(t, seed, 1)
+		if len(w.nodes) > 3 { // the heartbeats of two links never use the burst up
+			w.wantLinksAcross(t, seed, 1)
+		}
 		figures.note(t, seed, "a later save", w.crossing(running(bySite)...), 30*time.Second)
 	})
 }

@@ -22,7 +22,7 @@ type link struct {
 	handshake  time.Duration
 	greeted    bool          // a frame has arrived
 	guesses    int           // further measurements that may correct the round trip at once
-	joinsSites bool          // no fast path led to the neighbor before
+	joinsSites bool          // no fast path to the neighbor was certain before
 	unproven   int           // frames of padding that must pass first
 	sluggishAt Time          // when the first of the latest sluggish answers came; 0: the last was quick
 	speed      int64         // bytes a second, as pulls measured it; 0 = unknown
@@ -175,7 +175,7 @@ func (c *Core) tickLinks() {
 		if l.flight.number != 0 {
 			late := c.now.Sub(l.flight.sent)
 			if late > 2*l.rtt+time.Second {
-				c.measured(l, late)
+				c.measured(l, c.waited(l.flight.sent))
 			}
 			if late > l.flightTime() {
 				l.giveUpFlight()

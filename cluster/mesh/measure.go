@@ -44,21 +44,21 @@ func (c *Core) measured(l *link, late time.Duration) {
 // judgeHandshake lets a link begin as a slow one if its handshake was slow, or if its neighbor is known to be
 // distant. Only a test makes it fast.
 func (c *Core) judgeHandshake(l *link) {
-	slow := l.handshake >= slowCost && c.now.Sub(c.lateAt) > l.handshake
+	slow := c.discounted(l.handshake) >= slowCost
 	switch {
 	case slow || l.node.hopeless() && c.behindLine(l.node):
 		l.rtt, l.guesses = max(l.rtt, l.handshake, slowCost), 0
 		if l.handshake >= 2*slowCost {
 			l.retest.at = c.now.Add(min(testShare*l.handshake, maxFirstPause))
 		}
-	case !c.routes().Near.Has(l.node.place):
+	case !c.trustedNear(l.node):
 		l.joinsSites, l.unproven = true, firstFrames
 	}
 }
 
 // firstHeard notes the first frame of a link. The neighbor has sent it at once, with padding if it joins two sites.
 func (c *Core) firstHeard(l *link) {
-	if took := c.now.Sub(l.since); l.joinsSites && took >= firstFrameTime && c.lateAt < l.since && !l.measuresSlow() {
+	if took := c.waited(l.since); l.joinsSites && took >= firstFrameTime && !l.measuresSlow() {
 		c.slowAtOnce(l, took)
 		c.remeasure(l, false)
 	}
@@ -107,9 +107,10 @@ func (c *Core) remeasure(l *link, wasSlow bool) {
 	}
 }
 
-func (c *Core) noteRoundTrip(l *link, f flight, took time.Duration) {
+func (c *Core) noteRoundTrip(l *link, f flight, whole time.Duration) {
+	took := c.discounted(whole)
 	switch {
-	case took >= slowCost && c.lateAt > f.sent: // this node was late, not the link
+	case took < whole/2: // this node was late, not the link
 		l.queue.test = l.queue.test || f.padded && l.measuresSlow()
 	case f.padded && l.measuresSlow():
 		c.noteTest(l, took)
@@ -128,7 +129,7 @@ func (c *Core) noteRoundTrip(l *link, f flight, took time.Duration) {
 		l.rtt += (took - l.rtt) / 8
 	}
 	switch {
-	case took < sluggishTime || c.lateAt > f.sent:
+	case took < sluggishTime:
 		l.sluggishAt = 0
 	case l.sluggishAt == 0:
 		l.sluggishAt = c.now

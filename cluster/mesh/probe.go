@@ -21,9 +21,9 @@ const (
 	briskTime  = time.Minute
 	briskPause = 2 * time.Second
 	briskRound = 30 * time.Second
-	// calmFactor prolongs that pause if there is no cut, or if a slow link leads out of the site.
+	// calmFactor prolongs that pause if all nodes were tried and none was cut off, or if a slow link leads out of the site.
 	calmFactor = 3
-	// searchPause is the first pause of a lone node that looks for its site. It grows with each miss, and with the site.
+	// searchPause is the first pause of a lone node that looks for its site. It doubles with each miss.
 	searchPause     = 100 * time.Millisecond
 	searchDoublings = 7
 	// While a slow path exists, a site probes distant nodes once in distantPause. That doubles distantDoublings times.
@@ -34,6 +34,7 @@ const (
 // probes holds the pauses between probes.
 type probes struct {
 	usual, distant pause
+	missedAt       Time
 	cutAt          Time // when a fast link last fell silent
 }
 
@@ -49,7 +50,7 @@ func (c *Core) probe(due []*node) {
 	}
 	var next *node
 	for _, n := range due {
-		if n.dial.way != notDialing || c.now < c.pauseFor(n).until {
+		if n.dial.way != notDialing || !c.mayProbe(n) {
 			continue
 		}
 		if next == nil || c.probeOrder(n, next) < 0 {
@@ -76,25 +77,29 @@ func (c *Core) probeOrder(a, b *node) int {
 	)
 }
 
-func (c *Core) pauseFor(n *node) *pause {
-	if n.hopeless() {
-		return &c.probes.distant
+// mayProbe reports whether the pause for a node is over. One to which a fast path has just appeared has none.
+func (c *Core) mayProbe(n *node) bool {
+	switch {
+	case n.distance.nearSince != 0 && c.probes.missedAt < n.distance.nearSince:
+		return true
+	case n.hopeless():
+		return c.now >= c.probes.distant.until
 	}
-	return &c.probes.usual
+	return c.now >= c.probes.usual.until
 }
 
 // superviseProbe ends a probe that is unanswered or slow. Time in which this node was late does not count.
 func (c *Core) superviseProbe(n *node) {
 	d := &n.dial
 	if d.answeredAt == 0 {
-		if c.now.Sub(max(d.at, c.lateAt)) >= probeAnswerTime {
+		if c.waited(d.at) >= probeAnswerTime {
 			c.missed(n)
 			c.abandon(n)
 		}
 		return
 	}
-	slowAnswer := d.rtt >= slowCost && c.lateAt < d.at
-	slowHandshake := c.now.Sub(max(d.answeredAt, c.lateAt)) >= probeHandshakeTime+probeRoundTrips*d.rtt
+	slowAnswer := d.rtt >= slowCost
+	slowHandshake := c.waited(d.answeredAt) >= probeHandshakeTime+probeRoundTrips*d.rtt
 	if !slowAnswer && !slowHandshake {
 		return
 	}
@@ -114,13 +119,14 @@ func (c *Core) superviseProbe(n *node) {
 
 // probeFailed notes a refusal. One that came at once has cost nothing, unless it has crossed a slow line.
 func (c *Core) probeFailed(n *node) {
-	if n.distance.distant || c.now.Sub(max(n.dial.at, c.lateAt)) >= slowCost {
+	if n.distance.distant || c.waited(n.dial.at) >= slowCost {
 		c.missed(n)
 	}
 }
 
 // missed begins the pause after a probe. That for hopeless nodes has begun with the probe.
 func (c *Core) missed(n *node) {
+	c.probes.missedAt = c.now
 	if n.hopeless() {
 		return
 	}
@@ -132,11 +138,11 @@ func (c *Core) missed(n *node) {
 func (c *Core) usualPause() time.Duration {
 	s, p := &c.site, &c.probes
 	length := time.Duration(s.size) * dialMost
-	if s.lined || s.size > 1 && !c.isCut() {
+	if s.lined || s.size > 1 && !c.isCut() && !c.hasUntried() {
 		length *= calmFactor
 	}
-	if !s.lined && p.usual.misses < searchDoublings && c.hasUntried() {
-		length = min(length, searchPause*time.Duration(s.size*s.size)<<p.usual.misses)
+	if s.size == 1 && !s.lined && p.usual.misses < searchDoublings && c.hasUntried() {
+		length = searchPause << p.usual.misses
 	}
 	if p.cutAt != 0 && c.now.Sub(p.cutAt) < briskTime {
 		others := time.Duration(max(s.distant+s.unreachable, 1))
@@ -168,12 +174,8 @@ func (c *Core) postponeDistant() {
 	p.until = c.now.Add(c.between(length/2, length*3/2))
 }
 
-// siteChanged adapts the pauses. If fast links have come, more may be there. If a line has come or gone, it is
-// about to be busy.
+// siteChanged adapts the pauses. If a line has come or gone, it is about to be busy.
 func (p *probes) siteChanged(c *Core, before site) {
-	if c.site.size > before.size && !c.site.lined {
-		p.usual.until = 0
-	}
 	if c.site.size < before.size && !c.site.lined { // the others may be behind a cut now
 		p.usual.misses = 0
 		p.usual.until = min(p.usual.until, c.now.Add(c.usualPause()))

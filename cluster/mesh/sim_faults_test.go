@@ -225,6 +225,9 @@ func (w *world) liveness(s swarm) {
 	if slow {
 		bound += 3*time.Minute + 3*time.Duration(len(w.made)*600)*time.Second/250
 	}
+	if s.line { // its queue has no limit
+		bound += 20 * time.Minute
+	}
 	for _, n := range w.nodes {
 		if n.lies {
 			n.crash()

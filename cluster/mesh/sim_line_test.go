@@ -119,3 +119,14 @@ func running(bySite [][]*simNode) (savers []*simNode) {
 	}
 	return savers
 }
+
+// survivesLine reports whether a line of 2,000 bit/s carries all that a seed does.
+func (s swarm) survivesLine() bool { return s.nodes <= 10 && !s.twin && !s.manyLogs }
+
+// shareLine puts some of the last nodes behind one line of 2,000 to 8,000 bit/s.
+func (w *world) shareLine() {
+	for _, n := range w.nodes[1+w.rng.IntN(len(w.nodes)-1):] {
+		n.site = 1
+	}
+	w.throttle(1, 250*(1+w.rng.Int64N(4)), 1540<<w.rng.IntN(3))
+}

@@ -267,7 +267,7 @@ func (n *simNode) write(c *simCommit, own bool) bool {
 		if w.stored != nil {
 			w.stored(n, c)
 		}
-		if !c.admits.IsZero() {
+		if !c.admits.IsZero() && !slices.Contains(n.disk.banned, c.admits) {
 			n.core.Admit(w.now, Member{c.admits, c.log.Node})
 		}
 		if slices.Contains(n.disk.banned, c.bans) {

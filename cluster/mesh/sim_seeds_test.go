@@ -17,6 +17,7 @@ import (
 
 var (
 	seeds     = flag.Int("seeds", 600, "number of simulation seeds to run")
+	allLines  = flag.Bool("lines", false, "give a shared line to every seed that can have one, not to every fifth")
 	firstSeed = flag.Uint64("first-seed", 0, "the first of them, so that a long run can be split or resumed")
 )
 
@@ -42,6 +43,7 @@ type swarm struct {
 	bans                bool // one member is banned, and goes on
 	absence             bool // after rest, one node is away for a minute
 	nat                 bool // every second node moves behind a NAT of its own
+	line                bool // the last nodes share one slow line
 	saves               int
 	safety              time.Duration
 }
@@ -153,6 +155,7 @@ func runSeed(seed uint64, prepare func(*world, *swarm)) *world {
 	s := chooseSwarm(w)
 	w.tickEvery = w.between(50*time.Millisecond, 250*time.Millisecond)
 	s.nat = seed%2 == 1 && s.survivesNAT()
+	s.line = (seed%5 == 3 || *allLines) && s.survivesLine()
 	if prepare != nil {
 		prepare(w, &s)
 	}
@@ -164,12 +167,22 @@ func runSeed(seed uint64, prepare func(*world, *swarm)) *world {
 		first--
 		w.nodes[first].left = true // until it is made
 	}
+	lineLater := s.line && w.chance(0.3)
+	if s.line && !lineLater {
+		w.shareLine()
+	}
 	w.assembleFirst(first)
 	w.run(15 * time.Second)
+	if lineLater {
+		w.shareLine()
+	}
 	if s.nat {
+		if s.line { // a node that knows only hidden ones would stay alone
+			w.until(time.Hour, time.Second, func() bool { return w.missing() == "" })
+		}
 		w.hideEverySecond()
 	}
-	if s.quiet {
+	if s.quiet && !s.line {
 		w.copies = map[copyKey]int{}
 	}
 	if s.lossy {
