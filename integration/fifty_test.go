@@ -55,6 +55,7 @@ func TestFifty(t *testing.T) {
 	t.Logf("all ready after %v", time.Since(begin).Round(10*time.Millisecond))
 	gently(t, "a full mesh and equal tables", func() error { return fullMesh(nodes) })
 	timing.Target(t, "a full mesh and equal tables", time.Since(begin), 30*time.Second)
+	t.Logf("forming took %v of CPU per node", cpuPerNode(t, nodes))
 
 	w.rest(t, nodes)
 	spread(t, nodes)
@@ -193,11 +194,12 @@ func (w *network) halves(t *testing.T, nodes []*node) {
 	awaitEqual(t, nodes[:crowd/2]...)
 	awaitEqual(t, nodes[crowd/2:]...)
 	lacking := missing.Load() * int64(crowd) / 2
-	before := w.carried()
+	before, cpuBefore := w.carried(), cpuPerNode(t, nodes)
 	w.heal("a", "b")
 	took := awaitEqualFast(t, nodes)
 	bytes := w.carried() - before
 	timing.Target(t, "equal digests after healing", took, 15*time.Second)
+	t.Logf("healing took %v of CPU per node", cpuPerNode(t, nodes)-cpuBefore)
 	t.Logf("two halves with %d saves on each side: texts missing %d bytes, %d of IP (%.2f)", saves, lacking, bytes, float64(bytes)/float64(lacking))
 }
 
@@ -292,4 +294,24 @@ func resident(t testing.TB, n *node) int {
 		t.Fatal(err)
 	}
 	return kib << 10
+}
+
+// cpuPerNode returns the mean processor time that the running ones of some nodes have used.
+func cpuPerNode(t *testing.T, nodes []*node) time.Duration {
+	const tick = 10 * time.Millisecond // of /proc, on all architectures
+	var sum, running time.Duration
+	for _, n := range nodes {
+		stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", n.cmd.Process.Pid))
+		if err != nil {
+			continue
+		}
+		_, rest, _ := strings.Cut(string(stat), ") ")
+		for _, field := range strings.Fields(rest)[11:13] { // user and system
+			ticks, err := strconv.Atoi(field)
+			noError(t, err)
+			sum += time.Duration(ticks) * tick
+		}
+		running++
+	}
+	return (sum / running).Round(tick)
 }

@@ -20,6 +20,8 @@
 //  5. A link has one frame in flight. What waits is replaced by newer news of the same log or
 //     entry, so a slow link carries only what counts (link.go, queue.go).
 //  6. A node is dead if no path of working links has led to it for a while (alive.go).
+//  7. Nodes that fast links join are a site. One link crosses a slow line between two sites, and dials
+//     beyond a site are rationed (site.go, dial.go).
 //
 // # Calls
 //
