@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/timing"
-	"github.com/erwik/erwik/internal/route"
 )
 
 // TestLineTargets measures sites behind a line of 2,000 bit/s, with accounts, broker and runtime on.
