@@ -113,6 +113,7 @@ func (s *twoSites) restartBehindLine(burst int) {
 	}
 	s.line.throttle(burst)
 	for _, n := range s.far {
+		n.address = ":8000" // the first start has left a loopback address here, which no other node could dial
 		n.start().awaitReady()
 	}
 }
