@@ -103,7 +103,7 @@ var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"internal/compute/broker", "unread by one of them", "maxMailbox stallTime maxBuffered"},
 	{"internal/compute/broker", "open HTTP requests and asynchronous calls", "maxWaiting"},
 	{"internal/compute/broker", "flow, per node", "maxFlowCalls maxMailbox maxBuffered"},
-	{"internal/compute/broker", "slow path", "pacedChunk"},
+	{"internal/lib/pace", "slow path", "pacedChunk"},
 	{"internal/compute/broker/bus", "slow path", "maxQueuedSlow"},
 	{"internal/compute/broker", "kept patterns", "maxRules maxBytes"},
 	{"internal/compute/broker", "messages of NATS clients that wait for the disk", "maxBuffered"},

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
+
+	"github.com/erwik/erwik/internal/lib/pace"
 )
 
 // sized returns a message that takes so many bytes of a mailbox.
@@ -40,7 +42,7 @@ func TestSlowSubscribersLeaveOthersTheirShare(t *testing.T) {
 }
 
 func TestSlowPathGetsItsShareOfTheLink(t *testing.T) {
-	const chunks = 8
+	const chunks, greetingSize, pacedChunk, packetSize = 8, 512, 256, 80
 	onLink := time.Second * (pacedChunk + packetSize) / 1024
 	for _, c := range []struct {
 		slow, replicating bool
@@ -52,7 +54,7 @@ func TestSlowPathGetsItsShareOfTheLink(t *testing.T) {
 			to.path.Store(&Path{Slow: c.slow, Cost: time.Second})
 			near, far := net.Pipe()
 			go io.Copy(io.Discard, far)
-			conn, begun := newPacer(func() bool { return c.replicating }).wrap(to, near), time.Now()
+			conn, begun := newPacedConn(pace.New(func() bool { return c.replicating }), to, near), time.Now()
 			_, err := conn.Write(make([]byte, greetingSize))
 			must(t, err)
 			_, err = conn.Write(make([]byte, chunks*pacedChunk))

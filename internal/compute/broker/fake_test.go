@@ -17,6 +17,7 @@ import (
 
 	"github.com/erwik/erwik/internal/compute/broker/bus"
 	"github.com/erwik/erwik/internal/lib/message"
+	"github.com/erwik/erwik/internal/lib/pace"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/route/routetest"
@@ -86,6 +87,7 @@ func (n *node) see(others ...*node) {
 	n.refreshPeers()
 }
 
+func (n *node) Pacer() *pace.Pacer                { return pace.New(n.Replicating) }
 func (n *node) Replicating() bool                 { return false }
 func (n *node) NameOf(node storage.NodeID) string { return node.Short() }
 func (n *node) CountedMembers() []storage.NodeID  { return []storage.NodeID{n.store.Node()} }

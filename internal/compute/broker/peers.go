@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/jsonline"
+	"github.com/erwik/erwik/internal/lib/pace"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 )
@@ -26,6 +27,8 @@ type Mesh interface {
 	Brokers() []Path
 	// Replicating reports whether commits wait to cross a slow link.
 	Replicating() bool
+	// Pacer returns what paces all bulk streams of the node.
+	Pacer() *pace.Pacer
 	CountedMembers() []storage.NodeID
 	NameOf(node storage.NodeID) string
 	Handle(protocol string, serve func(from storage.NodeID, conn net.Conn)) error
@@ -56,8 +59,7 @@ func (p *peer) slow() bool { return p.path.Load().Slow }
 // peers implements retain.Mesh.
 type peers struct {
 	Mesh
-	pacer      *pacer
-	opening    chan struct{}
+	pacer      *pace.Pacer
 	refreshing sync.Mutex
 	view       atomic.Pointer[peerView]
 }
@@ -68,7 +70,7 @@ type peerView struct {
 }
 
 func newPeers(mesh Mesh) *peers {
-	ps := &peers{Mesh: mesh, pacer: newPacer(mesh.Replicating), opening: make(chan struct{}, 1)}
+	ps := &peers{Mesh: mesh, pacer: mesh.Pacer()}
 	ps.view.Store(&peerView{})
 	return ps
 }
@@ -84,19 +86,19 @@ func (ps *peers) Dial(ctx context.Context, node storage.NodeID, protocol string)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(p.ctx, cancel)()
-	if p.slow() { // one handshake at a time
-		select {
-		case ps.opening <- struct{}{}:
-			defer func() { <-ps.opening }()
-		case <-ctx.Done():
-			return nil, ctx.Err()
-		}
-	}
-	conn, err := ps.OpenFastStream(ctx, node, protocol)
+	conn, err := ps.open(ctx, p, protocol)
 	if err != nil {
 		return nil, err
 	}
-	return jsonline.New(ps.pacer.wrap(p, conn)), nil
+	return jsonline.New(newPacedConn(ps.pacer, p, conn)), nil
+}
+
+func (ps *peers) open(ctx context.Context, p *peer, protocol string) (net.Conn, error) {
+	open := func() (net.Conn, error) { return ps.OpenFastStream(ctx, p.id, protocol) }
+	if p.slow() {
+		return ps.pacer.Open(ctx, open)
+	}
+	return open()
 }
 
 func lower(a, b storage.NodeID) bool { return slices.Compare(a[:], b[:]) < 0 }
@@ -177,7 +179,7 @@ func (b *Broker) handle(protocol string, serve func(*peer, net.Conn)) error {
 			b.refreshPeers()
 			if p := b.peers.view.Load().byID[from]; p != nil && p.streams.acquire("streams") == nil {
 				defer p.streams.release()
-				paced := b.peers.pacer.wrap(p, conn)
+				paced := newPacedConn(b.peers.pacer, p, conn)
 				defer paced.Close()
 				serve(p, paced)
 			}

@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -21,6 +22,7 @@ type testMesh struct {
 	runs              map[int]uint64
 	pins              []ID
 	opened            int
+	paced             counter
 }
 
 type member struct {
@@ -44,6 +46,21 @@ func (m member) Away() (names []string) {
 		}
 	}
 	return names
+}
+
+// Pace counts the bytes that are sent to far nodes.
+func (m member) Pace(node Node, stream io.Writer) io.Writer {
+	if !m.far[int(node[1])] {
+		return stream
+	}
+	return io.MultiWriter(&m.paced, stream)
+}
+
+type counter struct{ atomic.Int64 }
+
+func (c *counter) Write(b []byte) (int, error) {
+	c.Add(int64(len(b)))
+	return len(b), nil
 }
 
 // withoutList is the stream to a node that does not know opList.

@@ -91,6 +91,10 @@ func (s *Store) Findings() []api.Finding {
 	if n := s.restored.Load(); n > 0 {
 		all = append(all, finding(api.LevelNote, "damaged on this disk, and replaced since the start: "+words.Count(n, "blob"), "check the disk"))
 	}
+	if in, out := s.farIn.Load(), s.farOut.Load(); in+out > 0 {
+		text := fmt.Sprintf("being fetched over a slow line: %d by this node, %d from it", in, out)
+		all = append(all, finding(api.LevelOK, text, ""))
+	}
 	return all
 }
 

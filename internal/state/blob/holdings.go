@@ -105,14 +105,14 @@ func (h *holdings) find(id ID, peers []Peer, since time.Time) (holders, unasked 
 	return holders, unasked
 }
 
-func (s *Store) serveList(conn net.Conn) {
+func (s *Store) serveList(to Node, conn net.Conn) {
 	ids, err := s.local()
 	if err != nil {
 		return
 	}
 	text, _ := json.Marshal(ids) // cannot fail for texts
 	conn.Write([]byte{yes})
-	send(conn, bytes.NewReader(text))
+	s.send(to, conn, bytes.NewReader(text))
 }
 
 // list asks a node which blobs it has. One of release f1db717 declines that, and is asked for each wanted one.

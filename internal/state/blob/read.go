@@ -90,6 +90,15 @@ func (s *Store) get(ctx context.Context, id ID) (*os.File, *digest, error) {
 	if err == nil {
 		return file, d, nil
 	}
+	endTurn, err := s.fetching.take(ctx, id)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer endTurn()
+	file, d, err = s.openLocal(id) // another caller may have fetched it
+	if err == nil {
+		return file, d, nil
+	}
 	if err := s.fetch(ctx, id, s.cfg.Mesh.Peers()); err != nil {
 		return nil, nil, err
 	}

@@ -79,11 +79,13 @@ type Store struct {
 	unplaced map[ID]bool // may be in the wrong folder
 	touched  map[ID]bool
 
-	holdings holdings
-	woken    chan struct{}
-	checks   chan chan struct{}
-	verdicts verdicts
-	restored atomic.Int64 // damaged blobs that were replaced
+	holdings      holdings
+	fetching      turns
+	farIn, farOut atomic.Int64 // blobs that are crossing a slow path
+	woken         chan struct{}
+	checks        chan chan struct{}
+	verdicts      verdicts
+	restored      atomic.Int64 // damaged blobs that were replaced
 }
 
 // Open opens a store. Its folders appear with the first blob.

@@ -11,6 +11,7 @@ import (
 	"io"
 	"net"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/erwik/erwik/storage"
@@ -49,12 +50,15 @@ type Mesh interface {
 	// Away names the members that cannot be reached.
 	Away() []string
 	OpenStream(ctx context.Context, node Node, name string) (net.Conn, error)
+	// Pace slows the writes to a node down while it lies behind a slow line, so that pages pass.
+	Pace(node Node, stream io.Writer) io.Writer
 }
 
 func (s *Store) fetch(ctx context.Context, id ID, from []Peer) error {
 	failure := fmt.Errorf("%w %.12s", ErrMissing, id)
 	for _, peer := range from {
 		err := s.exchange(ctx, peer.Node, opGet, id, nil, func(content io.Reader) error {
+			defer s.countIfFar(&s.farIn, peer.Node)()
 			_, err := s.put(content, id)
 			return err
 		})
@@ -132,7 +136,7 @@ func (s *Store) exchange(ctx context.Context, node Node, op byte, id ID, content
 	defer context.AfterFunc(ctx, func() { stream.Close() })()
 	conn := progressConn{stream}
 	if _, err = conn.Write(append([]byte{op}, id...)); err == nil && content != nil {
-		err = send(conn, content)
+		err = s.send(node, conn, content)
 	}
 	var verdict [1]byte
 	if err == nil {
@@ -159,7 +163,7 @@ func (s *Store) Serve(from Node, stream net.Conn) {
 	}
 	op, id := request[0], ID(request[1:])
 	if op == opList {
-		s.serveList(conn)
+		s.serveList(from, conn)
 		return
 	}
 	if op == opPut && s.accept(from, conn, id) == nil {
@@ -175,7 +179,8 @@ func (s *Store) Serve(from Node, stream net.Conn) {
 	conn.Write([]byte{yes})
 	if op == opGet {
 		s.holdings.outdate(from)
-		send(conn, file)
+		defer s.countIfFar(&s.farOut, from)()
+		s.send(from, conn, file)
 	}
 }
 
@@ -192,8 +197,18 @@ func (s *Store) accept(from Node, conn net.Conn, id ID) error {
 	})
 }
 
-func send(to io.Writer, content io.Reader) error {
-	buffer := bufio.NewWriter(to)
+// countIfFar counts a transfer with a node to which no fast path leads, until done is called.
+func (s *Store) countIfFar(count *atomic.Int64, node Node) (done func()) {
+	if !slices.ContainsFunc(s.cfg.Mesh.Peers(), func(p Peer) bool { return p.Node == node && !p.Near }) {
+		return func() {}
+	}
+	count.Add(1)
+	return func() { count.Add(-1) }
+}
+
+// send paces above conn, so that the pauses do not count as a stall.
+func (s *Store) send(to Node, conn net.Conn, content io.Reader) error {
+	buffer := bufio.NewWriter(s.cfg.Mesh.Pace(to, conn))
 	zip, _ := gzip.NewWriterLevel(buffer, gzip.BestSpeed) // the level is valid
 	_, err := io.Copy(zip, content)
 	return cmp.Or(err, zip.Close(), buffer.Flush())

@@ -3,10 +3,12 @@ package node
 import (
 	"cmp"
 	"context"
+	"io"
 	"net"
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/replicated"
@@ -14,6 +16,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/kv"
 	"github.com/erwik/erwik/internal/compute/runtime"
+	"github.com/erwik/erwik/internal/lib/pace"
 	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/datadir"
@@ -37,7 +40,11 @@ func peersWith(member *cluster.Node, capability string) (peers []blob.Peer) {
 }
 
 // blobMesh connects the blob store to the mesh.
-type blobMesh struct{ *cluster.Node }
+type blobMesh struct {
+	*cluster.Node
+	pacer   *pace.Pacer
+	running context.Context // ends the pauses of transfers
+}
 
 func (m blobMesh) Peers() []blob.Peer { return peersWith(m.Node, runtimeCapability) }
 
@@ -49,7 +56,18 @@ func (m blobMesh) Away() []string {
 
 // OpenStream goes around a slow link, as the cost in Peers does.
 func (m blobMesh) OpenStream(ctx context.Context, node storage.NodeID, name string) (net.Conn, error) {
-	return m.OpenFastStream(ctx, node, name)
+	open := func() (net.Conn, error) { return m.OpenFastStream(ctx, node, name) }
+	if m.PathTo(node).Distant {
+		return m.pacer.Open(ctx, open)
+	}
+	return open()
+}
+
+func (m blobMesh) Pace(node storage.NodeID, stream io.Writer) io.Writer {
+	return m.pacer.Writer(m.running, stream, func() (time.Duration, bool) {
+		path := m.PathTo(node)
+		return path.Cost, path.Distant
+	})
 }
 
 // noMesh is that of a stopped node, which has no peers to open a stream to.
@@ -71,7 +89,10 @@ func (n *Node) blobConfig(mesh blob.Mesh) blob.Config {
 }
 
 func (n *Node) openBlobs() (err error) {
-	n.blobs, err = blob.Open(n.blobConfig(blobMesh{n.member}))
+	n.pacer = pace.New(messagingMesh{Node: n.member}.Replicating)
+	running, stop := context.WithCancel(context.Background())
+	n.endPauses = stop
+	n.blobs, err = blob.Open(n.blobConfig(blobMesh{n.member, n.pacer, running}))
 	return err
 }
 
@@ -87,11 +108,12 @@ func (n *Node) startBlobs() error {
 			n.blobs.Wake()
 		}
 	})
+	n.run(n.blobs.Run)
 	n.onClose(func() error {
 		unwatch()
+		n.endPauses() // before Close waits for the repair
 		return nil
 	})
-	n.run(n.blobs.Run)
 	return n.member.HandleStream(blob.Stream, n.blobs.Serve)
 }
 

@@ -21,6 +21,7 @@ import (
 	"github.com/erwik/erwik/internal/compute/broker/bus"
 	"github.com/erwik/erwik/internal/compute/kv"
 	"github.com/erwik/erwik/internal/lib/budget"
+	"github.com/erwik/erwik/internal/lib/pace"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/services"
 	"github.com/erwik/erwik/storage"
@@ -34,7 +35,12 @@ const kvCapability = "kv"
 const topicsName = "topics"
 
 // messagingMesh connects the broker and the buckets to the mesh.
-type messagingMesh struct{ *cluster.Node }
+type messagingMesh struct {
+	*cluster.Node
+	pacer *pace.Pacer
+}
+
+func (m messagingMesh) Pacer() *pace.Pacer { return m.pacer }
 
 func (m messagingMesh) Handle(protocol string, serve func(storage.NodeID, net.Conn)) error {
 	return m.HandleStream(protocol, serve)
@@ -87,7 +93,7 @@ func (s *Config) checkMessaging() error {
 }
 
 func (n *Node) openBuckets() error {
-	n.buckets = kv.Open(n.store, n.blobs, messagingMesh{n.member})
+	n.buckets = kv.Open(n.store, n.blobs, messagingMesh{n.member, n.pacer})
 	n.onClose(n.buckets.Close)
 	return n.member.HandleStream(kv.Stream, n.buckets.Serve)
 }
@@ -102,7 +108,7 @@ func (n *Node) openBroker() (err error) {
 			Name: n.store.Node().String(), Listen: s.NATS, Upstream: s.NATSUpstream, TLS: n.https, Logger: n.log,
 			Identify: n.identify, Guesses: n.guesses,
 		},
-		Dir: filepath.Join(s.Data, topicsName), Store: n.store, Mesh: messagingMesh{n.member}, RightsChanged: n.access.Changed,
+		Dir: filepath.Join(s.Data, topicsName), Store: n.store, Mesh: messagingMesh{n.member, n.pacer}, RightsChanged: n.access.Changed,
 		Facts: n.facts(replicated.KindBroker), Call: services.Hosting{Services: n.services}.Deliver,
 	})
 	if err != nil {

@@ -19,6 +19,7 @@ import (
 	"github.com/erwik/erwik/internal/compute/broker"
 	"github.com/erwik/erwik/internal/compute/kv"
 	"github.com/erwik/erwik/internal/compute/runtime"
+	"github.com/erwik/erwik/internal/lib/pace"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/operate/backup"
 	"github.com/erwik/erwik/internal/operate/clock"
@@ -64,6 +65,8 @@ type Node struct {
 	services     *services.Services
 	toll         *toll.Toll
 	blobs        *blob.Store
+	endPauses    context.CancelFunc // of blob transfers
+	pacer        *pace.Pacer
 	clocks       *clock.Watch
 	audit        *secret.Audit
 	files        *doctor.Files
