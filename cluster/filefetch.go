@@ -241,8 +241,21 @@ func (n *Node) fetchPiece(ctx context.Context, l queue, m storage.MissingChunk, 
 	p := n.files.peer(from)
 	p.length[l], p.shunned = nextLength(l, length, got, took), retry{}
 	n.files.waitingSince = time.Now()
+	if l == slowQueue {
+		p.noteSlowPiece(got, took)
+	}
 	n.files.mu.Unlock()
 	return got, nil
+}
+
+// noteSlowPiece averages the time for a byte, not the rate: a shaper lets some pieces pass at once.
+func (p *filePeer) noteSlowPiece(bytes int, took time.Duration) {
+	perByte := max(took, time.Millisecond).Seconds() / float64(max(bytes, 1))
+	if p.slowRate == 0 {
+		p.slowRate = assumedFileRate
+	}
+	p.slowRate = 8 / (7/p.slowRate + perByte)
+	p.slowPieceAt = time.Now()
 }
 
 // nextLength adapts the length of pieces to the time of the last one.

@@ -79,6 +79,9 @@ type filePeer struct {
 	shunned retry
 	length  [queues]int // length of the next piece in bytes
 	conn    *pullConn
+
+	slowRate    float64   // bytes a second in which pieces have crossed a slow link; 0: none has
+	slowPieceAt time.Time // of the last one
 }
 
 func (f *files) init(n *Node) {

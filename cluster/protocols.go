@@ -54,7 +54,7 @@ func (n *Node) initProtocols() {
 	routed := func(name string) func(storage.NodeID, *tls.Conn) error {
 		return func(peer storage.NodeID, conn *tls.Conn) error { return n.serveRouted(peer, conn, name) }
 	}
-	n.protocols.handlers = map[string]StreamHandler{protoGreeting: n.serveGreeting}
+	n.protocols.handlers = map[string]StreamHandler{protoGreeting: n.serveGreeting, protoLines: n.serveLines}
 	n.protocols.byName = map[string]protocol{
 		protoLink:   {serve: func(peer storage.NodeID, conn *tls.Conn) error { return n.hub.Accept(peer, conn) }},
 		protoJoin:   {serve: func(peer storage.NodeID, conn *tls.Conn) error { return n.serveJoin(conn, peer) }},
@@ -66,6 +66,7 @@ func (n *Node) initProtocols() {
 		protoQuorum: n.featureProtocol(protoQuorum),
 
 		protoGreeting: n.featureProtocol(protoGreeting),
+		protoLines:    n.featureProtocol(protoLines),
 	}
 }
 

@@ -31,6 +31,7 @@ func (a *app) networkCommand() *cobra.Command {
 		networkList(a, "links", "List all links and their costs", printLinks),
 		networkList(a, "routes", "List the route to each node", printRoutes),
 		networkList(a, "graph", "Draw the nodes and their links", printGraph),
+		networkList(a, "sites", "List the sites, their slow lines, and what waits for those", printSites),
 		networkList(a, "services", "List the instances of all services", printInstances),
 		networkList(a, "pending", "List messages and pulls that wait, and why", printPending),
 		networkList(a, "bans", "List banned nodes", printBans),
@@ -104,6 +105,24 @@ func printGraph(w io.Writer, graph api.Graph) {
 				fmt.Fprintf(w, "  └ %s\t%s\t%.0fms\n", l.To, l.State, l.Cost)
 			}
 		}
+	}
+}
+
+func printSites(w io.Writer, sites api.Sites) {
+	if len(sites.Sites) == 0 {
+		fmt.Fprintln(w, "All reachable nodes are at one site.")
+		return
+	}
+	fmt.Fprintln(w, "SITE\tNODES")
+	where := "here"
+	for _, site := range sites.Sites {
+		fmt.Fprintf(w, "%s\t%s\n", where, strings.Join(site.Nodes, ", "))
+		where = "behind a line"
+	}
+	fmt.Fprintln(w, "\nLINE\tRATE\tWAITING")
+	for _, l := range sites.Lines {
+		fmt.Fprintf(w, "%s → %s\t%s\t%s\n", l.From, l.To, l.Rate(), l.Out.Describe())
+		fmt.Fprintf(w, "%s → %s\t%s\t%s\n", l.To, l.From, l.Rate(), l.In.Describe())
 	}
 }
 

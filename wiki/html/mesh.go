@@ -1,6 +1,7 @@
 package html
 
 import (
+	"context"
 	"encoding/hex"
 	"fmt"
 	"maps"
@@ -26,6 +27,11 @@ const maxNodeServices = 20
 // slowCost is from which cost on a link is drawn as slow.
 const slowCost = 500 // milliseconds
 
+// siteTopology is a [server.Topology] that knows of slow lines.
+type siteTopology interface {
+	Sites(ctx context.Context) api.Sites
+}
+
 type meshNode struct {
 	api.Node
 	behind uint64 // commits that it still lacks, if it is a neighbor
@@ -39,6 +45,9 @@ func (h *Handler) NodesPage(w http.ResponseWriter, r *http.Request) error {
 	show := &web.Mesh{Chrome: h.Chrome(r, "Nodes"), Self: h.NodeName, DataDir: h.DataDir(r)}
 	digest := h.Store.Stats().Digest
 	show.Digest = hex.EncodeToString(digest[:6])
+	if topology, ok := h.Topology.(siteTopology); ok {
+		show.Sites = topology.Sites(r.Context())
+	}
 	h.describeNodes(show, h.meshNodes())
 	h.nodeServices(show)
 	for _, f := range h.Folders() {
@@ -110,6 +119,8 @@ func (h *Handler) describeNodes(show *web.Mesh, nodes []meshNode) {
 		case !n.reached():
 			row.State = web.State{Class: "warn", Text: "Not reachable"}
 			away = append(away, n.Name)
+		case show.Sites.Beyond(n.Name):
+			row.Text = "Behind a slow line"
 		case n.behind > 0:
 			row.State = web.State{Class: "warn", Text: fmt.Sprintf("Still needs %s", web.Plural(int(n.behind), "edit"))}
 			late = append(late, n.Name)
@@ -142,6 +153,10 @@ func (h *Handler) describeNodes(show *web.Mesh, nodes []meshNode) {
 		show.Detail = "Keep writing. The other nodes work, and missing edits follow when the link is back."
 	case len(late) > 0:
 		show.Text, show.Detail = people(late)+" is catching up", "All "+strconv.Itoa(all)+" nodes answer. The last edits are on their way."
+	case len(show.Sites.Lines) > 0:
+		show.Text = "All is well"
+		show.Detail = fmt.Sprintf("All %d nodes answer, at %d sites. Edits cross between them before files do.",
+			all, len(show.Sites.Sites))
 	default:
 		show.Text, show.Detail = "All is well", fmt.Sprintf("All %d nodes answer, and each has all %s.", all, pages)
 	}

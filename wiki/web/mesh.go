@@ -2,6 +2,8 @@ package web
 
 import (
 	"math"
+
+	"github.com/erwik/erwik/internal/api"
 )
 
 // Mesh is the state of the mesh, as one node knows it.
@@ -15,6 +17,7 @@ type Mesh struct {
 	// OtherRules names the nodes that merge pages by other rules than this one.
 	OtherRules string
 	Nodes      []MeshNode
+	Sites      api.Sites    // empty without a slow line
 	Folders    []DiskFolder // kept equal to the wiki by this node
 	GitURL     string       // of the wiki as a git repository
 	GitProblem string       // why clones get no new edits, or empty

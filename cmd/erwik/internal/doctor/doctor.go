@@ -52,6 +52,8 @@ const (
 // Diagnose examines the node. It dials the node's own addresses, and changes nothing.
 func (n *Node) Diagnose(ctx context.Context) *api.Report {
 	h := n.Member.Health()
+	sites := n.Member.Topology().Sites(ctx)
+	allowForLines(&h, sites)
 	r := &api.Report{Node: n.Store.Node().String(), Name: n.Store.Name(), Version: n.Version, OK: true, Neighbors: []api.NeighborReport{}}
 	r.Findings = append(r.Findings, n.joinFinding(&h), n.diskFinding())
 	r.Findings = append(r.Findings, n.storeFindings()...)
@@ -66,13 +68,14 @@ func (n *Node) Diagnose(ctx context.Context) *api.Report {
 			"if it was your node, create a join token here: erwik token --data DIR"))
 	}
 	r.Findings = append(r.Findings, meshFindings(&h)...)
+	r.Findings = append(r.Findings, siteFindings(sites, n.olderNodes())...)
 	r.Findings = append(r.Findings, stallFindings(&h)...)
 	r.Findings = append(r.Findings, n.folderFindings()...)
 	r.Findings = append(r.Findings, n.gitFindings()...)
 	r.Findings = append(r.Findings, n.capabilityFindings()...)
 	r.Findings = append(r.Findings, n.Features...)
 	for i := range h.Peers {
-		r.Neighbors = append(r.Neighbors, n.neighborReport(&h.Peers[i]))
+		r.Neighbors = append(r.Neighbors, n.neighborReport(&h.Peers[i], sites.Beyond(h.Peers[i].Name)))
 	}
 	for _, f := range r.Findings {
 		r.OK = r.OK && f.Level != api.LevelAct
@@ -84,13 +87,13 @@ func (n *Node) Diagnose(ctx context.Context) *api.Report {
 }
 
 // neighborReport prefers a measured clock to the estimate from the node's last save, which may be outdated.
-func (n *Node) neighborReport(p *cluster.PeerHealth) api.NeighborReport {
+func (n *Node) neighborReport(p *cluster.PeerHealth, beyondLine bool) api.NeighborReport {
 	ahead, measured := n.ClockAhead(p.ID)
 	if !measured {
-		return neighborFinding(p)
+		return neighborFinding(p, beyondLine)
 	}
 	p.ClockAhead = 0
-	r := neighborFinding(p)
+	r := neighborFinding(p, beyondLine)
 	r.Clock, r.ClockBehind = max(0, ahead).Seconds(), max(0, -ahead).Seconds()
 	return r
 }

@@ -24,12 +24,12 @@ func TestStallsNeedAction(t *testing.T) {
 		{mesh.Health{State: mesh.StateUnreachable, GoneFor: 60}, api.LevelAct, "unreachable for 1m0s"},
 		{mesh.Health{State: mesh.StateUnreachable, Outdated: true}, api.LevelAct, "version mismatch"},
 	} {
-		if got := neighborFinding(&cluster.PeerHealth{Health: c.peer}); got.Level != c.level || !strings.Contains(got.Text, c.text) {
+		if got := neighborFinding(&cluster.PeerHealth{Health: c.peer}, false); got.Level != c.level || !strings.Contains(got.Text, c.text) {
 			t.Errorf("got %+v, want %s and %q", got.Finding, c.level, c.text)
 		}
 	}
 	lost := cluster.PeerHealth{Health: mesh.Health{State: mesh.StateAlive}, LostAdmission: cluster.Incident{What: "refused", At: time.Now()}}
-	if got := neighborFinding(&lost); got.Level != api.LevelAct || !strings.Contains(got.Text, "lost its admission") || !strings.HasSuffix(got.Text, ": refused") {
+	if got := neighborFinding(&lost, false); got.Level != api.LevelAct || !strings.Contains(got.Text, "lost its admission") || !strings.HasSuffix(got.Text, ": refused") {
 		t.Errorf("lost admission: %+v", got.Finding)
 	}
 	if got := stallFindings(&cluster.Health{FilesStalled: time.Minute}); len(got) != 1 || got[0].Level != api.LevelAct {

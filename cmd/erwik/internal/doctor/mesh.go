@@ -108,7 +108,7 @@ func alarmFinding(a cluster.Alarm) api.Finding {
 }
 
 // neighborFinding reports the state of another node.
-func neighborFinding(p *cluster.PeerHealth) api.NeighborReport {
+func neighborFinding(p *cluster.PeerHealth, beyondLine bool) api.NeighborReport {
 	r := api.NeighborReport{ID: p.ID.String(), Name: p.Name, Link: p.Link, Addresses: p.Addresses, Reachable: p.State == mesh.StateAlive,
 		Lacks: p.Lacks, LacksFor: p.LacksFor, Has: p.Leads, HasFor: p.LeadsFor, AsOf: p.GoneFor, Clock: p.ClockAhead.Seconds()}
 	r.Finding = api.Finding{Level: api.LevelOK, About: "node " + p.Name}
@@ -118,6 +118,8 @@ func neighborFinding(p *cluster.PeerHealth) api.NeighborReport {
 		r.LastError, r.ErrorAge = p.Trouble.What, time.Since(p.Trouble.At).Seconds()
 	}
 	switch {
+	case p.State == mesh.StateAlive && beyondLine:
+		describeBeyond(&r, p)
 	case p.State == mesh.StateAlive && p.Via == "":
 		r.Text = fmt.Sprintf("reachable, link %s, %.1f ms; %s", p.Link, 1000*p.RTT, balance(&r))
 	case p.State == mesh.StateAlive && (p.Link == "up" || p.Link == "slow"):
@@ -135,7 +137,8 @@ func neighborFinding(p *cluster.PeerHealth) api.NeighborReport {
 			r.Level, r.Do = api.LevelNote, "wait a moment"
 		}
 	}
-	if r.Reachable && r.Level == api.LevelOK && (p.LacksFor > lagTolerance.Seconds() || p.LeadsFor > lagTolerance.Seconds()) {
+	lags := api.Seconds(max(p.LacksFor, p.LeadsFor)) > lagTolerance
+	if r.Reachable && r.Level == api.LevelOK && lags && !beyondLine {
 		r.Level, r.Do = api.LevelNote, "if this does not change, check the network between them:  erwik network links"
 	}
 	noteStall(&r, p)

@@ -23,6 +23,11 @@ func (n *Node) statusRoutes() []route.Route {
 	}, {
 		Method: http.MethodGet, Path: route.V1 + "network/{what:nodes|links|routes|graph|pending|bans}", Summary: "Describes the mesh.",
 		Permission: route.Read, Limit: route.Costly, Handler: networkHandler(n.member.Topology(), n.toll.Nodes),
+	}, {
+		Method: http.MethodGet, Path: route.V1 + "network/sites", Summary: "Lists the sites, and what waits for their lines.",
+		Permission: route.Read, Limit: route.Costly, Handler: route.Returns(func(c route.Call) (api.Sites, error) {
+			return n.member.Topology().Sites(c.Context()), nil
+		}),
 	}}
 }
 

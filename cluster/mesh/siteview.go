@@ -1,0 +1,81 @@
+package mesh
+
+import (
+	"slices"
+
+	"github.com/erwik/erwik/cluster/routing"
+	"github.com/erwik/erwik/internal/api"
+)
+
+// Sites is network/sites, with the speeds and waiting commits of this node's own links only.
+func (c *Core) Sites() api.Sites {
+	view := api.Sites{Sites: []api.Site{}, Lines: []api.Line{}}
+	graph, costs := c.graph(), c.routes().Cost
+	nodes := slices.DeleteFunc(c.shown(), func(n *node) bool { return costs[n.place] == routing.Far })
+	siteOf, count := c.numberSites(graph, nodes)
+	if count == 1 {
+		return view
+	}
+	view.Sites = make([]api.Site, count)
+	for i, a := range nodes {
+		site := &view.Sites[siteOf[a.place]]
+		site.Nodes = append(site.Nodes, c.nameOf(a))
+		for _, b := range nodes[:i] {
+			cost := graph.Cost(a.place, b.place)
+			if cost == routing.Far || siteOf[a.place] == siteOf[b.place] {
+				continue
+			}
+			from, to := a, b
+			if costs[b.place] < costs[a.place] {
+				from, to = b, a
+			}
+			line := api.Line{From: c.nameOf(from), To: c.nameOf(to), Cost: millis(cost)}
+			if from == c.self() {
+				c.describeOwnLine(&line, to)
+			}
+			view.Lines = append(view.Lines, line)
+		}
+	}
+	return view
+}
+
+// numberSites returns the site of each place. The own one is 0, and has the nodes that are only slow for a moment.
+func (c *Core) numberSites(graph *routing.Graph, nodes []*node) (siteOf []int, count int) {
+	siteOf, count = make([]int, len(c.table.nodes)), 1
+	for _, n := range nodes {
+		if siteOf[n.place] != 0 || !n.distance.distant || !c.behindLine(n) {
+			continue
+		}
+		near := graph.From(n.place).Near
+		for place := range near.All() {
+			siteOf[place] = count
+		}
+		count++
+	}
+	return siteOf, count
+}
+
+func (c *Core) describeOwnLine(line *api.Line, to *node) {
+	line.Speed = to.link.speed
+	if len(to.holds) == 0 && len(c.vector.logs) > 0 { // the ends of a new link have not compared yet
+		return
+	}
+	line.Out, line.In = c.backlog(to, c.lagBeyond(to)), c.backlog(to, c.lead(to))
+}
+
+// lagBeyond is lag without the commits that have come from the neighbor's side of the line.
+func (c *Core) lagBeyond(n *node) (commits uint64) {
+	for _, l := range c.vector.logs {
+		if c.PathTo(l.id.Node).Next != n.id {
+			commits += l.held - min(l.held, n.holding(l))
+		}
+	}
+	return commits
+}
+
+func (c *Core) backlog(n *node, commits uint64) *api.Backlog {
+	if commits == 0 {
+		return &api.Backlog{}
+	}
+	return &api.Backlog{Commits: commits, Time: c.expected(n, commits).Seconds()}
+}

@@ -1,0 +1,165 @@
+//go:build nightly
+
+package integration
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"regexp"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/erwik/erwik/internal/lib/timing"
+)
+
+const (
+	largeBulk  = 200_000 // bytes; they would take a quarter of an hour or more
+	smallBulk  = 12_000
+	objectPath = "/-/api/v1/kv/films/intro"
+)
+
+// TestLineBulk: attachments and objects leave a line of 2,000 bit/s usable for pages.
+func TestLineBulk(t *testing.T) {
+	for name, check := range map[string]func(*twoSites){
+		"attachment":   (*twoSites).savesPassAttachment,
+		"object":       (*twoSites).savesPassObject,
+		"crosses once": (*twoSites).attachmentCrossesOnce,
+		"idle object":  (*twoSites).objectStaysHome,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newTwoSites(t, 2, 2, lineFeatures()...)
+			s.restartBehindLine(1540)
+			s.bothWays(linePatience)
+			s.awaitOneLink(linePatience)
+			check(s)
+		})
+	}
+}
+
+func (s *twoSites) savesPassAttachment() {
+	s.near[1].putFile("film.bin", randomBytes(largeBulk))
+	s.savesPass()
+	s.checkStatus(s.near, "Waiting for e.: no commits")
+	s.checkStatus(s.far, `\d+ KiB of 1 file, about \d+ minutes`)
+}
+
+// checkStatus wants all nodes of a site to see both sites, and what waits for the line, and to find no fault.
+func (s *twoSites) checkStatus(site []*node, waiting string) {
+	for _, n := range site {
+		out, err := n.operate("doctor")
+		s.t.Logf("doctor on %s:\n%s", n.name, out)
+		sites := "here: " + site[0].name + ", " + site[1].name + "; behind a slow line: e., e.\n"
+		if err != nil || !regexp.MustCompile("(?s)"+sites+".*"+waiting).MatchString(out) {
+			s.t.Errorf("want %q and %q, and no fault: %v", sites, waiting, err)
+		}
+		_, page, err := n.do("GET", "/-/nodes", nil, nil)
+		if !bytes.Contains(page, []byte("All 4 nodes answer, at 2 sites")) {
+			s.t.Errorf("%s: the page of nodes shows no sites: %v", n.name, err)
+		}
+	}
+}
+
+func (s *twoSites) savesPassObject() {
+	s.putObject(s.near[1])
+	asker := s.far[0]
+	if asker == s.awaitOneLink(linePatience)[1] { // the other one needs a tunnel
+		asker = s.far[1]
+	}
+	ctx, cancel := context.WithCancel(s.t.Context())
+	var asking sync.WaitGroup
+	defer asking.Wait()
+	defer cancel()
+	request, err := http.NewRequestWithContext(ctx, "GET", "http://"+asker.address+objectPath, nil)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	asking.Go(func() {
+		response, err := asker.client.Do(request)
+		if err == nil {
+			defer response.Body.Close()
+			text, _ := io.ReadAll(response.Body)
+			s.t.Errorf("the request for the object has ended early: %s: %.300q", response.Status, text)
+		} else if ctx.Err() == nil {
+			s.t.Errorf("the request for the object has failed: %v", err)
+		}
+	})
+	s.savesPass()
+}
+
+// putObject stores a large object, and waits until the far site knows of it.
+func (s *twoSites) putObject(n *node) {
+	s.t.Helper()
+	status, answer, err := n.do("PUT", objectPath, nil, bytes.NewReader(randomBytes(largeBulk)))
+	if err != nil || status != http.StatusOK {
+		s.t.Fatalf("PUT of the object: %d, %v: %.300s", status, err, answer)
+	}
+	s.crossing(linePatience, n)
+}
+
+// savesPass makes short saves at both sites in turn, while something large is crossing.
+func (s *twoSites) savesPass() {
+	began, before := time.Now(), s.line.carried()
+	ends := s.awaitOneLink(linePatience)
+	var slowest time.Duration
+	for i := range 6 {
+		timing.Pause(15 * time.Second)
+		site := [][]*node{s.near, s.far}[i%2]
+		took := s.crossing(linePatience, site[i/2%len(site)])
+		s.t.Logf("save %d took %v", i+1, took.Round(100*time.Millisecond))
+		slowest = max(slowest, took)
+		if across := s.linksAcross(); len(across) != 1 || across[0] != ends {
+			s.t.Errorf("the link has not stayed: %d cross the line", len(across))
+		}
+	}
+	rate := float64(s.line.carried()[0]-before[0]) / time.Since(began).Seconds()
+	s.t.Logf("meanwhile the line carried %.0f B/s to the far site", rate)
+	if rate < 60 {
+		s.t.Error("that is too little for a running transfer")
+	}
+	if slowest > 30*time.Second {
+		s.t.Errorf("the slowest save took %v, want at most 30 s", slowest)
+	}
+}
+
+func (s *twoSites) attachmentCrossesOnce() {
+	before, content := s.line.carried(), randomBytes(smallBulk)
+	s.near[1].putFile("plan.bin", content)
+	for _, n := range s.far {
+		took := within(s.t, 2*linePatience, n.name+" has the attachment", func() error { return n.holdsFile("plan.bin") })
+		s.t.Logf("%s has it after %v more", n.name, took.Round(time.Second))
+		n.awaitFile("plan.bin", content)
+	}
+	carried := s.line.carried()[0] - before[0]
+	s.t.Logf("the line carried %d bytes for %d", carried, smallBulk)
+	if carried >= 2*smallBulk {
+		s.t.Error("that is enough for two copies")
+	}
+}
+
+func (n *node) holdsFile(name string) error {
+	f, err := n.file(name)
+	if err == nil && f.Missing > 0 {
+		return errors.New("parts are missing")
+	}
+	return err
+}
+
+// objectStaysHome measures over the time in which the repair looks for blobs that a node lacks.
+func (s *twoSites) objectStaysHome() {
+	const seconds = 180
+	s.putObject(s.near[1])
+	timing.Pause(20 * time.Second)
+	before := s.line.carried()
+	timing.Pause(seconds * time.Second)
+	after := s.line.carried()
+	idle := max(after[0]-before[0], after[1]-before[1]) / seconds
+	s.t.Logf("idle with an object: %d B/s", idle)
+	if idle > 80 {
+		s.t.Errorf("the idle line carries %d B/s, want at most 80", idle)
+	}
+}

@@ -1,0 +1,82 @@
+package api
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/erwik/erwik/internal/lib/words"
+)
+
+// Sites is the response of GET network/sites. Both lists are empty in a mesh of one site.
+type Sites struct {
+	Sites []Site `json:"sites"` // that of this node first
+	Lines []Line `json:"lines"`
+}
+
+// Site is a group of reachable nodes with fast links between them.
+type Site struct {
+	Nodes []string `json:"nodes"`
+}
+
+// Line is a link between two sites. From is the end that is nearer to this node.
+type Line struct {
+	From  string  `json:"from"`
+	To    string  `json:"to"`
+	Cost  float64 `json:"cost_ms"`
+	Speed int64   `json:"bytes_per_s"` // as transfers to From measured it; 0 = unknown
+	// Out waits to go to To, and In to come from there. Only From knows them, and tells only nodes of its site.
+	Out *Backlog `json:"out,omitempty"`
+	In  *Backlog `json:"in,omitempty"`
+}
+
+// Backlog is what waits for a line in one direction. Only the receiving site knows of files.
+type Backlog struct {
+	Commits     uint64  `json:"commits"`
+	Files       int     `json:"files,omitempty"`
+	FileBytes   int64   `json:"file_bytes,omitempty"`
+	FilesMoving bool    `json:"files_moving,omitempty"` // a part of one has crossed in the last minutes
+	Time        float64 `json:"time_s"`                 // an estimate, for all of it
+}
+
+// Beyond reports whether a node is at another site than this one.
+func (s Sites) Beyond(node string) bool {
+	return slices.IndexFunc(s.Sites, func(site Site) bool { return slices.Contains(site.Nodes, node) }) > 0
+}
+
+// Rate describes the speed of the line for people.
+func (l Line) Rate() string {
+	if l.Speed == 0 {
+		return "rate not measured yet"
+	}
+	return fmt.Sprintf("about %d bit/s", 8*l.Speed)
+}
+
+// Describe says for people what waits, and for how long. A nil backlog is unknown.
+func (b *Backlog) Describe() string {
+	if b == nil {
+		return "not known here"
+	}
+	var parts []string
+	if b.Commits > 0 {
+		parts = append(parts, words.Count(b.Commits, "commit"))
+	}
+	if b.Files > 0 {
+		parts = append(parts, fmt.Sprintf("%d KiB of %s", (b.FileBytes+1023)/1024, words.Count(b.Files, "file")))
+	}
+	if len(parts) == 0 {
+		return "no commits"
+	}
+	return strings.Join(parts, " and ") + ", about " + roughly(Seconds(b.Time))
+}
+
+func roughly(d time.Duration) string {
+	switch {
+	case d < 90*time.Second:
+		return words.Count(max(1, int(d.Round(time.Second)/time.Second)), "second")
+	case d < 90*time.Minute:
+		return words.Count(int(d.Round(time.Minute)/time.Minute), "minute")
+	}
+	return words.Count(int(d.Round(time.Hour)/time.Hour), "hour")
+}
