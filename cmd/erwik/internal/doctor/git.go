@@ -48,22 +48,36 @@ const stallTolerance = time.Minute
 // electionTolerance is how long running voters may take to elect a leader.
 const electionTolerance = 30 * time.Second
 
+// lineElectionTolerance is the same if a leader may be behind a slow line.
+const lineElectionTolerance = 3 * time.Minute
+
 // leaderlessFinding says why the quorum has no leader.
 func (n *Node) leaderlessFinding() api.Finding {
 	voters, reachable := n.Quorum.Status().Voters, n.Member.Reachable()
 	if len(voters) == 0 { // any member could be one
 		voters = n.Store.Members()
 	}
-	var away []string
+	var away, distant []string
 	for _, id := range voters {
 		if !slices.Contains(reachable, id) {
 			away = append(away, cmp.Or(n.Member.NameOf(id), id.Short()))
+		} else if n.Member.PathTo(id).Distant {
+			distant = append(distant, cmp.Or(n.Member.NameOf(id), id.Short()))
 		}
 	}
 	switch waited := n.Quorum.Leaderless(); {
 	case len(away) > 0 && n.Quorum.IsLost():
 		return advise(api.LevelAct, "git", "clones get no new edits, because nodes that agree on the history can't be reached: "+strings.Join(away, ", "),
 			"start them again. If they are lost for good, "+recoverAdvice(n.Store.DiskFull()))
+
+	case waited > electionTolerance && len(distant) > 0 && waited < lineElectionTolerance:
+		return advise(api.LevelNote, "git", "a leader for the history is being elected, or its word has yet to cross a slow line",
+			"wait a few minutes")
+
+	case waited > electionTolerance && len(distant) > 0:
+		return advise(api.LevelAct, "git", "clones get no new edits: the history has had no leader for "+words.Duration(waited)+
+			", and these voters cannot vote across a slow line: "+strings.Join(distant, ", "),
+			"at the site that is to decide, "+recoverAdvice(n.Store.DiskFull()))
 
 	case waited > electionTolerance:
 		return advise(api.LevelAct, "git", "clones get no new edits: the nodes that agree on the history run, but have had no leader for "+words.Duration(waited),
