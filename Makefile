@@ -267,7 +267,7 @@ nightly-idle:
 
 nightly-lines:
 	$(GO) test -v -count=1 -timeout 2h -run 'Line|Site|Burst|Heals' ./cluster/mesh -line-seeds 16
-	ERWIK_TIMING=1 $(GO) test -v -count=1 -timeout 1h -parallel 5 -tags nightly -run 'TestLineTargets|TestLineTroubles' ./integration
+	ERWIK_TIMING=1 $(GO) test -v -count=1 -timeout 1h -parallel 5 -tags nightly -run 'TestLineTargets|TestLineTroubles|TestLineBulk' ./integration
 
 nightly-nodes:
 	ERWIK_CROWD_SAVES=1000 $(GO) test -v -count=1 -timeout 1h -tags nightly -run 'TestFifty|TestManyServices' ./integration
