@@ -131,3 +131,13 @@ func (n *Node) OpenToEdits() bool {
 	unlocked := n.cfg.EditToken == ""
 	return unlocked && n.awaitsWiki() || n.access.Identify(nil, route.Credentials{Unlocked: unlocked}).Can(route.Edit)
 }
+
+// HoldsRules lets the mesh check that a neighbor's page is under no rule that has yet to arrive.
+func (g greeter) HoldsRules(greeting json.RawMessage) bool {
+	select {
+	case <-g.accessOpen:
+		return g.access.Holds(greeting)
+	default:
+		return false
+	}
+}

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
+	"github.com/erwik/erwik/cmd/erwik/internal/remotesave"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/operate/https"
@@ -50,7 +51,7 @@ func (n *Node) openWiki() (err error) {
 		Site: s.Site, NodeName: s.Name, Version: s.Version, Commit: sourceCommit(),
 		Names: s.names(n.certificate), URLs: s.URLs, Proxies: s.Proxies, Trusted: s.trusted(), Private: s.Private,
 		EditToken: s.EditToken, Guesses: n.guesses, OperatorKey: n.operatorKey, Authority: n.access,
-		Services: n.services, Copying: n.member.Copying, SaveRemote: n.saveRemote,
+		Services: n.services, Copying: n.member.Copying, SaveRemote: remotesave.Sender{Mesh: n.member}.Save,
 	})
 	if err != nil {
 		return err
@@ -69,6 +70,12 @@ func (n *Node) mountWiki() error {
 		Git:      n.gitStatus, Folders: n.folderStatus, Backup: n.writeBackup, Sources: []metrics.Source{n.samples},
 		Team: true, LineBreaks: n.team.settings.LineBreaks, Credits: n.toll.CreditsEnabled,
 	})
+}
+
+func (n *Node) serveRemoteSaves() error {
+	receiver := remotesave.NewReceiver(n.wiki.Server, n.store)
+	n.onClose(receiver.Close)
+	return n.member.HandleStream(remotesave.Stream, receiver.Serve)
 }
 
 // Ready reports whether the node may be used, and otherwise why not.
