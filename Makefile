@@ -49,7 +49,7 @@ RACE_SKIP = $(VOLUME)|$(COMPUTING)
 # $(call waiting,PREFIX) matches the integration tests that call t.Parallel, because they mostly wait.
 waiting = ^($$(awk -F'[ (]' '/^func /{name=$$2} /^\tt.Parallel/{print name}' integration/*_test.go | grep ^$(1) | paste -sd'|'))\$$
 # Tests that call timing.Target.
-TIMED := ^Test(Ban|Fifty|FileOverSlowLink|FrozenProgram|Gossip|HardTexts|Hostile|Introduction|LargeBlockIsRefusedAtOnce|ManyServices|MessagesOnSlowLink|Services|SlowLink)$$
+TIMED := ^Test(Ban|Fifty|FirstCopyShowsCurrentPages|FileOverSlowLink|FrozenProgram|Gossip|HardTexts|Hostile|Introduction|LargeBlockIsRefusedAtOnce|ManyServices|MessagesOnSlowLink|Services|SlowLink)$$
 TAGS := nightly,compat,deploy
 
 # $(call tool,NAME) runs a tool of go.mod directly, because `go tool` succeeds if a signal kills the tool.

@@ -205,7 +205,7 @@ func TestStopOnFullDisk(t *testing.T) {
 
 	disk.leave(0)
 	n.start().awaitReady().awaitStatus(http.StatusOK, "/Kept.md", ann) // it has nobody to be behind
-	eventually(t, "a failed write of reputations", func() error { return holds(n.log, "maintain credits") })
+	eventually(t, "a failed write of reputations", func() error { return holds(n.log, "maintain reputation") })
 	n.stopCleanly()
 	noError(t, holds(n.log, "no saves are lost"))
 }

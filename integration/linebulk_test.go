@@ -34,7 +34,7 @@ func TestLineBulk(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := newTwoSites(t, 2, 2, lineFeatures()...)
+			s := newTwoSites(t, 2, 2, "--nats", "127.0.0.1:4222", "--runtime", "js")
 			s.restartBehindLine(1540)
 			s.bothWays(linePatience)
 			s.awaitQuiet()

@@ -219,8 +219,10 @@ func TestMessagesOnSlowLink(t *testing.T) {
 	w := newNetwork(t, "e1", "e2")
 	w.throttle("e1", "e2", "8kbit")
 	started := time.Now()
-	all := w.brokers("e1", "e2")
+	all := []*node{w.node("e1", natsInSpace).start().awaitReady()}
+	all = append(all, w.node("e2", natsInSpace, "--join", w.ip("e1")+":8000").start().awaitReady())
 	publisher, flood := all[0].nats(""), listenNATS(t, all[1].nats(""), "flood", "")
+	awaitRoutes(all...) // across a slow link, one opens only for a listener
 	eventually(t, "the queue overflows", func() error {
 		for range 200 {
 			publisher.Publish("flood", make([]byte, 100))

@@ -102,3 +102,26 @@ func TestLateNodeKeepsItsLinksFast(t *testing.T) {
 		}
 	}
 }
+
+// TestCopyMakesNoLinkSlow: acknowledgements wait behind a pull. Only a slow one makes the link slow.
+func TestCopyMakesNoLinkSlow(t *testing.T) {
+	for bytesPerTick, wantSlow := range map[int]bool{6000: false, 12: true} {
+		peer := storage.NodeID{2}
+		core := loneCore(t, peer)
+		core.LinkUp(core.now, peer, LinkInfo{RTT: time.Millisecond})
+		l := core.table.byID[peer].link
+		core.pulls.open = []*pull{{id: 1, from: l.node, began: core.now, progress: core.now}}
+		for range 10 {
+			l.queue.beat = true
+			core.pump(l)
+			for range 3 * time.Second / TickEvery {
+				core.Tick(core.now.Add(TickEvery))
+				core.PullProgress(core.now, 1, bytesPerTick)
+			}
+			core.Receive(core.now, peer, appendUvarints([]byte{frameVersion}, 0, l.flight.number))
+		}
+		if l.slow() != wantSlow {
+			t.Errorf("with %d bytes in each tick, the link costs %v", bytesPerTick, l.usual)
+		}
+	}
+}

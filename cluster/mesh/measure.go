@@ -1,6 +1,9 @@
 package mesh
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 const (
 	// A link between two sites begins with firstFrames of padding, because a shaper may have let its handshake pass
@@ -9,6 +12,9 @@ const (
 	firstFrameTime = 2 * time.Second
 	// sluggishTime is the round trip from which on two in a row make a link slow.
 	sluggishTime = 2 * slowCost
+	// A neighbor that lacks copyCommits commits is copying. A copy of quickCopy bytes a second is on no slow link.
+	copyCommits = 64
+	quickCopy   = 4 << 10
 )
 
 // measure computes the cost from what was measured.
@@ -112,6 +118,8 @@ func (c *Core) noteRoundTrip(l *link, f flight, whole time.Duration) {
 	switch {
 	case took < whole/2: // this node was late, not the link
 		l.queue.test = l.queue.test || f.padded && l.measuresSlow()
+	case took > l.rtt && !l.measuresSlow() && c.carriesCopy(l):
+		return
 	case f.padded && l.measuresSlow():
 		c.noteTest(l, took)
 	case f.padded && took >= firstFrameTime, l.twiceSluggish(f, took):
@@ -137,6 +145,15 @@ func (c *Core) noteRoundTrip(l *link, f flight, whole time.Duration) {
 			c.site.sluggishAt = c.now
 		}
 	}
+}
+
+// carriesCopy reports whether frames wait behind a copy, which fills the queue of any link. The end that pulls knows
+// whether that is quick; if it is not, that end finds the link slow for both.
+func (c *Core) carriesCopy(l *link) bool {
+	quick := func(p *pull) bool {
+		return p.from == l.node && float64(p.bytes) >= quickCopy*c.now.Sub(p.began).Seconds() && p.bytes > 0
+	}
+	return c.lag(l.node) >= copyCommits || slices.ContainsFunc(c.pulls.open, quick)
 }
 
 // twiceSluggish reports whether a frame that left after a sluggish answer got one, too. After a short cut, all

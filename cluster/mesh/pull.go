@@ -15,6 +15,7 @@ type pull struct {
 	ranges   []Range
 	began    Time
 	progress Time // when anything last came
+	bytes    int64
 }
 
 // pulls holds the open pulls, and the logs that need one.
@@ -147,7 +148,7 @@ func (c *Core) lacks(l *log) bool {
 
 func (c *Core) pullProgress(id uint64, bytes int) {
 	if p := c.pulls.find(id); p != nil && bytes > 0 {
-		p.progress = c.now
+		p.progress, p.bytes = c.now, p.bytes+int64(bytes)
 		if c.now.Sub(p.began) > pullTime { // short pulls can bring the same useless bytes again and again
 			c.delivering(p.from)
 		}
