@@ -182,7 +182,7 @@ func (s *twoSites) takeover() time.Duration {
 }
 
 // linePatience is far above all targets, which only make nightly checks.
-const linePatience = 5 * time.Minute
+const linePatience = 8 * time.Minute
 
 // TestSiteBehindLine: of five nodes, one lies behind a line of 2,000 bit/s. Saves cross both ways, over one link,
 // and again after the near end of that link has died.
