@@ -113,7 +113,9 @@ func TestFetchGoesOnWhereItEnded(t *testing.T) {
 	if err := b.cfg.Store.AddPart(t.Context(), id, 0, half); err != nil {
 		t.Fatal(err)
 	}
+	b.state.mu.Lock() // the loop of the node reads it
 	b.cfg.Join = []string{a.address()}
+	b.state.mu.Unlock()
 	b.spawn(func() { b.join(a.address(), b.cfg.Token) })
 	awaitFile(t, b, c.Hash, data)
 	if b.Dropped()["file_bytes"] != 0 {
