@@ -3,6 +3,7 @@
 package integration
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"testing"
@@ -59,9 +60,15 @@ func (s *twoSites) wantOneCrossing(name string, from, to []*node) {
 	noError(s.t, err)
 	crossings := 0
 	for _, n := range to {
-		var route story
-		noError(s.t, n.get("commits/"+p.Heads[0], &route))
-		for _, hop := range route.Hops {
+		var path story
+		eventually(s.t, "the route is noted", func() error { // that follows the storing
+			err := n.get("commits/"+p.Heads[0], &path)
+			if err == nil && len(path.Hops) == 0 {
+				return errors.New("not yet")
+			}
+			return err
+		})
+		for _, hop := range path.Hops {
 			if hop.Node == n.name && slices.ContainsFunc(from, func(f *node) bool { return f.name == hop.PulledFrom }) {
 				crossings++
 			}
