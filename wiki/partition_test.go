@@ -74,7 +74,7 @@ func TestEditFollowsRenameAcrossPartition(t *testing.T) {
 		want      string // r, r2
 	}{
 		"renamed":       {func(w *world) { w.rename("r", "r2") }, "to r2, " + edited},
-		"renamed twice": {func(w *world) { w.rename("r", "x"); w.rename("x", "r2"); w.write("x", "other") }, "to x, " + edited},
+		"renamed twice": {func(w *world) { w.rename("r", "x"); w.rename("x", "r2"); w.write("x", "other") }, "to r2, " + edited},
 		"edited there":  {func(w *world) { w.rename("r", "r2"); w.write("r2", "ONE\n\ntwo\n") }, "to r2, ONE\n\nTWO\n"},
 		"same line":     {func(w *world) { w.write("r", "one\n\n2\n"); w.rename("r", "r2") }, "to r2, 2 versions"},
 		"name reused":   {func(w *world) { w.rename("r", "r2"); w.write("r", "new\n\ntwo\n") }, "new\n\ntwo\n, " + edited},

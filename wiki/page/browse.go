@@ -19,14 +19,20 @@ const MaxList = 1000
 // short list and a cursor.
 const maxScanned = 2000
 
-// Revision reads an old revision of a page.
+// Revision reads an old revision of a name, or one that its page had under an earlier name.
 func (s *Service) Revision(name Name, h storage.Hash) (*storage.Commit, []byte, error) {
 	c, err := s.store.Commit(h)
-	if errors.Is(err, storage.ErrNotFound) || err == nil && (c.Path != name.Path() || !isPageKind(c.Kind)) {
+	if errors.Is(err, storage.ErrNotFound) || err == nil && !isPageKind(c.Kind) {
 		return nil, nil, fmt.Errorf("revision %s of %q: %w", h, name, ErrNoRevision)
 	}
 	if err != nil {
 		return nil, nil, fmt.Errorf("read revision %s of %q: %w", h, name, err)
+	}
+	if c.Path != name.Path() {
+		place, err := s.follow(c)
+		if err != nil || !slices.Contains(place.Via, name) {
+			return nil, nil, cmp.Or(err, fmt.Errorf("revision %s of %q: %w", h, name, ErrNoRevision))
+		}
 	}
 	if r, err := s.store.Revision(h); err != nil || r.Revoked {
 		return nil, nil, fmt.Errorf("revision %s of %q: %w", h, name, errors.Join(ErrNoRevision, err))

@@ -40,6 +40,7 @@ type Edit struct {
 	Author  string // a claim
 	Summary string
 	oldPath string // former path of the page, if the editor opened it before a move
+	lost    bool   // the page of Base is not the one at Name, so the two must not be merged
 }
 
 // Saved is the result of an edit.

@@ -121,20 +121,3 @@ func (s *Service) replan(steps []Step, replan func(i int) (Step, error)) error {
 	}
 	return nil
 }
-
-// Revert saves the text of an old revision as a new edit on e.Base, or on the current
-// heads with e.OnTop. It ignores e.Text.
-func (s *Service) Revert(ctx context.Context, e Edit, to storage.Hash) (Saved, error) {
-	c, text, err := s.Revision(e.Name, to)
-	if err != nil {
-		return Saved{}, err
-	}
-	if c.Kind == storage.KindDelete {
-		return Saved{}, &EditError{Field: "rev", Why: "that revision deleted the page; delete the page instead"}
-	}
-	e.Text = text
-	if e.Summary == "" {
-		e.Summary = "restored " + owner(c) + " version of " + minute(c)
-	}
-	return s.Save(ctx, e)
-}

@@ -102,33 +102,29 @@ func (s *Service) planCommit(ctx context.Context, e *Edit, heads []storage.Head,
 			return nil, err
 		}
 	}
-	if same {
-		return s.unchanged(cur)
+	outdated := !e.OnTop && len(e.Base) > 0 && !sameSet(set, e.Base)
+	if outdated {
+		if err := s.followPage(e, cur); err != nil {
+			return nil, err
+		}
 	}
-	if moved, err := s.followMove(ctx, e, cur); err != nil {
-		return nil, err
-	} else if moved {
-		return nil, storage.ErrHeadsMoved
+	if same && !e.lost {
+		return s.unchanged(cur)
 	}
 	if e.Delete && !cur.Live {
 		return nil, fmt.Errorf("delete %q: %w", e.Name, ErrNoPage)
 	}
 	newer := set
 	switch {
-	case e.OnTop || !cur.Live && len(e.Base) == 0 || sameSet(set, e.Base):
-		newer = nil
-	case len(e.Base) > 0:
+	case outdated:
 		if err := s.findBase(ctx, e); err != nil {
 			return nil, err
-		}
-		if cur.Live {
-			if moved, err := s.followLineage(e, set); err != nil || moved {
-				return nil, cmp.Or(err, storage.ErrHeadsMoved)
-			}
 		}
 		if newer, err = notAncestors(s.store, set, e.Base); err != nil {
 			return nil, err
 		}
+	case e.OnTop || !cur.Live || sameSet(set, e.Base):
+		newer = nil
 	}
 	if len(newer) == 0 {
 		p := s.draftOf(e, e.Text, cur, false)
@@ -249,9 +245,6 @@ func (s *Service) author(name string) storage.Ident {
 // findBase fetches the base of e if this node lacks it. It then returns ErrHeadsMoved,
 // because the heads may have changed while it waited.
 func (s *Service) findBase(ctx context.Context, e *Edit) error {
-	if err := s.findOldName(ctx, e); err != nil {
-		return err
-	}
 	missing, err := s.missingBase(e.Base, e.Name.Path(), e.oldPath)
 	if err != nil || len(missing) == 0 {
 		return err
@@ -301,7 +294,7 @@ func (s *Service) mergeEdit(ctx context.Context, e *Edit, cur *View, newer []sto
 	if len(e.Base) == 0 { // the editor may have seen a text that comes with the program
 		base.Text, base.Live = s.starter(e.Name)
 	}
-	if e.Delete || !cur.Live || !base.Live {
+	if e.Delete || e.lost || !cur.Live || !base.Live {
 		return result, s.newConflict(ctx, e, base, cur, newer)
 	}
 	if base.Clean() && cur.Clean() {

@@ -12,6 +12,7 @@ const (
 	RenderedPages  = 32 * mib
 	WholeViews     = 2 * RenderedPages // besides the rendered pages in them
 	MergedPages    = 20 * mib
+	PageNames      = 16 * mib // which pages each name has held
 	Menus          = 4 * mib
 	GitObjects     = 12 * mib
 	GitDeltas      = 8 * mib
@@ -24,7 +25,7 @@ const (
 	rest = 32 * mib
 
 	node = RequestBodies + Responses + RenderedPages + WholeViews + MergedPages + Menus + GitObjects + GitDeltas +
-		DatabaseBlocks + WaitingCommits + InlineCommits + CachedValues + rest
+		DatabaseBlocks + WaitingCommits + InlineCommits + CachedValues + PageNames + rest
 )
 
 // The further budgets of a node that runs a broker.

@@ -1,0 +1,108 @@
+package page
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/erwik/erwik/storage"
+)
+
+// Restore saves the text that a deleted page had last. If it was in conflict, all its
+// versions are back, and so is the conflict. e.Text and e.Base are ignored. A page that was
+// renamed and then deleted comes back under its last name.
+//
+// Errors: those of [Service.Save], and [ErrPageExists] if the page is not deleted.
+func (s *Service) Restore(ctx context.Context, e Edit) (Saved, error) {
+	if err := e.check(); err != nil {
+		return Saved{}, err
+	}
+	if e.Summary == "" {
+		e.Summary = "restored"
+	}
+	p, err := s.Page(ctx, e.Name)
+	if err != nil {
+		return Saved{}, err
+	}
+	if p.Live {
+		return Saved{}, fmt.Errorf("restore %q: %w", e.Name, ErrPageExists)
+	}
+	place, err := s.placeAfter(p.Heads)
+	if err != nil {
+		return Saved{}, err
+	}
+	if len(place.Names) > 0 {
+		return Saved{}, fmt.Errorf("restore %q: it was renamed to %q: %w", e.Name, place.target(e.Name), ErrPageExists)
+	}
+	if to := place.target(e.Name); to != "" && to != e.Name {
+		e.Name = to
+		return s.Restore(ctx, e)
+	}
+	for v := p.View; v.Latest != nil; {
+		if v, err = s.viewOf(ctx, sortedSet(v.Latest.Parents)); err != nil {
+			return Saved{}, fmt.Errorf("read last text of %q: %w", e.Name, err)
+		}
+		if v.Live {
+			return s.restore(ctx, &e, p.View, v)
+		}
+	}
+	return Saved{}, fmt.Errorf("restore %q: %w", e.Name, ErrNoPage)
+}
+
+func (s *Service) restore(ctx context.Context, e *Edit, gone, last *View) (Saved, error) {
+	versions := []Version{{Text: last.Text}}
+	if last.Conflict {
+		versions = slices.DeleteFunc(slices.Clone(last.Versions), func(v Version) bool { return v.Deleted })
+	}
+	drafts := make([]storage.Draft, len(versions))
+	for i, v := range versions {
+		drafts[i] = s.draftOf(e, v.Text, gone, false).draft
+		drafts[i].CheckHeads = i == 0 // the first draft moves them
+		if v.Commit != nil {
+			drafts[i].Author.Name = v.Commit.Author.Name
+		}
+	}
+	commits, err := s.store.Save(ctx, drafts...)
+	if errors.Is(err, storage.ErrHeadsMoved) {
+		err = ErrBusy
+	}
+	if err != nil {
+		return Saved{}, fmt.Errorf("restore %q: %w", e.Name, err)
+	}
+	saved := Saved{Name: e.Name, Commit: commits[0], Created: true}
+	for _, c := range commits {
+		saved.Heads = append(saved.Heads, c.Hash)
+	}
+	slices.SortFunc(saved.Heads, storage.Hash.Compare)
+	return saved, nil
+}
+
+// Revert saves the text of an old revision as a new edit on e.Base, or on the current
+// heads with e.OnTop. It ignores e.Text. The edit goes to the page of that revision, under its present
+// name, and never to another page that has taken e.Name.
+func (s *Service) Revert(ctx context.Context, e Edit, to storage.Hash) (Saved, error) {
+	c, text, err := s.Revision(e.Name, to)
+	if err != nil {
+		return Saved{}, err
+	}
+	if c.Kind == storage.KindDelete {
+		return Saved{}, &EditError{Field: "rev", Why: "that revision deleted the page; delete the page instead"}
+	}
+	place, err := s.follow(c)
+	if err != nil {
+		return Saved{}, err
+	}
+	switch name := place.target(e.Name); {
+	case slices.Contains(place.Names, e.Name):
+	case name == "" && s.IsLive(e.Name):
+		return Saved{}, &EditError{Field: "rev", Why: "it belongs to an earlier page of this name; copy its text to a new page"}
+	case name != "" && name != e.Name:
+		e.Name, e.Base, e.OnTop = name, nil, true
+	}
+	e.Text = text
+	if e.Summary == "" {
+		e.Summary = "restored " + owner(c) + " version of " + minute(c)
+	}
+	return s.Save(ctx, e)
+}
