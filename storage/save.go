@@ -25,6 +25,8 @@ type Draft struct {
 	Message    string
 	From       *Source
 	Import     string
+	// CommitterEmail replaces the node's address in the commit, unless it is empty.
+	CommitterEmail string
 }
 
 // Save commits all drafts in one synced batch, or none, and returns their commits in
@@ -87,6 +89,9 @@ func (s *Store) prepare(d *Draft, now time.Time) (*Commit, error) {
 		Committer: Ident{Name: s.cfg.Name, Email: s.cfg.Name + "@" + s.cfg.Host, Time: now.Unix()},
 		Parents:   slices.Clone(d.Parents),
 		Log:       LogID{Node: s.self}, Sequence: 1, Generation: 1,
+	}
+	if d.CommitterEmail != "" {
+		c.Committer.Email = d.CommitterEmail
 	}
 	if c.Author.Time == 0 {
 		c.Author.Time = now.Unix()

@@ -96,7 +96,7 @@ func (a *app) printSaved(verb string, s api.Saved, raw json.RawMessage, err erro
 
 func (a *app) pagePut() *cobra.Command {
 	var e editFlags
-	var allowEmpty bool
+	var allowEmpty, yes bool
 	c := e.add(a, a.client(&cobra.Command{
 		Use: "put PATH [FILE]", Short: "Save a page from a file or standard input", Args: cobra.RangeArgs(1, 2),
 		Example: "  erwik page put Guides/Install -m \"add arm64\" < Install.md",
@@ -109,7 +109,7 @@ func (a *app) pagePut() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			request := api.SaveRequest{Text: new(string(text)), Summary: e.summary, Author: e.author, Base: base}
+			request := api.SaveRequest{Text: new(string(text)), Summary: e.summary, Author: e.author, Base: base, Confirm: yes}
 			saved, raw, err := apiclient.Send[api.Saved](c.Context(), a.api(""), http.MethodPut, "pages/"+pagePath(args[0]), request)
 			if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == "conflict" {
 				if file := path.Base(args[0]) + ".mine.md"; os.WriteFile(file, text, 0o600) == nil {
@@ -120,6 +120,7 @@ func (a *app) pagePut() *cobra.Command {
 		},
 	}))
 	c.Flags().BoolVar(&allowEmpty, "allow-empty", false, "save the page even if the text is empty")
+	c.Flags().BoolVar(&yes, "yes", false, "save it even if the page has moved to wider readers since --base")
 	return c
 }
 
@@ -141,11 +142,12 @@ func (a *app) pageRemove() *cobra.Command {
 
 func (a *app) pageMove() *cobra.Command {
 	var e editFlags
-	var yes bool
+	var yes, attachments, closeOld bool
 	c := e.add(a, a.client(&cobra.Command{
 		Use: "mv FROM TO", Short: "Rename a page", Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			body := api.MoveRequest{From: args[0], To: args[1], Author: e.author, Summary: e.summary, Confirm: yes}
+			body.Attachments, body.CloseOld = attachments, closeOld
 			if c.Flags().Changed("base") {
 				base, err := a.fullHashes(c, args[0], e.base)
 				if err != nil {
@@ -157,16 +159,22 @@ func (a *app) pageMove() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if len(moved.Rules) > 0 {
+				fmt.Fprintf(a.stderr, "access rules were copied to %s\n", words.List(moved.Rules))
+			}
 			return a.print(raw, "moved %s %s\n", moved.Path, shortHash(moved.Commit))
 		},
 	}))
 	c.Flags().BoolVar(&yes, "yes", false, "move it even if that changes who can read")
+	c.Flags().BoolVar(&attachments, "attachments", false, "take its attachments along into a closed folder")
+	c.Flags().BoolVar(&closeOld, "close-old", false, "give the old name the new one's rule, which hides the old revisions (admins)")
 	return c
 }
 
 func (a *app) pageRevert() *cobra.Command {
 	var e editFlags
 	var rev string
+	var yes bool
 	c := e.add(a, a.client(&cobra.Command{
 		Use: "revert PATH [COMMIT]", Short: "Restore an old revision of a page", Args: cobra.RangeArgs(1, 2),
 		Example: "  erwik page revert Guides/Install 9f3c2ab…",
@@ -185,12 +193,13 @@ func (a *app) pageRevert() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			body := api.RevertRequest{Path: args[0], Rev: full, Author: e.author, Summary: e.summary, Base: base}
+			body := api.RevertRequest{Path: args[0], Rev: full, Author: e.author, Summary: e.summary, Base: base, Confirm: yes}
 			saved, raw, err := apiclient.Send[api.Saved](c.Context(), a.api(""), http.MethodPost, "revert", body)
 			return a.printSaved("reverted", saved, raw, err)
 		},
 	}))
 	c.Flags().StringVar(&rev, "rev", "", "revision to restore")
+	c.Flags().BoolVar(&yes, "yes", false, "restore it even if it was written for narrower readers")
 	return c
 }
 

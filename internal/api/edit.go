@@ -12,6 +12,8 @@ type SaveRequest struct {
 	Base    []string `json:"base,omitempty"`
 	// KeepBoth saves a text that conflicts as a second version, as a disconnected node does.
 	KeepBoth bool `json:"keep_both,omitempty"`
+	// Confirm lets the edit follow a rename to wider readers.
+	Confirm bool `json:"confirm,omitempty"`
 }
 
 // MoveRequest is the body of POST move.
@@ -24,6 +26,10 @@ type MoveRequest struct {
 	UpdateLinks *bool    `json:"update_links,omitempty"` // nil is true
 	DryRun      bool     `json:"dry_run,omitempty"`
 	Confirm     bool     `json:"confirm,omitempty"` // the move may change who can read
+	// Attachments takes the files along that would keep wider readers than their pages.
+	Attachments bool `json:"attachments,omitempty"`
+	// CloseOld gives the old name the rule of the new one, which hides the old revisions. It is for admins.
+	CloseOld bool `json:"close_old,omitempty"`
 }
 
 // RevertRequest is the body of POST revert.
@@ -33,6 +39,7 @@ type RevertRequest struct {
 	Author  string   `json:"author,omitempty"`
 	Summary string   `json:"summary,omitempty"`
 	Base    []string `json:"base,omitempty"`
+	Confirm bool     `json:"confirm,omitempty"` // the revision may come from a name with narrower readers
 }
 
 // RestoreRequest is the body of POST restore.
@@ -62,7 +69,8 @@ type Moved struct {
 	Heads   []format.Hash `json:"heads,omitempty"`
 	Pages   int           `json:"pages"`
 	Files   int           `json:"files"`
-	Updated []string      `json:"updated"` // pages whose links were changed
+	Updated []string      `json:"updated"`         // pages whose links were changed
+	Rules   []string      `json:"rules,omitempty"` // folders that got a copy of a rule
 }
 
 // ConvertRequest is the body of POST convert.

@@ -12,6 +12,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
+	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/internal/through"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -137,15 +138,21 @@ func (h *Handler) PutPage(w http.ResponseWriter, r *http.Request) error {
 	if body.Text == nil {
 		return server.BadRequest("body", `the field "text" is missing`)
 	}
-	e := page.Edit{Name: name, Text: []byte(*body.Text), Author: body.Author, Summary: body.Summary}
+	e := page.Edit{Name: name, Text: []byte(*body.Text), Author: body.Author, Summary: body.Summary, Confirm: body.Confirm}
 	if err := server.SetBase(&e, body.Base); err != nil {
 		return err
 	}
 	err = h.saveJSON(w, r, e)
 	_, conflict := errors.AsType[*page.ConflictError](err)
 	conflict = conflict || errors.Is(err, page.ErrUnknownBase) && h.Copying() != nil // a neighbor could not merge it
-	if conflict && body.KeepBoth {
-		e.Beside = true
+	if !body.KeepBoth {
+		return err
+	}
+	e.Beside = true
+	if change, ok := errors.AsType[*scoped.ChangeError](err); ok {
+		return h.saveWithWarning(w, r, e, change.Kept())
+	}
+	if conflict {
 		return h.saveJSON(w, r, e)
 	}
 	return err
@@ -231,12 +238,14 @@ func (h *Handler) Move(w http.ResponseWriter, r *http.Request) error {
 	}
 	moved, err := h.Server.Move(w, r, catalog.Move{
 		From: body.From, To: body.To, Base: e.Base, Author: body.Author, Summary: body.Summary,
-		UpdateLinks: body.UpdateLinks == nil || *body.UpdateLinks, DryRun: body.DryRun, Allow: h.AllowMove(body.Confirm),
+		UpdateLinks: body.UpdateLinks == nil || *body.UpdateLinks, DryRun: body.DryRun,
+		Confirm: body.Confirm, Attachments: body.Attachments, CloseOld: body.CloseOld,
 	})
 	if err != nil {
 		return err
 	}
 	answer := api.Moved{From: body.From, Path: string(moved.Name), Pages: moved.Pages, Files: moved.Files, Updated: api.Map(moved.Updated, func(n page.Name) string { return string(n) })}
+	answer.Rules = moved.Rules
 	if moved.Commit == nil {
 		return server.AnswerJSON(w, r, http.StatusOK, answer)
 	}
@@ -258,7 +267,7 @@ func (h *Handler) Revert(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return server.BadRequest("rev", "%v", err)
 	}
-	e := page.Edit{Name: name, Author: body.Author, Summary: body.Summary}
+	e := page.Edit{Name: name, Author: body.Author, Summary: body.Summary, Confirm: body.Confirm}
 	if err := server.SetBase(&e, body.Base); err != nil {
 		return err
 	}

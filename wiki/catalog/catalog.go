@@ -12,6 +12,7 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -23,6 +24,8 @@ type Catalog struct {
 	reads, writes *route.Scope // see Within
 	// Watch gets each page that is entered. It may only be set before Load.
 	Watch func(*page.Page)
+	// Readers is asked before a move or a link takes text to another name. It is nil without access rules.
+	Readers *scoped.Readers
 	*entries
 }
 

@@ -69,6 +69,10 @@ func (l *links) Resolve(target string, wiki bool) (string, bool) {
 		return "", false
 	}
 	name, err := page.ParseName(withoutSuffix(names[0]))
+	isShown := l.finder == finder(l.catalog) // the index of links does not depend on rules
+	if err == nil && isShown && wiki && !strings.ContainsAny(target[:1], "/.") {
+		name = l.catalog.PlaceOf(l.from, name)
+	}
 	return string(name), err == nil
 }
 

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -29,6 +30,12 @@ type Move struct {
 	Author, Summary string
 	// Allow, if not nil, gets the old and new name of all that moves, before anything is saved. Its error refuses the move.
 	Allow func(from, to string) error
+	// Confirm accepts that the move changes who can read.
+	Confirm bool
+	// Attachments takes the files along that only the moved pages link to, if they would keep wider readers.
+	Attachments bool
+	// CloseOld gives the old name the rule of the new one, which hides the old revisions. Only admins may.
+	CloseOld bool
 }
 
 // Moved describes what a move has changed, or would change.
@@ -37,6 +44,7 @@ type Moved struct {
 	Pages   int       // how many pages got new names
 	Files   int
 	Updated []page.Name     // pages whose links were changed, by their new names
+	Rules   []string        // folders that got a copy of a rule
 	Commit  *storage.Commit // of the first moved page; nil for a dry run
 }
 
@@ -47,7 +55,10 @@ const maxMoved = 50_000
 // ones. All other links lead to the same pages as before, even if a moved page now has their
 // short name. Pages that come into the folder during the move stay where they are.
 //
-// Errors: *[page.NameError], *[page.EditError], [page.ErrNoPage], [page.ErrPageExists],
+// The access rules of a folder are copied to its new name first. A move that still changes who can read
+// needs m.Confirm. No page gets a link with a name that some of its readers may not know.
+//
+// Errors: *[scoped.ChangeError], *[page.NameError], *[page.EditError], [page.ErrNoPage], [page.ErrPageExists],
 // [page.ErrInConflict], [page.ErrBusy] if the page was edited since Base, and those of
 // storage.
 func (c *Catalog) Move(ctx context.Context, m Move) (*Moved, error) {
@@ -62,11 +73,17 @@ func (c *Catalog) Move(ctx context.Context, m Move) (*Moved, error) {
 	if strings.Trim(m.From, "/") == string(to) {
 		return nil, &page.EditError{Field: "to", Why: "it is the name that the page has"}
 	}
-	if m.Summary == "" {
-		m.Summary = fmt.Sprintf("moved from %s to %s", strings.Trim(m.From, "/"), to)
+	p := &movePlan{
+		Move: m, from: strings.TrimSuffix(m.From, "/"), to: string(to),
+		names: make(map[string]string), updated: make(map[page.Name]bool),
 	}
-	p := &movePlan{Move: m, names: make(map[string]string), updated: make(map[page.Name]bool)}
-	if err := c.planNames(p, string(to)); err != nil {
+	if m.Summary == "" {
+		m.Summary = p.defaultSummary()
+	}
+	if err := c.planNames(p); err != nil {
+		return nil, err
+	}
+	if err := c.planReaders(p); err != nil {
 		return nil, err
 	}
 	all := slices.Sorted(maps.Keys(p.names))
@@ -87,7 +104,7 @@ func (c *Catalog) Move(ctx context.Context, m Move) (*Moved, error) {
 			return nil, err
 		}
 	}
-	moved := &Moved{Name: to}
+	moved := &Moved{Name: to, Rules: p.readers.Copies()}
 	for old := range p.names {
 		if strings.HasPrefix(old, page.FilesFolder) {
 			moved.Files++
@@ -96,6 +113,9 @@ func (c *Catalog) Move(ctx context.Context, m Move) (*Moved, error) {
 		}
 	}
 	if !m.DryRun {
+		if err := p.readers.Save(ctx); err != nil {
+			return nil, err
+		}
 		moved.Commit, err = c.pages.Move(ctx, m.Author, m.Summary, steps, func(i int) (page.Step, error) {
 			step, err := c.planStep(ctx, p, all[i])
 			if errors.Is(err, page.ErrNoPage) && len(p.names) > 1 { // a user deleted it
@@ -111,16 +131,21 @@ func (c *Catalog) Move(ctx context.Context, m Move) (*Moved, error) {
 // movePlan says which pages and files a move concerns.
 type movePlan struct {
 	Move
-	names   map[string]string  // old names of pages and files, to new ones
-	updated map[page.Name]bool // pages whose links change, by their new names
+	from, to string // without slashes
+	isFolder bool
+	readers  *scoped.Plan
+	names    map[string]string  // old names of pages and files, to new ones
+	updated  map[page.Name]bool // pages whose links change, by their new names
 	// before and after know where links lead.
 	before, after *moving
 	only          func(markdown.Reference) bool // chooses among the links that would change; nil: all
 }
 
+func (p *movePlan) defaultSummary() string { return fmt.Sprintf("moved from %s to %s", p.from, p.to) }
+
 // planNames finds the new names of all pages and files that move.
-func (c *Catalog) planNames(p *movePlan, to string) error {
-	from := strings.TrimSuffix(p.From, "/")
+func (c *Catalog) planNames(p *movePlan) error {
+	from, to := p.from, p.to
 	name, err := page.ParseName(from)
 	if err != nil {
 		return err
@@ -129,7 +154,8 @@ func (c *Catalog) planNames(p *movePlan, to string) error {
 	if live {
 		p.names[from] = to
 	}
-	if !live || from != p.From {
+	p.isFolder = !live || from != p.From
+	if p.isFolder {
 		if err := c.movedBelow(p, from+"/", to+"/"); err != nil {
 			return err
 		}
@@ -182,6 +208,12 @@ func (c *Catalog) movedBelow(p *movePlan, from, to string) error {
 // planStep plans what happens to a page or file. It gets its new name, or only its links
 // change.
 func (c *Catalog) planStep(ctx context.Context, p *movePlan, name string) (page.Step, error) {
+	step, err := c.planDrafts(ctx, p, name)
+	p.guardSummary(step, name)
+	return step, err
+}
+
+func (c *Catalog) planDrafts(ctx context.Context, p *movePlan, name string) (page.Step, error) {
 	renamed := p.names[name]
 	if file, ok := strings.CutPrefix(name, page.FilesFolder); ok {
 		return c.planFile(page.FileName(file), strings.TrimPrefix(renamed, page.FilesFolder))

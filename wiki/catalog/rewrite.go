@@ -117,6 +117,9 @@ func (c *Catalog) rewrite(ctx context.Context, p *movePlan, from *page.Page, ren
 		if p.only != nil && !p.only(l) {
 			continue
 		}
+		if p.only == nil && p.readers.Widens(want, string(renamed)) {
+			continue // some readers of the page may not know the name; the old address leads on
+		}
 		var written string
 		if l.Wiki {
 			written = p.wikiTarget(l, renamed, was, want)

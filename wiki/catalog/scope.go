@@ -14,7 +14,7 @@ import (
 // Within returns the catalog for one caller, who uses pages: it knows only the names in reads, and its
 // moves change only those in writes. It is for queries and moves, and shares all entries with c.
 func (c *Catalog) Within(pages *page.Service, reads, writes *route.Scope) *Catalog {
-	return &Catalog{pages: pages, reads: reads, writes: writes, entries: c.entries}
+	return &Catalog{pages: pages, reads: reads, writes: writes, Readers: c.Readers, entries: c.entries}
 }
 
 func (c *Catalog) hides(e *entry) bool { return !c.reads.Has(e.name) }

@@ -38,7 +38,7 @@ func (c *Catalog) SplitUploads(ctx context.Context, name page.FileName, self sto
 	}
 	ending := path.Ext(string(name))
 	renamed, err := page.ParseFileName(fmt.Sprintf("%s-%.6s%s", strings.TrimSuffix(string(name), ending), own.Hash, ending))
-	if err != nil || c.pages.FileLive(renamed) {
+	if err != nil || c.pages.FileLive(renamed) || c.Readers.Widens(name.Shown(), renamed.Shown()) {
 		return nil // there is no such name to give
 	}
 	plan := &movePlan{names: map[string]string{name.Shown(): renamed.Shown()}, updated: map[page.Name]bool{}}

@@ -266,7 +266,7 @@ const shownUpdated = 20
 // whyNotMoved describes why a page can't have a new name, or returns nil for other errors.
 func whyNotMoved(err error, to string) *web.Notice {
 	if errors.Is(err, server.ErrReadersChange) {
-		return &web.Notice{Class: "warn", Text: "Not renamed yet: other access rules hold at “" + to + "”, so this changes who can read."}
+		return &web.Notice{Class: "warn", Text: "Not renamed yet: " + err.Error() + "."}
 	}
 	if denied, ok := errors.AsType[*route.Error](err); ok && denied.Status == http.StatusForbidden {
 		return &web.Notice{Class: "bad", Text: sentence(denied.Detail)}

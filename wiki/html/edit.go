@@ -235,7 +235,7 @@ func (h *Handler) act(w http.ResponseWriter, r *http.Request, f *pageForm) error
 		}
 		if c, _, err := h.Pages.Revision(f.name, rev); err == nil && c.From != nil {
 			back := server.ShownPath(c.From.Path)
-			err := h.rename(w, r, catalog.Move{From: f.moved(), To: back, UpdateLinks: true, Retitle: true, Author: e.Author, Summary: e.Summary, Allow: h.AllowMove(false)})
+			err := h.rename(w, r, catalog.Move{From: f.moved(), To: back, UpdateLinks: true, Retitle: true, Author: e.Author, Summary: e.Summary})
 			if errors.Is(err, server.ErrReadersChange) {
 				return h.movePage(w, r, f.name, back, whyNotMoved(err, back))
 			}
@@ -249,7 +249,7 @@ func (h *Handler) act(w http.ResponseWriter, r *http.Request, f *pageForm) error
 		}
 		err := h.rename(w, r, catalog.Move{
 			From: f.moved(), To: to, Base: e.Base, UpdateLinks: !f.values.Has("keep_links"), Retitle: true, Author: e.Author, Summary: e.Summary,
-			Allow: h.AllowMove(f.values.Get("confirm") == to),
+			Confirm: f.values.Get("confirm") == to, Attachments: f.values.Has("attachments"), CloseOld: f.values.Has("close_old"),
 		})
 		if notice := whyNotMoved(err, to); notice != nil {
 			return h.movePage(w, r, f.name, to, notice)

@@ -32,11 +32,14 @@ func (s *Service) CarryEdits(ctx context.Context, name Name, self storage.NodeID
 		return err
 	}
 	to := place.settled[0]
+	if s.mayCross(name.Path(), to) != nil {
+		return nil // nobody is there to confirm wider readers, so the edits stay as a conflict
+	}
 	drafts, err := s.carriedDrafts(ctx, r, edited, to)
 	if err != nil || len(drafts) == 0 {
 		return err
 	}
-	cleared := Edit{Name: name, Delete: !rest.Live, Author: edited.Latest.Author.Name, Summary: "carried an edit to " + string(to)}
+	cleared := Edit{Name: name, Delete: !rest.Live, Author: edited.Latest.Author.Name, Summary: s.carriedSummary(name, to)}
 	_, err = s.store.Save(ctx, append(drafts, s.draftOf(&cleared, rest.Text, p.View, false).draft)...)
 	return err
 }
@@ -81,6 +84,7 @@ func (s *Service) carriedDrafts(ctx context.Context, r *rename, edited *View, to
 	draft := func(by *storage.Commit, text []byte) storage.Draft {
 		d := s.draftOf(&Edit{Name: to}, text, target.View, false).draft
 		d.Author, d.Message = by.Author, by.Message
+		d.CommitterEmail = by.Committer.Email // it may name the user who sent an import
 		return d
 	}
 	versions := edited.Versions

@@ -39,6 +39,8 @@ type Edit struct {
 	Allow   func(heads []storage.Hash, exists bool) error
 	Author  string // a claim
 	Summary string
+	// Confirm accepts that the text comes from a name with narrower readers than the one that it is saved under.
+	Confirm bool
 	oldPath string // former path of the page, if the editor opened it before a move
 	lost    bool   // the page of Base is not the one at Name, so the two must not be merged
 }

@@ -40,9 +40,15 @@ func (s *Service) followPage(e *Edit, cur *View) error {
 	to := place.target(e.Name)
 	undecided := !cur.Live && len(place.shown()) > 1
 	moves := to != "" && to != e.Name && !undecided && !e.Delete
+	if moves && e.Beside && s.mayFollow(e, to, opened...) != nil {
+		return nil // it stays with its readers, beside the rename
+	}
 	e.lost = to != e.Name && !moves
 	if moves {
 		e.Name = to
+	}
+	if err := s.mayFollow(e, e.Name, opened...); err != nil && !e.Delete {
+		return err
 	}
 	e.oldPath = ""
 	if opened[0].Path != e.Name.Path() {

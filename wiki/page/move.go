@@ -73,7 +73,7 @@ func (s *Service) Move(ctx context.Context, author, summary string, steps []Step
 		end, size := done, 0
 		for ; end < len(steps) && end < done+most && size < maxStepBytes; end++ {
 			for _, d := range steps[end] {
-				d.CheckHeads, d.IfHeads, d.Author, d.Message = true, d.Parents, s.author(check.Author), check.Summary
+				d.CheckHeads, d.IfHeads, d.Author, d.Message = true, d.Parents, s.author(check.Author), cmp.Or(d.Message, check.Summary)
 				drafts, size = append(drafts, d), size+len(d.Content)
 			}
 		}

@@ -100,6 +100,9 @@ func (s *Service) Revert(ctx context.Context, e Edit, to storage.Hash) (Saved, e
 	case name != "" && name != e.Name:
 		e.Name, e.Base, e.OnTop = name, nil, true
 	}
+	if err := s.mayFollow(&e, e.Name, c); err != nil {
+		return Saved{}, err
+	}
 	e.Text = text
 	if e.Summary == "" {
 		e.Summary = "restored " + owner(c) + " version of " + minute(c)

@@ -1,6 +1,10 @@
 package page
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/erwik/erwik/storage"
+)
 
 // Through returns the service for one caller. store must be a filter of the service's own store, and
 // visible filters the starter pages. checkWrite refuses an edit before anything is read or uploaded.
@@ -14,6 +18,33 @@ func (s *Service) Through(store Store, visible func(name string) bool, checkWrit
 		return s.starter(name)
 	}
 	return &restricted
+}
+
+// mayCross returns an error if text that was written under one path would get wider readers under a name.
+func (s *Service) mayCross(fromPath string, to Name) error {
+	from, _ := ShownPath(fromPath)
+	if s.crossing == nil || from == string(to) {
+		return nil
+	}
+	return s.crossing(from, string(to))
+}
+
+// mayFollow returns an error unless an edit may be saved under a name, although it was begun on commits under others.
+func (s *Service) mayFollow(e *Edit, to Name, opened ...*storage.Commit) error {
+	for _, c := range opened {
+		if err := s.mayCross(c.Path, to); err != nil && !e.Confirm {
+			return err
+		}
+	}
+	return nil
+}
+
+// carriedSummary is the summary under an old name whose edits went to another, which it names if its readers may know.
+func (s *Service) carriedSummary(old, to Name) string {
+	if s.mayCross(to.Path(), old) != nil {
+		return "carried an edit"
+	}
+	return "carried an edit to " + string(to)
 }
 
 // reread returns a cached view with its commits as this service's store shows them.

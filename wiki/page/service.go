@@ -50,6 +50,8 @@ type Config struct {
 	Clock func() time.Time
 	// Logger gets what a person should know. Nil: nothing is logged.
 	Logger *slog.Logger
+	// CheckReaders returns an error if somebody may read the name to who may not read from. Nil: nobody.
+	CheckReaders func(from, to string) error
 }
 
 // Service reads and edits the pages of one node. Its methods may be called
@@ -58,6 +60,7 @@ type Service struct {
 	store      Store
 	whole      Store // store without the filter of Through; cached views come from it
 	checkWrite func(name string) error
+	crossing   func(from, to string) error // see mayCross
 	fetch      Fetcher
 	starter    func(Name) ([]byte, bool)
 	filtered   bool
@@ -96,7 +99,7 @@ var (
 func NewService(cfg Config) *Service {
 	s := &Service{
 		store: cfg.Store, whole: cfg.Store, checkWrite: func(string) error { return nil },
-		fetch: cfg.Fetch, starter: cfg.Starter, clock: cfg.Clock,
+		fetch: cfg.Fetch, starter: cfg.Starter, clock: cfg.Clock, crossing: cfg.CheckReaders,
 		log:       cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)),
 		views:     lru.New[string, *View](viewCacheCost, nil),
 		marked:    lru.New[string, Marked](viewCacheCost, nil),

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/wiki/catalog"
+	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/metrics"
 	"github.com/erwik/erwik/wiki/page"
@@ -40,16 +41,18 @@ func (s *Server) Move(w http.ResponseWriter, r *http.Request, m catalog.Move) (m
 }
 
 // ErrReadersChange refuses a move that would change who can read, until it is confirmed.
-var ErrReadersChange = errors.New("wiki: other access rules hold at the new name, so the move changes who can read")
+var ErrReadersChange = scoped.ErrChange
 
 // AllowMove returns the function for [catalog.Move.Allow] that checks the principal's rights.
+//
+// Deprecated: [Server.Move] checks them itself, and lets rules follow a folder. Set [catalog.Move.Confirm].
 func (s *Server) AllowMove(confirmed bool) func(from, to string) error {
 	if !s.Principal.Accounts {
 		return nil
 	}
 	return func(from, to string) error {
 		err := cmp.Or(s.Principal.CheckWrite(from), s.Principal.CheckWrite(to))
-		if err == nil && !confirmed && s.Audience(from) != s.Audience(to) {
+		if err == nil && !confirmed && (s.Readers.Widens(from, to) || s.Readers.Widens(to, from)) {
 			return ErrReadersChange
 		}
 		return err

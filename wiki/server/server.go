@@ -17,6 +17,7 @@ import (
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/fedwiki"
 	"github.com/erwik/erwik/wiki/folder"
+	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/metrics"
@@ -55,8 +56,9 @@ type Server struct {
 	Services   Services                       // nil for a wiki without services
 	Registry   registry.Registry              // the typed form of Services
 	Federated  *fedwiki.Index
-	Private    bool // see Config
-	Team       bool // see Config
+	Readers    *scoped.Readers // who would gain or lose the right to read; nil without an authority
+	Private    bool            // see Config
+	Team       bool            // see Config
 	LineBreaks func() bool
 	Credits    func() bool
 	// ReadRemote reads pages that this node has not copied yet. Nil for a single node.
@@ -144,8 +146,9 @@ func New(cfg Config) (*Server, error) {
 	if s.front, err = newFront(&cfg); err != nil {
 		return nil, err
 	}
+	s.Readers = scoped.NewReaders(cfg.Authority, s.isOccupied)
 	s.Pages = page.NewService(page.Config{
-		Store: cfg.Store, Fetch: s.Mesh, Starter: starter.Page, Clock: clock, Logger: s.Log,
+		Store: cfg.Store, Fetch: s.Mesh, Starter: starter.Page, Clock: clock, Logger: s.Log, CheckReaders: s.Readers.Check,
 	})
 	s.Metrics.Add(s.samples)
 	for _, source := range cfg.Sources {
@@ -157,7 +160,7 @@ func New(cfg Config) (*Server, error) {
 		return nil, err
 	}
 	s.Federated = fedwiki.NewIndex()
-	s.Catalog.Watch = s.enter
+	s.Catalog.Watch, s.Catalog.Readers = s.enter, s.Readers
 	s.stopWatch = cfg.Store.Watch(s.countCommits)
 	s.running, s.stop = context.WithCancel(context.Background())
 	s.followState()

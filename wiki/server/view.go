@@ -26,6 +26,8 @@ func (s *Server) For(p route.Principal) *Server {
 	view.Store = scopedStore{scoped.New(whole.Store, p), whole.Store}
 	view.Pages = whole.Pages.Through(view.Store, p.Reads.Has, p.CheckWrite)
 	view.Catalog = whole.Catalog.Within(view.Pages, p.Reads, p.Writes)
+	view.Readers = whole.Readers.For(p)
+	view.Catalog.Readers = view.Readers
 	view.Federated = whole.Federated.Within(p.Reads)
 	if p.Reads != nil {
 		view.Folders = func() []folder.Status { return nil } // their states name files
@@ -64,6 +66,33 @@ func (s *Server) Audience(name string) string {
 		return ""
 	}
 	return s.Guard.authority.Audience(name)
+}
+
+// isOccupied reports whether any page or file has a name or lies below it.
+func (s *Server) isOccupied(folder string) (bool, error) {
+	pages := s.whole.Pages
+	if pages.Exists(folder) || pages.Exists(page.FilesFolder+folder) {
+		return true, nil
+	}
+	if s.whole.Catalog.Count(folder) > 0 { // also pages that come with the program
+		return true, nil
+	}
+	for after := ""; ; {
+		below, next, err := pages.Pages(folder+"/", after, 1)
+		if err != nil || len(below) > 0 {
+			return len(below) > 0, err
+		}
+		if after = next; next == "" {
+			break
+		}
+	}
+	for after := ""; ; {
+		files, next, err := pages.Files(folder+"/", after, 1)
+		if err != nil || len(files) > 0 || next == "" {
+			return len(files) > 0, err
+		}
+		after = next
+	}
 }
 
 // RightsChanged is closed when anybody's rights may have changed.

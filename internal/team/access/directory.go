@@ -72,6 +72,7 @@ type Directory struct {
 	attempts *attempts
 	sessions *lru.Cache[string, ticket] // cookies whose signatures were verified
 	audit    auditLog
+	noted    *lru.Cache[string, time.Time] // see NoteActivity
 	stop     func()
 	closed   <-chan struct{}
 
@@ -89,7 +90,7 @@ type Directory struct {
 func Open(cfg Config) *Directory {
 	d := &Directory{
 		cfg: cfg, tables: openTables(cfg.Store), hasher: newHasher(), attempts: newAttempts(),
-		sessions: lru.New[string, ticket](cachedLogins, nil),
+		sessions: lru.New[string, ticket](cachedLogins, nil), noted: lru.New[string, time.Time](cachedLogins, nil),
 	}
 	d.changed.Store(new(make(chan struct{})))
 	unwatch := cfg.Store.Watch(func(commits []storage.Committed) { // after the tables

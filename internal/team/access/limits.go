@@ -20,6 +20,9 @@ const (
 	providerSession     = 24 * time.Hour // so that a removal at the provider takes effect
 	linkTTL, maxLinkTTL = 72 * time.Hour, 30 * 24 * time.Hour
 
+	noteEvery = time.Minute // an import of many requests is one entry of the audit log
+
 	cachedLogins = 4096
+	cachedNames  = 100_000 // of people, in comparisons of rules
 	syncWait     = 30 * time.Second
 )

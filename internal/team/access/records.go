@@ -137,28 +137,32 @@ type removal struct{}
 
 func (r removal) narrow(removal, bool) removal { return r }
 
+const ruleType = "access-rule"
+
 type tables struct {
-	users     *record.Table[user]
-	passwords *record.Table[password]
-	tokens    *record.Table[token]
-	groups    *record.Table[group]
-	rules     *record.Table[rule]
-	removals  *record.Table[removal]
-	barriers  *record.Table[barrier]
-	epochs    *record.Table[removal] // see epoch.go
+	users      *record.Table[user]
+	passwords  *record.Table[password]
+	tokens     *record.Table[token]
+	groups     *record.Table[group]
+	rules      *record.Table[rule]
+	removals   *record.Table[removal]
+	barriers   *record.Table[barrier]
+	epochs     *record.Table[removal] // see epoch.go
+	activities *record.Table[activity]
 }
 
 func openTables(s *storage.Store) tables {
 	return tables{
 		record.Open[user](s, "access-user"), record.Open[password](s, "access-password"), record.Open[token](s, "access-token"),
-		record.Open[group](s, "access-group"), record.Open[rule](s, "access-rule"), record.Open[removal](s, "access-removal"),
+		record.Open[group](s, "access-group"), record.Open[rule](s, ruleType), record.Open[removal](s, "access-removal"),
 		record.Open[barrier](s, "access-barrier"), record.Open[removal](s, "access-epoch"),
+		record.Open[activity](s, "access-activity"),
 	}
 }
 
 func (t tables) close() error {
 	return errors.Join(t.users.Close(), t.passwords.Close(), t.tokens.Close(), t.groups.Close(), t.rules.Close(),
-		t.removals.Close(), t.barriers.Close(), t.epochs.Close())
+		t.removals.Close(), t.barriers.Close(), t.epochs.Close(), t.activities.Close())
 }
 
 // narrowing is a value that combines with a concurrent or revoked one, without gaining a right.

@@ -15,14 +15,22 @@ import (
 // Rules lists all rules by folder.
 func (d *Directory) Rules() ([]api.Rule, error) {
 	return read(d, func(s *state) ([]api.Rule, error) {
-		return api.Map(slices.Sorted(maps.Keys(s.governing)), func(folder string) api.Rule {
+		all := []api.Rule{}
+		for _, folder := range s.rulesIn("") {
 			shown := s.describeRule(folder, s.governing[folder])
 			if r := s.rules[folder]; !r.Own || len(r.Read) > 1 || len(r.Write) > 1 {
-				shown.Warnings = []string{"the rule for " + shown.Folder +
-					" was changed concurrently or by a banned node, so all its versions hold; set it again"}
+				copied, err := d.isCopy(folder, r)
+				if err != nil {
+					return nil, err
+				}
+				if !copied {
+					shown.Warnings = []string{"the rule for " + shown.Folder +
+						" was changed concurrently or by a banned node, so all its versions hold; set it again"}
+				}
 			}
-			return shown
-		}), nil
+			all = append(all, shown)
+		}
+		return all, nil
 	})
 }
 

@@ -29,6 +29,8 @@ type state struct {
 	externals             map[external]string // → user; "" if the user was removed
 	governing             map[string]rule     // by folder, with what they inherit
 	principals            *lru.Cache[caller, route.Principal]
+	changes               *lru.Cache[[2]string, route.ReaderChange] // by the folders of two rules
+	entriesOfUsers        func() map[string][]string                // see indexEntries
 
 	accounts   bool   // the wiki has users, rules or single sign-on
 	restricted bool   // it has or had rules
@@ -79,6 +81,12 @@ func (s *state) index() {
 	for id, g := range s.groups {
 		s.groupNames.add(g.Name, id)
 	}
+	s.indexRules()
+	s.changes, s.entriesOfUsers = newChanges(), sync.OnceValue(s.indexEntries)
+}
+
+// indexRules fills governing.
+func (s *state) indexRules() {
 	for _, folder := range slices.Sorted(maps.Keys(s.rules)) { // parents first
 		if r := s.rules[folder]; r.Own {
 			s.governing[folder] = r

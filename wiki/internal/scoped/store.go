@@ -75,6 +75,10 @@ func (s *Store) redact(r storage.Revision) storage.Revision {
 		r.Commit = new(*r.Commit)
 		r.From = nil
 	}
+	if to, carried := strings.CutPrefix(strings.TrimSpace(r.Message), "carried an edit to "); carried && s.hides(to+storage.PageSuffix) {
+		r.Commit = new(*r.Commit)
+		r.Message = "carried an edit"
+	}
 	if names, isMove := strings.CutPrefix(strings.TrimSpace(r.Message), "moved from "); isMove {
 		const between = " to " // which may also be part of a name
 		for i := range names {

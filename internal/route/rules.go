@@ -1,0 +1,37 @@
+package route
+
+import "context"
+
+// Rules is the side of an [Authority] that moving text needs. An authority without it has no rules.
+type Rules interface {
+	// Rulebook returns the present rules for a caller. It fails while the node cannot know them.
+	Rulebook(by Principal) (Rulebook, error)
+	// NoteActivity puts an import or a push into the audit log. Repetitions of a topic within a minute are left out.
+	NoteActivity(ctx context.Context, by Identity, topic, action string) error
+}
+
+// Rulebook is the access rules at one moment, and the changes that a move plans. Names are those of pages,
+// folders, or files below "-/files/". It is not safe for concurrent use.
+type Rulebook interface {
+	// Compare returns who would gain and lose the right to read a text that moves. Planned copies count.
+	Compare(from, to string) ReaderChange
+	// Readers names who may read, besides admins. It is nil if everybody may.
+	Readers(name string) []string
+	// Folders returns the folders with a rule that the caller may read, in order.
+	Folders() []string
+	// Follow plans copies of the rules at and below a folder that the caller may read, unless its new name has
+	// rules there. It returns the folders that get them.
+	Follow(from, to string) (copies []string, err error)
+	// Hide plans that an old name, and all below it, is closed to those who may not read the new one.
+	Hide(old, renamed string) error
+	// Save writes what was planned. Each later save of this node follows it in the log.
+	Save(ctx context.Context) error
+}
+
+// ReaderChange is the difference between the readers of two names. Its lists must not be changed.
+type ReaderChange struct {
+	// From and To are the folders whose rules hold; "/" is the whole wiki.
+	From, To string
+	// Gain and Lose name users, and those who have no name: "visitors", "new users", "new members of @group".
+	Gain, Lose []string
+}

@@ -1,0 +1,181 @@
+package access
+
+import (
+	"context"
+	"crypto/sha256"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/internal/lib/lru"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
+)
+
+// rulebook implements [route.Rulebook]. All rules that it writes lack Own, so they only narrow.
+type rulebook struct {
+	directory *Directory
+	by        route.Principal
+	present   *state
+	future    *state // with the planned copies; present until there is one
+	planned   map[string]plannedRule
+}
+
+type plannedRule struct {
+	rule
+	source string // the folder from which it comes
+}
+
+// Rulebook implements [route.Rules].
+func (d *Directory) Rulebook(by route.Principal) (route.Rulebook, error) {
+	s, err := d.current()
+	if err != nil {
+		return nil, err
+	}
+	if len(s.awaited) > 0 {
+		return nil, errAwaiting
+	}
+	return &rulebook{directory: d, by: by, present: s, future: s}, nil
+}
+
+func (b *rulebook) Compare(from, to string) route.ReaderChange {
+	s := b.future
+	fromFolder, before := s.ruleOf(from)
+	toFolder, after := s.ruleOf(to)
+	folders := [2]string{fromFolder, toFolder}
+	change := route.ReaderChange{From: shownFolder(fromFolder), To: shownFolder(toFolder)}
+	if fromFolder == toFolder {
+		return change
+	}
+	if known, found := s.changes.Get(folders); found {
+		return known
+	}
+	change.Gain, change.Lose = s.gainers(before.Read, after.Read), s.gainers(after.Read, before.Read)
+	s.changes.Put(folders, change, 1+len(change.Gain)+len(change.Lose))
+	return change
+}
+
+func newChanges() *lru.Cache[[2]string, route.ReaderChange] {
+	return lru.New[[2]string, route.ReaderChange](cachedNames, nil)
+}
+
+func (b *rulebook) Readers(name string) []string {
+	_, r := b.future.ruleOf(name)
+	return b.future.readersOf(r.Read)
+}
+
+func (b *rulebook) Folders() []string {
+	return slices.DeleteFunc(b.future.rulesIn(""), func(folder string) bool { return !b.by.Reads.Has(folder) })
+}
+
+// rulesIn returns the folders with a rule that are a folder or lie below it, parents first.
+func (s *state) rulesIn(folder string) (found []string) {
+	for name := range s.governing {
+		if folder == "" || name == folder || strings.HasPrefix(name, folder+"/") {
+			found = append(found, name)
+		}
+	}
+	slices.Sort(found)
+	return found
+}
+
+func (b *rulebook) Follow(from, to string) (copies []string, err error) {
+	if from == "" || len(b.future.rulesIn(to)) > 0 {
+		return nil, nil
+	}
+	for _, source := range b.present.rulesIn(from) {
+		if !b.by.Reads.Has(source) {
+			continue
+		}
+		folder := to + source[len(from):]
+		if err := b.plan(folder, b.present.rules[source], source); err != nil {
+			return nil, err
+		}
+		copies = append(copies, folder)
+	}
+	if len(copies) > 0 {
+		b.future = b.future.with(copies, b.planned)
+	}
+	return copies, nil
+}
+
+// with returns a state in which the folders have their planned rules.
+func (s *state) with(folders []string, planned map[string]plannedRule) *state {
+	next := *s
+	next.rules, next.governing, next.changes = maps.Clone(s.rules), map[string]rule{}, newChanges()
+	for _, folder := range folders {
+		next.rules[folder] = planned[folder].rule
+	}
+	next.indexRules()
+	return &next
+}
+
+func (b *rulebook) Hide(old, renamed string) error {
+	if !b.by.Can(route.Admin) {
+		return b.by.Deny("set the rule of an old name")
+	}
+	old, renamed = strings.TrimPrefix(old, "-/files/"), strings.TrimPrefix(renamed, "-/files/")
+	for _, folder := range append(b.present.rulesIn(old), old) {
+		moved := renamed + folder[len(old):]
+		if len(b.Compare(folder, moved).Lose) == 0 {
+			continue
+		}
+		source, r := b.future.ruleOf(moved)
+		if err := b.plan(folder, r.narrow(b.present.rules[folder], false), source); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (b *rulebook) plan(folder string, r rule, source string) error {
+	if _, err := b.directory.cfg.ParseFolder(folder); err != nil {
+		return err
+	}
+	if b.planned == nil {
+		b.planned = map[string]plannedRule{}
+	}
+	r.Own = false
+	b.planned[folder] = plannedRule{r, source}
+	return checkRoom("rules", len(b.present.governing)+len(b.planned)-1, maxRules)
+}
+
+// Save keeps a rule in force that was set since the plan was made.
+func (b *rulebook) Save(ctx context.Context) error {
+	if len(b.planned) == 0 {
+		return nil
+	}
+	return b.directory.change(func(now *state) error {
+		for _, folder := range slices.Sorted(maps.Keys(b.planned)) {
+			p := b.planned[folder]
+			if !reflect.DeepEqual(now.rules[folder], b.present.rules[folder]) {
+				p.rule = p.narrow(now.rules[folder], false)
+			}
+			why := note(b.by.Identity, "copied the rule for %s to %s, with a move", shownFolder(p.source), folder)
+			if err := b.directory.rules.PutNoted(ctx, "/"+folder, p.rule, why); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// isCopy reports whether the rule of a folder is as a move has written it. A rule that is left of concurrent
+// or revoked versions can look the same, but has no note of its own.
+func (d *Directory) isCopy(folder string, r rule) (noted bool, err error) {
+	stored, err := d.rules.Get("/" + folder)
+	if err != nil || r.Own || len(stored.Revoked) > 0 {
+		return false, err
+	}
+	versions := map[[sha256.Size]byte]bool{}
+	for _, v := range stored.Versions() {
+		versions[v.ID] = reflect.DeepEqual(v.Value, r)
+	}
+	err = d.cfg.Store.RecordCommits(format.RecordPath(ruleType, stored.Key), func(c storage.Revision, content []byte) error {
+		noted = noted || c.Message != "" && versions[sha256.Sum256(content)]
+		return nil
+	})
+	return noted, err
+}

@@ -1,0 +1,262 @@
+package scoped
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// Readers tells who may read a name, and who would gain or lose that right if text moved. Whatever moves text, a
+// summary or a name from one name to another asks [Plan.Compare], through one of the shorthands here.
+//
+// The nil Readers is a wiki without rules. It is safe for concurrent use.
+type Readers struct {
+	rules    route.Rules
+	occupied func(folder string) (bool, error)
+	by       route.Principal
+}
+
+// NewReaders returns the readers by an authority, which may be nil. occupied reports whether any page or file,
+// hidden or not, has a name or lies below it.
+func NewReaders(authority route.Authority, occupied func(folder string) (bool, error)) *Readers {
+	rules, found := authority.(route.Rules)
+	if !found {
+		return nil
+	}
+	return &Readers{rules: rules, occupied: occupied}
+}
+
+// For returns the readers for a principal's moves. Without it, moves are the node's own, and take all rules along.
+func (r *Readers) For(by route.Principal) *Readers {
+	if r == nil {
+		return nil
+	}
+	return &Readers{r.rules, r.occupied, by}
+}
+
+// Plan begins a move under the present rules.
+func (r *Readers) Plan() (*Plan, error) {
+	if r == nil {
+		return &Plan{}, nil
+	}
+	book, err := r.rules.Rulebook(r.by)
+	if err != nil {
+		return nil, err
+	}
+	return &Plan{book: book, readers: r}, nil
+}
+
+// Check returns a *[ChangeError] if somebody may read to who may not read from.
+func (r *Readers) Check(from, to string) error {
+	plan, err := r.Plan()
+	if err != nil {
+		return err
+	}
+	return plan.Check(from, to)
+}
+
+// Widens reports whether somebody may read to who may not read from, or the rules are unknown.
+func (r *Readers) Widens(from, to string) bool { return r.Check(from, to) != nil }
+
+// IsClosed reports whether some readers of the top of the wiki may not read a name.
+func (r *Readers) IsClosed(name string) bool { return r.Widens(name, "") }
+
+// Plan is one move of one or many names, with the rules that it will write. It is not safe for concurrent use.
+type Plan struct {
+	book    route.Rulebook // nil without rules
+	readers *Readers
+	copies  []string
+}
+
+// Compare returns who would gain and lose the right to read a text that moves from one name to another.
+func (p *Plan) Compare(from, to string) route.ReaderChange {
+	if p.book == nil {
+		return route.ReaderChange{}
+	}
+	return p.book.Compare(from, to)
+}
+
+// Widens reports whether somebody would gain the right to read.
+func (p *Plan) Widens(from, to string) bool { return len(p.Compare(from, to).Gain) > 0 }
+
+// Check returns a *[ChangeError] if somebody would gain the right to read.
+func (p *Plan) Check(from, to string) error {
+	if change := p.Compare(from, to); len(change.Gain) > 0 {
+		return &ChangeError{From: from, To: to, Changes: []route.ReaderChange{change}}
+	}
+	return nil
+}
+
+// CheckWrite returns an error unless the mover may change a name.
+func (p *Plan) CheckWrite(name string) error {
+	if p.readers == nil || !p.readers.by.Accounts {
+		return nil
+	}
+	return p.readers.by.CheckWrite(name)
+}
+
+// Follow lets the rules of a folder follow it, unless its new name has pages or rules.
+func (p *Plan) Follow(from, to string) error {
+	if p.book == nil {
+		return nil
+	}
+	occupied, err := p.readers.occupied(to)
+	if err != nil || occupied {
+		return err
+	}
+	copies, err := p.book.Follow(from, to)
+	p.copies = append(p.copies, copies...)
+	return err
+}
+
+// Copies returns the folders that get a rule by [Plan.Follow].
+func (p *Plan) Copies() []string { return p.copies }
+
+// MayHide reports whether the mover may call [Plan.Hide].
+func (p *Plan) MayHide() bool { return p.readers != nil && p.readers.by.Can(route.Admin) }
+
+// Hide closes an old name, and so its revisions, to those who may not read the new one. Only admins may.
+func (p *Plan) Hide(old, renamed string) error {
+	if p.book == nil {
+		return nil
+	}
+	return p.book.Hide(old, renamed)
+}
+
+// Save writes the planned rules. Call it before the first page moves.
+func (p *Plan) Save(ctx context.Context) error {
+	if p.book == nil {
+		return nil
+	}
+	return p.book.Save(ctx)
+}
+
+// Who names the readers of a name, for a sentence.
+func (p *Plan) Who(name string) string {
+	var names []string
+	if p.book != nil {
+		names = p.book.Readers(name)
+	}
+	if names == nil {
+		return "everyone"
+	}
+	return list(append(names, "admins"))
+}
+
+// ClosedTwin returns a closed folder that would hold a name but for its capitals, or "". The mover may read it.
+func (p *Plan) ClosedTwin(name string) (twin string) {
+	if p.book == nil {
+		return ""
+	}
+	for _, closed := range p.book.Folders() {
+		for folder := range route.Folders(name) {
+			if folder != closed && strings.EqualFold(folder, closed) && p.Widens(closed, name) {
+				twin = closed // the deepest one
+			}
+		}
+	}
+	return twin
+}
+
+// ErrChange is what each [ChangeError] is.
+var ErrChange = errors.New("wiki: other access rules hold at the new name, so the move changes who can read")
+
+// ChangeError refuses to move text until somebody confirms that its readers change.
+type ChangeError struct {
+	From, To string
+	Changes  []route.ReaderChange // one for each pair of rules
+	IsRename bool                 // otherwise the text is an edit, an old revision or a template
+	// Attachments are files that would keep their readers, although their pages lose some.
+	Attachments []string
+	// CanHide is whether the mover may close the old name.
+	CanHide bool
+}
+
+// Narrows reports whether somebody would lose the right to read.
+func (e *ChangeError) Narrows() bool {
+	for _, change := range e.Changes {
+		if len(change.Lose) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// maxListed is how many people, files or pairs of folders a message names.
+const maxListed = 20
+
+// Summary names the folders and the people.
+func (e *ChangeError) Summary() string {
+	var parts []string
+	for _, change := range e.Changes[:min(len(e.Changes), maxListed)] {
+		var who []string
+		if len(change.Gain) > 0 {
+			who = append(who, list(change.Gain)+" would gain")
+		}
+		if len(change.Lose) > 0 {
+			who = append(who, list(change.Lose)+" would lose")
+		}
+		parts = append(parts, fmt.Sprintf("under the rule for “%s” instead of “%s”, %s the right to read",
+			change.To, change.From, strings.Join(who, ", and ")))
+	}
+	if more := len(e.Changes) - maxListed; more > 0 {
+		parts = append(parts, fmt.Sprintf("%d more folders change", more))
+	}
+	return fmt.Sprintf("taking text from “%s” to “%s” changes who can read: %s",
+		shown(e.From), shown(e.To), strings.Join(parts, "; "))
+}
+
+// Remains says what stays readable under the old names, or is empty.
+func (e *ChangeError) Remains() string {
+	if !e.IsRename || !e.Narrows() {
+		return ""
+	}
+	remains := fmt.Sprintf("The old revisions stay readable at “%s”", shown(e.From))
+	if len(e.Attachments) > 0 {
+		remains += ", and so do the attachments " + list(e.Attachments)
+	}
+	return remains
+}
+
+func (e *ChangeError) Error() string {
+	return strings.TrimSuffix(e.Summary()+". "+e.Remains(), ". ")
+}
+
+// Kept says why an edit has stayed under the name that its page had, and how to go on.
+func (e *ChangeError) Kept() string {
+	return fmt.Sprintf("the page is now “%s”, which %s can read too, so the edit stays at “%s”. "+
+		"To publish it, copy it into that page; to keep it closed, resolve the conflict", e.To, list(e.Changes[0].Gain), e.From)
+}
+
+// Is makes it an [ErrChange].
+func (e *ChangeError) Is(target error) bool { return target == ErrChange }
+
+// Problem describes it for the API.
+func (e *ChangeError) Problem() (status int, code, next string) {
+	next = `if that is intended, send "confirm": true`
+	if len(e.Attachments) > 0 {
+		next += `; "attachments": true takes the attachments along`
+	}
+	if e.CanHide {
+		next += `; "close_old": true hides the old revisions`
+	}
+	return http.StatusConflict, "readers_change", next
+}
+
+func shown(name string) string { return strings.TrimPrefix(name, page.FilesFolder) }
+
+// list joins names as in a sentence.
+func list(names []string) string {
+	if more := len(names) - maxListed; more > 0 {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:maxListed], ", "), more)
+	}
+	if last := len(names) - 1; last > 0 {
+		return strings.Join(names[:last], ", ") + " and " + names[last]
+	}
+	return strings.Join(names, "")
+}
