@@ -107,7 +107,7 @@ func folderFor(readers *scoped.Plan, name page.Name) string {
 
 // isLinkedByOthers reports whether a page that does not move links to a file, even a hidden page.
 func (c *Catalog) isLinkedByOthers(file string, p *movePlan) bool {
-	c.mu.RLock()
+	c.readGraph()
 	defer c.mu.RUnlock()
 	return slices.ContainsFunc(c.linked[file], func(e *entry) bool { return p.names[e.name] == "" })
 }

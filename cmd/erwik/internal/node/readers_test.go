@@ -1,0 +1,155 @@
+package node
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/erwik/erwik/internal/api"
+)
+
+// office is a wiki for all users, in which only hana reads HR. Rita is a reader, and root an admin.
+type office struct{ operator, root, hana, rita caller }
+
+func newOffice(t *testing.T, cfg Config) office {
+	o := office{operator: startAsOperator(t, cfg)}
+	o.root = o.operator.addUser("root", api.RoleAdmin)
+	o.hana = o.operator.addUser("hana", api.RoleEditor)
+	o.rita = o.operator.addUser("rita", api.RoleReader)
+	o.operator.restrict("/", "users", "users")
+	o.operator.restrict("HR", "hana", "hana")
+	return o
+}
+
+// lacks fails if a response has one of the texts.
+func (c caller) lacks(path string, texts ...string) {
+	c.t.Helper()
+	body := c.want(200, "GET", path, "")
+	for _, text := range texts {
+		if strings.Contains(body, text) {
+			c.t.Fatalf("%s has %q: %s", path, text, body)
+		}
+	}
+}
+
+func (c caller) move(from, to string) {
+	c.t.Helper()
+	c.want(201, "POST", "move", fmt.Sprintf(`{"from": %q, "to": %q, "confirm": true}`, from, to))
+}
+
+func TestConfirmationNamesFoldersAndPeople(t *testing.T) {
+	o := newOffice(t, Config{})
+	o.operator.want(204, "PATCH", "groups/board", `{"add": ["rita"]}`)
+	o.operator.restrict("Board", "@board", "@board")
+	o.operator.restrict("Public", "everyone", "users")
+	o.operator.restrict("Staff", "hana", "hana")
+	o.hana.create("HR/Plan", "a")
+	for to, text := range map[string]string{
+		"Plan":        "“/” instead of “HR”, rita and new users would gain the right to read",
+		"Public/Plan": "“Public” instead of “HR”, visitors, rita and new users would gain",
+		"Board/Plan":  "rita and new members of @board would gain, and hana would lose the right to read",
+	} {
+		o.root.want(409, "POST", "move", fmt.Sprintf(`{"from": "HR/Plan", "to": %q}`, to), "readers_change", text)
+	}
+	o.hana.want(201, "POST", "move", `{"from": "HR/Plan", "to": "Staff/Plan"}`) // another rule, but the same people
+}
+
+func TestRenameWritesNoClosedName(t *testing.T) {
+	o := newOffice(t, Config{})
+	o.hana.create("HR/Case", "Notes")
+	o.hana.create("HR/List", "[[HR/Case]]")
+	o.hana.create("Index", "Ask about [[HR/Case]]")
+	o.hana.want(201, "POST", "move", `{"from": "HR/Case", "to": "HR/Sick leave of Carl"}`, `"updated":["HR/List"]`)
+	o.rita.want(200, "GET", "/Index.md", "", "Ask about [[HR/Case]]")
+
+	o.hana.create("HR/Policy", "[case](Sick%20leave%20of%20Carl.md) [[List]]")
+	o.hana.move("HR/Policy", "Policy")
+	o.rita.lacks("/Policy.md", "HR")
+
+	o.hana.create("Notes", "a")
+	o.hana.want(201, "POST", "move", `{"from": "Notes", "to": "HR/Dismissal", "confirm": true, "summary": "Bob leaves"}`)
+	o.hana.want(200, "GET", "history/HR/Dismissal", "", "Bob leaves")
+	o.rita.lacks("history/Notes", "Bob", "Dismissal")
+	o.rita.lacks("recent", "Bob", "Dismissal", "Carl")
+}
+
+func TestEditAsksBeforeItFollowsToWiderReaders(t *testing.T) {
+	o := newOffice(t, Config{})
+	base := o.hana.create("HR/Plan", "a\n\nb\n\nc\n")
+	o.root.move("HR/Plan", "Plan")
+	edit := fmt.Sprintf(`{"text": "a\n\nb\n\nc Bob leaves\n", "base": [%q]`, base)
+	o.hana.want(409, "PUT", "pages/HR/Plan", edit+"}", "readers_change", "rita")
+	o.hana.want(409, "PUT", "pages/Plan", edit+"}", "readers_change")
+	o.rita.lacks("/Plan.md", "Bob")
+	o.hana.want(200, "PUT", "pages/HR/Plan", edit+`, "confirm": true}`, `"path":"Plan"`)
+	o.rita.want(200, "GET", "/Plan.md", "", "Bob leaves")
+
+	base = o.hana.create("Open", "a\n\nb\n\nc\n")
+	o.root.move("Open", "HR/Closed")
+	o.hana.want(200, "PUT", "pages/Open", fmt.Sprintf(`{"text": "d", "base": [%q]}`, base), `"path":"HR/Closed"`)
+}
+
+func TestRevertAsksBeforeItOpensARevision(t *testing.T) {
+	o := newOffice(t, Config{})
+	secret := o.hana.create("HR/Policy", "Bob leaves")
+	o.hana.want(200, "PUT", "pages/HR/Policy", `{"text": "clean", "base": ["current"]}`)
+	o.hana.move("HR/Policy", "Policy")
+	revert := fmt.Sprintf(`{"path": "HR/Policy", "rev": %q`, secret)
+	o.hana.want(409, "POST", "revert", revert+"}", "readers_change", "rita")
+	o.rita.lacks("/Policy.md", "Bob")
+	o.hana.want(200, "POST", "revert", revert+`, "confirm": true}`)
+	o.rita.want(200, "GET", "/Policy.md", "", "Bob")
+}
+
+func TestRulesFollowFolder(t *testing.T) {
+	o := newOffice(t, Config{})
+	o.operator.restrict("Dept/Payroll", "hana", "hana")
+	o.operator.restrict("Dept/Board", "admins", "admins")
+	for _, name := range []string{"Dept/Sales", "Dept/Payroll/May", "Dept/Board/Minutes", "Taken/Page"} {
+		o.root.create(name, "text")
+	}
+	o.hana.create("Index", "[[Dept/Sales]] [[Dept/Payroll/May]]")
+	o.hana.want(409, "POST", "move", `{"from": "Dept/", "to": "Taken"}`, "“/” instead of “Dept/Payroll”, rita")
+	o.hana.want(200, "POST", "move", `{"from": "Dept/", "to": "Teams", "dry_run": true}`, `"rules":["Teams/Payroll"]`)
+	o.operator.lacks("access/rules", "Teams", "Taken")
+
+	o.hana.want(201, "POST", "move", `{"from": "Dept/", "to": "Teams"}`, `"rules":["Teams/Payroll"]`)
+	o.rita.want(200, "GET", "pages/Teams/Sales", "")
+	o.rita.want(404, "GET", "pages/Teams/Payroll/May", "")
+	o.rita.lacks("recent", "Payroll")
+	o.rita.want(200, "GET", "/Index.md", "", "[[Teams/Sales]] [[Dept/Payroll/May]]")
+	o.hana.want(200, "GET", "pages/Teams/Payroll/May", "")
+	o.operator.want(200, "GET", "access/audit", "", `"actor":"hana"`, "copied the rule for Dept/Payroll to Teams/Payroll")
+	o.operator.lacks("access/rules", "Teams/Board", "concurrently")
+
+	o.operator.restrict("Teams", "rita", "rita") // a copy only narrows
+	o.hana.want(404, "GET", "pages/Teams/Payroll/May", "")
+}
+
+func TestMoveIntoClosedFolder(t *testing.T) {
+	o := newOffice(t, Config{})
+	o.hana.want(201, "PUT", "/-/files/scan.png", "scan")
+	o.hana.want(201, "PUT", "/-/files/logo.png", "logo")
+	o.hana.create("Other", "![](logo.png)")
+	old := o.hana.create("Notes", "![](scan.png) ![](logo.png)")
+	move := `{"from": "Notes", "to": "HR/Notes"`
+	body := o.hana.want(409, "POST", "move", move+"}", "old revisions stay readable at “Notes”", `attachments scan.png"`)
+	if strings.Contains(body, "close_old") {
+		t.Errorf("an editor is offered a rule: %s", body)
+	}
+	o.hana.want(403, "POST", "move", move+`, "confirm": true, "close_old": true}`)
+	o.root.want(409, "POST", "move", move+"}", "close_old")
+	o.rita.want(200, "GET", "pages/Notes?rev="+old, "")
+
+	o.root.want(201, "POST", "move", move+`, "confirm": true, "close_old": true, "attachments": true}`, `"files":1`)
+	o.hana.want(200, "GET", "/HR/Notes", "", `src="/-/files/HR/scan.png"`, `src="/-/files/logo.png"`)
+	o.hana.want(200, "GET", "pages/Notes?rev="+old, "")
+	o.rita.want(404, "GET", "pages/Notes?rev="+old, "")
+	o.rita.lacks("recent", "Notes", "scan")
+	o.rita.want(200, "GET", "/-/files/logo.png", "")
+	o.operator.lacks("access/rules", "concurrently")
+
+	o.root.create("Guide", "a")
+	o.root.create("Guide/Part", "a")
+	o.root.want(400, "POST", "move", `{"from": "Guide", "to": "HR/Guide", "confirm": true, "close_old": true}`, "stays below")
+}
