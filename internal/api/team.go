@@ -64,6 +64,8 @@ type Activity struct {
 	// Mentioned and Answered are the IDs of the users that a comment names, and that wrote earlier in its thread.
 	Mentioned []string `json:"mentioned,omitempty"`
 	Answered  []string `json:"answered,omitempty"`
+	// WrittenAt is the name that the page had then, if it may differ. Readers need the right to read both.
+	WrittenAt string `json:"-"`
 }
 
 // ActivityQuery asks for the activities that may concern a user. It is not sent anywhere.

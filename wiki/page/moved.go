@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/erwik/erwik/storage"
 )
@@ -19,7 +18,7 @@ func (s *Service) MovedTo(_ context.Context, p *Page) ([]Name, error) {
 		return nil, nil
 	}
 	place, err := s.placeAfter(p.Heads)
-	names := s.visibleSet(slices.Concat(place.shown(), place.deleted))
+	names := s.visibleSet(slices.Concat(place.shown(), place.Deleted))
 	return slices.DeleteFunc(names, func(name Name) bool { return name == p.Name }), err
 }
 
@@ -95,30 +94,6 @@ func (s *Service) MovedBy(h storage.Hash) (Name, error) {
 	for _, r := range moves {
 		if name, _ := NameOfPath(r.arrival.Path); !s.filtered || s.Holds(name) {
 			return name, nil
-		}
-	}
-	return "", err
-}
-
-// sampledPages is how many former pages of a folder are asked where they went.
-const sampledPages = 100
-
-// FolderMovedTo returns the new name of a folder that has no pages left, or "" unless those that
-// moved went to one folder. Pages that left it earlier are outvoted.
-func (s *Service) FolderMovedTo(folder Name) (Name, error) {
-	former, err := s.store.Paths(string(folder)+"/", "", sampledPages)
-	votes, moved := map[Name]int{}, 0
-	for _, p := range former {
-		if old, ok := NameOfPath(p.Path); ok {
-			if to, ok := strings.CutSuffix(string(s.RenamedTo(old)), string(old[len(folder):])); ok {
-				votes[Name(to)]++
-				moved++
-			}
-		}
-	}
-	for to, count := range votes {
-		if 2*count > moved {
-			return to, err
 		}
 	}
 	return "", err

@@ -13,12 +13,14 @@ type Place struct {
 	// Names are those under which readers see the page, sorted. There are none if it is deleted, and several
 	// after concurrent renames, or while an edit that missed a rename stands at the old name.
 	Names []Name
+	// Deleted are those under which it is deleted, and can be restored. That ends when another page is renamed
+	// onto the name.
+	Deleted []Name
 	// Via are all names that the page has had from the reference on. Only a commit of one of them, or a ban,
 	// changes the answer. It is empty if the reference is not here yet: use the stored name, and ask again.
 	Via []Name
 
 	settled []Name // Names, without those at which only an edit stands that missed a rename
-	deleted []Name // where it is deleted and can be restored; none if another page was renamed onto that name
 }
 
 // Resolve returns the place of the page that a commit belongs to. Whatever belongs to a page stores one of its
@@ -90,7 +92,7 @@ func (s *Service) follow(from ...*storage.Commit) (Place, error) {
 		}
 	}
 	p.Names, p.Via = s.visibleSet(p.Names), s.visibleSet(p.Via)
-	p.settled, p.deleted = s.visibleSet(p.settled), s.visibleSet(p.deleted)
+	p.settled, p.Deleted = s.visibleSet(p.settled), s.visibleSet(p.Deleted)
 	return p, nil
 }
 
@@ -110,7 +112,7 @@ func (p *Place) add(name Name, l *ledger, heads []storage.Head, pages []*tenant)
 	case slices.ContainsFunc(pages, func(t *tenant) bool { return slices.Contains(shown, t) }):
 		p.Names = append(p.Names, name)
 	case slices.ContainsFunc(pages, stays):
-		p.deleted = append(p.deleted, name)
+		p.Deleted = append(p.Deleted, name)
 	}
 }
 
@@ -133,7 +135,7 @@ func (p Place) shown() []Name {
 func (p Place) target(known Name) Name {
 	names := p.shown()
 	if len(names) == 0 {
-		names = p.deleted
+		names = p.Deleted
 	}
 	switch {
 	case len(names) == 0:

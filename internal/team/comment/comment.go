@@ -1,6 +1,6 @@
 // Package comment keeps threads of comments on pages. Each comment is a record of its own, so comments never
 // conflict. It names the revision that it was written on, and belongs to whatever that page is called now.
-// Whoever may read that page sees the comment, and whoever may write it can comment.
+// Whoever may read that page, and the name that it had then, sees the comment. Whoever may write it can comment.
 package comment
 
 import (
@@ -18,6 +18,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
 )
@@ -34,11 +35,7 @@ const (
 type Wiki interface {
 	// Revision returns the newest commit of a page, which is zero for a starter page.
 	Revision(ctx context.Context, page string) (commit storage.Hash, exists bool, err error)
-	// Locate returns the present name of the page that had a name at a commit. That is the same name
-	// unless a commit has deleted it, as each rename does.
-	Locate(page string, commit storage.Hash) string
-	// Names changes whenever a result of Locate may have.
-	Names() uint64
+	pageref.Locator
 	// UserID returns "" if no user has the name.
 	UserID(name string) string
 	ParseAuthor(name string) (string, error)
@@ -46,17 +43,11 @@ type Wiki interface {
 	CarryRules(ctx context.Context, pages ...string) error
 }
 
-// anchor is a page at a revision.
-type anchor struct {
-	Page   string       `json:"page"`
-	Commit storage.Hash `json:"commit,omitzero"`
-}
-
 // comment is stored under its ID.
 type comment struct {
 	api.Comment
 	api.Passage
-	anchor
+	pageref.Ref
 	Thread    string   `json:"thread"`
 	Depth     int      `json:"depth"` // how many comments of the thread its author saw; it orders them better than clocks
 	Mentioned []string `json:"mentioned,omitempty"`
@@ -65,6 +56,7 @@ type comment struct {
 
 // Board holds all comments. It starts no goroutine, and is safe for concurrent use.
 type Board struct {
+	store    *storage.Store
 	wiki     Wiki
 	comments *record.Table[comment]
 	resolved *record.Table[[]string] // by thread: the comments that were resolved, so a concurrent reply reopens it
@@ -73,7 +65,7 @@ type Board struct {
 
 	mu      sync.Mutex // guards the rest
 	feed    *record.Feed[comment]
-	places  *places
+	places  *pageref.Tracker
 	index   index
 	changed map[string]bool // pages with new comments, until TakeChanged
 }
@@ -82,14 +74,15 @@ type Board struct {
 func Open(store *storage.Store, wiki Wiki) *Board {
 	comments := record.Open[comment](store, "comment")
 	return &Board{
-		wiki: wiki, comments: comments, resolved: record.Open[[]string](store, "comment-resolved"),
-		Added: func(api.Activity) {}, feed: comments.Follow(), places: openPlaces(store, wiki), changed: map[string]bool{},
+		store: store, wiki: wiki, comments: comments, resolved: record.Open[[]string](store, "comment-resolved"),
+		Added: func(api.Activity) {}, feed: comments.Follow(), places: pageref.Track(store, wiki),
+		changed: map[string]bool{},
 	}
 }
 
 // Close stops following the store.
 func (b *Board) Close() error {
-	b.places.unwatch()
+	b.places.Close()
 	return errors.Join(b.comments.Close(), b.resolved.Close())
 }
 
@@ -102,7 +95,9 @@ func (b *Board) Threads(ctx context.Context, by route.Principal, page string) ([
 	err := b.read(func(x index) {
 		p := x.page(page)
 		for id := range p.shown {
-			shown = append(shown, slices.Clone(p.threads[id]))
+			if comments := readable(by, p.threads[id]); comments != nil {
+				shown = append(shown, comments)
+			}
 		}
 	})
 	if err != nil {
@@ -120,6 +115,16 @@ func (b *Board) Threads(ctx context.Context, by route.Principal, page string) ([
 	return threads, nil
 }
 
+// readable returns the comments of a thread that were written under names that a principal may read, or nil if
+// all of those are deleted. The quote belongs to the first comment, and is hidden with it.
+func readable(by route.Principal, thread []*filed) []*filed {
+	comments := slices.DeleteFunc(slices.Clone(thread), func(c *filed) bool { return !by.CanRead(c.Page) })
+	if !slices.ContainsFunc(comments, func(c *filed) bool { return c.Text != "" }) {
+		return nil
+	}
+	return comments
+}
+
 // describe takes the comments of a thread. A reply may have arrived before the first.
 func (b *Board) describe(comments []*filed) (api.Thread, error) {
 	t := api.Thread{ID: comments[0].Thread, Passage: comments[0].Passage, Resolved: true}
@@ -132,42 +137,43 @@ func (b *Board) describe(comments []*filed) (api.Thread, error) {
 	return t, err
 }
 
-func (b *Board) find(ctx context.Context, by route.Principal, page string) (anchor, error) {
+func (b *Board) find(ctx context.Context, by route.Principal, page string) (pageref.Ref, error) {
 	commit, exists, err := b.wiki.Revision(ctx, page)
 	if err == nil && (!exists || !by.CanRead(page)) {
 		err = route.ErrNoPage
 	}
-	return anchor{page, commit}, err
+	return pageref.Ref{Page: page, Commit: commit}, err
 }
 
 var errNoComment = route.Refuse(http.StatusNotFound, "no_comment", "list its comments again",
 	"the page has no such comment")
 
-// thread returns the thread that has a comment, for a principal who wants to change it.
-func (b *Board) thread(ctx context.Context, by route.Principal, page, id string) (api.Thread, error) {
+// thread returns the thread that has a comment, as a principal sees it who wants to change it. length also counts
+// the comments that are hidden from them.
+func (b *Board) thread(ctx context.Context, by route.Principal, page, id string) (t api.Thread, length int, err error) {
 	if err := by.CheckWrite(page); err != nil {
-		return api.Thread{}, err
+		return t, 0, err
 	}
 	if _, err := b.find(ctx, by, page); err != nil {
-		return api.Thread{}, err
+		return t, 0, err
 	}
 	var comments []*filed
-	err := b.read(func(x index) {
+	err = b.read(func(x index) {
 		thread := id
-		if c := x.byKey[id]; c != nil && c.page == page {
+		if c := x.byKey[id]; c != nil && by.CanRead(c.Page) {
 			thread = c.Thread
 		}
-		if p := x.page(page); p.shown[thread] > 0 {
-			comments = slices.Clone(p.threads[thread])
-		}
+		all := x.page(page).threads[thread]
+		comments, length = readable(by, all), len(all)
 	})
 	if err != nil {
-		return api.Thread{}, err
+		return t, 0, err
 	}
 	if comments == nil {
-		return api.Thread{}, errNoComment
+		return t, 0, errNoComment
 	}
-	return b.describe(comments)
+	t, err = b.describe(comments)
+	return t, length, err
 }
 
 // Add saves a comment.
@@ -180,18 +186,18 @@ func (b *Board) Add(ctx context.Context, by route.Principal, page string, reques
 	}
 	c := comment{
 		Comment: api.Comment{ID: id, Author: author, User: by.User, Time: time.Now().UTC(), Text: text},
-		Passage: request.Passage, anchor: at, Thread: id, Mentioned: b.mentioned(text),
+		Passage: request.Passage, Ref: at, Thread: id, Mentioned: b.mentioned(text),
 	}
 	if request.ReplyTo != "" {
-		t, err := b.thread(ctx, by, page, request.ReplyTo)
+		t, length, err := b.thread(ctx, by, page, request.ReplyTo)
 		if err != nil {
 			return api.Comment{}, err
 		}
-		if len(t.Comments) >= maxOfThread {
+		if length >= maxOfThread {
 			return api.Comment{}, errLimit("begin a new thread",
 				"a thread holds %d comments, deleted ones included", maxOfThread)
 		}
-		c.Thread, c.Depth, c.Passage = t.ID, len(t.Comments), api.Passage{}
+		c.Thread, c.Depth, c.Passage = t.ID, length, api.Passage{}
 		c.Answered = distinct(api.Map(t.Comments, func(c api.Comment) string { return c.User }))
 	}
 	if err := b.wiki.CarryRules(ctx, page); err != nil {
@@ -240,19 +246,24 @@ func distinct(ids []string) []string {
 
 // Resolve closes a thread, or opens it again.
 func (b *Board) Resolve(ctx context.Context, by route.Principal, page string, request api.ResolveRequest) (api.Thread, error) {
-	t, err := b.thread(ctx, by, page, request.ID)
+	t, _, err := b.thread(ctx, by, page, request.ID)
 	if err != nil || t.Resolved == request.Resolved {
 		return t, err
 	}
 	if t.Resolved = request.Resolved; !t.Resolved {
 		return t, b.resolved.Delete(ctx, t.ID)
 	}
-	return t, b.resolved.Put(ctx, t.ID, api.Map(t.Comments, func(c api.Comment) string { return c.ID }))
+	before, err := b.resolved.Get(t.ID) // it may name comments that are hidden from this principal
+	if err != nil {
+		return t, err
+	}
+	ids := api.Map(t.Comments, func(c api.Comment) string { return c.ID })
+	return t, b.resolved.Put(ctx, t.ID, distinct(append(ids, before.Value...)))
 }
 
 // Delete hides the text of a comment. That of a user needs this user or an admin.
 func (b *Board) Delete(ctx context.Context, by route.Principal, page, id string) error {
-	t, err := b.thread(ctx, by, page, id)
+	t, _, err := b.thread(ctx, by, page, id)
 	if err != nil {
 		return err
 	}
@@ -274,6 +285,6 @@ func mayDelete(by route.Principal, c api.Comment) bool {
 func (c comment) activity(page string) api.Activity {
 	return api.Activity{
 		Kind: api.CommentAdded, ID: c.ID, Page: page, Author: c.Author, User: c.User, Time: c.Time, Text: c.Text,
-		Mentioned: c.Mentioned, Answered: c.Answered,
+		Mentioned: c.Mentioned, Answered: c.Answered, WrittenAt: c.Page,
 	}
 }

@@ -1,10 +1,10 @@
 package comment
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"math/rand/v2"
 	"reflect"
 	"slices"
@@ -14,6 +14,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/internal/state/record/recordtest"
 	"github.com/erwik/erwik/storage"
 )
@@ -21,7 +22,6 @@ import (
 // testWiki has every page but Missing. The ID of a user is the name.
 type testWiki struct {
 	moved    map[string]string
-	names    uint64
 	located  int
 	carryErr error
 }
@@ -30,15 +30,14 @@ func (w *testWiki) Revision(_ context.Context, page string) (storage.Hash, bool,
 	return storage.Hash{}, page != "Missing", nil
 }
 
-func (w *testWiki) Locate(page string, _ storage.Hash) string {
+func (w *testWiki) Locate(ref pageref.Ref) (pageref.Place, error) {
 	w.located++
-	if to := w.moved[page]; to != "" {
-		return to
+	if to := strings.Fields(w.moved[ref.Page]); len(to) > 0 {
+		return pageref.Place{Names: to, Via: append([]string{ref.Page}, to...)}, nil
 	}
-	return page
+	return pageref.At(ref.Page), nil
 }
 
-func (w *testWiki) Names() uint64                               { return w.names }
 func (w *testWiki) UserID(name string) string                   { return strings.TrimPrefix(name, "nobody") }
 func (w *testWiki) ParseAuthor(name string) (string, error)     { return name, nil }
 func (w *testWiki) CarryRules(context.Context, ...string) error { return w.carryErr }
@@ -116,7 +115,6 @@ func (b board) move(from, to string) {
 	_, err := b.store.Save(b.t.Context(), draft, deletion)
 	must(b.t, err)
 	b.wiki.moved[from] = to
-	b.wiki.names++
 }
 
 func TestRefusals(t *testing.T) {
@@ -210,13 +208,26 @@ func TestOnlyDeletedNamesAreLocatedAgain(t *testing.T) {
 	b := newBoard(t)
 	b.add("ann", "A", "moves", "")
 	b.add("ann", "Other", "stays", "")
-	b.wiki.names++
 	b.want("A", "moves")
+	b.wiki.located = 0
 	b.move("A", "B")
 	b.want("A", "")
 	b.want("B", "moves")
 	if b.wiki.located != 1 {
 		t.Errorf("the wiki was asked %d times", b.wiki.located)
+	}
+}
+
+func TestCommentStandsUnderEachName(t *testing.T) {
+	b := newBoard(t)
+	thread := b.add("ann", "A", "@bob", "")
+	b.move("A", "B C")
+	b.add("ann", "C", "reply", thread)
+	b.want("B", "@bob")
+	b.want("C", "@bob,reply")
+	found, err := b.Activities(api.ActivityQuery{User: "bob", Most: 5, Wanted: func(api.Activity) bool { return true }})
+	if err != nil || len(found) != 1 {
+		t.Errorf("bob gets %v, %v", found, err)
 	}
 }
 
@@ -268,8 +279,13 @@ func (b board) wantSameAsFresh(pages []string, user string) {
 		return a.User != user && (a.Page[0] == 'A' || slices.Contains(slices.Concat(a.Mentioned, a.Answered), user))
 	}
 	var want []string
-	for _, c := range slices.Backward(slices.SortedFunc(maps.Values(fresh.index.byKey), byTime)) {
-		if c.Text != "" && q.Wanted(c.activity(b.wiki.Locate(c.Page, c.Commit))) && len(want) < q.Most {
+	var all []*filed
+	for _, c := range fresh.index.byKey {
+		all = append(all, &filed{c, cmp.Or(b.wiki.moved[c.Page], c.Page)})
+	}
+	slices.SortFunc(all, byTime)
+	for _, c := range slices.Backward(all) {
+		if c.Text != "" && q.Wanted(c.activity(c.page)) && len(want) < q.Most {
 			want = append(want, c.ID)
 		}
 	}

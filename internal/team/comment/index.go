@@ -9,21 +9,33 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/pageref"
 )
 
-// filed is a comment under the present name of its page. It never changes.
-type filed struct {
+// entry is a comment with the present names of its page: none if that is deleted, and several after concurrent
+// renames. It never changes.
+type entry struct {
 	comment
-	key, page string
+	key   string
+	pages []string
 }
 
-func byTime(a, b *filed) int { return cmp.Or(a.Time.Compare(b.Time), strings.Compare(a.key, b.key)) }
+// filed is an entry under one of those names.
+type filed struct {
+	*entry
+	page string
+}
+
+func byTime(a, b *filed) int {
+	return cmp.Or(a.Time.Compare(b.Time), strings.Compare(a.key, b.key), strings.Compare(a.page, b.page))
+}
 
 func byDepth(a, b *filed) int { return cmp.Or(cmp.Compare(a.Depth, b.Depth), byTime(a, b)) }
 
 // index finds comments by page, folder and user, so that no request reads all of them.
 type index struct {
-	byKey map[string]*filed
+	byKey map[string]*entry
+	byRef map[pageref.Ref]map[string]*entry // and by key
 	pages map[string]*pageIndex
 	// The comments that are not deleted, in the order of byTime: below each folder, and concerning each user.
 	byFolder, byUser map[string][]*filed
@@ -37,7 +49,10 @@ type pageIndex struct {
 }
 
 func newIndex() index {
-	return index{map[string]*filed{}, map[string]*pageIndex{}, map[string][]*filed{}, map[string][]*filed{}}
+	return index{
+		byKey: map[string]*entry{}, byRef: map[pageref.Ref]map[string]*entry{}, pages: map[string]*pageIndex{},
+		byFolder: map[string][]*filed{}, byUser: map[string][]*filed{},
+	}
 }
 
 // page returns an empty index for a page without comments.
@@ -48,14 +63,26 @@ func (x index) page(name string) *pageIndex {
 	return &pageIndex{threads: map[string][]*filed{}, shown: map[string]int{}}
 }
 
-func (x index) add(c *filed) {
+func (x index) add(c *entry) {
 	x.byKey[c.key] = c
-	x.change(c, 1)
+	if x.byRef[c.Ref] == nil {
+		x.byRef[c.Ref] = map[string]*entry{}
+	}
+	x.byRef[c.Ref][c.key] = c
+	for _, page := range c.pages {
+		x.change(&filed{c, page}, 1)
+	}
 }
 
-func (x index) remove(c *filed) {
+func (x index) remove(c *entry) {
 	delete(x.byKey, c.key)
-	x.change(c, -1)
+	delete(x.byRef[c.Ref], c.key)
+	if len(x.byRef[c.Ref]) == 0 {
+		delete(x.byRef, c.Ref)
+	}
+	for _, page := range c.pages {
+		x.change(&filed{c, page}, -1)
+	}
 }
 
 // change adds a comment to its lists if by is 1, and removes it if by is -1.
@@ -112,17 +139,15 @@ func (b *Board) update() error {
 	if err != nil {
 		return err
 	}
-	left := b.places.moved()
+	expired := b.places.Expire()
 	before, first := b.index, b.index.byKey == nil
 	if changes.All {
 		b.index = newIndex()
 	}
 	due := map[string]*comment{} // nil if it is gone
-	for page := range left {
-		for _, thread := range b.index.page(page).threads {
-			for _, c := range thread {
-				due[c.key] = &c.comment
-			}
+	for _, ref := range expired {
+		for key, c := range b.index.byRef[ref] {
+			due[key] = &c.comment
 		}
 	}
 	for _, now := range changes.Records() {
@@ -151,23 +176,26 @@ func (b *Board) update() error {
 // refile returns the pages that it has filed comments under, with how many they had before.
 func (b *Board) refile(due map[string]*comment) (counts map[string]int, err error) {
 	counts = map[string]int{}
-	var fresh []*filed
+	var fresh []*entry
 	for key, c := range due {
 		if c == nil {
 			continue
 		}
-		page, err := b.places.locate(c.anchor)
+		place, err := b.places.Locate(c.Ref)
 		if err != nil {
 			return nil, err
 		}
-		fresh, counts[page] = append(fresh, &filed{*c, key, page}), b.index.page(page).all
+		fresh = append(fresh, &entry{*c, key, place.Names})
+		for _, page := range place.Names {
+			counts[page] = b.index.page(page).all
+		}
 	}
 	for key := range due {
 		if old := b.index.byKey[key]; old != nil {
 			b.index.remove(old)
 		}
 	}
-	slices.SortFunc(fresh, byTime) // so that most go to the ends of their lists
+	slices.SortFunc(fresh, func(a, b *entry) int { return a.Time.Compare(b.Time) }) // so that most go to the ends of their lists
 	for _, c := range fresh {
 		b.index.add(c)
 	}
@@ -183,6 +211,16 @@ func (b *Board) TakeChanged() (pages []string) {
 	return pages
 }
 
+// PagesOf returns the present names of the page of a comment.
+func (b *Board) PagesOf(id string) (pages []string, err error) {
+	err = b.read(func(x index) {
+		if c := x.byKey[id]; c != nil {
+			pages = c.pages
+		}
+	})
+	return pages, err
+}
+
 // Activities returns the newest comments that a query wants, under the present names of their pages, the newest
 // first. It checks no rights.
 func (b *Board) Activities(q api.ActivityQuery) ([]api.Activity, error) {
@@ -194,7 +232,7 @@ func (b *Board) Activities(q api.ActivityQuery) ([]api.Activity, error) {
 		}
 	})
 	slices.SortFunc(found, func(a, b *filed) int { return byTime(b, a) })
-	found = slices.Compact(found)
+	found = slices.CompactFunc(found, func(a, b *filed) bool { return a.key == b.key })
 	return api.Map(found[:min(len(found), q.Most)], func(c *filed) api.Activity { return c.activity(c.page) }), err
 }
 

@@ -21,6 +21,7 @@ type view struct {
 	route.Principal
 	Page, PageURL, Author string
 	Threads               []api.Thread
+	Fewer                 map[string]bool // by thread: the page has its quote less often than it had
 	Problem, Unsent       string
 }
 
@@ -84,6 +85,9 @@ func (b *Board) servePage(c route.Call) (err error) {
 		v.Author = cmp.Or(form.Get("author"), v.Author)
 	}
 	if v.Threads, err = b.Threads(c.Context(), v.Principal, name); err != nil {
+		return err
+	}
+	if v.Fewer, err = b.lostQuotes(c.Context(), name, v.Threads); err != nil {
 		return err
 	}
 	if page.Body, err = renderThreads(v); err != nil {

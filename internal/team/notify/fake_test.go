@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -175,6 +176,10 @@ func (w *world) PrincipalOf(string) route.Principal {
 	return w.ann
 }
 
-func (w *world) EmailOf(user string) string              { return user + "@club.example" }
-func (w *world) Renamed(page string) string              { return w.renamed[page] }
+func (w *world) EmailOf(user string) string { return user + "@club.example" }
+
 func (w *world) ParseFolder(name string) (string, error) { return name, nil }
+
+func (w *world) PagesOf(a api.Activity) ([]string, error) {
+	return []string{cmp.Or(w.renamed[a.Page], a.Page)}, nil
+}

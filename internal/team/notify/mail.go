@@ -16,6 +16,7 @@ import (
 	"github.com/wneessen/go-mail"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
 )
 
 // Mail configures e-mail. It is off without a Server.
@@ -67,9 +68,10 @@ func (s *Sender) mail(ctx context.Context, to recipient, activities []api.Activi
 	if reader.Refusal != nil && reader.Refusal.Status >= http.StatusInternalServerError {
 		return 0, reader.Refusal
 	}
-	visible := slices.DeleteFunc(slices.Clone(activities), func(a api.Activity) bool {
-		return !reader.CanRead(a.Page) || !reader.CanRead(cmp.Or(s.Wiki.Renamed(a.Page), a.Page))
-	})
+	visible, err := s.visibleTo(reader, activities)
+	if err != nil {
+		return 0, err
+	}
 	if len(visible) == 0 || address == "" || s.Mail.Server == "" {
 		return len(activities), nil
 	}
@@ -82,6 +84,26 @@ func (s *Sender) mail(ctx context.Context, to recipient, activities []api.Activi
 		return 0, err
 	}
 	return len(activities), nil
+}
+
+// visibleTo returns activities under the present names of their pages. The reader needs the right to read that
+// name, and the one that the activity was made under.
+func (s *Sender) visibleTo(reader route.Principal, activities []api.Activity) (visible []api.Activity, err error) {
+	for _, a := range activities {
+		names, err := s.Wiki.PagesOf(a)
+		if err != nil {
+			return nil, err
+		}
+		at := slices.IndexFunc(names, reader.CanRead)
+		if !reader.CanRead(a.Page) || at < 0 {
+			continue
+		}
+		if a.Kind != api.PageDeleted {
+			a.Page = names[at]
+		}
+		visible = append(visible, a)
+	}
+	return visible, nil
 }
 
 func (s *Sender) compose(user string, activities []api.Activity) *mail.Msg {

@@ -41,8 +41,8 @@ type Wiki interface {
 	PrincipalOf(user string) route.Principal
 	// EmailOf returns "" if the user has no address.
 	EmailOf(user string) string
-	// Renamed returns where a page has gone, or "".
-	Renamed(page string) string
+	// PagesOf returns the present names of the page of an activity, even if it is deleted there.
+	PagesOf(api.Activity) ([]string, error)
 	ParseFolder(name string) (string, error)
 }
 

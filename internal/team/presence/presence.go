@@ -19,6 +19,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/fact"
+	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -31,9 +32,17 @@ const (
 	slowPause       = time.Minute       // between two entries while the mesh has a slow link
 )
 
+// Wiki is what presence needs of pages.
+type Wiki interface {
+	pageref.Locator
+	// Revision returns the newest commit of a page, which is zero for a starter page.
+	Revision(ctx context.Context, page string) (commit storage.Hash, exists bool, err error)
+}
+
 // Config connects a tracker to its node.
 type Config struct {
 	Self    storage.NodeID
+	Wiki    Wiki
 	Facts   fact.Kind
 	Distant func() bool // a node lies behind a slow link
 	// Announce tells open browsers the pages whose editors have changed.
@@ -43,7 +52,7 @@ type Config struct {
 
 type editor struct {
 	api.Editor
-	Page string `json:"page"`
+	pageref.Ref // as it was when the editor opened; without a commit if there was no page
 }
 
 // Tracker is safe for concurrent use. Its owner calls [Tracker.Run].
@@ -72,7 +81,11 @@ func (t *Tracker) Run(ctx context.Context) {
 	}
 	loop.Run(ctx, func(context.Context) error {
 		err := t.share(time.Now())
-		if pages := t.takeChanged(); len(pages) > 0 {
+		var pages []string
+		for _, e := range t.takeChanged() {
+			pages = append(pages, t.pagesOf(e)...)
+		}
+		if len(pages) > 0 {
 			t.cfg.Announce(pages)
 		}
 		if err == nil && t.empty() {
@@ -126,8 +139,20 @@ func (t *Tracker) everywhere() []editor {
 	return all
 }
 
-// takeChanged returns the pages whose editors have changed since the last call.
-func (t *Tracker) takeChanged() (pages []string) {
+// pagesOf returns the present names of the page that an editor has open.
+func (t *Tracker) pagesOf(e editor) []string {
+	if e.Commit.IsZero() {
+		return []string{e.Page}
+	}
+	place, err := t.cfg.Wiki.Locate(e.Ref)
+	if err != nil { // reading the page reports it
+		return []string{e.Page}
+	}
+	return slices.Concat(place.Names, place.Deleted)
+}
+
+// takeChanged returns the editors that have come or gone since the last call.
+func (t *Tracker) takeChanged() (changed []editor) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	now, difference := t.everywhere(), map[editor]int{}
@@ -139,11 +164,11 @@ func (t *Tracker) takeChanged() (pages []string) {
 	}
 	for e, n := range difference {
 		if n != 0 {
-			pages = append(pages, e.Page)
+			changed = append(changed, e)
 		}
 	}
 	t.reported = now
-	return pages
+	return changed
 }
 
 // Routes returns the API that the scripts of pages use.
@@ -151,33 +176,66 @@ func (t *Tracker) Routes() []route.Route {
 	const path = route.V1 + "editors/{path:(?s:.+)}"
 	query := []route.Param{route.String("tab", "Identifies the open editor."), route.String("name", "The person's name; ignored for users.")}
 	return []route.Route{
-		{Method: "GET", Path: path, Permission: route.ReadSome, Summary: "Lists who is editing a page.", Handler: route.Returns(t.list)},
+		{Method: "GET", Path: path, Permission: route.ReadSome, Summary: "Lists who is editing a page.", Handler: route.Returns(t.list), Query: query[:1]},
 		{Method: "PUT", Path: path, Permission: route.EditSome, Summary: "Announces an open editor, for 100 seconds.", Handler: route.NoContent(t.set), Query: query},
 		{Method: "DELETE", Path: path, Permission: route.EditSome, Summary: "Announces that an editor was closed.", Handler: route.NoContent(t.set), Query: query[:1]},
 	}
 }
 
+// list answers for the page of a name. An open editor gets the answer for its own page, which may have been renamed.
 func (t *Tracker) list(c route.Call) (api.List[api.Editor], error) {
 	t.mu.Lock()
-	defer t.mu.Unlock()
-	others := slices.DeleteFunc(t.everywhere(), func(e editor) bool { return e.Page != c.Var("path") || !c.Principal().CanRead(e.Page) })
-	return api.ListOf(api.Map(others, func(e editor) api.Editor { return e.Editor }), ""), nil
+	all := t.everywhere()
+	asker, isOpen := t.opened(c.Query("tab"), c.Var("path"))
+	t.mu.Unlock()
+	by, asked := c.Principal(), []string{c.Var("path")}
+	if isOpen && by.CanRead(asker.Page) {
+		asked = t.pagesOf(asker)
+	}
+	isAsked := func(name string) bool { return slices.Contains(asked, name) && by.CanRead(name) }
+	var found []api.Editor
+	for _, e := range all {
+		if by.CanRead(e.Page) && slices.ContainsFunc(t.pagesOf(e), isAsked) {
+			found = append(found, e.Editor)
+		}
+	}
+	return api.ListOf(found, ""), nil
+}
+
+// opened returns the editor that a tab has opened at this node. The caller holds mu.
+func (t *Tracker) opened(tab, page string) (editor, bool) {
+	for e := range t.own {
+		if e.Tab == tab && e.Page == page {
+			return e, true
+		}
+	}
+	return editor{}, false
 }
 
 func (t *Tracker) set(c route.Call) error {
 	by := c.Principal()
 	name := fmt.Sprintf("%.*s", maxName, cmp.Or(by.Name, strings.TrimSpace(c.Query("name")), "Somebody"))
-	e := editor{api.Editor{Tab: c.Query("tab"), Name: name}, c.Var("path")}
+	e := editor{api.Editor{Tab: c.Query("tab"), Name: name}, pageref.Ref{Page: c.Var("path")}}
 	if err := by.CheckWrite(e.Page); err != nil {
 		return err
 	}
 	if e.Tab == "" || len(e.Tab) > maxTab || len(e.Page) > 1000 {
 		return route.BadRequest("tab", "want 1 to %d bytes, and the name of a page", maxTab)
 	}
+	commit, exists, err := t.cfg.Wiki.Revision(c.Context(), e.Page)
+	if err != nil {
+		return err
+	}
+	if exists {
+		e.Commit = commit
+	}
 	defer t.changed.Notify()
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	maps.DeleteFunc(t.own, func(old editor, _ time.Time) bool { return old.Tab == e.Tab && old.Page == e.Page })
+	if old, isOpen := t.opened(e.Tab, e.Page); isOpen {
+		e.Commit = cmp.Or(old.Commit, e.Commit) // another page may have the name by now
+		delete(t.own, old)
+	}
 	if c.R.Method == http.MethodDelete {
 		return nil
 	}

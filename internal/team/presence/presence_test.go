@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/state/fact/facttest"
+	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -30,7 +31,7 @@ func start(t *testing.T, m *facttest.Map, self storage.NodeID, distant bool) sta
 
 func (s station) open(page string) {
 	s.mu.Lock()
-	s.own[editor{Page: page}] = time.Now()
+	s.own[editor{Ref: pageref.Ref{Page: page}}] = time.Now()
 	s.mu.Unlock()
 	s.changed.Notify()
 }

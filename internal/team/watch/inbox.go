@@ -3,7 +3,6 @@ package watch
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 
 	"github.com/erwik/erwik/internal/api"
@@ -24,7 +23,7 @@ func (l *Lists) inbox(by route.Principal) (inbox, error) {
 		return inbox{}, err
 	}
 	box := inbox{User: by.User, Watches: api.Watches{Items: []string{}}}
-	for _, name := range slices.Sorted(maps.Keys(interest.since)) {
+	for _, name := range interest.names() {
 		if name == "" || by.CanRead(name) {
 			box.Items = append(box.Items, cmp.Or(name, "/"))
 		}
@@ -51,19 +50,30 @@ func (l *Lists) inbox(by route.Principal) (inbox, error) {
 func (l *Lists) newest(by route.Principal, i interest) ([]api.Activity, error) {
 	all, err := l.wiki.Activities(api.ActivityQuery{
 		User: by.User, Folders: i.since, Most: inboxLength,
-		Wanted: func(a api.Activity) bool { return i.covers(a) && by.CanRead(a.Page) },
+		Wanted: func(a api.Activity) bool {
+			return i.mayConcern(a) && by.CanRead(a.Page) && by.CanRead(cmp.Or(a.WrittenAt, a.Page))
+		},
 	})
+	if err != nil {
+		return nil, err
+	}
 	slices.SortStableFunc(all, func(a, b api.Activity) int { return b.Time.Compare(a.Time) })
 	kept, changed := all[:0], map[string]bool{}
 	for _, a := range all {
+		if len(kept) == inboxLength {
+			break
+		}
+		if a.Page, err = l.concerning(i, a, by.CanRead); err != nil {
+			return nil, err
+		}
 		isChange := a.Kind != api.CommentAdded
-		if len(kept) == inboxLength || isChange && changed[a.Page] {
+		if a.Page == "" || isChange && changed[a.Page] {
 			continue
 		}
 		changed[a.Page] = changed[a.Page] || isChange
 		kept = append(kept, a)
 	}
-	return kept, err
+	return kept, nil
 }
 
 // markRead ignores IDs that are not in the inbox.

@@ -3,19 +3,16 @@
 package watch
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"maps"
-	"net/http"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
 )
@@ -26,21 +23,38 @@ const (
 	inboxLength = 100
 )
 
+// maxBelow is by how many of its pages a watched folder is followed.
+const maxBelow = 5
+
 // Wiki is what watching needs of pages.
 type Wiki interface {
 	// Activities returns the wanted ones of the recent changes, and the newest wanted comments.
 	Activities(api.ActivityQuery) ([]api.Activity, error)
-	// Renamed returns where a page or folder has gone, or "".
-	Renamed(name string) string
+	pageref.Locator
+	// Revision returns the newest commit of a page, which is zero for a starter page.
+	Revision(ctx context.Context, page string) (commit storage.Hash, exists bool, err error)
+	// PagesBelow returns at most so many of the pages in a folder that a principal may read.
+	PagesBelow(by route.Principal, folder string, most int) ([]pageref.Ref, error)
+	// Folders returns the present names of a folder that held some pages, as far as those names have pages.
+	Folders(name string, held []pageref.Ref) ([]string, error)
 	// ParseFolder returns the normal form of the name of a page or folder.
 	ParseFolder(name string) (string, error)
 }
 
-// watch is stored under its user's ID, "/" and its name.
+// watch is stored under its user's ID, "/" and its name. Without commits, it goes where the name leads.
 type watch struct {
-	User  string    `json:"user"`
-	Name  string    `json:"name"` // of a page or folder; "" is the whole wiki
-	Since time.Time `json:"since"`
+	User   string        `json:"user"`
+	Name   string        `json:"name"` // of a page or folder when the watch began; "" is the whole wiki
+	Since  time.Time     `json:"since"`
+	Commit storage.Hash  `json:"commit,omitzero"` // of the page of that name
+	Below  []pageref.Ref `json:"below,omitempty"` // some pages of the folder of that name
+}
+
+// stored is a watch in its record. Concurrent versions of a record all count, as they may be of different pages.
+type stored struct {
+	watch
+	key     string
+	version record.ID
 }
 
 // Lists holds the watch lists of all users. It starts no goroutine, and is safe for concurrent use.
@@ -49,20 +63,27 @@ type Lists struct {
 	watches *record.Table[watch]
 	marks   *marks
 	marking sync.Mutex
+	setting sync.Mutex
+
+	locating sync.Mutex // guards places
+	places   *pageref.Tracker
 
 	mu     sync.Mutex
 	feed   *record.Feed[watch]
-	byUser map[string]map[string]watch // and by key
+	byUser map[string]map[string][]stored // and by key
 }
 
 // Open returns the watch lists in a store. Close them before the store.
 func Open(store *storage.Store, wiki Wiki) *Lists {
 	watches := record.Open[watch](store, "watch")
-	return &Lists{wiki: wiki, watches: watches, marks: openMarks(store), feed: watches.Follow()}
+	return &Lists{
+		wiki: wiki, watches: watches, marks: openMarks(store), feed: watches.Follow(), places: pageref.Track(store, wiki),
+	}
 }
 
 // Close stops following the store.
 func (l *Lists) Close() error {
+	l.places.Close()
 	return errors.Join(l.watches.Close(), l.marks.slots.Close(), l.marks.lists.Close())
 }
 
@@ -73,7 +94,7 @@ func (l *Lists) update() error {
 		return err
 	}
 	if changes.All {
-		l.byUser = map[string]map[string]watch{}
+		l.byUser = map[string]map[string][]stored{}
 	}
 	for old, now := range changes.Records() {
 		delete(l.byUser[old.Value.User], old.Key)
@@ -84,20 +105,28 @@ func (l *Lists) update() error {
 			continue
 		}
 		if l.byUser[now.Value.User] == nil {
-			l.byUser[now.Value.User] = map[string]watch{}
+			l.byUser[now.Value.User] = map[string][]stored{}
 		}
-		l.byUser[now.Value.User][now.Key] = now.Value
+		var versions []stored
+		for _, v := range now.Versions() {
+			if !v.Deleted && v.Err == nil {
+				versions = append(versions, stored{v.Value, now.Key, v.ID})
+			}
+		}
+		l.byUser[now.Value.User][now.Key] = versions
 	}
 	return nil
 }
 
-// of returns the watches of a user, ordered by their stored names.
-func (l *Lists) of(user string) ([]watch, error) {
+// of returns the watches of a user, ordered by their keys.
+func (l *Lists) of(user string) (all []stored, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	err := l.update()
-	byName := func(a, b watch) int { return strings.Compare(a.Name, b.Name) }
-	return slices.SortedFunc(maps.Values(l.byUser[user]), byName), err
+	err = l.update()
+	for _, key := range slices.Sorted(maps.Keys(l.byUser[user])) {
+		all = append(all, l.byUser[user][key]...)
+	}
+	return all, err
 }
 
 // watchers returns the users who watch anything.
@@ -106,82 +135,4 @@ func (l *Lists) watchers() ([]string, error) {
 	defer l.mu.Unlock()
 	err := l.update()
 	return slices.Collect(maps.Keys(l.byUser)), err
-}
-
-func (l *Lists) presentName(w watch) string { return cmp.Or(l.wiki.Renamed(w.Name), w.Name) }
-
-// interest is what one user watches: since when, by present name.
-type interest struct {
-	user  string
-	since map[string]time.Time
-}
-
-func (l *Lists) interestOf(user string) (interest, error) {
-	watches, err := l.of(user)
-	i := interest{user, map[string]time.Time{}}
-	for _, w := range watches {
-		i.since[l.presentName(w)] = w.Since
-	}
-	return i, err
-}
-
-func (i interest) covers(a api.Activity) bool {
-	if a.User == i.user {
-		return false
-	}
-	for folder := range route.Folders(a.Page) {
-		if since, watched := i.since[folder]; watched && !a.Time.Before(since) {
-			return true
-		}
-	}
-	return slices.Contains(a.Mentioned, i.user) || slices.Contains(a.Answered, i.user)
-}
-
-// Distribute returns the activities that concern each user, by ID. It checks no rights.
-func (l *Lists) Distribute(activities []api.Activity) (map[string][]api.Activity, error) {
-	users, err := l.watchers()
-	if err != nil {
-		return nil, err
-	}
-	byUser := map[string][]api.Activity{}
-	for _, a := range activities {
-		users = append(append(users, a.Mentioned...), a.Answered...)
-	}
-	slices.Sort(users)
-	for _, user := range slices.Compact(users) {
-		interest, err := l.interestOf(user)
-		if err != nil {
-			return nil, err
-		}
-		for _, a := range activities {
-			if interest.covers(a) {
-				byUser[user] = append(byUser[user], a)
-			}
-		}
-	}
-	return byUser, nil
-}
-
-// Set begins or ends watching a page or folder, with all below it.
-func (l *Lists) Set(ctx context.Context, by route.Principal, name string, watching bool) (err error) {
-	if name == "" {
-		return route.BadRequest("page", "it is required; / is the whole wiki")
-	}
-	if name == "/" {
-		name = ""
-	} else if name, err = l.wiki.ParseFolder(strings.Trim(name, "/")); err != nil {
-		return err
-	}
-	own, err := l.of(by.User)
-	at := slices.IndexFunc(own, func(w watch) bool { return w.Name == name || l.presentName(w) == name })
-	switch {
-	case err != nil || watching == (at >= 0):
-		return err
-	case !watching:
-		return l.watches.Delete(ctx, by.User+"/"+own[at].Name)
-	case len(own) >= maxWatches:
-		detail := fmt.Sprintf("you watch %d pages and folders, which is the limit", maxWatches)
-		return &route.Error{Status: http.StatusConflict, Code: "limit", Detail: detail, Next: "watch their folders instead"}
-	}
-	return l.watches.Put(ctx, by.User+"/"+name, watch{by.User, name, time.Now().UTC().Truncate(time.Second)}) // as commits have it
 }

@@ -1,6 +1,7 @@
 package watch
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/internal/state/record/recordtest"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
@@ -27,7 +29,17 @@ func (w *testWiki) Activities(q api.ActivityQuery) ([]api.Activity, error) {
 	return slices.DeleteFunc(slices.Clone(w.activities), func(a api.Activity) bool { return !q.Wanted(a) }), w.err
 }
 
-func (w *testWiki) Renamed(name string) string { return w.renamed[name] }
+func (w *testWiki) Locate(ref pageref.Ref) (pageref.Place, error) { return pageref.At(ref.Page), nil }
+
+func (w *testWiki) Revision(context.Context, string) (storage.Hash, bool, error) {
+	return storage.Hash{}, false, nil
+}
+
+func (w *testWiki) PagesBelow(route.Principal, string, int) ([]pageref.Ref, error) { return nil, nil }
+
+func (w *testWiki) Folders(name string, _ []pageref.Ref) ([]string, error) {
+	return strings.Fields(w.renamed[name]), nil
+}
 
 func (w *testWiki) ParseFolder(name string) (string, error) {
 	if strings.Contains(name, "..") {

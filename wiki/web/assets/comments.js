@@ -7,6 +7,7 @@
   if (!section) return;
   const page = document.body.dataset.page, address = "/-/comments" + pagePath(page) + "?part=1";
   const context = 32, longest = 500; // characters around and in a quote
+  const widest = 200; // bytes on a side of it, as a form sends them
   const offer = element("button", { className: "btn offer", hidden: true, onpointerdown: (e) => e.preventDefault(), onclick: quote }, "Comment");
   const text = () => document.querySelector("article .text");
   const formOf = (thread) => section.querySelector(`[name=thread][value="${CSS.escape(thread)}"]`)?.form;
@@ -47,15 +48,39 @@
     form.before(problem);
   }
 
-  // find returns where a passage is: by its words, and if those were edited, between what stood around it.
-  function find(all, words, { before, after }) {
-    for (const [left, right] of [[before, after], [before, ""], ["", after]]) {
-      const at = left + right ? all.indexOf(left + words + right) : -1;
+  // only returns where a text has a part, or -1 unless it has it exactly once.
+  function only(all, part) {
+    const at = all.indexOf(part);
+    return at === all.lastIndexOf(part) ? at : -1;
+  }
+
+  // find returns where a passage is: by its words, and if those were edited, between what stood around it. In doubt it
+  // returns null. fewer: the page has lost these words somewhere, so it takes both sides to show that it was not here.
+  function find(all, words, { before, after, fewer }) {
+    const sides = fewer ? [] : [[before, ""], ["", after]].filter((side) => side.join("").trim());
+    if (!fewer || (before + after).trim()) sides.unshift([before, after]);
+    for (const [left, right] of sides) {
+      const at = only(all, left + words + right);
       if (at >= 0) return [at + left.length, at + left.length + words.length];
     }
-    const left = all.indexOf(before), from = left + before.length, to = after.trim() ? all.indexOf(after, from) : all.trimEnd().length;
-    if (before + after && left >= 0 && to > from && to - from < 2 * words.length + 80) return [from, to];
-    return all.includes(words) ? [all.indexOf(words), all.indexOf(words) + words.length] : null;
+    const left = before ? only(all, before) : 0, from = left + before.length;
+    const to = after.trim() ? all.indexOf(after, from) : all.trimEnd().length;
+    return (before + after).trim() && left >= 0 && to > from && to - from < 2 * words.length + 80 ? [from, to] : null;
+  }
+
+  // passageOf returns a part of a text, with enough on each side to tell it from its repeats.
+  function passageOf(all, from, to) {
+    const quote = all.slice(from, to), fits = (side) => new TextEncoder().encode(side.replaceAll("\n", "\r\n")).length <= widest;
+    const shortest = (side, withQuote) => {
+      let length = context;
+      while (length < widest && only(all, withQuote(side(length))) < 0 && fits(side(length + 1))) length++;
+      return side(length);
+    };
+    return {
+      quote,
+      before: shortest((length) => all.slice(Math.max(0, from - length), from), (side) => side + quote),
+      after: shortest((length) => all.slice(to, to + length), (side) => quote + side),
+    };
   }
 
   function rangeOf(from, to) {
@@ -90,7 +115,7 @@
     start.setStart(text(), 0);
     start.setEnd(range.startContainer, range.startOffset);
     const from = start.toString().length, to = from + Math.min(range.toString().trimEnd().length, longest);
-    const passage = { quote: all.slice(from, to), before: all.slice(Math.max(0, from - context), from), after: all.slice(to, to + context) };
+    const passage = passageOf(all, from, to);
     for (const [name, value] of Object.entries(passage)) form.elements[name].value = value;
     Object.assign(form.querySelector("q"), { hidden: false, textContent: passage.quote });
     form.elements.text.focus();

@@ -17,7 +17,7 @@
   } catch { /* storage is switched off */ }
 
   async function showEditors() {
-    const list = await read("editors" + pagePath(page));
+    const list = await read("editors" + pagePath(page) + (editing ? "?" + new URLSearchParams({ tab }) : ""));
     const names = [...new Set(list?.items.filter((e) => e.tab !== tab && e.name !== me).map((e) => e.name))];
     const words = new Intl.ListFormat("en").format(names) + (names.length > 1 ? " are" : " is");
     Object.assign(document.querySelector("[data-editors]"), {
@@ -48,7 +48,8 @@
     setInterval(announce, 30000, "PUT");
   }
   if (page && document.querySelector("[data-editors]")) {
-    document.addEventListener("wiki:editors", ({ detail }) => { if (!detail || detail.page === page) showEditors(); });
+    // The page of an open editor may have another name by now.
+    document.addEventListener("wiki:editors", ({ detail }) => { if (editing || !detail || detail.page === page) showEditors(); });
     document.addEventListener(editing ? "editor" : "wiki:text", showEditors);
   }
   if (user && !editing) onText(showWatches);

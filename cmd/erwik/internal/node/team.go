@@ -31,7 +31,7 @@ func (n *Node) openTeam() (err error) {
 	t.comments, t.watches = comment.Open(n.store, pages), watch.Open(n.store, pages)
 	t.settings = setting.Open(n.store)
 	t.editors = presence.New(presence.Config{
-		Self: n.store.Node(), Facts: n.facts(replicated.KindEditors), Distant: n.member.Distant, Logger: n.log,
+		Self: n.store.Node(), Wiki: pages, Facts: n.facts(replicated.KindEditors), Distant: n.member.Distant, Logger: n.log,
 		Announce: func(pages []string) { n.wiki.Announce("editors", pages) },
 	})
 	n.onClose(func() error { return errors.Join(t.comments.Close(), t.watches.Close(), t.settings.Close()) })

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -20,23 +22,57 @@ func (w *teamWiki) Revision(ctx context.Context, raw string) (commit storage.Has
 	}
 	p, err := w.wiki.Pages.Page(ctx, page.Name(raw))
 	if err == nil && p.Latest != nil {
-		commit = p.Latest.Hash
+		commit = cmp.Or(p.TextCommit(), p.Latest).Hash
 	}
 	return commit, err == nil && p.Live, err
 }
 
-func (w *teamWiki) Locate(name string, commit storage.Hash) string {
-	return string(w.wiki.Pages.Locate(page.Name(name), commit))
+func (w *teamWiki) Locate(ref pageref.Ref) (pageref.Place, error) {
+	pages, name := w.wiki.Pages, page.Name(ref.Page)
+	if ref.Commit.IsZero() && pages.RenamedTo(name) != "" { // the deletion leads to the page that had the name last
+		heads, err := w.store.Heads(name.Path())
+		if err != nil || len(heads) == 0 {
+			return pageref.At(ref.Page), err
+		}
+		ref.Commit = heads[0].Hash
+	}
+	place, err := pages.Resolve(ref.Commit)
+	if err != nil || len(place.Via) == 0 {
+		return pageref.At(ref.Page), err
+	}
+	if !slices.Contains(place.Via, name) { // a ban has revoked the rename to it
+		place.Via = append(place.Via, name)
+	}
+	return pageref.Place{Names: plain(place.Names), Deleted: plain(place.Deleted), Via: plain(place.Via)}, nil
 }
 
-func (w *teamWiki) Names() uint64 { return w.wiki.Catalog.Names() }
+func plain(names []page.Name) []string {
+	return api.Map(names, func(name page.Name) string { return string(name) })
+}
 
-func (w *teamWiki) Renamed(name string) string {
-	if w.wiki.Catalog.Count(name) > 0 || w.wiki.Pages.Exists(name) {
-		return ""
+func (w *teamWiki) PagesOf(a api.Activity) ([]string, error) {
+	if a.Kind == api.CommentAdded {
+		return w.team.comments.PagesOf(a.ID)
 	}
-	folder, _ := w.wiki.Pages.FolderMovedTo(page.Name(name)) // after an error, the old name stays
-	return string(cmp.Or(w.wiki.Pages.RenamedTo(page.Name(name)), folder))
+	commit, err := storage.ParseHash(a.ID)
+	if err != nil {
+		return nil, err
+	}
+	place, err := w.Locate(pageref.Ref{Page: a.Page, Commit: commit})
+	return slices.Concat(place.Names, place.Deleted), err
+}
+
+func (w *teamWiki) PagesBelow(by route.Principal, folder string, most int) ([]pageref.Ref, error) {
+	listed, _, err := w.wiki.For(by).Pages.Pages(folder+"/", "", most)
+	return api.Map(listed, func(p page.Listed) pageref.Ref {
+		return pageref.Ref{Page: string(p.Name), Commit: p.Heads[0].Hash}
+	}), err
+}
+
+func (w *teamWiki) Folders(name string, held []pageref.Ref) (folders []string, err error) {
+	commits := api.Map(held, func(ref pageref.Ref) storage.Hash { return ref.Commit })
+	found, err := w.wiki.Pages.ResolveFolder(page.Name(name), commits)
+	return plain(found), err
 }
 
 func (*teamWiki) ParseFolder(name string) (string, error) { return parseFolder(name) }

@@ -1,0 +1,185 @@
+package watch
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/pageref"
+	"github.com/erwik/erwik/storage"
+)
+
+// maxPlaces is how many places of pages are remembered; then all are asked for again.
+const maxPlaces = 50_000
+
+// locate returns the present place of a page.
+func (l *Lists) locate(ref pageref.Ref) (pageref.Place, error) {
+	l.locating.Lock()
+	defer l.locating.Unlock()
+	l.places.Expire()
+	if l.places.Len() >= maxPlaces {
+		l.places.Clear()
+	}
+	return l.places.Locate(ref)
+}
+
+// namesOf returns the names that a watch covers now, and those that its page or folder has had. There are no
+// present ones if its page is deleted and another was renamed onto the name.
+func (l *Lists) namesOf(w watch) (present, former []string, err error) {
+	if w.Name == "" {
+		return []string{""}, nil, nil
+	}
+	folders, err := l.foldersOf(w)
+	if err != nil {
+		return nil, nil, err
+	}
+	place, err := l.locate(pageref.Ref{Page: w.Name, Commit: w.Commit})
+	if err != nil {
+		return nil, nil, err
+	}
+	switch {
+	case !w.Commit.IsZero():
+		present = slices.Concat(place.Names, place.Deleted, folders)
+	case len(folders) > 0:
+		present = folders
+	case len(place.Names) > 0:
+		present = slices.Clone(place.Names)
+	default:
+		present = []string{w.Name}
+	}
+	slices.Sort(present)
+	return slices.Compact(present), append([]string{w.Name}, place.Via...), nil
+}
+
+// foldersOf returns the present names of the folder of a watch, as far as they have pages.
+func (l *Lists) foldersOf(w watch) ([]string, error) {
+	for _, ref := range w.Below {
+		place, err := l.locate(ref)
+		if err != nil {
+			return nil, err
+		}
+		if len(place.Via) > 1 {
+			return l.wiki.Folders(w.Name, w.Below)
+		}
+	}
+	return l.wiki.Folders(w.Name, nil) // none of them has moved
+}
+
+// interest is what one user watches.
+type interest struct {
+	user  string
+	since map[string]time.Time // by present name
+	ever  map[string]time.Time // the same, with former names
+}
+
+func (l *Lists) interestOf(user string) (interest, error) {
+	watches, err := l.of(user)
+	if err != nil {
+		return interest{}, err
+	}
+	i := interest{user, map[string]time.Time{}, map[string]time.Time{}}
+	for _, w := range watches {
+		present, former, err := l.namesOf(w.watch)
+		if err != nil {
+			return interest{}, err
+		}
+		keepEarliest(i.since, present, w.Since)
+		keepEarliest(i.ever, slices.Concat(present, former), w.Since)
+	}
+	return i, nil
+}
+
+func keepEarliest(times map[string]time.Time, names []string, since time.Time) {
+	for _, name := range names {
+		if known, found := times[name]; !found || since.Before(known) {
+			times[name] = since
+		}
+	}
+}
+
+func (i interest) names() []string { return slices.Sorted(maps.Keys(i.since)) }
+
+// watched reports whether a name, or a folder above it, was watched at a time.
+func watched(since map[string]time.Time, name string, at time.Time) bool {
+	for folder := range route.Folders(name) {
+		if begin, found := since[folder]; found && !at.Before(begin) {
+			return true
+		}
+	}
+	return false
+}
+
+// mayConcern is a quick test that passes all that [Lists.concerning] does. It is exact for comments, which come
+// under the present name of their page.
+func (i interest) mayConcern(a api.Activity) bool {
+	switch {
+	case a.User == i.user:
+		return false
+	case a.Kind != api.CommentAdded:
+		return watched(i.ever, a.Page, a.Time)
+	}
+	return watched(i.since, a.Page, a.Time) || slices.Contains(a.Mentioned, i.user) || slices.Contains(a.Answered, i.user)
+}
+
+// concerning returns the name under which an activity concerns a user, or "". A change comes under the present name
+// of its page. If the page has left a watched folder, or is out of sight, it keeps the name that it was made under.
+func (l *Lists) concerning(i interest, a api.Activity, canRead func(name string) bool) (string, error) {
+	if !i.mayConcern(a) {
+		return "", nil
+	}
+	commit, err := storage.ParseHash(a.ID)
+	if a.Kind == api.CommentAdded || err != nil {
+		return a.Page, nil
+	}
+	place, err := l.locate(pageref.Ref{Page: a.Page, Commit: commit})
+	if err != nil {
+		return "", err
+	}
+	for _, name := range slices.Concat(place.Names, place.Deleted) {
+		if !watched(i.since, name, a.Time) || !canRead(name) {
+			continue
+		}
+		if a.Kind == api.PageDeleted && len(place.Via) > 1 { // the rename is a change under the new name
+			return "", nil
+		}
+		return name, nil
+	}
+	for folder := range route.Folders(a.Page) {
+		if folder != a.Page && watched(i.since, folder, a.Time) {
+			return a.Page, nil
+		}
+	}
+	return "", nil
+}
+
+// Distribute returns the activities that concern each user, by ID. They keep the names that they were made under.
+// It checks no rights.
+func (l *Lists) Distribute(activities []api.Activity) (map[string][]api.Activity, error) {
+	users, err := l.watchers()
+	if err != nil {
+		return nil, err
+	}
+	byUser := map[string][]api.Activity{}
+	for _, a := range activities {
+		users = append(append(users, a.Mentioned...), a.Answered...)
+	}
+	slices.Sort(users)
+	for _, user := range slices.Compact(users) {
+		interest, err := l.interestOf(user)
+		if err != nil {
+			return nil, err
+		}
+		for _, a := range activities {
+			name, err := l.concerning(interest, a, func(string) bool { return true })
+			if err != nil {
+				return nil, err
+			}
+			if name != "" {
+				byUser[user] = append(byUser[user], a)
+			}
+		}
+	}
+	return byUser, nil
+}

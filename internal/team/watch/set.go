@@ -1,0 +1,136 @@
+package watch
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/erwik/erwik/internal/route"
+)
+
+// Set begins or ends watching a page or folder, with all below it.
+func (l *Lists) Set(ctx context.Context, by route.Principal, name string, watching bool) (err error) {
+	if name == "" {
+		return route.BadRequest("page", "it is required; / is the whole wiki")
+	}
+	if name == "/" {
+		name = ""
+	} else if name, err = l.wiki.ParseFolder(strings.Trim(name, "/")); err != nil {
+		return err
+	}
+	l.setting.Lock()
+	defer l.setting.Unlock()
+	own, err := l.of(by.User)
+	if err != nil {
+		return err
+	}
+	var matching, lost []stored
+	for _, w := range own {
+		present, _, err := l.namesOf(w.watch)
+		if err != nil {
+			return err
+		}
+		if len(present) == 0 {
+			lost = append(lost, w)
+		}
+		if slices.Contains(present, name) {
+			matching = append(matching, w)
+		}
+	}
+	if !watching {
+		return l.end(ctx, by, name, matching, own)
+	}
+	if len(matching) > 0 {
+		return nil
+	}
+	if len(own)-len(lost) >= maxWatches {
+		detail := fmt.Sprintf("you watch %d pages and folders, which is the limit", maxWatches)
+		return &route.Error{Status: http.StatusConflict, Code: "limit", Detail: detail, Next: "watch their folders instead"}
+	}
+	if err := l.remove(ctx, lost, own); err != nil {
+		return err
+	}
+	return l.begin(ctx, by, name, time.Now().UTC().Truncate(time.Second)) // as commits have it
+}
+
+// begin stores a watch of what has a name now. It holds no commit of a page that the user may not read, or it
+// would tell where that page goes.
+func (l *Lists) begin(ctx context.Context, by route.Principal, name string, since time.Time) error {
+	w := watch{User: by.User, Name: name, Since: since}
+	if name == "" {
+		return l.put(ctx, w)
+	}
+	commit, exists, err := l.wiki.Revision(ctx, name)
+	if err != nil {
+		return err
+	}
+	if exists && by.CanRead(name) {
+		w.Commit = commit
+	}
+	if w.Below, err = l.wiki.PagesBelow(by, name, maxBelow); err != nil {
+		return err
+	}
+	return l.put(ctx, w)
+}
+
+// put stores a watch under its name, or beside the watch of a page that has left that name.
+func (l *Lists) put(ctx context.Context, w watch) error {
+	key := w.User + "/" + w.Name
+	taken, err := l.watches.Get(key)
+	if err != nil {
+		return err
+	}
+	if !taken.Deleted {
+		key = besideKey(w)
+	}
+	return l.watches.Put(ctx, key, w)
+}
+
+// besideKey returns a new key. No name has it, because no segment of a name begins with a dot.
+func besideKey(w watch) string { return w.User + "/" + w.Name + "/." + rand.Text()[:10] }
+
+// end removes the watches of a name. What else they cover stays watched.
+func (l *Lists) end(ctx context.Context, by route.Principal, name string, matching, own []stored) error {
+	for _, w := range matching {
+		present, _, err := l.namesOf(w.watch)
+		if err != nil {
+			return err
+		}
+		for _, other := range present {
+			if other == name || !by.CanRead(other) {
+				continue
+			}
+			if err := l.begin(ctx, by, other, w.Since); err != nil {
+				return err
+			}
+		}
+	}
+	return l.remove(ctx, matching, own)
+}
+
+// remove deletes some of a user's watches. Concurrent ones under the same keys get keys of their own.
+func (l *Lists) remove(ctx context.Context, unwanted, own []stored) error {
+	keys := map[string]bool{}
+	for _, w := range unwanted {
+		keys[w.key] = true
+	}
+	for _, w := range own {
+		isUnwanted := slices.ContainsFunc(unwanted, func(u stored) bool { return u.key == w.key && u.version == w.version })
+		if isUnwanted || !keys[w.key] {
+			continue
+		}
+		if err := l.watches.Put(ctx, besideKey(w.watch), w.watch); err != nil {
+			return err
+		}
+	}
+	for key := range keys {
+		if err := l.watches.Delete(ctx, key); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,157 @@
+package page
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/storage"
+)
+
+// A folder has no commits. It is known by its pages, and goes where their renames take it.
+
+// sampledPages is how many former pages of a folder are asked where they went.
+const sampledPages = 100
+
+// FolderMovedTo returns the new name of a folder that has no pages left, or "" unless those that
+// moved went to one folder. Pages that left it earlier are outvoted.
+func (s *Service) FolderMovedTo(folder Name) (Name, error) {
+	former, err := s.store.Paths(string(folder)+"/", "", sampledPages)
+	votes, moved := map[Name]int{}, 0
+	for _, p := range former {
+		if old, ok := NameOfPath(p.Path); ok {
+			if to, ok := strings.CutSuffix(string(s.RenamedTo(old)), string(old[len(folder):])); ok {
+				votes[Name(to)]++
+				moved++
+			}
+		}
+	}
+	for to, count := range votes {
+		if 2*count > moved {
+			return to, err
+		}
+	}
+	return "", err
+}
+
+// ResolveFolder returns the present names of a folder, even if another has taken its name since. refs are commits
+// of some pages that were in it; without them, the name is followed. A name without pages is left out. The old name
+// is among them if those pages may have left on their own, and others are there.
+func (s *Service) ResolveFolder(folder Name, refs []storage.Hash) (present []Name, err error) {
+	best, err := s.bestTrail(folder, refs)
+	if err != nil {
+		return nil, err
+	}
+	if best.guessed && best.folder != folder {
+		if live, all := s.sample(folder); live || !all {
+			present = append(present, folder)
+		}
+	}
+	if best.pages > 0 {
+		return append(present, best.folder), nil
+	}
+	live, all := s.sample(best.folder)
+	if live || !all {
+		present = append(present, best.folder)
+	}
+	if live {
+		return present, nil
+	}
+	to, err := s.FolderMovedTo(best.folder)
+	if to != "" {
+		present = append(present, to)
+	}
+	return present, err
+}
+
+// sample reports whether one of the first names in a folder has a page, and whether those are all of its names.
+func (s *Service) sample(folder Name) (live, all bool) {
+	paths, err := s.store.Paths(string(folder)+"/", "", sampledPages)
+	live = slices.ContainsFunc(paths, func(p storage.PathHeads) bool { return hasText(p.Heads) })
+	return live, err == nil && len(paths) < sampledPages
+}
+
+// bestTrail lets some pages of a folder vote on where it went.
+func (s *Service) bestTrail(folder Name, refs []storage.Hash) (trail, error) {
+	votes := map[Name]trail{}
+	for _, ref := range refs {
+		t, err := s.trailOf(folder, ref)
+		if err != nil {
+			return trail{}, err
+		}
+		sum := votes[t.folder]
+		votes[t.folder] = trail{t.folder, sum.pages + t.pages, max(sum.moves, t.moves), sum.guessed || t.guessed}
+	}
+	if len(votes) == 0 {
+		return trail{folder: folder}, nil
+	}
+	best := slices.MaxFunc(slices.Collect(maps.Values(votes)), func(a, b trail) int {
+		return cmp.Or(cmp.Compare(a.moves, b.moves), cmp.Compare(a.pages, b.pages), cmp.Compare(b.folder, a.folder))
+	})
+	return best, nil
+}
+
+// trail is where some pages have taken their folder.
+type trail struct {
+	folder  Name
+	pages   int  // how many of them are still in it
+	moves   int  // renames whose summaries name the folder
+	guessed bool // others had a summary that tells nothing
+}
+
+// trailOf follows one page for as long as it stays in its folder.
+func (s *Service) trailOf(folder Name, ref storage.Hash) (trail, error) {
+	t := trail{folder: folder}
+	c, err := s.reference(ref)
+	if err != nil || c == nil {
+		return t, err
+	}
+	for range maxMoves {
+		from, _ := NameOfPath(c.Path)
+		rest, inside := below(from, t.folder)
+		if !inside {
+			break
+		}
+		var moves []*rename
+		err := s.readTenants(c.Path, func(l *ledger, _ []storage.Head) { moves = renames(l.of(c.Hash, c.Generation).pages) })
+		if err != nil {
+			return t, err
+		}
+		if len(moves) == 0 {
+			if s.IsLive(from) {
+				t.pages = 1
+			}
+			break
+		}
+		c = moves[0].arrival
+		to, _ := NameOfPath(c.Path)
+		next, alike := strings.CutSuffix(string(to), rest)
+		moved, told := namedIn(c.Message, from, to)
+		if _, deeper := below(moved, t.folder); !alike || deeper {
+			continue
+		}
+		t.folder, t.guessed = Name(next), t.guessed || !told
+		if told {
+			t.moves++
+		}
+	}
+	return t, nil
+}
+
+// below returns what follows a folder in a name, with its slash.
+func below(name, folder Name) (rest string, inside bool) {
+	rest, inside = strings.CutPrefix(string(name), string(folder))
+	return rest, inside && strings.HasPrefix(rest, "/")
+}
+
+// namedIn returns the page or folder that the usual summary of a rename names.
+func namedIn(summary string, from, to Name) (moved Name, told bool) {
+	for moved = from; moved != ""; moved = Name(moved.Folder()) {
+		target, alike := strings.CutSuffix(string(to), string(from[len(moved):]))
+		if alike && strings.TrimSpace(summary) == "moved from "+string(moved)+" to "+target {
+			return moved, true
+		}
+	}
+	return "", false
+}
