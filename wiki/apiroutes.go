@@ -5,6 +5,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/internal/takeback"
+	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 )
 
@@ -62,7 +63,8 @@ func (h *Handler) apiRoutes() []route.Route {
 		{Method: "POST", Path: route.V1 + "convert", Permission: route.EditSome, Summary: "Turns HTML into Markdown.",
 			Handler: responds(h.api(inAPI.Convert), route.Of[api.Converted]()).Accepts(route.Of[api.ConvertRequest]())},
 		{Method: "GET", Path: route.V1 + "history/{path:(?s:.+)}", Permission: route.ReadSome, Limit: route.Costly, Summary: "Lists the revisions of a page or file.",
-			Handler: responds(h.api(inAPI.GetHistory), route.Of[api.List[api.Revision]]()), Query: []route.Param{paramLimit, paramCursor}},
+			Handler: responds(h.api(inAPI.GetHistory), route.Of[api.List[api.Revision]]()),
+			Query:   []route.Param{paramLimit, paramCursor, route.String("follow", "1 lists the page of this name, under all its names.")}},
 		{Method: "GET", Path: route.V1 + "diff/{path:(?s:.+)}", Permission: route.ReadSome, Limit: route.Costly, Summary: "Compares two revisions of a page.",
 			Handler: responds(h.api(inAPI.GetDiff), route.Of[api.Diff]()),
 			Query:   []route.Param{route.String("from", "The older commit."), route.String("to", "The newer commit.")}},
@@ -111,6 +113,6 @@ func (h *Handler) undo(c route.Call, request api.UndoRequest) (list api.List[api
 	}
 	defer leave()
 	view := h.For(c.Principal())
-	all, err := takeback.Run(c.Context(), view.Store, view.Pages, request)
+	all, err := takeback.Run(c.Context(), view.Store, view.Pages, request, func(from, to page.Name) error { return nil })
 	return api.ListOf(all, ""), err
 }

@@ -223,12 +223,16 @@ func (a *app) fullHash(c *cobra.Command, name, begin string) (string, error) {
 		return begin, nil
 	}
 	var found []string
-	err := apiclient.Each(c.Context(), a.api(""), "history/"+pagePath(name), url.Values{}, func(r api.Revision, _ json.RawMessage) error {
+	collect := func(r api.Revision, _ json.RawMessage) error {
 		if strings.HasPrefix(r.Commit.String(), begin) {
 			found = append(found, r.Commit.String())
 		}
 		return nil
-	})
+	}
+	err := apiclient.Each(c.Context(), a.api(""), "history/"+pagePath(name), url.Values{}, collect)
+	if err == nil && len(found) == 0 { // the page may have had it under another name
+		err = apiclient.Each(c.Context(), a.api(""), "history/"+pagePath(name), url.Values{"follow": {"1"}}, collect)
+	}
 	if err != nil {
 		return "", err
 	}
@@ -254,11 +258,14 @@ func (a *app) fullHashes(c *cobra.Command, name string, base []string) ([]string
 }
 
 func (a *app) pageLog() *cobra.Command {
-	limit := 0
+	limit, follow := 0, false
 	c := a.client(&cobra.Command{
 		Use: "log PATH", Short: "List the revisions of a page, newest first", Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			query := url.Values{"limit": {fmt.Sprint(limit)}}
+			if follow {
+				query.Set("follow", "1")
+			}
 			list, raw, err := apiclient.Get[api.List[api.Revision]](c.Context(), a.api(""), "history/"+pagePath(args[0]), query)
 			if err != nil {
 				return err
@@ -272,12 +279,16 @@ func (a *app) pageLog() *cobra.Command {
 				if r.Kind == "delete" {
 					what = strings.TrimSpace("(deleted) " + what)
 				}
+				if follow {
+					what = r.Path + "\t" + what
+				}
 				fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", shortHash(&r.Commit), localTime(r.Time), r.Author, r.Node, what)
 			}
 			return w.Flush()
 		},
 	})
 	c.Flags().IntVarP(&limit, "limit", "n", 100, "number of revisions")
+	c.Flags().BoolVar(&follow, "follow", false, "list the page under all its names, and no other page that had this one")
 	return c
 }
 

@@ -69,6 +69,10 @@ func parseSince(text string) (time.Time, error) {
 func (a *app) printUndone(request api.UndoRequest, all []api.Undone, raw json.RawMessage) (failed error) {
 	var text strings.Builder
 	for _, u := range all {
+		if u.To != "" {
+			fmt.Fprintf(&text, "%-9s  %s (back to %s)\n", "renamed", u.Path, u.To)
+			continue
+		}
 		fmt.Fprintf(&text, "%-9s  %s (%s)\n", u.Outcome, u.Path, cmp.Or(u.Detail, words.Count(u.Edits, "edit")))
 		if u.Detail != "" {
 			failed = errors.New("the failed pages were left alone; edit them by hand")

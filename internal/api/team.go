@@ -156,4 +156,5 @@ type Undone struct {
 	Edits   int    `json:"edits"`
 	Outcome string `json:"outcome"`          // reverted, deleted, restored, unchanged or failed
 	Detail  string `json:"detail,omitempty"` // why it failed; then it was left alone
+	To      string `json:"to,omitempty"`     // the name that the page was renamed back to; then this one is deleted
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/gorilla/mux"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
@@ -78,8 +79,12 @@ func (h *Handler) GetHistory(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	list := h.Pages.History
+	if route.IsSet(r.URL.Query().Get("follow")) {
+		list = h.Pages.Lineage
+	}
 	return h.revisionList(w, r, func(before uint64, limit int) ([]storage.Revision, error) {
-		revisions, err := h.Pages.History(name, before, limit)
+		revisions, err := list(name, before, limit)
 		if err == nil && len(revisions) == 0 && before == 0 {
 			return nil, page.ErrNoPage
 		}

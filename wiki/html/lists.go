@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
@@ -17,13 +16,18 @@ import (
 // HistoryLength is how many revisions a page of the history has.
 const HistoryLength = 50
 
-// historyPage serves GET /{page}?history.
+// historyPage serves GET /{page}?history: the page under all its names. With &name, it lists all pages that have
+// had this name.
 func (h *Handler) historyPage(w http.ResponseWriter, r *http.Request, name page.Name) error {
 	before, err := server.ArrivalOf(r)
 	if err != nil {
 		return err
 	}
-	revisions, err := h.Pages.History(name, before, HistoryLength+1)
+	list, address := h.Pages.Lineage, server.PageURL(name)+"?history"
+	if r.URL.Query().Has("name") {
+		list, address = h.Pages.History, address+"&name"
+	}
+	revisions, err := list(name, before, HistoryLength+1)
 	if err != nil {
 		return err
 	}
@@ -43,6 +47,8 @@ func (h *Handler) historyPage(w http.ResponseWriter, r *http.Request, name page.
 	for i, c := range revisions {
 		shown[i] = new(h.Revision(c.Commit))
 		shown[i].Current = IsHead(p.Heads, c.Hash)
+		shown[i].URL = server.PageURL(name) + "?rev=" + shown[i].Hash // the name of that time may be another page's
+		shown[i].DiffURL = server.PageURL(name) + "?diff=.." + shown[i].Hash
 	}
 	if err := h.describeEdits(r.Context(), name, shown); err != nil {
 		return err
@@ -56,16 +62,25 @@ func (h *Handler) historyPage(w http.ResponseWriter, r *http.Request, name page.
 		day.Items = append(day.Items, *rev)
 	}
 	if next != "" {
-		show.NextURL = server.PageURL(name) + "?history&cursor=" + next
-	} else if n := len(revisions); n > 0 && revisions[n-1].From != nil {
-		old := server.ShownPath(revisions[n-1].From.Path)
-		show.Before = &web.Link{URL: markdown.URL(old) + "?history", Text: old}
+		show.NextURL = address + "&cursor=" + next
+	} else if !r.URL.Query().Has("name") && followsOthers(revisions, name) {
+		show.Before = &web.Link{URL: address + "&name", Text: string(name)}
 	}
 	status := http.StatusOK
 	if len(revisions) == 0 && before == 0 && !p.Live {
 		status = http.StatusNotFound
 	}
 	return server.AnswerPage(w, r, status, h.Web, "history", show)
+}
+
+// followsOthers reports whether the oldest revision that a page has under a name was made on another page's.
+func followsOthers(revisions []storage.Revision, name page.Name) bool {
+	for _, r := range slices.Backward(revisions) {
+		if r.Path == name.Path() {
+			return len(r.Parents) > 0
+		}
+	}
+	return false
 }
 
 func IsHead(heads []storage.Hash, h storage.Hash) bool {

@@ -61,7 +61,7 @@ func (s *Service) Blame(ctx context.Context, name Name, after, limit int) (lines
 	}
 	b := blamer{s: s, budget: maxBlameSteps, lines: lines, open: make(map[storage.Hash]blamedEdit)}
 	if p.TextCommit() != nil {
-		err = b.trace(ctx, first, p.Text, first.Parents)
+		err = b.traceEdit(ctx, first, p.Text)
 	} else {
 		err = b.trace(ctx, first, p.Text, p.Heads) // a merge: its text has no edit of its own
 	}
@@ -72,7 +72,7 @@ func (s *Service) Blame(ctx context.Context, name Name, after, limit int) (lines
 		delete(b.open, next.Hash)
 		var text []byte
 		if text, err = textOf(s.store, next.Commit); err == nil {
-			err = b.trace(ctx, next, text, next.Parents)
+			err = b.traceEdit(ctx, next, text)
 		}
 	}
 	if err != nil {
@@ -89,12 +89,18 @@ type blamer struct {
 	open   map[storage.Hash]blamedEdit // edits whose texts were not compared yet
 }
 
+// traceEdit is trace for the revisions of the same page that an edit was made on.
+func (b *blamer) traceEdit(ctx context.Context, e blamedEdit, text []byte) error {
+	parents, err := b.s.predecessors(e.Commit)
+	if err != nil {
+		return err
+	}
+	return b.trace(ctx, e, text, parents)
+}
+
 // trace gives the lines of an edit to the first of its parents that has them, and the rest to the
 // edit itself.
 func (b *blamer) trace(ctx context.Context, e blamedEdit, text []byte, parents []storage.Hash) error {
-	if e.From != nil {
-		parents = append(slices.Clone(parents), e.From.Commit)
-	}
 	ended, seen := false, make(map[storage.Hash]bool)
 	for queue := slices.Clone(parents); len(queue) > 0 && len(e.lines) > 0; queue = queue[1:] {
 		if seen[queue[0]] {
@@ -113,7 +119,11 @@ func (b *blamer) trace(ctx context.Context, e blamedEdit, text []byte, parents [
 			break
 		}
 		if parent.Kind == storage.KindDelete { // the page was restored
-			queue = append(queue, parent.Parents...)
+			earlier, err := b.s.predecessors(parent)
+			if err != nil {
+				return err
+			}
+			queue = append(queue, earlier...)
 			continue
 		}
 		before, err := textOf(b.s.store, parent)

@@ -22,6 +22,7 @@ import (
 
 // tenant is the stay of a page at one name.
 type tenant struct {
+	begin       storage.Hash    // its first commit
 	from        *storage.Source // where a rename took it from, or nil
 	ends        []end           // several if nodes ended it at the same time
 	first, last uint64          // the lowest and highest arrival of its commits
@@ -194,7 +195,7 @@ func (l *ledger) holdingOf(g Graph, c *storage.Commit) (holding, error) {
 			held.end(end{commit: c.Hash})
 		}
 		if c.From != nil || held.left || len(held.pages) == 0 {
-			return holding{pages: []*tenant{{from: c.From}}}, nil
+			return holding{pages: []*tenant{{begin: c.Hash, from: c.From}}}, nil
 		}
 		return held, nil
 	}

@@ -2,6 +2,7 @@ package page
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/erwik/erwik/storage"
@@ -13,6 +14,11 @@ const maxBetween = 1000
 // Between returns the edits that a difference spans, the latest first, at most maxBetween.
 // They are the ancestors of its newer text that its older one lacks.
 func (s *Service) Between(d *Difference) ([]*storage.Commit, error) {
+	if d.From != nil && len(d.heads) > 0 {
+		if newer, err := s.store.Commit(d.heads[0]); err == nil && newer.Path != d.From.Path {
+			return s.acrossNames(d)
+		}
+	}
 	w := newWalk(s.store)
 	for _, h := range d.heads {
 		if err := w.mark(h, reachA); err != nil {
@@ -35,6 +41,30 @@ func (s *Service) Between(d *Difference) ([]*storage.Commit, error) {
 				return nil, err
 			}
 		}
+	}
+	return edits, nil
+}
+
+// acrossNames is Between for revisions under different names, whose generations cannot be compared.
+func (s *Service) acrossNames(d *Difference) (edits []*storage.Commit, err error) {
+	seen := map[storage.Hash]bool{d.From.Hash: true}
+	for queue := slices.Clone(d.heads); len(queue) > 0 && len(edits) < maxBetween; queue = queue[1:] {
+		c, err := s.store.Commit(queue[0])
+		if errors.Is(err, storage.ErrNotFound) || seen[queue[0]] { // its name may be hidden
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		seen[c.Hash] = true
+		if c.Path == d.From.Path && c.Generation < d.From.Generation {
+			continue
+		}
+		before, err := s.predecessors(c)
+		if err != nil {
+			return nil, err
+		}
+		edits, queue = append(edits, c), append(queue, before...)
 	}
 	return edits, nil
 }

@@ -126,7 +126,7 @@ type History struct {
 	Several string // how the page relates to its current versions, if there are several
 	Days    []Day
 	NextURL string
-	Before  *Link // the history under an old name, or nil
+	Before  *Link // the history of all pages that have had the name, or nil
 	Base    string
 	// Compare lets readers choose two versions. From and To are chosen at first.
 	CanCompare, Compare bool

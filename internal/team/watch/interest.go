@@ -129,10 +129,10 @@ func (l *Lists) concerning(i interest, a api.Activity, canRead func(name string)
 	if !i.mayConcern(a) {
 		return "", nil
 	}
-	commit, err := storage.ParseHash(a.ID)
-	if a.Kind == api.CommentAdded || err != nil {
+	if a.Kind == api.CommentAdded {
 		return a.Page, nil
 	}
+	commit, _ := storage.ParseHash(a.ID) // without one, the name is followed
 	place, err := l.locate(pageref.Ref{Page: a.Page, Commit: commit})
 	if err != nil {
 		return "", err

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/page"
 )
 
 // summaryPrefix begins the summary of an undo; a time in RFC 3339 follows. Later undos recognize it in the history.
@@ -14,26 +15,43 @@ func summaryPrefix(author string) string { return "undid the edits of " + author
 // earlierUndos finds the edits of an author that were taken back already. To take one back again would
 // report a false conflict, or remove what somebody else has written since.
 type earlierUndos struct {
+	store  page.Store
 	author string
 	since  map[storage.Hash]int64 // for each ancestor of an undo, the Unix time that the undo went back to
 }
 
-// visit must see each commit before its parents. The author's own summaries and renames cover nothing.
+func newEarlierUndos(store page.Store, author string) earlierUndos {
+	return earlierUndos{store, author, map[storage.Hash]int64{}}
+}
+
+// visit must see each commit before its parents. The author's own summaries cover nothing. An undo covers the
+// commits of its page, and not those of another page that had the name before.
 func (e earlierUndos) visit(c *storage.Commit) {
+	if since, ok := e.parseSummary(c.Message); ok && !isBy(c, e.author) {
+		e.mark(c.Hash, since)
+	}
+	since, covered := e.since[c.Hash]
+	if !covered || e.vacates(c) {
+		return
+	}
 	ancestors := c.Parents
-	if !strings.EqualFold(c.Author.Name, e.author) {
-		if since, ok := e.parseSummary(c.Message); ok {
-			e.mark(c.Hash, since)
-		}
-		if c.From != nil {
-			ancestors = append(slices.Clone(ancestors), c.From.Commit)
-		}
+	if c.From != nil && c.Kind == storage.KindPage {
+		ancestors = []storage.Hash{c.From.Commit}
+	} else if c.From != nil && !isBy(c, e.author) {
+		ancestors = append(slices.Clone(ancestors), c.From.Commit)
 	}
-	if since, ok := e.since[c.Hash]; ok {
-		for _, ancestor := range ancestors {
-			e.mark(ancestor, since)
-		}
+	for _, ancestor := range ancestors {
+		e.mark(ancestor, since)
 	}
+}
+
+// vacates reports whether a commit is the deletion of a rename.
+func (e earlierUndos) vacates(c *storage.Commit) bool {
+	if c.Kind != storage.KindDelete {
+		return false
+	}
+	previous, err := e.store.Commit(c.Previous)
+	return err == nil && isRename(previous, c)
 }
 
 func (e earlierUndos) parseSummary(summary string) (since int64, ok bool) {

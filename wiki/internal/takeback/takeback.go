@@ -1,9 +1,9 @@
-// Package takeback undoes the edits of one author, and keeps everybody else's. Each page gets at most one
-// new revision. A page on which others have built upon those edits is left alone, and reported.
+// Package takeback undoes the edits of one author, and keeps everybody else's. A page that the author has renamed
+// gets its old name back, with later edits and comments. A page on which others have built upon those edits is left
+// alone as a whole, and reported.
 package takeback
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -13,161 +13,154 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/merge"
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// maxEdits bounds the edits of one request.
-const maxEdits = 20_000
+type undo struct {
+	api.UndoRequest
+	pages   *page.Service
+	mayMove func(from, to page.Name) error
+	summary string
+	taken   map[page.Name]bool // the names that it has filled or emptied
+}
 
-// Run takes back what it can through pages, which enforces the caller's rights.
-func Run(ctx context.Context, store page.Store, pages *page.Service, request api.UndoRequest) ([]api.Undone, error) {
+// Run takes back what it can through pages, which enforces the caller's rights. mayMove can refuse a rename.
+func Run(
+	ctx context.Context, store page.Store, pages *page.Service, request api.UndoRequest,
+	mayMove func(from, to page.Name) error,
+) ([]api.Undone, error) {
 	if request.By == "" || request.Since.IsZero() {
 		return nil, route.BadRequest("body", "both by and since are required")
 	}
-	earlier := earlierUndos{request.By, map[storage.Hash]int64{}}
-	byPath, err := editsOf(ctx, store, request, earlier.visit)
+	edits, err := editsOf(ctx, store, request)
 	if err != nil {
 		return nil, err
 	}
-	u := undo{request, store, pages, summaryPrefix(request.By) + request.Since.UTC().Format(time.RFC3339)}
-	return api.Map(slices.Sorted(maps.Keys(byPath)), func(path string) api.Undone {
-		shown, _ := page.ShownPath(path)
-		edits, change := byPath[path], u.page
-		if _, isFile := page.FileOfPath(path); isFile {
-			change = u.file
+	summary := summaryPrefix(request.By) + request.Since.UTC().Format(time.RFC3339)
+	u := &undo{request, pages, mayMove, summary, map[page.Name]bool{}}
+	tasks, taskOf, err := u.tasksOf(edits)
+	if err != nil {
+		return nil, err
+	}
+	for _, t := range tasks {
+		if t.name != "" && t.err == nil {
+			t.err = u.plan(ctx, t)
 		}
-		runs := runsOf(slices.DeleteFunc(slices.Clone(edits), earlier.cover))
-		if len(runs) == 0 {
-			return api.Undone{Path: shown, Edits: len(edits), Outcome: "unchanged"}
-		}
-		outcome, err := change(ctx, path, runs)
-		if err != nil {
-			return api.Undone{Path: shown, Edits: len(edits), Outcome: "failed", Detail: strings.TrimPrefix(err.Error(), "wiki: ")}
-		}
-		return api.Undone{Path: shown, Edits: len(edits), Outcome: outcome}
-	}), nil
+	}
+	u.changeNames(ctx, tasks)
+	u.changeTheRest(ctx, tasks)
+	return report(edits, taskOf), nil
 }
 
-// editsOf reads the whole history, because edits do not arrive in the order of their times.
-// visit sees all commits, the newest first.
-func editsOf(
-	ctx context.Context, store page.Store, request api.UndoRequest, visit func(*storage.Commit),
-) (map[string][]*storage.Commit, error) {
-	byPath, count := map[string][]*storage.Commit{}, 0
-	for before := uint64(0); count <= maxEdits; {
-		batch, err := store.Recent(before, page.MaxList)
-		if err := cmp.Or(err, ctx.Err()); err != nil || len(batch) == 0 {
-			return byPath, err
+// changeNames deletes what the author has created, which frees names, and then renames.
+func (u *undo) changeNames(ctx context.Context, tasks []*task) {
+	var renamed []*task
+	for _, t := range tasks {
+		switch {
+		case t.err != nil || t.displaced:
+		case t.present.live && !t.wanted.live:
+			t.err = u.save(ctx, t)
+		case t.back != t.name:
+			renamed = append(renamed, t)
 		}
-		for _, r := range batch {
-			visit(r.Commit)
-			if before = r.Arrival; strings.EqualFold(r.Author.Name, request.By) && r.Author.Time >= request.Since.Unix() {
-				byPath[r.Path], count = append(byPath[r.Path], r.Commit), count+1
+	}
+	u.renameBack(ctx, renamed)
+}
+
+var errRenameStays = errors.New("it was changed by a rename that stays")
+
+// changeTheRest changes texts and files, but none that belong to a rename which could not be taken back.
+func (u *undo) changeTheRest(ctx context.Context, tasks []*task) {
+	staying := map[move]bool{}
+	for _, t := range tasks {
+		for _, e := range t.edits {
+			if e.renames && t.err != nil {
+				staying[e.move()] = true
 			}
 		}
 	}
-	return nil, route.BadRequest("since", "there are more than %d such edits; choose a later time", maxEdits)
-}
-
-// run is edits that directly follow one another.
-type run struct {
-	before []storage.Hash
-	last   storage.Hash
-}
-
-// runsOf takes edits and returns runs, both the newest first.
-func runsOf(edits []*storage.Commit) (runs []run) {
-	for _, c := range edits {
-		if n := len(runs); n > 0 && slices.Equal(runs[n-1].before, []storage.Hash{c.Hash}) {
-			runs[n-1].before = c.Parents
-		} else {
-			runs = append(runs, run{c.Parents, c.Hash})
+	for _, t := range tasks {
+		switch {
+		case t.err != nil || t.outcome != "unchanged" || len(t.edits) == 0:
+		case slices.ContainsFunc(t.edits, func(e *edit) bool { return staying[e.move()] }):
+			t.err = errRenameStays
+		case t.name == "":
+			t.outcome, t.err = u.file(ctx, t.edits[0].Path, runsOf(t.edits))
+		case t.displaced:
+			t.err = u.revive(ctx, t)
+		case t.wanted != t.present:
+			t.err = u.save(ctx, t)
 		}
 	}
-	return runs
 }
 
-type undo struct {
-	api.UndoRequest
-	store   page.Store
-	pages   *page.Service
-	summary string
-}
-
-var errBuiltUpon = errors.New("others have changed the same lines since")
-
-// content is a page at one time.
-type content struct {
-	live bool
-	text string
-}
-
-func (u undo) contentAt(ctx context.Context, name page.Name, heads ...storage.Hash) (content, error) {
-	p, err := u.pages.PageAt(ctx, name, api.Map(heads, func(h storage.Hash) storage.Head { return storage.Head{Hash: h} }))
-	if err != nil || p.Conflict {
-		return content{}, cmp.Or(err, errors.New("the page is or was in conflict"))
-	}
-	return content{p.Live, string(p.Text)}, nil
-}
-
-func (u undo) page(ctx context.Context, path string, runs []run) (outcome string, err error) {
-	name, _ := page.NameOfPath(path)
-	p, err := u.pages.Page(ctx, name)
-	if err != nil {
-		return "", err
-	}
-	if to := u.pages.Locate(name, runs[0].last); to != name && u.renamedByOthers(runs[0]) {
-		if p, err = u.pages.Page(ctx, to); err != nil {
-			return "", err
-		}
-	}
-	present, err := u.contentAt(ctx, p.Name, p.Heads...)
-	wanted := present
-	for _, r := range runs {
-		if err == nil {
-			wanted, err = u.without(ctx, name, wanted, r)
-		}
-	}
-	if err != nil || wanted == present {
-		return "unchanged", err
-	}
+// save gives a page the wanted content where it stands.
+func (u *undo) save(ctx context.Context, t *task) error {
 	if !u.DryRun {
-		_, err = u.pages.Save(ctx, page.Edit{Name: p.Name, Text: []byte(wanted.text), Delete: !wanted.live, Base: p.Heads, Author: u.Author, Summary: u.summary})
+		saved, err := u.pages.Save(ctx, page.Edit{
+			Name: t.name, Text: []byte(t.wanted.text), Delete: !t.wanted.live, Base: t.heads,
+			Author: u.Author, Summary: u.summary,
+		})
+		if err != nil {
+			return err
+		}
+		t.heads = saved.Heads
 	}
-	return outcomeOf(present.live, wanted.live), err
+	t.outcome, t.present = outcomeOf(t.present.live, t.wanted.live), t.wanted
+	u.taken[t.name] = t.wanted.live
+	return nil
 }
 
-// renamedByOthers reports whether a page still existed after the author's last run.
-func (u undo) renamedByOthers(newest run) bool {
-	c, err := u.store.Commit(newest.last)
-	return err == nil && c.Kind != storage.KindDelete
-}
-
-// without returns a content less the changes of a run.
-func (u undo) without(ctx context.Context, name page.Name, present content, r run) (content, error) {
-	before, beforeErr := u.contentAt(ctx, name, r.before...)
-	after, afterErr := u.contentAt(ctx, name, r.last)
+// revive brings back the text of a deleted page whose name another page was renamed onto, if this undo has freed
+// that name.
+func (u *undo) revive(ctx context.Context, t *task) error {
+	if !t.wanted.live {
+		return nil
+	}
+	p, err := u.pages.Page(ctx, t.name)
+	if err != nil {
+		return err
+	}
+	taken, changed := u.taken[t.name]
 	switch {
-	case beforeErr != nil || afterErr != nil:
-		return present, cmp.Or(beforeErr, afterErr)
-	case present == after:
-		return before, nil
-	case present == before, !present.live: // others have undone it, or deleted the page
-		return present, nil
-	case !before.live || !after.live:
-		return present, errBuiltUpon
+	case !changed && p.Live && string(p.Text) == t.wanted.text: // an earlier undo has done it
+		return nil
+	case !changed || taken:
+		return errors.New("another page has taken its name, or it has moved out of your sight")
 	}
-	merged, err := merge.Three(ctx, after.text, before.text, present.text)
-	if err != nil || !merged.Clean() {
-		return present, cmp.Or(err, errBuiltUpon)
+	t.heads = p.Heads
+	return u.save(ctx, t)
+}
+
+// report tells what has happened under each name that the author has changed.
+func report(edits []*edit, taskOf map[*edit]*task) []api.Undone {
+	rows := map[string]api.Undone{}
+	for _, e := range edits {
+		row, begun := rows[e.Path]
+		if !begun {
+			row.Path, _ = page.ShownPath(e.Path)
+			row.Outcome = "unchanged"
+		}
+		row.Edits++
+		switch t := taskOf[e]; {
+		case t == nil || row.Outcome == "failed":
+		case t.err != nil:
+			row.Outcome, row.Detail, row.To = "failed", strings.TrimPrefix(t.err.Error(), "wiki: "), ""
+		case t.movedTo != "" && t.movedTo.Path() == e.Path:
+			row.Outcome, row.To = "restored", ""
+		case row.Outcome != "unchanged":
+		case t.movedTo != "":
+			row.Outcome, row.To = "deleted", string(t.movedTo)
+		default:
+			row.Outcome = t.outcome
+		}
+		rows[e.Path] = row
 	}
-	return content{true, merged.Text()}, nil
+	return api.Map(slices.Sorted(maps.Keys(rows)), func(path string) api.Undone { return rows[path] })
 }
 
 // file brings back the version before the last run, unless others have replaced the file since.
-func (u undo) file(ctx context.Context, path string, runs []run) (outcome string, err error) {
+func (u *undo) file(ctx context.Context, path string, runs []run) (outcome string, err error) {
 	name, _ := page.FileOfPath(path)
 	present, err := u.pages.File(name)
 	if err != nil || !slices.Contains(present.Heads, runs[0].last) {
