@@ -1,6 +1,7 @@
 package wiki
 
 import (
+	"fmt"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/catalog"
@@ -113,6 +114,15 @@ func (h *Handler) undo(c route.Call, request api.UndoRequest) (list api.List[api
 	}
 	defer leave()
 	view := h.For(c.Principal())
-	all, err := takeback.Run(c.Context(), view.Store, view.Pages, request, func(from, to page.Name) error { return nil })
+	mayMove := func(from, to page.Name) error {
+		if request.Confirm {
+			return nil
+		}
+		if err := view.Readers.Check(string(from), string(to)); err != nil {
+			return fmt.Errorf(`%w; if that is intended, add --yes or "confirm": true`, err)
+		}
+		return nil
+	}
+	all, err := takeback.Run(c.Context(), view.Store, view.Pages, request, mayMove)
 	return api.ListOf(all, ""), err
 }

@@ -93,6 +93,19 @@ func TestUndoRename(t *testing.T) {
 	wantBody(t, w.get("/Shop"), `href="/Hours"`)
 }
 
+// TestUndoOfAnOldRename: it moves the page that was renamed, and not the one that has its name now.
+func TestUndoOfAnOldRename(t *testing.T) {
+	w := newWorld(t, nil)
+	w.put("A", "first\n")
+	rev := decode(t, w.json("POST", api+"move", fields{"from": "A", "to": "B"}))["commit"].(string)
+	w.rename("B", "C")
+	w.put("B", "second\n")
+	wantStatus(t, w.form("/B", "action", "undo", "rev", rev), 303)
+	if got := w.stateOf("A") + w.stateOf("B") + w.stateOf("C"); got != "first\nsecond\nto A" {
+		t.Errorf("got %q", got)
+	}
+}
+
 // TestRestoreAndCompare uses the buttons of the history.
 func TestRestoreAndCompare(t *testing.T) {
 	w := newWorld(t, nil)

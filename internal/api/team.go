@@ -144,10 +144,11 @@ type Settings struct {
 
 // UndoRequest takes back the edits of one author.
 type UndoRequest struct {
-	By     string    `json:"by" jsonschema:"required"`
-	Since  time.Time `json:"since" jsonschema:"required"`
-	Author string    `json:"author,omitempty"`
-	DryRun bool      `json:"dry_run,omitempty"`
+	By      string    `json:"by" jsonschema:"required"`
+	Since   time.Time `json:"since" jsonschema:"required"`
+	Author  string    `json:"author,omitempty"`
+	DryRun  bool      `json:"dry_run,omitempty"`
+	Confirm bool      `json:"confirm,omitempty"` // text may get wider readers
 }
 
 // Undone is what an [UndoRequest] did, or would do, to a page or file.

@@ -225,16 +225,14 @@ func (h *Handler) act(w http.ResponseWriter, r *http.Request, f *pageForm) error
 			return server.BadRequest("rev", "%v", err)
 		}
 		if action == "revert" {
-			if err := h.revertMoved(r.Context(), &e, rev); err != nil {
-				return err
-			}
-			if e.Text != nil {
-				return h.afterSave(w, r, e, h.saveEdit)
-			}
 			return h.afterSave(w, r, e, at(rev, h.Pages.Revert))
 		}
-		if c, _, err := h.Pages.Revision(f.name, rev); err == nil && c.From != nil {
-			back := server.ShownPath(c.From.Path)
+		present, back, err := h.renamedBy(f.name, rev)
+		if err != nil {
+			return err
+		}
+		if back != "" {
+			f.name = present
 			err := h.rename(w, r, catalog.Move{From: f.moved(), To: back, UpdateLinks: true, Retitle: true, Author: e.Author, Summary: e.Summary})
 			if errors.Is(err, server.ErrReadersChange) {
 				return h.movePage(w, r, f.name, back, whyNotMoved(err, back))
@@ -257,25 +255,6 @@ func (h *Handler) act(w http.ResponseWriter, r *http.Request, f *pageForm) error
 		return err
 	}
 	return server.BadRequest("action", "%.40q is none of save, preview, task, delete, restore, move, revert, undo", action)
-}
-
-// revertMoved lets a version that a page had under an old name return at its new name. It sets e.Text then.
-func (h *Handler) revertMoved(ctx context.Context, e *page.Edit, rev storage.Hash) error {
-	p, err := h.Pages.Page(ctx, e.Name)
-	if err != nil || p.Live {
-		return err
-	}
-	to, err := h.Pages.MovedTo(ctx, p)
-	if err != nil || len(to) != 1 {
-		return err
-	}
-	c, text, err := h.Pages.Revision(e.Name, rev)
-	if err != nil || c.Kind == storage.KindDelete {
-		return err
-	}
-	e.Name, e.Text, e.Base, e.OnTop = to[0], text, nil, true
-	e.Summary = cmp.Or(e.Summary, "restored a version of "+c.Author.When().Format("2006-01-02 15:04"))
-	return nil
 }
 
 // rename moves a page or folder, and sends the reader to its new name.

@@ -141,6 +141,36 @@ func (h *Handler) diffPage(w http.ResponseWriter, r *http.Request, name page.Nam
 	return server.AnswerPage(w, r, http.StatusOK, h.Web, "diff", show)
 }
 
+// renamedBy returns the present name of the page that a revision has renamed, and its name before. Both are empty
+// for other revisions.
+func (h *Handler) renamedBy(name page.Name, rev storage.Hash) (present page.Name, before string, err error) {
+	c, _, err := h.Pages.Revision(name, rev)
+	if err != nil {
+		return "", "", err
+	}
+	to, err := h.Pages.MovedBy(rev)
+	switch {
+	case err != nil:
+		return "", "", err
+	case to != "":
+		before = server.ShownPath(c.Path)
+	case c.From != nil && c.From.Path != c.Path:
+		before = server.ShownPath(c.From.Path)
+	default:
+		return "", "", nil
+	}
+	place, err := h.Pages.Resolve(rev)
+	switch {
+	case err != nil:
+		return "", "", err
+	case len(place.Names) == 0:
+		return "", "", fmt.Errorf("rename %q back: %w", name, page.ErrNoPage)
+	case slices.Contains(place.Names, name):
+		return name, before, nil
+	}
+	return place.Names[0], before, nil
+}
+
 // DeletedPage serves GET /-/deleted.
 func (h *Handler) DeletedPage(w http.ResponseWriter, r *http.Request) error {
 	before, err := server.ArrivalOf(r)

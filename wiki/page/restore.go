@@ -95,9 +95,9 @@ func (s *Service) Revert(ctx context.Context, e Edit, to storage.Hash) (Saved, e
 	}
 	switch name := place.target(e.Name); {
 	case slices.Contains(place.Names, e.Name):
-	case name == "" && s.IsLive(e.Name):
-		return Saved{}, &EditError{Field: "rev", Why: "it belongs to an earlier page of this name; copy its text to a new page"}
-	case name != "" && name != e.Name:
+	case name == "":
+		return Saved{}, &EditError{Field: "rev", Why: "its page has lost this name; copy its text to a new page"}
+	case name != e.Name:
 		e.Name, e.Base, e.OnTop = name, nil, true
 	}
 	if err := s.mayFollow(&e, e.Name, c); err != nil {

@@ -76,6 +76,11 @@ func (u *undo) rename(ctx context.Context, t *task, to page.Name, c content) err
 	if err := u.mayMove(t.name, to); err != nil {
 		return err
 	}
+	if c != t.present {
+		if err := u.mayShow(t, to); err != nil {
+			return err
+		}
+	}
 	if !t.present.live {
 		if err := u.save(ctx, t); err != nil {
 			return err
@@ -107,10 +112,12 @@ func (u *undo) move(ctx context.Context, t *task, to page.Name, c content) error
 		return page.ErrBusy
 	}
 	steps := []page.Step{page.MoveStep(old, next, []byte(c.text))}
-	arrival, err := u.pages.Move(ctx, u.Author, u.summary, steps, func(int) (page.Step, error) { return nil, page.ErrBusy })
+	arrival, err := u.pages.Move(ctx, u.Author, u.summary, steps, noReplan)
 	if err != nil {
 		return err
 	}
 	t.heads = append(t.heads[:0:0], arrival.Hash)
 	return nil
 }
+
+func noReplan(int) (page.Step, error) { return nil, page.ErrBusy }

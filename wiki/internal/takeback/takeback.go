@@ -13,6 +13,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -24,7 +25,8 @@ type undo struct {
 	taken   map[page.Name]bool // the names that it has filled or emptied
 }
 
-// Run takes back what it can through pages, which enforces the caller's rights. mayMove can refuse a rename.
+// Run takes back what it can through pages, which enforces the caller's rights. mayMove can refuse that text
+// goes from one name to another.
 func Run(
 	ctx context.Context, store page.Store, pages *page.Service, request api.UndoRequest,
 	mayMove func(from, to page.Name) error,
@@ -96,6 +98,9 @@ func (u *undo) changeTheRest(ctx context.Context, tasks []*task) {
 
 // save gives a page the wanted content where it stands.
 func (u *undo) save(ctx context.Context, t *task) error {
+	if err := u.mayShow(t, t.name); err != nil {
+		return err
+	}
 	if !u.DryRun {
 		saved, err := u.pages.Save(ctx, page.Edit{
 			Name: t.name, Text: []byte(t.wanted.text), Delete: !t.wanted.live, Base: t.heads,
@@ -128,8 +133,36 @@ func (u *undo) revive(ctx context.Context, t *task) error {
 	case !changed || taken:
 		return errors.New("another page has taken its name, or it has moved out of your sight")
 	}
-	t.heads = p.Heads
-	return u.save(ctx, t)
+	if err := u.mayShow(t, t.name); err != nil {
+		return err
+	}
+	t.outcome, u.taken[t.name] = "restored", true
+	if u.DryRun {
+		return nil
+	}
+	// It comes from its own last revision, so it does not continue the page whose deletion it is saved on.
+	step := page.EditStep(p, []byte(t.wanted.text))
+	step[0].From = &storage.Source{Path: t.name.Path(), Commit: t.edits[0].Hash}
+	_, err = u.pages.Move(ctx, u.Author, u.summary, []page.Step{step}, noReplan)
+	return err
+}
+
+// mayShow returns an error if the wanted text, which may have lines from earlier names, must not stand under a name.
+func (u *undo) mayShow(t *task, to page.Name) error {
+	if !t.wanted.live || t.wanted == t.present {
+		return nil
+	}
+	for _, e := range t.edits {
+		path := e.Path
+		if e.renames {
+			path = e.From.Path
+		}
+		from, _ := page.NameOfPath(path)
+		if err := u.mayMove(from, to); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // report tells what has happened under each name that the author has changed.
