@@ -119,7 +119,7 @@ func (n *Node) dialAddress(ctx context.Context, address, proto string, want stor
 		conn.Close()
 		return nil, errLinked
 	}
-	counted := &countedConn{Conn: conn}
+	counted := &countedConn{Conn: conn, segments: segmentsOf(conn)}
 	secure := tls.Client(counted, n.clientTLS(proto, want))
 	if err := secure.HandshakeContext(ctx); err != nil {
 		conn.Close()

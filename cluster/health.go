@@ -199,6 +199,7 @@ func (n *Node) Health() Health {
 // countedConn counts the bytes of a connection.
 type countedConn struct {
 	net.Conn
+	segments segmenter
 	received atomic.Int64
 	early    [2]atomic.Uint64 // received and sent, until the node is known
 	peer     atomic.Pointer[peerNotes]
@@ -235,7 +236,7 @@ func (c *countedConn) Read(b []byte) (int, error) {
 
 // Write implements net.Conn.
 func (c *countedConn) Write(b []byte) (int, error) {
-	n, err := c.Conn.Write(b)
+	n, err := c.segments.write(c.Conn, b)
 	if p := c.peer.Load(); p != nil {
 		p.out.Add(uint64(n))
 	} else {

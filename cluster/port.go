@@ -311,6 +311,9 @@ func (p *Port) secure(conn net.Conn, web *webConn, asked func()) error {
 		if done, err = p.beginHandshake(conn); err != nil {
 			return nil, err
 		}
+		if slices.ContainsFunc(hello.SupportedProtos, p.node.speaks) {
+			counted.segments = segmentsOf(web.Conn)
+		}
 		return p.choose(hello)
 	}})
 	if err := secure.HandshakeContext(p.node.ctx); err != nil {
