@@ -98,9 +98,10 @@ func (l *loans) hangUp() {
 func (n *Node) Lenders() (peers []storage.NodeID) {
 	var whole []mesh.Health
 	n.do(func(c *mesh.Core, _ mesh.Time) {
-		lacking := c.Lacking()
+		lacking, copiers := c.Lacking(), c.Holding().Copiers
 		for _, h := range c.Health() {
-			if h.Link != "down" && lacking > 0 && h.Leads >= lacking && c.PathTo(h.ID).LinkCost < maxLenderCost {
+			hasAll := lacking > 0 && h.Leads >= lacking && !slices.Contains(copiers, h.ID)
+			if hasAll && h.Link != "down" && c.PathTo(h.ID).LinkCost < maxLenderCost {
 				whole = append(whole, h)
 			}
 		}

@@ -140,6 +140,9 @@ func Open(cfg Config) (*Node, error) {
 	if err := n.openCore(); err != nil {
 		return nil, fmt.Errorf("start mesh: %w", err)
 	}
+	if err := n.resumeCopy(); err != nil {
+		return nil, fmt.Errorf("start mesh: %w", err)
+	}
 	if n.hub, err = link.Open(n.self, linkHandler{n}, n.log); err != nil {
 		return nil, fmt.Errorf("start mesh: %w", err)
 	}
@@ -245,8 +248,6 @@ func (n *Node) loop() {
 			n.coreMu.Lock()
 			n.core.Watch(watched)
 			n.core.Tick(n.now())
-			n.lacking.Store(n.core.Lacking())
-			n.behind.Store(n.core.Behind())
 			n.act()
 			n.coreMu.Unlock()
 			n.observeCopy()

@@ -74,13 +74,13 @@ func (n *Node) ReadThrough(ctx context.Context, path string) (heads int, records
 // awaitEndOfCopy lets Copying catch up if the last commit has just arrived. Then the caller can tell that
 // it needs no neighbor any more.
 func (n *Node) awaitEndOfCopy(ctx context.Context) {
-	for {
-		if c := n.Copying(); c == nil || c.Missing == 0 {
-			return
-		}
-		behind := false
-		n.do(func(c *mesh.Core, _ mesh.Time) { behind = c.Lacking() > 0 || c.Behind() })
-		if behind || !task.Sleep(ctx, mesh.TickEvery/5) {
+	for n.Copying() != nil {
+		whole := false
+		n.do(func(c *mesh.Core, _ mesh.Time) {
+			holding := c.Holding()
+			whole = holding.Confirmed && holding.Rumored == 0 && c.Lacking() == 0 && !c.Behind()
+		})
+		if !whole || !task.Sleep(ctx, mesh.TickEvery/5) {
 			return
 		}
 	}

@@ -152,6 +152,54 @@ func TestFirstCopyShowsCurrentPages(t *testing.T) {
 	}
 }
 
+// TestFirstCopyAtSecondHand: e3 knows only e2, which is copying. Both restart without their source. At no moment
+// does one of them show an old revision without a notice.
+func TestFirstCopyAtSecondHand(t *testing.T) {
+	t.Parallel()
+	w := newNetwork(t, "e1", "e2", "e3")
+	e1 := w.node("e1").start().awaitReady()
+	e1.fillHistory(func(round int) {
+		for i := range 6 {
+			e1.mustPut("Page", fmt.Sprintf("revision-%d-%d\n", round, i))
+		}
+	})
+	w.throttle("e1", "e2", "200kbit")
+	w.cut("e1", "e3")
+	e2 := w.node("e2", "--join", w.ip("e1")+":8000").start().awaitReady()
+	e3 := w.node("e3", "--join", w.ip("e2")+":8000").start().awaitReady()
+	bothHaveOldPage := func() error {
+		for _, n := range []*node{e2, e3} {
+			n.readsCurrent("/Page.md", http.StatusOK, "revision-19-5")
+			if n.mustStatus().Pages == 0 {
+				return fmt.Errorf("%s has no page yet", n.name)
+			}
+		}
+		return nil
+	}
+	eventually(t, "a part has arrived", bothHaveOldPage)
+	e3.awaitCopying()
+
+	w.cut("e1", "e2")
+	e2.stop()
+	e3.stop()
+	for _, n := range []*node{e3, e2} {
+		n.address = ":8000" // the first start has left a loopback address here
+		n.start().awaitReady().wantRead("/Page", http.StatusOK, "This page may be outdated")
+	}
+	e2.awaitCopying()
+
+	w.mend("e1", "e2")
+	w.heal("e1", "e2")
+	eventually(t, "both copies end", func() error {
+		noError(t, bothHaveOldPage())
+		if c2, c3 := e2.copying(), e3.copying(); c2 != nil || c3 != nil {
+			return fmt.Errorf("e2 is at %v, and e3 at %v", c2, c3)
+		}
+		return nil
+	})
+	e3.wantRead("/Page.md", http.StatusOK, "revision-19-5")
+}
+
 // TestCatchingUpObeysMissedRules: a node returns to a wiki that has got its first rule meanwhile. Until that
 // rule has arrived, the node reads nothing through its neighbor, and says so.
 func TestCatchingUpObeysMissedRules(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"syscall"
 	"testing"
 	"time"
 
@@ -86,6 +87,7 @@ func TestLineTroubles(t *testing.T) {
 		"5% loss":     func(s *twoSites) { s.line.lose(5); s.restartBehindLine(1540) },
 		"large burst": func(s *twoSites) { s.restartBehindLine(16 << 10); timing.Pause(time.Minute) },
 		"slows down":  func(s *twoSites) { s.line.throttle(1540); timing.Pause(15 * time.Second) },
+		"end hangs":   func(s *twoSites) { s.restartBehindLine(1540); s.bothWays(patience); s.hangNearEnd() },
 		"no dials in": func(s *twoSites) { s.line.w.shutIn(s.far[0].name); s.restartBehindLine(1540) },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -97,6 +99,15 @@ func TestLineTroubles(t *testing.T) {
 			t.Logf("and later after %v", s.bothWays(patience).Round(time.Second))
 		})
 	}
+}
+
+// hangNearEnd stops the process at the near end of the link. Its kernel goes on accepting connections.
+func (s *twoSites) hangNearEnd() {
+	timing.Pause(time.Minute) // the link has finished its first comparison
+	end := s.awaitOneLink(linePatience)[0]
+	noError(s.t, end.cmd.Process.Signal(syscall.SIGSTOP))
+	s.t.Cleanup(end.kill)
+	s.near = slices.DeleteFunc(s.near, func(n *node) bool { return n == end })
 }
 
 // shutIn drops all connection attempts to a host, as a NAT does.

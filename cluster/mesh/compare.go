@@ -3,6 +3,7 @@ package mesh
 import (
 	"encoding/binary"
 	"maps"
+	"math"
 	"slices"
 	"time"
 
@@ -30,6 +31,7 @@ func (c *Core) receiveBeat(l *link, b *beat) {
 // holdsAll notes that a node holds everything that is here.
 func (c *Core) holdsAll(n *node) {
 	n.link.lag, n.heldBefore = lagWatch{}, nil
+	n.link.listing.finish()
 	for _, l := range c.vector.logs {
 		n.holdsUpTo(l, l.held)
 	}
@@ -90,6 +92,12 @@ func (c *Core) receiveOrigins(l *link, theirs []originSum) {
 	for _, o := range c.vector.origins {
 		sum, listed := sums[shortID(o.id)]
 		delete(sums, shortID(o.id))
+		if listed && sum == shortSum(o.sum) {
+			l.listing.heard(shortID(o.id))
+			for _, of := range o.logs {
+				l.node.holdsUpTo(of, of.held)
+			}
+		}
 		if listed && sum != shortSum(o.sum) || !listed && o.sum != 0 {
 			c.answerLogs(l, o)
 			if o.id != l.node.id {
@@ -107,6 +115,7 @@ func (c *Core) receiveOrigins(l *link, theirs []originSum) {
 			delete(sums, shortID(id))
 		}
 	}
+	l.listing.expect(theirs)
 }
 
 func (c *Core) answerLogs(l *link, o *origin) {
@@ -138,6 +147,9 @@ func (c *Core) receiveLogs(l *link, item *logsItem) {
 			c.alarm(Alarm{Kind: AlarmLostSaves, Node: l.node.id, Log: of.id, Text: c.nameOf(l.node) + " has saves of this node that are missing here; they are pulled back"})
 		}
 		c.want(of)
+	}
+	if item.to == math.MaxUint64 {
+		l.listing.heard(shortID(item.origin))
 	}
 	if o, _ := c.vector.origin(item.origin); o != nil {
 		for _, of := range o.logs {

@@ -45,6 +45,7 @@ type link struct {
 	said    map[replicated.Ref]*replicated.Entry // what came from the neighbor
 	quota   quota
 	lag     lagWatch
+	listing listing
 }
 
 // has reports whether the neighbor has sent an entry, or a newer one.
@@ -123,6 +124,9 @@ func (c *Core) linkUp(peer storage.NodeID, info LinkInfo) {
 	n.alive.seen, n.alive.lostAt = true, 0
 	l.queue.beat, l.waits = true, true
 	l.queueEntry(c, c.self().entry)
+	if copying := c.copyEntry(c.self()); copying != nil && copying.Value != nil {
+		l.queue.add(copying.Ref())
+	}
 	c.linksChanged()
 }
 

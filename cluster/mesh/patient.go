@@ -44,13 +44,24 @@ func (c *Core) dialPatiently(due []*node) {
 			c.startDial(n, patiently)
 			return
 		case c.justMet(n):
-		case next == nil || cmp.Or(cmp.Compare(n.dial.patient, next.dial.patient), c.likelier(n, next)) < 0:
+		case next == nil || c.patientOrder(n, next) < 0:
 			next = n
 		}
 	}
 	if next != nil && c.now >= c.patient.until && c.hasTurn() {
 		c.startDial(next, patiently)
 	}
+}
+
+// patientOrder puts nodes last that have just left the site. Probes find them if they return, and one that hangs
+// would answer the dial and then hold it.
+func (c *Core) patientOrder(a, b *node) int {
+	justLeft := func(n *node) bool { return n.distance.nearAt != 0 && c.now.Sub(n.distance.nearAt) < maxDialTime }
+	return cmp.Or(
+		cmp.Compare(a.dial.patient, b.dial.patient),
+		trueFirst(!justLeft(a), !justLeft(b)),
+		c.likelier(a, b),
+	)
 }
 
 // justMet reports whether a node has become known a moment ago, and no path has led to it yet.

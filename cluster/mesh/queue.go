@@ -11,6 +11,9 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
+// mapTurn says that the replicated map goes before the comparison of logs in every so many frames of a slow link.
+const mapTurn = 3
+
 // queue holds what waits for one link.
 type queue struct {
 	beat    bool
@@ -168,14 +171,27 @@ func (b *builder) add(item []byte) bool {
 	return true
 }
 
+// fill puts pages first, but gives the replicated map its turn: without records, nodes die that are alive.
 func (b *builder) fill() {
 	c, q := b.core, &b.link.queue
 	if q.beat {
 		q.beat = !b.add(c.beatFor(b.link).append(nil))
 	}
+	b.addNotices()
+	b.pad()
+	b.addOwnEntries()
+	if b.link.slow() && b.link.number%mapTurn == 0 {
+		b.addMap()
+	}
+	b.addLogs()
+	b.addMap()
+}
+
+func (b *builder) addNotices() {
+	q := &b.link.queue
 	for len(q.notices) > 0 && !b.full {
 		w := q.notices[0]
-		if item := c.noticeFor(b.link, w); item != nil {
+		if item := b.core.noticeFor(b.link, w); item != nil {
 			if !b.add(item.append(nil)) {
 				break
 			}
@@ -183,10 +199,13 @@ func (b *builder) fill() {
 		}
 		q.notices = q.notices[1:]
 	}
-	b.pad()
-	b.addOwnRecord()
+}
+
+// addLogs adds what the comparison of logs needs.
+func (b *builder) addLogs() {
+	q := &b.link.queue
 	if q.origins && !b.full {
-		q.origins = !b.add(appendOrigins(nil, c.originSums()))
+		q.origins = !b.add(appendOrigins(nil, b.core.originSums()))
 	}
 	for len(q.logs) > 0 && !b.full {
 		if item := q.logs[0].next(b.limit); item == nil {
@@ -195,11 +214,33 @@ func (b *builder) fill() {
 			q.logs[0] = before.sent(item)
 		}
 	}
+	for len(q.haves) > 0 && !b.full && !b.gathers() {
+		h := q.haves[0]
+		needless := !h.confirm && b.link.node.holding(h.log) >= h.log.held
+		item := logsItem{origin: h.log.id.Node, from: 1, heads: []logHead{h.log.head()}}
+		if needless || b.add(item.append(nil)) {
+			q.haves = q.haves[1:]
+		}
+	}
+}
+
+// addMap adds entries, and what their comparison needs. A running comparison goes before a new one.
+func (b *builder) addMap() {
+	c, q := b.core, &b.link.queue
+	for len(q.entries) > 0 && !b.full && !b.gathers() {
+		e := c.table.entries.Get(q.entries[0])
+		if e == nil || b.link.has(e) || b.add(appendEntries(nil, []*replicated.Entry{e})) {
+			q.entries = q.entries[1:]
+		}
+	}
 	if len(q.wanted) > 0 && !b.full {
 		names := q.wanted[:min(len(q.wanted), 1000)]
 		if b.add(appendWanted(nil, names)) {
 			q.wanted = q.wanted[len(names):]
 		}
+	}
+	if len(q.offer) > 0 && !b.full && b.add(replicated.AppendVersions([]byte{itemOffer}, replicated.Versions(q.offer))) {
+		q.offer = nil
 	}
 	if q.summary && !b.full {
 		if s := c.table.entries.Summary(q.first, b.limit/20); b.add(s.Append([]byte{itemSummary})) {
@@ -208,35 +249,26 @@ func (b *builder) fill() {
 			}
 		}
 	}
-	if len(q.offer) > 0 && !b.full && b.add(replicated.AppendVersions([]byte{itemOffer}, replicated.Versions(q.offer))) {
-		q.offer = nil
-	}
-	if len(q.entries)+len(q.haves) > 0 && c.now < q.after {
-		b.link.waits = true
-		return
-	}
-	for len(q.haves) > 0 && !b.full {
-		h := q.haves[0]
-		if !h.confirm && b.link.node.holding(h.log) >= h.log.held || b.add((&logsItem{origin: h.log.id.Node, from: 1, heads: []logHead{h.log.head()}}).append(nil)) {
-			q.haves = q.haves[1:]
-		}
-	}
-	for len(q.entries) > 0 && !b.full {
-		e := c.table.entries.Get(q.entries[0])
-		if e == nil || b.link.has(e) || b.add(appendEntries(nil, []*replicated.Entry{e})) {
-			q.entries = q.entries[1:]
-		}
-	}
 }
 
-// addOwnRecord lets this node's record overtake the rest: until it arrives, others know no path across the link.
-func (b *builder) addOwnRecord() {
-	q, own := &b.link.queue, b.core.self().entry
-	if own == nil || b.full || !b.link.slow() {
-		return
-	}
-	if i := slices.Index(q.entries, own.Ref()); i >= 0 && b.add(appendEntries(nil, []*replicated.Entry{own})) {
-		q.entries = slices.Delete(q.entries, i, i+1)
+// gathers reports whether entries and haves still wait for others of their kind.
+func (b *builder) gathers() bool {
+	early := b.core.now < b.link.queue.after
+	b.link.waits = b.link.waits || early
+	return early
+}
+
+// addOwnEntries lets two entries of this node overtake the rest. Until its record arrives, others know no path
+// across the link. And the neighbor must know of a copy before it compares logs.
+func (b *builder) addOwnEntries() {
+	c, q := b.core, &b.link.queue
+	for _, e := range []*replicated.Entry{c.self().entry, c.copyEntry(c.self())} {
+		if e == nil || b.full || e.Kind == replicated.KindNode && !b.link.slow() {
+			continue
+		}
+		if i := slices.Index(q.entries, e.Ref()); i >= 0 && b.add(appendEntries(nil, []*replicated.Entry{e})) {
+			q.entries = slices.Delete(q.entries, i, i+1)
+		}
 	}
 }
 

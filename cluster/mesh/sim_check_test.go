@@ -47,9 +47,6 @@ func (w *world) steadyPath(a, b *simNode) bool {
 			}
 		}
 	}
-	if w.swarm.line { // records wait behind all that several links have to catch up with
-		long = 20 * time.Minute
-	}
 	seen := map[*simNode]bool{a: true}
 	queue := []*simNode{a}
 	for len(queue) > 0 {

@@ -24,7 +24,7 @@ var mutantShare = flag.Int("mutant-share", 4, "plant each n-th mistake only")
 var mutantSeeds = flag.Int("mutant-seeds", 250, "number of simulation seeds that look for each planted mistake")
 
 // scenes are the tests beside the seeds that may find a mistake.
-const scenes = "^Test(Uniform|Triangle|Bridge|RemovedNodeReturns|ForgedNotice)$"
+const scenes = "^Test(Uniform|Triangle|Bridge|RemovedNodeReturns|ForgedNotice|SiteBehindLine|LargeBurst)$"
 
 // mistake is one wrong change of the core or of its simulator.
 type mistake struct {

@@ -285,10 +285,13 @@ func TestSeeds(t *testing.T) {
 		return
 	}
 	defer debug.SetGCPercent(debug.SetGCPercent(800)) // the heap is small, and collecting it took a quarter of the time
-	steps := 0
+	steps, lines := 0, 0
 	for seed := *firstSeed; seed < *firstSeed+uint64(*seeds); seed++ {
 		w := runSeed(seed, nil)
 		steps += w.steps
+		if w.swarm.line {
+			lines++
+		}
 		if w.failure != "" {
 			t.Fatal(describe(seed, w))
 		}
@@ -298,5 +301,5 @@ func TestSeeds(t *testing.T) {
 			}
 		}
 	}
-	t.Logf("%d seeds, %d steps", *seeds, steps)
+	t.Logf("%d seeds, %d of them with a shared line, %d steps", *seeds, lines, steps)
 }

@@ -39,6 +39,7 @@ type site struct {
 // distance is what is known of the way to another node.
 type distance struct {
 	nearSince Time // a fast path has led to it, and no own link has ended; 0: none does
+	nearAt    Time // when a fast path last did
 	slowSince Time // only slow paths have; 0: that is not so
 	reachable bool
 	bornSlow  bool // no fast path has led to it since it was last unreachable
@@ -105,6 +106,9 @@ func (c *Core) noteDistance(n *node) {
 	d, paths := &n.distance, c.routes()
 	near, reachable := paths.Near.Has(n.place), paths.Cost[n.place] < routing.Far
 	d.nearSince = c.since(d.nearSince, near)
+	if c.trustedNear(n) {
+		d.nearAt = c.now
+	}
 	d.slowSince = c.since(d.slowSince, reachable && !near)
 	d.bornSlow = reachable && !near && (d.bornSlow || !d.reachable)
 	d.reachable = reachable

@@ -57,7 +57,7 @@ func (c *Core) numberSites(graph *routing.Graph, nodes []*node) (siteOf []int, c
 
 func (c *Core) describeOwnLine(line *api.Line, to *node) {
 	line.Speed = to.link.speed
-	if len(to.holds) == 0 && len(c.vector.logs) > 0 { // the ends of a new link have not compared yet
+	if !to.link.listing.done {
 		return
 	}
 	line.Out, line.In = c.backlog(to, c.lagBeyond(to)), c.backlog(to, c.lead(to))

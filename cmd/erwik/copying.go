@@ -16,7 +16,7 @@ func copyLine(c *api.Copy) string {
 	if c.Missing == 0 {
 		return "waiting for the wiki: no neighbor has told yet what is missing here"
 	}
-	return fmt.Sprintf("copying the wiki: %d %%, %d of %d commits", c.Percent(), c.Held, c.Held+c.Missing)
+	return "copying the wiki: " + c.String()
 }
 
 // showCopies keeps one line of the terminal up to date while the node copies, until ctx ends.

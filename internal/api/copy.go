@@ -1,5 +1,7 @@
 package api
 
+import "fmt"
+
 // Copy is the progress of a node that lacks commits of its neighbors.
 type Copy struct {
 	Held    uint64 `json:"held"`
@@ -12,4 +14,17 @@ func (c Copy) Percent() uint64 {
 		return 0
 	}
 	return 100 * c.Held / (c.Held + c.Missing)
+}
+
+// String describes the progress, once Missing is known.
+func (c Copy) String() string {
+	return fmt.Sprintf("%d %%, %d of %d commits", c.Percent(), c.Held, c.Held+c.Missing)
+}
+
+// Explain adds the progress to the detail of a problem that ends with the copy. c may be nil.
+func (c *Copy) Explain(code, detail string) string {
+	if c == nil || c.Missing == 0 || code != "joining" {
+		return detail
+	}
+	return detail + " (" + c.String() + ")"
 }

@@ -365,6 +365,7 @@ func (h *Handler) failPage(w http.ResponseWriter, r *http.Request, err error) {
 		http.Redirect(w, r, loginURL(r.URL.RequestURI()), http.StatusSeeOther)
 		return
 	}
+	p.Detail = h.Copying().Explain(p.Code, p.Detail)
 	h.LogProblem(r, p, err)
 	server.SetProblemHeaders(w.Header(), p, err)
 	chrome := h.Chrome(r, p.Title)

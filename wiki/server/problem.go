@@ -288,6 +288,7 @@ func (s *Server) failJSON(w http.ResponseWriter, r *http.Request, err error) {
 			p.Next = "check the name; /-/files/ lists the files"
 		}
 	}
+	p.Detail = s.Copying().Explain(p.Code, p.Detail)
 	s.LogProblem(r, p, err)
 	var buffer bytes.Buffer
 	encoder := json.NewEncoder(&buffer)

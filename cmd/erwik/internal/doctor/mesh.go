@@ -128,7 +128,7 @@ func neighborFinding(p *cluster.PeerHealth, beyondLine bool) api.NeighborReport 
 		r.Do = "see  erwik network links"
 	case p.State == mesh.StateAlive:
 		r.Level = api.LevelNote
-		r.Text = fmt.Sprintf("reachable only via %s; %s", p.Via, balance(&r))
+		r.Text = "reachable only via " + p.Via // what it holds is known to its neighbors only
 		r.Do = "saves use the other route. For a direct link: " + dialAdvice(failure)
 	default:
 		r.Text = fmt.Sprintf("%s for %s; %s. Its later saves are unknown", p.State, words.Duration(api.Seconds(p.GoneFor)), balance(&r))
