@@ -103,14 +103,16 @@ func (n *Node) dialTLS(ctx context.Context, address, proto string, want storage.
 
 // dialAddress is dialTLS, and calls connected before the TLS handshake.
 func (n *Node) dialAddress(ctx context.Context, address, proto string, want storage.NodeID, connected func(took time.Duration)) (*tls.Conn, error) {
-	ctx, cancel := context.WithTimeout(ctx, handshakeTime)
+	connecting, cancel := context.WithTimeout(ctx, handshakeTime)
 	defer cancel()
 	began := time.Now()
-	conn, err := n.cfg.Dial(ctx, address)
+	conn, err := n.cfg.Dial(connecting, address)
 	if err != nil {
 		return nil, fmt.Errorf("dial %s: %w", address, err)
 	}
 	connected(time.Since(began))
+	ctx, cancel = context.WithTimeout(ctx, handshakeTime+time.Since(began)) // it waits in the same queue
+	defer cancel()
 	if tcp, ok := conn.(*net.TCPConn); ok { // the kernel must not repeat the packets of an abandoned handshake
 		tcp.SetLinger(0)
 		defer tcp.SetLinger(-1)

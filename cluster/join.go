@@ -16,6 +16,7 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"net"
+	"slices"
 	"time"
 
 	"github.com/erwik/erwik/cluster/mesh"
@@ -112,6 +113,16 @@ func (n *Node) introduce(to storage.NodeID) (i introduction) {
 			i.Entries = append(i.Entries, e.Append(nil))
 		}
 	})
+	return i
+}
+
+// without leaves out the entries that the far end has sent itself. A slow line would carry them twice.
+func (i introduction) without(theirs introduction) introduction {
+	sent := make(map[string]bool, len(theirs.Entries))
+	for _, e := range theirs.Entries {
+		sent[string(e)] = true
+	}
+	i.Entries = slices.DeleteFunc(i.Entries, func(e []byte) bool { return sent[string(e)] })
 	return i
 }
 
@@ -369,7 +380,7 @@ func (n *Node) joinOnce(address string, token Token) error {
 	if err := n.setSponsor(peer, answer.Admission); err != nil {
 		return err
 	}
-	return writeJoin(conn, joinMessage{introduction: n.introduce(peer)})
+	return writeJoin(conn, joinMessage{introduction: n.introduce(peer).without(answer.introduction)})
 }
 
 // admissionState names the stored signature of the sponsor: its ID, then the signature.

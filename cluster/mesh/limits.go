@@ -45,6 +45,6 @@ const (
 	pullTime     = 2 * time.Second // without progress: ask the next best, too
 	pullTimeSlow = time.Minute
 	dialTime     = time.Minute
-	maxDialTime  = 3 * dialTime    // with both handshakes
+	maxDialTime  = 4 * dialTime    // with both handshakes
 	dialMost     = 8 * time.Second // between two tries
 )

@@ -27,6 +27,8 @@ const (
 	patientTurn = time.Minute
 	// patientAnswerTime is how long a dial waits for its connection, at least.
 	patientAnswerTime = 15 * time.Second
+	// justLeftTime is for how long a node that has left the site is dialled last.
+	justLeftTime = 3 * time.Minute
 	// newcomerTime is how long a node that has just joined has for dialling its sponsor.
 	newcomerTime = 30 * time.Second
 )
@@ -56,7 +58,7 @@ func (c *Core) dialPatiently(due []*node) {
 // patientOrder puts nodes last that have just left the site. Probes find them if they return, and one that hangs
 // would answer the dial and then hold it.
 func (c *Core) patientOrder(a, b *node) int {
-	justLeft := func(n *node) bool { return n.distance.nearAt != 0 && c.now.Sub(n.distance.nearAt) < maxDialTime }
+	justLeft := func(n *node) bool { return n.distance.nearAt != 0 && c.now.Sub(n.distance.nearAt) < justLeftTime }
 	return cmp.Or(
 		cmp.Compare(a.dial.patient, b.dial.patient),
 		trueFirst(!justLeft(a), !justLeft(b)),
@@ -125,6 +127,9 @@ func (c *Core) supervisePatient(n *node) {
 	case c.site.lined && c.site.changedAt > d.at && !paths.Near.Has(n.place) && n.link == nil:
 		c.abandon(n)
 	case d.answeredAt != 0:
+		if c.waited(d.answeredAt) >= provingTime && !paths.Near.Has(n.place) {
+			c.foundSlow(n)
+		}
 	case paths.Cost[n.place] < routing.Far:
 		c.abandon(n)
 	case c.now.Sub(d.at) >= c.answerTime(n):

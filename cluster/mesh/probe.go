@@ -27,8 +27,8 @@ const (
 	searchPause     = 100 * time.Millisecond
 	searchDoublings = 7
 	// While a slow path exists, a site probes distant nodes once in distantPause. That doubles distantDoublings times.
-	distantPause     = 5 * time.Minute
-	distantDoublings = 2
+	distantPause     = 10 * time.Minute
+	distantDoublings = 1
 )
 
 // probes holds the pauses between probes.
@@ -82,6 +82,8 @@ func (c *Core) mayProbe(n *node) bool {
 	switch {
 	case n.distance.nearSince != 0 && c.probes.missedAt < n.distance.nearSince:
 		return true
+	case n.distance.nearSince == 0 && c.justMet(n): // the link with the sponsor will show whether it is near
+		return false
 	case n.hopeless():
 		return c.now >= c.probes.distant.until
 	}
@@ -138,7 +140,7 @@ func (c *Core) missed(n *node) {
 func (c *Core) usualPause() time.Duration {
 	s, p := &c.site, &c.probes
 	length := time.Duration(s.size) * dialMost
-	if s.lined || s.size > 1 && !c.isCut() && !c.hasUntried() {
+	if s.lined || s.size+s.unreachable > 2 && !c.isCut() && !c.hasUntried() {
 		length *= calmFactor
 	}
 	if s.size == 1 && !s.lined && p.usual.misses < searchDoublings && c.hasUntried() {

@@ -22,9 +22,9 @@ const (
 	// queueLength bounds the frames that wait for one link. The core sends one frame
 	// at a time, so a full queue means a stalled connection. The link is then closed.
 	queueLength = 64
-	// handshakeTime is long, because a TLS handshake takes 13 s on a link of 2,000
-	// bit/s.
-	handshakeTime = 60 * time.Second
+	// handshakeTime is long, because the handshake of NATS waits three times in the
+	// queue of a slow line.
+	handshakeTime = 2 * time.Minute
 	// writeTime bounds one write.
 	writeTime = 5 * time.Minute
 	// maxSubs bounds the subscriptions of one connection. Each needs two.
