@@ -10,6 +10,7 @@ import (
 	"github.com/erwik/erwik/wiki/githttp"
 	"github.com/erwik/erwik/wiki/gitmain"
 	"github.com/erwik/erwik/wiki/gitrepo"
+	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/server"
 )
@@ -67,7 +68,8 @@ func (h *Handler) gitPush(c route.Call) error {
 		return askForToken(c)
 	}
 	limit.FreeBody(c.R)
-	h.git.Receive(c.W, c.R.WithContext(gitmain.WithWriteCheck(c.Context(), p.CheckWrite)))
+	ctx := scoped.NewContext(c.Context(), h.Readers.For(p))
+	h.git.Receive(c.W, c.R.WithContext(gitmain.WithWriteCheck(ctx, p.CheckWrite)))
 	return nil
 }
 

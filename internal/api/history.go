@@ -18,7 +18,9 @@ type Revision struct {
 	Path       string        `json:"path"`
 	Kind       format.Kind   `json:"kind"`
 	Author     string        `json:"author"`
-	User       string        `json:"user,omitempty"` // the ID of the author, if logged in; otherwise the name is a claim
+	User       string        `json:"user,omitempty"`   // the ID of the author, if logged in; otherwise the name is a claim
+	Sender     string        `json:"sender,omitempty"` // the name of the logged-in user who imported or pushed it
+	SenderID   string        `json:"sender_id,omitempty"`
 	Time       time.Time     `json:"time"`
 	Node       string        `json:"node"`
 	Summary    string        `json:"summary"`
@@ -43,7 +45,16 @@ type BlamedLine struct {
 	Line    int          `json:"line"`
 	Text    string       `json:"text"`
 	Author  string       `json:"author"`
+	Sender  string       `json:"sender,omitempty"` // as in [Revision]
 	Time    *time.Time   `json:"time" jsonschema:"nullable"`
 	Commit  *format.Hash `json:"commit" jsonschema:"nullable"` // null: the text comes with the program
 	Earlier bool         `json:"earlier,omitempty"`
+}
+
+// Byline returns an author's name, with that of the sender if that is somebody else.
+func Byline(author, sender string) string {
+	if sender == "" || sender == author {
+		return author
+	}
+	return author + " (sent by " + sender + ")"
 }

@@ -13,6 +13,8 @@ type Rules interface {
 // Rulebook is the access rules at one moment, and the changes that a move plans. Names are those of pages,
 // folders, or files below "-/files/". It is not safe for concurrent use.
 type Rulebook interface {
+	// HasRules reports whether there is any rule.
+	HasRules() bool
 	// Compare returns who would gain and lose the right to read a text that moves. Planned copies count.
 	Compare(from, to string) ReaderChange
 	// Readers names who may read, besides admins. It is nil if everybody may.

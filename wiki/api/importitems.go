@@ -1,8 +1,10 @@
 package api
 
 import (
+	"context"
 	"encoding/hex"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"time"
@@ -77,13 +79,26 @@ func (h *Handler) ingest(w http.ResponseWriter, r *http.Request, request api.Imp
 	if err != nil {
 		return err
 	}
-	batch := ingest.Batch{Store: h.Store, Pages: h.Pages, Options: request.ImportOptions, Upload: upload}
+	batch := ingest.Batch{Store: h.Store, Pages: h.Pages, Readers: h.Readers, Options: request.ImportOptions, Upload: upload}
 	defer leave()
 	results, err := batch.Apply(r.Context(), request.Items)
 	h.Metrics.Commits(metrics.OriginImport, batch.Commits)
+	if batch.Commits > 0 {
+		h.noteImport(r, request)
+	}
 	if err != nil {
 		return err
 	}
 	digest := h.Store.Stats().Digest
 	return server.AnswerJSON(w, r, http.StatusOK, api.ImportResponse{Items: results, Digest: hex.EncodeToString(digest[:])})
+}
+
+// noteImport puts an import into the audit log. Its commits name their sender even if that fails.
+func (h *Handler) noteImport(r *http.Request, request api.ImportRequest) {
+	first := request.Items[0]
+	action := fmt.Sprintf("imported pages or files, beginning with %.200q by %.200q", first.Path, first.Author)
+	topic := fmt.Sprintf("%.200s", request.Source)
+	if err := h.Readers.NoteSent(context.WithoutCancel(r.Context()), topic, action); err != nil {
+		h.Log.Error("note an import in the audit log", "err", err)
+	}
 }

@@ -64,6 +64,8 @@ func revisionEntries(revisions []storage.Revision) []api.Revision {
 			Summary: c.Message, Parents: orEmpty(c.Parents), Generation: c.Generation,
 			Log: c.Log, Sequence: c.Sequence, Source: c.Import,
 		}
+		sender := scoped.SenderOf(c.Commit)
+		items[i].Sender, items[i].SenderID = sender.Name, sender.User
 		if c.From != nil {
 			items[i].From = &api.Origin{Path: server.ShownPath(c.From.Path), Commit: c.From.Commit}
 		}

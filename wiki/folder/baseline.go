@@ -23,6 +23,8 @@ type baseline struct {
 	// Older holds the heads of what the file showed since a user saved it last. An editor
 	// may still show one of these texts.
 	Older [][]storage.Hash `json:"older,omitempty"`
+	// HeldAt is the git path to which the file has moved without its page, because more people can read there.
+	HeldAt string `json:"held_at,omitempty"`
 
 	checked bool // the file was compared with the page since the start
 }
@@ -51,12 +53,14 @@ type baselines struct {
 
 	mu      sync.Mutex // guards all below
 	all     map[string]*baseline
-	sums    map[checksum]int // how many files have these bytes
+	sums    map[checksum]int  // how many files have these bytes
+	held    map[string]string // HeldAt → path
 	unsaved map[string]bool
 }
 
 func openBaselines(store *storage.Store, prefix string) (*baselines, error) {
 	n := &baselines{store: store, prefix: prefix, news: make(chan struct{}, 1), all: map[string]*baseline{}, sums: map[checksum]int{}, unsaved: map[string]bool{}}
+	n.held = map[string]string{}
 	states, err := store.ReadState(prefix)
 	if err != nil {
 		return nil, fmt.Errorf("read the baselines of the folder: %w", err)
@@ -66,6 +70,9 @@ func openBaselines(store *storage.Store, prefix string) (*baselines, error) {
 		if json.Unmarshal(s.Value, &e) == nil { // otherwise the file counts as new
 			n.all[s.Name[len(prefix):]] = &e
 			n.sums[e.Sum]++
+			if e.HeldAt != "" {
+				n.held[e.HeldAt] = s.Name[len(prefix):]
+			}
 		}
 	}
 	return n, nil
@@ -101,6 +108,7 @@ func (n *baselines) update(path string, old, e *baseline) {
 func (n *baselines) put(path string, e *baseline) {
 	before := n.all[path]
 	if before != nil {
+		delete(n.held, before.HeldAt)
 		if n.sums[before.Sum]--; n.sums[before.Sum] == 0 {
 			delete(n.sums, before.Sum)
 		}
@@ -110,6 +118,9 @@ func (n *baselines) put(path string, e *baseline) {
 	} else {
 		n.all[path] = e
 		n.sums[e.Sum]++
+		if e.HeldAt != "" {
+			n.held[e.HeldAt] = path
+		}
 	}
 	if before != nil && before.known() || e != nil && e.known() {
 		n.unsaved[path] = true
@@ -140,6 +151,13 @@ func (n *baselines) uncheck() {
 		again.checked = false
 		n.all[path] = &again
 	}
+}
+
+// heldAt returns the path whose file is held at another, or "".
+func (n *baselines) heldAt(path string) string {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.held[path]
 }
 
 // hasSum reports whether a file has these bytes.

@@ -21,10 +21,11 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// Config configures a Folder. All fields are required, except Prefix, Ready and Secrets.
+// Config configures a Folder. All fields are required, except Prefix, Ready, Secrets and Readers.
 type Config struct {
 	Dir    string    // is created, unless it was in sync before
 	Prefix page.Name // the folder holds the pages below it; "" for all pages
@@ -37,6 +38,8 @@ type Config struct {
 	Logger *slog.Logger
 	// Secrets are the paths of files that are neither read nor written, like backups and node keys.
 	Secrets []string
+	// Readers keeps a file that moves from giving its page wider readers. Nil: there are no access rules.
+	Readers *scoped.Readers
 }
 
 // workers is how many files are compared at once. Their saves share syncs of the disk.
@@ -57,6 +60,8 @@ type Folder struct {
 	// Only the goroutine that scans uses these.
 	polling     bool           // some directories are not watched
 	descriptors map[string]int // held for each watched directory
+
+	moving sync.Mutex // see checkReaders
 
 	ctx  context.Context
 	stop context.CancelFunc

@@ -15,6 +15,9 @@ func (f *Folder) takeMove(ctx context.Context, c *compared) (*baseline, error) {
 	if old.baseline == nil || err != nil {
 		return nil, err
 	}
+	if err := f.checkReaders(ctx, c, old); err != nil {
+		return nil, err
+	}
 	from := old.git
 	step, heads, err := f.planMove(ctx, from, c.shown.git)
 	if step == nil || err != nil {

@@ -21,6 +21,9 @@ var linkFolders = regexp.MustCompile(`(\[\[|\]\(|\]: |(?:src|href)=")[^\]|)"\n]*
 // findOrigin returns the vanished file of which a new file is the renamed version. Its baseline is
 // nil if there is none.
 func (f *Folder) findOrigin(ctx context.Context, c *compared) (filed, error) {
+	if o := f.vanished(c, f.baselines.heldAt(c.shown.git)); o.baseline != nil {
+		return o, nil
+	}
 	equal := func(sameName bool) (o filed) {
 		if c.disk.size > 0 && f.baselines.hasSum(c.disk.sum) {
 			for _, git := range f.baselines.paths(func(n *baseline) bool {

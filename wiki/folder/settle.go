@@ -59,6 +59,10 @@ func (f *Folder) settle(git string) {
 		var c *compared
 		if c, err = f.compare(f.ctx, root, git); err == nil {
 			vanished := c.do != accept && c.baseline != nil && c.baseline.known() && !c.disk.there
+			if f.isHeld(c) {
+				f.notGone(git)
+				return
+			}
 			if c.do == nothing || vanished && !f.wasDeleted(git) {
 				f.setUnfit(git, nil)
 				return

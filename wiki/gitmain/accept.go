@@ -28,6 +28,7 @@ func (m *Main) applyPush(d *format.Decision) error {
 	}
 	m.setState(c, d)
 	c.Batch.Set([]byte{'P'}, d.After[:])
+	c.Batch.Set([]byte(pusherKey), d.Push.Pack[:])
 	return c.Commit()
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/gitrepo"
 	"github.com/erwik/erwik/wiki/gitsource"
+	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -234,14 +235,19 @@ func (m *Main) savePushed() (ends map[storage.LogID]uint64, err error) {
 
 // saveEdits saves edits that this node does not have yet.
 func (m *Main) saveEdits(c *gitrepo.Change, edits []edit) error {
-	pages := m.cfg.Pages.NewImporter()
+	tip, _ := c.Tip()
+	sent, err := m.pagesOf(tip)
+	if err != nil {
+		return err
+	}
+	pages := sent.NewImporter()
 	previous := make(map[string]string) // path → commit of the last edit
 	for i, e := range edits {
 		heads, err := m.editedHeads(&e)
 		if err != nil {
 			return err
 		}
-		if saved, err := m.saveRenamed(c, &e, heads); err != nil {
+		if saved, err := m.saveRenamed(sent, c, &e, heads); err != nil {
 			return err
 		} else if saved {
 			continue
@@ -324,7 +330,7 @@ func (m *Main) editedHeads(e *edit) ([]storage.Hash, error) {
 
 // saveRenamed saves an edit of a page that was renamed since the version on main, at its new name. It reports false for
 // other edits, and for one that the new page refuses. The caller saves these at the old name.
-func (m *Main) saveRenamed(c *gitrepo.Change, e *edit, heads []storage.Hash) (saved bool, err error) {
+func (m *Main) saveRenamed(pages *page.Service, c *gitrepo.Change, e *edit, heads []storage.Hash) (saved bool, err error) {
 	name, isPage := page.NameOfPath(e.path)
 	if !isPage || e.blob.IsZero() || m.cfg.Pages.RenamedTo(name) == "" {
 		return false, nil
@@ -339,10 +345,10 @@ func (m *Main) saveRenamed(c *gitrepo.Change, e *edit, heads []storage.Hash) (sa
 	}
 	author, _, _ := strings.Cut(e.by.Author, " <")
 	summary, _, _ := strings.Cut(e.by.Summary, "\n")
-	_, err = m.cfg.Pages.Save(m.ctx, page.Edit{
+	_, err = pages.Save(m.ctx, page.Edit{
 		Name: name, Text: text, Base: heads, Author: author, Summary: strings.ToValidUTF8(summary[:min(len(summary), page.MaxSummary)], ""),
 	})
-	if errors.As(err, new(*page.ConflictError)) || errors.As(err, new(*page.EditError)) {
+	if errors.As(err, new(*page.ConflictError)) || errors.As(err, new(*page.EditError)) || errors.Is(err, scoped.ErrChange) {
 		return false, nil
 	}
 	return err == nil, err

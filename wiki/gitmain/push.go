@@ -14,6 +14,7 @@ import (
 	"github.com/erwik/erwik/wiki/githttp"
 	"github.com/erwik/erwik/wiki/gitrepo"
 	"github.com/erwik/erwik/wiki/gitsource"
+	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -70,7 +71,11 @@ func (m *Main) Push(ctx context.Context, tip storage.Hash, pack io.Reader, repor
 
 // submit asks the leader to move main from base to tip, whose objects are in a stored pack, and waits for the decision.
 func (m *Main) submit(ctx context.Context, base, tip storage.Hash, pack *storage.Manifest, report func(string)) error {
-	_, err := m.cfg.Store.Save(ctx, storage.Draft{
+	readers := scoped.FromContext(ctx)
+	if err := readers.NoteSent(ctx, tip.String(), fmt.Sprintf("sent a git push that ends in %.10s", tip)); err != nil {
+		return err
+	}
+	_, err := scoped.SentBy(m.cfg.Store, readers.Mover()).Save(ctx, storage.Draft{
 		Kind: storage.KindPush, Path: format.PushPath(tip), Content: pack.Encode(), Author: storage.Ident{Name: "git"}, Message: "git push\n",
 	})
 	if err != nil {
@@ -185,7 +190,10 @@ func (m *Main) check(ctx context.Context, tip storage.Hash, manifest *storage.Ma
 	if edits, err = m.planEdits(c, base); err != nil {
 		return base, nil, err
 	}
-	return base, edits, checkWrites(ctx, c, old, edits)
+	if err := checkWrites(ctx, c, old, edits); err != nil {
+		return base, nil, err
+	}
+	return base, edits, m.checkReaders(ctx, c, old, edits, report)
 }
 
 // prepared is a push that was read, and may become part of main.

@@ -16,6 +16,7 @@ import (
 
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/catalog"
+	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -169,7 +170,7 @@ func (h *Handler) WantedPage(w http.ResponseWriter, r *http.Request) error {
 		if more := len(m.From) - 1; more > 0 {
 			note += fmt.Sprintf(" and %s", web.Plural(more, "other page"))
 		}
-		show.Items = append(show.Items, web.ListItem{Link: web.Link{URL: server.PageURL(m.Name), Text: string(m.Name)}, Note: note})
+		show.Items = append(show.Items, web.ListItem{Link: web.Link{URL: h.wantedURL(m.Name, m.From), Text: string(m.Name)}, Note: note})
 	}
 	return server.AnswerPage(w, r, http.StatusOK, h.Web, "list", show)
 }
@@ -209,6 +210,9 @@ func (h *Handler) NewPage(w http.ResponseWriter, r *http.Request) error {
 			http.Redirect(w, r, h.createURL(name), http.StatusSeeOther)
 			return nil
 		}
+	}
+	if beside, err := page.ParseName(r.URL.Query().Get("beside")); err == nil && show.Name == "" {
+		show.Name = h.uploadFolder(beside) // which has the same readers
 	}
 	return server.AnswerPage(w, r, http.StatusOK, h.Web, "new", show)
 }
@@ -280,12 +284,15 @@ func whyNotMoved(err error, to string) *web.Notice {
 	if field, ok := errors.AsType[*page.EditError](err); ok && field.Field == "to" {
 		return &web.Notice{Class: "bad", Text: "This name is refused: " + field.Why + "."}
 	}
+	if field, ok := errors.AsType[*page.EditError](err); ok && field.Field == "close_old" {
+		return &web.Notice{Class: "bad", Text: "Not renamed: " + field.Why + "."}
+	}
 	return nil
 }
 
-// movePage serves GET /{page}?move, the question for the new name. refused says why the last answer was
-// refused, or is nil.
-func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, name page.Name, to string, refused *web.Notice) error {
+// movePage serves GET /{page}?move, the question for the new name. refusal is why the last answer was
+// refused, or nil; see whyNotMoved.
+func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, name page.Name, to string, refusal error) error {
 	p, err := h.Pages.Page(r.Context(), name)
 	if err != nil {
 		return err
@@ -297,9 +304,11 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, name page.Nam
 	show := &web.Move{Chrome: h.pageChrome(r, name, "move"), Base: JoinBase(p.Heads), To: to, Below: below, IsFolder: !p.Live}
 	show.Chrome.Asks = true
 	status := http.StatusOK
-	if refused != nil {
-		status, show.Notices = http.StatusConflict, []web.Notice{*refused}
-		show.Confirm = refused.Class == "warn"
+	if notice := whyNotMoved(refusal, to); notice != nil {
+		status, show.Notices = http.StatusConflict, []web.Notice{*notice}
+	}
+	if change, ok := errors.AsType[*scoped.ChangeError](refusal); ok {
+		show.Confirm, show.Attachments, show.CanHide = true, change.Attachments, change.CanHide
 	}
 	links, next, err := h.Catalog.Backlinks(r.Context(), string(name), "", shownUpdated)
 	if err != nil {
@@ -307,7 +316,7 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, name page.Nam
 	}
 	show.Updated = linkItems(slices.DeleteFunc(links, func(l catalog.Backlink) bool { // links of starter pages do not change
 		from, err := h.Pages.Page(r.Context(), l.Name)
-		return err == nil && from.Starter || !h.Principal.Writes.Has(string(l.Name))
+		return err == nil && from.Starter || !h.Principal.Writes.Has(string(l.Name)) || h.Readers.Widens(to, string(l.Name))
 	}))
 	if next != "" {
 		show.MoreUpdated = "And more."

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/server"
 )
 
@@ -26,11 +27,18 @@ func filterOf(r *http.Request) changeFilter {
 }
 
 func (f changeFilter) has(c *storage.Revision) bool {
-	if f.author != "" && !strings.EqualFold(person(c.Author.Name), f.author) {
+	if f.author != "" && !f.isBy(c.Commit) {
 		return false
 	}
 	rest, found := strings.CutPrefix(server.ShownPath(c.Path), f.folder)
 	return f.folder == "" || found && (rest == "" || rest[0] == '/')
+}
+
+// isBy reports whether the filter names the author of a commit, its sender, or both as lists show them.
+func (f changeFilter) isBy(c *storage.Commit) bool {
+	author := person(c.Author.Name)
+	return strings.EqualFold(author, f.author) || strings.EqualFold(scoped.SenderOf(c).Name, f.author) ||
+		strings.EqualFold(scoped.Byline(author, c), f.author)
 }
 
 func (f changeFilter) title() string {

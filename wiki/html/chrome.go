@@ -65,6 +65,7 @@ func (h *Handler) pageChrome(r *http.Request, name page.Name, active string) *we
 	c := h.frame(r, name.Title(), string(name))
 	c.Page, c.URL, c.Active, c.NoIndex = string(name), server.PageURL(name), active, active != ""
 	c.Locked = h.Principal.User != "" && !h.mayWrite(r, name)
+	c.Closed = h.Readers.IsClosed(string(name)) && h.Principal.Reads.Has(string(name))
 	if name == starter.Home && active == "" {
 		c.Active = "home"
 	}
@@ -154,7 +155,7 @@ func folderURL(folder string) string {
 func (h *Handler) Revision(c *storage.Commit) web.Revision {
 	r := web.Revision{
 		Hash: c.Hash.String(), Short: c.Hash.String()[:10], Page: server.ShownPath(c.Path),
-		Author: person(c.Author.Name), Unverified: h.Principal.Accounts && scoped.UserOf(c) == "", Node: c.Committer.Name, Summary: c.Message,
+		Author: scoped.Byline(person(c.Author.Name), c), Unverified: h.Principal.Accounts && scoped.UserOf(c) == "", Node: c.Committer.Name, Summary: c.Message,
 		Time: web.At(c.Author.When()), Deleted: c.Kind == storage.KindDelete, First: len(c.Parents) == 0,
 	}
 	if name, ok := page.FileOfPath(c.Path); ok {

@@ -28,7 +28,7 @@ func (h *Handler) conflictPage(w http.ResponseWriter, r *http.Request, p *page.P
 	if w.Header().Get(through.OutdatedHeader) != "" {
 		show.Why += " " + stillCopying + " This page may be outdated."
 	}
-	show.Chrome.Asks = true
+	show.Chrome.Asks, show.Notices = true, h.keptNotices(p)
 	left := maxSideBySide
 	for _, v := range p.Versions {
 		version := web.Version{Revision: h.Revision(v.Commit)}

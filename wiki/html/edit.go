@@ -16,6 +16,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
+	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/internal/through"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/merge"
@@ -54,6 +55,7 @@ func (h *Handler) editPage(w http.ResponseWriter, r *http.Request, name page.Nam
 	show.Chrome.From = h.movedFrom(r, p)
 	show.Text = string(p.Text)
 	if !p.Live {
+		show.Notices = h.twinNotices(name)
 		if err := h.offerTemplates(r, show, name); err != nil {
 			return err
 		}
@@ -102,6 +104,7 @@ func (h *Handler) editor(r *http.Request, p *page.Page) *web.Edit {
 	if !p.Live {
 		show.Heading, show.Chrome.Missing = "Create "+string(p.Name), true
 	}
+	h.showReaders(show, p.Name)
 	show.CanManage = p.Live && !p.Starter
 	show.Elsewhere = h.elsewhere(r, show.Chrome.URL+"?edit")
 	return show
@@ -124,10 +127,11 @@ func at(rev storage.Hash, change func(context.Context, page.Edit, storage.Hash) 
 
 // pageForm holds the fields of a page's forms.
 type pageForm struct {
-	name   page.Name
-	values url.Values
-	text   string
-	undo   bool // text is the result of an undo that conflicts with later edits
+	name      page.Name
+	values    url.Values
+	text      string
+	confirmed bool // the author has accepted wider readers; see act
+	undo      bool // text is the result of an undo that conflicts with later edits
 }
 
 // marker returns the length of the conflict markers that the editor put into the
@@ -174,6 +178,9 @@ func (h *Handler) PostPage(w http.ResponseWriter, r *http.Request) error {
 		http.Redirect(w, r, loginURL(r.URL.EscapedPath()), http.StatusSeeOther)
 		return nil
 	}
+	if change, ok := errors.AsType[*scoped.ChangeError](err); ok && !values.Has("text") {
+		return h.askAgain(w, r, f, change)
+	}
 	if conflict, ok := errors.AsType[*page.ConflictError](err); ok && !values.Has("text") { // an undo
 		if conflict.Deletes {
 			return h.deletePage(w, r, f.name, http.StatusConflict)
@@ -186,8 +193,8 @@ func (h *Handler) PostPage(w http.ResponseWriter, r *http.Request) error {
 	return h.failEdit(w, r, f, err)
 }
 
-// act runs the action of the form's button.
-func (h *Handler) act(w http.ResponseWriter, r *http.Request, f *pageForm) error {
+// actOnce runs the action of the form's button.
+func (h *Handler) actOnce(w http.ResponseWriter, r *http.Request, f *pageForm) error {
 	h, err := h.Authorize(w, r, f.values)
 	if err != nil {
 		return err
@@ -196,7 +203,7 @@ func (h *Handler) act(w http.ResponseWriter, r *http.Request, f *pageForm) error
 	if action == "preview" {
 		return h.previewPage(w, r, f)
 	}
-	e := page.Edit{Name: f.name, Author: authorOf(w, r, f.values), Summary: f.values.Get("summary")}
+	e := page.Edit{Name: f.name, Author: authorOf(w, r, f.values), Summary: f.values.Get("summary"), Confirm: f.confirmed}
 	if err := server.SetBase(&e, strings.Fields(f.values.Get("base"))); err != nil {
 		return err
 	}
@@ -235,7 +242,7 @@ func (h *Handler) act(w http.ResponseWriter, r *http.Request, f *pageForm) error
 			f.name = present
 			err := h.rename(w, r, catalog.Move{From: f.moved(), To: back, UpdateLinks: true, Retitle: true, Author: e.Author, Summary: e.Summary})
 			if errors.Is(err, server.ErrReadersChange) {
-				return h.movePage(w, r, f.name, back, whyNotMoved(err, back))
+				return h.movePage(w, r, f.name, back, err)
 			}
 			return err
 		}
@@ -249,8 +256,8 @@ func (h *Handler) act(w http.ResponseWriter, r *http.Request, f *pageForm) error
 			From: f.moved(), To: to, Base: e.Base, UpdateLinks: !f.values.Has("keep_links"), Retitle: true, Author: e.Author, Summary: e.Summary,
 			Confirm: f.values.Get("confirm") == to, Attachments: f.values.Has("attachments"), CloseOld: f.values.Has("close_old"),
 		})
-		if notice := whyNotMoved(err, to); notice != nil {
-			return h.movePage(w, r, f.name, to, notice)
+		if whyNotMoved(err, to) != nil {
+			return h.movePage(w, r, f.name, to, err)
 		}
 		return err
 	}
@@ -354,6 +361,10 @@ func (h *Handler) failEdit(w http.ResponseWriter, r *http.Request, f *pageForm, 
 		if f.values.Get("token") != "" {
 			notice.Text = "Not saved yet: this is not the edit token. Your text is still below."
 		}
+	}
+	if change, ok := errors.AsType[*scoped.ChangeError](err); ok {
+		notice.Text = "Not saved yet: the page was renamed while you wrote. " + sentence(change.Error()) + " Your text is still below."
+		show.Confirm, show.Readers = change.To, ""
 	}
 	if left, ok := errors.AsType[*server.MarkerError](err); ok {
 		notice.Text = "Not saved yet: you have not chosen everywhere. Choose one, then save."

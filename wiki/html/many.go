@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/web"
 )
@@ -93,7 +94,7 @@ func (r *changeReader) rest(c *storage.Revision) (*many, error) {
 
 // describe describes a single change.
 func describe(c *storage.Revision) *many {
-	m := &many{changes: 1, did: "edited", noun: "pages", message: c.Message, authors: []string{person(c.Author.Name)}, oldest: *c}
+	m := &many{changes: 1, did: "edited", noun: "pages", message: c.Message, authors: []string{scoped.Byline(person(c.Author.Name), c.Commit)}, oldest: *c}
 	if _, file := page.FileOfPath(c.Path); file {
 		m.noun = "files"
 	}

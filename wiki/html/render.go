@@ -43,6 +43,8 @@ type cachedPage struct {
 	doc        *markdown.Document
 	names      uint64 // state of the catalog at that time
 	lineBreaks bool
+	rules      <-chan struct{} // closed when rights change, on which links to missing pages depend
+	hasRedLink bool
 	// linked is whether the links were found current while the catalog had all changes. From then on they
 	// can only change together with names.
 	linked atomic.Bool
@@ -54,14 +56,15 @@ func (h *Handler) document(ctx context.Context, p *page.Page) (*cachedPage, erro
 	if e, ok := h.rendered.Get(h.scoped(p.Name)); ok && slices.Equal(e.heads, p.Heads) && h.isCurrent(e) {
 		return e, nil
 	}
-	names, lineBreaks := h.Catalog.Names(), h.LineBreaks() // before the links are looked at
+	names, lineBreaks, rules := h.Catalog.Names(), h.LineBreaks(), h.RightsChanged() // before the links are looked at
 	doc, err := h.renderText(ctx, p.Name, p.Text, h.Markdown.Render)
 	if err != nil {
 		return nil, err
 	}
-	e := &cachedPage{heads: p.Heads, doc: doc, names: names, lineBreaks: lineBreaks}
+	e := &cachedPage{heads: p.Heads, doc: doc, names: names, lineBreaks: lineBreaks, rules: rules}
 	cost := 1024 + len(doc.HTML)
-	for name := range doc.Pages {
+	for name, exists := range doc.Pages {
+		e.hasRedLink = e.hasRedLink || !exists
 		cost += 128 + len(name)
 	}
 	h.rendered.Put(h.scoped(p.Name), e, cost)
@@ -72,7 +75,7 @@ func (h *Handler) document(ctx context.Context, p *page.Page) (*cachedPage, erro
 // whether embedded pages are unchanged.
 func (h *Handler) isCurrent(e *cachedPage) bool {
 	position := h.settled()
-	if e.names != h.Catalog.Names() || e.lineBreaks != h.LineBreaks() {
+	if e.names != h.Catalog.Names() || e.lineBreaks != h.LineBreaks() || e.hasRedLink && e.rules != h.RightsChanged() {
 		return false
 	}
 	if position == 0 || !e.linked.Load() {

@@ -37,6 +37,7 @@ type cachedView struct {
 	latest       storage.Hash
 	spread       web.State
 	heading      string
+	closed       bool
 	backlinks    *web.Backlinks
 	// checked is the last settled position at which text, heading and backlinks were current.
 	checked atomic.Uint64
@@ -69,6 +70,9 @@ func (h *Handler) serveCached(w http.ResponseWriter, r *http.Request, name page.
 		if err != nil || !sameBacklinks(backlinks, v.backlinks) || v.heading != h.Catalog.Heading(name) || !h.isCurrent(v.text) {
 			return false
 		}
+		if v.closed != h.Readers.IsClosed(string(name)) {
+			return false
+		}
 		v.checked.Store(position)
 	}
 	h.sendView(w, r, v)
@@ -90,6 +94,7 @@ func (h *Handler) serveAndCache(w http.ResponseWriter, r *http.Request, p *page.
 	}
 	show := h.around(r, p, text.doc)
 	show.Body, show.Chrome.Backlinks = textMark, v.backlinks
+	v.closed = show.Chrome.Closed
 	v.surroundings.fill(show.Chrome)
 	if show.Spread != nil {
 		v.spread = *show.Spread

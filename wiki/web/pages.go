@@ -66,11 +66,20 @@ type Move struct {
 	*Chrome
 	Notices     []Notice
 	Base, To    string
-	Confirm     bool // the move changes who can read
-	Below       int  // pages in the folder of its name
-	IsFolder    bool // there is no page of this name, only a folder
+	Confirm     bool     // the move changes who can read
+	Attachments []string // files that the move can take along
+	CanHide     bool     // the mover may close the old name
+	Below       int      // pages in the folder of its name
+	IsFolder    bool     // there is no page of this name, only a folder
 	Updated     []ListItem
 	MoreUpdated string // that there are more, or empty
+}
+
+// Confirm asks whether a form may change who can read.
+type Confirm struct {
+	*Chrome
+	Question string
+	Fields   map[string][]string // of the form
 }
 
 // Version is one of several texts of a page in conflict.
@@ -85,6 +94,7 @@ type Version struct {
 type Conflict struct {
 	*Chrome
 	Why      string
+	Notices  []Notice
 	More     int // versions that are not shown
 	Versions []Version
 	Differ   []OwnLine // lines in which two versions differ
@@ -105,6 +115,8 @@ type Edit struct {
 	NeedLogin bool
 	Templates []Link // from which a new page can start
 	Login     string // the user who began the edit
+	Readers   string // who can read the page, if the wiki has rules
+	Confirm   string // the name at which the text would get wider readers
 	Uploads   string // the folder for dropped files, with its slash
 	Base      string // hashes, separated by blanks
 	Text      string

@@ -144,6 +144,7 @@ type Chrome struct {
 	Me        string // name of the reader, or empty
 	Account   Account
 	Team      bool // the node has comments, watching and who is editing
+	Closed    bool // some readers of the wiki may not read the page
 	Locked    bool // the reader may not change the page
 	Node      string
 	Nodes     State // of the mesh

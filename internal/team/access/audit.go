@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
@@ -140,5 +141,30 @@ func (d *Directory) Findings() (all []api.Finding) {
 			add(api.LevelNote, warning, "see: erwik access ls")
 		}
 	}
+	unused, err := d.unusedRules(s)
+	if err != nil {
+		add(api.LevelAct, "look for pages under the rules: "+err.Error(), "restart the node")
+	}
+	if len(unused) > 0 {
+		add(api.LevelNote, "no page has ever stood under the rule for "+words.List(unused),
+			"check the name and its capitals; to remove a rule: erwik access rm "+words.Quote(unused[0]))
+	}
 	return all
+}
+
+// unusedRules returns the folders with a rule in which no page or file has ever stood.
+func (d *Directory) unusedRules(s *state) (folders []string, err error) {
+	for _, folder := range s.rulesIn("") {
+		if folder == "" || d.cfg.EverHeld == nil {
+			continue
+		}
+		held, err := d.cfg.EverHeld(folder)
+		if err != nil {
+			return nil, err
+		}
+		if !held {
+			folders = append(folders, folder)
+		}
+	}
+	return folders, nil
 }

@@ -53,7 +53,9 @@ type Config struct {
 	PageName func(path string) string
 	// ParseFolder returns a valid name of a folder in its normal form.
 	ParseFolder func(string) (string, error)
-	SSO         SingleSignOn
+	// EverHeld reports whether a page or file has ever had a name, or lain below it. Nil means always.
+	EverHeld func(folder string) (bool, error)
+	SSO      SingleSignOn
 	// MergeAccounts allows a join although both wikis have accounts.
 	MergeAccounts bool
 	// Joining reports whether this node is empty and still has to join a wiki, whose rules it cannot know.

@@ -40,6 +40,8 @@ func (d *Directory) Rulebook(by route.Principal) (route.Rulebook, error) {
 	return &rulebook{directory: d, by: by, present: s, future: s}, nil
 }
 
+func (b *rulebook) HasRules() bool { return len(b.present.governing) > 0 }
+
 func (b *rulebook) Compare(from, to string) route.ReaderChange {
 	s := b.future
 	fromFolder, before := s.ruleOf(from)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -23,6 +24,7 @@ const maxAttempts = 100
 type Batch struct {
 	Store   page.Store
 	Pages   *page.Service
+	Readers *scoped.Readers
 	Options api.ImportOptions
 	Upload  *storage.Manifest // the content of the batch's only item, if that is a file
 	Commits int               // made so far

@@ -73,6 +73,11 @@ func (b *Batch) plan(ctx context.Context, item api.ImportItem) (*plan, error) {
 	if err != nil {
 		return nil, err
 	}
+	if !in.isFile() && !in.Deleted && in.content != t.content {
+		if err := b.Readers.Check(string(in.record.Name), t.name); err != nil { // the wiki has renamed the page
+			return failure(item, fmt.Errorf("%w. If that is intended, give it the new name in the source", err)), nil
+		}
+	}
 	p := &plan{ImportResult: api.ImportResult{Path: t.name, Outcome: api.ImportUnchanged, Incomplete: t.incomplete}}
 	switch {
 	case in.Deleted && (t.vacant || !t.live):

@@ -5,8 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"path"
+	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -48,6 +51,9 @@ func (r *Readers) Plan() (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
+	if !book.HasRules() {
+		book = nil
+	}
 	return &Plan{book: book, readers: r}, nil
 }
 
@@ -71,7 +77,11 @@ type Plan struct {
 	book    route.Rulebook // nil without rules
 	readers *Readers
 	copies  []string
+	tried   map[[2]string]bool // see FollowAbove
 }
+
+// HasRules reports whether any two names can have different readers.
+func (p *Plan) HasRules() bool { return p.book != nil }
 
 // Compare returns who would gain and lose the right to read a text that moves from one name to another.
 func (p *Plan) Compare(from, to string) route.ReaderChange {
@@ -259,4 +269,50 @@ func list(names []string) string {
 		return strings.Join(names[:last], ", ") + " and " + names[last]
 	}
 	return strings.Join(names, "")
+}
+
+// FollowAbove lets rules follow the folder whose rename has moved a page or file, where only the moves of single
+// names are known. isGone reports whether nothing is left in a folder.
+func (p *Plan) FollowAbove(from, to string, isGone func(folder string) (bool, error)) error {
+	if p.book == nil {
+		return nil
+	}
+	for _, pair := range renamedFolders(shown(from), shown(to)) {
+		if p.tried[pair] {
+			continue
+		}
+		if p.tried == nil {
+			p.tried = map[[2]string]bool{}
+		}
+		p.tried[pair] = true
+		gone, err := isGone(pair[0])
+		if err == nil && gone {
+			err = p.Follow(pair[0], pair[1])
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// renamedFolders returns the renames of folders that would turn one name into another, the outermost first.
+func renamedFolders(from, to string) (pairs [][2]string) {
+	for path.Base(from) == path.Base(to) {
+		from, to = page.Name(from).Folder(), page.Name(to).Folder()
+		if from == "" || to == "" {
+			break
+		}
+		pairs = append(pairs, [2]string{from, to})
+	}
+	slices.Reverse(pairs)
+	return pairs
+}
+
+// Command returns the command that confirms a rename.
+func (e *ChangeError) Command() string {
+	if strings.HasPrefix(e.From, page.FilesFolder) {
+		return "erwik file put " + words.Quote(shown(e.To))
+	}
+	return fmt.Sprintf("erwik page mv %s %s --yes", words.Quote(e.From), words.Quote(e.To))
 }

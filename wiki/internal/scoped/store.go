@@ -31,7 +31,8 @@ func (s *Store) hides(path string) bool {
 	return !listed || !s.by.CanRead(name)
 }
 
-// Save refuses all drafts if one is not allowed. It signs those of a user with the user's name.
+// Save refuses all drafts if one is not allowed. It signs those of a user with the user's name,
+// or records the user as their sender if they are imported.
 func (s *Store) Save(ctx context.Context, drafts ...storage.Draft) ([]*storage.Commit, error) {
 	drafts = slices.Clone(drafts)
 	for i, d := range drafts {
@@ -39,7 +40,9 @@ func (s *Store) Save(ctx context.Context, drafts ...storage.Draft) ([]*storage.C
 		if err := s.by.CheckWrite(name); err != nil {
 			return nil, err
 		}
-		if s.by.User != "" && d.Import == "" {
+		if d.Import != "" {
+			markSent(&drafts[i], s.by.Identity)
+		} else if s.by.User != "" {
 			drafts[i].Author.Name, drafts[i].Author.Email = s.by.Name, s.by.User+userDomain
 		}
 	}

@@ -43,13 +43,20 @@ async function askWorker(type, fields) {
       await new Promise((again) => setTimeout(again, retryEvery));
       state = await askWorker("reconnect");
     } while (state.problem);
-    say("The node is back. ", edits.length && !state.edits.length ? "Your edits are saved. " : "", link(location.pathname, "Show the present page"));
+    say("The node is back. ", edits.length && !state.edits.length ? "Your edits are saved. " : "", ...await tell(state), link(location.pathname, "Show the present page"));
   }
 
   async function whileOnline() {
     const isPage = document.querySelector("article, .sides") && !location.search;
-    const { edits } = await askWorker("sync", { page: isPage && page });
-    if (edits.length) say(waiting(edits) + ", because the node has refused it. ", link("/-/offline", "Show why"));
+    const state = await askWorker("sync", { page: isPage && page }), { edits } = state, notes = await tell(state);
+    if (edits.length) say(...notes, waiting(edits) + ", because the node has refused it. ", link("/-/offline", "Show why"));
+    else if (notes.length) say(...notes);
+  }
+
+  // tell returns what the node has said about edits that it saved, once.
+  async function tell({ notes = [] }) {
+    if (notes.length) await askWorker("told");
+    return notes.flatMap((note) => ["Your edit of ", link(pagePath(note.page), note.page), ": " + note.warning + ". "]);
   }
 
   async function offerFolder(label) {

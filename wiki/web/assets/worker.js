@@ -33,7 +33,7 @@ function update(change) {
 
 async function ownState() {
   const state = await readState(), own = (item) => item.user === userOf(state.reader);
-  return { ...state, folders: state.folders.filter(own).map((folder) => folder.name), edits: state.edits.filter(own) };
+  return { ...state, folders: state.folders.filter(own).map((folder) => folder.name), edits: state.edits.filter(own), notes: (state.notes ?? []).filter(own) };
 }
 
 // noteReader drops all copies if a response is for another reader. The same user's pages are fetched again later.
@@ -136,9 +136,10 @@ function sendEdits() {
         method: "PUT", headers: { "Content-Type": "application/json", "Erwik-Expect-User": user },
         body: JSON.stringify({ text, base, author, summary: "edited offline", keep_both: true }),
       });
-      const { commit, detail } = await response.json();
+      const { commit, detail, warning } = await response.json();
       await update((state) => {
         state.edits = state.edits.filter((edit) => edit.id !== id || !commit).map((edit) => edit.id === id ? { ...edit, problem: detail } : edit);
+        if (warning) state.notes = [...state.notes ?? [], { user, page, warning }];
       });
       if (commit) await keep(page);
     }
@@ -147,6 +148,8 @@ function sendEdits() {
 
 const requests = {
   state: () => {},
+  // told forgets the reader's notes, which say why an edit was not saved where it was meant.
+  told: () => update((state) => { state.notes = (state.notes ?? []).filter((note) => note.user !== userOf(state.reader)); }),
   sync: async ({ page }) => {
     await sendEdits();
     if (page) await keep(page);
@@ -168,7 +171,7 @@ const requests = {
   }),
   clear: () => update(async (state) => {
     const others = (item) => item.user !== userOf(state.reader);
-    Object.assign(state, { folders: state.folders.filter(others), edits: state.edits.filter(others), pages: [], again: [], shellParts: [], refreshed: 0, reader: "/" });
+    Object.assign(state, { folders: state.folders.filter(others), edits: state.edits.filter(others), notes: (state.notes ?? []).filter(others), pages: [], again: [], shellParts: [], refreshed: 0, reader: "/" });
     await caches.delete("copies");
   }),
 };

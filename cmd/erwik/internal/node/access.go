@@ -58,7 +58,7 @@ func (n *Node) openAccess() error {
 	n.access = access.Open(access.Config{
 		Store: n.store, Capabilities: n.capabilities, Require: n.member.Require, PageName: pageName, ParseFolder: parseFolder,
 		SSO:     access.SingleSignOn{Issuer: a.OIDC.Issuer, UserHeader: a.AuthHeader, GroupsHeader: a.GroupsHeader, Role: api.Role(a.Role)},
-		Joining: n.awaitsWiki, Stuck: n.stuck,
+		Joining: n.awaitsWiki, Stuck: n.stuck, EverHeld: n.everHeld,
 		MergeAccounts: a.Merge, Logger: n.log, Clock: time.Now,
 	})
 	n.onClose(n.access.Close)
@@ -83,6 +83,24 @@ func (n *Node) openAccessWeb() error {
 func (n *Node) hasNoPage(folder string) bool {
 	below, _, err := n.wiki.Pages.Pages(folder+"/", "", 1)
 	return err == nil && len(below) == 0 && !n.wiki.Pages.Exists(folder)
+}
+
+// everHeld reports whether a page or file, even a deleted one, has a name or lies below it.
+func (n *Node) everHeld(folder string) (bool, error) {
+	pages := n.wiki.Pages
+	if pages.Holds(page.Name(folder)) || pages.Exists(folder) || n.wiki.Catalog.Count(folder) > 0 {
+		return true, nil
+	}
+	file, err := n.store.Heads(page.FileName(folder).Path())
+	if err != nil || len(file) > 0 {
+		return len(file) > 0, err
+	}
+	below, err := n.store.Paths(folder+"/", "", 1)
+	if err != nil || len(below) > 0 {
+		return len(below) > 0, err
+	}
+	below, err = n.store.Files(folder+"/", "", 1)
+	return len(below) > 0, err
 }
 
 // awaitsWiki reports whether this node is empty, and has not yet joined the mesh that it was told to.

@@ -57,7 +57,7 @@ func within(path, dir string) bool {
 func (n *Node) folderConfig(f sharedFolder, author string) folder.Config {
 	return folder.Config{
 		Dir: f.dir, Prefix: f.prefix, Pages: n.wiki.Pages, Store: n.store, Author: author, Ready: n.upToDate, Logger: n.log,
-		Secrets: n.cfg.SecretFiles,
+		Secrets: n.cfg.SecretFiles, Readers: n.wiki.Readers,
 	}
 }
 

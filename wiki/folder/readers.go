@@ -1,0 +1,70 @@
+package folder
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"strings"
+
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/scoped"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// Nobody can be asked whether a file that has moved shall get wider readers. So its page stays where it is,
+// and the file is held: it is not taken in until it moves back, or somebody confirms the move in the wiki.
+
+// checkReaders lets rules follow a renamed directory. It holds the file of c if that would still get wider readers.
+func (f *Folder) checkReaders(ctx context.Context, c *compared, old filed) error {
+	f.moving.Lock() // so that the rules are there before any page of the directory
+	defer f.moving.Unlock()
+	plan, err := f.cfg.Readers.Plan()
+	if err != nil || !plan.HasRules() {
+		return err
+	}
+	from, _ := page.ShownPath(old.git)
+	to, _ := page.ShownPath(c.shown.git)
+	if err := plan.FollowAbove(from, to, func(folder string) (bool, error) { return f.lacksDir(c.root, folder) }); err != nil {
+		return err
+	}
+	if change, ok := errors.AsType[*scoped.ChangeError](plan.Check(from, to)); ok {
+		held := *old.baseline
+		held.HeldAt = c.shown.git
+		f.baselines.set(old.git, &held)
+		return unfit("%v. Move the file back, or confirm it: %s", change, change.Command())
+	}
+	if copies := plan.Copies(); len(copies) > 0 {
+		f.cfg.Logger.Info("access rules follow a renamed directory", "to", copies)
+	}
+	return plan.Save(ctx)
+}
+
+// lacksDir reports whether the directory for a folder of the wiki is gone.
+func (f *Folder) lacksDir(root *os.Root, folder string) (bool, error) {
+	file, inside := f.names.file(page.Name(folder).Path())
+	if !inside {
+		return false, nil
+	}
+	_, err := root.Lstat(strings.TrimSuffix(file, storage.PageSuffix))
+	if errors.Is(err, fs.ErrNotExist) {
+		return true, nil
+	}
+	return false, err
+}
+
+// isHeld reports whether the file of c is gone only because it waits at another place. Its page and its
+// baseline then stay.
+func (f *Folder) isHeld(c *compared) bool {
+	if c.baseline == nil || c.baseline.HeldAt == "" || c.disk == nil || c.disk.there {
+		return false
+	}
+	at := c.baseline.HeldAt
+	name, _ := page.ShownPath(at)
+	file, _ := f.names.file(at)
+	if n := f.baselines.get(at); n != nil {
+		file = n.File
+	}
+	_, err := c.root.Lstat(file)
+	return !errors.Is(err, fs.ErrNotExist) && !f.cfg.Pages.Exists(name)
+}

@@ -1,0 +1,89 @@
+package html
+
+import (
+	"errors"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/wiki/internal/scoped"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// This file shows who reads a page, and asks before text gets other readers.
+
+// act runs the action of the form's button. A confirmation counts only for the name that its question gave.
+func (h *Handler) act(w http.ResponseWriter, r *http.Request, f *pageForm) error {
+	err := h.actOnce(w, r, f)
+	if change, ok := errors.AsType[*scoped.ChangeError](err); ok && f.values.Get("confirm") == change.To {
+		f.confirmed = true
+		return h.actOnce(w, r, f)
+	}
+	return err
+}
+
+// askAgain shows a form without a text once more, with the question whether its readers may change.
+func (h *Handler) askAgain(w http.ResponseWriter, r *http.Request, f *pageForm, change *scoped.ChangeError) error {
+	show := &web.Confirm{Chrome: h.pageChrome(r, f.name, "confirm"), Question: sentence(change.Error())}
+	show.Chrome.Asks = true
+	fields := maps.Clone(f.values)
+	fields.Del("token")
+	fields.Set("confirm", change.To)
+	show.Fields = fields
+	w.Header().Set("Cache-Control", "no-store")
+	return server.AnswerPage(w, r, http.StatusConflict, h.Web, "confirm", show)
+}
+
+// showReaders says in the editor who will read the page. It shows nothing in a wiki without rules.
+func (h *Handler) showReaders(show *web.Edit, name page.Name) {
+	plan, err := h.Readers.Plan()
+	if err != nil || !plan.HasRules() || h.Principal.Accounts && !h.Principal.CanRead(string(name)) {
+		return
+	}
+	show.Readers = plan.Who(string(name))
+}
+
+// twinNotices warns of a new page whose folder differs from a closed one only by its capitals.
+func (h *Handler) twinNotices(name page.Name) []web.Notice {
+	plan, err := h.Readers.Plan()
+	if err != nil {
+		return nil
+	}
+	twin := plan.ClosedTwin(string(name))
+	if twin == "" {
+		return nil
+	}
+	segments, depth := strings.Split(string(name), "/"), strings.Count(twin, "/")+1
+	meant := page.Name(strings.Join(slices.Concat([]string{twin}, segments[depth:]), "/"))
+	return []web.Notice{{
+		Class: "warn", Text: "This page is not in the closed folder “" + twin + "”, because capitals count.",
+		Links: []web.Link{{URL: h.createURL(meant), Text: "Write “" + string(meant) + "” instead"}},
+	}}
+}
+
+// keptNotices explains the versions of a conflict that have not followed their page to wider readers.
+func (h *Handler) keptNotices(p *page.Page) []web.Notice {
+	for _, v := range p.Versions {
+		if v.Deleted {
+			continue
+		}
+		to := h.Pages.Locate(p.Name, v.Commit.Hash)
+		if change, ok := errors.AsType[*scoped.ChangeError](h.Readers.Check(string(p.Name), string(to))); ok {
+			edit := web.Link{URL: server.PageURL(to) + "?edit", Text: "Edit “" + string(to) + "”"}
+			return []web.Notice{{Class: "warn", Text: sentence(change.Kept()), Links: []web.Link{edit}}}
+		}
+	}
+	return nil
+}
+
+// wantedURL returns where the links to a missing page lead: into a closed folder, if they all come from there.
+func (h *Handler) wantedURL(name page.Name, from []page.Name) string {
+	place := h.Catalog.PlaceOf(from[0], name)
+	if slices.ContainsFunc(from[1:], func(other page.Name) bool { return h.Catalog.PlaceOf(other, name) == name }) {
+		place = name
+	}
+	return server.PageURL(place)
+}
