@@ -282,7 +282,7 @@ func (a *app) pageLog() *cobra.Command {
 				if follow {
 					what = r.Path + "\t" + what
 				}
-				fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", shortHash(&r.Commit), localTime(r.Time), r.Author, r.Node, what)
+				fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", shortHash(&r.Commit), localTime(r.Time), api.Byline(r.Author, r.Sender), r.Node, what)
 			}
 			return w.Flush()
 		},

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 )
@@ -34,6 +35,7 @@ func (h *Handler) GetBlame(w http.ResponseWriter, r *http.Request) error {
 		items[i] = api.BlamedLine{Line: l.Number, Text: l.Text, Earlier: l.Earlier}
 		if l.By != nil {
 			items[i].Author, items[i].Time, items[i].Commit = l.By.Author.Name, new(l.By.Author.When()), &l.By.Hash
+			items[i].Sender = scoped.SenderOf(l.By).Name
 		}
 	}
 	next := ""

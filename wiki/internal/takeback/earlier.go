@@ -72,5 +72,5 @@ func (e earlierUndos) mark(commit storage.Hash, since int64) {
 // cover reports whether an edit of the author was taken back.
 func (e earlierUndos) cover(edit *storage.Commit) bool {
 	since, ok := e.since[edit.Hash]
-	return ok && edit.Author.Time >= since
+	return ok && timeOf(edit, e.author) >= since
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -40,7 +41,7 @@ func editsOf(ctx context.Context, store page.Store, request api.UndoRequest) (ed
 		for _, r := range batch {
 			before = r.Arrival
 			earlier.visit(r.Commit)
-			if isBy(r.Commit, request.By) && r.Author.Time >= request.Since.Unix() {
+			if isBy(r.Commit, request.By) && timeOf(r.Commit, request.By) >= request.Since.Unix() {
 				edits = append(edits, &edit{Commit: r.Commit, before: r.Parents, undone: earlier.cover(r.Commit)})
 			}
 		}
@@ -48,7 +49,21 @@ func editsOf(ctx context.Context, store page.Store, request api.UndoRequest) (ed
 	return nil, route.BadRequest("since", "there are more than %d such edits; choose a later time", maxEdits)
 }
 
-func isBy(c *storage.Commit, author string) bool { return strings.EqualFold(c.Author.Name, author) }
+func isBy(c *storage.Commit, author string) bool {
+	return strings.EqualFold(c.Author.Name, author) || isSentBy(c, author)
+}
+
+func isSentBy(c *storage.Commit, user string) bool {
+	return strings.EqualFold(scoped.SenderOf(c).Name, user)
+}
+
+// timeOf returns when an author has made a commit. What a user has imported or pushed can claim any time.
+func timeOf(c *storage.Commit, author string) int64 {
+	if isSentBy(c, author) {
+		return c.Committer.Time
+	}
+	return c.Author.Time
+}
 
 // isRename reports whether two commits are the rename of a page.
 func isRename(arrival, deletion *storage.Commit) bool {

@@ -65,10 +65,13 @@ func TestImportNamesItsSender(t *testing.T) {
 	item := `{"source": "x", "overwrite": true, "items": [{"path": %q, "text": %q, "author": "root"}]}`
 	o.hana.want(200, "POST", "import/items", fmt.Sprintf(item, "Bonus", "Approved\n"))
 	o.root.want(200, "GET", "history/Bonus", "", `"author":"root","sender":"hana"`)
-	for _, path := range []string{"/Bonus?history", "/-/recent?author=hana", "/-/blame/Bonus"} {
+	for _, path := range []string{"/Bonus?history", "/-/recent?author=hana", "/Bonus?blame"} {
 		o.root.want(200, "GET", path, "", "root (sent by hana)")
 	}
 	o.root.want(200, "GET", "access/audit", "", `"actor":"hana"`, "imported pages")
+	o.root.want(200, "GET", "blame/Bonus", "", `"sender":"hana"`)
+	o.root.want(200, "POST", "undo", `{"by": "hana", "since": "2001-01-01T00:00:00Z"}`, "reverted")
+	o.root.want(200, "GET", "/Bonus.md", "", "Old")
 
 	o.hana.want(200, "POST", "import/items", fmt.Sprintf(item, "HR/Plan", "a\n"))
 	o.hana.move("HR/Plan", "Plan")

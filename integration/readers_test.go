@@ -1,0 +1,99 @@
+package integration
+
+import (
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+)
+
+// addUser returns the token of a new user.
+func (n *node) addUser(name, role string) string {
+	n.t.Helper()
+	n.administer("user", "add", name, "--role", role)
+	return n.administer("user", "token", name)
+}
+
+func TestPushKeepsReaders(t *testing.T) {
+	t.Parallel()
+	n, dir := newNode(t, "e1").start().awaitReady(), t.TempDir()
+	n.mustPut("HR/Plan", "Bob leaves at the end of May\n")
+	n.mustPut("HR/Case", "Carl is ill\n")
+	hana := n.addUser("hana", "editor")
+	n.restrict("HR", "hana", "hana")
+	script := func(want, commands string) {
+		t.Helper()
+		const git = `git() { command git -c user.name=root -c user.email=root@example.org "$@"; }; `
+		cmd := exec.Command("sh", "-ec", git+commands)
+		cmd.Dir, cmd.Env = dir, append(os.Environ(), "GIT_TERMINAL_PROMPT=0", "LC_ALL=C")
+		if out, _ := cmd.CombinedOutput(); !strings.Contains(string(out), want) {
+			t.Fatalf("%s: want %q:\n%s", commands, want, out)
+		}
+	}
+	script("Carl", "git clone http://git:"+hana+"@"+n.address+"/wiki.git .; cat HR/Case.md")
+	const push, reset = "; git commit -qam move; git push", "git reset -q --hard origin/main; "
+	script("erwik page mv HR/Plan Plan --yes", "git mv HR/Plan.md Plan.md"+push)
+	script("visitors and new users would gain", reset+"git mv HR/Plan.md Aims.md; echo maybe >>Aims.md"+push)
+	script("Access rules follow their folders to: People", reset+"git mv HR People"+push)
+	n.awaitStatus(200, "/People/Plan", hana)
+	n.awaitStatus(404, "/People/Plan", "")
+	log := exec.Command(erwik, "page", "log", "People/Plan", "--node", "http://"+n.address)
+	log.Env = append(os.Environ(), "ERWIK_EDIT_TOKEN="+hana)
+	if out, _ := log.CombinedOutput(); !strings.Contains(string(out), "root (sent by hana)") {
+		t.Errorf("the history lacks who pushed: %s", out)
+	}
+}
+
+func TestBrowserAsksAboutReaders(t *testing.T) {
+	n, b := newNode(t, "elm").start().awaitReady(), newBrowser(t)
+	n.mustPut("HR/Cases", "Next: [[Warning]]\n")
+	n.mustPut("HR/Plan", "First\n\nSecond\n")
+	n.mustPut("HR/Draft", "First\n\nSecond\n")
+	n.mustPut("Notes", "Open\n")
+	b.signUp(n, "hana")
+	n.restrict("HR", "hana", "hana")
+	token := n.administer("user", "token", "hana")
+	publish := func(from, to string) {
+		t.Helper()
+		move := exec.Command(erwik, "page", "mv", from, to, "--yes", "--node", "http://"+n.address)
+		move.Env = append(os.Environ(), "ERWIK_EDIT_TOKEN="+token)
+		if out, err := move.CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+	}
+
+	b.visit(n, "/HR/Cases", "Closed")
+	b.script(`document.querySelector("article a.missing").click()`)
+	b.awaitText("Create HR/Warning")
+	b.awaitText("Who can read this page: hana and admins")
+	b.visit(n, "/hr/Review?edit", "not in the closed folder “HR”")
+
+	b.visit(n, "/Notes?move", "New name")
+	b.submit("The old revisions stay readable at “Notes”", "to", "HR/Notes")
+	b.script(`document.querySelector("[name=confirm]").click()`)
+	b.submit("This page was moved from Notes")
+
+	b.editor(n, "HR/Plan")
+	b.write("Second", "Bob leaves")
+	publish("HR/Plan", "Plan")
+	const save = `document.querySelector("header button.go").click()`
+	b.script(save)
+	b.awaitText("visitors and new users would gain the right to read")
+	if text := n.rawText("Plan"); strings.Contains(text, "Bob") {
+		t.Fatalf("published without a confirmation: %q", text)
+	}
+	b.script(`document.querySelector("[name=confirm]").click(); ` + save)
+	n.awaitPage("/Plan.md", "Bob leaves")
+	b.await(`location.pathname === "/Plan"`)
+
+	b.visit(n, "/HR/Draft", "Second")
+	b.awaitWorker(`state.pages.some((p) => p.name === "HR/Draft")`)
+	publish("HR/Draft", "Published")
+	n.kill()
+	b.editOffline(n, "HR/Draft", "Second", "Carl is ill")
+	n.start()
+	b.awaitText("so the edit stays at “HR/Draft”")
+	if text := n.rawText("Published"); strings.Contains(text, "Carl") {
+		t.Fatalf("an offline edit was published: %q", text)
+	}
+}
