@@ -69,7 +69,7 @@ func (h *Handler) editPage(w http.ResponseWriter, r *http.Request, name page.Nam
 		show.Notices = []web.Notice{{Class: "warn", Text: changedDifferently(p) + " " + howToChoose(marked)}}
 	}
 	if rev := r.URL.Query().Get("rev"); rev != "" {
-		if err := h.fillOld(show, name, rev); err != nil {
+		if err := h.fillOld(r, show, name, rev); err != nil {
 			return err
 		}
 	}
@@ -82,7 +82,7 @@ func (h *Handler) editPage(w http.ResponseWriter, r *http.Request, name page.Nam
 }
 
 // fillOld puts an old version into the editor.
-func (h *Handler) fillOld(show *web.Edit, name page.Name, rev string) error {
+func (h *Handler) fillOld(r *http.Request, show *web.Edit, name page.Name, rev string) error {
 	hash, err := storage.ParseHash(rev)
 	if err != nil {
 		return server.BadRequest("rev", "%v", err)
@@ -90,6 +90,9 @@ func (h *Handler) fillOld(show *web.Edit, name page.Name, rev string) error {
 	c, text, err := h.Pages.Revision(name, hash)
 	if err != nil || c.Kind == storage.KindDelete {
 		return err
+	}
+	if !h.mayFill(r, show, server.ShownPath(c.Path), name) {
+		return nil
 	}
 	show.Text, show.Marker = string(text), 0
 	show.Notices = []web.Notice{{Class: "warn", Text: "This is an old version, by " + person(c.Author.Name) + ". If you save it, it replaces the current text.",

@@ -37,6 +37,21 @@ func (h *Handler) askAgain(w http.ResponseWriter, r *http.Request, f *pageForm, 
 	return server.AnswerPage(w, r, http.StatusConflict, h.Web, "confirm", show)
 }
 
+// mayFill reports whether the editor of a page may be filled with a text from another name. If not, it asks.
+func (h *Handler) mayFill(r *http.Request, show *web.Edit, from string, name page.Name) bool {
+	query := r.URL.Query()
+	err := h.Readers.Check(from, string(name))
+	if err == nil || query.Get("confirm") == string(name) {
+		return true
+	}
+	query.Set("confirm", string(name))
+	show.Notices = append(show.Notices, web.Notice{
+		Class: "warn", Text: "That text is not in the editor yet: " + err.Error() + ".",
+		Links: []web.Link{{URL: server.PageURL(name) + "?" + query.Encode(), Text: "Use it all the same"}},
+	})
+	return false
+}
+
 // showReaders says in the editor who will read the page. It shows nothing in a wiki without rules.
 func (h *Handler) showReaders(show *web.Edit, name page.Name) {
 	plan, err := h.Readers.Plan()

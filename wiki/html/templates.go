@@ -26,12 +26,7 @@ func (h *Handler) offerTemplates(r *http.Request, show *web.Edit, name page.Name
 		if err != nil || !p.Live {
 			return cmp.Or(err, page.ErrNoPage)
 		}
-		if err := h.Readers.Check(string(from), string(name)); err != nil && r.URL.Query().Get("confirm") != string(name) {
-			use := withQuery(name, "edit", "", "new", "", "template", chosen, "confirm", string(name))
-			show.Notices = append(show.Notices, web.Notice{
-				Class: "warn", Text: "The template is not used yet: " + err.Error() + ".",
-				Links: []web.Link{{URL: use, Text: "Use it all the same"}},
-			})
+		if !h.mayFill(r, show, string(from), name) {
 			return nil
 		}
 		show.Text = strings.NewReplacer("{{title}}", name.Title(), "{{date}}", time.Now().Format(time.DateOnly)).Replace(string(p.Text))

@@ -92,13 +92,20 @@ func TestEditAsksBeforeItFollowsToWiderReaders(t *testing.T) {
 func TestRevertAsksBeforeItOpensARevision(t *testing.T) {
 	o := newOffice(t, Config{})
 	secret := o.hana.create("HR/Policy", "Bob leaves")
-	o.hana.want(200, "PUT", "pages/HR/Policy", `{"text": "clean", "base": ["current"]}`)
+	saved := o.hana.want(200, "PUT", "pages/HR/Policy", `{"text": "clean", "base": ["current"]}`)
+	cleaned := decoded[api.Saved](t, saved).Commit.String()
 	o.hana.move("HR/Policy", "Policy")
 	revert := fmt.Sprintf(`{"path": "HR/Policy", "rev": %q`, secret)
 	o.hana.want(409, "POST", "revert", revert+"}", "readers_change", "rita")
+	o.hana.lacks("/Policy?edit&rev="+secret, "Bob leaves")
+	o.hana.want(200, "GET", "/Policy?edit&confirm=Policy&rev="+secret, "", "Bob leaves")
+	o.hana.want(409, "POST", "/Policy", "action=undo&rev="+cleaned, "Change who can read?", "rita")
+	form := "action=revert&base=current&rev=" + secret
+	o.hana.want(409, "POST", "/Policy", form+"&confirm=Other", "rita", `name="confirm" value="Policy"`)
 	o.rita.lacks("/Policy.md", "Bob")
-	o.hana.want(200, "POST", "revert", revert+`, "confirm": true}`)
+	o.hana.want(303, "POST", "/Policy", form+"&confirm=Policy")
 	o.rita.want(200, "GET", "/Policy.md", "", "Bob")
+	o.hana.want(200, "POST", "revert", revert+`, "confirm": true}`)
 }
 
 func TestRulesFollowFolder(t *testing.T) {
