@@ -87,7 +87,7 @@ func TestBrowserAsksAboutReaders(t *testing.T) {
 	b.await(`location.pathname === "/Plan"`)
 
 	b.visit(n, "/HR/Draft", "Second")
-	b.awaitWorker(`state.pages.some((p) => p.name === "HR/Draft")`)
+	b.awaitWorker(`state.refreshed && state.pages.some((p) => p.name === "HR/Draft")`)
 	publish("HR/Draft", "Published")
 	n.kill()
 	b.editOffline(n, "HR/Draft", "Second", "Carl is ill")
