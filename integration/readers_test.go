@@ -87,7 +87,8 @@ func TestBrowserAsksAboutReaders(t *testing.T) {
 	b.await(`location.pathname === "/Plan"`)
 
 	b.visit(n, "/HR/Draft", "Second")
-	b.awaitWorker(`state.refreshed && state.pages.some((p) => p.name === "HR/Draft")`)
+	b.script(`askWorker("mark", { folder: "HR", on: true })`)
+	b.awaitWorker(`state.folders.length && state.shellParts.length && state.pages.some((p) => p.name === "HR/Draft")`)
 	publish("HR/Draft", "Published")
 	n.kill()
 	b.editOffline(n, "HR/Draft", "Second", "Carl is ill")
