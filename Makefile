@@ -261,6 +261,7 @@ nightly-disk:
 	ERWIK_CORRUPTIONS=10000 $(GO) test -v -count=1 -timeout 1h -run 'TestCorruption' ./storage
 	ERWIK_DAMAGE_ROUNDS=50 $(GO) test -count=1 -timeout 1h -parallel 8 -run 'TestCorruptionOfEveryFile' ./integration
 	ERWIK_PARTITIONS=10000 $(GO) test -v -count=1 -timeout 1h -run 'TestPartitions' ./wiki/page
+	$(GO) test -count=1 -timeout 1h -run 'TestModel' ./cmd/erwik/internal/node -model.seeds 500
 
 nightly-idle:
 	ERWIK_IDLE_MINUTES=15 $(GO) test -v -count=1 -timeout 1h -tags nightly -run 'TestIdleSlowLink|TestTraffic' ./integration
