@@ -21,6 +21,8 @@ const (
 	briskTime  = time.Minute
 	briskPause = 2 * time.Second
 	briskRound = 30 * time.Second
+	// cutTime is how long silence is taken for a cut. It may also be a line that dials keep full.
+	cutTime = 15 * time.Minute
 	// calmFactor prolongs that pause if all nodes were tried and none was cut off, or if a slow link leads out of the site.
 	calmFactor = 3
 	// searchPause is the first pause of a lone node that looks for its site. It doubles with each miss.
@@ -36,6 +38,7 @@ type probes struct {
 	usual, distant pause
 	missedAt       Time
 	cutAt          Time // when a fast link last fell silent
+	hurryAt        Time // before then, the loss of a node shortens no pause: one that flaps must not keep a line full
 }
 
 type pause struct {
@@ -160,8 +163,11 @@ func (c *Core) hasUntried() bool {
 	})
 }
 
-// isCut reports whether a node outside the site was lost by a cut. Others were stopped, and dial when they start.
+// isCut reports whether a node outside the site was lost by a recent cut. Stopped ones dial when they start.
 func (c *Core) isCut() bool {
+	if c.now.Sub(c.probes.cutAt) >= cutTime {
+		return false
+	}
 	return slices.ContainsFunc(c.table.nodes[1:], func(n *node) bool { return n.distance.cut && n.distance.nearSince == 0 })
 }
 
@@ -178,7 +184,8 @@ func (c *Core) postponeDistant() {
 
 // siteChanged adapts the pauses. If a line has come or gone, it is about to be busy.
 func (p *probes) siteChanged(c *Core, before site) {
-	if c.site.size < before.size && !c.site.lined { // the others may be behind a cut now
+	if c.site.size < before.size && !c.site.lined && c.now >= p.hurryAt { // the others may be behind a cut now
+		p.hurryAt = c.now.Add(briskTime)
 		p.usual.misses = 0
 		p.usual.until = min(p.usual.until, c.now.Add(c.usualPause()))
 	}

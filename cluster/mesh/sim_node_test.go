@@ -276,6 +276,9 @@ func (n *simNode) write(c *simCommit, own bool) bool {
 		if !c.unbans.IsZero() {
 			n.core.Admit(w.now, Member{c.unbans, n.id})
 		}
+		if !c.admits.IsZero() || !c.bans.IsZero() || !c.unbans.IsZero() {
+			w.flush(n) // a pull is checked against what the core held when it asked
+		}
 		n.core.Appended(w.now, entry)
 		w.flush(n)
 	})
