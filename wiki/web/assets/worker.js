@@ -124,7 +124,10 @@ function refresh() {
     const have = new Map(pages.filter((page) => folders.some((folder) => inFolder(page.name, folder))).map((page) => [page.name, page.version]));
     const outdated = [...have.keys(), ...wanted.keys()].filter((name) => have.get(name) !== wanted.get(name));
     for (const name of new Set([...again, ...outdated])) await keep(name);
-    await update((state) => Object.assign(state, { again: [], refreshed: Date.now() }));
+    await update((state) => {
+      const sameReader = state.reader === response.headers.get("Erwik-Reader"); // else a login has dropped the copies
+      if (sameReader) Object.assign(state, { again: [], refreshed: Date.now() });
+    });
   });
 }
 
