@@ -38,8 +38,12 @@ const Threshold = 0.5
 
 // Score returns the share of words that two texts have in common, from 0 to 1.
 func Score(a, b string) float64 {
-	all, common := added(strings.FieldsSeq, "", a, b)
-	return float64(common) / float64(max(all, len(strings.Fields(b)), 1))
+	all, common := added(words, "", a, b)
+	others := 0
+	for range words(b) {
+		others++
+	}
+	return float64(common) / float64(max(all, others, 1))
 }
 
 // Extends reports whether text has every line of base.
