@@ -3,6 +3,7 @@ package folder
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -158,6 +159,13 @@ func (n *baselines) heldAt(path string) string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.held[path]
+}
+
+// heldPaths returns the paths whose files are held at others.
+func (n *baselines) heldPaths() []string {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return slices.Collect(maps.Values(n.held))
 }
 
 // hasSum reports whether a file has these bytes.

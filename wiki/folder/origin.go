@@ -7,13 +7,19 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strings"
 
+	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/similar"
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// maxOrigins is how many vanished files of its name a new file is compared with.
-const maxOrigins = 32
+const (
+	// maxOrigins is how many vanished files of its name a new file is compared with, and how many of any name.
+	maxOrigins = 32
+	// While files of more than maxDeparted names are gone, an edited file is recognised only by its name.
+	maxDeparted = 1000
+)
 
 // linkFolders matches the start of a link and the folders in its target.
 var linkFolders = regexp.MustCompile(`(\[\[|\]\(|\]: |(?:src|href)=")[^\]|)"\n]*/`)
@@ -39,10 +45,35 @@ func (f *Folder) findOrigin(ctx context.Context, c *compared) (filed, error) {
 	if o := equal(true); o.baseline != nil {
 		return o, nil
 	}
-	if o, err := f.similarOrigin(ctx, c); o.baseline != nil || err != nil {
+	if o, err := f.similarOrigin(ctx, c, f.departedNamed(path.Base(c.shown.git))); o.baseline != nil || err != nil {
 		return o, err
 	}
-	return equal(false), nil
+	if o := equal(false); o.baseline != nil {
+		return o, nil
+	}
+	return f.similarOrigin(ctx, c, append(f.departedPages(), f.baselines.heldPaths()...))
+}
+
+// departedNamed returns the git paths with a last segment whose files may have moved.
+func (f *Folder) departedNamed(name string) []string {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return slices.Collect(maps.Keys(f.departed[name]))
+}
+
+// departedPages returns the git paths of all pages whose files may have moved, or none if they are too many.
+func (f *Folder) departedPages() (paths []string) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if len(f.departed) > maxDeparted {
+		return nil
+	}
+	for name, departed := range f.departed {
+		if strings.HasSuffix(name, storage.PageSuffix) {
+			paths = slices.AppendSeq(paths, maps.Keys(departed))
+		}
+	}
+	return paths
 }
 
 // vanished returns the baseline of a path if its file is gone and of the same kind as c.
@@ -55,10 +86,10 @@ func (f *Folder) vanished(c *compared, git string) filed {
 	return filed{}
 }
 
-// similarOrigin finds a page that moved to another directory and was edited on the way, as happens
+// similarOrigin finds among some git paths a page that moved and was edited on the way, as happens
 // when an editor rewrites links.
-func (f *Folder) similarOrigin(ctx context.Context, c *compared) (best filed, err error) {
-	if !c.shown.isPage() {
+func (f *Folder) similarOrigin(ctx context.Context, c *compared, candidates []string) (best filed, err error) {
+	if !c.shown.isPage() || len(candidates) == 0 {
 		return best, nil
 	}
 	text, err := c.disk.text()
@@ -66,9 +97,6 @@ func (f *Folder) similarOrigin(ctx context.Context, c *compared) (best filed, er
 		return best, err
 	}
 	to := c.shown.git
-	f.mu.Lock()
-	candidates := slices.Collect(maps.Keys(f.departed[path.Base(to)]))
-	f.mu.Unlock()
 	slices.SortFunc(candidates, func(a, b string) int {
 		return cmp.Or(commonSuffix(b, to)-commonSuffix(a, to), cmp.Compare(a, b))
 	})
