@@ -19,6 +19,9 @@ func TestPushKeepsReaders(t *testing.T) {
 	n, dir := newNode(t, "e1").start().awaitReady(), t.TempDir()
 	n.mustPut("HR/Plan", "Bob leaves at the end of May\n")
 	n.mustPut("HR/Case", "Carl is ill\n")
+	n.mustPut("HR/计划", "公司计划在明年九月关闭武汉办事处。\n")
+	n.mustPut("Notes", "Nothing new\n")
+	n.mustPut("Index", "All pages\n")
 	hana := n.addUser("hana", "editor")
 	n.restrict("HR", "hana", "hana")
 	script := func(want, commands string) {
@@ -34,6 +37,18 @@ func TestPushKeepsReaders(t *testing.T) {
 	const push, reset = "; git commit -qam move; git push", "git reset -q --hard origin/main; "
 	script("erwik page mv HR/Plan Plan --yes", "git mv HR/Plan.md Plan.md"+push)
 	script("visitors and new users would gain", reset+"git mv HR/Plan.md Aims.md; echo maybe >>Aims.md"+push)
+	script("would gain", reset+"git rm -q HR/计划.md; echo 公司计划在明年十月关闭武汉办事处。 >zh.md; git add -A"+push)
+	script("main -> main", reset+"git mv Notes.md HR/Dismissal.md; echo more >>Index.md; git commit -qam 'Dismissal of Bob'; git push")
+	for name, want := range map[string]string{"Notes": "moved", "Index": "pushed with git", "HR/Dismissal": "Dismissal of Bob"} {
+		log := exec.Command(erwik, "page", "log", name, "--node", "http://"+n.address)
+		if name == "HR/Dismissal" {
+			log.Env = append(os.Environ(), "ERWIK_EDIT_TOKEN="+hana)
+		}
+		out, _ := log.CombinedOutput()
+		if !strings.Contains(string(out), want) || log.Env == nil && strings.Contains(string(out), "Dismissal") {
+			t.Errorf("the history of %s should say only %q: %s", name, want, out)
+		}
+	}
 	script("Access rules follow their folders to: People", reset+"git mv HR People"+push)
 	n.awaitStatus(200, "/People/Plan", hana)
 	n.awaitStatus(404, "/People/Plan", "")

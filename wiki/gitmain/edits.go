@@ -25,6 +25,7 @@ type edit struct {
 	blob       storage.Hash      // zero: it is deleted
 	keepOthers bool              // other versions of the page stay: see resolved
 	from       string            // the old path, if this renames a page
+	beside     []string          // the paths of all that its commit changes
 }
 
 // planEdits turns the commits after base into edits, parents first. Only pages have one for each
@@ -47,11 +48,21 @@ func (m *Main) planEdits(c *gitrepo.Change, base storage.Hash) (all []edit, err 
 	if !changesWiki(final) { // such as the merge of another history, whose edits are in the logs already
 		return nil, nil
 	}
-	texts := make(map[string]storage.Hash) // git path → blob after the commits that were read
-	made := make(map[string]storage.Hash)  // git path → blob of the last edit
-	var group []edit                       // of one commit
+	texts := make(map[string]storage.Hash)     // git path → blob after the commits that were read
+	made := make(map[string]storage.Hash)      // git path → blob of the last edit
+	var group []edit                           // of one commit
+	changed := make(map[storage.Hash][]string) // commit → paths
+	finder := renameFinder{change: c}
+	endGroup := func() error {
+		sorted, err := finder.withRenames(group)
+		all, group = append(all, sorted...), nil
+		return err
+	}
 	err = c.Edits(base, func(e gitrepo.Edit) error {
 		path, isPage, ok := wikiPath(e.Path)
+		if ok {
+			changed[e.Commit] = append(changed[e.Commit], path)
+		}
 		if !ok || !isPage || e.Mode == gitrepo.ModeLink || e.Mode == gitrepo.ModeSubmodule {
 			return nil
 		}
@@ -74,7 +85,9 @@ func (m *Main) planEdits(c *gitrepo.Change, base storage.Hash) (all []edit, err 
 			}
 		}
 		if len(group) > 0 && group[0].commit != e.Commit {
-			all, group = append(all, withRenames(group)...), nil
+			if err := endGroup(); err != nil {
+				return err
+			}
 		}
 		made[e.Path] = e.Blob
 		group = append(group, edit{path: path, isPage: true, commit: e.Commit, before: before, blob: e.Blob, passing: !differs, keepOthers: open[e.Path]})
@@ -83,17 +96,19 @@ func (m *Main) planEdits(c *gitrepo.Change, base storage.Hash) (all []edit, err 
 	if err != nil {
 		return nil, err
 	}
-	all = append(all, withRenames(group)...)
+	if err := endGroup(); err != nil {
+		return nil, err
+	}
 	for file, blob := range final { // merges can end with a text that no commit has made
 		path, isPage, ok := wikiPath(file)
 		if last, found := made[file]; ok && (!found || last != blob) {
 			all = append(all, edit{path: path, isPage: isPage, commit: tip, blob: blob, keepOthers: open[file]})
 		}
 	}
-	renamed := make(map[string]bool)
-	for _, e := range all {
-		renamed[e.from] = true
+	for i := range all {
+		all[i].beside = changed[all[i].commit]
 	}
+	renamed := origins(all)
 	all = slices.DeleteFunc(all, func(e edit) bool { return e.passing && !renamed[e.path] })
 	return all, parseCommits(c, all)
 }
@@ -105,38 +120,6 @@ func changesWiki(files map[string]storage.Hash) bool {
 		}
 	}
 	return false
-}
-
-// withRenames finds pages whose whole text went to a new page in the same commit. Their deletions then follow the new
-// pages directly, so the old addresses lead there.
-func withRenames(commit []edit) []edit {
-	gone := make(map[storage.Hash]*edit) // by the text before
-	for i := range commit {
-		if e := &commit[i]; e.blob.IsZero() {
-			gone[e.before] = e
-		}
-	}
-	moved := make(map[string]*edit) // new path → the deletion of the old one
-	taken := make(map[*edit]bool)   // these deletions
-	for i := range commit {
-		e := &commit[i]
-		if old := gone[e.blob]; old != nil && !e.blob.IsZero() && e.before.IsZero() {
-			e.from, moved[e.path], taken[old] = old.path, old, true
-			delete(gone, e.blob)
-		}
-	}
-	sorted := make([]edit, 0, len(commit))
-	for i := range commit {
-		e := &commit[i]
-		if taken[e] {
-			continue
-		}
-		sorted = append(sorted, *e)
-		if old := moved[e.path]; old != nil {
-			sorted = append(sorted, *old)
-		}
-	}
-	return sorted
 }
 
 // parseCommits reads the authors, times and messages of edits.
@@ -240,6 +223,10 @@ func (m *Main) saveEdits(c *gitrepo.Change, edits []edit) error {
 	if err != nil {
 		return err
 	}
+	summary, err := summaries(edits, m.cfg.Readers)
+	if err != nil {
+		return err
+	}
 	pages := sent.NewImporter()
 	previous := make(map[string]string) // path → commit of the last edit
 	for i, e := range edits {
@@ -247,13 +234,13 @@ func (m *Main) saveEdits(c *gitrepo.Change, edits []edit) error {
 		if err != nil {
 			return err
 		}
-		if saved, err := m.saveRenamed(sent, c, &e, heads); err != nil {
+		if saved, err := m.saveRenamed(sent, c, &e, heads, summary[i]); err != nil {
 			return err
 		} else if saved {
 			continue
 		}
 		r := page.Record{
-			Delete: e.blob.IsZero(), Author: e.by.Author, Time: e.by.Time, Summary: e.by.Summary,
+			Delete: e.blob.IsZero(), Author: e.by.Author, Time: e.by.Time, Summary: summary[i],
 			Source: e.commit.String(), Parents: []string{}, Follows: heads,
 		}
 		switch {
@@ -330,7 +317,7 @@ func (m *Main) editedHeads(e *edit) ([]storage.Hash, error) {
 
 // saveRenamed saves an edit of a page that was renamed since the version on main, at its new name. It reports false for
 // other edits, and for one that the new page refuses. The caller saves these at the old name.
-func (m *Main) saveRenamed(pages *page.Service, c *gitrepo.Change, e *edit, heads []storage.Hash) (saved bool, err error) {
+func (m *Main) saveRenamed(pages *page.Service, c *gitrepo.Change, e *edit, heads []storage.Hash, summary string) (saved bool, err error) {
 	name, isPage := page.NameOfPath(e.path)
 	if !isPage || e.blob.IsZero() || m.cfg.Pages.RenamedTo(name) == "" {
 		return false, nil
@@ -344,7 +331,7 @@ func (m *Main) saveRenamed(pages *page.Service, c *gitrepo.Change, e *edit, head
 		return false, err
 	}
 	author, _, _ := strings.Cut(e.by.Author, " <")
-	summary, _, _ := strings.Cut(e.by.Summary, "\n")
+	summary, _, _ = strings.Cut(summary, "\n")
 	_, err = pages.Save(m.ctx, page.Edit{
 		Name: name, Text: text, Base: heads, Author: author, Summary: strings.ToValidUTF8(summary[:min(len(summary), page.MaxSummary)], ""),
 	})

@@ -20,6 +20,7 @@ import (
 	"github.com/erwik/erwik/storage/table"
 	"github.com/erwik/erwik/wiki/gitrepo"
 	"github.com/erwik/erwik/wiki/internal/pace"
+	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -54,6 +55,8 @@ type Config struct {
 	Rules  uint64 // version of the merge rules
 	Logger *slog.Logger
 	Clock  func() time.Time // nil: time.Now
+	// Readers keeps the message of a pushed commit from readers of only some of its pages. Nil: there are no rules.
+	Readers *scoped.Readers
 }
 
 // Main is the branch main on this node.

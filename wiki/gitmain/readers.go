@@ -113,6 +113,9 @@ func findMoves(c *gitrepo.Change, gone []content, edits []edit, plan *scoped.Pla
 	}
 	for _, e := range edits {
 		name, _ := page.ShownPath(e.path)
+		if e.from != "" && plan.Widens(shownName(e.from), name) && len(byBlob[e.blob]) == 0 {
+			moves = append(moves, [2]string{shownName(e.from), name}) // whatever the text was before the push
+		}
 		if equal := byBlob[e.blob]; len(equal) > 0 {
 			moves = append(moves, [2]string{closestName(equal, name), name})
 			continue

@@ -1,0 +1,37 @@
+package gitmain
+
+import (
+	"testing"
+
+	"github.com/erwik/erwik/wiki/page"
+)
+
+func TestPushOfRenamesWithEdits(t *testing.T) {
+	const english, chinese = "The office closes in May next year.\n", "公司计划在明年九月关闭武汉办事处。\n"
+	w := newWiki(t)
+	w.save("Plan", english)
+	w.save("计划", chinese)
+	w.save("Lunch", "Soup at noon\n")
+	a := w.clone("a")
+	w.git(a, "rm", "-q", "Plan.md", "计划.md", "Lunch.md")
+	texts := map[string]string{"Aims": english + "Or not at all.\n", "Goals": english + "Maybe.\n", "目标": "据说" + chinese}
+	for name, text := range texts {
+		w.write(a, name+".md", text)
+	}
+	if out, ok := w.push(a, "rename and edit"); !ok {
+		t.Fatal(out)
+	}
+	for old, want := range map[page.Name]page.Name{"Plan": "Goals", "计划": "目标", "Lunch": ""} {
+		if got := w.pages.RenamedTo(old); got != want {
+			t.Errorf("%s leads to %q, want %q", old, got, want)
+		}
+	}
+	w.save("Home", "x\n")
+	b := w.clone("b")
+	texts["Plan"], texts["计划"], texts["Lunch"] = "", "", ""
+	for name, want := range texts {
+		if got := w.read(b, name+".md"); got != want {
+			t.Errorf("main has %q in %s, want %q", got, name, want)
+		}
+	}
+}

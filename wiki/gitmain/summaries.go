@@ -1,0 +1,73 @@
+package gitmain
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/scoped"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// withheldSummary stands for the message of a commit that also changes something with narrower readers.
+const withheldSummary = "pushed with git"
+
+// summaries returns the summary of each edit. A message may speak of all that its commit changes, so it goes only
+// to names whose readers may read all of that. Main keeps it, because a clone needs the right to read everything.
+func summaries(edits []edit, readers *scoped.Readers) ([]string, error) {
+	plan, err := readers.Plan()
+	if err != nil {
+		return nil, err
+	}
+	moves := make(map[commitPath]string) // the summaries of both halves
+	changed := make(map[storage.Hash][]string)
+	for _, e := range edits {
+		if changed[e.commit] == nil {
+			changed[e.commit] = slices.Clone(e.beside)
+		}
+		changed[e.commit] = append(changed[e.commit], e.path)
+		if e.from != "" { // readers get this summary only if they may read both names
+			summary := fmt.Sprintf("moved from %s to %s", shownName(e.from), shownName(e.path))
+			moves[commitPath{e.commit, e.from}] = summary
+			moves[commitPath{e.commit, e.path}] = summary
+		}
+	}
+	for commit, paths := range changed {
+		changed[commit] = narrowest(paths, plan)
+	}
+	all := make([]string, len(edits))
+	for i, e := range edits {
+		isNarrower := func(other string) bool { return plan.Widens(shownName(other), shownName(e.path)) }
+		move, isMove := moves[commitPath{e.commit, e.path}]
+		switch {
+		case !slices.ContainsFunc(changed[e.commit], isNarrower):
+			all[i] = e.by.Summary
+		case isMove:
+			all[i] = move
+		default:
+			all[i] = withheldSummary
+		}
+	}
+	return all, nil
+}
+
+type commitPath struct {
+	commit storage.Hash
+	path   string
+}
+
+// narrowest returns a few of the paths, so that whoever may read those may read all.
+func narrowest(paths []string, plan *scoped.Plan) (few []string) {
+	for _, path := range paths {
+		covers := func(kept string) bool { return !plan.Widens(shownName(path), shownName(kept)) }
+		if !slices.ContainsFunc(few, covers) {
+			few = append(few, path)
+		}
+	}
+	return few
+}
+
+func shownName(path string) string {
+	name, _ := page.ShownPath(path)
+	return name
+}
