@@ -44,10 +44,14 @@ func (a *app) hint(p *api.Problem, method, path string) string {
 			return "to save it anyway: --base " + heads + "; or choose another name"
 		}
 		switch {
+		case strings.HasSuffix(p.Next, api.NextOutOfSight):
+			return p.Next
 		case p.Yours == nil: // it was a delete
 			return "see the current text: erwik page get PATH; to delete it anyway: --base " + heads
 		case len(p.Versions) > 0:
 			return fmt.Sprintf("the page has %d conflicting versions. Print them with erwik page get --json PATH, merge your text, and save with --base %s", len(p.Versions), heads)
+		case p.Current == nil:
+			return "see: erwik page log PATH; to save your text under this name anyway: --base " + heads
 		}
 		return "merge your text with the output of erwik page get, and save with --base " + heads
 	}

@@ -28,3 +28,6 @@ func (p *Problem) Error() string {
 	}
 	return text
 }
+
+// NextOutOfSight ends the advice for changing a page that was moved to where the caller may not read it.
+const NextOutOfSight = "ask whoever moved the page, or an admin, for access"

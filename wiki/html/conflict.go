@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/through"
 	"github.com/erwik/erwik/wiki/merge"
@@ -72,6 +73,10 @@ func (h *Handler) conflictPage(w http.ResponseWriter, r *http.Request, p *page.P
 // showConflict puts the text of an edit and the texts of others into the editor, as
 // one text on top of theirs. It returns what happened, and what to do.
 func showConflict(show *web.Edit, c *page.ConflictError) string {
+	if c.OutOfSight { // the base stays, so that saving again publishes nothing
+		return "Not saved: while you wrote, this page was moved to where you cannot read it. Your text is still below. " +
+			"Keep a copy, and " + api.NextOutOfSight + "."
+	}
 	show.Base = JoinBase(c.Current.Heads)
 	if !c.Current.Live {
 		return fmt.Sprintf("Not saved yet: %s deleted this page while you wrote. Save again to bring it back with your text.", person(c.Current.Latest.Author.Name))

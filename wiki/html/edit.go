@@ -349,6 +349,9 @@ func (h *Handler) failEdit(w http.ResponseWriter, r *http.Request, f *pageForm, 
 		}
 	}
 	show := h.editor(r, now)
+	if f.name != "" && f.values.Get("base") != "" && wasRenamed(err) {
+		show.Heading = "Edit " + string(f.name)
+	}
 	if f.name == "" { // the name is refused, so the form keeps its address
 		show.Heading, show.Chrome.Title, show.Chrome.URL = "Not saved", "Not saved", r.URL.EscapedPath()
 	}
@@ -395,6 +398,12 @@ func (h *Handler) failEdit(w http.ResponseWriter, r *http.Request, f *pageForm, 
 	}
 	show.Notices = []web.Notice{notice}
 	return server.AnswerPage(w, r, p.Status, h.Web, "edit", show)
+}
+
+// wasRenamed reports whether a save has failed because its page has another name by now.
+func wasRenamed(err error) bool {
+	conflict, isConflict := errors.AsType[*page.ConflictError](err)
+	return errors.Is(err, scoped.ErrChange) || isConflict && conflict.OutOfSight
 }
 
 // hasChoice reports whether a text has all three marks, so that the editor can ask for a version.

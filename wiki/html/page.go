@@ -281,6 +281,9 @@ func (h *Handler) missingPage(w http.ResponseWriter, r *http.Request, p *page.Pa
 	if p.Latest != nil {
 		show.Deleted, show.Undo = new(h.Revision(p.Latest)), r.URL.Query().Has("saved")
 	}
+	if show.OutOfSight, err = h.Pages.OutOfSight(p); err != nil {
+		return err
+	}
 	links, _, err := h.Catalog.Backlinks(r.Context(), string(p.Name), "", shownBacklinks)
 	if err != nil {
 		return err

@@ -40,9 +40,10 @@ type Edit struct {
 	Author  string // a claim
 	Summary string
 	// Confirm accepts that the text comes from a name with narrower readers than the one that it is saved under.
-	Confirm bool
-	oldPath string // former path of the page, if the editor opened it before a move
-	lost    bool   // the page of Base is not the one at Name, so the two must not be merged
+	Confirm    bool
+	oldPath    string // former path of the page, if the editor opened it before a move
+	lost       bool   // the page of Base is not the one at Name, so the two must not be merged
+	outOfSight bool   // it is lost, because its page has moved to where the caller may not read
 }
 
 // Saved is the result of an edit.
@@ -80,12 +81,20 @@ type ConflictError struct {
 	Yours   []byte    // nil: you asked to delete the page
 	Deletes bool
 	Marked  Marked // yours and theirs in one text
+	// OutOfSight says that the edited page was moved to where the caller may not read it. Current is then its
+	// deletion or another page, and saving on top of that would publish the text again.
+	OutOfSight bool
 }
 
 // Error names the page and the reason.
 func (e *ConflictError) Error() string {
-	if e.Current.Conflict {
+	switch {
+	case e.OutOfSight:
+		return fmt.Sprintf("save %q: %s", e.Name, movedOutOfSight)
+	case e.Current.Conflict:
 		return fmt.Sprintf("save %q: your edit conflicts with the %d current versions of the page", e.Name, e.Current.Distinct)
+	case !e.Current.Live:
+		return fmt.Sprintf("save %q: the page was deleted or renamed while you wrote", e.Name)
 	}
 	return fmt.Sprintf("save %q: your edit and a newer one changed the same lines", e.Name)
 }
@@ -102,7 +111,7 @@ func (e *ConflictError) Size() int {
 // newConflict returns a *[ConflictError] for an edit and the current view, or ctx's
 // error. The editor has not seen the heads in newer.
 func (s *Service) newConflict(ctx context.Context, e *Edit, base, cur *View, newer []storage.Hash) error {
-	c := &ConflictError{Name: e.Name, Current: cur, Yours: e.Text, Deletes: e.Delete}
+	c := &ConflictError{Name: e.Name, Current: cur, Yours: e.Text, Deletes: e.Delete, OutOfSight: e.outOfSight}
 	if base.Live {
 		c.Base = base.Text
 	}

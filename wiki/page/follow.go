@@ -19,7 +19,7 @@ func (s *Service) followPage(e *Edit, cur *View) error {
 	if !known {
 		return s.followName(e, cur)
 	}
-	e.lost = false
+	e.lost, e.outOfSight = false, false
 	if len(opened) == 0 || slices.ContainsFunc(e.Base, func(h storage.Hash) bool { return slices.Contains(cur.Heads, h) }) {
 		return nil
 	}
@@ -44,6 +44,7 @@ func (s *Service) followPage(e *Edit, cur *View) error {
 		return nil // it stays with its readers, beside the rename
 	}
 	e.lost = to != e.Name && !moves
+	e.outOfSight = place.outOfSight() && !e.Delete
 	if moves {
 		e.Name = to
 	}

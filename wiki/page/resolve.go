@@ -21,6 +21,7 @@ type Place struct {
 	Via []Name
 
 	settled []Name // Names, without those at which only an edit stands that missed a rename
+	hidden  bool   // the caller may not read one of its names
 }
 
 // Resolve returns the place of the page that a commit belongs to. Whatever belongs to a page stores one of its
@@ -91,6 +92,7 @@ func (s *Service) follow(from ...*storage.Commit) (Place, error) {
 			return Place{}, err
 		}
 	}
+	p.hidden = s.filtered && slices.ContainsFunc(p.Via, func(name Name) bool { return !s.Holds(name) })
 	p.Names, p.Via = s.visibleSet(p.Names), s.visibleSet(p.Via)
 	p.settled, p.Deleted = s.visibleSet(p.settled), s.visibleSet(p.Deleted)
 	return p, nil

@@ -13,7 +13,7 @@ import (
 // versions are back, and so is the conflict. e.Text and e.Base are ignored. A page that was
 // renamed and then deleted comes back under its last name.
 //
-// Errors: those of [Service.Save], and [ErrPageExists] if the page is not deleted.
+// Errors: those of [Service.Save], and [ErrPageExists] if the page is not deleted, or has moved out of sight.
 func (s *Service) Restore(ctx context.Context, e Edit) (Saved, error) {
 	if err := e.check(); err != nil {
 		return Saved{}, err
@@ -31,6 +31,9 @@ func (s *Service) Restore(ctx context.Context, e Edit) (Saved, error) {
 	place, err := s.placeAfter(p.Heads)
 	if err != nil {
 		return Saved{}, err
+	}
+	if place.outOfSight() {
+		return Saved{}, &outOfSightError{e.Name}
 	}
 	if len(place.Names) > 0 {
 		return Saved{}, fmt.Errorf("restore %q: it was renamed to %q: %w", e.Name, place.target(e.Name), ErrPageExists)
@@ -95,6 +98,8 @@ func (s *Service) Revert(ctx context.Context, e Edit, to storage.Hash) (Saved, e
 	}
 	switch name := place.target(e.Name); {
 	case slices.Contains(place.Names, e.Name):
+	case place.outOfSight():
+		return Saved{}, &EditError{Field: "rev", Why: movedOutOfSight}
 	case name == "":
 		return Saved{}, &EditError{Field: "rev", Why: "its page has lost this name; copy its text to a new page"}
 	case name != e.Name:

@@ -174,7 +174,9 @@ func describe(err error) *Problem {
 	}
 	if conflict, ok := errors.AsType[*page.ConflictError](err); ok {
 		next := "merge yours with current, then save with base set to heads"
-		if conflict.Current.Conflict {
+		if conflict.OutOfSight {
+			next = "keep your text, and " + api.NextOutOfSight
+		} else if conflict.Current.Conflict {
 			next = "merge yours with all versions, then save with base set to heads"
 		} else if !conflict.Current.Live {
 			next = "the page was deleted; to save your text all the same set base to heads"

@@ -29,6 +29,7 @@ type Missing struct {
 	*Chrome
 	Moved      []ListItem // where the page went, if that is several places
 	Deleted    *Revision  // nil: the page never existed
+	OutOfSight bool       // it was moved to where the reader may not read
 	Undo       bool       // the reader has just deleted it
 	Linked     string     // how many pages link here, as a sentence
 	LinkedFrom []ListItem
