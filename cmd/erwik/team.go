@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -67,7 +68,7 @@ func parseSince(text string) (time.Time, error) {
 	return time.Time{}, fmt.Errorf("--since %q: want a time such as 2026-03-01 or \"2026-03-01 14:30\", or a duration such as 2h", text)
 }
 
-func (a *app) printUndone(request api.UndoRequest, all []api.Undone, raw json.RawMessage) (failed error) {
+func (a *app) printUndone(request api.UndoRequest, all []api.Undone, raw json.RawMessage) error {
 	var text strings.Builder
 	for _, u := range all {
 		if u.To != "" {
@@ -75,16 +76,32 @@ func (a *app) printUndone(request api.UndoRequest, all []api.Undone, raw json.Ra
 			continue
 		}
 		fmt.Fprintf(&text, "%-9s  %s (%s)\n", u.Outcome, u.Path, cmp.Or(u.Detail, words.Count(u.Edits, "edit")))
-		if u.Detail != "" {
-			failed = errors.New("the failed pages were left alone; edit them by hand")
-		}
 	}
 	if len(all) == 0 {
 		fmt.Fprintf(&text, "no edits by %s since %s\n", request.By, localTime(request.Since))
 	} else if request.DryRun {
 		fmt.Fprintln(&text, "nothing was changed (--dry-run)")
 	}
-	return cmp.Or(a.print(raw, "%s", &text), failed)
+	if err := a.print(raw, "%s", &text); err != nil {
+		return err
+	}
+	return undoFailure(all)
+}
+
+// undoFailure says how to go on with the pages that an undo has left alone. It is nil if there are none.
+func undoFailure(all []api.Undone) error {
+	const leftAlone = "the failed pages were left alone; "
+	asks := slices.ContainsFunc(all, func(u api.Undone) bool { return u.NeedsConfirm })
+	stuck := slices.ContainsFunc(all, func(u api.Undone) bool { return u.Detail != "" && !u.NeedsConfirm })
+	switch {
+	case asks && stuck:
+		return errors.New(leftAlone + "add --yes for those whose readers would change, and edit the others by hand")
+	case asks:
+		return errors.New(leftAlone + "to give their text wider readers, add --yes")
+	case stuck:
+		return errors.New(leftAlone + "edit them by hand")
+	}
+	return nil
 }
 
 func (a *app) webhookCommand() *cobra.Command {

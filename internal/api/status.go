@@ -51,6 +51,8 @@ type Folder struct {
 	Unfit   map[string]string `json:"-"` // the files and pages that stay on one side → reason
 	// Withheld marks those of them that hold secrets.
 	Withheld map[string]bool `json:"-"`
+	// Advice says how to go on with those of them that need more than another name or content.
+	Advice map[string]string `json:"-"`
 	// Postponed says that nothing is compared before the node has joined and caught up.
 	Postponed bool `json:"postponed,omitempty"`
 	// Failure is why the folder or one of its files cannot be read or written. It is tried again.

@@ -158,4 +158,6 @@ type Undone struct {
 	Outcome string `json:"outcome"`          // reverted, deleted, restored, unchanged or failed
 	Detail  string `json:"detail,omitempty"` // why it failed; then it was left alone
 	To      string `json:"to,omitempty"`     // the name that the page was renamed back to; then this one is deleted
+	// NeedsConfirm says that it failed because text would get wider readers, which a confirmation allows.
+	NeedsConfirm bool `json:"needs_confirm,omitempty"`
 }

@@ -47,11 +47,14 @@ type diskFile struct {
 var errChanged = errors.New("folder: the file is being written")
 
 // unfitError is a file or page that cannot be on the other side. A user has to change it.
-type unfitError struct{ why string }
+type unfitError struct {
+	why    string
+	advice string // may be empty
+}
 
 func (e *unfitError) Error() string { return e.why }
 
-func unfit(format string, a ...any) error { return &unfitError{fmt.Sprintf(format, a...)} }
+func unfit(format string, a ...any) error { return &unfitError{why: fmt.Sprintf(format, a...)} }
 
 // look returns a file without its content.
 func look(root *os.Root, file string) (*diskFile, error) {

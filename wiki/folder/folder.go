@@ -76,7 +76,8 @@ type Folder struct {
 	asking   bool                       // many files vanished
 	allowed  map[string]bool            // pages that may be deleted
 	unfit    map[string]string
-	withheld map[string]bool // those of them that hold secrets
+	withheld map[string]bool   // those of them that hold secrets
+	advice   map[string]string // for some of them
 	last     time.Time
 	started  bool
 	failures map[string]error // by git path; "" stands for the folder
@@ -142,7 +143,7 @@ func open(cfg Config) (*Folder, error) {
 		platform: platformOf(runtime.GOOS), events: make(chan fsnotify.Event, maxEvents), lost: make(chan struct{}, 1),
 		descriptors: map[string]int{}, departed: map[string]map[string]bool{}, recased: map[string]bool{},
 		gone: map[string]time.Time{}, allowed: map[string]bool{}, unfit: map[string]string{}, withheld: map[string]bool{},
-		failures: map[string]error{},
+		failures: map[string]error{}, advice: map[string]string{},
 	}
 	f.ctx, f.stop = context.WithCancel(context.Background())
 	return f, nil
@@ -172,7 +173,7 @@ func (f *Folder) Status() Status {
 		s.Gone = len(f.gone)
 	}
 	s.Changed, s.Unfit, s.OneSide = f.last, maps.Clone(f.unfit), len(f.unfit)
-	s.Withheld = maps.Clone(f.withheld)
+	s.Withheld, s.Advice = maps.Clone(f.withheld), maps.Clone(f.advice)
 	return s
 }
 
@@ -222,6 +223,10 @@ func (f *Folder) setUnfit(what string, err error) {
 	defer f.mu.Unlock()
 	delete(f.failures, what)
 	delete(f.withheld, what)
+	delete(f.advice, what)
+	if refused, ok := errors.AsType[*unfitError](err); ok && refused.advice != "" {
+		f.advice[what] = refused.advice
+	}
 	if isSecret(err) {
 		f.withheld[what] = true
 	}

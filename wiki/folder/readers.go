@@ -32,7 +32,7 @@ func (f *Folder) checkReaders(ctx context.Context, c *compared, old filed) error
 		held := *old.baseline
 		held.HeldAt = c.shown.git
 		f.baselines.set(old.git, &held)
-		return unfit("%v. Move the file back, or confirm it: %s", change, change.Command())
+		return &unfitError{why: change.Error(), advice: "move the file back, or confirm it:  " + change.Command()}
 	}
 	if copies := plan.Copies(); len(copies) > 0 {
 		f.cfg.Logger.Info("access rules follow a renamed directory", "to", copies)

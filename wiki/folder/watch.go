@@ -190,6 +190,7 @@ func (f *Folder) scan(all bool) {
 	unfit := slices.Collect(maps.Keys(f.unfit))
 	clear(f.unfit)
 	clear(f.withheld)
+	clear(f.advice)
 	f.mu.Unlock()
 	for _, what := range unfit {
 		f.jobs.Add(what, 0)

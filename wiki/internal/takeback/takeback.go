@@ -14,6 +14,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -179,6 +180,7 @@ func report(edits []*edit, taskOf map[*edit]*task) []api.Undone {
 		case t == nil || row.Outcome == "failed":
 		case t.err != nil:
 			row.Outcome, row.Detail, row.To = "failed", strings.TrimPrefix(t.err.Error(), "wiki: "), ""
+			row.NeedsConfirm = errors.Is(t.err, scoped.ErrChange)
 		case t.movedTo != "" && t.movedTo.Path() == e.Path:
 			row.Outcome, row.To = "restored", ""
 		case row.Outcome != "unchanged":

@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"os"
@@ -106,6 +107,9 @@ func (n *Node) folderFindings() (all []api.Finding) {
 				"to write the files again:  erwik folder restore --data DIR.  To delete their pages, too:  erwik folder confirm --data DIR"))
 		case s.Waiting > 0:
 			all = append(all, api.Finding{Level: api.LevelOK, About: about, Text: words.Count(s.Files, "file") + ", waiting to be compared: " + words.Count(s.Waiting, "file")})
+		case s.OneSide > 0:
+			text := words.Count(s.Files, "file") + ", only on one side: " + words.Count(s.OneSide, "file")
+			all = append(all, api.Finding{Level: api.LevelOK, About: about, Text: text})
 		default:
 			all = append(all, api.Finding{Level: api.LevelOK, About: about, Text: words.Count(s.Files, "file") + ", equal to the wiki"})
 		}
@@ -114,7 +118,8 @@ func (n *Node) folderFindings() (all []api.Finding) {
 			if why := s.Unfit[what]; s.Withheld[what] {
 				withheld[why] = append(withheld[why], what)
 			} else {
-				all = append(all, advise(api.LevelNote, about, what+" is only on one side: "+why, "rename or change it"))
+				advice := cmp.Or(s.Advice[what], "rename or change it")
+				all = append(all, advise(api.LevelNote, about, what+" is only on one side: "+why, advice))
 			}
 		}
 		for _, why := range slices.Sorted(maps.Keys(withheld)) {

@@ -2,6 +2,7 @@ package node
 
 import (
 	"fmt"
+	"net/url"
 	"strings"
 	"testing"
 
@@ -159,4 +160,44 @@ func TestMoveIntoClosedFolder(t *testing.T) {
 	o.root.create("Guide", "a")
 	o.root.create("Guide/Part", "a")
 	o.root.want(400, "POST", "move", `{"from": "Guide", "to": "HR/Guide", "confirm": true, "close_old": true}`, "stays below")
+}
+
+func TestPageMovedOutOfSightIsNotPublishedAgain(t *testing.T) {
+	const moved = "was moved to where you cannot read it"
+	o := newOffice(t, Config{})
+	edgar := o.operator.addUser("edgar", api.RoleEditor)
+	base := edgar.create("Offer", "a\n")
+	o.hana.move("Offer", "HR/Dismissal")
+	edit := fmt.Sprintf(`{"text": "my words", "base": [%q]}`, base)
+	edgar.want(409, "PUT", "pages/Offer", edit, `"code":"conflict"`, moved, `"yours":"my words"`, api.NextOutOfSight)
+	edgar.want(409, "POST", "restore", `{"path": "Offer"}`, "page_exists", moved)
+	if view := edgar.want(404, "GET", "/Offer", "", moved); strings.Contains(view, `value="restore"`) {
+		t.Errorf("the old address offers to restore the page: %s", view)
+	}
+	form := url.Values{"text": {"my words"}, "base": {base}}.Encode()
+	editor := edgar.want(409, "POST", "/Offer", form, moved, "my words", "Edit Offer", `name="base" value="`+base)
+	if strings.Contains(editor, "Dismissal") {
+		t.Errorf("the editor has the closed name: %s", editor)
+	}
+
+	edgar.create("Offer", "another page\n")
+	edgar.want(409, "PUT", "pages/Offer", edit, moved)
+	edgar.want(200, "DELETE", "pages/Offer?base=current", "")
+	edgar.want(200, "POST", "restore", `{"path": "Offer"}`)
+	edgar.want(200, "GET", "/Offer.md", "", "another page")
+}
+
+func TestEditorOfRenamedPageCreatesNothing(t *testing.T) {
+	o := newOffice(t, Config{})
+	base := o.hana.create("HR/Plan", "a\n")
+	o.hana.move("HR/Plan", "Plan")
+	form := url.Values{"text": {"b"}, "base": {base}}.Encode()
+	o.hana.want(409, "POST", "/HR/Plan", form, "was renamed while you wrote", "Edit HR/Plan")
+}
+
+func TestUndoSaysThatItNeedsConfirmation(t *testing.T) {
+	o := newOffice(t, Config{})
+	o.root.create("Notes", "a\n")
+	o.hana.move("Notes", "HR/Notes")
+	o.root.want(200, "POST", "undo", `{"by": "hana", "since": "2001-01-01T00:00:00Z"}`, `"needs_confirm":true`)
 }

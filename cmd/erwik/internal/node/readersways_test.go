@@ -95,6 +95,8 @@ func TestSyncedFolderKeepsReaders(t *testing.T) {
 
 	rename("HR/Plan.md", "Plan.md")
 	o.operator.await("doctor", "erwik page mv HR/Plan Plan --yes")
+	o.operator.await("doctor", "only on one side: 1 file")
+	o.operator.lacks("doctor", "equal to the wiki", "rename or change it")
 	if err := os.Remove(filepath.Join(dir, "Last.md")); err != nil {
 		t.Fatal(err)
 	}
@@ -103,6 +105,18 @@ func TestSyncedFolderKeepsReaders(t *testing.T) {
 	o.rita.want(404, "GET", "pages/Plan", "")
 	o.hana.move("HR/Plan", "Plan")
 	o.operator.await("doctor", "2 files, equal to the wiki")
+
+	o.hana.create("HR/计划", "公司计划在明年九月关闭武汉办事处。\n")
+	o.operator.await("doctor", "3 files, equal to the wiki")
+	if err := os.Remove(filepath.Join(dir, "HR/计划.md")); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(dir, "Aims.md"), []byte("公司计划在明年十月关闭武汉办事处。\n"), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	o.operator.await("doctor", "Aims --yes")
+	o.rita.want(404, "GET", "pages/Aims", "")
+	o.hana.move("HR/计划", "Aims")
 
 	rename("HR", "People")
 	o.hana.await("pages/People/Case", "Carl is ill")
