@@ -26,6 +26,7 @@ type copyState struct {
 
 	told  mesh.Copy // what the other nodes know
 	begun bool      // the store has commits from the mesh that the node has joined
+	met   bool      // it knows the record of another node
 	goal  uint64    // how many commits the node should hold at due
 	due   time.Time // zero while nothing is missing
 	late  bool      // the last goal was missed
@@ -148,7 +149,8 @@ func (n *Node) awaitsFirstCommit() (awaits, founder bool) {
 	joined := n.Joined() // before the sponsor, which a join sets first
 	sponsor, _ := n.state.sponsor()
 	if sponsor.IsZero() {
-		return !joined && n.cfg.Store.Stats().Pages == 0, joined
+		founder = len(n.cfg.Join) == 0 || joined && n.state.isJoinTarget()
+		return !founder && !n.hasMetNodes(), founder
 	}
 	if n.copy.begun {
 		return false, false
@@ -159,4 +161,14 @@ func (n *Node) awaitsFirstCommit() (awaits, founder bool) {
 		n.copy.begun = n.copy.begun || foreign && sequence > 0
 	}
 	return !n.copy.begun, false
+}
+
+// hasMetNodes reports whether the record of another node is here. A backup that was restored as new has none.
+func (n *Node) hasMetNodes() bool {
+	n.coreMu.Lock()
+	defer n.coreMu.Unlock()
+	if !n.copy.met {
+		n.copy.met = len(n.core.Nodes()) > 1
+	}
+	return n.copy.met
 }

@@ -9,7 +9,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/storage"
 )
@@ -154,12 +153,10 @@ func (n *Node) yieldToPeer(ctx context.Context, peer storage.NodeID, waited time
 	return up
 }
 
-// dialAny tries all addresses of a node. It calls connected when one of them responds.
+// dialAny tries all addresses of a node. It calls connected when one of them responds. It opens one socket for
+// each, because a link that looks fast may have just become slow.
 func (n *Node) dialAny(ctx context.Context, id storage.NodeID, advertised []string, proto string, connected func()) (*tls.Conn, error) {
-	if n.pathTo(id).LinkCost >= routing.Slow {
-		ctx = sparing(ctx)
-	}
-	return n.dialInTurn(ctx, id, advertised, proto, redialAfter, func(time.Duration) { connected() })
+	return n.dialInTurn(sparing(ctx), id, advertised, proto, redialAfter, func(time.Duration) { connected() })
 }
 
 // dialInTurn is dialAny. It tries the next address if one has not responded within stagger.

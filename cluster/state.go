@@ -71,6 +71,13 @@ func (n *Node) reachedSelf() {
 	}
 }
 
+// isJoinTarget reports whether an address of Config.Join has turned out to be the own one.
+func (s *state) isJoinTarget() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.own > 0
+}
+
 func (n *Node) setJoinError(err error) {
 	n.state.mu.Lock()
 	defer n.state.mu.Unlock()

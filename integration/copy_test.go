@@ -257,7 +257,20 @@ func TestFarSiteStartsFromBackup(t *testing.T) {
 	w.operate(far, "restore "+file+" --as-new")
 	w.throttle("e1", "far", "64kbit")
 	before := w.traffic("e1")
-	far.start("--join", w.ip("e1")+":8000", "--token", token).awaitReady()
+	w.cut("e1", "far")
+	far.start("--join", w.ip("e1")+":8000", "--token", token)
+	eventually(t, "the page has its notice", func() error {
+		_, body, err := far.do("GET", "/-/api/v1/pages/Ballast", nil, nil)
+		if err == nil && !contains(body, `"outdated":true`) {
+			t.Fatalf("the page of the backup counts as current: %.200s", body)
+		}
+		return err
+	})
+	if backup := w.operate(far, "backup "+file+".2 --json"); !strings.Contains(backup, "still copying") {
+		t.Errorf("a backup during the copy does not say so: %s", backup)
+	}
+	w.heal("e1", "far")
+	far.awaitReady()
 	far.mustPut("Answer", "from the far site\n")
 	awaitEqual(t, e1, far)
 	if bytes := w.traffic("e1") - before; bytes > 500_000 {

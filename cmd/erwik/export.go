@@ -132,6 +132,9 @@ func (e *exporter) pages(ctx context.Context) error {
 		return err
 	}
 	e.partial = status.Partial
+	if status.Copying != nil {
+		e.warn([]string{"this node is still copying the wiki, so the export may lack pages and edits"})
+	}
 	bar := e.progress(int(status.Pages), "exporting", "pages")
 	defer bar.Finish()
 	query := url.Values{"order": {"name"}} // a new edit must not move pages

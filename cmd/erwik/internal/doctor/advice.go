@@ -49,7 +49,7 @@ func dialAdvice(err error) string {
 	case unresolved:
 		return "its host name does not resolve. Correct DNS or /etc/hosts, or start it with --advertise and an IP address"
 	case network != nil && network.Timeout(), errors.Is(err, context.DeadlineExceeded), errno.IsUnreachable(err):
-		return "its machine does not answer. Is it on, and do firewalls allow TCP to this port?"
+		return "its machine does not answer. Check that it is on, that firewalls allow TCP to this port, and that no slow line is full"
 	case errors.Is(err, cause.ErrTurnedAway):
 		return "it refuses this node. Run  erwik network bans  there; if this node is not banned, wait a moment"
 	case errors.Is(err, cause.ErrHandshake):

@@ -22,7 +22,7 @@ func TestAdviceFollowsTheErrorNotItsText(t *testing.T) {
 		"Upgrade it":         cause.Mark(cause.Mark(misleading, cause.ErrLacksCapability), cause.ErrHandshake),
 		"but erwik does not": dial(syscall.ECONNREFUSED),
 		"Is it on":           dial(syscall.EHOSTUNREACH),
-		"do firewalls allow": cause.Mark(context.DeadlineExceeded, cause.ErrHandshake),
+		"firewalls allow":    cause.Mark(context.DeadlineExceeded, cause.ErrHandshake),
 		"does not resolve":   &net.DNSError{IsTimeout: true},
 		"network bans":       cause.Mark(cause.Mark(misleading, cause.ErrHandshake), cause.ErrTurnedAway),
 		"or a proxy answers": cause.Mark(misleading, cause.ErrHandshake),

@@ -68,6 +68,7 @@ func (n *Node) Diagnose(ctx context.Context) *api.Report {
 			"if it was your node, create a join token here: erwik token --data DIR"))
 	}
 	r.Findings = append(r.Findings, meshFindings(&h)...)
+	r.Findings = append(r.Findings, copyFindings(n.Member.Copying())...)
 	r.Findings = append(r.Findings, siteFindings(sites, n.olderNodes())...)
 	r.Findings = append(r.Findings, stallFindings(&h)...)
 	r.Findings = append(r.Findings, n.folderFindings()...)

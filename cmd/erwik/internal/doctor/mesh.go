@@ -21,6 +21,19 @@ func meshFindings(h *cluster.Health) []api.Finding {
 	return []api.Finding{{Level: api.LevelOK, About: "mesh", Text: "this is the only node; to add one, run  erwik token --data DIR"}}
 }
 
+// copyFindings reports a running copy. c may be nil.
+func copyFindings(c *api.Copy) []api.Finding {
+	if c == nil {
+		return nil
+	}
+	text := "this node waits for the wiki"
+	if c.Missing > 0 {
+		text = "this node is copying the wiki: " + c.String()
+	}
+	return []api.Finding{advise(api.LevelNote, "copy", text+"; its exports and backups are incomplete",
+		"wait. If nothing moves, make sure that a node with the whole wiki can be reached; see docs/MESH.md")}
+}
+
 // UnmetFindings reports [cluster.Health.Unmet] for a wiki without access rules.
 func UnmetFindings(addresses []string) []api.Finding {
 	if len(addresses) == 0 {

@@ -35,6 +35,10 @@ func (n *Node) writeBackup(ctx context.Context, w io.Writer, messages bool) erro
 			n.log.Warn("the backup lacks the latest charges", "err", err)
 		}
 	}
+	if n.member != nil && n.member.Copying() != nil {
+		why := "this node is still copying the wiki"
+		plan.Lacks = append(plan.Lacks, storage.BackupItem{Kind: "part", Count: 1, Names: []string{"later edits"}, Why: why, Expected: true})
+	}
 	return n.store.BackupWith(ctx, w, func(ctx context.Context) (storage.Supplement, error) {
 		for _, p := range n.parts() {
 			if p.backup == nil {
