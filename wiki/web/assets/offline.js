@@ -1,5 +1,5 @@
 // Connects a page to the service worker: keeps it, shows the banner and unsent edits, and clears all at logout.
-/* global drafts, element */
+/* global drafts, element, pagePath */
 "use strict";
 
 const workerReady = navigator.serviceWorker?.register(document.currentScript.dataset.worker, { scope: "/" })
