@@ -153,7 +153,7 @@ func hunt(ctx context.Context, dir string, m mistake) (r found, err error) {
 	r.built = time.Since(start)
 	start = time.Now()
 	for _, args := range [][]string{
-		{"-test.run", scenes},
+		{"-test.failfast", "-test.run", scenes, "-line-seeds", "1"},
 		{"-test.run", "^TestSeeds$", "-seeds", fmt.Sprint(*mutantSeeds)},
 	} {
 		out, err := exec.CommandContext(ctx, binary, args...).CombinedOutput()
