@@ -146,10 +146,9 @@ func (n *Node) announceCopy(before, now mesh.Copy) {
 // awaitsFirstCommit covers the time before a new node knows what it lacks. A sponsor has at least one
 // commit: the admission.
 func (n *Node) awaitsFirstCommit() (awaits, founder bool) {
-	joined := n.Joined() // before the sponsor, which a join sets first
 	sponsor, _ := n.state.sponsor()
 	if sponsor.IsZero() {
-		founder = len(n.cfg.Join) == 0 || joined && n.state.isJoinTarget()
+		founder = n.founds()
 		return !founder && !n.hasMetNodes(), founder
 	}
 	if n.copy.begun {

@@ -71,11 +71,11 @@ func (n *Node) reachedSelf() {
 	}
 }
 
-// isJoinTarget reports whether an address of Config.Join has turned out to be the own one.
-func (s *state) isJoinTarget() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.own > 0
+// founds reports whether this node has nobody to join: Config.Join is empty, or names it, and it no longer waits.
+func (n *Node) founds() bool {
+	n.state.mu.Lock()
+	defer n.state.mu.Unlock()
+	return len(n.cfg.Join) == 0 || n.state.member && n.state.own > 0
 }
 
 func (n *Node) setJoinError(err error) {

@@ -21,7 +21,7 @@ func TestAdviceFollowsTheErrorNotItsText(t *testing.T) {
 		"read its log":       misleading,
 		"Upgrade it":         cause.Mark(cause.Mark(misleading, cause.ErrLacksCapability), cause.ErrHandshake),
 		"but erwik does not": dial(syscall.ECONNREFUSED),
-		"Is it on":           dial(syscall.EHOSTUNREACH),
+		"that it is on":      dial(syscall.EHOSTUNREACH),
 		"firewalls allow":    cause.Mark(context.DeadlineExceeded, cause.ErrHandshake),
 		"does not resolve":   &net.DNSError{IsTimeout: true},
 		"network bans":       cause.Mark(cause.Mark(misleading, cause.ErrHandshake), cause.ErrTurnedAway),
