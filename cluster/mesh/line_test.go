@@ -64,6 +64,9 @@ func TestSiteBehindLine(t *testing.T) {
 	eachShape(t, shapes, func(t *testing.T, seed uint64, figures worst, w *world, bySite [][]*simNode) {
 		line := w.coldStart(bySite, 1540)
 		figures.note(t, seed, "start", w.crossing(running(bySite)...), 90*time.Second)
+		if t.Failed() { // a full line takes long to simulate
+			return
+		}
 		w.run(3 * time.Minute)
 		w.wantLinksAcross(t, seed, 1)
 
