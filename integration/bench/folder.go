@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 )
 
@@ -89,27 +88,4 @@ func (b *bench) folder() error {
 	time.Sleep(time.Minute)
 	b.bar("idle CPU with such a folder, share of one core", 100*(nodes[0].processor()-before).Seconds()/time.Since(begin).Seconds(), 1, "%", false)
 	return nil
-}
-
-// rest waits until the process has nothing left to do, such as to index pages: at most two minutes.
-func (p *process) rest() {
-	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); {
-		before := p.processor()
-		time.Sleep(time.Second)
-		if p.processor()-before < 50*time.Millisecond {
-			return
-		}
-	}
-}
-
-// processor returns how long the process has used a core.
-func (p *process) processor() time.Duration {
-	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", p.cmd.Process.Pid))
-	if err != nil {
-		return 0
-	}
-	fields := strings.Fields(string(stat[strings.LastIndexByte(string(stat), ')')+1:]))
-	user, _ := strconv.Atoi(fields[11])
-	system, _ := strconv.Atoi(fields[12])
-	return time.Duration(user+system) * 10 * time.Millisecond
 }

@@ -1,0 +1,54 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// A process is idle once it has used less than idleShare of a core for idleFor, which is longer than
+// background work waits for a lull.
+const (
+	idleFor   = 1500 * time.Millisecond
+	idleShare = 0.04
+	idleLook  = 100 * time.Millisecond
+	maxBusy   = 3 * time.Minute
+)
+
+// processor returns how long the process has used a core.
+func (p *process) processor() time.Duration {
+	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", p.cmd.Process.Pid))
+	if err != nil {
+		return 0
+	}
+	fields := strings.Fields(string(stat[strings.LastIndexByte(string(stat), ')')+1:]))
+	user, _ := strconv.Atoi(fields[11])
+	system, _ := strconv.Atoi(fields[12])
+	return time.Duration(user+system) * 10 * time.Millisecond
+}
+
+// rest waits until the process is idle, or for maxBusy.
+func (p *process) rest() {
+	const looks = int(idleFor / idleLook)
+	var used []time.Duration
+	for end := time.Now().Add(maxBusy); time.Now().Before(end); time.Sleep(idleLook) {
+		used = append(used, p.processor())
+		last := len(used) - 1
+		if last >= looks && (used[last]-used[last-looks]).Seconds() < idleShare*idleFor.Seconds() {
+			return
+		}
+	}
+}
+
+// cpuUntilIdle returns the CPU time that work costs the process, with all that it leaves for later.
+// The process should be idle before.
+func (p *process) cpuUntilIdle(work func() error) (time.Duration, error) {
+	before := p.processor()
+	if err := work(); err != nil {
+		return 0, err
+	}
+	p.rest()
+	return p.processor() - before, nil
+}
