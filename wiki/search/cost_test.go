@@ -6,10 +6,11 @@ import (
 	"github.com/erwik/erwik/internal/lib/timing"
 )
 
-// TestSearchAllocations fails if a query allocates for each matching page, or for each word of a result.
+// TestSearchAllocations fails if a query allocates for each matching page, or for each word of a result. Most
+// allocations read the ten results from the store.
 func TestSearchAllocations(t *testing.T) {
 	x := indexOf(t, manyPages(500))
-	for query, most := range map[string]float64{"tyre": 480, `"flat tyre"`: 380, "other flat tyre": 1050} {
+	for query, most := range map[string]float64{"tyre": 600, `"flat tyre"`: 530, "other flat tyre": 1050} {
 		got := timing.FewestAllocs(20, func() {
 			if results, total, err := x.SearchVisible(t.Context(), query, 0, 10, isPublic); len(results) != 10 || total != 500 {
 				t.Fatalf("%s: %d of %d results, %v", query, len(results), total, err)

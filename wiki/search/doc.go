@@ -2,13 +2,14 @@
 //
 // An [Index] is a cache in a folder of its own. It follows the change feed, so it never
 // delays a save. If it is missing, damaged, of another format, or was not closed, it is built
-// again from the pages. The library bleve keeps it; rank.go scores its postings by BM25.
+// again from the pages. The library bleve keeps it; rank.go scores its postings by BM25. It holds no copy
+// of the texts: titles and snippets are cut from the current revisions in the store.
 //
 // # Words
 //
 // A word is a run of letters and digits. Characters of scripts without spaces, such as
-// Chinese, Japanese and Thai, are words of their own. Capitals, accents and letter forms
-// do not count. Property values and the addresses of links are words of their page.
+// Chinese, Japanese and Thai, and Korean syllables are words of their own. Capitals, accents and letter
+// forms do not count. Property values and the addresses of links are words of their page.
 //
 // # Queries
 //
@@ -27,6 +28,10 @@
 //
 // Three or more words are a question: English stop words are optional, and pages that lack some
 // words are listed too if few have all. A query has at most 500 bytes and 64 words.
+//
+// Such characters in a row find the pages that have them as typed, and after those the pages that have each
+// of them next to one of its neighbors. If these are few, a row of four or more also finds pages with some pairs.
+// In Thai and its kin, triples take the place of pairs.
 //
 // If no page has all words, words that differ in one or two letters count too. If there is
 // still none, pages with one of the words are found.

@@ -1,29 +1,16 @@
 package search
 
 import (
-	"cmp"
 	"net/url"
 	"slices"
 	"strings"
 
-	"github.com/blevesearch/bleve/v2"
-	"github.com/blevesearch/bleve/v2/analysis/analyzer/custom"
-	"github.com/blevesearch/bleve/v2/analysis/analyzer/keyword"
-	"github.com/blevesearch/bleve/v2/analysis/tokenizer/whitespace"
-	"github.com/blevesearch/bleve/v2/mapping"
+	"github.com/blevesearch/bleve/v2/document"
+	index "github.com/blevesearch/bleve_index_api"
 
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
-
-// document is a page in the index. Its texts are folded words.
-type document struct {
-	Name, Title, Headings, Text string
-	Author                      string
-	Parts                       string // of longer words, see partsOf
-	Tags, Folders               []string
-	Shown                       string // the title, a line end and the plain text; only stored, for snippets
-}
 
 // The fields of a document.
 const (
@@ -35,7 +22,7 @@ const (
 	fieldParts    = "Parts"
 	fieldTags     = "Tags"
 	fieldFolders  = "Folders"
-	fieldShown    = "Shown"
+	fieldShown    = "Shown" // only stored: see packShown
 )
 
 const (
@@ -46,27 +33,8 @@ const (
 	maxTitle = 200 // bytes
 )
 
-func newMapping() mapping.IndexMapping {
-	m := bleve.NewIndexMapping()
-	// The texts are words with spaces between them already. The names are right, so there is no error.
-	_ = m.AddCustomAnalyzer("words", map[string]any{"type": custom.Name, "tokenizer": whitespace.Name})
-	page := bleve.NewDocumentStaticMapping()
-	add := func(field mapping.FieldMapping, names ...string) {
-		field.Type = "text"
-		for _, name := range names {
-			page.AddFieldMappingsAt(name, new(field))
-		}
-	}
-	add(mapping.FieldMapping{Analyzer: "words", Index: true, IncludeTermVectors: true}, fieldName, fieldTitle, fieldHeadings, fieldText, fieldAuthor)
-	add(mapping.FieldMapping{Analyzer: "words", Index: true}, fieldParts)
-	add(mapping.FieldMapping{Analyzer: keyword.Name, Index: true}, fieldTags, fieldFolders)
-	add(mapping.FieldMapping{Analyzer: keyword.Name, Store: true}, fieldShown)
-	m.DefaultMapping = page
-	m.StoreDynamic, m.IndexDynamic, m.DocValuesDynamic = false, false, false
-	return m
-}
-
-func newDocument(p *page.Page, outline *markdown.Outline) document {
+// newDocument returns a page as the index has it.
+func newDocument(p *page.Page, outline *markdown.Outline) *document.Document {
 	name, text := p.Name.Title(), plainText(outline)
 	titles := strings.Join(outline.Properties.Aliases, "\n")
 	if !strings.EqualFold(outline.Title, name) { // it would count twice
@@ -78,24 +46,49 @@ func newDocument(p *page.Page, outline *markdown.Outline) document {
 			headings.WriteString(h.Text + "\n")
 		}
 	}
-	title := cmp.Or(strings.ToValidUTF8(outline.Title[:min(len(outline.Title), maxTitle)], ""), name)
-	d := document{
-		Name: folded(name), Title: folded(titles), Headings: folded(headings.String()), Text: everyPage + " " + folded(text),
-		Parts: partsOf(name, titles, text), Shown: title + "\n" + text,
-	}
+	d := document.NewDocument(string(p.Name))
+	d.AddField(textField(fieldName, folded(name)))
+	d.AddField(textField(fieldTitle, folded(titles)))
+	d.AddField(textField(fieldHeadings, folded(headings.String())))
+	d.AddField(textField(fieldText, everyPage+" "+folded(text)))
+	author := ""
 	if p.Latest != nil {
-		d.Author = folded(p.Latest.Author.Name)
+		author = folded(p.Latest.Author.Name)
 	}
+	d.AddField(textField(fieldAuthor, author))
+	d.AddField(setField(fieldParts, strings.FieldsSeq(partsOf(name, titles, text))))
+	d.AddField(setField(fieldTags, slices.Values(tagsOf(outline))))
+	d.AddField(setField(fieldFolders, slices.Values(foldersOf(p.Name))))
+	packed := packShown(p.Text, shown{titleOf(p.Name, outline), text})
+	d.AddField(document.NewTextFieldWithIndexingOptions(fieldShown, nil, packed, index.StoreField))
+	return d
+}
+
+func titleOf(name page.Name, outline *markdown.Outline) string {
+	title := strings.ToValidUTF8(outline.Title[:min(len(outline.Title), maxTitle)], "")
+	if title == "" {
+		return name.Title()
+	}
+	return title
+}
+
+// tagsOf returns the folded tags of a page. A page with #team/alpha has #team, too.
+func tagsOf(outline *markdown.Outline) (tags []string) {
 	for _, tag := range outline.Tags() {
-		for tag != "" { // a page with #team/alpha has #team, too
-			d.Tags = append(d.Tags, fold(tag))
+		for tag != "" {
+			tags = append(tags, fold(tag))
 			tag = tag[:max(0, strings.LastIndexByte(tag, '/'))]
 		}
 	}
-	for folder := p.Name.Folder(); folder != ""; folder = page.Name(folder).Folder() {
-		d.Folders = append(d.Folders, strings.ToLower(folder))
+	return tags
+}
+
+// foldersOf returns the folders above a page, in lower case.
+func foldersOf(name page.Name) (folders []string) {
+	for folder := name.Folder(); folder != ""; folder = page.Name(folder).Folder() {
+		folders = append(folders, strings.ToLower(folder))
 	}
-	return d
+	return folders
 }
 
 // plainText returns the words of a page, then its properties, then the addresses behind its links.

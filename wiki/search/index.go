@@ -21,7 +21,10 @@ import (
 )
 
 // format is the number of the index's format. Change it with the fields, the words or the set of valid names.
-const format = "7"
+const format = "8"
+
+// formatName is the file with that number, so that an index of another format need not be opened.
+const formatName = "format"
 
 const (
 	// batchPages is how many pages are indexed together.
@@ -92,13 +95,14 @@ func open(dir string, log *slog.Logger) (index bleve.Index, err error) {
 		if sealed, err := unseal(dir); err != nil || !sealed {
 			return err
 		}
+		found, err := os.ReadFile(filepath.Join(dir, formatName))
+		if err != nil || string(found) != format { // formats up to 7 lack the file
+			return nil
+		}
 		old, err := bleve.OpenUsing(dir, bleveConfig())
 		if err != nil { // no damage: it was closed before bleve had persisted anything
 			log.Debug("the search index is incomplete", "err", err)
 			return nil
-		}
-		if found, err := old.GetInternal([]byte("format")); err != nil || string(found) != format {
-			return errors.Join(err, old.Close())
 		}
 		index = old
 		return nil
@@ -115,16 +119,19 @@ func open(dir string, log *slog.Logger) (index bleve.Index, err error) {
 // create replaces dir by an empty index.
 func create(dir string) (bleve.Index, error) {
 	if dir == "" {
-		return bleve.NewUsing("", newMapping(), scorch.Name, scorch.Name, nil)
+		return bleve.NewUsing("", bleve.NewIndexMapping(), scorch.Name, scorch.Name, nil)
 	}
 	if err := errors.Join(os.RemoveAll(dir), os.MkdirAll(filepath.Dir(dir), 0o700)); err != nil {
 		return nil, err
 	}
-	index, err := bleve.NewUsing(dir, newMapping(), scorch.Name, scorch.Name, bleveConfig())
+	index, err := bleve.NewUsing(dir, bleve.NewIndexMapping(), scorch.Name, scorch.Name, bleveConfig())
 	if err != nil {
 		return nil, err
 	}
-	return index, index.SetInternal([]byte("format"), []byte(format))
+	if err := os.WriteFile(filepath.Join(dir, formatName), []byte(format), 0o600); err != nil {
+		return nil, errors.Join(err, index.Close())
+	}
+	return index, nil
 }
 
 // Position returns the position in the change feed up to which all changes are indexed.
@@ -265,7 +272,7 @@ func (x *Index) addTo(batch *bleve.Batch, c page.Change) {
 	if err != nil {
 		return // the node stops
 	}
-	if err := batch.Index(id, newDocument(c.Page, outline)); err != nil {
+	if err := batch.IndexAdvanced(newDocument(c.Page, outline)); err != nil {
 		x.log.Error("index a page for the search", "page", id, "err", err)
 	}
 }

@@ -79,11 +79,11 @@ func TestDamagedIndex(t *testing.T) {
 	if err := os.RemoveAll(dir); err != nil {
 		t.Fatal(err)
 	}
-	older, err := bleve.New(dir, newMapping())
+	older, err := bleve.New(dir, bleve.NewIndexMapping())
 	if err != nil {
 		t.Fatal(err)
 	}
-	err = errors.Join(older.SetInternal([]byte("format"), []byte("4")), older.SetInternal([]byte("position"), []byte("\x00\x00\x00\x00\x00\x00\x00\x01")), older.Close(), seal(dir))
+	err = errors.Join(older.SetInternal([]byte("format"), []byte("7")), older.SetInternal([]byte("position"), []byte("\x00\x00\x00\x00\x00\x00\x00\x01")), older.Close(), seal(dir))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -68,7 +68,7 @@ func withSymbols(text string, w span) string {
 	before, after := text[:w.from], text[w.to:]
 	for _, suffix := range []string{"++", "#"} {
 		if rest, found := strings.CutPrefix(after, suffix); found {
-			if next, _ := utf8.DecodeRuneInString(rest); !unicode.IsLetter(next) {
+			if next, _ := utf8.DecodeRuneInString(rest); !unicode.IsLetter(next) || standsAlone(next) {
 				return fold(text[w.from:w.to]) + suffix
 			}
 		}

@@ -36,8 +36,8 @@ func (r *reader) postings(field string, terms ...string) iter.Seq[posting] {
 		for i, dictionary := range r.dictionariesOf(field) {
 			if r.start(cursors, terms, segments[i], dictionary) {
 				for p, count := r.next(cursors); p != nil; p, count = r.next(cursors) {
-					doc, norm := first+int(p.Number()), p.Norm()
-					if r.sees(doc) && !yield(posting{doc, float32(count), float32(1 / (norm * norm))}) {
+					doc := first + int(p.Number())
+					if r.sees(doc) && !yield(posting{doc, float32(count), fieldLength(p)}) {
 						return
 					}
 				}
@@ -45,6 +45,11 @@ func (r *reader) postings(field string, terms ...string) iter.Seq[posting] {
 			first += int(segments[i].FullSize())
 		}
 	}
+}
+
+// fieldLength returns the number of words in the field of a posting. Norm would take a square root for each.
+func fieldLength(p segment.Posting) float32 {
+	return float32(p.(interface{ NormUint64() uint64 }).NormUint64())
 }
 
 // dictionariesOf returns the dictionary of a field in each segment.
@@ -117,18 +122,16 @@ func (r *reader) align(cursors []cursor) bool {
 
 // countPhrases counts the places at which the terms of aligned cursors follow one another.
 func (r *reader) countPhrases(cursors []cursor) int {
-	ends := r.positions[:0] // of the phrases so far
-	for _, l := range cursors[0].at.Locations() {
-		ends = append(ends, l.Pos())
-	}
-	r.positions = ends
+	r.ends = appendPositions(r.ends[:0], cursors[0].at)
+	ends := r.ends // of the phrases so far
 	for _, c := range cursors[1:] {
-		longer, rest := ends[:0], c.at.Locations()
+		r.positions = appendPositions(r.positions[:0], c.at)
+		longer, rest := ends[:0], r.positions
 		for _, end := range ends {
-			for len(rest) > 0 && rest[0].Pos() <= end {
+			for len(rest) > 0 && rest[0] <= end {
 				rest = rest[1:]
 			}
-			if len(rest) > 0 && rest[0].Pos() == end+1 {
+			if len(rest) > 0 && rest[0] == end+1 {
 				longer = append(longer, end+1)
 			}
 		}

@@ -28,6 +28,8 @@ type part struct {
 	not    bool   // pages with it are left out
 	hash   bool   // it is a tag, such as #shop
 	filler bool   // a stop word of a question, which pages need not have
+
+	pieces []piece // of words without spaces between them
 }
 
 // isWord reports whether a part is text that a partial match may lack.
@@ -37,13 +39,14 @@ func (p part) isWord() bool { return p.filter == "" && !p.phrase && !p.not && !p
 type query struct {
 	parts    []part
 	question bool
+	runOn    bool // a part has so many characters without spaces that it may be several words
 }
 
 func parse(text string) (q query, err error) {
 	if len(text) > maxQuery {
 		return q, fmt.Errorf("%w: it has %d bytes, and may have %d", ErrTooLong, len(text), maxQuery)
 	}
-	for text = strings.TrimSpace(text); text != ""; text = strings.TrimSpace(text) {
+	for text = strings.TrimLeftFunc(strings.TrimSpace(text), endsWord); text != ""; text = strings.TrimLeftFunc(text, endsWord) {
 		var p part
 		if p, text = cutPart(text); len(p.terms) > 0 || p.filter != "" && p.value != "" {
 			q.parts = append(q.parts, p)
@@ -59,7 +62,13 @@ func parse(text string) (q query, err error) {
 			q.parts[i].filler = p.isWord() && isStopWord(p.value)
 		}
 	}
+	q.cutPieces()
 	return q, nil
+}
+
+// endsWord reports spaces, and the punctuation that Chinese and Japanese have in their place.
+func endsWord(r rune) bool {
+	return unicode.IsSpace(r) || strings.ContainsRune("，、。；？！", r)
 }
 
 // cutPart reads the first part of a query that does not begin with a space.
@@ -74,7 +83,11 @@ func cutPart(text string) (p part, rest string) {
 	if text, p.phrase = strings.CutPrefix(text, `"`); p.phrase {
 		p.value, rest, _ = strings.Cut(text, `"`)
 	} else {
-		end := strings.IndexFunc(text+" ", unicode.IsSpace)
+		ends := endsWord
+		if p.filter != "" { // the name of a folder may have punctuation
+			ends = unicode.IsSpace
+		}
+		end := strings.IndexFunc(text+" ", ends)
 		p.value, rest = text[:end], text[end:]
 	}
 	p.hash = p.filter == "" && !p.phrase && strings.HasPrefix(p.value, "#") && strings.ContainsFunc(p.value, unicode.IsLetter)

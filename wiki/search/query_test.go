@@ -7,7 +7,7 @@ import (
 
 // FuzzQuery: any query parses or is refused, and a snippet has no markup but its marks.
 func FuzzQuery(f *testing.F) {
-	for _, seed := range []string{`-in:"a b" #c --d`, "- \" tag: C++", "<b>ﾊﾞ\u00ad\xff how is it"} {
+	for _, seed := range []string{`-in:"a b" #c --d`, "- \" tag: C++", "<b>ﾊﾞ\u00ad\xff how is it", "如何用docker备份，도서관 ข้อมูล"} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {

@@ -54,7 +54,25 @@ type scorer struct {
 	typos     bool           // similar words count
 	marks     map[string]int // words of the index that have matched, with the number of their part
 	part      int
-	frequency scores // all zero between calls of addField
+	frequency scores   // all zero between calls of addField
+	touched   []int32  // the documents with a frequency
+	spare     []scores // all zero
+}
+
+// newScores returns a zero for each document.
+func (s *scorer) newScores() scores {
+	if len(s.spare) == 0 {
+		return make(scores, s.slots)
+	}
+	last := s.spare[len(s.spare)-1]
+	s.spare = s.spare[:len(s.spare)-1]
+	return last
+}
+
+// release lets newScores use scores again.
+func (s *scorer) release(used scores) {
+	clear(used)
+	s.spare = append(s.spare, used)
 }
 
 // rarity is the inverse document frequency.
@@ -65,7 +83,7 @@ func (s *scorer) rarity(found scores) float32 {
 
 // score returns how well each document matches a part, before its rarity counts.
 func (s *scorer) score(p part) scores {
-	found, tag := make(scores, s.slots), fold(strings.TrimPrefix(p.value, "#"))
+	found, tag := s.newScores(), fold(strings.TrimPrefix(p.value, "#"))
 	switch {
 	case p.filter == "tag", p.hash && (p.not || s.has(fieldTags, tag)): // without such a tag, #shop is a word
 		s.add(found, 1, fieldTags, tag)
@@ -86,7 +104,8 @@ func (s *scorer) score(p part) scores {
 
 // applySymbol prefers the pages that spell a part with the same symbols.
 func (s *scorer) applySymbol(found scores, p part) {
-	spelled := make(scores, s.slots)
+	spelled := s.newScores()
+	defer s.release(spelled)
 	s.add(spelled, symbolWeight, fieldParts, p.symbol)
 	isOption := p.symbol[0] == '-'
 	isName := !isOption && (p.not || p.symbol[0] != '.' && spelled.matches() > 0) // C++ is not C, but .pdf is in plan.pdf
@@ -117,9 +136,13 @@ func (s *scorer) addField(found scores, f scoredField, variants ...variant) {
 	if f.usual == 0 {
 		f.usual = s.usualText
 	}
+	perWord := lengthBias / f.usual
 	for _, v := range variants {
 		for p := range s.postings(f.name, v.terms...) {
-			s.frequency[p.doc] += v.weight * p.count / (1 - lengthBias + lengthBias*p.length/f.usual)
+			if s.frequency[p.doc] == 0 {
+				s.touched = append(s.touched, int32(p.doc))
+			}
+			s.frequency[p.doc] += v.weight * p.count / (1 - lengthBias + perWord*p.length)
 		}
 		for _, term := range v.terms {
 			if _, known := s.marks[term]; !known {
@@ -127,12 +150,12 @@ func (s *scorer) addField(found scores, f scoredField, variants ...variant) {
 			}
 		}
 	}
-	for doc, frequency := range s.frequency {
-		if frequency > 0 {
-			found[doc] += f.weight * frequency * (saturation + 1) / (frequency + saturation)
-			s.frequency[doc] = 0
-		}
+	for _, doc := range s.touched {
+		frequency := s.frequency[doc]
+		found[doc] += f.weight * frequency * (saturation + 1) / (frequency + saturation)
+		s.frequency[doc] = 0
 	}
+	s.touched = s.touched[:0]
 }
 
 func (s *scorer) addPhrase(found scores, terms []string) {

@@ -26,6 +26,7 @@ type reader struct {
 	cursors      []cursor                            // this and the following are buffers of postings
 	term         []byte
 	positions    []uint64
+	ends         []uint64
 }
 
 func newReader(ctx context.Context, x bleve.Index, names *nameCache) (*reader, error) {
@@ -66,9 +67,26 @@ func (r *reader) has(field, term string) bool {
 // maxVariants bounds the words of the index for which a word of a query may stand, in each field.
 const maxVariants = 2000
 
-func (r *reader) withPrefix(field, prefix string) []string {
-	dict, err := r.snapshot.FieldDictPrefix(field, []byte(prefix))
-	return r.terms(field, dict, err)
+// withPrefix returns the first maxVariants terms of a field that begin with a prefix. bleve's own method opens each
+// segment's dictionary again, in a goroutine, so it only gets the cases with too many terms.
+func (r *reader) withPrefix(field, prefix string) (all []string) {
+	from, to := []byte(prefix), []byte(prefix+"\xff") // UTF-8 lacks this byte
+	for _, dictionary := range r.dictionariesOf(field) {
+		terms := dictionary.AutomatonIterator(nil, from, to)
+		for len(all) < maxVariants {
+			entry, err := terms.Next()
+			if !r.ok(err) || entry == nil {
+				break
+			}
+			all = append(all, entry.Term)
+		}
+	}
+	if len(all) == maxVariants {
+		dict, err := r.snapshot.FieldDictPrefix(field, from)
+		return r.terms(field, dict, err)
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
 }
 
 func (r *reader) similar(field, term string, distance int) []string {
@@ -95,8 +113,8 @@ func (r *reader) terms(field string, dict index.FieldDict, err error) (all []str
 	return all
 }
 
-// shown returns the field Shown of a document.
-func (r *reader) shown(doc int) (text string) {
+// packedShown returns the field Shown of a document.
+func (r *reader) packedShown(doc int) (packed []byte) {
 	for _, s := range r.snapshot.Segments() {
 		if size := int(s.FullSize()); doc >= size {
 			doc -= size
@@ -104,11 +122,11 @@ func (r *reader) shown(doc int) (text string) {
 		}
 		r.ok(s.VisitDocument(uint64(doc), func(field string, _ byte, value []byte, _ []uint64) bool {
 			if field == fieldShown {
-				text = string(value)
+				packed = slices.Clone(value)
 			}
 			return true
 		}))
 		break
 	}
-	return text
+	return packed
 }

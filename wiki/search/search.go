@@ -1,7 +1,6 @@
 package search
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -56,13 +55,18 @@ func (x *Index) SearchVisible(
 		total = len(hits)
 		marker := newMarker(q, s.marks)
 		for _, h := range r.best(hits, skip, limit) {
-			name := page.Name(r.names[h.doc])
-			if x.pages.IsLive(name) { // the index may be a moment behind
-				title, text, _ := strings.Cut(r.shown(h.doc), "\n")
-				results = append(results, Result{name, title, marker.snippet(text)})
-			} else if _, err := x.pages.Page(ctx, name); err != nil { // IsLive hides errors
+			p, err := x.pages.Page(ctx, page.Name(r.names[h.doc]))
+			if err != nil {
 				return err
 			}
+			if !p.Live { // the index is a moment behind
+				continue
+			}
+			now, err := x.shownOf(ctx, p, r.packedShown(int(h.doc)))
+			if err != nil {
+				return err
+			}
+			results = append(results, Result{p.Name, now.title, marker.snippet(now.text)})
 		}
 		return nil
 	})
@@ -96,82 +100,141 @@ func (x *Index) usualText(r *reader) float32 {
 
 // hit is a document that passes the filters, phrases and exclusions of a query.
 type hit struct {
-	doc   int
-	score float32
-	words int // how many words of the query it has
+	doc      int32
+	score    float32
+	complete bool  // it has all words of the query
+	exact    uint8 // how many of the parts with pieces it has as they were typed, if it is complete
 }
 
 // find returns the pages that match a query, in no order.
 func (s *scorer) find(q query) []hit {
 	hits, words := s.gather(q)
-	withAllWords := func(hits []hit) []hit {
-		return slices.DeleteFunc(slices.Clone(hits), func(h hit) bool { return h.words < words })
-	}
-	complete := withAllWords(hits)
-	if len(complete) == 0 && words > 0 && !q.question {
+	complete := countComplete(hits)
+	if complete == 0 && words > 0 && !q.question && !q.runOn {
 		s.typos = true // a typo may be a word of another page
 		similar, _ := s.gather(q)
-		complete = withAllWords(similar)
-	}
-	quoted := false
-	if literal := q.literal(); len(q.parts) > 1 && len(literal) > 1 && len(complete) > 0 {
-		found := make(scores, s.slots)
-		s.addPhrase(found, literal)
-		rarity := s.rarity(found)
-		for i, h := range complete {
-			complete[i].score += literalWeight * rarity * found[h.doc]
-			quoted = quoted || found[h.doc] > 0
+		complete = countComplete(similar)
+		if complete > 0 {
+			hits = similar
 		}
 	}
-	if len(complete) == 0 || q.question && !quoted && len(complete) < fewMatches {
+	if complete == 0 {
 		return hits
 	}
-	return complete
+	quoted := s.preferLiteral(q, hits)
+	if complete < fewMatches && (q.runOn || q.question && !quoted) {
+		return hits
+	}
+	return slices.DeleteFunc(hits, func(h hit) bool { return !h.complete })
+}
+
+func countComplete(hits []hit) (count int) {
+	for _, h := range hits {
+		if h.complete {
+			count++
+		}
+	}
+	return count
+}
+
+// preferLiteral raises the complete hits that have the whole query as a phrase, and reports whether there are any.
+func (s *scorer) preferLiteral(q query, hits []hit) (quoted bool) {
+	literal := q.literal()
+	if len(q.parts) < 2 || len(literal) < 2 {
+		return false
+	}
+	found := s.newScores()
+	defer s.release(found)
+	s.addPhrase(found, literal)
+	rarity := s.rarity(found)
+	for i, h := range hits {
+		if h.complete && found[h.doc] > 0 {
+			hits[i].score += literalWeight * rarity * found[h.doc]
+			quoted = true
+		}
+	}
+	return quoted
+}
+
+// tally is what the parts of a query have found in a document.
+type tally struct {
+	score float32
+	words float32 // how many words it has; one of which it has some pieces counts partly
+	exact uint8
+	out   bool // a filter, phrase or exclusion leaves it out
 }
 
 // gather returns the pages with at least one word of a query, and how many words it has.
 func (s *scorer) gather(q query) (hits []hit, words int) {
-	sum, had, out := make(scores, s.slots), make([]uint8, s.slots), make([]bool, s.slots)
+	tallies := make([]tally, s.slots)
 	for i, p := range q.parts {
 		s.part = i
-		found := s.score(p)
-		weight, isWord, counts := s.rarity(found), p.isWord(), p.isWord() && !p.filler
-		if p.filler {
-			weight *= fillerWeight
-		} else if counts {
+		if p.isWord() && !p.filler {
 			words++
 		}
-		for doc, score := range found {
-			if !isWord && (score > 0) == p.not {
-				out[doc] = true
-			}
-			if sum[doc] += weight * score; counts && score > 0 {
-				had[doc]++
-			}
+		if len(p.pieces) > 0 {
+			s.tallyPieces(tallies, p)
+		} else {
+			s.tallyPart(tallies, p)
 		}
 	}
 	if words == 0 {
 		for p := range s.postings(fieldText, everyPage) {
-			had[p.doc] = 1
+			tallies[p.doc].words = 1
 		}
 	}
-	hits = make([]hit, 0, len(had)-bytes.Count(had, []byte{0}))
-	for doc, count := range had {
-		if count > 0 && !out[doc] {
-			coverage := float32(1+count) / float32(1+words)
-			hits = append(hits, hit{doc: doc, score: sum[doc] * coverage, words: int(count)})
+	count := 0
+	for _, t := range tallies {
+		if t.words > 0 && !t.out {
+			count++
 		}
+	}
+	hits = make([]hit, 0, count)
+	for doc, t := range tallies {
+		if t.words == 0 || t.out {
+			continue
+		}
+		coverage := (1 + t.words) / float32(1+words)
+		h := hit{doc: int32(doc), score: t.score * coverage, complete: t.words >= float32(words)}
+		if h.complete {
+			h.exact = t.exact
+		}
+		hits = append(hits, h)
 	}
 	return hits, words
 }
 
-// best returns one page of hits: by score, then by name. It overwrites hits.
+func (s *scorer) tallyPart(tallies []tally, p part) {
+	found := s.score(p)
+	defer s.release(found)
+	weight, isWord := s.rarity(found), p.isWord()
+	if p.filler {
+		weight *= fillerWeight
+	}
+	for doc, score := range found {
+		if !isWord && (score > 0) == p.not {
+			tallies[doc].out = true
+		}
+		if score == 0 {
+			continue
+		}
+		tallies[doc].score += weight * score
+		if isWord && !p.filler {
+			tallies[doc].words++
+		}
+	}
+}
+
+// best returns one page of hits: the exact ones first, then by score, then by name. It overwrites hits.
 func (r *reader) best(hits []hit, skip, limit int) []hit {
 	end := min(skip+limit, len(hits))
 	if skip >= end {
 		return nil
 	}
 	order := func(a, b hit) int {
+		if a.exact != b.exact {
+			return cmp.Compare(b.exact, a.exact)
+		}
 		if a.score != b.score {
 			return cmp.Compare(b.score, a.score)
 		}

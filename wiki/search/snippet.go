@@ -2,47 +2,134 @@ package search
 
 import (
 	"html"
+	"iter"
 	"math/bits"
 	"slices"
 	"strings"
 	"unicode/utf8"
 )
 
+// Lengths in a snippet count a character that stands alone as 1, and any other word as wordWidth.
 const (
-	wordsBefore = 6  // of the first found word
-	wordsShown  = 28 // in a snippet
-	maxPlaces   = 64 // found words of a page, among which the best stretch is chosen
+	wordWidth   = 3
+	widthBefore = 6 * wordWidth  // of the first found word
+	widthShown  = 28 * wordWidth // in a snippet
+	maxPlaces   = 64             // found words of a page, among which the best stretch is chosen
 )
 
 // marker finds the words of a query in the text of a result.
 type marker struct {
 	query
-	marks    map[string]int // folded words, with the number of their part
-	initials [256]bool      // first bytes of those, as a text may spell them
-	wanted   uint64         // a bit for each part that a snippet should show
-	inLonger bool           // words that contain a word of the query count
+	marks    map[string]int   // folded words, with the number of their part
+	runs     map[string][]run // by their first term
+	initials [256]bool        // first bytes of both, as a text may spell them
+	wanted   uint64           // a bit for each part or piece that a snippet should show
+	inLonger bool             // words that contain a word of the query count
+}
+
+// run is a phrase with characters that stand alone. They are marked only together, since each is in many words.
+type run struct {
+	terms []string
+	bit   uint64
 }
 
 func newMarker(q query, marks map[string]int) marker {
-	m := marker{query: q, marks: marks}
+	m := marker{query: q, marks: make(map[string]int, len(marks)), runs: map[string][]run{}}
 	for word, part := range marks {
-		m.initials[word[0]], m.initials[word[0]&^' '] = true, true // with its capital
+		if isSpaceless(word) {
+			continue
+		}
+		m.marks[word] = part
+		m.addInitial(word)
 		if p := q.parts[part]; !p.filler && !p.not {
 			m.wanted |= 1 << part
+		}
+	}
+	next := len(q.parts) // pieces take the free bits, and then share them
+	for i, p := range q.parts {
+		if p.not || p.filter != "" {
+			continue
+		}
+		m.addRun(p.terms, i)
+		for _, piece := range p.pieces {
+			m.addRun(piece.terms, next%maxQueryParts)
+			next++
 		}
 	}
 	return m
 }
 
-// partOf returns the bit of the part that a word matches, or 0.
-func (m *marker) partOf(word string) uint64 {
-	if !m.inLonger && word[0] < utf8.RuneSelf && !m.initials[word[0]] {
-		return 0
+func (m *marker) addInitial(word string) {
+	m.initials[word[0]], m.initials[word[0]&^' '] = true, true // with its capital
+}
+
+func (m *marker) addRun(terms []string, number int) {
+	if !slices.ContainsFunc(terms, isSpaceless) {
+		return
 	}
-	word = fold(word)
+	m.runs[terms[0]] = append(m.runs[terms[0]], run{terms, 1 << number})
+	m.addInitial(terms[0])
+	m.wanted |= 1 << number
+}
+
+// markedWord is a word of a text.
+type markedWord struct {
+	span
+	width  int
+	parts  uint64 // the bits of the parts and pieces that begin here
+	marked bool
+}
+
+// words yields the words of a text, with what they match.
+func (m *marker) words(text string) iter.Seq[markedWord] {
+	return func(yield func(markedWord) bool) {
+		inRun := 0 // how many more words belong to a run
+		for s := range words(text) {
+			word := text[s.from:s.to]
+			w := markedWord{span: s, width: wordWidth}
+			if word[0] >= utf8.RuneSelf && isSpaceless(word) {
+				w.width = 1
+			}
+			if m.inLonger || word[0] >= utf8.RuneSelf || m.initials[word[0]] {
+				word = fold(word)
+				w.parts = m.partOf(word)
+				for _, r := range m.runs[word] {
+					if beginsWith(text[s.from:], r.terms) {
+						w.parts |= r.bit
+						inRun = max(inRun, len(r.terms))
+					}
+				}
+			}
+			w.marked = w.parts != 0 || inRun > 0
+			inRun--
+			if !yield(w) {
+				return
+			}
+		}
+	}
+}
+
+// beginsWith reports whether the first words of a text are these terms.
+func beginsWith(text string, terms []string) bool {
+	for w := range words(text) {
+		if fold(text[w.from:w.to]) != terms[0] {
+			return false
+		}
+		terms = terms[1:]
+		if len(terms) == 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// partOf returns the bit of the part that a folded word matches, or 0.
+func (m *marker) partOf(word string) uint64 {
 	number, found := m.marks[word]
-	if !found && m.inLonger {
-		number = slices.IndexFunc(m.parts, func(p part) bool { return p.isWord() && !p.filler && strings.Contains(word, p.terms[0]) })
+	if !found && m.inLonger && !isSpaceless(word) {
+		number = slices.IndexFunc(m.parts, func(p part) bool {
+			return p.isWord() && !p.filler && strings.Contains(word, p.terms[0])
+		})
 		found = number >= 0
 	}
 	if !found || m.parts[number].filler {
@@ -54,31 +141,35 @@ func (m *marker) partOf(word string) uint64 {
 // bestStart returns where the first stretch with the most parts of the query begins, in bytes.
 func (m *marker) bestStart(text string) (start int, found bool) {
 	type place struct {
-		word, start int
-		part        uint64
+		at, start int // at: the width of the words before it
+		parts     uint64
 	}
 	var near []place
-	var starts [wordsBefore + 1]int // of the last words
-	i, most, places := -1, 0, 0
-	for w := range words(text) {
-		i++
-		starts[i%len(starts)] = w.from
-		p := place{word: i, part: m.partOf(text[w.from:w.to]) & m.wanted}
-		if p.part == 0 {
+	var starts [widthBefore + wordWidth]int // of the last words, by their width from the beginning
+	end, most, places := 0, 0, 0
+	for w := range m.words(text) {
+		p := place{at: end, parts: w.parts & m.wanted}
+		for range w.width {
+			starts[end%len(starts)] = w.from
+			end++
+		}
+		if p.parts == 0 {
 			continue
 		}
-		if i > 2*wordsBefore {
-			p.start = starts[(i+1)%len(starts)]
+		if p.at > 2*widthBefore {
+			p.start = starts[(p.at-widthBefore)%len(starts)]
 		}
-		near = append(slices.DeleteFunc(near, func(old place) bool { return i-old.word >= wordsShown-2*wordsBefore }), p)
+		near = slices.DeleteFunc(near, func(old place) bool { return p.at-old.at >= widthShown-2*widthBefore })
+		near = append(near, p)
 		var parts uint64
 		for _, p := range near {
-			parts |= p.part
+			parts |= p.parts
 		}
 		if count := bits.OnesCount64(parts); count > most {
 			start, most = near[0].start, count
 		}
-		if places++; parts == m.wanted || places == maxPlaces {
+		places += w.width
+		if parts == m.wanted || places >= maxPlaces*wordWidth {
 			break
 		}
 	}
@@ -96,21 +187,32 @@ func (m marker) snippet(text string) string {
 	if text = text[start:]; start > 0 {
 		b.WriteString("… ")
 	}
-	shown, last := 0, 0
-	for w := range words(text) {
-		if shown++; shown > wordsShown {
-			b.WriteString(" …")
-			last = len(text)
+	shown, last, isOpen := 0, 0, false
+	for w := range m.words(text) {
+		shown += w.width
+		if shown > widthShown {
 			break
 		}
-		word := clipped(text[w.from:w.to])
-		if m.partOf(text[w.from:w.to]) != 0 {
-			word = "<mark>" + word + "</mark>"
+		if isOpen && (!w.marked || w.from > last) {
+			b.WriteString("</mark>")
+			isOpen = false
 		}
-		b.WriteString(clipped(text[last:w.from]) + word)
+		b.WriteString(clipped(text[last:w.from]))
+		if w.marked && !isOpen {
+			b.WriteString("<mark>")
+			isOpen = true
+		}
+		b.WriteString(clipped(text[w.from:w.to]))
 		last = w.to
 	}
-	b.WriteString(clipped(text[last:]))
+	if isOpen {
+		b.WriteString("</mark>")
+	}
+	if shown > widthShown {
+		b.WriteString(" …")
+	} else {
+		b.WriteString(clipped(text[last:]))
+	}
 	return strings.Join(strings.Fields(b.String()), " ")
 }
 

@@ -41,9 +41,10 @@ func inWord(r rune) bool {
 	return unicode.IsLetter(r) || unicode.IsDigit(r) || unicode.IsMark(r)
 }
 
-// clings reports whether a character belongs to the one before it: an invisible one, or a sound mark of kana.
+// clings reports whether a character belongs to the one before it: an invisible one, a sound mark of kana, or the
+// vowel or last consonant of a decomposed Korean syllable.
 func clings(r rune) bool {
-	return isInvisible(r) || r == '\u3099' || r == '\u309a' || r == 'ﾞ' || r == 'ﾟ'
+	return isInvisible(r) || r == '\u3099' || r == '\u309a' || r == 'ﾞ' || r == 'ﾟ' || '\u1160' <= r && r <= '\u11ff'
 }
 
 // isInvisible reports soft hyphens, joiners and variation selectors.
@@ -51,11 +52,32 @@ func isInvisible(r rune) bool {
 	return r == '\u00ad' || r == '\u200d' || r == '\u2060' || r >= '\ufe00' && unicode.Is(unicode.Variation_Selector, r)
 }
 
-// spaceless are the scripts that write no spaces between words.
-var spaceless = []*unicode.RangeTable{unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Thai, unicode.Lao, unicode.Khmer, unicode.Myanmar, unicode.Tibetan}
+// These scripts write no spaces between words, or like Korean none within compounds and before endings.
+var (
+	spacelessSyllables = []*unicode.RangeTable{unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Hangul}
+	spacelessLetters   = []*unicode.RangeTable{unicode.Thai, unicode.Lao, unicode.Khmer, unicode.Myanmar, unicode.Tibetan}
+)
 
+// standsAlone reports whether a character is a word of the index by itself.
 func standsAlone(r rune) bool {
-	return r >= 0x0e00 && inWord(r) && (unicode.In(r, spaceless...) || r == 'ー' || r == 'ｰ')
+	if r < 0x0e00 {
+		return false
+	}
+	if isPlainSyllable(r) || r == 'ー' || r == 'ｰ' {
+		return true
+	}
+	return inWord(r) && (unicode.In(r, spacelessSyllables...) || unicode.In(r, spacelessLetters...))
+}
+
+// isPlainSyllable reports the usual characters of Chinese and Korean, which have no other form.
+func isPlainSyllable(r rune) bool {
+	return '\u4e00' <= r && r <= '\u9fff' || '\uac00' <= r && r <= '\ud7a3'
+}
+
+// isSpaceless reports whether a word is a character that stands alone.
+func isSpaceless(word string) bool {
+	first, _ := utf8.DecodeRuneInString(word)
+	return standsAlone(first)
 }
 
 // maxWord is the length of a longer word that is indexed, in bytes.
@@ -75,6 +97,9 @@ func fold(word string) string {
 	}
 	if ascii {
 		return strings.ToLower(word)
+	}
+	if first, size := utf8.DecodeRuneInString(word); size == len(word) && isPlainSyllable(first) {
+		return word
 	}
 	bare := strings.Map(func(r rune) rune {
 		if '\u0300' <= r && r <= '\u036f' || '\u0591' <= r && r <= '\u05c7' || '\u064b' <= r && r <= '\u065f' || r == '\u0670' || isInvisible(r) {
