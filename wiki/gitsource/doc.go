@@ -38,5 +38,6 @@
 // # Formats
 //
 // Bundles of version 2 and 3 with their whole history; packs; loose objects;
-// alternates. Hashes are SHA-1.
+// alternates. Hashes are SHA-1. [OpenPack], which reads pushes, detects its collisions;
+// the packs of a [Source] are hashed without that, on several cores.
 package gitsource

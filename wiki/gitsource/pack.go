@@ -3,12 +3,14 @@ package gitsource
 import (
 	"bytes"
 	"context"
+	"crypto"
 	"fmt"
+	"hash"
 	"io"
 	"time"
 
-	"github.com/go-git/go-billy/v5"
 	"github.com/go-git/go-git/v5/plumbing"
+	githash "github.com/go-git/go-git/v5/plumbing/hash"
 	"github.com/go-git/go-git/v5/plumbing/object"
 
 	"github.com/erwik/erwik/storage"
@@ -17,20 +19,20 @@ import (
 // Pack reads the objects of a pack that needs no others.
 type Pack struct{ db database }
 
-// packName stands for the file of a pack in memory. Only its name is used.
-type packName struct{ billy.File }
-
-func (packName) Name() string { return "the pack" }
-
-// OpenPack checks a pack and indexes it. Sizes have the limits of the package comment.
+// OpenPack checks a pack and indexes it. Sizes have the limits of the package comment. The pack may come from
+// anybody, so its SHA-1 detects collisions.
 func OpenPack(ctx context.Context, data []byte) (*Pack, error) {
 	p := &Pack{}
-	p.db.files = []packPart{{packName{}, io.NewSectionReader(bytes.NewReader(data), 0, int64(len(data)))}}
-	if err := p.db.index(ctx, func(int, int) {}); err != nil {
+	p.db.files = []packPart{{"the pack", io.NewSectionReader(bytes.NewReader(data), 0, int64(len(data)))}}
+	x := indexer{newHash: newDetectingHash, workers: 1, step: func(int, int) {}}
+	if err := p.db.index(ctx, x); err != nil {
 		return nil, err
 	}
 	return p, nil
 }
+
+// newDetectingHash returns git's SHA-1, which gives the texts of a known attack different hashes.
+func newDetectingHash() hash.Hash { return githash.New(crypto.SHA1) }
 
 // Object returns the kind of an object, by its number in packs, and its content.
 func (p *Pack) Object(h storage.Hash) (kind byte, content []byte, err error) {
@@ -38,14 +40,7 @@ func (p *Pack) Object(h storage.Hash) (kind byte, content []byte, err error) {
 	if err != nil {
 		return 0, nil, err
 	}
-	r, err := o.Reader()
-	if err != nil {
-		return 0, nil, err
-	}
-	defer r.Close()
-	content = make([]byte, o.Size())
-	_, err = io.ReadFull(r, content)
-	return byte(o.Type()), content, err
+	return byte(o.kind), append([]byte{}, o.content...), nil
 }
 
 // Commit describes a commit in the words of the wiki.

@@ -2,8 +2,10 @@ package gitsource
 
 import (
 	"context"
+	"crypto/sha1"
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"time"
 
@@ -16,6 +18,9 @@ const maxText = storage.MaxContent
 
 // maxRevisions bounds the revisions of one import.
 const maxRevisions = 1 << 26
+
+// maxWorkers bounds the goroutines that read a source.
+const maxWorkers = 4
 
 // Plan lists the revisions of an import.
 type Plan struct {
@@ -43,7 +48,13 @@ type File struct {
 func (p *Plan) Files() []File { return p.others }
 
 // Read returns the content of a file.
-func (p *Plan) Read(f File) ([]byte, error) { return p.source.db.read(plumbing.BlobObject, f.blob) }
+func (p *Plan) Read(f File) ([]byte, error) {
+	content, err := p.source.db.read(plumbing.BlobObject, f.blob)
+	if len(content) <= maxCached/4 { // the cache may share it
+		content = slices.Clone(content)
+	}
+	return content, err
+}
 
 // revision is a planned revision of a page.
 type revision struct {
@@ -81,7 +92,12 @@ func (s *Source) Plan(ctx context.Context, step func(stage string, done, total i
 	if s.db.cache != nil {
 		return nil, errors.New("gitsource: a source is planned once")
 	}
-	if err := s.db.index(ctx, func(done, total int) { step("indexing", done, total) }); err != nil {
+	x := indexer{
+		newHash: sha1.New, // the hashes only find objects in the operator's own source, so collisions need no detection
+		workers: min(runtime.GOMAXPROCS(0), maxWorkers),
+		step:    func(done, total int) { step("indexing", done, total) },
+	}
+	if err := s.db.index(ctx, x); err != nil {
 		return nil, err
 	}
 	p := &Plan{source: s, files: newFiles()}

@@ -76,7 +76,7 @@ func (s *Source) openBundle(path, branch string) error {
 	if err != nil {
 		return err
 	}
-	s.db.files = []packPart{{f, io.NewSectionReader(f, h.size, end-h.size)}}
+	s.db.files = []packPart{{f.Name(), io.NewSectionReader(f, h.size, end-h.size)}}
 	return s.choose(branch, h.refs)
 }
 
@@ -246,7 +246,7 @@ func (s *Source) addObjects(folder string, depth int) error {
 		if err != nil {
 			return err
 		}
-		s.db.files = append(s.db.files, packPart{f, io.NewSectionReader(f, 0, end)})
+		s.db.files = append(s.db.files, packPart{f.Name(), io.NewSectionReader(f, 0, end)})
 		if len(s.db.files) > maxPacks {
 			return fmt.Errorf("over %d packs. Run git gc in the repository", maxPacks)
 		}
