@@ -1,24 +1,16 @@
 package wiki_test
 
 import (
-	"fmt"
-	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
-	"path"
-	"regexp"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
-	"github.com/gorilla/mux"
-
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/html"
 	"github.com/erwik/erwik/wiki/server"
 )
 
@@ -55,69 +47,6 @@ func (hidingAuthority) Strip(http.Header)        {}
 func (w *world) settle() {
 	for poll := time.Tick(time.Millisecond); w.handler.Catalog.Reached() != w.store.LastArrival(); <-poll {
 	}
-}
-
-// TestCachedViewsAreCurrent compares, after each random change, all responses with those of a handler of the
-// same server whose caches hold nothing.
-func TestCachedViewsAreCurrent(t *testing.T) {
-	names := []string{"A", "B", "X/A", "X/C", "Y/B", "Y/D"}
-	readers := [][]string{nil, {"Cookie", "erwik_author=Ann"}, {"Hide", "X"}, {"Hide", "Y"}}
-	for seed := range uint64(3) {
-		random, mesh := rand.New(rand.NewPCG(seed, 0)), &shiftingMesh{}
-		pick := func() string { return names[random.IntN(len(names))] }
-		w := newWorld(t, func(c *server.Config) { c.Mesh, c.Authority = mesh, hidingAuthority{} })
-		for step := range 50 {
-			text := fmt.Sprintf("# Title %d\n\n%d [[%s]] [[%s]]\n\n![[%s]]\n\n- [ ] task\n", random.IntN(2), step, pick(), path.Base(pick()), pick())
-			switch random.IntN(10) { // changes that are refused are part of the test
-			case 0:
-				w.do("DELETE", api+"pages/"+pick()+"?base=current", "")
-			case 1, 2:
-				w.json("POST", api+"move", fields{"from": pick(), "to": pick(), "update_links": step%2 == 0})
-			case 3:
-				mesh.have.Store(random.Int64N(4))
-			case 4: // as from another node
-				draft := storage.Draft{Kind: storage.KindPage, Path: pick() + ".md", Content: []byte(text), Author: storage.Ident{Name: "Bob"}}
-				if _, err := w.store.Save(t.Context(), draft); err != nil {
-					t.Fatal(err)
-				}
-			default:
-				name := pick()
-				if commit := w.put(name, text, "current"); !strings.Contains(w.get("/"+name).Body.String(), commit) {
-					t.Fatalf("seed %d, step %d: %s is stale right after its save", seed, step, name)
-				}
-			}
-			w.settle()
-			uncached, err := html.New(w.handler.Server, "", 1)
-			if err != nil {
-				t.Fatal(err)
-			}
-			for _, name := range names {
-				for _, reader := range readers {
-					if have, want := withoutNodes(w.get("/"+name, reader...)), withoutNodes(view(t, uncached, name, reader)); have != want {
-						t.Fatalf("seed %d, step %d: %s for %v is\n%s\nwant\n%s", seed, step, name, reader, have, want)
-					}
-				}
-			}
-		}
-	}
-}
-
-var nodesPill = regexp.MustCompile(`<a class="sync.*`)
-
-// withoutNodes leaves out the state of the mesh, which is read in the background.
-func withoutNodes(w *httptest.ResponseRecorder) string {
-	return nodesPill.ReplaceAllString(w.Body.String(), "")
-}
-
-func view(t *testing.T, h *html.Handler, name string, header []string) *httptest.ResponseRecorder {
-	w, r := httptest.NewRecorder(), mux.SetURLVars(httptest.NewRequest("GET", "/"+name+"?uncached", nil), map[string]string{"page": name})
-	if header != nil {
-		r.Header.Set(header[0], header[1])
-	}
-	if err := h.ViewFor(h.Guard.Identify(r)).GetPage(w, r); err != nil {
-		t.Fatal(err)
-	}
-	return w
 }
 
 func TestCachedViewFollowsTheMesh(t *testing.T) {

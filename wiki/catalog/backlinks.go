@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"context"
 	"path"
 	"slices"
@@ -20,7 +21,8 @@ type Backlink struct {
 // Backlinks lists the pages that link to a page or file, which may be missing. They are
 // ordered by name, after a cursor. An empty next is the end.
 func (c *Catalog) Backlinks(ctx context.Context, name, after string, limit int) (all []Backlink, next string, err error) {
-	c.readGraph()
+	c.lookUpLinksTo(name)
+	c.mu.RLock()
 	linked := c.linkers(name)
 	at, found := slices.BinarySearchFunc(linked, &entry{name: after}, nameOrder)
 	if found {
@@ -29,50 +31,39 @@ func (c *Catalog) Backlinks(ctx context.Context, name, after string, limit int) 
 	if linked = linked[at:]; len(linked) > limit {
 		linked, next = linked[:limit], linked[limit-1].name
 	}
-	links := make([]int, len(linked))
+	numbers, links := make([]int, len(linked)), make([]link, len(linked))
 	for i, e := range linked {
 		at, _ := slices.BinarySearchFunc(e.leads, name, func(l lead, name string) int { return strings.Compare(l.to, name) })
-		links[i] = e.leads[at].link
+		numbers[i] = e.leads[at].link
+		if numbers[i] < len(e.links) { // otherwise it has just been edited
+			links[i] = e.links[numbers[i]]
+		}
 		all = append(all, Backlink{Name: page.Name(e.name), Title: e.title})
 	}
 	c.mu.RUnlock()
 	for i := range all {
-		if all[i].Context, err = c.contextOf(ctx, all[i].Name, links[i]); err != nil {
+		if all[i].Context, err = c.contextOf(ctx, all[i].Name, numbers[i], links[i]); err != nil {
 			return nil, "", err
 		}
 	}
 	return all, next, nil
 }
 
-// contextBytes is about how much text around links is kept.
-const contextBytes = 4 << 20
-
-// linkID is a link in a version of a page.
-type linkID struct {
-	from    page.Name
-	version string
-	number  int
-}
-
-// contextOf returns the text around a link of a page.
-func (c *Catalog) contextOf(ctx context.Context, from page.Name, link int) (around string, err error) {
-	id := linkID{from, c.pages.Version(from), link} // an edit after this line makes it outdated
-	if around, ok := c.contexts.Get(id); ok {
-		return around, nil
+// lookUpLinksTo looks up the stale links that can lead to a name. After a start, when all links are stale, it does
+// only a slice of them, so that no reader waits for long. Some may then be missing.
+func (c *Catalog) lookUpLinksTo(name string) {
+	if !c.loading.Load() {
+		c.lookUpStale()
+		return
 	}
-	p, err := c.pages.Page(ctx, from)
-	if err != nil {
-		return "", err
+	var linking []*entry
+	c.mu.RLock()
+	target := cmp.Or(c.byName[name], &entry{name: name})
+	for _, key := range keysOf(target) {
+		linking = append(linking, c.linking[key]...)
 	}
-	outline, err := c.markdown.Outline(ctx, p.Text)
-	if err != nil {
-		return "", err
-	}
-	if link < len(outline.Links) { // otherwise it has just been edited
-		around = outline.Context(outline.Links[link])
-	}
-	c.contexts.Put(id, around, len(around)+200)
-	return around, nil
+	c.mu.RUnlock()
+	c.whole.lookUpSlice(linking)
 }
 
 // keysOf returns the last parts of the names of a page or file, in lower case.

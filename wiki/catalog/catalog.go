@@ -12,7 +12,10 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/scoped"
+	"github.com/erwik/erwik/wiki/internal/snapshot"
+	"github.com/erwik/erwik/wiki/internal/stamp"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -22,8 +25,10 @@ import (
 type Catalog struct {
 	pages         *page.Service
 	reads, writes *route.Scope // see Within
-	// Watch gets each page that is entered. It may only be set before Load.
+	// Watch gets each page that is entered, except from the snapshot. It may only be set before Load.
 	Watch func(*page.Page)
+	// Snapshot spares Load the parsing of pages. It may be nil, and may only be set before Load.
+	Snapshot *snapshot.File
 	// Readers is asked before a move or a link takes text to another name. It is nil without access rules.
 	Readers *scoped.Readers
 	*entries
@@ -34,12 +39,15 @@ type entries struct {
 	whole    *Catalog // the view that hides nothing
 	markdown *markdown.Renderer
 	loaded   chan struct{} // closed when all pages were read
+	loading  atomic.Bool   // Load is running, and looks up the links itself
 	contexts *lru.Cache[linkID, string]
 	names    atomic.Uint64 // changes when a name or an alias comes or goes
+	stamps   *stamp.Table
 
 	mu      sync.RWMutex  // guards all below
 	reached uint64        // position in the change feed
 	news    chan struct{} // closed when reached changes
+	unsaved int           // how many pages were parsed since the snapshot
 	index
 	graph
 	ordered *btree.BTreeG[*entry]
@@ -53,7 +61,9 @@ const maxTitle = 200
 // entry is a page, or a file with its name below [page.FilesFolder].
 type entry struct {
 	name    string
-	key     string // the order of pages
+	folded  string       // the name in lower case; index.add sets it
+	key     string       // the order of pages
+	head    storage.Hash // what was parsed; zero if the page stays out of snapshots
 	title   string
 	aliases []string
 	tags    []string
@@ -61,11 +71,18 @@ type entry struct {
 	leads   []lead // where the links lead, each name once and in their order
 }
 
-// link is what the catalog keeps of a [markdown.Reference], in less than a third of its size.
+// newEntry returns the entry of a page that has not been parsed.
+func newEntry(name page.Name) *entry {
+	return &entry{name: string(name), key: orderOf(string(name)), title: name.Title()}
+}
+
+// link is what the catalog keeps of a [markdown.Reference], in less than half of its size.
 type link struct {
-	text  string // the target, then the label
-	label int32  // where the label begins
-	wiki  bool
+	text    string // the target, then the label
+	label   int32  // where the label begins
+	start   int32  // where the link stands in its page
+	context uint32 // checksum of the words around it
+	wiki    bool
 }
 
 func (l link) reference() markdown.Reference {
@@ -78,8 +95,8 @@ func New(pages *page.Service, renderer *markdown.Renderer) *Catalog {
 	c := &Catalog{pages: pages}
 	c.entries = &entries{
 		whole: c, markdown: renderer, loaded: make(chan struct{}), news: make(chan struct{}),
-		contexts: lru.New[linkID, string](contextBytes, nil),
-		index:    newIndex(), graph: newGraph(),
+		contexts: lru.New[linkID, string](contextBytes, nil), stamps: stamp.NewTable(),
+		index: newIndex(), graph: newGraph(),
 		ordered: btree.NewG(32, func(a, b *entry) bool { return a.key < b.key }),
 		tags:    make(map[string]*tag), folders: make(map[string]int),
 	}
@@ -88,6 +105,14 @@ func New(pages *page.Service, renderer *markdown.Renderer) *Catalog {
 
 // Names returns a number that changes whenever links could lead elsewhere.
 func (c *Catalog) Names() uint64 { return c.names.Load() }
+
+// Stamps returns the table in which the catalog notes its changes, with all that it has entered so far.
+func (c *Catalog) Stamps() *stamp.Table {
+	if !c.loading.Load() {
+		c.lookUpStale()
+	}
+	return c.stamps
+}
 
 // Heading returns the title of a page, or "" if that only repeats its name.
 func (c *Catalog) Heading(name page.Name) string {
@@ -105,39 +130,61 @@ func (c *Catalog) Apply(ctx context.Context, p *page.Page) error {
 	if !p.File && c.Watch != nil {
 		c.Watch(p)
 	}
+	defer c.stamps.Touch(stamp.Heads, name)
 	if !p.Live {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		c.remove(c.byName[name])
 		return nil
 	}
-	e := &entry{name: name, key: orderOf(name), title: p.Name.Title()}
-	if !p.File {
-		outline, err := c.markdown.Outline(ctx, p.Text)
-		if err != nil {
-			return err
-		}
-		if outline.Title != "" {
-			e.title = strings.ToValidUTF8(outline.Title[:min(len(outline.Title), maxTitle)], "")
-		}
-		e.aliases, e.tags = outline.Properties.Aliases, outline.Tags()
-		e.links = make([]link, len(outline.Links))
-		for i, l := range outline.Links {
-			e.links[i] = link{l.Target + l.Label, int32(len(l.Target)), l.Wiki}
-		}
+	e, err := c.parse(ctx, p)
+	if err != nil {
+		return err
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	old := c.byName[name]
-	if old != nil && slices.Equal(old.aliases, e.aliases) {
-		c.unlink(old)
-		old.title, old.tags, old.links = e.title, e.tags, e.links
-		c.link(old)
-	} else {
-		c.remove(old)
-		c.add(e)
+	c.put(e)
+	if !e.head.IsZero() {
+		c.unsaved++
 	}
 	return nil
+}
+
+// parse returns the entry of a live page or file.
+func (c *Catalog) parse(ctx context.Context, p *page.Page) (*entry, error) {
+	e := newEntry(p.Name)
+	if p.File {
+		return e, nil
+	}
+	outline, err := c.markdown.Outline(ctx, p.Text)
+	if err != nil {
+		return nil, err
+	}
+	if outline.Title != "" {
+		e.title = strings.ToValidUTF8(outline.Title[:min(len(outline.Title), maxTitle)], "")
+	}
+	e.aliases, e.tags = outline.Properties.Aliases, outline.Tags()
+	e.links = make([]link, len(outline.Links))
+	for i, l := range outline.Links {
+		e.links[i] = link{l.Target + l.Label, int32(len(l.Target)), int32(l.Start), contextSum(outline.Context(l)), l.Wiki}
+	}
+	if c.mayKeep(p) {
+		e.head = p.Heads[0]
+	}
+	return e, nil
+}
+
+// put enters a page, in place of its old state. The caller holds the lock.
+func (c *Catalog) put(e *entry) {
+	old := c.byName[e.name]
+	if old == nil || !slices.Equal(old.aliases, e.aliases) {
+		c.remove(old)
+		c.add(e)
+		return
+	}
+	c.unlink(old)
+	old.head, old.title, old.tags, old.links = e.head, e.title, e.tags, e.links
+	c.link(old)
 }
 
 // add enters a new page. The caller holds the lock.
@@ -174,9 +221,15 @@ func (c *Catalog) remove(e *entry) {
 func (c *Catalog) turn(e *entry) {
 	for _, key := range keysOf(e) {
 		c.staleKeys[key] = true
+		c.stamps.Touch(stamp.Names, key)
 	}
+	c.hasStale.Store(true)
+	c.stamps.Touch(stamp.Names, topKey(e.name))
 	c.names.Add(1)
 }
+
+// topKey returns the key that stands for all names in the outermost folder of a name.
+func topKey(name string) string { return name[:strings.IndexByte(name, '/')+1] }
 
 // count adds n to all folders of a page.
 func (c *Catalog) count(name string, n int) {
@@ -193,6 +246,8 @@ func (c *Catalog) count(name string, n int) {
 // link enters the tags and links of a page.
 func (c *Catalog) link(e *entry) {
 	c.stale[e] = true
+	c.hasStale.Store(true)
+	c.stamps.Touch(stamp.Around, e.name)
 	for _, l := range e.links {
 		for _, key := range linkKeys(l.reference()) {
 			insert(c.linking, key, e, nameOrder)
@@ -209,6 +264,10 @@ func (c *Catalog) link(e *entry) {
 
 // unlink forgets the tags and links of a page.
 func (c *Catalog) unlink(e *entry) {
+	c.stamps.Touch(stamp.Around, e.name)
+	for _, l := range e.leads {
+		c.stamps.Touch(stamp.Around, l.to)
+	}
 	for _, l := range e.links {
 		for _, key := range linkKeys(l.reference()) {
 			drop(c.linking, key, e, nameOrder)

@@ -17,5 +17,6 @@
 //
 // An edit costs as much as the page has links. A new or deleted page also costs as much as
 // there are links with its short name. A lookup or a list does not depend on the number of
-// pages; only [Catalog.Suggest] looks at all of them.
+// pages; only [Catalog.Suggest] looks at all of them. A start parses the pages that
+// the snapshot lacks, and looks up all links.
 package catalog

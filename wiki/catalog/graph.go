@@ -2,11 +2,14 @@ package catalog
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/google/btree"
 
+	"github.com/erwik/erwik/wiki/internal/stamp"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/starter"
 )
@@ -20,6 +23,7 @@ type graph struct {
 	orphans   *btree.BTreeG[listed]
 	stale     map[*entry]bool // pages whose links must be looked up again
 	staleKeys map[string]bool // all pages with such links are stale
+	hasStale  atomic.Bool     // one of those two has entries; it may be read without the lock
 }
 
 // lead says where a link of a page leads.
@@ -46,50 +50,86 @@ func newGraph() graph {
 
 // readGraph locks the catalog for reading, once all stale links were looked up.
 func (c *Catalog) readGraph() {
+	c.lookUpStale()
 	c.mu.RLock()
-	if len(c.stale)+len(c.staleKeys) > 0 {
-		c.mu.RUnlock()
-		c.mu.Lock()
-		c.whole.lookUpLinks()
-		c.mu.Unlock()
-		c.mu.RLock()
+}
+
+// sliceLinks is about how many links are looked up before others get the lock.
+const sliceLinks = 500
+
+// lookUpStale looks up the links that are stale now.
+func (c *Catalog) lookUpStale() {
+	if !c.hasStale.Load() {
+		return
+	}
+	for left := c.staleEntries(); ; {
+		left = c.whole.lookUpSlice(left)
+		if len(left) == 0 {
+			return
+		}
 	}
 }
 
-func (c *Catalog) lookUpLinks() {
+// staleEntries returns the pages whose links must be looked up again.
+func (c *Catalog) staleEntries() []*entry {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	for key := range c.staleKeys {
 		for _, e := range c.linking[key] {
 			c.stale[e] = true
 		}
 	}
-	for e := range c.stale {
-		var leads []lead
-		from := &links{c.index, c, page.Name(e.name)}
-		for i, l := range e.links {
-			to, exists := l.reference().Find(from)
-			if !exists && to != "" {
-				to = cmp.Or(string(c.pages.RenamedTo(page.Name(to))), to)
-			}
-			if to != "" && to != e.name {
-				leads = append(leads, lead{to, i})
-			}
-		}
-		slices.SortStableFunc(leads, func(a, b lead) int { return strings.Compare(a.to, b.to) })
-		leads = slices.CompactFunc(leads, func(a, b lead) bool { return a.to == b.to })
-		if !slices.Equal(leads, e.leads) {
-			c.setLeads(e, leads)
+	c.staleKeys = make(map[string]bool) // a cleared map would keep its size
+	return slices.Collect(maps.Keys(c.stale))
+}
+
+// lookUpSlice looks up the stale links of the first pages, and returns the other pages.
+func (c *Catalog) lookUpSlice(pages []*entry) (left []*entry) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for links := 0; links < sliceLinks && len(pages) > 0; pages = pages[1:] {
+		if e := pages[0]; c.stale[e] {
+			c.lookUpLinks(e)
+			delete(c.stale, e)
+			links += 1 + len(e.links)
 		}
 	}
-	c.stale, c.staleKeys = make(map[*entry]bool), make(map[string]bool) // cleared maps would keep their size
+	if len(c.stale)+len(c.staleKeys) == 0 {
+		c.stale = make(map[*entry]bool)
+		c.hasStale.Store(false)
+	}
+	return pages
+}
+
+// lookUpLinks finds where the links of a page lead. The caller holds the lock.
+func (c *Catalog) lookUpLinks(e *entry) {
+	var leads []lead
+	from := &links{finder: c.index, catalog: c, from: page.Name(e.name)}
+	for i, l := range e.links {
+		to, exists := l.reference().Find(from)
+		if !exists && to != "" {
+			to = cmp.Or(string(c.pages.RenamedTo(page.Name(to))), to)
+		}
+		if to != "" && to != e.name {
+			leads = append(leads, lead{to, i})
+		}
+	}
+	slices.SortStableFunc(leads, func(a, b lead) int { return strings.Compare(a.to, b.to) })
+	leads = slices.CompactFunc(leads, func(a, b lead) bool { return a.to == b.to })
+	if !slices.Equal(leads, e.leads) {
+		c.setLeads(e, leads)
+	}
 }
 
 // setLeads enters where the links of a page lead.
 func (c *Catalog) setLeads(e *entry, leads []lead) {
 	for _, l := range e.leads {
 		c.relist(l.to, func() { drop(c.linked, l.to, e, nameOrder) })
+		c.stamps.Touch(stamp.Around, l.to)
 	}
 	for _, l := range leads {
 		c.relist(l.to, func() { insert(c.linked, l.to, e, nameOrder) })
+		c.stamps.Touch(stamp.Around, l.to)
 	}
 	e.leads = leads
 }

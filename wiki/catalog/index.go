@@ -27,8 +27,9 @@ func newIndex() index {
 
 func (x index) add(e *entry) {
 	x.byName[e.name] = e
-	insert(x.byFold, strings.ToLower(e.name), e, compare)
-	insert(x.byEnd, lastPart(strings.ToLower(e.name)), e, compare)
+	e.folded = strings.ToLower(e.name)
+	insert(x.byFold, e.folded, e, compare)
+	insert(x.byEnd, lastPart(e.folded), e, compare)
 	for _, alias := range e.aliases {
 		insert(x.byAlias, strings.ToLower(alias), e, compare)
 	}
@@ -36,8 +37,8 @@ func (x index) add(e *entry) {
 
 func (x index) remove(e *entry) {
 	delete(x.byName, e.name)
-	drop(x.byFold, strings.ToLower(e.name), e, compare)
-	drop(x.byEnd, lastPart(strings.ToLower(e.name)), e, compare)
+	drop(x.byFold, e.folded, e, compare)
+	drop(x.byEnd, lastPart(e.folded), e, compare)
 	for _, alias := range e.aliases {
 		drop(x.byAlias, strings.ToLower(alias), e, compare)
 	}
@@ -91,11 +92,11 @@ func (x index) best(q lookup, hidden map[string]bool) match {
 	if q.file {
 		root = page.FilesFolder
 	}
-	end := lastPart(folded)
+	end, suffix := lastPart(folded), "/"+folded
 	for fit, list := range [...][]*entry{x.byFold[root+folded], x.byEnd[end], x.byAlias[folded]} {
 		fits := func(e *entry) bool {
 			return !hidden[e.name] && q.within.Has(e.name) && (fit == otherCapitals ||
-				e.isFile() == q.file && (fit == sameAlias || end == folded || strings.HasSuffix(strings.ToLower(e.name), "/"+folded)))
+				e.isFile() == q.file && (fit == sameAlias || end == folded || strings.HasSuffix(e.folded, suffix)))
 		}
 		for folder := q.folder; len(list) > 0; folder = page.Name(folder).Folder() {
 			shared := strings.TrimPrefix(folder+"/", "/")

@@ -8,6 +8,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/stamp"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -19,23 +20,49 @@ type finder interface {
 	find(q lookup) (name string, ok bool)
 }
 
+// shown finds pages and files for a text that is shown, and notes on which names the answers depend.
+type shown struct {
+	*Catalog
+	targets *stamp.Inputs
+}
+
 // exists implements finder. It asks the store, because the catalog may be behind.
-func (c *Catalog) exists(name string) bool { return c.pages.Exists(name) }
+func (s shown) exists(name string) bool {
+	s.targets.Add(stamp.Names, lastPart(strings.ToLower(name)))
+	exists := s.pages.Exists(name)
+	if !exists { // the catalog does not notice a page that is back before it has seen it go
+		s.targets.Add(stamp.Heads, name)
+	}
+	return exists
+}
 
 // find implements finder.
-func (c *Catalog) find(q lookup) (name string, ok bool) {
-	c.mu.RLock()
-	defer c.mu.RUnlock()
-	return c.index.find(q)
+func (s shown) find(q lookup) (name string, ok bool) {
+	s.targets.Add(stamp.Names, lastPart(strings.ToLower(q.target)))
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.index.find(q)
 }
 
 // LinksOf returns what resolves the links of a page.
-func (c *Catalog) LinksOf(from page.Name) markdown.Links { return &links{c, c, from} }
+func (c *Catalog) LinksOf(from page.Name) markdown.Links { return c.TracedLinksOf(from, stamp.Trace{}) }
+
+// TracedLinksOf is LinksOf for one goroutine. It adds the inputs of all answers to a trace.
+func (c *Catalog) TracedLinksOf(from page.Name, trace stamp.Trace) markdown.Links {
+	return &links{finder: shown{c, trace.Targets}, catalog: c, from: from, trace: trace}
+}
 
 type links struct {
 	finder
 	catalog *Catalog
 	from    page.Name
+	trace   stamp.Trace
+}
+
+// isShown is false for the index of links, and for the plan of a move.
+func (l *links) isShown() bool {
+	_, is := l.finder.(shown)
+	return is
 }
 
 // Resolve implements markdown.Links.
@@ -69,9 +96,9 @@ func (l *links) Resolve(target string, wiki bool) (string, bool) {
 		return "", false
 	}
 	name, err := page.ParseName(withoutSuffix(names[0]))
-	isShown := l.finder == finder(l.catalog) // the index of links does not depend on rules
-	if err == nil && isShown && wiki && !strings.ContainsAny(target[:1], "/.") {
-		name = l.catalog.PlaceOf(l.from, name)
+	// The index of links does not depend on rules.
+	if err == nil && l.isShown() && wiki && !strings.ContainsAny(target[:1], "/.") {
+		name = l.catalog.placeOf(l.from, name, l.trace.Targets)
 	}
 	return string(name), err == nil
 }
@@ -111,16 +138,20 @@ func (l *links) readings(target string, wiki bool) (names []string) {
 
 // Rival implements markdown.Ambiguities.
 func (l *links) Rival(target string) string {
+	target = norm.NFC.String(withoutSuffix(target))
+	l.trace.Targets.Add(stamp.Names, lastPart(strings.ToLower(target)))
 	l.catalog.mu.RLock()
 	defer l.catalog.mu.RUnlock()
-	return l.catalog.index.rival(lookup{norm.NFC.String(withoutSuffix(target)), false, l.from.Folder(), l.catalog.reads})
+	return l.catalog.index.rival(lookup{target, false, l.from.Folder(), l.catalog.reads})
 }
 
 // indexNames are the pages that stand for their folder, the preferred one first.
 var indexNames = []string{"index", "_index", "README"}
 
 // IndexOf returns the page that stands for a folder, or "".
-func (c *Catalog) IndexOf(folder string) page.Name { return page.Name(indexOf(c, folder)) }
+func (c *Catalog) IndexOf(folder string) page.Name {
+	return page.Name(indexOf(shown{Catalog: c}, folder))
+}
 
 func indexOf(f finder, folder string) string {
 	for _, index := range indexNames {
@@ -151,10 +182,19 @@ func withoutSuffix(name string) string {
 
 // Exists implements markdown.Links.
 func (l *links) Exists(name string) bool {
-	if l.finder == finder(l.catalog) { // not the plan of a move
-		return l.catalog.pages.Leads(name)
+	if !l.isShown() {
+		return l.exists(name)
 	}
-	return l.exists(name)
+	pages := l.catalog.pages
+	l.trace.Pages.Add(stamp.Heads, name)
+	if l.exists(name) {
+		return true
+	}
+	if !pages.Holds(page.Name(name)) {
+		return false
+	}
+	l.trace.Pages.AddAny() // an old name leads wherever its page has gone
+	return pages.Leads(name)
 }
 
 // Page implements markdown.Links.
@@ -163,12 +203,13 @@ func (l *links) Page() string { return string(l.from) }
 // Read implements markdown.Links.
 func (l *links) Read(ctx context.Context, name string) (markdown.Source, error) {
 	found := page.Name(name)
+	l.trace.Pages.Add(stamp.Heads, name)
 	version := l.catalog.pages.Version(found) // an edit after this line makes it outdated
 	p, err := l.catalog.pages.Page(ctx, found)
 	if err != nil {
 		return markdown.Source{}, err
 	}
-	return markdown.Source{Text: p.Text, Version: version, Links: l.catalog.LinksOf(found)}, nil
+	return markdown.Source{Text: p.Text, Version: version, Links: l.catalog.TracedLinksOf(found, l.trace)}, nil
 }
 
 // File implements markdown.Links.

@@ -4,50 +4,85 @@ import (
 	"context"
 	"runtime/debug"
 
+	"github.com/erwik/erwik/wiki/internal/snapshot"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/starter"
 )
 
 // Load enters all pages and files. Call it once, before the changes since its start.
 func (c *Catalog) Load(ctx context.Context) error {
-	for _, name := range starter.Names() {
+	c.loading.Store(true)
+	defer c.loading.Store(false)
+	unparsed, err := c.enterNames(ctx) // first, so that short links work while the pages are parsed
+	if err != nil {
+		return err
+	}
+	if err := c.enterFiles(ctx); err != nil {
+		return err
+	}
+	for _, name := range append(unparsed, starter.Names()...) {
 		if err := c.read(ctx, name); err != nil {
 			return err
 		}
 	}
-	for after := ""; ; {
+	left := c.lookUpSlice(c.staleEntries()) // all links of a small wiki
+	close(c.loaded)
+	for len(left) > 0 && ctx.Err() == nil {
+		left = c.lookUpSlice(left)
+	}
+	debug.FreeOSMemory() // the snapshot or the texts of all pages were in memory
+	return nil
+}
+
+// enterNames enters the pages that the snapshot knows, and the bare names of the others. It returns those.
+func (c *Catalog) enterNames(ctx context.Context) (unparsed []page.Name, err error) {
+	var kept map[string]*snapshot.Entry
+	if c.Snapshot != nil {
+		kept = c.Snapshot.Read()
+	}
+	for after := ""; ctx.Err() == nil; {
 		list, next, err := c.pages.Pages("", after, page.MaxList)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		for _, p := range list {
-			if err := c.read(ctx, p.Name); err != nil {
-				return err
+			if k := kept[string(p.Name)]; k != nil && len(p.Heads) == 1 && p.Heads[0].Hash == k.Head {
+				c.enter(restored(k))
+			} else {
+				c.enter(newEntry(p.Name))
+				unparsed = append(unparsed, p.Name)
 			}
+			delete(kept, string(p.Name))
 		}
-		if after = next; next == "" {
-			break
+		if next == "" {
+			return unparsed, nil
 		}
+		after = next
 	}
-	for after := ""; ; {
+	return nil, ctx.Err()
+}
+
+func (c *Catalog) enterFiles(ctx context.Context) error {
+	for after := ""; ctx.Err() == nil; {
 		list, next, err := c.pages.Files("", after, page.MaxList)
 		if err != nil {
 			return err
 		}
 		for _, f := range list {
-			if err := c.Apply(ctx, &page.Page{Name: page.Name(f.Name.Shown()), View: &page.View{Live: true}, File: true}); err != nil {
-				return err
-			}
+			c.enter(newEntry(page.Name(f.Name.Shown())))
 		}
-		if after = next; next == "" {
-			break
+		if next == "" {
+			return nil
 		}
+		after = next
 	}
-	c.readGraph() // the first reader need not wait for it
-	c.mu.RUnlock()
-	debug.FreeOSMemory() // the texts of all pages were in memory
-	close(c.loaded)
-	return nil
+	return ctx.Err()
+}
+
+func (c *Catalog) enter(e *entry) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.put(e)
 }
 
 func (c *Catalog) read(ctx context.Context, name page.Name) error {
@@ -93,3 +128,12 @@ func (c *Catalog) await(ctx context.Context, position uint64) error {
 
 // Loaded is closed when the catalog has all pages.
 func (c *Catalog) Loaded() <-chan struct{} { return c.loaded }
+
+func (c *Catalog) isLoaded() bool {
+	select {
+	case <-c.loaded:
+		return true
+	default:
+		return false
+	}
+}

@@ -77,7 +77,9 @@ func (p *movePlan) leads(l markdown.Reference, from, renamed page.Name) (was, wa
 	return was, want, name == want
 }
 
-func (m *moving) linksOf(from page.Name) markdown.Links { return &links{m, m.Catalog, from} }
+func (m *moving) linksOf(from page.Name) markdown.Links {
+	return &links{finder: m, catalog: m.Catalog, from: from}
+}
 
 // linkingPages returns the pages that do not move, and have links that a move concerns: to
 // moved pages, or to pages whose short names moved ones take over.

@@ -97,7 +97,7 @@ func (c *Catalog) LinkedFiles(name page.Name) (files []page.Name) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	if e := c.byName[string(name)]; e != nil {
-		from := &links{c.index, c, name}
+		from := &links{finder: c.index, catalog: c, from: name}
 		for _, l := range e.links {
 			if to, _ := l.reference().Find(from); strings.HasPrefix(to, page.FilesFolder) {
 				files = append(files, page.Name(to))

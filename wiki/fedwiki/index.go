@@ -14,12 +14,20 @@ import (
 
 // Index finds pages by their slugs. Its methods may be called concurrently.
 type Index struct {
+	// Fill is called before each question, so that it can enter the pages at the first one. It may be nil.
+	Fill  func()
 	scope *route.Scope
 	*entries
 }
 
 // Within returns the part of the index that a reader may see.
-func (x *Index) Within(scope *route.Scope) *Index { return &Index{scope, x.entries} }
+func (x *Index) Within(scope *route.Scope) *Index { return &Index{x.Fill, scope, x.entries} }
+
+func (x *Index) fill() {
+	if x.Fill != nil {
+		x.Fill()
+	}
+}
 
 // entries is the state that all views of an index share.
 type entries struct {
@@ -89,6 +97,7 @@ func (x *Index) Remove(name string) {
 
 // Find returns the page with a slug. If several have it, a page with this title counts before one in a folder.
 func (x *Index) Find(slug string) (name string, ok bool) {
+	x.fill()
 	x.mu.RLock()
 	defer x.mu.RUnlock()
 	names := slices.DeleteFunc(slices.Clone(x.bySlug[slug]), func(name string) bool { return !x.scope.Has(name) })
@@ -105,6 +114,7 @@ func (x *Index) Find(slug string) (name string, ok bool) {
 
 // List returns up to limit pages, the last changed first.
 func (x *Index) List(limit int) []Entry {
+	x.fill()
 	x.mu.RLock()
 	all := make([]Entry, 0, len(x.pages))
 	for name, e := range x.pages {

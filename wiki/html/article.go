@@ -23,7 +23,7 @@ func (h *Handler) article(r *http.Request, p *page.Page, doc *markdown.Document)
 	if err != nil {
 		return nil, err
 	}
-	show := h.around(r, p, doc)
+	show := h.around(r, h.pageChrome(r, p.Name, ""), p, doc)
 	show.Body = template.HTML(body)
 	if p.Starter { // its commands are for this node
 		show.Body = template.HTML(strings.ReplaceAll(string(doc.HTML), "--data DIR", "--data "+template.HTMLEscapeString(h.DataDir(r))))
@@ -32,8 +32,8 @@ func (h *Handler) article(r *http.Request, p *page.Page, doc *markdown.Document)
 }
 
 // around returns a page without its text.
-func (h *Handler) around(r *http.Request, p *page.Page, doc *markdown.Document) *web.Page {
-	show := &web.Page{Chrome: h.pageChrome(r, p.Name, ""), Base: JoinBase(p.Heads)}
+func (h *Handler) around(r *http.Request, chrome *web.Chrome, p *page.Page, doc *markdown.Document) *web.Page {
+	show := &web.Page{Chrome: chrome, Base: JoinBase(p.Heads)}
 	show.Tasks = bytes.Contains(doc.HTML, []byte(`type="checkbox"`)) && h.mayWrite(r, p.Name)
 	show.Chrome.Contents = contentsOf(doc)
 	setHeading(show, doc)

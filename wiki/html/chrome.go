@@ -3,17 +3,13 @@ package html
 import (
 	"encoding/json"
 	"fmt"
-	"html/template"
 	"net"
 	"net/http"
-	"slices"
 	"strings"
 	"sync"
 	"time"
 
-	"github.com/erwik/erwik/internal/lib/budget"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/markdown"
@@ -28,16 +24,21 @@ func (h *Handler) Chrome(r *http.Request, title string) *web.Chrome { return h.f
 
 // frame returns the frame of a page. The menu is open as far as a wiki page.
 func (h *Handler) frame(r *http.Request, title, open string) *web.Chrome {
-	reader := h.reader(r)
-	c := &web.Chrome{Title: title, Me: reader.name, Account: reader.account, Team: h.Team, Node: h.NodeName, Pages: h.Catalog.Count(""), Tree: h.menu(open), NoIndex: true}
+	c := h.bareChrome(r, title)
+	c.Pages, c.Tree = h.Catalog.Count(""), h.menu(open)
 	h.surroundings().fill(c)
 	return c
 }
 
+// bareChrome returns a frame without its [navigation] and [surroundings].
+func (h *Handler) bareChrome(r *http.Request, title string) *web.Chrome {
+	reader := h.reader(r)
+	return &web.Chrome{Title: title, Me: reader.name, Account: reader.account, Team: h.Team, Node: h.NodeName, NoIndex: true}
+}
+
 // surroundings is what the frame of every page shows of the wiki and the mesh. Cached views compare it, so
-// whatever else the frame comes to show belongs here or in [reader].
+// whatever else the frame comes to show belongs here, in [reader] or in [navigation].
 type surroundings struct {
-	names     uint64 // stands for the menu and the number of pages
 	nodes     web.State
 	conflicts int
 	services  bool
@@ -45,7 +46,7 @@ type surroundings struct {
 }
 
 func (h *Handler) surroundings() surroundings {
-	return surroundings{h.Catalog.Names(), h.nodes.get(h), h.Conflicts(), h.hasServices(), h.Credits != nil && h.Credits()}
+	return surroundings{h.nodes.get(h), h.Conflicts(), h.hasServices(), h.Credits != nil && h.Credits()}
 }
 
 func (s surroundings) fill(c *web.Chrome) {
@@ -63,6 +64,12 @@ func (h *Handler) hasServices() bool {
 // pageChrome returns the frame of a wiki page.
 func (h *Handler) pageChrome(r *http.Request, name page.Name, active string) *web.Chrome {
 	c := h.frame(r, name.Title(), string(name))
+	h.describePage(c, r, name, active)
+	return c
+}
+
+// describePage fills in what a frame shows of its wiki page.
+func (h *Handler) describePage(c *web.Chrome, r *http.Request, name page.Name, active string) {
 	c.Page, c.URL, c.Active, c.NoIndex = string(name), server.PageURL(name), active, active != ""
 	c.Locked = h.Principal.User != "" && !h.mayWrite(r, name)
 	c.Closed = h.Readers.IsClosed(string(name)) && h.Principal.Reads.Has(string(name))
@@ -77,78 +84,6 @@ func (h *Handler) pageChrome(r *http.Request, name page.Name, active string) *we
 			folder += "/"
 		}
 	}
-	return c
-}
-
-const (
-	maxRootBranches = 60 // entries of the menu
-	maxBranches     = 30 // entries of an open folder
-)
-
-// menu is the list of pages beside a page, for a state of the catalog.
-type menu struct {
-	names   uint64
-	heading string // of the open page
-	html    template.HTML
-}
-
-// menuCacheBytes bounds the menus that are kept, because writing one takes longer than the rest of a page.
-const menuCacheBytes = budget.Menus
-
-// menu returns the list of pages, open as far as a page.
-func (h *Handler) menu(open string) template.HTML {
-	names, heading := h.Catalog.Names(), h.Catalog.Heading(page.Name(open))
-	key := h.scoped(page.Name(open))
-	if m, ok := h.menus.Get(key); ok && m.names == names && m.heading == heading {
-		return m.html
-	}
-	html, err := h.Web.Tree(h.tree("", open, heading))
-	if err != nil {
-		h.Log.Error("menu", "err", err)
-		return ""
-	}
-	h.menus.Put(key, menu{names, heading, html}, len(html)+len(open))
-	return html
-}
-
-// tree returns the menu below a folder, open as far as a page, which has this heading.
-func (h *Handler) tree(folder, open, heading string) (all []web.Branch) {
-	limit := maxRootBranches
-	if folder != "" {
-		limit = maxBranches
-	}
-	children, next := h.Catalog.Children(folder, "", limit)
-	here, _, below := strings.Cut(strings.TrimPrefix(open, folder+"/"), "/")
-	if folder == "" {
-		here, _, below = strings.Cut(open, "/")
-	}
-	isHere := func(c catalog.Child) bool { return c.Name == here }
-	if next != "" && here != "" && !slices.ContainsFunc(children, isHere) {
-		all = append(all, web.Branch{Link: web.Link{URL: folderURL(folder), Text: "Earlier pages, from " + firstLetter(children[0].Name)}})
-		children, _ = h.Catalog.ChildrenFrom(folder, here, limit)
-	}
-	for _, c := range children {
-		b := web.Branch{Link: web.Link{URL: markdown.URL(c.Path), Text: c.Name}, Pages: c.Pages, Current: c.Path == open}
-		if b.Current {
-			b.Title = heading
-		}
-		if b.Open = isHere(c) && open != "" && c.Pages > 0; b.Open && (below || c.Pages <= maxBranches) {
-			b.Below = h.tree(c.Path, open, heading)
-		}
-		all = append(all, b)
-	}
-	if next != "" {
-		all = append(all, web.Branch{Link: web.Link{URL: folderURL(folder), Text: "All " + web.Plural(h.Catalog.Count(folder), "page")}})
-	}
-	return all
-}
-
-// folderURL returns the address that lists a folder, even if a page has its name.
-func folderURL(folder string) string {
-	if folder == "" {
-		return "/-/pages"
-	}
-	return "/-/pages?in=" + strings.TrimPrefix(markdown.URL(folder), "/")
 }
 
 // Revision describes a commit for a list.

@@ -1,8 +1,8 @@
 // Package html serves pages, forms and lists for people.
 //
 // Package markdown renders the texts, and package web the pages around them. Whole responses
-// are cached by what the reader may see; each view checks that their inputs are current. The state of the
-// nodes is read in the background, so that no page waits for the mesh.
+// are cached by what the reader may see; each view checks that their inputs are current, mostly by package stamp.
+// The state of the nodes is read in the background, so that no page waits for the mesh.
 package html
 
 import (
@@ -32,7 +32,8 @@ type caches struct {
 	views    *lru.Cache[viewKey, *cachedView]
 	buffers  sync.Pool
 	rendered *lru.Cache[scopedName, *cachedPage]
-	menus    *lru.Cache[scopedName, menu] // by the page that is open
+	menus    *lru.Cache[levelKey, menuLevel]
+	forms    *lru.Cache[int, string] // see findForm
 	rows     *lru.Cache[manyKey, many]
 	renders  chan struct{} // slots for pages that are rendered
 	nodes    nodesState
@@ -48,7 +49,8 @@ func New(s *server.Server, site string, cacheBytes int) (*Handler, error) {
 	cacheBytes = cmp.Or(cacheBytes, defaultCacheBytes)
 	h := &Handler{Server: s, Web: writer, caches: &caches{
 		handlers: lru.New[route.Principal, *Handler](cachedHandlers, nil),
-		menus:    lru.New[scopedName, menu](menuCacheBytes, nil), rows: lru.New[manyKey, many](keptRows, nil),
+		menus:    lru.New[levelKey, menuLevel](menuCacheBytes, nil), rows: lru.New[manyKey, many](keptRows, nil),
+		forms:   lru.New[int, string](keptForms, nil),
 		renders: make(chan struct{}, maxRenders), buffers: sync.Pool{New: func() any { return new(bytes.Buffer) }},
 		rendered: lru.New[scopedName, *cachedPage](cacheBytes, nil), views: lru.New[viewKey, *cachedView](viewCacheFactor*cacheBytes, nil),
 	}}

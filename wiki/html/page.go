@@ -133,7 +133,7 @@ func (h *Handler) livePage(w http.ResponseWriter, r *http.Request, p *page.Page)
 	if err != nil {
 		return err
 	}
-	if r.URL.RawQuery == "" && !p.Starter && !hasLists(text.doc.HTML) {
+	if r.URL.RawQuery == "" && !p.Starter && !h.reader(r).account.Outside && !hasLists(text.doc.HTML) {
 		return h.serveAndCache(w, r, p, text)
 	}
 	show, err := h.article(r, p, text.doc)

@@ -6,11 +6,11 @@ import (
 	"html/template"
 	"net/http"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/stamp"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -41,13 +41,10 @@ func (h *Handler) Preview(w http.ResponseWriter, r *http.Request) error {
 type cachedPage struct {
 	heads      []storage.Hash
 	doc        *markdown.Document
-	names      uint64 // state of the catalog at that time
+	trace      stamp.Trace
 	lineBreaks bool
 	rules      <-chan struct{} // closed when rights change, on which links to missing pages depend
 	hasRedLink bool
-	// linked is whether the links were found current while the catalog had all changes. From then on they
-	// can only change together with names.
-	linked atomic.Bool
 }
 
 // document returns the rendered text of a page, from the cache if its heads and links are
@@ -56,12 +53,18 @@ func (h *Handler) document(ctx context.Context, p *page.Page) (*cachedPage, erro
 	if e, ok := h.rendered.Get(h.scoped(p.Name)); ok && slices.Equal(e.heads, p.Heads) && h.isCurrent(e) {
 		return e, nil
 	}
-	names, lineBreaks, rules := h.Catalog.Names(), h.LineBreaks(), h.RightsChanged() // before the links are looked at
-	doc, err := h.renderText(ctx, p.Name, p.Text, h.Markdown.Render)
+	h.awaitCatalog(ctx)
+	stamps := h.Catalog.Stamps()
+	now := stamps.Now() // like the settings, before the links are looked at
+	e := &cachedPage{
+		heads: p.Heads, lineBreaks: h.LineBreaks(), rules: h.RightsChanged(),
+		trace: stamp.Trace{Targets: stamps.Inputs(now), Pages: stamps.Inputs(now)},
+	}
+	doc, err := h.renderLimited(ctx, p.Text, h.Catalog.TracedLinksOf(p.Name, e.trace), h.Markdown.Render)
 	if err != nil {
 		return nil, err
 	}
-	e := &cachedPage{heads: p.Heads, doc: doc, names: names, lineBreaks: lineBreaks, rules: rules}
+	e.doc = doc
 	cost := 1024 + len(doc.HTML)
 	for name, exists := range doc.Pages {
 		e.hasRedLink = e.hasRedLink || !exists
@@ -71,21 +74,19 @@ func (h *Handler) document(ctx context.Context, p *page.Page) (*cachedPage, erro
 	return e, nil
 }
 
-// isCurrent reports whether the pages linked to still exist, or still do not, and
-// whether embedded pages are unchanged.
+// isCurrent reports whether the links of a text lead where they did, whether those pages still exist,
+// or still do not, and whether embedded pages are unchanged.
 func (h *Handler) isCurrent(e *cachedPage) bool {
-	position := h.settled()
-	if e.names != h.Catalog.Names() || e.lineBreaks != h.LineBreaks() || e.hasRedLink && e.rules != h.RightsChanged() {
+	if e.lineBreaks != h.LineBreaks() || e.hasRedLink && e.rules != h.RightsChanged() || !e.trace.Targets.Unchanged() {
 		return false
 	}
-	if position == 0 || !e.linked.Load() {
-		for name, existed := range e.doc.Pages {
-			if h.Pages.Leads(name) != existed {
-				return false
-			}
-		}
-		if position != 0 && position == h.settled() {
-			e.linked.Store(true)
+	if e.trace.Pages.Unchanged() {
+		return true
+	}
+	now := h.Catalog.Stamps().Now()
+	for name, existed := range e.doc.Pages {
+		if h.Pages.Leads(name) != existed {
+			return false
 		}
 	}
 	for name, version := range e.doc.Embedded {
@@ -93,53 +94,63 @@ func (h *Handler) isCurrent(e *cachedPage) bool {
 			return false
 		}
 	}
+	e.trace.Pages.Confirm(now)
 	return true
 }
 
 // renderer is one of the methods of markdown.Renderer.
 type renderer func(context.Context, []byte, markdown.Links) (*markdown.Document, error)
 
-// renderText renders Markdown once the limiter allows it.
+// renderText renders a text of a page that no cache keeps.
 func (h *Handler) renderText(ctx context.Context, name page.Name, text []byte, render renderer) (*markdown.Document, error) {
-	select {
-	case h.renders <- struct{}{}:
-		defer func() { <-h.renders }()
-	case <-ctx.Done():
-		return nil, fmt.Errorf("render %q: %w", name, ctx.Err())
-	}
-	return h.renderUnlimited(ctx, name, text, render)
+	h.awaitCatalog(ctx)
+	return h.renderLimited(ctx, text, h.Catalog.LinksOf(name), render)
 }
 
 // catalogWait is how long a page waits for the names of all pages after a start. Without
 // them, short links look as if their pages were missing.
-const catalogWait = time.Second
+const catalogWait = 500 * time.Millisecond
 
-// renderUnlimited renders Markdown; the caller has limited it.
-func (h *Handler) renderUnlimited(ctx context.Context, name page.Name, text []byte, render renderer) (*markdown.Document, error) {
-	wait, cancel := context.WithTimeout(ctx, catalogWait)
-	defer cancel()
+func (h *Handler) awaitCatalog(ctx context.Context) {
 	select {
 	case <-h.Catalog.Loaded():
-	case <-wait.Done():
+	case <-time.After(catalogWait):
+	case <-ctx.Done():
 	}
+}
+
+// renderLimited renders Markdown once the limiter allows it.
+func (h *Handler) renderLimited(ctx context.Context, text []byte, links markdown.Links, render renderer) (*markdown.Document, error) {
+	select {
+	case h.renders <- struct{}{}:
+		defer func() { <-h.renders }()
+	case <-ctx.Done():
+		return nil, fmt.Errorf("render %q: %w", links.Page(), ctx.Err())
+	}
+	return h.renderUnlimited(ctx, text, links, render)
+}
+
+// renderUnlimited renders Markdown; the caller has limited it.
+func (h *Handler) renderUnlimited(ctx context.Context, text []byte, links markdown.Links, render renderer) (*markdown.Document, error) {
 	if h.LineBreaks() {
 		ctx = markdown.WithLineBreaks(ctx)
 	}
-	doc, err := render(ctx, text, h.Catalog.LinksOf(name))
+	doc, err := render(ctx, text, links)
 	if err != nil {
-		return nil, fmt.Errorf("render %q: %w", name, err)
+		return nil, fmt.Errorf("render %q: %w", links.Page(), err)
 	}
 	return doc, nil
 }
 
 // preview renders a text that its author has not saved yet.
 func (h *Handler) preview(r *http.Request, name page.Name, text string) (template.HTML, error) {
+	h.awaitCatalog(r.Context())
 	leave, err := h.Limits.Previews.Enter(r.Context(), h.ClientOf(r))
 	if err != nil {
 		return "", fmt.Errorf("preview %q: %w", name, err)
 	}
 	defer leave()
-	doc, err := h.renderUnlimited(r.Context(), name, []byte(text), h.Markdown.Render)
+	doc, err := h.renderUnlimited(r.Context(), []byte(text), h.Catalog.LinksOf(name), h.Markdown.Render)
 	if err != nil {
 		return "", err
 	}

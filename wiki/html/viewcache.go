@@ -2,16 +2,20 @@ package html
 
 import (
 	"bytes"
+	"context"
 	"crypto/sha256"
+	"encoding/hex"
 	"fmt"
-	"io"
+	"html/template"
 	"net/http"
 	"slices"
+	"strings"
 	"sync/atomic"
 
 	"github.com/klauspost/compress/gzip"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/stamp"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
@@ -24,58 +28,88 @@ type viewKey struct {
 	mayWrite bool
 }
 
-// cachedView is the whole response for a page, and what it was made of. It is served only after these
-// inputs were compared with the present ones.
+// cachedView is the whole response for a page. A new name in the wiki replaces its navigation, and keeps its frame.
 type cachedView struct {
-	// The response is before, text.doc.HTML and after, so that readers share the text.
-	before, after []byte
-	text          *cachedPage
-	etag          []string
-	gzipped       atomic.Pointer[[]byte] // made on demand
+	*cachedFrame
+	navigation
+	etag    []string
+	gzipped atomic.Pointer[[]byte] // made on demand
+}
 
+// navigation is what changes in every view when a page comes or goes.
+type navigation struct {
+	names uint64 // state of the catalog
+	find  string // the search form, which counts the pages
+	menu  template.HTML
+}
+
+// cachedFrame is a view without its navigation, and what it was made of. It is served only if these inputs have not
+// been touched, or after they were compared with the present ones.
+type cachedFrame struct {
+	// Between the parts stand the search form, the menu and the text, which readers share.
+	parts [4][]byte
+	text  *cachedPage
+	sum   [sha256.Size]byte // of parts and text
+
+	// These are compared at each view.
 	surroundings surroundings
+	rules        <-chan struct{}
 	latest       storage.Hash
 	spread       web.State
-	heading      string
-	closed       bool
-	backlinks    *web.Backlinks
-	// checked is the last settled position at which text, heading and backlinks were current.
-	checked atomic.Uint64
+
+	// These are compared, with the heads and the text, after an input was touched.
+	inputs    *stamp.Inputs
+	heading   string
+	closed    bool
+	backlinks *web.Backlinks
 }
 
 func (h *Handler) viewKey(r *http.Request, name page.Name) viewKey {
 	return viewKey{h.scoped(name), h.reader(r), h.mayWrite(r, name)}
 }
 
-// settled returns the position in the change feed if the catalog has reached it, and otherwise 0.
-func (h *Handler) settled() uint64 {
-	if reached := h.Catalog.Reached(); reached == h.Store.LastArrival() {
-		return reached
-	}
-	return 0
-}
-
 // serveCached responds with the cached view of a page if that is current, and reports whether it did.
 func (h *Handler) serveCached(w http.ResponseWriter, r *http.Request, name page.Name) bool {
-	v, found := h.views.Get(h.viewKey(r, name))
-	if !found || v.surroundings != h.surroundings() || v.spread != h.spreadOf(v.latest) {
+	key := h.viewKey(r, name)
+	v, found := h.views.Get(key)
+	if !found || !h.isFrameCurrent(r.Context(), name, v.cachedFrame) {
 		return false
 	}
-	if position := h.settled(); position == 0 || position != v.checked.Load() {
-		heads, err := h.Store.Heads(name.Path())
-		if err != nil || !slices.EqualFunc(heads, v.text.heads, func(a storage.Head, b storage.Hash) bool { return a.Hash == b }) {
-			return false
+	if v.names != h.Catalog.Names() {
+		var err error
+		v, err = h.cacheView(key, v.cachedFrame)
+		if err != nil {
+			return false // the caller meets it again, and reports it
 		}
-		backlinks, err := h.backlinks(r.Context(), name)
-		if err != nil || !sameBacklinks(backlinks, v.backlinks) || v.heading != h.Catalog.Heading(name) || !h.isCurrent(v.text) {
-			return false
-		}
-		if v.closed != h.Readers.IsClosed(string(name)) {
-			return false
-		}
-		v.checked.Store(position)
 	}
 	h.sendView(w, r, v)
+	return true
+}
+
+func (h *Handler) isFrameCurrent(ctx context.Context, name page.Name, f *cachedFrame) bool {
+	if f.surroundings != h.surroundings() || f.spread != h.spreadOf(f.latest) {
+		return false
+	}
+	if f.rules != h.RightsChanged() || f.text.lineBreaks != h.LineBreaks() {
+		return false
+	}
+	now := h.Catalog.Stamps().Now()
+	if f.inputs.Unchanged() {
+		return true
+	}
+	heads, err := h.Store.Heads(name.Path())
+	isSame := func(a storage.Head, b storage.Hash) bool { return a.Hash == b }
+	if err != nil || !slices.EqualFunc(heads, f.text.heads, isSame) || !h.isCurrent(f.text) {
+		return false
+	}
+	if f.heading != h.Catalog.Heading(name) || f.closed != h.Readers.IsClosed(string(name)) {
+		return false
+	}
+	backlinks, err := h.backlinks(ctx, name)
+	if err != nil || !sameBacklinks(backlinks, f.backlinks) {
+		return false
+	}
+	f.inputs.Confirm(now)
 	return true
 }
 
@@ -83,43 +117,126 @@ func sameBacklinks(a, b *web.Backlinks) bool {
 	return a == b || a != nil && b != nil && a.More == b.More && slices.Equal(a.Items, b.Items)
 }
 
-// textMark stands for the text while the page around it is written. Rendered and escaped text has no NUL.
-const textMark = "\x00"
+// gap stands for what is inserted into a frame. Rendered and escaped text has no NUL.
+const gap = "\x00"
 
 // serveAndCache responds with a page that depends on nothing but its [viewKey] and the inputs of a [cachedView].
-func (h *Handler) serveAndCache(w http.ResponseWriter, r *http.Request, p *page.Page, text *cachedPage) (err error) {
-	v := &cachedView{text: text, surroundings: h.surroundings(), latest: p.Latest.Hash, heading: h.Catalog.Heading(p.Name)}
-	if v.backlinks, err = h.backlinks(r.Context(), p.Name); err != nil {
+func (h *Handler) serveAndCache(w http.ResponseWriter, r *http.Request, p *page.Page, text *cachedPage) error {
+	frame, err := h.newFrame(r, p, text)
+	if err != nil {
 		return err
 	}
-	show := h.around(r, p, text.doc)
-	show.Body, show.Chrome.Backlinks = textMark, v.backlinks
-	v.closed = show.Chrome.Closed
-	v.surroundings.fill(show.Chrome)
-	if show.Spread != nil {
-		v.spread = *show.Spread
-	}
-	var buffer bytes.Buffer
-	if err := h.Web.Write(&buffer, "page", show); err != nil {
+	v, err := h.cacheView(h.viewKey(r, p.Name), frame)
+	if err != nil {
 		return err
-	}
-	v.before, v.after, _ = bytes.Cut(bytes.Clone(buffer.Bytes()), []byte(textMark))
-	sum := sha256.New()
-	v.writeTo(sum)
-	v.etag = []string{fmt.Sprintf(`"%.12x"`, sum.Sum(nil))}
-	if v.heading == h.Catalog.Heading(p.Name) { // which the menu has read in between
-		size := buffer.Len() + len(text.doc.HTML)
-		h.views.Put(h.viewKey(r, p.Name), v, size+size/4) // with room for gzipped
 	}
 	h.sendView(w, r, v)
 	return nil
 }
 
-// writeTo writes the response to a buffer or hash, which cannot fail.
-func (v *cachedView) writeTo(w io.Writer) {
-	for _, part := range [...][]byte{v.before, v.text.doc.HTML, v.after} {
-		_, _ = w.Write(part)
+func (h *Handler) newFrame(r *http.Request, p *page.Page, text *cachedPage) (f *cachedFrame, err error) {
+	f = &cachedFrame{
+		text: text, surroundings: h.surroundings(), rules: h.RightsChanged(),
+		latest: p.Latest.Hash, heading: h.Catalog.Heading(p.Name),
 	}
+	if f.backlinks, err = h.backlinks(r.Context(), p.Name); err != nil {
+		return nil, err
+	}
+	f.inputs = h.inputsOf(p.Name, f)
+	chrome := h.bareChrome(r, p.Name.Title())
+	h.describePage(chrome, r, p.Name, "")
+	f.surroundings.fill(chrome)
+	chrome.Pages, chrome.Tree, chrome.Backlinks = -1, gap, f.backlinks
+	show := h.around(r, chrome, p, text.doc)
+	show.Body = gap
+	f.closed = chrome.Closed
+	if show.Spread != nil {
+		f.spread = *show.Spread
+	}
+	buffer := h.buffer()
+	defer h.buffers.Put(buffer)
+	if err := h.Web.Write(buffer, "page", show); err != nil {
+		return nil, err
+	}
+	parts := bytes.Split(bytes.Clone(buffer.Bytes()), []byte(gap))
+	if len(parts) != len(f.parts) {
+		return nil, fmt.Errorf("the frame of %q has %d parts, want %d", p.Name, len(parts), len(f.parts))
+	}
+	copy(f.parts[:], parts)
+	buffer.Write(text.doc.HTML)
+	f.sum = sha256.Sum256(buffer.Bytes())
+	return f, nil
+}
+
+// inputsOf returns the inputs of a new frame. They count as changed, because some were read long before.
+func (h *Handler) inputsOf(name page.Name, f *cachedFrame) *stamp.Inputs {
+	inputs := h.Catalog.Stamps().Inputs(0)
+	inputs.Include(f.text.trace.Targets)
+	inputs.Include(f.text.trace.Pages)
+	inputs.Add(stamp.Heads, string(name))
+	inputs.Add(stamp.Around, string(name))
+	if f.backlinks != nil {
+		for _, from := range f.backlinks.Items {
+			inputs.Add(stamp.Heads, from.Text) // for the words around its link
+		}
+	}
+	return inputs
+}
+
+// cacheView gives a frame the present navigation, and keeps the result.
+func (h *Handler) cacheView(key viewKey, frame *cachedFrame) (_ *cachedView, err error) {
+	v := &cachedView{cachedFrame: frame}
+	v.names = h.Catalog.Names() // before the names are looked at
+	v.menu = h.menuWith(string(key.name), frame.heading)
+	if v.find, err = h.findForm(h.Catalog.Count("")); err != nil {
+		return nil, err
+	}
+	buffer := h.buffer()
+	defer h.buffers.Put(buffer)
+	buffer.Write(frame.sum[:])
+	buffer.WriteString(v.find)
+	buffer.WriteString(string(v.menu))
+	sum := sha256.Sum256(buffer.Bytes())
+	v.etag = []string{`"` + hex.EncodeToString(sum[:12]) + `"`}
+	size := len(v.menu) + len(frame.text.doc.HTML)
+	for _, part := range frame.parts {
+		size += len(part)
+	}
+	h.views.Put(key, v, size+size/4) // with room for gzipped
+	return v, nil
+}
+
+// keptForms is for how many numbers of pages the search form is kept. Readers with other rights count others.
+const keptForms = 256
+
+// findForm returns the search form of a wiki with so many pages.
+func (h *Handler) findForm(pages int) (string, error) {
+	if form, found := h.forms.Get(pages); found {
+		return form, nil
+	}
+	var form strings.Builder
+	if err := h.Web.Write(&form, "find", &web.Chrome{Pages: pages}); err != nil {
+		return "", err
+	}
+	h.forms.Put(pages, form.String(), 1)
+	return form.String(), nil
+}
+
+// buffer returns an empty buffer. Put it back into h.buffers.
+func (h *Handler) buffer() *bytes.Buffer {
+	buffer := h.buffers.Get().(*bytes.Buffer)
+	buffer.Reset()
+	return buffer
+}
+
+func (v *cachedView) writeTo(out *bytes.Buffer) {
+	out.Write(v.parts[0])
+	out.WriteString(v.find)
+	out.Write(v.parts[1])
+	out.WriteString(string(v.menu))
+	out.Write(v.parts[2])
+	out.Write(v.text.doc.HTML)
+	out.Write(v.parts[3])
 }
 
 func (h *Handler) sendView(w http.ResponseWriter, r *http.Request, v *cachedView) {
@@ -135,9 +252,8 @@ func (h *Handler) sendView(w http.ResponseWriter, r *http.Request, v *cachedView
 		server.Answer(w, r, http.StatusOK, v.compressed())
 		return
 	}
-	buffer := h.buffers.Get().(*bytes.Buffer) // one write costs fewer system calls than three
+	buffer := h.buffer() // one write costs fewer system calls than several
 	defer h.buffers.Put(buffer)
-	buffer.Reset()
 	v.writeTo(buffer)
 	server.Answer(w, r, http.StatusOK, buffer.Bytes())
 }

@@ -51,19 +51,18 @@ func (s *renderState) heading(n *ast.Heading, source []byte) {
 
 // plainText returns the words below n, without those of pictures.
 func plainText(n ast.Node, source []byte) string {
-	words, _ := wordsOf(n, source, nil)
-	return words
+	return wordsOf(n, source, nil)
 }
 
-// wordsOf is plainText. It also returns where the words of the node mark begin, or 0.
-func wordsOf(n ast.Node, source []byte, mark ast.Node) (words string, at int) {
+// wordsOf is plainText. For the nodes in marks, it notes where their words begin.
+func wordsOf(n ast.Node, source []byte, marks map[ast.Node]int) string {
 	var b strings.Builder
 	err := ast.Walk(n, func(n ast.Node, entering bool) (ast.WalkStatus, error) {
 		if !entering {
 			return ast.WalkContinue, nil
 		}
-		if n == mark {
-			at = b.Len()
+		if _, isMarked := marks[n]; isMarked {
+			marks[n] = b.Len()
 		}
 		switch n := n.(type) {
 		case *ast.Text:
@@ -93,7 +92,7 @@ func wordsOf(n ast.Node, source []byte, mark ast.Node) (words string, at int) {
 		return ast.WalkContinue, nil
 	})
 	_ = err // the function above returns none
-	return b.String(), at
+	return b.String()
 }
 
 // unescape resolves the backslashes and entities of a text.

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"sync"
 	"unicode/utf8"
 
 	"github.com/yuin/goldmark/ast"
@@ -27,6 +28,10 @@ type Outline struct {
 	tags   []string // in the text
 	source []byte   // behind the properties
 	root   ast.Node
+
+	placing sync.Once
+	words   map[ast.Node]string // of the blocks with links
+	places  map[ast.Node]int    // of the links, in those words
 }
 
 // Reference is a link to a page or file of the wiki, or an embedded one.
@@ -186,16 +191,33 @@ func (r Reference) Heading(links Links) string {
 // contextRunes is how much text [Outline.Context] gives on each side of a link.
 const contextRunes = 70
 
-// Context returns the text around a link, without markup.
+// placeLinks finds the words of each block with links, once for all its links.
+func (o *Outline) placeLinks() {
+	o.words, o.places = map[ast.Node]string{}, make(map[ast.Node]int, len(o.Links))
+	for _, r := range o.Links {
+		o.places[r.node] = 0
+	}
+	for _, r := range o.Links {
+		block := blockOf(r.node)
+		if _, done := o.words[block]; !done && block != nil {
+			o.words[block] = wordsOf(block, o.source, o.places)
+		}
+	}
+}
+
+// blockOf returns the innermost block that is or holds a node, or nil.
+func blockOf(n ast.Node) ast.Node {
+	for n != nil && n.Type() != ast.TypeBlock {
+		n = n.Parent()
+	}
+	return n
+}
+
+// Context returns the text around one of the links, without markup.
 func (o *Outline) Context(r Reference) string {
-	block := r.node
-	for block != nil && block.Type() != ast.TypeBlock {
-		block = block.Parent()
-	}
-	if block == nil {
-		return ""
-	}
-	words, at := wordsOf(block, o.source, r.node)
+	o.placing.Do(o.placeLinks)
+	words := o.words[blockOf(r.node)]
+	at := min(o.places[r.node], len(words))
 	before, after := words[:at], words[at:]
 	from, to := len(before), 0
 	for range contextRunes {
@@ -237,8 +259,7 @@ func (o *Outline) Text() string {
 			if first := n.FirstChild(); first == nil || first.Type() != ast.TypeInline {
 				return ast.WalkContinue, nil
 			}
-			words, _ := wordsOf(n, o.source, nil)
-			b.WriteString(words)
+			b.WriteString(plainText(n, o.source))
 		}
 		b.WriteByte('\n')
 		return ast.WalkSkipChildren, nil

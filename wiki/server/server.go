@@ -79,6 +79,7 @@ type shared struct {
 	whole       *Server // the view that hides nothing
 	activity    activityLog
 	lists       serviceLists
+	federation  federation
 	dataDir     string
 	front       *front
 	conflicts   *conflictCount
@@ -161,11 +162,20 @@ func New(cfg Config) (*Server, error) {
 		return nil, err
 	}
 	s.Federated = fedwiki.NewIndex()
+	s.Federated.Fill = s.fillFederated
+	s.Catalog.Snapshot = s.snapshotIn(cfg.CatalogDir)
 	s.Catalog.Watch, s.Catalog.Readers = s.enter, s.Readers
-	s.stopWatch = cfg.Store.Watch(s.countCommits)
+	stamps := s.Catalog.Stamps()
+	s.stopWatch = cfg.Store.Watch(func(commits []storage.Committed) {
+		stampCommits(stamps, commits)
+		s.countCommits(commits)
+	})
 	s.running, s.stop = context.WithCancel(context.Background())
 	s.followState()
 	s.fillSearch()
+	if s.Catalog.Snapshot != nil {
+		s.Every(snapshotEvery, s.saveSnapshot)
+	}
 	if s.Services != nil && cfg.Authority != nil {
 		s.following.Go(s.followRules)
 	}
@@ -232,6 +242,7 @@ func (s *Server) Close() {
 	s.stop()
 	s.closing.Unlock()
 	s.following.Wait()
+	s.whole.saveSnapshot()
 	if err := s.Search.Close(); err != nil {
 		s.Log.Error("close the search index", "err", err)
 	}

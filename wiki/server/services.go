@@ -94,15 +94,7 @@ func (s *Server) enter(p *page.Page) {
 		}
 		s.setServiceList(string(p.Name), lines)
 	}
-	if !p.Live {
-		s.Federated.Remove(string(p.Name))
-		return
-	}
-	date := int64(0)
-	if p.Latest != nil {
-		date = p.Latest.Author.When().UnixMilli()
-	}
-	s.Federated.Set(string(p.Name), string(p.Text[:min(len(p.Text), 4<<10)]), date)
+	s.federateChange(p)
 }
 
 // CheckOrigin refuses changes that pages of other sites ask for.

@@ -14,6 +14,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/erwik/erwik/internal/lib/lru"
 )
 
 // Policy is the Content-Security-Policy under which all pages work. Diagrams and formulas also need
@@ -32,6 +34,7 @@ type Writer struct {
 	templates *template.Template
 	assets    map[string]asset  // by the path below [Static]
 	addresses map[string]string // of the assets, by file name
+	branches  *lru.Cache[branchKey, string]
 }
 
 type asset struct {
@@ -44,6 +47,7 @@ const Static = "/-/static/"
 // New returns a writer for a wiki of this name.
 func New(site string) (*Writer, error) {
 	w := &Writer{site: site, assets: map[string]asset{}, addresses: map[string]string{}}
+	w.branches = lru.New[branchKey, string](branchBytes, nil)
 	w.addLibraries()
 	files, err := assets.ReadDir("assets")
 	if err != nil {
@@ -151,7 +155,7 @@ type Chrome struct {
 	Conflicts int
 	Services  bool // programs have registered
 	Credits   bool // they are switched on
-	Pages     int  // of the wiki
+	Pages     int  // of the wiki; if it is negative, Tree also stands in place of the template "find"
 	Query     string
 	Tree      template.HTML // see [Writer.Tree]
 	Site      string        // the Writer sets it
@@ -284,13 +288,6 @@ func (c *Chrome) chrome() *Chrome { return c }
 
 // Content is the content of a page; it embeds a [Chrome].
 type Content interface{ chrome() *Chrome }
-
-// Tree writes the pages of the menu.
-func (w *Writer) Tree(all []Branch) (template.HTML, error) {
-	var b strings.Builder
-	err := w.templates.ExecuteTemplate(&b, "tree", all)
-	return template.HTML(b.String()), err
-}
 
 // Write writes a page by the template of that name.
 func (w *Writer) Write(out io.Writer, template string, p Content) error {

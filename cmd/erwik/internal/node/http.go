@@ -47,7 +47,8 @@ func (n *Node) openWiki() (err error) {
 	s := &n.cfg
 	n.wiki, err = wiki.Open(server.Config{
 		Store: n.store, SearchDir: n.searchDir(), DataDir: absolute(s.Data), Logger: n.log,
-		Mesh: n.member, Topology: n.member.Topology(), ReadRemote: n.member.ReadThrough, MeshEvents: n.feed, Ready: n.Ready,
+		CatalogDir: filepath.Join(s.Data, catalogName),
+		Mesh:       n.member, Topology: n.member.Topology(), ReadRemote: n.member.ReadThrough, MeshEvents: n.feed, Ready: n.Ready,
 		Site: s.Site, NodeName: s.Name, Version: s.Version, Commit: sourceCommit(),
 		Names: s.names(n.certificate), URLs: s.URLs, Proxies: s.Proxies, Trusted: s.trusted(), Private: s.Private,
 		EditToken: s.EditToken, Guesses: n.guesses, OperatorKey: n.operatorKey, Authority: n.access,

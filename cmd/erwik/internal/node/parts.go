@@ -21,6 +21,9 @@ import (
 // checkTime is how long doctor waits for the checks of the parts. Those that take longer say so in their findings.
 const checkTime = 4 * time.Second
 
+// catalogName is the folder for the snapshot of the catalog.
+const catalogName = "catalog"
+
 // part is something that stores data or works in the background. It runs its own repair, and answers for its data
 // to doctor, to the metrics and to backups. All fields but the name are optional.
 type part struct {
@@ -41,7 +44,7 @@ func (n *Node) parts() []part {
 		// Package doctor examines these three itself, and package storage backs up the first.
 		{name: "store", entries: []string{"format", "lock", "node.key", "operator.key", "pebble", "chunks", "mark", "pool", "repair", "damaged"}},
 		{name: "mesh", entries: []string{addressName, "tokens.json", "tokens.json.lock", behind.FileName}, findings: n.foundingFindings},
-		{name: "caches", entries: []string{"search", "git", "quorum"}},
+		{name: "caches", entries: []string{"search", catalogName, "git", "quorum"}},
 
 		{
 			name:     "files",

@@ -1,0 +1,78 @@
+package catalog
+
+import (
+	"github.com/erwik/erwik/wiki/internal/snapshot"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// A new snapshot is due when minUnsaved pages, and one in unsavedShare, were parsed since the last one.
+// So a small wiki has none, and what a snapshot costs for each edit does not grow with the wiki.
+const (
+	minUnsaved   = 200
+	unsavedShare = 20
+)
+
+// SaveSnapshot writes a snapshot if one is due. Only one goroutine at a time may call it.
+func (c *Catalog) SaveSnapshot() error {
+	pages, unsaved := c.dueForSnapshot()
+	if len(pages) == 0 {
+		return nil
+	}
+	err := c.Snapshot.Write(func(yield func(*snapshot.Entry) bool) {
+		for _, e := range pages {
+			if kept := c.toKeep(e); kept != nil && !yield(kept) {
+				return
+			}
+		}
+	})
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.unsaved -= unsaved // also after an error, so that a full disk costs no more work than an empty one
+	return err
+}
+
+// dueForSnapshot returns all pages if a snapshot is due, and how many the last one lacks.
+func (c *Catalog) dueForSnapshot() (pages []*entry, unsaved int) {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	if c.Snapshot == nil || !c.isLoaded() || c.unsaved < max(minUnsaved, c.ordered.Len()/unsavedShare) {
+		return nil, 0
+	}
+	c.ordered.Ascend(func(e *entry) bool {
+		pages = append(pages, e)
+		return true
+	})
+	return pages, c.unsaved
+}
+
+// mayKeep reports whether a page belongs into a snapshot.
+func (c *Catalog) mayKeep(p *page.Page) bool {
+	return c.Snapshot != nil && !p.File && len(p.Heads) == 1 && !c.Snapshot.Omits(p.Text)
+}
+
+// toKeep returns an entry as a snapshot keeps it, or nil.
+func (c *Catalog) toKeep(e *entry) *snapshot.Entry {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	if e.head.IsZero() {
+		return nil
+	}
+	kept := &snapshot.Entry{Name: e.name, Head: e.head, Title: e.title, Aliases: e.aliases, Tags: e.tags}
+	kept.Links = make([]snapshot.Link, len(e.links))
+	for i, l := range e.links {
+		r := l.reference()
+		kept.Links[i] = snapshot.Link{Target: r.Target, Label: r.Label, Wiki: l.wiki, Start: l.start, Context: l.context}
+	}
+	return kept
+}
+
+// restored is the reverse of toKeep.
+func restored(kept *snapshot.Entry) *entry {
+	e := newEntry(page.Name(kept.Name))
+	e.head, e.title, e.aliases, e.tags = kept.Head, kept.Title, kept.Aliases, kept.Tags
+	e.links = make([]link, len(kept.Links))
+	for i, l := range kept.Links {
+		e.links[i] = link{l.Target + l.Label, int32(len(l.Target)), l.Start, l.Context, l.Wiki}
+	}
+	return e
+}

@@ -1,0 +1,53 @@
+package server
+
+import (
+	"bytes"
+	"time"
+
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/snapshot"
+	"github.com/erwik/erwik/wiki/internal/stamp"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// This file connects the catalog to the store and to the disk.
+
+// stampCommits notes whose heads have changed. It runs inside saves, so no view after a save misses it.
+func stampCommits(stamps *stamp.Table, commits []storage.Committed) {
+	for i := range commits {
+		c := &commits[i]
+		if c.MembersChanged || len(c.Moved) > 0 {
+			stamps.TouchAll()
+		}
+		if name, listed := page.ShownPath(c.Path); listed {
+			stamps.Touch(stamp.Heads, name)
+		}
+	}
+}
+
+// snapshotEvery is how often the catalog may write a snapshot, besides at Close.
+const snapshotEvery = 30 * time.Second
+
+// snapshotIn returns the place of the catalog's snapshot, or nil without a folder.
+func (s *Server) snapshotIn(dir string) *snapshot.File {
+	if dir == "" {
+		return nil
+	}
+	file := &snapshot.File{Dir: dir, Program: snapshot.Program(), Omits: hasServiceList, Log: s.Log}
+	file.Disk = func() storage.Disk { return storage.Disk{} }
+	if store, knows := s.Store.(interface{ Disk() storage.Disk }); knows {
+		file.Disk = store.Disk
+	}
+	return file
+}
+
+func (s *Server) saveSnapshot() {
+	if err := s.Catalog.SaveSnapshot(); err != nil {
+		s.Log.Info("no snapshot of the catalog was written, so the next start takes longer", "reason", err)
+	}
+}
+
+// hasServiceList reports whether the registry of services needs the text of a page.
+func hasServiceList(text []byte) bool {
+	return bytes.Contains(text, []byte("services")) && len(ServiceLists(string(text))) > 0
+}
