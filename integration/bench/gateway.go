@@ -79,8 +79,9 @@ func (b *bench) gateway() error {
 var rate = regexp.MustCompile(`Requests/sec:\s+([0-9.]+)`)
 
 // wrk returns how many requests to an address were answered in a second.
-func (b *bench) wrk(address string) (float64, error) {
-	out, err := exec.Command("wrk", "-t1", "-c32", "-d"+b.length.String(), address).CombinedOutput()
+func (b *bench) wrk(address string, options ...string) (float64, error) {
+	args := append([]string{"-t1", "-c32", "-d" + b.length.String()}, options...)
+	out, err := exec.Command("wrk", append(args, address)...).CombinedOutput()
 	found := rate.FindSubmatch(out)
 	if err != nil || found == nil || bytes.Contains(out, []byte("Non-2xx")) {
 		return 0, fmt.Errorf("wrk %s: %v %s", address, err, out)

@@ -16,9 +16,18 @@ import (
 const (
 	dokuWikiRoot = "/usr/share/dokuwiki"
 
-	peersMethod = "`wrk` reads the same 4 KB of text over 32 connections, after a round that warms caches. DokuWiki is " +
+	peerPages = 200
+
+	peersMethod = "`wrk` reads 200 pages of 4 KB at random over 32 connections, after each was read once to warm caches. " +
+		"The second row of each peer reads only one of them. DokuWiki is " +
 		"Debian's, behind nginx and four PHP-FPM workers with OPcache, without access control. " +
 		"Federated Wiki sends JSON, which its browser client renders; the others send HTML."
+
+	// anyPageScript makes wrk ask for random pages. It takes their number, and the path with a verb for one of them.
+	anyPageScript = `local all = {}
+function init() for i = 1, %d do all[i] = wrk.format(nil, string.format(%q, i - 1)) end end
+function request() return all[math.random(#all)] end
+`
 
 	// Both take a folder, the address of PHP-FPM, and a user. nginx also takes its own address.
 	fpmConfig = `[global]
@@ -54,11 +63,14 @@ func fedWikiProgram() string {
 	return filepath.Join(cache, "erwik-tests", "node_modules", "wiki", "index.js")
 }
 
-// peerWiki is another wiki, ready to be started with one page.
+// peerWiki is a wiki, ready to be started with its pages.
 type peerWiki struct {
-	name, url string
-	programs  []*exec.Cmd
+	name, address string
+	path          string // of a page, with a verb for its number
+	programs      []*exec.Cmd
 }
+
+func (w peerWiki) url(page int) string { return "http://" + w.address + fmt.Sprintf(w.path, page) }
 
 func (b *bench) peers() error {
 	node, err := b.node("peers")
@@ -66,19 +78,48 @@ func (b *bench) peers() error {
 		return err
 	}
 	defer node.stop()
-	var paragraphs []string
-	for w := newWriter(); len(paragraphs) < 10; {
-		paragraphs = append(paragraphs, w.words(65)+" lastword")
+	w, pages := newWriter(), make([][]string, peerPages)
+	for i := range pages {
+		for range 10 {
+			pages[i] = append(pages[i], w.words(65)+" lastword")
+		}
+		if err := node.save(fmt.Sprint("page", i), strings.Join(pages[i], "\n\n")); err != nil {
+			return err
+		}
 	}
-	doku, dokuErr := dokuWiki(filepath.Join(b.dir, "doku"), paragraphs)
-	fed, fedErr := fedWiki(filepath.Join(b.dir, "fed"), paragraphs)
-	if err := errors.Join(dokuErr, fedErr, node.save("Hot", strings.Join(paragraphs, "\n\n"))); err != nil {
+	node.rest()
+	ours := peerWiki{name: "erwik", address: node.address, path: "/page%d"}
+	doku, dokuErr := dokuWiki(filepath.Join(b.dir, "doku"), pages)
+	fed, fedErr := fedWiki(filepath.Join(b.dir, "fed"), pages)
+	if err := errors.Join(dokuErr, fedErr, ours.warm()); err != nil {
 		return err
 	}
-	return errors.Join(b.viewsBeside(node, doku), b.viewsBeside(node, fed))
+	return errors.Join(b.viewsBeside(ours, doku), b.viewsBeside(ours, fed))
 }
 
-func (b *bench) viewsBeside(node *process, peer peerWiki) error {
+// warm reads each page once.
+func (w peerWiki) warm() error {
+	for i := range peerPages {
+		if _, err := fetch(w.url(i), "lastword"); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// reading returns one round of wrk on the first so many pages.
+func (b *bench) reading(w peerWiki, pages int) func() (result, error) {
+	return func() (r result, err error) {
+		script := filepath.Join(b.dir, "pages.lua")
+		if err := writeFile(script, fmt.Sprintf(anyPageScript, pages, w.path)); err != nil {
+			return r, err
+		}
+		r.rate, err = b.wrk(w.url(0), "--script", script)
+		return r, err
+	}
+}
+
+func (b *bench) viewsBeside(ours, peer peerWiki) error {
 	for _, cmd := range peer.programs {
 		cmd.Stderr = os.Stderr
 		if err := cmd.Start(); err != nil {
@@ -87,29 +128,29 @@ func (b *bench) viewsBeside(node *process, peer peerWiki) error {
 		defer (&process{cmd: cmd}).stop()
 	}
 	for poll, late := time.Tick(100*time.Millisecond), time.Now().Add(30*time.Second); ; <-poll {
-		if _, err := fetch(peer.url, "lastword"); err == nil {
+		if _, err := fetch(peer.url(0), "lastword"); err == nil {
 			break
 		} else if time.Now().After(late) {
 			return fmt.Errorf("%s does not show its page: %w", peer.name, err)
 		}
 	}
-	round := func(url string) func() (result, error) {
-		return func() (r result, err error) {
-			r.rate, err = b.wrk(url)
-			return r, err
-		}
-	}
-	if _, err := round(peer.url)(); err != nil {
+	if err := peer.warm(); err != nil {
 		return err
 	}
-	ours, theirs, err := b.alternate(round("http://"+node.address+"/Hot"), round(peer.url))
-	if err == nil {
-		b.add(row{"page views", ours.rate, "/s", peer.name, theirs.rate, target{}})
+	for _, work := range []struct {
+		name  string
+		pages int
+	}{{"views across 200 pages", peerPages}, {"views of one hot page", 1}} {
+		here, there, err := b.alternate(b.reading(ours, work.pages), b.reading(peer, work.pages))
+		if err != nil {
+			return err
+		}
+		b.add(row{work.name, here.rate, "/s", peer.name, there.rate, target{}})
 	}
-	return err
+	return nil
 }
 
-func dokuWiki(dir string, paragraphs []string) (peerWiki, error) {
+func dokuWiki(dir string, pages [][]string) (peerWiki, error) {
 	me, userErr := user.Current()
 	php, phpErr := unusedAddress()
 	web, err := unusedAddress()
@@ -117,37 +158,52 @@ func dokuWiki(dir string, paragraphs []string) (peerWiki, error) {
 		return peerWiki{}, err
 	}
 	for name, text := range map[string]string{
-		"fpm.conf":           fmt.Sprintf(fpmConfig, dir, php, me.Username),
-		"nginx.conf":         fmt.Sprintf(fastCGIConfig, dir, php, me.Username, web),
-		"prepend.php":        fmt.Sprintf("<?php define('DOKU_CONF', '%s/');", dir),
-		"local.php":          fmt.Sprintf("<?php $conf['savedir'] = '%s/data'; $conf['useacl'] = $conf['updatecheck'] = 0;", dir),
-		"data/pages/hot.txt": strings.Join(paragraphs, "\n\n"),
+		"fpm.conf":    fmt.Sprintf(fpmConfig, dir, php, me.Username),
+		"nginx.conf":  fmt.Sprintf(fastCGIConfig, dir, php, me.Username, web),
+		"prepend.php": fmt.Sprintf("<?php define('DOKU_CONF', '%s/');", dir),
+		"local.php":   fmt.Sprintf("<?php $conf['savedir'] = '%s/data'; $conf['useacl'] = $conf['updatecheck'] = 0;", dir),
 	} {
 		err = errors.Join(err, writeFile(filepath.Join(dir, name), text))
+	}
+	for i, paragraphs := range pages {
+		path := filepath.Join(dir, "data", "pages", fmt.Sprintf("page%d.txt", i))
+		err = errors.Join(err, writeFile(path, strings.Join(paragraphs, "\n\n")))
 	}
 	for name := range strings.FieldsSeq("attic cache index locks log media media_attic media_meta meta tmp") {
 		err = errors.Join(err, os.MkdirAll(filepath.Join(dir, "data", name), 0o755))
 	}
-	return peerWiki{"DokuWiki", "http://" + web + "/doku.php?id=hot", []*exec.Cmd{
+	return peerWiki{"DokuWiki", web, "/doku.php?id=page%d", []*exec.Cmd{
 		exec.Command(phpFPM(), "--nodaemonize", "--allow-to-run-as-root", "--fpm-config", filepath.Join(dir, "fpm.conf"),
 			"-d", "opcache.file_update_protection=0"),
 		exec.Command("nginx", "-c", filepath.Join(dir, "nginx.conf"), "-e", filepath.Join(dir, "nginx.log")),
 	}}, err
 }
 
-func fedWiki(dir string, paragraphs []string) (peerWiki, error) {
+// writeFedPage writes a page of Federated Wiki.
+func writeFedPage(dir, slug string, paragraphs []string) error {
 	var story []map[string]string
 	for i, text := range paragraphs {
 		story = append(story, map[string]string{"type": "paragraph", "id": fmt.Sprintf("%016x", i), "text": text})
 	}
-	page, jsonErr := json.Marshal(map[string]any{"title": "Hot", "story": story, "journal": []string{}})
+	page, err := json.Marshal(map[string]any{"title": slug, "story": story, "journal": []string{}})
+	if err != nil {
+		return err
+	}
+	return writeFile(filepath.Join(dir, "pages", slug), string(page))
+}
+
+func fedWiki(dir string, pages [][]string) (peerWiki, error) {
+	for i, paragraphs := range pages {
+		if err := writeFedPage(dir, fmt.Sprint("page", i), paragraphs); err != nil {
+			return peerWiki{}, err
+		}
+	}
 	address, err := unusedAddress()
 	host, port, _ := strings.Cut(address, ":")
 	cmd := exec.Command("node", fedWikiProgram(), "--host", host, "--port", port, "--data", dir, "--security_legacy",
 		"--packageDir", filepath.Dir(filepath.Dir(fedWikiProgram())))
 	cmd.Env = append(os.Environ(), "NODE_ENV=production")
-	return peerWiki{"Federated Wiki", "http://" + address + "/hot.json", []*exec.Cmd{cmd}},
-		errors.Join(err, jsonErr, writeFile(filepath.Join(dir, "pages", "hot"), string(page)))
+	return peerWiki{"Federated Wiki", address, "/page%d.json", []*exec.Cmd{cmd}}, err
 }
 
 func unusedAddress() (string, error) {

@@ -27,6 +27,7 @@ func (b *bench) parts() []part {
 		{name: "peers", run: b.peers, method: peersMethod, needs: []string{"wrk", "nginx", phpFPM(), dokuWikiRoot, "node", fedWikiProgram()}},
 		{name: "second-node", run: b.secondNode, method: secondNodeMethod},
 		{name: "notes", run: b.notes, method: notesMethod, needs: []string{"sqlite3"}},
+		{name: "start", run: b.start, method: startMethod},
 		{name: "saves", run: b.saves, method: "Pages of 1,500 bytes. The limit is a Go server with one synced Pebble batch per request."},
 		{name: "search", run: b.search, method: "Ranking on one copy of the notes."},
 		{name: "size", run: b.size, method: "The same load on a wiki of 100,000 short pages and on one of 1,000."},

@@ -17,7 +17,8 @@ const (
 	viewedPages = 2000
 
 	viewsMethod = "A wiki of 2,000 generated pages with links, 4 KB on average, each viewed once before. The limit is a bare " +
-		"`net/http` server that writes the bytes of the hot page, which has the average size, from memory."
+		"`net/http` server that writes the bytes of the hot page, which has the average size, from memory. " +
+		"First views are those of pages that nobody has viewed since the import; their CPU counts until the node is idle."
 )
 
 // requests makes the i-th request of a client; see load.
@@ -103,41 +104,95 @@ func (b *bench) views() error {
 		return err
 	}
 	work := fmt.Sprintf("views of a hot page of %d KB, 64 connections", len(page)/1000)
-	b.add(row{work, ours.rate, "/s", "net/http", limit.rate, atLeast(0.7)})
+	b.add(row{work, ours.rate, "/s", "net/http", limit.rate, atLeast(0.75)})
 	if ours, err = load(node.address, 8, b.length, hot); err != nil {
 		return err
 	}
 	b.bar("page view while 8 clients read as fast as they can, 99th percentile", ms(ours.p99), 30, "ms", false)
+	if err := b.firstViews(node, folder); err != nil {
+		return err
+	}
 	return b.viewsDuringSaves(node, bare)
 }
 
-func (b *bench) viewsDuringSaves(node, bare *process) error {
-	for i := range viewedPages {
-		if _, err := fetch("http://"+node.address+"/"+pageName(i), "wikilink"); err != nil {
-			return err
+// firstViews views each page once, here and in the last release. They take turns, a part of the pages each.
+func (b *bench) firstViews(node *process, folder string) error {
+	release, err := b.released()
+	if err != nil {
+		return err
+	}
+	old, err := release.nodeWith("views-released", folder)
+	if err != nil {
+		return err
+	}
+	defer old.stop()
+	var used [2]time.Duration
+	for round := range b.rounds {
+		first, end := round*viewedPages/b.rounds, (round+1)*viewedPages/b.rounds
+		for i, p := range []*process{node, old} {
+			cpu, err := p.cpuUntilIdle(func() error { return p.viewEach(first, end) })
+			if err != nil {
+				return err
+			}
+			used[i] += cpu
 		}
 	}
-	w, anyPage := newWriter(), getAny(viewedPages)
-	ours, limit, err := b.alternate(func() (result, error) {
-		ctx, stop := context.WithCancel(context.Background())
-		saved := make(chan error)
-		go func() { saved <- node.keepSaving(ctx, w) }()
-		r, err := load(node.address, viewers, b.length, anyPage)
-		stop()
-		return r, errors.Join(err, <-saved)
-	}, b.loading(bare, viewers, anyPage))
-	if err == nil {
-		b.add(row{"views across 2,000 pages, with ten saves a second", ours.rate, "/s", "net/http", limit.rate, atLeast(0.35)})
-	}
-	return err
+	b.add(row{"first view of a page, CPU", ms(used[0]) / viewedPages, "ms", lastRelease, ms(used[1]) / viewedPages, atMost(0.5)})
+	return nil
 }
 
-// keepSaving rewrites ten random pages a second, with new links.
-func (p *process) keepSaving(ctx context.Context, w *writer) error {
-	for tick := time.Tick(100 * time.Millisecond); ctx.Err() == nil; <-tick {
-		if err := p.save(pageName(w.rng.IntN(viewedPages)), w.page(3700, viewedPages)); err != nil {
+// viewEach views the pages of writePages from one number up to, but not including, another.
+func (p *process) viewEach(first, end int) error {
+	for i := first; i < end; i++ {
+		if _, err := fetch("http://"+p.address+"/"+pageName(i), "wikilink"); err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+func (b *bench) viewsDuringSaves(node, bare *process) error {
+	w, anyPage, created := newWriter(), getAny(viewedPages), 0
+	rewrite := func(int) string { return pageName(w.rng.IntN(viewedPages)) }
+	create := func(save int) string {
+		if save%10 != 0 {
+			return rewrite(save)
+		}
+		created++
+		return fmt.Sprintf("%s-new-%d", rewrite(save), created)
+	}
+	for _, work := range []struct {
+		name   string
+		page   func(save int) string
+		target target
+	}{
+		{"views across 2,000 pages, with ten saves a second", rewrite, atLeast(0.45)},
+		{"the same, and one of the ten saves creates a page", create, atLeast(0.35)},
+	} {
+		ours, limit, err := b.alternate(func() (result, error) {
+			ctx, stop := context.WithCancel(context.Background())
+			saved := make(chan error)
+			go func() { saved <- node.keepSaving(ctx, w, work.page) }()
+			r, err := load(node.address, viewers, b.length, anyPage)
+			stop()
+			return r, errors.Join(err, <-saved)
+		}, b.loading(bare, viewers, anyPage))
+		if err != nil {
+			return err
+		}
+		b.add(row{work.name, ours.rate, "/s", "net/http", limit.rate, work.target})
+	}
+	return nil
+}
+
+// keepSaving saves ten pages a second, with new links. page names the page of each save.
+func (p *process) keepSaving(ctx context.Context, w *writer, page func(save int) string) error {
+	tick := time.Tick(100 * time.Millisecond)
+	for save := 0; ctx.Err() == nil; save++ {
+		if err := p.save(page(save), w.page(3700, viewedPages)); err != nil {
+			return err
+		}
+		<-tick
 	}
 	return nil
 }

@@ -1,0 +1,96 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+)
+
+const (
+	startCopies = 100 // of the notes
+	// A reader asks for startViews other pages during a start, one in startViewEvery.
+	startViews     = 30
+	startViewEvery = 100 * time.Millisecond
+
+	startMethod = "The last release imports a hundred copies of the notes, 22,600 pages, and restarts. Then this build takes over " +
+		"its data directory, and restarts too. CPU counts from the start of the process until it is idle. From the moment it " +
+		"listens, a reader asks for 30 different pages, ten a second."
+)
+
+// started is what one start has cost.
+type started struct{ cpu, slowestView time.Duration }
+
+func (b *bench) start() error {
+	folder := filepath.Join(b.dir, "input")
+	if err := b.writeNotes(folder, startCopies); err != nil {
+		return err
+	}
+	paths, err := somePages(folder, startViews)
+	if err != nil {
+		return err
+	}
+	release, err := b.released()
+	if err != nil {
+		return err
+	}
+	node, err := release.nodeWith("start", folder)
+	if err != nil {
+		return err
+	}
+	node.stop()
+	var starts [3]started
+	for i, build := range []*bench{release, b, b} {
+		if starts[i], err = build.startAndView("start", paths); err != nil {
+			return err
+		}
+	}
+	old, upgrade, restart := starts[0], starts[1], starts[2]
+	b.add(row{"restart with 22,600 pages, CPU", restart.cpu.Seconds(), "s", lastRelease, old.cpu.Seconds(), atMost(0.33)})
+	b.bar("slowest view during that restart", ms(restart.slowestView), 1000, "ms", false)
+	b.bar("slowest view during the first start of a version, which parses all pages", ms(upgrade.slowestView), 1000, "ms", false)
+	return nil
+}
+
+// somePages returns the addresses of so many pages from all parts of a folder.
+func somePages(folder string, count int) (paths []string, err error) {
+	var all []string
+	err = fs.WalkDir(os.DirFS(folder), ".", func(path string, _ fs.DirEntry, err error) error {
+		if name, isPage := strings.CutSuffix(path, ".md"); isPage {
+			all = append(all, (&url.URL{Path: "/" + name}).EscapedPath())
+		}
+		return err
+	})
+	if err != nil || len(all) < count {
+		return nil, errors.Join(err, fmt.Errorf("%s has %d pages, want %d", folder, len(all), count))
+	}
+	for i := range count {
+		paths = append(paths, all[i*len(all)/count])
+	}
+	return paths, nil
+}
+
+// startAndView starts a node, views some pages meanwhile, and stops it when it is idle.
+func (b *bench) startAndView(name string, paths []string) (s started, err error) {
+	node, err := b.node(name)
+	if err != nil {
+		return s, err
+	}
+	defer node.stop()
+	tick := time.Tick(startViewEvery)
+	for _, path := range paths {
+		begin := time.Now()
+		if _, err := fetch("http://"+node.address+path, "<article>"); err != nil {
+			return s, err
+		}
+		s.slowestView = max(s.slowestView, time.Since(begin))
+		<-tick
+	}
+	node.rest()
+	s.cpu = node.processor()
+	return s, nil
+}
