@@ -40,11 +40,76 @@ func TestCachedViewsAreCurrent(t *testing.T) {
 	}
 }
 
+// TestEachInputOutdatesAView changes one input of the view of X/A at a time, so that no other hides it.
+func TestEachInputOutdatesAView(t *testing.T) {
+	type pages = map[string]string
+	saving := func(name, text string) func(*changingWorld) {
+		return func(w *changingWorld) { w.put(name, text, "current") }
+	}
+	removing := func(name string) func(*changingWorld) { return func(w *changingWorld) { w.remove(name) } }
+	for name, c := range map[string]struct {
+		pages           pages
+		prepare, change func(*changingWorld)
+	}{
+		"its text":            {pages{"X/A": "old"}, nil, saving("X/A", "new")},
+		"its heading":         {pages{"X/A": "# Old"}, nil, saving("X/A", "# New")},
+		"the menu":            {pages{"X/A": "text"}, nil, saving("X/C", "text")},
+		"a missing target":    {pages{"X/A": "[[D]]"}, nil, saving("Y/D", "text")},
+		"an exact target":     {pages{"X/A": "[[B]]", "Y/B": "text"}, nil, saving("B", "text")},
+		"a deleted target":    {pages{"X/A": "[[B]]", "B": "text"}, nil, removing("B")},
+		"a rival":             {pages{"X/A": "[[D]]", "Y/D": "text"}, nil, saving("Z/D", "text")},
+		"a new alias":         {pages{"X/A": "[[Other]]", "B": "text"}, nil, saving("B", "---\naliases: Other\n---\n")},
+		"a lost alias":        {pages{"X/A": "[[Other]]", "B": "---\naliases: Other\n---\n"}, nil, saving("B", "text")},
+		"a folder's index":    {pages{"X/A": "[[X]]"}, nil, saving("X/index", "text")},
+		"an embedded page":    {pages{"X/A": "![[B]]", "B": "old"}, nil, saving("B", "new")},
+		"an embedded link":    {pages{"X/A": "![[B]]", "B": "[[D]]"}, nil, saving("Y/D", "text")},
+		"a new backlink":      {pages{"X/A": "text", "B": "text"}, nil, saving("B", "[[X/A]]")},
+		"a lost backlink":     {pages{"X/A": "text", "B": "[[X/A]]"}, nil, saving("B", "text")},
+		"a backlink's words":  {pages{"X/A": "text", "B": "old [[X/A]]"}, nil, saving("B", "[[D]] new [[X/A]]")},
+		"a backlink turned":   {pages{"X/A": "text", "B": "[[A]]"}, nil, saving("A", "text")},
+		"a rule":              {pages{"X/A": "[[Missing]]"}, nil, func(w *changingWorld) { w.rules.close("X") }},
+		"a red link's folder": {pages{"X/A": "[[Z/Missing]]"}, func(w *changingWorld) { w.rules.close("X") }, saving("Z/E", "text")},
+		"line breaks":         {pages{"X/A": "one\ntwo"}, nil, func(w *changingWorld) { w.lineBreaks.Store(true) }},
+		"an attachment": {pages{"X/A": "![[p.png]]"}, nil, func(w *changingWorld) {
+			w.do("PUT", "/-/files/Y/p.png", "\x89PNG")
+		}},
+		"a renamed target": {pages{"X/A": "[[B]]", "B": "text"}, func(w *changingWorld) {
+			w.json("POST", api+"move", fields{"from": "B", "to": "Y/D", "update_links": false})
+		}, removing("Y/D")},
+		"a ban": {pages{"X/A": "![[B]]"}, func(w *changingWorld) { w.receive("B", "text") }, (*changingWorld).toggleBan},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newChangingWorld(t, 0)
+			w.viewed = []string{"X/A"}
+			for name, text := range c.pages {
+				w.put(name, text)
+			}
+			if c.prepare != nil {
+				c.prepare(w)
+			}
+			w.settle()
+			before := w.get("/X/A").Body.String()
+			w.aheadOfCatalog(func() {
+				w.compareWithUncached() // only the second view trusts the stamps
+				w.compareWithUncached()
+				c.change(w)
+				w.compareWithUncached()
+				w.compareWithUncached()
+			})
+			w.compareWithUncached()
+			if w.get("/X/A").Body.String() == before {
+				t.Error("the change does not show")
+			}
+		})
+	}
+}
+
 // The names differ in capitals, share their ends, and stand for folders. "Other" is only ever an alias.
 var (
 	changedPages = []string{"A", "a", "B", "X/A", "X/C", "X/index", "Y/B", "Y/D", "Z/E"}
 	changedFiles = []string{"p.png", "X/p.png", "Y/q.txt"}
-	viewReaders  = [][]string{nil, {"Cookie", "erwik_author=Ann"}, {"Hide", "X"}, {"Hide", "Y"}}
+	viewReaders  = [][]string{{"Cookie", "erwik_author=Ann"}, {"Hide", "X"}, {"Hide", "Y"}}
 )
 
 // changingWorld is a wiki with switches for everything around its pages.
@@ -57,6 +122,7 @@ type changingWorld struct {
 	rules      *shiftingRules
 	lineBreaks atomic.Bool
 	uncached   *html.Handler
+	viewed     []string
 	log        []string // of the changes
 
 	stranger *storage.Store // a banned node, whose commits count while it is not
@@ -66,6 +132,7 @@ type changingWorld struct {
 
 func newChangingWorld(t *testing.T, seed uint64) *changingWorld {
 	w := &changingWorld{random: rand.New(rand.NewPCG(seed, 0)), mesh: &shiftingMesh{}, etags: map[string]string{}}
+	w.viewed = changedPages
 	w.rules = &shiftingRules{changed: make(chan struct{})}
 	w.world = newWorld(t, func(c *server.Config) {
 		c.Mesh, c.Authority, c.LineBreaks = w.mesh, w.rules, w.lineBreaks.Load
@@ -102,24 +169,42 @@ func (w *changingWorld) round() {
 		move := fields{"from": w.pick(changedPages...), "to": w.pick(changedPages...), "confirm": true}
 		move["update_links"] = w.random.IntN(3) == 0
 		w.note("move %v: %d", move, w.json("POST", api+"move", move).Code)
+		w.settle()
 	} else {
-		w.changeAheadOfCatalog()
+		w.aheadOfCatalog(func() {
+			for range 1 + w.random.IntN(2) {
+				w.change()
+				w.compareWithUncached()
+			}
+		})
 	}
-	w.settle()
-	w.note("the catalog has caught up")
 	w.compareWithUncached()
+	w.viewAll()
 	if w.random.IntN(4) == 0 {
 		w.compareWithRestarted()
 	}
 }
 
-func (w *changingWorld) changeAheadOfCatalog() {
+// aheadOfCatalog holds the catalog back while fn runs, and then lets it catch up.
+func (w *changingWorld) aheadOfCatalog(fn func()) {
 	w.settle()
-	w.feed.held.Lock()
-	defer w.feed.held.Unlock()
-	for range 1 + w.random.IntN(2) {
-		w.change()
-		w.compareWithUncached()
+	func() {
+		w.feed.held.Lock()
+		defer w.feed.held.Unlock() // also if the test fails
+		fn()
+	}()
+	w.settle()
+	w.note("the catalog has caught up")
+}
+
+// viewAll gives new views their second reader. Until then they compare all inputs, whatever the stamps say.
+func (w *changingWorld) viewAll() {
+	for _, name := range w.viewed {
+		for _, reader := range viewReaders {
+			if w.handler.Pages.Exists(name) {
+				w.get("/"+name, reader...)
+			}
+		}
 	}
 }
 
@@ -148,7 +233,7 @@ func (w *changingWorld) change() {
 		w.rules.close(folder)
 		w.note("close %q", folder)
 	case 7:
-		w.saveAsStranger()
+		w.receive(w.pick(changedPages...), w.text())
 	case 8:
 		w.toggleBan()
 	default:
@@ -184,8 +269,9 @@ func (w *changingWorld) save() {
 	}
 }
 
-func (w *changingWorld) saveAsStranger() {
-	draft := storage.Draft{Kind: storage.KindPage, Path: w.pick(changedPages...) + ".md", Content: []byte(w.text())}
+// receive saves a page at the stranger, and brings the commit here.
+func (w *changingWorld) receive(name, text string) {
+	draft := storage.Draft{Kind: storage.KindPage, Path: name + ".md", Content: []byte(text)}
 	draft.Author.Name = "Bob"
 	saved, err := w.stranger.Save(w.t.Context(), draft)
 	w.must(err)
@@ -223,13 +309,14 @@ func (w *changingWorld) compareWithRestarted() {
 var nodesPill = regexp.MustCompile(`<a class="sync.*`)
 
 func (w *changingWorld) compare(other *html.Handler, what string) {
-	for _, name := range changedPages {
+	for _, name := range w.viewed {
 		for _, reader := range viewReaders {
-			cached, fresh := w.get("/"+name, reader...), w.viewBy(other, name, reader)
-			if cached.Code != http.StatusOK && cached.Code == fresh.Code {
-				continue // no cache keeps it
+			cached := w.get("/"+name, reader...)
+			if cached.Code != http.StatusOK {
+				continue // it comes from no cache
 			}
-			have, want := nodesPill.ReplaceAllString(cached.Body.String(), ""), nodesPill.ReplaceAllString(fresh.Body.String(), "")
+			have := nodesPill.ReplaceAllString(cached.Body.String(), "")
+			want := nodesPill.ReplaceAllString(w.viewBy(other, name, reader).Body.String(), "")
 			if have != want {
 				w.must(fmt.Errorf("%s for %v differs from %s: %s", name, reader, what, firstDifference(have, want)))
 			}
