@@ -130,6 +130,7 @@ func (n *Node) observeCopy() {
 func (n *Node) announceCopy(before, now mesh.Copy) {
 	n.coreMu.Lock()
 	n.core.SetCopy(n.now(), now)
+	n.act()
 	n.coreMu.Unlock()
 	if !before.First && !now.First {
 		return

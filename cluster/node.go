@@ -85,6 +85,7 @@ type Node struct {
 	admissions admissions
 	out        mesh.Outputs
 	listed     listWatch
+	ticks      tickTimer
 	dials      linkDials
 
 	conns  connections
@@ -229,9 +230,10 @@ func (n *Node) now() mesh.Time { return mesh.Time(time.Since(n.start)) }
 
 // loop gives all queued inputs to the core, and the time.
 func (n *Node) loop() {
-	tick := time.NewTicker(mesh.TickEvery)
+	tick := time.NewTimer(mesh.TickEvery)
 	defer tick.Stop()
 	n.coreMu.Lock()
+	n.ticks.timer = tick
 	n.act()
 	n.coreMu.Unlock()
 	for {
@@ -239,7 +241,9 @@ func (n *Node) loop() {
 		case <-n.ctx.Done():
 			return
 		case <-n.inbox.wake:
+			watched := n.cfg.Watched()
 			n.coreMu.Lock()
+			n.core.Watch(watched)
 			n.applyInbox()
 			n.act()
 			n.coreMu.Unlock()
@@ -248,6 +252,7 @@ func (n *Node) loop() {
 			n.coreMu.Lock()
 			n.core.Watch(watched)
 			n.core.Tick(n.now())
+			n.ticks.at = 0
 			n.act()
 			n.coreMu.Unlock()
 			n.observeCopy()
@@ -259,6 +264,7 @@ func (n *Node) loop() {
 // neighbor.
 func (n *Node) act() {
 	n.listed.check(n.core)
+	n.planTick()
 	n.core.Take(&n.out)
 	o := &n.out
 	if o.Empty() {

@@ -101,6 +101,7 @@ func (s *Services) SetList(page, lines string) {
 		delete(s.lists, page)
 	}
 	s.listed++
+	s.listChanged.Notify()
 }
 
 // addListed adds the instances of lists to the registered ones.

@@ -6,10 +6,11 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 )
 
-// followEvery is how often the facts of all nodes are read.
+// followEvery is how often the facts of all nodes are read at most.
 const followEvery = 150 * time.Millisecond
 
 // viewSource identifies what a view was made of.
@@ -21,14 +22,19 @@ type viewSource struct {
 
 // follow keeps the view up to date.
 func (s *Services) follow() {
-	tick := time.NewTicker(followEvery)
-	defer tick.Stop()
 	for {
+		var factsChanged <-chan struct{}
+		if s.cfg.FactsChanged != nil {
+			factsChanged = s.cfg.FactsChanged()
+		}
+		listChanged := s.listChanged.Changed()
+		untilNextMinute := time.Minute - time.Duration(s.gossip.clock().UnixNano())%time.Minute
 		s.refresh()
-		select {
-		case <-tick.C:
-		case <-s.ctx.Done():
+		if !task.Sleep(s.ctx, followEvery) {
 			return
+		}
+		if factsChanged != nil && untilNextMinute > followEvery {
+			task.Wait(s.ctx, untilNextMinute-followEvery, factsChanged, listChanged)
 		}
 	}
 }

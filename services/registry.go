@@ -17,6 +17,7 @@ import (
 
 	"golang.org/x/time/rate"
 
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -67,6 +68,8 @@ type Config struct {
 	Publish func(Status)
 	// FactsHash changes whenever Mesh.List would. It spares an idle node the listing, and may be nil.
 	FactsHash func() uint64
+	// FactsChanged returns a channel that is closed at the next such change. Without it, the facts are polled.
+	FactsChanged func() <-chan struct{}
 }
 
 // Services is the registry, as this node sees it.
@@ -78,11 +81,13 @@ type Services struct {
 	cancel  context.CancelFunc
 	waits   context.Context // ends when clients must wait no longer
 	endWait context.CancelFunc
-	wg      sync.WaitGroup
-	view    view
-	checks  checks
-	gateway *gateway
-	gossip  *gossip
+
+	listChanged task.Signal // the list of a page has
+	wg          sync.WaitGroup
+	view        view
+	checks      checks
+	gateway     *gateway
+	gossip      *gossip
 
 	warnings sync.Map // message → *rate.Sometimes
 	reserved atomic.Pointer[reservations]

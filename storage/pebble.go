@@ -60,6 +60,7 @@ func (s *Store) openPebble(name string) error {
 		opts.Levels[i].IndexBlockSize = 64 << 10
 		opts.Levels[i].FilterPolicy = bloom.FilterPolicy(10) // Pebble ignores it on the last level
 	}
+	engine.CompactOneAtATime(opts)
 	opts.ApplyCompressionSettings(func() pebble.DBCompressionSettings { return pebble.DBCompressionBalanced })
 	files := describe(dir, opts.FS)
 	if d, err := pebble.Peek(dir, opts.FS); err == nil {

@@ -141,9 +141,9 @@ func (c *Core) SetSelf(now Time, self Self) error {
 	return c.setSelf(self)
 }
 
-// Tick lets time pass. The shell calls it every TickEvery.
+// Tick lets time pass. The shell calls it every TickEvery, or only at [Core.NextTick].
 func (c *Core) Tick(now Time) {
-	defer c.begin(now)()
+	end := c.begin(now)
 	c.ticks.ticked(c.now)
 	if c.table.pathsOld {
 		c.table.paths, c.table.pathsOld = nil, false
@@ -155,6 +155,8 @@ func (c *Core) Tick(now Time) {
 	c.tickDial()
 	c.tickLag()
 	c.tickReadmit()
+	end()
+	c.ticks.restEnd = c.planRest()
 }
 
 // Introduce reports whether a link with a node may stand: it is known, or its introduction makes
@@ -314,6 +316,7 @@ func (c *Core) Watch(on bool) { c.watching = on }
 // begin sets the time of an input. The function that it returns ends the input.
 func (c *Core) begin(now Time) (end func()) {
 	c.now = max(c.now, now)
+	c.ticks.restEnd = min(c.ticks.restEnd, c.now)
 	return func() {
 		c.signSoon()
 		c.dispatch()

@@ -22,6 +22,8 @@ type ticks struct {
 	last   Time
 	period time.Duration // the shortest time between two
 	delays []delay
+
+	restEnd Time // no tick is due before it
 }
 
 // delay is the time by which the tick before a moment was late.
@@ -43,7 +45,7 @@ func (t *ticks) ticked(now Time) {
 
 // overdue returns how late the next tick is, or 0.
 func (t *ticks) overdue(now Time) time.Duration {
-	by := now.Sub(t.last) - cmp.Or(t.period, maxTickPeriod)
+	by := now.Sub(max(t.last.Add(cmp.Or(t.period, maxTickPeriod)), t.restEnd))
 	if t.last == 0 || by < lateBy {
 		return 0
 	}

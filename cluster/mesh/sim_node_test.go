@@ -128,7 +128,9 @@ func (n *simNode) tick(life int) {
 	w := n.w
 	w.in(w.tickEvery, func() {
 		if n.up && n.life == life {
-			n.core.Tick(w.now)
+			if w.now >= n.core.NextTick() {
+				n.core.Tick(w.now)
+			}
 			w.flush(n)
 			if !w.unchecked {
 				n.checkTable()

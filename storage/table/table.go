@@ -113,7 +113,7 @@ func (t *Table) open(dir string, fs vfs.FS, log *slog.Logger) (err error) {
 		}
 	}
 	paced := engine.Pace(recovery.NewFS(fs, dir, func(err error) { log.Warn("length of manifest not recorded", "err", err) }))
-	t.db, err = pebble.Open(dir, &pebble.Options{
+	opts := &pebble.Options{
 		FS: paced, ReadOnly: t.readOnly,
 		FormatMajorVersion: engine.Format, Logger: quiet{log}, MemTableSize: memTableSize, MaxOpenFiles: 100,
 		CacheSize: cacheSize + 2*memTableSize, // Pebble counts up to two memtables in it
@@ -124,7 +124,9 @@ func (t *Table) open(dir string, fs vfs.FS, log *slog.Logger) (err error) {
 				log.Error("database error in the background", "err", err.Error())
 			},
 		},
-	})
+	}
+	engine.CompactOneAtATime(opts)
+	t.db, err = pebble.Open(dir, opts)
 	return err
 }
 

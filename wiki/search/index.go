@@ -15,6 +15,7 @@ import (
 	"github.com/blevesearch/bleve/v2"
 	"github.com/blevesearch/bleve/v2/index/scorch"
 
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/wiki/internal/pace"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -60,6 +61,7 @@ type Index struct {
 	mu       sync.RWMutex // held for reading while bleve is used
 	bleve    bleve.Index  // belongs to the writer while damage is set, and is nil after Close
 	damage   atomic.Pointer[error]
+	damaged  task.Signal // wakes the writer
 	segments segments
 	names    nameCache
 	length   atomic.Pointer[textLength]
@@ -177,18 +179,22 @@ func (x *Index) Close() error {
 
 // write indexes the changes in batches, until Close.
 func (x *Index) write() {
-	for wait := batchWait; x.running.Err() == nil; {
+	var last time.Time // of a batch
+	for x.running.Err() == nil {
+		damaged := x.damaged.Changed()
 		if damage := x.damage.Load(); damage != nil {
 			x.rebuild(*damage)
 		}
 		select {
 		case c := <-x.changes:
+			wait := batchWait
+			if time.Since(last) < busyWait {
+				wait = busyWait
+			}
 			x.writeBatch(c, wait)
-			wait = busyWait
-		case <-time.After(busyWait):
-			wait = batchWait
+			last = time.Now()
+		case <-damaged:
 		case <-x.running.Done():
-			return
 		}
 	}
 }

@@ -34,6 +34,7 @@ func (x *Index) use(fn func(bleve.Index) error) error {
 	})
 	if errors.Is(err, errDamaged) {
 		x.damage.CompareAndSwap(nil, &err)
+		x.damaged.Notify()
 		return ErrRebuilding
 	}
 	return err

@@ -98,7 +98,12 @@ func (n *Node) openServices() error {
 	if err != nil {
 		return err
 	}
-	if n.services, err = services.Open(services.Config{Store: n.store, Mesh: serviceMesh{n.member}, FactsHash: n.member.ListHash, Nets: nets, Gossip: s.gossip(n), Logger: n.log, Publish: func(st services.Status) { n.feed.Publish(newServiceEvent(st)) }}); err != nil {
+	n.services, err = services.Open(services.Config{
+		Store: n.store, Mesh: serviceMesh{n.member}, FactsHash: n.member.ListHash, FactsChanged: n.member.ListChanged,
+		Nets: nets, Gossip: s.gossip(n), Logger: n.log,
+		Publish: func(st services.Status) { n.feed.Publish(newServiceEvent(st)) },
+	})
+	if err != nil {
 		return err
 	}
 	n.onClose(func() error { n.services.Close(); return nil })
