@@ -15,17 +15,28 @@ import (
 const notesMethod = "Ten and a hundred copies of the notes: 2,260 and 22,600 pages. Memory is `RssAnon`, a few seconds after " +
 	"indexing has ended. One client asks for 20 results with snippets. Keyword queries are common and rare words, pairs " +
 	"and phrases; the others are the 30 of the ranking test. SQLite answers over a pipe, with Porter stems and BM25, " +
-	"but without prefixes or a total."
+	"but without prefixes or a total. All times are set against its mean time for a keyword query. Each query is asked " +
+	"six times after one pass that warms caches, except in the row after the restart."
 
 // notesTargets are those of one size of wiki.
-type notesTargets struct{ disk, afterImport, afterRestart target }
+type notesTargets struct {
+	disk, index, afterImport, afterRestart target
+	median, slowest                        target // of searches, relative to SQLite's mean
+}
 
 func (b *bench) notes() error {
-	small, err := b.notesTimes(10, notesTargets{disk: atMost(40), afterRestart: atMost(50)})
+	// The ratios of searches are 10 and 50 ms on a machine on which SQLite takes 7.6 and 34 ms.
+	small, err := b.notesTimes(10, notesTargets{
+		disk: atMost(40), afterRestart: atMost(50), median: atMost(1.3), slowest: atMost(6.5),
+	})
 	if err != nil {
 		return err
 	}
-	large, err := b.notesTimes(100, notesTargets{afterImport: atMost(180), afterRestart: atMost(120)})
+	want := notesTargets{afterImport: atMost(180), afterRestart: atMost(100), median: atMost(0.29), slowest: atMost(1.45)}
+	if b.corpus != "" { // generated pages are longer
+		want.index = atMost(70)
+	}
+	large, err := b.notesTimes(100, want)
 	if err != nil {
 		return err
 	}
@@ -48,7 +59,7 @@ func (b *bench) notesTimes(copies int, want notesTargets) (recent time.Duration,
 	b.add(row{work: label + "idle memory after the import", figure: node.idleMemory(), unit: "MiB", target: want.afterImport})
 	imported, diskErr := megabytesIn(data)
 	listed, err := load(node.address, 1, b.length, get("/-/recent"))
-	if err = errors.Join(err, diskErr, b.searchTimes(node, folder, label)); err != nil {
+	if err = errors.Join(err, diskErr, b.searchTimes(node, folder, label, want)); err != nil {
 		return 0, err
 	}
 	node.stop()
@@ -63,6 +74,16 @@ func (b *bench) notesTimes(copies int, want notesTargets) (recent time.Duration,
 	}
 	b.add(row{work: label + "disk after a restart", figure: restarted, unit: "MB"})
 	b.add(row{work: label + "additional disk before that restart", figure: imported - restarted, unit: "MB", target: want.disk})
+	index, err := megabytesIn(filepath.Join(data, "search"))
+	if err != nil {
+		return 0, err
+	}
+	b.add(row{work: label + "search index after that restart", figure: index, unit: "MB", target: want.index})
+	first, err := timePasses(labelledQueries(), 1, node.search)
+	if err != nil {
+		return 0, err
+	}
+	b.add(row{work: label + "other queries, each asked once after the restart, median", figure: ms(first.p50), unit: "ms"})
 	return listed.p50, nil
 }
 
@@ -95,23 +116,30 @@ func keywordQueries() []string {
 	}
 }
 
-func (b *bench) searchTimes(node *process, folder, label string) error {
-	var labelled []string
+// labelledQueries are those of the ranking test.
+func labelledQueries() (all []string) {
 	for line := range strings.Lines(queries) {
 		query, _, _ := strings.Cut(line, "\t")
-		labelled = append(labelled, query)
+		all = append(all, query)
 	}
+	return all
+}
+
+func (b *bench) searchTimes(node *process, folder, label string, want notesTargets) error {
 	keywords, err1 := timeQueries(keywordQueries(), node.search)
-	questions, err2 := timeQueries(labelled, node.search)
+	questions, err2 := timeQueries(labelledQueries(), node.search)
 	sqlite, err3 := timeSQLite(folder, keywordQueries())
 	if err := errors.Join(err1, err2, err3); err != nil {
 		return err
 	}
-	b.bar(label+"keyword search, median", ms(keywords.p50), 10, "ms", false)
-	b.bar(label+"keyword search, 99th percentile", ms(keywords.p99), 50, "ms", false)
+	add := func(work string, took time.Duration, t target) {
+		b.add(row{label + work, ms(took), "ms", "SQLite FTS5, mean", 1000 / sqlite.rate, t})
+	}
+	add("keyword search, median", keywords.p50, want.median)
+	add("keyword search, 99th percentile", keywords.p99, want.slowest)
 	b.add(row{label + "keyword searches", keywords.rate, "/s", "SQLite FTS5", sqlite.rate, target{}})
-	b.bar(label+"other queries, median", ms(questions.p50), 10, "ms", false)
-	b.bar(label+"other queries, 99th percentile", ms(questions.p99), 50, "ms", false)
+	add("other queries, median", questions.p50, want.median)
+	add("other queries, 99th percentile", questions.p99, want.slowest)
 	return nil
 }
 
@@ -122,16 +150,22 @@ func (p *process) search(query string) error {
 
 // timeQueries asks each query six times, after one pass that warms caches.
 func timeQueries(queries []string, ask func(string) error) (result, error) {
+	if _, err := timePasses(queries, 1, ask); err != nil {
+		return result{}, err
+	}
+	return timePasses(queries, 6, ask)
+}
+
+func timePasses(queries []string, passes int, ask func(string) error) (result, error) {
 	var times []time.Duration
 	var total time.Duration
-	for i, query := range slices.Repeat(queries, 7) {
+	for _, query := range slices.Repeat(queries, passes) {
 		begin := time.Now()
 		if err := ask(query); err != nil {
 			return result{}, err
 		}
-		if took := time.Since(begin); i >= len(queries) {
-			times, total = append(times, took), total+took
-		}
+		took := time.Since(begin)
+		times, total = append(times, took), total+took
 	}
 	slices.Sort(times)
 	return result{float64(len(times)) / total.Seconds(), times[len(times)/2], times[len(times)*99/100]}, nil

@@ -15,8 +15,9 @@ import (
 	"time"
 )
 
-const runtimeMethod = "Programs that say hello, all behind one node's gateway, under `wrk` with 32 connections. gunicorn has 2 workers " +
-	"with 4 threads each. Idle memory is anonymous RSS, beside a build without the guests' engines."
+const runtimeMethod = "Programs that say hello, under `wrk` with 32 connections. All are behind one node's gateway, unless " +
+	"the row says otherwise. gunicorn has 2 workers with 4 threads each. " +
+	"Idle memory is anonymous RSS, beside a build without the guests' engines."
 
 const (
 	helloJS    = `function handle() { return "Hello" }`
@@ -57,37 +58,61 @@ func (b *bench) runtime() error {
 	if err := writeFile(script, helloJS); err != nil {
 		return err
 	}
+	sources := map[string]string{"js": script, "c": "examples/hello-c", "go": "examples/hello-go"}
+	released, err := b.releasedColdStarts(sources)
+	if err != nil {
+		return err
+	}
 	node, err := b.host("e1")
 	if err != nil {
 		return err
 	}
 	defer node.stop()
-	sources := map[string]string{"js": script, "c": "examples/hello-c", "go": "examples/hello-go"}
-	for name, source := range sources {
-		if err := b.operate("run", source, "--name", name, "--min", "0", "--cooldown", "1s"); err != nil {
-			return err
-		}
+	ours, err := b.coldStarts(node, sources)
+	if err != nil {
+		return err
 	}
-	return errors.Join(b.coldStarts(node), b.guestRates(node, sources), b.healing(node, sources), b.idleGrowth())
+	b.add(row{"`js` call from zero instances", median(ours["js"]), "ms", lastRelease, median(released["js"]), atMost(1.9)})
+	b.add(row{"cached Go module from zero instances", median(ours["go"]), "ms", lastRelease, median(released["go"]), atMost(1.8)})
+	return errors.Join(b.guestRates(node, sources), b.healing(node, sources), b.idleGrowth())
 }
 
-func (b *bench) coldStarts(node *process) error {
+func (b *bench) releasedColdStarts(sources map[string]string) (map[string][]float64, error) {
+	release, err := b.released()
+	if err != nil {
+		return nil, err
+	}
+	release.dir = filepath.Join(b.dir, "released")
+	node, err := release.host("e1")
+	if err != nil {
+		return nil, err
+	}
+	defer node.stop()
+	return release.coldStarts(node, sources)
+}
+
+// coldStarts deploys sources, and returns the times of first calls in ms, by service.
+func (b *bench) coldStarts(node *process, sources map[string]string) (map[string][]float64, error) {
 	times := map[string][]float64{}
+	names := []string{"js", "go"}
+	for _, name := range names {
+		if err := b.operate("run", sources[name], "--name", name, "--min", "0", "--cooldown", "1s"); err != nil {
+			return nil, err
+		}
+	}
 	for range b.rounds {
 		if err := node.awaitInstances("e1", 0); err != nil {
-			return err
+			return nil, err
 		}
-		for _, name := range []string{"js", "go"} {
+		for _, name := range names {
 			begin := time.Now()
 			if _, err := fetch(node.callURL(name), "Hello"); err != nil {
-				return err
+				return nil, err
 			}
 			times[name] = append(times[name], ms(time.Since(begin)))
 		}
 	}
-	b.add(row{work: "`js` call from zero instances", figure: median(times["js"]), unit: "ms", target: atMost(100)})
-	b.add(row{work: "cached Go module from zero instances", figure: median(times["go"]), unit: "ms", target: atMost(1000)})
-	return nil
+	return times, nil
 }
 
 // awaitInstances waits until count instances run on a host.
@@ -109,8 +134,9 @@ func retry(try func() error) error {
 	}
 }
 
-// registerPeers starts gunicorn and workerd as services of a node. stop is valid even after an error.
-func (b *bench) registerPeers(node *process) (stop func(), err error) {
+// registerPeers starts gunicorn and workerd as services of a node, and returns the address of workerd. stop is
+// valid even after an error.
+func (b *bench) registerPeers(node *process) (worker string, stop func(), err error) {
 	var started []*process
 	stop = func() {
 		for _, p := range started {
@@ -122,23 +148,23 @@ func (b *bench) registerPeers(node *process) (stop func(), err error) {
 	config := filepath.Join(b.dir, "hello.capnp")
 	err = errors.Join(err1, err2, writeFile(filepath.Join(b.dir, "hello.py"), helloFlask), writeFile(config, fmt.Sprintf(helloWorkerd, worker)))
 	if err != nil {
-		return stop, err
+		return worker, stop, err
 	}
 	for name, p := range map[string]*process{
 		"flask":   {address: flask, cmd: exec.Command("gunicorn", "--chdir", b.dir, "-b", flask, "-w2", "--threads=4", "hello:app")},
 		"workerd": {address: worker, cmd: exec.Command(workerdProgram(), "serve", config)},
 	} {
 		if err := p.cmd.Start(); err != nil {
-			return stop, err
+			return worker, stop, err
 		}
 		started = append(started, p)
 		err = errors.Join(err, run(b.erwik, "service", "register", name, "--address", p.address, "--node", "http://"+node.address))
 	}
-	return stop, err
+	return worker, stop, err
 }
 
 func (b *bench) guestRates(node *process, sources map[string]string) error {
-	stop, err := b.registerPeers(node)
+	worker, stop, err := b.registerPeers(node)
 	defer stop()
 	for name, source := range sources {
 		err = errors.Join(err, b.operate("run", source, "--name", name))
@@ -147,11 +173,15 @@ func (b *bench) guestRates(node *process, sources map[string]string) error {
 		return err
 	}
 	rates := map[string][]float64{}
-	for _, name := range slices.Repeat([]string{"js", "flask", "c", "workerd", "go"}, b.rounds) {
-		if err := retry(func() error { _, err := fetch(node.callURL(name), "Hello"); return err }); err != nil {
+	for _, name := range slices.Repeat([]string{"js", "flask", "c", "workerd", "workerd alone", "go"}, b.rounds) {
+		address := node.callURL(name)
+		if name == "workerd alone" {
+			address = "http://" + worker + "/"
+		}
+		if err := retry(func() error { _, err := fetch(address, "Hello"); return err }); err != nil {
 			return err
 		}
-		rate, err := b.wrk(node.callURL(name))
+		rate, err := b.wrk(address)
 		if rates[name] = append(rates[name], rate); err != nil {
 			return err
 		}
@@ -161,6 +191,7 @@ func (b *bench) guestRates(node *process, sources map[string]string) error {
 	}
 	compare("`js` function", "js", "gunicorn with Flask", "flask", atLeast(1))
 	compare("`js` function", "js", "workerd", "workerd", target{})
+	compare("`js` function", "js", "workerd without the gateway", "workerd alone", target{})
 	compare("C function in `wasm`", "c", "gunicorn with Flask", "flask", atLeast(1))
 	compare("Go server in `wasm`", "go", "gunicorn with Flask", "flask", target{})
 	return nil
