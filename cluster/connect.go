@@ -116,6 +116,12 @@ func (n *Node) linked() []storage.NodeID {
 	return all
 }
 
+func (n *Node) hasLinks() bool {
+	n.conns.mu.Lock()
+	defer n.conns.mu.Unlock()
+	return len(n.conns.linked) > 0
+}
+
 // pullConn returns the pull connection to peer, and opens it if necessary.
 func (n *Node) pullConn(ctx context.Context, peer storage.NodeID) (*pullConn, error) {
 	for {

@@ -115,7 +115,7 @@ func (n *Node) committed(commits []storage.Committed) {
 	n.inbox.add(func(c *mesh.Core, now mesh.Time) {
 		n.queuedContent.Add(-size)
 		bodies := make([][]byte, len(commits))
-		if whole {
+		if whole && n.hasLinks() {
 			bodies = n.inlineContent(commits)
 		}
 		n.announce(c, now, commits, bodies)

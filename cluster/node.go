@@ -73,6 +73,7 @@ type Node struct {
 
 	inbox inbox
 	// queuedContent is the number of content bytes in the inbox.
+	holders       atomic.Int32 // pulls that collect commits; see intake
 	queuedContent atomic.Int64
 	unwatch       func()
 	membersMu     sync.Mutex // orders the calls of updateMembers

@@ -75,38 +75,66 @@ func (n *Node) pullSpans(ctx context.Context, peer storage.NodeID, pull uint64, 
 // receive stores the answer of a request. pull is as for pullSpans.
 func (n *Node) receive(ctx context.Context, conn *pullConn, request uint64, a *openRequest, pull uint64) (int, error) {
 	defer conn.forget(request, a)
-	total := 0
-	recent := newContents()
 	// progress reports received bytes to the core, also within a long frame. Otherwise
 	// the core would cancel and repeat the pull on a slow link.
-	reported := 0 // bytes of the current frame
 	progress := func(bytes int) {
-		reported += bytes
 		if pull != 0 {
 			n.put(func(c *mesh.Core, now mesh.Time) { c.PullProgress(now, pull, bytes) })
 		}
 	}
+	in := &intake{node: n, peer: conn.peer, recent: newContents(), busy: func() { progress(1) }}
+	total, ended, err := a.readAll(ctx, conn, in, progress)
+	if !ended {
+		conn.forget(request, a) // at once, so that no unread frame blocks the connection
+		conn.send(frameCancel, request, nil)
+	}
+	return total, errors.Join(err, in.flush())
+}
+
+// readAll passes the data frames of an answer to in, and returns their bytes. ended is whether the last frame came.
+func (a *openRequest) readAll(ctx context.Context, conn *pullConn, in *intake, progress func(bytes int)) (total int, ended bool, err error) {
+	reported := 0 // bytes of the current frame
+	report := func(bytes int) {
+		reported += bytes
+		progress(bytes)
+	}
 	for {
-		f, err := a.await(ctx, conn, progress)
-		if err != nil {
-			if ctx.Err() != nil {
-				conn.forget(request, a)
-				conn.send(frameCancel, request, nil)
+		f, err := a.awaitUntil(ctx, in.due(), conn, report)
+		if errors.Is(err, errDue) {
+			if err := in.flush(); err != nil {
+				return total, false, err
 			}
-			return total, err
+			continue
+		}
+		if err != nil {
+			return total, false, err
 		}
 		total += len(f.body) + pullHead
 		if f.kind == frameEnd {
-			return total, endError(f.body)
+			return total, true, endError(f.body)
 		}
 		progress(max(len(f.body)-reported, 1))
 		reported = 0
-		if err := n.storeFrame(ctx, conn.peer, f.body, recent); err != nil {
-			conn.forget(request, a) // at once, so that no unread frame blocks the connection
-			conn.send(frameCancel, request, nil)
-			return total, err
+		if err := in.add(ctx, f.body); err != nil {
+			return total, false, err
 		}
 	}
+}
+
+var errDue = errors.New("cluster: no frame before the deadline")
+
+// awaitUntil is await that returns errDue at a deadline, unless that is zero.
+func (a *openRequest) awaitUntil(ctx context.Context, due time.Time, conn *pullConn, progress func(bytes int)) (pullFrame, error) {
+	if due.IsZero() {
+		return a.await(ctx, conn, progress)
+	}
+	limited, cancel := context.WithDeadline(ctx, due)
+	defer cancel()
+	f, err := a.await(limited, conn, progress)
+	if ctx.Err() == nil && limited.Err() != nil && err == limited.Err() {
+		return f, errDue
+	}
+	return f, err
 }
 
 // await waits for a frame. It calls progress with the received bytes of a long frame.
@@ -152,85 +180,6 @@ func endError(body []byte) error {
 		return errRecords
 	}
 	return fmt.Errorf("cluster: neighbor refused the pull: %.200q", body[1:])
-}
-
-// storeBytes and storeRecords bound each call of the store, because deltas of one frame
-// can expand to large texts.
-const (
-	storeBytes   = 8 << 20
-	storeRecords = 1024
-)
-
-// storeFrame unpacks one data frame, and stores its records.
-func (n *Node) storeFrame(ctx context.Context, peer storage.NodeID, body []byte, recent *contents) error {
-	batch, err := n.packer.unpack(nil, body)
-	if err != nil {
-		n.count("pull_records")
-		n.blame(peer, mesh.DropPull)
-		return err
-	}
-	deltaBase := func(h storage.Hash) ([]byte, bool) {
-		if content, found := recent.get(h); found {
-			return content, true
-		}
-		content, err := n.cfg.Store.Content(h)
-		return content, err == nil
-	}
-	var records []storage.Record
-	var refused error
-	size, used, diverged := 0, 0, false
-	store := func() error {
-		got, err := n.cfg.Store.Receive(ctx, records)
-		if err != nil {
-			return fmt.Errorf("store pulled commits: %w", err)
-		}
-		for reason, times := range got.Refused {
-			n.countN("commit_"+reason, times)
-		}
-		if got.First != nil {
-			if got.Refused[storage.RefusedSignature] > 0 {
-				n.blame(peer, mesh.DropCommit)
-			}
-			n.log.Warn("invalid commit received", "from", peer.String(), "err", got.First)
-			refused = got.First
-		}
-		if len(got.Missing) > 0 {
-			n.want(peer, got.Missing)
-		}
-		for _, log := range got.Diverged {
-			diverged = true
-			n.spawn(func() { n.findFork(peer, log) })
-		}
-		if got.Accepted+got.Known == len(records) && got.Pending == 0 {
-			recent.dropParents(records...)
-		}
-		used += got.Accepted + got.Pending + got.Known
-		records, size = nil, 0
-		return nil
-	}
-	err = parseRecords(batch, deltaBase, func(r storage.Record) error {
-		recent.add(r)
-		records = append(records, r)
-		if size += len(r.Content); size < storeBytes && len(records) < storeRecords {
-			return nil
-		}
-		return store()
-	})
-	if errors.Is(err, errRecords) {
-		n.count("pull_records")
-		n.blame(peer, mesh.DropPull)
-		return err
-	}
-	if err == nil || errors.Is(err, errNoDeltaBase) {
-		err = errors.Join(err, store())
-	}
-	if err != nil || refused == nil || used > 0 {
-		return err
-	}
-	if diverged {
-		return fmt.Errorf("%w: %w", errDiverged, refused)
-	}
-	return fmt.Errorf("store pulled commits: none is valid: %w", refused)
 }
 
 // want pulls the missing parents of pending commits from peer.
@@ -313,15 +262,10 @@ type contents struct {
 	cache *lru.Cache[storage.Hash, []byte]
 }
 
-// The bytes of contents of one pull. The sender needs fewer: a parent often shares a disk block with its child.
-const (
-	maxSentContents     = 8 << 20
-	maxReceivedContents = 32 << 20
-)
+// maxContents bounds the bytes of contents of one pull.
+const maxContents = 32 << 20
 
-func newContents() *contents { return contentsUpTo(maxReceivedContents) }
-
-func contentsUpTo(limit int) *contents { return &contents{lru.New[storage.Hash, []byte](limit, nil)} }
+func newContents() *contents { return &contents{lru.New[storage.Hash, []byte](maxContents, nil)} }
 
 func (c *contents) get(h storage.Hash) ([]byte, bool) { return c.cache.Get(h) }
 

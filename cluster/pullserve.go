@@ -101,16 +101,11 @@ func (p *pullConn) answer(body []byte, id uint64, stop chan struct{}) error {
 	if err != nil {
 		return err
 	}
-	store, recent := p.node.cfg.Store, contentsUpTo(maxSentContents)
-	base := contentOf(func(h storage.Hash) ([]byte, bool) {
-		if content, found := recent.get(h); found {
-			return content, true
+	encode := func(dst []byte, r storage.Record, base func(storage.Hash) ([]byte, bool)) []byte {
+		if body[0]&requestNoDeltas != 0 {
+			base = nil
 		}
-		content, err := store.Content(h)
-		return content, err == nil
-	})
-	if body[0]&requestNoDeltas != 0 {
-		base = nil
+		return appendRecord(dst, r, base)
 	}
 	var batch, frame []byte
 	looked := false
@@ -124,7 +119,7 @@ func (p *pullConn) answer(body []byte, id uint64, stop chan struct{}) error {
 		return p.sendFrame(frameData, id, frame)
 	}
 	var failed error
-	err = store.Range(spans, func(r storage.Record) bool {
+	err = p.node.cfg.Store.Sweep(spans, encode, func(record []byte) bool {
 		select {
 		case <-stop:
 			return false
@@ -132,15 +127,13 @@ func (p *pullConn) answer(body []byte, id uint64, stop chan struct{}) error {
 			return false
 		default:
 		}
-		if len(batch) > 0 && len(batch)+len(r.Content)+storage.MaxRecord > maxBatch {
+		if len(batch) > 0 && len(batch)+len(record) > maxBatch {
 			if failed = flush(); failed != nil {
 				return false
 			}
 		}
-		batch = appendRecord(batch, r, base)
-		recent.dropParents(r)
-		recent.add(r)
-		if len(batch) >= batchTarget {
+		batch = append(batch, record...)
+		if len(batch) >= batchTarget || record == nil { // even an empty frame keeps the receiver from asking elsewhere
 			failed = flush()
 		}
 		return failed == nil

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -137,28 +138,63 @@ func commonEnds(a, b []byte) (start, end int) {
 // parseRecords calls take with each record of a batch. base returns the contents to
 // which deltas refer.
 func parseRecords(batch []byte, base contentOf, take func(storage.Record) error) error {
+	deltas, err := parseDeltas(batch)
+	if err != nil {
+		return err
+	}
+	for _, d := range deltas {
+		r, err := expand(d, base)
+		if err != nil {
+			return err
+		}
+		if err := take(r); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// parseDeltas returns the records of a batch. They refer to its bytes.
+func parseDeltas(batch []byte) (deltas []storage.Delta, err error) {
 	r := recordReader{rest: batch}
 	for len(r.rest) > 0 {
 		var hash storage.Hash
 		copy(hash[:], r.take(len(hash)))
 		raw := r.take(r.length(storage.MaxRecord))
 		if r.bad {
-			return errRecords
+			return nil, errRecords
 		}
 		c, err := storage.ParseEntry(raw)
 		if err != nil {
-			return fmt.Errorf("%w: %w", errRecords, err)
+			return nil, fmt.Errorf("%w: %w", errRecords, err)
 		}
 		c.Hash = hash
-		content, err := r.content(c, base)
+		d, err := r.delta(c)
 		if err != nil {
-			return err
+			return nil, err
 		}
-		if err := take(storage.Record{Commit: c, Content: content}); err != nil {
-			return err
+		deltas = append(deltas, d)
+	}
+	return deltas, nil
+}
+
+// expand returns a commit with a content of its own.
+func expand(d storage.Delta, base contentOf) (storage.Record, error) {
+	var old []byte
+	if !d.Base.IsZero() {
+		found := false
+		if base != nil {
+			old, found = base(d.Base)
+		}
+		if !found {
+			return storage.Record{}, errNoDeltaBase
 		}
 	}
-	return nil
+	content, ok := d.AppendContent(slices.Grow([]byte(nil), d.Size()), old)
+	if !ok {
+		return storage.Record{}, errRecords
+	}
+	return storage.Record{Commit: d.Commit, Content: content}, nil
 }
 
 // recordReader reads bounded fields of a batch.
@@ -189,37 +225,31 @@ func (r *recordReader) length(most int) int {
 
 var errNoDeltaBase = errors.New("cluster: base of a delta is missing")
 
-func (r *recordReader) content(c *storage.Commit, base contentOf) ([]byte, error) {
+// delta reads the content of a commit.
+func (r *recordReader) delta(c *storage.Commit) (storage.Delta, error) {
+	d := storage.Delta{Commit: c}
 	form := r.take(1)
 	if r.bad {
-		return nil, errRecords
+		return d, errRecords
 	}
 	switch form[0] {
 	case contentWhole:
-		content := r.take(r.length(storage.MaxContent))
-		if r.bad {
-			return nil, errRecords
-		}
-		return append([]byte(nil), content...), nil
 	case contentDelta:
-		parent, start, end := r.length(storage.MaxParents), r.length(storage.MaxContent), r.length(storage.MaxContent)
-		middle := r.take(r.length(storage.MaxContent))
-		if r.bad || parent >= len(c.Parents) || start+end+len(middle) > storage.MaxContent {
-			return nil, errRecords
+		parent := r.length(storage.MaxParents)
+		if parent >= len(c.Parents) {
+			return d, errRecords
 		}
-		old, found := base(c.Parents[parent])
-		if !found {
-			return nil, errNoDeltaBase
-		}
-		if start+end > len(old) {
-			return nil, errRecords
-		}
-		content := make([]byte, 0, start+end+len(middle))
-		content = append(content, old[:start]...)
-		content = append(content, middle...)
-		return append(content, old[len(old)-end:]...), nil
+		d.Base = c.Parents[parent]
+		d.Start = r.length(storage.MaxContent)
+		d.End = r.length(storage.MaxContent)
+	default:
+		return d, fmt.Errorf("%w: content form %d", errRecords, form[0])
 	}
-	return nil, fmt.Errorf("%w: content form %d", errRecords, form[0])
+	d.Middle = r.take(r.length(storage.MaxContent))
+	if r.bad || d.Size() > storage.MaxContent {
+		return d, errRecords
+	}
+	return d, nil
 }
 
 // A piece is a range of a file chunk. Neighbors ask for files piece by piece. These

@@ -62,6 +62,8 @@ func (s *Store) openPebble(name string) error {
 	}
 	engine.CompactOneAtATime(opts)
 	opts.ApplyCompressionSettings(func() pebble.DBCompressionSettings { return pebble.DBCompressionBalanced })
+	// An ingested table is then in the manifest when Ingest returns, and never in a write-ahead log.
+	opts.Experimental.DisableIngestAsFlushable = func() bool { return true }
 	files := describe(dir, opts.FS)
 	if d, err := pebble.Peek(dir, opts.FS); err == nil {
 		if err := recovery.CheckDatabase(s.fs, dir, d); err != nil {
@@ -75,7 +77,9 @@ func (s *Store) openPebble(name string) error {
 		}
 		return fmt.Errorf("%w (%s)", err, files)
 	}
-	s.db, s.files = db, files
+	s.db, s.files, s.heads = db, files, newHeadsCache()
+	opts.EnsureDefaults()
+	s.tableOptions = opts.MakeWriterOptions(0, db.TableFormat())
 	return nil
 }
 

@@ -12,7 +12,7 @@ import (
 // Committed is a commit that this node has added to its logs.
 type Committed struct {
 	*Commit
-	Content []byte   // do not modify
+	Content []byte   // do not modify; see also [Config].Bulk
 	At      LogPlace // its log, or its branch if the log has a fork, and the sequence there
 	Fork    *Fork    // set if this commit has split a branch
 	Arrival uint64   // local number; parents come before their children

@@ -25,7 +25,9 @@ type PathHeads struct {
 }
 
 // readHeads returns the heads of a path.
-func (s *Store) readHeads(path string) ([]Head, error) {
+func (s *Store) readHeads(path string) ([]Head, error) { return s.heads.get(path, s.readStoredHeads) }
+
+func (s *Store) readStoredHeads(path string) ([]Head, error) {
 	value, err := s.get(pathKey(make([]byte, 0, 128), keyHeads, path))
 	if err != nil && !errors.Is(err, ErrNotFound) {
 		return nil, fmt.Errorf("read heads of %.100q: %w", path, err)
@@ -227,6 +229,17 @@ func (s *Store) Range(spans []Span, fn func(Record) (more bool)) (err error) {
 		return ErrClosed
 	}
 	defer s.endCall()
+	var failed error
+	err = s.eachArrival(spans, func(arrival uint64) bool {
+		var r Record
+		r, failed = s.readArrival(arrival)
+		return failed == nil && fn(r)
+	})
+	return errors.Join(failed, err)
+}
+
+// eachArrival calls fn with the arrivals of the durable commits of spans, in order, until it returns false.
+func (s *Store) eachArrival(spans []Span, fn func(arrival uint64) (more bool)) (err error) {
 	var queue cursorHeap
 	defer func() {
 		for _, c := range queue {
@@ -258,9 +271,8 @@ func (s *Store) Range(spans []Span, fn func(Record) (more bool)) (err error) {
 	heap.Init(&queue)
 	for len(queue) > 0 {
 		c := queue[0]
-		r, err := s.readArrival(c.at.arrival)
-		if err != nil || !fn(r) {
-			return err
+		if !fn(c.at.arrival) {
+			return nil
 		}
 		if c.next <= c.last {
 			if err := c.move(s); err != nil {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/erwik/erwik/storage/chunk"
@@ -34,6 +35,8 @@ type Config struct {
 	// Urgent are the prefixes of paths whose commits may use half of the disk's reserve, as bans, admissions
 	// and received commits do.
 	Urgent []string
+	// Bulk allows [Store.ReceiveBulk]. Watchers and the gate get the pages that it stores without their Content.
+	Bulk bool
 	// Damaged is called once, in its own goroutine, when a file of the database turns
 	// out to be damaged. The next Open repairs the database.
 	Damaged func(what string)
@@ -77,18 +80,22 @@ type Store struct {
 		revocations map[NodeID]revocation // nodes of which not all commits are valid
 		void        map[Hash]string       // invalid bans → reason
 	}
-	saves    saveGroup // combines concurrent saves into one batch
-	chunks   *chunk.Dir
-	chunkUse chunkUse
-	pub      publisher
-	space    *datadir.Space
-	reserve  reserveUse
-	readOnly bool   // the disk was too full at the start
-	files    string // names of Pebble's own files, for errors
-	calls    callCounter
-	damage   damageLog
-	scrub    scrubber      // regular check of all data
-	repaired *repairResult // result of the repair by Open, if there was one
+	heads        *headsCache
+	tableOptions sstable.WriterOptions // for tables that the database ingests
+	bulk         bulkState
+	sweeps       atomic.Int32 // calls of Sweep with a large window
+	saves        saveGroup    // combines concurrent saves into one batch
+	chunks       *chunk.Dir
+	chunkUse     chunkUse
+	pub          publisher
+	space        *datadir.Space
+	reserve      reserveUse
+	readOnly     bool   // the disk was too full at the start
+	files        string // names of Pebble's own files, for errors
+	calls        callCounter
+	damage       damageLog
+	scrub        scrubber      // regular check of all data
+	repaired     *repairResult // result of the repair by Open, if there was one
 }
 
 // Open opens the store in cfg.Dir, or makes one. It repairs a damaged database, and

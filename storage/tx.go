@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -35,6 +34,7 @@ type tx struct {
 	usedChunks     []ChunkID       // chunks that belong to a commit from now on
 	incomplete     int             // new files with missing chunks
 	committed      []Committed
+	pagesWritten   bool // the entries and contents are in tables; see bulk.go
 
 	reattached     map[LogID]int // detached commits that rejoined their log
 	detached       map[LogID]int // new detached commits
@@ -231,9 +231,8 @@ func (t *tx) indexKind(c *Commit, content []byte, arrival uint64) error {
 func (t *tx) writeCommit(r Record, where location, at LogPlace, from source) error {
 	c, key, value, arrival := r.Commit, &t.key, &t.value, where.arrival
 	set := func(k, v []byte) error { return t.batch.Set(k, v, nil) }
-	t.entry = c.AppendEntry(slices.Grow(t.entry[:0], 512))
 	err := errors.Join(
-		set(pageKey(key[:0], c.Path, partEntry, arrival), t.entry),
+		t.writePage(r, arrival),
 		set(hashKey(key[:0], c.Hash), where.encode(value[:0])),
 		set(arrivalKey(key[:0], arrival), arrivalEntry{c.Hash, where.invalid, where.revoked, c.Path}.encode(value[:0])),
 	)
@@ -243,13 +242,23 @@ func (t *tx) writeCommit(r Record, where location, at LogPlace, from source) err
 		l := t.advanceLog(c, at, arrival)
 		err = errors.Join(err, set(logKey(key[:0], l.number, at.Sequence), logIndex{c.Hash, arrival}.encode(value[:0])))
 	}
-	if len(r.Content) > 0 {
-		err = errors.Join(err, set(pageKey(key[:0], c.Path, partContent, arrival), r.Content))
-	}
 	if c.Import != "" && !where.invalid {
 		err = errors.Join(err, set(importKey(key[:0], c.Import+"\x00"+c.Path), c.Hash[:]))
 	}
 	return err
+}
+
+// writePage adds the entry and the content of a commit to the batch.
+func (t *tx) writePage(r Record, arrival uint64) error {
+	if t.pagesWritten {
+		return nil
+	}
+	t.entry = r.AppendEntry(slices.Grow(t.entry[:0], 512))
+	err := t.batch.Set(pageKey(t.key[:0], r.Path, partEntry, arrival), t.entry, nil)
+	if err != nil || len(r.Content) == 0 {
+		return err
+	}
+	return t.batch.Set(pageKey(t.key[:0], r.Path, partContent, arrival), r.Content, nil)
 }
 
 // noteRecheck requests new revocations if c can change them.
@@ -371,91 +380,4 @@ func (t *tx) indexFile(content []byte, arrival uint64) error {
 		}
 	}
 	return nil
-}
-
-// apply writes the batch without waiting for the disk, and updates the state in
-// memory. After an error the store is poisoned.
-func (t *tx) apply() error {
-	s := t.s
-	var key, value [128]byte
-	for id, l := range t.logs {
-		b := t.branch(id)
-		entry := l.encode(value[:0])
-		if !b.first.IsZero() {
-			entry = encodeBranch(value[:0], l, b)
-		}
-		if err := t.batch.Set(vectorKey(key[:0], b.of, b.first), entry, nil); err != nil {
-			return s.poison(err)
-		}
-	}
-	if err := t.batch.Set([]byte{keyMeta, 'c'}, t.counters.encode(), nil); err != nil {
-		return s.poison(err)
-	}
-	if t.recheck {
-		if err := t.batch.Set([]byte{keyMeta, metaRecheck}, nil, nil); err != nil {
-			return s.poison(err)
-		}
-	}
-	if gate := s.gate.Load(); gate != nil {
-		(*gate).BeforeVisible(t.committed)
-	}
-	if err := s.db.ApplyNoSyncWait(t.batch, pebble.Sync); err != nil {
-		return s.poison(err)
-	}
-	s.mu.counters, s.mu.lognum = t.counters, t.lognum
-	maps.Copy(s.mu.logs, t.logs)
-	t.applyBranches()
-	t.applyDetached()
-	for _, a := range t.admissions {
-		s.mu.members.addAdmission(a)
-	}
-	s.mu.bans, s.mu.unbans = append(s.mu.bans, t.bans...), append(s.mu.unbans, t.unbans...)
-	s.mu.incomplete += t.incomplete
-	s.chunkUse.markUsed(t.usedChunks)
-	if t.recheck {
-		if err := t.applyFollowUp(); err != nil {
-			return s.poison(err)
-		}
-	}
-	s.pub.enqueue(t.committed, t.counters)
-	return nil
-}
-
-// applyFollowUp recomputes revocations after a ban, an admission or a fork.
-func (t *tx) applyFollowUp() error {
-	s := t.s
-	then, err := s.applyRevocations(t.recheckAll, t.affectedPaths)
-	if err != nil {
-		return fmt.Errorf("compute revocations: %w", err)
-	}
-	t.followUp, t.counters = then, then.counters
-	last := &t.committed[len(t.committed)-1]
-	last.MembersChanged = true
-	for path, heads := range then.heads {
-		last.Moved = append(last.Moved, PathHeads{path, heads})
-	}
-	slices.SortFunc(last.Moved, func(a, b PathHeads) int { return strings.Compare(a.Path, b.Path) })
-	return nil
-}
-
-// poison ends all writing after a failed write, because its outcome is unknown.
-func (s *Store) poison(err error) error {
-	s.mu.failed = fmt.Errorf("%w: %w", ErrPoisoned, err)
-	s.log.Error("write failed; saves stopped until a restart", "err", err)
-	return s.mu.failed
-}
-
-// finish waits for the sync, and publishes this batch and all before it.
-func (t *tx) finish() error {
-	err := t.batch.SyncWait()
-	if t.followUp != nil && err == nil {
-		err = errors.Join(t.followUp.batch.SyncWait(), t.followUp.batch.Close())
-	}
-	if err != nil {
-		t.s.mu.Lock()
-		defer t.s.mu.Unlock()
-		return t.s.poison(err)
-	}
-	t.s.publish(t.counters.arrival)
-	return t.batch.Close()
 }

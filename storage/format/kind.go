@@ -1,8 +1,8 @@
 package format
 
 import (
+	"bytes"
 	"fmt"
-	"slices"
 	"strings"
 	"unicode/utf8"
 )
@@ -80,7 +80,7 @@ func checkPage(c *Commit, content []byte) error {
 	if !strings.HasSuffix(c.Path, PageSuffix) || !ListedPath(c.Path) {
 		return fmt.Errorf("%w: path is not a page's", ErrInvalid)
 	}
-	if !utf8.Valid(content) || slices.Contains(content, 0) {
+	if !utf8.Valid(content) || bytes.IndexByte(content, 0) >= 0 {
 		return fmt.Errorf("%w: text of a page is not UTF-8", ErrInvalid)
 	}
 	return nil

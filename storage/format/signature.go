@@ -19,7 +19,26 @@ func (c *Commit) Complete(content []byte, sum [32]byte) {
 
 // Buffers holds memory that is reused from one commit to the next. The zero value is
 // ready for use.
-type Buffers struct{ payload, signed, whole []byte }
+type Buffers struct {
+	payload, signed, whole []byte
+
+	signer   NodeID                 // of the last commit that was verified
+	expanded *voi.ExpandedPublicKey // its key, from its second commit in a row on
+}
+
+// signedBy is [SignedBy] for the message in buf. It is faster for many commits of one node.
+func (buf *Buffers) signedBy(id NodeID, sig *[ed25519.SignatureSize]byte) bool {
+	switch {
+	case id != buf.signer:
+		buf.signer, buf.expanded = id, nil
+	case buf.expanded == nil:
+		buf.expanded, _ = voi.NewExpandedPublicKey(id[:]) // nil if the key is no point
+	}
+	if buf.expanded == nil {
+		return SignedBy(id, buf.signed, sig)
+	}
+	return voi.VerifyExpandedWithOptions(buf.expanded, buf.signed, sig[:], &voi.Options{Verify: voi.VerifyOptionsStdLib})
+}
 
 // writePayload encodes the signed part of c. It returns the place of the signature.
 func (buf *Buffers) writePayload(c *Commit) (signatureAt int) {
@@ -66,7 +85,7 @@ func (c *Commit) Verify(content []byte) error {
 }
 
 func (c *Commit) verifySignature(buf *Buffers) error {
-	if !SignedBy(c.Log.Node, buf.signed, &c.Signature) {
+	if !buf.signedBy(c.Log.Node, &c.Signature) {
 		return fmt.Errorf("%w: signature of log %s, sequence %d", ErrInvalid, c.Log, c.Sequence)
 	}
 	return nil

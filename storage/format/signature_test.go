@@ -51,6 +51,12 @@ func sameAsStandard(t *testing.T, key, message, signature []byte) bool {
 	t.Helper()
 	want := ed25519.Verify(key, message, signature)
 	id, sig := NodeID(key), (*[ed25519.SignatureSize]byte)(signature)
+	buf := Buffers{signed: message}
+	for range 2 { // the second time with the expanded key
+		if got := buf.signedBy(id, sig); got != want {
+			t.Fatalf("signedBy returns %v, crypto/ed25519 %v: key %x, message %x, signature %x", got, want, key, message, signature)
+		}
+	}
 	if got := SignedBy(id, message, sig); got != want {
 		t.Fatalf("SignedBy returns %v, crypto/ed25519 %v: key %x, message %x, signature %x", got, want, key, message, signature)
 	}

@@ -17,15 +17,19 @@ const (
 	GitObjects     = 12 * mib
 	GitDeltas      = 8 * mib
 	DatabaseBlocks = 16 * mib
+	Heads          = 2 * mib
 	WaitingCommits = 32 * mib // for a parent
 	InlineCommits  = 4 * mib  // that arrived in notices
+	PulledCommits  = 96 * mib // that long pulls collect
+	SentCommits    = 48 * mib // that are read ahead for long pulls
 	CachedValues   = 64 * mib // of buckets
 
 	// rest is for what has no limit of its own: stacks, the catalog, records.
 	rest = 32 * mib
 
 	node = RequestBodies + Responses + RenderedPages + WholeViews + MergedPages + Menus + GitObjects + GitDeltas +
-		DatabaseBlocks + WaitingCommits + InlineCommits + CachedValues + PageNames + rest
+		DatabaseBlocks + Heads + WaitingCommits + InlineCommits + PulledCommits + SentCommits +
+		CachedValues + PageNames + rest
 )
 
 // The further budgets of a node that runs a broker.

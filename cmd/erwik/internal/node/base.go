@@ -48,7 +48,7 @@ func (n *Node) openStore() (err error) {
 	s := &n.cfg
 	n.store, err = storage.Open(storage.Config{
 		Dir: s.Data, Name: s.Name, Logger: n.log, Damaged: s.Damaged, Fatal: s.Fatal, Quota: s.hosting.quota,
-		Urgent: []string{access.RecordPrefix, capabilityRecords},
+		Urgent: []string{access.RecordPrefix, capabilityRecords}, Bulk: true,
 	})
 	if err != nil {
 		return ExplainData(s.Data, err)

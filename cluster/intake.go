@@ -1,0 +1,226 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/internal/lib/budget"
+	"github.com/erwik/erwik/storage"
+)
+
+const (
+	// storeBytes and storeRecords bound each call of [storage.Store.Receive], because deltas of one frame
+	// can expand to large texts.
+	storeBytes   = 8 << 20
+	storeRecords = 1024
+
+	// A long pull collects commits until they take maxHeldBytes, and stores them in bulk. It waits for minHold,
+	// for another second with each holdRate bytes, and for maxHold at most. maxHolders pulls may do so at a time.
+	minHold      = 2 * time.Second
+	maxHold      = 10 * time.Second
+	holdRate     = 2 << 20
+	maxHolders   = 2
+	maxHeldBytes = budget.PulledCommits / maxHolders
+	// heldCommit is the memory of a commit besides its bytes on the wire.
+	heldCommit = 600
+	// busyEvery is how often the core hears that a pull is alive, while its commits are stored in bulk.
+	busyEvery = 500 * time.Millisecond
+)
+
+// intake stores the frames of one pull. Call flush at its end.
+type intake struct {
+	node   *Node
+	peer   storage.NodeID
+	recent *contents
+	busy   func() // keeps the core from giving up the pull
+
+	frames    int
+	held      []storage.Delta
+	heldBytes int
+	since     time.Time // when it began to hold commits, or zero
+}
+
+// add takes a data frame. The first one is stored at once: it has the admissions, and often nothing follows.
+func (in *intake) add(ctx context.Context, body []byte) error {
+	deltas, size, err := in.node.parseFrame(in.peer, body)
+	if err != nil {
+		return err
+	}
+	if len(deltas) == 0 { // a sign of life
+		return nil
+	}
+	in.frames++
+	if in.since.IsZero() && (in.frames == 1 || !in.beginHold()) {
+		return in.node.storeDeltas(ctx, in.peer, deltas, in.recent)
+	}
+	in.held = append(in.held, deltas...)
+	in.heldBytes += size + heldCommit*len(deltas)
+	if in.heldBytes >= maxHeldBytes || time.Now().After(in.due()) {
+		return in.flush()
+	}
+	return nil
+}
+
+func (in *intake) beginHold() bool {
+	if in.node.holders.Add(1) > maxHolders {
+		in.node.holders.Add(-1)
+		return false
+	}
+	in.since = time.Now()
+	return true
+}
+
+// due returns when the held commits must be stored. It is zero if there are none.
+func (in *intake) due() time.Time {
+	if in.since.IsZero() {
+		return time.Time{}
+	}
+	return in.since.Add(min(minHold+time.Duration(in.heldBytes)*time.Second/holdRate, maxHold))
+}
+
+// flush stores the held commits, even if the pull was cancelled: they may have taken long to arrive.
+func (in *intake) flush() error {
+	if in.since.IsZero() {
+		return nil
+	}
+	n, held := in.node, in.held
+	defer n.holders.Add(-1)
+	in.held, in.heldBytes, in.since = nil, 0, time.Time{}
+	defer in.whileBusy()()
+	for len(held) > 0 {
+		stored, err := n.cfg.Store.ReceiveBulk(n.ctx, held)
+		if err != nil {
+			return fmt.Errorf("store pulled commits: %w", err)
+		}
+		held = held[stored:]
+		irregular := held[:min(len(held), storeRecords)]
+		if err := n.storeDeltas(n.ctx, in.peer, irregular, in.recent); err != nil {
+			return err
+		}
+		held = held[len(irregular):]
+	}
+	return nil
+}
+
+// whileBusy calls busy regularly, until done is called.
+func (in *intake) whileBusy() (done func()) {
+	ctx, stop := context.WithCancel(in.node.ctx)
+	in.node.spawn(func() {
+		for in.node.wait(ctx, busyEvery) == nil {
+			in.busy()
+		}
+	})
+	return stop
+}
+
+// parseFrame returns the commits of a data frame, and its unpacked size.
+func (n *Node) parseFrame(peer storage.NodeID, body []byte) (deltas []storage.Delta, size int, err error) {
+	batch, err := n.packer.unpack(nil, body)
+	if err == nil {
+		deltas, err = parseDeltas(batch)
+	}
+	if err != nil {
+		n.blameRecords(peer)
+	}
+	return deltas, len(batch), err
+}
+
+func (n *Node) blameRecords(peer storage.NodeID) {
+	n.count("pull_records")
+	n.blame(peer, mesh.DropPull)
+}
+
+// storeFrame unpacks one data frame, and stores its records.
+func (n *Node) storeFrame(ctx context.Context, peer storage.NodeID, body []byte, recent *contents) error {
+	deltas, _, err := n.parseFrame(peer, body)
+	if err != nil {
+		return err
+	}
+	return n.storeDeltas(ctx, peer, deltas, recent)
+}
+
+// outcome sums up what the store has said about the commits of a frame.
+type outcome struct {
+	used     int
+	refused  error
+	diverged bool
+}
+
+// storeDeltas stores commits of any kind, and deals with those that are refused or must wait.
+func (n *Node) storeDeltas(ctx context.Context, peer storage.NodeID, deltas []storage.Delta, recent *contents) error {
+	base := func(h storage.Hash) ([]byte, bool) {
+		if content, found := recent.get(h); found {
+			return content, true
+		}
+		content, err := n.cfg.Store.Content(h)
+		return content, err == nil
+	}
+	var all outcome
+	for len(deltas) > 0 {
+		records, err := expandSome(deltas, base, recent)
+		if errors.Is(err, errRecords) {
+			n.blameRecords(peer)
+			return err
+		}
+		if err = errors.Join(err, n.receiveRecords(ctx, peer, records, recent, &all)); err != nil {
+			return err
+		}
+		deltas = deltas[len(records):]
+	}
+	switch {
+	case all.refused == nil || all.used > 0:
+		return nil
+	case all.diverged:
+		return fmt.Errorf("%w: %w", errDiverged, all.refused)
+	}
+	return fmt.Errorf("store pulled commits: none is valid: %w", all.refused)
+}
+
+// expandSome expands the first deltas, as many as one call of the store takes. After an error it returns those before.
+func expandSome(deltas []storage.Delta, base contentOf, recent *contents) (records []storage.Record, err error) {
+	size := 0
+	for _, d := range deltas[:min(len(deltas), storeRecords)] {
+		r, err := expand(d, base)
+		if err != nil {
+			return records, err
+		}
+		recent.add(r)
+		records = append(records, r)
+		if size += len(r.Content); size >= storeBytes {
+			break
+		}
+	}
+	return records, nil
+}
+
+func (n *Node) receiveRecords(ctx context.Context, peer storage.NodeID, records []storage.Record, recent *contents, all *outcome) error {
+	got, err := n.cfg.Store.Receive(ctx, records)
+	if err != nil {
+		return fmt.Errorf("store pulled commits: %w", err)
+	}
+	for reason, times := range got.Refused {
+		n.countN("commit_"+reason, times)
+	}
+	if got.First != nil {
+		if got.Refused[storage.RefusedSignature] > 0 {
+			n.blame(peer, mesh.DropCommit)
+		}
+		n.log.Warn("invalid commit received", "from", peer.String(), "err", got.First)
+		all.refused = got.First
+	}
+	if len(got.Missing) > 0 {
+		n.want(peer, got.Missing)
+	}
+	for _, log := range got.Diverged {
+		all.diverged = true
+		n.spawn(func() { n.findFork(peer, log) })
+	}
+	if got.Accepted+got.Known == len(records) && got.Pending == 0 {
+		recent.dropParents(records...)
+	}
+	all.used += got.Accepted + got.Pending + got.Known
+	return nil
+}
