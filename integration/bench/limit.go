@@ -32,13 +32,16 @@ func serveLimit(what, dir string) error {
 			w.Header().Set("Content-Length", length)
 			w.Write(page)
 		})
-	case "save":
-		db, err := pebble.Open(filepath.Join(dir, "limit"), &pebble.Options{FormatMajorVersion: pebble.FormatNewest, MemTableSize: 8 << 20, CacheSize: 16 << 20})
+	case "save", "signed-save":
+		db, err := pebble.Open(filepath.Join(dir, "limit-"+what), &pebble.Options{FormatMajorVersion: pebble.FormatNewest, MemTableSize: 8 << 20, CacheSize: 16 << 20})
 		if err != nil {
 			return err
 		}
 		defer db.Close()
 		handler = saveLimit(db)
+		if what == "signed-save" {
+			handler = newSignedLimit(db)
+		}
 	case "nats", "jetstream":
 		return serveNATS(what == "jetstream", dir)
 	case "git": // dir holds the repositories

@@ -174,30 +174,6 @@ func (b *bench) alternate(ours, limit func() (result, error)) (r, l result, err 
 	return result{median(rates), median(p50), median(p99)}, result{median(limits), median(l50), median(l99)}, nil
 }
 
-func (b *bench) saves() error {
-	a, err := b.node("saves")
-	if err != nil {
-		return err
-	}
-	defer a.stop()
-	l, err := b.limit("save")
-	if err != nil {
-		return err
-	}
-	defer l.stop()
-	for _, c := range []struct {
-		clients int
-		target  float64
-	}{{1, 0.65}, {32, 0.5}, {128, 0.55}} {
-		r, limit, err := b.alternate(b.loading(a, c.clients, putOwn("P")), b.loading(l, c.clients, putOwn("P")))
-		if err != nil {
-			return err
-		}
-		b.add(row{fmt.Sprint("saves at concurrency ", c.clients), r.rate, "/s", "Go and Pebble", limit.rate, atLeast(c.target)})
-	}
-	return nil
-}
-
 // size: saves and views must cost at 100,000 pages what they cost at 1,000.
 func (b *bench) size() error {
 	small, err := b.filled("small", 1000)

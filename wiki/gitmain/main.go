@@ -15,6 +15,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/storage/table"
@@ -57,6 +58,8 @@ type Config struct {
 	Clock  func() time.Time // nil: time.Now
 	// Readers keeps the message of a pushed commit from readers of only some of its pages. Nil: there are no rules.
 	Readers *scoped.Readers
+	// Copying returns the progress of a copy, during which decisions wait, or nil. Nil: the node never copies.
+	Copying func() *api.Copy
 }
 
 // Main is the branch main on this node.
@@ -72,6 +75,7 @@ type Main struct {
 	readOnly bool          // the disk was full at the start, so main stays as it is
 
 	// These belong to the goroutine.
+	brake      *pace.Brake
 	quorum     format.QuorumID // of the last decision
 	number     uint64          // of the last decision
 	decided    time.Time       // when the last decision was made here
@@ -128,6 +132,10 @@ func Open(cfg Config) (*Main, error) {
 		return nil, fmt.Errorf("open git branch: %w", err)
 	}
 	m.ctx, m.cancel = context.WithCancel(context.Background())
+	if cfg.Copying == nil {
+		cfg.Copying = func() *api.Copy { return nil }
+	}
+	m.brake = pace.NewBrake(cfg.Copying, cfg.Store.LastArrival)
 	m.unwatch = cfg.Store.Watch(m.committed)
 	cfg.Quorum.Notify(m.wakeUp)
 	m.wg.Go(m.run)
@@ -354,6 +362,7 @@ func (m *Main) step() (wait time.Duration) {
 			break
 		}
 		work.Yield(m.ctx, m.isAwaited)
+		m.brake.Hold(m.ctx, m.isAwaited)
 	}
 	m.fail(nil)
 	return m.lead()

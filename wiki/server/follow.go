@@ -16,16 +16,8 @@ import (
 	"github.com/erwik/erwik/wiki/starter"
 )
 
-const (
-	// followPause is the time before the change feed is read again after an error.
-	followPause = time.Second
-	// After followBurst of work while others save, a follower rests for restFactor times as
-	// long. So saves keep most of the machine, and a page that changes again and again is
-	// read less often.
-	followBurst = 5 * time.Millisecond
-	restFactor  = 20
-	maxRest     = 500 * time.Millisecond
-)
+// followPause is the time before the change feed is read again after an error.
+const followPause = time.Second
 
 // Follow calls fn with each page and file that changes after a position, until Close. It
 // starts a goroutine for this. Position 0 starts with all pages; s.Store.LastArrival()
@@ -41,7 +33,7 @@ func (s *Server) Follow(position uint64, fn func(page.Change)) {
 // follow is Follow. It also calls fn without a page when all changes have come.
 func (s *Server) follow(position uint64, fn func(page.Change)) {
 	s.following.Go(func() {
-		seen, worked := s.Store.LastArrival(), time.Duration(0)
+		rest := s.newFollowerRest()
 		for s.running.Err() == nil {
 			for change, err := range s.Pages.Changes(s.running, position) {
 				if err != nil {
@@ -51,16 +43,9 @@ func (s *Server) follow(position uint64, fn func(page.Change)) {
 					break
 				}
 				position = change.Position
-				begin := time.Now()
+				rest.begin()
 				fn(change)
-				if worked += time.Since(begin); worked < followBurst {
-					continue
-				}
-				if last := s.Store.LastArrival(); last != seen {
-					pause(s.running, min(restFactor*worked, maxRest))
-					seen = last
-				}
-				worked = 0
+				rest.end(change)
 			}
 			pause(s.running, followPause)
 		}

@@ -92,6 +92,7 @@ type shared struct {
 	closing     sync.RWMutex    // held while running ends
 	running     context.Context // ends with Close
 	stop        context.CancelFunc
+	lastSave    atomic.Uint64 // arrival of the last page or file that was saved here
 	stopWatch   func()
 }
 
@@ -252,7 +253,11 @@ func (s *Server) Close() {
 func (s *Server) countCommits(commits []storage.Committed) {
 	synced := 0
 	for i := range commits {
-		if c := &commits[i]; !c.Own && !c.Hidden && c.Kind.Listed() {
+		switch c := &commits[i]; {
+		case c.Hidden || !c.Kind.Listed():
+		case c.Own:
+			s.lastSave.Store(c.Arrival)
+		default:
 			synced++
 		}
 	}

@@ -48,36 +48,3 @@ func (s Step) Yield(ctx context.Context, urgent func() bool) {
 		credit, seen = min(credit+time.Duration(now-seen)*bulkGap, maxLull)-lookEvery, now
 	}
 }
-
-// A Brake holds a follower of the change feed back while the node copies: most of what it would read is
-// outdated a moment later.
-type Brake struct {
-	behind func() bool
-	free   time.Time // until when it holds nobody back
-}
-
-// freeFor is how long a follower works after it was held back for maxRest.
-const freeFor = time.Second
-
-// NewBrake returns a brake for one goroutine. behind reports whether the node lacks many commits.
-func NewBrake(behind func() bool) *Brake { return &Brake{behind: behind} }
-
-// Hold waits while the node is behind, for ten seconds at most, and then not again for a second. It reports whether
-// it has waited. It returns early when ctx ends, or when urgent, which may be nil, reports that somebody waits.
-func (b *Brake) Hold(ctx context.Context, urgent func() bool) (held bool) {
-	if !b.behind() || time.Now().Before(b.free) {
-		return false
-	}
-	for end := time.Now().Add(maxRest); b.behind() && (urgent == nil || !urgent()); held = true {
-		if !time.Now().Before(end) {
-			b.free = time.Now().Add(freeFor)
-			break
-		}
-		select {
-		case <-ctx.Done():
-			return held
-		case <-time.After(lookEvery):
-		}
-	}
-	return held
-}

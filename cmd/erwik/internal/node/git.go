@@ -24,7 +24,7 @@ func (n *Node) openGit() (err error) {
 	}
 	n.main, err = gitmain.Open(gitmain.Config{
 		Store: n.store, Pages: n.wiki.Pages, Quorum: n.quorum, Dir: filepath.Join(s.Data, "git"), Rules: merge.RulesVersion, Logger: n.log,
-		Readers: n.wiki.Readers,
+		Readers: n.wiki.Readers, Copying: n.member.Copying,
 	})
 	if err != nil {
 		return errors.Join(err, n.quorum.Close())

@@ -1,0 +1,55 @@
+package server
+
+import (
+	"time"
+
+	"github.com/erwik/erwik/wiki/internal/pace"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// After followBurst of work while others save, a follower rests for restFactor times as long. So saves keep most
+// of the machine, and a page that changes again and again is read less often.
+const (
+	followBurst = 5 * time.Millisecond
+	restFactor  = 20
+	maxRest     = 500 * time.Millisecond
+)
+
+// followerRest decides when a follower of the change feed gives way to saves and copies.
+type followerRest struct {
+	s      *Server
+	brake  *pace.Brake
+	seen   uint64 // the last arrival at the last rest
+	worked time.Duration
+	since  time.Time // when the present work began, which includes reading the page; zero while the feed is empty
+}
+
+func (s *Server) newFollowerRest() *followerRest {
+	return &followerRest{s: s, brake: pace.NewBrake(s.Copying, s.Store.LastArrival), seen: s.Store.LastArrival()}
+}
+
+// begin is called before a change is handled.
+func (r *followerRest) begin() {
+	if r.since.IsZero() {
+		r.since = time.Now()
+	}
+}
+
+// end is called afterwards, and may wait. A copy does not hold back what was saved here.
+func (r *followerRest) end(c page.Change) {
+	r.worked += time.Since(r.since)
+	if c.Page != nil {
+		r.brake.Hold(r.s.running, func() bool { return r.s.lastSave.Load() > c.Position })
+	}
+	if r.worked >= followBurst {
+		if last := r.s.Store.LastArrival(); last != r.seen {
+			pause(r.s.running, min(restFactor*r.worked, maxRest))
+			r.seen = last
+		}
+		r.worked = 0
+	}
+	r.since = time.Time{}
+	if c.Page != nil {
+		r.since = time.Now()
+	}
+}
