@@ -24,8 +24,8 @@ const (
 	holdRate     = 2 << 20
 	maxHolders   = 2
 	maxHeldBytes = budget.PulledCommits / maxHolders
-	// heldCommit is the memory of a commit besides its bytes on the wire.
-	heldCommit = 600
+	// heldCommit is the memory of a commit besides its bytes on the wire, until it is stored.
+	heldCommit = 1500
 	// busyEvery is how often the core hears that a pull is alive, while its commits are stored in bulk.
 	busyEvery = 500 * time.Millisecond
 )

@@ -87,6 +87,10 @@ func (p *process) status() (s status, err error) {
 
 // await polls until both have one digest and at least the given commits.
 func await(a, b *process, commits int, most time.Duration) error {
+	return awaitEvery(a, b, commits, most, 10*time.Millisecond)
+}
+
+func awaitEvery(a, b *process, commits int, most, every time.Duration) error {
 	for end := time.Now().Add(most); ; {
 		x, err1 := a.status()
 		y, err2 := b.status()
@@ -99,6 +103,6 @@ func await(a, b *process, commits int, most time.Duration) error {
 		if time.Now().After(end) {
 			return fmt.Errorf("after %s one has %+v, the other %+v", most, x, y)
 		}
-		time.Sleep(10 * time.Millisecond)
+		time.Sleep(every)
 	}
 }

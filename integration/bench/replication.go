@@ -4,17 +4,22 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"sync"
 	"syscall"
 	"time"
 )
 
 const (
-	replicationMethod = "Two nodes. The receiver is frozen while the other saves 1,000 short pages, as behind a partition, and " +
-		"then catches up. In the last row it runs, and each save reaches it alone. The figures are the receiver's CPU time " +
-		"for each save. Until the digests are equal, it bounds how fast a mesh heals; until the node is idle, it includes " +
-		"the catalog, search and `main`."
+	replicationMethod = "A mesh of twelve nodes. Six are frozen until their links have ended, the others save 960 short pages, " +
+		"and the six catch up. The figures are their CPU time for each save and node. Until the digests are equal, it bounds " +
+		"how fast a mesh heals; until they are idle, it includes the catalog, search and `main`. In the last row all are " +
+		"connected, and one node saves 20 pages a second. One round."
 
-	replicatedSaves = 1000
+	meshHalf    = 6
+	savesOfEach = 160
+	liveSaves   = 100
+	// linkTimeout is a little more than the time after which a silent link ends.
+	linkTimeout = 14 * time.Second
 )
 
 // replicationCost is the CPU time of a receiver for each save, in ms.
@@ -34,57 +39,113 @@ func (b *bench) replication() error {
 		return err
 	}
 	b.add(row{"CPU for each replicated save, until the digests are equal", now.untilEqual, "ms", lastRelease, before.untilEqual, atMost(0.33)})
-	b.add(row{"the same, until the node is idle", now.untilIdle, "ms", lastRelease, before.untilIdle, atMost(1)})
+	b.add(row{"the same, until the nodes are idle", now.untilIdle, "ms", lastRelease, before.untilIdle, atMost(1)})
 	b.add(row{"the same for saves that arrive one by one", now.live, "ms", lastRelease, before.live, atMost(1)})
 	return nil
 }
 
-func (b *bench) replicate(name string) (cost replicationCost, err error) {
-	sender, err := b.node(name + "-a")
-	if err != nil {
-		return cost, err
+// group is some nodes of a mesh.
+type group []*process
+
+// each calls fn for all nodes at once.
+func (g group) each(fn func(i int, p *process) error) error {
+	faults := make([]error, len(g))
+	var all sync.WaitGroup
+	for i, p := range g {
+		all.Go(func() { faults[i] = fn(i, p) })
 	}
-	defer sender.stop()
-	receiver, err := b.node(name+"-b", "--join", sender.address)
-	if err != nil {
-		return cost, err
-	}
-	defer receiver.stop()
-	var equal, idle []float64
-	for round := range b.rounds {
-		receiver.rest()
-		before := receiver.processor()
-		if err := saveBehindBack(sender, receiver, fmt.Sprint("Away", round)); err != nil {
-			return cost, err
-		}
-		equal = append(equal, ms(receiver.processor()-before)/replicatedSaves)
-		receiver.rest()
-		idle = append(idle, ms(receiver.processor()-before)/replicatedSaves)
-	}
-	live, err := receiver.cpuUntilIdle(func() error { return sender.send(replicatedSaves, putShort("Live")) })
-	return replicationCost{median(equal), median(idle), ms(live) / replicatedSaves}, err
+	all.Wait()
+	return errors.Join(faults...)
 }
 
-// saveBehindBack saves pages while the receiver is frozen, and waits until it has them.
-func saveBehindBack(sender, receiver *process, folder string) error {
-	if err := receiver.cmd.Process.Signal(syscall.SIGSTOP); err != nil {
-		return err
+func (g group) signal(s syscall.Signal) error {
+	return g.each(func(_ int, p *process) error { return p.cmd.Process.Signal(s) })
+}
+
+func (g group) rest() {
+	g.each(func(_ int, p *process) error {
+		p.rest()
+		return nil
+	})
+}
+
+// processor returns the average CPU time of the nodes.
+func (g group) processor() (used time.Duration) {
+	for _, p := range g {
+		used += p.processor()
 	}
-	err := sender.send(replicatedSaves, putShort(folder))
-	if err = errors.Join(err, receiver.cmd.Process.Signal(syscall.SIGCONT)); err != nil {
-		return err
+	return used / time.Duration(len(g))
+}
+
+// await waits until all have the digest of a node. It asks one at a time, because asking costs CPU time too.
+func (g group) await(source *process) error {
+	for _, p := range g {
+		if err := awaitEvery(source, p, 0, time.Minute, 100*time.Millisecond); err != nil {
+			return err
+		}
 	}
-	return await(sender, receiver, 0, time.Minute)
+	return nil
+}
+
+func (b *bench) replicate(name string) (cost replicationCost, err error) {
+	var all group
+	var join []string
+	for i := range 2 * meshHalf {
+		p, err := b.node(fmt.Sprint(name, "-", i), join...)
+		if err != nil {
+			return cost, err
+		}
+		defer p.stop()
+		all = append(all, p)
+		join = []string{"--join", all[0].address}
+	}
+	all.rest()
+	savers, receivers := all[:meshHalf], all[meshHalf:]
+	before, err := saveWhileFrozen(savers, receivers)
+	if err != nil {
+		return cost, err
+	}
+	if err := receivers.await(savers[0]); err != nil {
+		return cost, err
+	}
+	cost.untilEqual = ms(receivers.processor()-before) / (meshHalf * savesOfEach)
+	receivers.rest()
+	cost.untilIdle = ms(receivers.processor()-before) / (meshHalf * savesOfEach)
+
+	before = receivers.processor()
+	short, tick := putShort("Live", 0), time.Tick(50*time.Millisecond)
+	err = savers[0].send(liveSaves, func(client, i int, buf []byte) []byte {
+		<-tick
+		return short(client, i, buf)
+	})
+	receivers.rest()
+	cost.live = ms(receivers.processor()-before) / liveSaves
+	return cost, err
+}
+
+// saveWhileFrozen returns the CPU time of the receivers at the moment when they go on.
+func saveWhileFrozen(savers, receivers group) (used time.Duration, err error) {
+	defer receivers.signal(syscall.SIGCONT)
+	if err := receivers.signal(syscall.SIGSTOP); err != nil {
+		return 0, err
+	}
+	time.Sleep(linkTimeout)
+	err = savers.each(func(i int, p *process) error { return p.send(savesOfEach, putShort("Away", i)) })
+	if err != nil {
+		return 0, err
+	}
+	savers.rest()
+	return receivers.processor(), savers.await(savers[0])
 }
 
 // putShort saves distinct pages of 40 random words.
-func putShort(folder string) requests {
-	rng := rand.New(rand.NewPCG(9, 9))
+func putShort(folder string, node int) requests {
+	rng := rand.New(rand.NewPCG(9, uint64(node)))
 	return func(client, i int, buf []byte) []byte {
 		text := fmt.Sprintf("\n\n# Page %d\n\n", i)
 		for range 40 {
 			text += fmt.Sprintf("word%d ", rng.IntN(100_000))
 		}
-		return put(buf, fmt.Sprintf("%s/Page%d", folder, i), client, i, text)
+		return put(buf, fmt.Sprintf("%s%d/Page%d", folder, node, i), client, i, text)
 	}
 }

@@ -12,6 +12,9 @@ const (
 	farBehind = 200
 	// freeFor is how long a follower works after it was held back for maxRest.
 	freeFor = time.Second
+	// A copy has stalled after stalledAfter holds in which nothing has arrived. A slow machine needs that long for
+	// one run of commits.
+	stalledAfter = 3
 )
 
 // Brake holds background work back while the node copies, however slowly: most of what it would read is outdated
@@ -20,8 +23,8 @@ type Brake struct {
 	copying  func() *api.Copy
 	arrivals func() uint64
 	free     time.Time // until when it does not hold
-	stalled  bool      // nothing has arrived during the last hold
-	seen     uint64    // arrivals at its end
+	seen     uint64    // arrivals at the end of the last hold
+	vain     int       // holds in a row that have ended with these
 }
 
 // NewBrake returns a brake. copying returns nil unless the node lacks commits, and arrivals is as for [Begin].
@@ -32,10 +35,9 @@ func NewBrake(copying func() *api.Copy, arrivals func() uint64) *Brake {
 // Hold waits while the node is far behind, for ten seconds at most. Then it does not wait for a second, and not at
 // all while the copy has stalled. It returns early when ctx ends, or when urgent reports that somebody waits.
 func (b *Brake) Hold(ctx context.Context, urgent func() bool) {
-	if !b.isBehind() || time.Now().Before(b.free) || b.stalled && b.arrivals() == b.seen {
+	if !b.isBehind() || time.Now().Before(b.free) || b.vain >= stalledAfter && b.arrivals() == b.seen {
 		return
 	}
-	before := b.arrivals()
 	for end := time.Now().Add(maxRest); time.Now().Before(end); {
 		if !b.isBehind() || urgent() {
 			return
@@ -46,8 +48,11 @@ func (b *Brake) Hold(ctx context.Context, urgent func() bool) {
 		case <-time.After(lookEvery):
 		}
 	}
-	b.free, b.seen = time.Now().Add(freeFor), b.arrivals()
-	b.stalled = b.seen == before
+	b.free = time.Now().Add(freeFor)
+	b.vain++
+	if arrivals := b.arrivals(); arrivals != b.seen {
+		b.seen, b.vain = arrivals, 0
+	}
 }
 
 func (b *Brake) isBehind() bool {

@@ -21,7 +21,7 @@ func TestBrake(t *testing.T) {
 		"a few commits":  {missing: farBehind - 1, lasts: time.Hour, arrives: time.Hour, want: []time.Duration{0, 0}},
 		"a short copy":   {missing: 9000, lasts: 3 * second, arrives: time.Hour, want: []time.Duration{3 * second, 0}},
 		"a long copy":    {missing: 9000, lasts: time.Hour, arrives: time.Hour, want: []time.Duration{maxRest, 0, maxRest, 0}},
-		"it stalls":      {missing: 9000, lasts: time.Hour, want: []time.Duration{maxRest, 0, 0, 0}},
+		"it stalls":      {missing: 9000, lasts: time.Hour, want: []time.Duration{maxRest, 0, maxRest, 0, maxRest, 0, 0, 0}},
 		"somebody waits": {missing: 9000, lasts: time.Hour, arrives: time.Hour, urgent: true, want: []time.Duration{0, 0}},
 	} {
 		synctest.Test(t, func(t *testing.T) {
