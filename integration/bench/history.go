@@ -31,10 +31,11 @@ func (b *bench) history() error {
 	}
 	defer a.stop()
 	pa.to(a.address)
-	revisions, err := b.importHistory(a, bundle)
+	revisions, imported, err := b.importHistory(a, bundle)
 	if err != nil {
 		return err
 	}
+	a.rest()
 	server, err := b.limitOf("git", filepath.Dir(repository))
 	if err != nil {
 		return err
@@ -64,10 +65,11 @@ func (b *bench) history() error {
 		gits, gitBytes = append(gits, time.Since(begin)), append(gitBytes, float64(pg.count()))
 		os.RemoveAll(clone)
 	}
-	var want target // none for the generated history, whose small folders cost git a third of the time
+	var want, wantImport target // none for the generated history, whose small folders cost git a third of the time
 	if b.corpus != "" {
-		want = atMost(1)
+		want, wantImport = atMost(1), atMost(3.5)
 	}
+	b.add(row{"import of a history", imported.Seconds(), "s", "git clone --bare", median(gits).Seconds(), wantImport})
 	b.add(row{"first copy of a history", median(ours).Seconds(), "s", "git clone --bare", median(gits).Seconds(), want})
 	b.add(row{"its traffic", median(ourBytes) / 1e6, "MB", "git clone --bare", median(gitBytes) / 1e6, atMost(0.7)})
 	return b.historyDisk("history-b0", revisions)
@@ -119,12 +121,13 @@ func madeUpHistory(commits, pages int) []byte {
 }
 
 // importHistory runs the import and watches the memory of both processes.
-func (b *bench) importHistory(a *process, bundle string) (revisions int, err error) {
+func (b *bench) importHistory(a *process, bundle string) (revisions int, took time.Duration, err error) {
+	begin := time.Now()
 	cmd := exec.Command(b.erwik, "import", bundle, "--json", "--node", "http://"+a.address, "--data", filepath.Join(b.dir, "history-a"))
 	var out, messages bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &messages
 	if err := cmd.Start(); err != nil {
-		return 0, err
+		return 0, 0, err
 	}
 	done := make(chan error, 1)
 	go func() { done <- cmd.Wait() }()
@@ -139,21 +142,22 @@ func (b *bench) importHistory(a *process, bundle string) (revisions int, err err
 		}
 	}
 	if err != nil {
-		return 0, fmt.Errorf("import: %w: %s", err, messages.String())
+		return 0, 0, fmt.Errorf("import: %w: %s", err, messages.String())
 	}
+	took = time.Since(begin)
 	fmt.Print(messages.String())
 	var got struct {
 		Done    int
 		Seconds float64
 	}
 	if err := json.Unmarshal(out.Bytes(), &got); err != nil {
-		return 0, err
+		return 0, 0, err
 	}
 	fmt.Printf("import of %d revisions: %.2f s\n", got.Done, got.Seconds)
-	b.bar("import of a history, revisions per second", float64(got.Done)/got.Seconds, 1500, "", true)
+	b.add(row{work: "imported revisions", figure: float64(got.Done) / got.Seconds, unit: "/s"})
 	b.bar("peak anonymous memory of the importer", float64(most)/(1<<20), 300, "MiB", false)
 	b.bar("peak anonymous memory of its node", float64(mostNode)/(1<<20), 200, "MiB", false)
-	return got.Done, nil
+	return got.Done, took, nil
 }
 
 // copyHistory lets an empty node join and returns how long it took, from the

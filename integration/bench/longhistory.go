@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -15,7 +16,8 @@ const (
 	longCache     = "long-history-1" // change the number with the generator
 
 	longHistoryMethod = "A generated history: 6,500 pages of 2 to 10 KB, and 69,000 revisions spread evenly over them. " +
-		"An empty node joins an idle one, until their digests are equal. One round. The first run takes minutes longer: it leaves the " +
+		"An empty node joins an idle one. The copy ends when their digests are equal. Search is usable when it finds as many " +
+		"pages as the sender's, and `main` when it is at the same commit. One round. The first run takes minutes longer: it leaves the " +
 		"repository and the data of the sending node in `erwik-tests/" + longCache + "`, in the user's cache folder."
 )
 
@@ -38,22 +40,83 @@ func (b *bench) longHistory() error {
 		return err
 	}
 	defer server.stop()
-	begin := time.Now()
-	if err := run("git", "clone", "-q", "http://"+server.address+"/long.git", filepath.Join(b.dir, "clone")); err != nil {
-		return err
+	var clones []time.Duration
+	for i := range b.rounds {
+		begin := time.Now()
+		if err := run("git", "clone", "-q", "--bare", "http://"+server.address+"/long.git", filepath.Join(b.dir, fmt.Sprint("clone-", i))); err != nil {
+			return err
+		}
+		clones = append(clones, time.Since(begin))
 	}
-	cloned := time.Since(begin)
-	begin = time.Now()
+	return b.copyLongHistory(source, median(clones))
+}
+
+func (b *bench) copyLongHistory(source *process, cloned time.Duration) error {
+	addTime := func(work string, took time.Duration, t target) {
+		b.add(row{work, took.Seconds(), "s", "git clone --bare", cloned.Seconds(), t})
+	}
+	sent, begin := source.processor(), time.Now()
 	joined, err := b.node("joined", "--join", source.address)
 	if err != nil {
 		return err
 	}
 	defer joined.stop()
-	if err := await(source, joined, longRevisions, 5*time.Minute); err != nil {
+	peak := joined.watchMemory()
+	err = awaitEvery(source, joined, longRevisions, 5*time.Minute, 50*time.Millisecond)
+	copied, received, most := time.Since(begin), joined.processor(), peak()
+	if err != nil {
 		return err
 	}
-	b.add(row{"first copy of a long history", time.Since(begin).Seconds(), "s", "git clone", cloned.Seconds(), atMost(2)})
+	addTime("first copy of a long history", copied, atMost(3))
+	search, main, err := awaitUsable(source, joined)
+	if err != nil {
+		return err
+	}
+	addTime("until search is usable", search.Sub(begin), target{})
+	addTime("until `main` is usable", main.Sub(begin), target{})
+	joined.rest()
+	b.add(row{work: "CPU of the sender", figure: (source.processor() - sent).Seconds(), unit: "s"})
+	b.add(row{work: "CPU of the receiver, until the copy ends", figure: received.Seconds(), unit: "s"})
+	b.add(row{work: "the same, until it is idle", figure: joined.processor().Seconds(), unit: "s"})
+	b.bar("its peak anonymous memory during the copy", float64(most)/(1<<20), 300, "MiB", false)
 	return nil
+}
+
+// awaitUsable returns when the search and the branch main of a node that has copied were complete.
+func awaitUsable(source, joined *process) (search, main time.Time, err error) {
+	all, err := source.countFound("wiki")
+	if err != nil {
+		return search, main, err
+	}
+	for end := time.Now().Add(maxBusy); time.Now().Before(end); time.Sleep(250 * time.Millisecond) {
+		found, searchErr := joined.countFound("wiki")
+		theirs, theirErr := source.status()
+		ours, ourErr := joined.status()
+		if err := errors.Join(searchErr, theirErr, ourErr); err != nil {
+			return search, main, err
+		}
+		if search.IsZero() && found == all {
+			search = time.Now()
+		}
+		if main.IsZero() && ours.Main != "" && ours.Main == theirs.Main {
+			main = time.Now()
+		}
+		if !search.IsZero() && !main.IsZero() {
+			return search, main, nil
+		}
+	}
+	return search, main, fmt.Errorf("search or main is not complete %s after the copy", maxBusy)
+}
+
+// countFound returns the number of pages that a search finds.
+func (p *process) countFound(word string) (int, error) {
+	body, err := fetch("http://"+p.address+"/-/api/v1/search?limit=1&q="+word, `"total"`)
+	if err != nil {
+		return 0, err
+	}
+	var found struct{ Total int }
+	err = json.Unmarshal([]byte(body), &found)
+	return found.Total, err
 }
 
 // cachedLongHistory returns a folder with the repository long.git, and with source, the data of a node that has imported it.

@@ -15,6 +15,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"time"
 )
@@ -27,9 +28,11 @@ type bench struct {
 	pages      int // to which the part growth grows
 	length     time.Duration
 	missed     int
-	corpus     string          // "": input is generated
-	rows       strings.Builder // of the running part, in Markdown
-	sections   strings.Builder // of the finished parts
+	corpus     string                // "": input is generated
+	part       string                // the name of the running one
+	headlines  [headlineCount]string // rows, in Markdown
+	rows       strings.Builder       // of the running part, in Markdown
+	sections   strings.Builder       // of the finished parts
 
 	generatorCore int // on which generators of load run; -1: all
 }
@@ -86,6 +89,9 @@ func (b *bench) run(only, out string) error {
 			failures = append(failures, os.WriteFile(out, []byte(b.report()), 0o644))
 		}
 	}
+	if at := slices.Index(b.headlines[:], ""); only == "" && at >= 0 {
+		failures = append(failures, fmt.Errorf("no row begins with the headline %q", headlines()[at].work))
+	}
 	if b.missed > 0 {
 		failures = append(failures, fmt.Errorf("targets missed: %d", b.missed))
 	}
@@ -95,6 +101,7 @@ func (b *bench) run(only, out string) error {
 // runPart runs a part in a folder of its own.
 func (b *bench) runPart(p part) (err error) {
 	begin := time.Now()
+	b.part = p.name
 	defer func() {
 		if caught := recover(); caught != nil {
 			err = fmt.Errorf("panic: %v\n%s", caught, debug.Stack())

@@ -87,12 +87,11 @@ func (b *bench) latency() error {
 			return err
 		}
 	}
-	times = times[100:] // the first ones warm up
+	times, puts = times[100:], puts[100:] // the first ones warm up
 	slices.Sort(times)
 	slices.Sort(puts)
-	fmt.Printf("save on A to event on B: PUT alone answers in %.3f ms (median)\n", ms(puts[len(puts)/2]))
-	b.bar("save on A to event on B, median of 1,000", ms(times[500]), 30, "ms", false)
-	b.bar("save on A to event on B, 99th percentile", ms(times[990]), 50, "ms", false)
+	b.add(row{"save on A to event on B, median of 1,000", ms(times[500]), "ms", "response to the save", ms(puts[500]), atMost(5)})
+	b.add(row{"save on A to event on B, 99th percentile", ms(times[990]), "ms", "response to the save", ms(puts[990]), atMost(5)})
 	return nil
 }
 
@@ -154,24 +153,29 @@ func (b *bench) copy() error {
 	return nil
 }
 
-// alternate runs rounds of both sides in turn and returns the medians.
+// alternate runs rounds of both sides, which take turns at going first, and returns the medians.
 func (b *bench) alternate(ours, limit func() (result, error)) (r, l result, err error) {
-	var rates, limits []float64
-	var p50, p99, l50, l99 []time.Duration
-	for range b.rounds {
-		x, err := ours()
-		if err != nil {
-			return r, l, fmt.Errorf("erwik: %w", err)
+	sides := [2]func() (result, error){ours, limit}
+	var results [2][]result
+	for round := range b.rounds {
+		for _, side := range [2]int{round % 2, 1 - round%2} {
+			got, err := sides[side]()
+			if err != nil {
+				return r, l, fmt.Errorf("%s: %w", [2]string{"erwik", "limit"}[side], err)
+			}
+			results[side] = append(results[side], got)
 		}
-		y, err := limit()
-		if err != nil {
-			return r, l, fmt.Errorf("limit: %w", err)
-		}
-		rates, limits = append(rates, x.rate), append(limits, y.rate)
-		p50, p99 = append(p50, x.p50), append(p99, x.p99)
-		l50, l99 = append(l50, y.p50), append(l99, y.p99)
 	}
-	return result{median(rates), median(p50), median(p99)}, result{median(limits), median(l50), median(l99)}, nil
+	return medianResult(results[0]), medianResult(results[1]), nil
+}
+
+func medianResult(rounds []result) result {
+	var rates []float64
+	var p50, p99 []time.Duration
+	for _, r := range rounds {
+		rates, p50, p99 = append(rates, r.rate), append(p50, r.p50), append(p99, r.p99)
+	}
+	return result{median(rates), median(p50), median(p99)}
 }
 
 // size: saves and views must cost at 100,000 pages what they cost at 1,000.

@@ -70,8 +70,29 @@ func (p *process) anonymous() int64 {
 	return 0
 }
 
+// watchMemory looks at the anonymous memory until peak is called, which returns the most that it has seen.
+func (p *process) watchMemory() (peak func() int64) {
+	stop, result := make(chan struct{}), make(chan int64)
+	go func() {
+		most := int64(0)
+		for tick := time.Tick(50 * time.Millisecond); ; {
+			most = max(most, p.anonymous())
+			select {
+			case <-tick:
+			case <-stop:
+				result <- most
+				return
+			}
+		}
+	}()
+	return func() int64 {
+		close(stop)
+		return <-result
+	}
+}
+
 type status struct {
-	Digest         string
+	Digest, Main   string
 	Pages, Commits int
 	Folders        []struct{ Files, Waiting int }
 }

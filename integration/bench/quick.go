@@ -3,9 +3,10 @@ package main
 import (
 	"errors"
 	"path/filepath"
+	"time"
 )
 
-// quick compares two builds. Its targets leave room for the noise of a short run.
+// quick compares two builds, which have the same age and take the same turns. Its targets leave room for the noise of a short run.
 func (b *bench) quick() error {
 	if b.base == "" {
 		return errors.New("-base must name the binary to compare with")
@@ -14,28 +15,37 @@ func (b *bench) quick() error {
 	if err := errors.Join(b.writeNotes(folder, 5), writeFile(filepath.Join(folder, "Hot.md"), newWriter().page(3700, 1))); err != nil {
 		return err
 	}
-	ours, err := b.restartedWith("ours", folder)
+	b.rounds += b.rounds % 2 // so that each build goes first equally often
+	other := &bench{erwik: b.base, dir: b.dir}
+	if err := errors.Join(b.fill("ours", folder), other.fill("base", folder)); err != nil {
+		return err
+	}
+	ours, err := b.node("ours")
 	if err != nil {
 		return err
 	}
 	defer ours.stop()
-	base, err := (&bench{erwik: b.base, dir: b.dir}).restartedWith("base", folder)
+	base, err := other.node("base")
 	if err != nil {
 		return err
 	}
 	defer base.stop()
-	b.add(row{"idle memory after a restart", ours.idleMemory(), "MiB", "base", base.idleMemory(), atMost(1.25)})
+	group{ours, base}.rest()
+	time.Sleep(4 * time.Second) // for the release of memory
+	b.add(row{"idle memory after a restart", float64(ours.anonymous()) / (1 << 20), "MiB", "base", float64(base.anonymous()) / (1 << 20), atMost(1.25)})
 	for _, c := range []struct {
 		work  string
 		round func(*process) (result, error)
 	}{
 		{"views of a hot page, 64 connections", func(p *process) (result, error) { return load(p.address, viewers, b.length, get("/Hot")) }},
 		{"keyword searches", func(p *process) (result, error) { return timeQueries(keywordQueries(), p.search) }},
-		{"saves, 32 clients", func(p *process) (result, error) {
-			defer p.rest() // its indexing would slow the other build
-			return load(p.address, 32, b.length, putOwn("P"))
-		}},
+		{"saves, 32 clients", func(p *process) (result, error) { return b.resting(p, 32, putOwn("P"))() }},
 	} {
+		for _, p := range []*process{ours, base} { // a round that warms caches
+			if _, err := c.round(p); err != nil {
+				return err
+			}
+		}
 		now, before, err := b.alternate(func() (result, error) { return c.round(ours) }, func() (result, error) { return c.round(base) })
 		if err != nil {
 			return err
@@ -45,11 +55,11 @@ func (b *bench) quick() error {
 	return nil
 }
 
-func (b *bench) restartedWith(name, folder string) (*process, error) {
+// fill leaves the data of a node that has imported a folder.
+func (b *bench) fill(name, folder string) error {
 	p, err := b.nodeWith(name, folder)
-	if err != nil {
-		return nil, err
+	if err == nil {
+		p.stop()
 	}
-	p.stop()
-	return b.node(name)
+	return err
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"runtime"
+	"slices"
 	"strings"
 )
 
@@ -47,7 +48,12 @@ func (b *bench) add(r row) {
 	}
 	line := fmt.Sprintf("| %s | %s | %s | %s | %s |\n", r.work, quantity(r.figure, r.unit), peer, ratio, verdict)
 	fmt.Print(line)
-	b.rows.WriteString(line)
+	at := slices.IndexFunc(headlines(), func(h headline) bool { return h.part == b.part && strings.HasPrefix(r.work, h.work) })
+	if at < 0 || b.headlines[at] != "" {
+		b.rows.WriteString(line)
+		return
+	}
+	b.headlines[at] = fmt.Sprintf("%s [%s](#%[2]s) |\n", strings.TrimSpace(line), b.part)
 }
 
 // bar adds a row without a peer.
@@ -80,26 +86,37 @@ func (b *bench) endSection(p part, failed bool) {
 	b.rows.Reset()
 }
 
-// reportGuide has no figures, so that each stands once.
-const reportGuide = `Several sections measure views and saves, each with another wiki and load. Figures are comparable only within a row. These count:
+// headline names a row that stands at the top of the report, and not in its section.
+type headline struct {
+	part string
+	work string // the first row of the part that begins with it
+}
 
-| question | section |
-|---|---|
-| How many page views does a node serve? | [views](#views) |
-| How many saves does it take? | [saves](#saves) |
-| How soon is a save on another node? | [latency](#latency) |
-| How fast is search, and how much memory does a node need? | [notes](#notes) |
-| Does a write get slower over the years? | [aging](#aging) |
-| How long does a new node take to join? | [history](#history), [long-history](#long-history) |
+const headlineCount = 10
 
-The views and saves under accounts, peers, second-node and size serve only as comparisons: read their ratios.
-`
+func headlines() []headline {
+	return []headline{
+		{"views", "views of a hot page"},
+		{"views", "views across 2,000 pages"},
+		{"peers", "page views"},
+		{"saves", "saves at concurrency 32"},
+		{"latency", "save on A to event on B, median"},
+		{"notes", "notes × 100: keyword search, median"},
+		{"notes", "notes × 100: idle memory after a restart"},
+		{"start", "restart with 22,600 pages"},
+		{"history", "first copy of a history"},
+		{"long-history", "first copy of a long history"},
+	}
+}
 
-const reportHead = "# Benchmarks\n\n" + reportGuide + "\n" +
+const reportHead = "# Benchmarks\n\n" +
+	"| work | figure | peer or limit | ratio | target | method |\n|---|--:|---|--:|---|---|\n%s\n" +
+	"The sections have the methods, and all further rows. Each uses another wiki and load, so figures are comparable only within a row.\n" +
 	"`make bench` writes this page from one run. `go run ./integration/bench -only NAME` repeats one section.\n" +
 	"`make bench-quick BASE=COMMIT` compares views, saves, search and idle memory with a build of another commit.\n" + `
 - **Hardware:** %d cores (%s), which servers and load generators share; %s/%s, %s.
 - **Method:** all traffic is on loopback. Rates are medians of %d rounds of %s, in which erwik and its peer alternate.
+  CPU times include the work that a node leaves for later, unless the row says otherwise. f1db717 is the last release.
   The ratio is erwik's figure divided by the peer's. Where there is a ratio, the target applies to it.
 - **Input:** %s
 `
@@ -110,7 +127,7 @@ func (b *bench) report() string {
 		input = "from `ERWIK_CORPUS`. The history is that of tldr-pages, and the notes are the SilverBullet manual.\n" +
 			"  Without a corpus, generated pages stand in and search quality is left out."
 	}
-	return fmt.Sprintf(reportHead, runtime.NumCPU(), processorModel(), runtime.GOOS, runtime.GOARCH, runtime.Version(),
+	return fmt.Sprintf(reportHead, strings.Join(b.headlines[:], ""), runtime.NumCPU(), processorModel(), runtime.GOOS, runtime.GOARCH, runtime.Version(),
 		b.rounds, b.length, input) + b.sections.String()
 }
 
