@@ -13,7 +13,8 @@ import (
 const sharedFiles = 10_000
 
 const folderMethod = "Three nodes each keep a folder equal to the wiki, and so do three of the release " + lastRelease +
-	". The idle minute includes one scan of all files."
+	". The idle minute includes one scan of all files. The first node also leads the quorum for git, and sends its " +
+	"heartbeats."
 
 // folderMesh is three nodes with a folder each.
 type folderMesh struct {
@@ -42,12 +43,13 @@ func (b *bench) folder() error {
 		ours.firstSync.Seconds(), "s", lastRelease, theirs.firstSync.Seconds(), atMost(2)})
 	b.add(row{"saved file until it is in the folder of another node",
 		ms(ours.travel), "ms", lastRelease, ms(theirs.travel), atMost(2)})
-	loads, err := idleLoads(time.Minute, ours.nodes[0], theirs.nodes[0])
+	loads, err := idleLoads(time.Minute, ours.nodes[0], theirs.nodes[0], ours.nodes[2], theirs.nodes[2])
 	if err != nil {
 		return err
 	}
 	b.add(row{"idle CPU with such a folder, share of one core",
 		loads[0].percent, "%", lastRelease, loads[1].percent, atMost(0.44)})
+	b.add(row{"the same on a node that joined", loads[2].percent, "%", lastRelease, loads[3].percent, target{}})
 	return nil
 }
 

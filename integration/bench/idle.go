@@ -11,7 +11,7 @@ import (
 )
 
 const idleMethod = "Nodes that have saved one page, and then get no request for 15 s. A wake-up is a voluntary context " +
-	"switch of any of the node's threads, so one timer causes several."
+	"switch of any of the node's threads, so one timer causes several. In a mesh, most come from the heartbeats of Raft."
 
 // activity is what the threads of a process have done since their start.
 type activity struct {
@@ -113,6 +113,6 @@ func (b *bench) idle() error {
 	alone, released, meshed := loads[0], loads[1], loads[2]
 	b.add(row{work: "wake-ups of an idle node", figure: alone.wakeUps, unit: "/s", target: atMost(100)})
 	b.add(row{"its CPU, share of one core", alone.percent, "%", lastRelease, released.percent, atMost(0.5)})
-	b.add(row{work: "wake-ups of an idle node in a mesh of three", figure: meshed.wakeUps, unit: "/s"})
+	b.add(row{work: "wake-ups of the idle founder of a mesh of three", figure: meshed.wakeUps, unit: "/s"})
 	return nil
 }

@@ -14,7 +14,13 @@ var temporary = regexp.MustCompile(`(?i)(^|/)(~\$[^/]*|~syncthing~[^/]*|\.[#_][^
 
 // IsTemporary reports whether a file looks like a copy that an editor or a system keeps for
 // a while.
-func IsTemporary(file string) bool { return temporary.MatchString(file) }
+func IsTemporary(file string) bool {
+	name := file[strings.LastIndexByte(file, '/')+1:]
+	if strings.HasSuffix(name, ".md") && strings.IndexByte("~.", name[0]) < 0 { // the pattern costs as much as a stat
+		return false
+	}
+	return temporary.MatchString(name)
+}
 
 // isHidden reports whether a part of the path begins with a dot.
 func isHidden(file string) bool { return strings.HasPrefix(file, ".") || strings.Contains(file, "/.") }

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"strings"
 	"testing"
+
+	"github.com/erwik/erwik/wiki/folder"
 )
 
 // TestUnderscoreCollision: a file keeps its page below Imported, and the page of the file's own name is reported.
@@ -31,4 +33,16 @@ func TestUnderscorePrefix(t *testing.T) {
 	s.awaitPage("_templates/Daily", "daily\n")
 	s.edit("_templates/Weekly", "weekly\n")
 	s.awaitFile("Weekly.md", "weekly\n")
+}
+
+func TestIsTemporary(t *testing.T) {
+	for file, want := range map[string]bool{
+		"a/Page.md": false, "a~/#1.md": false, ".md": false, "a/photo.png": false, "": false,
+		"a/~$Page.md": true, "a/.#Page.md": true, "~syncthing~Page.md": true, "a/#Page.md#": true, "a/Page.md~": true,
+		"a/Page.md.TMP": true, "a/Thumbs.db": true,
+	} {
+		if got := folder.IsTemporary(file); got != want {
+			t.Errorf("%q: %t", file, got)
+		}
+	}
 }
