@@ -44,6 +44,9 @@
 //  11. [Store.Backup] writes one state of the store while saves go on. [Restore] makes all
 //     of it, or nothing.
 //
+//  12. [Store.ReceiveBulk] writes the keys that [Store.Receive] would, after the same checks.
+//     A crash leaves each of its steps whole, or nothing of it.
+//
 // If the disk is damaged, acknowledged saves that no neighbor has may be lost. The
 // high-water mark then raises [Stats].Regressed.
 //

@@ -52,6 +52,8 @@ var limitRows = []struct{ label, constants string }{
 	{"streams being opened per neighbor", "maxOpening maxOpenTime"},
 	{"relayed streams", "maxRelayed maxHops"},
 	{"pulls", "MaxPulls"},
+	{"commits that pulls collect", "maxHolders PulledCommits maxHold"},
+	{"commits that are read ahead for pulls", "maxSweeps SentCommits firstWindow"},
 	{"instances", "maxOwn maxOfClient maxDescription"},
 	{"health checks per node", "maxProbes"},
 	{"instances on pages", "maxOnPage maxOnPages"},
