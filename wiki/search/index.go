@@ -65,6 +65,8 @@ type Index struct {
 	segments segments
 	names    nameCache
 	length   atomic.Pointer[textLength]
+
+	scratches sync.Pool // of *scratch
 }
 
 // Open opens the index in a folder, or begins an empty one there. An empty folder name

@@ -40,39 +40,22 @@ type scores []float32
 
 func (s scores) matches() (count int) {
 	for _, score := range s {
-		if score > 0 {
-			count++
-		}
+		count += isPositive(score)
 	}
 	return count
 }
 
+// isPositive returns 1 for a score above zero, and 0 for zero.
+func isPositive(score float32) int { return int(-math.Float32bits(score) >> 31) }
+
 // scorer scores the parts of one query.
 type scorer struct {
 	*reader
+	*scratch
 	usualText float32
 	typos     bool           // similar words count
 	marks     map[string]int // words of the index that have matched, with the number of their part
 	part      int
-	frequency scores   // all zero between calls of addField
-	touched   []int32  // the documents with a frequency
-	spare     []scores // all zero
-}
-
-// newScores returns a zero for each document.
-func (s *scorer) newScores() scores {
-	if len(s.spare) == 0 {
-		return make(scores, s.slots)
-	}
-	last := s.spare[len(s.spare)-1]
-	s.spare = s.spare[:len(s.spare)-1]
-	return last
-}
-
-// release lets newScores use scores again.
-func (s *scorer) release(used scores) {
-	clear(used)
-	s.spare = append(s.spare, used)
 }
 
 // rarity is the inverse document frequency.

@@ -49,7 +49,7 @@ func (x *Index) SearchVisible(
 			return err
 		}
 		defer func() { err = errors.Join(err, r.close()) }()
-		s := &scorer{reader: r, usualText: x.usualText(r), marks: map[string]int{}, frequency: make(scores, r.slots)}
+		s := &scorer{reader: r, scratch: x.takeScratch(r.slots), usualText: x.usualText(r), marks: map[string]int{}}
 		r.restrict(visible) // after usualText, which all readers share
 		hits := s.find(q)
 		total = len(hits)
@@ -68,6 +68,7 @@ func (x *Index) SearchVisible(
 			}
 			results = append(results, Result{p.Name, now.title, marker.snippet(now.text)})
 		}
+		x.scratches.Put(s.scratch)
 		return nil
 	})
 	if err != nil {
@@ -112,6 +113,7 @@ func (s *scorer) find(q query) []hit {
 	complete := countComplete(hits)
 	if complete == 0 && words > 0 && !q.question && !q.runOn {
 		s.typos = true // a typo may be a word of another page
+		hits = slices.Clone(hits)
 		similar, _ := s.gather(q)
 		complete = countComplete(similar)
 		if complete > 0 {
@@ -164,9 +166,9 @@ type tally struct {
 	out   bool // a filter, phrase or exclusion leaves it out
 }
 
-// gather returns the pages with at least one word of a query, and how many words it has.
+// gather returns the pages with at least one word of a query, and how many words it has. It overwrites the last hits.
 func (s *scorer) gather(q query) (hits []hit, words int) {
-	tallies := make([]tally, s.slots)
+	tallies := s.newTallies()
 	for i, p := range q.parts {
 		s.part = i
 		if p.isWord() && !p.filler {
@@ -183,13 +185,7 @@ func (s *scorer) gather(q query) (hits []hit, words int) {
 			tallies[p.doc].words = 1
 		}
 	}
-	count := 0
-	for _, t := range tallies {
-		if t.words > 0 && !t.out {
-			count++
-		}
-	}
-	hits = make([]hit, 0, count)
+	hits = s.hits[:0]
 	for doc, t := range tallies {
 		if t.words == 0 || t.out {
 			continue
@@ -201,6 +197,7 @@ func (s *scorer) gather(q query) (hits []hit, words int) {
 		}
 		hits = append(hits, h)
 	}
+	s.hits = hits
 	return hits, words
 }
 
@@ -211,16 +208,21 @@ func (s *scorer) tallyPart(tallies []tally, p part) {
 	if p.filler {
 		weight *= fillerWeight
 	}
-	for doc, score := range found {
-		if !isWord && (score > 0) == p.not {
-			tallies[doc].out = true
-		}
-		if score == 0 {
-			continue
-		}
+	counts := float32(0)
+	if isWord && !p.filler {
+		counts = 1
+	}
+	tallies = tallies[:len(found)]
+	for doc, score := range found { // without a branch that the processor could not predict
 		tallies[doc].score += weight * score
-		if isWord && !p.filler {
-			tallies[doc].words++
+		tallies[doc].words += counts * float32(isPositive(score))
+	}
+	if isWord {
+		return
+	}
+	for doc, score := range found {
+		if (score > 0) == p.not {
+			tallies[doc].out = true
 		}
 	}
 }
