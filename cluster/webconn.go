@@ -7,6 +7,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/erwik/erwik/internal/lib/gather"
 )
 
 // webConn is an HTTP connection, or one whose protocol is unknown. Close releases its
@@ -20,6 +22,8 @@ type webConn struct {
 	pace  bool        // writes need progress
 	given atomic.Bool // the caller has set a write deadline
 	until time.Time   // deadline of writes; only for the writer
+
+	gather gather.Writer
 }
 
 // forget releases the place, because the connection belongs to the mesh.
@@ -50,9 +54,14 @@ func (c *webConn) SetWriteDeadline(t time.Time) error {
 	return c.Conn.SetWriteDeadline(t)
 }
 
+// Gatherer implements gather.Conn.
+func (c *webConn) Gatherer() *gather.Writer { return &c.gather }
+
 // Write implements net.Conn. It fails if the client reads nothing for writeProgress, or
 // for half of that time or more.
-func (c *webConn) Write(b []byte) (int, error) {
+func (c *webConn) Write(b []byte) (int, error) { return c.gather.Write(b, c.write) }
+
+func (c *webConn) write(b []byte) (int, error) {
 	if !c.pace || c.given.Load() {
 		return c.Conn.Write(b)
 	}

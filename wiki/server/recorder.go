@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/gather"
 	"github.com/erwik/erwik/wiki/limit"
 )
 
@@ -13,6 +14,7 @@ import (
 // the memory of the request.
 type recorder struct {
 	http.ResponseWriter
+	request *http.Request
 	code    int
 	leave   func()        // releases the slot; nil without one
 	memory  *limit.Memory // memory for large answers
@@ -74,12 +76,19 @@ func (w *recorder) Write(b []byte) (int, error) {
 	w.releaseSlot()
 	w.releaseMemory() // release the memory before a slow client reads
 	if len(b) <= largeAnswer {
-		return w.ResponseWriter.Write(b)
+		return w.writeSmall(b)
 	}
 	held := w.memory.Hold(w.client, func() { _ = http.NewResponseController(w.ResponseWriter).SetWriteDeadline(time.Now()) })
 	defer held.Release()
 	if err := held.Grow(int64(len(b))); err != nil {
 		return 0, err
+	}
+	return w.ResponseWriter.Write(b)
+}
+
+func (w *recorder) writeSmall(b []byte) (int, error) {
+	if r := w.request; r.ProtoMajor == 1 && r.Method == http.MethodGet && w.code == http.StatusOK {
+		return gather.Body(r.Context(), b, w.ResponseWriter.Write)
 	}
 	return w.ResponseWriter.Write(b)
 }

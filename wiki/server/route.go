@@ -52,7 +52,7 @@ func (s *Server) Dispatch(route Route) http.Handler {
 	stream := route.Path == EventsPath || route.Path == ChangesPath
 	return http.HandlerFunc(func(plain http.ResponseWriter, r *http.Request) {
 		begin := time.Now()
-		w := &recorder{ResponseWriter: plain, memory: s.answers, client: limit.Client(r)}
+		w := &recorder{ResponseWriter: plain, request: r, memory: s.answers, client: limit.Client(r)}
 		r = limit.WatchBody(w, r)
 		defer limit.LeaveBody(r)
 		defer w.releaseMemory()

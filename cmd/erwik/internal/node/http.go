@@ -17,6 +17,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
 	"github.com/erwik/erwik/cmd/erwik/internal/remotesave"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/gather"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/operate/https"
 	"github.com/erwik/erwik/internal/registry"
@@ -144,7 +145,8 @@ func newServer(handler http.Handler, log *slog.Logger) *http.Server {
 			MaxConcurrentStreams: maxStreams, MaxReadFrameSize: maxFrame, MaxReceiveBufferPerConnection: maxUnread,
 			MaxReceiveBufferPerStream: maxUnread / 4, // so that one waiting upload blocks no other
 		},
-		ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelDebug),
+		ErrorLog:    slog.NewLogLogger(log.Handler(), slog.LevelDebug),
+		ConnContext: gather.ConnContext,
 	}
 }
 
