@@ -131,3 +131,19 @@ func TestEmptiedBucketMakesRoom(t *testing.T) {
 	operator.want(200, "PUT", "kv/more/key", "value")
 	operator.want(507, "PUT", "kv/b1/key", "value")
 }
+
+// TestSnapshotIsClaimed has enough pages for a snapshot of the catalog, which the nodes of other tests do not write.
+func TestSnapshotIsClaimed(t *testing.T) {
+	operator := startAsOperator(t, Config{})
+	for i := range 200 {
+		operator.want(201, "PUT", fmt.Sprint("pages/P", i), `{"text": "a"}`)
+	}
+	operator.want(201, "POST", "move", `{"from": "P0", "to": "Moved"}`) // it waits for the catalog
+	if err := operator.node.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := os.Stat(filepath.Join(operator.node.cfg.Data, catalogName, "snapshot")); err != nil {
+		t.Error(err)
+	}
+	wantAllClaimed(t, operator.node)
+}
