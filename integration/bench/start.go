@@ -17,7 +17,7 @@ const (
 	startViews     = 30
 	startViewEvery = 100 * time.Millisecond
 
-	startMethod = "The last release imports a hundred copies of the notes, 22,600 pages, and restarts. Then this build takes over " +
+	startMethod = "The last release imports a hundred copies of the notes, 22,600 pages, and restarts twice. Then this build takes over " +
 		"its data directory, and restarts too. CPU counts from the start of the process until it is idle. From the moment it " +
 		"listens, a reader asks for 30 different pages, ten a second."
 )
@@ -43,13 +43,13 @@ func (b *bench) start() error {
 		return err
 	}
 	node.stop()
-	var starts [3]started
-	for i, build := range []*bench{release, b, b} {
+	var starts [4]started // the first one finishes what the import has left, which may pause for longer than rest waits
+	for i, build := range []*bench{release, release, b, b} {
 		if starts[i], err = build.startAndView("start", paths); err != nil {
 			return err
 		}
 	}
-	old, upgrade, restart := starts[0], starts[1], starts[2]
+	old, upgrade, restart := starts[1], starts[2], starts[3]
 	b.add(row{"restart with 22,600 pages, CPU", restart.cpu.Seconds(), "s", lastRelease, old.cpu.Seconds(), atMost(0.33)})
 	b.bar("slowest view during that restart", ms(restart.slowestView), 1000, "ms", false)
 	b.bar("slowest view during the first start of a version, which parses all pages", ms(upgrade.slowestView), 1000, "ms", false)

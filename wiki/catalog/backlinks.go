@@ -63,7 +63,7 @@ func (c *Catalog) lookUpLinksTo(name string) {
 		linking = append(linking, c.linking[key]...)
 	}
 	c.mu.RUnlock()
-	c.whole.lookUpSlice(linking)
+	c.whole.lookUpSlice(linking, urgentLinks)
 }
 
 // keysOf returns the last parts of the names of a page or file, in lower case.

@@ -54,8 +54,13 @@ func (c *Catalog) readGraph() {
 	c.mu.RLock()
 }
 
-// sliceLinks is about how many links are looked up before others get the lock.
-const sliceLinks = 500
+const (
+	// sliceLinks is about how many links are looked up before others get the lock. It is small, because a view
+	// takes the lock for each of its links, and may wait for a slice each time.
+	sliceLinks = 10
+	// urgentLinks is about how many are looked up at once for a reader who waits after a start.
+	urgentLinks = 500
+)
 
 // lookUpStale looks up the links that are stale now.
 func (c *Catalog) lookUpStale() {
@@ -63,7 +68,7 @@ func (c *Catalog) lookUpStale() {
 		return
 	}
 	for left := c.staleEntries(); ; {
-		left = c.whole.lookUpSlice(left)
+		left = c.whole.lookUpSlice(left, sliceLinks)
 		if len(left) == 0 {
 			return
 		}
@@ -84,10 +89,10 @@ func (c *Catalog) staleEntries() []*entry {
 }
 
 // lookUpSlice looks up the stale links of the first pages, and returns the other pages.
-func (c *Catalog) lookUpSlice(pages []*entry) (left []*entry) {
+func (c *Catalog) lookUpSlice(pages []*entry, limit int) (left []*entry) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for links := 0; links < sliceLinks && len(pages) > 0; pages = pages[1:] {
+	for links := 0; links < limit && len(pages) > 0; pages = pages[1:] {
 		if e := pages[0]; c.stale[e] {
 			c.lookUpLinks(e)
 			delete(c.stale, e)

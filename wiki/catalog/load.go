@@ -25,10 +25,10 @@ func (c *Catalog) Load(ctx context.Context) error {
 			return err
 		}
 	}
-	left := c.lookUpSlice(c.staleEntries()) // all links of a small wiki
+	left := c.lookUpSlice(c.staleEntries(), urgentLinks) // all links of a small wiki
 	close(c.loaded)
 	for len(left) > 0 && ctx.Err() == nil {
-		left = c.lookUpSlice(left)
+		left = c.lookUpSlice(left, sliceLinks)
 	}
 	debug.FreeOSMemory() // the snapshot or the texts of all pages were in memory
 	return nil
