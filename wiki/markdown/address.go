@@ -118,6 +118,9 @@ func (addressParser) parseScheme(parent ast.Node, block text.Reader, pc parser.C
 
 // mailEnd returns the length of the e-mail address that begins s, or 0.
 func mailEnd(s []byte, pc parser.Context) int {
+	if bytes.IndexByte(s[:min(len(s), maxDomain)], '@') < 0 { // as for nearly every word
+		return 0
+	}
 	// goldmark allows all of RFC 5322 before the @, which includes the marks of code and emphasis.
 	at := bytes.IndexFunc(s[:min(len(s), maxDomain)], func(r rune) bool {
 		return r >= utf8.RuneSelf || !util.IsAlphaNumeric(byte(r)) && !bytes.ContainsRune([]byte(".+-_'&"), r)
