@@ -5,14 +5,15 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 )
 
 const (
 	replicationMethod = "A mesh of twelve nodes. Six are frozen until their links have ended, the others save 960 short pages, " +
-		"and the six catch up. The figures are their CPU time for each save and node. Until the digests are equal, it bounds " +
-		"how fast a mesh heals; until they are idle, it includes the catalog, search and `main`. In the last row all are " +
+		"and the six catch up. The figures are their CPU time for each save and node. Until a node has all, it bounds " +
+		"how fast a mesh heals; until it is idle, it includes the catalog, search and `main`. In the last row all are " +
 		"connected, and one node saves 20 pages a second. One round."
 
 	meshHalf    = 6
@@ -38,8 +39,8 @@ func (b *bench) replication() error {
 	if err != nil {
 		return err
 	}
-	b.add(row{"CPU for each replicated save, until the digests are equal", now.untilEqual, "ms", lastRelease, before.untilEqual, atMost(0.33)})
-	b.add(row{"the same, until the nodes are idle", now.untilIdle, "ms", lastRelease, before.untilIdle, atMost(1)})
+	b.add(row{"CPU for each replicated save, until the node has all", now.untilEqual, "ms", lastRelease, before.untilEqual, atMost(0.33)})
+	b.add(row{"the same, until it is idle", now.untilIdle, "ms", lastRelease, before.untilIdle, atMost(1)})
 	b.add(row{"the same for saves that arrive one by one", now.live, "ms", lastRelease, before.live, atMost(1)})
 	return nil
 }
@@ -77,14 +78,24 @@ func (g group) processor() (used time.Duration) {
 	return used / time.Duration(len(g))
 }
 
-// await waits until all have the digest of a node. It asks one at a time, because asking costs CPU time too.
-func (g group) await(source *process) error {
-	for _, p := range g {
-		if err := awaitEvery(source, p, 0, time.Minute, 100*time.Millisecond); err != nil {
-			return err
-		}
+// await waits until all have the digest of a node, and returns their average CPU time, each at that moment.
+func (g group) await(source *process) (time.Duration, error) {
+	want, err := source.status()
+	if err != nil {
+		return 0, err
 	}
-	return nil
+	var used atomic.Int64
+	err = g.each(func(_ int, p *process) error {
+		for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(25 * time.Millisecond) {
+			got, err := p.status()
+			if err != nil || got.Digest == want.Digest {
+				used.Add(int64(p.processor()))
+				return err
+			}
+		}
+		return errors.New("the digests still differ after a minute")
+	})
+	return time.Duration(used.Load()) / time.Duration(len(g)), err
 }
 
 func (b *bench) replicate(name string) (cost replicationCost, err error) {
@@ -105,10 +116,11 @@ func (b *bench) replicate(name string) (cost replicationCost, err error) {
 	if err != nil {
 		return cost, err
 	}
-	if err := receivers.await(savers[0]); err != nil {
+	equal, err := receivers.await(savers[0])
+	if err != nil {
 		return cost, err
 	}
-	cost.untilEqual = ms(receivers.processor()-before) / (meshHalf * savesOfEach)
+	cost.untilEqual = ms(equal-before) / (meshHalf * savesOfEach)
 	receivers.rest()
 	cost.untilIdle = ms(receivers.processor()-before) / (meshHalf * savesOfEach)
 
@@ -135,7 +147,8 @@ func saveWhileFrozen(savers, receivers group) (used time.Duration, err error) {
 		return 0, err
 	}
 	savers.rest()
-	return receivers.processor(), savers.await(savers[0])
+	_, err = savers.await(savers[0])
+	return receivers.processor(), err
 }
 
 // putShort saves distinct pages of 40 random words.

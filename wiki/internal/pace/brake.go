@@ -9,7 +9,7 @@ import (
 
 const (
 	// farBehind is the number of missing commits from which a brake holds.
-	farBehind = 200
+	farBehind = 64
 	// freeFor is how long a follower works after it was held back for maxRest.
 	freeFor = time.Second
 	// A copy has stalled after stalledAfter holds in which nothing has arrived. A slow machine needs that long for
