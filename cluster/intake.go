@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/erwik/erwik/cluster/mesh"
@@ -18,16 +19,19 @@ const (
 	storeRecords = 1024
 
 	// A long pull collects commits until they take maxHeldBytes, and stores them in bulk. It waits for minHold,
-	// for another second with each holdRate bytes, and for maxHold at most. maxHolders pulls may do so at a time.
+	// for another second with each holdRate bytes, and for maxHold at most. Only maxHolders do so at a time.
 	minHold      = 2 * time.Second
 	maxHold      = 10 * time.Second
 	holdRate     = 2 << 20
-	maxHolders   = 2
-	maxHeldBytes = budget.PulledCommits / maxHolders
+	maxHolders   = 1
+	maxHeldBytes = budget.PulledCommits / maxHolders * 2 / 3
 	// heldCommit is the memory of a commit besides its bytes on the wire, until it is stored.
 	heldCommit = 1500
 	// busyEvery is how often the core hears that a pull is alive, while its commits are stored in bulk.
 	busyEvery = 500 * time.Millisecond
+	// maxQueuedFrames bounds the packed frames that are read meanwhile, in bytes. Requests of the neighbor share the
+	// connection, and would wait behind unread ones.
+	maxQueuedFrames = maxHeldBytes / 2
 )
 
 // intake stores the frames of one pull. Call flush at its end.
@@ -36,6 +40,10 @@ type intake struct {
 	peer   storage.NodeID
 	recent *contents
 	busy   func() // keeps the core from giving up the pull
+
+	source      <-chan pullFrame
+	queue       []pullFrame // read from source while commits were stored
+	queuedBytes int
 
 	frames    int
 	held      []storage.Delta
@@ -105,15 +113,44 @@ func (in *intake) flush() error {
 	return nil
 }
 
-// whileBusy calls busy regularly, until done is called.
+// whileBusy calls busy regularly and fills the queue, until done is called.
 func (in *intake) whileBusy() (done func()) {
-	ctx, stop := context.WithCancel(in.node.ctx)
-	in.node.spawn(func() {
-		for in.node.wait(ctx, busyEvery) == nil {
-			in.busy()
+	stop := make(chan struct{})
+	var reader sync.WaitGroup
+	reader.Go(func() {
+		tick := time.NewTicker(busyEvery)
+		defer tick.Stop()
+		for {
+			source := in.source
+			if in.queuedBytes >= maxQueuedFrames {
+				source = nil
+			}
+			select {
+			case <-stop:
+				return
+			case <-tick.C:
+				in.busy()
+			case f := <-source:
+				in.queue = append(in.queue, f)
+				in.queuedBytes += len(f.body) + heldCommit
+			}
 		}
 	})
-	return stop
+	return func() {
+		close(stop)
+		reader.Wait()
+	}
+}
+
+// dequeue returns the oldest frame of the queue, if there is one.
+func (in *intake) dequeue() (f pullFrame, found bool) {
+	if len(in.queue) == 0 {
+		return f, false
+	}
+	f = in.queue[0]
+	in.queue[0], in.queue = pullFrame{}, in.queue[1:]
+	in.queuedBytes -= len(f.body) + heldCommit
+	return f, true
 }
 
 // parseFrame returns the commits of a data frame, and its unpacked size.

@@ -94,3 +94,22 @@ func TestHeldCommitsAreStoredInTime(t *testing.T) {
 		return nil
 	})
 }
+
+// While commits are stored, the connection is read on, and no frame is lost or changes its place.
+func TestFramesAreQueuedWhileBusy(t *testing.T) {
+	source := make(chan pullFrame)
+	in := &intake{source: source, busy: func() {}}
+	done := in.whileBusy()
+	for i := range 3 * pullBuffer {
+		source <- pullFrame{kind: frameData, body: []byte{byte(i)}}
+	}
+	done()
+	for i := range 3 * pullBuffer {
+		if f, found := in.dequeue(); !found || f.body[0] != byte(i) {
+			t.Fatalf("frame %d is %v", i, f)
+		}
+	}
+	if _, found := in.dequeue(); found || in.queuedBytes != 0 {
+		t.Errorf("the queue has %d bytes left", in.queuedBytes)
+	}
+}

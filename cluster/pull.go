@@ -82,7 +82,7 @@ func (n *Node) receive(ctx context.Context, conn *pullConn, request uint64, a *o
 			n.put(func(c *mesh.Core, now mesh.Time) { c.PullProgress(now, pull, bytes) })
 		}
 	}
-	in := &intake{node: n, peer: conn.peer, recent: newContents(), busy: func() { progress(1) }}
+	in := &intake{node: n, peer: conn.peer, recent: newContents(), source: a.frames, busy: func() { progress(1) }}
 	total, ended, err := a.readAll(ctx, conn, in, progress)
 	if !ended {
 		conn.forget(request, a) // at once, so that no unread frame blocks the connection
@@ -99,7 +99,11 @@ func (a *openRequest) readAll(ctx context.Context, conn *pullConn, in *intake, p
 		progress(bytes)
 	}
 	for {
-		f, err := a.awaitUntil(ctx, in.due(), conn, report)
+		f, queued := in.dequeue()
+		err := ctx.Err()
+		if !queued {
+			f, err = a.awaitUntil(ctx, in.due(), conn, report)
+		}
 		if errors.Is(err, errDue) {
 			if err := in.flush(); err != nil {
 				return total, false, err

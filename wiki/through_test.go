@@ -119,3 +119,15 @@ func TestCopyingNodeSaysWhatItKnows(t *testing.T) {
 type sharedByTwo struct{ server.Alone }
 
 func (sharedByTwo) Spread(storage.Hash) (have, of int, took time.Duration) { return 2, 2, 0 }
+
+func TestCopyingNodeDoesNotCallAPageMissing(t *testing.T) {
+	var progress atomic.Pointer[wire.Copy]
+	w := newWorld(t, func(c *server.Config) { c.Copying = progress.Load })
+	for _, want := range []int{http.StatusNotFound, http.StatusServiceUnavailable} {
+		got := w.do("POST", api+"move", `{"from":"Elsewhere","to":"Here"}`, "Content-Type", "application/json")
+		if got.Code != want {
+			t.Errorf("move while %v: %d %s, want %d", progress.Load(), got.Code, got.Body, want)
+		}
+		progress.Store(&wire.Copy{Held: 1, Missing: 99})
+	}
+}

@@ -19,7 +19,7 @@ func (h *Handler) ListPages(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	pages, next, err := h.listPages(r, limit)
+	pages, next, err := h.listPages(w, r, limit)
 	if err != nil {
 		return err
 	}
@@ -35,10 +35,10 @@ func (h *Handler) ListPages(w http.ResponseWriter, r *http.Request) error {
 
 // listPages lists pages as the query asks: the last changed first, or by name. A list
 // by name stays complete while pages change.
-func (h *Handler) listPages(r *http.Request, limit int) (pages []page.Listed, next string, err error) {
+func (h *Handler) listPages(w http.ResponseWriter, r *http.Request, limit int) (pages []page.Listed, next string, err error) {
 	query := r.URL.Query()
 	if tag := query.Get("tag"); tag != "" {
-		return h.tagged(r, tag, limit)
+		return h.tagged(w, r, tag, limit)
 	}
 	switch order := query.Get("order"); order {
 	case "name":

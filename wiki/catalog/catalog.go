@@ -40,6 +40,7 @@ type entries struct {
 	markdown *markdown.Renderer
 	loaded   chan struct{} // closed when all pages were read
 	loading  atomic.Bool   // Load is running, and looks up the links itself
+	waiters  atomic.Int32  // calls of await
 	contexts *lru.Cache[linkID, string]
 	names    atomic.Uint64 // changes when a name or an alias comes or goes
 	stamps   *stamp.Table

@@ -111,6 +111,8 @@ func (c *Catalog) Reached() uint64 {
 
 // await returns when all changes up to a position are entered.
 func (c *Catalog) await(ctx context.Context, position uint64) error {
+	c.waiters.Add(1)
+	defer c.waiters.Add(-1)
 	for {
 		c.mu.RLock()
 		reached, news := c.reached, c.news
@@ -125,6 +127,9 @@ func (c *Catalog) await(ctx context.Context, position uint64) error {
 		}
 	}
 }
+
+// IsAwaited reports whether a move waits for changes to be entered.
+func (c *Catalog) IsAwaited() bool { return c.waiters.Load() > 0 }
 
 // Loaded is closed when the catalog has all pages.
 func (c *Catalog) Loaded() <-chan struct{} { return c.loaded }

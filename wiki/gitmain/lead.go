@@ -146,7 +146,7 @@ func (m *Main) isAwaited() bool {
 	m.mu.Lock()
 	pushes, unserved := slices.Clone(m.requests), m.failed != nil
 	m.mu.Unlock()
-	return unserved || m.cfg.Quorum.Requested(storage.Hash{}) ||
+	return unserved || m.fetches.Load() > 0 || m.cfg.Quorum.Requested(storage.Hash{}) ||
 		slices.ContainsFunc(pushes, func(r request) bool { return m.cfg.Quorum.Requested(r.push.Tip) })
 }
 

@@ -1,7 +1,6 @@
 package gitmain
 
 import (
-	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -106,8 +105,10 @@ type Main struct {
 	// waitingSince is since when saves wait although no decision is applied, or zero.
 	waitingSince time.Time
 
-	applied atomic.Uint64 // copy of number
-	mirrors sync.Map      // address → error of the last push
+	applying atomic.Bool   // the goroutine applies decisions, or has not begun
+	fetches  atomic.Int32  // that wait for that
+	applied  atomic.Uint64 // copy of number
+	mirrors  sync.Map      // address → error of the last push
 }
 
 // request is a push that waits for a decision of this node.
@@ -135,6 +136,7 @@ func Open(cfg Config) (*Main, error) {
 	if cfg.Copying == nil {
 		cfg.Copying = func() *api.Copy { return nil }
 	}
+	m.applying.Store(!m.readOnly)
 	m.brake = pace.NewBrake(cfg.Copying, cfg.Store.LastArrival)
 	m.unwatch = cfg.Store.Watch(m.committed)
 	cfg.Quorum.Notify(m.wakeUp)
@@ -341,6 +343,18 @@ func (m *Main) step() (wait time.Duration) {
 			return time.Minute
 		}
 	}
+	m.applying.Store(true)
+	wait, done := m.applyAll()
+	m.applying.Store(false)
+	if !done {
+		return wait
+	}
+	m.fail(nil)
+	return m.lead()
+}
+
+// applyAll applies the decisions that are here. If it is not done, it returns when to try again.
+func (m *Main) applyAll() (wait time.Duration, done bool) {
 	for m.ctx.Err() == nil {
 		began, work := time.Now(), pace.Begin(m.cfg.Pages.Position)
 		applied, err := m.applyNext()
@@ -348,15 +362,15 @@ func (m *Main) step() (wait time.Duration) {
 			m.settle(err == nil)
 		}
 		if errors.Is(err, storage.ErrDiskFull) {
-			return time.Second
+			return time.Second, false
 		}
 		if errors.Is(err, errIncomplete) {
 			m.fail(nil)
-			return max(retryEvery, 10*time.Since(began)) // a large decision takes long to try
+			return max(retryEvery, 10*time.Since(began)), false // a large decision takes long to try
 		}
 		if err != nil {
 			m.fail(err)
-			return time.Minute
+			return time.Minute, false
 		}
 		if !applied {
 			break
@@ -364,8 +378,7 @@ func (m *Main) step() (wait time.Duration) {
 		work.Yield(m.ctx, m.isAwaited)
 		m.brake.Hold(m.ctx, m.isAwaited)
 	}
-	m.fail(nil)
-	return m.lead()
+	return 0, true
 }
 
 // settle publishes where main stands, if all decisions are applied.
@@ -416,57 +429,6 @@ func (m *Main) await(ctx context.Context, done func() bool) bool {
 			return false
 		}
 	}
-}
-
-const (
-	// freshTime is how long a fetch waits for the saves of the last moment.
-	freshTime = 2 * time.Second
-	// firstTime is how long it waits for the first commit.
-	firstTime = 10 * time.Second
-)
-
-// errNoCommit means that the wiki has saves, but main is still empty.
-var errNoCommit = errors.New("the history for git is not ready yet; try again in a few seconds")
-
-// Refresh waits a moment until main has all saves of this node. It returns an error rather than let
-// git take an empty branch for the whole wiki.
-func (m *Main) Refresh(ctx context.Context) error {
-	m.awaitServed(ctx)
-	wait := freshTime
-	if m.empty() {
-		wait = firstTime
-	} else if m.cfg.Quorum.Unavailable() != nil {
-		return nil
-	}
-	if m.showsAll() {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, wait)
-	defer cancel()
-	defer m.cfg.Quorum.Request(storage.Hash{})() // a wish for a decision
-	if m.await(ctx, m.showsAll) || !m.empty() {
-		return nil
-	}
-	return cmp.Or(m.cfg.Quorum.Unavailable(), errNoCommit)
-}
-
-// awaitServed waits a moment for a merge or a rebuild to end.
-func (m *Main) awaitServed(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, firstTime)
-	defer cancel()
-	m.await(ctx, func() bool {
-		_, err := m.Repo()
-		return !errors.Is(err, errMerging) && !errors.Is(err, errRebuilding)
-	})
-}
-
-func (m *Main) empty() bool {
-	repo, err := m.Repo()
-	if err != nil {
-		return false
-	}
-	tip, _ := repo.Tip()
-	return tip.IsZero()
 }
 
 // showsAll reports whether a clone has all that readers see.

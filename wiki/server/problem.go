@@ -218,6 +218,7 @@ var problemTable = []struct {
 	next   string
 }{
 	{page.ErrNoPage, 404, "no_page", "PUT it to create it"},
+	{errNotCopied, 503, "joining", "try again when the copy has ended, or use another node"},
 	{errDeletes, 404, "deleted", "the revisions before it have a text; the page's history lists them"},
 	{page.ErrNoFile, 404, "no_file", "PUT it to upload it; /-/files/ lists the files"},
 	{ErrFileTooLarge, 413, "too_large", "a file may have 64 MiB"},

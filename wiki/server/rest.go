@@ -35,15 +35,15 @@ func (r *followerRest) begin() {
 	}
 }
 
-// end is called afterwards, and may wait. A copy does not hold back what was saved here.
+// end is called afterwards, and may wait. A copy does not hold back what was saved here, and nothing a move.
 func (r *followerRest) end(c page.Change) {
 	r.worked += time.Since(r.since)
 	if c.Page != nil {
-		r.brake.Hold(r.s.running, func() bool { return r.s.lastSave.Load() > c.Position })
+		r.brake.Hold(r.s.running, func() bool { return r.s.lastSave.Load() > c.Position || r.s.Catalog.IsAwaited() })
 	}
 	if r.worked >= followBurst {
-		if last := r.s.Store.LastArrival(); last != r.seen {
-			pause(r.s.running, min(restFactor*r.worked, maxRest))
+		if last := r.s.Store.LastArrival(); last != r.seen && !r.s.Catalog.IsAwaited() {
+			r.rest()
 			r.seen = last
 		}
 		r.worked = 0
@@ -52,4 +52,11 @@ func (r *followerRest) end(c page.Change) {
 	if c.Page != nil {
 		r.since = time.Now()
 	}
+}
+
+// rest pauses, and goes on doing so while commits arrive by the hundreds.
+func (r *followerRest) rest() {
+	step := pace.Begin(r.s.Store.LastArrival)
+	pause(r.s.running, min(restFactor*r.worked, maxRest))
+	step.Yield(r.s.running, r.s.Catalog.IsAwaited)
 }

@@ -31,12 +31,17 @@ func (s *Server) Save(w http.ResponseWriter, r *http.Request, save func() (page.
 	return saved, err
 }
 
+var errNotCopied = errors.New("this node is still copying the wiki, and has no page of that name yet")
+
 // Move renames a page or folder once the limiter allows it.
 func (s *Server) Move(w http.ResponseWriter, r *http.Request, m catalog.Move) (moved *catalog.Moved, err error) {
 	_, err = s.Save(w, r, func() (page.Saved, error) {
 		moved, err = s.Catalog.Move(r.Context(), m)
 		return page.Saved{Unchanged: m.DryRun}, err
 	})
+	if errors.Is(err, page.ErrNoPage) && s.Copying() != nil {
+		return nil, errNotCopied
+	}
 	return moved, err
 }
 

@@ -20,7 +20,7 @@ const (
 	Heads          = 2 * mib
 	WaitingCommits = 32 * mib // for a parent
 	InlineCommits  = 4 * mib  // that arrived in notices
-	PulledCommits  = 96 * mib // that long pulls collect
+	PulledCommits  = 72 * mib // that a long pull collects
 	SentCommits    = 48 * mib // that are read ahead for long pulls
 	CachedValues   = 64 * mib // of buckets
 
