@@ -3,7 +3,6 @@ package main
 import (
 	"errors"
 	"path/filepath"
-	"time"
 )
 
 // quick compares two builds, which have the same age and take the same turns. Its targets leave room for the noise of a short run.
@@ -30,9 +29,12 @@ func (b *bench) quick() error {
 		return err
 	}
 	defer base.stop()
-	group{ours, base}.rest()
-	time.Sleep(4 * time.Second) // for the release of memory
-	b.add(row{"idle memory after a restart", float64(ours.anonymous()) / (1 << 20), "MiB", "base", float64(base.anonymous()) / (1 << 20), atMost(1.25)})
+	var memory [2]float64
+	group{ours, base}.each(func(i int, p *process) error {
+		memory[i] = p.idleMemory()
+		return nil
+	})
+	b.add(row{"idle memory after a restart", memory[0], "MiB", "base", memory[1], atMost(1.25)})
 	for _, c := range []struct {
 		work  string
 		round func(*process) (result, error)
