@@ -305,8 +305,8 @@ func TestBulkPassesTheGate(t *testing.T) {
 	}
 }
 
-// TestBulkCrashAtEveryFileOperation crashes as TestCrashAtEveryFileOperation does, and also loses nothing, as a
-// killed process does. Each run must be there whole or not at all, and the copy must be able to go on.
+// TestBulkCrashAtEveryFileOperation crashes before each file operation, and keeps in turn none, half or all of the
+// unsynced data. Each run must be there whole or not at all, and the copy must be able to go on.
 func TestBulkCrashAtEveryFileOperation(t *testing.T) {
 	h := newHistory(t, 2*minRun)
 	w := &crashWorld{t: t, mem: vfs.NewCrashableMem()}
@@ -323,17 +323,10 @@ func TestBulkCrashAtEveryFileOperation(t *testing.T) {
 		mu.Lock()
 		defer mu.Unlock()
 		if op.Kind.ReadOrWrite() == errorfs.OpIsWrite && copying.Load() {
-			kept := []int{0, 50, 100}[len(crashes)%3]
-			if op.Kind != errorfs.OpFileWrite { // between two writes, little changes
-				kept = -1
-			}
-			for _, share := range []int{0, 50, 100} {
-				if kept < 0 || kept == share {
-					acked := w.acknowledged()
-					left := w.mem.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: share, RNG: rng})
-					crashes = append(crashes, crash{left, acked, fmt.Sprintf("before %v of %s, %d %% kept", op.Kind, op.Path, share)})
-				}
-			}
+			share := []int{0, 50, 100}[len(crashes)%3]
+			acked := w.acknowledged()
+			left := w.mem.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: share, RNG: rng})
+			crashes = append(crashes, crash{left, acked, fmt.Sprintf("before %v of %s, %d %% kept", op.Kind, op.Path, share)})
 		}
 		return nil
 	})

@@ -15,7 +15,8 @@ import (
 // Index finds pages by their slugs. Its methods may be called concurrently.
 type Index struct {
 	// Fill is called before each question, so that it can enter the pages at the first one. It may be nil.
-	Fill  func()
+	// It is a pointer, so that indexes can be compared.
+	Fill  *func()
 	scope *route.Scope
 	*entries
 }
@@ -25,7 +26,7 @@ func (x *Index) Within(scope *route.Scope) *Index { return &Index{x.Fill, scope,
 
 func (x *Index) fill() {
 	if x.Fill != nil {
-		x.Fill()
+		(*x.Fill)()
 	}
 }
 

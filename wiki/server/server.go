@@ -163,7 +163,7 @@ func New(cfg Config) (*Server, error) {
 		return nil, err
 	}
 	s.Federated = fedwiki.NewIndex()
-	s.Federated.Fill = s.fillFederated
+	s.Federated.Fill = new(s.fillFederated)
 	s.Catalog.Snapshot = s.snapshotIn(cfg.CatalogDir)
 	s.Catalog.Watch, s.Catalog.Readers = s.enter, s.Readers
 	stamps := s.Catalog.Stamps()
