@@ -46,6 +46,7 @@ func Paste(source []byte) (*Document, error) {
 	if err != nil {
 		return nil, err
 	}
+	keepSources(root)
 	d := &Document{content: root, Dropped: map[string]int{}, classes: classFormats(root)}
 	d.remove(root, false)
 	return d, nil
@@ -62,6 +63,10 @@ func Read(source []byte) (*Document, error) {
 		return nil, err
 	}
 	d := &Document{Title: title(root), Anchors: map[string]string{}, Dropped: map[string]int{}, classes: classFormats(root)}
+	keepSources(root)
+	if isNotion(root) {
+		d.readNotion(root)
+	}
 	main := mainPart(root)
 	if hasClass(main, "wiki-content") {
 		d.readMetadata(root)

@@ -1,5 +1,5 @@
 // Package fromhtml turns HTML of other programs into the Markdown of the wiki: files of a
-// web site or of an export of Confluence, and what people paste.
+// web site or of an export of Confluence or Notion, and what people paste.
 //
 // [Read] finds the text of a file. It leaves out scripts, styles, navigation and footers.
 // [Paste] takes all of the HTML from a clipboard. [Document.Markdown] writes the text.

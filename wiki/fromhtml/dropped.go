@@ -15,6 +15,7 @@ const (
 	objectWords  = "words in controls, drawings and formulas"
 	lostObjects  = "controls, drawings, formulas and players"
 	lostImages   = "images that were not found"
+	lostIcons    = "icons of pages"
 	lostLinks    = "targets of links"
 	lostAnchors  = "anchors of links"
 	lostGeometry = "table layouts"

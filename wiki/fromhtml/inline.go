@@ -73,6 +73,7 @@ func (d *Document) applyFormats(n *html.Node, active, pending []atom.Atom) {
 		}
 		switch {
 		case child.Type == html.TextNode && strings.TrimSpace(child.Data) == "", child.DataAtom == atom.Input:
+		case attribute(child, formulaKey) != "":
 		case isCode(child):
 			d.formatsInCode(child)
 			if child.DataAtom != atom.Pre {

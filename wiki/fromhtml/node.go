@@ -28,6 +28,8 @@ func isWithin(n *html.Node, tag atom.Atom) bool {
 	return false
 }
 
+func isInCell(n *html.Node) bool { return isWithin(n, atom.Td) || isWithin(n, atom.Th) }
+
 func attribute(n *html.Node, key string) string {
 	for _, a := range n.Attr {
 		if a.Key == key {
@@ -38,7 +40,11 @@ func attribute(n *html.Node, key string) string {
 }
 
 func hasClass(n *html.Node, class string) bool {
-	return slices.Contains(strings.Fields(attribute(n, "class")), class)
+	if n == nil {
+		return false
+	}
+	classes := attribute(n, "class")
+	return strings.Contains(classes, class) && slices.Contains(strings.Fields(classes), class)
 }
 
 // textOf returns the words in an element, with single spaces.

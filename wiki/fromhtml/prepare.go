@@ -63,7 +63,11 @@ func (d *Document) prepareElement(n *html.Node, names Names) {
 		}
 		n.Parent.RemoveChild(n)
 	case atom.Summary:
-		rename(n, atom.P)
+		if !isToggleTitle(n) {
+			rename(n, atom.P)
+		}
+	case atom.Details:
+		toggle(n)
 	case atom.Pre:
 		language(n)
 	case atom.Dt:
@@ -150,6 +154,38 @@ func callout(n *html.Node) {
 		n.InsertBefore(element(atom.P, verbatim("[!"+kind+"]"+title, "x")), n.FirstChild)
 		return
 	}
+}
+
+// isToggleTitle reports whether a summary becomes the title of a callout that readers can fold.
+func isToggleTitle(n *html.Node) bool {
+	depth := 0
+	for above := range n.Ancestors() {
+		if isCell(above) || above.DataAtom == atom.A || level(above) > 0 || isCode(above) {
+			return false
+		}
+		if isIndented(above) || above.DataAtom == atom.Details {
+			depth++
+		}
+	}
+	return n.Parent.DataAtom == atom.Details && firstElement(n.Parent) == n && depth <= maxIndent
+}
+
+// toggle makes a callout that readers can fold.
+func toggle(n *html.Node) {
+	title := firstElement(n)
+	if title == nil || title.DataAtom != atom.Summary {
+		return
+	}
+	fold := "-"
+	if slices.ContainsFunc(n.Attr, func(a html.Attribute) bool { return a.Key == "open" }) {
+		fold = "+"
+	}
+	(&line{}).join(title)
+	title.InsertBefore(verbatim("[!note]"+fold+" ", "x "), title.FirstChild)
+	rename(title, atom.P)
+	rename(n, atom.Blockquote)
+	n.RemoveChild(title)
+	n.InsertBefore(title, n.FirstChild)
 }
 
 // link gives a link the address of its page, or leaves only its words.

@@ -3,6 +3,7 @@ package fromhtml
 import (
 	"bytes"
 	"errors"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -33,6 +34,8 @@ type builder struct {
 	indent  int               // lists and quotations in open
 	ignored map[atom.Atom]int // start tags that were too deep, whose end tags are ignored, too
 	hidden  bool              // the next text is no text, but a script
+	script  *html.Node        // the open script
+	skipped int               // open spans of KaTeX's copy for the eye
 	text    strings.Builder   // text since the last tag
 	nodes   int
 }
@@ -48,27 +51,82 @@ func parse(source []byte) (*html.Node, error) {
 		if b.nodes > maxNodes {
 			return nil, ErrTooLarge
 		}
-		switch z.Next() {
+		kind := z.Next()
+		if b.skipped > 0 && kind != html.ErrorToken {
+			b.skip(kind, z)
+			continue
+		}
+		switch kind {
 		case html.ErrorToken: // the end
 			b.endText()
 			return root, nil
 		case html.TextToken:
 			if !b.hidden {
 				b.text.WriteString(strings.Map(plainCharacter, string(z.Text())))
+			} else if b.script != nil {
+				noteFormulas(b.script, z.Text())
 			}
 		case html.StartTagToken, html.SelfClosingTagToken:
 			b.endText()
-			t := z.Token()
-			b.hidden = slices.Contains(scripts, t.DataAtom)
-			if t.DataAtom != 0 && t.DataAtom != atom.Head { // of an unknown element, only the content counts
-				b.start(&html.Node{Type: html.ElementNode, Data: t.Data, DataAtom: t.DataAtom, Attr: t.Attr})
-			}
+			b.startTag(z.Token())
 		case html.EndTagToken:
 			b.endText()
-			b.hidden = false
+			b.hidden, b.script = false, nil
 			b.end(z.Token().DataAtom)
 		}
 	}
+}
+
+func (b *builder) startTag(t html.Token) {
+	n := &html.Node{Type: html.ElementNode, Data: t.Data, DataAtom: t.DataAtom, Attr: t.Attr}
+	b.hidden = slices.Contains(scripts, t.DataAtom)
+	switch before := b.top().LastChild; {
+	case t.DataAtom == 0 || t.DataAtom == atom.Head: // of an unknown element, only the content counts
+		return
+	case t.DataAtom == atom.Script && strings.HasPrefix(attribute(n, "type"), "math/tex"):
+		b.hidden = len(b.open) > maxDepth
+	case t.DataAtom == atom.Script:
+		b.script = n
+		noteFormulas(n, []byte(attribute(n, "src")))
+	case t.DataAtom == atom.Span && hasClass(n, "katex-html") && hasClass(before, "katex-mathml"):
+		b.skipped = 1 // it has dozens of elements, which would count against the limit
+		return
+	}
+	b.start(n)
+}
+
+// skip passes over a token within KaTeX's copy for the eye.
+func (b *builder) skip(kind html.TokenType, z *html.Tokenizer) {
+	name, _ := z.TagName()
+	switch tag := atom.Lookup(name); {
+	case tag == atom.Span && kind == html.StartTagToken:
+		b.skipped++
+	case tag == atom.Span && kind == html.EndTagToken:
+		b.skipped--
+	case slices.Contains(blocks, tag): // a span was not closed
+		b.skipped = 0
+	}
+}
+
+// setsFormulas is the attribute of a script that looks for formulas in the text. Its value is their first sign.
+const setsFormulas = "sets formulas"
+
+var (
+	formulaScript = regexp.MustCompile(`(?i)mathjax|auto-render|renderMathInElement`)
+	dollarOption  = regexp.MustCompile(`['"]\$['"]`)
+)
+
+// noteFormulas marks a script whose address or text is that of MathJax or of KaTeX.
+func noteFormulas(script *html.Node, source []byte) {
+	source = source[:min(len(source), 2000)]
+	if !formulaScript.Match(source) {
+		return
+	}
+	sign := `\(`
+	if dollarOption.Match(source) {
+		sign = "$"
+	}
+	script.Attr = []html.Attribute{{Key: setsFormulas, Val: sign}}
 }
 
 // scripts are the elements whose text is not for readers.
