@@ -20,6 +20,7 @@ import (
 // fakeWiki remembers the last request to the API.
 type fakeWiki struct {
 	refusal error
+	respond http.HandlerFunc // instead of apiResponse
 	last    *http.Request
 	body    string
 }
@@ -34,6 +35,10 @@ func (f *fakeWiki) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	if f.refusal != nil {
 		route.WriteProblem(w, f.refusal)
+		return
+	}
+	if f.respond != nil {
+		f.respond(w, r)
 		return
 	}
 	io.WriteString(w, apiResponse)

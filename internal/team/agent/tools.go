@@ -7,7 +7,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"net/http"
 	"net/url"
 	"slices"
 
@@ -53,7 +52,10 @@ type (
 	}
 	readInput struct {
 		ofPage
-		Rev string `json:"rev,omitempty" jsonschema:"a commit from the history, for an old revision"`
+		Rev      string `json:"rev,omitempty" jsonschema:"a commit from the history, for an old revision"`
+		Section  string `json:"section,omitempty" jsonschema:"a heading; returns only the text from there to the next heading of its level"`
+		FromLine int    `json:"from_line,omitempty" jsonschema:"the first line to return; a range from line 1 also lists all headings"`
+		ToLine   int    `json:"to_line,omitempty" jsonschema:"the last line to return"`
 	}
 	pageListInput struct {
 		ofPage
@@ -61,8 +63,9 @@ type (
 	}
 	editInput struct {
 		ofPage
-		Text    string   `json:"text" jsonschema:"the whole new text"`
-		Base    []string `json:"base" jsonschema:"the heads that read returned; empty for a new page"`
+		Text    string   `json:"text" jsonschema:"the whole new text of the page, or, with replace, what takes the place of that passage"`
+		Replace *string  `json:"replace,omitempty" jsonschema:"a passage that the page has exactly once; only it is changed"`
+		Base    []string `json:"base,omitempty" jsonschema:"the heads that read returned; empty for a new page; needless with replace"`
 		Summary string   `json:"summary,omitempty" jsonschema:"what changed, for the history"`
 	}
 	commentInput struct {
@@ -87,16 +90,18 @@ func newTools(node *apiclient.Client, version string, schemas *mcp.SchemaCache) 
 	reading(t, "list", "Lists pages by name.", func(in listInput) (string, url.Values) {
 		return "pages", in.query("prefix", in.Prefix, "order", "name")
 	})
-	reading(t, "read", "Returns the text and the heads of a page.", func(in readInput) (string, url.Values) {
-		return in.below("pages"), url.Values{"rev": {in.Rev}}
-	})
+	add(t, "read", "Returns the text and the heads of a page, or only a section or a range of lines. "+
+		"To change a part that you have read, use edit with replace.", true, t.read)
 	for list, description := range map[string]string{
 		"history": "Lists the revisions of a page, the newest first.", "backlinks": "Lists the pages that link to a page.",
 		"comments": "Lists the threads of comments on a page.",
 	} {
-		reading(t, list, description, func(in pageListInput) (string, url.Values) { return in.below(list), in.query() })
+		add(t, list, description, true, func(ctx context.Context, in pageListInput) (json.RawMessage, error) {
+			_, response, err := apiclient.Get[struct{}](ctx, t.node, t.withoutEnding(ctx, in.ofPage).below(list), in.query())
+			return response, err
+		})
 	}
-	add(t, "edit", "Saves a page. Edits by others since base are merged; if they conflict, nothing is saved.", false, t.edit)
+	add(t, "edit", "Saves a page, or replaces one passage. Edits by others since base are merged; if they conflict, nothing is saved.", false, t.edit)
 	add(t, "comment", "Comments on a page, or replies to a thread.", false, t.comment)
 	return t
 }
@@ -106,6 +111,9 @@ func add[Input any](t tools, name, description string, readOnly bool, call func(
 	tool := &mcp.Tool{Name: name, Description: description, Annotations: &mcp.ToolAnnotations{ReadOnlyHint: readOnly, OpenWorldHint: new(false)}}
 	mcp.AddTool(t.Server, tool, func(ctx context.Context, _ *mcp.CallToolRequest, in Input) (*mcp.CallToolResult, any, error) {
 		response, err := call(ctx, in)
+		if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == "no_page" {
+			p.Next = "search or list finds its name. To create it, call edit with the whole text and an empty base"
+		}
 		return &mcp.CallToolResult{Content: []mcp.Content{&mcp.TextContent{Text: string(response)}}, StructuredContent: response}, nil, err
 	})
 }
@@ -116,22 +124,4 @@ func reading[Input any](t tools, name, description string, request func(Input) (
 		_, response, err := apiclient.Get[struct{}](ctx, t.node, path, query)
 		return response, err
 	})
-}
-
-func (t tools) edit(ctx context.Context, in editInput) (json.RawMessage, error) {
-	if slices.Contains(in.Base, "current") {
-		return nil, errors.New("base: pass the heads that read returned, so that no edit of another person is overwritten")
-	}
-	request := api.SaveRequest{Text: &in.Text, Base: in.Base, Summary: in.Summary, Author: author}
-	_, response, err := apiclient.Send[api.Saved](ctx, t.node, http.MethodPut, in.below("pages"), request)
-	if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == "conflict" {
-		p.Next = "read the page again, and redo your change on that text and its heads"
-	}
-	return response, err
-}
-
-func (t tools) comment(ctx context.Context, in commentInput) (json.RawMessage, error) {
-	request := api.CommentRequest{Text: in.Text, ReplyTo: in.ReplyTo, Author: author, Passage: api.Passage{Quote: in.Quote}}
-	_, response, err := apiclient.Send[api.Comment](ctx, t.node, http.MethodPost, in.below("comments"), request)
-	return response, err
 }
