@@ -2,10 +2,13 @@ package html
 
 import (
 	"cmp"
+	"context"
 	"net/http"
+	"strconv"
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/web"
 )
@@ -29,8 +32,9 @@ func (h *Handler) offerTemplates(r *http.Request, show *web.Edit, name page.Name
 		if !h.mayFill(r, show, string(from), name) {
 			return nil
 		}
-		show.Text = strings.NewReplacer("{{title}}", name.Title(), "{{date}}", time.Now().Format(time.DateOnly)).Replace(string(p.Text))
-		return nil
+		text, err := h.withLinksFrom(r.Context(), p.Text, p.Name, name)
+		show.Text = fillTemplate(text, name.Title(), time.Now().In(zoneOf(r)))
+		return err
 	}
 	all, _, err := h.Pages.Pages(templateFolder, "", shownTemplates)
 	for _, t := range all {
@@ -38,4 +42,46 @@ func (h *Handler) offerTemplates(r *http.Request, show *web.Edit, name page.Name
 		show.Templates = append(show.Templates, web.Link{URL: withQuery(name, "edit", "", "new", "", "template", short), Text: short})
 	}
 	return err
+}
+
+// zoneOf returns the time zone that the browser names in ?zone=, in minutes east of UTC, or else that of the node.
+func zoneOf(r *http.Request) *time.Location {
+	const farthest = 14 * 60
+	minutes, err := strconv.Atoi(r.URL.Query().Get("zone"))
+	if err != nil || minutes < -farthest || minutes > farthest {
+		return time.Local
+	}
+	return time.FixedZone("", minutes*60)
+}
+
+// withLinksFrom returns the text of a template with relative links that lead to the same pages and files from
+// another page. Links that lead nowhere stay, as they may be meant for the new page's folder.
+func (h *Handler) withLinksFrom(ctx context.Context, text []byte, template, name page.Name) (string, error) {
+	outline, err := h.Markdown.Outline(ctx, text)
+	if err != nil {
+		return "", err
+	}
+	before, after := h.Catalog.LinksOf(template), h.Catalog.LinksOf(name)
+	var b strings.Builder
+	done := 0
+	for _, link := range outline.Links {
+		isShortName := link.Wiki && !strings.HasPrefix(link.Target, ".")
+		if isShortName || link.Start < done { // several links can use one definition
+			continue
+		}
+		want, exists := link.Find(before)
+		if got, _ := link.Find(after); !exists || got == want {
+			continue
+		}
+		b.Write(text[done:link.Start])
+		want = strings.TrimPrefix(want, page.FilesFolder)
+		if link.Wiki {
+			b.WriteString(markdown.WikiTarget(want + link.Heading(before)))
+		} else {
+			b.WriteString(strings.NewReplacer("(", "%28", ")", "%29", "'", "%27", "&", "%26").Replace(markdown.URL(want)))
+		}
+		done = link.End
+	}
+	b.Write(text[done:])
+	return b.String(), nil
 }

@@ -8,9 +8,19 @@
   const brought = "#ui:draft="; // before a draft in an address
   const tabs = new BroadcastChannel("erwik drafts"); // asks which drafts are open
   if (form) {
+    if (tellZone()) return;
     takeDraft();
     edit(form, null);
     showPart(form.elements.text);
+  }
+
+  // tellZone has the node fill in templates with the author's date. It reports whether the page loads again for that.
+  function tellZone() {
+    const zone = "&zone=" + -new Date().getTimezoneOffset(), query = new URLSearchParams(location.search);
+    for (const link of form.querySelectorAll("a[href*='&template=']:not([href*='zone='])")) link.href += zone;
+    if (!query.has("template") || query.has("zone")) return false;
+    location.replace(location.pathname + location.search + zone + location.hash);
+    return true;
   }
 
   // takeDraft keeps the draft that the reader brings from a node that does not answer.

@@ -164,6 +164,9 @@ func TestLineBreaksAndTemplates(t *testing.T) {
 	}
 	operator.want(200, "GET", "/Board/May?edit", "", "template=Minutes")
 	operator.want(200, "GET", "/Board/May?edit&template=Minutes", "", "# May\none")
+	operator.create("Guide", "text")
+	operator.create("Templates/Linked", "[a](../Guide.md) [b](Later.md) {{date:Z}}")
+	operator.want(200, "GET", "/Board/2026/May?edit&template=Linked&zone=-480", "", "[a](/Guide) [b](Later.md) -08:00")
 	operator.restrict("Templates", "admins", "admins")
 	caller{t, operator.node, nil}.want(404, "GET", "/Board/May?edit&template=Minutes", "")
 }
