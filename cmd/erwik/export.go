@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"os"
 	"path"
+	"regexp"
 	"strings"
 	"time"
 
@@ -91,6 +92,7 @@ func (e *exporter) fail(name string, err error) {
 
 // write writes a page or a file. It records names that this file system cannot store.
 func (e *exporter) write(count *int, name, file string, content io.Reader) error {
+	file = e.withDashes(file)
 	err := e.root.MkdirAll(path.Dir(file), 0o755)
 	if other := e.written[strings.ToLower(file)]; err == nil && other != "" && e.sameFile(other, file) {
 		err = fmt.Errorf("same name as %q in this folder", other)
@@ -113,6 +115,24 @@ func (e *exporter) write(count *int, name, file string, content io.Reader) error
 	e.written[strings.ToLower(file)] = file
 	*count++
 	return nil
+}
+
+// harmlessDash matches a part of a path whose escaped dash no program takes for an option, and that has no other escape.
+var harmlessDash = regexp.MustCompile(`^%2D(-?[^-A-Za-z%]|--)[^%]*$`)
+
+// withDashes writes the dashes that begin names such as ----.jpg, so that links to them work in other programs. A file
+// that an earlier export has written keeps its name.
+func (e *exporter) withDashes(file string) string {
+	parts := strings.Split(file, "/")
+	for i, part := range parts {
+		if !harmlessDash.MatchString(part) {
+			continue
+		}
+		if _, err := e.root.Lstat(path.Join(parts[:i+1]...)); err != nil {
+			parts[i] = "-" + strings.TrimPrefix(part, "%2D")
+		}
+	}
+	return strings.Join(parts, "/")
 }
 
 // sameFile reports whether two names are the same file. On macOS and Windows, names

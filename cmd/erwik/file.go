@@ -68,6 +68,10 @@ func (a *app) filePut() *cobra.Command {
 				if err != nil {
 					return fmt.Errorf("upload: %w", err)
 				}
+				if info.IsDir() {
+					return fmt.Errorf("upload: %s is a folder\n  To upload all that it holds: erwik import %s --into %s",
+						args[1], words.Quote(args[1]), words.Quote(args[0]))
+				}
 				if info.Mode().IsRegular() {
 					length = info.Size()
 				}

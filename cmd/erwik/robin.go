@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -64,11 +63,11 @@ func (o *robinOptions) open(a *app, name string) (zone.Zone, error) {
 	}
 	key := a.getenv("ERWIK_ZONE_KEY")
 	if o.keyFile != "" {
-		text, err := os.ReadFile(o.keyFile)
+		text, err := readTextFile(o.keyFile)
 		if err != nil {
 			return nil, fmt.Errorf("read the key: %w", err)
 		}
-		key = strings.TrimSpace(string(text))
+		key = strings.TrimSpace(text)
 	}
 	switch {
 	case o.dryRun:

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -129,19 +128,19 @@ func (a *app) userPassword() *cobra.Command {
 	return c
 }
 
-var blankEnds = regexp.MustCompile(`^\s*[\r\n]|[\r\n]\s*$`)
-
-// readPassword drops the line ends and blank lines that editors add. On a terminal it asks twice, without echo.
+// readPassword drops the blanks and line ends around a password in a file. On a terminal it asks twice, without echo.
 func (a *app) readPassword(file string) (password string, err error) {
 	switch {
 	case file != "-":
 		password, err = readTextFile(file)
+		password = strings.TrimSpace(password)
 	case a.keyboard() == nil:
 		password, err = decodeText("standard input", a.stdin)
+		password = strings.TrimSpace(password)
 	default:
 		password, err = a.askPassword()
 	}
-	switch password = blankEnds.ReplaceAllString(password, ""); {
+	switch {
 	case err != nil:
 		return "", fmt.Errorf("read password: %w", err)
 	case password == "":
