@@ -103,6 +103,7 @@ func (h *Handler) apiRoutes() []route.Route {
 			Handler: responds(h.api(inAPI.ImportFile), route.Of[api.ImportResponse]()).Accepts(route.Media("*/*")),
 			Query: []route.Param{paramBase, paramAuthor, paramSummary, route.String("sha256", "The checksum of the body; required."),
 				route.String("source", "Identifies the imported folder; required."), route.String("related", "Another name of the source; repeatable."),
+				route.String("unrelated", "true says that earlier imports with this source were of another folder."),
 				route.String("overwrite", "true replaces edits made in the wiki.")}},
 	}
 }

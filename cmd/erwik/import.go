@@ -18,19 +18,21 @@ import (
 type importFlags struct {
 	editFlags
 	data, branch, into           string
+	zipEncoding                  string
 	dryRun, noHistory, overwrite bool
 }
 
 func (a *app) importCommand() *cobra.Command {
 	var f importFlags
 	c := a.client(&cobra.Command{
-		Use: "import SOURCE", Short: "Import a folder or an Obsidian vault, or a git repository with its history", Args: cobra.ExactArgs(1),
-		Long: `Import a folder, an Obsidian vault, an HTML export of Confluence, a git repository
-or a git bundle.
+		Use: "import SOURCE", Short: "Import a folder, a zip archive or a page, or a git repository with its history", Args: cobra.ExactArgs(1),
+		Long: `Import a folder, an Obsidian vault, an export of Confluence or Notion, a zip archive
+of any of these, a single page, a git repository or a git bundle.
 
-Markdown files (.md) and web pages (.html) become pages, and all other files become
-attachments. Links between them work as before. Hidden files and temporary files are
-skipped. Backups, keys and secret files of a node are refused.
+Markdown files (.md, .mdx) and web pages (.html) become pages, and all other files become
+attachments. Links between them work as before. Temporary files are skipped, and so are
+hidden files, except pictures and documents that a page uses. Those also come from the
+static folder of a site. Backups, keys and secret files of a node are refused.
 
 From a repository or a bundle, the whole history of the pages is imported. It keeps
 authors, times, messages, merges, renames and deletions. Attachments come from the
@@ -47,6 +49,7 @@ a conflict that keeps both texts. --dry-run predicts all this.`,
 	c.Flags().StringSliceVar(&f.base, "base", nil, `commits from which the files are derived; "current" is the same as --overwrite`)
 	c.Flags().StringVar(&f.branch, "branch", "", "branch of a git repository or bundle (default: HEAD, main or master)")
 	c.Flags().StringVar(&f.into, "into", "", "put all pages and files below this `PREFIX`")
+	c.Flags().StringVar(&f.zipEncoding, "zip-encoding", "", "`ENCODING` of names in a zip archive that are not UTF-8, such as cp850 or gbk (default: a guess)")
 	c.Flags().BoolVar(&f.overwrite, "overwrite", false, "replace the wiki's versions, and restore deleted pages; their history stays")
 	c.Flags().BoolVar(&f.dryRun, "dry-run", false, "show what would be imported, and change nothing")
 	c.Flags().BoolVar(&f.noHistory, "no-history", false, "import only the current files of a git repository")
@@ -57,6 +60,7 @@ a conflict that keeps both texts. --dry-run predicts all this.`,
 // options checks the flags against the kind of the source.
 func (f *importFlags) options(c *cobra.Command, path string) (kind importer.Kind, o importer.Options, err error) {
 	o = importer.Options{Overwrite: f.overwrite || slices.Contains(f.base, "current"), Base: f.base, Branch: f.branch, Author: f.author, Summary: f.summary}
+	o.ZipEncoding = f.zipEncoding
 	if f.into != "" {
 		if o.Into, err = page.ParseName(strings.Trim(f.into, "/")); err != nil {
 			return 0, o, usageError{fmt.Errorf("--into: %w", err)}
@@ -107,7 +111,8 @@ func (a *app) runImport(c *cobra.Command, path string, f *importFlags) error {
 	r.summary = im.Summary()
 	bar.finish()
 	if err != nil && f.dryRun && !errors.Is(err, apiclient.ErrURL) { // the summary needs no node
-		r.result = &importer.Result{Failed: len(r.summary.Refused), Warnings: []string{"merges and conflicts cannot be predicted: " + err.Error()}}
+		r.result = &importer.Result{Failed: len(r.summary.Refused), Warnings: im.Warnings()}
+		r.result.Warnings = append(r.result.Warnings, "merges and conflicts cannot be predicted: "+err.Error())
 	} else if err != nil {
 		return err
 	}

@@ -24,13 +24,17 @@ type importDetails struct {
 	Files    int                            `json:"files"`
 	Failed   int                            `json:"failed"`
 	Renamed  int                            `json:"renamed"`
+	Missing  int                            `json:"missing_pictures"`
 	LeftOut  []importer.Group               `json:"left_out"`
 	Dropped  []importer.Group               `json:"dropped"`
 	Outcomes map[api.ImportOutcome][]string `json:"outcomes"`
 }
 
 func (r importReport) details(files int) importDetails {
-	return importDetails{files, r.result.Failed, r.summary.Renamed.Files, r.summary.Skipped, r.summary.Dropped, r.result.Outcomes}
+	return importDetails{
+		Files: files, Failed: r.result.Failed, Renamed: r.summary.Renamed.Files, Missing: r.summary.Missing.Count,
+		LeftOut: r.summary.Skipped, Dropped: r.summary.Dropped, Outcomes: r.result.Outcomes,
+	}
 }
 
 // printPrediction prints the result of a dry run.
@@ -92,6 +96,12 @@ func (r importReport) describeSource() string {
 	}
 	if s.Renamed.Files > 0 {
 		fmt.Fprintf(&b, "renamed: %s\n", files(s.Renamed))
+	}
+	if s.Borrowed.Files > 0 {
+		fmt.Fprintf(&b, "taken from beside the source: %s\n", files(s.Borrowed))
+	}
+	if s.Missing.Files > 0 {
+		fmt.Fprintf(&b, "links to missing pictures: %d in %s\n", s.Missing.Count, files(s.Missing))
 	}
 	for _, g := range s.Skipped {
 		fmt.Fprintf(&b, "skipped, %s: %s\n", g.Reason, files(g))

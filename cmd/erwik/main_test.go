@@ -39,7 +39,7 @@ func TestScripts(t *testing.T) {
 			e.Values["stop"] = make(map[string]func())
 			return nil
 		},
-		Cmds: map[string]func(*testscript.TestScript, bool, []string){"node": startNode, "stop": stopNode, "hash": readHash, "await": awaitOutput},
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){"node": startNode, "stop": stopNode, "hash": readHash, "await": awaitOutput, "zip": writeZip},
 	})
 }
 

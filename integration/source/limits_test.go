@@ -95,6 +95,8 @@ var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"wiki/internal/takeback", "`page undo`", "maxEdits"},
 	{"wiki/fromhtml", "imported HTML file", "MaxHTML maxNodes"},
 	{"cmd/erwik/internal/importer", "images in `data:` URLs", "maxEmbedded"},
+	{"cmd/erwik/internal/importer", "imported zip archive", "maxEntries maxNesting freeUnpacked maxRatio maxUnpacked"},
+	{"cmd/erwik/internal/importer", "table of a Notion database", "maxTableCells"},
 	{"wiki/internal/ingest", "search for a page's previous import", "maxRevisions maxHistoryBytes"},
 	{"internal/compute/runtime", "deployments", "maxDeployments maxSpec maxSidecars"},
 	{"internal/compute/runtime/bundle", "source", "maxFiles maxBytes"},

@@ -13,6 +13,8 @@ type ImportOptions struct {
 	Source string `json:"source"`
 	// Related lists the origins, from earlier results, that are this source under another name.
 	Related []string `json:"related,omitempty"`
+	// Unrelated says that the earlier imports with this Source were of another folder. The items replace none of them.
+	Unrelated bool `json:"unrelated,omitempty"`
 	// Base lists commits, by their first digits, from which the items are known to be derived.
 	Base      []string `json:"base,omitempty"`
 	Overwrite bool     `json:"overwrite,omitempty"`
@@ -65,6 +67,9 @@ type ImportResult struct {
 	// source did. OtherSource is set if that is known to be an import of another source.
 	Origin      string `json:"origin,omitempty"`
 	OtherSource bool   `json:"other_source,omitempty"`
+	// Resemblance is the percentage of words that the item shares with the revision of Origin, or, without an Origin,
+	// with this source's last import. Files have 0 or 100. It is missing if there is no such revision.
+	Resemblance *int `json:"resemblance,omitempty"`
 	// Incomplete is set for an unchanged file of which the node lacks bytes.
 	Incomplete bool `json:"incomplete,omitempty"`
 }

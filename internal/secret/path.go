@@ -5,7 +5,9 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"io"
+	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -122,6 +124,27 @@ func CheckData(top, file string) error {
 }
 
 func isDataDirectory(dir string) bool {
-	format := readStart(filepath.Join(dir, datadir.FormatName), int64(len(datadir.UnfinishedText)))
-	return bytes.HasPrefix(format, []byte("erwik data directory, "))
+	return isFormat(readStart(filepath.Join(dir, datadir.FormatName), int64(len(datadir.UnfinishedText))))
+}
+
+func isFormat(start []byte) bool { return bytes.HasPrefix(start, []byte("erwik data directory, ")) }
+
+// CheckDataIn is [CheckData] for a file of an archive.
+func CheckDataIn(archive fs.FS, file string) error {
+	if path.Base(file) == datadir.OperatorKeyName {
+		return &Error{Kind: NodeData}
+	}
+	for dir := file; dir != "."; {
+		dir = path.Dir(dir)
+		format, err := archive.Open(path.Join(dir, datadir.FormatName))
+		if err != nil {
+			continue
+		}
+		start, _ := io.ReadAll(io.LimitReader(format, int64(len(datadir.UnfinishedText)))) // a folder has none
+		format.Close()
+		if isFormat(start) {
+			return &Error{Kind: NodeData}
+		}
+	}
+	return nil
 }

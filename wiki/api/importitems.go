@@ -58,8 +58,11 @@ func (h *Handler) ImportFile(w http.ResponseWriter, r *http.Request) error {
 		return server.BadRequest("sha256", "the body has the SHA-256 %s; the file changed or was cut off", sum)
 	}
 	return h.ingest(w, r, api.ImportRequest{
-		ImportOptions: api.ImportOptions{Source: query.Get("source"), Related: query["related"], Base: query["base"], Overwrite: query.Get("overwrite") == "true"},
-		Items:         []api.ImportItem{{Path: mux.Vars(r)["path"], SHA256: sum, Author: query.Get("author"), Summary: query.Get("summary")}},
+		ImportOptions: api.ImportOptions{
+			Source: query.Get("source"), Related: query["related"], Unrelated: query.Get("unrelated") == "true",
+			Base: query["base"], Overwrite: query.Get("overwrite") == "true",
+		},
+		Items: []api.ImportItem{{Path: mux.Vars(r)["path"], SHA256: sum, Author: query.Get("author"), Summary: query.Get("summary")}},
 	}, content)
 }
 

@@ -1,6 +1,7 @@
 package ingest
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -15,7 +16,29 @@ const maxCompared = 64
 type lineage struct {
 	known   bool      // the wiki has had this version since the source's last import
 	base    *revision // from which the item is derived; nil if that is uncertain
+	last    *revision // of this source
 	witness *revision // of another origin: the equal revision, or the most likely base
+}
+
+// resemblance returns the percentage of words that an item shares with its last import, or else with the witness.
+func (l lineage) resemblance(in *incoming) *int {
+	other := cmp.Or(l.last, l.witness)
+	switch {
+	case other == nil || in.isEmpty(in.content):
+		return nil
+	case l.known:
+		return new(100)
+	case in.isEmpty(other.content):
+		return nil
+	}
+	score := similar.Score(other.content, in.content)
+	if l.base != nil && l.base != other { // the item has later edits of the wiki
+		score = max(score, similar.Score(l.base.content, in.content))
+	}
+	if !in.isFile() && l.last != nil && similar.Extends(in.content, other.content) {
+		score = max(score, similar.Threshold)
+	}
+	return new(int(100 * score))
 }
 
 func (b *Batch) trace(ctx context.Context, in *incoming, t *target) (l lineage, err error) {
@@ -37,6 +60,9 @@ func (b *Batch) trace(ctx context.Context, in *incoming, t *target) (l lineage, 
 	if err != nil || len(history) == 0 {
 		return l, err
 	}
+	if own(history[0]) {
+		l.last = history[0]
+	}
 	if i := slices.IndexFunc(history, func(r *revision) bool { return r.content == in.content }); i >= 0 && !in.Deleted {
 		if l.known = true; !own(history[0]) {
 			l.witness = history[i]
@@ -48,6 +74,9 @@ func (b *Batch) trace(ctx context.Context, in *incoming, t *target) (l lineage, 
 	}
 	if own(history[0]) {
 		l.base, err = advance(ctx, in, history)
+		if err == nil && b.Options.Unrelated && (in.isFile() || !similar.Extends(in.content, l.base.content)) {
+			l.base = nil
+		}
 		return l, err
 	}
 	return b.infer(ctx, in, history)

@@ -86,9 +86,11 @@ func (b *Batch) plan(ctx context.Context, item api.ImportItem) (*plan, error) {
 	case b.Options.Overwrite && !in.Deleted:
 		if !in.equals(t) {
 			p.save(api.ImportOverwritten, in, t, t.parents())
+			err = b.compare(ctx, p, in, t)
 		}
 	case !t.live:
 		p.Outcome = api.ImportKeptDeleted
+		err = b.compare(ctx, p, in, t)
 	default:
 		err = b.reconcile(ctx, p, in, t)
 	}
@@ -109,6 +111,18 @@ func (p *plan) save(outcome api.ImportOutcome, in *incoming, t *target, parents 
 	p.Outcome, p.version = outcome, &d
 }
 
+// compare tells a dry run whether this source has imported something like the item under its name.
+func (b *Batch) compare(ctx context.Context, p *plan, in *incoming, t *target) error {
+	if !b.Options.DryRun {
+		return nil
+	}
+	l, err := b.trace(ctx, in, t)
+	if l.last != nil {
+		p.Resemblance = l.resemblance(in)
+	}
+	return err
+}
+
 // reconcile plans an item whose page or file exists.
 func (b *Batch) reconcile(ctx context.Context, p *plan, in *incoming, t *target) error {
 	l, err := b.trace(ctx, in, t)
@@ -118,6 +132,7 @@ func (b *Batch) reconcile(ctx context.Context, p *plan, in *incoming, t *target)
 	if l.witness != nil && !in.isEmpty(in.content) {
 		p.Origin, p.OtherSource = l.witness.origin(), l.witness.isMarked()
 	}
+	p.Resemblance = l.resemblance(in)
 	switch {
 	case l.known || in.equals(t):
 		return nil

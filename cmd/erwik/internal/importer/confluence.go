@@ -1,9 +1,11 @@
 package importer
 
 import (
+	"cmp"
 	"net/url"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/wiki/fromhtml"
@@ -62,21 +64,28 @@ func (w *website) index(file string, d *fromhtml.Document) {
 	w.byTitle[title] = file
 }
 
-// nest moves pages below their ancestors.
-func (f *sourceFolder) nest(ancestors map[string][]fromhtml.Ancestor) {
-	for i, s := range f.pages {
-		dir, base := path.Split(s.name)
-		for _, a := range ancestors[s.file] {
-			parent, ok := f.web.names[fileOfAddress(s.file, a.Address)]
-			if !ok {
-				parent = nameOfTitle(s.file, a.Title)
-			}
-			dir += path.Base(parent) + "/"
-		}
-		if name, err := page.ParseName(dir + base); err != nil && len(ancestors[s.file]) > 0 {
-			f.drop("places in the page tree, whose paths are no valid names", s.file, 1)
-		} else if err == nil && string(name) != s.name {
-			f.pages[i].name, f.web.names[s.file], f.web.flat[s.file] = string(name), string(name), s.name
-		}
+// nest returns the names that a page can have below its ancestors. flat has those of all pages without ancestors.
+func (f *sourceFolder) nest(file string, flat map[string][]choice) []choice {
+	if len(f.web.ancestors[file]) == 0 || f.naming.flat {
+		return flat[file]
 	}
+	above := ""
+	for _, a := range f.web.ancestors[file] {
+		parent, name := fileOfAddress(file, a.Address), nameOfTitle(file, a.Title)
+		if choices := flat[parent]; len(choices) > 0 {
+			name = cmp.Or(f.naming.kept[parent], choices[0].name)
+		}
+		above += path.Base(name) + "/"
+	}
+	nested := slices.Clone(flat[file])
+	for i, c := range nested {
+		dir, base := path.Split(c.name)
+		nested[i].name = dir + above + base
+	}
+	if _, err := page.ParseName(nested[0].name); err != nil {
+		f.drop("places in the page tree, whose paths are no valid names", file, 1)
+		return flat[file]
+	}
+	f.web.flat[file] = flat[file][0].name
+	return nested
 }

@@ -2,6 +2,7 @@ package importer
 
 import (
 	"bytes"
+	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -49,6 +50,9 @@ func (f *sourceFolder) open(name string) (openFile, int64, error) {
 	if content, ok := f.embedded[name]; ok {
 		return inMemory(content)
 	}
+	if outside, ok := f.reserve.outside[name]; ok {
+		return outside.tree.open(outside.name)
+	}
 	file, size, err := f.openRaw(name)
 	if err != nil || size > gitsource.MaxPointer {
 		return file, size, err
@@ -68,24 +72,51 @@ func (f *sourceFolder) open(name string) (openFile, int64, error) {
 	return inMemory(content)
 }
 
-// readPage reads a page. The error is a *refusal if the wiki cannot store it.
-func (f *sourceFolder) readPage(p source) (item api.ImportItem, err error) {
-	if isHTML(p.file) {
+// readPage reads a page, with links that lead to the names in the wiki. The error is a *refusal if the wiki cannot
+// store it.
+func (f *sourceFolder) readPage(ctx context.Context, p source) (item api.ImportItem, err error) {
+	item.Path = p.name
+	switch {
+	case isHTML(p.file):
 		return f.convertHTML(p)
+	case isCSV(p.file):
+		item.Text, err = f.convertDatabase(p.file)
+	default:
+		item.Text, err = f.convertMarkdown(ctx, p)
 	}
-	file, size, err := f.open(p.file)
+	return item, err
+}
+
+func (f *sourceFolder) convertMarkdown(ctx context.Context, p source) (string, error) {
+	text, err := f.readMarkdown(p.file)
 	if err != nil {
-		return item, fmt.Errorf("read %s: %w", p.file, err)
+		return "", err
+	}
+	if isMDX(p.file) || usesComponents(text) {
+		text = f.convertMDX(p, text)
+	}
+	text, err = f.mapLinks(ctx, p, text)
+	if f.notion.byFile[p.file] != nil {
+		text = f.convertNotion(p, text)
+	}
+	return text, err
+}
+
+// readMarkdown reads a text that fits a page. The error is a *refusal if the wiki cannot store it.
+func (f *sourceFolder) readMarkdown(name string) (string, error) {
+	file, size, err := f.open(name)
+	if err != nil {
+		return "", fmt.Errorf("read %s: %w", name, err)
 	}
 	defer file.Close()
 	if size > page.MaxText {
-		return item, &refusal{p.file, fmt.Errorf("%d bytes, at most %d in a page; split it", size, page.MaxText)}
+		return "", &refusal{name, fmt.Errorf("%d bytes, at most %d in a page; split it", size, page.MaxText)}
 	}
-	text, err := readText(p.file, file)
-	if err == nil {
-		err = refuseSecret(p.file, secret.CheckText([]byte(text)))
+	text, err := readText(name, file)
+	if err != nil {
+		return "", err
 	}
-	return api.ImportItem{Path: p.name, Text: text}, err
+	return text, refuseSecret(name, secret.CheckText([]byte(text)))
 }
 
 func readText(name string, file io.Reader) (string, error) {
@@ -104,6 +135,10 @@ func readText(name string, file io.Reader) (string, error) {
 	return string(text), nil
 }
 
+func refuseSize(name string, size int64) error {
+	return &refusal{name, fmt.Errorf("%d bytes, at most %d in a file; make it smaller", size, storage.MaxFile)}
+}
+
 // hashFile returns the SHA-256 of an attachment. The error is a *refusal if the wiki cannot store it.
 func (f *sourceFolder) hashFile(name string) (string, error) {
 	file, size, err := f.open(name)
@@ -112,7 +147,7 @@ func (f *sourceFolder) hashFile(name string) (string, error) {
 	}
 	defer file.Close()
 	if size > storage.MaxFile {
-		return "", &refusal{name, fmt.Errorf("%d bytes, at most %d in a file; make it smaller", size, storage.MaxFile)}
+		return "", refuseSize(name, size)
 	}
 	if err := refuseSecret(name, secret.Check(file, size)); err != nil {
 		return "", err

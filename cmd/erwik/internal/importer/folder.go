@@ -2,6 +2,7 @@ package importer
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -11,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode/utf8"
+
+	"golang.org/x/text/unicode/norm"
 
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/wiki/folder"
@@ -25,26 +28,35 @@ type sourceFolder struct {
 	openRaw  func(file string) (openFile, int64, error) // with the size
 	renderer *markdown.Renderer
 	secrets  secret.Digests
+	tree     *tree // nil unless the source is a folder, an archive or a single file
 
-	pages        []source        // sorted by name
-	files        []source        // attachments
-	targets      map[string]bool // the names of both, in lower case
+	pages        []source          // sorted by name
+	files        []source          // attachments
+	targets      map[string]bool   // the names of both, in lower case
+	byFile       map[string]string // the names of both, by their files in NFC
+	moved        map[string]bool   // files in NFC whose links must be rewritten, as their names are not their paths
+	endings      map[string]bool   // the names of attachments from each folder on, in lower case
+	naming       naming
+	reserve      reserve
+	notion       notionExport
 	web          website
 	embedded     map[string][]byte // attachments that lie within pages
 	embeddedSize int
 
 	refused   []*refusal                // neither pages nor attachments
 	dropped   map[string]map[string]int // by reason and file
-	renamed   Group
-	hidden    Group
-	temporary Group // copies that editors and systems make
-	links     Group // links and special files
+	missing   map[string]int            // links to pictures that the source lacks, by file
+	warnings  []string
+	renamed   []source // under other names than their paths
+	temporary Group    // copies that editors and systems make
+	links     Group    // links and special files
 }
 
 func newSourceFolder(path string, into page.Name) *sourceFolder {
 	f := &sourceFolder{
 		path: path, renderer: markdown.New(), targets: map[string]bool{}, embedded: map[string][]byte{}, dropped: map[string]map[string]int{},
-		renamed: Group{Reason: "renamed"}, hidden: Group{Reason: "hidden"},
+		byFile: map[string]string{}, moved: map[string]bool{}, endings: map[string]bool{}, missing: map[string]int{},
+		naming: naming{choices: map[string][]choice{}, kept: map[string]string{}}, reserve: newReserve(),
 		temporary: Group{Reason: "temporary file"}, links: Group{Reason: "link or special file"},
 	}
 	if into != "" {
@@ -53,7 +65,7 @@ func newSourceFolder(path string, into page.Name) *sourceFolder {
 	return f
 }
 
-// add enters a file by its path. A Markdown file becomes a page, and so does HTML if the
+// add enters a file by its path. A Markdown file becomes a page, and so do HTML and MDX if the
 // source is a folder. Any other file becomes an attachment.
 func (f *sourceFolder) add(path string) {
 	name, written := path, path
@@ -75,8 +87,14 @@ func (f *sourceFolder) add(path string) {
 		n, err = page.NameOfFile(path)
 		name, written, list = string(n), strings.TrimSuffix(path, filepath.Ext(path)), &f.pages
 	case strings.HasPrefix(path, ".") || strings.Contains(path, "/."):
-		f.hidden.add(path)
+		f.reserve.addHidden(path)
 		return
+	case f.isMDXPage(path):
+		var n page.Name
+		written = strings.TrimSuffix(path, filepath.Ext(path))
+		n, err = page.NameOfFile(written + ".md")
+		name, list = string(n), &f.pages
+		f.moved[norm.NFC.String(path)] = true
 	case f.web.names != nil && isHTML(path):
 		f.web.files = append(f.web.files, path)
 		return
@@ -89,12 +107,20 @@ func (f *sourceFolder) add(path string) {
 		f.refused = append(f.refused, &refusal{path, err})
 		return
 	}
-	name = f.place(name)
-	f.noteTarget(name)
-	if same, err := page.ParseName(f.prefix + written); err != nil || string(same) != name {
-		f.renamed.add(path + " to " + name)
+	s := source{name: f.place(name), file: path}
+	f.note(s, list == &f.files)
+	if same, err := page.ParseName(f.prefix + written); err != nil || string(same) != s.name {
+		f.renamed = append(f.renamed, s)
 	}
-	*list = append(*list, source{name: name, file: path})
+	*list = append(*list, s)
+}
+
+// isMDXPage reports whether a file is MDX, and no Markdown file beside it takes its name.
+func (f *sourceFolder) isMDXPage(file string) bool {
+	if !isMDX(file) || f.tree == nil {
+		return false
+	}
+	return f.tree.only != "" || !f.tree.hasFile(strings.TrimSuffix(file, filepath.Ext(file))+".md")
 }
 
 // source is a file and its name in the wiki.
@@ -134,16 +160,53 @@ func isRefusal(err error) bool {
 	return errors.As(err, &r)
 }
 
-// openFolder lists the files to import.
+// openFolder lists the files of a folder, an archive or a single file.
 func (im *Import) openFolder(path string) error {
-	root, err := im.openRoot(path)
+	t, err := openTree(path, im.options.ZipEncoding)
 	if err != nil {
-		return fmt.Errorf("%w. SOURCE is a folder with Markdown files", err)
+		return err
 	}
+	im.closer = t
 	f := im.folder
+	f.useTree(t)
 	f.web = newWebsite()
-	var files []string
-	err = fs.WalkDir(root.FS(), ".", func(path string, d fs.DirEntry, err error) error {
+	files, err := f.list()
+	if err != nil {
+		return err
+	}
+	f.web.exported = slices.ContainsFunc(files, fileID.MatchString)
+	for _, file := range files {
+		f.add(file)
+	}
+	if err := f.addWebsite(); err != nil {
+		return err
+	}
+	if err := f.addNotion(); err != nil {
+		return err
+	}
+	if len(f.pages)+len(f.files)+len(f.refused) == 0 {
+		return errors.New("the folder is empty")
+	}
+	f.assignNames()
+	return nil
+}
+
+// useTree makes the import read its files from a tree.
+func (f *sourceFolder) useTree(t *tree) {
+	f.tree, f.openRaw = t, t.open
+	f.refused = append(f.refused, t.refused...)
+	f.warnings = append(f.warnings, t.warnings...)
+	if t.dir != "" {
+		f.path = t.dir
+	}
+}
+
+// list returns the regular files of the tree, outside of .git.
+func (f *sourceFolder) list() (files []string, err error) {
+	if f.tree.only != "" {
+		return []string{f.tree.only}, nil
+	}
+	err = fs.WalkDir(f.tree.FS, ".", func(path string, d fs.DirEntry, err error) error {
 		switch {
 		case !utf8.ValidString(path):
 			f.refused = append(f.refused, &refusal{strconv.Quote(path), errors.New("skipped, because its name is not valid UTF-8; rename it")})
@@ -164,20 +227,10 @@ func (im *Import) openFolder(path string) error {
 			f.links.add(path)
 		default:
 			files = append(files, path)
-			f.web.exported = f.web.exported || fileID.MatchString(path)
 		}
 		return nil
 	})
-	if err != nil {
-		return err
-	}
-	for _, file := range files {
-		f.add(file)
-	}
-	if err = f.addWebsite(); err == nil && len(f.pages)+len(f.files)+len(f.refused) == 0 {
-		err = errors.New("the folder is empty")
-	}
-	return err
+	return files, err
 }
 
 // openRoot makes the import read its files from a directory.
@@ -191,7 +244,7 @@ func (im *Import) openRoot(dir string) (*os.Root, error) {
 }
 
 // check refuses the files that the wiki cannot store.
-func (f *sourceFolder) check() error {
+func (f *sourceFolder) check(ctx context.Context) error {
 	var failed error
 	unfit := func(err error) bool {
 		var r *refusal
@@ -204,10 +257,11 @@ func (f *sourceFolder) check() error {
 	}
 	f.pages = f.withoutClashes(f.pages)
 	f.pages = slices.DeleteFunc(f.pages, func(s source) bool {
-		_, err := f.readPage(s)
+		_, err := f.readPage(ctx, s)
 		return unfit(err)
 	})
-	files := f.withoutClashes(f.files) // reading the pages has added their embedded images
+	f.reserve.closed = true
+	files := f.withoutClashes(f.files) // reading the pages has added the files that they embed or borrow
 	f.files = nil
 	for _, s := range files {
 		var err error

@@ -2,6 +2,7 @@ package importer
 
 import (
 	"context"
+	"slices"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/secret"
@@ -33,13 +34,17 @@ func (im *Import) openGit(ctx context.Context, path string) error {
 		files[file.Path] = file
 		f.add(file.Path)
 	}
+	if slices.ContainsFunc(f.files, func(s source) bool { return isMDX(s.file) }) {
+		f.warnings = append(f.warnings, "with a history, .mdx files stay files. To make pages of them, import again with --no-history")
+	}
 	convert := func(visit func(api.ImportRevision) error) func(gitsource.Revision) error {
 		return func(r gitsource.Revision) (err error) {
 			line := api.ImportRevision{Path: f.place(string(r.Name)), Deleted: r.Delete, Author: r.Author, Time: r.Time, Summary: r.Summary, Source: r.Source, Parents: r.Parents}
 			if r.From != nil {
 				line.From = &api.ImportOrigin{Path: f.place(string(r.From.Name)), Source: r.From.Source}
 			}
-			if line.Text, err = f.relocateLinks(ctx, f.revisionText(r)); err != nil {
+			file := source{name: line.Path, file: r.Name.Path()}
+			if line.Text, err = f.mapLinks(ctx, file, f.revisionText(r)); err != nil {
 				return err
 			}
 			return visit(line)

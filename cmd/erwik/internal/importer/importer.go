@@ -1,4 +1,4 @@
-// Package importer brings folders, HTML exports, git repositories and exports of Federated Wiki
+// Package importer brings folders, zip archives, single pages, git repositories and exports of other wikis
 // into a node.
 //
 // [Open] reads a source, [Import.Predict] asks the node what it would do, and [Import.Run] does it.
@@ -39,6 +39,7 @@ type Options struct {
 	Overwrite       bool
 	Base            []string // commits from which the source is derived
 	Branch          string
+	ZipEncoding     string         // of the names in an archive that are not UTF-8; guessed if empty
 	Author, Summary string         // where the source names none
 	Secrets         secret.Digests // of the node's files that must stay out
 	Progress        func(stage string, done, total int)
@@ -49,12 +50,12 @@ type Kind int
 
 // The kinds of sources. All but Folder need the operator key.
 const (
-	Folder Kind = iota
+	Folder Kind = iota // also a zip archive, or a single page
 	Git
 	Federated
 )
 
-const sourceHint = "SOURCE is a folder of Markdown files, a git repository or a git bundle"
+const sourceHint = "SOURCE is a folder, a zip archive, a Markdown or HTML file, a git repository or a git bundle"
 
 // Detect returns the kind of the source at a path.
 func Detect(path string) (Kind, error) {
@@ -64,7 +65,7 @@ func Detect(path string) (Kind, error) {
 		return 0, fmt.Errorf("import: %w. %s", err, sourceHint)
 	case info.IsDir() && gitsource.IsRepository(path):
 		return Git, nil
-	case info.IsDir():
+	case info.IsDir(), isArchive(path), page.IsPageFile(filepath.Base(path)), isMDX(path), isHTML(path):
 		return Folder, nil
 	case strings.EqualFold(filepath.Ext(path), ".json"):
 		return Federated, nil
@@ -115,7 +116,7 @@ func Open(ctx context.Context, path string, kind Kind, o Options) (*Import, erro
 		err = im.openFederated(ctx, path)
 	}
 	if err == nil {
-		err = im.folder.check()
+		err = im.folder.check(ctx)
 	}
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("import %s: %w", path, err), im.Close())
@@ -125,8 +126,9 @@ func Open(ctx context.Context, path string, kind Kind, o Options) (*Import, erro
 
 // Close releases the source.
 func (im *Import) Close() error {
-	if im.closer == nil {
-		return nil
+	err := im.folder.reserve.Close()
+	if im.closer != nil {
+		err = errors.Join(err, im.closer.Close())
 	}
-	return im.closer.Close()
+	return err
 }

@@ -26,19 +26,22 @@ func (f *sourceFolder) relocateLinks(ctx context.Context, text string) (string, 
 	if f.prefix == "" {
 		return text, nil
 	}
-	return f.rewriteLinks(ctx, text, func(r markdown.Reference, written string) string {
-		target, rooted := strings.CutPrefix(r.Target, "/")
-		page, _, _ := strings.Cut(target, "#")
-		exists := func(name string) bool { return f.targets[strings.TrimSuffix(strings.ToLower(f.prefix+name), ".md")] }
-		switch {
-		case !exists(target) && !exists(page):
-		case r.Wiki:
-			return markdown.WikiTarget(f.prefix) + strings.TrimPrefix(written, "/")
-		case rooted:
-			return markdown.URL(strings.TrimSuffix(f.prefix, "/")) + written
-		}
-		return written
-	})
+	return f.rewriteLinks(ctx, text, f.relocate)
+}
+
+// relocate returns the target of one link, with the prefix if it needs that.
+func (f *sourceFolder) relocate(r markdown.Reference, written string) string {
+	target, rooted := strings.CutPrefix(r.Target, "/")
+	page, _, _ := strings.Cut(target, "#")
+	exists := func(name string) bool { return f.targets[strings.TrimSuffix(strings.ToLower(f.prefix+name), ".md")] }
+	switch {
+	case f.prefix == "", !exists(target) && !exists(page):
+	case r.Wiki:
+		return markdown.WikiTarget(f.prefix) + strings.TrimPrefix(written, "/")
+	case rooted:
+		return markdown.URL(strings.TrimSuffix(f.prefix, "/")) + written
+	}
+	return written
 }
 
 // rewriteLinks replaces the targets of links. A wikilink keeps the words that it showed.

@@ -19,6 +19,9 @@ func (im *Import) Predict(ctx context.Context, node Node) (*Result, error) {
 	if err := im.keepFlatNames(ctx, node); err != nil {
 		return nil, err
 	}
+	if err := im.keepNames(ctx, node); err != nil {
+		return nil, err
+	}
 	im.entries = nil
 	for _, s := range slices.Concat(im.folder.pages, im.folder.files) {
 		im.entries = append(im.entries, &entry{source: s})
@@ -27,6 +30,9 @@ func (im *Import) Predict(ctx context.Context, node Node) (*Result, error) {
 		im.entries = append(im.entries, &entry{source: source{name: tip.Path, file: tip.Path}, tip: tip})
 	}
 	if err := im.submit(ctx, node, im.entries, true); err != nil {
+		return nil, err
+	}
+	if err := im.spareOtherSource(ctx, node); err != nil {
 		return nil, err
 	}
 	if im.request.Related = relatedOrigins(im.entries); len(im.request.Related) > 0 {
@@ -40,6 +46,21 @@ func (im *Import) Predict(ctx context.Context, node Node) (*Result, error) {
 		r.add(e)
 	}
 	return r, im.warnCollisions(ctx, node, r)
+}
+
+// spareOtherSource predicts again if the earlier imports from this path were of another source.
+func (im *Import) spareOtherSource(ctx context.Context, node Node) error {
+	if im.history.each != nil || len(im.request.Base) > 0 || !isAnotherSource(im.entries) {
+		return nil
+	}
+	if !slices.ContainsFunc(im.entries, (*entry).replaces) {
+		return nil
+	}
+	im.request.Unrelated = true
+	im.folder.warnings = append(im.folder.warnings, "another source was imported from this path before, so nothing of it "+
+		"is replaced. To keep the two apart, add --into; to replace its pages, add --overwrite")
+	changed := filter(im.entries, func(e *entry) bool { return e.wasImported() && e.writes() })
+	return im.submit(ctx, node, changed, true)
 }
 
 // relatedOrigins recognizes a source that has moved, or that an earlier release imported: of the
@@ -85,11 +106,8 @@ func (im *Import) keepFlatNames(ctx context.Context, node Node) error {
 	if n := len(filter(flat, taken)); 2*n <= len(flat) || n <= len(filter(nested, taken)) {
 		return nil
 	}
-	for i, s := range im.folder.pages {
-		if name, ok := web.flat[s.file]; ok {
-			im.folder.pages[i].name, web.names[s.file] = name, name
-		}
-	}
+	im.folder.naming.flat = true
+	im.folder.assignNames()
 	return nil
 }
 

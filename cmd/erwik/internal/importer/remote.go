@@ -57,6 +57,9 @@ func (n *Remote) Upload(ctx context.Context, o api.ImportOptions, item api.Impor
 		"source": {o.Source}, "related": o.Related, "base": o.Base, "overwrite": {strconv.FormatBool(o.Overwrite)},
 		"sha256": {item.SHA256}, "author": {item.Author}, "summary": {item.Summary},
 	}
+	if o.Unrelated {
+		query.Set("unrelated", "true")
+	}
 	if n.legacy {
 		return n.uploadLegacy(ctx, o, item, content, size)
 	}

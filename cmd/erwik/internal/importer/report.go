@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 
+	"golang.org/x/text/unicode/norm"
+
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/gitsource"
 )
@@ -32,6 +34,8 @@ type Summary struct {
 	Git                     *gitsource.Report // nil for other kinds
 	Refused                 []error           // files that the wiki cannot store
 	Renamed                 Group
+	Borrowed                Group   // files from beside the source
+	Missing                 Group   // links to pictures that the source lacks
 	Skipped                 []Group // whole files
 	Dropped                 []Group // parts of pages
 }
@@ -40,26 +44,61 @@ type Summary struct {
 func (im *Import) Summary() Summary {
 	f := im.folder
 	s := Summary{
-		Pages: len(f.pages) + len(im.history.tips), Files: len(f.files), Revisions: im.history.revisions, Git: im.git, Renamed: f.renamed, Dropped: []Group{},
-		Skipped: slices.DeleteFunc([]Group{f.hidden, f.temporary, f.links, f.web.layout}, func(g Group) bool { return g.Files == 0 }),
+		Pages: len(f.pages) + len(im.history.tips), Files: len(f.files), Revisions: im.history.revisions, Git: im.git, Dropped: []Group{},
+		Renamed: f.renamedGroup(), Borrowed: f.reserve.taken, Missing: groupOf("missing pictures", f.missing),
+		Skipped: []Group{f.hiddenGroup(), f.temporary, f.links, f.web.layout, f.notion.views},
 	}
-	for _, file := range f.web.files {
-		if name, ok := f.web.names[file]; ok {
-			s.Renamed.add(file + " to " + name)
-		}
-	}
+	s.Skipped = slices.DeleteFunc(s.Skipped, func(g Group) bool { return g.Files == 0 })
 	for _, r := range f.refused {
 		s.Refused = append(s.Refused, r)
 	}
 	for _, reason := range slices.Sorted(maps.Keys(f.dropped)) {
-		g := Group{Reason: reason}
-		for _, file := range slices.Sorted(maps.Keys(f.dropped[reason])) {
-			g.add(file)
-			g.Count += f.dropped[reason][file]
-		}
-		s.Dropped = append(s.Dropped, g)
+		s.Dropped = append(s.Dropped, groupOf(reason, f.dropped[reason]))
 	}
 	return s
+}
+
+// groupOf sums up the things that were counted in each file.
+func groupOf(reason string, counts map[string]int) Group {
+	g := Group{Reason: reason}
+	for _, file := range slices.Sorted(maps.Keys(counts)) {
+		g.add(file)
+		g.Count += counts[file]
+	}
+	return g
+}
+
+// renamedGroup counts the files whose names in the wiki are not their paths.
+func (f *sourceFolder) renamedGroup() Group {
+	var files []string
+	for _, s := range f.renamed {
+		files = append(files, s.file)
+	}
+	files = append(files, f.web.files...)
+	for _, s := range slices.Concat(f.pages, f.files) {
+		if f.moved[norm.NFC.String(s.file)] && !isMDX(s.file) {
+			files = append(files, s.file)
+		}
+	}
+	g, seen := Group{Reason: "renamed"}, map[string]bool{}
+	for _, file := range files {
+		if !seen[file] {
+			g.add(file + " to " + f.nameOf(file))
+		}
+		seen[file] = true
+	}
+	return g
+}
+
+// Warnings returns what the user should know about the source as a whole.
+func (im *Import) Warnings() []string {
+	f := im.folder
+	warnings := slices.Clone(f.warnings)
+	if len(f.pages)+len(im.history.tips) == 0 {
+		warnings = append(warnings, "the source has no pages. Only Markdown, MDX and HTML files become pages; "+
+			"an archive or a dump of a wiki must itself be named as SOURCE")
+	}
+	return warnings
 }
 
 // drop records how many things of one kind a file loses.
@@ -83,6 +122,7 @@ type Result struct {
 
 func (im *Import) newResult() *Result {
 	r := &Result{Failed: len(im.folder.refused), Outcomes: map[api.ImportOutcome][]string{}}
+	r.Warnings = im.Warnings()
 	if im.git != nil {
 		r.Failed += im.git.Lost
 	}

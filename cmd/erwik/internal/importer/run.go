@@ -16,6 +16,7 @@ type entry struct {
 	source
 	tip      *api.ImportItem // set for a page that is not read from a file
 	result   api.ImportResult
+	telling  bool // see isTelling
 	streamed bool // its history was sent instead
 }
 
@@ -33,16 +34,13 @@ func (im *Import) Run(ctx context.Context, node Node) (*Result, error) {
 	if err := im.sendHistory(ctx, node, r); err != nil {
 		return nil, err
 	}
-	pages := filter(im.entries, func(e *entry) bool { return e.sum == "" && !e.streamed && e.writes() })
-	if err := im.submit(ctx, node, pages, false); err != nil {
-		return nil, err
-	}
-	files := filter(im.entries, func(e *entry) bool { return e.sum != "" && (e.writes() || e.result.Incomplete) })
-	for i, e := range files {
-		if err := im.upload(ctx, node, e); err != nil {
-			return nil, fmt.Errorf("import %s: %w", e.file, err)
+	// After an interruption, the new pages would make another source look like the earlier one.
+	first := func(e *entry) bool { return im.request.Unrelated && e.result.Outcome == api.ImportConflict }
+	rest := filter(im.entries, func(e *entry) bool { return !first(e) })
+	for _, entries := range [][]*entry{filter(im.entries, first), rest} {
+		if err := im.save(ctx, node, entries); err != nil {
+			return nil, err
 		}
-		im.options.Progress("uploading", i+1, len(files))
 	}
 	for _, e := range im.entries {
 		r.add(e)
@@ -55,6 +53,22 @@ func (im *Import) Run(ctx context.Context, node Node) (*Result, error) {
 	return r, im.warnCollisions(ctx, node, r)
 }
 
+// save sends the pages and files that the wiki lacks.
+func (im *Import) save(ctx context.Context, node Node, entries []*entry) error {
+	pages := filter(entries, func(e *entry) bool { return e.sum == "" && !e.streamed && e.writes() })
+	if err := im.submit(ctx, node, pages, false); err != nil {
+		return err
+	}
+	files := filter(entries, func(e *entry) bool { return e.sum != "" && (e.writes() || e.result.Incomplete) })
+	for i, e := range files {
+		if err := im.upload(ctx, node, e); err != nil {
+			return fmt.Errorf("import %s: %w", e.file, err)
+		}
+		im.options.Progress("uploading", i+1, len(files))
+	}
+	return nil
+}
+
 // item reads what the node needs to know about an entry.
 func (im *Import) item(ctx context.Context, e *entry) (item api.ImportItem, err error) {
 	switch {
@@ -63,9 +77,8 @@ func (im *Import) item(ctx context.Context, e *entry) (item api.ImportItem, err 
 	case e.sum != "":
 		item = api.ImportItem{Path: e.name, SHA256: e.sum}
 	default:
-		if item, err = im.folder.readPage(e.source); err == nil && !isHTML(e.file) {
-			item.Text, err = im.folder.relocateLinks(ctx, item.Text)
-		}
+		item, err = im.folder.readPage(ctx, e.source)
+		e.telling = isTelling(item.Text)
 	}
 	item.Author = cmp.Or(item.Author, im.options.Author)
 	item.Summary = strings.TrimSpace(im.options.Summary + "\n\n" + item.Summary)

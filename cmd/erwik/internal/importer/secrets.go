@@ -28,10 +28,14 @@ func (n *Remote) Secrets(ctx context.Context) (secret.Digests, error) {
 
 // checkPlace refuses a file whose path makes it a secret.
 func (f *sourceFolder) checkPlace(file string) error {
-	file = filepath.FromSlash(file)
-	err := secret.CheckData(f.path, file)
+	var err error
+	if f.tree != nil && f.tree.dir == "" {
+		err = secret.CheckDataIn(f.tree.FS, file)
+	} else {
+		err = secret.CheckData(f.path, filepath.FromSlash(file))
+	}
 	if err == nil {
-		err = f.secrets.Check(filepath.Join(f.path, file))
+		err = f.secrets.Check(filepath.Join(f.path, filepath.FromSlash(file)))
 	}
 	if err != nil {
 		return fmt.Errorf("skipped, because %w", err)

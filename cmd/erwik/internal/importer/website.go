@@ -23,18 +23,28 @@ type website struct {
 	names  map[string]string
 	layout Group // styles, scripts and pictures that only the layout has
 
-	exported bool                         // files are named by the ids of their pages
-	flat     map[string]string            // by file: the name that a nested page has without its ancestors
-	anchors  map[string]map[string]string // by file and id: headings
-	byID     map[string]string            // files
-	byTitle  map[string]string            // files, by directory and title
-	spaces   map[string]string            // directories, by the key of their Confluence space
+	titles    map[string]string // by file
+	ancestors map[string][]fromhtml.Ancestor
+	exported  bool                         // files are named by the ids of their pages
+	flat      map[string]string            // by file: the name that a nested page has without its ancestors
+	anchors   map[string]map[string]string // by file and id: headings
+	byID      map[string]string            // files
+	byTitle   map[string]string            // files, by directory and title
+	spaces    map[string]string            // directories, by the key of their Confluence space
 }
 
 func newWebsite() website {
 	return website{
 		layout: Group{Reason: "layout of web pages"}, names: map[string]string{}, flat: map[string]string{}, anchors: map[string]map[string]string{},
+		titles: map[string]string{}, ancestors: map[string][]fromhtml.Ancestor{},
 		byID: map[string]string{}, byTitle: map[string]string{}, spaces: map[string]string{},
+	}
+}
+
+// setName notes where links to a file lead, if the source can have web pages.
+func (w *website) setName(file, name string) {
+	if w.names != nil {
+		w.names[file] = name
 	}
 }
 
@@ -60,22 +70,12 @@ func isHTML(file string) bool {
 	return ending == ".html" || ending == ".htm"
 }
 
-// addWebsite enters the HTML files as pages, once all other files are known. A page is
-// called like its title. If another one has that name, it is called like its file.
+// addWebsite enters the HTML files as pages, once all other files are known.
 func (f *sourceFolder) addWebsite() error {
 	if len(f.web.files) == 0 {
 		return nil
 	}
 	markdown := len(f.pages) > 0 // its links may lead to any file
-	taken := make(map[string]int)
-	for _, s := range f.pages {
-		taken[strings.TrimPrefix(s.name, f.prefix)]++
-		f.web.names[s.file] = s.name
-	}
-	for _, s := range f.files {
-		f.web.names[s.file] = page.FilesFolder + s.name
-	}
-	titles, ancestors := make(map[string]string), make(map[string][]fromhtml.Ancestor)
 	used, layout := make(map[string]bool), make(map[string]bool)
 	for _, file := range f.web.files {
 		d, err := f.readHTML(file)
@@ -86,8 +86,7 @@ func (f *sourceFolder) addWebsite() error {
 			return err
 		}
 		f.web.index(file, d)
-		titles[file], ancestors[file] = nameOfTitle(file, d.Title), d.Ancestors
-		taken[titles[file]]++
+		f.web.titles[file], f.web.ancestors[file] = d.Title, d.Ancestors
 		for _, address := range d.Links {
 			used[fileOfAddress(file, address)] = true
 		}
@@ -95,21 +94,18 @@ func (f *sourceFolder) addWebsite() error {
 			layout[fileOfAddress(file, address)] = true
 		}
 	}
-	for _, file := range f.web.files {
-		name := titles[file]
-		if name == "" || taken[name] > 1 {
-			own, err := page.NameOfFile(strings.TrimSuffix(file, path.Ext(file)) + ".md")
-			if err != nil {
-				f.refused = append(f.refused, &refusal{file, err})
-				continue
-			}
-			name = string(own)
+	f.web.files = slices.DeleteFunc(f.web.files, func(file string) bool {
+		_, err := nameOfHTML(file)
+		nameless := err != nil && nameOfTitle(file, f.web.titles[file]) == ""
+		if nameless {
+			f.refused = append(f.refused, &refusal{file, err})
 		}
-		name = f.place(name)
-		f.pages = append(f.pages, source{name: name, file: file})
-		f.web.names[file] = name
+		return nameless
+	})
+	names := f.nameWebsite()
+	for _, file := range f.web.files {
+		f.pages = append(f.pages, source{name: names[file], file: file})
 	}
-	f.nest(ancestors)
 	f.files = slices.DeleteFunc(f.files, func(s source) bool {
 		out := !markdown && layout[s.file] && !used[s.file]
 		if out {
@@ -118,6 +114,45 @@ func (f *sourceFolder) addWebsite() error {
 		return out
 	})
 	return nil
+}
+
+// nameWebsite returns the names of the web pages, by file. A page is called like its title. If another one has that
+// name, it is called like its file.
+func (f *sourceFolder) nameWebsite() map[string]string {
+	taken := map[string]int{}
+	for _, s := range f.pages {
+		if !isHTML(s.file) {
+			taken[s.name]++
+		}
+	}
+	flat := map[string][]choice{}
+	for _, file := range f.web.files {
+		if name := nameOfTitle(file, f.web.titles[file]); name != "" {
+			flat[file] = []choice{{name: f.place(name)}}
+			taken[f.place(name)]++
+		}
+	}
+	for _, file := range f.web.files {
+		name, err := nameOfHTML(file)
+		if err != nil {
+			continue
+		}
+		flat[file] = append(flat[file], choice{f.place(string(name)), true})
+		if taken[flat[file][0].name] > 1 {
+			slices.Reverse(flat[file])
+		}
+	}
+	names := map[string]string{}
+	for _, file := range f.web.files {
+		if f.notion.byFile[file] == nil {
+			names[file] = f.choose(file, f.nest(file, flat))
+		}
+	}
+	return names
+}
+
+func nameOfHTML(file string) (page.Name, error) {
+	return page.NameOfFile(strings.TrimSuffix(file, path.Ext(file)) + ".md")
 }
 
 // nameOfTitle returns the name of the page with a title, in the folder of its file. It is
@@ -149,6 +184,18 @@ func fileOfAddress(from, address string) string {
 		return path.Clean(u.Path)[1:]
 	}
 	return path.Join(path.Dir(from), u.Path)
+}
+
+// fileBeyond finds a file that the source has under a decoded name, or that a page can borrow. It returns "" otherwise.
+func (f *sourceFolder) fileBeyond(from, address string) string {
+	u, err := url.Parse(address)
+	if err != nil || u.Scheme != "" || u.Host != "" || u.Path == "" {
+		return ""
+	}
+	if file := f.notion.files[decodeName(fileOfAddress(from, address))]; file != "" {
+		return file
+	}
+	return f.borrow(from, u.Path, false)
 }
 
 // readHTML reads an HTML file. The error is a *refusal if it cannot become a page.
@@ -187,6 +234,9 @@ func (f *sourceFolder) convertHTML(p source) (item api.ImportItem, err error) {
 			return page.FilesFolder + name, true
 		}
 		file, _ := f.web.fileAt(p.file, address)
+		if file == "" {
+			file = f.fileBeyond(p.file, address)
+		}
 		name, ok := f.web.names[file]
 		return name, ok
 	})

@@ -1,0 +1,206 @@
+package importer
+
+import (
+	"errors"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/erwik/erwik/internal/secret"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// Some files are imported only if a page uses them: those in hidden folders, those in the static folder of a
+// site, and those around a single file.
+
+// maxStaticDepth is how far above the source the static folder of its site may be.
+const maxStaticDepth = 3
+
+// staticFolders are where site generators keep the files that pages link from "/".
+var staticFolders = []string{"static", "website/static", "public", ".vuepress/public", "assets"}
+
+var (
+	// media matches the files that pages show or offer. A link to anything else, such as .aws/credentials,
+	// must not publish it.
+	media = regexp.MustCompile(`(?i)\.(a?png|jpe?g|gif|webp|avif|bmp|ico|svg|tiff?|heic|` +
+		`pdf|docx?|xlsx?|pptx?|od[tsp]|drawio|mp[34]|m4a|mov|webm|og[gv]|wav)$`)
+	// uploads matches the hidden folders in which wikis and editors keep attachments of any type.
+	uploads = regexp.MustCompile(`(?i)(^|/)\.(attachments|assets|gitbook/assets)(\.\d+)?/`)
+	// discarded matches the folders of editors for deleted files and old versions.
+	discarded = regexp.MustCompile(`(^|/)\.(trash|stversions)/`)
+	// leadingDots matches what hides the parts of a path.
+	leadingDots = regexp.MustCompile(`(^|/)\.+`)
+)
+
+// reserve has the files that are imported only if a page uses them.
+type reserve struct {
+	hidden  []string          // in the order of the source
+	unused  map[string]string // hidden files, by their paths in NFC and by their last parts
+	static  []*tree           // beside the source; opened at first use
+	looked  bool              // for static folders
+	outside map[string]outsideFile
+	taken   Group // outside the source
+	closed  bool  // the list of files is final
+}
+
+// outsideFile is a file in a static folder beside the source.
+type outsideFile struct {
+	tree *tree
+	name string
+}
+
+func newReserve() reserve {
+	return reserve{unused: map[string]string{}, outside: map[string]outsideFile{}, taken: Group{Reason: "beside the source"}}
+}
+
+func (r *reserve) addHidden(file string) {
+	r.hidden = append(r.hidden, file)
+	if !media.MatchString(file) && !uploads.MatchString(file) || discarded.MatchString(file) {
+		return
+	}
+	key := norm.NFC.String(file)
+	r.unused[key] = file
+	if r.unused["/"+path.Base(key)] == "" {
+		r.unused["/"+path.Base(key)] = file
+	}
+}
+
+// Close releases the static folders.
+func (r *reserve) Close() (err error) {
+	for _, t := range r.static {
+		err = errors.Join(err, t.Close())
+	}
+	return err
+}
+
+// readings returns the paths that a link in a file can mean, from the top of the source.
+func readings(from, target string) []string {
+	target = norm.NFC.String(target)
+	if rooted, ok := strings.CutPrefix(target, "/"); ok {
+		return []string{path.Clean(rooted)}
+	}
+	return []string{path.Join(norm.NFC.String(path.Dir(from)), target), path.Clean(target)}
+}
+
+// borrow returns the file of the reserve that a link means, or "". It adds the file to the import.
+func (f *sourceFolder) borrow(from, target string, wiki bool) (file string) {
+	paths := readings(from, target)
+	for _, p := range paths {
+		if file := f.reserve.unused[p]; file != "" {
+			return f.take(file, leadingDots.ReplaceAllString(file, "$1"))
+		}
+	}
+	if file := f.reserve.unused["/"+paths[len(paths)-1]]; file != "" && wiki {
+		return f.take(file, leadingDots.ReplaceAllString(file, "$1"))
+	}
+	if f.tree == nil || !media.MatchString(target) {
+		return ""
+	}
+	if file := paths[0]; f.tree.only != "" && f.tree.hasFile(file) {
+		return f.take(file, leadingDots.ReplaceAllString(file, "$1"))
+	}
+	return f.borrowStatic(target)
+}
+
+// borrowStatic finds a file in the static folder of the site, which may lie in the source or beside it.
+func (f *sourceFolder) borrowStatic(target string) (file string) {
+	name, rooted := strings.CutPrefix(target, "/")
+	if _, below, found := strings.Cut(target, "/static/"); found && !rooted { // "../static/" or "@site/static/"
+		name, rooted = below, true
+	}
+	if !rooted {
+		return ""
+	}
+	name = path.Clean(name)
+	for _, dir := range staticFolders {
+		file := dir + "/" + name
+		if f.byFile[file] != "" {
+			return file
+		}
+		if f.reserve.unused[file] != "" {
+			return f.take(f.reserve.unused[file], name)
+		}
+	}
+	for _, t := range f.staticTrees() {
+		if t.hasFile(name) {
+			file := path.Join(t.dir, name)
+			f.reserve.outside[file] = outsideFile{t, name}
+			return f.take(file, name)
+		}
+	}
+	return ""
+}
+
+// staticTrees opens the static folders above the source, the nearest first, up to the top of its repository.
+// Their dir is relative to the source.
+func (f *sourceFolder) staticTrees() []*tree {
+	r := &f.reserve
+	if r.looked || f.tree.dir == "" {
+		return r.static
+	}
+	r.looked = true
+	top := secret.Resolve(f.tree.dir)
+	for depth := range maxStaticDepth + 1 {
+		up := strings.Repeat("../", depth)
+		for _, name := range staticFolders {
+			dir := filepath.Join(top, up, name)
+			if real, err := filepath.EvalSymlinks(dir); err != nil || real != dir { // a link could lead anywhere
+				continue
+			}
+			if t, err := openDirectory(dir); err == nil {
+				t.dir = up + name
+				r.static = append(r.static, t)
+			}
+		}
+		if _, err := os.Lstat(filepath.Join(top, up, ".git")); err == nil {
+			break
+		}
+	}
+	return r.static
+}
+
+// take adds a file of the reserve under a visible path. It returns the file, or "" if that is refused.
+func (f *sourceFolder) take(file, visible string) string {
+	key := norm.NFC.String(file)
+	if name, seen := f.byFile[key]; seen || f.reserve.closed {
+		if name == "" {
+			return ""
+		}
+		return file
+	}
+	name, err := page.FileNameOfDisk(visible)
+	if err != nil || f.targets[strings.ToLower(f.place(string(name)))] {
+		name, err = page.FileNameOfDisk(file) // with %2E for its dots
+	}
+	if err == nil {
+		err = f.checkPlace(file)
+	}
+	if err != nil {
+		f.byFile[key] = ""
+		f.refused = append(f.refused, &refusal{file, err})
+		return ""
+	}
+	s := source{name: f.place(string(name)), file: file}
+	f.files = append(f.files, s)
+	f.moved[key] = true
+	f.note(s, true)
+	if strings.HasPrefix(file, "../") {
+		f.reserve.taken.add(file)
+	}
+	return file
+}
+
+// hiddenGroup counts the hidden files that no page uses.
+func (f *sourceFolder) hiddenGroup() Group {
+	g := Group{Reason: "hidden"}
+	for _, file := range f.reserve.hidden {
+		if _, used := f.byFile[norm.NFC.String(file)]; !used {
+			g.add(file)
+		}
+	}
+	return g
+}

@@ -1,0 +1,155 @@
+package importer
+
+import (
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// maxTableCells bounds the table of a database. A larger one stays a CSV file.
+const maxTableCells = 20_000
+
+func isCSV(file string) bool { return path.Ext(file) == ".csv" }
+
+// addDatabases makes pages of the CSV files of Notion. "Title ID_all.csv" has all rows, and "Title ID.csv" those of a
+// view. An export in HTML has the table in a page already.
+func (f *sourceFolder) addDatabases() error {
+	n := &f.notion
+	n.views = Group{Reason: "view of a database"}
+	var tables []source
+	for _, s := range f.files {
+		if _, id := parseNotionFile(s.file); id != "" && isCSV(s.file) {
+			tables = append(tables, s)
+		}
+	}
+	slices.SortFunc(tables, func(a, b source) int { return strings.Compare(b.file, a.file) }) // "_all" comes first
+	for _, s := range tables {
+		title, id := parseNotionFile(s.file)
+		other := n.byID[id]
+		if other != nil && isHTML(other.file) {
+			continue
+		}
+		rows, err := f.readRows(s.file)
+		if isRefusal(err) {
+			f.warnings = append(f.warnings, fmt.Sprintf("%v. It stays a file, instead of becoming a table", err))
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		if other != nil {
+			if other.columns != nil {
+				n.byFile[s.file] = other
+				n.views.add(s.file)
+				continue
+			}
+			other.columns = rows[0]
+			title += " (table)"
+		}
+		n.add(s.file, id, title).columns = rows[0]
+		f.pages = append(f.pages, source{name: strings.TrimSuffix(s.name, ".csv"), file: s.file})
+	}
+	f.files = slices.DeleteFunc(f.files, func(s source) bool { return n.byFile[s.file] != nil })
+	return nil
+}
+
+// readRows reads a database, with its header. The error is a *refusal if it cannot become a table.
+func (f *sourceFolder) readRows(file string) ([][]string, error) {
+	text, err := f.readMarkdown(file)
+	if err != nil {
+		return nil, err
+	}
+	r := csv.NewReader(strings.NewReader(text))
+	r.Comma = separatorOf(firstLine(text))
+	rows, err := r.ReadAll()
+	switch {
+	case err != nil:
+		return nil, &refusal{file, err}
+	case len(rows) == 0:
+		return nil, &refusal{file, errors.New("it is empty")}
+	case len(rows)*len(rows[0]) > maxTableCells:
+		return nil, &refusal{file, fmt.Errorf("it has more than %d cells", maxTableCells)}
+	}
+	return rows, nil
+}
+
+// separatorOf returns the separator in a header. Spreadsheets choose it by their language.
+func separatorOf(header string) rune {
+	best := ','
+	for _, other := range ";\t" {
+		if strings.Count(header, string(other)) > strings.Count(header, string(best)) {
+			best = other
+		}
+	}
+	return best
+}
+
+// convertDatabase returns the page of a database. The titles of its rows lead to their pages, as long as the
+// page has room for that.
+func (f *sourceFolder) convertDatabase(file string) (string, error) {
+	rows, err := f.readRows(file)
+	if err != nil {
+		return "", err
+	}
+	database := f.notion.byID[f.notion.byFile[file].id]
+	text := f.tableOf(rows, f.notion.children[database])
+	if len(text) > page.MaxText {
+		text = f.tableOf(rows, nil)
+	}
+	if len(text) > page.MaxText {
+		return "", &refusal{file, fmt.Errorf("its table has more than %d bytes; split it", page.MaxText)}
+	}
+	return text, nil
+}
+
+// tableOf writes rows as a table. pages are those of the rows, by the letters of their titles.
+func (f *sourceFolder) tableOf(rows [][]string, pages map[string][]*notionPage) string {
+	var b strings.Builder
+	for i, row := range rows {
+		cells := make([]string, len(row))
+		for column, value := range row {
+			cells[column] = f.cellOf(value)
+		}
+		if i > 0 {
+			cells[0] = f.linkRow(cells[0], row[0], pages[lettersOf(segmentOf(row[0]))])
+		}
+		b.WriteString("| " + strings.Join(cells, " | ") + " |\n")
+		if i == 0 {
+			b.WriteString(strings.Repeat("|---", len(row)) + "|\n")
+		}
+	}
+	return b.String()
+}
+
+// linkRow makes a link of the title of a row, if just one page has it.
+func (f *sourceFolder) linkRow(cell, title string, pages []*notionPage) string {
+	if len(pages) > 1 {
+		pages = slices.DeleteFunc(slices.Clone(pages), func(p *notionPage) bool { return p.title != segmentOf(title) })
+	}
+	if len(pages) != 1 {
+		return cell
+	}
+	words := escapeText(strings.Join(strings.Fields(title), " "))
+	if words == "" {
+		words = pages[0].title
+	}
+	return "[" + words + "](" + addressOf(f.nameOf(pages[0].file)) + ")"
+}
+
+func (f *sourceFolder) cellOf(value string) string {
+	var lines []string
+	for line := range strings.Lines(strings.TrimSpace(value)) {
+		line = strings.TrimSpace(line)
+		if bareAddress.MatchString(line) {
+			lines = append(lines, "<"+line+">")
+		} else {
+			lines = append(lines, f.linkRelations(line, escapeText))
+		}
+	}
+	return strings.Join(lines, "<br>")
+}

@@ -1,0 +1,282 @@
+package importer
+
+import (
+	"bytes"
+	"cmp"
+	"path"
+	"regexp"
+	"strings"
+
+	"github.com/erwik/erwik/wiki/markdown"
+)
+
+// maxTag is the longest tag of a component, in bytes.
+const maxTag = 4 << 10
+
+var (
+	// componentImport matches how a .md file of Docusaurus shows that it is MDX.
+	componentImport = regexp.MustCompile(`^import (\{ *)?([A-Z]\w*)[^\n]* from ['"](@theme/|@site/|\.\.?/)`)
+	statement       = regexp.MustCompile(`^(import\s+(['"{*]|\w+(,|\s+from\s))|export\s+(const|let|var|function|default|async|\{))`)
+	partialImport   = regexp.MustCompile(`import\s+(\w+)[^'"]*\sfrom\s+['"]([^'"]+\.mdx?)['"]`)
+	tagStart        = regexp.MustCompile(`^<(/?)([A-Z][\w.]*|iframe)(\s|/?>)`)
+	endTag          = regexp.MustCompile(`</([A-Z][\w.]*|iframe)\s*>`)
+	tagValue        = regexp.MustCompile(`([\w-]+)=\{?(?:"([^"]*)"|'([^']*)')`)
+)
+
+func isMDX(file string) bool { return strings.EqualFold(path.Ext(file), ".mdx") }
+
+// usesComponents reports whether a Markdown text imports a component, and uses it.
+func usesComponents(text string) (uses bool) {
+	if !strings.Contains(text, "import ") {
+		return false
+	}
+	var code fence
+	tries := 20
+	for line := range strings.Lines(text) {
+		if code.holds(line) || tries == 0 {
+			continue
+		}
+		if found := componentImport.FindStringSubmatch(line); found != nil {
+			uses = uses || strings.Contains(text, "<"+found[2])
+			tries--
+		}
+	}
+	return uses
+}
+
+// mdxPage turns MDX into Markdown. Of a component, it keeps the title, the address and the content.
+type mdxPage struct {
+	rest     string // of the source
+	out      bytes.Buffer
+	find     func(target string) (name string) // of an imported page
+	partials map[string]string                 // pages, by the names of their components
+	closed   map[string]bool                   // components that have an end tag
+	indents  []int                             // of the content of the open components; -1 until it begins
+	dropped  int
+}
+
+// convertMDX returns the Markdown of a page.
+func (f *sourceFolder) convertMDX(p source, text string) string {
+	body := string(markdown.WithoutProperties([]byte(text)))
+	m := &mdxPage{rest: body, partials: map[string]string{}, closed: map[string]bool{}}
+	m.find = func(target string) string { return strings.TrimPrefix(f.byFile[readings(p.file, target)[0]], f.prefix) }
+	for _, found := range endTag.FindAllStringSubmatch(body, -1) {
+		m.closed[found[1]] = true
+	}
+	m.convert()
+	if m.dropped > 0 {
+		f.drop("scripts and components of MDX", p.file, m.dropped)
+	}
+	return text[:len(text)-len(body)] + m.out.String()
+}
+
+func (m *mdxPage) convert() {
+	var code fence
+	afterBlank := true
+	for m.rest != "" {
+		m.dedent()
+		line := firstLine(m.rest)
+		switch {
+		case code.holds(line):
+			m.out.WriteString(m.take(len(line)))
+		case afterBlank && len(m.indents) == 0 && statement.MatchString(line):
+			m.skipStatement()
+			continue
+		default:
+			m.convertLine()
+			m.dropSecondBlank()
+		}
+		afterBlank = strings.TrimSpace(line) == ""
+	}
+}
+
+// dropSecondBlank removes a blank line after another one, as removed tags leave them.
+func (m *mdxPage) dropSecondBlank() {
+	before, ended := bytes.CutSuffix(m.out.Bytes(), []byte("\n"))
+	before = bytes.TrimRight(before, " \t")
+	if ended && bytes.HasSuffix(before, []byte("\n\n")) {
+		m.out.Truncate(len(before))
+	}
+}
+
+func firstLine(text string) string {
+	if end := strings.IndexByte(text, '\n'); end >= 0 {
+		return text[:end+1]
+	}
+	return text
+}
+
+func (m *mdxPage) take(n int) string {
+	taken := m.rest[:n]
+	m.rest = m.rest[n:]
+	return taken
+}
+
+// dedent removes the indent of a component's content, which Markdown would take for code.
+func (m *mdxPage) dedent() {
+	if len(m.indents) == 0 || strings.TrimSpace(firstLine(m.rest)) == "" {
+		return
+	}
+	indent := len(m.rest) - len(strings.TrimLeft(m.rest, " \t"))
+	open := &m.indents[len(m.indents)-1]
+	if *open < 0 {
+		*open = indent
+	}
+	m.take(min(indent, *open))
+}
+
+// skipStatement drops imports or exports, which end at a blank line outside of brackets.
+func (m *mdxPage) skipStatement() {
+	end, depth := 0, 0
+	for line := range strings.Lines(m.rest) {
+		end += len(line)
+		depth += strings.Count(line, "{") + strings.Count(line, "(")
+		depth -= strings.Count(line, "}") + strings.Count(line, ")")
+		if depth <= 0 && strings.TrimSpace(line) == "" {
+			break
+		}
+	}
+	if depth > 0 { // its end is unknown, so it stays visible
+		m.out.WriteString(m.take(end))
+		return
+	}
+	for _, found := range partialImport.FindAllStringSubmatch(m.take(end), -1) {
+		m.partials[found[1]] = m.find(found[2])
+	}
+	m.dropped++
+}
+
+// convertLine converts a line, and the following ones as far as its tags reach.
+func (m *mdxPage) convertLine() {
+	begun := false // the line has words
+	for m.rest != "" {
+		at := strings.IndexAny(m.rest, "\n`<{\\")
+		if at < 0 {
+			at = len(m.rest) - 1
+		}
+		words := m.take(at)
+		begun = begun || strings.TrimSpace(words) != ""
+		m.out.WriteString(words)
+		if tag := m.takeTag(); tag != "" {
+			m.writeTag(tag, !begun && strings.TrimSpace(m.near("\n")) == "")
+			continue
+		}
+		if comment := m.takeComment(); comment != "" {
+			m.out.WriteString("<!--" + comment + "-->")
+			continue
+		}
+		literal := m.take(literalLength(m.rest))
+		m.out.WriteString(literal)
+		if literal == "\n" {
+			return
+		}
+		begun = true
+	}
+}
+
+// takeComment returns the words of a comment at the start of the rest, or "".
+func (m *mdxPage) takeComment() string {
+	if !strings.HasPrefix(m.rest, "{/*") {
+		return ""
+	}
+	words, closed := strings.CutSuffix(m.near("*/}")[len("{/*"):], "*/}")
+	if !closed || words == "" {
+		return ""
+	}
+	m.take(len("{/*" + words + "*/}"))
+	return words
+}
+
+// near returns the rest of the source up to and including a mark, but at most maxTag bytes.
+func (m *mdxPage) near(mark string) string {
+	near := m.rest[:min(len(m.rest), maxTag)]
+	if at := strings.Index(near, mark); at >= 0 {
+		return near[:at+len(mark)]
+	}
+	return near
+}
+
+// literalLength returns the length of the escape, the code or the single byte that begins a text.
+func literalLength(text string) int {
+	if text[0] == '\\' && len(text) > 1 && text[1] != '\n' {
+		return 2
+	}
+	ticks := len(text) - len(strings.TrimLeft(text, "`"))
+	if ticks == 0 {
+		return 1
+	}
+	line := firstLine(text[ticks:min(len(text), ticks+maxTag)])
+	if end := strings.Index(line, text[:ticks]); end >= 0 {
+		return end + 2*ticks
+	}
+	return ticks
+}
+
+// takeTag returns the tag of a component at the start of the rest, or "". A placeholder such as <Name> is none.
+func (m *mdxPage) takeTag() string {
+	near := m.rest[:min(len(m.rest), maxTag)]
+	start := tagStart.FindStringSubmatch(near)
+	if start == nil {
+		return ""
+	}
+	depth, quote := 0, rune(0)
+	for i, c := range near {
+		switch {
+		case c == quote:
+			quote = 0
+		case quote != 0:
+		case depth == 0 && (c == '"' || c == '\''):
+			quote = c
+		case c == '{':
+			depth++
+		case c == '}':
+			depth--
+		case c == '>' && depth == 0 && (near[i-1] == '/' || m.closed[start[2]]):
+			return m.take(i + 1)
+		case c == '>' && depth == 0:
+			return ""
+		}
+	}
+	return ""
+}
+
+// writeTag writes what readers see of a tag. alone means that it has its lines for itself.
+func (m *mdxPage) writeTag(tag string, alone bool) {
+	start := tagStart.FindStringSubmatch(tag)
+	if start[1] == "/" {
+		m.indents = m.indents[:max(0, len(m.indents)-1)]
+		return
+	}
+	empty := strings.HasSuffix(tag, "/>")
+	if !empty {
+		m.indents = append(m.indents, -1)
+	}
+	values := map[string]string{}
+	for _, found := range tagValue.FindAllStringSubmatch(tag, -1) {
+		values[found[1]] = strings.Join(strings.Fields(found[2]+found[3]), " ")
+	}
+	title := escapeText(cmp.Or(values["title"], values["label"], values["summary"], values["alt"], values["value"]))
+	address := cmp.Or(values["src"], values["href"], values["url"], values["to"])
+	shown := ""
+	switch name := m.partials[start[2]]; {
+	case name != "":
+		shown = "![[" + markdown.WikiTarget(name) + "]]"
+	case address != "" && media.MatchString(address):
+		shown = "![" + title + "](<" + address + ">)"
+	case address != "":
+		shown = "[" + cmp.Or(title, escapeText(address)) + "](<" + address + ">)"
+	case title != "":
+		shown = "**" + title + "**"
+	case empty:
+		m.dropped++
+	}
+	switch {
+	case shown == "":
+	case alone:
+		m.out.WriteString(shown + "\n")
+	case empty, strings.HasPrefix(m.rest, "</"):
+		m.out.WriteString(shown)
+	default:
+		m.out.WriteString(shown + " ")
+	}
+}

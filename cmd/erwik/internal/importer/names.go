@@ -1,0 +1,157 @@
+package importer
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// The name of a web page, or of a file of Notion, depends on the other files of its source, and has changed between
+// releases. So the import asks the wiki under which of the possible names it has that file.
+
+// maxRounds bounds the levels of a page tree whose names are recognized.
+const maxRounds = 32
+
+// choice is a name that a file can have.
+type choice struct {
+	name      string
+	exclusive bool // no other file of the source can get it
+}
+
+// naming has the names of the files that have a choice.
+type naming struct {
+	choices map[string][]choice // by file; the first is for a file that is new
+	kept    map[string]string   // by file: the name that it has in the wiki
+	flat    bool                // Confluence's pages were imported without their tree
+}
+
+// choose returns the name of a file: the one that it has in the wiki, or else the first valid choice.
+func (f *sourceFolder) choose(file string, choices []choice) string {
+	var valid []choice
+	for _, c := range choices {
+		_, err := page.ParseName(c.name)
+		if err == nil && !slices.ContainsFunc(valid, func(v choice) bool { return v.name == c.name }) {
+			valid = append(valid, c)
+		}
+	}
+	f.naming.choices[file] = valid
+	if len(valid) == 0 {
+		return choices[len(choices)-1].name // the node says what is wrong with it
+	}
+	return cmp.Or(f.naming.kept[file], valid[0].name)
+}
+
+// nameOf returns the name that a file of the source has in the wiki, or "".
+func (f *sourceFolder) nameOf(file string) string { return f.byFile[norm.NFC.String(file)] }
+
+// assignNames names all files that have a choice.
+func (f *sourceFolder) assignNames() {
+	names := f.nameWebsite()
+	if len(f.notion.pages) > 0 {
+		f.nameNotion(names)
+	}
+	rename := func(list []source, isFile bool) {
+		for i, s := range list {
+			if name, ok := names[s.file]; ok {
+				list[i].name = name
+				f.note(list[i], isFile)
+			}
+			if plain, ok := f.notion.plain[s.file]; ok && (plain != list[i].name || isCSV(s.file)) {
+				f.moved[norm.NFC.String(s.file)] = true
+			}
+		}
+	}
+	rename(f.pages, false)
+	rename(f.files, true)
+	for file, p := range f.notion.byFile {
+		f.note(source{name: names[p.file], file: file}, false)
+	}
+}
+
+// keepNames gives files the names under which they were imported before. The names of their children then
+// change, so it asks again.
+func (im *Import) keepNames(ctx context.Context, node Node) error {
+	f := im.folder
+	exists := map[source]bool{}
+	for range maxRounds {
+		probes, err := im.probeChoices(ctx, node, exists)
+		if err != nil {
+			return err
+		}
+		if !f.keepBest(probes) {
+			break
+		}
+		f.assignNames()
+	}
+	return nil
+}
+
+// probeChoices asks the node how much each file resembles what it has under the possible names. It leaves out the
+// files for which the node has none but the first. exists keeps the answers, by name and sum.
+func (im *Import) probeChoices(ctx context.Context, node Node, exists map[source]bool) ([]*entry, error) {
+	f := im.folder
+	var open []source
+	var questions []*entry
+	for _, s := range slices.Concat(f.pages, f.files) {
+		choices := f.naming.choices[s.file]
+		if len(choices) < 2 || f.naming.kept[s.file] != "" {
+			continue
+		}
+		open = append(open, s)
+		for _, c := range choices[1:] {
+			key := source{name: c.name, sum: s.sum}
+			if _, asked := exists[key]; !asked {
+				questions = append(questions, &entry{source: key, tip: &api.ImportItem{Path: c.name, SHA256: s.sum}})
+			}
+		}
+	}
+	if err := im.submit(ctx, node, questions, true); err != nil {
+		return nil, err
+	}
+	for _, e := range questions {
+		exists[e.source] = e.result.Outcome != api.ImportCreated
+	}
+	var probes []*entry
+	for _, s := range open {
+		choices := f.naming.choices[s.file]
+		if !slices.ContainsFunc(choices[1:], func(c choice) bool { return exists[source{name: c.name, sum: s.sum}] }) {
+			continue
+		}
+		for _, c := range choices {
+			probes = append(probes, &entry{source: source{name: c.name, file: s.file, sum: s.sum}})
+		}
+	}
+	return probes, im.submit(ctx, node, probes, true)
+}
+
+// keepBest gives each name to the file that resembles its page most. It reports whether a name has changed.
+func (f *sourceFolder) keepBest(probes []*entry) (changed bool) {
+	holder := map[string]string{}
+	for _, s := range slices.Concat(f.pages, f.files) {
+		holder[s.name] = s.file
+	}
+	slices.SortStableFunc(probes, func(a, b *entry) int { return b.resemblance() - a.resemblance() })
+	for _, e := range probes {
+		isFree := holder[e.name] == "" || holder[e.name] == e.file
+		if !isFree || f.naming.kept[e.file] != "" || !f.wasNamed(e) {
+			continue
+		}
+		changed = changed || holder[e.name] == ""
+		holder[e.name], f.naming.kept[e.file] = e.file, e.name
+	}
+	return changed
+}
+
+// wasNamed reports whether a probe has found the page or file of an earlier import.
+func (f *sourceFolder) wasNamed(e *entry) bool {
+	if e.result.Outcome == api.ImportCreated {
+		return false
+	}
+	exclusive := slices.Contains(f.naming.choices[e.file], choice{e.name, true})
+	return e.resemblance() >= halfOfWords || exclusive && (e.wasImported() || notionID.MatchString(e.name))
+}
