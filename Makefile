@@ -17,7 +17,7 @@ TOOLS := gcc:build-essential git:git ip:iproute2 tc:iproute2 nft:nftables pgrep:
 	chromium:chromium chromium-headless-shell:chromium-headless-shell \
 	dockerd:docker.io docker:docker.io iptables:iptables docker-compose:docker-compose syncthing:syncthing \
 	curl:curl dig:dnsutils kdig:knot-dnsutils dnsperf:dnsperf wrk:wrk knotd:knot node:nodejs npm:npm \
-	xz:xz-utils bzip2:bzip2 clang:clang wasm-ld:lld jq:jq pebble:pebble update-ca-certificates:ca-certificates
+	xz:xz-utils bzip2:bzip2 pandoc:pandoc clang:clang wasm-ld:lld jq:jq pebble:pebble update-ca-certificates:ca-certificates
 # The same for the benchmarks, by path.
 BENCH_TOOLS := /usr/bin/gunicorn:gunicorn /usr/sbin/nginx:nginx-light /usr/bin/sqlite3:sqlite3 /usr/sbin/php-fpm*:php-fpm /usr/share/dokuwiki:dokuwiki
 # The commit that bench-quick compares the working tree with.

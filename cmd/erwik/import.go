@@ -18,7 +18,7 @@ import (
 type importFlags struct {
 	editFlags
 	data, branch, into           string
-	zipEncoding                  string
+	zipEncoding, files           string
 	dryRun, noHistory, overwrite bool
 }
 
@@ -39,6 +39,10 @@ authors, times, messages, merges, renames and deletions. Attachments come from t
 newest commit. This needs the operator key, so run it on the machine of the node,
 with --data. The same holds for a JSON export of Federated Wiki.
 
+With pandoc on PATH, a dump of MediaWiki (.xml, .xml.gz, .xml.bz2) and the folder of
+a DokuWiki are imported with their history, too, and Word documents (.docx) become
+pages.
+
 Repeating an import changes nothing. A changed source file is merged with later edits
 in the wiki, and deleted pages stay deleted. An unrelated page of the same name becomes
 a conflict that keeps both texts. --dry-run predicts all this.`,
@@ -52,7 +56,8 @@ a conflict that keeps both texts. --dry-run predicts all this.`,
 	c.Flags().StringVar(&f.zipEncoding, "zip-encoding", "", "`ENCODING` of names in a zip archive that are not UTF-8, such as cp850 or gbk (default: a guess)")
 	c.Flags().BoolVar(&f.overwrite, "overwrite", false, "replace the wiki's versions, and restore deleted pages; their history stays")
 	c.Flags().BoolVar(&f.dryRun, "dry-run", false, "show what would be imported, and change nothing")
-	c.Flags().BoolVar(&f.noHistory, "no-history", false, "import only the current files of a git repository")
+	c.Flags().BoolVar(&f.noHistory, "no-history", false, "import only the current files of a git repository, MediaWiki or DokuWiki")
+	c.Flags().StringVar(&f.files, "files", "", "`FOLDER` with the uploads of a MediaWiki (default: images beside the dump)")
 	a.dataFlag(c, &f.data)
 	return c
 }
@@ -60,7 +65,7 @@ a conflict that keeps both texts. --dry-run predicts all this.`,
 // options checks the flags against the kind of the source.
 func (f *importFlags) options(c *cobra.Command, path string) (kind importer.Kind, o importer.Options, err error) {
 	o = importer.Options{Overwrite: f.overwrite || slices.Contains(f.base, "current"), Base: f.base, Branch: f.branch, Author: f.author, Summary: f.summary}
-	o.ZipEncoding = f.zipEncoding
+	o.ZipEncoding, o.Files, o.NoHistory = f.zipEncoding, f.files, f.noHistory
 	if f.into != "" {
 		if o.Into, err = page.ParseName(strings.Trim(f.into, "/")); err != nil {
 			return 0, o, usageError{fmt.Errorf("--into: %w", err)}
@@ -72,7 +77,10 @@ func (f *importFlags) options(c *cobra.Command, path string) (kind importer.Kind
 	if kind == importer.Git && f.noHistory {
 		kind = importer.Folder
 	}
-	if kind == importer.Folder && f.branch != "" {
+	if kind != importer.MediaWiki && f.files != "" {
+		return 0, o, usageError{fmt.Errorf("--files: %s is no dump of MediaWiki", path)}
+	}
+	if kind != importer.Git && kind != importer.Federated && f.branch != "" {
 		return 0, o, usageError{fmt.Errorf("--branch: %s has no git history", path)}
 	}
 	for _, flag := range []string{"author", "message", "base"} {
@@ -83,16 +91,26 @@ func (f *importFlags) options(c *cobra.Command, path string) (kind importer.Kind
 	return kind, o, nil
 }
 
+// checkKey returns the error of the search for the operator key, if the import needs that key.
+func (f *importFlags) checkKey(kind importer.Kind, err error) error {
+	switch {
+	case err == nil, f.dryRun, kind == importer.Folder:
+		return nil
+	case kind == importer.Federated:
+		return err
+	case f.noHistory:
+		return nil
+	}
+	return fmt.Errorf("%w\n  To import only the current files, add --no-history; this needs no operator key", err)
+}
+
 func (a *app) runImport(c *cobra.Command, path string, f *importFlags) error {
 	kind, options, err := f.options(c, path)
 	if err != nil {
 		return err
 	}
-	key, err := a.findKey(c, f.data)
-	if err != nil && kind != importer.Folder && !f.dryRun {
-		if kind == importer.Git {
-			err = fmt.Errorf("%w\n  To import only the current files, add --no-history; this needs no operator key", err)
-		}
+	key, keyErr := a.findKey(c, f.data)
+	if err := f.checkKey(kind, keyErr); err != nil {
 		return err
 	}
 	start, node, bar := time.Now(), &importer.Remote{Operator: a.api(key), Editor: a.api("")}, &stageBar{app: a}
@@ -106,6 +124,11 @@ func (a *app) runImport(c *cobra.Command, path string, f *importFlags) error {
 		return err
 	}
 	defer im.Close()
+	if im.Summary().Engine != "" { // only now is it known what an archive holds
+		if err := f.checkKey(importer.DokuWiki, keyErr); err != nil {
+			return err
+		}
+	}
 	r := importReport{kind: kind}
 	r.result, err = im.Predict(c.Context(), node)
 	r.summary = im.Summary()

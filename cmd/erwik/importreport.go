@@ -66,7 +66,7 @@ func (a *app) printImport(r importReport, took time.Duration) error {
 		}{r.result.Done, r.result.Skipped, r.result.Digest, took.Seconds(), r.details(r.result.Files)})
 	}
 	what := words.Count(r.result.Done, "revision")
-	if r.kind == importer.Folder {
+	if r.kind == importer.Folder && r.summary.Engine == "" {
 		what = words.Count(r.result.Done, "page")
 	}
 	if r.result.Files > 0 {
@@ -83,12 +83,15 @@ func (r importReport) describeSource() string {
 	if r.result.Failed > 0 {
 		failing = fmt.Sprintf(", %d cannot be imported", r.result.Failed)
 	}
-	switch r.kind {
-	case importer.Git:
+	switch {
+	case s.Engine != "":
+		fmt.Fprintf(&b, "%s of %s with %s, %s%s\n",
+			words.Count(s.Pages, "page"), s.Engine, words.Count(s.Revisions, "revision"), words.Count(s.Files, "other file"), failing)
+	case r.kind == importer.Git:
 		b.WriteString(describeHistory(s.Git, s.Files))
-	case importer.Federated:
+	case r.kind == importer.Federated:
 		fmt.Fprintf(&b, "%s of Federated Wiki with %s%s\n", words.Count(s.Pages, "page"), words.Count(s.Revisions, "revision"), failing)
-	case importer.Folder:
+	default:
 		fmt.Fprintf(&b, "%s, %s%s\n", words.Count(s.Pages, "page"), words.Count(s.Files, "other file"), failing)
 	}
 	files := func(g importer.Group) string {

@@ -172,7 +172,7 @@ func refuseMediaWiki(name string, file io.Reader) error {
 		return fmt.Errorf("read %s: %w", name, err)
 	}
 	if bytes.Contains(start, []byte("<mediawiki")) {
-		return &refusal{name, errors.New("this is a dump of MediaWiki; convert the text of its pages to Markdown first, for example with pandoc --from mediawiki --to gfm")}
+		return &refusal{name, errors.New("this is a dump of MediaWiki; import that file by itself")}
 	}
 	return nil
 }

@@ -161,7 +161,7 @@ func isRefusal(err error) bool {
 }
 
 // openFolder lists the files of a folder, an archive or a single file.
-func (im *Import) openFolder(path string) error {
+func (im *Import) openFolder(ctx context.Context, path string) error {
 	t, err := openTree(path, im.options.ZipEncoding)
 	if err != nil {
 		return err
@@ -169,6 +169,9 @@ func (im *Import) openFolder(path string) error {
 	im.closer = t
 	f := im.folder
 	f.useTree(t)
+	if t.only == "" && isDokuWiki(t.FS) {
+		return im.openDokuWiki(ctx, t.FS)
+	}
 	f.web = newWebsite()
 	files, err := f.list()
 	if err != nil {
@@ -188,7 +191,7 @@ func (im *Import) openFolder(path string) error {
 		return errors.New("the folder is empty")
 	}
 	f.assignNames()
-	return nil
+	return im.addDocuments(ctx)
 }
 
 // useTree makes the import read its files from a tree.

@@ -40,7 +40,7 @@ func (im *Import) sendHistory(ctx context.Context, node Node, result *Result) er
 	}
 	wanted := map[string]bool{}
 	for _, e := range filter(im.entries, func(e *entry) bool { return e.tip != nil && e.tip.First != "" }) {
-		wanted[e.name] = e.result.Outcome != api.ImportKeptDeleted && e.result.Path == e.name
+		wanted[e.name] = e.takesHistory()
 		e.streamed = wanted[e.name] && e.result.Outcome != api.ImportOverwritten
 	}
 	reader, writer := io.Pipe()

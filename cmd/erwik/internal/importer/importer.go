@@ -31,6 +31,8 @@ type Node interface {
 	Stream(ctx context.Context, revisions io.Reader) (io.ReadCloser, error)
 	// Names lists the pages and files whose names begin with prefix.
 	Names(ctx context.Context, prefix string) ([]string, error)
+	// LastSource returns the source of the newest revision of a page whose source begins with prefix, or "".
+	LastSource(ctx context.Context, name, prefix string) (string, error)
 }
 
 // Options configure an import. Only Progress is required.
@@ -40,6 +42,8 @@ type Options struct {
 	Base            []string // commits from which the source is derived
 	Branch          string
 	ZipEncoding     string         // of the names in an archive that are not UTF-8; guessed if empty
+	Files           string         // the folder with the uploads of a MediaWiki
+	NoHistory       bool           // of another engine, only the current texts count
 	Author, Summary string         // where the source names none
 	Secrets         secret.Digests // of the node's files that must stay out
 	Progress        func(stage string, done, total int)
@@ -53,9 +57,12 @@ const (
 	Folder Kind = iota // also a zip archive, or a single page
 	Git
 	Federated
+	MediaWiki
+	DokuWiki
 )
 
-const sourceHint = "SOURCE is a folder, a zip archive, a Markdown or HTML file, a git repository or a git bundle"
+const sourceHint = "SOURCE is a folder, a zip archive, a Markdown, HTML or Word file, a dump of MediaWiki, " +
+	"a git repository or a git bundle"
 
 // Detect returns the kind of the source at a path.
 func Detect(path string) (Kind, error) {
@@ -63,9 +70,13 @@ func Detect(path string) (Kind, error) {
 	switch {
 	case err != nil:
 		return 0, fmt.Errorf("import: %w. %s", err, sourceHint)
+	case info.IsDir() && isDokuWiki(os.DirFS(path)): // also in a repository, whose other files are not for readers
+		return DokuWiki, nil
+	case !info.IsDir() && isMediaWiki(path):
+		return MediaWiki, nil
 	case info.IsDir() && gitsource.IsRepository(path):
 		return Git, nil
-	case info.IsDir(), isArchive(path), page.IsPageFile(filepath.Base(path)), isMDX(path), isHTML(path):
+	case info.IsDir(), isArchive(path), page.IsPageFile(filepath.Base(path)), isMDX(path), isHTML(path), isWord(path):
 		return Folder, nil
 	case strings.EqualFold(filepath.Ext(path), ".json"):
 		return Federated, nil
@@ -75,9 +86,6 @@ func Detect(path string) (Kind, error) {
 		return 0, fmt.Errorf("import: %w", err)
 	}
 	defer f.Close()
-	if err := refuseMediaWiki(path, f); err != nil {
-		return 0, fmt.Errorf("import: %w", err)
-	}
 	start := make([]byte, 32)
 	if n, _ := f.ReadAt(start, 0); !gitsource.IsBundle(start[:n]) {
 		return 0, fmt.Errorf("import: %s is not a git bundle. %s", path, sourceHint)
@@ -92,6 +100,7 @@ type Import struct {
 	folder  *sourceFolder
 	history history
 	git     *gitsource.Report
+	engine  *engine  // nil for other kinds
 	entries []*entry // set by Predict
 	closer  io.Closer
 }
@@ -108,8 +117,10 @@ func Open(ctx context.Context, path string, kind Kind, o Options) (*Import, erro
 	im := &Import{options: o, folder: newSourceFolder(path, o.Into), request: api.ImportOptions{Source: location, Base: o.Base, Overwrite: o.Overwrite}}
 	im.folder.secrets = o.Secrets
 	switch kind {
-	case Folder:
-		err = im.openFolder(path)
+	case Folder, DokuWiki:
+		err = im.openFolder(ctx, path)
+	case MediaWiki:
+		err = im.openMediaWiki(ctx, path)
 	case Git:
 		err = im.openGit(ctx, path)
 	case Federated:
@@ -126,7 +137,7 @@ func Open(ctx context.Context, path string, kind Kind, o Options) (*Import, erro
 
 // Close releases the source.
 func (im *Import) Close() error {
-	err := im.folder.reserve.Close()
+	err := errors.Join(im.folder.reserve.Close(), im.engine.close())
 	if im.closer != nil {
 		err = errors.Join(err, im.closer.Close())
 	}

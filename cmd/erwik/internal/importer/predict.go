@@ -32,6 +32,9 @@ func (im *Import) Predict(ctx context.Context, node Node) (*Result, error) {
 	if err := im.submit(ctx, node, im.entries, true); err != nil {
 		return nil, err
 	}
+	if err := im.continueHistories(ctx, node); err != nil {
+		return nil, err
+	}
 	if err := im.spareOtherSource(ctx, node); err != nil {
 		return nil, err
 	}
@@ -50,7 +53,7 @@ func (im *Import) Predict(ctx context.Context, node Node) (*Result, error) {
 
 // spareOtherSource predicts again if the earlier imports from this path were of another source.
 func (im *Import) spareOtherSource(ctx context.Context, node Node) error {
-	if im.history.each != nil || len(im.request.Base) > 0 || !isAnotherSource(im.entries) {
+	if im.history.each != nil || im.engine.hasLineages() || len(im.request.Base) > 0 || !isAnotherSource(im.entries) {
 		return nil
 	}
 	if !slices.ContainsFunc(im.entries, (*entry).replaces) {

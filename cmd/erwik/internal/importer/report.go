@@ -32,6 +32,7 @@ func (g *Group) add(file string) {
 type Summary struct {
 	Pages, Files, Revisions int
 	Git                     *gitsource.Report // nil for other kinds
+	Engine                  string            // such as "MediaWiki", or empty
 	Refused                 []error           // files that the wiki cannot store
 	Renamed                 Group
 	Borrowed                Group   // files from beside the source
@@ -48,6 +49,7 @@ func (im *Import) Summary() Summary {
 		Renamed: f.renamedGroup(), Borrowed: f.reserve.taken, Missing: groupOf("missing pictures", f.missing),
 		Skipped: []Group{f.hiddenGroup(), f.temporary, f.links, f.web.layout, f.notion.views},
 	}
+	im.engine.describe(&s)
 	s.Skipped = slices.DeleteFunc(s.Skipped, func(g Group) bool { return g.Files == 0 })
 	for _, r := range f.refused {
 		s.Refused = append(s.Refused, r)

@@ -31,7 +31,7 @@ func filter(entries []*entry, keep func(*entry) bool) []*entry {
 // Run imports the source, after a successful Predict.
 func (im *Import) Run(ctx context.Context, node Node) (*Result, error) {
 	r := im.newResult()
-	if err := im.sendHistory(ctx, node, r); err != nil {
+	if err := im.sendRevisions(ctx, node, r); err != nil {
 		return nil, err
 	}
 	// After an interruption, the new pages would make another source look like the earlier one.
@@ -73,7 +73,9 @@ func (im *Import) save(ctx context.Context, node Node, entries []*entry) error {
 func (im *Import) item(ctx context.Context, e *entry) (item api.ImportItem, err error) {
 	switch {
 	case e.tip != nil:
-		return *e.tip, nil
+		item, err = im.engine.withText(*e.tip)
+		e.telling = isTelling(item.Text)
+		return item, err
 	case e.sum != "":
 		item = api.ImportItem{Path: e.name, SHA256: e.sum}
 	default:

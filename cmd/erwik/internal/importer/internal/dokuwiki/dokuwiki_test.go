@@ -1,0 +1,158 @@
+package dokuwiki
+
+import (
+	"bytes"
+	"compress/gzip"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/draft"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/oldwiki"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/oldwiki/oldwikitest"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// folderOf returns files from pairs of a name and a text, which is compressed if the name says so.
+func folderOf(pairs ...string) fstest.MapFS {
+	files := fstest.MapFS{}
+	for pair := range slices.Chunk(pairs, 2) {
+		content := []byte(pair[1])
+		if strings.HasSuffix(pair[0], ".gz") {
+			var b bytes.Buffer
+			z := gzip.NewWriter(&b)
+			io.WriteString(z, pair[1])
+			z.Close()
+			content = b.Bytes()
+		}
+		files[pair[0]] = &fstest.MapFile{Data: content}
+	}
+	return files
+}
+
+func read(t *testing.T, files fstest.MapFS) *oldwikitest.Wiki {
+	t.Helper()
+	w := oldwikitest.New(t, "")
+	if err := Read(t.Context(), files, ".", w.Wiki, func(int, int) {}); err != nil {
+		t.Fatal(err)
+	}
+	return w
+}
+
+func want(t *testing.T, got, want string) {
+	t.Helper()
+	if got, want = strings.TrimSpace(got), strings.TrimSpace(want); got != want {
+		t.Errorf("got:\n%s\nwant:\n%s", got, want)
+	}
+}
+
+func TestFind(t *testing.T) {
+	for names, wanted := range map[string]string{
+		"pages/a.txt meta/a.changes":                   ".",
+		"doku.php data/pages/a/b.txt data/media/a.png": "data",
+		"w/doku.php w/data/pages/a.txt w/data/attic/a": "w/data",
+		"pages/a.md pages/b.txt media/a.png":           "",
+		"pages/a.txt":                                  "",
+		"notes.md old/pages/a.txt old/meta/a.changes":  "",
+	} {
+		files := fstest.MapFS{}
+		for name := range strings.FieldsSeq(names) {
+			files[name] = &fstest.MapFile{}
+		}
+		if got, _ := Find(files); got != wanted {
+			t.Errorf("%s: got %q, want %q", names, got, wanted)
+		}
+	}
+}
+
+func TestHistory(t *testing.T) {
+	files := folderOf(
+		"pages/club/a.txt", "three", "attic/club/a.100.txt.gz", "one", "attic/club/a.200.txt", "two",
+		"attic/club/a.300.txt.gz", "three", "attic/club/a.250.txt.bz2", "damaged",
+		"meta/club/a.changes", "100\t192.0.2.7\tC\tclub:a\tann\tcreated\t\n200\t192.0.2.8\tE\tclub:a\t\t\t\r\n300\t::1\te\tclub:a\tbob\ttypo\n",
+		"pages/old.txt", "new", "attic/old.100.txt.gz", "old", "meta/old.changes", "100\t::1\tC\told\tann\t\n200\t::1\tE\told\tbob\t\n",
+		"pages/outside.txt", "by hand", "attic/outside.100.txt.gz", "first",
+		"pages/latin.txt", "M\xf6we", "attic/gone.100.txt.gz", "secret",
+		"media/club/m%C3%B6we.png", "", "media/.htaccess", "", "media_attic/x.1.png", "", "index/page.idx", "")
+	w := read(t, files)
+	pages := w.Histories(t)
+	want(t, oldwikitest.Log(pages["club/a"]), "100 ann (created): one\n200 anonymous (): two\n300 bob (typo): three")
+	want(t, oldwikitest.Log(pages["old"]), "100 ann (): old\n200 bob (): new")
+	want(t, oldwikitest.Log(pages["outside"]), "100  (): first\n101  (): by hand")
+	want(t, pages["latin"][0].Text, "Möwe")
+	want(t, w.Lines(), `
+club:a drops 1 revisions that cannot be read
+gone is skipped: deleted page
+pages/latin.txt drops 1 encodings other than UTF-8, which were read as Windows-1252`)
+	if !slices.Equal(w.Files, []oldwiki.File{{Name: "club/möwe.png", Path: "media/club/m%C3%B6we.png"}}) {
+		t.Errorf("files: %v", w.Files)
+	}
+}
+
+// examples are markup in the namespace "club" and its Markdown, in which ´ stands for a backtick.
+var examples = [][2]string{
+	{"====== A //b ======\ntext\n===== C ==\n**bold** //slanted// ''code''", "# A //b\n\ntext\n\n## C\n\n**bold** *slanted* ´code´"},
+	{"text\n   * one\\\\\n\t\t*two\n  * three\n  - four\nafter", "text\n\n- one\n  - two\n- three\n\n1. four\n\nafter"},
+	{"[[Grüße & Möwen]] [[:Start|top]] [[..:start#A_b]]", "[Grüße & Möwen](/club/gruesse_moewen) [[start|top]] [[start#A b|A_b]]"},
+	{"[[boats:]] [[.sub:New Page]] [[:中文]]", "[[boats/boats|boats]] [[club/sub/new_page|New Page]] [[中文]]"},
+	{"[[wp>Sea gull]] [[ann@example.org]] [[own>x|y]]", "[Sea gull](https://en.wikipedia.org/wiki/Sea_gull) [ann@example.org](mailto:ann@example.org) y ´own>x´"},
+	{"See http://example.org/a__b, and //this//.", "See [http://example.org/a\\_\\_b](http://example.org/a__b), and *this*."},
+	{"{{ Map.PNG?200x100 |The map}} {{:plan.pdf}} [[start|{{map.png}}]]", "![The map|200](/club/map.png) [plan.pdf](/plan.pdf) [![map.png](/club/map.png)](/club/start)"},
+	{"a((see [[:start]])) %%**b**%% <nowiki>[[c]]</nowiki>", "a[^1] \\*\\*b\\*\\* \\[\\[c]]\n\n[^1]: see [[start]]"},
+	{"run\n  if [[ a ]]\n    b\n<code bash x.sh>\n  * c\n</code>", "run\n\n´´´\nif [[ a ]]\n  b\n´´´\n\n´x.sh´\n\n´´´bash\n  * c\n´´´"},
+	{"<box red|Hint>a** b **c</box>", "> Hint\n>\n> a **b** c"},
+	{"> one\n> two\n>> three", "> one\n>\n> two\n>\n> > three"},
+	{"{{tag>boats sea}}{{page>other}} ~~NOTOC~~", "---\ntags: [\"boats\", \"sea\"]\n---\n\n´{{page>other}}´"},
+	{"text\n^ A ^ B ^\n| [[:start|s]] | **b** | \n", "text\n\n| A | B |\n|---|---|\n| [[start\\|s]] | **b** |"},
+	{
+		"| wide ||\n| a | b |\n| ::: | c |",
+		"<table>\n<tr>\n<td colspan=\"2\">wide</td>\n</tr>\n" +
+			"<tr>\n<td rowspan=\"2\">a</td>\n<td>b</td>\n</tr>\n<tr>\n<td>c</td>\n</tr>\n</table>",
+	},
+}
+
+func TestMarkup(t *testing.T) {
+	pairs := []string{
+		"pages/start.txt", "", "pages/club/gruesse_moewen.txt", "", "pages/boats/boats.txt", "",
+		"pages/%E4%B8%AD%E6%96%87.txt", "", "media/club/map.png", "",
+	}
+	for i, example := range examples {
+		pairs = append(pairs, fmt.Sprintf("pages/club/%d.txt", i), example[0])
+	}
+	pages := read(t, folderOf(pairs...)).Histories(t)
+	for i, example := range examples {
+		want(t, pages[fmt.Sprint("club/", i)][0].Text, strings.ReplaceAll(example[1], "´", "`"))
+	}
+}
+
+func FuzzMarkup(f *testing.F) {
+	for _, example := range examples {
+		f.Add(example[0])
+	}
+	site := newSite(oldwikitest.New(f, "").Wiki)
+	f.Fuzz(func(t *testing.T, text string) {
+		d := draft.New(func(markup string) (string, error) { return markup, nil })
+		converted, err := d.Markdown(site.convert(d, &oldwiki.Page{Title: "a:b"}, draft.Clean(text)))
+		if err == nil && page.CheckText([]byte(converted)) != nil {
+			t.Errorf("%q is no page", converted)
+		}
+	})
+}
+
+func FuzzChanges(f *testing.F) {
+	f.Add("100\t192.0.2.7\tC\ta\tann\tcreated\t\n200\t::1\tD\ta\n", "a.100.txt")
+	f.Fuzz(func(t *testing.T, log, old string) {
+		w := oldwikitest.New(t, "")
+		files := folderOf("pages/a.txt", "now", "meta/a.changes", log, "attic/a.100.txt", old)
+		if err := Read(t.Context(), files, ".", w.Wiki, func(int, int) {}); err != nil {
+			return
+		}
+		revisions, err := w.Revisions(w.Pages[0])
+		if err != nil || revisions[len(revisions)-1].Text.Size != int64(len("now")) || len(w.Pages[0].ID(revisions[0])) != 64 {
+			t.Errorf("revisions %v, %v", revisions, err)
+		}
+	})
+}

@@ -1,0 +1,103 @@
+package dokuwiki
+
+import (
+	"cmp"
+	"html"
+	"net/url"
+	"path"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/draft"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// otherWikis are the prefixes of links to other sites that DokuWiki knows from the start.
+var otherWikis = map[string]string{
+	"wp": "https://en.wikipedia.org/wiki/", "wpde": "https://de.wikipedia.org/wiki/", "wpfr": "https://fr.wikipedia.org/wiki/",
+	"wpes": "https://es.wikipedia.org/wiki/", "wppl": "https://pl.wikipedia.org/wiki/", "wpjp": "https://ja.wikipedia.org/wiki/",
+	"wpru": "https://ru.wikipedia.org/wiki/", "wpmeta": "https://meta.wikimedia.org/wiki/", "doku": "https://www.dokuwiki.org/",
+	"rfc": "https://www.rfc-editor.org/rfc/rfc", "phpfn": "https://www.php.net/", "tel": "tel:",
+}
+
+var (
+	externalTarget = regexp.MustCompile(`(?i)^(?:[a-z0-9.+-]+://|mailto:)`)
+	mailAddress    = regexp.MustCompile(`^[^\s@:]+@[\w.-]+\.\w+$`)
+	prefixed       = regexp.MustCompile(`(?s)^([\w.-]+)>(.*)`)
+	pictureLabel   = regexp.MustCompile(`^\{\{([^}]+)\}\}$`)
+	mediaWidth     = regexp.MustCompile(`\d+`)
+)
+
+// link returns the HTML for what stands between [[ and ]].
+func (c *conversion) link(inside string) string {
+	target, label, _ := strings.Cut(inside, "|")
+	target, label = strings.TrimSpace(target), strings.TrimSpace(label)
+	if picture := pictureLabel.FindStringSubmatch(label); picture != nil {
+		label = c.embed(picture[1])
+	} else {
+		label = html.EscapeString(label)
+	}
+	other := prefixed.FindStringSubmatch(target)
+	switch {
+	case externalTarget.MatchString(target):
+		return draft.Link(strings.ReplaceAll(target, " ", "%20"), cmp.Or(label, html.EscapeString(target)))
+	case mailAddress.MatchString(target):
+		return draft.Link("mailto:"+target, cmp.Or(label, html.EscapeString(target)))
+	case other != nil && otherWikis[strings.ToLower(other[1])] != "":
+		address := otherWikis[strings.ToLower(other[1])] + strings.ReplaceAll(other[2], " ", "_")
+		return draft.Link(address, cmp.Or(label, html.EscapeString(other[2])))
+	case other != nil && other[1] == "user":
+		target = ":user:" + other[2]
+	case other != nil, strings.HasPrefix(target, `\\`): // a prefix of this wiki's own, or a share of Windows
+		return strings.TrimSpace(label + " " + c.d.Code(target))
+	}
+	id, heading, _ := strings.Cut(target, "#")
+	id, _, _ = strings.Cut(id, "?")
+	name := c.pageName(c.id, cmp.Or(id, ":"+c.id))
+	shown := strings.TrimRight(id, ":")
+	shown = cmp.Or(heading, shown[strings.LastIndexByte(shown, ':')+1:], path.Base(name))
+	return c.d.PageLink(name, strings.ReplaceAll(heading, "_", " "), cmp.Or(label, html.EscapeString(shown)))
+}
+
+// embed returns the HTML for what stands between {{ and }}.
+func (c *conversion) embed(inside string) string {
+	target, label, _ := strings.Cut(inside, "|")
+	target, label = strings.TrimSpace(target), strings.TrimSpace(label)
+	if plugin := prefixed.FindStringSubmatch(target); plugin != nil && plugin[1] == "tag" {
+		for tag := range strings.FieldsSeq(plugin[2]) {
+			c.d.Tag(strings.Trim(tag, `"`))
+		}
+		return ""
+	}
+	options := ""
+	if at := strings.LastIndexByte(target, '?'); at >= 0 {
+		target, options = target[:at], target[at+1:]
+	}
+	width, _ := strconv.Atoi(mediaWidth.FindString(options)) // 0 without one
+	shows := page.FileName(target).IsImage() && !strings.Contains(options, "linkonly")
+	switch external := externalTarget.MatchString(target); {
+	case external && shows:
+		return c.d.RemotePicture(target, cmp.Or(label, path.Base(target)), width)
+	case external:
+		return draft.Link(withQuery(target, options), html.EscapeString(cmp.Or(label, target)))
+	case strings.ContainsAny(target, ">\n") || path.Ext(target) == "":
+		return c.plugin("{{" + inside + "}}")
+	}
+	name, exists := c.mediaName(c.id, target)
+	if !exists {
+		c.d.Changes[draft.MissingFiles]++
+	}
+	if shows {
+		return c.d.Picture(name, label, width)
+	}
+	return c.d.FileLink(name, html.EscapeString(cmp.Or(label, path.Base(name))))
+}
+
+// withQuery puts back what looked like DokuWiki's options, but belongs to the address.
+func withQuery(address, options string) string {
+	if _, err := url.ParseQuery(options); err != nil || !strings.Contains(options, "=") {
+		return address
+	}
+	return address + "?" + options
+}

@@ -1,0 +1,176 @@
+package draft
+
+import (
+	"fmt"
+	"html"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// Text returns a token for words in which no markup counts.
+func (d *Draft) Text(text string) string {
+	return d.Inline(html.EscapeString(d.Plain(text)), text)
+}
+
+// Code returns a token for code within a line.
+func (d *Draft) Code(code string) string {
+	return d.Inline("<code>"+html.EscapeString(d.Plain(code))+"</code>", code)
+}
+
+var languageName = regexp.MustCompile(`^\w[\w+#-]*$`)
+
+// CodeBlock returns a token for lines of code. The language may be empty.
+func (d *Draft) CodeBlock(language, code string) string {
+	code = strings.TrimRight(strings.TrimLeft(d.Plain(code), "\n"), " \t\n")
+	if code == "" {
+		return d.Block("", "")
+	}
+	class := ""
+	if languageName.MatchString(language) {
+		class = ` class="language-` + strings.ToLower(language) + `"`
+	}
+	return d.Block("<pre><code"+class+">"+html.EscapeString(code)+"</code></pre>", code)
+}
+
+// Math returns a token for a formula in TeX.
+func (d *Draft) Math(tex string, display bool) string {
+	tex = strings.Join(strings.Fields(tex), " ")
+	if tex == "" {
+		return ""
+	}
+	mark := "$"
+	if display {
+		mark = "$$"
+	}
+	return d.Inline(Verbatim(mark+tex+mark), tex)
+}
+
+// target is a page, or a file whose name begins with [page.FilesFolder].
+type target struct{ name, heading string }
+
+// address returns a placeholder for HTML, which Markdown resolves.
+func (d *Draft) address(t target) string {
+	d.targets = append(d.targets, t)
+	address := fmt.Sprintf("%s%d", targetScheme, len(d.targets)-1)
+	if t.heading != "" {
+		address += "#heading"
+	}
+	return address
+}
+
+// Link returns the HTML of a link to another site. Like all labels, this one is HTML.
+// An address that pages do not allow stays visible.
+func Link(url, label string) string {
+	written := html.EscapeString(url)
+	switch {
+	case allowedAddress.MatchString(url):
+		return `<a href="` + written + `">` + label + "</a>"
+	case label == written:
+		return label
+	}
+	return label + " (" + written + ")"
+}
+
+var allowedAddress = regexp.MustCompile(`(?i)^(?:(?:https?|ftps?|sftp|ssh|smb)://|mailto:|tel:|` + targetScheme + `)`)
+
+// LocalLink returns the HTML of a link to a path of the wiki that is neither a page nor a file.
+func LocalLink(path, label string) string {
+	return Verbatim("[") + label + Verbatim("]("+path+")")
+}
+
+// PageLink returns the HTML of a link to a page, which need not exist. The heading may be empty.
+func (d *Draft) PageLink(name, heading, label string) string {
+	return Link(d.address(target{name, strings.TrimSpace(heading)}), label)
+}
+
+// FileLink returns the HTML of a link to an attachment, which need not exist.
+func (d *Draft) FileLink(name, label string) string {
+	return Link(d.address(target{name: page.FilesFolder + name}), label)
+}
+
+// Picture returns the HTML that shows an attachment. A width of 0 is the picture's own.
+func (d *Draft) Picture(name, words string, width int) string {
+	if strings.TrimSpace(words) == "" {
+		words = path.Base(name)
+	}
+	return d.RemotePicture(d.address(target{name: page.FilesFolder + name}), words, width)
+}
+
+// RemotePicture is like Picture, for a URL.
+func (d *Draft) RemotePicture(url, words string, width int) string {
+	words = strings.Join(strings.FieldsFunc(d.Plain(words), func(r rune) bool {
+		return unicode.IsSpace(r) || strings.ContainsRune("\"<>[]\\|`*$", r)
+	}), " ")
+	if 0 < width && width < 10_000 {
+		words += fmt.Sprintf("|%d", width)
+	}
+	return `<img src="` + html.EscapeString(url) + `" alt="` + Verbatim(words) + `">`
+}
+
+// NewNote reserves a footnote, and returns its number.
+func (d *Draft) NewNote() int {
+	d.notes = append(d.notes, "")
+	return len(d.notes)
+}
+
+// SetNote gives a footnote its line of HTML.
+func (d *Draft) SetNote(number int, html string) { d.notes[number-1] = html }
+
+// NoteMark returns a token that refers to a footnote.
+func (d *Draft) NoteMark(number int, source string) string {
+	return d.Inline(Verbatim(fmt.Sprintf("[^%d]", number)), source)
+}
+
+// TagOf returns the tag for a category or a keyword, which is one word.
+func TagOf(words string) string {
+	return strings.Join(strings.FieldsFunc(words, func(r rune) bool {
+		return unicode.IsSpace(r) || r == ',' || r == '#' || r == '_'
+	}), "-")
+}
+
+// Tag gives the page the tag for a category or a keyword.
+func (d *Draft) Tag(words string) {
+	tag := TagOf(d.Plain(words))
+	if tag != "" && !slices.Contains(d.tags, tag) {
+		d.tags = append(d.tags, tag)
+	}
+}
+
+// Cell is a cell of a table.
+type Cell struct {
+	HTML          string
+	Header        bool
+	Columns, Rows int // that it spans; 0 means 1
+}
+
+// Table returns the HTML of a table.
+func Table(caption string, rows [][]*Cell) string {
+	var b strings.Builder
+	b.WriteString(caption + "<table>")
+	for _, row := range rows {
+		if len(row) == 0 {
+			continue
+		}
+		b.WriteString("<tr>")
+		for _, cell := range row {
+			tag, spans := "td", ""
+			if cell.Header {
+				tag = "th"
+			}
+			if cell.Columns > 1 {
+				spans += fmt.Sprintf(` colspan="%d"`, cell.Columns)
+			}
+			if cell.Rows > 1 {
+				spans += fmt.Sprintf(` rowspan="%d"`, cell.Rows)
+			}
+			fmt.Fprintf(&b, "<%s%s>%s</%s>", tag, spans, cell.HTML, tag)
+		}
+		b.WriteString("</tr>")
+	}
+	return b.String() + "</table>"
+}

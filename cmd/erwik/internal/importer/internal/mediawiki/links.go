@@ -1,0 +1,178 @@
+package mediawiki
+
+import (
+	"cmp"
+	"html"
+	"net/url"
+	"path"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/draft"
+	"github.com/erwik/erwik/wiki/markdown"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// otherWikis are the common prefixes of links to other sites. A dump does not list them.
+var otherWikis = map[string]string{
+	"w": "https://en.wikipedia.org/wiki/", "wikipedia": "https://en.wikipedia.org/wiki/",
+	"wikt": "https://en.wiktionary.org/wiki/", "wiktionary": "https://en.wiktionary.org/wiki/",
+	"commons": "https://commons.wikimedia.org/wiki/", "mw": "https://www.mediawiki.org/wiki/",
+	"m": "https://meta.wikimedia.org/wiki/", "meta": "https://meta.wikimedia.org/wiki/",
+	"metawikimedia": "https://meta.wikimedia.org/wiki/", "mediawikiwiki": "https://www.mediawiki.org/wiki/",
+}
+
+var externalTarget = regexp.MustCompile(`(?i)^\s*(?:[a-z]+://|mailto:)`)
+
+// bracketedURL matches an external link, with its address and its label as groups.
+var bracketedURL = regexp.MustCompile(`(?i)\[((?:(?:https?|ftps?|sftp|ssh|git|svn|ircs?|news)://|mailto:|tel:)[^\s\[\]<>"]+)([^\]\n]*)\]`)
+
+func (c *conversion) externalLink(source string) string {
+	found := bracketedURL.FindStringSubmatch(source)
+	address := draft.Unescape(c.d.Plain(found[1]))
+	label := cmp.Or(c.line(found[2]), html.EscapeString(address))
+	return c.d.Inline(draft.Link(address, label), source)
+}
+
+// internalLink replaces what stands between [[ and ]].
+func (c *conversion) internalLink(inside string) string {
+	source := "[[" + inside + "]]"
+	written, label, _ := strings.Cut(inside, "|")
+	if externalTarget.MatchString(written) { // an external link in brackets
+		return c.d.Inline("[", "[") + "[" + inside + "]" + c.d.Inline("]", "]")
+	}
+	written = strings.TrimSpace(c.d.Plain(written))
+	if strings.Trim(written, ":#_ ") == "" || strings.ContainsAny(written, "\n[]{}<>") {
+		return c.d.Text("[[") + inside + c.d.Text("]]")
+	}
+	l := c.link(c.absolute(written))
+	embeds := !strings.HasPrefix(written, ":")
+	switch {
+	case embeds && l.namespace == nsCategory:
+		c.d.Tag(l.text)
+		return ""
+	case embeds && (l.namespace == nsFile || c.isPicture(l.title)):
+		return c.d.Inline(c.file(c.fileTitle(written), strings.Split(label, "|")), source)
+	}
+	words := html.EscapeString(draft.Unescape(strings.TrimPrefix(written, ":")))
+	if strings.TrimSpace(label) != "" {
+		words = c.line(label)
+	}
+	return c.d.Inline(c.pageLink(l, words), source)
+}
+
+// absolute resolves a link to a subpage, or to a page beside this one.
+func (c *conversion) absolute(written string) string {
+	relative := strings.HasPrefix(written, "/") || strings.HasPrefix(written, "../")
+	if !relative || c.pages[c.link(written).title] != nil {
+		return written
+	}
+	full := path.Join(c.page.text, written)
+	if c.page.namespace == nsMain {
+		return full
+	}
+	return c.folders[c.page.namespace] + ":" + full
+}
+
+// isPicture recognizes a file by its ending, because a dump does not list the other names of its namespace.
+func (c *conversion) isPicture(t title) bool {
+	return t.namespace == nsMain && c.pages[t] == nil && strings.Contains(t.text, ":") && page.FileName(t.text).IsImage()
+}
+
+// fileTitle returns the title of a file, with or without a namespace.
+func (c *conversion) fileTitle(written string) title {
+	if _, name, found := strings.Cut(strings.TrimLeft(written, ": "), ":"); found {
+		written = name
+	}
+	return c.link(canonical[nsFile] + ":" + written).title
+}
+
+// pageLink returns the HTML of a link.
+func (c *conversion) pageLink(l link, label string) string {
+	if l.text == "" {
+		l.title = c.page
+	}
+	l = c.follow(l)
+	prefix, rest, _ := strings.Cut(l.text, ":")
+	other := otherWikis[strings.ToLower(prefix)]
+	switch {
+	case l.namespace == nsMedia, l.namespace == nsFile && c.pages[l.title] == nil:
+		return c.d.FileLink(c.fileName(l.title), label)
+	case c.pages[l.title] != nil:
+		return c.d.PageLink(c.pages[l.title].Name, l.heading, label)
+	case l.namespace == nsCategory:
+		return draft.LocalLink(markdown.TagURL(draft.TagOf(l.text)), label)
+	case l.namespace == nsSpecial:
+		c.d.Changes[lostSpecials]++
+		return label
+	case l.namespace == nsMain && other != "" && rest != "":
+		address := url.URL{Path: "/" + strings.ReplaceAll(rest, " ", "_"), Fragment: strings.ReplaceAll(l.heading, " ", "_")}
+		return draft.Link(strings.TrimSuffix(other, "/")+address.String(), label)
+	}
+	return c.d.PageLink(c.wiki.Name(c.parts(l.title)...), l.heading, label)
+}
+
+// fileName returns the name that an upload has in the wiki, or would have.
+func (c *conversion) fileName(t title) string {
+	t = c.follow(link{title: title{nsFile, t.text}}).title
+	if name := c.files[t.text]; name != "" {
+		return name
+	}
+	c.d.Changes[draft.MissingFiles]++
+	return c.wiki.FileName(filesFolder, t.text)
+}
+
+// The options of a picture, in the languages with the most wikis.
+var (
+	sizeOption  = regexp.MustCompile(`^(\d*)(?:x\d+)?\s*(?:px|пкс)$`)
+	frameOption = regexp.MustCompile(`^(?:thumb|thumbnail|frame|framed|mini|miniatur|gerahmt|vignette|cadre|miniatura|` +
+		`miniaturadeimagen|miniaturadaimagem|мини|миниатюра|缩略图|縮圖|サムネイル)$`)
+	layoutOption = regexp.MustCompile(`^(?:|left|right|center|centre|none|border|frameless|upright|baseline|middle|sub|super|` +
+		`top|text-top|bottom|text-bottom|links|rechts|zentriert|ohne|rahmenlos|rand|hochkant|gauche|droite|centré|redresse|` +
+		`izquierda|derecha|centro|sinistra|destra|esquerda|direita|слева|справа|центр|左|右|居中|` +
+		`(?:upright|hochkant|redresse|page|class|lang|verweis|lien)\s*=.*)$`)
+)
+
+// file returns the HTML that shows an upload, or links to it.
+func (c *conversion) file(t title, options []string) string {
+	var caption, alt, target string
+	width, framed := 0, false
+	for _, option := range options {
+		option = strings.TrimSpace(option)
+		size := sizeOption.FindStringSubmatch(option)
+		switch {
+		case size != nil:
+			width, _ = strconv.Atoi(size[1]) // a height alone gives 0
+		case frameOption.MatchString(option):
+			framed = true
+		case strings.HasPrefix(option, "alt="):
+			alt = strings.TrimPrefix(option, "alt=")
+		case strings.HasPrefix(option, "link="):
+			target = c.d.Plain(strings.TrimPrefix(option, "link="))
+		case !layoutOption.MatchString(option):
+			caption = option
+		}
+	}
+	name := c.fileName(t)
+	if !page.FileName(name).IsImage() {
+		return c.d.FileLink(name, cmp.Or(c.line(caption), html.EscapeString(t.text)))
+	}
+	if framed && width == 0 {
+		width = thumbnailWidth
+	}
+	picture := c.d.Picture(name, cmp.Or(alt, strings.ReplaceAll(caption, "''", "")), width)
+	switch {
+	case externalTarget.MatchString(target):
+		picture = draft.Link(target, picture)
+	case target != "":
+		picture = c.pageLink(c.link(target), picture)
+	}
+	if framed && caption != "" {
+		return picture + "<br>" + c.line(caption) + " "
+	}
+	return picture
+}
+
+// thumbnailWidth is that of a framed picture without one of its own, in pixels.
+const thumbnailWidth = 300

@@ -1,0 +1,125 @@
+package mediawiki
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/draft"
+)
+
+// Pandoc refuses many tables, and cuts off the cells beyond those of the first row. So it gets only their cells.
+
+func opensTable(line string) bool { return strings.HasPrefix(strings.TrimLeft(line, " \t:"), "{|") }
+
+// cell is a cell, or the caption, while its lines are read.
+type cell struct {
+	header     bool
+	attributes string
+	lines      []string
+}
+
+// tableParts is a table while it is read.
+type tableParts struct {
+	outside []*cell // the caption, and text that is in no cell
+	rows    [][]*cell
+	last    *cell // which further lines continue
+}
+
+var (
+	cellSeparator   = regexp.MustCompile(`\|\|`)
+	headerSeparator = regexp.MustCompile(`\|\||!!`)
+)
+
+// table returns the token of the table at the beginning of lines, and how many it takes.
+func (c *conversion) table(lines []string) (token string, n int) {
+	c.depth++
+	defer func() { c.depth-- }()
+	if c.d.TooDeep(c.depth) {
+		return "", len(lines)
+	}
+	t := &tableParts{rows: [][]*cell{nil}}
+	after := ""
+	for n = 1; n < len(lines); {
+		line := strings.TrimSpace(lines[n])
+		if rest, closes := strings.CutPrefix(line, "|}"); closes {
+			after = rest
+			n++
+			break
+		}
+		if opensTable(line) {
+			inner, taken := c.table(lines[n:])
+			t.continueCell(inner)
+			n += taken
+			continue
+		}
+		t.read(lines[n])
+		n++
+	}
+	return c.d.Block(c.tableHTML(t), "") + after, n
+}
+
+func (t *tableParts) read(written string) {
+	line := strings.TrimSpace(written)
+	switch {
+	case strings.HasPrefix(line, "|-"):
+		t.rows, t.last = append(t.rows, nil), nil
+	case strings.HasPrefix(line, "|+"):
+		t.last = newCell(line[2:], false)
+		t.outside = append(t.outside, t.last)
+	case strings.HasPrefix(line, "|"), strings.HasPrefix(line, "!"):
+		header, separator := line[0] == '!', cellSeparator
+		if header {
+			separator = headerSeparator
+		}
+		row := &t.rows[len(t.rows)-1]
+		for _, text := range separator.Split(line[1:], -1) {
+			t.last = newCell(text, header)
+			*row = append(*row, t.last)
+		}
+	default:
+		t.continueCell(written)
+	}
+}
+
+func newCell(text string, header bool) *cell {
+	attributes, content, found := strings.Cut(text, "|")
+	// MediaWiki drops any words before the bar, but their author meant them to be read.
+	if !found || !strings.Contains(attributes, "=") && strings.TrimSpace(attributes) != "" {
+		attributes, content = "", text
+	}
+	return &cell{header: header, attributes: attributes, lines: []string{strings.TrimSpace(content)}}
+}
+
+func (t *tableParts) continueCell(line string) {
+	if t.last == nil {
+		t.last = &cell{lines: []string{""}}
+		t.outside = append(t.outside, t.last)
+	}
+	t.last.lines = append(t.last.lines, line)
+}
+
+func (c *conversion) tableHTML(t *tableParts) string {
+	var caption strings.Builder
+	for _, text := range t.outside {
+		caption.WriteString(c.cellHTML(text))
+	}
+	rows := make([][]*draft.Cell, len(t.rows))
+	for i, row := range t.rows {
+		for _, in := range row {
+			out := &draft.Cell{HTML: c.cellHTML(in), Header: in.header}
+			out.Columns, _ = strconv.Atoi(valueOf(in.attributes, "colspan")) // 0 without one
+			out.Rows, _ = strconv.Atoi(valueOf(in.attributes, "rowspan"))
+			rows[i] = append(rows[i], out)
+		}
+	}
+	return draft.Table(caption.String(), rows)
+}
+
+func (c *conversion) cellHTML(in *cell) string {
+	text := strings.Join(in.lines, "\n")
+	if in.lines[0] != "" {
+		text = c.d.Text("") + text // it is not the beginning of a line, so it begins no list
+	}
+	return c.blocks(text)
+}

@@ -1,0 +1,212 @@
+package mediawiki
+
+import (
+	"cmp"
+	"html"
+	"regexp"
+	"strings"
+
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/draft"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/oldwiki"
+	"github.com/erwik/erwik/wiki/markdown"
+)
+
+// What the report counts.
+const (
+	keptTemplates = "effects of templates, whose calls stay visible"
+	lostComments  = "hidden comments"
+	lostSpecials  = "links to special pages"
+)
+
+// conversion is that of one revision. Like MediaWiki, it reads tags first, then templates, links, and lines.
+type conversion struct {
+	*Site
+	d     *draft.Draft
+	page  title
+	notes map[string]int // numbers, by name
+	depth int
+}
+
+// convert returns the HTML of a revision.
+func (s *Site) convert(d *draft.Draft, p *oldwiki.Page, text string) string {
+	c := &conversion{Site: s, d: d, page: s.title(p.Title), notes: map[string]int{}}
+	if found := redirectLine.FindStringSubmatch(text); found != nil && s.redirectWords[strings.ToUpper(found[1])] {
+		target := strings.TrimLeft(found[2], ": ")
+		return "<p>See " + c.pageLink(c.link(target), html.EscapeString(spaced(target))) + ".</p>" + c.blocks(c.inlines(text[len(found[0]):]))
+	}
+	switch c.page.namespace {
+	case nsTemplate: // it is a program, which would show little by itself
+		return d.CodeBlock("text", text)
+	case nsFile:
+		return "<p>" + c.file(c.page, nil) + "</p>" + c.blocks(c.inlines(text))
+	case nsCategory:
+		list := draft.LocalLink(markdown.TagURL(draft.TagOf(c.page.text)), "Pages in this category")
+		return c.blocks(c.inlines(text)) + "<p>" + list + "</p>"
+	}
+	return c.blocks(c.inlines(text))
+}
+
+// inlines replaces tags, templates and links by tokens.
+func (c *conversion) inlines(text string) string {
+	c.depth++
+	defer func() { c.depth-- }()
+	if c.d.TooDeep(c.depth) {
+		return ""
+	}
+	text = c.tags(text)
+	text = c.pairs(text, templateMarks, c.template)
+	text = c.pairs(text, linkMarks, c.internalLink)
+	return bracketedURL.ReplaceAllStringFunc(text, c.externalLink)
+}
+
+var (
+	tagStart  = regexp.MustCompile(`(?i)<!--|<(nowiki|pre|source|syntaxhighlight|math|chem|ce|gallery|ref|references|includeonly)(\s[^<>]*)?/?>`)
+	attribute = regexp.MustCompile(`([\w-]+)\s*=\s*(?:"([^"]*)"|'([^']*)'|([^\s"'/>]+))`)
+	nowikiTag = regexp.MustCompile(`(?i)</?nowiki\s*/?>`)
+)
+
+// valueOf returns the value of an attribute, or "".
+func valueOf(attributes, name string) string {
+	for _, found := range attribute.FindAllStringSubmatch(attributes, -1) {
+		if strings.EqualFold(found[1], name) {
+			return strings.TrimSpace(found[2] + found[3] + found[4])
+		}
+	}
+	return ""
+}
+
+// tags replaces comments, and the tags whose content is not wikitext of the page.
+func (c *conversion) tags(text string) string {
+	s := draft.NewScanner(text)
+	for start := s.Next(tagStart); start != ""; start = s.Next(tagStart) {
+		name := strings.ToLower(tagStart.FindStringSubmatch(start)[1])
+		content, closed := "", true
+		switch {
+		case name == "":
+			content, closed = s.Until("-->")
+		case !strings.HasSuffix(start, "/>"):
+			content, closed = s.Until("</" + name + ">")
+		}
+		if closed {
+			s.Write(c.tag(name, start, content))
+		} else {
+			s.Write(c.d.Text(start))
+		}
+	}
+	return s.String()
+}
+
+func (c *conversion) tag(name, start, content string) string {
+	d := c.d
+	switch name {
+	case "":
+		d.Changes[lostComments]++
+	case "nowiki":
+		return d.Text(draft.Unescape(content))
+	case "pre":
+		return d.CodeBlock(valueOf(start, "lang"), draft.Unescape(nowikiTag.ReplaceAllString(content, "")))
+	case "source", "syntaxhighlight":
+		if strings.Contains(start, " inline") || valueOf(start, "enclose") == "none" {
+			return d.Code(content)
+		}
+		return d.CodeBlock(valueOf(start, "lang"), content)
+	case "math":
+		return d.Math(content, valueOf(start, "display") == "block" || strings.Contains(content, `\begin{align`))
+	case "chem", "ce":
+		return d.Math(`\ce{`+content+`}`, false)
+	case "gallery":
+		return c.gallery(content)
+	case "ref":
+		return c.reference(valueOf(start, "name"), content)
+	case "references": // it may define named ones
+		c.inlines(content)
+	case "includeonly":
+		return d.CodeBlock("text", start+content+"</includeonly>")
+	}
+	return ""
+}
+
+// reference returns the mark of a footnote. Several marks may share one by its name.
+func (c *conversion) reference(name, content string) string {
+	number := c.notes[name]
+	if number == 0 || name == "" {
+		number = c.d.NewNote()
+		c.notes[name] = number
+		c.d.SetNote(number, html.EscapeString(name))
+	}
+	if strings.TrimSpace(content) != "" {
+		c.d.SetNote(number, c.line(c.inlines(content)))
+	}
+	return c.d.NoteMark(number, "<ref>"+cmp.Or(content, name)+"</ref>")
+}
+
+func (c *conversion) gallery(content string) string {
+	var b strings.Builder
+	for line := range strings.Lines(content) {
+		name, caption, _ := strings.Cut(strings.TrimSpace(line), "|")
+		if name == "" {
+			continue
+		}
+		options := append([]string{"thumb"}, strings.Split(c.inlines(caption), "|")...)
+		b.WriteString("<p>" + c.file(c.fileTitle(name), options) + "</p>")
+	}
+	return c.d.Block(b.String(), content)
+}
+
+// marks enclose a template or a link.
+type marks struct {
+	open, close string
+	pattern     *regexp.Regexp // matches runs of either
+}
+
+var (
+	templateMarks = marks{"{{", "}}", regexp.MustCompile(`\{\{+|\}\}`)}
+	linkMarks     = marks{"[[", "]]", regexp.MustCompile(`\[\[+|\]\]`)}
+)
+
+// pairs replaces what stands between marks, the innermost first. Marks without a partner stay.
+func (c *conversion) pairs(text string, m marks, replace func(inside string) string) string {
+	var out []byte
+	var open []int // places in out
+	at := 0
+	for _, found := range m.pattern.FindAllStringIndex(text, -1) {
+		out = append(out, text[at:found[1]]...)
+		at = found[1]
+		switch {
+		case text[found[0]] == m.open[0]:
+			open = append(open, len(out)-len(m.open))
+			if len(open) > draft.MaxDepth { // the oldest will hardly be closed
+				open = open[1:]
+			}
+		case len(open) > 0:
+			start := open[len(open)-1]
+			open = open[:len(open)-1]
+			inside := string(out[start+len(m.open) : len(out)-len(m.close)])
+			out = append(out[:start], replace(inside)...)
+		}
+	}
+	return string(out) + text[at:]
+}
+
+var templateName = regexp.MustCompile(`^\s*[\pL\pN#:][^\n|{}\[\]<>]*\s*(?:\||$)`)
+
+// template shows a call as code.
+func (c *conversion) template(inside string) string {
+	call := "{{" + inside + "}}"
+	switch strings.TrimSpace(inside) {
+	case "!":
+		return c.d.Text("|")
+	case "=":
+		return c.d.Text("=")
+	case "PAGENAME":
+		return c.page.text
+	}
+	if !templateName.MatchString(inside) { // braces of code
+		return call
+	}
+	c.d.Changes[keptTemplates]++
+	if strings.Contains(c.d.Plain(inside), "\n") {
+		return c.d.CodeBlock("text", call)
+	}
+	return c.d.Code(call)
+}

@@ -1,0 +1,74 @@
+package mediawiki
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/draft"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/oldwiki"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/oldwiki/oldwikitest"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// examples are wikitext and its Markdown, in which ´ stands for a backtick.
+var examples = [][2]string{
+	{"== Title ==\n'''bold''' and ''slanted''\n* one\n** two\n# three", "## Title\n\n**bold** and *slanted*\n\n- one\n  - two\n\n1. three"},
+	{"[[main page]], [[Main_Page#Some_part|''there'']], [[#Here]]", "[[Main page|main page]], [*there*](/Main%20Page), [[Example 1#Here|#Here]]"},
+	{"[[/sub]] [[../Other]] [[Talk:A b|talk]]", "[[Example 2/sub|/sub]] [[Other|../Other]] [[Talk/A b|talk]]"},
+	{"[https://example.org/a_b site] [[https://example.org x]]", `[site](https://example.org/a_b) \[[x](https://example.org)]`},
+	{"[[wikipedia:Sea gull|gull]] [[Special:RecentChanges|news]]", "[gull](https://en.wikipedia.org/wiki/Sea_gull) news"},
+	{"[[:Category:Old boats|boats]] [[Media:a.pdf|plan]]", "[boats](/-/tags?tag=Old-boats) [plan](/images/A.pdf)"},
+	{"[[Image:a.png|20px|left|Fig. 1 of [[B]]]]", "![Fig. 1 of B|20](/images/A.png)"},
+	{"<gallery>\nFile:a.png|First\nb.png\n</gallery>", "![First|300](/images/A.png)  \nFirst\n\n![B.png|300](/images/B.png)"},
+	{"a {{Note|see [[B]]|x={{y}}}} {{{1}}} {{!}}", "a ´{{Note|see [[B]]|x={{y}}}}´ \\{´{{1}}´} |"},
+	{"{{Box\n| a = 1\n}}\ntext", "´´´text\n{{Box\n| a = 1\n}}\n´´´\n\ntext"},
+	{"text\n if a &lt; b {{1}}\n   '''then''' [[ -f x ]]\nmore", "text\n\n´´´\nif a < b {{1}}\n  then [[ -f x ]]\n´´´\n\nmore"},
+	{"<source lang=\"Lua\">\nt = {{a}} -- ''x'' &amp;\n</source>", "´´´lua\nt = {{a}} -- ''x'' &amp;\n´´´"},
+	{"<code><pre>\na\n b\n</pre></code>", "´´´\na\n b\n´´´"},
+	{"<nowiki>[[a]] ''b''</nowiki> <code>/home/<user>/*</code> <user> #tag", "\\[\\[a]] ''b'' ´/home/<user>/*´ \\<user> \\#tag"},
+	{"<math>a_1 < b</math> costs $5", "$a_1 < b$ costs $5"},
+	{"a<ref name=n>[[B]] ''c''</ref> d<ref name=n/><!-- hidden -->\n<references/>", "a[^1] d[^1]\n\n[^1]: [[B]] *c*"},
+	{"==a <= b==\n===c==\n''open\nshut [irc://example.org/x chat]", "## a <= b\n\n## =c\n\n*open* shut chat (irc://example.org/x)"},
+	{"asked\n:answered\n::again", "asked\n\n> answered\n>\n> > again"},
+	{
+		"{| class=x\n|+ Boats\n! A !! B\n|- style=\"a\"\n| align=left | - [[C|d]] || <math>|x|</math> || extra\n|}",
+		"Boats\n\n| A | B |  |\n|---|---|---|\n| - [[C\\|d]] | $\\|x\\|$ | extra |",
+	},
+	{"{|\n| colspan=2 | wide\n|-\n| a || b", "<table>\n<tr>\n<td colspan=\"2\">wide</td>\n</tr>\n<tr>\n<td>a</td>\n<td>b</td>\n</tr>\n</table>"},
+}
+
+func TestWikitext(t *testing.T) {
+	var pages []string
+	for i, example := range examples {
+		pages = append(pages, pageOf(fmt.Sprint("Example ", i), revisionOf(1, example[0])))
+	}
+	w, _ := read(t, dumpOf(pages...))
+	converted := w.Histories(t)
+	for i, example := range examples {
+		want(t, converted[fmt.Sprint("Example ", i)][0].Text, strings.ReplaceAll(example[1], "´", "`"))
+	}
+}
+
+func TestRefusedPageArrivesAsSource(t *testing.T) {
+	source := strings.Repeat("{|\n|```\n", draft.MaxDepth+1)
+	w, _ := read(t, dumpOf(pageOf("Deep", revisionOf(1, source)), pageOf("Next", revisionOf(1, "''fine''"))))
+	pages := w.Histories(t)
+	want(t, pages["Deep"][0].Text, "> [!warning] This text could not be converted from MediaWiki.\n\n````text\n"+source+"````")
+	want(t, pages["Next"][0].Text, "*fine*")
+	want(t, w.Lines(), "Deep stays source")
+}
+
+func FuzzWikitext(f *testing.F) {
+	for _, example := range examples {
+		f.Add(example[0])
+	}
+	site := newSite(oldwikitest.New(f, "").Wiki)
+	f.Fuzz(func(t *testing.T, text string) {
+		d := draft.New(func(markup string) (string, error) { return markup, nil })
+		converted, err := d.Markdown(site.convert(d, &oldwiki.Page{Title: "A/B"}, draft.Clean(text)))
+		if err == nil && page.CheckText([]byte(converted)) != nil {
+			t.Errorf("%q is no page", converted)
+		}
+	})
+}

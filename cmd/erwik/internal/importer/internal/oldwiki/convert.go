@@ -1,0 +1,193 @@
+package oldwiki
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/draft"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/pandoc"
+	"github.com/erwik/erwik/internal/lib/lru"
+	"github.com/erwik/erwik/wiki/fromhtml"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+const (
+	// maxProcesses is how many of pandoc run at once.
+	maxProcesses = 4
+	// batchSize is how many converted texts are in memory at once.
+	batchSize = 64
+	// cacheSize bounds the converted paragraphs that are kept, in bytes. Most return in the next revision.
+	cacheSize = 2 << 20
+)
+
+// Converter turns the revisions of a wiki into Markdown. It is used by one goroutine at a time, and closed.
+type Converter struct {
+	wiki     *Wiki
+	sessions []*pandoc.Session
+	cache    *lru.Cache[string, string] // HTML, by markup
+}
+
+// Converted is a revision in Markdown.
+type Converted struct {
+	Page     *Page
+	Revision Revision
+	Text     string
+	// Refusal says why Text only shows the source.
+	Refusal error
+
+	changes map[string]int
+	ready   bool // ConvertCurrent has converted it
+}
+
+// NewConverter returns a converter for a wiki to which everything was added.
+func (w *Wiki) NewConverter(program *pandoc.Program) *Converter {
+	c := &Converter{wiki: w, cache: lru.New[string, string](cacheSize, nil)}
+	for range min(runtime.GOMAXPROCS(0), maxProcesses) {
+		c.sessions = append(c.sessions, program.NewSession(w.Format))
+	}
+	return c
+}
+
+// Close ends the processes.
+func (c *Converter) Close() {
+	for _, s := range c.sessions {
+		s.Close()
+	}
+}
+
+// ConvertCurrent converts the last revision of each page for [Wiki.Current], and reports what they lose. It calls
+// visit for each.
+func (c *Converter) ConvertCurrent(ctx context.Context, visit func(*Converted)) error {
+	w := c.wiki
+	last := func(_ *Page, all []Revision) []Revision { return all[len(all)-1:] }
+	return c.Each(ctx, last, func(done *Converted) (err error) {
+		for reason, n := range done.changes {
+			w.Report.Dropped(reason, done.Page.Title, n)
+		}
+		if done.Refusal != nil {
+			w.Report.Unconverted(done.Page.Title, done.Refusal)
+		}
+		done.Page.current, err = w.spool.write([]byte(done.Text))
+		done.Page.converted = true
+		visit(done)
+		return err
+	})
+}
+
+// Each converts the revisions that choose returns for each page, and visits them in that order.
+func (c *Converter) Each(ctx context.Context, choose func(*Page, []Revision) []Revision, visit func(*Converted) error) error {
+	var batch []*Converted
+	for _, p := range c.wiki.Pages {
+		all, err := c.wiki.Revisions(p)
+		if err != nil {
+			return err
+		}
+		for _, r := range choose(p, all) {
+			ready := p.converted && r == all[len(all)-1]
+			batch = append(batch, &Converted{Page: p, Revision: r, ready: ready})
+			if len(batch) < batchSize {
+				continue
+			}
+			if err := c.run(ctx, batch, visit); err != nil {
+				return err
+			}
+			batch = nil
+		}
+	}
+	return c.run(ctx, batch, visit)
+}
+
+// run converts a batch with all sessions.
+func (c *Converter) run(ctx context.Context, batch []*Converted, visit func(*Converted) error) error {
+	var next atomic.Int64
+	var workers sync.WaitGroup
+	failures := make([]error, len(c.sessions))
+	for i, session := range c.sessions {
+		workers.Go(func() {
+			for at := next.Add(1) - 1; at < int64(len(batch)) && failures[i] == nil; at = next.Add(1) - 1 {
+				failures[i] = c.convert(ctx, session, batch[at])
+			}
+		})
+	}
+	workers.Wait()
+	if at := slices.IndexFunc(failures, func(err error) bool { return err != nil }); at >= 0 {
+		return failures[at]
+	}
+	for _, done := range batch {
+		if err := visit(done); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+var errSlowPage = errors.New("pandoc took too long for another revision of this page")
+
+func (c *Converter) convert(ctx context.Context, session *pandoc.Session, job *Converted) (err error) {
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	p := job.Page
+	if job.ready {
+		job.Text, err = c.wiki.Current(p)
+		return err
+	}
+	source, err := c.wiki.spool.read(job.Revision.Text)
+	if err != nil {
+		return err
+	}
+	if p.Language != "" {
+		job.Text = fenced(p.Language, source)
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, pandoc.Timeout)
+	defer cancel()
+	d := draft.New(func(markup string) (string, error) {
+		if p.slow.Load() {
+			return "", errSlowPage
+		}
+		return c.toHTML(ctx, session, markup)
+	})
+	job.Text, err = d.Markdown(c.wiki.Convert(d, p, source))
+	refusal, refused := errors.AsType[*pandoc.Refusal](err)
+	switch {
+	case err == nil:
+		job.changes = d.Changes
+		return nil
+	case refused && refusal.Slow:
+		p.slow.Store(true)
+	case !refused && !errors.Is(err, errSlowPage) && !errors.Is(err, fromhtml.ErrTooLarge) && !errors.Is(err, draft.ErrNested):
+		return fmt.Errorf("convert %q: %w", p.Title, err)
+	}
+	job.Refusal = err
+	job.Text = fmt.Sprintf("> [!warning] This text could not be converted from %s.\n\n%s", c.wiki.Engine, fenced("text", source))
+	return nil
+}
+
+func (c *Converter) toHTML(ctx context.Context, session *pandoc.Session, markup string) (string, error) {
+	html, known := c.cache.Get(markup)
+	if known {
+		return html, nil
+	}
+	html, err := session.HTML(ctx, markup)
+	if err == nil {
+		const entrySize = 200
+		c.cache.Put(strings.Clone(markup), html, len(markup)+len(html)+entrySize)
+	}
+	return html, err
+}
+
+// fenced returns the Markdown that shows a source as it is, and fits into a page.
+func fenced(language, source string) string {
+	text := draft.Fenced(language, source)
+	if len(text) > (MaxSource+page.MaxText)/2 { // its fences are very long
+		return source
+	}
+	return text
+}
