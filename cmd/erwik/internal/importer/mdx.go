@@ -15,7 +15,7 @@ const maxTag = 4 << 10
 
 var (
 	// componentImport matches how a .md file of Docusaurus shows that it is MDX.
-	componentImport = regexp.MustCompile(`^import (\{ *)?([A-Z]\w*)[^\n]* from ['"](@theme/|@site/|\.\.?/)`)
+	componentImport = regexp.MustCompile(`^import (\{ *)?([A-Z]\w*)[^\n]* from ['"]`)
 	statement       = regexp.MustCompile(`^(import\s+(['"{*]|\w+(,|\s+from\s))|export\s+(const|let|var|function|default|async|\{))`)
 	partialImport   = regexp.MustCompile(`import\s+(\w+)[^'"]*\sfrom\s+['"]([^'"]+\.mdx?)['"]`)
 	tagStart        = regexp.MustCompile(`^<(/?)([A-Z][\w.]*|iframe)(\s|/?>)`)
@@ -25,10 +25,15 @@ var (
 
 func isMDX(file string) bool { return strings.EqualFold(path.Ext(file), ".mdx") }
 
-// usesComponents reports whether a Markdown text imports a component, and uses it.
+// usesComponents reports whether a Markdown text imports a component, and either uses it or does so right below
+// its properties.
 func usesComponents(text string) (uses bool) {
 	if !strings.Contains(text, "import ") {
 		return false
+	}
+	body := string(markdown.WithoutProperties([]byte(text)))
+	if body != text && componentImport.MatchString(strings.TrimLeft(body, "\r\n")) {
+		return true
 	}
 	var code fence
 	tries := 20

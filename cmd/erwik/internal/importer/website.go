@@ -95,6 +95,10 @@ func (f *sourceFolder) addWebsite() error {
 		}
 	}
 	f.web.files = slices.DeleteFunc(f.web.files, func(file string) bool {
+		if path.Base(file) == "index.html" && exportFolder.MatchString(f.web.titles[file]) {
+			f.web.layout.add(file) // Notion's list of files, which has another title in each export
+			return true
+		}
 		_, err := nameOfHTML(file)
 		nameless := err != nil && nameOfTitle(file, f.web.titles[file]) == ""
 		if nameless {
