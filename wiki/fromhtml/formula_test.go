@@ -66,6 +66,7 @@ func TestNotion(t *testing.T) {
 			`<td><span class="selected-value">a</span><span class="selected-value">b</span></td></tr></tbody></table>`, "- **Tags:** a, b"},
 		{"bookmark", `<figure><a class="bookmark source" href="https://example.org/"><div class="bookmark-title">Cells</div>` +
 			`<div class="bookmark-description">All of them</div><img src="https://example.org/i.png"></a></figure>`, "[Cells](https://example.org/): All of them"},
+		{"headings", `<h1 class="page-title">T</h1><h1>A</h1><h2>B</h2>`, "# T\n\n## A\n\n### B"},
 		{"equation", `<figure class="equation"><div class="equation-container">` + display("x") + `</div></figure>`, "$$\nx\n$$"},
 		{"diagram", `<pre class="code"><code class="language-Mermaid">pie</code></pre>`, "```mermaid\npie\n```"},
 	} {

@@ -26,6 +26,21 @@ func (d *Document) readNotion(root *html.Node) {
 			d.notionBlock(n)
 		}
 	}
+	belowTitle(root)
+}
+
+// belowTitle lowers all headings by one level if some have that of the title, which would then show twice.
+func belowTitle(root *html.Node) {
+	if find(root, func(n *html.Node) bool { return level(n) == 1 && !hasClass(n, "page-title") }) == nil {
+		return
+	}
+	lower := []atom.Atom{atom.H2, atom.H3, atom.H4, atom.H5, atom.H6, atom.H6}
+	for n := range root.Descendants() {
+		if level(n) > 0 && !hasClass(n, "page-title") {
+			n.DataAtom = lower[level(n)-1]
+			n.Data = n.DataAtom.String()
+		}
+	}
 }
 
 func (d *Document) notionBlock(n *html.Node) {

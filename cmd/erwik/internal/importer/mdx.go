@@ -10,43 +10,53 @@ import (
 	"github.com/erwik/erwik/wiki/markdown"
 )
 
-// maxTag is the longest tag of a component, in bytes.
-const maxTag = 4 << 10
+const (
+	// maxTag is the longest tag of a component, in bytes.
+	maxTag = 4 << 10
+	// maxImports is how many components are looked for in a .md file.
+	maxImports = 20
+)
 
 var (
 	// componentImport matches how a .md file of Docusaurus shows that it is MDX.
-	componentImport = regexp.MustCompile(`^import (\{ *)?([A-Z]\w*)[^\n]* from ['"]`)
-	statement       = regexp.MustCompile(`^(import\s+(['"{*]|\w+(,|\s+from\s))|export\s+(const|let|var|function|default|async|\{))`)
-	partialImport   = regexp.MustCompile(`import\s+(\w+)[^'"]*\sfrom\s+['"]([^'"]+\.mdx?)['"]`)
-	tagStart        = regexp.MustCompile(`^<(/?)([A-Z][\w.]*|iframe)(\s|/?>)`)
-	endTag          = regexp.MustCompile(`</([A-Z][\w.]*|iframe)\s*>`)
-	tagValue        = regexp.MustCompile(`([\w-]+)=\{?(?:"([^"]*)"|'([^']*)')`)
+	componentImport    = regexp.MustCompile(`^import (\{ *)?([A-Z]\w*)[^\n]* from ['"]`)
+	docusaurusProperty = regexp.MustCompile(`(?m)^(sidebar_\w+: |hide_title: |id: [a-z]+(-\w+)*\s*$)`)
+	statement          = regexp.MustCompile(`^(import\s+(['"{*]|\w+(,|\s+from\s))|export\s+(const|let|var|function|default|async|\{))`)
+	partialImport      = regexp.MustCompile(`import\s+(\w+)[^'"]*\sfrom\s+['"]([^'"]+\.mdx?)['"]`)
+	tagStart           = regexp.MustCompile(`^<(/?)([A-Z][\w.]*|iframe)(\s|/?>)`)
+	endTag             = regexp.MustCompile(`</([A-Z][\w.]*|iframe)\s*>`)
+	tagValue           = regexp.MustCompile(`([\w-]+)=\{?(?:"([^"]*)"|'([^']*)')`)
 )
 
 func isMDX(file string) bool { return strings.EqualFold(path.Ext(file), ".mdx") }
 
-// usesComponents reports whether a Markdown text imports a component, and either uses it or does so right below
-// its properties.
-func usesComponents(text string) (uses bool) {
-	if !strings.Contains(text, "import ") {
+// usesComponents reports whether a Markdown text is MDX: it imports a component and uses it, or it has the
+// properties of Docusaurus, and an import or a frame.
+func usesComponents(text string) bool {
+	if !strings.Contains(text, "import ") && !strings.Contains(text, "<iframe") {
 		return false
 	}
 	body := string(markdown.WithoutProperties([]byte(text)))
-	if body != text && componentImport.MatchString(strings.TrimLeft(body, "\r\n")) {
-		return true
-	}
+	ofDocusaurus := docusaurusProperty.MatchString(text[:len(text)-len(body)])
 	var code fence
-	tries := 20
-	for line := range strings.Lines(text) {
-		if code.holds(line) || tries == 0 {
+	imports := 0
+	for line := range strings.Lines(body) {
+		if code.holds(line) {
 			continue
 		}
-		if found := componentImport.FindStringSubmatch(line); found != nil {
-			uses = uses || strings.Contains(text, "<"+found[2])
-			tries--
+		found := componentImport.FindStringSubmatch(line)
+		if ofDocusaurus && (found != nil || strings.HasPrefix(line, "<iframe")) {
+			return true
+		}
+		if found == nil || imports == maxImports {
+			continue
+		}
+		imports++
+		if strings.Contains(body, "<"+found[2]) {
+			return true
 		}
 	}
-	return uses
+	return false
 }
 
 // mdxPage turns MDX into Markdown. Of a component, it keeps the title, the address and the content.
@@ -91,7 +101,7 @@ func (m *mdxPage) convert() {
 			m.convertLine()
 			m.dropSecondBlank()
 		}
-		afterBlank = strings.TrimSpace(line) == ""
+		afterBlank = strings.TrimSpace(line) == "" || strings.HasSuffix(strings.TrimSpace(line), "-->")
 	}
 }
 
@@ -102,6 +112,18 @@ func (m *mdxPage) dropSecondBlank() {
 	if ended && bytes.HasSuffix(before, []byte("\n\n")) {
 		m.out.Truncate(len(before))
 	}
+}
+
+// beginBlock puts a blank line before the present one, which has only its indent so far. Markdown does not count
+// directly below HTML.
+func (m *mdxPage) beginBlock() {
+	before := bytes.TrimRight(m.out.Bytes(), " \t")
+	if len(before) == 0 || bytes.HasSuffix(before, []byte("\n\n")) {
+		return
+	}
+	indent := string(m.out.Bytes()[len(before):])
+	m.out.Truncate(len(before))
+	m.out.WriteString("\n" + indent)
 }
 
 func firstLine(text string) string {
@@ -163,7 +185,8 @@ func (m *mdxPage) convertLine() {
 		begun = begun || strings.TrimSpace(words) != ""
 		m.out.WriteString(words)
 		if tag := m.takeTag(); tag != "" {
-			m.writeTag(tag, !begun && strings.TrimSpace(m.near("\n")) == "")
+			behind := endTag.ReplaceAllString(m.near("\n"), "")
+			m.writeTag(tag, !begun && strings.TrimSpace(behind) == "")
 			continue
 		}
 		if comment := m.takeComment(); comment != "" {
@@ -278,6 +301,7 @@ func (m *mdxPage) writeTag(tag string, alone bool) {
 	switch {
 	case shown == "":
 	case alone:
+		m.beginBlock()
 		m.out.WriteString(shown + "\n")
 	case empty, strings.HasPrefix(m.rest, "</"):
 		m.out.WriteString(shown)

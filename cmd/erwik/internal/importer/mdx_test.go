@@ -6,11 +6,26 @@ func TestUsesComponents(t *testing.T) {
 	for text, want := range map[string]bool{
 		"# A\n\nimport Video from 'player'\n\n<Video />\n":        true,
 		"---\nid: a\n---\n\nimport { Note } from './Note'\n":      true,
+		"---\nsidebar_label: A\n---\n<iframe src=a></iframe>\n":   true,
+		"---\ntags: a\n---\n<iframe src=a></iframe>\n":            false,
 		"import React from 'react'\n\nis how a file begins.\n":    false,
 		"---\nid: a\n---\n```\nimport A from './A'\n<A />\n```\n": false,
 	} {
 		if got := usesComponents(text); got != want {
 			t.Errorf("%q: %t", text, got)
+		}
+	}
+}
+
+func TestConvertMDX(t *testing.T) {
+	for _, c := range [][2]string{
+		{"<!-- ignore -->\nimport A from './A'\n\ntext", "<!-- ignore -->\ntext"},
+		{"<div>\n  <iframe src=\"https://example.org\" title=\"A\"></iframe>\n</div>", "<div>\n\n  [A](<https://example.org>)\n\n</div>"},
+		{"export const a = {\n\ntext", "export const a = {\n\ntext"},
+		{"import duties are high. {/*/} <A b=\"", "import duties are high. {/*/} <A b=\""},
+	} {
+		if got := newSourceFolder("", "").convertMDX(source{file: "a.mdx"}, c[0]); got != c[1] {
+			t.Errorf("%q: %q", c[0], got)
 		}
 	}
 }

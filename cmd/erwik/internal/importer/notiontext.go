@@ -42,7 +42,25 @@ func (f *sourceFolder) convertNotion(p source, text string) string {
 	if database := f.notion.parent(p.file); database != nil {
 		text = f.listProperties(text, database.columns)
 	}
-	return convertCallouts(text)
+	return convertCallouts(belowTitle(text))
+}
+
+// belowTitle lowers all headings by one level if some have that of the title, which would then show twice.
+func belowTitle(text string) string {
+	title := firstLine(text)
+	clash := false
+	lowered := mapProse(text[len(title):], func(line string) string {
+		marks := len(line) - len(strings.TrimLeft(line, "#"))
+		if marks == 0 || marks > 5 || !strings.HasPrefix(line[marks:], " ") {
+			return line
+		}
+		clash = clash || marks == 1
+		return "#" + line
+	})
+	if !clash || !strings.HasPrefix(title, "# ") {
+		return text
+	}
+	return title + lowered
 }
 
 // listProperties makes a list of the lines "Column: value" below the title of a row. They would run together.
