@@ -29,6 +29,8 @@ var (
 	errHeads     = errors.New("cluster: answer has other heads than requested")
 	errNoLender  = errors.New("cluster: no quick neighbor has all that is missing here")
 	errLongHeads = errors.New("cluster: the heads do not fit into one answer")
+
+	errLenderCopies = errors.New("cluster: this node is copying, too")
 )
 
 // ReadThrough asks one of the [Node.Lenders] for the heads of a path. It returns the head commits, then
@@ -138,6 +140,9 @@ func (n *Node) askHeads(ctx context.Context, peer storage.NodeID, path string) (
 func (p *pullConn) heads(body []byte) ([]byte, error) {
 	if len(body) == 0 || len(body) > maxHeadsPath {
 		return nil, errors.New("cluster: malformed path")
+	}
+	if p.node.Copying() != nil { // the neighbor has not heard of that yet
+		return nil, errLenderCopies
 	}
 	store := p.node.cfg.Store
 	found, err := store.Heads(string(body))

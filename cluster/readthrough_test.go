@@ -3,6 +3,7 @@ package cluster
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/erwik/erwik/storage"
@@ -29,6 +30,9 @@ func TestReadThrough(t *testing.T) {
 	})
 	if held, err := b.cfg.Store.Heads("Newest.md"); err != nil || len(held) != 0 {
 		t.Fatalf("b has the page already (%v): the test shows nothing", err)
+	}
+	if _, _, err := a.askHeads(t.Context(), b.self, "Newest.md"); err == nil || !strings.Contains(err.Error(), "copying, too") {
+		t.Errorf("a copying node lends a page: %v", err)
 	}
 	if heads, _, _, _ := b.ReadThrough(t.Context(), "Nowhere.md"); heads != 0 {
 		t.Errorf("%d heads of a page that is nowhere", heads)

@@ -69,8 +69,27 @@ func (c *Core) copyEntry(n *node) *replicated.Entry {
 	return c.table.entries.Get(replicated.Ref{Owner: n.id, Kind: replicated.KindCopy})
 }
 
+// copyOf returns what counts as the copy of a node; see [Core.noteCopy].
 func (c *Core) copyOf(n *node) Copy {
-	e := c.copyEntry(n)
+	if n.link != nil && n.link.listing.ended != (Copy{}) {
+		return n.link.listing.ended
+	}
+	return parseCopy(c.copyEntry(n))
+}
+
+// noteCopy follows a change of a node's copy. The news of its end can overtake that of the commits which have
+// ended it, and then this node would seem to lack nothing. So a neighbor's copy counts until it has listed its
+// logs again.
+func (c *Core) noteCopy(n *node, before Copy) {
+	now := parseCopy(c.copyEntry(n))
+	hasEnded := before.First && !now.First || before.Goal > 0 && now.Goal == 0
+	if l := n.link; l != nil && hasEnded {
+		l.listing = listing{ended: before}
+		l.queue.beat, l.waits = true, true
+	}
+}
+
+func parseCopy(e *replicated.Entry) Copy {
 	if e == nil || len(e.Value) < 2 {
 		return Copy{}
 	}
@@ -78,11 +97,12 @@ func (c *Core) copyOf(n *node) Copy {
 	return Copy{Goal: goal, First: e.Value[0]&1 != 0}
 }
 
-// listing follows the first comparison of a link, until the neighbor has told how far it holds each log.
+// listing follows the first comparison of a link, or that after a copy, until the neighbor has told how far it holds each log.
 type listing struct {
 	done     bool
 	expected [][6]byte // the origins of which it has logs; nil: it has not named them yet
 	told     map[[6]byte]bool
+	ended    Copy // the neighbor's copy, after which it lists them again
 }
 
 func (l *listing) expect(origins []originSum) {

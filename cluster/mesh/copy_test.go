@@ -3,6 +3,8 @@ package mesh
 import (
 	"testing"
 	"time"
+
+	"github.com/erwik/erwik/cluster/replicated"
 )
 
 // chain returns three nodes, of which only the middle one has links.
@@ -40,6 +42,20 @@ func TestCopyingNeighborConfirmsNothing(t *testing.T) {
 	w.setCopy(middle, Copy{})
 	if h := end.core.Holding(); !h.Confirmed || h.Rumored != 0 {
 		t.Errorf("after the neighbor's copy: %+v", h)
+	}
+}
+
+func TestEndOfCopyCountsAfterNewListing(t *testing.T) {
+	w, _, middle, end := chain()
+	w.setCopy(middle, Copy{Goal: end.core.Holding().Held + 100, First: true})
+	middle.core.SetCopy(w.now, Copy{})
+	ended := middle.core.copyEntry(middle.core.self())
+	end.core.Receive(w.now, middle.id, appendEntries(appendUvarints([]byte{frameVersion}, 1<<30, 0), []*replicated.Entry{ended}))
+	if got := end.core.copyEntry(end.core.table.byID[middle.id]); got.Value != nil {
+		t.Fatal("the end of the copy has not arrived")
+	}
+	if h := end.core.Holding(); h.Confirmed || h.Rumored != 100 || len(h.Copiers) != 1 {
+		t.Errorf("before the neighbor has told what it has copied: %+v", h)
 	}
 }
 

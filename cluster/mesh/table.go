@@ -231,10 +231,13 @@ func (c *Core) learn(e *replicated.Entry, from *link) {
 			return
 		}
 	}
-	n := c.addNode(e.Owner)
+	n, before := c.addNode(e.Owner), t.entries.Get(e.Ref())
 	if n == nil || !t.entries.Put(e) {
 		c.drop(sender, DropFull)
 		return
+	}
+	if e.Kind == replicated.KindCopy {
+		c.noteCopy(n, parseCopy(before))
 	}
 	n.known = true
 	if from != nil {
