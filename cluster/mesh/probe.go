@@ -15,6 +15,8 @@ const (
 	// A handshake on a fast link takes at most probeHandshakeTime and probeRoundTrips.
 	probeHandshakeTime = time.Second
 	probeRoundTrips    = 6
+	// sponsorTime is how long the records of a mesh take over a fast link.
+	sponsorTime = 2 * time.Second
 
 	// After a miss, a whole site probes once in dialMost. For briskTime after a cut it does so once in briskPause,
 	// and each node tries all others within briskRound.
@@ -85,12 +87,23 @@ func (c *Core) mayProbe(n *node) bool {
 	switch {
 	case n.distance.nearSince != 0 && c.probes.missedAt < n.distance.nearSince:
 		return true
-	case n.distance.nearSince == 0 && c.justMet(n): // the link with the sponsor will show whether it is near
+	case n.distance.nearSince == 0 && c.justMet(n) && !c.isOlderMember(n): // the link with the sponsor will show whether it is near
 		return false
 	case n.hopeless():
 		return c.now >= c.probes.distant.until
 	}
 	return c.now >= c.probes.usual.until
+}
+
+// isOlderMember reports whether a node is new here only because this one has just joined, and whether the sponsor has
+// had the time to show all paths, none of them slow.
+func (c *Core) isOlderMember(n *node) bool {
+	sponsor := c.table.byID[c.own.record.Sponsor]
+	if sponsor == nil || sponsor.link == nil || sponsor.link.slow() || c.site.lined {
+		return false
+	}
+	shownAt := sponsor.link.since.Add(sponsorTime)
+	return n.distance.metAt < shownAt && c.now >= shownAt
 }
 
 // superviseProbe ends a probe that is unanswered or slow. Time in which this node was late does not count.
