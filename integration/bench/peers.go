@@ -19,7 +19,7 @@ const (
 	peerPages = 200
 
 	peersMethod = "`wrk` reads 200 pages of 4 KB at random over 32 connections, after each was read once to warm caches. " +
-		"The second row of each peer reads only one of them. DokuWiki is " +
+		"The rows of one hot page read only one of them. DokuWiki is " +
 		"Debian's, behind nginx and four PHP-FPM workers with OPcache, without access control. " +
 		"Federated Wiki sends JSON, which its browser client renders; the others send HTML."
 

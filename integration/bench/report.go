@@ -98,7 +98,7 @@ func headlines() []headline {
 	return []headline{
 		{"views", "views of a hot page"},
 		{"views", "views across 2,000 pages"},
-		{"peers", "page views"},
+		{"peers", "views across"},
 		{"saves", "saves at concurrency 32"},
 		{"latency", "save on A to event on B, median"},
 		{"notes", "notes × 100: keyword search, median"},
