@@ -73,16 +73,17 @@ help: ## print the targets
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  make %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 # The browser libraries that the binary embeds, below node_modules.
-WEB_LIBS := mermaid/dist/mermaid.min.js temml/dist/temml.min.js temml/dist/Temml-Local.css temml/dist/Temml.woff2
+WEB_LIBS := mermaid/dist/mermaid.min.js temml/dist/temml.min.js temml/dist/Temml-Local.css temml/dist/Temml.woff2 \
+  temml/contrib/mhchem/mhchem.min.js
 
 node_modules/.package-lock.json: package-lock.json
 	npm ci
 
-wiki/web/libs/Temml.woff2.gz: node_modules/.package-lock.json
+wiki/web/libs/mhchem.min.js.gz: node_modules/.package-lock.json
 	@for file in $(WEB_LIBS); do gzip -9n <node_modules/$$file >wiki/web/libs/$${file##*/}.gz || exit 1; done
 
 .PHONY: web-libs lint-scripts
-web-libs: wiki/web/libs/Temml.woff2.gz ## fetch the libraries for diagrams and formulas, with npm
+web-libs: wiki/web/libs/mhchem.min.js.gz ## fetch the libraries for diagrams and formulas, with npm
 
 lint-scripts: node_modules/.package-lock.json ## ESLint finds nothing to change
 	node_modules/.bin/eslint --max-warnings 0

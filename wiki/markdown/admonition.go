@@ -19,6 +19,8 @@ type admonitionParser struct{}
 type admonition struct {
 	ast.Blockquote
 	end []byte // the line that closes it; nil: its content is indented
+	// hasOptions means that the next line may be one of [admonitionOption].
+	hasOptions bool
 }
 
 // knownTypes are the types that make a box even before a title without quotes. "!!! Do not touch"
@@ -33,18 +35,26 @@ var admonitionStarts = []*regexp.Regexp{
 	regexp.MustCompile(`^(:{3,10}) ?([A-Za-z][\w-]{0,39})\[(.*)\](?:\{[^{}]*\})?$`), // Docusaurus
 	regexp.MustCompile(`^(:{3,10}) ?(` + knownTypes + `|details)(?: +(.+))?$`),
 	regexp.MustCompile(`^(#\+BEGIN_)(` + knownTypes + `|PINNED)()$`), // Logseq
+	regexp.MustCompile("^(`{3,10}|~{3,10}) ?ad-([\\w-]{1,40})()$"),   // the Admonition plugin of Obsidian
 }
+
+// admonitionOption matches a line at the top of a fenced box.
+var admonitionOption = regexp.MustCompile(`^[ \t]*(title|collapse|icon|color):[ \t]*(.*?)\s*$`)
 
 // maxAdmonitionStart is the longest first line, in bytes.
 const maxAdmonitionStart = 500
 
-func (admonitionParser) Trigger() []byte { return []byte("!?=:#") }
+func (admonitionParser) Trigger() []byte { return []byte("!?=:#`~") }
 
 func (admonitionParser) Open(_ ast.Node, reader text.Reader, pc parser.Context) (ast.Node, parser.State) {
 	line, at := reader.PeekLine()
 	begin := max(pc.BlockOffset(), 0)
 	line = util.TrimRightSpace(line[begin:])
 	if len(line) < 4 || len(line) > maxAdmonitionStart || line[0] == '#' && line[1] != '+' || line[0] != '#' && line[1] != line[0] {
+		return nil, parser.NoChildren
+	}
+	isFenced := line[0] == '`' || line[0] == '~'
+	if isFenced && !bytes.Contains(line, []byte("ad-")) {
 		return nil, parser.NoChildren
 	}
 	stateOf(pc).budget.spend(5*costNode + costTag*len(line))
@@ -57,7 +67,7 @@ func (admonitionParser) Open(_ ast.Node, reader text.Reader, pc parser.Context) 
 			continue
 		}
 		marker, kind := string(line[:found[3]]), string(line[found[4]:found[5]])
-		box, fold := &admonition{}, ""
+		box, fold := &admonition{hasOptions: isFenced}, ""
 		switch {
 		case marker == "???+":
 			fold = "+"
@@ -65,7 +75,7 @@ func (admonitionParser) Open(_ ast.Node, reader text.Reader, pc parser.Context) 
 			fold = "-"
 		}
 		switch marker[0] {
-		case ':':
+		case ':', '`', '~':
 			box.end = []byte(marker)
 		case '#':
 			box.end = []byte("#+END_" + kind)
@@ -80,8 +90,11 @@ func (admonitionParser) Open(_ ast.Node, reader text.Reader, pc parser.Context) 
 
 func (admonitionParser) Continue(node ast.Node, reader text.Reader, pc parser.Context) parser.State {
 	box := node.(*admonition)
-	line, _ := reader.PeekLine()
+	line, at := reader.PeekLine()
+	box.hasOptions = box.hasOptions && box.readOption(line, at)
 	switch {
+	case box.hasOptions:
+		reader.AdvanceToEOL()
 	case box.end != nil:
 		if bytes.Equal(bytes.TrimSpace(line), box.end) && !box.innerTakesEnd(pc) {
 			reader.AdvanceToEOL()
@@ -95,6 +108,31 @@ func (admonitionParser) Continue(node ast.Node, reader text.Reader, pc parser.Co
 		reader.AdvanceAndSetPadding(content, padding)
 	}
 	return parser.Continue | parser.HasChildren
+}
+
+// readOption reports whether a line is an option of the box, and applies it.
+func (box *admonition) readOption(line []byte, at text.Segment) bool {
+	if len(line) > maxAdmonitionStart {
+		return false
+	}
+	found := admonitionOption.FindSubmatchIndex(line)
+	if found == nil {
+		return false
+	}
+	title := box.FirstChild().(*calloutTitle)
+	name, value := string(line[found[2]:found[3]]), string(line[found[4]:found[5]])
+	switch {
+	case name == "title" && value != "":
+		offset := at.Start - at.Padding
+		title.words = ""
+		title.Lines().Clear()
+		title.Lines().Append(text.NewSegment(offset+found[4], offset+found[5]))
+	case name == "collapse" && value == "open":
+		title.fold = "+"
+	case name == "collapse" && value != "none":
+		title.fold = "-"
+	}
+	return true
 }
 
 // innerTakesEnd reports whether the box's closing line belongs to code or to another box inside it.

@@ -37,6 +37,8 @@ type renderState struct {
 	outline *Outline
 	// inLink means that the text is within a link, so it cannot hold another one.
 	inLink bool
+	// texParentheses is the result of usesTeXParentheses, once it is known.
+	texParentheses *bool
 	counts
 }
 

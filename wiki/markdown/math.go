@@ -2,8 +2,6 @@ package markdown
 
 import (
 	"bytes"
-	"strings"
-	"unicode/utf8"
 
 	"github.com/yuin/goldmark/ast"
 	"github.com/yuin/goldmark/parser"
@@ -12,68 +10,151 @@ import (
 	"github.com/yuin/goldmark/util"
 )
 
-// mathParser marks formulas, $x^*$ and $$x^*$$, for the browser to set. A $ before a space, or behind one, is a sign of
-// its own, and so is one with a number behind: $5 and $10.
+// maxFormulaLines bounds the search for the end of a formula.
+const maxFormulaLines = 500
+
+// delimiters enclose a formula that may have several lines. Each has two bytes.
+type delimiters struct{ open, close string }
+
+// delimitersAt returns those with which a text begins.
+func delimitersAt(line []byte) (delimiters, bool) {
+	switch string(line[:min(len(line), 2)]) {
+	case "$$":
+		return delimiters{"$$", "$$"}, !bytes.HasPrefix(line[2:], []byte("$"))
+	case `\[`:
+		return delimiters{`\[`, `\]`}, true
+	case `\(`:
+		return delimiters{`\(`, `\)`}, true
+	}
+	return delimiters{}, false
+}
+
+// find returns the place of the first of the delimiters that no backslash escapes, or -1, and whether it closes.
+func (d delimiters) find(line []byte) (at int, closes bool) {
+	for i := 0; i+1 < len(line); i++ {
+		if pair := string(line[i : i+2]); pair == d.close || pair == d.open {
+			return i, pair == d.close
+		}
+		if line[i] == '\\' {
+			i++
+		}
+	}
+	return -1, false
+}
+
+// mathParser marks formulas for the browser to set: $x^*$, $$x^*$$, \(x^*\) and \[x^*\]. All these signs have
+// other uses, so the content decides; see mathclues.go.
 type mathParser struct{}
 
-func (mathParser) Trigger() []byte { return []byte("$") }
+func (mathParser) Trigger() []byte { return []byte(`$\`) }
 
 func (mathParser) Parse(parent ast.Node, block text.Reader, pc parser.Context) ast.Node {
+	s := stateOf(pc)
 	line, at := block.PeekLine()
-	if bytes.HasPrefix(line, []byte("$$")) {
-		return formula(parent, block, pc)
+	if d, ok := delimitersAt(line); ok {
+		number, place := block.Position()
+		opensLine := at.Start == parent.Lines().At(number).Start
+		if formula := s.readFormula(block, enclosed{delimiters: d, opensLine: opensLine}); formula != nil {
+			return formula
+		}
+		block.SetPosition(number, place)
 	}
-	end := bytes.IndexByte(line[1:], '$') + 1
-	if end < 2 || util.IsSpace(line[1]) || util.IsSpace(line[end-1]) || end+1 < len(line) && util.IsNumeric(line[end+1]) {
+	if line[0] != '$' {
 		return nil
 	}
-	if bytes.ContainsAny(line[2:max(2, end-1)], "`") || line[end-1] == '`' && line[1] != '`' { // the second $ is in code
+	if signs := runLength(line); signs > 1 { // none of them begins another formula
+		block.Advance(signs)
+		return ast.NewTextSegment(at.WithStop(at.Start + signs))
+	}
+	length := s.inlineFormula(line, block.PrecendingCharacter())
+	if length == 0 {
 		return nil
 	}
-	before := block.PrecendingCharacter()
-	if isPriceOrVariable(before, line[end-1], line[end+1:]) {
-		return nil
-	}
-	block.Advance(end + 1)
-	return newMath(at.WithStop(at.Start + end + 1))
+	block.Advance(length)
+	return newMath(at.WithStop(at.Start + length))
 }
 
-// formula reads $$ … $$, which can have several lines.
-func formula(parent ast.Node, block text.Reader, pc parser.Context) ast.Node {
-	_, at := block.PeekLine()
-	for begin, last := 2, at.Start; ; begin = 0 {
+// runLength returns how often a text begins with its first byte.
+func runLength(line []byte) int {
+	return len(line) - len(bytes.TrimLeft(line, string(line[:1])))
+}
+
+// readFormula reads from an opening delimiter to the closing one. If that is no formula, it returns nil and
+// leaves the reader anywhere.
+func (s *renderState) readFormula(block text.Reader, found enclosed) ast.Node {
+	var parts []text.Segment
+	d := found.delimiters
+	for skip := len(d.open); len(parts) < maxFormulaLines; skip = 0 {
 		line, part := block.PeekLine()
-		if line == nil || part.Start != last { // in a quotation, marks stand between the lines
-			stateOf(pc).budget.spend(rest(parent, at))
+		if line == nil {
 			return nil
 		}
-		if end := bytes.Index(line[begin:], []byte("$$")); end >= 0 {
-			end += begin + 2
-			block.Advance(end)
-			return newMath(text.NewSegment(at.Start, part.Start+end))
+		end, closes := d.find(line[skip:])
+		if end < 0 {
+			s.budget.spend(costLine + len(line))
+			found.content = append(found.content, line[skip:]...)
+			parts = append(parts, part)
+			block.AdvanceLine()
+			continue
 		}
-		last = part.Stop
-		block.AdvanceLine()
+		found.content = append(found.content, line[skip:skip+end]...)
+		if !closes || !s.isFormula(found, block.Source()) {
+			return nil
+		}
+		end += skip + len(d.close)
+		block.Advance(end)
+		return newMath(append(parts, part.WithStop(part.Start+end-part.Padding))...)
 	}
+	return nil
 }
 
-// isPriceOrVariable tells 5$/10$ and $HOME/$USER from a formula, by what is before it, last in it, and after it.
-func isPriceOrVariable(before rune, last byte, after []byte) bool {
-	if before < utf8.RuneSelf && util.IsAlphaNumeric(byte(before)) || last == '\\' {
-		return true
+// inlineFormula returns the length of the $formula$ with which a line begins, or 0.
+func (s *renderState) inlineFormula(line []byte, before rune) int {
+	end, scanned := closingDollar(line)
+	s.budget.spend(costStep * scanned)
+	if end < 2 {
+		return 0
 	}
-	return len(after) > 0 && (after[0] == '{' || after[0] == '/' && util.IsNumeric(last) || 'A' <= after[0] && after[0] <= 'Z' ||
-		util.IsAlphaNumeric(after[0]) && strings.IndexByte("/:=,.-_", last) >= 0)
+	if bytes.ContainsAny(line[2:max(2, end-1)], "`") || line[end-1] == '`' && line[1] != '`' { // the second $ is in code
+		return 0
+	}
+	if !isInlineFormula(before, line[1:end], line[end+1:]) {
+		return 0
+	}
+	return end + 1
 }
 
-// mathSpan holds the source of a formula as raw text, with its dollar signs.
+// closingDollar returns the place of the $ that pairs with the first byte of a line, or -1, and how far it has
+// looked. A $ in braces, as in \text{if $x$ is odd}, counts only if no other does.
+func closingDollar(line []byte) (at, scanned int) {
+	first, depth := -1, 0
+	for i := 1; i < len(line); i++ {
+		switch char := line[i]; {
+		case char == '\\':
+			i++
+		case char == '{':
+			depth++
+		case char == '}':
+			depth--
+		case char == '$' && depth <= 0:
+			return i, i
+		case char == '$' && first < 0:
+			first = i
+		}
+	}
+	return first, len(line)
+}
+
+// mathSpan holds the source of a formula as raw text, with its delimiters.
 type mathSpan struct{ ast.BaseInline }
 
 var kindMath = ast.NewNodeKind("Math")
 
-func newMath(source text.Segment) ast.Node {
+func newMath(lines ...text.Segment) ast.Node {
 	n := &mathSpan{}
-	n.AppendChild(n, ast.NewRawTextSegment(source))
+	for _, line := range lines {
+		n.AppendChild(n, ast.NewRawTextSegment(line))
+	}
 	return n
 }
 
@@ -92,40 +173,3 @@ func (mathParser) RegisterFuncs(r renderer.NodeRendererFuncRegisterer) {
 		return ast.WalkContinue, err
 	})
 }
-
-// mathBlockParser reads the lines between two lines of $$, so that one that begins with - or = stays in the formula.
-type mathBlockParser struct{}
-
-func (mathBlockParser) Trigger() []byte { return []byte("$") }
-
-func (mathBlockParser) Open(_ ast.Node, reader text.Reader, _ parser.Context) (ast.Node, parser.State) {
-	line, at := reader.PeekLine()
-	if string(bytes.TrimSpace(line)) != "$$" {
-		return nil, parser.NoChildren
-	}
-	for next := range bytes.Lines(reader.Source()[at.Stop:]) {
-		if bare := bytes.Trim(next, "> \t\n"); string(bare) == "$$" {
-			block := ast.NewFencedCodeBlock(nil)
-			block.SetAttributeString("math", true)
-			reader.AdvanceToEOL()
-			return block, parser.NoChildren
-		} else if len(bare) == 0 || bytes.Contains(bare, []byte("$$")) {
-			break
-		}
-	}
-	return nil, parser.NoChildren
-}
-
-func (mathBlockParser) Continue(block ast.Node, reader text.Reader, _ parser.Context) parser.State {
-	line, at := reader.PeekLine()
-	reader.AdvanceToEOL()
-	if string(bytes.Trim(line, "> \t\n")) == "$$" {
-		return parser.Close
-	}
-	block.Lines().Append(at)
-	return parser.Continue | parser.NoChildren
-}
-
-func (mathBlockParser) Close(ast.Node, text.Reader, parser.Context) {}
-func (mathBlockParser) CanInterruptParagraph() bool                 { return false }
-func (mathBlockParser) CanAcceptIndentedLine() bool                 { return false }

@@ -47,6 +47,9 @@ func meters() []parser.Option {
 		if p.Value == parser.NewHTMLBlockParser() {
 			blocks[i].Value = blockMarkup{parser.NewHTMLBlockParser()}
 		}
+		if p.Value == parser.NewParagraphParser() {
+			blocks[i].Value = formulaParagraphs{parser.NewParagraphParser()}
+		}
 	}
 	return []parser.Option{
 		parser.WithInlineParsers(append(inline, util.Prioritized(extensionMeter{}, 0))...),

@@ -7,7 +7,7 @@
   const missing = "This build of erwik shows only the source. Build it where npm is installed.";
   const patience = 20000; // ms for one diagram
   const most = { diagrams: 100, formulas: 5000 }; // of one text
-  let temmlLoaded = null, frameLoaded = null, drawing = Promise.resolve();
+  let temmlLoaded = null, chemistryLoaded = null, frameLoaded = null, drawing = Promise.resolve();
   let drawn = new Map(); // by source, so that typing in the editor draws nothing twice
 
   function load(part) {
@@ -22,16 +22,34 @@
     source.after(element("small", { className: "unshown", role: "note" }, error.message));
   }
 
-  async function showFormula(source) {
+  async function loadTemml(sources) {
     if (!addresses.mathScript) throw new Error(missing);
-    temmlLoaded ??= Promise.all([
+    await (temmlLoaded ??= Promise.all([
       load(element("script", { src: addresses.mathScript })), load(element("link", { rel: "stylesheet", href: addresses.mathStyle })),
-    ]);
-    await temmlLoaded;
-    const text = source.textContent, isBlock = source.localName === "pre", displayMode = isBlock || text.startsWith("$$");
+    ]));
+    if (sources.some((source) => /\\(ce|pu)\b/.test(source.textContent))) {
+      await (chemistryLoaded ??= load(element("script", { src: addresses.mathChemistry })));
+    }
+  }
+
+  // lasting turns the definitions of a formula into those that Temml keeps for later formulas. They may redefine.
+  function lasting(tex) {
+    const name = String.raw`\s*\{?\s*(\\[a-zA-Z]+)\s*\}?\s*`, parameters = (count) => "#1#2#3#4#5#6#7#8#9".slice(0, 2 * count);
+    const command = new RegExp(String.raw`\\(?:new|renew|provide)command\*?${name}(?:\[(\d)\]\s*)?(?=\{)`, "g");
+    const operator = new RegExp(String.raw`\\DeclareMathOperator(\*?)${name}(\{(?:[^{}]|\{[^{}]*\})*\})`, "g");
+    return tex.replace(/(?<!\\global\s*)\\(?:def|let)\b(?!\s*\\arraystretch)/g, "\\global$&")
+      .replace(command, (_, macro, count = 0) => "\\gdef" + macro + parameters(count))
+      .replace(operator, "\\gdef$2{\\operatorname$1$3}");
+  }
+
+  // showFormula sets a formula with the macros of the earlier ones in its text. A comment is a text of its own.
+  function showFormula(source, macrosOf) {
+    const text = source.textContent, isBlock = source.localName === "pre", displayMode = isBlock || /^(\$\$|\\\[)/.test(text);
     const shown = element("span", { className: displayMode ? "formula alone" : "formula" });
-    const tex = isBlock ? text : text.replace(/^\$+`?|`?\$+$/g, "");
-    temml.render(tex, shown, { displayMode, throwOnError: true, maxSize: [50, 500] });
+    const tex = isBlock ? text : /^(\$\$|\\)/.test(text) ? text.slice(2, -2) : text.replace(/^\$`?|`?\$$/g, "");
+    const around = source.closest(".text"), macros = { ...macrosOf.get(around) }; // a copy, since an error leaves local ones in it
+    temml.render(lasting(tex), shown, { displayMode, macros, throwOnError: true, maxSize: [50, 500] });
+    macrosOf.set(around, macros);
     for (const styled of shown.querySelectorAll("[style]")) styled.style.cssText = styled.getAttribute("style"); // the policy ignores the attribute
     (source.closest(".code") ?? source).replaceWith(shown);
   }
@@ -66,17 +84,20 @@
       ...[light, dark].map((svg) => element("img", { src: address(svg), alt: "Diagram: " + text }))));
   }
 
-  function showAll(selector, limit, show) {
-    return Array.from(document.querySelectorAll(".text :is(" + selector + ")")).slice(0, limit + 1).map((source, i) =>
+  const sourcesOf = (selector) => Array.from(document.querySelectorAll(".text :is(" + selector + ")"));
+
+  function showAll(sources, limit, show) {
+    return sources.slice(0, limit + 1).map((source, i) =>
       i < limit ? show(source).catch((error) => explain(source, error)) : explain(source, new Error("A page shows " + limit + " of these.")));
   }
 
   onText(async () => {
-    const earlier = drawn;
+    const earlier = drawn, formulas = sourcesOf("span.math, pre[data-language=math i]"), macrosOf = new Map();
+    const loaded = formulas.length > 0 ? loadTemml(formulas) : null;
     drawn = new Map();
     await Promise.all([
-      ...showAll("span.math, pre[data-language=math i]", most.formulas, showFormula),
-      ...showAll("pre[data-language=mermaid i]", most.diagrams, (source) => showDiagram(source, earlier)),
+      ...showAll(formulas, most.formulas, (source) => loaded.then(() => source.isConnected && showFormula(source, macrosOf))),
+      ...showAll(sourcesOf("pre[data-language=mermaid i]"), most.diagrams, (source) => showDiagram(source, earlier)),
     ]);
     document.dispatchEvent(new Event("wiki:figures"));
   });

@@ -1,0 +1,88 @@
+package markdown_test
+
+import (
+	"html"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+var formulaElement = regexp.MustCompile(`(?s)<span class="math">(.*?)</span>|<code class="language-math">(.*?)</code>`)
+
+// formulas returns the sources of the formulas of a text, each on one line, and the HTML around them.
+func formulas(t *testing.T, source string) (found []string, around string) {
+	t.Helper()
+	page := render(t, source)
+	for _, match := range formulaElement.FindAllStringSubmatch(page, -1) {
+		found = append(found, strings.Join(strings.Fields(html.UnescapeString(match[1]+match[2])), " "))
+	}
+	return found, formulaElement.ReplaceAllString(page, "F")
+}
+
+func TestFormulasOfSeveralLines(t *testing.T) {
+	const sum = `$$\begin{aligned} y &= a \\ - b = > c \end{aligned}$$`
+	lines := []string{`$$\begin{aligned}`, `    y &= a \\`, "- b", "=", "", "> c", `\end{aligned}$$`}
+	within := func(prefix string) string { return prefix + strings.Join(lines, "\n"+prefix) + "\n" }
+	for _, tt := range []struct{ name, source, around string }{
+		{"alone", within(""), "<p>F</p>"},
+		{"paragraph", "So\n" + within("") + "holds.", "<p>So\nF\nholds.</p>"},
+		{"after words", "So " + within("") + "\n# Next", "<p>So F</p>\n<h1 id=\"next\">Next</h1>"},
+		{"item", "- So\n" + within("  ") + "- next", "<ul>\n<li>So\nF</li>\n<li>next</li>\n</ul>"},
+		{"item, not indented", "- So\n" + within("") + "- next", "<ul>\n<li>So\nF</li>\n<li>next</li>\n</ul>"},
+		{"quotation", "> So\n" + within("> "), "<blockquote>\n<p>So\nF</p>\n</blockquote>"},
+		{"callout", "> [!note] Sum\n" + within("> "), "<div class=\"callout\"><b>Sum</b>\n<p>F</p>\n</div>"},
+		{"admonition", "!!! note\n" + within("    "), "<div class=\"callout\"><b>Note</b>\n<p>F</p>\n</div>"},
+		{"fenced box", "``` ad-note\ntitle: Sum\n" + within("") + "```", "<div class=\"callout\"><b>Sum</b>\n<p>F</p>\n</div>"},
+	} {
+		found, around := formulas(t, tt.source)
+		if !slices.Equal(found, []string{sum}) || around != tt.around {
+			t.Errorf("%s: %q in\n%s", tt.name, found, around)
+		}
+	}
+}
+
+func TestWhatIsAFormula(t *testing.T) {
+	for source, want := range map[string][]string{
+		"H$_2$O and 10$^{-3}$":                      {"$_2$", "$^{-3}$"},
+		`3$\times$4, $^{14}$C`:                      {`$\times$`, "$^{14}$"},
+		`$f = \$10 + x$`:                            {`$f = \$10 + x$`},
+		`$ \frac a b $`:                             {`$ \frac a b $`},
+		`$x \text{ if $y$ is odd}$`:                 {`$x \text{ if $y$ is odd}$`},
+		"the $n$th and $ij$th, $a$$b$":              {"$n$", "$ij$", "$a$", "$b$"},
+		"设$n$为$速度$":                                 {"$n$", "$速度$"},
+		"$$speed = distance / time$$, $$ a + b $$":  {"$$speed = distance / time$$", "$$ a + b $$"},
+		"$$\na\n\n=\n$$ so $$\nb^2\n- c\n$$":        {"$$ a = $$", "$$ b^2 - c $$"},
+		"$$\nE\n\n= m\n$$":                          {"E = m"},
+		"cheap ($$), so\n$$\nx^2\n=\n$$":            {"$$ x^2 = $$"},
+		`\(x^2\), \[\pi r\], \( n \), \(a = b\)`:    {`\(x^2\)`, `\[\pi r\]`, `\( n \)`, `\(a = b\)`},
+		`\(n\) of \(\alpha\)`:                       {`\(n\)`, `\(\alpha\)`},
+		"So\n\\[\na \\\\[2mm]\n- b\n\\]":            {`\[ a \\[2mm] - b \]`},
+		"https://$host$request_uri":                 nil,
+		"$user@$host, $id$name, $src->$dst":         nil,
+		"$(pwd)/$(date) and $(CC)$(FLAGS)":          nil,
+		`$HOME\bin;$PATH`:                           nil,
+		"$5 or, with a case, 10$":                   nil,
+		"Pizza ($$) and sushi ($$)":                 nil,
+		"$$ for pizza and $$ for sushi, or $$/$$$":  nil,
+		"- A: $$\n- B: $$":                          nil,
+		"echo $$ > pid\n\nthen kill $$":             nil,
+		"`$$` opens\n- one\n- and `$$` = closes":    nil,
+		"$$\n\nsome words in a row, and $x$.\n\n$$": {"$x$"},
+		`\[1\], \[citation needed\], file\(s\)`:     nil,
+		`\[^1\], \[a\_b\], \(\d+\), \[ \], \[x\]`:   nil,
+		`\(see C:\Users\name\), \\(x^2\\)`:          nil,
+	} {
+		if found, _ := formulas(t, source); !slices.Equal(found, want) {
+			t.Errorf("%q has the formulas %q, want %q", source, found, want)
+		}
+	}
+}
+
+func TestTextAroundPriceMarksStays(t *testing.T) {
+	checkRender(t, []struct{ name, source, want string }{
+		{"list", "- A: $$\n- B: $$", "<ul>\n<li>A: $$</li>\n<li>B: $$</li>\n</ul>"},
+		{"brackets", `\[1\] \(a\)`, "<p>[1] (a)</p>"},
+		{"code", "$$\n```\nx^2\n$$\n```", "<p>$$</p>\n<pre><code>x^2\n$$\n</code></pre>"},
+	})
+}
