@@ -52,6 +52,7 @@ func (a *app) pageGet() *cobra.Command {
 			if p.Conflict && !a.json {
 				fmt.Fprintf(a.stderr, "erwik: %s is in conflict; this is one of its versions. See: erwik page get --json %s, or %s/%s\n", args[0], words.Quote(args[0]), strings.TrimSuffix(a.node, "/"), pagePath(args[0]))
 			}
+			a.warnOfMerge(args[0], p.Warnings)
 			return a.print(raw, "%s", p.Text)
 		},
 	})
@@ -91,7 +92,15 @@ func (a *app) printSaved(verb string, s api.Saved, raw json.RawMessage, err erro
 	if s.SameLine {
 		merged += "; both edits changed the same line, see: erwik page diff " + words.Quote(s.Path)
 	}
+	a.warnOfMerge(s.Path, s.Warnings)
 	return a.print(raw, "%s %s %s%s\n", verb, s.Path, shortHash(&s.Commit), merged)
+}
+
+// warnOfMerge prints why the merge of a page may have changed its meaning.
+func (a *app) warnOfMerge(name string, warnings []string) {
+	for _, warning := range warnings {
+		fmt.Fprintf(a.stderr, "warning: check the merge of %s: %s\n", name, warning)
+	}
 }
 
 func (a *app) pagePut() *cobra.Command {

@@ -59,6 +59,8 @@ type Saved struct {
 	SameLine bool   `json:"same_line,omitempty"`
 	Diff     string `json:"diff,omitempty"`
 	Warning  string `json:"warning,omitempty"`
+	// Warnings say why a merge may have changed the meaning.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // Moved is the response of POST move.

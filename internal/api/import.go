@@ -72,6 +72,8 @@ type ImportResult struct {
 	Resemblance *int `json:"resemblance,omitempty"`
 	// Incomplete is set for an unchanged file of which the node lacks bytes.
 	Incomplete bool `json:"incomplete,omitempty"`
+	// Warnings say why the merge with the wiki's edits may have changed the meaning.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // ImportResponse has a result for each item, in order.

@@ -25,6 +25,8 @@ type Page struct {
 	Through string `json:"through,omitempty"`
 	// Outdated means that this node is copying, and may lack newer edits of the page.
 	Outdated bool `json:"outdated,omitempty"`
+	// Warnings say why the merge of the heads may have changed the meaning.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // Version is one of the versions of a page in conflict.

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/gorilla/mux"
 
@@ -17,26 +16,13 @@ import (
 	"github.com/erwik/erwik/wiki/server"
 )
 
-// catalogWait is how long a list waits for the catalog after a start.
-const catalogWait = time.Second
-
-// awaitCatalog waits a moment until the catalog has all pages. Otherwise it marks the response as outdated.
-func (h *Handler) awaitCatalog(w http.ResponseWriter, r *http.Request) {
-	select {
-	case <-h.Catalog.Loaded():
-	case <-r.Context().Done():
-	case <-time.After(catalogWait):
-		w.Header().Set(through.OutdatedHeader, "1")
-	}
-}
-
 // GetTree serves GET tree?path=, one level of a folder.
 func (h *Handler) GetTree(w http.ResponseWriter, r *http.Request) error {
 	limit, err := server.LimitOf(r)
 	if err != nil {
 		return err
 	}
-	h.awaitCatalog(w, r)
+	through.AwaitCatalog(h.Server, w, r)
 	children, next := h.Catalog.Children(r.URL.Query().Get("path"), r.URL.Query().Get("cursor"), limit)
 	return answerList(w, r, children, next)
 }
@@ -47,7 +33,7 @@ func (h *Handler) GetBacklinks(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	h.awaitCatalog(w, r)
+	through.AwaitCatalog(h.Server, w, r)
 	links, next, err := h.Catalog.Backlinks(r.Context(), mux.Vars(r)["path"], r.URL.Query().Get("cursor"), limit)
 	if err != nil {
 		return err
@@ -70,7 +56,7 @@ func (h *Handler) ListTags(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	h.awaitCatalog(w, r)
+	through.AwaitCatalog(h.Server, w, r)
 	tags, next := h.Catalog.Tags(r.URL.Query().Get("cursor"), limit)
 	return answerList(w, r, tags, next)
 }
@@ -85,7 +71,7 @@ func (h *Handler) ListWanted(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	h.awaitCatalog(w, r)
+	through.AwaitCatalog(h.Server, w, r)
 	wanted, more := h.Catalog.Wanted(skip, limit)
 	next := ""
 	if more {
@@ -100,7 +86,7 @@ func (h *Handler) ListOrphans(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	h.awaitCatalog(w, r)
+	through.AwaitCatalog(h.Server, w, r)
 	names, next := h.Catalog.Orphans(page.Name(r.URL.Query().Get("cursor")), limit)
 	items := make([]api.Orphan, len(names))
 	for i, name := range names {
@@ -116,7 +102,7 @@ func answerList[T any](w http.ResponseWriter, r *http.Request, items []T, next s
 
 // tagged lists the pages with a tag, by name.
 func (h *Handler) tagged(w http.ResponseWriter, r *http.Request, tag string, limit int) ([]page.Listed, string, error) {
-	h.awaitCatalog(w, r)
+	through.AwaitCatalog(h.Server, w, r)
 	all := slices.DeleteFunc(h.Catalog.Tagged(tag), func(name page.Name) bool { return !strings.HasPrefix(string(name), r.URL.Query().Get("prefix")) })
 	names, next := catalog.Cut(all, page.Name(r.URL.Query().Get("cursor")), limit)
 	pages := make([]page.Listed, 0, len(names))

@@ -20,6 +20,7 @@ import (
 
 func saveAnswerOf(s page.Saved) api.Saved {
 	a := api.Saved{Path: string(s.Name), Commit: s.Commit.Hash, Heads: orEmpty(s.Heads), Merged: s.Merged, SameLine: s.SameLine}
+	a.Warnings = s.Warnings
 	if s.SameLine {
 		a.Diff = server.PageURL(s.Name) + "?diff=.." + s.Commit.Hash.String()
 	}
@@ -94,7 +95,7 @@ func (h *Handler) describePage(p *page.Page) *api.Page {
 		a.Commit = &c.Hash
 	}
 	a.Versions = api.Map(server.VersionEntries(p.View), func(v server.VersionEntry) api.Version { return api.Version(v) })
-	a.VersionsLeft = p.Omitted()
+	a.VersionsLeft, a.Warnings = p.Omitted(), p.Warnings
 	return a
 }
 

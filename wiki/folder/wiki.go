@@ -117,6 +117,9 @@ func (f *Folder) takeIn(ctx context.Context, c *compared) (*baseline, error) {
 	if err != nil {
 		return nil, err
 	}
+	if len(saved.Warnings) > 0 {
+		f.cfg.Logger.Warn("check the merge of a file with its page", "file", c.baseline.File, "warnings", saved.Warnings)
+	}
 	n := &baseline{File: c.baseline.File, Heads: saved.Heads, Sum: c.disk.sum, Size: c.disk.size, Time: c.disk.time, checked: true}
 	if !saved.Unchanged {
 		n.Heads = []storage.Hash{saved.Commit.Hash}

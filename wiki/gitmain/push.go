@@ -14,6 +14,7 @@ import (
 	"github.com/erwik/erwik/wiki/githttp"
 	"github.com/erwik/erwik/wiki/gitrepo"
 	"github.com/erwik/erwik/wiki/gitsource"
+	"github.com/erwik/erwik/wiki/internal/mergecheck"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -99,19 +100,29 @@ func (m *Main) submit(ctx context.Context, base, tip storage.Hash, pack *storage
 	return err
 }
 
-// reportConflicts names the pages and files that are in conflict after a push.
+// reportConflicts names the pages and files that are in conflict after a push, and the doubtful merges.
 func (m *Main) reportConflicts(ctx context.Context, edits []edit, report func(string)) {
-	var names []string
+	var names, warnings []string
 	for _, e := range edits {
 		if name, ok := page.FileOfPath(e.path); ok {
 			if f, err := m.cfg.Pages.File(name); err == nil && f.Conflict {
 				names = append(names, string(name))
 			}
 		} else if name, ok := page.NameOfPath(e.path); ok {
-			if p, err := m.cfg.Pages.Page(ctx, name); err == nil && p.Conflict {
+			p, err := m.cfg.Pages.Page(ctx, name)
+			if err != nil {
+				continue
+			}
+			if p.Conflict {
 				names = append(names, string(name))
 			}
+			for _, warning := range p.Warnings {
+				warnings = mergecheck.Add(warnings, "warning: check the merge of "+string(name)+": "+warning)
+			}
 		}
+	}
+	for _, warning := range warnings {
+		report(warning)
 	}
 	slices.Sort(names)
 	if names = slices.Compact(names); len(names) > 0 {

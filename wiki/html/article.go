@@ -37,6 +37,7 @@ func (h *Handler) around(r *http.Request, chrome *web.Chrome, p *page.Page, doc 
 	show.Tasks = bytes.Contains(doc.HTML, []byte(`type="checkbox"`)) && h.mayWrite(r, p.Name)
 	show.Chrome.Contents = contentsOf(doc)
 	setHeading(show, doc)
+	h.showWarnings(r, show, p)
 	if p.Latest != nil {
 		show.Chrome.Revision = new(h.Revision(p.Latest))
 		if c := p.TextCommit(); c != nil {

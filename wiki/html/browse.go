@@ -17,6 +17,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/internal/scoped"
+	"github.com/erwik/erwik/wiki/internal/through"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -116,13 +117,22 @@ func isFiltered(query string) bool {
 	return strings.ContainsAny(query, `:"`) || strings.Contains(" "+query, " -") || strings.Contains(" "+query, " #")
 }
 
+// awaitLists waits a moment for the links and tags of all pages. It returns a notice if some are still missing.
+func (h *Handler) awaitLists(w http.ResponseWriter, r *http.Request) []web.Notice {
+	if through.AwaitCatalog(h.Server, w, r) {
+		return nil
+	}
+	return []web.Notice{{Class: "warn", Text: "This list may be incomplete: the node has just started, and is still reading the pages."}}
+}
+
 // TagsPage serves GET /-/tags, and GET /-/tags?tag= with the pages of a tag.
 func (h *Handler) TagsPage(w http.ResponseWriter, r *http.Request) error {
+	notices := h.awaitLists(w, r)
 	if tag := r.URL.Query().Get("tag"); tag != "" {
 		names, next := catalog.Cut(h.Catalog.Tagged(tag), cursorOf(r), listLength)
-		return h.namesPage(w, r, "#"+tag, "", "No page has this tag.", names, next)
+		return h.namesPage(w, r, &web.List{Chrome: h.Chrome(r, "#"+tag), Notices: notices, Empty: "No page has this tag."}, names, next)
 	}
-	show := &web.Tags{Chrome: h.Chrome(r, "Tags")}
+	show := &web.Tags{Chrome: h.Chrome(r, "Tags"), Notices: notices}
 	tags, _ := h.Catalog.Tags("", math.MaxInt)
 	for _, t := range tags {
 		show.Tags = append(show.Tags, web.FolderItem{Link: web.Link{URL: markdown.TagURL(t.Name), Text: "#" + t.Name}, Pages: t.Pages})
@@ -132,17 +142,19 @@ func (h *Handler) TagsPage(w http.ResponseWriter, r *http.Request) error {
 
 // OrphansPage serves GET /-/orphans.
 func (h *Handler) OrphansPage(w http.ResponseWriter, r *http.Request) error {
+	show := &web.List{
+		Notices: h.awaitLists(w, r), Chrome: h.Chrome(r, "Pages without links to them"),
+		Intro: "Readers find these pages only by search or in their folder.", Empty: "Every page has a link to it.",
+	}
 	names, next := h.Catalog.Orphans(cursorOf(r), listLength)
-	return h.namesPage(w, r, "Pages without links to them", "Readers find these pages only by search or in their folder.",
-		"Every page has a link to it.", names, next)
+	return h.namesPage(w, r, show, names, next)
 }
 
 // cursorOf returns the page after which a list by name goes on.
 func cursorOf(r *http.Request) page.Name { return page.Name(r.URL.Query().Get("cursor")) }
 
 // namesPage lists pages by name. Next is the cursor for the rest, or empty.
-func (h *Handler) namesPage(w http.ResponseWriter, r *http.Request, title, intro, empty string, names []page.Name, next page.Name) error {
-	show := &web.List{Chrome: h.Chrome(r, title), Intro: intro, Empty: empty}
+func (h *Handler) namesPage(w http.ResponseWriter, r *http.Request, show *web.List, names []page.Name, next page.Name) error {
 	for _, name := range names {
 		show.Items = append(show.Items, pageItem(name))
 	}
@@ -161,6 +173,7 @@ func (h *Handler) WantedPage(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	show := &web.List{Chrome: h.Chrome(r, "Wanted pages"), Intro: "Other pages link to these, but they are not written yet.", Empty: "No page is missing."}
+	show.Notices = h.awaitLists(w, r)
 	wanted, more := h.Catalog.Wanted(skip, listLength)
 	if more {
 		show.NextURL = "/-/wanted?cursor=" + strconv.Itoa(skip+listLength)
@@ -177,12 +190,12 @@ func (h *Handler) WantedPage(w http.ResponseWriter, r *http.Request) error {
 
 // BacklinksPage serves GET /-/backlinks/{page}.
 func (h *Handler) BacklinksPage(w http.ResponseWriter, r *http.Request) error {
-	name := mux.Vars(r)["path"]
+	name, notices := mux.Vars(r)["path"], h.awaitLists(w, r)
 	links, next, err := h.Catalog.Backlinks(r.Context(), name, r.URL.Query().Get("cursor"), listLength)
 	if err != nil {
 		return err
 	}
-	show := &web.List{Chrome: h.Chrome(r, "Pages that link to "+name), Empty: "No page links to it.", Items: linkItems(links)}
+	show := &web.List{Chrome: h.Chrome(r, "Pages that link to "+name), Empty: "No page links to it.", Items: linkItems(links), Notices: notices}
 	if next != "" {
 		show.NextURL = r.URL.EscapedPath() + "?cursor=" + url.QueryEscape(next)
 	}

@@ -89,6 +89,8 @@ func showConflict(show *web.Edit, c *page.ConflictError) string {
 	}
 	show.Others = people(others)
 	switch {
+	case len(c.Warnings) > 0:
+		return askAboutWarnings(people(others), c)
 	case c.Marked.Marker == 0:
 		return fmt.Sprintf("Not saved yet: %s changed this page too. The text below has both changes. Check it, then save.", people(others))
 	case len(c.Base) == 0 && !c.Current.Conflict:

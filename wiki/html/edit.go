@@ -60,6 +60,9 @@ func (h *Handler) editPage(w http.ResponseWriter, r *http.Request, name page.Nam
 			return err
 		}
 	}
+	if len(p.Warnings) > 0 {
+		show.Notices = []web.Notice{{Class: "warn", Text: "This text is a merge. " + listWarnings(p.Warnings)}}
+	}
 	if p.Conflict {
 		marked, err := h.Pages.Marked(r.Context(), p)
 		if err != nil {
@@ -220,8 +223,10 @@ func (h *Handler) actOnce(w http.ResponseWriter, r *http.Request, f *pageForm) e
 				return &server.MarkerError{Line: line}
 			}
 		}
-		e.Text = []byte(f.text)
+		e.Text, e.Ask = []byte(f.text), true
 		return h.afterSave(w, r, e, h.saveEdit)
+	case "accept":
+		return h.accept(w, r, e)
 	case "task":
 		return h.tick(w, r, e, f)
 	case "delete":
@@ -264,7 +269,7 @@ func (h *Handler) actOnce(w http.ResponseWriter, r *http.Request, f *pageForm) e
 		}
 		return err
 	}
-	return server.BadRequest("action", "%.40q is none of save, preview, task, delete, restore, move, revert, undo", action)
+	return server.BadRequest("action", "%.40q is none of save, accept, preview, task, delete, restore, move, revert, undo", action)
 }
 
 // rename moves a page or folder, and sends the reader to its new name.

@@ -227,6 +227,11 @@ func (h *Handler) ConflictsPage(w http.ResponseWriter, r *http.Request) error {
 	if next != "" {
 		show.NextURL = "/-/conflicts?cursor=" + url.QueryEscape(next)
 	}
+	if !r.URL.Query().Has("cursor") {
+		if err := h.addMergesToCheck(r, show, r.URL.Query().Get("warnings")); err != nil {
+			return err
+		}
+	}
 	return server.AnswerPage(w, r, http.StatusOK, h.Web, "list", show)
 }
 

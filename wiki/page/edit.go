@@ -34,6 +34,8 @@ type Edit struct {
 	// Beside saves the text as it is, on Base alone, as a node does that is cut off. So
 	// the edit cannot fail: readers see its merge with newer edits, or a conflict.
 	Beside bool
+	// Ask refuses a merge that has warnings, with a *[ConflictError].
+	Ask bool
 	// Allow, if not nil, gets the heads on which the edit is saved, and whether readers see a
 	// page. Its error refuses the edit.
 	Allow   func(heads []storage.Hash, exists bool) error
@@ -58,6 +60,8 @@ type Saved struct {
 	Merged    bool // the text saved is a merge of the edit and newer ones
 	Unchanged bool // no commit was made
 	SameLine  bool // the edit and newer ones changed the same line, and it merged
+	// Warnings say why the merge with newer edits may have changed the meaning.
+	Warnings []string
 }
 
 // EditError is an invalid field of an edit.
@@ -84,6 +88,8 @@ type ConflictError struct {
 	// OutOfSight says that the edited page was moved to where the caller may not read it. Current is then its
 	// deletion or another page, and saving on top of that would publish the text again.
 	OutOfSight bool
+	// Warnings are set if the edit merges, but [Edit.Ask] has refused that.
+	Warnings []string
 }
 
 // Error names the page and the reason.
@@ -91,6 +97,8 @@ func (e *ConflictError) Error() string {
 	switch {
 	case e.OutOfSight:
 		return fmt.Sprintf("save %q: %s", e.Name, movedOutOfSight)
+	case len(e.Warnings) > 0:
+		return fmt.Sprintf("save %q: a merge with a newer edit could change the meaning: %s", e.Name, strings.Join(e.Warnings, "; "))
 	case e.Current.Conflict:
 		return fmt.Sprintf("save %q: your edit conflicts with the %d current versions of the page", e.Name, e.Current.Distinct)
 	case !e.Current.Live:

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/mergecheck"
 	"github.com/erwik/erwik/wiki/merge"
 )
 
@@ -23,6 +24,8 @@ type merger struct {
 	// ofBases: the versions are common ancestors themselves.
 	ofBases bool
 	byLine  bool // words are not merged
+	// onClean, if not nil, gets each clean merge of two versions.
+	onClean func(mergecheck.Merge)
 }
 
 func newMerger(ctx context.Context, g Graph) merger {
@@ -85,6 +88,9 @@ func (m merger) mergeTwo(a []byte, tipsA []storage.Hash, b []byte, tipsB []stora
 			return conflict, nil
 		}
 		result, err := m.mergeThree(string(base.Text), string(a), string(b))
+		if err == nil && result.Clean() && i == 0 && m.onClean != nil {
+			m.onClean(mergecheck.Merge{Base: string(base.Text), A: string(a), B: string(b), Result: result.Text()})
+		}
 		if err != nil || len(bases) == 1 {
 			return result, err
 		}

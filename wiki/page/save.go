@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/mergecheck"
 	"github.com/erwik/erwik/wiki/merge"
 )
 
@@ -69,6 +70,9 @@ func (s *Service) Save(ctx context.Context, e Edit) (Saved, error) {
 		p.saved.Commit = commits[0]
 		p.saved.Heads = append(p.saved.Heads, commits[0].Hash)
 		slices.SortFunc(p.saved.Heads, storage.Hash.Compare)
+		if e.Beside && len(p.saved.Heads) > 1 {
+			p.saved.Warnings = s.warningsBeside(ctx, p.saved)
+		}
 		return p.saved, nil
 	}
 	return Saved{}, fmt.Errorf("save %q: %w", e.Name, ErrBusy)
@@ -108,7 +112,7 @@ func (s *Service) planCommit(ctx context.Context, e *Edit, heads []storage.Head,
 			return nil, err
 		}
 	}
-	if same && !e.lost {
+	if same && !e.lost && !e.accepts(cur) {
 		return s.unchanged(cur)
 	}
 	if e.Delete && !cur.Live {
@@ -140,9 +144,13 @@ func (s *Service) planCommit(ctx context.Context, e *Edit, heads []storage.Head,
 	if cur, err = s.viewWithin(ctx, set); err != nil {
 		return nil, fmt.Errorf("read page %q: %w", e.Name, err)
 	}
-	result, err := s.mergeEdit(ctx, e, cur, newer)
+	result, texts, err := s.mergeEdit(ctx, e, cur, newer)
 	if err != nil {
 		return nil, err
+	}
+	warnings := mergecheck.Warnings(texts)
+	if e.Ask && len(warnings) > 0 {
+		return nil, warningConflict(ctx, e, cur, texts, warnings)
 	}
 	merged := *e
 	merged.Text = []byte(result.Text())
@@ -156,7 +164,7 @@ func (s *Service) planCommit(ctx context.Context, e *Edit, heads []storage.Head,
 		}
 		p.saved.Merged = true
 	}
-	p.saved.SameLine = result.SameLine
+	p.saved.SameLine, p.saved.Warnings = result.SameLine, warnings
 	return p, nil
 }
 
@@ -283,34 +291,38 @@ func (s *Service) missingBase(base []storage.Hash, paths ...string) ([]storage.H
 }
 
 // mergeEdit merges e with the heads that its base does not know; the caller has a
-// place for it.
-func (s *Service) mergeEdit(ctx context.Context, e *Edit, cur *View, newer []storage.Hash) (result merge.Result, err error) {
+// place for it. It also returns the texts of the merge, with that of e as side A.
+func (s *Service) mergeEdit(ctx context.Context, e *Edit, cur *View, newer []storage.Hash) (result merge.Result, texts mergecheck.Merge, err error) {
 	base := &View{}
 	if len(e.Base) > 0 {
 		if base, err = s.viewWithin(ctx, sortedSet(e.Base)); err != nil {
-			return result, fmt.Errorf("read base of the edit of %q: %w", e.Name, err)
+			return result, texts, fmt.Errorf("read base of the edit of %q: %w", e.Name, err)
 		}
 	}
 	if len(e.Base) == 0 { // the editor may have seen a text that comes with the program
 		base.Text, base.Live = s.starter(e.Name)
 	}
 	if e.Delete || e.lost || !cur.Live || !base.Live {
-		return result, s.newConflict(ctx, e, base, cur, newer)
+		return result, texts, s.newConflict(ctx, e, base, cur, newer)
 	}
 	if base.Clean() && cur.Clean() {
-		result, err = merge.Three(ctx, string(base.Text), string(e.Text), string(cur.Text))
+		texts = mergecheck.Merge{Base: string(base.Text), A: string(e.Text), B: string(cur.Text)}
+		result, err = merge.Three(ctx, texts.Base, texts.A, texts.B)
+		texts.Result = result.Text()
 	} else {
-		result, err = s.mergeNewer(ctx, e, newer)
+		m := newMerger(ctx, s.store)
+		m.onClean = func(step mergecheck.Merge) { texts = step }
+		result, err = s.mergeNewer(ctx, m, e, newer)
 	}
 	if err == nil && !result.Clean() {
 		err = s.newConflict(ctx, e, base, cur, newer)
 	}
-	return result, err
+	return result, texts, err
 }
 
 // mergeNewer merges e with the newer heads alone, because its editor saw a conflict, or
 // the newer heads made one.
-func (s *Service) mergeNewer(ctx context.Context, e *Edit, newer []storage.Hash) (merge.Result, error) {
+func (s *Service) mergeNewer(ctx context.Context, m merger, e *Edit, newer []storage.Hash) (merge.Result, error) {
 	theirs, err := s.viewWithin(ctx, newer)
 	if err != nil {
 		return merge.Result{}, fmt.Errorf("read newer heads of %q: %w", e.Name, err)
@@ -318,5 +330,5 @@ func (s *Service) mergeNewer(ctx context.Context, e *Edit, newer []storage.Hash)
 	if !theirs.Live || !theirs.Clean() {
 		return merge.Result{Conflicts: 1}, nil
 	}
-	return newMerger(ctx, s.store).mergeTwo(e.Text, e.Base, theirs.Text, newer)
+	return m.mergeTwo(e.Text, e.Base, theirs.Text, newer)
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/mergecheck"
 )
 
 // MaxShown is the largest number of versions of a page that are merged. A conflict with more
@@ -50,6 +51,8 @@ type View struct {
 	Distinct int
 	// Merged: Text is a merge, and no head holds this text.
 	Merged bool
+	// Warnings say why that merge may mean something else than its versions.
+	Warnings []string
 	// Latest is the last edit: the head with the longest chain of ancestors, and of equal
 	// ones the head with the greater hash. Nil without heads.
 	Latest *storage.Commit
@@ -210,12 +213,15 @@ func (v *View) merge(ctx context.Context, g Graph, versions []Version) error {
 	v.Live = true
 	deleted := slices.ContainsFunc(versions, func(x Version) bool { return x.Deleted })
 	if !deleted && len(versions) == v.Distinct {
-		text, clean, err := newMerger(ctx, g).mergeAll(versions)
+		var warnings []string
+		m := newMerger(ctx, g)
+		m.onClean = func(step mergecheck.Merge) { warnings = mergecheck.Add(warnings, mergecheck.Warnings(step)...) }
+		text, clean, err := m.mergeAll(versions)
 		if err != nil {
 			return err
 		}
 		if clean {
-			v.Text, v.Merged = text, true
+			v.Text, v.Merged, v.Warnings = text, true, warnings
 			return nil
 		}
 	}

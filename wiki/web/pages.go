@@ -225,11 +225,13 @@ type Recent struct {
 
 // List is a list of pages with a note for each.
 type List struct {
-	*Chrome        // its title is the heading
+	*Chrome // its title is the heading
+	Notices []Notice
 	Intro   string // above the items
 	Empty   string // instead of them, if there are none
 	Items   []ListItem
 	NextURL string // address of the next part of the list
+	Further *List  // a second list below, with a heading of its own
 }
 
 // ListItem is a page in a list. All but the link is optional.
@@ -253,7 +255,8 @@ type Search struct {
 // Tags is the list of all tags.
 type Tags struct {
 	*Chrome
-	Tags []FolderItem
+	Notices []Notice
+	Tags    []FolderItem
 }
 
 // Error is a failed request.

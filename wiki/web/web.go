@@ -259,6 +259,8 @@ type Notice struct {
 	Class string // as in [State]
 	Text  string
 	Links []Link
+	// Accept, if not empty, adds a button that accepts the merge of these heads.
+	Accept string
 }
 
 // Saved is the message after a save.

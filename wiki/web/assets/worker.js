@@ -139,10 +139,11 @@ function sendEdits() {
         method: "PUT", headers: { "Content-Type": "application/json", "Erwik-Expect-User": user },
         body: JSON.stringify({ text, base, author, summary: "edited offline", keep_both: true }),
       });
-      const { commit, detail, warning } = await response.json();
+      const { commit, detail, warning, warnings = [] } = await response.json();
+      const notes = [warning, ...warnings.map((text) => "it was merged; please check it, since " + text)].filter(Boolean);
       await update((state) => {
         state.edits = state.edits.filter((edit) => edit.id !== id || !commit).map((edit) => edit.id === id ? { ...edit, problem: detail } : edit);
-        if (warning) state.notes = [...state.notes ?? [], { user, page, warning }];
+        state.notes = [...state.notes ?? [], ...notes.map((text) => ({ user, page, warning: text }))];
       });
       if (commit) await keep(page);
     }
@@ -151,7 +152,7 @@ function sendEdits() {
 
 const requests = {
   state: () => {},
-  // told forgets the reader's notes, which say why an edit was not saved where it was meant.
+  // told forgets the reader's notes, which say why an edit needs another look.
   told: () => update((state) => { state.notes = (state.notes ?? []).filter((note) => note.user !== userOf(state.reader)); }),
   sync: async ({ page }) => {
     await sendEdits();

@@ -33,6 +33,7 @@ type request struct {
 	Delete   bool           `json:"delete,omitempty"`
 	Base     []storage.Hash `json:"base"`
 	Beside   bool           `json:"beside,omitempty"`
+	Ask      bool           `json:"ask,omitempty"`
 	Author   string         `json:"author,omitempty"`
 	Summary  string         `json:"summary,omitempty"`
 	User     string         `json:"user,omitempty"`
@@ -47,6 +48,7 @@ type response struct {
 	Merged    bool           `json:"merged,omitempty"`
 	Unchanged bool           `json:"unchanged,omitempty"`
 	SameLine  bool           `json:"same_line,omitempty"`
+	Warnings  []string       `json:"warnings,omitempty"`
 }
 
 // Mesh leads to the neighbors that have all that this node lacks.
@@ -76,7 +78,7 @@ func (s Sender) Save(ctx context.Context, by route.Identity, e page.Edit) (page.
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { conn.Close() })()
 	got, err := jsonline.Ask[response](jsonline.New(conn), request{
-		Page: string(e.Name), Text: e.Text, Delete: e.Delete, Base: e.Base, Beside: e.Beside,
+		Page: string(e.Name), Text: e.Text, Delete: e.Delete, Base: e.Base, Beside: e.Beside, Ask: e.Ask,
 		Author: e.Author, Summary: e.Summary, User: by.User, UserName: by.Name,
 	}, saveTime)
 	if err != nil {
@@ -87,7 +89,7 @@ func (s Sender) Save(ctx context.Context, by route.Identity, e page.Edit) (page.
 	}
 	return page.Saved{
 		Name: e.Name, Commit: &storage.Commit{Hash: got.Commit}, Heads: got.Heads,
-		Created: got.Created, Merged: got.Merged, Unchanged: got.Unchanged, SameLine: got.SameLine,
+		Created: got.Created, Merged: got.Merged, Unchanged: got.Unchanged, SameLine: got.SameLine, Warnings: got.Warnings,
 	}, nil
 }
 
@@ -145,7 +147,8 @@ func (r *Receiver) save(ctx context.Context, lines *jsonline.Conn) (response, er
 	by := route.Credentials{Unlocked: true}.Principal()
 	by.Identity, by.Accounts = route.Identity{User: e.User, Name: e.UserName}, true
 	saved, err := r.wiki.For(by).Pages.Save(ctx, page.Edit{
-		Name: name, Text: e.Text, Delete: e.Delete, Base: e.Base, Beside: e.Beside, Author: e.Author, Summary: e.Summary,
+		Name: name, Text: e.Text, Delete: e.Delete, Base: e.Base, Beside: e.Beside, Ask: e.Ask,
+		Author: e.Author, Summary: e.Summary,
 		Allow: func(heads []storage.Hash, _ bool) error { return r.checkUnmoved(name, heads) },
 	})
 	if err != nil {
@@ -153,7 +156,7 @@ func (r *Receiver) save(ctx context.Context, lines *jsonline.Conn) (response, er
 	}
 	return response{
 		Commit: saved.Commit.Hash, Heads: saved.Heads,
-		Created: saved.Created, Merged: saved.Merged, Unchanged: saved.Unchanged, SameLine: saved.SameLine,
+		Created: saved.Created, Merged: saved.Merged, Unchanged: saved.Unchanged, SameLine: saved.SameLine, Warnings: saved.Warnings,
 	}, nil
 }
 

@@ -1,0 +1,81 @@
+package html
+
+import (
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// warningsURL lists the pages whose merge has warnings.
+const warningsURL = "/-/conflicts?warnings"
+
+// listWarnings joins the warnings of a merge to one sentence.
+func listWarnings(warnings []string) string { return sentence(strings.Join(warnings, "; ")) }
+
+// showWarnings adds the notice of a page whose heads merge with warnings.
+func (h *Handler) showWarnings(r *http.Request, show *web.Page, p *page.Page) {
+	if len(p.Warnings) == 0 {
+		return
+	}
+	notice := web.Notice{
+		Class: "warn",
+		Text:  "Edits that were made at the same time are merged here. Please check the result. " + listWarnings(p.Warnings),
+		Links: []web.Link{{URL: server.PageURL(p.Name) + "?history", Text: "See the edits"}},
+	}
+	if h.mayWrite(r, p.Name) {
+		notice.Links = append(notice.Links, web.Link{URL: server.PageURL(p.Name) + "?edit", Text: "Correct it"})
+		notice.Accept = show.Base
+	}
+	notice.Links = append(notice.Links, web.Link{URL: warningsURL, Text: "All merges to check"})
+	show.Notices = append(show.Notices, notice)
+}
+
+// accept saves the merged text that the reader has seen, on all its heads.
+func (h *Handler) accept(w http.ResponseWriter, r *http.Request, e page.Edit) error {
+	p, err := h.Pages.Page(r.Context(), e.Name)
+	if err != nil {
+		return err
+	}
+	if !slices.Equal(p.Heads, e.Base) || len(p.Warnings) == 0 {
+		return server.BadRequest("base", "the page has changed; reload it, and check it again")
+	}
+	e.Text, e.Summary = p.Text, "accepted the merge"
+	return h.afterSave(w, r, e, h.saveEdit)
+}
+
+// askAboutWarnings says why an edit was not saved although it merges.
+func askAboutWarnings(others string, c *page.ConflictError) string {
+	why := fmt.Sprintf("Not saved yet: %s changed this page too, and a merge could change the meaning. %s ", others, listWarnings(c.Warnings))
+	if c.Marked.Marker > 0 {
+		return why + howToChoose(c.Marked)
+	}
+	return why + "The text below has both changes. Your footnotes and links have new labels where they need them. Check it, then save."
+}
+
+// addMergesToCheck adds a part of the pages with warnings to the list of conflicts.
+func (h *Handler) addMergesToCheck(r *http.Request, show *web.List, cursor string) error {
+	pages, next, err := h.Pages.WithWarnings(r.Context(), cursor, HistoryLength)
+	if err != nil || len(pages) == 0 && next == "" {
+		return err
+	}
+	show.Further = &web.List{
+		Chrome: &web.Chrome{Title: "Merges to check"},
+		Intro:  "These pages are not in conflict, but their merge may have changed the meaning. Open one to correct or accept it.",
+	}
+	for _, p := range pages {
+		show.Further.Items = append(show.Further.Items, web.ListItem{
+			Link: web.Link{URL: server.PageURL(p.Name), Text: string(p.Name)},
+			Note: listWarnings(p.Warnings), Time: new(web.At(p.Latest.Author.When())),
+		})
+	}
+	if next != "" {
+		show.Further.NextURL = warningsURL + "=" + url.QueryEscape(next)
+	}
+	return nil
+}

@@ -1,0 +1,108 @@
+// Package mergecheck looks at a clean merge for signs that it means something else than either side did. It never
+// changes a merge: all nodes must compute the same text, whatever their release.
+//
+// Its findings depend only on the texts. Its work is linear in their size, apart from [maxComparisons].
+package mergecheck
+
+import (
+	"slices"
+	"strings"
+	"unicode/utf8"
+)
+
+const (
+	// maxWarnings bounds the warnings of one page.
+	maxWarnings = 10
+	// maxQuote is how many characters of the text a warning quotes.
+	maxQuote = 60
+)
+
+// Merge is a clean three-way merge.
+type Merge struct {
+	Base, A, B string
+	Result     string
+}
+
+// span is a range of bytes in a text.
+type span struct{ from, to int }
+
+// finding is a doubtful place of a result.
+type finding struct {
+	warning string
+	// a and b are what the sides put there, if one of them should go. Otherwise they are empty.
+	a, b span
+}
+
+// Warnings describes what is doubtful in a merge, each in a phrase for people.
+func Warnings(m Merge) []string {
+	var warnings []string
+	for _, f := range m.findings() {
+		warnings = Add(warnings, f.warning)
+	}
+	return warnings
+}
+
+// Add appends those warnings that a list lacks, as far as there is room.
+func Add(list []string, warnings ...string) []string {
+	for _, warning := range warnings {
+		if len(list) < maxWarnings && !slices.Contains(list, warning) {
+			list = append(list, warning)
+		}
+	}
+	return list
+}
+
+func (m Merge) findings() []finding {
+	if m.Result == m.A || m.Result == m.B { // somebody has written just that
+		return nil
+	}
+	return slices.Concat(m.lostProperties(), m.doubleDefinitions(), m.repeatedInsertions(), m.misfitRows())
+}
+
+// line is a line of a text, without its line break.
+type line struct {
+	span
+	text   string
+	inCode bool // it is a fence, or stands between two
+}
+
+func linesOf(text string) []line {
+	var lines []line
+	at, fence := 0, ""
+	for whole := range strings.Lines(text) {
+		l := line{text: strings.TrimSuffix(whole, "\n"), inCode: fence != ""}
+		l.span = span{at, at + len(l.text)}
+		marks := fenceOf(l.text)
+		switch {
+		case fence == "" && marks != "":
+			fence, l.inCode = marks, true
+		case fence != "" && strings.HasPrefix(marks, fence):
+			fence = ""
+		}
+		lines = append(lines, l)
+		at += len(whole)
+	}
+	return lines
+}
+
+// fenceOf returns the backticks or tildes with which a line opens or closes code.
+func fenceOf(text string) string {
+	text = strings.TrimLeft(text, " \t>")
+	if !strings.HasPrefix(text, "```") && !strings.HasPrefix(text, "~~~") {
+		return ""
+	}
+	rest := strings.TrimLeft(text, text[:1])
+	if strings.Contains(rest, "`") { // code within a line
+		return ""
+	}
+	return text[:len(text)-len(rest)]
+}
+
+// quote returns the beginning of a text, on one line and in quotation marks.
+func quote(text string) string {
+	text = strings.Join(strings.Fields(text), " ")
+	if utf8.RuneCountInString(text) > maxQuote {
+		text = string([]rune(text)[:maxQuote]) + "…"
+	}
+	return "“" + text + "”"
+}

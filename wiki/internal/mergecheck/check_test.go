@@ -1,0 +1,155 @@
+package mergecheck_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/erwik/erwik/wiki/internal/mergecheck"
+	"github.com/erwik/erwik/wiki/merge"
+)
+
+// merged returns the merge of two sides, and whether it is clean.
+func merged(t testing.TB, base, a, b string) (mergecheck.Merge, bool) {
+	t.Helper()
+	result, err := merge.Three(t.Context(), base, a, b)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return mergecheck.Merge{Base: base, A: a, B: b, Result: result.Text()}, result.Clean()
+}
+
+func choice(a, b string) string { return "<<<<<<< a\n" + a + "\n=======\n" + b + "\n>>>>>>> b\n" }
+
+const table = "| Pump | Limit |\n|---|---|\n| north | 4 |\n| west | 2 |\n"
+
+var doubtful = []struct{ name, base, a, b, warning, proposal string }{
+	{
+		"footnote", "Well.\n\nBridge.\n", "Well.\n\nBridge.[^1] `[^1]`\n\n[^1]: Road office\n", "Well.[^1]\n\nBridge.\n\n[^1]: Water test\n",
+		"both edits define the footnote “[^1]”",
+		"Well.[^1]\n\nBridge.[^2] `[^1]`\n\n[^2]: Road office\n\n[^1]: Water test\n",
+	},
+	{
+		"link", "One.\n\nTwo.\n", "One [Map], [it][map], [map](x).\n\nTwo.\n\n[map]: /a\n", "One.\n\nTwo [map].\n\n[Map]: /b\n",
+		"both edits define the link “[map]”",
+		"One [Map][map-2], [it][map-2], [map](x).\n\nTwo [map].\n\n[Map]: /b\n\n[map-2]: /a\n",
+	},
+	{
+		"front matter", "Hens.\n", "---\nstatus: draft\nlang: en\n---\nHens.\n", "---\ntags: [farm]\nlang: en\n---\nHens.\n",
+		"both edits add front matter",
+		"---\ntags: [farm]\nlang: en\nstatus: draft\n---\nHens.\n",
+	},
+	{
+		"text above front matter", "Hens.\n", "# Farm\n\nHens.\n", "---\ntags: [farm]\n---\nHens.\n",
+		"the property “tags” is no longer in the front matter",
+		"---\ntags: [farm]\n---\n# Farm\n\nHens.\n",
+	},
+	{
+		"property", "---\na: 1\n---\n", "---\na: 1\ntags:\n- x\n---\n", "---\na: 1\ntags: [y]\n---\n",
+		"both edits define the property “tags”",
+		"---\na: 1\n" + choice("tags:\n- x", "tags: [y]") + "---\n",
+	},
+	{
+		"extended paragraph", "Orders\n\nEnd\n", "Orders\n\nBuy two pumps today.\n\nEnd\n", "Orders\n\nBuy two pumps.\n\nEnd\n",
+		"nearly the same text, and both are kept: “Buy two pumps today.”",
+		"Orders\n\n" + choice("Buy two pumps today.", "Buy two pumps.") + "\nEnd\n",
+	},
+	{
+		"equal paragraphs", "a\n\nb\n", "a\n\nBuy two pumps.\n\nb\n", "A\n\nBuy two pumps.\n\nb\n",
+		"nearly the same text",
+		"A\n\n" + choice("Buy two pumps.", "Buy two pumps.") + "\nb\n",
+	},
+	{
+		"sentence", "Orders follow. End.\n", "Orders follow. Buy two new pumps. End.\n", "Orders follow. Buy two pumps. End.\n",
+		"nearly the same text",
+		choice("Orders follow. Buy two new pumps. End.", "Orders follow. Buy two pumps. End."),
+	},
+	{
+		"corrected item", "- milk\n", "- milk\n- two pumps for the well\n", "- milk\n- two pmups for the well\n",
+		"nearly the same text",
+		"- milk\n" + choice("- two pumps for the well", "- two pmups for the well"),
+	},
+	{
+		"Chinese", "订单\n", "订单\n\n今天为东边的水井买两台水泵。\n", "订单\n\n为东边的水井买两台水泵。\n",
+		"nearly the same text",
+		"订单\n\n" + choice("今天为东边的水井买两台水泵。", "为东边的水井买两台水泵。"),
+	},
+	{
+		"new column", table, table + "| east | 3 |\n", "| Pump | Year | Limit |\n|---|---|---|\n| north | 1 | 4 |\n| west | 7 | 2 |\n",
+		"the table row “| east | 3 |” no longer fits its header", "",
+	},
+	{
+		"new order of columns", table + "| x | x |\n", table + "| x | x |\n| east | 3 |\n",
+		"| Limit | Pump |\n|---|---|\n| 4 | north |\n| 2 | west |\n| x | x |\n",
+		"the table row “| east | 3 |” no longer fits its header", "",
+	},
+}
+
+func TestDoubtfulMerges(t *testing.T) {
+	for _, tt := range doubtful {
+		t.Run(tt.name, func(t *testing.T) {
+			m, clean := merged(t, tt.base, tt.a, tt.b)
+			if !clean {
+				t.Fatal("the merge has a conflict")
+			}
+			if got := mergecheck.Warnings(m); len(got) != 1 || !strings.Contains(got[0], tt.warning) {
+				t.Errorf("warnings %q of\n%s", got, m.Result)
+			}
+			m.A, m.B = m.B, m.A
+			if got := mergecheck.Warnings(m); len(got) != 1 {
+				t.Errorf("with the sides exchanged: %q", got)
+			}
+			m.A, m.B = m.B, m.A
+			proposal, err := mergecheck.Propose(t.Context(), m)
+			if tt.proposal == "" {
+				tt.proposal = m.Result
+			}
+			if got := proposal.WithMarkers("a", "b", 7); err != nil || got != tt.proposal {
+				t.Errorf("proposal (%v):\n%s\nwant:\n%s", err, got, tt.proposal)
+			}
+		})
+	}
+}
+
+func TestHarmlessMerges(t *testing.T) {
+	const log = "The meter in the cellar showed 1200 units on Monday.\n"
+	for _, tt := range []struct{ name, base, a, b string }{
+		{"items", "- milk\n", "- milk\n- bread\n", "- milk\n- bread rolls\n"},
+		{"like items", "- milk\n", "- milk\n- Buy two pumps for the east well\n", "- milk\n- Buy two pumps for the west well\n"},
+		{"lines of a log", log, log + strings.Replace(log, "1200", "1300", 1), log + strings.Replace(log, "1200", "1400", 1)},
+		{"equal edits", "a\n\nb\n", "a\n\nb\nBuy two pumps today.\n", "A\n\nb\nBuy two pumps today.\n"},
+		{"other footnotes", "a\n\nb\n", "a[^x]\n\nb\n\n[^x]: one\n", "a\n\nb[^y]\n\n[^y]: two\n"},
+		{"definitions in code", "```\n```\n", "```\n[a]: 1\n```\n", "```\n[a]: 2\n```\n"},
+		{"a dialogue", "Talk\n", "Talk\n\n[Ann]: I agree with that\n", "Talk\n\n[Ann]: we leave at noon\n"},
+		{"other properties", "---\na: 1\n---\n", "---\na: 1\nb: 2\n---\n", "---\na: 1\nc: 3\n---\n"},
+		{"a removed property", "---\na: 1\nb: 2\n---\nx\n", "---\nb: 2\n---\nx\n", "---\na: 1\nb: 2\n---\ny\n"},
+		{"rows", table, table + "| east | 3 |\n", table + "| south | 5 |\n"},
+		{"a renamed column", table, table + "| east | 3 |\n", strings.Replace(table, "Limit", "Bar", 1)},
+		{"a short row", table, table + "| east |\n", strings.Replace(table, "4", "5", 1)},
+	} {
+		m, clean := merged(t, tt.base, tt.a, tt.b)
+		if got := mergecheck.Warnings(m); !clean || len(got) > 0 {
+			t.Errorf("%s: clean %v, warnings %q of %q", tt.name, clean, got, m.Result)
+		}
+	}
+}
+
+// FuzzCheck: no text makes a check fail, and a proposal changes only a merge with warnings.
+func FuzzCheck(f *testing.F) {
+	for _, tt := range doubtful {
+		f.Add(tt.base, tt.a, tt.b)
+	}
+	f.Fuzz(func(t *testing.T, base, a, b string) {
+		m, clean := merged(t, base, a, b)
+		if !clean {
+			return
+		}
+		warnings := mergecheck.Warnings(m)
+		proposal, err := mergecheck.Propose(t.Context(), m)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(warnings) == 0 && (!proposal.Clean() || proposal.Text() != m.Result) {
+			t.Errorf("a merge without warnings is changed to %q", proposal.WithMarkers("a", "b", 7))
+		}
+	})
+}

@@ -1,0 +1,184 @@
+package mergecheck
+
+import (
+	"cmp"
+	"context"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/erwik/erwik/wiki/merge"
+)
+
+// Propose returns a better merge for the author of side A to check. Labels of A that B has taken are renamed,
+// and front matter is united. Where one of two texts should go, there is a conflict. Its only error is that of ctx.
+func Propose(ctx context.Context, m Merge) (merge.Result, error) {
+	if len(m.findings()) == 0 {
+		return withChoices(m.Result, nil), nil
+	}
+	for _, repair := range []func(context.Context, Merge) (Merge, error){renameLabels, uniteFrontMatter} {
+		var err error
+		if m, err = repair(ctx, m); err != nil {
+			return merge.Result{}, err
+		}
+	}
+	return withChoices(m.Result, m.findings()), nil
+}
+
+// renameLabels gives new labels to those footnotes and links of side A that side B defines, too.
+func renameLabels(ctx context.Context, m Merge) (Merge, error) {
+	renamed, inBase := m, byName(m.Base)
+	clashes := m.clashes()
+	for _, c := range clashes[:min(len(clashes), maxWarnings)] {
+		if c.name.kind != "property" && inBase[c.name] == nil {
+			renamed.A = rename(renamed.A, c.name, freeLabel(c.name, renamed.A+m.B))
+		}
+	}
+	if renamed.A == m.A {
+		return m, nil
+	}
+	result, err := merge.Three(ctx, renamed.Base, renamed.A, renamed.B)
+	if err != nil || !result.Clean() {
+		return m, err
+	}
+	renamed.Result = result.Text()
+	return renamed, nil
+}
+
+var bracketed = regexp.MustCompile(`\[\^?([^\[\]\n]+)\]`)
+
+// freeLabel returns a label like that of n, which a text does not have.
+func freeLabel(n name, text string) string {
+	taken := map[string]bool{}
+	for _, found := range bracketed.FindAllStringSubmatch(text, -1) {
+		taken[strings.ToLower(found[1])] = true
+	}
+	prefix := n.label + "-"
+	if _, err := strconv.Atoi(n.label); err == nil {
+		prefix = ""
+	}
+	for number := 2; ; number++ {
+		if label := prefix + strconv.Itoa(number); !taken[label] {
+			return label
+		}
+	}
+}
+
+// rename changes a label in its definition and its uses, but not in code.
+func rename(text string, n name, to string) string {
+	label := `(?i:` + regexp.QuoteMeta(n.label) + `)`
+	uses := regexp.MustCompile("`[^`]*`" + `|\[\^` + label + `\]`)
+	replace := func(string) string { return "[^" + to + "]" }
+	if n.kind == "link" {
+		uses = regexp.MustCompile("`[^`]*`" + `|\[\[[^\]]*\]\]|\]?\[` + label + `\](\[[^\]]*\]|[(:])?`)
+		replace = func(use string) string { return renameLink(use, to) }
+	}
+	var renamed strings.Builder
+	for _, l := range linesOf(text) {
+		changed := uses.ReplaceAllStringFunc(l.text, func(use string) string {
+			if l.inCode || use[0] == '`' {
+				return use
+			}
+			return replace(use)
+		})
+		renamed.WriteString(changed + text[l.to:min(l.to+1, len(text))])
+	}
+	return renamed.String()
+}
+
+// renameLink changes the label in one of the forms [label]:, [words][label], [label][] and [label].
+func renameLink(use, to string) string {
+	words, rest, _ := strings.Cut(use[1:], "]")
+	switch {
+	case strings.HasPrefix(use, "[["):
+		return use
+	case use[0] == ']':
+		return "][" + to + "]" + rest
+	case rest == ":":
+		return "[" + to + "]:"
+	case rest == "" || rest == "[]":
+		return "[" + words + "][" + to + "]"
+	}
+	return use // the label is the words of another link
+}
+
+// uniteFrontMatter merges new front matter apart from the text, so that it is one block at the top.
+func uniteFrontMatter(ctx context.Context, m Merge) (Merge, error) {
+	frontBase, base := cutFrontMatter(m.Base)
+	frontA, a := cutFrontMatter(m.A)
+	frontB, b := cutFrontMatter(m.B)
+	if frontBase != "" || len(m.lostProperties()) == 0 {
+		return m, nil
+	}
+	front := cmp.Or(frontA, frontB)
+	if frontA != "" && frontB != "" {
+		if frontA[0] != frontB[0] { // YAML and TOML
+			return m, nil
+		}
+		front = uniteProperties(frontA, frontB)
+	}
+	body, err := merge.Three(ctx, base, a, b)
+	if err != nil || !body.Clean() {
+		return m, err
+	}
+	m.Result = front + body.Text()
+	return m, nil
+}
+
+// uniteProperties adds to b the lines of a, apart from the properties that b has with the same value.
+func uniteProperties(a, b string) string {
+	inB := byName(b)
+	for _, d := range slices.Backward(definitionsOf(a)) {
+		if same := inB[d.name]; len(same) > 0 && same[0].of(b) == d.of(a) {
+			a = a[:d.from] + a[d.to+1:]
+		}
+	}
+	_, properties, _ := strings.Cut(a[:closingFence(a)], "\n")
+	return b[:closingFence(b)] + properties + strings.TrimSuffix(b[closingFence(b):], "\n") + "\n"
+}
+
+// closingFence returns where the last line of front matter begins.
+func closingFence(front string) int {
+	return strings.LastIndex(strings.TrimSuffix(front, "\n"), "\n") + 1
+}
+
+// withChoices makes a conflict of the lines from the first to the second text of each finding.
+func withChoices(text string, findings []finding) merge.Result {
+	slices.SortStableFunc(findings, func(x, y finding) int { return cmp.Compare(x.a.cover(x.b).from, y.a.cover(y.b).from) })
+	var result merge.Result
+	done := 0
+	for _, f := range findings {
+		lines := wholeLines(text, f.a.cover(f.b))
+		isApart := f.a.to <= f.b.from || f.b.to <= f.a.from
+		if f.a == f.b || !isApart || lines.from < done {
+			continue
+		}
+		choice := merge.Section{Conflict: true, A: cutOut(text, lines, f.b), B: cutOut(text, lines, f.a)}
+		result.Sections = append(result.Sections, merge.Section{Text: text[done:lines.from]}, choice)
+		result.Conflicts++
+		done = min(lines.to+1, len(text))
+	}
+	result.Sections = append(result.Sections, merge.Section{Text: text[done:]})
+	return result
+}
+
+// wholeLines widens a span to its lines, without the last line break.
+func wholeLines(text string, s span) span {
+	rest, _, _ := strings.Cut(text[s.to:], "\n")
+	return span{strings.LastIndex(text[:s.from], "\n") + 1, s.to + len(rest)}
+}
+
+// cutOut returns some lines without a part of them, and without the space that separated it.
+func cutOut(text string, lines, part span) string {
+	before, after := text[lines.from:part.from], text[part.to:lines.to]
+	switch {
+	case before == "":
+		after = strings.TrimLeft(strings.TrimLeft(after, " "), "\n")
+	case after == "":
+		before = strings.TrimRight(before, " \n")
+	default:
+		before = strings.TrimRight(before, " ")
+	}
+	return before + after + "\n"
+}

@@ -1,0 +1,142 @@
+package mergecheck
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// sentence is a sentence of a line, or what stands there in its place.
+type sentence struct {
+	span
+	text string
+	// isItem means that it is in a list, a table or code, where lines are often alike.
+	isItem bool
+}
+
+var itemStart = regexp.MustCompile(`^[\s>]*([-*+]\s|\d+[.)]\s|[|` + "`" + `\[#]|!\[)|^(\t| {4})`)
+
+func sentencesOf(text string) []sentence {
+	var all []sentence
+	for _, l := range linesOf(text) {
+		isItem := l.inCode || itemStart.MatchString(l.text)
+		for at := 0; at < len(l.text); {
+			end := at + sentenceLength(l.text[at:])
+			if words := strings.TrimSpace(l.text[at:end]); words != "" {
+				all = append(all, sentence{span{l.from + at, l.from + end}, words, isItem})
+			}
+			at = len(l.text) - len(strings.TrimLeft(l.text[end:], " "))
+		}
+	}
+	return all
+}
+
+// sentenceLength returns the length of the first sentence of a line. The number of an item is none.
+func sentenceLength(text string) int {
+	hasLetter := false
+	for at, char := range text {
+		end := at + utf8.RuneLen(char)
+		switch char {
+		case '。', '！', '？':
+			return end
+		case '.', '!', '?':
+			if hasLetter && strings.HasPrefix(text[end:], " ") {
+				return end
+			}
+		}
+		hasLetter = hasLetter || unicode.IsLetter(char)
+	}
+	return len(text)
+}
+
+// wording is the words of a sentence, in lower case and sorted. In a script without spaces, each two
+// neighboring characters stand for a word.
+type wording struct {
+	words []string
+	size  float64 // in words; such a pair counts half
+}
+
+func wordingOf(text string) wording {
+	var w wording
+	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsNumber(r) && !unicode.IsMark(r) }
+	for word := range strings.FieldsFuncSeq(strings.ToLower(text), isSeparator) {
+		chars := []rune(word)
+		if len(chars) < 3 || !slices.ContainsFunc(chars, isUnspaced) {
+			w.words, w.size = append(w.words, word), w.size+1
+			continue
+		}
+		for i := range len(chars) - 1 {
+			w.words, w.size = append(w.words, string(chars[i:i+2])), w.size+0.5
+		}
+	}
+	slices.Sort(w.words)
+	return w
+}
+
+func isUnspaced(r rune) bool {
+	return r > unicode.MaxLatin1 && unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana,
+		unicode.Thai, unicode.Lao, unicode.Khmer, unicode.Myanmar)
+}
+
+// without returns the words that another wording lacks.
+func (w wording) without(other wording) []string {
+	var own []string
+	rest := other.words
+	for _, word := range w.words {
+		for len(rest) > 0 && rest[0] < word {
+			rest = rest[1:]
+		}
+		if len(rest) > 0 && rest[0] == word {
+			rest = rest[1:]
+		} else {
+			own = append(own, word)
+		}
+	}
+	return own
+}
+
+// likeness says when two sentences are versions of one.
+type likeness struct {
+	shortest float64 // words of a sentence that was extended or corrected
+	reworded float64 // words of one in which words were replaced
+	share    float64 // of those words, how many stay
+}
+
+func likenessOf(isItem bool) likeness {
+	if isItem {
+		return likeness{shortest: 4, reworded: 10, share: 0.9}
+	}
+	return likeness{shortest: 3, reworded: 6, share: 0.75}
+}
+
+func (l likeness) holds(a, b wording) bool {
+	if len(a.words) > len(b.words) {
+		a, b = b, a
+	}
+	if a.size < l.shortest || 2*len(a.words) < len(b.words) {
+		return false
+	}
+	ownA, ownB := a.without(b), b.without(a)
+	if len(ownA) == 0 || len(ownA) == 1 && len(ownB) == 1 && isTypo(ownA[0], ownB[0]) {
+		return true
+	}
+	common := len(a.words) - len(ownA)
+	return a.size >= l.reworded && float64(2*common) >= l.share*float64(len(a.words)+len(b.words))
+}
+
+// isTypo reports whether two longer words differ by one letter, or by the order of two.
+func isTypo(a, b string) bool {
+	x, y := []rune(a), []rune(b)
+	if min(len(x), len(y)) < 4 || strings.ContainsFunc(a+b, unicode.IsNumber) {
+		return false
+	}
+	for len(x) > 0 && len(y) > 0 && x[0] == y[0] {
+		x, y = x[1:], y[1:]
+	}
+	for len(x) > 0 && len(y) > 0 && x[len(x)-1] == y[len(y)-1] {
+		x, y = x[:len(x)-1], y[:len(y)-1]
+	}
+	return len(x) <= 1 && len(y) <= 1 || len(x) == 2 && len(y) == 2 && x[0] == y[1] && x[1] == y[0]
+}
