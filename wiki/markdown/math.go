@@ -51,8 +51,8 @@ func (mathParser) Trigger() []byte { return []byte(`$\`) }
 func (mathParser) Parse(parent ast.Node, block text.Reader, pc parser.Context) ast.Node {
 	s := stateOf(pc)
 	line, at := block.PeekLine()
+	number, place := block.Position()
 	if d, ok := delimitersAt(line); ok {
-		number, place := block.Position()
 		opensLine := at.Start == parent.Lines().At(number).Start
 		if formula := s.readFormula(block, enclosed{delimiters: d, opensLine: opensLine}); formula != nil {
 			return formula
@@ -66,6 +66,10 @@ func (mathParser) Parse(parent ast.Node, block text.Reader, pc parser.Context) a
 		block.Advance(signs)
 		return ast.NewTextSegment(at.WithStop(at.Start + signs))
 	}
+	if formula := s.readWrappedFormula(block); formula != nil {
+		return formula
+	}
+	block.SetPosition(number, place)
 	length := s.inlineFormula(line, block.PrecendingCharacter())
 	if length == 0 {
 		return nil
@@ -108,14 +112,48 @@ func (s *renderState) readFormula(block text.Reader, found enclosed) ast.Node {
 	return nil
 }
 
+// readWrappedFormula reads a $formula$ that begins with a command and ends in a later line. If there is none, it
+// returns nil and leaves the reader anywhere.
+func (s *renderState) readWrappedFormula(block text.Reader) ast.Node {
+	line, part := block.PeekLine()
+	if !bytes.HasPrefix(line, []byte(`$\`)) || len(letters(line[2:])) < 2 {
+		return nil
+	}
+	var parts []text.Segment
+	var search dollarSearch
+	for from := 1; line != nil && len(parts) < maxFormulaLines; from = 0 {
+		end := search.next(line, from)
+		s.budget.spend(costStep * search.scanned)
+		if end >= 0 && len(parts) == 0 {
+			return nil
+		}
+		if end > 0 && (util.IsSpace(line[end-1]) || isNamePart(line[end+1:])) { // it opens something else
+			return nil
+		}
+		if end >= 0 {
+			block.Advance(end + 1)
+			return newMath(append(parts, part.WithStop(part.Start+end+1-part.Padding))...)
+		}
+		parts = append(parts, part)
+		block.AdvanceLine()
+		line, part = block.PeekLine()
+	}
+	return nil
+}
+
 // inlineFormula returns the length of the $formula$ with which a line begins, or 0.
 func (s *renderState) inlineFormula(line []byte, before rune) int {
-	end, scanned := closingDollar(line)
-	s.budget.spend(costStep * scanned)
+	var search dollarSearch
+	end := search.next(line, 1)
+	s.budget.spend(costStep * search.scanned)
+	if end < 0 && !bytes.Contains(line[:search.inBraces], []byte("`")) { // a mistake, which the browser explains
+		end = search.inBraces
+	}
 	if end < 2 {
 		return 0
 	}
-	if bytes.ContainsAny(line[2:max(2, end-1)], "`") || line[end-1] == '`' && line[1] != '`' { // the second $ is in code
+	isQuoted := line[1] == '`' && line[end-1] == '`' && search.ticks <= 2 // as GitHub allows
+	if search.ticks > 0 && !isQuoted {                                    // the second $ is in code
 		return 0
 	}
 	if !isInlineFormula(before, line[1:end], line[end+1:]) {
@@ -124,25 +162,35 @@ func (s *renderState) inlineFormula(line []byte, before rune) int {
 	return end + 1
 }
 
-// closingDollar returns the place of the $ that pairs with the first byte of a line, or -1, and how far it has
-// looked. A $ in braces, as in \text{if $x$ is odd}, counts only if no other does.
-func closingDollar(line []byte) (at, scanned int) {
-	first, depth := -1, 0
-	for i := 1; i < len(line); i++ {
+// dollarSearch looks for the $ that closes a formula. One in braces, as in \text{if $x$ is odd}, does not.
+type dollarSearch struct {
+	depth    int // of braces
+	inBraces int // the place of the first $ in braces, or 0
+	ticks    int // backquotes outside braces
+	scanned  int // bytes of the last line
+}
+
+// next returns the place of that $ in the next line, or -1.
+func (d *dollarSearch) next(line []byte, from int) int {
+	for i := from; i < len(line); i++ {
 		switch char := line[i]; {
 		case char == '\\':
 			i++
 		case char == '{':
-			depth++
+			d.depth++
 		case char == '}':
-			depth--
-		case char == '$' && depth <= 0:
-			return i, i
-		case char == '$' && first < 0:
-			first = i
+			d.depth--
+		case char == '`' && d.depth <= 0:
+			d.ticks++
+		case char == '$' && d.depth <= 0:
+			d.scanned = i
+			return i
+		case char == '$' && d.inBraces == 0:
+			d.inBraces = i
 		}
 	}
-	return first, len(line)
+	d.scanned = len(line)
+	return -1
 }
 
 // mathSpan holds the source of a formula as raw text, with its delimiters.

@@ -51,7 +51,7 @@ func TestFalseAlarmsOnNeighbors(t *testing.T) {
 		}
 		c.addNeighbors(t, string(text))
 	}
-	for _, texts := range histories(t) {
+	for _, texts := range histories(t, "pages/osx") {
 		c.addNeighbors(t, texts[len(texts)-1])
 	}
 	c.check(t, 100)
@@ -83,7 +83,7 @@ func isContent(line string) bool { return strings.Trim(line, " \n-|:`") != "" }
 // TestFalseAlarmsOnHistory makes two successive edits of a page concurrent: the second is moved before the first.
 func TestFalseAlarmsOnHistory(t *testing.T) {
 	var c alarms
-	for _, texts := range histories(t) {
+	for _, texts := range histories(t, "pages") {
 		for i := 2; i < len(texts); i++ {
 			if second, clean := merged(t, texts[i-1], texts[i-2], texts[i]); clean {
 				c.add(t, texts[i-2], texts[i-1], second.Result)
@@ -94,7 +94,7 @@ func TestFalseAlarmsOnHistory(t *testing.T) {
 }
 
 // histories returns the revisions of pages, oldest first: those of tldr if ERWIK_CORPUS is set, else one made up.
-func histories(t *testing.T) map[string][]string {
+func histories(t *testing.T, folder string) map[string][]string {
 	corpus := os.Getenv("ERWIK_CORPUS")
 	if corpus == "" {
 		const first, second = "- List the files:\n\n`ls`\n\n", "\n- Show all of them:\n\n`ls -a`\n"
@@ -102,7 +102,7 @@ func histories(t *testing.T) map[string][]string {
 	}
 	clone := t.TempDir()
 	git(t, clone, "", "clone", "-q", "--bare", "-b", "main", filepath.Join(corpus, "tldr-pages.bundle"), ".")
-	log := git(t, clone, "", "log", "--reverse", "--first-parent", "--raw", "--no-abbrev", "--no-renames", "--format=", "--diff-filter=AM", "--", "pages")
+	log := git(t, clone, "", "log", "--reverse", "--first-parent", "--raw", "--no-abbrev", "--no-renames", "--format=", "--diff-filter=AM", "--", folder)
 	var paths, blobs []string
 	for line := range strings.Lines(log) {
 		if fields := strings.Fields(line); len(fields) == 6 {

@@ -100,22 +100,23 @@ func (w wording) without(other wording) []string {
 // likeness says when two sentences are versions of one.
 type likeness struct {
 	shortest float64 // words of a sentence that was extended or corrected
+	growth   float64 // how many times as long it may have become
 	reworded float64 // words of one in which words were replaced
 	share    float64 // of those words, how many stay
 }
 
 func likenessOf(isItem bool) likeness {
 	if isItem {
-		return likeness{shortest: 4, reworded: 10, share: 0.9}
+		return likeness{shortest: 4, growth: 1.3, reworded: 10, share: 0.9}
 	}
-	return likeness{shortest: 3, reworded: 6, share: 0.75}
+	return likeness{shortest: 3, growth: 2, reworded: 6, share: 0.75}
 }
 
 func (l likeness) holds(a, b wording) bool {
 	if len(a.words) > len(b.words) {
 		a, b = b, a
 	}
-	if a.size < l.shortest || 2*len(a.words) < len(b.words) {
+	if a.size < l.shortest || l.growth*float64(len(a.words)) < float64(len(b.words)) {
 		return false
 	}
 	ownA, ownB := a.without(b), b.without(a)

@@ -44,7 +44,8 @@
 
   // showFormula sets a formula with the macros of the earlier ones in its text. A comment is a text of its own.
   function showFormula(source, macrosOf) {
-    const text = source.textContent, isBlock = source.localName === "pre", displayMode = isBlock || /^(\$\$|\\\[)/.test(text);
+    const text = source.textContent, isBlock = source.localName === "pre";
+    const displayMode = isBlock || /^(\$\$|\\\[|\$\\begin\{(align|alignat|equation|gather|multline)\*?\})/.test(text);
     const shown = element("span", { className: displayMode ? "formula alone" : "formula" });
     const tex = isBlock ? text : /^(\$\$|\\)/.test(text) ? text.slice(2, -2) : text.replace(/^\$`?|`?\$$/g, "");
     const around = source.closest(".text"), macros = { ...macrosOf.get(around) }; // a copy, since an error leaves local ones in it

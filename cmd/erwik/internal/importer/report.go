@@ -137,6 +137,9 @@ func (r *Result) add(e *entry) {
 	if e.tip == nil || !e.tip.Deleted || outcome != api.ImportUnchanged {
 		r.Outcomes[outcome] = append(r.Outcomes[outcome], e.result.Path)
 	}
+	for _, warning := range e.result.Warnings {
+		r.Warnings = append(r.Warnings, "check the merge of "+e.result.Path+": "+warning)
+	}
 	switch {
 	case e.streamed:
 	case outcome == api.ImportFailed:
