@@ -1,0 +1,23 @@
+package integration
+
+import (
+	"testing"
+
+	"github.com/chromedp/chromedp"
+)
+
+// TestBrowserTemplateZone: a template gets the time zone of the browser, by its button and by its address.
+func TestBrowserTemplateZone(t *testing.T) {
+	t.Setenv("TZ", "Asia/Kolkata") // of the browser
+	b := newBrowser(t)
+	b.do(chromedp.Navigate("about:blank"))
+	t.Setenv("TZ", "UTC")
+	n := newNode(t, "e1").start().awaitReady()
+	n.mustPut("Templates/Day", "{{date:Z}}\n")
+	const filled = `document.querySelector("textarea")?.value === "+05:30\n"`
+	b.editor(n, "Monday")
+	b.click(`a[href*="template=Day"]`)
+	b.await(filled)
+	evaluate[string](b, `location.href = "/Tuesday?edit&template=Day"`)
+	b.await(`location.pathname === "/Tuesday" && ` + filled)
+}
