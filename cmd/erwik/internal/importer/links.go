@@ -20,16 +20,8 @@ func (f *sourceFolder) place(name string) string {
 
 func (f *sourceFolder) noteTarget(name string) { f.targets[strings.ToLower(name)] = true }
 
-// relocateLinks prefixes the links that name a page or file from the top of the source. They would
+// relocate prefixes the target of a link that names a page or file from the top of the source. It would
 // otherwise lead out of the import's folder.
-func (f *sourceFolder) relocateLinks(ctx context.Context, text string) (string, error) {
-	if f.prefix == "" {
-		return text, nil
-	}
-	return f.rewriteLinks(ctx, text, f.relocate)
-}
-
-// relocate returns the target of one link, with the prefix if it needs that.
 func (f *sourceFolder) relocate(r markdown.Reference, written string) string {
 	target, rooted := strings.CutPrefix(r.Target, "/")
 	page, _, _ := strings.Cut(target, "#")
