@@ -172,6 +172,19 @@ func TestBrowserConflict(t *testing.T) {
 	if got := n.rawText("List"); got != "Soy and oat milk\n\nBread\n\nTen eggs\n" {
 		t.Errorf("saved %q", got)
 	}
+
+	// A merge that would say one thing twice is a choice, too.
+	bob.editor(n, "List")
+	n.mustPut("List", "Soy and oat milk\n\nBread\n\nTen eggs\n\nBring two bags.\n")
+	bob.write("Ten eggs", "Ten eggs\n\nBring two large bags.")
+	bob.click(saveButton)
+	bob.await(`document.querySelector(".callout")?.textContent.includes("nearly the same text")`)
+	bob.click(`.pick label:nth-of-type(2) input`) // Yours
+	bob.click(saveButton)
+	bob.await(pageSaved)
+	if got := n.rawText("List"); got != "Soy and oat milk\n\nBread\n\nTen eggs\n\nBring two large bags.\n" {
+		t.Errorf("saved %q", got)
+	}
 }
 
 // TestBrowserDraft: a text that was not saved is back when the editor is opened again,

@@ -89,3 +89,17 @@ func TestAcceptMergedHeads(t *testing.T) {
 		}
 	}
 }
+
+func TestImportWarnsOfItsMerge(t *testing.T) {
+	w := newWorld(t, nil)
+	imports := func(text string) string {
+		answer := w.json("POST", api+"import/items", fields{"source": "notes", "items": []fields{{"path": "P", "text": text}}})
+		wantStatus(t, answer, 200)
+		return answer.Body.String()
+	}
+	imports(claims)
+	w.put("P", wellCited, "current")
+	if got := imports(bridgeCited); !strings.Contains(got, `"merged"`) || !strings.Contains(got, twoNotes) {
+		t.Errorf("the second import: %s", got)
+	}
+}

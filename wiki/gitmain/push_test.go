@@ -39,3 +39,16 @@ func TestPushToUnconvertedPage(t *testing.T) {
 		w.awaitMain("Old", "two\n")
 	}
 }
+
+// TestPushWarnsOfItsMerge: a save that main lacks so far defines the same footnote as the push.
+func TestPushWarnsOfItsMerge(t *testing.T) {
+	t.Parallel()
+	w := newWiki(t)
+	w.save("P", "Well.\n\nBridge.\n")
+	a := w.clone("a")
+	w.write(a, "P.md", "Well.\n\nBridge.[^1]\n\n[^1]: Road office\n")
+	w.save("P", "Well.[^1]\n\nBridge.\n\n[^1]: Water test\n")
+	if out, ok := w.push(a, "cite"); !ok || !strings.Contains(out, "check the merge of P: both edits define the footnote") {
+		t.Errorf("push: %s", out)
+	}
+}
