@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
@@ -75,6 +76,26 @@ func keepSourcesIn(parent *html.Node, inText *regexp.Regexp) {
 		}
 		parent.InsertBefore(replacement, n)
 		parent.RemoveChild(n)
+		if !display && !strings.ContainsAny(tex, `\^_`) {
+			keepApart(replacement)
+		}
+	}
+}
+
+// keepApart separates a plain formula from a digit or letter beside it. 2$x$ would read as a price.
+func keepApart(formula *html.Node) {
+	touches := func(n *html.Node, edge func(string) (rune, int)) bool {
+		if n == nil || n.Type != html.TextNode {
+			return false
+		}
+		r, _ := edge(n.Data)
+		return r < utf8.RuneSelf && isWord(r)
+	}
+	if touches(formula.PrevSibling, utf8.DecodeLastRuneInString) {
+		formula.Parent.InsertBefore(verbatim("<!-- -->", "x"), formula)
+	}
+	if touches(formula.NextSibling, utf8.DecodeRuneInString) {
+		formula.Parent.InsertBefore(verbatim("<!-- -->", "x"), formula.NextSibling)
 	}
 }
 

@@ -22,6 +22,7 @@ func TestFormulasAndDiagrams(t *testing.T) {
 		{"lines", "<p>So" + display("a % why\n\n= 5\\% b") + "holds.", "So\n\n$$\na\n= 5\\% b\n$$\n\nholds."},
 		{"in a list", "<ul><li><b>x" + display("a\n-b") + "</b></ul>", "- **x**\n\n  $$\n  a\n  -b\n  $$"},
 		{"in a table", "<table><tr><th>a<th>b<tr><td>" + display(`|x|\|`) + "<td>c</table>", "| a | b |\n|---|---|\n| $$\\vert x\\vert \\Vert$$ | c |"},
+		{"beside digits", "2" + katex("x") + "3 H" + katex("_2") + "O", "2<!-- -->$x$<!-- -->3 H$_2$O"},
 		{"beside a price", "$5 or " + katex("x"), `\$5 or $x$`},
 		{"Wikipedia", `<span class="mwe-math-element"><span style="display:none"><math alttext="{\displaystyle E=mc^{2}}"><mi>E</mi></math></span>` +
 			`<img class="mwe-math-fallback-image-inline" src="https://example.org/e.svg" alt="{\displaystyle E=mc^{2}}"></span>`, "$E=mc^{2}$"},

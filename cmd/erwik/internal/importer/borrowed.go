@@ -23,11 +23,15 @@ const maxStaticDepth = 3
 // staticFolders are where site generators keep the files that pages link from "/".
 var staticFolders = []string{"static", "website/static", "public", ".vuepress/public", "assets"}
 
+const mediaEndings = `a?png|jpe?g|gif|webp|avif|bmp|ico|svg|tiff?|heic|` +
+	`pdf|docx?|xlsx?|pptx?|od[tsp]|drawio|mp[34]|m4a|mov|webm|og[gv]|wav`
+
 var (
 	// media matches the files that pages show or offer. A link to anything else, such as .aws/credentials,
 	// must not publish it.
-	media = regexp.MustCompile(`(?i)\.(a?png|jpe?g|gif|webp|avif|bmp|ico|svg|tiff?|heic|` +
-		`pdf|docx?|xlsx?|pptx?|od[tsp]|drawio|mp[34]|m4a|mov|webm|og[gv]|wav)$`)
+	media = regexp.MustCompile(`\.(?i:` + mediaEndings + `)$`)
+	// borrowable matches the texts that may link to a picture, or to a file of the reserve.
+	borrowable = regexp.MustCompile(`\.(?i:` + mediaEndings + `|attachments|assets|gitbook)`)
 	// uploads matches the hidden folders in which wikis and editors keep attachments of any type.
 	uploads = regexp.MustCompile(`(?i)(^|/)\.(attachments|assets|gitbook/assets)(\.\d+)?/`)
 	// discarded matches the folders of editors for deleted files and old versions.

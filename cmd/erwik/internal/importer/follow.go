@@ -37,7 +37,8 @@ func (f *sourceFolder) mapLinks(ctx context.Context, p source, text string) (str
 	if strings.Contains(text, ".attachments/") {
 		text = mapProse(text, func(line string) string { return sizedPicture.ReplaceAllString(line, "$1|$3$2)") })
 	}
-	if f.reserve.closed && len(f.moved) == 0 && f.prefix == "" || !hasLinks(text) {
+	namesStay := len(f.moved) == 0 && f.prefix == ""
+	if !hasLinks(text) || namesStay && (f.reserve.closed || !borrowable.MatchString(text)) {
 		return text, nil
 	}
 	missing := 0
