@@ -50,10 +50,10 @@ func TestBrowserRunbook(t *testing.T) {
 	b.visit(n, "/Faults", `$\frac{1$`)
 	b.await(`document.querySelectorAll(".unshown").length === 2 && document.querySelector("pre").innerText.includes("A --> [")`)
 
-	n.mustPut("Macros", `$\newcommand{\R}{\mathbb R}\newcommand\twice[1]{#1#1}\DeclareMathOperator{\rank}{rank}\def\z{7}$`)
-	n.mustPut("Water", "![[Macros]]\n\n"+`Water is \(\ce{H2O}\), and \[\rank\twice{\z}\] costs $\$$.`)
+	n.mustPut("Macros", `$\newcommand{\R}{\mathbb R}\newcommand\twice[2][8]{#1#2#2}\DeclareMathOperator{\rank}{rank}\def\z{7}$`)
+	n.mustPut("Water", "![[Macros]]\n\n"+`Water is \(\ce{H2O}\), and \[\rank\twice{\z}\twice[1]2\] costs $\$$.`)
 	b.visit(n, "/Water", "Water is")
-	b.await(`[...document.querySelectorAll(".text math")].map((m) => m.textContent.replace(/[^\w$]/g, "")).slice(2).join() === "rank77,$"`)
+	b.await(`[...document.querySelectorAll(".text math")].map((m) => m.textContent.replace(/[^\w$]/g, "")).slice(2).join() === "rank877122,$"`)
 	b.await(`!document.querySelector(".unshown") && document.querySelectorAll(".formula.alone").length === 1`)
 
 	n.mustPut("Paper", runbook+"\n"+strings.Repeat("|something", 20)+"\n"+strings.Repeat("|-", 20)+"\n")

@@ -32,13 +32,20 @@
     }
   }
 
+  // define begins the definition of a macro. With a fallback, its first parameter is optional.
+  function define(macro, count = 0, fallback) {
+    const parameters = "#1#2#3#4#5#6#7#8#9".slice(0, 2 * count), inner = macro + "@";
+    if (fallback === undefined) return "\\gdef" + macro + parameters;
+    return `\\gdef${macro}{\\@ifnextchar[${inner}{${inner}[{${fallback}}]}}\\gdef${inner}[#1]${parameters.slice(2)}`;
+  }
+
   // lasting turns the definitions of a formula into those that Temml keeps for later formulas. They may redefine.
   function lasting(tex) {
-    const name = String.raw`\s*\{?\s*(\\[a-zA-Z]+)\s*\}?\s*`, parameters = (count) => "#1#2#3#4#5#6#7#8#9".slice(0, 2 * count);
-    const command = new RegExp(String.raw`\\(?:new|renew|provide)command\*?${name}(?:\[(\d)\]\s*)?(?=\{)`, "g");
+    const name = String.raw`\s*\{?\s*(\\[a-zA-Z]+)\s*\}?\s*`, options = String.raw`(?:\[(\d)\]\s*(?:\[([^\]]*)\]\s*)?)?`;
+    const command = new RegExp(String.raw`\\(?:new|renew|provide)command\*?${name}${options}(?=\{)`, "g");
     const operator = new RegExp(String.raw`\\DeclareMathOperator(\*?)${name}(\{(?:[^{}]|\{[^{}]*\})*\})`, "g");
     return tex.replace(/(?<!\\global\s*)\\(?:def|let)\b(?!\s*\\arraystretch)/g, "\\global$&")
-      .replace(command, (_, macro, count = 0) => "\\gdef" + macro + parameters(count))
+      .replace(command, (_, macro, count, fallback) => define(macro, count, fallback))
       .replace(operator, "\\gdef$2{\\operatorname$1$3}");
   }
 
