@@ -101,7 +101,7 @@ var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"cmd/erwik/internal/importer/internal/oldwiki", "processes of pandoc", "maxProcesses"},
 	{"cmd/erwik/internal/importer/internal/draft", "nested tables and footnotes of MediaWiki", "MaxDepth"},
 	{"cmd/erwik/internal/importer/internal/mediawiki", "element of a MediaWiki dump", "maxElement"},
-	{"cmd/erwik/internal/importer/internal/docx", "Word document", "maxUnpacked"},
+	{"cmd/erwik/internal/importer/internal/docx", "Word document", "maxUnpacked maxBoxes"},
 	{"wiki/internal/ingest", "search for a page's previous import", "maxRevisions maxHistoryBytes"},
 	{"internal/compute/runtime", "deployments", "maxDeployments maxSpec maxSidecars"},
 	{"internal/compute/runtime/bundle", "source", "maxFiles maxBytes"},

@@ -47,6 +47,8 @@ func Convert(ctx context.Context, program *pandoc.Program, file io.ReaderAt, siz
 	if err != nil {
 		return Document{}, err
 	}
+	missed := findOverlooked(archive)
+	source += missed.quotation(source)
 	html, err := fromhtml.Paste([]byte(source))
 	if err != nil {
 		return Document{}, &pandoc.Refusal{Why: err.Error()}
@@ -62,6 +64,9 @@ func Convert(ctx context.Context, program *pandoc.Program, file io.ReaderAt, siz
 	text = draft.Restore(text)
 	if err != nil || len(text) > page.MaxText {
 		return Document{}, &pandoc.Refusal{Why: fromhtml.ErrTooLarge.Error()}
+	}
+	if missed.linked > 0 {
+		html.Dropped["pictures that a document only links to"] = missed.linked
 	}
 	for _, part := range archive.File {
 		if unread.MatchString(part.Name) {
