@@ -11,8 +11,9 @@ import (
 
 // What the report counts.
 const (
-	keptPlugins = "effects of plugins, whose calls stay visible"
-	lostBoxes   = "layouts of boxes"
+	keptPlugins  = "effects of plugins, whose calls stay visible"
+	lostBoxes    = "layouts of boxes"
+	lostComments = "hidden comments"
 )
 
 // conversion is that of one revision.
@@ -124,6 +125,9 @@ func (c *conversion) tag(s *draft.Scanner, start string) string {
 	case name == "nowiki":
 		return c.d.Text(content)
 	case name == "html":
+		if n := strings.Count(content, "<!--"); n > 0 {
+			c.d.Changes[lostComments] += n
+		}
 		return c.d.Inline(content, content)
 	case name == "php":
 		return c.d.CodeBlock("php", content)
