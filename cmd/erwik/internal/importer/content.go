@@ -13,6 +13,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mediawiki"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/storage"
@@ -164,14 +165,8 @@ func (f *sourceFolder) hashFile(name string) (string, error) {
 
 // refuseMediaWiki returns a *refusal if a file is a dump of MediaWiki.
 func refuseMediaWiki(name string, file io.Reader) error {
-	if !strings.EqualFold(path.Ext(name), ".xml") {
-		return nil
-	}
-	start, err := io.ReadAll(io.LimitReader(file, 1000))
-	if err != nil {
-		return fmt.Errorf("read %s: %w", name, err)
-	}
-	if bytes.Contains(start, []byte("<mediawiki")) {
+	bare := strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(name), ".gz"), ".bz2")
+	if path.Ext(bare) == ".xml" && mediawiki.IsDump(file) {
 		return &refusal{name, errors.New("this is a dump of MediaWiki; import that file by itself")}
 	}
 	return nil

@@ -50,6 +50,7 @@ type sourceFolder struct {
 	renamed   []source // under other names than their paths
 	temporary Group    // copies that editors and systems make
 	links     Group    // links and special files
+	logs      Group    // of a DokuWiki among other files
 }
 
 func newSourceFolder(path string, into page.Name) *sourceFolder {
@@ -58,6 +59,7 @@ func newSourceFolder(path string, into page.Name) *sourceFolder {
 		byFile: map[string]string{}, moved: map[string]bool{}, endings: map[string]bool{}, missing: map[string]int{},
 		naming: naming{choices: map[string][]choice{}, kept: map[string]string{}}, reserve: newReserve(),
 		temporary: Group{Reason: "temporary file"}, links: Group{Reason: "link or special file"},
+		logs: Group{Reason: "log of DokuWiki, with IP addresses"},
 	}
 	if into != "" {
 		f.prefix = string(into) + "/"
@@ -75,6 +77,9 @@ func (f *sourceFolder) add(path string) {
 	case err != nil:
 	case folder.IsTemporary(path):
 		f.temporary.add(path)
+		return
+	case dokuWikiLog.MatchString(path):
+		f.logs.add(path)
 		return
 	case folder.PlaceholderOf(path) != "":
 		err = errors.New("skipped, because it is a cloud placeholder; download the file first")
