@@ -162,7 +162,7 @@ test-integration: # its parallel tests mostly wait
 	compat-source compat-waiting second-try
 
 result-cache: # forget all results once the programs that unit tests call have changed, because Go does not see those
-	@stamp="$$($(GO) env GOCACHE)/erwik-tools"; tools="$$(git --version; uname -srm; id -u)"; \
+	@stamp="$$($(GO) env GOCACHE)/erwik-tools"; tools="$$(git --version; pandoc --version 2>&1 | head -1; uname -srm; id -u)"; \
 	[ "$$tools" = "$$(cat "$$stamp" 2>/dev/null)" ] || { $(GO) clean -testcache && echo "$$tools" >"$$stamp"; }
 
 test-build:
