@@ -33,7 +33,7 @@ DECODERS := events:FuzzEvent events:FuzzRecord cluster/replicated:FuzzEntry clus
 # The packages whose tests need neither root nor a network.
 UNITS = $$($(GO) list ./... | grep -v /integration$$)
 # The large suites of code without goroutines. They never wait for a clock, so they may get little of the processor.
-PURE := ./cluster/mesh ./wiki/markdown ./wiki/merge ./wiki/fromhtml
+PURE := ./cluster/mesh ./wiki/markdown ./wiki/merge ./wiki/internal/mergecheck ./wiki/fromhtml
 # Those that `make race` runs: not these, nor the commands.
 RACY ?= $$($(GO) list ./... | grep -vE '/(cmd/|integration)' | grep -vxF "$$($(GO) list $(PURE))")
 # Those that run without the race detector: the rest, and those of which it builds other files.

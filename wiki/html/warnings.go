@@ -55,7 +55,7 @@ func askAboutWarnings(others string, c *page.ConflictError) string {
 	if c.Marked.Marker > 0 {
 		return why + howToChoose(c.Marked)
 	}
-	return why + "The text below has both changes. Your footnotes and links have new labels where they need them. Check it, then save."
+	return why + "The text below has both changes, repaired where that was possible. Check it, then save."
 }
 
 // addMergesToCheck adds a part of the pages with warnings to the list of conflicts.

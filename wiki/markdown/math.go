@@ -112,13 +112,14 @@ func (s *renderState) readFormula(block text.Reader, found enclosed) ast.Node {
 	return nil
 }
 
-// readWrappedFormula reads a $formula$ that begins with a command and ends in a later line. If there is none, it
+// readWrappedFormula reads a $formula$ that has a command, and ends in a later line. If there is none, it
 // returns nil and leaves the reader anywhere.
 func (s *renderState) readWrappedFormula(block text.Reader) ast.Node {
 	line, part := block.PeekLine()
-	if !bytes.HasPrefix(line, []byte(`$\`)) || len(letters(line[2:])) < 2 {
+	if len(line) < 2 || util.IsSpace(line[1]) {
 		return nil
 	}
+	var content []byte
 	var parts []text.Segment
 	var search dollarSearch
 	for from := 1; line != nil && len(parts) < maxFormulaLines; from = 0 {
@@ -131,9 +132,13 @@ func (s *renderState) readWrappedFormula(block text.Reader) ast.Node {
 			return nil
 		}
 		if end >= 0 {
+			if search.ticks > 0 || !isWrappedFormula(append(content, line[:end]...)) {
+				return nil
+			}
 			block.Advance(end + 1)
 			return newMath(append(parts, part.WithStop(part.Start+end+1-part.Padding))...)
 		}
+		content = append(content, line[from:]...)
 		parts = append(parts, part)
 		block.AdvanceLine()
 		line, part = block.PeekLine()

@@ -120,6 +120,12 @@ func isInlineFormula(before rune, content, after []byte) bool {
 	return !continuesVariable(content, after)
 }
 
+// isWrappedFormula judges the content between two single dollar signs in different lines.
+func isWrappedFormula(content []byte) bool {
+	c := cluesOf(content)
+	return c.command && (c.words == 0 || content[0] == '\\')
+}
+
 // isNamePart reports whether a text after a dollar sign could be a variable or an amount.
 func isNamePart(after []byte) bool {
 	return len(after) > 0 && (util.IsAlphaNumeric(after[0]) || after[0] == '(' || after[0] == '{' || after[0] == '_')
@@ -130,7 +136,8 @@ func isProse(c clues, content []byte) bool {
 	if c.isTeX() || c.equation || !bytes.ContainsRune(content, ' ') {
 		return false
 	}
-	return c.phrase > 2 || c.words > 0 && util.IsNumeric(content[0]) && !c.operator
+	isInParentheses := bytes.Count(content, []byte("(")) > bytes.Count(content, []byte(")")) // $10 (US$)
+	return c.phrase > 2 || (c.words > 0 || isInParentheses) && util.IsNumeric(content[0]) && !c.operator
 }
 
 // continuesVariable reports whether the second dollar sign begins a variable or an amount, as in $host$uri.
@@ -154,8 +161,8 @@ func continuesVariable(content, after []byte) bool {
 var (
 	variableName = regexp.MustCompile(`^(\w{2,}|\{\w+\}|\(\w{2,}\))$`)
 	wordEnding   = regexp.MustCompile(`^(th|st|nd|rd|e?s)\b`)
-	// texParentheses matches a formula in \(…\) that has a command.
-	texParentheses = regexp.MustCompile(`\\\([^\n]{0,100}?\\[a-zA-Z]{2}[^\n]{0,100}?\\\)`)
+	// texParentheses matches a formula in \(…\) that has a command or an exponent.
+	texParentheses = regexp.MustCompile(`\\\([^\n]{0,100}?(\\[a-zA-Z]{2}|\w\^|_\{)[^\n]{0,100}?\\\)`)
 )
 
 // enclosed is a text between [delimiters].
@@ -177,20 +184,21 @@ func (s *renderState) isFormula(e enclosed, source []byte) bool {
 		return false
 	case e.open == "$$":
 		return isDollarFormula(e, c)
-	case c.words > 0 && bytes.Contains(e.content, []byte(`:\`)): // C:\Users
+	case c.dollar, c.words > 0 && bytes.Contains(e.content, []byte(`:\`)): // \[ $x$ \], C:\Users
 		return false
 	case c.command:
 		return true
 	case !c.operand, c.phrase > 1, e.content[0] == '^': // an escaped footnote, or a class of characters
 		return false
-	case c.script, e.isAlone():
+	case c.script && (c.words == 0 || c.equation), e.isAlone():
 		return true
 	}
 	isPadded := util.IsSpace(e.content[0]) && util.IsSpace(e.content[len(e.content)-1])
 	if c.words > 0 || e.open == `\[` && !c.equation {
 		return false
 	}
-	return isPadded || c.equation || s.usesTeXParentheses(source)
+	isTerm := bytes.ContainsRune(e.content, '(') || c.operator && bytes.ContainsRune(e.content, ' ')
+	return isPadded || isTerm || c.equation || s.usesTeXParentheses(source)
 }
 
 // isAlone reports whether both delimiters have lines of their own.

@@ -56,7 +56,7 @@ func (m Merge) findings() []finding {
 	if m.Result == m.A || m.Result == m.B { // somebody has written just that
 		return nil
 	}
-	return slices.Concat(m.lostProperties(), m.doubleDefinitions(), m.repeatedInsertions(), m.misfitRows())
+	return slices.Concat(m.lostProperties(), m.doubleDefinitions(), m.brokenCitations(), m.repeatedInsertions(), m.misfitRows())
 }
 
 // line is a line of a text, without its line break.

@@ -1,9 +1,12 @@
 package mergecheck_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/wiki/internal/mergecheck"
 	"github.com/erwik/erwik/wiki/merge"
 )
@@ -37,6 +40,30 @@ var doubtful = []struct{ name, base, a, b, warning, proposal string }{
 		"front matter", "Hens.\n", "---\nstatus: draft\nlang: en\n---\nHens.\n", "---\ntags: [farm]\nlang: en\n---\nHens.\n",
 		"both edits add front matter",
 		"---\ntags: [farm]\nlang: en\nstatus: draft\n---\nHens.\n",
+	},
+	{
+		"front matter with one key", "Hens.\n", "---\ntags: [a]\n---\nHens.\n", "---\ntags: [b]\n---\nHens.\n",
+		"both edits add front matter",
+		"---\n" + choice("tags: [a]", "tags: [b]") + "---\nHens.\n",
+	},
+	{
+		"nested property", "---\nx:\n  a: 1\n---\n", "---\nx:\n  a: 1\n  b: 2\n---\n", "---\nx:\n  a: 1\n  b: 3\n---\n",
+		"both edits define the property “x.b”",
+		"---\nx:\n  a: 1\n" + choice("  b: 2", "  b: 3") + "---\n",
+	},
+	{
+		"renumbered footnote", "Alpha[^1]\n\nBeta\n\nEnd\n\n[^1]: Smith\n", "Alpha[^1]\n\nBeta[^1]\n\nEnd\n\n[^1]: Smith\n",
+		"New[^1] Alpha[^2]\n\nBeta\n\nEnd\n\n[^1]: Newman\n[^2]: Smith\n",
+		"cites the footnote “[^1]”, which the other has given to another source", "",
+	},
+	{
+		"removed footnote", "Alpha[^1]\n\nBeta\n\nEnd\n\n[^1]: Smith\n", "Alpha[^1]\n\nBeta[^1]\n\nEnd\n\n[^1]: Smith\n", "Alpha\n\nBeta\n\nEnd\n",
+		"cites the footnote “[^1]”, which the other has removed", "",
+	},
+	{
+		"paragraph of two sentences", "Start.\n", "Start.\n\nChecked the backup, all fine. Bob\n", "Start.\n\nChecked the backup, all fine. Ann\n",
+		"nearly the same text",
+		"Start.\n\n" + choice("Checked the backup, all fine. Bob", "Checked the backup, all fine. Ann"),
 	},
 	{
 		"text above front matter", "Hens.\n", "# Farm\n\nHens.\n", "---\ntags: [farm]\n---\nHens.\n",
@@ -116,6 +143,8 @@ func TestHarmlessMerges(t *testing.T) {
 		{"items", "- milk\n", "- milk\n- bread\n", "- milk\n- bread rolls\n"},
 		{"like items", "- milk\n", "- milk\n- Buy two pumps for the east well\n", "- milk\n- Buy two pumps for the west well\n"},
 		{"lines of a log", log, log + strings.Replace(log, "1200", "1300", 1), log + strings.Replace(log, "1200", "1400", 1)},
+		{"dated lines", "Log\n", "Log\n\n2026-03-01: Done. The backup was fine.\n", "Log\n\n2026-03-02: Done. The backup was fine.\n"},
+		{"a corrected source", "a[^1]\n\nb\n\nc\n\n[^1]: Smth\n", "a[^1]\n\nb[^1]\n\nc\n\n[^1]: Smth\n", "a[^1]\n\nb\n\nc\n\n[^1]: Smith\n"},
 		{"equal edits", "a\n\nb\n", "a\n\nb\nBuy two pumps today.\n", "A\n\nb\nBuy two pumps today.\n"},
 		{"other footnotes", "a\n\nb\n", "a[^x]\n\nb\n\n[^x]: one\n", "a\n\nb[^y]\n\n[^y]: two\n"},
 		{"definitions in code", "```\n```\n", "```\n[a]: 1\n```\n", "```\n[a]: 2\n```\n"},
@@ -129,6 +158,33 @@ func TestHarmlessMerges(t *testing.T) {
 		m, clean := merged(t, tt.base, tt.a, tt.b)
 		if got := mergecheck.Warnings(m); !clean || len(got) > 0 {
 			t.Errorf("%s: clean %v, warnings %q of %q", tt.name, clean, got, m.Result)
+		}
+	}
+}
+
+// TestHardTexts has the longest pages, full of what each check looks for.
+func TestHardTexts(t *testing.T) {
+	lines := func(format, side string) string {
+		var text strings.Builder
+		for i := 0; text.Len() < 500_000; i++ {
+			fmt.Fprintf(&text, format, i, side)
+		}
+		return text.String()
+	}
+	for _, tt := range []struct{ head, format, tail string }{
+		{"", "[^%d]: %s\n", ""},
+		{"---\n", "key: %d %s\n", "---\n"},
+		{"", "Buy %d pumps for the %s well in the east.\n\n", ""},
+		{"| a | b |\n|-|-|\n", "| %d | %s |\n", ""},
+	} {
+		a, b := tt.head+lines(tt.format, "one")+tt.tail, tt.head+lines(tt.format, "other")+tt.tail
+		m := mergecheck.Merge{Base: "", A: a, B: b, Result: a + b}
+		began := time.Now()
+		warnings := mergecheck.Warnings(m)
+		_, err := mergecheck.Propose(t.Context(), m)
+		timing.Target(t, strings.TrimSpace(tt.format), time.Since(began), 5*time.Second)
+		if err != nil || len(warnings) > 10 || len(warnings) == 0 && tt.format[0] == '[' {
+			t.Errorf("%q: %d warnings, %v", tt.format, len(warnings), err)
 		}
 	}
 }

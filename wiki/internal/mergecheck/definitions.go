@@ -104,9 +104,30 @@ func labelOf(text string) name {
 	return name{"link", strings.ToLower(found[2])}
 }
 
-func byName(text string) map[name][]definition {
+// withNested adds to the definitions of a text the keys directly below its properties.
+func withNested(text string) []definition {
+	all := definitionsOf(text)
+	counts := groupByName(all)
+	for _, parent := range all {
+		lines := linesOf(parent.of(text))
+		if parent.name.kind != "property" || len(lines) < 2 || len(counts[parent.name]) > 1 {
+			continue
+		}
+		indentation := strings.TrimSuffix(lines[1].text, strings.TrimLeft(lines[1].text, " "))
+		for _, l := range lines[1:] {
+			if key := propertyOf(strings.TrimPrefix(l.text, indentation), parent.name.label+"."); key != (name{}) {
+				all = append(all, definition{span{parent.from + l.from, parent.from + l.to}, key})
+			}
+		}
+	}
+	return all
+}
+
+func byName(text string) map[name][]definition { return groupByName(definitionsOf(text)) }
+
+func groupByName(all []definition) map[name][]definition {
 	named := map[name][]definition{}
-	for _, d := range definitionsOf(text) {
+	for _, d := range all {
 		named[d.name] = append(named[d.name], d)
 	}
 	return named
@@ -119,11 +140,11 @@ type clash struct {
 }
 
 func (m Merge) clashes() []clash {
-	all := definitionsOf(m.Result)
+	all := withNested(m.Result)
 	if len(all) < 2 {
 		return nil
 	}
-	inA, inB, inResult := byName(m.A), byName(m.B), byName(m.Result)
+	inA, inB, inResult := groupByName(withNested(m.A)), groupByName(withNested(m.B)), groupByName(all)
 	var found []clash
 	for _, d := range all {
 		same := inResult[d.name]
@@ -162,15 +183,22 @@ func (m Merge) lostProperties() []finding {
 	frontBase, _ := cutFrontMatter(m.Base)
 	front, _ := cutFrontMatter(m.Result)
 	before, now := byName(frontBase), byName(front)
-	for _, d := range append(definitionsOf(frontA), definitionsOf(frontB)...) {
-		isNew := before[d.name] == nil && !strings.Contains(d.name.label, "@")
-		if now[d.name] != nil || !isNew && (front != "" || frontA == "" || frontB == "") {
-			continue
+	kept := map[string]bool{}
+	for _, d := range definitionsOf(front) {
+		kept[d.of(front)] = true
+	}
+	for _, side := range []string{frontA, frontB} {
+		for _, d := range definitionsOf(side) {
+			isNew := before[d.name] == nil && !strings.Contains(d.name.label, "@")
+			isKept := kept[d.of(side)] || frontBase != "" && now[d.name] != nil
+			if isKept || !isNew && (front != "" || frontA == "" || frontB == "") {
+				continue
+			}
+			if frontBase == "" && frontA != "" && frontB != "" {
+				return []finding{{warning: "both edits add front matter, and " + d.name.String() + " has become text"}}
+			}
+			return []finding{{warning: d.name.String() + " is no longer in the front matter, and has become text"}}
 		}
-		if frontBase == "" && frontA != "" && frontB != "" {
-			return []finding{{warning: "both edits add front matter, and " + d.name.String() + " has become text"}}
-		}
-		return []finding{{warning: d.name.String() + " is no longer in the front matter, and has become text"}}
 	}
 	return nil
 }

@@ -46,20 +46,15 @@ func renameLabels(ctx context.Context, m Merge) (Merge, error) {
 	return renamed, nil
 }
 
-var bracketed = regexp.MustCompile(`\[\^?([^\[\]\n]+)\]`)
-
 // freeLabel returns a label like that of n, which a text does not have.
 func freeLabel(n name, text string) string {
-	taken := map[string]bool{}
-	for _, found := range bracketed.FindAllStringSubmatch(text, -1) {
-		taken[strings.ToLower(found[1])] = true
-	}
+	taken := usesOf(text)
 	prefix := n.label + "-"
 	if _, err := strconv.Atoi(n.label); err == nil {
 		prefix = ""
 	}
 	for number := 2; ; number++ {
-		if label := prefix + strconv.Itoa(number); !taken[label] {
+		if label := prefix + strconv.Itoa(number); taken[name{n.kind, label}] == 0 {
 			return label
 		}
 	}
@@ -103,12 +98,15 @@ func renameLink(use, to string) string {
 	return use // the label is the words of another link
 }
 
+// maxFrontMatter is the longest front matter that is united, in bytes. The wiki reads no longer one.
+const maxFrontMatter = 64 << 10
+
 // uniteFrontMatter merges new front matter apart from the text, so that it is one block at the top.
 func uniteFrontMatter(ctx context.Context, m Merge) (Merge, error) {
 	frontBase, base := cutFrontMatter(m.Base)
 	frontA, a := cutFrontMatter(m.A)
 	frontB, b := cutFrontMatter(m.B)
-	if frontBase != "" || len(m.lostProperties()) == 0 {
+	if frontBase != "" || len(frontA) > maxFrontMatter || len(m.lostProperties()) == 0 {
 		return m, nil
 	}
 	front := cmp.Or(frontA, frontB)

@@ -1,5 +1,7 @@
 package mergecheck
 
+import "slices"
+
 const (
 	// maxComparisons bounds the search for repeats, in words that are compared.
 	maxComparisons = 2_000_000
@@ -18,6 +20,8 @@ type added struct {
 	number int
 	// a and b are the insertions of the sides that have it, or nil.
 	a, b *insertion
+	// ownsLine means that one side has written its whole line.
+	ownsLine bool
 }
 
 // repeat is what two insertions have in common.
@@ -61,12 +65,45 @@ func (m Merge) additions(base []sentence) []*added {
 	}
 	ofA, ofB := insertionsOf(a, isNew), insertionsOf(b, isNew)
 	var all []*added
-	for i, s := range result {
-		if ofA[s.text] != nil || ofB[s.text] != nil {
-			all = append(all, &added{s, wordingOf(s.text), i, ofA[s.text], ofB[s.text]})
+	for first := 0; first < len(result); {
+		var line []*added
+		next := first
+		for ; next < len(result) && result[next].line == result[first].line; next++ {
+			if s := result[next]; ofA[s.text] != nil || ofB[s.text] != nil {
+				line = append(line, &added{sentence: s, wording: wordingOf(s.text), number: next, a: ofA[s.text], b: ofB[s.text]})
+			}
 		}
+		if len(line) == next-first {
+			assignLine(line)
+		}
+		all, first = append(all, line...), next
 	}
 	return all
+}
+
+// assignLine gives all sentences of a new line to one side, if only that side has some of them.
+func assignLine(line []*added) {
+	onlyA := slices.ContainsFunc(line, func(s *added) bool { return s.b == nil })
+	onlyB := slices.ContainsFunc(line, func(s *added) bool { return s.a == nil })
+	if onlyA == onlyB {
+		return
+	}
+	for _, s := range line {
+		s.ownsLine = true
+		if onlyA {
+			s.b = nil
+		} else {
+			s.a = nil
+		}
+	}
+}
+
+// reach returns what goes if the sentence is not chosen.
+func (s *added) reach() span {
+	if s.ownsLine {
+		return s.line
+	}
+	return s.span
 }
 
 // repeatedInsertions finds insertions of which one repeats most of the other, as when a draft is saved twice.
@@ -114,7 +151,7 @@ func findRepeats(all []*added, left *int) []*repeat {
 			order = append(order, pair)
 		}
 		r := repeats[pair]
-		r.a, r.b = r.a.cover(x.span), r.b.cover(y.span)
+		r.a, r.b = r.a.cover(x.reach()), r.b.cover(y.reach())
 		r.size += min(x.size, y.size)
 		r.isNear = r.isNear || max(x.number-y.number, y.number-x.number) <= nearby+1
 	}
@@ -133,7 +170,8 @@ func twinOf(x *added, all []*added, paired map[*added]bool, left *int) *added {
 		if *left -= 1 + len(x.words); *left < 0 {
 			return nil
 		}
-		if y != x && y.b != nil && !paired[y] && likenessOf(x.isItem || y.isItem).holds(x.wording, y.wording) {
+		isCandidate := y != x && y.b != nil && !paired[y] && (x.stamp == y.stamp || x.stamp == "" || y.stamp == "")
+		if isCandidate && likenessOf(x.isItem || y.isItem).holds(x.wording, y.wording) {
 			return y
 		}
 	}

@@ -12,20 +12,26 @@ import (
 type sentence struct {
 	span
 	text string
+	line span
+	// stamp is the date or time with which its line begins, as in a log.
+	stamp string
 	// isItem means that it is in a list, a table or code, where lines are often alike.
 	isItem bool
 }
 
 var itemStart = regexp.MustCompile(`^[\s>]*([-*+]\s|\d+[.)]\s|[|` + "`" + `\[#]|!\[)|^(\t| {4})`)
 
+var lineStamp = regexp.MustCompile(`^[^\pL\d]*\d+[-/.:]\d+[-/.:\d T]*`)
+
 func sentencesOf(text string) []sentence {
 	var all []sentence
 	for _, l := range linesOf(text) {
 		isItem := l.inCode || itemStart.MatchString(l.text)
+		stamp := lineStamp.FindString(l.text)
 		for at := 0; at < len(l.text); {
 			end := at + sentenceLength(l.text[at:])
 			if words := strings.TrimSpace(l.text[at:end]); words != "" {
-				all = append(all, sentence{span{l.from + at, l.from + end}, words, isItem})
+				all = append(all, sentence{span{l.from + at, l.from + end}, words, l.span, stamp, isItem})
 			}
 			at = len(l.text) - len(strings.TrimLeft(l.text[end:], " "))
 		}

@@ -6,6 +6,9 @@ import (
 	"strings"
 )
 
+// maxColumns is the width of the widest table that is checked.
+const maxColumns = 100
+
 // row is a row of a table, below its header.
 type row struct {
 	text          string
@@ -31,6 +34,7 @@ func rowsOf(text string) []row {
 			header = nil
 		case header != nil:
 			rows = append(rows, row{l.text, cellsOf(l.text), header})
+		case strings.Count(l.text, "|") > maxColumns+1:
 		case i > 0 && delimiterRow.MatchString(l.text) && len(cellsOf(l.text)) == len(cellsOf(lines[i-1].text)):
 			header = cellsOf(lines[i-1].text)
 		}
@@ -67,12 +71,14 @@ func (m Merge) misfitRows() []finding {
 			found = append(found, finding{warning: "the table row " + quote(r.text) + " no longer fits its header"})
 		}
 	}
+	linesA, linesB := lineSet(m.A), lineSet(m.B)
 	for _, l := range linesOf(m.Result) {
-		if l.inCode || !strings.Contains(l.text, "|") {
+		isSeen := linesA[l.text] && linesB[l.text] // by the one who broke its table
+		if l.inCode || isSeen || !strings.Contains(l.text, "|") {
 			continue
 		}
 		key := row{cells: cellsOf(l.text)}.key()
-		if written[key] != nil && !inTable[key] && !m.bothHave(l.text) {
+		if written[key] != nil && !inTable[key] {
 			found = append(found, finding{warning: "the table row " + quote(l.text) + " is no longer in its table"})
 		}
 		if len(found) >= maxWarnings {
@@ -82,9 +88,12 @@ func (m Merge) misfitRows() []finding {
 	return found
 }
 
-// bothHave reports whether both sides have a line, so that the one who broke its table has seen it.
-func (m Merge) bothHave(text string) bool {
-	return strings.Contains(m.A, text) && strings.Contains(m.B, text)
+func lineSet(text string) map[string]bool {
+	set := map[string]bool{}
+	for line := range strings.SplitSeq(text, "\n") {
+		set[line] = true
+	}
+	return set
 }
 
 // isMisfit compares a row of the result with the places where the sides have the same cells.
