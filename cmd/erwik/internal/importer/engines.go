@@ -9,7 +9,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/dokuwiki"
@@ -39,9 +38,6 @@ func isMediaWiki(path string) bool {
 	defer file.Close()
 	return mediawiki.IsDump(file)
 }
-
-// dokuWikiLog matches the files in which DokuWiki notes the addresses of its editors.
-var dokuWikiLog = regexp.MustCompile(`(^|/)(media_)?meta/.+\.changes$|(^|/)data/meta/.+\.meta$`)
 
 // isDokuWiki reports whether a folder is the folder "data" of a DokuWiki, or holds it.
 func isDokuWiki(files fs.FS) bool {

@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/dokuwiki"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/markdown"
@@ -50,7 +51,9 @@ type sourceFolder struct {
 	renamed   []source // under other names than their paths
 	temporary Group    // copies that editors and systems make
 	links     Group    // links and special files
-	logs      Group    // of a DokuWiki among other files
+
+	dokuWikis dokuwiki.Installations // among other files
+	installed Group                  // their files
 }
 
 func newSourceFolder(path string, into page.Name) *sourceFolder {
@@ -59,7 +62,7 @@ func newSourceFolder(path string, into page.Name) *sourceFolder {
 		byFile: map[string]string{}, moved: map[string]bool{}, endings: map[string]bool{}, missing: map[string]int{},
 		naming: naming{choices: map[string][]choice{}, kept: map[string]string{}}, reserve: newReserve(),
 		temporary: Group{Reason: "temporary file"}, links: Group{Reason: "link or special file"},
-		logs: Group{Reason: "log of DokuWiki, with IP addresses"},
+		installed: Group{Reason: "part of a DokuWiki"},
 	}
 	if into != "" {
 		f.prefix = string(into) + "/"
@@ -78,8 +81,8 @@ func (f *sourceFolder) add(path string) {
 	case folder.IsTemporary(path):
 		f.temporary.add(path)
 		return
-	case dokuWikiLog.MatchString(path):
-		f.logs.add(path)
+	case f.dokuWikis.Holds(path):
+		f.installed.add(path)
 		return
 	case folder.PlaceholderOf(path) != "":
 		err = errors.New("skipped, because it is a cloud placeholder; download the file first")
@@ -182,6 +185,7 @@ func (im *Import) openFolder(ctx context.Context, path string) error {
 	if err != nil {
 		return err
 	}
+	f.dokuWikis = dokuwiki.FindInstallations(files)
 	f.web.exported = slices.ContainsFunc(files, fileID.MatchString)
 	for _, file := range files {
 		f.add(file)
@@ -192,7 +196,7 @@ func (im *Import) openFolder(ctx context.Context, path string) error {
 	if err := f.addNotion(); err != nil {
 		return err
 	}
-	if len(f.pages)+len(f.files)+len(f.refused) == 0 {
+	if len(f.pages)+len(f.files)+len(f.refused)+f.installed.Files == 0 {
 		return errors.New("the folder is empty")
 	}
 	f.assignNames()

@@ -2,8 +2,10 @@ package importer
 
 import (
 	"context"
+	"maps"
 	"slices"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/dokuwiki"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/wiki/gitsource"
@@ -32,6 +34,9 @@ func (im *Import) openGit(ctx context.Context, path string) error {
 	}
 	for _, file := range plan.Files() {
 		files[file.Path] = file
+	}
+	f.dokuWikis = dokuwiki.FindInstallations(slices.Collect(maps.Keys(files)))
+	for _, file := range plan.Files() {
 		f.add(file.Path)
 	}
 	if slices.ContainsFunc(f.files, func(s source) bool { return isMDX(s.file) }) {
@@ -39,6 +44,9 @@ func (im *Import) openGit(ctx context.Context, path string) error {
 	}
 	convert := func(visit func(api.ImportRevision) error) func(gitsource.Revision) error {
 		return func(r gitsource.Revision) (err error) {
+			if f.dokuWikis.Holds(r.Name.Path()) {
+				return nil
+			}
 			line := api.ImportRevision{Path: f.place(string(r.Name)), Deleted: r.Delete, Author: r.Author, Time: r.Time, Summary: r.Summary, Source: r.Source, Parents: r.Parents}
 			if r.From != nil {
 				line.From = &api.ImportOrigin{Path: f.place(string(r.From.Name)), Source: r.From.Source}

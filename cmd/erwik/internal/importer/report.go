@@ -47,7 +47,7 @@ func (im *Import) Summary() Summary {
 	s := Summary{
 		Pages: len(f.pages) + len(im.history.tips), Files: len(f.files), Revisions: im.history.revisions, Git: im.git, Dropped: []Group{},
 		Renamed: f.renamedGroup(), Borrowed: f.reserve.taken, Missing: groupOf("missing pictures", f.missing),
-		Skipped: []Group{f.hiddenGroup(), f.temporary, f.links, f.logs, f.web.layout, f.notion.views},
+		Skipped: []Group{f.hiddenGroup(), f.temporary, f.links, f.installed, f.web.layout, f.notion.views},
 	}
 	im.engine.describe(&s)
 	s.Skipped = slices.DeleteFunc(s.Skipped, func(g Group) bool { return g.Files == 0 })
@@ -96,8 +96,9 @@ func (f *sourceFolder) renamedGroup() Group {
 func (im *Import) Warnings() []string {
 	f := im.folder
 	warnings := slices.Clone(f.warnings)
-	if f.logs.Files > 0 {
-		warnings = append(warnings, "the source holds a DokuWiki, whose texts stay files. To get pages, import its folder data by itself")
+	if f.installed.Files > 0 {
+		warnings = append(warnings, "the source holds a DokuWiki, which is left out, since it has passwords and "+
+			"IP addresses. To get its pages, import its folder data by itself")
 	}
 	if len(f.pages)+len(im.history.tips) == 0 {
 		warnings = append(warnings, "the source has no pages. Only Markdown, MDX and HTML files become pages; "+
