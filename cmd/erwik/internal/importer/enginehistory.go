@@ -123,7 +123,7 @@ var errFound = errors.New("found")
 // LastSource implements Node.
 func (n *Remote) LastSource(ctx context.Context, name, prefix string) (source string, err error) {
 	path := "history/" + url.PathEscape(name)
-	err = apiclient.Each(ctx, n.Editor, path, url.Values{}, func(r struct{ Source string }, _ json.RawMessage) error {
+	err = apiclient.Each(ctx, n.Operator, path, url.Values{}, func(r struct{ Source string }, _ json.RawMessage) error {
 		if !strings.HasPrefix(r.Source, prefix) {
 			return nil
 		}

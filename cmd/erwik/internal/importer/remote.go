@@ -87,8 +87,8 @@ func (n *Remote) Names(ctx context.Context, prefix string) (names []string, err 
 		names = append(names, item.Path)
 		return nil
 	}
-	if err = apiclient.Each(ctx, n.Editor, "pages", url.Values{"prefix": {prefix}, "order": {"name"}}, add); err == nil {
-		err = apiclient.Each(ctx, n.Editor, "files", url.Values{"prefix": {prefix}}, add)
+	if err = apiclient.Each(ctx, n.Operator, "pages", url.Values{"prefix": {prefix}, "order": {"name"}}, add); err == nil {
+		err = apiclient.Each(ctx, n.Operator, "files", url.Values{"prefix": {prefix}}, add)
 	}
 	return names, err
 }
