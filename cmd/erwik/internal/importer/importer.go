@@ -15,6 +15,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mediawiki"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/wiki/gitsource"
@@ -88,9 +89,30 @@ func Detect(path string) (Kind, error) {
 	defer f.Close()
 	start := make([]byte, 32)
 	if n, _ := f.ReadAt(start, 0); !gitsource.IsBundle(start[:n]) {
-		return 0, fmt.Errorf("import: %s is not a git bundle. %s", path, sourceHint)
+		return 0, fmt.Errorf("import: %s %w", path, whyUnknown(f, string(start[:n])))
 	}
 	return Git, nil
+}
+
+// otherPackers are the programs whose files cannot be read, by the first bytes of these.
+var otherPackers = map[string]string{
+	"\xfd7zXZ\x00": "xz", "\x5d\x00\x00": "lzma", "7z\xbc\xaf\x27\x1c": "7-Zip", "\x28\xb5\x2f\xfd": "zstd", "Rar!\x1a": "RAR",
+}
+
+// whyUnknown completes a sentence about a file that is no source.
+func whyUnknown(file *os.File, start string) error {
+	for magic, packer := range otherPackers {
+		if strings.HasPrefix(start, magic) {
+			return fmt.Errorf("is packed with %s, which erwik cannot read; unpack it first", packer)
+		}
+	}
+	if _, err := mediawiki.Beginning(file); err != nil {
+		return fmt.Errorf("is damaged or incomplete (%w); download or pack it again", err)
+	}
+	if strings.Contains(strings.ToLower(filepath.Base(file.Name())), ".xml") {
+		return errors.New("is no dump of MediaWiki, since it does not begin with <mediawiki>. " + sourceHint)
+	}
+	return errors.New("is not a git bundle. " + sourceHint)
 }
 
 // Import is an open source. It is used by one goroutine.

@@ -42,19 +42,41 @@ func unpack(dump io.Reader) (io.Reader, error) {
 	case string(magic) == "BZh":
 		plain = bzip2.NewReader(buffered)
 	}
-	return transform.NewReader(plain, unicode.BOMOverride(transform.Nop)), nil
+	return asUTF8(plain)
+}
+
+// asUTF8 decodes UTF-16, which shows itself by a byte order mark or by the zero beside the first "<".
+func asUTF8(plain io.Reader) (io.Reader, error) {
+	buffered := bufio.NewReader(plain)
+	start, err := buffered.Peek(2)
+	if err != nil && err != io.EOF {
+		return nil, err
+	}
+	var unmarked transform.Transformer = transform.Nop
+	switch string(start) {
+	case "\x00<":
+		unmarked = unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM).NewDecoder()
+	case "<\x00":
+		unmarked = unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM).NewDecoder()
+	}
+	return transform.NewReader(buffered, unicode.BOMOverride(unmarked)), nil
 }
 
 var rootElement = regexp.MustCompile(`^(?s:\s|<\?.*?\?>|<!.*?>)*<mediawiki[\s>]`)
 
 // IsDump reports whether a file begins like a dump.
 func IsDump(file io.Reader) bool {
+	start, _ := Beginning(file) // Read reports the error
+	return rootElement.Match(start)
+}
+
+// Beginning returns the first text of a file that may be compressed, as far as it can be read.
+func Beginning(file io.Reader) ([]byte, error) {
 	plain, err := unpack(file)
 	if err != nil {
-		return false
+		return nil, err
 	}
-	start, _ := io.ReadAll(io.LimitReader(plain, 4<<10)) // Read reports the error
-	return rootElement.Match(start)
+	return io.ReadAll(io.LimitReader(plain, 4<<10))
 }
 
 // reader reads a dump.
