@@ -41,6 +41,10 @@ func TestMarkdown(t *testing.T) {
 		{"table without a head", "<table><tr><td>a<td>b<tr><td>1<td>2</table>", "| a | b |\n|---|---|\n| 1 | 2 |"},
 		{"blocks in cells", "<table><tr><th>a<th>b<tr><td><p>1</p><p><b>2</b></p><td><ul><li>x<li>y</ul><pre>p\nq</pre></table>", "| a | b |\n|---|---|\n| 1<br>**2** | • x<br>• y<br>`p`<br>`q` |"},
 		{"table for the layout", "<table><tr><td>menu<td><table><tr><td>a<td>b<tr><td>1<td>2</table></table>", "menu\n\n| a | b |\n|---|---|\n| 1 | 2 |"},
+		{
+			"infobox", "<table><tr><td>Flags<td><table><tr><td>a<td>b</table><tr><td>Language<td><tr><td>Capital<td>Tirana</table>",
+			"| Flags | a · b |\n|---|---|\n| Language |  |\n| Capital | Tirana |",
+		},
 		{"table in a cell", "<table><tr><th>a<th>b<tr><td>x<td>y<table><tr><td>1<td>2<tr><td>3<td>4</table></table>", "| a | b |\n|---|---|\n| x | y<br>1 · 2<br>3 · 4 |"},
 		{"spans", `<table><tr><th colspan="2">a<tr><td rowspan=2>1<td>2<tr><td>3</table>`, "<table>\n<tr>\n<th colspan=\"2\">a</th>\n</tr>\n<tr>\n<td rowspan=\"2\">1</td>\n<td>2</td>\n</tr>\n<tr>\n<td>3</td>\n</tr>\n</table>"},
 		{"exponents", `10<sup>6</sup> H<sub>2</sub>O 2<span style="vertical-align:super">8</span> <code>2<sup>n</sup></code>`, "10<sup>6</sup> H<sub>2</sub>O 2<sup>8</sup> `2^(n)`"},

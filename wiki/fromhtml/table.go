@@ -38,7 +38,7 @@ func (d *Document) prepareTable(n *html.Node) {
 			columns = max(columns, inRow)
 		}
 	}
-	layout := nested && !real // it only arranges other elements
+	layout := nested && !real && !hasRecords(n) // it only arranges other elements
 	if layout || cells <= 1 || max(rows*columns, spanned) > 2*cells+maxCells {
 		if cells > 1 {
 			d.drop(lostGeometry, 1)
@@ -62,6 +62,29 @@ func (d *Document) prepareTable(n *html.Node) {
 			child.Attr[1].Val = markBars.Replace(child.Attr[1].Val)
 		}
 	}
+}
+
+// hasRecords reports whether most rows of a table pair cells without tables in them, as those of an infobox do.
+func hasRecords(table *html.Node) bool {
+	records, nesting := 0, 0
+	for row := range table.Descendants() {
+		if row.DataAtom != atom.Tr || tableOf(row) != table {
+			continue
+		}
+		cells := 0
+		for cell := range row.ChildNodes() {
+			if isCell(cell) {
+				cells++
+			}
+		}
+		switch {
+		case find(row, func(n *html.Node) bool { return n.DataAtom == atom.Table }) != nil:
+			nesting++
+		case cells > 1:
+			records++
+		}
+	}
+	return records > nesting
 }
 
 var markBars = strings.NewReplacer(escapeMark+"|", escapeMark+"|", "|", escapeMark+"|")
