@@ -101,7 +101,8 @@ func (m *mdxPage) convert() {
 			m.convertLine()
 			m.dropSecondBlank()
 		}
-		afterBlank = strings.TrimSpace(line) == "" || strings.HasSuffix(strings.TrimSpace(line), "-->")
+		line = strings.TrimSpace(line)
+		afterBlank = line == "" || strings.HasSuffix(line, "-->") || strings.HasSuffix(line, "*/}")
 	}
 }
 

@@ -21,6 +21,7 @@ func TestConvertMDX(t *testing.T) {
 	for _, c := range [][2]string{
 		{"<!-- ignore -->\nimport A from './A'\n\ntext", "<!-- ignore -->\ntext"},
 		{"<div>\n  <iframe src=\"https://example.org\" title=\"A\"></iframe>\n</div>", "<div>\n\n  [A](<https://example.org>)\n\n</div>"},
+		{"{/* styles */}\nimport a from './a.css'\n\ntext", "<!-- styles -->\ntext"},
 		{"export const a = {\n\ntext", "export const a = {\n\ntext"},
 		{"import duties are high. {/*/} <A b=\"", "import duties are high. {/*/} <A b=\""},
 	} {
