@@ -182,7 +182,7 @@ var (
 )
 
 // decoration matches the classes and ids of what programs write around a text.
-var decoration = regexp.MustCompile(`^(breadcrumbs?|breadcrumb-section|page-metadata|toc-macro|footer|navigation|navbar|sidebar|headerlink|sr-only|visually-hidden|hidden-content)$`)
+var decoration = regexp.MustCompile(`^(breadcrumbs?|breadcrumb-section|page-metadata|toc-macro|footer|navigation|navbar|sidebar|headerlink|(mw-)?editsection|sr-only|visually-hidden|hidden-content)$`)
 
 // remove drops the elements that are no text. whole means that n is of a whole page.
 func (d *Document) remove(n *html.Node, whole bool) {

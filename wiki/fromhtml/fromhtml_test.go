@@ -189,3 +189,14 @@ func TestBylineDates(t *testing.T) {
 		}
 	}
 }
+
+func TestHeadingOfMediaWiki(t *testing.T) {
+	d, err := fromhtml.Read([]byte(`<title>T</title><h2>Uses<span class="mw-editsection">[<a href="/e">edit</a>]</span></h2>`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	got, err := d.Markdown(names)
+	if err != nil || got != "## Uses\n" {
+		t.Errorf("got %q, %v", got, err)
+	}
+}
