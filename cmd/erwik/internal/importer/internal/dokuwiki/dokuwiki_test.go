@@ -97,7 +97,7 @@ var examples = [][2]string{
 	{"====== A //b ======\ntext\n===== C ==\n**bold** //slanted// ''code''", "# A //b\n\ntext\n\n## C\n\n**bold** *slanted* ´code´"},
 	{"text\n   * one\\\\\n\t\t*two\n  * three\n  - four\nafter", "text\n\n- one\n  - two\n- three\n\n1. four\n\nafter"},
 	{"[[Grüße & Möwen]] [[:Start|top]] [[..:start#A_b]]", "[Grüße & Möwen](/club/gruesse_moewen) [[start|top]] [[start#A b|A_b]]"},
-	{"[[boats:]] [[.sub:New Page]] [[:中文]]", "[[boats/boats|boats]] [[club/sub/new_page|New Page]] [[中文]]"},
+	{"[[boats:]] [[.sub:New Page]] [[:中文]]", "[[boats/boats|boats]] [New Page](/club/sub/new_page) [[中文]]"},
 	{"[[wp>Sea gull]] [[ann@example.org]] [[own>x|y]]", "[Sea gull](https://en.wikipedia.org/wiki/Sea_gull) [ann@example.org](mailto:ann@example.org) y ´own>x´"},
 	{"See http://example.org/a__b, and //this//.", "See [http://example.org/a\\_\\_b](http://example.org/a__b), and *this*."},
 	{"{{ Map.PNG?200x100 |The map}} {{:plan.pdf}} [[start|{{map.png}}]]", "![The map|200](/club/map.png) [plan.pdf](/plan.pdf) [![map.png](/club/map.png)](/club/start)"},

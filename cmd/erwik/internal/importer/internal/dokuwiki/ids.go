@@ -97,7 +97,7 @@ func absolute(from, written string) string {
 }
 
 // pageName returns the name in the wiki of the page that a link means. The page need not exist.
-func (s *site) pageName(from, written string) string {
+func (s *site) pageName(from, written string) (name string, exists bool) {
 	id := absolute(from, written)
 	candidates := []string{id, absolute(from, strings.ReplaceAll(written, "/", ":"))} // a setting allows slashes
 	if id == "" || strings.HasSuffix(id, ":") {
@@ -106,10 +106,10 @@ func (s *site) pageName(from, written string) string {
 	}
 	for _, candidate := range candidates {
 		if name := s.pages.find(candidate); name != "" {
-			return name
+			return name, true
 		}
 	}
-	return s.wiki.Name(partsOf(candidates[0])...)
+	return s.wiki.Name(partsOf(candidates[0])...), false
 }
 
 // mediaName is like pageName, for media.

@@ -54,10 +54,14 @@ func (c *conversion) link(inside string) string {
 	}
 	id, heading, _ := strings.Cut(target, "#")
 	id, _, _ = strings.Cut(id, "?")
-	name := c.pageName(c.id, cmp.Or(id, ":"+c.id))
+	name, exists := c.pageName(c.id, cmp.Or(id, ":"+c.id))
 	shown := strings.TrimRight(id, ":")
 	shown = cmp.Or(heading, shown[strings.LastIndexByte(shown, ':')+1:], path.Base(name))
-	return c.d.PageLink(name, strings.ReplaceAll(heading, "_", " "), cmp.Or(label, html.EscapeString(shown)))
+	heading, label = strings.ReplaceAll(heading, "_", " "), cmp.Or(label, html.EscapeString(shown))
+	if !exists {
+		return c.d.MissingPageLink(name, heading, label)
+	}
+	return c.d.PageLink(name, heading, label)
 }
 
 // embed returns the HTML for what stands between {{ and }}.

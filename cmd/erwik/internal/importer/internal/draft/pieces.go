@@ -83,9 +83,20 @@ func LocalLink(path, label string) string {
 	return Verbatim("[") + label + Verbatim("]("+path+")")
 }
 
-// PageLink returns the HTML of a link to a page, which need not exist. The heading may be empty.
+// PageLink returns the HTML of a link to a page of the source. The heading may be empty.
 func (d *Draft) PageLink(name, heading, label string) string {
 	return Link(d.address(target{name, strings.TrimSpace(heading)}), label)
+}
+
+// MissingPageLink is like PageLink, for a page that the source lacks. The wiki reads [[name|label]] the other way round
+// if only the label is a page, so this becomes [label](/name).
+func (d *Draft) MissingPageLink(name, heading, label string) string {
+	words := d.expand(label)
+	emphasized := strings.Contains(words, "<em>") || strings.Contains(words, "<strong>")
+	if !emphasized && !strings.EqualFold(html.UnescapeString(words), name) {
+		label = "<bdi>" + label + "</bdi>" // it leaves no trace, but a label with an element makes no wikilink
+	}
+	return d.PageLink(name, heading, label)
 }
 
 // FileLink returns the HTML of a link to an attachment, which need not exist.

@@ -110,7 +110,7 @@ func (c *conversion) pageLink(l link, label string) string {
 		address := url.URL{Path: "/" + strings.ReplaceAll(rest, " ", "_"), Fragment: strings.ReplaceAll(l.heading, " ", "_")}
 		return draft.Link(strings.TrimSuffix(other, "/")+address.String(), label)
 	}
-	return c.d.PageLink(c.wiki.Name(c.parts(l.title)...), l.heading, label)
+	return c.d.MissingPageLink(c.wiki.Name(c.parts(l.title)...), l.heading, label)
 }
 
 // fileName returns the name that an upload has in the wiki, or would have.

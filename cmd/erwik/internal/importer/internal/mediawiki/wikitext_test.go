@@ -15,7 +15,9 @@ import (
 var examples = [][2]string{
 	{"== Title ==\n'''bold''' and ''slanted''\n* one\n** two\n# three", "## Title\n\n**bold** and *slanted*\n\n- one\n  - two\n\n1. three"},
 	{"[[main page]], [[Main_Page#Some_part|''there'']], [[#Here]]", "[[Main page|main page]], [*there*](/Main%20Page), [[Example 1#Here|#Here]]"},
-	{"[[/sub]] [[../Other]] [[Talk:A b|talk]]", "[[Example 2/sub|/sub]] [[Other|../Other]] [[Talk/A b|talk]]"},
+	{"[[/sub]] [[../Other]] [[Talk:A b|talk]]", "[/sub](/Example%202/sub) [../Other](/Other) [talk](/Talk/A%20b)"},
+	{"Hi![[Nobody|you]]", `Hi\![you](/Nobody)`},
+	{"[[No such page|Example 0]] [[Example 0|first]]", "[Example 0](/No%20such%20page) [[Example 0|first]]"},
 	{"[https://example.org/a_b site] [[https://example.org x]]", `[site](https://example.org/a_b) \[[x](https://example.org)]`},
 	{"[[wikipedia:Sea gull|gull]] [[Special:RecentChanges|news]]", "[gull](https://en.wikipedia.org/wiki/Sea_gull) news"},
 	{"[[:Category:Old boats|boats]] [[Media:a.pdf|plan]]", "[boats](/-/tags?tag=Old-boats) [plan](/images/A.pdf)"},
@@ -33,7 +35,7 @@ var examples = [][2]string{
 	{"asked\n:answered\n::again", "asked\n\n> answered\n>\n> > again"},
 	{
 		"{| class=x\n|+ Boats\n! A !! B\n|- style=\"a\"\n| align=left | - [[C|d]] || <math>|x|</math> || extra\n|}",
-		"Boats\n\n| A | B |  |\n|---|---|---|\n| - [[C\\|d]] | $\\|x\\|$ | extra |",
+		"Boats\n\n| A | B |  |\n|---|---|---|\n| - [d](/C) | $\\|x\\|$ | extra |",
 	},
 	{"{|\n| colspan=2 | wide\n|-\n| a || b", "<table>\n<tr>\n<td colspan=\"2\">wide</td>\n</tr>\n<tr>\n<td>a</td>\n<td>b</td>\n</tr>\n</table>"},
 }
