@@ -3,7 +3,6 @@ package mediawiki
 import (
 	"cmp"
 	"html"
-	"net/url"
 	"path"
 	"regexp"
 	"strconv"
@@ -13,15 +12,6 @@ import (
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
-
-// otherWikis are the common prefixes of links to other sites. A dump does not list them.
-var otherWikis = map[string]string{
-	"w": "https://en.wikipedia.org/wiki/", "wikipedia": "https://en.wikipedia.org/wiki/",
-	"wikt": "https://en.wiktionary.org/wiki/", "wiktionary": "https://en.wiktionary.org/wiki/",
-	"commons": "https://commons.wikimedia.org/wiki/", "mw": "https://www.mediawiki.org/wiki/",
-	"m": "https://meta.wikimedia.org/wiki/", "meta": "https://meta.wikimedia.org/wiki/",
-	"metawikimedia": "https://meta.wikimedia.org/wiki/", "mediawikiwiki": "https://www.mediawiki.org/wiki/",
-}
 
 var externalTarget = regexp.MustCompile(`(?i)^\s*(?:[a-z]+://|mailto:)`)
 
@@ -48,7 +38,12 @@ func (c *conversion) internalLink(inside string) string {
 	}
 	l := c.link(c.absolute(written))
 	embeds := !strings.HasPrefix(written, ":")
+	other, isOther := c.otherWiki(l.title)
 	switch {
+	case embeds && other.isLanguage && !c.page.isTalk(): // MediaWiki lists it beside the page
+		c.d.Changes[lostLanguages]++
+		return ""
+	case isOther:
 	case embeds && l.namespace == nsCategory:
 		c.d.Tag(l.text)
 		return ""
@@ -94,8 +89,7 @@ func (c *conversion) pageLink(l link, label string) string {
 		l.title = c.page
 	}
 	l = c.follow(l)
-	prefix, rest, _ := strings.Cut(l.text, ":")
-	other := otherWikis[strings.ToLower(prefix)]
+	other, isOther := c.otherWiki(l.title)
 	switch {
 	case l.namespace == nsMedia, l.namespace == nsFile && c.pages[l.title] == nil:
 		return c.d.FileLink(c.fileName(l.title), label)
@@ -106,9 +100,11 @@ func (c *conversion) pageLink(l link, label string) string {
 	case l.namespace == nsSpecial:
 		c.d.Changes[lostSpecials]++
 		return label
-	case l.namespace == nsMain && other != "" && rest != "":
-		address := url.URL{Path: "/" + strings.ReplaceAll(rest, " ", "_"), Fragment: strings.ReplaceAll(l.heading, " ", "_")}
-		return draft.Link(strings.TrimSuffix(other, "/")+address.String(), label)
+	case isOther && other.pages == "":
+		c.d.Changes[lostOtherWikis]++
+		return label
+	case isOther:
+		return draft.Link(other.address(l), label)
 	}
 	return c.d.MissingPageLink(c.wiki.Name(c.parts(l.title)...), l.heading, label)
 }

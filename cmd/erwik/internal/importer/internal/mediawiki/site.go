@@ -49,6 +49,8 @@ type Site struct {
 	redirects     map[title]link
 	redirectWords map[string]bool   // in upper case
 	files         map[string]string // names in the wiki, by title
+	prefixes      map[string]bool   // of the titles without a namespace, in lower case
+	family        string            // such as "wikipedia.org", if the site has a host for each language
 }
 
 // title is the name of a page in its canonical form.
@@ -68,6 +70,7 @@ type siteInfo struct {
 	Name       string `xml:"sitename"`
 	Database   string `xml:"dbname"`
 	Case       string `xml:"case"`
+	Base       string `xml:"base"`
 	Namespaces []struct {
 		Key  int    `xml:"key,attr"`
 		Case string `xml:"case,attr"`
@@ -79,7 +82,7 @@ func newSite(w *oldwiki.Wiki) *Site {
 	s := &Site{
 		wiki: w, lineage: "mediawiki", folders: map[int]string{}, namespaces: map[string]int{"image": nsFile},
 		keepsCase: map[int]bool{}, pages: map[title]*oldwiki.Page{}, redirects: map[title]link{},
-		redirectWords: map[string]bool{"REDIRECT": true}, files: map[string]string{},
+		redirectWords: map[string]bool{"REDIRECT": true}, files: map[string]string{}, prefixes: map[string]bool{},
 	}
 	for key, name := range canonical {
 		s.folders[key], s.namespaces[strings.ToLower(name)] = name, key
@@ -89,6 +92,7 @@ func newSite(w *oldwiki.Wiki) *Site {
 
 func (s *Site) configure(info siteInfo) {
 	s.lineage = "mediawiki\x00" + spaced(info.Name) + "\x00" + spaced(info.Database)
+	s.family = familyOf(info.Base)
 	s.keepsCase[nsMain] = info.Case == "case-sensitive"
 	for _, n := range info.Namespaces {
 		s.keepsCase[n.Key] = cmp.Or(n.Case, info.Case) == "case-sensitive"
@@ -173,6 +177,9 @@ func (s *Site) add(in *dumpedPage) error {
 		return err
 	}
 	s.pages[t] = p
+	if prefix := t.prefix(); prefix != "" {
+		s.prefixes[strings.ToLower(prefix)] = true
+	}
 	delete(s.redirects, t)
 	if found := redirectLine.FindStringSubmatch(in.opening); found != nil {
 		word := strings.ToUpper(found[1])

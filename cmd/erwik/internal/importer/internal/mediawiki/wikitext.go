@@ -13,9 +13,11 @@ import (
 
 // What the report counts.
 const (
-	keptTemplates = "effects of templates, whose calls stay visible"
-	lostComments  = "hidden comments"
-	lostSpecials  = "links to special pages"
+	keptTemplates  = "effects of templates, whose calls stay visible"
+	lostComments   = "hidden comments"
+	lostSpecials   = "links to special pages"
+	lostLanguages  = "links to the page in other languages"
+	lostOtherWikis = "links to other wikis whose address is unknown"
 )
 
 // conversion is that of one revision. Like MediaWiki, it reads tags first, then templates, links, and lines.

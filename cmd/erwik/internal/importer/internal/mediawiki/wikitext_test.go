@@ -74,3 +74,20 @@ func FuzzWikitext(f *testing.F) {
 		}
 	})
 }
+
+func TestOtherWikis(t *testing.T) {
+	text := "[[:de:Möwe|a]] [[commons:File:B.png|b]] [[bugzilla:1|c]] [[it:Help|d]] [[API:X|e]]\n" +
+		"[[fr:Mouette]] [[zh-min-nan:X]] [[bat-smg:X]] [[simple:X]] [[nl:Bestand:X.png]] [[es:]]"
+	pages := pageOf("A", revisionOf(1, text)) + pageOf("IT:Rules", revisionOf(1, "x")) +
+		pageOf("Talk:A", revisionOf(1, "[[fr:B|f]]"))
+	rest := " [b](https://commons.wikimedia.org/wiki/File:B.png) c [d](/It:Help) [e](/API:X)"
+
+	w, _ := read(t, dumpOf("<siteinfo><base>https://aa.wikipedia.org/wiki/A</base></siteinfo>", pages))
+	converted := w.Histories(t)
+	want(t, converted["A"][0].Text, "[a](https://de.wikipedia.org/wiki/M%C3%B6we)"+rest)
+	want(t, converted["Talk/A"][0].Text, "[f](https://fr.wikipedia.org/wiki/B)")
+	want(t, w.Lines(), "A drops 1 "+lostOtherWikis+"\nA drops 6 "+lostLanguages)
+
+	w, _ = read(t, dumpOf(pages))
+	want(t, w.Histories(t)["A"][0].Text, "a"+rest)
+}
