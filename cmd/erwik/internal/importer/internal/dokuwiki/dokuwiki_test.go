@@ -104,6 +104,7 @@ var examples = [][2]string{
 	{"a((see [[:start]])) %%**b**%% <nowiki>[[c]]</nowiki>", "a[^1] \\*\\*b\\*\\* \\[\\[c]]\n\n[^1]: see [[start]]"},
 	{"run\n  if [[ a ]]\n    b\n<code bash x.sh>\n  * c\n</code>", "run\n\n´´´\nif [[ a ]]\n  b\n´´´\n\n´x.sh´\n\n´´´bash\n  * c\n´´´"},
 	{"<box red|Hint>a** b **c</box>", "> Hint\n>\n> a **b** c"},
+	{"__a__ **__b__** ''__c__''((__d__))", "<u>a</u> **<u>b</u>** ´c´[^1]\n\n[^1]: <u>d</u>"},
 	{"> one\n> two\n>> three", "> one\n>\n> two\n>\n> > three"},
 	{"{{tag>boats sea}}{{page>other}} ~~NOTOC~~", "---\ntags: [\"boats\", \"sea\"]\n---\n\n´{{page>other}}´"},
 	{"text\n^ A ^ B ^\n| [[:start|s]] | **b** | \n", "text\n\n| A | B |\n|---|---|\n| [[start\\|s]] | **b** |"},

@@ -26,7 +26,7 @@ type conversion struct {
 // convert returns the HTML of a revision.
 func (s *site) convert(d *draft.Draft, p *oldwiki.Page, text string) string {
 	c := &conversion{site: s, d: d, id: p.Title}
-	return d.Convert(c.tight(c.blocks(c.footnotes(c.tokens("\n" + text)))))
+	return keepUnderlines(d.Convert(c.tight(c.blocks(c.footnotes(c.tokens("\n" + text))))))
 }
 
 // markupStart matches the beginning of all markup within which no other counts.
@@ -141,7 +141,14 @@ func (c *conversion) tag(s *draft.Scanner, start string) string {
 }
 
 // line returns the HTML of a part of a line.
-func (c *conversion) line(text string) string { return c.d.ConvertLine(c.tight(text)) }
+func (c *conversion) line(text string) string { return keepUnderlines(c.d.ConvertLine(c.tight(text))) }
+
+var underlineTag = regexp.MustCompile(`</?u>`)
+
+// keepUnderlines lets the tags of underlined words through as HTML, since Markdown has no sign for them.
+func keepUnderlines(converted string) string {
+	return underlineTag.ReplaceAllStringFunc(converted, draft.Verbatim)
+}
 
 var formatted = regexp.MustCompile(`\*\*[^*\n].*?\*\*|//.+?//|__.+?__|''.+?''`)
 
