@@ -37,7 +37,8 @@ func (b *Batch) fileTarget(name page.FileName) (*target, error) {
 	return t, nil
 }
 
-// pageTarget follows a page that the wiki has renamed.
+// pageTarget follows a page that the wiki has renamed. One with an imported history is found even if another page has
+// taken its name.
 func (b *Batch) pageTarget(ctx context.Context, name page.Name, first string) (*target, error) {
 	p, err := b.Pages.Page(ctx, name)
 	if err != nil {
@@ -47,12 +48,76 @@ func (b *Batch) pageTarget(ctx context.Context, name page.Name, first string) (*
 	if !p.Live && first != "" && len(p.Heads) == 1 && p.Latest != nil && p.Latest.Import != "" {
 		vacant = true
 	}
-	if !p.Live && !vacant {
-		if to := b.Pages.RenamedTo(name); to != "" {
-			if p, err = b.Pages.Page(ctx, to); err != nil {
-				return nil, err
-			}
+	places, left, err := b.movedAway(ctx, name, first)
+	if err != nil {
+		return nil, err
+	}
+	var to page.Name
+	switch {
+	case left && len(places) == 0: // it is gone, and what has its name is another page
+		return &target{name: string(name), path: name.Path(), heads: p.Heads}, nil
+	case left && (p.Live || len(places) == 1):
+		to, vacant = places[0], false
+	case !p.Live && !vacant:
+		to = b.Pages.RenamedTo(name)
+	}
+	if to != "" {
+		if p, err = b.Pages.Page(ctx, to); err != nil {
+			return nil, err
 		}
 	}
 	return &target{name: string(p.Name), path: p.Name.Path(), heads: p.Heads, live: p.Live, conflict: p.Conflict, content: string(p.Text), vacant: vacant}, nil
+}
+
+// movedAway reports whether the wiki has renamed the page that has the imported revision first, and to which names.
+// It may be deleted there.
+func (b *Batch) movedAway(ctx context.Context, name page.Name, first string) (to []page.Name, left bool, err error) {
+	if first == "" {
+		return nil, false, nil
+	}
+	imported, known, err := b.Store.Imported(first, name.Path())
+	if err != nil || !known {
+		return nil, false, err
+	}
+	place, err := b.Pages.Resolve(imported)
+	if err != nil || slices.Contains(place.Names, name) {
+		return nil, false, err
+	}
+	move, err := b.firstMove(ctx, name, imported)
+	if err != nil || move == nil {
+		return nil, false, err
+	}
+	place, err = b.Pages.Resolve(move.Parents[0])
+	to = slices.Concat(place.Names, place.Deleted)
+	return to, !slices.Contains(to, name), err
+}
+
+// firstMove returns the deletion with which the wiki first renamed a page after a commit, or nil. The renames of an
+// imported history do not count, since their source may have put its next page at the name.
+func (b *Batch) firstMove(ctx context.Context, name page.Name, after storage.Hash) (move *storage.Commit, err error) {
+	var before uint64
+	for read := 0; read < maxRevisions && ctx.Err() == nil; {
+		batch, err := b.Store.History(name.Path(), before, 256)
+		if err != nil || len(batch) == 0 {
+			return move, err
+		}
+		for _, stored := range batch {
+			before, read = stored.Arrival, read+1
+			c := stored.Commit
+			if c.Hash == after {
+				return move, nil
+			}
+			if stored.Revoked || c.Kind != storage.KindDelete || c.Import != "" || len(c.Parents) == 0 {
+				continue
+			}
+			to, err := b.Pages.MovedBy(c.Hash)
+			if err != nil {
+				return nil, err
+			}
+			if to != "" {
+				move = c
+			}
+		}
+	}
+	return move, ctx.Err()
 }
