@@ -22,7 +22,7 @@ func (h *Handler) ServeGit(main *gitmain.Main) {
 		return err == nil && repo.Has(commit)
 	}
 	h.git = &githttp.Handler{Config: githttp.Config{
-		Repo: main.Repo, Refresh: main.Refresh, Push: main.Push,
+		Repo: main.Repo, Refresh: main.Refresh, Warning: main.Warning, Push: main.Push,
 		Enter: func(r *http.Request) (leave func(), err error) {
 			return h.Limits.Packs.Enter(r.Context(), h.ClientOf(r))
 		},

@@ -17,7 +17,8 @@ type fetcher struct {
 	out     pktWriter
 	want    gitrepo.Fetch
 	offsets bool
-	done    bool // the client has listed all that it has
+	warning string // git prints it before the pack
+	done    bool   // the client has listed all that it has
 }
 
 // v2 answers one command of protocol 2.
@@ -125,6 +126,9 @@ func (f *fetcher) pack(cut gitrepo.Cut, bands bool, title string) error {
 	}
 	if !bands {
 		return pack.Write(f.out, f.offsets)
+	}
+	if f.warning != "" {
+		f.out.line("%c%s\n", bandProgress, f.warning)
 	}
 	if err := pack.Write(band{f.out, bandData}, f.offsets); err != nil {
 		return err

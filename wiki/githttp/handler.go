@@ -38,6 +38,8 @@ type Config struct {
 	Repo func() (*gitrepo.Repo, error)
 	// Refresh waits a moment, so that a fetch also brings the saves of the last second. Git shows its error.
 	Refresh func(ctx context.Context) error
+	// Warning returns a line that git prints with a pack, or "". It may be nil.
+	Warning func() string
 	// Push makes a commit the newest one of main. The pack has the objects that the repository
 	// lacks. report shows a line to the person who pushes. An error of Push is shown by git.
 	Push func(ctx context.Context, tip storage.Hash, pack io.Reader, report func(line string)) error
@@ -122,8 +124,12 @@ func (h *Handler) Fetch(w http.ResponseWriter, r *http.Request) {
 			return errors.New("too many clients fetch at this moment; try again soon")
 		}
 		defer leave()
+		warning := "" // the same in each attempt
+		if h.Warning != nil {
+			warning = h.Warning()
+		}
 		return h.surviveRebuild(r.Context(), p, func(repo *gitrepo.Repo, out pktWriter) error {
-			f := &fetcher{repo: repo, in: pktReader{bufio.NewReader(bytes.NewReader(request))}, out: out}
+			f := &fetcher{repo: repo, in: pktReader{bufio.NewReader(bytes.NewReader(request))}, out: out, warning: warning}
 			if isV2(r) {
 				return f.v2()
 			}

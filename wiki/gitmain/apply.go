@@ -152,9 +152,11 @@ type edits struct {
 }
 
 // contained returns how far main contains a log.
-func (m *Main) contained(log storage.LogID) (format.LogHead, error) {
+func (m *Main) contained(log storage.LogID) (format.LogHead, error) { return containedIn(m.db, log) }
+
+func containedIn(db *table.Table, log storage.LogID) (format.LogHead, error) {
 	key, _ := log.AppendBinary([]byte{'L'})
-	value, err := m.db.Get(key)
+	value, err := db.Get(key)
 	if errors.Is(err, table.ErrNotFound) {
 		return format.LogHead{Log: log}, nil
 	}

@@ -134,10 +134,10 @@ func Open(cfg Config) (*Main, error) {
 	}
 	m.ctx, m.cancel = context.WithCancel(context.Background())
 	if cfg.Copying == nil {
-		cfg.Copying = func() *api.Copy { return nil }
+		m.cfg.Copying = func() *api.Copy { return nil }
 	}
 	m.applying.Store(!m.readOnly)
-	m.brake = pace.NewBrake(cfg.Copying, cfg.Store.LastArrival)
+	m.brake = pace.NewBrake(m.cfg.Copying, cfg.Store.LastArrival)
 	m.unwatch = cfg.Store.Watch(m.committed)
 	cfg.Quorum.Notify(m.wakeUp)
 	m.wg.Go(m.run)

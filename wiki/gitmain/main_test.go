@@ -143,6 +143,7 @@ func newWikiAt(t testing.TB, clock func() time.Time) *wiki {
 		t.Fatal(err)
 	}
 	h := githttp.Handler{Config: githttp.Config{Repo: w.main.Repo, Refresh: w.main.Refresh, Push: w.main.Push, Enter: func(*http.Request) (func(), error) { return func() {}, nil }}}
+	h.Warning = w.main.Warning
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /wiki.git/info/refs", h.References)
 	mux.HandleFunc("POST /wiki.git/git-upload-pack", h.Fetch)

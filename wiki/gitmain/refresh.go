@@ -12,27 +12,37 @@ import (
 const (
 	// freshTime is how long a fetch waits for the saves of the last moment.
 	freshTime = 2 * time.Second
-	// firstTime is how long it waits for the first commit.
+	// firstTime is how long it waits for the first commit, or the last one of a backlog.
 	firstTime = 10 * time.Second
-	// backlogTime is how long it waits for the decisions that are here, as after a copy or a restore.
+	// backlogTime is how long it waits for a main that is far behind, as after a copy, an import or a restore.
 	backlogTime = time.Minute
 )
 
 // errNoCommit means that the wiki has saves, but main is still empty.
 var errNoCommit = errors.New("the history for git is not ready yet; try again in a few seconds")
 
-// errBacklog means that main is far behind the decisions.
+// errBacklog means that main is far behind the wiki.
 var errBacklog = errors.New("this node is still building the history for git; try again in a minute, or use another node")
 
 // Refresh waits a moment until main has all saves of this node. It returns an error rather than let
-// git take an empty branch, or an early part of it, for the whole wiki.
+// git take an empty branch, or an early part of it, for the whole wiki. A main that can't catch up is
+// served; see [Main.Warning].
 func (m *Main) Refresh(ctx context.Context) error {
 	m.awaitServed(ctx)
-	if !m.awaitBacklog(ctx) {
+	backlog, endBacklog := context.WithTimeout(ctx, backlogTime)
+	defer endBacklog()
+	if !m.awaitBacklog(backlog) {
+		return errBacklog
+	}
+	caughtUp, err := m.awaitCatchUp(backlog)
+	if err != nil {
+		return err
+	}
+	if m.awaitsCopy() {
 		return errBacklog
 	}
 	wait := freshTime
-	if m.empty() {
+	if caughtUp || m.empty() {
 		wait = firstTime
 	} else if m.cfg.Quorum.Unavailable() != nil {
 		return nil
@@ -54,8 +64,6 @@ func (m *Main) awaitBacklog(ctx context.Context) bool {
 	if _, err := m.Repo(); err != nil {
 		return true // the caller reports it
 	}
-	ctx, cancel := context.WithTimeout(ctx, backlogTime)
-	defer cancel()
 	m.fetches.Add(1)
 	defer m.fetches.Add(-1)
 	stepped := false // under constant saves, the next step begins at once
