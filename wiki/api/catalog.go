@@ -126,6 +126,7 @@ func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	through.MarkSearch(h.Server, w)
 	results, total, err := h.Find(r.Context(), r.URL.Query().Get("q"), skip, limit)
 	if err != nil {
 		return err

@@ -92,6 +92,10 @@ func (h *Handler) SearchPage(w http.ResponseWriter, r *http.Request) error {
 		asked += ` in:"` + folder + `"`
 		show.Chrome.Query = asked
 	}
+	lags := through.MarkSearch(h.Server, w)
+	if lags {
+		show.Notices = []web.Notice{{Class: "warn", Text: "The results may be incomplete: the node is still indexing pages."}}
+	}
 	results, total, err := h.Find(r.Context(), asked, skip, listLength/4)
 	if err != nil {
 		return err
@@ -122,7 +126,7 @@ func (h *Handler) awaitLists(w http.ResponseWriter, r *http.Request) []web.Notic
 	if through.AwaitCatalog(h.Server, w, r) {
 		return nil
 	}
-	return []web.Notice{{Class: "warn", Text: "This list may be incomplete: the node has just started, and is still reading the pages."}}
+	return []web.Notice{{Class: "warn", Text: "This list may be incomplete: the node is still reading the pages."}}
 }
 
 // TagsPage serves GET /-/tags, and GET /-/tags?tag= with the pages of a tag.

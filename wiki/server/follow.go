@@ -76,7 +76,10 @@ func (s *Server) followState() {
 		}
 		return s.Catalog.Load(ctx)
 	}
+	s.catalogLag.reach(s.Store.LastArrival())
 	s.followAll("list pages", load, func(c page.Change) {
+		s.catalogLag.note(s.Store.LastArrival())
+		defer s.catalogLag.reach(c.Position)
 		defer s.Catalog.Reach(c.Position)
 		if c.Page == nil {
 			reconcile.caughtUp(s.running)
@@ -99,14 +102,30 @@ func (s *Server) fillSearch() {
 	if last := s.Store.LastArrival(); position > last { // of another database
 		position = 0
 	}
+	s.searchLag.reach(position)
+	if position == 0 { // a new index lacks everything, however little that is
+		s.searchLag.goal.Store(s.Store.LastArrival())
+	}
 	s.following.Go(func() {
 		for _, name := range starter.Names() {
 			if p, err := s.Pages.Page(s.running, name); err == nil && p.Starter {
 				s.Search.Add(page.Change{Page: p})
 			}
 		}
-		s.Follow(position, s.Search.Add)
+		s.follow(position, s.index)
 	})
+}
+
+// index passes a change to the search index.
+func (s *Server) index(c page.Change) {
+	s.searchLag.note(s.Store.LastArrival())
+	if c.Page != nil {
+		if c.Position <= s.searchLag.goal.Load() {
+			s.searchOwes.Store(c.Position)
+		}
+		s.Search.Add(c)
+	}
+	s.searchLag.reach(c.Position)
 }
 
 func pause(ctx context.Context, d time.Duration) {

@@ -94,6 +94,9 @@ type shared struct {
 	stop        context.CancelFunc
 	lastSave    atomic.Uint64 // arrival of the last page or file that was saved here
 	stopWatch   func()
+	catalogLag  followerLag
+	searchLag   followerLag
+	searchOwes  atomic.Uint64 // position of the last page of a backlog, until the index has it
 }
 
 // New returns a server that follows the commits of cfg.Store.

@@ -246,6 +246,7 @@ type ListItem struct {
 // Search lists the pages that match Chrome.Query.
 type Search struct {
 	*Chrome
+	Notices []Notice
 	Total   int
 	Items   []ListItem
 	NextURL string

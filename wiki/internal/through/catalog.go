@@ -11,14 +11,26 @@ import (
 const catalogWait = time.Second
 
 // AwaitCatalog waits a moment until the catalog has the links and tags of all pages, and reports whether it has.
-// Otherwise it sets [OutdatedHeader].
+// Otherwise it sets [OutdatedHeader]. It does not wait for a catalog that has fallen far behind since the start.
 func AwaitCatalog(s *server.Server, w http.ResponseWriter, r *http.Request) bool {
 	select {
 	case <-s.Catalog.Loaded():
-		return true
+		if !s.CatalogLags() {
+			return true
+		}
 	case <-r.Context().Done():
 	case <-time.After(catalogWait):
 	}
 	w.Header().Set(OutdatedHeader, "1")
 	return false
+}
+
+// MarkSearch sets [OutdatedHeader] if the search index is far behind, and reports whether it is. Call it before
+// the search.
+func MarkSearch(s *server.Server, w http.ResponseWriter) bool {
+	if !s.SearchLags() {
+		return false
+	}
+	w.Header().Set(OutdatedHeader, "1")
+	return true
 }

@@ -1,0 +1,81 @@
+package wiki_test
+
+import (
+	"fmt"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/server"
+)
+
+// heldFeed has a change feed that stands still while held is locked.
+type heldFeed struct {
+	*storage.Store
+	held *sync.RWMutex
+}
+
+func (s heldFeed) Arrivals(after uint64, limit int) ([]storage.Arrival, uint64, error) {
+	s.held.RLock()
+	defer s.held.RUnlock()
+	return s.Store.Arrivals(after, limit)
+}
+
+func TestSearchAndListsAreMarkedWhileFarBehind(t *testing.T) {
+	const imported, notice = 450, "may be incomplete"
+	var held sync.RWMutex
+	w := newWorld(t, func(c *server.Config) { c.Store = heldFeed{c.Store.(*storage.Store), &held} })
+	wantMarks := func(when string, want bool) {
+		t.Helper()
+		for _, list := range []string{"search?q=quokka", "tags", "orphans"} {
+			marked := w.get(api+list).Header().Get("Erwik-Outdated") != ""
+			noticed := strings.Contains(w.get("/-/"+list).Body.String(), notice)
+			if marked != want || noticed != want {
+				t.Errorf("%s, %s: header %v, notice %v", when, list, marked, noticed)
+			}
+		}
+	}
+	save := func(from, to int) {
+		t.Helper()
+		var drafts []storage.Draft
+		for i := from; i < to; i++ {
+			drafts = append(drafts, storage.Draft{
+				Kind: storage.KindPage, Path: fmt.Sprint("P", i, ".md"), Content: []byte("quokka #zoo\n"),
+				Author: storage.Ident{Name: "Ann"},
+			})
+		}
+		if _, err := w.store.Save(t.Context(), drafts...); err != nil {
+			t.Error(err)
+		}
+	}
+	<-w.handler.Catalog.Loaded()
+	held.Lock()
+	save(0, 3)
+	wantMarks("after a few saves", false)
+	save(3, imported)
+	wantMarks("after an import", true)
+	held.Unlock()
+
+	for list, whole := range map[string]string{"search?q=quokka": `"total":450`, "tags": `"pages":450`} {
+		if body := w.awaitUnmarked(api + list); !strings.Contains(body, whole) {
+			t.Errorf("%s is not marked, and lacks %s: %.300s", list, whole, body)
+		}
+	}
+	wantMarks("in the end", false)
+}
+
+// awaitUnmarked returns the first response that is not marked as outdated.
+func (w *world) awaitUnmarked(target string) string {
+	w.t.Helper()
+	again := time.NewTicker(10 * time.Millisecond)
+	defer again.Stop()
+	for late := time.Now().Add(time.Minute); time.Now().Before(late); <-again.C {
+		if answer := w.get(target); answer.Header().Get("Erwik-Outdated") == "" {
+			return answer.Body.String()
+		}
+	}
+	w.t.Fatalf("%s stays marked", target)
+	return ""
+}
