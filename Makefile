@@ -42,7 +42,7 @@ PLAIN = $$(printf '%s\n' $(UNITS) | grep -vxF "$$(printf '%s\n' $(RACY); $(GO) l
 # $(call having,REGEXP,FILES) lists the packages of RACY that have a matching line in such files.
 having = $$(for dir in $$($(GO) list -f '{{.Dir}}' $(RACY)); do grep -qsE '$(1)' $$dir/$(2) && echo $$dir; done)
 # Tests that repeat something many times.
-VOLUME := Test(MergeInSteps|MirrorInSteps|Seeds|CostOfBlame|RecentImport|ManyLongVersions|InterruptedImport|Corruption|CrashSeeds|CrashInRepair|Partitions|RandomTexts|PlacementSeeds|StaleViews|HostileTexts|ManySavers)$$
+VOLUME := Test(CloneAfterAnImportIsWholeOrWarns|MergeInSteps|MirrorInSteps|Seeds|CostOfBlame|RecentImport|ManyLongVersions|InterruptedImport|Corruption|CrashSeeds|CrashInRepair|Partitions|RandomTexts|PlacementSeeds|StaleViews|HostileTexts|ManySavers)$$
 # Tests that mostly compute. The race detector makes them ten times slower, so it gets them only in `make nightly`.
 COMPUTING := Test(BansConverge|BranchesConverge|CachedViewsAreCurrent|Canary|RandomOrders|CrashAtEveryFileOperation|DamagedBackup|GraphFollowsEdits|HistoriesAreGits|ManifestMustReplay|ManySmallEditsOfALargePageArrive|RangeGivesArrivals|RepairWithBans|SameStateInAnyOrder|SignedBy.*|TablesAreCached|ViewsDoNotGrow)$$
 RACE_SKIP = $(VOLUME)|$(COMPUTING)

@@ -11,13 +11,13 @@ import (
 	"github.com/erwik/erwik/wiki/server"
 )
 
-// heldFeed has a change feed that stands still while held is locked.
-type heldFeed struct {
+// pausedFeed has a change feed that stands still while held is locked.
+type pausedFeed struct {
 	*storage.Store
 	held *sync.RWMutex
 }
 
-func (s heldFeed) Arrivals(after uint64, limit int) ([]storage.Arrival, uint64, error) {
+func (s pausedFeed) Arrivals(after uint64, limit int) ([]storage.Arrival, uint64, error) {
 	s.held.RLock()
 	defer s.held.RUnlock()
 	return s.Store.Arrivals(after, limit)
@@ -26,7 +26,7 @@ func (s heldFeed) Arrivals(after uint64, limit int) ([]storage.Arrival, uint64, 
 func TestSearchAndListsAreMarkedWhileFarBehind(t *testing.T) {
 	const imported, notice = 450, "may be incomplete"
 	var held sync.RWMutex
-	w := newWorld(t, func(c *server.Config) { c.Store = heldFeed{c.Store.(*storage.Store), &held} })
+	w := newWorld(t, func(c *server.Config) { c.Store = pausedFeed{c.Store.(*storage.Store), &held} })
 	wantMarks := func(when string, want bool) {
 		t.Helper()
 		for _, list := range []string{"search?q=quokka", "tags", "orphans"} {

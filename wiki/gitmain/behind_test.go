@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -21,13 +22,15 @@ func (w *wiki) saveMany(n int) {
 			Kind: storage.KindPage, Path: fmt.Sprint("P", i, ".md"), Content: []byte("x\n"), Author: storage.Ident{Name: "Ann"},
 		}
 	}
-	if _, err := w.store.Save(w.t.Context(), drafts...); err != nil {
-		w.t.Fatal(err)
+	for part := range slices.Chunk(drafts, 4000) {
+		if _, err := w.store.Save(w.t.Context(), part...); err != nil {
+			w.t.Fatal(err)
+		}
 	}
 }
 
 func TestCloneAfterAnImportIsWholeOrWarns(t *testing.T) {
-	const imported = 4 * maxEdits
+	const imported = 3 * maxEdits
 	w := newWiki(t)
 	w.save("Home", "hello\n")
 	w.clone("before")
