@@ -1,17 +1,23 @@
 package integration
 
 import (
+	"context"
 	"testing"
 
+	"github.com/chromedp/cdproto/cdp"
+	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 )
 
 // TestBrowserTemplateZone: a template gets the time zone of the browser, by its button and by its address.
 func TestBrowserTemplateZone(t *testing.T) {
-	t.Setenv("TZ", "Asia/Kolkata") // of the browser
+	t.Setenv("TZ", "UTC") // of the node
 	b := newBrowser(t)
-	b.do(chromedp.Navigate("about:blank"))
-	t.Setenv("TZ", "UTC")
+	b.do(chromedp.Func(func(ctx context.Context, target *chromedp.Target) error {
+		zone := emulation.SetTimezoneOverrideParams{TimezoneID: "Asia/Kolkata"}
+		_, err := cdp.Call(ctx, target, emulation.SetTimezoneOverride, zone)
+		return err
+	}))
 	n := newNode(t, "e1").start().awaitReady()
 	n.mustPut("Templates/Day", "{{date:Z}}\n")
 	const filled = `document.querySelector("textarea")?.value === "+05:30\n"`

@@ -49,6 +49,9 @@ func cutFrontMatter(text string) (front, body string) {
 
 func definitionsOf(text string) []definition {
 	front, _ := cutFrontMatter(text)
+	if front == "" && !strings.Contains(text, "]:") && !strings.Contains(text, ":: ") {
+		return nil
+	}
 	var all []definition
 	table := "" // of TOML
 	atTop, continues := true, false

@@ -108,6 +108,9 @@ func (s *added) reach() span {
 
 // repeatedInsertions finds insertions of which one repeats most of the other, as when a draft is saved twice.
 func (m Merge) repeatedInsertions() []finding {
+	if !m.mayRepeat() {
+		return nil
+	}
 	base := sentencesOf(m.Base)
 	left := maxComparisons
 	var found []finding
