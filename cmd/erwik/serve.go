@@ -42,13 +42,15 @@ func (a *app) serveCommand() *cobra.Command {
 }
 
 func (a *app) serve(ctx context.Context, s *settings) error {
+	var limit int64
 	if a.getenv("GOMEMLIMIT") == "" {
-		debug.SetMemoryLimit(s.MemoryLimit())
+		limit = s.MemoryLimit()
+		debug.SetMemoryLimit(limit)
 	}
 	if a.getenv("GOGC") == "" {
 		tuning, stop := context.WithCancel(ctx)
 		var tuner sync.WaitGroup
-		tuner.Go(func() { memory.Tune(tuning) })
+		tuner.Go(func() { memory.Tune(tuning, limit) })
 		defer tuner.Wait()
 		defer stop()
 	}

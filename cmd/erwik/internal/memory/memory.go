@@ -1,7 +1,7 @@
 // Package memory adapts the garbage collector to a server that works in bursts.
 //
 // Go's defaults collect a small heap many times a second under load, and keep twice the live heap for
-// minutes after the load has gone. [Tune] does the opposite. The memory limit of the process still applies.
+// minutes after the load has gone. [Tune] does the opposite. It also keeps garbage from using up the memory limit.
 package memory
 
 import (
@@ -20,12 +20,19 @@ const (
 	idleBytes = 1 << 20
 	// releaseBytes is how much must have been allocated since the last release for another to pay off.
 	releaseBytes = 16 << 20
+	// usualPercent is the part of the memory limit that applies unless the live heap needs more.
+	usualPercent = 70
 )
 
-// Tune controls the garbage collector of the whole process until ctx ends, and then restores its setting.
-func Tune(ctx context.Context) {
+// Tune controls the garbage collector of the whole process until ctx ends, and then restores its settings.
+// It keeps the memory limit at or below most bytes. If most is 0, it leaves the limit alone.
+func Tune(ctx context.Context, most int64) {
 	percent := 100
 	defer debug.SetGCPercent(debug.SetGCPercent(percent))
+	limit := limitFor(0, most)
+	if most > 0 {
+		defer debug.SetMemoryLimit(debug.SetMemoryLimit(limit))
+	}
 	samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"}}
 	var a activity
 	for look := time.Tick(lookEvery); ; {
@@ -40,6 +47,10 @@ func Tune(ctx context.Context) {
 			percent = next
 			debug.SetGCPercent(percent)
 		}
+		if next := limitFor(live, most); next != limit {
+			limit = next
+			debug.SetMemoryLimit(limit)
+		}
 		if a.shouldRelease(allocated) {
 			debug.FreeOSMemory()
 			debug.FreeOSMemory() // a sync.Pool lets go in the second collection
@@ -51,6 +62,14 @@ func Tune(ctx context.Context) {
 // are rare without more room. The result is capped, because the heap may grow before the next look.
 func percentFor(live, allocated uint64) int {
 	return int(min(max(100*min(allocated, headroom)/max(live, 1), 100), 200))
+}
+
+// limitFor returns the memory limit for a live heap. All buffers and caches are rarely full at once, and until they
+// are, the last part of the limit would only hold garbage.
+func limitFor(live uint64, most int64) int64 {
+	usual := most * usualPercent / 100
+	needed := int64(live + live/3)
+	return min(max(usual, needed), most)
 }
 
 // activity follows the total of allocated bytes.

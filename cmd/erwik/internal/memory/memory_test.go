@@ -33,3 +33,14 @@ func TestLightLoadGetsNoMoreRoom(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyLiveDataRaisesTheLimit(t *testing.T) {
+	for live, want := range map[uint64]int64{0: 700, 300: 700, 600: 800, 900: 1000, 5000: 1000} {
+		if got := limitFor(live, 1000); got != want {
+			t.Errorf("the limit for %d live bytes is %d, want %d", live, got, want)
+		}
+		if got := limitFor(live, 0); got != 0 {
+			t.Errorf("the user's limit changes to %d for %d live bytes", got, live)
+		}
+	}
+}
