@@ -140,6 +140,7 @@ func TestLargeBurst(t *testing.T) {
 
 func TestLineSlowsDownAndRecovers(t *testing.T) {
 	eachShape(t, shapes, func(t *testing.T, seed uint64, figures worst, w *world, bySite [][]*simNode) {
+		w.run(settledTime)
 		line := w.throttle(1, 250, 1540)
 		w.run(20 * time.Second)
 		figures.note(t, seed, "a save", w.crossing(running(bySite)...), 18*time.Minute) // the queue has no limit
@@ -186,4 +187,23 @@ func TestSiteHealsBesideLine(t *testing.T) {
 		w.until(time.Minute, 100*time.Millisecond, func() bool { return w.nodes[0].core.site.size == 4 })
 		figures.note(t, seed, "healing", w.now.Sub(healed), dialMost)
 	})
+}
+
+// TestBusyNeighborReturns: a node that answers slowly for a while seems to lie behind the slow line, and may lose its
+// fast link to the slow one. The link is back about as soon as the node was slow for.
+func TestBusyNeighborReturns(t *testing.T) {
+	for seed := range uint64(20) {
+		w := triangle(seed)
+		e1, e2 := w.nodes[0], w.nodes[1]
+		pair := w.pair(e1, e2)
+		quick := pair.latency
+		pair.latency = 2 * time.Second
+		w.run(w.between(time.Minute, 2*time.Minute))
+		pair.latency = quick
+		began := w.now
+		w.until(time.Hour, time.Second, func() bool { return e1.core.site.size == 3 && e2.core.site.size == 3 })
+		if took := w.now.Sub(began); took > 4*time.Minute {
+			t.Errorf("seed %d: the fast link was back after %v", seed, took)
+		}
+	}
 }

@@ -33,6 +33,8 @@ const (
 	// While a slow path exists, a site probes distant nodes once in distantPause. That doubles distantDoublings times.
 	distantPause     = 10 * time.Minute
 	distantDoublings = 1
+	// A node that was near may only have been busy. So the pause is no longer than it has been away, or partedPause.
+	partedPause = time.Minute
 )
 
 // probes holds the pauses between probes.
@@ -76,6 +78,7 @@ func (c *Core) probeOrder(a, b *node) int {
 	near := c.routes().Near
 	return cmp.Or(
 		trueFirst(!a.hopeless(), !b.hopeless()),
+		trueFirst(a.hopeless() && c.mayBeBusy(a), b.hopeless() && c.mayBeBusy(b)),
 		cmp.Compare(a.dial.failures, b.dial.failures),
 		trueFirst(near.Has(a.place), near.Has(b.place)),
 		c.likelier(a, b),
@@ -191,8 +194,20 @@ func (c *Core) postponeDistant() {
 		each = distantPause
 	}
 	p := &c.probes.distant
-	length := time.Duration(c.site.size) * each << min(p.misses, distantDoublings)
+	each <<= min(p.misses, distantDoublings)
+	for _, n := range c.table.nodes[1:] {
+		if c.mayBeBusy(n) {
+			each = min(each, max(c.now.Sub(n.distance.settledAt), partedPause))
+		}
+	}
+	length := time.Duration(c.site.size) * each
 	p.until = c.now.Add(c.between(length/2, length*3/2))
+}
+
+// mayBeBusy reports whether a distant node was near a short while ago.
+func (c *Core) mayBeBusy(n *node) bool {
+	d := &n.distance
+	return d.distant && d.settledAt != 0 && c.now.Sub(d.settledAt) < distantPause
 }
 
 // siteChanged adapts the pauses. If a line has come or gone, it is about to be busy.

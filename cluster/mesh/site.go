@@ -16,6 +16,8 @@ import (
 const (
 	// nearTime is how long a fast path must have existed to be believed. Old records show paths that are gone.
 	nearTime = 5 * time.Second
+	// settledTime is how long a fast path must have existed to be missed. A shaper may let a link seem fast at first.
+	settledTime = time.Minute
 	// distantTime is how long only slow paths must have led to a node. A cut link looks slow until it ends.
 	distantTime = 20 * time.Second
 	// surplusAge is how long a second link across a line stays, so that the records of all ends can arrive.
@@ -40,6 +42,7 @@ type site struct {
 type distance struct {
 	nearSince Time // a fast path has led to it, and no own link has ended; 0: none does
 	nearAt    Time // when a fast path last did
+	settledAt Time // when one last had for settledTime
 	slowSince Time // only slow paths have; 0: that is not so
 	reachable bool
 	bornSlow  bool // no fast path has led to it since it was last unreachable
@@ -108,6 +111,9 @@ func (c *Core) noteDistance(n *node) {
 	d.nearSince = c.since(d.nearSince, near)
 	if c.trustedNear(n) {
 		d.nearAt = c.now
+	}
+	if near && c.now.Sub(d.nearSince) >= settledTime {
+		d.settledAt = c.now
 	}
 	d.slowSince = c.since(d.slowSince, reachable && !near)
 	d.bornSlow = reachable && !near && (d.bornSlow || !d.reachable)
