@@ -44,7 +44,7 @@ having = $$(for dir in $$($(GO) list -f '{{.Dir}}' $(RACY)); do grep -qsE '$(1)'
 # Tests that repeat something many times.
 VOLUME := Test(CloneAfterAnImportIsWholeOrWarns|MergeInSteps|MirrorInSteps|Seeds|CostOfBlame|RecentImport|ManyLongVersions|InterruptedImport|Corruption|CrashSeeds|CrashInRepair|Partitions|RandomTexts|PlacementSeeds|StaleViews|HostileTexts|ManySavers)$$
 # Tests that mostly compute. The race detector makes them ten times slower, so it gets them only in `make nightly`.
-COMPUTING := Test(BansConverge|BranchesConverge|CachedViewsAreCurrent|Canary|RandomOrders|CrashAtEveryFileOperation|DamagedBackup|GraphFollowsEdits|HistoriesAreGits|ManifestMustReplay|ManySmallEditsOfALargePageArrive|RangeGivesArrivals|RepairWithBans|SameStateInAnyOrder|SignedBy.*|TablesAreCached|ViewsDoNotGrow)$$
+COMPUTING := Test(BansConverge|BranchesConverge|BulkCrashAtEveryFileOperation|BulkStopsBeforeAnIrregularCommit|CachedViewsAreCurrent|Canary|RandomOrders|CrashAtEveryFileOperation|DamagedBackup|GraphFollowsEdits|HistoriesAreGits|ManifestMustReplay|ManySmallEditsOfALargePageArrive|RangeGivesArrivals|RepairWithBans|SameStateInAnyOrder|SignedBy.*|TablesAreCached|ViewsDoNotGrow)$$
 RACE_SKIP = $(VOLUME)|$(COMPUTING)
 # $(call waiting,PREFIX) matches the integration tests that call t.Parallel, because they mostly wait.
 waiting = ^($$(awk -F'[ (]' '/^func /{name=$$2} /^\tt.Parallel/{print name}' integration/*_test.go | grep ^$(1) | paste -sd'|'))\$$
