@@ -73,6 +73,8 @@ func (h *Handler) apiRoutes() []route.Route {
 			Handler: responds(h.api(inAPI.GetBlame), route.Of[api.List[api.BlamedLine]]()), Query: []route.Param{paramLimit, paramCursor}},
 		{Method: "GET", Path: route.V1 + "conflicts", Permission: route.ReadSome, Limit: route.Costly, Summary: "Lists pages and files in conflict.",
 			Handler: responds(h.api(inAPI.ListConflicts), route.Of[api.List[api.Conflict]]()), Query: []route.Param{paramLimit, paramCursor}},
+		{Method: "GET", Path: route.V1 + "merges", Permission: route.ReadSome, Limit: route.Costly, Summary: "Lists pages whose merge may have changed the meaning.",
+			Handler: responds(h.api(inAPI.ListMerges), route.Of[api.List[api.MergeToCheck]]()), Query: []route.Param{paramLimit, paramCursor}},
 		{Method: "GET", Path: route.V1 + "recent", Permission: route.ReadSome, Limit: route.Costly, Summary: "Lists the last changes.",
 			Handler: responds(h.api(inAPI.ListRecent), route.Of[api.List[api.Revision]]()), Query: []route.Param{paramLimit, paramCursor}},
 		{Method: "GET", Path: route.V1 + "status", Permission: route.Read, Challenge: h.statusForMonitors, Limit: route.Status, Summary: "Describes the state of the node.",

@@ -103,3 +103,25 @@ func TestImportWarnsOfItsMerge(t *testing.T) {
 		t.Errorf("the second import: %s", got)
 	}
 }
+
+func TestMoveSaysWhichMergesItAccepts(t *testing.T) {
+	w := newWorld(t, nil)
+	for name, link := range map[page.Name]string{"P": "", "Q": "", "ToP": "See [[P]].\n\n", "ToQ": "See [[Q]].\n\n"} {
+		w.fork(name, w.put(string(name), link+claims), link+wellCited, link+bridgeCited)
+	}
+	if got := fmt.Sprint(w.all(api+"merges?limit=1", "path")); got != "[P Q ToP ToQ]" {
+		t.Errorf("merges to check: %s", got)
+	}
+	answer := w.json("POST", api+"move", fields{"from": "P", "to": "P2"})
+	if got := fmt.Sprint(decode(t, answer)["accepted"]); got != "[P2 ToP]" {
+		t.Errorf("the move has accepted %s", got)
+	}
+	answer = w.form("/Q", "action", "move", "to", "Q2")
+	wantStatus(t, answer, 303)
+	view := w.get(answer.Header().Get("Location")).Body.String()
+	_, notice, _ := strings.Cut(view, "nobody had checked")
+	notice, _, _ = strings.Cut(notice, "</div>")
+	if !strings.Contains(notice, `href="/Q2"`) || !strings.Contains(notice, `href="/ToQ"`) {
+		t.Errorf("the notice: %s", notice)
+	}
+}

@@ -171,6 +171,9 @@ func (a *app) pageMove() *cobra.Command {
 			if len(moved.Rules) > 0 {
 				fmt.Fprintf(a.stderr, "access rules were copied to %s\n", words.List(moved.Rules))
 			}
+			for _, name := range moved.Accepted {
+				a.warnOfMerge(name, []string{"nobody had checked it, and the move has ended its notice"})
+			}
 			return a.print(raw, "moved %s %s\n", moved.Path, shortHash(moved.Commit))
 		},
 	}))
@@ -360,34 +363,6 @@ func (a *app) pageList() *cobra.Command {
 				err = a.printJSON(all)
 			}
 			return err
-		},
-	})
-}
-
-func (a *app) conflictsCommand() *cobra.Command {
-	return a.client(&cobra.Command{
-		Use: "conflicts", Short: "List pages in conflict", Args: cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error {
-			all := []json.RawMessage{}
-			w := tabwriter.NewWriter(a.stdout, 0, 0, 2, ' ', 0)
-			err := apiclient.Each(c.Context(), a.api(""), "conflicts", url.Values{}, func(p api.Conflict, raw json.RawMessage) error {
-				all = append(all, raw)
-				if a.json {
-					return nil
-				}
-				_, err := fmt.Fprintf(w, "%s\t%d versions\t%s\t%s\n", p.Path, p.Versions, localTime(p.Time), p.Author)
-				return err
-			})
-			if err != nil {
-				return err
-			}
-			if a.json {
-				return a.printJSON(api.ListOf(all, ""))
-			}
-			if len(all) == 0 {
-				fmt.Fprintln(a.stderr, "no page is in conflict")
-			}
-			return w.Flush()
 		},
 	})
 }

@@ -73,6 +73,8 @@ type Moved struct {
 	Files   int           `json:"files"`
 	Updated []string      `json:"updated"`         // pages whose links were changed
 	Rules   []string      `json:"rules,omitempty"` // folders that got a copy of a rule
+	// Accepted are the moved or updated pages whose merge was to be checked, and now shows no notice.
+	Accepted []string `json:"accepted,omitempty"`
 }
 
 // ConvertRequest is the body of POST convert.

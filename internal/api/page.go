@@ -63,6 +63,13 @@ type Conflict struct {
 	Time     time.Time     `json:"time"`
 }
 
+// MergeToCheck is an item of GET merges.
+type MergeToCheck struct {
+	Path     string        `json:"path"`
+	Heads    []format.Hash `json:"heads"`
+	Warnings []string      `json:"warnings"`
+}
+
 // Orphan is an item of GET orphans.
 type Orphan struct {
 	Path string `json:"path"`

@@ -182,6 +182,23 @@ func (h *Handler) ListConflicts(w http.ResponseWriter, r *http.Request) error {
 	return server.AnswerJSON(w, r, http.StatusOK, api.ListOf(items, server.CursorOf(next)))
 }
 
+// ListMerges serves GET merges.
+func (h *Handler) ListMerges(w http.ResponseWriter, r *http.Request) error {
+	limit, err := server.LimitOf(r)
+	if err != nil {
+		return err
+	}
+	pages, next, err := h.Pages.WithWarnings(r.Context(), r.URL.Query().Get("cursor"), limit)
+	if err != nil {
+		return err
+	}
+	items := make([]api.MergeToCheck, len(pages))
+	for i, p := range pages {
+		items[i] = api.MergeToCheck{Path: string(p.Name), Heads: p.Heads, Warnings: p.Warnings}
+	}
+	return answerList(w, r, items, next)
+}
+
 func (h *Handler) GetCommit(w http.ResponseWriter, r *http.Request) error {
 	hash, err := storage.ParseHash(mux.Vars(r)["hash"])
 	if err != nil {

@@ -247,6 +247,9 @@ func (h *Handler) Move(w http.ResponseWriter, r *http.Request) error {
 	}
 	answer := api.Moved{From: body.From, Path: string(moved.Name), Pages: moved.Pages, Files: moved.Files, Updated: api.Map(moved.Updated, func(n page.Name) string { return string(n) })}
 	answer.Rules = moved.Rules
+	for _, name := range moved.Accepted {
+		answer.Accepted = append(answer.Accepted, string(name))
+	}
 	if moved.Commit == nil {
 		return server.AnswerJSON(w, r, http.StatusOK, answer)
 	}

@@ -46,6 +46,8 @@ type Moved struct {
 	Updated []page.Name     // pages whose links were changed, by their new names
 	Rules   []string        // folders that got a copy of a rule
 	Commit  *storage.Commit // of the first moved page; nil for a dry run
+	// Accepted are the moved or updated pages that had [page.View.Warnings], by their new names. The move has ended those.
+	Accepted []page.Name
 }
 
 // maxMoved is how many pages and files a folder may hold that moves.
@@ -125,6 +127,7 @@ func (c *Catalog) Move(ctx context.Context, m Move) (*Moved, error) {
 		})
 	}
 	moved.Updated = slices.Sorted(maps.Keys(p.updated))
+	moved.Accepted = slices.Compact(slices.Sorted(slices.Values(p.accepted)))
 	return moved, err
 }
 
@@ -136,6 +139,7 @@ type movePlan struct {
 	readers  *scoped.Plan
 	names    map[string]string  // old names of pages and files, to new ones
 	updated  map[page.Name]bool // pages whose links change, by their new names
+	accepted []page.Name        // see Moved
 	// before and after know where links lead.
 	before, after *moving
 	only          func(markdown.Reference) bool // chooses among the links that would change; nil: all
@@ -230,6 +234,7 @@ func (c *Catalog) planDrafts(ctx context.Context, p *movePlan, name string) (pag
 		if err != nil || !p.updated[from.Name] {
 			return nil, err
 		}
+		p.noteWarnings(from, from.Name)
 		return page.EditStep(from, text), nil
 	}
 	target, err := page.ParseName(renamed)
@@ -246,6 +251,7 @@ func (c *Catalog) planDrafts(ctx context.Context, p *movePlan, name string) (pag
 	if len(p.Base) > 0 && name == p.From && !slices.Equal(from.Heads, p.Base) {
 		return nil, fmt.Errorf("move %q: it was edited since you read it: %w", name, page.ErrBusy)
 	}
+	p.noteWarnings(from, target)
 	text := from.Text
 	if p.UpdateLinks {
 		if text, err = c.rewrite(ctx, p, from, target); err != nil {
@@ -256,6 +262,13 @@ func (c *Catalog) planDrafts(ctx context.Context, p *movePlan, name string) (pag
 		text = retitle(text, from.Name.Title(), target.Title())
 	}
 	return page.MoveStep(from, to, text), nil
+}
+
+// noteWarnings notes a page that gets a commit under a name, if that ends the warnings of its merge.
+func (p *movePlan) noteWarnings(from *page.Page, name page.Name) {
+	if len(from.Warnings) > 0 {
+		p.accepted = append(p.accepted, name)
+	}
 }
 
 func retitle(text []byte, old, title string) []byte {

@@ -288,6 +288,9 @@ func (h *Handler) rename(w http.ResponseWriter, r *http.Request, m catalog.Move)
 	if !joins { // else Undo would move pages that were there before
 		pairs = append(pairs, "saved", moved.Commit.Hash.String())
 	}
+	for _, name := range moved.Accepted[:min(len(moved.Accepted), maxAcceptedShown)] {
+		pairs = append(pairs, "accepted", string(name))
+	}
 	if below {
 		pairs = append(pairs, "below", "1") // for Undo
 	}

@@ -146,6 +146,7 @@ func (h *Handler) livePage(w http.ResponseWriter, r *http.Request, p *page.Page)
 			Text:  "This page was moved from " + from + ".",
 			Links: []web.Link{{URL: markdown.URL(from) + "?edit&new", Text: "Write a new page there"}},
 		})
+		h.showAcceptedByMove(r, show)
 	}
 	if show.Chrome.Backlinks, err = h.backlinks(r.Context(), p.Name); err != nil {
 		return err
@@ -408,7 +409,7 @@ func sentence(words string) string {
 func withQuery(name page.Name, pairs ...string) string {
 	values := url.Values{}
 	for i := 0; i+1 < len(pairs); i += 2 {
-		values.Set(pairs[i], pairs[i+1])
+		values.Add(pairs[i], pairs[i+1])
 	}
 	return server.PageURL(name) + "?" + values.Encode()
 }

@@ -36,6 +36,24 @@ func (h *Handler) showWarnings(r *http.Request, show *web.Page, p *page.Page) {
 	show.Notices = append(show.Notices, notice)
 }
 
+// maxAcceptedShown is how many pages showAcceptedByMove names.
+const maxAcceptedShown = 5
+
+// showAcceptedByMove tells the mover of a page which notices of warnings the move has ended.
+func (h *Handler) showAcceptedByMove(r *http.Request, show *web.Page) {
+	notice := web.Notice{Class: "warn", Text: "The move has accepted merges that nobody had checked. Please check:"}
+	names := r.URL.Query()["accepted"]
+	for _, raw := range names[:min(len(names), maxAcceptedShown)] {
+		name, err := page.ParseName(raw)
+		if err == nil && h.Pages.IsLive(name) {
+			notice.Links = append(notice.Links, web.Link{URL: server.PageURL(name), Text: string(name)})
+		}
+	}
+	if len(notice.Links) > 0 {
+		show.Notices = append(show.Notices, notice)
+	}
+}
+
 // accept saves the merged text that the reader has seen, on all its heads.
 func (h *Handler) accept(w http.ResponseWriter, r *http.Request, e page.Edit) error {
 	p, err := h.Pages.Page(r.Context(), e.Name)
