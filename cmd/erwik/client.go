@@ -20,7 +20,18 @@ import (
 
 // api returns the client for the node. Without an operator key, it sends the edit token.
 func (a *app) api(key string) *apiclient.Client {
-	return &apiclient.Client{URL: a.node, Key: cmp.Or(key, a.getenv("ERWIK_EDIT_TOKEN")), Advise: a.hint}
+	return &apiclient.Client{URL: a.node, Key: cmp.Or(key, a.getenv("ERWIK_EDIT_TOKEN")), Advise: a.hint, Outdated: a.warnOfLag}
+}
+
+// warnOfLag says once that a node is catching up, if that concerns what was read at a path of the API.
+func (a *app) warnOfLag(path string) {
+	resource, _, _ := strings.Cut(strings.TrimPrefix(path, apiclient.Prefix), "/")
+	switch resource {
+	case "search", "pages", "files", "history", "blame", "conflicts", "merges":
+		a.lagWarning.Do(func() {
+			fmt.Fprintln(a.stderr, "warning: the node is catching up, so this may be incomplete or old; try again later")
+		})
+	}
 }
 
 // print prints an answer as JSON if --json is set, otherwise as text.

@@ -8,6 +8,7 @@ import (
 	"os"
 	"runtime/debug"
 	"strings"
+	"sync"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
@@ -52,6 +53,7 @@ type app struct {
 	stdout, stderr io.Writer
 	node           string
 	json           bool
+	lagWarning     sync.Once
 }
 
 // run executes one command line and returns the exit status.

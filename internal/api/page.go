@@ -47,6 +47,9 @@ type Spread struct {
 	Took float64 `json:"ms,omitempty"`
 }
 
+// OutdatedHeader marks a response that may be incomplete or old, because the node is catching up.
+const OutdatedHeader = "Erwik-Outdated"
+
 // PageItem is an item of GET pages.
 type PageItem struct {
 	Path  string        `json:"path"`

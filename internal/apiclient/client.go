@@ -31,6 +31,8 @@ type Client struct {
 	HTTP *http.Client // nil: the default client
 	// Advise, if not nil, replaces the advice of a problem, which speaks of HTTP requests.
 	Advise func(p *api.Problem, method, path string) string
+	// Outdated, if not nil, gets the path of each read that the node has marked as perhaps incomplete or old.
+	Outdated func(path string)
 }
 
 // Request is a request whose body or response is a stream.
@@ -53,6 +55,9 @@ func (c *Client) Open(ctx context.Context, request Request) (*http.Response, err
 	response, err := cmp.Or(c.HTTP, http.DefaultClient).Do(r)
 	if err != nil {
 		return nil, c.explain(err)
+	}
+	if c.Outdated != nil && r.Method == http.MethodGet && response.Header.Get(api.OutdatedHeader) != "" {
+		c.Outdated(request.Path)
 	}
 	if response.StatusCode/100 == 2 {
 		return response, nil

@@ -187,3 +187,16 @@ func TestStreamServesUntilItsInputEnds(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestListsSayThatTheNodeIsBehind(t *testing.T) {
+	wiki := fakeWiki{respond: func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Erwik-Outdated", "1")
+		io.WriteString(w, `{"total":0}`)
+	}}
+	for tool, arguments := range map[string]string{"search": `{"query":"a"}`, "list": `{}`, "backlinks": `{"path":"A"}`} {
+		text, failed := wiki.call(t, toolCall(tool, arguments))
+		if failed || !strings.Contains(text, `"total":0`) || !strings.Contains(text, `"warning":"the node is catching up`) {
+			t.Errorf("%s: %s", tool, text)
+		}
+	}
+}

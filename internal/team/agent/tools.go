@@ -97,8 +97,7 @@ func newTools(node *apiclient.Client, version string, schemas *mcp.SchemaCache) 
 		"comments": "Lists the threads of comments on a page.",
 	} {
 		add(t, list, description, true, func(ctx context.Context, in pageListInput) (json.RawMessage, error) {
-			_, response, err := apiclient.Get[struct{}](ctx, t.node, t.withoutEnding(ctx, in.ofPage).below(list), in.query())
-			return response, err
+			return t.list(ctx, t.withoutEnding(ctx, in.ofPage).below(list), in.query())
 		})
 	}
 	add(t, "edit", "Saves a page, or replaces one passage. Edits by others since base are merged; if they conflict, nothing is saved.", false, t.edit)
@@ -121,7 +120,18 @@ func add[Input any](t tools, name, description string, readOnly bool, call func(
 func reading[Input any](t tools, name, description string, request func(Input) (path string, query url.Values)) {
 	add(t, name, description, true, func(ctx context.Context, in Input) (json.RawMessage, error) {
 		path, query := request(in)
-		_, response, err := apiclient.Get[struct{}](ctx, t.node, path, query)
-		return response, err
+		return t.list(ctx, path, query)
 	})
+}
+
+// list reads a list. If the node is catching up, the field warning says so, since an agent sees no headers.
+func (t tools) list(ctx context.Context, path string, query url.Values) (json.RawMessage, error) {
+	node, outdated := *t.node, false
+	node.Outdated = func(string) { outdated = true }
+	fields, response, err := apiclient.Get[map[string]json.RawMessage](ctx, &node, path, query)
+	if err != nil || !outdated || fields == nil {
+		return response, err
+	}
+	fields["warning"] = json.RawMessage(`"the node is catching up, so this may be incomplete; try again later"`)
+	return json.Marshal(fields)
 }

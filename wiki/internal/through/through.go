@@ -8,13 +8,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 )
 
 // OutdatedHeader marks every response of a copying node, except for pages that a neighbor has confirmed.
-const OutdatedHeader = "Erwik-Outdated"
+const OutdatedHeader = api.OutdatedHeader
 
 // Reading is a page, and how far it can be trusted.
 type Reading struct {

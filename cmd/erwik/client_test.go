@@ -1,0 +1,27 @@
+package main
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+)
+
+func TestCommandsWarnOnceThatTheNodeIsBehind(t *testing.T) {
+	for _, outdated := range []string{"", "1"} {
+		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Erwik-Outdated", outdated)
+			io.WriteString(w, `{"items":[]}`)
+		}))
+		defer node.Close()
+		for _, command := range []string{"search tyre", "search tyre --json", "page ls", "file ls", "conflicts"} {
+			var stderr strings.Builder
+			args := append(strings.Fields(command), "--node", node.URL)
+			status := run(t.Context(), args, func(string) string { return "" }, nil, io.Discard, &stderr)
+			if status != 0 || strings.Count(stderr.String(), "catching up") != len(outdated) {
+				t.Errorf("%s with header %q: status %d, %q", command, outdated, status, stderr.String())
+			}
+		}
+	}
+}
