@@ -33,6 +33,9 @@ func TestBrowserOutlivesItsNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	elm.mustPut("Ops/Runbook", runbook+"\n![[map.png|60]]\n")
+	if _, _, err := elm.do("PUT", "/-/files/preamble.sty", nil, strings.NewReader(`\def\rho{77}`)); err != nil {
+		t.Fatal(err)
+	}
 	elm.mustPut("Phones", "Call 100.\n")
 	awaitEqual(t, nodes...)
 	b.visit(elm, "/Phones", "Call")
@@ -50,6 +53,7 @@ func TestBrowserOutlivesItsNode(t *testing.T) {
 	b.visit(elm, "/Unknown", "no such copy")
 	b.visit(elm, "/Ops/Runbook", "Open on oak")
 	b.await(figuresShown + ` && document.querySelector("img[src$=png]").naturalWidth > 0`)
+	b.await(`document.querySelector(".formula.alone").textContent.includes("77")`)
 	b.editOffline(elm, "Phones", "100", "300")
 	b.inspect(elm, map[string]string{"offline-page": "/Ops/Runbook", "offline-list": "/-/offline", "offline-editor": "/Phones?edit"})
 	b.editOffline(elm, "Ops/Runbook", "blue", "red")

@@ -56,6 +56,17 @@ func TestBrowserRunbook(t *testing.T) {
 	b.await(`[...document.querySelectorAll(".text math")].map((m) => m.textContent.replace(/[^\w$]/g, "")).slice(2).join() === "rank877122,$"`)
 	b.await(`!document.querySelector(".unshown") && document.querySelectorAll(".formula.alone").length === 1`)
 
+	const preamble = "\\usepackage{amsmath}\r\n% \\def\\l{0}\r\n  \\renewcommand{\\l}{% nine\r\n9}\r\n\\newcommand{\\share}{5\\%}"
+	for name, text := range map[string]string{"preamble.sty": `\def\l{1}`, "Maths/preamble.sty": preamble} {
+		if _, _, err := n.do("PUT", "/-/files/"+name, nil, strings.NewReader(text)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	n.mustPut("Maths/Notes/Sums", `Both $\l+\share$ count.`)
+	b.visit(n, "/Maths/Notes/Sums", "Both")
+	b.await(`document.querySelector(".text math")?.textContent === "9+5%"`)
+	b.await(`document.querySelector(".formula").dataset.tex === "\\l+\\share"`)
+
 	n.mustPut("Paper", runbook+"\n"+strings.Repeat("|something", 20)+"\n"+strings.Repeat("|-", 20)+"\n")
 	b.visit(n, "/Paper", "something")
 	b.do(chromedp.Func(func(ctx context.Context, target *chromedp.Target) error {

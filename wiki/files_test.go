@@ -498,3 +498,17 @@ func TestOddRanges(t *testing.T) {
 		}
 	}
 }
+
+func TestMacrosComeFromTheNearestPreamble(t *testing.T) {
+	w := newWorld(t, nil)
+	wantStatus(t, w.get("/A/B/Page?macros"), 204)
+	for _, file := range []string{"preamble.sty", "A/preamble.sty", "A/B/preamble.sty"} {
+		w.putFile(file, "macros", 201, "")
+		if got := w.get("/A/B/Page?macros").Header().Get("Location"); got != "/-/files/"+file {
+			t.Errorf("with %s, the macros are at %q", file, got)
+		}
+	}
+	if got := w.get("/A?macros").Header().Get("Location"); got != "/-/files/preamble.sty" {
+		t.Errorf("the macros of the folder's own page are at %q", got)
+	}
+}

@@ -60,6 +60,8 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 		return h.historyPage(w, r, name)
 	case query.Has("diff"):
 		return h.diffPage(w, r, name)
+	case query.Has("macros"):
+		return h.macros(w, r, name)
 	}
 	p, err := through.Read(h.Server, w, r, name)
 	if err != nil {

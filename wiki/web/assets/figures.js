@@ -6,8 +6,8 @@
   const addresses = document.currentScript.dataset;
   const missing = "This build of erwik shows only the source. Build it where npm is installed.";
   const patience = 20000; // ms for one diagram
-  const most = { diagrams: 100, formulas: 5000 }; // of one text
-  let temmlLoaded = null, chemistryLoaded = null, frameLoaded = null, drawing = Promise.resolve();
+  const most = { diagrams: 100, formulas: 5000, preamble: 100000 }; // of one text; the last in characters
+  let temmlLoaded = null, preambleLoaded = null, chemistryLoaded = null, frameLoaded = null, drawing = Promise.resolve();
   let drawn = new Map(); // by source, so that typing in the editor draws nothing twice
 
   function load(part) {
@@ -49,15 +49,58 @@
       .replace(operator, "\\gdef$2{\\operatorname$1$3}");
   }
 
+  // statementsOf cuts TeX at the line ends that lie outside all braces.
+  function statementsOf(tex) {
+    const statements = [""];
+    let depth = 0;
+    for (const line of tex.split("\n")) {
+      const code = line.replace(/\\.|(%.*)/g, (all, comment) => comment ? "" : all);
+      for (const [token] of code.matchAll(/\\.|[{}]/g)) depth += { "{": 1, "}": -1 }[token] ?? 0;
+      statements[statements.length - 1] += code + " ";
+      if (depth > 0) continue;
+      depth = 0;
+      statements.push("");
+    }
+    return statements;
+  }
+
+  // fetchPreamble resolves to the text of the file with the page's macros, which is empty if there is none.
+  async function fetchPreamble() {
+    try {
+      const response = await fetch(addresses.macros, { signal: AbortSignal.timeout(patience) });
+      return response.ok ? (await response.text()).slice(0, most.preamble) : "";
+    } catch {
+      return ""; // a formula that needs a macro says so
+    }
+  }
+
+  // loadMacros resolves to the macros of the preamble. It passes over what only LaTeX knows, such as \usepackage.
+  async function loadMacros(sources) {
+    const [, preamble] = await Promise.all([loadTemml(sources), preambleLoaded ??= fetchPreamble()]);
+    await loadTemml([{ textContent: preamble }]);
+    let macros = {};
+    for (const statement of statementsOf(preamble).filter((text) => text.trim() !== "")) {
+      const more = { ...macros };
+      try {
+        temml.render(lasting(statement), element("span"), { macros: more, throwOnError: true });
+        macros = more;
+      } catch {
+        continue;
+      }
+    }
+    return macros;
+  }
+
   // showFormula sets a formula with the macros of the earlier ones in its text. A comment is a text of its own.
-  function showFormula(source, macrosOf) {
+  function showFormula(source, macrosOf, preamble) {
     const text = source.textContent, isBlock = source.localName === "pre";
     const displayMode = isBlock || /^(\$\$|\\\[|\$\\begin\{(align|alignat|equation|gather|multline)\*?\})/.test(text);
     const shown = element("span", { className: displayMode ? "formula alone" : "formula" });
     const tex = isBlock ? text : /^(\$\$|\\)/.test(text) ? text.slice(2, -2) : text.replace(/^\$`?|`?\$$/g, "");
-    const around = source.closest(".text"), macros = { ...macrosOf.get(around) }; // a copy, since an error leaves local ones in it
+    const around = source.closest(".text"), macros = { ...macrosOf.get(around) ?? preamble }; // a copy, since an error leaves local ones in it
     temml.render(lasting(tex), shown, { displayMode, macros, throwOnError: true, maxSize: [50, 500] });
     macrosOf.set(around, macros);
+    shown.dataset.tex = tex; // it survives copying
     for (const styled of shown.querySelectorAll("[style]")) styled.style.cssText = styled.getAttribute("style"); // the policy ignores the attribute
     (source.closest(".code") ?? source).replaceWith(shown);
   }
@@ -88,8 +131,10 @@
     drawn.set(text, drawn.get(text) ?? earlier.get(text) ?? draw(text));
     const { light, dark, error } = await drawn.get(text);
     if (error) throw new Error(error);
-    (source.closest(".code") ?? source).replaceWith(element("div", { className: "diagram" },
-      ...[light, dark].map((svg) => element("img", { src: address(svg), alt: "Diagram: " + text }))));
+    const images = [light, dark].map((svg) => element("img", { src: address(svg), alt: "Diagram: " + text }));
+    const shown = element("div", { className: "diagram" }, ...images);
+    shown.dataset.mermaid = text;
+    (source.closest(".code") ?? source).replaceWith(shown);
   }
 
   const sourcesOf = (selector) => Array.from(document.querySelectorAll(".text :is(" + selector + ")"));
@@ -101,10 +146,10 @@
 
   onText(async () => {
     const earlier = drawn, formulas = sourcesOf("span.math, pre[data-language=math i]"), macrosOf = new Map();
-    const loaded = formulas.length > 0 ? loadTemml(formulas) : null;
+    const loaded = formulas.length > 0 ? loadMacros(formulas) : null;
     drawn = new Map();
     await Promise.all([
-      ...showAll(formulas, most.formulas, (source) => loaded.then(() => source.isConnected && showFormula(source, macrosOf))),
+      ...showAll(formulas, most.formulas, (source) => loaded.then((preamble) => source.isConnected && showFormula(source, macrosOf, preamble))),
       ...showAll(sourcesOf("pre[data-language=mermaid i]"), most.diagrams, (source) => showDiagram(source, earlier)),
     ]);
     document.dispatchEvent(new Event("wiki:figures"));

@@ -59,15 +59,17 @@ async function ask(address) {
 
 // partsOf fetches the scripts, styles and images of a page. A part that is kept already has no response.
 async function partsOf(html) {
-  const attributes = ["src", "href", /class="math"|data-language="math"/i.test(html) && "data-math-\\w+", /data-language="mermaid"/i.test(html) && "data-diagram-\\w+"];
+  const hasFormulas = /class="math"|data-language="math"/i.test(html);
+  const attributes = ["src", "href", hasFormulas && "data-math-\\w+", /data-language="mermaid"/i.test(html) && "data-diagram-\\w+"];
   const find = (pattern) => new Set(Array.from(html.matchAll(pattern), (match) => match[1].replaceAll("&#39;", "'").replaceAll("&amp;", "&")));
   const parts = new Map();
   for (const asset of find(new RegExp(` (?:${attributes.filter(Boolean).join("|")})="(/-/static/[^"#]+)`, "g"))) {
     parts.set(asset, await copyOf(asset) ? null : await fetch(asset));
   }
-  for (const image of [...find(/<img [^>]*?src="(\/-\/files\/[^"]+)/g)].slice(0, limits.images)) {
+  const macros = hasFormulas ? find(/ data-macros="([^"]+)/g) : [];
+  for (const image of [...macros, ...find(/<img [^>]*?src="(\/-\/files\/[^"]+)/g)].slice(0, limits.images)) {
     const response = await fetch(image);
-    if (response.ok && response.headers.get("Content-Length") <= limits.imageBytes) parts.set(image, new Response(await response.blob(), response));
+    if (response.status === 200 && response.headers.get("Content-Length") <= limits.imageBytes) parts.set(image, new Response(await response.blob(), response));
     else response.body?.cancel();
   }
   return parts;
@@ -217,5 +219,6 @@ self.addEventListener("fetch", (e) => {
   if (request.method !== "GET" || url.origin !== location.origin) return;
   if (url.pathname.startsWith("/-/static/")) respond(copyOf(url.pathname).then((copy) => copy ?? fetch(request)));
   else if (url.pathname.startsWith("/-/files/") && request.destination === "image") respond(image(request));
+  else if (url.search === "?macros" && request.mode !== "navigate") respond(image(request));
   else if (request.mode === "navigate" && !/^\/-\/(call\/|api\/|files\/.|login\/oidc)/.test(url.pathname)) respond(navigate(request, url));
 });
