@@ -46,8 +46,8 @@ func Paste(source []byte) (*Document, error) {
 	if err != nil {
 		return nil, err
 	}
-	keepSources(root)
 	d := &Document{content: root, Dropped: map[string]int{}, classes: classFormats(root)}
+	d.keepSources(root)
 	d.remove(root, false)
 	return d, nil
 }
@@ -63,7 +63,7 @@ func Read(source []byte) (*Document, error) {
 		return nil, err
 	}
 	d := &Document{Title: title(root), Anchors: map[string]string{}, Dropped: map[string]int{}, classes: classFormats(root)}
-	keepSources(root)
+	d.keepSources(root)
 	if isNotion(root) {
 		d.readNotion(root)
 	}

@@ -14,6 +14,8 @@ const (
 	layoutWords  = "words of menus, headers and footers"
 	objectWords  = "words in controls, drawings and formulas"
 	lostObjects  = "controls, drawings, formulas and players"
+	lostForms    = "forms of parts of formulas"
+	lostBreaks   = "line breaks of diagrams"
 	lostImages   = "images that were not found"
 	lostIcons    = "icons of pages"
 	lostLinks    = "targets of links"
@@ -47,17 +49,18 @@ func visibleWords(n, except *html.Node) (words int) {
 // replaceObject replaces an element that pages cannot hold by a link to its content or by its
 // formula, or counts it.
 func (d *Document) replaceObject(n *html.Node) {
-	address, tex := cmp.Or(attribute(n, "src"), attribute(n, "data")), attribute(n, "alttext")
+	address, tex := cmp.Or(attribute(n, "src"), attribute(n, "data")), attribute(n, readTeX)
 	for child := range n.Descendants() {
 		if child.DataAtom == atom.Source {
 			address = cmp.Or(address, attribute(child, "src"))
-		} else if attribute(child, "encoding") == "application/x-tex" {
-			tex = textOf(child)
 		}
 	}
 	switch {
 	case tex != "":
 		n.Parent.InsertBefore(element(atom.Code, text(strings.Map(plainCharacter, tex))), n)
+	case n.DataAtom == atom.Math:
+		d.leaveOut(n)
+		return
 	case address != "" && !strings.HasPrefix(address, "data:"):
 		link := element(atom.A, text(strings.Map(plainCharacter, cmp.Or(attribute(n, "title"), address))))
 		link.Attr = []html.Attribute{{Key: "href", Val: address}}

@@ -17,13 +17,13 @@ const formulaKey = "formula"
 var (
 	// formulaWrapper matches the classes of the elements that hold one formula, with its copies for the eye.
 	formulaWrapper = regexp.MustCompile(`^(katex|katex-display|mwe-math-element|notion-text-equation-token|` +
-		`equation-container|MathJax|MathJax_Display)$`)
+		`equation-container|MathJax(_CHTML|_SVG|_MathML)?(_Display)?|MJXc-display)$`)
 	// formulaSource matches the classes of the elements whose text a script would set as a formula.
 	formulaSource = regexp.MustCompile(`^(math|arithmatex|math-tex|math-inline|math-display|math-container)$`)
 	// formulaPicture matches the classes of pictures whose words are TeX.
 	formulaPicture = regexp.MustCompile(`^(mwe-math-fallback-image-\w+|latex|tex|math)$`)
-	displayClass   = regexp.MustCompile(`^(katex-display|display|math-display|math-block|mwe-math-\S*(display|block))$`)
-	texEncoding    = regexp.MustCompile(`(?i)^(application/x-|text/)?(la)?tex$`)
+	displayClass   = regexp.MustCompile(`^(katex-display|display|math-display|math-block|mwe-math-\S*(display|block)|` +
+		`MathJax\w*_Display|MJXc-display)$`)
 	// delimited matches the formulas in a text that MathJax or KaTeX reads.
 	delimited = regexp.MustCompile(`(?s)\\\((.+?)\\\)|\\\[(.+?)\\\]|\$\$(.+?)\$\$|(\\begin\{\w+\*?\}.+\\end\{\w+\*?\})`)
 	// orDollars also matches what they read if a page asks for it.
@@ -40,7 +40,7 @@ func hasClassLike(n *html.Node, class *regexp.Regexp) bool {
 }
 
 // keepSources replaces formulas and diagrams by their sources.
-func keepSources(root *html.Node) {
+func (d *Document) keepSources(root *html.Node) {
 	var inText *regexp.Regexp
 	for n := range root.Descendants() {
 		switch attribute(n, setsFormulas) {
@@ -50,23 +50,31 @@ func keepSources(root *html.Node) {
 			inText = cmp.Or(inText, delimited)
 		}
 	}
-	keepSourcesIn(root, inText)
+	d.keepSourcesIn(root, inText)
 }
 
-func keepSourcesIn(parent *html.Node, inText *regexp.Regexp) {
+func (d *Document) keepSourcesIn(parent *html.Node, inText *regexp.Regexp) {
 	for _, n := range slices.Collect(parent.ChildNodes()) {
 		if n.Type == html.TextNode {
 			splitFormulas(n, inText)
 			continue
 		}
-		if keepDiagram(n) || isCode(n) || n.DataAtom == atom.Style || n.DataAtom == atom.Title {
+		if n.Parent == nil { // it was a copy of the element before it
+			continue
+		}
+		if d.keepDiagram(n) || isBeforeSource(n) || isCode(n) || n.DataAtom == atom.Style || n.DataAtom == atom.Title {
 			continue
 		}
 		tex, display := texOf(n)
-		if tex == "" {
-			keepSourcesIn(n, inText)
+		if tex == "" && isTypeset(n) {
+			d.leaveOut(n)
 			continue
 		}
+		if tex == "" {
+			d.keepSourcesIn(n, inText)
+			continue
+		}
+		d.countApproximated(n)
 		if n.DataAtom == atom.Script {
 			removeTypeset(n)
 		}
@@ -101,7 +109,8 @@ func keepApart(formula *html.Node) {
 
 // texOf returns the source of an element that is one formula, or "".
 func texOf(n *html.Node) (tex string, display bool) {
-	display = hasClassLike(n, displayClass) || attribute(n, "display") == "block"
+	display = hasClassLike(n, displayClass) || attribute(n, "display") == "block" ||
+		hasClass(n, "formula") && hasClass(n, "alone") // of this wiki
 	tex = cmp.Or(attribute(n, "data-tex"), attribute(n, "data-latex"), attribute(n, "data-math"))
 	switch {
 	case n.DataAtom == atom.Script:
@@ -110,17 +119,13 @@ func texOf(n *html.Node) (tex string, display bool) {
 		return attribute(n, "alt"), display
 	case n.DataAtom == atom.Img && strings.Contains(attribute(n, "src"), "_images/math/"): // of Sphinx
 		return attribute(n, "alt"), true
-	case n.DataAtom == atom.Math:
-		annotation := find(n, func(n *html.Node) bool { return texEncoding.MatchString(attribute(n, "encoding")) })
-		if annotation != nil {
-			return rawText(annotation), display
-		}
-		return cmp.Or(tex, attribute(n, "alttext")), display
 	case tex != "" && (n.DataAtom == atom.Span || n.DataAtom == atom.Div):
 		return tex, display || n.DataAtom == atom.Div
+	case attribute(n, readTeX) != "":
+		return attribute(n, readTeX), display
 	case hasClassLike(n, formulaWrapper):
-		source := find(n, func(n *html.Node) bool { return n.DataAtom == atom.Math || n.DataAtom == atom.Img })
-		if source == nil {
+		source := find(n, func(n *html.Node) bool { return attribute(n, readTeX) != "" || n.DataAtom == atom.Img })
+		if source == nil || formulasIn(n) > 1 {
 			return "", false
 		}
 		tex, inner := texOf(source)
@@ -162,11 +167,21 @@ func splitFormulas(n *html.Node, pattern *regexp.Regexp) {
 // maxFormulasInText bounds the formulas between two tags.
 const maxFormulasInText = 200
 
+// isBeforeSource reports whether n is a picture of MathJax 2 that the script with its formula follows.
+func isBeforeSource(n *html.Node) bool {
+	next := n.NextSibling
+	return isOfMathJax(n) && next != nil && next.DataAtom == atom.Script && strings.TrimSpace(rawText(next)) != ""
+}
+
+func isOfMathJax(n *html.Node) bool {
+	class := attribute(n, "class")
+	return strings.Contains(class, "MathJax") || strings.Contains(class, "MJXc-display")
+}
+
 // removeTypeset removes the pictures that MathJax 2 has put before the script with a formula.
 func removeTypeset(script *html.Node) {
 	for n := script.PrevSibling; n != nil; n = script.PrevSibling {
-		class := attribute(n, "class")
-		if !strings.Contains(class, "MathJax") && !strings.Contains(class, "MJXc-display") {
+		if !isOfMathJax(n) {
 			return
 		}
 		n.Parent.RemoveChild(n)
@@ -221,37 +236,4 @@ func rawText(n *html.Node) string {
 		}
 	}
 	return b.String()
-}
-
-// keepDiagram makes a block of code of a Mermaid diagram. It reports false for other elements, and for a drawing
-// whose source is gone.
-func keepDiagram(n *html.Node) bool {
-	isDiagram := hasClass(n, "mermaid") || attribute(n, "lang") == "mermaid"
-	if !isDiagram || n.DataAtom != atom.Pre && n.DataAtom != atom.Div {
-		return false
-	}
-	source := cmp.Or(attribute(n, "data-source"), attribute(n, "data-code"), attribute(n, "data-original-code"))
-	if source == "" {
-		if find(n, func(n *html.Node) bool { return n.DataAtom == atom.Svg || n.DataAtom == atom.Img }) != nil {
-			return false
-		}
-		for _, child := range slices.Collect(n.Descendants()) {
-			if child.DataAtom == atom.Br { // Mermaid reads the HTML of the element
-				child.Parent.InsertBefore(text("<br>"), child)
-			}
-		}
-		source = rawText(n)
-	}
-	code := element(atom.Code, text(dedent(strings.Map(plainCharacter, source))))
-	code.Attr = []html.Attribute{{Key: "class", Val: "language-mermaid"}}
-	n.Parent.InsertBefore(element(atom.Pre, code), n)
-	n.Parent.RemoveChild(n)
-	return true
-}
-
-// dedent removes the blank lines around a text, and the indent of its first line from all lines.
-func dedent(source string) string {
-	start := len(source) - len(strings.TrimLeft(source, " \t\r\n"))
-	indent := source[strings.LastIndexByte(source[:start], '\n')+1 : start]
-	return strings.ReplaceAll(strings.TrimSpace(source), "\n"+indent, "\n")
 }

@@ -162,6 +162,7 @@ func FuzzPaste(f *testing.F) {
 	for _, seed := range []string{
 		export, "<h1>C#</h1><h2>#</h2>", "<table><tr><th colspan=2>a<td><pre>x\n</table>", `<a href="p.html"><b>x</b></a><a href="JavaScript:f()">y</a>`,
 		"<ul><li><input type=checkbox><ol><li><blockquote>x<br><br>", "<b><i><a><code></code></a></i></b>", "<dl><dt>a<dd>b</dl><hr><img src=net.png>",
+		"<math><msup><mi>x</mi><mtext>$|</mtext></msup></math><mjx-container><mjx-math><mjx-mi>y<p>z",
 	} {
 		f.Add(seed)
 	}

@@ -9,6 +9,9 @@ import (
 
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
+
+	"github.com/erwik/erwik/wiki/internal/mathml"
+	"github.com/erwik/erwik/wiki/page"
 )
 
 // The limits of the tree. They bound the time and the length of the result.
@@ -38,6 +41,7 @@ type builder struct {
 	skipped int               // open spans of KaTeX's copy for the eye
 	text    strings.Builder   // text since the last tag
 	nodes   int
+	math    mathCapture
 }
 
 // parse returns the elements and texts of HTML, without comments and scripts.
@@ -47,11 +51,15 @@ func parse(source []byte) (*html.Node, error) {
 	}
 	root := &html.Node{Type: html.DocumentNode}
 	b := &builder{root: root, open: []*html.Node{root}, ignored: make(map[atom.Atom]int)}
+	b.math.source = source
 	for z := html.NewTokenizer(bytes.NewReader(source)); ; {
-		if b.nodes > maxNodes {
+		if b.nodes > maxNodes || b.math.written > page.MaxText {
 			return nil, ErrTooLarge
 		}
 		kind := z.Next()
+		if b.capture(kind, z) {
+			continue
+		}
 		if b.skipped > 0 && kind != html.ErrorToken {
 			b.skip(kind, z)
 			continue
@@ -80,7 +88,13 @@ func parse(source []byte) (*html.Node, error) {
 func (b *builder) startTag(t html.Token) {
 	n := &html.Node{Type: html.ElementNode, Data: t.Data, DataAtom: t.DataAtom, Attr: t.Attr}
 	b.hidden = slices.Contains(scripts, t.DataAtom)
+	if source := attribute(n, "data-mathml"); source != "" { // of MathJax 2
+		b.noteFormula(n, source)
+	}
 	switch before := b.top().LastChild; {
+	case mathml.IsRoot(t.Data):
+		b.startMath(t)
+		return
 	case t.DataAtom == 0 || t.DataAtom == atom.Head: // of an unknown element, only the content counts
 		return
 	case t.DataAtom == atom.Script && strings.HasPrefix(attribute(n, "type"), "math/tex"):
