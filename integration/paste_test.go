@@ -36,6 +36,9 @@ func TestBrowserPaste(t *testing.T) {
 	awaitText("## Ropes\n\n- See [more](https://example.org/)")
 	evaluate[bool](b, `document.execCommand("undo")`)
 	awaitText("old")
+	// Chromium copies a formula with the styles of its page, and without its source.
+	paste(`<span class="katex" style="font-weight: 400"><math><msup><mi>x</mi><mn>2</mn></msup></math></span>`, "x2")
+	awaitText("$x^2$")
 	for name, html := range map[string]string{
 		"VS Code":   `<meta charset='utf-8'><div style="color:#000;font-family:Menlo, Monaco, 'Courier New', monospace;white-space:pre;"><div><span style="font-weight:bold;">func</span> main()</div></div>`,
 		"JetBrains": `<html><body><pre style="color:#a9b7c6;font-family:'JetBrains Mono',monospace;"><span style="color:#cc7832;">func </span>main()</pre></body></html>`,

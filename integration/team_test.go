@@ -62,9 +62,9 @@ func TestBrowserRunbook(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	n.mustPut("Maths/Notes/Sums", `Both $\l+\share$ count.`)
+	n.mustPut("Maths/Notes/Sums", `Both $\l+\share$ count, $\vdotswithin{=}$.`)
 	b.visit(n, "/Maths/Notes/Sums", "Both")
-	b.await(`document.querySelector(".text math")?.textContent === "9+5%"`)
+	b.await(`document.querySelector(".text math")?.textContent === "9+5%" && !document.querySelector(".unshown")`)
 	b.await(`document.querySelector(".formula").dataset.tex === "\\l+\\share"`)
 
 	n.mustPut("Paper", runbook+"\n"+strings.Repeat("|something", 20)+"\n"+strings.Repeat("|-", 20)+"\n")

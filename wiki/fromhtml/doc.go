@@ -6,7 +6,8 @@
 //
 // # Guarantees
 //
-//  1. A text of [MaxHTML] bytes takes less than a second. Elements that are nested too
+//  1. A text of [MaxHTML] bytes takes less than a second, or three if it is all deeply nested formulas.
+//     Elements that are nested too
 //     deeply become plain text.
 //  2. All links have a scheme that pages allow, or lead to a name that the caller
 //     gave. Of others, only the words remain.

@@ -78,7 +78,7 @@
   async function loadMacros(sources) {
     const [, preamble] = await Promise.all([loadTemml(sources), preambleLoaded ??= fetchPreamble()]);
     await loadTemml([{ textContent: preamble }]);
-    let macros = {};
+    let macros = { "\\vdotswithin": "\\vdots\\vphantom{#1}" }; // of mathtools, which MathJax has and Temml lacks
     for (const statement of statementsOf(preamble).filter((text) => text.trim() !== "")) {
       const more = { ...macros };
       try {

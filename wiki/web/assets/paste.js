@@ -3,8 +3,9 @@
 "use strict";
 
 (function () {
-  const formed = "a[href], h1, h2, h3, h4, h5, h6, li, table, b, strong, i, em, s, del, code, pre, blockquote, details, " +
-    "math, .math, .mwe-math-element, script[type^='math/tex'], [data-math], [data-latex], [data-tex], .mermaid";
+  const formed = "a[href], h1, h2, h3, h4, h5, h6, li, table, b, strong, i, em, s, del, code, pre, blockquote, details";
+  const figures = "math, .math, .mwe-math-element, script[type^='math/tex'], [data-math], [data-latex], [data-tex], " +
+    "mjx-container, .MathJax, .katex, .katex-html, .mermaid, [data-mermaid], img[alt^='Diagram: ']";
   const patience = 1000; // ms
   const longest = 4 << 20;
   document.addEventListener("editor", (e) => start(e.target.elements.text));
@@ -26,10 +27,11 @@
   // only styles: spans, perhaps in one <pre>.
   function hasForm(html) {
     const body = new DOMParser().parseFromString(html, "text/html").body; // this neither runs nor loads anything
+    if (body.querySelector(figures)) return true;
     const styled = (n, css) => css.test(n.getAttribute("style") || "");
     const ofEditor = Array.from(body.querySelectorAll("pre, div, span")).slice(0, 3).some((n) => styled(n, /font-family:[^;]*(mono|menlo|consolas|courier)/i));
     const found = Array.from(body.querySelectorAll(formed)).filter((n) => !styled(n, /font-weight:\s*(normal|400)/)); // Google Docs puts all into such a <b>
-    if (ofEditor) return found.some((n) => n.localName !== "pre" || n.matches(".mermaid"));
+    if (ofEditor) return found.some((n) => n.localName !== "pre");
     return found.length > 0 || Array.from(body.querySelectorAll("span")).some((n) => styled(n, /font-weight:\s*(bold|[6-9]00)|font-style:\s*italic/));
   }
 
