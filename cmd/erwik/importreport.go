@@ -66,7 +66,9 @@ func (a *app) printImport(r importReport, took time.Duration) error {
 		}{r.result.Done, r.result.Skipped, r.result.Digest, took.Seconds(), r.details(r.result.Files)})
 	}
 	what := words.Count(r.result.Done, "revision")
-	if r.kind == importer.Folder && r.summary.Engine == "" {
+	if r.summary.Engine != "" {
+		what = words.Count(r.result.Pages, "page") + " with " + what
+	} else if r.kind == importer.Folder {
 		what = words.Count(r.result.Done, "page")
 	}
 	if r.result.Files > 0 {

@@ -118,6 +118,7 @@ func (f *sourceFolder) drop(reason, file string, n int) {
 // Result is what an import did, or would do.
 type Result struct {
 	Done     int // pages, or revisions of a history
+	Pages    int // that were written
 	Files    int
 	Skipped  int // unchanged, or deleted in the wiki
 	Failed   int
@@ -143,6 +144,9 @@ func (r *Result) add(e *entry) {
 	}
 	for _, warning := range e.result.Warnings {
 		r.Warnings = append(r.Warnings, "check the merge of "+e.result.Path+": "+warning)
+	}
+	if e.sum == "" && e.writes() {
+		r.Pages++
 	}
 	switch {
 	case e.streamed:
