@@ -167,7 +167,7 @@ func TestOpenAPI(t *testing.T) {
 	c.do(200, "POST", "/register/register_instance", `{"address": "`+address+`", "app_name": "old"}`)
 	c.do(200, "POST", "/registry/register_all", `{"`+address+`": {"app_name": "old", "last_update": 1.5}}`)
 	for path := range strings.FieldsSeq(`pages?limit=1 pages?order=name&prefix=A pages?tag=tag pages/A pages/Home pages/A?rev=` + rev + `
-		tree backlinks/B search?q=one suggest?q=a tags wanted orphans history/B diff/A blame/A blame/Home conflicts recent files
+		tree backlinks/B search?q=one suggest?q=a tags wanted orphans history/B diff/A blame/A blame/Home conflicts merges recent files
 		status doctor commits/` + rev + `?nodes=all network/nodes network/links network/routes network/graph network/pending
 		network/sites network/services services services/echo?index=0&wait=0s round/echo?all=1 /registry/list /registry/get_ip /registry/perform_update
 		backup backup?messages=true import/secrets /system/sitemap.json /welcome-visitors.json /A /A.md /-/files/a.txt /-/nodes /-/services/echo /-/recent.atom /-/metrics /-/healthz`) {
