@@ -87,7 +87,9 @@ func TestWebSocket(t *testing.T) {
 	if status, answer, err := first.do("PUT", "/-/api/v1/services/talk/one", jsonBody, strings.NewReader(`{"address":"`+address+`"}`)); err != nil || status/100 != 2 {
 		t.Fatalf("register: %d %v %s", status, err, answer)
 	}
-	out, err := exec.Command("timeout", "90", "/usr/bin/python3", "-c", webSocket, port, "ws://"+second.address+"/-/call/talk/").CombinedOutput()
+	python := exec.Command("timeout", "90", "/usr/bin/python3", "-c", webSocket, port, "ws://"+second.address+"/-/call/talk/")
+	python.Stderr = t.Output() // the library complains if it stops during a health check
+	out, err := python.Output()
 	if err != nil || string(out) != "echo 0\necho 1\necho 2\n" {
 		t.Errorf("over the other node: %v\n%s", err, out)
 	}
