@@ -14,7 +14,7 @@ export CGO_ENABLED := 0
 export RAPID_SEED ?= 1
 # What the tests run, and the Debian package that has it.
 TOOLS := gcc:build-essential git:git ip:iproute2 tc:iproute2 nft:nftables pgrep:procps unshare:util-linux nsenter:util-linux setpriv:util-linux \
-	chromium:chromium chromium-headless-shell:chromium-headless-shell \
+	chromium:chromium chromium-headless-shell:chromium-headless-shell firefox-esr:firefox-esr \
 	dockerd:docker.io docker:docker.io iptables:iptables docker-compose:docker-compose syncthing:syncthing \
 	curl:curl dig:dnsutils kdig:knot-dnsutils dnsperf:dnsperf wrk:wrk knotd:knot node:nodejs npm:npm \
 	xz:xz-utils bzip2:bzip2 pandoc:pandoc clang:clang wasm-ld:lld jq:jq pebble:pebble update-ca-certificates:ca-certificates
@@ -82,14 +82,23 @@ node_modules/.package-lock.json: package-lock.json
 wiki/web/libs/mhchem.min.js.gz: node_modules/.package-lock.json
 	@for file in $(WEB_LIBS); do gzip -9n <node_modules/$$file >wiki/web/libs/$${file##*/}.gz || exit 1; done
 
-.PHONY: web-libs lint-scripts
-web-libs: wiki/web/libs/mhchem.min.js.gz ## fetch the libraries for diagrams and formulas, with npm
+wiki/web/libs/visual.js.gz: node_modules/.package-lock.json $(shell find wiki/web/visual -name '*.js' -o -name '*.css')
+	@set -o pipefail; node_modules/.bin/esbuild wiki/web/visual/index.js --bundle --minify --format=esm --loader:.css=text \
+	  --banner:js='/*! With CodeMirror and Lezer, (c) Marijn Haverbeke and others, MIT licence. See NOTICES of erwik. */' \
+	  --log-level=warning | gzip -9n >$@.part && mv $@.part $@
 
-lint-scripts: node_modules/.package-lock.json ## ESLint finds nothing to change
+.PHONY: web-libs lint-scripts test-scripts
+web-libs: wiki/web/libs/mhchem.min.js.gz wiki/web/libs/visual.js.gz ## fetch the libraries for diagrams and formulas, and bundle the visual editor, with npm
+
+lint-scripts: node_modules/.package-lock.json ## ESLint and tsc find nothing to change
 	node_modules/.bin/eslint --max-warnings 0
+	node_modules/.bin/tsc
+
+test-scripts: node_modules/.package-lock.json ## run the unit tests of the visual editor
+	node --test $$(find wiki/web/visual -name '*.test.mjs')
 
 build: ## build the static binary bin/erwik
-	@{ command -v npm >/dev/null && $(MAKE) -s web-libs; } || echo "Without npm and its registry, diagrams and formulas will appear as source." >&2
+	@{ command -v npm >/dev/null && $(MAKE) -s web-libs; } || echo "Without npm and its registry, there is no visual editor, and diagrams and formulas appear as source." >&2
 	$(GO) build $(BUILDFLAGS) -ldflags '$(LDFLAGS)' -o bin/erwik ./cmd/erwik
 
 image: web-libs build .env ## build the container image erwik (Docker); then: docker compose up

@@ -1,0 +1,45 @@
+// What stands before both editors, the textarea and the visual one. Places count UTF-16 units of the Markdown source.
+
+/**
+ * @typedef {object} Range
+ * @property {number} from
+ * @property {number} to
+ */
+
+/**
+ * A Change replaces a range. In a list, changes are sorted, and all ranges refer to the text before the first.
+ * @typedef {Range & {insert: string}} Change
+ */
+
+/**
+ * @typedef {object} Editor
+ * @property {() => string} text
+ * @property {() => Range} selection
+ * @property {(range: Range) => void} select also scrolls to the range.
+ * @property {(range: Range, markdown: string) => void} replace puts Markdown, such as pasted text or a picture, in place of
+ *   a range, so that it shows as it would alone. Undo takes it back. A cursor in the range goes behind it; any other stays.
+ * @property {(changes: Change[]) => void} apply makes changes that are not the writer's, such as a merge. Undo never takes
+ *   them back, and the cursor stays at its words.
+ * @property {(locked: boolean) => void} lock keeps the writer from changing the text.
+ * @property {() => void} focus
+ */
+
+/**
+ * What the visual editor needs from the page around it.
+ * @typedef {object} VisualOptions
+ * @property {HTMLElement} parent gets the toolbar and the text.
+ * @property {string} text
+ * @property {string} page is the name by which links and pictures resolve.
+ * @property {string} icons is the address of icons.svg.
+ * @property {boolean} lineBreaks is the wiki's setting: a single line break shows as a break.
+ * @property {(changes: Change[]) => void} onChange hears of every change, also of those by replace and apply.
+ * @property {(event: ClipboardEvent) => boolean} onPaste reports whether it has taken files or formatted text. It is not
+ *   asked for what was copied in a visual editor, which is on the clipboard as text/markdown, nor in code.
+ * @property {(event: DragEvent, at: number) => boolean} onDrop reports whether it has taken files.
+ * @property {() => void} chooseFile asks for files to upload at the cursor.
+ * @property {(why: string) => void} onTooSlow is called once if typing lags on this page.
+ */
+
+/** @typedef {Editor & {destroy: () => void}} VisualEditor */
+
+export {};
