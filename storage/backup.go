@@ -44,11 +44,13 @@ const (
 	messagesBackup = 3
 	// guardedBackup may hold all of these; see [Store.MarkGuarded].
 	guardedBackup = 4
-	unreadEntry   = "database/unread."
-	aboutEntry    = "about"
-	databasePart  = "database/"
-	chunkPart     = "chunks/"
-	backupStep    = 1 << 20 // bytes of the database in one entry, or a little more
+	// extendedBackup says in its description whether it is guarded; see [Store.MarkExtended].
+	extendedBackup = 5
+	unreadEntry    = "database/unread."
+	aboutEntry     = "about"
+	databasePart   = "database/"
+	chunkPart      = "chunks/"
+	backupStep     = 1 << 20 // bytes of the database in one entry, or a little more
 )
 
 // Backup describes a backup.
@@ -71,6 +73,21 @@ type description struct {
 	Backup
 	// Restricted: see [Store.MarkRestricted]. Earlier releases say it by the format alone.
 	Restricted *bool `json:"restricted,omitempty"`
+	Guarded    bool  `json:"guarded,omitempty"` // only in an extendedBackup
+}
+
+// formatText returns the content of the file "format" after a restore.
+func (d description) formatText() string {
+	text := datadir.FormatText
+	if d.Format == guardedBackup || d.Guarded {
+		text = datadir.GuardedText
+	} else if d.isRestricted() {
+		text = datadir.RestrictedText
+	}
+	if d.Format == extendedBackup {
+		return datadir.ExtendedText + text
+	}
+	return text
 }
 
 func (d description) isRestricted() bool {
@@ -142,7 +159,10 @@ func (s *Store) describe(ctx context.Context, about *description, supplement Sup
 	}
 	about.Incomplete += extra.unexpected()
 	about.Restricted = new(datadir.IsRestricted(s.fs, s.cfg.Dir))
+	_, extended, _ := s.readFormat()
 	switch {
+	case extended:
+		about.Format, about.Guarded = extendedBackup, s.isGuarded()
 	case s.isGuarded():
 		about.Format = guardedBackup
 	case len(extra.Messages) > 0:
@@ -332,8 +352,8 @@ func readBackup(r io.Reader, fn func(name string, content []byte) error) (about 
 	if errors.Is(err, io.EOF) || err == nil && (name != aboutEntry || json.Unmarshal(content, &about) != nil) {
 		err = fmt.Errorf("%w: it does not begin with its description", archive.ErrDamaged)
 	}
-	if err == nil && (about.Format < backupFormat || about.Format > guardedBackup) {
-		err = fmt.Errorf("%w: the backup has format %d, this program reads up to %d. Use a newer erwik", ErrFormat, about.Format, guardedBackup)
+	if err == nil && (about.Format < backupFormat || about.Format > extendedBackup) {
+		err = fmt.Errorf("%w: the backup has format %d, this program reads up to %d. Use a newer erwik", ErrFormat, about.Format, extendedBackup)
 	}
 	for err == nil {
 		if name, content, err = in.Next(); err == nil {

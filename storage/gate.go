@@ -3,6 +3,7 @@ package storage
 import (
 	"context"
 	"path/filepath"
+	"strings"
 
 	"github.com/erwik/erwik/storage/datadir"
 )
@@ -34,7 +35,7 @@ func (s *Store) MarkRestricted() error {
 	if datadir.IsRestricted(s.fs, s.cfg.Dir) {
 		return nil
 	}
-	return datadir.WriteFile(s.fs, s.cfg.Dir, datadir.FormatName, []byte(datadir.RestrictedText))
+	return s.writeFormat(datadir.RestrictedText)
 }
 
 // MarkGuarded raises the format of the data directory to 3, and that of its backups to 4, for ever. Nothing else
@@ -45,10 +46,37 @@ func (s *Store) MarkGuarded() error {
 	if s.isGuarded() {
 		return nil
 	}
-	return datadir.WriteFile(s.fs, s.cfg.Dir, datadir.FormatName, []byte(datadir.GuardedText))
+	return s.writeFormat(datadir.GuardedText)
+}
+
+// MarkExtended raises the format of the data directory to 4, and that of its backups to 5, for ever. Nothing else
+// changes, but releases that would run services without their volumes and other newer settings refuse both.
+func (s *Store) MarkExtended() error {
+	s.marking.Lock()
+	defer s.marking.Unlock()
+	base, extended, err := s.readFormat()
+	if err != nil || extended {
+		return err
+	}
+	return datadir.WriteFile(s.fs, s.cfg.Dir, datadir.FormatName, []byte(datadir.ExtendedText+base))
+}
+
+// readFormat returns the text of format 1, 2 or 3, and whether that of format 4 precedes it.
+func (s *Store) readFormat() (base string, extended bool, err error) {
+	text, err := datadir.ReadFile(s.fs, filepath.Join(s.cfg.Dir, datadir.FormatName))
+	base, extended = strings.CutPrefix(string(text), datadir.ExtendedText)
+	return base, extended, err
+}
+
+// writeFormat replaces the base that readFormat returns. The caller holds marking.
+func (s *Store) writeFormat(base string) error {
+	if _, extended, _ := s.readFormat(); extended {
+		base = datadir.ExtendedText + base
+	}
+	return datadir.WriteFile(s.fs, s.cfg.Dir, datadir.FormatName, []byte(base))
 }
 
 func (s *Store) isGuarded() bool {
-	text, err := datadir.ReadFile(s.fs, filepath.Join(s.cfg.Dir, datadir.FormatName))
-	return err == nil && string(text) == datadir.GuardedText
+	base, _, err := s.readFormat()
+	return err == nil && base == datadir.GuardedText
 }

@@ -245,13 +245,7 @@ func (r *restorer) finish(about description) error {
 	if s.key, err = datadir.LoadKey(s.fs, dir, r.AsNew, s.cfg.Random); err != nil {
 		return err
 	}
-	if about.Format == guardedBackup {
-		return s.MarkGuarded()
-	}
-	if about.isRestricted() {
-		return s.MarkRestricted()
-	}
-	return datadir.WriteFile(s.fs, dir, datadir.FormatName, []byte(datadir.FormatText))
+	return datadir.WriteFile(s.fs, dir, datadir.FormatName, []byte(about.formatText()))
 }
 
 // undo removes what the restore has made.

@@ -25,7 +25,7 @@ func (a *app) psCommand() *cobra.Command {
 					return err
 				}
 			}
-			list, _, err := apiclient.Get[api.List[api.Deployment]](c.Context(), a.api(key), "deployments", nil)
+			list, _, err := apiclient.Get[api.List[api.Deployment]](c.Context(), a.api(key), "deployments", url.Values{"stopped": {"true"}})
 			if err != nil {
 				return err
 			}

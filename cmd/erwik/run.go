@@ -50,7 +50,12 @@ If it fails to build or start, the old version keeps serving.`,
 		if err != nil {
 			return usageError{err}
 		}
+		query := url.Values{}
+		if options.derivedName {
+			query.Set("derived_name", "true")
+		}
 		if isPath(call.args[0]) {
+			query.Set("path", options.path)
 			if spec.Upload, err = uploadSource(call.ctx, call.client, call.args[0]); err != nil {
 				return err
 			}
@@ -59,7 +64,17 @@ If it fails to build or start, the old version keeps serving.`,
 		if err != nil {
 			return err
 		}
-		return a.followDeployment(call.ctx, call.client, "deployments", body)
+		return call.deploy("deployments", query, body, options.confirmed)
+	})
+}
+
+// deploy posts a change that the node may want to have confirmed.
+func (c adminCall) deploy(path string, query url.Values, body []byte, confirmed bool) error {
+	return c.askingToConfirm(confirmed, func(confirmed bool) error {
+		if confirmed {
+			query.Set("confirm", "true")
+		}
+		return c.followDeployment(c.ctx, c.client, path, query, body)
 	})
 }
 
@@ -99,9 +114,9 @@ func (w withoutNodeData) ReadDir(name string) ([]fs.DirEntry, error) {
 }
 
 // followDeployment posts a change, and prints its progress.
-func (a *app) followDeployment(ctx context.Context, client *apiclient.Client, path string, body []byte) error {
+func (a *app) followDeployment(ctx context.Context, client *apiclient.Client, path string, query url.Values, body []byte) error {
 	response, err := client.Open(ctx, apiclient.Request{
-		Method: http.MethodPost, Path: apiclient.Prefix + path, Body: bytes.NewReader(body), ContentType: "application/json",
+		Method: http.MethodPost, Path: apiclient.Prefix + path, Query: query, Body: bytes.NewReader(body), ContentType: "application/json",
 	})
 	if err != nil {
 		return err
@@ -113,7 +128,7 @@ func (a *app) followDeployment(ctx context.Context, client *apiclient.Client, pa
 		case err != nil:
 			return fmt.Errorf("the node stopped reporting: %w\n  See what runs: erwik ps", err)
 		case e.Error != "":
-			return errors.New(e.Error)
+			return &api.Problem{Detail: e.Error, Code: e.Code, Next: e.Next}
 		case e.Version == "":
 			fmt.Fprintln(a.stderr, e.Progress)
 		case a.json:
@@ -130,14 +145,22 @@ func deploymentPath(service string) string { return "deployments/" + url.PathEsc
 func (a *app) rollbackCommand() *cobra.Command {
 	c := &cobra.Command{Use: "rollback NAME", Short: "Go back to the previous version of a service", Args: cobra.ExactArgs(1)}
 	return a.forAdmin(c, func(call adminCall) error {
-		return a.followDeployment(call.ctx, call.client, deploymentPath(call.args[0])+"/rollback", nil)
+		return a.followDeployment(call.ctx, call.client, deploymentPath(call.args[0])+"/rollback", nil, nil)
 	})
 }
 
 func (a *app) stopCommand() *cobra.Command {
-	c := &cobra.Command{Use: "stop NAME", Short: "Stop a deployed service, and forget its versions", Args: cobra.ExactArgs(1)}
+	c := &cobra.Command{
+		Use: "stop NAME", Short: "Stop a deployed service, and forget its versions", Args: cobra.ExactArgs(1),
+		Long: `Stop a deployed service, and forget its versions. Its instances finish their open calls
+first, and erwik ps lists them until then.`,
+	}
+	now := c.Flags().Bool("now", false, "do not wait for open calls, and return when the instances have ended")
 	return a.forAdmin(c, func(call adminCall) error {
 		request := apiclient.Request{Method: http.MethodDelete, Path: apiclient.Prefix + deploymentPath(call.args[0])}
+		if *now {
+			request.Query = url.Values{"now": {"true"}}
+		}
 		if _, _, err := apiclient.Do[struct{}](call.ctx, call.client, request); err != nil {
 			return err
 		}

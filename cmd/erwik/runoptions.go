@@ -24,6 +24,11 @@ type runOptions struct {
 	api.ServiceSpec
 	env, prefer   []string
 	command, file string
+	confirmed     bool
+
+	// resolve sets these.
+	path        string // absolute, of a source on this machine
+	derivedName bool
 }
 
 func (o *runOptions) flags(f *pflag.FlagSet) {
@@ -38,6 +43,7 @@ func (o *runOptions) flags(f *pflag.FlagSet) {
 	f.StringVar(&o.Poll, "poll", o.Poll, "how often to look for a new commit; 0 = never")
 	f.StringVar(&o.Memory, "memory", o.Memory, "memory limit of an instance")
 	f.StringVar(&o.Timeout, "timeout", o.Timeout, "time limit until a response begins")
+	f.StringVar(&o.Grace, "grace", "", "time between SIGTERM and SIGKILL for a process or container (default "+api.DefaultGrace+")")
 	f.IntVar(&o.Concurrency, "concurrency", 0, "calls that an instance serves at once, and its full load (default: no limit, full at 8)")
 	f.IntVar(&o.CPUs, "cpus", 0, "cores that an instance may use (default: all)")
 	f.IntVar(&o.Cost, "cost", o.Cost, "how much of a host's capacity an instance takes")
@@ -55,6 +61,7 @@ func (o *runOptions) flags(f *pflag.FlagSet) {
 	f.StringVar(&o.Check, "check", "", "path that a healthy instance answers with 2xx (default: it only has to speak HTTP)")
 	f.StringVar(&o.Doc, "doc", "", "wiki page or URL that describes it")
 	f.StringVar(&o.command, "command", "", "shell command that starts a process or container")
+	f.BoolVar(&o.confirmed, "yes", false, "accept that the first use of newer settings shuts out release f1db717")
 	f.StringVar(&o.file, "file", "", "TOML file with settings: the names of the flags, and source, endpoints and sidecars")
 }
 
@@ -76,8 +83,9 @@ func (o *runOptions) resolve(f *pflag.FlagSet, source string) (api.ServiceSpec, 
 		o.Max = max(o.Max, o.Min)
 	}
 	if full, err := filepath.Abs(source); err == nil && isPath(source) {
-		o.From = filepath.Base(full)
+		o.From, o.path = filepath.Base(full), full
 	}
+	o.derivedName = o.Name == ""
 	o.Name = cmp.Or(o.Name, serviceName(o.From))
 	return o.ServiceSpec, runtime.CheckSpec(o.ServiceSpec)
 }
@@ -151,7 +159,7 @@ func (o *runOptions) setKey(f *pflag.FlagSet, key string, value any) error {
 		return err
 	}
 	flag := f.Lookup(key)
-	if flag == nil || slices.Contains([]string{"file", "node", "data", "json", "help"}, key) {
+	if flag == nil || slices.Contains([]string{"file", "node", "data", "json", "help", "yes"}, key) {
 		return fmt.Errorf("unknown key %q; use the names of the flags, source, endpoints or sidecars", key)
 	}
 	if flag.Changed {

@@ -115,6 +115,7 @@ var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"services", "calls that wait for a start", "maxWaitingForOne maxWaiting"},
 	{"services", "transactions", "maxTransactions"},
 	{"internal/compute/runtime", "draining", "drainTime"},
+	{"internal/compute/runtime", "`--grace`", "maxGrace"},
 	{"internal/compute/runtime", "log per service and node", "maxLogLines maxLogLine maxLogRate"},
 	{"internal/compute/broker/bus", "message", "MaxMessage"},
 	{"internal/compute/broker/bus", "NATS connections per node", "maxConnections maxSubscriptions"},

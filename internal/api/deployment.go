@@ -21,6 +21,7 @@ type ServiceSpec struct {
 
 	Memory      string `json:"memory"`
 	Timeout     string `json:"timeout"`
+	Grace       string `json:"grace,omitempty"` // between SIGTERM and SIGKILL; empty means DefaultGrace
 	Concurrency int    `json:"concurrency,omitempty"`
 	CPUs        int    `json:"cpus,omitempty"`
 
@@ -50,6 +51,9 @@ type ServiceSpec struct {
 	Endpoints []Endpoint `json:"endpoints,omitempty"`
 }
 
+// DefaultGrace is the grace period of a service that names none.
+const DefaultGrace = "10s"
+
 // DefaultServiceSpec returns the values of the fields that a request omits.
 func DefaultServiceSpec() ServiceSpec {
 	return ServiceSpec{
@@ -69,6 +73,8 @@ type DeployEvent struct {
 	Service  string `json:"service,omitempty"`
 	Version  string `json:"version,omitempty"`
 	Error    string `json:"error,omitempty"`
+	Code     string `json:"code,omitempty"` // of some errors, as in a [Problem]
+	Next     string `json:"next,omitempty"`
 }
 
 // Deployment is an item of GET deployments.
@@ -78,6 +84,7 @@ type Deployment struct {
 	Instances []DeployedInstance `json:"instances"`
 	Shortage  string             `json:"shortage,omitempty"` // why fewer instances run than the minimum
 	Failure   string             `json:"failure,omitempty"`  // why the source's newest commit is not deployed
+	Stopped   bool               `json:"stopped,omitempty"`  // it has no versions, and its instances are draining
 	Spec      *ServiceSpec       `json:"spec,omitempty"`     // for admins only
 }
 

@@ -23,6 +23,8 @@ const (
 	RestrictedText = "erwik data directory, format 2\n"
 	// GuardedText replaces either once the wiki restricts logins. The data is laid out the same.
 	GuardedText = "erwik data directory, format 3\n"
+	// ExtendedText precedes one of these three once services use what release f1db717 would misread.
+	ExtendedText = "erwik data directory, format 4\n"
 	// UnfinishedText is the content of FormatName while a backup is restored.
 	UnfinishedText  = "erwik data directory, unfinished restore\n"
 	KeyName         = "node.key"
@@ -39,17 +41,18 @@ var ErrUnfinished = errors.New("storage: unfinished restore")
 func CheckFormat(fs vfs.FS, dir string) (fresh bool, err error) {
 	path := filepath.Join(dir, FormatName)
 	b, err := ReadFile(fs, path)
+	base := strings.TrimPrefix(string(b), ExtendedText)
 	switch {
 	case errors.Is(err, os.ErrNotExist):
 		return true, nil
 	case err != nil:
 		return false, err
-	case string(b) == FormatText, string(b) == RestrictedText, string(b) == GuardedText:
+	case base == FormatText, base == RestrictedText, base == GuardedText:
 		return false, nil
 	case string(b) == UnfinishedText:
 		return false, fmt.Errorf("%w: restore the backup again", ErrUnfinished)
 	case namesNewerFormat(string(b)):
-		return false, fmt.Errorf("%w: %s has %q, this program reads formats 1 to 3. Use a newer erwik. Nothing was changed. "+
+		return false, fmt.Errorf("%w: %s has %q, this program reads formats 1 to 4. Use a newer erwik. Nothing was changed. "+
 			"If no newer one has used the directory, this file is damaged: delete it", ErrFormat, path, strings.TrimSpace(string(b)))
 	}
 	return false, fmt.Errorf("%w: %s: not a data directory of erwik", ErrCorrupt, path)
@@ -62,10 +65,11 @@ func namesNewerFormat(text string) bool {
 	return err == nil && number > 3
 }
 
-// IsRestricted reports whether a data directory has format 2 or 3.
+// IsRestricted reports whether a data directory has format 2 or 3, also below format 4.
 func IsRestricted(fs vfs.FS, dir string) bool {
 	b, err := ReadFile(fs, filepath.Join(dir, FormatName))
-	return err == nil && (string(b) == RestrictedText || string(b) == GuardedText)
+	base := strings.TrimPrefix(string(b), ExtendedText)
+	return err == nil && (base == RestrictedText || base == GuardedText)
 }
 
 // LoadKey reads the key of the node, or makes one if fresh is set. The lines of the

@@ -75,8 +75,8 @@ func (b *Broker) capture(m *nats.Msg) {
 	if !b.rules.captured.put(m) {
 		b.bus.Drop("messages to keep arrive faster than the disk takes them")
 	}
-	if m.Reply != "" && b.cfg.Upstream == "" && b.bus.Subscribers(m.Subject) == 1 {
-		b.reply(m, nats.Header{"Status": {"503"}}, nil) // "no responders": the server took the capture for one
+	if subject.Covers(subject.Inboxes, m.Reply) && b.cfg.Upstream == "" && b.bus.Subscribers(m.Subject) == 1 {
+		b.bus.NoResponders(m.Reply) // the server took the capture for a responder
 	}
 }
 

@@ -58,7 +58,7 @@ func (r *Runtime) buildAndTry(ctx context.Context, v version, report progress) (
 	trial := newInstance(r, &v, new(counters))
 	trial.log = log
 	defer context.AfterFunc(ctx, func() { trial.end(context.Cause(ctx)) })()
-	if err := trial.run(func() error { return nil }); err != nil {
+	if err := trial.run(trial.staysHealthy); err != nil {
 		// A process or container also depends on what its host has installed.
 		return reply{Faulty: driver.Sandboxed(v.Plan.Driver), Product: v.product}, fmt.Errorf("the service failed to start: %w", err)
 	}

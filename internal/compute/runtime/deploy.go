@@ -18,19 +18,30 @@ import (
 
 var errBusy = errors.New("this node is already deploying the service; try again when that has ended")
 
+// order asks for a new version.
+type order struct {
+	spec      spec
+	actor     string // names who has asked for it; empty for the node itself
+	path      string // of an upload
+	confirmed bool   // the version may activate the capability
+}
+
 // deploy makes a new version of old, which is zero for a new service, and returns when that is healthy.
-// actor names who has asked for it; it is empty for the node itself.
-func (r *Runtime) deploy(ctx context.Context, actor string, old deployment, s spec, report progress) (*version, error) {
+func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report progress) (*version, error) {
+	s := o.spec
 	release, ok := r.claim("deploy " + s.Name)
 	if !ok {
 		return nil, errBusy
 	}
 	defer release()
-	v := &version{Number: 1, Origin: r.self, Spec: s}
+	v := &version{Number: 1, Origin: r.self, Spec: s, Path: o.path}
 	if err := r.readSource(ctx, v, report); err != nil {
 		return nil, err
 	}
 	if err := v.check(); err != nil {
+		return nil, err
+	}
+	if err := r.mayActivate(ctx, v, o.confirmed); err != nil {
 		return nil, err
 	}
 	for _, earlier := range old.versions() {
@@ -46,8 +57,11 @@ func (r *Runtime) deploy(ctx context.Context, actor string, old deployment, s sp
 	if err := r.buildAnywhere(ctx, v, report); err != nil {
 		return nil, err
 	}
+	if err := r.activate(ctx, v); err != nil {
+		return nil, err
+	}
 	v.Time = time.Now().UTC()
-	note := record.Note{Author: actor, Message: fmt.Sprintf("deployed %s of the service %s", v.ID, s.Name)}
+	note := record.Note{Author: o.actor, Message: fmt.Sprintf("deployed %s of the service %s", v.ID, s.Name)}
 	return v, r.rollOut(ctx, old, deployment{Current: v, Previous: old.Current, Seen: v.Revision}, note, report)
 }
 

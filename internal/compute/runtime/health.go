@@ -94,6 +94,24 @@ func (i *instance) awaitHealth() error {
 	}
 }
 
+// staysHealthy ends a trial. A program may answer once while it starts, and then hang or exit.
+func (i *instance) staysHealthy() error {
+	if i.v.Plan.Driver == driver.JS { // erwik's own server answers the checks
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(i.ctx, max(i.v.Spec.timeout(), 5*suspectTime))
+	defer cancel()
+	for range trialChecks {
+		task.Sleep(ctx, trialPause)
+		i.client.CloseIdleConnections()
+		if err := i.check(ctx); err != nil {
+			task.Sleep(i.ctx, exitTime)
+			return cmp.Or(context.Cause(i.ctx), fmt.Errorf("it was healthy only for a moment: %w", err))
+		}
+	}
+	return nil
+}
+
 // watchHealth returns nil when the instance is retired. A guest may be busy for as long as a call may take, so it
 // only loses its traffic at first.
 func (i *instance) watchHealth() error {

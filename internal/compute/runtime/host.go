@@ -55,7 +55,7 @@ func (h *host) reconcile(all map[string]deployment, hosts hostViews) (busy bool)
 	}
 	for name, s := range h.services {
 		if _, deployed := all[name]; !deployed {
-			s.retire("", "the service was stopped")
+			s.retire("", errStopped.Error())
 			if s.retry = (time.Time{}); len(s.instances) == 0 {
 				delete(h.services, name)
 			}
@@ -175,6 +175,7 @@ func (h *host) publish(s *hosted) {
 
 // keep runs an instance to its end, and records its states. It takes mu itself.
 func (h *host) keep(s *hosted, i *instance) {
+	defer close(i.gone)
 	err := i.run(func() error {
 		return i.serve(func() {
 			h.mu.Lock()

@@ -37,6 +37,7 @@ type instance struct {
 	end     context.CancelCauseFunc
 	ready   chan struct{} // closed when it is in the registry
 	retired chan struct{} // closed when it should drain
+	gone    chan struct{} // closed when its host has seen its end
 }
 
 var errRetired = errors.New("the instance was retired")
@@ -48,7 +49,7 @@ func newInstance(r *Runtime, v *version, c *counters) *instance {
 		instanceFact: instanceFact{ID: randomID(8), Version: v.ID, Cost: v.Spec.Cost},
 		r:            r, v: v, traffic: newTraffic(v.Spec.Concurrency, c),
 		log:   newLineWriter(func(text string) { r.logs.add(v.Spec.Name, v.ID, text) }),
-		ready: make(chan struct{}), retired: make(chan struct{}),
+		ready: make(chan struct{}), retired: make(chan struct{}), gone: make(chan struct{}),
 	}
 	i.ctx, i.end = context.WithCancelCause(r.ctx)
 	return i
@@ -67,7 +68,7 @@ func (r *Runtime) withProgram(ctx context.Context, v *version, use func(*driver.
 	s := &v.Spec
 	p := &driver.Program{
 		Image: v.Image, Command: s.Command, Sidecars: s.Sidecars, Env: s.Env, Memory: s.memory(), Timeout: s.timeout(),
-		CPUs: s.CPUs, Cache: r.codeCache(v.Artifact), Log: io.Discard,
+		CPUs: s.CPUs, Grace: s.grace(), Cache: r.codeCache(v.Artifact), Log: io.Discard,
 	}
 	if v.Plan.Driver == driver.Process && len(p.Command) == 0 {
 		p.Command = []string{"./" + build.Executable}

@@ -12,6 +12,7 @@ const (
 	maxSidecars    = 8
 	maxLabels      = 4 << 10 // bytes of all labels of a host
 	maxInstances   = 16      // of one service on one host, with the draining ones
+	maxPath        = 4 << 10 // bytes of an upload's origin
 	maxReason      = 300     // bytes
 )
 
@@ -43,11 +44,15 @@ const (
 	startTime     = time.Minute
 	slowStartTime = 3 * time.Minute
 	rolloutTime   = 10 * time.Minute
+	// A trial repeats its check trialChecks times, each after trialPause.
+	trialChecks = 2
+	trialPause  = 100 * time.Millisecond
 	// suspectTime is how long an instance may leave a check unanswered before it gets no new calls.
 	suspectTime = 3 * time.Second
 	// A draining instance stays for lingerTime, for the gateways that have not heard of it, and at most for drainTime.
 	lingerTime = 2 * time.Second
 	drainTime  = 15 * time.Minute
+	maxGrace   = 5 * time.Minute
 	// The pause after a failure doubles from minBackoff to maxBackoff. An instance that lives that long resets it.
 	minBackoff = 500 * time.Millisecond
 	maxBackoff = time.Minute

@@ -91,7 +91,7 @@ func (r *Runtime) approve(c route.Call) (route.Page, error) {
 	if page, revision, _ := s.page(); revision == "" || "wiki:"+page != d.Current.Spec.From || !c.Principal().CanRead(page) {
 		return route.Page{}, route.BadRequest("revision", "want a revision of the page that defines the service")
 	}
-	v, err := r.deploy(c.Context(), c.Principal().Actor(), d, s, func(string) {})
+	v, err := r.deploy(c.Context(), d, order{spec: s, actor: c.Principal().Actor()}, func(string) {})
 	if err != nil {
 		return route.Page{}, refusal(http.StatusUnprocessableEntity, "not_deployed", err.Error(), "see the log on the service's page")
 	}

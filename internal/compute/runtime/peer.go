@@ -23,6 +23,8 @@ const (
 	opBuild = "build" // build a version, and start it on trial
 	opWake  = "wake"  // name a healthy instance, after starting one if necessary
 	opLogs  = "logs"
+	opBorn  = "born" // say whether a release with [Capability] has created the node
+	opEnd   = "end"  // end the instances of a stopped service
 )
 
 const (
@@ -45,6 +47,7 @@ type reply struct {
 	// Faulty says that the error is the version's, so that other nodes need not try.
 	Faulty   bool          `json:"faulty,omitempty"`
 	Product  product       `json:"product,omitzero"`
+	Found    bool          `json:"found,omitempty"` // the answer to a question
 	Instance string        `json:"instance,omitempty"`
 	Lines    []api.LogLine `json:"lines,omitempty"`
 }
@@ -126,6 +129,11 @@ func (r *Runtime) answer(ctx context.Context, q request, report progress) (reply
 	case q.Op == opWake:
 		id, err := r.host.wake(ctx, q.Service)
 		return reply{Instance: id}, err
+	case q.Op == opBorn:
+		born, err := r.bornCapable()
+		return reply{Found: born}, err
+	case q.Op == opEnd:
+		return reply{}, r.host.end(ctx, q.Service)
 	case q.Op == opLogs:
 		return reply{Lines: r.logs.after(q.Service, q.After)}, nil
 	}

@@ -31,6 +31,7 @@ type version struct {
 	Time     time.Time      `json:"time"`
 	Origin   storage.NodeID `json:"origin"` // the node that has read the source
 	Spec     spec           `json:"spec"`
+	Path     string         `json:"path,omitempty"` // of an upload, on the machine that it came from
 	Revision string         `json:"revision,omitempty"`
 	Source   blob.ID        `json:"source,omitempty"`
 	Plan     build.Plan     `json:"plan"`

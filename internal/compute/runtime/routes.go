@@ -22,12 +22,19 @@ func (r *Runtime) Routes() []route.Route {
 	return []route.Route{{
 		Method: http.MethodGet, Path: all, Summary: "Lists deployed services, with their versions and instances.",
 		Permission: route.Read, Handler: route.Returns(r.list),
+		Query: []route.Param{route.String("stopped", "true adds stopped services whose instances are still draining.")},
 	}, {
 		Method: http.MethodPost, Path: all, Summary: "Builds and runs a service, and streams the progress as lines of JSON.",
 		Permission: route.Admin, Handler: route.Handler{Serve: r.post, Request: route.Of[api.ServiceSpec](), Response: events},
+		Query: []route.Param{
+			route.String("confirm", "true accepts that the first use of newer settings shuts out older releases."),
+			route.String("path", "Where an upload comes from."),
+			route.String("derived_name", "true refuses to replace a service that has another source."),
+		},
 	}, {
 		Method: http.MethodDelete, Path: one, Summary: "Stops a deployed service.",
 		Permission: route.Admin, Handler: route.NoContent(r.stop),
+		Query: []route.Param{route.String("now", "true ends its instances without draining, and waits for that.")},
 	}, {
 		Method: http.MethodPost, Path: one + "/rollback", Summary: "Swaps the current and the previous version of a service.",
 		Permission: route.Admin, Handler: route.Handler{Serve: r.rollback, Response: events},
@@ -57,11 +64,18 @@ func (r *Runtime) stream(c route.Call, change func(context.Context, progress) (*
 		http.NewResponseController(c.W).Flush()
 	}
 	if v, err := change(c.Context(), func(line string) { send(api.DeployEvent{Progress: line}) }); err != nil {
-		send(api.DeployEvent{Error: err.Error()})
+		send(failureEvent(err))
 	} else {
 		send(api.DeployEvent{Service: v.Spec.Name, Version: v.ID})
 	}
 	return nil
+}
+
+func failureEvent(err error) api.DeployEvent {
+	if refused, ok := err.(*route.Error); ok {
+		return api.DeployEvent{Error: refused.Detail, Code: refused.Code, Next: refused.Next}
+	}
+	return api.DeployEvent{Error: err.Error()}
 }
 
 func refusal(status int, code, detail, next string) error {
@@ -95,18 +109,15 @@ func (r *Runtime) post(c route.Call) error {
 		return refusal(http.StatusTooManyRequests, "too_many_deployments",
 			fmt.Sprintf("the mesh has %d deployments, which is the limit", len(all)), "stop one: erwik stop NAME")
 	}
-	return r.stream(c, func(ctx context.Context, report progress) (*version, error) {
-		return r.deploy(ctx, c.Principal().Actor(), all[s.Name], s, report)
-	})
-}
-
-func (r *Runtime) stop(c route.Call) error {
-	d, err := r.deployment(c.Var("service"))
-	if err != nil {
-		return err
+	o := order{spec: s, actor: c.Principal().Actor(), path: clip(c.Query("path"), maxPath), confirmed: c.Query("confirm") == "true"}
+	if c.Query("derived_name") == "true" {
+		if err := refuseOtherProject(all[s.Name].Current, &o, c.Principal()); err != nil {
+			return err
+		}
 	}
-	note := record.Note{Author: c.Principal().Actor(), Message: "stopped the service " + d.Current.Spec.Name}
-	return r.replace(c.Var("service"), d, deployment{}, note)
+	return r.stream(c, func(ctx context.Context, report progress) (*version, error) {
+		return r.deploy(ctx, all[s.Name], o, report)
+	})
 }
 
 func (r *Runtime) rollback(c route.Call) error {

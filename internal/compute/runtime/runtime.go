@@ -36,13 +36,14 @@ type Config struct {
 	CacheDir string // absolute; nodes of one operator may share it
 	Listen   string // the IP address on which instances get their ports
 
-	Store     *storage.Store
-	Blobs     *blob.Store
-	Mesh      Mesh
-	Facts     fact.Kind
-	Registry  Registry
-	Messaging Messaging
-	Ranker    Ranker // nil keeps the built-in order
+	Store        *storage.Store
+	Capabilities Capabilities
+	Blobs        *blob.Store
+	Mesh         Mesh
+	Facts        fact.Kind
+	Registry     Registry
+	Messaging    Messaging
+	Ranker       Ranker // nil keeps the built-in order
 	// Owner returns the account of a new deployment, if it has one.
 	Owner func(by route.Principal, owner string, price int64) (api.Party, error)
 	// Script returns the first js block of a page, and its revision. An empty revision means the current one.
@@ -174,6 +175,7 @@ func (r *Runtime) follow(ctx context.Context) {
 		case <-r.table.Changed():
 			if fresh, err := r.reserve(); err == nil {
 				all, tidied = fresh, time.Time{}
+				r.shutOutOlder(all)
 			} else {
 				r.cfg.Logger.Error("read the deployments", "err", err)
 				task.Sleep(ctx, tidyEvery)

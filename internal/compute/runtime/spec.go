@@ -53,6 +53,7 @@ func (s *spec) check() error {
 		{"cpus", s.CPUs >= 0 && s.CPUs <= 1024, "1 to 1024, or 0 for all"},
 		{"memory", s.memory() >= 1<<20 && s.memory() <= 1<<40, "a size such as 128MiB, from 1MiB to 1024GiB"},
 		{"timeout", between(s.Timeout, 10*time.Millisecond, drainTime), "a time such as 30s, from 10ms to 15m"},
+		{"grace", s.grace() >= 0 && s.grace() <= maxGrace, "a time such as 10s, up to 5m"},
 		{"cooldown", between(s.Cooldown, time.Second, 24*time.Hour), "a time such as 1m, from 1s to 24h"},
 		{"poll", duration(s.Poll) == 0 || duration(s.Poll) >= 100*time.Millisecond, "a time such as 1m, from 100ms, or 0 for never"},
 		{"check", s.Check == "" || badCheck == nil && s.Check[0] == '/', "a path such as /health"},
@@ -114,6 +115,8 @@ func duration(text string) time.Duration {
 func (s *spec) memory() int64 { return words.ParseSize(s.Memory) }
 
 func (s *spec) timeout() time.Duration { return duration(s.Timeout) }
+
+func (s *spec) grace() time.Duration { return duration(cmp.Or(s.Grace, api.DefaultGrace)) }
 
 func (s *spec) description() api.Instance {
 	return api.Instance{

@@ -18,27 +18,50 @@ func (r *Runtime) list(c route.Call) (api.List[api.Deployment], error) {
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		list.Items = append(list.Items, all[name].describe(hosts, c.Principal()))
 	}
+	if c.Query("stopped") != "true" {
+		return list, err
+	}
+	for _, name := range hosts.services() {
+		if all[name].Current == nil {
+			stopped := api.Deployment{Service: name, Versions: []api.DeployedVersion{}, Instances: hosts.instancesOf(name), Stopped: true}
+			list.Items = append(list.Items, stopped)
+		}
+	}
 	return list, err
+}
+
+// services returns the sorted names of those that have instances.
+func (hosts hostViews) services() (names []string) {
+	for _, h := range hosts {
+		names = slices.AppendSeq(names, maps.Keys(h.instances))
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+func (hosts hostViews) instancesOf(service string) []api.DeployedInstance {
+	all := []api.DeployedInstance{}
+	for _, h := range hosts {
+		for _, i := range h.instances[service] {
+			all = append(all, api.DeployedInstance{
+				Service: service, Version: i.Version, Node: h.name, State: i.State, ID: i.ID, Load: i.Load, Reason: i.Reason, Since: i.Since,
+			})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b api.DeployedInstance) int { return strings.Compare(a.Node, b.Node) })
+	return all
 }
 
 // describe returns what a reader may know about a deployment.
 func (d deployment) describe(hosts hostViews, reader route.Principal) api.Deployment {
 	name := d.Current.Spec.Name
-	out := api.Deployment{Service: name, Instances: []api.DeployedInstance{}, Shortage: hosts.shortage(d.Current), Failure: d.Failure}
+	out := api.Deployment{Service: name, Instances: hosts.instancesOf(name), Shortage: hosts.shortage(d.Current), Failure: d.Failure}
 	for _, v := range d.versions() {
 		out.Versions = append(out.Versions, v.describe(reader))
 	}
 	if page, _, isPage := d.Current.Spec.page(); reader.Can(route.Admin) && (!isPage || reader.CanRead(page)) {
 		out.Spec = (*api.ServiceSpec)(&d.Current.Spec)
 	}
-	for _, h := range hosts {
-		for _, i := range h.instances[name] {
-			out.Instances = append(out.Instances, api.DeployedInstance{
-				Service: name, Version: i.Version, Node: h.name, State: i.State, ID: i.ID, Load: i.Load, Reason: i.Reason, Since: i.Since,
-			})
-		}
-	}
-	slices.SortStableFunc(out.Instances, func(a, b api.DeployedInstance) int { return strings.Compare(a.Node, b.Node) })
 	return out
 }
 

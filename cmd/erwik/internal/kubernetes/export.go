@@ -53,16 +53,16 @@ type workload struct {
 type health struct {
 	CheckEvery, CheckTimeout  int
 	StartChecks, FailedChecks int
-	Grace                     int
+	GraceSeconds              int
 }
 
 // healthFor does as the mesh, which replaces an instance that is unhealthy for longer than a call may take.
-func healthFor(callTimeout time.Duration) health {
+func healthFor(callTimeout, grace time.Duration) health {
 	call := int(math.Ceil(callTimeout.Seconds()))
 	return health{
 		CheckEvery: checkEvery, CheckTimeout: checkTimeout,
 		StartChecks: startTime / checkEvery, FailedChecks: (call+checkTimeout)/checkEvery + 2,
-		Grace: max(leastGrace, call),
+		GraceSeconds: max(leastGrace, call, int(math.Ceil(grace.Seconds()))),
 	}
 }
 
@@ -103,6 +103,10 @@ func translate(spec api.ServiceSpec, image string) (w workload, notes []string, 
 	if err != nil {
 		return w, nil, fmt.Errorf("timeout: %w", err)
 	}
+	grace, err := time.ParseDuration(cmp.Or(spec.Grace, api.DefaultGrace))
+	if err != nil {
+		return w, nil, fmt.Errorf("grace: %w", err)
+	}
 	if cooldown > maxStabilization {
 		notes = append(notes, "cooldown is one hour, the most that an autoscaler allows")
 	}
@@ -110,10 +114,10 @@ func translate(spec api.ServiceSpec, image string) (w workload, notes []string, 
 		ServiceSpec: spec, MemoryBytes: words.ParseSize(spec.Memory), Stabilization: int(min(cooldown, maxStabilization).Seconds()),
 		Containers: []api.Sidecar{{Image: image, Command: spec.Command}},
 		EnvHash:    fmt.Sprintf("%.4x", sha256.Sum256(fmt.Appendf(nil, "%q", spec.Env))),
-		health:     healthFor(timeout),
+		health:     healthFor(timeout, grace),
 	}
 	notes = append(notes, fmt.Sprintf("a pod that is replaced gets SIGTERM at once, and %d s to finish its calls; "+
-		"the mesh waits up to 15 minutes for them before it stops an instance", w.Grace))
+		"the mesh waits up to 15 minutes for them before it stops an instance", w.GraceSeconds))
 	w.Min, w.Prefer = max(1, spec.Min), map[string]string{}
 	if strings.IndexAny(w.Name, "0123456789") == 0 {
 		w.Name = strings.TrimRight(fmt.Sprintf("s%.62s", w.Name), "-")

@@ -29,6 +29,7 @@ func TestExport(t *testing.T) {
 		`"NO": "eWVz"`:                  func(s *spec) { s.Env = map[string]string{"NO": "yes"} },
 		`- "$$(PORT)\n---\u0085"`:       func(s *spec) { s.Command = []string{"$(PORT)\n---\u0085"} },
 		`"site=main hall" is left out`:  func(s *spec) { s.Prefer = map[string]string{"site": "main hall"} },
+		"GracePeriodSeconds: 90":        func(s *spec) { s.Grace = "90s" },
 		"GracePeriodSeconds: 120":       func(s *spec) { s.Timeout = "2m" },
 		"30 s to finish its calls":      func(*spec) {},
 		"hangs is not replaced":         func(*spec) {},

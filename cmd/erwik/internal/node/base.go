@@ -9,6 +9,7 @@ import (
 	"syscall"
 
 	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/internal/compute/runtime"
 	"github.com/erwik/erwik/internal/team/access"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/merge"
@@ -55,6 +56,9 @@ func (n *Node) openStore() (err error) {
 	}
 	n.onClose(func() error { return n.excuseFullDisk(n.store.Close()) })
 	if err := s.checkJoin(n.store); err != nil {
+		return err
+	}
+	if err := runtime.NoteBirth(n.store); err != nil {
 		return err
 	}
 	n.operatorKey, err = operatorKey(s.Data)

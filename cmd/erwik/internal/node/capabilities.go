@@ -2,6 +2,7 @@ package node
 
 import (
 	"github.com/erwik/erwik/internal/commons/toll"
+	"github.com/erwik/erwik/internal/compute/runtime"
 	"github.com/erwik/erwik/internal/operate/clock"
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/team/access"
@@ -11,7 +12,7 @@ import (
 func supported() []string {
 	return []string{
 		"records", access.Capability, runtimeCapability, toll.Capability, kvCapability, clock.Capability,
-		access.EpochCapability, access.LoginsCapability,
+		access.EpochCapability, access.LoginsCapability, runtime.Capability,
 	}
 }
 

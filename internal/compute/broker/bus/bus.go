@@ -68,6 +68,7 @@ type Bus struct {
 	warning  *rate.Limiter
 	dropped  atomic.Uint64
 	upstream upstreamState
+	status   statusConn
 }
 
 // Start starts a server, which the caller must Close.
@@ -153,6 +154,7 @@ func (b *Bus) Close() {
 	b.Admit()
 	b.server.Shutdown()
 	b.server.WaitForShutdown()
+	b.status.close()
 }
 
 // Connect returns a connection with all rights, which never receives what it publishes.

@@ -3,6 +3,7 @@ package build
 import (
 	"io/fs"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -53,5 +54,18 @@ func TestDataWithinToolchainStaysHidden(t *testing.T) {
 	}
 	if got := without(dir, dir+"/var/data"); !slices.Equal(got, []string{dir + "/bin", dir + "/var/other"}) {
 		t.Errorf("readable: %v", got)
+	}
+}
+
+func TestPatchesFitThisReleaseOfGo(t *testing.T) {
+	goroot, err := query(t.Context(), "go", "env", "GOROOT")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, p := range wasmPatches() {
+		text, err := os.ReadFile(filepath.Join(goroot, "src", p.file))
+		if count := strings.Count(string(text), p.old); count != 1 {
+			t.Errorf("%s has %q %d times: %v", p.file, p.old, count, err)
+		}
 	}
 }

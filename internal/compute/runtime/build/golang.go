@@ -9,7 +9,6 @@ import (
 	"go/version"
 	"io"
 	"io/fs"
-	"os"
 	"path"
 	"path/filepath"
 	"slices"
@@ -46,23 +45,9 @@ func (b *Build) forGo(ctx context.Context) (*toolchain, error) {
 		return t, err
 	}
 	t.env = append(t.env, "GOOS=wasip1", "GOARCH=wasm")
-	overlay, err := b.wildcardOverlay(settings["GOROOT"])
+	overlay, err := b.overlay(settings["GOROOT"])
 	t.steps[0] = slices.Insert(t.steps[0], 2, "-overlay="+overlay)
 	return t, errors.Join(err, b.addPipe(importPath))
-}
-
-// wildcardOverlay lets the pipe reach a server that listens on 0.0.0.0 or [::]. Under wasip1, package net files
-// such a listener under that very address, but redirects every dial of it to loopback. The overlay ends that redirect.
-func (b *Build) wildcardOverlay(goroot string) (overlay string, err error) {
-	original, patched := filepath.Join(goroot, "src", "net", "ipsock_posix.go"), filepath.Join(b.Work, "ipsock.go")
-	text, err := os.ReadFile(original)
-	if err != nil {
-		return "", nil // another release of Go; all other addresses still work
-	}
-	text = bytes.Replace(text, []byte(`mode == "dial" && raddr.isWildcard()`), []byte("false"), 1)
-	list, err := json.Marshal(map[string]map[string]string{"Replace": {original: patched}})
-	overlay = filepath.Join(b.Work, "overlay.json")
-	return overlay, errors.Join(err, os.WriteFile(patched, text, 0o600), os.WriteFile(overlay, list, 0o600))
 }
 
 // importPath returns that of the main package. It makes a module of a source that is none.
@@ -89,6 +74,9 @@ func (b *Build) readStart(name string) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(file, 64<<10))
 }
 
+// ownVersion begins a file that does not share the language version of the module to which it is added.
+const ownVersion = "//go:build go1.21\n\n"
+
 // addPipe links package pipe into a program, unless that is written for CGI.
 func (b *Build) addPipe(importPath string) error {
 	for _, name := range b.Files {
@@ -98,8 +86,8 @@ func (b *Build) addPipe(importPath string) error {
 	}
 	err := b.root.Mkdir(path.Join(b.Dir, "erwikpipe"), 0o755)
 	for name, text := range map[string]string{
-		"erwikpipe/mux.go":  pipe.Mux,
-		"erwikpipe/shim.go": pipe.Shim,
+		"erwikpipe/mux.go":  ownVersion + pipe.Mux,
+		"erwikpipe/shim.go": ownVersion + pipe.Shim,
 		"erwikpipe.go":      fmt.Sprintf("package main\n\nimport _ %q\n", importPath+"/erwikpipe"),
 	} {
 		err = errors.Join(err, b.root.WriteFile(path.Join(b.Dir, name), []byte(text), 0o644))

@@ -18,13 +18,14 @@ import (
 // It reports its own failure on standard output, and writes everything else to standard error.
 const Argument = "__guest"
 
-// stopTime is how long a child may take to stop its commands.
+// stopTime is how long a child may take to stop its commands, beyond their grace period.
 const stopTime = 15 * time.Second
 
 // Job has one of its fields set.
 type Job struct {
 	JS, Wasm *Sandbox
 	Commands *Commands
+	Confined *Commands // for the child of a child; see [Commands.Confine]
 	Function *Function
 }
 
@@ -52,12 +53,14 @@ type Sandbox struct {
 type Commands struct {
 	Dir      string
 	Env      []string
-	Steps    [][]string // run one after the other; each must succeed
-	Daemons  [][]string // then run together, until one ends
-	Cleanup  [][]string // run in the end, even if the node has died
-	Output   string     // file for the standard output of the steps; empty: the log
-	FileSize int64      // limit of each written file; 0: none
-	Confine  *Confinement
+	Steps    [][]string    // run one after the other; each must succeed
+	Daemons  [][]string    // then run together, until one ends
+	Cleanup  [][]string    // run in the end, even if the node has died
+	Output   string        // file for the standard output of the steps; empty: the log
+	FileSize int64         // limit of each written file; 0: none
+	Grace    time.Duration // between SIGTERM and SIGKILL
+	// Confine applies to the steps. They run below a second child, because a confined one cannot see its descendants.
+	Confine *Confinement
 }
 
 // Confinement lists all that confined commands may use.
@@ -71,6 +74,7 @@ type Process struct {
 	cmd     *exec.Cmd
 	stdin   io.WriteCloser
 	sandbox bool
+	grace   time.Duration
 	done    chan struct{}
 	err     error
 }
@@ -82,6 +86,9 @@ func Start(job Job, log io.Writer) (*Process, error) {
 		return nil, err
 	}
 	p := &Process{cmd: exec.Command(self, Argument), sandbox: job.Commands == nil, done: make(chan struct{})}
+	if job.Commands != nil {
+		p.grace = job.Commands.Grace
+	}
 	p.cmd.Args[0], p.cmd.Stderr = "erwik", log
 	p.cmd.Env = []string{"GOTRACEBACK=none", "GOGC=400"} // a collection would delay the start, and each call leaves a VM behind
 	p.cmd.SysProcAttr, p.cmd.WaitDelay = attributes(p.sandbox), time.Second
@@ -133,7 +140,7 @@ func (p *Process) Stop() {
 	}
 	select {
 	case <-p.done:
-	case <-time.After(stopTime):
+	case <-time.After(p.grace + stopTime):
 		p.cmd.Process.Kill()
 		<-p.done
 	}

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"strconv"
 	"syscall"
 
 	"github.com/landlock-lsm/go-landlock/landlock"
@@ -22,7 +21,7 @@ func attributes(sandbox bool) *syscall.SysProcAttr {
 	return a
 }
 
-// KillGroup kills a child and its descendants.
+// KillGroup kills a child, and those of its descendants that have stayed in its process group.
 func KillGroup(leader *os.Process) { syscall.Kill(-leader.Pid, syscall.SIGKILL) }
 
 // Memory returns the private resident bytes of a sandbox, or of a child's commands. It is 0 on other systems.
@@ -31,13 +30,8 @@ func (p *Process) Memory() (size int64) {
 	if p.sandbox {
 		return resident(leader)
 	}
-	entries, _ := os.ReadDir("/proc")
-	for _, entry := range entries {
-		if pid, err := strconv.Atoi(entry.Name()); err == nil && pid != leader {
-			if group, _ := syscall.Getpgid(pid); group == leader {
-				size += resident(pid)
-			}
-		}
+	for _, d := range descendants(leader) {
+		size += resident(d.pid)
 	}
 	return size
 }

@@ -7,6 +7,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"math"
 	"net"
 	"os"
 	"os/exec"
@@ -33,7 +34,7 @@ func (container) plan(ctx context.Context, p *Program, g *Guest) (job child.Job,
 	if _, err := g.pickPort(); err != nil {
 		return job, err
 	}
-	c := &child.Commands{Dir: p.Dir, Env: child.DockerEnv(), Output: os.DevNull}
+	c := &child.Commands{Dir: p.Dir, Env: child.DockerEnv(), Output: os.DevNull, Grace: p.Grace}
 	if p.Artifact != nil {
 		file, err := p.saveArtifact()
 		if err != nil {
@@ -48,7 +49,7 @@ func (container) plan(ctx context.Context, p *Program, g *Guest) (job child.Job,
 		addContainer(c, p, names[i+1], "--network=container:"+names[0], cmp.Or(sidecar.Image, p.Image), sidecar.Command)
 	}
 	c.Cleanup = [][]string{
-		append([]string{"docker", "stop", "-t", "3"}, names...),
+		append([]string{"docker", "stop", "-t", fmt.Sprint(math.Ceil(p.Grace.Seconds()))}, names...),
 		append([]string{"docker", "rm", "--force", "--volumes"}, names...),
 	}
 	env := strings.Join(p.environment(containerPort, node), "\n") // in a file, to keep it out of the process list

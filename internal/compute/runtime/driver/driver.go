@@ -45,6 +45,7 @@ type Program struct {
 	Memory   int64
 	Timeout  time.Duration
 	CPUs     int
+	Grace    time.Duration // between SIGTERM and SIGKILL
 
 	Dir   string // an empty folder, which the caller removes in the end
 	Cache string // a folder that all guests with this artifact share

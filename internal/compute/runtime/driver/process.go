@@ -26,7 +26,7 @@ func (process) plan(_ context.Context, p *Program, g *Guest) (job child.Job, err
 	if p.CPUs > 0 {
 		env = append(env, "GOMAXPROCS="+strconv.Itoa(p.CPUs))
 	}
-	c := &child.Commands{Dir: home, Env: append(env, p.environment(port, node)...), Daemons: [][]string{p.Command}}
+	c := &child.Commands{Dir: home, Env: append(env, p.environment(port, node)...), Daemons: [][]string{p.Command}, Grace: p.Grace}
 	for _, sidecar := range p.Sidecars {
 		c.Daemons = append(c.Daemons, sidecar.Command)
 	}

@@ -50,6 +50,9 @@ func do(job child.Job) error {
 	if job.Commands != nil {
 		return supervise(ctx, job.Commands)
 	}
+	if job.Confined != nil {
+		return runConfined(job.Confined)
+	}
 	box, serve := job.JS, serveJS
 	if box == nil {
 		box, serve = job.Wasm, serveWasm
@@ -72,6 +75,12 @@ func logged(summary string, err error) error {
 	return errors.New(summary)
 }
 
+// exit ends the process as Main does after a failure.
+func exit(err error) {
+	fmt.Print(err)
+	os.Exit(1)
+}
+
 func serveJS(box *child.Sandbox, code []byte) error {
 	// The node watches the exact limit. This one stops an allocation that is too fast for it.
 	if err := child.LimitData(2*box.Memory + dataSlack); err != nil {
@@ -79,7 +88,7 @@ func serveJS(box *child.Sandbox, code []byte) error {
 	}
 	debug.SetMemoryLimit(box.Memory)
 	handler, err := js.NewHandler(string(code), js.Host{
-		Env: box.Env, Timeout: box.Timeout, Log: os.Stderr, Call: newNode(box.Node).call,
+		Env: box.Env, Timeout: box.Timeout, Log: os.Stderr, Call: newNode(box.Node).call, Stuck: exit,
 	})
 	if err != nil {
 		return logged("the script does not load", err)

@@ -4,34 +4,58 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
-	"sync"
-	"syscall"
 	"time"
 
 	"github.com/erwik/erwik/internal/compute/runtime/child"
 )
 
-const (
-	termTime    = 3 * time.Second // between SIGTERM and SIGKILL
-	cleanupTime = 10 * time.Second
-)
+// cleanupTime is what the cleanup may take beyond the grace period.
+const cleanupTime = 10 * time.Second
 
-// supervise runs commands until they end, or ctx does.
+// supervise runs commands until they end, or ctx does. No process that they have started outlives it.
 func supervise(ctx context.Context, c *child.Commands) error {
+	if err := child.Adopt(); err != nil {
+		return err
+	}
+	if c.Confine != nil {
+		defer newFamily().end(0)
+		return child.Run(ctx, child.Job{Confined: c}, os.Stderr)
+	}
 	if err := enter(c); err != nil {
 		return err
 	}
-	defer func() {
-		cleanUp(c)
-		if self, err := os.FindProcess(os.Getpid()); err == nil && ctx.Err() != nil {
-			child.KillGroup(self) // a dead node cannot do this
-		}
-	}()
+	defer cleanUp(c)
+	f := newFamily()
+	defer f.reapOrphans()()
+	if err := runSteps(ctx, c, f); err != nil || len(c.Daemons) == 0 {
+		f.end(c.Grace)
+		return err
+	}
+	defer f.end(c.Grace)
+	ended := make(chan error, len(c.Daemons))
+	for _, args := range c.Daemons {
+		f.start(args, os.Stderr, ended)
+	}
+	select {
+	case err := <-ended:
+		return cmp.Or(err, errors.New("the program has exited"))
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}
+
+// runConfined runs steps. Its parent ends it, and all that it leaves behind.
+func runConfined(c *child.Commands) error {
+	if err := cmp.Or(enter(c), c.Confine.Apply()); err != nil {
+		return err
+	}
+	return runSteps(context.Background(), c, newFamily())
+}
+
+func runSteps(ctx context.Context, c *child.Commands, f *family) error {
 	output := os.Stderr
 	if c.Output != "" {
 		var err error
@@ -41,18 +65,18 @@ func supervise(ctx context.Context, c *child.Commands) error {
 		defer output.Close()
 	}
 	for _, args := range c.Steps {
-		if err := run(ctx, args, output); err != nil {
-			return err
+		ended := make(chan error, 1)
+		f.start(args, output, ended)
+		select {
+		case err := <-ended:
+			if err != nil {
+				return err
+			}
+		case <-ctx.Done():
+			return context.Cause(ctx)
 		}
 	}
-	daemons, stop := context.WithCancelCause(ctx)
-	defer stop(nil)
-	var running sync.WaitGroup
-	for _, args := range c.Daemons {
-		running.Go(func() { stop(cmp.Or(run(daemons, args, os.Stderr), errors.New("the program has exited"))) })
-	}
-	running.Wait()
-	return context.Cause(daemons)
+	return nil
 }
 
 // enter gives this process the folder, environment and limits that the commands inherit.
@@ -66,24 +90,11 @@ func enter(c *child.Commands) error {
 	if c.FileSize > 0 {
 		err = errors.Join(err, child.LimitFiles(c.FileSize))
 	}
-	if c.Confine != nil {
-		err = errors.Join(err, c.Confine.Apply())
-	}
 	return err
 }
 
-func run(ctx context.Context, args []string, output *os.File) error {
-	cmd := exec.CommandContext(ctx, args[0], args[1:]...)
-	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = output, os.Stderr, termTime
-	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
-	if err := cmd.Run(); err != nil {
-		return fmt.Errorf("%s: %w", filepath.Base(args[0]), err)
-	}
-	return nil
-}
-
 func cleanUp(c *child.Commands) {
-	ctx, cancel := context.WithTimeout(context.Background(), cleanupTime)
+	ctx, cancel := context.WithTimeout(context.Background(), c.Grace+cleanupTime)
 	defer cancel()
 	for _, args := range c.Cleanup {
 		exec.CommandContext(ctx, args[0], args[1:]...).Run() // it fails for what a step never created

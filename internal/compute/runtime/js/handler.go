@@ -23,6 +23,19 @@ type Host struct {
 	Log     io.Writer
 	// Call sends a request for /SERVICE/PATH on behalf of the one being served.
 	Call func(parent, r *http.Request) (*http.Response, error)
+	// Stuck is told of a script that runs on after its timeout. Only the end of the process stops it.
+	Stuck func(error)
+}
+
+// overtime is how long an interrupted script may take to return. Built-in functions, such as the match of a regular
+// expression, never notice the interruption.
+const overtime = 2 * time.Second
+
+// watch calls Stuck unless the returned timer is stopped in time.
+func (h *Host) watch() *time.Timer {
+	return time.AfterFunc(h.Timeout+overtime, func() {
+		h.Stuck(fmt.Errorf("a call exceeded the timeout of %s, and could not be interrupted", h.Timeout))
+	})
 }
 
 type handler struct {
@@ -38,6 +51,7 @@ func NewHandler(source string, host Host) (http.Handler, error) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), host.Timeout)
 	defer cancel()
+	defer host.watch().Stop()
 	trial := &invocation{Host: &host, request: new(http.Request).WithContext(ctx)}
 	err = script.run(ctx, "handle", trial.bind, func(goja.Callable) error { return nil })
 	if ctx.Err() != nil {
@@ -56,6 +70,7 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	defer cancel()
 	in := &invocation{Host: &h.Host, request: r.WithContext(ctx)}
 	var response message
+	watchdog := h.watch()
 	err = h.script.run(ctx, "handle", in.bind, func(handle goja.Callable) error {
 		result, err := handle(goja.Undefined(), in.requestObject(body))
 		if err == nil {
@@ -63,6 +78,7 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 		return err
 	})
+	watchdog.Stop()
 	switch {
 	case ctx.Err() != nil:
 		http.Error(w, "the call exceeded the timeout of "+h.Timeout.String(), http.StatusGatewayTimeout)

@@ -46,7 +46,9 @@ func TestHandle(t *testing.T) {
 		{`throw {toString() { for (;;) {} }}`, 504, "timeout"},
 	} {
 		var log strings.Builder
-		h, err := NewHandler("\ufeffconst handle = r => {\r\n"+c.body+"}", Host{map[string]string{"K": "v"}, time.Minute, &log, echo})
+		h, err := NewHandler("\ufeffconst handle = r => {\r\n"+c.body+"}", Host{
+			Env: map[string]string{"K": "v"}, Timeout: time.Minute, Log: &log, Call: echo, Stuck: func(err error) { t.Error(err) },
+		})
 		if err != nil {
 			t.Fatal(err)
 		}

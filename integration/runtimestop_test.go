@@ -1,0 +1,60 @@
+package integration
+
+import (
+	"bufio"
+	"io"
+	"net/http"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// streamer serves an endless response, and needs a moment to end.
+const streamer = `
+import http.server, os, signal, time
+def finish(*_): time.sleep(0.2); print("saved", flush=True); os._exit(0)
+signal.signal(signal.SIGTERM, finish)
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.send_response(200); self.end_headers()
+        while True: self.wfile.write(b"tick\n"); time.sleep(0.1)
+http.server.ThreadingHTTPServer(("127.0.0.1", int(os.environ["PORT"])), Handler).serve_forever()
+`
+
+// TestRuntimeStop: ps lists what drains after a stop, and another node can end it.
+func TestRuntimeStop(t *testing.T) {
+	t.Parallel()
+	e1 := hostMesh(t, "", "process")[0]
+	source := sourceDir(t, "app.py", streamer)
+	out := e1.mustOperate("run", source, "--name", "feed", "--driver", "process", "--command", "python3 app.py", "--grace", "1m")
+	noError(t, holds(out, "saved")) // by the trial
+	response, err := http.Get("http://" + e1.address + "/-/call/feed/")
+	noError(t, err)
+	defer response.Body.Close()
+	first, err := bufio.NewReader(response.Body).ReadString('\n')
+	noError(t, err, holds(first, "tick"))
+
+	e1.mustOperate("stop", "feed")
+	e1.awaitOutput("draining", "ps")
+	e1.mustOperate("stop", "feed", "--now")
+	io.Copy(io.Discard, response.Body)
+	e1.awaitOutput("nothing is deployed", "ps")
+	if log := e1.mustOperate("logs", "feed"); strings.Count(log, "saved") != 2 {
+		t.Errorf("the instance has not handled SIGTERM:\n%s", log)
+	}
+	e1.wantRefusal("no service", "stop", "feed", "--now")
+}
+
+// TestRuntimeScriptFaults: neither another index.js nor a runaway match takes a service down.
+func TestRuntimeScriptFaults(t *testing.T) {
+	t.Parallel()
+	n := hostMesh(t, "js")[0]
+	script := func(text string) string { return filepath.Join(sourceDir(t, "index.js", text), "index.js") }
+	check := script(`handle = r => String(/^(?!admin)(\w+\s?)*$/.test(r.query.text))`)
+	n.mustOperate("run", check)
+	n.mustOperate("run", check, "--timeout", "500ms")
+	n.wantRefusal("index runs from "+check+".*--name", "run", script(returning("other")))
+	n.wantCall("index/?text="+strings.Repeat("a", 50)+"!", 504, "timeout")
+	n.awaitOutput("could not be interrupted", "logs", "index")
+	n.awaitServed("index/?text=ok", "true")
+}

@@ -1,0 +1,120 @@
+package runtime
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/storage"
+)
+
+// Capability says that a node obeys the settings that release f1db717 would drop without a word; see
+// [version.newSettings].
+const Capability = "apps"
+
+// Capabilities is the part of [capability.Tracker] that the runtime uses.
+type Capabilities interface {
+	Lacking(capability string) (nodes []string, err error)
+	Active(capability string) bool
+	Activate(ctx context.Context, capability string) error
+}
+
+// bornState names a stored value: the node's store was empty when a release with the capability opened it.
+const bornState = "runtime/born-with-apps"
+
+// founderTime bounds the question to the founder of the mesh.
+const founderTime = 5 * time.Second
+
+// NoteBirth must be called when a store has just been opened.
+func NoteBirth(store *storage.Store) error {
+	if store.Stats().Commits > 0 || store.DiskFull() {
+		return nil
+	}
+	return store.PutState(storage.State{Name: bornState, Value: []byte("1")})
+}
+
+func (r *Runtime) bornCapable() (bool, error) {
+	stored, err := r.cfg.Store.ReadState(bornState)
+	return len(stored) > 0, err
+}
+
+// foundedCapable reports whether a release with the capability has created the wiki. In doubt, it has not.
+func (r *Runtime) foundedCapable(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, founderTime)
+	defer cancel()
+	founder := r.self
+	for _, member := range r.cfg.Store.Members() {
+		if r.cfg.Store.Distance(member) < r.cfg.Store.Distance(founder) {
+			founder = member
+		}
+	}
+	a, err := r.ask(ctx, founder, request{Op: opBorn}, nil)
+	return err == nil && a.Found
+}
+
+// newSettings names what a version has that needs the capability.
+func (v *version) newSettings() (names []string) {
+	s := &v.Spec
+	for _, setting := range []struct {
+		name string
+		used bool
+	}{
+		{"--grace", s.grace() != duration(api.DefaultGrace)},
+	} {
+		if setting.used {
+			names = append(names, setting.name)
+		}
+	}
+	return names
+}
+
+// mayActivate refuses the first version that needs the capability, unless all members have that, and nobody is
+// surprised that it ends rollback.
+func (r *Runtime) mayActivate(ctx context.Context, v *version, confirmed bool) error {
+	settings := strings.Join(v.newSettings(), " and ")
+	if settings == "" || r.cfg.Capabilities.Active(Capability) {
+		return nil
+	}
+	lacking, err := r.cfg.Capabilities.Lacking(Capability)
+	switch {
+	case err != nil:
+		return err
+	case len(lacking) > 0:
+		return route.Refuse(http.StatusConflict, "held_back", "upgrade, forget or ban them",
+			"these nodes would ignore %s: %s", settings, strings.Join(lacking, ", "))
+	case !confirmed && !r.foundedCapable(ctx):
+		return route.Refuse(http.StatusConflict, "confirm", "to go ahead, deploy with --yes, or add confirm=true to the query",
+			"after the first use of %s, release f1db717 can neither link to this mesh nor open its data directories and backups", settings)
+	}
+	return nil
+}
+
+// activate precedes the record of a version that mayActivate has allowed.
+func (r *Runtime) activate(ctx context.Context, v *version) error {
+	if len(v.newSettings()) == 0 {
+		return nil
+	}
+	if err := r.cfg.Capabilities.Activate(ctx, Capability); err != nil {
+		return fmt.Errorf("activate the capability %w", err)
+	}
+	return r.cfg.Store.MarkExtended()
+}
+
+// shutOutOlder keeps older releases from opening a store with deployments that they would misread.
+func (r *Runtime) shutOutOlder(all map[string]deployment) {
+	for _, d := range all {
+		for _, v := range d.versions() {
+			if len(v.newSettings()) == 0 {
+				continue
+			}
+			if err := r.cfg.Store.MarkExtended(); err != nil {
+				r.cfg.Logger.Error("raise the format of the data directory", "err", err)
+			}
+			return
+		}
+	}
+}

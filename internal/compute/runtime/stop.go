@@ -1,0 +1,105 @@
+package runtime
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/record"
+)
+
+// recordTime is how long a host waits for a record that a request presumes.
+const recordTime = 10 * time.Second
+
+var errStopped = errors.New("the service was stopped")
+
+func (r *Runtime) stop(c route.Call) error {
+	service, now := c.Var("service"), c.Query("now") == "true"
+	d, err := r.deployment(service)
+	if err == nil {
+		note := record.Note{Author: c.Principal().Actor(), Message: "stopped the service " + service}
+		err = r.replace(service, d, deployment{}, note)
+	} else if now && d.Current == nil && len(r.hosts().instancesOf(service)) > 0 { // it is draining
+		err = nil
+	}
+	if err != nil || !now {
+		return err
+	}
+	return r.endEverywhere(c.Context(), service)
+}
+
+// endEverywhere has the reachable hosts end the instances of a stopped service.
+func (r *Runtime) endEverywhere(ctx context.Context, service string) error {
+	var asking sync.WaitGroup
+	var mu sync.Mutex
+	var failures []string
+	for _, h := range r.hosts() {
+		if len(h.instances[service]) == 0 {
+			continue
+		}
+		asking.Go(func() {
+			if _, err := r.ask(ctx, h.id, request{Op: opEnd, Service: service}, nil); err != nil {
+				mu.Lock()
+				defer mu.Unlock()
+				failures = append(failures, fmt.Sprintf("%s: %v", h.name, err))
+			}
+		})
+	}
+	asking.Wait()
+	if len(failures) == 0 {
+		return nil
+	}
+	slices.Sort(failures)
+	return refusal(http.StatusBadGateway, "still_draining",
+		"the service is stopped, but some instances are still draining: "+strings.Join(failures, "; "), "see: erwik ps")
+}
+
+// end ends the instances of a stopped service without draining, and waits for that.
+func (h *host) end(ctx context.Context, service string) error {
+	if !h.r.awaitRecord(ctx, service, func(d deployment) bool { return d.Current == nil }) {
+		return errors.New("it has not heard that the service was stopped")
+	}
+	h.mu.Lock()
+	var ending []*instance
+	if s := h.services[service]; s != nil {
+		s.retire("", errStopped.Error())
+		ending = slices.Clone(s.instances)
+	}
+	h.mu.Unlock()
+	for _, i := range ending {
+		i.end(errStopped)
+	}
+	return awaitEnds(ctx, ending)
+}
+
+// awaitRecord reports whether the record of a service meets a condition in time.
+func (r *Runtime) awaitRecord(ctx context.Context, service string, met func(deployment) bool) bool {
+	ctx, cancel := context.WithTimeout(ctx, recordTime)
+	defer cancel()
+	for {
+		if stored, err := r.table.Get(service); err == nil && met(stored.Value) {
+			return true
+		}
+		if !task.Sleep(ctx, 20*time.Millisecond) {
+			return false
+		}
+	}
+}
+
+func awaitEnds(ctx context.Context, all []*instance) error {
+	for _, i := range all {
+		select {
+		case <-i.gone:
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		}
+	}
+	return nil
+}

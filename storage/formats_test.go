@@ -1,0 +1,46 @@
+package storage
+
+import (
+	"bytes"
+	"errors"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/erwik/erwik/storage/datadir"
+)
+
+// TestMarksAreIndependent: in any order, each mark outlasts the others, and a backup.
+func TestMarksAreIndependent(t *testing.T) {
+	restrict, guard, extend := (*Store).MarkRestricted, (*Store).MarkGuarded, (*Store).MarkExtended
+	for _, c := range []struct {
+		marks []func(*Store) error
+		base  string
+	}{
+		{[]func(*Store) error{extend, extend}, datadir.FormatText},
+		{[]func(*Store) error{extend, restrict}, datadir.RestrictedText},
+		{[]func(*Store) error{restrict, extend, guard}, datadir.GuardedText},
+		{[]func(*Store) error{guard, extend, restrict}, datadir.GuardedText},
+	} {
+		fs := vfs.NewMem()
+		s, err := Open(Config{Dir: "/first", FS: fs})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, mark := range c.marks {
+			err = errors.Join(err, mark(s))
+		}
+		var backup bytes.Buffer
+		err = errors.Join(err, s.Backup(t.Context(), &backup), s.Close())
+		about, restoreErr := Restore(t.Context(), Config{Dir: "/second", FS: fs}, &backup, false)
+		if err := errors.Join(err, restoreErr); err != nil || about.Format != extendedBackup {
+			t.Fatalf("backup format %d: %v", about.Format, err)
+		}
+		for _, dir := range []string{"/first", "/second"} {
+			text, _ := datadir.ReadFile(fs, dir+"/format")
+			if _, err := datadir.CheckFormat(fs, dir); err != nil || string(text) != datadir.ExtendedText+c.base {
+				t.Errorf("%s has %q, want %q below format 4: %v", dir, text, c.base, err)
+			}
+		}
+	}
+}
