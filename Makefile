@@ -137,7 +137,7 @@ test-deps: ## install what the tests need (Debian, as root)
 	/usr/bin/python3 -c 'import pygit2' 2>/dev/null || need="$$need python3-pygit2"; \
 	[ -d /usr/include/wasm32-wasi ] || need="$$need wasi-libc"; \
 	[ -f "$$(clang --target=wasm32-wasi -print-libgcc-file-name 2>/dev/null)" ] || need="$$need libclang-rt-dev-wasm32"; \
-	for m in websockets flask requests; do /usr/bin/python3 -c "import $$m" 2>/dev/null || need="$$need python3-$$m"; done; \
+	for m in websockets flask requests pip; do /usr/bin/python3 -c "import $$m" 2>/dev/null || need="$$need python3-$$m"; done; \
 	if [ -n "$$need" ]; then \
 	  if [ "$$(id -u)" = 0 ]; then apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -y -q $$need; \
 	  else echo "The tests need$$need. As root: make test-deps" >&2; exit 1; fi; fi
@@ -145,6 +145,10 @@ test-deps: ## install what the tests need (Debian, as root)
 	@[ -d $(PACKAGES)/oidc/node_modules/oidc-provider ] || npm install --no-audit --no-fund --prefix $(PACKAGES)/oidc oidc-provider@8.8.1
 	@[ -d $(PACKAGES)/mcp/node_modules/@modelcontextprotocol ] || npm install --no-audit --no-fund --prefix $(PACKAGES)/mcp @modelcontextprotocol/sdk@1.32.3
 	@[ -d $(PACKAGES)/nats/node_modules/nats ] || npm install --no-audit --no-fund --prefix $(PACKAGES)/nats nats@2.29.3
+	@# The apps that the tests deploy take their libraries from these folders, so that their builds need no registry.
+	@[ -d $(PACKAGES)/express/node_modules/express ] || { mkdir -p $(PACKAGES)/express && cp integration/testdata/runtime/express/package.json $(PACKAGES)/express && \
+	  npm install --no-audit --no-fund --prefix $(PACKAGES)/express --cache $(PACKAGES)/express/cache; }
+	@[ -d $(PACKAGES)/gin/vendor ] || { mkdir -p $(PACKAGES) && cp -r integration/testdata/runtime/gin $(PACKAGES) && cd $(PACKAGES)/gin && $(GO) mod tidy && $(GO) mod vendor; }
 	@# Exim is only unpacked: installing it would start a service, and replace the machine's mail server.
 	@exim=$(PACKAGES)/exim/usr/sbin/exim4; if [ ! -x $$exim ] || ldd $$exim | grep -q 'not found'; then \
 	  mkdir -p $(PACKAGES)/exim && cd $(PACKAGES)/exim && rm -f ./*.deb && apt-get update -q && apt-get download -q exim4-daemon-light && \

@@ -42,7 +42,8 @@ Running a name again deploys a new version, with only the settings given this ti
 If it fails to build or start, the old version keeps serving.`,
 		Example: `  erwik run https://git.example/shop.git#main:api --min 2 --data wiki
   erwik run wiki:Greeter --min 0 --data wiki
-  erwik run ./site --driver process --command 'python3 -m http.server $PORT' --data wiki`,
+  erwik run ./express-app --driver process --data wiki
+  erwik run ./tool --driver process --build make --command './tool --port $PORT' --data wiki`,
 	}
 	options.flags(c.Flags())
 	return a.forAdmin(c, func(call adminCall) error {

@@ -34,7 +34,7 @@ type runOptions struct {
 func (o *runOptions) flags(f *pflag.FlagSet) {
 	o.ServiceSpec = api.DefaultServiceSpec()
 	f.StringVar(&o.Name, "name", "", "name of the service (default: from the source)")
-	f.StringVar(&o.Driver, "driver", "", "wasm, js, process or container (default: from the source)")
+	f.StringVar(&o.Driver, "driver", "", "wasm, js, static, process or container (default: from the source)")
 	f.IntVar(&o.Min, "min", o.Min, "fewest instances; with 0, a call starts the first one")
 	f.IntVar(&o.Max, "max", o.Max, "most instances")
 	f.BoolVar(&o.PerNode, "per-node", false, "run one instance on every host")
@@ -60,6 +60,7 @@ func (o *runOptions) flags(f *pflag.FlagSet) {
 	f.StringArrayVar(&o.Buckets, "bucket", nil, "bucket that it may use; repeatable")
 	f.StringVar(&o.Check, "check", "", "path that a healthy instance answers with 2xx (default: it only has to speak HTTP)")
 	f.StringVar(&o.Doc, "doc", "", "wiki page or URL that describes it")
+	f.StringVar(&o.Build, "build", "", "shell command that runs once in the source, and whose result is deployed (default: from the source)")
 	f.StringVar(&o.command, "command", "", "shell command that starts a process or container")
 	f.BoolVar(&o.confirmed, "yes", false, "accept that the first use of newer settings shuts out release f1db717")
 	f.StringVar(&o.file, "file", "", "TOML file with settings: the names of the flags, and source, endpoints and sidecars")

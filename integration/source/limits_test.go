@@ -114,6 +114,8 @@ var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"internal/compute/runtime", "nested calls", "maxDepth maxOutgoing"},
 	{"services", "calls that wait for a start", "maxWaitingForOne maxWaiting"},
 	{"services", "transactions", "maxTransactions"},
+	{"internal/compute/runtime/build", "memory of a build command", "LeastMemory"},
+	{"internal/compute/runtime/wasm", "`/tmp` in `wasm`", "maxTemp entryCost"},
 	{"internal/compute/runtime", "draining", "drainTime"},
 	{"internal/compute/runtime", "`--grace`", "maxGrace"},
 	{"internal/compute/runtime", "log per service and node", "maxLogLines maxLogLine maxLogRate"},

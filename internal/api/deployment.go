@@ -14,6 +14,7 @@ type ServiceSpec struct {
 	Upload   string            `json:"upload,omitempty"` // the ID of a blob with a gzipped tar archive
 	Poll     string            `json:"poll"`
 	Driver   string            `json:"driver,omitempty"`
+	Build    string            `json:"build,omitempty"` // a shell command, whose result is the artifact
 	Command  []string          `json:"command,omitempty"`
 	Sidecars []Sidecar         `json:"sidecars,omitempty"`
 	Env      map[string]string `json:"env,omitempty"`

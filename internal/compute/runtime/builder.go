@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -22,7 +21,7 @@ func (r *Runtime) buildAnywhere(ctx context.Context, v *version, report progress
 	var refusals []string
 	for _, p := range r.rank(hosts, v) {
 		h := hosts[p.ID]
-		if !slices.Contains(h.Drivers, v.Plan.Driver) {
+		if !driver.Offered(h.Drivers, v.Plan.Driver) {
 			continue
 		}
 		a, err := r.ask(ctx, h.id, request{Op: opBuild, Version: v}, report)
@@ -36,7 +35,7 @@ func (r *Runtime) buildAnywhere(ctx context.Context, v *version, report progress
 
 // buildAndTry builds a version unless it has an artifact, and sees whether it becomes healthy.
 func (r *Runtime) buildAndTry(ctx context.Context, v version, report progress) (reply, error) {
-	if !slices.Contains(r.cfg.Drivers, v.Plan.Driver) || v.Platform != "" && v.Platform != build.Platform {
+	if !driver.Offered(r.cfg.Drivers, v.Plan.Driver) || v.Platform != "" && v.Platform != build.Platform {
 		return reply{}, errors.New("it does not run such programs")
 	}
 	if err := v.check(); err != nil {
@@ -90,8 +89,13 @@ func (r *Runtime) build(ctx context.Context, v *version, log *lineWriter) error 
 		return err
 	}
 	defer source.Close()
+	if v.Plan.Build != "" {
+		log.note("building on %s with: %s", r.cfg.Store.Name(), v.Plan.Build)
+	}
 	if v.Plan.Language != "" {
 		log.note("building %s for the %s driver on %s", v.Plan.Language, v.Plan.Driver, r.cfg.Store.Name())
+	}
+	if v.Plan.Works() {
 		select {
 		case r.building <- struct{}{}:
 			defer func() { <-r.building }()
@@ -102,6 +106,7 @@ func (r *Runtime) build(ctx context.Context, v *version, log *lineWriter) error 
 	return r.inFolder(func(work string) (err error) {
 		b := build.Build{
 			Plan: v.Plan, Source: source, Work: work, Cache: filepath.Join(r.cfg.CacheDir, "build"), Hidden: r.cfg.DataDir, Log: log,
+			Memory: max(build.LeastMemory, v.Spec.memory()),
 		}
 		v.Result, err = b.Run(ctx, func(artifact io.Reader) (err error) {
 			v.Artifact, err = r.cfg.Blobs.Put(artifact)

@@ -31,7 +31,7 @@ const founderTime = 5 * time.Second
 
 // NoteBirth must be called when a store has just been opened.
 func NoteBirth(store *storage.Store) error {
-	if store.Stats().Commits > 0 || store.DiskFull() {
+	if store.LastArrival() > 0 || store.DiskFull() {
 		return nil
 	}
 	return store.PutState(storage.State{Name: bornState, Value: []byte("1")})
@@ -63,6 +63,8 @@ func (v *version) newSettings() (names []string) {
 		name string
 		used bool
 	}{
+		{"--build", s.Build != ""},
+		{"a detected build or start", s.Build == "" && v.Plan.Extended()},
 		{"--grace", s.grace() != duration(api.DefaultGrace)},
 	} {
 		if setting.used {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/erwik/erwik/internal/compute/runtime/placement"
 	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 )
 
@@ -27,7 +28,7 @@ type order struct {
 }
 
 // deploy makes a new version of old, which is zero for a new service, and returns when that is healthy.
-func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report progress) (*version, error) {
+func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report progress) (_ *version, err error) {
 	s := o.spec
 	release, ok := r.claim("deploy " + s.Name)
 	if !ok {
@@ -35,9 +36,15 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 	}
 	defer release()
 	v := &version{Number: 1, Origin: r.self, Spec: s, Path: o.path}
-	if err := r.readSource(ctx, v, report); err != nil {
+	hint, err := r.readSource(ctx, v, report)
+	if err != nil {
 		return nil, err
 	}
+	defer func() {
+		if _, refused := err.(*route.Error); err != nil && hint != "" && !refused {
+			err = fmt.Errorf("%w\n  %s", err, hint)
+		}
+	}()
 	if err := v.check(); err != nil {
 		return nil, err
 	}

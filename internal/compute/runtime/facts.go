@@ -131,7 +131,7 @@ func (h *hostView) misfit(v *version) string {
 		used += cost
 	}
 	switch {
-	case !slices.Contains(h.Drivers, v.Plan.Driver):
+	case !driver.Offered(h.Drivers, v.Plan.Driver):
 		return "its --runtime lacks the " + v.Plan.Driver + " driver"
 	case v.Platform != "" && v.Platform != h.Platform:
 		return "it cannot run programs for " + v.Platform

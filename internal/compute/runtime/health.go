@@ -96,7 +96,7 @@ func (i *instance) awaitHealth() error {
 
 // staysHealthy ends a trial. A program may answer once while it starts, and then hang or exit.
 func (i *instance) staysHealthy() error {
-	if i.v.Plan.Driver == driver.JS { // erwik's own server answers the checks
+	if d := i.v.Plan.Driver; d == driver.JS || d == driver.Static { // erwik's own server answers the checks
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(i.ctx, max(i.v.Spec.timeout(), 5*suspectTime))

@@ -70,8 +70,16 @@ func (r *Runtime) withProgram(ctx context.Context, v *version, use func(*driver.
 		Image: v.Image, Command: s.Command, Sidecars: s.Sidecars, Env: s.Env, Memory: s.memory(), Timeout: s.timeout(),
 		CPUs: s.CPUs, Grace: s.grace(), Cache: r.codeCache(v.Artifact), Log: io.Discard,
 	}
-	if v.Plan.Driver == driver.Process && len(p.Command) == 0 {
-		p.Command = []string{"./" + build.Executable}
+	if v.Plan.Driver == driver.Process {
+		p.Command, p.Built = v.command(), v.Plan.Build != "" || v.Plan.Start != ""
+	}
+	if v.Plan.Tree {
+		file, err := r.cfg.Blobs.Get(ctx, v.Source)
+		if err != nil {
+			return err
+		}
+		defer file.Close()
+		p.Source, p.SourceDir = file, v.Plan.Dir
 	}
 	if v.Artifact != "" || v.Plan.Driver != driver.Container {
 		file, err := r.cfg.Blobs.Get(ctx, v.Artifact)
@@ -85,6 +93,17 @@ func (r *Runtime) withProgram(ctx context.Context, v *version, use func(*driver.
 		p.Dir = dir
 		return use(p)
 	})
+}
+
+// command returns what starts a process.
+func (v *version) command() []string {
+	switch {
+	case len(v.Spec.Command) > 0:
+		return v.Spec.Command
+	case v.Plan.Start != "":
+		return []string{"/bin/sh", "-c", v.Plan.Start}
+	}
+	return []string{"./" + build.Executable}
 }
 
 // prepare does the slow parts of a start in advance.

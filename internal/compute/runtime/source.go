@@ -14,15 +14,16 @@ import (
 	"github.com/erwik/erwik/internal/state/blob"
 )
 
-// readSource stores the source of a version as a blob, and sets its revision and plan.
-func (r *Runtime) readSource(ctx context.Context, v *version, report progress) (err error) {
+// readSource stores the source of a version as a blob, and sets its revision and plan. The hint, if there is one,
+// says what may work if that plan fails.
+func (r *Runtime) readSource(ctx context.Context, v *version, report progress) (hint string, err error) {
 	s, dir := &v.Spec, "."
 	if image, ok := s.image(); ok {
-		if !validImage.MatchString(image) || cmp.Or(s.Driver, driver.Container) != driver.Container {
-			return errors.New("image:NAME needs the name of an image, and the container driver")
+		if !validImage.MatchString(image) || cmp.Or(s.Driver, driver.Container) != driver.Container || s.Build != "" {
+			return "", errors.New("image:NAME needs the name of an image, and the container driver; it takes no --build")
 		}
 		v.Plan.Driver, v.Image = driver.Container, image
-		return nil
+		return "", nil
 	}
 	if page, revision, ok := s.page(); ok {
 		err = r.readPage(ctx, v, page, revision)
@@ -30,18 +31,23 @@ func (r *Runtime) readSource(ctx context.Context, v *version, report progress) (
 		dir, err = r.readRepository(ctx, v, report)
 	}
 	if err != nil {
-		return err
+		return "", err
 	}
 	file, err := r.cfg.Blobs.Get(ctx, v.Source)
 	if err != nil {
-		return err
+		return "", err
 	}
 	defer file.Close()
-	names, err := bundle.List(file, dir)
-	if err == nil {
-		v.Plan, err = build.Detect(names, dir, s.Driver)
+	d, err := build.Detect(file, dir, build.Wishes{Driver: s.Driver, Build: s.Build, Command: len(s.Command) > 0})
+	if err != nil {
+		return "", err
 	}
-	return err
+	v.Plan = d.Plan
+	report.printf("found %s, for the %s driver", d.Found, d.Driver)
+	if d.Start != "" {
+		report.printf("it starts with: %s", clip(d.Start, maxReason))
+	}
+	return d.Hint, nil
 }
 
 func (r *Runtime) readPage(ctx context.Context, v *version, page, revision string) (err error) {

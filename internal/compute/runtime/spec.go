@@ -42,7 +42,7 @@ func (s *spec) check() error {
 		want  string
 	}{
 		{"name", len(s.Name) <= 63 && validName.MatchString(s.Name), "up to 63 of a-z, 0-9 and inner dashes"},
-		{"driver", badDriver == nil, "wasm, js, process or container"},
+		{"driver", badDriver == nil, "wasm, js, static, process or container"},
 		{"min", s.Min >= 0, "0 or more"},
 		{"max", s.Max >= max(1, s.Min) && s.Max <= 1000, "1 to 1000, and at least min"},
 		{"cost", s.Cost >= 1 && s.Cost <= 1e6, "1 to 1000000"},
@@ -57,6 +57,7 @@ func (s *spec) check() error {
 		{"cooldown", between(s.Cooldown, time.Second, 24*time.Hour), "a time such as 1m, from 1s to 24h"},
 		{"poll", duration(s.Poll) == 0 || duration(s.Poll) >= 100*time.Millisecond, "a time such as 1m, from 100ms, or 0 for never"},
 		{"check", s.Check == "" || badCheck == nil && s.Check[0] == '/', "a path such as /health"},
+		{"build", !strings.ContainsRune(s.Build, 0), "a shell command"},
 		{"sidecars", len(s.Sidecars) <= maxSidecars, fmt.Sprint("at most ", maxSidecars)},
 		{"endpoints", fits(s.description(), maxDescription), fmt.Sprintf("at most %d KiB, with doc and source", maxDescription>>10)},
 		{"env", fits(s, maxSpec), fmt.Sprintf("at most %d KiB, with all other settings", maxSpec>>10)},
@@ -79,10 +80,13 @@ func (s *spec) check() error {
 // checkFor refuses settings that the driver would ignore or misread.
 func (s *spec) checkFor(plan build.Plan) error {
 	container := plan.Driver == driver.Container
+	if !fits(plan.Start, maxSpec) {
+		return errors.New("the source's start command is too long")
+	}
 	if driver.Sandboxed(plan.Driver) && len(s.Command)+len(s.Sidecars) > 0 {
 		return errors.New("a command or sidecar needs --driver process or container")
 	}
-	if plan.Driver == driver.Process && plan.Language == "" && len(s.Command) == 0 {
+	if plan.Driver == driver.Process && plan.Language == "" && plan.Start == "" && len(s.Command) == 0 {
 		return errors.New("the source has nothing to compile; say how to start it with --command")
 	}
 	for _, sidecar := range s.Sidecars {

@@ -1,5 +1,6 @@
-// Package build fetches sources from git, and turns them into artifacts for the drivers. Compilers run under Landlock:
-// they read only the system's programs, and write only their own folder and a cache. Without it, nothing is compiled.
+// Package build fetches sources from git, and turns them into artifacts for the drivers. Compilers and build
+// commands run under Landlock: they read only the system's programs, and write only their own folder and a cache.
+// Without it, nothing is built.
 package build
 
 import (
@@ -44,6 +45,7 @@ type Build struct {
 	Cache  string
 	Hidden string // stays unreadable even if it lies among the system's programs
 	Log    io.Writer
+	Memory int64 // bounds the plan's command
 
 	root *os.Root // of the unpacked source
 }
@@ -73,6 +75,11 @@ func (b *Build) Run(ctx context.Context, keep func(io.Reader) error) (result Res
 		return result, err
 	}
 	defer dir.Close()
+	if b.Build != "" {
+		if err := b.confined(ctx, b.forScript); err != nil {
+			return result, err
+		}
+	}
 	switch b.Language {
 	case verbatim:
 	case dockerfile:
@@ -83,8 +90,14 @@ func (b *Build) Run(ctx context.Context, keep func(io.Reader) error) (result Res
 	if err != nil {
 		return result, err
 	}
-	if b.Language != verbatim && b.Driver != driver.Wasm {
+	if b.Works() && (b.Driver == driver.Process || b.Driver == driver.Container) {
 		result.Platform = Platform
+	}
+	if b.Driver == driver.Static {
+		if dir, err = b.siteRoot(dir); err != nil {
+			return result, err
+		}
+		defer dir.Close()
 	}
 	artifact, err := b.openArtifact(dir)
 	if err != nil {
@@ -99,7 +112,9 @@ func (b *Build) path(name string) string { return filepath.Join(b.Work, "source"
 func (b *Build) openArtifact(dir *os.Root) (io.ReadCloser, error) {
 	name := Executable
 	switch {
-	case b.Driver == driver.Process:
+	case b.Driver == driver.Process && b.Build != "":
+		return bundle.WholeReader(dir.FS()), nil
+	case b.Driver == driver.Process || b.Driver == driver.Static:
 		return bundle.Reader(dir.FS(), "."), nil
 	case b.Language == dockerfile:
 		return os.Open(filepath.Join(b.Work, "image"))
@@ -135,15 +150,20 @@ func (b *Build) compile(ctx context.Context) error {
 	if prepare == nil {
 		return fmt.Errorf("%w: this release does not compile %s", ErrToolchain, b.Language)
 	}
+	return b.confined(ctx, prepare)
+}
+
+// confined runs a toolchain under Landlock.
+func (b *Build) confined(ctx context.Context, prepare func(context.Context) (*toolchain, error)) error {
 	if !child.CanConfine() {
-		return fmt.Errorf("%w: compiling needs Landlock, in Linux 5.19 or later", ErrToolchain)
+		return fmt.Errorf("%w: building needs Landlock, in Linux 5.19 or later", ErrToolchain)
 	}
 	tools, err := prepare(ctx)
 	if err != nil {
 		return err
 	}
 	temp := filepath.Join(b.Work, "tmp")
-	if err := errors.Join(trim(b.Cache), os.MkdirAll(b.Cache, 0o700), os.Mkdir(temp, 0o700)); err != nil {
+	if err := errors.Join(trim(b.Cache), os.MkdirAll(b.Cache, 0o700), os.MkdirAll(temp, 0o700)); err != nil {
 		return err
 	}
 	env := slices.Concat(networkEnv(), tools.env, []string{"HOME=" + temp, "TMPDIR=" + temp})
@@ -151,9 +171,9 @@ func (b *Build) compile(ctx context.Context) error {
 	if tools.cached {
 		confine.Write = append(confine.Write, b.Cache)
 	}
-	return child.Run(ctx, child.Job{Commands: &child.Commands{
+	return b.runWithin(ctx, child.Job{Commands: &child.Commands{
 		Dir: b.path(b.Dir), Env: env, Steps: tools.steps, FileSize: maxFile, Confine: confine,
-	}}, b.Log)
+	}}, tools.memory)
 }
 
 // trim empties a cache that has outgrown its limit.

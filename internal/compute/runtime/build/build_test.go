@@ -34,19 +34,6 @@ func FuzzParseRepository(f *testing.F) {
 	})
 }
 
-func TestDetect(t *testing.T) {
-	for _, c := range []struct{ files, driver, want string }{
-		{"Dockerfile main.go app.js", "", "wasm Go"}, {"Dockerfile main.go", "container", "container Dockerfile"},
-		{"Cargo.toml", "process", "process Rust"}, {"a.js ._a.js", "", "js "}, {"a.js index.js", "", "js "}, {"app.py", "process", "process "},
-		{"a.js b.js", "", " "}, {"main.go", "js", " "}, {"", "process", " "},
-	} {
-		plan, err := Detect(strings.Fields(c.files), ".", c.driver)
-		if got := plan.Driver + " " + plan.Language; got != c.want || (err != nil) != (got == " ") {
-			t.Errorf("%+v: %q, %v", c, got, err)
-		}
-	}
-}
-
 func TestDataWithinToolchainStaysHidden(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, fstest.MapFS{"bin/cc": {}, "var/data/key": {}, "var/other": {}, "link": {Data: []byte("var"), Mode: fs.ModeSymlink}}); err != nil {

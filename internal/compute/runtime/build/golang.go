@@ -38,7 +38,7 @@ func (b *Build) forGo(ctx context.Context) (*toolchain, error) {
 	}
 	t.steps = [][]string{{
 		filepath.Join(settings["GOROOT"], "bin", "go"), "build", "-buildmode=exe", "-trimpath", "-buildvcs=false", "-modcacherw",
-		"-ldflags=-s", "-o", Executable, ".",
+		"-ldflags=-s", "-o", Executable, "./" + b.Main,
 	}}
 	importPath, err := b.importPath(settings["GOVERSION"])
 	if err != nil || b.Driver != driver.Wasm {
@@ -52,7 +52,7 @@ func (b *Build) forGo(ctx context.Context) (*toolchain, error) {
 
 // importPath returns that of the main package. It makes a module of a source that is none.
 func (b *Build) importPath(goVersion string) (string, error) {
-	for dir, below := path.Clean(b.Dir), ""; ; dir, below = path.Dir(dir), path.Join(path.Base(dir), below) {
+	for dir, below := path.Join(b.Dir, b.Main), ""; ; dir, below = path.Dir(dir), path.Join(path.Base(dir), below) {
 		text, err := b.readStart(path.Join(dir, "go.mod"))
 		if !errors.Is(err, fs.ErrNotExist) {
 			return path.Join(modfile.ModulePath(text), below), err
@@ -77,20 +77,24 @@ func (b *Build) readStart(name string) ([]byte, error) {
 // ownVersion begins a file that does not share the language version of the module to which it is added.
 const ownVersion = "//go:build go1.21\n\n"
 
-// addPipe links package pipe into a program, unless that is written for CGI.
+// addPipe links the time zones into a program, and package pipe unless the program is written for CGI.
 func (b *Build) addPipe(importPath string) error {
+	dir := path.Join(b.Dir, b.Main)
+	if err := b.root.WriteFile(path.Join(dir, "erwikzones.go"), []byte("package main\n\nimport _ \"time/tzdata\"\n"), 0o644); err != nil {
+		return err
+	}
 	for _, name := range b.Files {
-		if text, err := b.readStart(path.Join(b.Dir, name)); err != nil || bytes.Contains(text, []byte(`"net/http/cgi"`)) {
+		if text, err := b.readStart(path.Join(dir, name)); err != nil || bytes.Contains(text, []byte(`"net/http/cgi"`)) {
 			return err
 		}
 	}
-	err := b.root.Mkdir(path.Join(b.Dir, "erwikpipe"), 0o755)
+	err := b.root.Mkdir(path.Join(dir, "erwikpipe"), 0o755)
 	for name, text := range map[string]string{
 		"erwikpipe/mux.go":  ownVersion + pipe.Mux,
 		"erwikpipe/shim.go": ownVersion + pipe.Shim,
 		"erwikpipe.go":      fmt.Sprintf("package main\n\nimport _ %q\n", importPath+"/erwikpipe"),
 	} {
-		err = errors.Join(err, b.root.WriteFile(path.Join(b.Dir, name), []byte(text), 0o644))
+		err = errors.Join(err, b.root.WriteFile(path.Join(dir, name), []byte(text), 0o644))
 	}
 	return err
 }

@@ -18,6 +18,7 @@ import (
 type toolchain struct {
 	paths  []string // where it is installed
 	cached bool     // it may write the cache, because it runs no code of the source
+	memory int64    // its limit; 0: none
 	env    []string
 	steps  [][]string
 }

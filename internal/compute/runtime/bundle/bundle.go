@@ -12,6 +12,7 @@ import (
 	"io/fs"
 	"os"
 	"path"
+	"strings"
 )
 
 // The limits of a bundle's content.
@@ -34,7 +35,9 @@ func (b *budget) take(size int64) error {
 }
 
 // Pack writes the file or folder name of fsys. It leaves out .git, and folders that are tagged as caches.
-func Pack(to io.Writer, fsys fs.FS, name string) error {
+func Pack(to io.Writer, fsys fs.FS, name string) error { return pack(to, fsys, name, false) }
+
+func pack(to io.Writer, fsys fs.FS, name string, whole bool) error {
 	zip := gzip.NewWriter(to)
 	out := tar.NewWriter(zip)
 	var used budget
@@ -42,7 +45,7 @@ func Pack(to io.Writer, fsys fs.FS, name string) error {
 		if err != nil || name == "." {
 			return err
 		}
-		if entry.IsDir() {
+		if entry.IsDir() && !whole {
 			if _, err := fs.Stat(fsys, name+"/CACHEDIR.TAG"); err == nil || entry.Name() == ".git" {
 				return fs.SkipDir
 			}
@@ -96,9 +99,14 @@ func modeOf(info fs.FileInfo) fs.FileMode {
 }
 
 // Reader returns what [Pack] writes. The caller closes it.
-func Reader(fsys fs.FS, name string) io.ReadCloser {
+func Reader(fsys fs.FS, name string) io.ReadCloser { return reader(fsys, name, false) }
+
+// WholeReader is Reader for the result of a build, of which it leaves out nothing.
+func WholeReader(fsys fs.FS) io.ReadCloser { return reader(fsys, ".", true) }
+
+func reader(fsys fs.FS, name string, whole bool) io.ReadCloser {
 	r, w := io.Pipe()
-	go func() { w.CloseWithError(Pack(w, fsys, name)) }()
+	go func() { w.CloseWithError(pack(w, fsys, name, whole)) }()
 	return r
 }
 
@@ -127,15 +135,36 @@ func walk(from io.Reader, visit func(*tar.Header, io.Reader) error) error {
 	}
 }
 
-// List returns the names of the files that lie directly in a folder of an archive.
-func List(from io.Reader, dir string) (names []string, err error) {
-	err = walk(from, func(h *tar.Header, _ io.Reader) error {
-		if h.Typeflag != tar.TypeDir && path.Dir(h.Name) == path.Clean(dir) {
-			names = append(names, path.Base(h.Name))
+// Outline is what a folder of an archive holds. Its names are relative to that folder.
+type Outline struct {
+	Names []string          // of all files in and below it
+	Texts map[string]string // of some; one that is too large or no regular file is missing
+}
+
+// The limits of an outline's texts, in bytes.
+const (
+	maxText  = 1 << 20
+	maxTexts = 16 << 20
+)
+
+// ReadOutline lists a folder of an archive, with the texts of the files that are wanted.
+func ReadOutline(from io.Reader, dir string, wanted func(name string) bool) (Outline, error) {
+	o, room := Outline{Texts: make(map[string]string)}, int64(maxTexts)
+	prefix := strings.TrimPrefix(path.Clean(dir)+"/", "./")
+	err := walk(from, func(h *tar.Header, content io.Reader) error {
+		name, inside := strings.CutPrefix(h.Name, prefix)
+		if !inside || h.Typeflag == tar.TypeDir {
+			return nil
 		}
-		return nil
+		o.Names = append(o.Names, name)
+		if h.Typeflag != tar.TypeReg || h.Size > min(maxText, room) || !wanted(name) {
+			return nil
+		}
+		text, err := io.ReadAll(content)
+		o.Texts[name], room = string(text), room-h.Size
+		return err
 	})
-	return names, err
+	return o, err
 }
 
 // Unpack creates a folder from an archive. Its symbolic links may point anywhere, so read it through [os.Root].

@@ -27,8 +27,8 @@ func TestRoundTrip(t *testing.T) {
 	if entries, _ := os.ReadDir(dir); len(entries) != 3 || !bytes.Equal(first.Bytes(), second.Bytes()) {
 		t.Errorf("the copy has %v, or another archive", entries)
 	}
-	if names, err := List(&first, "lib"); !slices.Equal(names, []string{"ü.c"}) {
-		t.Errorf("lib has %v, %v", names, err)
+	if o, err := ReadOutline(&first, "lib", func(string) bool { return true }); !slices.Equal(o.Names, []string{"ü.c"}) || len(o.Texts) != 1 {
+		t.Errorf("lib has %v, %v", o, err)
 	}
 }
 

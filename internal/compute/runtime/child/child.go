@@ -39,14 +39,16 @@ type Function struct {
 
 // Sandbox is a script or module that the child itself serves over HTTP.
 type Sandbox struct {
-	File    string
-	Cache   string // folder for machine code
-	Socket  string // Unix socket to listen on; empty: only fill the cache
-	Node    string // URL for the guest's calls
-	Env     map[string]string
-	Memory  int64
-	Timeout time.Duration
-	CPUs    int
+	File              string
+	Cache             string // folder for machine code
+	Source, SourceDir string // a module may read the second folder, which is relative to the first; empty: none
+	Temp              string // folder behind a module's /tmp
+	Socket            string // Unix socket to listen on; empty: only fill the cache
+	Node              string // URL for the guest's calls
+	Env               map[string]string
+	Memory            int64
+	Timeout           time.Duration
+	CPUs              int
 }
 
 // Commands are programs that the child supervises.

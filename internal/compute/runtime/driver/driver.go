@@ -1,5 +1,5 @@
-// Package driver starts the guests of the runtime. Whatever its driver, a guest is a child process that serves HTTP
-// at a local address, and that reaches its node only through a private URL.
+// Package driver starts the guests of the runtime. Whatever its driver, a guest serves HTTP at a local address. All but
+// static sites are child processes, which reach their node only through a private URL.
 package driver
 
 import (
@@ -14,6 +14,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -30,6 +31,7 @@ const (
 	JS        = "js"
 	Process   = "process"
 	Container = "container"
+	Static    = "static" // every host has it
 )
 
 // maxConnections bounds the connections of a guest to its node.
@@ -37,15 +39,18 @@ const maxConnections = 4096
 
 // Program is what a driver runs.
 type Program struct {
-	Artifact io.Reader // nil for an image from a registry
-	Image    string
-	Command  []string
-	Sidecars []api.Sidecar
-	Env      map[string]string
-	Memory   int64
-	Timeout  time.Duration
-	CPUs     int
-	Grace    time.Duration // between SIGTERM and SIGKILL
+	Artifact  io.Reader // nil for an image from a registry
+	Source    io.Reader // a bundle, of which a wasm guest may read SourceDir; may be nil
+	SourceDir string
+	Image     string
+	Command   []string
+	Built     bool // a build command has made the artifact
+	Sidecars  []api.Sidecar
+	Env       map[string]string
+	Memory    int64
+	Timeout   time.Duration
+	CPUs      int
+	Grace     time.Duration // between SIGTERM and SIGKILL
 
 	Dir   string // an empty folder, which the caller removes in the end
 	Cache string // a folder that all guests with this artifact share
@@ -53,30 +58,60 @@ type Program struct {
 	Calls http.Handler // serves the guest's requests to its node
 }
 
-// Driver turns a program into the job of a child process, and sets the guest's address.
+// Driver starts a program, and sets the address and the runner of its guest.
 type Driver interface {
-	plan(ctx context.Context, p *Program, g *Guest) (child.Job, error)
+	start(ctx context.Context, p *Program, g *Guest) error
+}
+
+// inChild is a driver that turns a program into the job of a child process.
+type inChild func(ctx context.Context, p *Program, g *Guest) (child.Job, error)
+
+func (plan inChild) start(ctx context.Context, p *Program, g *Guest) error {
+	job, err := plan(ctx, p, g)
+	if err != nil {
+		return err
+	}
+	process, err := child.Start(job, p.Log)
+	if err == nil {
+		g.runner = process
+	}
+	return err
 }
 
 // Named returns a driver.
 func Named(name string) (Driver, error) {
 	switch name {
 	case Wasm, JS:
-		return sandbox{wasm: name == Wasm}, nil
+		return inChild(sandbox{wasm: name == Wasm}.plan), nil
 	case Process:
-		return process{}, nil
+		return inChild(process{}.plan), nil
 	case Container:
-		return container{}, nil
+		return inChild(container{}.plan), nil
+	case Static:
+		return static{}, nil
 	}
-	return nil, fmt.Errorf("there is no driver %.50q; use wasm, js, process or container", name)
+	return nil, fmt.Errorf("there is no driver %.50q; use wasm, js, static, process or container", name)
 }
 
 // Sandboxed reports whether a driver is fit for untrusted code.
-func Sandboxed(name string) bool { return name == Wasm || name == JS }
+func Sandboxed(name string) bool { return name == Wasm || name == JS || name == Static }
+
+// Offered reports whether a node that lists some drivers has one.
+func Offered(listed []string, name string) bool {
+	return slices.Contains(listed, name) || name == Static && len(listed) > 0
+}
+
+// runner is what serves a guest; [child.Process] documents the methods.
+type runner interface {
+	Done() <-chan struct{}
+	Wait() error
+	Memory() int64
+	Stop()
+}
 
 // Guest is a started program, which may not listen yet.
 type Guest struct {
-	*child.Process
+	runner
 	network, address string
 	cleanup          []func()
 }
@@ -84,11 +119,7 @@ type Guest struct {
 // Start starts a guest, which the caller must Stop. ctx bounds only the start.
 func Start(ctx context.Context, d Driver, p *Program) (*Guest, error) {
 	g := &Guest{}
-	job, err := d.plan(ctx, p, g)
-	if err == nil {
-		g.Process, err = child.Start(job, p.Log)
-	}
-	if err != nil {
+	if err := d.start(ctx, p, g); err != nil {
 		g.Stop()
 		return nil, err
 	}
@@ -102,8 +133,8 @@ func (g *Guest) Dial(ctx context.Context) (net.Conn, error) {
 
 // Stop ends the guest, and waits for that.
 func (g *Guest) Stop() {
-	if g.Process != nil {
-		g.Process.Stop()
+	if g.runner != nil {
+		g.runner.Stop()
 	}
 	for _, f := range g.cleanup {
 		f()

@@ -4,9 +4,17 @@ import (
 	"context"
 	"path/filepath"
 	"strconv"
+	"strings"
 
 	"github.com/erwik/erwik/internal/compute/runtime/bundle"
 	"github.com/erwik/erwik/internal/compute/runtime/child"
+)
+
+const (
+	// SearchPath is where a process finds the programs of its host.
+	SearchPath = "/usr/local/bin:/usr/bin:/bin"
+	// PythonPackages is the folder of an artifact in which Python finds what a build has installed.
+	PythonPackages = ".python"
 )
 
 // process runs commands in a copy of the built source, with the rights of the node's user.
@@ -22,7 +30,12 @@ func (process) plan(_ context.Context, p *Program, g *Guest) (job child.Job, err
 		return job, err
 	}
 	port, err := g.pickPort()
-	env := []string{"PATH=/usr/local/bin:/usr/bin:/bin", "HOME=" + home}
+	env := []string{"PATH=" + SearchPath, "HOME=" + home}
+	if p.Built {
+		python := filepath.Join(home, PythonPackages)
+		search := []string{filepath.Join(home, "node_modules", ".bin"), filepath.Join(python, "bin"), SearchPath}
+		env = append(env, "PATH="+strings.Join(search, ":"), "PYTHONPATH="+python, "PYTHONUNBUFFERED=1")
+	}
 	if p.CPUs > 0 {
 		env = append(env, "GOMAXPROCS="+strconv.Itoa(p.CPUs))
 	}

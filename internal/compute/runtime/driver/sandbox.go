@@ -3,8 +3,10 @@ package driver
 import (
 	"context"
 	"os"
+	"path"
 	"path/filepath"
 
+	"github.com/erwik/erwik/internal/compute/runtime/bundle"
 	"github.com/erwik/erwik/internal/compute/runtime/child"
 )
 
@@ -19,19 +21,40 @@ func (s sandbox) plan(_ context.Context, p *Program, g *Guest) (job child.Job, e
 	if err != nil {
 		return job, err
 	}
-	if box.Socket = filepath.Join(p.Dir, "socket"); len(box.Socket) > maxSocketPath {
-		dir, err := os.MkdirTemp("", "erwik-")
-		if err != nil {
+	if box.Socket, err = g.pickSocket(p.Dir); err != nil {
+		return job, err
+	}
+	if s.wasm {
+		if err := p.prepareFiles(box); err != nil {
 			return job, err
 		}
-		g.cleanup = append(g.cleanup, func() { os.RemoveAll(dir) })
-		box.Socket = filepath.Join(dir, "socket")
 	}
-	g.network, g.address = "unix", box.Socket
 	if box.Node, err = g.serveCalls("127.0.0.1", p.Calls); s.wasm {
 		return child.Job{Wasm: box}, err
 	}
 	return child.Job{JS: box}, err
+}
+
+// pickSocket gives the guest a Unix socket, in a folder unless the path of that is too long.
+func (g *Guest) pickSocket(dir string) (socket string, err error) {
+	if len(filepath.Join(dir, "socket")) > maxSocketPath {
+		if dir, err = os.MkdirTemp("", "erwik-"); err != nil {
+			return "", err
+		}
+		g.cleanup = append(g.cleanup, func() { os.RemoveAll(dir) })
+	}
+	g.network, g.address = "unix", filepath.Join(dir, "socket")
+	return g.address, nil
+}
+
+// prepareFiles makes the folders that a module sees.
+func (p *Program) prepareFiles(box *child.Sandbox) error {
+	box.Temp = filepath.Join(p.Dir, "tmp")
+	if err := os.Mkdir(box.Temp, 0o700); err != nil || p.Source == nil {
+		return err
+	}
+	box.Source, box.SourceDir = filepath.Join(p.Dir, "source"), path.Clean(p.SourceDir)
+	return bundle.Unpack(p.Source, box.Source)
 }
 
 func (p *Program) sandbox() (*child.Sandbox, error) {

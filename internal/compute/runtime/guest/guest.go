@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"net"
 	"net/http"
 	"net/url"
@@ -104,9 +105,14 @@ func serveJS(box *child.Sandbox, code []byte) error {
 const garbage = 24 << 20
 
 func serveWasm(box *child.Sandbox, code []byte) error {
+	source, err := openSource(box)
+	if err != nil {
+		return err
+	}
 	percent := debug.SetGCPercent(100) // the compiler has a large heap
 	module, err := wasm.Compile(code, box.Cache, wasm.Host{
 		Env: box.Env, Memory: box.Memory, Timeout: box.Timeout, Log: os.Stderr, Node: box.Node, Call: newNode(box.Node).call,
+		Source: source, Temp: box.Temp,
 	})
 	if err != nil {
 		return logged("the module does not load", err)
@@ -124,6 +130,23 @@ func serveWasm(box *child.Sandbox, code []byte) error {
 		return err
 	}
 	return module.Serve(listener)
+}
+
+// openSource returns the files of a module, or nil. No link leads out of them.
+func openSource(box *child.Sandbox) (fs.FS, error) {
+	if box.Source == "" {
+		return nil, nil
+	}
+	root, err := os.OpenRoot(box.Source)
+	if err != nil {
+		return nil, err
+	}
+	defer root.Close()
+	dir, err := root.OpenRoot(box.SourceDir)
+	if err != nil {
+		return nil, err
+	}
+	return dir.FS(), nil
 }
 
 // node sends a guest's calls to its node.

@@ -45,7 +45,7 @@ func (c cgi) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	var out output
 	config := withRequest(c.config, r, len(body)).WithStdin(bytes.NewReader(body)).WithStdout(&out).
-		WithFSConfig(wazero.NewFSConfig().WithFSMount(callFS{&c.host, r}, "/call"))
+		WithFSConfig(c.files.WithFSMount(callFS{&c.host, r}, "/call"))
 	watchdog := time.AfterFunc(c.host.Timeout+overtime, func() {
 		c.stuck <- fmt.Errorf("a call exceeded the timeout of %s", c.host.Timeout)
 	})

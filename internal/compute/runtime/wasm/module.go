@@ -1,6 +1,6 @@
 // Package wasm serves a WASI module over HTTP, with wazero. A module that was built with package pipe is a
-// long-lived server; any other is a CGI program. Neither has real files or sockets. An endless loop can freeze the whole
-// process, so the package belongs in a child that its parent watches.
+// long-lived server; any other is a CGI program. Neither has real sockets, nor other files than its source and /tmp.
+// An endless loop can freeze the whole process, so the package belongs in a child that its parent watches.
 package wasm
 
 import (
@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"net"
 	"net/http"
 	"net/url"
@@ -24,6 +25,7 @@ import (
 	"github.com/tetratelabs/wazero"
 	"github.com/tetratelabs/wazero/api"
 	"github.com/tetratelabs/wazero/experimental"
+	"github.com/tetratelabs/wazero/experimental/sysfs"
 	"github.com/tetratelabs/wazero/imports/wasi_snapshot_preview1"
 	"github.com/tetratelabs/wazero/sys"
 
@@ -44,6 +46,8 @@ type Host struct {
 	Memory  int64
 	Timeout time.Duration
 	Log     io.Writer
+	Source  fs.FS  // which the module may read; may be nil
+	Temp    string // folder behind /tmp; empty: none
 	Node    string // URL for the calls of a server
 	// Call sends a CGI program's request for /SERVICE/PATH on behalf of the one being served.
 	Call func(parent, r *http.Request) (*http.Response, error)
@@ -56,6 +60,7 @@ type Module struct {
 	runtime wazero.Runtime
 	code    wazero.CompiledModule
 	config  wazero.ModuleConfig
+	files   wazero.FSConfig
 }
 
 // Compile compiles a module, or loads its machine code from a cache folder.
@@ -76,10 +81,23 @@ func Compile(binary []byte, cacheDir string, host Host) (*Module, error) {
 	// By default, wazero's clock and random numbers are fake.
 	m.config = wazero.NewModuleConfig().WithName("").WithArgs("guest").WithStdout(host.Log).WithStderr(host.Log).
 		WithSysWalltime().WithSysNanotime().WithSysNanosleep().WithRandSource(rand.Reader).WithStartFunctions()
+	m.mount()
 	for name, value := range host.Env {
 		m.config = m.config.WithEnv(name, value)
 	}
 	return m, m.check(binary)
+}
+
+// mount gives the module its files. C starts in /. Go starts in /app, because it would look for /tmpl in /tmp.
+func (m *Module) mount() {
+	m.files = wazero.NewFSConfig()
+	if m.host.Source != nil {
+		m.files = m.files.WithFSMount(m.host.Source, "/").WithFSMount(m.host.Source, "/app")
+		m.config = m.config.WithEnv("PWD", "/app")
+	}
+	if m.host.Temp != "" {
+		m.files = m.files.(sysfs.FSConfig).WithSysFSMount(newTempFS(m.host.Temp, maxTemp, m.host.Log), "/tmp")
+	}
 }
 
 // check refuses a module that could never respond.
@@ -166,7 +184,7 @@ func (m *Module) startServer(listener net.Listener, ended chan<- error) error {
 		return err
 	}
 	etc := fstest.MapFS{"hosts": {Data: []byte("127.0.0.1 localhost\n")}} // for servers that listen on that name
-	config := m.config.WithFSConfig(wazero.NewFSConfig().WithFSMount(etc, "/etc")).WithStdin(stdin).
+	config := m.config.WithFSConfig(m.files.WithFSMount(etc, "/etc")).WithStdin(stdin).
 		WithEnv("PORT", strconv.Itoa(serverPort)).
 		WithEnv("ERWIK_PORTS", strconv.Itoa(nodePort)).
 		WithEnv("ERWIK_NODE", fmt.Sprintf("http://127.0.0.1:%d%s", nodePort, node.Path)).
