@@ -147,7 +147,7 @@ test-deps: ## install what the tests need (Debian, as root)
 	@[ -d $(PACKAGES)/nats/node_modules/nats ] || npm install --no-audit --no-fund --prefix $(PACKAGES)/nats nats@2.29.3
 	@# The apps that the tests deploy take their libraries from these folders, so that their builds need no registry.
 	@[ -d $(PACKAGES)/express/node_modules/express ] || { mkdir -p $(PACKAGES)/express && cp integration/testdata/runtime/express/package.json $(PACKAGES)/express && \
-	  npm install --no-audit --no-fund --prefix $(PACKAGES)/express --cache $(PACKAGES)/express/cache; }
+	  for verb in install ci; do npm $$verb --no-audit --no-fund --prefix $(PACKAGES)/express --cache $(PACKAGES)/express/cache || exit; done; }
 	@[ -d $(PACKAGES)/gin/vendor ] || { mkdir -p $(PACKAGES) && cp -r integration/testdata/runtime/gin $(PACKAGES) && cd $(PACKAGES)/gin && $(GO) mod tidy && $(GO) mod vendor; }
 	@# Exim is only unpacked: installing it would start a service, and replace the machine's mail server.
 	@exim=$(PACKAGES)/exim/usr/sbin/exim4; if [ ! -x $$exim ] || ldd $$exim | grep -q 'not found'; then \

@@ -108,6 +108,39 @@ func TestACME(t *testing.T) {
 	}
 }
 
+// TestACMEForServices: a service's name gets its own certificate, and one that fails harms no other.
+func TestACMEForServices(t *testing.T) {
+	t.Parallel()
+	w := newNetwork(t, "e1")
+	n := w.node("e1", "--acme", "--url", "https://wiki.test:8000", "--runtime", "js")
+	env, root, stopAuthority := w.pebble(t, "e1", 3600)
+	n.env = append(n.env, env...)
+	n.start().awaitReady()
+	out := n.mustOperate("run", sourceDir(t, "a.js", returning("the shop")), "--name", "shop", "--external",
+		"--host", "shop.test", "--host", "wiki.test", "--host", "late.test")
+	noError(t, holds(out, "wiki.test is a name of the node"))
+	await := func(host, want string) {
+		eventually(t, "HTTPS at "+host, func() error {
+			response, body, err := w.secureRequest("e1", root, "GET", "https://"+host+":8000/", "")
+			if err != nil {
+				return err
+			}
+			return errors.Join(holds(string(body), want), holds(response.TLS.PeerCertificates[0].DNSNames, "["+host+"]"))
+		})
+	}
+	await("shop.test", "the shop")
+	await("wiki.test", "<html")
+	stopAuthority()
+	if _, _, err := w.secureRequest("e1", root, "GET", "https://late.test:8000/", ""); err == nil {
+		t.Error("late.test has a certificate without an authority")
+	}
+	n.awaitOutput("late.test: there is no HTTPS certificate yet;", "doctor")
+	n.stop()
+	n.start()
+	await("wiki.test", "<html")
+	await("shop.test", "the shop")
+}
+
 func TestACMERenews(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, "e1")

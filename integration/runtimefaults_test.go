@@ -115,7 +115,12 @@ func TestRuntimeContainer(t *testing.T) {
 	n.wantCall("boxed/", 200, "PORT=8080")
 	n.awaitOutput("helper is up", "logs", "boxed")
 	image := strings.TrimSpace(e.must("docker", "images", "--format", "{{.Repository}}:{{.Tag}}", "erwik-build"))
-	n.mustOperate("run", "image:"+image, "--env", "ANY=2")
+	n.mustOperate("run", "image:"+image, "--env", "ANY=2", "--volume")
+	n.wantCall("erwik-build/", 200, "ANY=2")
+	n.wantCall("erwik-build/", 200, "DATA_DIR=/data")
+	if out := n.mustOperate("backup", filepath.Join(t.TempDir(), "backup")); strings.Contains(out, "lacks") {
+		t.Errorf("the container was not paused for its backup:\n%s", out)
+	}
 	n.wantCall("erwik-build/", 200, "ANY=2")
 	n.killWithGuests()
 	if left := e.must("docker", "ps", "--all", "--quiet"); left != "" {

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/netip"
 	"net/url"
+	"slices"
 	"strings"
 )
 
@@ -37,6 +38,13 @@ func dropOriginHeaders(h http.Header) {
 	for _, name := range []string{"Set-Cookie", "Clear-Site-Data", "Service-Worker-Allowed", "Access-Control-Allow-Credentials",
 		"Content-Security-Policy-Report-Only", "Strict-Transport-Security", "Alt-Svc", "Nel", "Report-To", "Reporting-Endpoints"} {
 		delete(h, name) // net/http has made the keys canonical
+	}
+}
+
+// dropWikiCookies keeps a service under a sibling name of the wiki from logging its visitors in or out there.
+func dropWikiCookies(h http.Header) {
+	if cookies := h["Set-Cookie"]; cookies != nil {
+		h["Set-Cookie"] = slices.DeleteFunc(cookies, func(c string) bool { return strings.HasPrefix(strings.TrimLeft(c, " \t="), "erwik_") })
 	}
 }
 

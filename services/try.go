@@ -38,6 +38,9 @@ func (g *gateway) deliver(r *http.Request, all []*Status, to call) (*http.Respon
 	if err == nil && to.shared && answer.StatusCode == http.StatusSwitchingProtocols { // it bypasses guardedWriter
 		dropOriginHeaders(answer.Header)
 	}
+	if err == nil {
+		dropWikiCookies(answer.Header)
+	}
 	return answer, err
 }
 

@@ -31,7 +31,7 @@ import (
 //	database/<n>     keys and values of the database, in order: length of the key, key,
 //	                 length of the value, value; lengths are varints
 //	chunks/<64 hex>  the chunks that these commits need and that this node has
-//	blobs/..., topics/...  see backupfiles.go
+//	blobs/..., topics/..., volumes/...  see backupfiles.go
 //	database/unread.<n>    empty; n more files than "about" says have turned out incomplete
 //
 // It does not depend on the files of Pebble. It leaves out everything that a start makes
@@ -161,7 +161,7 @@ func (s *Store) describe(ctx context.Context, about *description, supplement Sup
 	about.Restricted = new(datadir.IsRestricted(s.fs, s.cfg.Dir))
 	_, extended, _ := s.readFormat()
 	switch {
-	case extended:
+	case extended || len(extra.Volumes) > 0:
 		about.Format, about.Guarded = extendedBackup, s.isGuarded()
 	case s.isGuarded():
 		about.Format = guardedBackup

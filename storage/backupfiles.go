@@ -19,12 +19,15 @@ import (
 )
 
 // Blobs and kept messages are files that other packages manage, and verify when they read them. In a backup,
-// each is a run of entries: blobs/<64 hex>/<n>, or topics/<origin>/<file>/<n>.
+// each is a run of entries: blobs/<64 hex>/<n>,
+// topics/<origin>/<file>/<n>, or for the archive of a volume, volumes/<number>/<n>.
 const (
-	blobsName  = "blobs"
-	blobPart   = "blobs/"
-	topicsName = "topics"
-	topicPart  = "topics/"
+	blobsName   = "blobs"
+	blobPart    = "blobs/"
+	topicsName  = "topics"
+	topicPart   = "topics/"
+	volumesName = "volumes"
+	volumePart  = "volumes/"
 )
 
 func (s *Store) pinnedBlobs() string { return filepath.Join(s.cfg.Dir, blobsName, "pinned") }
@@ -45,6 +48,11 @@ func (s *Store) backupSupplement(ctx context.Context, out *archive.Writer, extra
 	for _, id := range slices.Sorted(slices.Values(extra.Blobs)) {
 		pinned, cached := filepath.Join(s.pinnedBlobs(), id), filepath.Join(s.cfg.Dir, blobsName, "cached", id)
 		if err := s.backupRun(ctx, out, blobPart+id, pinned, cached, pinned); err != nil { // its pin may change meanwhile
+			return err
+		}
+	}
+	for number, file := range extra.Volumes {
+		if err := s.backupRun(ctx, out, fmt.Sprint(volumePart, number), file); err != nil {
 			return err
 		}
 	}
@@ -93,6 +101,13 @@ func (r *restorer) takeMessages(entry string, part []byte) error {
 	}
 	dir, name := path.Split(path.Dir(entry))
 	return r.appendTo(filepath.Join(r.s.cfg.Dir, filepath.FromSlash(dir)), name, part)
+}
+
+func (r *restorer) takeVolume(entry string, part []byte) error {
+	if strings.Count(entry, "/") != 2 {
+		return fmt.Errorf("%w: entry %s", archive.ErrDamaged, entry)
+	}
+	return r.appendTo(filepath.Join(r.s.cfg.Dir, volumesName, ".restored"), path.Base(path.Dir(entry)), part)
 }
 
 func (r *restorer) appendTo(dir, name string, part []byte) error {

@@ -26,6 +26,8 @@ type Supplement struct {
 	// Messages are the files of kept messages, relative to the folder "topics", with slashes.
 	// One that has vanished has expired, and is left out.
 	Messages []string
+	// Volumes are the paths of archives, which a restore leaves in the folder "volumes/.restored".
+	Volumes []string
 }
 
 // SupplementFunc is called once the moment of a backup is fixed. Saves go on meanwhile.

@@ -173,6 +173,8 @@ func (r *restorer) take(name string, content []byte) error {
 		return r.takeBlob(name, content)
 	case strings.HasPrefix(name, topicPart):
 		return r.takeMessages(name, content)
+	case strings.HasPrefix(name, volumePart):
+		return r.takeVolume(name, content)
 	case name == datadir.KeyName, name == datadir.OperatorKeyName:
 		r.keys[name] = slices.Clone(content)
 		return nil
@@ -265,7 +267,7 @@ func (r *restorer) undo() error {
 
 // removeData removes everything that a restore makes but the files "format" and "lock".
 func (r *restorer) removeData() (err error) {
-	for _, name := range []string{databaseName, chunksName, blobsName, topicsName, datadir.KeyName, datadir.OperatorKeyName} {
+	for _, name := range []string{databaseName, chunksName, blobsName, topicsName, volumesName, datadir.KeyName, datadir.OperatorKeyName} {
 		err = errors.Join(err, r.s.fs.RemoveAll(filepath.Join(r.s.cfg.Dir, name)))
 	}
 	return err

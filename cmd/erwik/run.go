@@ -25,7 +25,7 @@ import (
 
 // deploymentCommands returns the commands about services that the mesh runs itself.
 func (a *app) deploymentCommands() []*cobra.Command {
-	return []*cobra.Command{a.runCommand(), a.psCommand(), a.logsCommand(), a.stopCommand(), a.rollbackCommand()}
+	return []*cobra.Command{a.runCommand(), a.psCommand(), a.logsCommand(), a.stopCommand(), a.rollbackCommand(), a.volumeCommand()}
 }
 
 func (a *app) runCommand() *cobra.Command {
@@ -136,6 +136,9 @@ func (a *app) followDeployment(ctx context.Context, client *apiclient.Client, pa
 			return a.printJSON(e)
 		default:
 			_, err := fmt.Fprintf(a.stdout, "%s %s is ready at %s/-/call/%[1]s/\n", e.Service, e.Version, strings.TrimSuffix(a.node, "/"))
+			if len(e.Hosts) > 0 {
+				fmt.Fprintf(a.stderr, "every node also serves it as %s\n", strings.Join(e.Hosts, ", "))
+			}
 			return err
 		}
 	}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/runtime"
+	"github.com/erwik/erwik/internal/operate/https"
 )
 
 // runOptions are the settings of erwik run, from its flags and its file.
@@ -39,6 +40,8 @@ func (o *runOptions) flags(f *pflag.FlagSet) {
 	f.IntVar(&o.Max, "max", o.Max, "most instances")
 	f.BoolVar(&o.PerNode, "per-node", false, "run one instance on every host")
 	f.BoolVar(&o.External, "external", false, "let callers from outside use it")
+	f.StringArrayVar(&o.Hosts, "host", nil, "domain name that leads to it at every node, with --external; repeatable")
+	f.BoolVar(&o.Volume, "volume", false, "give a process or container the lasting directory $DATA_DIR, on one host")
 	f.StringArrayVar(&o.env, "env", nil, "KEY=VALUE for its environment; repeatable")
 	f.StringVar(&o.Poll, "poll", o.Poll, "how often to look for a new commit; 0 = never")
 	f.StringVar(&o.Memory, "memory", o.Memory, "memory limit of an instance")
@@ -80,6 +83,7 @@ func (o *runOptions) resolve(f *pflag.FlagSet, source string) (api.ServiceSpec, 
 	if o.command != "" {
 		o.Command = shellCommand(o.command)
 	}
+	o.Hosts = api.Map(o.Hosts, https.ASCII)
 	if !f.Changed("max") {
 		o.Max = max(o.Max, o.Min)
 	}

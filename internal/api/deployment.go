@@ -18,7 +18,8 @@ type ServiceSpec struct {
 	Command  []string          `json:"command,omitempty"`
 	Sidecars []Sidecar         `json:"sidecars,omitempty"`
 	Env      map[string]string `json:"env,omitempty"`
-	Check    string            `json:"check,omitempty"` // a path that a healthy instance answers with 2xx
+	Volume   bool              `json:"volume,omitempty"` // it has a lasting directory, and runs only on the host of that
+	Check    string            `json:"check,omitempty"`  // a path that a healthy instance answers with 2xx
 
 	Memory      string `json:"memory"`
 	Timeout     string `json:"timeout"`
@@ -46,6 +47,7 @@ type ServiceSpec struct {
 	Account Party  `json:"account,omitempty"`
 
 	External  bool       `json:"external,omitempty"`
+	Hosts     []string   `json:"hosts,omitempty"` // domain names that lead to it, in ASCII and lower case
 	Stateful  bool       `json:"stateful,omitempty"`
 	Doc       string     `json:"doc,omitempty"`
 	Source    string     `json:"source,omitempty"`
@@ -70,12 +72,13 @@ type Sidecar struct {
 
 // DeployEvent is a line of the response to a deployment or rollback. The last one has Version or Error.
 type DeployEvent struct {
-	Progress string `json:"progress,omitempty"`
-	Service  string `json:"service,omitempty"`
-	Version  string `json:"version,omitempty"`
-	Error    string `json:"error,omitempty"`
-	Code     string `json:"code,omitempty"` // of some errors, as in a [Problem]
-	Next     string `json:"next,omitempty"`
+	Progress string   `json:"progress,omitempty"`
+	Service  string   `json:"service,omitempty"`
+	Version  string   `json:"version,omitempty"`
+	Hosts    []string `json:"hosts,omitempty"`
+	Error    string   `json:"error,omitempty"`
+	Code     string   `json:"code,omitempty"` // of some errors, as in a [Problem]
+	Next     string   `json:"next,omitempty"`
 }
 
 // Deployment is an item of GET deployments.
@@ -108,6 +111,21 @@ type DeployedInstance struct {
 	Load    int       `json:"load"`   // percent of the concurrency
 	Reason  string    `json:"reason"` // why it runs there, drains, or has failed
 	Since   time.Time `json:"since"`
+}
+
+// Volume is an item of GET volumes.
+type Volume struct {
+	Service string `json:"service"`
+	Node    string `json:"node"` // its name
+	NodeID  string `json:"node_id"`
+	// State is "used"; "kept" while the service is stopped or does without it; "away" while its host is unreachable;
+	// "missing" if that host has lost it; or "spare" for a directory that the service is not bound to.
+	State string `json:"state"`
+}
+
+// VolumeHost is the request of PUT volumes/{service}.
+type VolumeHost struct {
+	Node string `json:"node" jsonschema:"required"` // the name or ID of a host that has a copy
 }
 
 // LogLine is a line that a service or its host has written.

@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/erwik/erwik/internal/compute/runtime/build"
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
+	"github.com/erwik/erwik/internal/compute/runtime/placement"
 	"github.com/erwik/erwik/internal/state/blob"
 )
 
@@ -19,7 +21,11 @@ import (
 func (r *Runtime) buildAnywhere(ctx context.Context, v *version, report progress) error {
 	hosts := r.hosts()
 	var refusals []string
-	for _, p := range r.rank(hosts, v) {
+	ranked := r.rank(hosts, v)
+	if at := slices.IndexFunc(ranked, func(p placement.Host) bool { return v.mayRunOn(hosts[p.ID].id) }); at > 0 {
+		ranked[0], ranked[at] = ranked[at], ranked[0]
+	}
+	for _, p := range ranked {
 		h := hosts[p.ID]
 		if !driver.Offered(h.Drivers, v.Plan.Driver) {
 			continue
@@ -55,7 +61,7 @@ func (r *Runtime) buildAndTry(ctx context.Context, v version, report progress) (
 	}
 	log.note("trying %s on %s", v.ID, r.cfg.Store.Name())
 	trial := newInstance(r, &v, new(counters))
-	trial.log = log
+	trial.log, trial.onTrial = log, true
 	defer context.AfterFunc(ctx, func() { trial.end(context.Cause(ctx)) })()
 	if err := trial.run(trial.staysHealthy); err != nil {
 		// A process or container also depends on what its host has installed.

@@ -65,6 +65,8 @@ func (v *version) newSettings() (names []string) {
 	}{
 		{"--build", s.Build != ""},
 		{"a detected build or start", s.Build == "" && v.Plan.Extended()},
+		{"--host", len(s.Hosts) > 0},
+		{"--volume", s.Volume},
 		{"--grace", s.grace() != duration(api.DefaultGrace)},
 	} {
 		if setting.used {

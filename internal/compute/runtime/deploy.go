@@ -45,11 +45,14 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 			err = fmt.Errorf("%w\n  %s", err, hint)
 		}
 	}()
-	if err := v.check(); err != nil {
+	if err := cmp.Or(s.check(), v.Spec.checkFor(v.Plan)); err != nil {
 		return nil, err
 	}
 	if err := r.mayActivate(ctx, v, o.confirmed); err != nil {
 		return nil, err
+	}
+	for _, reason := range r.lostDomains(&s) {
+		report.printf("warning: %s", reason)
 	}
 	for _, earlier := range old.versions() {
 		v.Number = max(v.Number, earlier.Number+1)
@@ -58,8 +61,16 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 		}
 	}
 	v.ID = fmt.Sprintf("v%d-%s", v.Number, randomID(4))
+	if s.Volume {
+		v.Home = old.Home
+	}
 	if err := r.awaitRoom(ctx, v); err != nil {
 		return nil, err
+	}
+	if s.Volume && v.Home == nil {
+		if v.Home, err = r.chooseHome(v, report); err != nil {
+			return nil, err
+		}
 	}
 	if err := r.buildAnywhere(ctx, v, report); err != nil {
 		return nil, err
@@ -67,9 +78,17 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 	if err := r.activate(ctx, v); err != nil {
 		return nil, err
 	}
+	if s.Volume && old.Home == nil {
+		if _, err := r.ask(ctx, v.Home.Node, request{Op: opCreateVolume, Service: s.Name}, nil); err != nil {
+			return nil, fmt.Errorf("create the volume on %s: %w", v.Home.Name, err)
+		}
+	} else if !s.Volume && old.Home != nil {
+		report.printf("warning: without --volume, this version does not get the data on %s, which is kept", old.Home.Name)
+	}
 	v.Time = time.Now().UTC()
 	note := record.Note{Author: o.actor, Message: fmt.Sprintf("deployed %s of the service %s", v.ID, s.Name)}
-	return v, r.rollOut(ctx, old, deployment{Current: v, Previous: old.Current, Seen: v.Revision}, note, report)
+	next := deployment{Current: v, Previous: old.Current, Seen: v.Revision, Home: cmp.Or(v.Home, old.Home)}
+	return v, r.rollOut(ctx, old, next, note, report)
 }
 
 // awaitRoom allows for a host that has just joined, and for a service that was just stopped.
@@ -104,6 +123,7 @@ func (r *Runtime) rollOut(ctx context.Context, old, next deployment, note record
 		switch {
 		case err != nil:
 			note.Message = fmt.Sprintf("took back %s of the service %s, which no host could start", v.ID, v.Spec.Name)
+			old.Home = next.Home
 			return errors.Join(err, r.replace(v.Spec.Name, next, old, note))
 		case done:
 			task.Sleep(ctx, reconcileEvery) // until the gateways have read the same facts
@@ -132,6 +152,9 @@ func (o *rollout) observe(hosts hostViews) (done bool, err error) {
 		if p.Running && !o.healthy[id] {
 			o.healthy[id] = true
 			o.report.printf("healthy on %s", h.name)
+		}
+		if !o.v.mayRunOn(h.id) && !p.Outdated {
+			continue
 		}
 		if p.Obstacle != "" {
 			o.failed[id] = h.name + ": " + p.Obstacle

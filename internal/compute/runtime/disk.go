@@ -19,7 +19,9 @@ const spareModules = 4
 
 var errDiskFull = errors.New("the node's disk is nearly full")
 
-func (r *Runtime) workRoot() string { return filepath.Join(r.cfg.DataDir, "runtime", "work") }
+func workRoot(dataDir string) string { return filepath.Join(dataDir, "runtime", "work") }
+
+func (r *Runtime) workRoot() string { return workRoot(r.cfg.DataDir) }
 
 func (r *Runtime) codeCache(artifact blob.ID) string {
 	return filepath.Join(r.cfg.CacheDir, "code", string(artifact))

@@ -69,7 +69,8 @@ type hostFact struct {
 	Offer
 	Platform string `json:"platform"`
 	// DiskFull means that the host starts nothing, and may not hear of new versions. Older releases ignore it.
-	DiskFull bool `json:"disk_full,omitempty"`
+	DiskFull bool     `json:"disk_full,omitempty"`
+	Volumes  []string `json:"volumes,omitempty"` // the services that have a directory there
 }
 
 // The states of an instance.
@@ -131,6 +132,8 @@ func (h *hostView) misfit(v *version) string {
 		used += cost
 	}
 	switch {
+	case !v.mayRunOn(h.id):
+		return "the volume is on " + v.Home.Name
 	case !driver.Offered(h.Drivers, v.Plan.Driver):
 		return "its --runtime lacks the " + v.Plan.Driver + " driver"
 	case v.Platform != "" && v.Platform != h.Platform:
@@ -162,12 +165,15 @@ func (h *hostView) place(v *version) placement.Host {
 
 // obstacles says why no further host takes a version.
 func (hosts hostViews) obstacles(v *version) string {
+	if v.Home != nil && hosts[v.Home.Node.String()] == nil {
+		return fmt.Sprintf("its volume is on %s (%s), which is away or hosts no services", v.Home.Name, v.Home.Node.Short())
+	}
 	if len(hosts) == 0 {
 		return "no reachable node hosts services; start one with: erwik serve --runtime " + v.Plan.Driver
 	}
 	var all []string
 	for _, h := range hosts {
-		if obstacle := h.place(v).Obstacle; obstacle != "" {
+		if obstacle := h.place(v).Obstacle; obstacle != "" && v.mayRunOn(h.id) {
 			all = append(all, h.name+": "+obstacle)
 		}
 	}

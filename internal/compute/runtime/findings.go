@@ -15,14 +15,15 @@ func (r *Runtime) Findings() (all []api.Finding) {
 	if err != nil {
 		return []api.Finding{{Level: api.LevelAct, About: "services", Text: err.Error(), Do: "check the disk"}}
 	}
-	if len(deployments) == 0 {
-		return nil
-	}
 	hosts := r.hosts()
+	all = r.volumeFindings(hosts)
 	for _, name := range slices.Sorted(maps.Keys(deployments)) {
 		all = append(all, deployments[name].findings(hosts)...)
+		for _, reason := range r.lostDomains(&deployments[name].Current.Spec) {
+			all = append(all, api.Finding{Level: api.LevelAct, About: "service " + name, Text: reason, Do: "deploy it with another --host"})
+		}
 	}
-	if len(all) == 0 {
+	if len(all) == 0 && len(deployments) > 0 {
 		text := words.Count(len(deployments), "deployed service") + ", with room on the hosts"
 		all = append(all, api.Finding{Level: api.LevelOK, About: "services", Text: text})
 	}
@@ -38,6 +39,9 @@ func (d deployment) findings(hosts hostViews) (all []api.Finding) {
 	instances, shortage := hosts.sample(name).instances, hosts.shortage(v)
 	onDemand := v.Spec.Min == 0 && !v.Spec.PerNode
 	switch {
+	case v.Home != nil && hosts[v.Home.Node.String()] == nil:
+		add(api.LevelAct, "it is down: "+hosts.obstacles(v), fmt.Sprintf(
+			"start %s,  or restore its backup on another host, and run  erwik volume rebind %s NODE", v.Home.Name, name))
 	case instances == 0 && hosts.able(v) == 0:
 		add(api.LevelAct, "it runs nowhere: "+hosts.obstacles(v), fmt.Sprintf(
 			"start a node with  --runtime %s,  or read  erwik logs %s.  If it is not needed:  erwik stop %[2]s", v.Plan.Driver, name))

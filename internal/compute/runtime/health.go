@@ -127,6 +127,10 @@ func (i *instance) watchHealth() error {
 		ctx, cancel := context.WithTimeout(i.ctx, suspectTime)
 		err := i.check(ctx)
 		cancel()
+		if err != nil && i.pauses.since(passed) { // a backup has held it
+			passed = time.Now()
+			continue
+		}
 		if err == errNoResponse && i.traffic.respondedSince(passed) { // the check is only queued behind calls
 			err = nil
 		}

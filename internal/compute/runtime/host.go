@@ -9,6 +9,7 @@ import (
 
 	"github.com/erwik/erwik/internal/compute/runtime/placement"
 	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/storage"
 )
 
 // host admits, retires and shares the instances of this node.
@@ -24,11 +25,14 @@ type host struct {
 // hosted is a service on this node.
 type hosted struct {
 	name      string
+	node      storage.NodeID
 	planner   placement.Planner
 	instances []*instance
 	shared    []instanceFact
 	prepared  string // the ID of the version whose artifact was fetched in advance
 	counters  counters
+	// displacedBy is the ID of a version for which another has given up the volume, until it is healthy.
+	displacedBy string
 
 	failure instanceFact // the last one
 	crashes int          // in a row
@@ -88,7 +92,7 @@ func (h *host) leave() (idle bool) {
 
 func (h *host) service(name string) *hosted {
 	if h.services[name] == nil {
-		h.services[name] = &hosted{name: name}
+		h.services[name] = &hosted{name: name, node: h.r.self}
 	}
 	return h.services[name]
 }
@@ -103,6 +107,9 @@ func (h *host) view() *hostView {
 }
 
 func (h *host) place(s *hosted, v *version, hosts hostViews) {
+	if !v.mayRunOn(h.r.self) {
+		s.yieldVolume(v)
+	}
 	switch d := s.planner.Decide(time.Now(), v.Spec.placement(), h.r.rank(hosts, v), h.r.self.String()); d.Action {
 	case placement.Start:
 		h.start(s, v, d.Reason)
@@ -128,6 +135,9 @@ func (h *host) start(s *hosted, v *version, reason string) *instance {
 		reason = "restarted after a failure: " + s.failure.Reason
 	}
 	i := newInstance(h.r, v, &s.counters)
+	if v.Spec.Volume {
+		i.after = s.yieldVolume(v)
+	}
 	i.enter(starting, reason)
 	if !h.r.tasks.Go(func(context.Context) { h.keep(s, i) }) {
 		return nil
@@ -140,14 +150,21 @@ func (h *host) start(s *hosted, v *version, reason string) *instance {
 // retire drains all instances except those of one version.
 func (s *hosted) retire(except, reason string) {
 	for _, i := range s.instances {
-		if i.live() && i.Version != except {
-			if i.State == starting {
-				i.end(errRetired)
-			}
-			i.enter(draining, reason)
-			close(i.retired)
+		if i.Version != except {
+			i.retire(reason)
 		}
 	}
+}
+
+func (i *instance) retire(reason string) {
+	if !i.live() {
+		return
+	}
+	if i.State == starting {
+		i.end(errRetired)
+	}
+	i.enter(draining, reason)
+	close(i.retired)
 }
 
 func (h *host) publish(s *hosted) {
@@ -182,6 +199,7 @@ func (h *host) keep(s *hosted, i *instance) {
 			defer h.mu.Unlock()
 			if i.State == starting {
 				i.enter(running, i.Reason)
+				s.displacedBy = ""
 				h.publish(s)
 			}
 		})
@@ -198,6 +216,9 @@ func (h *host) keep(s *hosted, i *instance) {
 		pause := task.Backoff{First: minBackoff, Max: maxBackoff}.After(s.crashes)
 		s.failure, s.retry = i.instanceFact, time.Now().Add(pause)
 		s.counters.failures.Add(1)
+		if s.displacedBy == i.Version {
+			h.r.background("take back "+s.name+" "+i.Version, func() error { return h.takeBack(s, i.v, err) })
+		}
 		h.r.cfg.Logger.Warn("instance failed", "service", s.name, "version", i.Version, "err", err)
 	}
 	h.publish(s)

@@ -33,6 +33,10 @@ type instance struct {
 	guest   *driver.Guest
 	client  *upstream.Transport
 
+	onTrial bool
+	after   []*instance // they must be gone before it gets the volume
+	pauses  pauses
+
 	ctx     context.Context
 	end     context.CancelCauseFunc
 	ready   chan struct{} // closed when it is in the registry
@@ -127,7 +131,10 @@ func (i *instance) run(use func() error) (err error) {
 	}
 	return i.r.withProgram(i.ctx, i.v, func(p *driver.Program) (err error) {
 		p.Log, p.Calls = i.log, i.hostCalls()
-		if i.guest, err = driver.Start(i.ctx, d, p); err != nil {
+		if err := i.mountVolume(p); err != nil {
+			return err
+		}
+		if err := i.startGuest(d, p); err != nil {
 			return err
 		}
 		i.client = upstream.New(&http.Transport{
@@ -137,7 +144,7 @@ func (i *instance) run(use func() error) (err error) {
 		defer i.client.CloseIdleConnections()
 		var watching sync.WaitGroup
 		defer watching.Wait()
-		defer i.guest.Stop()
+		defer i.stopGuest()
 		healthy := make(chan struct{})
 		watching.Go(func() { i.end(i.watchProcess(healthy)) })
 		if err = i.awaitHealth(); err == nil {
@@ -168,6 +175,13 @@ func (i *instance) serve(registered func()) error {
 		return err
 	}
 	i.mark("quarantined", "it is draining")
+	if i.v.Spec.Volume { // its successor waits, and so do the calls that it refuses
+		ctx, cancel := context.WithTimeout(i.ctx, i.v.Spec.grace())
+		defer cancel()
+		for !i.traffic.closeIfIdle() && task.Sleep(ctx, 20*time.Millisecond) {
+		}
+		return errRetired
+	}
 	for begun := time.Now(); task.Sleep(i.ctx, reconcileEvery) && time.Since(begun) < drainTime; {
 		if time.Since(begun) > lingerTime && !registry.InTransaction(entry.Service, i.ID) && i.traffic.closeIfIdle() {
 			break

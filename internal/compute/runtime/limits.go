@@ -9,6 +9,7 @@ const (
 	maxDeployments = 256
 	maxSpec        = 64 << 10 // bytes of JSON
 	maxDescription = 10 << 10 // of these, for doc, source and endpoints
+	maxDomains     = 16       // of one service
 	maxSidecars    = 8
 	maxLabels      = 4 << 10 // bytes of all labels of a host
 	maxInstances   = 16      // of one service on one host, with the draining ones
@@ -52,7 +53,6 @@ const (
 	// A draining instance stays for lingerTime, for the gateways that have not heard of it, and at most for drainTime.
 	lingerTime = 2 * time.Second
 	drainTime  = 15 * time.Minute
-	maxGrace   = 5 * time.Minute
 	// The pause after a failure doubles from minBackoff to maxBackoff. An instance that lives that long resets it.
 	minBackoff = 500 * time.Millisecond
 	maxBackoff = time.Minute

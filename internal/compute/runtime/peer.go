@@ -20,11 +20,13 @@ const Stream = "erwik-runtime"
 
 // The operations.
 const (
-	opBuild = "build" // build a version, and start it on trial
-	opWake  = "wake"  // name a healthy instance, after starting one if necessary
-	opLogs  = "logs"
-	opBorn  = "born" // say whether a release with [Capability] has created the node
-	opEnd   = "end"  // end the instances of a stopped service
+	opBuild        = "build" // build a version, and start it on trial
+	opWake         = "wake"  // name a healthy instance, after starting one if necessary
+	opCreateVolume = "create-volume"
+	opRemoveVolume = "remove-volume" // once its service does not use it there
+	opLogs         = "logs"
+	opBorn         = "born" // say whether a release with [Capability] has created the node
+	opEnd          = "end"  // end the instances of a stopped service
 )
 
 const (
@@ -129,6 +131,10 @@ func (r *Runtime) answer(ctx context.Context, q request, report progress) (reply
 	case q.Op == opWake:
 		id, err := r.host.wake(ctx, q.Service)
 		return reply{Instance: id}, err
+	case q.Op == opCreateVolume && validService(q.Service):
+		return reply{}, cmp.Or(r.volumes.Create(q.Service), r.shareOffer(ctx))
+	case q.Op == opRemoveVolume && validService(q.Service):
+		return reply{}, cmp.Or(r.host.removeVolume(ctx, q.Service), r.shareOffer(ctx))
 	case q.Op == opBorn:
 		born, err := r.bornCapable()
 		return reply{Found: born}, err

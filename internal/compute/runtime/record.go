@@ -22,6 +22,8 @@ type deployment struct {
 	// Seen is the commit that was deployed last. Polling ignores it, so that a rollback lasts until the next commit.
 	Seen    string `json:"seen,omitempty"`
 	Failure string `json:"failure,omitempty"` // of the last poll
+	// Home holds the service's volume. It outlasts a stop, and versions without a volume.
+	Home *home `json:"home,omitempty"`
 }
 
 // version is an artifact with its settings. It never changes once it is recorded.
@@ -34,6 +36,7 @@ type version struct {
 	Path     string         `json:"path,omitempty"` // of an upload, on the machine that it came from
 	Revision string         `json:"revision,omitempty"`
 	Source   blob.ID        `json:"source,omitempty"`
+	Home     *home          `json:"home,omitempty"` // the only host of a version with a volume
 	Plan     build.Plan     `json:"plan"`
 	product
 }
@@ -61,7 +64,12 @@ func (v *version) blobs() []blob.ID {
 }
 
 // check guards against the versions of other releases.
-func (v *version) check() error { return cmp.Or(v.Spec.check(), v.Spec.checkFor(v.Plan)) }
+func (v *version) check() error {
+	if v.Spec.Volume && v.Home == nil {
+		return errors.New("the version has a volume, but no host")
+	}
+	return cmp.Or(v.Spec.check(), v.Spec.checkFor(v.Plan))
+}
 
 func usable(r record.Record[deployment]) bool {
 	v := r.Value.Current
@@ -87,6 +95,15 @@ func (r *Runtime) deployment(service string) (deployment, error) {
 	return record.Value, err
 }
 
+// recordOf returns the deployment of a service, which has no versions unless the service is deployed.
+func (r *Runtime) recordOf(service string) (deployment, error) {
+	record, err := r.table.Get(service)
+	if err == nil && !usable(record) {
+		return deployment{Home: record.Value.Home}, nil
+	}
+	return record.Value, err
+}
+
 func errNotDeployed(service string) error {
 	return &route.Error{
 		Status: http.StatusNotFound, Code: "no_deployment", Detail: fmt.Sprintf("no service %.70q is deployed", service),
@@ -96,7 +113,7 @@ func errNotDeployed(service string) error {
 
 var errOvertaken = errors.New("the service was deployed again or stopped in the meantime")
 
-// replace writes next if the service still has the version of old. The zero deployment is a stopped service.
+// replace writes next if the service still has the version of old. One without versions is a stopped service.
 // The audit log shows a note that has a message.
 func (r *Runtime) replace(service string, old, next deployment, note record.Note) error {
 	r.recording.Lock()
@@ -104,9 +121,9 @@ func (r *Runtime) replace(service string, old, next deployment, note record.Note
 	now, err := r.table.Get(service)
 	switch {
 	case err != nil:
-	case usable(now) && now.Value.id() != old.id(), !usable(now) && old.Current != nil:
+	case usable(now) && now.Value.id() != old.id(), !usable(now) && old.Current != nil, !sameHome(now.Value.Home, old.Home):
 		err = errOvertaken
-	case next.Current == nil:
+	case next.Current == nil && next.Home == nil:
 		err = r.table.DeleteNoted(r.ctx, service, note)
 	default:
 		err = r.table.PutNoted(r.ctx, service, next, note)

@@ -19,7 +19,7 @@ import (
 func (r *Runtime) Routes() []route.Route {
 	const all, one = route.V1 + "deployments", route.V1 + "deployments/{service}"
 	events := route.Media(eventsType)
-	return []route.Route{{
+	return append(r.volumeRoutes(), []route.Route{{
 		Method: http.MethodGet, Path: all, Summary: "Lists deployed services, with their versions and instances.",
 		Permission: route.Read, Handler: route.Returns(r.list),
 		Query: []route.Param{route.String("stopped", "true adds stopped services whose instances are still draining.")},
@@ -50,7 +50,7 @@ func (r *Runtime) Routes() []route.Route {
 		Permission: route.Operate, Handler: route.Returns(r.gather),
 	}, {
 		Method: http.MethodPost, Path: "/-/services/{service}/approve", Permission: route.Admin, Handler: route.HTML(r.approve),
-	}}
+	}}...)
 }
 
 const eventsType = "application/x-ndjson"
@@ -66,7 +66,7 @@ func (r *Runtime) stream(c route.Call, change func(context.Context, progress) (*
 	if v, err := change(c.Context(), func(line string) { send(api.DeployEvent{Progress: line}) }); err != nil {
 		send(failureEvent(err))
 	} else {
-		send(api.DeployEvent{Service: v.Spec.Name, Version: v.ID})
+		send(api.DeployEvent{Service: v.Spec.Name, Version: v.ID, Hosts: v.Spec.Hosts})
 	}
 	return nil
 }
@@ -88,7 +88,7 @@ func (r *Runtime) post(c route.Call) error {
 		return err
 	}
 	all, err := r.deployments()
-	if err := cmp.Or(err, s.check()); err != nil {
+	if err := cmp.Or(err, s.check(), domainsOf(all).refuseTaken(&s)); err != nil {
 		return err
 	}
 	if s.Account, err = r.cfg.Owner(c.Principal(), s.Owner, s.Price); err != nil {
@@ -115,8 +115,12 @@ func (r *Runtime) post(c route.Call) error {
 			return err
 		}
 	}
+	old, err := r.recordOf(s.Name)
+	if err != nil {
+		return err
+	}
 	return r.stream(c, func(ctx context.Context, report progress) (*version, error) {
-		return r.deploy(ctx, all[s.Name], o, report)
+		return r.deploy(ctx, old, o, report)
 	})
 }
 
@@ -131,7 +135,7 @@ func (r *Runtime) rollback(c route.Call) error {
 	action := fmt.Sprintf("rolled the service %s back to %s", d.Current.Spec.Name, d.Previous.ID)
 	note := record.Note{Author: c.Principal().Actor(), Message: action}
 	return r.stream(c, func(ctx context.Context, report progress) (*version, error) {
-		return d.Previous, r.rollOut(ctx, d, deployment{Current: d.Previous, Previous: d.Current, Seen: d.Seen}, note, report)
+		return d.Previous, r.rollOut(ctx, d, deployment{Current: d.Previous, Previous: d.Current, Seen: d.Seen, Home: d.Home}, note, report)
 	})
 }
 

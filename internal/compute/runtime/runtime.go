@@ -21,6 +21,7 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/compute/runtime/volume"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/blob"
@@ -32,9 +33,10 @@ import (
 // Config connects a runtime to its node.
 type Config struct {
 	Offer
-	DataDir  string // absolute; builds cannot read it
-	CacheDir string // absolute; nodes of one operator may share it
-	Listen   string // the IP address on which instances get their ports
+	DataDir  string   // absolute; builds cannot read it
+	CacheDir string   // absolute; nodes of one operator may share it
+	Listen   string   // the IP address on which instances get their ports
+	OwnNames []string // under which the node shows the wiki, in ASCII and lower case
 
 	Store        *storage.Store
 	Capabilities Capabilities
@@ -73,14 +75,16 @@ type Registry interface {
 
 // Runtime is the runtime of one node.
 type Runtime struct {
-	cfg   Config
-	self  storage.NodeID
-	table *record.Table[deployment]
-	facts *fact.Table[hostEntry]
-	host  *host
-	logs  logs
-	loads loadHistory
-	flows atomic.Pointer[[]api.Flow]
+	cfg     Config
+	self    storage.NodeID
+	table   *record.Table[deployment]
+	facts   *fact.Table[hostEntry]
+	host    *host
+	volumes volume.Folder
+	logs    logs
+	loads   loadHistory
+	flows   atomic.Pointer[[]api.Flow]
+	domains atomic.Pointer[domains]
 
 	tasks *task.Group
 	ctx   context.Context // of tasks
@@ -88,10 +92,12 @@ type Runtime struct {
 	building  chan struct{} // one build at a time
 	recording sync.Mutex    // held from reading a deployment to writing it
 	reserving sync.Mutex
+	offering  sync.Mutex
 	waking    singleflight.Group
 
 	mu      sync.Mutex
-	claimed map[string]bool // the jobs that are running
+	claimed map[string]bool       // the jobs that are running
+	uses    map[string]*volumeUse // by service
 }
 
 var errClosed = errors.New("the node is shutting down")
@@ -101,6 +107,10 @@ func Open(cfg Config) (*Runtime, error) {
 	r := &Runtime{cfg: cfg, self: cfg.Store.Node(), building: make(chan struct{}, 1), claimed: make(map[string]bool)}
 	if err := os.RemoveAll(r.workRoot()); err != nil {
 		cfg.Logger.Warn("remove the folders of earlier guests", "err", err)
+	}
+	r.volumes, r.uses = volume.In(cfg.DataDir), make(map[string]*volumeUse)
+	if err := r.volumes.FinishRestore(); err != nil {
+		cfg.Logger.Error("finish the restore", "err", err)
 	}
 	r.tasks = task.NewGroup(context.Background())
 	r.ctx = r.tasks.Context()
@@ -212,6 +222,7 @@ func (r *Runtime) reserve() (map[string]deployment, error) {
 		}
 	}
 	r.cfg.Registry.Reserve(names, r.wake)
+	r.domains.Store(new(domainsOf(all)))
 	flows := flowsOf(all)
 	r.flows.Store(&flows)
 	r.cfg.Messaging.SetFlows(flows)

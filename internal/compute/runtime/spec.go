@@ -12,6 +12,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/runtime/build"
+	"github.com/erwik/erwik/internal/compute/runtime/child"
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
 	"github.com/erwik/erwik/internal/compute/runtime/placement"
 	"github.com/erwik/erwik/internal/lib/words"
@@ -27,6 +28,8 @@ var (
 	validImage    = regexp.MustCompile(`^\w[\w.:/@-]*$`)
 )
 
+func validService(name string) bool { return len(name) <= 63 && validName.MatchString(name) }
+
 // CheckSpec returns an error that names the first invalid setting.
 func CheckSpec(s api.ServiceSpec) error { return (*spec)(&s).check() }
 
@@ -41,7 +44,7 @@ func (s *spec) check() error {
 		ok    bool
 		want  string
 	}{
-		{"name", len(s.Name) <= 63 && validName.MatchString(s.Name), "up to 63 of a-z, 0-9 and inner dashes"},
+		{"name", validService(s.Name), "up to 63 of a-z, 0-9 and inner dashes"},
 		{"driver", badDriver == nil, "wasm, js, static, process or container"},
 		{"min", s.Min >= 0, "0 or more"},
 		{"max", s.Max >= max(1, s.Min) && s.Max <= 1000, "1 to 1000, and at least min"},
@@ -53,7 +56,7 @@ func (s *spec) check() error {
 		{"cpus", s.CPUs >= 0 && s.CPUs <= 1024, "1 to 1024, or 0 for all"},
 		{"memory", s.memory() >= 1<<20 && s.memory() <= 1<<40, "a size such as 128MiB, from 1MiB to 1024GiB"},
 		{"timeout", between(s.Timeout, 10*time.Millisecond, drainTime), "a time such as 30s, from 10ms to 15m"},
-		{"grace", s.grace() >= 0 && s.grace() <= maxGrace, "a time such as 10s, up to 5m"},
+		{"grace", s.grace() >= 0 && s.grace() <= child.MaxGrace, "a time such as 10s, up to 5m"},
 		{"cooldown", between(s.Cooldown, time.Second, 24*time.Hour), "a time such as 1m, from 1s to 24h"},
 		{"poll", duration(s.Poll) == 0 || duration(s.Poll) >= 100*time.Millisecond, "a time such as 1m, from 100ms, or 0 for never"},
 		{"check", s.Check == "" || badCheck == nil && s.Check[0] == '/', "a path such as /health"},
@@ -74,7 +77,7 @@ func (s *spec) check() error {
 			return route.BadRequest("env", "erwik sets %s itself", name)
 		}
 	}
-	return s.checkMessaging()
+	return cmp.Or(s.checkDomains(), s.checkVolume(), s.checkMessaging())
 }
 
 // checkFor refuses settings that the driver would ignore or misread.
@@ -85,6 +88,9 @@ func (s *spec) checkFor(plan build.Plan) error {
 	}
 	if driver.Sandboxed(plan.Driver) && len(s.Command)+len(s.Sidecars) > 0 {
 		return errors.New("a command or sidecar needs --driver process or container")
+	}
+	if driver.Sandboxed(plan.Driver) && s.Volume {
+		return errors.New("--volume needs --driver process or container")
 	}
 	if plan.Driver == driver.Process && plan.Language == "" && plan.Start == "" && len(s.Command) == 0 {
 		return errors.New("the source has nothing to compile; say how to start it with --command")

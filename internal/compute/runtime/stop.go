@@ -25,7 +25,7 @@ func (r *Runtime) stop(c route.Call) error {
 	d, err := r.deployment(service)
 	if err == nil {
 		note := record.Note{Author: c.Principal().Actor(), Message: "stopped the service " + service}
-		err = r.replace(service, d, deployment{}, note)
+		err = r.replace(service, d, deployment{Home: d.Home}, note)
 	} else if now && d.Current == nil && len(r.hosts().instancesOf(service)) > 0 { // it is draining
 		err = nil
 	}

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -54,15 +55,38 @@ func Hosts(urls []string) (hosts []string, err error) {
 	return slices.Compact(hosts), nil
 }
 
+// ASCII returns a domain name as clients send it. It changes only the case of an invalid one.
+func ASCII(name string) string {
+	if ascii, err := idna.Lookup.ToASCII(strings.TrimSuffix(name, ".")); err == nil {
+		return ascii
+	}
+	return strings.ToLower(name)
+}
+
 // FromACME returns a keeper that orders one certificate for all hosts, and renews it after two thirds of
 // its lifetime. It keeps the account and the certificate below dir, and replaces them if they are damaged.
 func FromACME(cfg ACME, hosts []string, dir string) *Keeper {
+	return newAccount(cfg, dir).keeper(hosts, certificateFile)
+}
+
+// account is one at an authority.
+type account struct {
+	ACME
+	dir      string
+	creating sync.Mutex // its key
+}
+
+func newAccount(cfg ACME, dir string) *account {
 	cfg.Directory = cmp.Or(cfg.Directory, acme.LetsEncryptURL)
 	sum := sha256.Sum256([]byte(cfg.Directory)) // so that a staging certificate is never used in production
+	return &account{ACME: cfg, dir: filepath.Join(dir, hex.EncodeToString(sum[:8]))}
+}
+
+// keeper returns that of a certificate for hosts, which it stores in a file of the account's folder.
+func (a *account) keeper(hosts []string, file string) *Keeper {
 	k := &Keeper{}
-	a := &authority{ACME: cfg, hosts: hosts, dir: filepath.Join(dir, hex.EncodeToString(sum[:8])), challenge: &k.challenge}
-	k.source = a
-	stored := filepath.Join(a.dir, certificateFile)
+	k.source = &authority{account: a, hosts: hosts, file: file, challenge: &k.challenge}
+	stored := filepath.Join(a.dir, file)
 	if cert, err := (files{stored, stored}).load(); err == nil {
 		k.current.Store(cert)
 	}
@@ -71,9 +95,9 @@ func FromACME(cfg ACME, hosts []string, dir string) *Keeper {
 
 // authority is a source on the acme package. Its wrapper autocert hides why a validation failed, and cannot be stopped.
 type authority struct {
-	ACME
+	*account
 	hosts     []string
-	dir       string
+	file      string
 	challenge *atomic.Pointer[tls.Certificate]
 	retry     time.Duration // the last pause after a failure
 }

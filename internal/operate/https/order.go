@@ -50,7 +50,7 @@ func (a *authority) order(ctx context.Context) (*tls.Certificate, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &cert, a.store(certificateFile, bundle)
+	return &cert, a.store(a.file, bundle)
 }
 
 func (a *authority) register(ctx context.Context) (*acme.Client, error) {
@@ -68,7 +68,9 @@ func (a *authority) register(ctx context.Context) (*acme.Client, error) {
 	return client, nil
 }
 
-func (a *authority) accountKey() (*ecdsa.PrivateKey, error) {
+func (a *account) accountKey() (*ecdsa.PrivateKey, error) {
+	a.creating.Lock()
+	defer a.creating.Unlock()
 	text, err := readPEM(filepath.Join(a.dir, accountFile))
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return nil, err
@@ -134,7 +136,7 @@ func newKey() (key *ecdsa.PrivateKey, encoded []byte, err error) {
 	return key, pem.EncodeToMemory(&pem.Block{Type: "EC PRIVATE KEY", Bytes: der}), err
 }
 
-func (a *authority) store(name string, content []byte) error {
+func (a *account) store(name string, content []byte) error {
 	if err := os.MkdirAll(a.dir, 0o700); err != nil {
 		return err
 	}

@@ -147,6 +147,8 @@ func differences(spec *api.ServiceSpec) (notes []string) {
 		{len(spec.Env) > 0, "the output has the values of the environment: keep it secret"},
 		{!spec.PerNode, "it scales by CPU use instead of open calls, which needs a metrics server"},
 		{!spec.PerNode && spec.Min == 0, "min is 1, because an autoscaler does not scale to zero"},
+		{spec.Volume, "the volume stays on the mesh: mount a claim at /data, set DATA_DIR, and run one pod"},
+		{len(spec.Hosts) > 0, "the names of --host need an Ingress"},
 		{spec.Stateful, "calls stick to a pod by the client's address instead of " + api.TransactionHeader},
 		{spec.On != "" || len(spec.Subjects)+len(spec.Buckets) > 0, "subjects and buckets stay on the mesh: use a token to reach them"},
 	} {

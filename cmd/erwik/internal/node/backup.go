@@ -8,6 +8,7 @@ import (
 	"github.com/erwik/erwik/internal/commons/credit"
 	"github.com/erwik/erwik/internal/compute/kv"
 	"github.com/erwik/erwik/internal/compute/runtime"
+	"github.com/erwik/erwik/internal/compute/runtime/volume"
 	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/internal/team/access"
 	"github.com/erwik/erwik/storage"
@@ -21,13 +22,16 @@ const nameState = "node/name"
 // backupPlan is what the parts fill in.
 type backupPlan struct {
 	storage.Supplement
-	messages    bool       // kept messages are wanted
+	messages    bool // kept messages are wanted
+	volumes     runtime.VolumeCopies
 	earlierPins []blob.Pin // from before the moment of the backup
 }
 
 // writeBackup writes a backup, with kept messages if they are wanted.
 func (n *Node) writeBackup(ctx context.Context, w io.Writer, messages bool) error {
 	plan := &backupPlan{messages: messages}
+	plan.volumes = runtime.VolumeCopies{DataDir: n.cfg.Data, Store: n.store, Runtime: n.runtime}
+	defer plan.volumes.Close()
 	plan.Name = n.cfg.Name
 	plan.earlierPins, _ = n.blobs.Pins() // the part meets an error again
 	if n.toll != nil {
@@ -96,7 +100,11 @@ func Restore(ctx context.Context, dir string, from io.Reader, o RestoreOptions) 
 	if o.EndLogins {
 		options.Set = append(options.Set, access.EndLogins())
 	}
-	return storage.RestoreWith(ctx, storage.Config{Dir: dir}, from, options)
+	about, err := storage.RestoreWith(ctx, storage.Config{Dir: dir}, from, options)
+	if err != nil {
+		return about, err
+	}
+	return about, volume.In(dir).FinishRestore()
 }
 
 // MayHaveUsers is false only if a backup says that it has none.

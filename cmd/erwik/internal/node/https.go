@@ -48,6 +48,8 @@ func (n *Node) readCertificate() (err error) {
 			return err
 		}
 		n.certificate = https.FromACME(s.ACME, hosts, filepath.Join(s.Data, "acme"))
+		n.serviceCertificates = https.ForServices(s.ACME, filepath.Join(s.Data, "acme"), n.log)
+		n.onClose(n.serviceCertificates.Close)
 	case s.TLSCert != "":
 		if n.certificate, err = https.FromFiles(s.TLSCert, s.TLSKey); err != nil {
 			return err
@@ -56,12 +58,18 @@ func (n *Node) readCertificate() (err error) {
 		return nil
 	}
 	n.https = n.certificate.TLSConfig()
+	if n.serviceCertificates != nil {
+		n.serviceCertificates.Extend(n.https)
+	}
 	return nil
 }
 
 func (n *Node) keepCertificate() error {
 	if n.certificate != nil {
 		n.run(func(ctx context.Context) { n.certificate.Run(ctx, n.log) })
+	}
+	if n.serviceCertificates != nil {
+		n.serviceCertificates.Serve(n.runtime.Serves)
 	}
 	return nil
 }

@@ -47,12 +47,13 @@ type Node struct {
 	closers []func() error // Close calls the last one first
 	failed  chan error
 
-	token       cluster.Token
-	https       *tls.Config   // nil without HTTPS
-	certificate *https.Keeper // nil without HTTPS
-	operatorKey string
-	listener    net.Listener
-	feed        *server.Feed
+	token               cluster.Token
+	https               *tls.Config     // nil without HTTPS
+	certificate         *https.Keeper   // nil without HTTPS
+	serviceCertificates *https.Services // nil without --acme
+	operatorKey         string
+	listener            net.Listener
+	feed                *server.Feed
 
 	store        *storage.Store
 	member       *cluster.Node

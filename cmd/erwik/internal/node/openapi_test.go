@@ -181,6 +181,7 @@ func TestOpenAPI(t *testing.T) {
 	c.do(200, "GET", "deployments/deployed/logs?cursor=", "")
 	c.sharing()
 	c.do(204, "DELETE", "deployments/deployed", "")
+	c.volumes()
 	c.do(200, "PUT", "retention/orders.%3E", `{"for": "1h"}`)
 	c.do(200, "POST", "topics/orders.new", `"one"`)
 	c.do(404, "POST", "requests/nobody?timeout=1m", "")

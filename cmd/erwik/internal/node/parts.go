@@ -10,6 +10,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/commons/credit"
 	"github.com/erwik/erwik/internal/compute/broker"
+	"github.com/erwik/erwik/internal/compute/runtime/volume"
 	"github.com/erwik/erwik/internal/team/access"
 	"github.com/erwik/erwik/internal/team/access/behind"
 	"github.com/erwik/erwik/internal/team/access/journal"
@@ -78,8 +79,9 @@ func (n *Node) parts() []part {
 			backup:   n.backupBlobs,
 		}, {
 			name:     "services",
-			entries:  []string{"runtime"},
+			entries:  []string{"runtime", volume.FolderName},
 			findings: func() []api.Finding { return n.runtime.Findings() },
+			backup:   func(ctx context.Context, b *backupPlan) error { return b.volumes.Supplement(ctx, &b.Supplement) },
 		},
 		n.messagesPart(),
 		n.upstreamPart(),
@@ -131,7 +133,13 @@ func (n *Node) upstreamPart() part {
 func (n *Node) certificatePart() part {
 	p := part{name: "certificate", entries: []string{"acme"}}
 	if n.certificate != nil {
-		p.findings = func() []api.Finding { return []api.Finding{n.certificate.Finding()} }
+		p.findings = func() []api.Finding {
+			all := []api.Finding{n.certificate.Finding()}
+			if n.serviceCertificates != nil {
+				all = append(all, n.serviceCertificates.Findings()...)
+			}
+			return all
+		}
 	}
 	return p
 }

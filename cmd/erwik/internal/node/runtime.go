@@ -6,12 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/url"
 	"path/filepath"
 	"strings"
 
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/runtime"
+	"github.com/erwik/erwik/internal/operate/https"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/services"
 	"github.com/erwik/erwik/wiki/metrics"
@@ -43,7 +45,7 @@ func (n *Node) openRuntime() error {
 	}
 	host, _, _ := net.SplitHostPort(n.Addr().String())
 	n.runtime, err = runtime.Open(runtime.Config{
-		Offer: offer, DataDir: data, CacheDir: cache, Listen: host, Logger: n.log,
+		Offer: offer, DataDir: data, CacheDir: cache, Listen: host, OwnNames: n.cfg.ownNames(), Logger: n.log,
 		Store: n.store, Capabilities: n.capabilities, Blobs: n.blobs, Mesh: n.member, Facts: n.facts(replicated.KindRuntime),
 		Registry: services.Hosting{Services: n.services}, Messaging: guestMessaging{n},
 		Ranker: n.toll, Owner: n.toll.OwnerOf, Entrance: n.wiki, Script: n.wiki.Script,
@@ -55,6 +57,30 @@ func (n *Node) openRuntime() error {
 		})
 	}
 	return err
+}
+
+// ownNames returns the names that no service can take from the wiki. A certificate may also cover those of services.
+func (s *Config) ownNames() []string {
+	names := s.names(nil)
+	for _, public := range s.URLs {
+		if u, err := url.Parse(public); err == nil {
+			names = append(names, u.Hostname())
+		}
+	}
+	return api.Map(names, https.ASCII)
+}
+
+// namingProxy is a gateway that also knows the names of --host.
+type namingProxy struct {
+	deferringProxy
+	runtime *runtime.Runtime
+}
+
+func (p namingProxy) Named(host string) (service string, ok bool) {
+	if service, ok := p.runtime.ServiceAt(host); ok {
+		return service, true
+	}
+	return p.deferringProxy.Named(host)
 }
 
 func (n *Node) startRuntime() error {

@@ -1,10 +1,14 @@
 package node
 
 import (
+	"errors"
+	"fmt"
 	"testing"
 
+	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/state/record"
+	"github.com/erwik/erwik/storage"
 )
 
 // recordDeployment writes the record that a deployment at another node would bring.
@@ -27,4 +31,19 @@ func TestAuditLogHasDeployments(t *testing.T) {
 		root.want(204, "DELETE", "deployments/"+name, "")
 		root.want(200, "GET", "access/audit", "", `"actor":"root"`, "stopped the service "+name)
 	}
+}
+
+// volumes binds a stopped service to a directory that this node has, as a host would announce it.
+func (c *contract) volumes() {
+	table := record.Open[map[string]any](c.node.store, "deployment")
+	defer table.Close()
+	err := errors.Join(
+		table.Put(c.Context(), "stopped", map[string]any{"home": map[string]any{"node": storage.NodeID{1}, "name": "lost"}}),
+		c.node.facts(replicated.KindRuntime).Set("", []byte(`{"volumes":["stopped"]}`)))
+	if err != nil {
+		c.Fatal(err)
+	}
+	c.do(200, "GET", "volumes", "")
+	c.do(200, "PUT", "volumes/stopped", fmt.Sprintf(`{"node": %q}`, c.node.store.Node()))
+	c.do(204, "DELETE", "volumes/stopped", "")
 }

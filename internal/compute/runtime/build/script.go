@@ -24,7 +24,12 @@ const measureEvery = 250 * time.Millisecond
 // source, so it gets no cache that another build would trust.
 func (b *Build) forScript(ctx context.Context) (*toolchain, error) {
 	search := driver.SearchPath
-	t := &toolchain{steps: [][]string{{"/bin/sh", "-c", b.Build}}, memory: b.Memory, paths: []string{"/etc/alternatives", "/etc/passwd"}}
+	t := &toolchain{steps: [][]string{{"/bin/sh", "-c", b.Build}}, memory: b.Memory}
+	// Tools fail if these exist and cannot be read. None has a secret.
+	t.paths = []string{
+		"/etc/alternatives", "/etc/passwd", "/etc/group", "/etc/localtime", "/etc/mime.types",
+		"/etc/os-release", "/etc/lsb-release", "/etc/debian_version",
+	}
 	if goroot, err := query(ctx, "go", "env", "GOROOT"); err == nil {
 		t.paths, search = append(t.paths, goroot), search+":"+filepath.Join(goroot, "bin")
 	}
@@ -33,7 +38,8 @@ func (b *Build) forScript(ctx context.Context) (*toolchain, error) {
 	}
 	t.paths = append(t.paths, os.Getenv("NODE_EXTRA_CA_CERTS"), os.Getenv("PIP_CERT"))
 	t.env = append(child.Inherit("NPM_CONFIG_REGISTRY", "NODE_EXTRA_CA_CERTS", "PIP_INDEX_URL", "PIP_CERT", "GOPROXY"),
-		"PATH="+search, "CI=true", "GOFLAGS=-modcacherw", "GOTOOLCHAIN=local", "PIP_DISABLE_PIP_VERSION_CHECK=1", "PIP_ROOT_USER_ACTION=ignore",
+		"PATH="+search, "CI=true", "GIT_CONFIG_NOSYSTEM=1", "GOFLAGS=-modcacherw", "GOTOOLCHAIN=local",
+		"PIP_DISABLE_PIP_VERSION_CHECK=1", "PIP_ROOT_USER_ACTION=ignore",
 		"NPM_CONFIG_UPDATE_NOTIFIER=false", "NPM_CONFIG_AUDIT=false", "NPM_CONFIG_FUND=false")
 	if _, err := os.Stat("/usr/include/node/node_api.h"); err == nil && !installedIn("/usr/local/bin", "node") {
 		t.env = append(t.env, "npm_config_nodedir=/usr") // native modules then need no download of these headers

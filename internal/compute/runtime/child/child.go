@@ -21,6 +21,9 @@ const Argument = "__guest"
 // stopTime is how long a child may take to stop its commands, beyond their grace period.
 const stopTime = 15 * time.Second
 
+// MaxGrace bounds [Commands.Grace].
+const MaxGrace = 5 * time.Minute
+
 // Job has one of its fields set.
 type Job struct {
 	JS, Wasm *Sandbox
@@ -60,6 +63,7 @@ type Commands struct {
 	Cleanup  [][]string    // run in the end, even if the node has died
 	Output   string        // file for the standard output of the steps; empty: the log
 	FileSize int64         // limit of each written file; 0: none
+	Lock     string        // a file that stays locked while any of the commands runs; empty: none
 	Grace    time.Duration // between SIGTERM and SIGKILL
 	// Confine applies to the steps. They run below a second child, because a confined one cannot see its descendants.
 	Confine *Confinement
@@ -161,6 +165,20 @@ func Run(ctx context.Context, job Job, log io.Writer) error {
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	}
+}
+
+// AwaitUnlocked returns when no command holds a [Commands.Lock], or fails after the time that any needs to end.
+func AwaitUnlocked(ctx context.Context, path string) error {
+	if _, err := os.Stat(path); errors.Is(err, os.ErrNotExist) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, MaxGrace+stopTime)
+	defer cancel()
+	file, err := Lock(ctx, path)
+	if err != nil {
+		return err
+	}
+	return file.Close()
 }
 
 // Inherit returns those of the node's variables that have the given names, for tools.

@@ -2,11 +2,19 @@ package child
 
 import (
 	"bytes"
+	"context"
+	"fmt"
 	"os"
+	"path/filepath"
+	"slices"
 	"strconv"
+	"strings"
 	"syscall"
+	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/erwik/erwik/internal/lib/task"
 )
 
 // Adopt makes this process the parent of all its descendants that lose theirs, so that none leaves its tree.
@@ -68,6 +76,58 @@ func Reap(awaited func(pid int) bool) {
 	for _, d := range descendants(os.Getpid()) {
 		if d.parent == os.Getpid() && d.state == 'Z' && !awaited(d.pid) {
 			syscall.Wait4(d.pid, nil, syscall.WNOHANG, nil)
+		}
+	}
+}
+
+// Pause returns when all threads of all commands have stopped.
+func (p *Process) Pause(ctx context.Context) error {
+	for calm := 0; calm < 2; { // a process may have forked while the first look went by
+		calm++
+		for _, d := range descendants(p.cmd.Process.Pid) {
+			if !atRest(d.pid) {
+				syscall.Kill(d.pid, syscall.SIGSTOP)
+				calm = 0
+			}
+		}
+		if !task.Sleep(ctx, time.Millisecond) {
+			return context.Cause(ctx)
+		}
+	}
+	return nil
+}
+
+func atRest(pid int) bool {
+	threads, _ := os.ReadDir(fmt.Sprintf("/proc/%d/task", pid)) // it may have ended
+	for _, thread := range threads {
+		if r, ok := readRelative(thread.Name()); ok && !strings.ContainsRune("TtZX", rune(r.state)) {
+			return false
+		}
+	}
+	return true
+}
+
+// Resume ends a pause.
+func (p *Process) Resume() {
+	for _, d := range slices.Backward(descendants(p.cmd.Process.Pid)) { // no parent sees a stopped child
+		syscall.Kill(d.pid, syscall.SIGCONT)
+	}
+}
+
+// Lock locks a file until all copies of the result are closed. It waits for an earlier holder, unless ctx ends.
+func Lock(ctx context.Context, path string) (*os.File, error) {
+	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDONLY, 0o644)
+	if err != nil {
+		return nil, err
+	}
+	for {
+		err := syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
+		if err == nil {
+			return file, nil
+		}
+		if err != syscall.EWOULDBLOCK || !task.Sleep(ctx, 20*time.Millisecond) {
+			file.Close()
+			return nil, fmt.Errorf("lock %s, which an earlier process may hold: %w", filepath.Base(path), err)
 		}
 	}
 }

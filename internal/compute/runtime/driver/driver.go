@@ -34,6 +34,9 @@ const (
 	Static    = "static" // every host has it
 )
 
+// DataVariable names the volume to a guest.
+const DataVariable = "DATA_DIR"
+
 // maxConnections bounds the connections of a guest to its node.
 const maxConnections = 4096
 
@@ -51,6 +54,9 @@ type Program struct {
 	Timeout   time.Duration
 	CPUs      int
 	Grace     time.Duration // between SIGTERM and SIGKILL
+
+	Volume string // the lasting directory; may be empty
+	Lock   string // a file to keep locked while any process may use Volume; may be empty
 
 	Dir   string // an empty folder, which the caller removes in the end
 	Cache string // a folder that all guests with this artifact share
@@ -114,6 +120,7 @@ type Guest struct {
 	runner
 	network, address string
 	cleanup          []func()
+	containers       []string
 }
 
 // Start starts a guest, which the caller must Stop. ctx bounds only the start.

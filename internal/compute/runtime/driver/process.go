@@ -36,10 +36,13 @@ func (process) plan(_ context.Context, p *Program, g *Guest) (job child.Job, err
 		search := []string{filepath.Join(home, "node_modules", ".bin"), filepath.Join(python, "bin"), SearchPath}
 		env = append(env, "PATH="+strings.Join(search, ":"), "PYTHONPATH="+python, "PYTHONUNBUFFERED=1")
 	}
+	if p.Volume != "" {
+		env = append(env, DataVariable+"="+p.Volume)
+	}
 	if p.CPUs > 0 {
 		env = append(env, "GOMAXPROCS="+strconv.Itoa(p.CPUs))
 	}
-	c := &child.Commands{Dir: home, Env: append(env, p.environment(port, node)...), Daemons: [][]string{p.Command}, Grace: p.Grace}
+	c := &child.Commands{Dir: home, Env: append(env, p.environment(port, node)...), Daemons: [][]string{p.Command}, Grace: p.Grace, Lock: p.Lock}
 	for _, sidecar := range p.Sidecars {
 		c.Daemons = append(c.Daemons, sidecar.Command)
 	}

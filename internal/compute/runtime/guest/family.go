@@ -23,6 +23,8 @@ const (
 
 // family is the commands that this process has started, with all their descendants.
 type family struct {
+	inherited []*os.File
+
 	mu      sync.Mutex
 	started map[int]*os.Process // until they have ended
 }
@@ -38,7 +40,7 @@ func (f *family) start(args []string, output *os.File, ended chan<- error) {
 		ended <- err
 	}
 	cmd := exec.Command(args[0], args[1:]...)
-	cmd.Stdout, cmd.Stderr = output, os.Stderr
+	cmd.Stdout, cmd.Stderr, cmd.ExtraFiles = output, os.Stderr, f.inherited
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if err := cmd.Start(); err != nil {

@@ -27,8 +27,16 @@ func supervise(ctx context.Context, c *child.Commands) error {
 	if err := enter(c); err != nil {
 		return err
 	}
-	defer cleanUp(c)
 	f := newFamily()
+	if c.Lock != "" {
+		lock, err := child.Lock(ctx, c.Lock)
+		if err != nil {
+			return err
+		}
+		defer lock.Close()
+		f.inherited = []*os.File{lock} // so that it outlasts this process, if that is killed
+	}
+	defer cleanUp(c)
 	defer f.reapOrphans()()
 	if err := runSteps(ctx, c, f); err != nil || len(c.Daemons) == 0 {
 		f.end(c.Grace)

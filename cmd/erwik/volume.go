@@ -1,0 +1,85 @@
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"text/tabwriter"
+
+	"github.com/spf13/cobra"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/apiclient"
+)
+
+func (a *app) volumeCommand() *cobra.Command {
+	c := &cobra.Command{
+		Use: "volume", Short: "List, rebind and delete the volumes of services",
+		Long: `A service that is deployed with --volume keeps its data in volumes/NAME, in the data
+directory of one host, and runs only there. If that directory is lost, copy it back from a
+restored backup. If the host is lost, put the copy on another host, and rebind the service.`,
+	}
+	c.AddCommand(
+		a.forAdmin(&cobra.Command{Use: "ls", Short: "List the volumes, with their hosts", Args: cobra.NoArgs}, adminCall.listVolumes),
+		a.forAdmin(&cobra.Command{
+			Use: "rebind NAME HOST", Short: "Run a service with the copy of its volume that another host has", Args: cobra.ExactArgs(2),
+		}, adminCall.rebindVolume),
+		a.removeVolumeCommand(),
+	)
+	return c
+}
+
+func volumePath(service string) string { return "volumes/" + url.PathEscape(service) }
+
+func (c adminCall) listVolumes() error {
+	list, raw, err := apiclient.Get[api.List[api.Volume]](c.ctx, c.client, "volumes", nil)
+	if err != nil {
+		return err
+	}
+	if c.json {
+		return c.printJSON(raw)
+	}
+	w := tabwriter.NewWriter(c.stdout, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(w, "SERVICE\tHOST\tSTATE\tID OF THE HOST")
+	for _, v := range list.Items {
+		fmt.Fprintf(w, "%s\t%s\t%s\t%.10s\n", v.Service, v.Node, v.State, v.NodeID)
+	}
+	return w.Flush()
+}
+
+func (c adminCall) rebindVolume() error {
+	body, err := json.Marshal(api.VolumeHost{Node: c.args[1]})
+	if err != nil {
+		return err
+	}
+	v, raw, err := apiclient.Do[api.Volume](c.ctx, c.client, apiclient.Request{
+		Method: http.MethodPut, Path: apiclient.Prefix + volumePath(c.args[0]), Body: bytes.NewReader(body), ContentType: "application/json",
+	})
+	if err != nil {
+		return err
+	}
+	return c.print(raw, "%s now has its volume on %s\n", v.Service, v.Node)
+}
+
+func (a *app) removeVolumeCommand() *cobra.Command {
+	c := &cobra.Command{
+		Use: "rm NAME [HOST]", Short: "Delete the volume of a stopped service, or a spare directory on a host", Args: cobra.RangeArgs(1, 2),
+		Long: `Delete the volume of a stopped service, or a spare directory on a host. If the volume's host
+is away, the service is only unbound, and the directory is a spare when the host returns.`,
+	}
+	confirmed := c.Flags().Bool("yes", false, "accept that the data is deleted")
+	return a.forAdmin(c, func(call adminCall) error {
+		warning := "this deletes the data of " + call.args[0] + ", and only a backup can bring it back"
+		if !*confirmed && !a.agrees(warning) {
+			return errors.New(warning + "\n  to go ahead, add --yes")
+		}
+		request := apiclient.Request{Method: http.MethodDelete, Path: volumePath(call.args[0])}
+		if len(call.args) > 1 {
+			request.Query = url.Values{"node": call.args[1:]}
+		}
+		return call.change(request, "removed the volume of "+call.args[0])
+	})
+}

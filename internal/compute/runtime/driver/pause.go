@@ -1,0 +1,50 @@
+package driver
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"os/exec"
+	"time"
+
+	"github.com/erwik/erwik/internal/compute/runtime/child"
+)
+
+// pauseTime bounds the time that a guest takes to come to rest, or to go on.
+const pauseTime = 30 * time.Second
+
+// Pause returns when no process of a guest runs. Resume must follow, also after an error.
+func (g *Guest) Pause(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, pauseTime)
+	defer cancel()
+	if g.containers != nil {
+		return g.docker(ctx, "pause")
+	}
+	if p, ok := g.runner.(*child.Process); ok {
+		return p.Pause(ctx)
+	}
+	return errors.ErrUnsupported
+}
+
+// Resume ends a pause.
+func (g *Guest) Resume() error {
+	ctx, cancel := context.WithTimeout(context.Background(), pauseTime)
+	defer cancel()
+	if g.containers != nil {
+		return g.docker(ctx, "unpause")
+	}
+	if p, ok := g.runner.(*child.Process); ok {
+		p.Resume()
+	}
+	return nil
+}
+
+func (g *Guest) docker(ctx context.Context, verb string) error {
+	cmd := exec.CommandContext(ctx, "docker", append([]string{verb}, g.containers...)...)
+	cmd.Env = child.DockerEnv()
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("docker %s: %w: %.200s", verb, err, bytes.TrimSpace(out))
+	}
+	return nil
+}

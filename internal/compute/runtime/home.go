@@ -1,0 +1,146 @@
+package runtime
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/erwik/erwik/internal/compute/runtime/driver"
+	"github.com/erwik/erwik/internal/compute/runtime/placement"
+	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/record"
+	"github.com/erwik/erwik/storage"
+)
+
+// This file has what a host does for a service with a volume. No two programs ever use one directory: an instance
+// starts when the earlier ones are gone, and a lock guards against those that a killed node has left behind.
+
+// takeBackTime is how long a host leaves it to the deploying node to take back a version that has failed.
+const takeBackTime = 5 * time.Second
+
+// home is the host of a volume.
+type home struct {
+	Node storage.NodeID `json:"node"`
+	Name string         `json:"name"` // when it got the volume
+}
+
+func sameHome(a, b *home) bool { return a == b || a != nil && b != nil && a.Node == b.Node }
+
+func (v *version) mayRunOn(node storage.NodeID) bool { return v.Home == nil || v.Home.Node == node }
+
+func (s *spec) checkVolume() error {
+	if _, set := s.Env[driver.DataVariable]; s.Volume && set {
+		return route.BadRequest("env", "with --volume, erwik sets %s itself", driver.DataVariable)
+	}
+	if s.Volume && (s.Min > 1 || s.PerNode) {
+		return route.BadRequest("volume", "one instance uses it, so it goes with neither --per-node nor a --min above 1")
+	}
+	return nil
+}
+
+// chooseHome returns the best host for a new volume. A host that has a directory of the service comes first.
+func (r *Runtime) chooseHome(v *version, report progress) (*home, error) {
+	hosts := r.hosts()
+	able := slices.DeleteFunc(r.rank(hosts, v), func(p placement.Host) bool { return p.Obstacle != "" })
+	if len(able) == 0 {
+		return nil, fmt.Errorf("no host has room for it: %s", hosts.obstacles(v))
+	}
+	at := slices.IndexFunc(able, func(p placement.Host) bool { return slices.Contains(hosts[p.ID].Volumes, v.Spec.Name) })
+	h := hosts[able[max(0, at)].ID]
+	if at >= 0 {
+		report.printf("its volume is the directory that %s already has", h.name)
+	} else {
+		report.printf("its volume will be on %s", h.name)
+	}
+	return &home{h.id, h.name}, nil
+}
+
+// mountVolume gives a program its directory, when that is free. A trial gets an empty one.
+func (i *instance) mountVolume(p *driver.Program) error {
+	service, volumes := i.v.Spec.Name, i.r.volumes
+	switch {
+	case !i.v.Spec.Volume:
+		return nil
+	case i.onTrial:
+		p.Volume = filepath.Join(p.Dir, "data")
+		return os.Mkdir(p.Volume, 0o700)
+	case !volumes.Has(service): // an empty one would hide the loss
+		return errors.New("its volume is missing; see: erwik volume --help")
+	}
+	p.Volume, p.Lock = volumes.Path(service), volumes.LockPath(service)
+	err := awaitEnds(i.ctx, i.after)
+	i.after = nil
+	return err
+}
+
+// The caller of the next two methods holds the host's lock.
+
+// volumeUsers returns the instances that have the service's directory, or wait for it.
+func (s *hosted) volumeUsers() []*instance {
+	return slices.DeleteFunc(slices.Clone(s.instances), func(i *instance) bool { return !i.v.Spec.Volume })
+}
+
+// yieldVolume retires the users of the directory, to make way for a version, and returns them.
+func (s *hosted) yieldVolume(v *version) []*instance {
+	users, reason := s.volumeUsers(), "the next version needs the volume"
+	if !v.mayRunOn(s.node) {
+		reason = "the service now uses the volume on " + v.Home.Name
+	}
+	for _, i := range users {
+		if i.live() && i.Version != v.ID {
+			s.displacedBy = v.ID
+		}
+		i.retire(reason)
+	}
+	return users
+}
+
+// takeBack returns to the version that has made way for one that does not start. Usually the deploying node is
+// quicker, but it may be gone.
+func (h *host) takeBack(s *hosted, v *version, cause error) error {
+	if !task.Sleep(h.r.ctx, takeBackTime) {
+		return nil
+	}
+	h.mu.Lock()
+	down := s.displacedBy == v.ID
+	h.mu.Unlock()
+	d, err := h.r.recordOf(s.name)
+	if err != nil || !down || d.id() != v.ID || d.Previous == nil {
+		return err
+	}
+	back := deployment{Current: d.Previous, Seen: d.Seen, Home: d.Home, Failure: clip(v.ID+": "+cause.Error(), maxReason)}
+	return h.r.replace(s.name, d, back, record.Note{Message: fmt.Sprintf("took back %s of the service %s, which did not start", v.ID, s.name)})
+}
+
+// removeVolume deletes the directory of a service, when that has ceased to use it.
+func (h *host) removeVolume(ctx context.Context, service string) error {
+	unused := func(d deployment) bool {
+		return d.Current == nil || d.Current.Home == nil || d.Current.Home.Node != h.r.self
+	}
+	if !h.r.awaitRecord(ctx, service, unused) {
+		return errors.New("the service still uses it")
+	}
+	if err := awaitEnds(ctx, h.usersOf(service)); err != nil {
+		return err
+	}
+	release, err := h.r.hold(ctx, service)
+	if err != nil {
+		return err
+	}
+	return errors.Join(h.r.volumes.Remove(service), release())
+}
+
+// usersOf is volumeUsers for a caller that does not hold the lock.
+func (h *host) usersOf(service string) []*instance {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if s := h.services[service]; s != nil {
+		return s.volumeUsers()
+	}
+	return nil
+}

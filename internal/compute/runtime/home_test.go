@@ -1,0 +1,85 @@
+package runtime
+
+import (
+	"errors"
+	"net/http"
+	"testing"
+
+	"github.com/erwik/erwik/internal/state/record"
+)
+
+const withVolume = `{"name":"web","from":"image:web","volume":true}`
+
+func (m *mesh) hasVolume(host string) {
+	m.say(host, "", `{"drivers":["container"],"capacity":2,"cost":9,"volumes":["web"]}`)
+}
+
+func TestVolumeMovesOnlyByRebinding(t *testing.T) {
+	inMesh(t, Offer{}, func(t *testing.T, m *mesh) {
+		m.active = true
+		m.addHosts("a", "b")
+		m.obey()
+		wantText(t, m.change("deployments", withVolume).Version, "v1-")
+		wantText(t, m.Findings(), "its volume is missing on a")
+		m.hasVolume("a")
+		wantText(t, m.change("deployments", withVolume).Version, "v2-")
+		rebind := func(status int, want string) {
+			t.Helper()
+			m.api.Do(http.MethodPut, "volumes/web", `{"node":"b"}`).Want(t, status, want)
+		}
+		rebind(404, "no_volume")
+		m.hasVolume("b")
+		rebind(409, "in_use")
+
+		m.shared.Hide(idOf("a"), true)
+		wantText(t, m.Findings(), "it is down: its volume is on a")
+		m.api.Do(http.MethodDelete, "deployments/web", "").Want(t, 204, "")
+		wantText(t, m.change("deployments", withVolume).Error, "its volume is on a")
+		rebind(200, "")
+		wantText(t, m.change("deployments", withVolume).Version, "v1-")
+		wantText(t, m.change("deployments", withVolume).Version, "v2-")
+
+		m.shared.Hide(idOf("a"), false)
+		m.shared.Hide(idOf("b"), true)
+		m.api.Do(http.MethodPut, "volumes/web", `{"node":"a"}`).Want(t, 200, "")
+		if d, _ := m.deployment("web"); d.Current.Home.Name != "a" || d.Previous.Home.Name != "a" {
+			t.Errorf("a rollback would return to %+v", d.Previous.Home)
+		}
+	})
+}
+
+func TestHostTakesBackAVersionThatHasDisplacedAnother(t *testing.T) {
+	inMesh(t, Offer{}, func(t *testing.T, m *mesh) {
+		here := &home{m.self, "self"}
+		old, broken := &version{ID: "v1", Spec: webSpec(), Home: here}, &version{ID: "v2", Spec: webSpec(), Home: here}
+		must(t, m.replace("web", deployment{}, deployment{Current: broken, Previous: old, Home: here, Seen: "commit"}, record.Note{}))
+		must(t, m.host.takeBack(&hosted{name: "web"}, broken, errors.New("it has recovered")))
+		wantText(t, m.current(), "v2")
+		must(t, m.host.takeBack(&hosted{name: "web", displacedBy: "v2"}, broken, errors.New("cannot migrate")))
+		if d, _ := m.deployment("web"); d.id() != "v1" || d.Home == nil || d.Seen != "commit" || d.Failure != "v2: cannot migrate" {
+			t.Errorf("%+v", d)
+		}
+	})
+}
+
+func TestDomains(t *testing.T) {
+	inMesh(t, Offer{}, func(t *testing.T, m *mesh) {
+		m.active, m.cfg.OwnNames = true, []string{"wiki.example"}
+		m.addHosts("a")
+		m.obey()
+		wantText(t, m.change("deployments", `{"name":"web","from":"image:web","external":true,"hosts":["shop.example","wiki.example"]}`).Version, "v1-")
+		for host, want := range map[string]bool{"SHOP.example.:8443": true, "wiki.example": false, "a.shop.example": false} {
+			if m.Serves(host) != want {
+				t.Errorf("%s leads to the service: %t", host, !want)
+			}
+		}
+		wantText(t, m.Findings(), "wiki.example is a name of the node")
+		for hosts, status := range map[string]int{
+			`"shop.example"`: 409, `"shop"`: 400, `"127.0.0.1"`: 400, `"a.example:80"`: 400, `"*.example"`: 400, `"web.service.erwik"`: 400,
+		} {
+			code := map[int]string{400: "bad_request", 409: "host_taken"}[status]
+			m.api.Do(http.MethodPost, "deployments", `{"name":"other","from":"image:a","external":true,"hosts":[`+hosts+`]}`).Want(t, status, code)
+		}
+		m.api.Do(http.MethodPost, "deployments", `{"name":"other","from":"image:a","hosts":["a.example"]}`).Want(t, 400, "bad_request")
+	})
+}

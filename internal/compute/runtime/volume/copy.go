@@ -1,0 +1,171 @@
+package volume
+
+import (
+	"archive/tar"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/erwik/erwik/storage/datadir"
+)
+
+// restoredName is the folder in which a restore leaves the archives that Pack has written.
+const restoredName = ".restored"
+
+// Pack writes a directory as a tar archive, whose names begin with that of the service. It keeps modes, times, owners
+// and symbolic links, and leaves out sockets and pipes. Nothing may change the directory meanwhile.
+func (f Folder) Pack(ctx context.Context, service string, to io.Writer) error {
+	root, err := os.OpenRoot(f.Path(service))
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	out := tar.NewWriter(to)
+	err = fs.WalkDir(root.FS(), ".", func(name string, entry fs.DirEntry, err error) error {
+		if err := cmp.Or(err, ctx.Err()); err != nil {
+			return err
+		}
+		if entry.Type()&^(fs.ModeDir|fs.ModeSymlink) != 0 {
+			return nil
+		}
+		return packEntry(out, root, name, path.Join(service, name))
+	})
+	return cmp.Or(err, out.Close())
+}
+
+func packEntry(out *tar.Writer, root *os.Root, name, as string) error {
+	info, err := root.Lstat(name)
+	if err != nil {
+		return err
+	}
+	var target string
+	if info.Mode()&fs.ModeSymlink != 0 {
+		if target, err = root.Readlink(name); err != nil {
+			return err
+		}
+	}
+	header, err := tar.FileInfoHeader(info, target)
+	if err != nil {
+		return err
+	}
+	header.Name, header.Format = as, tar.FormatPAX
+	if err := out.WriteHeader(header); err != nil || !info.Mode().IsRegular() {
+		return err
+	}
+	file, err := root.Open(name)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	_, err = io.Copy(out, file)
+	return err
+}
+
+// FinishRestore turns the archives that a restore has left into directories. After a crash, it continues.
+func (f Folder) FinishRestore() error {
+	archives, err := os.ReadDir(f.Path(restoredName))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	for _, archive := range archives {
+		name := f.Path(path.Join(restoredName, archive.Name()))
+		if err := f.unpack(name); err != nil {
+			return fmt.Errorf("unpack the volume in %s: %w", name, err)
+		}
+		if err := os.Remove(name); err != nil {
+			return err
+		}
+	}
+	return errors.Join(os.Remove(f.Path(restoredName)), datadir.SyncDir(nil, string(f)))
+}
+
+// unpack makes a directory appear at once. It leaves one alone that exists.
+func (f Folder) unpack(archive string) error {
+	file, err := os.Open(archive)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	partial := f.Path(".partial")
+	if err := cmp.Or(removeAll(partial), os.Mkdir(partial, 0o700)); err != nil {
+		return err
+	}
+	defer removeAll(partial)
+	root, err := os.OpenRoot(partial)
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	service, err := extract(tar.NewReader(file), root)
+	if err != nil || f.Has(service) {
+		return err
+	}
+	return cmp.Or(os.Rename(path.Join(partial, service), f.Path(service)), datadir.SyncDir(nil, string(f)))
+}
+
+// extract returns the name of the archive's first folder.
+func extract(in *tar.Reader, root *os.Root) (service string, err error) {
+	var folders []*tar.Header
+	for {
+		h, err := in.Next()
+		if err == io.EOF {
+			break
+		} else if err != nil {
+			return "", err
+		}
+		if h.Typeflag == tar.TypeDir {
+			folders = append(folders, h)
+		}
+		if err := extractEntry(in, root, h); err != nil {
+			return "", err
+		}
+	}
+	if len(folders) == 0 || strings.ContainsAny(folders[0].Name, "./") {
+		return "", errors.New("it does not begin with the folder of a service")
+	}
+	for _, h := range slices.Backward(folders) { // a folder may be read-only
+		dir, err := root.Open(h.Name)
+		if err != nil {
+			return "", err
+		}
+		if err := finish(root, dir, h); err != nil {
+			return "", err
+		}
+	}
+	return folders[0].Name, nil
+}
+
+func extractEntry(in io.Reader, root *os.Root, h *tar.Header) error {
+	switch h.Typeflag {
+	case tar.TypeDir:
+		return root.Mkdir(h.Name, 0o700)
+	case tar.TypeSymlink:
+		return root.Symlink(h.Linkname, h.Name)
+	case tar.TypeReg:
+		file, err := root.OpenFile(h.Name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+		if err != nil {
+			return err
+		}
+		_, err = io.Copy(file, in)
+		return errors.Join(err, finish(root, file, h))
+	}
+	return fmt.Errorf("%s is not a file, folder or symbolic link", h.Name)
+}
+
+// finish sets the attributes of a file or folder, syncs it and closes it.
+func finish(root *os.Root, file *os.File, h *tar.Header) error {
+	if os.Geteuid() == 0 { // the user of a container may own it
+		file.Chown(h.Uid, h.Gid) // in a user namespace, root cannot give files to everybody
+	}
+	return errors.Join(root.Chtimes(h.Name, time.Time{}, h.ModTime), file.Chmod(h.FileInfo().Mode().Perm()), file.Sync(), file.Close())
+}

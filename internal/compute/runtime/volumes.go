@@ -1,0 +1,202 @@
+package runtime
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/record"
+)
+
+// The states of a volume; see [api.Volume].
+const (
+	volumeUsed    = "used"
+	volumeKept    = "kept"
+	volumeAway    = "away"
+	volumeMissing = "missing"
+	volumeSpare   = "spare"
+)
+
+func (r *Runtime) volumeRoutes() []route.Route {
+	const one = route.V1 + "volumes/{service}"
+	return []route.Route{{
+		Method: http.MethodGet, Path: route.V1 + "volumes", Summary: "Lists the volumes of services.",
+		Permission: route.Admin, Handler: route.Returns(r.listVolumes),
+	}, {
+		Method: http.MethodPut, Path: one, Summary: "Binds a service to the copy of its volume that a host has.",
+		Permission: route.Admin, Handler: route.JSON(r.rebind),
+	}, {
+		Method: http.MethodDelete, Path: one, Summary: "Deletes a volume that its service does not use.",
+		Permission: route.Admin, Handler: route.NoContent(r.deleteVolume),
+		Query: []route.Param{route.String("node", "The name or ID of a host with a spare directory, which is deleted instead.")},
+	}}
+}
+
+func (r *Runtime) listVolumes(c route.Call) (api.List[api.Volume], error) {
+	c.NoStore()
+	all, err := r.allVolumes(r.hosts())
+	return api.ListOf(all, ""), err
+}
+
+// allVolumes returns those that services are bound to, and the spare directories of the reachable hosts.
+func (r *Runtime) allVolumes(hosts hostViews) (all []api.Volume, err error) {
+	records, err := r.table.All()
+	bound := make(map[string]string)
+	for _, record := range records {
+		d := record.Value
+		if d.Home == nil {
+			continue
+		}
+		v := api.Volume{Service: record.Key, Node: d.Home.Name, NodeID: d.Home.Node.String(), State: volumeKept}
+		switch h := hosts[v.NodeID]; {
+		case h == nil:
+			v.State = volumeAway
+		case !slices.Contains(h.Volumes, v.Service):
+			v.State = volumeMissing
+		case d.Current != nil && d.Current.Home != nil:
+			v.State = volumeUsed
+		}
+		all, bound[v.Service] = append(all, v), v.NodeID
+	}
+	for id, h := range hosts {
+		for _, service := range h.Volumes {
+			if bound[service] != id {
+				all = append(all, api.Volume{Service: service, Node: h.name, NodeID: id, State: volumeSpare})
+			}
+		}
+	}
+	slices.SortFunc(all, func(a, b api.Volume) int {
+		return cmp.Or(strings.Compare(a.Service, b.Service), strings.Compare(a.Node, b.Node), strings.Compare(a.NodeID, b.NodeID))
+	})
+	return all, err
+}
+
+// holder returns the host that a name or the beginning of an ID means, if that has a directory of a service.
+func (hosts hostViews) holder(service, node string) (*hostView, error) {
+	var found []*hostView
+	for id, h := range hosts {
+		if (h.name == node || len(node) >= 6 && strings.HasPrefix(id, node)) && slices.Contains(h.Volumes, service) {
+			found = append(found, h)
+		}
+	}
+	switch len(found) {
+	case 0:
+		return nil, route.Refuse(http.StatusNotFound, "no_volume", "see: erwik volume ls",
+			"no reachable host %.70q has the directory volumes/%.70s", node, service)
+	case 1:
+		return found[0], nil
+	}
+	return nil, route.Refuse(http.StatusConflict, "ambiguous", "use the ID from: erwik volume ls", "several hosts are named %.70q", node)
+}
+
+func errNoVolume(service string) error {
+	return route.Refuse(http.StatusNotFound, "no_volume", "see: erwik volume ls", "the service %.70q has no volume", service)
+}
+
+// at returns a copy of a version that has its volume on another host.
+func (v *version) at(h *home) *version {
+	if v == nil || v.Home == nil {
+		return v
+	}
+	moved := *v
+	moved.ID, moved.Home, moved.Time = fmt.Sprintf("v%d-%s", v.Number, randomID(4)), h, time.Now().UTC()
+	return &moved
+}
+
+func (r *Runtime) rebind(c route.Call, to api.VolumeHost) (api.Volume, error) {
+	service, hosts := c.Var("service"), r.hosts()
+	d, err := r.recordOf(service)
+	if err != nil || d.Home == nil {
+		return api.Volume{}, cmp.Or(err, errNoVolume(service))
+	}
+	h, err := hosts.holder(service, to.Node)
+	if err != nil {
+		return api.Volume{}, err
+	}
+	next := d
+	next.Home = &home{h.id, h.name}
+	next.Current, next.Previous = d.Current.at(next.Home), d.Previous.at(next.Home)
+	bound := api.Volume{Service: service, Node: h.name, NodeID: h.id.String(), State: volumeKept}
+	used := d.Current != nil && d.Current.Home != nil
+	if used {
+		bound.State = volumeUsed
+	}
+	old := hosts[d.Home.Node.String()]
+	switch {
+	case old == h:
+		return bound, nil
+	case used && old != nil && slices.Contains(old.Volumes, service):
+		return bound, route.Refuse(http.StatusConflict, "in_use", "stop the service, copy its directory, rebind it, and deploy it again",
+			"%s is reachable, and a copy would lack what the service writes there", old.name)
+	case used && h.misfit(next.Current) != "":
+		return bound, route.Refuse(http.StatusConflict, "misfit", "choose another host", "%s: %s", h.name, h.misfit(next.Current))
+	}
+	note := record.Note{Author: c.Principal().Actor(), Message: fmt.Sprintf("bound the service %s to its volume on %s", service, h.name)}
+	return bound, r.replace(service, d, next, note)
+}
+
+func (r *Runtime) deleteVolume(c route.Call) error {
+	service, hosts := c.Var("service"), r.hosts()
+	d, err := r.recordOf(service)
+	if err != nil {
+		return err
+	}
+	if node := c.Query("node"); node != "" {
+		h, err := hosts.holder(service, node)
+		if err != nil {
+			return err
+		}
+		if d.Home == nil || d.Home.Node != h.id {
+			return r.removeAt(c.Context(), h, service)
+		}
+	}
+	if d.Home == nil {
+		return errNoVolume(service)
+	}
+	if d.Current != nil && d.Current.Home != nil {
+		return route.Refuse(http.StatusConflict, "in_use", "first: erwik stop "+service, "the service %s uses its volume", service)
+	}
+	if h := hosts[d.Home.Node.String()]; h != nil { // otherwise the directory is a spare when the host returns
+		if err := r.removeAt(c.Context(), h, service); err != nil {
+			return err
+		}
+	}
+	next := d
+	if next.Home = nil; d.Previous != nil && d.Previous.Home != nil {
+		next.Previous = nil
+	}
+	return r.replace(service, d, next, record.Note{Author: c.Principal().Actor(), Message: "deleted the volume of the service " + service})
+}
+
+func (r *Runtime) removeAt(ctx context.Context, h *hostView, service string) error {
+	if _, err := r.ask(ctx, h.id, request{Op: opRemoveVolume, Service: service}, nil); err != nil {
+		return route.Refuse(http.StatusBadGateway, "not_removed", "try again", "%s has not deleted the volume: %v", h.name, err)
+	}
+	return nil
+}
+
+// volumeFindings reports the volumes that are lost, or that no service is bound to.
+func (r *Runtime) volumeFindings(hosts hostViews) (all []api.Finding) {
+	volumes, _ := r.allVolumes(hosts) // Findings has the error
+	for _, v := range volumes {
+		f := api.Finding{About: "service " + v.Service}
+		switch v.State {
+		case volumeMissing:
+			f.Level, f.Text = api.LevelAct, "its volume is missing on "+v.Node
+			f.Do = fmt.Sprintf("copy volumes/%s there from a restored backup.  To start empty:  erwik stop %[1]s;  erwik volume rm %[1]s", v.Service)
+		case volumeSpare:
+			f.Level, f.Text = api.LevelNote, v.Node+" has a directory of it that it is not bound to"
+			f.Do = fmt.Sprintf("erwik volume rebind %s %s,  or  erwik volume rm %[1]s %[2]s", v.Service, v.Node)
+		default:
+			continue
+		}
+		all = append(all, f)
+	}
+	return all
+}
