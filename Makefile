@@ -93,6 +93,7 @@ web-libs: wiki/web/libs/mhchem.min.js.gz wiki/web/libs/visual.js.gz ## fetch the
 lint-scripts: node_modules/.package-lock.json ## ESLint and tsc find nothing to change
 	node_modules/.bin/eslint --max-warnings 0
 	node_modules/.bin/tsc
+	node_modules/.bin/tsc --project internal/compute/runtime/js
 
 test-scripts: node_modules/.package-lock.json ## run the unit tests of the visual editor
 	node --test $$(find wiki/web/visual -name '*.test.mjs')

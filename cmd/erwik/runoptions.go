@@ -61,6 +61,7 @@ func (o *runOptions) flags(f *pflag.FlagSet) {
 	f.StringVar(&o.To, "to", "", "publish its responses to those calls to this subject")
 	f.StringArrayVar(&o.Subjects, "subject", nil, "subject that it may publish and subscribe to; repeatable")
 	f.StringArrayVar(&o.Buckets, "bucket", nil, "bucket that it may use; repeatable")
+	f.StringArrayVar(&o.AllowHosts, "allow-host", nil, "HOST or HOST:PORT that fetch in a script may reach; repeatable")
 	f.StringVar(&o.Check, "check", "", "path that a healthy instance answers with 2xx (default: it only has to speak HTTP)")
 	f.StringVar(&o.Doc, "doc", "", "wiki page or URL that describes it")
 	f.StringVar(&o.Build, "build", "", "shell command that runs once in the source, and whose result is deployed (default: from the source)")
@@ -84,6 +85,7 @@ func (o *runOptions) resolve(f *pflag.FlagSet, source string) (api.ServiceSpec, 
 		o.Command = shellCommand(o.command)
 	}
 	o.Hosts = api.Map(o.Hosts, https.ASCII)
+	o.AllowHosts = api.Map(o.AllowHosts, strings.ToLower)
 	if !f.Changed("max") {
 		o.Max = max(o.Max, o.Min)
 	}

@@ -40,6 +40,8 @@ type ServiceSpec struct {
 	To       string   `json:"to,omitempty"`       // the subject of its responses to them
 	Subjects []string `json:"subjects,omitempty"` // that its code may use
 	Buckets  []string `json:"buckets,omitempty"`
+	// AllowHosts are what fetch in a script may reach besides services, each as host or host:port.
+	AllowHosts []string `json:"allow_hosts,omitempty"`
 
 	// Price is in credits per call. Owner names who gets them and pays the hosts; the node derives Account from it.
 	Price   int64  `json:"price,omitempty"`

@@ -30,6 +30,24 @@ func (s *spec) checkDomains() error {
 	return nil
 }
 
+// maxAllowedHosts bounds the hosts that one script may fetch from.
+const maxAllowedHosts = 50
+
+// allowedHost matches a name or an IP address, with an optional port.
+var allowedHost = regexp.MustCompile(`^([a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?(:[1-9]\d{0,4})?|\[[0-9a-f:]{2,39}\]:[1-9]\d{0,4})$`)
+
+func (s *spec) checkAllowedHosts() error {
+	if len(s.AllowHosts) > maxAllowedHosts {
+		return route.BadRequest("allow-host", "want at most %d hosts", maxAllowedHosts)
+	}
+	for _, host := range s.AllowHosts {
+		if !allowedHost.MatchString(host) {
+			return route.BadRequest("allow-host", "%.70q: want a host such as api.example.org or api.example.org:8443, without a scheme, path or *", host)
+		}
+	}
+	return nil
+}
+
 // domains maps the names of --host to their services.
 type domains map[string]string
 

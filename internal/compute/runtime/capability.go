@@ -65,6 +65,8 @@ func (v *version) newSettings() (names []string) {
 	}{
 		{"--build", s.Build != ""},
 		{"a detected build or start", s.Build == "" && v.Plan.Extended()},
+		{"async, export or web APIs in a script", v.Plan.Web},
+		{"--allow-host", len(s.AllowHosts) > 0},
 		{"--host", len(s.Hosts) > 0},
 		{"--volume", s.Volume},
 		{"--grace", s.grace() != duration(api.DefaultGrace)},

@@ -73,6 +73,7 @@ func (r *Runtime) withProgram(ctx context.Context, v *version, use func(*driver.
 	p := &driver.Program{
 		Image: v.Image, Command: s.Command, Sidecars: s.Sidecars, Env: s.Env, Memory: s.memory(), Timeout: s.timeout(),
 		CPUs: s.CPUs, Grace: s.grace(), Cache: r.codeCache(v.Artifact), Log: io.Discard,
+		AllowHosts: s.AllowHosts, Trial: i.onTrial,
 	}
 	if v.Plan.Driver == driver.Process {
 		p.Command, p.Built = v.command(), v.Plan.Build != "" || v.Plan.Start != ""

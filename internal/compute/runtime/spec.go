@@ -77,7 +77,7 @@ func (s *spec) check() error {
 			return route.BadRequest("env", "erwik sets %s itself", name)
 		}
 	}
-	return cmp.Or(s.checkDomains(), s.checkVolume(), s.checkMessaging())
+	return cmp.Or(s.checkDomains(), s.checkAllowedHosts(), s.checkVolume(), s.checkMessaging())
 }
 
 // checkFor refuses settings that the driver would ignore or misread.
@@ -88,6 +88,9 @@ func (s *spec) checkFor(plan build.Plan) error {
 	}
 	if driver.Sandboxed(plan.Driver) && len(s.Command)+len(s.Sidecars) > 0 {
 		return errors.New("a command or sidecar needs --driver process or container")
+	}
+	if plan.Driver != driver.JS && len(s.AllowHosts) > 0 {
+		return errors.New("--allow-host is for fetch in the js driver; it would neither open nor close anything here")
 	}
 	if driver.Sandboxed(plan.Driver) && s.Volume {
 		return errors.New("--volume needs --driver process or container")

@@ -14,6 +14,7 @@ import (
 
 	"github.com/erwik/erwik/internal/compute/runtime/bundle"
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
+	"github.com/erwik/erwik/internal/compute/runtime/js/inspect"
 )
 
 // The languages of sources.
@@ -37,6 +38,7 @@ type Plan struct {
 	Main  string `json:"main,omitempty"`  // the Go package to compile, below Dir
 	Build string `json:"build,omitempty"` // a shell command that runs in Dir, before any compiler
 	Start string `json:"start,omitempty"` // a shell command, for a service that names none
+	Web   bool   `json:"web,omitempty"`   // the script is a module, has an async handler, or uses APIs of the web
 }
 
 // Extended reports whether release f1db717 would misread the plan.
@@ -79,6 +81,10 @@ func Detect(from io.Reader, dir string, wishes Wishes) (Detection, error) {
 	s := source{outline, wishes, dir}
 	d, err := s.detect()
 	d.Dir, d.Tree, d.Build = dir, d.Driver == driver.Wasm, cmp.Or(wishes.Build, d.Build)
+	if d.Driver == driver.JS && len(d.Files) == 1 {
+		text, known := s.Texts[d.Files[0]]
+		d.Web = !known || inspect.Script(text).Web
+	}
 	if d.Build != "" && d.Driver == driver.Container {
 		return d, errors.New("the Dockerfile builds a container, so it takes no --build; or add --driver process")
 	}
@@ -166,6 +172,9 @@ func (s source) matching(pattern string) []string {
 // definesHandle errs on the side of a match: the trial then fails, and its hint names the other driver.
 var definesHandle = regexp.MustCompile(`\bfunction\W*handle\b|\bhandle\b["'\]]*\s*[=:(,}]`)
 
+// exportsHandler matches a module whose default export is a function, or has fetch.
+var exportsHandler = regexp.MustCompile(`\bexport\s+default\s+(async\b|function\b|\(|\{\s*(async\s+)?fetch\b)`)
+
 // isFunction reports whether scripts are for the js driver, rather than parts of an app or a site.
 func (s source) isFunction(scripts []string) bool {
 	if s.Driver == driver.JS {
@@ -175,7 +184,7 @@ func (s source) isFunction(scripts []string) bool {
 		return true
 	}
 	text, known := s.Texts[scripts[0]]
-	return len(scripts) == 1 && (!known || definesHandle.MatchString(text))
+	return len(scripts) == 1 && (!known || definesHandle.MatchString(text) || exportsHandler.MatchString(text))
 }
 
 func (s source) mayBeMain(name string) bool {

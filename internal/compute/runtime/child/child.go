@@ -52,6 +52,8 @@ type Sandbox struct {
 	Memory            int64
 	Timeout           time.Duration
 	CPUs              int
+	AllowHosts        []string // that a script may fetch from
+	Trial             bool     // the version is not deployed yet
 }
 
 // Commands are programs that the child supervises.

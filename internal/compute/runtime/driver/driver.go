@@ -42,18 +42,20 @@ const maxConnections = 4096
 
 // Program is what a driver runs.
 type Program struct {
-	Artifact  io.Reader // nil for an image from a registry
-	Source    io.Reader // a bundle, of which a wasm guest may read SourceDir; may be nil
-	SourceDir string
-	Image     string
-	Command   []string
-	Built     bool // a build command has made the artifact
-	Sidecars  []api.Sidecar
-	Env       map[string]string
-	Memory    int64
-	Timeout   time.Duration
-	CPUs      int
-	Grace     time.Duration // between SIGTERM and SIGKILL
+	Artifact   io.Reader // nil for an image from a registry
+	Source     io.Reader // a bundle, of which a wasm guest may read SourceDir; may be nil
+	SourceDir  string
+	Image      string
+	Command    []string
+	Built      bool // a build command has made the artifact
+	Sidecars   []api.Sidecar
+	AllowHosts []string // that a script may fetch from
+	Trial      bool     // the version is not deployed yet
+	Env        map[string]string
+	Memory     int64
+	Timeout    time.Duration
+	CPUs       int
+	Grace      time.Duration // between SIGTERM and SIGKILL
 
 	Volume string // the lasting directory; may be empty
 	Lock   string // a file to keep locked while any process may use Volume; may be empty

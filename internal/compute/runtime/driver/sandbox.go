@@ -32,6 +32,7 @@ func (s sandbox) plan(_ context.Context, p *Program, g *Guest) (job child.Job, e
 	if box.Node, err = g.serveCalls("127.0.0.1", p.Calls); s.wasm {
 		return child.Job{Wasm: box}, err
 	}
+	box.AllowHosts, box.Trial = p.AllowHosts, p.Trial
 	return child.Job{JS: box}, err
 }
 

@@ -90,6 +90,7 @@ func serveJS(box *child.Sandbox, code []byte) error {
 	debug.SetMemoryLimit(box.Memory)
 	handler, err := js.NewHandler(string(code), js.Host{
 		Env: box.Env, Timeout: box.Timeout, Log: os.Stderr, Call: newNode(box.Node).call, Stuck: exit,
+		AllowHosts: box.AllowHosts, Trial: box.Trial,
 	})
 	if err != nil {
 		return logged("the script does not load", err)

@@ -2,6 +2,7 @@ package js
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -11,6 +12,8 @@ import (
 	"time"
 
 	"github.com/dop251/goja"
+
+	"github.com/erwik/erwik/internal/compute/runtime/js/inspect"
 )
 
 // maxBody bounds a body that a function receives, in bytes.
@@ -21,6 +24,10 @@ type Host struct {
 	Env     map[string]string
 	Timeout time.Duration
 	Log     io.Writer
+	// AllowHosts are what fetch may reach besides services: names in lower case, each with an optional port.
+	AllowHosts []string
+	// Trial refuses a script that names what the driver lacks. One that was accepted before still runs.
+	Trial bool
 	// Call sends a request for /SERVICE/PATH on behalf of the one being served.
 	Call func(parent, r *http.Request) (*http.Response, error)
 	// Stuck is told of a script that runs on after its timeout. Only the end of the process stops it.
@@ -40,24 +47,51 @@ func (h *Host) watch() *time.Timer {
 
 type handler struct {
 	Host
-	script script
+	script  script
+	web     []*goja.Program // nil if the script does not need it
+	outside http.RoundTripper
 }
 
-// NewHandler serves the function handle of a script. It evaluates the script once, to find its mistakes.
+// NewHandler serves the function of a script. It evaluates the script once, to find its mistakes.
 func NewHandler(source string, host Host) (http.Handler, error) {
-	script, err := compile(source)
-	if err != nil {
+	h := &handler{Host: host, outside: newOutside()}
+	if err := h.compile(strings.TrimPrefix(source, "\ufeff")); err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), host.Timeout)
 	defer cancel()
 	defer host.watch().Stop()
-	trial := &invocation{Host: &host, request: new(http.Request).WithContext(ctx)}
-	err = script.run(ctx, "handle", trial.bind, func(goja.Callable) error { return nil })
+	trial := &invocation{handler: h, request: new(http.Request).WithContext(ctx)}
+	err := withVM(ctx, func(l *loop) error {
+		return try(l.vm, func() error {
+			_, err := trial.load(l)
+			return err
+		})
+	})
 	if ctx.Err() != nil {
 		err = fmt.Errorf("the script's top level exceeded the timeout of %s", host.Timeout)
 	}
-	return &handler{host, script}, err
+	return h, err
+}
+
+func (h *handler) compile(source string) (err error) {
+	var needs inspect.Needs
+	if h.Trial || strings.Contains(source, "export") {
+		needs = inspect.Script(source)
+	}
+	if h.Trial && len(needs.Lacking) > 0 {
+		return fmt.Errorf("the js driver lacks %s. Bundle imports with --build, test for optional globals with typeof, "+
+			"or run the script on Node.js: --driver process --command 'node FILE'", strings.Join(needs.Lacking, ", "))
+	}
+	if needs.Module {
+		if source, err = withoutExports(source); err != nil {
+			return err
+		}
+	}
+	if h.script, err = compile(source, needs.Module); err == nil && mentionsWeb.MatchString(source) {
+		h.web, err = compileWeb()
+	}
+	return err
 }
 
 func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -68,14 +102,11 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), h.Timeout)
 	defer cancel()
-	in := &invocation{Host: &h.Host, request: r.WithContext(ctx)}
+	in := &invocation{handler: h, request: r.WithContext(ctx)}
 	var response message
 	watchdog := h.watch()
-	err = h.script.run(ctx, "handle", in.bind, func(handle goja.Callable) error {
-		result, err := handle(goja.Undefined(), in.requestObject(body))
-		if err == nil {
-			response, err = in.response(result)
-		}
+	err = withVM(ctx, func(l *loop) (err error) {
+		response, err = in.serve(l, body)
 		return err
 	})
 	watchdog.Stop()
@@ -104,14 +135,71 @@ func readBody(from io.Reader) ([]byte, error) {
 
 // invocation is one call of a function.
 type invocation struct {
-	*Host
+	*handler
 	request *http.Request
 	vm      *goja.Runtime
+	loop    *loop
+	adapter *goja.Object // of web.js, or nil
 }
 
-// bind defines the globals.
-func (in *invocation) bind(vm *goja.Runtime) {
-	in.vm = vm
+// function calls a script's handler with the body of the request.
+type function func(body []byte) (goja.Value, error)
+
+// load evaluates the script, and finds its handler: handle, the default export, or the method fetch of that.
+func (in *invocation) load(l *loop) (_ function, err error) {
+	in.loop, in.vm = l, l.vm
+	env := in.bind()
+	if in.web != nil {
+		if in.adapter, err = in.bindWeb(in.web); err != nil {
+			return nil, err
+		}
+	}
+	if _, err := in.vm.RunProgram(in.script.program); err != nil {
+		return nil, err
+	}
+	exported := in.vm.Get(defaultExport)
+	if absent(exported) {
+		exported = in.vm.Get("handle")
+	}
+	if handle, ok := goja.AssertFunction(exported); ok {
+		return func(body []byte) (goja.Value, error) { return handle(goja.Undefined(), in.requestObject(body)) }, nil
+	}
+	if object, ok := exported.(*goja.Object); ok && in.adapter != nil {
+		if fetch, ok := goja.AssertFunction(object.Get("fetch")); ok {
+			return func(body []byte) (goja.Value, error) { return fetch(object, in.webRequest(body), env) }, nil
+		}
+	}
+	return nil, errors.New("the script defines no function handle, and its default export is neither a function nor {fetch}")
+}
+
+func (in *invocation) serve(l *loop, body []byte) (response message, err error) {
+	var result goja.Value
+	err = try(l.vm, func() error {
+		handle, err := in.load(l)
+		if err == nil {
+			result, err = handle(body)
+		}
+		return err
+	})
+	if err != nil {
+		return response, err
+	}
+	if result, err = l.await(result); err != nil {
+		return response, err
+	}
+	err = try(l.vm, func() (err error) {
+		if in.adapter != nil {
+			result = in.adapt("plain", result)
+		}
+		response, err = in.response(result)
+		return err
+	})
+	return response, err
+}
+
+// bind defines erwik's own globals, and returns env.
+func (in *invocation) bind() *goja.Object {
+	vm := in.vm
 	env, console, log := vm.NewObject(), vm.NewObject(), vm.ToValue(in.log)
 	for name, value := range in.Env {
 		env.Set(name, value)
@@ -124,6 +212,7 @@ func (in *invocation) bind(vm *goja.Runtime) {
 	vm.Set("call", in.call)
 	vm.Set("publish", in.publish)
 	vm.Set("kv", vm.NewDynamicObject(buckets{in}))
+	return env
 }
 
 func (in *invocation) log(c goja.FunctionCall) goja.Value {

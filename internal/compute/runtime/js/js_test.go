@@ -37,7 +37,7 @@ func TestHandle(t *testing.T) {
 		{`return {status: 7}`, 500, "want 200 to 599"},
 		{`return {headers: {a: "b\r\nc"}}`, 500, "HTTP forbids"},
 		{`return`, 500, "returned undefined"},
-		{`return Promise.resolve("x")`, 500, "Promise"},
+		{`return Promise.resolve("x")`, 200, "x"},
 		{`call()`, 500, "must name a service"},
 		{`handle()`, 500, "stack overflow"},
 		{`return {get body() { throw new Error("late") }}`, 500, "late"},

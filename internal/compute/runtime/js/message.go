@@ -54,13 +54,16 @@ var escapeOrLiteral = regexp.MustCompile(`%[[:xdigit:]]{2}|[%;]`)
 
 // parseQuery takes semicolons and stray percent signs literally, as browsers do. Package url drops such parameters.
 func parseQuery(raw string) url.Values {
-	escaped := escapeOrLiteral.ReplaceAllStringFunc(raw, func(match string) string {
+	return (&url.URL{RawQuery: escapeLiterals(raw)}).Query()
+}
+
+func escapeLiterals(raw string) string {
+	return escapeOrLiteral.ReplaceAllStringFunc(raw, func(match string) string {
 		if len(match) == 1 {
 			return url.QueryEscape(match)
 		}
 		return match
 	})
-	return (&url.URL{RawQuery: escaped}).Query()
 }
 
 // response reads what handle has returned.

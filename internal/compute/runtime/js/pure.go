@@ -2,6 +2,7 @@ package js
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/dop251/goja"
@@ -21,21 +22,28 @@ func Evaluate(ctx context.Context, source, name string, arguments []byte) (resul
 	if name != "" {
 		source += fmt.Sprintf(pureCall, name)
 	}
-	s, err := compile(source)
+	s, err := compile(source, false)
 	if err != nil || name == "" {
 		return "", err
 	}
-	var text goja.Value
-	err = s.run(ctx, "__call", func(vm *goja.Runtime) {
-		text = vm.ToValue(string(arguments))
+	err = withVM(ctx, func(l *loop) error {
+		vm := l.vm
 		vm.GlobalObject().Delete("Date")
 		vm.Get("Math").ToObject(vm).Delete("random")
-	}, func(call goja.Callable) error {
-		value, err := call(goja.Undefined(), text)
-		if err == nil {
-			result = value.String()
-		}
-		return err
+		return try(vm, func() error {
+			if _, err := vm.RunProgram(s.program); err != nil {
+				return err
+			}
+			call, ok := goja.AssertFunction(vm.Get("__call"))
+			if !ok {
+				return errors.New("the script has changed __call")
+			}
+			value, err := call(goja.Undefined(), vm.ToValue(string(arguments)))
+			if err == nil {
+				result = value.String()
+			}
+			return err
+		})
 	})
 	if len(result) > maxResult {
 		return "", fmt.Errorf("the result is longer than %d KiB", maxResult>>10)

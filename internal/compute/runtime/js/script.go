@@ -1,5 +1,6 @@
 // Package js runs JavaScript functions with goja, in a new VM for each call. It bounds time and stack depth, but not
-// memory, so it belongs in a child process. script.go is the engine, and handler.go binds it to HTTP.
+// memory, so it belongs in a child process. script.go and loop.go are the engine, handler.go binds it to HTTP, and
+// web.go adds APIs of the web.
 package js
 
 import (
@@ -19,7 +20,7 @@ const maxStack = 5000
 // script is compiled source. It is safe for concurrent use.
 type script struct{ program *goja.Program }
 
-func compile(source string) (script, error) {
+func compile(source string, strict bool) (script, error) {
 	if !utf8.ValidString(source) {
 		return script{}, errors.New("the script is not UTF-8; save it in that encoding")
 	}
@@ -28,40 +29,32 @@ func compile(source string) (script, error) {
 	if err != nil {
 		return script{}, err
 	}
-	program, err := goja.CompileAST(tree, false)
+	program, err := goja.CompileAST(tree, strict)
 	return script{program}, err
 }
 
-// run lets prepare set the globals of a new VM, evaluates the script, and passes one of its functions to use.
-// The end of ctx interrupts all JavaScript, also the getters that use may trigger.
-func (s script) run(ctx context.Context, name string, prepare func(*goja.Runtime), use func(goja.Callable) error) error {
+// withVM lets use work with a new VM. The end of ctx interrupts all JavaScript, also the getters that use may trigger.
+func withVM(ctx context.Context, use func(*loop) error) error {
 	vm := goja.New()
 	vm.SetParserOptions(parser.WithDisableSourceMaps)
 	vm.SetMaxCallStackSize(maxStack)
+	working, stop := context.WithCancel(ctx)
+	l := &loop{ctx: working, vm: vm}
+	defer l.workers.Wait()
+	defer stop()
 	defer context.AfterFunc(ctx, func() { vm.Interrupt(ctx.Err()) })()
-	prepare(vm)
-	var failure error
-	err := protect(vm, func() {
-		if _, failure = vm.RunProgram(s.program); failure != nil {
-			return
-		}
-		if function, ok := goja.AssertFunction(vm.Get(name)); ok {
-			failure = use(function)
-		} else {
-			failure = fmt.Errorf("the script defines no function %s", name)
-		}
-	})
-	return describe(vm, cmp.Or(err, failure))
+	return describe(vm, use(l))
 }
 
-// protect turns the panics by which goja reports exceptions and interrupts into errors.
-func protect(vm *goja.Runtime, f func()) error {
+// try turns the panics by which goja reports exceptions and interrupts into errors.
+func try(vm *goja.Runtime, f func() error) error {
+	var failure error
 	call, _ := goja.AssertFunction(vm.ToValue(func(goja.FunctionCall) goja.Value {
-		f()
+		failure = f()
 		return goja.Undefined()
 	}))
 	_, err := call(goja.Undefined())
-	return err
+	return cmp.Or(err, failure)
 }
 
 // describe detaches an error from its VM, because the text of an exception comes from JavaScript.
@@ -73,7 +66,10 @@ func describe(vm *goja.Runtime, err error) error {
 		return fmt.Errorf("stack overflow: more than %d nested function calls", maxStack)
 	}
 	text := "the script was interrupted, or threw a value without a text"
-	protect(vm, func() { text = err.Error() })
+	try(vm, func() error {
+		text = err.Error()
+		return nil
+	})
 	return errors.New(text)
 }
 

@@ -1,0 +1,132 @@
+// Package inspect tells what a script needs from the js driver, without running it.
+package inspect
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/tdewolff/parse/v2"
+	"github.com/tdewolff/parse/v2/js"
+)
+
+// Needs describes a script. It is empty for one that does not parse; the engine then says why.
+type Needs struct {
+	Module bool // it has exports
+	// Web means that it is a module, has an async handler or uses an API of the web, which release f1db717 lacks.
+	Web bool
+	// Lacking names what it uses although the driver does not have it, in the order of the alphabet.
+	Lacking []string
+}
+
+const (
+	// webGlobals are those that the driver has since release f1db717.
+	webGlobals = "URL URLSearchParams TextEncoder TextDecoder atob btoa crypto fetch Headers Request Response " +
+		"setTimeout clearTimeout queueMicrotask"
+	// foreignGlobals are those of Node.js and browsers that it lacks.
+	foreignGlobals = "AbortController AbortSignal Blob Buffer CompressionStream DecompressionStream Deno EventSource " +
+		"EventTarget File FormData Intl ReadableStream TransformStream WebAssembly WebSocket Worker WritableStream " +
+		"XMLHttpRequest __dirname __filename addEventListener caches document exports localStorage module navigator " +
+		"performance process require setImmediate setInterval structuredClone window"
+	subtleMethods = "digest importKey sign verify"
+)
+
+func among(list, name string) bool { return slices.Contains(strings.Fields(list), name) }
+
+// Script reads a script. A global whose typeof it asks counts as optional.
+func Script(source string) Needs {
+	tree, err := js.Parse(parse.NewInputString(strings.TrimPrefix(source, "\ufeff")), js.Options{})
+	if err != nil {
+		return Needs{}
+	}
+	r := &reader{optional: map[string]bool{}, lacking: map[string]bool{}}
+	js.Walk(r, tree)
+	for _, v := range tree.Undeclared {
+		if name := globalName(v); name != "" && !r.optional[name] {
+			r.Web = r.Web || among(webGlobals, name)
+			if among(foreignGlobals, name) {
+				r.lacking[name] = true
+			}
+		}
+	}
+	r.Web = r.Web || r.Module
+	r.Lacking = slices.Sorted(maps.Keys(r.lacking))
+	return r.Needs
+}
+
+// reader implements [js.IVisitor].
+type reader struct {
+	Needs
+	optional, lacking map[string]bool
+}
+
+func (r *reader) Exit(js.INode) {}
+
+func (r *reader) Enter(node js.INode) js.IVisitor {
+	switch n := node.(type) {
+	case *js.ImportStmt:
+		r.lacking[fmt.Sprintf("import of %.60s", n.Module)] = true
+	case *js.ExportStmt:
+		r.Module = true
+		if n.Module != nil {
+			r.lacking[fmt.Sprintf("import of %.60s", n.Module)] = true
+		}
+	case *js.UnaryExpr:
+		if n.Op == js.TypeofToken {
+			r.optional[globalName(n.X)] = true
+		}
+	case *js.FuncDecl:
+		r.Web = r.Web || n.Async && n.Name != nil && isHandle(n.Name)
+	case *js.VarDecl:
+		for _, element := range n.List {
+			r.Web = r.Web || isHandle(element.Binding) && isAsync(element.Default)
+		}
+	case *js.CallExpr:
+		r.call(n)
+	}
+	return r
+}
+
+// call notes the methods that are missing, or that would ignore a locale.
+func (r *reader) call(call *js.CallExpr) {
+	method, ok := call.X.(*js.DotExpr)
+	if !ok {
+		return
+	}
+	name := method.Y.String()
+	owner, isMember := method.X.(*js.DotExpr)
+	if isMember && globalName(owner.X) == "crypto" && owner.Y.String() == "subtle" && !among(subtleMethods, name) {
+		r.lacking["crypto.subtle."+name] = true
+	}
+	if among("toLocaleString toLocaleDateString toLocaleTimeString", name) && len(call.Args.List) > 0 {
+		r.lacking[name+" with a locale"] = true
+	}
+}
+
+// globalName returns the name of a variable that the script does not declare, or "".
+func globalName(expression js.INode) string {
+	v, ok := expression.(*js.Var)
+	for ok && v.Link != nil {
+		v = v.Link
+	}
+	if !ok || v.Decl != js.NoDecl {
+		return ""
+	}
+	return string(v.Data)
+}
+
+func isHandle(binding js.IBinding) bool {
+	v, ok := binding.(*js.Var)
+	return ok && string(v.Name()) == "handle"
+}
+
+func isAsync(expression js.IExpr) bool {
+	switch function := expression.(type) {
+	case *js.ArrowFunc:
+		return function.Async
+	case *js.FuncDecl:
+		return function.Async
+	}
+	return false
+}
