@@ -2,6 +2,8 @@ package integration
 
 import (
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -144,4 +146,23 @@ func TestRuntimePartition(t *testing.T) {
 	w.heal("e1", "e2")
 	e2.awaitRunning("one", 0, "e1")
 	stop()
+}
+
+// TestRuntimeScripts checks what a function may reach, and that what it lacks fails its trial.
+func TestRuntimeScripts(t *testing.T) {
+	t.Parallel()
+	n := hostMesh(t, "js")[0]
+	outside := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "from outside") }))
+	defer outside.Close()
+	proxy := sourceDir(t, "package.json", "{}", "index.js", `export default async function () {
+		return fetch(env.TO).then((response) => response.text(), (error) => error.message)
+	}`)
+	host := strings.TrimPrefix(outside.URL, "http://")
+	n.mustOperate("run", proxy, "--name", "proxy", "--env", "TO="+outside.URL)
+	n.awaitServed("proxy/", "--allow-host "+host)
+	n.wantRefusal("without a scheme", "run", proxy, "--name", "proxy", "--allow-host", outside.URL)
+	n.mustOperate("run", proxy, "--name", "proxy", "--env", "TO="+outside.URL, "--allow-host", host)
+	n.awaitServed("proxy/", "from outside")
+	n.wantRefusal("lacks Buffer", "run", sourceDir(t, "index.js", `function handle() { return Buffer.from("a") }`), "--name", "proxy")
+	n.wantCall("proxy/", 200, "from outside")
 }

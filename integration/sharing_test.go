@@ -50,6 +50,7 @@ func TestSharedNetwork(t *testing.T) {
 	nodes[0].awaitCommand("enabled", "credit", "enable")
 	payForCalls(nodes)
 	payForReplies(t, nodes[0])
+	payNothingByAccident(t, nodes[0])
 	transportText(nodes[0])
 	changePolicy(nodes)
 }
@@ -103,6 +104,35 @@ func payForReplies(t *testing.T, n *node) {
 		noError(t, holds(nextMessage(t, replies).Data, want))
 	}
 	noError(t, holds(n.mustOperate("credit", "balance", "cy"), "cy has 7\n"))
+}
+
+// payNothingByAccident checks preflights, redirects, a service's cap and the credits of a removed user.
+func payNothingByAccident(t *testing.T, n *node) {
+	n.putScript("Shop", `export default (r) => r.path === "/old" ? {status: 307, headers: {location: "new"}}
+		: {headers: {"access-control-allow-origin": "*", "x-goods": "goods"}, body: "goods"}`)
+	n.putScript("Front", `export default () => fetch("http://shop.service.erwik/")`)
+	n.mustOperate("user", "add", "dee", "--role", "editor")
+	n.mustOperate("credit", "grant", "dee", "200")
+	noError(t, holds(n.mustOperate("credit", "revoke", "dee", "180"), "dee has 20\n"))
+	n.wantRefusal("has only 20", "credit", "revoke", "dee", "21")
+	n.mustOperate("run", "wiki:Shop", "--price", "3", "--external")
+	n.mustOperate("run", "wiki:Front", "--owner", "dee", "--spend", "4", "--external", "--prefer", "node=e1", "--max", "1")
+	dee := map[string]string{"Authorization": "Bearer " + strings.TrimSpace(n.mustOperate("user", "token", "dee", "--spend", "10"))}
+	n.awaitHTTP(200, "goods", "GET", "/-/call/shop/old", "", dee)
+	preflight := map[string]string{"Origin": "https://shop.example", "Access-Control-Request-Method": "POST"}
+	if status, body, err := n.do("OPTIONS", "/-/call/shop/", preflight, nil); status != 200 || len(body) > 0 {
+		t.Errorf("a preflight gets %d %q, %v", status, body, err)
+	}
+	n.awaitHTTP(200, "goods", "GET", "/-/call/front/", "", nil)
+	n.awaitHTTP(402, "may spend 1 more today", "GET", "/-/call/front/", "", nil)
+	n.mustOperate("stop", "front")
+	noError(t, holds(n.mustOperate("user", "rm", "dee"), "dee had 14 credits"))
+	findings, _ := n.operate("doctor")
+	account := regexp.MustCompile(`still have credits: (user:\w+)`).FindStringSubmatch(findings)
+	if account == nil {
+		t.Fatalf("doctor names no account:\n%s", findings)
+	}
+	noError(t, holds(n.mustOperate("credit", "revoke", account[1], "14"), "has 0\n"))
 }
 
 // transportText sends what a browser sends for Federated Wiki's Transport plugin.

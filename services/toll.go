@@ -22,6 +22,10 @@ func (g *gateway) passToll(toll api.Toll, r *http.Request, to call) (response *h
 	if err != nil {
 		return nil, err
 	}
+	isFree := terms.Price > 0 && isPreflight(r)
+	if isFree {
+		terms.Price, r = 0, withoutQuery(r)
+	}
 	settle, err := toll.Admit(r, terms)
 	if err != nil {
 		return nil, err
@@ -38,6 +42,11 @@ func (g *gateway) passToll(toll api.Toll, r *http.Request, to call) (response *h
 		settle(0, took)
 	case err != nil:
 		settle(http.StatusBadGateway, took)
+	case isFree:
+		settle(response.StatusCode, took)
+		keepPreflight(response)
+	case terms.Price > 0 && repeatsCall(r, response):
+		settle(0, took)
 	case terms.Price == 0 || response.StatusCode == http.StatusSwitchingProtocols:
 		settle(response.StatusCode, took)
 	default:
@@ -57,8 +66,9 @@ func (g *gateway) termsOf(r *http.Request, to call) (terms api.Call, all []*Stat
 		if !to.inside && !deployment.External {
 			return terms, nil, errOutside
 		}
-		guest, _ := g.s.reservation(terms.Guest) // its owner has no cap, and so pays only prices that admins have set
+		guest, _ := g.s.reservation(terms.Guest) // its owner may have no cap, and so pays only prices that admins have set
 		terms.Price, terms.Payee, terms.Sponsor = deployment.Price, deployment.Account, guest.Account
+		terms.Spend, terms.Capped = guest.Spend, guest.Capped
 		return terms, nil, nil
 	}
 	if all, err = g.choose(r, to); err != nil {

@@ -67,9 +67,20 @@ An account is a user, node:NAME or key:HEX. Yours is that of the token in ERWIK_
 		}),
 		a.forAnybody(rate, func(c adminCall) error { return printResponse(c, "credit/rate", nil, describeRate) }),
 		a.creditTransfer("grant", "Create credits in an account", "credit/grants"),
+		a.creditTransfer("revoke", "Take credits back from an account, as after a mistaken grant", "credit/revocations"),
 		a.creditTransfer("send", "Send your credits to an account", "credit/transfers"),
 		a.creditStatement(),
 	)
+}
+
+// strandedCredits returns a warning if a user who is about to be removed has credits, and else "".
+func (c adminCall) strandedCredits(name string) string {
+	balance, _, err := apiclient.Get[api.Balance](c.ctx, c.client, "credit/balance", url.Values{"account": {"user:" + name}})
+	if err != nil || balance.Balance <= 0 { // mostly, credits are off
+		return ""
+	}
+	return fmt.Sprintf("warning: %s had %d credits, which nobody can spend now. erwik doctor names the account, and erwik credit revoke takes them back\n",
+		name, balance.Balance)
 }
 
 func describeBalance(b api.Balance) string { return fmt.Sprintf("%s has %d\n", b.Account, b.Balance) }

@@ -9,6 +9,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode"
 
@@ -52,6 +53,11 @@ func (o *runOptions) flags(f *pflag.FlagSet) {
 	f.IntVar(&o.Cost, "cost", o.Cost, "how much of a host's capacity an instance takes")
 	f.Int64Var(&o.Price, "price", 0, "credits that a call costs")
 	f.StringVar(&o.Owner, "owner", "", "account that gets the price and pays the hosts (default: yours)")
+	f.Func("spend", "most `credits` that its calls of other services may cost its owner in a day (default: no cap)", func(text string) error {
+		credits, err := strconv.ParseInt(text, 10, 64)
+		o.Spend = &credits
+		return err
+	})
 	f.StringArrayVar(&o.prefer, "prefer", nil, "KEY=VALUE: prefer hosts with this label, or node=NAME; repeatable")
 	f.IntVar(&o.ScaleUp, "scale-up", o.ScaleUp, "load in percent above which instances are added")
 	f.IntVar(&o.ScaleDown, "scale-down", o.ScaleDown, "load in percent below which one is removed")

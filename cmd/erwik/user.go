@@ -90,7 +90,12 @@ func (a *app) userList() *cobra.Command {
 
 func (a *app) userRemove() *cobra.Command {
 	return a.forAdmin(&cobra.Command{Use: "rm NAME", Short: "Remove a user, with all logins and tokens", Args: cobra.ExactArgs(1)}, func(c adminCall) error {
-		return c.change(apiclient.Request{Method: http.MethodDelete, Path: userPath(c.args[0])}, "removed "+c.args[0])
+		warning := c.strandedCredits(c.args[0])
+		err := c.change(apiclient.Request{Method: http.MethodDelete, Path: userPath(c.args[0])}, "removed "+c.args[0])
+		if err == nil {
+			fmt.Fprint(c.stderr, warning)
+		}
+		return err
 	})
 }
 

@@ -11,7 +11,7 @@ type Balance struct {
 	Balance int64  `json:"balance"`
 }
 
-// TransferRequest moves credits to an account or, for a bill, from it.
+// TransferRequest moves credits to an account or, for a bill or revocation, from it.
 type TransferRequest struct {
 	Account string `json:"account" jsonschema:"required"`
 	Amount  int64  `json:"amount" jsonschema:"required"`
@@ -22,7 +22,7 @@ type TransferRequest struct {
 // Posting is a line of a statement: a transfer, or the charges of one day.
 type Posting struct {
 	Time         time.Time `json:"time"`
-	Kind         string    `json:"kind"` // grant, transfer, bill, calls or capacity
+	Kind         string    `json:"kind"` // grant, revocation, transfer, bill, calls or capacity
 	Counterparty string    `json:"counterparty"`
 	Memo         string    `json:"memo"`   // of charges, the service
 	Units        int64     `json:"units"`  // calls, or seconds of one unit of capacity

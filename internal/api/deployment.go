@@ -47,6 +47,8 @@ type ServiceSpec struct {
 	Price   int64  `json:"price,omitempty"`
 	Owner   string `json:"owner,omitempty"`
 	Account Party  `json:"account,omitempty"`
+	// Spend is the most that its own calls may cost its owner in a day. Without it, there is no cap.
+	Spend *int64 `json:"spend,omitempty"`
 
 	External  bool       `json:"external,omitempty"`
 	Hosts     []string   `json:"hosts,omitempty"` // domain names that lead to it, in ASCII and lower case
@@ -161,6 +163,8 @@ type Reservation struct {
 	OnDemand           bool // having no instance is normal
 	Price              int64
 	Account            Party
+	Spend              int64 // see [ServiceSpec]; it counts if Capped is set
+	Capped             bool
 }
 
 // Panel describes a deployment on the pages of services.

@@ -84,6 +84,8 @@ type Call struct {
 	Payee   Party
 	Guest   string // the service whose guest calls, if any
 	Sponsor Party  // who pays for that guest's call, if anybody
+	Spend   int64  // the most that the guest may cost its sponsor in a day, if Capped is set
+	Capped  bool
 }
 
 // Toll identifies, limits and charges the calls that enter a gateway.

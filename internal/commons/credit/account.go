@@ -3,6 +3,7 @@ package credit
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
@@ -25,10 +26,13 @@ func (l *Ledger) Findings(name func(api.Party) string) (all []api.Finding) {
 	}
 	l.mu.Lock()
 	failure := l.failure
-	var overdrawn []api.Party
+	var overdrawn, funded []api.Party
 	for account, balance := range l.balances {
 		if balance < 0 && account != api.Mint {
 			overdrawn = append(overdrawn, account)
+		}
+		if balance > 0 && account.Is(api.UserParty) {
+			funded = append(funded, account)
 		}
 	}
 	l.mu.Unlock()
@@ -38,6 +42,10 @@ func (l *Ledger) Findings(name func(api.Party) string) (all []api.Finding) {
 	if len(overdrawn) > 0 {
 		names := slices.Sorted(slices.Values(api.Map(overdrawn, name)))
 		add(api.LevelNote, "overdrawn, and unable to pay: "+words.List(names), "erwik credit grant ACCOUNT AMOUNT")
+	}
+	removed := slices.DeleteFunc(api.Map(funded, name), func(name string) bool { return !strings.HasPrefix(name, "user:") })
+	if slices.Sort(removed); len(removed) > 0 {
+		add(api.LevelNote, "removed users still have credits: "+words.List(removed), "erwik credit balance ACCOUNT, then: erwik credit revoke ACCOUNT AMOUNT")
 	}
 	if len(all) == 0 {
 		add(api.LevelOK, "all charges are stored", "")

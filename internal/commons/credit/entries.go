@@ -16,11 +16,12 @@ const (
 
 // The kinds of entries.
 const (
-	kindGrant    = "grant"
-	kindTransfer = "transfer"
-	kindBill     = "bill"
-	kindCalls    = "calls"
-	kindCapacity = "capacity"
+	kindGrant      = "grant"
+	kindRevocation = "revocation"
+	kindTransfer   = "transfer"
+	kindBill       = "bill"
+	kindCalls      = "calls"
+	kindCapacity   = "capacity"
 )
 
 // flow says who pays whom, and for what.

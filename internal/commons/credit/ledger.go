@@ -10,6 +10,7 @@ import (
 	"crypto/rand"
 	"fmt"
 	"net/http"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -85,6 +86,13 @@ func (l *Ledger) Balance(account api.Party) int64 {
 	return l.balances[account]
 }
 
+func (l *Ledger) hasAccount(account api.Party) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	_, ok := l.balances[account]
+	return ok
+}
+
 // Hold is an amount that is set aside while a call runs.
 type Hold struct{ entry entry }
 
@@ -98,6 +106,15 @@ func (l *Ledger) Reserve(payer api.Caller, call api.Call) (Hold, error) {
 	return l.reserve(e, payer.Cap)
 }
 
+// ReserveCapped is Reserve for the call of a guest that may spend only so much of its sponsor's credits in a day.
+func (l *Ledger) ReserveCapped(call api.Call) (Hold, error) {
+	token := guestToken + call.Guest + "/" + dayOf(l.clock()).Format(time.DateOnly)
+	return l.Reserve(api.Caller{Party: call.Sponsor, Token: token, Cap: call.Spend}, call)
+}
+
+// guestToken begins the token under which the calls of one service and day are summed up.
+const guestToken = "service/"
+
 func (l *Ledger) reserve(e entry, limit int64) (Hold, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -107,6 +124,10 @@ func (l *Ledger) reserve(e entry, limit int64) (Hold, error) {
 			"ask an admin for a grant, or another account for a transfer")
 	}
 	if left := limit - l.spent[e.Token] - l.heldByToken[e.Token]; e.Token != "" && left < e.Amount {
+		if strings.HasPrefix(e.Token, guestToken) {
+			return Hold{}, unpaid(e.Amount, balance, "spend_cap", fmt.Sprintf("the calling service may spend %d more today", max(0, left)),
+				"wait for midnight in UTC, or deploy it with a higher --spend")
+		}
 		return Hold{}, unpaid(e.Amount, balance, "spend_cap", fmt.Sprintf("the token may spend %d more", max(0, left)), useToken)
 	}
 	l.hold(e.flow, e.Amount)

@@ -74,7 +74,7 @@ func (l *Ledger) tally(subject api.Party) (accounts, days turnovers) {
 	}
 	for _, t := range entries {
 		used, day := t.Amount, t.Time.Format(time.DateOnly)
-		if t.Kind == kindGrant || t.Kind == kindTransfer || t.Time.Before(since) {
+		if t.Kind == kindGrant || t.Kind == kindRevocation || t.Kind == kindTransfer || t.Time.Before(since) {
 			used = 0
 		}
 		accounts.add(string(t.Payee), 0, used, 0)

@@ -3,9 +3,11 @@ package credit
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"strconv"
+	"strings"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
@@ -44,6 +46,7 @@ func (h Handler) Routes() []route.Route {
 		h.row(get, base+"rate", "Returns the price of capacity.", route.Read,
 			route.Returns(func(route.Call) (api.Rate, error) { return h.Rate(), nil })),
 		h.row(post, base+"grants", "Creates credits in an account.", route.Admin, route.JSON(h.grant)),
+		h.row(post, base+"revocations", "Takes credits back from an account, up to its balance.", route.Admin, route.JSON(h.revoke)),
 		h.row(post, base+"transfers", "Sends the caller's credits to an account.", route.Public, route.JSON(h.send)),
 		h.row(post, base+"bills", "Makes an account pay the caller, even into an overdraft.", route.Admin, route.JSON(h.bill)),
 		h.row(get, "/-/credits", "Shows balances, and resources given and taken.", route.Read, route.HTML(h.page), account),
@@ -77,7 +80,7 @@ func (h Handler) subject(c route.Call, others bool) (api.Party, error) {
 	}
 	account := caller.Party
 	if name := c.Query("account"); name != "" {
-		account, err = h.Parties.Account(name)
+		account, err = h.existingAccount(name)
 	}
 	switch {
 	case account == api.Anonymous:
@@ -144,6 +147,26 @@ func (h Handler) grant(c route.Call, r api.TransferRequest) (api.Balance, error)
 		err = h.Ledger.book(c.Context(), kindGrant, api.Caller{Party: api.Mint}, account, r)
 	}
 	return h.describe(account), err
+}
+
+func (h Handler) revoke(c route.Call, r api.TransferRequest) (api.Balance, error) {
+	account, err := h.existingAccount(r.Account)
+	if err == nil {
+		err = h.Ledger.book(c.Context(), kindRevocation, api.Caller{Party: account}, api.Mint, r)
+	}
+	if unpaid, ok := errors.AsType[*api.PaymentRequired](err); ok {
+		err = route.BadRequest("amount", "the account has only %d", unpaid.Balance)
+	}
+	return h.describe(account), err
+}
+
+// existingAccount also finds a removed user who has had credits, as user:ID.
+func (h Handler) existingAccount(name string) (api.Party, error) {
+	account, err := h.Parties.Account(name)
+	if id, isUser := strings.CutPrefix(name, "user:"); err != nil && isUser && h.Ledger.hasAccount(api.UserParty.Of(id)) {
+		return api.UserParty.Of(id), nil
+	}
+	return account, err
 }
 
 // send responds with the sender's balance.

@@ -39,7 +39,7 @@ func checkRequest(r api.TransferRequest) error {
 	return nil
 }
 
-// book writes a grant, transfer or bill. Only a transfer needs credit. The idempotency key is part of the record's
+// book writes a grant, revocation, transfer or bill. A revocation and a transfer need credit. The idempotency key is part of the record's
 // key, so one booking wins even if both sides of a partition make it.
 func (l *Ledger) book(ctx context.Context, kind string, payer api.Caller, payee api.Party, r api.TransferRequest) error {
 	if err := checkRequest(r); err != nil {
@@ -63,7 +63,7 @@ func (l *Ledger) book(ctx context.Context, kind string, payer api.Caller, payee 
 	case l.Balance(e.Payer)-e.Amount < -maxBalance, l.Balance(payee)+e.Amount > maxBalance:
 		return route.BadRequest("amount", "a balance would exceed %d", int64(maxBalance))
 	}
-	if kind == kindTransfer {
+	if kind == kindTransfer || kind == kindRevocation {
 		hold, err := l.reserve(e, payer.Cap)
 		if err != nil {
 			return err

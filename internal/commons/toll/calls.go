@@ -73,6 +73,8 @@ func (t *Toll) reserve(caller api.Caller, call api.Call) (credit.Hold, error) {
 	switch {
 	case call.Price == 0:
 		return credit.Hold{}, nil
+	case call.Sponsor != "" && call.Capped:
+		return t.ledger.ReserveCapped(call)
 	case call.Sponsor != "":
 		return t.ledger.Reserve(api.Caller{Party: call.Sponsor}, call)
 	case caller.Token == "":

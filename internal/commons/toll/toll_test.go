@@ -367,3 +367,29 @@ func TestSteadyNeighborBecomesBackboneAndCostsLittle(t *testing.T) {
 		}
 	})
 }
+
+func TestServiceSpendsItsCapEachDay(t *testing.T) {
+	withNode(t, func(t *testing.T, n *node) {
+		n.enable(100)
+		call := api.Call{Service: "paid", Inside: true, Price: 4, Payee: bob, Guest: "relay", Sponsor: ann, Spend: 9, Capped: true}
+		for day := range int64(2) {
+			for _, want := range []string{"<nil>", "<nil>", "spend_cap"} {
+				_, settle, err := n.admit(route.Principal{}, call)
+				if codeOf(err) != want {
+					t.Fatalf("day %d: %v, want %s", day, err, want)
+				} else if err == nil {
+					settle(200, 0)
+				}
+			}
+			n.wantBalances(92-8*day, 8+8*day)
+			n.stop()
+			n.open()
+			if _, _, err := n.admit(route.Principal{}, call); codeOf(err) != "spend_cap" {
+				t.Errorf("after a restart: %v", err)
+			}
+			n.stop()
+			pass(24 * time.Hour)
+			n.open()
+		}
+	})
+}

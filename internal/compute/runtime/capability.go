@@ -68,6 +68,7 @@ func (v *version) newSettings() (names []string) {
 		{"async, export or web APIs in a script", v.Plan.Web},
 		{"--allow-host", len(s.AllowHosts) > 0},
 		{"--host", len(s.Hosts) > 0},
+		{"--spend", s.Spend != nil},
 		{"--volume", s.Volume},
 		{"--grace", s.grace() != duration(api.DefaultGrace)},
 	} {

@@ -51,6 +51,9 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 	if err := r.mayActivate(ctx, v, o.confirmed); err != nil {
 		return nil, err
 	}
+	if s.External && s.Account != "" && s.Spend == nil {
+		report.printf("note: if it calls paid services, outside callers spend its owner's credits; --spend N caps that")
+	}
 	for _, reason := range r.lostDomains(&s) {
 		report.printf("warning: %s", reason)
 	}

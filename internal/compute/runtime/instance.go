@@ -73,7 +73,7 @@ func (r *Runtime) withProgram(ctx context.Context, v *version, use func(*driver.
 	p := &driver.Program{
 		Image: v.Image, Command: s.Command, Sidecars: s.Sidecars, Env: s.Env, Memory: s.memory(), Timeout: s.timeout(),
 		CPUs: s.CPUs, Grace: s.grace(), Cache: r.codeCache(v.Artifact), Log: io.Discard,
-		AllowHosts: s.AllowHosts, Trial: i.onTrial,
+		AllowHosts: s.AllowHosts,
 	}
 	if v.Plan.Driver == driver.Process {
 		p.Command, p.Built = v.command(), v.Plan.Build != "" || v.Plan.Start != ""
@@ -132,6 +132,7 @@ func (i *instance) run(use func() error) (err error) {
 	}
 	return i.r.withProgram(i.ctx, i.v, func(p *driver.Program) (err error) {
 		p.Log, p.Calls = i.log, i.hostCalls()
+		p.Trial = i.onTrial
 		if err := i.mountVolume(p); err != nil {
 			return err
 		}

@@ -219,6 +219,7 @@ func (r *Runtime) reserve() (map[string]deployment, error) {
 		s := &d.Current.Spec
 		names[name] = api.Reservation{
 			External: s.External, Stateful: s.Stateful, OnDemand: s.Min == 0 && !s.PerNode, Price: s.Price, Account: s.Account,
+			Spend: s.spend(), Capped: s.Spend != nil,
 		}
 	}
 	r.cfg.Registry.Reserve(names, r.wake)

@@ -50,6 +50,7 @@ func (s *spec) check() error {
 		{"max", s.Max >= max(1, s.Min) && s.Max <= 1000, "1 to 1000, and at least min"},
 		{"cost", s.Cost >= 1 && s.Cost <= 1e6, "1 to 1000000"},
 		{"price", s.Price >= 0 && s.Price <= api.MaxCredits, fmt.Sprint("0 to ", int64(api.MaxCredits))},
+		{"spend", s.spend() >= 0 && s.spend() <= api.MaxCredits, fmt.Sprint("0 to ", int64(api.MaxCredits))},
 		{"scale-up", s.ScaleUp >= 2 && s.ScaleUp <= 100, "2 to 100 percent"},
 		{"scale-down", s.ScaleDown >= 1 && s.ScaleDown < s.ScaleUp, "at least 1 percent, and less than scale-up"},
 		{"concurrency", s.Concurrency >= 0 && s.Concurrency <= 1024, "1 to 1024, or 0 for no limit"},
@@ -126,6 +127,14 @@ func duration(text string) time.Duration {
 
 // memory returns 0 for an invalid size.
 func (s *spec) memory() int64 { return words.ParseSize(s.Memory) }
+
+// spend returns 0 without a cap.
+func (s *spec) spend() int64 {
+	if s.Spend == nil {
+		return 0
+	}
+	return *s.Spend
+}
 
 func (s *spec) timeout() time.Duration { return duration(s.Timeout) }
 

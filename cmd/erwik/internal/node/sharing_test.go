@@ -32,6 +32,8 @@ func (c *contract) sharing() {
 	c.do(204, "POST", "credit/enable", "")
 	c.do(200, "POST", "credit/grants", `{"account": "e1", "amount": 9, "key": "k"}`)
 	c.do(200, "POST", "credit/transfers", `{"account": "e2", "amount": 2}`)
+	c.do(200, "POST", "credit/grants", `{"account": "node:e2", "amount": 50}`)
+	c.do(200, "POST", "credit/revocations", `{"account": "node:e2", "amount": 50}`)
 	c.do(200, "POST", "credit/bills", `{"account": "node:e2", "amount": 3, "memo": "m"}`)
 	c.do(200, "POST", "identity/token", freshProof())
 	c.do(201, "PUT", "pages/Policy", "{\"text\": \"```js\\nconst price = () => 2\\n```\"}")

@@ -7,6 +7,7 @@ import (
 	"io"
 	"maps"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -80,8 +81,7 @@ func (h *handler) compile(source string) (err error) {
 		needs = inspect.Script(source)
 	}
 	if h.Trial && len(needs.Lacking) > 0 {
-		return fmt.Errorf("the js driver lacks %s. Bundle imports with --build, test for optional globals with typeof, "+
-			"or run the script on Node.js: --driver process --command 'node FILE'", strings.Join(needs.Lacking, ", "))
+		return lacking(needs.Lacking)
 	}
 	if needs.Module {
 		if source, err = withoutExports(source); err != nil {
@@ -92,6 +92,18 @@ func (h *handler) compile(source string) (err error) {
 		h.web, err = compileWeb()
 	}
 	return err
+}
+
+// lacking returns the error for a script that names these things, with what to do about them.
+func lacking(names []string) error {
+	text := "the js driver lacks " + strings.Join(names, ", ") + "."
+	if strings.Contains(text, "import of") {
+		text += " Bundle the imports into index.js, with --build."
+	}
+	if globals := slices.DeleteFunc(names, func(name string) bool { return strings.ContainsAny(name, ". ") }); len(globals) > 0 {
+		text += " If no call gets to that code, add the line: typeof " + strings.Join(globals, ", typeof ") + ";"
+	}
+	return errors.New(text + "\nTo run a server on Node.js instead, add: --driver process --command 'node FILE'")
 }
 
 func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
