@@ -1,1 +1,66 @@
-// The entry of the bundle visual.js.
+// The visual editor: CodeMirror, whose document is the Markdown source of the page. This is the entry of its bundle.
+//
+//   markdown/  reads source as blocks and tokens, writes them back, and checks that the result reads as it was meant
+//   edit/      what keys and buttons do, as transactions; like markdown/, it needs no browser
+//   view/      shows the source as the page, and takes input
+import { EditorState, Transaction } from "@codemirror/state";
+import { settleComposition } from "./edit/guard.js";
+import { insertMarkdown } from "./edit/insert.js";
+import { firstTextPlace, snap } from "./edit/motion.js";
+import { run } from "./view/dom.js";
+import { adoptStyles } from "./view/style.js";
+import { Surface } from "./view/surface.js";
+
+/** @import { Range, VisualEditor, VisualOptions } from "./interface.js" */
+
+/** In characters, and in containers around one block. */
+const most = { page: 600000, line: 50000, depth: 40 };
+
+adoptStyles();
+
+/**
+ * Returns why the visual editor cannot take a text, or "".
+ * @param {string} text
+ */
+export function objection(text) {
+  const nested = new RegExp(String.raw`^(?: *(?:>|[-*+] |\d+[.)] )){${most.depth}}.*\p{L}`, "mu");
+  if (text.length > most.page) return "This page is too long for the visual editor.";
+  if (text.split("\n").some((line) => line.length > most.line)) return "A line of this page is too long for the visual editor.";
+  return nested.test(text) ? "This page is nested too deeply for the visual editor." : "";
+}
+
+/**
+ * @param {VisualOptions} options
+ * @returns {VisualEditor}
+ */
+export function createVisualEditor(options) {
+  const surface = new Surface(options);
+  const { view } = surface;
+  /** @type {(range: Range) => Range} */
+  const clipped = ({ from, to }) => ({ from: Math.min(from, view.state.doc.length), to: Math.min(to, view.state.doc.length) });
+  return {
+    text: () => view.state.doc.toString(),
+    selection: () => ({ from: view.state.selection.main.from, to: view.state.selection.main.to }),
+    select(range) {
+      const { from, to } = clipped(range);
+      view.dispatch({ selection: to > 0 ? { anchor: from, head: to } : { anchor: firstTextPlace(view.state) }, scrollIntoView: true });
+    },
+    replace(range, markdown) {
+      const { main } = view.state.selection;
+      const { from, to } = clipped(range);
+      const spec = insertMarkdown(view.state, { from, to }, markdown);
+      const takesCursor = main.from >= from && main.to <= to;
+      view.dispatch({ ...spec, ...!takesCursor && { selection: undefined, scrollIntoView: false }, filter: false });
+    },
+    apply(changes) {
+      view.dispatch({ changes, annotations: Transaction.addToHistory.of(false), filter: false });
+      view.dispatch({ selection: snap(view.state, view.state.selection.main) });
+    },
+    lock(isLocked) {
+      run(view, settleComposition);
+      view.dispatch({ effects: surface.lock.reconfigure(EditorState.readOnly.of(isLocked)) });
+    },
+    focus: () => surface.focus(),
+    destroy: () => surface.destroy(),
+  };
+}

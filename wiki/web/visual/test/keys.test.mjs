@@ -1,0 +1,201 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { settleComposition } from "../edit/guard.js";
+import { copySelection, insertBlock, insertFormula, insertMarkdown } from "../edit/insert.js";
+import { setLink } from "../edit/link.js";
+import { reshaping, setCallout, setHeading, setLanguage, toggleCode, toggleList, toggleQuote } from "../edit/structure.js";
+import * as table from "../edit/table.js";
+import { Writer } from "./writer.mjs";
+
+const [back, del, enter, tab, untab, bold, right] = ["@Backspace", "@Delete", "@Enter", "@Tab", "@Shift-Tab", "@Mod-b", "@ArrowRight"];
+const paste = (markdown) => (state) => insertMarkdown(state, state.selection.main, markdown);
+const list = (kind) => reshaping(toggleList(kind));
+const compose = (text) => (state) => ({ ...state.replaceSelection(text), userEvent: "input.type.compose" });
+const grid = "| a | b |\n|---|--:|\n| c¦ | d |\n| e | f |\n";
+
+// Each case has a text, what the writer does, and the text afterwards.
+const cases = {
+  deleting: [
+    ["a **b**¦ c", [back], "a  c"],
+    ["a **bc**¦ d", [back], "a **b** d"],
+    ["a **¦bc** d", [back], "a**bc** d"],
+    ["a ¦**bc** d", [del], "a **c** d"],
+    ["o‹ne **tw›o** x", [back], "o**o** x"],
+    ["**o‹ne** and *tw›o*", [back], "**o***o*"],
+    ["**one ‹two›** x", [back], "**one**  x"],
+    ["[a‹b](/x) c›d", [back], "[a](/x)d"],
+    ["x [[ADR]]¦", [back], "x "],
+    ["a **bc**¦", ["@Word-Backspace"], "a "],
+    ["a **b**¦", [back, "@Mod-z"], "a **b**"],
+    ["a¦\nb", [del], "ab"],
+    ["`ab¦` c", [back, "x"], "`ax` c"],
+    ["a 👍🏽¦", [back], "a "],
+    ["x¦- a", [back], "\\- a"],
+    ["a\nb¦\nc", [back], "a\nc"],
+    ["‹a› b", [back], "b"],
+  ],
+  joining: [
+    ["a\n\n¦b", [back], "ab"],
+    ["a¦\n\n## b", [del], "ab"],
+    ["a¦\n\n## b\nc", [del], "ab\n\nc"],
+    ["x\n\n## ¦b", [back], "x\n\nb"],
+    ["- a\n- ¦b\n- c", [back], "- a\n\nb\n\n- c"],
+    ["- a¦\n- b\n  - c", [del], "- ab\n  - c"],
+    ["|a|\n|-|\n\n¦b", [back], "|a|\n|-|\n\nb"],
+    ["x\n\n|a|\n|-|\n\n¦b", [back, back], "x\n\nb"],
+    ["‹# T\n\n**a**\n\n- b›\n", ["x"], "# x\n"],
+    ["\n\n## ¦a", ["@ArrowLeft", del], "## a"],
+    ["```\na\n```\n\n¦b", [back, "x"], "```\nax\n```\n\nb"],
+  ],
+  typing: [
+    ["a **‹b›** c", ["xy"], "a **xy** c"],
+    ["__ab¦__ x", ["c"], "__abc__ x"],
+    ["¦", ["2 * 3 *a* b|c"], "2 * 3 *a\\* b|c"],
+    ["¦", ["#1 wins"], "#1 wins"],
+    ["¦", ["-5 and 1.5"], "-5 and 1.5"],
+    ["¦", ["24. May"], "24\\. May"],
+    ["¦", ["$5 and $10, a_b_c"], "$5 and $10, a_b_c"],
+    ["¦", ["$x$"], "$x\\$"],
+    ["¦", ["<b>x"], "\\<b>x"],
+    ["¦", ["%% a"], "%\\% a"],
+    ["[a¦](/x) b", ["c"], "[a](/x)c b"],
+    ["[[P|‹a›]] b", ["x y"], "[[P|x y]] b"],
+    ["`a¦b`", ["`"], "``a`b``"],
+    ["**中¦**文", ["。"], "**中。**文"],
+    ["[a¦b]\n\n[ab]: /x", ["c"], "[acb][ab]\n\n[ab]: /x"],
+    ["T¦\n===\n", ["x"], "Tx\n===\n"],
+    ["10<sup>6¦</sup>", ["7"], "10<sup>67</sup>"],
+    ["¦a **b** c", [right, right, right, right, "x"], "a **b** xc"],
+    ["a¦\n\n- b", [right, "x"], "a\n\n- xb"],
+    ["-¦", ["a"], "- a"],
+    ["a *b¦*", [compose("日本"), settleComposition], "a *b日本*"],
+    ["a ¦", [bold, compose("日"), settleComposition], "a **日**"],
+    ["`a` b¦ `", [compose("`"), settleComposition], "`a` b\\` `"],
+  ],
+  shortcuts: [
+    ["¦", ["## T", enter, "- a"], "## T\n\n- a"],
+    ["¦", ["1. a", enter, "b"], "1. a\n2. b"],
+    ["¦", ["[] a"], "- [ ] a"],
+    ["¦", ["> a"], "> a"],
+    ["¦", ["```a*"], "```\na*\n```"],
+    ["a\n\n¦", ["---b"], "a\n\n***\n\nb"],
+    ["see ¦", ["[[ADR]] x"], "see [[ADR]] x"],
+  ],
+  breaks: [
+    ["**ab¦cd**", [enter], "**ab**\n\n**cd**"],
+    ["**ab¦ cd**", [enter, "x"], "**ab**\n\n**xcd**"],
+    ["a¦\n\nb\n", [enter, "x"], "a\n\nx\n\nb\n"],
+    ["a¦\n", [enter, "x", enter, enter, "y"], "a\n\nx\n\n\n\ny\n"],
+    ["a¦", [enter, back, "x"], "ax"],
+    ["a¦", ["@Shift-Enter", "b"], "a<br>b"],
+    ["¦", ["@Shift-Enter", "b"], "<br>b"],
+    ["## a¦", [enter, "b"], "## a\n\nb"],
+    ["## ¦a", [enter], "\n\n## a"],
+    ["* a¦", [enter, "b", enter, enter, "c"], "* a\n* b\n\nc"],
+    ["* a¦\n\n* c", [enter, "b"], "* a\n\n* b\n\n* c"],
+    ["1) a¦", [enter, "b"], "1) a\n2) b"],
+    ["- [x] a¦", [enter, "b"], "- [x] a\n- [ ] b"],
+    ["- [x] ¦a", [enter], "- [ ] \n- [x] a"],
+    ["- a\n  - b¦", [enter, enter, "c"], "- a\n  - b\n- c"],
+    ["- a\n\t- b¦", [enter, "c"], "- a\n\t- b\n\t- c"],
+    ["> a¦", [enter, "b"], "> a\n>\n> b"],
+    ["> a¦", [enter, enter, "b"], "> a\n\nb"],
+    ["[[P|a¦b]] c", [enter], "[[P|ab]]\n\nc"],
+    ["> [!tip] T¦", [enter, "b"], "> [!tip] T\n> b"],
+  ],
+  formats: [
+    ["a ‹b ›c", [bold], "a **b** c"],
+    ["**a ‹b› c**", [bold], "**a** b **c**"],
+    ["‹a **b› c**", [bold], "**a b c**"],
+    ["a ¦", [bold, "b c", bold, " d"], "a **b c** d"],
+    ["‹a\n\n- b›", ["@Mod-i"], "*a*\n\n- *b*"],
+    ["a‹\"b\"›c", [bold], "a\"**b**\"c"],
+    ["‹a\\*b›", ["@Mod-e"], "`a*b`"],
+    ["`‹*a*›`", ["@Mod-e"], "\\*a*"],
+    ["‹a› b", ["@Mod-Shift-x", "@Mod-Shift-h"], "~~==a==~~ b"],
+  ],
+  lists: [
+    ["- a\n- b¦", [tab], "- a\n  - b"],
+    ["- a¦", [enter, tab], "- a\n\n  - "],
+    ["- a¦", [enter, tab, "b"], "- a\n  - b"],
+    ["- [ ] a¦", [enter, tab, "b", enter, untab, "c"], "- [ ] a\n  - [ ] b\n- [ ] c"],
+    ["1. a\n2. b¦\n   c\n3. d", [tab], "1. a\n   1. b\n      c\n3. d"],
+    ["- a\n  - b¦\n  - c", [untab], "- a\n- b\n  - c"],
+    ["- a\n- ‹b\n- c›", [tab], "- a\n  - b\n  - c"],
+    ["‹a\n\nb›", [list("number")], "1. a\n2. b"],
+    ["- a¦\n- b", [list("task"), "@Mod-Enter"], "- [x] a\n- b"],
+    ["- ‹a\n- b›", [list("bullet")], "a\n\nb"],
+    ["* a\n\nb¦", [list("bullet")], "* a\n* b"],
+    ["- a¦\n- b", [reshaping(setHeading(2))], "## a\n\n- b"],
+    ["- a\n\n  ```\n  b¦\n  ```", [enter, "c"], "- a\n\n  ```\n  b\n  c\n  ```"],
+  ],
+  blocks: [
+    ["‹a\n\n- b›", [reshaping(toggleQuote)], "> a\n>\n> - b"],
+    ["> a¦", [reshaping(toggleQuote)], "a"],
+    ["¦", [reshaping(setCallout("tip")), "a"], "> [!tip]\n> a"],
+    ["> [!tip]- T\n> a¦", [reshaping(setCallout("danger"))], "> [!danger]- T\n> a"],
+    ["```\na¦\n```", ["*b*", enter, "c"], "```\na*b*\nc\n```"],
+    ["```\na¦\n```", [enter, "```"], "````\na\n```\n````"],
+    ["```\na¦\n```", [enter, enter, enter, "b"], "```\na\n```\n\nb"],
+    ["**a**¦", [toggleCode, setLanguage(0, "go")], "```go\na\n```"],
+    ["a¦", [insertBlock("$$\nx^2\n$$", "x^2"), "*y*", "@Escape", "b"], "a\n\n$$\n*y*\n$$\n\nb"],
+    ["a ¦", [insertFormula, "a_1", enter, " b"], "a $a_1$ b"],
+  ],
+  links: [
+    ["a ‹b› c", [setLink({ words: "b", target: "Plan" })], "a [[Plan|b]] c"],
+    ["a ¦", [setLink({ words: "", target: "Plan" })], "a [[Plan]]"],
+    ["‹**b** c›", [setLink({ words: "b c", target: "www.x.org/a (1)" })], "[**b** c](https://www.x.org/a%20%281%29)"],
+    ["[a¦b](/x 'T')", [setLink({ words: "c", target: "/x" })], "[c](/x 'T')"],
+    ["[a¦b](/x)", [setLink({ words: "ab", target: "" })], "ab"],
+    ["| h |\n|-|\n| ‹a› |", [setLink({ words: "a", target: "P" })], "| h |\n|-|\n| [[P\\|a]] |"],
+  ],
+  pasting: [
+    ["**a¦b**", [paste("x *y*")], "**ax *y*b**"],
+    ["a¦b", [paste("## T\n\n- c\n")], "a\n\n## T\n\n- c\n\nb"],
+    ["- a¦\n- d", [paste("- b\n- c")], "- a\n- b\n- c\n- d"],
+    ["> a¦", [paste("```\nb\n```")], "> a\n>\n> ```\n> b\n> ```"],
+    ["a¦", [paste("\n\n![[p.png]]")], "a\n\n![[p.png]]"],
+    [grid, [paste("x\n\n- y|z")], "| a | b |\n|---|--:|\n| cx<br>y\\|z | d |\n| e | f |\n"],
+    [grid, [paste("|1|2|3|\n|-|-|-|\n|4|5|6|")], "| a | b |  |\n|---|--:| --- |\n| 1 | 2 | 3 |\n| 4 | 5 | 6 |\n"],
+  ],
+  tables: [
+    [grid, [" x|y", tab, "0"], "| a | b |\n|---|--:|\n| c x\\|y | d0 |\n| e | f |\n"],
+    [grid, [enter, enter, "g", enter, enter, "h"], "| a | b |\n|---|--:|\n| c | d |\n| e | f |\n| g |  |\n\nh\n"],
+    [grid, [table.addRow(0), "x"], "| a | b |\n|---|--:|\n| x |  |\n| c | d |\n| e | f |\n"],
+    [grid, [table.moveRow(1), "x"], "| a | b |\n|---|--:|\n| e | f |\n| cx | d |\n"],
+    [grid, [table.removeRow], "| a | b |\n|---|--:|\n| e | f |\n"],
+    [grid, [table.addColumn(1), "x"], "| a |  | b |\n|---| --- |--:|\n| c | x | d |\n| e |  | f |\n"],
+    [grid, [table.moveColumn(1)], "| b | a |\n|--:|---|\n| d | c |\n| f | e |\n"],
+    [grid, [table.removeColumn], "| b |\n|--:|\n| d |\n| f |\n"],
+    [grid, [table.alignColumn("center")], "| a | b |\n|:-:|--:|\n| c | d |\n| e | f |\n"],
+    [grid, [table.removeTable, "x"], "x\n"],
+    ["a | b\n-|-\nc¦ | d", [back], "a | b\n-|-\n|  | d"],
+    ["|a|b|\n|-|-|\n|c¦|d|", ["\\"], "|a|b|\n|-|-|\n|c\\ |d|"],
+    ["> |a|\n> |-|\n> |b¦|", [tab, "c"], "> |a|\n> |-|\n> |b|\n> | c |"],
+  ],
+};
+
+for (const [name, group] of Object.entries(cases)) {
+  test(name, () => {
+    const wrong = group.flatMap(([text, steps, want]) => {
+      const writer = new Writer(text);
+      steps.forEach((step) => writer.do(step));
+      return writer.text === want ? [] : [JSON.stringify({ text, got: writer.text, want, said: writer.said })];
+    });
+    assert.deepEqual(wrong, []);
+  });
+}
+
+test("a refused edit says why", () => {
+  for (const [text, step, why] of [["- a¦", tab, /first item/], ["[[P|a¦b]]", "]", /brackets/], [grid, table.moveRow(-1), /first row/], ["```\na¦\n```", bold, /code/]]) {
+    const writer = new Writer(text);
+    writer.do(step);
+    assert.equal(writer.text, text.replace("¦", ""));
+    assert.match(writer.said, why);
+  }
+});
+
+test("a copy has whole marks", () => {
+  assert.deepEqual(copySelection(new Writer("## a **b‹c** [d›e](/x)").state), { markdown: "**c** [d](/x)", words: "c d" });
+  assert.deepEqual(copySelection(new Writer("- a‹b\n  - c›d").state), { markdown: "- b\n  - c", words: "b\nc" });
+});

@@ -1,0 +1,128 @@
+// The editor in the table's cell that has the cursor. It only shows the cell and takes input: the page's view keeps
+// the text, the selection and the history.
+import { EditorState, StateEffect, StateField, Transaction } from "@codemirror/state";
+import { Decoration, EditorView } from "@codemirror/view";
+import { cellWith, excerptAround } from "../edit/excerpt.js";
+import { layout } from "../edit/layout.js";
+import { openedSource, openSource } from "../edit/source.js";
+import { goToCell } from "../edit/table.js";
+import { readCell } from "../markdown/blocks.js";
+import { difference } from "../markdown/write.js";
+import { openedMark } from "./decorate.js";
+import { run } from "./dom.js";
+import { rendering } from "./figures.js";
+import { paintCell } from "./grid.js";
+import { decorateInline } from "./inline.js";
+
+/** @import { Extension, StateEffectType } from "@codemirror/state" */
+/** @import { DecorationSet } from "@codemirror/view" */
+/** @import { Change } from "../interface.js" */
+
+/** @type {StateEffectType<DecorationSet>} */
+const show = StateEffect.define();
+
+/** @type {StateField<DecorationSet>} */
+const shown = StateField.define({
+  create: () => Decoration.none,
+  update: (old, tr) => tr.effects.find((effect) => effect.is(show))?.value ?? old.map(tr.changes),
+  provide: (field) => EditorView.decorations.from(field),
+});
+
+export class CellEditor {
+  /**
+   * @param {EditorView} page
+   * @param {Extension} input is how both views take keys and the clipboard.
+   */
+  constructor(page, input) {
+    this.page = page;
+    this.input = input;
+    /** @type {EditorView | null} */
+    this.view = null;
+    /** Where the text of the cell begins in the page. */
+    this.at = 0;
+    page.contentDOM.addEventListener("mousedown", (event) => this.enterByClick(event));
+    page.contentDOM.addEventListener("focus", () => this.view?.focus());
+  }
+
+  /** @param {MouseEvent} event */
+  enterByClick(event) {
+    const cell = event.target instanceof Element && event.target.closest(".v-grid > table > tbody > tr > *");
+    if (!(cell instanceof HTMLTableCellElement) || event.target instanceof Node && this.view?.dom.contains(event.target)) return;
+    event.preventDefault();
+    const { rowIndex } = /** @type {HTMLTableRowElement} */ (cell.parentElement);
+    run(this.page, goToCell(this.page.posAtDOM(cell), rowIndex, cell.cellIndex));
+    this.view?.focus();
+    this.view?.dispatch({ selection: { anchor: this.view.posAtCoords({ x: event.clientX, y: event.clientY }, false) } });
+  }
+
+  /**
+   * Hands what the writer has done in the cell to the page, which may make something else of it.
+   * @param {Transaction} tr
+   */
+  forward(tr) {
+    const { at } = this;
+    /** @type {Change[]} */
+    const changes = [];
+    tr.changes.iterChanges((from, to, _, __, text) => changes.push({ from: at + from, to: at + to, insert: text.toString() }));
+    const { anchor, head } = tr.newSelection.main;
+    const opened = tr.effects.find((effect) => effect.is(openSource))?.value;
+    const effects = opened ? openSource.of({ ...opened, from: at + opened.from, to: at + opened.to }) : [];
+    this.page.dispatch({ changes, effects, selection: { anchor: at + anchor, head: at + head }, userEvent: tr.annotation(Transaction.userEvent) });
+  }
+
+  /**
+   * @param {HTMLElement} cell
+   * @param {string} label
+   */
+  open(cell, label) {
+    cell.replaceChildren();
+    this.view = new EditorView({
+      parent: cell,
+      state: EditorState.create({ extensions: [shown, this.input, EditorView.contentAttributes.of({ "aria-label": label })] }),
+      dispatchTransactions: (all, view) => {
+        view.update(all);
+        for (const tr of all.filter((tr) => tr.docChanged || tr.selection)) this.forward(tr);
+      },
+    });
+    return this.view;
+  }
+
+  close() {
+    const cell = this.view?.dom.parentElement;
+    this.view?.destroy();
+    this.view = null;
+    if (cell) paintCell(cell, this.page);
+  }
+
+  /**
+   * Follows the page's selection and text.
+   * @param {boolean} hasFocus tells whether the editor had the focus before the page changed.
+   */
+  follow(hasFocus) {
+    const { state, contentDOM } = this.page;
+    const { main } = state.selection;
+    const excerpt = excerptAround(state, { from: main.head, to: main.head });
+    const found = state.field(openedSource)?.isBlock ? null : cellWith(excerpt, main);
+    const grids = found ? Array.from(contentDOM.querySelectorAll(":scope > .v-grid")) : [];
+    const table = grids.find((grid) => this.page.posAtDOM(grid) === excerpt.at + (found?.block.origin.from ?? 0))?.querySelector("table");
+    const cell = found && table?.rows[found.row].cells[found.column];
+    const moves = (this.view?.dom.parentElement ?? null) !== (cell ?? null);
+    if (moves) this.close();
+    if (!found || !cell) {
+      if (moves && hasFocus) this.page.focus();
+      return;
+    }
+    const heading = found.row > 0 && table?.rows[0].cells[found.column].textContent;
+    const view = this.view ?? this.open(cell, `Row ${found.row + 1}, ${heading || "column " + (found.column + 1)}`);
+    const text = state.sliceDoc(found.from, found.to);
+    const source = state.field(openedSource);
+    const opened = source && { from: Math.max(0, source.from - found.from), to: Math.min(text.length, source.to - found.from) };
+    const ranges = decorateInline(readCell(text, state.field(layout).parser).origin, 0, { ...state.facet(rendering), opened });
+    if (opened && opened.from < opened.to) ranges.push(openedMark.range(opened.from, opened.to));
+    const within = (/** @type {number} */ place) => Math.max(0, place - found.from);
+    const selection = { anchor: within(main.anchor), head: within(main.head) };
+    this.at = found.from;
+    view.update([view.state.update({ changes: difference(view.state.doc.toString(), text, 0), selection, effects: show.of(Decoration.set(ranges, true)) })]);
+    if (hasFocus && !view.hasFocus) view.focus();
+  }
+}

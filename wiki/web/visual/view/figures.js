@@ -1,0 +1,116 @@
+// Shows what is not text: formulas and diagrams by the page's own script, and the rest as the node renders it.
+import { Facet } from "@codemirror/state";
+import { element } from "./dom.js";
+
+/** @import { Atom } from "../markdown/inline.js" */
+
+/** The most answers of the node that are kept. */
+const mostKept = 500;
+const patience = 60000;
+
+/** Figures asks the node for one rendering at a time, so that a page full of them stays within its limits. */
+export class Figures {
+  /** @param {string} page */
+  constructor(page) {
+    this.page = page;
+    /** @type {Map<string, Promise<string | null>>} */
+    this.answers = new Map();
+    /** @type {Promise<unknown>} */
+    this.last = Promise.resolve();
+    this.isAnnounced = false;
+  }
+
+  /**
+   * Resolves to sanitised HTML, or to null if the node does not give it.
+   * @param {string} text
+   * @returns {Promise<string | null>}
+   */
+  async fetch(text) {
+    try {
+      const body = JSON.stringify({ path: this.page, text });
+      const signal = AbortSignal.timeout(patience);
+      const response = await fetch("/-/api/v1/preview", { method: "POST", headers: { "Content-Type": "application/json" }, body, signal });
+      if (response.ok) return (await response.json()).html;
+    } catch { /* the source stays */ }
+    this.answers.delete(text);
+    return null;
+  }
+
+  /** @param {string} text */
+  render(text) {
+    const answer = this.answers.get(text) ?? this.last.then(() => this.fetch(text));
+    if (!this.answers.has(text)) this.last = answer;
+    if (this.answers.size >= mostKept) this.answers.clear();
+    this.answers.set(text, answer);
+    return answer;
+  }
+
+  /** Has figures.js set the formulas and diagrams, once they are in the document. */
+  announce() {
+    if (this.isAnnounced) return;
+    this.isAnnounced = true;
+    queueMicrotask(() => {
+      this.isAnnounced = false;
+      document.dispatchEvent(new Event("wiki:text"));
+    });
+  }
+
+  /**
+   * Shows the source until the node has rendered it, and after that if nothing is to be seen.
+   * @param {HTMLElement} host
+   * @param {string} source
+   * @param {boolean} isBlock
+   */
+  async fill(host, source, isBlock) {
+    host.append(element("span", { className: "v-hidden" }, source));
+    const html = await this.render(isBlock ? source : ". " + source); // alone, it could be taken for a block
+    const template = element("template", { innerHTML: html ?? "" });
+    const content = isBlock ? template.content : template.content.firstElementChild;
+    const first = content?.firstChild;
+    if (!isBlock && first instanceof Text) first.data = first.data.replace(/^\. ?/, "");
+    if (!content || !content.textContent?.trim() && !content.querySelector("img, hr")) return;
+    for (const part of content.querySelectorAll("[id]")) part.removeAttribute("id");
+    for (const part of content.querySelectorAll("a, summary, input")) part.setAttribute("tabindex", "-1");
+    host.replaceChildren(...content.childNodes);
+    this.announce();
+  }
+
+  /**
+   * @param {Atom["kind"]} kind
+   * @param {string} source
+   */
+  inline(kind, source) {
+    const host = element("span", { className: "v-figure" });
+    if (kind === "formula") host.append(element("span", { className: "math" }, source));
+    else if (kind === "footnote") host.append(element("sup", {}, source.slice(2, -1)));
+    else if (kind === "hidden") host.append(element("span", { className: "v-hidden", title: "Readers do not see this." }, source));
+    else this.fill(host, source, false);
+    if (kind === "formula") this.announce();
+    return host;
+  }
+
+  /** @param {string} source */
+  block(source) {
+    const host = element("div", { className: "v-figure" });
+    const fenced = /^\s*(`{3,}|~{3,}) ?(mermaid|math)\s*\n([^]*)\n\s*\1\s*$/i.exec(source);
+    if (fenced) {
+      host.appendChild(element("pre", {}, fenced[3])).dataset.language = fenced[2];
+      this.announce();
+    } else if (/^\$\$[^$]+\$\$$/.test(source.trim())) {
+      host.append(this.inline("formula", source.trim()).childNodes[0]);
+    } else if (/^\s*([-*_] *){3,}$/.test(source)) {
+      host.append(element("hr", {}));
+    } else if (/^\s*\[[^\]]+\]:/.test(source)) {
+      host.append(element("span", { className: "v-hidden" }, source));
+    } else {
+      this.fill(host, source, true);
+    }
+    return host;
+  }
+}
+
+/**
+ * How a page is shown.
+ * @type {Facet<{figures: Figures, lineBreaks: boolean}, {figures: Figures, lineBreaks: boolean}>}
+ */
+export const rendering = Facet.define({ combine: (values) => values[0] });

@@ -1,0 +1,77 @@
+// The dialog that makes, changes and removes a link.
+import { refuse } from "../edit/excerpt.js";
+import { addressOf, isAddress, linkAt, setLink } from "../edit/link.js";
+import { decodeTarget } from "../markdown/inline.js";
+import { element, run } from "./dom.js";
+import { Menu } from "./menu.js";
+import { PageFinder } from "./pages.js";
+
+/** @import { EditorView } from "@codemirror/view" */
+
+/**
+ * Offers the pages that match what is typed into a field.
+ * @param {HTMLInputElement} field
+ * @param {HTMLElement} dialog
+ */
+function completePages(field, dialog) {
+  const menu = new Menu(dialog, "ui:pages");
+  const finder = new PageFinder();
+  function close() {
+    finder.cancel();
+    menu.close();
+  }
+  field.addEventListener("keydown", (event) => menu.takeKey(event));
+  field.addEventListener("blur", close);
+  field.addEventListener("input", async () => {
+    const words = field.value.trim();
+    close();
+    const pages = words && !isAddress(words) && await finder.find(words);
+    if (!pages) return;
+    const choices = pages.map(({ path, link }) => ({ label: path, pick: () => { field.value = decodeTarget(link); } }));
+    menu.open(choices, field, field.getBoundingClientRect(), -1);
+  });
+}
+
+/**
+ * @param {EditorView} view
+ * @param {() => void} focus gives the focus back to the editor.
+ */
+export function editLink(view, focus) {
+  const link = linkAt(view.state);
+  if (!link) {
+    view.dispatch(refuse("A link needs words within one paragraph or cell."));
+    return;
+  }
+  const target = element("input", { className: "in", value: link.target, required: true, autocomplete: "off", role: "combobox", ariaExpanded: "false" });
+  const words = element("input", { className: "in", value: link.words === link.target ? "" : link.words, autocomplete: "off" });
+  /** @type {(label: string, field: HTMLElement) => HTMLElement} */
+  const labelled = (label, field) => element("label", { className: "field" }, element("span", {}, label), field);
+  /** @type {(label: string, onclick: () => void) => HTMLElement} */
+  const button = (label, onclick) => element("button", { type: "button", className: "btn", onclick }, label);
+  const visit = element("a", { className: "btn quiet", target: "_blank", rel: "noopener noreferrer" }, "Open");
+  const form = element("form", {},
+    element("header", {}, element("h2", {}, "Link")),
+    element("div", { className: "body" }, labelled("Page or address", target), labelled("Words to show", words)),
+    element("footer", {},
+      isAddress(link.target) ? Object.assign(visit, { href: addressOf(link.target) }) : "",
+      link.target ? button("Remove link", () => finish({ words: link.words, target: "" })) : "",
+      button("Cancel", () => finish(null)),
+      element("button", { className: "btn go" }, link.target ? "Change link" : "Add link")));
+  const dialog = element("dialog", { className: "v-dialog", ariaLabel: "Link" }, form);
+  /** @param {import("../edit/link.js").Link | null} result */
+  function finish(result) {
+    dialog.close();
+    dialog.remove();
+    focus();
+    if (result) run(view, setLink(result));
+  }
+  form.addEventListener("submit", (event) => {
+    event.preventDefault();
+    finish({ words: words.value, target: target.value.trim() });
+  });
+  dialog.addEventListener("cancel", () => finish(null));
+  completePages(target, dialog);
+  document.body.append(dialog);
+  dialog.showModal();
+  target.select();
+}

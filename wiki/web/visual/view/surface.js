@@ -1,0 +1,168 @@
+// Puts the parts of the visual editor together.
+import { history } from "@codemirror/commands";
+import { Compartment, EditorState } from "@codemirror/state";
+import { EditorView } from "@codemirror/view";
+import { notice } from "../edit/excerpt.js";
+import { editing } from "../edit/guard.js";
+import { blocksAtCursor, firstTextPlace, leaveBlock } from "../edit/motion.js";
+import { CellEditor } from "./cell.js";
+import { Completion } from "./complete.js";
+import { decorations } from "./decorate.js";
+import { element, run } from "./dom.js";
+import { Figures, rendering } from "./figures.js";
+import { inputOf } from "./input.js";
+import { keysOf } from "./keymap.js";
+import { editLink } from "./link-dialog.js";
+import { Menu } from "./menu.js";
+import { Toolbar } from "./toolbar.js";
+
+/** @import { Transaction } from "@codemirror/state" */
+/** @import { Change, VisualOptions } from "../interface.js" */
+/** @import { Offer } from "./choices.js" */
+/** @import { Choice } from "./menu.js" */
+
+/** The editor gives up after so many keys in a row have each taken so many milliseconds. */
+const lag = { keys: 8, time: 400 };
+
+export class Surface {
+  /** @param {VisualOptions} options */
+  constructor(options) {
+    const { parent, text, page, lineBreaks } = options;
+    const input = [keysOf(this), inputOf(this, options.onPaste)];
+    const label = EditorView.contentAttributes.of({ "aria-label": "Text of the page", "tabindex": "0" });
+    this.options = options;
+    this.lock = new Compartment();
+    this.ended = new AbortController();
+    this.slowKeys = 0;
+    const how = rendering.of({ figures: new Figures(page), lineBreaks });
+    const state = EditorState.create({ doc: text, extensions: [how, editing, decorations, history(), input, label, this.lock.of([])] });
+    this.text = element("div", { className: "text v-text" });
+    this.notice = element("p", { className: "v-notice", role: "status" });
+    this.toolbar = new Toolbar(this, options.icons);
+    this.dom = parent.appendChild(element("div", { className: "v-editor" }, this.toolbar.dom, this.text, this.notice));
+    this.menu = new Menu(this.dom, "ui:choices");
+    this.completion = new Completion(this);
+    this.view = new EditorView({ parent: this.text, state, dispatchTransactions: (all) => this.update(all) });
+    this.cell = new CellEditor(this.view, input);
+    this.listen();
+    this.view.dispatch({ selection: { anchor: firstTextPlace(state) } });
+  }
+
+  listen() {
+    const { view, text } = this;
+    const { signal } = this.ended;
+    const measure = () => view.requestMeasure();
+    document.addEventListener("wiki:figures", measure, { signal });
+    document.addEventListener("wiki:text", measure, { signal });
+    text.addEventListener("load", measure, true);
+    text.addEventListener("mousedown", (event) => this.clickBelow(event), true);
+    text.addEventListener("dragover", (event) => event.dataTransfer?.types.includes("Files") && event.preventDefault());
+    text.addEventListener("drop", (event) => {
+      const inCell = event.target instanceof Node && this.cell.view?.dom.contains(event.target);
+      const at = inCell ? view.state.selection.main.head : view.posAtCoords({ x: event.clientX, y: event.clientY }, false);
+      if (!this.options.onDrop(event, at)) return;
+      event.preventDefault();
+      event.stopPropagation();
+    }, true);
+  }
+
+  /**
+   * A click below the text goes to its end, and begins a paragraph if that is a table or the like.
+   * @param {MouseEvent} event
+   */
+  clickBelow(event) {
+    const { view } = this;
+    const isBelow = event.clientY > view.documentTop + view.lineBlockAt(view.state.doc.length).bottom;
+    if (!isBelow || event.button !== 0 || event.target !== view.contentDOM) return;
+    const end = view.state.update({ selection: { anchor: view.state.doc.length } }).state;
+    if (!/table|figure|code/.test(blocksAtCursor(end, true).block.kind)) return;
+    event.preventDefault();
+    event.stopPropagation();
+    view.dispatch(leaveBlock(true)(end) ?? {});
+    this.focus();
+  }
+
+  /** @param {readonly Transaction[]} all */
+  update(all) {
+    const began = performance.now();
+    const hasFocus = this.view.hasFocus || Boolean(this.cell.view?.hasFocus);
+    this.view.update(all);
+    this.cell.follow(hasFocus);
+    this.toolbar.update(this.view.state);
+    this.outlineSelected();
+    for (const tr of all) {
+      const words = tr.effects.find((effect) => effect.is(notice))?.value;
+      if (words || tr.docChanged || tr.selection) this.notice.textContent = words ?? "";
+      if (tr.docChanged || !tr.newSelection.eq(tr.startState.selection)) this.completion.follow(tr);
+      if (tr.docChanged) this.report(tr);
+    }
+    if (!all.some((tr) => tr.isUserEvent("input.type"))) return;
+    this.slowKeys = performance.now() - began > lag.time ? this.slowKeys + 1 : 0;
+    if (this.slowKeys === lag.keys) queueMicrotask(() => this.options.onTooSlow("The visual editor cannot keep up with typing in this part of the page."));
+  }
+
+  /** Outlines the selected tables and figures, which browsers do not show as selected. */
+  outlineSelected() {
+    const { from, to } = this.view.state.selection.main;
+    for (const host of this.view.contentDOM.querySelectorAll(":scope > :is(.v-grid, .v-drawn)")) {
+      const block = from < to ? this.view.lineBlockAt(this.view.posAtDOM(host)) : null;
+      host.classList.toggle("v-selected", block !== null && to >= block.to && from < block.to && !this.cell.view);
+    }
+  }
+
+  /** @param {Transaction} tr */
+  report(tr) {
+    /** @type {Change[]} */
+    const changes = [];
+    tr.changes.iterChanges((from, to, _, __, text) => changes.push({ from, to, insert: text.toString() }));
+    this.options.onChange(changes);
+  }
+
+  /** Returns the view that takes the keys. */
+  get active() {
+    return this.cell.view ?? this.view;
+  }
+
+  focus() {
+    this.active.focus();
+  }
+
+  /** @param {Pick<Offer, "does">} offer */
+  perform({ does }) {
+    if (does === "link") editLink(this.view, () => this.focus());
+    else if (does === "file") this.options.chooseFile();
+    else run(this.view, does);
+  }
+
+  /**
+   * @param {Choice[]} choices
+   * @param {HTMLElement | null} button is what the menu stands below, or null for the cursor.
+   */
+  openMenu(choices, button) {
+    const { active } = this;
+    const anchor = button?.getBoundingClientRect() ?? active.coordsAtPos(active.state.selection.main.head);
+    if (anchor) this.menu.open(choices, active.contentDOM, anchor);
+  }
+
+  /**
+   * @param {Offer[]} offers
+   * @param {HTMLElement | null} button
+   * @param {() => void} [prepare] is called before the one that is picked.
+   */
+  offer(offers, button, prepare) {
+    /** @param {Offer} offer */
+    const pick = (offer) => () => {
+      prepare?.();
+      this.perform(offer);
+    };
+    this.openMenu(offers.map((offer) => ({ label: offer.label, hint: offer.keys, pick: pick(offer) })), button);
+  }
+
+  destroy() {
+    this.ended.abort();
+    this.completion.finder.cancel();
+    this.cell.close();
+    this.view.destroy();
+    this.dom.remove();
+  }
+}
