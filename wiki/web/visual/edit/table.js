@@ -220,6 +220,7 @@ export const paragraphBeside = (isBelow) => (state) => {
   const excerpt = excerptAround(state, main);
   const index = Math.max(0, excerpt.blocks.findLastIndex(({ origin }) => excerpt.at + origin.from <= main.head));
   if (isBelow) return paragraphAfter(excerpt, excerpt.blocks[index]);
+  if (excerpt.blocks[index].origin.start === excerpt.blocks[index].origin.to) return {};
   const paragraph = newBlock("paragraph", excerpt.blocks[index].parent);
   /** @type {import("../markdown/blocks.js").Block[]} */ (excerpt.blocks).splice(index, 0, paragraph);
   return commit(excerpt, startOf(paragraph));

@@ -1,10 +1,10 @@
 // Typing, Enter, Backspace and Delete.
-import { isOpaque, itemBegunBy, newBlock } from "../markdown/blocks.js";
+import { filler, isOpaque, itemBegunBy, newBlock } from "../markdown/blocks.js";
 import { chainOf, isItem, move, nextItem, openedBetween } from "../markdown/container.js";
 import { isLiteral } from "../markdown/inline.js";
 import { isSpace, newToken, splice, tokensOf, typed, wordsOf } from "../markdown/tokens.js";
 import { isEmpty } from "../markdown/write.js";
-import { commit, endOf, notice, placeOf, refuse, selectionIn, sizeOf, startOf } from "./excerpt.js";
+import { commit, endOf, placeOf, refuse, selectionIn, sizeOf, startOf } from "./excerpt.js";
 import { marksAt, setPending } from "./format.js";
 import { leaveQuote, outdent, setLevel } from "./structure.js";
 
@@ -70,7 +70,7 @@ export function split(blocks, { block, index }) {
   const item = itemBegunBy(blocks, block);
   const tokens = tokensOf(block);
   if (index === 0 && !isEmpty(block) && block.kind !== "title") { // the block stays as it is
-    blocks.splice(at, 0, newBlock("paragraph", item ? { ...item, box: item.box && "[ ] " } : block.parent));
+    blocks.splice(at, 0, newBlock("paragraph", item ? { ...item, box: item.box && "[ ] " } : block.parent, { head: item ? "" : filler }));
     if (item) move(blocks, item, { ...nextItem(item), box: item.box });
     return startOf(block);
   }
@@ -187,8 +187,8 @@ export function enter(state) {
       move(isItem(block.parent) ? blocks.slice(blocks.indexOf(block)) : [block], block.parent, block.parent.parent);
       return commit(excerpt, start);
     }
-    const hint = notice.of("Empty paragraphs take no room on the page. Shift+Enter adds a line that does.");
-    return commit(excerpt, split(blocks, start), undefined, { effects: hint });
+    splice(block, 0, 0, []);
+    block.head = filler;
   }
   const point = selection.isEmpty ? start : remove(excerpt, start, selection.end);
   const tokens = tokensOf(point.block);

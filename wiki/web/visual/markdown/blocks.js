@@ -32,7 +32,7 @@ import { isItem, marginOf, matchMargin, openedBetween } from "./container.js";
  * @typedef {object} Block
  * @property {BlockKind} kind
  * @property {Container | null} parent
- * @property {string} head stands before the text: "## ", "[!note] " or a fence with its language.
+ * @property {string} head stands before the text: "## ", "[!note] ", the filler, or a fence with its language.
  * @property {string} tail stands behind it: a closing fence or an underline, with its line break.
  * @property {number} level of a heading, else 0.
  * @property {Origin | null} origin
@@ -56,6 +56,9 @@ import { isItem, marginOf, matchMargin, openedBetween } from "./container.js";
  * @property {boolean} isEnd of the page. If not, the part ends with a line break.
  * @property {number} number is that of its first unit.
  */
+
+/** Stands as the head of an empty paragraph that is to take room on the page. */
+export const filler = "&nbsp;";
 
 const calloutStart = /^(?:\[![^[\]|\n]{1,40}(?:\|[^[\]\n]{0,100})?\][+-]?[ \t]*|\*\*(?:note|info|tip|success|warning|danger|error)\*\*[ \t]+|\*\*(?:Note|Important|Warning)\*\*[ \t]*(?=\n|$))/;
 const property = /^[ \t>]*\p{L}[\p{L}\p{N}_.-]{0,60}::(\s|$)/mu;
@@ -177,7 +180,7 @@ class Reader {
       from += this.source.slice(from, to).search(/\S|$/);
     }
     if (!title && (property.test(text) || /^!\[\[[^\].]+\]\]\s*$/.test(text))) this.opaque("figure", node, parent);
-    else this.add("paragraph", parent, from, from, to, to);
+    else this.add("paragraph", parent, from, from + (!title && /^&nbsp;(<br>\s*)?$/.test(text) ? filler.length : 0), to, to);
   };
 
   /** @type {(node: SyntaxNode, parent: Container | null) => void} */
@@ -251,7 +254,7 @@ class Reader {
       return;
     }
     if (!parent) this.units.push({ from: lineStart(this.source, node.from), number: 0 });
-    const isBreak = name === "HTMLBlock" && /^<br ?\/?>\s*$/.test(this.source.slice(node.from, node.to));
+    const isBreak = name === "HTMLBlock" && /^<br ?\/?>[\s>]*$/.test(this.source.slice(node.from, node.to));
     if (name === "Blockquote") this.container(node, parent, { kind: "quote" });
     else if (name === "Paragraph" || isBreak) this.paragraph(node, parent);
     else if (name.includes("Heading")) this.heading(node, parent);

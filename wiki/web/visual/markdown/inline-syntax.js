@@ -10,6 +10,7 @@ const elementTag = new RegExp(String.raw`<(/?)(${elements.join("|")})(?:\s+[\w-]
 const attribute = String.raw`(?:[.#][\p{L}_+][\p{L}\p{N}_.:+-]*|[A-Za-z][\w-]*=(?:"[^"]*"|'[^']*'|[^\s{}"',]+)|data-[\w-]+|download)`;
 const attributes = String.raw` *${attribute}(?: +${attribute})* *\}`;
 const punctuation = /[\p{P}\p{S}]/u;
+/** Scripts without spaces between words, beside which a mark may always begin or end. */
 const spaceless = /[\p{sc=Han}\p{sc=Hangul}\p{sc=Hiragana}\p{sc=Katakana}]/u;
 const wordPart = /[\p{L}\p{N}]/u;
 /** The most characters between the brackets of a link. */
@@ -95,16 +96,13 @@ const delimiter = {
     const type = delimiters[isEmphasis ? char : cx.slice(at, end)];
     const before = Array.from(cx.slice(Math.max(cx.offset, at - 2), at)).at(-1) ?? " ";
     const after = Array.from(cx.slice(end, end + 2))[0] ?? " ";
-    if (!type || char === "~" && end === at + 1 && wordPart.test(before) && wordPart.test(after)) return end;
+    const isInWord = char === "~" && end === at + 1 && wordPart.test(before) && wordPart.test(after);
+    if (!type || isInWord || !isEmphasis && before === char) return end;
     /** @type {(inner: string, outer: string) => boolean} */
     const flanks = (inner, outer) => /\S/.test(inner) && (!punctuation.test(inner) || /\s/.test(outer) || punctuation.test(outer));
     const [left, right] = [flanks(after, before), flanks(before, after)];
-    let opens = left && (char !== "_" || !right || punctuation.test(before));
-    let closes = right && (char !== "_" || !left || punctuation.test(after));
-    if (char === "*") { // these scripts have no spaces between words
-      opens ||= spaceless.test(before) && /\S/.test(after);
-      closes ||= spaceless.test(after) && /\S/.test(before);
-    }
+    const opens = left && (char !== "_" || !right || punctuation.test(before)) || spaceless.test(before) && /\S/.test(after);
+    const closes = right && (char !== "_" || !left || punctuation.test(after)) || spaceless.test(after) && /\S/.test(before);
     return cx.addDelimiter(type, at, end, opens, closes);
   },
 };

@@ -111,6 +111,10 @@ class Scanner {
     }
     const label = this.text.slice(close.to + 1, node.to - 1) || this.text.slice(open.to, close.from);
     const target = address ? this.text.slice(address.from, address.to).replace(/^<|>$/g, "") : "";
+    if (/^(?!(https?|mailto|tel|ssh|sftp|smb|ftps?):)[a-z][a-z\d+.-]+:/i.test(target)) { // the node shows its address
+      this.atom("figure", node.from, node.to);
+      return;
+    }
     this.span(node, open.to, close.from, "a", more.length > 0 ? target : `[${label}]`);
     this.children(node, open.to, close.from);
   }

@@ -1,8 +1,9 @@
 // Brings edited blocks into the shape that Markdown can hold, without changing what the writer sees.
-import { isOpaque } from "./blocks.js";
+import { filler, isOpaque, itemBegunBy } from "./blocks.js";
 import { chainOf, isItem, move, numbered, openedBetween } from "./container.js";
 import { isLiteral } from "./inline.js";
 import { isSpace, splice, tokensOf, wordsOf } from "./tokens.js";
+import { isChanged, isEmpty } from "./write.js";
 
 /** @import { Block } from "./blocks.js" */
 /** @import { Mark } from "./inline.js" */
@@ -132,10 +133,16 @@ function tidyText(block) {
   joinMarks(tokens);
   nestMarks(tokens);
   trimMarks(tokens, (token) => /^\s+$/.test(token.shows) && token.source !== "<br>" && token.source[0] !== "&");
+  tokens.forEach((token, i) => { // the node looks for the end of $$ beyond this block
+    if (token.isNear && token.source === "$" && tokens[i - 1]?.source === "$" && !token.marks.some(isLiteral)) token.source = "\\$";
+  });
   if (block.kind === "heading" && block.head === "" && tokens.length === 0) Object.assign(block, { head: "#".repeat(block.level) + " ", tail: "" });
   if (block.kind !== "cell") return;
-  for (const token of tokens) token.source = token.source.replace(/(?<!\\)\|/g, "\\|");
-  for (const mark of new Set(tokens.flatMap((token) => token.marks))) mark.open = mark.open.replace(/(?<!\\)\|/g, "\\|");
+  const fresh = tokens.filter((token) => token.isTyped || !token.home);
+  for (const token of fresh) token.source = token.source.replace(/(?<!\\)\|/g, "\\|");
+  const marks = new Set(fresh.flatMap((token) => token.marks));
+  for (const token of tokens.filter((token) => !fresh.includes(token))) token.marks.forEach((mark) => marks.delete(mark));
+  for (const mark of marks) mark.open = mark.open.replace(/(?<!\\)\|/g, "\\|");
 }
 
 /**
@@ -165,6 +172,27 @@ function tidyContainers(blocks, i) {
   }
 }
 
+/**
+ * Fills an empty paragraph that Markdown would lose, or at which the node would end a list, until it has text.
+ * @param {Block[]} blocks
+ * @param {number} i
+ */
+function tidyFiller(blocks, i) {
+  const [block, next] = [blocks[i], blocks[i + 1]];
+  if (block.kind !== "paragraph" || !isChanged(block) && !(next && isChanged(next))) return;
+  if (!isEmpty(block)) {
+    const isBreak = /^<br>\s*$/.test(liveTokens(block).map((token) => token.source).join("")); // alone, it would begin raw HTML
+    if (block.isEdited) block.head = isBreak ? filler : "";
+    return;
+  }
+  const item = itemBegunBy(blocks, block);
+  const chain = chainOf(next?.parent ?? null);
+  const goesOn = item && !item.box && (chain.includes(item) || chainOf(block.parent).some((outer) => isItem(outer) && outer === next?.parent));
+  if (!goesOn || block.head) return;
+  splice(block, 0, 0, []);
+  block.head = filler;
+}
+
 /** @param {Block[]} blocks */
 export function tidy(blocks) {
   blocks.forEach((block, i) => {
@@ -173,4 +201,5 @@ export function tidy(blocks) {
     if (isUnclosed) block.isEdited = true;
     if (block.isEdited && !isOpaque(block)) tidyText(block);
   });
+  blocks.forEach((_, i) => tidyFiller(blocks, i));
 }

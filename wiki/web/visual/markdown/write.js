@@ -88,10 +88,10 @@ export function isEmpty(block) {
 const wasEmpty = ({ origin }) => origin !== null && origin.textFrom === origin.textTo;
 
 /** @param {Block} block */
-const isBlank = (block) => block.kind === "paragraph" && isEmpty(block);
+const isBlank = (block) => block.kind === "paragraph" && block.head === "" && isEmpty(block);
 
 /** @param {Block} block */
-const isChanged = (block) => block.isEdited || block.parent !== block.origin?.parent;
+export const isChanged = (block) => block.isEdited || block.parent !== block.origin?.parent;
 
 /**
  * Returns the source between two blocks.
@@ -105,7 +105,7 @@ function gapBetween(previous, block, draft, previousOpens) {
   const opens = openedBetween(previous.parent, block.parent);
   const common = opens.length > 0 ? opens[0].parent : block.parent;
   const sibling = chain.find((container) => container.parent === common);
-  const beginsList = isItem(opens[0]) && !isItem(sibling);
+  const beginsList = isItem(opens[0]) && opens[0].kind !== sibling?.kind;
   const followsTitle = previous.kind === "title" && common === previous.parent;
   // An empty item would underline the text above it, and an empty line below a title is none.
   const dependsOnText = beginsList && isItem(common) && !opens[0].box || followsTitle;
@@ -113,14 +113,13 @@ function gapBetween(previous, block, draft, previousOpens) {
   const wereNeighbors = origin?.previous && origin.previous === previous.origin && origin.source === draft.source;
   const isInPlace = block.parent === origin?.parent && previous.parent === previous.origin?.parent;
   const mayStay = !draft.hasNewGaps || !isChanged(block) && !isChanged(previous);
-  if (origin?.previous && wereNeighbors && isInPlace && mayStay && !(dependsOnText && isBlank(block) !== wasEmpty(block))) {
+  if (origin?.previous && wereNeighbors && isInPlace && mayStay && !(dependsOnText && isBlank(block) !== (origin.start === origin.to))) {
     return draft.source.slice(origin.previous.to, origin.from);
   }
-  const fillsItem = isBlank(previous) && previousOpens && isItem(common) && common === previous.parent && !common.box;
-  const continuesList = isItem(opens[0]) && isItem(sibling) && !opens[0].isLoose && (opens[0].kind === sibling.kind || common !== null);
+  const continuesList = isItem(opens[0]) && !opens[0].isLoose && !beginsList;
   const nests = beginsList && isItem(common) && previous.kind !== "figure" && previous.kind !== "table";
   const isPlainBody = followsTitle && block.kind === "paragraph";
-  const isTight = fillsItem && !isBlank(block) || continuesList || (nests || isPlainBody) && !(dependsOnText && isBlank(block));
+  const isTight = continuesList || (nests || isPlainBody) && !(dependsOnText && isBlank(block));
   return isTight && !(isBlank(previous) && !previousOpens) ? "\n" : "\n" + marginOf(common).trimEnd() + "\n";
 }
 
@@ -146,7 +145,7 @@ function prefixOf(block, opens) {
  */
 function codeBreak(block, old, isLineBlank) {
   const margin = marginOf(block.parent) + /^ */.exec(block.head)?.[0];
-  if (old && (isLineBlank || matchMargin(old.slice(1), block.parent).reached === block.parent)) return old;
+  if (old && (isLineBlank || !old.endsWith(">") && matchMargin(old.slice(1), block.parent).reached === block.parent)) return old;
   return "\n" + (isLineBlank && !block.isEdited ? margin.trimEnd() : margin);
 }
 
@@ -196,7 +195,7 @@ function writeBlock(out, block) {
     else out.add(withMargins(bodyOf(block), block.parent));
     return;
   }
-  const needsSpace = block.isEdited && block.kind !== "code" && /\S$/.test(block.head) && !isEmpty(block);
+  const needsSpace = block.isEdited && (block.kind === "heading" || block.kind === "title") && /\S$/.test(block.head) && !isEmpty(block);
   out.add(block.head + (needsSpace ? " " : ""));
   if (block.kind === "code") {
     const old = isInPlace && origin.kind === "code" ? /\n.*$/.exec(origin.source.slice(origin.start, origin.textFrom))?.[0] : "";

@@ -6,9 +6,11 @@
  * @param {Name} name
  * @param {Partial<HTMLElementTagNameMap[Name]>} properties
  * @param {(Node | string)[]} children
+ * @returns {HTMLElementTagNameMap[Name]}
  */
 export function element(name, properties, ...children) {
-  const made = Object.assign(document.createElement(name), properties);
+  const made = document.createElement(name);
+  Object.assign(made, properties);
   made.append(...children);
   return made;
 }
@@ -37,4 +39,4 @@ export function run(view, action) {
   return spec !== null;
 }
 
-export const isMac = /Mac|iP(hone|ad)/.test(navigator.platform);
+export const isMac = /Mac|iP(hone|ad)/.test(globalThis.navigator?.platform);

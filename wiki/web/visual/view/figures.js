@@ -8,6 +8,16 @@ import { element } from "./dom.js";
 const mostKept = 500;
 const patience = 60000;
 
+/**
+ * Returns a page that has only a figure. An inline one follows a full stop, lest it be taken for a block.
+ * @param {string} source
+ * @param {boolean} isBlock
+ */
+export function standAlone(source, isBlock) {
+  const notes = new Set(/^( {4}|\t|```|~~~|<)/.test(source) ? [] : source.match(/\[\^[^\]\s]+\](?!:)/g));
+  return (isBlock ? "" : ". ") + source + Array.from(notes, (note) => `\n\n${note}: .`).join("");
+}
+
 /** Figures asks the node for one rendering at a time, so that a page full of them stays within its limits. */
 export class Figures {
   /** @param {string} page */
@@ -63,8 +73,10 @@ export class Figures {
    */
   async fill(host, source, isBlock) {
     host.append(element("span", { className: "v-hidden" }, source));
-    const html = await this.render(isBlock ? source : ". " + source); // alone, it could be taken for a block
+    const html = await this.render(standAlone(source, isBlock));
     const template = element("template", { innerHTML: html ?? "" });
+    template.content.querySelector(".footnotes")?.remove();
+    for (const reference of template.content.querySelectorAll(".footnote-ref")) reference.textContent = "*";
     const content = isBlock ? template.content : template.content.firstElementChild;
     const first = content?.firstChild;
     if (!isBlock && first instanceof Text) first.data = first.data.replace(/^\. ?/, "");
