@@ -63,6 +63,8 @@ func (h *Handler) apiRoutes() []route.Route {
 			Handler: responds(h.html(inHTML.Preview), route.Of[api.Preview]()).Accepts(route.Of[api.PreviewRequest]())},
 		{Method: "POST", Path: route.V1 + "convert", Permission: route.EditSome, Summary: "Turns HTML into Markdown.",
 			Handler: responds(h.api(inAPI.Convert), route.Of[api.Converted]()).Accepts(route.Of[api.ConvertRequest]())},
+		{Method: "POST", Path: route.V1 + "merge", Permission: route.EditSome, Summary: "Merges the newer edits of a page into a text, and saves nothing.",
+			Handler: responds(h.api(inAPI.Merge), route.Of[api.Merged]()).Accepts(route.Of[api.MergeRequest]())},
 		{Method: "GET", Path: route.V1 + "history/{path:(?s:.+)}", Permission: route.ReadSome, Limit: route.Costly, Summary: "Lists the revisions of a page or file.",
 			Handler: responds(h.api(inAPI.GetHistory), route.Of[api.List[api.Revision]]()),
 			Query:   []route.Param{paramLimit, paramCursor, route.String("follow", "1 lists the page of this name, under all its names.")}},

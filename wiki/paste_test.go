@@ -28,6 +28,7 @@ func TestConvert(t *testing.T) {
 			t.Errorf("%s: %q, want %q", html, got, want)
 		}
 	}
+	wantBody(t, w.json("POST", api+"convert", fields{"html": `a <img src="file:///a.png">`}), `"dropped":{"images that were not found":1}`)
 	if w.store.Stats().Commits != before {
 		t.Error("something was saved")
 	}

@@ -85,6 +85,31 @@ type ConvertRequest struct {
 // Converted is the response of POST convert.
 type Converted struct {
 	Text string `json:"text"`
+	// Dropped counts what Text lacks, by description.
+	Dropped map[string]int `json:"dropped,omitempty"`
+}
+
+// MergeRequest is the body of POST merge: an edit that is not saved yet.
+type MergeRequest struct {
+	Path string   `json:"path" jsonschema:"required"`
+	Text string   `json:"text" jsonschema:"required"`
+	Base []string `json:"base,omitempty"`
+}
+
+// Merged is the response of POST merge. Text and Base belong together: Base with any older text undoes the newer edits.
+type Merged struct {
+	Path string        `json:"path"` // differs from that of the request if the page was renamed
+	Text string        `json:"text"`
+	Base []format.Hash `json:"base"`
+	// Changes turn the text of the request into Text. They are sorted, and all refer to the text of the request.
+	Changes []TextChange `json:"changes"`
+}
+
+// TextChange replaces a range of a text. Places count UTF-16 code units, as browsers do.
+type TextChange struct {
+	From   int    `json:"from"`
+	To     int    `json:"to"`
+	Insert string `json:"insert"`
 }
 
 // PreviewRequest is the body of POST preview.

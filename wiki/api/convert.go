@@ -35,7 +35,7 @@ func (h *Handler) Convert(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	return server.AnswerJSON(w, r, http.StatusOK, api.Converted{Text: text})
+	return server.AnswerJSON(w, r, http.StatusOK, api.Converted{Text: text, Dropped: document.Dropped})
 }
 
 // namesHere finds the pages and files to which addresses of this wiki lead.

@@ -113,6 +113,7 @@ func (h *Handler) editor(r *http.Request, p *page.Page) *web.Edit {
 	h.showReaders(show, p.Name)
 	show.CanManage = p.Live && !p.Starter
 	show.Elsewhere = h.elsewhere(r, show.Chrome.URL+"?edit")
+	show.LineBreaks = h.LineBreaks()
 	return show
 }
 
@@ -224,6 +225,10 @@ func (h *Handler) actOnce(w http.ResponseWriter, r *http.Request, f *pageForm) e
 			}
 		}
 		e.Text, e.Ask = []byte(f.text), true
+		if h.repeatsStarter(r, e) {
+			http.Redirect(w, r, withQuery(e.Name, "saved", "", "unchanged", "1"), http.StatusSeeOther)
+			return nil
+		}
 		return h.afterSave(w, r, e, h.saveEdit)
 	case "accept":
 		return h.accept(w, r, e)
@@ -420,6 +425,15 @@ func hasChoice(text string, marker int) bool {
 	return !slices.ContainsFunc([]string{"<", "=", ">"}, func(sign string) bool {
 		return !strings.Contains("\n"+text, "\n"+strings.Repeat(sign, marker))
 	})
+}
+
+// repeatsStarter reports whether an edit leaves a page as it comes with the program. That needs no commit.
+func (h *Handler) repeatsStarter(r *http.Request, e page.Edit) bool {
+	if len(e.Base) > 0 {
+		return false
+	}
+	p, err := h.Pages.Page(r.Context(), e.Name)
+	return err == nil && p.Starter && slices.Equal(p.Text, e.Text)
 }
 
 // afterSave saves and sends the reader to the page.

@@ -168,6 +168,10 @@ func linkItems(links []catalog.Backlink) (all []web.ListItem) {
 // savedNotice describes the result of the save that led to this page.
 func (h *Handler) savedNotice(r *http.Request, p *page.Page) *web.Saved {
 	query := r.URL.Query()
+	const unchanged = "Saved. The page already read like this."
+	if p.Starter && query.Has("unchanged") {
+		return &web.Saved{Text: unchanged}
+	}
 	if !query.Has("saved") || p.Latest == nil {
 		return nil
 	}
@@ -184,7 +188,7 @@ func (h *Handler) savedNotice(r *http.Request, p *page.Page) *web.Saved {
 		}
 		n.Links = []web.Link{{URL: server.PageURL(p.Name) + "?diff=" + diff, Text: link}}
 	case query.Has("unchanged"):
-		n.Text = "Saved. The page already read like this."
+		n.Text = unchanged
 	case p.Latest.Hash.String() == query.Get("saved"):
 		n.Undo, n.Below = query.Get("saved"), query.Has("below")
 	}

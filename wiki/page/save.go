@@ -23,10 +23,54 @@ const maxTries = 1000
 // Errors: *[EditError], *[ConflictError], [ErrUnknownBase], [ErrNoPage] (for a delete),
 // [ErrBusy], and those of storage.
 func (s *Service) Save(ctx context.Context, e Edit) (Saved, error) {
+	var saved Saved
+	err := s.withPlan(ctx, &e, func(p *plannedCommit) error {
+		if p.saved.Unchanged {
+			saved = p.saved
+			return nil
+		}
+		commits, err := s.store.Save(ctx, p.draft)
+		if err != nil {
+			return fmt.Errorf("save %q: %w", e.Name, err)
+		}
+		saved = p.saved
+		saved.Commit = commits[0]
+		saved.Heads = append(saved.Heads, commits[0].Hash)
+		slices.SortFunc(saved.Heads, storage.Hash.Compare)
+		if e.Beside && len(saved.Heads) > 1 {
+			saved.Warnings = s.warningsBeside(ctx, saved)
+		}
+		return nil
+	})
+	return saved, err
+}
+
+// Rebase returns the edit that has the effect of e, and whose base is the page as it is now: Name follows
+// renames, and Text includes the newer edits. It saves nothing. Its errors are those of [Service.Save].
+func (s *Service) Rebase(ctx context.Context, e Edit) (Edit, error) {
+	rebased := e
+	err := s.withPlan(ctx, &e, func(p *plannedCommit) error {
+		rebased.Name = e.Name
+		if !p.saved.Unchanged {
+			rebased.Text, rebased.Base = p.draft.Content, p.draft.IfHeads
+			return nil
+		}
+		view, err := s.viewOf(ctx, p.saved.Heads)
+		if err != nil {
+			return fmt.Errorf("read page %q: %w", e.Name, err)
+		}
+		rebased.Text, rebased.Base = view.Text, p.saved.Heads
+		return nil
+	})
+	return rebased, err
+}
+
+// withPlan plans the commit of an edit, and calls use with it. It plans again if use reports that the heads have moved.
+func (s *Service) withPlan(ctx context.Context, e *Edit, use func(*plannedCommit) error) error {
 	if err := cmp.Or(e.check(), s.checkWrite(string(e.Name))); err != nil {
-		return Saved{}, err
+		return err
 	}
-	hasSlot := false // released when Save returns, or another edit would be merged on the same heads
+	hasSlot := false // released after use, or another edit would be merged on the same heads
 	defer func() {
 		if hasSlot {
 			<-s.merging
@@ -34,16 +78,13 @@ func (s *Service) Save(ctx context.Context, e Edit) (Saved, error) {
 	}()
 	for range maxTries {
 		if err := ctx.Err(); err != nil {
-			return Saved{}, fmt.Errorf("save %q: %w", e.Name, err)
+			return fmt.Errorf("save %q: %w", e.Name, err)
 		}
 		heads, err := s.store.Heads(e.Name.Path())
 		if err != nil {
-			return Saved{}, fmt.Errorf("read heads of %q: %w", e.Name, err)
+			return fmt.Errorf("read heads of %q: %w", e.Name, err)
 		}
-		p, err := s.planCommit(ctx, &e, heads, hasSlot)
-		if errors.Is(err, storage.ErrHeadsMoved) {
-			continue
-		}
+		p, err := s.planCommit(ctx, e, heads, hasSlot)
 		if errors.Is(err, errMustMerge) {
 			select {
 			case s.merging <- struct{}{}:
@@ -53,29 +94,15 @@ func (s *Service) Save(ctx context.Context, e Edit) (Saved, error) {
 				err = fmt.Errorf("save %q: wait for a merge: %w", e.Name, ctx.Err())
 			}
 		}
-		if err != nil {
-			return Saved{}, err
+		if err == nil {
+			p.saved.Name = e.Name
+			err = use(p)
 		}
-		p.saved.Name = e.Name
-		if p.saved.Unchanged {
-			return p.saved, nil
+		if !errors.Is(err, storage.ErrHeadsMoved) {
+			return err
 		}
-		commits, err := s.store.Save(ctx, p.draft)
-		if errors.Is(err, storage.ErrHeadsMoved) {
-			continue
-		}
-		if err != nil {
-			return Saved{}, fmt.Errorf("save %q: %w", e.Name, err)
-		}
-		p.saved.Commit = commits[0]
-		p.saved.Heads = append(p.saved.Heads, commits[0].Hash)
-		slices.SortFunc(p.saved.Heads, storage.Hash.Compare)
-		if e.Beside && len(p.saved.Heads) > 1 {
-			p.saved.Warnings = s.warningsBeside(ctx, p.saved)
-		}
-		return p.saved, nil
 	}
-	return Saved{}, fmt.Errorf("save %q: %w", e.Name, ErrBusy)
+	return fmt.Errorf("save %q: %w", e.Name, ErrBusy)
 }
 
 // errMustMerge: the edit must be merged, which needs a slot.

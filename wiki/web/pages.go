@@ -130,6 +130,8 @@ type Edit struct {
 	Preview   template.HTML
 	CanManage bool   // the page exists and can be renamed or deleted
 	Elsewhere []Link // the same editor on other nodes
+	// LineBreaks is whether the wiki shows a single line break as one.
+	LineBreaks bool
 }
 
 // History is the list of a page's revisions.

@@ -79,6 +79,9 @@ func probes(c caller, commit string) (all []probe) {
 	all = append(all, probe{"POST", "undo", `{"by": "typed", "since": "2000-01-01T00:00:00Z", "dry_run": true}`})
 	all = append(all, probe{"POST", "preview", `{"path": "Open", "text": "![[` + canaryPage + `]] [[` + canaryName + `]] [[Nickname]]"}`},
 		probe{"PUT", "pages/Open", `{"text": "x", "base": ["` + commit + `"]}`}, probe{"POST", "revert", `{"path": "Open", "rev": "` + commit + `"}`})
+	all = append(all, probe{"POST", "merge", `{"path": "Open", "text": "x", "base": ["` + commit + `"]}`},
+		probe{"POST", "merge", `{"path": "` + canaryPage + `", "text": "x"}`},
+		probe{"POST", "merge", `{"path": "` + canaryPage + `", "text": "x", "base": ["` + commit + `"]}`})
 	all = append(all, probe{"GET", "topics/wiki.changed?from=start", ""})
 	slices.SortFunc(all, func(a, b probe) int { return strings.Compare(fmt.Sprint(a), fmt.Sprint(b)) })
 	return slices.Compact(all)

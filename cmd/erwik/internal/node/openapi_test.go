@@ -158,6 +158,7 @@ func TestOpenAPI(t *testing.T) {
 	c.do(200, "POST", "move", `{"from": "C", "to": "B", "dry_run": true}`)
 	c.do(201, "POST", "move", `{"from": "C", "to": "B"}`)
 	c.do(200, "POST", "preview", `{"path": "A", "text": "*a*"}`)
+	c.do(200, "POST", "merge", `{"path": "Unwritten", "text": "a"}`)
 	c.do(200, "POST", "convert", `{"html": "<b>a</b>"}`)
 	c.do(201, "PUT", "/-/files/a.txt?author=ann", "a")
 	c.do(200, "POST", "import/items", `{"source": "s", "items": [{"path": "D", "text": "d"}]}`)
