@@ -45,6 +45,7 @@ const (
 	KindCharges      Kind = 12 // credits that the owner has charged and not yet recorded
 	KindOpinions     Kind = 13 // what the owner thinks of the other nodes; its key is empty
 	KindCopy         Kind = 17 // the owner is copying the wiki; its key is empty
+	KindURLs         Kind = 18 // where people reach the owner; its key is empty
 )
 
 // Entry is a fact that its owner has signed.

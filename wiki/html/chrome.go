@@ -3,7 +3,6 @@ package html
 import (
 	"encoding/json"
 	"fmt"
-	"net"
 	"net/http"
 	"strings"
 	"sync"
@@ -11,7 +10,6 @@ import (
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/scoped"
-	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -204,28 +202,4 @@ func (h *Handler) headerState() (web.State, []meshNode) {
 	default:
 		return web.State{Text: fmt.Sprintf("%d of %d nodes in sync", synced, all)}, nodes
 	}
-}
-
-// elsewhere returns an address of this wiki on the other nodes that a browser can reach. Local
-// addresses are of use only to a browser on the same machine.
-func (h *Handler) elsewhere(r *http.Request, path string) (all []web.Link) {
-	h.nodes.mu.Lock()
-	nodes := h.nodes.nodes
-	h.nodes.mu.Unlock()
-	scheme := "http://"
-	if server.Secure(r) {
-		scheme = "https://"
-	}
-	for _, n := range nodes {
-		host := limit.HostName(n.Address)
-		if ip := net.ParseIP(host); n.State == "alive" && host != "" && !ip.IsUnspecified() && (!isLoopback(host) || isLoopback(limit.HostName(r.Host))) {
-			all = append(all, web.Link{URL: scheme + n.Address + path, Text: n.Name})
-		}
-	}
-	return all
-}
-
-// isLoopback reports whether a host is an address of the machine for itself.
-func isLoopback(host string) bool {
-	return host == "localhost" || net.ParseIP(host).IsLoopback()
 }

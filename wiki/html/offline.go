@@ -11,6 +11,7 @@ import (
 func (h *Handler) OfflinePage(w http.ResponseWriter, r *http.Request) error {
 	return server.AnswerPage(w, r, http.StatusOK, h.Web, "offline", struct {
 		*web.Chrome
-		Elsewhere []web.Link
-	}{h.Chrome(r, "Offline pages"), h.elsewhere(r, "/")})
+		Elsewhere  []web.Link
+		LineBreaks bool
+	}{h.Chrome(r, "Offline pages"), h.elsewhere(r, "/"), h.LineBreaks()})
 }

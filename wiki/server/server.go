@@ -61,6 +61,7 @@ type Server struct {
 	Team       bool            // see Config
 	LineBreaks func() bool
 	Credits    func() bool
+	PublicURLs func() map[string][]string // see Config
 	// ReadRemote reads pages that this node has not copied yet. Nil for a single node.
 	ReadRemote ReadRemote
 	// Copying returns the progress of a copy, or nil if the node lacks nothing. It is called for each request.
@@ -127,6 +128,9 @@ func New(cfg Config) (*Server, error) {
 	}
 	if s.Team, s.Credits, s.LineBreaks = cfg.Team, cfg.Credits, cfg.LineBreaks; s.LineBreaks == nil {
 		s.LineBreaks = func() bool { return false }
+	}
+	if s.PublicURLs = cfg.PublicURLs; s.PublicURLs == nil {
+		s.PublicURLs = func() map[string][]string { return nil }
 	}
 	s.Copying, s.SaveRemote = cfg.Copying, cfg.SaveRemote
 	if s.Copying == nil {

@@ -14,12 +14,14 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
 	"github.com/erwik/erwik/cmd/erwik/internal/remotesave"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/gather"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/operate/https"
+	"github.com/erwik/erwik/internal/operate/publicurl"
 	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/services"
@@ -46,6 +48,7 @@ func (n *Node) routes() []route.Route {
 // openWiki opens the pages, on which other features build. mountWiki adds those features to it.
 func (n *Node) openWiki() (err error) {
 	s := &n.cfg
+	n.urls = publicurl.Open(n.facts(replicated.KindURLs))
 	n.wiki, err = wiki.Open(server.Config{
 		Store: n.store, SearchDir: n.searchDir(), DataDir: absolute(s.Data), Logger: n.log,
 		CatalogDir: filepath.Join(s.Data, catalogName),
@@ -54,6 +57,7 @@ func (n *Node) openWiki() (err error) {
 		Names: s.names(n.certificate), URLs: s.URLs, Proxies: s.Proxies, Trusted: s.trusted(), Private: s.Private,
 		EditToken: s.EditToken, Guesses: n.guesses, OperatorKey: n.operatorKey, Authority: n.access,
 		Services: n.services, Copying: n.member.Copying, SaveRemote: remotesave.Sender{Mesh: n.member}.Save,
+		PublicURLs: n.urls.All,
 	})
 	if err != nil {
 		return err
@@ -73,6 +77,8 @@ func (n *Node) mountWiki() error {
 		Team: true, LineBreaks: n.team.settings.LineBreaks, Credits: n.toll.CreditsEnabled,
 	})
 }
+
+func (n *Node) announceURLs() error { return n.urls.Announce(n.cfg.URLs) }
 
 func (n *Node) serveRemoteSaves() error {
 	receiver := remotesave.NewReceiver(n.wiki.Server, n.store)

@@ -24,6 +24,7 @@ import (
 	"github.com/erwik/erwik/internal/operate/backup"
 	"github.com/erwik/erwik/internal/operate/clock"
 	"github.com/erwik/erwik/internal/operate/https"
+	"github.com/erwik/erwik/internal/operate/publicurl"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/internal/secret/guess"
 	"github.com/erwik/erwik/internal/state/blob"
@@ -75,6 +76,7 @@ type Node struct {
 	broker       *broker.Broker // nil if it is off
 	runtime      *runtime.Runtime
 	wiki         *wiki.Handler
+	urls         publicurl.Table
 	team         team
 	closeWiki    func() error
 	quorum       *quorum.Quorum
@@ -130,6 +132,7 @@ func Start(cfg Config) (*Node, error) {
 			n.openFolders,
 			n.startBackups,
 			n.mountWiki,
+			n.announceURLs,
 			n.serveRemoteSaves,
 			n.startRuntime,
 			n.startTeam,
