@@ -12,5 +12,5 @@ export default [
   { files: [assets + "*.js"], languageOptions: { globals: globals.browser } },
   { files: ["wiki/web/visual/**/*.js"], languageOptions: { sourceType: "module", globals: globals.browser } },
   { files: [assets + "worker.js"], languageOptions: { globals: globals.serviceworker } },
-  { ignores: [assets + "{choose,drafts,editor,paste,search,tools,upload,wiki}.js", "integration/contrast.js"] }, // older than this file
+  { ignores: [assets + "{search,tools,wiki}.js", "integration/contrast.js"] }, // older than this file
 ];

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chromedp/cdproto/cdp"
+	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
 
 	"github.com/erwik/erwik/internal/lib/timing"
@@ -18,7 +20,25 @@ type browser struct {
 	ctx context.Context
 }
 
+// newBrowser returns a browser whose user has chosen the textarea.
 func newBrowser(t testing.TB) *browser {
+	t.Helper()
+	b := newDefaultBrowser(t)
+	b.beforeEachPage(`try { localStorage["erwik editor"] ??= "markdown"; } catch { /* a frame without storage */ }`)
+	return b
+}
+
+// beforeEachPage runs a script before those of each later page.
+func (b *browser) beforeEachPage(script string) {
+	b.t.Helper()
+	b.do(chromedp.Func(func(ctx context.Context, target *chromedp.Target) error {
+		_, err := cdp.Call(ctx, target, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: script})
+		return err
+	}))
+}
+
+// newDefaultBrowser returns a browser whose user has chosen no editor, and so gets the visual one.
+func newDefaultBrowser(t testing.TB) *browser {
 	t.Helper()
 	shared, err := chromium.get()
 	if err != nil {

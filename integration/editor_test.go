@@ -109,9 +109,10 @@ func TestBrowserManyVersions(t *testing.T) {
 	evaluate[bool](b, `(form => {
 		form.elements.marker.value = 7;
 		form.elements.text.value = "# Head\n<<<<<<< all above\n<<<<<<< 0 by Ann\nA\n=======\nB\n>>>>>>> 1 by Ben\n=======\nC\n>>>>>>> 2 by Cleo\nend\n";
-		form.dispatchEvent(new Event("editor", { bubbles: true }));
 		return true;
 	})(document.querySelector("[data-editor]"))`)
+	b.click(saveButton) // the node answers with an editor for the markers
+	b.await(`document.querySelector(".pick")`)
 	if got := evaluate[string](b, `Array.from(document.querySelectorAll(".pick label"), l => l.textContent).join("|")`); got != "Cleo’sC|Ben’sB|Ann’sA|AllC\nB\nA" {
 		t.Errorf("the choices are %q", got)
 	}

@@ -61,13 +61,21 @@ func TestBrowserOutlivesItsNode(t *testing.T) {
 
 	oak.start()
 	elm.start()
-	b.awaitText("Your edits are saved")
+	b.awaitText("Your edit of Phones conflicts with another one")
 	for _, n := range nodes {
 		n.awaitPage("/Ops/Runbook.md", "red valve before you begin. Gaskets")
 		n.awaitPage("/Ops/Runbook.md", "5 bar")
 		n.awaitPage("/-/api/v1/pages/Phones", "Call 200")
 		n.awaitPage("/-/api/v1/pages/Phones", "Call 300")
 	}
+	if banner := evaluate[string](b, `document.querySelector(".bar").innerText`); strings.Contains(banner, "are saved") {
+		t.Errorf("the banner calls a conflict saved: %s", banner)
+	}
+	b.visit(elm, "/Home", "Resolve the conflict") // it stays until it is dismissed
+	b.await(`document.querySelector(".bar a").pathname === "/Phones"`)
+	b.click(".bar button")
+	b.await(`document.querySelector(".bar").hidden`)
+	b.awaitWorker(`state.notes.length === 0`)
 }
 
 func TestBrowserCopiesBelongToOneUser(t *testing.T) {

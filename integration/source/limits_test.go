@@ -32,7 +32,7 @@ var limitRows = []struct{ label, constants string }{
 	{"views, also cached ones", "maxViews maxViewsWaiting"},
 	{"histories, diffs, lists", "maxCostly maxCostlyWaiting"},
 	{"saves with a complete body", "maxSaves maxSavesWaiting"},
-	{"previews and paste conversions", "maxPreviews maxPreviewsWaiting"},
+	{"previews, paste conversions and `POST merge`", "maxPreviews maxPreviewsWaiting"},
 	{"status, doctor, metrics", "maxStatus maxStatusWaiting"},
 	{"git clones and fetches", "maxPacks maxPacksWaiting"},
 	{"concurrent work", "maxRenders maxEditMerges maxViewMerges"},
@@ -62,6 +62,7 @@ var limitRows = []struct{ label, constants string }{
 
 // packageLimitRows does the same for the rows whose constants may be in any file of a package.
 var packageLimitRows = []struct{ pkg, label, constants string }{
+	{"internal/operate/publicurl", "public URLs that a node announces", "maxURLs maxURLLength"},
 	{"wiki/search", "search query", "maxQuery maxQueryParts"},
 	{"wiki/server", "services shown on a page", "MaxShownServices"},
 	{"internal/team/access", "users, groups, rules", "maxUsers maxGroups maxRules"},

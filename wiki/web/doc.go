@@ -15,4 +15,7 @@
 //     such an id.
 //
 // A [Writer] may be used concurrently; it starts no goroutine.
+//
+// The editor's scripts meet in writing.js, which the offline editor shares. They change the text only through
+// the Editor of visual/interface.js; switch.js puts the textarea or the visual editor behind it.
 package web

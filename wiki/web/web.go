@@ -55,9 +55,9 @@ func New(site string) (*Writer, error) {
 	}
 	for _, entry := range files {
 		file := entry.Name()
-		body, err := assets.ReadFile("assets/" + file)
+		body, err := readAsset(file)
 		if err != nil {
-			return nil, fmt.Errorf("read asset: %w", err)
+			return nil, err
 		}
 		if file == "frame.js" { // its frame can load nothing
 			file, body = "frame.html", fmt.Appendf(nil, "<!doctype html><title>Diagrams</title><body><script>%s</script>", body)

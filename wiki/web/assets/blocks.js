@@ -5,6 +5,7 @@
 (function () {
   const listItem = /^(\s*)([-*+]|\d+[.)]) +/, ruler = /^:?-+:?$/, bar = /(?<!\\)\|/;
   const wide = /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\p{Emoji_Presentation}]/gu;
+  const formatted = /<(a|b|i|em|strong|code|s|strike|del|sup|sub|img)\b|line-through|vertical-align:\s*(super|sub)/i;
   const widthOf = (cell) => Array.from(cell.replace(/\p{M}/gu, "").replace(wide, "xx")).length;
   const lineStart = (value, at) => at === 0 ? 0 : value.lastIndexOf("\n", at - 1) + 1;
   const lineEnd = (value, at) => (value + "\n").indexOf("\n", at);
@@ -117,7 +118,7 @@
   let leaving = false;
   document.addEventListener("keydown", (e) => {
     const text = e.target, step = e.shiftKey ? -1 : 1, left = leaving;
-    if (e.key === "Shift" || !text.matches("[data-editor] textarea")) return;
+    if (e.key === "Shift" || !text.matches("[data-editor] textarea[name=text]")) return;
     leaving = e.key === "Escape";
     if (e.key !== "Tab" || left || e.ctrlKey || e.altKey || e.metaKey || e.isComposing || text.readOnly || inCode(text)) return;
     const table = tableAt(text), line = text.value.slice(lineStart(text.value, text.selectionStart), lineEnd(text.value, text.selectionStart));
@@ -128,13 +129,14 @@
     text.form.querySelector("[data-tab-hint]").hidden = false;
   });
   document.addEventListener("click", (e) => {
-    const button = e.target.closest("[data-block]");
+    const button = e.target.closest("[data-tools] [data-block]");
     button?.form.elements.text.focus();
     if (button) buttons[button.dataset.block](button.form.elements.text);
   });
   document.addEventListener("paste", (e) => { // before paste.js, which is for tables with links and styles
     const text = e.target, html = e.clipboardData.getData("text/html");
-    if (!text.matches("[data-editor] textarea") || text.readOnly || inCode(text) || html && (!/<table/i.test(html) || /<(a|b|i|em|strong|code)\b/i.test(html))) return;
+    if (!text.matches?.("[data-editor] textarea[name=text]") || text.readOnly || inCode(text) || e.clipboardData.types.includes("text/markdown")) return;
+    if (html && (!/<table/i.test(html) || formatted.test(html))) return;
     const rows = spreadsheet(e.clipboardData.getData("text/plain"));
     if (!rows) return;
     e.preventDefault();

@@ -1,119 +1,147 @@
 // After an edit conflict, one question for each place that several people changed. The text
 // appears when all are answered. Without this script people choose in the text, between its
 // marks.
+/* global editedPage, element, fieldOf, partOf */
 "use strict";
 
-(function () {
-  document.addEventListener("editor", (e) => ask(e.target));
-  const first = document.querySelector("[data-editor]");
-  if (first) ask(first);
+/** @typedef {[name: string, words: string]} MarkedVersion */
+/** @typedef {TextRange & {versions: MarkedVersion[], heading: string, chosen?: string}} Question */
 
-  // places returns the marked parts of a text: where they are, and each version by name. It
-  // returns null if a part can't be asked about.
-  function places(text, size, others, undo) {
-    const lines = text.split(/(?<=\n)/), found = [];
-    const owner = (words) => {
-      const [, who, where] = /^\w+ by (.*?)(, on [^,]*)?$/.exec(words) || [, words];
-      return (who === "anonymous" ? "Anonymous" : who) + "’s" + (where || "");
-    };
-    const name = (words) => undo ? { yours: "Without this change", current: "As it is now" }[words] : words === "yours" ? "Yours" : words !== "current" ? owner(words) : others ? others + "’s" : "Theirs";
-    const isMark = (line, sign) => line.startsWith(sign.repeat(size)) && /^( |\r?\n|$)/.test(line.slice(size));
-    const label = (line) => line.slice(size).trim();
-    let i = 0, at = 0;
-    const next = () => { at += lines[i].length; return lines[i++]; };
+/**
+ * questionsIn returns the marked parts of a text, or null if one can't be asked about.
+ * @param {string} text
+ * @param {number} size is the length of the markers.
+ * @param {(label: string) => string} name turns the words behind a marker into the name of a version.
+ */
+function questionsIn(text, size, name) {
+  const lines = text.split(/(?<=\n)/);
+  /** @type {Question[]} */
+  const found = [];
+  let i = 0, at = 0;
+  const isAt = (/** @type {string} */ sign) => lines[i].startsWith(sign.repeat(size)) && /^( |\r?\n|$)/.test(lines[i].slice(size));
+  const next = () => { at += lines[i].length; return lines[i++]; };
+  const nextName = () => name(next().slice(size).trim());
 
-    // part reads the versions between marks. Of three or more, the first ones are a part in the part.
-    function part() {
-      const above = label(next());
-      let words = "", versions = null;
-      while (i < lines.length && !isMark(lines[i], "=")) {
-        if (!isMark(lines[i], "<")) words += next();
-        else if (versions || !(versions = part())) return null;
-      }
-      if (i === lines.length || versions && words) return null;
-      versions ??= [[name(above), words]];
-      next();
-      for (words = ""; i < lines.length && !isMark(lines[i], ">");) words += next();
-      return i < lines.length ? [...versions, [name(label(next())), words]] : null;
+  /**
+   * part reads the versions between marks. Of three or more, the first ones are a part in the part.
+   * @returns {MarkedVersion[] | null}
+   */
+  function part() {
+    const above = nextName();
+    let words = "", versions = null;
+    while (i < lines.length && !isAt("=")) {
+      if (!isAt("<")) words += next();
+      else if (versions || !(versions = part())) return null;
     }
-    while (i < lines.length) {
-      const from = at;
-      if (!isMark(lines[i], "<")) { next(); continue; }
-      const versions = part();
-      if (!versions) return null;
-      found.push({ at: from, end: at, versions, heading: (text.slice(0, from).match(/^#+ .*$/gm) || [""]).pop().replace(/^#+ /, "") });
-    }
-    return found;
+    if (i === lines.length || versions && words) return null;
+    versions ??= [/** @type {MarkedVersion} */ ([above, words])];
+    next();
+    for (words = ""; i < lines.length && !isAt(">");) words += next();
+    return i < lines.length ? [...versions, [nextName(), words]] : null;
   }
 
-  // marked returns words with those marked that another version does not have.
+  while (i < lines.length) {
+    const from = at;
+    if (!isAt("<")) { next(); continue; }
+    const versions = part();
+    if (!versions) return null;
+    const heading = text.slice(0, from).match(/^#+ .*$/gm)?.pop() ?? "";
+    found.push({ from, to: at, versions, heading: heading.replace(/^#+ /, "") });
+  }
+  return found;
+}
+
+/** askChoices asks about the conflicts in an editor's text, if it has any. @param {HTMLFormElement} form @param {PageEditor} editor */
+function askChoices(form, editor) {
+  const size = Number(fieldOf(form, "marker").value), others = fieldOf(form, "others").value, isUndo = "undo" in form.dataset;
+  const whole = editor.text(), questions = size > 0 && questionsIn(whole, size, nameOf) || [];
+  const hint = partOf(form, "marks"), box = element("div", { className: "picks" });
+  const byHand = element("button", { type: "button", className: "btn quiet", onclick: editByHand }, "Edit the text instead");
+  let isWriting = false;
+
+  /** @param {string} label */
+  function nameOf(label) {
+    if (isUndo) return label === "yours" ? "Without this change" : "As it is now";
+    if (label === "yours") return "Yours";
+    if (label === "current") return others ? others + "’s" : "Theirs";
+    const [, who = label, where = ""] = /^\w+ by (.*?)(, on [^,]*)?$/.exec(label) ?? [];
+    return (who === "anonymous" ? "Anonymous" : who) + "’s" + where;
+  }
+
+  /** marked returns words with those marked that another version does not have. @param {string} words @param {string} other */
   function marked(words, other) {
-    const a = words.trim().split(/(\s+)/), b = other.trim().split(/(\s+)/), mark = document.createElement("mark");
+    const a = words.trim().split(/(\s+)/), b = other.trim().split(/(\s+)/);
     let from = 0, end = 0;
     while (from < a.length && a[from] === b[from]) from++;
     while (end < a.length - from && end < b.length - from && a.at(-1 - end) === b.at(-1 - end)) end++;
-    mark.textContent = a.slice(from, a.length - end).join("");
-    return [a.slice(0, from).join(""), mark.textContent ? mark : "", a.slice(a.length - end).join("")];
+    const own = a.slice(from, a.length - end).join("");
+    return [a.slice(0, from).join(""), own && element("mark", {}, own), a.slice(a.length - end).join("")];
   }
 
-  // combinable reports whether all versions in a row make a new text that repeats no line.
+  /** combinable reports whether all versions in a row make a new text that repeats no line. @param {string[]} versions */
   function combinable(versions) {
-    const sides = versions.map((words) => [...new Set(words.split("\n").filter((line) => /[\p{L}\p{N}]/u.test(line)))]);
-    return versions.filter((words) => words.trim()).length > 1 && new Set(sides.flat()).size === sides.flat().length;
+    const lines = versions.flatMap((words) => [...new Set(words.split("\n").filter((line) => /[\p{L}\p{N}]/u.test(line)))]);
+    return versions.filter((words) => words.trim()).length > 1 && new Set(lines).size === lines.length;
   }
 
-  function ask(form) {
-    const text = form.elements.text, size = Number(form.elements.marker.value), whole = text.value;
-    const all = size ? places(whole, size, form.elements.others.value, "undo" in form.dataset) : [];
-    if (!all || all.length === 0) return;
-    const box = document.createElement("div"), byHand = document.createElement("button");
-    box.className = "picks";
-    all.forEach((place, i) => {
-      const newest = place.versions.toReversed(), set = document.createElement("fieldset"), legend = document.createElement("legend"), badge = document.createElement("span");
-      set.className = "pick";
-      badge.className = "badge new";
-      badge.textContent = "Choose one";
-      legend.append(place.heading || document.body.dataset.page.split("/").pop(), badge);
-      set.append(legend);
-      const answers = newest.map(([name, words], k) => [name, words, newest[k ? 0 : 1][1]]);
-      if (!("undo" in form.dataset) && combinable(newest.map(([, words]) => words))) answers.push([newest.length > 2 ? "All" : "Both", newest.map(([, words]) => words).join("")]);
-      for (const [name, words, other] of answers) {
-        const label = document.createElement("label"), radio = document.createElement("input"), who = document.createElement("b"), what = document.createElement("span");
-        radio.type = "radio";
-        radio.name = "ui:choice" + i;
-        who.textContent = name;
-        what.append(...words.trim() === "" ? ["Nothing"] : marked(words, other ?? words));
-        label.append(radio, who, what);
-        set.append(label);
-        radio.addEventListener("change", () => { place.chosen = words; write(); });
-      }
-      box.append(set);
-    });
-    byHand.type = "button";
-    byHand.className = "btn quiet";
-    byHand.textContent = "Edit the text instead";
-    byHand.addEventListener("click", showText);
-    box.append(byHand);
-    text.before(box);
-    form.classList.add("choosing");
-    form.querySelector("[data-marks]").hidden = true;
-    text.addEventListener("input", (e) => { if (e.isTrusted) box.remove(); }); // from now on the text counts
-
-    // write puts the choices into the text. Places without one keep their marks.
-    function write() {
-      let at = 0, now = "";
-      for (const place of all) {
-        now += whole.slice(at, place.at) + (place.chosen ?? whole.slice(place.at, place.end));
-        at = place.end;
-      }
-      text.value = now + whole.slice(at);
-      text.dispatchEvent(new Event("input"));
-      if (all.every((place) => "chosen" in place)) showText();
-    }
-    function showText() {
-      form.classList.remove("choosing");
-      form.querySelector("[data-marks]").hidden = all.every((place) => "chosen" in place);
-      byHand.remove();
-    }
+  /** @param {Question} question @param {number} index */
+  function ask(question, index) {
+    const newest = question.versions.toReversed(), texts = newest.map(([, words]) => words);
+    const answers = newest.map(([name, words], k) => [name, words, texts[k ? 0 : 1]]);
+    if (!isUndo && combinable(texts)) answers.push([newest.length > 2 ? "All" : "Both", texts.join("")]);
+    const labels = answers.map(([name, words, other = words]) => element("label", {},
+      element("input", { type: "radio", name: "ui:choice" + index, onchange: () => choose(question, words) }),
+      element("b", {}, name),
+      element("span", {}, ...words.trim() === "" ? ["Nothing"] : marked(words, other))));
+    const title = question.heading || editedPage().replace(/.*\//, "");
+    const legend = element("legend", {}, title, element("span", { className: "badge new" }, "Choose one"));
+    return element("fieldset", { className: "pick" }, legend, ...labels);
   }
-})();
+
+  /** choose puts the choices into the text. Places without one keep their marks. @param {Question} question @param {string} words */
+  function choose(question, words) {
+    let done = 0, text = "";
+    question.chosen = words;
+    for (const { from, to, chosen } of questions) {
+      text += whole.slice(done, from) + (chosen ?? whole.slice(from, to));
+      done = to;
+    }
+    if (questions.every((other) => "chosen" in other)) showText();
+    isWriting = true;
+    editor.load(text + whole.slice(done));
+    isWriting = false;
+    updateHint();
+  }
+
+  function showText() {
+    form.classList.remove("choosing");
+    byHand.remove();
+  }
+
+  function updateHint() {
+    hint.hidden = form.classList.contains("choosing") || !editor.hasMarkers();
+  }
+
+  function editByHand() {
+    const first = Math.max(editor.text().indexOf("<".repeat(size)), 0);
+    showText();
+    updateHint();
+    editor.focus();
+    editor.select({ from: first, to: first });
+  }
+
+  editor.onPause(updateHint);
+  if (questions.length === 0) {
+    if (size > 0) editByHand();
+    return;
+  }
+  box.append(...questions.map(ask), byHand);
+  hint.after(box);
+  form.classList.add("choosing");
+  updateHint();
+  editor.onChange(() => { // from now on the text counts
+    if (isWriting || !box.isConnected) return;
+    box.remove();
+    showText();
+  });
+}

@@ -1,5 +1,5 @@
 // Shows the comments below a page, and marks their passages. The node writes their HTML.
-/* global element, pagePath, sendChange, whyFailed */
+/* global element, keepComments, pagePath, sendChange, whyFailed */
 "use strict";
 
 (function () {
@@ -8,9 +8,11 @@
   const page = document.body.dataset.page, address = "/-/comments" + pagePath(page) + "?part=1";
   const context = 32, longest = 500; // characters around and in a quote
   const widest = 200; // bytes on a side of it, as a form sends them
+  const gone = "this page has been renamed or deleted. Reload it; this browser keeps your text";
   const offer = element("button", { className: "btn offer", hidden: true, onpointerdown: (e) => e.preventDefault(), onclick: quote }, "Comment");
   const text = () => document.querySelector("article .text");
   const formOf = (thread) => section.querySelector(`[name=thread][value="${CSS.escape(thread)}"]`)?.form;
+  const unsent = keepComments(section, formOf);
   let sending = false;
 
   // show replaces the threads, and keeps what the reader is typing.
@@ -37,13 +39,16 @@
     const response = await sendChange(address, { method: "POST", body: new URLSearchParams(new FormData(form, button)) });
     const html = await response?.text().catch(() => null);
     if (response?.ok) {
-      if (!button?.name) form.remove();
+      if (!button?.name) {
+        form.remove();
+        unsent.forget(form);
+      }
       if (html === null) load(); else show(html);
       return;
     }
     section.querySelector("[data-problem]")?.remove();
     const problem = new DOMParser().parseFromString(html ?? "", "text/html").querySelector("[data-problem]") ??
-      element("p", { className: "callout bad", role: "alert" }, "Not saved: " + whyFailed(response));
+      element("p", { className: "callout bad", role: "alert" }, "Not saved: " + whyFailed(response, response?.status === 404 && gone));
     problem.dataset.problem = "";
     const place = form.isConnected ? form : section.lastElementChild; // the threads may have been replaced
     place.insertAdjacentElement("beforebegin", problem); // form.before is the field of that name
@@ -119,6 +124,7 @@
     const passage = passageOf(all, from, to);
     for (const [name, value] of Object.entries(passage)) form.elements[name].value = value;
     Object.assign(form.querySelector("q"), { hidden: false, textContent: passage.quote });
+    unsent.keep(form);
     form.elements.text.focus();
   }
 
@@ -136,5 +142,5 @@
   document.addEventListener("wiki:comments", ({ detail }) => { if (!detail || detail.page === page) load(); });
   document.addEventListener("wiki:figures", mark);
   section.before(offer);
-  load().then(() => { if (location.hash.startsWith("#ui:")) document.getElementById(location.hash.slice(1))?.scrollIntoView(); });
+  load().then(unsent.restore).then(() => { if (location.hash.startsWith("#ui:")) document.getElementById(location.hash.slice(1))?.scrollIntoView(); });
 })();

@@ -1,11 +1,29 @@
 // Connects a page to the service worker: keeps it, shows the banner and unsent edits, and clears all at logout.
-/* global drafts, element, pagePath */
+/* global button, drafts, element, pagePath */
 "use strict";
 
-const workerReady = navigator.serviceWorker?.register(document.currentScript.dataset.worker, { scope: "/" })
+/** @typedef {{id: string, page: string, text: string, base: string[], problem?: string}} OfflineEdit */
+
+/**
+ * @typedef {object} OfflineState
+ * @property {string} problem is "" after a success.
+ * @property {{name: string, title: string, kept: number}[]} pages
+ * @property {string[]} folders
+ * @property {OfflineEdit[]} edits are not sent yet.
+ * @property {number} [needLogin] counts the edits that wait for a login, also those of a user whose login has ended.
+ * @property {{id: string, base?: string[], conflict: boolean}[]} [sent] were acknowledged. base has exactly their text.
+ * @property {{page: string, warning: string, conflict?: boolean}[]} [notes] say why a sent edit needs another look.
+ */
+
+const workerReady = navigator.serviceWorker?.register(document.currentScript?.dataset.worker ?? "", { scope: "/" })
   .then(() => navigator.serviceWorker.ready, () => navigator.serviceWorker.getRegistration());
 
-// askWorker resolves to the reader's offline state after a request; its problem is "" after a success.
+/**
+ * askWorker resolves to the reader's offline state after a request.
+ * @param {string} type
+ * @param {object} [fields]
+ * @returns {Promise<OfflineState>}
+ */
 async function askWorker(type, fields) {
   const worker = navigator.serviceWorker?.controller ?? (await workerReady)?.active, channel = new MessageChannel();
   if (!worker) {
@@ -17,54 +35,74 @@ async function askWorker(type, fields) {
 }
 
 (function () {
-  const { page, user } = document.body.dataset, retryEvery = 3000;
+  const { page, user = "" } = document.body.dataset, retryEvery = 3000;
   const banner = element("div", { className: "bar warn", role: "status", hidden: true });
-  const link = (href, text) => element("a", { href }, text);
-  const waiting = (edits) => edits.length === 1 ? "1 edit waits in this browser" : edits.length + " edits wait in this browser";
+  const link = (/** @type {string} */ href, /** @type {string} */ text) => element("a", { href }, text);
+  const waiting = (/** @type {number} */ count) => count === 1 ? "1 edit waits in this browser" : count + " edits wait in this browser";
 
+  /** @param {...(Node | string)} parts */
   function say(...parts) {
     banner.replaceChildren(element("span", {}, ...parts));
-    banner.hidden = false;
+    banner.hidden = parts.length === 0;
   }
 
   async function otherNodes() {
     const shell = await caches.match("/-/offline", { ignoreVary: true });
-    const links = new DOMParser().parseFromString(await shell?.text() ?? "", "text/html").querySelectorAll("[data-nodes-elsewhere] a");
-    return Array.from(links).flatMap((a) => [" · ", link(new URL(a.href).origin + location.pathname, "Open on " + a.textContent)]);
+    const links = new DOMParser().parseFromString(await shell?.text() ?? "", "text/html").querySelector("[data-elsewhere]")?.querySelectorAll("a");
+    return Array.from(links ?? []).flatMap((a) => [" · ", link(a.origin + location.pathname, "Open on " + a.dataset.node)]);
+  }
+
+  /** whatWaits says which edits the node does not have, and why. @param {OfflineState} state */
+  function whatWaits({ edits, needLogin = 0 }) {
+    const login = "/-/login?next=" + encodeURIComponent(location.pathname);
+    if (needLogin) return [link(login, "Log in to send " + needLogin + (needLogin === 1 ? " edit" : " edits")), ", kept in this browser. "];
+    if (edits.length === 0) return [];
+    const why = edits.some((edit) => edit.problem) ? ", because the node has refused it. " : ", because the node has not answered. ";
+    return [waiting(edits.length) + why, link("/-/offline", "Show why"), " "];
+  }
+
+  /**
+   * report says what has become of the edits. They are saved only if the node has acknowledged each.
+   * @param {OfflineEdit[]} edits were waiting before.
+   * @param {OfflineState} state
+   * @param {(...parts: (Node | string)[]) => void} show
+   */
+  function report(edits, state, show) {
+    const { sent = [], notes = [] } = state, waits = whatWaits(state);
+    const isSaved = (/** @type {OfflineEdit} */ { id }) => sent.some((edit) => edit.id === id && !edit.conflict);
+    const saved = edits.length > 0 && edits.every(isSaved) && waits.length === 0 ? ["Your edits are saved. "] : [];
+    show(...saved, ...waits, ...notes.flatMap(({ page, warning, conflict }) => conflict ?
+      ["Your edit of " + page + " conflicts with another one. ", link(pagePath(page), "Resolve the conflict"), ". "] :
+      ["Your edit of ", link(pagePath(page), page), ": " + warning + ". "]));
+    if (notes.length > 0) banner.append(button("Dismiss", async () => report([], await askWorker("told", { notes }), show)));
   }
 
   async function whileOffline() {
     const { pages, edits } = await askWorker("state"), copy = pages.find((p) => p.name === page);
     document.dispatchEvent(new CustomEvent("wiki:nodes", { detail: { class: "warn", text: "Offline" } }));
     say("This node does not respond. ", copy ? "This is a copy from " + new Date(copy.kept).toLocaleString([], { dateStyle: "medium", timeStyle: "short" }) + ". " : "",
-      edits.length ? waiting(edits) + ", and will show once it is back. " : "", link("/-/offline", "Offline pages"), ...await otherNodes());
+      edits.length ? waiting(edits.length) + ", and will show once it is back. " : "", link("/-/offline", "Offline pages"), ...await otherNodes());
     let state;
     do {
       await new Promise((again) => setTimeout(again, retryEvery));
       state = await askWorker("reconnect");
     } while (state.problem);
-    say("The node is back. ", edits.length && !state.edits.length ? "Your edits are saved. " : "", ...await tell(state), link(location.pathname, "Show the present page"));
+    report(edits, state, (...parts) => say("The node is back. ", ...parts, link(location.pathname, "Show the present page")));
   }
 
   async function whileOnline() {
     const isPage = document.querySelector("article, .sides") && !location.search;
-    const state = await askWorker("sync", { page: isPage && page }), { edits } = state, notes = await tell(state);
-    if (edits.length) say(...notes, waiting(edits) + ", because the node has refused it. ", link("/-/offline", "Show why"));
-    else if (notes.length) say(...notes);
+    const { edits } = await askWorker("state"), state = await askWorker("sync", { page: isPage && page });
+    if (banner.hidden || edits.length > 0 || state.notes?.length) report(edits, state, say); // else its news stay
   }
 
-  // tell returns what the node has said about edits that it saved, once.
-  async function tell({ notes = [] }) {
-    if (notes.length) await askWorker("told");
-    return notes.flatMap((note) => ["Your edit of ", link(pagePath(note.page), note.page), ": " + note.warning + ". "]);
-  }
-
+  /** @param {Element} label */
   async function offerFolder(label) {
-    const folder = label.dataset.keep, box = label.querySelector("input"), note = label.querySelector("small");
-    const show = ({ folders, problem }) => {
+    const folder = label.getAttribute("data-keep") ?? "", [box] = label.querySelectorAll("input"), [note] = label.querySelectorAll("small");
+    const show = (/** @type {OfflineState} */ { folders, problem }) => {
       box.checked = folders.includes(folder);
       note.textContent = problem || (box.checked ? "Kept in this browser." : "");
-      label.hidden = false;
+      label.removeAttribute("hidden");
       return problem;
     };
     box.disabled = Boolean(show(await askWorker("state")));
@@ -75,17 +113,18 @@ async function askWorker(type, fields) {
     });
   }
 
-  async function logOut(e) {
-    e.preventDefault();
+  /** @param {Event} event */
+  async function logOut(event) {
+    event.preventDefault();
     const { edits } = await askWorker("reconnect"), unsaved = await drafts.by(user).catch(() => []);
-    const pages = [...new Set([...edits, ...unsaved].map((edit) => edit.page))];
+    const pages = [...new Set([...edits, ...unsaved].map((edit) => edit.page.replace(drafts.commentsOf(""), "a comment on ")))];
     if (pages.length && !confirm("Logging out discards your unsent edits of: " + pages.join(", "))) return;
     await Promise.all([askWorker("clear"), ...unsaved.map((draft) => drafts.remove(draft.key))]);
-    e.target.submit();
+    /** @type {HTMLFormElement} */ (event.target).submit();
   }
 
   document.querySelectorAll("[data-logout]").forEach((form) => form.addEventListener("submit", logOut));
-  document.querySelector(".top").after(banner);
+  document.querySelector(".top")?.after(banner);
   document.querySelectorAll("[data-keep]").forEach(offerFolder);
   if ("offline" in document.body.dataset) {
     whileOffline();

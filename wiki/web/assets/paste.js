@@ -1,48 +1,127 @@
-// Text from other programs keeps its links, headings, lists and tables: the node turns it
-// into Markdown. Without this script, the browser pastes the words.
+// Text from other programs keeps its links, headings, lists, tables and pictures: the node turns it
+// into Markdown. The writer is told whatever is left out.
+/* global button, clipboardHTML, pagePath, post, say, showBar, whyFailed */
 "use strict";
 
-(function () {
-  const formed = "a[href], h1, h2, h3, h4, h5, h6, li, table, b, strong, i, em, s, del, code, pre, blockquote, details";
-  const figures = "math, .math, .mwe-math-element, script[type^='math/tex'], [data-math], [data-latex], [data-tex], " +
-    "mjx-container, .MathJax, .katex, .katex-html, .mermaid, [data-mermaid], img[alt^='Diagram: ']";
-  const patience = 1000; // ms
-  const longest = 4 << 20;
-  document.addEventListener("editor", (e) => start(e.target.elements.text));
-  const first = document.querySelector("[data-editor] textarea");
-  if (first) start(first);
+/**
+ * acceptPaste returns what takes a paste, and what waits for those that are being converted.
+ * @param {HTMLFormElement} form
+ * @param {PageEditor} editor
+ * @param {(range: TextRange) => Place} mark
+ * @param {Uploads} uploads
+ * @returns {{take: Receiver["onPaste"], done: () => Promise<void>}}
+ */
+function acceptPaste(form, editor, mark, uploads) {
+  const mostPictures = 100;
+  const barAfter = 300, retryAfter = 2000; // ms
+  /** @type {Map<AbortController, Promise<void>>} */
+  const running = new Map();
+  /** @type {string[]} */
+  let losses = [];
 
-  // start listens before the editor does, which would upload the picture of a copied table.
-  function start(text) {
-    text.addEventListener("paste", (e) => {
-      const html = e.clipboardData ? e.clipboardData.getData("text/html") : "";
-      if (!html || text.readOnly || html.length > longest || !hasForm(html)) return;
-      e.preventDefault();
-      e.stopImmediatePropagation();
-      text.pasting = paste(text, html, e.clipboardData.getData("text/plain")); // saving waits for it
-    }, true);
+  /** @param {string} loss */
+  function tell(loss) {
+    losses.push(loss);
+    showBar(form, "left-out", losses.join(" "), button("Close", () => {
+      losses = [];
+      showBar(form, "left-out", "");
+    }));
   }
 
-  // hasForm reports whether Markdown can keep more than the words. Code from an editor has
-  // only styles: spans, perhaps in one <pre>.
-  function hasForm(html) {
-    const body = new DOMParser().parseFromString(html, "text/html").body; // this neither runs nor loads anything
-    if (body.querySelector(figures)) return true;
-    const styled = (n, css) => css.test(n.getAttribute("style") || "");
-    const ofEditor = Array.from(body.querySelectorAll("pre, div, span")).slice(0, 3).some((n) => styled(n, /font-family:[^;]*(mono|menlo|consolas|courier)/i));
-    const found = Array.from(body.querySelectorAll(formed)).filter((n) => !styled(n, /font-weight:\s*(normal|400)/)); // Google Docs puts all into such a <b>
-    if (ofEditor) return found.some((n) => n.localName !== "pre");
-    return found.length > 0 || Array.from(body.querySelectorAll("span")).some((n) => styled(n, /font-weight:\s*(bold|[6-9]00)|font-style:\s*italic/));
+  function showProgress() {
+    const plainWords = button("Paste plain words", () => {
+      for (const stop of running.keys()) stop.abort();
+      editor.focus();
+    });
+    showBar(form, "converting", running.size > 0 ? "Converting what you pasted … You can go on writing." : "", plainWords);
   }
 
-  async function paste(text, html, plain) {
-    const from = text.selectionStart, to = text.selectionEnd, before = text.value;
-    const answer = await fetch("/-/api/v1/convert", {
-      method: "POST", signal: AbortSignal.timeout(patience),
-      headers: { "Content-Type": "application/json" }, body: JSON.stringify({ html }),
-    }).then((r) => r.ok ? r.json() : null).catch(() => null);
-    const words = answer && answer.text.trimEnd() || plain;
-    if (text.value === before) replaceText(text, words, from, to);
-    else replaceText(text, words, text.selectionStart, text.selectionEnd); // the author has gone on
+  /** uploadPictures gives embedded pictures the addresses of files. The node counts the others as left out. @param {Document} pasted @param {AbortSignal} stopped */
+  async function uploadPictures(pasted, stopped) {
+    /** @type {Map<string, Uploaded | null>} */
+    const files = new Map();
+    for (const image of clipboardHTML.embeddedPictures(pasted)) {
+      if (!files.has(image.src) && files.size < mostPictures && !stopped.aborted) {
+        const file = clipboardHTML.fileOf(image.src, files.size === 0 ? "image" : "image-" + (files.size + 1));
+        files.set(image.src, file && await uploads.send(file, true));
+      }
+      const uploaded = files.get(image.src);
+      image.src = uploaded ? location.origin + "/-/files" + pagePath(uploaded.path) : "";
+    }
+    return files.size > 0;
   }
-})();
+
+  /**
+   * convert resolves to Markdown, or to null if the words must do. It waits as long as the node takes.
+   * @param {string} html
+   * @param {Document} pasted
+   * @param {AbortSignal} stopped
+   */
+  async function convert(html, pasted, stopped) {
+    if (await uploadPictures(pasted, stopped)) html = pasted.documentElement.outerHTML;
+    while (!stopped.aborted) {
+      /** @type {{response: Response | null, body?: {text: string, dropped?: Record<string, number>}, detail?: string}} */
+      const { response, body, detail } = await post("convert", { html }, stopped);
+      if (body) {
+        const dropped = Object.entries(body.dropped ?? {}).map(([what, count]) => what + " (" + count + ")");
+        if (dropped.length > 0) tell("Left out of what you pasted: " + dropped.join("; ") + ".");
+        return body.text.trimEnd() || null;
+      }
+      if (response?.status !== 429 && response?.status !== 503) {
+        if (!stopped.aborted) tell("Only the words were pasted, without formatting and pictures: " + whyFailed(response, detail));
+        break;
+      }
+      await new Promise((again) => setTimeout(again, retryAfter));
+    }
+    return null;
+  }
+
+  /** asWords keeps the visual editor from reading words as Markdown. @param {string} plain */
+  function asWords(plain) {
+    const words = plain.replace(/\r\n?/g, "\n");
+    if (!editor.isVisual()) return words;
+    const lines = words.split("\n").map((line) => line.trim()).filter(Boolean);
+    const escape = (/** @type {string} */ line) => line.replace(/[\\`*_[\]<>~$|#&=%]|^[-+]/g, "\\$&").replace(/^(\d+)([.)] )/, "$1\\$2");
+    return lines.map(escape).join("\n\n");
+  }
+
+  /** @param {string} html @param {Document} pasted @param {string} plain @param {AbortController} stop */
+  async function paste(html, pasted, plain, stop) {
+    const place = mark(editor.selection()), timer = setTimeout(showProgress, barAfter);
+    /** @type {Promise<null>} */
+    const stopped = new Promise((done) => stop.signal.addEventListener("abort", () => done(null)));
+    say(form, "Converting what you pasted …");
+    try {
+      const markdown = await Promise.race([convert(html, pasted, stop.signal), stopped]) ?? asWords(plain);
+      if (markdown) place.put(markdown);
+    } finally {
+      place.release();
+      clearTimeout(timer);
+      running.delete(stop);
+      say(form, "");
+      showProgress();
+    }
+  }
+
+  /** @param {ClipboardEvent} event */
+  function take({ clipboardData: data }) {
+    if (!data) return false;
+    const html = data.getData("text/html"), plain = data.getData("text/plain"), files = Array.from(data.files);
+    const pasted = clipboardHTML.parse(html);
+    const isOnlyFiles = files.length > 0 && !pasted.body.textContent?.trim() && pasted.images.length <= files.length;
+    if (!isOnlyFiles && !editor.isLocked() && clipboardHTML.hasForm(pasted)) {
+      const stop = new AbortController();
+      running.set(stop, paste(html, pasted, plain, stop));
+      return true;
+    }
+    // Office adds a picture of the text that people copy. A copied file can come with its name, or its address.
+    const areMeant = !plain || files.some((file) => plain.includes(file.name)) || isOnlyFiles && pasted.images.length > 0;
+    return areMeant && uploads.insert(files, editor.selection().to, true);
+  }
+
+  async function done() {
+    while (running.size > 0) await Promise.allSettled(running.values());
+  }
+
+  return { take, done };
+}

@@ -1,55 +1,98 @@
 // The page /-/offline, which the service worker also shows in place of editors, searches and pages that it lacks.
-/* global askWorker, element, pagePath */
+/* global askWorker, button, drafts, element, fieldOf, pagePath, partOf, showBar, startWriting */
 "use strict";
 
 (async function () {
   const state = await askWorker("state"), query = new URLSearchParams(location.search);
-  const part = (name) => document.querySelector(`[data-${name}]`);
+  const name = decodeURIComponent(location.pathname.slice(1)) || "Home";
   const { user = "", me = "" } = document.body.dataset;
+  const filter = /** @type {HTMLInputElement} */ (partOf(document, "filter")), note = partOf(document, "none");
 
   function list() {
-    const field = part("filter"), words = field.value.toLowerCase().split(/\s+/);
+    const words = filter.value.toLowerCase().split(/\s+/);
     const found = state.pages.filter((p) => words.every((word) => (p.title + " " + p.name).toLowerCase().includes(word)));
-    part("copies").replaceChildren(...found.slice(0, 200).map((p) =>
+    partOf(document, "copies").replaceChildren(...found.slice(0, 200).map((p) =>
       element("li", {}, element("a", { className: "t", href: pagePath(p.name) }, p.title), element("small", {}, p.name))));
-    part("none").textContent = state.problem || (found.length ? "" : "This browser has no such copy.");
+    note.textContent = state.problem || (found.length ? "" : "This browser has no such copy.");
   }
 
+  /** @param {OfflineEdit} edit */
   function unsent({ id, page, text, problem }) {
     const discard = () => confirm("Discard your edit of " + page + "?") && askWorker("queue", { replaces: id }).then(() => location.reload());
     return element("details", { className: "callout warn" }, element("summary", {}, "Unsent edit of " + page + (problem ? ": " + problem : "")),
-      element("pre", { className: "raw" }, text), element("button", { className: "btn", onclick: discard }, "Discard"));
+      element("pre", { className: "raw" }, text), button("Discard", discard));
   }
 
-  function edit(page, { id, text, base }) {
-    const form = part("offline-editor"), field = form.elements.text, leaving = (e) => { if (field.value !== text) e.preventDefault(); };
-    document.querySelector("h1").textContent = document.title = "Edit " + page;
-    form.querySelector("a").href = pagePath(page);
-    field.value = text;
+  /**
+   * textToEdit returns the edit that waits, else the copy, else nothing if there is only a draft.
+   * @returns {Promise<{id?: string, text: string, base: string[]} | null>}
+   */
+  async function textToEdit() {
+    const waiting = state.edits.findLast((edit) => edit.page === name);
+    if (waiting) return waiting;
+    /** @type {{text: string, heads: string[], conflict: boolean, versions: {deleted: boolean, heads: string[]}[]} | undefined} */
+    const copy = await (await caches.match("/-/api/v1/pages" + pagePath(name), { ignoreVary: true }))?.json();
+    if (copy) { // a page in conflict shows one version, and the edit must not replace the others
+      const shown = copy.conflict ? copy.versions.find((version) => !version.deleted) : copy;
+      return { text: copy.text, base: shown?.heads ?? [] };
+    }
+    const kept = await drafts.of(name).catch(() => []);
+    return kept.some((draft) => draft.text.trim()) ? { text: "", base: [] } : null;
+  }
+
+  /** save gives the edit to the service worker, and reports whether that has it. @param {HTMLFormElement} form @param {Writing} writing */
+  async function save(form, { editor, draft, textToSave }) {
+    if (editor.hasMarkers()) {
+      showBar(form, "unsaved", "Not saved yet: the text still has lines that begin with <<<, === or >>>. Keep what you want, and delete these lines.");
+      return false;
+    }
+    navigator.storage.persist();
+    await draft.followSent();
+    const { base = "", continues } = draft.current();
+    const edit = { user, author: me, page: name, base: base.split(" ").filter(Boolean), text: textToSave() };
+    const { problem } = await askWorker("queue", { replaces: continues, edit });
+    showBar(form, "unsaved", problem && "Not kept: " + problem + " Copy your text before you leave.");
+    return !problem;
+  }
+
+  /** @param {KeptDraft} draft */
+  async function leave(draft) {
+    await draft.forget();
+    location.assign(pagePath(name));
+  }
+
+  /** @param {{id?: string, text: string, base: string[]}} opened */
+  async function edit({ id, text, base }) {
+    const form = /** @type {HTMLFormElement} */ (partOf(document, "offline-editor"));
+    document.body.dataset.page = name;
+    partOf(document, "title").textContent = document.title = "Edit " + name;
+    fieldOf(form, "text").value = text;
+    fieldOf(form, "base").value = base.join(" ");
+    for (const link of partOf(form, "elsewhere").querySelectorAll("a")) link.href = link.origin + pagePath(name) + "?edit";
     form.hidden = false;
-    part("none").textContent = "";
-    addEventListener("beforeunload", leaving);
-    form.addEventListener("submit", async (e) => {
-      e.preventDefault();
-      navigator.storage.persist();
-      const { problem } = await askWorker("queue", { replaces: id, edit: { user, author: me, page, base, text: field.value } });
-      part("none").textContent = problem && "Not kept: " + problem + " Copy your text before you leave.";
-      if (problem) return;
-      removeEventListener("beforeunload", leaving);
-      location.assign(pagePath(page));
+    note.textContent = "";
+    const writing = startWriting(form, { continues: id }, new AbortController().signal), { editor, draft } = writing;
+    if (!id) writing.offerElsewhere(); // an edit that waits here would arrive twice
+    form.addEventListener("submit", async (event) => {
+      event.preventDefault();
+      await writing.ready();
+      if (editor.isLocked()) return;
+      editor.lock(true);
+      if (await save(form, writing)) await leave(draft);
+      else editor.lock(false);
     });
+    partOf(form, "discard").addEventListener("click", () => {
+      if (!draft.isChanged() || confirm("Discard your changes?")) leave(draft);
+    });
+    addEventListener("pageshow", (event) => { if (event.persisted) location.reload(); });
+    await draft.restore();
   }
 
-  const name = decodeURIComponent(location.pathname.slice(1)) || "Home";
-  const copy = query.has("edit") && await (await caches.match("/-/api/v1/pages" + pagePath(name), { ignoreVary: true }))?.json();
-  if (copy) { // a page in conflict shows one version, and the edit must not replace the others
-    const base = copy.conflict ? copy.versions.find((version) => !version.deleted).heads : copy.heads;
-    edit(name, state.edits.findLast((e) => e.page === name) ?? { text: copy.text, base });
-    return;
-  }
-  part("filter").value = query.get("q") ?? (name.startsWith("-/") ? "" : name);
-  part("filter").addEventListener("input", list);
-  part("list").before(...state.edits.map(unsent));
-  part("list").hidden = false;
+  const opened = query.has("edit") && await textToEdit();
+  if (opened) return edit(opened);
+  filter.value = query.get("q") ?? (name.startsWith("-/") ? "" : name);
+  filter.addEventListener("input", list);
+  partOf(document, "list").before(...state.edits.map(unsent));
+  partOf(document, "list").hidden = false;
   list();
 })();

@@ -1,14 +1,6 @@
-// The toolbar of the editor, its keys, and the list of pages after [[. The editor works
+// The toolbar of the textarea, its keys, and the list of pages after [[. The editor works
 // without it.
 "use strict";
-
-// replaceText replaces a part of a text, so that Undo brings it back.
-function replaceText(text, words, from, to) {
-  text.focus();
-  text.setSelectionRange(from, to);
-  if (!document.execCommand(words ? "insertText" : "delete", false, words)) text.setRangeText(words, from, to, "end");
-  text.dispatchEvent(new Event("input"));
-}
 
 (function () {
   document.addEventListener("editor", (e) => start(e.target.elements.text));
@@ -20,9 +12,7 @@ function replaceText(text, words, from, to) {
     tools.hidden = false;
     tools.addEventListener("click", (e) => {
       const button = e.target.closest("button");
-      if (!button) return;
-      if ("file" in button.dataset) chooseFile(text);
-      else if (button.dataset.wrap) wrap(text, button.dataset.wrap);
+      if (button?.dataset.wrap) wrap(text, button.dataset.wrap);
     });
     text.addEventListener("paste", (e) => { // an address on selected words makes them a link
       const address = e.clipboardData ? e.clipboardData.getData("text/plain").trim() : "", from = text.selectionStart, to = text.selectionEnd;
@@ -94,18 +84,6 @@ function replaceText(text, words, from, to) {
     }
     const mark = item[3] ? Number(item[3]) + 1 + item[4] + " " : item[2];
     replaceText(text, "\n" + item[1] + mark + (item[5] ? "[ ] " : ""), at, at);
-  }
-
-  function chooseFile(text) {
-    const input = document.createElement("input");
-    input.type = "file";
-    input.multiple = true;
-    input.addEventListener("change", () => {
-      const files = new DataTransfer();
-      for (const f of input.files) files.items.add(f);
-      text.dispatchEvent(new DragEvent("drop", { dataTransfer: files, cancelable: true })); // as if it were dropped
-    });
-    input.click();
   }
 
   // completePages lists the pages that match the words after [[.

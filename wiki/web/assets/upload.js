@@ -1,99 +1,110 @@
 // Files that people drop on a text, paste or choose. They are uploaded into the folder of the
 // page, and the text names them.
+/* global element, fieldOf, pagePath, say, sendChange, whyFailed */
 "use strict";
 
-// acceptFiles takes the files for a form. It calls say with what happens, and fail with what went
-// wrong. Its result waits for the running uploads, and returns whether they succeeded.
-function acceptFiles(form, say, fail) {
-  const { text, author } = form.elements;
-  const places = new Set(); // where running uploads go in the text
-  let length = text.value.length, last = Promise.resolve(), failures = 0;
+/** @typedef {{path: string, link: string}} Uploaded */
 
-  // take uploads files, one after the other.
-  function take(e, list, at) {
-    const files = Array.from(list || []).filter((f) => f.size > 0 || f.name);
-    if (files.length === 0) return;
-    e.preventDefault();
-    if (text.readOnly) {
-      fail("The page is being saved. Add the file again after that.");
-      return;
-    }
-    if (places.size === 0) length = text.value.length;
-    const place = { at };
-    places.add(place);
-    for (const file of files) last = last.then(() => upload(file, nameOf(file, e.type === "paste"), 1, place));
-    last = last.then(() => { places.delete(place); });
-  }
+/**
+ * @typedef {object} Uploads
+ * @property {(files: File[], at: number, isPasted?: boolean) => boolean} insert reports whether there were any files.
+ * @property {() => void} choose asks for files, and inserts them at the cursor.
+ * @property {(file: File, isPasted: boolean) => Promise<Uploaded | null>} send uploads a file after those before it.
+ * @property {() => Promise<boolean>} done waits for the running uploads, and reports whether they succeeded.
+ */
 
-  // nameOf returns the name and the ending of a file. Browsers call all pasted pictures image.png.
-  function nameOf(file, pasted) {
-    const dot = file.name.lastIndexOf("."), end = dot > 0 ? dot : file.name.length;
-    if (pasted && /^image\.\w+$/.test(file.name)) return ["Pasted image " + now(), file.name.slice(end)];
-    return [file.name.slice(0, end).replace(/^\.+/, ""), file.name.slice(end)];
-  }
+/**
+ * @param {HTMLFormElement} form
+ * @param {PageEditor} editor
+ * @param {(range: TextRange) => Place} mark
+ * @param {(problem: string) => void} fail
+ * @returns {Uploads}
+ */
+function acceptFiles(form, editor, mark, fail) {
+  const mostTries = 6;
+  /** @type {Promise<unknown>} */
+  let last = Promise.resolve();
+  let failures = 0;
+
   function now() {
-    const t = new Date();
-    return new Date(t - t.getTimezoneOffset() * 60000).toISOString().slice(0, 19).replace(/\D/g, "");
+    const time = new Date();
+    return new Date(time.getTime() - time.getTimezoneOffset() * 60000).toISOString().slice(0, 19).replace(/\D/g, "");
   }
 
-  // upload sends a file. If there is another one of its name, it gets a new name.
-  async function upload(file, [name, ending], tries, place) {
-    const suffix = tries === 1 ? "" : tries < 4 ? "-" + tries : "-" + now() + "-" + tries;
-    const path = form.dataset.uploads + name + suffix + ending;
-    say("Uploading " + path + " …");
-    let answer = null, about = {};
-    try {
-      answer = await sendChange("/-/files/" + path.split("/").map(encodeURIComponent).join("/") + "?" + new URLSearchParams({ author: author.value }), { method: "PUT", body: file });
-      about = await answer.json();
-    } catch (_) { /* the node does not answer */ }
-    if (answer && answer.status === 409 && tries < 6) return upload(file, [name, ending], tries + 1, place);
-    if (answer && answer.ok) {
-      insert("![[" + about.link + "]]", file.type.startsWith("image/"), place);
-      say("Uploaded " + about.path + ".");
-      return;
+  /** nameOf returns the name and the ending of a file. Browsers call all pasted pictures image.png. @param {File} file @param {boolean} isPasted */
+  function nameOf({ name }, isPasted) {
+    const dot = name.lastIndexOf("."), end = dot > 0 ? dot : name.length;
+    if (isPasted && /^image(-\d+)?\.\w+$/.test(name)) return ["Pasted image " + now() + name.slice("image".length, end), name.slice(end)];
+    return [name.slice(0, end).replace(/^\.+/, ""), name.slice(end)];
+  }
+
+  /**
+   * upload sends a file. If there is another one of its name, it gets a new name.
+   * @param {File} file
+   * @param {boolean} isPasted
+   * @returns {Promise<Uploaded | null>}
+   */
+  async function upload(file, isPasted) {
+    const [name, ending] = nameOf(file, isPasted), folder = form.dataset.uploads;
+    if (folder === undefined) return refuse(file, "files cannot be added offline.");
+    for (let tries = 1; ; tries++) {
+      const suffix = tries === 1 ? "" : tries < 4 ? "-" + tries : "-" + now() + "-" + tries;
+      const path = folder + name + suffix + ending, query = new URLSearchParams({ author: fieldOf(form, "author").value });
+      say(form, "Uploading " + path + " …");
+      const response = await sendChange("/-/files" + pagePath(path) + "?" + query, { method: "PUT", body: file });
+      const about = await response?.json().catch(() => null);
+      if (response?.status === 409 && tries < mostTries) continue;
+      if (!response?.ok || !about) return refuse(file, whyFailed(response?.ok ? null : response, about?.detail));
+      say(form, "Uploaded " + about.path + ".");
+      return about;
     }
+  }
+
+  /** @param {File} file @param {string} why */
+  function refuse(file, why) {
     failures++;
-    fail(file.name + " was not uploaded: " + whyFailed(answer, about.detail));
+    say(form, "");
+    fail(file.name + " was not uploaded: " + why);
+    return null;
   }
 
-  // insert writes at a place, and leaves the cursor where it is. A block gets blank lines around it.
-  function insert(words, block, place) {
-    const at = Math.min(place.at, text.value.length), before = text.value.slice(0, at), after = text.value.slice(at);
-    if (block && before !== "" && !before.endsWith("\n\n")) words = (before.endsWith("\n") ? "\n" : "\n\n") + words;
-    if (block && after.trim() !== "" && !after.startsWith("\n\n")) words += after.startsWith("\n") ? "\n" : "\n\n";
-    if (before.endsWith("]]")) words = "\n" + words.trimStart();
-    const moved = (cursor) => cursor >= at ? cursor + words.length : cursor;
-    const from = moved(text.selectionStart), to = moved(text.selectionEnd), top = text.scrollTop, field = document.activeElement;
-    replaceText(text, words, at, at);
-    text.setSelectionRange(from, to);
-    text.scrollTop = top;
-    if (field !== document.body) field.focus();
-    for (const other of places) if (other === place || other.at === at) other.at = at + words.length;
+  /** inTurn runs a step after all earlier ones. @template T @param {() => T | Promise<T>} step */
+  function inTurn(step) {
+    const result = last.then(step);
+    last = result.catch(reportError);
+    return result;
   }
 
-  text.addEventListener("input", () => { // the places move with the text
-    const grown = text.value.length - length, cursor = text.selectionEnd;
-    length = text.value.length;
-    for (const place of places) {
-      if (grown > 0 && cursor - grown < place.at) place.at += grown;
-      if (grown < 0 && cursor < place.at) place.at = Math.max(cursor, place.at + grown);
+  /** @type {Uploads["insert"]} */
+  function insert(all, at, isPasted = false) {
+    const files = all.filter((file) => file.size > 0 || file.name);
+    if (files.length === 0) return false;
+    if (editor.isLocked()) {
+      fail("The page is being saved. Add the file again after that.");
+      return true;
     }
-  });
-  text.addEventListener("paste", (e) => {
-    const files = e.clipboardData ? e.clipboardData.files : [], words = e.clipboardData ? e.clipboardData.getData("text/plain") : "";
-    // Office adds a picture of the text that people copy. A copied file can come with its name.
-    if (!e.defaultPrevented && (!words || Array.from(files).some((f) => words.includes(f.name)))) take(e, files, text.selectionEnd);
-  });
-  text.addEventListener("drop", (e) => {
-    const under = document.caretPositionFromPoint && document.caretPositionFromPoint(e.clientX, e.clientY);
-    take(e, e.dataTransfer && e.dataTransfer.files, under && under.offsetNode === text ? under.offset : text.selectionEnd);
-  });
-  text.addEventListener("dragover", (e) => {
-    if (e.dataTransfer && Array.from(e.dataTransfer.types).includes("Files")) e.preventDefault();
-  });
-  return async () => {
+    const place = mark({ from: at, to: at });
+    for (const file of files) {
+      inTurn(async () => {
+        const uploaded = await upload(file, isPasted);
+        if (uploaded) place.put("![[" + uploaded.link + "]]");
+      });
+    }
+    inTurn(place.release);
+    return true;
+  }
+
+  function choose() {
+    const input = element("input", { type: "file", multiple: true });
+    input.addEventListener("change", () => insert(Array.from(input.files ?? []), editor.selection().to));
+    input.click();
+  }
+
+  async function done() {
     const before = failures;
     for (let seen = null; seen !== last; await seen) seen = last; // there may be more by now
     return failures === before;
-  };
+  }
+
+  return { insert, choose, done, send: (file, isPasted) => inTurn(() => upload(file, isPasted)) };
 }

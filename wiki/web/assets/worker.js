@@ -4,7 +4,7 @@
 "use strict";
 
 const shell = "/-/offline", stateKey = "/-/offline/state";
-const limits = { visited: 500, inFolders: 2000, images: 100, imageBytes: 5 << 20 };
+const limits = { visited: 500, inFolders: 2000, images: 100, imageBytes: 5 << 20, sent: 100 };
 const patience = 8000, refreshEvery = 10 * 60000; // ms
 const pagePath = (name) => "/" + name.split("/").map(encodeURIComponent).join("/");
 const apiPath = (name) => "/-/api/v1/pages" + pagePath(name);
@@ -12,8 +12,8 @@ const userOf = (reader) => reader.split("/")[0];
 const inFolder = (name, folder) => folder === "/" || (name + "/").startsWith(folder + "/");
 const copyOf = (address) => caches.match(address, { cacheName: "copies", ignoreVary: true });
 
-// The state: reader; pages, each with name, title, version, parts and the time it was kept; and the
-// folders and edits of all users.
+// The state: reader; pages, each with name, title, version, parts and the time it was kept; whether the visual
+// editor was used; and the folders, edits, sent edits and notes of all users. See OfflineState in offline.js.
 async function readState() {
   const stored = await caches.match(stateKey, { cacheName: "state" });
   return stored ? stored.json() : { reader: "/", pages: [], folders: [], edits: [], shellParts: [], refreshed: 0 };
@@ -33,7 +33,11 @@ function update(change) {
 
 async function ownState() {
   const state = await readState(), own = (item) => item.user === userOf(state.reader);
-  return { ...state, folders: state.folders.filter(own).map((folder) => folder.name), edits: state.edits.filter(own), notes: (state.notes ?? []).filter(own) };
+  const needsLogin = (edit) => own(edit) ? edit.needsLogin : userOf(state.reader) === "";
+  return {
+    ...state, folders: state.folders.filter(own).map((folder) => folder.name), edits: state.edits.filter(own),
+    notes: (state.notes ?? []).filter(own), sent: (state.sent ?? []).filter(own), needLogin: state.edits.filter(needsLogin).length,
+  };
 }
 
 // noteReader drops all copies if a response is for another reader. The same user's pages are fetched again later.
@@ -60,7 +64,8 @@ async function ask(address) {
 // partsOf fetches the scripts, styles and images of a page. A part that is kept already has no response.
 async function partsOf(html) {
   const hasFormulas = /class="math"|data-language="math"/i.test(html);
-  const attributes = ["src", "href", hasFormulas && "data-math-\\w+", /data-language="mermaid"/i.test(html) && "data-diagram-\\w+"];
+  const { usesVisual, folders } = await ownState();
+  const attributes = ["src", "href", (usesVisual || folders.length > 0) && "data-visual-script", hasFormulas && "data-math-\\w+", /data-language="mermaid"/i.test(html) && "data-diagram-\\w+"];
   const find = (pattern) => new Set(Array.from(html.matchAll(pattern), (match) => match[1].replaceAll("&#39;", "'").replaceAll("&amp;", "&")));
   const parts = new Map();
   for (const asset of find(new RegExp(` (?:${attributes.filter(Boolean).join("|")})="(/-/static/[^"#]+)`, "g"))) {
@@ -133,29 +138,48 @@ function refresh() {
   });
 }
 
-// sendEdits saves the reader's edits. One that conflicts becomes a listed conflict; one that is refused stays here.
+// sendEdit saves an edit. One that conflicts becomes a listed conflict; one that is refused stays here.
+async function sendEdit({ id, user, page, text, base, author }) {
+  const response = await fetch(apiPath(page), {
+    method: "PUT", redirect: "manual", headers: { "Content-Type": "application/json", "Erwik-Expect-User": user },
+    body: JSON.stringify({ text, base, author, summary: "edited offline", keep_both: true }),
+  });
+  const saved = response.type === "opaqueredirect" ? { code: "no_token", detail: "a proxy asks for a login" } : await response.json();
+  if (!response.ok || !saved.commit) {
+    const refusal = { problem: saved.detail, needsLogin: saved.code === "no_token" };
+    return update((state) => { state.edits = state.edits.map((edit) => edit.id === id ? { ...edit, ...refusal } : edit); });
+  }
+  const { path, commit, heads, merged, warning, warnings = [] } = saved;
+  const notes = [warning, ...warnings.map((text) => "it was merged; please check it, since " + text)].filter(Boolean);
+  const conflict = heads.length > 1 && notes.length === 0;
+  if (conflict) notes.push("it conflicts with another one");
+  await update((state) => {
+    state.edits = state.edits.filter((edit) => edit.id !== id);
+    state.sent = [...state.sent ?? [], { id, user, conflict, base: merged ? undefined : [commit] }].slice(-limits.sent);
+    state.notes = [...state.notes ?? [], ...notes.map((text) => ({ user, page: path, warning: text, conflict }))];
+  });
+  await keep(page);
+}
+
 function sendEdits() {
   return navigator.locks.request("send", async () => {
-    for (const { id, user, page, text, base, author } of (await ownState()).edits) {
-      const response = await fetch(apiPath(page), {
-        method: "PUT", headers: { "Content-Type": "application/json", "Erwik-Expect-User": user },
-        body: JSON.stringify({ text, base, author, summary: "edited offline", keep_both: true }),
-      });
-      const { commit, detail, warning, warnings = [] } = await response.json();
-      const notes = [warning, ...warnings.map((text) => "it was merged; please check it, since " + text)].filter(Boolean);
-      await update((state) => {
-        state.edits = state.edits.filter((edit) => edit.id !== id || !commit).map((edit) => edit.id === id ? { ...edit, problem: detail } : edit);
-        state.notes = [...state.notes ?? [], ...notes.map((text) => ({ user, page, warning: text }))];
-      });
-      if (commit) await keep(page);
-    }
+    for (const edit of (await ownState()).edits) await sendEdit(edit);
   });
 }
 
 const requests = {
   state: () => {},
-  // told forgets the reader's notes, which say why an edit needs another look.
-  told: () => update((state) => { state.notes = (state.notes ?? []).filter((note) => note.user !== userOf(state.reader)); }),
+  // told forgets the notes that the reader has dismissed. A page of an older release means all.
+  told: ({ notes }) => update((state) => {
+    const isTold = (note) => notes?.some(({ page, warning }) => page === note.page && warning === note.warning) ?? true;
+    state.notes = (state.notes ?? []).filter((note) => note.user !== userOf(state.reader) || !isTold(note));
+  }),
+  // keepVisual makes the visual editor a part of the shell.
+  keepVisual: async () => {
+    if ((await readState()).usesVisual) return;
+    await navigator.locks.request("refresh", () => update((state) => { Object.assign(state, { usesVisual: true, refreshed: 0 }); }));
+    await refresh();
+  },
   sync: async ({ page }) => {
     await sendEdits();
     if (page) await keep(page);
@@ -177,7 +201,7 @@ const requests = {
   }),
   clear: () => update(async (state) => {
     const others = (item) => item.user !== userOf(state.reader);
-    Object.assign(state, { folders: state.folders.filter(others), edits: state.edits.filter(others), notes: (state.notes ?? []).filter(others), pages: [], again: [], shellParts: [], refreshed: 0, reader: "/" });
+    Object.assign(state, { folders: state.folders.filter(others), edits: state.edits.filter(others), notes: (state.notes ?? []).filter(others), sent: [], pages: [], again: [], shellParts: [], refreshed: 0, reader: "/" });
     await caches.delete("copies");
   }),
 };
@@ -210,7 +234,7 @@ async function image(request) {
 self.addEventListener("install", () => self.skipWaiting());
 self.addEventListener("activate", (e) => e.waitUntil(self.clients.claim()));
 self.addEventListener("message", (e) => e.waitUntil((async () => {
-  const problem = await Promise.resolve(requests[e.data.type](e.data)).then(() => "", (error) => error.message);
+  const problem = await Promise.resolve(requests[e.data.type]?.(e.data)).then(() => "", (error) => error.message);
   e.ports[0].postMessage({ ...await ownState(), problem });
 })()));
 self.addEventListener("fetch", (e) => {

@@ -1,0 +1,45 @@
+// What the scripts of the editor share: its bars, its status line and its requests.
+/* global element, partOf, sendChange */
+"use strict";
+
+/** @typedef {import("../visual/interface.js").Editor} Editor */
+/** @typedef {import("../visual/interface.js").Change} Change */
+/** @typedef {import("../visual/interface.js").Range} TextRange */
+/** @typedef {import("../visual/interface.js").VisualOptions} VisualOptions */
+/** @typedef {import("../visual/interface.js").VisualEditor} VisualEditor */
+/** @typedef {Pick<VisualOptions, "onPaste" | "onDrop" | "chooseFile">} Receiver takes what the writer brings from elsewhere. */
+
+/** editedPage returns the name of the page that is being edited. */
+function editedPage() { return document.body.dataset.page ?? ""; }
+
+/** say puts words into the status line below the text. @param {HTMLFormElement} form @param {string} words */
+function say(form, words) { partOf(form, "draft").textContent = words; }
+
+/**
+ * showBar fills the bar with data-NAME above the text. Without words, it hides the bar.
+ * @param {HTMLFormElement} form
+ * @param {string} name
+ * @param {string} words
+ * @param {...HTMLElement} buttons
+ */
+function showBar(form, name, words, ...buttons) {
+  const bar = partOf(form, name);
+  bar.replaceChildren(element("span", {}, words), ...buttons);
+  bar.hidden = !words;
+}
+
+/**
+ * post calls the API. It resolves to no response if the node gave none, or half of one.
+ * @template Body
+ * @param {string} route
+ * @param {object} request
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<{response: Response | null, body?: Body, detail?: string}>} has a body after a success.
+ */
+async function post(route, request, signal) {
+  const headers = { "Content-Type": "application/json" };
+  const response = await sendChange("/-/api/v1/" + route, { method: "POST", signal, headers, body: JSON.stringify(request) });
+  const json = await response?.json().catch(() => null);
+  if (response?.ok) return json ? { response, body: json } : { response: null };
+  return { response, detail: json?.detail };
+}

@@ -1,0 +1,152 @@
+// Keeps the draft of an open editor, and brings it back by itself.
+/* global askWorker, button, drafts, editedPage, fieldOf, say, showBar */
+"use strict";
+
+/**
+ * @typedef {object} KeptDraft
+ * @property {() => Draft} current
+ * @property {() => boolean} isChanged reports whether the text differs from the one that the editor opened with.
+ * @property {(went?: string) => Promise<boolean>} keep stores it now, and reports whether the browser has it.
+ *   went is the node to which the writer takes it.
+ * @property {() => Promise<void>} forget
+ * @property {() => Promise<void>} restore continues the newest draft of the page.
+ * @property {() => Promise<void>} followSent moves the base to the offline edit that the text includes, if the node has that by now.
+ */
+
+/**
+ * @param {HTMLFormElement} form
+ * @param {PageEditor} editor
+ * @param {Partial<Pick<Draft, "key" | "continues">>} before is what the editor's text continues.
+ * @param {AbortSignal} closed
+ * @returns {KeptDraft}
+ */
+function keepDraft(form, editor, before, closed) {
+  const page = editedPage(), base = fieldOf(form, "base"), marker = fieldOf(form, "marker");
+  const opened = { text: editor.text(), base: base.value, marker: marker.value, continues: before.continues };
+  const query = new URLSearchParams(location.search), start = query.get("template") ?? query.get("rev") ?? "";
+  const tabs = new BroadcastChannel("erwik drafts"); // asks which drafts are open
+  let key = before.key ?? drafts.newKey(), { continues } = before;
+  let restored = "", went = "";
+  let isDirty = false, isKept = true, writing = 0;
+
+  const isChanged = () => editor.text() !== opened.text;
+  const timeOf = (/** @type {Draft} */ { at }) => new Date(at).toLocaleString("en-GB", { dateStyle: "medium", timeStyle: "short" });
+  const remove = (/** @type {string} */ key) => drafts.remove(key).catch(() => {});
+
+  /** @returns {Draft} */
+  function current() {
+    const { user } = document.body.dataset;
+    return { key, page, user, text: editor.text(), base: base.value, marker: marker.value, at: Date.now(), went, start, continues };
+  }
+
+  async function keep(node = went) {
+    went = node;
+    isDirty = false;
+    writing++;
+    isKept = await drafts.put(current()).then(() => true, () => false);
+    writing--;
+    return isKept;
+  }
+
+  function forget() {
+    isDirty = false;
+    isKept = true;
+    return remove(key);
+  }
+
+  /** show replaces the text and its base together, so that Undo cannot part them. @param {Partial<Draft> & {text: string}} draft */
+  function show(draft) {
+    base.value = draft.base ?? "";
+    marker.value = draft.marker ?? "";
+    continues = draft.continues;
+    editor.load(draft.text);
+    isDirty = false;
+  }
+
+  /** startAgain shows the text of the page instead of a draft. @param {string} why */
+  function startAgain(why) {
+    key = drafts.newKey();
+    show(opened);
+    showBar(form, "restored", why);
+  }
+
+  /** resume continues a draft. If another tab has it open, its answer undoes this. @param {Draft} old */
+  function resume(old) {
+    key = old.key;
+    restored = old.text;
+    tabs.postMessage({ ask: key });
+    show(old);
+    const changed = old.base === opened.base ? "" : " The page has changed since then. Saving merges both.";
+    showBar(form, "restored", "Your unsaved draft of " + timeOf(old) + " is back." + changed, button("Discard draft", () => {
+      forget();
+      startAgain("");
+      say(form, "The draft is discarded.");
+    }));
+  }
+
+  /** offer leaves the text as it is. @param {Draft} old @param {string} words */
+  function offer(old, words) {
+    const back = button("Bring it back", () => {
+      if (isChanged()) keep();
+      resume(old);
+    });
+    showBar(form, "restored", "Your draft of " + timeOf(old) + words, back, button("Discard draft", () => {
+      remove(old.key);
+      showBar(form, "restored", "");
+    }));
+  }
+
+  /** isOverruled reports whether the writer has just asked for a template or an old version instead. @param {Draft} old */
+  function isOverruled(old) {
+    const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType("navigation"));
+    return start !== "" && (old.start !== start || navigation?.type === "navigate");
+  }
+
+  async function restore() {
+    await drafts.adopt(document.body.dataset.from ?? page, page).catch(() => {});
+    const all = (await drafts.of(page).catch(() => [])).filter((draft) => draft.key !== key);
+    const isNew = (/** @type {Draft} */ draft) => draft.text.trimEnd() !== opened.text.trimEnd();
+    all.filter((draft) => !isNew(draft)).forEach((draft) => remove(draft.key));
+    const old = all.find((draft) => isNew(draft) && !draft.went) ?? all.find(isNew);
+    if (!old) return;
+    if (old.went) offer(old, " went to " + old.went + ". This is the page as it is saved here.");
+    else if (isChanged() || isOverruled(old)) offer(old, " is kept, too.");
+    else resume(old);
+  }
+
+  // giveBack leaves the draft to another tab that has it open.
+  function giveBack() {
+    if (editor.text() === restored) {
+      startAgain("You are editing this page in another tab, too. Save there first, or both edits will be merged.");
+    } else { // the writer has gone on here
+      key = drafts.newKey();
+      keep();
+    }
+  }
+
+  async function followSent() {
+    if (!continues) return;
+    const sent = (await askWorker("state")).sent?.find(({ id }) => id === continues);
+    if (!sent) return;
+    base.value = sent.base?.join(" ") ?? base.value;
+    continues = undefined;
+  }
+
+  editor.onChange(() => {
+    isDirty = true;
+    went = "";
+  });
+  editor.onPause(async () => {
+    if (!isDirty) return;
+    if (!await keep()) say(form, "The draft is NOT kept: the storage of this browser is full. Copy your text before you leave.");
+    else if (!editor.isLocked()) say(form, "Draft kept in this browser, " + new Date().toLocaleTimeString() + ".");
+  });
+  tabs.addEventListener("message", ({ data }) => {
+    if (data.ask === key) tabs.postMessage({ open: key });
+    if (data.open === key) giveBack();
+  }, { signal: closed });
+  addEventListener("pagehide", () => { if (isDirty || writing > 0) drafts.leave(current()); }, { signal: closed });
+  addEventListener("beforeunload", (event) => { if (!isKept) event.preventDefault(); }, { signal: closed });
+
+  return { current, isChanged, keep, forget, restore, followSent };
+}

@@ -1,0 +1,106 @@
+// Saves the page. It never leaves the editor without an answer, and the text can be changed while the node is down.
+/* global askWorker, button, editedPage, fieldOf, say, showBar */
+"use strict";
+
+/** @typedef {{save: () => Promise<void>, isSaving: () => boolean}} Saver */
+
+/**
+ * @param {HTMLFormElement} form
+ * @param {Writing} writing
+ * @param {(main: HTMLElement) => void} onRefused gets the editor with which the node has answered.
+ * @returns {Saver}
+ */
+function newSaver(form, { editor, draft, textToSave, ready, offerElsewhere }, onRefused) {
+  const longestPause = 30; // seconds
+  let isSaving = false;
+
+  /** @returns {Promise<{response: Response, html: string} | null>} */
+  async function send() {
+    const body = new URLSearchParams(Array.from(new FormData(form), ([name, value]) => [name, String(value)]));
+    body.set("action", "save");
+    const signal = AbortSignal.timeout(20000 + 5 * body.toString().length); // 200 bytes a second is the slowest link that counts as one
+    try {
+      const response = await fetch(form.getAttribute("action") ?? "", { method: "POST", body, signal });
+      return { response, html: await response.text() };
+    } catch {
+      return null;
+    }
+  }
+
+  /** noticeArrival checks whether a text was saved although its answer was lost. Then the editor holds an edit of it. @param {string} sent */
+  async function noticeArrival(sent) {
+    try {
+      const now = await fetch("/-/api/v1/pages/" + encodeURIComponent(editedPage())).then((response) => response.json());
+      if (now.text.trimEnd() === sent.trimEnd()) fieldOf(form, "base").value = now.heads.join(" ");
+    } catch { /* the node is still down */ }
+  }
+
+  /** @param {Response} response */
+  async function leave(response) {
+    const { continues } = draft.current();
+    if (continues) await askWorker("queue", { replaces: continues });
+    await draft.forget();
+    location.assign(response.url + location.hash);
+  }
+
+  /** @param {{response: Response, html: string}} answer */
+  function showRefusal({ response, html }) {
+    const main = new DOMParser().parseFromString(html, "text/html").querySelector("main");
+    showBar(form, "unsaved", "");
+    if (main?.querySelector("[data-editor]")) onRefused(main);
+    else say(form, "Not saved: the answer came from " + response.url + ". Perhaps you have to log in: open that address in another tab, then save again.");
+  }
+
+  /** @param {string} why @param {boolean} isKept @param {number} seconds */
+  function waitToRetry(why, isKept, seconds) {
+    const where = isKept ? " Your text is safe in this browser." : " This browser cannot keep your text: copy it before you leave.";
+    document.dispatchEvent(new CustomEvent("wiki:nodes", { detail: { class: "warn", text: "This node does not answer" } }));
+    offerElsewhere();
+    say(form, "");
+    return new Promise((again) => {
+      setTimeout(again, seconds * 1000);
+      showBar(form, "unsaved", why + where + " Trying again in " + seconds + " seconds. ", button("Try now", () => again(null)));
+    });
+  }
+
+  /** @param {{response: Response, html: string}} answer */
+  function isBusy({ response: { status }, html }) {
+    return status > 501 && status < 505 || status === 429 && !html.includes("data-editor");
+  }
+
+  // sendUntilAnswered reports whether the page is saved.
+  async function sendUntilAnswered() {
+    for (let pause = 2, sent = null; ; pause = Math.min(2 * pause, longestPause)) {
+      if (!await ready()) {
+        say(form, "Not saved yet, because a file is missing. To save without it, save again.");
+        return false;
+      }
+      editor.lock(true);
+      say(form, "Saving …");
+      await draft.followSent();
+      if (sent !== null && textToSave() !== sent) await noticeArrival(sent);
+      sent = textToSave();
+      const [isKept, answer] = await Promise.all([draft.keep(), send()]);
+      if (answer?.response.redirected && new URL(answer.response.url).searchParams.has("saved")) {
+        await leave(answer.response);
+        return true;
+      }
+      editor.lock(false);
+      if (answer && !isBusy(answer)) {
+        showRefusal(answer);
+        return false;
+      }
+      await waitToRetry(answer ? "This node can't save now." : "Not saved yet: no answer from this node.", isKept, pause);
+    }
+  }
+
+  async function save() {
+    if (isSaving) return;
+    isSaving = true;
+    isSaving = await sendUntilAnswered();
+  }
+
+  // A page that Back shows from memory would have the old base, and be locked.
+  addEventListener("pageshow", (event) => { if (event.persisted && editor.isLocked()) location.reload(); });
+  return { save, isSaving: () => isSaving };
+}

@@ -1,0 +1,219 @@
+// The switch between the visual editor and the textarea. The other scripts see one editor, whichever is shown.
+/* global askWorker, button, editedPage, fieldOf, partOf, showBar, textareaEditor */
+"use strict";
+
+/**
+ * @typedef {object} Switching
+ * @property {(text: string) => void} load begins again with another text, and with nothing to undo.
+ * @property {(listener: (changes: Change[]) => void) => void} onChange runs at each key, so it must not read the text.
+ * @property {(listener: () => void) => void} onPause runs shortly after the last change.
+ * @property {(listener: () => void) => void} onSwitch
+ * @property {(receiver: Receiver) => void} receiveWith
+ * @property {() => boolean} isVisual is also true while the visual editor loads.
+ * @property {() => boolean} isLocked
+ * @property {() => boolean} hasMarkers reports whether the markers of a conflict are still in the text.
+ */
+/** @typedef {Editor & Switching} PageEditor */
+/** @typedef {{createVisualEditor: (options: VisualOptions) => VisualEditor, objection: (text: string) => string}} VisualModule */
+
+// editorChoice is what this browser remembers of the switch.
+const editorChoice = {
+  isVisual() {
+    const stored = editorChoice.read("erwik editor");
+    return stored ? stored === "visual" : !matchMedia("(pointer: coarse)").matches;
+  },
+  /** @param {string} name */
+  read(name) {
+    try {
+      return localStorage.getItem(name);
+    } catch {
+      return null; // storage is switched off
+    }
+  },
+  /** @param {string} name @param {string} value */
+  write(name, value) {
+    try {
+      localStorage.setItem(name, value);
+    } catch { /* the choice holds for this page */ }
+  },
+};
+
+/**
+ * openEditor starts with the textarea, which takes the keys until the visual editor has loaded.
+ * @param {HTMLFormElement} form
+ * @param {AbortSignal} closed
+ * @returns {PageEditor}
+ */
+function openEditor(form, closed) {
+  const pause = 300; // ms
+  const field = /** @type {HTMLTextAreaElement} */ (form.elements.namedItem("text"));
+  const parent = partOf(form, "visual-script"), { visualScript = "", icons = "" } = parent.dataset;
+  const choices = { visual: partOf(form, "use=visual"), markdown: partOf(form, "use=markdown") };
+  /** @type {{change: ((changes: Change[]) => void)[], pause: (() => void)[], switch: (() => void)[]}} */
+  const listeners = { change: [], pause: [], switch: [] };
+  /** @type {Receiver | undefined} */
+  let receiver;
+  /** @type {VisualModule | undefined} */
+  let library;
+  /** @type {VisualEditor | undefined} */
+  let visual;
+  let wanted = editorChoice.isVisual(); // until something speaks against it
+  let isLoading = false, isLocked = false, isComposing = false, waitsForMarkers = false;
+  let timer = 0, failedLoads = 0;
+
+  /** @type {Receiver & Pick<VisualOptions, "onChange">} */
+  const host = {
+    onChange(changes) {
+      listeners.change.forEach((listener) => listener(changes));
+      clearTimeout(timer);
+      timer = setTimeout(paused, pause);
+    },
+    onPaste: (event) => receiver?.onPaste(event) ?? false,
+    onDrop: (event, at) => receiver?.onDrop(event, at) ?? false,
+    chooseFile: () => receiver?.chooseFile(),
+  };
+  const source = textareaEditor(field, host);
+  const shown = () => visual ?? source;
+  const isVisual = () => Boolean(visual) || wanted && isLoading;
+
+  function paused() {
+    if (visual) source.show(visual.text());
+    else if (waitsForMarkers) update();
+    listeners.pause.forEach((listener) => listener());
+  }
+
+  function hasMarkers() {
+    const size = Number(fieldOf(form, "marker").value);
+    return size > 0 && new RegExp(`^(<{${size}}|={${size}}|>{${size}})( |$)`, "m").test(shown().text());
+  }
+
+  /** @param {string} why */
+  function explain(why) {
+    showBar(form, "why-markdown", why, button("Close", () => explain("")));
+  }
+
+  /** giveUp shows the textarea, and leaves the remembered choice alone. @param {string} why */
+  function giveUp(why) {
+    wanted = false;
+    explain(why + " You are writing Markdown.");
+    update();
+  }
+
+  async function loadLibrary() {
+    isLoading = true;
+    try { // a browser remembers that an address has failed
+      library = await import(visualScript + (failedLoads ? "?try=" + failedLoads : ""));
+      askWorker("keepVisual");
+    } catch {
+      failedLoads++;
+    }
+    isLoading = false;
+    if (library || !wanted) update();
+    else giveUp("The visual editor did not load.");
+  }
+
+  /** @param {VisualModule} library */
+  function showVisual({ createVisualEditor, objection }) {
+    const text = source.text(), range = source.selection(), hadFocus = document.activeElement === field;
+    try {
+      const why = objection(text);
+      if (why) return giveUp(why);
+      form.classList.add("is-visual");
+      const onTooSlow = (/** @type {string} */ why) => queueMicrotask(() => giveUp(why)); // once it has done with the key
+      visual = createVisualEditor({ ...host, parent, text, icons, page: editedPage(), lineBreaks: "lineBreaks" in parent.dataset, onTooSlow });
+    } catch (error) {
+      reportError(error);
+      form.classList.remove("is-visual");
+      parent.replaceChildren();
+      return giveUp("The visual editor did not start.");
+    }
+    visual.select(range);
+    visual.lock(isLocked);
+    if (hadFocus) visual.focus();
+  }
+
+  function showSource() {
+    if (!visual) return;
+    const range = visual.selection(), hadFocus = parent.contains(document.activeElement);
+    source.show(visual.text());
+    visual.destroy();
+    visual = undefined;
+    parent.replaceChildren();
+    form.classList.remove("is-visual");
+    source.select(range);
+    if (hadFocus) source.focus();
+  }
+
+  // update shows the editor that is wanted and possible.
+  function update() {
+    if (closed.aborted || isComposing) return;
+    waitsForMarkers = wanted && !visual && hasMarkers();
+    if (!wanted) showSource();
+    else if (!visual && !waitsForMarkers && library) showVisual(library);
+    else if (!visual && !waitsForMarkers && !isLoading) loadLibrary();
+    if (visual) explain("");
+    choices.visual.ariaPressed = String(isVisual());
+    choices.markdown.ariaPressed = String(!isVisual());
+    listeners.switch.forEach((listener) => listener());
+  }
+
+  /** @param {"visual" | "markdown"} choice */
+  function choose(choice) {
+    editorChoice.write("erwik editor", choice);
+    wanted = choice === "visual";
+    explain(wanted && hasMarkers() ? "The visual editor opens once the conflict is resolved." : "");
+    shown().focus();
+    update();
+  }
+
+  /** @param {string} text */
+  function load(text) {
+    showSource();
+    const change = { from: 0, to: source.text().length, insert: text };
+    source.show(text);
+    source.select({ from: 0, to: 0 });
+    update();
+    host.onChange([change]);
+  }
+
+  if (!visualScript && wanted && !editorChoice.read("erwik no visual editor")) {
+    editorChoice.write("erwik no visual editor", "told");
+    explain("This build of erwik has no visual editor. Build it where npm is installed.");
+  }
+  wanted &&= Boolean(visualScript);
+  partOf(form, "switch").hidden = !visualScript;
+  choices.visual.addEventListener("click", () => choose("visual"));
+  choices.markdown.addEventListener("click", () => choose("markdown"));
+  field.addEventListener("compositionstart", () => { isComposing = true; }); // a switch would drop the half-written word
+  field.addEventListener("compositionend", () => {
+    isComposing = false;
+    if (wanted) setTimeout(update);
+  });
+  closed.addEventListener("abort", () => {
+    clearTimeout(timer);
+    showSource();
+  });
+  update();
+
+  return {
+    text: () => shown().text(),
+    selection: () => shown().selection(),
+    select: (range) => shown().select(range),
+    replace: (range, markdown) => shown().replace(range, markdown),
+    apply: (changes) => shown().apply(changes),
+    focus: () => shown().focus(),
+    lock(locked) {
+      isLocked = locked;
+      source.lock(locked);
+      visual?.lock(locked);
+    },
+    load,
+    onChange: (listener) => listeners.change.push(listener),
+    onPause: (listener) => listeners.pause.push(listener),
+    onSwitch: (listener) => listeners.switch.push(listener),
+    receiveWith: (next) => { receiver = next; },
+    isVisual,
+    isLocked: () => isLocked,
+    hasMarkers,
+  };
+}

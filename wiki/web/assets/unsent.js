@@ -1,0 +1,54 @@
+// Keeps the comments that the reader has begun to write.
+/* global drafts, fieldOf */
+"use strict";
+
+/**
+ * keepComments keeps what is typed below a page.
+ * @param {HTMLElement} section
+ * @param {(thread: string) => HTMLFormElement | undefined} formOf
+ */
+function keepComments(section, formOf) {
+  const { page: name = "", user } = document.body.dataset, page = drafts.commentsOf(name);
+  const described = ["thread", "quote", "before", "after"];
+  /** @type {Map<string, Draft>} those that the disk does not have yet */
+  const unwritten = new Map();
+  let hasFailed = false;
+
+  /** @param {HTMLFormElement} form */
+  async function keep(form) {
+    const text = fieldOf(form, "text").value;
+    if (text === "") return forget(form);
+    const key = form.dataset.key ??= drafts.newKey();
+    const about = Object.fromEntries(described.map((name) => [name, fieldOf(form, name)?.value ?? ""]));
+    const draft = { key, page, user, text, about, at: Date.now() };
+    unwritten.set(key, draft);
+    hasFailed = await drafts.put(draft).then(() => false, () => true);
+    if (!hasFailed && unwritten.get(key) === draft) unwritten.delete(key);
+  }
+
+  /** @param {HTMLFormElement} form */
+  async function forget({ dataset: { key = "" } }) {
+    unwritten.delete(key);
+    await drafts.remove(key).catch(() => {});
+  }
+
+  // restore fills the empty forms. A reply whose thread is gone becomes a new comment.
+  async function restore() {
+    for (const { key, text, about = {} } of await drafts.of(page).catch(() => [])) {
+      const form = formOf(about.thread) ?? formOf("");
+      if (!form || fieldOf(form, "text").value) continue;
+      form.dataset.key = key;
+      fieldOf(form, "text").value = text;
+      form.closest("details")?.setAttribute("open", "");
+      const quote = form.querySelector("q");
+      if (!quote || !about.quote) continue;
+      for (const name of described) fieldOf(form, name).value = about[name];
+      Object.assign(quote, { hidden: false, textContent: about.quote });
+    }
+  }
+
+  section.addEventListener("input", ({ target }) => { if (target instanceof HTMLTextAreaElement && target.form) keep(target.form); });
+  addEventListener("pagehide", () => unwritten.forEach(drafts.leave));
+  addEventListener("beforeunload", (event) => { if (hasFailed && unwritten.size > 0) event.preventDefault(); });
+  return { keep, forget, restore };
+}
