@@ -157,14 +157,14 @@ export function insertFormula(state) {
 }
 
 /**
- * Returns the selection as Markdown and as the words that it shows.
+ * Returns the selection as blocks, as their Markdown, and as the words that it shows. Code is only words.
  * @param {EditorState} state
  */
 export function copySelection(state) {
   const { from, to } = state.selection.main;
   const selection = selectionIn(state);
   const { start, end } = selection;
-  if (isInSource(state)) return { markdown: "", words: state.sliceDoc(from, to) };
+  if (isInSource(state)) return { blocks: [], markdown: "", words: state.sliceDoc(from, to) };
   /** @param {Block} block */
   const isSelected = (block) => !isOpaque(block) || (block !== start.block || start.index === 0) && (block !== end.block || end.index === 1);
   const blocks = blocksIn(selection).filter(isSelected).map((block) => {
@@ -176,10 +176,10 @@ export function copySelection(state) {
   });
   const words = blocks.map((block) => isOpaque(block) ? bodyOf(block) : wordsOf(tokensOf(block))).join("\n");
   const [first] = blocks;
-  if (!first || blocks.length === 1 && first.kind === "code") return { markdown: "", words };
+  if (!first || blocks.length === 1 && first.kind === "code") return { blocks, markdown: "", words };
   if (blocks.length === 1 && !isOpaque(first)) Object.assign(first, { kind: "paragraph", parent: null, head: "", tail: "", level: 0 });
   const context = { parser: state.field(layout).parser, isStart: false, isEnd: true, number: 0 };
   const written = settle({ source: "", blocks, before: "", after: "" }, (text) => readBlocks(text, context).blocks);
   const space = blocks.length === 1 && words.startsWith(" ") ? " " : "";
-  return { markdown: written ? space + written.output.text : state.sliceDoc(from, to), words };
+  return { blocks, markdown: written ? space + written.output.text : state.sliceDoc(from, to), words };
 }

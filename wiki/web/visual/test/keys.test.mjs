@@ -202,6 +202,8 @@ test("a refused edit says why", () => {
 });
 
 test("a copy has whole marks", () => {
-  assert.deepEqual(copySelection(new Writer("## a **b‹c** [d›e](/x)").state), { markdown: "**c** [d](/x)", words: "c d" });
-  assert.deepEqual(copySelection(new Writer("- a‹b\n  - c›d").state), { markdown: "- b\n  - c", words: "b\nc" });
+  for (const [text, ...want] of [["## a **b‹c** [d›e](/x)", "**c** [d](/x)", "c d"], ["- a‹b\n  - c›d", "- b\n  - c", "b\nc"]]) {
+    const { markdown, words } = copySelection(new Writer(text).state);
+    assert.deepEqual([markdown, words], want);
+  }
 });

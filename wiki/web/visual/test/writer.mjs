@@ -6,10 +6,10 @@ import { editing } from "../edit/guard.js";
 import { keys } from "../edit/keys.js";
 
 export class Writer {
-  constructor(marked, extensions = [], doc = marked.replace(/[‹›¦]/g, "")) {
+  constructor(marked, extensions = []) {
     const anchor = Math.max(0, marked.search(/[‹¦]/));
     const end = marked.indexOf("›");
-    this.state = EditorState.create({ doc, extensions: [editing, history(), extensions] });
+    this.state = EditorState.create({ doc: marked.replace(/[‹›¦]/g, ""), extensions: [editing, history(), extensions] });
     this.said = "";
     this.select(anchor, end < 0 ? anchor : end - 1);
   }

@@ -19,7 +19,7 @@ export const hidden = Decoration.replace({});
  * @param {string} target
  * @returns {Record<string, string>}
  */
-const linkAttributes = (target) => ({ role: "link", title: `${target}\n${isMac ? "⌘" : "Ctrl"} K changes this link.` });
+const linkAttributes = (target) => ({ "role": "link", "data-target": target, "title": `${target}\n${isMac ? "⌘" : "Ctrl"} K changes this link.` });
 
 /**
  * @param {string} name
@@ -40,7 +40,7 @@ const attributesOf = (mark) => mark.target !== undefined ? linkAttributes(mark.t
  * Returns the element for an atom.
  * @param {Pick<Atom, "kind" | "shows">} atom
  * @param {string} source
- * @param {Figures} figures
+ * @param {Pick<Figures, "inline">} figures
  */
 function atomElement({ kind, shows }, source, figures) {
   if (kind === "link") return tagged("a", linkAttributes(shows), shows);
@@ -108,7 +108,7 @@ export function decorateInline(origin, at, { figures, lineBreaks, opened }) {
 /**
  * Returns the text of a block as elements, for where it is not edited.
  * @param {Block} block
- * @param {Figures} figures
+ * @param {Pick<Figures, "inline">} figures
  */
 export function paintInline(block, figures) {
   const root = document.createDocumentFragment();

@@ -5,9 +5,11 @@ import { selectionIn } from "../edit/excerpt.js";
 import { settleComposition } from "../edit/guard.js";
 import { copySelection, insertMarkdown } from "../edit/insert.js";
 import { eraseKey } from "../edit/keys.js";
+import { layout } from "../edit/layout.js";
 import { linkAt, setLink } from "../edit/link.js";
 import { isInSource, replaceSource } from "../edit/source.js";
 import { replaceText } from "../edit/text.js";
+import { copiedMarkdown, htmlOf } from "./copy.js";
 import { run } from "./dom.js";
 
 /** @import { VisualOptions } from "../interface.js" */
@@ -45,9 +47,12 @@ export function inputOf(surface, onPaste) {
   function copy(event) {
     const { state } = surface.view;
     if (state.selection.main.empty || !event.clipboardData) return true;
-    const { markdown, words } = copySelection(state);
+    const { markdown, words, blocks } = copySelection(state);
     event.clipboardData.setData("text/plain", words);
-    if (markdown) event.clipboardData.setData("text/markdown", markdown);
+    if (markdown) {
+      event.clipboardData.setData("text/markdown", markdown);
+      event.clipboardData.setData("text/html", htmlOf(blocks, markdown, state.field(layout).parser));
+    }
     if (event.type === "cut") run(surface.view, eraseKey(true, "character"));
     return true;
   }
@@ -56,7 +61,7 @@ export function inputOf(surface, onPaste) {
   function paste(event) {
     const { state } = surface.view;
     const isCode = isInSource(state) || selectionIn(state).start.block.kind === "code";
-    const markdown = isCode || isShifted ? "" : event.clipboardData?.getData("text/markdown");
+    const markdown = isCode || isShifted || !event.clipboardData ? "" : copiedMarkdown(event.clipboardData);
     const text = event.clipboardData?.getData("text/plain").replace(/\r\n?/g, "\n");
     if (markdown) surface.view.dispatch(insertMarkdown(state, state.selection.main, markdown));
     else if ((isCode && text || !onPaste(event)) && text) run(surface.view, pasteText(text, isShifted || isCode));

@@ -1,0 +1,176 @@
+// node paths.mjs BROWSER NODE_URL OTHER_NODE_URL: the main paths of the editor in a real browser, on two nodes of one mesh.
+/* global document, DataTransfer */
+import assert from "node:assert/strict";
+import fs from "node:fs";
+import { after, test } from "node:test";
+import axe from "axe-core";
+import { get, launch, put, Tab } from "./browser.mjs";
+
+const [program, url, otherURL] = process.argv.slice(2);
+const sample = fs.readFileSync(new URL("sample.md", import.meta.url), "utf8");
+const browser = await launch(program);
+const tab = await Tab.open(browser, url);
+const prefix = program.split("-")[0] + "/";
+const [enter, back] = ["@Enter", "@Backspace"];
+after(() => browser.close());
+
+// open saves a page and edits it. The test must end without an error in the browser.
+async function open(t, name, text) {
+  if (text !== undefined) await put(url, prefix + name, text);
+  await tab.edit(prefix + name);
+  t.after(() => assert.deepEqual(tab.errors.splice(0), []));
+}
+
+async function pastePicture() {
+  await tab.page.evaluate(async () => {
+    const canvas = Object.assign(document.createElement("canvas"), { width: 40, height: 30 });
+    canvas.getContext("2d").fillRect(0, 0, 40, 30);
+    const clipboardData = new DataTransfer();
+    clipboardData.items.add(new File([await new Promise((done) => canvas.toBlob(done))], "image.png", { type: "image/png" }));
+    document.activeElement.dispatchEvent(Object.assign(new Event("paste", { bubbles: true, cancelable: true }), { clipboardData }));
+  });
+  await tab.page.waitForFunction(() => document.querySelector(".v-figure img")?.naturalWidth === 40);
+}
+
+test("minutes are written without one Markdown character", async (t) => {
+  await open(t, "Minutes");
+  await tab.button("Text", "Heading 2");
+  await tab.press("Minutes", enter, "We ", "@Control+b", "all agreed", "@Control+b", " on ", "@Control+k", "Hom");
+  await tab.page.waitForSelector("dialog [role=option]");
+  await tab.press("@ArrowDown", enter, enter, enter, "/task", enter, "Order paper", enter, "@Tab", "Ask for prices", enter, enter, enter);
+  await tab.button("Insert a table");
+  await tab.press("Who", "@Tab", "What", "@Tab");
+  await tab.button("Column", "Remove column");
+  await tab.press("@Tab", "Office", "@Tab", "two reams", "@ArrowDown");
+  await pastePicture();
+  await tab.page.click(".v-bullet input");
+  await tab.save();
+  assert.equal((await get(url, prefix + "Minutes")).text.replace(/!\[\[.*\.png\]\]/, "PICTURE"), `## Minutes
+
+We **all agreed** on [[Home]]
+
+- [x] Order paper
+  - [ ] Ask for prices
+
+| Who | What |
+| --- | --- |
+| Office | two reams |
+
+PICTURE
+`);
+});
+
+test("opening and saving makes no commit, and a word changes alone", async (t) => {
+  await open(t, "Same", sample.trimEnd());
+  const { commit } = await get(url, prefix + "Same");
+  await tab.save();
+  assert.equal((await get(url, prefix + "Same")).commit, commit);
+  await tab.edit(prefix + "Same");
+  await tab.clickWord("Friday", 2);
+  await tab.press("Monday");
+  await tab.save();
+  assert.equal((await get(url, prefix + "Same")).text, sample.trimEnd().replace("Friday", "Monday"));
+});
+
+test("keys move over what is shown", async (t) => {
+  const cases = [
+    ["a\n\n## b\n", ["@ArrowDown", "@Home", "x", "@End", "y"], "a\n\n## xby\n"],
+    ["- a **b**\n- c\n", ["@End", "x", "@ArrowDown", "@Home", "y"], "- a **bx**\n- yc\n"],
+    ["# T\n\n**a**\n\n- b\n", ["@Control+a", "x"], "# x\n"],
+    ["a **b** c\n", ["@Shift+ArrowRight", "@Shift+ArrowRight", "@Shift+ArrowRight", "@Control+x", "@End", "@Control+v"], "ca **b**\n"],
+    ["a\n", ["@End", "@Shift+Enter", "b", enter, "c", back, back, "d"], "a<br>bd\n"],
+    ["a\n\n|h|\n|-|\n|c|\n\nb\n", ["@ArrowDown", "1", "@ArrowDown", "2", "@ArrowDown", "3", "@ArrowUp", "4"], "a\n\n|1h|\n|-|\n|c24|\n\n3b\n"],
+    ["a\n\n|h|\n|-|\n|c|\n", ["@ArrowDown", "x y", enter, "z", "@Control+z", "@Control+z", "@Control+y"], "a\n\n|x yh|\n|-|\n|c|\n"],
+    ["a\n\n```\nc\n```\n", ["@ArrowDown", "*", "@ArrowDown", "b"], "a\n\n```\n*c\n```\n\nb\n"],
+    ["a\n\n$$\nx\n$$\n\nb\n", ["@ArrowDown", "@ArrowDown", "*", "@Escape", "y"], "a\n\n$$\n*x\n$$\n\nyb\n"],
+    ["a\n", ["@End", enter, "/warn", enter, "b", enter, enter, "c"], "a\n\n> [!warning]\n> b\n\nc\n"],
+  ];
+  for (const [i, [text, steps, want]] of cases.entries()) {
+    await open(t, "Keys" + i, text);
+    await tab.press(...steps);
+    assert.equal(await tab.text(), want, JSON.stringify([text, steps]));
+  }
+});
+
+test("a formula opens on a click, a page is completed, and a refusal is shown", async (t) => {
+  await open(t, "Parts", sample);
+  await (await tab.page.waitForSelector(".cm-line .v-figure math")).click();
+  await tab.press("+1", enter, " [[Hom");
+  await tab.page.waitForSelector("[role=option]");
+  await tab.press(enter);
+  assert.equal(await tab.text(), sample.replace("n^2$", () => "n^2+1$ [[Home]]"));
+  await tab.clickWord("Freeze");
+  await tab.press("@Tab");
+  assert.match(await tab.page.$eval(".v-notice", (notice) => notice.textContent), /first item/);
+});
+
+test("the switch keeps text and cursor", async (t) => {
+  await open(t, "Switch", "a **bc** d\n");
+  await tab.press("@ArrowRight", "@ArrowRight", "@ArrowRight", "1");
+  await tab.page.click("[data-use=markdown]");
+  await tab.press("2");
+  await tab.page.click("[data-use=visual]");
+  await tab.press("3");
+  assert.equal(await tab.text(), "a **b123c** d\n");
+});
+
+test("two people edit one table on two nodes", async (t) => {
+  await open(t, "Shared", sample);
+  const other = await Tab.open(browser, otherURL);
+  const arrives = (words) => other.page.waitForFunction(async (name, words) => (await (await fetch(`/${name}.md`)).text()).includes(words), { polling: 100 }, prefix + "Shared", words);
+  await other.page.goto(otherURL + "/Home");
+  await arrives("Rollout");
+  await other.edit(prefix + "Shared");
+  await other.clickWord("Build");
+  await other.button("Row", "Add row above");
+  await other.press("Design");
+  await tab.page.bringToFront();
+  await tab.clickWord("Operations", 2);
+  await tab.press("@End", " team");
+  await tab.save();
+  await other.page.bringToFront();
+  await other.save();
+  await arrives("Operations team");
+  assert.equal((await get(otherURL, prefix + "Shared")).text, sample.replace("| Build", "| Design |  |  |\n| Build").replace("Operations", "Operations team"));
+  await other.page.close();
+});
+
+if (program.startsWith("chromium")) { // only its protocol has input methods and color schemes
+  test("an input method composes in formats, over markers and in cells", async (t) => {
+    const protocol = await tab.page.createCDPSession();
+    const cases = [
+      ["a **b** c\n", ["@End", "@ArrowLeft", "@ArrowLeft"], "a **b日本** c\n"],
+      ["ab **cd**\n", ["@ArrowRight", "@Shift+ArrowRight", "@Shift+ArrowRight", "@Shift+ArrowRight"], "a日本**d**\n"],
+      ["## \n", [], "## 日本\n"],
+      ["[a](/b)\n", ["@End"], "[a](/b)日本\n"],
+      ["- a\n", ["@End", enter, "@Control+b"], "- a\n- **日本**\n"],
+      ["a\n\n|  |\n|-|\n", ["@ArrowDown"], "a\n\n| 日本 |\n|-|\n"],
+    ];
+    for (const [i, [text, steps, want]] of cases.entries()) {
+      await open(t, "Composed" + i, text);
+      await tab.press(...steps);
+      for (const text of ["n", "に", "にほ"]) await protocol.send("Input.imeSetComposition", { text, selectionStart: text.length, selectionEnd: text.length });
+      await protocol.send("Input.insertText", { text: "日本" });
+      await tab.press("@Shift");
+      assert.equal(await tab.text(), want);
+    }
+  });
+
+  test("axe-core finds nothing, and nothing scrolls sideways", async (t) => {
+    await open(t, "Looks", sample);
+    await tab.page.evaluate(axe.source);
+    const states = { text: () => tab.clickWord("Freeze"), menu: () => tab.button("Insert"), cell: () => tab.clickWord("Rollout"), link: () => tab.press("@Control+k") };
+    for (const [width, scheme] of [[1280, "light"], [360, "dark"], [360, "light"], [1280, "dark"]]) {
+      await tab.page.setViewport({ width, height: 900 });
+      await tab.page.emulateMediaFeatures([{ name: "prefers-color-scheme", value: scheme }]);
+      for (const [name, enterState] of Object.entries(states)) {
+        await enterState();
+        if (process.env.ERWIK_SCREENS) await tab.page.screenshot({ path: `${process.env.ERWIK_SCREENS}/visual-${width}-${scheme}-${name}.png` });
+        const { violations } = await tab.page.evaluate(() => globalThis.axe.run({ resultTypes: ["violations"] }));
+        assert.deepEqual(violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`), [], `${width} px, ${scheme}, ${name}`);
+        assert.equal(await tab.page.$eval(".cm-scroller", (scroller) => scroller.scrollWidth - scroller.clientWidth + document.body.scrollWidth), width);
+        await tab.press("@Escape");
+      }
+    }
+  });
+}
