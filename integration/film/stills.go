@@ -21,7 +21,7 @@ func stills(t *tab, out string) error {
 		prepare       func(*node) error
 		shows         string // a text that appears once the page is complete
 	}{
-		{"editor.png", page + "?edit", nil, "Save"},
+		{"editor.png", page + "?edit", nil, "Insert"},
 		{"comments.png", "/Guides/Fix%20a%20flat", discuss, "third drawer"},
 		{"conflict.png", "/Shop/Prices?edit", disagree, "two euros"},
 		{"services.png", "/-/services", deployFlow, "orders.done"},
