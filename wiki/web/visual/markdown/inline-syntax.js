@@ -74,12 +74,14 @@ function emphasisBy(char) {
   return type;
 }
 
+const tildes = { resolve: "Strikethrough", mark: "Mark" };
+
 /** @type {Record<string, DelimiterType>} */
 const delimiters = {
   "*": emphasisBy("*"),
   "_": emphasisBy("_"),
-  "~": { resolve: "Strikethrough", mark: "Mark" },
-  "~~": { resolve: "Strikethrough", mark: "Mark" },
+  "~": tildes,
+  "~~": tildes,
   "==": { resolve: "Highlight", mark: "Mark" },
   ...Object.fromEntries(elements.map((name) => [name, { resolve: "Element", mark: "Mark" }])),
 };

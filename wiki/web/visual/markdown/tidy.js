@@ -166,6 +166,7 @@ function tidyContainers(blocks, i) {
   }
   const innermost = opens().at(-1);
   if (innermost?.box && block.kind !== "paragraph") move(blocks.slice(i), innermost, { ...innermost, box: "" });
+  if (block.origin?.opens.at(-1)?.box && !innermost?.box) splice(block, 0, 0, []); // now its text begins the line
   if (block.kind === "title" && innermost?.kind !== "quote") {
     Object.assign(block, { kind: "paragraph", head: "" });
     splice(block, 0, 0, []);

@@ -129,6 +129,7 @@ const cases = {
     ["- a\n- ‹b\n- c›", [tab], "- a\n  - b\n  - c"],
     ["‹a\n\nb›", [list("number")], "1. a\n2. b"],
     ["- a¦\n- b", [list("task"), "@Mod-Enter"], "- [x] a\n- b"],
+    ["- [ ] > a¦", [list("task")], "\\> a"],
     ["- ‹a\n- b›", [list("bullet")], "a\n\nb"],
     ["* a\n\nb¦", [list("bullet")], "* a\n* b"],
     ["- a¦\n- b", [reshaping(setHeading(2))], "## a\n\n- b"],
