@@ -85,6 +85,12 @@ function acceptPaste(form, editor, mark, uploads) {
     return lines.map(escape).join("\n\n");
   }
 
+  /** withSpaces gives a part of a line the spaces that it was copied with. @param {string} markdown @param {string} plain */
+  function withSpaces(markdown, plain) {
+    if (markdown.includes("\n") || plain.includes("\n")) return markdown;
+    return (/^\s/.test(plain) ? " " : "") + markdown + (/\s$/.test(plain) ? " " : "");
+  }
+
   /** @param {string} html @param {Document} pasted @param {string} plain @param {AbortController} stop */
   async function paste(html, pasted, plain, stop) {
     const place = mark(editor.selection()), timer = setTimeout(showProgress, barAfter);
@@ -92,7 +98,8 @@ function acceptPaste(form, editor, mark, uploads) {
     const stopped = new Promise((done) => stop.signal.addEventListener("abort", () => done(null)));
     say(form, "Converting what you pasted …");
     try {
-      const markdown = await Promise.race([convert(html, pasted, stop.signal), stopped]) ?? asWords(plain);
+      const converted = await Promise.race([convert(html, pasted, stop.signal), stopped]);
+      const markdown = converted === null ? asWords(plain) : withSpaces(converted, plain);
       if (markdown) place.put(markdown);
     } finally {
       place.release();

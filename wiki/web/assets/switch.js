@@ -114,7 +114,8 @@ function openEditor(form, closed) {
 
   /** @param {VisualModule} library */
   function showVisual({ createVisualEditor, objection }) {
-    const text = source.text(), range = source.selection(), hadFocus = document.activeElement === field;
+    const text = source.text(), range = source.selection();
+    const hadFocus = document.activeElement === field || document.activeElement === document.body; // autofocus may come later
     try {
       const why = objection(text);
       if (why) return giveUp(why);

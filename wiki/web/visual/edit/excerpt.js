@@ -3,7 +3,7 @@ import { Annotation, StateEffect } from "@codemirror/state";
 import { isOpaque, readBlocks, readCell } from "../markdown/blocks.js";
 import { settle } from "../markdown/settle.js";
 import { cellAt, readTable, textOfCell } from "../markdown/table.js";
-import { tokensOf } from "../markdown/tokens.js";
+import { isSpace, tokensOf } from "../markdown/tokens.js";
 import { layout, readAround } from "./layout.js";
 
 /** @import { AnnotationType, EditorState, StateEffectType, TransactionSpec } from "@codemirror/state" */
@@ -47,6 +47,18 @@ export const refuse = (why) => ({ effects: notice.of(why) });
 
 /** @param {Block} block */
 export const sizeOf = (block) => isOpaque(block) ? 1 : tokensOf(block).length;
+
+/**
+ * Returns the last index at which the cursor can stand. The name or attributes of a block hold only at its very end.
+ * @param {Block} block
+ */
+export function lastIndexOf(block) {
+  const tokens = tokensOf(block);
+  const last = tokens.findLastIndex((token) => !isSpace(token));
+  if (tokens[last]?.kind !== "hidden" || !/^[{^]/.test(tokens[last].source)) return sizeOf(block);
+  const isSpaced = isSpace(tokens[last - 1]);
+  return isSpaced || block.kind === "heading" ? last - Number(isSpaced) : sizeOf(block);
+}
 
 /** @type {(block: Block) => Point} */
 export const startOf = (block) => ({ block, index: 0 });
@@ -141,11 +153,22 @@ export function selectionIn(state, range = state.selection.main) {
     excerpt = { at: cell.from, source, blocks: read(source), before: "", after: "", read, bars };
   }
   const start = pointAt(excerpt, range.from, 1);
+  if (range.from === range.to) start.index = Math.min(start.index, lastIndexOf(start.block));
   const last = range.from === range.to ? start : pointAt(excerpt, range.to, -1);
   const isBackward = excerpt.blocks.findIndex((block) => block === last.block) < excerpt.blocks.findIndex((block) => block === start.block);
   const end = isBackward ? start : last;
   const isEmpty = start.block === end.block && start.index >= end.index;
   return { excerpt: /** @type {Excerpt} */ (excerpt), start, end: isEmpty ? start : end, isEmpty };
+}
+
+/**
+ * Reports whether the selection is exactly one table or figure.
+ * @param {EditorState} state
+ */
+export function selectedWhole(state) {
+  if (state.selection.main.empty) return false;
+  const { start, end, isEmpty } = selectionIn(state);
+  return !isEmpty && start.block === end.block && isOpaque(start.block);
 }
 
 /**

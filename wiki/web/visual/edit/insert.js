@@ -6,7 +6,7 @@ import { isLiteral } from "../markdown/inline.js";
 import { settle } from "../markdown/settle.js";
 import { newToken, splice, tokensOf, typed, wordsOf } from "../markdown/tokens.js";
 import { isEmpty } from "../markdown/write.js";
-import { blocksIn, checked, commit, endOf, excerptAround, refuse, selectionIn, sizeOf } from "./excerpt.js";
+import { blocksIn, checked, commit, endOf, excerptAround, refuse, selectionIn, sizeOf, startOf } from "./excerpt.js";
 import { marksAt } from "./format.js";
 import { layout } from "./layout.js";
 import { isInSource, openSource, replaceSource } from "./source.js";
@@ -17,6 +17,8 @@ import { remove, replaceText } from "./text.js";
 /** @import { Range } from "../interface.js" */
 /** @import { Block } from "../markdown/blocks.js" */
 /** @import { Action, Excerpt, Point } from "./excerpt.js" */
+
+export const divider = "***";
 
 /**
  * Reads Markdown that is to become part of the page.
@@ -63,6 +65,17 @@ function insertBlocks({ blocks }, { block, index }, fresh) {
 }
 
 /**
+ * Returns the start of the text behind a block. It begins a paragraph if there is none.
+ * @param {Excerpt} excerpt
+ * @param {Block} block
+ */
+function textAfter({ blocks }, block) {
+  const at = blocks.indexOf(block) + 1;
+  if (!blocks[at] || isOpaque(blocks[at])) blocks.splice(at, 0, newBlock("paragraph", null));
+  return startOf(blocks[at]);
+}
+
+/**
  * Returns the text of blocks as that of one.
  * @param {Block[]} blocks
  */
@@ -94,9 +107,10 @@ function append(state, place, markdown) {
  * @param {EditorState} state
  * @param {Range} range
  * @param {string} markdown
+ * @param {boolean} [entersLast] puts the cursor into a last table or figure, instead of behind it.
  * @returns {TransactionSpec}
  */
-export function insertMarkdown(state, range, markdown) {
+export function insertMarkdown(state, range, markdown, entersLast = false) {
   if (isInSource(state, range)) return replaceSource(state, range, markdown);
   const selection = selectionIn(state, range);
   const { excerpt, start } = selection;
@@ -115,7 +129,8 @@ export function insertMarkdown(state, range, markdown) {
     end = { block: end.block, index: end.index + tokens.length };
   } else {
     insertBlocks(excerpt, end, fresh);
-    end = endOf(fresh[fresh.length - 1]);
+    const last = fresh[fresh.length - 1];
+    end = isOpaque(last) && !entersLast ? textAfter(excerpt, last) : endOf(last);
   }
   const done = commit(excerpt, end, end, { userEvent: "input.paste" });
   return done.changes ? done : append(state, range.to, markdown);
@@ -131,7 +146,7 @@ export const insertBlock = (markdown, words) => (state) => {
   const { main } = state.selection;
   const { kind } = selectionIn(state).start.block;
   if (kind === "cell" || kind === "code" || isInSource(state)) return refuse("A block cannot stand inside a cell, code or a formula.");
-  const done = insertMarkdown(state, { from: main.to, to: main.to }, "\n" + markdown);
+  const done = insertMarkdown(state, { from: main.to, to: main.to }, "\n" + markdown, markdown !== divider);
   const next = state.update(done).state;
   const source = next.selection.main;
   const excerpt = excerptAround(next, source);

@@ -1,9 +1,10 @@
 // Keeps the cursor where the writer can see it, and moves it over what the writer sees.
 import { EditorSelection } from "@codemirror/state";
-import { isOpaque } from "../markdown/blocks.js";
+import { isDivider, isOpaque } from "../markdown/blocks.js";
 import { cellAt, readTable, textOfCell } from "../markdown/table.js";
-import { blockAt, cellWith, endOf, excerptAround, placeOf, pointAt, selectionIn, startOf } from "./excerpt.js";
-import { isInSource, openedSource, openSource } from "./source.js";
+import { blockAt, cellWith, endOf, excerptAround, lastIndexOf, placeOf, pointAt, selectedWhole, selectionIn, startOf } from "./excerpt.js";
+import { layout } from "./layout.js";
+import { contentOf, isInSource, openedSource, openSource } from "./source.js";
 import { goToCell, paragraphBeside } from "./table.js";
 import { indexBeside } from "./text.js";
 
@@ -20,7 +21,11 @@ import { indexBeside } from "./text.js";
 function nearestCursor(state, place) {
   const page = excerptAround(state, { from: place, to: place });
   const { kind, origin } = blockAt(page, place, 1);
-  if (kind === "figure") return Math.min(Math.max(place, page.at + origin.start), page.at + origin.to);
+  if (kind === "figure") {
+    const [start, end] = [page.at + origin.start, page.at + origin.to];
+    const content = contentOf(state.sliceDoc(start, end));
+    return place <= start ? start + content.from : place >= end ? start + content.to : place;
+  }
   if (kind === "table") {
     const table = readTable(origin);
     const { row, column } = cellAt(table, place - page.at);
@@ -42,6 +47,9 @@ function nearestCursor(state, place) {
 export function snap(state, range) {
   if (isInSource(state, range)) return range;
   if (range.empty) {
+    const page = excerptAround(state, range);
+    const block = blockAt(page, range.head, 1);
+    if (isDivider(block)) return EditorSelection.range(page.at + block.origin.start, page.at + block.origin.to);
     const place = nearestCursor(state, range.head);
     return place === range.head ? range : EditorSelection.cursor(place, 0, undefined, range.goalColumn);
   }
@@ -54,7 +62,7 @@ export function snap(state, range) {
   }
   const from = nearestEnd(range.from, 1);
   const to = nearestEnd(range.to, -1);
-  if (from >= to) return EditorSelection.cursor(nearestCursor(state, range.head));
+  if (from >= to) return snap(state, EditorSelection.cursor(range.head));
   if (from === range.from && to === range.to) return range;
   return range.head < range.anchor ? EditorSelection.range(to, from, range.goalColumn) : EditorSelection.range(from, to, range.goalColumn);
 }
@@ -84,7 +92,7 @@ export function blocksAtCursor(state, isForward) {
 export const leaveBlock = (isForward) => (state) => {
   const { excerpt, block, other } = blocksAtCursor(state, isForward);
   if (other) return select(placeOf(excerpt, isForward ? startOf(other) : endOf(other)));
-  const isFrontMatter = !isForward && /^(---|\+\+\+)\n/.test(state.sliceDoc(0, 4));
+  const isFrontMatter = !isForward && hasProperties(state);
   return (isOpaque(block) || block.kind === "code") && !isFrontMatter ? paragraphBeside(isForward)(state) : {};
 };
 
@@ -134,13 +142,14 @@ export const moveCursor = (isForward, step, extend) => (state) => {
   const { main } = state.selection;
   const source = state.field(openedSource);
   if (source) return main.empty && !extend && main.head === (isForward ? source.to : source.from) ? leaveSource(isForward)(state) : null;
+  if (!extend && selectedWhole(state)) return leaveBlock(isForward)(state);
   if (!main.empty && !extend) return select(isForward ? main.to : main.from);
   const isInCell = cellWith(excerptAround(state, { from: main.head, to: main.head }), main) !== null;
   const { excerpt, block, other } = blocksAtCursor(state, isForward);
   const cell = isInCell ? selectionIn(state, { from: main.head, to: main.head }) : null;
   const point = cell?.start ?? pointAt(excerpt, main.head, main.head > main.anchor ? -1 : 1);
   const index = isOpaque(point.block) ? Number(isForward) : indexBeside(point, isForward, step);
-  if (index !== point.index) {
+  if (index !== point.index && (extend || isOpaque(point.block) || index <= lastIndexOf(point.block))) {
     const head = placeOf(cell?.excerpt ?? excerpt, { block: point.block, index });
     return select(extend ? main.anchor : head, head);
   }
@@ -148,6 +157,15 @@ export const moveCursor = (isForward, step, extend) => (state) => {
   if (isInCell) return select(placeOf(excerpt, startOf(block)), placeOf(excerpt, endOf(block)));
   return other ? select(main.anchor, placeOf(excerpt, isForward === isOpaque(other) ? endOf(other) : startOf(other))) : {};
 };
+
+/**
+ * Selects the page without its properties, which typing would otherwise replace.
+ * @type {Action}
+ */
+export const selectAll = (state) => select(hasProperties(state) ? state.field(layout).units[1]?.from ?? 0 : 0, state.doc.length);
+
+/** @param {EditorState} state */
+const hasProperties = (state) => /^(---|\+\+\+)\n\S/.test(state.sliceDoc(0, 5));
 
 /**
  * Returns the first place in text, where a cursor opens no source.

@@ -1,9 +1,11 @@
-// What those who know Markdown type to get a heading, a list, code or a link.
+// What those who know Markdown type to get a heading, a list, bold words, code or a link.
 import { newBlock } from "../markdown/blocks.js";
 import { isItem } from "../markdown/container.js";
 import { decodeTarget, isLiteral } from "../markdown/inline.js";
 import { splice, tokensOf, wordsOf } from "../markdown/tokens.js";
 import { commit, selectionIn, sizeOf, startOf } from "./excerpt.js";
+import { setMark, setPending } from "./format.js";
+import { divider } from "./insert.js";
 import { wikilink } from "./link.js";
 import { setHeading, toggleList, toggleQuote } from "./structure.js";
 
@@ -34,7 +36,7 @@ function reshapeBy(marker, block) {
  * @returns {TransactionSpec | null}
  */
 export function shortcut(state, place, char) {
-  if (!/^[ `\]-]$/.test(char)) return null;
+  if (!/^[ `\]*~-]$/.test(char)) return null;
   const { excerpt, start: { block, index } } = selectionIn(state, { from: place, to: place });
   const before = tokensOf(block).slice(Math.max(0, index - 300), index);
   const plain = before.slice(before.findLastIndex((token) => token.kind !== "char" || token.marks.some(isLiteral) || token.shows.length !== 1) + 1);
@@ -45,6 +47,17 @@ export function shortcut(state, place, char) {
     splice(block, from, index, [wikilink(decodeTarget(link[1]), plain[link.index].marks)]);
     return commit(excerpt, { block, index: from + 1 });
   }
+  const span = block.kind !== "code" && /(?<=^|[\s(])(\*\*|~~|`)([^\s*~`](?:[^*~`]*[^\s*~`])?)\1$/.exec(words + char);
+  if (span) {
+    const [, marker, inner] = span;
+    const tag = { "**": "strong", "~~": "del" }[marker] ?? "code";
+    const tokens = plain.slice(span.index + marker.length).slice(0, inner.length);
+    const from = index - plain.length + span.index;
+    const { marks } = tokens[0];
+    setMark(tokens, tag, { tag, open: marker, close: marker });
+    splice(block, from, index, tokens);
+    return commit(excerpt, { block, index: from + tokens.length }, undefined, { effects: setPending.of(marks) });
+  }
   if (block.kind !== "paragraph" || plain.length !== index) return null;
   const { blocks } = excerpt;
   const reshape = char === " " ? reshapeBy(words, block) : null;
@@ -54,7 +67,7 @@ export function shortcut(state, place, char) {
     return commit(excerpt, startOf(block));
   }
   if (index < sizeOf(block) || words + char !== "```" && (words + char !== "---" || block.parent)) return null;
-  const fresh = char === "`" ? [newBlock("code", block.parent, { head: "```" })] : [newBlock("figure", null, { body: "***" }), newBlock("paragraph", null)];
+  const fresh = char === "`" ? [newBlock("code", block.parent, { head: "```" })] : [newBlock("figure", null, { body: divider }), newBlock("paragraph", null)];
   blocks.splice(blocks.indexOf(block), 1, ...fresh);
   return commit(excerpt, startOf(fresh[fresh.length - 1]));
 }

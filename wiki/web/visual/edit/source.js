@@ -1,5 +1,6 @@
 // Formulas, diagrams and the like are edited as source. One is open while the cursor is in it.
 import { StateEffect, StateField } from "@codemirror/state";
+import { isDivider } from "../markdown/blocks.js";
 import { marginOf } from "../markdown/container.js";
 import { blockAt, checked, excerptAround } from "./excerpt.js";
 import { layout, readAround } from "./layout.js";
@@ -13,6 +14,20 @@ import { layout, readAround } from "./layout.js";
 export const openSource = StateEffect.define();
 
 /**
+ * Returns where the content of a figure begins and ends in its source, so that a first key breaks no delimiter.
+ * @param {string} source
+ * @returns {Range}
+ */
+export function contentOf(source) {
+  const opening = /^\s*(?:(?:[`~:!?=+-]{3}|#\+BEGIN_).*\n[\s>]*|(?:\$\$?|\\[[(]|%%|<!--|!?\[\[|\[[^\]]*\]:|<[^>]*>)(?:\s*\n[\s>]*)?|!\[|[{:])/;
+  const closing = /(?:\n[\s>]*(?:[`~:.+-]{3,}|#\+END_\w+)|(?:\n[\s>]*)?(?:\$\$?|\\[\])]|%%|-->|\]\]|(?:\s*<\/\w+>){1,9})|\]\([^)]*\)|[}:>])\s*$/;
+  const from = opening.exec(source)?.[0].length ?? 0;
+  const tail = source.slice(-1000);
+  const to = source.length - (closing.exec(tail)?.[0].length ?? 0);
+  return { from: Math.min(from, to), to };
+}
+
+/**
  * Returns the figure with the cursor, or null.
  * @param {EditorState} state
  */
@@ -20,9 +35,10 @@ function figureAtCursor(state) {
   const { main } = state.selection;
   if (!main.empty) return null;
   const excerpt = readAround(state.doc, state.field(layout), main, 0);
-  const { kind, origin } = blockAt(excerpt, main.head, 1);
+  const block = blockAt(excerpt, main.head, 1);
+  const { kind, origin } = block;
   const source = { from: excerpt.at + origin.start, to: excerpt.at + origin.to, isBlock: true };
-  return kind === "figure" && main.head >= source.from && main.head <= source.to ? source : null;
+  return kind === "figure" && !isDivider(block) && main.head >= source.from && main.head <= source.to ? source : null;
 }
 
 /** @type {StateField<Source | null>} */

@@ -4,7 +4,7 @@ import { chainOf, isItem, move, nextItem, openedBetween } from "../markdown/cont
 import { isLiteral } from "../markdown/inline.js";
 import { isSpace, newToken, splice, tokensOf, typed, wordsOf } from "../markdown/tokens.js";
 import { isEmpty } from "../markdown/write.js";
-import { commit, endOf, placeOf, refuse, selectionIn, sizeOf, startOf } from "./excerpt.js";
+import { commit, endOf, lastIndexOf, placeOf, refuse, selectionIn, sizeOf, startOf } from "./excerpt.js";
 import { marksAt, setPending } from "./format.js";
 import { leaveQuote, outdent, setLevel } from "./structure.js";
 
@@ -69,6 +69,7 @@ export function split(blocks, { block, index }) {
   const at = blocks.indexOf(block);
   const item = itemBegunBy(blocks, block);
   const tokens = tokensOf(block);
+  if (index === lastIndexOf(block)) index = tokens.length;
   if (index === 0 && !isEmpty(block) && block.kind !== "title") { // the block stays as it is
     blocks.splice(at, 0, newBlock("paragraph", item ? { ...item, box: item.box && "[ ] " } : block.parent, { head: item ? "" : filler }));
     if (item) move(blocks, item, { ...nextItem(item), box: item.box });
@@ -85,7 +86,8 @@ export function split(blocks, { block, index }) {
 }
 
 /**
- * Puts plain text at a point, and returns the point behind it. A line break begins a new block, except in code and cells.
+ * Puts plain text at a point, and returns the point behind it. A blank line begins a new block, and in a list each
+ * line does.
  * @param {Block[]} blocks
  * @param {Point} point
  * @param {string} text
@@ -93,7 +95,7 @@ export function split(blocks, { block, index }) {
  */
 export function insertText(blocks, point, text, marks) {
   const { kind } = point.block;
-  (kind === "code" || kind === "cell" ? [text] : text.split(/\n+/)).forEach((line, i) => {
+  (kind === "code" || kind === "cell" ? [text] : text.split(isItem(point.block.parent) || kind !== "paragraph" ? /\s*\n\s*/ : /[ \t]*\n\s*\n/)).forEach((line, i) => {
     if (i > 0) point = split(blocks, point);
     const tokens = typed(line, kind, i === 0 ? marks : []);
     splice(point.block, point.index, point.index, tokens);
@@ -115,7 +117,11 @@ export function replaceText(state, range, text, userEvent) {
   const { excerpt } = selection;
   const marks = marksAt(state, selection);
   if (/[[\]]/.test(text) && marks.some((mark) => mark.open.startsWith("[["))) return refuse("The words of a link to a page cannot have square brackets.");
-  const start = remove(excerpt, selection.start, selection.end);
+  const [first, last] = [selection.start.block, selection.end.block];
+  const isBesideWhole = first === last && isOpaque(first) && userEvent === "input.type"; // one stray key must not replace it
+  const takesBlocks = text === "" && first !== last && selection.start.index === 0 && selection.end.index === sizeOf(last);
+  const start = remove(excerpt, isBesideWhole ? endOf(first) : selection.start, isBesideWhole ? endOf(first) : selection.end);
+  while (takesBlocks && start.block.kind !== "title" && isEmpty(start.block) && simplify(excerpt.blocks, start.block));
   const before = tokensOf(start.block).slice(0, start.index);
   const word = before.findLastIndex((token) => !isSpace(token));
   const goingOn = marks.filter((mark) => before[word]?.marks.includes(mark)); // bold goes on after a space
@@ -151,7 +157,7 @@ function simplify(blocks, block) {
  */
 function leaveCode(excerpt, { block, index }) {
   const tokens = tokensOf(block);
-  const blank = /\n *\n *$/.exec(wordsOf(tokens.slice(-200)))?.[0].length ?? 0;
+  const blank = /\n[ \t]*\n[ \t]*$/.exec(wordsOf(tokens.slice(-200)))?.[0].length ?? 0;
   if (index < tokens.length || blank === 0) return null;
   splice(block, index - blank, index, []);
   return paragraphAfter(excerpt, block);

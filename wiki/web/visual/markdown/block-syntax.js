@@ -7,7 +7,7 @@ import { cluesOf } from "./formula.js";
 /**
  * The Extent of a block that only the node can render: up to a line that matches, as long as lines are indented by
  * four, or only its first line.
- * @typedef {RegExp | "indented" | "line"} Extent
+ * @typedef {{test: (line: string) => boolean} | "indented" | "line"} Extent
  */
 
 const kinds = "note|abstract|summary|info|todo|tip|hint|important|success|question|warning|caution|attention|failure|danger|error|bug|example|quote";
@@ -16,11 +16,28 @@ const fencedBox = new RegExp(String.raw`^(:{3,10}) ?(?:[a-z][\w-]{0,39}\[.*\](?:
 const logseqBox = new RegExp(String.raw`^#\+BEGIN_(${kinds}|PINNED)$`, "i");
 
 /**
+ * Returns the extent of an HTML element, whose parts make no sense alone. It is null if its first line closes it.
+ * @param {string} name
+ * @param {string} first
+ */
+function extentOfElement(name, first) {
+  let depth = 0;
+  /** @param {string} line */
+  function test(line) {
+    for (const [, closes] of line.matchAll(new RegExp(`<(/?)${name}\\b`, "gi"))) depth += closes ? -1 : 1;
+    return depth <= 0;
+  }
+  return test(first) ? null : { test };
+}
+
+/**
  * @param {string} text is a line, without the marks of its containers.
  * @returns {Extent | null}
  */
 function extentOf(text) {
-  if (!/^[$\\%!?=:#[]/.test(text)) return null;
+  if (!/^[$\\%!?=:#[<]/.test(text)) return null;
+  const element = /^<(table|details)[\s>]/i.exec(text)?.[1];
+  if (element) return extentOfElement(element, text);
   const rest = text.slice(2);
   const opensFormula = () => rest === "" || cluesOf(rest).isTeX;
   if (text.startsWith("$$") && !rest.includes("$$") && opensFormula()) return /\$\$/;

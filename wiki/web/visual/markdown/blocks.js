@@ -76,6 +76,12 @@ export function lineEnd(source, at) {
 /** @param {Pick<Block, "kind">} block */
 export const isOpaque = (block) => block.kind === "table" || block.kind === "figure";
 
+/**
+ * Reports whether a block is a horizontal rule, which has no source worth editing.
+ * @param {Block} block
+ */
+export const isDivider = (block) => block.kind === "figure" && /^\s*([-*_][ \t]*){3,}$/.test(bodyOf(block));
+
 /** @param {SyntaxNode} parent */
 function childrenOf(parent) {
   const children = [];

@@ -66,9 +66,9 @@ export class Tab {
     if (choice) await this.page.click(`::-p-xpath(//*[@role="option"][text()="${choice}"])`);
   }
 
-  // clickWord clicks into the first place that shows a word.
-  async clickWord(word, count = 1) {
-    const { x, y } = await this.page.$eval(".v-text", (root, word) => {
+  // placeOf returns the middle of the first place that shows a word.
+  placeOf(word) {
+    return this.page.$eval(".v-text", (root, word) => {
       const texts = root.ownerDocument.createTreeWalker(root, 4);
       while (texts.nextNode() && !texts.currentNode.data.includes(word));
       const range = root.ownerDocument.createRange();
@@ -79,6 +79,10 @@ export class Tab {
       const box = range.getBoundingClientRect();
       return { x: box.left + box.width / 2, y: box.top + box.height / 2 };
     }, word);
+  }
+
+  async clickWord(word, count = 1) {
+    const { x, y } = await this.placeOf(word);
     await this.page.mouse.click(x, y, { count });
   }
 

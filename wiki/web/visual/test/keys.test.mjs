@@ -3,8 +3,10 @@ import { test } from "node:test";
 import { settleComposition } from "../edit/guard.js";
 import { copySelection, insertBlock, insertFormula, insertMarkdown } from "../edit/insert.js";
 import { setLink } from "../edit/link.js";
+import { selectAll } from "../edit/motion.js";
 import { reshaping, setCallout, setHeading, setLanguage, toggleCode, toggleList, toggleQuote } from "../edit/structure.js";
 import * as table from "../edit/table.js";
+import { replaceText } from "../edit/text.js";
 import { Writer } from "./writer.mjs";
 
 const [back, del, enter, tab, untab, bold, right] = ["@Backspace", "@Delete", "@Enter", "@Tab", "@Shift-Tab", "@Mod-b", "@ArrowRight"];
@@ -79,6 +81,7 @@ const cases = {
     ["¦", ["> a"], "> a"],
     ["¦", ["```a*"], "```\na*\n```"],
     ["a\n\n¦", ["---b"], "a\n\n***\n\nb"],
+    ["¦", ["a **b c** `d` ~~e~~ f"], "a **b c** `d` ~~e~~ f"],
     ["see ¦", ["[[ADR]] x"], "see [[ADR]] x"],
   ],
   breaks: [
@@ -143,9 +146,26 @@ const cases = {
     ["```\na¦\n```", ["*b*", enter, "c"], "```\na*b*\nc\n```"],
     ["```\na¦\n```", [enter, "```"], "````\na\n```\n````"],
     ["```\na¦\n```", [enter, enter, enter, "b"], "```\na\n```\n\nb"],
+    ["```\n\ta¦\n```", [enter, enter, enter, "b"], "```\n\ta\n```\n\nb"],
+    ["x\n\n## ‹a\n\n- b›", [back, "c"], "x\n\nc"],
+    ["¦", [(state) => replaceText(state, state.selection.main, "a\nb\n\nc", "input.paste")], "a<br>b\n\nc"],
     ["**a**¦", [toggleCode, setLanguage(0, "go")], "```go\na\n```"],
     ["a¦", [insertBlock("$$\nx^2\n$$", "x^2"), "*y*", "@Escape", "b"], "a\n\n$$\n*y*\n$$\n\nb"],
     ["a ¦", [insertFormula, "a_1", enter, " b"], "a $a_1$ b"],
+  ],
+  figures: [
+    ["```mermaid\ng\n```\n\n¦b", ["@ArrowLeft", "X"], "```mermaid\ngX\n```\n\nb"],
+    ["a¦\n\n```mermaid\ng\n```", [right, "X"], "a\n\n```mermaid\nXg\n```"],
+    ["---\nt: a\n---\n\n¦b", ["@ArrowLeft", "X"], "---\nt: aX\n---\n\nb"],
+    ["---\nt: a\n---\n\n¦b", [selectAll, "X"], "---\nt: a\n---\n\nX"],
+    ["![[P]]\n\n¦b", ["@ArrowLeft", "X"], "![[PX]]\n\nb"],
+    ["a¦\n\n!!! note\n    b", [right, "X"], "a\n\n!!! note\n    Xb"],
+    ["a¦\n\n---\n\nb", [right, "X"], "a\n\n---\n\nX\n\nb"],
+    ["a¦\n\n---\n\nb", [right, del], "a\n\nb"],
+    ["a¦\n\n---\n\nb", [right, right, "X"], "a\n\n---\n\nXb"],
+    ["a¦", [paste("<table><tr><td>\n\n- b\n\n</td></tr></table>"), "c"], "a\n\n<table><tr><td>\n\n- b\n\n</td></tr></table>\n\nc"],
+    ["a ^id¦", ["b", enter, "c"], "ab ^id\n\nc"],
+    ["## H {#id}¦\n\nb", ["x", right, "y"], "## Hx {#id}\n\nyb"],
   ],
   links: [
     ["a ‹b› c", [setLink({ words: "b", target: "Plan" })], "a [[Plan|b]] c"],

@@ -81,8 +81,12 @@ test("keys move over what is shown", async (t) => {
     ["a\n", ["@End", "@Shift+Enter", "b", enter, "c", back, back, "d"], "a<br>bd\n"],
     ["a\n\n|h|\n|-|\n|c|\n\nb\n", ["@ArrowDown", "1", "@ArrowDown", "2", "@ArrowDown", "3", "@ArrowUp", "4"], "a\n\n|1h|\n|-|\n|c24|\n\n3b\n"],
     ["a\n\n|h|\n|-|\n|c|\n", ["@ArrowDown", "x y", enter, "z", "@Control+z", "@Control+z", "@Control+y"], "a\n\n|x yh|\n|-|\n|c|\n"],
+    ["ab<br>cd\n", ["@End", "1", "@ArrowDown", "@Home", "@Home", "2", "@End", "3", "@ArrowUp", "@End", "4"], "ab14<br>2cd3\n"],
+    ["a\n\n|h<br>i|\n|-|\n", ["@ArrowDown", "@End", "1", "@ArrowDown", "@Home", "2"], "a\n\n|h1<br>2i|\n|-|\n"],
+    ["a\n\n---\n\nb\n", ["@ArrowDown", "@ArrowDown", "1", "@ArrowUp", "@Delete"], "a\n\n1b\n"],
+    ["a\n", ["@End", " /list", enter, "b"], "a /list\n\nb\n"],
     ["a\n\n```\nc\n```\n", ["@ArrowDown", "*", "@ArrowDown", "b"], "a\n\n```\n*c\n```\n\nb\n"],
-    ["a\n\n$$\nx\n$$\n\nb\n", ["@ArrowDown", "@ArrowDown", "*", "@Escape", "y"], "a\n\n$$\n*x\n$$\n\nyb\n"],
+    ["a\n\n$$\nx\n$$\n\nb\n", ["@ArrowDown", "*", "@Escape", "y"], "a\n\n$$\n*x\n$$\n\nyb\n"],
     ["a\n", ["@End", enter, "/warn", enter, "b", enter, enter, "c"], "a\n\n> [!warning]\n> b\n\nc\n"],
   ];
   for (const [i, [text, steps, want]] of cases.entries()) {
@@ -102,6 +106,24 @@ test("a formula opens on a click, a page is completed, and a refusal is shown", 
   await tab.clickWord("Freeze");
   await tab.press("@Tab");
   assert.match(await tab.page.$eval(".v-notice", (notice) => notice.textContent), /first item/);
+});
+
+test("the mouse finds the place that it points at", async (t) => {
+  const text = "one<br>two\n\n| three | four |\n|-|-|\n| five | six |\n\n!!! note\n    seven\n\n    eight\n\nend\n";
+  await open(t, "Mouse", text);
+  await tab.page.waitForSelector(".v-drawn .callout");
+  for (const word of ["one", "six", "seven"]) {
+    const { x, y } = await tab.placeOf(word);
+    await tab.page.mouse.click(x + (word === "seven" ? 0 : 300), y);
+    await tab.press("!");
+  }
+  assert.equal(await tab.text(), text.replace(/one|six|seven/g, "$&!"));
+  const [from, to] = [await tab.placeOf("three"), await tab.placeOf("six")];
+  await tab.page.mouse.move(from.x, from.y);
+  await tab.page.mouse.down();
+  await tab.page.mouse.move(to.x, to.y, { steps: 4 });
+  await tab.page.mouse.up();
+  await tab.page.waitForSelector(".v-grid.v-selected");
 });
 
 test("the switch keeps text and cursor", async (t) => {

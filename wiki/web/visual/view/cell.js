@@ -1,6 +1,6 @@
 // The editor in the table's cell that has the cursor. It only shows the cell and takes input: the page's view keeps
 // the text, the selection and the history.
-import { EditorState, StateEffect, StateField, Transaction } from "@codemirror/state";
+import { EditorSelection, EditorState, StateEffect, StateField, Transaction } from "@codemirror/state";
 import { Decoration, EditorView } from "@codemirror/view";
 import { cellWith, excerptAround } from "../edit/excerpt.js";
 import { layout } from "../edit/layout.js";
@@ -28,6 +28,17 @@ const shown = StateField.define({
   provide: (field) => EditorView.decorations.from(field),
 });
 
+/**
+ * Returns the cell that is nearest to the pointer.
+ * @param {HTMLTableElement} table
+ * @param {MouseEvent} event
+ */
+function cellNear(table, { clientX, clientY }) {
+  const row = Math.max(0, Array.from(table.rows).findLastIndex((line) => line.getBoundingClientRect().top <= clientY));
+  const distances = Array.from(table.rows[row].cells, (cell) => cell.getBoundingClientRect()).map(({ left, right }) => Math.max(left - clientX, clientX - right));
+  return { row, column: distances.indexOf(Math.min(...distances)) };
+}
+
 export class CellEditor {
   /**
    * @param {EditorView} page
@@ -40,19 +51,48 @@ export class CellEditor {
     this.view = null;
     /** Where the text of the cell begins in the page. */
     this.at = 0;
-    page.contentDOM.addEventListener("mousedown", (event) => this.enterByClick(event));
+    page.contentDOM.addEventListener("mousedown", (event) => this.enterByClick(event), true);
     page.contentDOM.addEventListener("focus", () => this.view?.focus());
   }
 
   /** @param {MouseEvent} event */
   enterByClick(event) {
-    const cell = event.target instanceof Element && event.target.closest(".v-grid > table > tbody > tr > *");
-    if (!(cell instanceof HTMLTableCellElement) || event.target instanceof Node && this.view?.dom.contains(event.target)) return;
-    event.preventDefault();
-    const { rowIndex } = /** @type {HTMLTableRowElement} */ (cell.parentElement);
-    run(this.page, goToCell(this.page.posAtDOM(cell), rowIndex, cell.cellIndex));
-    this.view?.focus();
-    this.view?.dispatch({ selection: { anchor: this.view.posAtCoords({ x: event.clientX, y: event.clientY }, false) } });
+    const target = /** @type {Element} */ (event.target);
+    const grid = target.closest(".v-grid");
+    const table = grid?.querySelector("table");
+    const isOnScrollbar = target === table && event.offsetY > table.clientHeight;
+    if (!grid || !table || isOnScrollbar || target.closest(".v-bullet")) return;
+    const { row, column } = cellNear(table, event);
+    const isEntering = !this.view?.dom.contains(target);
+    if (isEntering) {
+      event.preventDefault();
+      run(this.page, goToCell(this.page.posAtDOM(grid), row, column));
+      this.view?.focus();
+      this.selectTo(event, false);
+    }
+    const dragging = new AbortController();
+    document.addEventListener("mouseup", () => dragging.abort(), { signal: dragging.signal });
+    document.addEventListener("mousemove", (move) => {
+      const now = move.buttons === 1 && table.isConnected ? cellNear(table, move) : null;
+      if (now?.row === row && now.column === column) {
+        if (isEntering) this.selectTo(move, true);
+        return;
+      }
+      dragging.abort();
+      const { from, to } = this.page.lineBlockAt(this.page.posAtDOM(grid));
+      if (now) this.page.dispatch({ selection: { anchor: from, head: to } });
+    }, { signal: dragging.signal });
+  }
+
+  /**
+   * @param {MouseEvent} event
+   * @param {boolean} extend
+   */
+  selectTo({ clientX, clientY }, extend) {
+    if (!this.view) return;
+    const { pos, assoc } = this.view.posAndSideAtCoords({ x: clientX, y: clientY }, false);
+    const { anchor } = this.view.state.selection.main;
+    this.view.dispatch({ selection: extend ? { anchor, head: pos } : EditorSelection.cursor(pos, assoc) });
   }
 
   /**

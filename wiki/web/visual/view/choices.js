@@ -1,6 +1,6 @@
 // What the menus offer.
 import { toggleFormat } from "../edit/format.js";
-import { insertBlock, insertFormula } from "../edit/insert.js";
+import { divider, insertBlock, insertFormula } from "../edit/insert.js";
 import { reshaping, setCallout, setHeading, toggleCode, toggleList, toggleQuote } from "../edit/structure.js";
 import * as table from "../edit/table.js";
 import { isMac } from "./dom.js";
@@ -43,7 +43,7 @@ export const blocks = [
   { label: "Diagram", does: insertBlock("```mermaid\ngraph LR\n  Idea --> Plan\n```", "Idea --> Plan"), words: "mermaid chart" },
   { label: "Formula", does: insertBlock("$$\nx^2\n$$", "x^2"), words: "math equation latex" },
   { label: "Another page, embedded", does: insertBlock("![[Page]]", "Page"), words: "include" },
-  { label: "Divider", does: insertBlock("***"), words: "line rule" },
+  { label: "Divider", does: insertBlock(divider), words: "line rule" },
   ...inline,
   styles[0],
 ];

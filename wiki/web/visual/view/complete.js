@@ -63,6 +63,7 @@ export class Completion {
     surface.menu.close();
     if (slash && this.isAfterSlash) {
       surface.offer(matching(isCell ? inCell : blocks, slash[1]), null, () => run(surface.view, replaceTrigger("/", "")));
+      if (slash[0] !== words && slash[1] !== "") surface.menu.choose(-1); // in a sentence, it may be a path, and Enter may only end that
     } else if (page) {
       const pages = await this.finder.find(page);
       const pick = (/** @type {string} */ link) => () => run(surface.view, replaceTrigger("[[", decodeTarget(link)));

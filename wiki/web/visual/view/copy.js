@@ -12,7 +12,7 @@ import { paintInline } from "./inline.js";
 /** @param {Block} block */
 function textOf(block) {
   const text = paintInline(block, { inline: (_, source) => element("span", {}, source) });
-  for (const span of text.querySelectorAll("span")) span.replaceWith(span.textContent === "\n" ? element("br", {}) : span.textContent);
+  for (const span of text.querySelectorAll("span")) span.replaceWith(span.className === "v-break" ? element("br", {}) : span.textContent);
   for (const link of text.querySelectorAll("a")) {
     const target = link.dataset.target ?? "";
     link.replaceWith(element("a", /^(https?|mailto|tel):/i.test(target) ? { href: target } : {}, ...link.childNodes));

@@ -109,7 +109,9 @@ class Painter {
       host.addEventListener("mousedown", (event) => {
         event.preventDefault();
         const from = view.posAtDOM(host);
-        view.dispatch({ selection: { anchor: Math.min(view.state.doc.lineAt(from).to, from + length) } });
+        const words = event.target instanceof HTMLElement && event.target.childElementCount === 0 ? event.target.textContent.trim() : "";
+        const found = words ? view.state.sliceDoc(from, from + length).lastIndexOf(words) : -1;
+        view.dispatch({ selection: { anchor: from + (found < 0 ? length : found + words.length) } });
         view.focus();
       });
       return host;

@@ -77,10 +77,11 @@ export class Figures {
     const template = element("template", { innerHTML: html ?? "" });
     template.content.querySelector(".footnotes")?.remove();
     for (const reference of template.content.querySelectorAll(".footnote-ref")) reference.textContent = "*";
-    const content = isBlock ? template.content : template.content.firstElementChild;
-    const first = content?.firstChild;
-    if (!isBlock && first instanceof Text) first.data = first.data.replace(/^\. ?/, "");
-    if (!content || !content.textContent?.trim() && !content.querySelector("img, hr")) return;
+    const { content } = template;
+    if (!isBlock) content.firstElementChild?.replaceWith(...content.firstElementChild.childNodes);
+    if (!isBlock && content.firstChild instanceof Text) content.firstChild.data = content.firstChild.data.replace(/^\. ?/, "");
+    if (!isBlock && content.lastChild?.textContent === "\n") content.lastChild.remove();
+    if (!content.textContent?.trim() && !content.querySelector("img, hr")) return;
     for (const part of content.querySelectorAll("[id]")) part.removeAttribute("id");
     for (const part of content.querySelectorAll("a, summary, input")) part.setAttribute("tabindex", "-1");
     host.replaceChildren(...content.childNodes);

@@ -1,6 +1,6 @@
 // Shows the text of one block: its markers vanish, and its formats appear.
 import { Decoration } from "@codemirror/view";
-import { openSource } from "../edit/source.js";
+import { contentOf, openSource } from "../edit/source.js";
 import { withoutMargins } from "../markdown/blocks.js";
 import { inlineOf, tokensOf } from "../markdown/tokens.js";
 import { element, isMac } from "./dom.js";
@@ -44,6 +44,7 @@ const attributesOf = (mark) => mark.target !== undefined ? linkAttributes(mark.t
  */
 function atomElement({ kind, shows }, source, figures) {
   if (kind === "link") return tagged("a", linkAttributes(shows), shows);
+  if (shows === "\n") return element("span", { className: "v-break" }, element("br", {}), "\u200b"); // it has a place in both lines
   return shows ? element("span", {}, shows) : figures.inline(kind, source);
 }
 
@@ -61,7 +62,7 @@ function openOnClick(host, view, length) {
     const { main } = view.state.selection;
     const isSelected = main.from === from && main.to === from + length;
     if (event.target instanceof HTMLImageElement && !isSelected) view.dispatch({ selection: { anchor: from, head: from + length } });
-    else view.dispatch({ selection: { anchor: from + length - 1 }, effects: openSource.of({ from, to: from + length, isBlock: false }) });
+    else view.dispatch({ selection: { anchor: from + contentOf(view.state.sliceDoc(from, from + length)).to }, effects: openSource.of({ from, to: from + length, isBlock: false }) });
     view.focus();
   });
   return host;

@@ -17,7 +17,7 @@ import { run } from "./dom.js";
 /** @import { Surface } from "./surface.js" */
 
 /** Plain text with one of these is taken for Markdown: a fence, a ruler, a heading before a blank line, two items, a link, bold words. */
-const signsOfMarkdown = /^(```|\|? *:?-+:? *\||#{1,6} \S.*\n\n|(?: *(?:[-*]|\d+\.) \S.*(?:\n|$)){2})|\]\(https?:|(^|\s)\*\*\p{L}[^*\n]*\*\*/mu;
+const signsOfMarkdown = /^( *```|\|? *:?-+:? *\||#{1,6} \S.*\n\n|(?: *(?:[-*]|\d+\.) \S.*(?:\n|$)){2})|\]\(https?:|(^|\s)\*\*\p{L}[^*\n]*\*\*/mu;
 const webAddress = /^https?:\/\/\S+$/;
 /** CodeMirror reads the last change of a composition within this many milliseconds. */
 const compositionEnds = 60;
@@ -33,6 +33,8 @@ const pasteText = (text, isLiteral) => (state) => {
   const words = main.empty ? "" : linkAt(state)?.words;
   if (!isLiteral && words && !webAddress.test(words) && webAddress.test(text.trim())) return setLink({ words, target: text.trim() })(state);
   if (!isLiteral && signsOfMarkdown.test(text)) return insertMarkdown(state, main, text);
+  const isIndented = /\S.*\n(\t| {2})\s*\S/.test(text) && selectionIn(state).start.block.kind === "paragraph"; // only code keeps that
+  if (!isLiteral && isIndented) return insertMarkdown(state, main, "```\n" + text.replace(/\n+$/, "") + "\n```");
   return replaceText(state, main, text, "input.paste");
 };
 

@@ -2,9 +2,9 @@
 import { redo, standardKeymap, undo } from "@codemirror/commands";
 import { Prec } from "@codemirror/state";
 import { Direction, EditorView, keymap } from "@codemirror/view";
-import { endOf, placeOf, startOf } from "../edit/excerpt.js";
+import { endOf, placeOf, selectedWhole, startOf } from "../edit/excerpt.js";
 import { keys } from "../edit/keys.js";
-import { blocksAtCursor, leaveBlock, leaveCell, leaveSource } from "../edit/motion.js";
+import { blocksAtCursor, leaveBlock, leaveCell, leaveSource, selectAll } from "../edit/motion.js";
 import { openedSource } from "../edit/source.js";
 import { isOpaque } from "../markdown/blocks.js";
 import { isMac, run } from "./dom.js";
@@ -33,11 +33,23 @@ function moveVertically(page, view, isDown) {
   const { state } = page;
   if (view !== page) return isLevelWith(view, isDown ? view.state.doc.length : 0) && run(page, leaveCell(isDown, true));
   const source = state.field(openedSource);
+  if (!source && selectedWhole(state)) return run(page, leaveBlock(isDown));
   if (source?.isBlock) return isLevelWith(page, isDown ? source.to : source.from) && run(page, leaveSource(isDown));
   const { excerpt, block, other } = blocksAtCursor(state, isDown);
   if (other ? !isOpaque(other) : block.kind !== "code") return false;
   return isLevelWith(page, placeOf(excerpt, isDown ? endOf(block) : startOf(block))) && run(page, leaveBlock(isDown));
 }
+
+/**
+ * Home and End stay in their line on the screen, also when they are pressed twice.
+ * @type {(isEnd: boolean, extend: boolean) => (view: EditorView) => boolean}
+ */
+const toLineEdge = (isEnd, extend) => (view) => {
+  const { main } = view.state.selection;
+  const edge = view.moveToLineBoundary(main, isEnd);
+  view.dispatch({ selection: extend ? { anchor: main.anchor, head: edge.head } : edge, scrollIntoView: true, userEvent: "select" });
+  return true;
+};
 
 /** @param {Surface} surface */
 export function keysOf(surface) {
@@ -60,6 +72,9 @@ export function keysOf(surface) {
       ...bindings,
       { key: "ArrowUp", run: (view) => moveVertically(surface.view, view, false) },
       { key: "ArrowDown", run: (view) => moveVertically(surface.view, view, true) },
+      { key: "Home", run: toLineEdge(false, false), shift: toLineEdge(false, true) },
+      { key: "End", run: toLineEdge(true, false), shift: toLineEdge(true, true) },
+      { key: "Mod-a", run: (view) => view === surface.view && !view.state.field(openedSource) && run(view, selectAll) },
       { key: "Mod-k", run: onPage(() => surface.perform({ does: "link" })) },
       { key: "Mod-u", run: () => true }, // the browser would underline, which the source does not have
       { key: "Mod-z", run: onPage(undo) },

@@ -59,6 +59,7 @@ export class Menu {
     const options = Array.from(this.list.children);
     this.chosen = index;
     options.forEach((option, i) => option.setAttribute("aria-selected", String(i === index)));
+    this.field?.removeAttribute("aria-activedescendant");
     if (index < 0) return;
     this.field?.setAttribute("aria-activedescendant", options[index].id);
     options[index].scrollIntoView({ block: "nearest" });

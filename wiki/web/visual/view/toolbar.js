@@ -1,5 +1,5 @@
 // The buttons above the text. They show what the text at the cursor is, and take one stop of the Tab key.
-import { undo } from "@codemirror/commands";
+import { redo, undo } from "@codemirror/commands";
 import { selectionIn } from "../edit/excerpt.js";
 import { formatsAt, toggleFormat } from "../edit/format.js";
 import { reshaping, structureAt, toggleList, toggleQuote } from "../edit/structure.js";
@@ -54,9 +54,10 @@ export class Toolbar {
     this.forTables = [this.menuButton("Row", () => choices.rows), this.menuButton("Column", () => choices.columns), this.menuButton("Table", () => choices.wholeTable)];
     const insert = this.menuButton("Insert", () => this.style.disabled ? choices.inCell : choices.blocks);
     const back = this.button({ ariaLabel: "Undo", title: `Undo (${mod} Z)` }, () => undo(surface.view), icon(icons, "undo"));
+    const forth = this.button({ ariaLabel: "Redo", title: `Redo (${mod} Y)`, className: "btn v-redo" }, () => redo(surface.view), icon(icons, "undo"));
     const help = element("a", { className: "end", href: "/Help/Editing", target: "_blank", rel: "noopener", tabIndex: -1 }, "Help");
     this.dom = element("div", { className: "tools", role: "toolbar", ariaLabel: "Formatting" },
-      this.style, separator(), ...formats, separator(), ...lists, ...this.forTables, ...files, insert, separator(), back, help);
+      this.style, separator(), ...formats, separator(), ...lists, ...this.forTables, ...files, insert, separator(), back, forth, help);
     this.dom.addEventListener("keydown", (event) => this.moveFocus(event));
     formats[0].tabIndex = 0;
   }
