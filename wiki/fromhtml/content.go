@@ -48,6 +48,7 @@ func Paste(source []byte) (*Document, error) {
 	}
 	d := &Document{content: root, Dropped: map[string]int{}, classes: classFormats(root)}
 	d.keepSources(root)
+	gatherWordLists(root)
 	d.remove(root, false)
 	return d, nil
 }
@@ -64,6 +65,7 @@ func Read(source []byte) (*Document, error) {
 	}
 	d := &Document{Title: title(root), Anchors: map[string]string{}, Dropped: map[string]int{}, classes: classFormats(root)}
 	d.keepSources(root)
+	gatherWordLists(root)
 	if isNotion(root) {
 		d.readNotion(root)
 	}

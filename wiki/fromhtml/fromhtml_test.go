@@ -25,6 +25,11 @@ func paste(source string) (string, error) {
 	return d.Markdown(names)
 }
 
+func wordItem(list, marker, words string) string {
+	return `<p class=MsoListParagraph style='mso-list:` + list + ` lfo1'><![if !supportLists]><span style='font-family:Symbol'>` +
+		`<span style='mso-list:Ignore'>` + marker + `<span>&nbsp;&nbsp; </span></span></span><![endif]>` + words + `<o:p></o:p></p>`
+}
+
 func TestMarkdown(t *testing.T) {
 	for _, tt := range []struct{ name, html, want string }{
 		{"paragraphs", "<p>One\n two</p><p>Three<br>four", "One two\n\nThree  \nfour"},
@@ -33,6 +38,12 @@ func TestMarkdown(t *testing.T) {
 		{"styles of Google Docs", `<b style="font-weight:normal;"><span style="font-weight:700">a</span><span style="font-weight:400"> b </span><span style="font-style:italic">c</span></b>`, "**a** b *c*"},
 		{"lists", "<ul><li>a<ul><li>b</ul><li>c</ul><ol><li>d<li>e</ol>", "- a\n  - b\n- c\n\n1. d\n2. e"},
 		{"tasks", `<ul><li><input type="checkbox" checked> a<li><input type=checkbox> b</ul><ul class="inline-task-list"><li class="checked">c</li></ul>`, "- [x] a\n- [ ] b\n\n- [x] c"},
+		{
+			"lists of Word", wordItem("l0 level1", "·", "a") + wordItem("l0 level2", "o", "<b>b</b>") + wordItem("l0 level1", "·", "c") +
+				"<p>x</p>" + wordItem("l1 level1", "3.", "d") + "\n" + wordItem("l1 level2", "a)", "e"),
+			"- a\n  - **b**\n- c\n\nx\n\n3. d\n\n   1. e",
+		},
+		{"task of Google Docs", `<ul><li role="checkbox" aria-checked="true"><img src="data:," aria-roledescription="checkbox"><p>a</p></ul>`, "- [x] a"},
 		{"quotation", "<blockquote><p>a</p><p>b</p></blockquote>", "> a\n>\n> b"},
 		{"code", `<pre><code class="language-go">if a &lt; b {` + "\n\n" + `	*p = "&amp;"` + "\n}</code></pre>", "```go\nif a < b {\n\n\t*p = \"&\"\n}\n```"},
 		{"code of Confluence", `<pre class="syntaxhighlighter-pre" data-syntaxhighlighter-params="brush: java; gutter: false">int i;</pre>`, "```java\nint i;\n```"},

@@ -266,6 +266,10 @@ const fullPicture = "data-image-src"
 // picture gives a picture the address of its file. One that cannot be found is left out.
 func (d *Document) picture(n *html.Node, names Names) {
 	words := cmp.Or(attribute(n, "data-emoji-fallback"), attribute(n, "alt"), attribute(n, "data-linked-resource-default-alias"))
+	if attribute(n, "aria-roledescription") == "checkbox" { // of Google Docs; its item has the state
+		n.Parent.RemoveChild(n)
+		return
+	}
 	if hasClass(n, "emoticon") {
 		n.Parent.InsertBefore(text(mark.Replace(words)), n)
 		n.Parent.RemoveChild(n)

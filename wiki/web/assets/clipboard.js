@@ -3,7 +3,7 @@
 
 const clipboardHTML = (function () {
   const formed = "a[href], h1, h2, h3, h4, h5, h6, li, table, b, strong, i, em, s, strike, del, sup, sub, code, pre, blockquote, details, " +
-    "img, svg, video, audio, iframe, object, embed, canvas";
+    "[style*=mso-list], img, svg, video, audio, iframe, object, embed, canvas";
   const figures = "math, .math, .mwe-math-element, script[type^='math/tex'], [data-math], [data-latex], [data-tex], " +
     "mjx-container, .MathJax, .katex, .katex-html, .mermaid, [data-mermaid], img[alt^='Diagram: ']";
   const meaningful = /line-through|vertical-align:\s*(super|sub)/i;
@@ -34,7 +34,7 @@ const clipboardHTML = (function () {
   function embeddedPictures(pasted) {
     const isDiagram = (/** @type {HTMLImageElement} */ image) =>
       image.closest("[data-mermaid]") || image.alt.startsWith("Diagram: ") && (image.src.includes("mermaid") || image.alt.includes("\n"));
-    return Array.from(pasted.images).filter((image) => /^data:image\//i.test(image.src) && !isDiagram(image));
+    return Array.from(pasted.images).filter((image) => /^data:image\//i.test(image.src) && !isDiagram(image) && image.ariaRoleDescription !== "checkbox");
   }
 
   /** fileOf returns the file in a data: address, or null if that is damaged. @param {string} address @param {string} name */

@@ -181,7 +181,7 @@ const base = commonmark.configure([Autolink, {
   remove: ["LinkReference", "IndentedCode", "FencedCode", "Blockquote", "HorizontalRule", "BulletList", "OrderedList", "ATXHeading", "HTMLBlock", "SetextHeading"],
   defineNodes: ["Wikilink", "Embed", "Emoji", "Formula", "Footnote", "Hidden", "Tag", "Strikethrough", "Highlight", "Element", "Mark"],
   parseInline: [
-    leaf("Wikilink", "[", /\[\[(?!\s*[|\]])[^[\]\n]+(?<!\|\s*)\]\]/y),
+    leaf("Wikilink", "[", /\[\[(?!\s*[|\]]|[^|\]]*\|\s*\])[^[\]\n]+\]\]/y),
     leaf("Embed", "!", /!\[\[[^[\]\n]+\]\]/y),
     leaf("Emoji", ":", /(?<![a-zA-Z\d]):[a-z\d_+-]{1,58}:(?![a-zA-Z\d])/y),
     leaf("Hidden", "%", /%%[^]*?%%/y),
