@@ -293,6 +293,7 @@ nightly-nodes:
 	ERWIK_CROWD_SAVES=1000 $(GO) test -v -count=1 -timeout 1h -tags nightly -run 'TestFifty|TestManyServices' ./integration
 
 nightly-kills:
+	$(GO) test -v -count=1 -timeout 1h -tags nightly -run 'TestThousandJobs|TestTenDeployments' ./integration
 	ERWIK_KILLS=1000 $(GO) test -v -count=1 -timeout 2h -tags nightly -run 'TestKillNine' ./integration
 
 nightly-race:

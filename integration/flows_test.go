@@ -2,6 +2,7 @@ package integration
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"strings"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/erwik/erwik/client"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
 )
 
 func TestMessagesDriveServices(t *testing.T) {
@@ -47,6 +49,7 @@ func TestMessagesDriveServices(t *testing.T) {
 	} {
 		n.expect("GET", "/-/call/nosy/?do="+code, "", want)
 	}
+	host.wantRefusal("dead.first is not kept", "topic", "resend", "first")
 	n.expect("GET", "/-/services", "", "<title>subject middle</title>")
 	n.expect("GET", "/-/services/first", "", "<title>service second</title>")
 	host.wantRefusal("must be free", "run", "wiki:Home", "--on", "a", "--price", "1")
@@ -79,5 +82,37 @@ func TestMessagesInGoClient(t *testing.T) {
 	noError(t, err, listErr, content.Close(), holds(string(value), binary), holds(keys, key), bucket.Delete(ctx, key))
 	if _, err := bucket.Get(ctx, key); !errors.Is(err, client.ErrNoKey) {
 		t.Errorf("a deleted key: %v", err)
+	}
+}
+
+func TestMessagesOutlastKills(t *testing.T) { checkJobs(t, 20, "js", "js") }
+
+// checkJobs: all acknowledged jobs are done, although each host in turn is killed with its share of them.
+func checkJobs(t *testing.T, perHost int, drivers ...string) {
+	t.Parallel()
+	all := hostMesh(t, drivers...)
+	all[0].mustOperate("topic", "keep", "jobs.>")
+	const slow = `function handle(r) { for (const end = Date.now() + 30; Date.now() < end;); return r.body }`
+	all[0].mustOperate("run", sourceDir(t, "a.js", slow), "--name", "work", "--on", "jobs.new", "--to", "jobs.done", "--concurrency", "1", "--max", "1")
+	open := map[string]bool{}
+	for _, n := range all {
+		n.awaitRunning("work", 1)
+		for i := range perHost {
+			job := fmt.Sprint(n.name, "-", i)
+			eventually(t, "the job is acknowledged", func() error {
+				_, body, err := n.do("POST", route.V1+"topics/jobs.new", nil, strings.NewReader(job))
+				return errors.Join(err, holds(string(body), "sequence"))
+			})
+			open[job] = true
+		}
+		n.kill()
+		n.start().awaitReady()
+	}
+	replayed, _, done := all[0].listenHTTP("", "jobs.done", "start")
+	for _, m := range replayed {
+		delete(open, m.Data)
+	}
+	for len(open) > 0 {
+		delete(open, nextMessage(t, done).Data)
 	}
 }

@@ -177,9 +177,10 @@ type callKey struct{}
 
 type call struct {
 	service string
-	inside  bool // the caller may use all services
-	shared  bool // the service shares the origin of the wiki
-	depth   int  // how many calls of guests wait for this one
+	inside  bool  // the caller may use all services
+	shared  bool  // the service shares the origin of the wiki
+	depth   int   // how many calls of guests wait for this one
+	reached *bool // set when an instance may have got the call; may be nil
 }
 
 // callPath begins the addresses of all services.

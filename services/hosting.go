@@ -125,11 +125,16 @@ func (h Hosting) CallFrom(w http.ResponseWriter, r *http.Request, caller, servic
 	h.gateway.proxy.ServeHTTP(w, r)
 }
 
-// Deliver passes on a request that the node has made from a message.
+// Deliver passes on a request that the node has made from a message. If no instance has got it, the header of w has
+// [api.UnreachedHeader] in the end.
 func (h Hosting) Deliver(w http.ResponseWriter, r *http.Request, service string) {
-	r = r.WithContext(context.WithValue(r.Context(), callKey{}, call{service: service, inside: true}))
+	var reached bool
+	r = r.WithContext(context.WithValue(r.Context(), callKey{}, call{service: service, inside: true, reached: &reached}))
 	r.Host = service + "." + serviceZone
 	h.gateway.proxy.ServeHTTP(w, r)
+	if w.Header().Del(api.UnreachedHeader); !reached {
+		w.Header().Set(api.UnreachedHeader, "1")
+	}
 }
 
 func (s *Services) hostedAt(key string) *hosted {

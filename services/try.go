@@ -90,7 +90,10 @@ func (g *gateway) tryAll(r *http.Request, all []*Status, depth int) (*http.Respo
 		g.noteForwarded(r, st, err)
 		unsent := isUnsent(err)
 		if err == nil {
-			unsent = whole && answer.Header.Get(unsentHeader) != ""
+			refused := answer.Header.Get(unsentHeader) != ""
+			if unsent = whole && refused; !refused {
+				noteReached(r)
+			}
 			answer.Header.Del(unsentHeader)
 			hideInstance(answer.Header, st)
 			if answer.StatusCode != http.StatusBadGateway && answer.StatusCode != http.StatusServiceUnavailable {
@@ -106,6 +109,9 @@ func (g *gateway) tryAll(r *http.Request, all []*Status, depth int) (*http.Respo
 		if !unsent {
 			sent++
 		}
+		if !unsent && err != nil {
+			noteReached(r)
+		}
 		if len(queue) == 0 && !woke && (unsent || mayRepeat && err != nil && st.owner != g.s.self) {
 			queue, woke = g.lastResort(r, all), true
 		}
@@ -115,6 +121,12 @@ func (g *gateway) tryAll(r *http.Request, all []*Status, depth int) (*http.Respo
 		if answer != nil {
 			answer.Body.Close()
 		}
+	}
+}
+
+func noteReached(r *http.Request) {
+	if to, _ := r.Context().Value(callKey{}).(call); to.reached != nil {
+		*to.reached = true
 	}
 }
 

@@ -51,7 +51,26 @@ func subjectFirst(count int) cobra.PositionalArgs {
 
 func (a *app) topicCommand() *cobra.Command {
 	return parent(&cobra.Command{Use: "topic", Short: "Publish, receive and keep messages"},
-		a.topicPublish(), a.topicSubscribe(), a.topicKeep(), a.topicList())
+		a.topicPublish(), a.topicSubscribe(), a.topicKeep(), a.topicList(), a.topicResend())
+}
+
+func (a *app) topicResend() *cobra.Command {
+	c := &cobra.Command{Use: "resend SERVICE", Short: "Give a service its kept dead letters again", Args: cobra.ExactArgs(1)}
+	return a.forAdmin(c, func(c adminCall) error {
+		resent, raw, err := apiclient.Do[api.Resent](c.ctx, c.client, apiclient.Request{
+			Method: http.MethodPost, Path: apiclient.Prefix + "dead-letters/" + url.PathEscape(c.args[0]) + "/resend",
+		})
+		if err != nil {
+			return err
+		}
+		for _, warning := range resent.Warnings {
+			fmt.Fprintln(a.stderr, "warning:", warning)
+		}
+		if err := a.print(raw, "%d done, %d failed again\n", resent.Done, resent.Failed); err != nil || resent.Failed == 0 {
+			return err
+		}
+		return fmt.Errorf("some are dead letters again; see: erwik logs %s", c.args[0])
+	})
 }
 
 func (a *app) topicPublish() *cobra.Command {

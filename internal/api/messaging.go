@@ -62,3 +62,13 @@ const (
 	StatusHeader  = "Erwik-Status"
 	ErrorHeader   = "Erwik-Error"
 )
+
+// UnreachedHeader marks the gateway's response to a flow if no instance has got the call.
+const UnreachedHeader = "Erwik-Unreached"
+
+// Resent is the response of POST dead-letters/{service}/resend.
+type Resent struct {
+	Done     int      `json:"done"`
+	Failed   int      `json:"failed"` // they are dead letters again
+	Warnings []string `json:"warnings,omitempty"`
+}

@@ -3,7 +3,7 @@
 // Nothing waits for a quorum, so each side of a partition works.
 //
 // The node at which a message enters the mesh does all further work for it: it keeps it if a rule says so (package
-// retain), and calls the services whose flows begin at its subject.
+// retain), and calls the services whose flows begin at its subject. For kept messages, each flow has a cursor there.
 package broker
 
 import (

@@ -98,6 +98,9 @@ func (b *Broker) record(r *http.Request, call http.HandlerFunc) (w *response) {
 	return w
 }
 
+// unreached reports whether no instance has got the call.
+func (w *response) unreached() bool { return w.header.Get(api.UnreachedHeader) != "" }
+
 func (w *response) Header() http.Header { return w.header }
 func (w *response) Flush()              {}
 

@@ -23,55 +23,75 @@ import (
 )
 
 const (
-	maxHops      = 16
-	maxAttempts  = 5
-	firstBackoff = 500 * time.Millisecond // doubles
-	maxFlowCalls = 8                      // open ones, per flow and node
-	maxInFlight  = 64                     // with those that wait for another attempt
+	maxHops        = 16
+	maxAttempts    = 5
+	firstBackoff   = 500 * time.Millisecond // doubles
+	maxOutagePause = 2 * time.Second        // between attempts that reach no instance
+	maxFlowCalls   = 8                      // open ones, per flow and node
+	maxInFlight    = 64                     // with those that wait for another attempt
 )
+
+// inboxHeader holds the reply subject of a request in a journal.
+const inboxHeader = "Erwik-Inbox"
 
 // flows calls services for the messages that enter the mesh at this node.
 type flows struct {
 	mu       sync.Mutex
-	running  map[api.Flow]func() // stops it
+	running  map[api.Flow]*flow
 	buffered atomic.Int64
+
+	resending sync.Mutex
 }
 
+// flow takes the messages of kept subjects from a [backlog], and all others from a subscription.
 type flow struct {
 	api.Flow
 	b     *Broker
 	box   *mailbox
 	calls slots
+	stop  func()
 }
 
-// SetFlows replaces all flows. One that ends still handles the messages that it has received.
+// job is a message for a service.
+type job struct {
+	*nats.Msg
+	id   string // the same in all attempts
+	kept bool   // a cursor brings it back if the flow ends first
+}
+
+// SetFlows replaces all flows. One that ends still handles the messages that it has received and that are not kept.
 func (b *Broker) SetFlows(all []api.Flow) (err error) {
 	b.flows.mu.Lock()
 	defer b.flows.mu.Unlock()
-	running := map[api.Flow]func(){}
-	for _, f := range all {
-		if stop := b.flows.running[f]; stop != nil {
-			running[f] = stop
-		} else if stop, failure := b.startFlow(f); failure == nil {
-			running[f] = stop
+	running := map[api.Flow]*flow{}
+	for _, spec := range all {
+		if f := b.flows.running[spec]; f != nil {
+			running[spec] = f
+		} else if f, failure := b.startFlow(spec); failure == nil {
+			running[spec] = f
 		} else {
 			err = errors.Join(err, failure)
 		}
 	}
-	for f, stop := range b.flows.running {
-		if !slices.Contains(all, f) {
-			stop()
+	for spec, f := range b.flows.running {
+		if !slices.Contains(all, spec) {
+			f.stop()
 		}
 	}
 	b.flows.running = running
 	return errors.Join(err, b.in.FlushTimeout(flushTime))
 }
 
-func (b *Broker) startFlow(spec api.Flow) (stop func(), err error) {
-	f := &flow{spec, b, newMailbox(maxMailbox, &b.flows.buffered), make(slots, maxFlowCalls)}
+// startFlow needs the lock of the flows.
+func (b *Broker) startFlow(spec api.Flow) (*flow, error) {
+	f := &flow{Flow: spec, b: b, box: newMailbox(maxMailbox, &b.flows.buffered), calls: make(slots, maxFlowCalls)}
+	kept, err := openBacklog(f)
+	if err != nil {
+		return nil, err
+	}
 	sub, err := b.in.QueueSubscribe(f.On, bus.LocalQueue+"flow."+f.Service, func(m *nats.Msg) {
-		if !f.box.put(m) {
-			f.giveUp(m, errors.New("too many messages wait for the service"))
+		if _, kept := b.rules.covering(m.Subject); !kept {
+			f.receive(m)
 		}
 	})
 	if err != nil {
@@ -79,8 +99,31 @@ func (b *Broker) startFlow(spec api.Flow) (stop func(), err error) {
 	}
 	ctx, cancel := context.WithCancel(b.ctx)
 	sub.SetClosedHandler(func(string) { cancel() })
+	f.stop = func() { sub.Drain() }
 	b.tasks.Go(func(context.Context) { f.run(ctx) })
-	return func() { sub.Drain() }, nil
+	b.tasks.Go(func(context.Context) { kept.run(ctx) })
+	return f, nil
+}
+
+// receive takes a message that is not kept.
+func (f *flow) receive(m *nats.Msg) {
+	if !f.box.put(m) {
+		f.giveUp(m, errors.New("too many messages wait for the service"))
+	}
+}
+
+// deliverUnkept gives the flows messages that they have left to a journal, which has not taken them.
+func (b *Broker) deliverUnkept(messages []*nats.Msg) {
+	b.flows.mu.Lock()
+	running := b.flows.running
+	b.flows.mu.Unlock()
+	for _, f := range running {
+		for _, m := range messages {
+			if subject.Covers(f.On, m.Subject) {
+				f.receive(m)
+			}
+		}
+	}
 }
 
 func (f *flow) run(ctx context.Context) {
@@ -92,7 +135,7 @@ func (f *flow) run(ctx context.Context) {
 			inFlight <- struct{}{}
 			handling.Go(func() {
 				defer inFlight.release()
-				if err := f.handle(m); err != nil {
+				if err := f.handle(ctx, job{Msg: m, id: rand.Text()}); err != nil {
 					f.giveUp(m, err)
 				}
 			})
@@ -114,32 +157,47 @@ func hopsOf(header nats.Header) int {
 	return min(max(0, hops), 2*maxHops)
 }
 
-func (f *flow) handle(m *nats.Msg) error {
-	if hopsOf(m.Header) >= maxHops {
+// handle calls the service until it has done a job. While the flow lasts, which is until ctx ends, only attempts
+// that reach an instance count.
+func (f *flow) handle(ctx context.Context, j job) error {
+	if hopsOf(j.Header) >= maxHops {
 		return fmt.Errorf("the message has passed %d services, which is the hop limit", maxHops)
 	}
-	id := rand.Text()
-	for attempt := 1; f.b.ctx.Err() == nil; attempt++ {
-		response := f.call(m, id, attempt)
-		if response.status/100 == 2 {
-			return f.pass(m, response)
-		}
-		if attempt == maxAttempts {
+	patience := f.b.ctx
+	if j.kept {
+		patience = ctx
+	}
+	for attempt, missed := 1, 0; patience.Err() == nil; {
+		response := f.call(patience, j, attempt)
+		switch {
+		case response.status/100 == 2:
+			return f.pass(patience, j, response)
+		case response.unreached() && ctx.Err() == nil:
+			missed++
+			task.Sleep(patience, task.Backoff{First: firstBackoff, Max: maxOutagePause}.After(missed))
+		case attempt == maxAttempts:
 			return fmt.Errorf("%d attempts failed, the last with status %d: %.200s", attempt, response.status, response.body)
+		default:
+			task.Sleep(patience, task.Backoff{First: firstBackoff, Max: firstBackoff << maxAttempts}.After(attempt))
+			attempt++
 		}
-		task.Sleep(f.b.ctx, task.Backoff{First: firstBackoff, Max: firstBackoff << maxAttempts}.After(attempt))
 	}
 	return errClosed
 }
 
-func (f *flow) call(m *nats.Msg, id string, attempt int) *response {
-	f.calls <- struct{}{}
-	defer f.calls.release()
-	r, _ := http.NewRequest(http.MethodPost, "/", bytes.NewReader(m.Data)) // method and URL are valid
+// call makes one attempt, unless ctx ends while that waits for its turn.
+func (f *flow) call(ctx context.Context, j job, attempt int) *response {
+	select {
+	case f.calls <- struct{}{}:
+		defer f.calls.release()
+	case <-ctx.Done():
+		return &response{status: http.StatusServiceUnavailable, body: []byte(errClosed.Error())}
+	}
+	r, _ := http.NewRequest(http.MethodPost, "/", bytes.NewReader(j.Data)) // method and URL are valid
+	r.Header = callHeader(j.Header)
 	for name, value := range map[string]string{
-		api.SubjectHeader: m.Subject, api.CallHeader: id, api.AttemptHeader: strconv.Itoa(attempt),
-		api.HopsHeader: strconv.Itoa(hopsOf(m.Header) + 1), api.ErrorHeader: m.Header.Get(api.ErrorHeader),
-		"Content-Type": m.Header.Get("Content-Type"),
+		api.SubjectHeader: j.Subject, api.CallHeader: j.id, api.AttemptHeader: strconv.Itoa(attempt),
+		api.HopsHeader: strconv.Itoa(hopsOf(j.Header) + 1), api.ErrorHeader: j.Header.Get(api.ErrorHeader),
 	} {
 		if value != "" && httpguts.ValidHeaderFieldValue(value) {
 			r.Header.Set(name, value)
@@ -148,30 +206,19 @@ func (f *flow) call(m *nats.Msg, id string, attempt int) *response {
 	return f.b.record(r, func(w http.ResponseWriter, r *http.Request) { f.b.cfg.Call(w, r, f.Service) })
 }
 
-// pass publishes the response to a message.
-func (f *flow) pass(m *nats.Msg, r *response) (err error) {
-	result := r.message(f.To, hopsOf(m.Header)+1)
-	if f.To != "" && r.status != http.StatusNoContent {
+// pass publishes the response to a message, and replies to a request.
+func (f *flow) pass(ctx context.Context, j job, r *response) (err error) {
+	result := r.message(f.To, hopsOf(j.Header)+1)
+	copyTrace(result.Header, j.Header)
+	switch {
+	case f.To == "" || r.status == http.StatusNoContent:
+	case j.kept:
+		err = f.b.publishPatiently(ctx, result)
+	default:
 		_, err = f.b.publish(f.b.ctx, result)
 	}
+	if err == nil {
+		f.b.reply(j.Msg, result.Header, result.Data)
+	}
 	return err
-}
-
-// giveUp sends a message to the service's dead-letter subject.
-func (f *flow) giveUp(m *nats.Msg, reason error) {
-	hops := hopsOf(m.Header)
-	if hops > maxHops {
-		f.b.bus.Drop("a dead letter for " + f.Service + " is beyond the hop limit")
-		return
-	}
-	letter := &nats.Msg{Subject: "dead." + f.Service, Data: m.Data, Header: nats.Header{
-		api.SubjectHeader: {m.Subject}, api.ErrorHeader: {reason.Error()}, api.HopsHeader: {strconv.Itoa(hops + 1)},
-	}}
-	if subject.Covers(subject.Wiki, m.Subject) { // it names a page
-		letter.Subject = "wiki." + letter.Subject
-	}
-	if f.b.bus.Subscribers(letter.Subject) == 0 {
-		f.b.bus.Drop(fmt.Sprintf("nobody keeps or receives %s: %v", letter.Subject, reason))
-	}
-	f.b.post(letter)
 }

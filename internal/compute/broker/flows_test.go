@@ -98,7 +98,7 @@ func TestFlowTriesFiveTimes(t *testing.T) {
 				}
 				io.WriteString(w, "no")
 			})
-			err := (&flow{b: b, calls: make(slots, 1)}).handle(&nats.Msg{Subject: "a"})
+			err := (&flow{b: b, calls: make(slots, 1)}).handle(t.Context(), job{Msg: &nats.Msg{Subject: "a"}, id: "id"})
 			if fmt.Sprint(err) != want || fmt.Sprint(attempts) != "[1@0s 2@500ms 3@1.5s 4@3.5s 5@7.5s]" || len(ids) != 1 {
 				t.Errorf("%v after %v with %d IDs", err, attempts, len(ids))
 			}

@@ -3,6 +3,7 @@ package broker
 import (
 	"context"
 	"errors"
+	"maps"
 	"net/http"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/erwik/erwik/internal/compute/broker/journal"
 	"github.com/erwik/erwik/internal/compute/broker/retain"
 	"github.com/erwik/erwik/internal/lib/subject"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -38,6 +40,22 @@ func (b *Broker) publish(ctx context.Context, m *nats.Msg) (api.Published, error
 			"the message is on this node's disk only: %v", err)
 	}
 	return p, err
+}
+
+// publishPatiently is publish for what must not be lost. It waits while the disk refuses the message, until ctx ends.
+func (b *Broker) publishPatiently(ctx context.Context, m *nats.Msg) error {
+	for {
+		p, err := b.publish(b.ctx, m)
+		refused, _ := errors.AsType[*route.Error](err)
+		switch {
+		case err == nil || p.Sequence > 0: // its second copy follows
+			return nil
+		case refused == nil || refused.Status != http.StatusInsufficientStorage:
+			return err
+		case !task.Sleep(ctx, maxOutagePause):
+			return errClosed
+		}
+	}
 }
 
 // keep checks the size of a message, and syncs it if its subject is kept.
@@ -68,12 +86,19 @@ func (b *Broker) post(m *nats.Msg) {
 }
 
 func entryOf(m *nats.Msg) journal.Entry {
-	return journal.Entry{Time: time.Now(), Subject: m.Subject, Header: m.Header, Data: m.Data}
+	e := journal.Entry{Time: time.Now(), Subject: m.Subject, Header: m.Header, Data: m.Data}
+	if subject.Covers(subject.Inboxes, m.Reply) {
+		e.Header = nats.Header{}
+		maps.Copy(e.Header, m.Header)
+		e.Header[inboxHeader] = []string{m.Reply}
+	}
+	return e
 }
 
 func (b *Broker) capture(m *nats.Msg) {
 	if !b.rules.captured.put(m) {
 		b.bus.Drop("messages to keep arrive faster than the disk takes them")
+		b.deliverUnkept([]*nats.Msg{m})
 	}
 	if subject.Covers(subject.Inboxes, m.Reply) && b.cfg.Upstream == "" && b.bus.Subscribers(m.Subject) == 1 {
 		b.bus.NoResponders(m.Reply) // the server took the capture for a responder
@@ -92,16 +117,23 @@ func (b *Broker) keepCaptured(ctx context.Context) {
 }
 
 func (b *Broker) keepAll(messages []*nats.Msg) {
-	batches := map[retain.Rule][]journal.Entry{}
+	batches := map[retain.Rule][]*nats.Msg{}
+	var unkept []*nats.Msg
 	for _, m := range messages {
 		if rule, kept := b.rules.covering(m.Subject); kept {
-			batches[rule] = append(batches[rule], entryOf(m))
+			batches[rule] = append(batches[rule], m)
+		} else {
+			unkept = append(unkept, m)
 		}
 	}
-	for rule, entries := range batches {
-		if _, err := b.kept.Keep(rule, entries...); err != nil {
+	for rule, batch := range batches {
+		if _, err := b.kept.Keep(rule, api.Map(batch, entryOf)...); err != nil {
 			b.bus.Drop("keep " + rule.Pattern + ": " + err.Error())
+			unkept = append(unkept, batch...)
 		}
+	}
+	if len(unkept) > 0 && b.ctx.Err() == nil {
+		b.deliverUnkept(unkept)
 	}
 }
 

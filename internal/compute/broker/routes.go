@@ -39,7 +39,14 @@ func (b *Broker) Routes() []route.Route {
 		{Method: "DELETE", Path: retention, Summary: "Stops keeping the messages of a subject.", Handler: route.NoContent(b.serveUnkeep)},
 	}
 	for i := range rows {
-		if rows[i].Permission = route.Edit; b == nil {
+		rows[i].Permission = route.Edit
+	}
+	rows = append(rows, route.Route{
+		Method: "POST", Path: route.V1 + "dead-letters/{service}/resend", Summary: "Gives a service its kept dead letters again.",
+		Permission: route.Admin, Limit: route.Unlimited, Handler: route.Returns(b.serveResend),
+	})
+	for i := range rows {
+		if b == nil {
 			rows[i].Handler.Serve = func(route.Call) error { return errOff }
 		}
 	}
@@ -72,13 +79,14 @@ func (b *Broker) serveUnkeep(c route.Call) error {
 }
 
 func readMessage(c route.Call) (m *nats.Msg, err error) {
-	m = &nats.Msg{Subject: c.Var("subject")}
+	m = &nats.Msg{Subject: c.Var("subject"), Header: nats.Header{}}
 	if err := c.Principal().CheckPublish(m.Subject); err != nil {
 		return nil, err
 	}
 	if hops := c.R.Header.Get(api.HopsHeader); hops != "" {
-		m.Header = nats.Header{api.HopsHeader: {hops}}
+		m.Header.Set(api.HopsHeader, hops)
 	}
+	copyTrace(m.Header, c.R.Header)
 	m.Data, err = c.BodyOr(bus.MaxMessage, errMessageSize)
 	return m, err
 }
@@ -110,6 +118,8 @@ func (b *Broker) serveRequest(c route.Call) error {
 		return route.Refuse(http.StatusGatewayTimeout, "no_reply", "try again", "no reply came within %s", timeout)
 	case err != nil:
 		return cmp.Or(context.Cause(b.streams), err)
+	case reply.Header.Get(api.ErrorHeader) != "":
+		return route.Refuse(http.StatusBadGateway, "service_failed", "see erwik logs", "%.300s", reply.Header.Get(api.ErrorHeader))
 	default:
 		c.Download()
 		c.W.Write(reply.Data)

@@ -192,6 +192,9 @@ func TestOpenAPI(t *testing.T) {
 	}
 	c.do(204, "DELETE", "kv/shop/a", "")
 	c.do(204, "DELETE", "retention/orders.%3E", "")
+	c.do(200, "PUT", "retention/dead.%3E", `{}`)
+	guestMessaging{c.node}.SetFlows([]api.Flow{{Service: "work", On: "jobs"}})
+	c.do(200, "POST", "dead-letters/work/resend", "")
 	c.accounts()
 	c.team()
 	c.do(200, "POST", "network/ban", `{"node": "e2"}`)
