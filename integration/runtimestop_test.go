@@ -4,9 +4,12 @@ import (
 	"bufio"
 	"io"
 	"net/http"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/erwik/erwik/internal/api"
 )
 
 // streamer serves an endless response, and needs a moment to end.
@@ -57,4 +60,25 @@ func TestRuntimeScriptFaults(t *testing.T) {
 	n.wantCall("index/?text="+strings.Repeat("a", 50)+"!", 504, "timeout")
 	n.awaitOutput("could not be interrupted", "logs", "index")
 	n.awaitServed("index/?text=ok", "true")
+}
+
+// TestRuntimeRedeploy: settings change one by one, without the source, which is gone.
+func TestRuntimeRedeploy(t *testing.T) {
+	t.Parallel()
+	n, repository := hostMesh(t, "js")[0], t.TempDir()
+	commitSource(t, repository, sourceDir(t, "index.js",
+		`function handle(r) { console.log("at", r.headers["erwik-scheduled"]); return [env.A, env.B, env.C].join() }`))
+	n.mustOperate("run", "file://"+repository, "--name", "app", "--env", "A=1", "--env", "B=2", "--memory", "64MiB", "--bucket", "b")
+	noError(t, os.RemoveAll(repository))
+	out := n.mustOperate("redeploy", "app", "--env", "C=3", "--unset-env", "B", "--bucket", "", "--schedule", "@every 1s")
+	noError(t, holds(out, "env C: added"), holds(out, `buckets: ["b"] → not set`))
+	if strings.Contains(out, "memory") {
+		t.Errorf("another setting has changed:\n%s", out)
+	}
+	n.awaitOutput(" at 20", "logs", "app")
+	noError(t, holds(n.mustOperate("redeploy", "app"), "app v3-"))
+	n.wantCall("app/", 200, "1,,3", api.ScheduleHeader, "forged")
+	n.awaitOutput("at undefined", "logs", "app")
+	n.wantRefusal("no such variable", "redeploy", "app", "--unset-env", "B")
+	n.wantRefusal("no service", "redeploy", "other")
 }

@@ -33,7 +33,7 @@ func dropInnerHeaders(h http.Header) {
 	for name := range h {
 		switch http.CanonicalHeaderKey(strings.ReplaceAll(name, "_", "-")) {
 		case othersHeader, holdsHeader, callerHeader, api.DepthHeader, api.CallerHeader, api.CallerNameHeader,
-			api.SubjectHeader, api.AttemptHeader, api.ErrorHeader:
+			api.SubjectHeader, api.AttemptHeader, api.ErrorHeader, api.ScheduleHeader:
 			delete(h, name)
 		}
 	}

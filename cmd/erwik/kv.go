@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"strings"
 	"time"
 	"unicode/utf8"
 
@@ -19,7 +20,25 @@ import (
 )
 
 func (a *app) kvCommand() *cobra.Command {
-	return parent(&cobra.Command{Use: "kv", Short: "Store keys and objects in buckets"}, a.kvPut(), a.kvGet(), a.kvRemove(), a.kvList())
+	return parent(&cobra.Command{Use: "kv", Short: "Store keys and objects in buckets"}, a.kvPut(), a.kvGet(), a.kvRemove(), a.kvList(), a.kvQuota())
+}
+
+func (a *app) kvQuota() *cobra.Command {
+	c := &cobra.Command{Use: "quota BUCKET SIZE", Short: "Allow a bucket more writes, such as 64MiB in all", Args: keyFirst(cobra.ExactArgs(2))}
+	return a.forAdmin(c, func(c adminCall) error {
+		size := words.ParseSize(c.args[1])
+		if size <= 0 {
+			return usageError{fmt.Errorf("%q: want a size such as 64MiB", c.args[1])}
+		}
+		bucket, raw, err := apiclient.Do[api.Bucket](c.ctx, c.client, apiclient.Request{
+			Method: http.MethodPut, Path: apiclient.Prefix + "quotas/" + url.PathEscape(c.args[0]),
+			Body: strings.NewReader(fmt.Sprintf(`{"bytes":%d}`, size)), ContentType: "application/json",
+		})
+		if err != nil {
+			return err
+		}
+		return a.print(raw, "%s has used %s of %s\n", bucket.Bucket, words.Size(uint64(bucket.Used)), words.Size(uint64(bucket.Quota)))
+	})
 }
 
 // keyFirst refuses a bucket and key that would name another path.

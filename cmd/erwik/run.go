@@ -25,7 +25,9 @@ import (
 
 // deploymentCommands returns the commands about services that the mesh runs itself.
 func (a *app) deploymentCommands() []*cobra.Command {
-	return []*cobra.Command{a.runCommand(), a.psCommand(), a.logsCommand(), a.stopCommand(), a.rollbackCommand(), a.volumeCommand()}
+	return []*cobra.Command{
+		a.runCommand(), a.redeployCommand(), a.psCommand(), a.logsCommand(), a.stopCommand(), a.rollbackCommand(), a.volumeCommand(),
+	}
 }
 
 func (a *app) runCommand() *cobra.Command {
@@ -38,8 +40,8 @@ returns when the service is healthy. It needs an admin's token, or the operator 
 SOURCE is a git URL with an optional #ref:dir, a directory, a .wasm or .js file,
 wiki:Page with an optional #revision, or image:NAME.
 
-Running a name again deploys a new version, with only the settings given this time.
-If it fails to build or start, the old version keeps serving.`,
+Running a name again deploys a new version, with only the settings given this time;
+erwik redeploy keeps the others. If it fails to build or start, the old version keeps serving.`,
 		Example: `  erwik run https://git.example/shop.git#main:api --min 2 --data wiki
   erwik run wiki:Greeter --min 0 --data wiki
   erwik run ./express-app --driver process --data wiki

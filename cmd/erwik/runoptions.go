@@ -33,8 +33,14 @@ type runOptions struct {
 }
 
 func (o *runOptions) flags(f *pflag.FlagSet) {
-	o.ServiceSpec = api.DefaultServiceSpec()
+	o.settingFlags(f)
 	f.StringVar(&o.Name, "name", "", "name of the service (default: from the source)")
+	f.StringVar(&o.file, "file", "", "TOML file with settings: the names of the flags, and source, endpoints and sidecars")
+}
+
+// settingFlags adds those that erwik redeploy has too.
+func (o *runOptions) settingFlags(f *pflag.FlagSet) {
+	o.ServiceSpec = api.DefaultServiceSpec()
 	f.StringVar(&o.Driver, "driver", "", "wasm, js, static, process or container (default: from the source)")
 	f.IntVar(&o.Min, "min", o.Min, "fewest instances; with 0, a call starts the first one")
 	f.IntVar(&o.Max, "max", o.Max, "most instances")
@@ -57,6 +63,7 @@ func (o *runOptions) flags(f *pflag.FlagSet) {
 	f.IntVar(&o.ScaleDown, "scale-down", o.ScaleDown, "load in percent below which one is removed")
 	f.StringVar(&o.Cooldown, "cooldown", o.Cooldown, "how long the load must be low for that")
 	f.BoolVar(&o.Stateful, "stateful", false, "keep calls with one Erwik-Transaction header on one instance")
+	f.StringVar(&o.Schedule, "schedule", "", "call it at these times, written as in a crontab, in UTC")
 	f.StringVar(&o.On, "on", "", "call it for each message of this subject")
 	f.StringVar(&o.To, "to", "", "publish its responses to those calls to this subject")
 	f.StringArrayVar(&o.Subjects, "subject", nil, "subject that it may publish and subscribe to; repeatable")
@@ -66,7 +73,6 @@ func (o *runOptions) flags(f *pflag.FlagSet) {
 	f.StringVar(&o.Build, "build", "", "shell command that runs once in the source, and whose result is deployed (default: from the source)")
 	f.StringVar(&o.command, "command", "", "shell command that starts a process or container")
 	f.BoolVar(&o.confirmed, "yes", false, "accept that the first use of newer settings shuts out release f1db717")
-	f.StringVar(&o.file, "file", "", "TOML file with settings: the names of the flags, and source, endpoints and sidecars")
 }
 
 // resolve returns the checked settings. Flags override the file.

@@ -93,6 +93,7 @@ var importers = map[string][]string{
 	"golang.org/x/text":                  {"internal/operate/https", "internal/team/access", "wiki", "cmd/erwik"},
 	"golang.org/x/net":                   {"internal/operate/https", "cmd/erwik", "internal/compute/broker", "wiki", "services", "internal/compute/runtime", "internal/team/notify"},
 	"github.com/dop251/goja":             {"internal/compute/runtime"},
+	"github.com/robfig/cron":             {"internal/compute/runtime"},
 	"github.com/tetratelabs/wazero":      {"internal/compute/runtime"},
 	"github.com/landlock-lsm":            {"internal/compute/runtime"},
 	"golang.org/x/mod":                   {"internal/compute/runtime"},
@@ -115,7 +116,7 @@ var importers = map[string][]string{
 	"golang.org/x/term":                  {"cmd/erwik"},
 	"go.yaml.in/yaml":                    {"integration", "wiki"}, // alert rules; front matter
 	"github.com/fsnotify/fsnotify":       {"wiki"},
-	"golang.org/x/sys":                   {"cluster", "integration", "wiki"},
+	"golang.org/x/sys":                   {"cluster", "integration", "wiki", "internal/compute/runtime"},
 	"pgregory.net/rapid":                 {"storage", "events", "cluster", "wiki"}, // property tests
 	"github.com/chromedp":                {"integration"},                          // browser tests
 	"github.com/rogpeppe/go-internal":    {"cmd/erwik"},                            // scripts of the command line

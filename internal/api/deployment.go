@@ -36,6 +36,7 @@ type ServiceSpec struct {
 	ScaleDown int               `json:"scale_down"`
 	Cooldown  string            `json:"cooldown"`
 
+	Schedule string   `json:"schedule,omitempty"` // when it is called, as in a crontab, in UTC
 	On       string   `json:"on,omitempty"`       // the subject for whose messages it is called
 	To       string   `json:"to,omitempty"`       // the subject of its responses to them
 	Subjects []string `json:"subjects,omitempty"` // that its code may use
@@ -174,6 +175,8 @@ const (
 	TransactionHeader = "Erwik-Transaction"
 	// InstanceHeader restricts a call to the instance with that ID.
 	InstanceHeader = "Erwik-Instance-Id"
+	// ScheduleHeader has the time for which a call was scheduled. Only nodes can set it.
+	ScheduleHeader = "Erwik-Scheduled"
 	// DepthHeader counts the calls that wait for this one. Only nodes and guests can set it.
 	DepthHeader = "Erwik-Depth"
 )

@@ -72,3 +72,8 @@ type Resent struct {
 	Failed   int      `json:"failed"` // they are dead letters again
 	Warnings []string `json:"warnings,omitempty"`
 }
+
+// BucketQuota is the request of PUT quotas/{bucket}.
+type BucketQuota struct {
+	Bytes int64 `json:"bytes" jsonschema:"required"` // of all writes that the bucket ever gets
+}

@@ -16,6 +16,7 @@ import (
 type bucket struct {
 	name    string
 	table   *record.Table[value]
+	quotas  *record.Table[api.BucketQuota] // of all buckets
 	writing sync.Mutex
 
 	mu      sync.Mutex // guards the next two
@@ -25,10 +26,10 @@ type bucket struct {
 	pins pinner // the store's pinning guards it
 }
 
-func openBucket(store *storage.Store, name string) *bucket {
+func openBucket(store *storage.Store, name string, quotas *record.Table[api.BucketQuota]) *bucket {
 	sum := sha256.Sum256([]byte(name))
 	table := record.Open[value](store, fmt.Sprintf("kv-%x", sum[:12]))
-	return &bucket{name: name, table: table, changes: table.Follow(), pins: pinner{bucket: name, changes: table.Follow()}}
+	return &bucket{name: name, table: table, quotas: quotas, changes: table.Follow(), pins: pinner{bucket: name, changes: table.Follow()}}
 }
 
 func (b *bucket) usage() (api.Bucket, error) {
@@ -39,13 +40,14 @@ func (b *bucket) usage() (api.Bucket, error) {
 		return api.Bucket{}, err
 	}
 	if changes.All {
-		b.sums = api.Bucket{Bucket: b.name, Quota: quota}
+		b.sums = api.Bucket{Bucket: b.name}
 	}
 	for old, now := range changes.Records() {
 		b.count(latest(old), -1)
 		b.count(latest(now), 1)
 	}
-	return b.sums, nil
+	b.sums.Quota, err = b.quota()
+	return b.sums, err
 }
 
 func (b *bucket) count(v value, sign int) {
@@ -70,9 +72,12 @@ func (b *bucket) room(key string, data []byte) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	if u.Used+costOf(key, data) > quota {
-		return 0, errQuota("use another bucket, and --ttl for values that change often",
-			"the bucket %s has used up its quota of %d MiB, which counts every write", b.name, quota>>20)
+	if u.Used+costOf(key, data) > u.Quota {
+		next := "use another bucket. Give values that change often a --ttl, and keep an app's data in a volume or a database"
+		if u.Quota < maxQuota {
+			next = fmt.Sprintf("have an admin run  erwik kv quota %s %dMiB,  or %s", b.name, min(2*u.Quota, maxQuota)>>20, next)
+		}
+		return 0, errQuota(next, "the bucket %s has used up its quota of %d MiB, which counts every write", b.name, u.Quota>>20)
 	}
 	return objectQuota - u.ObjectBytes + latest(old).objectBytes(), nil
 }

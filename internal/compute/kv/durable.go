@@ -19,10 +19,10 @@ const (
 	// maxBucketsEver also counts emptied ones, whose writes stay in the logs.
 	maxBucketsEver = 256
 	maxInline      = 64 << 10 // a larger value is an object
-	// quota bounds all writes that a bucket ever gets, because the logs keep them.
-	quota       = 16 << 20
-	writeCost   = 1 << 10 // the commit around a value
-	objectQuota = 1 << 30 // of the objects that are not deleted
+	// defaultQuota bounds all writes that a bucket ever gets, because the logs keep them.
+	defaultQuota = 16 << 20
+	writeCost    = 1 << 10 // the commit around a value
+	objectQuota  = 1 << 30 // of the objects that are not deleted
 )
 
 // value is the record of a key. A deletion is a value too, because it needs a time.
@@ -78,7 +78,7 @@ func (s *Store) find(name string) (*bucket, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.buckets[name] == nil {
-		s.buckets[name] = openBucket(s.store, name)
+		s.buckets[name] = openBucket(s.store, name, s.quotas)
 	}
 	return s.buckets[name], nil
 }

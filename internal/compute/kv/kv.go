@@ -31,10 +31,11 @@ const maxKey = 512
 
 // Store is safe for concurrent use.
 type Store struct {
-	store *storage.Store
-	blobs *blob.Store
-	names *record.Table[struct{}] // of the buckets
-	cache *cache
+	store  *storage.Store
+	blobs  *blob.Store
+	names  *record.Table[struct{}]        // of the buckets
+	quotas *record.Table[api.BucketQuota] // by bucket
+	cache  *cache
 
 	creating, pinning sync.Mutex
 
@@ -46,7 +47,7 @@ type Store struct {
 func Open(store *storage.Store, blobs *blob.Store, mesh Mesh) *Store {
 	return &Store{
 		store: store, blobs: blobs, names: record.Open[struct{}](store, "kv-bucket"), cache: newCache(store.Node(), mesh),
-		buckets: map[string]*bucket{},
+		quotas: record.Open[api.BucketQuota](store, "kv-quota"), buckets: map[string]*bucket{},
 	}
 }
 
@@ -58,7 +59,7 @@ func (s *Store) Close() (err error) {
 	for _, b := range s.buckets {
 		err = errors.Join(err, b.table.Close())
 	}
-	return errors.Join(err, s.names.Close())
+	return errors.Join(err, s.names.Close(), s.quotas.Close())
 }
 
 // name identifies a key.

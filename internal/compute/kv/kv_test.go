@@ -21,6 +21,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/route/routetest"
 	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/internal/state/record/recordtest"
 	"github.com/erwik/erwik/storage"
@@ -129,7 +130,7 @@ func TestNames(t *testing.T) {
 
 func TestWriteQuota(t *testing.T) {
 	n := newNode(t)
-	n.plant("k", value{Spent: map[string]int64{"other": quota - writeCost - 2}})
+	n.plant("k", value{Spent: map[string]int64{"other": defaultQuota - writeCost - 2}})
 	wantRefusal(t, n.set("b", "k", "12"), 507, "16 MiB")
 	must(t, n.set("b", "k", "1"))
 	wantRefusal(t, n.set("b", "big", strings.Repeat("x", maxInline+1)), 507, "16 MiB")
@@ -139,6 +140,17 @@ func TestWriteQuota(t *testing.T) {
 	if files := n.blobFiles(); len(files) > 0 {
 		t.Errorf("a refused object has left %s", files)
 	}
+}
+
+func TestRaisedQuota(t *testing.T) {
+	n := newNode(t)
+	must(t, n.set("b", "first", "a"))
+	n.plant("old", value{Time: time.Now(), Spent: map[string]int64{"other": defaultQuota}})
+	wantRefusal(t, n.set("b", "k", "a"), 507, "16 MiB")
+	admin := routetest.New(t, n.Routes(), routetest.Operator())
+	admin.Do("PUT", "quotas/b", `{"bytes": 1}`).Want(t, 400, "bad_request")
+	admin.Do("PUT", "quotas/b", `{"bytes": 33554432}`).Want(t, 200, "")
+	must(t, n.set("b", "k", "a"))
 }
 
 func TestObjectOverQuotaIsNotStored(t *testing.T) {

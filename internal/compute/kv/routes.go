@@ -41,7 +41,10 @@ func (s *Store) Routes() []route.Route {
 	for i := range rows {
 		rows[i].Permission = route.Edit
 	}
-	return rows
+	return append(rows, route.Route{
+		Method: "PUT", Path: route.V1 + "quotas/{bucket}", Summary: "Sets the quota of a bucket.",
+		Permission: route.Admin, Handler: route.JSON(s.serveQuota),
+	})
 }
 
 // nameOf copies the variables, so that the cache holds on to no request.

@@ -67,6 +67,7 @@ func (v *version) newSettings() (names []string) {
 		{"a detected build or start", s.Build == "" && v.Plan.Extended()},
 		{"--host", len(s.Hosts) > 0},
 		{"--volume", s.Volume},
+		{"--schedule", s.Schedule != ""},
 		{"--grace", s.grace() != duration(api.DefaultGrace)},
 	} {
 		if setting.used {

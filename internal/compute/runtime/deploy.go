@@ -24,6 +24,7 @@ type order struct {
 	spec      spec
 	actor     string // names who has asked for it; empty for the node itself
 	path      string // of an upload
+	again     bool   // it keeps the source of the current version
 	confirmed bool   // the version may activate the capability
 }
 
@@ -36,9 +37,19 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 	}
 	defer release()
 	v := &version{Number: 1, Origin: r.self, Spec: s, Path: o.path}
-	hint, err := r.readSource(ctx, v, report)
+	var hint string
+	if o.again {
+		hint, err = r.keepSource(ctx, v, old.Current, report)
+	} else {
+		hint, err = r.readSource(ctx, v, report)
+	}
 	if err != nil {
 		return nil, err
+	}
+	if old.Current != nil {
+		for _, line := range changes(&old.Current.Spec, &v.Spec) {
+			report("changes " + line)
+		}
 	}
 	defer func() {
 		if _, refused := err.(*route.Error); err != nil && hint != "" && !refused {
@@ -88,6 +99,9 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 	v.Time = time.Now().UTC()
 	note := record.Note{Author: o.actor, Message: fmt.Sprintf("deployed %s of the service %s", v.ID, s.Name)}
 	next := deployment{Current: v, Previous: old.Current, Seen: v.Revision, Home: cmp.Or(v.Home, old.Home)}
+	if o.again { // a rollback lasts
+		next.Seen = old.Seen
+	}
 	return v, r.rollOut(ctx, old, next, note, report)
 }
 

@@ -34,11 +34,12 @@ type mesh struct {
 	shared    facttest.Map
 	api       *routetest.Server
 
-	mu       sync.Mutex
-	serve    func(host string, conn net.Conn) // nil: no host is reachable
-	reserved map[string]api.Reservation
-	lacking  []string // the members without the capability
-	active   bool
+	mu        sync.Mutex
+	serve     func(host string, conn net.Conn) // nil: no host is reachable
+	reserved  map[string]api.Reservation
+	lacking   []string // the members without the capability
+	delivered []string // the times of scheduled calls
+	active    bool
 }
 
 func must(t *testing.T, err error) {

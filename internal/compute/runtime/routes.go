@@ -19,6 +19,7 @@ import (
 func (r *Runtime) Routes() []route.Route {
 	const all, one = route.V1 + "deployments", route.V1 + "deployments/{service}"
 	events := route.Media(eventsType)
+	confirm := route.String("confirm", "true accepts that the first use of newer settings shuts out older releases.")
 	return append(r.volumeRoutes(), []route.Route{{
 		Method: http.MethodGet, Path: all, Summary: "Lists deployed services, with their versions and instances.",
 		Permission: route.Read, Handler: route.Returns(r.list),
@@ -27,7 +28,7 @@ func (r *Runtime) Routes() []route.Route {
 		Method: http.MethodPost, Path: all, Summary: "Builds and runs a service, and streams the progress as lines of JSON.",
 		Permission: route.Admin, Handler: route.Handler{Serve: r.post, Request: route.Of[api.ServiceSpec](), Response: events},
 		Query: []route.Param{
-			route.String("confirm", "true accepts that the first use of newer settings shuts out older releases."),
+			confirm,
 			route.String("path", "Where an upload comes from."),
 			route.String("derived_name", "true refuses to replace a service that has another source."),
 		},
@@ -35,6 +36,10 @@ func (r *Runtime) Routes() []route.Route {
 		Method: http.MethodDelete, Path: one, Summary: "Stops a deployed service.",
 		Permission: route.Admin, Handler: route.NoContent(r.stop),
 		Query: []route.Param{route.String("now", "true ends its instances without draining, and waits for that.")},
+	}, {
+		Method: http.MethodPost, Path: one + "/redeploy", Summary: "Runs the current source of a service with other settings, or restarts it.",
+		Permission: route.Admin, Handler: route.Handler{Serve: r.redeploy, Request: route.Of[api.ServiceSpec](), Response: events},
+		Query: []route.Param{route.String("base", "The current version, from whose settings the request is made."), confirm},
 	}, {
 		Method: http.MethodPost, Path: one + "/rollback", Summary: "Swaps the current and the previous version of a service.",
 		Permission: route.Admin, Handler: route.Handler{Serve: r.rollback, Response: events},
@@ -82,20 +87,46 @@ func refusal(status int, code, detail, next string) error {
 	return &route.Error{Status: status, Code: code, Detail: detail, Next: next}
 }
 
-func (r *Runtime) post(c route.Call) error {
-	s := spec(api.DefaultServiceSpec())
+// readSpec returns the checked settings of a request, and all deployments.
+func (r *Runtime) readSpec(c route.Call) (s spec, all map[string]deployment, err error) {
+	s = spec(api.DefaultServiceSpec())
 	if err := c.Host.ReadJSON(c.W, c.R, &s); err != nil {
-		return err
+		return s, nil, err
 	}
-	all, err := r.deployments()
+	all, err = r.deployments()
 	if err := cmp.Or(err, s.check(), domainsOf(all).refuseTaken(&s)); err != nil {
-		return err
+		return s, nil, err
 	}
-	if s.Account, err = r.cfg.Owner(c.Principal(), s.Owner, s.Price); err != nil {
-		return err
-	}
-	if current := all[s.Name].Current; s.Owner == "" && current != nil && current.Spec.Account != "" {
+	current := all[s.Name].Current
+	if current != nil && current.Spec.Account != "" && (s.Owner == "" || c.Query("base") != "" && s.Owner == current.Spec.Owner) {
 		s.Owner, s.Account = current.Spec.Owner, current.Spec.Account
+		return s, all, nil
+	}
+	s.Account, err = r.cfg.Owner(c.Principal(), s.Owner, s.Price)
+	return s, all, err
+}
+
+func (r *Runtime) redeploy(c route.Call) error {
+	s, all, err := r.readSpec(c)
+	old := all[c.Var("service")]
+	switch {
+	case err != nil:
+		return err
+	case old.Current == nil:
+		return errNotDeployed(c.Var("service"))
+	case c.Query("base") != old.id():
+		return refusal(http.StatusConflict, "overtaken", "the service now has the version "+old.id(), "try again")
+	case s.Name != old.Current.Spec.Name || s.From != old.Current.Spec.From || s.Upload != old.Current.Spec.Upload:
+		return route.BadRequest("name, from and upload", "want those of the current version")
+	}
+	o := order{spec: s, actor: c.Principal().Actor(), again: true, confirmed: c.Query("confirm") == "true"}
+	return r.stream(c, func(ctx context.Context, report progress) (*version, error) { return r.deploy(ctx, old, o, report) })
+}
+
+func (r *Runtime) post(c route.Call) error {
+	s, all, err := r.readSpec(c)
+	if err != nil {
+		return err
 	}
 	repository, isGit := s.repository()
 	page, _, isPage := s.page()

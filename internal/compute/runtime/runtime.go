@@ -70,6 +70,7 @@ type Registry interface {
 	Unhost(service, id string) error
 	InTransaction(service, id string) bool
 	Named(host string) (service string, ok bool)
+	Deliver(w http.ResponseWriter, r *http.Request, service string)
 	CallFrom(w http.ResponseWriter, r *http.Request, caller, service string, depth int)
 }
 
@@ -178,7 +179,7 @@ func (r *Runtime) background(job string, do func() error) (started bool) {
 // follow does all periodic work. It sleeps while nothing is deployed.
 func (r *Runtime) follow(ctx context.Context) {
 	var all map[string]deployment
-	polls := make(poller)
+	polls, calls := make(poller), make(timetable)
 	var tidied time.Time
 	for pause := time.Duration(0); ; {
 		select {
@@ -200,6 +201,7 @@ func (r *Runtime) follow(ctx context.Context) {
 		}
 		r.loads.sample(all, hosts)
 		polls.poll(r, all, hosts)
+		calls.call(r, all, hosts)
 		if time.Since(tidied) >= tidyEvery && r.background("tidy", r.evictCode) {
 			tidied = time.Now()
 		}

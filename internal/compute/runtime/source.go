@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"testing/fstest"
 
 	"github.com/erwik/erwik/internal/compute/runtime/build"
@@ -33,6 +34,28 @@ func (r *Runtime) readSource(ctx context.Context, v *version, report progress) (
 	if err != nil {
 		return "", err
 	}
+	return r.detect(ctx, v, dir, report)
+}
+
+// keepSource is readSource for a version that differs from an earlier one only in its settings.
+func (r *Runtime) keepSource(ctx context.Context, v, earlier *version, report progress) (hint string, err error) {
+	s, was := &v.Spec, &earlier.Spec
+	if earlier.Source == "" { // an image
+		return r.readSource(ctx, v, report)
+	}
+	v.Source, v.Revision, v.Path, v.Origin, v.Plan = earlier.Source, earlier.Revision, earlier.Path, earlier.Origin, earlier.Plan
+	if len(s.Command) > 0 && len(was.Command) == 0 { // a command ends the detection of builds
+		s.Build = cmp.Or(s.Build, earlier.Plan.Build)
+	}
+	if s.Driver == was.Driver && s.Build == was.Build && slices.Equal(s.Command, was.Command) {
+		return "", nil
+	}
+	return r.detect(ctx, v, earlier.Plan.Dir, report)
+}
+
+// detect sets the plan for a folder of a version's source.
+func (r *Runtime) detect(ctx context.Context, v *version, dir string, report progress) (hint string, err error) {
+	s := &v.Spec
 	file, err := r.cfg.Blobs.Get(ctx, v.Source)
 	if err != nil {
 		return "", err

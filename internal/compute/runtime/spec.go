@@ -77,7 +77,7 @@ func (s *spec) check() error {
 			return route.BadRequest("env", "erwik sets %s itself", name)
 		}
 	}
-	return cmp.Or(s.checkDomains(), s.checkVolume(), s.checkMessaging())
+	return cmp.Or(s.checkDomains(), s.checkVolume(), s.checkSchedule(), s.checkMessaging())
 }
 
 // checkFor refuses settings that the driver would ignore or misread.

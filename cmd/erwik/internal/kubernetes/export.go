@@ -149,6 +149,7 @@ func differences(spec *api.ServiceSpec) (notes []string) {
 		{!spec.PerNode && spec.Min == 0, "min is 1, because an autoscaler does not scale to zero"},
 		{spec.Volume, "the volume stays on the mesh: mount a claim at /data, set DATA_DIR, and run one pod"},
 		{len(spec.Hosts) > 0, "the names of --host need an Ingress"},
+		{spec.Schedule != "", "the calls of --schedule need a CronJob"},
 		{spec.Stateful, "calls stick to a pod by the client's address instead of " + api.TransactionHeader},
 		{spec.On != "" || len(spec.Subjects)+len(spec.Buckets) > 0, "subjects and buckets stay on the mesh: use a token to reach them"},
 	} {

@@ -182,6 +182,7 @@ func TestOpenAPI(t *testing.T) {
 	c.sharing()
 	c.do(204, "DELETE", "deployments/deployed", "")
 	c.volumes()
+	c.do(200, "PUT", "quotas/large", `{"bytes": 33554432}`)
 	c.do(200, "PUT", "retention/orders.%3E", `{"for": "1h"}`)
 	c.do(200, "POST", "topics/orders.new", `"one"`)
 	c.do(404, "POST", "requests/nobody?timeout=1m", "")
