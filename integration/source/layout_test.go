@@ -95,6 +95,7 @@ var importers = map[string][]string{
 	"github.com/dop251/goja":             {"internal/compute/runtime"},
 	"github.com/nlnwa/whatwg-url":        {"internal/compute/runtime"},
 	"github.com/tdewolff/parse":          {"internal/compute/runtime"},
+	"github.com/robfig/cron":             {"internal/compute/runtime"},
 	"github.com/tetratelabs/wazero":      {"internal/compute/runtime"},
 	"github.com/landlock-lsm":            {"internal/compute/runtime"},
 	"golang.org/x/mod":                   {"internal/compute/runtime"},
@@ -117,7 +118,7 @@ var importers = map[string][]string{
 	"golang.org/x/term":                  {"cmd/erwik"},
 	"go.yaml.in/yaml":                    {"integration", "wiki"}, // alert rules; front matter
 	"github.com/fsnotify/fsnotify":       {"wiki"},
-	"golang.org/x/sys":                   {"cluster", "integration", "wiki"},
+	"golang.org/x/sys":                   {"cluster", "integration", "wiki", "internal/compute/runtime"},
 	"pgregory.net/rapid":                 {"storage", "events", "cluster", "wiki"}, // property tests
 	"github.com/chromedp":                {"integration"},                          // browser tests
 	"github.com/rogpeppe/go-internal":    {"cmd/erwik"},                            // scripts of the command line

@@ -62,3 +62,18 @@ const (
 	StatusHeader  = "Erwik-Status"
 	ErrorHeader   = "Erwik-Error"
 )
+
+// UnreachedHeader marks the gateway's response to a flow if no instance has got the call.
+const UnreachedHeader = "Erwik-Unreached"
+
+// Resent is the response of POST dead-letters/{service}/resend.
+type Resent struct {
+	Done     int      `json:"done"`
+	Failed   int      `json:"failed"` // they are dead letters again
+	Warnings []string `json:"warnings,omitempty"`
+}
+
+// BucketQuota is the request of PUT quotas/{bucket}.
+type BucketQuota struct {
+	Bytes int64 `json:"bytes" jsonschema:"required"` // of all writes that the bucket ever gets
+}

@@ -70,6 +70,7 @@ func (v *version) newSettings() (names []string) {
 		{"--host", len(s.Hosts) > 0},
 		{"--spend", s.Spend != nil},
 		{"--volume", s.Volume},
+		{"--schedule", s.Schedule != ""},
 		{"--grace", s.grace() != duration(api.DefaultGrace)},
 	} {
 		if setting.used {

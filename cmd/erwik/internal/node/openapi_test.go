@@ -183,6 +183,7 @@ func TestOpenAPI(t *testing.T) {
 	c.sharing()
 	c.do(204, "DELETE", "deployments/deployed", "")
 	c.volumes()
+	c.do(200, "PUT", "quotas/large", `{"bytes": 33554432}`)
 	c.do(200, "PUT", "retention/orders.%3E", `{"for": "1h"}`)
 	c.do(200, "POST", "topics/orders.new", `"one"`)
 	c.do(404, "POST", "requests/nobody?timeout=1m", "")
@@ -193,6 +194,9 @@ func TestOpenAPI(t *testing.T) {
 	}
 	c.do(204, "DELETE", "kv/shop/a", "")
 	c.do(204, "DELETE", "retention/orders.%3E", "")
+	c.do(200, "PUT", "retention/dead.%3E", `{}`)
+	guestMessaging{c.node}.SetFlows([]api.Flow{{Service: "work", On: "jobs"}})
+	c.do(200, "POST", "dead-letters/work/resend", "")
 	c.accounts()
 	c.team()
 	c.do(200, "POST", "network/ban", `{"node": "e2"}`)
