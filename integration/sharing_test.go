@@ -125,6 +125,7 @@ func payNothingByAccident(t *testing.T, n *node) {
 	}
 	n.awaitHTTP(200, "goods", "GET", "/-/call/front/", "", nil)
 	n.awaitHTTP(402, "may spend 1 more today", "GET", "/-/call/front/", "", nil)
+	noError(t, holds(n.mustOperate("redeploy", "front", "--spend", "5"), "spend: 4 → 5"))
 	n.mustOperate("stop", "front")
 	noError(t, holds(n.mustOperate("user", "rm", "dee"), "dee had 14 credits"))
 	findings, _ := n.operate("doctor")

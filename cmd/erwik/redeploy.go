@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -89,6 +90,7 @@ func changeSettings(spec api.ServiceSpec, given *pflag.FlagSet, unsetEnv []strin
 		o.Max = max(o.Max, o.Min)
 	}
 	o.Hosts = api.Map(o.Hosts, https.ASCII)
+	o.AllowHosts = api.Map(o.AllowHosts, strings.ToLower)
 	err = cmp.Or(err, addPairs(o.Env, "--env", o.env), addPairs(o.Prefer, "--prefer", o.prefer))
 	return o.ServiceSpec, cmp.Or(err, runtime.CheckSpec(o.ServiceSpec))
 }

@@ -59,11 +59,7 @@ func (o *runOptions) settingFlags(f *pflag.FlagSet) {
 	f.IntVar(&o.Cost, "cost", o.Cost, "how much of a host's capacity an instance takes")
 	f.Int64Var(&o.Price, "price", 0, "credits that a call costs")
 	f.StringVar(&o.Owner, "owner", "", "account that gets the price and pays the hosts (default: yours)")
-	f.Func("spend", "most `credits` that its calls of other services may cost its owner in a day (default: no cap)", func(text string) error {
-		credits, err := strconv.ParseInt(text, 10, 64)
-		o.Spend = &credits
-		return err
-	})
+	f.Var(spendCap{&o.Spend}, "spend", "most credits that its calls of other services may cost its owner in a day, or none")
 	f.StringArrayVar(&o.prefer, "prefer", nil, "KEY=VALUE: prefer hosts with this label, or node=NAME; repeatable")
 	f.IntVar(&o.ScaleUp, "scale-up", o.ScaleUp, "load in percent above which instances are added")
 	f.IntVar(&o.ScaleDown, "scale-down", o.ScaleDown, "load in percent below which one is removed")
@@ -107,6 +103,28 @@ func (o *runOptions) resolve(f *pflag.FlagSet, source string) (api.ServiceSpec, 
 	o.derivedName = o.Name == ""
 	o.Name = cmp.Or(o.Name, serviceName(o.From))
 	return o.ServiceSpec, runtime.CheckSpec(o.ServiceSpec)
+}
+
+// spendCap implements [pflag.Value] for a number of credits that may be absent.
+type spendCap struct{ credits **int64 }
+
+func (spendCap) Type() string { return "credits" }
+
+func (c spendCap) String() string {
+	if *c.credits == nil {
+		return "none"
+	}
+	return strconv.FormatInt(**c.credits, 10)
+}
+
+func (c spendCap) Set(text string) error {
+	if text == "none" {
+		*c.credits = nil
+		return nil
+	}
+	credits, err := strconv.ParseInt(text, 10, 64)
+	*c.credits = &credits
+	return err
 }
 
 func shellCommand(text string) []string { return []string{"/bin/sh", "-c", text} }
