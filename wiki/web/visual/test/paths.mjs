@@ -112,12 +112,12 @@ test("the mouse finds the place that it points at", async (t) => {
   const text = "one<br>two\n\n| three | four |\n|-|-|\n| five | six |\n\n!!! note\n    seven\n\n    eight\n\nend\n";
   await open(t, "Mouse", text);
   await tab.page.waitForSelector(".v-drawn .callout");
-  for (const word of ["one", "six", "seven"]) {
+  for (const word of ["one", "six", "four", "seven"]) {
     const { x, y } = await tab.placeOf(word);
-    await tab.page.mouse.click(x + (word === "seven" ? 0 : 300), y);
+    await tab.page.mouse.click(x + ({ seven: 0, four: 700 }[word] ?? 300), y);
     await tab.press("!");
   }
-  assert.equal(await tab.text(), text.replace(/one|six|seven/g, "$&!"));
+  assert.equal(await tab.text(), text.replace(/one|six|four|seven/g, "$&!"));
   const [from, to] = [await tab.placeOf("three"), await tab.placeOf("six")];
   await tab.page.mouse.move(from.x, from.y);
   await tab.page.mouse.down();

@@ -58,7 +58,9 @@ export class CellEditor {
   /** @param {MouseEvent} event */
   enterByClick(event) {
     const target = /** @type {Element} */ (event.target);
-    const grid = target.closest(".v-grid");
+    const isBeside = (/** @type {DOMRect} */ { top, bottom }) => target === this.page.contentDOM && event.clientY >= top && event.clientY < bottom;
+    const grids = Array.from(this.page.contentDOM.querySelectorAll(":scope > .v-grid"));
+    const grid = grids.find((grid) => grid.contains(target) || isBeside(grid.getBoundingClientRect()));
     const table = grid?.querySelector("table");
     const isOnScrollbar = target === table && event.offsetY > table.clientHeight;
     if (!grid || !table || isOnScrollbar || target.closest(".v-bullet")) return;
