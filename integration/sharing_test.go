@@ -126,8 +126,9 @@ func payNothingByAccident(t *testing.T, n *node) {
 	n.awaitHTTP(200, "goods", "GET", "/-/call/front/", "", nil)
 	n.awaitHTTP(402, "may spend 1 more today", "GET", "/-/call/front/", "", nil)
 	noError(t, holds(n.mustOperate("redeploy", "front", "--spend", "5"), "spend: 4 → 5"))
-	n.mustOperate("stop", "front")
 	noError(t, holds(n.mustOperate("user", "rm", "dee"), "dee had 14 credits"))
+	n.awaitHTTP(402, "was removed", "GET", "/-/call/front/", "", nil)
+	n.mustOperate("stop", "front")
 	findings, _ := n.operate("doctor")
 	account := regexp.MustCompile(`still have credits: (user:\w+)`).FindStringSubmatch(findings)
 	if account == nil {

@@ -79,7 +79,8 @@ func (c adminCall) strandedCredits(name string) string {
 	if err != nil || balance.Balance <= 0 { // mostly, credits are off
 		return ""
 	}
-	return fmt.Sprintf("warning: %s had %d credits, which nobody can spend now. erwik doctor names the account, and erwik credit revoke takes them back\n",
+	return fmt.Sprintf("warning: %s had %d credits. Their services can no longer pay for calls, but still pay their hosts.\n"+
+		"  erwik doctor names the account, and erwik credit revoke takes the credits back\n",
 		name, balance.Balance)
 }
 

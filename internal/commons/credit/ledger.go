@@ -141,6 +141,12 @@ func (l *Ledger) NoToken(caller api.Party, price int64) error {
 	return unpaid(price, l.Balance(caller), "no_payer", "only the token of a user or a key can pay", useToken)
 }
 
+// NoOwner returns the refusal for a guest whose owner was removed.
+func (l *Ledger) NoOwner(call api.Call) error {
+	return unpaid(call.Price, l.Balance(call.Sponsor), "no_payer", "the owner of the calling service was removed",
+		"give it another one: erwik redeploy "+call.Guest+" --owner NAME")
+}
+
 func unpaid(price, balance int64, code, why, next string) error {
 	return &api.PaymentRequired{
 		Title: "Payment Required", Status: http.StatusPaymentRequired, Code: code, Next: next, Price: price, Balance: balance,

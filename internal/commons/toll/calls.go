@@ -73,6 +73,8 @@ func (t *Toll) reserve(caller api.Caller, call api.Call) (credit.Hold, error) {
 	switch {
 	case call.Price == 0:
 		return credit.Hold{}, nil
+	case t.isRemoved(call.Sponsor):
+		return credit.Hold{}, t.ledger.NoOwner(call)
 	case call.Sponsor != "" && call.Capped:
 		return t.ledger.ReserveCapped(call)
 	case call.Sponsor != "":
@@ -81,6 +83,11 @@ func (t *Toll) reserve(caller api.Caller, call api.Call) (credit.Hold, error) {
 		return credit.Hold{}, t.ledger.NoToken(caller.Party, call.Price)
 	}
 	return t.ledger.Reserve(caller, call)
+}
+
+func (t *Toll) isRemoved(account api.Party) bool {
+	id, isUser := account.ID(api.UserParty)
+	return isUser && t.cfg.Users.PrincipalOf(id).Name == ""
 }
 
 // Forwarded implements [api.Toll].

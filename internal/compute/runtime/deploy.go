@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/compute/runtime/driver"
 	"github.com/erwik/erwik/internal/compute/runtime/placement"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
@@ -61,6 +62,9 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 	}
 	if err := r.mayActivate(ctx, v, o.confirmed); err != nil {
 		return nil, err
+	}
+	if old.Current == nil && len(s.Hosts) == 0 && v.Plan.Driver != driver.JS {
+		report("note: a web app with logins, or with paths that begin with /, needs a name of its own: --external --host NAME")
 	}
 	if s.External && s.Account != "" && s.Spend == nil {
 		report.printf("note: if it calls paid services, outside callers spend its owner's credits; --spend N caps that")
@@ -141,7 +145,10 @@ func (r *Runtime) rollOut(ctx context.Context, old, next deployment, note record
 		case err != nil:
 			note.Message = fmt.Sprintf("took back %s of the service %s, which no host could start", v.ID, v.Spec.Name)
 			old.Home = next.Home
-			return errors.Join(err, r.replace(v.Spec.Name, next, old, note))
+			if backErr := r.replace(v.Spec.Name, next, old, note); backErr != nil || old.Current == nil {
+				return errors.Join(fmt.Errorf("%w\n  see why: erwik logs %s", err, v.Spec.Name), backErr)
+			}
+			return fmt.Errorf("%w\n  %s returns; see why: erwik logs %s", err, old.Current.ID, v.Spec.Name)
 		case done:
 			task.Sleep(ctx, reconcileEvery) // until the gateways have read the same facts
 			return nil

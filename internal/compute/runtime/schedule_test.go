@@ -8,6 +8,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/runtime/build"
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/internal/state/record"
 )
 
@@ -24,9 +25,9 @@ func TestOnlyTheBestHostKeepsTheSchedule(t *testing.T) {
 		v := &version{ID: "v1", Spec: webSpec(), Plan: build.Plan{Driver: "container"}}
 		v.Spec.Min, v.Spec.Schedule = 0, "*/2 * * * *"
 		must(t, m.replace("web", deployment{}, deployment{Current: v}, record.Note{}))
-		time.Sleep(3 * time.Minute)
+		timing.Pause(3 * time.Minute)
 		m.shared.Hide(idOf("a"), true)
-		time.Sleep(4 * time.Minute)
+		timing.Pause(4 * time.Minute)
 		m.mu.Lock()
 		defer m.mu.Unlock()
 		if got := fmt.Sprint(m.delivered); got != "[2000-01-01T00:04:00Z 2000-01-01T00:06:00Z]" {

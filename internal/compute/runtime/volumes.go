@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 )
@@ -116,6 +117,10 @@ func (r *Runtime) rebind(c route.Call, to api.VolumeHost) (api.Volume, error) {
 		return api.Volume{}, cmp.Or(err, errNoVolume(service))
 	}
 	h, err := hosts.holder(service, to.Node)
+	for looks := 0; err != nil && looks < 3 && task.Sleep(c.Context(), diskEvery); looks++ { // it may just have been copied
+		hosts = r.hosts()
+		h, err = hosts.holder(service, to.Node)
+	}
 	if err != nil {
 		return api.Volume{}, err
 	}
@@ -192,7 +197,7 @@ func (r *Runtime) volumeFindings(hosts hostViews) (all []api.Finding) {
 			f.Do = fmt.Sprintf("copy volumes/%s there from a restored backup.  To start empty:  erwik stop %[1]s;  erwik volume rm %[1]s", v.Service)
 		case volumeSpare:
 			f.Level, f.Text = api.LevelNote, v.Node+" has a directory of it that it is not bound to"
-			f.Do = fmt.Sprintf("erwik volume rebind %s %s,  or  erwik volume rm %[1]s %[2]s", v.Service, v.Node)
+			f.Do = fmt.Sprintf("erwik volume rm %s %s,  or, once the service is stopped or its host is away,  erwik volume rebind %[1]s %[2]s", v.Service, v.Node)
 		default:
 			continue
 		}

@@ -26,6 +26,7 @@ func readable(toolchain []string, hidden string) (paths []string) {
 	}
 	for _, path := range slices.Concat(toolchain, installed("/"), installed("/usr"), installed("/usr/local"), []string{
 		"/usr/share", "/nix/store",
+		"/proc/cpuinfo", "/proc/stat", "/proc/meminfo", "/sys/devices/system/cpu", // or Node.js counts no processor, and starts no worker
 		"/dev/urandom", "/dev/zero", "/etc/ld.so.cache", "/etc/hosts", "/etc/resolv.conf", "/etc/nsswitch.conf",
 		"/etc/ssl/certs", "/etc/ssl/openssl.cnf", "/etc/pki/ca-trust", os.Getenv("SSL_CERT_FILE"), os.Getenv("SSL_CERT_DIR"),
 	}) {

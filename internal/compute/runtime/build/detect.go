@@ -38,7 +38,7 @@ type Plan struct {
 	Main  string `json:"main,omitempty"`  // the Go package to compile, below Dir
 	Build string `json:"build,omitempty"` // a shell command that runs in Dir, before any compiler
 	Start string `json:"start,omitempty"` // a shell command, for a service that names none
-	Web   bool   `json:"web,omitempty"`   // the script is a module, has an async handler, or uses APIs of the web
+	Web   bool   `json:"web,omitempty"`   // the script is a module, makes promises, or uses APIs of the web
 }
 
 // Extended reports whether release f1db717 would misread the plan.
@@ -81,6 +81,9 @@ func Detect(from io.Reader, dir string, wishes Wishes) (Detection, error) {
 	s := source{outline, wishes, dir}
 	d, err := s.detect()
 	d.Dir, d.Tree, d.Build = dir, d.Driver == driver.Wasm, cmp.Or(wishes.Build, d.Build)
+	if d.Driver == driver.Wasm && d.Language != verbatim {
+		d.Hint = "if it needs what WebAssembly lacks, such as SQLite, cgo or connections of its own, run it outside a sandbox: add --driver process"
+	}
 	if d.Driver == driver.JS && len(d.Files) == 1 {
 		text, known := s.Texts[d.Files[0]]
 		d.Web = !known || inspect.Script(text).Web
@@ -112,6 +115,9 @@ func (s source) detect() (Detection, error) {
 		return s.asItIs(app), nil
 	case s.mainFolder() != "" && s.wishes(driver.Wasm, driver.Process):
 		return s.goCommand(), nil
+	case s.Build != "" && (s.Driver == driver.JS || s.Driver == driver.Wasm):
+		file := map[string]string{driver.JS: "index.js", driver.Wasm: "main.wasm"}[s.Driver]
+		return Detection{Plan: Plan{Driver: s.Driver, Files: []string{file}}, Found: "a build that makes " + file}, nil
 	case s.Driver == driver.Static || s.Driver == "" && s.has(indexPage) && app.Start == "":
 		return s.site()
 	case err != nil:
@@ -120,9 +126,6 @@ func (s source) detect() (Detection, error) {
 		return app, fmt.Errorf("found %s, which runs only outside a sandbox, with the rights of the node's user: add --driver process", app.Found)
 	case s.Driver == driver.Process:
 		return app, s.needStart(app)
-	case s.Build != "" && driver.Sandboxed(s.Driver):
-		file := map[string]string{driver.JS: "index.js", driver.Wasm: "main.wasm"}[s.Driver]
-		return Detection{Plan: Plan{Driver: s.Driver, Files: []string{file}}, Found: "a build that makes " + file}, nil
 	}
 	return Detection{}, s.nothingToRun()
 }

@@ -28,6 +28,9 @@ func TestDetect(t *testing.T) {
 		wishes Wishes
 		want   string // in "DRIVER LANGUAGE MAIN; BUILD; START; HINT", or in the error
 	}{
+		{express + "|src/main.js", Wishes{Driver: "js", Build: "bundle"}, "js  ; bundle; ;"},
+		{"main.go", Wishes{}, "add --driver process"},
+		{"package.json={}|index.js=export default async () => 1", Wishes{}, "js  ; ; ;"},
 		// As in release f1db717.
 		{"Dockerfile|main.go|app.js|Procfile=web: x", Wishes{}, "wasm Go ; ; ;"},
 		{"Dockerfile|main.go", Wishes{Driver: "container"}, "container Dockerfile ; ; ;"},

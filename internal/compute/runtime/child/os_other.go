@@ -11,6 +11,8 @@ import (
 
 // Other systems have no limits and no confinement. The files for Linux document these functions.
 
+const Continue, ChildEnded = syscall.Signal(0), syscall.Signal(0) // no signal
+
 func executable() (string, error)                    { return os.Executable() }
 func attributes(bool) *syscall.SysProcAttr           { return nil }
 func KillGroup(leader *os.Process)                   { leader.Kill() }

@@ -17,6 +17,12 @@ import (
 	"github.com/erwik/erwik/internal/lib/task"
 )
 
+// Signals that not all systems have.
+const (
+	Continue   = syscall.SIGCONT
+	ChildEnded = syscall.SIGCHLD
+)
+
 // Adopt makes this process the parent of all its descendants that lose theirs, so that none leaves its tree.
 func Adopt() error { return unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) }
 

@@ -60,7 +60,7 @@ func (f *family) start(args []string, output *os.File, ended chan<- error) {
 // reapOrphans keeps adopted processes from staying zombies, until stop.
 func (f *family) reapOrphans() (stop func() error) {
 	exits := make(chan os.Signal, 1)
-	signal.Notify(exits, syscall.SIGCHLD)
+	signal.Notify(exits, child.ChildEnded)
 	group := task.NewGroup(context.Background())
 	group.Go(func(ctx context.Context) {
 		defer signal.Stop(exits)
@@ -101,7 +101,7 @@ func (f *family) signal(signals ...syscall.Signal) (left bool) {
 
 // end sends SIGTERM to all members, waits for them, and kills those that outlast the grace period.
 func (f *family) end(grace time.Duration) {
-	if !f.signal(syscall.SIGTERM, syscall.SIGCONT) || f.await(grace) {
+	if !f.signal(syscall.SIGTERM, child.Continue) || f.await(grace) {
 		return
 	}
 	if grace > 0 {

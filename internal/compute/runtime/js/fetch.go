@@ -95,9 +95,11 @@ func checkRedirect(mode string) func(*http.Request, []*http.Request) error {
 func (in *invocation) send(method, address string, headers [][2]string, body []byte, redirect string) *goja.Promise {
 	promise, resolve, reject := in.vm.NewPromise()
 	body = bytes.Clone(body) // the script may change its buffer meanwhile
+	in.fetching++
 	in.loop.start(func(ctx context.Context) func() error {
 		response, content, err := in.exchange(ctx, method, address, headers, body, redirect)
 		return func() error {
+			in.fetching--
 			if err != nil {
 				return reject(in.vm.NewTypeError("fetch: %s", err.Error()))
 			}
@@ -122,6 +124,7 @@ func (in *invocation) exchange(ctx context.Context, method, address string, head
 	for _, pair := range headers {
 		r.Header.Add(pair[0], pair[1])
 	}
+	r.Header.Del("Accept-Encoding") // then the transport asks for gzip, and unpacks it
 	response, err := (&http.Client{Transport: in, CheckRedirect: checkRedirect(redirect)}).Do(r)
 	if failure := (*url.Error)(nil); errors.As(err, &failure) {
 		return nil, nil, failure.Err // without the address, whose query may have a secret

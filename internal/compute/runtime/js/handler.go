@@ -100,6 +100,12 @@ func lacking(names []string) error {
 	if strings.Contains(text, "import of") {
 		text += " Bundle the imports into index.js, with --build."
 	}
+	if slices.Contains(names, "process") {
+		text += " For process.env.NAME, write env.NAME."
+	}
+	if slices.Contains(names, "module") || slices.Contains(names, "exports") {
+		text += " For module.exports, write export default."
+	}
 	if globals := slices.DeleteFunc(names, func(name string) bool { return strings.ContainsAny(name, ". ") }); len(globals) > 0 {
 		text += " If no call gets to that code, add the line: typeof " + strings.Join(globals, ", typeof ") + ";"
 	}
@@ -148,10 +154,11 @@ func readBody(from io.Reader) ([]byte, error) {
 // invocation is one call of a function.
 type invocation struct {
 	*handler
-	request *http.Request
-	vm      *goja.Runtime
-	loop    *loop
-	adapter *goja.Object // of web.js, or nil
+	request  *http.Request
+	vm       *goja.Runtime
+	loop     *loop
+	adapter  *goja.Object // of web.js, or nil
+	fetching int          // fetches that have not ended
 }
 
 // function calls a script's handler with the body of the request.
@@ -177,8 +184,8 @@ func (in *invocation) load(l *loop) (_ function, err error) {
 		return func(body []byte) (goja.Value, error) { return handle(goja.Undefined(), in.requestObject(body)) }, nil
 	}
 	if object, ok := exported.(*goja.Object); ok && in.adapter != nil {
-		if fetch, ok := goja.AssertFunction(object.Get("fetch")); ok {
-			return func(body []byte) (goja.Value, error) { return fetch(object, in.webRequest(body), env) }, nil
+		if _, ok := goja.AssertFunction(object.Get("fetch")); ok {
+			return func(body []byte) (goja.Value, error) { return in.adapt("serve", object, in.webRequest(body), env), nil }, nil
 		}
 	}
 	return nil, errors.New("the script defines no function handle, and its default export is neither a function nor {fetch}")
@@ -198,6 +205,9 @@ func (in *invocation) serve(l *loop, body []byte) (response message, err error) 
 	}
 	if result, err = l.await(result); err != nil {
 		return response, err
+	}
+	if in.fetching > 0 {
+		fmt.Fprintf(in.Log, "%s %s: a fetch was cancelled, because the function has returned without awaiting it\n", in.request.Method, in.request.URL.EscapedPath())
 	}
 	err = try(l.vm, func() (err error) {
 		if in.adapter != nil {

@@ -1,5 +1,6 @@
 // The APIs of the web that a function has, as far as bodies are whole and keys are for HMAC. The value of this script
 // takes the natives of web.go, defines the globals, and returns what the handler needs.
+/* global console */
 
 /**
  * @typedef {object} Natives
@@ -159,6 +160,12 @@
     async json() {
       return JSON.parse(await this.text());
     }
+
+    async formData() {
+      const isPlain = /^application\/x-www-form-urlencoded/i.test(this.headers.get("content-type") ?? "");
+      if (!isPlain) throw new TypeError("formData reads only application/x-www-form-urlencoded, not multipart forms");
+      return new URLSearchParams(await this.text());
+    }
   }
 
   class Request extends Body {
@@ -280,6 +287,21 @@
   return {
     /** @type {(method: string, url: string, headers: string[][], body: ArrayBuffer) => Request} */
     request: (method, url, headers, body) => new Request(url, { method, headers, body: body.byteLength > 0 ? body : null }),
+
+    /**
+     * Calls the method fetch of a default export. The response waits for what that gives to waitUntil.
+     * @param {{fetch: (request: Request, env: object, context: object) => unknown}} worker
+     * @param {Request} request
+     * @param {object} env
+     */
+    async serve(worker, request, env) {
+      /** @type {Promise<unknown>[]} */
+      const later = [];
+      const waitUntil = (/** @type {unknown} */ work) => void later.push(Promise.resolve(work).catch((error) => console.error(String(error))));
+      const response = await worker.fetch(request, env, { waitUntil });
+      for (const work of later) await work;
+      return response;
+    },
 
     /** Returns a Response as {status, headers, body}, and any other value as it is. @param {unknown} value */
     plain(value) {

@@ -56,9 +56,11 @@ func TestWebAPIs(t *testing.T) {
 		`return btoa("ü\0") + atob("/AA").charCodeAt(0) + atob(" aG k= ")`:                                                          "/AA=252hi",
 		`const u = new URL("http://bücher.example:80/?a=1+2&a=%zz&b"); u.port = 81; return [u.origin, ...u.searchParams].join("|")`: "http://xn--bcher-kva.example:81|a,1 2|a,%zz|b,",
 		`return URL.canParse("/a") + String(new URLSearchParams({"a b": "*~&"}))`:                                                   "falsea+b=*%7E%26",
+		`return (await new Response(new URLSearchParams("a=b+c")).formData()).get("a")`:                                             "b c",
+		`fetch("http://b.service.erwik/"); return "early"`:                                                                          "a fetch was cancelled",
 		`return btoa("€")`: "Latin-1",
 		`return hex(await crypto.subtle.digest("SHA-256", utf8("abc")))`: "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad",
-		`await crypto.subtle.digest("MD5", utf8(""))`:                    "not MD5",
+		`await crypto.subtle.digest("MD" + 5, utf8(""))`:                 "not MD5",
 		key + `return hex(mac)`:                                          "5bdcc146bf60754e6a042426089575c75a003f089d2739839dec58b964ec3843", // RFC 4231
 		key + `return [await crypto.subtle.verify("HMAC", key, mac, data), await crypto.subtle.verify("HMAC", key, mac, utf8("x"))].join()`:      "true,false",
 		`await crypto.subtle.importKey("raw", utf8(env.MISSING), {name: "HMAC", hash: "SHA-1"}, false, [])`:                                      "key is empty",
@@ -74,13 +76,14 @@ func TestWebAPIs(t *testing.T) {
 func TestModules(t *testing.T) {
 	for source, want := range map[string]string{
 		"export default async (r) => r.path": "/a",
-		"// export default\r\nconst s = 'ü export {';\r\n/* 字 */ export default function (r) { return s }":             "ü export {",
-		"const text = main.name;\nexport default async function main() { return text }":                                "main",
-		"export const n = 2;\nexport async function handle() { return 'n' + n }":                                       "n2",
-		"var a = {fetch: () => new Response('b')}, c = 1\nexport {\n  c,\n  a as default\n};":                          "b",
-		"export default {\n async fetch(r, env) { return Response.json([r.method, r.url, await r.json(), env.K]) }\n}": `["POST","http://example.com/a?q=1",{"n":"ü"},"v"]`,
-		"export default\nfunction () {\n undeclared = 1 }":                                                             "script:3:",
-		"const URL = 'own'; function fetch() { return URL } function handle() { return fetch() }":                      "own",
+		"// export default\r\nconst s = 'ü export {';\r\n/* 字 */ export default function (r) { return s }":                                         "ü export {",
+		"const text = main.name;\nexport default async function main() { return text }":                                                            "main",
+		"export const n = 2;\nexport async function handle() { return 'n' + n }":                                                                   "n2",
+		"var a = {fetch: () => new Response('b')}, c = 1\nexport {\n  c,\n  a as default\n};":                                                      "b",
+		"export default {\n async fetch(r, env) { return Response.json([r.method, r.url, await r.json(), env.K]) }\n}":                             `["POST","http://example.com/a?q=1",{"n":"ü"},"v"]`,
+		"export default\nfunction () {\n undeclared = 1 }":                                                                                         "script:3:",
+		"export default { fetch(r, env, c) { c.waitUntil(new Promise((done) => setTimeout(done)).then(() => console.log('late'))); return 'a' } }": "late",
+		"const URL = 'own'; function fetch() { return URL } function handle() { return fetch() }":                                                  "own",
 	} {
 		if w, log := serveOnce(t, source, Host{}); !strings.Contains(cmp.Or(log, w.Body.String()), want) {
 			t.Errorf("%s\ngives %q %s, want %q", source, w.Body, log, want)

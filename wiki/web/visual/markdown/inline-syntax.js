@@ -156,7 +156,7 @@ export const labelKey = (label) => label.trim().replace(/\s+/g, " ").toLowerCase
 function brackets(labels) {
   /** @type {(text: string, open: number, close: number) => boolean} */
   function isLink(text, open, close) {
-    if (open < 0 || close < 0) return false;
+    if (open < 0 || close < 0 || /(?<!!)\[\[[^[\]\n]+\]\]/.test(text.slice(open + 1, close))) return false; // no link holds another
     const reference = /^\[([^[\]]*)\]/.exec(text.slice(close + 1, close + 1000))?.[1];
     return text[close + 1] === "(" || labels.has(labelKey(reference || text.slice(open + 1, close)));
   }

@@ -48,9 +48,8 @@ async function select(from, to) {
   await tab.page.waitForSelector(".v-text .cm-content:focus");
 }
 
-async function check(file) {
-  const name = "Pages/" + counts.pages++;
-  await put(url, name, fs.readFileSync(file, "utf8"));
+async function check(file, name) {
+  counts.pages++;
   const { text, commit } = await get(url, name);
   const blocks = readPage(text);
   const words = wordsIn(blocks);
@@ -67,15 +66,16 @@ async function check(file) {
     counts.words++;
     if (saved !== text.slice(0, from) + "Zq" + text.slice(to)) fault("moreThanWord", file, JSON.stringify([text, saved].map((all) => all.slice(Math.max(0, from - 40), to + 40))));
   }
-  const difference = await new Judge(url).difference(text);
+  const difference = await new Judge(url, decodeURIComponent(name)).difference(text);
   if (difference) fault("lookDifferent", file, difference);
   for (const error of tab.errors.splice(0)) fault("errors", file, error);
 }
 
 try {
-  for (const folder of folders) {
-    for (const name of fs.readdirSync(folder, { recursive: true }).filter((name) => name.endsWith(".md")).sort()) await check(path.join(folder, name));
-  }
+  const pages = folders.flatMap((folder) => fs.readdirSync(folder, { recursive: true }).filter((file) => file.endsWith(".md")).sort()
+    .map((file) => ({ file: path.join(folder, file), name: "Pages/" + file.slice(0, -3).split(path.sep).map(encodeURIComponent).join("/") })));
+  for (const { file, name } of pages) await put(url, name, fs.readFileSync(file, "utf8")); // first all, for the links between them
+  for (const { file, name } of pages) await check(file, name);
 } finally {
   await browser.close();
 }

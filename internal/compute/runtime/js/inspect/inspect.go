@@ -4,6 +4,7 @@ package inspect
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -14,7 +15,7 @@ import (
 // Needs describes a script. It is empty for one that does not parse; the engine then says why.
 type Needs struct {
 	Module bool // it has exports
-	// Web means that it is a module, has an async handler or uses an API of the web, which release f1db717 lacks.
+	// Web means that it is a module, makes promises or uses an API of the web, which release f1db717 lacks.
 	Web bool
 	// Lacking names what it uses although the driver does not have it, in the order of the alphabet.
 	Lacking []string
@@ -32,6 +33,9 @@ const (
 	subtleMethods = "digest importKey sign verify"
 )
 
+// foreignAlgorithm matches the names of algorithms and formats of keys that crypto.subtle lacks.
+var foreignAlgorithm = regexp.MustCompile(`(?i)["'](RSA[\w-]*|ECDSA|ECDH|Ed25519|X25519|AES-\w+|PBKDF2|HKDF|MD5|jwk|spki|pkcs8)["']`)
+
 func among(list, name string) bool { return slices.Contains(strings.Fields(list), name) }
 
 // Script reads a script. A global whose typeof it asks counts as optional.
@@ -44,7 +48,7 @@ func Script(source string) Needs {
 	js.Walk(r, tree)
 	for _, v := range tree.Undeclared {
 		if name := globalName(v); name != "" && !r.optional[name] {
-			r.Web = r.Web || among(webGlobals, name)
+			r.Web = r.Web || among(webGlobals, name) || name == "Promise"
 			if among(foreignGlobals, name) {
 				r.lacking[name] = true
 			}
@@ -77,11 +81,9 @@ func (r *reader) Enter(node js.INode) js.IVisitor {
 			r.optional[globalName(n.X)] = true
 		}
 	case *js.FuncDecl:
-		r.Web = r.Web || n.Async && n.Name != nil && isHandle(n.Name)
-	case *js.VarDecl:
-		for _, element := range n.List {
-			r.Web = r.Web || isHandle(element.Binding) && isAsync(element.Default)
-		}
+		r.Web = r.Web || n.Async
+	case *js.ArrowFunc:
+		r.Web = r.Web || n.Async
 	case *js.CallExpr:
 		r.call(n)
 	}
@@ -96,8 +98,14 @@ func (r *reader) call(call *js.CallExpr) {
 	}
 	name := method.Y.String()
 	owner, isMember := method.X.(*js.DotExpr)
-	if isMember && globalName(owner.X) == "crypto" && owner.Y.String() == "subtle" && !among(subtleMethods, name) {
+	isSubtle := isMember && globalName(owner.X) == "crypto" && owner.Y.String() == "subtle"
+	if isSubtle && !among(subtleMethods, name) {
 		r.lacking["crypto.subtle."+name] = true
+	}
+	if isSubtle {
+		for _, found := range foreignAlgorithm.FindAllStringSubmatch(call.Args.String(), -1) {
+			r.lacking["crypto.subtle with "+found[1]] = true
+		}
 	}
 	if among("toLocaleString toLocaleDateString toLocaleTimeString", name) && len(call.Args.List) > 0 {
 		r.lacking[name+" with a locale"] = true
@@ -114,19 +122,4 @@ func globalName(expression js.INode) string {
 		return ""
 	}
 	return string(v.Data)
-}
-
-func isHandle(binding js.IBinding) bool {
-	v, ok := binding.(*js.Var)
-	return ok && string(v.Name()) == "handle"
-}
-
-func isAsync(expression js.IExpr) bool {
-	switch function := expression.(type) {
-	case *js.ArrowFunc:
-		return function.Async
-	case *js.FuncDecl:
-		return function.Async
-	}
-	return false
 }

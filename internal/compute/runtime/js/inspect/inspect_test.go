@@ -17,6 +17,8 @@ func TestScript(t *testing.T) {
 		`import x from "hono"; export default x`:                                     `{true true [import of "hono"]}`,
 		`crypto.subtle.encrypt(); crypto.subtle.sign(); n.toLocaleString("de-DE")`:   "{false true [crypto.subtle.encrypt toLocaleString with a locale]}",
 		`const crypto = own(); crypto.subtle.encrypt(); new Date().toLocaleString()`: "{false false []}",
+		`function handle() { return Promise.resolve("") }`:                           "{false true []}",
+		`crypto.subtle.importKey("raw", k, {name: "Ed25519"}, false, [])`:            "{false true [crypto.subtle with Ed25519]}",
 		`(`: "{false false []}",
 	} {
 		if got := fmt.Sprint(Script(source)); got != want {
