@@ -1,4 +1,5 @@
-// Package inspect tells what a script needs from the js driver, without running it.
+// Package inspect tells what a script needs from the js driver, without running it. A deployment uses that to
+// refuse what would fail at each call, and to keep from older releases what they cannot run.
 package inspect
 
 import (
