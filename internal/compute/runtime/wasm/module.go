@@ -92,7 +92,10 @@ func Compile(binary []byte, cacheDir string, host Host) (*Module, error) {
 func (m *Module) mount() {
 	m.files = wazero.NewFSConfig()
 	if m.host.Source != nil {
-		m.files = m.files.WithFSMount(m.host.Source, "/").WithFSMount(m.host.Source, "/app")
+		source := &sysfs.ReadFS{FS: &sysfs.AdaptFS{FS: m.host.Source}} // the adapter alone lets a file be opened for writing
+		for _, dir := range []string{"/", "/app"} {
+			m.files = m.files.(sysfs.FSConfig).WithSysFSMount(source, dir)
+		}
 		m.config = m.config.WithEnv("PWD", "/app")
 	}
 	if m.host.Temp != "" {
