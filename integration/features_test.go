@@ -149,7 +149,8 @@ func (f *features) use(n *node) {
 
 	f.Version = "deployed in " + name
 	script := filepath.Join(sourceDir(n.t, "paid.js", returning(f.Version)), "paid.js")
-	n.asOperator("run", script, "--price", fmt.Sprint(callPrice), "--owner", "bob", "--prefer", "node=e1")
+	n.asOperator("run", script, "--name", strings.TrimSuffix(filepath.Base(script), ".js"),
+		"--price", fmt.Sprint(callPrice), "--owner", "bob", "--prefer", "node=e1")
 }
 
 // want waits until each node shows everything. It pays for calls at each of them.
