@@ -176,7 +176,7 @@ func (s source) matching(pattern string) []string {
 var definesHandle = regexp.MustCompile(`\bfunction\W*handle\b|\bhandle\b["'\]]*\s*[=:(,}]`)
 
 // exportsHandler matches a module whose default export is a function, or has fetch.
-var exportsHandler = regexp.MustCompile(`\bexport\s+default\s+(async\b|function\b|\(|\{\s*(async\s+)?fetch\b)`)
+var exportsHandler = regexp.MustCompile(`\bexport\s+default\s+(async\b|function\b|\(|\{\s*(async\s+)?fetch\b)|\bas\s+default\b`)
 
 // isFunction reports whether scripts are for the js driver, rather than parts of an app or a site.
 func (s source) isFunction(scripts []string) bool {
