@@ -116,3 +116,24 @@ func checkJobs(t *testing.T, perHost int, drivers ...string) {
 		delete(open, nextMessage(t, done).Data)
 	}
 }
+
+func TestMessagesOfAForgottenNodeCanBeFinished(t *testing.T) {
+	t.Parallel()
+	all := hostMesh(t, "js", "js")
+	n, gone := all[0], all[1]
+	n.mustOperate("topic", "keep", "jobs.>")
+	deploy := []string{"run", sourceDir(t, "a.js", `function handle(r) { return r.body }`), "--name", "work", "--on", "jobs.new", "--to", "jobs.done"}
+	noError(t, holds(n.mustOperate(deploy...), "erwik topic keep 'dead.>'"))
+	n.mustOperate("stop", "work", "--now")
+	gone.awaitOutput("kept on 2 nodes", "topic", "pub", "jobs.probe", "x")
+	gone.mustOperate("topic", "pub", "jobs.new", "orphan")
+	awaitEqual(t, n, gone)
+	gone.stop()
+	n.awaitOutput("not done stay undone", "doctor")
+	noError(t, holds(n.mustOperate("network", "forget", gone.name), "not done stay undone"))
+	n.mustOperate(deploy...)
+	n.awaitOutput("erwik topic resend work --orphans", "doctor")
+	noError(t, holds(n.mustOperate("topic", "resend", "work", "--orphans"), "1 done, 0 failed"))
+	noError(t, holds(n.mustOperate("topic", "sub", "jobs.done", "--from", "start", "--count", "1"), "orphan"))
+	noError(t, holds(n.mustOperate("redeploy", "work", "--on", "jobs.other"), "waiting jobs of jobs.new stay undone"))
+}

@@ -181,9 +181,16 @@ func operatorCall[Request, Response any](a *app, verb, about, long string, reque
 }
 
 func (a *app) networkForget() *cobra.Command {
+	text := func(node string, r api.NodeResponse) string {
+		if r.Warning != "" {
+			fmt.Fprintf(a.stderr, "warning: %s: %s\n", node, r.Warning)
+		}
+		return "forgotten " + node + "\n"
+	}
 	return operatorCall(a, "forget", "Remove a node that will not come back", `Remove a node, by name or id, from the lists of all nodes. Its pages stay.
+Jobs of flows that it has not done stay undone; see "erwik topic resend --orphans".
 If several nodes have the same name, use the longer names of "erwik network nodes".
-This needs the operator key, so run it on the machine of the node.`, nodeRequest, doneText("forgotten"))
+This needs the operator key, so run it on the machine of the node.`, nodeRequest, text)
 }
 
 func nodeRequest(node string) api.NodeRequest { return api.NodeRequest{Node: node} }

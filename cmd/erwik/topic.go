@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -56,9 +57,11 @@ func (a *app) topicCommand() *cobra.Command {
 
 func (a *app) topicResend() *cobra.Command {
 	c := &cobra.Command{Use: "resend SERVICE", Short: "Give a service its kept dead letters again", Args: cobra.ExactArgs(1)}
+	orphans := c.Flags().Bool("orphans", false, "instead, give it this node's copies of the messages that removed nodes have received")
 	return a.forAdmin(c, func(c adminCall) error {
 		resent, raw, err := apiclient.Do[api.Resent](c.ctx, c.client, apiclient.Request{
 			Method: http.MethodPost, Path: apiclient.Prefix + "dead-letters/" + url.PathEscape(c.args[0]) + "/resend",
+			Query: url.Values{"orphans": {strconv.FormatBool(*orphans)}},
 		})
 		if err != nil {
 			return err

@@ -135,6 +135,7 @@ var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"internal/compute/kv", "buckets with durable keys", "maxBuckets maxBucketsEver"},
 	{"internal/compute/kv", "quota of a bucket", "defaultQuota writeCost objectQuota"},
 	{"internal/compute/kv", "quota that an admin sets", "maxQuota"},
+	{"internal/compute/broker", "patterns of one service that keep their cursors", "maxCursors"},
 	{"internal/compute/broker", "wait of a flow for the repair of a kept message", "repairTime"},
 	{"internal/compute/kv", "key", "maxKey"},
 	{"internal/state/blob", "object", "MaxSize"},

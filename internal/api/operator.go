@@ -11,7 +11,8 @@ type NodeRequest struct {
 
 // NodeResponse identifies the node that a [NodeRequest] named.
 type NodeResponse struct {
-	Node format.NodeID `json:"node"`
+	Node    format.NodeID `json:"node"`
+	Warning string        `json:"warning,omitempty"` // what the node leaves undone
 }
 
 // FolderResponse is the response of POST folder/confirm and folder/restore.

@@ -24,10 +24,13 @@ func (b *Broker) repair(ctx context.Context) {
 }
 
 // CheckKept brings KeptFindings up to date.
-func (b *Broker) CheckKept(ctx context.Context) { b.kept.Check(ctx) }
+func (b *Broker) CheckKept(ctx context.Context) {
+	b.checkFlows(ctx)
+	b.kept.Check(ctx)
+}
 
-// KeptFindings reports on kept messages.
-func (b *Broker) KeptFindings() []api.Finding { return b.kept.Findings() }
+// KeptFindings reports on kept messages, and on jobs that flows have not done.
+func (b *Broker) KeptFindings() []api.Finding { return append(b.kept.Findings(), b.flowFindings()...) }
 
 // CheckUpstream brings UpstreamFindings up to date.
 func (b *Broker) CheckUpstream(ctx context.Context) { b.bus.CheckUpstream(ctx) }

@@ -2,9 +2,7 @@ package broker
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -15,134 +13,108 @@ import (
 	"github.com/erwik/erwik/internal/compute/broker/retain"
 	"github.com/erwik/erwik/internal/lib/subject"
 	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/storage"
 )
 
-const (
-	cursorState = "flow/" // and a service's name, a slash, the subject and a space
-	saveEvery   = 500 * time.Millisecond
-	// repairTime is how long a flow waits for damaged messages to come back from their copy.
-	repairTime = 2 * time.Minute
-)
-
-// storedCursor says how far a flow has come with the kept messages that this node has received.
-type storedCursor struct {
-	After retain.Cursor `json:"after"` // an origin that it lacks is younger, and is read from its start
-}
+// repairTime is how long a flow waits for damaged messages to come back from their copy.
+const repairTime = 2 * time.Minute
 
 // backlog feeds a flow from this node's journals, at least once.
 type backlog struct {
 	*flow
+	cursor   *flowCursor         // guarded by the lock of the progress
 	journals map[string]*reading // by origin; belongs to run
-
-	mu    sync.Mutex
-	taken retain.Cursor              // the last message that was handed out or passed over
-	open  map[string]map[uint64]bool // those that are not done, by origin
-	saved retain.Cursor              // nil if there is none
+	inFlight slots
+	handling sync.WaitGroup
 }
 
 // reading is the state of one journal.
 type reading struct {
 	*journal.Reader
+	retain.Own
+	at           uint64 // the last message that was looked at
 	damagedSince time.Time
 }
 
-// openBacklog continues the stored cursor of a flow, or stores a new one at the end.
-func openBacklog(f *flow) (*backlog, error) {
-	l := &backlog{flow: f, journals: map[string]*reading{}, taken: retain.Cursor{}, open: map[string]map[uint64]bool{}}
-	states, err := f.b.cfg.Store.ReadState(l.stateName())
-	if err != nil {
-		return nil, err
+// openBacklog continues the stored cursor of a flow, or stores a new one.
+func openBacklog(f *flow) *backlog {
+	l := &backlog{flow: f, journals: map[string]*reading{}, inFlight: make(slots, maxInFlight)}
+	l.cursor = f.progress.follow(f.On, f.b.kept.Own())
+	if all := f.progress.cursors(); len(all) > maxCursors {
+		if lost := f.countWaiting(f.b.ctx, all[0], nil); lost > 0 {
+			f.drop(dropPattern, lost, "its --on has changed too often since it was "+all[0].On)
+		}
+		f.progress.change(func() { f.progress.stored.Cursors = all[1:] })
 	}
-	var stored storedCursor
-	if len(states) > 0 && json.Unmarshal(states[0].Value, &stored) == nil {
-		maps.Copy(l.taken, stored.After)
-		l.saved = maps.Clone(l.taken)
-		return l, nil
-	}
-	for _, own := range l.origins() {
-		l.taken[own.ID] = own.Stats().Last
-	}
-	if err := l.save(); err != nil { // run tries again
+	if err := f.progress.save(f.b.cfg.Store); err != nil { // the broker tries again
 		f.b.cfg.Logger.Warn("store the cursor of a flow", "service", f.Service, "err", err)
 	}
-	return l, nil
+	return l
 }
 
-func (l *backlog) stateName() string { return cursorState + l.Service + "/" + l.On + " " }
-
-func (l *backlog) origins() []retain.Own {
-	return slices.DeleteFunc(l.b.kept.Own(), func(own retain.Own) bool { return !subject.Overlap(own.Pattern, l.On) })
+// overlapping removes the journals in which a pattern can match nothing.
+func overlapping(journals []retain.Own, pattern string) []retain.Own {
+	return slices.DeleteFunc(journals, func(own retain.Own) bool { return !subject.Overlap(own.Pattern, pattern) })
 }
 
-// save stores the position before the first message that is not done. Calls must not overlap.
-func (l *backlog) save() error {
-	l.mu.Lock()
-	after := maps.Clone(l.taken)
-	for id, open := range l.open {
-		for sequence := range open {
-			after[id] = min(after[id], sequence-1)
-		}
-	}
-	l.mu.Unlock()
-	if l.saved != nil && maps.Equal(after, l.saved) {
-		return nil
-	}
-	text, err := json.Marshal(storedCursor{after})
-	if err == nil {
-		err = l.b.cfg.Store.PutState(storage.State{Name: l.stateName(), Value: text})
-	}
-	if err == nil {
-		l.saved = after
-	}
-	return err
-}
-
-// run hands out messages until ctx ends, and waits for the open calls.
+// run hands out messages until ctx ends, and waits for the open calls. It begins when the service's previous backlog
+// has done the same, so that no job is handed out twice.
 func (l *backlog) run(ctx context.Context) {
-	saving := task.NewGroup(context.Background())
-	step := func(context.Context) error { return l.save() }
-	task.Loop{What: "store the cursor of a flow", Logger: l.b.cfg.Logger, Every: saveEvery}.Start(saving, step)
-	var handling sync.WaitGroup
-	inFlight := make(slots, maxInFlight)
+	select {
+	case l.progress.turn <- struct{}{}:
+		defer l.progress.turn.release()
+	case <-ctx.Done():
+		return
+	}
+	defer l.handling.Wait()
 	for ctx.Err() == nil {
 		changed, busy := l.b.kept.Changed(), false
-		for _, own := range l.origins() {
-			for _, e := range l.next(own) {
-				busy = true
-				if !subject.Covers(l.On, e.Subject) {
-					continue
-				}
-				select {
-				case inFlight <- struct{}{}:
-					handling.Go(func() {
-						defer inFlight.release()
-						l.finish(ctx, own.ID, e)
-					})
-				case <-ctx.Done():
-				}
-			}
+		for _, own := range overlapping(l.b.kept.Own(), l.On) {
+			busy = l.handOut(ctx, l.reading(own)) || busy
 		}
 		if !busy {
 			task.Wait(ctx, tidyEvery, changed)
 		}
 	}
-	handling.Wait()
-	saving.Close()
-	if err := l.save(); err != nil {
-		l.b.cfg.Logger.Warn("store the cursor of a flow", "service", l.Service, "err", err)
-	}
 }
 
-// next returns further entries of a journal, and notes those of the flow as open.
-func (l *backlog) next(own retain.Own) []journal.Entry {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	last, r := l.taken[own.ID], l.journals[own.ID]
-	if r == nil {
-		r = &reading{Reader: own.Read(last)}
-		l.journals[own.ID], l.open[own.ID] = r, map[uint64]bool{}
+func (l *backlog) reading(own retain.Own) *reading {
+	if r := l.journals[own.ID]; r != nil {
+		return r
 	}
+	r := &reading{Own: own}
+	l.progress.change(func() {
+		r.at = l.progress.stored.Cursors.start(own, l.On)
+		l.cursor.pass(own.ID, 0, r.at)
+	})
+	r.Reader = own.Read(r.at)
+	l.journals[own.ID] = r
+	return r
+}
+
+// handOut starts the jobs among the next entries of a journal, and reports whether there were entries.
+func (l *backlog) handOut(ctx context.Context, r *reading) bool {
+	batch := r.next()
+	for _, e := range batch {
+		l.skip(r, e.Sequence-1)
+		if !l.take(r, e) {
+			continue
+		}
+		select {
+		case l.inFlight <- struct{}{}:
+			l.handling.Go(func() {
+				defer l.inFlight.release()
+				l.finish(ctx, r.ID, e)
+			})
+		case <-ctx.Done():
+			return false
+		}
+	}
+	l.skip(r, r.After)
+	return len(batch) > 0
+}
+
+// next returns further entries. It stays before damaged ones while their repair may come.
+func (r *reading) next() []journal.Entry {
 	batch, err := r.Next()
 	if err == nil {
 		r.damagedSince = time.Time{}
@@ -150,35 +122,54 @@ func (l *backlog) next(own retain.Own) []journal.Entry {
 		r.damagedSince = time.Now()
 	}
 	if err != nil && time.Since(r.damagedSince) < repairTime {
-		r.Reader = own.Read(last)
+		r.Reader = r.Read(r.at)
 		if len(batch) > 0 {
-			r.Reader = own.Read(batch[len(batch)-1].Sequence)
-		}
-	}
-	if lost := r.After - last - uint64(len(batch)); lost > 0 {
-		l.b.bus.Drop(fmt.Sprintf("%d messages of %s have expired or were damaged before %s got to them", lost, own.Pattern, l.Service))
-	}
-	l.taken[own.ID] = r.After
-	for _, e := range batch {
-		if subject.Covers(l.On, e.Subject) {
-			l.open[own.ID][e.Sequence] = true
+			r.Reader = r.Read(batch[len(batch)-1].Sequence)
 		}
 	}
 	return batch
 }
 
+// skip moves the cursor over messages that the journal no longer has.
+func (l *backlog) skip(r *reading, to uint64) {
+	if to <= r.at {
+		return
+	}
+	var lost uint64
+	l.progress.change(func() { lost = l.cursor.pass(r.ID, r.at, to) })
+	r.at = to
+	if lost > 0 {
+		l.drop(dropExpired, lost, fmt.Sprintf("%d messages of %s have expired or were damaged before their turn", lost, r.Pattern))
+	}
+}
+
+// take moves the cursor over a message, and notes it as open if it is a job that waits for this flow.
+func (l *backlog) take(r *reading, e journal.Entry) (open bool) {
+	l.progress.change(func() {
+		open = subject.Covers(l.On, e.Subject) && l.progress.stored.Cursors.waits(r.ID, e)
+		l.cursor.pass(r.ID, r.at, e.Sequence)
+		if open {
+			l.cursor.Open[r.ID] = append(l.cursor.Open[r.ID], e.Sequence)
+		}
+	})
+	r.at = e.Sequence
+	return open
+}
+
 // finish handles a message. It stays open unless its result or its dead letter has been published.
 func (l *backlog) finish(ctx context.Context, origin string, e journal.Entry) {
+	if _, err := l.handleKept(ctx, origin, e); err == nil {
+		l.progress.change(func() { l.cursor.pass(origin, e.Sequence-1, e.Sequence) })
+	}
+}
+
+// handleKept has the service do a kept message, or makes a dead letter of it. It fails only if ctx ends first.
+func (f *flow) handleKept(ctx context.Context, origin string, e journal.Entry) (done bool, err error) {
 	m := &nats.Msg{Subject: e.Subject, Header: e.Header, Data: e.Data}
 	m.Reply = m.Header.Get(inboxHeader)
-	j := job{Msg: m, id: fmt.Sprintf("%s-%d", origin, e.Sequence), kept: true}
-	err := l.handle(ctx, j)
+	err = f.handle(ctx, job{Msg: m, id: fmt.Sprintf("%s-%d", origin, e.Sequence), kept: true})
 	if err != nil && ctx.Err() == nil {
-		err = l.bury(ctx, m, err)
+		return false, f.bury(ctx, m, err)
 	}
-	if err == nil {
-		l.mu.Lock()
-		defer l.mu.Unlock()
-		delete(l.open[origin], e.Sequence)
-	}
+	return err == nil, err
 }

@@ -83,6 +83,9 @@ var (
 func Open(cfg Config) (b *Broker, err error) {
 	b = &Broker{cfg: cfg, subscriptions: make(slots, maxSubscriptions), waiting: make(slots, maxWaiting)}
 	b.peers, b.announcements = newPeers(cfg.Mesh), fact.Open[announcement](cfg.Facts)
+	if b.flows.progress, err = readProgress(cfg.Store); err != nil {
+		return nil, err
+	}
 	b.kept, err = retain.Open(retain.Config{
 		Dir: cfg.Dir, Self: cfg.Store.Node(), Mesh: b.peers, Keepers: b.keepers, DiskFull: cfg.Store.DiskFull, Logger: cfg.Logger,
 	})
@@ -123,6 +126,7 @@ func (b *Broker) start() (err error) {
 	}.Start(b.tasks, func(context.Context) error { return b.applyRules() })
 	task.Loop{What: "maintain kept messages", Logger: log, Every: tidyEvery}.Start(b.tasks, b.tidy)
 	task.Loop{What: "announce the broker", Logger: log, Every: listenEvery}.Start(b.tasks, b.announce)
+	task.Loop{What: "store the cursors of flows", Logger: log, Every: saveEvery}.Start(b.tasks, b.saveProgress)
 	b.tasks.Go(b.repair)
 	b.tasks.Go(b.keepCaptured)
 	return err
@@ -137,6 +141,9 @@ func (b *Broker) EndSubscriptions() { b.endStreams(errClosed) }
 // Close ends all work, and waits for that.
 func (b *Broker) Close() error {
 	b.tasks.Stop(errClosed)
+	if err := b.saveProgress(b.ctx); err != nil { // some jobs will be done again
+		b.cfg.Logger.Warn("store the cursors of flows", "err", err)
+	}
 	b.asking.Close()
 	b.in.Close()
 	b.out.Close()

@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -12,6 +13,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/compute/broker/bus"
 	"github.com/erwik/erwik/internal/compute/broker/journal"
 	"github.com/erwik/erwik/internal/compute/broker/retain"
 	"github.com/erwik/erwik/internal/lib/message"
@@ -20,8 +22,17 @@ import (
 	"github.com/erwik/erwik/internal/state/record"
 )
 
-// resentRecords hold, by the subject of dead letters, the cursor of the last one that was sent again.
+// resentRecords hold, by the subject of dead letters, the cursor of the last one that was sent again. They hold
+// the same for the orphans of each flow.
 const resentRecords = "flow-resent"
+
+// lettersOf returns the subject of the dead letters of a flow.
+func lettersOf(f api.Flow) string {
+	if subject.Covers(subject.Wiki, f.On) {
+		return "wiki.dead." + f.Service
+	}
+	return "dead." + f.Service
+}
 
 // deadLetter replies to a request that has failed, and returns its letter, or nil if that must be dropped.
 func (f *flow) deadLetter(m *nats.Msg, reason error) *nats.Msg {
@@ -31,7 +42,7 @@ func (f *flow) deadLetter(m *nats.Msg, reason error) *nats.Msg {
 	}, []byte(reason.Error()))
 	hops := hopsOf(m.Header)
 	if hops > maxHops {
-		f.b.bus.Drop("a dead letter for " + f.Service + " is beyond the hop limit")
+		f.drop(dropRefused, 1, "a dead letter is beyond the hop limit")
 		return nil
 	}
 	letter := &nats.Msg{Subject: "dead." + f.Service, Data: m.Data, Header: nats.Header{}}
@@ -43,8 +54,12 @@ func (f *flow) deadLetter(m *nats.Msg, reason error) *nats.Msg {
 	if subject.Covers(subject.Wiki, m.Subject) { // it names a page
 		letter.Subject = "wiki." + letter.Subject
 	}
+	if letter.Size()-len(letter.Subject) > bus.MaxMessage {
+		f.drop(dropRefused, 1, fmt.Sprintf("a dead letter is too large: %v", reason))
+		return nil
+	}
 	if f.b.bus.Subscribers(letter.Subject) == 0 {
-		f.b.bus.Drop(fmt.Sprintf("nobody keeps or receives %s: %v", letter.Subject, reason))
+		f.drop(dropUnkept, 1, fmt.Sprintf("nobody keeps or receives %s: %v", letter.Subject, reason))
 	}
 	return letter
 }
@@ -64,7 +79,7 @@ func (f *flow) bury(ctx context.Context, m *nats.Msg, reason error) error {
 	}
 	err := f.b.publishPatiently(ctx, letter)
 	if err != nil && ctx.Err() == nil {
-		f.b.bus.Drop(letter.Subject + ": " + err.Error())
+		f.drop(dropRefused, 1, letter.Subject+": "+err.Error())
 		return nil
 	}
 	return err
@@ -81,33 +96,42 @@ func (b *Broker) flowOf(service string) *flow {
 	return nil
 }
 
-// serveResend gives a service the kept dead letters of all nodes that it has not been given again yet.
+// serveResend gives a service the dead letters or the orphans that it has not been given again yet.
 func (b *Broker) serveResend(c route.Call) (result api.Resent, err error) {
+	orphans, err := strconv.ParseBool(cmp.Or(c.Query("orphans"), "false"))
+	if err != nil {
+		return result, route.BadRequest("orphans", "want true or false")
+	}
 	service := c.Var("service")
 	f := b.flowOf(service)
 	if f == nil {
 		return result, route.Refuse(http.StatusNotFound, "no_flow", "see: erwik ps", "no service %.70q is deployed with --on", service)
 	}
-	letters := "dead." + service
-	if subject.Covers(subject.Wiki, f.On) {
-		letters = "wiki." + letters
+	if !b.flows.resending.TryLock() {
+		return result, route.Refuse(http.StatusConflict, "busy", "try again later", "this node is already sending messages again")
 	}
+	defer b.flows.resending.Unlock()
+	ctx, cancel := context.WithCancel(c.Context())
+	defer cancel()
+	defer context.AfterFunc(b.streams, cancel)()
+	if orphans {
+		return f.resendOrphans(ctx)
+	}
+	return f.resendLetters(ctx)
+}
+
+// resendLetters takes the kept dead letters of all nodes.
+func (f *flow) resendLetters(ctx context.Context) (result api.Resent, err error) {
+	b, letters := f.b, lettersOf(f.Flow)
 	if _, kept := b.rules.covering(letters); !kept {
 		return result, errNotKept(letters)
 	}
-	if !b.flows.resending.TryLock() {
-		return result, route.Refuse(http.StatusConflict, "busy", "try again later", "this node is already sending dead letters again")
-	}
-	defer b.flows.resending.Unlock()
 	table := record.Open[retain.Cursor](b.cfg.Store, resentRecords)
 	defer table.Close()
 	stored, err := table.Get(letters)
 	if err != nil {
 		return result, err
 	}
-	ctx, cancel := context.WithCancel(c.Context())
-	defer cancel()
-	defer context.AfterFunc(b.streams, cancel)()
 	r := &resender{flow: f, ctx: ctx, done: retain.Cursor{}, ended: map[string]bool{}, id: rand.Text()}
 	maps.Copy(r.done, stored.Value)
 	if err = b.kept.Replay(ctx, letters, maps.Clone(r.done), r); errors.Is(err, errCaughtUp) {

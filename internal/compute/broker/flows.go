@@ -2,10 +2,12 @@ package broker
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"strconv"
@@ -38,7 +40,9 @@ const inboxHeader = "Erwik-Inbox"
 type flows struct {
 	mu       sync.Mutex
 	running  map[api.Flow]*flow
+	progress map[string]*progress // by service, also of stopped ones
 	buffered atomic.Int64
+	undone   atomic.Pointer[[]api.Finding] // of the last check
 
 	resending sync.Mutex
 }
@@ -46,10 +50,11 @@ type flows struct {
 // flow takes the messages of kept subjects from a [backlog], and all others from a subscription.
 type flow struct {
 	api.Flow
-	b     *Broker
-	box   *mailbox
-	calls slots
-	stop  func()
+	b        *Broker
+	progress *progress
+	box      *mailbox
+	calls    slots
+	stop     func()
 }
 
 // job is a message for a service.
@@ -85,10 +90,11 @@ func (b *Broker) SetFlows(all []api.Flow) (err error) {
 // startFlow needs the lock of the flows.
 func (b *Broker) startFlow(spec api.Flow) (*flow, error) {
 	f := &flow{Flow: spec, b: b, box: newMailbox(maxMailbox, &b.flows.buffered), calls: make(slots, maxFlowCalls)}
-	kept, err := openBacklog(f)
-	if err != nil {
-		return nil, err
+	if b.flows.progress[f.Service] == nil {
+		b.flows.progress[f.Service] = newProgress(f.Service)
 	}
+	f.progress = b.flows.progress[f.Service]
+	kept := openBacklog(f)
 	sub, err := b.in.QueueSubscribe(f.On, bus.LocalQueue+"flow."+f.Service, func(m *nats.Msg) {
 		if _, kept := b.rules.covering(m.Subject); !kept {
 			f.receive(m)
@@ -105,6 +111,27 @@ func (b *Broker) startFlow(spec api.Flow) (*flow, error) {
 	return f, nil
 }
 
+// runningFlows returns them in the order of their services.
+func (b *Broker) runningFlows() []*flow {
+	b.flows.mu.Lock()
+	defer b.flows.mu.Unlock()
+	return slices.SortedFunc(maps.Values(b.flows.running), func(x, y *flow) int { return cmp.Compare(x.Service, y.Service) })
+}
+
+// allProgress returns that of each service, in their order.
+func (b *Broker) allProgress() []*progress {
+	b.flows.mu.Lock()
+	defer b.flows.mu.Unlock()
+	return slices.SortedFunc(maps.Values(b.flows.progress), func(x, y *progress) int { return cmp.Compare(x.service, y.service) })
+}
+
+func (b *Broker) saveProgress(context.Context) (err error) {
+	for _, p := range b.allProgress() {
+		err = cmp.Or(p.save(b.cfg.Store), err)
+	}
+	return err
+}
+
 // receive takes a message that is not kept.
 func (f *flow) receive(m *nats.Msg) {
 	if !f.box.put(m) {
@@ -114,10 +141,7 @@ func (f *flow) receive(m *nats.Msg) {
 
 // deliverUnkept gives the flows messages that they have left to a journal, which has not taken them.
 func (b *Broker) deliverUnkept(messages []*nats.Msg) {
-	b.flows.mu.Lock()
-	running := b.flows.running
-	b.flows.mu.Unlock()
-	for _, f := range running {
+	for _, f := range b.runningFlows() {
 		for _, m := range messages {
 			if subject.Covers(f.On, m.Subject) {
 				f.receive(m)

@@ -43,6 +43,7 @@ func (b *Broker) Routes() []route.Route {
 	}
 	rows = append(rows, route.Route{
 		Method: "POST", Path: route.V1 + "dead-letters/{service}/resend", Summary: "Gives a service its kept dead letters again.",
+		Query:      []route.Param{route.String("orphans", "With true, give it this node's copies of the messages of removed nodes instead.")},
 		Permission: route.Admin, Limit: route.Unlimited, Handler: route.Returns(b.serveResend),
 	})
 	for i := range rows {

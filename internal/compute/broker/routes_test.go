@@ -65,7 +65,11 @@ func TestEveryRouteNeedsAnEditorAndABroker(t *testing.T) {
 	for _, row := range rows {
 		target := strings.Replace(row.Path, "{subject:.+}", "a", 1)
 		routetest.New(t, rows, routetest.Visitor()).Do(row.Method, target, "").Want(t, 401, route.CodeLogin)
-		routetest.New(t, rows, routetest.Editor("ann")).Do(row.Method, target, "").Want(t, 404, "no_broker")
+		allowed := routetest.Editor("ann")
+		if row.Permission == route.Admin {
+			allowed = routetest.Operator()
+		}
+		routetest.New(t, rows, allowed).Do(row.Method, target, "").Want(t, 404, "no_broker")
 	}
 }
 

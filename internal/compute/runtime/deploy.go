@@ -65,6 +65,7 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 	if s.External && s.Account != "" && s.Spend == nil {
 		report.printf("note: if it calls paid services, outside callers spend its owner's credits; --spend N caps that")
 	}
+	r.adviseOnFlow(old, &s, report)
 	for _, reason := range r.lostDomains(&s) {
 		report.printf("warning: %s", reason)
 	}

@@ -29,7 +29,7 @@ import (
 type mesh struct {
 	*Runtime
 	Registry  // only Reserve is called while no guest runs
-	Messaging // only SetFlows
+	Messaging // only SetFlows and FlowAdvice
 	t         *testing.T
 	shared    facttest.Map
 	api       *routetest.Server
@@ -181,3 +181,5 @@ func wantText[T any](t *testing.T, got T, want string) {
 		t.Errorf("got %v, want %s", got, want)
 	}
 }
+
+func (m *mesh) FlowAdvice(api.Flow, string) ([]string, error) { return nil, nil }

@@ -14,6 +14,8 @@ import (
 type Messaging interface {
 	// SetFlows names all services that are called for messages.
 	SetFlows([]api.Flow)
+	// FlowAdvice returns what to tell whoever deploys a flow. before is the subject of the deployed version.
+	FlowAdvice(flow api.Flow, before string) ([]string, error)
 	// Routes returns what guests may use. The handlers obey the limits of a principal.
 	Routes() []route.Route
 	// CallLater serves a call that has api.ReplyToHeader.
@@ -37,6 +39,24 @@ func (s *spec) checkMessaging() error {
 		return route.BadRequest("subjects and buckets", "%v", err)
 	}
 	return nil
+}
+
+// adviseOnFlow warns of the jobs that a new version may leave undone.
+func (r *Runtime) adviseOnFlow(old deployment, s *spec, report progress) {
+	before := ""
+	if old.Current != nil {
+		before = old.Current.Spec.On
+	}
+	if before == "" && s.On == "" {
+		return
+	}
+	lines, err := r.cfg.Messaging.FlowAdvice(api.Flow{Service: s.Name, On: s.On, To: s.To}, before)
+	if err != nil {
+		report.printf("warning: cannot tell whether its jobs are kept: %v", err)
+	}
+	for _, line := range lines {
+		report(line)
+	}
 }
 
 func flowsOf(all map[string]deployment) (flows []api.Flow) {

@@ -5,6 +5,7 @@ package doctor
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/erwik/erwik/cluster"
@@ -33,6 +34,8 @@ type Node struct {
 	Lacking   func(capability string) ([]string, error)
 	// ClockAhead returns a measured difference of clocks, about which Features has the findings.
 	ClockAhead func(storage.NodeID) (ahead time.Duration, known bool)
+	// ForgetWarning says what a node leaves undone if it is forgotten, or nothing.
+	ForgetWarning func(storage.NodeID) string
 	// Features are the findings of all other parts about themselves.
 	Features []api.Finding
 }
@@ -76,7 +79,13 @@ func (n *Node) Diagnose(ctx context.Context) *api.Report {
 	r.Findings = append(r.Findings, n.capabilityFindings()...)
 	r.Findings = append(r.Findings, n.Features...)
 	for i := range h.Peers {
-		r.Neighbors = append(r.Neighbors, n.neighborReport(&h.Peers[i], sites.Beyond(h.Peers[i].Name)))
+		report := n.neighborReport(&h.Peers[i], sites.Beyond(h.Peers[i].Name))
+		if strings.Contains(report.Do, "network forget") {
+			if warning := n.ForgetWarning(h.Peers[i].ID); warning != "" {
+				report.Do += " ; " + warning
+			}
+		}
+		r.Neighbors = append(r.Neighbors, report)
 	}
 	for _, f := range r.Findings {
 		r.OK = r.OK && f.Level != api.LevelAct

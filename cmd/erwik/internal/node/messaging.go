@@ -152,11 +152,17 @@ func (g guestMessaging) SetFlows(flows []api.Flow) {
 	}
 }
 
+func (g guestMessaging) FlowAdvice(flow api.Flow, before string) ([]string, error) {
+	return broker.FlowAdvice(g.store, flow, before)
+}
+
 func (g guestMessaging) Routes() []route.Route { return g.messagingRoutes() }
 
 func (g guestMessaging) CallLater(w http.ResponseWriter, r *http.Request, caller route.Principal, call http.HandlerFunc) error {
 	return g.broker.CallLater(w, r, caller, call)
 }
+
+func (n *Node) forgetWarning(node storage.NodeID) string { return broker.ForgetWarning(n.store, node) }
 
 // startBroker admits clients, and feeds wiki.changed.
 func (n *Node) startBroker() error {

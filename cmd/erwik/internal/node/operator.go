@@ -53,7 +53,7 @@ func (n *Node) operatorRoutes() []route.Route {
 		operatorRoute("folder/restore", "Rewrites the files that vanished from a folder.", route.Returns(n.onFolders((*folder.Folder).Restore))),
 		operatorRoute("network/ban", "Bans a node from the mesh.", aboutNode(n.onBan)),
 		operatorRoute("network/unban", "Revokes the bans of a node.", onNode(n.member.Unban)),
-		operatorRoute("network/forget", "Removes a node that will not come back.", onNode(n.onForget)),
+		operatorRoute("network/forget", "Removes a node that will not come back.", aboutNode(n.onForget)),
 		operatorRoute("network/recover", "Starts a new quorum after most voters were lost.", route.Returns(n.onRecover)),
 	}
 }
@@ -107,12 +107,15 @@ func onNode(do func(ctx context.Context, node string) (storage.NodeID, error)) r
 	})
 }
 
-func (n *Node) onForget(_ context.Context, name string) (storage.NodeID, error) {
-	id, err := n.member.Forget(name)
+func (n *Node) onForget(_ context.Context, request api.NodeRequest) (api.NodeResponse, error) {
+	if request.Node == "" {
+		return api.NodeResponse{}, errNoNode
+	}
+	id, err := n.member.Forget(request.Node)
 	if errors.Is(err, cluster.ErrSelf) {
 		err = &refused{err, "stop this node, then run the command on another one"}
 	}
-	return id, err
+	return api.NodeResponse{Node: id, Warning: n.forgetWarning(id)}, err
 }
 
 // onRecover is the operator's call that begins a new quorum.

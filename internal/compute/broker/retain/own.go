@@ -1,8 +1,13 @@
 package retain
 
-import "github.com/erwik/erwik/internal/compute/broker/journal"
+import (
+	"slices"
 
-// Own is a journal of messages that this node has received.
+	"github.com/erwik/erwik/internal/compute/broker/journal"
+	"github.com/erwik/erwik/storage"
+)
+
+// Own is a journal of messages that this node has received, or that it answers for because their node is gone.
 type Own struct {
 	ID, Pattern string
 	*journal.Journal
@@ -12,6 +17,16 @@ type Own struct {
 func (s *Store) Own() (all []Own) {
 	for _, h := range s.all() {
 		if h.Node == s.cfg.Self {
+			all = append(all, Own{h.ID, h.Pattern, h.Journal})
+		}
+	}
+	return all
+}
+
+// Orphans returns this node's copies of the origins of nodes that are no members, the oldest first.
+func (s *Store) Orphans(members []storage.NodeID) (all []Own) {
+	for _, h := range s.all() {
+		if h.Node != s.cfg.Self && !slices.Contains(members, h.Node) {
 			all = append(all, Own{h.ID, h.Pattern, h.Journal})
 		}
 	}
