@@ -237,7 +237,7 @@ func TestDeployPastFullDisk(t *testing.T) {
 
 	disk.leave(0)
 	e1.awaitFinding("ACT +disk: .*also those of other nodes")
-	out := e2.mustOperate("run", version("two"))
+	out := e2.mustOperate("run", version("two"), "--name", "hello")
 	noError(t, holds(out, "healthy on e2"), holds(out, "the disk of e1 is nearly full"))
 	e2.awaitResponse("/-/call/hello/", "two")
 
