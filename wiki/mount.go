@@ -99,7 +99,7 @@ func (h *Handler) layout(w http.ResponseWriter, r *http.Request, p route.Page) e
 	return server.AnswerPage(w, r, cmp.Or(p.Status, http.StatusOK), h.site.Web, "feature", struct {
 		*web.Chrome
 		Body template.HTML
-	}{h.site.ViewFor(h.Guard.Identify(r)).Chrome(r, p.Title), p.Body})
+	}{h.site.ViewOf(r, h.Guard.Identify(r)).Chrome(r, p.Title), p.Body})
 }
 
 func (h *Handler) ifServices(serve route.Func) route.Func {

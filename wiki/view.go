@@ -27,12 +27,12 @@ func (h *Handler) api(serve action[inAPI]) route.Func {
 }
 
 func (h *Handler) html(serve action[inHTML]) route.Func {
-	return func(c route.Call) error { return serve(h.site.ViewFor(c.Principal()), c.W, c.R) }
+	return func(c route.Call) error { return serve(h.site.ViewOf(c.R, c.Principal()), c.W, c.R) }
 }
 
 func (h *Handler) files(serve action[inFiles]) route.Func {
 	return func(c route.Call) error {
-		return serve(&files.Handler{Handler: h.site.ViewFor(c.Principal())}, c.W, c.R)
+		return serve(&files.Handler{Handler: h.site.ViewOf(c.R, c.Principal())}, c.W, c.R)
 	}
 }
 

@@ -24,6 +24,11 @@ type User struct {
 	// Subject is what the provider or the proxy calls the user.
 	Subject string `json:"subject,omitempty"`
 
+	// DisplayName is what people call the user, in any script.
+	DisplayName string `json:"display_name,omitempty"`
+	// Language is that of the user's pages and mail. Empty: as the browser says.
+	Language string `json:"language,omitempty"`
+
 	SecondFactor bool `json:"second_factor,omitempty"`
 	Suspended    bool `json:"suspended,omitempty"`
 }

@@ -6,6 +6,8 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+
+	"github.com/erwik/erwik/internal/lib/i18n"
 )
 
 // Host is the server on which routes are mounted. Bodies that it reads count towards its memory limits.
@@ -48,6 +50,9 @@ func (c Call) Principal() Principal {
 	}
 	return c.Host.Principal(c.R)
 }
+
+// Language returns the language of pages for the caller.
+func (c Call) Language() i18n.Language { return i18n.Of(c.R, c.Principal().Language) }
 
 // Client returns the IP address of the caller.
 func (c Call) Client() string { return c.Host.Client(c.R) }

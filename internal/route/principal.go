@@ -3,6 +3,8 @@ package route
 import (
 	"cmp"
 	"net/http"
+
+	"github.com/erwik/erwik/internal/lib/i18n"
 )
 
 // TokenPrefix begins the tokens of users.
@@ -14,6 +16,10 @@ const EditCookie = "erwik_edit"
 // Principal is the caller of a request, with the rights that it had when it was identified.
 type Principal struct {
 	Identity
+	// DisplayName is what people call the user. Empty: Name.
+	DisplayName string
+	// Language is the one that the user has chosen. Empty: see [Call.Language].
+	Language      i18n.Language
 	Grants        Grants
 	Reads, Writes *Scope
 	// Limits is nil if all subjects and buckets are open to an editor.

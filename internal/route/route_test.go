@@ -81,7 +81,7 @@ func TestFormIsBoundedAndEscaped(t *testing.T) {
 		if err != nil {
 			return route.Page{}, err
 		}
-		body, err := fill(form.Get("a"))
+		body, err := fill(c.Language(), form.Get("a"))
 		return route.Page{Body: body}, err
 	}))
 	if got := s.Do("POST", "/x", "a=%3Cb%3E").Body; got != "<p>&lt;b&gt;</p>" {

@@ -5,18 +5,28 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
-	"sync"
+
+	"github.com/erwik/erwik/internal/lib/i18n"
 )
 
-// Template returns a function that fills a template for [Page.Body]. It parses the text on first use.
-func Template[Data any](text string) func(Data) (template.HTML, error) {
-	parsed := sync.OnceValues(func() (*template.Template, error) { return template.New("").Parse(text) })
-	return func(data Data) (template.HTML, error) {
-		var body strings.Builder
-		t, err := parsed()
-		if err == nil {
-			err = t.Execute(&body, data)
+// Template returns a function that fills a template for [Page.Body]. It parses the text at its first use in each
+// language, by [i18n.Language.Parse].
+func Template[Data any](text string) func(i18n.Language, Data) (template.HTML, error) {
+	type parsed struct {
+		*template.Template
+		err error
+	}
+	in := i18n.Each(func(lang i18n.Language) parsed {
+		t, err := lang.Parse(template.New(""), text)
+		return parsed{t, err}
+	})
+	return func(lang i18n.Language, data Data) (template.HTML, error) {
+		t := in(lang)
+		if t.err != nil {
+			return "", t.err
 		}
+		var body strings.Builder
+		err := t.Execute(&body, data)
 		return template.HTML(body.String()), err
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"sync"
 
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/metrics"
@@ -22,7 +23,8 @@ import (
 // Handler has an action for each address of the user interface.
 type Handler struct {
 	*server.Server
-	Web *web.Writer
+	Web  *web.Writer
+	Lang i18n.Language // that of Web
 	*caches
 }
 
@@ -33,7 +35,7 @@ type caches struct {
 	buffers  sync.Pool
 	rendered *lru.Cache[scopedName, *cachedPage]
 	menus    *lru.Cache[levelKey, menuLevel]
-	forms    *lru.Cache[int, string] // see findForm
+	forms    *lru.Cache[formKey, string] // see findForm
 	rows     *lru.Cache[manyKey, many]
 	renders  chan struct{} // slots for pages that are rendered
 	nodes    nodesState
@@ -47,10 +49,10 @@ func New(s *server.Server, site string, cacheBytes int) (*Handler, error) {
 		return nil, fmt.Errorf("parse templates: %w", err)
 	}
 	cacheBytes = cmp.Or(cacheBytes, defaultCacheBytes)
-	h := &Handler{Server: s, Web: writer, caches: &caches{
+	h := &Handler{Server: s, Web: writer, Lang: i18n.English, caches: &caches{
 		handlers: lru.New[route.Principal, *Handler](cachedHandlers, nil),
 		menus:    lru.New[levelKey, menuLevel](menuCacheBytes, nil), rows: lru.New[manyKey, many](keptRows, nil),
-		forms:   lru.New[int, string](keptForms, nil),
+		forms:   lru.New[formKey, string](keptForms, nil),
 		renders: make(chan struct{}, maxRenders), buffers: sync.Pool{New: func() any { return new(bytes.Buffer) }},
 		rendered: lru.New[scopedName, *cachedPage](cacheBytes, nil), views: lru.New[viewKey, *cachedView](viewCacheFactor*cacheBytes, nil),
 	}}

@@ -1,27 +1,36 @@
 package html
 
 import (
+	"cmp"
 	"net/http"
 	"net/url"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// ViewFor returns the handler as a principal may use it; see [server.Server.For].
+// ViewFor returns the handler as a principal may use it, in the principal's language; see [server.Server.For].
 func (h *Handler) ViewFor(p route.Principal) *Handler {
-	if !p.Accounts && !h.Principal.Accounts {
+	p.Language = cmp.Or(p.Language, i18n.English)
+	if !p.Accounts && !h.Principal.Accounts && p.Language == h.Lang {
 		return h
 	}
 	view, found := h.handlers.Get(p)
 	if !found {
-		view = &Handler{Server: h.For(p), Web: h.Web, caches: h.caches}
+		view = &Handler{Server: h.For(p), Web: h.Web.In(p.Language), Lang: p.Language, caches: h.caches}
 		h.handlers.Put(p, view, 1)
 	}
 	return view
+}
+
+// ViewOf is ViewFor in the language that the principal or its browser has chosen.
+func (h *Handler) ViewOf(r *http.Request, p route.Principal) *Handler {
+	p.Language = i18n.Of(r, p.Language)
+	return h.ViewFor(p)
 }
 
 // cachedHandlers is for how many principals ViewFor keeps its result.
@@ -32,7 +41,7 @@ const cachedHandlers = 512
 func (h *Handler) showError(w http.ResponseWriter, r *http.Request, err error) {
 	r = r.Clone(r.Context())
 	r.Header.Del("Authorization")
-	h.ViewFor(h.Guard.Identify(r)).failPage(w, r, err)
+	h.ViewOf(r, h.Guard.Identify(r)).failPage(w, r, err)
 }
 
 // scopedName is the key of a cache whose values depend on what the reader may see.
@@ -77,7 +86,7 @@ func (h *Handler) Authorize(w http.ResponseWriter, r *http.Request, form url.Val
 	if err := h.Guard.AuthorizeForm(w, r, form); err != nil {
 		return nil, err
 	}
-	return h.ViewFor(h.Guard.Identify(r)), nil
+	return h.ViewOf(r, h.Guard.Identify(r)), nil
 }
 
 func loginURL(next string) string { return "/-/login?" + url.Values{"next": {next}}.Encode() }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/klauspost/compress/gzip"
 
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/stamp"
 	"github.com/erwik/erwik/wiki/page"
@@ -26,6 +27,7 @@ type viewKey struct {
 	scopedName
 	reader   reader
 	mayWrite bool
+	lang     i18n.Language
 }
 
 // cachedView is the whole response for a page. A new name in the wiki replaces its navigation, and keeps its frame.
@@ -65,7 +67,7 @@ type cachedFrame struct {
 }
 
 func (h *Handler) viewKey(r *http.Request, name page.Name) viewKey {
-	return viewKey{h.scoped(name), h.reader(r), h.mayWrite(r, name)}
+	return viewKey{h.scoped(name), h.reader(r), h.mayWrite(r, name), h.Lang}
 }
 
 // serveCached responds with the cached view of a page if that is current, and reports whether it did.
@@ -209,16 +211,21 @@ func (h *Handler) cacheView(key viewKey, frame *cachedFrame) (_ *cachedView, err
 // keptForms is for how many numbers of pages the search form is kept. Readers with other rights count others.
 const keptForms = 256
 
+type formKey struct {
+	pages int
+	lang  i18n.Language
+}
+
 // findForm returns the search form of a wiki with so many pages.
 func (h *Handler) findForm(pages int) (string, error) {
-	if form, found := h.forms.Get(pages); found {
+	if form, found := h.forms.Get(formKey{pages, h.Lang}); found {
 		return form, nil
 	}
 	var form strings.Builder
 	if err := h.Web.Write(&form, "find", &web.Chrome{Pages: pages}); err != nil {
 		return "", err
 	}
-	h.forms.Put(pages, form.String(), 1)
+	h.forms.Put(formKey{pages, h.Lang}, form.String(), 1)
 	return form.String(), nil
 }
 

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/page"
@@ -293,6 +294,9 @@ func (s *Server) failJSON(w http.ResponseWriter, r *http.Request, err error) {
 	}
 	p.Detail = s.Copying().Explain(p.Code, p.Detail)
 	s.LogProblem(r, p, err)
+	if lang, asked := i18n.Parse(r.Header.Get("Erwik-Language")); asked { // by a script, which shows the problem
+		p.Detail, p.Next = lang.Explain(p.Detail), lang.Explain(p.Next)
+	}
 	var buffer bytes.Buffer
 	encoder := json.NewEncoder(&buffer)
 	encoder.SetEscapeHTML(false)

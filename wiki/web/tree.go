@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/lib/budget"
+	"github.com/erwik/erwik/internal/lib/i18n"
 )
 
 // branchBytes bounds the links of the menu that are kept. Most are the same beside all pages, and a template
@@ -15,6 +16,7 @@ const branchBytes = budget.Menus / 2
 // branchKey is all that the link of a [Branch] shows.
 type branchKey struct {
 	Link
+	lang          i18n.Language
 	title         string
 	pages         int
 	open, current bool
@@ -47,7 +49,7 @@ func (w *Writer) appendTree(parts []string, all []Branch) ([]string, error) {
 
 // branch returns an item of the menu up to the end of its link.
 func (w *Writer) branch(b Branch) (string, error) {
-	key := branchKey{b.Link, b.Title, b.Pages, b.Open, b.Current}
+	key := branchKey{b.Link, w.lang, b.Title, b.Pages, b.Open, b.Current}
 	if item, found := w.branches.Get(key); found {
 		return item, nil
 	}

@@ -1,20 +1,13 @@
 package web
 
 import (
-	"bytes"
-	"compress/gzip"
-	"crypto/sha256"
 	"embed"
-	"encoding/hex"
 	"fmt"
 	"html/template"
 	"io"
-	"net/http"
-	"path"
-	"strconv"
-	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/lru"
 )
 
@@ -25,104 +18,54 @@ const Policy = "default-src 'none'; style-src 'self'; script-src 'self'; img-src
 //go:embed templates
 var templates embed.FS
 
-//go:embed assets
-var assets embed.FS
-
-// Writer writes pages. Make one with [New].
+// Writer writes pages in one language. Make one with [New].
 type Writer struct {
 	site      string
-	templates *template.Template
 	assets    map[string]asset  // by the path below [Static]
 	addresses map[string]string // of the assets, by file name
 	branches  *lru.Cache[branchKey, string]
+	writers   func(i18n.Language) *Writer
+
+	lang      i18n.Language
+	templates *template.Template
+	err       error // why there are no templates
 }
 
-type asset struct {
-	body, packed []byte // packed by gzip
-}
-
-// Static is below which path the style sheet and its like are served.
-const Static = "/-/static/"
-
-// New returns a writer for a wiki of this name.
+// New returns a writer for a wiki of this name, in English.
 func New(site string) (*Writer, error) {
-	w := &Writer{site: site, assets: map[string]asset{}, addresses: map[string]string{}}
-	w.branches = lru.New[branchKey, string](branchBytes, nil)
-	w.addLibraries()
-	files, err := assets.ReadDir("assets")
-	if err != nil {
+	shared := &Writer{site: site, assets: map[string]asset{}, addresses: map[string]string{}}
+	shared.branches = lru.New[branchKey, string](branchBytes, nil)
+	shared.addLibraries()
+	if err := shared.addAssets(); err != nil {
 		return nil, err
 	}
-	for _, entry := range files {
-		file := entry.Name()
-		body, err := readAsset(file)
-		if err != nil {
-			return nil, err
-		}
-		if file == "frame.js" { // its frame can load nothing
-			file, body = "frame.html", fmt.Appendf(nil, "<!doctype html><title>Diagrams</title><body><script>%s</script>", body)
-		}
-		var packed bytes.Buffer
-		pack := gzip.NewWriter(&packed)
-		if _, err := pack.Write(body); err != nil {
-			return nil, fmt.Errorf("compress %s: %w", file, err)
-		}
-		if err := pack.Close(); err != nil {
-			return nil, fmt.Errorf("compress %s: %w", file, err)
-		}
-		sum := sha256.Sum256(body)
-		name := hex.EncodeToString(sum[:6]) + "/" + file
-		w.assets[name] = asset{body, packed.Bytes()}
-		w.addresses[file] = Static + name
-	}
-	w.templates, err = template.New("").Funcs(template.FuncMap{
-		"asset": w.Asset,
-		"icon":  w.icon, "thousands": Thousands, "count": Plural, "initial": initial,
-	}).ParseFS(templates, "templates/*.html")
-	if err != nil {
-		return nil, fmt.Errorf("parse the pages' templates: %w", err)
+	shared.writers = i18n.Each(func(lang i18n.Language) *Writer {
+		w := *shared
+		w.lang = lang
+		w.templates, w.err = lang.ParseFS(template.New("").Funcs(w.functions()), templates, "templates/*.html")
+		return &w
+	})
+	w := shared.In(i18n.English)
+	if w.err != nil {
+		return nil, fmt.Errorf("parse the pages' templates: %w", w.err)
 	}
 	return w, nil
 }
 
-// Asset returns the address of a file such as "icon.svg".
-func (w *Writer) Asset(file string) string { return w.addresses[file] }
+// In returns the writer for another language.
+func (w *Writer) In(lang i18n.Language) *Writer { return w.writers(lang) }
+
+// functions returns what templates can call, besides the functions of package i18n.
+func (w *Writer) functions() template.FuncMap {
+	return template.FuncMap{
+		"asset": w.Asset, "icon": w.icon, "initial": initial, "thousands": Thousands, "count": Plural,
+		"messages": func() string { return w.Asset(messagesFile(w.lang)) },
+	}
+}
 
 // icon returns the picture of a name in icons.svg.
 func (w *Writer) icon(name string) template.HTML {
 	return template.HTML(`<svg class="i" aria-hidden="true"><use href="` + w.addresses["icons.svg"] + "#i-" + name + `"/></svg>`)
-}
-
-// ServeHTTP serves the assets, whose addresses change with their bytes.
-func (w *Writer) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
-	a, ok := w.assets[strings.TrimPrefix(r.URL.Path, Static)]
-	if !ok {
-		w.serveLibrary(rw, r)
-		return
-	}
-	setAssetHeaders(rw.Header(), r, path.Base(r.URL.Path))
-	body := a.body
-	if AcceptsGzip(r) {
-		body = a.packed
-	}
-	rw.Header().Set("Content-Length", fmt.Sprint(len(body)))
-	if r.Method == http.MethodHead {
-		return
-	}
-	// A failed write means that the client has left.
-	_, _ = rw.Write(body)
-}
-
-// AcceptsGzip reports whether the client can read an answer that is packed by gzip.
-func AcceptsGzip(r *http.Request) bool {
-	for coding := range strings.SplitSeq(strings.ToLower(r.Header.Get("Accept-Encoding")), ",") {
-		name, weight, _ := strings.Cut(strings.ReplaceAll(coding, " ", ""), ";")
-		if name == "gzip" {
-			q, err := strconv.ParseFloat(strings.TrimPrefix(weight, "q="), 64)
-			return err != nil || q > 0
-		}
-	}
-	return false
 }
 
 // Site returns the name of the wiki.
@@ -293,6 +236,9 @@ type Content interface{ chrome() *Chrome }
 
 // Write writes a page by the template of that name.
 func (w *Writer) Write(out io.Writer, template string, p Content) error {
+	if w.err != nil {
+		return w.err
+	}
 	p.chrome().Site = w.site
 	if err := w.templates.ExecuteTemplate(out, template, p); err != nil {
 		return fmt.Errorf("write page %q: %w", template, err)

@@ -113,6 +113,6 @@ func (h Handler) page(c route.Call) (page route.Page, err error) {
 	for _, day := range slices.Backward(slices.Sorted(maps.Keys(days))) {
 		o.Days, o.Peak = append(o.Days, days[day]), max(o.Peak, days[day].Given, days[day].Taken)
 	}
-	body, err := renderPage(o)
+	body, err := renderPage(c.Language(), o)
 	return route.Page{Title: "Credits", Body: body}, err
 }

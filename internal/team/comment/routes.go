@@ -90,7 +90,7 @@ func (b *Board) servePage(c route.Call) (err error) {
 	if v.Fewer, err = b.lostQuotes(c.Context(), name, v.Threads); err != nil {
 		return err
 	}
-	if page.Body, err = renderThreads(v); err != nil {
+	if page.Body, err = renderThreads(c.Language(), v); err != nil {
 		return err
 	}
 	page.Bare = part

@@ -54,7 +54,7 @@ func (l *Lists) page(c route.Call) (route.Page, error) {
 	}
 	c.NoStore()
 	box.Offer = c.Query("page")
-	body, err := renderInbox(box)
+	body, err := renderInbox(c.Language(), box)
 	return route.Page{Title: "Inbox", Body: body}, err
 }
 

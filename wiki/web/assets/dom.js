@@ -41,6 +41,7 @@ function onText(show) {
 function sendChange(address, options) {
   const { user } = document.body.dataset, headers = new Headers(options.headers);
   if (user) headers.set("Erwik-Expect-User", user);
+  headers.set("Erwik-Language", document.documentElement.lang); // for the detail of a refusal
   return fetch(address, { ...options, headers, redirect: "manual" }).catch(() => null);
 }
 

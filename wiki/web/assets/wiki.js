@@ -15,9 +15,6 @@
   });
   document.addEventListener("visibilitychange", listen);
   document.addEventListener("DOMContentLoaded", listen); // once all scripts listen
-  document.addEventListener("wiki:times", () => tellTimes(document));
-  tellTimes(document);
-  setInterval(() => tellTimes(document), 60000);
   enrich();
   cancelled();
   const toast = document.querySelector("[data-toast]");
@@ -52,21 +49,6 @@
     source.addEventListener("error", (e) => setTimeout(() => {
       if (e.target === source && source.readyState !== EventSource.OPEN) send("nodes", { class: "warn", text: "This node does not answer" });
     }, 5000));
-  }
-
-  // tellTimes writes times as people say them, by the clock of the reader.
-  function tellTimes(root) {
-    const words = new Intl.RelativeTimeFormat("en", { numeric: "auto" });
-    for (const t of root.querySelectorAll("time[datetime]")) {
-      const at = new Date(t.dateTime), minutes = Math.round((at - Date.now()) / 60000);
-      t.title = at.toLocaleString("en-GB", { dateStyle: "full", timeStyle: "short" });
-      if ("clock" in t.dataset) t.textContent = at.toLocaleTimeString([], { hour: "2-digit", minute: "2-digit" });
-      else if ("moment" in t.dataset) t.textContent = at.toLocaleString([], at.toDateString() === new Date().toDateString() ? { timeStyle: "short" } : { dateStyle: "medium", timeStyle: "short" });
-      else if (minutes === 0) t.textContent = "just now";
-      else if (minutes > -60) t.textContent = words.format(minutes, "minute");
-      else if (minutes > -60 * 24) t.textContent = words.format(Math.round(minutes / 60), "hour");
-      else if (minutes > -60 * 24 * 7) t.textContent = words.format(Math.round(minutes / 1440), "day");
-    }
   }
 
   // enrich adds to the text what needs scripts.

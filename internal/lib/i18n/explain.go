@@ -1,0 +1,90 @@
+package i18n
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
+
+// maxExplained bounds the text that Explain looks at, in bytes.
+const maxExplained = 4 << 10
+
+// Explain translates the text of an error, or its advice. Errors are made in English, since the API, the command
+// line and the logs need them so. The catalogue of [Errors] names them by their formats, and Explain recognizes the
+// format in the text. It does the same with each part of "context: cause", and with an argument that is a phrase.
+// What it does not know stays as it is.
+func (l Language) Explain(text string) string {
+	c := catalogs(l)
+	if len(c.errors) == 0 || len(text) > maxExplained {
+		return text
+	}
+	return c.explain(text, maxNesting)
+}
+
+// maxNesting bounds how deep errors are looked for in errors.
+const maxNesting = 6
+
+func (c *catalog) explain(text string, depth int) string {
+	if depth == 0 {
+		return text
+	}
+	for _, pattern := range c.errors {
+		args, matches := pattern.match(text)
+		if !matches {
+			continue
+		}
+		return expand(pattern.translation, func(i int, verb string) string {
+			switch {
+			case i >= len(args):
+				return verb
+			case strings.HasSuffix(verb, "q") || !strings.Contains(args[i], " "):
+				return args[i] // a name or a number
+			}
+			return c.explain(args[i], depth-1)
+		})
+	}
+	if context, cause, found := strings.Cut(text, ": "); found {
+		return c.explain(context, depth-1) + ": " + c.explain(cause, depth-1)
+	}
+	return text
+}
+
+// errorPattern is the format of an error, as the texts around its placeholders.
+type errorPattern struct {
+	literals    []string
+	translation string
+}
+
+// patternsOf returns the patterns of a catalogue, the most specific first.
+func patternsOf(messages map[string]Translation) (patterns []errorPattern) {
+	for format, translation := range messages {
+		marked := expand(format, func(int, string) string { return "\x00" })
+		patterns = append(patterns, errorPattern{strings.Split(marked, "\x00"), translation["other"]})
+	}
+	slices.SortFunc(patterns, func(a, b errorPattern) int {
+		first, second := strings.Join(a.literals, ""), strings.Join(b.literals, "")
+		return cmp.Or(len(second)-len(first), strings.Compare(first, second), len(a.literals)-len(b.literals))
+	})
+	return patterns
+}
+
+// match returns what stands in a text in place of the placeholders.
+func (p errorPattern) match(text string) (args []string, matches bool) {
+	last := len(p.literals) - 1
+	if last == 0 {
+		return nil, text == p.literals[0]
+	}
+	text, begins := strings.CutPrefix(text, p.literals[0])
+	text, ends := strings.CutSuffix(text, p.literals[last])
+	if !begins || !ends {
+		return nil, false
+	}
+	for _, literal := range p.literals[1:last] {
+		arg, rest, found := strings.Cut(text, literal)
+		if !found {
+			return nil, false
+		}
+		args, text = append(args, arg), rest
+	}
+	return append(args, text), true
+}
