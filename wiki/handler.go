@@ -55,7 +55,7 @@ func Open(cfg server.Config) (*Handler, error) {
 
 // Mount is the second half of [NewHandler]; call it once. Of features, it reads Routes, OperatorCalls,
 // Intercept and LoginPage, which Open ignores. It also reads Sources, Registry, Git, Folders, Backup, Team,
-// LineBreaks and Credits; those that are nil keep what Open was given.
+// LineBreaks, Order and Credits; those that are nil keep what Open was given.
 func (h *Handler) Mount(features server.Config) error {
 	for _, source := range features.Sources {
 		h.Metrics.Add(source)
@@ -74,6 +74,9 @@ func (h *Handler) Mount(features server.Config) error {
 	}
 	if features.LineBreaks != nil {
 		h.LineBreaks = features.LineBreaks
+	}
+	if features.Order != nil {
+		h.Order = features.Order
 	}
 	if features.Credits != nil {
 		h.Credits = features.Credits

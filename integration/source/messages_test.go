@@ -67,7 +67,7 @@ func messagesInGo(code []source) uses {
 // shownInPages lists the packages whose refusals people meet in the web interface.
 var shownInPages = []string{
 	"internal/route", "internal/team/access", "internal/team/comment", "internal/team/watch", "internal/team/favourite",
-	"wiki/html", "wiki/files", "wiki/internal/mount", "wiki/internal/scoped", "wiki/internal/order",
+	"wiki/html", "wiki/files", "wiki/internal/mount", "wiki/internal/scoped", "internal/team/order",
 }
 
 // errorsForPeople finds the details and the advice of the refusals in those packages.
@@ -105,13 +105,14 @@ func errorsForPeople(code []source) uses {
 
 var placeholder = regexp.MustCompile(`%[.\d]*[a-z]:? ?`)
 
-// stringsIn finds all string literals.
+// stringsIn finds all string literals, and the sums that have some.
 func stringsIn(code []source) uses {
 	found := uses{}
 	for _, s := range code {
 		ast.Inspect(s.file, func(n ast.Node) bool {
 			if expr, ok := n.(ast.Expr); ok {
 				found.add(expr, s)
+				found[asFormat(expr)] = s.path
 			}
 			return true
 		})
@@ -131,6 +132,17 @@ func (u uses) add(expr ast.Expr, s source) {
 	if text, constant := literal(expr); constant && text != "" {
 		u[text] = s.path
 	}
+}
+
+// asFormat writes a sum of strings as a format, with %s for each part that is no literal.
+func asFormat(expr ast.Expr) string {
+	if sum, ok := expr.(*ast.BinaryExpr); ok && sum.Op == token.ADD {
+		return asFormat(sum.X) + asFormat(sum.Y)
+	}
+	if text, constant := literal(expr); constant {
+		return text
+	}
+	return "%s"
 }
 
 func literal(expr ast.Expr) (text string, constant bool) {

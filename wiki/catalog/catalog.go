@@ -13,6 +13,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/property"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/internal/snapshot"
 	"github.com/erwik/erwik/wiki/internal/stamp"
@@ -42,7 +43,7 @@ type entries struct {
 	loading  atomic.Bool   // Load is running, and looks up the links itself
 	waiters  atomic.Int32  // calls of await
 	contexts *lru.Cache[linkID, string]
-	names    atomic.Uint64 // changes when a name or an alias comes or goes
+	names    atomic.Uint64 // changes when a name, an alias or a weight comes or goes
 	stamps   *stamp.Table
 
 	mu      sync.RWMutex  // guards all below
@@ -54,6 +55,8 @@ type entries struct {
 	ordered *btree.BTreeG[*entry]
 	tags    map[string]*tag
 	folders map[string]int // how many pages lie below
+	// weighted has the pages whose weights count in each folder, by name.
+	weighted map[string][]*entry
 }
 
 // maxTitle is how much of a title is kept, in bytes.
@@ -66,6 +69,7 @@ type entry struct {
 	key     string       // the order of pages
 	head    storage.Hash // what was parsed; zero if the page stays out of snapshots
 	title   string
+	weight  weight
 	aliases []string
 	tags    []string
 	links   []link
@@ -99,12 +103,12 @@ func New(pages *page.Service, renderer *markdown.Renderer) *Catalog {
 		contexts: lru.New[linkID, string](contextBytes, nil), stamps: stamp.NewTable(),
 		index: newIndex(), graph: newGraph(),
 		ordered: btree.NewG(32, func(a, b *entry) bool { return a.key < b.key }),
-		tags:    make(map[string]*tag), folders: make(map[string]int),
+		tags:    make(map[string]*tag), folders: make(map[string]int), weighted: make(map[string][]*entry),
 	}
 	return c
 }
 
-// Names returns a number that changes whenever links could lead elsewhere.
+// Names returns a number that changes whenever links could lead elsewhere, or the tree differ.
 func (c *Catalog) Names() uint64 { return c.names.Load() }
 
 // Stamps returns the table in which the catalog notes its changes, with all that it has entered so far.
@@ -165,6 +169,7 @@ func (c *Catalog) parse(ctx context.Context, p *page.Page) (*entry, error) {
 		e.title = strings.ToValidUTF8(outline.Title[:min(len(outline.Title), maxTitle)], "")
 	}
 	e.aliases, e.tags = outline.Properties.Aliases, outline.Tags()
+	e.weight.value, e.weight.isSet = property.Weight(p.Text)
 	e.links = make([]link, len(outline.Links))
 	for i, l := range outline.Links {
 		e.links[i] = link{l.Target + l.Label, int32(len(l.Target)), int32(l.Start), contextSum(outline.Context(l)), l.Wiki}
@@ -178,7 +183,7 @@ func (c *Catalog) parse(ctx context.Context, p *page.Page) (*entry, error) {
 // put enters a page, in place of its old state. The caller holds the lock.
 func (c *Catalog) put(e *entry) {
 	old := c.byName[e.name]
-	if old == nil || !slices.Equal(old.aliases, e.aliases) {
+	if old == nil || old.weight != e.weight || !slices.Equal(old.aliases, e.aliases) {
 		c.remove(old)
 		c.add(e)
 		return
@@ -195,6 +200,7 @@ func (c *Catalog) add(e *entry) {
 	if !e.isFile() {
 		c.ordered.ReplaceOrInsert(e)
 		c.count(e.name, 1)
+		c.weigh(e, true)
 	}
 	c.link(e)
 }
@@ -215,6 +221,7 @@ func (c *Catalog) remove(e *entry) {
 	if !e.isFile() {
 		c.ordered.Delete(e)
 		c.count(e.name, -1)
+		c.weigh(e, false)
 	}
 }
 

@@ -58,6 +58,7 @@ func (c *Catalog) toKeep(e *entry) *snapshot.Entry {
 		return nil
 	}
 	kept := &snapshot.Entry{Name: e.name, Head: e.head, Title: e.title, Aliases: e.aliases, Tags: e.tags}
+	kept.Weight, kept.HasWeight = e.weight.value, e.weight.isSet
 	kept.Links = make([]snapshot.Link, len(e.links))
 	for i, l := range e.links {
 		r := l.reference()
@@ -70,6 +71,7 @@ func (c *Catalog) toKeep(e *entry) *snapshot.Entry {
 func restored(kept *snapshot.Entry) *entry {
 	e := newEntry(page.Name(kept.Name))
 	e.head, e.title, e.aliases, e.tags = kept.Head, kept.Title, kept.Aliases, kept.Tags
+	e.weight = weight{kept.Weight, kept.HasWeight}
 	e.links = make([]link, len(kept.Links))
 	for i, l := range kept.Links {
 		e.links[i] = link{l.Target + l.Label, int32(len(l.Target)), l.Start, l.Context, l.Wiki}

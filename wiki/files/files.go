@@ -72,6 +72,9 @@ func (h *Handler) Get(w http.ResponseWriter, r *http.Request) error {
 		return h.missingFile(w, r, f)
 	}
 	w.Header()["Cache-Control"] = server.ValueNoCache
+	if query.Has("thumbnail") {
+		return h.sendThumbnail(w, r, name, f.Shown)
+	}
 	return h.sendFile(w, r, name, f.Shown)
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/html"
+	"github.com/erwik/erwik/wiki/internal/thumbnail"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
@@ -23,7 +24,7 @@ const filesLength = 100
 // ListPage serves GET /-/files/: the list, and the form for a new one.
 func (h *Handler) ListPage(w http.ResponseWriter, r *http.Request) error {
 	query := r.URL.Query()
-	show := &web.Files{Chrome: h.Chrome(r, "Files"), Prefix: query.Get("prefix"), Query: strings.TrimSpace(query.Get("q")), Form: h.fileForm(r)}
+	show := &web.Files{Chrome: h.Chrome(r, h.Lang.T("Files")), Prefix: query.Get("prefix"), Query: strings.TrimSpace(query.Get("q")), Form: h.fileForm(r)}
 	show.Form.Path = query.Get("path")
 	files, next, err := h.Pages.FindFiles(show.Prefix, show.Query, query.Get("cursor"), filesLength)
 	if err != nil {
@@ -40,10 +41,18 @@ func (h *Handler) ListPage(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h *Handler) fileForm(r *http.Request) web.FileForm {
-	return web.FileForm{Action: server.FilesPath, NeedToken: !h.Principal.Accounts && !h.Guard.MayEdit(r), Most: web.Size(storage.MaxFile)}
+	return web.FileForm{Action: server.FilesPath, NeedToken: !h.Principal.Accounts && !h.Guard.MayEdit(r), Most: h.size(storage.MaxFile)}
 }
 
-// previewBytes is the largest image that a list shows. The browser loads it whole.
+// size is [web.Size] in the reader's language.
+func (h *Handler) size(bytes int64) string {
+	if bytes < 1<<10 {
+		return h.Lang.T("%d bytes", bytes)
+	}
+	return strings.Replace(web.Size(bytes), ".", h.Lang.DecimalSign(), 1)
+}
+
+// previewBytes is the largest image that a list shows as it is. The browser loads it whole.
 const previewBytes = 512 << 10
 
 // fileRow describes a revision of a file.
@@ -51,11 +60,12 @@ func (h *Handler) fileRow(v *page.FileVersion, name page.FileName, conflict bool
 	row := web.FileRow{Revision: h.Revision(v.Commit), Name: string(name), Conflict: conflict}
 	row.Folder = row.Name[:strings.LastIndex(row.Name, "/")+1]
 	if v.Manifest != nil {
-		row.Size = web.Size(v.Manifest.Size)
+		row.Size = h.size(v.Manifest.Size)
 		row.Preview = name.IsImage() && v.Missing == 0 && v.Manifest.Size <= previewBytes
+		row.Thumbnail = !row.Preview && v.Missing == 0 && thumbnail.Fits(row.Name, v.Manifest.Size)
 	}
 	if v.Missing > 0 {
-		row.Missing = web.Size(v.Missing)
+		row.Missing = h.size(v.Missing)
 	}
 	return row
 }

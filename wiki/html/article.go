@@ -5,12 +5,14 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
-	"fmt"
 	"html/template"
 	"net/http"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/property"
+	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -35,31 +37,47 @@ func (h *Handler) article(r *http.Request, p *page.Page, doc *markdown.Document)
 func (h *Handler) around(r *http.Request, chrome *web.Chrome, p *page.Page, doc *markdown.Document) *web.Page {
 	show := &web.Page{Chrome: chrome, Base: JoinBase(p.Heads)}
 	show.Tasks = bytes.Contains(doc.HTML, []byte(`type="checkbox"`)) && h.mayWrite(r, p.Name)
-	show.Chrome.Contents = contentsOf(doc)
+	show.Chrome.Contents, show.Lang = contentsOf(doc), property.Language(p.Text)
 	setHeading(show, doc)
 	h.showWarnings(r, show, p)
 	if p.Latest != nil {
 		show.Chrome.Revision = new(h.Revision(p.Latest))
+		if p.Latest.Import != "" && p.Latest.Author.Name == anonymous {
+			show.Chrome.Revision.Author = h.importedBy(p.Latest)
+		}
 		if c := p.TextCommit(); c != nil {
 			show.Chrome.Commit = c.Hash.String()
 		}
-		if spread := h.spreadOf(p.Latest.Hash); spread.Text != "" {
-			show.Spread = &spread
-		}
+		show.Spread = h.spreadOf(p.Latest.Hash).state(h.Lang)
 	}
 	return show
 }
 
-// spreadOf says how many nodes hold a commit. It is zero on a single node.
-func (h *Handler) spreadOf(commit storage.Hash) web.State {
-	switch s := h.Spread(commit); {
-	case s.Of <= 1:
-		return web.State{}
-	case s.Have >= s.Of:
-		return web.State{Class: "whole", Text: fmt.Sprintf("on all %d nodes", s.Of)}
-	default:
-		return web.State{Class: "partial", Text: fmt.Sprintf("on %d of %d nodes", s.Have, s.Of)}
+// importedBy is the byline of an imported revision that names no author.
+func (h *Handler) importedBy(c *storage.Commit) string {
+	if sender := scoped.SenderOf(c).Name; sender != "" {
+		return h.Lang.T("Imported by %s", sender)
 	}
+	return h.Lang.T("Imported")
+}
+
+// spread is how many nodes hold a commit.
+type spread struct{ have, of int }
+
+func (h *Handler) spreadOf(commit storage.Hash) spread {
+	s := h.Spread(commit)
+	return spread{s.Have, s.Of}
+}
+
+// state puts it into words. It is nil on a single node.
+func (s spread) state(lang i18n.Language) *web.State {
+	switch {
+	case s.of <= 1:
+		return nil
+	case s.have >= s.of:
+		return &web.State{Class: "whole", Text: lang.T("on all %d nodes", s.of)}
+	}
+	return &web.State{Class: "partial", Text: lang.T("on %d of %d nodes", s.have, s.of)}
 }
 
 // answerArticle sends a page with an entity tag.
@@ -80,7 +98,7 @@ func (h *Handler) answerArticle(w http.ResponseWriter, r *http.Request, show *we
 	return nil
 }
 
-// shownBacklinks is how many pages "Linked from" names beside a page.
+// shownBacklinks is how many pages h.Lang.T("Linked from") names beside a page.
 const shownBacklinks = 8
 
 func (h *Handler) backlinks(ctx context.Context, name page.Name) (*web.Backlinks, error) {

@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"net/url"
 
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 )
@@ -41,4 +42,17 @@ func keptAuthor(r *http.Request) string {
 		return ""
 	}
 	return name
+}
+
+// keepLanguage keeps the language of a reader without an account in a cookie. Any other text removes that.
+func keepLanguage(w http.ResponseWriter, r *http.Request, tag string) {
+	lang, known := i18n.Parse(tag)
+	cookie := &http.Cookie{
+		Name: i18n.Cookie, Value: string(lang), Path: "/", MaxAge: 365 * 24 * 3600,
+		HttpOnly: true, SameSite: http.SameSiteLaxMode, Secure: server.Secure(r),
+	}
+	if !known {
+		cookie.MaxAge = -1
+	}
+	http.SetCookie(w, cookie)
 }

@@ -1,8 +1,8 @@
 package html
 
 import (
+	"cmp"
 	"errors"
-	"fmt"
 	"html/template"
 	"math"
 	"net/http"
@@ -14,6 +14,8 @@ import (
 
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/internal/scoped"
@@ -32,37 +34,54 @@ const (
 
 // PagesPage serves GET /-/pages?in=, all pages or those of a folder.
 func (h *Handler) PagesPage(w http.ResponseWriter, r *http.Request) error {
-	return h.folderPage(w, r, strings.Trim(r.URL.Query().Get("in"), "/"))
+	folder := strings.Trim(r.URL.Query().Get("in"), "/")
+	if r.URL.Query().Get("part") == "menu" {
+		return h.menuPart(w, r, folder)
+	}
+	return h.folderPage(w, r, folder)
 }
 
 // folderPage lists one level of a folder.
 func (h *Handler) folderPage(w http.ResponseWriter, r *http.Request, folder string) error {
-	show := &web.Folder{Chrome: h.Chrome(r, "All pages"), Folder: folder, Total: h.Catalog.Count(folder)}
+	show := &web.Folder{Chrome: h.Chrome(r, h.Lang.T("All pages")), Folder: folder, Total: h.Catalog.Count(folder)}
 	if folder == "" {
-		show.Links = []web.Link{{URL: "/-/tags", Text: "Tags"}, {URL: "/-/wanted", Text: "Wanted pages"}, {URL: "/-/orphans", Text: "Pages without links to them"}, {URL: "/-/deleted", Text: "Deleted pages"}}
+		show.Links = []web.Link{{URL: "/-/tags", Text: h.Lang.T("Tags")}, {URL: "/-/wanted", Text: h.Lang.T("Wanted pages")}, {URL: "/-/orphans", Text: h.Lang.T("Pages without links to them")}, {URL: "/-/deleted", Text: h.Lang.T("Deleted pages")}}
 	} else if name, err := page.ParseName(folder); err == nil {
 		show.Chrome = h.pageChrome(r, name, "folder")
-		show.Links = []web.Link{{URL: "/-/recent" + changeFilter{folder: folder}.query(""), Text: "Recent changes"}}
+		show.Links = []web.Link{{URL: "/-/recent" + changeFilter{folder: folder}.query(""), Text: h.Lang.T("Recent changes")}}
 		show.Chrome.Missing, show.Chrome.NoIndex = true, false
 	}
-	after := r.URL.Query().Get("cursor")
-	children, next := h.Catalog.Children(folder, after, folderLength)
+	first, after := h.Order().Of(folder), r.URL.Query().Get("cursor")
+	show.ByHand = len(first) > 0 && show.Chrome.Arranges && h.Principal.Writes.Has(folder)
+	children, next := h.Catalog.Arranged(folder, first, cmp.Or(r.URL.Query().Get("from"), after), folderLength)
+	if after != "" && len(children) > 0 && children[0].Name == after {
+		children = children[1:]
+	}
+	hasLetters := len(children) >= minLetters && lettersAreInRuns(children)
 	last := ""
 	for _, c := range children {
 		item := web.FolderItem{Link: web.Link{URL: markdown.URL(c.Path), Text: c.Name}, Pages: c.Pages}
 		if c.Pages > 0 && (c.Page || h.Catalog.IndexOf(c.Path) != "") {
 			item.URL = folderURL(c.Path)
 		}
-		if first := firstLetter(c.Name); first != last && len(children) >= minLetters {
+		if first := firstLetter(c.Name); first != last && hasLetters {
 			item.Group, last = first, first
 			show.Letters = append(show.Letters, web.Link{URL: letterURL(first), Text: first})
 		}
 		show.Items = append(show.Items, item)
 	}
 	if next != "" {
-		show.NextURL = "/-/pages?" + url.Values{"in": {folder}, "cursor": {next}}.Encode()
+		show.NextURL = "/-/pages?" + url.Values{"in": {folder}, "cursor": {children[len(children)-1].Name}}.Encode()
 	}
 	return server.AnswerPage(w, r, http.StatusOK, h.Web, "folder", show)
+}
+
+// lettersAreInRuns reports whether all names with one first letter stand together.
+func lettersAreInRuns(children []catalog.Child) bool {
+	runs := slices.Compact(api.Map(children, func(c catalog.Child) string { return firstLetter(c.Name) }))
+	count := len(runs)
+	slices.Sort(runs)
+	return len(slices.Compact(runs)) == count
 }
 
 // firstLetter returns the heading above a name. Numbers share one, since 10 comes after 2.
@@ -85,7 +104,7 @@ func (h *Handler) SearchPage(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	query := r.URL.Query()
-	show := &web.Search{Chrome: h.Chrome(r, "Search")}
+	show := &web.Search{Chrome: h.Chrome(r, h.Lang.T("Search"))}
 	show.Chrome.Query, show.Chrome.Asks = strings.TrimSpace(query.Get("q")), true
 	asked := show.Chrome.Query
 	if folder := query.Get("in"); folder != "" && asked != "" {
@@ -94,7 +113,7 @@ func (h *Handler) SearchPage(w http.ResponseWriter, r *http.Request) error {
 	}
 	lags := through.MarkSearch(h.Server, w)
 	if lags {
-		show.Notices = []web.Notice{{Class: "warn", Text: "The results may be incomplete: the node is still indexing pages."}}
+		show.Notices = []web.Notice{{Class: "warn", Text: h.Lang.T("The results may be incomplete: the node is still indexing pages.")}}
 	}
 	results, total, err := h.Find(r.Context(), asked, skip, listLength/4)
 	if err != nil {
@@ -126,7 +145,7 @@ func (h *Handler) awaitLists(w http.ResponseWriter, r *http.Request) []web.Notic
 	if through.AwaitCatalog(h.Server, w, r) {
 		return nil
 	}
-	return []web.Notice{{Class: "warn", Text: "This list may be incomplete: the node is still reading the pages."}}
+	return []web.Notice{{Class: "warn", Text: h.Lang.T("This list may be incomplete: the node is still reading the pages.")}}
 }
 
 // TagsPage serves GET /-/tags, and GET /-/tags?tag= with the pages of a tag.
@@ -134,9 +153,9 @@ func (h *Handler) TagsPage(w http.ResponseWriter, r *http.Request) error {
 	notices := h.awaitLists(w, r)
 	if tag := r.URL.Query().Get("tag"); tag != "" {
 		names, next := catalog.Cut(h.Catalog.Tagged(tag), cursorOf(r), listLength)
-		return h.namesPage(w, r, &web.List{Chrome: h.Chrome(r, "#"+tag), Notices: notices, Empty: "No page has this tag."}, names, next)
+		return h.namesPage(w, r, &web.List{Chrome: h.Chrome(r, "#"+tag), Notices: notices, Empty: h.Lang.T("No page has this tag.")}, names, next)
 	}
-	show := &web.Tags{Chrome: h.Chrome(r, "Tags"), Notices: notices}
+	show := &web.Tags{Chrome: h.Chrome(r, h.Lang.T("Tags")), Notices: notices}
 	tags, _ := h.Catalog.Tags("", math.MaxInt)
 	for _, t := range tags {
 		show.Tags = append(show.Tags, web.FolderItem{Link: web.Link{URL: markdown.TagURL(t.Name), Text: "#" + t.Name}, Pages: t.Pages})
@@ -147,8 +166,8 @@ func (h *Handler) TagsPage(w http.ResponseWriter, r *http.Request) error {
 // OrphansPage serves GET /-/orphans.
 func (h *Handler) OrphansPage(w http.ResponseWriter, r *http.Request) error {
 	show := &web.List{
-		Notices: h.awaitLists(w, r), Chrome: h.Chrome(r, "Pages without links to them"),
-		Intro: "Readers find these pages only by search or in their folder.", Empty: "Every page has a link to it.",
+		Notices: h.awaitLists(w, r), Chrome: h.Chrome(r, h.Lang.T("Pages without links to them")),
+		Intro: h.Lang.T("Readers find these pages only by search or in their folder."), Empty: h.Lang.T("Every page has a link to it."),
 	}
 	names, next := h.Catalog.Orphans(cursorOf(r), listLength)
 	return h.namesPage(w, r, show, names, next)
@@ -176,16 +195,16 @@ func (h *Handler) WantedPage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	show := &web.List{Chrome: h.Chrome(r, "Wanted pages"), Intro: "Other pages link to these, but they are not written yet.", Empty: "No page is missing."}
+	show := &web.List{Chrome: h.Chrome(r, h.Lang.T("Wanted pages")), Intro: h.Lang.T("Other pages link to these, but they are not written yet."), Empty: h.Lang.T("No page is missing.")}
 	show.Notices = h.awaitLists(w, r)
 	wanted, more := h.Catalog.Wanted(skip, listLength)
 	if more {
 		show.NextURL = "/-/wanted?cursor=" + strconv.Itoa(skip+listLength)
 	}
 	for _, m := range wanted {
-		note := "Linked from " + string(m.From[0])
+		note := h.Lang.T("Linked from %s", m.From[0])
 		if more := len(m.From) - 1; more > 0 {
-			note += fmt.Sprintf(" and %s", web.Plural(more, "other page"))
+			note = h.Lang.T("Linked from %s and %d other pages", m.From[0], more)
 		}
 		show.Items = append(show.Items, web.ListItem{Link: web.Link{URL: h.wantedURL(m.Name, m.From), Text: string(m.Name)}, Note: note})
 	}
@@ -199,7 +218,7 @@ func (h *Handler) BacklinksPage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	show := &web.List{Chrome: h.Chrome(r, "Pages that link to "+name), Empty: "No page links to it.", Items: linkItems(links), Notices: notices}
+	show := &web.List{Chrome: h.Chrome(r, h.Lang.T("Pages that link to %s", name)), Empty: h.Lang.T("No page links to it."), Items: linkItems(links), Notices: notices}
 	if next != "" {
 		show.NextURL = r.URL.EscapedPath() + "?cursor=" + url.QueryEscape(next)
 	}
@@ -208,7 +227,7 @@ func (h *Handler) BacklinksPage(w http.ResponseWriter, r *http.Request) error {
 
 // NewPage serves GET /-/new?name=, the question for the name of a new page.
 func (h *Handler) NewPage(w http.ResponseWriter, r *http.Request) error {
-	show := &web.NewPage{Chrome: h.Chrome(r, "New page"), Name: strings.Trim(r.URL.Query().Get("name"), " /")}
+	show := &web.NewPage{Chrome: h.Chrome(r, h.Lang.T("New page")), Name: strings.Trim(r.URL.Query().Get("name"), " /")}
 	show.Chrome.Asks = true
 	if show.Name != "" {
 		name, err := page.ParseName(show.Name)
@@ -218,10 +237,10 @@ func (h *Handler) NewPage(w http.ResponseWriter, r *http.Request) error {
 		}
 		switch {
 		case err != nil:
-			show.Notices = []web.Notice{{Class: "bad", Text: sentence(server.ProblemOf(err).Detail)}}
+			show.Notices = []web.Notice{{Class: "bad", Text: h.sentence(server.ProblemOf(err).Detail)}}
 		case twin != "":
-			show.Notices = []web.Notice{{Class: "warn", Text: "There is a page “" + string(twin) + "” already.", Links: []web.Link{
-				{URL: server.PageURL(twin), Text: "Open it"}, {URL: h.createURL(name), Text: "Write “" + string(name) + "” all the same"},
+			show.Notices = []web.Notice{{Class: "warn", Text: h.Lang.T("There is a page “%s” already.", twin), Links: []web.Link{
+				{URL: server.PageURL(twin), Text: h.Lang.T("Open it")}, {URL: h.createURL(name), Text: h.Lang.T("Write “%s” all the same", name)},
 			}}}
 		default:
 			http.Redirect(w, r, h.createURL(name), http.StatusSeeOther)
@@ -230,6 +249,9 @@ func (h *Handler) NewPage(w http.ResponseWriter, r *http.Request) error {
 	}
 	if beside, err := page.ParseName(r.URL.Query().Get("beside")); err == nil && show.Name == "" {
 		show.Name = h.uploadFolder(beside) // which has the same readers
+	}
+	if folder, err := page.ParseName(r.URL.Query().Get("in")); err == nil && show.Name == "" {
+		show.Name = string(folder) + "/"
 	}
 	return server.AnswerPage(w, r, http.StatusOK, h.Web, "new", show)
 }
@@ -257,7 +279,10 @@ func (h *Handler) twinOf(name page.Name) page.Name {
 
 // NameForm serves GET /-/name, the question who the reader is.
 func (h *Handler) NameForm(w http.ResponseWriter, r *http.Request) error {
-	show := &web.Name{Chrome: h.Chrome(r, "Your name"), Next: localPath(cameFrom(r))}
+	show := &web.Name{Chrome: h.Chrome(r, h.Lang.T("Your name")), Next: localPath(cameFrom(r))}
+	if cookie, err := r.Cookie(i18n.Cookie); err == nil {
+		show.Language = cookie.Value
+	}
 	show.Chrome.Asks = true
 	return server.AnswerPage(w, r, http.StatusOK, h.Web, "name", show)
 }
@@ -277,6 +302,9 @@ func (h *Handler) Name(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	authorOf(w, r, form)
+	if form.Has("language") {
+		keepLanguage(w, r, form.Get("language"))
+	}
 	http.Redirect(w, r, localPath(form.Get("next")), http.StatusSeeOther)
 	return nil
 }
@@ -285,24 +313,24 @@ func (h *Handler) Name(w http.ResponseWriter, r *http.Request) error {
 const shownUpdated = 20
 
 // whyNotMoved describes why a page can't have a new name, or returns nil for other errors.
-func whyNotMoved(err error, to string) *web.Notice {
+func (h *Handler) whyNotMoved(err error, to string) *web.Notice {
 	if errors.Is(err, server.ErrReadersChange) {
-		return &web.Notice{Class: "warn", Text: "Not renamed yet: " + err.Error() + "."}
+		return &web.Notice{Class: "warn", Text: h.Lang.T("Not renamed yet: %s.", h.aboutReaders(err))}
 	}
 	if denied, ok := errors.AsType[*route.Error](err); ok && denied.Status == http.StatusForbidden {
-		return &web.Notice{Class: "bad", Text: sentence(denied.Detail)}
+		return &web.Notice{Class: "bad", Text: h.sentence(denied.Detail)}
 	}
 	if errors.Is(err, page.ErrPageExists) {
-		return &web.Notice{Class: "bad", Text: "There is a page “" + to + "” already. Choose another name.", Links: []web.Link{{URL: markdown.URL(to), Text: "Open it"}}}
+		return &web.Notice{Class: "bad", Text: h.Lang.T("There is a page “%s” already. Choose another name.", to), Links: []web.Link{{URL: markdown.URL(to), Text: h.Lang.T("Open it")}}}
 	}
 	if name, ok := errors.AsType[*page.NameError](err); ok {
-		return &web.Notice{Class: "bad", Text: "This name is refused: " + name.Why + ". " + sentence(name.Do)}
+		return &web.Notice{Class: "bad", Text: h.Lang.T("This name is refused: %s.", h.explain(name.Why)) + " " + h.sentence(name.Do)}
 	}
 	if field, ok := errors.AsType[*page.EditError](err); ok && field.Field == "to" {
-		return &web.Notice{Class: "bad", Text: "This name is refused: " + field.Why + "."}
+		return &web.Notice{Class: "bad", Text: h.Lang.T("This name is refused: %s.", h.explain(field.Why))}
 	}
 	if field, ok := errors.AsType[*page.EditError](err); ok && field.Field == "close_old" {
-		return &web.Notice{Class: "bad", Text: "Not renamed: " + field.Why + "."}
+		return &web.Notice{Class: "bad", Text: h.Lang.T("Not renamed: %s.", h.explain(field.Why))}
 	}
 	return nil
 }
@@ -321,7 +349,7 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, name page.Nam
 	show := &web.Move{Chrome: h.pageChrome(r, name, "move"), Base: JoinBase(p.Heads), To: to, Below: below, IsFolder: !p.Live}
 	show.Chrome.Asks = true
 	status := http.StatusOK
-	if notice := whyNotMoved(refusal, to); notice != nil {
+	if notice := h.whyNotMoved(refusal, to); notice != nil {
 		status, show.Notices = http.StatusConflict, []web.Notice{*notice}
 	}
 	if change, ok := errors.AsType[*scoped.ChangeError](refusal); ok {
@@ -336,7 +364,7 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, name page.Nam
 		return err == nil && from.Starter || !h.Principal.Writes.Has(string(l.Name)) || h.Readers.Widens(to, string(l.Name))
 	}))
 	if next != "" {
-		show.MoreUpdated = "And more."
+		show.MoreUpdated = h.Lang.T("And more.")
 	}
 	w.Header().Set("Cache-Control", "no-store")
 	return server.AnswerPage(w, r, status, h.Web, "move", show)

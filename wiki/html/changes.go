@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/server"
@@ -41,15 +42,16 @@ func (f changeFilter) isBy(c *storage.Commit) bool {
 		strings.EqualFold(scoped.Byline(author, c), f.author)
 }
 
-func (f changeFilter) title() string {
-	title := "Recent changes"
-	if f.folder != "" {
-		title += " in " + f.folder
+func (f changeFilter) title(lang i18n.Language) string {
+	switch {
+	case f.folder != "" && f.author != "":
+		return lang.T("Recent changes in %s by %s", f.folder, f.author)
+	case f.folder != "":
+		return lang.T("Recent changes in %s", f.folder)
+	case f.author != "":
+		return lang.T("Recent changes by %s", f.author)
 	}
-	if f.author != "" {
-		title += " by " + f.author
-	}
-	return title
+	return lang.T("Recent changes")
 }
 
 // query returns the filter and a cursor as the end of an address.

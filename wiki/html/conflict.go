@@ -1,7 +1,6 @@
 package html
 
 import (
-	"fmt"
 	"html/template"
 	"net/http"
 	"slices"
@@ -25,9 +24,9 @@ const maxDiffering = 200
 
 // conflictPage shows all versions side by side.
 func (h *Handler) conflictPage(w http.ResponseWriter, r *http.Request, p *page.Page) error {
-	show := &web.Conflict{Chrome: h.pageChrome(r, p.Name, "conflict"), Why: changedDifferently(p), More: p.Omitted()}
+	show := &web.Conflict{Chrome: h.pageChrome(r, p.Name, "conflict"), Why: h.changedDifferently(p), More: p.Omitted()}
 	if w.Header().Get(through.OutdatedHeader) != "" {
-		show.Why += " " + stillCopying + " This page may be outdated."
+		show.Why += " " + h.stillCopying(h.Lang.T("This page may be outdated."))
 	}
 	show.Chrome.Asks, show.Notices = true, h.keptNotices(p)
 	left := maxSideBySide
@@ -72,103 +71,59 @@ func (h *Handler) conflictPage(w http.ResponseWriter, r *http.Request, p *page.P
 
 // showConflict puts the text of an edit and the texts of others into the editor, as
 // one text on top of theirs. It returns what happened, and what to do.
-func showConflict(show *web.Edit, c *page.ConflictError) string {
+func (h *Handler) showConflict(show *web.Edit, c *page.ConflictError) string {
 	if c.OutOfSight { // the base stays, so that saving again publishes nothing
-		return "Not saved: while you wrote, this page was moved to where you cannot read it. Your text is still below. " +
-			"Keep a copy, and " + api.NextOutOfSight + "."
+		return h.Lang.T("Not saved: while you wrote, this page was moved to where you cannot read it. Your text is still below. " +
+			"Keep a copy, and ask whoever moved the page, or an admin, for access.")
 	}
 	show.Base = JoinBase(c.Current.Heads)
 	if !c.Current.Live {
-		return fmt.Sprintf("Not saved yet: %s deleted this page while you wrote. Save again to bring it back with your text.", person(c.Current.Latest.Author.Name))
+		return h.Lang.T("Not saved yet: %s deleted this page while you wrote. Save again to bring it back with your text.", h.author(c.Current.Latest))
 	}
 	show.Yours = show.Text
 	show.Text, show.Marker = c.Marked.Text, c.Marked.Marker
-	others := []string{person(c.Current.Latest.Author.Name)}
+	others := []string{h.author(c.Current.Latest)}
 	if len(c.Unseen) > 0 {
-		others = authors(c.Unseen)
+		others = h.authors(c.Unseen)
 	}
-	show.Others = people(others)
+	show.Others = h.people(others)
 	switch {
 	case len(c.Warnings) > 0:
-		return askAboutWarnings(people(others), c)
+		return h.askAboutWarnings(h.people(others), c)
 	case c.Marked.Marker == 0:
-		return fmt.Sprintf("Not saved yet: %s changed this page too. The text below has both changes. Check it, then save.", people(others))
+		return h.Lang.T("Not saved yet: %s changed this page too. The text below has both changes. Check it, then save.", h.people(others))
 	case len(c.Base) == 0 && !c.Current.Conflict:
-		return fmt.Sprintf("Not saved yet: %s created this page while you wrote. %s", people(others), howToChoose(c.Marked))
+		return h.Lang.T("Not saved yet: %s created this page while you wrote. %s", h.people(others), h.howToChoose(c.Marked))
 	}
-	return fmt.Sprintf("Not saved yet: %s changed the same lines. %s", people(others), howToChoose(c.Marked))
+	return h.Lang.T("Not saved yet: %s changed the same lines. %s", h.people(others), h.howToChoose(c.Marked))
 }
 
 // howToChoose says what to do with a text that holds several versions.
-func howToChoose(m page.Marked) string {
-	if m.Left > 0 {
-		left := m.Left
-		m.Left = 0
-		are := "versions are"
-		if left == 1 {
-			are = "version is"
-		}
-		return fmt.Sprintf("%s %d %s too long to be shown here; see the page's history.", howToChoose(m), left, are)
-	}
+func (h *Handler) howToChoose(m page.Marked) string {
+	how := h.Lang.T("Choose one, then save. Everything else is merged already.")
 	if m.Marker == 0 {
-		return "The text below has all changes. Check it, then save."
+		how = h.Lang.T("The text below has all changes. Check it, then save.")
 	}
-	return "Choose one, then save. Everything else is merged already."
+	if m.Left > 0 {
+		how += " " + h.Lang.T("%d versions are too long to be shown here; see the page's history.", m.Left)
+	}
+	return how
 }
 
 // changedDifferently names the authors of conflicting versions.
-func changedDifferently(p *page.Page) string {
-	names := authors(p.Versions)
+func (h *Handler) changedDifferently(p *page.Page) string {
+	names := h.authors(p.Versions)
 	edits := slices.DeleteFunc(slices.Clone(p.Versions), func(v page.Version) bool { return v.Deleted })
 	if deletions := slices.DeleteFunc(slices.Clone(p.Versions), func(v page.Version) bool { return !v.Deleted }); len(deletions) > 0 {
-		return people(authors(deletions)) + " removed this page while " + people(authors(edits)) + " changed it."
+		return h.Lang.T("%s removed this page while %s changed it.", h.people(h.authors(deletions)), h.people(h.authors(edits)))
 	}
 	if len(names) == 1 {
-		return people(names) + " changed this page differently on several nodes."
+		return h.Lang.T("%s changed this page differently on several nodes.", names[0])
 	}
-	return people(names) + " changed this page differently."
+	return h.Lang.T("%s changed this page differently.", h.people(names))
 }
 
 // authors returns who wrote the versions, as authorsOf does.
-func authors(versions []page.Version) []string {
-	commits := make([]*storage.Commit, len(versions))
-	for i, v := range versions {
-		commits[i] = v.Commit
-	}
-	return authorsOf(commits)
-}
-
-// authorsOf returns who made the commits, each once, in the order of their names.
-func authorsOf(commits []*storage.Commit) []string {
-	var names []string
-	for _, c := range commits {
-		if name := person(c.Author.Name); !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
-	slices.Sort(names)
-	return names
-}
-
-// person is how a sentence calls the author of an edit.
-func person(name string) string {
-	if name == "anonymous" {
-		return "Anonymous"
-	}
-	return name
-}
-
-// maxPeople is how many names a sentence lists.
-const maxPeople = 3
-
-// people lists names for a sentence.
-func people(names []string) string {
-	if more := len(names) - maxPeople; more > 0 {
-		names = append(names[:maxPeople:maxPeople], web.Plural(more, "other"))
-	}
-	last := len(names) - 1
-	if last <= 0 {
-		return strings.Join(names, "")
-	}
-	return strings.Join(names[:last], ", ") + " and " + names[last]
+func (h *Handler) authors(versions []page.Version) []string {
+	return h.authorsOf(api.Map(versions, func(v page.Version) *storage.Commit { return v.Commit }))
 }

@@ -2,35 +2,28 @@ package html
 
 import (
 	"context"
-	"fmt"
 	"net/http"
 
-	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/internal/through"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
 )
 
-const stillCopying = "This node is still copying the wiki."
-
-// copyState describes a copy for the header of every page.
-func copyState(c *api.Copy) web.State {
-	if c.Missing == 0 {
-		return web.State{Class: "warn", Text: "Waiting for the wiki"}
-	}
-	return web.State{Class: "warn", Text: fmt.Sprintf("Copying the wiki: %d %%", c.Percent())}
+// stillCopying begins a notice about a page during a copy.
+func (h *Handler) stillCopying(consequence string) string {
+	return h.Lang.T("This node is still copying the wiki.") + " " + consequence
 }
 
 // copyNotices says where a page comes from, if not from a node that has everything.
-func copyNotices(p through.Reading) []web.Notice {
+func (h *Handler) copyNotices(p through.Reading) []web.Notice {
 	switch {
 	case p.From != "":
-		return []web.Notice{{Class: "warn", Text: stillCopying + " The page was read through " + p.From + "; its history follows."}}
+		return []web.Notice{{Class: "warn", Text: h.stillCopying(h.Lang.T("The page was read through %s; its history follows.", p.From))}}
 	case p.Outdated && len(p.Heads) == 0:
-		return []web.Notice{{Class: "warn", Text: stillCopying + " If this page was written elsewhere, it is not here yet."}}
+		return []web.Notice{{Class: "warn", Text: h.stillCopying(h.Lang.T("If this page was written elsewhere, it is not here yet."))}}
 	case p.Outdated:
-		return []web.Notice{{Class: "warn", Text: stillCopying + " This page may be outdated."}}
+		return []web.Notice{{Class: "warn", Text: h.stillCopying(h.Lang.T("This page may be outdated."))}}
 	}
 	return nil
 }
@@ -51,7 +44,7 @@ func (h *Handler) copiedPage(w http.ResponseWriter, r *http.Request, p through.R
 	if err != nil {
 		return err
 	}
-	show.Notices, show.Saved = copyNotices(p), h.savedNotice(r, p.Page)
+	show.Notices, show.Saved = h.copyNotices(p), h.savedNotice(r, p.Page)
 	if p.From != "" {
 		show.Spread = nil
 		if show.Saved != nil {
@@ -73,10 +66,10 @@ func (h *Handler) absentPage(w http.ResponseWriter, r *http.Request, p through.R
 	}
 	chrome := h.pageChrome(r, p.Name, "missing")
 	chrome.Missing = true
-	show := &web.Error{Chrome: chrome, Heading: "This page is not here yet"}
-	show.Detail = stillCopying + " If the page exists, it appears when it has arrived."
+	show := &web.Error{Chrome: chrome, Heading: h.Lang.T("This page is not here yet")}
+	show.Detail = h.stillCopying(h.Lang.T("If the page exists, it appears when it has arrived."))
 	if p.From != "" {
-		show.Heading, show.Detail = "This page was deleted or renamed", stillCopying+" The history of the page follows."
+		show.Heading, show.Detail = h.Lang.T("This page was deleted or renamed"), h.stillCopying(h.Lang.T("The history of the page follows."))
 	}
 	return server.AnswerPage(w, r, http.StatusNotFound, h.Web, "absent", show)
 }

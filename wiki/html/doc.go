@@ -15,6 +15,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/wiki/internal/thumbnail"
 	"github.com/erwik/erwik/wiki/metrics"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
@@ -33,12 +34,14 @@ type caches struct {
 	handlers *lru.Cache[route.Principal, *Handler]
 	views    *lru.Cache[viewKey, *cachedView]
 	buffers  sync.Pool
-	rendered *lru.Cache[scopedName, *cachedPage]
+	rendered *lru.Cache[textKey, *cachedPage]
 	menus    *lru.Cache[levelKey, menuLevel]
 	forms    *lru.Cache[formKey, string] // see findForm
 	rows     *lru.Cache[manyKey, many]
 	renders  chan struct{} // slots for pages that are rendered
 	nodes    nodesState
+	// Thumbnails is for the list of files.
+	Thumbnails *thumbnail.Maker
 }
 
 // New returns the user interface of a wiki with this name, "erwik" if empty. cacheBytes
@@ -52,9 +55,10 @@ func New(s *server.Server, site string, cacheBytes int) (*Handler, error) {
 	h := &Handler{Server: s, Web: writer, Lang: i18n.English, caches: &caches{
 		handlers: lru.New[route.Principal, *Handler](cachedHandlers, nil),
 		menus:    lru.New[levelKey, menuLevel](menuCacheBytes, nil), rows: lru.New[manyKey, many](keptRows, nil),
-		forms:   lru.New[formKey, string](keptForms, nil),
-		renders: make(chan struct{}, maxRenders), buffers: sync.Pool{New: func() any { return new(bytes.Buffer) }},
-		rendered: lru.New[scopedName, *cachedPage](cacheBytes, nil), views: lru.New[viewKey, *cachedView](viewCacheFactor*cacheBytes, nil),
+		Thumbnails: thumbnail.NewMaker(),
+		forms:      lru.New[formKey, string](keptForms, nil),
+		renders:    make(chan struct{}, maxRenders), buffers: sync.Pool{New: func() any { return new(bytes.Buffer) }},
+		rendered: lru.New[textKey, *cachedPage](cacheBytes, nil), views: lru.New[viewKey, *cachedView](viewCacheFactor*cacheBytes, nil),
 	}}
 	s.ShowError = h.showError
 	s.Metrics.Add(h.samples)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 	"net/url"
 	"slices"
@@ -61,7 +60,7 @@ func (h *Handler) editPage(w http.ResponseWriter, r *http.Request, name page.Nam
 		}
 	}
 	if len(p.Warnings) > 0 {
-		show.Notices = []web.Notice{{Class: "warn", Text: "This text is a merge. " + listWarnings(p.Warnings)}}
+		show.Notices = []web.Notice{{Class: "warn", Text: h.Lang.T("This text is a merge.") + " " + h.listWarnings(p.Warnings)}}
 	}
 	if p.Conflict {
 		marked, err := h.Pages.Marked(r.Context(), p)
@@ -69,7 +68,7 @@ func (h *Handler) editPage(w http.ResponseWriter, r *http.Request, name page.Nam
 			return err
 		}
 		show.Text, show.Marker = marked.Text, marked.Marker
-		show.Notices = []web.Notice{{Class: "warn", Text: changedDifferently(p) + " " + howToChoose(marked)}}
+		show.Notices = []web.Notice{{Class: "warn", Text: h.changedDifferently(p) + " " + h.howToChoose(marked)}}
 	}
 	if rev := r.URL.Query().Get("rev"); rev != "" {
 		if err := h.fillOld(r, show, name, rev); err != nil {
@@ -78,7 +77,7 @@ func (h *Handler) editPage(w http.ResponseWriter, r *http.Request, name page.Nam
 	}
 	show.Author = keptAuthor(r)
 	show.NeedToken = !h.Principal.Accounts && !h.Guard.MayEdit(r)
-	show.Notices = append(show.Notices, copyNotices(reading)...)
+	show.Notices = append(show.Notices, h.copyNotices(reading)...)
 	show.Notices = append(show.Notices, h.whyReadOnly(name)...)
 	w.Header().Set("Cache-Control", "no-store")
 	return server.AnswerPage(w, r, http.StatusOK, h.Web, "edit", show)
@@ -98,17 +97,17 @@ func (h *Handler) fillOld(r *http.Request, show *web.Edit, name page.Name, rev s
 		return nil
 	}
 	show.Text, show.Marker = string(text), 0
-	show.Notices = []web.Notice{{Class: "warn", Text: "This is an old version, by " + person(c.Author.Name) + ". If you save it, it replaces the current text.",
-		Links: []web.Link{{URL: show.Chrome.URL + "?edit", Text: "Edit the current text"}}}}
+	show.Notices = []web.Notice{{Class: "warn", Text: h.Lang.T("This is an old version, by %s. If you save it, it replaces the current text.", h.author(c)),
+		Links: []web.Link{{URL: show.Chrome.URL + "?edit", Text: h.Lang.T("Edit the current text")}}}}
 	return nil
 }
 
 // editor is the empty editor of a page.
 func (h *Handler) editor(r *http.Request, p *page.Page) *web.Edit {
-	show := &web.Edit{Chrome: h.pageChrome(r, p.Name, "edit"), Base: JoinBase(p.Heads), Heading: "Edit " + string(p.Name)}
+	show := &web.Edit{Chrome: h.pageChrome(r, p.Name, "edit"), Base: JoinBase(p.Heads), Heading: h.Lang.T("Edit %s", p.Name)}
 	show.Chrome.Editor, show.Uploads, show.Login = true, h.uploadFolder(p.Name), h.Principal.User
 	if !p.Live {
-		show.Heading, show.Chrome.Missing = "Create "+string(p.Name), true
+		show.Heading, show.Chrome.Missing = h.Lang.T("Create %s", p.Name), true
 	}
 	h.showReaders(show, p.Name)
 	show.CanManage = p.Live && !p.Starter
@@ -269,7 +268,7 @@ func (h *Handler) actOnce(w http.ResponseWriter, r *http.Request, f *pageForm) e
 			From: f.moved(), To: to, Base: e.Base, UpdateLinks: !f.values.Has("keep_links"), Retitle: true, Author: e.Author, Summary: e.Summary,
 			Confirm: f.values.Get("confirm") == to, Attachments: f.values.Has("attachments"), CloseOld: f.values.Has("close_old"),
 		})
-		if whyNotMoved(err, to) != nil {
+		if h.whyNotMoved(err, to) != nil {
 			return h.movePage(w, r, f.name, to, err)
 		}
 		return err
@@ -364,39 +363,39 @@ func (h *Handler) failEdit(w http.ResponseWriter, r *http.Request, f *pageForm, 
 	show := h.editor(r, now)
 	outOfSight := h.Principal.Accounts && !h.Principal.CanRead(string(f.name)) // as after the end of a login
 	if f.name != "" && f.values.Get("base") != "" && (outOfSight || wasRenamed(err)) {
-		show.Heading = "Edit " + string(f.name)
+		show.Heading = h.Lang.T("Edit %s", f.name)
 	}
 	if f.name == "" { // the name is refused, so the form keeps its address
-		show.Heading, show.Chrome.Title, show.Chrome.URL = "Not saved", "Not saved", r.URL.EscapedPath()
+		show.Heading, show.Chrome.Title, show.Chrome.URL = h.Lang.T("Not saved"), h.Lang.T("Not saved"), r.URL.EscapedPath()
 	}
 	show.CanManage = false
 	h.fillIn(show, f)
 	show.NeedToken = errors.Is(err, server.ErrNoToken)
-	notice := web.Notice{Class: "bad", Text: "Not saved. Your text is still below. " + sentence(p.Detail) + " " + sentence(p.Next)}
+	notice := web.Notice{Class: "bad", Text: h.Lang.T("Not saved. Your text is still below.") + " " + h.sentence(p.Detail) + " " + h.sentence(p.Next)}
 	if show.NeedLogin = p.Code == route.CodeLogin && !show.NeedToken; show.NeedLogin {
-		notice.Text = "Not saved yet: " + p.Detail + ". Your text is still below."
+		notice.Text = h.Lang.T("Not saved yet: %s. Your text is still below.", h.explain(p.Detail))
 	}
 	if show.NeedToken {
-		notice.Text = "Not saved yet: this wiki asks for its edit token. Your text is still below."
+		notice.Text = h.Lang.T("Not saved yet: this wiki asks for its edit token. Your text is still below.")
 		if f.values.Get("token") != "" {
-			notice.Text = "Not saved yet: this is not the edit token. Your text is still below."
+			notice.Text = h.Lang.T("Not saved yet: this is not the edit token. Your text is still below.")
 		}
 	}
 	if change, ok := errors.AsType[*scoped.ChangeError](err); ok {
-		notice.Text = "Not saved yet: the page was renamed while you wrote. " + sentence(change.Error()) + " Your text is still below."
+		notice.Text = h.Lang.T("Not saved yet: the page was renamed while you wrote. %s Your text is still below.", h.asSentence(change.In(h.Lang)))
 		show.Confirm, show.Readers = change.To, ""
 	}
 	if left, ok := errors.AsType[*server.MarkerError](err); ok {
-		notice.Text = "Not saved yet: you have not chosen everywhere. Choose one, then save."
+		notice.Text = h.Lang.T("Not saved yet: you have not chosen everywhere. Choose one, then save.")
 		if lines := strings.Split(f.text, "\n"); !hasChoice(f.text, f.marker()) && left.Line <= len(lines) {
-			notice.Text = fmt.Sprintf("Not saved yet: line %d still has a mark, “%.20s”. Delete it, then save.", left.Line, strings.TrimSpace(lines[left.Line-1]))
+			notice.Text = h.Lang.T("Not saved yet: line %d still has a mark, “%.20s”. Delete it, then save.", left.Line, strings.TrimSpace(lines[left.Line-1]))
 		}
 	}
 	if conflict, ok := errors.AsType[*page.ConflictError](err); ok {
-		notice.Text = showConflict(show, conflict)
+		notice.Text = h.showConflict(show, conflict)
 		if f.undo && show.Marker > 0 {
 			show.Undo, show.Yours = true, ""
-			notice.Text = "This change can’t be undone by itself, because later edits changed the same lines. Choose the text to keep, then save."
+			notice.Text = h.Lang.T("This change can’t be undone by itself, because later edits changed the same lines. Choose the text to keep, then save.")
 		}
 	}
 	if errors.Is(err, page.ErrUnknownBase) {
@@ -404,9 +403,9 @@ func (h *Handler) failEdit(w http.ResponseWriter, r *http.Request, f *pageForm, 
 		if markErr != nil {
 			return markErr
 		}
-		notice.Text = "Not saved yet: no node in reach has the version that you edited. " + howToChoose(marked)
+		notice.Text = h.Lang.T("Not saved yet: no node in reach has the version that you edited.") + " " + h.howToChoose(marked)
 		if h.Copying() != nil {
-			notice.Text = "Not saved yet: this node is still copying the wiki, and could not merge your edit. " + howToChoose(marked)
+			notice.Text = h.Lang.T("Not saved yet: this node is still copying the wiki, and could not merge your edit.") + " " + h.howToChoose(marked)
 		}
 		show.Base, show.Yours, show.Text, show.Marker = JoinBase(now.Heads), f.text, marked.Text, marked.Marker
 	}

@@ -9,7 +9,7 @@ import (
 
 var plainMethod = regexp.MustCompile(`^[A-Z]+$`)
 
-// tryURL returns where "Try it" sends a request, or "" if a browser might send it elsewhere than below callURL.
+// tryURL returns where h.Lang.T("Try it") sends a request, or "" if a browser might send it elsewhere than below callURL.
 // Any editor can describe an endpoint, and the request carries the reader's login.
 func tryURL(callURL, method, path string) string {
 	if !plainMethod.MatchString(method) || strings.ContainsFunc(path, unicode.IsControl) {

@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -45,6 +46,9 @@ type atomEntry struct {
 
 // RecentFeed serves GET /-/recent.atom?in=&author=, the newest changes for feed readers.
 func (h *Handler) RecentFeed(w http.ResponseWriter, r *http.Request) error {
+	english := h.Principal // like the API
+	english.Language = i18n.English
+	h = h.ViewFor(english)
 	etag := fmt.Sprintf(`"%.12s-%d%s"`, h.Store.Node(), h.Store.LastArrival(), h.Principal.User)
 	header := w.Header()
 	header.Set("ETag", etag)
@@ -60,7 +64,7 @@ func (h *Handler) RecentFeed(w http.ResponseWriter, r *http.Request) error {
 	address := site + "/-/recent.atom" + filter.query("")
 	feed := &atomFeed{
 		ID:    "urn:erwik:recent:" + h.Node.String() + ":" + url.QueryEscape(filter.query("")), // the same under every host name
-		Title: h.Web.Site() + ": " + filter.title(), Updated: atomTime(0),
+		Title: h.Web.Site() + ": " + filter.title(h.Lang), Updated: atomTime(0),
 		Links: []atomLink{{"self", "application/atom+xml", address}, {"alternate", "text/html", site + "/-/recent" + filter.query("")}},
 	}
 	changes := h.readChanges(filter, 0)
@@ -121,9 +125,9 @@ func (h *Handler) entryOf(r *http.Request, c *storage.Commit, site string) (atom
 
 // entryOfMany describes an import or the like. Its id stays while more pages come.
 func entryOfMany(row []storage.Revision, all *many, site string, filter changeFilter) atomEntry {
-	who := all.people()
+	who := all.people(i18n.English)
 	return atomEntry{
-		ID: entryID(all.oldest.Hash), Title: who + " " + all.what(), Updated: atomTime(row[0].Committer.Time), Author: who, Summary: all.message,
+		ID: entryID(all.oldest.Hash), Title: who + " " + all.what(i18n.English), Updated: atomTime(row[0].Committer.Time), Author: who, Summary: all.message,
 		Link: atomLink{"alternate", "text/html", site + "/-/recent" + filter.query(server.CursorOf(row[0].Arrival+1))},
 	}
 }

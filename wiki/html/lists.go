@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
@@ -39,9 +40,9 @@ func (h *Handler) historyPage(w http.ResponseWriter, r *http.Request, name page.
 	show := &web.History{Chrome: h.pageChrome(r, name, "history"), Base: JoinBase(p.Heads)}
 	show.Chrome.Missing, show.Heading = !p.Live, h.Catalog.Heading(name)
 	if p.Conflict {
-		show.Several = "In conflict"
+		show.Several = h.Lang.T("In conflict")
 	} else if len(p.Heads) > 1 {
-		show.Several = "Merged into the current text"
+		show.Several = h.Lang.T("Merged into the current text")
 	}
 	shown := make([]*web.Revision, len(revisions))
 	for i, c := range revisions {
@@ -58,7 +59,7 @@ func (h *Handler) historyPage(w http.ResponseWriter, r *http.Request, name page.
 		show.From, show.To = shown[1].Hash, shown[0].Hash
 	}
 	for _, rev := range shown {
-		day := dayOf(&show.Days, *rev)
+		day := dayOf(&show.Days, *rev, readerZone(r))
 		day.Items = append(day.Items, *rev)
 	}
 	if next != "" {
@@ -125,7 +126,7 @@ func (h *Handler) diffPage(w http.ResponseWriter, r *http.Request, name page.Nam
 	if err != nil {
 		return err
 	}
-	show.Edits, show.Authors = len(edits), people(authorsOf(edits))
+	show.Edits, show.Authors = len(edits), h.people(h.authorsOf(edits))
 	old := []*storage.Commit{d.From, d.To}
 	if len(edits) == 1 {
 		show.Undo, old = edits[0].Hash.String(), old[1:]
@@ -181,14 +182,14 @@ func (h *Handler) DeletedPage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	show := &web.Recent{Chrome: h.Chrome(r, "Deleted pages")}
+	show := &web.Recent{Chrome: h.Chrome(r, h.Lang.T("Deleted pages"))}
 	for _, p := range pages {
 		c, _, err := h.Pages.Revision(p.Name, p.Heads[0].Hash)
 		if err != nil {
 			return err
 		}
 		rev := h.Revision(c)
-		day := dayOf(&show.Days, rev)
+		day := dayOf(&show.Days, rev, readerZone(r))
 		day.Items = append(day.Items, rev)
 	}
 	if before != 0 {
@@ -197,9 +198,10 @@ func (h *Handler) DeletedPage(w http.ResponseWriter, r *http.Request) error {
 	return server.AnswerPage(w, r, http.StatusOK, h.Web, "deleted", show)
 }
 
-// dayOf returns the day of a revision, which may be a new one at the end of days.
-func dayOf(days *[]web.Day, rev web.Revision) *web.Day {
-	if n := len(*days); n == 0 || (*days)[n-1].Time.Day() != rev.Time.Day() {
+// dayOf returns the reader's day of a revision, which may be a new one at the end of days.
+func dayOf(days *[]web.Day, rev web.Revision, zone *time.Location) *web.Day {
+	date := func(t web.Time) string { return t.In(zone).Format(time.DateOnly) }
+	if n := len(*days); n == 0 || date((*days)[n-1].Time) != date(rev.Time) {
 		*days = append(*days, web.Day{Time: rev.Time})
 	}
 	return &(*days)[len(*days)-1]
@@ -212,8 +214,8 @@ func (h *Handler) ConflictsPage(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	show := &web.List{
-		Chrome: h.Chrome(r, "Conflicts"), Empty: "No page is in conflict.",
-		Intro: "Several people changed the same lines of these pages. All versions are kept. Open a page to choose the text that stays.",
+		Chrome: h.Chrome(r, h.Lang.T("Conflicts")), Empty: h.Lang.T("No page is in conflict."),
+		Intro: h.Lang.T("Several people changed the same lines of these pages. All versions are kept. Open a page to choose the text that stays."),
 	}
 	show.Chrome.Active = "conflicts"
 	for _, p := range pages {
@@ -221,7 +223,7 @@ func (h *Handler) ConflictsPage(w http.ResponseWriter, r *http.Request) error {
 		when := web.At(newest.Author.When())
 		show.Items = append(show.Items, web.ListItem{
 			Link: web.Link{URL: address, Text: string(p.Name)}, Time: &when,
-			Note: fmt.Sprintf("%d versions, the newest by %s", p.Distinct, person(newest.Author.Name)),
+			Note: h.Lang.T("%d versions, the newest by %s", p.Distinct, h.authorNamed(newest.Author.Name)),
 		})
 	}
 	if next != "" {
@@ -236,16 +238,13 @@ func (h *Handler) ConflictsPage(w http.ResponseWriter, r *http.Request) error {
 }
 
 // spreadWords describes how many nodes hold a revision.
-func spreadWords(s server.NodesEntry) string {
+func (h *Handler) spreadWords(s server.NodesEntry) string {
 	switch others := s.Of - s.Have; {
 	case others <= 0:
-		return fmt.Sprintf("It is on all %d nodes.", s.Of)
+		return h.Lang.T("It is on all %d nodes.", s.Of)
 	case s.Have <= 1:
-		if others == 1 {
-			return "The other node gets it when it is back."
-		}
-		return fmt.Sprintf("The other %d nodes get it when they are back.", others)
+		return h.Lang.T("The other %d nodes get it when they are back.", others)
 	default:
-		return fmt.Sprintf("It is on %d of %d nodes so far.", s.Have, s.Of)
+		return h.Lang.T("It is on %d of %d nodes so far.", s.Have, s.Of)
 	}
 }

@@ -21,7 +21,7 @@ func (h *Handler) Login(w http.ResponseWriter, r *http.Request) error {
 	next := localPath(form.Get("next"))
 	switch err := h.Guard.Login(w, r, form.Get("token")); {
 	case errors.Is(err, server.ErrNoToken):
-		return h.showLogin(w, r, http.StatusForbidden, next, []web.Notice{{Class: "bad", Text: "This is not the edit token."}})
+		return h.showLogin(w, r, http.StatusForbidden, next, []web.Notice{{Class: "bad", Text: h.Lang.T("This is not the edit token.")}})
 	case err != nil:
 		return err
 	}
@@ -30,7 +30,7 @@ func (h *Handler) Login(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h *Handler) showLogin(w http.ResponseWriter, r *http.Request, status int, next string, notices []web.Notice) error {
-	show := &web.Login{Chrome: h.Chrome(r, "Edit token"), Notices: notices, Next: next}
+	show := &web.Login{Chrome: h.Chrome(r, h.Lang.T("Edit token")), Notices: notices, Next: next}
 	show.Chrome.NoIndex = true
 	return server.AnswerPage(w, r, status, h.Web, "login", show)
 }

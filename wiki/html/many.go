@@ -3,10 +3,10 @@ package html
 import (
 	"slices"
 
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
-	"github.com/erwik/erwik/wiki/web"
 )
 
 const (
@@ -140,26 +140,37 @@ func (m *many) add(older *many) {
 }
 
 // people names who made the changes.
-func (m *many) people() string {
-	if len(m.authors) > maxPeople {
-		return people(append(m.authors[:maxPeople-1:maxPeople-1], "others"))
+func (m *many) people(lang i18n.Language) string {
+	names := slices.Clone(m.authors)
+	if at := slices.Index(names, person(anonymous)); at >= 0 {
+		names[at] = lang.T("Anonymous")
 	}
-	return people(m.authors)
+	if len(names) > maxPeople {
+		names = append(names[:maxPeople-1], lang.T("others"))
+	}
+	return lang.List(names)
 }
 
 // what describes the changes.
-func (m *many) what() string {
-	number := web.Thousands(m.changes) + " "
+func (m *many) what(lang i18n.Language) string {
+	var count string
+	switch {
+	case m.did == "edited", m.did == "imported": // a page can be among these several times
+		count = lang.T("%d edits", m.changes)
+	case m.noun == "pages":
+		count = lang.T("%d pages", m.changes)
+	case m.noun == "files":
+		count = lang.T("%d files", m.changes)
+	default:
+		count = lang.T("%d pages and files", m.changes)
+	}
 	if m.cut {
-		number = "more than " + number
+		count = lang.T("more than %s", count)
 	}
-	text := m.did + " " + number + m.noun
-	switch m.did { // a page can be among these several times
-	case "edited":
-		text = "made " + number + "edits"
-	case "imported":
-		text = "imported " + number + "edits"
-	}
+	text := lang.T(map[string]string{
+		"edited": i18n.Mark("made %s"), "imported": i18n.Mark("imported %s"), "renamed": i18n.Mark("renamed %s"),
+		"deleted": i18n.Mark("deleted %s"), "added": i18n.Mark("added %s"), "changed": i18n.Mark("changed %s"),
+	}[m.did], count)
 	if m.message != "" {
 		text += ": " + m.message
 	}

@@ -2,27 +2,41 @@ package html
 
 import (
 	"html/template"
+	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/budget"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
 )
 
 const (
-	maxRootBranches = 60 // entries of the menu
-	maxBranches     = 30 // entries of an open folder
+	maxRootBranches = 60  // entries of the menu that a page brings along
+	maxBranches     = 30  // the same for an open folder
+	topBranches     = 5   // those above the gap, where the open page is further down
+	moreBranches    = 200 // entries that a script loads at once
 )
+
+// menuState is all that the menu depends on, besides the reader and the open page.
+type menuState struct {
+	names uint64 // state of the catalog
+	order *api.Order
+}
+
+func (h *Handler) menuState() menuState { return menuState{h.Catalog.Names(), h.Order()} }
 
 // menuLevel is a part of a folder as the menu lists it.
 type menuLevel struct {
-	names    uint64 // state of the catalog
+	state    menuState
 	children []catalog.Child
 	branches []web.Branch // of the children, all closed
-	hasMore  bool
+	next     string       // the child after the last one, or empty
 }
 
 // levelKey names the part of a folder from one child on. The empty child is the first one.
@@ -49,57 +63,86 @@ func (h *Handler) menuWith(open, heading string) template.HTML {
 	return html
 }
 
-// level returns the children of a folder from one on, as many as the menu shows.
+// level returns the children of a folder from one on, as many as the menu shows at first.
 func (h *Handler) level(folder, first string) menuLevel {
-	key, names := levelKey{h.scoped(page.Name(folder)), first}, h.Catalog.Names()
-	if level, found := h.menus.Get(key); found && level.names == names {
+	key, state := levelKey{h.scoped(page.Name(folder)), first}, h.menuState()
+	if level, found := h.menus.Get(key); found && level.state == state {
 		return level
 	}
 	limit := maxRootBranches
 	if folder != "" {
 		limit = maxBranches
 	}
-	children, next := h.Catalog.ChildrenFrom(folder, first, limit)
-	level := menuLevel{names, children, make([]web.Branch, len(children)), next != ""}
+	if first != "" {
+		limit -= topBranches
+	}
+	children, next := h.Catalog.Arranged(folder, state.order.Of(folder), first, limit)
+	level := menuLevel{state, children, api.Map(children, branchOf), next}
 	cost := 128 + len(folder) + len(first)
-	for i, c := range children {
-		level.branches[i] = web.Branch{Link: web.Link{URL: markdown.URL(c.Path), Text: c.Name}, Pages: c.Pages}
+	for _, c := range children {
 		cost += 160 + 2*len(c.Path)
 	}
 	h.menus.Put(key, level, cost)
 	return level
 }
 
+func branchOf(c catalog.Child) web.Branch {
+	return web.Branch{Link: web.Link{URL: markdown.URL(c.Path), Text: c.Name}, Pages: c.Pages}
+}
+
 // tree returns the menu below a folder, open as far as a page, which has this heading.
 func (h *Handler) tree(folder, open, heading string) []web.Branch {
-	level := h.level(folder, "")
-	hasMore := level.hasMore
-	here, _, below := strings.Cut(strings.TrimPrefix(open, folder+"/"), "/")
-	if folder == "" {
-		here, _, below = strings.Cut(open, "/")
+	rest, isInside := strings.CutPrefix(open, folder+"/")
+	here, _, _ := strings.Cut(rest, "/")
+	if !isInside && folder != "" {
+		here = ""
 	}
 	isHere := func(c catalog.Child) bool { return c.Name == here }
+	level := h.level(folder, "")
 	all := make([]web.Branch, 0, len(level.children)+2)
-	if hasMore && here != "" && !slices.ContainsFunc(level.children, isHere) {
-		earlier := "Earlier pages, from " + firstLetter(level.children[0].Name)
-		all = append(all, web.Branch{Link: web.Link{URL: folderURL(folder), Text: earlier}})
-		level = h.level(folder, here)
+	if level.next != "" && here != "" && !slices.ContainsFunc(level.children, isHere) {
+		if further := h.level(folder, here); slices.ContainsFunc(further.children, isHere) {
+			all = append(all, level.branches[:topBranches]...)
+			all = append(all, h.gap(folder, level.children[topBranches].Name))
+			level = further
+		}
 	}
 	for i, c := range level.children {
 		b := level.branches[i]
 		if c.Path == open {
 			b.Current, b.Title = true, heading
 		}
-		b.Open = isHere(c) && open != "" && c.Pages > 0
-		if b.Open && (below || c.Pages <= maxBranches) {
+		if b.Open = isHere(c) && c.Pages > 0; b.Open {
 			b.Below = h.tree(c.Path, open, heading)
 		}
 		all = append(all, b)
 	}
-	if hasMore {
-		all = append(all, web.Branch{Link: web.Link{URL: folderURL(folder), Text: "All " + web.Plural(h.Catalog.Count(folder), "page")}})
+	if level.next != "" {
+		all = append(all, h.gap(folder, level.next))
 	}
 	return all
+}
+
+// gap stands for the children of a folder from one on. A script replaces it by those; see menuPart.
+func (h *Handler) gap(folder, from string) web.Branch {
+	address := "/-/pages?" + url.Values{"in": {folder}, "from": {from}}.Encode()
+	return web.Branch{Link: web.Link{URL: address, Text: h.Lang.T("Show more")}}
+}
+
+// menuPart serves GET /-/pages?in=&from=&part=menu, a list for the menu without a page around it.
+func (h *Handler) menuPart(w http.ResponseWriter, r *http.Request, folder string) error {
+	children, next := h.Catalog.Arranged(folder, h.Order().Of(folder), r.URL.Query().Get("from"), moreBranches)
+	branches := api.Map(children, branchOf)
+	if next != "" {
+		branches = append(branches, h.gap(folder, next))
+	}
+	list, err := h.Web.Tree(branches)
+	if err != nil {
+		return err
+	}
+	w.Header()["Content-Type"], w.Header()["Cache-Control"] = server.ValueHTML, server.ValueNoCache
+	server.Answer(w, r, http.StatusOK, []byte(list))
+	return nil
 }
 
 // folderURL returns the address that lists a folder, even if a page has its name.

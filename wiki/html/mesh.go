@@ -3,11 +3,9 @@ package html
 import (
 	"context"
 	"encoding/hex"
-	"fmt"
 	"maps"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -42,7 +40,10 @@ func (n meshNode) reached() bool { return n.State == "self" || n.State == "alive
 
 // NodesPage serves GET /-/nodes.
 func (h *Handler) NodesPage(w http.ResponseWriter, r *http.Request) error {
-	show := &web.Mesh{Chrome: h.Chrome(r, "Nodes"), Self: h.NodeName, DataDir: h.DataDir(r)}
+	if r.URL.Query().Get("part") == "state" {
+		return h.nodesPart(w, r)
+	}
+	show := &web.Mesh{Chrome: h.Chrome(r, h.Lang.T("Nodes")), Self: h.NodeName, DataDir: h.DataDir(r)}
 	digest := h.Store.Stats().Digest
 	show.Digest = hex.EncodeToString(digest[:6])
 	if topology, ok := h.Topology.(siteTopology); ok {
@@ -51,9 +52,9 @@ func (h *Handler) NodesPage(w http.ResponseWriter, r *http.Request) error {
 	h.describeNodes(show, h.meshNodes())
 	h.nodeServices(show)
 	for _, f := range h.Folders() {
-		show.Folders = append(show.Folders, describeFolder(f, show.DataDir))
+		show.Folders = append(show.Folders, h.describeFolder(f, show.DataDir))
 	}
-	show.GitURL, show.GitProblem = server.GitURL(r), describeGit(h.Git())
+	show.GitURL, show.GitProblem = server.GitURL(r), h.describeGit(h.Git())
 	h.meshLinks(show)
 	if err := h.meshSaves(r, show); err != nil {
 		return err
@@ -63,34 +64,34 @@ func (h *Handler) NodesPage(w http.ResponseWriter, r *http.Request) error {
 }
 
 // describeGit returns why clones of the wiki get no new edits, or "".
-func describeGit(s server.GitStatus) string {
+func (h *Handler) describeGit(s server.GitStatus) string {
 	switch {
 	case s.Problem != "":
-		return "This node does not serve git at the moment: " + s.Problem + ". Pages are not affected."
+		return h.Lang.T("This node does not serve git at the moment: %s. Pages are not affected.", h.explain(s.Problem))
 	case s.Waits && s.Decisions > 0:
-		return "Clones get no new edits at the moment, because most of these nodes can't be reached: " + strings.Join(s.Voters, ", ") + ". You can go on editing pages; git follows later."
+		return h.Lang.T("Clones get no new edits at the moment, because most of these nodes can't be reached: %s. You can go on editing pages; git follows later.", strings.Join(s.Voters, ", "))
 	}
 	return ""
 }
 
 // describeFolder returns a folder for the list of those that this node keeps equal to the wiki.
 // Its commands name the data directory.
-func describeFolder(f folder.Status, data string) web.DiskFolder {
-	show := web.DiskFolder{Name: f.Name, Below: f.Prefix, Files: web.Plural(f.Files, "file")}
+func (h *Handler) describeFolder(f folder.Status, data string) web.DiskFolder {
+	show := web.DiskFolder{Name: f.Name, Below: f.Prefix, Files: h.Lang.T("%d files", f.Files)}
 	if !f.Changed.IsZero() {
 		show.Time = new(web.At(f.Changed))
 	}
 	switch {
 	case f.Missing:
-		show.State = web.State{Class: "warn", Text: "Not there. Its pages are safe."}
+		show.State = web.State{Class: "warn", Text: h.Lang.T("Not there. Its pages are safe.")}
 	case f.Gone > 0:
-		show.State = web.State{Class: "warn", Text: web.Plural(f.Gone, "file") + " vanished. Their pages are safe; run erwik doctor --data " + data + " on this node."}
+		show.State = web.State{Class: "warn", Text: h.Lang.T("%d files vanished. Their pages are safe; run %s on this node.", f.Gone, "erwik doctor --data "+data)}
 	case f.Waiting > 0:
-		show.State = web.State{Text: web.Plural(f.Waiting, "file") + " to compare"}
+		show.State = web.State{Text: h.Lang.T("%d files to compare", f.Waiting)}
 	case f.OneSide > 0:
-		show.State = web.State{Class: "warn", Text: web.Plural(f.OneSide, "file") + " only on one side; run erwik doctor --data " + data + " on this node."}
+		show.State = web.State{Class: "warn", Text: h.Lang.T("%d files only on one side; run %s on this node.", f.OneSide, "erwik doctor --data "+data)}
 	default:
-		show.Text = "Equal to the wiki"
+		show.Text = h.Lang.T("Equal to the wiki")
 	}
 	return show
 }
@@ -115,23 +116,23 @@ func (h *Handler) describeNodes(show *web.Mesh, nodes []meshNode) {
 		row := web.MeshNode{Name: n.Name, Address: n.Address}
 		switch {
 		case n.State == "self":
-			row.Text = "This node"
+			row.Text = h.Lang.T("This node")
 		case !n.reached():
-			row.State = web.State{Class: "warn", Text: "Not reachable"}
+			row.State = web.State{Class: "warn", Text: h.Lang.T("Not reachable")}
 			away = append(away, n.Name)
 		case show.Sites.Beyond(n.Name):
-			row.Text = "Behind a slow line"
+			row.Text = h.Lang.T("Behind a slow line")
 		case n.behind > 0:
-			row.State = web.State{Class: "warn", Text: fmt.Sprintf("Still needs %s", web.Plural(int(n.behind), "edit"))}
+			row.State = web.State{Class: "warn", Text: h.Lang.T("Still needs %d edits", n.behind)}
 			late = append(late, n.Name)
 		default:
-			row.Text = "In sync"
+			row.Text = h.Lang.T("In sync")
 		}
 		if n.reached() && n.State != "self" && n.RTT > 0 {
-			row.RTT = web.Took(n.RTT)
+			row.RTT = h.took(n.RTT)
 		}
 		if n.Via != "" {
-			row.Text += ", through " + n.Via
+			row.Text = h.Lang.T("%s, through %s", row.Text, n.Via)
 		}
 		if own >= 0 && n.MergeRules != nodes[own].MergeRules {
 			others = append(others, n.Name)
@@ -139,26 +140,26 @@ func (h *Handler) describeNodes(show *web.Mesh, nodes []meshNode) {
 		show.Nodes = append(show.Nodes, row)
 	}
 	if len(others) > 0 {
-		show.OtherRules = people(others)
+		show.OtherRules = h.people(others)
 	}
-	pages := web.Plural(h.Catalog.Count(""), "page")
+	pages := h.Lang.T("%d pages", h.Catalog.Count(""))
 	switch all := len(nodes); {
 	case all <= 1:
-		show.Text, show.Detail = "This wiki runs on one machine", "It holds "+pages+". A second machine would keep a copy of each."
+		show.Text, show.Detail = h.Lang.T("This wiki runs on one machine"), h.Lang.T("It holds %s. A second machine would keep a copy of each.", pages)
 	case len(away) == all-1:
-		show.State = web.State{Class: "warn", Text: "This node is on its own"}
-		show.Detail = people(away) + " can't be reached. Keep writing: your edits are safe here, and are merged when the others are back."
+		show.State = web.State{Class: "warn", Text: h.Lang.T("This node is on its own")}
+		show.Detail = h.Lang.T("%s can't be reached. Keep writing: your edits are safe here, and are merged when the others are back.", h.people(away))
 	case len(away) > 0:
-		show.State = web.State{Class: "warn", Text: people(away) + " can't be reached"}
-		show.Detail = "Keep writing. The other nodes work, and missing edits follow when the link is back."
+		show.State = web.State{Class: "warn", Text: h.Lang.T("%s can't be reached", h.people(away))}
+		show.Detail = h.Lang.T("Keep writing. The other nodes work, and missing edits follow when the link is back.")
 	case len(late) > 0:
-		show.Text, show.Detail = people(late)+" is catching up", "All "+strconv.Itoa(all)+" nodes answer. The last edits are on their way."
+		show.Text, show.Detail = h.Lang.T("%s is catching up", h.people(late)), h.Lang.T("All %d nodes answer. The last edits are on their way.", all)
 	case len(show.Sites.Lines) > 0:
-		show.Text = "All is well"
-		show.Detail = fmt.Sprintf("All %d nodes answer, at %d sites. Edits cross between them before files do.",
+		show.Text = h.Lang.T("All is well")
+		show.Detail = h.Lang.T("All %d nodes answer, at %d sites. Edits cross between them before files do.",
 			all, len(show.Sites.Sites))
 	default:
-		show.Text, show.Detail = "All is well", fmt.Sprintf("All %d nodes answer, and each has all %s.", all, pages)
+		show.Text, show.Detail = h.Lang.T("All is well"), h.Lang.T("All %d nodes answer, and each has all %s.", all, pages)
 	}
 }
 
@@ -179,7 +180,7 @@ func (h *Handler) nodeServices(show *web.Mesh) {
 
 func (h *Handler) meshLinks(show *web.Mesh) {
 	for _, l := range h.Topology.Links() {
-		row := web.MeshLink{From: l.From, To: l.To, State: l.State, Cost: web.Took(l.Cost), Millis: l.Cost}
+		row := web.MeshLink{From: l.From, To: l.To, State: l.State, Cost: h.took(l.Cost), Millis: l.Cost}
 		if l.Cost >= slowCost {
 			row.State = "slow"
 		}
@@ -206,15 +207,15 @@ func (h *Handler) meshSaves(r *http.Request, show *web.Mesh) error {
 			}
 		}
 		for _, hop := range stories[i].Hops {
-			shown := web.MeshHop{Node: hop.Node, HeardFrom: hop.HeardFrom, PulledFrom: hop.PulledFrom, After: "a time that is not known here"}
+			shown := web.MeshHop{Node: hop.Node, HeardFrom: hop.HeardFrom, PulledFrom: hop.PulledFrom, After: h.Lang.T("a time that is not known here")}
 			if took := hop.At.Sub(saved); !saved.IsZero() && took >= 0 {
-				shown.After = web.Took(server.Milliseconds(took))
+				shown.After = h.took(server.Milliseconds(took))
 			}
 			e.Hops = append(e.Hops, shown)
 		}
 		var late []string
 		for _, from := range slices.Sorted(maps.Keys(stories[i].Discarded)) {
-			late = append(late, fmt.Sprintf("%d of %s", stories[i].Discarded[from], from))
+			late = append(late, h.Lang.T("%d of %s", stories[i].Discarded[from], from))
 		}
 		e.Late = strings.Join(late, ", ")
 		show.Events = append(show.Events, e)

@@ -13,5 +13,5 @@ func (h *Handler) OfflinePage(w http.ResponseWriter, r *http.Request) error {
 		*web.Chrome
 		Elsewhere  []web.Link
 		LineBreaks bool
-	}{h.Chrome(r, "Offline pages"), h.elsewhere(r, "/"), h.LineBreaks()})
+	}{h.Chrome(r, h.Lang.T("Offline pages")), h.elsewhere(r, "/"), h.LineBreaks()})
 }

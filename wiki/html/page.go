@@ -1,8 +1,8 @@
 package html
 
 import (
+	"cmp"
 	"errors"
-	"fmt"
 	"html/template"
 	"net/http"
 	"net/url"
@@ -14,6 +14,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
+	"github.com/erwik/erwik/wiki/internal/property"
 	"github.com/erwik/erwik/wiki/internal/through"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -55,7 +56,7 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 	case query.Has("delete"):
 		return h.deletePage(w, r, name, http.StatusOK)
 	case query.Has("move"):
-		return h.movePage(w, r, name, string(name), nil)
+		return h.movePage(w, r, name, cmp.Or(query.Get("to"), string(name)), nil)
 	case query.Has("history"):
 		return h.historyPage(w, r, name)
 	case query.Has("diff"):
@@ -145,8 +146,8 @@ func (h *Handler) livePage(w http.ResponseWriter, r *http.Request, p *page.Page)
 	if from := h.movedFrom(r, p); from != "" {
 		show.Chrome.From = from
 		show.Notices = append(show.Notices, web.Notice{
-			Text:  "This page was moved from " + from + ".",
-			Links: []web.Link{{URL: markdown.URL(from) + "?edit&new", Text: "Write a new page there"}},
+			Text:  h.Lang.T("This page was moved from %s.", from),
+			Links: []web.Link{{URL: markdown.URL(from) + "?edit&new", Text: h.Lang.T("Write a new page there")}},
 		})
 		h.showAcceptedByMove(r, show)
 	}
@@ -168,21 +169,21 @@ func linkItems(links []catalog.Backlink) (all []web.ListItem) {
 // savedNotice describes the result of the save that led to this page.
 func (h *Handler) savedNotice(r *http.Request, p *page.Page) *web.Saved {
 	query := r.URL.Query()
-	const unchanged = "Saved. The page already read like this."
+	unchanged := h.Lang.T("Saved. The page already read like this.")
 	if p.Starter && query.Has("unchanged") {
 		return &web.Saved{Text: unchanged}
 	}
 	if !query.Has("saved") || p.Latest == nil {
 		return nil
 	}
-	n := &web.Saved{Text: "Saved."}
+	n := &web.Saved{Text: h.Lang.T("Saved.")}
 	switch {
 	case query.Has("merged"):
-		n.Text = "Saved and merged with " + h.mergedWith(p) + "."
-		link, diff := "See what changed", ".."+p.Latest.Hash.String()
+		n.Text = h.savedAndMerged(p)
+		link, diff := h.Lang.T("See what changed"), ".."+p.Latest.Hash.String()
 		if query.Has("sameline") {
-			n.Text += " You both changed the same line."
-			link = "Check it"
+			n.Text += " " + h.Lang.T("You both changed the same line.")
+			link = h.Lang.T("Check it")
 		} else if _, err := storage.ParseHash(query.Get("merged")); err == nil && len(p.Latest.Parents) == 1 {
 			diff = query.Get("merged") + ".." + p.Latest.Parents[0].String() // what the others changed
 		}
@@ -193,19 +194,19 @@ func (h *Handler) savedNotice(r *http.Request, p *page.Page) *web.Saved {
 		n.Undo, n.Below = query.Get("saved"), query.Has("below")
 	}
 	if s := h.Spread(p.Latest.Hash); s.Of > 1 {
-		n.Spread = spreadWords(s)
+		n.Spread = h.spreadWords(s)
 	}
 	return n
 }
 
-// mergedWith names whose edit the newest one was merged with.
-func (h *Handler) mergedWith(p *page.Page) string {
+// savedAndMerged says whose edit the newest one was merged with.
+func (h *Handler) savedAndMerged(p *page.Page) string {
 	for _, parent := range p.Latest.Parents {
-		if c, _, err := h.Pages.Revision(p.Name, parent); err == nil && c.Author.Name != "anonymous" {
-			return c.Author.Name + "'s edit"
+		if c, _, err := h.Pages.Revision(p.Name, parent); err == nil && c.Author.Name != anonymous {
+			return h.Lang.T("Saved and merged with %s's edit.", h.author(c))
 		}
 	}
-	return "another edit"
+	return h.Lang.T("Saved and merged with another edit.")
 }
 
 // setHeading takes the heading of a text, or the name of the page.
@@ -231,14 +232,14 @@ func (h *Handler) oldPage(w http.ResponseWriter, r *http.Request, name page.Name
 	if err != nil {
 		return err
 	}
-	show := &web.Page{Chrome: h.pageChrome(r, name, "old"), Body: template.HTML(doc.HTML)}
+	show := &web.Page{Chrome: h.pageChrome(r, name, "old"), Body: template.HTML(doc.HTML), Lang: property.Language(text)}
 	setHeading(show, doc)
 	show.Chrome.Revision = new(h.Revision(c))
-	notice := web.Notice{Class: "warn", Text: "You are reading an old version, by " + person(c.Author.Name) + ".", Links: []web.Link{
-		{URL: server.PageURL(name), Text: "Read the current version"}, {URL: server.PageURL(name) + "?diff=" + rev + "..", Text: "Compare and restore"},
+	notice := web.Notice{Class: "warn", Text: h.Lang.T("You are reading an old version, by %s.", h.author(c)), Links: []web.Link{
+		{URL: server.PageURL(name), Text: h.Lang.T("Read the current version")}, {URL: server.PageURL(name) + "?diff=" + rev + "..", Text: h.Lang.T("Compare and restore")},
 	}}
 	if c.Kind == storage.KindDelete {
-		notice.Text = person(c.Author.Name) + " deleted the page with this change."
+		notice.Text = h.Lang.T("%s deleted the page with this change.", h.author(c))
 	}
 	show.Notices = []web.Notice{notice}
 	return h.answerArticle(w, r, show)
@@ -274,7 +275,7 @@ func (h *Handler) missingPage(w http.ResponseWriter, r *http.Request, p *page.Pa
 			return nil
 		}
 	}
-	if p.Latest == nil && followsLink(r) && h.Principal.Writes.Has(string(p.Name)) {
+	if p.Latest == nil && followsLink(r) && h.Principal.Writes.Has(string(p.Name)) && !h.reader(r).account.ReadOnly {
 		w.Header().Set("Cache-Control", "no-store")
 		http.Redirect(w, r, server.PageURL(p.Name)+"?edit", http.StatusSeeOther)
 		return nil
@@ -295,7 +296,7 @@ func (h *Handler) missingPage(w http.ResponseWriter, r *http.Request, p *page.Pa
 	if err != nil {
 		return err
 	}
-	show.LinkedFrom, show.Linked = linkItems(links), linkedWords(len(links))
+	show.LinkedFrom, show.Linked = linkItems(links), h.linkedWords(len(links))
 	for _, s := range h.Catalog.Suggest(p.Name.Title(), 3) {
 		show.Similar = append(show.Similar, pageItem(s.Name))
 	}
@@ -310,16 +311,14 @@ func followsLink(r *http.Request) bool {
 }
 
 // linkedWords says how many pages link to a page that is missing, or will be.
-func linkedWords(n int) string {
+func (h *Handler) linkedWords(n int) string {
 	switch {
 	case n == 0:
 		return ""
-	case n == 1:
-		return "1 page links to it."
 	case n >= shownBacklinks:
-		return "Many pages link to it."
+		return h.Lang.T("Many pages link to it.")
 	}
-	return fmt.Sprintf("%d pages link to it.", n)
+	return h.Lang.T("%d pages link to it.", n)
 }
 
 func pageItem(name page.Name) web.ListItem {
@@ -341,11 +340,11 @@ func (h *Handler) deletePage(w http.ResponseWriter, r *http.Request, name page.N
 	if err != nil {
 		return err
 	}
-	show.Linked, show.Notices = linkedWords(len(links)), copyNotices(p)
+	show.Linked, show.Notices = h.linkedWords(len(links)), h.copyNotices(p)
 	if status == http.StatusConflict {
 		show.Notices = []web.Notice{{
-			Class: "warn", Text: person(p.Latest.Author.Name) + " changed this page since you opened it.",
-			Links: []web.Link{{URL: server.PageURL(name) + "?diff=", Text: "See what changed"}},
+			Class: "warn", Text: h.Lang.T("%s changed this page since you opened it.", h.author(p.Latest)),
+			Links: []web.Link{{URL: server.PageURL(name) + "?diff=", Text: h.Lang.T("See what changed")}},
 		}}
 	}
 	w.Header().Set("Cache-Control", "no-store")
@@ -371,44 +370,31 @@ func (h *Handler) movedFrom(r *http.Request, p *page.Page) string {
 // failPage answers with err as a page for people.
 func (h *Handler) failPage(w http.ResponseWriter, r *http.Request, err error) {
 	p := server.ProblemOf(err)
-	if h.Principal.Accounts && p.Code == route.CodeLogin && r.Method == http.MethodGet && strings.Contains(r.Header.Get("Accept"), "text/html") {
+	if h.Principal.Accounts && p.Code == route.CodeLogin && r.Method == http.MethodGet && strings.Contains(r.Header.Get(h.Lang.T("Accept")), "text/html") {
 		http.Redirect(w, r, loginURL(r.URL.RequestURI()), http.StatusSeeOther)
 		return
 	}
 	p.Detail = h.Copying().Explain(p.Code, p.Detail)
 	h.LogProblem(r, p, err)
 	server.SetProblemHeaders(w.Header(), p, err)
-	chrome := h.Chrome(r, p.Title)
+	chrome := h.Chrome(r, h.problemTitle(p))
 	chrome.NoIndex = true
-	show := &web.Error{Chrome: chrome, Heading: p.Title, Detail: sentence(p.Detail), Next: sentence(p.Next), Status: p.Status, RequestID: p.RequestID}
+	show := &web.Error{Chrome: chrome, Heading: chrome.Title, Detail: h.sentence(p.Detail), Next: h.sentence(p.Next), Status: p.Status, RequestID: p.RequestID}
 	if name, ok := errors.AsType[*page.NameError](err); ok {
-		show.Detail, show.Next = sentence("this "+name.What()+" is refused: "+name.Why), sentence(name.Do)
+		show.Detail, show.Next = h.Lang.T("This %s is refused: %s.", h.explain(name.What()), h.explain(name.Why)), h.sentence(name.Do)
 	}
 	if errors.Is(err, page.ErrBusy) {
-		show.Detail, show.Next = "Somebody else changed this page at the same time, so nothing was done.", "Go back, reload the page, and try again."
+		show.Detail, show.Next = h.Lang.T("Somebody else changed this page at the same time, so nothing was done."), h.Lang.T("Go back, reload the page, and try again.")
 	}
 	switch p.Code { // Next addresses programs; people need other words
 	case "no_page":
-		show.Next = "Open its address, without an ending such as .md, to create it."
+		show.Next = h.Lang.T("Open its address, without an ending such as .md, to create it.")
 	case "no_file":
-		show.Next = "The list of files is at /-/files/."
+		show.Next = h.Lang.T("The list of files is at /-/files/.")
 	}
 	if err := server.AnswerPage(w, r, p.Status, h.Web, "error", show); err != nil {
 		h.Log.Error("write the page of an error", "err", err)
 	}
-}
-
-// sentence makes a sentence of the words of an error.
-func sentence(words string) string {
-	words = strings.TrimPrefix(words, "wiki: ")
-	if words == "" {
-		return ""
-	}
-	first := strings.ToUpper(words[:1])
-	if strings.ContainsAny(words[len(words)-1:], ".!?") {
-		return first + words[1:]
-	}
-	return first + words[1:] + "."
 }
 
 // withQuery adds parameters to a page's address.

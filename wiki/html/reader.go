@@ -54,20 +54,21 @@ func (h *Handler) scoped(name page.Name) scopedName { return scopedName{name, h.
 
 // reader is what the frame of a page shows about the caller.
 type reader struct {
-	name    string
-	account web.Account
+	name     string
+	account  web.Account
+	arranges bool
 }
 
 func (h *Handler) reader(r *http.Request) reader {
 	p := &h.Principal
 	if !p.Accounts {
-		return reader{name: keptAuthor(r)}
+		return reader{name: keptAuthor(r), arranges: h.Team && h.Guard.MayEdit(r)}
 	}
 	token, err := r.Cookie(route.EditCookie)
 	return reader{p.Name, web.Account{
 		Enabled: true, User: p.User, Admin: p.Can(route.Admin), ReadOnly: p.User != "" && !p.Can(route.EditSome), Outside: !p.Can(route.ReadSome),
 		EditToken: err == nil && token.Value != "",
-	}}
+	}, h.Team && p.Can(route.EditSome)}
 }
 
 func (h *Handler) mayWrite(r *http.Request, name page.Name) bool {
@@ -106,9 +107,9 @@ func (h *Handler) whyReadOnly(name page.Name) []web.Notice {
 	case !p.Accounts || p.CanWrite(string(name)):
 		return nil
 	case p.User != "":
-		return []web.Notice{{Class: "warn", Text: "You may not change pages here. Ask an admin."}}
+		return []web.Notice{{Class: "warn", Text: h.Lang.T("You may not change pages here. Ask an admin.")}}
 	}
-	return []web.Notice{{Class: "warn", Text: "To save here, you need an account.", Links: []web.Link{
-		{URL: loginURL(server.PageURL(name) + "?edit"), Text: "Log in"},
+	return []web.Notice{{Class: "warn", Text: h.Lang.T("To save here, you need an account."), Links: []web.Link{
+		{URL: loginURL(server.PageURL(name) + "?edit"), Text: h.Lang.T("Log in")},
 	}}}
 }

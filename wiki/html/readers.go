@@ -27,7 +27,7 @@ func (h *Handler) act(w http.ResponseWriter, r *http.Request, f *pageForm) error
 
 // askAgain shows a form without a text once more, with the question whether its readers may change.
 func (h *Handler) askAgain(w http.ResponseWriter, r *http.Request, f *pageForm, change *scoped.ChangeError) error {
-	show := &web.Confirm{Chrome: h.pageChrome(r, f.name, "confirm"), Question: sentence(change.Error())}
+	show := &web.Confirm{Chrome: h.pageChrome(r, f.name, "confirm"), Question: h.asSentence(change.In(h.Lang))}
 	show.Chrome.Asks = true
 	fields := maps.Clone(f.values)
 	fields.Del("token")
@@ -46,10 +46,18 @@ func (h *Handler) mayFill(r *http.Request, show *web.Edit, from string, name pag
 	}
 	query.Set("confirm", string(name))
 	show.Notices = append(show.Notices, web.Notice{
-		Class: "warn", Text: "That text is not in the editor yet: " + err.Error() + ".",
-		Links: []web.Link{{URL: server.PageURL(name) + "?" + query.Encode(), Text: "Use it all the same"}},
+		Class: "warn", Text: h.Lang.T("That text is not in the editor yet: %s.", h.aboutReaders(err)),
+		Links: []web.Link{{URL: server.PageURL(name) + "?" + query.Encode(), Text: h.Lang.T("Use it all the same")}},
 	})
 	return false
+}
+
+// aboutReaders translates an error that may name who would gain or lose the right to read.
+func (h *Handler) aboutReaders(err error) string {
+	if change, ok := errors.AsType[*scoped.ChangeError](err); ok {
+		return change.In(h.Lang)
+	}
+	return h.explain(err.Error())
 }
 
 // showReaders says in the editor who will read the page. It shows nothing in a wiki without rules.
@@ -58,7 +66,7 @@ func (h *Handler) showReaders(show *web.Edit, name page.Name) {
 	if err != nil || !plan.HasRules() || h.Principal.Accounts && !h.Principal.CanRead(string(name)) {
 		return
 	}
-	show.Readers = plan.Who(string(name))
+	show.Readers = plan.Who(h.Lang, string(name))
 }
 
 // twinNotices warns of a new page whose folder differs from a closed one only by its capitals.
@@ -74,8 +82,8 @@ func (h *Handler) twinNotices(name page.Name) []web.Notice {
 	segments, depth := strings.Split(string(name), "/"), strings.Count(twin, "/")+1
 	meant := page.Name(strings.Join(slices.Concat([]string{twin}, segments[depth:]), "/"))
 	return []web.Notice{{
-		Class: "warn", Text: "This page is not in the closed folder “" + twin + "”, because capitals count.",
-		Links: []web.Link{{URL: h.createURL(meant), Text: "Write “" + string(meant) + "” instead"}},
+		Class: "warn", Text: h.Lang.T("This page is not in the closed folder “%s”, because capitals count.", twin),
+		Links: []web.Link{{URL: h.createURL(meant), Text: h.Lang.T("Write “%s” instead", meant)}},
 	}}
 }
 
@@ -86,13 +94,13 @@ func (h *Handler) keptNotices(p *page.Page) []web.Notice {
 			continue
 		}
 		to := h.Pages.Locate(p.Name, v.Commit.Hash)
-		edit := []web.Link{{URL: server.PageURL(to) + "?edit", Text: "Edit “" + string(to) + "”"}}
+		edit := []web.Link{{URL: server.PageURL(to) + "?edit", Text: h.Lang.T("Edit “%s”", to)}}
 		if change, ok := errors.AsType[*scoped.ChangeError](h.Readers.Check(string(p.Name), string(to))); ok {
-			return []web.Notice{{Class: "warn", Text: sentence(change.Kept()), Links: edit}}
+			return []web.Notice{{Class: "warn", Text: h.asSentence(change.KeptIn(h.Lang)), Links: edit}}
 		}
 		if to != p.Name && !h.Readers.MayCarry(v.Commit, string(to)) {
-			text := "The page is now “" + string(to) + "”, which the author of this edit may not change, so the edit stays here. " +
-				"To take it over, copy it into that page; then resolve the conflict."
+			text := h.Lang.T("The page is now “%s”, which the author of this edit may not change, so the edit stays here. "+
+				"To take it over, copy it into that page; then resolve the conflict.", to)
 			return []web.Notice{{Class: "warn", Text: text, Links: edit}}
 		}
 	}

@@ -3,8 +3,10 @@ package html
 import (
 	"net/http"
 	"slices"
+	"time"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
 )
@@ -21,7 +23,7 @@ func (h *Handler) RecentPage(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	filter := filterOf(r)
-	show := &web.Recent{Chrome: h.Chrome(r, filter.title()), Filtered: filter != changeFilter{}}
+	show := &web.Recent{Chrome: h.Chrome(r, filter.title(h.Lang)), Filtered: filter != changeFilter{}}
 	show.Chrome.Active, show.Chrome.Feed = "recent", "/-/recent.atom"+filter.query("")
 	changes := h.readChanges(filter, before)
 	for shown := 0; shown < recentLength; {
@@ -33,9 +35,9 @@ func (h *Handler) RecentPage(w http.ResponseWriter, r *http.Request) error {
 			break
 		}
 		if all != nil {
-			h.showMany(&show.Days, row, all, filter)
+			h.showMany(&show.Days, row, all, filter, readerZone(r))
 		} else {
-			h.showRow(&show.Days, row, filter)
+			h.showRow(&show.Days, row, filter, readerZone(r))
 		}
 		shown += len(row)
 	}
@@ -50,23 +52,38 @@ func (h *Handler) RecentPage(w http.ResponseWriter, r *http.Request) error {
 }
 
 // showRow adds changes to the people who made them.
-func (h *Handler) showRow(days *[]web.Day, row []storage.Revision, filter changeFilter) {
+func (h *Handler) showRow(days *[]web.Day, row []storage.Revision, filter changeFilter, zone *time.Location) {
 	for _, c := range row {
 		rev := h.Revision(c.Commit)
-		day := dayOf(days, rev)
+		day := dayOf(days, rev, zone)
 		if n := len(day.People); n == 0 || day.People[n-1].Name != rev.Author || day.People[n-1].Left > 0 {
-			day.People = append(day.People, web.Person{Name: rev.Author, URL: "/-/recent" + changeFilter{filter.folder, rev.Author}.query("")})
+			own := changeFilter{filter.folder, scoped.Byline(person(c.Author.Name), c.Commit)}
+			day.People = append(day.People, web.Person{Name: rev.Author, URL: "/-/recent" + own.query("")})
 		}
 		by := &day.People[len(day.People)-1]
 		addChange(by, rev, c.Commit)
-		by.What = "changed " + web.Plural(len(by.Items)+len(by.More), "page")
+		by.What = h.whatChanged(slices.Concat(by.Items, by.More))
 	}
 }
 
+// whatChanged counts the pages and the files among changes.
+func (h *Handler) whatChanged(changes []web.Revision) string {
+	all := len(changes)
+	pages := len(slices.DeleteFunc(changes, func(r web.Revision) bool { return r.File }))
+	var counts []string
+	if pages > 0 {
+		counts = append(counts, h.Lang.T("%d pages", pages))
+	}
+	if pages < all {
+		counts = append(counts, h.Lang.T("%d files", all-pages))
+	}
+	return h.Lang.T("changed %s", h.Lang.List(counts))
+}
+
 // showMany adds an import or the like as one line. Row has its newest changes.
-func (h *Handler) showMany(days *[]web.Day, row []storage.Revision, all *many, filter changeFilter) {
+func (h *Handler) showMany(days *[]web.Day, row []storage.Revision, all *many, filter changeFilter, zone *time.Location) {
 	by := web.Person{
-		Name: all.people(), What: all.what(), Left: all.changes - len(row),
+		Name: all.people(h.Lang), What: all.what(h.Lang), Left: all.changes - len(row),
 		LeftURL: "/-/recent" + filter.query(server.CursorOf(row[len(row)-1].Arrival)),
 	}
 	var newest web.Revision
@@ -78,7 +95,7 @@ func (h *Handler) showMany(days *[]web.Day, row []storage.Revision, all *many, f
 		}
 	}
 	by.Items, by.More = nil, append(by.Items, by.More...)
-	day := dayOf(days, newest)
+	day := dayOf(days, newest, zone)
 	day.People = append(day.People, by)
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/stamp"
 	"github.com/erwik/erwik/wiki/markdown"
@@ -37,6 +38,12 @@ func (h *Handler) Preview(w http.ResponseWriter, r *http.Request) error {
 	return server.AnswerJSON(w, r, http.StatusOK, api.Preview{HTML: string(html)})
 }
 
+// textKey is all that the rendered text of a page takes from its request.
+type textKey struct {
+	scopedName
+	lang i18n.Language
+}
+
 // cachedPage is the text of a page as it was rendered for some heads.
 type cachedPage struct {
 	heads      []storage.Hash
@@ -50,7 +57,7 @@ type cachedPage struct {
 // document returns the rendered text of a page, from the cache if its heads and links are
 // the same as then.
 func (h *Handler) document(ctx context.Context, p *page.Page) (*cachedPage, error) {
-	if e, ok := h.rendered.Get(h.scoped(p.Name)); ok && slices.Equal(e.heads, p.Heads) && h.isCurrent(e) {
+	if e, ok := h.rendered.Get(textKey{h.scoped(p.Name), h.Lang}); ok && slices.Equal(e.heads, p.Heads) && h.isCurrent(e) {
 		return e, nil
 	}
 	h.awaitCatalog(ctx)
@@ -70,7 +77,7 @@ func (h *Handler) document(ctx context.Context, p *page.Page) (*cachedPage, erro
 		e.hasRedLink = e.hasRedLink || !exists
 		cost += 128 + len(name)
 	}
-	h.rendered.Put(h.scoped(p.Name), e, cost)
+	h.rendered.Put(textKey{h.scoped(p.Name), h.Lang}, e, cost)
 	return e, nil
 }
 
@@ -139,6 +146,7 @@ func (h *Handler) renderUnlimited(ctx context.Context, text []byte, links markdo
 	if err != nil {
 		return nil, fmt.Errorf("render %q: %w", links.Page(), err)
 	}
+	h.translateDocument(doc)
 	return doc, nil
 }
 

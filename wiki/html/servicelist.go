@@ -53,7 +53,7 @@ func (h *Handler) serviceTable(r *http.Request, room *int, lines string) ([]byte
 		if err != nil {
 			p := server.ProblemOf(err)
 			_, why, _ := strings.Cut(p.Detail, ": ")
-			show.Wrong = append(show.Wrong, web.Mistake{Line: strings.TrimSpace(line), Why: sentence(why) + " " + sentence(p.Next)})
+			show.Wrong = append(show.Wrong, web.Mistake{Line: strings.TrimSpace(line), Why: h.sentence(why) + " " + h.sentence(p.Next)})
 		} else if !slices.Contains(names, name) && *room > 0 {
 			*room--
 			names = append(names, name)
@@ -62,7 +62,7 @@ func (h *Handler) serviceTable(r *http.Request, room *int, lines string) ([]byte
 	for _, name := range names {
 		s, all := h.readService(r, name)
 		if len(all) == 0 {
-			show.Wrong = append(show.Wrong, web.Mistake{Line: name, Why: "No program has registered by this name."})
+			show.Wrong = append(show.Wrong, web.Mistake{Line: name, Why: h.Lang.T("No program has registered by this name.")})
 		}
 		for _, i := range all {
 			if i.Checked != nil && i.Checked.After(checked) {

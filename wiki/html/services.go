@@ -22,51 +22,51 @@ import (
 )
 
 // instanceRow describes an instance for readers.
-func instanceRow(i *api.InstanceStatus) web.ServiceRow {
-	r := web.ServiceRow{Node: i.Node, ID: i.ID, Address: i.Address, Version: i.Version, Reason: i.Reason}
+func (h *Handler) instanceRow(i *api.InstanceStatus) web.ServiceRow {
+	r := web.ServiceRow{Node: i.Node, ID: i.ID, Address: i.Address, Version: i.Version, Reason: h.explain(i.Reason)}
 	if i.Node == "" { // a page lists it
 		r.Node, r.ID, r.Address = i.Address, "", ""
 	}
-	since := "for " + span(time.Since(i.Since))
+	since := h.span(time.Since(i.Since))
 	switch i.State {
 	case "passing":
-		r.State = web.State{Text: "Working"}
-		r.Time = answerTime(i.RTT)
+		r.State = web.State{Text: h.Lang.T("Working")}
+		r.Time = h.answerTime(i.RTT)
 	case "quarantined":
-		r.State = web.State{Class: "warn", Text: "Busy, gets no new calls"}
+		r.State = web.State{Class: "warn", Text: h.Lang.T("Busy, gets no new calls")}
 	case "failing":
-		r.State = web.State{Class: "bad", Text: "Not answering " + since}
+		r.State = web.State{Class: "bad", Text: h.Lang.T("Not answering for %s", since)}
 	case "gone":
-		r.State = web.State{Class: "bad", Text: "Its node is away " + since}
+		r.State = web.State{Class: "bad", Text: h.Lang.T("Its node is away for %s", since)}
 	default:
-		r.State = web.State{Class: "off", Text: "Not checked yet"}
+		r.State = web.State{Class: "off", Text: h.Lang.T("Not checked yet")}
 		if i.Reason != "" {
-			r.State.Text = "Not called"
+			r.State.Text = h.Lang.T("Not called")
 		}
 	}
 	return r
 }
 
-func answerTime(ms float64) string {
+func (h *Handler) answerTime(ms float64) string {
 	if ms < 1 {
-		return "under 1 ms"
+		return h.Lang.T("under 1 ms")
 	}
-	return web.Thousands(int(ms+0.5)) + " ms"
+	return h.Lang.Number(int(ms+0.5)) + " ms"
 }
 
 // readService reads a service as its page shows it.
 func (h *Handler) readService(r *http.Request, name string) (web.Service, []api.InstanceStatus) {
 	all := h.Registry.Describe(r.Context(), limit.HostName(r.RemoteAddr), name, false, 0, 0).Items
 	all = registry.HideDocs(h.Guard.Identify(r), all)
-	return describeService(name, all), all
+	return h.describeService(name, all), all
 }
 
-func describeService(name string, all []api.InstanceStatus) web.Service {
+func (h *Handler) describeService(name string, all []api.InstanceStatus) web.Service {
 	s := web.Service{Name: name, URL: "/-/services/" + url.PathEscape(name), CallURL: "/-/call/" + url.PathEscape(name) + "/"}
 	for i := range all {
 		x := &all[i]
 		s.Doc, s.Source, s.Owner = cmp.Or(s.Doc, x.Doc), cmp.Or(s.Source, x.Source), cmp.Or(s.Owner, x.Owner)
-		row := instanceRow(x)
+		row := h.instanceRow(x)
 		s.Failing = s.Failing || x.State != "passing" && x.State != "unknown"
 		if x.State == "passing" {
 			s.Working++
@@ -99,11 +99,12 @@ func (h *Handler) readDeployed(r *http.Request, name string, details bool) (web.
 		return s, all, nil
 	}
 	reader := h.Guard.Identify(r)
+	reader.Language = h.Lang
 	panel, err := deployments.Panel(r.Context(), reader, name, details)
 	if panel.Body != "" {
 		working := s.Working
 		all = registry.HideDocs(reader, []api.InstanceStatus{{Instance: panel.Description}})
-		s = describeService(name, all)
+		s = h.describeService(name, all)
 		s.Deployment, s.Working, s.Failing = panel.Body, working, panel.Short
 	}
 	return s, all, err
@@ -114,7 +115,7 @@ const maxServices = 500
 
 // ServicesPage serves GET /-/services.
 func (h *Handler) ServicesPage(w http.ResponseWriter, r *http.Request) error {
-	show := &web.ServicesList{Chrome: h.Chrome(r, "Services"), Host: hostAndPort(r)}
+	show := &web.ServicesList{Chrome: h.Chrome(r, h.Lang.T("Services")), Host: hostAndPort(r)}
 	show.Chrome.Active = "services"
 	list, _ := h.Registry.List()
 	var down []string
@@ -131,9 +132,9 @@ func (h *Handler) ServicesPage(w http.ResponseWriter, r *http.Request) error {
 	show.More = len(list) - len(show.Services)
 	switch {
 	case len(down) > 0:
-		show.State, show.Detail = web.State{Class: "bad", Text: "Nothing answers for " + strings.Join(down[:min(len(down), 5)], ", ")}, "Calls to it fail until one of its instances works again."
+		show.State, show.Detail = web.State{Class: "bad", Text: h.Lang.T("Nothing answers for %s", strings.Join(down[:min(len(down), 5)], ", "))}, h.Lang.T("Calls to it fail until one of its instances works again.")
 	case len(list) > 0:
-		show.State, show.Detail = web.State{Text: "All services work"}, "Every node leads to each of them."
+		show.State, show.Detail = web.State{Text: h.Lang.T("All services work")}, h.Lang.T("Every node leads to each of them.")
 	}
 	return server.AnswerPage(w, r, http.StatusOK, h.Web, "services", show)
 }
@@ -187,17 +188,4 @@ func indent(text json.RawMessage) string {
 		return fmt.Sprint(v)
 	}
 	return string(pretty)
-}
-
-// span writes a time for readers.
-func span(d time.Duration) string {
-	switch {
-	case d < time.Minute:
-		return "some seconds"
-	case d < time.Hour:
-		return fmt.Sprintf("%d min", int(d.Minutes()))
-	case d < 48*time.Hour:
-		return fmt.Sprintf("%d h", int(d.Hours()))
-	}
-	return fmt.Sprintf("%d days", int(d.Hours()/24))
 }

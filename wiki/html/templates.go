@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"net/http"
-	"strconv"
 	"strings"
 	"time"
 
@@ -44,15 +43,8 @@ func (h *Handler) offerTemplates(r *http.Request, show *web.Edit, name page.Name
 	return err
 }
 
-// zoneOf returns the time zone that the browser names in ?zone=, in minutes east of UTC, or else that of the node.
-func zoneOf(r *http.Request) *time.Location {
-	const farthest = 14 * 60
-	minutes, err := strconv.Atoi(r.URL.Query().Get("zone"))
-	if err != nil || minutes < -farthest || minutes > farthest {
-		return time.Local
-	}
-	return time.FixedZone("", minutes*60)
-}
+// zoneOf returns the time zone that the browser names in ?zone=, or else that of the node.
+func zoneOf(r *http.Request) *time.Location { return zoneAt(r.URL.Query().Get("zone"), time.Local) }
 
 // withLinksFrom returns the text of a template with relative links that lead to the same pages and files from
 // another page. Links that lead nowhere stay, as they may be meant for the new page's folder.

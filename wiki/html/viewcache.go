@@ -40,7 +40,7 @@ type cachedView struct {
 
 // navigation is what changes in every view when a page comes or goes.
 type navigation struct {
-	names uint64 // state of the catalog
+	state menuState
 	find  string // the search form, which counts the pages
 	menu  template.HTML
 }
@@ -57,7 +57,7 @@ type cachedFrame struct {
 	surroundings surroundings
 	rules        <-chan struct{}
 	latest       storage.Hash
-	spread       web.State
+	spread       spread
 
 	// These are compared, with the heads and the text, after an input was touched.
 	inputs    *stamp.Inputs
@@ -77,7 +77,7 @@ func (h *Handler) serveCached(w http.ResponseWriter, r *http.Request, name page.
 	if !found || !h.isFrameCurrent(r.Context(), name, v.cachedFrame) {
 		return false
 	}
-	if v.names != h.Catalog.Names() {
+	if v.state != h.menuState() {
 		var err error
 		v, err = h.cacheView(key, v.cachedFrame)
 		if err != nil {
@@ -139,7 +139,7 @@ func (h *Handler) serveAndCache(w http.ResponseWriter, r *http.Request, p *page.
 func (h *Handler) newFrame(r *http.Request, p *page.Page, text *cachedPage) (f *cachedFrame, err error) {
 	f = &cachedFrame{
 		text: text, surroundings: h.surroundings(), rules: h.RightsChanged(),
-		latest: p.Latest.Hash, heading: h.Catalog.Heading(p.Name),
+		latest: p.Latest.Hash, spread: h.spreadOf(p.Latest.Hash), heading: h.Catalog.Heading(p.Name),
 	}
 	if f.backlinks, err = h.backlinks(r.Context(), p.Name); err != nil {
 		return nil, err
@@ -147,14 +147,11 @@ func (h *Handler) newFrame(r *http.Request, p *page.Page, text *cachedPage) (f *
 	f.inputs = h.inputsOf(p.Name, f)
 	chrome := h.bareChrome(r, p.Name.Title())
 	h.describePage(chrome, r, p.Name, "")
-	f.surroundings.fill(chrome)
+	f.surroundings.fill(chrome, h.Lang)
 	chrome.Pages, chrome.Tree, chrome.Backlinks = -1, gap, f.backlinks
 	show := h.around(r, chrome, p, text.doc)
 	show.Body = gap
 	f.closed = chrome.Closed
-	if show.Spread != nil {
-		f.spread = *show.Spread
-	}
 	buffer := h.buffer()
 	defer h.buffers.Put(buffer)
 	if err := h.Web.Write(buffer, "page", show); err != nil {
@@ -188,7 +185,7 @@ func (h *Handler) inputsOf(name page.Name, f *cachedFrame) *stamp.Inputs {
 // cacheView gives a frame the present navigation, and keeps the result.
 func (h *Handler) cacheView(key viewKey, frame *cachedFrame) (_ *cachedView, err error) {
 	v := &cachedView{cachedFrame: frame}
-	v.names = h.Catalog.Names() // before the names are looked at
+	v.state = h.menuState() // before the names are looked at
 	v.menu = h.menuWith(string(key.name), frame.heading)
 	if v.find, err = h.findForm(h.Catalog.Count("")); err != nil {
 		return nil, err

@@ -1,12 +1,12 @@
 package html
 
 import (
-	"fmt"
 	"net/http"
 	"net/url"
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
@@ -16,7 +16,9 @@ import (
 const warningsURL = "/-/conflicts?warnings"
 
 // listWarnings joins the warnings of a merge to one sentence.
-func listWarnings(warnings []string) string { return sentence(strings.Join(warnings, "; ")) }
+func (h *Handler) listWarnings(warnings []string) string {
+	return h.asSentence(strings.Join(api.Map(warnings, h.explain), "; "))
+}
 
 // showWarnings adds the notice of a page whose heads merge with warnings.
 func (h *Handler) showWarnings(r *http.Request, show *web.Page, p *page.Page) {
@@ -25,14 +27,14 @@ func (h *Handler) showWarnings(r *http.Request, show *web.Page, p *page.Page) {
 	}
 	notice := web.Notice{
 		Class: "warn",
-		Text:  "Edits that were made at the same time are merged here. Please check the result. " + listWarnings(p.Warnings),
-		Links: []web.Link{{URL: server.PageURL(p.Name) + "?history", Text: "See the edits"}},
+		Text:  h.Lang.T("Edits that were made at the same time are merged here. Please check the result.") + " " + h.listWarnings(p.Warnings),
+		Links: []web.Link{{URL: server.PageURL(p.Name) + "?history", Text: h.Lang.T("See the edits")}},
 	}
 	if h.mayWrite(r, p.Name) {
-		notice.Links = append(notice.Links, web.Link{URL: server.PageURL(p.Name) + "?edit", Text: "Correct it"})
+		notice.Links = append(notice.Links, web.Link{URL: server.PageURL(p.Name) + "?edit", Text: h.Lang.T("Correct it")})
 		notice.Accept = show.Base
 	}
-	notice.Links = append(notice.Links, web.Link{URL: warningsURL, Text: "All merges to check"})
+	notice.Links = append(notice.Links, web.Link{URL: warningsURL, Text: h.Lang.T("All merges to check")})
 	show.Notices = append(show.Notices, notice)
 }
 
@@ -41,7 +43,7 @@ const maxAcceptedShown = 5
 
 // showAcceptedByMove tells the mover of a page which notices of warnings the move has ended.
 func (h *Handler) showAcceptedByMove(r *http.Request, show *web.Page) {
-	notice := web.Notice{Class: "warn", Text: "The move has accepted merges that nobody had checked. Please check:"}
+	notice := web.Notice{Class: "warn", Text: h.Lang.T("The move has accepted merges that nobody had checked. Please check:")}
 	names := r.URL.Query()["accepted"]
 	for _, raw := range names[:min(len(names), maxAcceptedShown)] {
 		name, err := page.ParseName(raw)
@@ -68,12 +70,12 @@ func (h *Handler) accept(w http.ResponseWriter, r *http.Request, e page.Edit) er
 }
 
 // askAboutWarnings says why an edit was not saved although it merges.
-func askAboutWarnings(others string, c *page.ConflictError) string {
-	why := fmt.Sprintf("Not saved yet: %s changed this page too, and a merge could change the meaning. %s ", others, listWarnings(c.Warnings))
+func (h *Handler) askAboutWarnings(others string, c *page.ConflictError) string {
+	why := h.Lang.T("Not saved yet: %s changed this page too, and a merge could change the meaning. %s", others, h.listWarnings(c.Warnings)) + " "
 	if c.Marked.Marker > 0 {
-		return why + howToChoose(c.Marked)
+		return why + h.howToChoose(c.Marked)
 	}
-	return why + "The text below has both changes, repaired where that was possible. Check it, then save."
+	return why + h.Lang.T("The text below has both changes, repaired where that was possible. Check it, then save.")
 }
 
 // addMergesToCheck adds a part of the pages with warnings to the list of conflicts.
@@ -83,13 +85,13 @@ func (h *Handler) addMergesToCheck(r *http.Request, show *web.List, cursor strin
 		return err
 	}
 	show.Further = &web.List{
-		Chrome: &web.Chrome{Title: "Merges to check"},
-		Intro:  "These pages are not in conflict, but their merge may have changed the meaning. Open one to correct or accept it.",
+		Chrome: &web.Chrome{Title: h.Lang.T("Merges to check")},
+		Intro:  h.Lang.T("These pages are not in conflict, but their merge may have changed the meaning. Open one to correct or accept it."),
 	}
 	for _, p := range pages {
 		show.Further.Items = append(show.Further.Items, web.ListItem{
 			Link: web.Link{URL: server.PageURL(p.Name), Text: string(p.Name)},
-			Note: listWarnings(p.Warnings), Time: new(web.At(p.Latest.Author.When())),
+			Note: h.listWarnings(p.Warnings), Time: new(web.At(p.Latest.Author.When())),
 		})
 	}
 	if next != "" {

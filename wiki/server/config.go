@@ -125,6 +125,8 @@ type Config struct {
 	Team bool
 	// LineBreaks reports whether single line breaks are shown. Nil: they are not.
 	LineBreaks func() bool
+	// Order returns how editors have arranged the tree; Routes then has the means to do so. Nil: they cannot.
+	Order func() *api.Order
 	// PublicURLs returns where people reach each node that has said so, by its ID. Nil: none has.
 	PublicURLs func() map[string][]string
 	// Credits reports whether the menu leads users to /-/credits. Nil: it does not.

@@ -60,6 +60,8 @@ type Server struct {
 	Private    bool            // see Config
 	Team       bool            // see Config
 	LineBreaks func() bool
+	// Order returns how editors have arranged the tree, or nil if they cannot.
+	Order      func() *api.Order
 	Credits    func() bool
 	PublicURLs func() map[string][]string // see Config
 	// ReadRemote reads pages that this node has not copied yet. Nil for a single node.
@@ -128,6 +130,9 @@ func New(cfg Config) (*Server, error) {
 	}
 	if s.Team, s.Credits, s.LineBreaks = cfg.Team, cfg.Credits, cfg.LineBreaks; s.LineBreaks == nil {
 		s.LineBreaks = func() bool { return false }
+	}
+	if s.Order = cfg.Order; s.Order == nil {
+		s.Order = func() *api.Order { return nil }
 	}
 	if s.PublicURLs = cfg.PublicURLs; s.PublicURLs == nil {
 		s.PublicURLs = func() map[string][]string { return nil }

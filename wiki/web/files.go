@@ -9,6 +9,8 @@ type FileRow struct {
 	Missing  string // size of the chunks that this node lacks, or empty
 	Conflict bool
 	Preview  bool // an image that is small enough to be shown in the list
+	// Thumbnail is whether a larger image has a small one.
+	Thumbnail bool
 }
 
 // FileForm is the form for an upload.

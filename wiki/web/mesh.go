@@ -163,7 +163,7 @@ func (m *Mesh) draw() {
 		if both && other.isWorse(l) {
 			l = other
 		}
-		e := MeshEdge{Class: l.State, X1: a[0], Y1: a[1], X2: b[0], Y2: b[1], Title: l.From + " to " + l.To + ": " + l.State + ", " + l.Cost}
+		e := MeshEdge{Class: l.State, X1: a[0], Y1: a[1], X2: b[0], Y2: b[1], Title: l.From + " – " + l.To + ": " + l.Cost}
 		if len(m.Links) <= 2*maxMeshLabels {
 			e.Label = &MeshLabel{l.Cost, (a[0] + b[0]) / 2, (a[1]+b[1])/2 - 6}
 		}

@@ -21,6 +21,7 @@ type Page struct {
 	Spread  *State        // how many nodes have the revision; its class is whole or partial
 	Body    template.HTML // made safe by package markdown
 	Base    string        // hashes of the heads, separated by blanks
+	Lang    string        // that the page declares, or empty
 	Tasks   bool          // the body has task items that the reader may tick
 }
 
@@ -43,6 +44,7 @@ type Folder struct {
 	Total   int
 	Links   []Link // to other lists
 	Letters []Link
+	ByHand  bool // the reader may undo the order that editors have given to it
 	Items   []FolderItem
 	NextURL string
 }
@@ -282,8 +284,9 @@ type Login struct {
 // Name asks for the name of the reader, which Chrome.Me has.
 type Name struct {
 	*Chrome
-	Notices []Notice
-	Next    string
+	Language string // that the reader has chosen, or empty
+	Notices  []Notice
+	Next     string
 }
 
 // NewPage asks for the name of a new page.

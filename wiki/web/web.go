@@ -55,19 +55,6 @@ func New(site string) (*Writer, error) {
 // In returns the writer for another language.
 func (w *Writer) In(lang i18n.Language) *Writer { return w.writers(lang) }
 
-// functions returns what templates can call, besides the functions of package i18n.
-func (w *Writer) functions() template.FuncMap {
-	return template.FuncMap{
-		"asset": w.Asset, "icon": w.icon, "initial": initial, "thousands": Thousands, "count": Plural,
-		"messages": func() string { return w.Asset(messagesFile(w.lang)) },
-	}
-}
-
-// icon returns the picture of a name in icons.svg.
-func (w *Writer) icon(name string) template.HTML {
-	return template.HTML(`<svg class="i" aria-hidden="true"><use href="` + w.addresses["icons.svg"] + "#i-" + name + `"/></svg>`)
-}
-
 // Site returns the name of the wiki.
 func (w *Writer) Site() string { return w.site }
 
@@ -93,6 +80,7 @@ type Chrome struct {
 	Team      bool // the node has comments, watching and who is editing
 	Closed    bool // some readers of the wiki may not read the page
 	Locked    bool // the reader may not change the page
+	Arranges  bool // the reader may put pages in order
 	Node      string
 	Nodes     State // of the mesh
 	Conflicts int
@@ -143,6 +131,9 @@ type Time struct{ at time.Time }
 // At returns t in UTC.
 func At(t time.Time) Time { return Time{t.UTC()} }
 
+// In returns the moment in a zone.
+func (t Time) In(zone *time.Location) time.Time { return t.at.In(zone) }
+
 // Machine is RFC 3339.
 func (t Time) Machine() string { return t.at.Format(time.RFC3339) }
 
@@ -181,21 +172,7 @@ type Revision struct {
 }
 
 // What describes the change in a few words.
-func (r Revision) What() string {
-	switch {
-	case r.Summary != "":
-		return r.Summary
-	case r.Deleted:
-		return "Deleted"
-	case r.From != "":
-		return "Renamed from “" + r.From + "”"
-	case r.First:
-		return "First version"
-	case r.Change != "":
-		return r.Change
-	}
-	return "Edited"
-}
+func (r Revision) What() string { return r.what(i18n.English) }
 
 // Notice is a message above the content.
 type Notice struct {

@@ -114,5 +114,5 @@ func (h Handler) page(c route.Call) (page route.Page, err error) {
 		o.Days, o.Peak = append(o.Days, days[day]), max(o.Peak, days[day].Given, days[day].Taken)
 	}
 	body, err := renderPage(c.Language(), o)
-	return route.Page{Title: "Credits", Body: body}, err
+	return route.Page{Title: c.Language().T("Credits"), Body: body}, err
 }

@@ -8,17 +8,19 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
 
 //go:embed panel.html
 var panelSource string
 
-var panels = sync.OnceValue(func() *template.Template { return template.Must(template.New("").Parse(panelSource)) })
+var panels = i18n.Each(func(lang i18n.Language) *template.Template {
+	return template.Must(lang.Parse(template.New(""), panelSource))
+})
 
 const (
 	panelLines   = 100
@@ -57,13 +59,13 @@ func (r *Runtime) Panel(ctx context.Context, reader route.Principal, service str
 		p.Logs = new(r.gatherLogs(ctx, service, url.Values{}))
 		p.Logs.Items = p.Logs.Items[max(0, len(p.Logs.Items)-panelLines):]
 	}
-	body, err := render(form, p)
+	body, err := render(reader.Language, form, p)
 	return api.Panel{Body: body, Description: d.Current.Spec.description(), Short: p.Shortage != ""}, err
 }
 
-func render(name string, data any) (template.HTML, error) {
+func render(lang i18n.Language, name string, data any) (template.HTML, error) {
 	var out strings.Builder
-	err := panels().ExecuteTemplate(&out, name, data)
+	err := panels(lang).ExecuteTemplate(&out, name, data)
 	return template.HTML(out.String()), err
 }
 
@@ -95,8 +97,8 @@ func (r *Runtime) approve(c route.Call) (route.Page, error) {
 	if err != nil {
 		return route.Page{}, refusal(http.StatusUnprocessableEntity, "not_deployed", err.Error(), "see the log on the service's page")
 	}
-	body, err := render("approved", v)
-	return route.Page{Title: "Deployed", Body: body}, err
+	body, err := render(c.Language(), "approved", v)
+	return route.Page{Title: c.Language().T("Deployed"), Body: body}, err
 }
 
 // chart holds SVG paths in a box of maxSamples by 100.

@@ -9,7 +9,7 @@ import (
 )
 
 // verb matches a placeholder of a message, with its index if it has one, or "%%".
-var verb = regexp.MustCompile(`%(?:\[([1-9])\])?((?:\.\d+)?[sdqvwf])|%%`)
+var verb = regexp.MustCompile(`%(?:\[([1-9])\])?((?:\.\d+)?[sdqvwfU])|%%`)
 
 // expand replaces each placeholder of a format by what write returns for its argument and its plain verb.
 func expand(format string, write func(arg int, verb string) string) string {
@@ -83,6 +83,11 @@ func (c *catalog) write(verb string, args []any, i int) string {
 
 // Number returns an integer with the language's separators, such as "4,612".
 func (l Language) Number(n int) string { return catalogs(l).numbers.Sprintf("%d", n) }
+
+// DecimalSign returns what stands between the whole part of a number and its fraction.
+func (l Language) DecimalSign() string {
+	return strings.Trim(catalogs(l).numbers.Sprintf("%.1f", 0.0), "0")
+}
 
 // List joins words as in "a, b and c".
 func (l Language) List(words []string) string {

@@ -158,18 +158,6 @@ func (p *Plan) Save(ctx context.Context) error {
 	return p.book.Save(ctx)
 }
 
-// Who names the readers of a name, for a sentence.
-func (p *Plan) Who(name string) string {
-	var names []string
-	if p.book != nil {
-		names = p.book.Readers(name)
-	}
-	if names == nil {
-		return "everyone"
-	}
-	return list(append(names, "admins"))
-}
-
 // ClosedTwin returns a closed folder that would hold a name but for its capitals, or "". The mover may read it.
 func (p *Plan) ClosedTwin(name string) (twin string) {
 	if p.book == nil {
@@ -209,52 +197,6 @@ func (e *ChangeError) Narrows() bool {
 	return false
 }
 
-// maxListed is how many people, files or pairs of folders a message names.
-const maxListed = 20
-
-// Summary names the folders and the people.
-func (e *ChangeError) Summary() string {
-	var parts []string
-	for _, change := range e.Changes[:min(len(e.Changes), maxListed)] {
-		var who []string
-		if len(change.Gain) > 0 {
-			who = append(who, list(change.Gain)+" would gain")
-		}
-		if len(change.Lose) > 0 {
-			who = append(who, list(change.Lose)+" would lose")
-		}
-		parts = append(parts, fmt.Sprintf("under the rule for “%s” instead of “%s”, %s the right to read",
-			change.To, change.From, strings.Join(who, ", and ")))
-	}
-	if more := len(e.Changes) - maxListed; more > 0 {
-		parts = append(parts, fmt.Sprintf("%d more folders change", more))
-	}
-	return fmt.Sprintf("taking text from “%s” to “%s” changes who can read: %s",
-		shown(e.From), shown(e.To), strings.Join(parts, "; "))
-}
-
-// Remains says what stays readable under the old names, or is empty.
-func (e *ChangeError) Remains() string {
-	if !e.IsRename || !e.Narrows() {
-		return ""
-	}
-	remains := fmt.Sprintf("The old revisions stay readable at “%s”", shown(e.From))
-	if len(e.Attachments) > 0 {
-		remains += ", and so do the attachments " + list(e.Attachments)
-	}
-	return remains
-}
-
-func (e *ChangeError) Error() string {
-	return strings.TrimSuffix(e.Summary()+". "+e.Remains(), ". ")
-}
-
-// Kept says why an edit has stayed under the name that its page had, and how to go on.
-func (e *ChangeError) Kept() string {
-	return fmt.Sprintf("the page is now “%s”, which %s can read too, so the edit stays at “%s”. "+
-		"To publish it, copy it into that page; to keep it closed, resolve the conflict", e.To, list(e.Changes[0].Gain), e.From)
-}
-
 // Is makes it an [ErrChange].
 func (e *ChangeError) Is(target error) bool { return target == ErrChange }
 
@@ -271,17 +213,6 @@ func (e *ChangeError) Problem() (status int, code, next string) {
 }
 
 func shown(name string) string { return strings.TrimPrefix(name, page.FilesFolder) }
-
-// list joins names as in a sentence.
-func list(names []string) string {
-	if more := len(names) - maxListed; more > 0 {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:maxListed], ", "), more)
-	}
-	if last := len(names) - 1; last > 0 {
-		return strings.Join(names[:last], ", ") + " and " + names[last]
-	}
-	return strings.Join(names, "")
-}
 
 // FollowAbove lets rules follow the folder whose rename has moved a page or file, where only the moves of single
 // names are known. isGone reports whether nothing is left in a folder.

@@ -35,6 +35,8 @@ type Entry struct {
 	Head          storage.Hash
 	Title         string
 	Aliases, Tags []string
+	Weight        float64
+	HasWeight     bool
 	Links         []Link
 }
 

@@ -56,16 +56,17 @@ function askChoices(form, editor) {
   const size = Number(fieldOf(form, "marker").value), others = fieldOf(form, "others").value, isUndo = "undo" in form.dataset;
   const whole = editor.text(), questions = size > 0 && questionsIn(whole, size, nameOf) || [];
   const hint = partOf(form, "marks"), box = element("div", { className: "picks" });
-  const byHand = element("button", { type: "button", className: "btn quiet", onclick: editByHand }, "Edit the text instead");
+  const byHand = element("button", { type: "button", className: "btn quiet", onclick: editByHand }, tr("Edit the text instead"));
   let isWriting = false;
 
   /** @param {string} label */
   function nameOf(label) {
-    if (isUndo) return label === "yours" ? "Without this change" : "As it is now";
-    if (label === "yours") return "Yours";
-    if (label === "current") return others ? others + "’s" : "Theirs";
-    const [, who = label, where = ""] = /^\w+ by (.*?)(, on [^,]*)?$/.exec(label) ?? [];
-    return (who === "anonymous" ? "Anonymous" : who) + "’s" + where;
+    if (isUndo) return label === "yours" ? tr("Without this change") : tr("As it is now");
+    if (label === "yours") return tr("Yours");
+    if (label === "current") return others ? tr("%s’s", others) : tr("Theirs");
+    const [, who = label, where = ""] = /^\w+ by (.*?)(?:, on ([^,]*))?$/.exec(label) ?? [];
+    const whose = tr("%s’s", who === "anonymous" ? tr("Anonymous") : who);
+    return where ? tr("%s, on %s", whose, where) : whose;
   }
 
   /** marked returns words with those marked that another version does not have. @param {string} words @param {string} other */
@@ -88,13 +89,13 @@ function askChoices(form, editor) {
   function ask(question, index) {
     const newest = question.versions.toReversed(), texts = newest.map(([, words]) => words);
     const answers = newest.map(([name, words], k) => [name, words, texts[k ? 0 : 1]]);
-    if (!isUndo && combinable(texts)) answers.push([newest.length > 2 ? "All" : "Both", texts.join("")]);
+    if (!isUndo && combinable(texts)) answers.push([newest.length > 2 ? tr("All") : tr("Both"), texts.join("")]);
     const labels = answers.map(([name, words, other = words]) => element("label", {},
       element("input", { type: "radio", name: "ui:choice" + index, onchange: () => choose(question, words) }),
       element("b", {}, name),
-      element("span", {}, ...words.trim() === "" ? ["Nothing"] : marked(words, other))));
+      element("span", {}, ...words.trim() === "" ? [tr("Nothing")] : marked(words, other))));
     const title = question.heading || editedPage().replace(/.*\//, "");
-    const legend = element("legend", {}, title, element("span", { className: "badge new" }, "Choose one"));
+    const legend = element("legend", {}, title, element("span", { className: "badge new" }, tr("Choose one")));
     return element("fieldset", { className: "pick" }, legend, ...labels);
   }
 

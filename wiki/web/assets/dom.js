@@ -51,8 +51,8 @@ function sendChange(address, options) {
  * @param {string} [detail] is the node's own reason, if it gave one.
  */
 function whyFailed(response, detail) {
-  if (!response) return "no answer from this node. Try again.";
+  if (!response) return tr("no answer from this node. Try again.");
   const ended = response.type === "opaqueredirect" || response.status === 401 && document.body.dataset.user;
-  if (ended) return "your login has ended. Log in again in another tab, then try again here.";
-  return (detail || "the node has refused it, with status " + response.status) + ".";
+  if (ended) return tr("your login has ended. Log in again in another tab, then try again here.");
+  return tr("%s.", detail || tr("the node has refused it, with status %d", response.status));
 }

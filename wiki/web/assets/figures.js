@@ -4,7 +4,7 @@
 
 (function () {
   const addresses = document.currentScript.dataset;
-  const missing = "This build of erwik shows only the source. Build it where npm is installed.";
+  const missing = tr("This build of erwik shows only the source. Build it where npm is installed.");
   const patience = 20000; // ms for one diagram
   const most = { diagrams: 100, formulas: 5000, preamble: 100000 }; // of one text; the last in characters
   let temmlLoaded = null, preambleLoaded = null, chemistryLoaded = null, frameLoaded = null, drawing = Promise.resolve();
@@ -13,7 +13,7 @@
   function load(part) {
     return new Promise((loaded, failed) => {
       part.onload = () => loaded(part);
-      part.onerror = () => failed(new Error("The library did not load. Reload the page."));
+      part.onerror = () => failed(new Error(tr("The library did not load. Reload the page.")));
       document.body.append(part);
     });
   }
@@ -107,7 +107,7 @@
 
   async function openFrame() {
     const [frame, response] = await Promise.all([
-      load(element("iframe", { src: addresses.diagramFrame, className: "workshop", title: "Draws diagrams" })), fetch(addresses.diagramScript),
+      load(element("iframe", { src: addresses.diagramFrame, className: "workshop", title: tr("Draws diagrams") })), fetch(addresses.diagramScript),
     ]);
     frame.contentWindow.postMessage({ library: await response.text() }, "*");
     return frame.contentWindow;
@@ -117,7 +117,7 @@
   async function draw(diagram) {
     const frame = await (frameLoaded ??= openFrame()), channel = new MessageChannel();
     drawing = drawing.then(() => new Promise((done) => {
-      setTimeout(done, patience, { error: "This diagram takes too long." });
+      setTimeout(done, patience, { error: tr("This diagram takes too long.") });
       channel.port1.onmessage = ({ data }) => done(data);
       frame.postMessage({ diagram }, "*", [channel.port2]);
     }));
@@ -131,7 +131,8 @@
     drawn.set(text, drawn.get(text) ?? earlier.get(text) ?? draw(text));
     const { light, dark, error } = await drawn.get(text);
     if (error) throw new Error(error);
-    const images = [light, dark].map((svg) => element("img", { src: address(svg), alt: "Diagram: " + text }));
+    const images = [light, dark].map((svg) => element("img", { src: address(svg), alt: "Diagram: " + text })); // pasting reads alt
+    for (const image of images) image.ariaLabel = tr("Diagram: %s", text);
     const shown = element("div", { className: "diagram" }, ...images);
     shown.dataset.mermaid = text;
     (source.closest(".code") ?? source).replaceWith(shown);
@@ -141,7 +142,7 @@
 
   function showAll(sources, limit, show) {
     return sources.slice(0, limit + 1).map((source, i) =>
-      i < limit ? show(source).catch((error) => explain(source, error)) : explain(source, new Error("A page shows " + limit + " of these.")));
+      i < limit ? show(source).catch((error) => explain(source, error)) : explain(source, new Error(tr("A page shows %d of these.", limit))));
   }
 
   onText(async () => {

@@ -1,5 +1,5 @@
 // Keeps the draft of an open editor, and brings it back by itself.
-/* global askWorker, button, drafts, editedPage, fieldOf, say, showBar */
+/* global askWorker, button, drafts, editedPage, fieldOf, localeOfPage, say, showBar */
 "use strict";
 
 /**
@@ -30,7 +30,7 @@ function keepDraft(form, editor, before, closed) {
   let isDirty = false, isKept = true, writing = 0;
 
   const isChanged = () => editor.text() !== opened.text;
-  const timeOf = (/** @type {Draft} */ { at }) => new Date(at).toLocaleString("en-GB", { dateStyle: "medium", timeStyle: "short" });
+  const timeOf = (/** @type {Draft} */ { at }) => new Date(at).toLocaleString(localeOfPage(), { dateStyle: "medium", timeStyle: "short" });
   const remove = (/** @type {string} */ key) => drafts.remove(key).catch(() => {});
 
   /** @returns {Draft} */
@@ -76,21 +76,21 @@ function keepDraft(form, editor, before, closed) {
     restored = old.text;
     tabs.postMessage({ ask: key });
     show(old);
-    const changed = old.base === opened.base ? "" : " The page has changed since then. Saving merges both.";
-    showBar(form, "restored", "Your unsaved draft of " + timeOf(old) + " is back." + changed, button("Discard draft", () => {
+    const changed = old.base === opened.base ? "" : " " + tr("The page has changed since then. Saving merges both.");
+    showBar(form, "restored", tr("Your unsaved draft of %s is back.", timeOf(old)) + changed, button(tr("Discard draft"), () => {
       forget();
       startAgain("");
-      say(form, "The draft is discarded.");
+      say(form, tr("The draft is discarded."));
     }));
   }
 
   /** offer leaves the text as it is. @param {Draft} old @param {string} words */
   function offer(old, words) {
-    const back = button("Bring it back", () => {
+    const back = button(tr("Bring it back"), () => {
       if (isChanged()) keep();
       resume(old);
     });
-    showBar(form, "restored", "Your draft of " + timeOf(old) + words, back, button("Discard draft", () => {
+    showBar(form, "restored", words, back, button(tr("Discard draft"), () => {
       remove(old.key);
       showBar(form, "restored", "");
     }));
@@ -109,15 +109,15 @@ function keepDraft(form, editor, before, closed) {
     all.filter((draft) => !isNew(draft)).forEach((draft) => remove(draft.key));
     const old = all.find((draft) => isNew(draft) && !draft.went) ?? all.find(isNew);
     if (!old) return;
-    if (old.went) offer(old, " went to " + old.went + ". This is the page as it is saved here.");
-    else if (isChanged() || isOverruled(old)) offer(old, " is kept, too.");
+    if (old.went) offer(old, tr("Your draft of %s went to %s. This is the page as it is saved here.", timeOf(old), old.went));
+    else if (isChanged() || isOverruled(old)) offer(old, tr("Your draft of %s is kept, too.", timeOf(old)));
     else resume(old);
   }
 
   // giveBack leaves the draft to another tab that has it open.
   function giveBack() {
     if (editor.text() === restored) {
-      startAgain("You are editing this page in another tab, too. Save there first, or both edits will be merged.");
+      startAgain(tr("You are editing this page in another tab, too. Save there first, or both edits will be merged."));
     } else { // the writer has gone on here
       key = drafts.newKey();
       keep();
@@ -138,8 +138,8 @@ function keepDraft(form, editor, before, closed) {
   });
   editor.onPause(async () => {
     if (!isDirty) return;
-    if (!await keep()) say(form, "The draft is NOT kept: the storage of this browser is full. Copy your text before you leave.");
-    else if (!editor.isLocked()) say(form, "Draft kept in this browser, " + new Date().toLocaleTimeString() + ".");
+    if (!await keep()) say(form, tr("The draft is NOT kept: the storage of this browser is full. Copy your text before you leave."));
+    else if (!editor.isLocked()) say(form, tr("Draft kept in this browser, %s.", new Date().toLocaleTimeString(localeOfPage())));
   });
   tabs.addEventListener("message", ({ data }) => {
     if (data.ask === key) tabs.postMessage({ open: key });

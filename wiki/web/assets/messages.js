@@ -6,10 +6,9 @@
 /**
  * trParts returns a message as a list, in which arguments that are elements stay so.
  * The first number among the arguments chooses the plural form.
- * @template {Node | string | number} Argument
  * @param {string} message is the English text, with %s and %d for the arguments.
- * @param {...Argument} args
- * @returns {(Exclude<Argument, number> | string)[]}
+ * @param {...(Node | string | number)} args
+ * @returns {(Node | string)[]}
  */
 function trParts(message, ...args) {
   const { lang } = document.documentElement, count = args.find((arg) => typeof arg === "number");
@@ -21,7 +20,7 @@ function trParts(message, ...args) {
     if (part === "%%") return "%";
     if (part[1] === "[") next = Number(part[2]) - 1;
     const arg = args[next++] ?? part;
-    return typeof arg === "number" ? arg.toLocaleString(lang) : /** @type {Exclude<Argument, number>} */ (arg);
+    return typeof arg === "number" ? arg.toLocaleString(lang) : arg;
   });
 }
 

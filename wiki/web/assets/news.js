@@ -12,7 +12,7 @@
  */
 function followNews(form, { editor, draft }, saver, closed) {
   const page = editedPage(), base = fieldOf(form, "base"), mostTries = 3;
-  const renamed = (/** @type {string} */ to) => "This page is now called “" + to + "”. Your edit will be merged there when you save.";
+  const renamed = (/** @type {string} */ to) => tr("This page is now called “%s”. Your edit will be merged there when you save.", to);
 
   /** @param {string} words @param {...HTMLElement} buttons */
   const tell = (words, ...buttons) => showBar(form, "news", words, ...buttons);
@@ -20,7 +20,7 @@ function followNews(form, { editor, draft }, saver, closed) {
   /** @param {string} words */
   function offer(words) {
     if (editor.hasMarkers()) tell(words);
-    else tell(words, button("Merge it in now", mergeIn));
+    else tell(words, button(tr("Merge it in now"), mergeIn));
   }
 
   /** check compares the page with the base. @param {boolean} isFresh is whether a change has just been announced. */
@@ -28,10 +28,11 @@ function followNews(form, { editor, draft }, saver, closed) {
     /** @type {{heads?: string[], author?: string, code?: string, to?: string[] | string, status?: number}} */
     const now = await fetch("/-/api/v1/pages/" + encodeURIComponent(page) + "?fields=nodes").then((response) => response.json()).catch(() => ({}));
     if (saver.isSaving() || now.heads?.join(" ") === base.value) return;
-    const who = !now.author || now.author === "anonymous" ? "Anonymous" : now.author;
-    if (now.heads) offer(who + (isFresh ? " has just saved this page." : " has saved this page meanwhile.") + " Your edit will be merged.");
+    const who = !now.author || now.author === "anonymous" ? tr("Anonymous") : now.author;
+    if (now.heads && isFresh) offer(tr("%s has just saved this page. Your edit will be merged.", who));
+    else if (now.heads) offer(tr("%s has saved this page meanwhile. Your edit will be merged.", who));
     else if (isFresh && now.code === "moved") tell(renamed(String(now.to)));
-    else if (isFresh && now.status === 404) tell("This page has just been deleted or moved. Your text is safe here.");
+    else if (isFresh && now.status === 404) tell(tr("This page has just been deleted or moved. Your text is safe here."));
   }
 
   /** take moves the text and its base together: the new base alone would undo the other edit. @param {Merged} merged */
@@ -40,11 +41,11 @@ function followNews(form, { editor, draft }, saver, closed) {
     if (editor.text() !== merged.text) editor.load(merged.text);
     base.value = merged.base.join(" ");
     draft.keep();
-    tell("Their edit is merged into your text. Yours is not saved yet.", button("Close", () => tell("")));
+    tell(tr("Their edit is merged into your text. Yours is not saved yet."), button(tr("Close"), () => tell("")));
   }
 
   async function mergeIn() {
-    tell("Merging …");
+    tell(tr("Merging …"));
     editor.focus();
     await draft.followSent();
     for (let tries = 0; tries < mostTries; tries++) {
@@ -52,12 +53,12 @@ function followNews(form, { editor, draft }, saver, closed) {
       /** @type {{response: Response | null, body?: Merged, detail?: string}} */
       const { response, body, detail } = await post("merge", { path: page, text, base: heads.split(" ").filter(Boolean) }, closed);
       if (saver.isSaving()) return tell("");
-      if (response?.status === 409) return tell("Their edit cannot be merged by itself, so your text stays as it is. Saving will ask you what to keep.");
-      if (!body) return offer("Not merged: " + whyFailed(response, detail));
+      if (response?.status === 409) return tell(tr("Their edit cannot be merged by itself, so your text stays as it is. Saving will ask you what to keep."));
+      if (!body) return offer(tr("Not merged: %s", whyFailed(response, detail)));
       if (body.path !== page) return tell(renamed(body.path));
       if (editor.text() === text && base.value === heads) return take(body);
     }
-    offer("Not merged, because your text kept changing. Stop typing for a moment, and try again.");
+    offer(tr("Not merged, because your text kept changing. Stop typing for a moment, and try again."));
   }
 
   document.addEventListener("wiki:change", (event) => {

@@ -1,5 +1,5 @@
 // Connects a page to the service worker: keeps it, shows the banner and unsent edits, and clears all at logout.
-/* global button, drafts, element, pagePath */
+/* global button, drafts, element, localeOfPage, pagePath */
 "use strict";
 
 /** @typedef {{id: string, page: string, text: string, base: string[], problem?: string}} OfflineEdit */
@@ -27,18 +27,21 @@ const workerReady = navigator.serviceWorker?.register(document.currentScript?.da
 async function askWorker(type, fields) {
   const worker = navigator.serviceWorker?.controller ?? (await workerReady)?.active, channel = new MessageChannel();
   if (!worker) {
-    const problem = isSecureContext ? "This browser keeps no offline copies." : "Offline copies need HTTPS: browsers forbid them on plain HTTP.";
+    const problem = isSecureContext ? tr("This browser keeps no offline copies.") : tr("Offline copies need HTTPS: browsers forbid them on plain HTTP.");
     return { pages: [], folders: [], edits: [], problem };
   }
   worker.postMessage({ type, ...fields }, [channel.port2]);
-  return new Promise((done) => { channel.port1.onmessage = ({ data }) => done(data); });
+  return new Promise((done) => { channel.port1.onmessage = ({ data }) => done({ ...data, problem: tr(data.problem) }); });
 }
 
 (function () {
   const { page, user = "" } = document.body.dataset, retryEvery = 3000;
   const banner = element("div", { className: "bar warn", role: "status", hidden: true });
   const link = (/** @type {string} */ href, /** @type {string} */ text) => element("a", { href }, text);
-  const waiting = (/** @type {number} */ count) => count === 1 ? "1 edit waits in this browser" : count + " edits wait in this browser";
+
+  const mergeNote = "it was merged; please check it, since ";
+  const noteInWords = (/** @type {string} */ note) =>
+    note.startsWith(mergeNote) ? tr("it was merged; please check it, since %s", note.slice(mergeNote.length)) : note;
 
   /** @param {...(Node | string)} parts */
   function say(...parts) {
@@ -49,16 +52,26 @@ async function askWorker(type, fields) {
   async function otherNodes() {
     const shell = await caches.match("/-/offline", { ignoreVary: true });
     const links = new DOMParser().parseFromString(await shell?.text() ?? "", "text/html").querySelector("[data-elsewhere]")?.querySelectorAll("a");
-    return Array.from(links ?? []).flatMap((a) => [" · ", link(a.origin + location.pathname, "Open on " + a.dataset.node)]);
+    return Array.from(links ?? []).flatMap((a) => [" · ", link(a.origin + location.pathname, tr("Open on %s", a.dataset.node ?? ""))]);
   }
 
   /** whatWaits says which edits the node does not have, and why. @param {OfflineState} state */
   function whatWaits({ edits, needLogin = 0 }) {
     const login = "/-/login?next=" + encodeURIComponent(location.pathname);
-    if (needLogin) return [link(login, "Log in to send " + needLogin + (needLogin === 1 ? " edit" : " edits")), ", kept in this browser. "];
+    if (needLogin) return [...trParts("%s, kept in this browser.", link(login, tr("Log in to send %d edits", needLogin))), " "];
     if (edits.length === 0) return [];
-    const why = edits.some((edit) => edit.problem) ? ", because the node has refused it. " : ", because the node has not answered. ";
-    return [waiting(edits.length) + why, link("/-/offline", "Show why"), " "];
+    const words = edits.some((edit) => edit.problem) ?
+      tr("%d edits wait in this browser, because the node has refused it.", edits.length) :
+      tr("%d edits wait in this browser, because the node has not answered.", edits.length);
+    return [words, " ", link("/-/offline", tr("Show why")), " "];
+  }
+
+  /** showUnsent puts the reader's own version above the copy of a page. @param {OfflineEdit | undefined} edit */
+  function showUnsent(edit) {
+    if (!edit) return;
+    const summary = element("summary", {}, tr("Your version, which is not sent yet"));
+    const version = element("details", { className: "callout", open: true }, summary, element("pre", { className: "raw" }, edit.text));
+    document.querySelector("article > .text")?.before(version);
   }
 
   /**
@@ -70,24 +83,26 @@ async function askWorker(type, fields) {
   function report(edits, state, show) {
     const { sent = [], notes = [] } = state, waits = whatWaits(state);
     const isSaved = (/** @type {OfflineEdit} */ { id }) => sent.some((edit) => edit.id === id && !edit.conflict);
-    const saved = edits.length > 0 && edits.every(isSaved) && waits.length === 0 ? ["Your edits are saved. "] : [];
+    const saved = edits.length > 0 && edits.every(isSaved) && waits.length === 0 ? [tr("Your edits are saved."), " "] : [];
     show(...saved, ...waits, ...notes.flatMap(({ page, warning, conflict }) => conflict ?
-      ["Your edit of " + page + " conflicts with another one. ", link(pagePath(page), "Resolve the conflict"), ". "] :
-      ["Your edit of ", link(pagePath(page), page), ": " + warning + ". "]));
-    if (notes.length > 0) banner.append(button("Dismiss", async () => report([], await askWorker("told", { notes }), show)));
+      [tr("Your edit of %s conflicts with another one.", page), " ", link(pagePath(page), tr("Resolve the conflict")), ". "] :
+      [...trParts("Your edit of %s: %s.", link(pagePath(page), page), noteInWords(warning)), " "]));
+    if (notes.length > 0) banner.append(button(tr("Dismiss"), async () => report([], await askWorker("told", { notes }), show)));
   }
 
   async function whileOffline() {
     const { pages, edits } = await askWorker("state"), copy = pages.find((p) => p.name === page);
-    document.dispatchEvent(new CustomEvent("wiki:nodes", { detail: { class: "warn", text: "Offline" } }));
-    say("This node does not respond. ", copy ? "This is a copy from " + new Date(copy.kept).toLocaleString([], { dateStyle: "medium", timeStyle: "short" }) + ". " : "",
-      edits.length ? waiting(edits.length) + ", and will show once it is back. " : "", link("/-/offline", "Offline pages"), ...await otherNodes());
+    document.dispatchEvent(new CustomEvent("wiki:nodes", { detail: { class: "warn", text: tr("Offline") } }));
+    showUnsent(edits.findLast((edit) => edit.page === page));
+    const kept = copy && new Date(copy.kept).toLocaleString(localeOfPage(), { dateStyle: "medium", timeStyle: "short" });
+    say(tr("This node does not respond."), " ", kept ? tr("This is a copy from %s.", kept) + " " : "",
+      edits.length ? tr("%d edits wait in this browser, and will show once it is back.", edits.length) + " " : "", link("/-/offline", tr("Offline pages")), ...await otherNodes());
     let state;
     do {
       await new Promise((again) => setTimeout(again, retryEvery));
       state = await askWorker("reconnect");
     } while (state.problem);
-    report(edits, state, (...parts) => say("The node is back. ", ...parts, link(location.pathname, "Show the present page")));
+    report(edits, state, (...parts) => say(tr("The node is back."), " ", ...parts, link(location.pathname, tr("Show the present page"))));
   }
 
   async function whileOnline() {
@@ -101,13 +116,13 @@ async function askWorker(type, fields) {
     const folder = label.getAttribute("data-keep") ?? "", [box] = label.querySelectorAll("input"), [note] = label.querySelectorAll("small");
     const show = (/** @type {OfflineState} */ { folders, problem }) => {
       box.checked = folders.includes(folder);
-      note.textContent = problem || (box.checked ? "Kept in this browser." : "");
+      note.textContent = problem || (box.checked ? tr("Kept in this browser.") : "");
       label.removeAttribute("hidden");
       return problem;
     };
     box.disabled = Boolean(show(await askWorker("state")));
     box.addEventListener("change", async () => {
-      note.textContent = "Copying …";
+      note.textContent = tr("Copying …");
       navigator.storage.persist();
       show(await askWorker("mark", { folder, on: box.checked }));
     });
@@ -117,8 +132,9 @@ async function askWorker(type, fields) {
   async function logOut(event) {
     event.preventDefault();
     const { edits } = await askWorker("reconnect"), unsaved = await drafts.by(user).catch(() => []);
-    const pages = [...new Set([...edits, ...unsaved].map((edit) => edit.page.replace(drafts.commentsOf(""), "a comment on ")))];
-    if (pages.length && !confirm("Logging out discards your unsent edits of: " + pages.join(", "))) return;
+    const pages = [...new Set([...edits, ...unsaved].map((edit) => edit.page))].map((name) =>
+      name.startsWith(drafts.commentsOf("")) ? tr("a comment on %s", name.slice(drafts.commentsOf("").length)) : name);
+    if (pages.length && !confirm(tr("Logging out discards your unsent edits of: %s", pages.join(", ")))) return;
     await Promise.all([askWorker("clear"), ...unsaved.map((draft) => drafts.remove(draft.key))]);
     /** @type {HTMLFormElement} */ (event.target).submit();
   }

@@ -22,18 +22,18 @@ function acceptPaste(form, editor, mark, uploads) {
   /** @param {string} loss */
   function tell(loss) {
     losses.push(loss);
-    showBar(form, "left-out", losses.join(" "), button("Close", () => {
+    showBar(form, "left-out", losses.join(" "), button(tr("Close"), () => {
       losses = [];
       showBar(form, "left-out", "");
     }));
   }
 
   function showProgress() {
-    const plainWords = button("Paste plain words", () => {
+    const plainWords = button(tr("Paste plain words"), () => {
       for (const stop of running.keys()) stop.abort();
       editor.focus();
     });
-    showBar(form, "converting", running.size > 0 ? "Converting what you pasted … You can go on writing." : "", plainWords);
+    showBar(form, "converting", running.size > 0 ? tr("Converting what you pasted … You can go on writing.") : "", plainWords);
   }
 
   /** uploadPictures gives embedded pictures the addresses of files. The node counts the others as left out. @param {Document} pasted @param {AbortSignal} stopped */
@@ -63,12 +63,12 @@ function acceptPaste(form, editor, mark, uploads) {
       /** @type {{response: Response | null, body?: {text: string, dropped?: Record<string, number>}, detail?: string}} */
       const { response, body, detail } = await post("convert", { html }, stopped);
       if (body) {
-        const dropped = Object.entries(body.dropped ?? {}).map(([what, count]) => what + " (" + count + ")");
-        if (dropped.length > 0) tell("Left out of what you pasted: " + dropped.join("; ") + ".");
+        const dropped = Object.entries(body.dropped ?? {}).map(([what, count]) => nameOfLoss(what) + " (" + count + ")");
+        if (dropped.length > 0) tell(tr("Left out of what you pasted: %s.", dropped.join("; ")));
         return body.text.trimEnd() || null;
       }
       if (response?.status !== 429 && response?.status !== 503) {
-        if (!stopped.aborted) tell("Only the words were pasted, without formatting and pictures: " + whyFailed(response, detail));
+        if (!stopped.aborted) tell(tr("Only the words were pasted, without formatting and pictures: %s", whyFailed(response, detail)));
         break;
       }
       await new Promise((again) => setTimeout(again, retryAfter));
@@ -96,7 +96,7 @@ function acceptPaste(form, editor, mark, uploads) {
     const place = mark(editor.selection()), timer = setTimeout(showProgress, barAfter);
     /** @type {Promise<null>} */
     const stopped = new Promise((done) => stop.signal.addEventListener("abort", () => done(null)));
-    say(form, "Converting what you pasted …");
+    say(form, tr("Converting what you pasted …"));
     try {
       const converted = await Promise.race([convert(html, pasted, stop.signal), stopped]);
       const markdown = converted === null ? asWords(plain) : withSpaces(converted, plain);
@@ -131,4 +131,22 @@ function acceptPaste(form, editor, mark, uploads) {
   }
 
   return { take, done };
+}
+
+/** nameOfLoss translates what the node says that a conversion has left out. @param {string} what */
+function nameOfLoss(what) {
+  /** @type {Record<string, string>} */
+  const names = {
+    "words of menus, headers and footers": tr("words of menus, headers and footers"),
+    "words in controls, drawings and formulas": tr("words in controls, drawings and formulas"),
+    "controls, drawings, formulas and players": tr("controls, drawings, formulas and players"),
+    "forms of parts of formulas": tr("forms of parts of formulas"),
+    "line breaks of diagrams": tr("line breaks of diagrams"),
+    "images that were not found": tr("images that were not found"),
+    "icons of pages": tr("icons of pages"),
+    "targets of links": tr("targets of links"),
+    "anchors of links": tr("anchors of links"),
+    "table layouts": tr("table layouts"),
+  };
+  return names[what] ?? what;
 }

@@ -48,18 +48,18 @@ function newSaver(form, { editor, draft, textToSave, ready, offerElsewhere }, on
     const main = new DOMParser().parseFromString(html, "text/html").querySelector("main");
     showBar(form, "unsaved", "");
     if (main?.querySelector("[data-editor]")) onRefused(main);
-    else say(form, "Not saved: the answer came from " + response.url + ". Perhaps you have to log in: open that address in another tab, then save again.");
+    else say(form, tr("Not saved: the answer came from %s. Perhaps you have to log in: open that address in another tab, then save again.", response.url));
   }
 
   /** @param {string} why @param {boolean} isKept @param {number} seconds */
   function waitToRetry(why, isKept, seconds) {
-    const where = isKept ? " Your text is safe in this browser." : " This browser cannot keep your text: copy it before you leave.";
-    document.dispatchEvent(new CustomEvent("wiki:nodes", { detail: { class: "warn", text: "This node does not answer" } }));
+    const where = isKept ? tr("Your text is safe in this browser.") : tr("This browser cannot keep your text: copy it before you leave.");
+    document.dispatchEvent(new CustomEvent("wiki:nodes", { detail: { class: "warn", text: tr("This node does not answer") } }));
     offerElsewhere();
     say(form, "");
     return new Promise((again) => {
       setTimeout(again, seconds * 1000);
-      showBar(form, "unsaved", why + where + " Trying again in " + seconds + " seconds. ", button("Try now", () => again(null)));
+      showBar(form, "unsaved", [why, where, tr("Trying again in %d seconds.", seconds), ""].join(" "), button(tr("Try now"), () => again(null)));
     });
   }
 
@@ -72,11 +72,11 @@ function newSaver(form, { editor, draft, textToSave, ready, offerElsewhere }, on
   async function sendUntilAnswered() {
     for (let pause = 2, sent = null; ; pause = Math.min(2 * pause, longestPause)) {
       if (!await ready()) {
-        say(form, "Not saved yet, because a file is missing. To save without it, save again.");
+        say(form, tr("Not saved yet, because a file is missing. To save without it, save again."));
         return false;
       }
       editor.lock(true);
-      say(form, "Saving …");
+      say(form, tr("Saving …"));
       await draft.followSent();
       if (sent !== null && textToSave() !== sent) await noticeArrival(sent);
       sent = textToSave();
@@ -90,7 +90,7 @@ function newSaver(form, { editor, draft, textToSave, ready, offerElsewhere }, on
         showRefusal(answer);
         return false;
       }
-      await waitToRetry(answer ? "This node can't save now." : "Not saved yet: no answer from this node.", isKept, pause);
+      await waitToRetry(answer ? tr("This node can't save now.") : tr("Not saved yet: no answer from this node."), isKept, pause);
     }
   }
 

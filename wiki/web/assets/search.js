@@ -13,7 +13,7 @@
   list.id = "ui:found";
   list.hidden = true;
   list.setAttribute("role", "listbox");
-  list.setAttribute("aria-label", "Pages");
+  list.setAttribute("aria-label", tr("Pages"));
   form.append(list);
   for (const [name, value] of Object.entries({ role: "combobox", "aria-expanded": "false", "aria-controls": list.id, "aria-autocomplete": "list" })) {
     field.setAttribute(name, value);
@@ -80,9 +80,9 @@
     list.replaceChildren();
     for (const n of names.items) entry(address(n.path), n.title, folder(n.path) + (snippets.get(n.path) || ""));
     for (const t of texts.items) if (!named.has(t.path)) entry(address(t.path), t.title, folder(t.path) + t.snippet);
-    if (texts.total > texts.items.length) entry("/-/search?q=" + encodeURIComponent(words), "All " + texts.total + " results");
-    if (loggedOut) entry("/-/search?q=" + encodeURIComponent(words), "Your login has ended. Log in to search");
-    else if (!/[:"]/.test(words) && !names.items.some((n) => n.path.toLowerCase() === words.toLowerCase())) entry("/-/new?name=" + encodeURIComponent(words), "Create “" + words + "”");
+    if (texts.total > texts.items.length) entry("/-/search?q=" + encodeURIComponent(words), tr("All %d results", texts.total));
+    if (loggedOut) entry("/-/search?q=" + encodeURIComponent(words), tr("Your login has ended. Log in to search"));
+    else if (!/[:"]/.test(words) && !names.items.some((n) => n.path.toLowerCase() === words.toLowerCase())) entry("/-/new?name=" + encodeURIComponent(words), tr("Create “%s”", words));
     list.hidden = false;
     shown = words;
     field.setAttribute("aria-expanded", "true");

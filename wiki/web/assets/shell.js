@@ -8,50 +8,74 @@
   const { user = "", me = "" } = document.body.dataset;
   const filter = /** @type {HTMLInputElement} */ (partOf(document, "filter")), note = partOf(document, "none");
 
+  /** @type {Map<string, string>} */
+  const texts = new Map(); // of the copies, in lower case
+
+  /** copyOf returns what the API said about a page when it was kept. @param {string} page */
+  const copyOf = async (page) => (await caches.match("/-/api/v1/pages" + pagePath(page), { ignoreVary: true }))?.json();
+
+  // list shows the copies that have all words of the filter, first those with all in their names.
   function list() {
-    const words = filter.value.toLowerCase().split(/\s+/);
-    const found = state.pages.filter((p) => words.every((word) => (p.title + " " + p.name).toLowerCase().includes(word)));
+    const words = filter.value.toLowerCase().split(/\s+/), hasAll = (/** @type {string} */ text) => words.every((word) => text.includes(word));
+    const named = state.pages.filter((p) => hasAll((p.title + " " + p.name).toLowerCase()));
+    const found = [...new Set([...named, ...state.pages.filter((p) => hasAll(p.name.toLowerCase() + " " + (texts.get(p.name) ?? "")))])];
     partOf(document, "copies").replaceChildren(...found.slice(0, 200).map((p) =>
       element("li", {}, element("a", { className: "t", href: pagePath(p.name) }, p.title), element("small", {}, p.name))));
-    note.textContent = state.problem || (found.length ? "" : "This browser has no such copy.");
+    note.textContent = state.problem || (found.length ? "" : tr("This browser has no such copy."));
+  }
+
+  function askName() {
+    const form = /** @type {HTMLFormElement} */ (partOf(document, "new-page")), field = fieldOf(form, "name");
+    partOf(document, "title").textContent = document.title = tr("New page");
+    field.value = query.get("name") ?? (query.has("in") ? query.get("in") + "/" : (query.get("beside") ?? "").replace(/[^/]*$/, ""));
+    form.hidden = false;
+    note.textContent = "";
+    field.focus();
+    form.addEventListener("submit", (event) => {
+      event.preventDefault();
+      const wanted = field.value.normalize().split("/").map((part) => part.trim()).filter(Boolean).join("/");
+      if (!wanted || /(^|\/)\.|^-(\/|$)/.test(wanted)) note.textContent = tr("A name cannot be empty, and no part of it can begin with a dot.");
+      else location.assign(pagePath(wanted) + "?edit&new");
+    });
   }
 
   /** @param {OfflineEdit} edit */
   function unsent({ id, page, text, problem }) {
-    const discard = () => confirm("Discard your edit of " + page + "?") && askWorker("queue", { replaces: id }).then(() => location.reload());
-    return element("details", { className: "callout warn" }, element("summary", {}, "Unsent edit of " + page + (problem ? ": " + problem : "")),
-      element("pre", { className: "raw" }, text), button("Discard", discard));
+    const discard = () => confirm(tr("Discard your edit of %s?", page)) && askWorker("queue", { replaces: id }).then(() => location.reload());
+    return element("details", { className: "callout warn", open: page === name },
+      element("summary", {}, tr("Unsent edit of %s", page) + (problem ? ": " + tr(problem) : "")),
+      element("pre", { className: "raw" }, text), element("a", { className: "btn", href: pagePath(page) + "?edit" }, tr("Edit")), " ", button(tr("Discard"), discard));
   }
 
   /**
-   * textToEdit returns the edit that waits, else the copy, else nothing if there is only a draft.
+   * textToEdit returns the edit that waits, else the copy, else nothing for a new page or a draft.
    * @returns {Promise<{id?: string, text: string, base: string[]} | null>}
    */
   async function textToEdit() {
     const waiting = state.edits.findLast((edit) => edit.page === name);
     if (waiting) return waiting;
     /** @type {{text: string, heads: string[], conflict: boolean, versions: {deleted: boolean, heads: string[]}[]} | undefined} */
-    const copy = await (await caches.match("/-/api/v1/pages" + pagePath(name), { ignoreVary: true }))?.json();
+    const copy = await copyOf(name);
     if (copy) { // a page in conflict shows one version, and the edit must not replace the others
       const shown = copy.conflict ? copy.versions.find((version) => !version.deleted) : copy;
       return { text: copy.text, base: shown?.heads ?? [] };
     }
     const kept = await drafts.of(name).catch(() => []);
-    return kept.some((draft) => draft.text.trim()) ? { text: "", base: [] } : null;
+    return query.has("new") || kept.some((draft) => draft.text.trim()) ? { text: "", base: [] } : null;
   }
 
   /** save gives the edit to the service worker, and reports whether that has it. @param {HTMLFormElement} form @param {Writing} writing */
   async function save(form, { editor, draft, textToSave }) {
     if (editor.hasMarkers()) {
-      showBar(form, "unsaved", "Not saved yet: the text still has lines that begin with <<<, === or >>>. Keep what you want, and delete these lines.");
+      showBar(form, "unsaved", tr("Not saved yet: the text still has lines that begin with <<<, === or >>>. Keep what you want, and delete these lines."));
       return false;
     }
     navigator.storage.persist();
     await draft.followSent();
     const { base = "", continues } = draft.current();
-    const edit = { user, author: me, page: name, base: base.split(" ").filter(Boolean), text: textToSave() };
+    const edit = { user, author: me, page: name, base: base.split(" ").filter(Boolean), text: textToSave(), language: document.documentElement.lang };
     const { problem } = await askWorker("queue", { replaces: continues, edit });
-    showBar(form, "unsaved", problem && "Not kept: " + problem + " Copy your text before you leave.");
+    showBar(form, "unsaved", problem && tr("Not kept: %s Copy your text before you leave.", problem));
     return !problem;
   }
 
@@ -65,7 +89,7 @@
   async function edit({ id, text, base }) {
     const form = /** @type {HTMLFormElement} */ (partOf(document, "offline-editor"));
     document.body.dataset.page = name;
-    partOf(document, "title").textContent = document.title = "Edit " + name;
+    partOf(document, "title").textContent = document.title = tr("Edit %s", name);
     fieldOf(form, "text").value = text;
     fieldOf(form, "base").value = base.join(" ");
     for (const link of partOf(form, "elsewhere").querySelectorAll("a")) link.href = link.origin + pagePath(name) + "?edit";
@@ -82,12 +106,13 @@
       else editor.lock(false);
     });
     partOf(form, "discard").addEventListener("click", () => {
-      if (!draft.isChanged() || confirm("Discard your changes?")) leave(draft);
+      if (!draft.isChanged() || confirm(tr("Discard your changes?"))) leave(draft);
     });
     addEventListener("pageshow", (event) => { if (event.persisted) location.reload(); });
     await draft.restore();
   }
 
+  if (name === "-/new") return askName();
   const opened = query.has("edit") && await textToEdit();
   if (opened) return edit(opened);
   filter.value = query.get("q") ?? (name.startsWith("-/") ? "" : name);
@@ -95,4 +120,6 @@
   partOf(document, "list").before(...state.edits.map(unsent));
   partOf(document, "list").hidden = false;
   list();
+  for (const page of state.pages) texts.set(page.name, (await copyOf(page.name))?.text?.toLowerCase() ?? "");
+  if (filter.value) list();
 })();

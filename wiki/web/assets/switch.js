@@ -89,13 +89,13 @@ function openEditor(form, closed) {
 
   /** @param {string} why */
   function explain(why) {
-    showBar(form, "why-markdown", why, button("Close", () => explain("")));
+    showBar(form, "why-markdown", why, button(tr("Close"), () => explain("")));
   }
 
   /** giveUp shows the textarea, and leaves the remembered choice alone. @param {string} why */
   function giveUp(why) {
     wanted = false;
-    explain(why + " You are writing Markdown.");
+    explain(why + " " + tr("You are writing Markdown."));
     update();
   }
 
@@ -109,7 +109,7 @@ function openEditor(form, closed) {
     }
     isLoading = false;
     if (library || !wanted) update();
-    else giveUp("The visual editor did not load.");
+    else giveUp(tr("The visual editor did not load."));
   }
 
   /** @param {VisualModule} library */
@@ -126,7 +126,7 @@ function openEditor(form, closed) {
       reportError(error);
       form.classList.remove("is-visual");
       parent.replaceChildren();
-      return giveUp("The visual editor did not start.");
+      return giveUp(tr("The visual editor did not start."));
     }
     visual.select(range);
     visual.lock(isLocked);
@@ -162,7 +162,7 @@ function openEditor(form, closed) {
   function choose(choice) {
     editorChoice.write("erwik editor", choice);
     wanted = choice === "visual";
-    explain(wanted && hasMarkers() ? "The visual editor opens once the conflict is resolved." : "");
+    explain(wanted && hasMarkers() ? tr("The visual editor opens once the conflict is resolved.") : "");
     shown().focus();
     update();
   }
@@ -179,7 +179,7 @@ function openEditor(form, closed) {
 
   if (!visualScript && wanted && !editorChoice.read("erwik no visual editor")) {
     editorChoice.write("erwik no visual editor", "told");
-    explain("This build of erwik has no visual editor. Build it where npm is installed.");
+    explain(tr("This build of erwik has no visual editor. Build it where npm is installed."));
   }
   wanted &&= Boolean(visualScript);
   partOf(form, "switch").hidden = !visualScript;

@@ -46,16 +46,16 @@ function acceptFiles(form, editor, mark, fail) {
    */
   async function upload(file, isPasted) {
     const [name, ending] = nameOf(file, isPasted), folder = form.dataset.uploads;
-    if (folder === undefined) return refuse(file, "files cannot be added offline.");
+    if (folder === undefined) return refuse(file, tr("files cannot be added offline."));
     for (let tries = 1; ; tries++) {
       const suffix = tries === 1 ? "" : tries < 4 ? "-" + tries : "-" + now() + "-" + tries;
       const path = folder + name + suffix + ending, query = new URLSearchParams({ author: fieldOf(form, "author").value });
-      say(form, "Uploading " + path + " …");
+      say(form, tr("Uploading %s …", path));
       const response = await sendChange("/-/files" + pagePath(path) + "?" + query, { method: "PUT", body: file });
       const about = await response?.json().catch(() => null);
       if (response?.status === 409 && tries < mostTries) continue;
       if (!response?.ok || !about) return refuse(file, whyFailed(response?.ok ? null : response, about?.detail));
-      say(form, "Uploaded " + about.path + ".");
+      say(form, tr("Uploaded %s.", about.path));
       return about;
     }
   }
@@ -64,7 +64,7 @@ function acceptFiles(form, editor, mark, fail) {
   function refuse(file, why) {
     failures++;
     say(form, "");
-    fail(file.name + " was not uploaded: " + why);
+    fail(tr("%s was not uploaded: %s", file.name, why));
     return null;
   }
 
@@ -80,7 +80,7 @@ function acceptFiles(form, editor, mark, fail) {
     const files = all.filter((file) => file.size > 0 || file.name);
     if (files.length === 0) return false;
     if (editor.isLocked()) {
-      fail("The page is being saved. Add the file again after that.");
+      fail(tr("The page is being saved. Add the file again after that."));
       return true;
     }
     const place = mark({ from: at, to: at });

@@ -44,11 +44,18 @@
     if (document.hidden || source || !window.EventSource) return;
     const send = (name, detail) => document.dispatchEvent(new CustomEvent("wiki:" + name, { detail }));
     source = new EventSource("/-/api/v1/changes?nodes");
-    for (const name of ["change", "nodes", "editors", "comments"]) source.addEventListener(name, (e) => send(name, JSON.parse(e.data)));
+    for (const name of ["change", "editors", "comments"]) source.addEventListener(name, (e) => send(name, JSON.parse(e.data)));
+    source.addEventListener("nodes", async (e) => send("nodes", await inOwnWords(JSON.parse(e.data))));
     source.addEventListener("open", () => send("editors")); // they may have changed without the stream
     source.addEventListener("error", (e) => setTimeout(() => {
-      if (e.target === source && source.readyState !== EventSource.OPEN) send("nodes", { class: "warn", text: "This node does not answer" });
+      if (e.target === source && source.readyState !== EventSource.OPEN) send("nodes", { class: "warn", text: tr("This node does not answer") });
     }, 5000));
+  }
+
+  // inOwnWords returns the state of the mesh, which an event has in English, in the language of the page.
+  function inOwnWords(state) {
+    if (document.documentElement.lang === "en") return state;
+    return fetch("/-/nodes?part=state").then((r) => r.json()).catch(() => state);
   }
 
   // enrich adds to the text what needs scripts.
@@ -57,6 +64,10 @@
     headingLinks();
     tasks();
     wholeWords();
+    for (const cell of document.querySelectorAll(".text td")) cell.classList.toggle("long", cell.textContent.length > 50);
+    for (const box of document.querySelectorAll("main pre, .text table")) {
+      if (box.scrollWidth > box.clientWidth + 1) box.tabIndex = 0; // so that keys can scroll it
+    }
   }
 
   // wholeWords keeps names such as db-prod-01 on one line in tables. CSS cannot forbid a break at a hyphen.
@@ -82,10 +93,10 @@
       box.className = "code";
       copy.className = "btn quiet copy";
       copy.type = "button";
-      copy.textContent = "Copy";
+      copy.textContent = tr("Copy");
       copy.addEventListener("click", () => navigator.clipboard.writeText(code.innerText).then(() => {
-        copy.textContent = "Copied";
-        setTimeout(() => { copy.textContent = "Copy"; }, 2000);
+        copy.textContent = tr("Copied");
+        setTimeout(() => { copy.textContent = tr("Copy"); }, 2000);
       }));
       code.replaceWith(box);
       box.append(code, copy);
@@ -99,7 +110,7 @@
       link.className = "anchor";
       link.href = "#" + encodeURIComponent(heading.id);
       link.textContent = "#";
-      link.ariaLabel = "Link to this part";
+      link.ariaLabel = tr("Link to this part");
       heading.append(link);
     }
   }
@@ -124,7 +135,7 @@
         box.checked = !box.checked;
         const news = document.querySelector("[data-news]");
         const outdated = [400, 409].includes(answer?.status);
-        news.textContent = "Not saved: " + whyFailed(answer, outdated && "somebody changed this task. Reload the page");
+        news.textContent = tr("Not saved: %s", whyFailed(answer, outdated && tr("somebody changed this task. Reload the page")));
         news.hidden = false;
         news.scrollIntoView({ block: "center" });
       });
@@ -135,7 +146,7 @@
   function wordsAfter(box) {
     let words = "";
     for (let part = box.nextSibling; part && !/^(UL|OL|P|PRE|DIV|BLOCKQUOTE)$/.test(part.nodeName); part = part.nextSibling) words += part.textContent;
-    return words.trim() || "Done";
+    return words.trim() || tr("Done");
   }
 
   // cancelled offers to continue an edit that the reader has just cancelled.
@@ -151,11 +162,11 @@
     toast.dataset.toast = "";
     toast.role = "status";
     undo.className = "btn";
-    undo.textContent = "Undo";
+    undo.textContent = tr("Undo");
     undo.addEventListener("click", () => {
       drafts.put(last).finally(() => location.assign(location.pathname + "?edit"));
     });
-    toast.append("Your changes are discarded.", undo);
+    toast.append(tr("Your changes are discarded."), undo);
     document.body.append(toast);
   }
 
@@ -200,10 +211,10 @@
       fetch("/-/api/v1/pages/" + encodeURIComponent(page) + "?fields=nodes").then((r) => r.json()).then((p) => {
         if (!p.nodes || (p.commit || "") !== commit) return;
         const all = p.nodes.have >= p.nodes.of;
-        const words = all ? "on all " + p.nodes.of + " nodes" : "on " + p.nodes.have + " of " + p.nodes.of + " nodes";
+        const words = all ? tr("on all %d nodes", p.nodes.of) : tr("on %d of %d nodes", p.nodes.have, p.nodes.of);
         spread.textContent = words;
         const note = document.querySelector("[data-spread-note]");
-        if (note && p.nodes.have > 1) note.textContent = " It is " + words + ".";
+        if (note && p.nodes.have > 1) note.textContent = " " + tr("It is %s.", words);
         if (p.nodes.have < p.nodes.of) setTimeout(() => refresh(tries - 1), tries > 28 ? 150 : 1000);
       }).catch(() => {});
     }
@@ -219,8 +230,8 @@
     function offer() {
       const news = document.querySelector("[data-news]"), link = document.createElement("a");
       link.href = location.pathname;
-      link.textContent = "Show it";
-      news.replaceChildren("This page was changed just now. ", link);
+      link.textContent = tr("Show it");
+      news.replaceChildren(tr("This page was changed just now."), " ", link);
       news.hidden = false;
     }
 
@@ -257,15 +268,15 @@ document.addEventListener("submit", async event => {
     // The request carries the reader's login, so neither its address nor a redirect may leave the service.
     const service = new URL(location.pathname.replace("/-/services/", "/-/call/") + "/", location.href);
     const target = new URL(address, location.href);
-    if (!target.href.startsWith(service.href)) throw new Error("the address lies outside the service");
+    if (!target.href.startsWith(service.href)) throw new Error(tr("the address lies outside the service"));
     const body = form.querySelector("textarea").value;
     const answer = await fetch(target, { method, body, headers: { "Content-Type": "application/json" }, redirect: "manual" });
     if (answer.type === "opaqueredirect") {
-      out.textContent = "The service answered with a redirect, which is not followed.";
+      out.textContent = tr("The service answered with a redirect, which is not followed.");
       return;
     }
     out.textContent = answer.status + " " + answer.statusText + "\n" + (await answer.text()).slice(0, 100000);
   } catch (error) {
-    out.textContent = "No answer: " + error.message;
+    out.textContent = tr("No answer: %s", error.message);
   }
 });

@@ -6,6 +6,7 @@
 const shell = "/-/offline", stateKey = "/-/offline/state";
 const limits = { visited: 500, inFolders: 2000, images: 100, imageBytes: 5 << 20, sent: 100 };
 const patience = 8000, refreshEvery = 10 * 60000; // ms
+const tr = (message) => message; // the page translates it
 const pagePath = (name) => "/" + name.split("/").map(encodeURIComponent).join("/");
 const apiPath = (name) => "/-/api/v1/pages" + pagePath(name);
 const userOf = (reader) => reader.split("/")[0];
@@ -56,7 +57,7 @@ const evict = (name) => update((state) => { state.pages = state.pages.filter((pa
 
 async function ask(address) {
   const response = await fetch(address, { redirect: "manual", signal: AbortSignal.timeout(refreshEvery) });
-  if (isAway(response)) throw new Error("This node does not respond.");
+  if (isAway(response)) throw new Error(tr("This node does not respond."));
   await noteReader(response);
   return response;
 }
@@ -113,7 +114,7 @@ async function listFolders(folders) {
       const response = await ask("/-/api/v1/pages?" + new URLSearchParams({ order: "name", limit: 1000, prefix: folder === "/" ? "" : folder, cursor }));
       const { items = [], next = null } = response.ok ? await response.json() : {};
       for (const { path, heads } of items) if (inFolder(path, folder)) versions.set(path, heads.join());
-      if (versions.size > limits.inFolders) throw new Error(`Folders with more than ${limits.inFolders} pages in all cannot be kept.`);
+      if (versions.size > limits.inFolders) throw new Error(tr("Folders with more than 2000 pages in all cannot be kept."));
       cursor = next;
     }
   }
@@ -139,12 +140,12 @@ function refresh() {
 }
 
 // sendEdit saves an edit. One that conflicts becomes a listed conflict; one that is refused stays here.
-async function sendEdit({ id, user, page, text, base, author }) {
+async function sendEdit({ id, user, page, text, base, author, language = "en" }) {
   const response = await fetch(apiPath(page), {
-    method: "PUT", redirect: "manual", headers: { "Content-Type": "application/json", "Erwik-Expect-User": user },
+    method: "PUT", redirect: "manual", headers: { "Content-Type": "application/json", "Erwik-Expect-User": user, "Erwik-Language": language },
     body: JSON.stringify({ text, base, author, summary: "edited offline", keep_both: true }),
   });
-  const saved = response.type === "opaqueredirect" ? { code: "no_token", detail: "a proxy asks for a login" } : await response.json();
+  const saved = response.type === "opaqueredirect" ? { code: "no_token", detail: tr("a proxy asks for a login") } : await response.json();
   if (!response.ok || !saved.commit) {
     const refusal = { problem: saved.detail, needsLogin: saved.code === "no_token" };
     return update((state) => { state.edits = state.edits.map((edit) => edit.id === id ? { ...edit, ...refusal } : edit); });

@@ -33,7 +33,7 @@ function startWriting(form, before, closed) {
   /** @param {string} problem */
   function fail(problem) {
     problems.push(problem);
-    showBar(form, "failed", problems.join(" "), button("Close", solved));
+    showBar(form, "failed", problems.join(" "), button(tr("Close"), solved));
   }
 
   function solved() {
@@ -52,7 +52,7 @@ function startWriting(form, before, closed) {
     let timer = 0;
     /** @type {Promise<boolean>} */
     const skipped = new Promise((skip) => {
-      timer = setTimeout(() => showBar(form, "failed", "A file is still on its way.", button("Save without it", () => skip(true))), 3000);
+      timer = setTimeout(() => showBar(form, "failed", tr("A file is still on its way."), button(tr("Save without it"), () => skip(true))), 3000);
     });
     const isWhole = await Promise.race([Promise.all([uploaded, uploads.done()]).then((all) => all.every(Boolean)), skipped]);
     clearTimeout(timer);
@@ -72,7 +72,7 @@ function startWriting(form, before, closed) {
     const link = /** @type {HTMLAnchorElement} */ (click.currentTarget);
     click.preventDefault();
     if (!packDraft()) {
-      fail("This text is too long to take along. Copy it, and open the link in a new tab.");
+      fail(tr("This text is too long to take along. Copy it, and open the link in a new tab."));
       return;
     }
     await draft.keep(link.dataset.node);

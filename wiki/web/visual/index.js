@@ -24,9 +24,9 @@ adoptStyles();
  */
 export function objection(text) {
   const nested = new RegExp(String.raw`^(?: *(?:>|[-*+] |\d+[.)] )){${most.depth}}.*\p{L}`, "mu");
-  if (text.length > most.page) return "This page is too long for the visual editor.";
-  if (text.split("\n").some((line) => line.length > most.line)) return "A line of this page is too long for the visual editor.";
-  return nested.test(text) ? "This page is nested too deeply for the visual editor." : "";
+  if (text.length > most.page) return tr("This page is too long for the visual editor.");
+  if (text.split("\n").some((line) => line.length > most.line)) return tr("A line of this page is too long for the visual editor.");
+  return nested.test(text) ? tr("This page is nested too deeply for the visual editor.") : "";
 }
 
 /**

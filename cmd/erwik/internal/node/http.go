@@ -40,6 +40,7 @@ func (n *Node) routes() []route.Route {
 		n.messagingRoutes(),
 		n.accessWeb.Routes(),
 		n.teamRoutes(),
+		n.arrangement.routes(),
 		n.toll.Routes(n.runtime),
 		n.unlessHosted(registry.Handlers{Registry: services.Typed{Services: n.services}, Payee: n.toll.OwnerOf}.Routes()),
 	)
@@ -75,6 +76,7 @@ func (n *Node) mountWiki() error {
 		Registry: panelRegistry{services.Typed{Services: n.services}, n.runtime},
 		Git:      n.gitStatus, Folders: n.folderStatus, Backup: n.writeBackup, Sources: []metrics.Source{n.samples},
 		Team: true, LineBreaks: n.team.settings.LineBreaks, Credits: n.toll.CreditsEnabled,
+		Order: n.arrangement.order.Current,
 	})
 }
 

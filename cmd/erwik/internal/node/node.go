@@ -79,6 +79,7 @@ type Node struct {
 	wiki         *wiki.Handler
 	urls         publicurl.Table
 	team         team
+	arrangement  arrangement
 	closeWiki    func() error
 	quorum       *quorum.Quorum
 	main         *gitmain.Main
@@ -122,6 +123,7 @@ func Start(cfg Config) (*Node, error) {
 		n.openRuntime,
 		n.pinBlobs,
 		n.openTeam,
+		n.openArrangement,
 	)
 	if cfg.DryRun {
 		steps = append(steps, n.mountWiki)

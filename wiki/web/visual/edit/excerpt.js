@@ -207,7 +207,7 @@ function writtenPlace(excerpt, { output, blocks }, { block, index }, isStart) {
  */
 export function commit(excerpt, start, end = start, more = {}) {
   const written = settle(excerpt, excerpt.read);
-  if (!written) return refuse("Nothing was changed, because the page would then show something else. Switch to Markdown to make this change.");
+  if (!written) return refuse(tr("Nothing was changed, because the page would then show something else. Switch to Markdown to make this change."));
   const { at, bars, source } = excerpt;
   const { text } = written.output;
   const changes = written.output.changes.map(({ from, to, insert }) => ({ from: at + from, to: at + to, insert }));

@@ -117,7 +117,7 @@ export const toggleFormat = (tag) => (state) => {
   const mark = { tag, open: markers[tag], close: markers[tag] };
   const isOn = formatsAt(state, selection).includes(tag);
   const hasText = selection.isEmpty ? selection.start.block.kind !== "code" : selectedTokens(selection).length > 0;
-  if (isInSource(state) || !hasText) return refuse("Only text can be formatted, not code, formulas or whole tables.");
+  if (isInSource(state) || !hasText) return refuse(tr("Only text can be formatted, not code, formulas or whole tables."));
   if (selection.isEmpty) {
     const rest = marksAt(state, selection).filter((other) => other.tag !== tag);
     return { effects: setPending.of(isOn ? rest : [...rest, mark]) };

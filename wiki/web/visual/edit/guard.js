@@ -60,25 +60,25 @@ export function settleComposition(state) {
 }
 
 /**
- * @param {Transaction} tr
+ * @param {Transaction} transaction
  * @returns {Transaction | TransactionSpec | readonly TransactionSpec[]}
  */
-function check(tr) {
-  const state = tr.startState;
-  const userEvent = tr.annotation(Transaction.userEvent) ?? "";
-  if (!tr.docChanged) {
-    if (!tr.selection || tr.annotation(checked) || state.field(composition) || tr.effects.some((effect) => effect.is(openSource) && effect.value)) return tr;
-    const closes = tr.effects.some((effect) => effect.is(openSource));
-    const range = snap(closes ? state.update({ effects: openSource.of(null), filter: false }).state : state, tr.selection.main);
-    return range === tr.selection.main ? tr : [tr, { selection: EditorSelection.create([range]) }];
+function check(transaction) {
+  const state = transaction.startState;
+  const userEvent = transaction.annotation(Transaction.userEvent) ?? "";
+  if (!transaction.docChanged) {
+    if (!transaction.selection || transaction.annotation(checked) || state.field(composition) || transaction.effects.some((effect) => effect.is(openSource) && effect.value)) return transaction;
+    const closes = transaction.effects.some((effect) => effect.is(openSource));
+    const range = snap(closes ? state.update({ effects: openSource.of(null), filter: false }).state : state, transaction.selection.main);
+    return range === transaction.selection.main ? transaction : [transaction, { selection: EditorSelection.create([range]) }];
   }
-  if (state.readOnly && userEvent !== "") return refuse("The page is being saved.");
-  if (tr.annotation(checked) || !/^(input|delete|move)/.test(userEvent) || tr.isUserEvent("input.type.compose")) return tr;
+  if (state.readOnly && userEvent !== "") return refuse(tr("The page is being saved."));
+  if (transaction.annotation(checked) || !/^(input|delete|move)/.test(userEvent) || transaction.isUserEvent("input.type.compose")) return transaction;
   /** @type {Change[]} */
   const changes = [];
-  tr.changes.iterChanges((from, to, _, __, text) => changes.push({ from, to, insert: text.toString() }));
-  if (changes.every((change) => isInSource(state, change))) return tr;
-  return changes.length === 1 ? interpret(state, changes[0], userEvent) : refuse("Text cannot be dragged. Cut it and paste it instead.");
+  transaction.changes.iterChanges((from, to, _, __, text) => changes.push({ from, to, insert: text.toString() }));
+  if (changes.every((change) => isInSource(state, change))) return transaction;
+  return changes.length === 1 ? interpret(state, changes[0], userEvent) : refuse(tr("Text cannot be dragged. Cut it and paste it instead."));
 }
 
 /** All that the state of a visual editor needs, apart from its history. */

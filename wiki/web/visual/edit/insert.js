@@ -145,7 +145,7 @@ export function insertMarkdown(state, range, markdown, entersLast = false) {
 export const insertBlock = (markdown, words) => (state) => {
   const { main } = state.selection;
   const { kind } = selectionIn(state).start.block;
-  if (kind === "cell" || kind === "code" || isInSource(state)) return refuse("A block cannot stand inside a cell, code or a formula.");
+  if (kind === "cell" || kind === "code" || isInSource(state)) return refuse(tr("A block cannot stand inside a cell, code or a formula."));
   const done = insertMarkdown(state, { from: main.to, to: main.to }, "\n" + markdown, markdown !== divider);
   const next = state.update(done).state;
   const source = next.selection.main;

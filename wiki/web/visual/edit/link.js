@@ -75,7 +75,7 @@ export function wikilink(target, marks) {
  */
 export const setLink = ({ words, target }) => (state) => {
   const range = linkRange(state);
-  if (!range) return refuse("A link needs words within one paragraph or cell.");
+  if (!range) return refuse(tr("A link needs words within one paragraph or cell."));
   const { selection, block, from, to, mark: old } = range;
   const marks = (range.tokens[0]?.marks ?? marksAt(state, selection)).filter((mark) => mark.tag !== "a" && !isLiteral(mark));
   const keepsWords = words === wordsOf(range.tokens) && words !== "" && range.tokens.every((token) => token.kind !== "link");
@@ -88,8 +88,8 @@ export const setLink = ({ words, target }) => (state) => {
   } else if (isPage && wordsOf(tokens) === target) {
     tokens = [wikilink(target, marks)];
   } else if (isPage) {
-    if (/[[\]]/.test(words)) return refuse("The words of a link to a page cannot have square brackets.");
-    if (tokens.some((token) => token.kind !== "char" && token.kind !== "soft")) return refuse("A link to a page can have only words. For a picture, give the address of the page.");
+    if (/[[\]]/.test(words)) return refuse(tr("The words of a link to a page cannot have square brackets."));
+    if (tokens.some((token) => token.kind !== "char" && token.kind !== "soft")) return refuse(tr("A link to a page can have only words. For a picture, give the address of the page."));
     tokens = typed(wordsOf(tokens), "cell", marks);
     setMark(tokens, "a", { tag: "a", target, open: wikilink(target, []).source.slice(0, -2) + "|", close: "]]" });
   } else {

@@ -22,7 +22,7 @@ import { blockAt, blocksIn, commit, endOf, excerptAround, refuse, selectionIn, s
  */
 export const reshaping = (reshape) => (state) => {
   const selection = selectionIn(state);
-  if (selection.start.block.kind === "cell") return refuse("A cell of a table holds only text, links and pictures.");
+  if (selection.start.block.kind === "cell") return refuse(tr("A cell of a table holds only text, links and pictures."));
   const why = reshape(selection.excerpt.blocks, blocksIn(selection));
   return why ? refuse(why) : commit(selection.excerpt, selection.start, selection.end);
 };
@@ -104,7 +104,7 @@ export const shiftItems = (isInwards) => (state) => {
     for (const block of chosen.filter((_, i) => isOutermost(items[i], i))) {
       const item = /** @type {Container} */ (itemOf(block));
       if (!isInwards) outdent(blocks, item);
-      else if (!indent(blocks, item)) return "The first item of a list cannot be indented: it needs one above it.";
+      else if (!indent(blocks, item)) return tr("The first item of a list cannot be indented: it needs one above it.");
     }
   })(state);
 };
@@ -119,7 +119,7 @@ export const listKindOf = (container) => !isItem(container) ? null : container.b
 export const toggleList = (kind) => (blocks, chosen) => {
   const isText = (/** @type {Block} */ block) => block.kind === "paragraph" || block.kind === "heading";
   const texts = chosen.filter((block) => isText(block) && (chosen.length === 1 || !isItem(block.parent) || itemBegunBy(blocks, block)));
-  if (texts.length === 0) return "Only paragraphs and headings can become items of a list.";
+  if (texts.length === 0) return tr("Only paragraphs and headings can become items of a list.");
   if (texts.every((block) => listKindOf(block.parent) === kind)) {
     for (const block of texts) leaveLists(blocks, block);
     return;
@@ -152,7 +152,7 @@ function leaveLists(blocks, block) {
 /** @type {(level: number) => Reshape} */
 export const setHeading = (level) => (blocks, chosen) => {
   const texts = chosen.filter((block) => !isOpaque(block) && block.kind !== "title" && (block.kind !== "code" || chosen.length === 1));
-  if (texts.length === 0) return "Only paragraphs and code can become headings or text.";
+  if (texts.length === 0) return tr("Only paragraphs and code can become headings or text.");
   for (const block of texts) {
     if (level > 0) leaveLists(blocks, block);
     if (block.level !== level || block.kind === "code") setLevel(block, level);
@@ -218,7 +218,7 @@ export function toggleCode(state) {
   const chosen = blocksIn(selection);
   const { blocks } = selection.excerpt;
   if (chosen.length === 1 && chosen[0].kind === "code") return reshaping(setHeading(0))(state);
-  if (chosen.some((block) => isOpaque(block) || block.kind === "cell" || block.kind === "title")) return refuse("Only paragraphs and headings can become a block of code.");
+  if (chosen.some((block) => isOpaque(block) || block.kind === "cell" || block.kind === "title")) return refuse(tr("Only paragraphs and headings can become a block of code."));
   const tokens = typed(chosen.map((block) => wordsOf(tokensOf(block))).join("\n"), "code");
   const code = newBlock("code", chosen[0].parent, { head: "```", tokens });
   blocks.splice(blocks.indexOf(chosen[0]), chosen.length, code);
@@ -235,7 +235,7 @@ export const setLanguage = (place, language) => (state) => {
   const excerpt = excerptAround(state, { from: place, to: place });
   const block = blockAt(excerpt, place, 1);
   if (block.kind !== "code") return null;
-  if (!/^[\w+#.-]{0,40}$/.test(language)) return refuse("The name of a language has only letters, digits and + # . - _");
+  if (!/^[\w+#.-]{0,40}$/.test(language)) return refuse(tr("The name of a language has only letters, digits and + # . - _"));
   splice(block, 0, 0, []);
   block.head = block.head.replace(/^(\s*(?:`+|~+) *)\S*/, (_, fence) => fence + language);
   if (/^(mermaid|math)$/i.test(language)) block.body = `${block.head}\n${wordsOf(tokensOf(block))}${block.tail}`;

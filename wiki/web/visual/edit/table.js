@@ -27,7 +27,7 @@ import { paragraphAfter, remove } from "./text.js";
 /** The most cells that a table gets by pasting. */
 const mostCells = 20000;
 const emptyCell = "  ";
-const headerIsFixed = "The first row names the columns, so it stays the first.";
+const headerIsFixed = tr("The first row names the columns, so it stays the first.");
 
 /** @type {(table: Table, row: Row) => Line} */
 function lineOf({ source }, { from, to, cells }) {
@@ -97,13 +97,13 @@ export const addRow = (step) => regridding((grid) => {
 /** @type {(step: 1 | -1) => Action} */
 export const moveRow = (step) => regridding((grid) => {
   if (grid.row === 0 || grid.row + step === 0) return headerIsFixed;
-  if (grid.row + step === grid.rows.length) return "This is the last row already.";
+  if (grid.row + step === grid.rows.length) return tr("This is the last row already.");
   grid.rows.splice(grid.row + step, 0, ...grid.rows.splice(grid.row, 1));
   grid.row += step;
 });
 
 export const removeRow = regridding((grid) => {
-  if (grid.rows.length === 1) return "A table needs its first row. To remove it all, choose Table, then Remove table.";
+  if (grid.rows.length === 1) return tr("A table needs its first row. To remove it all, choose Table, then Remove table.");
   grid.rows.splice(grid.row, 1);
   if (grid.row === 0) changeCells(grid.rows[0], grid.ruler.cells.length);
   grid.row = Math.min(grid.row, grid.rows.length - 1);
@@ -121,13 +121,13 @@ export const addColumn = (step) => regridding((grid) => {
 /** @type {(step: 1 | -1) => Action} */
 export const moveColumn = (step) => regridding((grid) => {
   const to = grid.column + step;
-  if (to < 0 || to === widthOf(grid)) return `This is the ${to < 0 ? "first" : "last"} column already.`;
+  if (to < 0 || to === widthOf(grid)) return to < 0 ? tr("This is the first column already.") : tr("This is the last column already.");
   changeColumns(grid, (cells) => cells.splice(to, 0, ...cells.splice(grid.column, 1)));
   grid.column = to;
 });
 
 export const removeColumn = regridding((grid) => {
-  if (widthOf(grid) === 1) return "A table needs one column. To remove it all, choose Table, then Remove table.";
+  if (widthOf(grid) === 1) return tr("A table needs one column. To remove it all, choose Table, then Remove table.");
   changeColumns(grid, (cells) => cells.splice(grid.column, 1));
   grid.column = Math.min(grid.column, widthOf(grid) - 1);
 });
@@ -194,7 +194,7 @@ export function fillCells(state, range, origin) {
   const rows = table.rows.map((row) => lineOf(table, row).cells).filter((cells, i) => i > 0 || cells.join("").trim() !== "");
   return editTable(state, range, (grid) => {
     if (Math.max(grid.rows.length, grid.row + rows.length) * Math.max(widthOf(grid), grid.column + table.width) > mostCells) {
-      return `Nothing was pasted: the table would have more than ${mostCells} cells.`;
+      return tr("Nothing was pasted: the table would have more than %d cells.", mostCells);
     }
     while (widthOf(grid) < grid.column + table.width) insertColumn(grid, widthOf(grid));
     rows.forEach((pasted, i) => {

@@ -116,7 +116,7 @@ export function replaceText(state, range, text, userEvent) {
   const selection = selectionIn(state, range);
   const { excerpt } = selection;
   const marks = marksAt(state, selection);
-  if (/[[\]]/.test(text) && marks.some((mark) => mark.open.startsWith("[["))) return refuse("The words of a link to a page cannot have square brackets.");
+  if (/[[\]]/.test(text) && marks.some((mark) => mark.open.startsWith("[["))) return refuse(tr("The words of a link to a page cannot have square brackets."));
   const [first, last] = [selection.start.block, selection.end.block];
   const isBesideWhole = first === last && isOpaque(first) && userEvent === "input.type"; // one stray key must not replace it
   const takesBlocks = text === "" && first !== last && selection.start.index === 0 && selection.end.index === sizeOf(last);

@@ -1,4 +1,5 @@
 // Compares what the editor shows with what a node renders: each visible character, with its formats and blocks.
+import "./messages.mjs";
 import { bodyOf, readBlocks, readCell } from "../markdown/blocks.js";
 import { chainOf } from "../markdown/container.js";
 import { inlineParser, labelsOf } from "../markdown/inline-syntax.js";

@@ -1,3 +1,4 @@
+import "./messages.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { settleComposition } from "../edit/guard.js";

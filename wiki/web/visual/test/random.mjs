@@ -1,5 +1,6 @@
 // node random.mjs NODE_URL SEED RUNS: makes random edits, and checks each against the node's rendering.
 // It prints each fault with the step that led to it, then the counts as JSON.
+import "./messages.mjs";
 import { EditorState } from "@codemirror/state";
 import { selectionIn } from "../edit/excerpt.js";
 import { editing } from "../edit/guard.js";

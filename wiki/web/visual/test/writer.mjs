@@ -1,4 +1,5 @@
 // A writer at the keyboard, without a browser. In a text, ¦ is the cursor, and ‹ and › enclose a selection.
+import "./messages.mjs";
 import { history, undo } from "@codemirror/commands";
 import { EditorState } from "@codemirror/state";
 import { notice } from "../edit/excerpt.js";

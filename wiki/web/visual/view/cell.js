@@ -155,7 +155,7 @@ export class CellEditor {
       return;
     }
     const heading = found.row > 0 && table?.rows[0].cells[found.column].textContent;
-    const view = this.view ?? this.open(cell, `Row ${found.row + 1}, ${heading || "column " + (found.column + 1)}`);
+    const view = this.view ?? this.open(cell, tr("Row %d, %s", found.row + 1, heading || tr("column %d", found.column + 1)));
     const text = state.sliceDoc(found.from, found.to);
     const source = state.field(openedSource);
     const opened = source && { from: Math.max(0, source.from - found.from), to: Math.min(text.length, source.to - found.from) };

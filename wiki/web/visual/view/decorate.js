@@ -27,7 +27,7 @@ import { Widget } from "./widget.js";
  * @param {EditorView} view
  */
 function languageField(language, view) {
-  const field = element("input", { value: language, placeholder: "language", ariaLabel: "Language of the code", spellcheck: false, tabIndex: -1 });
+  const field = element("input", { value: language, placeholder: tr("language"), ariaLabel: tr("Language of the code"), spellcheck: false, tabIndex: -1 });
   field.addEventListener("change", () => {
     const action = setLanguage(view.posAtDOM(field), field.value.trim());
     field.value = language;

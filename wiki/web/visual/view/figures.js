@@ -96,7 +96,7 @@ export class Figures {
     const host = element("span", { className: "v-figure" });
     if (kind === "formula") host.append(element("span", { className: "math" }, source));
     else if (kind === "footnote") host.append(element("sup", {}, source.slice(2, -1)));
-    else if (kind === "hidden") host.append(element("span", { className: "v-hidden", title: "Readers do not see this." }, source));
+    else if (kind === "hidden") host.append(element("span", { className: "v-hidden", title: tr("Readers do not see this.") }, source));
     else this.fill(host, source, false);
     if (kind === "formula") this.announce();
     return host;

@@ -94,7 +94,7 @@ export function bulletElement(bullet, view) {
     host.append(bullet);
     return host;
   }
-  const box = host.appendChild(element("input", { type: "checkbox", checked: bullet[1] !== " ", ariaLabel: "Done", tabIndex: -1 }));
+  const box = host.appendChild(element("input", { type: "checkbox", checked: bullet[1] !== " ", ariaLabel: tr("Done"), tabIndex: -1 }));
   box.addEventListener("mousedown", (event) => event.preventDefault());
   box.addEventListener("click", (event) => {
     event.preventDefault();

@@ -19,7 +19,7 @@ export const hidden = Decoration.replace({});
  * @param {string} target
  * @returns {Record<string, string>}
  */
-const linkAttributes = (target) => ({ "role": "link", "data-target": target, "title": `${target}\n${isMac ? "⌘" : "Ctrl"} K changes this link.` });
+const linkAttributes = (target) => ({ "role": "link", "data-target": target, "title": target + "\n" + tr("%s K changes this link.", isMac ? "⌘" : tr("Ctrl")) });
 
 /**
  * @param {string} name

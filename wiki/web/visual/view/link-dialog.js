@@ -39,7 +39,7 @@ function completePages(field, dialog) {
 export function editLink(view, focus) {
   const link = linkAt(view.state);
   if (!link) {
-    view.dispatch(refuse("A link needs words within one paragraph or cell."));
+    view.dispatch(refuse(tr("A link needs words within one paragraph or cell.")));
     return;
   }
   const target = element("input", { className: "in", value: link.target, required: true, autocomplete: "off", role: "combobox", ariaExpanded: "false" });
@@ -48,16 +48,16 @@ export function editLink(view, focus) {
   const labelled = (label, field) => element("label", { className: "field" }, element("span", {}, label), field);
   /** @type {(label: string, onclick: () => void) => HTMLElement} */
   const button = (label, onclick) => element("button", { type: "button", className: "btn", onclick }, label);
-  const visit = element("a", { className: "btn quiet", target: "_blank", rel: "noopener noreferrer" }, "Open");
+  const visit = element("a", { className: "btn quiet", target: "_blank", rel: "noopener noreferrer" }, tr("Open"));
   const form = element("form", {},
-    element("header", {}, element("h2", {}, "Link")),
-    element("div", { className: "body" }, labelled("Page or address", target), labelled("Words to show", words)),
+    element("header", {}, element("h2", {}, tr("Link"))),
+    element("div", { className: "body" }, labelled(tr("Page or address"), target), labelled(tr("Words to show"), words)),
     element("footer", {},
       isAddress(link.target) ? Object.assign(visit, { href: addressOf(link.target) }) : "",
-      link.target ? button("Remove link", () => finish({ words: link.words, target: "" })) : "",
-      button("Cancel", () => finish(null)),
-      element("button", { className: "btn go" }, link.target ? "Change link" : "Add link")));
-  const dialog = element("dialog", { className: "v-dialog", ariaLabel: "Link" }, form);
+      link.target ? button(tr("Remove link"), () => finish({ words: link.words, target: "" })) : "",
+      button(tr("Cancel"), () => finish(null)),
+      element("button", { className: "btn go" }, link.target ? tr("Change link") : tr("Add link"))));
+  const dialog = element("dialog", { className: "v-dialog", ariaLabel: tr("Link") }, form);
   /** @param {import("../edit/link.js").Link | null} result */
   function finish(result) {
     dialog.close();

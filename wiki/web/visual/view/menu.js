@@ -9,7 +9,7 @@ export class Menu {
    * @param {string} id
    */
   constructor(parent, id) {
-    this.list = parent.appendChild(element("ul", { id, className: "v-menu", role: "listbox", ariaLabel: "Choices", tabIndex: 0, hidden: true }));
+    this.list = parent.appendChild(element("ul", { id, className: "v-menu", role: "listbox", ariaLabel: tr("Choices"), tabIndex: 0, hidden: true }));
     this.list.addEventListener("mousedown", (event) => event.preventDefault());
     /** @type {Choice[]} */
     this.choices = [];

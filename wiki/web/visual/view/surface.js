@@ -29,7 +29,7 @@ export class Surface {
   constructor(options) {
     const { parent, text, page, lineBreaks } = options;
     const input = [keysOf(this), inputOf(this, options.onPaste)];
-    const label = EditorView.contentAttributes.of({ "aria-label": "Text of the page", "tabindex": "0" });
+    const label = EditorView.contentAttributes.of({ "aria-label": tr("Text of the page"), "tabindex": "0" });
     this.options = options;
     this.lock = new Compartment();
     this.ended = new AbortController();
@@ -37,6 +37,7 @@ export class Surface {
     const how = rendering.of({ figures: new Figures(page), lineBreaks });
     const state = EditorState.create({ doc: text, extensions: [how, editing, decorations, history(), input, label, this.lock.of([])] });
     this.text = element("div", { className: "text v-text" });
+    this.text.style.setProperty("--v-placeholder", JSON.stringify(tr("Write here, or type / for headings, lists and tables.")));
     this.notice = element("p", { className: "v-notice", role: "status" });
     this.toolbar = new Toolbar(this, options.icons);
     this.dom = parent.appendChild(element("div", { className: "v-editor" }, this.toolbar.dom, this.text, this.notice));
@@ -98,7 +99,7 @@ export class Surface {
     }
     if (!all.some((tr) => tr.isUserEvent("input.type"))) return;
     this.slowKeys = performance.now() - began > lag.time ? this.slowKeys + 1 : 0;
-    if (this.slowKeys === lag.keys) queueMicrotask(() => this.options.onTooSlow("The visual editor cannot keep up with typing in this part of the page."));
+    if (this.slowKeys === lag.keys) queueMicrotask(() => this.options.onTooSlow(tr("The visual editor cannot keep up with typing in this part of the page.")));
   }
 
   /** Outlines the selected tables and figures, which browsers do not show as selected. */

@@ -15,25 +15,25 @@ import { element, icon, isMac } from "./dom.js";
  * @typedef {Offer & {icon: string, shows?: string}} Tool
  */
 
-const mod = isMac ? "⌘" : "Ctrl";
+const mod = isMac ? "⌘" : tr("Ctrl");
 
 /** @type {Tool[][]} */
 const groups = [
   [
-    { label: "Bold", icon: "bold", shows: "strong", does: toggleFormat("strong"), keys: mod + " B" },
-    { label: "Italic", icon: "ital", shows: "em", does: toggleFormat("em"), keys: mod + " I" },
-    { label: "Strikethrough", icon: "strike", shows: "del", does: toggleFormat("del"), keys: mod + " Shift X" },
-    { label: "Code", icon: "code", shows: "code", does: toggleFormat("code"), keys: mod + " E" },
-    { label: "Link", icon: "link", does: "link", keys: mod + " K" },
+    { label: tr("Bold"), icon: "bold", shows: "strong", does: toggleFormat("strong"), keys: mod + " B" },
+    { label: tr("Italic"), icon: "ital", shows: "em", does: toggleFormat("em"), keys: mod + " I" },
+    { label: tr("Strikethrough"), icon: "strike", shows: "del", does: toggleFormat("del"), keys: mod + " Shift X" },
+    { label: tr("Code"), icon: "code", shows: "code", does: toggleFormat("code"), keys: mod + " E" },
+    { label: tr("Link"), icon: "link", does: "link", keys: mod + " K" },
   ],
   [
-    { label: "List", icon: "list", shows: "bullet", does: reshaping(toggleList("bullet")), keys: mod + " Shift 8" },
-    { label: "Numbered list", icon: "numbers", shows: "number", does: reshaping(toggleList("number")), keys: mod + " Shift 7" },
-    { label: "Tasks", icon: "task", shows: "task", does: reshaping(toggleList("task")), keys: mod + " Shift 9" },
-    { label: "Quote", icon: "quote", shows: "quote", does: reshaping(toggleQuote) },
-    { label: "Insert a table", icon: "table", does: choices.newTable },
+    { label: tr("List"), icon: "list", shows: "bullet", does: reshaping(toggleList("bullet")), keys: mod + " Shift 8" },
+    { label: tr("Numbered list"), icon: "numbers", shows: "number", does: reshaping(toggleList("number")), keys: mod + " Shift 7" },
+    { label: tr("Tasks"), icon: "task", shows: "task", does: reshaping(toggleList("task")), keys: mod + " Shift 9" },
+    { label: tr("Quote"), icon: "quote", shows: "quote", does: reshaping(toggleQuote) },
+    { label: tr("Insert a table"), icon: "table", does: choices.newTable },
   ],
-  [{ label: "Insert a picture or file", icon: "image", does: "file" }],
+  [{ label: tr("Insert a picture or file"), icon: "image", does: "file" }],
 ];
 
 export class Toolbar {
@@ -48,15 +48,15 @@ export class Toolbar {
     this.toggles = new Map();
     const [formats, lists, files] = groups.map((tools) => tools.map((tool) => this.toolButton(tool)));
     const separator = () => element("span", { className: "sep" });
-    this.style = this.menuButton("Text", () => choices.styles);
+    this.style = this.menuButton(tr("Text"), () => choices.styles);
     this.style.classList.add("v-style");
     this.forBlocks = lists;
-    this.forTables = [this.menuButton("Row", () => choices.rows), this.menuButton("Column", () => choices.columns), this.menuButton("Table", () => choices.wholeTable)];
-    const insert = this.menuButton("Insert", () => this.style.disabled ? choices.inCell : choices.blocks);
-    const back = this.button({ ariaLabel: "Undo", title: `Undo (${mod} Z)` }, () => undo(surface.view), icon(icons, "undo"));
-    const forth = this.button({ ariaLabel: "Redo", title: `Redo (${mod} Y)`, className: "btn v-redo" }, () => redo(surface.view), icon(icons, "undo"));
-    const help = element("a", { className: "end", href: "/Help/Editing", target: "_blank", rel: "noopener", tabIndex: -1 }, "Help");
-    this.dom = element("div", { className: "tools", role: "toolbar", ariaLabel: "Formatting" },
+    this.forTables = [this.menuButton(tr("Row"), () => choices.rows), this.menuButton(tr("Column"), () => choices.columns), this.menuButton(tr("Table"), () => choices.wholeTable)];
+    const insert = this.menuButton(tr("Insert"), () => this.style.disabled ? choices.inCell : choices.blocks);
+    const back = this.button({ ariaLabel: tr("Undo"), title: `${tr("Undo")} (${mod} Z)` }, () => undo(surface.view), icon(icons, "undo"));
+    const forth = this.button({ ariaLabel: tr("Redo"), title: `${tr("Redo")} (${mod} Y)`, className: "btn v-redo" }, () => redo(surface.view), icon(icons, "undo"));
+    const help = element("a", { className: "end", href: "/Help/Editing", target: "_blank", rel: "noopener", tabIndex: -1 }, tr("Help"));
+    this.dom = element("div", { className: "tools", role: "toolbar", ariaLabel: tr("Formatting") },
       this.style, separator(), ...formats, separator(), ...lists, ...this.forTables, ...files, insert, separator(), back, forth, help);
     this.dom.addEventListener("keydown", (event) => this.moveFocus(event));
     formats[0].tabIndex = 0;
@@ -114,7 +114,7 @@ export class Toolbar {
     for (const button of this.forTables) button.hidden = !isCell;
     for (const button of this.forBlocks) button.hidden = isCell;
     this.style.disabled = isCell;
-    const name = kind === "heading" ? "Heading " + level : kind === "code" ? "Code" : "Text";
+    const name = kind === "heading" ? tr("Heading %d", level) : kind === "code" ? tr("Code") : tr("Text");
     if (this.style.children[0].textContent !== name) this.style.children[0].textContent = name;
   }
 }

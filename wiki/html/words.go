@@ -1,0 +1,169 @@
+package html
+
+import (
+	"bytes"
+	"html/template"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/scoped"
+	"github.com/erwik/erwik/wiki/markdown"
+	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// This file puts errors, people and measures into the reader's language.
+
+// explain translates the words of an error.
+func (h *Handler) explain(words string) string {
+	return h.Lang.Explain(strings.TrimPrefix(words, "wiki: "))
+}
+
+// sentence makes a sentence of the words of an error.
+func (h *Handler) sentence(words string) string { return h.asSentence(h.explain(words)) }
+
+// asSentence gives translated words a capital and a full stop.
+func (h *Handler) asSentence(words string) string {
+	if words == "" {
+		return ""
+	}
+	first, size := utf8.DecodeRuneInString(words)
+	words = string(unicode.ToUpper(first)) + words[size:]
+	if last, _ := utf8.DecodeLastRuneInString(words); strings.ContainsRune(".!?。！？", last) {
+		return words
+	}
+	return h.Lang.T("%s.", words)
+}
+
+// problemTitle returns the heading of the page about a problem.
+func (h *Handler) problemTitle(p *server.Problem) string {
+	switch {
+	case h.Lang == i18n.English:
+		return p.Title
+	case p.Status == http.StatusNotFound:
+		return h.Lang.T("Not Found")
+	case p.Status == http.StatusUnauthorized, p.Status == http.StatusForbidden:
+		return h.Lang.T("Not allowed")
+	case p.Status == http.StatusServiceUnavailable, p.Status == http.StatusTooManyRequests:
+		return h.Lang.T("Not possible at the moment")
+	case p.Status >= http.StatusInternalServerError:
+		return h.Lang.T("This node has a problem")
+	}
+	return h.Lang.T("That did not work")
+}
+
+// anonymous is the author of an edit that was saved without a name.
+const anonymous = "anonymous"
+
+// person is how a filter calls the author of an edit, in all languages.
+func person(name string) string {
+	if name == anonymous {
+		return "Anonymous"
+	}
+	return name
+}
+
+// author is how a sentence calls the author of a commit.
+func (h *Handler) author(c *storage.Commit) string { return h.authorNamed(c.Author.Name) }
+
+func (h *Handler) authorNamed(name string) string {
+	if name == anonymous {
+		return h.Lang.T("Anonymous")
+	}
+	return name
+}
+
+// byline is the author of a commit, with its sender if that is somebody else.
+func (h *Handler) byline(c *storage.Commit) string {
+	if sender := scoped.SenderOf(c).Name; sender != "" && sender != c.Author.Name {
+		return h.Lang.T("%s (sent by %s)", h.author(c), sender)
+	}
+	return h.author(c)
+}
+
+// authorsOf returns who made the commits, each once, in the order of their names.
+func (h *Handler) authorsOf(commits []*storage.Commit) []string {
+	var names []string
+	for _, c := range commits {
+		if name := h.author(c); !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// maxPeople is how many names a sentence lists.
+const maxPeople = 3
+
+// people lists names for a sentence.
+func (h *Handler) people(names []string) string {
+	if more := len(names) - maxPeople; more > 0 {
+		names = append(names[:maxPeople:maxPeople], h.Lang.T("%d others", more))
+	}
+	return h.Lang.List(names)
+}
+
+// took is [web.Took] with the language's decimal sign.
+func (h *Handler) took(ms float64) string {
+	return strings.Replace(web.Took(ms), ".", h.Lang.DecimalSign(), 1)
+}
+
+// span writes a time for readers.
+func (h *Handler) span(d time.Duration) string {
+	switch {
+	case d < time.Minute:
+		return h.Lang.T("some seconds")
+	case d < time.Hour:
+		return h.Lang.T("%d min", int(d.Minutes()))
+	case d < 48*time.Hour:
+		return h.Lang.T("%d h", int(d.Hours()))
+	}
+	return h.Lang.T("%d days", int(d.Hours()/24))
+}
+
+// zoneCookie holds the reader's distance from UTC. The script of each page sets it.
+const zoneCookie = "erwik_zone"
+
+// readerZone returns the time zone of the browser, or UTC.
+func readerZone(r *http.Request) *time.Location {
+	cookie, err := r.Cookie(zoneCookie)
+	if err != nil {
+		return time.UTC
+	}
+	return zoneAt(cookie.Value, time.UTC)
+}
+
+// zoneAt returns the zone that lies some minutes east of UTC, or another for any other text.
+func zoneAt(east string, otherwise *time.Location) *time.Location {
+	const farthest = 14 * 60
+	minutes, err := strconv.Atoi(east)
+	if err != nil || minutes < -farthest || minutes > farthest {
+		return otherwise
+	}
+	return time.FixedZone("", minutes*60)
+}
+
+// translateDocument replaces the few words that the renderer adds to a text.
+func (h *Handler) translateDocument(doc *markdown.Document) {
+	if h.Lang == i18n.English {
+		return
+	}
+	for _, own := range [][3]string{
+		{"<summary>", i18n.Mark("Properties"), "</summary>\n<dl>"},
+		{"<summary>", i18n.Mark("Properties"), "</summary>\n<pre>"},
+		{`<input aria-label="`, i18n.Mark("Done"), `"`},
+		{` title="`, i18n.Mark("Ambiguous link: it could also mean"), " "},
+		{`<p class="notice">`, i18n.Mark("This page is too complex to format, so it is shown as plain text."), "</p>"},
+	} {
+		translated := own[0] + template.HTMLEscapeString(h.Lang.T(own[1])) + own[2]
+		doc.HTML = bytes.ReplaceAll(doc.HTML, []byte(own[0]+own[1]+own[2]), []byte(translated))
+	}
+}

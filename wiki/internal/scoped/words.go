@@ -1,0 +1,96 @@
+package scoped
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
+)
+
+// maxListed is how many people, files or pairs of folders a message names.
+const maxListed = 20
+
+// Who names the readers of a name, for a sentence.
+func (p *Plan) Who(lang i18n.Language, name string) string {
+	var names []string
+	if p.book != nil {
+		names = p.book.Readers(name)
+	}
+	if names == nil {
+		return people(lang, []string{"everyone"})
+	}
+	return people(lang, append(names, "admins"))
+}
+
+func (e *ChangeError) Error() string { return e.In(i18n.English) }
+
+// In returns the text of the error in a language.
+func (e *ChangeError) In(lang i18n.Language) string {
+	if remains := e.remains(lang); remains != "" {
+		return lang.T("%s.", e.summary(lang)) + " " + remains
+	}
+	return e.summary(lang)
+}
+
+// Summary names the folders and the people.
+func (e *ChangeError) Summary() string { return e.summary(i18n.English) }
+
+func (e *ChangeError) summary(lang i18n.Language) string {
+	var parts []string
+	for _, change := range e.Changes[:min(len(e.Changes), maxListed)] {
+		gain, lose := people(lang, change.Gain), people(lang, change.Lose)
+		who := lang.T("%s would gain, and %s would lose the right to read", gain, lose)
+		if lose == "" {
+			who = lang.T("%s would gain the right to read", gain)
+		} else if gain == "" {
+			who = lang.T("%s would lose the right to read", lose)
+		}
+		parts = append(parts, lang.T("under the rule for “%s” instead of “%s”, %s", change.To, change.From, who))
+	}
+	if more := len(e.Changes) - maxListed; more > 0 {
+		parts = append(parts, lang.T("%d more folders change", more))
+	}
+	return lang.T("taking text from “%s” to “%s” changes who can read: %s", shown(e.From), shown(e.To), strings.Join(parts, "; "))
+}
+
+// Remains says what stays readable under the old names, or is empty.
+func (e *ChangeError) Remains() string { return e.remains(i18n.English) }
+
+func (e *ChangeError) remains(lang i18n.Language) string {
+	switch {
+	case !e.IsRename || !e.Narrows():
+		return ""
+	case len(e.Attachments) > 0:
+		return lang.T("The old revisions stay readable at “%s”, and so do the attachments %s", shown(e.From), list(lang, e.Attachments))
+	}
+	return lang.T("The old revisions stay readable at “%s”", shown(e.From))
+}
+
+// Kept says why an edit has stayed under the name that its page had, and how to go on.
+func (e *ChangeError) Kept() string { return e.KeptIn(i18n.English) }
+
+// KeptIn is Kept in a language.
+func (e *ChangeError) KeptIn(lang i18n.Language) string {
+	return lang.T("the page is now “%s”, which %s can read too, so the edit stays at “%s”. "+
+		"To publish it, copy it into that page; to keep it closed, resolve the conflict", e.To, people(lang, e.Changes[0].Gain), e.From)
+}
+
+// people is list for the parties of rules, of which some are words.
+func people(lang i18n.Language, names []string) string {
+	words := []string{i18n.Mark("everyone"), i18n.Mark("all users"), i18n.Mark("admins"), i18n.Mark("visitors")}
+	return list(lang, api.Map(names, func(name string) string {
+		if slices.Contains(words, name) {
+			return lang.T(name)
+		}
+		return name
+	}))
+}
+
+// list joins names as in a sentence.
+func list(lang i18n.Language, names []string) string {
+	if more := len(names) - maxListed; more > 0 {
+		names = append(names[:maxListed:maxListed], lang.T("%d more", more))
+	}
+	return lang.List(names)
+}

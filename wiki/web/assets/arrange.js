@@ -1,0 +1,85 @@
+// Lets editors put the tree in order, by dragging or with Alt and the arrow keys. A drop on another folder leads to
+// the form that renames.
+/* global pagePath, pathOfBranch, sendChange, tellInMenu, whyFailed */
+"use strict";
+
+/** @typedef {{item: HTMLElement, side: "before" | "after" | "into"}} DropPlace */
+
+(function () {
+  const tree = /** @type {HTMLElement | null} */ (document.querySelector("[data-tree][data-arranges]"));
+  if (!tree) return;
+  const pathOf = (/** @type {Element} */ item) => pathOfBranch(item.querySelector("a"));
+  const folderOf = (/** @type {string} */ path) => path.slice(0, path.lastIndexOf("/") + 1);
+  const nameOf = (/** @type {string} */ path) => path.slice(folderOf(path).length);
+  /** @type {HTMLElement | null} */
+  let dragged = null;
+  /** @type {DropPlace | null} */
+  let marked = null;
+  let saving = Promise.resolve(); // moves reach the node in their order
+
+  /** move shows an item beside another at once, and puts it back if the node refuses. @param {Element} item @param {Element} other @param {"before" | "after"} side */
+  function move(item, other, side) {
+    const list = item.parentElement, following = item.nextElementSibling, path = pathOf(item), beside = pathOf(other);
+    other[side](item);
+    item.querySelector("a")?.focus();
+    saving = saving.then(async () => {
+      const body = JSON.stringify({ path, [side]: beside });
+      const response = await sendChange("/-/api/v1/order", { method: "POST", headers: { "Content-Type": "application/json" }, body });
+      if (response?.ok) {
+        const names = [nameOf(path), nameOf(beside)];
+        return tellInMenu(side === "before" ? tr("“%s” is now above “%s”.", ...names) : tr("“%s” is now below “%s”.", ...names));
+      }
+      list?.insertBefore(item, following);
+      const problem = await response?.json().catch(() => null);
+      tellInMenu(tr("Not saved: %s", whyFailed(response, problem?.detail)));
+    });
+  }
+
+  /** placeAt returns where a drop would put the dragged item. @param {DragEvent} event @returns {DropPlace | null} */
+  function placeAt(event) {
+    const link = /** @type {Element} */ (event.target).closest?.("a"), item = link?.closest("li");
+    if (!dragged || !link || !item || dragged.contains(item) || !pathOf(item)) return null;
+    const { top, height } = link.getBoundingClientRect(), part = (event.clientY - top) / height;
+    const isFolder = link.querySelector(".i") !== null, isParent = item === dragged.parentElement?.parentElement;
+    if (isFolder && part > 0.25 && (part < 0.75 || link.nextElementSibling)) return isParent ? null : { item, side: "into" };
+    return { item, side: part < 0.5 ? "before" : "after" };
+  }
+
+  /** @param {DropPlace | null} place */
+  function mark(place) {
+    delete marked?.item.dataset.drop;
+    marked = place;
+    if (place) place.item.dataset.drop = place.side;
+  }
+
+  tree.addEventListener("dragstart", (event) => {
+    const item = /** @type {Element} */ (event.target).closest?.("li");
+    dragged = item && pathOf(item) ? item : null;
+  });
+  tree.addEventListener("dragover", (event) => {
+    mark(placeAt(event));
+    if (marked) event.preventDefault();
+  });
+  tree.addEventListener("dragleave", () => mark(null));
+  tree.addEventListener("dragend", () => {
+    mark(null);
+    dragged = null;
+  });
+  tree.addEventListener("drop", (event) => {
+    const place = placeAt(event);
+    mark(null);
+    if (!place || !dragged) return;
+    event.preventDefault();
+    const path = pathOf(dragged), folder = place.side === "into" ? pathOf(place.item) + "/" : folderOf(pathOf(place.item));
+    if (place.side !== "into" && folder === folderOf(path)) move(dragged, place.item, place.side);
+    else location.assign(pagePath(path) + "?move&" + new URLSearchParams({ to: folder + nameOf(path) }));
+  });
+  tree.addEventListener("keydown", (event) => {
+    const item = /** @type {Element} */ (event.target).closest("li"), isUp = event.key === "ArrowUp";
+    if (!item || !pathOf(item) || !event.altKey || !isUp && event.key !== "ArrowDown") return;
+    event.preventDefault();
+    const other = isUp ? item.previousElementSibling : item.nextElementSibling;
+    if (other && pathOf(other)) move(item, other, isUp ? "before" : "after");
+    else other?.querySelector("a")?.click(); // a gap, whose entries are needed first
+  });
+})();
