@@ -156,6 +156,7 @@ func TestBrowserAccounts(t *testing.T) {
 	admin, guest := newBrowser(t), newBrowser(t)
 	admin.do(chromedp.Navigate(n.administer("user", "invite")))
 	admin.submit("differ", "name", "ann", "password", testPassword, "again", "something else")
+	admin.click("[name=close]") // the rules below close it
 	admin.submit("Administration", "password", testPassword, "again", testPassword)
 	admin.visit(n, "/-/admin/users", "Invite")
 	admin.submit("Send this link to bob", "name", "bob")
@@ -164,9 +165,7 @@ func TestBrowserAccounts(t *testing.T) {
 	admin.submit("@board", "group", "board", "add", "bob")
 	admin.visit(n, "/-/admin/rules", "no rule for /")
 	admin.submit(`no group "bored"`, "folder", "Board", "read", "@bored", "write", "@board")
-	admin.submit("Shut out older releases", "read", "@board")
-	admin.click("[name=confirm]")
-	admin.submit("The rule for Board is set")
+	admin.submit("The rule for Board is set", "read", "@board")
 	guest.visit(n, "/Board/Pay", "There is no page")
 	admin.submit("The rule for / is set", "folder", "/", "read", "users", "write", "users")
 

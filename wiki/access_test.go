@@ -126,17 +126,23 @@ func words(n *html.Node) string {
 	return b.String()
 }
 
-// TestCommandsNameTheDataDirectory: readers at this machine can copy a command as it is.
-// Others do not see the path.
-func TestCommandsNameTheDataDirectory(t *testing.T) {
+// TestVisitorsSeeNoDataDirectory: only programs at this machine learn the path, and no browser does.
+func TestVisitorsSeeNoDataDirectory(t *testing.T) {
 	w := newWorld(t, func(c *server.Config) { c.DataDir = "'/srv/my wiki'" })
-	for _, target := range []string{"/", "/Help/Second%20node", "/-/nodes"} {
-		for from, want := range map[string]string{"127.0.0.1:5": "--data &#39;/srv/my wiki&#39;", "192.0.2.7:5": "--data DIR"} {
-			r := httptest.NewRequest("GET", target, nil)
-			r.RemoteAddr = from
-			answer := httptest.NewRecorder()
-			w.handler.ServeHTTP(answer, r)
-			wantBody(t, answer, want)
+	const status, program = "/-/api/v1/status", "curl/8"
+	for _, target := range []string{"/", "/Help/Second%20node", "/-/nodes", status} {
+		for _, from := range []string{"127.0.0.1:5", "192.0.2.7:5"} {
+			for _, agent := range []string{program, "Mozilla/5.0"} {
+				r := httptest.NewRequest("GET", target, nil)
+				r.RemoteAddr = from
+				r.Header.Set("User-Agent", agent)
+				answer := httptest.NewRecorder()
+				w.handler.ServeHTTP(answer, r)
+				want := target == status && agent == program && from == "127.0.0.1:5"
+				if shown := strings.Contains(answer.Body.String(), "/srv/my wiki"); answer.Code != 200 || shown != want {
+					t.Errorf("%s for %s at %s: status %d, shows the directory: %v", target, agent, from, answer.Code, shown)
+				}
+			}
 		}
 	}
 }

@@ -45,6 +45,9 @@ func (h *Handler) loginForm(c route.Call) error {
 	if c.Principal().Accounts && h.loginPage != nil && !c.R.URL.Query().Has("token") {
 		return h.loginPage(c)
 	}
+	if !h.Guard.HasEditToken() && h.loginPage != nil { // there is no token to ask for
+		return h.loginPage(c)
+	}
 	return h.html(inHTML.LoginForm)(c)
 }
 

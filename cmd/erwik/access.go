@@ -106,7 +106,7 @@ wiki; the longest matching folder wins. Admins may always read and write.`,
 	})
 	c.Flags().StringSliceVar(&request.Read, "read", nil, "who may read")
 	c.Flags().StringSliceVar(&request.Write, "write", nil, "who may write, if they may read and their role allows it")
-	c.Flags().BoolVar(&request.Confirm, "yes", false, "accept that the first rule shuts out older releases")
+	c.Flags().BoolVar(&request.Confirm, "yes", false, "accept that the first rule shuts out older releases; a new wiki does not ask")
 	return c
 }
 
@@ -162,6 +162,7 @@ func (s *settings) accountFlags(f *pflag.FlagSet) {
 	f.StringVar(&a.OIDC.GroupsClaim, "oidc-groups-claim", "groups", "the claim that lists a user's groups, or a path with dots to it; '' is none")
 	f.StringVar(&a.AuthHeader, "auth-header", "", "header by which the --proxy names the logged-in user, such as Remote-User")
 	f.StringVar(&a.GroupsHeader, "auth-groups-header", "", "header by which it names the user's groups, with commas or bars")
+	f.StringVar(&a.NameHeader, "auth-name-header", "", "header by which it gives the user's display name, such as Remote-Name")
 	f.StringVar(&a.LogoutURL, "sso-logout-url", "", "where a logout ends the session of the proxy, or of a provider that announces no such address")
 	f.StringVar(&a.Role, "sso-role", "reader", "role of users who come by single sign-on for the first time")
 	f.BoolVar(&a.Merge, "merge-accounts", false, "join although both wikis have accounts; the admins of each become admins of both")

@@ -113,6 +113,7 @@ func (a *app) serveOnce(ctx context.Context, s *settings, log *slog.Logger, sign
 	} else if starts == 0 {
 		fmt.Fprintf(a.stdout, "listening on http://%s\n", browserAddress(addr))
 	}
+	a.offerSetup(n, s, log, onTerminal)
 	if tcp, ok := addr.(*net.TCPAddr); ok && !tcp.IP.IsLoopback() && n.OpenToEdits() {
 		log.Warn("everybody who reaches this port can edit; restrict it with erwik access set, or --edit-token-file")
 	}
@@ -181,6 +182,24 @@ func summary(s *settings, address string, open bool) string {
 	}
 	return fmt.Sprintf("Your wiki:   http://%s\nData:        %s\nCan edit:    %s\nAdd a node:  erwik token --data %s\n",
 		address, s.Data, editors, words.Quote(s.Data))
+}
+
+// offerSetup prints the link that creates the first admin, if the wiki needs one. It works only until the node stops.
+// Scripts read stdout, so without a terminal it goes to the log. That of a farm is shared by all its wikis.
+func (a *app) offerSetup(n *node.Node, s *settings, log *slog.Logger, onTerminal bool) {
+	if s.logHost != "" {
+		return
+	}
+	link, err := n.SetupLink("http://"+browserAddress(n.Addr()), !onTerminal)
+	switch {
+	case err != nil:
+		log.Warn("make the link for the first admin", "err", err)
+	case link == "":
+	case onTerminal:
+		fmt.Fprintf(a.stdout, "\nTo become the admin, close the wiki and invite people, open this link within a day:\n%s\n", link)
+	default:
+		log.Info("to become the admin, close the wiki and invite people, open this link within a day", "link", link)
+	}
 }
 
 // announce prints the "ready" line.

@@ -34,6 +34,14 @@ func userFlags(c *cobra.Command, request *api.UserRequest) {
 	f := c.Flags()
 	f.StringVar((*string)(&request.Role), "role", "", "reader, editor or admin")
 	f.Func("email", "e-mail `address`", func(address string) error { request.Email = &address; return nil })
+	f.Func("display-name", "what people call the user, in any script; an empty `name` removes it", func(name string) error {
+		request.DisplayName = &name
+		return nil
+	})
+	f.Func("language", "`tag` of the language for pages and mail: en, de, es, fr or zh-Hans; empty: as the browser says", func(tag string) error {
+		request.Language = &tag
+		return nil
+	})
 	f.StringVar(&request.OIDCSubject, "oidc-subject", "", "the subject by which the OpenID provider knows this user")
 	f.StringVar(&request.ProxyName, "proxy-name", "", "the name by which the trusted proxy knows this user")
 }
@@ -78,10 +86,17 @@ func (a *app) userList() *cobra.Command {
 		if withSubjects {
 			heading += "\tSUBJECT"
 		}
+		withNames := slices.ContainsFunc(users, func(u api.User) bool { return u.DisplayName != "" })
+		if withNames {
+			heading += "\tDISPLAY NAME"
+		}
 		return printItems(c, users, heading, func(u api.User) []string {
 			row := []string{u.Name, string(u.Role), shownLogin(u), strings.Join(u.Groups, ","), u.Email}
 			if withSubjects {
 				row = append(row, shownOutside(u.Subject))
+			}
+			if withNames {
+				row = append(row, u.DisplayName)
 			}
 			return row
 		})
@@ -101,7 +116,7 @@ func (a *app) userRemove() *cobra.Command {
 
 func (a *app) userSet() *cobra.Command {
 	var request api.UserRequest
-	c := a.forAdmin(&cobra.Command{Use: "set NAME", Short: "Change the role, name, address or identity of a user", Args: cobra.ExactArgs(1)}, func(c adminCall) error {
+	c := a.forAdmin(&cobra.Command{Use: "set NAME", Short: "Change the role, names, language, address or identity of a user", Args: cobra.ExactArgs(1)}, func(c adminCall) error {
 		if request == (api.UserRequest{}) {
 			return usageError{errors.New("name what to change, such as --role editor")}
 		}
@@ -193,6 +208,7 @@ Otherwise the link resets the password of an existing user. It ends that user's 
 		return a.print(raw, "%s\n", link.URL)
 	})
 	c.Flags().StringVar((*string)(&request.Role), "role", "", "add the user as reader, editor or admin")
+	c.Flags().StringVar(&request.DisplayName, "display-name", "", "what people call the new user, in any script")
 	c.Flags().StringVar(&request.TTL, "ttl", "72h", "validity of the link")
 	return c
 }

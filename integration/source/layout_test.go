@@ -112,6 +112,7 @@ var importers = map[string][]string{
 	"github.com/coreos/go-oidc":          {"internal/team/access"},
 	"github.com/pquerna/otp":             {"internal/team/access", "cmd/erwik/internal/node", "integration"}, // in tests, a user's app
 	"github.com/ccojocar/zxcvbn-go":      {"internal/team/access/strength"},
+	"github.com/mtibben/confusables":     {"internal/team/access/likeness"},
 	"github.com/modelcontextprotocol":    {"internal/team/agent"},
 	"github.com/wneessen/go-mail":        {"internal/team/notify"},
 	"github.com/emersion/go-smtp":        {"cmd/erwik/internal/node"}, // the mail server of tests

@@ -73,7 +73,7 @@ var shownInPages = []string{
 // errorsForPeople finds the details and the advice of the refusals in those packages.
 func errorsForPeople(code []source) uses {
 	found := uses{}
-	texts := map[string][]int{"Refuse": {2, 3}, "BadRequest": {1}} // by function, which arguments
+	texts := map[string][]int{"Refuse": {2, 3}, "refuse": {2, 3}, "BadRequest": {1}} // by function, which arguments
 	for _, s := range code {
 		if !within(s.pkg(), shownInPages...) || strings.HasSuffix(s.pkg(), "routetest") {
 			continue

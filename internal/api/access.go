@@ -24,7 +24,7 @@ type User struct {
 	// Subject is what the provider or the proxy calls the user.
 	Subject string `json:"subject,omitempty"`
 
-	// DisplayName is what people call the user, in any script.
+	// DisplayName is what people call the user, in any script. It is empty while it looks like another user's login.
 	DisplayName string `json:"display_name,omitempty"`
 	// Language is that of the user's pages and mail. Empty: as the browser says.
 	Language string `json:"language,omitempty"`
@@ -39,6 +39,9 @@ type UserRequest struct {
 	Role     Role    `json:"role,omitempty"`
 	Password string  `json:"password,omitempty"`
 	Email    *string `json:"email,omitempty"`
+	// An empty DisplayName or Language removes it.
+	DisplayName *string `json:"display_name,omitempty"`
+	Language    *string `json:"language,omitempty"`
 	// OIDCSubject or ProxyName binds the user to an identity of single sign-on.
 	OIDCSubject string `json:"oidc_subject,omitempty"`
 	ProxyName   string `json:"proxy_name,omitempty"`
@@ -49,6 +52,8 @@ type InvitationRequest struct {
 	Name string `json:"name,omitempty"` // empty: the first admin, who also chooses the name
 	Role Role   `json:"role,omitempty"` // set: the user is new; empty: the link resets a password
 	TTL  string `json:"ttl,omitempty"`  // such as "72h"
+	// DisplayName is for a new user, who can change it.
+	DisplayName string `json:"display_name,omitempty"`
 }
 
 // Invitation is a link that works once, on any node.
@@ -109,7 +114,7 @@ type RuleRequest struct {
 	Folder string   `json:"folder" jsonschema:"required"`
 	Read   []string `json:"read" jsonschema:"required"`
 	Write  []string `json:"write" jsonschema:"required"`
-	// Confirm accepts that the first rule shuts out older releases.
+	// Confirm accepts that the first rule shuts out older releases. A new wiki does not need it.
 	Confirm bool `json:"confirm,omitempty"`
 }
 

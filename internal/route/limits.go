@@ -20,7 +20,7 @@ func (p Principal) CheckPublish(s string) error {
 		return BadRequest("subject", "%v", err)
 	}
 	if subject.Covers(subject.Wiki, s) || subject.Covers(subject.System, s) {
-		return &Error{http.StatusForbidden, "forbidden", "only nodes publish to " + s, "choose another subject"}
+		return &Error{http.StatusForbidden, "forbidden", fmt.Sprintf("only nodes publish to %s", s), "choose another subject"}
 	}
 	listed := p.Limits == nil || subject.AnyCovers(p.Limits.Subjects, s) || subject.Covers(subject.Inboxes, s)
 	return p.checkListed(listed, "publish to", "--subject", s)
@@ -33,7 +33,7 @@ func (p Principal) CheckSubscribe(pattern string) error {
 		return BadRequest("subject", "%v", err)
 	}
 	if subject.Covers(subject.System, pattern) {
-		return &Error{http.StatusForbidden, "forbidden", pattern + " is internal", "choose another subject"}
+		return &Error{http.StatusForbidden, "forbidden", fmt.Sprintf("%s is internal", pattern), "choose another subject"}
 	}
 	hidden := subject.Covers(subject.Wiki, pattern) && !p.Can(ReadAll)
 	listed := p.Limits == nil || subject.AnyCovers(p.Limits.Subjects, pattern)

@@ -76,6 +76,10 @@ type Authority interface {
 	Identify(r *http.Request, c Credentials) Principal
 	// Audience returns a text that is equal for names with the same readers, and empty if everybody may read.
 	Audience(name string) string
+	// DisplayName returns what people call a user, or "" if there is only the login. It is cheap.
+	DisplayName(userID string) string
+	// Unclaimed reports whether the wiki is new, and has never had accounts. It is cheap, and ends with time alone.
+	Unclaimed() bool
 	// Changed is closed when any result of the other methods may have changed.
 	Changed() <-chan struct{}
 	// Strip removes the headers by which Identify recognizes users, other than tokens and cookies.

@@ -14,7 +14,7 @@ func (p Principal) Deny(what string) error {
 	case p.Refusal != nil:
 		return p.Refusal
 	case p.User == "":
-		return &Error{http.StatusUnauthorized, CodeLogin, "you need an account with the right to " + what,
+		return &Error{http.StatusUnauthorized, CodeLogin, fmt.Sprintf("you need an account with the right to %s", what),
 			"log in, or send a user's token as Authorization: Bearer"}
 	case p.Token != "":
 		return &Error{http.StatusForbidden, "forbidden", fmt.Sprintf("the user %s may not %s with this token", p.Name, what),

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"html/template"
 	"net/http"
-	"strings"
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/markdown"
@@ -25,9 +24,6 @@ func (h *Handler) article(r *http.Request, p *page.Page, doc *markdown.Document)
 	}
 	show := h.around(r, h.pageChrome(r, p.Name, ""), p, doc)
 	show.Body = template.HTML(body)
-	if p.Starter { // its commands are for this node
-		show.Body = template.HTML(strings.ReplaceAll(string(doc.HTML), "--data DIR", "--data "+template.HTMLEscapeString(h.DataDir(r))))
-	}
 	return show, nil
 }
 

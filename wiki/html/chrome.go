@@ -41,14 +41,16 @@ type surroundings struct {
 	conflicts int
 	services  bool
 	credits   bool
+	open      bool
 }
 
 func (h *Handler) surroundings() surroundings {
-	return surroundings{h.nodes.get(h), h.Conflicts(), h.hasServices(), h.Credits != nil && h.Credits()}
+	return surroundings{h.nodes.get(h), h.Conflicts(), h.hasServices(), h.Credits != nil && h.Credits(), h.IsNewAndOpen()}
 }
 
 func (s surroundings) fill(c *web.Chrome) {
 	c.Nodes, c.Conflicts, c.Services, c.Credits = s.nodes, s.conflicts, s.services, s.credits
+	c.OpenWiki = s.open
 }
 
 // hasServices reports whether a program has registered, so that the menu needs the list.

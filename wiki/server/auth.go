@@ -107,8 +107,18 @@ func (g *Guard) guessable(token string) bool {
 // MayEdit reports whether the request may change some pages.
 func (g *Guard) MayEdit(r *http.Request) bool { return g.Identify(r).Can(route.EditSome) }
 
+// HasEditToken reports whether the node has an edit token.
+func (g *Guard) HasEditToken() bool { return g.edit != nil }
+
 // IsOperator reports whether the request knows the operator key.
 func (g *Guard) IsOperator(r *http.Request) bool { return matches(g.operator, bearer(r)) }
+
+// isLocalProgram reports whether a request to the API comes from this machine, and not from a browser. A browser
+// there may be anybody's, behind a tunnel or a proxy that does not say so.
+func isLocalProgram(r *http.Request) bool {
+	byBrowser := strings.HasPrefix(r.UserAgent(), "Mozilla/")
+	return isLocal(r) && strings.HasPrefix(r.URL.Path, route.V1) && !byBrowser
+}
 
 // MaySeeMetrics allows requests from this machine, and those with the token.
 func (g *Guard) MaySeeMetrics(r *http.Request) bool {

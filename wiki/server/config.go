@@ -142,7 +142,7 @@ type Config struct {
 	// Trusted reports whether an address is a proxy, which has no limit of its own
 	// because it stands for many clients. Nil for no proxy.
 	Trusted func(host string) bool
-	// DataDir is the data directory of the node, quoted for a shell. Only readers at this
+	// DataDir is the data directory of the node, quoted for a shell. Only programs at this
 	// machine see it, in commands.
 	DataDir string
 	// SearchDir is the folder of the search index, which is a cache. Empty: it is kept in

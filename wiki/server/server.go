@@ -221,10 +221,10 @@ func (s *Server) Background(fn func()) {
 // UnknownDir stands for the data directory in commands.
 const UnknownDir = "DIR"
 
-// DataDir returns the data directory of the node for a command, if the reader is at this
+// DataDir returns the data directory of the node for a command, if the caller is a program at this
 // machine or the operator. Others get [UnknownDir].
 func (s *Server) DataDir(r *http.Request) string {
-	if s.dataDir == "" || !isLocal(r) && !s.Guard.IsOperator(r) {
+	if s.dataDir == "" || !isLocalProgram(r) && !s.Guard.IsOperator(r) {
 		return UnknownDir
 	}
 	return s.dataDir

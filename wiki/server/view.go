@@ -68,6 +68,20 @@ func (s *Server) Audience(name string) string {
 	return s.Guard.authority.Audience(name)
 }
 
+// DisplayName returns what people call a user, or "" if there is only the login. See also [Server.RightsChanged].
+func (s *Server) DisplayName(userID string) string {
+	if s.Guard.authority == nil {
+		return ""
+	}
+	return s.Guard.authority.DisplayName(userID)
+}
+
+// IsNewAndOpen reports whether pages should say that everybody can edit: the wiki is new, and has neither accounts
+// nor an edit token.
+func (s *Server) IsNewAndOpen() bool {
+	return !s.Guard.HasEditToken() && s.Guard.authority != nil && s.Guard.authority.Unclaimed()
+}
+
 // isOccupied reports whether any page or file has a name or lies below it.
 func (s *Server) isOccupied(folder string) (bool, error) {
 	pages := s.whole.Pages

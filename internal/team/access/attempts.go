@@ -41,14 +41,14 @@ func newAttempts() *attempts {
 
 // The refusals name what is locked.
 var (
-	errAddressLocked = locked("a minute", "failed logins from this address")
-	errNameLocked    = locked("a minute, or use a browser in which you have logged in before", "failed logins under this name")
-	errBrowserLocked = locked("a minute", "wrong passwords in this browser")
-	errCodesLocked   = locked("ten minutes", "wrong codes")
+	errAddressLocked = locked("wait a minute", "too many failed logins from this address")
+	errNameLocked    = locked("wait a minute, or use a browser in which you have logged in before", "too many failed logins under this name")
+	errBrowserLocked = locked("wait a minute", "too many wrong passwords in this browser")
+	errCodesLocked   = locked("wait ten minutes", "too many wrong codes")
 )
 
 func locked(wait, what string) error {
-	return refuse(http.StatusTooManyRequests, "wait", "wait "+wait, "too many %s", what)
+	return refuse(http.StatusTooManyRequests, "wait", wait, "%s", what)
 }
 
 // begin counts the attempt of an unknown browser. Call refund if it succeeds.
@@ -94,7 +94,7 @@ func (d *Directory) noteFailure(s *state, client Client, user, why string) {
 	d.cfg.Logger.Warn("failed login", "user", name, "client", client.Address, "why", why)
 	d.cfg.Journals.Own.Add(journal.Entry{
 		Kind: journal.Failure, Time: d.cfg.Clock().UTC(), User: user, Name: name, Client: client.Address,
-		Text: "failed to log in: " + why,
+		Text: fmt.Sprintf("failed to log in: %s", why),
 	})
 }
 
@@ -106,5 +106,5 @@ func (d *Directory) noteLock(s *state, client Client, user string, lock error) {
 		return
 	}
 	d.noted.Put(key, now, 1)
-	d.noteFailure(s, client, user, "locked after "+lock.Error())
+	d.noteFailure(s, client, user, fmt.Sprintf("locked after %s", lock))
 }

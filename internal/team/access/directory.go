@@ -41,6 +41,7 @@ type SingleSignOn struct {
 	Issuer       string   // of OpenID Connect
 	UserHeader   string   // by which a trusted proxy names the user
 	GroupsHeader string   // and the user's groups, separated by commas or bars
+	NameHeader   string   // and the display name
 	Role         api.Role // of users who come for the first time; empty means reader
 }
 
@@ -84,6 +85,10 @@ type Directory struct {
 	stop     func()
 	closed   <-chan struct{}
 
+	setup     atomic.Pointer[setupLink]
+	firstPage atomic.Pointer[firstPage]
+	created   time.Time // of the data directory; zero if an older release has made it
+
 	writing sync.Mutex // makes the checks and writes of each change atomic on this node
 
 	// Commits are readable before their sync, but records are folded after it. In between, applied is ahead.
@@ -100,6 +105,9 @@ func Open(cfg Config) *Directory {
 		cfg: cfg, tables: openTables(cfg.Store), hasher: newHasher(), attempts: newAttempts(),
 		sessions: lru.New[string, ticket](cachedLogins, nil), noted: lru.New[string, time.Time](cachedLogins, nil),
 		uses: lru.New[string, ticket](cachedLogins, nil),
+	}
+	if err := d.noteCreation(); err != nil {
+		cfg.Logger.Warn("note the age of the data directory", "err", err)
 	}
 	d.audit.prefixes = append([]string{RecordPrefix}, cfg.Audited...)
 	d.changed.Store(new(make(chan struct{})))
@@ -127,7 +135,7 @@ func (d *Directory) Close() error {
 	return d.tables.close()
 }
 
-// Changed is closed when anybody's rights may have changed.
+// Changed is closed when anybody's rights or profile may have changed.
 func (d *Directory) Changed() <-chan struct{} { return *d.changed.Load() }
 
 // advance moves a position to the last of the commits that concerns access or membership.

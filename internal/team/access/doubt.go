@@ -54,6 +54,6 @@ func (d *Directory) asVisitor(p route.Principal) route.Principal {
 		return refused(err, false)
 	}
 	visitor := s.principal(caller{monitor: p.Can(route.Monitor)})
-	visitor.Refusal = errStuck
+	visitor.Refusal, visitor.Language = errStuck, p.Language
 	return visitor
 }

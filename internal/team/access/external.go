@@ -23,6 +23,7 @@ import (
 type Claims struct {
 	Issuer, Subject string // together, the identity
 	Name, Email     string
+	DisplayName     string
 	Domain          string // see [claims.Person]
 	Groups          []string
 	Problems        []claims.Problem // for the log
@@ -45,6 +46,7 @@ func (d *Directory) LoginExternal(ctx context.Context, c Claims) (session Sessio
 			d.noteFailure(s, c.Client, s.externals[c.identity()], fmt.Sprintf("%.500s", err))
 			return err
 		}
+		d.adoptDisplayName(ctx, id, c)
 		d.cfg.Logger.Info("login", "issuer", c.Issuer, "subject", c.Subject)
 		session, err = d.newSession(id, byProvider)
 		return err
@@ -68,9 +70,10 @@ func (d *Directory) proxyUser(r *http.Request, s *state) (_ *state, user string,
 	if len(names) > 1 {
 		return nil, "", route.BadRequest(d.cfg.SSO.UserHeader, "the header came twice; the proxy must replace it, not add it")
 	}
-	c := Claims{Issuer: proxyIssuer, Subject: names[0], Name: names[0]}
+	c := Claims{Issuer: proxyIssuer, Subject: names[0], Name: names[0], DisplayName: r.Header.Get(d.cfg.SSO.NameHeader)}
 	if user = s.externals[c.identity()]; user != "" {
-		return s, user, nil
+		s, err = d.followProxyName(r.Context(), s, user, c)
+		return s, user, err
 	}
 	c.Groups = proxyGroups(strings.Join(r.Header.Values(d.cfg.SSO.GroupsHeader), ","))
 	if checkEmail(c.Subject) == nil {
@@ -78,6 +81,9 @@ func (d *Directory) proxyUser(r *http.Request, s *state) (_ *state, user string,
 	}
 	err = d.change(func(s *state) (err error) {
 		user, err = d.provision(r.Context(), s, c)
+		if err == nil {
+			d.adoptDisplayName(r.Context(), user, c)
+		}
 		return err
 	})
 	if err != nil {
@@ -87,6 +93,21 @@ func (d *Directory) proxyUser(r *http.Request, s *state) (_ *state, user string,
 		err = errRemoved
 	}
 	return s, user, err
+}
+
+// followProxyName returns a state with the display name that a proxy has sent. Most requests change nothing.
+func (d *Directory) followProxyName(ctx context.Context, s *state, user string, c Claims) (*state, error) {
+	if _, differs, _ := s.claimedDisplay(user, c.DisplayName); !differs || s.standings[user].Suspended {
+		return s, nil
+	}
+	d.writing.Lock()
+	defer d.writing.Unlock()
+	d.adoptDisplayName(ctx, user, c)
+	s, err := d.current()
+	if err == nil && s.users[user].Role == "" {
+		err = errRemoved
+	}
+	return s, err
 }
 
 // provision creates, binds or updates the user of an identity.
@@ -125,7 +146,7 @@ func (d *Directory) create(ctx context.Context, s *state, c Claims) (id string, 
 		d.cfg.Logger.Warn("single sign-on: a newcomer is refused", "issuer", c.Issuer, "why", err)
 		return "", err
 	}
-	if err := checkRoom("users", len(s.users), maxUsers); err != nil {
+	if err := checkRoom(fullOfUsers, len(s.users), maxUsers); err != nil {
 		return "", err
 	}
 	u := user{Name: s.userNames.freeLike(c.Name), Role: cmp.Or(d.cfg.SSO.Role, api.RoleReader), External: c.identity()}

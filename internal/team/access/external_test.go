@@ -94,7 +94,7 @@ func TestLinkBindsAnIdentityOnce(t *testing.T) {
 		t.Errorf("%+v", u)
 	}
 	wantError(t, failure(a.arrive(other)), "used up")
-	wantError(t, failure(a.Redeem(t.Context(), amy.Invitation, "", goodPassword)), "used up")
+	wantError(t, failure(a.Redeem(t.Context(), amy.Invitation, SignUp{Password: goodPassword})), "used up")
 	other.Invitation = a.linkFor("amy", "")
 	wantError(t, failure(a.arrive(other)), "has another identity")
 	amy.Invitation = a.linkFor("zoe", api.RoleAdmin)

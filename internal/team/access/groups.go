@@ -40,7 +40,7 @@ func (d *Directory) ChangeGroup(ctx context.Context, by route.Identity, name str
 		g, changes := s.groups[id].clone(), []string(nil)
 		if len(s.groupNames.matching(name)) == 0 && len(request.Remove)+len(request.RemoveOutside) == 0 {
 			id, g.Name, changes = newID(), name, []string{"created"}
-			err = cmp.Or(s.groupNames.checkFree("group", name, id), checkRoom("groups", len(s.groups), maxGroups))
+			err = cmp.Or(s.groupNames.checkFree("group", name, id), checkRoom(fullOfGroups, len(s.groups), maxGroups))
 		}
 		if err != nil {
 			return err

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -82,13 +83,9 @@ func (d *Directory) PrincipalOf(user string) route.Principal {
 	case s.users[user].Role == "":
 		return refused(errRemoved, false)
 	case s.standings[user].Suspended:
-		p := refused(errSuspended, false)
-		p.Name = s.userName(user)
-		return p
+		return s.refusedUser(user, errSuspended)
 	case doubt.stuck:
-		p := refused(errStuck, false)
-		p.Name = s.userName(user)
-		return p
+		return s.refusedUser(user, errStuck)
 	default:
 		return s.principal(caller{user: user})
 	}
@@ -112,6 +109,13 @@ func refused(err error, monitor bool) route.Principal {
 	return route.Principal{Accounts: true, Refusal: why, Reads: nothing, Writes: nothing, Grants: route.Grants(0).If(monitor, route.Monitor)}
 }
 
+// refusedUser is [refused] with the names and the language of a user.
+func (s *state) refusedUser(user string, why error) route.Principal {
+	p, usual := refused(why, false), s.principal(caller{user: user})
+	p.Name, p.DisplayName, p.Language = usual.Name, usual.DisplayName, usual.Language
+	return p
+}
+
 func (s *state) principal(who caller) route.Principal {
 	p, found := s.principals.Get(who)
 	if !found {
@@ -127,6 +131,8 @@ func (s *state) decide(who caller, rules map[string]rule) route.Principal {
 	switch {
 	case who.user != "":
 		p.Identity, role = route.Identity{User: who.user, Name: s.userName(who.user), Token: who.token}, s.users[who.user].Role
+		p.DisplayName = s.displayNames[who.user]
+		p.Language, _ = i18n.Parse(s.languages[who.user].Tag) // a later release may know more
 		is = append(s.groupsOf(who.user, proxyGroups(who.claimed)), everyone, users, who.user)
 	case who.editToken:
 		role, is = api.RoleEditor, append(is, users)
@@ -183,4 +189,5 @@ func (d *Directory) Audience(name string) string {
 func (d *Directory) Strip(header http.Header) {
 	header.Del(d.cfg.SSO.UserHeader)
 	header.Del(d.cfg.SSO.GroupsHeader)
+	header.Del(d.cfg.SSO.NameHeader)
 }

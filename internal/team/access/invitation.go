@@ -27,9 +27,12 @@ func (d *Directory) Invite(ctx context.Context, by route.Identity, request api.I
 		switch {
 		case request.Name == "" && (s.hasAdmin() || request.Role != "" && request.Role != api.RoleAdmin):
 			return route.BadRequest("name", "it is missing; only the wiki's first admin is invited without one")
+		case request.DisplayName != "" && (request.Name == "" || request.Role == ""):
+			return route.BadRequest("display_name", "only a new user with a name and a role is invited with one")
 		case request.Name == "":
 		case request.Role != "":
-			err = d.addUser(ctx, s, by, user, api.UserRequest{Name: request.Name, Role: request.Role}, password{})
+			invited := api.UserRequest{Name: request.Name, Role: request.Role, DisplayName: &request.DisplayName}
+			err = d.addUser(ctx, s, by, user, invited, password{})
 		default:
 			user, err = s.userNames.find("user", request.Name)
 			why = note(by, "made a password link for %s", s.userName(user))
@@ -53,6 +56,9 @@ func (d *Directory) Invite(ctx context.Context, by route.Identity, request api.I
 
 // link returns the ticket of a valid link. It stands for a password, and so never for a second factor.
 func (d *Directory) link(s *state, code string) (ticket, error) {
+	if t, valid := d.setupTicket(s, code); valid {
+		return t, nil
+	}
 	t, signed := parseTicket(forLink, code)
 	if signed && s.honors(t, d.cfg.Clock()) && s.honorsLink(t) {
 		return t, nil
@@ -68,14 +74,27 @@ func (d *Directory) Invited(code string) (name string, err error) {
 	})
 }
 
-// Redeem uses up a link and logs its user in, but not past a second factor. name counts only for the first admin.
-func (d *Directory) Redeem(ctx context.Context, code, name, plain string) (session Session, err error) {
+// SignUp is what a person enters after opening a link.
+type SignUp struct {
+	Password    string
+	DisplayName *string // nil leaves it as it is
+	// Name and Close count only for the first admin. Close admits only users, unless "/" has a rule.
+	Name  string
+	Close bool
+}
+
+func (form SignUp) firstAdmin() api.UserRequest {
+	return api.UserRequest{Name: form.Name, Role: api.RoleAdmin, DisplayName: form.DisplayName}
+}
+
+// Redeem uses up a link and logs its user in, but not past a second factor.
+func (d *Directory) Redeem(ctx context.Context, code string, form SignUp) (session Session, err error) {
 	invited, err := d.Invited(code)
 	if err != nil {
 		return session, err
 	}
-	by := route.Identity{Name: cmp.Or(invited, name)}
-	p, err := d.hasher.newPassword(ctx, by.Name, plain)
+	by := route.Identity{Name: cmp.Or(invited, form.Name)}
+	p, err := d.hasher.newPassword(ctx, by.Name, form.Password)
 	if err != nil {
 		return session, err
 	}
@@ -88,9 +107,9 @@ func (d *Directory) Redeem(ctx context.Context, code, name, plain string) (sessi
 		case s.settings.NoPasswords:
 			err = errNoPasswords
 		case t.First:
-			err = d.addUser(ctx, s, by, t.User, api.UserRequest{Name: name, Role: api.RoleAdmin}, p)
+			err = d.foundWiki(ctx, s, t.User, form, p)
 		default:
-			err = d.passwords.PutNoted(ctx, t.User, p, note(by, "chose a password through a link"))
+			err = d.finishSignUp(ctx, s, t.User, form, p)
 		}
 		if err != nil {
 			return err
@@ -99,6 +118,18 @@ func (d *Directory) Redeem(ctx context.Context, code, name, plain string) (sessi
 		return err
 	})
 	return session, err
+}
+
+func (d *Directory) finishSignUp(ctx context.Context, s *state, id string, form SignUp, p password) error {
+	by := route.Identity{Name: s.userName(id)}
+	profile, err := s.editedProfile(id, s.users[id].Name, api.UserRequest{DisplayName: form.DisplayName})
+	if err != nil {
+		return err
+	}
+	if err := d.saveProfile(ctx, by, id, by.Name, profile); err != nil { // first, since the password uses up the link
+		return err
+	}
+	return d.passwords.PutNoted(ctx, id, p, note(by, "chose a password through a link"))
 }
 
 // parseTTL returns 0 for the empty text.

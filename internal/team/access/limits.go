@@ -9,6 +9,7 @@ const (
 	maxNamed                      = 200 // users and groups in a rule's list, or groups in a claim
 	maxOutside                    = 20  // names of one group at single sign-on
 	maxName, maxLabel, maxSubject = 64, 100, 255
+	maxDisplayName                = 100      // characters
 	minPassword, maxPassword      = 10, 1024 // characters
 
 	// maxHashing passwords are hashed at once, each with hashMemory KiB, and maxHashWaiting wait.
@@ -27,6 +28,9 @@ const (
 	passwordSession     = 30 * 24 * time.Hour
 	providerSession     = 24 * time.Hour // so that a removal at the provider takes effect
 	linkTTL, maxLinkTTL = 72 * time.Hour, 30 * 24 * time.Hour
+
+	setupTTL = 24 * time.Hour     // of the link that a new wiki prints
+	newFor   = 7 * 24 * time.Hour // how long a wiki counts as new
 
 	// The durations and lists of the settings.
 	minSetting, maxSetting = time.Minute, 365 * 24 * time.Hour

@@ -43,14 +43,14 @@ func TestLinks(t *testing.T) {
 		return code
 	}
 	first, second := invite(byOperator, ""), invite(byOperator, "")
-	wantError(t, failure(b.Redeem(t.Context(), first, "ann", goodPassword)), "already")
-	admin := b.browser(got(b.Redeem(t.Context(), first, "root", goodPassword)))
+	wantError(t, failure(b.Redeem(t.Context(), first, SignUp{Name: "ann", Password: goodPassword})), "already")
+	admin := b.browser(got(b.Redeem(t.Context(), first, SignUp{Name: "root", Password: goodPassword})))
 	heal(a, b)
 	reset, orphaned, late := invite(admin.Identity, "ann"), invite(admin.Identity, "bob"), invite(byOperator, "bob")
 	if !admin.Can(route.Admin) || a.browser(Session{Value: reset}).User != "" {
 		t.Errorf("the first admin is %+v, or a link is a login", admin)
 	}
-	session := got(a.Redeem(t.Context(), reset, "", goodPassword))
+	session := got(a.Redeem(t.Context(), reset, SignUp{Password: goodPassword}))
 	for _, code := range []string{first, second, reset, session.Value, late[:len(late)-4]} {
 		wantError(t, failure(a.Invited(code)), "used up")
 	}
@@ -161,7 +161,6 @@ func TestBadInputChangesNothing(t *testing.T) {
 		`no user "kim"`:      rule("Pay", "kim", true),
 		"write: name 1":      rule("Pay", "", true),
 		"folder: it is":      rule("", "ann", true),
-		"older releases":     rule("Pay", "ann", false),
 		"no rule":            a.RemoveRule(ctx, byOperator, "Pay"),
 		`no user "zed"`:      a.ChangeGroup(ctx, byOperator, "crew", api.GroupRequest{Add: []string{"ann", "zed"}}),
 		"no address":         failure(a.SetUser(ctx, byOperator, "ann", api.UserRequest{Role: api.RoleAdmin, Email: new("a@b\r\nBcc: c@d")})),

@@ -38,7 +38,7 @@ func (d *Directory) NoteLogin(session Session, client Client) error {
 	d.cfg.Logger.Info("login", "user", name, "client", client.Address, "with", how)
 	d.cfg.Journals.Own.Add(journal.Entry{
 		Kind: journal.Login, Time: d.cfg.Clock().UTC(), User: t.User, Name: name, Client: client.Address,
-		Agent: shownAgent(client.Agent), Text: "logged in with " + how, Ticket: stated,
+		Agent: shownAgent(client.Agent), Text: fmt.Sprintf("logged in with %s", how), Ticket: stated,
 	})
 	return nil
 }

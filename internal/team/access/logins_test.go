@@ -130,7 +130,7 @@ func TestLinksEnd(t *testing.T) {
 	for _, code := range []string{promoted, replaced, left, right, older} {
 		wantError(t, failure(c.Invited(code)), "used up")
 	}
-	got(c.Redeem(ctx, demoted, "", goodPassword))
+	got(c.Redeem(ctx, demoted, SignUp{Password: goodPassword}))
 	wantError(t, c.RevokeInvitation(ctx, byOperator, "ed", false), "no open link")
 }
 

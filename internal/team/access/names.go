@@ -41,11 +41,29 @@ func (n names) find(kind, name string) (string, error) {
 	case 1:
 		return ids[0], nil
 	case 0:
-		return "", refuse(http.StatusNotFound, "no_"+kind, "check the name, or add the "+kind+" first", "there is no %s %.100q", kind, name)
+		return "", errUnknownName(kind, name)
 	default:
 		choices := api.Map(ids, func(id string) string { return n.unique(name, id) })
-		return "", refuse(http.StatusConflict, "ambiguous", "write "+strings.Join(choices, " or "), "%d %ss are called %q", len(ids), kind, name)
+		next := fmt.Sprintf("write %s or %s", strings.Join(choices[:len(ids)-1], ", "), choices[len(ids)-1])
+		if kind == "group" {
+			return "", refuse(http.StatusConflict, "ambiguous", next, "%d groups are called %q", len(ids), name)
+		}
+		return "", refuse(http.StatusConflict, "ambiguous", next, "%d users are called %q", len(ids), name)
 	}
+}
+
+func errUnknownName(kind, name string) error {
+	if kind == "group" {
+		return refuse(http.StatusNotFound, "no_group", "check the name, or add the group first", "there is no group %.100q", name)
+	}
+	return refuse(http.StatusNotFound, "no_user", "check the name, or add the user first", "there is no user %.100q", name)
+}
+
+func errTakenName(kind, name string) error {
+	if kind == "group" {
+		return refuse(http.StatusConflict, "exists", "choose another name", "there is a group %q already", name)
+	}
+	return refuse(http.StatusConflict, "exists", "choose another name", "there is a user %q already", name)
 }
 
 // checkFree returns an error unless a name is valid, and nobody but owner has it.
@@ -57,7 +75,7 @@ func (n names) checkFree(kind, name, owner string) error {
 	case kind == "user" && slices.Contains([]string{everyone, users, admins, "anonymous", operator}, foldName(name)):
 		return route.BadRequest(kind, "the name %q is reserved", name)
 	case slices.ContainsFunc(n[foldName(name)], func(id string) bool { return id != owner }):
-		return refuse(http.StatusConflict, "exists", "choose another name", "there is a %s %q already", kind, name)
+		return errTakenName(kind, name)
 	}
 	return nil
 }
@@ -84,9 +102,17 @@ func refuse(status int, code, next, format string, args ...any) *route.Error {
 	return &route.Error{Status: status, Code: code, Detail: fmt.Sprintf(format, args...), Next: next}
 }
 
-func checkRoom(things string, have, limit int) error {
+// The errors of [checkRoom].
+const (
+	fullOfUsers  = "there are %d users, which is the limit"
+	fullOfGroups = "there are %d groups, which is the limit"
+	fullOfRules  = "there are %d rules, which is the limit"
+	fullOfTokens = "there are %d tokens of this user, which is the limit"
+)
+
+func checkRoom(full string, have, limit int) error {
 	if have >= limit {
-		return refuse(http.StatusConflict, "limit", "remove some first", "there are %d %s, which is the limit", limit, things)
+		return refuse(http.StatusConflict, "limit", "remove some first", full, limit)
 	}
 	return nil
 }

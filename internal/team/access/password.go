@@ -62,7 +62,7 @@ func (h *hasher) newPassword(ctx context.Context, user, plain string) (password,
 		return password{}, err
 	}
 	if why != "" {
-		return password{}, refuse(http.StatusBadRequest, "weak_password", "choose a few unrelated words", "the password %s", why)
+		return password{}, refuse(http.StatusBadRequest, "weak_password", "choose a few unrelated words", "%s", why)
 	}
 	hash, err := h.hash(ctx, plain, []byte(rand.Text()))
 	return password{hash, newID()}, err
@@ -73,15 +73,15 @@ func weakness(user, plain string) (string, error) {
 	length := utf8.RuneCountInString(plain)
 	switch {
 	case length < minPassword:
-		return fmt.Sprintf("is too short: it has %d characters, and needs at least %d", length, minPassword), nil
+		return fmt.Sprintf("the password is too short: it has %d characters, and needs at least %d", length, minPassword), nil
 	case length > maxPassword:
-		return fmt.Sprintf("has more than %d characters", maxPassword), nil
+		return fmt.Sprintf("the password has more than %d characters", maxPassword), nil
 	case strings.ContainsFunc(plain, unicode.IsControl):
-		return "has a line break or another control character, which cannot be typed at the login", nil
+		return "the password has a line break or another control character, which cannot be typed at the login", nil
 	}
 	easy, err := strength.Easy(user, plain)
 	if easy {
-		return "is too easy to guess", nil
+		return "the password is too easy to guess", nil
 	}
 	return "", err
 }

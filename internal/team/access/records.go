@@ -159,6 +159,9 @@ type tables struct {
 	standings   *record.Table[standing]
 	factors     *record.Table[secondFactor]
 	links       *record.Table[ticket] // see openlinks.go
+
+	displays  *record.Table[display] // see profile.go
+	languages *record.Table[language]
 }
 
 func openTables(s *storage.Store) tables {
@@ -170,13 +173,15 @@ func openTables(s *storage.Store) tables {
 		record.Open[activation](s, "access-activation"), record.Open[settings](s, "access-settings"),
 		record.Open[standing](s, "access-standing"), record.Open[secondFactor](s, "access-factor"),
 		record.Open[ticket](s, "access-link"),
+		record.Open[display](s, "access-display"), record.Open[language](s, "access-language"),
 	}
 }
 
 func (t tables) close() error {
 	return errors.Join(t.users.Close(), t.passwords.Close(), t.tokens.Close(), t.groups.Close(), t.rules.Close(),
 		t.removals.Close(), t.barriers.Close(), t.epochs.Close(), t.activities.Close(),
-		t.activations.Close(), t.settings.Close(), t.standings.Close(), t.factors.Close(), t.links.Close())
+		t.activations.Close(), t.settings.Close(), t.standings.Close(), t.factors.Close(), t.links.Close(),
+		t.displays.Close(), t.languages.Close())
 }
 
 // narrowing is a value that combines with a concurrent or revoked one, without gaining a right.

@@ -153,7 +153,7 @@ func (b *rulebook) plan(folder string, r rule, source string) error {
 	}
 	r.Own = false
 	b.planned[folder] = plannedRule{r, source}
-	return checkRoom("rules", len(b.present.governing)+len(b.planned)-1, maxRules)
+	return checkRoom(fullOfRules, len(b.present.governing)+len(b.planned)-1, maxRules)
 }
 
 // Save keeps a rule in force that was set since the plan was made.

@@ -3,6 +3,7 @@ package access
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"net/http"
 	"slices"
@@ -34,7 +35,8 @@ func (d *Directory) Rules() ([]api.Rule, error) {
 	})
 }
 
-// SetRule replaces the rule of a folder. The first rule must be confirmed, and supported by all members.
+// SetRule replaces the rule of a folder. The first rule must be supported by all members, and confirmed
+// if the wiki [Directory.HasOlderPast].
 func (d *Directory) SetRule(ctx context.Context, by route.Identity, request api.RuleRequest) (shown api.Rule, err error) {
 	folder, err := d.parseFolder(request.Folder)
 	if err != nil {
@@ -45,10 +47,10 @@ func (d *Directory) SetRule(ctx context.Context, by route.Identity, request api.
 		writers, writeErr := s.parseList("write", request.Write)
 		err := cmp.Or(readErr, writeErr)
 		if err == nil && s.rules[folder].removed() {
-			err = checkRoom("rules", len(s.governing), maxRules)
+			err = checkRoom(fullOfRules, len(s.governing), maxRules)
 		}
 		if err == nil && !s.restricted {
-			err = d.activate(ctx, request.Confirm)
+			err = d.activate(ctx, request.Confirm || !d.HasOlderPast())
 		}
 		if err != nil {
 			return err
@@ -57,12 +59,17 @@ func (d *Directory) SetRule(ctx context.Context, by route.Identity, request api.
 		shown = s.describeRule(folder, r)
 		for _, writer := range writers {
 			if is := append(s.groupsOf(writer, nil), writer, users, everyone); !r.Read.metBy(is) {
-				shown.Warnings = append(shown.Warnings, s.describeEntry(writer)+" may write only with the right to read, too")
+				shown.Warnings = append(shown.Warnings, fmt.Sprintf("%s may write only with the right to read, too", s.describeEntry(writer)))
 			}
 		}
-		return d.rules.PutNoted(ctx, "/"+folder, r, note(by, "set the rule for %s: read %s; write %s", shown.Folder, shown.Read, shown.Write))
+		return d.putRule(ctx, s, by, folder, r)
 	})
 	return shown, err
+}
+
+func (d *Directory) putRule(ctx context.Context, s *state, by route.Identity, folder string, r rule) error {
+	shown := s.describeRule(folder, r)
+	return d.rules.PutNoted(ctx, "/"+folder, r, note(by, "set the rule for %s: read %s; write %s", shown.Folder, shown.Read, shown.Write))
 }
 
 func (d *Directory) activate(ctx context.Context, confirmed bool) error {

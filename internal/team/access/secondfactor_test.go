@@ -128,7 +128,7 @@ func TestRequiredFactorComesFirst(t *testing.T) {
 
 	link, _, err := a.Invite(ctx, byOperator, api.InvitationRequest{Name: "ann"})
 	a.must(err)
-	redeemed := got(a.Redeem(ctx, link, "", goodPassword))
+	redeemed := got(a.Redeem(ctx, link, SignUp{Password: goodPassword}))
 	if redeemed.Value != "" || redeemed.Step.Secret != "" {
 		t.Fatal("a link leads past the second factor")
 	}

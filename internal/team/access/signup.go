@@ -2,6 +2,7 @@ package access
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -23,7 +24,7 @@ func (limit signUp) admit(c Claims) error {
 	case len(limit.Domains) > 0 && c.Domain == "":
 		why = "this wiki admits only addresses of certain domains, and single sign-on has not confirmed yours"
 	case len(limit.Domains) > 0 && !slices.Contains(limit.Domains, c.Domain):
-		why = "this wiki admits no addresses of " + c.Domain
+		why = fmt.Sprintf("this wiki admits no addresses of %s", c.Domain)
 	case len(limit.Groups) > 0 && !slices.ContainsFunc(c.Groups, limit.hasGroup):
 		why = "this wiki admits only members of certain groups, and single sign-on has named none of them for you"
 	default:
@@ -33,7 +34,7 @@ func (limit signUp) admit(c Claims) error {
 	if c.Issuer == proxyIssuer {
 		flag = "--proxy-name"
 	}
-	next := "ask an admin to invite you, or to run: erwik user add NAME --role ROLE " + flag + " " + words.Quote(c.Subject)
+	next := fmt.Sprintf("ask an admin to invite you, or to run: erwik user add NAME --role ROLE %s %s", flag, words.Quote(c.Subject))
 	return refuse(http.StatusForbidden, "sign_up", next, "%s (identity %q)", why, c.Subject)
 }
 

@@ -27,6 +27,11 @@ type state struct {
 	settings  settings
 	standings map[string]standing // by user
 	factors   map[string]secondFactor
+	displays  map[string]display
+	languages map[string]language
+
+	displayNames map[string]string   // by user, without those that are withheld
+	lookalikes   map[string][]string // the users, also removed ones, by the keys of package likeness for their logins
 
 	userNames, groupNames names
 	externals             map[external]string // → user; "" if the user was removed
@@ -40,6 +45,7 @@ type state struct {
 	nextLapse time.Time           // zero if none will
 
 	accounts   bool   // the wiki has users, rules or single sign-on
+	hadUsers   bool   // even if all are removed
 	restricted bool   // it has or had rules
 	guarded    bool   // see guard.go
 	awaited    []mark // records without which this node serves nothing

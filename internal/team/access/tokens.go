@@ -58,7 +58,7 @@ func (d *Directory) NewToken(ctx context.Context, by route.Identity, name string
 		} else if scope >= 0 {
 			t.Role = roles[scope]
 		}
-		if err := checkRoom("tokens of this user", len(s.tokensOf(t.User, now)), maxTokens); err != nil {
+		if err := checkRoom(fullOfTokens, len(s.tokensOf(t.User, now)), maxTokens); err != nil {
 			return err
 		}
 		t.Epoch = s.epoch

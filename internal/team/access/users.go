@@ -44,6 +44,7 @@ func (d *Directory) UserByID(id string) (api.User, error) {
 func (s *state) describeUser(id string) api.User {
 	u := s.users[id]
 	shown := api.User{ID: id, Name: s.userName(id), Role: u.Role, Email: u.Email, Login: "none"}
+	shown.DisplayName, shown.Language = s.displayNames[id], s.languages[id].Tag
 	shown.Subject = u.External.Subject
 	shown.SecondFactor, shown.Suspended = s.factors[id].enrolled(), s.standings[id].Suspended
 	shown.Groups = api.Map(s.groupsOf(id, nil), s.groupName)
@@ -74,7 +75,8 @@ func (d *Directory) AddUser(ctx context.Context, by route.Identity, request api.
 
 func (d *Directory) addUser(ctx context.Context, s *state, by route.Identity, id string, request api.UserRequest, p password) error {
 	u, _, err := d.edited(s, id, request)
-	if err := cmp.Or(err, checkRoom("users", len(s.users), maxUsers)); err != nil {
+	profile, profileErr := s.editedProfile(id, u.Name, request)
+	if err := cmp.Or(err, profileErr, checkRoom(fullOfUsers, len(s.users), maxUsers)); err != nil {
 		return err
 	}
 	if p.Hash != "" { // first, so that a failure leaves no half user
@@ -82,7 +84,10 @@ func (d *Directory) addUser(ctx context.Context, s *state, by route.Identity, id
 			return err
 		}
 	}
-	return s.updateUser(ctx, id, u, note(by, "added the %s %s", u.Role, u.Name))
+	if err := s.updateUser(ctx, id, u, note(by, "added the %s %s", u.Role, u.Name)); err != nil {
+		return err
+	}
+	return d.saveProfile(ctx, by, id, u.Name, profile)
 }
 
 // SetUser changes the fields that are set. A new password ends all logins of the user.
@@ -97,11 +102,15 @@ func (d *Directory) SetUser(ctx context.Context, by route.Identity, name string,
 			return err
 		}
 		u, changes, err := d.edited(s, id, request)
-		if err == nil {
+		profile, profileErr := s.editedProfile(id, u.Name, request)
+		if err = cmp.Or(err, profileErr); err == nil {
 			err = d.endLinksForRole(ctx, s, id, u.Role)
 		}
 		if err == nil && len(changes) > 0 {
 			err = s.updateUser(ctx, id, u, note(by, "changed %s: %s", s.userName(id), strings.Join(changes, ", ")))
+		}
+		if err == nil {
+			err = d.saveProfile(ctx, by, id, u.Name, profile)
 		}
 		if err == nil && p.Hash != "" {
 			err = d.passwords.PutNoted(ctx, id, p, note(by, "set the password of %s", u.Name))

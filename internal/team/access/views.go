@@ -25,6 +25,9 @@ type views struct {
 	settings    *view[settings]
 	standings   *view[standing]
 	factors     *view[secondFactor]
+	displays    *view[display]
+	languages   *view[language]
+	looks       looks
 	removals    *view[removal] // hands its keys on to removed
 	removed     *sync.Map      // only grows, because a revoked removal still counts
 	indexed     *state         // nil if outdated
@@ -37,6 +40,7 @@ func newViews(t tables) *views {
 		epochs: newView(t.epochs, removal{}), removals: newView(t.removals, removal{}), removed: &sync.Map{},
 		activations: newView(t.activations, activation{}), settings: newView(t.settings, damagedSettings),
 		standings: newView(t.standings, standing{Suspended: true}), factors: newView(t.factors, secondFactor{Void: true}),
+		displays: newView(t.displays, display{}), languages: newView(t.languages, language{}),
 	}
 }
 
@@ -47,6 +51,7 @@ func (v *views) state(clock func() time.Time) (state, error) {
 		v.users.update(outdate), v.groups.update(outdate), v.passwords.update(outdate), v.tokens.update(outdate),
 		v.removals.update(v.noteRemoval), v.epochs.update(outdate), v.rules.update(outdate),
 		v.activations.update(outdate), v.settings.update(outdate), v.standings.update(outdate), v.factors.update(outdate),
+		v.displays.update(outdate), v.languages.update(outdate),
 	)
 	if err != nil {
 		return state{}, err
@@ -58,7 +63,8 @@ func (v *views) state(clock func() time.Time) (state, error) {
 	s := *v.indexed
 	s.revoked = slices.Concat(v.users.restates(), v.groups.restates(), v.passwords.restates(), v.tokens.restates(),
 		v.removals.restates(), v.epochs.restates(), v.rules.restates(),
-		v.activations.restates(), v.settings.restates(), v.standings.restates(), v.factors.restates())
+		v.activations.restates(), v.settings.restates(), v.standings.restates(), v.factors.restates(),
+		v.displays.restates(), v.languages.restates())
 	return s, nil
 }
 
@@ -87,6 +93,8 @@ func (v *views) index() *state {
 	for key, r := range v.rules.values() {
 		s.rules[strings.TrimPrefix(key, "/")] = r
 	}
+	s.displays, s.languages, s.hadUsers = v.displays.values(), v.languages.values(), len(s.users) > 0
+	v.looks = s.indexDisplayNames(v.looks)
 	s.index()
 	return s
 }

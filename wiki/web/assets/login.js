@@ -1,4 +1,5 @@
 // Keeps the login of somebody who types or clicks, and leaves a page that Back shows after its login has ended.
+// It also loads the dialog for sharing.
 "use strict";
 
 (function () {
@@ -19,6 +20,15 @@
     if (reader && reader.split("/")[0] !== document.body.dataset.user) location.reload();
   }
 
+  // share opens the dialog of a link, whose script is loaded at its first use. Without that, the link is followed.
+  function share(e) {
+    const link = e.target.closest?.("a[data-share]");
+    if (!link || e.ctrlKey || e.metaKey || e.shiftKey) return;
+    e.preventDefault();
+    import(link.dataset.share).then((module) => module.share(link)).catch(() => location.assign(link.href));
+  }
+
+  document.addEventListener("click", share);
   for (const name of ["input", "click"]) document.addEventListener(name, report, true);
   addEventListener("pageshow", (e) => { if (e.persisted) check(); });
 })();

@@ -29,6 +29,7 @@ import (
 type Accounts struct {
 	OIDC                     accessweb.OIDC
 	AuthHeader, GroupsHeader string
+	NameHeader               string
 	Role                     string
 	LogoutURL                string
 	Merge                    bool
@@ -46,6 +47,8 @@ func (s *Config) checkAccounts() error {
 		return fmt.Errorf("--sso-logout-url %q: want a URL that begins with https://, http:// or /", a.LogoutURL)
 	case a.GroupsHeader != "" && a.AuthHeader == "":
 		return errors.New("--auth-groups-header needs --auth-header")
+	case a.NameHeader != "" && a.AuthHeader == "":
+		return errors.New("--auth-name-header needs --auth-header")
 	case (a.OIDC.Issuer == "") != (a.OIDC.ClientID == ""):
 		return errors.New("--oidc-issuer and --oidc-client-id need each other")
 	case a.OIDC.Issuer == "":
@@ -70,7 +73,9 @@ func (n *Node) openAccess() error {
 	journals := journal.Survey{Self: n.store.Node(), Own: journal.New(n.cfg.Data), Mesh: n.member}
 	n.access = access.Open(access.Config{
 		Store: n.store, Capabilities: n.capabilities, Require: n.member.Require, PageName: pageName, ParseFolder: parseFolder,
-		SSO:     access.SingleSignOn{Issuer: a.OIDC.Issuer, UserHeader: a.AuthHeader, GroupsHeader: a.GroupsHeader, Role: api.Role(a.Role)},
+		SSO: access.SingleSignOn{
+			Issuer: a.OIDC.Issuer, UserHeader: a.AuthHeader, GroupsHeader: a.GroupsHeader, NameHeader: a.NameHeader, Role: api.Role(a.Role),
+		},
 		Joining: n.awaitsWiki, Stuck: n.stuck, EverHeld: n.everHeld,
 		Audited:       append(notify.RecordPrefixes(), runtime.RecordPrefix),
 		MergeAccounts: a.Merge, Journals: journals, Logger: n.log, Clock: time.Now,
@@ -166,6 +171,15 @@ func (g greeter) Accept(ctx context.Context, peer storage.NodeID, greeting json.
 func (n *Node) OpenToEdits() bool {
 	unlocked := n.cfg.EditToken == ""
 	return unlocked && n.awaitsWiki() || n.access.Identify(nil, route.Credentials{Unlocked: unlocked}).Can(route.Edit)
+}
+
+// SetupLink returns a link that creates the first admin, or "". Only the node that has founded a wiki offers one.
+// More people may read a log than a terminal, so a link for that is made only while the wiki is new.
+func (n *Node) SetupLink(origin string, forLog bool) (string, error) {
+	if len(n.cfg.Join) > 0 || forLog && !n.access.Unclaimed() {
+		return "", nil
+	}
+	return n.accessWeb.SetupLink(origin)
 }
 
 // HoldsRules lets the mesh check that a neighbor's page is under no rule that has yet to arrive.

@@ -18,8 +18,9 @@ type Set map[string]json.RawMessage
 
 // Person is what the claims say.
 type Person struct {
-	Name  string
-	Email string // empty if the provider calls it unverified
+	Name        string // for the login
+	DisplayName string
+	Email       string // empty if the provider calls it unverified
 	// Domain is set, in lower case, only if the provider vouches for the address. It is that of the
 	// address, or of the person's organization at Google.
 	Domain   string
@@ -41,7 +42,7 @@ type Reader struct {
 func (r Reader) NeedsUserInfo(token Set) bool {
 	lacksGroups := r.GroupsClaim != "" && token.find(r.GroupsClaim) == nil
 	_, judged := token.verdict()
-	return lacksGroups || !judged || token.text("email") == "" || token.text("preferred_username") == ""
+	return lacksGroups || !judged || token.text("email") == "" || token.text("preferred_username") == "" || token.text("name") == ""
 }
 
 // Read prefers the ID token, which is signed, to the UserInfo response.
@@ -52,6 +53,7 @@ func (r Reader) Read(token, info Set) Person {
 	text := func(claim string) string { return cmp.Or(token.text(claim), info.text(claim)) }
 	p.Name = cmp.Or(text("preferred_username"), account(text("email")), account(text("upn")), account(text("unique_name")),
 		text("name"), text("nickname"))
+	p.DisplayName = cmp.Or(text("name"), strings.TrimSpace(text("given_name")+" "+text("family_name")))
 	if p.Name == "" {
 		p.complain("preferred_username", "it is missing, as are email, upn, unique_name, name and nickname")
 	}

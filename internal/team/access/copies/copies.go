@@ -32,11 +32,11 @@ type Copy struct {
 
 // Mirror describes a git mirror, without the password in its URL.
 func Mirror(url string) Copy {
-	return Copy{What: "the mirror " + url[strings.LastIndexByte(url, '@')+1:]}
+	return Copy{What: fmt.Sprintf("the mirror %s", url[strings.LastIndexByte(url, '@')+1:])}
 }
 
 // Folder describes a synced folder.
-func Folder(dir, prefix string) Copy { return Copy{"the synced folder " + dir, prefix} }
+func Folder(dir, prefix string) Copy { return Copy{fmt.Sprintf("the synced folder %s", dir), prefix} }
 
 // Mesh leads to the other members.
 type Mesh interface {
@@ -73,7 +73,7 @@ func (s Survey) Warnings(ctx context.Context, folder string) []string {
 	asking.Wait()
 	warnings := slices.Concat(byMember...)
 	if folder != "" && s.IsEmpty(folder) {
-		warnings = append(warnings, "there is no page in "+folder+" yet; capitals count")
+		warnings = append(warnings, fmt.Sprintf("there is no page in %s yet; capitals count", folder))
 	}
 	return warnings
 }
@@ -82,7 +82,7 @@ func (s Survey) warningsAbout(ctx context.Context, node storage.NodeID, folder s
 	name := cmp.Or(s.Mesh.NameOf(node), node.Short())
 	all, err := s.ask(ctx, node)
 	if err != nil {
-		return []string{name + " did not respond: it enforces the rule once it has it, and may have mirrors or synced folders"}
+		return []string{fmt.Sprintf("%s did not respond: it enforces the rule once it has it, and may have mirrors or synced folders", name)}
 	}
 	for _, c := range all {
 		if includes(c.Prefix, folder) || includes(folder, c.Prefix) {

@@ -1,23 +1,23 @@
 package web
 
 import (
-	"fmt"
 	"net/http"
 	"net/url"
 	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
 
 func (h *Handler) adminRoutes() []route.Route {
 	d := h.Directory
-	users := screen[people]{"users", "Users", h.people, h.inviteUser}
-	user := screen[account]{"user", "Users", func(c route.Call) (account, error) { return h.account(c.Var("id")) }, h.changeUser}
-	groups := screen[[]api.Group]{"groups", "Groups", func(route.Call) ([]api.Group, error) { return d.Groups() }, h.changeGroups}
-	rules := screen[[]api.Rule]{"rules", "Access rules", func(route.Call) ([]api.Rule, error) { return d.Rules() }, h.changeRules}
-	audit := screen[api.List[api.AuditEntry]]{name: "audit", title: "Audit log", load: h.audit}
+	users := screen[people]{"users", i18n.Mark("Users"), h.people, h.inviteUser}
+	user := screen[account]{"user", i18n.Mark("Users"), func(c route.Call) (account, error) { return h.account(c.Var("id")) }, h.changeUser}
+	groups := screen[[]api.Group]{"groups", i18n.Mark("Groups"), func(route.Call) ([]api.Group, error) { return d.Groups() }, h.changeGroups}
+	rules := screen[[]api.Rule]{"rules", i18n.Mark("Access rules"), func(route.Call) ([]api.Rule, error) { return d.Rules() }, h.changeRules}
+	audit := screen[api.List[api.AuditEntry]]{name: "audit", title: i18n.Mark("Audit log"), load: h.audit}
 	return slices.Concat(
 		users.routes(h, "/-/admin/users", route.Admin, "Shows all users."),
 		user.routes(h, "/-/admin/users/{id}", route.Admin, "Shows a user."),
@@ -45,15 +45,17 @@ func (h *Handler) people(route.Call) (p people, err error) {
 func (h *Handler) inviteUser(c route.Call, form url.Values) (outcome, error) {
 	if form.Has("revoke") {
 		err := h.Directory.RevokeInvitation(c.Context(), actor(c), form.Get("revoke"), form.Has("confirm"))
-		return outcome{Done: "The link is revoked."}, err
+		return outcome{Done: i18n.Mark("The link is revoked.")}, err
 	}
-	return h.showLink(c, api.InvitationRequest{Name: strings.TrimSpace(form.Get("name")), Role: api.Role(form.Get("role"))})
+	return h.showLink(c, api.InvitationRequest{
+		Name: strings.TrimSpace(form.Get("name")), DisplayName: form.Get("display"), Role: api.Role(form.Get("role")),
+	})
 }
 
 func (h *Handler) showLink(c route.Call, request api.InvitationRequest) (outcome, error) {
 	link, err := h.invite(c, request)
-	done := fmt.Sprintf("Send this link to %s. It works once, until %s.", request.Name, link.Expires.Format("2 January, 15:04 UTC"))
-	return outcome{Done: done, Secret: link.URL}, err
+	about := []any{request.Name, wording{c.Language()}.moment(link.Expires)}
+	return outcome{Done: i18n.Mark("Send this link to %s. It works once, until %s."), about: about, Secret: link.URL}, err
 }
 
 func (h *Handler) changeUser(c route.Call, form url.Values) (outcome, error) {
@@ -71,18 +73,20 @@ func (h *Handler) changeUser(c route.Call, form url.Values) (outcome, error) {
 		if u.ID == me.User && form.Get("email") != u.Email {
 			return outcome{}, route.BadRequest("email", "change your own address under Your account, which asks for your password")
 		}
-		_, err := d.SetUser(ctx, me, u.Name, api.UserRequest{Name: form.Get("name"), Role: role, Email: new(form.Get("email"))})
-		return outcome{Done: "Saved."}, err
+		_, err := d.SetUser(ctx, me, u.Name, api.UserRequest{
+			Name: form.Get("name"), DisplayName: optional(form, "display"), Role: role, Email: new(form.Get("email")),
+		})
+		return outcome{Done: i18n.Mark("Saved.")}, err
 	case "link":
 		return h.showLink(c, api.InvitationRequest{Name: u.Name})
 	case "revoke":
-		return outcome{Done: "The token is revoked."}, d.RevokeToken(ctx, me, u.Name, form.Get("id"))
+		return outcome{Done: i18n.Mark("The token is revoked.")}, d.RevokeToken(ctx, me, u.Name, form.Get("id"))
 	case "suspend":
-		return outcome{Done: u.Name + " is suspended."}, d.Suspend(ctx, me, u.Name, form.Has("confirm"))
+		return outcome{Done: i18n.Mark("%s is suspended."), about: []any{u.Name}}, d.Suspend(ctx, me, u.Name, form.Has("confirm"))
 	case "resume":
-		return outcome{Done: u.Name + " can log in again."}, d.Resume(ctx, me, u.Name)
+		return outcome{Done: i18n.Mark("%s can log in again."), about: []any{u.Name}}, d.Resume(ctx, me, u.Name)
 	case "factor":
-		return outcome{Done: "The second factor is reset."}, d.ResetFactor(ctx, me, u.Name)
+		return outcome{Done: i18n.Mark("The second factor is reset.")}, d.ResetFactor(ctx, me, u.Name)
 	case "remove":
 		return outcome{redirect: "/-/admin/users"}, d.RemoveUser(ctx, me, u.Name)
 	}
@@ -92,23 +96,23 @@ func (h *Handler) changeUser(c route.Call, form url.Values) (outcome, error) {
 func (h *Handler) changeGroups(c route.Call, form url.Values) (outcome, error) {
 	group := strings.TrimSpace(form.Get("group"))
 	if form.Has("delete") {
-		return outcome{Done: "The group is removed."}, h.Directory.RemoveGroup(c.Context(), actor(c), group)
+		return outcome{Done: i18n.Mark("The group is removed.")}, h.Directory.RemoveGroup(c.Context(), actor(c), group)
 	}
 	request := api.GroupRequest{Add: listOf(form.Get("add")), Remove: form["remove"], RemoveOutside: form["remove_outside"]}
 	outside := strings.TrimSpace(form.Get("outside"))
 	if outside != "" {
 		request.AddOutside = []string{outside}
 	}
-	return outcome{Done: "Saved."}, h.Directory.ChangeGroup(c.Context(), actor(c), group, request)
+	return outcome{Done: i18n.Mark("Saved.")}, h.Directory.ChangeGroup(c.Context(), actor(c), group, request)
 }
 
 func (h *Handler) changeRules(c route.Call, form url.Values) (outcome, error) {
 	folder := strings.TrimSpace(form.Get("folder"))
 	if form.Has("delete") {
-		return outcome{Done: "The rule is removed."}, h.Directory.RemoveRule(c.Context(), actor(c), folder)
+		return outcome{Done: i18n.Mark("The rule is removed.")}, h.Directory.RemoveRule(c.Context(), actor(c), folder)
 	}
 	rule, err := h.setRule(c, api.RuleRequest{
 		Folder: folder, Read: listOf(form.Get("read")), Write: listOf(form.Get("write")), Confirm: form.Has("confirm"),
 	})
-	return outcome{Done: "The rule for " + rule.Folder + " is set.", Warnings: rule.Warnings}, err
+	return outcome{Done: i18n.Mark("The rule for %s is set."), about: []any{rule.Folder}, Warnings: rule.Warnings}, err
 }

@@ -77,8 +77,12 @@ func (h *Handler) ruleRoutes() []route.Route {
 
 func (h *Handler) invite(c route.Call, request api.InvitationRequest) (api.Invitation, error) {
 	code, expires, err := h.Directory.Invite(c.Context(), actor(c), request)
-	origin := strings.TrimSuffix(cmp.Or(h.URL, c.Origin()), "/")
-	return api.Invitation{URL: origin + invitationPath + "?code=" + code, Expires: expires}, err
+	return api.Invitation{URL: h.linkTo(c.Origin(), code), Expires: expires}, err
+}
+
+// linkTo returns the link with a code, at the public address if there is one.
+func (h *Handler) linkTo(origin, code string) string {
+	return strings.TrimSuffix(cmp.Or(h.URL, origin), "/") + invitationPath + "?code=" + code
 }
 
 func (h *Handler) changeGroup(c route.Call) error {

@@ -7,7 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access"
 )
 
 const invitationPath = "/-/invitation"
@@ -16,9 +18,7 @@ const invitationPath = "/-/invitation"
 type loginChoices struct{ Password, OIDC, EditToken bool }
 
 func (h *Handler) loginRoutes() []route.Route {
-	invitation := screen[string]{"invitation", "Choose your password", func(c route.Call) (string, error) {
-		return h.Directory.Invited(c.Query("code"))
-	}, h.redeem}
+	invitation := screen[invited]{"invitation", i18n.Mark("Choose your password"), h.invited, h.redeem}
 	return slices.Concat(
 		h.loginScreen().routes(h, "/-/login/password", route.Public, "Asks for a name and a password."),
 		invitation.routes(h, invitationPath, route.Public, "Lets an invited person choose a password."),
@@ -29,11 +29,16 @@ func (h *Handler) loginRoutes() []route.Route {
 	)
 }
 
-// LoginPage serves /-/login in a wiki with accounts.
-func (h *Handler) LoginPage(c route.Call) error { return h.loginScreen().serve(h, c) }
+// LoginPage serves /-/login, unless that asks for the edit token.
+func (h *Handler) LoginPage(c route.Call) error {
+	if !c.Principal().Accounts {
+		return h.explainSetup(c, http.StatusOK)
+	}
+	return h.loginScreen().serve(h, c)
+}
 
 func (h *Handler) loginScreen() screen[loginChoices] {
-	return screen[loginChoices]{"login", "Log in", func(route.Call) (loginChoices, error) {
+	return screen[loginChoices]{"login", i18n.Mark("Log in"), func(route.Call) (loginChoices, error) {
 		off, err := h.Directory.PasswordsOff()
 		return loginChoices{!off, h.OIDC.Issuer != "", h.EditToken}, err
 	}, h.login}
@@ -51,13 +56,35 @@ func (h *Handler) login(c route.Call, form url.Values) (outcome, error) {
 	return h.proceed(c, session, next)
 }
 
+// invited is whom a link is for. The first admin has no name yet.
+type invited struct{ Name, DisplayName string }
+
+func (h *Handler) invited(c route.Call) (who invited, err error) {
+	who.Name, err = h.Directory.Invited(c.Query("code"))
+	if err != nil || who.Name == "" {
+		return who, err
+	}
+	u, err := h.Directory.User(who.Name)
+	if err != nil {
+		return who, err
+	}
+	who.DisplayName, err = h.Directory.ChosenName(u.ID)
+	return who, err
+}
+
 func (h *Handler) redeem(c route.Call, form url.Values) (outcome, error) {
 	if err := checkRepeated(form); err != nil {
 		return outcome{}, err
 	}
-	session, err := h.Directory.Redeem(c.Context(), c.Query("code"), strings.TrimSpace(form.Get("name")), form.Get("password"))
+	session, err := h.Directory.Redeem(c.Context(), c.Query("code"), access.SignUp{
+		Name: strings.TrimSpace(form.Get("name")), DisplayName: optional(form, "display"), Password: form.Get("password"),
+		Close: form.Has("close"),
+	})
 	if err != nil {
 		return outcome{}, err
+	}
+	if form.Has("close") {
+		return h.proceed(c, session, welcomePath)
 	}
 	return h.proceed(c, session, "/")
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access"
 )
@@ -51,12 +52,12 @@ func (h *Handler) restrictionRoutes() []route.Route {
 
 // loginPages returns the pages on which users and admins see logins, and admins set how people log in.
 func (h *Handler) loginPages() []route.Route {
-	own := screen[loginList]{"own logins", "Your logins", h.ownLogins, h.endOwnLogins}
-	ofUser := screen[loginList]{"user logins", "Users", h.userLogins, h.endUserLogins}
-	settings := screen[api.LoginSettings]{"login settings", "Logins", func(route.Call) (api.LoginSettings, error) {
+	own := screen[loginList]{"own logins", i18n.Mark("Your logins"), h.ownLogins, h.endOwnLogins}
+	ofUser := screen[loginList]{"user logins", i18n.Mark("Users"), h.userLogins, h.endUserLogins}
+	settings := screen[api.LoginSettings]{"login settings", i18n.Mark("Logins"), func(route.Call) (api.LoginSettings, error) {
 		return h.Directory.LoginSettings()
 	}, h.changeLoginSettings}
-	audit := screen[api.LoginAudit]{name: "login audit", title: "Audit log", load: h.loginAudit}
+	audit := screen[api.LoginAudit]{name: "login audit", title: i18n.Mark("Audit log"), load: h.loginAudit}
 	return slices.Concat(
 		own.routes(h, "/-/profile/logins", route.Account, "Shows the user's own logins."),
 		ofUser.routes(h, "/-/admin/users/{id}/logins", route.Admin, "Shows the logins of a user."),
@@ -115,7 +116,7 @@ func (h *Handler) endUserLogins(c route.Call, form url.Values) (outcome, error) 
 	if err != nil {
 		return outcome{}, err
 	}
-	return outcome{Done: "The logins have ended."}, h.endLogins(c, u.Name, form, form.Has("confirm"))
+	return outcome{Done: i18n.Mark("The logins have ended.")}, h.endLogins(c, u.Name, form, form.Has("confirm"))
 }
 
 func (h *Handler) endLogins(c route.Call, name string, form url.Values, confirmed bool) error {
@@ -148,7 +149,7 @@ func (h *Handler) changeLoginSettings(c route.Call, form url.Values) (outcome, e
 		GroupLifetime: duration("claims"),
 		Confirm:       form.Has("confirm"),
 	})
-	return outcome{Done: "Saved."}, err
+	return outcome{Done: i18n.Mark("Saved.")}, err
 }
 
 // settingsForm returns the fields of the form: as they were typed if it was refused, or else as they are set.

@@ -10,6 +10,7 @@ import (
 	"github.com/coreos/go-oidc/v3/oidc"
 	"golang.org/x/oauth2"
 
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/claims"
 )
@@ -88,7 +89,7 @@ func (h *Handler) beginInvited(c route.Call) error {
 	if err != nil {
 		return err
 	}
-	return h.forward(c, "Log in", target)
+	return h.forward(c, i18n.Mark("Log in"), target)
 }
 
 // forward sends the browser to another site. After a form, the pages' security policy allows no redirect there.
@@ -159,12 +160,12 @@ func (h *Handler) leave(c route.Call) error {
 	u, err := h.Directory.UserByID(actor(c).User)
 	byProxy := err == nil && u.Login == "proxy"
 	if h.LogoutURL != "" || byProxy {
-		return h.forward(c, "Log out", h.LogoutURL)
+		return h.forward(c, i18n.Mark("Log out"), h.LogoutURL)
 	}
 	p, err := h.discovered(c.Context())
 	if err != nil || p.endSession == "" { // the next login makes the provider ask again
 		c.Redirect("/")
 		return nil
 	}
-	return h.forward(c, "Log out", p.endSession)
+	return h.forward(c, i18n.Mark("Log out"), p.endSession)
 }

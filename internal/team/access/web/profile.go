@@ -2,11 +2,11 @@ package web
 
 import (
 	"net/url"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access"
 )
@@ -22,15 +22,13 @@ type account struct {
 	api.User
 	access.Credentials
 	Tokens []api.Token
+	// ChosenName is the display name, even while it is withheld.
+	ChosenName string
 }
 
 func (h *Handler) profileRoutes() []route.Route {
-	profile := screen[account]{"profile", "Your account", func(c route.Call) (account, error) { return h.account(actor(c).User) }, h.changeProfile}
-	rights := screen[api.Rights]{name: "rights", title: "Who can see this page", load: h.rights}
-	return slices.Concat(
-		profile.routes(h, profilePath, route.Account, "Shows the user's own account and tokens."),
-		rights.routes(h, "/-/access", route.Account, "Shows who may read and write a page."),
-	)
+	profile := screen[account]{"profile", i18n.Mark("Your account"), func(c route.Call) (account, error) { return h.account(actor(c).User) }, h.changeProfile}
+	return profile.routes(h, profilePath, route.Account, "Shows the user's own account and tokens.")
 }
 
 func (h *Handler) account(id string) (a account, err error) {
@@ -39,6 +37,10 @@ func (h *Handler) account(id string) (a account, err error) {
 		return a, err
 	}
 	a.Credentials, err = h.Directory.CredentialsOf(id)
+	if err != nil {
+		return a, err
+	}
+	a.ChosenName, err = h.Directory.ChosenName(id)
 	if err != nil {
 		return a, err
 	}
@@ -76,9 +78,15 @@ func (h *Handler) changeProfile(c route.Call, form url.Values) (outcome, error) 
 	switch form.Get("action") {
 	case "enroll", "recovery", "unenroll":
 		return h.changeFactor(c, form)
+	case "profile":
+		_, err := d.SetUser(ctx, me, me.Name, api.UserRequest{DisplayName: optional(form, "display"), Language: optional(form, "language")})
+		if err == nil {
+			clearCookie(c, i18n.Cookie) // or it would outrank the browser
+		}
+		return outcome{redirect: profilePath + "?saved"}, err // for the new language
 	case "email":
 		_, err := d.SetUser(ctx, me, me.Name, api.UserRequest{Email: new(strings.TrimSpace(form.Get("email")))})
-		return outcome{Done: "Your address is saved."}, err
+		return outcome{Done: i18n.Mark("Your address is saved.")}, err
 	case "password":
 		if err := checkRepeated(form); err != nil {
 			return outcome{}, err
@@ -90,9 +98,9 @@ func (h *Handler) changeProfile(c route.Call, form url.Values) (outcome, error) 
 		return h.proceed(c, session, profilePath+"?changed")
 	case "token":
 		token, err := d.NewToken(ctx, me, me.Name, api.TokenRequest{Label: form.Get("label"), Scope: form.Get("scope"), TTL: form.Get("ttl")})
-		return outcome{Done: "Copy the token now. It is not shown again.", Secret: token.Secret}, err
+		return outcome{Done: i18n.Mark("Copy the token now. It is not shown again."), Secret: token.Secret}, err
 	case "revoke":
-		return outcome{Done: "The token is revoked."}, d.RevokeToken(ctx, me, me.Name, form.Get("id"))
+		return outcome{Done: i18n.Mark("The token is revoked.")}, d.RevokeToken(ctx, me, me.Name, form.Get("id"))
 	}
 	return outcome{}, errAction(form)
 }

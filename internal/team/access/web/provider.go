@@ -152,7 +152,7 @@ func (p *provider) claimsOf(ctx context.Context, token *oauth2.Token, nonce stri
 	person := reader.Read(signed, info)
 	return access.Claims{
 		Issuer: p.Issuer, Subject: id.Subject, Name: person.Name, Email: person.Email, Domain: person.Domain,
-		Groups: person.Groups, Problems: append(problems, person.Problems...),
+		DisplayName: person.DisplayName, Groups: person.Groups, Problems: append(problems, person.Problems...),
 	}, nil
 }
 

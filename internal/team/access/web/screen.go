@@ -8,19 +8,21 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
 
 // screen is a page whose forms are posted to its own address. Its template has its name.
 type screen[Data any] struct {
-	name, title string
+	name, title string // the title is a message
 	load        func(route.Call) (Data, error)
 	act         func(route.Call, url.Values) (outcome, error) // nil without forms
 }
 
 // outcome is what a form has done.
 type outcome struct {
-	Done     string
+	Done     string // a message
+	about    []any  // its arguments
 	Secret   string // shown once, for copying
 	Warnings []string
 	// Each of the rest replaces the page. A step also does that after an error.
@@ -34,7 +36,9 @@ type view[Data any] struct {
 	Name string
 	Data Data
 	outcome
+	Text    template.HTML // of Done
 	Problem *route.Error
+	Bare    bool       // a script shows it in a dialog
 	Form    url.Values // of a refused form, so that nothing must be typed again; otherwise the query
 }
 
@@ -47,12 +51,17 @@ func (s screen[Data]) routes(h *Handler, path string, permission route.Permissio
 			Handler: handler.Accepts(route.FormBody()),
 		})
 	}
+	for i := range rows {
+		rows[i].Challenge = h.challenge(permission)
+	}
 	return rows
 }
 
 func (s screen[Data]) serve(h *Handler, c route.Call) (err error) {
 	c.NoStore()
-	v, page := view[Data]{Name: s.name, Form: c.R.URL.Query()}, route.Page{Title: s.title}
+	lang := c.Language()
+	page := route.Page{Title: s.title, Bare: c.R.URL.Query().Has("bare")}
+	v := view[Data]{Name: s.name, Form: c.R.URL.Query(), Bare: page.Bare}
 	if c.R.Method == http.MethodPost && s.act != nil {
 		form, err := c.Form()
 		if err != nil {
@@ -74,24 +83,31 @@ func (s screen[Data]) serve(h *Handler, c route.Call) (err error) {
 	shown := s.name
 	switch {
 	case v.Step != nil:
-		shown, page.Title = "step", "Second factor"
+		shown, page.Title = "step", i18n.Mark("Second factor")
 	case v.Recovery != nil:
-		shown, page.Title = "recovery", "Recovery codes"
+		shown, page.Title = "recovery", i18n.Mark("Recovery codes")
 	default:
 		v.Data, err = s.load(c)
 	}
 	if err != nil {
 		return err
 	}
-	templates, err := h.templates()
-	if err != nil {
-		return err
+	v.Text = lang.Markup(v.Done, v.about...)
+	return write(h, c, page, shown, v)
+}
+
+// write responds with a template inside a page, whose title is a message.
+func write[Data any](h *Handler, c route.Call, page route.Page, name string, data Data) error {
+	lang := c.Language()
+	templates := h.templates(lang)
+	if templates.err != nil {
+		return templates.err
 	}
 	var body strings.Builder
-	if err := templates.ExecuteTemplate(&body, shown, v); err != nil {
+	if err := templates.ExecuteTemplate(&body, name, data); err != nil {
 		return err
 	}
-	page.Body = template.HTML(body.String())
+	page.Title, page.Body = lang.T(page.Title), template.HTML(body.String())
 	return c.Host.WritePage(c.W, c.R, page)
 }
 
@@ -104,4 +120,12 @@ func actor(c route.Call) route.Identity { return c.Principal().Identity }
 
 func errAction(form url.Values) error {
 	return route.BadRequest("action", "%.40q is no button of this page", form.Get("action"))
+}
+
+// optional returns nil for a field that a form lacks.
+func optional(form url.Values, field string) *string {
+	if !form.Has(field) {
+		return nil
+	}
+	return new(form.Get(field))
 }

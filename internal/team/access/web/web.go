@@ -7,11 +7,10 @@ import (
 	"embed"
 	"html/template"
 	"slices"
-	"strings"
-	"sync"
 	"sync/atomic"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access"
 )
@@ -35,7 +34,7 @@ type Config struct {
 // Handler has the routes about accounts. It starts no goroutine.
 type Handler struct {
 	Config
-	templates func() (*template.Template, error)
+	templates func(i18n.Language) parsed
 	provider  atomic.Pointer[provider] // nil until it was discovered
 	health    providerHealth
 }
@@ -43,22 +42,30 @@ type Handler struct {
 //go:embed templates
 var templates embed.FS
 
+// parsed is the templates in one language.
+type parsed struct {
+	*template.Template
+	err error
+}
+
 // New returns a handler.
 func New(cfg Config) *Handler {
-	return &Handler{Config: cfg, templates: sync.OnceValues(func() (*template.Template, error) {
-		return template.New("").Funcs(template.FuncMap{
-			"join":         func(names []string) string { return strings.Join(names, ", ") },
+	return &Handler{Config: cfg, templates: i18n.Each(func(lang i18n.Language) parsed {
+		t, err := lang.ParseFS(template.New("").Funcs(wording{lang}.funcs()).Funcs(template.FuncMap{
 			"settingsForm": settingsForm,
 			"hasOIDC":      func() bool { return cfg.OIDC.Issuer != "" },
 			"hasLogoutURL": func() bool { return cfg.LogoutURL != "" },
+			"hasEditToken": func() bool { return cfg.EditToken },
+			"hasOlderPast": cfg.Directory.HasOlderPast,
 			"passwordsOff": cfg.Directory.PasswordsOff,
 			"roles":        func() []api.Role { return []api.Role{api.RoleReader, api.RoleEditor, api.RoleAdmin} },
-		}).ParseFS(templates, "templates/*.html")
+		}), templates, "templates/*.html")
+		return parsed{t, err}
 	})}
 }
 
 // Routes returns all routes but that of [Handler.LoginPage].
 func (h *Handler) Routes() []route.Route {
 	return slices.Concat(h.userRoutes(), h.ruleRoutes(), h.loginRoutes(), h.profileRoutes(), h.adminRoutes(),
-		h.restrictionRoutes(), h.loginPages())
+		h.restrictionRoutes(), h.loginPages(), h.setupRoutes(), h.sharingRoutes())
 }

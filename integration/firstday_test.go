@@ -1,0 +1,135 @@
+package integration
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+)
+
+// firstTeam is a closed wiki, and the browsers of its people. ann is the admin.
+type firstTeam struct {
+	wiki         *node
+	ann, bob, li *browser
+}
+
+var setupLinkInLog = regexp.MustCompile(`link="(http://[^"]+)"`)
+
+// setupLink waits for the link that a new wiki prints.
+func (n *node) setupLink() (link string) {
+	n.t.Helper()
+	eventually(n.t, "the link for the first admin", func() error {
+		found := setupLinkInLog.FindAllStringSubmatch(n.log.String(), -1)
+		if found == nil {
+			return errors.New("none in the log")
+		}
+		link = found[len(found)-1][1]
+		return nil
+	})
+	return link
+}
+
+// foundTeam goes from a new wiki through its link to three people.
+func foundTeam(t *testing.T) firstTeam {
+	team := firstTeam{newNode(t, "elm").start().awaitReady(), newBrowser(t), newBrowser(t), newBrowser(t)}
+	n, ann := team.wiki, team.ann
+	team.bob.visit(n, "/", "everyone who reaches it can read and edit")
+	for _, path := range []string{"/-/setup", "/-/login", "/-/admin/users"} {
+		team.bob.visit(n, path, "Open it to become the admin")
+	}
+
+	link := n.setupLink()
+	ann.do(chromedp.Navigate(link))
+	ann.submit("Invite your team", "name", "ann", "display", "Ann Müller", "password", testPassword, "again", testPassword)
+	team.bob.visit(n, "/", "forgot the password")
+	team.bob.visit(n, strings.TrimPrefix(link, "http://"+n.address), "used up")
+	ann.invite(team.bob, "bob", "Bob Ødegård")
+	ann.invite(team.li, "li", "李明")
+	return team
+}
+
+// invite makes a link on the page that an admin has open, with which a guest then joins.
+func (b *browser) invite(guest *browser, login, displayName string) {
+	b.t.Helper()
+	b.submit("Send this link to "+login, "name", login, "display", displayName)
+	guest.do(chromedp.Navigate(b.shownSecret()))
+	guest.awaitText("Welcome, " + displayName)
+	guest.submit("This is the start page", "password", testPassword, "again", testPassword)
+}
+
+// createPage writes a new page in the editor.
+func (b *browser) createPage(n *node, page, text string) {
+	b.t.Helper()
+	b.editor(n, page)
+	b.do(chromedp.Focus(chromedp.CSS("textarea")), chromedp.KeyEvent(text))
+	b.click(saveButton)
+	b.await(pageSaved)
+}
+
+// openSharing opens the dialog of the page that is shown, even from a closed menu.
+func (b *browser) openSharing() {
+	b.t.Helper()
+	b.script(`document.querySelector("a[data-share]").click()`)
+	b.await(`document.querySelector("dialog.share[open]")`)
+}
+
+// saveSharing fills fields of the dialog, given as names and values, saves, and waits for a text.
+func (b *browser) saveSharing(text string, fields ...string) {
+	b.t.Helper()
+	for i := 0; i < len(fields); i += 2 {
+		evaluate[string](b, fmt.Sprintf(`document.querySelector("dialog.share [name='%s']").value = %q`, fields[i], fields[i+1]))
+	}
+	b.click("dialog.share button.go")
+	b.awaitText(text)
+}
+
+// keepBoardPrivate has ann write Board/Plan, and share that folder with bob alone.
+func (team firstTeam) keepBoardPrivate() {
+	n, ann := team.wiki, team.ann
+	ann.createPage(n, "Board/Plan", "We open a second shop in May.")
+	team.li.visit(n, "/Board/Plan", "second shop")
+	ann.visit(n, "/Board", "Plan")
+	ann.openSharing()
+	ann.await(`document.querySelector("dialog.share [name=add]").list.querySelector("[value=li]").label.includes("李明")`)
+	ann.saveSharing(`no user "bo"`, "add", "bo", "users", "none")
+	ann.saveSharing("The rule for Board is set", "add", "bob")
+	ann.click("dialog.share [formmethod=dialog]")
+	ann.awaitText("Closed")
+
+	team.li.visit(n, "/Board/Plan", "There is no page")
+	team.bob.visit(n, "/Board/Plan", "second shop")
+	team.bob.openSharing()
+	team.bob.awaitText("ask an admin: Ann Müller (ann)")
+	team.bob.await(`!document.querySelector("dialog.share select")`)
+	team.bob.click("dialog.share [formmethod=dialog]")
+}
+
+// TestBrowserFirstDay goes from an empty data directory to a closed wiki with a private folder. It runs only erwik serve.
+func TestBrowserFirstDay(t *testing.T) {
+	team := foundTeam(t)
+	team.keepBoardPrivate()
+}
+
+// TestSetupLinkStaysWithItsProcess: a restart ends the link, and a node that joins prints none.
+func TestSetupLinkStaysWithItsProcess(t *testing.T) {
+	t.Parallel()
+	first := newNode(t, "e1").start().awaitReady()
+	pathOf := func(link string) string { return strings.TrimPrefix(link, "http://"+first.address) }
+	before := pathOf(first.setupLink())
+	first.awaitStatus(200, before, "")
+	first.stop()
+	first.log = &tail{}
+	after := pathOf(first.start().awaitReady().setupLink())
+	first.awaitStatus(410, before, "")
+	first.awaitStatus(200, after, "")
+
+	second := newNode(t, "e2", "--join", first.address).start().awaitReady()
+	second.awaitStatus(410, after, "")
+	second.stop()
+	if setupLinkInLog.MatchString(second.log.String()) {
+		t.Error("a node that has joined offers a link")
+	}
+}

@@ -1,0 +1,51 @@
+// Package likeness finds names that a reader could take for one another. It builds on the skeletons of Unicode's
+// standard on security mechanisms (UTS #39), and also ignores capitals and what cannot be seen.
+package likeness
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/mtibben/confusables"
+	"golang.org/x/text/unicode/norm"
+)
+
+// Keys returns one to three texts. Names look alike if they have one in common.
+func Keys(name string) []string {
+	name = strings.Map(dropUnseen, norm.NFKC.String(name))
+	name, _, _ = strings.Cut(strings.TrimLeft(name, "~"), "~") // as in the login of one of two namesakes
+	keys := []string{key(name), key(strings.ToLower(name)), key(strings.ToUpper(name))}
+	slices.Sort(keys)
+	return slices.Compact(keys)
+}
+
+// key follows the shapes as they are written. A capital I looks like an l, so i and l count as one letter.
+func key(name string) string {
+	shapes := confusables.Skeleton(strings.ToLower(confusables.Skeleton(name)))
+	shapes = strings.NewReplacer("i", "l", "\u0307", "").Replace(shapes) // a dot above hides in that of an i
+	return strings.TrimFunc(shapes, isDecoration)
+}
+
+// isDecoration is true of the signs in "@ann" and "ann.".
+func isDecoration(r rune) bool { return !unicode.In(r, unicode.Letter, unicode.Digit, unicode.Mark) }
+
+func dropUnseen(r rune) rune {
+	if Hidden(r) || isShaping(r) {
+		return -1
+	}
+	return r
+}
+
+// Hidden reports whether a character is invisible, has no agreed shape, or changes the direction of text.
+// Those that some scripts need to shape their letters do not count.
+func Hidden(r rune) bool {
+	const blankBraille = '\u2800'
+	if isShaping(r) {
+		return false
+	}
+	return !unicode.IsGraphic(r) || r == blankBraille || r == unicode.ReplacementChar ||
+		unicode.Is(unicode.Other_Default_Ignorable_Code_Point, r)
+}
+
+func isShaping(r rune) bool { return unicode.In(r, unicode.Join_Control, unicode.Variation_Selector) }

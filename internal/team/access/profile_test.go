@@ -1,0 +1,101 @@
+package access
+
+import (
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/internal/route"
+)
+
+func (r *replica) wantDisplayName(login, want string) {
+	r.t.Helper()
+	u := got(r.User(login))
+	for _, shown := range []string{u.DisplayName, r.DisplayName(u.ID), r.PrincipalOf(u.ID).DisplayName} {
+		if shown != want {
+			r.t.Errorf("%s is called %q, want %q", login, shown, want)
+		}
+	}
+}
+
+func TestDisplayNames(t *testing.T) {
+	a := newReplica(t, "a")
+	for _, login := range []string{"ann", "bob", "gone"} {
+		a.add(login, api.RoleEditor)
+	}
+	a.must(a.RemoveUser(t.Context(), byOperator, "gone"))
+	for name, want := range map[string]string{" Ann \n Mu\u0308ller ": "Ann Müller", "Ann": "Ann", "李明": "李明", "علی\u200cرضا": "علی\u200cرضا", "": ""} {
+		a.set("ann", api.UserRequest{DisplayName: &name})
+		a.wantDisplayName("ann", want)
+	}
+	for name, why := range map[string]string{
+		"Bob": "taken for", "\u0412\u041e\u0412": "taken for", "Gone": "taken for", "Anonymous": "taken for",
+		"\u202ebob": "invisible", "b\u200bob": "invisible", "\xff": "invisible", "…": "letter or digit",
+		strings.Repeat("名", maxDisplayName+1): "at most",
+	} {
+		wantError(t, failure(a.SetUser(t.Context(), byOperator, "ann", api.UserRequest{DisplayName: &name, Role: api.RoleAdmin})), why)
+	}
+	wantError(t, failure(a.SetUser(t.Context(), byOperator, "ann", api.UserRequest{Language: new("tlh")})), "none of the languages")
+	if got(a.User("ann")).Role != api.RoleEditor {
+		t.Error("a refused request has changed the role")
+	}
+	changed := a.Changed()
+	a.set("ann", api.UserRequest{DisplayName: new("Kim")})
+	<-changed
+	a.add("kim", api.RoleReader)
+	a.wantDisplayName("ann", "")
+	a.set("kim", api.UserRequest{Name: "kim.lee"})
+	a.wantDisplayName("ann", "Kim")
+}
+
+func TestProfilesInPartition(t *testing.T) {
+	a, b, c := threeReplicas(t)
+	a.add("eve", api.RoleEditor)
+	heal(a, b, c)
+	a.set("eve", api.UserRequest{DisplayName: new("Zoe")})
+	b.set("eve", api.UserRequest{Language: new("de")})
+	c.set("eve", api.UserRequest{Role: api.RoleReader}) // rewrites only the record that older releases know
+	heal(a, b, c)
+	c.wantDisplayName("eve", "Zoe")
+	if p := c.PrincipalOf(got(c.User("eve")).ID); p.Language != i18n.German {
+		t.Errorf("language %q", p.Language)
+	}
+	a.set("eve", api.UserRequest{DisplayName: new("Max")})
+	b.add("max", api.RoleAdmin)
+	heal(a, b, c)
+	for _, r := range []*replica{a, b, c} {
+		r.wantDisplayName("eve", "")
+	}
+}
+
+func TestDisplayNamesOfSingleSignOn(t *testing.T) {
+	a := newReplica(t, "a")
+	a.add("bob", api.RoleAdmin)
+	for _, step := range []struct{ claimed, chosen, want string }{
+		{"Ann Müller", "", "Ann Müller"}, {"Ann Schmidt", "", "Ann Schmidt"}, {"A\u202enn", "", "Ann Schmidt"},
+		{"BOB", "", ""}, {"Ann Meier", "Annie", "Annie"}, {"Ann Weber", "", "Annie"},
+	} {
+		got(a.LoginExternal(t.Context(), Claims{Issuer: "https://id.example", Subject: "1", Name: "ann", DisplayName: step.claimed}))
+		if step.chosen != "" {
+			a.set("ann", api.UserRequest{DisplayName: &step.chosen})
+		}
+		a.wantDisplayName("ann", step.want)
+	}
+
+	a.setSSO(SingleSignOn{UserHeader: "Remote-User", NameHeader: "Remote-Name"})
+	r := httptest.NewRequest("GET", "/", nil)
+	r.Header.Set("Remote-User", "li")
+	for _, name := range []string{"李明", "李小明"} {
+		r.Header.Set("Remote-Name", name)
+		if p := a.Identify(r, route.Credentials{ViaProxy: true}); p.DisplayName != name {
+			t.Errorf("by a proxy: %q, want %q", p.DisplayName, name)
+		}
+	}
+	before := a.store.LastArrival()
+	a.Identify(r, route.Credentials{ViaProxy: true})
+	if a.store.LastArrival() != before {
+		t.Error("the same name is written again")
+	}
+}

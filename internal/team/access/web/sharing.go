@@ -1,0 +1,119 @@
+package web
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access"
+)
+
+// sharing is who may use a page or folder. It is a page, and with the parameter "bare" the content of a dialog.
+type sharing struct {
+	api.Rights
+	ReaderNames, WriterNames, Admins []api.User
+	Levels                           *access.Sharing // only for admins
+}
+
+// levelField begins the name of the field for a party's level.
+const levelField = "level:"
+
+func (h *Handler) sharingRoutes() []route.Route {
+	rights := screen[sharing]{"rights", i18n.Mark("Who can see this page"), h.sharing, h.share}
+	return rights.routes(h, "/-/access", route.Account, "Shows who may read and write a page.")
+}
+
+func (h *Handler) sharing(c route.Call) (shown sharing, err error) {
+	shown.Rights, err = h.rights(c)
+	if err != nil {
+		return shown, err
+	}
+	all, err := h.Directory.Users()
+	if err != nil {
+		return shown, err
+	}
+	byName := map[string]api.User{}
+	for _, u := range all {
+		byName[u.Name] = u
+		if u.Role == api.RoleAdmin && !u.Suspended {
+			shown.Admins = append(shown.Admins, u)
+		}
+	}
+	describe := func(name string) api.User { return api.User{Name: name, DisplayName: byName[name].DisplayName} }
+	shown.ReaderNames, shown.WriterNames = api.Map(shown.Readers, describe), api.Map(shown.Writers, describe)
+	if !c.Principal().Can(route.Admin) {
+		return shown, nil
+	}
+	rule, err := h.Directory.SharingOf(shown.Path)
+	shown.Levels = &rule
+	return shown, err
+}
+
+// share takes the form of an admin, unless somebody has changed the rule since it was shown.
+func (h *Handler) share(c route.Call, form url.Values) (outcome, error) {
+	if !c.Principal().Can(route.Admin) {
+		return outcome{}, c.Principal().Deny("administer this wiki")
+	}
+	folder := strings.TrimPrefix(c.Query("page"), "-/files/")
+	present, err := h.Directory.SharingOf(folder)
+	if err != nil {
+		return outcome{}, err
+	}
+	if form.Get("version") != present.Version {
+		return outcome{}, route.Refuse(http.StatusConflict, "changed", "check it, and make your change again",
+			"somebody has changed this rule meanwhile")
+	}
+	if form.Has("inherit") {
+		return outcome{Done: i18n.Mark("The rule is removed.")}, h.Directory.RemoveRule(c.Context(), actor(c), folder)
+	}
+	wanted, err := levelsOf(form)
+	if err != nil {
+		return outcome{}, err
+	}
+	request := wanted.Request(folder)
+	request.Confirm = form.Has("confirm")
+	rule, err := h.setRule(c, request)
+	return outcome{Done: i18n.Mark("The rule for %s is set."), about: []any{rule.Folder}, Warnings: rule.Warnings}, err
+}
+
+// levelsOf reads the levels of a form. That of a party who is added again replaces the listed one.
+func levelsOf(form url.Values) (wanted access.Sharing, err error) {
+	level := func(field string) access.Level {
+		chosen := access.Level(form.Get(field))
+		if !slices.Contains([]access.Level{access.LevelNone, access.LevelRead, access.LevelWrite}, chosen) {
+			err = cmp.Or(err, route.BadRequest(field, "%.40q is none of none, read, write", chosen))
+		}
+		return chosen
+	}
+	wanted.Users, wanted.Visitors = level("users"), level("visitors")
+	added := listOf(form.Get("add"))
+	for _, name := range added {
+		wanted.Parties = append(wanted.Parties, access.Party{Name: name, Level: level("level")})
+	}
+	for field := range form {
+		name, isLevel := strings.CutPrefix(field, levelField)
+		if isLevel && !slices.ContainsFunc(added, func(other string) bool { return strings.EqualFold(name, other) }) {
+			wanted.Parties = append(wanted.Parties, access.Party{Name: name, Level: level(field)})
+		}
+	}
+	return wanted, err
+}
+
+// choice is a list from which a level is chosen.
+type choice struct {
+	Field string
+	Level access.Level
+}
+
+// choiceOf keeps what was chosen in a refused form, unless that was for an earlier rule.
+func choiceOf(v view[sharing], field string, present access.Level) choice {
+	if v.Problem != nil && v.Problem.Code != "changed" && v.Form.Has(field) {
+		return choice{field, access.Level(v.Form.Get(field))}
+	}
+	return choice{field, present}
+}
