@@ -66,6 +66,7 @@ var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"wiki/search", "search query", "maxQuery maxQueryParts"},
 	{"wiki/server", "services shown on a page", "MaxShownServices"},
 	{"internal/team/access", "users, groups, rules", "maxUsers maxGroups maxRules"},
+	{"internal/team/access", "display name", "maxDisplayName"},
 	{"internal/team/access", "tokens of a user", "maxTokens"},
 	{"internal/team/access", "names in a rule's list, or groups in a claim", "maxNamed"},
 	{"internal/team/access", "outside names of a group", "maxOutside maxSubject"},

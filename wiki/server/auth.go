@@ -160,7 +160,7 @@ func (g *Guard) AuthorizeForm(w http.ResponseWriter, r *http.Request, form url.V
 	case p.Can(route.EditSome):
 		return nil
 	case p.Accounts || p.Refusal != nil:
-		return p.Deny("edit")
+		return p.Deny("edit pages")
 	}
 	return ErrNoToken
 }

@@ -17,8 +17,8 @@ func TestSharingGivesNoRight(t *testing.T) {
 	a.group("deck", "kim", "")
 	got(a.SetRule(t.Context(), byOperator, api.RuleRequest{Folder: "Mixed", Read: []string{"@deck", "lou"}, Write: []string{"kim", "max"}}))
 	heal(a, b, c)
-	a.restrict("Split", "kim lou")
-	b.restrict("Split", "lou max")
+	a.restrict("Split", "kim,lou")
+	b.restrict("Split", "lou,max")
 	heal(a, b, c)
 	operator := route.Credentials{Operator: true}.Principal()
 	for _, folder := range []string{"Mixed", "Mixed/Below", "Split", "Free"} {

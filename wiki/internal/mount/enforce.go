@@ -77,7 +77,7 @@ func Refuse(p route.Principal, lacks route.Permission) error {
 	}
 	return p.Deny(map[route.Permission]string{
 		route.ReadSome: "read this wiki", route.Read: "read this wiki", route.ReadAll: "read all pages",
-		route.EditSome: "edit", route.Edit: "use buckets, messages or the registry, which are for editors who may read /",
+		route.EditSome: "edit pages", route.Edit: "use buckets, messages or the registry, which are for editors who may read /",
 		route.Monitor: "monitor this node", route.Admin: "administer this wiki",
 	}[lacks])
 }
