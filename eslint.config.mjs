@@ -13,5 +13,6 @@ export default [
   { files: [assets + "*.js"], ignores: [assets + "{messages,worker}.js"], languageOptions: { globals: { tr: "readonly", trParts: "readonly" } } },
   { files: ["wiki/web/visual/**/*.js"], languageOptions: { sourceType: "module", globals: globals.browser } },
   { files: [assets + "worker.js"], languageOptions: { globals: globals.serviceworker } },
+  { files: [assets + "share.js"], languageOptions: { sourceType: "module" } },
   { ignores: [assets + "{search,tools,wiki}.js", "integration/contrast.js"] }, // older than this file
 ];

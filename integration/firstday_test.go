@@ -104,13 +104,25 @@ func (team firstTeam) keepBoardPrivate() {
 	team.bob.openSharing()
 	team.bob.awaitText("ask an admin: Ann Müller (ann)")
 	team.bob.await(`!document.querySelector("dialog.share select")`)
+	team.bob.script(`fetch("/-/access?page=Board", {method: "POST", body: new URLSearchParams("inherit")}).then((r) => window.refusal = r.status)`)
+	team.bob.await(`window.refusal === 403`)
 	team.bob.click("dialog.share [formmethod=dialog]")
+}
+
+// chooseLanguage saves the profile with a language, or "" for that of the browser, and waits for a text.
+func (b *browser) chooseLanguage(n *node, tag, text string) {
+	b.t.Helper()
+	b.visit(n, "/-/profile", "简体中文")
+	b.script(fmt.Sprintf(`document.querySelector("main [name=language]").value = %q; document.querySelector("[value=profile]").click()`, tag))
+	b.awaitText(text)
 }
 
 // TestBrowserFirstDay goes from an empty data directory to a closed wiki with a private folder. It runs only erwik serve.
 func TestBrowserFirstDay(t *testing.T) {
 	team := foundTeam(t)
 	team.keepBoardPrivate()
+	team.li.chooseLanguage(team.wiki, "zh-Hans", "你的账户")
+	team.li.chooseLanguage(team.wiki, "", "Your account")
 }
 
 // TestSetupLinkStaysWithItsProcess: a restart ends the link, and a node that joins prints none.
