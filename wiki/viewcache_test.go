@@ -43,6 +43,10 @@ func (hidingAuthority) Audience(string) string   { return "" }
 func (hidingAuthority) Changed() <-chan struct{} { return nil }
 func (hidingAuthority) Strip(http.Header)        {}
 
+func (hidingAuthority) DisplayName(string) string { return "" }
+
+func (hidingAuthority) Unclaimed() bool { return false }
+
 // settle waits until the catalog has all changes.
 func (w *world) settle() {
 	for poll := time.Tick(time.Millisecond); w.handler.Catalog.Reached() != w.store.LastArrival(); <-poll {
