@@ -7,7 +7,6 @@ import (
 	"encoding/hex"
 	"html/template"
 	"net/http"
-	"strings"
 
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
@@ -27,9 +26,6 @@ func (h *Handler) article(r *http.Request, p *page.Page, doc *markdown.Document)
 	}
 	show := h.around(r, h.pageChrome(r, p.Name, ""), p, doc)
 	show.Body = template.HTML(body)
-	if p.Starter { // its commands are for this node
-		show.Body = template.HTML(strings.ReplaceAll(string(doc.HTML), "--data DIR", "--data "+template.HTMLEscapeString(h.DataDir(r))))
-	}
 	return show, nil
 }
 
