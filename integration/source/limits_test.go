@@ -84,6 +84,8 @@ var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"cluster", "commits that a pull collects", "maxHeldBytes maxQueuedFrames maxHold maxHolders"},
 	{"storage", "commits that are read ahead for a pull", "maxWindow windowBytes maxSweeps"},
 	{"internal/team/comment", "comment", "maxText maxMentions"},
+	{"internal/team/comment", "links in a comment", "maxLinks"},
+	{"internal/team/comment", "recent comments", "maxRecent maxSearched"},
 	{"internal/team/comment", "comments", "maxOfPage maxOfWiki"},
 	{"internal/team/watch", "watches", "maxWatches"},
 	{"internal/team/watch", "inbox", "inboxLength"},

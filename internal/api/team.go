@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/erwik/erwik/internal/lib/i18n"
 )
 
 // Passage identifies a part of a page's rendered text, even after small edits.
@@ -16,7 +18,7 @@ type Passage struct {
 
 // CommentRequest begins a thread, or replies to one.
 type CommentRequest struct {
-	Text    string `json:"text" jsonschema:"required"` // plain; @name mentions a user
+	Text    string `json:"text" jsonschema:"required"` // plain; @name mentions a user or a group
 	ReplyTo string `json:"reply_to,omitempty"`
 	Author  string `json:"author,omitempty"` // ignored for users
 	Passage
@@ -35,6 +37,59 @@ type Comment struct {
 	User   string    `json:"user,omitempty"` // the ID of the author, if logged in
 	Time   time.Time `json:"time"`
 	Text   string    `json:"text"` // empty if it was deleted
+	Edited time.Time `json:"edited,omitzero"`
+	// The rest is not stored.
+	DisplayName string `json:"display_name,omitempty"`
+	// Concurrent holds other texts that were saved for it on other nodes at the same time, until the next edit.
+	Concurrent []string `json:"concurrent,omitempty"`
+	Version    string   `json:"version,omitempty"` // for a [CommentEdit]
+}
+
+// CommentEdit replaces the text of a comment.
+type CommentEdit struct {
+	ID      string `json:"id" jsonschema:"required"`
+	Version string `json:"version" jsonschema:"required"` // that the writer has seen
+	Text    string `json:"text" jsonschema:"required"`
+}
+
+// SavedComment is a comment that was just written.
+type SavedComment struct {
+	Comment
+	Notified Notified `json:"notified,omitzero"`
+}
+
+// Person names a user.
+type Person struct {
+	Name        string `json:"name"` // the login
+	DisplayName string `json:"display_name,omitempty"`
+}
+
+// Person returns the names of a user.
+func (u User) Person() Person { return Person{u.Name, u.DisplayName} }
+
+// String returns the display name with the login, or only the login.
+func (p Person) String() string {
+	if p.DisplayName == "" || p.DisplayName == p.Name {
+		return p.Name
+	}
+	return p.DisplayName + " (" + p.Name + ")"
+}
+
+// Mentionable is a user or a group that a text can mention.
+type Mentionable struct {
+	Person
+	Group bool `json:"group,omitempty"`
+}
+
+// Notified tells a writer who hears of a text, apart from those who watch the page.
+type Notified struct {
+	Told       []Person `json:"told,omitempty"`
+	CannotRead []Person `json:"cannot_read,omitempty"`
+	// MembersWhoCannotRead counts those of the mentioned groups whom CannotRead does not name.
+	MembersWhoCannotRead int      `json:"members_who_cannot_read,omitempty"`
+	Omitted              int      `json:"omitted,omitempty"`     // people or names beyond the limit
+	Nobody               []string `json:"nobody,omitempty"`      // the mentions that have notified nobody
+	NeedsLogin           bool     `json:"needs_login,omitempty"` // that is because the writer of a page was a visitor
 }
 
 // Thread is a comment with its replies, the oldest first.
@@ -51,6 +106,9 @@ const (
 	PageDeleted  = "page.deleted"
 	CommentAdded = "comment.added"
 	WebhookTest  = "webhook.test"
+	// These concern only those whom an edit newly mentions. No webhook gets them.
+	PageMentioned    = "page.mentioned"
+	CommentMentioned = "comment.mentioned"
 )
 
 // Activity is a change or a comment.
@@ -65,24 +123,45 @@ type Activity struct {
 	// Mentioned and Answered are the IDs of the users that a comment names, and that wrote earlier in its thread.
 	Mentioned []string `json:"mentioned,omitempty"`
 	Answered  []string `json:"answered,omitempty"`
+	// Authors are the IDs of the users who had written the page of a comment.
+	Authors []string `json:"-"`
+	// DisplayName is the author's. It is looked up when the activity is shown.
+	DisplayName string `json:"display_name,omitempty"`
 	// WrittenAt is the name that the page had then, if it may differ. Readers need the right to read both.
 	WrittenAt string `json:"-"`
 }
 
 // ActivityQuery asks for the activities that may concern a user. It is not sent anywhere.
 type ActivityQuery struct {
-	// Only those that mention or answer User can be wanted, and those below one of Folders since its time.
+	// Only those that mention, answer or comment on the work of User can be wanted, and those below one of Folders since its time.
 	User    string
 	Folders map[string]time.Time
 	Wanted  func(Activity) bool
 	Most    int // comments
 }
 
+// IsComment reports whether ID is that of a comment.
+func (a Activity) IsComment() bool { return a.Kind == CommentAdded || a.Kind == CommentMentioned }
+
+// IsMention reports whether the activity concerns only those whom it mentions.
+func (a Activity) IsMention() bool { return a.Kind == PageMentioned || a.Kind == CommentMentioned }
+
+// Excerpt returns the beginning of the text, for a list.
+func (a Activity) Excerpt() string {
+	const most = 200
+	if runes := []rune(a.Text); len(runes) > most {
+		return string(runes[:most]) + "…"
+	}
+	return a.Text
+}
+
 // Path returns the address that shows an activity.
 func (a Activity) Path() string {
 	switch page := (&url.URL{Path: "/" + a.Page}).EscapedPath(); {
-	case a.Kind == CommentAdded:
+	case a.IsComment():
 		return page + "#ui:" + a.ID
+	case a.Kind == PageMentioned:
+		return page
 	case strings.HasPrefix(a.Page, "-/files/"):
 		return page + "?history"
 	default:
@@ -90,15 +169,23 @@ func (a Activity) Path() string {
 	}
 }
 
-// Headline describes an activity for a user, who is given by ID.
-func (a Activity) Headline(user string) string {
-	did := map[string]string{PageChanged: "changed", PageDeleted: "deleted", CommentAdded: "commented on"}[a.Kind]
-	if slices.Contains(a.Mentioned, user) {
-		did = "mentioned you on"
-	} else if slices.Contains(a.Answered, user) {
-		did = "replied on"
+// Headline describes an activity in English for a user, who is given by ID.
+func (a Activity) Headline(user string) string { return a.HeadlineIn(i18n.English, user) }
+
+// HeadlineIn is Headline in a language.
+func (a Activity) HeadlineIn(lang i18n.Language, user string) string {
+	who, page := Person{a.Author, a.DisplayName}.String(), strings.TrimPrefix(a.Page, "-/files/")
+	switch {
+	case slices.Contains(a.Mentioned, user):
+		return lang.T("%s mentioned you on %s", who, page)
+	case slices.Contains(a.Answered, user):
+		return lang.T("%s replied on %s", who, page)
+	case a.IsComment():
+		return lang.T("%s commented on %s", who, page)
+	case a.Kind == PageDeleted:
+		return lang.T("%s deleted %s", who, page)
 	}
-	return a.Author + " " + did + " " + strings.TrimPrefix(a.Page, "-/files/")
+	return lang.T("%s changed %s", who, page)
 }
 
 // InboxItem is an activity that concerns a user.
@@ -120,13 +207,16 @@ type Watches struct {
 
 // Editor is an open editor of a page.
 type Editor struct {
-	Tab  string `json:"tab"` // chosen by the browser
-	Name string `json:"name"`
+	Tab         string `json:"tab"` // chosen by the browser
+	Name        string `json:"name"`
+	User        string `json:"user,omitempty"` // the ID, if logged in
+	DisplayName string `json:"display_name,omitempty"`
 }
 
 // Settings hold for all nodes of a wiki.
 type Settings struct {
-	LineBreaks bool `json:"line_breaks"` // a single line break in a paragraph is shown as one
+	LineBreaks     bool `json:"line_breaks"`     // a single line break in a paragraph is shown as one
+	ReadersComment bool `json:"readers_comment"` // users can comment on pages that they may only read
 }
 
 // UndoRequest takes back the edits of one author.

@@ -188,6 +188,16 @@ func (r Reference) Heading(links Links) string {
 	return ""
 }
 
+// Address returns where a wikilink leads, with its heading, and whether the page or file exists. It is empty if the
+// link can't lead to one.
+func (r Reference) Address(links Links) (address string, exists bool) {
+	name, exists := r.Find(links)
+	if name == "" {
+		return "", false
+	}
+	return URL(name) + anchor(r.Heading(links)), exists
+}
+
 // contextRunes is how much text [Outline.Context] gives on each side of a link.
 const contextRunes = 70
 

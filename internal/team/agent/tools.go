@@ -70,7 +70,7 @@ type (
 	}
 	commentInput struct {
 		ofPage
-		Text    string `json:"text" jsonschema:"plain text; @name notifies a user"`
+		Text    string `json:"text" jsonschema:"plain text; @name notifies a user or a group"`
 		Quote   string `json:"quote,omitempty" jsonschema:"the passage that it is about, without markup"`
 		ReplyTo string `json:"reply_to,omitempty" jsonschema:"the id of a thread"`
 	}

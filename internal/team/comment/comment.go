@@ -1,6 +1,7 @@
 // Package comment keeps threads of comments on pages. Each comment is a record of its own, so comments never
 // conflict. It names the revision that it was written on, and belongs to whatever that page is called now.
-// Whoever may read that page, and the name that it had then, sees the comment. Whoever may write it can comment.
+// Whoever may read that page, and the name that it had then, sees the comment. Whoever may write it can comment,
+// and its readers if the wiki lets them. [PageMentions] notifies those who are mentioned in the text of a page.
 package comment
 
 import (
@@ -9,7 +10,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"net/http"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -20,6 +20,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/internal/state/record"
+	"github.com/erwik/erwik/internal/team/comment/mention"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -31,13 +32,16 @@ const (
 	maxMentions                   = 50
 )
 
-// Wiki is what comments need of pages and users.
+// Wiki is what comments need of pages.
 type Wiki interface {
 	// Revision returns the newest commit of a page, which is zero for a starter page.
 	Revision(ctx context.Context, page string) (commit storage.Hash, exists bool, err error)
 	pageref.Locator
-	// UserID returns "" if no user has the name.
-	UserID(name string) string
+	// AuthorsOf returns the IDs of the users who hear of comments on a page.
+	AuthorsOf(page string) ([]string, error)
+	LinksOf(reader route.Principal, page string) Links
+	// ReadersComment reports whether users can comment on pages that they may only read.
+	ReadersComment() bool
 	ParseAuthor(name string) (string, error)
 	// CarryRules makes the access rules of pages precede this node's next record.
 	CarryRules(ctx context.Context, pages ...string) error
@@ -48,33 +52,38 @@ type comment struct {
 	api.Comment
 	api.Passage
 	pageref.Ref
-	Thread    string   `json:"thread"`
-	Depth     int      `json:"depth"` // how many comments of the thread its author saw; it orders them better than clocks
-	Mentioned []string `json:"mentioned,omitempty"`
-	Answered  []string `json:"answered,omitempty"`
+	Thread    string            `json:"thread"`
+	Depth     int               `json:"depth"` // how many comments of the thread its author saw; it orders them better than clocks
+	Mentioned []string          `json:"mentioned,omitempty"`
+	Answered  []string          `json:"answered,omitempty"`
+	Authors   []string          `json:"authors,omitempty"` // of the page
+	Worked    map[string]string `json:"worked,omitempty"`  // see [mention.Reach]
 }
 
 // Board holds all comments. It starts no goroutine, and is safe for concurrent use.
 type Board struct {
 	store    *storage.Store
 	wiki     Wiki
+	people   mention.Directory
 	comments *record.Table[comment]
 	resolved *record.Table[[]string] // by thread: the comments that were resolved, so a concurrent reply reopens it
-	// Added gets each comment that this node accepts. Set it before the first request.
+	// Added gets each comment that this node accepts, and each edit with new mentions. Set it before the first request.
 	Added func(api.Activity)
+
+	changing sync.Mutex // so that the edits and deletions of this node follow one another
 
 	mu      sync.Mutex // guards the rest
 	feed    *record.Feed[comment]
 	places  *pageref.Tracker
 	index   index
-	changed map[string]bool // pages with new comments, until TakeChanged
+	changed map[string]bool // pages with new or edited comments, until TakeChanged
 }
 
 // Open returns the comments in a store. Close it before the store.
-func Open(store *storage.Store, wiki Wiki) *Board {
+func Open(store *storage.Store, wiki Wiki, people mention.Directory) *Board {
 	comments := record.Open[comment](store, "comment")
 	return &Board{
-		store: store, wiki: wiki, comments: comments, resolved: record.Open[[]string](store, "comment-resolved"),
+		store: store, wiki: wiki, people: people, comments: comments, resolved: record.Open[[]string](store, "comment-resolved"),
 		Added: func(api.Activity) {}, feed: comments.Follow(), places: pageref.Track(store, wiki),
 		changed: map[string]bool{},
 	}
@@ -132,7 +141,7 @@ func (b *Board) describe(comments []*filed) (api.Thread, error) {
 	ids := slices.Sorted(slices.Values(resolved.Value))
 	for _, c := range comments {
 		_, found := slices.BinarySearch(ids, c.ID)
-		t.Comments, t.Resolved = append(t.Comments, c.Comment), t.Resolved && found
+		t.Comments, t.Resolved = append(t.Comments, b.shown(c.Comment)), t.Resolved && found
 	}
 	return t, err
 }
@@ -151,7 +160,7 @@ var errNoComment = route.Refuse(http.StatusNotFound, "no_comment", "list its com
 // thread returns the thread that has a comment, as a principal sees it who wants to change it. length also counts
 // the comments that are hidden from them.
 func (b *Board) thread(ctx context.Context, by route.Principal, page, id string) (t api.Thread, length int, err error) {
-	if err := by.CheckWrite(page); err != nil {
+	if err := b.checkComment(by, page); err != nil {
 		return t, 0, err
 	}
 	if _, err := b.find(ctx, by, page); err != nil {
@@ -176,48 +185,72 @@ func (b *Board) thread(ctx context.Context, by route.Principal, page, id string)
 	return t, length, err
 }
 
-// Add saves a comment.
-func (b *Board) Add(ctx context.Context, by route.Principal, page string, request api.CommentRequest) (api.Comment, error) {
-	id, text := strings.ToLower(rand.Text()[:16]), strings.TrimSpace(strings.ReplaceAll(request.Text, "\r\n", "\n"))
+// checkComment returns an error unless a principal may comment on a page. A reader must be logged in, since a
+// token that only reads must never write.
+func (b *Board) checkComment(by route.Principal, page string) error {
+	mayAct := by.User != "" && by.Refusal == nil && (by.Token == "" || by.Can(route.EditSome))
+	if by.CanWrite(page) || mayAct && b.wiki.ReadersComment() {
+		return nil
+	}
+	return by.CheckWrite(page)
+}
+
+// Add saves a comment. It notifies those whom it mentions, the others of its thread, and the authors of the page.
+func (b *Board) Add(ctx context.Context, by route.Principal, page string, request api.CommentRequest) (api.SavedComment, error) {
+	id, text := strings.ToLower(rand.Text()[:16]), tidy(request.Text)
 	at, findErr := b.find(ctx, by, page)
 	author, authorErr := b.wiki.ParseAuthor(cmp.Or(by.Name, request.Author))
-	if err := cmp.Or(by.CheckWrite(page), findErr, authorErr, b.check(page, text, request.Passage)); err != nil {
-		return api.Comment{}, err
+	if err := cmp.Or(b.checkComment(by, page), findErr, authorErr, checkText(text), b.checkRoom(page, request.Passage)); err != nil {
+		return api.SavedComment{}, err
+	}
+	authors, err := b.wiki.AuthorsOf(page)
+	if err != nil {
+		return api.SavedComment{}, err
 	}
 	c := comment{
 		Comment: api.Comment{ID: id, Author: author, User: by.User, Time: time.Now().UTC(), Text: text},
-		Passage: request.Passage, Ref: at, Thread: id, Mentioned: b.mentioned(text),
+		Passage: request.Passage, Ref: at, Thread: id, Authors: distinct(authors),
 	}
 	if request.ReplyTo != "" {
 		t, length, err := b.thread(ctx, by, page, request.ReplyTo)
 		if err != nil {
-			return api.Comment{}, err
+			return api.SavedComment{}, err
 		}
 		if length >= maxOfThread {
-			return api.Comment{}, errLimit("begin a new thread",
+			return api.SavedComment{}, errLimit("begin a new thread",
 				"a thread holds %d comments, deleted ones included", maxOfThread)
 		}
 		c.Thread, c.Depth, c.Passage = t.ID, length, api.Passage{}
 		c.Answered = distinct(api.Map(t.Comments, func(c api.Comment) string { return c.User }))
 	}
+	reach, err := b.reach(by, text, slices.Concat(c.Answered, c.Authors), page)
+	if err != nil {
+		return api.SavedComment{}, err
+	}
+	c.Mentioned, c.Worked = distinct(reach.Users), reach.Worked
 	if err := b.wiki.CarryRules(ctx, page); err != nil {
-		return api.Comment{}, err
+		return api.SavedComment{}, err
 	}
 	if err := b.comments.Put(ctx, id, c); err != nil {
-		return api.Comment{}, err
+		return api.SavedComment{}, err
 	}
 	b.Added(c.activity(page))
-	return c.Comment, nil
+	return api.SavedComment{Comment: b.shown(c.Comment), Notified: reach.Report}, nil
 }
 
-func (b *Board) check(page, text string, p api.Passage) error {
+func tidy(text string) string { return strings.TrimSpace(strings.ReplaceAll(text, "\r\n", "\n")) }
+
+func checkText(text string) error {
+	if text == "" || len(text) > maxText || !utf8.ValidString(text) {
+		return route.BadRequest("text", "a comment has 1 to %d bytes of UTF-8, not %d", maxText, len(text))
+	}
+	return nil
+}
+
+func (b *Board) checkRoom(page string, p api.Passage) error {
 	var ofPage, ofWiki int
 	err := b.read(func(x index) { ofPage, ofWiki = x.page(page).live, len(x.byKey) })
 	switch {
-	case text == "" || len(text) > maxText || !utf8.ValidString(text):
-		return route.BadRequest("text", "a comment has 1 to %d bytes of UTF-8, not %d", maxText, len(text))
-	case len(mention.FindAllString(text, maxMentions+1)) > maxMentions:
-		return route.BadRequest("text", "a comment mentions at most %d names", maxMentions)
 	case len(p.Quote) > maxQuote || max(len(p.Before), len(p.After)) > maxContext:
 		return route.BadRequest("quote", "it has at most %d bytes, and the text around it %d", maxQuote, maxContext)
 	case ofPage >= maxOfPage:
@@ -232,11 +265,53 @@ func errLimit(next, format string, limit int) error {
 	return route.Refuse(http.StatusConflict, "limit", next, format, limit)
 }
 
-// mention matches @name, but neither an e-mail address nor the full stop after a name.
-var mention = regexp.MustCompile(`(?:^|[^\pL\pN])@([\pL\pN](?:[\pL\pN\pM._+@~-]*[\pL\pN\pM_])?)`)
+// reach returns whom a text notifies. Its readers need the right to read each of some names of its page.
+func (b *Board) reach(by route.Principal, text string, others []string, pageNames ...string) (mention.Reach, error) {
+	roster, err := mention.Load(b.people, text, pageNames...)
+	if err != nil {
+		return mention.Reach{}, err
+	}
+	var names []string
+	for found := range roster.Scan(text) {
+		names = append(names, found.Name)
+	}
+	if len(names) > maxMentions {
+		return mention.Reach{}, route.BadRequest("text", "a comment mentions at most %d names", maxMentions)
+	}
+	return roster.Resolve(by, names, others), nil
+}
 
-func (b *Board) mentioned(text string) []string {
-	return distinct(api.Map(mention.FindAllStringSubmatch(text, -1), func(match []string) string { return b.wiki.UserID(match[1]) }))
+// Suggest returns whom a user who comments on a page, or writes it, may mean by some words behind an "@".
+func (b *Board) Suggest(by route.Principal, page, words string) ([]api.Mentionable, error) {
+	if err := b.checkComment(by, page); err != nil {
+		return nil, err
+	}
+	if !by.CanRead(page) {
+		return nil, route.ErrNoPage
+	}
+	roster, err := mention.Load(b.people, "@", page)
+	if err != nil {
+		return nil, err
+	}
+	return roster.Suggest(by, words), nil
+}
+
+// person returns the present names of a user. Without one, it has only the other name.
+func (b *Board) person(id, otherwise string) api.Person {
+	if id == "" {
+		return api.Person{Name: otherwise}
+	}
+	user, err := b.people.UserByID(id)
+	if err != nil {
+		return api.Person{Name: otherwise}
+	}
+	return user.Person()
+}
+
+// shown adds what is not stored.
+func (b *Board) shown(c api.Comment) api.Comment {
+	c.DisplayName, c.Version = b.person(c.User, c.Author).DisplayName, versionOf(c)
+	return c
 }
 
 func distinct(ids []string) []string {
@@ -250,6 +325,9 @@ func (b *Board) Resolve(ctx context.Context, by route.Principal, page string, re
 	if err != nil || t.Resolved == request.Resolved {
 		return t, err
 	}
+	if !mayResolve(by, page, t) {
+		return api.Thread{}, by.Deny("resolve the threads of others")
+	}
 	if t.Resolved = request.Resolved; !t.Resolved {
 		return t, b.resolved.Delete(ctx, t.ID)
 	}
@@ -261,30 +339,14 @@ func (b *Board) Resolve(ctx context.Context, by route.Principal, page string, re
 	return t, b.resolved.Put(ctx, t.ID, distinct(append(ids, before.Value...)))
 }
 
-// Delete hides the text of a comment. That of a user needs this user or an admin.
-func (b *Board) Delete(ctx context.Context, by route.Principal, page, id string) error {
-	t, _, err := b.thread(ctx, by, page, id)
-	if err != nil {
-		return err
-	}
-	if !slices.ContainsFunc(t.Comments, func(c api.Comment) bool { return c.ID == id && mayDelete(by, c) }) {
-		return by.Deny("delete the comments of others")
-	}
-	stored, err := b.comments.Get(id)
-	if err != nil {
-		return err
-	}
-	stored.Value.Text = ""
-	return b.comments.Put(ctx, id, stored.Value)
-}
-
-func mayDelete(by route.Principal, c api.Comment) bool {
-	return c.User == "" || c.User == by.User || by.Can(route.Admin)
+// mayResolve is true for those who may write the page, and for the reader who has begun the thread.
+func mayResolve(by route.Principal, page string, t api.Thread) bool {
+	return by.CanWrite(page) || by.User != "" && t.Comments[0].User == by.User
 }
 
 func (c comment) activity(page string) api.Activity {
 	return api.Activity{
 		Kind: api.CommentAdded, ID: c.ID, Page: page, Author: c.Author, User: c.User, Time: c.Time, Text: c.Text,
-		Mentioned: c.Mentioned, Answered: c.Answered, WrittenAt: c.Page,
+		Mentioned: c.Mentioned, Answered: c.Answered, Authors: c.Authors, WrittenAt: c.Page,
 	}
 }

@@ -21,9 +21,11 @@ import (
 
 // testWiki has every page but Missing. The ID of a user is the name.
 type testWiki struct {
-	moved    map[string]string
-	located  int
-	carryErr error
+	moved          map[string]string
+	located        int
+	carryErr       error
+	authors        []string
+	readersComment bool
 }
 
 func (w *testWiki) Revision(_ context.Context, page string) (storage.Hash, bool, error) {
@@ -38,7 +40,15 @@ func (w *testWiki) Locate(ref pageref.Ref) (pageref.Place, error) {
 	return pageref.At(ref.Page), nil
 }
 
-func (w *testWiki) UserID(name string) string                   { return strings.TrimPrefix(name, "nobody") }
+func (w *testWiki) Users() ([]api.User, error) {
+	return api.Map(strings.Fields("ann bob cy zoë 李"), func(name string) api.User { return api.User{ID: name, Name: name} }), nil
+}
+
+func (w *testWiki) UserByID(id string) (api.User, error)        { return api.User{ID: id, Name: id}, nil }
+func (w *testWiki) PrincipalOf(id string) route.Principal       { return editor(id) }
+func (w *testWiki) AuthorsOf(string) ([]string, error)          { return slices.Clone(w.authors), nil }
+func (w *testWiki) LinksOf(route.Principal, string) Links       { return nil }
+func (w *testWiki) ReadersComment() bool                        { return w.readersComment }
 func (w *testWiki) ParseAuthor(name string) (string, error)     { return name, nil }
 func (w *testWiki) CarryRules(context.Context, ...string) error { return w.carryErr }
 
@@ -51,7 +61,7 @@ type board struct {
 
 func openBoard(t *testing.T, store *storage.Store) board {
 	wiki := &testWiki{moved: map[string]string{}}
-	b := board{Open(store, wiki), t, wiki, store}
+	b := board{Open(store, wiki, wiki), t, wiki, store}
 	t.Cleanup(func() { must(t, b.Close()) })
 	return b
 }
@@ -264,7 +274,7 @@ func TestIndexEqualsOneFromScratch(t *testing.T) {
 // wantSameAsFresh also compares a query with a search of all comments.
 func (b board) wantSameAsFresh(pages []string, user string) {
 	b.t.Helper()
-	fresh := board{Open(b.store, b.wiki), b.t, b.wiki, b.store}
+	fresh := board{Open(b.store, b.wiki, b.wiki), b.t, b.wiki, b.store}
 	defer fresh.Close()
 	for _, page := range pages {
 		if got, want := b.threads(page), fresh.threads(page); !reflect.DeepEqual(got, want) {

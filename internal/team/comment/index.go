@@ -116,7 +116,7 @@ func (x index) change(c *filed, by int) {
 	for folder := range route.Folders(c.page) {
 		edit(x.byFolder, folder, byTime)
 	}
-	for _, user := range distinct(slices.Concat(c.Mentioned, c.Answered)) {
+	for _, user := range distinct(slices.Concat(c.Mentioned, c.Answered, c.Authors)) {
 		edit(x.byUser, user, byTime)
 	}
 }
@@ -151,7 +151,7 @@ func (b *Board) update() error {
 		}
 	}
 	for _, now := range changes.Records() {
-		due[now.Key] = &now.Value
+		due[now.Key] = new(merged(now))
 		if now.Deleted {
 			due[now.Key] = nil
 		}
@@ -163,6 +163,14 @@ func (b *Board) update() error {
 	if changes.All {
 		for name := range counts {
 			counts[name] = before.page(name).all
+		}
+	} else {
+		for _, now := range changes.Records() { // edits and deletions change no count
+			if c := b.index.byKey[now.Key]; c != nil {
+				for _, name := range c.pages {
+					b.changed[name] = true
+				}
+			}
 		}
 	}
 	for name, count := range counts {
@@ -202,7 +210,7 @@ func (b *Board) refile(due map[string]*comment) (counts map[string]int, err erro
 	return counts, nil
 }
 
-// TakeChanged returns the pages that have got comments since the last call.
+// TakeChanged returns the pages whose comments have changed since the last call.
 func (b *Board) TakeChanged() (pages []string) {
 	_ = b.read(func(index) { // the next request reports an error
 		pages = slices.Collect(maps.Keys(b.changed))

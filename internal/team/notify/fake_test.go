@@ -210,3 +210,5 @@ func (w *world) PagesOf(a api.Activity) ([]string, error) {
 	defer w.mu.Unlock()
 	return []string{cmp.Or(w.renamed[a.Page], a.Page)}, nil
 }
+
+func (*world) DisplayName(user string) string { return map[string]string{"zoe": "Zoë Müller"}[user] }

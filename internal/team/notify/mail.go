@@ -12,6 +12,7 @@ import (
 	"github.com/wneessen/go-mail"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -41,7 +42,7 @@ func (s *Sender) mail(ctx context.Context, to recipient) {
 		settle(attempt{verdict: skipped})
 		return
 	}
-	subject, body := s.compose(to.User, visible)
+	subject, body := s.compose(reader.Language, to.User, visible)
 	message, err := s.newMessage(address, messageID(to.User, batch), subject, body)
 	if err != nil {
 		settle(attempt{verdict: refused, text: err.Error()})
@@ -95,8 +96,9 @@ func (s *Sender) testMail(c route.Call, request api.MailTestRequest) (delivery a
 		return delivery, route.Refuse(http.StatusConflict, "no_mail_server",
 			"start it with --smtp, --mail-from and --url", "this node has no mail server")
 	}
-	body := fmt.Sprintf("An admin of %s has sent this mail to test the wiki's mail server.\n", s.URL)
-	message, err := s.newMessage(request.To, rand.Text(), fmt.Sprintf("[%s] Test", s.Site), body)
+	lang := c.Principal().Language
+	body := lang.T("An admin of %s has sent this mail to test the wiki's mail server.", s.URL) + "\n"
+	message, err := s.newMessage(request.To, rand.Text(), lang.T("[%s] Test", s.Site), body)
 	if err != nil {
 		return delivery, route.BadRequest("to", "%.100q is no address such as ann@example.org", request.To)
 	}
@@ -120,24 +122,26 @@ func (s *Sender) visibleTo(reader route.Principal, activities []api.Activity) (v
 		if a.Kind != api.PageDeleted {
 			a.Page = names[at]
 		}
+		a.DisplayName = s.Wiki.DisplayName(a.User)
 		visible = append(visible, a)
 	}
 	return visible, nil
 }
 
-func (s *Sender) compose(user string, activities []api.Activity) (subject, text string) {
-	subject = fmt.Sprintf("[%s] %.150s", s.Site, activities[0].Headline(user))
+func (s *Sender) compose(lang i18n.Language, user string, activities []api.Activity) (subject, text string) {
+	subject = fmt.Sprintf("[%s] %.150s", s.Site, activities[0].HeadlineIn(lang, user))
 	if len(activities) > 1 {
-		subject += fmt.Sprintf(", and %d more", len(activities)-1)
+		subject = lang.T("%s, and %d more", subject, len(activities)-1)
 	}
 	var body strings.Builder
 	for _, a := range activities {
-		fmt.Fprintln(&body, a.Headline(user))
+		fmt.Fprintln(&body, a.HeadlineIn(lang, user))
 		for line := range strings.Lines(a.Text) {
 			fmt.Fprintln(&body, ">", strings.TrimSpace(line))
 		}
 		fmt.Fprintf(&body, "%s%s\n\n", s.URL, a.Path())
 	}
-	fmt.Fprintf(&body, "Change what you watch: %s/-/inbox\nTo get no mail, remove your address: %[1]s/-/profile\n", s.URL)
+	fmt.Fprintln(&body, lang.T("Change what you watch: %s", s.URL+"/-/inbox"))
+	fmt.Fprintln(&body, lang.T("To get no mail, remove your address: %s", s.URL+"/-/profile"))
 	return subject, body.String()
 }

@@ -45,6 +45,8 @@ type Wiki interface {
 	// Distribute returns the activities that concern each user, by ID.
 	Distribute([]api.Activity) (map[string][]api.Activity, error)
 	PrincipalOf(user string) route.Principal
+	// DisplayName returns "" unless there is a user with this ID who has one.
+	DisplayName(user string) string
 	// EmailOf returns "" if the user has no address.
 	EmailOf(user string) string
 	// PagesOf returns the present names of the page of an activity, even if it is deleted there.
@@ -166,7 +168,7 @@ func (s *Sender) collectSome() (found bool, err error) {
 	return true, s.enqueue(changes, next)
 }
 
-// Add queues a comment. It follows the edits before it, unless very many of those wait.
+// Add queues a comment or a mention. It follows the edits before it, unless very many of those wait.
 func (s *Sender) Add(a api.Activity) {
 	hooks, _ := s.hooks() // enqueue reports the error
 	if len(hooks) > 0 || s.mailer != nil {

@@ -36,7 +36,7 @@ type webhook struct {
 }
 
 func (w webhook) ignores(a api.Activity) bool {
-	return a.Time.Before(w.Since) || !contains(w.Folder, a.Page)
+	return a.IsMention() || a.Time.Before(w.Since) || !contains(w.Folder, a.Page)
 }
 
 // contains reports whether a name is a folder, or lies below it.

@@ -45,6 +45,8 @@ type Config struct {
 	Wiki    Wiki
 	Facts   fact.Kind
 	Distant func() bool // a node lies behind a slow link
+	// DisplayName returns that of a user, by ID, or "". It may be nil.
+	DisplayName func(user string) string
 	// Announce tells open browsers the pages whose editors have changed.
 	Announce func(pages []string)
 	Logger   *slog.Logger
@@ -196,6 +198,9 @@ func (t *Tracker) list(c route.Call) (api.List[api.Editor], error) {
 	var found []api.Editor
 	for _, e := range all {
 		if by.CanRead(e.Page) && slices.ContainsFunc(t.pagesOf(e), isAsked) {
+			if e.User != "" && t.cfg.DisplayName != nil {
+				e.DisplayName = t.cfg.DisplayName(e.User)
+			}
 			found = append(found, e.Editor)
 		}
 	}
@@ -215,7 +220,7 @@ func (t *Tracker) opened(tab, page string) (editor, bool) {
 func (t *Tracker) set(c route.Call) error {
 	by := c.Principal()
 	name := fmt.Sprintf("%.*s", maxName, cmp.Or(by.Name, strings.TrimSpace(c.Query("name")), "Somebody"))
-	e := editor{api.Editor{Tab: c.Query("tab"), Name: name}, pageref.Ref{Page: c.Var("path")}}
+	e := editor{api.Editor{Tab: c.Query("tab"), Name: name, User: by.User}, pageref.Ref{Page: c.Var("path")}}
 	if err := by.CheckWrite(e.Page); err != nil {
 		return err
 	}

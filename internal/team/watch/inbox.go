@@ -37,6 +37,7 @@ func (l *Lists) inbox(by route.Principal) (inbox, error) {
 		return inbox{}, err
 	}
 	for _, a := range activities {
+		a.DisplayName = l.wiki.DisplayName(a.User)
 		item := api.InboxItem{Activity: a, Read: read[markOf(a.ID)]}
 		box.Entries = append(box.Entries, item)
 		if !item.Read {
@@ -66,7 +67,7 @@ func (l *Lists) newest(by route.Principal, i interest) ([]api.Activity, error) {
 		if a.Page, err = l.concerning(i, a, by.CanRead); err != nil {
 			return nil, err
 		}
-		isChange := a.Kind != api.CommentAdded
+		isChange := !a.IsComment() && !a.IsMention()
 		if a.Page == "" || isChange && changed[a.Page] {
 			continue
 		}

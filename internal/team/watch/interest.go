@@ -117,10 +117,13 @@ func (i interest) mayConcern(a api.Activity) bool {
 	switch {
 	case a.User == i.user:
 		return false
+	case a.IsMention():
+		return slices.Contains(a.Mentioned, i.user)
 	case a.Kind != api.CommentAdded:
 		return watched(i.ever, a.Page, a.Time)
 	}
-	return watched(i.since, a.Page, a.Time) || slices.Contains(a.Mentioned, i.user) || slices.Contains(a.Answered, i.user)
+	return watched(i.since, a.Page, a.Time) || slices.Contains(a.Mentioned, i.user) ||
+		slices.Contains(a.Answered, i.user) || slices.Contains(a.Authors, i.user)
 }
 
 // concerning returns the name under which an activity concerns a user, or "". A change comes under the present name
@@ -129,13 +132,19 @@ func (l *Lists) concerning(i interest, a api.Activity, canRead func(name string)
 	if !i.mayConcern(a) {
 		return "", nil
 	}
-	if a.Kind == api.CommentAdded {
+	if a.IsComment() {
 		return a.Page, nil
 	}
 	commit, _ := storage.ParseHash(a.ID) // without one, the name is followed
 	place, err := l.locate(pageref.Ref{Page: a.Page, Commit: commit})
 	if err != nil {
 		return "", err
+	}
+	if a.IsMention() {
+		if at := slices.IndexFunc(place.Names, canRead); at >= 0 {
+			return place.Names[at], nil
+		}
+		return "", nil
 	}
 	for _, name := range slices.Concat(place.Names, place.Deleted) {
 		if !watched(i.since, name, a.Time) || !canRead(name) {
@@ -163,7 +172,7 @@ func (l *Lists) Distribute(activities []api.Activity) (map[string][]api.Activity
 	}
 	byUser := map[string][]api.Activity{}
 	for _, a := range activities {
-		users = append(append(users, a.Mentioned...), a.Answered...)
+		users = append(users, slices.Concat(a.Mentioned, a.Answered, a.Authors)...)
 	}
 	slices.Sort(users)
 	for _, user := range slices.Compact(users) {

@@ -55,7 +55,7 @@ func (l *Lists) page(c route.Call) (route.Page, error) {
 	c.NoStore()
 	box.Offer = c.Query("page")
 	body, err := renderInbox(c.Language(), box)
-	return route.Page{Title: "Inbox", Body: body}, err
+	return route.Page{Title: c.Language().T("Inbox"), Body: body}, err
 }
 
 func (l *Lists) act(c route.Call) error {

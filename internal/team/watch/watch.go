@@ -28,7 +28,7 @@ const maxBelow = 5
 
 // Wiki is what watching needs of pages.
 type Wiki interface {
-	// Activities returns the wanted ones of the recent changes, and the newest wanted comments.
+	// Activities returns the wanted ones of the recent changes, and the newest wanted comments and mentions.
 	Activities(api.ActivityQuery) ([]api.Activity, error)
 	pageref.Locator
 	// Revision returns the newest commit of a page, which is zero for a starter page.
@@ -37,6 +37,8 @@ type Wiki interface {
 	PagesBelow(by route.Principal, folder string, most int) ([]pageref.Ref, error)
 	// Folders returns the present names of a folder that held some pages, as far as those names have pages.
 	Folders(name string, held []pageref.Ref) ([]string, error)
+	// DisplayName returns "" unless there is a user with this ID who has one.
+	DisplayName(user string) string
 	// ParseFolder returns the normal form of the name of a page or folder.
 	ParseFolder(name string) (string, error)
 }

@@ -237,3 +237,5 @@ func TestListsEqualThoseFromScratch(t *testing.T) {
 		}
 	}
 }
+
+func (*testWiki) DisplayName(string) string { return "" }

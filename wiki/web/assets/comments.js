@@ -1,5 +1,5 @@
-// Shows the comments below a page, and marks their passages. The node writes their HTML.
-/* global element, keepComments, pagePath, sendChange, whyFailed */
+// Shows the comments of a page, and marks their passages. The node writes their HTML.
+/* global completeIn, completePeople, element, keepBeside, keepComments, pagePath, sendChange, whyFailed */
 "use strict";
 
 (function () {
@@ -8,23 +8,35 @@
   const page = document.body.dataset.page, address = "/-/comments" + pagePath(page) + "?part=1";
   const context = 32, longest = 500; // characters around and in a quote
   const widest = 200; // bytes on a side of it, as a form sends them
-  const gone = "this page has been renamed or deleted. Reload it; this browser keeps your text";
-  const offer = element("button", { className: "btn offer", hidden: true, onpointerdown: (e) => e.preventDefault(), onclick: quote }, "Comment");
-  const text = () => document.querySelector("article .text");
+  const wide = matchMedia("(min-width: 75rem)"); // as in comments.css
+  const offer = element("button", { className: "btn offer", hidden: true, onpointerdown: (e) => e.preventDefault(), onclick: quote }, tr("Comment (verb)"));
+  const texts = () => Array.from(document.querySelectorAll("article > .text, .side > .text")); // a conflict has several
   const formOf = (thread) => section.querySelector(`[name=thread][value="${CSS.escape(thread)}"]`)?.form;
   const unsent = keepComments(section, formOf);
-  let sending = false;
+  const scripts = {}, completed = new WeakSet();
+  let sending = false, putBeside = null;
 
-  // show replaces the threads, and keeps what the reader is typing.
+  // need loads a script that the section names.
+  function need(name) {
+    return scripts[name] ??= new Promise((onload) => {
+      document.head.append(element("script", { src: section.dataset[name], onload, onerror: () => delete scripts[name] }));
+    });
+  }
+
+  // show replaces the threads, and keeps what the reader is typing, and the last report on notifications.
   function show(html) {
-    const busy = Array.from(section.querySelectorAll(".say")).filter((f) => f.elements.text.value || f.elements.quote?.value);
-    const focused = document.activeElement;
+    const busy = Array.from(section.querySelectorAll(".say, .redo"))
+      .filter(({ elements: { text, quote } }) => text.value !== text.defaultValue || quote?.value || text.closest(".change[open]"));
+    const focused = document.activeElement, report = section.querySelector("[data-notified]"), about = report?.closest(".said").id;
+    const problem = section.querySelector("[data-problem]"), failed = problem?.nextElementSibling;
     section.innerHTML = html; // escaped by the node
     for (const form of busy) {
       const fresh = formOf(form.elements.thread.value);
-      fresh?.closest("details")?.setAttribute("open", "");
       if (fresh) fresh.replaceWith(form); else section.append(form);
+      if (form === failed) form.insertAdjacentElement("beforebegin", problem);
+      unsent.reveal(form);
     }
+    if (report && !section.querySelector("[data-notified]")) document.getElementById(about)?.append(report);
     focused.focus({ preventScroll: true });
     document.dispatchEvent(new Event("wiki:times"));
     mark();
@@ -38,6 +50,8 @@
   async function send(form, button) {
     const response = await sendChange(address, { method: "POST", body: new URLSearchParams(new FormData(form, button)) });
     const html = await response?.text().catch(() => null);
+    section.querySelector("[data-problem]")?.remove();
+    section.querySelector("[data-notified]")?.remove();
     if (response?.ok) {
       if (!button?.name) {
         form.remove();
@@ -46,12 +60,27 @@
       if (html === null) load(); else show(html);
       return;
     }
-    section.querySelector("[data-problem]")?.remove();
-    const problem = new DOMParser().parseFromString(html ?? "", "text/html").querySelector("[data-problem]") ??
-      element("p", { className: "callout bad", role: "alert" }, "Not saved: " + whyFailed(response, response?.status === 404 && gone));
+    const answer = new DOMParser().parseFromString(html ?? "", "text/html");
+    const gone = response?.status === 404 && tr("this page has been renamed or deleted. Reload it; this browser keeps your text");
+    const problem = answer.querySelector("[data-problem]") ??
+      element("p", { className: "callout bad", role: "alert" }, tr("Not saved: %s", whyFailed(response, gone)));
     problem.dataset.problem = "";
+    const edited = form.elements.edit && answer.querySelector(`[name=edit][value="${CSS.escape(form.elements.edit.value)}"]`)?.form;
+    if (edited) { // the writer now sees the other edit, and may replace it
+      problem.remove();
+      form.elements.version.value = edited.elements.version.value;
+      show(answer.body.innerHTML);
+    }
     const place = form.isConnected ? form : section.lastElementChild; // the threads may have been replaced
-    place.insertAdjacentElement("beforebegin", problem); // form.before is the field of that name
+    place.insertAdjacentElement(place.matches(".beside") ? "afterbegin" : "beforebegin", problem); // form.before is the field of that name
+  }
+
+  // reportSave says whom the mentions of the edit that has led here have notified.
+  async function reportSave() {
+    const asked = new URL(performance.getEntriesByType("navigation")[0]?.name || location).searchParams; // wiki.js has changed the address
+    if (!asked.get("saved") || asked.has("unchanged") || !texts()[0]?.textContent.includes("@")) return;
+    const response = await fetch("/-/notified" + pagePath(page) + "?" + new URLSearchParams({ commit: asked.get("saved") })).catch(() => null);
+    if (response?.ok) document.querySelector("[data-news], .sides").insertAdjacentHTML("beforebegin", await response.text());
   }
 
   // only returns where a text has a part, or -1 unless it has it exactly once.
@@ -89,8 +118,8 @@
     };
   }
 
-  function rangeOf(from, to) {
-    const range = new Range(), walker = document.createTreeWalker(text(), NodeFilter.SHOW_TEXT);
+  function rangeOf(text, from, to) {
+    const range = new Range(), walker = document.createTreeWalker(text, NodeFilter.SHOW_TEXT);
     for (let at = 0; at < to && walker.nextNode(); at += walker.currentNode.length) {
       if (at <= from) range.setStart(walker.currentNode, Math.min(from - at, walker.currentNode.length));
       range.setEnd(walker.currentNode, Math.min(to - at, walker.currentNode.length));
@@ -99,48 +128,81 @@
   }
 
   function mark() {
-    const all = text().textContent, ranges = [];
+    const versions = texts().map((text) => [text, text.textContent]), marked = [], passages = new Map();
+    const rangesOf = (words, around) => versions.flatMap(([text, all]) => {
+      const place = find(all, words, around);
+      return place ? [rangeOf(text, ...place)] : [];
+    });
+    const note = (box, ranges) => {
+      marked.push(...ranges);
+      if (ranges.length > 0 && document.querySelector("main > article")) passages.set(box, ranges[0]);
+    };
     for (const q of section.querySelectorAll("summary q")) {
-      const place = find(all, q.textContent, q.dataset), range = place && rangeOf(...place);
+      const ranges = rangesOf(q.textContent, q.dataset), same = ranges.find((range) => range.toString() === q.textContent), range = same ?? ranges[0];
+      const thread = q.closest("details"), state = same ? "" : range ? tr("Edited since.") : tr("No longer on the page.");
+      const go = () => range.startContainer.parentElement.scrollIntoView({ block: "center" });
       q.nextElementSibling?.remove();
-      q.after(element("small", {}, !range ? " No longer on the page." : range.toString() !== q.textContent ? " Edited since. " : " ", range ?
-        element("button", { className: "link", onclick: () => range.startContainer.parentElement.scrollIntoView({ block: "center" }) }, "Show") : ""));
-      if (range && q.closest("details").open) ranges.push(range);
+      q.after(element("small", {}, " " + state + " ", range ? element("button", { className: "link", onclick: go }, tr("Show")) : ""));
+      if (thread.open && !q.previousElementSibling) note(thread, ranges); // a badge says that it is resolved
     }
-    CSS.highlights?.set("commented", new Highlight(...ranges));
+    const begun = formOf(""), { quote, before, after } = begun?.elements ?? {};
+    if (quote?.value) note(begun, rangesOf(quote.value, { before: before.value, after: after.value }));
+    CSS.highlights?.set("commented", new Highlight(...marked));
+    if (putBeside) return putBeside(passages);
+    if (!wide.matches || passages.size === 0) return;
+    return need("margin").then(() => {
+      putBeside ??= keepBeside(section.closest("main"), wide);
+      mark();
+    });
   }
 
   function selected() {
     const selection = getSelection(), range = selection.isCollapsed ? null : selection.getRangeAt(0);
-    return range && formOf("") && text().contains(range.startContainer) && range.toString().trim() ? range : null;
+    const text = range && formOf("") && range.toString().trim() && texts().find((text) => text.contains(range.startContainer));
+    return text ? { range, text } : null;
   }
 
   // quote begins a comment on the selected passage.
-  function quote() {
-    const range = selected(), start = new Range(), all = text().textContent, form = formOf("");
-    start.setStart(text(), 0);
+  async function quote() {
+    const { range, text } = selected(), start = new Range(), form = formOf("");
+    start.setStart(text, 0);
     start.setEnd(range.startContainer, range.startOffset);
     const from = start.toString().length, to = from + Math.min(range.toString().trimEnd().length, longest);
-    const passage = passageOf(all, from, to);
+    const passage = passageOf(text.textContent, from, to);
     for (const [name, value] of Object.entries(passage)) form.elements[name].value = value;
     Object.assign(form.querySelector("q"), { hidden: false, textContent: passage.quote });
     unsent.keep(form);
-    form.elements.text.focus();
+    form.elements.text.focus({ preventScroll: true });
+    await mark();
+    form.scrollIntoView({ block: "nearest" });
   }
 
+  section.addEventListener("focusin", async ({ target }) => {
+    if (!target.matches("textarea") || !document.body.dataset.user) return;
+    await need("complete");
+    if (!completed.has(target)) completeIn(target, completePeople);
+    completed.add(target);
+  });
+  section.addEventListener("reset", ({ target }) => {
+    target.closest(".change")?.removeAttribute("open");
+    unsent.forget(target);
+  });
   section.addEventListener("submit", (e) => {
     e.preventDefault();
-    if (sending || e.submitter?.name === "delete" && !confirm("Delete this comment?")) return;
+    if (sending || e.submitter?.name === "delete" && !confirm(tr("Delete this comment?"))) return;
     sending = true;
     send(e.target, e.submitter).finally(() => { sending = false; });
   });
   document.addEventListener("selectionchange", () => {
-    const box = selected()?.getBoundingClientRect();
+    const box = selected()?.range.getBoundingClientRect();
     offer.hidden = !box;
     if (box) Object.assign(offer.style, { top: scrollY + box.bottom + 8 + "px", left: Math.min(box.left, innerWidth - 120) + "px" });
   });
   document.addEventListener("wiki:comments", ({ detail }) => { if (!detail || detail.page === page) load(); });
   document.addEventListener("wiki:figures", mark);
+  document.addEventListener("wiki:text", mark);
+  wide.addEventListener("change", mark);
   section.before(offer);
-  load().then(unsent.restore).then(() => { if (location.hash.startsWith("#ui:")) document.getElementById(location.hash.slice(1))?.scrollIntoView(); });
+  reportSave();
+  load().then(unsent.restore).then(mark).then(() => { if (location.hash.startsWith("#ui:")) document.getElementById(location.hash.slice(1))?.scrollIntoView(); });
 })();

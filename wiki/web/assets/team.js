@@ -18,11 +18,20 @@
 
   async function showEditors() {
     const list = await read("editors" + pagePath(page) + (editing ? "?" + new URLSearchParams({ tab }) : ""));
-    const names = [...new Set(list?.items.filter((e) => e.tab !== tab && e.name !== me).map((e) => e.name))];
-    const words = new Intl.ListFormat("en").format(names) + (names.length > 1 ? " are" : " is");
-    Object.assign(document.querySelector("[data-editors]"), {
-      hidden: names.length === 0, textContent: words + (editing ? " editing this page too. Your edits will be merged." : " editing"),
-    });
+    const others = list?.items.filter((e) => e.tab !== tab && (e.user ? e.user !== user : e.name !== me)) ?? [];
+    const names = [...new Set(others.map(nameOf))], who = new Intl.ListFormat(document.documentElement.lang).format(names);
+    Object.assign(document.querySelector("[data-editors]"), { hidden: names.length === 0, textContent: sayEditing(who, names.length > 1) });
+  }
+
+  function nameOf({ name, display_name: called }) {
+    if (called && called !== name) return `${called} (${name})`;
+    return name === "Somebody" ? tr("Somebody") : name;
+  }
+
+  function sayEditing(who, several) {
+    if (!editing) return several ? tr("%s are editing", who) : tr("%s is editing", who);
+    if (several) return tr("%s are editing this page too. Your edits will be merged.", who);
+    return tr("%s is editing this page too. Your edits will be merged.", who);
   }
 
   function announce(method) {
@@ -37,7 +46,7 @@
     if (!place) return;
     const name = place.dataset.watch, watching = watches.items.includes(name);
     const button = place.querySelector("button") ?? element("button", { className: "link" });
-    button.textContent = watching ? "Stop watching" : "Watch";
+    button.textContent = watching ? tr("Stop watching") : tr("Watch");
     button.onclick = () => setWatch(place, watching ? "DELETE" : "PUT");
     if (!button.isConnected) place.replaceChildren(button);
   }
@@ -47,7 +56,7 @@
     place.querySelector("[role=alert]")?.remove();
     if (response?.ok) return showWatches();
     const problem = await response?.json().catch(() => null);
-    place.append(element("b", { role: "alert" }, " Not saved: " + whyFailed(response, problem?.detail)));
+    place.append(element("b", { role: "alert" }, " " + tr("Not saved: %s", whyFailed(response, problem?.detail))));
   }
 
   if (page && editing) {

@@ -1,5 +1,5 @@
-// The toolbar of the textarea, its keys, and the list of pages after [[. The editor works
-// without it.
+// The toolbar of the textarea, its keys, and the lists of pages after [[ and of people after @. The editor
+// works without it.
 "use strict";
 
 (function () {
@@ -31,7 +31,7 @@
         continueList(text, e);
       }
     });
-    completePages(text);
+    completeIn(text, completePages, completePeople);
   }
 
   function isAddress(words) { return /^https?:\/\/[^\s()]+$/.test(words); }
@@ -86,71 +86,11 @@
     replaceText(text, "\n" + item[1] + mark + (item[5] ? "[ ] " : ""), at, at);
   }
 
-  // completePages lists the pages that match the words after [[.
-  function completePages(text) {
-    const list = document.createElement("ul");
-    let begin = 0, chosen = 0, asked = null;
-    list.className = "found complete";
-    list.hidden = true;
-    text.after(list);
-
-    // place puts the list below the words, or above them at the end of the window.
-    function place() {
-      const copy = document.createElement("div"), end = document.createElement("span"), style = getComputedStyle(text);
-      for (const name of ["fontFamily", "fontSize", "fontWeight", "lineHeight", "letterSpacing", "tabSize", "paddingTop", "paddingLeft", "paddingRight"]) copy.style[name] = style[name];
-      Object.assign(copy.style, { position: "absolute", visibility: "hidden", whiteSpace: "pre-wrap", overflowWrap: "break-word", boxSizing: "border-box", width: text.clientWidth + "px" });
-      end.textContent = "[";
-      copy.append(text.value.slice(0, begin), end);
-      text.after(copy);
-      const line = text.offsetTop + end.offsetTop - text.scrollTop, below = line + 1.3 * end.offsetHeight;
-      const left = Math.min(text.offsetLeft + end.offsetLeft, text.offsetLeft + text.clientWidth - list.offsetWidth);
-      copy.remove();
-      list.style.left = Math.max(left, 0) + "px";
-      list.style.top = below + "px";
-      if (list.getBoundingClientRect().bottom > innerHeight) list.style.top = line - list.offsetHeight - 4 + "px";
-    }
-    function choose(i) {
-      const all = Array.from(list.children);
-      chosen = (i + all.length) % all.length;
-      all.forEach((item, k) => item.firstChild.setAttribute("aria-selected", k === chosen));
-      all[chosen].scrollIntoView({ block: "nearest" });
-    }
-    function take() {
-      const target = list.children[chosen].dataset.link, after = text.value.slice(text.selectionEnd);
-      list.hidden = true;
-      replaceText(text, target + (after.startsWith("]]") ? "" : "]]"), begin, text.selectionEnd);
-      if (after.startsWith("]]")) text.setSelectionRange(text.selectionEnd + 2, text.selectionEnd + 2);
-    }
-    text.addEventListener("input", async () => {
-      const open = /\[\[([^\[\]|#\n]*)$/.exec(text.value.slice(0, text.selectionStart));
-      if (asked) asked.abort();
-      if (!open || !open[1].trim()) { list.hidden = true; return; }
-      begin = text.selectionStart - open[1].length;
-      const mine = asked = new AbortController();
-      const found = await fetch("/-/api/v1/suggest?limit=6&q=" + encodeURIComponent(open[1]), { signal: mine.signal })
-        .then((r) => r.json()).catch(() => null);
-      if (!found) return;
-      list.replaceChildren(...found.items.map((p) => {
-        const item = document.createElement("li"), link = document.createElement("a");
-        item.dataset.link = p.link;
-        link.textContent = p.path;
-        item.append(link);
-        item.addEventListener("mousedown", (e) => { e.preventDefault(); choose(Array.from(list.children).indexOf(item)); take(); });
-        return item;
-      }));
-      list.hidden = found.items.length === 0;
-      if (!list.hidden) { place(); choose(0); }
-    });
-    text.addEventListener("keydown", (e) => {
-      if (list.hidden || e.isComposing) return;
-      if (e.key === "ArrowDown") choose(chosen + 1);
-      else if (e.key === "ArrowUp") choose(chosen - 1);
-      else if (e.key === "Enter" || e.key === "Tab") take();
-      else if (e.key === "Escape") list.hidden = true;
-      else return;
-      e.preventDefault();
-      e.stopImmediatePropagation();
-    }, true);
-    text.addEventListener("blur", () => { list.hidden = true; });
+  // completePages offers the pages that match the words after [[.
+  async function completePages(before, signal) {
+    const typed = /\[\[([^\[\]|#\n]*)$/.exec(before)?.[1];
+    if (!typed?.trim()) return null;
+    const { items } = await (await fetch("/-/api/v1/suggest?limit=6&q=" + encodeURIComponent(typed), { signal })).json();
+    return { typed, closer: "]]", offers: items.map((page) => ({ label: page.path, words: page.link })) };
   }
 })();

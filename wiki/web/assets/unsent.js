@@ -32,14 +32,19 @@ function keepComments(section, formOf) {
     await drafts.remove(key).catch(() => {});
   }
 
-  // restore fills the empty forms. A reply whose thread is gone becomes a new comment.
+  /** reveal opens what a form is folded into. @param {HTMLFormElement} form */
+  function reveal(form) {
+    for (const part of [".change", ".thread"]) form.closest(part)?.setAttribute("open", "");
+  }
+
+  // restore fills the untouched forms. A reply or an edit whose thread is gone becomes a new comment.
   async function restore() {
     for (const { key, text, about = {} } of await drafts.of(page).catch(() => [])) {
       const form = formOf(about.thread) ?? formOf("");
-      if (!form || fieldOf(form, "text").value) continue;
+      if (!form || fieldOf(form, "text").value !== fieldOf(form, "text").defaultValue) continue;
       form.dataset.key = key;
       fieldOf(form, "text").value = text;
-      form.closest("details")?.setAttribute("open", "");
+      reveal(form);
       const quote = form.querySelector("q");
       if (!quote || !about.quote) continue;
       for (const name of described) fieldOf(form, name).value = about[name];
@@ -50,5 +55,5 @@ function keepComments(section, formOf) {
   section.addEventListener("input", ({ target }) => { if (target instanceof HTMLTextAreaElement && target.form) keep(target.form); });
   addEventListener("pagehide", () => unwritten.forEach(drafts.leave));
   addEventListener("beforeunload", (event) => { if (hasFailed && unwritten.size > 0) event.preventDefault(); });
-  return { keep, forget, restore };
+  return { keep, forget, restore, reveal };
 }

@@ -2,6 +2,7 @@ package node
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"slices"
 	"strings"
@@ -20,6 +21,7 @@ import (
 // team holds the features by which people work together on pages.
 type team struct {
 	comments *comment.Board
+	mentions *comment.PageMentions
 	watches  *watch.Lists
 	sender   *notify.Sender
 	editors  *presence.Tracker
@@ -28,19 +30,23 @@ type team struct {
 
 func (n *Node) openTeam() (err error) {
 	pages, t := &teamWiki{Node: n}, &n.team
-	t.comments, t.watches = comment.Open(n.store, pages), watch.Open(n.store, pages)
+	t.comments, t.watches = comment.Open(n.store, pages, n.access), watch.Open(n.store, pages)
+	t.mentions = comment.OpenPageMentions(n.store, pages, n.access)
 	t.settings = setting.Open(n.store)
 	t.editors = presence.New(presence.Config{
 		Self: n.store.Node(), Wiki: pages, Facts: n.facts(replicated.KindEditors), Distant: n.member.Distant, Logger: n.log,
-		Announce: func(pages []string) { n.wiki.Announce("editors", pages) },
+		DisplayName: pages.DisplayName,
+		Announce:    func(pages []string) { n.wiki.Announce("editors", pages) },
 	})
-	n.onClose(func() error { return errors.Join(t.comments.Close(), t.watches.Close(), t.settings.Close()) })
+	n.onClose(func() error {
+		return errors.Join(t.comments.Close(), t.mentions.Close(), t.watches.Close(), t.settings.Close())
+	})
 	t.sender, err = notify.Open(notify.Config{
 		Store: n.store, Wiki: pages, Mail: n.cfg.Mail, NoWebhooks: n.cfg.NoWebhooks, Logger: n.log,
 		Site: cmp.Or(n.cfg.Site, "erwik"), URL: strings.TrimSuffix(cmp.Or(n.cfg.URLs...), "/"),
 	})
 	if err == nil {
-		t.comments.Added = t.sender.Add
+		t.comments.Added, t.mentions.Added = t.sender.Add, t.sender.Add
 		n.onClose(t.sender.Close)
 	}
 	return err
@@ -50,12 +56,12 @@ func (n *Node) teamRoutes() []route.Route {
 	t := &n.team
 	return slices.Concat(
 		t.comments.Routes(), t.watches.Routes(), t.sender.Routes(), t.editors.Routes(), t.settings.Routes(),
-		agent.Routes(n.wiki, n.cfg.Version),
+		t.mentions.Routes(), agent.Routes(n.wiki, n.cfg.Version),
 	)
 }
 
 func (n *Node) startTeam() error {
-	n.run(n.team.sender.Run, n.team.editors.Run)
+	n.run(n.team.sender.Run, n.team.editors.Run, func(ctx context.Context) { n.team.mentions.Run(ctx, n.log) })
 	n.wiki.Every(time.Second, func() {
 		if n.wiki.NodeEvents.Readers() > 0 {
 			n.wiki.Announce("comments", n.team.comments.TakeChanged())

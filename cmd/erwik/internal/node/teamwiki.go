@@ -9,7 +9,9 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/pageref"
+	"github.com/erwik/erwik/internal/team/comment"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -51,7 +53,7 @@ func plain(names []page.Name) []string {
 }
 
 func (w *teamWiki) PagesOf(a api.Activity) ([]string, error) {
-	if a.Kind == api.CommentAdded {
+	if a.IsComment() {
 		return w.team.comments.PagesOf(a.ID)
 	}
 	commit, err := storage.ParseHash(a.ID)
@@ -88,7 +90,8 @@ func (*teamWiki) ParseAuthor(name string) (string, error) {
 func (w *teamWiki) Activities(q api.ActivityQuery) ([]api.Activity, error) {
 	changes, changesErr := w.wiki.RecentActivity(q.Wanted)
 	comments, err := w.team.comments.Activities(q)
-	return append(changes, comments...), cmp.Or(changesErr, err)
+	mentions, mentionsErr := w.team.mentions.Activities(q)
+	return slices.Concat(changes, comments, mentions), cmp.Or(changesErr, err, mentionsErr)
 }
 
 func (w *teamWiki) OwnChanges(after uint64) ([]api.Activity, uint64, error) {
@@ -105,9 +108,30 @@ func (w *teamWiki) CarryRules(ctx context.Context, pages ...string) error {
 
 func (w *teamWiki) PrincipalOf(user string) route.Principal { return w.access.PrincipalOf(user) }
 
-func (w *teamWiki) UserID(name string) string {
-	user, _ := w.access.User(name) // zero for an unknown name
-	return user.ID
+func (w *teamWiki) AuthorsOf(name string) ([]string, error) { return w.wiki.AuthorsOf(page.Name(name)) }
+
+func (w *teamWiki) WriterOf(c *storage.Commit) string { return w.wiki.WriterOf(c) }
+
+func (w *teamWiki) Prose(ctx context.Context, text []byte) (string, error) {
+	outline, err := w.wiki.Markdown.Outline(ctx, text)
+	if err != nil {
+		return "", err
+	}
+	return outline.Prose(), nil
+}
+
+func (w *teamWiki) LinksOf(reader route.Principal, from string) comment.Links {
+	links := w.wiki.For(reader).Catalog.LinksOf(page.Name(from))
+	return func(target string) (string, bool) {
+		return markdown.Reference{Target: target, Wiki: true}.Address(links)
+	}
+}
+
+func (w *teamWiki) ReadersComment() bool { return w.team.settings.ReadersComment() }
+
+func (w *teamWiki) DisplayName(id string) string {
+	user, _ := w.access.UserByID(id) // zero for a removed user
+	return user.DisplayName
 }
 
 func (w *teamWiki) EmailOf(id string) string {

@@ -1,12 +1,14 @@
-// The menus that open while typing: blocks behind a slash, and pages behind [[.
+// The menus that open while typing: blocks behind a slash, pages behind [[, and people behind @.
+/* global tr */
 import { commit, selectionIn } from "../edit/excerpt.js";
 import { wikilink } from "../edit/link.js";
 import { isInSource } from "../edit/source.js";
 import { decodeTarget, isLiteral } from "../markdown/inline.js";
-import { splice, tokensOf } from "../markdown/tokens.js";
+import { splice, tokensOf, typed } from "../markdown/tokens.js";
 import { blocks, inCell, matching } from "./choices.js";
 import { run } from "./dom.js";
 import { PageFinder } from "./pages.js";
+import { PeopleFinder, typedMention } from "./people.js";
 
 /** @import { EditorState, Transaction } from "@codemirror/state" */
 /** @import { Action } from "../edit/excerpt.js" */
@@ -40,26 +42,43 @@ const replaceTrigger = (trigger, page) => (state) => {
   return commit(excerpt, { block, index: from + link.length });
 };
 
+/**
+ * Replaces all between the last "@" and the cursor by a name, and goes on behind a space.
+ * @param {string} name
+ * @returns {Action}
+ */
+const completeName = (name) => (state) => {
+  const { excerpt, start: { block, index } } = selectionIn(state);
+  const tokens = tokensOf(block);
+  const at = tokens.slice(0, index).findLastIndex((token) => token.shows === "@");
+  if (at < 0) return null;
+  const words = typed(name + " ", block.kind, tokens[at].marks);
+  splice(block, at + 1, tokens[index]?.shows === " " ? index + 1 : index, words);
+  return commit(excerpt, { block, index: at + 1 + words.length });
+};
+
 export class Completion {
   /** @param {Surface} surface */
   constructor(surface) {
     this.surface = surface;
     this.finder = new PageFinder();
+    this.people = new PeopleFinder();
     this.isAfterSlash = false;
   }
 
   /**
    * Opens, narrows or closes the menu after a change of the text or the selection.
-   * @param {Transaction} tr
+   * @param {Transaction} change
    */
-  async follow(tr) {
+  async follow(change) {
     const { surface } = this;
-    const isTyping = tr.isUserEvent("input.type") || tr.isUserEvent("delete.backward");
-    const { words, isCell } = isTyping ? typedBefore(tr.state) : { words: "", isCell: false };
+    const isTyping = change.isUserEvent("input.type") || change.isUserEvent("delete.backward");
+    const { words, isCell } = isTyping ? typedBefore(change.state) : { words: "", isCell: false };
     const slash = /(?:^|\s)\/((?:[\p{L}\d][\p{L}\d ]{0,30})?)$/u.exec(words);
     const page = /\[\[([^[\]|\n]+)$/.exec(words)?.[1].trim();
-    this.isAfterSlash = slash !== null && (this.isAfterSlash && surface.menu.isOpen || slash[1] === "" && tr.isUserEvent("input.type"));
-    this.finder.cancel();
+    const mention = typedMention(words);
+    this.isAfterSlash = slash !== null && (this.isAfterSlash && surface.menu.isOpen || slash[1] === "" && change.isUserEvent("input.type"));
+    this.cancel();
     surface.menu.close();
     if (slash && this.isAfterSlash) {
       surface.offer(matching(isCell ? inCell : blocks, slash[1]), null, () => run(surface.view, replaceTrigger("/", "")));
@@ -68,6 +87,18 @@ export class Completion {
       const pages = await this.finder.find(page);
       const pick = (/** @type {string} */ link) => () => run(surface.view, replaceTrigger("[[", decodeTarget(link)));
       if (pages) surface.openMenu(pages.map(({ path, link }) => ({ label: path, pick: pick(link) })), null);
+    } else if (mention !== undefined) {
+      const people = await this.people.find(mention);
+      if (!people) return;
+      surface.openMenu(people.map(({ name, display_name: called, group }) => ({
+        label: called ?? name, hint: group ? tr("Group") : called && "@" + name, pick: () => run(surface.view, completeName(name)),
+      })), null);
     }
+  }
+
+  /** Drops the answers that are still to come. */
+  cancel() {
+    this.finder.cancel();
+    this.people.cancel();
   }
 }

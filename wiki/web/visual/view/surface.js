@@ -160,7 +160,7 @@ export class Surface {
 
   destroy() {
     this.ended.abort();
-    this.completion.finder.cancel();
+    this.completion.cancel();
     this.cell.close();
     this.view.destroy();
     this.dom.remove();

@@ -1,0 +1,52 @@
+package markdown
+
+import (
+	"bytes"
+	"regexp"
+	"strings"
+
+	"github.com/yuin/goldmark/ast"
+)
+
+// codeTag matches the tags of HTML around code, and captures the slash of one that closes.
+var codeTag = regexp.MustCompile(`(?i)^<(/?)(?:code|kbd|samp|tt)[\s>]`)
+
+// Prose returns the running text, a line for each block. It lacks properties, code, formulas, links, blocks of
+// HTML, and each "@" behind a backslash. It is empty for a text that is too complex to be shown.
+func (o *Outline) Prose() string {
+	var b strings.Builder
+	if o.root != nil {
+		o.writeProse(&b, o.root)
+	}
+	return b.String()
+}
+
+func (o *Outline) writeProse(b *strings.Builder, parent ast.Node) {
+	inCode := false
+	for n := parent.FirstChild(); n != nil; n = n.NextSibling() {
+		switch n := n.(type) {
+		case *ast.RawHTML:
+			if tag := codeTag.FindSubmatch(n.Segments.Value(o.source)); tag != nil {
+				inCode = len(tag[1]) == 0
+			}
+			b.WriteByte(' ')
+		case *ast.Text:
+			if !inCode && !n.IsRaw() {
+				b.Write(unescape(bytes.ReplaceAll(n.Value(o.source), []byte(`\@`), []byte("＠"))))
+			}
+			if n.SoftLineBreak() || n.HardLineBreak() {
+				b.WriteByte(' ')
+			}
+		case *ast.CodeSpan, *ast.Link, *ast.AutoLink, *ast.Image:
+			b.WriteString("…")
+		default:
+			if inCode {
+				continue
+			}
+			o.writeProse(b, n)
+			if n.Type() == ast.TypeBlock && n.HasChildren() && n.FirstChild().Type() == ast.TypeInline {
+				b.WriteByte('\n')
+			}
+		}
+	}
+}

@@ -1,0 +1,43 @@
+package server
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/scoped"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// docs/LIMITS.md lists these limits.
+const (
+	maxAuthors         = 20
+	maxAuthorRevisions = 200
+)
+
+// WriterOf returns the ID of the user who has written what a commit adds to a page. It is empty without a login,
+// and for commits that only move or repeat text: imports, renames, reverts and undos.
+func (*Server) WriterOf(c *storage.Commit) string {
+	summary := strings.TrimSpace(c.Message)
+	has := func(prefix, part string) bool {
+		return strings.HasPrefix(summary, prefix) && strings.Contains(summary, part)
+	}
+	repeats := summary == "restored" || has("restored ", " version of ") || has("undid ", " of ") ||
+		has("moved from ", " to ") || summary == "merged an import with later edits"
+	if c.Kind != storage.KindPage || c.From != nil || repeats {
+		return ""
+	}
+	return scoped.UserOf(c)
+}
+
+// AuthorsOf returns the IDs of the users who have last written in a page, under any of its names. It checks no rights.
+func (s *Server) AuthorsOf(name page.Name) (users []string, err error) {
+	revisions, err := s.whole.Pages.Lineage(name, 0, maxAuthorRevisions)
+	for _, r := range revisions {
+		user := s.WriterOf(r.Commit)
+		if user != "" && !r.Revoked && len(users) < maxAuthors && !slices.Contains(users, user) {
+			users = append(users, user)
+		}
+	}
+	return users, err
+}
