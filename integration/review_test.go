@@ -2,6 +2,7 @@ package integration
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/chromedp/chromedp"
@@ -11,7 +12,7 @@ import (
 // letReadersComment switches the setting on, as an admin.
 func (b *browser) letReadersComment(n *node) {
 	b.t.Helper()
-	b.visit(n, "/-/admin/settings", "Settings of the wiki")
+	b.visit(n, "/-/settings", "Settings of the wiki")
 	b.click("[name=readers_comment]")
 	b.submit("Saved.")
 }
@@ -119,4 +120,19 @@ func TestBrowserReview(t *testing.T) {
 	bob.typeMention("Thanks, @a", "ann")
 	bob.click(`button.go[value=save]`)
 	bob.awaitReport("Notified: ann.")
+}
+
+func TestBrowserCommentsOnAConflict(t *testing.T) {
+	n, b := newNode(t, "elm").start().awaitReady(), newBrowser(t)
+	base := n.mustPut("Offer", "We deliver in May.\n\n500 EUR\n").Commit
+	n.mustPut("Offer", "We deliver in May.\n\n400 EUR\n", base)
+	edit := fmt.Sprintf(`{"text": "We deliver in May.\n\n600 EUR\n", "base": [%q], "keep_both": true}`, base)
+	if _, _, err := n.do("PUT", "/-/api/v1/pages/Offer", map[string]string{"Content-Type": "application/json"}, strings.NewReader(edit)); err != nil {
+		t.Fatal(err)
+	}
+	b.openComments(n, "Offer")
+	b.selectPassage("in May")
+	b.do(chromedp.KeyEvent("June?"))
+	b.sendForm()
+	b.await(`document.querySelector(".sides") && document.querySelector(".thread") && [...CSS.highlights.get("commented")].join() === "in May,in May"`)
 }

@@ -271,7 +271,7 @@ func (m *PageMentions) prose(ctx context.Context, commit storage.Hash) (string, 
 	return m.texts.Prose(ctx, text)
 }
 
-// Report tells the writer of an edit whom it has notified. For anybody else, and any other commit, it is empty.
+// Report tells the writer of an edit whom it has just notified. For anybody else, and for older commits, it is empty.
 func (m *PageMentions) Report(ctx context.Context, by route.Principal, page string, commit storage.Hash) (api.Notified, error) {
 	if err := by.CheckWrite(page); err != nil {
 		return api.Notified{}, err
@@ -284,7 +284,8 @@ func (m *PageMentions) Report(ctx context.Context, by route.Principal, page stri
 		return api.Notified{}, err
 	}
 	isEdit := c.Kind == storage.KindPage && c.Path == page+storage.PageSuffix && c.From == nil
-	if !isEdit || !by.Accounts || !by.CanRead(page) || m.texts.WriterOf(c) != by.User {
+	isFresh := time.Since(c.Committer.When()) < lastEditsAge // asking must not make an old edit notify
+	if !isEdit || !isFresh || !by.Accounts || !by.CanRead(page) || m.texts.WriterOf(c) != by.User {
 		return api.Notified{}, nil
 	}
 	return m.note(ctx, by, c)

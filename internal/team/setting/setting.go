@@ -65,7 +65,7 @@ func (t Table) Routes() []route.Route {
 	}}
 }
 
-const pagePath = "/-/admin/settings"
+const pagePath = "/-/settings"
 
 func (t Table) page(c route.Call) (route.Page, error) {
 	r, err := t.records.Get(key)

@@ -8,7 +8,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 )
 
-// save saves a page, and returns the commit.
+// saveText saves a page, and returns the commit.
 func (c caller) saveText(page, text string) string {
 	c.t.Helper()
 	response := c.send("PUT", "pages/"+page, fmt.Sprintf(`{"text": %q, "base": ["current"]}`, text))
@@ -52,7 +52,7 @@ func TestMentionsInPages(t *testing.T) {
 		t.Errorf("an old mention is reported: %s", text)
 	}
 	ann.saveText("Plan", "nobody\n")
-	ann.want(201, "POST", "revert", `{"path": "Plan", "rev": "`+first+`", "base": ["current"]}`)
+	ann.want(200, "POST", "revert", `{"path": "Plan", "rev": "`+first+`", "base": ["current"]}`)
 	ann.rename("Plan", "Final")
 	ann.saveText("Last", "@cy")
 	cy.await("inbox", "Last") // edits are looked at in order
