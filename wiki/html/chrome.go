@@ -90,6 +90,9 @@ func (h *Handler) Revision(c *storage.Commit) web.Revision {
 		Author: h.byline(c), Unverified: h.Principal.Accounts && scoped.UserOf(c) == "" && c.Author.Name != anonymous, Node: c.Committer.Name, Summary: c.Message,
 		Time: web.At(c.Author.When()), Deleted: c.Kind == storage.KindDelete, First: len(c.Parents) == 0,
 	}
+	if scoped.UserOf(c) != "" && r.Author != c.Author.Name {
+		r.Login = c.Author.Name
+	}
 	if name, ok := page.FileOfPath(c.Path); ok {
 		r.File, r.FileName = true, string(name)
 	}

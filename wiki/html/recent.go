@@ -56,9 +56,9 @@ func (h *Handler) showRow(days *[]web.Day, row []storage.Revision, filter change
 	for _, c := range row {
 		rev := h.Revision(c.Commit)
 		day := dayOf(days, rev, zone)
-		if n := len(day.People); n == 0 || day.People[n-1].Name != rev.Author || day.People[n-1].Left > 0 {
-			own := changeFilter{filter.folder, scoped.Byline(person(c.Author.Name), c.Commit)}
-			day.People = append(day.People, web.Person{Name: rev.Author, URL: "/-/recent" + own.query("")})
+		own := "/-/recent" + changeFilter{filter.folder, scoped.Byline(person(c.Author.Name), c.Commit)}.query("")
+		if n := len(day.People); n == 0 || day.People[n-1].URL != own {
+			day.People = append(day.People, web.Person{Name: rev.Author, URL: own})
 		}
 		by := &day.People[len(day.People)-1]
 		addChange(by, rev, c.Commit)

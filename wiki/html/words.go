@@ -2,6 +2,7 @@ package html
 
 import (
 	"bytes"
+	"cmp"
 	"html/template"
 	"net/http"
 	"slices"
@@ -71,7 +72,12 @@ func person(name string) string {
 }
 
 // author is how a sentence calls the author of a commit.
-func (h *Handler) author(c *storage.Commit) string { return h.authorNamed(c.Author.Name) }
+func (h *Handler) author(c *storage.Commit) string {
+	if user := scoped.UserOf(c); user != "" {
+		return cmp.Or(h.DisplayName(user), c.Author.Name)
+	}
+	return h.authorNamed(c.Author.Name)
+}
 
 func (h *Handler) authorNamed(name string) string {
 	if name == anonymous {

@@ -158,6 +158,7 @@ type Revision struct {
 	Page        string
 	PageURL     string
 	Author      string
+	Login       string // of the author, if Author is a display name
 	Unverified  bool // the wiki has accounts, and the author was not logged in
 	Node        string
 	Summary     string

@@ -14,7 +14,7 @@
     const response = await fetch(details.dataset.part ?? "", { redirect: "manual" }).catch(() => null);
     if (!response?.ok) return; // its link stays
     const part = new DOMParser().parseFromString(await response.text(), "text/html").body;
-    details.replaceChildren(details.children[0], ...part.childNodes);
+    if (part.children.length > 0) details.replaceChildren(details.children[0], ...part.childNodes); // or the link says that there is nothing
     document.dispatchEvent(new Event("wiki:times"));
   }
 

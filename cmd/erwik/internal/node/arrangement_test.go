@@ -1,0 +1,138 @@
+package node
+
+import (
+	"fmt"
+	"net/url"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/timing"
+)
+
+func (c *contract) arrangement() {
+	c.do(204, "PUT", "favourites?page=A", "")
+	c.do(200, "GET", "favourites", "")
+	c.do(204, "DELETE", "favourites?page=A", "")
+	c.do(204, "DELETE", "order?folder=", "")
+}
+
+var branchLink = regexp.MustCompile(`<li><a href="/(?:[^"]*/)?([^"/]*)"`)
+
+// awaitMenu waits until the menu lists a folder like this.
+func (c caller) awaitMenu(folder, want string) {
+	c.t.Helper()
+	got := ""
+	defer func() {
+		if c.t.Failed() {
+			c.t.Logf("the menu of %q has %q", folder, got)
+		}
+	}()
+	timing.Await(c.t, "the menu "+want, func() bool {
+		var names []string
+		for _, link := range branchLink.FindAllStringSubmatch(c.want(200, "GET", "/-/pages?part=menu&in="+url.QueryEscape(folder), ""), -1) {
+			names = append(names, link[1])
+		}
+		got = strings.Join(names, " ")
+		return got == want
+	})
+}
+
+func (c caller) arrange(status int, path, side, other string) {
+	c.t.Helper()
+	c.want(status, "POST", "order", fmt.Sprintf(`{"path": %q, %q: %q}`, path, side, other))
+}
+
+func TestOrderByFrontMatter(t *testing.T) {
+	operator := startAsOperator(t, Config{})
+	for name, text := range map[string]string{
+		"A": "plain", "B": "---\nweight: 10\n---", "C": "---\norder: 9.5\n---", "D/_index": "+++\nweight = 1\n+++", "D/One": "---\nnav_order: -5\n---",
+		"E": "---\nsidebar_position: 10\n---", "F/Page": "plain", "F": "---\norder: 11\n---",
+	} {
+		operator.create("Docs/"+name, text)
+	}
+	operator.awaitMenu("Docs", "D C B E F A")
+	operator.awaitMenu("Docs/D", "_index One")
+	operator.want(200, "GET", "/Docs/A", "") // which is cached now
+	operator.overwrite("Docs/C", "plain")
+	operator.awaitMenu("Docs", "D B E F A C")
+	if view := operator.want(200, "GET", "/Docs/A", ""); strings.Index(view, `"/Docs/C"`) < strings.Index(view, `"/Docs/F"`) {
+		t.Errorf("the cached view has the old order:\n%s", view)
+	}
+	operator.arrange(204, "Docs/A", "before", "Docs/B")
+	operator.awaitMenu("Docs", "D A B E F C")
+	operator.want(204, "DELETE", "order?folder=Docs", "")
+	operator.awaitMenu("Docs", "D B E F A C")
+}
+
+func TestOrderFollowsRenames(t *testing.T) {
+	secret := cluster.NewSecret()
+	operator := startAsOperator(t, Config{Secret: secret})
+	for name := range strings.FieldsSeq("A B C Sub/One Sub/Two") {
+		operator.create("Docs/"+name, "text")
+	}
+	operator.awaitMenu("Docs", "A B C Sub")
+	history := operator.want(200, "GET", "recent", "")
+	operator.arrange(204, "Docs/Sub", "before", "Docs/A")
+	operator.arrange(204, "Docs/A", "after", "Docs/C")
+	operator.awaitMenu("Docs", "Sub B C A")
+	if now := operator.want(200, "GET", "recent", ""); now != history {
+		t.Errorf("arranging has changed pages: %s", now)
+	}
+	for _, step := range []struct{ from, to, folder, want string }{
+		{"Docs/B", "Docs/Z", "Docs", "Sub Z C A"},
+		{"Docs/Sub/", "Docs/Under", "Docs", "Under Z C A"},
+		{"Docs/C", "Elsewhere/C", "Docs", "Under Z A"},
+		{"Docs/", "Manual", "Manual", "Under Z A"},
+	} {
+		operator.want(201, "POST", "move", fmt.Sprintf(`{"from": %q, "to": %q}`, step.from, step.to))
+		operator.awaitMenu(step.folder, step.want)
+	}
+	for name := range strings.FieldsSeq("Docs/Z Docs/A Manual/B") { // they inherit no place
+		operator.create(name, "new")
+	}
+	operator.awaitMenu("Docs", "A Z")
+	operator.arrange(204, "Docs/Z", "before", "Docs/A")
+	other := caller{t, start(t, Config{Name: "e2", Secret: secret, Join: []string{operator.node.Addr().String()}}), nil}
+	other.awaitMenu("Docs", "Z A")
+	other.awaitMenu("Manual", "Under Z A B")
+}
+
+func TestOrderAndRights(t *testing.T) {
+	operator := startAsOperator(t, Config{})
+	ann, bob := operator.addUser("ann", api.RoleEditor), operator.addUser("bob", api.RoleEditor)
+	operator.restrict("Docs/Hidden", "bob", "bob")
+	operator.restrict("Fixed", "users", "bob")
+	for name := range strings.FieldsSeq("Docs/A Docs/Hidden Docs/Z Fixed/A Fixed/B") {
+		bob.create(name, "text")
+	}
+	bob.awaitMenu("Fixed", "A B")
+	ann.arrange(403, "Fixed/B", "before", "Fixed/A")
+	ann.arrange(404, "Docs/A", "after", "Docs/Hidden")
+	ann.arrange(404, "Docs/A", "after", "Docs/Missing")
+	ann.arrange(400, "Docs/A", "after", "Fixed/A")
+	ann.want(303, "POST", "/-/order", "down=Docs/A&next=/")
+	ann.awaitMenu("Docs", "Z A")
+	bob.awaitMenu("Docs", "Hidden Z A")
+}
+
+func TestFavourites(t *testing.T) {
+	operator := startAsOperator(t, Config{})
+	ann, bob := operator.addUser("ann", api.RoleReader), operator.addUser("bob", api.RoleEditor)
+	operator.restrict("Board", "bob", "bob")
+	for name := range strings.FieldsSeq("Plan Menu Board/Pay") {
+		bob.create(name, "text")
+	}
+	for name, status := range map[string]int{"Plan": 204, "Menu": 204, "Home": 204, "Board/Pay": 404, "Missing": 404} {
+		ann.want(status, "PUT", "favourites?page="+name, "")
+	}
+	bob.want(200, "GET", "favourites", "", `"items":[]`)
+	bob.want(201, "POST", "move", `{"from": "Plan", "to": "Old"}`)
+	bob.create("Plan", "another page")
+	bob.want(201, "POST", "move", `{"from": "Menu", "to": "Board/Menu", "confirm": true}`)
+	ann.await("favourites", `[{"path":"Home"},{"path":"Old"}]`)
+	ann.want(303, "POST", "/-/favourites", "remove=Old")
+	ann.want(200, "GET", "favourites", "", `[{"path":"Home"}]`)
+}
