@@ -109,6 +109,23 @@ func (team firstTeam) keepBoardPrivate() {
 	team.bob.click("dialog.share [formmethod=dialog]")
 }
 
+// review has bob comment on the plan, and ann resolve that.
+func (team firstTeam) review() {
+	n, ann, bob := team.wiki, team.ann, team.bob
+	bob.openComments(n, "Board/Plan")
+	bob.awaitText("Ann Müller, ")
+	bob.selectPassage("in May")
+	bob.do(chromedp.KeyEvent("Too early, says @li too."))
+	bob.sendForm()
+	bob.awaitReport("Ann Müller")
+	bob.awaitReport("李明")
+	team.li.visit(n, "/-/inbox", "Nothing yet")
+	ann.visit(n, "/-/inbox", "Bob Ødegård")
+	ann.openComments(n, "Board/Plan")
+	ann.resolveThread()
+	bob.awaitText("Resolved")
+}
+
 // chooseLanguage saves the profile with a language, or "" for that of the browser, and waits for a text.
 func (b *browser) chooseLanguage(n *node, tag, text string) {
 	b.t.Helper()
@@ -117,10 +134,12 @@ func (b *browser) chooseLanguage(n *node, tag, text string) {
 	b.awaitText(text)
 }
 
-// TestBrowserFirstDay goes from an empty data directory to a closed wiki with a private folder. It runs only erwik serve.
+// TestBrowserFirstDay goes from an empty data directory to a closed wiki with a private folder and a resolved review.
+// It runs only erwik serve.
 func TestBrowserFirstDay(t *testing.T) {
 	team := foundTeam(t)
 	team.keepBoardPrivate()
+	team.review()
 	team.li.chooseLanguage(team.wiki, "zh-Hans", "你的账户")
 	team.li.chooseLanguage(team.wiki, "", "Your account")
 }

@@ -61,7 +61,10 @@ func (b *browser) inspect(n *node, screens map[string]string) {
 }
 
 // inspectShown is inspect for the page that the browser shows.
-func (b *browser) inspectShown(name string) {
+func (b *browser) inspectShown(name string) { b.inspectIn(name, "light", "dark") }
+
+// inspectIn is inspectShown for some colour schemes.
+func (b *browser) inspectIn(name string, schemes ...string) {
 	t := b.t
 	dir := filepath.Join("..", "bin", "screens")
 	if err := os.MkdirAll(dir, 0o755); err != nil {
@@ -69,7 +72,7 @@ func (b *browser) inspectShown(name string) {
 	}
 	for _, window := range []struct{ width, height int64 }{{360, 740}, {1280, 900}} {
 		b.do(chromedp.EmulateViewport(window.width, window.height))
-		for _, scheme := range []string{"light", "dark"} {
+		for _, scheme := range schemes {
 			b.do(prefer(scheme))
 			if err := os.WriteFile(filepath.Join(dir, fmt.Sprintf("%s-%d-%s.png", name, window.width, scheme)), b.picture(), 0o644); err != nil {
 				t.Fatal(err)

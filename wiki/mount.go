@@ -96,10 +96,11 @@ func (h *Handler) layout(w http.ResponseWriter, r *http.Request, p route.Page) e
 		server.Answer(w, r, cmp.Or(p.Status, http.StatusOK), []byte(p.Body))
 		return nil
 	}
-	return server.AnswerPage(w, r, cmp.Or(p.Status, http.StatusOK), h.site.Web, "feature", struct {
+	view := h.site.ViewOf(r, h.Guard.Identify(r))
+	return server.AnswerPage(w, r, cmp.Or(p.Status, http.StatusOK), view.Web, "feature", struct {
 		*web.Chrome
 		Body template.HTML
-	}{h.site.ViewOf(r, h.Guard.Identify(r)).Chrome(r, p.Title), p.Body})
+	}{view.Chrome(r, p.Title), p.Body})
 }
 
 func (h *Handler) ifServices(serve route.Func) route.Func {

@@ -28,7 +28,10 @@ func TestMenuSaysWhatItLeavesOut(t *testing.T) {
 		w.write(fmt.Sprint("A", i), "x")
 	}
 	w.write("Ops/Runbook", "x")
-	w.awaitBody("/Ops/Runbook", "Earlier pages, from A<")
+	w.awaitBody("/Ops/Runbook", `>A4</a></li>
+<li><a href="/-/pages?from=A5&amp;in=">Show more</a></li>
+<li><a href="/Ops">`)
+	wantBody(t, w.get("/-/pages?from=A5&in=&part=menu"), "<ul>\n<li><a href=\"/A5\">", ">A69<", `href="/Ops"`)
 }
 
 func TestFindFilesByName(t *testing.T) {

@@ -63,6 +63,8 @@ var limitRows = []struct{ label, constants string }{
 // packageLimitRows does the same for the rows whose constants may be in any file of a package.
 var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"internal/operate/publicurl", "public URLs that a node announces", "maxURLs maxURLLength"},
+	{"internal/team/favourite", "favourites", "maxFavourites"},
+	{"internal/team/order", "order by hand", "maxEntries"},
 	{"wiki/search", "search query", "maxQuery maxQueryParts"},
 	{"wiki/server", "services shown on a page", "MaxShownServices"},
 	{"internal/team/access", "users, groups, rules", "maxUsers maxGroups maxRules"},

@@ -1,9 +1,13 @@
 package catalog
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/erwik/erwik/wiki/internal/accents"
+)
 
 // orderOf returns a key that puts pages in the order of their folders. Names that differ in
-// capitals are beside each other, and numbers are in the order of their values. No two names
+// capitals or accents are beside each other, and numbers are in the order of their values. No two names
 // have the same key.
 func orderOf(name string) string {
 	var b strings.Builder
@@ -11,7 +15,7 @@ func orderOf(name string) string {
 		if b.Len() > 0 {
 			b.WriteByte(0)
 		}
-		folded := strings.ToLower(part)
+		folded := accents.Strip(strings.ToLower(part))
 		if zeros := writeNumbered(&b, folded); zeros || folded != part {
 			b.WriteByte(1)
 			b.WriteString(part)

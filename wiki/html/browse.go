@@ -18,6 +18,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/catalog"
+	"github.com/erwik/erwik/wiki/internal/accents"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/internal/through"
 	"github.com/erwik/erwik/wiki/markdown"
@@ -86,7 +87,7 @@ func lettersAreInRuns(children []catalog.Child) bool {
 
 // firstLetter returns the heading above a name. Numbers share one, since 10 comes after 2.
 func firstLetter(name string) string {
-	first, _ := utf8.DecodeRuneInString(name)
+	first, _ := utf8.DecodeRuneInString(accents.Strip(name))
 	if '0' <= first && first <= '9' {
 		return "0–9"
 	}
@@ -249,6 +250,9 @@ func (h *Handler) NewPage(w http.ResponseWriter, r *http.Request) error {
 	}
 	if beside, err := page.ParseName(r.URL.Query().Get("beside")); err == nil && show.Name == "" {
 		show.Name = h.uploadFolder(beside) // which has the same readers
+		if h.Catalog.Count(string(beside)) > 0 {
+			show.Name = string(beside) + "/"
+		}
 	}
 	if folder, err := page.ParseName(r.URL.Query().Get("in")); err == nil && show.Name == "" {
 		show.Name = string(folder) + "/"

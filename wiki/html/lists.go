@@ -223,7 +223,7 @@ func (h *Handler) ConflictsPage(w http.ResponseWriter, r *http.Request) error {
 		when := web.At(newest.Author.When())
 		show.Items = append(show.Items, web.ListItem{
 			Link: web.Link{URL: address, Text: string(p.Name)}, Time: &when,
-			Note: h.Lang.T("%d versions, the newest by %s", p.Distinct, h.authorNamed(newest.Author.Name)),
+			Note: h.Lang.T("%d versions, the newest by %s", p.Distinct, h.author(&storage.Commit{Author: newest.Author})),
 		})
 	}
 	if next != "" {

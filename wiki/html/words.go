@@ -76,14 +76,10 @@ func (h *Handler) author(c *storage.Commit) string {
 	if user := scoped.UserOf(c); user != "" {
 		return cmp.Or(h.DisplayName(user), c.Author.Name)
 	}
-	return h.authorNamed(c.Author.Name)
-}
-
-func (h *Handler) authorNamed(name string) string {
-	if name == anonymous {
+	if c.Author.Name == anonymous {
 		return h.Lang.T("Anonymous")
 	}
-	return name
+	return c.Author.Name
 }
 
 // byline is the author of a commit, with its sender if that is somebody else.

@@ -3,6 +3,8 @@ package web
 import (
 	"cmp"
 	"html/template"
+	"path"
+	"strings"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
@@ -11,12 +13,21 @@ import (
 // functions returns what templates can call, besides the functions of package i18n.
 func (w *Writer) functions() template.FuncMap {
 	return template.FuncMap{
-		"asset": w.Asset, "icon": w.icon, "initial": initial,
+		"asset": w.Asset, "icon": w.icon, "initial": initial, "standsFor": standsFor,
 		"messages": func() string { return w.Asset(messagesFile(w.lang)) },
 		"ago":      w.ago, "moment": w.moment, "day": w.day, "full": w.full,
-		"backlog": w.backlog,
-		"what":    func(r Revision) string { return r.what(w.lang) },
+		"backlog": w.backlog, "linkOf": func(e MeshEdge) MeshLink { return e.link },
+		"what": func(r Revision) string { return r.what(w.lang) },
 	}
+}
+
+// standsFor returns the folder of an index page, to which its address leads, and any other name as it is.
+func standsFor(name string) string {
+	folder, last := path.Split(name)
+	if folder != "" && (last == "index" || last == "_index" || last == "README") {
+		return strings.TrimSuffix(folder, "/")
+	}
+	return name
 }
 
 // icon returns the picture of a name in icons.svg.
@@ -32,7 +43,9 @@ func (w *Writer) ago(t Time) template.HTML {
 
 func (w *Writer) moment(t Time) template.HTML { return timeElement(t, "data-moment", w.full(t)) }
 
-func (w *Writer) day(t Time) template.HTML { return timeElement(t, "data-day", w.lang.Date(t.at)) }
+func (w *Writer) day(t Time) template.HTML {
+	return timeElement(t, `data-day title="`+w.full(t)+`"`, w.lang.Date(t.at))
+}
 
 func timeElement(t Time, attribute, text string) template.HTML {
 	return template.HTML(`<time datetime="` + t.Machine() + `" ` + attribute + ">" + text + "</time>")

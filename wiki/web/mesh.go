@@ -74,6 +74,7 @@ type MeshEdge struct {
 	Class, Title   string
 	X1, Y1, X2, Y2 int
 	Label          *MeshLabel
+	link           MeshLink // for its title in other languages
 }
 
 // MeshLabel is the cost of a link, written beside it.
@@ -163,7 +164,8 @@ func (m *Mesh) draw() {
 		if both && other.isWorse(l) {
 			l = other
 		}
-		e := MeshEdge{Class: l.State, X1: a[0], Y1: a[1], X2: b[0], Y2: b[1], Title: l.From + " – " + l.To + ": " + l.Cost}
+		e := MeshEdge{Class: l.State, X1: a[0], Y1: a[1], X2: b[0], Y2: b[1], Title: l.From + " to " + l.To + ": " + l.State + ", " + l.Cost}
+		e.link = l
 		if len(m.Links) <= 2*maxMeshLabels {
 			e.Label = &MeshLabel{l.Cost, (a[0] + b[0]) / 2, (a[1]+b[1])/2 - 6}
 		}

@@ -97,6 +97,7 @@ type Chrome struct {
 type Account struct {
 	Enabled  bool
 	User     string // the ID; empty for a visitor
+	Called   string // the display name, or empty
 	Admin    bool
 	ReadOnly bool // a user who may write nowhere
 	Outside  bool // may read nothing
@@ -159,7 +160,7 @@ type Revision struct {
 	PageURL     string
 	Author      string
 	Login       string // of the author, if Author is a display name
-	Unverified  bool // the wiki has accounts, and the author was not logged in
+	Unverified  bool   // the wiki has accounts, and the author was not logged in
 	Node        string
 	Summary     string
 	Change      string // what changed, for a revision without a summary; or empty

@@ -52,14 +52,19 @@ func (c *catalog) explain(text string, depth int) string {
 // errorPattern is the format of an error, as the texts around its placeholders.
 type errorPattern struct {
 	literals    []string
+	quoted      []bool // by placeholder: its text begins with a quotation mark
 	translation string
 }
 
 // patternsOf returns the patterns of a catalogue, the most specific first.
 func patternsOf(messages map[string]Translation) (patterns []errorPattern) {
 	for format, translation := range messages {
-		marked := expand(format, func(int, string) string { return "\x00" })
-		patterns = append(patterns, errorPattern{strings.Split(marked, "\x00"), translation["other"]})
+		var quoted []bool
+		marked := expand(format, func(_ int, verb string) string {
+			quoted = append(quoted, strings.HasSuffix(verb, "q"))
+			return "\x00"
+		})
+		patterns = append(patterns, errorPattern{strings.Split(marked, "\x00"), quoted, translation["other"]})
 	}
 	slices.SortFunc(patterns, func(a, b errorPattern) int {
 		first, second := strings.Join(a.literals, ""), strings.Join(b.literals, "")
@@ -79,12 +84,16 @@ func (p errorPattern) match(text string) (args []string, matches bool) {
 	if !begins || !ends {
 		return nil, false
 	}
-	for _, literal := range p.literals[1:last] {
-		arg, rest, found := strings.Cut(text, literal)
-		if !found {
+	for i, literal := range p.literals[1:last] {
+		sought := literal
+		if p.quoted[i+1] {
+			sought += `"`
+		}
+		at := strings.Index(text, sought)
+		if at < 0 {
 			return nil, false
 		}
-		args, text = append(args, arg), rest
+		args, text = append(args, text[:at]), text[at+len(literal):]
 	}
 	return append(args, text), true
 }

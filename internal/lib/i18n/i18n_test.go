@@ -69,6 +69,7 @@ func TestExplain(t *testing.T) {
 		"the user %s may not %s":                 {"other": "%[2]s darf %[1]s nicht"},
 		"the user %s may not %s with this token": {"other": "mit diesem Token darf %s nicht %s"},
 		"write %q":                               {"other": "%q schreiben"},
+		"the %s %q is bad":                       {"other": "der %s %q ist schlecht"},
 		"edit":                                   {"other": "bearbeiten"},
 		"no such page":                           {"other": "keine solche Seite"},
 	})}
@@ -76,6 +77,7 @@ func TestExplain(t *testing.T) {
 		`the user edit may not write "no such page"`:     `"no such page" schreiben darf edit nicht`,
 		`the user ann may not write "A" with this token`: `mit diesem Token darf ann nicht "A" schreiben`,
 		`move "A": no such page`:                         `move "A": keine solche Seite`,
+		`the no such page "a b" is bad`:                  `der keine solche Seite "a b" ist schlecht`,
 		"unknown":                                        "unknown",
 	} {
 		if got := c.explain(text, maxNesting); got != want {

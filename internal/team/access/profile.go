@@ -2,6 +2,7 @@ package access
 
 import (
 	"context"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -44,7 +45,7 @@ func (s *state) indexDisplayNames(known looks) (used looks) {
 	keysOf := func(name string) []string {
 		keys, found := known[name]
 		if !found {
-			keys = likeness.Keys(name)
+			keys = likeness.AllKeys(name)
 		}
 		used[name] = keys
 		return keys
@@ -66,7 +67,24 @@ func (s *state) indexDisplayNames(known looks) (used looks) {
 			s.displayNames[id] = name
 		}
 	}
+	s.indexBylines(keysOf)
 	return used
+}
+
+// indexBylines adds the login to each display name that looks like another one.
+func (s *state) indexBylines(keysOf func(name string) []string) {
+	holders := map[string]int{}
+	for _, name := range s.displayNames {
+		for _, key := range keysOf(name) {
+			holders[key]++
+		}
+	}
+	s.bylines = maps.Clone(s.displayNames)
+	for id, name := range s.displayNames {
+		if slices.ContainsFunc(keysOf(name), func(key string) bool { return holders[key] > 1 }) {
+			s.bylines[id] = name + " (" + s.userName(id) + ")"
+		}
+	}
 }
 
 // passesForOther reports whether a name looks like the login of somebody but its owner. The logins of removed users
@@ -122,7 +140,7 @@ func (s *state) editedProfile(id, login string, request api.UserRequest) (change
 	if err != nil || name == s.displays[id].Name {
 		return change, err
 	}
-	if name != "" && s.passesForOther(likeness.Keys(name), id, login) {
+	if name != "" && s.passesForOther(likeness.AllKeys(name), id, login) {
 		return change, refuse(http.StatusConflict, "lookalike", "add a family name or an initial",
 			"the display name %q could be taken for the login of somebody else", name)
 	}
@@ -179,13 +197,13 @@ func (d *Directory) adoptDisplayName(ctx context.Context, id string, c Claims) {
 	}
 }
 
-// DisplayName implements [route.Authority].
+// DisplayName implements [route.Authority]. Namesakes have their logins behind the name.
 func (d *Directory) DisplayName(userID string) string {
 	s, err := d.current()
 	if err != nil {
 		return ""
 	}
-	return s.displayNames[userID]
+	return s.bylines[userID]
 }
 
 // ChosenName returns the display name that is stored for a user, even while it is withheld.

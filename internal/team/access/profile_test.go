@@ -31,6 +31,7 @@ func TestDisplayNames(t *testing.T) {
 		a.wantDisplayName("ann", want)
 	}
 	for name, why := range map[string]string{
+		"Bob Berg (bob)": "taken for", "bob（admin）": "taken for", "Berg @Bob": "taken for",
 		"Bob": "taken for", "\u0412\u041e\u0412": "taken for", "Gone": "taken for", "Anonymous": "taken for",
 		"\u202ebob": "invisible", "b\u200bob": "invisible", "\xff": "invisible", "…": "letter or digit",
 		strings.Repeat("名", maxDisplayName+1): "at most",
@@ -48,6 +49,10 @@ func TestDisplayNames(t *testing.T) {
 	a.wantDisplayName("ann", "")
 	a.set("kim", api.UserRequest{Name: "kim.lee"})
 	a.wantDisplayName("ann", "Kim")
+	a.set("bob", api.UserRequest{DisplayName: new("KIM")})
+	if name := a.DisplayName(got(a.User("ann")).ID); name != "Kim (ann)" {
+		t.Errorf("one of two namesakes is called %q", name)
+	}
 }
 
 func TestProfilesInPartition(t *testing.T) {

@@ -31,6 +31,7 @@ type state struct {
 	languages map[string]language
 
 	displayNames map[string]string   // by user, without those that are withheld
+	bylines      map[string]string   // displayNames that tell namesakes apart
 	lookalikes   map[string][]string // the users, also removed ones, by the keys of package likeness for their logins
 
 	userNames, groupNames names

@@ -72,18 +72,20 @@ type Board struct {
 
 	changing sync.Mutex // so that the edits and deletions of this node follow one another
 
-	mu      sync.Mutex // guards the rest
-	feed    *record.Feed[comment]
-	places  *pageref.Tracker
-	index   index
-	changed map[string]bool // pages with new or edited comments, until TakeChanged
+	mu   sync.Mutex // guards the rest
+	feed *record.Feed[comment]
+	// resolutions is only for TakeChanged.
+	resolutions *record.Feed[[]string]
+	places      *pageref.Tracker
+	index       index
+	changed     map[string]bool // pages with new, edited or resolved comments, until TakeChanged
 }
 
 // Open returns the comments in a store. Close it before the store.
 func Open(store *storage.Store, wiki Wiki, people mention.Directory) *Board {
-	comments := record.Open[comment](store, "comment")
+	comments, resolved := record.Open[comment](store, "comment"), record.Open[[]string](store, "comment-resolved")
 	return &Board{
-		store: store, wiki: wiki, people: people, comments: comments, resolved: record.Open[[]string](store, "comment-resolved"),
+		store: store, wiki: wiki, people: people, comments: comments, resolved: resolved, resolutions: resolved.Follow(),
 		Added: func(api.Activity) {}, feed: comments.Follow(), places: pageref.Track(store, wiki),
 		changed: map[string]bool{},
 	}

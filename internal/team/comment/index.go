@@ -213,10 +213,26 @@ func (b *Board) refile(due map[string]*comment) (counts map[string]int, err erro
 // TakeChanged returns the pages whose comments have changed since the last call.
 func (b *Board) TakeChanged() (pages []string) {
 	_ = b.read(func(index) { // the next request reports an error
+		b.noteResolutions()
 		pages = slices.Collect(maps.Keys(b.changed))
 		clear(b.changed)
 	})
 	return pages
+}
+
+// noteResolutions counts the pages as changed whose threads were resolved or opened again. The caller holds mu.
+func (b *Board) noteResolutions() {
+	changes, err := b.resolutions.Next()
+	if err != nil || changes.All {
+		return
+	}
+	for _, now := range changes.Records() {
+		if first := b.index.byKey[now.Key]; first != nil {
+			for _, name := range first.pages {
+				b.changed[name] = true
+			}
+		}
+	}
 }
 
 // PagesOf returns the present names of the page of a comment.

@@ -68,7 +68,8 @@ func (t *Table) sees(by route.Principal, name string) bool {
 }
 
 func errNoEntry(name string) error {
-	return route.Refuse(http.StatusNotFound, "no_page", "check the name", "%.200q is not among the first %d entries of its folder", name, maxEntries)
+	return route.Refuse(http.StatusNotFound, "no_entry", "further down, use order in the front matter of the page",
+		"only the first %d entries of a folder can be arranged, and %.200q is none of them", maxEntries, name)
 }
 
 // arrange takes an entry out of its folder, and puts it back where place says.

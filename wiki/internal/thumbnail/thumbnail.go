@@ -25,7 +25,7 @@ const (
 	// MaxBytes bounds the file of a picture.
 	MaxBytes = 16 << 20
 	// maxPixels bounds the picture, which is whole in memory.
-	maxPixels = 16 << 20
+	maxPixels = 16_000_000
 	side      = 96      // pixels
 	keptBytes = 4 << 20 // of all thumbnails
 )

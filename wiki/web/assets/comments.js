@@ -142,7 +142,9 @@
       const thread = q.closest("details"), state = same ? "" : range ? tr("Edited since.") : tr("No longer on the page.");
       const go = () => range.startContainer.parentElement.scrollIntoView({ block: "center" });
       q.nextElementSibling?.remove();
-      q.after(element("small", {}, " " + state + " ", range ? element("button", { className: "link", onclick: go }, tr("Show")) : ""));
+      q.after(element("small", {}, " " + state));
+      thread.querySelector(".to-passage")?.remove();
+      if (range) q.parentElement.after(element("button", { className: "link to-passage", onclick: go }, tr("Show")));
       if (thread.open && !q.previousElementSibling) note(thread, ranges); // a badge says that it is resolved
     }
     const begun = formOf(""), { quote, before, after } = begun?.elements ?? {};
@@ -182,6 +184,10 @@
     await need("complete");
     if (!completed.has(target)) completeIn(target, completePeople);
     completed.add(target);
+  });
+  section.addEventListener("click", ({ target }) => {
+    const opening = target.closest(".change:not([open]) > summary");
+    if (opening) requestAnimationFrame(() => opening.parentElement.querySelector("textarea").focus());
   });
   section.addEventListener("reset", ({ target }) => {
     target.closest(".change")?.removeAttribute("open");

@@ -115,11 +115,21 @@
   if (name === "-/new") return askName();
   const opened = query.has("edit") && await textToEdit();
   if (opened) return edit(opened);
+  const created = state.edits.findLast((edit) => edit.page === name);
+  if (created) { // a page that only this browser has
+    partOf(document, "title").textContent = document.title = name;
+    note.replaceWith(unsent(created));
+    return;
+  }
+  for (const { page, text } of state.edits) {
+    if (!state.pages.some((copy) => copy.name === page)) state.pages.push({ name: page, title: page, kept: 0 });
+    texts.set(page, text.toLowerCase());
+  }
   filter.value = query.get("q") ?? (name.startsWith("-/") ? "" : name);
   filter.addEventListener("input", list);
   partOf(document, "list").before(...state.edits.map(unsent));
   partOf(document, "list").hidden = false;
   list();
-  for (const page of state.pages) texts.set(page.name, (await copyOf(page.name))?.text?.toLowerCase() ?? "");
+  for (const page of state.pages.filter((copy) => !texts.has(copy.name))) texts.set(page.name, (await copyOf(page.name))?.text?.toLowerCase() ?? "");
   if (filter.value) list();
 })();

@@ -6,10 +6,10 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 func (c *contract) arrangement() {
@@ -24,20 +24,21 @@ var branchLink = regexp.MustCompile(`<li><a href="/(?:[^"]*/)?([^"/]*)"`)
 // awaitMenu waits until the menu lists a folder like this.
 func (c caller) awaitMenu(folder, want string) {
 	c.t.Helper()
-	got := ""
-	defer func() {
-		if c.t.Failed() {
-			c.t.Logf("the menu of %q has %q", folder, got)
-		}
-	}()
-	timing.Await(c.t, "the menu "+want, func() bool {
+	poll, late := time.Tick(10*time.Millisecond), time.After(20*time.Second)
+	for {
 		var names []string
-		for _, link := range branchLink.FindAllStringSubmatch(c.want(200, "GET", "/-/pages?part=menu&in="+url.QueryEscape(folder), ""), -1) {
+		for _, link := range branchLink.FindAllStringSubmatch(c.send("GET", "/-/pages?part=menu&in="+url.QueryEscape(folder), "").Body.String(), -1) {
 			names = append(names, link[1])
 		}
-		got = strings.Join(names, " ")
-		return got == want
-	})
+		if strings.Join(names, " ") == want {
+			return
+		}
+		select {
+		case <-poll:
+		case <-late:
+			c.t.Fatalf("the menu of %q has %v, want %s", folder, names, want)
+		}
+	}
 }
 
 func (c caller) arrange(status int, path, side, other string) {
@@ -65,6 +66,15 @@ func TestOrderByFrontMatter(t *testing.T) {
 	operator.awaitMenu("Docs", "D A B E F C")
 	operator.want(204, "DELETE", "order?folder=Docs", "")
 	operator.awaitMenu("Docs", "D B E F A C")
+}
+
+func TestIndexPageStandsForItsFolder(t *testing.T) {
+	ann := startAsOperator(t, Config{}).addUser("ann", api.RoleAdmin)
+	for name := range strings.FieldsSeq("Docs/index Docs/Zebra Docs/Öl Docs/Ofen Docs/Pfad") {
+		ann.create(name, "text")
+	}
+	ann.awaitMenu("Docs", "index Ofen %C3%96l Pfad Zebra")
+	ann.want(200, "GET", "/Docs/index", "", `href="/-/access?page=Docs"`, `name="up" value="Docs"`)
 }
 
 func TestOrderFollowsRenames(t *testing.T) {

@@ -20,6 +20,25 @@ func Keys(name string) []string {
 	return slices.Compact(keys)
 }
 
+// AllKeys returns the keys of a name, and of its parts that could be read as a login: those within or beside
+// brackets, and words that begin with @.
+func AllKeys(name string) []string {
+	name = norm.NFKC.String(name)
+	keys := Keys(name)
+	for part := range strings.FieldsFuncSeq(name, isBracket) {
+		keys = append(keys, Keys(part)...)
+		for word := range strings.FieldsSeq(part) {
+			if strings.HasPrefix(word, "@") {
+				keys = append(keys, Keys(word)...)
+			}
+		}
+	}
+	slices.Sort(keys)
+	return slices.DeleteFunc(slices.Compact(keys), func(key string) bool { return key == "" })
+}
+
+func isBracket(r rune) bool { return unicode.In(r, unicode.Ps, unicode.Pe) || r == '<' || r == '>' }
+
 // key follows the shapes as they are written. A capital I looks like an l, so i and l count as one letter.
 func key(name string) string {
 	shapes := confusables.Skeleton(strings.ToLower(confusables.Skeleton(name)))

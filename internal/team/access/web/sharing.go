@@ -71,7 +71,11 @@ func (h *Handler) share(c route.Call, form url.Values) (outcome, error) {
 	if form.Has("inherit") {
 		return outcome{Done: i18n.Mark("The rule is removed.")}, h.Directory.RemoveRule(c.Context(), actor(c), folder)
 	}
-	wanted, err := levelsOf(form)
+	added, err := h.partiesIn(form.Get("add"))
+	if err != nil {
+		return outcome{}, err
+	}
+	wanted, err := levelsOf(form, added)
 	if err != nil {
 		return outcome{}, err
 	}
@@ -81,8 +85,41 @@ func (h *Handler) share(c route.Call, form url.Values) (outcome, error) {
 	return outcome{Done: i18n.Mark("The rule for %s is set."), about: []any{rule.Folder}, Warnings: rule.Warnings}, err
 }
 
+// partiesIn reads a list of logins and groups. It also takes a group without its @, and a display name that only one
+// user has.
+func (h *Handler) partiesIn(text string) (parties []string, err error) {
+	users, err := h.Directory.Users()
+	if err != nil {
+		return nil, err
+	}
+	groups, err := h.Directory.Groups()
+	if err != nil {
+		return nil, err
+	}
+	meant := map[string][]string{} // by what was typed, in lower case
+	for _, u := range users {
+		typed := strings.ToLower(u.DisplayName)
+		meant[typed] = append(meant[typed], u.Name)
+	}
+	for _, g := range groups {
+		typed := strings.ToLower(g.Name)
+		meant[typed] = append(meant[typed], "@"+g.Name)
+	}
+	for _, u := range users {
+		meant[strings.ToLower(u.Name)] = []string{u.Name}
+	}
+	for part := range strings.SplitSeq(text, ",") {
+		typed := strings.ToLower(strings.TrimSpace(part))
+		if typed != "" && len(meant[typed]) == 1 {
+			part = meant[typed][0]
+		}
+		parties = append(parties, listOf(part)...)
+	}
+	return parties, nil
+}
+
 // levelsOf reads the levels of a form. That of a party who is added again replaces the listed one.
-func levelsOf(form url.Values) (wanted access.Sharing, err error) {
+func levelsOf(form url.Values, added []string) (wanted access.Sharing, err error) {
 	level := func(field string) access.Level {
 		chosen := access.Level(form.Get(field))
 		if !slices.Contains([]access.Level{access.LevelNone, access.LevelRead, access.LevelWrite}, chosen) {
@@ -91,7 +128,6 @@ func levelsOf(form url.Values) (wanted access.Sharing, err error) {
 		return chosen
 	}
 	wanted.Users, wanted.Visitors = level("users"), level("visitors")
-	added := listOf(form.Get("add"))
 	for _, name := range added {
 		wanted.Parties = append(wanted.Parties, access.Party{Name: name, Level: level("level")})
 	}

@@ -2,6 +2,7 @@ package web
 
 import (
 	"html/template"
+	"slices"
 	"strings"
 	"time"
 
@@ -66,10 +67,23 @@ func (w wording) actor(name string) string {
 }
 
 // audience translates a list of [api.Rule].
-func (w wording) audience(lists string) string {
-	return w.List(api.Map(strings.Split(lists, " and "), func(list string) string {
-		return w.join(api.Map(strings.Split(list, ","), w.actor))
-	}))
+// Several lists must all be met, so those that admit every user say nothing beside others.
+func (w wording) audience(rule string) string {
+	lists := strings.Split(rule, " and ")
+	for _, wide := range []string{"everyone", "users"} {
+		if rest := slices.DeleteFunc(slices.Clone(lists), func(list string) bool { return list == wide }); len(rest) > 0 {
+			lists = rest
+		}
+	}
+	words := ""
+	for _, list := range lists {
+		names := w.join(api.Map(strings.Split(list, ","), w.actor))
+		if words != "" {
+			names = w.T("%s, if also among %s", words, names)
+		}
+		words = names
+	}
+	return words
 }
 
 // person shows the login beside a display name. Each keeps its own direction of writing.
