@@ -33,8 +33,10 @@ func foreignScreens(t *testing.T) (*node, *browser, map[string]string) {
 	b.await(`document.querySelector(".said")`)
 	screens := map[string]string{
 		"page": "/Цех/План", "folder": "/Цех", "missing": "/Нет", "conflict": "/Спор", "resolve": "/Спор?edit", "error": "/-/нет",
-		"bad-name": "/-/new?name=.а", "search": "/-/search?q=магазин", "sharing": "/-/access?page=Цех", "files": "/-/files/", "user": "/-/admin/users/юля",
+		"bad-name": "/-/new?name=.а", "search": "/-/search?q=магазин", "sharing": "/-/access?page=Цех", "files": "/-/files/",
 	}
+	b.visit(n, "/-/admin/users", "юля")
+	screens["user"] = evaluate[string](b, `document.querySelector("main .rows a").pathname`)
 	for name := range strings.FieldsSeq("edit history diff blame move delete") {
 		screens[name] = "/Цех/План?" + name
 	}

@@ -207,8 +207,17 @@ func (t *tab) blank(words string) error {
 		const p = document.createElement("p"); p.textContent = %q; p.style.cssText = "margin:20rem auto;text-align:center;color:#a2a7b4;font-size:3rem"; document.body.append(p);`, words)))
 }
 
+// screenshot leaves out the note of a wiki's first week.
+func (t *tab) screenshot() ([]byte, error) {
+	const script = `document.querySelector(".open-wiki")?.remove(); dispatchEvent(new Event("resize"))`
+	if err := chromedp.Do(t.ctx, chromedp.Evaluate[chromedp.Void](script)); err != nil {
+		return nil, err
+	}
+	return chromedp.Run(t.ctx, chromedp.CaptureScreenshot())
+}
+
 func (t *tab) picture() (image.Image, error) {
-	data, err := chromedp.Run(t.ctx, chromedp.CaptureScreenshot())
+	data, err := t.screenshot()
 	if err != nil {
 		return nil, err
 	}
@@ -216,7 +225,7 @@ func (t *tab) picture() (image.Image, error) {
 }
 
 func (t *tab) write(file string) error {
-	data, err := chromedp.Run(t.ctx, chromedp.CaptureScreenshot())
+	data, err := t.screenshot()
 	if err != nil {
 		return err
 	}

@@ -1,5 +1,4 @@
 // The menus that open while typing: blocks behind a slash, pages behind [[, and people behind @.
-/* global tr */
 import { commit, selectionIn } from "../edit/excerpt.js";
 import { wikilink } from "../edit/link.js";
 import { isInSource } from "../edit/source.js";
