@@ -48,7 +48,7 @@ const capabilityRecords = ".erwik/records/capability/"
 func (n *Node) openStore() (err error) {
 	s := &n.cfg
 	n.store, err = storage.Open(storage.Config{
-		Dir: s.Data, Name: s.Name, Logger: n.log, Damaged: s.Damaged, Fatal: s.Fatal, Quota: s.hosting.quota,
+		Dir: s.Data, Name: s.Name, Logger: n.log, Damaged: n.reportDamage, Fatal: s.Fatal, Quota: s.hosting.quota,
 		Urgent: []string{access.RecordPrefix, capabilityRecords}, Bulk: true,
 	})
 	if err != nil {
@@ -63,6 +63,25 @@ func (n *Node) openStore() (err error) {
 	}
 	n.operatorKey, err = operatorKey(s.Data)
 	return err
+}
+
+var errDamaged = errors.New("the database is damaged")
+
+// checkDamage returns errDamaged once any part has met damage, even if that part has gone on without the data.
+// [storage.Open] reads only a little of the database, and the next one repairs it.
+func (n *Node) checkDamage() error {
+	if n.store != nil && n.store.Damage().What != "" {
+		return errDamaged
+	}
+	return nil
+}
+
+// reportDamage tells the owner of a running node. A start that was given up has no owner.
+func (n *Node) reportDamage(what string) {
+	<-n.opened
+	if n.running && n.cfg.Damaged != nil {
+		n.cfg.Damaged(what)
+	}
 }
 
 func (n *Node) openMesh() (err error) {

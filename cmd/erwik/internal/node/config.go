@@ -66,7 +66,7 @@ type Config struct {
 	Logger *slog.Logger
 	// Dial connects to other nodes. Nil means TCP.
 	Dial func(ctx context.Context, address string) (net.Conn, error)
-	// Damaged and Fatal are as in [storage.Config].
+	// Damaged and Fatal are as in [storage.Config]. Damaged is not called for damage that [Start] repairs.
 	Damaged func(what string)
 	Fatal   func(error)
 

@@ -47,6 +47,8 @@ type Node struct {
 	guesses *guess.Limiter // of the edit token, at all ports
 	closers []func() error // Close calls the last one first
 	failed  chan error
+	opened  chan struct{} // closed when the start has succeeded or failed
+	running bool          // it has succeeded; valid once opened is closed
 
 	token               cluster.Token
 	https               *tls.Config     // nil without HTTPS
@@ -89,14 +91,50 @@ type Node struct {
 	backups      *backup.Schedule // nil if they are off
 }
 
-// Start opens all parts of a node and serves them. If it fails, nothing stays open.
+// Start opens all parts of a node and serves them. If it fails, nothing stays open. If a part meets damage in the
+// database, the start begins again, with a repair.
 func Start(cfg Config) (*Node, error) {
 	if cfg.capabilities == nil {
 		cfg.capabilities = supported()
 	}
+	n := newNode(cfg)
+	err := n.open(n.checkDamage)
+	if errors.Is(err, errDamaged) {
+		n.log.Warn("restarting to repair the database")
+		if err := n.Close(); err != nil {
+			n.log.Warn("shutdown before the restart was not clean", "err", err)
+		}
+		n = newNode(cfg)
+		err = n.open(func() error { return nil }) // a disk that damages the repair too must not cause a loop
+	}
+	if err != nil {
+		return nil, errors.Join(err, n.Close())
+	}
+	return n, nil
+}
+
+func newNode(cfg Config) *Node {
 	n := &Node{cfg: cfg, log: cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)), feed: server.NewFeed(), failed: make(chan error, 1)}
 	n.accessOpen, n.guesses = make(chan struct{}), guess.ForTokens()
 	n.proxies = doctor.NewProxies(cfg.Proxies)
+	n.opened = make(chan struct{})
+	return n
+}
+
+// open takes the steps of the start. check follows each of them, and its error counts before that of the step.
+func (n *Node) open(check func() error) error {
+	defer close(n.opened)
+	for _, step := range n.steps() {
+		err := step()
+		if err := cmp.Or(check(), err); err != nil {
+			return err
+		}
+	}
+	n.running = true
+	return nil
+}
+
+func (n *Node) steps() []func() error {
 	steps := []func() error{ // each may use what the earlier ones opened
 		n.readCredentials,
 		n.listen,
@@ -106,7 +144,7 @@ func Start(cfg Config) (*Node, error) {
 		n.openCapabilities,
 		n.openAccess,
 	}
-	if !cfg.DryRun {
+	if !n.cfg.DryRun {
 		steps = append(steps, n.endLogins)
 	}
 	steps = append(steps,
@@ -125,7 +163,7 @@ func Start(cfg Config) (*Node, error) {
 		n.openTeam,
 		n.openArrangement,
 	)
-	if cfg.DryRun {
+	if n.cfg.DryRun {
 		steps = append(steps, n.mountWiki)
 	} else {
 		steps = append(steps,
@@ -145,12 +183,7 @@ func Start(cfg Config) (*Node, error) {
 			n.serveHTTP,
 		)
 	}
-	for _, step := range steps {
-		if err := step(); err != nil {
-			return nil, errors.Join(err, n.Close())
-		}
-	}
-	return n, nil
+	return steps
 }
 
 // Close finishes running requests, and closes the parts in the reverse order of their start.
