@@ -23,10 +23,14 @@ const (
 	chaosPrice, funds = 2, 1_000_000
 )
 
-// chaos is a mesh of five nodes that is used while it is being broken. e4 is behind NAT, and e5 on a slow link.
+// chaos is a mesh of five nodes that is used while it is being broken. e4 and e5 form a far site, and share
+// one line to the others. e4 is also behind NAT.
 type chaos struct {
 	*network
 	nodes   []*node
+	sites   *twoSites
+	leisure time.Duration // stretches the pauses between operations
+	readers []reader
 	token   string       // of the admin ann, who also pays for calls
 	backup  string       // of e3, from before the work
 	working sync.RWMutex // read-locked during each operation
@@ -38,7 +42,7 @@ type chaos struct {
 // TestChaos checks the guarantees of all features under all faults. The seed fixes the faults, but not the timing.
 func TestChaos(t *testing.T) {
 	t.Parallel()
-	seed, rounds := uint64(setting(t, "ERWIK_CHAOS_SEED", 1)), setting(t, "ERWIK_CHAOS_ROUNDS", 1)
+	seed, rounds := chaosSeed(t), setting(t, "ERWIK_CHAOS_ROUNDS", 1)
 	t.Logf("ERWIK_CHAOS_SEED=%d ERWIK_CHAOS_ROUNDS=%d", seed, rounds)
 	c, random := newChaos(t, erwik), rand.New(rand.NewPCG(seed, 0))
 	stop := c.work(seed)
@@ -50,37 +54,62 @@ func TestChaos(t *testing.T) {
 	within(t, 2*patience, "all guarantees hold", c.check)
 }
 
+func chaosSeed(t *testing.T) uint64 { return uint64(setting(t, "ERWIK_CHAOS_SEED", 1)) }
+
 func newChaos(t *testing.T, binary string) *chaos {
 	w := newNetwork(t, "e1", "e2", "e3", "router", "e5")
-	c := &chaos{network: w, backup: filepath.Join(t.TempDir(), "e3.backup")}
+	c := &chaos{network: w, leisure: 1, backup: filepath.Join(t.TempDir(), "e3.backup")}
 	c.nodes = []*node{w.node("e1"), w.node("e2"), w.node("e3"), w.behindNAT("router", "e4"), w.node("e5")}
-	for host, device := range map[string]string{"e5": "e0", "sw": "p4"} {
-		w.sh("ip netns exec %s tc qdisc add dev %s root tbf rate 512kbit burst 4k limit 64k", w.space(host), device)
-	}
+	c.sites = &twoSites{t: t, line: w.separate("router", "e5"), near: c.nodes[:3:3], far: c.nodes[3:]}
+	c.widenLine()
+	t.Cleanup(c.showLogs)
 	for _, n := range c.nodes {
 		w.sh("mount -t tmpfs -o size=%d tmpfs %s", chaosDisk, filepath.Dir(n.dir))
 		t.Cleanup(func() { exec.Command("umount", "-l", filepath.Dir(n.dir)).Run() })
 		n.binary, n.level = binary, "info"
-		n.args = []string{"--listen=:8000", "--runtime=js", "--capacity=100", "--join", w.ip("e1") + ":8000"}
+		n.args = []string{"--listen=:8000", "--runtime=js,process", "--capacity=100", "--join", w.ip("e1") + ":8000"}
 		n.start().awaitReady()
 	}
-	e1 := c.nodes[0]
-	e1.awaitNodes(len(c.nodes))
-	for _, command := range []string{
-		"user add ann --role admin", "user add bob --role editor", "credit enable", fmt.Sprint("credit grant ann ", funds), "topic keep log",
-		fmt.Sprint("run ", sourceDir(t, "a.js", returning("paid")), " --name paid --min 2 --owner bob --price ", chaosPrice),
-	} {
-		eventually(t, command, func() error { // capabilities take a moment
-			_, err := c.command(e1, erwik, append(strings.Fields(command), "--data", e1.dir)...)
-			return err
-		})
-	}
-	var err error
-	c.token, err = c.command(e1, erwik, "user", "token", "ann", "--scope=admin", fmt.Sprint("--spend=", funds), "--data", e1.dir)
-	noError(t, err)
+	c.nodes[0].awaitNodes(len(c.nodes))
+	c.administer("user", "add", "ann", "--role=admin")
+	c.administer("user", "add", "bob", "--role=editor")
+	c.administer("credit", "enable")
+	c.administer("credit", "grant", "ann", fmt.Sprint(funds))
+	c.administer("topic", "keep", "log")
+	c.administer("run", sourceDir(t, "a.js", returning("paid")), "--name=paid", "--min=2", "--owner=bob", fmt.Sprint("--price=", chaosPrice))
+	c.token = c.administer("user", "token", "ann", "--scope=admin", fmt.Sprint("--spend=", funds))
+	c.addReaders()
+	c.deployVolumes()
+	c.deployFlow()
 	awaitEqual(t, c.nodes...)
 	c.nodes[2].mustOperate("backup", c.backup)
 	return c
+}
+
+// administer runs a command as the operator of e1 until it succeeds, because capabilities take a moment.
+func (c *chaos) administer(args ...string) (out string) {
+	eventually(c.t, strings.Join(args, " "), func() (err error) {
+		out, err = c.command(c.nodes[0], erwik, append(args, "--data", c.nodes[0].dir)...)
+		return err
+	})
+	return out
+}
+
+// widenLine gives the line a rate at which it keeps up with the work.
+func (c *chaos) widenLine() {
+	for _, end := range c.sites.line.ends {
+		c.sh("tc -n %s qdisc replace dev %s root tbf rate 1mbit burst 4k limit 64k", c.space("sw"), end)
+	}
+}
+
+// showLogs prints the end of each node's log after a failure.
+func (c *chaos) showLogs() {
+	if !c.t.Failed() {
+		return
+	}
+	for _, n := range c.nodes {
+		c.t.Logf("the log of %s:\n%s", n.name, n.log)
+	}
 }
 
 // work runs each activity against random nodes. stop first waits until each has succeeded.
@@ -94,7 +123,7 @@ func (c *chaos) work(seed uint64) (stop func()) {
 			for number := 0; ctx.Err() == nil; number++ {
 				c.perform(act, operation{kind: act.kind, number: number, node: c.nodes[random.IntN(len(c.nodes))]})
 				select {
-				case <-time.After(act.every):
+				case <-time.After(act.every * c.leisure):
 				case <-ctx.Done():
 				}
 			}
@@ -137,7 +166,7 @@ func (c *chaos) crash(n *node) (mend func()) {
 	c.t.Log("kill", n.name)
 	n.kill()
 	return func() {
-		c.excuse(n, func(o operation) bool { return o.kind == "call" }) // charges are synced later
+		c.excuse(func(o operation) bool { return o.node == n && o.kind == "call" }) // charges are synced later
 		n.start()
 	}
 }
@@ -151,8 +180,12 @@ func (c *chaos) pause(n *node) (mend func()) {
 func (c *chaos) isolate(n *node) (mend func()) {
 	c.t.Log("isolate", n.name)
 	port := fmt.Sprintf("ip -n %s link set p%d", c.space("sw"), slices.Index(c.nodes, n))
+	bridge := "br0"
+	if slices.Contains(c.sites.far, n) {
+		bridge = fmt.Sprint("site", len(c.sites.near))
+	}
 	c.sh("%s nomaster", port)
-	return func() { c.sh("%s master br0", port) }
+	return func() { c.sh("%s master %s", port, bridge) }
 }
 
 // fillDisk leaves less than the node's reserve.
@@ -165,7 +198,7 @@ func (c *chaos) fillDisk(n *node) (mend func()) {
 }
 
 // restore replaces a node's disk with its old backup. What only that disk has would rightly be lost, so
-// the work stops until the saves and files have replicated.
+// the work stops until the saves and files have replicated, and the jobs that the node has received are done.
 func (c *chaos) restore(n *node) {
 	c.t.Log("restore", n.name)
 	c.working.Lock()
@@ -175,8 +208,9 @@ func (c *chaos) restore(n *node) {
 		_, status, err := c.request(c.nodes[0], c.token, "GET", "/-/api/v1/status", "")
 		return errors.Join(err, holds(status, `"files_missing":0`))
 	})
+	eventually(c.t, n.name+" has done its jobs", func() error { return c.ownJobsAreDone(n) })
 	restart := c.crash(n)
-	c.excuse(n, func(o operation) bool { return o.oneCopy })
+	c.excuse(func(o operation) bool { return o.node == n && o.oneCopy || o.volume == n && !o.backedUp })
 	noError(c.t, os.RemoveAll(n.dir))
 	n.mustOperate("restore", c.backup)
 	restart()

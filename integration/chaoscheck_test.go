@@ -144,7 +144,7 @@ func (c *chaos) serviceRuns(n *node, o operation) error {
 }
 
 func (c *chaos) replayIsComplete(n *node, all []operation) error {
-	replayed, err := c.replay(n)
+	replayed, err := c.replay(n, "log")
 	if err != nil {
 		return err
 	}
@@ -158,9 +158,9 @@ func (c *chaos) replayIsComplete(n *node, all []operation) error {
 	return hasAll(text, all)
 }
 
-func (c *chaos) replay(n *node) (all []message.Message, err error) {
+func (c *chaos) replay(n *node, subject string) (all []message.Message, err error) {
 	client := http.Client{Transport: n.client.Transport, Timeout: patience / 4}
-	r, _ := http.NewRequest("GET", "http://localhost/-/api/v1/topics/log?from=start", nil)
+	r, _ := http.NewRequest("GET", "http://localhost/-/api/v1/topics/"+subject+"?from=start", nil)
 	r.Header.Set("Authorization", "Bearer "+c.token)
 	response, err := client.Do(r)
 	if err != nil {

@@ -3,6 +3,7 @@
 package integration
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"os/exec"
@@ -11,19 +12,37 @@ import (
 	"testing"
 )
 
-// TestCheckerFindsPlantedFaults builds three mistakes into the binary. The checker of TestChaos must blame
-// exactly their three guarantees.
+// TestCheckerFindsPlantedFaults builds mistakes into the binary. The checker of TestChaos must blame
+// exactly their guarantees.
 func TestCheckerFindsPlantedFaults(t *testing.T) {
 	planted := map[string]struct{ file, right, wrong string }{
-		"call":    {"internal/commons/credit/ledger.go", "call.Price, 1}", "50 * call.Price, 1}"},
-		"message": {"internal/compute/broker/retain/store.go", "s.store(h, messages)", "s.store(h, messages[1:])"},
-		"rule":    {"internal/route/scope.go", "return inside\n", "return inside || found\n"},
+		"call": {"internal/commons/credit/ledger.go", "call.Price, 1}", "50 * call.Price, 1}"},
+		"message": { // one subject is acknowledged, but not kept
+			"internal/compute/broker/retain/store.go", "sequence, err := s.store(h, messages)",
+			`if rule.Pattern == "log" { messages = nil }; sequence, err := s.store(h, messages)`,
+		},
+		"rule": { // the folders of that activity stay open
+			"internal/route/scope.go", "return inside\n", `return inside || len(folder) > 4 && folder[:4] == "rule"` + "\n",
+		},
+		"folder": { // attachments stay behind
+			"wiki/catalog/move.go", "p.names[prefix+name] = ", `if prefix != "" { return nil }; p.names[prefix+name] = `,
+		},
+		"peek": { // rules stay behind
+			"wiki/catalog/move.go", "p.readers.Save(ctx)", "error(nil)",
+		},
+		"write": { // a new instance loses the data
+			"internal/compute/runtime/home.go", "p.Volume, p.Lock = ", `os.Remove(volumes.Path(service) + "/entries"); p.Volume, p.Lock = `,
+		},
+		"job": { // what fails is dropped
+			"internal/compute/broker/backlog.go", "f.bury(ctx, m, err)", "nil",
+		},
 	}
 	replace := make(map[string]string)
 	for _, fault := range planted {
-		source := string(contentOf(t, "../"+fault.file))
+		file := "../" + fault.file
+		source := string(contentOf(t, cmp.Or(replace[file], file)))
 		noError(t, holds(source, fault.right))
-		replace["../"+fault.file] = plainFile(t, strings.Replace(source, fault.right, fault.wrong, 1))
+		replace[file] = plainFile(t, strings.Replace(source, fault.right, fault.wrong, 1))
 	}
 	overlay, err := json.Marshal(map[string]map[string]string{"Replace": replace})
 	noError(t, err)

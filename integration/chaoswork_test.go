@@ -17,15 +17,18 @@ import (
 
 // operation is an entry of the history. One with an error may or may not have taken effect.
 type operation struct {
-	kind    string
-	number  int
-	node    *node
-	err     error
-	commit  string // that it pushed
-	created bool   // the page that it goes on to rename
-	oneCopy bool   // no second node is known to have its data
-	excused bool   // a fault may have undone it, as the manual says
-	broken  error  // a guarantee that did not hold at once
+	kind     string
+	number   int
+	node     *node
+	err      error
+	commit   string // that it pushed
+	created  bool   // the page that it goes on to rename
+	steps    int    // of a folder's life that were acknowledged
+	volume   *node  // the host of the volume that it writes to
+	backedUp bool   // the backup of that host has it
+	oneCopy  bool   // no second node is known to have its data
+	excused  bool   // a fault may have undone it, as the manual says
+	broken   error  // a guarantee that did not hold at once
 }
 
 func (o operation) name() string   { return fmt.Sprintf("%s%dx", o.kind, o.number) }
@@ -56,6 +59,11 @@ func activities() []activity {
 		{"deploy", 8 * time.Second, (*chaos).deploy, forEach((*chaos).serviceRuns)},
 		{"message", 300 * time.Millisecond, (*chaos).publish, (*chaos).replayIsComplete},
 		{"call", 300 * time.Millisecond, (*chaos).pay, (*chaos).chargedOnce},
+		{"folder", 4 * time.Second, (*chaos).moveFolder, forEach((*chaos).folderIsWhole)},
+		{"peek", 300 * time.Millisecond, (*chaos).peek, (*chaos).foldersStayClosed},
+		{"write", 300 * time.Millisecond, (*chaos).write, (*chaos).volumesKeepWrites},
+		{"upgrade", 10 * time.Second, (*chaos).upgrade, (*chaos).upgradesHaveArrived},
+		{"job", 400 * time.Millisecond, (*chaos).submit, (*chaos).jobsAreDone},
 	}
 }
 
@@ -63,6 +71,10 @@ func (c *chaos) perform(act activity, o operation) {
 	c.working.RLock()
 	defer c.working.RUnlock()
 	o.err = act.do(c, &o)
+	c.record(o)
+}
+
+func (c *chaos) record(o operation) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.history = append(c.history, o)
@@ -74,11 +86,11 @@ func (c *chaos) recorded(kind string) []operation {
 	return slices.DeleteFunc(slices.Clone(c.history), func(o operation) bool { return o.kind != kind })
 }
 
-func (c *chaos) excuse(n *node, affected func(operation) bool) {
+func (c *chaos) excuse(affected func(operation) bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for i, o := range c.history {
-		c.history[i].excused = o.excused || o.node == n && affected(o)
+		c.history[i].excused = o.excused || affected(o)
 	}
 }
 
