@@ -23,8 +23,8 @@ const (
 	chaosPrice, funds = 2, 1_000_000
 )
 
-// chaos is a mesh of five nodes that is used while it is being broken. e4 and e5 form a far site, and share
-// one line to the others. e4 is also behind NAT.
+// chaos is a mesh of five nodes that is used while it is being broken. e3 and e5 form a far site, and share
+// one line to the others. e4 is behind NAT.
 type chaos struct {
 	*network
 	nodes   []*node
@@ -59,8 +59,9 @@ func chaosSeed(t *testing.T) uint64 { return uint64(setting(t, "ERWIK_CHAOS_SEED
 func newChaos(t *testing.T, binary string) *chaos {
 	w := newNetwork(t, "e1", "e2", "e3", "router", "e5")
 	c := &chaos{network: w, leisure: 1, backup: filepath.Join(t.TempDir(), "e3.backup")}
-	c.nodes = []*node{w.node("e1"), w.node("e2"), w.node("e3"), w.behindNAT("router", "e4"), w.node("e5")}
-	c.sites = &twoSites{t: t, line: w.separate("router", "e5"), near: c.nodes[:3:3], far: c.nodes[3:]}
+	e1, e2, e3, e4, e5 := w.node("e1"), w.node("e2"), w.node("e3"), w.behindNAT("router", "e4"), w.node("e5")
+	c.nodes = []*node{e1, e2, e3, e4, e5}
+	c.sites = &twoSites{t: t, line: w.separate("e3", "e5"), near: []*node{e1, e2, e4}, far: []*node{e3, e5}}
 	c.widenLine()
 	t.Cleanup(c.showLogs)
 	for _, n := range c.nodes {
@@ -70,7 +71,7 @@ func newChaos(t *testing.T, binary string) *chaos {
 		n.args = []string{"--listen=:8000", "--runtime=js,process", "--capacity=100", "--join", w.ip("e1") + ":8000"}
 		n.start().awaitReady()
 	}
-	c.nodes[0].awaitNodes(len(c.nodes))
+	e1.awaitNodes(len(c.nodes))
 	c.administer("user", "add", "ann", "--role=admin")
 	c.administer("user", "add", "bob", "--role=editor")
 	c.administer("credit", "enable")
@@ -82,7 +83,7 @@ func newChaos(t *testing.T, binary string) *chaos {
 	c.deployVolumes()
 	c.deployFlow()
 	awaitEqual(t, c.nodes...)
-	c.nodes[2].mustOperate("backup", c.backup)
+	e3.mustOperate("backup", c.backup)
 	return c
 }
 
@@ -182,7 +183,7 @@ func (c *chaos) isolate(n *node) (mend func()) {
 	port := fmt.Sprintf("ip -n %s link set p%d", c.space("sw"), slices.Index(c.nodes, n))
 	bridge := "br0"
 	if slices.Contains(c.sites.far, n) {
-		bridge = fmt.Sprint("site", len(c.sites.near))
+		bridge = fmt.Sprint("site", slices.Index(c.nodes, c.sites.far[0]))
 	}
 	c.sh("%s nomaster", port)
 	return func() { c.sh("%s master %s", port, bridge) }

@@ -9,7 +9,7 @@ import (
 )
 
 // This file has the part of TestChaos that writes to services with volumes. One volume is on e3, whose restore takes
-// it back to the backup. The other is on e5, beyond the line, and may lose nothing.
+// it back to the backup. The other is on e4, behind NAT, and may lose nothing.
 
 // ledger appends the body of each POST to a file in its volume, and syncs that before it responds. It notes if
 // another program has the volume too.
@@ -47,7 +47,7 @@ type ledgerState struct {
 
 const firstVersion = "first"
 
-func (c *chaos) volumeHosts() []*node { return []*node{c.nodes[2], c.nodes[4]} }
+func (c *chaos) volumeHosts() []*node { return []*node{c.nodes[2], c.nodes[3]} }
 
 func ledgerOn(host *node) string { return "ledger-" + host.name }
 
