@@ -114,6 +114,27 @@ func TestFarSiteBehindNAT(t *testing.T) {
 	})
 }
 
+// TestHiddenNodeFindsItsSite: a node behind NAT starts before its neighbor, which cannot dial it. Each of them makes
+// a link across the line, but only one stays.
+func TestHiddenNodeFindsItsSite(t *testing.T) {
+	for seed := range uint64(16) { // in most of them, an early probe has luck
+		w, bySite := sites(seed, 3, 2)
+		hidden, other := bySite[1][0], bySite[1][1]
+		hidden.hidden = true
+		stop(bySite[1])
+		w.run(time.Second)
+		w.throttle(1, 250, 1540)
+		hidden.start()
+		w.run(w.between(time.Second, 20*time.Second))
+		other.start()
+		united := func() bool { return hidden.core.site.size == 2 && len(w.linksAcross()) == 1 }
+		w.until(5*time.Minute, time.Second, united)
+		if !united() || w.failure != "" {
+			t.Errorf("seed %d: a site of %d, and %d links across. %s", seed, hidden.core.site.size, len(w.linksAcross()), w.failure)
+		}
+	}
+}
+
 func TestThreeSites(t *testing.T) {
 	eachShape(t, [][]int{{2, 2, 2}, {4, 1, 1}}, func(t *testing.T, seed uint64, figures worst, w *world, bySite [][]*simNode) {
 		w.coldStart(bySite, 1540)

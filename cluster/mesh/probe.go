@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/erwik/erwik/cluster/routing"
 )
 
 // A node has one probe at a time. Pauses keep all probes of a site far below what a slow line carries. A refused or
@@ -71,6 +73,7 @@ func (c *Core) probe(due []*node) {
 		c.postponeDistant()
 		c.probes.distant.misses++
 	}
+	next.distance.checked = next.distance.checked || c.mayShareLine(next)
 	c.startDial(next, probing)
 }
 
@@ -92,10 +95,31 @@ func (c *Core) mayProbe(n *node) bool {
 		return true
 	case n.distance.nearSince == 0 && c.justMet(n) && !c.isOlderMember(n): // the link with the sponsor will show whether it is near
 		return false
+	case c.mayShareLine(n):
+		return true
 	case n.hopeless():
 		return c.now >= c.probes.distant.until
 	}
 	return c.now >= c.probes.usual.until
+}
+
+// mayShareLine reports whether the path to a node begins with one slow link and ends with another, and no probe has
+// checked that. Both links may cross the same line: a node behind NAT is found by nobody, and may have looked for
+// its site before that had started.
+func (c *Core) mayShareLine(n *node) bool {
+	d, paths := &n.distance, c.routes()
+	if d.checked || !d.distant || paths.Cost[n.place] == routing.Far {
+		return false
+	}
+	last := paths.Before[n.place]
+	if last == paths.Self || c.graph().Cost(last, n.place) < slowCost {
+		return false
+	}
+	first := last
+	for paths.Before[first] != paths.Self {
+		first = paths.Before[first]
+	}
+	return c.graph().Cost(paths.Self, first) >= slowCost
 }
 
 // isOlderMember reports whether a node is new here only because this one has just joined, and whether the sponsor has

@@ -49,6 +49,7 @@ type distance struct {
 	distant   bool // it lies behind a slow line, whether or not it can be reached; this is stored
 	cut       bool // a fast link to it fell silent, and nothing has shown a slow line since
 	answers   bool // it has answered a dial
+	checked   bool // since it was last unreachable, a probe has tried whether it shares this node's line
 	metAt     Time // when its first record arrived; 0: that was before the start
 }
 
@@ -118,6 +119,7 @@ func (c *Core) noteDistance(n *node) {
 	d.slowSince = c.since(d.slowSince, reachable && !near)
 	d.bornSlow = reachable && !near && (d.bornSlow || !d.reachable)
 	d.reachable = reachable
+	d.checked = d.checked && reachable
 	if c.trustedNear(n) {
 		c.setDistant(n, false)
 	}
