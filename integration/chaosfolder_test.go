@@ -31,6 +31,7 @@ type reader struct {
 }
 
 func (c *chaos) addReaders() {
+	c.administer("access", "set", "Board", "--read=ann", "--write=ann", "--yes") // the first rule needs word of all nodes
 	c.administer("user", "add", "cat", "--role=editor")
 	c.readers = []reader{
 		{"bob", c.administer("user", "token", "bob"), []string{"innersecret"}},
