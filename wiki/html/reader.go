@@ -62,7 +62,7 @@ type reader struct {
 func (h *Handler) reader(r *http.Request) reader {
 	p := &h.Principal
 	if !p.Accounts {
-		return reader{name: keptAuthor(r), arranges: h.Team && h.Guard.MayEdit(r)}
+		return reader{name: keptAuthor(r), arranges: h.Team}
 	}
 	token, err := r.Cookie(route.EditCookie)
 	return reader{p.Name, web.Account{

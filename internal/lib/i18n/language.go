@@ -16,6 +16,7 @@ package i18n
 import (
 	"net/http"
 	"slices"
+	"strings"
 
 	"golang.org/x/text/language"
 )
@@ -94,6 +95,9 @@ func Negotiate(accept string) Language {
 	if accept == "" || len(accept) > maxAccept {
 		return English
 	}
+	if lang, found := leading(accept); found {
+		return lang
+	}
 	tags, _, _ := language.ParseAcceptLanguage(accept) // none after an error
 	for _, tag := range tags {
 		base, _, region := tag.Raw()
@@ -107,4 +111,17 @@ func Negotiate(accept string) Language {
 		}
 	}
 	return English
+}
+
+// leading returns the first language of a header if no other can come before it. That spares most views the parser.
+func leading(accept string) (lang Language, found bool) {
+	first, _, _ := strings.Cut(accept, ",")
+	if strings.Contains(first, ";") || strings.EqualFold(first, string(Pseudo)) {
+		return "", false
+	}
+	base, _, _ := strings.Cut(first, "-")
+	if base == "zh" {
+		return Chinese, true
+	}
+	return Parse(base)
 }
