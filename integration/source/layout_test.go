@@ -100,6 +100,7 @@ var importers = map[string][]string{
 	"github.com/tetratelabs/wazero":      {"internal/compute/runtime"},
 	"github.com/landlock-lsm":            {"internal/compute/runtime"},
 	"golang.org/x/image":                 {"wiki/internal/thumbnail"},
+	"github.com/bep/imagemeta":           {"wiki/internal/thumbnail"},
 	"golang.org/x/mod":                   {"internal/compute/runtime"},
 	"golang.org/x/sync":                  {"internal/compute/broker", "internal/compute/runtime"},
 	"golang.org/x/time":                  {"internal/secret/guess", "internal/commons/trust", "internal/compute/broker", "internal/team/access", "services"},

@@ -78,7 +78,7 @@ func shrink(file []byte) []byte {
 	if err != nil || int64(size.Width)*int64(size.Height) > maxPixels {
 		return nil
 	}
-	picture, _, err := image.Decode(bytes.NewReader(file))
+	picture, format, err := image.Decode(bytes.NewReader(file))
 	if err != nil {
 		return nil
 	}
@@ -87,6 +87,9 @@ func shrink(file []byte) []byte {
 	square := image.Rect(0, 0, edge, edge).Add(whole.Min).Add(image.Pt(whole.Dx()-edge, whole.Dy()-edge).Div(2))
 	small := image.NewRGBA(image.Rect(0, 0, side, side))
 	draw.BiLinear.Scale(small, small.Bounds(), picture, square, draw.Src, nil)
+	if format == "jpeg" {
+		small = orientationOf(file).apply(small)
+	}
 	var out bytes.Buffer
 	_ = png.Encode(&out, small) // a buffer takes everything
 	return out.Bytes()
