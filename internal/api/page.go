@@ -21,6 +21,8 @@ type Page struct {
 	// VersionsLeft counts those that are not listed, for their length; Heads names them.
 	VersionsLeft int    `json:"versions_left_out,omitempty"`
 	Nodes        Spread `json:"nodes"`
+	// DisplayName is what people call Author, who then is a user.
+	DisplayName string `json:"display_name,omitempty"`
 	// Through names the node that the page was read from, while this one copies.
 	Through string `json:"through,omitempty"`
 	// Outdated means that this node is copying, and may lack newer edits of the page.

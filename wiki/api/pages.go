@@ -89,6 +89,7 @@ func (h *Handler) describePage(p *page.Page) *api.Page {
 	}
 	by := cmp.Or(p.TextCommit(), p.Latest)
 	a.Author = by.Author.Name
+	a.DisplayName = h.displayNameOf(by)
 	a.Time = new(by.Author.When())
 	a.Nodes = api.Spread(h.Spread(by.Hash))
 	if c := p.Commit(); c != nil {
@@ -97,6 +98,14 @@ func (h *Handler) describePage(p *page.Page) *api.Page {
 	a.Versions = api.Map(server.VersionEntries(p.View), func(v server.VersionEntry) api.Version { return api.Version(v) })
 	a.VersionsLeft, a.Warnings = p.Omitted(), p.Warnings
 	return a
+}
+
+// displayNameOf is empty unless the author of a commit is a user with a display name.
+func (h *Handler) displayNameOf(c *storage.Commit) string {
+	if user := scoped.UserOf(c); user != "" {
+		return h.DisplayName(user)
+	}
+	return ""
 }
 
 // apiRevision answers with an old revision in the form of a page.
@@ -108,7 +117,7 @@ func (h *Handler) apiRevision(w http.ResponseWriter, r *http.Request, name page.
 	hash := c.Hash
 	a := &api.Page{
 		Path: string(name), Heads: []storage.Hash{hash}, Commit: &hash,
-		Author: c.Author.Name, Time: new(c.Author.When()),
+		Author: c.Author.Name, DisplayName: h.displayNameOf(c), Time: new(c.Author.When()),
 	}
 	a.Nodes = api.Spread(h.Spread(hash))
 	if err := h.readText(r.Context(), a, text); err != nil {

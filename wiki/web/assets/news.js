@@ -25,10 +25,11 @@ function followNews(form, { editor, draft }, saver, closed) {
 
   /** check compares the page with the base. @param {boolean} isFresh is whether a change has just been announced. */
   async function check(isFresh) {
-    /** @type {{heads?: string[], author?: string, code?: string, to?: string[] | string, status?: number}} */
+    /** @type {{heads?: string[], author?: string, display_name?: string, code?: string, to?: string[] | string, status?: number}} */
     const now = await fetch("/-/api/v1/pages/" + encodeURIComponent(page) + "?fields=nodes").then((response) => response.json()).catch(() => ({}));
     if (saver.isSaving() || now.heads?.join(" ") === base.value) return;
-    const who = !now.author || now.author === "anonymous" ? tr("Anonymous") : now.author;
+    const author = !now.author || now.author === "anonymous" ? tr("Anonymous") : now.author;
+    const who = now.display_name ?? author;
     if (now.heads && isFresh) offer(tr("%s has just saved this page. Your edit will be merged.", who));
     else if (now.heads) offer(tr("%s has saved this page meanwhile. Your edit will be merged.", who));
     else if (isFresh && now.code === "moved") tell(renamed(String(now.to)));
