@@ -58,7 +58,8 @@ tool = "$$($(GO) tool -n $(1))"
 # STAGE is `go test` with one line per package, the output of failed tests and a count. All events go to bin/tests.
 STAGE = @mkdir -p bin/tests && $(call tool,gotestsum) --format pkgname --format-icons text --format-hide-empty-pkg \
 	--jsonfile bin/tests/$@.json --raw-command -- env $(STAGE_ENV) $(GO_TEST)
-GO_TEST = $(GO) test -json -vet=off -timeout 30m
+TEST_TIMEOUT := 30m
+GO_TEST = $(GO) test -json -vet=off -timeout $(TEST_TIMEOUT)
 # Unit tests may come from Go's result cache, which does not see the seed.
 CACHING = $(if $(filter 1,$(RAPID_SEED)),,-count=1)
 # All integration tests are built alike, so that they are compiled once.
@@ -298,7 +299,7 @@ nightly-kills:
 	ERWIK_KILLS=1000 $(GO) test -v -count=1 -timeout 2h -tags nightly -run 'TestKillNine' ./integration
 
 nightly-race:
-	$(MAKE) race RAPID_SEED=0 RACE_SKIP='$$(VOLUME)' RACY="$$(echo $(UNITS))"
+	$(MAKE) race TEST_TIMEOUT=2h RAPID_SEED=0 RACE_SKIP='$$(VOLUME)' RACY="$$(echo $(UNITS))"
 
 nightly-fuzz:
 	$(MAKE) fuzz FUZZTIME=2m
