@@ -25,3 +25,15 @@ func TestCommandsWarnOnceThatTheNodeIsBehind(t *testing.T) {
 		}
 	}
 }
+
+func TestStatusOfCopyingNodeIsNotInSync(t *testing.T) {
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		io.WriteString(w, `{"ready":true,"copying":{"held":4,"missing":96},"neighbors":[{"name":"e1","state":"up"}]}`)
+	}))
+	defer node.Close()
+	var stdout strings.Builder
+	status := run(t.Context(), []string{"status", "--node", node.URL}, func(string) string { return "" }, nil, &stdout, io.Discard)
+	if status != 0 || strings.Contains(stdout.String(), "in sync") || !strings.Contains(stdout.String(), "has all that is here") {
+		t.Errorf("status %d, %q", status, stdout.String())
+	}
+}

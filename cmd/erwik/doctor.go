@@ -24,16 +24,9 @@ Each finding begins with ok, note or ACT. ACT means that you must do something; 
 the exit status is 1. For a node on another machine, set ERWIK_EDIT_TOKEN to its
 edit token.`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			key := ""
-			otherNode := c.Flags().Changed("node") || a.getenv("ERWIK_NODE") != ""
-			if a.getenv("ERWIK_DATA") != "" && !otherNode {
-				key, _ = a.findKey(c, data) // without it, loopback or the edit token may do
-			}
-			if c.Flags().Changed("data") {
-				var err error
-				if key, err = a.findKey(c, data); err != nil {
-					return err
-				}
+			key, err := a.optionalKey(c, data)
+			if err != nil {
+				return err
 			}
 			ctx, cancel := context.WithTimeout(c.Context(), answerTime)
 			defer cancel()

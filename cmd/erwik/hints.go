@@ -25,7 +25,7 @@ func (a *app) hint(p *api.Problem, method, path string) string {
 		}
 		return "see: erwik page log PATH"
 	case "no_token":
-		return "set the variable ERWIK_EDIT_TOKEN to the edit token, or to a token from: erwik user token NAME"
+		return "set the variable ERWIK_EDIT_TOKEN to the edit token, or to a token from: erwik user token NAME --data DIR"
 	case "confirm":
 		return "to go ahead, add --yes"
 	case "readers_change":

@@ -41,10 +41,18 @@ func (a *app) networkCommand() *cobra.Command {
 }
 
 func networkList[List any](a *app, what, about string, show func(io.Writer, List)) *cobra.Command {
-	return a.client(&cobra.Command{
+	data := ""
+	c := a.client(&cobra.Command{
 		Use: what, Short: about, Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			list, raw, err := apiclient.Get[List](c.Context(), a.api(""), "network/"+what, nil)
+			key, err := a.optionalKey(c, data)
+			if err != nil {
+				return err
+			}
+			if a.getenv("ERWIK_EDIT_TOKEN") != "" && !c.Flags().Changed("data") {
+				key = "" // ERWIK_DATA may be that of another node than the token is for
+			}
+			list, raw, err := apiclient.Get[List](c.Context(), a.api(key), "network/"+what, nil)
 			if err != nil {
 				return err
 			}
@@ -56,6 +64,8 @@ func networkList[List any](a *app, what, about string, show func(io.Writer, List
 			return w.Flush()
 		},
 	})
+	a.dataFlag(c, &data)
+	return c
 }
 
 func printNodes(w io.Writer, rows []api.Node) {
@@ -265,6 +275,20 @@ func (a *app) findKey(c *cobra.Command, data string) (string, error) {
 	return key, nil
 }
 
+// optionalKey returns the operator key for a command that may also work without it: that of --data,
+// or else that of ERWIK_DATA, if it can be read and no node is named. Otherwise the key is empty.
+func (a *app) optionalKey(c *cobra.Command, data string) (string, error) {
+	if c.Flags().Changed("data") {
+		return a.findKey(c, data)
+	}
+	otherNode := c.Flags().Changed("node") || a.getenv("ERWIK_NODE") != ""
+	if a.getenv("ERWIK_DATA") == "" || otherNode {
+		return "", nil
+	}
+	key, _ := a.findKey(c, data) // without it, loopback or the edit token may do
+	return key, nil
+}
+
 // nodeIsHere reports whether the URL of the node is a loopback address.
 func (a *app) nodeIsHere() bool {
 	u, err := url.Parse(a.node)
@@ -308,6 +332,9 @@ func (a *app) statusCommand() *cobra.Command {
 				w := tabwriter.NewWriter(a.stdout, 0, 0, 2, ' ', 0)
 				for _, n := range s.Neighbors {
 					behind := "in sync"
+					if s.Copying != nil {
+						behind = "has all that is here"
+					}
 					if n.Behind > 0 {
 						behind = fmt.Sprintf("behind %s (%.1fs)", words.Count(n.Behind, "commit"), n.BehindFor)
 					}
