@@ -149,7 +149,7 @@ func (d *Directory) create(ctx context.Context, s *state, c Claims) (id string, 
 	if err := checkRoom(fullOfUsers, len(s.users), maxUsers); err != nil {
 		return "", err
 	}
-	u := user{Name: s.userNames.freeLike(c.Name), Role: cmp.Or(d.cfg.SSO.Role, api.RoleReader), External: c.identity()}
+	u := user{Name: s.freeLike(c.Name), Role: cmp.Or(d.cfg.SSO.Role, api.RoleReader), External: c.identity()}
 	u = d.withClaims(s, u, c)
 	why := note(route.Identity{Name: u.Name}, "joined as %s through single sign-on, with the identity %q", u.Role, c.Subject)
 	return id, s.updateUser(ctx, id, u, why)

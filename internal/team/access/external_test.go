@@ -79,6 +79,27 @@ func TestSignUpLimits(t *testing.T) {
 	got(a.arrive(person("early")))
 }
 
+func TestNewcomerCannotPassForAnotherLogin(t *testing.T) {
+	a, _, _ := threeReplicas(t)
+	a.add("rosa", api.RoleAdmin)
+	for _, c := range []struct{ wanted, want string }{
+		{"r\u043esa", "r\u043esa-2"},
+		{"ros\u0430", "ros\u0430-3"},
+		{"rosa_", "rosa_-2"},
+		{"\u043eperator", "\u043eperator-2"},
+		{"rosalie", "rosalie"},
+		{"小明", "小明"},
+	} {
+		session := got(a.arrive(Claims{Issuer: "https://id.example", Subject: c.wanted, Name: c.wanted}))
+		if name := a.browser(session).Name; name != c.want {
+			t.Errorf("%+q has got the login %+q, want %+q", c.wanted, name, c.want)
+		}
+	}
+	if name := a.viaProxy("R\u041eSA", "").Name; name != "R\u041eSA-4" {
+		t.Errorf("a proxy's newcomer has got the login %+q", name)
+	}
+}
+
 func TestLinkBindsAnIdentityOnce(t *testing.T) {
 	a, b, _ := threeReplicas(t)
 	a.limit(api.LoginSettingsRequest{InvitedOnly: new(true)})

@@ -13,6 +13,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/likeness"
 )
 
 // names finds the IDs of users or groups, whatever the capitals. Both sides of a partition can give out one
@@ -80,13 +81,14 @@ func (n names) checkFree(kind, name, owner string) error {
 	return nil
 }
 
-// freeLike returns a valid, unused name for a user that resembles the wanted one.
-func (n names) freeLike(wanted string) string {
+// freeLike returns a valid, unused name for a new user that resembles the wanted one. People may choose the wanted
+// name at their provider, so a name that passes for another login counts as used.
+func (s *state) freeLike(wanted string) string {
 	base := strings.Join(strings.FieldsFunc(wanted, func(r rune) bool { return !inNames(r) }), ".")
 	base = strings.TrimLeftFunc(base, func(r rune) bool { return !isAlphanumeric(r) })
 	base = cmp.Or(strings.ToValidUTF8(base[:min(len(base), maxName-10)], ""), "user")
 	name := base
-	for i := 2; n.checkFree("user", name, "") != nil; i++ {
+	for i := 2; s.userNames.checkFree("user", name, "") != nil || s.passesForOther(likeness.Keys(name), "", name); i++ {
 		name = fmt.Sprintf("%s-%d", base, i)
 	}
 	return name
