@@ -8,7 +8,10 @@ import (
 	"github.com/erwik/erwik/internal/api"
 )
 
-var errOutside = &Refusal{Status: http.StatusForbidden, Text: "this service is not for callers from outside"}
+var errOutside = &Refusal{
+	Status: http.StatusForbidden,
+	Text:   "this service is not for callers from outside; in a closed wiki, that includes all who send no login or token",
+}
 
 // choose returns the instances to which a call may go, in order.
 func (g *gateway) choose(r *http.Request, to call) ([]*Status, error) {
