@@ -14,6 +14,9 @@ import (
 // maxRelated is how many earlier imports a source can be recognized as.
 const maxRelated = 16
 
+// maxCollisionsNamed is how many names warnCollisions lists. It counts the rest.
+const maxCollisionsNamed = 10
+
 // Predict asks the node what the import would do, and changes nothing.
 func (im *Import) Predict(ctx context.Context, node Node) (*Result, error) {
 	if err := im.keepFlatNames(ctx, node); err != nil {
@@ -131,10 +134,12 @@ func (im *Import) warnCollisions(ctx context.Context, node Node, r *Result) erro
 		return nil
 	}
 	names, err := node.Names(ctx, begin)
-	for _, name := range names {
-		if moved[folder+name] {
-			r.Warnings = append(r.Warnings, fmt.Sprintf("the wiki already has %q; it is unchanged, and the imported one is %q", name, folder+name))
-		}
+	names = slices.DeleteFunc(names, func(name string) bool { return !moved[folder+name] })
+	for _, name := range names[:min(len(names), maxCollisionsNamed)] {
+		r.Warnings = append(r.Warnings, fmt.Sprintf("the wiki already has %q; it is unchanged, and the imported one is %q", name, folder+name))
+	}
+	if more := len(names) - maxCollisionsNamed; more > 0 {
+		r.Warnings = append(r.Warnings, fmt.Sprintf("the same holds for %d more", more))
 	}
 	return err
 }
