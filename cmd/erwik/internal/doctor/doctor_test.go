@@ -10,6 +10,7 @@ import (
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/cause"
 )
 
 func TestStallsNeedAction(t *testing.T) {
@@ -31,6 +32,10 @@ func TestStallsNeedAction(t *testing.T) {
 	lost := cluster.PeerHealth{Health: mesh.Health{State: mesh.StateAlive}, LostAdmission: cluster.Incident{What: "refused", At: time.Now()}}
 	if got := neighborFinding(&lost, false); got.Level != api.LevelAct || !strings.Contains(got.Text, "lost its admission") || !strings.HasSuffix(got.Text, ": refused") {
 		t.Errorf("lost admission: %+v", got.Finding)
+	}
+	refusing := cluster.PeerHealth{Health: mesh.Health{State: mesh.StateUnreachable}, Trouble: cluster.Incident{Err: cause.ErrTurnedAway, At: time.Now()}}
+	if got := neighborFinding(&refusing, false); !strings.Contains(got.Do, "erwik network bans") {
+		t.Errorf("a neighbor that has just begun to refuse this node: %+v", got.Finding)
 	}
 	if got := stallFindings(&cluster.Health{FilesStalled: time.Minute}); len(got) != 1 || got[0].Level != api.LevelAct {
 		t.Errorf("stalled files: %+v", got)

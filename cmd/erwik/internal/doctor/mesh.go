@@ -2,6 +2,7 @@ package doctor
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
@@ -148,6 +150,9 @@ func neighborFinding(p *cluster.PeerHealth, beyondLine bool) api.NeighborReport 
 		r.Level, r.Do = api.LevelAct, dialAdvice(failure)+fmt.Sprintf(". If it will not come back, run  erwik network forget %s --data DIR", p.Name)
 		if p.State == mesh.StateUnreachable && api.Seconds(p.GoneFor) < lagTolerance {
 			r.Level, r.Do = api.LevelNote, "wait a moment"
+			if errors.Is(failure, cause.ErrTurnedAway) {
+				r.Do = dialAdvice(failure)
+			}
 		}
 	}
 	lags := api.Seconds(max(p.LacksFor, p.LeadsFor)) > lagTolerance
