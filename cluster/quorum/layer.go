@@ -195,7 +195,9 @@ func (q *Quorum) Serve(from storage.NodeID, plain net.Conn) {
 		}
 		l, err := q.join(id)
 		if err != nil {
-			q.log.Warn("join the quorum", "err", err)
+			if q.ctx.Err() == nil {
+				q.log.Warn("join the quorum", "err", err)
+			}
 			conn.Close()
 			return
 		}
