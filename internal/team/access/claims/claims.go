@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"unicode"
 )
 
 // Google is the issuer of Google's accounts. Anybody can have one.
@@ -53,7 +54,7 @@ func (r Reader) Read(token, info Set) Person {
 	text := func(claim string) string { return cmp.Or(token.text(claim), info.text(claim)) }
 	p.Name = cmp.Or(text("preferred_username"), account(text("email")), account(text("upn")), account(text("unique_name")),
 		text("name"), text("nickname"))
-	p.DisplayName = cmp.Or(text("name"), strings.TrimSpace(text("given_name")+" "+text("family_name")))
+	p.DisplayName = cmp.Or(text("name"), fullName(text("given_name"), text("family_name")))
 	if p.Name == "" {
 		p.complain("preferred_username", "it is missing, as are email, upn, unique_name, name and nickname")
 	}
@@ -207,4 +208,15 @@ func (s Set) verdict() (verified, judged bool) {
 // refersTo reports whether a claim is left to another source; see OpenID Connect Core, 5.6.2.
 func (s Set) refersTo(claim string) bool {
 	return s.find("_claim_names."+claim) != nil || claim == "groups" && s.find("hasgroups") != nil
+}
+
+// fullName joins the parts of a name. Chinese, Japanese and Korean put the family name first, without a space.
+func fullName(given, family string) string {
+	inOtherScript := func(r rune) bool { // Common has the mark for long vowels
+		return !unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Hangul, unicode.Common)
+	}
+	if strings.ContainsFunc(given+family, inOtherScript) {
+		return strings.TrimSpace(given + " " + family)
+	}
+	return strings.TrimSpace(family + given)
 }

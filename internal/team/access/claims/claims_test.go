@@ -160,3 +160,19 @@ func parse(t *testing.T, text string) (s Set) {
 	}
 	return s
 }
+
+func TestFullName(t *testing.T) {
+	for _, c := range []struct{ given, family, want string }{
+		{"Ann", "Müller", "Ann Müller"},
+		{"小明", "王", "王小明"},
+		{"さくら", "山田", "山田さくら"},
+		{"민준", "김", "김민준"},
+		{"Eva", "李", "Eva 李"},
+		{"", "Li", "Li"},
+		{"", "", ""},
+	} {
+		if got := fullName(c.given, c.family); got != c.want {
+			t.Errorf("%q and %q: got %q, want %q", c.given, c.family, got, c.want)
+		}
+	}
+}
