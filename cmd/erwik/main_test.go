@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"io"
 	"log"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -153,6 +154,28 @@ func TestSummary(t *testing.T) {
 	}
 	if !strings.Contains(closed, "people with the edit token") || strings.Contains(closed, "secret") {
 		t.Errorf("with an edit token:\n%s", closed)
+	}
+}
+
+// TestServesOthers: an open wiki behind a proxy gets the warning, too.
+func TestServesOthers(t *testing.T) {
+	loopback := &net.TCPAddr{IP: net.IPv6loopback}
+	if servesOthers(&settings{}, loopback) {
+		t.Error("a node on loopback serves others")
+	}
+	if !servesOthers(&settings{}, &net.TCPAddr{IP: net.IPv6unspecified}) {
+		t.Error("a node on all addresses serves no others")
+	}
+	var withProvider node.Config
+	withProvider.Accounts.OIDC.Issuer = "https://id.example"
+	for flag, cfg := range map[string]node.Config{
+		"--proxy":       {Proxies: []string{"::1"}},
+		"--url":         {URLs: []string{"https://wiki.example"}},
+		"--oidc-issuer": withProvider,
+	} {
+		if !servesOthers(&settings{Config: cfg}, loopback) {
+			t.Errorf("a node with %s serves no others", flag)
+		}
 	}
 }
 

@@ -114,7 +114,7 @@ func (a *app) serveOnce(ctx context.Context, s *settings, log *slog.Logger, sign
 		fmt.Fprintf(a.stdout, "listening on http://%s\n", browserAddress(addr))
 	}
 	a.offerSetup(n, s, log, onTerminal)
-	if tcp, ok := addr.(*net.TCPAddr); ok && !tcp.IP.IsLoopback() && n.OpenToEdits() {
+	if servesOthers(s, addr) && n.OpenToEdits() {
 		log.Warn("everybody who reaches this port can edit; restrict it with erwik access set, or --edit-token-file")
 	}
 	// systemd does not wait for a join: an absent peer must not hold up the boot.
@@ -170,6 +170,14 @@ func (a *app) serveOnce(ctx context.Context, s *settings, log *slog.Logger, sign
 		os.Exit(exitFailed) // a second signal exits immediately
 	}()
 	return false, errors.Join(err, n.Close())
+}
+
+// servesOthers reports whether people at other machines are meant to reach a node, directly or through a proxy.
+func servesOthers(s *settings, listener net.Addr) bool {
+	if tcp, ok := listener.(*net.TCPAddr); ok && !tcp.IP.IsLoopback() {
+		return true
+	}
+	return len(s.Proxies) > 0 || len(s.URLs) > 0 || s.Accounts.OIDC.Issuer != ""
 }
 
 // summary returns what people need to know about a node that has just started.
