@@ -53,7 +53,7 @@ type Tracker struct {
 
 // Track returns a tracker without places.
 func Track(store *storage.Store, wiki Locator) *Tracker {
-	t := &Tracker{wiki: wiki, touched: map[string]bool{}}
+	t := &Tracker{wiki: wiki}
 	t.Clear()
 	t.unwatch = store.Watch(t.note)
 	return t
@@ -79,6 +79,9 @@ func (t *Tracker) note(commits []storage.Committed) {
 		}
 		isEdit := c.Kind == storage.KindPage && c.From == nil && len(c.Parents) == 1 &&
 			len(c.Heads) == 1 && c.Heads[0].Hash == c.Hash
+		if t.touched == nil {
+			t.touched = map[string]bool{}
+		}
 		t.touched[name] = t.touched[name] || !isEdit
 	}
 }
@@ -106,9 +109,8 @@ func (t *Tracker) Locate(ref Ref) (Place, error) {
 // changes no place that has the page's name.
 func (t *Tracker) Expire() (expired []Ref) {
 	t.mu.Lock()
-	touched, all := maps.Clone(t.touched), t.all
-	clear(t.touched)
-	t.all = false
+	touched, all := t.touched, t.all
+	t.touched, t.all = nil, false // a cleared map would keep the size of the largest import
 	t.mu.Unlock()
 	if all {
 		expired = slices.Collect(maps.Keys(t.places))

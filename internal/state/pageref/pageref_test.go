@@ -1,6 +1,7 @@
 package pageref
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -63,5 +64,19 @@ func TestTrackerAsksAgainOnlyAfterChanges(t *testing.T) {
 				t.Errorf("%v expired, and the wiki was asked %d times", expired, wiki.asked)
 			}
 		})
+	}
+}
+
+// TestExpireIsFreeAfterAnImport: every view of a page calls it.
+func TestExpireIsFreeAfterAnImport(t *testing.T) {
+	var tracker Tracker
+	commits := make([]storage.Committed, 2000)
+	for i := range commits {
+		commits[i].Commit = &storage.Commit{Path: fmt.Sprintf("Page %d.md", i)}
+	}
+	tracker.note(commits)
+	tracker.Expire()
+	if allocations := testing.AllocsPerRun(10, func() { tracker.Expire() }); allocations != 0 {
+		t.Errorf("without new commits, it allocates %v times", allocations)
 	}
 }
