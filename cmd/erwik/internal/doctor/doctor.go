@@ -75,7 +75,7 @@ func (n *Node) Diagnose(ctx context.Context) *api.Report {
 	r.Findings = append(r.Findings, siteFindings(sites, n.olderNodes())...)
 	r.Findings = append(r.Findings, stallFindings(&h)...)
 	r.Findings = append(r.Findings, n.folderFindings()...)
-	r.Findings = append(r.Findings, n.gitFindings()...)
+	r.Findings = append(r.Findings, n.gitFindings(h.Peers)...)
 	r.Findings = append(r.Findings, n.capabilityFindings()...)
 	r.Findings = append(r.Findings, n.Features...)
 	for i := range h.Peers {

@@ -63,3 +63,16 @@ func TestOnlyNode(t *testing.T) {
 		}
 	}
 }
+
+func TestRefusedNodeIsNotToldToRecover(t *testing.T) {
+	silent := cluster.PeerHealth{Health: mesh.Health{State: mesh.StateUnreachable}}
+	if got := lostVotersAdvice([]cluster.PeerHealth{silent}, false); !strings.Contains(got, "network recover") {
+		t.Errorf("a voter that does not answer: %q", got)
+	}
+	refusing := silent
+	refusing.Trouble = cluster.Incident{Err: cause.ErrTurnedAway, At: time.Now()}
+	got := lostVotersAdvice([]cluster.PeerHealth{silent, refusing}, false)
+	if strings.Contains(got, "network recover") || !strings.Contains(got, "network bans") {
+		t.Errorf("a voter that refuses this node: %q", got)
+	}
+}

@@ -2,17 +2,21 @@ package doctor
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
 // gitFindings reports problems of the branch main.
-func (n *Node) gitFindings() (all []api.Finding) {
+func (n *Node) gitFindings(peers []cluster.PeerHealth) (all []api.Finding) {
 	for where, err := range n.Main.MirrorErrors() {
 		do := "check its address, name and password in --mirror"
 		if strings.HasPrefix(where, "ssh://") {
@@ -34,7 +38,7 @@ func (n *Node) gitFindings() (all []api.Finding) {
 	case s.Problem != "":
 		return append(all, advise(api.LevelAct, "git", "this node does not serve git: "+s.Problem, "pages are not affected"))
 	case s.Waits && s.Decisions > 0:
-		return append(all, n.leaderlessFinding())
+		return append(all, n.leaderlessFinding(peers))
 	case s.Leader != "" && n.Main.Stalled() > stallTolerance && !n.Quorum.Slow():
 		return append(all, advise(api.LevelAct, "git", "clones have got no new edits for "+words.Duration(n.Main.Stalled())+", although "+s.Leader+" leads",
 			"run  erwik doctor  on "+strings.Join(s.Voters, ", ")+", and look for full disks and incomplete files"))
@@ -52,7 +56,7 @@ const electionTolerance = 30 * time.Second
 const lineElectionTolerance = 3 * time.Minute
 
 // leaderlessFinding says why the quorum has no leader.
-func (n *Node) leaderlessFinding() api.Finding {
+func (n *Node) leaderlessFinding(peers []cluster.PeerHealth) api.Finding {
 	voters, reachable := n.Quorum.Status().Voters, n.Member.Reachable()
 	if len(voters) == 0 { // any member could be one
 		voters = n.Store.Members()
@@ -68,7 +72,7 @@ func (n *Node) leaderlessFinding() api.Finding {
 	switch waited := n.Quorum.Leaderless(); {
 	case len(away) > 0 && n.Quorum.IsLost():
 		return advise(api.LevelAct, "git", "clones get no new edits, because nodes that agree on the history can't be reached: "+strings.Join(away, ", "),
-			"start them again. If they are lost for good, "+recoverAdvice(n.Store.DiskFull()))
+			lostVotersAdvice(peers, n.Store.DiskFull()))
 
 	case waited > electionTolerance && len(distant) > 0 && waited < lineElectionTolerance:
 		return advise(api.LevelNote, "git", "a leader for the history is being elected, or its word has yet to cross a slow line",
@@ -85,6 +89,17 @@ func (n *Node) leaderlessFinding() api.Finding {
 
 	}
 	return advise(api.LevelNote, "git", "a leader for the history is being elected", "wait a moment")
+}
+
+// lostVotersAdvice is the remedy for voters that cannot be reached. A node that is refused, as after a ban, must not
+// begin a quorum of its own: the voters are likely to be running.
+func lostVotersAdvice(peers []cluster.PeerHealth, diskFull bool) string {
+	for _, p := range peers {
+		if p.State != mesh.StateAlive && errors.Is(p.Trouble.Err, cause.ErrTurnedAway) {
+			return "see " + p.Name + " below: " + dialAdvice(p.Trouble.Err)
+		}
+	}
+	return "start them again. If they are lost for good, " + recoverAdvice(diskFull)
 }
 
 // recoverAdvice says how to begin a new quorum, which a node below its reserve cannot do.
