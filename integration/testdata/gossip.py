@@ -35,17 +35,18 @@ def gossip():
     while True:
         time.sleep(EVERY)
         others = [a for a in list(live()) + known if a != own]
-        if not others:
-            continue
-        to = "http://" + random.choice(others)
-        try:
-            answer = requests.get(to + "/registry/get_ip", timeout=2)
-            answer.raise_for_status() # not every address in the list speaks this interface
-            own = answer.text.strip() + ":" + str(port)
-            registry[own] = {"app_name": "program", "last_update": time.time()}
-            requests.post(to + "/registry/register_all", json=live(), timeout=2)
-        except requests.RequestException:
-            pass
+        random.shuffle(others)
+        for other in others: # not every address in the list speaks this interface
+            to = "http://" + other
+            try:
+                answer = requests.get(to + "/registry/get_ip", timeout=2)
+                answer.raise_for_status()
+                own = answer.text.strip() + ":" + str(port)
+                registry[own] = {"app_name": "program", "last_update": time.time()}
+                requests.post(to + "/registry/register_all", json=live(), timeout=2)
+                break
+            except requests.RequestException:
+                pass
 
 threading.Thread(target=gossip, daemon=True).start()
 app.run("127.0.0.1", port)
