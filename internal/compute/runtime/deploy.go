@@ -131,8 +131,12 @@ func (r *Runtime) awaitRoom(ctx context.Context, v *version) error {
 }
 
 // rollOut records a deployment, and restores the old one if no host can start it. If ctx ends first, the hosts go on.
+// A version also stays if the host of its volume goes away, because it may have run there and changed the data.
 func (r *Runtime) rollOut(ctx context.Context, old, next deployment, note record.Note, report progress) error {
 	v := next.Current
+	if hosts := r.hosts(); hosts.lackHome(v) {
+		return fmt.Errorf("no host could start it: %s", hosts.obstacles(v))
+	}
 	if err := r.replace(v.Spec.Name, old, next, note); err != nil {
 		return err
 	}
@@ -141,7 +145,12 @@ func (r *Runtime) rollOut(ctx context.Context, old, next deployment, note record
 		if now, _ := r.deployment(v.Spec.Name); now.id() != v.ID {
 			return errOvertaken
 		}
-		done, err := watch.observe(r.hosts())
+		hosts := r.hosts()
+		if hosts.lackHome(v) {
+			return fmt.Errorf("%s is deployed, but %s, which has its volume, went away before it reported the start; see erwik ps",
+				v.ID, v.Home.Name)
+		}
+		done, err := watch.observe(hosts)
 		switch {
 		case err != nil:
 			note.Message = fmt.Sprintf("took back %s of the service %s, which no host could start", v.ID, v.Spec.Name)

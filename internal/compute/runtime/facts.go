@@ -163,9 +163,14 @@ func (h *hostView) place(v *version) placement.Host {
 	return p
 }
 
+// lackHome reports whether a version has its volume on none of the hosts.
+func (hosts hostViews) lackHome(v *version) bool {
+	return v.Home != nil && hosts[v.Home.Node.String()] == nil
+}
+
 // obstacles says why no further host takes a version.
 func (hosts hostViews) obstacles(v *version) string {
-	if v.Home != nil && hosts[v.Home.Node.String()] == nil {
+	if hosts.lackHome(v) {
 		return fmt.Sprintf("its volume is on %s (%s), which is away or hosts no services", v.Home.Name, v.Home.Node.Short())
 	}
 	if len(hosts) == 0 {

@@ -3,7 +3,9 @@ package runtime
 import (
 	"errors"
 	"net/http"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/erwik/erwik/internal/state/record"
 )
@@ -81,5 +83,30 @@ func TestDomains(t *testing.T) {
 			m.api.Do(http.MethodPost, "deployments", `{"name":"other","from":"image:a","external":true,"hosts":[`+hosts+`]}`).Want(t, status, code)
 		}
 		m.api.Do(http.MethodPost, "deployments", `{"name":"other","from":"image:a","hosts":["a.example"]}`).Want(t, 400, "bad_request")
+	})
+}
+
+// A version may have changed the data before its host goes away, so only a reported failure brings the old one back.
+func TestVersionStaysIfItsHostGoesAwayWhileItStarts(t *testing.T) {
+	inMesh(t, Offer{}, func(t *testing.T, m *mesh) {
+		m.active = true
+		m.hasVolume("a")
+		m.obey()
+		wantText(t, m.change("deployments", withVolume).Version, "v1-")
+
+		m.respond(func(host string, q request) reply {
+			m.runs(host, q.Version.ID, starting)
+			return reply{}
+		})
+		time.AfterFunc(time.Second, func() { m.shared.Hide(idOf("a"), true) })
+		wantText(t, m.change("deployments", withVolume).Error, "is deployed, but a, which has its volume, went away")
+		wantText(t, m.current(), "v2-")
+
+		notes := m.notes()
+		wantText(t, m.change("deployments/web/rollback", "").Error, "no host could start it: its volume is on a")
+		wantText(t, m.current(), "v2-")
+		if got := m.notes(); got != notes || strings.Contains(got, "took back") {
+			t.Errorf("the audit log says:\n%s", got)
+		}
 	})
 }

@@ -66,6 +66,9 @@ func (p *polled) poll(r *Runtime, d deployment, repository build.Repository) err
 	if err == nil || errors.Is(err, errBusy) || errors.Is(err, errOvertaken) || r.ctx.Err() != nil {
 		return nil
 	}
+	if now, _ := r.deployment(d.Current.Spec.Name); now.Seen == head { // deployed, though not known to be healthy
+		return err
+	}
 	p.failed, p.failedAt = head, time.Now()
 	if prefix := fmt.Sprintf("commit %.10s: ", head); !strings.HasPrefix(d.Failure, prefix) { // records are kept forever
 		d.Failure = clip(prefix+err.Error(), maxReason)
