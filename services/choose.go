@@ -75,14 +75,15 @@ func (g *gateway) wake(r *http.Request, service string) ([]*Status, error) {
 }
 
 // lastResort returns an instance that has replaced all those that a call has tried in vain, if it may go there.
-func (g *gateway) lastResort(r *http.Request, tried []*Status) []*Status {
+// An error says why the service has no instance.
+func (g *gateway) lastResort(r *http.Request, tried []*Status) ([]*Status, error) {
 	service := tried[0].Service
 	if !tried[0].deployed || r.Header.Get(api.InstanceHeader) != "" || g.s.transactionOf(r, service) != "" {
-		return nil
+		return nil, nil
 	}
 	found, err := g.wake(r, service)
 	if err != nil || slices.ContainsFunc(tried, func(st *Status) bool { return st.key == found[0].key }) {
-		return nil
+		return nil, err
 	}
-	return found
+	return found, nil
 }

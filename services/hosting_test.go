@@ -1,12 +1,16 @@
 package services
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
+	"strings"
 	"testing"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/storage"
 )
 
 // namedGuest responds with its name in the header Guest.
@@ -64,5 +68,24 @@ func TestTransactionsStayWhenInstancesAreAdded(t *testing.T) {
 	}
 	if got := e1.get("GET", "/", "Erwik-Instance-Id: third").StatusCode; got != http.StatusServiceUnavailable {
 		t.Errorf("a call to an instance that does not exist: %d", got)
+	}
+}
+
+// The registry lists an instance for a moment after its node is lost. A call then gets the same answer as later ones.
+func TestCallToALostHostSaysWhyTheServiceIsDown(t *testing.T) {
+	m := newMesh()
+	e1, e2 := m.node(t, "e1"), m.node(t, "e2")
+	Hosting{e1.Services}.Reserve(map[string]api.Reservation{"echo": {}}, func(context.Context, string) (storage.NodeID, string, error) {
+		return storage.NodeID{}, "", errors.New("its volume is on e2")
+	})
+	e2.deploy(t, "guest")
+	e1.await("guest=passing")
+	e2.failDials.Store(100)
+	for _, method := range []string{"GET", "POST"} {
+		response := e1.get(method, "/")
+		text, err := io.ReadAll(response.Body)
+		if err != nil || response.StatusCode != http.StatusServiceUnavailable || !strings.Contains(string(text), "its volume is on e2") {
+			t.Errorf("%s: %d %s, %v", method, response.StatusCode, text, err)
+		}
 	}
 }

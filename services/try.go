@@ -113,7 +113,12 @@ func (g *gateway) tryAll(r *http.Request, all []*Status, depth int) (*http.Respo
 			noteReached(r)
 		}
 		if len(queue) == 0 && !woke && (unsent || mayRepeat && err != nil && st.owner != g.s.self) {
-			queue, woke = g.lastResort(r, all), true
+			var down error
+			queue, down = g.lastResort(r, all)
+			woke = true
+			if down != nil && unsent && err != nil { // as for the calls that come once the registry has noticed
+				err = down
+			}
 		}
 		if !unsent && !mayRepeat || len(queue) == 0 || sent == maxSent || tries == maxTries || r.Context().Err() != nil {
 			return answer, err
