@@ -86,6 +86,9 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 	if err := r.awaitRoom(ctx, v); err != nil {
 		return nil, err
 	}
+	if v.Home == nil && (s.Volume || old.Current == nil) { // otherwise it stays where it is
+		r.awaitPreferred(ctx, v, report)
+	}
 	if s.Volume && v.Home == nil {
 		if v.Home, err = r.chooseHome(v, report); err != nil {
 			return nil, err
@@ -115,16 +118,35 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 
 // awaitRoom allows for a host that has just joined, and for a service that was just stopped.
 func (r *Runtime) awaitRoom(ctx context.Context, v *version) error {
+	hosts, found := r.awaitHosts(ctx, func(hosts hostViews) bool { return hosts.able(v) > 0 })
+	if !found {
+		return fmt.Errorf("no host has room for it: %s", hosts.obstacles(v))
+	}
+	return nil
+}
+
+// awaitPreferred allows for a preferred host that has just joined, and warns if there is none.
+func (r *Runtime) awaitPreferred(ctx context.Context, v *version, report progress) {
+	if len(v.Spec.Prefer) == 0 {
+		return
+	}
+	if _, found := r.awaitHosts(ctx, func(hosts hostViews) bool { return hosts.havePreferred(v) }); !found {
+		report("warning: no host with room has all that --prefer names")
+	}
+}
+
+// awaitHosts reports whether the hosts meet a condition within the time that their facts take to arrive.
+func (r *Runtime) awaitHosts(ctx context.Context, met func(hostViews) bool) (hostViews, bool) {
 	ctx, cancel := context.WithTimeout(ctx, placement.Period)
 	defer cancel()
 	for {
 		changed := r.facts.Changed()
 		hosts := r.hosts()
-		if hosts.able(v) > 0 {
-			return nil
+		if met(hosts) {
+			return hosts, true
 		}
 		if ctx.Err() != nil {
-			return fmt.Errorf("no host has room for it: %s", hosts.obstacles(v))
+			return hosts, false
 		}
 		task.Wait(ctx, 0, changed)
 	}

@@ -196,6 +196,16 @@ func (hosts hostViews) able(v *version) (n int) {
 	return n
 }
 
+// havePreferred reports whether a host that could start a version has all labels that it prefers.
+func (hosts hostViews) havePreferred(v *version) bool {
+	for _, h := range hosts {
+		if p := h.place(v); p.Obstacle == "" && v.Spec.placement().Prefers(p) {
+			return true
+		}
+	}
+	return false
+}
+
 // shortage says why a version cannot have its minimum of instances, or is empty.
 func (hosts hostViews) shortage(v *version) string {
 	if able, want := hosts.able(v), max(1, v.Spec.Min); able < want {

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/erwik/erwik/internal/compute/runtime/placement"
 	"github.com/erwik/erwik/internal/state/record"
 )
 
@@ -109,4 +110,22 @@ func TestVersionStaysIfItsHostGoesAwayWhileItStarts(t *testing.T) {
 			t.Errorf("the audit log says:\n%s", got)
 		}
 	})
+}
+
+// The offer of a node arrives a moment after it has joined, and a volume stays where it is first put.
+func TestFirstDeploymentWaitsForThePreferredHost(t *testing.T) {
+	const preferringB = `{"name":"web","from":"image:web","volume":true,"prefer":{"node":"b"}}`
+	for delay, want := range map[time.Duration]string{placement.Period / 2: "b", 2 * placement.Period: "a"} {
+		inMesh(t, Offer{}, func(t *testing.T, m *mesh) {
+			m.active = true
+			m.addHosts("a")
+			m.obey()
+			defer time.AfterFunc(delay, func() { m.addHosts("a", "b") }).Stop()
+			output := m.api.Do(http.MethodPost, "deployments", preferringB).Body
+			wantText(t, output, "its volume will be on "+want)
+			if warned := strings.Contains(output, "warning: no host with room has all that --prefer names"); warned != (want == "a") {
+				t.Errorf("with the host after %s:\n%s", delay, output)
+			}
+		})
+	}
 }

@@ -27,6 +27,9 @@ func (s Service) hash(h Host) []byte {
 	return sum[:]
 }
 
+// Prefers reports whether a host has all labels that the service prefers.
+func (s Service) Prefers(h Host) bool { return len(s.preferred(h)) == len(s.Prefer) }
+
 // preferred returns the labels of a host that the service prefers.
 func (s Service) preferred(h Host) (labels []string) {
 	for key, value := range s.Prefer {
