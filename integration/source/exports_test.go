@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// baselineFile lists what release f1db717 exports. It never grows.
-	baselineFile = "testdata/exports-f1db717.txt"
+	// baselineFile lists what release 924e44bb exports. It never grows.
+	baselineFile = "testdata/exports-924e44bb.txt"
 	// additionsFile lists what has been exported since, with the reasons.
 	additionsFile = "testdata/exports-added.txt"
 )
