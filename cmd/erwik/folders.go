@@ -2,6 +2,7 @@ package main
 
 import (
 	"net/http"
+	"path/filepath"
 
 	"github.com/spf13/cobra"
 
@@ -19,6 +20,8 @@ func folderState(s api.Folder) string {
 		return "not there; its pages are kept"
 	case s.Gone > 0:
 		return "vanished: " + words.Count(s.Gone, "file") + "; see  erwik doctor"
+	case s.Held != "":
+		return "not synced; see  erwik doctor"
 	case s.Waiting > 0:
 		return "to be compared: " + words.Count(s.Waiting, "file")
 	case s.OneSide > 0:
@@ -31,15 +34,46 @@ func folderState(s api.Folder) string {
 
 func (a *app) folderCommand() *cobra.Command {
 	c := &cobra.Command{
-		Use: "folder", Short: "Decide about files that vanished from a folder of serve --folder",
-		Long: `Decide about files that vanished from a folder of "erwik serve --folder".
+		Use: "folder", Short: "Decide about a folder of serve --folder",
+		Long: `Decide about a folder of "erwik serve --folder".
 
 If many files vanish at once, a disk may be missing. So their pages are kept until
-a user decides. "erwik status" shows the folders.`,
+a user decides. A folder of another wiki with closed pages is not synced until a user
+adopts it. "erwik status" shows the folders.`,
 	}
 	c.AddCommand(
+		a.folderAdoptCommand(),
 		a.folderCall("restore", "Write the files again that vanished", "files that are written again"),
 		a.folderCall("confirm", "Delete the pages of the files that vanished", "pages that are deleted"))
+	return c
+}
+
+func (a *app) folderAdoptCommand() *cobra.Command {
+	data := ""
+	c := a.client(&cobra.Command{
+		Use: "adopt DIR", Short: "Sync a folder of another wiki with this one", Args: cobra.ExactArgs(1),
+		Long: `Sync a folder although its marker names another wiki, names access rules that this
+node lacks, or cannot be read.
+
+Its files become pages under the rules of this wiki, also those that were closed. So set
+the rules first; "erwik doctor" prints the commands.`,
+		RunE: func(c *cobra.Command, args []string) error {
+			key, err := a.findKey(c, data)
+			if err != nil {
+				return err
+			}
+			dir, err := filepath.Abs(args[0])
+			if err != nil {
+				return err
+			}
+			_, raw, err := apiclient.Send[api.Empty](c.Context(), a.api(key), http.MethodPost, "folder/adopt", api.AdoptRequest{Dir: dir})
+			if err != nil {
+				return err
+			}
+			return a.print(raw, "%s now belongs to this wiki\n", dir)
+		},
+	})
+	a.dataFlag(c, &data)
 	return c
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer"
 	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -108,6 +109,9 @@ func (a *app) runImport(c *cobra.Command, path string, f *importFlags) error {
 	kind, options, err := f.options(c, path)
 	if err != nil {
 		return err
+	}
+	if warning := folder.ImportWarning(path); warning != "" {
+		a.warn([]string{warning})
 	}
 	key, keyErr := a.findKey(c, f.data)
 	if err := f.checkKey(kind, keyErr); err != nil {

@@ -57,4 +57,26 @@ type Folder struct {
 	Postponed bool `json:"postponed,omitempty"`
 	// Failure is why the folder or one of its files cannot be read or written. It is tried again.
 	Failure string `json:"-"`
+	// Held is why no file is read or written, and HeldWhy says it in words.
+	Held    FolderHold `json:"held,omitempty"`
+	HeldWhy string     `json:"-"`
+	// Exposed are the folders of the wiki in which the files of a held folder may get wider readers than they had.
+	Exposed []string `json:"-"`
+	// Foreign says that the files have come from another, open wiki.
+	Foreign bool `json:"foreign,omitempty"`
+}
+
+// FolderHold is a reason not to sync a folder.
+type FolderHold string
+
+const (
+	HoldOtherWiki  FolderHold = "other_wiki"    // its marker names a wiki that is not here
+	HoldRules      FolderHold = "rules_missing" // or rules that are not here
+	HoldUnreadable FolderHold = "marker_unreadable"
+	HoldUnmarked   FolderHold = "marker_missing" // and so are all files
+)
+
+// AdoptRequest is the body of POST folder/adopt.
+type AdoptRequest struct {
+	Dir string `json:"dir" jsonschema:"required"` // the absolute path of a synced folder
 }

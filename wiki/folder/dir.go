@@ -8,6 +8,7 @@ import (
 	"path"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/secret"
 )
 
@@ -35,8 +36,7 @@ func (f *Folder) openRoot() (*os.Root, error) {
 // findDir reports whether the folder is there, and whether it is another one than before. It
 // may be on a disk that comes and goes.
 func (f *Folder) findDir() (there, changed bool) {
-	if root, err := f.openRoot(); err == nil {
-		root.Close()
+	if f.usable() {
 		return true, false
 	}
 	root, err := os.OpenRoot(f.cfg.Dir)
@@ -45,21 +45,64 @@ func (f *Folder) findDir() (there, changed bool) {
 		err = f.begin(root)
 	}
 	if err != nil {
-		f.cfg.Logger.Warn("the folder cannot be used; its pages are kept", "dir", f.cfg.Dir, "err", err)
-	}
-	f.mu.Lock()
-	f.started = true
-	f.mu.Unlock()
-	if errors.Is(err, fs.ErrNotExist) {
-		f.setFailure("", nil)
-	} else {
-		f.setFailure("", err)
+		f.suspend(err)
 	}
 	return err == nil, true
 }
 
+// usable checks the folder and its marker. If something is wrong with them, it suspends the sync.
+func (f *Folder) usable() bool {
+	root, err := f.openRoot()
+	if err != nil {
+		return false
+	}
+	defer root.Close()
+	if err = f.checkMarker(root); err != nil {
+		f.suspend(err)
+	}
+	return err == nil
+}
+
+// nextSteps is the advice in the log for a folder whose wiki is not here.
+const nextSteps = "mount the disk of --data, or get the wiki back with erwik restore or --join; " +
+	"to begin anew on purpose, erwik folder adopt; erwik doctor has the whole commands"
+
+// suspend ends the sync until begin succeeds.
+func (f *Folder) suspend(err error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.dir, f.started = nil, true
+	if errors.Is(err, errWait) || f.ctx.Err() != nil {
+		return
+	}
+	f.hold, _ = errors.AsType[*holdError](err)
+	delete(f.failures, "")
+	trouble := err.Error()
+	if f.hold == nil && !errors.Is(err, fs.ErrNotExist) {
+		f.failures[""] = err
+		trouble = "failure" // its text may name another temporary file each time
+	}
+	switch {
+	case trouble == f.trouble:
+	case f.hold != nil && f.hold.reason != api.HoldUnmarked:
+		f.cfg.Logger.Warn("the folder is not synced", "dir", f.cfg.Dir, "why", err, "next", nextSteps)
+	default:
+		f.cfg.Logger.Warn("the folder cannot be used; its pages are kept", "dir", f.cfg.Dir, "err", err)
+	}
+	f.trouble = trouble
+}
+
+func (f *Folder) suspended() bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.dir == nil
+}
+
 // begin prepares a folder that was not there before.
 func (f *Folder) begin(root *os.Root) error {
+	if err := f.checkMarker(root); err != nil {
+		return err
+	}
 	same, err := sameCase(root)
 	if err != nil {
 		return err
@@ -70,9 +113,12 @@ func (f *Folder) begin(root *os.Root) error {
 	}
 	f.takeLeftovers(root)
 	f.baselines.uncheck()
+	f.askAgain(root)
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.dir, f.same = dir, same
+	f.started, f.hold, f.trouble = true, nil, ""
+	delete(f.failures, "")
 	return nil
 }
 

@@ -12,6 +12,8 @@
 //     from an outdated editor buffer is always a conflict (stale.go).
 //  4. A file is replaced at once, and only if it still has the bytes that were read
 //     (replace.go). While a page is in conflict, its file keeps its text.
+//  5. A hidden marker names the wiki and its rules. It is checked before each action
+//     (mark.go, belong.go), and tells the folder from another in its place (takeover.go).
 //
 // # Guarantees
 //
@@ -20,4 +22,5 @@
 //  3. If many files vanish at once, their pages stay until a user confirms it.
 //  4. Links, hidden files, and the copies that editors make are neither read nor written.
 //  5. No backup, data directory, node key or file of [Config.Secrets] is read into the wiki.
+//  6. Files of closed pages enter no wiki that lacks their rules, until a user adopts the folder.
 package folder

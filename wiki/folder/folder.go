@@ -20,12 +20,13 @@ import (
 	"github.com/fsnotify/fsnotify"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// Config configures a Folder. All fields are required, except Prefix, Ready, Secrets and Readers.
+// Config configures a Folder. All fields are required, except Prefix, Ready, Secrets, Readers, Rules, Joins and Heard.
 type Config struct {
 	Dir    string    // is created, unless it was in sync before
 	Prefix page.Name // the folder holds the pages below it; "" for all pages
@@ -40,6 +41,12 @@ type Config struct {
 	Secrets []string
 	// Readers keeps a file that moves from giving its page wider readers. Nil: there are no access rules.
 	Readers *scoped.Readers
+	// Rules are noted in the folder's marker. Nil: there are no access rules.
+	Rules route.Restrictions
+	// Joins says that this node expects to get its wiki from others.
+	Joins bool
+	// Heard reports whether this node knows what some other has, or is the only one. Nil: always.
+	Heard func() bool
 }
 
 // workers is how many files are compared at once. Their saves share syncs of the disk.
@@ -49,8 +56,10 @@ const workers = 32
 // concurrently.
 type Folder struct {
 	cfg       Config
+	opened    time.Time
 	names     names
 	baselines *baselines
+	memory    *memory
 	jobs      *queue
 	watcher   *fsnotify.Watcher
 	platform  platform
@@ -63,13 +72,19 @@ type Folder struct {
 
 	moving sync.Mutex // see checkReaders
 
+	marking sync.Mutex // guards marked and the marker; it is locked before mu
+	marked  marked
+
 	ctx  context.Context
 	stop context.CancelFunc
 	done sync.WaitGroup
 
 	mu       sync.Mutex  // guards all below
-	dir      fs.FileInfo // of the folder; nil while it is not there
-	same     bool        // upper and lower case make different files
+	dir      fs.FileInfo // of the folder; nil while it is not there, or held
+	hold     *holdError
+	trouble  string // why dir is nil, as it was logged
+	total    int    // of the files when the first of gone vanished
+	same     bool   // upper and lower case make different files
 	gone     map[string]time.Time
 	departed map[string]map[string]bool // git paths whose files may have moved, by last segment
 	recased  map[string]bool            // files that were renamed in case only
@@ -94,7 +109,7 @@ func openOn(cfg Config, p platform) (*Folder, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open folder %s: %w", cfg.Dir, err)
 	}
-	if f.baselines.count() == 0 { // otherwise a disk may be missing
+	if f.baselines.count() == 0 || f.memory.restored() { // otherwise a disk may be missing
 		if err := os.MkdirAll(f.cfg.Dir, 0o777); err != nil {
 			return nil, errors.Join(err, f.watcher.Close())
 		}
@@ -117,9 +132,10 @@ func (f *Folder) start() {
 		}
 	}
 	position := f.cfg.Store.LastArrival()
+	rules := f.cfg.Rules.Changed()
 	f.scan(true)
 	f.done.Go(func() { f.follow(position) })
-	f.watch()
+	f.watch(rules)
 }
 
 // open returns a folder of which nothing runs yet.
@@ -134,12 +150,19 @@ func open(cfg Config) (*Folder, error) {
 	if err != nil {
 		return nil, err
 	}
+	remembered, err := openMemory(cfg.Store, "folder-state/"+hex.EncodeToString(id[:8]))
+	if err != nil {
+		return nil, err
+	}
+	if cfg.Rules == nil {
+		cfg.Rules = noRules{}
+	}
 	watcher, err := fsnotify.NewWatcher()
 	if err != nil {
 		return nil, err
 	}
 	f := &Folder{
-		cfg: cfg, names: newNames(cfg.Prefix), baselines: known, watcher: watcher, same: true,
+		cfg: cfg, opened: time.Now(), names: newNames(cfg.Prefix), baselines: known, memory: remembered, watcher: watcher, same: true,
 		platform: platformOf(runtime.GOOS), events: make(chan fsnotify.Event, maxEvents), lost: make(chan struct{}, 1),
 		descriptors: map[string]int{}, departed: map[string]map[string]bool{}, recased: map[string]bool{},
 		gone: map[string]time.Time{}, allowed: map[string]bool{}, unfit: map[string]string{}, withheld: map[string]bool{},
@@ -168,7 +191,14 @@ func (f *Folder) Status() Status {
 		s.Failure = strings.TrimPrefix(first+": "+f.failures[first].Error(), ": ")
 	}
 	s.Postponed = !f.started
-	s.Missing = f.started && f.dir == nil
+	s.Missing = f.trouble != "" && f.hold == nil
+	if f.started && f.dir == nil && f.trouble == "" { // the next scan finds out more
+		s.Waiting = max(s.Waiting, s.Files, 1)
+	}
+	s.Foreign = f.memory.get().Foreign
+	if f.hold != nil {
+		s.Held, s.HeldWhy, s.Exposed = f.hold.reason, f.hold.why, f.hold.exposed
+	}
 	if f.asking {
 		s.Gone = len(f.gone)
 	}

@@ -1,8 +1,13 @@
 package folder
 
 import (
+	"errors"
+	"io/fs"
+	"os"
 	"path"
 	"time"
+
+	"github.com/erwik/erwik/internal/api"
 )
 
 const (
@@ -26,6 +31,9 @@ func (f *Folder) wasDeleted(git string) bool {
 		return true
 	}
 	since, known := f.gone[git]
+	if len(f.gone) == 0 {
+		f.total = total // files that are written later do not count
+	}
 	if !known {
 		since = time.Now()
 		f.gone[git] = since
@@ -35,15 +43,55 @@ func (f *Folder) wasDeleted(git string) bool {
 		return false
 	}
 	n := len(f.gone)
-	if n <= min(max(total/10, fewGone), manyGone) && (n < total || n == 1) {
+	if !f.asking && n <= min(max(f.total/10, fewGone), manyGone) && (n < f.total || n == 1) {
 		return true
 	}
-	if !f.asking {
-		f.asking = true
-		f.cfg.Logger.Warn("many files vanished from the folder; their pages are kept", "files", n, "dir", f.cfg.Dir,
+	f.setAsking(true)
+	return false
+}
+
+// setAsking opens or closes the question, also for later starts. The caller holds mu.
+func (f *Folder) setAsking(asking bool) {
+	if asking && !f.asking {
+		f.cfg.Logger.Warn("many files vanished from the folder; their pages are kept", "files", len(f.gone), "dir", f.cfg.Dir,
 			"next", "erwik folder restore --data DIR, to write them again; erwik folder confirm --data DIR, to delete their pages, too")
 	}
-	return false
+	f.asking = asking
+	if err := f.memory.update(func(known *facts) { known.Asking = asking }); err != nil {
+		f.cfg.Logger.Error("remember the question about vanished files", "err", err)
+	}
+}
+
+// absent returns the git paths of the files that were synced, and are not there.
+func (f *Folder) absent(root *os.Root) (paths []string) {
+	for file, n := range f.baselines.byFile() {
+		if _, err := root.Lstat(file); n.known() && errors.Is(err, fs.ErrNotExist) {
+			paths = append(paths, n.git)
+		}
+	}
+	return paths
+}
+
+// ask keeps the pages of these files until a user decides, or the files are back. It returns false if all is decided.
+func (f *Folder) ask(absent []string) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for _, git := range absent {
+		if !f.allowed[git] {
+			f.gone[git] = time.Now()
+		}
+	}
+	f.setAsking(len(f.gone) > 0)
+	return f.asking
+}
+
+// askAgain asks what was open when the sync ended. It also notices that all files have vanished since, before
+// new pages are written.
+func (f *Folder) askAgain(root *os.Root) {
+	absent := f.absent(root)
+	if f.memory.get().Asking || len(absent) > 1 && len(absent) == f.baselines.count() {
+		f.ask(absent)
+	}
 }
 
 // notGone is called when the file of a page is there, or neither exists.
@@ -56,7 +104,9 @@ func (f *Folder) notGone(git string) {
 	if delete(f.departed[name], git); len(f.departed[name]) == 0 {
 		delete(f.departed, name)
 	}
-	f.asking = f.asking && len(f.gone) > 0
+	if f.asking && len(f.gone) == 0 {
+		f.setAsking(false)
+	}
 }
 
 // Confirm deletes the pages of the files that vanished. It returns their number.
@@ -64,15 +114,24 @@ func (f *Folder) Confirm() int {
 	return f.answer(func(git string) { f.allowed[git] = true })
 }
 
-// Restore writes the files that vanished again. It returns their number.
+// Restore writes the files that vanished again, and the folder if that is gone too. It returns their number.
 func (f *Folder) Restore() int {
+	if _, err := os.Stat(f.cfg.Dir); errors.Is(err, fs.ErrNotExist) && f.Status().Missing {
+		if err := os.MkdirAll(f.cfg.Dir, 0o777); err != nil {
+			f.setFailure("", err)
+			return 0
+		}
+		f.ask(f.baselines.paths((*baseline).known))
+	}
 	return f.answer(func(git string) { f.baselines.set(git, nil) })
 }
 
 func (f *Folder) answer(each func(git string)) int {
+	f.marking.Lock() // or takeOver might ask again
+	defer f.marking.Unlock()
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if !f.asking {
+	if !f.asking || f.hold != nil && f.hold.reason != api.HoldUnmarked {
 		return 0
 	}
 	n := len(f.gone)
@@ -80,7 +139,11 @@ func (f *Folder) answer(each func(git string)) int {
 		each(git)
 		f.jobs.Add(git, 0)
 	}
+	if err := f.baselines.save(); err != nil { // first, or a crash would turn the answer into a deletion
+		f.cfg.Logger.Error("save the baselines of the folder", "err", err)
+	}
 	clear(f.gone)
-	f.asking = false
+	f.setAsking(false)
+	f.rescan()
 	return n
 }

@@ -58,6 +58,10 @@ func (f *Folder) settle(git string) {
 		}
 		var c *compared
 		if c, err = f.compare(f.ctx, root, git); err == nil {
+			if err := f.checkMarker(root); err != nil {
+				f.suspend(err)
+				return
+			}
 			vanished := c.do != accept && c.baseline != nil && c.baseline.known() && !c.disk.there
 			if f.isHeld(c) {
 				f.notGone(git)

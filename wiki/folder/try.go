@@ -15,16 +15,20 @@ import (
 type Preview struct {
 	Dir      string   `json:"dir"`
 	Equal    int      `json:"equal"`
-	NewPages int      `json:"new_pages"` // files that become pages or attachments
-	NewFiles int      `json:"new_files"` // pages and attachments that become files
-	Updated  int      `json:"updated"`   // outdated files that get the text of their pages
-	Removed  int      `json:"removed"`   // of files or pages, because the other side was deleted
-	Differ   []string `json:"differ"`    // files that become a conflict, or are merged
-	Unfit    []string `json:"unfit"`     // with the reason
+	NewPages int      `json:"new_pages"`      // files that become pages or attachments
+	NewFiles int      `json:"new_files"`      // pages and attachments that become files
+	Updated  int      `json:"updated"`        // outdated files that get the text of their pages
+	Removed  int      `json:"removed"`        // of files or pages, because the other side was deleted
+	Differ   []string `json:"differ"`         // files that become a conflict, or are merged
+	Unfit    []string `json:"unfit"`          // with the reason
+	Held     string   `json:"held,omitempty"` // why nothing would be synced
 }
 
 // String returns the preview for people.
 func (p *Preview) String() string {
+	if p.Held != "" {
+		return p.Dir + "\n  not synced: " + p.Held
+	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s\n", p.Dir)
 	if p.Equal+p.NewPages+p.NewFiles+p.Updated+p.Removed+len(p.Differ)+len(p.Unfit) == 0 {
@@ -82,6 +86,17 @@ func Try(ctx context.Context, cfg Config) (*Preview, error) {
 		return nil, err
 	}
 	defer root.Close()
+	found, foreign, err := f.recognise(root)
+	if hold, ok := errors.AsType[*holdError](err); ok {
+		p.Held = hold.why
+		return p, nil
+	}
+	if err == nil && f.inherits(found, foreign) {
+		err = f.findBaselines(root)
+	}
+	if err != nil {
+		return nil, err
+	}
 	err = fs.WalkDir(root.FS(), ".", func(file string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil:

@@ -14,13 +14,20 @@ import (
 	"unicode/utf8"
 
 	"github.com/fsnotify/fsnotify"
+
+	"github.com/erwik/erwik/wiki/folder/internal/marker"
 )
 
 // scanEvery is how often all files are looked at, because watchers lose events.
 const scanEvery = time.Minute
 
-// watch adds each file that changes.
-func (f *Folder) watch() {
+// retryEvery is how often a folder is looked at that is missing or held.
+const retryEvery = time.Second
+
+// watch adds each file that changes, and keeps the marker up to date with the rules.
+func (f *Folder) watch(rules <-chan struct{}) {
+	retry := time.NewTicker(retryEvery)
+	defer retry.Stop()
 	tick := time.NewTicker(scanEvery)
 	defer tick.Stop()
 	poll := time.NewTimer(f.platform.pollEvery)
@@ -31,8 +38,15 @@ func (f *Folder) watch() {
 			return
 		case <-tick.C:
 			f.scan(false)
+		case <-retry.C:
+			if f.suspended() {
+				f.scan(true)
+			}
+		case <-rules:
+			rules = f.cfg.Rules.Changed()
+			f.usable()
 		case <-poll.C:
-			if f.polling {
+			if f.polling && !f.suspended() {
 				f.scanFiles(false)
 			}
 			poll.Reset(f.platform.pollEvery)
@@ -44,12 +58,23 @@ func (f *Folder) watch() {
 	}
 }
 
+// rescan has all files compared soon.
+func (f *Folder) rescan() {
+	select {
+	case f.lost <- struct{}{}:
+	default:
+	}
+}
+
 func (f *Folder) event(e fsnotify.Event) {
 	file, err := filepath.Rel(f.cfg.Dir, e.Name)
 	file = filepath.ToSlash(file)
 	left := e.Has(fsnotify.Remove) || e.Has(fsnotify.Rename)
 	if file == "." && left {
 		f.scan(false)
+	}
+	if file == marker.Name {
+		f.usable()
 	}
 	file = cmp.Or(PlaceholderOf(file), file)
 	if err != nil || ignored(file) {

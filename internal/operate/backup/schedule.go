@@ -34,6 +34,9 @@ type Plan struct {
 type Config struct {
 	Plan
 	Node string // part of the file names; files of other nodes are left alone
+	Data string // the node's data directory, for advice
+	// Known returns the nodes of this wiki, as in file names. Backups of others get a warning. Nil: none do.
+	Known func() map[string]bool
 	// Write writes a backup, and Verify reads one. It counts what the backup lacks.
 	Write  func(context.Context, io.Writer) error
 	Verify func(io.Reader) (lacking int, err error)
@@ -56,6 +59,7 @@ type Schedule struct {
 
 	mu     sync.Mutex
 	status Status
+	others map[string]stored // the newest backup of each other node
 }
 
 // Start begins with a backup, unless the directory has a recent one. It does not fail, because a missing
@@ -75,6 +79,7 @@ func (s *Schedule) Close() error { return s.running.Close() }
 
 // step makes a backup if one is due, and returns the time until the next step.
 func (s *Schedule) step(ctx context.Context) time.Duration {
+	s.noteOthers()
 	status := s.Status()
 	earlier, future, err := s.list()
 	status.Future = future
@@ -130,7 +135,7 @@ func (s *Schedule) Findings() []api.Finding {
 			Do: "if this node's clock is right, delete them from " + s.cfg.Dir,
 		})
 	}
-	return all
+	return append(all, s.foreignFindings()...)
 }
 
 func (s *Schedule) finding() api.Finding {

@@ -1,12 +1,9 @@
 package doctor
 
 import (
-	"cmp"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -86,45 +83,6 @@ func rebuiltFindings(data string) (all []api.Finding) {
 		kept := datadir.Aside(filepath.Join(data, name))
 		if _, err := os.Stat(kept); err == nil {
 			all = append(all, advise(api.LevelNote, "disk", name+"/ was damaged and has been replaced; no page was affected", "check the disk, then delete "+kept))
-		}
-	}
-	return all
-}
-
-// folderFindings reports the problems of the folders.
-func (n *Node) folderFindings() (all []api.Finding) {
-	for _, s := range n.Folders {
-		about := "folder " + s.Dir
-		switch {
-		case s.Postponed:
-			all = append(all, advise(api.LevelNote, about, "it is not synced before this node has joined, and has the commits of its neighbors", "see the other findings"))
-		case s.Failure != "":
-			all = append(all, advise(api.LevelAct, about, "syncing fails: "+s.Failure, "check its disk and the node's, and free some space; it is tried again"))
-		case s.Missing:
-			all = append(all, advise(api.LevelAct, about, "it is not there; its pages are kept", "mount its disk, or create it again, or start without --folder"))
-		case s.Gone > 0:
-			all = append(all, advise(api.LevelAct, about, "vanished at once: "+words.Count(s.Gone, "file")+"; their pages are kept",
-				"to write the files again:  erwik folder restore --data DIR.  To delete their pages, too:  erwik folder confirm --data DIR"))
-		case s.Waiting > 0:
-			all = append(all, api.Finding{Level: api.LevelOK, About: about, Text: words.Count(s.Files, "file") + ", waiting to be compared: " + words.Count(s.Waiting, "file")})
-		case s.OneSide > 0:
-			text := words.Count(s.Files, "file") + ", only on one side: " + words.Count(s.OneSide, "file")
-			all = append(all, api.Finding{Level: api.LevelOK, About: about, Text: text})
-		default:
-			all = append(all, api.Finding{Level: api.LevelOK, About: about, Text: words.Count(s.Files, "file") + ", equal to the wiki"})
-		}
-		withheld := map[string][]string{} // by reason
-		for _, what := range slices.Sorted(maps.Keys(s.Unfit)) {
-			if why := s.Unfit[what]; s.Withheld[what] {
-				withheld[why] = append(withheld[why], what)
-			} else {
-				advice := cmp.Or(s.Advice[what], "rename or change it")
-				all = append(all, advise(api.LevelNote, about, what+" is only on one side: "+why, advice))
-			}
-		}
-		for _, why := range slices.Sorted(maps.Keys(withheld)) {
-			all = append(all, advise(api.LevelNote, about, words.List(withheld[why])+": left out, because "+why,
-				"move it out of the folder; other programs may copy it from there"))
 		}
 	}
 	return all

@@ -12,6 +12,7 @@ import (
 	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/internal/team/access"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/folder"
 )
 
 // This file makes one backup from all parts, and restores it. backups.go has the schedule.
@@ -97,6 +98,7 @@ type RestoreOptions struct {
 // Restore makes the data directory dir from a backup.
 func Restore(ctx context.Context, dir string, from io.Reader, o RestoreOptions) (storage.Backup, error) {
 	options := storage.RestoreOptions{AsNew: o.AsNew, Keep: []string{credit.SharedState}}
+	options.Set = append(options.Set, folder.Restored())
 	if o.EndLogins {
 		options.Set = append(options.Set, access.EndLogins())
 	}

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/erwik/erwik/internal/operate/backup"
@@ -28,8 +30,12 @@ func (n *Node) startBackups() error {
 	if n.cfg.Backups.Dir == "" {
 		return nil
 	}
+	data, err := filepath.Abs(n.cfg.Data)
+	if err != nil {
+		return err
+	}
 	n.backups = backup.Start(backup.Config{
-		Plan: n.cfg.Backups, Node: n.store.Node().Short(), Logger: n.log,
+		Plan: n.cfg.Backups, Node: n.store.Node().Short(), Logger: n.log, Data: data, Known: n.knownNodes,
 		Write: func(ctx context.Context, w io.Writer) error { return n.writeBackup(ctx, w, n.cfg.Backups.Messages) },
 		Verify: func(r io.Reader) (int, error) {
 			about, err := storage.CheckBackup(r)
@@ -38,6 +44,18 @@ func (n *Node) startBackups() error {
 	})
 	n.onClose(n.backups.Close)
 	return nil
+}
+
+// knownNodes returns the short IDs of all nodes that have had a part in this wiki.
+func (n *Node) knownNodes() map[string]bool {
+	known := map[string]bool{}
+	for _, node := range slices.Concat(n.store.Members(), n.store.FormerMembers()) {
+		known[node.Short()] = true
+	}
+	for log := range n.store.Vector() {
+		known[log.Node.Short()] = true
+	}
+	return known
 }
 
 func (n *Node) backupSamples(yield func(metrics.Sample)) {

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
@@ -9,6 +10,8 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -56,8 +59,8 @@ func within(path, dir string) bool {
 
 func (n *Node) folderConfig(f sharedFolder, author string) folder.Config {
 	return folder.Config{
-		Dir: f.dir, Prefix: f.prefix, Pages: n.wiki.Pages, Store: n.store, Author: author, Ready: n.upToDate, Logger: n.log,
-		Secrets: n.cfg.SecretFiles, Readers: n.wiki.Readers,
+		Dir: f.dir, Prefix: f.prefix, Pages: n.wiki.Pages, Store: n.store, Author: author, Ready: n.readyForFolders, Logger: n.log,
+		Secrets: n.cfg.SecretFiles, Readers: n.wiki.Readers, Rules: n.access, Joins: len(n.cfg.Join) > 0, Heard: n.heardNeighbor,
 	}
 }
 
@@ -86,6 +89,18 @@ func (n *Node) openFolders() error {
 	return nil
 }
 
+func (n *Node) readyForFolders() bool { return n.upToDate() && !n.access.Waiting() }
+
+// heardNeighbor reports whether a neighbor is known to have all commits of this node, or there is no other member.
+func (n *Node) heardNeighbor() bool {
+	for _, p := range n.member.Health().Peers {
+		if p.State == mesh.StateAlive && p.Lacks == 0 {
+			return true
+		}
+	}
+	return len(n.store.Members()) == 1
+}
+
 // upToDate reports whether this node has all that its neighbors have.
 func (n *Node) upToDate() bool {
 	if ready, _ := n.member.Ready(); !ready {
@@ -104,6 +119,20 @@ func (n *Node) folderStatus() (all []folder.Status) {
 		all = append(all, f.Status())
 	}
 	return all
+}
+
+func (n *Node) onAdopt(_ route.Call, request api.AdoptRequest) (api.Empty, error) {
+	for _, f := range n.folders {
+		if f.Status().Dir != request.Dir {
+			continue
+		}
+		adopted, err := f.Adopt()
+		if err == nil && !adopted {
+			err = &refused{errors.New("the folder does not wait to be adopted"), "erwik doctor shows its state"}
+		}
+		return api.Empty{}, err
+	}
+	return api.Empty{}, &refused{fmt.Errorf("this node syncs no folder %s", request.Dir), "erwik doctor shows the folders"}
 }
 
 // TryFolders describes what syncing each folder would change, and changes nothing.

@@ -211,8 +211,9 @@ func TestOpenAPI(t *testing.T) {
 	c.do(invalid, "GET", "recent?limit=many", "")
 	c.do(400, "POST", "network/forget", `{"node": "e1"}`)
 	c.do(400, "POST", "folder/confirm", "")
+	c.do(400, "POST", "folder/adopt", `{"dir": "/notes"}`)
 
-	afterLoss := []string{"network/forget", "network/recover", "folder/confirm", "folder/restore"} // these need a lost node or file
+	afterLoss := []string{"network/forget", "network/recover", "folder/confirm", "folder/restore", "folder/adopt"} // these need a lost node or file
 	for _, name := range c.untested {
 		if !slices.Contains(afterLoss, strings.TrimPrefix(name, "POST "+route.V1)) {
 			t.Errorf("%s: add a successful request to this test", name)

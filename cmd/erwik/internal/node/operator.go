@@ -49,6 +49,7 @@ func ReadOperatorKey(dir string) (string, error) {
 
 func (n *Node) operatorRoutes() []route.Route {
 	return []route.Route{
+		operatorRoute("folder/adopt", "Syncs a folder although its marker names another wiki, or rules that are not here.", route.JSON(n.onAdopt)),
 		operatorRoute("folder/confirm", "Deletes the pages of files that vanished from a folder.", route.Returns(n.onFolders((*folder.Folder).Confirm))),
 		operatorRoute("folder/restore", "Rewrites the files that vanished from a folder.", route.Returns(n.onFolders((*folder.Folder).Restore))),
 		operatorRoute("network/ban", "Bans a node from the mesh.", aboutNode(n.onBan)),

@@ -1,0 +1,44 @@
+package access
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"maps"
+	"slices"
+
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
+)
+
+// Restrictions implements [route.Restrictions]. A removed rule counts if its folder now follows a closed parent.
+func (d *Directory) Restrictions() ([]route.Restriction, error) {
+	return read(d, func(s *state) (all []route.Restriction, err error) {
+		if len(s.awaited) > 0 {
+			return nil, errAwaiting
+		}
+		for _, folder := range slices.Sorted(maps.Keys(s.rules)) {
+			if _, r := s.ruleOf(folder); r.Read.metBy([]string{everyone}) {
+				continue
+			}
+			stored, err := d.rules.Get("/" + folder)
+			if err != nil {
+				return nil, err
+			}
+			for _, v := range slices.Concat(stored.Versions(), stored.Revoked) {
+				all = append(all, route.Restriction{Folder: folder, Version: hex.EncodeToString(v.ID[:])})
+			}
+		}
+		return all, nil
+	})
+}
+
+// HoldsRestriction implements [route.Restrictions]. A version that a ban has revoked counts, as it still takes rights away.
+func (d *Directory) HoldsRestriction(r route.Restriction) (held bool, err error) {
+	err = d.cfg.Store.RecordCommits(format.RecordPath(ruleType, "/"+r.Folder), func(_ storage.Revision, content []byte) error {
+		id := sha256.Sum256(content)
+		held = held || hex.EncodeToString(id[:]) == r.Version
+		return nil
+	})
+	return held, err
+}

@@ -1,0 +1,102 @@
+package folder
+
+import (
+	"bytes"
+	"io/fs"
+	"os"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
+	"github.com/erwik/erwik/wiki/folder/internal/marker"
+)
+
+// takeOver prepares a folder that the baselines may not describe: it is on another disk, or they are from a backup.
+// A file that it lacks is then no deletion, and one that it has need not be new.
+func (f *Folder) takeOver(root *os.Root, found *marker.Marker, foreign bool) error {
+	known, restored := f.memory.get(), f.memory.restored()
+	same := found != nil && found.ID == known.ID
+	if same && !restored {
+		return nil
+	}
+	absent := f.absent(root)
+	switch {
+	case same, len(absent) == 0:
+	case restored:
+		for _, git := range absent {
+			f.baselines.set(git, nil)
+		}
+	case found == nil && len(absent) == f.baselines.count():
+		if f.ask(absent) {
+			return &holdError{reason: api.HoldUnmarked, why: "it has neither its files nor its marker, so its disk may be missing"}
+		}
+	case known.ID != "": // otherwise a release without markers has synced it
+		f.ask(absent)
+	}
+	if f.inherits(found, foreign) {
+		if err := f.findBaselines(root); err != nil {
+			return err
+		}
+	}
+	return f.baselines.save()
+}
+
+// inherits reports whether this wiki has synced the folder in a time of which this node has no baselines.
+func (f *Folder) inherits(found *marker.Marker, foreign bool) bool {
+	return found != nil && !foreign && (f.memory.get().ID == "" || f.memory.restored())
+}
+
+// findBaselines recognises the files that an earlier node has written, and whose pages were since deleted or
+// renamed. The same goes for outdated attachments. For outdated pages, see findRevision.
+func (f *Folder) findBaselines(root *os.Root) error {
+	return fs.WalkDir(root.FS(), ".", func(file string, d fs.DirEntry, err error) error {
+		switch {
+		case err != nil: // scan reports it
+		case d.IsDir() && file != "." && ignored(file):
+			return fs.SkipDir
+		case d.Type().IsRegular() && !ignored(file):
+			return f.findBaseline(root, file)
+		}
+		return f.ctx.Err()
+	})
+}
+
+func (f *Folder) findBaseline(root *os.Root, file string) error {
+	git, ok := f.place(file)
+	if !ok {
+		return nil
+	}
+	s, err := f.show(f.ctx, git)
+	if err != nil || s.isPage() && s.live {
+		return err
+	}
+	revisions, err := f.cfg.Store.History(git, 0, maxRevisions)
+	if err != nil || len(revisions) < 2 {
+		return err
+	}
+	disk, err := read(root, file, s.isPage())
+	if err != nil || !disk.there {
+		return nil // its comparison reports it
+	}
+	for _, r := range revisions {
+		content, err := f.cfg.Store.Content(r.Hash)
+		if err != nil {
+			return err
+		}
+		if !r.Revoked && disk.shows(r.Kind, content) {
+			f.baselines.set(git, (&baseline{File: file}).updated(disk, []storage.Hash{r.Hash}))
+			break
+		}
+	}
+	return nil
+}
+
+// shows reports whether a file has the content of a commit.
+func (d *diskFile) shows(kind format.Kind, content []byte) bool {
+	if kind == storage.KindFile {
+		m, err := format.ParseManifest(content)
+		return err == nil && m.SHA256 == d.sum
+	}
+	text, err := d.text()
+	return err == nil && kind == storage.KindPage && bytes.Equal(text, content)
+}
