@@ -155,7 +155,7 @@ func (t *tx) continuesLog(c *Commit) bool {
 // receiveRun stores all commits of a run, or none. With locked, it cannot be overtaken.
 func (s *Store) receiveRun(ctx context.Context, run []pulled, locked bool) error {
 	tables := &runTables{s: s, run: run}
-	defer tables.remove()
+	defer s.removeIncoming()
 	var err error
 	if locked {
 		s.mu.Lock()

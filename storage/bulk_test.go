@@ -124,6 +124,9 @@ func allKeys(t testing.TB, s *Store) map[string]string {
 
 func wantNoTemporaries(t testing.TB, fs vfs.FS, when string) {
 	t.Helper()
+	if names, err := fs.List("/data/" + incomingName); err == nil {
+		t.Fatalf("%s: the tables %v are left", when, names)
+	}
 	names, err := fs.List("/data/pebble")
 	if err != nil || slices.ContainsFunc(names, func(name string) bool { return strings.HasSuffix(name, ".dbtmp") }) {
 		t.Fatalf("%s: the database has the files %v: %v", when, names, err)
@@ -227,7 +230,7 @@ func TestBulkLeavesABanToReceive(t *testing.T) {
 // onTables calls fn before a table of a run is created.
 func onTables(fs vfs.FS, fn func() error) vfs.FS {
 	return errorfs.Wrap(fs, errorfs.InjectorFunc(func(op errorfs.Op) error {
-		if op.Kind == errorfs.OpCreate && strings.Contains(op.Path, "temporary.9") {
+		if op.Kind == errorfs.OpCreate && strings.Contains(op.Path, incomingName) {
 			return fn()
 		}
 		return nil
@@ -340,6 +343,7 @@ func TestBulkCrashAtEveryFileOperation(t *testing.T) {
 	s.Close()
 	copying.Store(false)
 
+	repaired := map[int]bool{}
 	outcomes := map[int]int{} // commits of the runs → crashes
 	for _, c := range crashes {
 		w.check(c.fs, c.acked, c.when)
@@ -363,12 +367,42 @@ func TestBulkCrashAtEveryFileOperation(t *testing.T) {
 			mustReceive(t, again, h.records[held:])
 			checkWhole(t, again, c.when)
 		}
+		if strings.Contains(c.when, incomingName) && !repaired[held] {
+			repaired[held] = true
+			wantRepairKeepsSave(t, again, c.fs)
+		}
 		again.Close()
 	}
 	if got := slices.Sorted(maps.Keys(outcomes)); !slices.Equal(got, []int{0, minRun, len(deltas)}) {
 		t.Errorf("after %d crashes, the store held %v commits of the runs", len(crashes), outcomes)
 	}
 	t.Logf("%d crashes: %v", len(crashes), outcomes)
+}
+
+// wantRepairKeepsSave damages the manifest while a save is only in the write-ahead log. It closes s.
+func wantRepairKeepsSave(t *testing.T, s *Store, disk vfs.FS) {
+	t.Helper()
+	mustSave(t, s, page("Offline.md", "only here"))
+	want := s.Stats().Digest
+	s.Close()
+	about, err := pebble.Peek("/data/pebble", disk)
+	if err != nil {
+		t.Fatal(err)
+	}
+	writeSmallFile(t, disk, strings.TrimPrefix(about.ManifestFilename, "/data/"), "damaged")
+	s = openTest(t, disk, "e1")
+	defer s.Close()
+	if s.repaired == nil || s.Stats().Digest != want {
+		t.Errorf("repair %+v, stats %+v", s.repaired, s.Stats())
+	}
+}
+
+// An interrupted copy of release 924e44bb leaves a file from whose number Pebble counts on.
+func TestRepairWithHighFileNumbers(t *testing.T) {
+	disk := vfs.NewMem()
+	openTest(t, disk, "e1").Close()
+	writeSmallFile(t, disk, "pebble/temporary.900000000000.dbtmp", "")
+	wantRepairKeepsSave(t, openTest(t, disk, "e1"), disk)
 }
 
 // A repair reads ingested tables, whose keys have no sequence numbers of their own.

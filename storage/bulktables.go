@@ -27,12 +27,11 @@ const (
 	tableBytes = 16 << 20
 	// maxKeptBytes bounds the contents that a run holds for watchers, and those of one page that later deltas need.
 	maxKeptBytes = 32 << 20
-	// firstTable numbers the files far from Pebble's own.
-	firstTable = 900_000_000_000
+	// incomingName is the folder of the tables. In Pebble's own, their names would change how it numbers its files.
+	incomingName = "incoming"
 )
 
-// runTables are the tables of one run. They have the names of Pebble's temporary files, which every release
-// removes at its next start.
+// runTables are the tables of one run.
 type runTables struct {
 	s      *Store
 	run    []pulled
@@ -112,9 +111,12 @@ func (t *runTables) refuse(index int) {
 
 // create begins a table. Closing the writer syncs it.
 func (t *runTables) create() (*sstable.Writer, error) {
+	dir := filepath.Join(t.s.cfg.Dir, incomingName)
+	if err := t.s.fs.MkdirAll(dir, 0o700); err != nil {
+		return nil, err
+	}
 	t.mu.Lock()
-	name := fmt.Sprintf("temporary.%d.dbtmp", int64(firstTable)+int64(len(t.paths)))
-	path := filepath.Join(t.s.cfg.Dir, databaseName, name)
+	path := filepath.Join(dir, fmt.Sprintf("%d.table", len(t.paths)))
 	t.paths = append(t.paths, path)
 	t.mu.Unlock()
 	f, err := t.s.fs.Create(path, vfs.WriteCategoryUnspecified)
@@ -124,10 +126,14 @@ func (t *runTables) create() (*sstable.Writer, error) {
 	return sstable.NewWriter(objstorageprovider.NewFileWritable(f), t.s.tableOptions), nil
 }
 
-// remove deletes the files that the database has not taken.
-func (t *runTables) remove() {
-	for _, path := range t.paths {
-		t.s.fs.Remove(path) // if this fails, the next start does it
+// removeIncoming deletes the tables that the database has not taken. It runs after each run, and at the start.
+func (s *Store) removeIncoming() {
+	dir := filepath.Join(s.cfg.Dir, incomingName)
+	if _, err := s.fs.Stat(dir); err != nil {
+		return
+	}
+	if err := s.fs.RemoveAll(dir); err != nil {
+		s.log.Warn("temporary tables not removed", "err", err)
 	}
 }
 

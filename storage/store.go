@@ -192,6 +192,7 @@ func (s *Store) openDatabase() error {
 	if _, err := s.fs.Stat(filepath.Join(s.cfg.Dir, databaseName)); err != nil {
 		return fmt.Errorf("stat database: %w", err)
 	}
+	s.removeIncoming()
 	if err := s.openPebble(databaseName); err != nil {
 		return err
 	}

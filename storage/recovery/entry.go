@@ -111,7 +111,7 @@ func IsLog(name string) bool { return strings.HasSuffix(name, ".log") }
 // that readable records follow. Damage at the end looks like the end of the log.
 func ReadLog(fs vfs.FS, path string, fn func(Entry) error) (damaged []string, err error) {
 	name, _, _ := strings.Cut(filepath.Base(path), ".")
-	number, err := strconv.ParseUint(name, 10, 32)
+	number, err := strconv.ParseUint(name, 10, 64)
 	if err != nil {
 		return []string{path + ": not the name of a log"}, nil
 	}
@@ -153,7 +153,7 @@ func ReadLog(fs vfs.FS, path string, fn func(Entry) error) (damaged []string, er
 }
 
 // ofLog reports whether a block belongs to the log with that number. It begins with
-// checksum (4), length (2), kind (1) and number (4, little endian).
+// checksum (4), length (2), kind (1) and the low half of the number (4, little endian).
 func ofLog(b []byte, number uint32) bool {
 	return len(b) >= 11 && binary.LittleEndian.Uint32(b[7:]) == number
 }
