@@ -34,3 +34,19 @@ func (j *Journal) writeEnd(last uint64) {
 		datadir.WriteFile(nil, j.dir, endFile, []byte(endText(last)))
 	}
 }
+
+// Expect gives a folder that has lost all segments a gap from first to last, which a copy can fill.
+// It reports whether they were lost. The journal must not be open.
+func Expect(dir string, first, last uint64) (lost bool, err error) {
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return false, err
+	}
+	j := &Journal{dir: dir}
+	if err := j.list(); err != nil || len(j.segments) > 0 {
+		return false, err
+	}
+	if err := datadir.WriteFile(nil, dir, endFile, []byte(endText(max(last, j.readEnd())))); err != nil {
+		return true, err
+	}
+	return true, os.WriteFile(j.path(first), nil, 0o600)
+}

@@ -50,6 +50,7 @@ type Journal struct {
 
 	writing chan struct{} // held while files change; segments and synced change under both locks
 	file    *os.File      // of the last segment; nil until the first write
+	short   bool          // that segment has lost its end, and a further entry in it would hide the gap
 
 	replacing sync.RWMutex // held by readers of files, and by Repair
 
@@ -72,7 +73,7 @@ func Open(dir string, limits Limits, unsure func() error) (*Journal, error) {
 		err = j.recover(&j.segments[len(j.segments)-1], unsure)
 	}
 	if end := j.readEnd(); err == nil && end > j.last {
-		j.last = end // so that the rest is a gap
+		j.last, j.short = end, true // so that the rest is a gap
 		err = unsure()
 		if err == nil && len(j.segments) == 0 {
 			err = j.begin(1)
@@ -179,7 +180,8 @@ func (j *Journal) flush() {
 // write syncs entries until one segment is full, and returns the rest.
 func (j *Journal) write(entries []byte, segmentSize int64) (rest []byte, err error) {
 	sequence := binary.BigEndian.Uint64(entries[prefixSize:])
-	if n := len(j.segments); n == 0 || j.segments[n-1].size >= segmentSize || j.hasLostFile(j.segments[n-1]) {
+	if n := len(j.segments); n == 0 || j.short || j.segments[n-1].size >= segmentSize || j.hasLostFile(j.segments[n-1]) {
+		j.short = false
 		err = j.begin(sequence)
 	} else if j.file == nil {
 		j.file, err = os.OpenFile(j.path(j.segments[n-1].first), os.O_WRONLY|os.O_APPEND, 0)

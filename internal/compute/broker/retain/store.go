@@ -84,6 +84,7 @@ type held struct {
 type Store struct {
 	cfg     Config
 	changed atomic.Pointer[chan struct{}]
+	index   index
 
 	mu           sync.Mutex
 	byID         map[string]*held
@@ -97,6 +98,7 @@ type Store struct {
 func Open(cfg Config) (*Store, error) {
 	s := &Store{cfg: cfg, byID: map[string]*held{}, writable: map[string]*held{}, unreadable: map[string]error{}}
 	s.changed.Store(new(make(chan struct{})))
+	s.expectOrigins()
 	ids, err := listIDs(cfg.Dir)
 	if err != nil {
 		return nil, err
@@ -212,6 +214,9 @@ func (s *Store) Keep(rule Rule, messages ...journal.Entry) (Receipt, error) {
 		return Receipt{}, err
 	}
 	sequence, err := s.store(h, messages)
+	if sequence == uint64(len(messages)) { // the origin is new
+		s.saveIndex(indexEvery)
+	}
 	return Receipt{h.ID, sequence, h}, err
 }
 
@@ -245,6 +250,7 @@ func (s *Store) Trim(rules []Rule) (err error) {
 			err = errors.Join(err, s.remove(h))
 		}
 	}
+	s.saveIndex(indexEvery)
 	return err
 }
 
@@ -273,5 +279,6 @@ func (s *Store) Close() (err error) {
 		h.copier.close()
 		err = errors.Join(err, h.Close())
 	}
+	s.saveIndex(0)
 	return err
 }
