@@ -47,7 +47,7 @@ func (n *Node) storeFindings() []api.Finding {
 	}
 	all = append(all, damageFindings(n.Store.Damage())...)
 	if last, _ := n.Store.Scrubbed(); !last.Ended.IsZero() {
-		all = append(all, api.Finding{Level: api.LevelOK, About: "scrub", Text: fmt.Sprintf("last check of all data %s ago: %s, %s, %d damaged",
+		all = append(all, api.Finding{Level: api.LevelOK, About: "scrub", Text: fmt.Sprintf("last check of the database and attachments %s ago: %s, %s, %d damaged",
 			words.Duration(time.Since(last.Ended)), words.Count(last.Commits, "commit"), words.Size(last.Bytes), last.Found)})
 	}
 	if s.Pending > 0 {

@@ -10,6 +10,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/commons/credit"
 	"github.com/erwik/erwik/internal/compute/broker"
+	"github.com/erwik/erwik/internal/compute/broker/retain"
 	"github.com/erwik/erwik/internal/compute/runtime/volume"
 	"github.com/erwik/erwik/internal/team/access"
 	"github.com/erwik/erwik/internal/team/access/behind"
@@ -43,7 +44,7 @@ type part struct {
 func (n *Node) parts() []part {
 	return []part{
 		// Package doctor examines these three itself, and package storage backs up the first.
-		{name: "store", entries: []string{"format", "lock", "node.key", "operator.key", "pebble", "chunks", "mark", "pool", "repair", "damaged"}},
+		{name: "store", entries: []string{"format", "lock", "node.key", "operator.key", "pebble", "incoming", "chunks", "mark", "pool", "repair", "damaged"}},
 		{name: "mesh", entries: []string{addressName, "tokens.json", "tokens.json.lock", behind.FileName}, findings: n.foundingFindings},
 		{name: "caches", entries: []string{"search", catalogName, "git", "quorum"}},
 
@@ -80,7 +81,7 @@ func (n *Node) parts() []part {
 		}, {
 			name:     "services",
 			entries:  []string{"runtime", volume.FolderName},
-			findings: func() []api.Finding { return n.runtime.Findings() },
+			findings: func() []api.Finding { return append(n.runtime.Findings(), volume.In(n.cfg.Data).Findings()...) },
 			backup:   func(ctx context.Context, b *backupPlan) error { return b.volumes.Supplement(ctx, &b.Supplement) },
 		},
 		n.messagesPart(),
@@ -110,7 +111,7 @@ func (n *Node) messagesPart() part {
 	dir := filepath.Join(n.cfg.Data, topicsName)
 	p := part{
 		name:     "messages",
-		entries:  []string{topicsName},
+		entries:  []string{topicsName, topicsName + retain.IndexSuffix},
 		findings: func() []api.Finding { return broker.Unattended(dir) },
 		backup: func(_ context.Context, b *backupPlan) error {
 			return broker.Supplement(&b.Supplement, n.store, dir, b.messages)
