@@ -1,4 +1,5 @@
 // Package marker is the format of the hidden file that says which wiki a synced folder belongs to.
+// It guarantees that a damaged marker is an error: it never reads as that of an open wiki, or as none.
 package marker
 
 import (
