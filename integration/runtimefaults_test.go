@@ -163,6 +163,9 @@ func TestRuntimeScripts(t *testing.T) {
 	n.wantRefusal("without a scheme", "run", proxy, "--name", "proxy", "--allow-host", outside.URL)
 	n.mustOperate("run", proxy, "--name", "proxy", "--env", "TO="+outside.URL, "--allow-host", host)
 	n.awaitServed("proxy/", "from outside")
-	n.wantRefusal("lacks Buffer", "run", sourceDir(t, "index.js", `function handle() { return Buffer.from("a") }`), "--name", "proxy")
+	n.wantRefusal("lacks Buffer", "run", sourceDir(t, "index.js", `const a = Buffer.from("a"); handle = () => a`), "--name", "proxy")
 	n.wantCall("proxy/", 200, "from outside")
+	rare := sourceDir(t, "index.js", `handle = r => r.query.rare ? Buffer.from("a") : "fine"`)
+	noError(t, holds(n.mustOperate("run", rare, "--name", "proxy"), "calls may fail: the js driver lacks Buffer"))
+	n.awaitServed("proxy/", "fine")
 }

@@ -62,6 +62,25 @@ func TestRuntimeScriptFaults(t *testing.T) {
 	n.awaitServed("index/?text=ok", "true")
 }
 
+// TestRuntimeCheckouts: a repository and its checkouts are one project, also after a redeployment.
+func TestRuntimeCheckouts(t *testing.T) {
+	t.Parallel()
+	n, repository := hostMesh(t, "js")[0], filepath.Join(t.TempDir(), "shop.git")
+	noError(t, os.Mkdir(repository, 0o755))
+	checkout := func(repository, response string) string {
+		commitSource(t, repository, sourceDir(t, "index.js", returning(response)))
+		dir := t.TempDir()
+		git(t, dir, "clone", "--depth", "1", "file://"+repository, "shop")
+		return filepath.Join(dir, "shop")
+	}
+	n.mustOperate("run", checkout(repository, "first"))
+	n.mustOperate("redeploy", "shop")
+	n.mustOperate("run", checkout(repository, "second"))
+	n.wantRefusal("shop runs from .*--name", "run", checkout(t.TempDir(), "other"))
+	n.awaitServed("shop/", "second")
+	noError(t, holds(n.mustOperate("run", "file://"+repository), "shop v4-"))
+}
+
 // TestRuntimeRedeploy: settings change one by one, without the source, which is gone.
 func TestRuntimeRedeploy(t *testing.T) {
 	t.Parallel()

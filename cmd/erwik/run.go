@@ -19,6 +19,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/compute/runtime/bundle"
+	"github.com/erwik/erwik/internal/compute/runtime/project"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage/datadir"
 )
@@ -59,6 +60,7 @@ erwik redeploy keeps the others. If it fails to build or start, the old version 
 		}
 		if isPath(call.args[0]) {
 			query.Set("path", options.path)
+			query["project"] = project.IDs(call.ctx, options.path)
 			if spec.Upload, err = uploadSource(call.ctx, call.client, call.args[0]); err != nil {
 				return err
 			}

@@ -79,6 +79,7 @@ func TestDerivedNameStaysWithItsProject(t *testing.T) {
 		{source("https://a:b@git.example/shop.git#v1", ""), source("https://git.example/shop#v2", ""), true},
 		{source("https://git.example/a#:api", ""), source("https://git.example/b#:api", ""), false},
 		{source("https://git.example/a#:one/api", ""), source("https://git.example/a#:two/api", ""), false},
+		{source("git@git.example:shop.git", ""), source("https://git.example/shop", ""), true},
 		{source("file:///a/shop", ""), source("file:///b/shop", ""), false},
 		{source("image:host:5000/shop:1", ""), source("image:host:5000/shop@sha256:0", ""), true},
 		{source("image:a/shop", ""), source("image:b/shop", ""), false},

@@ -23,10 +23,11 @@ var errBusy = errors.New("this node is already deploying the service; try again 
 // order asks for a new version.
 type order struct {
 	spec      spec
-	actor     string // names who has asked for it; empty for the node itself
-	path      string // of an upload
-	again     bool   // it keeps the source of the current version
-	confirmed bool   // the version may activate the capability
+	actor     string   // names who has asked for it; empty for the node itself
+	path      string   // of an upload
+	projects  []string // the IDs of an upload from a git checkout
+	again     bool     // it keeps the source of the current version
+	confirmed bool     // the version may activate the capability
 }
 
 // deploy makes a new version of old, which is zero for a new service, and returns when that is healthy.
@@ -37,7 +38,7 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 		return nil, errBusy
 	}
 	defer release()
-	v := &version{Number: 1, Origin: r.self, Spec: s, Path: o.path}
+	v := &version{Number: 1, Origin: r.self, Spec: s, Path: o.path, Projects: o.projects}
 	var hint string
 	if o.again {
 		hint, err = r.keepSource(ctx, v, old.Current, report)
@@ -65,6 +66,9 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 	}
 	if old.Current == nil && len(s.Hosts) == 0 && v.Plan.Driver != driver.JS {
 		report("note: a web app with logins, or with paths that begin with /, needs a name of its own: --external --host NAME")
+	}
+	if v.Plan.Tree && old.Current != nil && old.Current.Plan.Driver == driver.Wasm && !old.Current.Plan.Tree {
+		report("warning: unlike the last version, this one can read the files of its source; if it serves its folder, callers get them")
 	}
 	if s.External && s.Account != "" && s.Spend == nil {
 		report.printf("note: if it calls paid services, outside callers spend its owner's credits; --spend N caps that")

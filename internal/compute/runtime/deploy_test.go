@@ -5,11 +5,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"testing/synctest"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/runtime/build"
+	"github.com/erwik/erwik/internal/compute/runtime/bundle"
 	"github.com/erwik/erwik/internal/compute/runtime/placement"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/route/routetest"
@@ -268,5 +270,25 @@ func TestDrainedHostStartsNothing(t *testing.T) {
 		m.record(webSpec(), "js")
 		_, _, err := m.wake(t.Context(), "web")
 		wantText(t, err, "it is draining")
+	})
+}
+
+func TestGuestThatGainsItsFilesGetsAWarning(t *testing.T) {
+	inMesh(t, Offer{}, func(t *testing.T, m *mesh) {
+		packed := bundle.Reader(fstest.MapFS{"main.wasm": {}}, ".")
+		defer packed.Close()
+		id, err := m.cfg.Blobs.Put(packed)
+		must(t, err)
+		s := webSpec()
+		s.From, s.Upload = "web", string(id)
+		for _, hadFiles := range []bool{false, true} {
+			old := deployment{Current: &version{Spec: s, Plan: build.Plan{Driver: "wasm", Tree: hadFiles}}}
+			said := ""
+			_, err := m.deploy(t.Context(), old, order{spec: s}, func(line string) { said += line })
+			wantText(t, err, "no host has room")
+			if strings.Contains(said, "can read the files") == hadFiles {
+				t.Errorf("had files: %t: %s", hadFiles, said)
+			}
+		}
 	})
 }

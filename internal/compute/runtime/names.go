@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"net/http"
 	"path"
+	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/compute/runtime/project"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -32,11 +34,33 @@ func (s *spec) project() string {
 	return strings.TrimSuffix(strings.TrimSuffix(address, "/"), ".git") + "#:" + repository.Dir
 }
 
+// projectIDs returns those of a git source, or else those that have come with the upload.
+func (s *spec) projectIDs(ofUpload []string) []string {
+	if repository, ok := s.repository(); ok {
+		return []string{project.ID(repository.URL, repository.Dir)}
+	}
+	return ofUpload
+}
+
+func readProjectIDs(c route.Call) ([]string, error) {
+	ids := c.R.URL.Query()["project"]
+	isMalformed := func(id string) bool { return len(id) != project.IDLength }
+	if len(ids) > project.MaxIDs || slices.ContainsFunc(ids, isMalformed) {
+		return nil, route.BadRequest("project", "want at most %d IDs of %d bytes", project.MaxIDs, project.IDLength)
+	}
+	return ids, nil
+}
+
 // refuseOtherProject keeps a name that was derived from a source from replacing a service with another source.
 // Earlier releases have not recorded the path of an upload, so only its last part is compared.
 func refuseOtherProject(current *version, o *order, reader route.Principal) error {
 	if current == nil {
 		return nil
+	}
+	for _, id := range o.spec.projectIDs(o.projects) {
+		if slices.Contains(current.Spec.projectIDs(current.Projects), id) {
+			return nil
+		}
 	}
 	samePath := current.Path == "" || current.Path == o.path
 	if samePath && current.Spec.project() == o.spec.project() {

@@ -33,7 +33,8 @@ type version struct {
 	Time     time.Time      `json:"time"`
 	Origin   storage.NodeID `json:"origin"` // the node that has read the source
 	Spec     spec           `json:"spec"`
-	Path     string         `json:"path,omitempty"` // of an upload, on the machine that it came from
+	Path     string         `json:"path,omitempty"`     // of an upload, on the machine that it came from
+	Projects []string       `json:"projects,omitempty"` // the IDs of an upload from a git checkout
 	Revision string         `json:"revision,omitempty"`
 	Source   blob.ID        `json:"source,omitempty"`
 	Home     *home          `json:"home,omitempty"` // the only host of a version with a volume

@@ -30,6 +30,7 @@ func (r *Runtime) Routes() []route.Route {
 		Query: []route.Param{
 			confirm,
 			route.String("path", "Where an upload comes from."),
+			route.String("project", "Identifies an upload in all checkouts of its repository; repeatable."),
 			route.String("derived_name", "true refuses to replace a service that has another source."),
 		},
 	}, {
@@ -141,6 +142,9 @@ func (r *Runtime) post(c route.Call) error {
 			fmt.Sprintf("the mesh has %d deployments, which is the limit", len(all)), "stop one: erwik stop NAME")
 	}
 	o := order{spec: s, actor: c.Principal().Actor(), path: clip(c.Query("path"), maxPath), confirmed: c.Query("confirm") == "true"}
+	if o.projects, err = readProjectIDs(c); err != nil {
+		return err
+	}
 	if c.Query("derived_name") == "true" {
 		if err := refuseOtherProject(all[s.Name].Current, &o, c.Principal()); err != nil {
 			return err

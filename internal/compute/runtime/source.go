@@ -44,6 +44,7 @@ func (r *Runtime) keepSource(ctx context.Context, v, earlier *version, report pr
 		return r.readSource(ctx, v, report)
 	}
 	v.Source, v.Revision, v.Path, v.Origin, v.Plan = earlier.Source, earlier.Revision, earlier.Path, earlier.Origin, earlier.Plan
+	v.Projects = earlier.Projects
 	if len(s.Command) > 0 && len(was.Command) == 0 { // a command ends the detection of builds
 		s.Build = cmp.Or(s.Build, earlier.Plan.Build)
 	}

@@ -27,7 +27,7 @@ type Host struct {
 	Log     io.Writer
 	// AllowHosts are what fetch may reach besides services: names in lower case, each with an optional port.
 	AllowHosts []string
-	// Trial refuses a script that names what the driver lacks. One that was accepted before still runs.
+	// Trial says what a script names that the driver lacks.
 	Trial bool
 	// Call sends a request for /SERVICE/PATH on behalf of the one being served.
 	Call func(parent, r *http.Request) (*http.Response, error)
@@ -56,12 +56,31 @@ type handler struct {
 // NewHandler serves the function of a script. It evaluates the script once, to find its mistakes.
 func NewHandler(source string, host Host) (http.Handler, error) {
 	h := &handler{Host: host, outside: newOutside()}
-	if err := h.compile(strings.TrimPrefix(source, "\ufeff")); err != nil {
-		return nil, err
+	source = strings.TrimPrefix(source, "\ufeff")
+	var needs inspect.Needs
+	if h.Trial || strings.Contains(source, "export") {
+		needs = inspect.Script(source)
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), host.Timeout)
+	err := h.compile(source, needs.Module)
+	if err == nil {
+		err = h.evaluate()
+	}
+	if !h.Trial || len(needs.Lacking) == 0 {
+		return h, err
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%w\n%s", err, lacking(needs.Lacking))
+	}
+	// The script may catch the failure, or never get to that code.
+	fmt.Fprintln(h.Log, "warning: the script loads, but calls may fail:", lacking(needs.Lacking))
+	return h, nil
+}
+
+// evaluate runs the top level of the script.
+func (h *handler) evaluate() error {
+	ctx, cancel := context.WithTimeout(context.Background(), h.Timeout)
 	defer cancel()
-	defer host.watch().Stop()
+	defer h.watch().Stop()
 	trial := &invocation{handler: h, request: new(http.Request).WithContext(ctx)}
 	err := withVM(ctx, func(l *loop) error {
 		return try(l.vm, func() error {
@@ -70,32 +89,25 @@ func NewHandler(source string, host Host) (http.Handler, error) {
 		})
 	})
 	if ctx.Err() != nil {
-		err = fmt.Errorf("the script's top level exceeded the timeout of %s", host.Timeout)
+		err = fmt.Errorf("the script's top level exceeded the timeout of %s", h.Timeout)
 	}
-	return h, err
+	return err
 }
 
-func (h *handler) compile(source string) (err error) {
-	var needs inspect.Needs
-	if h.Trial || strings.Contains(source, "export") {
-		needs = inspect.Script(source)
-	}
-	if h.Trial && len(needs.Lacking) > 0 {
-		return lacking(needs.Lacking)
-	}
-	if needs.Module {
+func (h *handler) compile(source string, isModule bool) (err error) {
+	if isModule {
 		if source, err = withoutExports(source); err != nil {
 			return err
 		}
 	}
-	if h.script, err = compile(source, needs.Module); err == nil && mentionsWeb.MatchString(source) {
+	if h.script, err = compile(source, isModule); err == nil && mentionsWeb.MatchString(source) {
 		h.web, err = compileWeb()
 	}
 	return err
 }
 
-// lacking returns the error for a script that names these things, with what to do about them.
-func lacking(names []string) error {
+// lacking says that the driver lacks these things, and what to do about them.
+func lacking(names []string) string {
 	text := "the js driver lacks " + strings.Join(names, ", ") + "."
 	if strings.Contains(text, "import of") {
 		text += " Bundle the imports into index.js, with --build."
@@ -106,10 +118,7 @@ func lacking(names []string) error {
 	if slices.Contains(names, "module") || slices.Contains(names, "exports") {
 		text += " For module.exports, write export default."
 	}
-	if globals := slices.DeleteFunc(names, func(name string) bool { return strings.ContainsAny(name, ". ") }); len(globals) > 0 {
-		text += " If no call gets to that code, add the line: typeof " + strings.Join(globals, ", typeof ") + ";"
-	}
-	return errors.New(text + "\nTo run a server on Node.js instead, add: --driver process --command 'node FILE'")
+	return text + "\nTo run a server on Node.js instead, add: --driver process --command 'node FILE'"
 }
 
 func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {

@@ -132,14 +132,32 @@ func TestFetch(t *testing.T) {
 }
 
 func TestTrialNamesWhatIsLacking(t *testing.T) {
-	const source = `function handle(r) { return r.query.rare ? new Intl.NumberFormat("de").format(1) : "fine" }`
-	host := Host{Timeout: time.Minute, Trial: true}
-	if _, err := NewHandler(source, host); err == nil || !strings.Contains(err.Error(), "lacks Intl.") {
-		t.Errorf("the trial gives %v", err)
+	for source, name := range map[string]string{
+		`function handle(r) { return r.query.rare ? new Intl.NumberFormat("de").format(1) : "v" }`: "Intl",
+		`function handle() { try { return process.env.K } catch (e) { return env.K } }`:            "process",
+	} {
+		w, log := serveOnce(t, source, Host{})
+		if w.Body.String() != "v" || !strings.HasPrefix(log, "warning:") || !strings.Contains(log, "lacks "+name) {
+			t.Errorf("%s responds %q, and logs %q", source, w.Body, log)
+		}
+		var later strings.Builder
+		if _, err := NewHandler(source, Host{Timeout: time.Minute, Log: &later}); err != nil || later.Len() > 0 {
+			t.Errorf("%s, once deployed: %v, %q", source, err, &later)
+		}
 	}
-	host.Trial = false
-	if _, err := NewHandler(source, host); err != nil {
-		t.Errorf("a deployed script no longer loads: %v", err)
+}
+
+func TestTrialRefusesWhatFailsToLoad(t *testing.T) {
+	for source, name := range map[string]string{
+		`const key = process.env.K`: "process",
+		`import a from "a"`:         "import of",
+		`export { a } from "a"`:     "import of",
+		`export * from "a"`:         "import of",
+	} {
+		_, err := NewHandler(source+"; function handle() {}", Host{Timeout: time.Minute, Trial: true, Log: io.Discard})
+		if err == nil || !strings.Contains(err.Error(), "lacks "+name) {
+			t.Errorf("%s: %v", source, err)
+		}
 	}
 }
 

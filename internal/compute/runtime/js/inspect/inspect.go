@@ -1,5 +1,5 @@
 // Package inspect tells what a script needs from the js driver, without running it. A deployment uses that to
-// refuse what would fail at each call, and to keep from older releases what they cannot run.
+// warn of what may fail in a call, and to keep from older releases what they cannot run.
 package inspect
 
 import (
