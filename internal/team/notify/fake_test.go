@@ -69,6 +69,7 @@ func (w *world) open(m Mail) {
 	if err != nil {
 		w.t.Fatal(err)
 	}
+	sender.client = newWebhookClient(http.ProxyURL(nil)) // whatever the environment says
 	if w.sender != nil {
 		sender.outbox.reached = w.sender.outbox.reached // beyond the store, which has none of the edits
 	}
@@ -81,7 +82,7 @@ func (w *world) run() {
 	ctx, cancel := context.WithCancel(w.t.Context())
 	var running sync.WaitGroup
 	sender := w.sender
-	sender.client.Transport = w
+	sender.client.regular.Transport = w
 	running.Go(func() { sender.Run(ctx) })
 	w.stop = func() {
 		cancel()

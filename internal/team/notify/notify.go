@@ -69,7 +69,7 @@ type Sender struct {
 	Config
 	webhooks *record.Table[webhook]
 	chats    *record.Table[webhook]
-	client   *http.Client
+	client   *webhookClient
 	mailer   *mailer // nil without a server
 	outbox   *outbox
 	wake     task.Signal // a recipient may have become due
@@ -87,7 +87,7 @@ func Open(cfg Config) (*Sender, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read unsent notifications: %w", err)
 	}
-	s := &Sender{Config: cfg, client: newWebhookClient(), outbox: box, clock: time.Now}
+	s := &Sender{Config: cfg, client: newWebhookClient(http.ProxyFromEnvironment), outbox: box, clock: time.Now}
 	if cfg.Mail.Server != "" {
 		server, err := cfg.Mail.parse()
 		if err != nil {
@@ -103,7 +103,7 @@ func Open(cfg Config) (*Sender, error) {
 
 // Close must follow the end of Run.
 func (s *Sender) Close() error {
-	s.client.CloseIdleConnections()
+	s.client.close()
 	return errors.Join(s.webhooks.Close(), s.chats.Close())
 }
 

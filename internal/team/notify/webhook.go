@@ -10,13 +10,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
@@ -68,18 +66,6 @@ func (s *Sender) hooks() (map[string]webhook, error) {
 	return hooks, errors.Join(plainErr, chatErr)
 }
 
-func newWebhookClient() *http.Client {
-	dialer := &net.Dialer{Control: func(_, address string, _ syscall.RawConn) error { return checkAddress(address) }}
-	return &http.Client{
-		Timeout: sendTimeout,
-		Transport: &http.Transport{
-			Proxy: http.ProxyFromEnvironment, DialContext: dialer.DialContext, IdleConnTimeout: time.Minute,
-			MaxResponseHeaderBytes: 64 << 10,
-		},
-		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-	}
-}
-
 // checkAddress refuses link-local addresses, at which clouds hand out the machine's credentials.
 func checkAddress(address string) error {
 	if to, err := netip.ParseAddrPort(address); err != nil || to.Addr().Unmap().IsLinkLocalUnicast() {
@@ -126,7 +112,7 @@ func (s *Sender) post(ctx context.Context, hook webhook, a api.Activity) attempt
 	if err != nil {
 		return failed(err)
 	}
-	response, err := s.client.Do(request)
+	response, err := s.client.do(request)
 	if err != nil {
 		return failed(errors.Unwrap(err)) // without the URL, which may hold a secret
 	}

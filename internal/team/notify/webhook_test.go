@@ -109,7 +109,7 @@ func TestSilentReceiverTimesOut(t *testing.T) {
 func TestQueueIsBoundedInLengthAndAge(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, Mail{})
-		w.sender.client.Transport, w.down = w, "down"
+		w.sender.client.regular.Transport, w.down = w, "down"
 		w.addHook("http://down", "")
 		w.edit(slices.Repeat([]string{"A"}, maxQueued+2)...)
 		for _, c := range []struct {
