@@ -65,6 +65,7 @@ func (a *app) userAdd() *cobra.Command {
 		if err != nil {
 			return err
 		}
+		a.warnOfPassword(user)
 		if user.Login == "none" {
 			defer fmt.Fprintf(a.stderr, "For a link to choose a password: erwik user invite %s\n", user.Name)
 		}
@@ -132,7 +133,14 @@ func (c adminCall) patchUser(request api.UserRequest, done string) error {
 	if err != nil {
 		return err
 	}
+	c.warnOfPassword(user)
 	return c.print(raw, "%s %s\n", done, user.Name)
+}
+
+func (a *app) warnOfPassword(user api.User) {
+	if user.Warning != "" {
+		fmt.Fprintln(a.stderr, "warning:", user.Warning)
+	}
 }
 
 func (a *app) userPassword() *cobra.Command {

@@ -31,6 +31,9 @@ type User struct {
 
 	SecondFactor bool `json:"second_factor,omitempty"`
 	Suspended    bool `json:"suspended,omitempty"`
+
+	// Warning is only in the response to a request that has set an easy password.
+	Warning string `json:"warning,omitempty"`
 }
 
 // UserRequest adds a user, or changes the fields that are set.

@@ -176,6 +176,17 @@ func TestBadInputChangesNothing(t *testing.T) {
 	}
 }
 
+func TestOnlyAdminsSetEasyPasswords(t *testing.T) {
+	a, _, _ := threeReplicas(t)
+	kim, err := a.AddUser(t.Context(), byOperator, api.UserRequest{Name: "kim", Role: api.RoleReader, Password: "Summer2026!"})
+	if err != nil || kim.Warning == "" {
+		t.Fatalf("%+v, %v", kim, err)
+	}
+	a.must(failure(a.login("kim", "Summer2026!")))
+	self := route.Identity{User: kim.ID, Name: kim.Name}
+	wantError(t, failure(a.ChangePassword(t.Context(), self, Client{}, "Summer2026!", "Winter2026!")), "too easy")
+}
+
 func FuzzTicket(f *testing.F) {
 	f.Add(base64.RawURLEncoding.EncodeToString(append(bytes.Repeat([]byte{7}, 64), `{"u":"a","e":9999999999}`...)))
 	member := storage.NodeID(ed25519.NewKeyFromSeed(make([]byte, 32)).Public().(ed25519.PublicKey))

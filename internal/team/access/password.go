@@ -55,13 +55,30 @@ func (h *hasher) verify(ctx context.Context, plain string, p password) (bool, er
 	return err == nil && subtle.ConstantTimeCompare([]byte(hash), []byte(p.Hash)) == 1, err
 }
 
-// newPassword refuses a weak password, and hashes a good one.
+// newPassword refuses a weak password that a user has chosen, and hashes a good one.
 func (h *hasher) newPassword(ctx context.Context, user, plain string) (password, error) {
-	why, err := weakness(user, plain)
+	easy, err := strength.Easy(user, plain)
 	if err != nil {
 		return password{}, err
 	}
-	if why != "" {
+	return h.hashUnlessWeak(ctx, plain, easy)
+}
+
+// assignedPassword is newPassword for one that an admin sets, perhaps by a script. Of most easy ones it only warns.
+func (h *hasher) assignedPassword(ctx context.Context, user, plain string) (p password, warning string, err error) {
+	easy, err := strength.Easy(user, plain)
+	if err != nil {
+		return password{}, "", err
+	}
+	if easy {
+		warning = "the password is easy to guess; choose a few unrelated words"
+	}
+	p, err = h.hashUnlessWeak(ctx, plain, easy && strength.Trivial(user, plain))
+	return p, warning, err
+}
+
+func (h *hasher) hashUnlessWeak(ctx context.Context, plain string, tooEasy bool) (password, error) {
+	if why := weakness(plain, tooEasy); why != "" {
 		return password{}, refuse(http.StatusBadRequest, "weak_password", "choose a few unrelated words", "%s", why)
 	}
 	hash, err := h.hash(ctx, plain, []byte(rand.Text()))
@@ -69,19 +86,17 @@ func (h *hasher) newPassword(ctx context.Context, user, plain string) (password,
 }
 
 // weakness says why a password is refused, or nothing.
-func weakness(user, plain string) (string, error) {
+func weakness(plain string, tooEasy bool) string {
 	length := utf8.RuneCountInString(plain)
 	switch {
 	case length < minPassword:
-		return fmt.Sprintf("the password is too short: it has %d characters, and needs at least %d", length, minPassword), nil
+		return fmt.Sprintf("the password is too short: it has %d characters, and needs at least %d", length, minPassword)
 	case length > maxPassword:
-		return fmt.Sprintf("the password has more than %d characters", maxPassword), nil
+		return fmt.Sprintf("the password has more than %d characters", maxPassword)
 	case strings.ContainsFunc(plain, unicode.IsControl):
-		return "the password has a line break or another control character, which cannot be typed at the login", nil
+		return "the password has a line break or another control character, which cannot be typed at the login"
+	case tooEasy:
+		return "the password is too easy to guess"
 	}
-	easy, err := strength.Easy(user, plain)
-	if easy {
-		return "the password is too easy to guess", nil
-	}
-	return "", err
+	return ""
 }

@@ -63,14 +63,16 @@ func (s *state) describeUser(id string) api.User {
 // AddUser creates a user with a new ID, and so without the rights of earlier users of that name.
 func (d *Directory) AddUser(ctx context.Context, by route.Identity, request api.UserRequest) (api.User, error) {
 	id := newID()
-	p, err := d.requestedPassword(ctx, request.Name, request)
+	p, warning, err := d.requestedPassword(ctx, request.Name, request)
 	if err == nil {
 		err = d.change(func(s *state) error { return d.addUser(ctx, s, by, id, request, p) })
 	}
 	if err != nil {
 		return api.User{}, err
 	}
-	return d.UserByID(id)
+	shown, err := d.UserByID(id)
+	shown.Warning = warning
+	return shown, err
 }
 
 func (d *Directory) addUser(ctx context.Context, s *state, by route.Identity, id string, request api.UserRequest, p password) error {
@@ -92,7 +94,7 @@ func (d *Directory) addUser(ctx context.Context, s *state, by route.Identity, id
 
 // SetUser changes the fields that are set. A new password ends all logins of the user.
 func (d *Directory) SetUser(ctx context.Context, by route.Identity, name string, request api.UserRequest) (api.User, error) {
-	p, err := d.requestedPassword(ctx, name, request)
+	p, warning, err := d.requestedPassword(ctx, name, request)
 	if err != nil {
 		return api.User{}, err
 	}
@@ -120,14 +122,16 @@ func (d *Directory) SetUser(ctx context.Context, by route.Identity, name string,
 	if err != nil {
 		return api.User{}, err
 	}
-	return d.UserByID(id)
+	shown, err := d.UserByID(id)
+	shown.Warning = warning
+	return shown, err
 }
 
-func (d *Directory) requestedPassword(ctx context.Context, name string, request api.UserRequest) (password, error) {
+func (d *Directory) requestedPassword(ctx context.Context, name string, request api.UserRequest) (p password, warning string, err error) {
 	if request.Password == "" {
-		return password{}, nil
+		return password{}, "", nil
 	}
-	return d.hasher.newPassword(ctx, name, request.Password)
+	return d.hasher.assignedPassword(ctx, name, request.Password)
 }
 
 // edited returns a user, who may be new, after a request, and what has changed.

@@ -36,9 +36,8 @@ var ownWords = []string{"erwik", "wiki", "admin", "administrator"}
 func Easy(user, password string) (bool, error) {
 	folded := fold(password)
 	word := strings.TrimFunc(folded, func(r rune) bool { return !unicode.IsLetter(r) })
-	different := slices.Compact(slices.Sorted(slices.Values([]rune(password))))
 	switch {
-	case len(different) < minDifferent, isRow(folded):
+	case isMonotonous(password), isRow(folded):
 		return true, nil
 	case word == "":
 		return len(folded) < minNumber, nil
@@ -56,6 +55,19 @@ func Easy(user, password string) (bool, error) {
 		return false, nil
 	}
 	return anyListed(isGuessed)
+}
+
+// Trivial reports whether a password is one of the few easy ones that every release has refused. The rules never
+// grow, because scripts rely on setting all others.
+func Trivial(user, password string) bool {
+	const rows = "012345678901234567890 09876543210 abcdefghijklmnopqrstuvwxyz qwertyuiopasdfghjklzxcvbnm 1q2w3e4r5t6y 1qaz2wsx3edc"
+	words := []string{fold(user), "password", "qwerty", "iloveyou", "welcome", "admin", "erwik"}
+	folded := fold(password)
+	return isMonotonous(password) || strings.Contains(rows, folded) || slices.Contains(words, strings.TrimRight(folded, "0123456789!"))
+}
+
+func isMonotonous(password string) bool {
+	return len(slices.Compact(slices.Sorted(slices.Values([]rune(password))))) < minDifferent
 }
 
 // isRow reports whether a text is a row of the keyboard, with a few characters before or after it.
