@@ -221,7 +221,8 @@ test-rest: race fuzz-decoders
 check: lint ## run lint and the unit tests, without root or network
 	$(GO) test -skip '$(VOLUME)' $(UNITS)
 
-compat: test-deps ## check the Go API, rolling upgrades and rollbacks against the releases, built from history
+compat: INTEGRATION += -thorough
+compat: test-deps ## check the Go API, commands, rolling upgrades and rollbacks against the releases, built from history
 	-$(STAGE) $(INTEGRATION) -parallel 4 -run '^TestCompat'
 	@$(call second-try,$@)
 

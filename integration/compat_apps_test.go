@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-func TestCompatApps(t *testing.T) { withReleases(t, checkAppsShutOut, lastRelease) }
+func TestCompatApps(t *testing.T) { withReleases(t, checkAppsShutOut, thirdRelease) }
 
 // checkAppsShutOut: both releases deploy for each other, and an old node holds the newer settings back. Their first
 // use asks, and then the old release opens neither a data directory nor a backup.

@@ -12,7 +12,7 @@ import (
 
 func TestCompatBulkCopy(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkBulkCopy, lastRelease)
+	withReleases(t, checkBulkCopy, thirdRelease)
 }
 
 // checkBulkCopy: a long pull passes between the releases in both directions, and the old one opens the tables that

@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// featureMesh starts a release on each host, with all features in use.
-func featureMesh(w *network, dir string, r release, hosts ...string) ([]*node, *features) {
+// featureMesh starts a release on each host, with the features in use.
+func featureMesh(w *network, dir string, r release, options featureOptions, hosts ...string) ([]*node, *features) {
 	var all []*node
 	for _, host := range hosts {
 		n := w.featureNode(dir, host)
@@ -25,7 +25,7 @@ func featureMesh(w *network, dir string, r release, hosts ...string) ([]*node, *
 		n.awaitNodes(len(all))
 	}
 	awaitRoutes(all...)
-	f := beginFeatures(all...)
+	f := beginFeatures(options, all...)
 	for _, n := range all {
 		f.use(n)
 		f.want(all...)
@@ -37,7 +37,7 @@ func featureMesh(w *network, dir string, r release, hosts ...string) ([]*node, *
 // step, the restarted node and the next one write to every feature, and all nodes must show all that was ever written.
 func checkRollingFeatures(t *testing.T, old release) {
 	w := newNetwork(t, "e1", "e2", "e3")
-	all, f := featureMesh(w, t.TempDir(), old, w.hosts...)
+	all, f := featureMesh(w, t.TempDir(), old, fullestSample(old.commit).options, w.hosts...)
 	for _, binary := range []string{"", old.binary} {
 		for i, n := range all {
 			t.Logf("%s restarts as %q", n.name, binary)
@@ -55,12 +55,16 @@ func checkRollingFeatures(t *testing.T, old release) {
 	awaitEqual(t, all...)
 }
 
-// recordFeatures makes a stored mesh that uses all features, with a release.
-func recordFeatures(t *testing.T, r release) (dir string) {
+// recordFeatures lets its release write a sample.
+func recordFeatures(t *testing.T, sample featureSample) (dir string) {
 	dir = t.TempDir()
-	all, f := featureMesh(storedNetwork(t), dir, r, "e1", "e2")
+	all, f := featureMesh(storedNetwork(t), dir, buildRelease(t, sample.commit), sample.options, "e1", "e2")
 	awaitEqual(t, all...)
-	all[0].asOperator("backup", filepath.Join(dir, "e1.backup"))
+	backup := []string{"backup", filepath.Join(dir, "e1.backup")}
+	if sample.options.BackupMessages {
+		backup = append(backup, "--messages")
+	}
+	all[0].asOperator(backup...)
 	for _, n := range all {
 		n.stop()
 	}
@@ -71,8 +75,8 @@ func recordFeatures(t *testing.T, r release) (dir string) {
 }
 
 // checkFreshFeatures is checkFreshData for a mesh that uses all features.
-func checkFreshFeatures(t *testing.T, r release) {
-	dir := recordFeatures(t, r)
-	keepStored(t, dir, r.commit+"-features")
-	checkStoredFeatures(t, dir)
+func checkFreshFeatures(t *testing.T, sample featureSample) {
+	dir := recordFeatures(t, sample)
+	keepStored(t, dir, sample.name())
+	checkStoredFeatures(t, sample, dir)
 }

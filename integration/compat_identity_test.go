@@ -6,7 +6,7 @@ import "testing"
 
 func TestCompatIdentity(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkIdentity, lastRelease)
+	withReleases(t, checkIdentity, thirdRelease)
 }
 
 // awaitText waits until a response below the API has a text.

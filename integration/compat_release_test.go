@@ -3,6 +3,7 @@
 package integration
 
 import (
+	"flag"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -13,8 +14,11 @@ import (
 const (
 	firstRelease  = "6f13a3f"
 	secondRelease = "b2de6ee" // the first one that upgrades node by node
-	lastRelease   = "f1db717"
+	thirdRelease  = "f1db717"
+	lastRelease   = "924e44bb"
 )
+
+var thorough = flag.Bool("thorough", false, "also run the checks against the last release that cost CI too much")
 
 // release is a commit of this repository, built from history.
 type release struct{ commit, source, binary string }

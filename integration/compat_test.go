@@ -43,30 +43,37 @@ func withReleases(t *testing.T, check func(*testing.T, release), commits ...stri
 
 // TestCompatBuilds builds the releases before any other test starts a node.
 func TestCompatBuilds(t *testing.T) {
-	for _, commit := range []string{firstRelease, secondRelease, lastRelease} {
+	for _, commit := range []string{firstRelease, secondRelease, thirdRelease, lastRelease} {
 		r := buildRelease(t, commit)
 		noError(t, holds(tool(t, ".", r.binary, "version"), commit))
 	}
+	buildRelease(t, lastRelease).scripts(t)
 }
 
 func TestCompatRollingFeatures(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkRollingFeatures, lastRelease)
+	withReleases(t, checkRollingFeatures, thirdRelease, lastRelease)
 }
 
 func TestCompatRollingUpgrade(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkRollingUpgrade, secondRelease, lastRelease)
+	withReleases(t, checkRollingUpgrade, secondRelease, thirdRelease)
+	if *thorough {
+		withReleases(t, checkRollingUpgrade, lastRelease)
+	}
 }
 
 func TestCompatMixedBehindNAT(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkMixedBehindNAT, secondRelease, lastRelease)
+	withReleases(t, checkMixedBehindNAT, secondRelease, thirdRelease)
+	if *thorough {
+		withReleases(t, checkMixedBehindNAT, lastRelease)
+	}
 }
 
 func TestCompatFreshData(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkFreshData, secondRelease, lastRelease)
+	withReleases(t, checkFreshData, secondRelease, thirdRelease)
 }
 
 func TestCompatReopenedData(t *testing.T) {
@@ -76,7 +83,11 @@ func TestCompatReopenedData(t *testing.T) {
 
 func TestCompatFreshFeatures(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkFreshFeatures, lastRelease)
+	for _, sample := range featureSamples {
+		if sample.commit != lastRelease || *thorough || *update {
+			t.Run(sample.name(), func(t *testing.T) { checkFreshFeatures(t, sample) })
+		}
+	}
 }
 
 func TestCompatSurfaceIsListed(t *testing.T) {
@@ -91,7 +102,7 @@ func TestCompatRulesShutOut(t *testing.T) {
 
 func TestCompatLoginsShutOut(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkLoginsShutOut, lastRelease)
+	withReleases(t, checkLoginsShutOut, thirdRelease)
 }
 
 func TestCompatRecords(t *testing.T) {
@@ -118,7 +129,7 @@ func TestCompatGoAPI(t *testing.T) {
 	const module = "github.com/erwik/erwik"
 	apidiff, now := tool(t, "..", "go", "tool", "-n", "apidiff"), filepath.Join(t.TempDir(), "api")
 	tool(t, "..", apidiff, "-m", "-w", now, module)
-	for _, commit := range []string{secondRelease, lastRelease} {
+	for _, commit := range []string{secondRelease, thirdRelease, lastRelease} {
 		old := buildRelease(t, commit)
 		// The file's format belongs to the version of apidiff, whose path in the build cache is its hash.
 		name := fmt.Sprintf("%s-api-%.8x", commit, sha256.Sum256([]byte(apidiff)))

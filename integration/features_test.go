@@ -32,15 +32,20 @@ type features struct {
 	Balance    int64  // of Ann
 	Rounds     int
 
+	Options   featureOptions
+	Chapters  []string // the pages of Handbook, in their order
+	Suspended []string // tokens of suspended users
+	Notes     string   // what the app has in its volume
+
 	login string // the cookie of the latest login; it expires, so it is not stored
 }
 
 const callPrice = 2
 
-// featureNode describes a node that has a broker and runs scripts.
+// featureNode describes a node that has a broker and runs scripts and processes.
 func (w *network) featureNode(dir, host string) *node {
 	n := w.storedNode(dir, host)
-	n.args = []string{"--runtime", "js"}
+	n.args = []string{"--runtime", "js,process"}
 	return n
 }
 
@@ -83,9 +88,9 @@ func (n *node) getAs(token, path string, v any) error {
 }
 
 // beginFeatures switches all features on. The nodes must be all members.
-func beginFeatures(nodes ...*node) *features {
+func beginFeatures(options featureOptions, nodes ...*node) *features {
 	n := nodes[0]
-	f := &features{Readers: map[string]string{}, Keys: map[string]string{}}
+	f := &features{Options: options, Readers: map[string]string{}, Keys: map[string]string{}}
 	n.mustPut("Board/Pay", "salaries\n")
 	n.mustPut("Plan", "Close the blue valve.\n")
 	f.addAccounts(n)
@@ -96,6 +101,7 @@ func beginFeatures(nodes ...*node) *features {
 	resolved := f.comment(n, "Which valve?", `"quote": "blue valve"`)
 	n.send(f.Ann, "PATCH", "comments/Plan", fmt.Sprintf(`{"id": %q, "resolved": true}`, resolved))
 	f.Thread = f.comment(n, "Grüße, @bob", `"quote": "Close"`)
+	f.beginOptions(n)
 	awaitEqual(n.t, nodes...)
 	return f
 }
@@ -151,6 +157,8 @@ func (f *features) use(n *node) {
 	script := filepath.Join(sourceDir(n.t, "paid.js", returning(f.Version)), "paid.js")
 	n.asOperator("run", script, "--name", strings.TrimSuffix(filepath.Base(script), ".js"),
 		"--price", fmt.Sprint(callPrice), "--owner", "bob", "--prefer", "node=e1")
+
+	f.useOptions(n, name)
 }
 
 // want waits until each node shows everything. It pays for calls at each of them.
@@ -162,6 +170,7 @@ func (f *features) want(nodes ...*node) {
 		}{
 			{"accounts", f.checkAccounts}, {"logins", f.checkLogins}, {"comments", f.checkComments}, {"keys", f.checkKeys},
 			{"kept messages", f.checkMessages}, {"the service", f.callService},
+			{"the order", f.checkOrder}, {"the login rules", f.checkLoginRules}, {"the app", f.checkApp},
 		} {
 			eventually(n.t, n.name+" has "+feature.name, func() error { return feature.check(n) })
 		}

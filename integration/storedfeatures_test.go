@@ -2,14 +2,38 @@ package integration
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
 )
 
-// storedFeatures names the archive of a mesh that uses all features. Besides the data directories e1 and e2, it has
+// featureSample describes the archive of a mesh that uses the features. Besides the data directories e1 and e2, it has
 // e1.backup and features.json. recordFeatures makes one.
-const storedFeatures = "f1db717-features"
+type featureSample struct {
+	commit, label            string
+	dataFormat, backupFormat int
+	options                  featureOptions
+}
+
+// featureSamples has one for each format of a release. Its last one uses all that the release has.
+var featureSamples = []featureSample{
+	{"f1db717", "features", 2, 2, featureOptions{}},
+	{"924e44bb", "messages", 2, 3, featureOptions{Order: true, BackupMessages: true}},
+	{"924e44bb", "logins", 3, 4, featureOptions{Order: true, LoginRules: true}},
+	{"924e44bb", "apps", 4, 5, featureOptions{Order: true, BackupMessages: true, LoginRules: true, App: true}},
+}
+
+func (s featureSample) name() string { return s.commit + "-" + s.label }
+
+func fullestSample(commit string) (last featureSample) {
+	for _, sample := range featureSamples {
+		if sample.commit == commit {
+			last = sample
+		}
+	}
+	return last
+}
 
 func readFeatures(t *testing.T, dir string) *features {
 	t.Helper()
@@ -36,19 +60,24 @@ func (f *features) goOn(nodes ...*node) {
 	}
 }
 
-func checkStoredFeatures(t *testing.T, dir string) {
+func checkStoredFeatures(t *testing.T, sample featureSample, dir string) {
+	format := contentOf(t, filepath.Join(dir, "e1", "format"))
+	noError(t, holds(string(format), fmt.Sprintln("format", sample.dataFormat)))
 	w, f := storedNetwork(t), readFeatures(t, dir)
 	e1 := w.featureNode(dir, "e1").start().awaitReady()
 	f.want(e1) // alone, so that no neighbor fills a gap
 	f.goOn(e1, w.featureNode(dir, "e2").start().awaitReady())
 }
 
-func checkStoredFeaturesBackup(t *testing.T, dir string) {
+func checkStoredFeaturesBackup(t *testing.T, sample featureSample, dir string) {
 	w, f := storedNetwork(t), readFeatures(t, dir)
 	e1 := w.featureNode(t.TempDir(), "e1")
-	e1.asOperator("restore", filepath.Join(dir, "e1.backup"))
+	restored := e1.asOperator("restore", filepath.Join(dir, "e1.backup"), "--json")
+	noError(t, holds(restored, fmt.Sprintf(`"format": %d,`, sample.backupFormat)))
 	messages := f.Messages
-	f.Messages = nil // the backup has none
+	if !f.Options.BackupMessages {
+		f.Messages = nil
+	}
 	f.want(e1.start().awaitReady())
 	f.Messages = messages // e2 has them all
 	f.goOn(e1, w.featureNode(dir, "e2").start().awaitReady())
@@ -56,10 +85,14 @@ func checkStoredFeaturesBackup(t *testing.T, dir string) {
 
 func TestStoredFeatures(t *testing.T) {
 	t.Parallel()
-	checkStoredFeatures(t, unpackStored(t, storedFeatures))
+	for _, sample := range featureSamples {
+		t.Run(sample.name(), func(t *testing.T) { checkStoredFeatures(t, sample, unpackStored(t, sample.name())) })
+	}
 }
 
 func TestStoredFeaturesBackup(t *testing.T) {
 	t.Parallel()
-	checkStoredFeaturesBackup(t, unpackStored(t, storedFeatures))
+	for _, sample := range featureSamples {
+		t.Run(sample.name(), func(t *testing.T) { checkStoredFeaturesBackup(t, sample, unpackStored(t, sample.name())) })
+	}
 }

@@ -53,7 +53,7 @@ func TestSurface(t *testing.T) {
 	n.awaitNodes(2)
 	n.awaitCall("echo", "e1")
 
-	w, dir = storedNetwork(t), unpackStored(t, storedFeatures)
+	w, dir = storedNetwork(t), unpackStored(t, fullestSample("924e44bb").name())
 	f := readFeatures(t, dir)
 	featured := []*node{w.featureNode(dir, "e1").start().awaitReady(), w.featureNode(dir, "e2").start().awaitReady()}
 	f.want(featured...)
@@ -250,7 +250,7 @@ func (s surface) addReads(n *node) {
 func (s surface) addFeatureReads(n *node, token string) {
 	for path := range strings.FieldsSeq(`users users/bob users/ann/tokens groups access/rules access/audit
 		access/check?page=Board/Pay comments/Plan settings kv kv/shop topics deployments
-		credit/balance credit/statement?account=ann credit/rate`) {
+		credit/balance credit/statement?account=ann credit/rate access/logins volumes`) {
 		var document any
 		noError(n.t, n.getAs(token, path, &document))
 		s.addFields("GET "+path+" 200", "", document)
