@@ -165,8 +165,8 @@ func TestFoldersUnderFire(t *testing.T) {
 	}
 	for i, dir := range folders {
 		entries, err := os.ReadDir(dir)
-		if err != nil || len(entries) != pages {
-			t.Errorf("%s has %d files, want %d: %v, %v", all[i].name, len(entries), pages, entries, err)
+		if err != nil || len(entries) != pages+1 {
+			t.Errorf("%s has %d files, want %d and the marker: %v, %v", all[i].name, len(entries), pages, entries, err)
 		}
 		for _, e := range entries {
 			if text, err := os.ReadFile(filepath.Join(dir, e.Name())); err != nil || bytes.Contains(text, []byte("<<<<")) {
