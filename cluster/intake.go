@@ -241,6 +241,9 @@ func (n *Node) receiveRecords(ctx context.Context, peer storage.NodeID, records 
 	for reason, times := range got.Refused {
 		n.countN("commit_"+reason, times)
 	}
+	if got.Refused[storage.RefusedStranger] > 0 {
+		n.spawn(n.updateMembers) // all that is vouched for may be here by now, which ends these pulls
+	}
 	if got.First != nil {
 		if got.Refused[storage.RefusedSignature] > 0 {
 			n.blame(peer, mesh.DropCommit)

@@ -204,6 +204,11 @@ func (n *Node) openCore() error {
 	}
 	sortHeads(found.Vector)
 	core.Restore(n.now(), found)
+	vouched, err := n.cfg.Store.Vouched()
+	if err != nil {
+		return err
+	}
+	core.SetVouched(n.now(), vouched.Nodes, vouched.Incomplete)
 	if n.cfg.Advertise != "" {
 		n.state.addresses = []string{n.cfg.Advertise}
 	} else if host, _, err := net.SplitHostPort(n.cfg.Listen); err == nil && host != "" && !net.ParseIP(host).IsUnspecified() {
@@ -349,6 +354,7 @@ func (n *Node) updateMembers() {
 			delete(n.members, id)
 		}
 	})
+	n.updateVouched()
 	n.admissions.notify()
 	for _, id := range out {
 		n.conns.closePeer(id, errNotAdmitted)

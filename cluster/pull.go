@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/erwik/erwik/cluster/mesh"
@@ -216,10 +217,15 @@ func (n *Node) fetchFrom(ctx context.Context, peer storage.NodeID, hashes []stor
 	if err != nil {
 		return err
 	}
+	vouched, err := n.cfg.Store.Vouched()
+	if err != nil {
+		return err
+	}
 	var missing []storage.Span
 	for _, s := range spans {
 		s.After = n.cfg.Store.Position(s.Log).Sequence
-		if s.UpTo > s.After && n.cfg.Store.Accepts(s.Log.Node) {
+		isTaken := n.cfg.Store.Accepts(s.Log.Node) || slices.Contains(vouched.Incomplete, s.Log.Node)
+		if s.UpTo > s.After && isTaken {
 			missing = append(missing, s)
 		}
 	}

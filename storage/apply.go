@@ -61,6 +61,9 @@ func (t *tx) applyWith(write func() error) error {
 		s.mu.members.addAdmission(a)
 	}
 	s.mu.bans, s.mu.unbans = append(s.mu.bans, t.bans...), append(s.mu.unbans, t.unbans...)
+	for _, v := range t.vouchers {
+		s.mu.vouchers.add(v)
+	}
 	s.mu.incomplete += t.incomplete
 	s.chunkUse.markUsed(t.usedChunks)
 	if t.recheck {
@@ -72,7 +75,7 @@ func (t *tx) applyWith(write func() error) error {
 	return nil
 }
 
-// applyFollowUp recomputes revocations after a ban, an admission or a fork.
+// applyFollowUp recomputes revocations after a ban, an admission, a voucher or a fork.
 func (t *tx) applyFollowUp() error {
 	s := t.s
 	then, err := s.applyRevocations(t.recheckAll, t.affectedPaths)

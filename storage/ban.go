@@ -173,7 +173,7 @@ func (s *Store) IsBanned(node NodeID) bool {
 	return s.mu.revocations[node].banned
 }
 
-// loadBans reads the bans and computes what they revoke.
+// loadBans reads the bans, and computes what they and the vouchers leave valid.
 func (s *Store) loadBans() error {
 	s.mu.bans, s.mu.unbans, s.mu.revocations, s.mu.void = nil, nil, nil, nil
 	err := s.scan([]byte{keyBan}, func(key, _ []byte) error {
@@ -197,7 +197,7 @@ func (s *Store) loadBans() error {
 	if err != nil {
 		return err
 	}
-	if len(s.mu.bans) == 0 {
+	if len(s.mu.bans) == 0 && len(s.mu.vouchers.bySigner) == 0 {
 		return nil
 	}
 	_, err = s.get([]byte{keyMeta, metaRecheck})
@@ -211,9 +211,14 @@ func (s *Store) loadBans() error {
 	if s.readOnly {
 		return s.needsSpace("a ban that a crash has interrupted")
 	}
-	t, err := s.applyRevocations(true, nil) // a crash interrupted this after the ban was stored
-	if err == nil {
-		err = errors.Join(t.batch.SyncWait(), t.batch.Close())
+	return s.recheckAllCommits() // a crash interrupted this after the ban was stored
+}
+
+// recheckAllCommits stores for every commit whether it is revoked.
+func (s *Store) recheckAllCommits() error {
+	t, err := s.applyRevocations(true, nil)
+	if err != nil {
+		return err
 	}
-	return err
+	return errors.Join(t.batch.SyncWait(), t.batch.Close())
 }

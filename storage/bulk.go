@@ -124,8 +124,8 @@ func (s *Store) countRegular(deltas []Delta) int {
 	t := &tx{s: s, logs: make(map[LogID]logState)}
 	admitted := make(map[string]bool) // paths of admissions
 	for i, d := range deltas {
-		isMember := s.mu.members.accepted[d.Log.Node] || admitted[format.AdmissionPath(d.Log.Node)]
-		if !isMember || !t.continuesLog(d.Commit) {
+		isTaken := t.takes(d.Commit) || admitted[format.AdmissionPath(d.Log.Node)]
+		if !isTaken || !t.continuesLog(d.Commit) {
 			return i
 		}
 		t.logs[d.Log] = logState{sequence: d.Sequence, tip: d.Hash}
@@ -145,7 +145,7 @@ func (t *tx) continuesLog(c *Commit) bool {
 	if mu.forked[c.Log] || t.branchesOf(c.Log) != nil || len(mu.pending.logs[c.Log]) > 0 {
 		return false
 	}
-	if c.Kind.ChangesMembers() && (c.Kind != KindAdmit || len(mu.bans) > 0) {
+	if c.Kind.ChangesMembers() && (c.Kind != KindAdmit || len(mu.bans)+len(mu.vouchers.bySigner) > 0) {
 		return false
 	}
 	l, _ := t.logState(c.Log)
@@ -214,7 +214,7 @@ func (s *Store) ingestRun(ctx context.Context, tables *runTables) error {
 
 // addRegular adds a verified commit, if it is regular. Otherwise the tx must be dropped.
 func (t *tx) addRegular(r Record) (regular bool, err error) {
-	if !t.isAccepted(r.Log.Node) || !t.continuesLog(r.Commit) {
+	if !t.takes(r.Commit) || !t.continuesLog(r.Commit) {
 		return false, nil
 	}
 	parents, err := t.parentInfos(r.Commit)

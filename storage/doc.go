@@ -47,6 +47,9 @@
 //  12. [Store.ReceiveBulk] writes the keys that [Store.Receive] would, after the same checks.
 //     A crash leaves each of its steps whole, or nothing of it.
 //
+//  13. A store that was restored under a new key vouches for the logs of the old keys when it
+//     opens. Members accept these logs up to the vouched tips, and the old keys get no rights.
+//
 // If the disk is damaged, acknowledged saves that no neighbor has may be lost. The
 // high-water mark then raises [Stats].Regressed.
 //

@@ -3,7 +3,6 @@ package storage
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/erwik/erwik/storage/format"
@@ -96,6 +95,9 @@ func (t *tx) indexAdmission(c *Commit, content []byte) error {
 	a.reverse = a.reverse || slices.Contains(t.s.mu.members.sponsors[a.sponsor], a.node) ||
 		slices.Contains(t.admissions, admission{a.sponsor, a.node, true}) // a later admission does not take it back
 	t.admissions = append(t.admissions, a)
+	if t.isAccepted(a.sponsor) { // else it is vouched for, and admits nobody
+		t.accepted = append(t.accepted, a.node)
+	}
 	value := c.Hash[:]
 	if a.reverse {
 		value = append(value[:len(value):len(value)], 1)
@@ -145,8 +147,8 @@ func (s *Store) IsMember(node NodeID) bool {
 	return s.mu.members.accepted[node] && !removed
 }
 
-// Accepts reports whether commits of node are accepted. It is true for banned nodes
-// too, because other nodes still hold their commits.
+// Accepts reports whether all commits of node are accepted. It is true for banned nodes
+// too, because other nodes still hold their commits. See also [Store.Vouched].
 func (s *Store) Accepts(node NodeID) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -157,7 +159,13 @@ func (s *Store) Accepts(node NodeID) bool {
 func (s *Store) FormerMembers() []NodeID {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return slices.SortedFunc(maps.Keys(s.mu.revocations), NodeID.Compare)
+	former := make(map[NodeID]bool)
+	for node, v := range s.mu.revocations {
+		if v.banned || s.mu.members.accepted[node] { // the others are only vouched for
+			former[node] = true
+		}
+	}
+	return sortedNodes(former)
 }
 
 // AdmittedThrough returns the members that only a node has let in, directly or through others, in

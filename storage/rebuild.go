@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/erwik/erwik/storage/format"
+	"github.com/erwik/erwik/storage/internal/voucher"
 	"github.com/erwik/erwik/storage/recovery"
 )
 
@@ -34,14 +36,51 @@ const (
 
 // repairResult is the result of a repair.
 type repairResult struct {
-	kept      string                    // folder with the damaged database
-	damaged   []string                  // descriptions of unreadable parts
-	held      map[LogID]uint64          // last sequences in the old vector
-	nodes     map[NodeID]bool           // nodes to admit again: all that the damaged database names
+	kept      string           // folder with the damaged database
+	damaged   []string         // descriptions of unreadable parts
+	held      map[LogID]uint64 // last sequences in the old vector
+	self      NodeID
+	nodes     map[NodeID]bool           // all that the damaged database names
+	sponsors  map[NodeID][]NodeID       // by whom they were admitted
+	members   map[NodeID]bool           // those that surely were members
+	strangers map[NodeID]bool           // those whose logs came with a restore or a voucher
 	latest    map[string]recovery.Entry // newest values below keyState and keyUnusedChunk
 	recovered int                       // number of recovered commits
 	detached  int                       // number of detached commits among them
 	refused   int                       // number of entries that are incomplete or have a wrong signature
+}
+
+func (f *repairResult) addAdmission(sponsor, node NodeID) {
+	f.nodes[node] = true
+	f.sponsors[node] = append(f.sponsors[node], sponsor)
+	if sponsor == f.self {
+		f.members[node] = true
+	}
+}
+
+func (f *repairResult) addStrangers(ids []byte) {
+	for id := range slices.Chunk(ids, len(NodeID{})) {
+		if len(id) == len(NodeID{}) {
+			f.strangers[NodeID(id)] = true
+		}
+	}
+}
+
+// toAdmit returns the nodes that may have been members. The damage may have taken the only proof of that, so a node
+// is left out only if it is known as a stranger, or only strangers have admitted it.
+func (f *repairResult) toAdmit(vouched map[LogID][]voucher.Tip) []NodeID {
+	for log := range vouched {
+		f.strangers[log.Node] = true
+	}
+	mayBeMember := func(node NodeID) bool { return f.members[node] || !f.strangers[node] }
+	all := maps.Clone(f.members)
+	for node := range f.nodes {
+		sponsors := f.sponsors[node]
+		if mayBeMember(node) && (len(sponsors) == 0 || slices.ContainsFunc(sponsors, mayBeMember)) {
+			all[node] = true
+		}
+	}
+	return sortedNodes(all)
 }
 
 // repairDatabase builds a new database from the readable entries of the old one.
@@ -82,7 +121,10 @@ func (s *Store) repairDatabase(reason string) error {
 
 // rebuildDatabase fills the new database.
 func (s *Store) rebuildDatabase() (*repairResult, error) {
-	found := &repairResult{held: make(map[LogID]uint64), nodes: make(map[NodeID]bool), latest: make(map[string]recovery.Entry)}
+	found := &repairResult{
+		self: s.self, held: make(map[LogID]uint64), latest: make(map[string]recovery.Entry),
+		nodes: make(map[NodeID]bool), sponsors: make(map[NodeID][]NodeID), members: make(map[NodeID]bool), strangers: make(map[NodeID]bool),
+	}
 	sorted, err := s.openSibling(sortName)
 	if err != nil {
 		return nil, err
@@ -186,7 +228,7 @@ func (f *repairResult) collect(batch *pebble.Batch, e recovery.Entry) error {
 		}
 	case keyAdmission:
 		if len(rest) == 64 {
-			f.nodes[NodeID(rest[32:])] = true
+			f.addAdmission(NodeID(rest[:32]), NodeID(rest[32:]))
 		}
 	case keyState, keyUnusedChunk:
 		if old, known := f.latest[string(e.Key)]; !known || e.Number >= old.Number {
@@ -237,8 +279,11 @@ func (s *Store) copyCommits(sorted *Store, found *repairResult) error {
 	if err != nil {
 		return errors.Join(err, t.batch.Close())
 	}
+	if err := flush(); err != nil {
+		return err
+	}
 	err = s.restoreMembersCopy(t.batch, found)
-	for node := range found.nodes {
+	for _, node := range found.toAdmit(s.mu.vouchers.byLog) {
 		err = errors.Join(err, t.batch.Set(append([]byte{keyMeta, readmitName}, node[:]...), nil, nil))
 	}
 	for key, e := range found.latest {

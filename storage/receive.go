@@ -26,7 +26,7 @@ type Received struct {
 // The reasons for which Receive refuses a record.
 const (
 	RefusedSignature = "signature" // wrong signature, or a maximum exceeded
-	RefusedStranger  = "member"    // the owner of the log is not a member
+	RefusedStranger  = "member"    // the owner of the log is not a member, and no voucher covers the commit
 	RefusedChain     = "chain"     // the previous entry of the log is missing
 	RefusedFork      = "fork"      // too many forks of the log, or a second commit for a sequence without its predecessor
 	RefusedPending   = "pending"   // too many pending commits
@@ -141,14 +141,14 @@ func (s *Store) verify(records []Record, result *Received) []Record {
 
 var errNotMember = errors.New("storage: owner of the log is not a member")
 
-// refuseStrangers sets a fault for records of nodes that are not members, unless the
-// records contain their admission.
+// refuseStrangers sets a fault for records of nodes that are not members, unless a
+// voucher covers them, or the records contain their admission.
 func (s *Store) refuseStrangers(records []Record, faults []error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var named map[string]bool
 	for i, r := range records {
-		if s.mu.members.accepted[r.Log.Node] {
+		if s.mu.members.accepted[r.Log.Node] || s.mu.vouchers.covers(r.Commit) {
 			continue
 		}
 		if named == nil {
@@ -193,19 +193,16 @@ func (s *Store) applyReceived(records []Record, result *Received) (*tx, error) {
 
 // isAccepted reports whether commits of a node are accepted after this batch.
 func (t *tx) isAccepted(node NodeID) bool {
-	if t.s.mu.members.accepted[node] {
-		return true
-	}
-	for _, a := range t.admissions {
-		if a.node == node {
-			return t.isAccepted(a.sponsor)
-		}
-	}
-	return false
+	return t.s.mu.members.accepted[node] || slices.Contains(t.accepted, node)
+}
+
+// takes reports whether a commit may enter the store.
+func (t *tx) takes(c *Commit) bool {
+	return t.isAccepted(c.Log.Node) || t.s.mu.vouchers.covers(c)
 }
 
 func (t *tx) receive(r Record, result *Received) error {
-	if !t.isAccepted(r.Log.Node) {
+	if !t.takes(r.Commit) {
 		result.refuse(RefusedStranger, fmt.Errorf("%w: %s", errNotMember, r.Log.Node))
 		return nil
 	}

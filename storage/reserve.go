@@ -10,6 +10,7 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage/datadir"
+	"github.com/erwik/erwik/storage/internal/voucher"
 )
 
 // Saves and chunks stop where the reserve of the disk begins. Its first half is for commits that may take
@@ -67,7 +68,7 @@ func (s *Store) checkDrafts(drafts []Draft, n int) error {
 }
 
 func (s *Store) isUrgent(d *Draft) bool {
-	if d.Kind == KindBan || d.Kind == KindAdmit {
+	if d.Kind == KindBan || d.Kind == KindAdmit || d.Kind == KindRecord && strings.HasPrefix(d.Path, voucher.Folder()) {
 		return true
 	}
 	return slices.ContainsFunc(s.cfg.Urgent, func(prefix string) bool { return strings.HasPrefix(d.Path, prefix) })

@@ -13,7 +13,7 @@ import (
 	"github.com/erwik/erwik/storage/format"
 )
 
-// revocation holds the last valid sequence of each log of a banned or excluded node.
+// revocation holds the last valid sequence of each log of a banned, excluded or vouched node.
 // All commits of nodes without a revocation are valid.
 //
 // A revoked commit is stored and forwarded, but is no head, and is not in the digest.
@@ -44,7 +44,7 @@ func (s *Store) revoked(at LogPlace) bool {
 	return revoked && !v.keeps(at)
 }
 
-// computeRevocations computes the effects of all bans, and the reasons of invalid ones.
+// computeRevocations computes the effects of all bans and vouchers, and the reasons of invalid bans.
 func (s *Store) computeRevocations() (map[NodeID]revocation, error) {
 	rank := make(map[NodeID]int)
 	for _, b := range s.mu.bans {
@@ -112,7 +112,7 @@ func (s *Store) computeRevocations() (map[NodeID]revocation, error) {
 			}
 		}
 		s.mu.void = void
-		return found, nil
+		return found, s.applyVouchers(found, members)
 	}
 }
 
@@ -225,43 +225,46 @@ func (s *Store) findLogPlace(c *Commit) (LogPlace, error) {
 	return LogPlace{c.Log, c.Sequence}, nil
 }
 
-// banReach returns the last sequence that a ban leaves valid in each log. In a log with
-// a fork, the commits that lead to a named one stay valid.
+// banReach returns the last sequence that a ban leaves valid in each log.
 func (s *Store) banReach(b ban) (map[LogID]uint64, error) {
 	ends := make(map[LogID]uint64)
-	for _, c := range b.Ends {
-		log := LogID{Node: b.Node, Nonce: c.Nonce}
-		ends[log] = max(ends[log], c.Sequence)
-		if s.mu.logBranches[log] == nil {
-			continue
-		}
-		p, err := s.readLocation(c.Tip)
-		if errors.Is(err, ErrNotFound) {
-			continue // it takes effect when the commit arrives
-		}
-		if err != nil {
+	for _, end := range b.Ends {
+		log := LogID{Node: b.Node, Nonce: end.Nonce}
+		if err := s.extendEnds(ends, format.LogHead{Log: log, Sequence: end.Sequence, Tip: end.Tip}); err != nil {
 			return nil, err
-		}
-		tip, err := s.readEntry(p)
-		if err != nil {
-			return nil, err
-		}
-		tip.Hash = c.Tip
-		at, err := s.findLogPlace(tip)
-		if err != nil {
-			return nil, err
-		}
-		for at.Log.Node == log.Node && s.mu.branches[at.Log].of == log {
-			ends[at.Log] = max(ends[at.Log], at.Sequence)
-			if at.Log == log {
-				break
-			}
-			if at, err = s.forkPoint(at.Log); err != nil {
-				return nil, err
-			}
 		}
 	}
 	return ends, nil
+}
+
+// extendEnds raises the ends of a log, or of its branches, so that they include the commits which lead to a head.
+func (s *Store) extendEnds(ends map[LogID]uint64, head format.LogHead) error {
+	log := head.Log
+	ends[log] = max(ends[log], head.Sequence)
+	if s.mu.logBranches[log] == nil {
+		return nil
+	}
+	p, err := s.readLocation(head.Tip)
+	if errors.Is(err, ErrNotFound) {
+		return nil // it takes effect when the commit arrives
+	}
+	if err != nil {
+		return err
+	}
+	tip, err := s.readEntry(p)
+	if err != nil {
+		return err
+	}
+	tip.Hash = head.Tip
+	at, err := s.findLogPlace(tip)
+	for err == nil && at.Log.Node == log.Node && s.mu.branches[at.Log].of == log {
+		ends[at.Log] = max(ends[at.Log], at.Sequence)
+		if at.Log == log {
+			break
+		}
+		at, err = s.forkPoint(at.Log)
+	}
+	return err
 }
 
 // forkPoint returns the end of the branch that precedes another one.
@@ -303,6 +306,9 @@ func (s *Store) applyRevocations(all bool, also map[string]bool) (*tx, error) {
 		was, is := old[node], now[node]
 		_, revokedBefore := old[node]
 		_, revoked := now[node]
+		if !revoked && !revokedBefore && !s.mu.members.accepted[node] {
+			continue // restored commits keep their marks until they are vouched for
+		}
 		if all || revoked != revokedBefore || !was.equal(is) {
 			changed[node] = true
 		}

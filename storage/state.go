@@ -80,7 +80,11 @@ func (s *Store) ReadState(prefix string) ([]State, error) {
 //	number of nodes (4) · 32 each
 //	number of values (4) · each: length (4), name · length (4), value
 //	CRC-32C of the bytes before it (4)
+//
+// The value "storage/strangers" lists the owners of logs that are no members (32 each), so that a repair does not
+// admit the keys from before a restore.
 const (
+	strangersName     = "storage/strangers"
 	membersCopyName   = "pool"
 	membersCopyHeader = "erwik pool 1\n"
 	maxMembersCopy    = 64 << 20
@@ -142,9 +146,12 @@ func parseMembersCopy(b []byte) (nodes []NodeID, values []State, err error) {
 
 // writeMembersCopy writes the file.
 func (s *Store) writeMembersCopy() error {
-	var values []State
+	values := s.strangersValue()
 	size := 0
 	err := s.scan([]byte{keyState}, func(key, value []byte) error {
+		if string(key) == strangersName { // from a repair by an older release
+			return nil
+		}
 		if size += len(key) + len(value) + 8; size > maxMembersCopy/2 {
 			return errStop
 		}
@@ -155,6 +162,20 @@ func (s *Store) writeMembersCopy() error {
 		return err
 	}
 	return datadir.WriteFile(s.fs, s.cfg.Dir, membersCopyName, encodeMembersCopy(s.Members(), values))
+}
+
+// strangersValue returns the value strangersName, or nothing if it would be empty.
+func (s *Store) strangersValue() []State {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var ids []byte
+	for _, node := range sortedNodes(s.strangers()) {
+		ids = append(ids, node[:]...)
+	}
+	if ids == nil {
+		return nil
+	}
+	return []State{{strangersName, ids}}
 }
 
 // saveMembersCopy writes the file, unless the disk is nearly full.
@@ -183,9 +204,13 @@ func (s *Store) restoreMembersCopy(batch *pebble.Batch, found *repairResult) err
 		return nil
 	}
 	for _, n := range nodes {
-		found.nodes[n] = true
+		found.members[n] = true
 	}
 	for _, v := range values {
+		if v.Name == strangersName {
+			found.addStrangers(v.Value)
+			continue
+		}
 		key := append([]byte{keyState}, v.Name...)
 		if _, known := found.latest[string(key)]; !known {
 			err = errors.Join(err, batch.Set(key, v.Value, nil))

@@ -77,6 +77,7 @@ type Store struct {
 		failed      error // the error that ended all writing
 		bans        []ban // all bans, valid or not, in the order in which they take effect
 		unbans      []unban
+		vouchers    vouchers
 		revocations map[NodeID]revocation // nodes of which not all commits are valid
 		void        map[Hash]string       // invalid bans → reason
 	}
@@ -96,6 +97,8 @@ type Store struct {
 	damage       damageLog
 	scrub        scrubber      // regular check of all data
 	repaired     *repairResult // result of the repair by Open, if there was one
+	// unsavedVoucher is why Open could not vouch for restored history.
+	unsavedVoucher error
 }
 
 // Open opens the store in cfg.Dir, or makes one. It repairs a damaged database, and
@@ -199,8 +202,12 @@ func (s *Store) openDatabase() error {
 	if err := s.load(); err != nil {
 		return errors.Join(err, s.db.Close())
 	}
-	if err := s.readmit(); err != nil {
-		// readmit may have saved commits, which a repair can lose. A new log makes sure that
+	err := s.readmit()
+	if err == nil {
+		err = s.vouch()
+	}
+	if err != nil {
+		// Both may have saved commits, which a repair can lose. A new log makes sure that
 		// their sequences are not used again.
 		s.mu.own = LogID{}
 		return errors.Join(err, s.db.Close(), s.highWater.Close())
@@ -315,6 +322,9 @@ func (s *Store) loadState() error {
 		return err
 	}
 	if err := s.mu.members.load(s); err != nil {
+		return err
+	}
+	if err := s.loadVouchers(); err != nil {
 		return err
 	}
 	return s.loadBans()

@@ -24,8 +24,10 @@ type tx struct {
 	stored         PathHeads // the last heads that were read; each commit needs them several times
 	added          map[Hash]commitInfo
 	admissions     []admission
+	accepted       []NodeID // by admissions whose signer is accepted
 	bans           []ban
 	unbans         []unban
+	vouchers       []signedTips
 	recheck        bool            // revocations must be computed again
 	recheckAll     bool            // the same, and every commit must be checked against the result
 	affectedPaths  map[string]bool // paths whose heads must then be computed again
@@ -223,6 +225,8 @@ func (t *tx) indexKind(c *Commit, content []byte, arrival uint64) error {
 		return t.indexAdmission(c, content)
 	case c.Kind == KindBan || c.Kind == KindUnban:
 		return t.indexBan(c, content)
+	case c.Kind == KindRecord:
+		t.indexVoucher(c, content)
 	}
 	return nil
 }
@@ -264,7 +268,8 @@ func (t *tx) writePage(r Record, arrival uint64) error {
 // noteRecheck requests new revocations if c can change them.
 func (t *tx) noteRecheck(c *Commit) {
 	mu := &t.s.mu
-	if c.Kind.ChangesMembers() && len(mu.bans)+len(t.bans) > 0 {
+	hasRevocations := len(mu.bans)+len(t.bans)+len(mu.vouchers.bySigner) > 0
+	if c.Kind.ChangesMembers() && hasRevocations || t.changesVouchedEnds(c) {
 		t.recheck = true
 		return
 	}

@@ -106,6 +106,7 @@ func (c *Core) receiveOrigins(l *link, theirs []originSum) {
 		}
 	}
 	known := slices.SortedFunc(maps.Keys(c.table.banned), storage.NodeID.Compare)
+	known = append(known, slices.SortedFunc(maps.Keys(c.vector.vouched), storage.NodeID.Compare)...)
 	for _, n := range c.table.nodes {
 		known = append(known, n.id)
 	}
@@ -127,7 +128,7 @@ func (c *Core) answerLogs(l *link, o *origin) {
 
 // receiveLogs hears how far a neighbor holds logs, and answers with what the neighbor lacks.
 func (c *Core) receiveLogs(l *link, item *logsItem) {
-	if owner := c.table.byID[item.origin]; !c.table.banned[item.origin] && (owner == nil || !owner.known) {
+	if !c.comparesLogsOf(item.origin) {
 		c.drop(l.node, DropUnknown)
 		return
 	}
@@ -141,6 +142,9 @@ func (c *Core) receiveLogs(l *link, item *logsItem) {
 		if h.sequence == of.held && h.tip != [4]byte(of.tip[:4]) {
 			c.forked(l.node, of)
 			continue
+		}
+		if c.endsHere(item.origin) {
+			h.sequence = min(h.sequence, of.held)
 		}
 		l.node.holdsUpTo(of, h.sequence)
 		if h.sequence > of.held && item.origin == c.cfg.Self {

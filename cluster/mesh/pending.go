@@ -68,7 +68,7 @@ func (c *Core) describe(l *log) string {
 
 func (c *Core) whyNotPulled(l *log) string {
 	switch {
-	case !c.table.admitted[l.id.Node] && !c.table.banned[l.id.Node]:
+	case !c.takesLogsOf(l.id.Node):
 		return "the admission of " + c.NodeName(l.id.Node) + " has not arrived"
 	case c.now < l.storing:
 		return "a notice has brought it"

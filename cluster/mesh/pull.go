@@ -106,7 +106,7 @@ func (c *Core) dispatch() {
 		switch {
 		case l.pull != 0 || l.closed || !c.lacks(l):
 			continue
-		case !c.table.admitted[l.id.Node] && !c.table.banned[l.id.Node] || c.now < l.retryAt || c.now < l.storing || len(p.open) >= MaxPulls:
+		case !c.takesLogsOf(l.id.Node) || c.now < l.retryAt || c.now < l.storing || len(p.open) >= MaxPulls:
 			left = append(left, l)
 			continue
 		}

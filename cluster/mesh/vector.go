@@ -54,6 +54,7 @@ type vector struct {
 	origins []*origin // by id
 	sum     uint64
 	own     *log
+	vouched map[storage.NodeID]bool // owners of logs that are no members → whether vouched commits are missing
 }
 
 func (v *vector) init() { v.byID = map[storage.LogID]*log{} }

@@ -1,0 +1,308 @@
+package storage
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/storage/format"
+	"github.com/erwik/erwik/storage/internal/voucher"
+)
+
+// An admission says two things: that a key may act, and that its logs belong to the wiki. A voucher says only the
+// second, and only up to the tips that it names. So a wiki that was restored under a new key can pass on its history,
+// although the keys that wrote it are lost or leaked.
+//
+// This file has the effects of vouchers. vouch.go writes them.
+
+// vouchers holds the vouchers of a store. It is guarded by Store.mu.
+type vouchers struct {
+	bySigner map[NodeID][]voucher.Tip
+	// byLog has the tips of the signers whose commits are accepted. That includes banned ones, because other nodes
+	// still hold what those vouched for.
+	byLog map[LogID][]voucher.Tip
+}
+
+// signedTips is the content of one voucher.
+type signedTips struct {
+	signer NodeID
+	tips   []voucher.Tip
+}
+
+func (v *vouchers) init() {
+	*v = vouchers{bySigner: make(map[NodeID][]voucher.Tip)}
+}
+
+func (v *vouchers) add(signed signedTips) {
+	v.bySigner[signed.signer] = append(v.bySigner[signed.signer], signed.tips...)
+}
+
+// index brings byLog up to date.
+func (v *vouchers) index(accepted map[NodeID]bool) {
+	v.byLog = make(map[LogID][]voucher.Tip)
+	for signer, tips := range v.bySigner {
+		if !accepted[signer] {
+			continue
+		}
+		for _, tip := range tips {
+			v.byLog[tip.Log] = append(v.byLog[tip.Log], tip)
+		}
+	}
+}
+
+// covers reports whether a voucher lets a commit into the store. Whether it counts is decided later, by its hash.
+func (v *vouchers) covers(c *Commit) bool {
+	return slices.ContainsFunc(v.byLog[c.Log], func(tip voucher.Tip) bool { return c.Sequence <= tip.Sequence })
+}
+
+// vouchesAsValid reports whether any signer took a commit for valid.
+func (v *vouchers) vouchesAsValid(c *Commit) bool {
+	return slices.ContainsFunc(v.byLog[c.Log], func(tip voucher.Tip) bool { return !tip.Revoked && c.Sequence <= tip.Sequence })
+}
+
+// parseVoucher returns false if a commit is no voucher. A malformed one is an ordinary record without effect.
+func parseVoucher(c *Commit, content []byte) (signedTips, bool) {
+	if c.Kind != KindRecord || !strings.HasPrefix(c.Path, voucher.Folder()) {
+		return signedTips{}, false
+	}
+	tips, err := voucher.Parse(content)
+	return signedTips{c.Log.Node, tips}, err == nil
+}
+
+// indexVoucher notes a record if it is a voucher.
+func (t *tx) indexVoucher(c *Commit, content []byte) {
+	signed, ok := parseVoucher(c, content)
+	if ok {
+		t.vouchers = append(t.vouchers, signed)
+		t.recheck = true
+	}
+}
+
+// loadVouchers reads the vouchers. They have no index, because an older release may have stored them.
+func (s *Store) loadVouchers() error {
+	s.mu.vouchers.init()
+	prefix := pathKey(nil, keyPage, voucher.Folder())
+	return s.scan(prefix, func(key, _ []byte) error {
+		if len(key) < 10 { // it ends with: 0, part, arrival (8 bytes)
+			return fmt.Errorf("%w: key of a voucher is cut", ErrCorrupt)
+		}
+		if key[len(key)-9] != partEntry {
+			return nil
+		}
+		where := location{arrival: binary.BigEndian.Uint64(key[len(key)-8:]), path: voucher.Folder() + string(key[:len(key)-10])}
+		r, err := s.readRecord(where)
+		if err != nil {
+			return fmt.Errorf("read voucher %s: %w", where.path, err)
+		}
+		signed, ok := parseVoucher(r.Commit, r.Content)
+		if ok && checkContent(r.Commit, r.Content, nil) == nil {
+			s.mu.vouchers.add(signed)
+		}
+		return nil
+	})
+}
+
+// changesVouchedEnds reports whether the arrival of c can change how far a voucher reaches: c is the tip of a branch,
+// or it takes the place of a tip.
+func (t *tx) changesVouchedEnds(c *Commit) bool {
+	forked := t.branchesOf(c.Log) != nil
+	return slices.ContainsFunc(t.s.mu.vouchers.byLog[c.Log], func(tip voucher.Tip) bool {
+		return tip.Sequence == c.Sequence && (forked || tip.Hash != c.Hash)
+	})
+}
+
+// applyVouchers adds to found how far the logs of vouched nodes count. members are the nodes with a valid admission.
+// Vouchers say nothing about those: only bans can revoke their commits.
+func (s *Store) applyVouchers(found map[NodeID]revocation, members map[NodeID]bool) error {
+	s.mu.vouchers.index(s.mu.members.accepted)
+	valid := make(map[LogID]uint64) // the highest that a signer names
+	limits := make(map[LogID]uint64)
+	for signer, tips := range s.mu.vouchers.bySigner {
+		if !members[signer] || found[signer].banned {
+			continue
+		}
+		tips = s.tipsInForce(tips, members)
+		ownValid, ownLimits, err := s.vouchedEnds(tips)
+		if err != nil {
+			return err
+		}
+		for id, sequence := range ownValid {
+			valid[id] = max(valid[id], sequence)
+		}
+		if !s.hasNewerUnban(tips) {
+			lowerLimits(limits, ownLimits)
+		}
+	}
+	for id, limit := range limits {
+		valid[id] = min(valid[id], limit)
+	}
+	for node, upTo := range s.groupByVouchedNode(valid, members) {
+		if found[node].banned {
+			upTo = lowerEnds(upTo, found[node].upTo)
+		}
+		found[node] = revocation{upTo, found[node].banned}
+	}
+	return nil
+}
+
+// tipsInForce returns those tips of one signer that have an effect. Once the signer has joined its old mesh again,
+// that mesh knows better whom a ban has excluded.
+func (s *Store) tipsInForce(tips []voucher.Tip, members map[NodeID]bool) []voucher.Tip {
+	rejoined := slices.ContainsFunc(tips, func(tip voucher.Tip) bool { return members[tip.Log.Node] })
+	if !rejoined {
+		return tips
+	}
+	return slices.DeleteFunc(slices.Clone(tips), func(tip voucher.Tip) bool { return s.mu.members.accepted[tip.Log.Node] })
+}
+
+// vouchedEnds returns how far the tips of one signer make each log or branch valid. limits has those of which the
+// signer held more, which a ban had revoked. No other voucher makes these valid again.
+func (s *Store) vouchedEnds(tips []voucher.Tip) (valid, limits map[LogID]uint64, err error) {
+	valid, limits = make(map[LogID]uint64), make(map[LogID]uint64)
+	held := make(map[LogID]uint64)
+	for _, tip := range tips {
+		contradicted, err := s.contradicts(tip)
+		if err != nil {
+			return nil, nil, err
+		}
+		if contradicted {
+			continue
+		}
+		ends := valid
+		if tip.Revoked {
+			ends = held
+		}
+		err = s.extendEnds(ends, format.LogHead{Log: tip.Log, Sequence: tip.Sequence, Tip: tip.Hash})
+		if err != nil {
+			return nil, nil, err
+		}
+	}
+	for id, sequence := range held {
+		if sequence > valid[id] {
+			limits[id] = valid[id]
+		}
+	}
+	return valid, limits, nil
+}
+
+// contradicts reports whether a log without a fork has another commit in the place of a tip. Somebody has then
+// written it anew with the old key.
+func (s *Store) contradicts(tip voucher.Tip) (bool, error) {
+	l := s.mu.logs[tip.Log]
+	if s.mu.logBranches[tip.Log] != nil || l.sequence < tip.Sequence {
+		return false, nil
+	}
+	at, err := s.readLogIndex(l.number, tip.Sequence)
+	return err == nil && at.hash != tip.Hash, err
+}
+
+// hasNewerUnban reports whether a ban that the signer of some tips obeyed may have been taken back since.
+func (s *Store) hasNewerUnban(tips []voucher.Tip) bool {
+	for _, u := range s.mu.unbans {
+		isTarget := func(tip voucher.Tip) bool { return tip.Log.Node == u.Node }
+		holdsUnban := func(tip voucher.Tip) bool { return tip.Log == u.commit.Log && tip.Sequence >= u.commit.Sequence }
+		isValid := s.mu.void[u.commit.Hash] == "" || s.mu.vouchers.vouchesAsValid(u.commit)
+		if isValid && slices.ContainsFunc(tips, isTarget) && !slices.ContainsFunc(tips, holdsUnban) {
+			return true
+		}
+	}
+	return false
+}
+
+func lowerLimits(limits, others map[LogID]uint64) {
+	for id, other := range others {
+		limit, found := limits[id]
+		if !found || other < limit {
+			limits[id] = other
+		}
+	}
+}
+
+// groupByVouchedNode returns the ends of each vouched node that is no member. A node without a voucher in force has none.
+func (s *Store) groupByVouchedNode(ends map[LogID]uint64, members map[NodeID]bool) map[NodeID]map[LogID]uint64 {
+	byNode := make(map[NodeID]map[LogID]uint64)
+	for log := range s.mu.vouchers.byLog {
+		if !members[log.Node] {
+			byNode[log.Node] = make(map[LogID]uint64)
+		}
+	}
+	for id, sequence := range ends {
+		if byNode[id.Node] != nil && sequence > 0 {
+			byNode[id.Node][id] = sequence
+		}
+	}
+	return byNode
+}
+
+// Vouched describes the history that was written by keys which were never admitted to this mesh.
+// All lists are in the order of the ids.
+type Vouched struct {
+	Nodes      []NodeID // vouchers name their logs
+	Incomplete []NodeID // those of Nodes of which vouched commits are missing here
+	// BannedSigners are the banned nodes without whose vouchers commits are revoked.
+	BannedSigners []NodeID
+	// Unsaved is why this node could not save its own voucher. Other nodes cannot copy all of its history then.
+	Unsaved error
+}
+
+// Vouched returns the state of the vouchers.
+func (s *Store) Vouched() (Vouched, error) {
+	if !s.beginCall() {
+		return Vouched{}, ErrClosed
+	}
+	defer s.endCall()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	nodes, incomplete := make(map[NodeID]bool), make(map[NodeID]bool)
+	for log, tips := range s.mu.vouchers.byLog {
+		if s.mu.members.accepted[log.Node] {
+			continue
+		}
+		nodes[log.Node] = true
+		whole, err := s.holdsTips(log, tips)
+		if err != nil {
+			return Vouched{}, fmt.Errorf("find vouched commits: %w", err)
+		}
+		if !whole {
+			incomplete[log.Node] = true
+		}
+	}
+	return Vouched{Nodes: sortedNodes(nodes), Incomplete: sortedNodes(incomplete), BannedSigners: s.bannedSigners(), Unsaved: s.unsavedVoucher}, nil
+}
+
+// holdsTips reports whether all commits up to some tips of a log are here.
+func (s *Store) holdsTips(log LogID, tips []voucher.Tip) (bool, error) {
+	if s.mu.detached.logs[log] > 0 {
+		return false, nil
+	}
+	for _, tip := range tips {
+		_, err := s.readLocation(tip.Hash)
+		if errors.Is(err, ErrNotFound) {
+			return false, nil
+		}
+		if err != nil {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+func (s *Store) bannedSigners() []NodeID {
+	signers := make(map[NodeID]bool)
+	isLost := func(tip voucher.Tip) bool {
+		return !tip.Revoked && !s.mu.members.accepted[tip.Log.Node] && s.revoked(LogPlace{tip.Log, tip.Sequence})
+	}
+	for signer, tips := range s.mu.vouchers.bySigner {
+		if s.mu.revocations[signer].banned && slices.ContainsFunc(tips, isLost) {
+			signers[signer] = true
+		}
+	}
+	return sortedNodes(signers)
+}
+
+func sortedNodes(set map[NodeID]bool) []NodeID {
+	return slices.SortedFunc(maps.Keys(set), NodeID.Compare)
+}
