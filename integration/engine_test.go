@@ -163,8 +163,9 @@ func (e *engine) copyTree() {
 }
 
 // try runs a command in the copy of the repository, against the engine.
+// Some wait for a line of 2,000 bit/s, so all get as long as the other waits for such a line.
 func (e *engine) try(name string, args ...string) (string, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute)
+	ctx, cancel := context.WithTimeout(context.Background(), 6*patience)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, name, args...)
 	cmd.Dir, cmd.Env = e.tree, e.env
