@@ -194,6 +194,7 @@ func (c *Core) tickLinks() {
 		due = due || !l.slow() && idle >= signCosts
 		// For the same reason it sends them while it alone finds the link slow.
 		due = due || l.measuresSlow() && !l.slowThere && idle >= signCalm
+		due = due || c.now >= l.beatAt && c.mayIgnoreOrigin(n)
 		if !due && c.now.Sub(l.sentAt) < l.beatEvery()*3/2 {
 			continue
 		}

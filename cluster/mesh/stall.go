@@ -1,6 +1,9 @@
 package mesh
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Replication is stalled if commits are missing at one end of a working link, and none arrive.
 // The core only measures this, for operators.
@@ -40,6 +43,19 @@ func (c *Core) stalledOut(n *node) time.Duration {
 		return 0
 	}
 	return c.now.Sub(w.since)
+}
+
+// mayIgnoreOrigin reports whether a neighbor on a fast link is not known to hold any commit of some origin. If it does
+// not know that origin, it is as silent about it as about one that is equal. Only its own list of origins tells the
+// two apart, and it sends that in answer to a heartbeat. So this node then sends heartbeats, whatever its ID.
+func (c *Core) mayIgnoreOrigin(n *node) bool {
+	if n.lagsAt == 0 || c.now.Sub(n.lagsAt) < beatEvery || n.link.slow() {
+		return false
+	}
+	holdsSome := func(l *log) bool { return n.holding(l) > 0 }
+	return slices.ContainsFunc(c.vector.origins, func(o *origin) bool {
+		return o.sum != 0 && !slices.ContainsFunc(o.logs, holdsSome)
+	})
 }
 
 // lagWatch follows what comparisons say about the commits that a neighbor lacks. node.holds would

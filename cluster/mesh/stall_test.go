@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/erwik/erwik/storage"
 )
 
 func (n *simNode) healthOf(m *simNode) Health {
@@ -33,6 +35,27 @@ func TestStallIsSeenAtBothEnds(t *testing.T) {
 		w.run(15 * time.Second)
 		if in, out := stuck.healthOf(saver).StalledIn, saver.healthOf(stuck).StalledOut; in != 0 || out != 0 || w.failure != "" {
 			t.Errorf("saver %s: after the repair, stalled for %.0f and %.0f s. %s", saver.name, in, out, w.failure)
+		}
+	}
+}
+
+// TestNeighborThatIgnoresAnOrigin: one end holds the log of a key that the other has never heard of. Only the end with
+// the lower ID usually sends heartbeats, so each is the holder once.
+func TestNeighborThatIgnoresAnOrigin(t *testing.T) {
+	for i := range 2 {
+		w := triangle(1)
+		holder, ignorant := w.nodes[i], w.nodes[1-i]
+		w.nodes[2].leave()
+		holder.crash()
+		old := storage.LogID{Node: storage.NodeID{1}, Nonce: 1}
+		holder.disk.log(old, old).commits = []*simCommit{{}}
+		holder.start()
+		w.run(80 * time.Second)
+		for second := range 70 {
+			if out := holder.healthOf(ignorant).StalledOut; out < 60 {
+				t.Fatalf("holder %s, second %d: stalled for %.0f s, want a minute. %s", holder.name, 80+second, out, w.failure)
+			}
+			w.run(time.Second)
 		}
 	}
 }
