@@ -40,17 +40,32 @@ func (n *Node) readRequired() error {
 }
 
 // Announcements returns the capabilities of each node that can be reached. Release b2de6ee has none.
+// A node whose announcement must still be on its way is left out.
 func (n *Node) Announcements() map[storage.NodeID][]string {
-	all := make(map[storage.NodeID][]string)
+	all, showedNone := make(map[storage.NodeID][]string), n.showedNone()
 	n.do(func(c *mesh.Core, _ mesh.Time) {
 		for _, id := range c.Reachable() {
-			all[id] = nil
+			sameRelease := c.EventRecord(id).Version == n.cfg.Version
+			if id == n.self || showedNone[id] || !sameRelease {
+				all[id] = nil
+			}
 		}
 		for _, e := range c.List(replicated.KindCapabilities) {
 			all[e.Owner] = strings.Fields(string(e.Value))
 		}
 	})
 	return all
+}
+
+// showedNone returns the members whose last handshake has shown no capability.
+func (n *Node) showedNone() map[storage.NodeID]bool {
+	n.capabilities.mu.Lock()
+	defer n.capabilities.mu.Unlock()
+	none := make(map[storage.NodeID]bool)
+	for id, shown := range n.capabilities.shown {
+		none[id] = len(shown) == 0
+	}
+	return none
 }
 
 // CountedMembers returns the members that are neither banned nor forgotten, this node included.

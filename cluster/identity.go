@@ -16,6 +16,7 @@ import (
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/events/wire"
+	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -225,10 +226,12 @@ func (n *Node) clientTLS(proto string, want storage.NodeID) *tls.Config {
 			return fmt.Errorf("cluster: far end uses protocol %q, want %q", state.NegotiatedProtocol, proto)
 		}
 		if !want.IsZero() && id != want && proto == protoJoin {
-			return fmt.Errorf("cluster: node %s… is at this address, but node %s… made the token. Create one on the node that you join: erwik token", id.Short(), want.Short())
+			err := fmt.Errorf("cluster: node %s… is at this address, but node %s… made the token. Create one on the node that you join: erwik token", id.Short(), want.Short())
+			return cause.Mark(err, cause.ErrJoinRefused)
 		}
 		if !want.IsZero() && id != want {
-			return fmt.Errorf("cluster: node %s… is at this address, not node %s…. If that one has moved, set its --advertise", id.Short(), want.Short())
+			err := fmt.Errorf("cluster: node %s… is at this address, not node %s…. If that one has moved, set its --advertise", id.Short(), want.Short())
+			return cause.Mark(err, cause.ErrOtherKey)
 		}
 		return n.checkCapabilities(id, state)
 	}

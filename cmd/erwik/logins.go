@@ -110,6 +110,9 @@ func (c adminCall) printLoginSettings(s api.LoginSettings, raw json.RawMessage) 
 	if len(s.HeldBackBy) > 0 {
 		active += ", held back by " + strings.Join(s.HeldBackBy, ", ")
 	}
+	if len(s.NotHeardFrom) > 0 {
+		active += " (not heard from: " + strings.Join(s.NotHeardFrom, ", ") + ")"
+	}
 	orOff := func(duration string) string {
 		if duration == "0s" {
 			return "off"

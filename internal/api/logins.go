@@ -1,6 +1,9 @@
 package api
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Of whom a wiki requires a second factor for a login by password.
 const (
@@ -13,8 +16,9 @@ const (
 type LoginSettings struct {
 	// Active is whether an admin has confirmed the capability that these settings, suspensions and second factors need.
 	Active bool `json:"active"`
-	// HeldBackBy names the nodes that do not support it.
+	// HeldBackBy names the nodes that have not announced it, and NotHeardFrom those of them that may yet support it.
 	HeldBackBy    []string `json:"held_back_by,omitempty"`
+	NotHeardFrom  []string `json:"not_heard_from,omitempty"`
 	Lifetime      string   `json:"lifetime"`
 	IdleTimeout   string   `json:"idle_timeout"`
 	SecondFactor  string   `json:"second_factor"` // optional, admins or all
@@ -81,4 +85,9 @@ type OpenInvitation struct {
 	By      string    `json:"by,omitempty"` // the admin; empty for the operator
 	Created time.Time `json:"created"`
 	Expires time.Time `json:"expires"`
+}
+
+// Outdated names the nodes that are known to lack the capability.
+func (s LoginSettings) Outdated() []string {
+	return slices.DeleteFunc(slices.Clone(s.HeldBackBy), func(node string) bool { return slices.Contains(s.NotHeardFrom, node) })
 }

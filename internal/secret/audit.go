@@ -44,9 +44,11 @@ type progress struct {
 type AuditConfig struct {
 	Store *storage.Store
 	// FileName returns the name of the attachment at a commit's path.
-	FileName    func(path string) (name string, ok bool)
-	NameOf      func(storage.NodeID) string
-	OperatorKey string // of this node
+	FileName func(path string) (name string, ok bool)
+	NameOf   func(storage.NodeID) string
+	// CountedMembers returns the members that are not forgotten, this node included.
+	CountedMembers func() []storage.NodeID
+	OperatorKey    string // of this node
 }
 
 // Audit looks for backups and node keys among all revisions of all attachments. It works only when asked.
@@ -296,17 +298,19 @@ func (a *Audit) findingAbout(node storage.NodeID, leaks []leak) api.Finding {
 // newKeySteps says how to shut out the key of a member.
 func (a *Audit) newKeySteps(node storage.NodeID, name string) string {
 	const commands = "  erwik backup FILE --data DIR  and  erwik restore FILE --data NEW --as-new --end-logins.  "
-	members := a.cfg.Store.Members()
-	founder := slices.IndexFunc(members, func(id storage.NodeID) bool { return a.cfg.Store.Distance(id) == 0 })
+	members := a.cfg.CountedMembers()
+	senior := slices.MinFunc(members, func(x, y storage.NodeID) int { return a.cfg.Store.Distance(x) - a.cfg.Store.Distance(y) })
+	ban := fmt.Sprintf("run  erwik network ban %s --data DIR  on %s", node, a.cfg.NameOf(senior))
 	switch {
-	case len(members) == 1:
+	case len(members) == 1 && senior == node:
 		return "Stop " + name + ", and run:" + commands + "Start it with NEW"
-	case founder < 0 || a.cfg.Store.Distance(node) == 0:
-		return "No node can ban " + name + ", which founded the mesh, so found a new one. Stop all nodes, and run on each:" +
-			commands + "Start one with NEW, and let the others join it with theirs"
+	case a.cfg.Store.Distance(senior) >= a.cfg.Store.Distance(node): // a ban by the stolen key could win
+		return "No node is closer than " + name + " to the founder of the mesh, so none can ban it safely: found a new one. " +
+			"Stop all nodes, and run on each:" + commands + "Start one with NEW, and let the others join it with theirs"
+	case !slices.Contains(members, node):
+		return "That node is forgotten, but its key could return, so " + ban
 	}
-	return fmt.Sprintf("Stop %s, and run there:%sStart it with NEW, and let it join again. Then run  erwik network ban %s --data DIR  on %s",
-		name, commands, node, a.cfg.NameOf(members[founder]))
+	return fmt.Sprintf("Stop %s, and run there:%sStart it with NEW, and let it join %s. Then %s", name, commands, a.cfg.NameOf(senior), ban)
 }
 
 func digestOfKey(key string) string {

@@ -18,7 +18,7 @@ const Capability = "apps"
 
 // Capabilities is the part of [capability.Tracker] that the runtime uses.
 type Capabilities interface {
-	Lacking(capability string) (nodes []string, err error)
+	Lacking(capability string) (lacking, unheard []string, err error)
 	Active(capability string) bool
 	Activate(ctx context.Context, capability string) error
 }
@@ -87,13 +87,16 @@ func (r *Runtime) mayActivate(ctx context.Context, v *version, confirmed bool) e
 	if settings == "" || r.cfg.Capabilities.Active(Capability) {
 		return nil
 	}
-	lacking, err := r.cfg.Capabilities.Lacking(Capability)
+	lacking, unheard, err := r.cfg.Capabilities.Lacking(Capability)
 	switch {
 	case err != nil:
 		return err
 	case len(lacking) > 0:
 		return route.Refuse(http.StatusConflict, "held_back", "upgrade, forget or ban them",
 			"these nodes would ignore %s: %s", settings, strings.Join(lacking, ", "))
+	case len(unheard) > 0:
+		return route.Refuse(http.StatusConflict, "held_back", "start, forget or ban them",
+			"this node has not heard what these nodes support: %s", strings.Join(unheard, ", "))
 	case !confirmed && !r.foundedCapable(ctx):
 		return route.Refuse(http.StatusConflict, "confirm", "to go ahead, deploy with --yes, or add confirm=true to the query",
 			"after the first use of %s, release f1db717 can neither link to this mesh nor open its data directories and backups", settings)

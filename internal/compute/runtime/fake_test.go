@@ -91,8 +91,8 @@ func (m *mesh) Routes() []route.Route       { return nil }
 func (m *mesh) SetFlows([]api.Flow)         {}
 func (m *mesh) Reachable() []storage.NodeID { return nil }
 
-func (m *mesh) Lacking(string) ([]string, error) { return m.lacking, nil }
-func (m *mesh) Active(string) bool               { return m.active }
+func (m *mesh) Lacking(string) (lacking, unheard []string, err error) { return m.lacking, nil, nil }
+func (m *mesh) Active(string) bool                                    { return m.active }
 
 func (m *mesh) Activate(context.Context, string) error {
 	m.active = true

@@ -8,6 +8,7 @@ import "errors"
 var (
 	ErrLacksCapability = errors.New("the other node lacks a capability that the mesh uses")
 	ErrHandshake       = errors.New("the far end is not the expected node")
+	ErrOtherKey        = errors.New("another node answers at the address")
 	ErrTurnedAway      = errors.New("the other node has refused the handshake")
 	ErrJoinRefused     = errors.New("the other node has refused the join")
 	ErrBanned          = errors.New("this node is banned")

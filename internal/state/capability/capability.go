@@ -4,7 +4,6 @@
 package capability
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
@@ -25,12 +25,13 @@ type Mesh interface {
 	// ListChanged returns a channel that is closed when Announcements may have other results.
 	ListChanged() <-chan struct{}
 	CountedMembers() []storage.NodeID
+	// NameOf returns a name that no other node has.
 	NameOf(storage.NodeID) string
 	Require(capability string) error
 	Required() []string
 }
 
-// ErrHeldBack is the error of [Tracker.Activate] while a member lacks the capability.
+// ErrHeldBack is the error of [Tracker.Activate] while a member has not announced the capability.
 var ErrHeldBack = errors.New("not supported by all nodes")
 
 const (
@@ -80,10 +81,11 @@ func (t *Tracker) noteAnnouncements() error {
 	defer t.mu.Unlock()
 	for id, now := range t.mesh.Announcements() {
 		name := statePrefix + id.String()
-		if slices.Equal(t.announced[name], now) {
+		if before, heard := t.announced[name]; heard && slices.Equal(before, now) {
 			continue
 		}
-		if err := t.store.PutState(storage.State{Name: name, Value: []byte(strings.Join(now, " "))}); err != nil {
+		value := strings.Join(now, " ") + " " // never empty, which would read as "not heard from"
+		if err := t.store.PutState(storage.State{Name: name, Value: []byte(value)}); err != nil {
 			return err
 		}
 		t.announced[name] = now
@@ -100,20 +102,26 @@ func (t *Tracker) enforce() error {
 	return err
 }
 
-// Lacking returns the sorted names of the members that have not announced a capability.
-func (t *Tracker) Lacking(capability string) (names []string, err error) {
+// Lacking returns the sorted names of the members that hold a capability back: those whose last announcement lacks it,
+// and those from which this node has not heard one.
+func (t *Tracker) Lacking(capability string) (lacking, unheard []string, err error) {
 	if err := t.noteAnnouncements(); err != nil {
-		return nil, fmt.Errorf("store capabilities: %w", err)
+		return nil, nil, fmt.Errorf("store capabilities: %w", err)
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, id := range t.mesh.CountedMembers() {
-		if !slices.Contains(t.announced[statePrefix+id.String()], capability) {
-			names = append(names, cmp.Or(t.mesh.NameOf(id), id.Short()))
+		announced, heard := t.announced[statePrefix+id.String()]
+		switch {
+		case !heard:
+			unheard = append(unheard, t.mesh.NameOf(id))
+		case !slices.Contains(announced, capability):
+			lacking = append(lacking, t.mesh.NameOf(id))
 		}
 	}
-	slices.Sort(names)
-	return names, nil
+	slices.Sort(lacking)
+	slices.Sort(unheard)
+	return lacking, unheard, nil
 }
 
 // Active reports whether a feature may use what older nodes would misread.
@@ -126,12 +134,16 @@ func (t *Tracker) Activate(ctx context.Context, capability string) error {
 	if t.Active(capability) {
 		return nil
 	}
-	lacking, err := t.Lacking(capability)
+	lacking, unheard, err := t.Lacking(capability)
 	if err != nil {
 		return err
 	}
 	if len(lacking) > 0 {
 		return fmt.Errorf("%s: %w; upgrade, forget or ban %s", capability, ErrHeldBack, strings.Join(lacking, ", "))
+	}
+	if len(unheard) > 0 {
+		err := fmt.Errorf("%s: this node has not heard what these nodes support; start, forget or ban %s", capability, strings.Join(unheard, ", "))
+		return cause.Mark(err, ErrHeldBack)
 	}
 	if err := t.activations.Put(ctx, capability, struct{}{}); err != nil {
 		return err

@@ -87,9 +87,9 @@ func open(t *testing.T, store *storage.Store, mesh *fakeMesh) *Tracker {
 
 func wantLacking(t *testing.T, tracker *Tracker, want ...string) {
 	t.Helper()
-	got, err := tracker.Lacking("x")
-	if err != nil || !slices.Equal(got, want) {
-		t.Errorf("lacking: %v, %v; want %v", got, err, want)
+	got, unheard, err := tracker.Lacking("x")
+	if err != nil || !slices.Equal(got, want) || len(unheard) > 0 {
+		t.Errorf("lacking: %v, not heard from: %v, %v; want %v", got, unheard, err, want)
 	}
 }
 
@@ -109,10 +109,14 @@ func TestActivationNeedsAllMembersAndLasts(t *testing.T) {
 		tracker := open(t, store, mesh)
 		mesh.reach('a', "other")
 		err := tracker.Activate(t.Context(), "x")
-		if !errors.Is(err, ErrHeldBack) || !strings.HasSuffix(err.Error(), "ban a, b") || tracker.Active("x") {
+		if !errors.Is(err, ErrHeldBack) || !strings.HasSuffix(err.Error(), "upgrade, forget or ban a") || tracker.Active("x") {
 			t.Fatal(err)
 		}
 		mesh.reach('a', "other", "x")
+		err = tracker.Activate(t.Context(), "x")
+		if !errors.Is(err, ErrHeldBack) || !strings.HasSuffix(err.Error(), "start, forget or ban b") || tracker.Active("x") {
+			t.Fatal(err)
+		}
 		mesh.reach('b', "x")
 		if err := tracker.Activate(t.Context(), "x"); err != nil || !tracker.Active("x") {
 			t.Fatal(err)

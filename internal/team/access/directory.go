@@ -32,7 +32,7 @@ const Capability = "access"
 
 // Capabilities is the part of [capability.Tracker] that rules need.
 type Capabilities interface {
-	Lacking(capability string) (nodes []string, err error)
+	Lacking(capability string) (lacking, unheard []string, err error)
 	Activate(ctx context.Context, capability string) error
 }
 

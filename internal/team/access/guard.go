@@ -24,13 +24,15 @@ func (d *Directory) guard(ctx context.Context, s *state, by route.Identity, conf
 	if s.guarded {
 		return nil
 	}
-	lacking, err := d.cfg.Capabilities.Lacking(LoginsCapability)
+	lacking, unheard, err := d.cfg.Capabilities.Lacking(LoginsCapability)
 	switch {
 	case err != nil:
 		return err
 	case len(lacking) > 0:
 		return refuse(http.StatusConflict, "held_back", "upgrade, forget or ban them",
 			"these nodes have not announced that they enforce restrictions of logins: %s", strings.Join(lacking, ", "))
+	case len(unheard) > 0:
+		return refuseUnheard(unheard)
 	case !confirmed:
 		return refuse(http.StatusConflict, "confirm", `to go ahead, send "confirm": true`,
 			"after the first restriction of logins, older releases can neither link to this mesh "+

@@ -59,19 +59,25 @@ func (d *Directory) Greeting() (json.RawMessage, error) {
 	return json.Marshal(g)
 }
 
+// heldBack reports whether some member is not known to have a capability.
+func (d *Directory) heldBack(capability string) (bool, error) {
+	lacking, unheard, err := d.cfg.Capabilities.Lacking(capability)
+	return len(lacking)+len(unheard) > 0, err
+}
+
 func (d *Directory) greeting(s *state) (greeting, error) {
-	lacking, err := d.cfg.Capabilities.Lacking(Capability)
+	outdated, err := d.heldBack(Capability)
 	if err != nil {
 		return greeting{}, err
 	}
-	unguarded, err := d.cfg.Capabilities.Lacking(LoginsCapability)
+	unguarded, err := d.heldBack(LoginsCapability)
 	if err != nil {
 		return greeting{}, err
 	}
 	g := greeting{
 		Marks: slices.Clone(s.awaited), Accounts: len(s.rules)+len(s.users) > 0, Restricted: s.restricted,
-		Outdated: !s.restricted && len(lacking) > 0, Merge: d.cfg.MergeAccounts,
-		Guarded: s.guarded, Unguarded: !s.guarded && len(unguarded) > 0,
+		Outdated: !s.restricted && outdated, Merge: d.cfg.MergeAccounts,
+		Guarded: s.guarded, Unguarded: !s.guarded && unguarded,
 	}
 	logs, seen := map[storage.LogID][]*storage.Commit{}, map[record.ID]bool{}
 	err = d.cfg.Store.RecordCommits(RecordPrefix, func(r storage.Revision, content []byte) error {

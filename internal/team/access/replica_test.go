@@ -27,6 +27,7 @@ type replica struct {
 	t       *testing.T
 	store   *storage.Store
 	lacking []string
+	unheard []string
 	reach   []*replica                       // whose journals it can ask
 	clock   atomic.Pointer[func() time.Time] // the directory's goroutines read it too
 }
@@ -47,7 +48,9 @@ var byOperator = route.Identity{}
 
 const goodPassword = "gull tar rope oar"
 
-func (r *replica) Lacking(string) ([]string, error) { return r.lacking, nil }
+func (r *replica) Lacking(string) (lacking, unheard []string, err error) {
+	return r.lacking, r.unheard, nil
+}
 
 func (*replica) Activate(context.Context, string) error { return nil }
 

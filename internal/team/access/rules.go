@@ -73,13 +73,15 @@ func (d *Directory) putRule(ctx context.Context, s *state, by route.Identity, fo
 }
 
 func (d *Directory) activate(ctx context.Context, confirmed bool) error {
-	lacking, err := d.cfg.Capabilities.Lacking(Capability)
+	lacking, unheard, err := d.cfg.Capabilities.Lacking(Capability)
 	switch {
 	case err != nil:
 		return err
 	case len(lacking) > 0:
 		return refuse(http.StatusConflict, "held_back", "upgrade, forget or ban them",
 			"these nodes have not announced that they enforce access rules: %s", strings.Join(lacking, ", "))
+	case len(unheard) > 0:
+		return refuseUnheard(unheard)
 	case !confirmed:
 		return refuse(http.StatusConflict, "confirm", `to go ahead, send "confirm": true`,
 			"after the first access rule, older releases can neither link to this mesh nor open its data directories and backups")
@@ -88,6 +90,11 @@ func (d *Directory) activate(ctx context.Context, confirmed bool) error {
 		return err
 	}
 	return d.shutOutOlderReleases()
+}
+
+func refuseUnheard(nodes []string) error {
+	return refuse(http.StatusConflict, "held_back", "start, forget or ban them",
+		"this node has not heard what these nodes support: %s", strings.Join(nodes, ", "))
 }
 
 // RemoveRule lets a folder follow its parent again.

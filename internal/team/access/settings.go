@@ -86,9 +86,11 @@ func (d *Directory) LoginSettings() (api.LoginSettings, error) {
 	}
 	shown := s.settings.describe()
 	shown.Active = s.guarded
-	if !s.guarded {
-		shown.HeldBackBy, err = d.cfg.Capabilities.Lacking(LoginsCapability)
+	if s.guarded {
+		return shown, nil
 	}
+	lacking, unheard, err := d.cfg.Capabilities.Lacking(LoginsCapability)
+	shown.HeldBackBy, shown.NotHeardFrom = append(lacking, unheard...), unheard
 	return shown, err
 }
 

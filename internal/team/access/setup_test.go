@@ -18,10 +18,12 @@ func TestSetupLinkWorksOnce(t *testing.T) {
 	wantError(t, failure(a.Redeem(t.Context(), code, form)), "taken for the login")
 	form.DisplayName, a.lacking = new("Ann Müller"), []string{"old"}
 	wantError(t, failure(a.Redeem(t.Context(), code, form)), "have not announced")
+	a.lacking, a.unheard = nil, []string{"laptop"}
+	wantError(t, failure(a.Redeem(t.Context(), code, form)), "has not heard")
 	if !a.Unclaimed() {
 		t.Fatal("a refused form has changed the wiki")
 	}
-	a.lacking = nil
+	a.unheard = nil
 	admin := a.browser(got(a.Redeem(t.Context(), code, form)))
 	if !admin.Can(route.Admin) || admin.DisplayName != "Ann Müller" || a.visitor().Can(route.ReadSome) || a.Unclaimed() {
 		t.Errorf("admin %+v, visitor %+v", admin, a.visitor())

@@ -52,6 +52,9 @@ func dialAdvice(err error) string {
 		return "its machine does not answer. Check that it is on, that firewalls allow TCP to this port, and that no slow line is full"
 	case errors.Is(err, cause.ErrTurnedAway):
 		return "it refuses this node. Run  erwik network bans  there; if this node is not banned, wait a moment"
+	case errors.Is(err, cause.ErrOtherKey):
+		return "another key answers at its address. If it has lost its data, run  erwik token --data DIR  here, and start it with " +
+			"this node's --join and that --token. If it has moved, correct its --advertise"
 	case errors.Is(err, cause.ErrHandshake):
 		return "another node or a proxy answers at its address. Correct its --advertise"
 	}

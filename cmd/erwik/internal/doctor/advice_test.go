@@ -26,6 +26,7 @@ func TestAdviceFollowsTheErrorNotItsText(t *testing.T) {
 		"does not resolve":   &net.DNSError{IsTimeout: true},
 		"network bans":       cause.Mark(cause.Mark(misleading, cause.ErrHandshake), cause.ErrTurnedAway),
 		"or a proxy answers": cause.Mark(misleading, cause.ErrHandshake),
+		"has lost its data":  cause.Mark(cause.Mark(misleading, cause.ErrOtherKey), cause.ErrHandshake),
 		"with that --token":  cause.Mark(misleading, cause.ErrJoinRefused),
 		"on the other node":  cause.Mark(cause.Mark(misleading, cause.ErrJoinRefused), cause.ErrPeerFull),
 		"some space here":    storage.ErrDiskFull,

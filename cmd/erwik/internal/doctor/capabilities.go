@@ -9,7 +9,8 @@ import (
 	"github.com/erwik/erwik/internal/api"
 )
 
-// capabilityFindings names the nodes that hold capabilities back, or are refused for lack of one.
+// capabilityFindings names the nodes that hold capabilities back, or are refused for lack of one. A node that was not
+// heard from is not said to lack any.
 func (n *Node) capabilityFindings() (all []api.Finding) {
 	type group struct {
 		nodes    string
@@ -17,11 +18,15 @@ func (n *Node) capabilityFindings() (all []api.Finding) {
 	}
 	var order []group
 	lacked := map[group][]string{}
+	var waitingFor, waiting []string
 	required := n.Member.Required()
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(n.Supported, required)))) {
-		lacking, err := n.Lacking(name)
+		lacking, unheard, err := n.Lacking(name)
 		if err != nil {
 			return append(all, advise(api.LevelNote, "upgrade", err.Error(), "check the disk"))
+		}
+		if len(unheard) > 0 && !slices.Contains(required, name) {
+			waitingFor, waiting = unheard, append(waiting, strconv.Quote(name))
 		}
 		if len(lacking) == 0 {
 			continue
@@ -39,6 +44,11 @@ func (n *Node) capabilityFindings() (all []api.Finding) {
 			level, text = api.LevelAct, "the mesh uses %s, and refuses nodes without it: %s"
 		}
 		all = append(all, advise(level, "upgrade", fmt.Sprintf(text, strings.Join(lacked[g], ", "), g.nodes), do))
+	}
+	if len(waiting) > 0 {
+		text := fmt.Sprintf("this node has not heard what these nodes support: %s. Until it has, it cannot be the first to use %s",
+			strings.Join(waitingFor, ", "), strings.Join(waiting, ", "))
+		all = append(all, advise(api.LevelNote, "capabilities", text, "start them, or remove them with  erwik network forget NODE --data DIR"))
 	}
 	return all
 }

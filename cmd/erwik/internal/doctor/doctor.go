@@ -29,9 +29,11 @@ type Node struct {
 	Folders []folder.Status
 	DataDir string
 	Version string
-	// Supported lists the capabilities of this binary, and Lacking the members without one.
+	// Supported lists the capabilities of this binary, and Lacking the members without one, or not heard from.
 	Supported []string
-	Lacking   func(capability string) ([]string, error)
+	Lacking   func(capability string) (lacking, unheard []string, err error)
+	// NameOf returns a name that no other node has.
+	NameOf func(storage.NodeID) string
 	// ClockAhead returns a measured difference of clocks, about which Features has the findings.
 	ClockAhead func(storage.NodeID) (ahead time.Duration, known bool)
 	// ForgetWarning says what a node leaves undone if it is forgotten, or nothing.
@@ -80,6 +82,7 @@ func (n *Node) Diagnose(ctx context.Context) *api.Report {
 	r.Findings = append(r.Findings, n.Features...)
 	for i := range h.Peers {
 		report := n.neighborReport(&h.Peers[i], sites.Beyond(h.Peers[i].Name))
+		noteReplaced(&report, n.successorOf(&h.Peers[i], &h))
 		if strings.Contains(report.Do, "network forget") {
 			if warning := n.ForgetWarning(h.Peers[i].ID); warning != "" {
 				report.Do += " ; " + warning

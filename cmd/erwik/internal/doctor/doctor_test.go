@@ -37,6 +37,10 @@ func TestStallsNeedAction(t *testing.T) {
 	if got := neighborFinding(&refusing, false); !strings.Contains(got.Do, "erwik network bans") {
 		t.Errorf("a neighbor that has just begun to refuse this node: %+v", got.Finding)
 	}
+	refusing.Trouble.Err = cause.ErrOtherKey
+	if got := neighborFinding(&refusing, false); got.Level != api.LevelAct || !strings.Contains(got.Do, "erwik token") {
+		t.Errorf("another key at a neighbor's address: %+v", got.Finding)
+	}
 	if got := stallFindings(&cluster.Health{FilesStalled: time.Minute}); len(got) != 1 || got[0].Level != api.LevelAct {
 		t.Errorf("stalled files: %+v", got)
 	}

@@ -1,7 +1,6 @@
 package doctor
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -64,9 +63,9 @@ func (n *Node) leaderlessFinding(peers []cluster.PeerHealth) api.Finding {
 	var away, distant []string
 	for _, id := range voters {
 		if !slices.Contains(reachable, id) {
-			away = append(away, cmp.Or(n.Member.NameOf(id), id.Short()))
+			away = append(away, n.NameOf(id))
 		} else if n.Member.PathTo(id).Distant {
-			distant = append(distant, cmp.Or(n.Member.NameOf(id), id.Short()))
+			distant = append(distant, n.NameOf(id))
 		}
 	}
 	switch waited := n.Quorum.Leaderless(); {

@@ -148,7 +148,8 @@ func neighborFinding(p *cluster.PeerHealth, beyondLine bool) api.NeighborReport 
 	default:
 		r.Text = fmt.Sprintf("%s for %s; %s. Its later saves are unknown", p.State, words.Duration(api.Seconds(p.GoneFor)), balance(&r))
 		r.Level, r.Do = api.LevelAct, dialAdvice(failure)+fmt.Sprintf(". If it will not come back, run  erwik network forget %s --data DIR", p.Name)
-		if p.State == mesh.StateUnreachable && api.Seconds(p.GoneFor) < lagTolerance {
+		mayAnswer := !errors.Is(failure, cause.ErrOtherKey)
+		if p.State == mesh.StateUnreachable && api.Seconds(p.GoneFor) < lagTolerance && mayAnswer {
 			r.Level, r.Do = api.LevelNote, "wait a moment"
 			if errors.Is(failure, cause.ErrTurnedAway) {
 				r.Do = dialAdvice(failure)

@@ -44,10 +44,9 @@ func siteFindings(sites api.Sites, older []string) (all []api.Finding) {
 
 // olderNodes names the reachable nodes with release f1db717 or an earlier one, none of which has the clock capability.
 func (n *Node) olderNodes() (names []string) {
-	lacking, _ := n.Lacking(clock.Capability) // capabilityFindings reports a failure
+	lacking, _, _ := n.Lacking(clock.Capability) // capabilityFindings reports a failure
 	for _, node := range n.Member.Topology().Nodes() {
-		// The capabilities of a node with this version may still be crossing the line.
-		if node.State == "alive" && node.Version != n.Version && slices.Contains(lacking, node.Name) {
+		if node.State == "alive" && slices.Contains(lacking, node.Name) {
 			names = append(names, node.Name)
 		}
 	}

@@ -26,7 +26,7 @@ func (c *contract) accounts() {
 	c.do(200, "POST", "users/ann/tokens", `{"scope": "read", "ttl": "1h"}`)
 	c.do(200, "POST", "invitations", `{"name": "bob", "role": "reader"}`)
 	c.do(204, "PATCH", "groups/crew", `{"add": ["ann"]}`)
-	awaitDiagnosis(c.T, c.node, "hold it back", false)
+	awaitAnnouncements(c.T, c.node)
 	c.do(200, "PUT", "access/rules", `{"folder": "Synced", "read": ["@crew"], "write": ["ann"], "confirm": true}`)
 	for path := range strings.FieldsSeq("users users/ann users/ann/tokens groups access/rules access/check?page=Synced access/audit") {
 		c.do(200, "GET", path, "")
@@ -197,7 +197,7 @@ func TestStreamsFollowRights(t *testing.T) {
 	ann := operator.addUser("ann", api.RoleEditor)
 	ann.node = start(t, Config{Name: "e2", Secret: secret, Join: []string{operator.node.Addr().String()}, Folders: []string{t.TempDir() + "=Vault/Synced"}})
 	ann.await("/-/profile", "ann, editor")
-	awaitDiagnosis(t, operator.node, "hold it back", false)
+	awaitAnnouncements(t, operator.node)
 	streams := []*bufio.Scanner{bufio.NewScanner(ann.open("", route.V1+"events").Body), bufio.NewScanner(ann.open("", route.V1+"changes").Body)}
 	operator.restrict("Vault", "admins", "admins", "of e2 holds these pages", "no page in Vault")
 	operator.create("Vault/Plan", "a")

@@ -17,7 +17,7 @@ func supported() []string {
 }
 
 func (n *Node) openCapabilities() (err error) {
-	if n.capabilities, err = capability.Open(n.store, n.member, n.log); err == nil {
+	if n.capabilities, err = capability.Open(n.store, uniqueNames{n.member}, n.log); err == nil {
 		n.onClose(n.capabilities.Close)
 	}
 	return err

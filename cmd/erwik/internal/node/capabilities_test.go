@@ -43,6 +43,7 @@ func TestCapabilityActivation(t *testing.T) {
 	awaitDiagnosis(t, office, "node laptop reachable", true)
 	awaitDiagnosis(t, office, "node old reachable", true)
 	awaitDiagnosis(t, office, "hold it back: old ", true)
+	awaitDiagnosis(t, office, "has not heard", false)
 
 	// Announcements outlive both nodes' processes.
 	must(errors.Join(office.Close(), laptop.Close(), old.Close()))
@@ -79,7 +80,7 @@ func TestAdviceAfterRollback(t *testing.T) {
 	office := start(t, Config{Name: "office", Secret: secret})
 	laptop := start(t, Config{Name: "laptop", Secret: secret, Join: []string{office.Addr().String()}})
 	awaitDiagnosis(t, office, "node laptop reachable", true)
-	awaitDiagnosis(t, office, "hold it back", false)
+	awaitAnnouncements(t, office)
 	if err := errors.Join(office.capabilities.Activate(t.Context(), "records"), laptop.Close()); err != nil {
 		t.Fatal(err)
 	}
@@ -100,4 +101,43 @@ func TestAdviceAfterRollback(t *testing.T) {
 	}
 	restart(nil)
 	awaitDiagnosis(t, office, "node laptop reachable", true)
+}
+
+// TestUnheardAndReplacedNode: a node joins while a member is off, and then that member comes back without its data.
+func TestUnheardAndReplacedNode(t *testing.T) {
+	secret := cluster.NewSecret()
+	office := start(t, Config{Name: "office", Secret: secret})
+	join := []string{office.Addr().String()}
+	laptop := start(t, Config{Name: "laptop", Secret: secret, Join: join})
+	awaitDiagnosis(t, office, "node laptop reachable", true)
+	awaitAnnouncements(t, office)
+	if err := errors.Join(office.capabilities.Activate(t.Context(), "records"), laptop.Close()); err != nil {
+		t.Fatal(err)
+	}
+	awaitDiagnosis(t, office, "node laptop dead", true)
+
+	next, err := Start(Config{Name: "laptop", Secret: secret, Join: join, Data: t.TempDir(), Listen: laptop.Addr().String(), Logger: laptop.cfg.Logger})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { next.Close() })
+	old := "laptop~" + laptop.store.Node().Short()
+	awaitDiagnosis(t, next, "has not heard what these nodes support: "+old+". ", true)
+	awaitDiagnosis(t, next, "upgrade", false)
+	for _, n := range []*Node{office, next} {
+		awaitDiagnosis(t, n, "it was replaced: laptop~"+next.store.Node().Short(), true)
+		awaitDiagnosis(t, n, "run  erwik network forget "+old+" --data DIR", true)
+	}
+	if _, err := next.member.Forget(old); err != nil {
+		t.Fatal(err)
+	}
+	awaitDiagnosis(t, office, "replaced", false)
+	awaitAnnouncements(t, next)
+}
+
+// awaitAnnouncements waits until a node knows that no member holds a capability back.
+func awaitAnnouncements(t *testing.T, n *Node) {
+	t.Helper()
+	awaitDiagnosis(t, n, "has not heard", false)
+	awaitDiagnosis(t, n, "hold it back", false)
 }

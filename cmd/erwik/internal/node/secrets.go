@@ -1,14 +1,12 @@
 package node
 
 import (
-	"cmp"
 	"net/http"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/secret"
-	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -16,8 +14,8 @@ import (
 func (n *Node) openAudit() (err error) {
 	n.files = &doctor.Files{Store: n.store, Fetch: n.member.FetchChunk}
 	n.audit, err = secret.OpenAudit(secret.AuditConfig{
-		Store: n.store, OperatorKey: n.operatorKey,
-		NameOf: func(id storage.NodeID) string { return cmp.Or(n.member.NameOf(id), id.Short()) },
+		Store: n.store, OperatorKey: n.operatorKey, CountedMembers: n.member.CountedMembers,
+		NameOf: uniqueNames{n.member}.NameOf,
 		FileName: func(path string) (string, bool) {
 			name, ok := page.FileOfPath(path)
 			return string(name), ok

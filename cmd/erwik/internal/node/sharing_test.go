@@ -27,7 +27,7 @@ func TestMain(m *testing.M) {
 }
 
 func (c *contract) sharing() {
-	awaitDiagnosis(c.T, c.node, "hold it back", false)
+	awaitAnnouncements(c.T, c.node)
 	c.do(409, "GET", "credit/balance", "")
 	c.do(204, "POST", "credit/enable", "")
 	c.do(200, "POST", "credit/grants", `{"account": "e1", "amount": 9, "key": "k"}`)

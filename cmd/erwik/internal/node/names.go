@@ -1,0 +1,19 @@
+package node
+
+import (
+	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/storage"
+)
+
+// uniqueNames is the mesh for parts that name nodes to the operator, who may pass a name on to a command.
+type uniqueNames struct{ *cluster.Node }
+
+// NameOf returns the name in `erwik network nodes`, which has a suffix if two nodes share it.
+func (m uniqueNames) NameOf(id storage.NodeID) string {
+	for _, node := range m.Topology().Nodes() {
+		if node.ID == id.String() {
+			return node.Name
+		}
+	}
+	return id.Short()
+}
