@@ -8,13 +8,10 @@ import (
 	"crypto/sha256"
 	"crypto/tls"
 	"encoding/binary"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
-	"math/rand/v2"
 	"net"
 	"slices"
 	"time"
@@ -29,12 +26,10 @@ import (
 )
 
 const (
-	joinVersion  = 2
-	maxJoin      = 1 << 20
-	maxJoins     = 64 // running joins; the node closes further ones
-	joinTime     = 2 * time.Minute
-	joinRetryMin = 200 * time.Millisecond
-	joinRetryMax = 30 * time.Second
+	joinVersion = 2
+	maxJoin     = 1 << 20
+	maxJoins    = 64 // running joins; the node closes further ones
+	joinTime    = 2 * time.Minute
 
 	roleDialer   = "erwik join 1 dialer\x00"
 	roleListener = "erwik join 1 listener\x00"
@@ -49,8 +44,16 @@ type joinMessage struct {
 	introduction
 	Greeting json.RawMessage `json:"greeting,omitempty"` // see Greeter; older releases ignore it
 	Seeking  bool            `json:"seeking,omitempty"`  // see Node.seeksWiki; older releases ignore it
+	standing                 // older releases ignore it
 	Error    string          `json:"error,omitempty"`
+	Code     string          `json:"code,omitempty"` // names some errors
 }
+
+// The codes of refusals.
+const (
+	codeNoWikiYet       = "no_wiki_yet"
+	codeForeignAccounts = "foreign_accounts"
+)
 
 // introduction holds the nodes and entries of a mesh. A node sends it only to a far end that has
 // proved that it knows the secret.
@@ -151,89 +154,6 @@ func (n *Node) learn(i introduction, from storage.NodeID, sponsor bool) error {
 	return nil
 }
 
-// serveJoin answers a node that wants to join.
-func (n *Node) serveJoin(conn *tls.Conn, from storage.NodeID) error {
-	defer conn.Close()
-	select {
-	case n.joins <- struct{}{}:
-		defer func() { <-n.joins }()
-	default:
-		n.count("join_flood")
-		return errors.New("cluster: too many running joins")
-	}
-	conn.SetDeadline(time.Now().Add(joinTime))
-	refuse := func(err error) error {
-		n.count("join_refused")
-		n.health.refusedJoin(conn.RemoteAddr().String(), err)
-		return errors.Join(err, writeJoin(conn, refusal(err)))
-	}
-	asked, err := readJoin(conn)
-	if errors.Is(err, ErrVersion) {
-		return refuse(err)
-	}
-	if err != nil {
-		return err
-	}
-	exporter, err := joinExporter(conn)
-	if err != nil {
-		return err
-	}
-	secret, err := n.checkJoin(exporter, asked, from)
-	if err == nil {
-		err = n.checkCapabilities(from, conn.ConnectionState())
-	}
-	var greeting json.RawMessage
-	if err == nil {
-		greeting, err = n.greeter().Greeting(n.ctx)
-	}
-	if err == nil {
-		err = n.greeter().Accept(n.ctx, from, asked.Greeting)
-	}
-	if err != nil {
-		return refuse(err)
-	}
-	admit := func() error { return n.admit(n.cfg.Store.Admit, from, asked.Name) }
-	if secret == n.cfg.Secret {
-		err = admit()
-	} else {
-		err = useToken(n.cfg.Dir, secret, from, admit)
-	}
-	if err != nil {
-		return errors.Join(err, writeJoin(conn, refusal(fmt.Errorf("store admission: %w", err))))
-	}
-	n.noteFounding(asked)
-	n.log.Info("node joined", "node", asked.Name, "id", from.String(), "address", conn.RemoteAddr().String())
-	proof := hex.EncodeToString(joinProof(secret, roleListener, exporter))
-	answer := joinMessage{Proof: proof, Name: n.cfg.Name, Greeting: greeting, Seeking: n.seeksWiki(), introduction: n.introduce(from)}
-	if err := writeJoin(conn, answer); err != nil {
-		return err
-	}
-	theirs, err := readJoin(conn)
-	if err != nil {
-		return err
-	}
-	if err := n.learn(theirs.introduction, from, false); err != nil {
-		return err
-	}
-	n.joined() // nodes that wait for one another have now founded a mesh
-	return nil
-}
-
-func (n *Node) checkJoin(exporter []byte, asked joinMessage, from storage.NodeID) (secret string, err error) {
-	proof, err := hex.DecodeString(asked.Proof)
-	if err != nil {
-		return "", errWrongSecret
-	}
-	if secret, err = n.matchSecret(proof, roleDialer, exporter, from); err != nil {
-		return "", err
-	}
-	if n.cfg.Store.IsBanned(from) {
-		return "", errBanned
-	}
-	n.do(func(c *mesh.Core, _ mesh.Time) { err = c.Full(from) })
-	return secret, err
-}
-
 var errRefused = cause.Mark(errors.New("refused"), cause.ErrJoinRefused)
 
 var errOwnAddress = errors.New("the address leads to this node")
@@ -245,10 +165,15 @@ var errBanned = errors.New("this node is banned from the mesh. Export its pages,
 
 var errPeerFull = errors.New("the disk of that node is too full to admit another")
 
-// refusal returns the message that refuses a join. The dialer recognizes some errors by their text.
+// refusal returns the message that refuses a join. See refusalOf.
 func refusal(err error) joinMessage {
-	if errors.Is(err, storage.ErrDiskFull) || errno.IsDiskFull(err) {
+	switch {
+	case errors.Is(err, storage.ErrDiskFull), errno.IsDiskFull(err):
 		err = errPeerFull
+	case errors.Is(err, errNoWikiYet):
+		return joinMessage{Error: err.Error(), Code: codeNoWikiYet}
+	case errors.Is(err, errForeignAccounts):
+		return joinMessage{Error: err.Error(), Code: codeForeignAccounts}
 	}
 	return joinMessage{Error: err.Error()}
 }
@@ -260,127 +185,6 @@ func (n *Node) admit(save func(context.Context, storage.NodeID, string) error, i
 	}
 	n.updateMembers()
 	return nil
-}
-
-// join repeats joinOnce until it succeeds.
-func (n *Node) join(address string, token Token) {
-	wait := joinRetryMin
-	for n.ctx.Err() == nil {
-		if n.reachesAgain(address) {
-			n.meet(address)
-			n.joined()
-			return
-		}
-		err := n.joinOnce(address, token)
-		if err == nil {
-			n.meet(address)
-			n.joined()
-			return
-		}
-		if errors.Is(err, errOwnAddress) {
-			n.meet(address)
-			n.reachedSelf()
-			return
-		}
-		if ready, _ := n.Ready(); ready && errors.Is(err, errSpentToken) {
-			n.log.Info("join token expired; this node is already a member", "address", address)
-			return
-		}
-		n.setJoinError(fmt.Errorf("join %s: %w", address, err))
-		level := slog.LevelWarn
-		if ready, _ := n.Ready(); ready && !errors.Is(err, errRefused) && !errors.Is(err, ErrVersion) {
-			level = slog.LevelDebug // already a member, so this is no problem
-		}
-		n.log.Log(n.ctx, level, "join", "address", address, "err", err, "retry_in", wait.String())
-		select {
-		case <-n.ctx.Done():
-		case <-time.After(wait/2 + rand.N(wait/2)):
-		}
-		wait = min(2*wait, joinRetryMax)
-	}
-}
-
-func (n *Node) joinOnce(address string, token Token) error {
-	ctx, cancel := context.WithTimeout(n.ctx, joinTime)
-	defer cancel()
-	conn, err := n.dialTLS(ctx, address, protoJoin, token.Node)
-	if err != nil {
-		return err
-	}
-	defer conn.Close()
-	conn.SetDeadline(time.Now().Add(joinTime))
-	peer, err := peerKey(conn.ConnectionState())
-	if err != nil {
-		return err
-	}
-	if peer == n.self {
-		return errOwnAddress
-	}
-	member := n.cfg.Store.IsMember(peer)
-	if member {
-		n.foundAt(peer, address) // whatever becomes of the token
-		n.meet(address)
-	}
-	if token.Secret == "" {
-		if member {
-			return nil
-		}
-		return fmt.Errorf("%w: that node is not in this node's mesh, so the join needs a token or a secret", errRefused)
-	}
-	exporter, err := joinExporter(conn)
-	if err != nil {
-		return err
-	}
-	if err := n.checkCapabilities(peer, conn.ConnectionState()); err != nil {
-		return fmt.Errorf("%w: %w", errRefused, err)
-	}
-	request := joinMessage{Proof: hex.EncodeToString(joinProof(token.Secret, roleDialer, exporter)), Name: n.cfg.Name}
-	request.Seeking = n.seeksWiki()
-	if request.Greeting, err = n.greeter().Greeting(ctx); err != nil {
-		return err
-	}
-	if err := writeJoin(conn, request); err != nil {
-		return err
-	}
-	answer, err := readJoin(conn)
-	if errors.Is(err, io.EOF) {
-		return n.explainHangUp(ctx, address, peer, err)
-	}
-	if err != nil {
-		return err
-	}
-	if answer.Error == errExpiredToken.Error() || answer.Error == errUsedToken.Error() {
-		return fmt.Errorf("%w: %w: %s", errRefused, errSpentToken, answer.Error)
-	}
-	if answer.Error == errBanned.Error() {
-		return fmt.Errorf("%w: %w", errRefused, cause.Mark(errBanned, cause.ErrBanned))
-	}
-	if answer.Error == errPeerFull.Error() {
-		return fmt.Errorf("%w: %w", errRefused, cause.Mark(errPeerFull, cause.ErrPeerFull))
-	}
-	if answer.Error != "" {
-		return fmt.Errorf("%w: %.500s", errRefused, answer.Error)
-	}
-	proof, err := hex.DecodeString(answer.Proof)
-	if err != nil || !hmac.Equal(proof, joinProof(token.Secret, roleListener, exporter)) {
-		return errors.New("the other node does not know the secret; possibly a man in the middle")
-	}
-	if err := n.greeter().Accept(ctx, peer, answer.Greeting); err != nil {
-		return fmt.Errorf("%w: %w", errRefused, err)
-	}
-	n.foundAt(peer, address)
-	if err := n.admit(n.cfg.Store.AdmitSponsor, peer, answer.Name); err != nil {
-		return err
-	}
-	n.meet(address)
-	n.noteFounding(answer)
-	if err := n.learn(answer.introduction, peer, true); err != nil {
-		return err
-	}
-	if err := n.setSponsor(peer, answer.Admission); err != nil {
-		return err
-	}
-	return writeJoin(conn, joinMessage{introduction: n.introduce(peer).without(answer.introduction)})
 }
 
 // admissionState names the stored signature of the sponsor: its ID, then the signature.

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"net/netip"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -49,6 +50,9 @@ type Config struct {
 	// whether there are any readers. Both may be nil.
 	Publish func(*Item)
 	Watched func() bool
+
+	// lookup resolves a host name. It is nil with a Dial of the caller, whose names DNS need not know.
+	lookup func(ctx context.Context, network, host string) ([]netip.Addr, error)
 }
 
 // Node connects one node to the mesh. All methods are safe for concurrent use.
@@ -117,7 +121,7 @@ func Open(cfg Config) (*Node, error) {
 		joins: make(chan struct{}, maxJoins), pieces: make(chan struct{}, maxPieces),
 	}
 	if cfg.Dial == nil {
-		n.cfg.Dial = dialTCP
+		n.cfg.Dial, n.cfg.lookup = dialTCP, net.DefaultResolver.LookupNetIP
 	}
 	if cfg.Publish == nil {
 		n.cfg.Publish, n.cfg.Watched = func(*Item) {}, func() bool { return false }
@@ -180,7 +184,7 @@ func (n *Node) openCore() error {
 		return err
 	}
 	n.core = core
-	if err := errors.Join(n.readAdmission(), n.readReached(), n.readUnmet(), n.readRequired()); err != nil {
+	if err := errors.Join(n.readAdmission(), n.readReached(), n.readUnmet(), n.readOccupants(), n.readRequired()); err != nil {
 		return err
 	}
 	kept, err := n.cfg.Store.ReadState(statePrefix)

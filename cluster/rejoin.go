@@ -2,56 +2,140 @@ package cluster
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"math/rand/v2"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 )
 
-// rejoinAfter is how long a member waits for a path before it tries a join as well.
-const rejoinAfter = 5 * time.Minute
+const (
+	joinRetryMin = 200 * time.Millisecond
+	joinRetryMax = 30 * time.Second
+	// foundingRetryMax is the longest pause while the far end is empty, too: its survey soon ends.
+	foundingRetryMax = 2 * time.Second
+	// rejoinAfter is how long a member waits for a path before it tries a join as well, and its longest pause.
+	rejoinAfter = 5 * time.Minute
+	// rejoinRest is how many times the duration of its last attempt a member pauses, to spare slow lines.
+	rejoinRest = 20
+)
 
-// reachesAgain waits for a path to the member that was last seen at an address of Config.Join. Then no join is
-// needed, which would occupy a slow line for a minute. It returns false if there was no such member, if a node
-// turns this one away, or after rejoinAfter.
-func (n *Node) reachesAgain(address string) bool {
-	id, found := n.memberAt(address)
-	if !found {
-		return false
+// join joins the node at an address of Config.Join. With a shared secret, it does so again whenever another node has
+// taken its place. It sends nothing while a path leads to the member there.
+func (n *Node) join(address string, token Token) {
+	a := joinAttempt{address: address, token: token}
+	for attempts := 1; n.ctx.Err() == nil; attempts++ {
+		id, reached := n.reachesAgain(a)
+		began := time.Now()
+		var err error
+		switch {
+		case reached:
+			n.setOccupant(address, id)
+		case n.surveying():
+			err = n.survey(a)
+		default:
+			err = n.joinOnce(a)
+		}
+		n.strangers().KeptOut(address, errors.Is(err, errForeignAccounts))
+		switch {
+		case errors.Is(err, errOwnAddress):
+			n.meet(address)
+			n.reachedSelf()
+			return
+		case errors.Is(err, errSpentToken) && n.Joined():
+			n.log.Info("join token expired; this node is already a member", "address", address)
+			err = nil
+		case err == nil:
+			n.meet(address)
+			n.joined()
+		}
+		if err == nil && n.cfg.Secret == "" {
+			return
+		}
+		if err == nil {
+			a.token, a.settled = Token{Secret: n.cfg.Secret}, true
+		}
+		if reached {
+			n.awaitLoss(id)
+			attempts = 0
+			continue
+		}
+		pause := n.joinPause(attempts, time.Since(began), err)
+		if err != nil {
+			n.reportJoin(a, err, pause)
+		}
+		task.Sleep(n.ctx, pause/2+rand.N(pause/2))
 	}
-	n.foundAt(id, address)
+}
+
+// joinPause returns the longest pause after an attempt.
+func (n *Node) joinPause(attempts int, took time.Duration, err error) time.Duration {
+	pause := task.Backoff{First: joinRetryMin, Max: joinRetryMax}.After(attempts)
+	switch {
+	case errors.Is(err, errNoWikiYet), n.surveying():
+		return min(pause, foundingRetryMax)
+	case n.Joined() && len(n.unmet()) == 0:
+		return max(pause, min(rejoinRest*took, rejoinAfter))
+	}
+	return pause
+}
+
+// reportJoin tells the operator of a failed attempt. That a member is down is reported elsewhere.
+func (n *Node) reportJoin(a joinAttempt, err error, pause time.Duration) {
+	refused := errors.Is(err, errRefused) || errors.Is(err, ErrVersion)
+	if (refused || !a.settled) && !errors.Is(err, errForeignAccounts) {
+		n.setJoinError(fmt.Errorf("join %s: %w", a.address, err))
+	}
+	level := slog.LevelWarn
+	if !refused && n.Joined() || errors.Is(err, errNoWikiYet) {
+		level = slog.LevelDebug
+	}
+	n.log.Log(n.ctx, level, "join", "address", a.address, "err", err, "retry_in", pause.String())
+}
+
+// reachesAgain waits for a path to the member that was last seen at an address. Then no join is needed, which would
+// occupy a slow line for a minute. It gives up if the core does not dial such a member, if a node turns this one away,
+// or after rejoinAfter.
+func (n *Node) reachesAgain(a joinAttempt) (id storage.NodeID, reached bool) {
+	id, found := n.occupant(a.address)
+	sponsor, _ := n.state.sponsor()
+	if !found || id == n.self || !n.cfg.Store.IsMember(id) || sponsor.IsZero() && !a.settled {
+		return id, false
+	}
+	n.foundAt(id, a.address)
 	ctx, cancel := context.WithTimeout(n.ctx, rejoinAfter)
 	defer cancel()
 	turnedAway := n.turnedAway.Changed()
 	for {
 		changed := n.ListChanged()
-		if !n.pathTo(id).Next.IsZero() {
-			return true
+		if n.hasPathTo(id) {
+			return id, true
+		}
+		if len(n.AddressesOf(id)) == 0 {
+			return id, false
 		}
 		select {
 		case <-changed:
 		case <-turnedAway:
-			return false
+			return id, false
 		case <-ctx.Done():
-			return false
+			return id, false
 		}
 	}
 }
 
-// memberAt returns the member that was reached at an address, if the core can dial it, and if this node has joined.
-func (n *Node) memberAt(address string) (id storage.NodeID, found bool) {
-	if sponsor, _ := n.state.sponsor(); sponsor.IsZero() {
-		return id, false
-	}
-	n.conns.mu.Lock()
-	var there []storage.NodeID
-	for node, at := range n.conns.reached {
-		if at == address {
-			there = append(there, node)
+// awaitLoss returns when no path leads to a node.
+func (n *Node) awaitLoss(id storage.NodeID) {
+	for n.ctx.Err() == nil {
+		changed := n.ListChanged()
+		if !n.hasPathTo(id) {
+			return
 		}
+		task.Wait(n.ctx, 0, changed)
 	}
-	n.conns.mu.Unlock()
-	if len(there) != 1 || !n.cfg.Store.IsMember(there[0]) || len(n.AddressesOf(there[0])) == 0 {
-		return id, false
-	}
-	return there[0], true
 }
+
+func (n *Node) hasPathTo(id storage.NodeID) bool { return !n.pathTo(id).Next.IsZero() }

@@ -19,6 +19,10 @@ type meetings struct {
 	mu    sync.Mutex
 	met   []string // led to this node or to a member, in this run
 	unmet []string
+	// answered led only to nodes without a wiki; see surveying.
+	answered []string
+	// occupants holds the node that each address led to last, also in earlier runs.
+	occupants map[string]storage.NodeID
 }
 
 func (n *Node) readUnmet() error {

@@ -155,6 +155,7 @@ func (c *Core) Tick(now Time) {
 	c.tickDial()
 	c.tickLag()
 	c.tickReadmit()
+	c.tickRemovals()
 	end()
 	c.ticks.restEnd = c.planRest()
 }

@@ -37,6 +37,7 @@ func (o *Outputs) Empty() bool {
 //	known/<id>/distant  it lies behind a slow line
 //	own/<key>    an own entry that a new incarnation states again
 //	node/<id>    read only: a node record of format 1
+//	gone/<id>/incarnation  the incarnation in which a node was removed, 8 bytes big endian
 //	gone/<id>    read only: a forgotten node, in format 1
 type Persist struct {
 	Key   string

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/events"
 	"github.com/erwik/erwik/storage"
 )
@@ -38,6 +39,36 @@ func TestRemovedNodeReturns(t *testing.T) {
 	gone.left = false
 	gone.start()
 	w.wantRest(t)
+}
+
+// TestRemovalOutlastsItsNode: the node at which the removal was given is lost, and the last one restarts.
+func TestRemovalOutlastsItsNode(t *testing.T) {
+	w := restingTrio(t)
+	remover, last, gone := w.nodes[0], w.nodes[1], w.nodes[2]
+	gone.crash()
+	gone.left = true
+	w.forget(gone)
+	w.wantRest(t)
+	if stated := last.core.List(replicated.KindForgotten); len(stated) != 1 {
+		t.Errorf("%d nodes state the removal, want only the first", len(stated))
+	}
+	remover.crash()
+	last.crash()
+	last.start()
+	if !last.core.Forgotten(gone.id) {
+		t.Error("the removed node is listed again after a restart")
+	}
+	w.run(time.Minute)
+	if stated := last.core.List(replicated.KindForgotten); len(stated) != 1 {
+		t.Errorf("%d entries tell later nodes of the removal, want one", len(stated))
+	}
+	remover.start()
+	gone.left = false
+	gone.start()
+	w.wantRest(t)
+	if len(last.core.table.removed) > 0 {
+		t.Error("the removal of a node that is back is still stored")
+	}
 }
 
 func TestForgedNotice(t *testing.T) {

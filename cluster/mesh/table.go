@@ -58,11 +58,15 @@ type table struct {
 	askedAt  Time
 	paths    *routing.Paths // from here; nil: an own link has changed
 	pathsOld bool           // another record has changed; the next tick computes them again
+
+	removed    map[storage.NodeID]*removal
+	removalsAt Time // when tickRemovals looked last
 }
 
 func (t *table) init() {
 	t.byID, t.byShort = map[storage.NodeID]*node{}, map[events.ShortID]*node{}
 	t.admitted, t.banned = map[storage.NodeID]bool{}, map[storage.NodeID]bool{}
+	t.removed = map[storage.NodeID]*removal{}
 	t.entries, t.asked = replicated.New(stable), map[replicated.Short]bool{}
 }
 
@@ -155,6 +159,7 @@ func (c *Core) ban(id storage.NodeID) {
 		c.giveUp(n.link, "the node was banned")
 	}
 	t.entries.Remove(id)
+	c.dropRemoval(id)
 	c.setDistant(n, false)
 	n.entry, n.record, n.known, n.dial = nil, nil, false, dial{}
 	t.paths = nil
@@ -266,58 +271,12 @@ func (c *Core) setRecord(n *node, e *replicated.Entry, r *Record) {
 	if n.record == nil || !isNew {
 		return
 	}
+	c.dropRemoval(n.id)
 	if n.link == nil {
 		n.dial.soon(c.now)
 	}
 	if c.watching {
 		c.out.Events = append(c.out.Events, events.NewNeighbor(c.cfg.Self, c.EventRecord(n.id)))
-	}
-}
-
-// forget removes a node by an entry of this one.
-func (c *Core) forget(id storage.NodeID) bool {
-	n := c.table.byID[id]
-	if n == nil || n == c.self() || n.record == nil {
-		return false
-	}
-	value := binary.BigEndian.AppendUint64(nil, n.entry.Incarnation)
-	c.put(replicated.KindForgotten, id.String(), value)
-	c.persist("own/"+id.String(), value, true)
-	c.obeyForgotten()
-	return true
-}
-
-// Forgotten reports whether an operator has removed a node, and it has not come back.
-func (c *Core) Forgotten(id storage.NodeID) bool {
-	n := c.table.byID[id]
-	return n != nil && n.entry != nil && n.record == nil
-}
-
-// obeyForgotten hides the records of removed nodes, whoever removed them. If this node was removed although it
-// runs, it comes back with a new incarnation.
-func (c *Core) obeyForgotten() {
-	t, removed := &c.table, uint64(0)
-	for _, owner := range t.entries.Owners() {
-		for _, e := range t.entries.Of(owner) {
-			id, err := storage.ParseNodeID(e.Key)
-			if e.Kind != replicated.KindForgotten || len(e.Value) != 8 || err != nil {
-				continue
-			}
-			n := t.byID[id]
-			if v := binary.BigEndian.Uint64(e.Value); n == c.self() && v <= c.own.incarnation { // a later one is forged
-				removed = max(removed, v)
-			}
-			if n == nil || n.record == nil || n == c.self() || n.entry.Incarnation > binary.BigEndian.Uint64(e.Value) {
-				continue
-			}
-			if n.link != nil {
-				c.giveUp(n.link, "an operator removed the node")
-			}
-			n.record, n.alive, t.paths = nil, alive{}, nil
-		}
-	}
-	if c.own.started && removed >= c.own.incarnation {
-		c.renew(removed + 1)
 	}
 }
 
@@ -332,7 +291,8 @@ func (c *Core) restoreState(p Persist) {
 		}
 		c.own.kept[key] = p.Value
 		return
-	case kind == "gone": // format 1; the record of a forgotten node was deleted with it
+	case kind == "gone":
+		c.restoreRemoval(key, p.Value)
 		return
 	case kind == "node":
 		if c.restoreLegacy(p.Value) {

@@ -12,7 +12,7 @@ type NodeRequest struct {
 // NodeResponse identifies the node that a [NodeRequest] named.
 type NodeResponse struct {
 	Node    format.NodeID `json:"node"`
-	Warning string        `json:"warning,omitempty"` // what the node leaves undone
+	Warning string        `json:"warning,omitempty"` // that the node still runs, or what it leaves undone
 }
 
 // FolderResponse is the response of POST folder/confirm and folder/restore.

@@ -100,11 +100,9 @@ func (d *Directory) greeting(s *state) (greeting, error) {
 
 // Accept takes the greeting of the far end of a join. Its error refuses the join.
 func (d *Directory) Accept(ctx context.Context, peer storage.NodeID, message json.RawMessage) error {
-	var theirs greeting
-	if len(message) > 0 {
-		if err := json.Unmarshal(message, &theirs); err != nil {
-			return fmt.Errorf("read greeting: %w", err)
-		}
+	theirs, err := parseGreeting(message)
+	if err != nil {
+		return fmt.Errorf("read greeting: %w", err)
 	}
 	return d.change(func(s *state) error {
 		if slices.Contains(s.members, peer) {
@@ -164,6 +162,31 @@ func (d *Directory) missing(marks []mark) []mark {
 func (d *Directory) Holds(message json.RawMessage) bool {
 	var theirs greeting
 	return json.Unmarshal(message, &theirs) == nil && len(d.missing(theirs.Marks)) == 0
+}
+
+// HasAccounts reports whether the node of a greeting has users or rules. One that cannot be read counts as such.
+func HasAccounts(message json.RawMessage) bool {
+	g, err := parseGreeting(message)
+	return err != nil || g.Accounts
+}
+
+// BringsAccounts reports whether a stranger has accounts that are not those of a member's wiki, and that no operator
+// has confirmed. Its admins would be admins of that wiki. The arguments are the greetings of both.
+func BringsAccounts(stranger, member json.RawMessage) bool {
+	theirs, theirErr := parseGreeting(stranger)
+	ours, ourErr := parseGreeting(member)
+	if theirErr != nil || ourErr != nil {
+		return true
+	}
+	return theirs.Accounts && !ours.Merge && !theirs.Merge && !ours.related(theirs)
+}
+
+// parseGreeting also takes the empty greeting of a release without accounts.
+func parseGreeting(message json.RawMessage) (g greeting, err error) {
+	if len(message) > 0 {
+		err = json.Unmarshal(message, &g)
+	}
+	return g, err
 }
 
 // Waiting reports whether this node serves nothing because it lacks rules.

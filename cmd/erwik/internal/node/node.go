@@ -75,6 +75,7 @@ type Node struct {
 	audit        *secret.Audit
 	files        *doctor.Files
 	proxies      *doctor.Proxies
+	strangers    doctor.Strangers
 	buckets      *kv.Store
 	broker       *broker.Broker // nil if it is off
 	runtime      *runtime.Runtime

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/cluster"
@@ -108,15 +109,23 @@ func onNode(do func(ctx context.Context, node string) (storage.NodeID, error)) r
 	})
 }
 
+// stillRuns warns of a removal that its node undoes at once.
+const stillRuns = "it still runs, so it becomes a member again. Stop it and repeat this command, or keep it out with  erwik network ban"
+
 func (n *Node) onForget(_ context.Context, request api.NodeRequest) (api.NodeResponse, error) {
 	if request.Node == "" {
 		return api.NodeResponse{}, errNoNode
 	}
+	running := n.member.Reachable()
 	id, err := n.member.Forget(request.Node)
 	if errors.Is(err, cluster.ErrSelf) {
 		err = &refused{err, "stop this node, then run the command on another one"}
 	}
-	return api.NodeResponse{Node: id, Warning: n.forgetWarning(id)}, err
+	warning := n.forgetWarning(id)
+	if slices.Contains(running, id) {
+		warning = strings.TrimSuffix(stillRuns+". Also, "+warning, ". Also, ")
+	}
+	return api.NodeResponse{Node: id, Warning: warning}, err
 }
 
 // onRecover is the operator's call that begins a new quorum.

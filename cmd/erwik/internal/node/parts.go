@@ -45,7 +45,7 @@ func (n *Node) parts() []part {
 	return []part{
 		// Package doctor examines these three itself, and package storage backs up the first.
 		{name: "store", entries: []string{"format", "lock", "node.key", "operator.key", "pebble", "incoming", "chunks", "mark", "pool", "repair", "damaged"}},
-		{name: "mesh", entries: []string{addressName, "tokens.json", "tokens.json.lock", behind.FileName}, findings: n.foundingFindings},
+		{name: "mesh", entries: []string{addressName, "tokens.json", "tokens.json.lock", behind.FileName}, findings: n.joinFindings},
 		{name: "caches", entries: []string{"search", catalogName, "git", "quorum"}},
 
 		{

@@ -1,0 +1,175 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"crypto/hmac"
+	"crypto/tls"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/erwik/erwik/internal/lib/cause"
+	"github.com/erwik/erwik/storage"
+)
+
+// joinAttempt is one attempt to join the node at an address of Config.Join.
+type joinAttempt struct {
+	address string
+	token   Token
+	// settled says that the address has led to a member in this run, which needs no further join.
+	settled bool
+}
+
+// joinOnce is the dialer's side of a join.
+func (n *Node) joinOnce(a joinAttempt) error {
+	ctx, cancel := context.WithTimeout(n.ctx, joinTime)
+	defer cancel()
+	want := a.token.Node
+	if n.cfg.Secret != "" && n.hasMesh() {
+		want = storage.NodeID{} // the secret serves for a node that has replaced the one of the token
+	}
+	conn, err := n.dialTLS(ctx, a.address, protoJoin, want)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	peer, err := peerKey(conn.ConnectionState())
+	if err != nil {
+		return err
+	}
+	if peer == n.self {
+		n.setOccupant(a.address, peer)
+		return errOwnAddress
+	}
+	rejoins := n.isReplaced(a.address, peer) && peer != a.token.Node
+	member := n.cfg.Store.IsMember(peer)
+	if member {
+		n.foundAt(peer, a.address) // whatever becomes of the token
+		n.meet(a.address)
+	}
+	secret := a.token.Secret
+	switch {
+	case rejoins && n.cfg.Secret != "":
+		secret = n.cfg.Secret
+	case member && (secret == "" || a.settled):
+		n.setOccupant(a.address, peer)
+		return nil
+	case secret == "":
+		return fmt.Errorf("%w: that node is not in this node's mesh, so the join needs a token or a secret", errRefused)
+	case !a.token.Node.IsZero() && peer != a.token.Node:
+		return fmt.Errorf("node %s… is at this address, but node %s… made the token. Create one on the node that you join: erwik token",
+			peer.Short(), a.token.Node.Short())
+	}
+	err = n.askToJoin(ctx, conn, joinPeer{id: peer, address: a.address, secret: secret, rejoins: rejoins})
+	if err == nil {
+		n.setOccupant(a.address, peer)
+	}
+	return err
+}
+
+// joinPeer is the listener of a join.
+type joinPeer struct {
+	id      storage.NodeID
+	address string
+	secret  string
+	rejoins bool // see standing.Rejoins
+}
+
+// askToJoin exchanges the messages of a join.
+func (n *Node) askToJoin(ctx context.Context, conn *tls.Conn, peer joinPeer) error {
+	conn.SetDeadline(time.Now().Add(joinTime))
+	if n.cfg.Store.IsBanned(peer.id) {
+		return fmt.Errorf("node %s…: %w", peer.id.Short(), storage.ErrBanned)
+	}
+	if err := n.checkCapabilities(peer.id, conn.ConnectionState()); err != nil {
+		return fmt.Errorf("%w: %w", errRefused, err)
+	}
+	request, answer, err := n.exchangeProofs(ctx, conn, peer)
+	if err != nil {
+		return err
+	}
+	member, members := n.cfg.Store.IsMember(peer.id), n.cfg.Store.Members()
+	if peer.rejoins && !member && n.strangers().BringsAccounts(answer.Greeting, request.Greeting) {
+		return fmt.Errorf("%w: %w", errRefused, errForeignAccounts) // an older release has not checked this itself
+	}
+	if err := n.greeter().Accept(ctx, peer.id, answer.Greeting); err != nil {
+		return fmt.Errorf("%w: %w", errRefused, err)
+	}
+	n.foundAt(peer.id, peer.address)
+	sponsored := isSponsored(request, answer, member)
+	save := n.cfg.Store.Admit
+	if sponsored {
+		save = n.cfg.Store.AdmitSponsor
+	}
+	if err := n.admit(save, peer.id, answer.Name); err != nil {
+		return err
+	}
+	n.meet(peer.address)
+	n.noteFounding(answer)
+	if sponsored {
+		if request.Seeking && !answer.Seeking && !member {
+			n.noteUnion(request, members, nil)
+		}
+		err = n.takeSponsor(peer.id, answer.introduction)
+	} else {
+		n.noteUnion(answer, answer.Known, members)
+		err = n.learn(answer.introduction, peer.id, false)
+	}
+	if err != nil {
+		return err
+	}
+	return writeJoin(conn, joinMessage{introduction: n.introduce(peer.id).without(answer.introduction)})
+}
+
+// exchangeProofs sends the first message, and returns it with an answer whose proof is valid.
+func (n *Node) exchangeProofs(ctx context.Context, conn *tls.Conn, peer joinPeer) (request, answer joinMessage, err error) {
+	exporter, err := joinExporter(conn)
+	if err != nil {
+		return request, answer, err
+	}
+	request = joinMessage{Proof: hex.EncodeToString(joinProof(peer.secret, roleDialer, exporter)), Name: n.cfg.Name}
+	request.Seeking, request.standing = n.seeksWiki(), n.standing()
+	request.Rejoins = peer.rejoins
+	request.Greeting, err = n.greeter().Greeting(ctx)
+	if err == nil {
+		err = writeJoin(conn, request)
+	}
+	if err != nil {
+		return request, answer, err
+	}
+	answer, err = readJoin(conn)
+	if errors.Is(err, io.EOF) {
+		err = n.explainHangUp(ctx, peer.address, peer.id, err)
+	}
+	err = cmp.Or(err, refusalOf(answer))
+	if err != nil {
+		return request, answer, err
+	}
+	proof, err := hex.DecodeString(answer.Proof)
+	if err != nil || !hmac.Equal(proof, joinProof(peer.secret, roleListener, exporter)) {
+		return request, answer, errors.New("the other node does not know the secret; possibly a man in the middle")
+	}
+	return request, answer, nil
+}
+
+// refusalOf returns the error of an answer, or nil. Refusals that older releases send have no code.
+func refusalOf(answer joinMessage) error {
+	switch {
+	case answer.Error == "":
+		return nil
+	case answer.Code == codeNoWikiYet:
+		return errNoWikiYet
+	case answer.Code == codeForeignAccounts:
+		return fmt.Errorf("%w: %w", errRefused, errForeignAccounts)
+	case answer.Error == errExpiredToken.Error(), answer.Error == errUsedToken.Error():
+		return fmt.Errorf("%w: %w: %s", errRefused, errSpentToken, answer.Error)
+	case answer.Error == errBanned.Error():
+		return fmt.Errorf("%w: %w", errRefused, cause.Mark(errBanned, cause.ErrBanned))
+	case answer.Error == errPeerFull.Error():
+		return fmt.Errorf("%w: %w", errRefused, cause.Mark(errPeerFull, cause.ErrPeerFull))
+	}
+	return fmt.Errorf("%w: %.500s", errRefused, answer.Error)
+}

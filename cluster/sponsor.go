@@ -1,0 +1,119 @@
+package cluster
+
+import (
+	"encoding/json"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/erwik/erwik/storage"
+)
+
+// A node cannot ban its sponsor, and the git history of a sponsor's wiki goes first. Usually the listener of a join is
+// the sponsor. This file has the exceptions, which keep a node that has lost its disk from becoming the sponsor of
+// the wiki that it has lost.
+
+// youngFor is how long a node that has a mesh of its own still takes a dialer as its sponsor. Without this limit,
+// whoever has the secret could become unbannable in an established wiki.
+const youngFor = 24 * time.Hour
+
+// standing is what both sides of a join say about themselves, to agree on the sponsor.
+type standing struct {
+	Since     int64 `json:"since,omitempty"`     // Unix time of the node's first commit, or the present
+	Empty     bool  `json:"empty,omitempty"`     // it has no pages or files
+	Surveying bool  `json:"surveying,omitempty"` // see Node.surveying
+	// Rejoins says that the dialer knew another node of its mesh at this address. It takes no sponsor.
+	Rejoins bool `json:"rejoins,omitempty"`
+	// Follows says that the listener takes the dialer as its sponsor.
+	Follows bool `json:"follows,omitempty"`
+}
+
+func (n *Node) standing() standing {
+	return standing{Since: n.firstCommitTime(), Empty: n.cfg.Store.Stats().Commits == 0, Surveying: n.surveying()}
+}
+
+// firstCommitTime returns the value of standing.Since.
+func (n *Node) firstCommitTime() int64 {
+	store, since := n.cfg.Store, time.Now().Unix()
+	for log, sequence := range store.Vector() {
+		if log.Node != n.self || sequence == 0 {
+			continue
+		}
+		hash, err := store.TipAt(storage.LogPlace{Log: log, Sequence: 1})
+		var first *storage.Commit
+		if err == nil {
+			first, err = store.Commit(hash)
+		}
+		if err != nil {
+			return 1 // unknown is not young
+		}
+		since = min(since, first.Committer.Time)
+	}
+	return since
+}
+
+// hasMesh reports whether this node has ever had another member.
+func (n *Node) hasMesh() bool { return len(n.cfg.Store.Members())+len(n.cfg.Store.FormerMembers()) > 1 }
+
+// follows reports whether this node, as the listener, takes the dialer as its sponsor. ours is its own answer.
+func (n *Node) follows(dialer storage.NodeID, asked, ours joinMessage) bool {
+	if asked.Since == 0 { // an older release takes the listener as its sponsor in any case
+		return false
+	}
+	hasSoughtWiki := n.seeksWiki() && !asked.Seeking && !n.cfg.Store.IsMember(dialer)
+	if !asked.Rejoins && !hasSoughtWiki || n.strangers().HasAccounts(ours.Greeting) {
+		return false
+	}
+	return !n.hasMesh() || asked.Since < ours.Since && time.Since(time.Unix(ours.Since, 0)) < youngFor
+}
+
+// isSponsored reports whether the dialer takes the listener as its sponsor. If neither side takes one, each can ban
+// the other. A younger member has come in through somebody else, so the dialer does not join through it.
+func isSponsored(request, answer joinMessage, member bool) bool {
+	return !request.Rejoins && !answer.Follows && (!member || answer.Since <= request.Since)
+}
+
+// takeSponsor stores what a sponsor has sent.
+func (n *Node) takeSponsor(id storage.NodeID, i introduction) error {
+	if err := n.learn(i, id, true); err != nil {
+		return err
+	}
+	return n.setSponsor(id, i.Admission)
+}
+
+var errForeignAccounts = errors.New("a node with the accounts of another wiki has replaced a member")
+
+// strangerKeeper is a [Greeter] that judges strangers, and reports them to the operator. A stranger has the shared
+// secret, and has begun a wiki of its own where it was meant to be part of this one.
+type strangerKeeper interface {
+	// HasAccounts reports whether the node of a greeting has accounts.
+	HasAccounts(greeting json.RawMessage) bool
+	// BringsAccounts reports whether a join would give the admins of a stranger a wiki that is not theirs.
+	BringsAccounts(stranger, member json.RawMessage) bool
+	// KeptOut says whether an address of Config.Join leads to such a stranger.
+	KeptOut(address string, out bool)
+	// United says that the pages which these nodes have saved so far become part of the wiki.
+	United(strangers []storage.NodeID)
+}
+
+type noStrangerKeeper struct{}
+
+func (noStrangerKeeper) HasAccounts(json.RawMessage) bool         { return false }
+func (noStrangerKeeper) BringsAccounts(_, _ json.RawMessage) bool { return false }
+func (noStrangerKeeper) KeptOut(string, bool)                     {}
+func (noStrangerKeeper) United([]storage.NodeID)                  {}
+
+func (n *Node) strangers() strangerKeeper {
+	if keeper, ok := n.cfg.Greeter.(strangerKeeper); ok {
+		return keeper
+	}
+	return noStrangerKeeper{}
+}
+
+// noteUnion reports the nodes on a stranger's side of a join, except those that were members already.
+func (n *Node) noteUnion(stranger joinMessage, nodes, members []storage.NodeID) {
+	nodes = slices.DeleteFunc(slices.Clone(nodes), func(id storage.NodeID) bool { return slices.Contains(members, id) })
+	if !stranger.Empty && len(nodes) > 0 {
+		n.strangers().United(nodes)
+	}
+}
