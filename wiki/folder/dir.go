@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/secret"
 )
 
@@ -72,7 +73,7 @@ func (f *Folder) suspend(err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.dir, f.started = nil, true
-	if errors.Is(err, errWait) || f.ctx.Err() != nil {
+	if errors.Is(err, errWait) || rulesOnTheirWay(err) || f.ctx.Err() != nil {
 		return
 	}
 	f.hold, _ = errors.AsType[*holdError](err)
@@ -90,6 +91,12 @@ func (f *Folder) suspend(err error) {
 		f.cfg.Logger.Warn("the folder cannot be used; its pages are kept", "dir", f.cfg.Dir, "err", err)
 	}
 	f.trouble = trouble
+}
+
+// rulesOnTheirWay reports whether the rules cannot be read because a join has announced more of them.
+func rulesOnTheirWay(err error) bool {
+	refusal, refused := errors.AsType[*route.Error](err)
+	return refused && refusal.Code == "joining"
 }
 
 func (f *Folder) suspended() bool {
