@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 )
@@ -25,7 +26,7 @@ const (
 	maxFormer = 16
 )
 
-var errMerging = errors.New("two histories of main have met and are being merged; try again in a moment")
+var errMerging = cause.Mark(errors.New("two histories of main have met and are being merged; try again in a moment"), cause.ErrMerging)
 
 // reconciliation is the state of merging other histories into main. Main.mu guards it.
 type reconciliation struct {

@@ -1,5 +1,5 @@
-// Package cause names why a connection between two nodes has failed, so that doctor can choose its advice by the
-// error and not by its text. Marking an error leaves its text as it is.
+// Package cause names why something has failed, so that doctor can choose its advice by the error and not by its
+// text. Marking an error leaves its text as it is.
 package cause
 
 import "errors"
@@ -13,6 +13,7 @@ var (
 	ErrJoinRefused     = errors.New("the other node has refused the join")
 	ErrBanned          = errors.New("this node is banned")
 	ErrPeerFull        = errors.New("the disk of the other node is full")
+	ErrMerging         = errors.New("two histories of the git branch are being merged")
 )
 
 type marked struct {

@@ -33,10 +33,15 @@ func (n *Node) gitFindings(peers []cluster.PeerHealth) (all []api.Finding) {
 			"start the nodes that had it; the merge is retried. Or merge it in a clone that has it: git pull --no-rebase --allow-unrelated-histories && git push"))
 	}
 	s := n.Git
+	_, unserved := n.Main.Repo()
+	merging := errors.Is(unserved, cause.ErrMerging) // it ends by itself, but only under a leader
+	if merging {
+		all = append(all, advise(api.LevelNote, "git", "this node does not serve git: "+unserved.Error(), "wait; pages are not affected"))
+	}
 	switch {
-	case s.Problem != "":
-		return append(all, advise(api.LevelAct, "git", "this node does not serve git: "+s.Problem, "pages are not affected"))
-	case s.Waits && s.Decisions > 0:
+	case unserved != nil && !merging:
+		return append(all, advise(api.LevelAct, "git", "this node does not serve git: "+unserved.Error(), "pages are not affected"))
+	case n.Quorum.Unavailable() != nil && (s.Decisions > 0 || merging):
 		return append(all, n.leaderlessFinding(peers))
 	case s.Leader != "" && n.Main.Stalled() > stallTolerance && !n.Quorum.Slow():
 		return append(all, advise(api.LevelAct, "git", "clones have got no new edits for "+words.Duration(n.Main.Stalled())+", although "+s.Leader+" leads",
