@@ -335,9 +335,19 @@ func (n *Node) alarm(a mesh.Alarm) {
 	if a.Kind == mesh.AlarmAlive {
 		level = slog.LevelInfo
 	}
+	if a.Kind == mesh.AlarmTwin {
+		n.inbox.add(n.announceTwin)
+	}
 	n.count("alarm_" + string(a.Kind))
 	n.health.alarm(Alarm{Kind: a.Kind, Node: n.core.NodeName(a.Node), Text: a.Text, At: time.Now()})
 	n.log.Log(n.ctx, level, "mesh", "alarm", string(a.Kind), "node", n.core.NodeName(a.Node), "what", a.Text)
+}
+
+// announceTwin tells all nodes, until this one stops, that its key is used twice. They cannot see that themselves.
+func (n *Node) announceTwin(c *mesh.Core, now mesh.Time) {
+	if err := c.Set(now, replicated.KindTwin, "", []byte{1}); err != nil {
+		n.log.Warn("tell other nodes that this node's key is used twice", "err", err)
+	}
 }
 
 // updateMembers reads the members from the store, and passes changes to the core. It

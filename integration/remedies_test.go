@@ -263,6 +263,7 @@ func TestRemedyForClonedNode(t *testing.T) {
 		}
 		return nil
 	})
+	wantText(t, all[0].awaitFinding(`ACT +alarm twin: e2`), "--as-new", "restart the original")
 	clone.stop()
 	backup, _, _ := clone.backUp()
 	clone.restoreFrom(backup, "--as-new")

@@ -46,6 +46,7 @@ const (
 	KindOpinions     Kind = 13 // what the owner thinks of the other nodes; its key is empty
 	KindCopy         Kind = 17 // the owner is copying the wiki; its key is empty
 	KindURLs         Kind = 18 // where people reach the owner; its key is empty
+	KindTwin         Kind = 19 // the owner has found another process with its key; its key is empty
 )
 
 // Entry is a fact that its owner has signed.

@@ -232,6 +232,9 @@ issued itself no longer count. The nodes that it admitted stay members, unless y
 --with-admitted. A node can't ban its own sponsor, through which it joined. This needs
 the operator key, so run it on the machine of the node. "erwik network bans" lists all
 bans, and "erwik network unban" takes them back.`, request, func(node string, b api.Banned) string {
+		if b.Warning != "" {
+			fmt.Fprintf(a.stderr, "warning: %s: %s\n", node, b.Warning)
+		}
 		text := "banned " + node + "\n"
 		if len(b.Admitted) > 0 && b.WithAdmitted {
 			text += "banned with it, because it admitted them: " + strings.Join(b.Admitted, ", ") + "\n"

@@ -35,4 +35,5 @@ type Banned struct {
 	// Admitted are the names of the members that only this node let in, and those they let in.
 	Admitted     []string `json:"admitted" jsonschema:"nullable"`
 	WithAdmitted bool     `json:"with_admitted"` // they are banned, too
+	Warning      string   `json:"warning,omitempty"`
 }

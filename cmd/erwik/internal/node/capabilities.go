@@ -12,7 +12,7 @@ import (
 func supported() []string {
 	return []string{
 		"records", access.Capability, runtimeCapability, toll.Capability, kvCapability, clock.Capability,
-		access.EpochCapability, access.LoginsCapability, runtime.Capability,
+		access.EpochCapability, access.LoginsCapability, runtime.Capability, vouchersCapability,
 	}
 }
 

@@ -95,6 +95,7 @@ func (n *Node) onBan(ctx context.Context, request api.BanRequest) (api.Banned, e
 		return api.Banned{}, errNoNode
 	}
 	banned, err := n.member.Ban(ctx, request.Node, request.WithAdmitted)
+	banned.Warning = n.banWarning(banned.Node)
 	return api.Banned(banned), err
 }
 

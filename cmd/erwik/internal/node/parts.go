@@ -43,9 +43,11 @@ type part struct {
 // parts lists all parts, also those that are switched off: their data may still be there.
 func (n *Node) parts() []part {
 	return []part{
-		// Package doctor examines these three itself, and package storage backs up the first.
+		// Package doctor examines the store, the mesh and the caches further, and package storage backs up the store.
 		{name: "store", entries: []string{"format", "lock", "node.key", "operator.key", "pebble", "incoming", "chunks", "mark", "pool", "repair", "damaged"}},
 		{name: "mesh", entries: []string{addressName, "tokens.json", "tokens.json.lock", behind.FileName}, findings: n.joinFindings},
+		{name: "vouchers", findings: n.voucherFindings},
+		{name: "twins", findings: n.twinFindings},
 		{name: "caches", entries: []string{"search", catalogName, "git", "quorum"}},
 
 		{
