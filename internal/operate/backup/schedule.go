@@ -37,6 +37,8 @@ type Config struct {
 	Data string // the node's data directory, for advice
 	// Known returns the nodes of this wiki, as in file names. Backups of others get a warning. Nil: none do.
 	Known func() map[string]bool
+	// Copying reports whether the node still gets the wiki from others, and Empty whether it has no pages. Both may be nil.
+	Copying, Empty func() bool
 	// Write writes a backup, and Verify reads one. It counts what the backup lacks.
 	Write  func(context.Context, io.Writer) error
 	Verify func(io.Reader) (lacking int, err error)
@@ -62,8 +64,8 @@ type Schedule struct {
 	others map[string]stored // the newest backup of each other node
 }
 
-// Start begins with a backup, unless the directory has a recent one. It does not fail, because a missing
-// backup disk must not keep the wiki down: see [Schedule.Status].
+// Start begins with a backup, unless the directory has a recent one, or the node lacks the wiki.
+// It does not fail, because a missing backup disk must not keep the wiki down: see [Schedule.Status].
 func Start(cfg Config) *Schedule {
 	s := &Schedule{cfg: cfg, began: time.Now(), running: task.NewGroup(context.Background())}
 	s.running.Go(func(ctx context.Context) {
@@ -89,6 +91,9 @@ func (s *Schedule) step(ctx context.Context) time.Duration {
 		}
 		s.report(status)
 	}
+	if err == nil && len(earlier) == 0 && s.tooEarly() {
+		return time.Second
+	}
 	if now := time.Now().Truncate(time.Second); err == nil && now.Sub(status.Last.Time) >= s.cfg.Every {
 		var written Entry
 		if written, err = s.write(ctx, now); err == nil {
@@ -106,6 +111,14 @@ func (s *Schedule) step(ctx context.Context) time.Duration {
 		return min(retryAfter, s.cfg.Every)
 	}
 	return min(max(time.Until(status.Last.Time.Add(s.cfg.Every)), time.Second), checkEvery)
+}
+
+// tooEarly reports whether the first backup should wait, at most until it is overdue. It would be the newest in the
+// directory, and so the one that gets restored, although the wiki is not here yet, or may be lost with a disk.
+func (s *Schedule) tooEarly() bool {
+	copying := s.cfg.Copying != nil && s.cfg.Copying()
+	lost := s.cfg.Empty != nil && s.cfg.Empty() && len(s.foreignFindings()) > 0
+	return (copying || lost) && time.Now().Before(s.Status().Overdue)
 }
 
 func (s *Schedule) report(status Status) {

@@ -61,6 +61,26 @@ func TestRotationAcrossRestarts(t *testing.T) {
 	})
 }
 
+// TestFirstBackupWaitsForTheWiki: a backup without the wiki must not be the newest one in the directory.
+func TestFirstBackupWaitsForTheWiki(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const foreign = "erwik-b-19990101T000000Z.backup"
+		yes, unknown := func() bool { return true }, func() map[string]bool { return nil }
+		copying, lost, fresh := hourly(t), hourly(t), hourly(t)
+		copying.Copying = yes
+		lost.Empty, lost.Known = yes, unknown
+		fresh.Empty, fresh.Known = yes, unknown
+		if err := os.WriteFile(filepath.Join(lost.Dir, foreign), nil, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		run(t, fresh, time.Minute, api.LevelOK, " old")
+		for _, cfg := range []Config{copying, lost} {
+			run(t, cfg, 20*time.Minute, api.LevelNote, "there is none")
+			run(t, cfg, 40*time.Minute, api.LevelOK, " old") // a copy that never ends must not keep its saves from backups
+		}
+	})
+}
+
 func TestFailuresKeepOldBackups(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		good := hourly(t)
