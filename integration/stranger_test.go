@@ -87,6 +87,8 @@ func TestStrangersThatFoundedAWiki(t *testing.T) {
 	sameMain(t, patience, map[string]string{"Old": "kept\n"}, all...)
 	member.awaitNodes(3)
 	lost := []string{all[0].mustStatus().Node, all[1].mustStatus().Node}
+	oldTip, err := member.tip()
+	noError(t, err)
 	member.stop()
 	timing.Pause(time.Second) // the ages of nodes are whole seconds
 	all[0].loseDisk()
@@ -113,6 +115,9 @@ func TestStrangersThatFoundedAWiki(t *testing.T) {
 		return nil
 	})
 	sameMain(t, patience, map[string]string{"Old": "kept\n", "New": "brought\n"}, all...)
+	clone := t.TempDir()
+	git(t, clone, "clone", "-q", member.gitURL(), ".")
+	noError(t, holds(git(t, clone, "rev-list", "--first-parent", "main"), oldTip)) // the strangers' history is merged into it
 }
 
 // TestRemovalLasts: the node at which it was given is lost, another restarts, and a new one joins.
