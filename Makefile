@@ -67,7 +67,7 @@ INTEGRATION := ./integration -count=1 -tags compat
 # $(call second-try,STAGES) gives the verdict on stages of integration tests; a failed test runs once more.
 second-try = $(GO) run ./integration/internal/retry $(1:%=bin/tests/%.json) -- $(GO_TEST) $(INTEGRATION)
 
-.PHONY: help build image release package-files test-deploy film run check test test-units test-integration test-most test-rest test-deps race compat \
+.PHONY: help build image release package-files deploy-tools test-deploy film run check test test-units test-integration test-most test-rest test-deps race compat \
 	sim mutants scale bench bench-deps bench-quick bench-timing fuzz fuzz-decoders nightly lint cover clean
 
 help: ## print the targets
@@ -226,12 +226,16 @@ compat: test-deps ## check the Go API, commands, rolling upgrades and rollbacks 
 	-$(STAGE) $(INTEGRATION) -parallel 4 -run '^TestCompat'
 	@$(call second-try,$@)
 
-test-deploy: export PATH := $(PATH):$(PACKAGES)/deploy/bin
-test-deploy: test-deps package-files ## install the Debian package and the Helm chart, and run both (as root)
+KUBERNETES := kubernetes-server=1.34 kubernetes-node=1.34 kubernetes-client=1.34 kubernetes-helm etcd coredns cni-plugins
+NEEDS := kube-apiserver kubelet kubectl etcd coredns helm
+deploy-tools test-deploy nightly-kubernetes: export PATH := $(PATH):$(PACKAGES)/kubernetes/bin
+deploy-tools:
+	@hash $(NEEDS) 2>/dev/null || micromamba create -qy -p $(PACKAGES)/kubernetes --override-channels -c conda-forge $(KUBERNETES) || \
+	  { echo "Install $(NEEDS), or micromamba, which fetches them" >&2; exit 1; }
+
+test-deploy: test-deps package-files ## install the Debian package and the Helm chart, and run the package and the image (as root)
 	@command -v systemd-analyze >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends systemd
-	@hash kube-apiserver kubectl etcd helm 2>/dev/null || \
-	  micromamba create -qy -p $(PACKAGES)/deploy -c conda-forge kubernetes-server=1.34 kubernetes-client=1.34 etcd kubernetes-helm || \
-	  { echo "Install kube-apiserver, kubectl, etcd and helm, or micromamba, which fetches them" >&2; exit 1; }
+	@$(MAKE) --no-print-directory deploy-tools NEEDS='kube-apiserver kubectl etcd helm'
 	$(STAGE) -count=1 -tags deploy -run '^TestInstall' ./integration
 
 sim: ## simulate the mesh and crash the store: make sim SEEDS=10000
@@ -267,7 +271,7 @@ bench-timing: test-deps
 fuzz-decoders: ## run the fuzz targets of what comes from outside for 10 s each, two at a time
 	@printf './%s\n' $(DECODERS) | GO=$(GO) xargs -P 2 -I{} .ci/fuzz {} 10s
 
-NIGHTLY := nightly-chaos nightly-mesh nightly-disk nightly-idle nightly-lines nightly-nodes nightly-kills nightly-race nightly-fuzz
+NIGHTLY := nightly-chaos nightly-mesh nightly-disk nightly-idle nightly-lines nightly-nodes nightly-kills nightly-kubernetes nightly-race nightly-fuzz
 .PHONY: $(NIGHTLY)
 nightly: test-deps build ## faults in the whole product, mutants, 10,000 seeds, damaged disks, idle links, fifty nodes, live fuzzing
 	$(MAKE) -j1 --keep-going $(NIGHTLY)
@@ -298,6 +302,9 @@ nightly-nodes:
 nightly-kills:
 	$(GO) test -v -count=1 -timeout 1h -tags nightly -run 'TestThousandJobs|TestTenDeployments' ./integration
 	ERWIK_KILLS=1000 $(GO) test -v -count=1 -timeout 2h -tags nightly -run 'TestKillNine' ./integration
+
+nightly-kubernetes: deploy-tools
+	$(GO) test -v -count=1 -timeout 1h -tags nightly -run 'TestKubernetesGuide' ./integration
 
 nightly-race:
 	$(MAKE) race TEST_TIMEOUT=2h RAPID_SEED=0 RACE_SKIP='$$(VOLUME)' RACY="$$(echo $(UNITS))"

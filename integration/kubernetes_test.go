@@ -3,9 +3,6 @@
 package integration
 
 import (
-	"encoding/json"
-	"fmt"
-	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -69,60 +66,13 @@ func (c controlPlane) secret(name, key string) string {
 	return c.kubectl("get", "secret", name, "-o", "go-template={{base64decode .data."+key+"}}")
 }
 
-type probe struct{ HTTPGet struct{ Path string } }
-
-// runPod does the kubelet's part for a pod of the StatefulSet "wiki", under a user id as OpenShift assigns them.
-// It also returns the path of the readiness probe, which it does not wait for.
-func (c controlPlane) runPod(ordinal int) (_ *node, readiness string) {
-	var container struct {
-		Image string
-		Args  []string
-		Env   []struct {
-			Name, Value string
-			ValueFrom   struct{ SecretKeyRef struct{ Name, Key string } }
-		}
-		VolumeMounts                                []struct{ MountPath string }
-		StartupProbe, LivenessProbe, ReadinessProbe probe
-	}
-	field := func(path string) string {
-		return c.kubectl("get", "statefulset/wiki", "-o", "jsonpath={.spec."+path+"}")
-	}
-	noError(c.t, json.Unmarshal([]byte(field("template.spec.containers[0]")), &container))
-	pod, port := fmt.Sprint("wiki-", ordinal), fmt.Sprint(8100+ordinal)
-	args := []string{
-		"run", "--detach", "--name", pod, "--hostname", pod, "--publish=127.0.0.1:" + port + ":8000", "--no-healthcheck",
-		"--network=pods", "--network-alias", pod + "." + field("serviceName") + ".team.svc.cluster.local",
-		"--user=1000680000:0", "--read-only", "--cap-drop=ALL", "--security-opt=no-new-privileges",
-	}
-	for _, v := range container.Env {
-		if ref := v.ValueFrom.SecretKeyRef; ref.Name != "" {
-			v.Value = c.secret(ref.Name, ref.Key)
-		}
-		args = append(args, "--env", v.Name+"="+v.Value)
-	}
-	for _, mount := range container.VolumeMounts {
-		volume := c.t.TempDir()
-		noError(c.t, os.Chmod(volume, 0o770)) // as fsGroup does
-		args = append(args, "--volume", volume+":"+mount.MountPath)
-	}
-	args = append(args, container.Image)
-	for _, arg := range container.Args {
-		args = append(args, strings.ReplaceAll(arg, "$(POD)", pod))
-	}
-	c.must("docker", args...)
-	n := c.node(pod, port)
-	for _, p := range []probe{container.StartupProbe, container.LivenessProbe} {
-		n.awaitBody(p.HTTPGet.Path, "200 ")
-	}
-	return n, container.ReadinessProbe.HTTPGet.Path
-}
-
 func (c controlPlane) checkChart() {
 	chart := []string{"wiki", "deploy/helm/erwik", "--set=image=erwik"}
 	for values, kinds := range map[string]string{
 		"replicas=1": "PodDisruptionBudget Secret Service Service StatefulSet",
-		"existingSecret=own,podSecurityContext.fsGroup=null":                                     "Budget Service",
-		"storage.className=gp3,ingress.host=wiki.test,ingress.className=a,ingress.tlsSecret=tls": "StatefulSet Ingress",
+		"replicas=1,backup.claim=own,backup.messages=true,restore.file=a.backup,restore.endLogins=true": "StatefulSet",
+		"existingSecret=own,podSecurityContext.fsGroup=null":                                            "Budget Service",
+		"storage.className=gp3,ingress.host=wiki.test,ingress.className=a,ingress.tlsSecret=tls":        "StatefulSet Ingress",
 	} {
 		noError(c.t, holds(c.validate(c.helm(append([]string{"template", "--set", values}, chart...)...)), kinds))
 	}
@@ -130,37 +80,20 @@ func (c controlPlane) checkChart() {
 	secret := c.secret("wiki", "secret")
 	c.helm(append([]string{"upgrade", "--set=args={--site=Our wiki}"}, chart...)...)
 	noError(c.t, holds(c.secret("wiki", "secret"), secret))
+}
 
-	c.must("docker", "network", "create", "pods")
-	second, readiness := c.runPod(1)
-	second.awaitBody(readiness, "503 ") // it waits for another pod
-	third, _ := c.runPod(2)
-	first, _ := c.runPod(0)
-	pods := []*node{second, third, first}
-	for _, n := range pods {
-		n.awaitBody(readiness, "200 ")
-	}
-	for _, host := range []string{"wiki", "wiki.team", "wiki.team.svc", "wiki.team.svc.cluster.local"} {
-		r, err := http.NewRequest("GET", "http://"+first.address+"/", nil)
-		noError(c.t, err)
-		r.Host = host + ":8000"
-		response, err := first.client.Do(r)
-		noError(c.t, err)
-		noError(c.t, response.Body.Close(), holds(host+": "+response.Status, ": 200"))
-	}
+// checkImage runs the image as the chart does, under a user id as OpenShift assigns them. TestKubernetesGuide has the rest.
+func (c controlPlane) checkImage() {
+	volume := c.t.TempDir()
+	noError(c.t, os.Chmod(volume, 0o770)) // as fsGroup does
+	c.must("docker", "run", "--detach", "--name=wiki-0", "--publish=127.0.0.1:8100:8000", "--no-healthcheck",
+		"--user=1000680000:0", "--read-only", "--cap-drop=ALL", "--security-opt=no-new-privileges",
+		"--volume", volume+":/data", "--env=ERWIK_DATA=/data/node", "erwik")
+	c.node("wiki-0", "8100").awaitBody("/-/readyz", "200 ")
+	c.must("docker", "exec", "wiki-0", "/erwik", "user", "ls")
 	for _, file := range []string{"LICENSE", "NOTICES"} {
 		c.must("docker", "cp", "wiki-0:/"+file, c.t.TempDir())
 	}
-	pods[0].mustPut("Plan", "on every pod\n")
-	for _, n := range pods {
-		n.awaitNodes(3)
-		n.awaitPage("/Plan", "on every pod")
-		n.awaitPage("/Plan", "Our wiki")
-	}
-	c.must("docker", "exec", "wiki-0", "/erwik", "user", "ls")
-	c.must("docker", "rm", "--force", "wiki-0")
-	first, _ = c.runPod(0) // with an empty volume
-	first.awaitPage("/Plan", "on every pod")
 }
 
 func (c controlPlane) checkExport() {
@@ -186,5 +119,6 @@ func TestInstallOnKubernetes(t *testing.T) {
 	e.must("make", "--old-file=build", "--old-file=web-libs", "image", "BUILDFLAGS=")
 	c := newControlPlane(t, e)
 	c.checkChart()
+	c.checkImage()
 	c.checkExport()
 }

@@ -18,6 +18,18 @@ storage:
   size: 10Gi
   className: "" # empty means the cluster's default
 
+# Scheduled backups. Every pod writes its own into one volume, which outlasts theirs.
+backup:
+  claim: "" # a PersistentVolumeClaim of yours; ReadWriteMany if pods run on several machines. Empty means no backups
+  every: 24h
+  keep: 7 # of each node
+  messages: false # include kept messages
+
+# Fills the empty volume of the first pod from a backup. It needs replicas=1, and must be unset afterwards.
+restore:
+  file: "" # a file in backup.claim, or - for standard input (kubectl attach)
+  endLogins: false # end all logins, password links and tokens
+
 resources:
   requests: {cpu: 100m, memory: 256Mi}
   limits: {memory: 1Gi}

@@ -8,3 +8,7 @@ metadata:
   namespace: {{ quote .Release.Namespace }}
   labels: {{ include "erwik.selector" . }}
 {{- end }}
+
+{{- define "erwik.securityContext" -}}
+{allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+{{- end }}

@@ -1,5 +1,9 @@
 {{- $name := .Release.Name }}
 {{- $domain := printf "%s.svc.%s" .Release.Namespace .Values.clusterDomain }}
+{{- $image := required "set image to the erwik image in your registry" .Values.image }}
+{{- /* "helm upgrade --reuse-values" from an older chart has neither of these values. */}}
+{{- $backup := .Values.backup | default dict }}
+{{- $restore := .Values.restore | default dict }}
 apiVersion: apps/v1
 kind: StatefulSet
 {{ include "erwik.metadata" . }}
@@ -26,9 +30,40 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: {{ include "erwik.selector" . }}
+      {{- with $restore.file }}
+      {{- if gt (int $.Values.replicas) 1 }}
+      {{- fail "restore.file needs replicas=1; raise replicas when you unset it" }}
+      {{- end }}
+      {{- if and (ne . "-") (not $backup.claim) }}
+      {{- fail "restore.file names a file in backup.claim, which is not set" }}
+      {{- end }}
+      initContainers:
+        - name: restore
+          image: {{ quote $image }}
+          args:
+            - restore
+            - {{ eq . "-" | ternary "-" (printf "/backups/%s" (base .)) | quote }}
+            - --data=/data/node
+            - --as-new # so that it has no lost members, and no twin on a volume that was kept
+            {{- if $restore.endLogins }}
+            - --end-logins
+            {{- end }}
+          {{- if eq . "-" }}
+          stdin: true
+          stdinOnce: true
+          {{- end }}
+          resources: {{ toJson $.Values.resources }}
+          securityContext: {{ include "erwik.securityContext" $ }}
+          volumeMounts:
+            - {name: data, mountPath: /data}
+            - {name: tmp, mountPath: /tmp}
+            {{- if $backup.claim }}
+            - {name: erwik-backups, mountPath: /backups, readOnly: true}
+            {{- end }}
+      {{- end }}
       containers:
         - name: erwik
-          image: {{ required "set image to the erwik image in your registry" .Values.image | quote }}
+          image: {{ quote $image }}
           args:
             - serve
             - --name=$(POD)
@@ -36,6 +71,18 @@ spec:
             # Two peers, so that the first pod finds the mesh again after losing its volume.
             {{- range until (int (min 2 .Values.replicas)) }}
             - --join={{ $name }}-{{ . }}.{{ $name }}-nodes.{{ $domain }}:8000
+            {{- end }}
+            {{- if gt (int .Values.replicas) 1 }}
+            # Empty pods ask all others before they found a wiki. Naming each would restart all pods whenever replicas changes.
+            - --join={{ $name }}-nodes.{{ $domain }}:8000
+            {{- end }}
+            {{- if $backup.claim }}
+            - --backup-dir=/backups
+            - --backup-every={{ $backup.every | default "24h" }}
+            - --backup-keep={{ $backup.keep | default 7 }}
+            {{- if $backup.messages }}
+            - --backup-messages
+            {{- end }}
             {{- end }}
             {{- with .Values.ingress.host }}
             - {{ printf "--url=%s://%s" $.Values.ingress.scheme . | quote }}
@@ -73,18 +120,21 @@ spec:
           lifecycle:
             preStop: {sleep: {seconds: 5}} # until the Service has dropped the pod
           resources: {{ toJson .Values.resources }}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
+          securityContext: {{ include "erwik.securityContext" . }}
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: tmp, mountPath: /tmp}
+            {{- if $backup.claim }}
+            - {name: erwik-backups, mountPath: /backups}
+            {{- end }}
             {{- range .Values.volumeMounts }}
             - {{ toJson . }}
             {{- end }}
       volumes:
         - {name: tmp, emptyDir: {}}
+        {{- with $backup.claim }}
+        - {name: erwik-backups, persistentVolumeClaim: {claimName: {{ quote . }}}}
+        {{- end }}
         {{- range .Values.volumes }}
         - {{ toJson . }}
         {{- end }}
