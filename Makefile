@@ -271,13 +271,16 @@ bench-timing: test-deps
 fuzz-decoders: ## run the fuzz targets of what comes from outside for 10 s each, two at a time
 	@printf './%s\n' $(DECODERS) | GO=$(GO) xargs -P 2 -I{} .ci/fuzz {} 10s
 
-NIGHTLY := nightly-chaos nightly-mesh nightly-disk nightly-idle nightly-lines nightly-nodes nightly-kills nightly-kubernetes nightly-race nightly-fuzz
+NIGHTLY := nightly-chaos nightly-drill nightly-mesh nightly-disk nightly-idle nightly-lines nightly-nodes nightly-kills nightly-kubernetes nightly-race nightly-fuzz
 .PHONY: $(NIGHTLY)
 nightly: test-deps build ## faults in the whole product, mutants, 10,000 seeds, damaged disks, idle links, fifty nodes, live fuzzing
 	$(MAKE) -j1 --keep-going $(NIGHTLY)
 
 nightly-chaos:
 	ERWIK_CHAOS_SEED=$(or $(SEED),$$RANDOM) ERWIK_CHAOS_ROUNDS=6 $(GO) test -v -count=1 -timeout 1h -tags nightly -run 'TestChaos|TestChecker' ./integration
+
+nightly-drill:
+	ERWIK_DRILL_SEED=$(or $(SEED),$$RANDOM) ERWIK_DRILL_SEEDS=$(or $(SEEDS),200) $(GO) test -count=1 -timeout 3h -parallel 8 -run 'TestDrill' ./integration
 
 nightly-mesh:
 	$(MAKE) sim SEEDS=10000
