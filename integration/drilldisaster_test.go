@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"syscall"
 
 	"github.com/erwik/erwik/internal/api"
 )
@@ -42,14 +43,35 @@ func (d *drill) loseOneDisk() {
 }
 
 // loseFoundersDisk starts the one node without --join, which then founds an open wiki beside its closed folder.
+// The others are paused meanwhile, because a quick join would hide what it does with that folder.
 func (d *drill) loseFoundersDisk() {
 	m := d.machines[0]
 	d.loseDisk(m)
 	d.saveWithout(m)
+	d.signalOthers(m, syscall.SIGSTOP)
 	d.boot(m)
+	d.awaitFinding(m, "folder "+m.folder)
+	d.signalOthers(m, syscall.SIGCONT)
 	if d.secret != "" { // then the others join it again, without an operator
 		eventually(d.t, "the founder has the wiki again", func() error { return d.checkPages(m) })
 	}
+}
+
+func (d *drill) signalOthers(m *machine, s syscall.Signal) {
+	for _, other := range d.others(m) {
+		noError(d.t, other.cmd.Process.Signal(s))
+	}
+}
+
+// awaitFinding waits until doctor needs the operator for something.
+func (d *drill) awaitFinding(m *machine, about string) {
+	eventually(d.t, m.name+" has a finding about "+about, func() error {
+		findings, err := m.diagnose()
+		if err == nil && !slices.ContainsFunc(findings, func(f finding) bool { return f.About == about }) {
+			err = fmt.Errorf("it has %v", findings)
+		}
+		return err
+	})
 }
 
 // replaceMachine keeps nothing but the name. Only the first machine keeps its address, because the others name it.
@@ -153,13 +175,7 @@ func (d *drill) leakKey() {
 	d.note("%s of %s is attached", filepath.Base(file), m.name)
 	at := d.pick(d.machines)
 	at.send(at.operatorKey(), "PUT", "/-/files/holiday.bin", string(content))
-	eventually(d.t, "doctor finds the key", func() error {
-		findings, err := at.diagnose()
-		if err == nil && !slices.ContainsFunc(findings, func(f finding) bool { return f.About == "secrets" }) {
-			err = fmt.Errorf("it finds %+v", findings)
-		}
-		return err
-	})
+	d.awaitFinding(at, "secrets")
 	d.mend()
 	d.wantUnlisted(key, d.machines)
 }
