@@ -21,6 +21,8 @@ type joinAttempt struct {
 	token   Token
 	// settled says that the address has led to a member in this run, which needs no further join.
 	settled bool
+	// plain asks for an ordinary join, also if the node there has replaced a member.
+	plain bool
 }
 
 // joinOnce is the dialer's side of a join.
@@ -44,7 +46,7 @@ func (n *Node) joinOnce(a joinAttempt) error {
 		n.setOccupant(a.address, peer)
 		return errOwnAddress
 	}
-	rejoins := n.isReplaced(a.address, peer) && peer != a.token.Node
+	rejoins := !a.plain && n.isReplaced(a.address, peer) && peer != a.token.Node
 	member := n.cfg.Store.IsMember(peer)
 	if member {
 		n.foundAt(peer, a.address) // whatever becomes of the token

@@ -39,6 +39,9 @@ func (n *Node) join(address string, token Token) {
 		default:
 			err = n.joinOnce(a)
 		}
+		if errors.Is(err, errForeignAccounts) && !a.settled {
+			err = n.joinDespiteAccounts(a, err)
+		}
 		n.strangers().KeptOut(address, errors.Is(err, errForeignAccounts))
 		switch {
 		case errors.Is(err, errOwnAddress):
@@ -69,6 +72,22 @@ func (n *Node) join(address string, token Token) {
 		}
 		task.Sleep(n.ctx, pause/2+rand.N(pause/2))
 	}
+}
+
+// joinDespiteAccounts follows a refusal of the first join after a start. --join has always led a wiki without accounts
+// into one that has some, so it still does, with a warning.
+func (n *Node) joinDespiteAccounts(a joinAttempt, refusal error) error {
+	greeting, err := n.greeter().Greeting(n.ctx)
+	if err != nil || n.strangers().HasAccounts(greeting) {
+		return refusal
+	}
+	a.plain = true
+	err = n.joinOnce(a)
+	if err == nil {
+		n.log.Warn("joined a node that has replaced a member and has accounts; its admins are now admins of this wiki: see erwik user ls",
+			"address", a.address)
+	}
+	return err
 }
 
 // joinPause returns the longest pause after an attempt.

@@ -59,9 +59,12 @@ func TestStrangerWithAccountsStaysOut(t *testing.T) {
 	all := mesh(t, "e1", "e2")
 	stranger, member := all[0], all[1]
 	member.mustPut("Plan", "ours\n")
-	member.stop()
-	stranger.loseDisk().start().awaitReady().mustOperate("user", "add", "eve", "--role", "admin")
-	member.start()
+	address := stranger.address
+	stranger.loseDisk().address = "" // out of the member's sight, until it has an account
+	stranger.start().awaitReady().mustOperate("user", "add", "eve", "--role", "admin")
+	stranger.stop()
+	stranger.address = address
+	stranger.start()
 	remedy := member.awaitFinding("ACT +join: a node of another wiki answers at " + stranger.address)
 	noError(t, holds(remedy, "empty data directory"))
 	stranger.awaitStatus(http.StatusNotFound, "/Plan.md", "")
@@ -73,6 +76,32 @@ func TestStrangerWithAccountsStaysOut(t *testing.T) {
 		}
 		return nil
 	})
+}
+
+// TestStartNextToAStrangerWithAccounts: as in earlier releases, only accounts on both sides keep a start from joining.
+func TestStartNextToAStrangerWithAccounts(t *testing.T) {
+	t.Parallel()
+	for _, hasAccounts := range []bool{false, true} {
+		t.Run(fmt.Sprint("hasAccounts=", hasAccounts), func(t *testing.T) {
+			t.Parallel()
+			all := mesh(t, "e1", "e2")
+			stranger, member := all[0], all[1]
+			member.mustPut("Plan", "ours\n")
+			if hasAccounts {
+				member.mustOperate("user", "add", "ann", "--role", "admin")
+			}
+			member.stop()
+			stranger.loseDisk().start().awaitReady().mustOperate("user", "add", "eve", "--role", "admin")
+			member.start()
+			if hasAccounts {
+				member.awaitFinding("ACT +join: a node of another wiki answers")
+				stranger.awaitStatus(http.StatusNotFound, "/Plan.md", "")
+				return
+			}
+			stranger.awaitPage("/Plan.md", "ours")
+			eventually(t, "a warning", func() error { return holds(member.log.String(), "its admins are now admins of this wiki") })
+		})
+	}
 }
 
 // TestStrangersThatFoundedAWiki: the first two of three pods lose their volumes while the third is down.
