@@ -34,6 +34,7 @@ func TestClosedFolderOutlastsItsData(t *testing.T) {
 	n.dir = t.TempDir()
 	remedy := n.start().awaitReady().awaitFinding(`ACT +folder .*does not have that wiki`)
 	wantText(t, remedy, "erwik restore", "--join", "erwik folder adopt")
+	n.wantRefusal("everybody could read", "folder", "adopt", folder)
 	stopUnread()
 
 	n.restoreFrom(newer, "--as-new")

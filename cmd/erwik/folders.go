@@ -49,7 +49,7 @@ adopts it. "erwik status" shows the folders.`,
 }
 
 func (a *app) folderAdoptCommand() *cobra.Command {
-	data := ""
+	data, yes := "", false
 	c := a.client(&cobra.Command{
 		Use: "adopt DIR", Short: "Sync a folder of another wiki with this one", Args: cobra.ExactArgs(1),
 		Long: `Sync a folder although its marker names another wiki, names access rules that this
@@ -66,13 +66,14 @@ the rules first; "erwik doctor" prints the commands.`,
 			if err != nil {
 				return err
 			}
-			_, raw, err := apiclient.Send[api.Empty](c.Context(), a.api(key), http.MethodPost, "folder/adopt", api.AdoptRequest{Dir: dir})
+			_, raw, err := apiclient.Send[api.Empty](c.Context(), a.api(key), http.MethodPost, "folder/adopt", api.AdoptRequest{Dir: dir, Confirm: yes})
 			if err != nil {
 				return err
 			}
 			return a.print(raw, "%s now belongs to this wiki\n", dir)
 		},
 	})
+	c.Flags().BoolVar(&yes, "yes", false, "accept that everybody can read pages that were closed")
 	a.dataFlag(c, &data)
 	return c
 }

@@ -79,4 +79,6 @@ const (
 // AdoptRequest is the body of POST folder/adopt.
 type AdoptRequest struct {
 	Dir string `json:"dir" jsonschema:"required"` // the absolute path of a synced folder
+	// Confirm accepts that everybody can read pages that were closed.
+	Confirm bool `json:"confirm,omitempty"`
 }

@@ -40,7 +40,7 @@ func (f *Folder) recognise(root *os.Root) (m *marker.Marker, foreign bool, err e
 		return nil, false, &holdError{api.HoldUnreadable, err.Error(), whole}
 	}
 	if m == nil {
-		return nil, false, nil
+		return nil, false, f.checkNearby(root)
 	}
 	if foreign, err = f.lacksAll(m.Origins); err != nil {
 		return nil, false, err
