@@ -141,7 +141,11 @@ func (n *Node) Forget(node string) (storage.NodeID, error) {
 			ok = c.Forget(now, found[0].ID)
 		}
 	})
+	unlisted := n.membersByID(node)
 	switch {
+	case len(found) == 0 && len(unlisted) == 1:
+		return storage.NodeID{}, fmt.Errorf("node %q: it is forgotten already, or was never seen from here; to remove it for good: erwik network ban %s",
+			node, unlisted[0].ID)
 	case len(found) != 1:
 		return storage.NodeID{}, notOne(node, found)
 	case !ok:
@@ -163,8 +167,23 @@ func named(c *mesh.Core, node string) (found []mesh.NodeInfo) {
 		return found
 	}
 	for _, info := range all {
-		if strings.HasPrefix(info.Name, node+"~") {
+		if strings.HasPrefix(info.Name, node+"~") || abbreviates(node, info.ID) {
 			found = append(found, info)
+		}
+	}
+	return found
+}
+
+// abbreviates reports whether a text is a short ID, or more of that ID.
+func abbreviates(text string, id storage.NodeID) bool {
+	return len(text) >= len(id.Short()) && strings.HasPrefix(id.String(), text)
+}
+
+// membersByID also finds the members that no list has. Messages name those by their short IDs.
+func (n *Node) membersByID(prefix string) (found []mesh.NodeInfo) {
+	for _, id := range n.cfg.Store.Members() {
+		if abbreviates(prefix, id) {
+			found = append(found, mesh.NodeInfo{ID: id, Name: prefix})
 		}
 	}
 	return found
@@ -203,6 +222,9 @@ func (n *Node) Ban(ctx context.Context, node string, withAdmitted bool) (b Banne
 	n.do(func(c *mesh.Core, _ mesh.Time) { found = named(c, node) })
 	if len(found) == 0 {
 		found = n.banned(node)
+	}
+	if len(found) == 0 {
+		found = n.membersByID(node)
 	}
 	if id, err := storage.ParseNodeID(node); err == nil && len(found) == 0 && n.cfg.Store.Accepts(id) {
 		found = append(found, mesh.NodeInfo{ID: id, Name: node})

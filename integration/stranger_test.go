@@ -182,3 +182,14 @@ func wantUnlisted(n *node, name string) error {
 	}
 	return nil
 }
+
+func TestBanOfAForgottenNode(t *testing.T) {
+	t.Parallel()
+	all := mesh(t, "e1", "e2")
+	id := all[1].mustStatus().Node
+	all[1].stop()
+	all[0].mustOperate("network", "forget", "e2")
+	all[0].wantRefusal("erwik network ban "+id, "network", "forget", id[:4])
+	all[0].mustOperate("network", "ban", id[:4])
+	wantText(t, all[0].mustOperate("network", "bans"), id[:4])
+}
