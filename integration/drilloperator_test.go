@@ -293,6 +293,12 @@ func (d *drill) replaceKeys(f finding) error {
 		for _, m := range d.machines {
 			d.shutDown(m)
 		}
+		if d.secret != "" && strings.Contains(f.Do, "give them a new one") {
+			d.secret = newSecret(d.t)
+			for _, m := range d.machines {
+				m.env = []string{"ERWIK_SECRET=" + d.secret}
+			}
+		}
 		first := d.machines[0]
 		d.serveAsPrinted(first, d.copyAsNew(first, commands), "As a wiki of its own:")
 		eventually(d.t, "the first node of the new mesh", func() error { return d.checkPages(first) })

@@ -242,7 +242,7 @@ func (s *Store) groupByVouchedNode(ends map[LogID]uint64, members map[NodeID]boo
 type Vouched struct {
 	Nodes      []NodeID // vouchers name their logs
 	Incomplete []NodeID // those of Nodes of which vouched commits are missing here
-	// BannedSigners are the banned nodes without whose vouchers commits are revoked.
+	// BannedSigners are the banned nodes with whose vouchers other commits would count.
 	BannedSigners []NodeID
 	// Unsaved is why this node could not save its own voucher. Other nodes cannot copy all of its history then.
 	Unsaved error
@@ -270,7 +270,11 @@ func (s *Store) Vouched() (Vouched, error) {
 			incomplete[log.Node] = true
 		}
 	}
-	return Vouched{Nodes: sortedNodes(nodes), Incomplete: sortedNodes(incomplete), BannedSigners: s.bannedSigners(), Unsaved: s.unsavedVoucher}, nil
+	banned, err := s.bannedSigners()
+	if err != nil {
+		return Vouched{}, fmt.Errorf("read the vouchers of banned nodes: %w", err)
+	}
+	return Vouched{Nodes: sortedNodes(nodes), Incomplete: sortedNodes(incomplete), BannedSigners: banned, Unsaved: s.unsavedVoucher}, nil
 }
 
 // holdsTips reports whether all commits up to some tips of a log are here.
@@ -290,17 +294,38 @@ func (s *Store) holdsTips(log LogID, tips []voucher.Tip) (bool, error) {
 	return true, nil
 }
 
-func (s *Store) bannedSigners() []NodeID {
+func (s *Store) bannedSigners() ([]NodeID, error) {
 	signers := make(map[NodeID]bool)
-	isLost := func(tip voucher.Tip) bool {
-		return !tip.Revoked && !s.mu.members.accepted[tip.Log.Node] && s.revoked(LogPlace{tip.Log, tip.Sequence})
-	}
 	for signer, tips := range s.mu.vouchers.bySigner {
-		if s.mu.revocations[signer].banned && slices.ContainsFunc(tips, isLost) {
+		if !s.mu.revocations[signer].banned {
+			continue
+		}
+		matters, err := s.wouldChangeEnds(tips)
+		if err != nil {
+			return nil, err
+		}
+		if matters {
 			signers[signer] = true
 		}
 	}
-	return sortedNodes(signers)
+	return sortedNodes(signers), nil
+}
+
+// wouldChangeEnds reports whether more or fewer commits would count if some tips were in force.
+func (s *Store) wouldChangeEnds(tips []voucher.Tip) (bool, error) {
+	tips = slices.DeleteFunc(slices.Clone(tips), func(tip voucher.Tip) bool { return s.mu.members.accepted[tip.Log.Node] })
+	valid, limits, err := s.vouchedEnds(tips)
+	for id, sequence := range valid {
+		if s.revoked(LogPlace{id, sequence}) {
+			return true, err
+		}
+	}
+	for id, limit := range limits {
+		if !s.revoked(LogPlace{id, limit + 1}) {
+			return true, err
+		}
+	}
+	return false, err
 }
 
 func sortedNodes(set map[NodeID]bool) []NodeID {

@@ -327,6 +327,18 @@ func TestVoucherFallsWithItsSigner(t *testing.T) {
 	wantPages(t, "Old Own", founder, empty)
 }
 
+// A banned node must not be able to hide history for good, so what only it knew as revoked counts again.
+func TestBannedSignerHidesNothing(t *testing.T) {
+	_, member, _, unaware := bannedMesh(t)
+	signer := restoredAsNew(t, member)
+	join(t, signer, unaware)
+	mustBan(t, unaware, signer.Node())
+	wantPages(t, "Guest Kept Late", unaware)
+	if v := mustVouched(t, unaware); !slices.Equal(v.BannedSigners, []NodeID{signer.Node()}) {
+		t.Errorf("%+v", v)
+	}
+}
+
 // Otherwise a stolen node could hide the whole history, by admitting the old keys just after its ban.
 func TestRevokedAdmissionOfAnOldKeyHidesNothing(t *testing.T) {
 	old := newStore(t, "old")

@@ -306,7 +306,8 @@ func (a *Audit) newKeySteps(node storage.NodeID, name string) string {
 		return "Stop " + name + ", and run:" + commands + "Start it with NEW"
 	case a.cfg.Store.Distance(senior) >= a.cfg.Store.Distance(node): // a ban by the stolen key could win
 		return "No node is closer than " + name + " to the founder of the mesh, so none can ban it safely: found a new one. " +
-			"Stop all nodes, and run on each:" + commands + "Start one with NEW, and let the others join it with theirs"
+			"Stop all nodes, and run on each:" + commands + "Start one with NEW, and let the others join it with theirs. " +
+			"If they share a secret, give them a new one, or an old node that returns brings the leaked key back"
 	case !slices.Contains(members, node):
 		return "That node is forgotten, but its key could return, so " + ban
 	}

@@ -137,7 +137,7 @@ func (d *Directory) Findings() (all []api.Finding) {
 	}
 	if len(s.awaited) > 0 {
 		add(api.LevelAct, "this node serves nothing until it has the access rules",
-			"wait; if the node that it joined is lost, join another with a new token")
+			"wait; if the node that it joined is lost, join another with a new token. If an older release has restored that node with --as-new, upgrade it")
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.userNames)) {
 		if ids := s.userNames.matching(name); len(ids) > 1 {

@@ -7,12 +7,16 @@ import (
 	"github.com/erwik/erwik/internal/api"
 )
 
+// VoucherHasFallen says what the ban of a restored node does to the history in its backup.
+const VoucherHasFallen = "its word on the history from before a restore no longer counts: edits that only it has vouched for " +
+	"are hidden, and edits that only it knew as banned are shown"
+
 // RestoredHistory is what a node knows about the history that came from a restore under a new key.
 type RestoredHistory struct {
 	Unreadable    error    // why nothing else is known
 	Unsaved       error    // why this node could not vouch for it
 	Stuck         []string // nodes of older releases that lack commits
-	BannedSigners []string // banned nodes that alone have vouched for a part of it
+	BannedSigners []string // banned nodes whose vouchers would change it
 }
 
 // Findings reports what keeps that history from other nodes, or from readers.
@@ -30,8 +34,8 @@ func (h RestoredHistory) Findings() (all []api.Finding) {
 		all = append(all, advise(api.LevelAct, about, text, "upgrade them; until then, do not count them as copies"))
 	}
 	for _, name := range h.BannedSigners {
-		text := fmt.Sprintf("edits from before a restore are hidden, because only the banned node %s has vouched for them", name)
-		do := fmt.Sprintf("if they are wanted:  erwik network unban %s --data DIR", name)
+		text := name + " is banned, so " + VoucherHasFallen
+		do := fmt.Sprintf("check the pages. To take that back:  erwik network unban %s --data DIR", name)
 		all = append(all, advise(api.LevelNote, about, text, do))
 	}
 	return all

@@ -3,7 +3,6 @@ package node
 import (
 	"slices"
 
-	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
 	"github.com/erwik/erwik/internal/api"
@@ -26,17 +25,21 @@ func (n *Node) voucherFindings() []api.Finding {
 	return history.Findings()
 }
 
-// unableToCopy names the nodes that do not know vouchers. It leaves out those that are seen to have everything, from
-// a backup of their own.
+// copyTolerance is how long, in seconds, an older node may lack commits before it counts as stuck.
+const copyTolerance = 10
+
+// unableToCopy names the nodes that do not know vouchers, and keep lacking commits. Others have the history from a
+// backup of their own.
 func (n *Node) unableToCopy() ([]string, error) {
 	older, _, err := n.capabilities.Lacking(vouchersCapability)
-	peers := n.member.Health().Peers
-	hasAll := func(name string) bool {
-		return slices.ContainsFunc(peers, func(p cluster.PeerHealth) bool {
-			return p.Name == name && p.State == mesh.StateAlive && p.Lacks == 0
-		})
+	var stuck []string
+	for _, p := range n.member.Health().Peers {
+		lags := p.State == mesh.StateAlive && p.Lacks > 0 && p.LacksFor >= copyTolerance
+		if lags && slices.Contains(older, p.Name) {
+			stuck = append(stuck, p.Name)
+		}
 	}
-	return slices.DeleteFunc(older, hasAll), err
+	return stuck, err
 }
 
 // bannedName returns the name that `erwik network unban` takes.
@@ -49,11 +52,11 @@ func (n *Node) bannedName(id storage.NodeID) string {
 	return id.String()
 }
 
-// banWarning says if a ban has hidden more than the later saves of its node.
+// banWarning says if a ban has changed more than the later saves of its node.
 func (n *Node) banWarning(id storage.NodeID) string {
 	vouched, err := n.store.Vouched()
 	if err != nil || !slices.Contains(vouched.BannedSigners, id) { // doctor reports the error
 		return ""
 	}
-	return "only it had vouched for edits from before a restore, so these are hidden too. To get them back:  erwik network unban " + id.String()
+	return doctor.VoucherHasFallen + ". To take that back:  erwik network unban " + id.String()
 }
