@@ -3,6 +3,7 @@ package integration
 import (
 	"fmt"
 	"net/http"
+	"strings"
 	"testing"
 )
 
@@ -107,4 +108,31 @@ func TestBanOfARestoredNodeNamesWhatItHides(t *testing.T) {
 	wantText(t, founder.awaitFinding(`note +restored history: .*restored`), "erwik network unban")
 	founder.mustOperate("network", "unban", "restored")
 	founder.awaitResponse("/Archive.md", "from another wiki")
+}
+
+// The rules are among the edits that only the banned node has vouched for. They must outlast its word.
+func TestBanOfARestoredNodeOpensNothing(t *testing.T) {
+	t.Parallel()
+	old, founder := newNode(t, "old").start().awaitReady(), newNode(t, "founder").start().awaitReady()
+	old.mustOperate("user", "add", "ann", "--role", "editor")
+	token := old.administer("user", "token", "ann")
+	old.restrict("Board", "users", "users")
+	restored := old.restoredAsNew("restored", "--join", founder.address)
+	founder.awaitNodes(2)
+	eventually(t, "ann saves a closed page at the founder", func() error {
+		header := map[string]string{"Authorization": "Bearer " + token, "Content-Type": "application/json"}
+		status, _, _ := founder.do("PUT", "/-/api/v1/pages/Board/Pay", header, strings.NewReader(`{"text":"salaries\n"}`))
+		return holds(status, "20")
+	})
+	awaitEqual(t, founder, restored)
+
+	founder.mustOperate("network", "ban", "restored")
+	empty := founder.joinedByEmptyNode("empty")
+	awaitEqual(t, founder, empty)
+	for _, n := range []*node{founder, empty} {
+		_, body, err := n.do("GET", "/Board/Pay.md", nil, nil)
+		if err != nil || contains(body, "salaries") {
+			t.Errorf("a visitor of %s reads %q, %v", n.name, body, err)
+		}
+	}
 }
