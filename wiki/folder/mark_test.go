@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
@@ -163,6 +164,35 @@ func TestInheritedFolderRevivesNothing(t *testing.T) {
 	if now := s.store.Stats().Commits; now != before {
 		t.Errorf("%d commits have become %d", before, now)
 	}
+}
+
+// After the backup, an edit and a deletion were undone. Only the folder has that.
+func TestRestoreKeepsFilesThatUndoEdits(t *testing.T) {
+	t.Parallel()
+	s := synced(t, "edited", "deleted")
+	s.close()
+	s.edit("edited", "newer\n")
+	p, err := s.pages.Page(t.Context(), "deleted")
+	s.must(err)
+	_, err = s.pages.Save(t.Context(), page.Edit{Name: "deleted", Delete: true, Base: p.Heads, Author: "bob"})
+	s.must(err)
+	later := time.Now().Add(2 * time.Second)
+	s.must(errors.Join(os.Chtimes(s.path("edited.md"), later, later), os.Chtimes(s.path("deleted.md"), later, later)))
+	s.must(errors.Join(os.Rename(s.dir, s.dir+"-moved"), s.store.PutState(folder.Restored())))
+	s.dir += "-moved"
+	s.reopen(func(c *folder.Config) { c.Dir = s.dir })
+
+	s.awaitPage("deleted", "deleted\n")
+	s.await("a conflict", func() error {
+		p, err := s.pages.Page(t.Context(), "edited")
+		if err == nil && !p.Conflict {
+			err = errors.New("there is none")
+		}
+		return err
+	})
+	s.awaitRest()
+	s.awaitFile("edited.md", "edited\n")
+	s.awaitFile("deleted.md", "deleted\n")
 }
 
 func TestRestoredNodeWaitsForNeighbors(t *testing.T) {

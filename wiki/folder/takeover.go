@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"io/fs"
 	"os"
+	"slices"
+	"time"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
@@ -78,6 +80,9 @@ func (f *Folder) findBaseline(root *os.Root, file string) error {
 	if err != nil || !disk.there {
 		return nil // its comparison reports it
 	}
+	if disk.isNewerThan(revisions) {
+		return nil
+	}
 	for _, r := range revisions {
 		content, err := f.cfg.Store.Content(r.Hash)
 		if err != nil {
@@ -89,6 +94,13 @@ func (f *Folder) findBaseline(root *os.Root, file string) error {
 		}
 	}
 	return nil
+}
+
+// isNewerThan reports whether a file was written after all revisions. It is then no leftover, even if it has an old
+// content: a deletion or an edit was undone, and that commit is lost.
+func (d *diskFile) isNewerThan(revisions []storage.Revision) bool {
+	written := time.Unix(0, d.time).Unix() // commits have whole seconds
+	return !slices.ContainsFunc(revisions, func(r storage.Revision) bool { return r.Committer.Time >= written })
 }
 
 // shows reports whether a file has the content of a commit.

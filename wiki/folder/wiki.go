@@ -62,7 +62,7 @@ const maxRevisions = 100
 
 // findRevision returns the revision of the page whose text the file has. The folder may be an
 // old copy, and the last baseline may be lost in a crash. But a file that was saved after its
-// baseline may have an old text because a user undid an edit.
+// baseline may have an old text because a user undid an edit. So may one that is newer than a restored backup.
 func (f *Folder) findRevision(c *compared) ([]storage.Hash, error) {
 	if !c.shown.isPage() {
 		return nil, nil
@@ -75,6 +75,9 @@ func (f *Folder) findRevision(c *compared) ([]storage.Hash, error) {
 	revisions, err := f.cfg.Pages.History(name, 0, maxRevisions)
 	if err != nil {
 		return nil, err
+	}
+	if f.memory.restore != "" && !c.baseline.known() && c.disk.isNewerThan(revisions) {
+		return nil, nil
 	}
 	for _, r := range revisions {
 		if slices.Contains(c.baseline.Heads, r.Hash) && c.disk.time > c.baseline.Time {
