@@ -1,6 +1,5 @@
-// Package timing holds the two uses that tests have for the wall clock: targets, which
-// only `make bench` enforces, and pauses that are part of a scenario. Everything else
-// waits for a condition or runs under testing/synctest, so that a busy machine fails no test.
+// Package timing holds the three uses that tests have for the clock: waiting for a condition, targets, which
+// only `make bench` enforces, and pauses that are part of a scenario. So a busy machine fails no test.
 // For the same reason, it counts allocations without those of background work.
 package timing
 
@@ -11,7 +10,7 @@ import (
 )
 
 // Target logs a measured duration beside its target. A miss fails the test only if
-// ERWIK_TIMING is set, as `make bench` does for the tests that the Makefile lists in TIMED.
+// ERWIK_TIMING is set, as `make bench` does for the tests that are marked //suite:timing.
 func Target(t testing.TB, what string, got, target time.Duration) {
 	t.Helper()
 	report := t.Logf

@@ -1,0 +1,38 @@
+// Package testsize tells a test how many seeds or rounds to run: a few under a plain `go test`, and the full
+// count if ERWIK_TEST_SIZE is "full", as `make test` sets it.
+//
+// Its functions take the test because Go's result cache sees only the variables that are read while tests run.
+package testsize
+
+import (
+	"os"
+	"strconv"
+	"testing"
+)
+
+// Pick returns small by default, and full under `make test`.
+func Pick[T any](t testing.TB, small, full T) T {
+	t.Helper()
+	size := os.Getenv("ERWIK_TEST_SIZE")
+	if size == "full" {
+		return full
+	}
+	if size != "" && size != "small" {
+		t.Fatalf("ERWIK_TEST_SIZE=%q: want small or full", size)
+	}
+	return small
+}
+
+// Setting returns the number in an environment variable, or usual if that is not set.
+func Setting(t testing.TB, variable string, usual int) int {
+	t.Helper()
+	text := os.Getenv(variable)
+	if text == "" {
+		return usual
+	}
+	value, err := strconv.Atoi(text)
+	if err != nil || value < 0 {
+		t.Fatalf("%s=%q: want a whole number", variable, text)
+	}
+	return value
+}
