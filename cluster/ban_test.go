@@ -22,6 +22,8 @@ func nodesOf(n *Node) (ids []storage.NodeID) {
 }
 
 // TestBan: all nodes drop a banned node and its later saves, and refuse its joins.
+//
+//suite:timing
 func TestBan(t *testing.T) {
 	a := start(t, "a")
 	b := start(t, "b", a.address())

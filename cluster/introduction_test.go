@@ -14,6 +14,8 @@ import (
 
 // TestIntroduction: a newcomer reaches a member that has no way to its sponsor. The member lets
 // it in at once, and gets the admission from it.
+//
+//suite:timing
 func TestIntroduction(t *testing.T) {
 	cut := func(c *Config, forbidden *atomic.Value) {
 		forbidden.Store("")

@@ -99,6 +99,7 @@ func TestBombsAreRefused(t *testing.T) {
 	}
 }
 
+//suite:decoders
 func FuzzRecords(f *testing.F) {
 	_, records := history(f, 3)
 	for _, r := range records {

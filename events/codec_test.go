@@ -181,6 +181,7 @@ func TestTags(t *testing.T) {
 	}
 }
 
+//suite:decoders
 func FuzzEvent(f *testing.F) {
 	key, origin := goldenKey(1)
 	_, other := goldenKey(2)
@@ -207,6 +208,7 @@ func FuzzEvent(f *testing.F) {
 	})
 }
 
+//suite:decoders
 func FuzzRecord(f *testing.F) {
 	record := &Record{Name: "e1", Addresses: []string{"a:1", "b:2"}, Incarnation: 9, Version: "v"}
 	f.Add(record.Append(nil))

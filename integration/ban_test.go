@@ -25,6 +25,8 @@ func (n *node) nodeNames() (names []string, err error) {
 }
 
 // TestBan: three processes, one is banned by another that is not its sponsor.
+//
+//suite:timing
 func TestBan(t *testing.T) {
 	e1 := newNode(t, "e1").start().awaitReady()
 	e2 := newNode(t, "e2", "--join", e1.address).start().awaitReady()

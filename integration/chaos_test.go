@@ -40,6 +40,8 @@ type chaos struct {
 }
 
 // TestChaos checks the guarantees of all features under all faults. The seed fixes the faults, but not the timing.
+//
+//suite:chaos
 func TestChaos(t *testing.T) {
 	t.Parallel()
 	seed, rounds := chaosSeed(t), setting(t, "ERWIK_CHAOS_ROUNDS", 1)

@@ -10,6 +10,8 @@ import (
 
 // TestChaosBehindLine is TestChaos with a line of 2,000 bit/s, at which the nodes form two sites and one link crosses.
 // The work is more than such a line carries, so the guarantees are checked when it is fast again.
+//
+//suite:chaos
 func TestChaosBehindLine(t *testing.T) {
 	t.Parallel()
 	seed := chaosSeed(t)

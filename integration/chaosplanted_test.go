@@ -14,6 +14,8 @@ import (
 
 // TestCheckerFindsPlantedFaults builds mistakes into the binary. The checker of TestChaos must blame
 // exactly their guarantees.
+//
+//suite:chaos
 func TestCheckerFindsPlantedFaults(t *testing.T) {
 	planted := map[string]struct{ file, right, wrong string }{
 		"call": {"internal/commons/credit/ledger.go", "call.Price, 1}", "50 * call.Price, 1}"},

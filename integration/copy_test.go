@@ -80,6 +80,8 @@ func (n *node) readsCurrent(path string, status int, want string) bool {
 
 // TestFirstCopyShowsCurrentPages: history arrives oldest first over 1 Mbit/s. Meanwhile every sampled page
 // is current, and edits merge.
+//
+//suite:timing
 func TestFirstCopyShowsCurrentPages(t *testing.T) {
 	t.Parallel()
 	const pages = 6

@@ -64,6 +64,8 @@ func (n *node) awaitResponse(path, want string) {
 // TestCorruptionOfEveryFile flips a bit in each file of a data directory in turn, or truncates it. Only the loss of
 // a key stops the node, and only damage to the files of pages, objects and kept messages costs data.
 // ERWIK_DAMAGE_ROUNDS repeats this with more seeds.
+//
+//suite:disk
 func TestCorruptionOfEveryFile(t *testing.T) {
 	t.Parallel()
 	intact := newNode(t, "e1", "--nats", "127.0.0.1:0").start().awaitReady()

@@ -13,6 +13,8 @@ import (
 // TestDrill plays disasters in random order on a closed wiki with a synced folder. After each, an operator
 // does what the commands and doctor print, and nothing else. In the end an empty node joins and carries on alone.
 // The seed fixes the disasters and their victims, but neither the keys nor the timing.
+//
+//suite:drill
 func TestDrill(t *testing.T) {
 	t.Parallel()
 	first := setting(t, "ERWIK_DRILL_SEED", 0)

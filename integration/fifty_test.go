@@ -25,6 +25,9 @@ import (
 // rest, one is killed, and two halves of 25 with 1,000 saves each come together.
 // It asserts outcomes and bytes; its times are targets of `make bench`.
 // ERWIK_CROWD sets another number of processes.
+//
+//suite:timing
+//suite:nodes
 func TestFifty(t *testing.T) {
 	crowd := setting(t, "ERWIK_CROWD", 50)
 	half := func(i int) (host string) { return []string{"a", "b"}[i*2/crowd] }

@@ -161,6 +161,8 @@ func (n *node) parts() (bytes int64) {
 // TestFileOverSlowLink: while 5 MiB cross a link of 2,000 bit/s, which takes
 // hours, edits of 1 KiB pass them. When the link is mended the file comes whole,
 // from where it was.
+//
+//suite:timing
 func TestFileOverSlowLink(t *testing.T) {
 	w := newNetwork(t, "e1", "e2")
 	w.throttle("e1", "e2", "2kbit")

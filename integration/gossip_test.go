@@ -49,6 +49,8 @@ func gossiper(t *testing.T, port string, known ...string) (stop func()) {
 }
 
 // TestGossip: a mesh and a program outside of it end with the same list, also after restarts.
+//
+//suite:timing
 func TestGossip(t *testing.T) {
 	t.Parallel()
 	port := freePort(t)

@@ -16,6 +16,8 @@ import (
 
 // TestIdleSlowLink lets a link of 2,000 bit/s rest: it carries next to nothing,
 // and nothing reconnects. ERWIK_IDLE_MINUTES sets for how long.
+//
+//suite:idle
 func TestIdleSlowLink(t *testing.T) {
 	t.Parallel() // it waits for a slow link most of the time
 	minutes := 2

@@ -17,6 +17,8 @@ func contains(text []byte, part string) bool { return bytes.Contains(text, []byt
 // TestKillNine kills nodes of a mesh at random moments under load, over and
 // over. No save that was acknowledged may be missing anywhere afterwards.
 // ERWIK_KILLS sets how often.
+//
+//suite:kills
 func TestKillNine(t *testing.T) {
 	const perMesh = 100 // each start reads all pages, so a mesh that kept growing would mostly be starting
 	for left := setting(t, "ERWIK_KILLS", 60); left > 0; left -= perMesh {

@@ -207,6 +207,8 @@ func (k *kubernetes) restoreFromFile() {
 }
 
 // TestKubernetesGuide runs the commands of docs/KUBERNETES.md, and the disasters that they are for.
+//
+//suite:kubernetes
 func TestKubernetesGuide(t *testing.T) {
 	k := newKubernetes(t)
 	k.install()

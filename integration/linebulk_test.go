@@ -25,6 +25,8 @@ const (
 )
 
 // TestLineBulk: attachments and objects leave a line of 2,000 bit/s usable for pages.
+//
+//suite:lines
 func TestLineBulk(t *testing.T) {
 	for name, check := range map[string]func(*twoSites){
 		"attachment":   (*twoSites).savesPassAttachment,

@@ -14,6 +14,8 @@ import (
 )
 
 // TestLineTargets measures sites behind a line of 2,000 bit/s, with accounts, broker and runtime on.
+//
+//suite:lines
 func TestLineTargets(t *testing.T) {
 	for _, shape := range [][2]int{{2, 1}, {4, 1}, {9, 1}, {2, 2}, {5, 5}} {
 		t.Run(fmt.Sprintf("%d+%d", shape[0], shape[1]), func(t *testing.T) {
@@ -81,6 +83,8 @@ func (s *twoSites) wantOneCrossing(name string, from, to []*node) {
 }
 
 // TestLineTroubles: saves cross, and one link remains, on lines that are worse or less predictable.
+//
+//suite:lines
 func TestLineTroubles(t *testing.T) {
 	const patience = 15 * time.Minute
 	for name, trouble := range map[string]func(*twoSites){

@@ -214,6 +214,8 @@ func testUpstream(t *testing.T, domain string) {
 }
 
 // TestMessagesOnSlowLink floods a subscriber behind 8 kbit/s.
+//
+//suite:timing
 func TestMessagesOnSlowLink(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, "e1", "e2")

@@ -4,6 +4,8 @@ package integration
 
 import "testing"
 
+//suite:kills
 func TestThousandJobsOutlastKills(t *testing.T) { checkJobs(t, 334, "js", "js", "js") }
 
+//suite:kills
 func TestTenDeploymentsLoseNoRow(t *testing.T) { checkExpress(t, 10) }

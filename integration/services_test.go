@@ -121,6 +121,8 @@ func (n *node) seen(w *network, host string) (ways []string, err error) {
 
 // TestServices registers a program on two of three nodes. The third one finds both in every way. Killed programs and
 // nodes disappear, and no call fails.
+//
+//suite:timing
 func TestServices(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t, "e1", "e2", "e3")

@@ -17,6 +17,9 @@ import (
 
 // TestManyServices registers 200 services with 5 instances each on 10 nodes. A change must be everywhere soon, and
 // cost little memory. ERWIK_SERVICES sets another number of services.
+//
+//suite:timing
+//suite:nodes
 func TestManyServices(t *testing.T) {
 	const size, each = 10, 5
 	services := setting(t, "ERWIK_SERVICES", 200)

@@ -13,6 +13,8 @@ import (
 // TestSlowLink connects E1 and E3 by 2,000 bit/s, and both to E2. Saves on E1 reach E3
 // through E2 at once. E1's own notices arrive seconds later and are discarded. Then E2
 // is killed, and E3 still gets every save over the slow link.
+//
+//suite:timing
 func TestSlowLink(t *testing.T) {
 	w := newNetwork(t, "e1", "e2", "e3")
 	w.throttle("e1", "e3", "2kbit")

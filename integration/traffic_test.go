@@ -17,6 +17,8 @@ const decisionBytes = 1200
 // TestTraffic counts what a link of two nodes carries: idle, and for edits of
 // one line of a page of 4 KB. Its limits are twice the idle bar, and three times the one for edits: a
 // machine under load sends acknowledgements of their own.
+//
+//suite:idle
 func TestTraffic(t *testing.T) {
 	w := newNetwork(t, "e1", "e2")
 	for _, host := range []string{"e1", "e2", "sw"} { // the kernel's own chatter is not the mesh's

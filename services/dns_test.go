@@ -143,6 +143,8 @@ func TestDNSConnectionsOfOneClient(t *testing.T) {
 }
 
 // FuzzDNS sends packets. The server must stay, and answer the next question.
+//
+//suite:decoders
 func FuzzDNS(f *testing.F) {
 	n := newMesh().node(f, "a")
 	d, err := n.OpenDNS("127.0.0.1:0")

@@ -235,6 +235,8 @@ func TestTooManyInstances(t *testing.T) {
 }
 
 // TestFrozenProgram: a call that waits for an answer goes to another instance when the health check fails.
+//
+//suite:timing
 func TestFrozenProgram(t *testing.T) {
 	m := newMesh()
 	a, b := m.node(t, "a"), m.node(t, "b")

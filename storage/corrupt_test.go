@@ -220,6 +220,8 @@ func openLogged(disk *vfs.MemFS, log io.Writer) (*Store, error) {
 //
 // Open refuses a damaged key, and repairs all other damage. It names and keeps the
 // damaged file. After one pull from a neighbor nothing is missing.
+//
+//suite:disk
 func TestCorruption(t *testing.T) {
 	d := newDamaged(t)
 	files := d.files(t)

@@ -317,6 +317,8 @@ func (c cloneable) ReuseForWrite(from, to string, category vfs.DiskWriteCategory
 
 // TestCrashSeeds crashes at random moments. Each store continues with the files that the
 // crash has left. ERWIK_SEED selects one seed, ERWIK_SEEDS the number of seeds.
+//
+//suite:sim
 func TestCrashSeeds(t *testing.T) {
 	first, seeds := uint64(1), uint64(250)
 	if v, err := strconv.ParseUint(os.Getenv("ERWIK_SEEDS"), 10, 32); err == nil {

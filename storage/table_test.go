@@ -14,6 +14,8 @@ import (
 
 // The largest page has its own block. If it is damaged, reader and repair quickly return
 // an error with file and offset.
+//
+//suite:timing
 func TestLargeBlockIsRefusedAtOnce(t *testing.T) {
 	fs := vfs.NewMem()
 	s := openTest(t, fs, "a")

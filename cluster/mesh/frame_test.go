@@ -40,6 +40,8 @@ func (f *frame) append(dst []byte) []byte {
 }
 
 // FuzzFrame: whatever a neighbor sends is refused, or has this one encoding.
+//
+//suite:decoders
 func FuzzFrame(f *testing.F) {
 	heads := &logsItem{origin: storage.NodeID{1}, to: 9, heads: []logHead{{nonce: 3, sequence: 300}}}
 	for _, items := range [][]any{

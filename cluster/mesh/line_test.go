@@ -60,6 +60,7 @@ func (w *world) wantLinksAcross(t *testing.T, seed uint64, want int) {
 	}
 }
 
+//suite:sites
 func TestSiteBehindLine(t *testing.T) {
 	eachShape(t, shapes, func(t *testing.T, seed uint64, figures worst, w *world, bySite [][]*simNode) {
 		line := w.coldStart(bySite, 1540)
@@ -106,6 +107,7 @@ func TestSiteBehindLine(t *testing.T) {
 	})
 }
 
+//suite:sites
 func TestFarSiteBehindNAT(t *testing.T) {
 	eachShape(t, [][]int{{2, 1}, {4, 1}}, func(t *testing.T, seed uint64, figures worst, w *world, bySite [][]*simNode) {
 		bySite[1][0].hidden = true
@@ -116,6 +118,8 @@ func TestFarSiteBehindNAT(t *testing.T) {
 
 // TestHiddenNodeFindsItsSite: a node behind NAT starts before its neighbor, which cannot dial it. Each of them makes
 // a link across the line, but only one stays.
+//
+//suite:sites
 func TestHiddenNodeFindsItsSite(t *testing.T) {
 	for seed := range uint64(16) { // in most of them, an early probe has luck
 		w, bySite := sites(seed, 3, 2)
@@ -135,6 +139,7 @@ func TestHiddenNodeFindsItsSite(t *testing.T) {
 	}
 }
 
+//suite:sites
 func TestThreeSites(t *testing.T) {
 	eachShape(t, [][]int{{2, 2, 2}, {4, 1, 1}}, func(t *testing.T, seed uint64, figures worst, w *world, bySite [][]*simNode) {
 		w.coldStart(bySite, 1540)
@@ -147,6 +152,8 @@ func TestThreeSites(t *testing.T) {
 }
 
 // TestLargeBurst: the line lets several handshakes pass at once, and so looks fast for a while.
+//
+//suite:sites
 func TestLargeBurst(t *testing.T) {
 	eachShape(t, shapes, func(t *testing.T, seed uint64, figures worst, w *world, bySite [][]*simNode) {
 		w.coldStart(bySite, 16<<10)
@@ -159,6 +166,7 @@ func TestLargeBurst(t *testing.T) {
 	})
 }
 
+//suite:sites
 func TestLineSlowsDownAndRecovers(t *testing.T) {
 	eachShape(t, shapes, func(t *testing.T, seed uint64, figures worst, w *world, bySite [][]*simNode) {
 		w.run(settledTime)
@@ -176,6 +184,8 @@ func TestLineSlowsDownAndRecovers(t *testing.T) {
 }
 
 // TestFastPartitionHeals: unanswered dials are no sign of a slow line, however long the partition lasts.
+//
+//suite:sites
 func TestFastPartitionHeals(t *testing.T) {
 	eachShape(t, append(shapes, []int{1, 1}), func(t *testing.T, seed uint64, figures worst, w *world, bySite [][]*simNode) {
 		for _, lasts := range []time.Duration{15 * time.Second, 40 * time.Second, 10 * time.Minute} {
@@ -194,6 +204,8 @@ func TestFastPartitionHeals(t *testing.T) {
 }
 
 // TestSiteHealsBesideLine: a slow line elsewhere does not delay the end of a partition inside a site.
+//
+//suite:sites
 func TestSiteHealsBesideLine(t *testing.T) {
 	eachShape(t, [][]int{{4, 1}}, func(t *testing.T, seed uint64, figures worst, w *world, bySite [][]*simNode) {
 		w.coldStart(bySite, 1540)

@@ -86,6 +86,8 @@ func readFile(t *testing.T, name string) []byte {
 
 // TestPlantedBugs tests the tests: it builds each mistake into the core, and the
 // scenes and seeds that pass without it must fail.
+//
+//suite:mutants
 func TestPlantedBugs(t *testing.T) {
 	mistakes := readMistakes(t)
 	if *mutant == "" && len(mistakes) < 25 / *mutantShare || len(mistakes) == 0 {

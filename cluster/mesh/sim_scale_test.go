@@ -18,6 +18,8 @@ var (
 )
 
 // TestScale tabulates the cost of a save in healthy meshes of growing size.
+//
+//suite:scale
 func TestScale(t *testing.T) {
 	table := "| nodes | notices per save | pulls per save | bytes per node and save | time to the last node |\n|--:|--:|--:|--:|--:|\n"
 	for text := range strings.SplitSeq(*scaleSizes, ",") {

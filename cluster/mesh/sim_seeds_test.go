@@ -272,6 +272,8 @@ func revision() string {
 
 // TestSeeds runs the swarm. Each hundredth seed runs twice, and its traces must
 // be equal bit for bit.
+//
+//suite:sim
 func TestSeeds(t *testing.T) {
 	if text := os.Getenv("ERWIK_SEED"); text != "" {
 		seed, err := strconv.ParseUint(text, 10, 64)

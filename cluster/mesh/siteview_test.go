@@ -5,6 +5,7 @@ import (
 	"time"
 )
 
+//suite:sites
 func TestEveryNodeSeesSitesAndLine(t *testing.T) {
 	w, bySite := sites(1, 3, 2)
 	w.coldStart(bySite, 1540)
@@ -25,6 +26,7 @@ func TestEveryNodeSeesSitesAndLine(t *testing.T) {
 	}
 }
 
+//suite:sites
 func TestLateLinksMakeNoSites(t *testing.T) {
 	w, _ := sites(1, 2, 1)
 	w.block(func(a, b *simNode) bool { return a.site != b.site }, 8*time.Second)

@@ -68,6 +68,7 @@ func TestMapsBecomeEqual(t *testing.T) {
 	})
 }
 
+//suite:decoders
 func FuzzEntry(f *testing.F) {
 	e := &Entry{Owner: storage.NodeID{1}, Incarnation: 2, Kind: 1, Key: "x", Version: 3, Value: []byte("y")}
 	f.Add(e.Append(nil))

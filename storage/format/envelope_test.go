@@ -21,6 +21,7 @@ func TestEnvelopeBytes(t *testing.T) {
 	}
 }
 
+//suite:decoders
 func FuzzEnvelope(f *testing.F) {
 	seed, _ := (&Envelope{Key: "k", Clock: 2, Replaces: [][32]byte{{7}}, Value: []byte("{}")}).Encode()
 	f.Add(seed)

@@ -190,6 +190,7 @@ func TestPathEscapes(t *testing.T) {
 	}
 }
 
+//suite:decoders
 func FuzzParseEntry(f *testing.F) {
 	for _, r := range goldenCommits() {
 		f.Add(r.AppendEntry(nil))

@@ -91,6 +91,8 @@ func TestMarkdown(t *testing.T) {
 }
 
 // TestHostile: no HTML takes long. If it is accepted, the text stays.
+//
+//suite:timing
 func TestHostile(t *testing.T) {
 	for _, size := range []int{fromhtml.MaxHTML/4 - 1000, fromhtml.MaxHTML - 1000} {
 		testHostile(t, size)

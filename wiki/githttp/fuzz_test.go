@@ -19,6 +19,8 @@ import (
 
 // FuzzRequest sends any body to fetch and push, in both versions of the protocol. The server must answer,
 // and must not take a push.
+//
+//suite:decoders
 func FuzzRequest(f *testing.F) {
 	db, err := table.Open("git", vfs.NewMem(), nil)
 	if err != nil {

@@ -102,6 +102,8 @@ func TestDamagedBundle(t *testing.T) {
 }
 
 // FuzzBundle: no input causes a panic or excessive memory use.
+//
+//suite:decoders
 func FuzzBundle(f *testing.F) {
 	content := bundle(f)
 	f.Add(content)

@@ -48,6 +48,8 @@ func hardTexts() map[string]func() string {
 }
 
 // TestHardTexts bounds the cost of a merge and a diff, with room for a slow computer.
+//
+//suite:timing
 func TestHardTexts(t *testing.T) {
 	const mostTime, mostMemory = 5 * time.Second, 160 << 20
 	for name, text := range hardTexts() {

@@ -130,6 +130,7 @@ func TestFileNames(t *testing.T) {
 	}
 }
 
+//suite:decoders
 func FuzzName(f *testing.F) {
 	for _, seed := range []string{"Home", "a/b", ".", "..", "%2E", "%252E/x", "Cafe\u0301", "\xff", "x.git", "a//b", "system/1", "\u202e", "_"} {
 		f.Add(seed)

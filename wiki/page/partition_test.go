@@ -139,6 +139,8 @@ func shownText(p *page.Page) []byte {
 // same page is edited on both sides at random lines. When they meet, every node
 // has the same bytes, and each line that a user wrote is in the page, in its
 // history, or in a conflict that is shown. ERWIK_PARTITIONS sets how often.
+//
+//suite:disk
 func TestPartitions(t *testing.T) {
 	cuts := 1000
 	if v, err := strconv.Atoi(os.Getenv("ERWIK_PARTITIONS")); err == nil {

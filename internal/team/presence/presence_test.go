@@ -66,6 +66,8 @@ func TestEditorsComeAndGo(t *testing.T) {
 }
 
 // TestSlowLink opens an editor each second for 90 seconds, and then lets all fall silent.
+//
+//suite:timing
 func TestSlowLink(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var m facttest.Map

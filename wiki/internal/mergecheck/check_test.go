@@ -163,6 +163,8 @@ func TestHarmlessMerges(t *testing.T) {
 }
 
 // TestHardTexts has the longest pages, full of what each check looks for.
+//
+//suite:timing
 func TestHardTexts(t *testing.T) {
 	lines := func(format, side string) string {
 		var text strings.Builder

@@ -25,6 +25,8 @@ var (
 // each line of a text names the page that it was written for.
 //
 //	go test ./cmd/erwik/internal/node -run TestModel -model.seeds 500
+//
+//suite:model
 func TestModel(t *testing.T) {
 	for seed := *modelFirst; seed < *modelFirst+*modelSeeds; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
