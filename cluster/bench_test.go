@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -15,7 +16,7 @@ func BenchmarkPull(b *testing.B) {
 	const batch = 1000
 	one := start(b, "e1")
 	two := start(b, "e2", one.address())
-	eventually(b, "e2 is there", func() error { return sameDigest(one, two) })
+	timing.Eventually(b, "e2 is there", func() error { return sameDigest(one, two) })
 	arrived := make(chan int, batch)
 	defer two.cfg.Store.Watch(func(commits []storage.Committed) { arrived <- len(commits) })()
 	rng := rand.New(rand.NewPCG(1, 1))

@@ -9,6 +9,7 @@ import (
 	"io"
 	"testing"
 
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -63,7 +64,7 @@ func readFile(s *storage.Store, h storage.Hash) ([]byte, error) {
 
 func awaitFile(t testing.TB, n *Node, h storage.Hash, want []byte) {
 	t.Helper()
-	eventually(t, fmt.Sprintf("%s has the whole file", n.cfg.Name), func() error {
+	timing.Eventually(t, fmt.Sprintf("%s has the whole file", n.cfg.Name), func() error {
 		got, err := readFile(n.cfg.Store, h)
 		if err == nil && !bytes.Equal(got, want) {
 			err = fmt.Errorf("it has %d other bytes", len(got))
@@ -77,6 +78,7 @@ func awaitFile(t testing.TB, n *Node, h storage.Hash, want []byte) {
 
 // TestFilesAreCopied: files reach a running node, and one that joins later.
 func TestFilesAreCopied(t *testing.T) {
+	t.Parallel()
 	a := start(t, "a")
 	b := start(t, "b", a.address())
 	data := someBytes(1, 5<<20+123)
@@ -95,60 +97,64 @@ func TestFilesAreCopied(t *testing.T) {
 
 // TestFetchGoesOnWhereItEnded: stored pieces of a chunk are not fetched again.
 func TestFetchGoesOnWhereItEnded(t *testing.T) {
-	a := start(t, "a")
-	data := someBytes(3, 1<<20)
-	c := saveFile(t, a.cfg.Store, "x.bin", data)
-	id := storage.ChunkID{}
-	text, _ := a.cfg.Store.Content(c.Hash)
-	m, err := storage.ParseManifest(text)
-	if err != nil {
-		t.Fatal(err)
-	}
-	id = m.Chunks[0]
-	// The first half is stored with one wrong byte. If it were fetched again, the
-	// chunk would be correct at the first attempt.
-	b := start(t, "b")
-	half := bytes.Clone(data[:1<<19])
-	half[7] ^= 1
-	if err := b.cfg.Store.AddPart(t.Context(), id, 0, half); err != nil {
-		t.Fatal(err)
-	}
-	b.state.mu.Lock() // the loop of the node reads it
-	b.cfg.Join = []string{a.address()}
-	b.state.mu.Unlock()
-	b.spawn(func() { b.join(a.address(), b.cfg.Token) })
-	awaitFile(t, b, c.Hash, data)
-	if b.Dropped()["file_bytes"] != 0 {
-		t.Error("the neighbor was blamed for older damage")
-	}
+	inBubble(t, func(t *testing.T) {
+		a := start(t, "a")
+		data := someBytes(3, 1<<20)
+		c := saveFile(t, a.cfg.Store, "x.bin", data)
+		id := storage.ChunkID{}
+		text, _ := a.cfg.Store.Content(c.Hash)
+		m, err := storage.ParseManifest(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		id = m.Chunks[0]
+		// The first half is stored with one wrong byte. If it were fetched again, the
+		// chunk would be correct at the first attempt.
+		b := start(t, "b")
+		half := bytes.Clone(data[:1<<19])
+		half[7] ^= 1
+		if err := b.cfg.Store.AddPart(t.Context(), id, 0, half); err != nil {
+			t.Fatal(err)
+		}
+		b.state.mu.Lock() // the loop of the node reads it
+		b.cfg.Join = []string{a.address()}
+		b.state.mu.Unlock()
+		b.spawn(func() { b.join(a.address(), b.cfg.Token) })
+		awaitFile(t, b, c.Hash, data)
+		if b.Dropped()["file_bytes"] != 0 {
+			t.Error("the neighbor was blamed for older damage")
+		}
+	})
 }
 
 // TestReaderGetsChunkFirst: FetchChunk returns when the chunk has arrived, or when no
 // node has it.
 func TestReaderGetsChunkFirst(t *testing.T) {
-	a := start(t, "a")
-	b := start(t, "b", a.address())
-	data := someBytes(4, 3<<20)
-	c := saveFile(t, a.cfg.Store, "x.bin", data)
-	eventually(t, "the commit comes", func() error { _, err := b.cfg.Store.Commit(c.Hash); return err })
-	missing, err := b.cfg.Store.MissingChunks(storage.MissingChunk{}, 10)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, m := range missing {
-		if err := b.FetchChunk(t.Context(), m); err != nil {
-			t.Errorf("chunk %d: %v", m.Index, err)
+	inBubble(t, func(t *testing.T) {
+		a := start(t, "a")
+		b := start(t, "b", a.address())
+		data := someBytes(4, 3<<20)
+		c := saveFile(t, a.cfg.Store, "x.bin", data)
+		timing.Eventually(t, "the commit comes", func() error { _, err := b.cfg.Store.Commit(c.Hash); return err })
+		missing, err := b.cfg.Store.MissingChunks(storage.MissingChunk{}, 10)
+		if err != nil {
+			t.Fatal(err)
 		}
-	}
-	awaitFile(t, b, c.Hash, data)
-	receiveOrphan(t, b.cfg.Store)
-	missing, err = b.cfg.Store.MissingChunks(storage.MissingChunk{}, 10)
-	if err != nil || len(missing) != 1 {
-		t.Fatalf("%+v, %v", missing, err)
-	}
-	if err := b.FetchChunk(t.Context(), missing[0]); err == nil || errors.Is(err, context.DeadlineExceeded) {
-		t.Errorf("a chunk that no node has: %v", err)
-	}
+		for _, m := range missing {
+			if err := b.FetchChunk(t.Context(), m); err != nil {
+				t.Errorf("chunk %d: %v", m.Index, err)
+			}
+		}
+		awaitFile(t, b, c.Hash, data)
+		receiveOrphan(t, b.cfg.Store)
+		missing, err = b.cfg.Store.MissingChunks(storage.MissingChunk{}, 10)
+		if err != nil || len(missing) != 1 {
+			t.Fatalf("%+v, %v", missing, err)
+		}
+		if err := b.FetchChunk(t.Context(), missing[0]); err == nil || errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("a chunk that no node has: %v", err)
+		}
+	})
 }
 
 // receiveOrphan stores a file whose chunk no node has.
@@ -193,31 +199,33 @@ func TestWrongPieces(t *testing.T) {
 		}, errPullClosed, "pull_frame"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			a, n := start(t, "a"), start(t, "victim")
-			commit := saveFile(t, a.cfg.Store, "x.bin", data)
-			peer := liarOf(t, n, protoFile, c.answer)
-			n.files.mu.Lock()
-			n.files.peer(peer).length[healthyQueue] = len(data)
-			n.files.mu.Unlock()
-			text, _ := a.cfg.Store.Content(commit.Hash)
-			m, err := storage.ParseManifest(text)
-			if err != nil {
-				t.Fatal(err)
-			}
-			missing := storage.MissingChunk{ID: m.Chunks[0], Size: len(data)}
-			err = n.fetchChunk(t.Context(), healthyQueue, missing, peer)
-			if !errors.Is(err, c.err) {
-				t.Errorf("got %v, want %v", err, c.err)
-			}
-			if c.count != "" && n.Dropped()[c.count] == 0 {
-				t.Errorf("nothing is counted as %s: %v", c.count, n.Dropped())
-			}
-			if n.cfg.Store.HasChunk(m.Chunks[0]) || n.cfg.Store.PartSize(m.Chunks[0]) != 0 {
-				t.Error("something is kept")
-			}
-			n.files.record(healthyQueue, missing, peer, err)
-			n.spawn(func() { n.join(a.address(), n.cfg.Token) })
-			awaitFile(t, n, commit.Hash, data)
+			inBubble(t, func(t *testing.T) {
+				a, n := start(t, "a"), start(t, "victim")
+				commit := saveFile(t, a.cfg.Store, "x.bin", data)
+				peer := liarOf(t, n, protoFile, c.answer)
+				n.files.mu.Lock()
+				n.files.peer(peer).length[healthyQueue] = len(data)
+				n.files.mu.Unlock()
+				text, _ := a.cfg.Store.Content(commit.Hash)
+				m, err := storage.ParseManifest(text)
+				if err != nil {
+					t.Fatal(err)
+				}
+				missing := storage.MissingChunk{ID: m.Chunks[0], Size: len(data)}
+				err = n.fetchChunk(t.Context(), healthyQueue, missing, peer)
+				if !errors.Is(err, c.err) {
+					t.Errorf("got %v, want %v", err, c.err)
+				}
+				if c.count != "" && n.Dropped()[c.count] == 0 {
+					t.Errorf("nothing is counted as %s: %v", c.count, n.Dropped())
+				}
+				if n.cfg.Store.HasChunk(m.Chunks[0]) || n.cfg.Store.PartSize(m.Chunks[0]) != 0 {
+					t.Error("something is kept")
+				}
+				n.files.record(healthyQueue, missing, peer, err)
+				n.spawn(func() { n.join(a.address(), n.cfg.Token) })
+				awaitFile(t, n, commit.Hash, data)
+			})
 		})
 	}
 }
@@ -225,53 +233,55 @@ func TestWrongPieces(t *testing.T) {
 // TestBadPieceRequests: malformed requests are refused, and the connection stays
 // open.
 func TestBadPieceRequests(t *testing.T) {
-	a := start(t, "a")
-	b := start(t, "b", a.address())
-	eventually(t, "they are linked", func() error {
-		if len(b.linked()) == 0 {
-			return errors.New("not yet")
-		}
-		return nil
-	})
-	data := someBytes(6, 5000)
-	c := saveFile(t, a.cfg.Store, "x.bin", data)
-	text, _ := a.cfg.Store.Content(c.Hash)
-	m, _ := storage.ParseManifest(text)
-	conn, err := b.dialPeer(t.Context(), a.self, protoFile)
-	if err != nil {
-		t.Fatal(err)
-	}
-	conn.file = true
-	b.spawn(func() { b.runPull(conn) })
-	for name, body := range map[string][]byte{
-		"short": {1}, "of no length": make([]byte, pieceRequest),
-		"far out":   append(append([]byte{}, m.Chunks[0][:]...), 255, 255, 255, 255, 0, 0, 0, 1),
-		"too long":  append(append([]byte{}, m.Chunks[0][:]...), 0, 0, 0, 0, 255, 255, 255, 255),
-		"elsewhere": append([]byte("../../../../../../../etc/passwd\x00"), 0, 0, 0, 0, 0, 0, 0, 9),
-	} {
-		id, asked, err := conn.ask(framePiece, body)
+	inBubble(t, func(t *testing.T) {
+		a := start(t, "a")
+		b := start(t, "b", a.address())
+		timing.Eventually(t, "they are linked", func() error {
+			if len(b.linked()) == 0 {
+				return errors.New("not yet")
+			}
+			return nil
+		})
+		data := someBytes(6, 5000)
+		c := saveFile(t, a.cfg.Store, "x.bin", data)
+		text, _ := a.cfg.Store.Content(c.Hash)
+		m, _ := storage.ParseManifest(text)
+		conn, err := b.dialPeer(t.Context(), a.self, protoFile)
 		if err != nil {
 			t.Fatal(err)
 		}
-		f, err := asked.await(t.Context(), conn, nil)
-		conn.forget(id, asked)
-		if err != nil || len(f.body) == 0 || f.body[0] == endComplete {
-			t.Errorf("%s: %v, %q", name, err, f.body)
+		conn.file = true
+		b.spawn(func() { b.runPull(conn) })
+		for name, body := range map[string][]byte{
+			"short": {1}, "of no length": make([]byte, pieceRequest),
+			"far out":   append(append([]byte{}, m.Chunks[0][:]...), 255, 255, 255, 255, 0, 0, 0, 1),
+			"too long":  append(append([]byte{}, m.Chunks[0][:]...), 0, 0, 0, 0, 255, 255, 255, 255),
+			"elsewhere": append([]byte("../../../../../../../etc/passwd\x00"), 0, 0, 0, 0, 0, 0, 0, 9),
+		} {
+			id, asked, err := conn.ask(framePiece, body)
+			if err != nil {
+				t.Fatal(err)
+			}
+			f, err := asked.await(t.Context(), conn, nil)
+			conn.forget(id, asked)
+			if err != nil || len(f.body) == 0 || f.body[0] == endComplete {
+				t.Errorf("%s: %v, %q", name, err, f.body)
+			}
 		}
-	}
-	err = conn.askPiece(t.Context(), m.Chunks[0], 1000, 9000, func(got []byte, size int64) error {
-		if size != 5000 || !bytes.Equal(got, data[1000:]) {
-			t.Errorf("%d bytes of %d", len(got), size)
+		err = conn.askPiece(t.Context(), m.Chunks[0], 1000, 9000, func(got []byte, size int64) error {
+			if size != 5000 || !bytes.Equal(got, data[1000:]) {
+				t.Errorf("%d bytes of %d", len(got), size)
+			}
+			return nil
+		})
+		if err != nil {
+			t.Error(err)
 		}
-		return nil
+		if err := conn.send(frameLocate, 99, nil); err != nil {
+			t.Fatal(err)
+		}
+		<-conn.done // other frames close a connection for files
 	})
-	if err != nil {
-		t.Error(err)
-	}
-	if err := conn.send(frameLocate, 99, nil); err != nil {
-		t.Fatal(err)
-	}
-	<-conn.done // other frames close a connection for files
 }
 
 // TestPieceLengths: the length of pieces adapts to their time, within its limits.

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -48,20 +49,22 @@ func TestInlineCommit(t *testing.T) {
 
 // TestShortSavesTravelInline: a short save needs no request on a fast link.
 func TestShortSavesTravelInline(t *testing.T) {
-	a := start(t, "a")
-	b := start(t, "b", a.address())
-	awaitEqual(t, a, b)
-	var last []storage.Hash
-	for i := range 20 {
-		c := save(t, a.cfg.Store, "Page.md", fmt.Sprintf("%d %s", i, strings.Repeat("the mill ", 300)), last...)
-		last = []storage.Hash{c.Hash}
-		eventually(t, "the save on b", func() error {
-			_, err := b.cfg.Store.Commit(c.Hash)
-			return err
-		})
-	}
-	awaitEqual(t, a, b)
-	if pulls := b.Counters().Pulls; pulls > 10 {
-		t.Errorf("%d pulls for 20 saves", pulls)
-	}
+	inBubble(t, func(t *testing.T) {
+		a := start(t, "a")
+		b := start(t, "b", a.address())
+		awaitEqual(t, a, b)
+		var last []storage.Hash
+		for i := range 20 {
+			c := save(t, a.cfg.Store, "Page.md", fmt.Sprintf("%d %s", i, strings.Repeat("the mill ", 300)), last...)
+			last = []storage.Hash{c.Hash}
+			timing.Eventually(t, "the save on b", func() error {
+				_, err := b.cfg.Store.Commit(c.Hash)
+				return err
+			})
+		}
+		awaitEqual(t, a, b)
+		if pulls := b.Counters().Pulls; pulls > 10 {
+			t.Errorf("%d pulls for 20 saves", pulls)
+		}
+	})
 }

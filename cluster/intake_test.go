@@ -7,6 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -62,7 +63,7 @@ func TestLongPullIsStoredInBulk(t *testing.T) {
 	if runs == 0 || len(store.FormerMembers()) != 1 {
 		t.Errorf("%d runs, former members %v", runs, store.FormerMembers())
 	}
-	eventually(t, "the end of the pull", func() error {
+	timing.Eventually(t, "the end of the pull", func() error {
 		if holders := b.holders.Load(); holders != 0 {
 			return fmt.Errorf("%d pulls hold commits", holders)
 		}
@@ -72,26 +73,28 @@ func TestLongPullIsStoredInBulk(t *testing.T) {
 
 // Commits that took long to arrive are stored although the source falls silent. Empty frames are signs of life.
 func TestHeldCommitsAreStoredInTime(t *testing.T) {
-	source, n := openStore(t, "source"), start(t, "n")
-	if err := n.cfg.Store.Admit(t.Context(), source.Node(), "source"); err != nil {
-		t.Fatal(err)
-	}
-	var frames [][]byte
-	for i := range 3 {
-		c := save(t, source, fmt.Sprintf("P%d.md", i), "text")
-		frames = append(frames, appendRecord([]byte{codecRaw}, storage.Record{Commit: c, Content: []byte("text")}, nil), []byte{codecRaw})
-	}
-	peer := liar(t, n, func(p *pullConn, id uint64) {
-		for _, frame := range frames {
-			p.send(frameData, id, frame)
+	inBubble(t, func(t *testing.T) {
+		source, n := openStore(t, "source"), start(t, "n")
+		if err := n.cfg.Store.Admit(t.Context(), source.Node(), "source"); err != nil {
+			t.Fatal(err)
 		}
-	})
-	n.spawn(func() { n.pullSpans(n.ctx, peer, 0, []storage.Span{{Log: source.OwnLog()}}, 0) })
-	eventually(t, "all three commits", func() error {
-		if got := n.cfg.Store.Stats().Commits; got != 3 {
-			return fmt.Errorf("%d commits", got)
+		var frames [][]byte
+		for i := range 3 {
+			c := save(t, source, fmt.Sprintf("P%d.md", i), "text")
+			frames = append(frames, appendRecord([]byte{codecRaw}, storage.Record{Commit: c, Content: []byte("text")}, nil), []byte{codecRaw})
 		}
-		return nil
+		peer := liar(t, n, func(p *pullConn, id uint64) {
+			for _, frame := range frames {
+				p.send(frameData, id, frame)
+			}
+		})
+		n.spawn(func() { n.pullSpans(n.ctx, peer, 0, []storage.Span{{Log: source.OwnLog()}}, 0) })
+		timing.Eventually(t, "all three commits", func() error {
+			if got := n.cfg.Store.Stats().Commits; got != 3 {
+				return fmt.Errorf("%d commits", got)
+			}
+			return nil
+		})
 	})
 }
 

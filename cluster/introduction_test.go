@@ -17,13 +17,14 @@ import (
 //
 //suite:timing
 func TestIntroduction(t *testing.T) {
+	t.Parallel()
 	cut := func(c *Config, forbidden *atomic.Value) {
 		forbidden.Store("")
 		c.Dial = func(ctx context.Context, address string) (net.Conn, error) {
 			if address == forbidden.Load() {
 				return nil, errors.New("no way")
 			}
-			return dialTCP(ctx, address)
+			return dialLoopback(ctx, address)
 		}
 	}
 	var fromA, fromB atomic.Value // addresses that a and b can't reach
@@ -31,7 +32,7 @@ func TestIntroduction(t *testing.T) {
 	b := startWith(t, "b", func(c *Config) { cut(c, &fromB); c.Join = []string{a.address()} })
 	knows := func(n, other *Node) {
 		t.Helper()
-		eventually(t, n.cfg.Name+" knows "+other.cfg.Name, func() error {
+		timing.Eventually(t, n.cfg.Name+" knows "+other.cfg.Name, func() error {
 			if !slices.Contains(nodesOf(n), other.self) || !slices.Contains(n.linked(), other.self) {
 				return errors.New("not yet")
 			}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net"
 	"net/http"
 	"strings"
 	"testing"
@@ -27,7 +26,7 @@ func start(t testing.TB, name string, join ...string) *Node {
 
 func startWith(t testing.TB, name string, change func(*Config)) *Node {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := listenOnLoopback()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -35,6 +34,9 @@ func startWith(t testing.TB, name string, change func(*Config)) *Node {
 		Store: openStore(t, name), Dir: t.TempDir(), Name: name, Version: "test", Listen: l.Addr().String(),
 		Secret: testSecret, Token: Token{Secret: testSecret},
 		PageName: func(path string) string { return strings.TrimSuffix(path, storage.PageSuffix) },
+	}
+	if bubbleNetwork != nil {
+		cfg.Dial = bubbleNetwork.Dial
 	}
 	change(&cfg)
 	n, err := Open(cfg)
@@ -56,22 +58,9 @@ func startWith(t testing.TB, name string, change func(*Config)) *Node {
 
 func (n *Node) address() string { return n.cfg.Listen }
 
-// eventually waits until check returns nil.
-func eventually(t testing.TB, what string, check func() error) {
-	t.Helper()
-	var err error
-	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); {
-		if err = check(); err == nil {
-			return
-		}
-		timing.Pause(5 * time.Millisecond)
-	}
-	t.Fatalf("%s: %v", what, err)
-}
-
 func awaitEqual(t testing.TB, nodes ...*Node) {
 	t.Helper()
-	eventually(t, "equal digests", func() error {
+	timing.Eventually(t, "equal digests", func() error {
 		want := nodes[0].cfg.Store.Stats()
 		for _, n := range nodes[1:] {
 			if got := n.cfg.Store.Stats(); got.Digest != want.Digest || got.Commits != want.Commits {
@@ -83,6 +72,7 @@ func awaitEqual(t testing.TB, nodes ...*Node) {
 }
 
 func TestNodesJoinAndConverge(t *testing.T) {
+	t.Parallel()
 	a := start(t, "a")
 	for i := range 20 {
 		save(t, a.cfg.Store, fmt.Sprintf("A%d.md", i), "of a")
@@ -99,7 +89,7 @@ func TestNodesJoinAndConverge(t *testing.T) {
 		t.Errorf("%d pages", got)
 	}
 	last := save(t, a.cfg.Store, "Last.md", "x")
-	eventually(t, "the save is known to be on 3 of 3", func() error {
+	timing.Eventually(t, "the save is known to be on 3 of 3", func() error {
 		if have, of, took := a.Spread(last.Hash); have != 3 || of != 3 || took <= 0 {
 			return fmt.Errorf("on %d of %d after %s", have, of, took)
 		}
@@ -111,71 +101,75 @@ func TestNodesJoinAndConverge(t *testing.T) {
 }
 
 func TestForgetRemovesANodeEverywhere(t *testing.T) {
-	a := start(t, "a")
-	b := start(t, "b", a.address())
-	c := start(t, "c", a.address())
-	awaitNodes := func(n *Node, want int) {
-		t.Helper()
-		eventually(t, fmt.Sprintf("%s lists %d nodes", n.cfg.Name, want), func() error {
-			list, err := n.Network("nodes")
-			if got := strings.Count(fmt.Sprintf("%+v", list), "Name:"); err == nil && got != want {
-				return fmt.Errorf("it lists %d", got)
-			}
-			return err
-		})
-	}
-	awaitNodes(a, 3)
-	awaitNodes(b, 3)
-	if _, err := a.Forget("nobody"); err == nil {
-		t.Error("a node that is not there was forgotten")
-	}
-	c.Close()
-	if _, err := a.Forget("c"); err != nil {
-		t.Fatal(err)
-	}
-	awaitNodes(a, 2)
-	awaitNodes(b, 2)
-	if _, err := a.Forget("b"); err != nil { // it runs, so it comes back
-		t.Fatal(err)
-	}
-	awaitNodes(a, 2)
-	awaitNodes(b, 2)
+	inBubble(t, func(t *testing.T) {
+		a := start(t, "a")
+		b := start(t, "b", a.address())
+		c := start(t, "c", a.address())
+		awaitNodes := func(n *Node, want int) {
+			t.Helper()
+			timing.Eventually(t, fmt.Sprintf("%s lists %d nodes", n.cfg.Name, want), func() error {
+				list, err := n.Network("nodes")
+				if got := strings.Count(fmt.Sprintf("%+v", list), "Name:"); err == nil && got != want {
+					return fmt.Errorf("it lists %d", got)
+				}
+				return err
+			})
+		}
+		awaitNodes(a, 3)
+		awaitNodes(b, 3)
+		if _, err := a.Forget("nobody"); err == nil {
+			t.Error("a node that is not there was forgotten")
+		}
+		c.Close()
+		if _, err := a.Forget("c"); err != nil {
+			t.Fatal(err)
+		}
+		awaitNodes(a, 2)
+		awaitNodes(b, 2)
+		if _, err := a.Forget("b"); err != nil { // it runs, so it comes back
+			t.Fatal(err)
+		}
+		awaitNodes(a, 2)
+		awaitNodes(b, 2)
+	})
 }
 
 // TestNodesOfOneName: a name of several nodes is refused for bans and removals. Their
 // longer names work.
 func TestNodesOfOneName(t *testing.T) {
-	a := start(t, "a")
-	b := start(t, "twin", a.address())
-	c := start(t, "twin", a.address())
-	eventually(t, "all nodes are listed, with different names", func() error {
-		for _, id := range []storage.NodeID{b.self, c.self} {
-			var name string
-			a.do(func(core *mesh.Core, _ mesh.Time) { name = core.NodeName(id) })
-			if name != "twin~"+id.Short() {
-				return fmt.Errorf("%s is named %q", id.Short(), name)
+	inBubble(t, func(t *testing.T) {
+		a := start(t, "a")
+		b := start(t, "twin", a.address())
+		c := start(t, "twin", a.address())
+		timing.Eventually(t, "all nodes are listed, with different names", func() error {
+			for _, id := range []storage.NodeID{b.self, c.self} {
+				var name string
+				a.do(func(core *mesh.Core, _ mesh.Time) { name = core.NodeName(id) })
+				if name != "twin~"+id.Short() {
+					return fmt.Errorf("%s is named %q", id.Short(), name)
+				}
 			}
+			return nil
+		})
+		if _, err := a.Forget("twin"); err == nil || !strings.Contains(err.Error(), "2 nodes") {
+			t.Errorf("forgetting one of two: %v", err)
 		}
-		return nil
-	})
-	if _, err := a.Forget("twin"); err == nil || !strings.Contains(err.Error(), "2 nodes") {
-		t.Errorf("forgetting one of two: %v", err)
-	}
-	if _, err := a.Ban(t.Context(), "twin", false); err == nil || !strings.Contains(err.Error(), "2 nodes") {
-		t.Errorf("banning one of two: %v", err)
-	}
-	commit := save(t, c.cfg.Store, "Page.md", "x")
-	eventually(t, "its own story names it like others do", func() error {
-		s, _ := c.story(commit.Hash)
-		if len(s.Hops) != 1 || s.Hops[0].Node != "twin~"+c.self.Short() {
-			return fmt.Errorf("hops %+v", s.Hops)
+		if _, err := a.Ban(t.Context(), "twin", false); err == nil || !strings.Contains(err.Error(), "2 nodes") {
+			t.Errorf("banning one of two: %v", err)
 		}
-		return nil
+		commit := save(t, c.cfg.Store, "Page.md", "x")
+		timing.Eventually(t, "its own story names it like others do", func() error {
+			s, _ := c.story(commit.Hash)
+			if len(s.Hops) != 1 || s.Hops[0].Node != "twin~"+c.self.Short() {
+				return fmt.Errorf("hops %+v", s.Hops)
+			}
+			return nil
+		})
+		c.Close()
+		if id, err := a.Forget("twin~" + c.self.Short()); err != nil || id != c.self {
+			t.Errorf("forgot %v: %v", id, err)
+		}
 	})
-	c.Close()
-	if id, err := a.Forget("twin~" + c.self.Short()); err != nil || id != c.self {
-		t.Errorf("forgot %v: %v", id, err)
-	}
 }
 
 // liar is a neighbor with arbitrary answers on the pull protocol.
@@ -200,7 +194,7 @@ func liarOf(t *testing.T, victim *Node, proto string, answer func(p *pullConn, i
 	if err := n.cfg.Store.Admit(t.Context(), victim.self, "victim"); err != nil {
 		t.Fatal(err)
 	}
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := listenOnLoopback()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -288,7 +282,7 @@ func TestLyingNeighborChangesNothing(t *testing.T) {
 			}
 			for range 6 {
 				counted := n.Dropped()[c.counted]
-				eventually(t, "one more refused answer", func() error { // a closed connection may still be registered
+				timing.Eventually(t, "one more refused answer", func() error { // a closed connection may still be registered
 					if _, err := n.pullSpans(t.Context(), peer, 0, []storage.Span{{Log: good[0].Log}}, 0); err == nil {
 						t.Error("the pull succeeds")
 					}

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -34,38 +35,39 @@ func (g *pickyGreeter) Accept(_ context.Context, _ storage.NodeID, greeting json
 // TestLostAdmission goes through a join without the sponsor's commit, which a restored backup would lack.
 // The newcomer can only dial out.
 func TestLostAdmission(t *testing.T) {
-	t.Parallel()
-	var f firewalls
-	sponsor := &pickyGreeter{name: "a"}
-	a := startWith(t, "a", func(c *Config) { c.Dial, c.Greeter = f.dial, sponsor })
-	b := startWith(t, "b", func(c *Config) {
-		c.Greeter = &pickyGreeter{name: "b"}
-		f.closed.Store(c.Listen, true)
-	})
-	welcome := a.introduce(b.self)
-	if err := errors.Join(b.admit(b.cfg.Store.AdmitSponsor, a.self, "a"), b.learn(welcome, a.self, true), b.setSponsor(a.self, welcome.Admission)); err != nil {
-		t.Fatal(err)
-	}
-	save(t, b.cfg.Store, "Plan.md", "only on b")
-	eventually(t, "the greeting of b", func() error {
-		if heard := sponsor.heard.Load(); heard == nil || string(*heard) != `"b"` {
-			return fmt.Errorf("a has heard %v", heard)
+	inBubble(t, func(t *testing.T) {
+		var f firewalls
+		sponsor := &pickyGreeter{name: "a"}
+		a := startWith(t, "a", func(c *Config) { c.Dial, c.Greeter = f.dial, sponsor })
+		b := startWith(t, "b", func(c *Config) {
+			c.Greeter = &pickyGreeter{name: "b"}
+			f.closed.Store(c.Listen, true)
+		})
+		welcome := a.introduce(b.self)
+		if err := errors.Join(b.admit(b.cfg.Store.AdmitSponsor, a.self, "a"), b.learn(welcome, a.self, true), b.setSponsor(a.self, welcome.Admission)); err != nil {
+			t.Fatal(err)
 		}
-		return nil
+		save(t, b.cfg.Store, "Plan.md", "only on b")
+		timing.Eventually(t, "the greeting of b", func() error {
+			if heard := sponsor.heard.Load(); heard == nil || string(*heard) != `"b"` {
+				return fmt.Errorf("a has heard %v", heard)
+			}
+			return nil
+		})
+		if a.readmit(mesh.Readmit{Node: b.self, Name: "b"}); a.cfg.Store.IsMember(b.self) {
+			t.Fatal("b is a member although its greeting was refused")
+		}
+		if got := a.Health().Peers[0].LostAdmission.What; got != "not yet" {
+			t.Errorf("the health of b has the failure %q", got)
+		}
+		sponsor.agrees.Store(true)
+		a.readmit(mesh.Readmit{Node: b.self, Name: "b"}) // sooner than the core would
+		awaitEqual(t, a, b)
+		if !a.cfg.Store.IsMember(b.self) {
+			t.Error("b is no member at a")
+		}
+		if got := a.Health().Peers[0].LostAdmission; got != (Incident{}) {
+			t.Errorf("the health of b still has the failure %q", got.What)
+		}
 	})
-	if a.readmit(mesh.Readmit{Node: b.self, Name: "b"}); a.cfg.Store.IsMember(b.self) {
-		t.Fatal("b is a member although its greeting was refused")
-	}
-	if got := a.Health().Peers[0].LostAdmission.What; got != "not yet" {
-		t.Errorf("the health of b has the failure %q", got)
-	}
-	sponsor.agrees.Store(true)
-	a.readmit(mesh.Readmit{Node: b.self, Name: "b"}) // sooner than the core would
-	awaitEqual(t, a, b)
-	if !a.cfg.Store.IsMember(b.self) {
-		t.Error("b is no member at a")
-	}
-	if got := a.Health().Peers[0].LostAdmission; got != (Incident{}) {
-		t.Errorf("the health of b still has the failure %q", got.What)
-	}
 }

@@ -6,19 +6,21 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 )
 
 // TestReadThrough: a node that still copies a long log can read its last page from a
 // neighbor. A complete node asks no neighbor.
 func TestReadThrough(t *testing.T) {
+	t.Parallel()
 	wires := newShaped(0)
 	a := startWith(t, "a", func(c *Config) { c.Dial = wires.dial("a") })
 	bigLog(t, a.cfg.Store, 8192)
 	last := save(t, a.cfg.Store, "Newest.md", "as it is now\n")
 	wires.rate = 200 << 10
 	b := startWith(t, "b", func(c *Config) { c.Join, c.Dial = []string{a.address()}, wires.dial("b") })
-	eventually(t, "the page is read through a", func() error {
+	timing.Eventually(t, "the page is read through a", func() error {
 		heads, records, from, err := b.ReadThrough(t.Context(), "Newest.md")
 		if err != nil {
 			return err
@@ -40,8 +42,8 @@ func TestReadThrough(t *testing.T) {
 	wires.mu.Lock()
 	wires.rate = 0
 	wires.mu.Unlock()
-	eventually(t, "b has all", func() error { return sameDigest(a, b) })
-	eventually(t, "b knows that it has all", func() error {
+	timing.Eventually(t, "b has all", func() error { return sameDigest(a, b) })
+	timing.Eventually(t, "b knows that it has all", func() error {
 		if _, _, _, err := b.ReadThrough(t.Context(), "Newest.md"); !errors.Is(err, ErrWhole) {
 			return fmt.Errorf("asked a neighbor: %v", err)
 		}

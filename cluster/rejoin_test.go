@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -18,10 +19,10 @@ type directory struct{ at sync.Map }
 
 func (d *directory) dial(ctx context.Context, address string) (net.Conn, error) {
 	if to, found := d.at.Load(address); found {
-		return dialTCP(ctx, to.(string))
+		return dialLoopback(ctx, to.(string))
 	}
 	if host, _, _ := net.SplitHostPort(address); host == "127.0.0.1" {
-		return dialTCP(ctx, address)
+		return dialLoopback(ctx, address)
 	}
 	return nil, errors.New("nobody is there")
 }
@@ -36,7 +37,7 @@ func (d *directory) start(t *testing.T, name string, join ...string) *Node {
 // wantSponsor waits until both nodes know that one has joined through the other, and not the reverse.
 func wantSponsor(t *testing.T, sponsor, guest *Node) {
 	t.Helper()
-	eventually(t, guest.cfg.Name+" has joined through "+sponsor.cfg.Name, func() error {
+	timing.Eventually(t, guest.cfg.Name+" has joined through "+sponsor.cfg.Name, func() error {
 		for _, n := range []*Node{sponsor, guest} {
 			store := n.cfg.Store
 			if store.Sponsor(guest.self) != sponsor.self || store.Distance(guest.self) != store.Distance(sponsor.self)+1 {
@@ -50,91 +51,99 @@ func wantSponsor(t *testing.T, sponsor, guest *Node) {
 func TestMemberSponsorsTheNodeThatReplacesItsPeer(t *testing.T) {
 	for _, forgotten := range []bool{false, true} {
 		t.Run(fmt.Sprint("forgotten=", forgotten), func(t *testing.T) {
-			var d directory
-			lost := d.start(t, "a")
-			member := d.start(t, "b", "a:1")
-			save(t, lost.cfg.Store, "Old.md", "x")
-			awaitEqual(t, lost, member)
-			lost.Close()
-			if forgotten {
-				if _, err := member.Forget("a"); err != nil {
-					t.Fatal(err)
+			inBubble(t, func(t *testing.T) {
+				var d directory
+				lost := d.start(t, "a")
+				member := d.start(t, "b", "a:1")
+				save(t, lost.cfg.Store, "Old.md", "x")
+				awaitEqual(t, lost, member)
+				lost.Close()
+				if forgotten {
+					if _, err := member.Forget("a"); err != nil {
+						t.Fatal(err)
+					}
 				}
-			}
-			stranger := d.start(t, "a")
-			save(t, stranger.cfg.Store, "New.md", "x")
-			wantSponsor(t, member, stranger)
-			awaitEqual(t, member, stranger)
-			if err := member.cfg.Store.Ban(t.Context(), stranger.self, "a"); err != nil {
-				t.Errorf("ban of the stranger: %v", err)
-			}
+				stranger := d.start(t, "a")
+				save(t, stranger.cfg.Store, "New.md", "x")
+				wantSponsor(t, member, stranger)
+				awaitEqual(t, member, stranger)
+				if err := member.cfg.Store.Ban(t.Context(), stranger.self, "a"); err != nil {
+					t.Errorf("ban of the stranger: %v", err)
+				}
+			})
 		})
 	}
 }
 
 func TestNodeWithAWikiSponsorsAWaitingOne(t *testing.T) {
-	var d directory
-	waiting := d.start(t, "empty", "away:1")
-	store := openStore(t, "full")
-	save(t, store, "Page.md", "x")
-	full := startWith(t, "full", func(c *Config) { c.Store, c.Join = store, []string{waiting.address()} })
-	wantSponsor(t, full, waiting)
+	inBubble(t, func(t *testing.T) {
+		var d directory
+		waiting := d.start(t, "empty", "away:1")
+		store := openStore(t, "full")
+		save(t, store, "Page.md", "x")
+		full := startWith(t, "full", func(c *Config) { c.Store, c.Join = store, []string{waiting.address()} })
+		wantSponsor(t, full, waiting)
+	})
 }
 
 // TestWhoTakesADialerAsSponsor: the claim to be an old member makes nobody unbannable in an established mesh.
 func TestWhoTakesADialerAsSponsor(t *testing.T) {
-	alone, meshed := start(t, "alone"), start(t, "meshed")
-	wantSponsor(t, meshed, start(t, "guest", meshed.address()))
-	ago := func(d time.Duration) int64 { return time.Now().Add(-d).Unix() }
-	for name, c := range map[string]struct {
-		listener *Node
-		asked    standing
-		since    int64
-		want     bool
-	}{
-		"a lone node":        {alone, standing{Rejoins: true, Since: ago(time.Hour)}, ago(2 * youngFor), true},
-		"an ordinary join":   {alone, standing{Since: 1}, ago(time.Hour), false},
-		"a young mesh":       {meshed, standing{Rejoins: true, Since: 1}, ago(time.Hour), true},
-		"a younger dialer":   {meshed, standing{Rejoins: true, Since: ago(time.Minute)}, ago(time.Hour), false},
-		"an established one": {meshed, standing{Rejoins: true, Since: 1}, ago(2 * youngFor), false},
-	} {
-		got := c.listener.follows(storage.NodeID{1}, joinMessage{standing: c.asked}, joinMessage{standing: standing{Since: c.since}})
-		if got != c.want {
-			t.Errorf("%s: %v, want %v", name, got, c.want)
+	inBubble(t, func(t *testing.T) {
+		alone, meshed := start(t, "alone"), start(t, "meshed")
+		wantSponsor(t, meshed, start(t, "guest", meshed.address()))
+		ago := func(d time.Duration) int64 { return time.Now().Add(-d).Unix() }
+		for name, c := range map[string]struct {
+			listener *Node
+			asked    standing
+			since    int64
+			want     bool
+		}{
+			"a lone node":        {alone, standing{Rejoins: true, Since: ago(time.Hour)}, ago(2 * youngFor), true},
+			"an ordinary join":   {alone, standing{Since: 1}, ago(time.Hour), false},
+			"a young mesh":       {meshed, standing{Rejoins: true, Since: 1}, ago(time.Hour), true},
+			"a younger dialer":   {meshed, standing{Rejoins: true, Since: ago(time.Minute)}, ago(time.Hour), false},
+			"an established one": {meshed, standing{Rejoins: true, Since: 1}, ago(2 * youngFor), false},
+		} {
+			got := c.listener.follows(storage.NodeID{1}, joinMessage{standing: c.asked}, joinMessage{standing: standing{Since: c.since}})
+			if got != c.want {
+				t.Errorf("%s: %v, want %v", name, got, c.want)
+			}
 		}
-	}
+	})
 }
 
 // TestEmptyNodesAskEveryAddressOfAName: the wiki is at the last address of a name, and at none of the others in Join.
 func TestEmptyNodesAskEveryAddressOfAName(t *testing.T) {
-	var d directory
-	full := start(t, "full")
-	save(t, full.cfg.Store, "Page.md", "x")
-	d.at.Store("127.0.0.12:1", full.address())
-	lookup := func(_ context.Context, _, host string) (all []netip.Addr, _ error) {
-		if host == "all" {
-			all = []netip.Addr{netip.MustParseAddr("127.0.0.10"), netip.MustParseAddr("127.0.0.11"), netip.MustParseAddr("127.0.0.12")}
-		}
-		return all, nil
-	}
-	var empty []*Node
-	for i, name := range []string{"e0", "e1"} {
-		n := startWith(t, name, func(c *Config) {
-			c.Join, c.Dial, c.lookup = []string{"e0:1", "e1:1", "all:1"}, d.dial, lookup
-		})
-		d.at.Store(name+":1", n.address())
-		d.at.Store(fmt.Sprintf("127.0.0.1%d:1", i), n.address())
-		empty = append(empty, n)
-	}
-	awaitEqual(t, append(empty, full)...)
-	for _, n := range empty {
-		eventually(t, n.cfg.Name+" has not founded a wiki", func() error {
-			if full.cfg.Store.Distance(n.self) == 0 {
-				return errors.New("it has no sponsor")
+	inBubble(t, func(t *testing.T) {
+		var d directory
+		full := start(t, "full")
+		save(t, full.cfg.Store, "Page.md", "x")
+		d.at.Store("127.0.0.12:1", full.address())
+		lookup := func(_ context.Context, _, host string) (all []netip.Addr, _ error) {
+			if host == "all" {
+				all = []netip.Addr{netip.MustParseAddr("127.0.0.10"), netip.MustParseAddr("127.0.0.11"), netip.MustParseAddr("127.0.0.12")}
 			}
-			return nil
-		})
-	}
+			return all, nil
+		}
+		var empty []*Node
+		for i, name := range []string{"e0", "e1"} {
+			n := startWith(t, name, func(c *Config) {
+				c.Join, c.Dial, c.lookup = []string{"e0:1", "e1:1", "all:1"}, d.dial, lookup
+			})
+			d.at.Store(name+":1", n.address())
+			d.at.Store(fmt.Sprintf("127.0.0.1%d:1", i), n.address())
+			empty = append(empty, n)
+		}
+		awaitEqual(t, append(empty, full)...)
+		for _, n := range empty {
+			timing.Eventually(t, n.cfg.Name+" has not founded a wiki", func() error {
+				if full.cfg.Store.Distance(n.self) == 0 {
+					return errors.New("it has no sponsor")
+				}
+				return nil
+			})
+		}
+	})
 }
 
 func TestMemberSparesASlowLine(t *testing.T) {

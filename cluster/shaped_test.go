@@ -27,7 +27,7 @@ func newShaped(rate int) *shaped {
 
 func (s *shaped) dial(name string) func(ctx context.Context, address string) (net.Conn, error) {
 	return func(ctx context.Context, address string) (net.Conn, error) {
-		conn, err := dialTCP(ctx, address)
+		conn, err := dialLoopback(ctx, address)
 		if err != nil {
 			return nil, err
 		}

@@ -14,6 +14,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -25,7 +26,7 @@ func (f *firewalls) dial(ctx context.Context, address string) (net.Conn, error) 
 		<-ctx.Done()
 		return nil, ctx.Err()
 	}
-	return dialTCP(ctx, address)
+	return dialLoopback(ctx, address)
 }
 
 // start runs a node that greets each stream. A node that joins is behind a firewall.
@@ -57,7 +58,7 @@ func greeting(conn net.Conn, err error) string {
 
 func awaitStreams(t *testing.T, from, to *Node) {
 	t.Helper()
-	eventually(t, "streams from "+from.cfg.Name+" to "+to.cfg.Name, func() error {
+	timing.Eventually(t, "streams from "+from.cfg.Name+" to "+to.cfg.Name, func() error {
 		if got := greeting(from.DialNode(t.Context(), to.self)); got != to.cfg.Name {
 			return fmt.Errorf("call: %q", got)
 		}
@@ -69,6 +70,7 @@ func awaitStreams(t *testing.T, from, to *Node) {
 }
 
 func TestStreamsBetweenHiddenNodes(t *testing.T) {
+	t.Parallel()
 	var f firewalls
 	public := f.start(t, "public")
 	all := []*Node{public, f.start(t, "a", public.address()), f.start(t, "b", public.address())}
@@ -92,43 +94,49 @@ func TestStreamsBetweenHiddenNodes(t *testing.T) {
 
 // TestStreamsAgainstTheLink: the firewalls change while the link stands.
 func TestStreamsAgainstTheLink(t *testing.T) {
-	var f firewalls
-	a := f.start(t, "a")
-	b := f.start(t, "b", a.address())
-	awaitStreams(t, a, b)
-	f.closed.Store(a.address(), true)
-	f.closed.Delete(b.address())
-	awaitStreams(t, a, b)
-	awaitStreams(t, b, a)
+	inBubble(t, func(t *testing.T) {
+		var f firewalls
+		a := f.start(t, "a")
+		b := f.start(t, "b", a.address())
+		awaitStreams(t, a, b)
+		f.closed.Store(a.address(), true)
+		f.closed.Delete(b.address())
+		awaitStreams(t, a, b)
+		awaitStreams(t, b, a)
+	})
 }
 
 // TestCallBackWithoutSignals is the exchange that release b2de6ee has for calls.
 func TestCallBackWithoutSignals(t *testing.T) {
-	var f firewalls
-	a := f.start(t, "a")
-	b := f.start(t, "b", a.address())
-	awaitStreams(t, a, b)
-	id, result := a.dialBacks.begin(b.self)
-	if err := a.requestCallBack(t.Context(), id); err != nil {
-		t.Fatal(err)
-	}
-	conn := (<-result).conn
-	_, err := conn.Write(routeHeader(b.self, maxHops))
-	if got := greeting(conn, err); got != "b" {
-		t.Errorf("got %q", got)
-	}
+	inBubble(t, func(t *testing.T) {
+		var f firewalls
+		a := f.start(t, "a")
+		b := f.start(t, "b", a.address())
+		awaitStreams(t, a, b)
+		id, result := a.dialBacks.begin(b.self)
+		if err := a.requestCallBack(t.Context(), id); err != nil {
+			t.Fatal(err)
+		}
+		conn := (<-result).conn
+		_, err := conn.Write(routeHeader(b.self, maxHops))
+		if got := greeting(conn, err); got != "b" {
+			t.Errorf("got %q", got)
+		}
+	})
 }
 
 func TestDialBackOnlyForStreams(t *testing.T) {
-	var f firewalls
-	a := f.start(t, "a")
-	b := f.start(t, "b", a.address())
-	awaitStreams(t, a, b)
-	for _, proto := range []string{protoJoin, protoLink, protoBack, ""} {
-		if _, err := a.requestDialBack(t.Context(), b.self, proto); err == nil || !strings.Contains(err.Error(), "unknown protocol") {
-			t.Errorf("%q: %v", proto, err)
+	inBubble(t, func(t *testing.T) {
+		var f firewalls
+		a := f.start(t, "a")
+		b := f.start(t, "b", a.address())
+		awaitStreams(t, a, b)
+		for _, proto := range []string{protoJoin, protoLink, protoBack, ""} {
+			if _, err := a.requestDialBack(t.Context(), b.self, proto); err == nil || !strings.Contains(err.Error(), "unknown protocol") {
+				t.Errorf("%q: %v", proto, err)
+			}
 		}
-	}
+	})
 }
 
 func TestFirstOf(t *testing.T) {
@@ -180,29 +188,31 @@ func TestFirstOf(t *testing.T) {
 
 // TestNamedStream: two hidden nodes speak a protocol that their relay does not know.
 func TestNamedStream(t *testing.T) {
-	var f firewalls
-	public := f.start(t, "public")
-	a, b := f.start(t, "a", public.address()), f.start(t, "b", public.address())
-	greet := func(from storage.NodeID, conn net.Conn) {
-		io.WriteString(conn, from.String())
-		conn.Close()
-	}
-	if err := errors.Join(a.HandleStream("erwik-test", greet), b.HandleStream("erwik-test", greet)); err != nil {
-		t.Fatal(err)
-	}
-	awaitStreams(t, a, b)
-	eventually(t, "a stream through the relay", func() error {
-		if got := greeting(a.OpenStream(t.Context(), b.self, "erwik-test")); got != a.self.String() {
-			return errors.New(got)
+	inBubble(t, func(t *testing.T) {
+		var f firewalls
+		public := f.start(t, "public")
+		a, b := f.start(t, "a", public.address()), f.start(t, "b", public.address())
+		greet := func(from storage.NodeID, conn net.Conn) {
+			io.WriteString(conn, from.String())
+			conn.Close()
 		}
-		return nil
+		if err := errors.Join(a.HandleStream("erwik-test", greet), b.HandleStream("erwik-test", greet)); err != nil {
+			t.Fatal(err)
+		}
+		awaitStreams(t, a, b)
+		timing.Eventually(t, "a stream through the relay", func() error {
+			if got := greeting(a.OpenStream(t.Context(), b.self, "erwik-test")); got != a.self.String() {
+				return errors.New(got)
+			}
+			return nil
+		})
+		if _, err := a.OpenStream(t.Context(), public.self, "erwik-test"); err == nil {
+			t.Error("a node without the protocol took the stream")
+		}
+		for _, name := range []string{protoPull, protoJoin, protoTunnel, "http/1.1"} {
+			if _, err := a.OpenStream(t.Context(), b.self, name); err == nil || a.HandleStream(name, greet) == nil {
+				t.Errorf("a feature may use %s", name)
+			}
+		}
 	})
-	if _, err := a.OpenStream(t.Context(), public.self, "erwik-test"); err == nil {
-		t.Error("a node without the protocol took the stream")
-	}
-	for _, name := range []string{protoPull, protoJoin, protoTunnel, "http/1.1"} {
-		if _, err := a.OpenStream(t.Context(), b.self, name); err == nil || a.HandleStream(name, greet) == nil {
-			t.Errorf("a feature may use %s", name)
-		}
-	}
 }

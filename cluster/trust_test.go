@@ -14,7 +14,7 @@ import (
 // awaitNamed waits for the alarm that reports a node as hostile, and no other node.
 func awaitNamed(t *testing.T, n *Node, name string) {
 	t.Helper()
-	eventually(t, "an alarm that names "+name, func() error {
+	timing.Eventually(t, "an alarm that names "+name, func() error {
 		err := errors.New("no node is named")
 		for _, a := range n.Health().Alarms {
 			if a.Kind == mesh.AlarmHostile && a.Node != name {
@@ -37,45 +37,47 @@ func TestFloodingNeighbor(t *testing.T) {
 	}
 	for name, frame := range map[string][]byte{"frames in form": inForm, "garbage": {9, 9, 9}, "long garbage": make([]byte, 30<<10)} {
 		t.Run(name, func(t *testing.T) {
-			a := start(t, "a")
-			b := start(t, "b", a.address())
-			c := start(t, "c", a.address())
-			eventually(t, "a full mesh", func() error {
-				if x := len(a.linked()) + len(b.linked()) + len(c.linked()); x != 6 {
-					return fmt.Errorf("%d ends of links", x)
-				}
-				return nil
-			})
-			stop, ended := make(chan struct{}), make(chan struct{})
-			go func() {
-				defer close(ended)
-				for {
-					select {
-					case <-stop:
-						return
-					default:
-						for range 50 { // more would overflow the queue of the link
-							b.hub.Send(a.self, frame)
-						}
-						timing.Pause(5 * time.Millisecond)
-					}
-				}
-			}()
-			for i := range 20 {
-				page := fmt.Sprintf("P%d.md", i)
-				save(t, c.cfg.Store, page, "honest")
-				eventually(t, "an honest save arrives", func() error {
-					if heads, err := a.cfg.Store.Heads(page); err != nil || len(heads) == 0 {
-						return fmt.Errorf("not here: %w", err)
+			inBubble(t, func(t *testing.T) {
+				a := start(t, "a")
+				b := start(t, "b", a.address())
+				c := start(t, "c", a.address())
+				timing.Eventually(t, "a full mesh", func() error {
+					if x := len(a.linked()) + len(b.linked()) + len(c.linked()); x != 6 {
+						return fmt.Errorf("%d ends of links", x)
 					}
 					return nil
 				})
-			}
-			awaitNamed(t, a, "b")
-			close(stop)
-			<-ended
-			t.Logf("dropped by a: %v", a.Dropped())
-			awaitEqual(t, a, b, c)
+				stop, ended := make(chan struct{}), make(chan struct{})
+				go func() {
+					defer close(ended)
+					for {
+						select {
+						case <-stop:
+							return
+						default:
+							for range 50 { // more would overflow the queue of the link
+								b.hub.Send(a.self, frame)
+							}
+							timing.Pause(5 * time.Millisecond)
+						}
+					}
+				}()
+				for i := range 20 {
+					page := fmt.Sprintf("P%d.md", i)
+					save(t, c.cfg.Store, page, "honest")
+					timing.Eventually(t, "an honest save arrives", func() error {
+						if heads, err := a.cfg.Store.Heads(page); err != nil || len(heads) == 0 {
+							return fmt.Errorf("not here: %w", err)
+						}
+						return nil
+					})
+				}
+				awaitNamed(t, a, "b")
+				close(stop)
+				<-ended
+				t.Logf("dropped by a: %v", a.Dropped())
+				awaitEqual(t, a, b, c)
+			})
 		})
 	}
 }
@@ -83,47 +85,49 @@ func TestFloodingNeighbor(t *testing.T) {
 // TestGreedyPuller: the connections and requests of a neighbor are bounded, and
 // excessive ones are reported.
 func TestGreedyPuller(t *testing.T) {
-	a := start(t, "a")
-	b := start(t, "b", a.address())
-	awaitEqual(t, a, b)
-	eventually(t, "a link", func() error {
-		if len(a.linked()) != 1 {
-			return errors.New("none")
-		}
-		return nil
-	})
-	if _, err := b.pullConn(t.Context(), a.self); err != nil { // the first connection is not refused
-		t.Fatal(err)
-	}
-	closed := make(chan struct{}, 64)
-	for range maxPullConns + 8 {
-		conn, err := b.dialTLS(t.Context(), a.address(), protoPull, a.self)
-		if err != nil {
+	inBubble(t, func(t *testing.T) {
+		a := start(t, "a")
+		b := start(t, "b", a.address())
+		awaitEqual(t, a, b)
+		timing.Eventually(t, "a link", func() error {
+			if len(a.linked()) != 1 {
+				return errors.New("none")
+			}
+			return nil
+		})
+		if _, err := b.pullConn(t.Context(), a.self); err != nil { // the first connection is not refused
 			t.Fatal(err)
 		}
-		defer conn.Close()
-		go func() {
-			conn.Read(make([]byte, 1))
-			closed <- struct{}{}
-		}()
-	}
-	for range 8 {
-		select {
-		case <-closed:
-		case <-time.After(30 * time.Second):
-			t.Fatal("more connections than its share are open")
+		closed := make(chan struct{}, 64)
+		for range maxPullConns + 8 {
+			conn, err := b.dialTLS(t.Context(), a.address(), protoPull, a.self)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer conn.Close()
+			go func() {
+				conn.Read(make([]byte, 1))
+				closed <- struct{}{}
+			}()
 		}
-	}
-	awaitNamed(t, a, "b")
-	g := a.conns.limitsOf(b.self)
-	g.mu.Lock()
-	open := len(g.conns)
-	g.mu.Unlock()
-	if open > maxPullConns {
-		t.Errorf("%d connections", open)
-	}
-	save(t, a.cfg.Store, "P.md", "x")
-	awaitEqual(t, a, b)
+		for range 8 {
+			select {
+			case <-closed:
+			case <-time.After(30 * time.Second):
+				t.Fatal("more connections than its share are open")
+			}
+		}
+		awaitNamed(t, a, "b")
+		g := a.conns.limitsOf(b.self)
+		g.mu.Lock()
+		open := len(g.conns)
+		g.mu.Unlock()
+		if open > maxPullConns {
+			t.Errorf("%d connections", open)
+		}
+		save(t, a.cfg.Store, "P.md", "x")
+		awaitEqual(t, a, b)
+	})
 }
 
 // TestAnswersOfOneNeighborAreBounded: the limits count all connections, and each

@@ -8,8 +8,10 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/storage/format"
@@ -22,9 +24,9 @@ func check(t *testing.T, err error) {
 	}
 }
 
-func openStoreOnDisk(t *testing.T) *storage.Store {
+func openStoreIn(t *testing.T, dir string) *storage.Store {
 	t.Helper()
-	store, err := storage.Open(storage.Config{Dir: t.TempDir(), Name: "e"})
+	store, err := storage.Open(storage.Config{Dir: dir, Name: "e"})
 	check(t, err)
 	t.Cleanup(func() { store.Close() })
 	return store
@@ -39,26 +41,26 @@ func openIn(t *testing.T, store *storage.Store, dir string) *Quorum {
 }
 
 func TestEmptyFolder(t *testing.T) {
-	if q := openIn(t, openStoreOnDisk(t), t.TempDir()); q.current() != nil || q.Suspended() != nil {
+	if q := openIn(t, openStoreIn(t, t.TempDir()), t.TempDir()); q.current() != nil || q.Suspended() != nil {
 		t.Errorf("voter %v, suspended: %v", q.current(), q.Suspended())
 	}
 }
 
 // TestDamagedState: a node never votes with a part of its state.
 func TestDamagedState(t *testing.T) {
-	store, intact := openStoreOnDisk(t), filepath.Join(t.TempDir(), "quorum")
-	q := openIn(t, store, intact)
-	check(t, q.Recover(1))
-	poll := time.NewTicker(10 * time.Millisecond)
-	defer poll.Stop()
-	for late := time.Now().Add(time.Minute); q.current().apply(command{}) != nil && time.Now().Before(late); {
-		<-poll.C
-	}
-	check(t, q.current().raft.Snapshot().Error())
-	check(t, q.Close())
-	q = openIn(t, store, intact)
-	check(t, q.current().logs.Set([]byte("vote"), []byte("acknowledged")))
-	check(t, q.Close())
+	data, intact := t.TempDir(), filepath.Join(t.TempDir(), "quorum")
+	synctest.Test(t, func(t *testing.T) { // the voter waits for its election
+		store := openStoreIn(t, data)
+		q := openIn(t, store, intact)
+		check(t, q.Recover(1))
+		timing.Eventually(t, "the voter leads", func() error { return q.current().apply(command{}) })
+		check(t, q.current().raft.Snapshot().Error())
+		check(t, q.Close())
+		q = openIn(t, store, intact)
+		check(t, q.current().logs.Set([]byte("vote"), []byte("acknowledged")))
+		check(t, q.Close())
+	})
+	store := openStoreIn(t, data)
 	halve := func(b []byte) []byte { return b[:len(b)/2] }
 	replace := func(old, now string) func([]byte) []byte {
 		return func(b []byte) []byte { return bytes.Replace(b, []byte(old), []byte(now), 1) }
@@ -94,7 +96,7 @@ func TestDamagedState(t *testing.T) {
 
 // TestNoElectionsWhileCatchingUp: a voter that has lost its log neither requests nor grants votes, even after a restart.
 func TestNoElectionsWhileCatchingUp(t *testing.T) {
-	store, dir := openStoreOnDisk(t), filepath.Join(t.TempDir(), "quorum")
+	store, dir := openStoreIn(t, t.TempDir()), filepath.Join(t.TempDir(), "quorum")
 	id := format.QuorumID{Term: 1, First: 1, Founder: store.Node()}
 	q := openIn(t, store, dir)
 	q.mu.Lock()

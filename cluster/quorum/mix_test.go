@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -35,44 +36,46 @@ func (p *pair) Joined() bool                                          { return f
 
 // TestQuorumsDoNotMix: a voter refuses the votes of another quorum, which can exist for a moment after a recovery.
 func TestQuorumsDoNotMix(t *testing.T) {
-	for _, terms := range [][2]uint64{{1, 1}, {1, 2}} {
-		var all [2]*Quorum
-		mesh := [2]*pair{{}, {}}
-		for i := range all {
-			store, err := storage.Open(storage.Config{Dir: t.TempDir(), Name: "e"})
+	synctest.Test(t, func(t *testing.T) {
+		for _, terms := range [][2]uint64{{1, 1}, {1, 2}} {
+			var all [2]*Quorum
+			mesh := [2]*pair{{}, {}}
+			for i := range all {
+				store, err := storage.Open(storage.Config{Dir: t.TempDir(), Name: "e"})
+				if err != nil {
+					t.Fatal(err)
+				}
+				t.Cleanup(func() { store.Close() })
+				if all[i], err = Open(Config{Store: store, Mesh: mesh[i], Dir: filepath.Join(t.TempDir(), "quorum")}); err != nil {
+					t.Fatal(err)
+				}
+				t.Cleanup(func() { all[i].Close() })
+			}
+			mesh[0].self, mesh[0].other, mesh[1].self, mesh[1].other = all[0], all[1], all[1], all[0]
+			for i, q := range all {
+				if err := q.cfg.Store.Admit(t.Context(), all[1-i].self, "other"); err != nil {
+					t.Fatal(err)
+				}
+				if err := q.found(format.QuorumID{Term: terms[i], First: 1, Founder: all[0].self}); err != nil {
+					t.Fatal(err)
+				}
+			}
+			conn, err := all[0].current().layer.Dial(raft.ServerAddress(all[1].self.String()), time.Second)
 			if err != nil {
 				t.Fatal(err)
 			}
-			t.Cleanup(func() { store.Close() })
-			if all[i], err = Open(Config{Store: store, Mesh: mesh[i], Dir: filepath.Join(t.TempDir(), "quorum")}); err != nil {
-				t.Fatal(err)
+			wait := time.Minute // for the refusal
+			if terms[0] == terms[1] {
+				wait = 500 * time.Millisecond // an accepted connection stays silent
 			}
-			t.Cleanup(func() { all[i].Close() })
-		}
-		mesh[0].self, mesh[0].other, mesh[1].self, mesh[1].other = all[0], all[1], all[1], all[0]
-		for i, q := range all {
-			if err := q.cfg.Store.Admit(t.Context(), all[1-i].self, "other"); err != nil {
-				t.Fatal(err)
+			conn.SetReadDeadline(time.Now().Add(wait))
+			_, err = conn.Read(make([]byte, 1))
+			if accepted := errors.Is(err, os.ErrDeadlineExceeded); accepted != (terms[0] == terms[1]) {
+				t.Errorf("terms %v: accepted %v, %v", terms, accepted, err)
 			}
-			if err := q.found(format.QuorumID{Term: terms[i], First: 1, Founder: all[0].self}); err != nil {
-				t.Fatal(err)
-			}
+			conn.Close()
 		}
-		conn, err := all[0].current().layer.Dial(raft.ServerAddress(all[1].self.String()), time.Second)
-		if err != nil {
-			t.Fatal(err)
-		}
-		wait := time.Minute // for the refusal
-		if terms[0] == terms[1] {
-			wait = 500 * time.Millisecond // an accepted connection stays silent
-		}
-		conn.SetReadDeadline(time.Now().Add(wait))
-		_, err = conn.Read(make([]byte, 1))
-		if accepted := errors.Is(err, os.ErrDeadlineExceeded); accepted != (terms[0] == terms[1]) {
-			t.Errorf("terms %v: accepted %v, %v", terms, accepted, err)
-		}
-		conn.Close()
-	}
+	})
 }
 
 // TestHighestTerm: a forged quorum with the highest term can't make a voter begin again and again.
