@@ -15,6 +15,7 @@ const steadyCheck = `,"check":{"ttl":"1h"}`
 // TestOneClientQuarantinesNothing: a client knows a request that the program fails. Neither
 // repeating it nor steering it to one instance, with good calls in between, opens a circuit breaker.
 func TestOneClientQuarantinesNothing(t *testing.T) {
+	t.Parallel()
 	program := func(w http.ResponseWriter, r *http.Request) {
 		switch cmp.Or(r.Header.Get("Fail"), r.URL.Path) {
 		case "/drop":
@@ -58,6 +59,7 @@ func TestOneClientQuarantinesNothing(t *testing.T) {
 
 // TestFailuresOfManyClients: an instance that fails everybody is quarantined, although no two requests are alike.
 func TestFailuresOfManyClients(t *testing.T) {
+	t.Parallel()
 	n := newMesh().node(t, "a")
 	n.program("bad", steadyCheck, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusInternalServerError) })
 	n.program("good", steadyCheck, answer("good"))

@@ -7,44 +7,48 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
 // TestTakeover: an instance keeps its calls while its check moves to another node.
 func TestTakeover(t *testing.T) {
-	m := newMesh()
-	a, owner, checker := m.node(t, "a"), m.node(t, "b"), m.node(t, "c")
-	owner.Close() // the test shares their facts
-	checker.Close()
-	key := keyOf(owner.self, "echo", "one")
-	report := func(n *testNode, state State) {
-		n.Set(Checks, key, fmt.Appendf(nil, `{"address":"127.0.0.1:9","state":%q}`, state))
-	}
-	want := func(when string, working int) {
-		t.Helper()
-		if a.refresh(); a.Working()["echo"] != working {
-			t.Errorf("%s: %v work, want %d", when, a.Working(), working)
+	synctest.Test(t, func(t *testing.T) {
+		m := newMeshInMemory()
+		a, owner, checker := m.node(t, "a"), m.node(t, "b"), m.node(t, "c")
+		owner.Close() // the test shares their facts
+		checker.Close()
+		key := keyOf(owner.self, "echo", "one")
+		report := func(n *testNode, state State) {
+			n.Set(Checks, key, fmt.Appendf(nil, `{"address":"127.0.0.1:9","state":%q}`, state))
 		}
-	}
-	owner.Set(Instances, key, []byte(`{"service":"echo","id":"one","address":"127.0.0.1:9","weight":1}`))
-	want("before the first check", 0)
-	report(checker, Passing)
-	want("after the first check", 1)
-	m.lose(checker, true)
-	want("the checker died", 1)
-	m.lose(checker, false)
-	want("the checker is back", 1)
-	report(checker, Failing)
-	want("only the checker fails to reach it", 1)
-	a.await("one=failing") // the owner stays silent
-	report(owner, Passing)
-	want("the owner reaches it", 1)
-	report(owner, Failing)
-	want("both fail to reach it", 0)
+		want := func(when string, working int) {
+			t.Helper()
+			if a.refresh(); a.Working()["echo"] != working {
+				t.Errorf("%s: %v work, want %d", when, a.Working(), working)
+			}
+		}
+		owner.Set(Instances, key, []byte(`{"service":"echo","id":"one","address":"127.0.0.1:9","weight":1}`))
+		want("before the first check", 0)
+		report(checker, Passing)
+		want("after the first check", 1)
+		m.lose(checker, true)
+		want("the checker died", 1)
+		m.lose(checker, false)
+		want("the checker is back", 1)
+		report(checker, Failing)
+		want("only the checker fails to reach it", 1)
+		a.await("one=failing") // the owner stays silent
+		report(owner, Passing)
+		want("the owner reaches it", 1)
+		report(owner, Failing)
+		want("both fail to reach it", 0)
+	})
 }
 
 // TestWaitForDescription: a client that waits for a change also gets a new version or weight.
 func TestWaitForDescription(t *testing.T) {
+	t.Parallel()
 	n := newMesh().node(t, "a")
 	n.register("one", "127.0.0.1:9", `,"version":"1","check":{"ttl":"1h"}`)
 	n.await("one=passing")
@@ -59,6 +63,7 @@ func TestWaitForDescription(t *testing.T) {
 
 // TestSameRequestEverywhere: a program gets the same request over its own node and over another one.
 func TestSameRequestEverywhere(t *testing.T) {
+	t.Parallel()
 	m := newMesh()
 	a, b := m.node(t, "a"), m.node(t, "b")
 	a.program("one", "", func(w http.ResponseWriter, r *http.Request) {

@@ -9,7 +9,6 @@ import (
 	"io"
 	"maps"
 	"math/rand/v2"
-	"net"
 	"net/http"
 	"slices"
 	"sync"
@@ -43,7 +42,7 @@ type probe struct {
 func (c *checks) init(s *Services) {
 	c.s, c.running = s, make(map[string]*probe)
 	c.client = &http.Client{
-		Transport:     &http.Transport{DisableKeepAlives: true, MaxResponseHeaderBytes: maxHeader},
+		Transport:     &http.Transport{DialContext: s.cfg.dialer(0), DisableKeepAlives: true, MaxResponseHeaderBytes: maxHeader},
 		CheckRedirect: noRedirects,
 	}
 }
@@ -209,7 +208,8 @@ func (c *checks) look(ctx context.Context, key string, p *probe) result {
 	ctx, cancel := context.WithTimeout(ctx, time.Duration(check.Timeout))
 	defer cancel()
 	if check.HTTP == "" {
-		conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", p.instance.Address)
+		dial := c.s.cfg.dialer(0)
+		conn, err := dial(ctx, "tcp", p.instance.Address)
 		if err != nil {
 			return result{State: Failing, Reason: shorten(err)}
 		}

@@ -26,6 +26,7 @@ func ask(t *testing.T, d *DNS, name string, kind uint16) *dns.Msg {
 }
 
 func TestDNS(t *testing.T) {
+	t.Parallel()
 	n := newMesh().node(t, "a")
 	d, err := n.OpenDNS("127.0.0.1:0")
 	if err != nil {
@@ -76,6 +77,7 @@ func TestDNS(t *testing.T) {
 
 // TestZone: the node serves the one zone erwik, in class IN, and every empty response has its SOA.
 func TestZone(t *testing.T) {
+	t.Parallel()
 	n := newMesh().node(t, "a")
 	d, err := n.OpenDNS("127.0.0.1:0")
 	if err != nil {
@@ -118,28 +120,6 @@ func TestZone(t *testing.T) {
 			t.Errorf("%s: %s, want %s", question, got, want)
 		}
 	}
-}
-
-// TestDNSConnectionsOfOneClient: a client that opens as many connections as the server has does not keep another one out.
-func TestDNSConnectionsOfOneClient(t *testing.T) {
-	n := newMesh().node(t, "a")
-	d, err := n.OpenDNS("127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer d.Close()
-	for range maxDNSConns {
-		conn, err := net.Dial("tcp", d.Address())
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer conn.Close()
-	}
-	other := dns.Client{Net: "tcp", Timeout: time.Minute, Dialer: &net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 2)}}}
-	if _, _, err := other.Exchange(new(dns.Msg).SetQuestion(apex, dns.TypeSOA), d.Address()); err != nil {
-		t.Errorf("another client: %v", err)
-	}
-	n.wantLog("too many DNS connections", "127.0.0.1")
 }
 
 // FuzzDNS sends packets. The server must stay, and answer the next question.

@@ -101,7 +101,7 @@ func newGateway(s *Services) *gateway {
 	g := &gateway{s: s, breakers: make(map[string]*breaker), nodes: nodeListener{make(chan net.Conn), make(chan struct{}), new(sync.Once)}}
 	g.waiting, g.bindings = newQuota(maxWaiting, maxWaitingForOne), lru.New[string, binding](maxTransactions, nil)
 	g.direct = upstream.New(&http.Transport{
-		DialContext: (&net.Dialer{Timeout: connectTime}).DialContext, MaxIdleConnsPerHost: maxIdle, IdleConnTimeout: idleTime,
+		DialContext: s.cfg.dialer(connectTime), MaxIdleConnsPerHost: maxIdle, IdleConnTimeout: idleTime,
 		ResponseHeaderTimeout: answerTime, MaxResponseHeaderBytes: maxHeader, DisableCompression: true,
 	})
 	g.mesh = &http.Transport{

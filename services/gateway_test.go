@@ -8,6 +8,7 @@ import (
 
 // TestRedirects: a redirect within the service stays at the node, and gets the prefix once.
 func TestRedirects(t *testing.T) {
+	t.Parallel()
 	m := newMesh()
 	a, b := m.node(t, "a"), m.node(t, "b")
 	program := a.program("one", steadyCheck, func(w http.ResponseWriter, r *http.Request) {

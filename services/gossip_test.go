@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
@@ -68,6 +69,7 @@ func TestExpiredListings(t *testing.T) {
 
 // TestPeerWithoutPort: a peer that lists itself by its IP address is an instance at its real port, on all nodes.
 func TestPeerWithoutPort(t *testing.T) {
+	t.Parallel()
 	m := newMesh()
 	a, b := m.node(t, "a"), m.node(t, "b")
 	g := newGossip(a.Services, Gossip{Peers: []string{"127.0.0.2:8000"}})
@@ -99,64 +101,68 @@ func TestValidAddress(t *testing.T) {
 
 // TestRemovedInstance: other programs still list an instance that was removed, and do not bring it back.
 func TestRemovedInstance(t *testing.T) {
-	m := newMesh()
-	a, b := m.node(t, "a"), m.node(t, "b")
-	a.register("one", "127.0.0.1:9", `,"check":{"ttl":"1h"}`)
-	b.await("one=passing")
-	echo, err := json.Marshal(a.Listed("127.0.0.1"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := b.AnnounceAll(echo); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := b.AnnounceAll([]byte(`{"192.0.2.1:9":{"app_name":"echo"}}`)); err != nil { // its address for others
-		t.Fatal(err)
-	}
-	b.refresh()
-	b.await("one=passing")
-	if err := a.Deregister("echo", "one"); err != nil {
-		t.Fatal(err)
-	}
-	b.await()
-	for _, n := range []*testNode{a, b} {
-		if _, err := n.AnnounceAll(echo); err != nil {
+	synctest.Test(t, func(t *testing.T) {
+		m := newMeshInMemory()
+		a, b := m.node(t, "a"), m.node(t, "b")
+		a.register("one", "127.0.0.1:9", `,"check":{"ttl":"1h"}`)
+		b.await("one=passing")
+		echo, err := json.Marshal(a.Listed("127.0.0.1"))
+		if err != nil {
 			t.Fatal(err)
 		}
-		n.refresh()
-		if got := n.gossip.live(""); len(got) > 0 {
-			t.Errorf("%s lists %v", n.name, got)
+		if _, err := b.AnnounceAll(echo); err != nil {
+			t.Fatal(err)
 		}
-		n.await()
-	}
+		if _, err := b.AnnounceAll([]byte(`{"192.0.2.1:9":{"app_name":"echo"}}`)); err != nil { // its address for others
+			t.Fatal(err)
+		}
+		b.refresh()
+		b.await("one=passing")
+		if err := a.Deregister("echo", "one"); err != nil {
+			t.Fatal(err)
+		}
+		b.await()
+		for _, n := range []*testNode{a, b} {
+			if _, err := n.AnnounceAll(echo); err != nil {
+				t.Fatal(err)
+			}
+			n.refresh()
+			if got := n.gossip.live(""); len(got) > 0 {
+				t.Errorf("%s lists %v", n.name, got)
+			}
+			n.await()
+		}
+	})
 }
 
 // TestLists: an instance on a page is called only in networks that the operator allows.
 func TestLists(t *testing.T) {
-	m := newMesh()
-	b := m.node(t, "b")
-	m.nets = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
-	a := m.node(t, "a")
-	program := b.program("own", "", answer("registered"))
-	b.await("own=passing")
-	listed := b.listener(answer("listed"))
-	for _, n := range []*testNode{a, b} {
-		n.SetList("Services/echo", "echo http://"+listed+" weight=2\necho "+program.URL+"\necho http://192.0.2.1:80\nwrong\n")
-	}
-	for _, n := range []*testNode{a, b} {
-		n.awaitSet(listed+"=passing", "own=passing", "192.0.2.1:80=unknown")
-	}
-	counts := make(map[string]int)
-	for range 9 {
-		counts[text(t, b.get("GET", "/"))]++ // b may not call it, but a may
-	}
-	if counts["listed"] != 6 || counts["registered"] != 3 {
-		t.Errorf("calls: %v, want 6 and 3", counts)
-	}
-	for _, n := range []*testNode{a, b} {
-		n.SetList("Services/echo", "")
-		n.awaitSet("own=passing")
-	}
+	synctest.Test(t, func(t *testing.T) {
+		m := newMeshInMemory()
+		b := m.node(t, "b")
+		m.nets = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
+		a := m.node(t, "a")
+		program := b.program("own", "", answer("registered"))
+		b.await("own=passing")
+		listed := b.listener(answer("listed"))
+		for _, n := range []*testNode{a, b} {
+			n.SetList("Services/echo", "echo http://"+listed+" weight=2\necho "+program.URL+"\necho http://192.0.2.1:80\nwrong\n")
+		}
+		for _, n := range []*testNode{a, b} {
+			n.awaitSet(listed+"=passing", "own=passing", "192.0.2.1:80=unknown")
+		}
+		counts := make(map[string]int)
+		for range 9 {
+			counts[text(t, b.get("GET", "/"))]++ // b may not call it, but a may
+		}
+		if counts["listed"] != 6 || counts["registered"] != 3 {
+			t.Errorf("calls: %v, want 6 and 3", counts)
+		}
+		for _, n := range []*testNode{a, b} {
+			n.SetList("Services/echo", "")
+			n.awaitSet("own=passing")
+		}
+	})
 }
 
 // TestSpread prints after how many rounds all programs know a new one.

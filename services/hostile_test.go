@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/iotest"
+	"testing/synctest"
 	"time"
 
 	"github.com/miekg/dns"
@@ -83,6 +84,7 @@ func TestCheckOfThirdParty(t *testing.T) {
 // TestErrorAnswers: an instance that passes its check but answers with errors loses its calls. An address that
 // fails at all instances harms none.
 func TestErrorAnswers(t *testing.T) {
+	t.Parallel()
 	m := newMesh()
 	a, b := m.node(t, "a"), m.node(t, "b")
 	failsBelow := func(prefix string) http.HandlerFunc {
@@ -109,6 +111,7 @@ func TestErrorAnswers(t *testing.T) {
 
 // TestBrokenUploads: callers whose bodies break off do not put an instance into quarantine.
 func TestBrokenUploads(t *testing.T) {
+	t.Parallel()
 	n := newMesh().node(t, "a")
 	n.program("one", "", func(_ http.ResponseWriter, r *http.Request) { io.Copy(io.Discard, r.Body) })
 	n.await("one=passing")
@@ -124,18 +127,21 @@ func TestBrokenUploads(t *testing.T) {
 
 // TestFlapping: an instance that passes every second check can't keep the mesh busy with its changes.
 func TestFlapping(t *testing.T) {
-	n := newMesh().node(t, "a")
-	var checks atomic.Int32
-	n.program("one", `,"check":{"http":"/","interval":"200ms"}`, func(w http.ResponseWriter, _ *http.Request) {
-		if checks.Add(1)%2 == 0 {
-			w.WriteHeader(http.StatusInternalServerError)
-		}
+	synctest.Test(t, func(t *testing.T) {
+		n := newMeshInMemory().node(t, "a")
+		var checks atomic.Int32
+		n.program("one", `,"check":{"http":"/","interval":"200ms"}`, func(w http.ResponseWriter, _ *http.Request) {
+			if checks.Add(1)%2 == 0 {
+				w.WriteHeader(http.StatusInternalServerError)
+			}
+		})
+		n.await("one=quarantined")
 	})
-	n.await("one=quarantined")
 }
 
 // TestCookieOfWebSocket: below /-/call/, a service can't set a cookie by changing the protocol.
 func TestCookieOfWebSocket(t *testing.T) {
+	t.Parallel()
 	n := newMesh().node(t, "a")
 	upgrade := func(h http.Header) {
 		h.Set("Connection", "Upgrade")

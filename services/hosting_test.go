@@ -29,6 +29,7 @@ func (n *testNode) deploy(t *testing.T, id string) {
 }
 
 func TestDeployedNameIsReserved(t *testing.T) {
+	t.Parallel()
 	n := newMesh().node(t, "e1")
 	address := n.program("early", "", func(http.ResponseWriter, *http.Request) {}).Listener.Addr().String()
 	n.SetList("Page", "echo "+address)
@@ -45,6 +46,7 @@ func TestDeployedNameIsReserved(t *testing.T) {
 }
 
 func TestTransactionsStayWhenInstancesAreAdded(t *testing.T) {
+	t.Parallel()
 	m := newMesh()
 	e1, e2 := m.node(t, "e1"), m.node(t, "e2")
 	guestOf := func(n *testNode, transaction int) string {
@@ -73,6 +75,7 @@ func TestTransactionsStayWhenInstancesAreAdded(t *testing.T) {
 
 // The registry lists an instance for a moment after its node is lost. A call then gets the same answer as later ones.
 func TestCallToALostHostSaysWhyTheServiceIsDown(t *testing.T) {
+	t.Parallel()
 	m := newMesh()
 	e1, e2 := m.node(t, "e1"), m.node(t, "e2")
 	Hosting{e1.Services}.Reserve(map[string]api.Reservation{"echo": {}}, func(context.Context, string) (storage.NodeID, string, error) {

@@ -20,18 +20,21 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/internal/lib/memnet"
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 )
 
 // testMesh connects nodes in one process. A lost node can't be reached.
 type testMesh struct {
-	mu    sync.Mutex
-	facts map[string]Fact // by topic, owner and key
-	turn  uint64
-	nodes map[storage.NodeID]*testNode
-	lost  map[storage.NodeID]bool
-	clock func() time.Time // of the lists; nil: time.Now
-	nets  []netip.Prefix   // of the nodes that start next
+	mu      sync.Mutex
+	facts   map[string]Fact // by topic, owner and key
+	turn    uint64
+	nodes   map[storage.NodeID]*testNode
+	lost    map[storage.NodeID]bool
+	clock   func() time.Time // of the lists; nil: time.Now
+	nets    []netip.Prefix   // of the nodes that start next
+	network *memnet.Network  // of the programs; nil: loopback
 }
 
 // testNode is a node with its services.
@@ -68,6 +71,13 @@ func newMesh() *testMesh {
 	return &testMesh{facts: make(map[string]Fact), nodes: make(map[storage.NodeID]*testNode), lost: make(map[storage.NodeID]bool)}
 }
 
+// newMeshInMemory returns a mesh whose programs need no sockets, which would stop the clock of testing/synctest.
+func newMeshInMemory() *testMesh {
+	m := newMesh()
+	m.network = new(memnet.Network)
+	return m
+}
+
 // node starts a node that allows instances at all loopback addresses.
 func (m *testMesh) node(t testing.TB, name string) *testNode {
 	t.Helper()
@@ -89,7 +99,11 @@ func (m *testMesh) node(t testing.TB, name string) *testNode {
 
 func (n *testNode) open() {
 	n.t.Helper()
-	s, err := Open(Config{Store: n.store, Mesh: n, FactsHash: n.factsHash, Nets: n.mesh.nets, Logger: slog.New(slog.NewTextHandler(n, nil)), Gossip: Gossip{clock: n.mesh.clock}})
+	cfg := Config{Store: n.store, Mesh: n, FactsHash: n.factsHash, Nets: n.mesh.nets, Logger: slog.New(slog.NewTextHandler(n, nil)), Gossip: Gossip{clock: n.mesh.clock}}
+	if n.mesh.network != nil {
+		cfg.dial = n.mesh.network.DialContext
+	}
+	s, err := Open(cfg)
 	if err != nil {
 		n.t.Fatal(err)
 	}
@@ -178,19 +192,37 @@ func (m *testMesh) lose(n *testNode, lost bool) {
 	m.lost[n.store.Node()] = lost
 }
 
+// serve runs an HTTP server until the test ends.
+func (n *testNode) serve(answer http.HandlerFunc) *httptest.Server {
+	n.t.Helper()
+	listener, err := n.mesh.listen()
+	if err != nil {
+		n.t.Fatal(err)
+	}
+	server := &httptest.Server{Listener: listener, Config: &http.Server{Handler: answer}}
+	server.Start()
+	n.t.Cleanup(server.Close)
+	return server
+}
+
+func (m *testMesh) listen() (net.Listener, error) {
+	if m.network != nil {
+		return m.network.Listen("127.0.0.1:0")
+	}
+	return net.Listen("tcp", "127.0.0.1:0")
+}
+
 // program starts an HTTP server, and registers it.
 func (n *testNode) program(id, more string, answer http.HandlerFunc) *httptest.Server {
 	n.t.Helper()
-	program := httptest.NewServer(answer)
-	n.t.Cleanup(program.Close)
+	program := n.serve(answer)
 	n.register(id, strings.TrimPrefix(program.URL, "http://"), more)
 	return program
 }
 
 // listener starts an HTTP server, and returns its address.
 func (n *testNode) listener(answer http.HandlerFunc) string {
-	program := httptest.NewServer(answer)
-	n.t.Cleanup(program.Close)
+	program := n.serve(answer)
 	return strings.TrimPrefix(program.URL, "http://")
 }
 
@@ -216,19 +248,19 @@ func (n *testNode) awaitSet(want ...string) {
 
 func (n *testNode) awaitStates(order func([]string), want []string) {
 	n.t.Helper()
-	index, got, end := uint64(0), []string(nil), time.Now().Add(time.Minute)
-	for time.Now().Before(end) {
+	var index uint64
+	timing.Eventually(n.t, "the instances at "+n.name, func() error {
 		var items any
 		items, index = n.Describe(n.t.Context(), "", "echo", false, index, time.Second)
-		got = nil
+		var got []string
 		for _, st := range items.([]*Status) {
 			got = append(got, st.ID+"="+string(st.State))
 		}
-		if order(got); slices.Equal(got, want) {
-			return
+		if order(got); !slices.Equal(got, want) {
+			return fmt.Errorf("got %v, want %v", got, want)
 		}
-	}
-	n.t.Fatalf("%s has %v, want %v", n.name, got, want)
+		return nil
+	})
 }
 
 // get calls the service over a node.

@@ -70,6 +70,18 @@ type Config struct {
 	FactsHash func() uint64
 	// FactsChanged returns a channel that is closed at the next such change. Without it, the facts are polled.
 	FactsChanged func() <-chan struct{}
+
+	dial dialFunc // for tests; nil means TCP
+}
+
+type dialFunc func(ctx context.Context, network, address string) (net.Conn, error)
+
+// dialer returns what connects to instances. A timeout of 0 leaves the limit to the context.
+func (c *Config) dialer(timeout time.Duration) dialFunc {
+	if c.dial != nil {
+		return c.dial
+	}
+	return (&net.Dialer{Timeout: timeout}).DialContext
 }
 
 // Services is the registry, as this node sees it.

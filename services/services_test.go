@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/timing"
@@ -55,6 +56,7 @@ func TestInstanceOfAnotherNode(t *testing.T) {
 }
 
 func TestWeights(t *testing.T) {
+	t.Parallel()
 	n := newMesh().node(t, "a")
 	n.program("one", `,"weight":3`, answer("1"))
 	n.program("two", "", answer("2"))
@@ -71,6 +73,7 @@ func TestWeights(t *testing.T) {
 // TestFailedCalls: a call is repeated elsewhere only if that can do no harm. An instance whose calls fail gets none, even
 // if it passes its health check.
 func TestFailedCalls(t *testing.T) {
+	t.Parallel()
 	m := newMesh()
 	a, b := m.node(t, "a"), m.node(t, "b")
 	var failures atomic.Int32
@@ -104,6 +107,7 @@ func TestFailedCalls(t *testing.T) {
 
 // TestSlowProgram: a program that never answers holds a limited number of calls, and one client only a part of them.
 func TestSlowProgram(t *testing.T) {
+	t.Parallel()
 	n := newMesh().node(t, "a")
 	held, release := context.WithCancel(t.Context())
 	defer release()
@@ -134,31 +138,33 @@ func TestSlowProgram(t *testing.T) {
 
 // TestRunningCall: removing an instance does not end its calls, nor repeat them elsewhere.
 func TestRunningCall(t *testing.T) {
-	n := newMesh().node(t, "a")
-	var calls atomic.Int32
-	begun := make(chan bool, 2)
-	slow := func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path == "/job" {
-			calls.Add(1)
-			begun <- true
-			timing.Pause(slowAnswer + 2*time.Second)
+	synctest.Test(t, func(t *testing.T) {
+		n := newMeshInMemory().node(t, "a")
+		var calls atomic.Int32
+		begun := make(chan bool, 2)
+		slow := func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Path == "/job" {
+				calls.Add(1)
+				begun <- true
+				timing.Pause(slowAnswer + 2*time.Second)
+			}
+			answer("done")(w, r)
 		}
-		answer("done")(w, r)
-	}
-	n.program("one", `,"check":{"http":"/"}`, slow)
-	n.program("two", `,"check":{"http":"/"}`, slow)
-	n.await("one=passing", "two=passing")
-	ended := make(chan string)
-	go func() { ended <- text(t, n.get("GET", "/job")) }()
-	<-begun
-	for _, id := range []string{"one", "two"} {
-		if err := n.Deregister("echo", id); err != nil {
-			t.Fatal(err)
+		n.program("one", `,"check":{"http":"/"}`, slow)
+		n.program("two", `,"check":{"http":"/"}`, slow)
+		n.await("one=passing", "two=passing")
+		ended := make(chan string)
+		go func() { ended <- text(t, n.get("GET", "/job")) }()
+		<-begun
+		for _, id := range []string{"one", "two"} {
+			if err := n.Deregister("echo", id); err != nil {
+				t.Fatal(err)
+			}
 		}
-	}
-	if got := <-ended; got != "done" || calls.Load() != 1 {
-		t.Errorf("%q after %d calls", got, calls.Load())
-	}
+		if got := <-ended; got != "done" || calls.Load() != 1 {
+			t.Errorf("%q after %d calls", got, calls.Load())
+		}
+	})
 }
 
 // TestStoppedProgram: a call with a body goes to the next instance if the first one does not listen.
@@ -184,6 +190,7 @@ func TestStoppedProgram(t *testing.T) {
 
 // TestMoved: an instance that sends a browser to another address keeps it below /-/call/.
 func TestMoved(t *testing.T) {
+	t.Parallel()
 	n := newMesh().node(t, "a")
 	n.program("one", "", func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Location", r.URL.Query().Get("to"))
@@ -204,66 +211,72 @@ func TestMoved(t *testing.T) {
 
 // TestTooManyInstances: one that has failed gives way to a new one.
 func TestTooManyInstances(t *testing.T) {
-	n := newMesh().node(t, "a")
-	for i := range maxOfClient {
-		n.register(fmt.Sprint("i", i), "127.0.0.1:9", `,"check":{"ttl":"1h","interval":"1h"}`)
-	}
-	add := func() error {
-		_, err := n.Register("127.0.0.1", "echo", "new", []byte(`{"address":":9","check":{"ttl":"1h"}}`))
-		return err
-	}
-	if err := add(); err == nil {
-		t.Fatal("one too many was accepted")
-	}
-	n.register("i7", "127.0.0.1:9", "") // nothing listens there
-	for index, ended := uint64(0), false; !ended; {
-		_, index = n.Describe(t.Context(), "", "echo", false, index, time.Minute)
-		n.view.refresh.Lock()
-		for _, st := range n.view.services["echo"] {
-			if st.ID == "i7" && st.State == Failing {
-				st.Since, ended = st.Since.Add(-deadTime), true
-			}
+	synctest.Test(t, func(t *testing.T) {
+		n := newMeshInMemory().node(t, "a")
+		for i := range maxOfClient {
+			n.register(fmt.Sprint("i", i), "127.0.0.1:9", `,"check":{"ttl":"1h","interval":"1h"}`)
 		}
-		n.view.refresh.Unlock()
-	}
-	if err := add(); err != nil {
-		t.Errorf("a failing instance does not give way: %v", err)
-	}
-	if err := n.Deregister("echo", "i7"); err == nil {
-		t.Error("the failing instance is still there")
-	}
+		add := func() error {
+			_, err := n.Register("127.0.0.1", "echo", "new", []byte(`{"address":":9","check":{"ttl":"1h"}}`))
+			return err
+		}
+		if err := add(); err == nil {
+			t.Fatal("one too many was accepted")
+		}
+		n.register("i7", "127.0.0.1:9", "") // nothing listens there
+		timing.Until(t, "i7 fails", func() bool {
+			n.view.refresh.Lock()
+			defer n.view.refresh.Unlock()
+			for _, st := range n.view.services["echo"] {
+				if st.ID == "i7" && st.State == Failing {
+					st.Since = st.Since.Add(-deadTime - time.Millisecond)
+					return true
+				}
+			}
+			return false
+		})
+		if err := add(); err != nil {
+			t.Errorf("a failing instance does not give way: %v", err)
+		}
+		if err := n.Deregister("echo", "i7"); err == nil {
+			t.Error("the failing instance is still there")
+		}
+	})
 }
 
 // TestFrozenProgram: a call that waits for an answer goes to another instance when the health check fails.
 //
 //suite:timing
 func TestFrozenProgram(t *testing.T) {
-	m := newMesh()
-	a, b := m.node(t, "a"), m.node(t, "b")
-	var frozen atomic.Bool
-	release := make(chan struct{})
-	freezing := answer("one")
-	a.program("one", `,"check":{"http":"/","interval":"200ms","timeout":"500ms"}`, func(w http.ResponseWriter, r *http.Request) {
-		if frozen.Load() {
-			<-release
+	synctest.Test(t, func(t *testing.T) {
+		m := newMeshInMemory()
+		a, b := m.node(t, "a"), m.node(t, "b")
+		var frozen atomic.Bool
+		release := make(chan struct{})
+		freezing := answer("one")
+		a.program("one", `,"check":{"http":"/","interval":"200ms","timeout":"500ms"}`, func(w http.ResponseWriter, r *http.Request) {
+			if frozen.Load() {
+				<-release
+			}
+			freezing(w, r)
+		})
+		defer close(release)
+		a.program("two", "", answer("two"))
+		b.await("one=passing", "two=passing")
+		frozen.Store(true)
+		begin := time.Now()
+		for range 2 { // so that one begins with each instance
+			if got := text(t, b.get("GET", "/")); got != "two" {
+				t.Errorf("the answer is %q", got)
+			}
 		}
-		freezing(w, r)
+		timing.Target(t, "both responses, on the fake clock", time.Since(begin), answerTime/2)
 	})
-	defer close(release)
-	a.program("two", "", answer("two"))
-	b.await("one=passing", "two=passing")
-	frozen.Store(true)
-	begin := time.Now()
-	for range 2 { // so that one begins with each instance
-		if got := text(t, b.get("GET", "/")); got != "two" {
-			t.Errorf("the answer is %q", got)
-		}
-	}
-	timing.Target(t, "both responses", time.Since(begin), answerTime/2)
 }
 
 // TestAddressForOthers: who asks from another machine does not get the address of a node for itself.
 func TestAddressForOthers(t *testing.T) {
+	t.Parallel()
 	n := newMesh().node(t, "a")
 	n.register("one", "127.0.0.1:9", `,"check":{"ttl":"1h"}`)
 	n.await("one=passing")
@@ -283,6 +296,7 @@ func TestAddressForOthers(t *testing.T) {
 
 // TestSharedOrigin: below /-/call/, a service gets no secrets of the reader, and can't act for the wiki.
 func TestSharedOrigin(t *testing.T) {
+	t.Parallel()
 	n := newMesh().node(t, "a")
 	n.program("one", "", func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Set-Cookie", "a=b")
@@ -301,24 +315,26 @@ func TestSharedOrigin(t *testing.T) {
 }
 
 func TestTTL(t *testing.T) {
-	n := newMesh().node(t, "a")
-	more := `,"check":{"ttl":"1s","interval":"200ms"}`
-	n.register("one", "127.0.0.1:9", more)
-	n.await("one=passing")
-	n.await("one=failing")
-	n.Close() // a restart
-	n.open()
-	for index := uint64(0); ; {
-		items, now := n.Describe(t.Context(), "", "echo", false, index, time.Minute)
-		index = now
-		if all := items.([]*Status); len(all) > 0 && all[0].State == Failing {
-			break
-		} else if len(all) > 0 && all[0].State != Unknown {
-			t.Fatalf("a restart makes it %s", all[0].State)
+	synctest.Test(t, func(t *testing.T) {
+		n := newMeshInMemory().node(t, "a")
+		more := `,"check":{"ttl":"1s","interval":"200ms"}`
+		n.register("one", "127.0.0.1:9", more)
+		n.await("one=passing")
+		n.await("one=failing")
+		n.Close() // a restart
+		n.open()
+		for index := uint64(0); ; {
+			items, now := n.Describe(t.Context(), "", "echo", false, index, time.Minute)
+			index = now
+			if all := items.([]*Status); len(all) > 0 && all[0].State == Failing {
+				break
+			} else if len(all) > 0 && all[0].State != Unknown {
+				t.Fatalf("a restart makes it %s", all[0].State)
+			}
 		}
-	}
-	n.register("one", "127.0.0.1:9", more)
-	n.await("one=passing")
+		n.register("one", "127.0.0.1:9", more)
+		n.await("one=passing")
+	})
 }
 
 func TestOutsideCallers(t *testing.T) {
