@@ -5,6 +5,7 @@ package doctor
 import (
 	"context"
 	"fmt"
+	"net"
 	"strings"
 	"time"
 
@@ -38,6 +39,8 @@ type Node struct {
 	ClockAhead func(storage.NodeID) (ahead time.Duration, known bool)
 	// ForgetWarning says what a node leaves undone if it is forgotten, or nothing.
 	ForgetWarning func(storage.NodeID) string
+	// DialSelf connects to an address that the node advertises.
+	DialSelf func(ctx context.Context, address string) (net.Conn, error)
 	// Features are the findings of all other parts about themselves.
 	Features []api.Finding
 }
@@ -62,7 +65,7 @@ func (n *Node) Diagnose(ctx context.Context) *api.Report {
 	r := &api.Report{Node: n.Store.Node().String(), Name: n.Store.Name(), Version: n.Version, OK: true, Neighbors: []api.NeighborReport{}}
 	r.Findings = append(r.Findings, n.joinFinding(&h), n.diskFinding())
 	r.Findings = append(r.Findings, n.storeFindings()...)
-	r.Findings = append(r.Findings, addressFindings(ctx, &h)...)
+	r.Findings = append(r.Findings, n.addressFindings(ctx, &h)...)
 	for _, a := range h.Alarms {
 		if a.Kind != mesh.AlarmVersion { // the report about that node has it, as long as it holds
 			r.Findings = append(r.Findings, alarmFinding(a))

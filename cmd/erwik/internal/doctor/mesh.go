@@ -61,7 +61,7 @@ func (n *Node) joinFinding(h *cluster.Health) api.Finding {
 }
 
 // addressFindings checks whether other nodes can reach this one.
-func addressFindings(ctx context.Context, h *cluster.Health) (all []api.Finding) {
+func (n *Node) addressFindings(ctx context.Context, h *cluster.Health) (all []api.Finding) {
 	remote := false
 	for _, p := range h.Peers {
 		for _, a := range p.Addresses {
@@ -80,7 +80,9 @@ func addressFindings(ctx context.Context, h *cluster.Health) (all []api.Finding)
 			all = append(all, advise(api.LevelAct, "address", "other nodes dial "+a+", which works only on this machine", "start with --advertise HOST:PORT, with a host that the other nodes can reach"))
 			continue
 		}
-		conn, err := (&net.Dialer{Timeout: probeTime}).DialContext(ctx, "tcp", a)
+		probing, cancel := context.WithTimeout(ctx, probeTime)
+		conn, err := n.DialSelf(probing, a)
+		cancel()
 		if err != nil {
 			all = append(all, advise(api.LevelNote, "address", fmt.Sprintf("other nodes dial %s, which does not answer this machine: %s", a, err), "if other nodes cannot reach it either, start with another --advertise HOST:PORT"))
 			continue

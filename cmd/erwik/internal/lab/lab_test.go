@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/node"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 func TestParseRate(t *testing.T) {
@@ -107,7 +108,7 @@ func TestLabPartitionAndKill(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	await(t, "a whole mesh", func() bool { return l.missing() == "" })
+	timing.Until(t, "a whole mesh", func() bool { return l.missing() == "" })
 	for _, link := range []string{"e1-e3", "e3-e2"} {
 		w, err := l.wire(link)
 		if err != nil {
@@ -119,7 +120,7 @@ func TestLabPartitionAndKill(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	await(t, "the save on e2", func() bool { _, found := l.get("e2").story(h); return found })
+	timing.Until(t, "the save on e2", func() bool { _, found := l.get("e2").story(h); return found })
 	if _, found := l.get("e3").story(h); found {
 		t.Error("a node that is cut off has the save")
 	}
@@ -129,25 +130,14 @@ func TestLabPartitionAndKill(t *testing.T) {
 	for _, w := range l.wires {
 		w.setCut(false)
 	}
-	await(t, "the save on e3", func() bool { _, found := l.get("e3").story(h); return found })
+	timing.Until(t, "the save on e3", func() bool { _, found := l.get("e3").story(h); return found })
 	if err := l.start("e2"); err != nil {
 		t.Fatal(err)
 	}
-	await(t, "a whole mesh again", func() bool { return l.missing() == "" })
+	timing.Until(t, "a whole mesh again", func() bool { return l.missing() == "" })
 	if err := l.start("e2"); err == nil {
 		t.Error("a node was started twice")
 	}
 }
 
 func testLogger(testing.TB) *slog.Logger { return slog.New(slog.DiscardHandler) }
-
-func await(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	for deadline := time.After(60 * time.Second); !ok(); {
-		select {
-		case <-deadline:
-			t.Fatalf("no %s after 60 s", what)
-		case <-time.After(5 * time.Millisecond):
-		}
-	}
-}

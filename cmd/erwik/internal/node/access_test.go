@@ -17,6 +17,7 @@ import (
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -86,14 +87,12 @@ func (c caller) want(status int, method, path, body string, texts ...string) str
 // await waits until a response has a text.
 func (c caller) await(path, text string) {
 	c.t.Helper()
-	poll, late := time.Tick(10*time.Millisecond), time.After(time.Minute)
-	for !strings.Contains(c.send("GET", path, "").Body.String(), text) {
-		select {
-		case <-poll:
-		case <-late:
-			c.t.Fatalf("%s never has %q: %s", path, text, c.send("GET", path, "").Body)
+	timing.Eventually(c.t, path, func() error {
+		if body := c.send("GET", path, "").Body.String(); !strings.Contains(body, text) {
+			return fmt.Errorf("no %q in %s", text, body)
 		}
-	}
+		return nil
+	})
 }
 
 func decoded[T any](t *testing.T, body string) (value T) {
@@ -128,6 +127,7 @@ func startAsOperator(t *testing.T, cfg Config) caller {
 }
 
 func TestMoveObeysRules(t *testing.T) {
+	t.Parallel()
 	operator := startAsOperator(t, Config{})
 	ann := operator.addUser("ann", api.RoleEditor)
 	for _, name := range []string{"Open", "Fixed/Page", "Hidden/Page", "Team/Plan", "Team/Locked"} {
@@ -148,6 +148,7 @@ func TestMoveObeysRules(t *testing.T) {
 }
 
 func TestAuthors(t *testing.T) {
+	t.Parallel()
 	operator := startAsOperator(t, Config{EditToken: "shared token"})
 	ann, shared, visitor := operator.addUser("ann", api.RoleEditor), operator.node.bearer(t, "shared token"), caller{t, operator.node, nil}
 	operator.restrict("/", "everyone", "users")
@@ -162,6 +163,7 @@ func TestAuthors(t *testing.T) {
 }
 
 func TestProxyHeader(t *testing.T) {
+	t.Parallel()
 	header := http.Header{"Remote-User": {"Kim Lee"}, "Remote-Groups": {"other, crew"}, "X-Forwarded-For": {"192.0.2.1"}}
 	for proxy, status := range map[string]int{"127.0.0.1": 200, "127.0.0.2": 401} {
 		operator := startAsOperator(t, Config{Proxies: []string{proxy}, Accounts: Accounts{AuthHeader: "Remote-User", GroupsHeader: "Remote-Groups"}})
@@ -192,6 +194,7 @@ func (c caller) open(host, path string) *http.Response {
 }
 
 func TestStreamsFollowRights(t *testing.T) {
+	t.Parallel()
 	secret := cluster.NewSecret()
 	operator := startAsOperator(t, Config{Secret: secret})
 	ann := operator.addUser("ann", api.RoleEditor)
@@ -220,6 +223,7 @@ func TestStreamsFollowRights(t *testing.T) {
 }
 
 func TestGatewayKeepsCredentials(t *testing.T) {
+	t.Parallel()
 	service := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprint(w, "got ", r.Header["Authorization"], r.Header["Cookie"])
 	}))

@@ -6,10 +6,10 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 func (c *contract) arrangement() {
@@ -24,21 +24,16 @@ var branchLink = regexp.MustCompile(`<li><a href="/(?:[^"]*/)?([^"/]*)"`)
 // awaitMenu waits until the menu lists a folder like this.
 func (c caller) awaitMenu(folder, want string) {
 	c.t.Helper()
-	poll, late := time.Tick(10*time.Millisecond), time.After(20*time.Second)
-	for {
+	timing.Eventually(c.t, "the menu of /"+folder, func() error {
 		var names []string
 		for _, link := range branchLink.FindAllStringSubmatch(c.send("GET", "/-/pages?part=menu&in="+url.QueryEscape(folder), "").Body.String(), -1) {
 			names = append(names, link[1])
 		}
-		if strings.Join(names, " ") == want {
-			return
+		if strings.Join(names, " ") != want {
+			return fmt.Errorf("it has %v, want %s", names, want)
 		}
-		select {
-		case <-poll:
-		case <-late:
-			c.t.Fatalf("the menu of %q has %v, want %s", folder, names, want)
-		}
-	}
+		return nil
+	})
 }
 
 func (c caller) arrange(status int, path, side, other string) {
@@ -47,6 +42,7 @@ func (c caller) arrange(status int, path, side, other string) {
 }
 
 func TestOrderByFrontMatter(t *testing.T) {
+	t.Parallel()
 	operator := startAsOperator(t, Config{})
 	for name, text := range map[string]string{
 		"A": "plain", "B": "---\nweight: 10\n---", "C": "---\norder: 9.5\n---", "D/_index": "+++\nweight = 1\n+++", "D/One": "---\nnav_order: -5\n---",
@@ -69,6 +65,7 @@ func TestOrderByFrontMatter(t *testing.T) {
 }
 
 func TestIndexPageStandsForItsFolder(t *testing.T) {
+	t.Parallel()
 	ann := startAsOperator(t, Config{}).addUser("ann", api.RoleAdmin)
 	for name := range strings.FieldsSeq("Docs/index Docs/Zebra Docs/Öl Docs/Ofen Docs/Pfad") {
 		ann.create(name, "text")
@@ -78,6 +75,7 @@ func TestIndexPageStandsForItsFolder(t *testing.T) {
 }
 
 func TestOrderFollowsRenames(t *testing.T) {
+	t.Parallel()
 	secret := cluster.NewSecret()
 	operator := startAsOperator(t, Config{Secret: secret})
 	for name := range strings.FieldsSeq("A B C Sub/One Sub/Two") {
@@ -111,6 +109,7 @@ func TestOrderFollowsRenames(t *testing.T) {
 }
 
 func TestOrderAndRights(t *testing.T) {
+	t.Parallel()
 	operator := startAsOperator(t, Config{})
 	ann, bob := operator.addUser("ann", api.RoleEditor), operator.addUser("bob", api.RoleEditor)
 	operator.restrict("Docs/Hidden", "bob", "bob")
@@ -129,6 +128,7 @@ func TestOrderAndRights(t *testing.T) {
 }
 
 func TestFavourites(t *testing.T) {
+	t.Parallel()
 	operator := startAsOperator(t, Config{})
 	ann, bob := operator.addUser("ann", api.RoleReader), operator.addUser("bob", api.RoleEditor)
 	operator.restrict("Board", "bob", "bob")

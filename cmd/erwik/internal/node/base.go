@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net"
@@ -26,7 +27,7 @@ func (n *Node) readCredentials() (err error) {
 }
 
 func (n *Node) listen() (err error) {
-	if n.listener, err = net.Listen("tcp", n.cfg.Listen); err != nil {
+	if n.listener, err = n.cfg.openListener(); err != nil {
 		do := "Choose"
 		if errors.Is(err, syscall.EADDRINUSE) {
 			do = "Stop the program that uses it, or choose"
@@ -40,6 +41,21 @@ func (n *Node) listen() (err error) {
 		return n.listener.Close()
 	})
 	return nil
+}
+
+func (s *Config) openListener() (net.Listener, error) {
+	if s.OpenListener != nil {
+		return s.OpenListener(s.Listen)
+	}
+	return net.Listen("tcp", s.Listen)
+}
+
+// dialSelf connects to an address of this node. Without OpenListener, Dial may reach only other nodes.
+func (s *Config) dialSelf(ctx context.Context, address string) (net.Conn, error) {
+	if s.OpenListener != nil && s.Dial != nil {
+		return s.Dial(ctx, address)
+	}
+	return new(net.Dialer).DialContext(ctx, "tcp", address)
 }
 
 // capabilityRecords begins the paths of activations, one of which precedes the first access rule.

@@ -13,6 +13,7 @@ import (
 	"github.com/getkin/kin-openapi/openapi3"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -118,6 +119,7 @@ func writeProbes(method, path, name, commit string, op *openapi3.Operation) (all
 // TestCanary walks the route table with every role. Who may not read the canary never gets its name or text,
 // gets the same responses for it as for a missing page, and changes nothing about it.
 func TestCanary(t *testing.T) {
+	t.Parallel()
 	operator := startAsOperator(t, Config{EditToken: "shared token", NATS: "127.0.0.1:0"})
 	operator.want(200, "PUT", "retention/wiki.%3E", "{}")
 	n, commit := operator.node, plantCanary(operator)
@@ -145,9 +147,12 @@ func TestCanary(t *testing.T) {
 	operator.comment(canaryPage, "@editor "+canaryText, "")
 	operator.want(200, "PUT", "/-/files/"+canaryPage+".txt?base=current", canaryText+" again")
 	before := operator.want(200, "GET", "pages?order=name&prefix=Vault", "") + operator.want(200, "GET", "files?prefix=Vault", "")
-	for _, p := range all {
-		for role, c := range outsiders {
-			if leak := c.leak(p); leak != "" {
+	roles := slices.Sorted(maps.Keys(outsiders))
+	rolesPerProbe := testsize.Pick(t, 1, len(roles))
+	for i, p := range all {
+		for turn := range rolesPerProbe {
+			role := roles[(i+turn)%len(roles)]
+			if leak := outsiders[role].leak(p); leak != "" {
 				t.Errorf("%s: %v: %s", role, p, leak)
 			}
 		}
@@ -165,6 +170,13 @@ func TestCanary(t *testing.T) {
 
 // hexadecimal matches request IDs, and checksums of requests.
 var hexadecimal = regexp.MustCompile(`\b[0-9a-f]{12,}\b`)
+
+// sameButForIDs compares line by line, because the regular expression takes longer for a page than the node does.
+func sameButForIDs(a, b string) bool {
+	return slices.EqualFunc(strings.Split(a, "\n"), strings.Split(b, "\n"), func(x, y string) bool {
+		return x == y || hexadecimal.ReplaceAllString(x, "") == hexadecimal.ReplaceAllString(y, "")
+	})
+}
 
 // leak describes what the response to a probe gives away, or returns "".
 func (c caller) leak(p probe) string {
@@ -185,8 +197,8 @@ func (c caller) leak(p probe) string {
 			w, other = c.send(p.method, p.path, p.body), c.send(p.method, absent(p.path), absent(p.body))
 		}
 	}
-	if have, want := hexadecimal.ReplaceAllString(absent(w.Body.String()), ""), hexadecimal.ReplaceAllString(other.Body.String(), ""); w.Code != other.Code ||
-		w.Code >= 400 && have != want {
+	have, want := absent(w.Body.String()), other.Body.String()
+	if w.Code != other.Code || w.Code >= 400 && !sameButForIDs(have, want) {
 		return fmt.Sprintf("differs from a missing page: %d %.300s, not %d %.300s", w.Code, have, other.Code, want)
 	}
 	return ""

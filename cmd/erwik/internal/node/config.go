@@ -66,6 +66,8 @@ type Config struct {
 	Logger *slog.Logger
 	// Dial connects to other nodes. Nil means TCP.
 	Dial func(ctx context.Context, address string) (net.Conn, error)
+	// OpenListener opens the address in Listen, on the network that Dial reaches. Nil means TCP.
+	OpenListener func(address string) (net.Listener, error)
 	// Damaged and Fatal are as in [storage.Config]. Damaged is not called for damage that [Start] repairs.
 	Damaged func(what string)
 	Fatal   func(error)

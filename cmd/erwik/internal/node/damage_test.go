@@ -13,6 +13,7 @@ import (
 // TestStartRepairsDamageThatAPartMeets damages a table where the store does not read when it opens, but the
 // features do.
 func TestStartRepairsDamageThatAPartMeets(t *testing.T) {
+	t.Parallel()
 	intact := t.TempDir()
 	for _, name := range []string{"first", "second", "third"} { // each start turns the earlier saves into a table
 		t.Run("save the "+name, func(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 )
 
 func TestEditorOfOneFolder(t *testing.T) {
+	t.Parallel()
 	operator := startAsOperator(t, Config{})
 	root, guest := operator.addUser("root", api.RoleAdmin), operator.addUser("guest", api.RoleEditor)
 	operator.restrict("/", "admins", "admins")
@@ -26,6 +27,7 @@ func TestEditorOfOneFolder(t *testing.T) {
 }
 
 func TestInstanceBelongsToItsUser(t *testing.T) {
+	t.Parallel()
 	operator := startAsOperator(t, Config{})
 	root, visitor := operator.addUser("root", api.RoleAdmin), operator.node.bearer(t, "")
 	ann, bob := operator.addUser("ann", api.RoleEditor), operator.addUser("bob", api.RoleEditor)

@@ -105,6 +105,7 @@ func (n *Node) diagnose(ctx context.Context) *api.Report {
 		Store: n.store, Member: n.member, Quorum: n.quorum, Main: n.main, Git: n.gitStatus(), Folders: n.folderStatus(),
 		DataDir: n.cfg.Data, Version: n.cfg.Version, Supported: n.cfg.capabilities, Lacking: n.capabilities.Lacking,
 		Features: n.askParts(ctx), ClockAhead: n.clocks.Ahead, ForgetWarning: n.forgetWarning, NameOf: uniqueNames{n.member}.NameOf,
+		DialSelf: n.cfg.dialSelf,
 	}
 	return examined.Diagnose(ctx)
 }

@@ -30,6 +30,7 @@ func annAndBob(t *testing.T) (operator, ann, bob caller) {
 }
 
 func TestCommentsOfADeletedPage(t *testing.T) {
+	t.Parallel()
 	_, ann, _ := annAndBob(t)
 	ann.create("Offer", "old supplier")
 	ann.comment("Offer", "Approved, order it.", "")
@@ -45,6 +46,7 @@ func TestCommentsOfADeletedPage(t *testing.T) {
 }
 
 func TestCommentsKeepTheirReaders(t *testing.T) {
+	t.Parallel()
 	operator, ann, bob := annAndBob(t)
 	operator.restrict("Board", "ann", "ann")
 	ann.create("Board/Plan", "We close Lyon.")
@@ -63,6 +65,7 @@ func TestCommentsKeepTheirReaders(t *testing.T) {
 }
 
 func TestLostQuoteIsMarked(t *testing.T) {
+	t.Parallel()
 	_, ann, _ := annAndBob(t)
 	ann.create("P", "Roof is approved\nVan is approved\n")
 	ann.want(200, "POST", "comments/P", `{"text": "no", "quote": "approved", "before": "Van is "}`)
@@ -73,6 +76,7 @@ func TestLostQuoteIsMarked(t *testing.T) {
 }
 
 func TestWatchStaysWithItsPage(t *testing.T) {
+	t.Parallel()
 	_, ann, bob := annAndBob(t)
 	ann.create("Budget", "one")
 	bob.want(204, "PUT", "watches?page=Budget", "")
@@ -90,6 +94,7 @@ func TestWatchStaysWithItsPage(t *testing.T) {
 }
 
 func TestWatchStaysWithItsFolder(t *testing.T) {
+	t.Parallel()
 	_, ann, bob := annAndBob(t)
 	ann.create("Boats/Gull", "one")
 	ann.create("Boats/Tern", "one")
@@ -106,6 +111,7 @@ func TestWatchStaysWithItsFolder(t *testing.T) {
 }
 
 func TestEditorsStayWithTheirPage(t *testing.T) {
+	t.Parallel()
 	_, ann, bob := annAndBob(t)
 	ann.create("Minutes", "January")
 	ann.want(204, "PUT", "editors/Minutes?tab=1", "")
@@ -119,6 +125,7 @@ func TestEditorsStayWithTheirPage(t *testing.T) {
 }
 
 func TestHistoryRunsThroughNames(t *testing.T) {
+	t.Parallel()
 	operator, ann, bob := annAndBob(t)
 	draft := ann.create("Minutes", "shared\ndraft\n")
 	ann.overwrite("Minutes", "shared\nfinal\n")
@@ -160,6 +167,7 @@ func TestHistoryRunsThroughNames(t *testing.T) {
 const undoBob = `{"by": "bob", "since": "2000-01-01T00:00:00Z"}`
 
 func TestUndoRenamesBack(t *testing.T) {
+	t.Parallel()
 	_, ann, bob := annAndBob(t)
 	ann.create("Gate", "code 1111")
 	ann.create("Start", "See [[Gate]].")
@@ -183,6 +191,7 @@ func TestUndoRenamesBack(t *testing.T) {
 }
 
 func TestUndoOfTangledRenames(t *testing.T) {
+	t.Parallel()
 	_, ann, bob := annAndBob(t)
 	names := []string{"A", "B", "Archived", "Gone", "Offer", "Draft", "Victim"}
 	for _, name := range names {
@@ -218,6 +227,7 @@ func TestUndoOfTangledRenames(t *testing.T) {
 }
 
 func TestUndoAsksAboutReaders(t *testing.T) {
+	t.Parallel()
 	operator, ann, bob := annAndBob(t)
 	operator.want(200, "PUT", "access/rules", `{"folder": "HR", "read": ["ann", "bob"], "write": ["ann", "bob"], "confirm": true}`)
 	ann.create("HR/Policy", "Rules.\n\nCarl leaves.\n")

@@ -2,6 +2,7 @@ package node
 
 import (
 	"bufio"
+	"errors"
 	"fmt"
 	"html"
 	"net/http"
@@ -14,6 +15,7 @@ import (
 	"github.com/pquerna/otp/totp"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access"
 )
@@ -117,6 +119,7 @@ func (c *contract) logins() {
 }
 
 func TestLogoutEndsTheEditToken(t *testing.T) {
+	t.Parallel()
 	operator, bob := withBob(t, Config{EditToken: "a long shared secret"})
 	operator.restrict("/", "users", "users", "edit token counts as one of the users")
 	operator.create("Team", "Closed")
@@ -137,6 +140,7 @@ func TestLogoutEndsTheEditToken(t *testing.T) {
 }
 
 func TestProfileAsksForThePasswordAgain(t *testing.T) {
+	t.Parallel()
 	operator, bob := withBob(t, Config{})
 	for _, fields := range [][]string{
 		{"action", "email", "email", "bob@example.org"}, {"action", "token"}, {"action", "token", "ttl", "720h"},
@@ -159,6 +163,7 @@ func TestProfileAsksForThePasswordAgain(t *testing.T) {
 }
 
 func TestUsedCodeOutlivesARestart(t *testing.T) {
+	t.Parallel()
 	operator, bob := withBob(t, Config{})
 	code, cfg := bob.enroll(), operator.node.cfg
 	if err := operator.node.Close(); err != nil {
@@ -170,40 +175,41 @@ func TestUsedCodeOutlivesARestart(t *testing.T) {
 }
 
 func TestOnlyPeoplePutOffTheIdleTimeout(t *testing.T) {
-	operator, bob := withBob(t, Config{})
-	operator.want(200, "PATCH", "access/logins", `{"idle_timeout": "1m"}`)
-	renews := func(accept, path string) bool {
-		bob.header.Set("Accept", accept)
-		return strings.HasPrefix(bob.send("GET", path, "").Header().Get("Set-Cookie"), access.ActivityCookie)
-	}
-	before := operator.node.store.LastArrival()
-	poll, late := time.Tick(200*time.Millisecond), time.After(50*time.Second)
-	for !renews("text/html", "/-/profile") {
-		select {
-		case <-poll:
-		case <-late:
-			t.Fatal("no view renews the cookie")
+	inBubble(t, func(t *testing.T) {
+		operator, bob := withBob(t, Config{})
+		operator.want(200, "PATCH", "access/logins", `{"idle_timeout": "1m"}`)
+		renews := func(accept, path string) bool {
+			bob.header.Set("Accept", accept)
+			return strings.HasPrefix(bob.send("GET", path, "").Header().Get("Set-Cookie"), access.ActivityCookie)
 		}
-	}
-	if renews("*/*", "recent") || renews("text/html", "/-/files/a.pdf") || operator.node.store.LastArrival() != before {
-		t.Error("a script or a file renews the cookie, or a view has written something")
-	}
-	bob.header.Set("Accept", "*/*")
-	for _, request := range [][3]string{
-		{"PUT", "editors/Home?tab=a", ""}, {"DELETE", "editors/Home?tab=a", ""}, {"POST", "inbox", `{"ids": []}`},
-		{"POST", "preview", `{"path": "Home", "text": "a"}`}, {"PUT", "pages/Offline", `{"text": "a"}`},
-	} {
-		if cookie := bob.send(request[0], request[1], request[2]).Header().Get("Set-Cookie"); cookie != "" {
-			t.Errorf("%v sets %s", request, cookie)
+		before := operator.node.store.LastArrival()
+		timing.Within(t, 50*time.Second, "a view before the idle timeout", func() error {
+			if !renews("text/html", "/-/profile") {
+				return errors.New("it does not renew the cookie")
+			}
+			return nil
+		})
+		if renews("*/*", "recent") || renews("text/html", "/-/files/a.pdf") || operator.node.store.LastArrival() != before {
+			t.Error("a script or a file renews the cookie, or a view has written something")
 		}
-	}
-	bob.header.Set("Erwik-Active", "1")
-	if !renews("*/*", "/-/login") {
-		t.Error("typing does not renew the cookie")
-	}
+		bob.header.Set("Accept", "*/*")
+		for _, request := range [][3]string{
+			{"PUT", "editors/Home?tab=a", ""}, {"DELETE", "editors/Home?tab=a", ""}, {"POST", "inbox", `{"ids": []}`},
+			{"POST", "preview", `{"path": "Home", "text": "a"}`}, {"PUT", "pages/Offline", `{"text": "a"}`},
+		} {
+			if cookie := bob.send(request[0], request[1], request[2]).Header().Get("Set-Cookie"); cookie != "" {
+				t.Errorf("%v sets %s", request, cookie)
+			}
+		}
+		bob.header.Set("Erwik-Active", "1")
+		if !renews("*/*", "/-/login") {
+			t.Error("typing does not renew the cookie")
+		}
+	})
 }
 
 func TestEndedLoginChangesTheCookies(t *testing.T) {
+	t.Parallel()
 	operator, bob := withBob(t, Config{})
 	operator.restrict("/", "users", "users")
 	operator.create("Team", "Closed")
@@ -224,6 +230,7 @@ func TestEndedLoginChangesTheCookies(t *testing.T) {
 }
 
 func TestAuditOfReplacedLogins(t *testing.T) {
+	t.Parallel()
 	operator, bob := withBob(t, Config{})
 	operator.want(200, "POST", "users", fmt.Sprintf(`{"name": "amy", "role": "editor", "password": %q}`, bobsPassword))
 	before := operator.want(200, "GET", "access/audit", "")
@@ -237,6 +244,7 @@ func TestAuditOfReplacedLogins(t *testing.T) {
 }
 
 func TestSuspensionEndsStreams(t *testing.T) {
+	t.Parallel()
 	operator, bob := withBob(t, Config{})
 	token := operator.node.bearer(t, decoded[api.Token](t, operator.want(200, "POST", "users/bob/tokens", "{}")).Secret)
 	streams := []*http.Response{token.open("", route.V1+"events"), bob.open("", route.V1+"events")}

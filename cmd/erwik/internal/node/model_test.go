@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"maps"
@@ -11,12 +12,13 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
 
 var (
-	modelSeeds = flag.Uint64("model.seeds", 6, "how many seeds TestModel runs")
+	modelSeeds = flag.Uint64("model.seeds", 0, "how many seeds TestModel runs; 0 leaves it to ERWIK_TEST_SIZE")
 	modelFirst = flag.Uint64("model.first", 0, "the first of them")
 	modelSteps = flag.Int("model.steps", 150, "how many steps each has")
 )
@@ -28,7 +30,9 @@ var (
 //
 //suite:model
 func TestModel(t *testing.T) {
-	for seed := *modelFirst; seed < *modelFirst+*modelSeeds; seed++ {
+	t.Parallel()
+	seeds := cmp.Or(*modelSeeds, testsize.Pick[uint64](t, 1, 6))
+	for seed := *modelFirst; seed < *modelFirst+seeds; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			m := newModel(t, seed)

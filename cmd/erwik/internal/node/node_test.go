@@ -2,19 +2,23 @@ package node
 
 import (
 	"cmp"
+	"errors"
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // start runs a whole node in this process until the test ends.
 func start(t testing.TB, cfg Config) *Node {
 	t.Helper()
 	cfg.Listen, cfg.Data, cfg.Drain = "127.0.0.1:0", cmp.Or(cfg.Data, t.TempDir()), time.Minute
-	n, err := Start(cfg)
+	n, err := Start(onTestNetwork(cfg))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -23,6 +27,7 @@ func start(t testing.TB, cfg Config) *Node {
 			t.Error(err)
 		}
 		wantAllClaimed(t, n)
+		n = nil // package testing keeps the cleanups of parallel tests, and every collection would scan their nodes
 	})
 	return n
 }
@@ -46,22 +51,24 @@ func TestFailedStartLeaksNothing(t *testing.T) {
 		if n, err := Start(cfg); err == nil {
 			t.Fatalf("%s: the node started; closing it: %v", step, n.Close())
 		}
-		poll, late := time.Tick(10*time.Millisecond), time.After(time.Minute)
-		for left := otherGoroutines(); strings.Contains(left, "github.com/erwik/"); left = otherGoroutines() {
-			select {
-			case <-poll:
-			case <-late:
-				t.Fatalf("%s: goroutines are left:\n%s", step, left)
+		timing.Eventually(t, step+": all goroutines end", func() error {
+			if left := otherGoroutines(); strings.Contains(left, "github.com/erwik/") {
+				return errors.New(left)
 			}
-		}
+			return nil
+		})
 	}
 	if n := start(t, Config{Name: "e1", Data: data}); n.diagnose(t.Context()).Name != "e1" {
 		t.Error("the node does not know its name")
 	}
 }
 
+// otherGoroutines returns the stacks of all goroutines but this one, and those that wait for it to end.
 func otherGoroutines() string {
-	stacks := make([]byte, 1<<20)
-	_, others, _ := strings.Cut(string(stacks[:runtime.Stack(stacks, true)]), "\n\n")
-	return strings.Replace(others, "github.com/erwik/erwik/cmd/erwik/internal/node.TestMain", "TestMain", 1)
+	buffer := make([]byte, 1<<20)
+	stacks := strings.Split(string(buffer[:runtime.Stack(buffer, true)]), "\n\n")
+	others := slices.DeleteFunc(stacks[1:], func(stack string) bool {
+		return strings.Contains(stack, "node.TestMain(") || strings.Contains(stack, "testing.(*T).Parallel(")
+	})
+	return strings.Join(others, "\n\n")
 }

@@ -25,6 +25,7 @@ import (
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/internal/team/notify"
 )
 
@@ -56,7 +57,7 @@ func receive[T any](t *testing.T, from <-chan T) (value T) {
 	t.Helper()
 	select {
 	case value = <-from:
-	case <-time.After(time.Minute):
+	case <-time.After(timing.Patience):
 		t.Fatal("nothing has arrived")
 	}
 	return value
@@ -91,6 +92,7 @@ func (c *contract) notifications() {
 }
 
 func TestMailToLocalServerThatNeedsTLS(t *testing.T) {
+	t.Parallel()
 	box := &mailbox{received: make(chan *mail.Message, 10)}
 	server := smtp.NewServer(smtp.BackendFunc(func(c *smtp.Conn) (smtp.Session, error) {
 		_, encrypted := c.TLSConnectionState()
@@ -111,6 +113,7 @@ func TestMailToLocalServerThatNeedsTLS(t *testing.T) {
 
 // TestMail: while the server refuses, the user loses a right and the node restarts.
 func TestMail(t *testing.T) {
+	t.Parallel()
 	box := &mailbox{received: make(chan *mail.Message, 10)}
 	server := smtp.NewServer(smtp.BackendFunc(func(*smtp.Conn) (smtp.Session, error) { return box, nil }))
 	operator := startAsOperator(t, Config{URLs: []string{"https://wiki.example"}, Mail: serveMail(t, server)})
@@ -140,6 +143,7 @@ func TestMail(t *testing.T) {
 
 // TestWebhook: each edit is sent once, signed, by the node that took it, also after a failure.
 func TestWebhook(t *testing.T) {
+	t.Parallel()
 	type call struct {
 		http.Header
 		body string
@@ -182,6 +186,7 @@ func TestWebhook(t *testing.T) {
 }
 
 func TestAuditLogHasWebhooks(t *testing.T) {
+	t.Parallel()
 	root := startAsOperator(t, Config{}).addUser("root", api.RoleAdmin)
 	for _, format := range []string{api.FormatJSON, api.FormatSlack} {
 		request := `{"url": "http://127.0.0.1:1/secret", "folder": "HR", "format": "` + format + `"}`

@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/getkin/kin-openapi/openapi3"
 	"github.com/getkin/kin-openapi/openapi3filter"
@@ -20,6 +19,7 @@ import (
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -125,19 +125,15 @@ func startWithNeighbor(t *testing.T) *Node {
 	secret := cluster.NewSecret()
 	n := start(t, Config{Name: "e1", NATS: "127.0.0.1:0", Secret: secret, Folders: []string{t.TempDir() + "=Synced"}})
 	start(t, Config{Name: "e2", Secret: secret, Join: []string{n.Addr().String()}})
-	poll, late := time.Tick(10*time.Millisecond), time.After(time.Minute)
-	for !slices.ContainsFunc(n.member.Topology().Neighbors(), func(n api.Neighbor) bool { return n.Name == "e2" }) {
-		select {
-		case <-poll:
-		case <-late:
-			t.Fatal("e2 has not joined")
-		}
-	}
+	timing.Until(t, "e2 joins", func() bool {
+		return slices.ContainsFunc(n.member.Topology().Neighbors(), func(n api.Neighbor) bool { return n.Name == "e2" })
+	})
 	return n
 }
 
 // TestOpenAPI fails for a route with a response schema that it does not call.
 func TestOpenAPI(t *testing.T) {
+	t.Parallel()
 	service := httptest.NewServer(http.NotFoundHandler())
 	t.Cleanup(service.Close)
 	address := service.Listener.Addr().String()

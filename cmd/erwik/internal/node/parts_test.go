@@ -49,21 +49,23 @@ func TestManualListsAllEntries(t *testing.T) {
 }
 
 func TestWrongClockIsSeenFromBothSides(t *testing.T) {
-	secret := cluster.NewSecret()
-	right := startAsOperator(t, Config{Name: "right", Secret: secret})
-	late := start(t, Config{Name: "late", Secret: secret, Join: []string{right.node.Addr().String()}, clockError: -24 * time.Hour})
-	awaitDiagnosis(t, right.node, "act clock the clock of late is 24h0m0s behind", true)
-	awaitDiagnosis(t, late, "act clock the clock of right is 24h0m0s ahead", true)
-	right.want(200, "GET", "/-/metrics", "", `erwik_problems{part="clock"} 1`, `erwik_problems{part="blobs"} 0`)
+	inBubble(t, func(t *testing.T) {
+		secret := cluster.NewSecret()
+		right := startAsOperator(t, Config{Name: "right", Secret: secret})
+		late := start(t, Config{Name: "late", Secret: secret, Join: []string{right.node.Addr().String()}, clockError: -24 * time.Hour})
+		awaitDiagnosis(t, right.node, "act clock the clock of late is 24h0m0s behind", true)
+		awaitDiagnosis(t, late, "act clock the clock of right is 24h0m0s ahead", true)
+		right.want(200, "GET", "/-/metrics", "", `erwik_problems{part="clock"} 1`, `erwik_problems{part="blobs"} 0`)
 
-	cfg := late.cfg
-	if err := late.Close(); err != nil {
-		t.Fatal(err)
-	}
-	cfg.clockError = 0
-	start(t, cfg)
-	awaitDiagnosis(t, right.node, "node late reachable", true)
-	awaitDiagnosis(t, right.node, "the clock of", false)
+		cfg := late.cfg
+		if err := late.Close(); err != nil {
+			t.Fatal(err)
+		}
+		cfg.clockError = 0
+		start(t, cfg)
+		awaitDiagnosis(t, right.node, "node late reachable", true)
+		awaitDiagnosis(t, right.node, "the clock of", false)
+	})
 }
 
 // restored starts a node from a backup of another, which it stops.
@@ -80,6 +82,7 @@ func restored(t *testing.T, from caller, backup string, options RestoreOptions) 
 }
 
 func TestCopyKeepsRecentCharges(t *testing.T) {
+	t.Parallel()
 	operator := startAsOperator(t, Config{})
 	operator.want(204, "POST", "credit/enable", "")
 	operator.addUser("ann", api.RoleReader)
@@ -96,31 +99,34 @@ func TestCopyKeepsRecentCharges(t *testing.T) {
 }
 
 func TestRestoreEndsTokensOnAllNodes(t *testing.T) {
-	secret := cluster.NewSecret()
-	operator := startAsOperator(t, Config{Secret: secret})
-	other := startAsOperator(t, Config{Name: "e2", Secret: secret, Join: []string{operator.node.Addr().String()}})
-	early := operator.addUser("ann", api.RoleAdmin)
-	other.await("users", `"ann"`)
-	var backup bytes.Buffer
-	if err := operator.node.writeBackup(t.Context(), &backup, false); err != nil {
-		t.Fatal(err)
-	}
-	if about, err := storage.CheckBackup(bytes.NewReader(backup.Bytes())); err != nil || !MayHaveUsers(about) {
-		t.Errorf("%+v, %v", about, err)
-	}
-	late := other.addUser("bob", api.RoleAdmin)
+	inBubble(t, func(t *testing.T) {
+		secret := cluster.NewSecret()
+		operator := startAsOperator(t, Config{Secret: secret})
+		other := startAsOperator(t, Config{Name: "e2", Secret: secret, Join: []string{operator.node.Addr().String()}})
+		early := operator.addUser("ann", api.RoleAdmin)
+		other.await("users", `"ann"`)
+		var backup bytes.Buffer
+		if err := operator.node.writeBackup(t.Context(), &backup, false); err != nil {
+			t.Fatal(err)
+		}
+		if about, err := storage.CheckBackup(bytes.NewReader(backup.Bytes())); err != nil || !MayHaveUsers(about) {
+			t.Errorf("%+v, %v", about, err)
+		}
+		late := other.addUser("bob", api.RoleAdmin)
 
-	operator = restored(t, operator, backup.String(), RestoreOptions{EndLogins: true})
-	early.node = operator.node
-	early.want(401, "GET", "users", "")
-	other.await("access/audit", "ended all logins and tokens")
-	late.want(401, "GET", "users", "")
-	fresh := other.addUser("cem", api.RoleAdmin)
-	fresh.node = operator.node
-	fresh.await("users", `"bob"`)
+		operator = restored(t, operator, backup.String(), RestoreOptions{EndLogins: true})
+		early.node = operator.node
+		early.want(401, "GET", "users", "")
+		other.await("access/audit", "ended all logins and tokens")
+		late.want(401, "GET", "users", "")
+		fresh := other.addUser("cem", api.RoleAdmin)
+		fresh.node = operator.node
+		fresh.await("users", `"bob"`)
+	})
 }
 
 func TestEmptiedBucketMakesRoom(t *testing.T) {
+	t.Parallel()
 	operator := startAsOperator(t, Config{})
 	for i := range 64 {
 		operator.want(200, "PUT", fmt.Sprintf("kv/b%d/key", i), "value")
@@ -134,6 +140,7 @@ func TestEmptiedBucketMakesRoom(t *testing.T) {
 
 // TestSnapshotIsClaimed has enough pages for a snapshot of the catalog, which the nodes of other tests do not write.
 func TestSnapshotIsClaimed(t *testing.T) {
+	t.Parallel()
 	operator := startAsOperator(t, Config{})
 	for i := range 200 {
 		operator.want(201, "PUT", fmt.Sprint("pages/P", i), `{"text": "a"}`)

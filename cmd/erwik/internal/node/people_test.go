@@ -3,6 +3,7 @@ package node
 import "testing"
 
 func TestPageNamesItsAuthorAsPeopleDo(t *testing.T) {
+	t.Parallel()
 	o := newOffice(t, Config{})
 	o.hana.create("Plan", "a")
 	o.rita.lacks("pages/Plan", "display_name")

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // BenchmarkSave measures the time of a save on one of three nodes, at 50 saves a second: while the three agree on the
@@ -33,18 +34,12 @@ func openThree(b *testing.B) (nodes []*Node, leader string) {
 		n := start(b, Config{Name: fmt.Sprint("e", i+1), Secret: secret, Join: join})
 		nodes, join, urls[n.cfg.Name] = append(nodes, n), []string{n.Addr().String()}, "http://"+n.Addr().String()
 	}
-	poll := time.NewTicker(50 * time.Millisecond)
-	defer poll.Stop()
-	for late := time.After(time.Minute); ; {
-		select {
-		case <-poll.C:
-		case <-late:
-			b.Fatal("the three nodes do not all vote")
-		}
-		if s := nodes[0].gitStatus(); len(s.Voters) == 3 && s.Leader != "" {
-			return nodes, urls[s.Leader]
-		}
-	}
+	timing.Until(b, "all three nodes vote", func() bool {
+		s := nodes[0].gitStatus()
+		leader = urls[s.Leader]
+		return len(s.Voters) == 3 && s.Leader != ""
+	})
+	return nodes, leader
 }
 
 func savePages(b *testing.B, url string) {

@@ -39,6 +39,7 @@ func (c caller) move(from, to string) {
 }
 
 func TestConfirmationNamesFoldersAndPeople(t *testing.T) {
+	t.Parallel()
 	o := newOffice(t, Config{})
 	o.operator.want(204, "PATCH", "groups/board", `{"add": ["rita"]}`)
 	o.operator.restrict("Board", "@board", "@board")
@@ -56,6 +57,7 @@ func TestConfirmationNamesFoldersAndPeople(t *testing.T) {
 }
 
 func TestRenameWritesNoClosedName(t *testing.T) {
+	t.Parallel()
 	o := newOffice(t, Config{})
 	o.hana.create("HR/Case", "Notes")
 	o.hana.create("HR/List", "[[HR/Case]]")
@@ -75,6 +77,7 @@ func TestRenameWritesNoClosedName(t *testing.T) {
 }
 
 func TestEditAsksBeforeItFollowsToWiderReaders(t *testing.T) {
+	t.Parallel()
 	o := newOffice(t, Config{})
 	base := o.hana.create("HR/Plan", "a\n\nb\n\nc\n")
 	o.root.move("HR/Plan", "Plan")
@@ -91,6 +94,7 @@ func TestEditAsksBeforeItFollowsToWiderReaders(t *testing.T) {
 }
 
 func TestRevertAsksBeforeItOpensARevision(t *testing.T) {
+	t.Parallel()
 	o := newOffice(t, Config{})
 	secret := o.hana.create("HR/Policy", "Bob leaves")
 	saved := o.hana.want(200, "PUT", "pages/HR/Policy", `{"text": "clean", "base": ["current"]}`)
@@ -110,6 +114,7 @@ func TestRevertAsksBeforeItOpensARevision(t *testing.T) {
 }
 
 func TestRulesFollowFolder(t *testing.T) {
+	t.Parallel()
 	o := newOffice(t, Config{})
 	o.operator.restrict("Dept/Payroll", "hana", "hana")
 	o.operator.restrict("Dept/Board", "admins", "admins")
@@ -135,6 +140,7 @@ func TestRulesFollowFolder(t *testing.T) {
 }
 
 func TestMoveIntoClosedFolder(t *testing.T) {
+	t.Parallel()
 	o := newOffice(t, Config{})
 	o.hana.want(201, "PUT", "/-/files/scan.png", "scan")
 	o.hana.want(201, "PUT", "/-/files/logo.png", "logo")
@@ -163,6 +169,7 @@ func TestMoveIntoClosedFolder(t *testing.T) {
 }
 
 func TestPageMovedOutOfSightIsNotPublishedAgain(t *testing.T) {
+	t.Parallel()
 	const moved = "was moved to where you cannot read it"
 	o := newOffice(t, Config{})
 	edgar := o.operator.addUser("edgar", api.RoleEditor)
@@ -188,6 +195,7 @@ func TestPageMovedOutOfSightIsNotPublishedAgain(t *testing.T) {
 }
 
 func TestEditorOfRenamedPageCreatesNothing(t *testing.T) {
+	t.Parallel()
 	o := newOffice(t, Config{})
 	base := o.hana.create("HR/Plan", "a\n")
 	o.hana.move("HR/Plan", "Plan")
@@ -196,6 +204,7 @@ func TestEditorOfRenamedPageCreatesNothing(t *testing.T) {
 }
 
 func TestUndoSaysThatItNeedsConfirmation(t *testing.T) {
+	t.Parallel()
 	o := newOffice(t, Config{})
 	o.root.create("Notes", "a\n")
 	o.hana.move("Notes", "HR/Notes")

@@ -12,6 +12,7 @@ import (
 
 // An edit with keep_both lies beside the rename, as after a partition.
 func TestEditIsNotCarriedToWiderReaders(t *testing.T) {
+	t.Parallel()
 	o := newOffice(t, Config{})
 	closed, open := o.hana.create("HR/Draft", "a\n\nb\n"), o.hana.create("Notes", "a\n\nb\n")
 	o.hana.move("HR/Draft", "Published")
@@ -27,6 +28,7 @@ func TestEditIsNotCarriedToWiderReaders(t *testing.T) {
 }
 
 func TestEditIsCarriedOnlyWhereItsAuthorMayWrite(t *testing.T) {
+	t.Parallel()
 	o := newOffice(t, Config{})
 	edgar := o.operator.addUser("edgar", api.RoleEditor)
 	o.operator.restrict("Rules", "users", "hana")
@@ -64,6 +66,7 @@ func TestEditIsCarriedOnlyWhereItsAuthorMayWrite(t *testing.T) {
 }
 
 func TestNewPagesInClosedFolder(t *testing.T) {
+	t.Parallel()
 	o := newOffice(t, Config{})
 	o.hana.create("Guides/One", "a")
 	o.hana.create("HR/Cases", "[[Warning]] [[Guides/Two]] [[2026/Carl]]")
@@ -89,6 +92,7 @@ func TestNewPagesInClosedFolder(t *testing.T) {
 }
 
 func TestDoctorListsUnusedRules(t *testing.T) {
+	t.Parallel()
 	o := newOffice(t, Config{})
 	o.operator.restrict("hr", "hana", "hana")
 	o.hana.create("HR/Case", "a")
@@ -98,6 +102,7 @@ func TestDoctorListsUnusedRules(t *testing.T) {
 }
 
 func TestImportNamesItsSender(t *testing.T) {
+	t.Parallel()
 	o := newOffice(t, Config{})
 	o.root.create("Bonus", "Old\n")
 	item := `{"source": "x", "overwrite": true, "items": [{"path": %q, "text": %q, "author": "root"}]}`
@@ -118,6 +123,7 @@ func TestImportNamesItsSender(t *testing.T) {
 }
 
 func TestSyncedFolderKeepsReaders(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	o := newOffice(t, Config{Folders: []string{dir}})
 	rename := func(from, to string) {

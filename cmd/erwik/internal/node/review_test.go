@@ -23,6 +23,7 @@ func (c caller) wantMentions(want int) {
 }
 
 func TestAuthorsHearOfComments(t *testing.T) {
+	t.Parallel()
 	operator, ann, bob := annAndBob(t)
 	cy := operator.addUser("cy", api.RoleEditor)
 	ann.create("Draft", "one")
@@ -35,6 +36,7 @@ func TestAuthorsHearOfComments(t *testing.T) {
 }
 
 func TestMentionsInPages(t *testing.T) {
+	t.Parallel()
 	operator, ann, bob := annAndBob(t)
 	cy := operator.addUser("cy", api.RoleEditor)
 	operator.want(204, "PATCH", "groups/crew", `{"add": ["bob"]}`)
@@ -66,6 +68,7 @@ func TestMentionsInPages(t *testing.T) {
 }
 
 func TestCompletionNamesOnlyReaders(t *testing.T) {
+	t.Parallel()
 	operator, ann, bob := annAndBob(t)
 	operator.restrict("Board", "ann", "ann")
 	ann.want(200, "GET", "mentionable/New?q=B", "", `"name":"bob"`)
@@ -75,6 +78,7 @@ func TestCompletionNamesOnlyReaders(t *testing.T) {
 }
 
 func TestRecentCommentsAndTheirLinks(t *testing.T) {
+	t.Parallel()
 	operator, ann, bob := annAndBob(t)
 	operator.restrict("Board", "ann", "ann")
 	ann.create("Board/Pay", "# Sums")
@@ -84,6 +88,6 @@ func TestRecentCommentsAndTheirLinks(t *testing.T) {
 	ann.want(200, "GET", "/-/comments", "", "Recent comments", "ann commented on Board/Pay", "secret")
 	bob.want(200, "GET", "/-/comments?part=1", "", "ann commented on Plan")
 	bob.wantWithout("/-/comments?part=1", "Board", "secret", "<html")
-	ann.want(200, "GET", "/-/comments/Plan", "", `href="/Board/Pay#sums"`)
+	ann.await("/-/comments/Plan", `href="/Board/Pay#sums"`) // short links need the catalog, which follows the saves
 	bob.wantWithout("/-/comments/Plan?part=1", "Board")
 }

@@ -24,6 +24,7 @@ func recordDeployment(t *testing.T, n *Node, name string) {
 }
 
 func TestAuditLogHasDeployments(t *testing.T) {
+	t.Parallel()
 	operator := startAsOperator(t, Config{})
 	root := operator.addUser("root", api.RoleAdmin)
 	for _, name := range []string{"before-the-first-look", "after-it"} {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -14,17 +13,7 @@ import (
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/commons/identity"
-	"github.com/erwik/erwik/internal/compute/runtime/child"
-	"github.com/erwik/erwik/internal/compute/runtime/guest"
 )
-
-// TestMain lets the test binary evaluate policies.
-func TestMain(m *testing.M) {
-	if len(os.Args) == 2 && os.Args[1] == child.Argument {
-		os.Exit(guest.Main())
-	}
-	m.Run()
-}
 
 func (c *contract) sharing() {
 	awaitAnnouncements(c.T, c.node)
@@ -68,6 +57,7 @@ func tellCaller(w http.ResponseWriter, r *http.Request) {
 }
 
 func TestOnlySuccessIsCharged(t *testing.T) {
+	t.Parallel()
 	operator := startAsOperator(t, Config{})
 	operator.want(409, "PUT", "services/paid/a", `{"address": ":1", "price": 2}`, "credits_off")
 	operator.want(204, "POST", "credit/enable", "")
@@ -113,6 +103,7 @@ func TestOnlySuccessIsCharged(t *testing.T) {
 }
 
 func TestStrangers(t *testing.T) {
+	t.Parallel()
 	operator := startAsOperator(t, Config{})
 	n := operator.node
 	visitor := caller{t, n, http.Header{
@@ -154,9 +145,11 @@ func TestStrangers(t *testing.T) {
 }
 
 func TestOlderMemberHoldsCreditsBack(t *testing.T) {
-	secret := cluster.NewSecret()
-	operator := startAsOperator(t, Config{Secret: secret})
-	start(t, Config{Name: "old", Secret: secret, Join: []string{operator.node.Addr().String()}, capabilities: []string{"records"}})
-	operator.await("network/nodes", `"old"`)
-	operator.want(409, "POST", "credit/enable", "", "ban old")
+	inBubble(t, func(t *testing.T) {
+		secret := cluster.NewSecret()
+		operator := startAsOperator(t, Config{Secret: secret})
+		start(t, Config{Name: "old", Secret: secret, Join: []string{operator.node.Addr().String()}, capabilities: []string{"records"}})
+		operator.await("network/nodes", `"old"`)
+		operator.want(409, "POST", "credit/enable", "", "ban old")
+	})
 }

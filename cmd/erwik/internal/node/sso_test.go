@@ -146,6 +146,7 @@ func (j jar) signOn(status int, text string, a answer) url.Values {
 }
 
 func TestSingleSignOnTakesWhatProvidersSend(t *testing.T) {
+	t.Parallel()
 	p := &fakeProvider{}
 	operator := startWith(t, p)
 	operator.want(204, "PATCH", "groups/hr", `{"add_outside": ["HR Team"]}`)
@@ -182,6 +183,7 @@ func TestSingleSignOnTakesWhatProvidersSend(t *testing.T) {
 }
 
 func TestClientAuthenticatesAsTheProviderWants(t *testing.T) {
+	t.Parallel()
 	const onlyPost = `"token_endpoint_auth_methods_supported": ["client_secret_post"],`
 	for want, p := range map[string]*fakeProvider{
 		"header header header":  {},
@@ -201,6 +203,7 @@ func TestClientAuthenticatesAsTheProviderWants(t *testing.T) {
 }
 
 func TestDoctorReportsTheProvider(t *testing.T) {
+	t.Parallel()
 	p := &fakeProvider{}
 	operator := startWith(t, p)
 	browser := newJar(t, operator.node)
@@ -215,6 +218,7 @@ func TestDoctorReportsTheProvider(t *testing.T) {
 }
 
 func TestLogoutReachesTheProvider(t *testing.T) {
+	t.Parallel()
 	for metadata, want := range map[string]string{
 		"": "/",
 		`"end_session_endpoint": "https://id.example/end?p=1",`: "https://id.example/end?client_id=wiki&p=1",
@@ -235,6 +239,7 @@ func TestLogoutReachesTheProvider(t *testing.T) {
 }
 
 func TestLogoutBehindAProxy(t *testing.T) {
+	t.Parallel()
 	for target, text := range map[string]string{"": "log out there", "/oauth2/sign_out": "Continue"} {
 		accounts := Accounts{AuthHeader: "Remote-User", LogoutURL: target}
 		n := start(t, Config{Accounts: accounts, Proxies: []string{"127.0.0.1"}})

@@ -45,6 +45,7 @@ func (c caller) overwrite(page, text string) {
 }
 
 func TestComments(t *testing.T) {
+	t.Parallel()
 	operator := startAsOperator(t, Config{})
 	ann, bob := operator.addUser("ann", api.RoleEditor), operator.addUser("bob", api.RoleEditor)
 	ann.create("Plan", "one")
@@ -87,33 +88,36 @@ func (c caller) wantInbox(want string) (ids []string) {
 }
 
 func TestInbox(t *testing.T) {
-	secret := cluster.NewSecret()
-	operator := startAsOperator(t, Config{Secret: secret})
-	ann, bob := operator.addUser("ann", api.RoleEditor), operator.addUser("bob", api.RoleEditor)
-	operator.restrict("Boats/Hidden", "bob", "bob")
-	ann.want(400, "PUT", "watches", "", "page: it is required")
-	ann.want(204, "PUT", "watches?page=Boats/", "")
-	for _, name := range []string{"Boats/Gull", "Boats/Hidden", "Boatshed", "Other"} {
-		bob.create(name, "one")
-	}
-	bob.overwrite("Boats/Gull", "two")
-	ann.create("Boats/Own", "one")
-	bob.comment("Boatshed", "ask @Ann.", "")
-	bob.comment("Boats/Hidden", "@ann", "")
-	bob.comment("Home", "write to mail@ann", "")
-	bob.comment("Other", "yes", ann.comment("Other", "really?", ""))
-	ids := ann.wantInbox("bob changed Boats/Gull; bob commented on Boatshed; bob commented on Other")
-	ann.want(200, "GET", "/-/inbox", "", "bob mentioned you on Boatshed", "bob replied on Other")
-	ann.want(200, "POST", "inbox", fmt.Sprintf(`{"ids": [%q, %q]}`, ids[0], ids[2]))
+	inBubble(t, func(t *testing.T) {
+		secret := cluster.NewSecret()
+		operator := startAsOperator(t, Config{Secret: secret})
+		ann, bob := operator.addUser("ann", api.RoleEditor), operator.addUser("bob", api.RoleEditor)
+		operator.restrict("Boats/Hidden", "bob", "bob")
+		ann.want(400, "PUT", "watches", "", "page: it is required")
+		ann.want(204, "PUT", "watches?page=Boats/", "")
+		for _, name := range []string{"Boats/Gull", "Boats/Hidden", "Boatshed", "Other"} {
+			bob.create(name, "one")
+		}
+		bob.overwrite("Boats/Gull", "two")
+		ann.create("Boats/Own", "one")
+		bob.comment("Boatshed", "ask @Ann.", "")
+		bob.comment("Boats/Hidden", "@ann", "")
+		bob.comment("Home", "write to mail@ann", "")
+		bob.comment("Other", "yes", ann.comment("Other", "really?", ""))
+		ids := ann.wantInbox("bob changed Boats/Gull; bob commented on Boatshed; bob commented on Other")
+		ann.want(200, "GET", "/-/inbox", "", "bob mentioned you on Boatshed", "bob replied on Other")
+		ann.want(200, "POST", "inbox", fmt.Sprintf(`{"ids": [%q, %q]}`, ids[0], ids[2]))
 
-	elsewhere := caller{t, start(t, Config{Name: "e2", Secret: secret, Join: []string{operator.node.Addr().String()}}), ann.header}
-	elsewhere.await("inbox", ann.want(200, "GET", "inbox", ""))
-	elsewhere.want(200, "GET", "watches", "", `"unread":1`)
-	bob.want(201, "POST", "move", `{"from": "Boats/", "to": "Ships", "confirm": true}`)
-	elsewhere.await("watches", `["Ships"]`)
+		elsewhere := caller{t, start(t, Config{Name: "e2", Secret: secret, Join: []string{operator.node.Addr().String()}}), ann.header}
+		elsewhere.await("inbox", ann.want(200, "GET", "inbox", ""))
+		elsewhere.want(200, "GET", "watches", "", `"unread":1`)
+		bob.want(201, "POST", "move", `{"from": "Boats/", "to": "Ships", "confirm": true}`)
+		elsewhere.await("watches", `["Ships"]`)
+	})
 }
 
 func TestUndoByAuthor(t *testing.T) {
+	t.Parallel()
 	operator := startAsOperator(t, Config{})
 	ann, bot := operator.addUser("ann", api.RoleEditor), operator.addUser("bot", api.RoleEditor)
 	for _, name := range []string{"Mixed", "Built", "Deleted", "Moved", "Renamed"} {
@@ -160,6 +164,7 @@ func TestUndoByAuthor(t *testing.T) {
 }
 
 func TestLineBreaksAndTemplates(t *testing.T) {
+	t.Parallel()
 	operator := startAsOperator(t, Config{})
 	operator.create("Templates/Minutes", "# {{title}}\none\ntwo\n")
 	for _, c := range [][2]string{{"false", "one\ntwo"}, {"true", "one<br>\ntwo"}, {"false", "one\ntwo"}} {
@@ -176,6 +181,7 @@ func TestLineBreaksAndTemplates(t *testing.T) {
 }
 
 func TestMCPGuards(t *testing.T) {
+	t.Parallel()
 	operator := startAsOperator(t, Config{})
 	ann := operator.addUser("ann", api.RoleEditor)
 	operator.want(200, "PATCH", "users/ann", `{"password": "gull tar rope oar"}`)

@@ -49,15 +49,17 @@ func TestWaitingNodeStoresNothingOfVisitors(t *testing.T) {
 }
 
 func TestWaitingNodeTakesTheEditToken(t *testing.T) {
-	t.Parallel()
-	start(t, absentPeer(Config{EditToken: "shared"})).bearer(t, "shared").create("New", "x")
+	inBubble(t, func(t *testing.T) {
+		start(t, absentPeer(Config{EditToken: "shared"})).bearer(t, "shared").create("New", "x")
+	})
 }
 
 func TestWaitingNodeCreatesNoAccount(t *testing.T) {
-	t.Parallel()
-	n := start(t, absentPeer(Config{Proxies: []string{"127.0.0.1"}, Accounts: Accounts{AuthHeader: "X-User", Role: "editor"}}))
-	caller{t, n, http.Header{"X-User": {"ann"}}}.want(503, "PUT", "pages/New", `{"text": "x"}`, "joining")
-	if n.store.LastArrival() != 0 {
-		t.Error("the node has stored a commit")
-	}
+	inBubble(t, func(t *testing.T) {
+		n := start(t, absentPeer(Config{Proxies: []string{"127.0.0.1"}, Accounts: Accounts{AuthHeader: "X-User", Role: "editor"}}))
+		caller{t, n, http.Header{"X-User": {"ann"}}}.want(503, "PUT", "pages/New", `{"text": "x"}`, "joining")
+		if n.store.LastArrival() != 0 {
+			t.Error("the node has stored a commit")
+		}
+	})
 }
