@@ -23,6 +23,21 @@ func Pick[T any](t testing.TB, small, full T) T {
 	return small
 }
 
+// Sample returns n evenly spaced cases by default, among them the first and the last, and all under `make test`.
+// It returns at least those two.
+func Sample[T any](t testing.TB, n int, all []T) []T {
+	t.Helper()
+	n = Pick(t, max(n, 2), len(all))
+	if n >= len(all) {
+		return all
+	}
+	sample := make([]T, n)
+	for i := range sample {
+		sample[i] = all[i*(len(all)-1)/(n-1)]
+	}
+	return sample
+}
+
 // Setting returns the number in an environment variable, or usual if that is not set.
 func Setting(t testing.TB, variable string, usual int) int {
 	t.Helper()
