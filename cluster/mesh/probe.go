@@ -112,14 +112,14 @@ func (c *Core) mayShareLine(n *node) bool {
 		return false
 	}
 	last := paths.Before[n.place]
-	if last == paths.Self || c.graph().Cost(last, n.place) < slowCost {
+	if last == paths.Self || c.table.linkCost(last, n.place) < slowCost {
 		return false
 	}
 	first := last
 	for paths.Before[first] != paths.Self {
 		first = paths.Before[first]
 	}
-	return c.graph().Cost(paths.Self, first) >= slowCost
+	return c.table.linkCost(paths.Self, first) >= slowCost
 }
 
 // isOlderMember reports whether a node is new here only because this one has just joined, and whether the sponsor has

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/cluster/routing"
@@ -340,11 +341,7 @@ func (c *Core) graph() *routing.Graph {
 	g := routing.NewGraph(len(t.nodes))
 	for _, a := range t.nodes[1:] {
 		if a.link != nil && a.known {
-			cost := a.link.cost
-			if a.link.slowThere {
-				cost = max(cost, slowCost)
-			}
-			g.Link(0, a.place, cost)
+			g.Link(0, a.place, a.link.routingCost())
 		}
 		if a.record == nil {
 			continue
@@ -360,4 +357,33 @@ func (c *Core) graph() *routing.Graph {
 		}
 	}
 	return g
+}
+
+// linkCost returns the cost that graph gives to the link between two places, or routing.Far. It is for questions
+// that come up at every tick, for which a whole graph would be too expensive.
+func (t *table) linkCost(from, to int) time.Duration {
+	a, b := t.nodes[max(from, to)], t.nodes[min(from, to)]
+	if b.place == 0 {
+		if a.link == nil || !a.known {
+			return routing.Far
+		}
+		return a.link.routingCost()
+	}
+	if a.record == nil || b.record == nil {
+		return routing.Far
+	}
+	forth, listed := a.record.link(b.id)
+	back, listedBack := b.record.link(a.id)
+	if !listed || !listedBack {
+		return routing.Far
+	}
+	return max(forth, back).Cost()
+}
+
+// routingCost counts a link as slow if either end finds it so.
+func (l *link) routingCost() time.Duration {
+	if l.slowThere {
+		return max(l.cost, slowCost)
+	}
+	return l.cost
 }
