@@ -16,6 +16,7 @@ import (
 
 // TestFileArrivesSlowly: a file is written once, when the node has all its chunks.
 func TestFileArrivesSlowly(t *testing.T) {
+	t.Parallel()
 	other, err := storage.Open(storage.Config{Dir: "data", FS: vfs.NewMem(), Name: "e2"})
 	if err != nil {
 		t.Fatal(err)

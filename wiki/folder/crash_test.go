@@ -24,6 +24,7 @@ func (s *shared) awaitClean() {
 
 // TestCrashInReplacement: a node was killed while it replaced files.
 func TestCrashInReplacement(t *testing.T) {
+	t.Parallel()
 	s := share(t, map[string]string{"a.md": "one\n\ntwo\n", "pic.png": "picture"})
 	s.awaitPage("a", "one\n\ntwo\n")
 	s.awaitRest()

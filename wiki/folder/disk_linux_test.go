@@ -20,6 +20,7 @@ func (s *shared) exchange(other string) {
 // TestDiskComesBack: while the disk of the folder is away, there is an empty folder, and
 // a user edits a page. The old text on the disk does not undo that edit.
 func TestDiskComesBack(t *testing.T) {
+	t.Parallel()
 	s := share(t, map[string]string{"a.md": "a\n", "b.md": "b\n", "c.md": "c\n"})
 	for _, name := range []string{"a", "b", "c"} {
 		s.awaitPage(page.Name(name), name+"\n")
@@ -50,6 +51,7 @@ func TestDiskComesBack(t *testing.T) {
 
 // TestUnmount: the node does not keep the folder open, or its disk could not be unmounted.
 func TestUnmount(t *testing.T) {
+	t.Parallel()
 	s := share(t, map[string]string{"a.md": "a\n"})
 	s.awaitPage("a", "a\n")
 	s.awaitRest()

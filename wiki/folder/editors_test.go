@@ -50,6 +50,7 @@ func (s *editing) awaitLook() {
 
 // TestEditors replays how programs save a file. However busy the machine is, each is quicker than the sync's delays.
 func TestEditors(t *testing.T) {
+	t.Parallel()
 	save := map[string]func(s *editing, file, text string){
 		"in place": (*editing).write,
 		"vim, with a new file": func(s *editing, file, text string) {
@@ -94,6 +95,7 @@ func TestEditors(t *testing.T) {
 	}
 	for name, save := range save {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			s := &editing{shared: share(t, map[string]string{"a.md": "one\n"})}
 			s.awaitPage("a", "one\n")
 			// A changed page is compared without delay. Changes come in order, so this one ends that for the first.

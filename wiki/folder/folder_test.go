@@ -5,158 +5,17 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
-
-	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// patience is how long a test waits for what it expects. It ends before the first periodic scan, so only the watcher can pass a test.
-const patience = 30 * time.Second
-
-// shared is a folder that is kept equal to a wiki.
-type shared struct {
-	t     *testing.T
-	dir   string
-	store *storage.Store
-	pages *page.Service
-	sync  *folder.Folder
-	cfg   folder.Config
-}
-
-// share begins to sync a folder with these files and a wiki without pages.
-func share(t *testing.T, files map[string]string) *shared {
-	t.Helper()
-	store, err := storage.Open(storage.Config{Dir: "data", FS: vfs.NewMem(), Name: "e1"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	s := &shared{t: t, dir: t.TempDir(), store: store, pages: page.NewService(page.Config{Store: store})}
-	s.cfg = folder.Config{Dir: s.dir, Pages: s.pages, Store: store, Author: "ann", Logger: slog.New(slog.DiscardHandler)}
-	for file, text := range files {
-		s.write(file, text)
-	}
-	s.open()
-	t.Cleanup(func() {
-		s.close()
-		if err := store.Close(); err != nil {
-			t.Error(err)
-		}
-	})
-	return s
-}
-
-func (s *shared) open() {
-	s.t.Helper()
-	var err error
-	if s.sync, err = folder.Open(s.cfg); err != nil {
-		s.t.Fatal(err)
-	}
-}
-
-func (s *shared) close() {
-	s.t.Helper()
-	if s.sync == nil {
-		return
-	}
-	if err := s.sync.Close(); err != nil {
-		s.t.Error(err)
-	}
-	s.sync = nil
-}
-
-func (s *shared) path(file string) string { return filepath.Join(s.dir, filepath.FromSlash(file)) }
-
-func (s *shared) must(err error) {
-	s.t.Helper()
-	if err != nil {
-		s.t.Fatal(err)
-	}
-}
-
-// write saves a file in place, as VS Code and Obsidian do.
-func (s *shared) write(file, text string) {
-	s.t.Helper()
-	s.must(os.MkdirAll(filepath.Dir(s.path(file)), 0o777))
-	s.must(os.WriteFile(s.path(file), []byte(text), 0o666))
-}
-
-func (s *shared) await(what string, check func() error) {
-	s.t.Helper()
-	until := time.Now().Add(patience)
-	again := time.NewTicker(5 * time.Millisecond)
-	defer again.Stop()
-	for err := check(); err != nil; err = check() {
-		if time.Now().After(until) {
-			s.t.Fatalf("%s: %v; %+v", what, err, s.sync.Status())
-		}
-		<-again.C
-	}
-}
-
-// awaitPage waits until readers see a text; "" stands for no page.
-func (s *shared) awaitPage(name page.Name, want string) {
-	s.t.Helper()
-	s.await("page "+string(name), func() error {
-		p, err := s.pages.Page(s.t.Context(), name)
-		if err == nil && (string(p.Text) != want || p.Live != (want != "") || p.Conflict) {
-			err = fmt.Errorf("%q, live %v, conflict %v; want %q", p.Text, p.Live, p.Conflict, want)
-		}
-		return err
-	})
-}
-
-// awaitFile waits until a file has these bytes; "" stands for no file.
-func (s *shared) awaitFile(file, want string) {
-	s.t.Helper()
-	s.await("file "+file, func() error {
-		got, err := os.ReadFile(s.path(file))
-		if want == "" && errors.Is(err, fs.ErrNotExist) {
-			return nil
-		}
-		if err == nil && (string(got) != want || want == "") {
-			err = fmt.Errorf("%q, want %q", got, want)
-		}
-		return err
-	})
-}
-
-// awaitRest waits until all files have been compared.
-func (s *shared) awaitRest() {
-	s.t.Helper()
-	s.await("rest", func() error {
-		if n := s.sync.Status().Waiting; n > 0 {
-			return fmt.Errorf("%d files wait", n)
-		}
-		return nil
-	})
-}
-
-func (s *shared) edit(name page.Name, text string) {
-	s.t.Helper()
-	p, err := s.pages.Page(s.t.Context(), name)
-	s.must(err)
-	_, err = s.pages.Save(s.t.Context(), page.Edit{Name: name, Text: []byte(text), Base: p.Heads, Author: "bob"})
-	s.must(err)
-}
-
-// revisions returns how many commits a page has.
-func (s *shared) revisions(name page.Name) int {
-	s.t.Helper()
-	all, err := s.pages.History(name, 0, 1000)
-	s.must(err)
-	return len(all)
-}
-
 func TestBothWays(t *testing.T) {
+	t.Parallel()
 	s := share(t, map[string]string{"Home.md": "# Home\n", "Guides/Bike.md": "chain\n", "pic.png": "\x89PNG"})
 	s.awaitPage("Home", "# Home\n")
 	s.awaitPage("Guides/Bike", "chain\n")
@@ -189,6 +48,7 @@ func TestBothWays(t *testing.T) {
 // TestConflict: a file and the page change the same words. The file keeps its text, and
 // gets the result when a user has decided.
 func TestConflict(t *testing.T) {
+	t.Parallel()
 	s := share(t, map[string]string{"a.md": "the door is green\n"})
 	s.awaitPage("a", "the door is green\n")
 	s.close()
@@ -218,6 +78,7 @@ func TestConflict(t *testing.T) {
 
 // TestFirstContact: both sides have content.
 func TestFirstContact(t *testing.T) {
+	t.Parallel()
 	s := share(t, nil)
 	s.close()
 	s.edit("same", "x\n")
@@ -247,11 +108,13 @@ func TestFirstContact(t *testing.T) {
 
 // TestForm: a file keeps its line ends, byte order mark and permissions.
 func TestForm(t *testing.T) {
+	t.Parallel()
 	for name, bytes := range map[string][2]string{
 		"CR LF": {"a\r\nb\r\n", "a\r\nB\r\n"}, "mark": {"\ufeffa\nb\n", "\ufeffa\nB\n"}, "CR": {"a\rb\r", "a\rB\r"},
 		"UTF-16": {"\xff\xfea\x00\r\x00\n\x00b\x00\r\x00\n\x00", "\xff\xfea\x00\r\x00\n\x00B\x00\r\x00\n\x00"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			s := share(t, map[string]string{"a.md": bytes[0]})
 			s.must(os.Chmod(s.path("a.md"), 0o600))
 			s.awaitPage("a", "a\nb\n")
@@ -266,6 +129,7 @@ func TestForm(t *testing.T) {
 
 // TestRename: the history of a page stays one when its file or folder is renamed.
 func TestRename(t *testing.T) {
+	t.Parallel()
 	s := share(t, map[string]string{"a/one.md": "1\n", "a/two.md": "2\n", "a/pic.png": "x"})
 	s.awaitPage("a/one", "1\n")
 	s.awaitPage("a/two", "2\n")
@@ -283,6 +147,7 @@ func TestRename(t *testing.T) {
 
 // TestVanished: many files are gone at once. Their pages stay until a user decides.
 func TestVanished(t *testing.T) {
+	t.Parallel()
 	files := map[string]string{}
 	for i := range 30 {
 		files[fmt.Sprintf("n%d.md", i)] = fmt.Sprintln("note", i)
@@ -327,6 +192,7 @@ func TestVanished(t *testing.T) {
 
 // TestMissingFolder: the disk of the folder is not there when the node starts.
 func TestMissingFolder(t *testing.T) {
+	t.Parallel()
 	s := share(t, map[string]string{"a.md": "x\n"})
 	s.awaitPage("a", "x\n")
 	s.close()
@@ -348,6 +214,7 @@ func TestMissingFolder(t *testing.T) {
 
 // TestIgnored: files that are nobody's notes, and links.
 func TestIgnored(t *testing.T) {
+	t.Parallel()
 	outside := t.TempDir()
 	s := share(t, map[string]string{".obsidian/app.json": "{}", ".trash/x.md": "x", "a.md~": "x", "#a.md#": "x", ".#a.md": "x", "~$b.docx": "x", "a.md": "a\n"})
 	s.must(os.WriteFile(filepath.Join(outside, "secret.md"), []byte("secret\n"), 0o666))
@@ -371,6 +238,7 @@ func TestIgnored(t *testing.T) {
 
 // TestPrefix: the folder holds the pages below a prefix.
 func TestPrefix(t *testing.T) {
+	t.Parallel()
 	s := share(t, nil)
 	s.close()
 	s.cfg.Prefix = "Work"
@@ -390,6 +258,7 @@ func TestPrefix(t *testing.T) {
 // TestOldText: while the node is stopped, a user undoes an edit in one file, and another
 // file comes back from a backup.
 func TestOldText(t *testing.T) {
+	t.Parallel()
 	s := share(t, map[string]string{"undone.md": "[ ] milk\n", "backup.md": "[ ] milk\n"})
 	s.awaitPage("undone", "[ ] milk\n")
 	s.awaitPage("backup", "[ ] milk\n")
@@ -412,6 +281,7 @@ func TestOldText(t *testing.T) {
 
 // TestFileAndFolder: a file takes the name of a folder, and a folder that of a file.
 func TestFileAndFolder(t *testing.T) {
+	t.Parallel()
 	s := share(t, map[string]string{"x.md/y.md": "y\n", "z.md": "z\n"})
 	s.awaitPage("x.md/y", "y\n")
 	s.awaitPage("z", "z\n")
@@ -435,6 +305,7 @@ func TestFileAndFolder(t *testing.T) {
 
 // TestEditAfterRename: a user renames a folder, and then edits files in it and below.
 func TestEditAfterRename(t *testing.T) {
+	t.Parallel()
 	s := share(t, map[string]string{"a/1.md": "1\n", "a/deep/2.md": "2\n"})
 	s.awaitPage("a/1", "1\n")
 	s.awaitPage("a/deep/2", "2\n")
@@ -452,6 +323,7 @@ func TestEditAfterRename(t *testing.T) {
 // TestWrittenWhileRemoved: a user saves a file while the node removes it, because its page
 // was deleted. Then the page comes back.
 func TestWrittenWhileRemoved(t *testing.T) {
+	t.Parallel()
 	const pages = 20
 	files := map[string]string{}
 	for i := range pages {
@@ -476,6 +348,7 @@ func TestWrittenWhileRemoved(t *testing.T) {
 
 // TestRenameEqualFiles: a folder with equal files is renamed. Each page keeps its own history.
 func TestRenameEqualFiles(t *testing.T) {
+	t.Parallel()
 	const pages = 10
 	files := map[string]string{}
 	for i := range pages {

@@ -24,6 +24,7 @@ func (r *awaitedRules) Restrictions() ([]route.Restriction, error) {
 }
 
 func TestAwaitedRulesAreNoFailure(t *testing.T) {
+	t.Parallel()
 	s, awaited := synced(t, "One"), new(awaitedRules)
 	s.reopen(func(cfg *folder.Config) { cfg.Rules = awaited })
 	s.awaitStatus("a second attempt", func(folder.Status) bool { return awaited.refusals.Load() > 1 })

@@ -10,6 +10,7 @@ import (
 
 // TestUnderscoreCollision: a file keeps its page below Imported, and the page of the file's own name is reported.
 func TestUnderscoreCollision(t *testing.T) {
+	t.Parallel()
 	s := share(t, map[string]string{"_Sidebar.md": "file\n", "registry/Docker.md": "docker\n"})
 	s.awaitPage("Imported/_Sidebar", "file\n")
 	s.awaitPage("registry/Docker", "docker\n")
@@ -25,6 +26,7 @@ func TestUnderscoreCollision(t *testing.T) {
 }
 
 func TestUnderscorePrefix(t *testing.T) {
+	t.Parallel()
 	s := share(t, nil)
 	s.close()
 	s.cfg.Prefix = "_templates"
@@ -36,6 +38,7 @@ func TestUnderscorePrefix(t *testing.T) {
 }
 
 func TestIsTemporary(t *testing.T) {
+	t.Parallel()
 	for file, want := range map[string]bool{
 		"a/Page.md": false, "a~/#1.md": false, ".md": false, "a/photo.png": false, "": false,
 		"a/~$Page.md": true, "a/.#Page.md": true, "~syncthing~Page.md": true, "a/#Page.md#": true, "a/Page.md~": true,

@@ -6,6 +6,7 @@ import (
 )
 
 func TestRenameWithEdit(t *testing.T) {
+	t.Parallel()
 	const english, chinese = "The office closes in May.\n", "公司计划在明年九月关闭武汉办事处。\n"
 	for _, stopped := range []bool{true, false} {
 		s := share(t, map[string]string{"Plan.md": english, "计划.md": chinese, "Stays.md": "other words\n"})

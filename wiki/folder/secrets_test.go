@@ -12,6 +12,7 @@ import (
 )
 
 func TestSecretsStayOut(t *testing.T) {
+	t.Parallel()
 	s := share(t, map[string]string{"A.md": "a\n", "Plain.md": "plain\n"})
 	s.awaitPage("Plain", "plain\n")
 	s.close()
@@ -48,6 +49,7 @@ func TestSecretsStayOut(t *testing.T) {
 
 // TestUnfinishedBackupIsNoLeftover: backups are written under names that resemble the folder's own temporary files.
 func TestUnfinishedBackupIsNoLeftover(t *testing.T) {
+	t.Parallel()
 	unfinished := map[string]string{".erwik-b3gq-partial": "scheduled", ".erwik-2345672345": "by the command"}
 	s := share(t, unfinished)
 	s.write("A.md", "a\n")

@@ -26,6 +26,7 @@ func (s *shared) awaitMove(from, to page.Name) {
 // TestSaveAfterWikiEdit: the file always keeps what was saved. The page follows only if the save
 // shows that its author saw the wiki's edit.
 func TestSaveAfterWikiEdit(t *testing.T) {
+	t.Parallel()
 	const old = "one\n\ntimeout 30\n\nthree\n"
 	for name, tt := range map[string]struct {
 		edits    []string
@@ -44,6 +45,7 @@ func TestSaveAfterWikiEdit(t *testing.T) {
 		"extended new line": {[]string{old + "buy milk\n"}, old + "buy milk today\n", false},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			s := share(t, map[string]string{"a.md": old})
 			s.awaitPage("a", old)
 			for _, text := range tt.edits {
@@ -73,6 +75,7 @@ func TestSaveAfterWikiEdit(t *testing.T) {
 }
 
 func TestRenameWithRewrittenLinks(t *testing.T) {
+	t.Parallel()
 	for _, stopped := range []bool{true, false} {
 		files := map[string]string{"Old/Index.md": "[[Old/n1]] [x](../Old/n2.md)\n"}
 		for i := range 15 {
@@ -104,6 +107,7 @@ func TestRenameWithRewrittenLinks(t *testing.T) {
 }
 
 func TestCloudPlaceholder(t *testing.T) {
+	t.Parallel()
 	for _, stub := range []string{".Lease.md.icloud", "Lease.md.nextcloud"} {
 		s := share(t, map[string]string{"Lease.md": "rent\n"})
 		s.awaitPage("Lease", "rent\n")
@@ -130,6 +134,7 @@ func TestCloudPlaceholder(t *testing.T) {
 
 // TestOtherPlatforms: directories that may not be watched are polled, and a change of case is a rename.
 func TestOtherPlatforms(t *testing.T) {
+	t.Parallel()
 	for _, goos := range []string{"windows", "darwin"} {
 		s := share(t, map[string]string{"note.md": "n\n", "d/1.md": "1\n", "d/2.md": "2\n", "d/3.md": "3\n", "d/4.md": "4\n"})
 		s.close()
@@ -152,6 +157,7 @@ func TestOtherPlatforms(t *testing.T) {
 }
 
 func TestAttachmentSavedAfterWikiEdit(t *testing.T) {
+	t.Parallel()
 	for saved, conflict := range map[string]bool{"a,1\nb,2\nc,3\n": false, "a,1\nc,3\n": true, "a,1\nb,2\n\x00": true} {
 		s := share(t, nil)
 		for _, text := range []string{"a,1\n", "a,1\nb,2\n"} {

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -30,7 +31,8 @@ func (w *wiki) saveMany(n int) {
 }
 
 func TestCloneAfterAnImportIsWholeOrWarns(t *testing.T) {
-	const imported = 3 * maxEdits
+	t.Parallel()
+	imported := testsize.Pick(t, maxEdits+warnLag, 3*maxEdits)
 	w := newWiki(t)
 	w.save("Home", "hello\n")
 	w.clone("before")
@@ -43,6 +45,7 @@ func TestCloneAfterAnImportIsWholeOrWarns(t *testing.T) {
 }
 
 func TestCloneWithoutMajorityWarns(t *testing.T) {
+	t.Parallel()
 	w := newWiki(t)
 	w.save("Home", "hello\n")
 	if out := w.git("", "clone", "-q", w.url, "current"); out != "" {
@@ -65,6 +68,7 @@ func TestCloneWithoutMajorityWarns(t *testing.T) {
 }
 
 func TestCopyingNodeServesNoEmptyMain(t *testing.T) {
+	t.Parallel()
 	w := newWiki(t)
 	cfg := w.main.cfg
 	cfg.Dir = filepath.Join(t.TempDir(), "git")

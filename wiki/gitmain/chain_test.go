@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/wiki/merge"
@@ -20,20 +21,15 @@ func hurried() func() time.Time {
 // awaitMain waits until main has a page with a text, and returns the tip.
 func (w *wiki) awaitMain(name, text string) storage.Hash {
 	w.t.Helper()
-	clone := fmt.Sprint("clone", time.Now().UnixNano())
-	for late := time.Now().Add(2 * time.Minute); time.Now().Before(late); {
-		if w.tryGit("", "clone", "-q", w.url, clone); w.read(clone, name+".md") == text {
-			repo, err := w.main.Repo()
-			if err != nil {
-				w.t.Fatal(err)
-			}
-			tip, _ := repo.Tip()
-			return tip
-		}
-		clone += "x"
-	}
-	w.t.Fatalf("main never has %s", name)
-	return storage.Hash{}
+	timing.Until(w.t, "main has "+name, func() bool {
+		clone := fmt.Sprint("clone", time.Now().UnixNano())
+		w.tryGit("", "clone", "-q", w.url, clone)
+		return w.read(clone, name+".md") == text
+	})
+	repo, err := w.main.Repo()
+	w.must(err)
+	tip, _ := repo.Tip()
+	return tip
 }
 
 // repeat saves another decision in the place of one: of a quorum, at another time.
@@ -58,6 +54,7 @@ func (w *wiki) repeat(number uint64, quorum format.QuorumID, seconds int64) {
 // TestOtherDecisions: decisions come late that belong in the place of others. All nodes then have one history, whenever
 // they heard of them, and a new quorum goes on.
 func TestOtherDecisions(t *testing.T) {
+	t.Parallel()
 	first := func(w *wiki) format.QuorumID { return w.quorum.id }
 	for name, late := range map[string]struct {
 		quorum  func(w *wiki) format.QuorumID
@@ -87,7 +84,7 @@ func TestOtherDecisions(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer again.Close()
-			w.until("a node that gets all decisions at once has the same tip", func() bool {
+			timing.Until(t, "a node that gets all decisions at once has the same tip", func() bool {
 				first, _ := w.main.Repo()
 				second, err := again.Repo()
 				want, _ := first.Tip()

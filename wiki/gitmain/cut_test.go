@@ -9,6 +9,7 @@ import (
 )
 
 func TestBlameNamesTheAuthor(t *testing.T) {
+	t.Parallel()
 	w := newWikiAt(t, hurried())
 	saveAtOnce := func(prefix string, authors ...string) {
 		var drafts []storage.Draft

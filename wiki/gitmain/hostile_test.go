@@ -73,6 +73,7 @@ func (f *forger) send(old, new, branch, pack string) string {
 
 // TestForgedPushes sends incomplete, damaged and forbidden packs. Each is refused, and main stays.
 func TestForgedPushes(t *testing.T) {
+	t.Parallel()
 	w := newWiki(t)
 	w.save("Home", "hello\n")
 	f := &forger{w, w.clone("a")}

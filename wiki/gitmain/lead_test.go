@@ -11,7 +11,8 @@ import (
 
 // TestFetchAfterDecision: a fetch goes on once main has the last save. It does not wait until the next decision is due.
 func TestFetchAfterDecision(t *testing.T) {
-	w := newWikiAt(t, func() time.Time { return time.Unix(1_800_000_000, 0) })
+	t.Parallel()
+	w := newWikiAt(t, stopped)
 	w.save("Home", "hello\n")
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
@@ -22,6 +23,7 @@ func TestFetchAfterDecision(t *testing.T) {
 
 // TestPageAfterFolder: a page returns to main when the folder with the name of its file is gone.
 func TestPageAfterFolder(t *testing.T) {
+	t.Parallel()
 	w := newWikiAt(t, hurried())
 	w.save("A", "page\n")
 	w.save("A.md/B", "below\n")
@@ -36,7 +38,8 @@ func TestPageAfterFolder(t *testing.T) {
 
 // TestPushTooLongForRenamedPage: main goes on if a pushed text can't be merged into the renamed page.
 func TestPushTooLongForRenamedPage(t *testing.T) {
-	w := newWikiAt(t, func() time.Time { return time.Unix(1_800_000_000, 0) }) // so that the move waits for the push
+	t.Parallel()
+	w := newWikiAt(t, stopped) // so that the move waits for the push
 	const base = "one\n\ntwo\n"
 	long := strings.Repeat("x", page.MaxText*2/3) + "\n"
 	w.save("Old", base)

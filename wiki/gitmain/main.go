@@ -72,6 +72,7 @@ type Main struct {
 	wake     chan struct{}
 	checking chan struct{} // one push is checked at a time, because it needs memory
 	readOnly bool          // the disk was full at the start, so main stays as it is
+	maxStep  int           // stepSize, except in tests
 
 	// These belong to the goroutine.
 	brake      *pace.Brake
@@ -120,6 +121,7 @@ type request struct {
 // Open opens the branch and starts to follow the decisions.
 func Open(cfg Config) (*Main, error) {
 	m := &Main{cfg: cfg, log: cfg.Logger, wake: make(chan struct{}, 1), checking: make(chan struct{}, 1), changed: make(chan struct{}), saves: 1, banned: true, reordered: true, late: make(map[format.QuorumID]uint64)}
+	m.maxStep = stepSize
 	if cfg.Clock == nil {
 		m.cfg.Clock = time.Now
 	}

@@ -1,224 +1,22 @@
 package gitmain
 
 import (
-	"bytes"
-	"context"
 	"errors"
 	"fmt"
-	"log/slog"
-	"net/http"
-	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/storage/format"
-	"github.com/erwik/erwik/wiki/githttp"
-	"github.com/erwik/erwik/wiki/merge"
 	"github.com/erwik/erwik/wiki/page"
 )
-
-// single is a quorum of one voter.
-type single struct {
-	store *storage.Store
-	mu    sync.Mutex
-	asked map[storage.Hash]bool
-	wake  func()
-	down  error // why there is no leader
-	fails int   // the next decisions that fail
-	id    format.QuorumID
-	last  uint64 // number of the last decision
-}
-
-func (s *single) Leading() (format.QuorumID, uint64, bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.id, s.last, s.down == nil
-}
-
-func (s *single) Recover(first uint64) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.id.Term, s.id.First, s.last = s.id.Term+1, first, first-1
-	return nil
-}
-
-func (s *single) Unavailable() error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.down
-}
-
-func (s *single) setDown(why error) {
-	s.mu.Lock()
-	s.down = why
-	s.mu.Unlock()
-	s.wake()
-}
-
-// failNext lets the next decisions fail, and returns how many had to fail before.
-func (s *single) failNext(n int) (before int) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	before, s.fails = s.fails, n
-	return before
-}
-
-func (s *single) Slow() bool       { return false }
-func (s *single) Notify(fn func()) { s.wake = fn }
-
-func (s *single) Synced(_ context.Context, spans []storage.Span) (ends []uint64, err error) {
-	for _, span := range spans {
-		ends = append(ends, span.UpTo)
-	}
-	return ends, nil
-}
-
-func (s *single) Decide(d *format.Decision) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.fails > 0 {
-		s.fails--
-		return errors.New("leadership lost")
-	}
-	if s.last++; d.Number != s.last {
-		return fmt.Errorf("decision %d, want %d", d.Number, s.last)
-	}
-	_, err := s.store.Save(context.Background(), storage.Draft{
-		Kind: storage.KindDecision, Path: format.DecisionPath(d.Quorum, d.Number), Content: d.Encode(), Author: storage.Ident{Name: "erwik"}, Message: "decision\n",
-	})
-	return err
-}
-
-func (s *single) Request(tip storage.Hash) (done func()) {
-	s.mu.Lock()
-	s.asked[tip] = true
-	s.mu.Unlock()
-	s.wake()
-	return func() {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		delete(s.asked, tip)
-	}
-}
-
-func (s *single) Requested(tip storage.Hash) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.asked[tip]
-}
-
-// wiki is a wiki with the branch main behind an HTTP server.
-type wiki struct {
-	t      testing.TB
-	store  *storage.Store
-	pages  *page.Service
-	main   *Main
-	quorum *single
-	url    string
-	dir    string // for clones
-}
-
-func newWiki(t testing.TB) *wiki { return newWikiAt(t, nil) }
-
-// newWikiAt is a wiki with a clock of its own; nil is that of the machine.
-func newWikiAt(t testing.TB, clock func() time.Time) *wiki {
-	w := &wiki{t: t, dir: t.TempDir()}
-	var err error
-	if w.store, err = storage.Open(storage.Config{Dir: t.TempDir(), Name: "e1"}); err != nil {
-		t.Fatal(err)
-	}
-	w.pages = page.NewService(page.Config{Store: w.store})
-	w.quorum = &single{store: w.store, asked: map[storage.Hash]bool{}, id: format.QuorumID{Term: 1, First: 1, Founder: w.store.Node()}}
-	w.main, err = Open(Config{
-		Store: w.store, Pages: w.pages, Quorum: w.quorum, Dir: t.TempDir(), Rules: merge.RulesVersion, Clock: clock,
-		Logger: slog.New(slog.NewTextHandler(os.Stderr, nil)),
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	h := githttp.Handler{Config: githttp.Config{Repo: w.main.Repo, Refresh: w.main.Refresh, Push: w.main.Push, Enter: func(*http.Request) (func(), error) { return func() {}, nil }}}
-	h.Warning = w.main.Warning
-	mux := http.NewServeMux()
-	mux.HandleFunc("GET /wiki.git/info/refs", h.References)
-	mux.HandleFunc("POST /wiki.git/git-upload-pack", h.Fetch)
-	mux.HandleFunc("POST /wiki.git/git-receive-pack", h.Receive)
-	server := httptest.NewServer(mux)
-	w.url = server.URL + "/wiki.git"
-	t.Cleanup(func() {
-		server.Close()
-		if err := w.main.Close(); err != nil {
-			t.Error(err)
-		}
-		if err := w.store.Close(); err != nil {
-			t.Error(err)
-		}
-	})
-	return w
-}
-
-func (w *wiki) save(name, text string) {
-	w.t.Helper()
-	if _, err := w.pages.Save(context.Background(), page.Edit{Name: page.Name(name), Text: []byte(text), Author: "Ann", OnTop: true}); err != nil {
-		w.t.Fatal(err)
-	}
-}
-
-func (w *wiki) text(name string) string {
-	w.t.Helper()
-	p, err := w.pages.Page(context.Background(), page.Name(name))
-	if err != nil {
-		w.t.Fatal(err)
-	}
-	return string(p.Text)
-}
-
-// git runs git in a clone, and returns its output and whether it succeeded.
-func (w *wiki) tryGit(clone string, args ...string) (string, bool) {
-	w.t.Helper()
-	cmd := exec.Command("git", append([]string{"-c", "init.defaultBranch=main", "-c", "gc.auto=0"}, args...)...)
-	cmd.Dir = filepath.Join(w.dir, clone)
-	cmd.Env = append(os.Environ(), "GIT_CONFIG_GLOBAL=/dev/null", "GIT_CONFIG_SYSTEM=/dev/null", "GIT_TERMINAL_PROMPT=0",
-		"GIT_AUTHOR_NAME=Bob", "GIT_AUTHOR_EMAIL=bob@example.org", "GIT_COMMITTER_NAME=Bob", "GIT_COMMITTER_EMAIL=bob@example.org")
-	var out bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &out
-	err := cmd.Run()
-	return out.String(), err == nil
-}
-
-func (w *wiki) git(clone string, args ...string) string {
-	w.t.Helper()
-	out, ok := w.tryGit(clone, args...)
-	if !ok {
-		w.t.Fatalf("git %s: %s", strings.Join(args, " "), out)
-	}
-	return out
-}
-
-func (w *wiki) write(clone, file, text string) {
-	w.t.Helper()
-	path := filepath.Join(w.dir, clone, file)
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-		w.t.Fatal(err)
-	}
-	if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
-		w.t.Fatal(err)
-	}
-}
-
-func (w *wiki) read(clone, file string) string {
-	text, _ := os.ReadFile(filepath.Join(w.dir, clone, file))
-	return string(text)
-}
 
 // TestCloneWaitsForLeader clones just after a restart, when no leader is known yet. An empty clone would look like the
 // whole wiki.
 func TestCloneWaitsForLeader(t *testing.T) {
+	t.Parallel()
 	w := newWiki(t)
 	w.git("", "clone", w.url, "new")
 	w.quorum.setDown(errors.New("no leader yet"))
@@ -235,6 +33,7 @@ func TestCloneWaitsForLeader(t *testing.T) {
 
 // TestPushAfterFailedDecision: a push still succeeds if the first decision about it fails.
 func TestPushAfterFailedDecision(t *testing.T) {
+	t.Parallel()
 	w := newWiki(t)
 	w.save("Home", "hello\n")
 	a := w.clone("a")
@@ -246,6 +45,7 @@ func TestPushAfterFailedDecision(t *testing.T) {
 }
 
 func TestCloneAndPush(t *testing.T) {
+	t.Parallel()
 	w := newWiki(t)
 	w.save("Home", "hello\n")
 	w.save("docs/Install", "one\ntwo\nthree\nfour\nfive\n")
@@ -276,24 +76,10 @@ func TestCloneAndPush(t *testing.T) {
 	}
 }
 
-// clone makes a clone and returns its name.
-func (w *wiki) clone(name string) string {
-	w.t.Helper()
-	w.git("", "clone", "-q", w.url, name)
-	return name
-}
-
-// commit commits all changes of a clone and pushes them.
-func (w *wiki) push(clone, message string) (string, bool) {
-	w.t.Helper()
-	w.git(clone, "add", "-A")
-	w.git(clone, "commit", "-q", "--allow-empty", "-m", message)
-	return w.tryGit(clone, "push", "origin", "main")
-}
-
 // TestRefusedPushes pushes files that harm a clone or that the wiki can't show. Git shows the reason, and
 // the wiki does not change.
 func TestRefusedPushes(t *testing.T) {
+	t.Parallel()
 	w := newWiki(t)
 	w.save("Home", "hello\n")
 	a := w.clone("a")
@@ -342,43 +128,10 @@ func TestRefusedPushes(t *testing.T) {
 	}
 }
 
-// TestAdvice runs the commands with which git's reasons say how to mend a push.
-func TestAdvice(t *testing.T) {
-	w := newWiki(t)
-	w.save("Home", "hello\n")
-	a := w.clone("a")
-	for name, text := range map[string]string{"My page": "one\r\ntwo\r\n", "Ann's page": "\ufeffone\ntwo\n", "Mac": "one\rtwo\r\n"} {
-		w.write(a, name+".md", text)
-		out, ok := w.push(a, name)
-		if ok {
-			t.Fatalf("%s was accepted", name)
-		}
-		_, command, found := strings.Cut(out, " them: ")
-		if !found {
-			_, command, found = strings.Cut(out, " it: ")
-		}
-		command, _, _ = strings.Cut(command, ")\n")
-		if !found {
-			t.Fatalf("%s: no advice in:\n%s", name, out)
-		}
-		cmd := exec.Command("sh", "-c", command)
-		cmd.Dir = filepath.Join(w.dir, a)
-		cmd.Env = append(os.Environ(), "GIT_CONFIG_GLOBAL=/dev/null", "GIT_COMMITTER_NAME=Bob", "GIT_COMMITTER_EMAIL=b@example.org")
-		if said, err := cmd.CombinedOutput(); err != nil {
-			t.Fatalf("%s: %v\n%s", command, err, said)
-		}
-		if out, ok := w.tryGit(a, "push", "origin", "main"); !ok {
-			t.Fatalf("%s: still refused after %q:\n%s", name, command, out)
-		}
-		if got := w.text(name); got != "one\ntwo\n" {
-			t.Errorf("%s is %q", name, got)
-		}
-	}
-}
-
 // TestConflictOnMain shows one version of a page in conflict, and lists the other. Deleting the line resolves
 // the conflict; editing the page alone does not.
 func TestConflictOnMain(t *testing.T) {
+	t.Parallel()
 	w := newWiki(t)
 	w.save("Home", "one\n")
 	base, err := w.pages.Page(t.Context(), "Home")
@@ -420,6 +173,7 @@ func TestConflictOnMain(t *testing.T) {
 
 // TestPushedHistory keeps the author, time and message of each pushed commit in the history of a page.
 func TestPushedHistory(t *testing.T) {
+	t.Parallel()
 	w := newWiki(t)
 	w.save("Home", "one\n")
 	a := w.clone("a")
@@ -457,6 +211,7 @@ func TestPushedHistory(t *testing.T) {
 
 // TestRenameByGit: the old address leads to the new page, whose history goes on.
 func TestRenameByGit(t *testing.T) {
+	t.Parallel()
 	w := newWiki(t)
 	w.save("Old name", "text\n")
 	w.save("Other", "x\n")
@@ -480,6 +235,7 @@ func TestRenameByGit(t *testing.T) {
 
 // TestPushOfHistory accepts old commits with what the wiki can't show, and says how pages have to be called.
 func TestPushOfHistory(t *testing.T) {
+	t.Parallel()
 	w := newWiki(t)
 	a := "a"
 	w.git("", "init", "-q", a)
@@ -508,6 +264,7 @@ func TestPushOfHistory(t *testing.T) {
 
 // TestMovedFile moves uploaded files by git. The wiki can't show the name of the author.
 func TestMovedFile(t *testing.T) {
+	t.Parallel()
 	w := newWiki(t)
 	w.save("Home", "x\n")
 	upload, err := w.store.Upload(t.Context(), strings.NewReader("a picture"), 1<<20)
@@ -544,6 +301,7 @@ func TestMovedFile(t *testing.T) {
 
 // TestPushOfRenames pushes a history in which a page had three names.
 func TestPushOfRenames(t *testing.T) {
+	t.Parallel()
 	w := newWiki(t)
 	w.save("Home", "x\n")
 	a := w.clone("a")
@@ -573,7 +331,8 @@ func TestPushOfRenames(t *testing.T) {
 
 // TestPushToRenamedPage pushes an edit of a page that was renamed a moment ago. It goes to the new name.
 func TestPushToRenamedPage(t *testing.T) {
-	w := newWiki(t)
+	t.Parallel()
+	w := newWikiAt(t, stopped)
 	w.save("Old", "one two three\n\nlast\n")
 	a := w.clone("a")
 	w.write(a, "Old.md", "one two 3\n\nlast\n")
@@ -597,6 +356,7 @@ func TestPushToRenamedPage(t *testing.T) {
 
 // TestPushedFiles changes and moves a file by pushes that follow each other at once.
 func TestPushedFiles(t *testing.T) {
+	t.Parallel()
 	w := newWiki(t)
 	w.save("Home", "x\n")
 	a := w.clone("a")
@@ -624,6 +384,7 @@ func TestPushedFiles(t *testing.T) {
 
 // TestLateParent: main gets a commit after the one that follows it. The later one stays the only head.
 func TestLateParent(t *testing.T) {
+	t.Parallel()
 	w := newWiki(t)
 	var all []storage.Revision
 	for _, text := range []string{"one\n", "two\n", "three\n"} {
@@ -648,6 +409,7 @@ func TestLateParent(t *testing.T) {
 
 // TestFileReturnsAfterPush: a file gives way to a folder of the same name, until a push deletes the folder.
 func TestFileReturnsAfterPush(t *testing.T) {
+	t.Parallel()
 	w := newWiki(t)
 	w.save("Home", "x\n")
 	a := w.clone("a")

@@ -67,7 +67,7 @@ func (m *Main) mergeStep(repo, other *gitrepo.Repo) error {
 	tip, _ := other.Tip()
 	missing, _ := other.Missing(tip, repo)
 	for ; len(missing) > 0; missing = missing[:len(missing)/2] {
-		pack := &boundedBuffer{limit: stepSize}
+		pack := &boundedBuffer{limit: m.maxStep}
 		if len(missing) == 1 {
 			pack.limit = storage.MaxFile
 		}

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/wiki/gitrepo"
@@ -15,7 +17,7 @@ import (
 // takeOver lets a more important quorum begin at an earlier decision, which orphans this one and all later ones.
 func (w *wiki) takeOver(number uint64) {
 	w.t.Helper()
-	w.until("main has all saves", w.main.upToDate)
+	timing.Until(w.t, "main has all saves", w.main.upToDate)
 	at, err := w.main.followedAt(number)
 	w.must(err)
 	w.must(w.quorum.Recover(number))
@@ -27,7 +29,7 @@ func (w *wiki) takeOver(number uint64) {
 func (w *wiki) pullMerge(clone string) {
 	w.t.Helper()
 	before := w.git(clone, "log", "--merges", "--format=%H")
-	w.until("a merge", func() bool {
+	timing.Until(w.t, "a merge", func() bool {
 		if out, _ := w.tryGit(clone, "pull", "--ff-only"); strings.Contains(out, "forced update") {
 			w.t.Fatal(out)
 		}
@@ -69,8 +71,9 @@ func TestMergeOrphans(t *testing.T) {
 
 // pushLarge pushes two commits that do not fit into one step together.
 func (w *wiki) pushLarge(clone string) {
+	w.main.maxStep = testsize.Pick(w.t, 64<<10, w.main.maxStep)
 	for i, file := range []string{".one", ".two"} {
-		w.write(clone, file, noise(byte(i), stepSize/2+1))
+		w.write(clone, file, noise(byte(i), w.main.maxStep/2+1))
 		w.mustPush(clone)
 	}
 }
@@ -90,6 +93,7 @@ func TestMergeInSteps(t *testing.T) {
 }
 
 func TestMergeTrees(t *testing.T) {
+	t.Parallel()
 	repo, _ := newWiki(t).main.Repo()
 	c := repo.Begin(nil)
 	defer c.Drop()

@@ -89,7 +89,7 @@ func (m *Main) mirror(to remote) {
 			return
 		}
 		repo, _ := m.Repo()
-		if tip, err := pushTo(m.ctx, repo, to); err == nil {
+		if tip, err := m.pushTo(m.ctx, repo, to); err == nil {
 			m.mirrors.Delete(where)
 			done, wait = tip, mirrorEvery
 			m.log.Debug("git mirror", "to", where, "commit", tip.String())
@@ -108,10 +108,10 @@ func (m *Main) mirror(to remote) {
 
 // pushTo brings main of another repository up to date, and returns its new tip. It pushes in steps, because go-git
 // holds a whole pack in memory.
-func pushTo(ctx context.Context, repo *gitrepo.Repo, to remote) (storage.Hash, error) {
+func (m *Main) pushTo(ctx context.Context, repo *gitrepo.Repo, to remote) (storage.Hash, error) {
 	goal, _ := repo.Tip()
 	for last := (storage.Hash{}); ; {
-		tip, err := pushStep(ctx, repo, to)
+		tip, err := m.pushStep(ctx, repo, to)
 		if err != nil || tip == goal || repo.Follows(tip, goal) {
 			return tip, err
 		}
@@ -123,7 +123,7 @@ func pushTo(ctx context.Context, repo *gitrepo.Repo, to remote) (storage.Hash, e
 }
 
 // pushStep makes one push, and returns the new tip of the other repository.
-func pushStep(ctx context.Context, repo *gitrepo.Repo, to remote) (tip storage.Hash, err error) {
+func (m *Main) pushStep(ctx context.Context, repo *gitrepo.Repo, to remote) (tip storage.Hash, err error) {
 	ctx, cancel := context.WithTimeout(ctx, mirrorTime)
 	defer cancel()
 	protocol, err := client.NewClient(to.endpoint)
@@ -148,7 +148,7 @@ func pushStep(ctx context.Context, repo *gitrepo.Repo, to remote) (tip storage.H
 	if !old.IsZero() && !repo.Has(old) {
 		return tip, fmt.Errorf("its branch main has commit %s, which this wiki does not have; push to an empty repository", old)
 	}
-	tip, pack, err := nextStep(repo, old)
+	tip, pack, err := nextStep(repo, old, m.maxStep)
 	if err != nil || pack == nil {
 		return tip, err
 	}
@@ -166,14 +166,14 @@ func pushStep(ctx context.Context, repo *gitrepo.Repo, to remote) (tip storage.H
 	return tip, err
 }
 
-// nextStep returns a descendant of old whose pack has at most stepSize bytes, or else the first one. Without any,
+// nextStep returns a descendant of old whose pack has at most limit bytes, or else the first one. Without any,
 // it returns old and no pack.
-func nextStep(repo *gitrepo.Repo, old storage.Hash) (storage.Hash, *gitrepo.Pack, error) {
+func nextStep(repo *gitrepo.Repo, old storage.Hash, limit int) (storage.Hash, *gitrepo.Pack, error) {
 	for later := repo.Descendants(old); len(later) > 0; later = later[:len(later)/2] {
 		tip := later[len(later)-1]
 		pack, err := repo.Select(&gitrepo.Fetch{Wants: []storage.Hash{tip}, Haves: []storage.Hash{old}}, gitrepo.Cut{})
 		if err == nil && len(later) > 1 {
-			err = pack.Write(&boundedBuffer{limit: stepSize}, true)
+			err = pack.Write(&boundedBuffer{limit: limit}, true)
 		}
 		if !errors.Is(err, storage.ErrTooLarge) {
 			return tip, pack, err

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // TestMirrorHidesCredentials: the server gets them, and no error shows them.
@@ -24,7 +26,7 @@ func TestMirrorHidesCredentials(t *testing.T) {
 	w.save("Home", "hello\n")
 	w.must(w.main.Mirror("http://s3cret@" + host + "/token.git"))
 	w.must(w.main.Mirror("http://ann:s3cret@" + host + "/password.git"))
-	w.until("both fail", func() bool { return len(w.main.MirrorErrors()) == 2 })
+	timing.Until(t, "both fail", func() bool { return len(w.main.MirrorErrors()) == 2 })
 	if shown := fmt.Sprint(w.main.MirrorErrors()); strings.Contains(shown, "s3cret") || authorized.Load() < 2 {
 		t.Errorf("%d authorized requests: %s", authorized.Load(), shown)
 	}
@@ -40,7 +42,7 @@ func TestMirrorInSteps(t *testing.T) {
 	w, mirror := newWiki(t), newWiki(t)
 	w.pushLarge(w.clone("a"))
 	w.must(w.main.Mirror(mirror.url))
-	w.until("the mirror has taken two pushes", func() bool { return mirror.main.Decisions() == 2 })
+	timing.Until(t, "the mirror has taken two pushes", func() bool { return mirror.main.Decisions() == 2 })
 	if got, want := w.git("", "ls-remote", mirror.url), w.git("", "ls-remote", w.url); got != want {
 		t.Errorf("the mirror has %s, want %s", got, want)
 	}

@@ -9,6 +9,7 @@ import (
 
 // TestFrozenNames pins the bytes that names put into trees and messages. Released versions compute the same.
 func TestFrozenNames(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct{ path, file, shown string }{
 		{"Home.md", "Home.md", "Home"},
 		{"a:b.md", "a%3Ab.md", "a:b"},
@@ -55,6 +56,7 @@ func TestOmittedNames(t *testing.T) {
 
 // TestInvalidPushCommit: watchers get invalid commits of other members, with any path.
 func TestInvalidPushCommit(t *testing.T) {
+	t.Parallel()
 	m := &Main{}
 	for _, path := range []string{"", "x", ".erwik/push/", "elsewhere/" + storage.Hash{1}.String()} {
 		for _, hidden := range []bool{false, true} {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -20,9 +21,9 @@ func TestPushToStalledLeader(t *testing.T) {
 	if out, ok := w.push(a, "new"); ok || !strings.Contains(out, "Waiting for the leader") || !strings.Contains(out, "gave up waiting") {
 		t.Errorf("push: %s", out)
 	}
-	w.until("the stall is known", func() bool { return w.main.Stalled() > time.Minute })
+	timing.Until(t, "the stall is known", func() bool { return w.main.Stalled() > time.Minute })
 	w.quorum.failNext(0)
-	w.until("the stall ends", func() bool { return w.main.Stalled() == 0 })
+	timing.Until(t, "the stall ends", func() bool { return w.main.Stalled() == 0 })
 }
 
 // TestPushToUnconvertedPage: early versions stored byte order marks and CR LF, and clones have them.
@@ -43,7 +44,7 @@ func TestPushToUnconvertedPage(t *testing.T) {
 // TestPushWarnsOfItsMerge: a save that main lacks so far defines the same footnote as the push.
 func TestPushWarnsOfItsMerge(t *testing.T) {
 	t.Parallel()
-	w := newWiki(t)
+	w := newWikiAt(t, stopped)
 	w.save("P", "Well.\n\nBridge.\n")
 	a := w.clone("a")
 	w.write(a, "P.md", "Well.\n\nBridge.[^1]\n\n[^1]: Road office\n")

@@ -6,8 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-	"time"
 
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage/datadir"
 )
 
@@ -15,17 +15,6 @@ func (w *wiki) must(err error) {
 	w.t.Helper()
 	if err != nil {
 		w.t.Fatal(err)
-	}
-}
-
-func (w *wiki) until(what string, done func() bool) {
-	w.t.Helper()
-	poll := time.NewTicker(10 * time.Millisecond)
-	defer poll.Stop()
-	for late := time.Now().Add(2 * time.Minute); !done(); <-poll.C {
-		if time.Now().After(late) {
-			w.t.Fatalf("timed out: %s", what)
-		}
 	}
 }
 
@@ -48,7 +37,7 @@ func TestDamagedWhileServing(t *testing.T) {
 		t.Fatal(out)
 	}
 	tip := w.awaitMain("Home", "hello\n")
-	w.until("the damage is found", func() bool {
+	timing.Until(t, "the damage is found", func() bool {
 		if _, err := os.Stat(datadir.Aside(w.main.cfg.Dir)); err == nil {
 			return true
 		}

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"testing"
-	"time"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/timing"
@@ -14,6 +13,7 @@ import (
 // A restored node has all decisions and no repository. Even without a quorum, and while a copy holds main back,
 // a fetch must not get the commit of the first decision.
 func TestFetchWaitsForTheBacklog(t *testing.T) {
+	t.Parallel()
 	w := newWiki(t)
 	for i := range 5 {
 		w.save(fmt.Sprint("P", i), "text\n")
@@ -31,9 +31,7 @@ func TestFetchWaitsForTheBacklog(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer restored.Close()
-	for restored.Decisions() == 0 {
-		timing.Pause(time.Millisecond)
-	}
+	timing.Until(t, "the first decision", func() bool { return restored.Decisions() > 0 })
 	if err := restored.Refresh(t.Context()); err != nil || want < 2 || restored.Decisions() < want {
 		t.Errorf("a fetch goes on after %d of %d decisions: %v", restored.Decisions(), want, err)
 	}

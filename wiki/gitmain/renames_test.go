@@ -7,6 +7,7 @@ import (
 )
 
 func TestPushOfRenamesWithEdits(t *testing.T) {
+	t.Parallel()
 	const english, chinese = "The office closes in May next year.\n", "公司计划在明年九月关闭武汉办事处。\n"
 	w := newWiki(t)
 	w.save("Plan", english)
