@@ -1,3 +1,5 @@
+//go:build foreign
+
 package storage
 
 import (
@@ -61,7 +63,7 @@ func exportGit(t *testing.T, repo string, objects []Object) {
 }
 
 // TestRealGitAcceptsEveryCommit exports commits of all kinds to the installed git. It
-// runs fsck --strict and verify-commit, and compares the bytes.
+// runs fsck --strict and verify-commit, and compares the bytes. Git needs ssh-keygen for that.
 func TestRealGitAcceptsEveryCommit(t *testing.T) {
 	s := openTest(t, vfs.NewMem(), "e1")
 	a := mustSave(t, s, page("docs/Install.md", "one\n"))[0]

@@ -9,7 +9,6 @@ import (
 	"io"
 	"math/rand/v2"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -61,14 +60,6 @@ func zstandard(content []byte) []byte {
 	return w.EncodeAll(content, nil)
 }
 
-func piped(t *testing.T, program string, content []byte) []byte {
-	command := exec.Command(program)
-	command.Stdin = bytes.NewReader(content)
-	out, err := command.Output()
-	must(t, err)
-	return out
-}
-
 func tarred(name string, files ...[]byte) []byte {
 	var out bytes.Buffer
 	w := tar.NewWriter(&out)
@@ -100,6 +91,25 @@ func kindOf(t testing.TB, err error) Kind {
 	return ""
 }
 
+type contentCase struct {
+	content []byte
+	want    Kind
+}
+
+// wantKinds checks what each content is taken for, and that its secrets belong to the node of s.
+func wantKinds(t *testing.T, s sample, cases map[string]contentCase) {
+	t.Helper()
+	for name, c := range cases {
+		err := Check(bytes.NewReader(c.content), int64(len(c.content)))
+		if got := kindOf(t, err); got != c.want {
+			t.Errorf("%s is %q, want %q", name, got, c.want)
+		}
+		if found, ok := errors.AsType[*Error](err); ok && (c.want == Backup || c.want == NodeKey) && found.Node != s.store.Node() {
+			t.Errorf("%s belongs to %s", name, found.Node)
+		}
+	}
+}
+
 func TestContent(t *testing.T) {
 	s := newSample(t)
 	decoder, _ := zstd.NewReader(nil)
@@ -112,10 +122,7 @@ func TestContent(t *testing.T) {
 	for _, b := range bytes.ReplaceAll(s.key, []byte("\n"), []byte("\r\n")) {
 		utf16 = append(utf16, b, 0)
 	}
-	for name, c := range map[string]struct {
-		content []byte
-		want    Kind
-	}{
+	wantKinds(t, s, map[string]contentCase{
 		"backup":                           {s.backup, Backup},
 		"decompressed backup":              {unpacked, Backup},
 		"backup, compressed again":         {gzipped(s.backup), Backup},
@@ -136,19 +143,7 @@ func TestContent(t *testing.T) {
 		"a broken file in a whole archive": {zipped(zstandard(noise)[:500], zipped(noise)[:500]), ""},
 		"from pzstd":                       {append([]byte("\x50\x2a\x4d\x18\x04\x00\x00\x00size"), zstandard(s.backup)...), Backup},
 		"operator key":                     {[]byte(strings.Repeat("AB27", 13) + "\r\n"), OperatorKey},
-		"xz":                               {piped(t, "xz", tarred("x", noise, s.key)), NodeKey},
-		"half an xz":                       {piped(t, "xz", tarred("x", noise, s.key))[:50<<10], CutOff},
-		"bzip2":                            {piped(t, "bzip2", s.backup), Backup},
-		"harmless xz":                      {piped(t, "xz", tarred("x", noise)), ""},
-	} {
-		err := Check(bytes.NewReader(c.content), int64(len(c.content)))
-		if got := kindOf(t, err); got != c.want {
-			t.Errorf("%s is %q, want %q", name, got, c.want)
-		}
-		if found, ok := errors.AsType[*Error](err); ok && (c.want == Backup || c.want == NodeKey) && found.Node != s.store.Node() {
-			t.Errorf("%s belongs to %s", name, found.Node)
-		}
-	}
+	})
 	quoted := strings.Repeat("words ", 2000) + "\n> " + strings.ReplaceAll(string(s.key), "\n", "\n> ")
 	if kindOf(t, CheckText([]byte(quoted))) != NodeKey || CheckText([]byte(Redact(quoted))) != nil {
 		t.Error("a key at the end of a page is overlooked, or stays in it")

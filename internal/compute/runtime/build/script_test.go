@@ -33,7 +33,8 @@ func TestBuildCommand(t *testing.T) {
 		{"static", "true", "there is no index.html in dist"},
 		{"process", "cat " + hidden + "/key", "Permission denied"},
 		{"process", "touch " + cache + "/poison", "Permission denied"},
-		{"process", `setsid python3 -c 'import time; a = b"a" * (400 << 20); time.sleep(60)' & wait`, "out of memory"},
+		// dd holds its buffer for as long as nobody reads from the pipe.
+		{"process", `setsid sh -c 'dd if=/dev/zero bs=400M count=1 | sleep 60' & wait`, "out of memory"},
 	} {
 		var log strings.Builder
 		source := bundle.Reader(tree("a"), ".")

@@ -1,8 +1,6 @@
 package mediawiki
 
 import (
-	"fmt"
-	"strings"
 	"testing"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/draft"
@@ -40,27 +38,6 @@ var examples = [][2]string{
 	{"{|\n| colspan=2 | wide\n|-\n| a || b", "<table>\n<tr>\n<td colspan=\"2\">wide</td>\n</tr>\n<tr>\n<td>a</td>\n<td>b</td>\n</tr>\n</table>"},
 }
 
-func TestWikitext(t *testing.T) {
-	var pages []string
-	for i, example := range examples {
-		pages = append(pages, pageOf(fmt.Sprint("Example ", i), revisionOf(1, example[0])))
-	}
-	w, _ := read(t, dumpOf(pages...))
-	converted := w.Histories(t)
-	for i, example := range examples {
-		want(t, converted[fmt.Sprint("Example ", i)][0].Text, strings.ReplaceAll(example[1], "´", "`"))
-	}
-}
-
-func TestRefusedPageArrivesAsSource(t *testing.T) {
-	source := strings.Repeat("{|\n|```\n", draft.MaxDepth+1)
-	w, _ := read(t, dumpOf(pageOf("Deep", revisionOf(1, source)), pageOf("Next", revisionOf(1, "''fine''"))))
-	pages := w.Histories(t)
-	want(t, pages["Deep"][0].Text, "> [!warning] This text could not be converted from MediaWiki.\n\n````text\n"+source+"````")
-	want(t, pages["Next"][0].Text, "*fine*")
-	want(t, w.Lines(), "Deep stays source")
-}
-
 func FuzzWikitext(f *testing.F) {
 	for _, example := range examples {
 		f.Add(example[0])
@@ -73,21 +50,4 @@ func FuzzWikitext(f *testing.F) {
 			t.Errorf("%q is no page", converted)
 		}
 	})
-}
-
-func TestOtherWikis(t *testing.T) {
-	text := "[[:de:Möwe|a]] [[commons:File:B.png|b]] [[bugzilla:1|c]] [[it:Help|d]] [[API:X|e]]\n" +
-		"[[fr:Mouette]] [[zh-min-nan:X]] [[bat-smg:X]] [[simple:X]] [[nl:Bestand:X.png]] [[es:]]"
-	pages := pageOf("A", revisionOf(1, text)) + pageOf("IT:Rules", revisionOf(1, "x")) +
-		pageOf("Talk:A", revisionOf(1, "[[fr:B|f]]"))
-	rest := " [b](https://commons.wikimedia.org/wiki/File:B.png) c [d](/It:Help) [e](/API:X)"
-
-	w, _ := read(t, dumpOf("<siteinfo><base>https://aa.wikipedia.org/wiki/A</base></siteinfo>", pages))
-	converted := w.Histories(t)
-	want(t, converted["A"][0].Text, "[a](https://de.wikipedia.org/wiki/M%C3%B6we)"+rest)
-	want(t, converted["Talk/A"][0].Text, "[f](https://fr.wikipedia.org/wiki/B)")
-	want(t, w.Lines(), "A drops 1 "+lostOtherWikis+"\nA drops 6 "+lostLanguages)
-
-	w, _ = read(t, dumpOf(pages))
-	want(t, w.Histories(t)["A"][0].Text, "a"+rest)
 }

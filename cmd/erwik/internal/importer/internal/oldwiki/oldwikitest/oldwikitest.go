@@ -34,6 +34,7 @@ func New(t testing.TB, prefix string) *Wiki {
 func (w *Wiki) Lines() string { return strings.Join(slices.Sorted(slices.Values(w.report)), "\n") }
 
 // Histories converts all revisions, and returns them by the names of their pages.
+// It runs pandoc, so its callers need the build tag foreign.
 func (w *Wiki) Histories(t testing.TB) map[string][]*oldwiki.Converted {
 	t.Helper()
 	program, err := pandoc.Find(t.Context())
