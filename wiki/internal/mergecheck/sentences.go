@@ -19,7 +19,8 @@ type sentence struct {
 	isItem bool
 }
 
-var itemStart = regexp.MustCompile(`^[\s>]*([-*+]\s|\d+[.)]\s|[|` + "`" + `\[#]|!\[)|^(\t| {4})`)
+// itemStart has one anchor for all alternatives. With one for each, regexp would try every position of a line.
+var itemStart = regexp.MustCompile(`^([\s>]*([-*+]\s|\d+[.)]\s|[|` + "`" + `\[#]|!\[)|\t| {4})`)
 
 var lineStamp = regexp.MustCompile(`^[^\pL\d]*\d+[-/.:]\d+[-/.:\d T]*`)
 
