@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -191,7 +192,7 @@ func TestJoinOfTwoWikisWithAccounts(t *testing.T) {
 
 // TestRandomOrders: no replica ever shows a page that was saved under a rule, and all agree in the end.
 func TestRandomOrders(t *testing.T) {
-	for seed := range uint64(20) {
+	for seed := range testsize.Pick[uint64](t, 2, 20) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		a, b, c := threeReplicas(t)
 		all, secrets := []*replica{a, b, c}, []string(nil)

@@ -24,10 +24,13 @@ const (
 )
 
 // hasher bounds the memory and the queue of password hashing.
-type hasher struct{ running, admitted chan struct{} }
+type hasher struct {
+	running, admitted chan struct{}
+	memory            uint32 // hashMemory, except in tests
+}
 
 func newHasher() *hasher {
-	return &hasher{make(chan struct{}, maxHashing), make(chan struct{}, maxHashing+maxHashWaiting)}
+	return &hasher{make(chan struct{}, maxHashing), make(chan struct{}, maxHashing+maxHashWaiting), hashMemory}
 }
 
 func (h *hasher) hash(ctx context.Context, plain string, salt []byte) (string, error) {
@@ -43,7 +46,7 @@ func (h *hasher) hash(ctx context.Context, plain string, salt []byte) (string, e
 	case <-ctx.Done():
 		return "", ctx.Err()
 	}
-	key := argon2.IDKey([]byte(norm.NFKC.String(plain)), salt, hashPasses, hashMemory, 1, 32)
+	key := argon2.IDKey([]byte(norm.NFKC.String(plain)), salt, hashPasses, h.memory, 1, 32)
 	return hashPrefix + base64.RawStdEncoding.EncodeToString(salt) + "$" + base64.RawStdEncoding.EncodeToString(key), nil
 }
 

@@ -94,6 +94,7 @@ func newReplica(t *testing.T, name string) *replica {
 		Journals:    journal.Survey{Self: r.store.Node(), Own: journal.New(t.TempDir()), Mesh: r},
 		Clock:       func() time.Time { return (*r.clock.Load())() },
 	})
+	r.hasher.memory = 8 // the least; real hashes would take most of the time
 	t.Cleanup(func() { r.must(errors.Join(r.Close(), r.store.Close())) })
 	return r
 }

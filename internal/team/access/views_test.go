@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/internal/state/record/recordtest"
 	"github.com/erwik/erwik/storage"
 )
@@ -34,7 +35,7 @@ func summary(s state) []any {
 // TestStateEqualsOneFromScratch writes records of all kinds, also removals before what they remove, while commits
 // spread and bans come and go.
 func TestStateEqualsOneFromScratch(t *testing.T) {
-	for seed := range uint64(2) {
+	for seed := range testsize.Pick[uint64](t, 1, 2) {
 		random, mesh, ctx := rand.New(rand.NewPCG(seed, 0)), recordtest.New(t, 3), t.Context()
 		nodes := api.Map(mesh.Stores, openTables)
 		kept := api.Map(nodes, newViews)
@@ -44,7 +45,7 @@ func TestStateEqualsOneFromScratch(t *testing.T) {
 			return audit
 		})
 		id := func(kind string) string { return fmt.Sprint(kind, random.IntN(6)) }
-		for step := range 200 {
+		for step := range testsize.Pick(t, 60, 200) {
 			at := random.IntN(3)
 			var err error
 			switch node := nodes[at]; random.IntN(14) {
