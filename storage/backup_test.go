@@ -12,6 +12,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage/archive"
 	"github.com/erwik/erwik/storage/datadir"
 )
@@ -53,7 +54,7 @@ func TestBackupDuringSaves(t *testing.T) {
 			}
 		})
 	}
-	for round := range 5 {
+	for round := range testsize.Pick(t, 2, 5) {
 		mustSave(t, s, page(fmt.Sprintf("before/%d.md", round), "x"))
 		before := s.Stats()
 		file := backup(t, s)
@@ -104,7 +105,8 @@ func TestDamagedBackup(t *testing.T) {
 	s := openTest(t, vfs.NewMem(), "e1")
 	mustSave(t, s, upload(t, s, "big.bin", string(randomBytes(1, 2*MaxChunk))), page("A.md", "one"))
 	file := backup(t, s)
-	for at := 1; at < len(file); at += len(file) / 20 {
+	stride := len(file) / testsize.Pick(t, 4, 20)
+	for at := 1; at < len(file); at += stride {
 		changed := bytes.Clone(file)
 		changed[at] ^= 1
 		for what, bad := range map[string][]byte{"cut": file[:at], "changed": changed} {

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/erwik/erwik/internal/lib/testsize"
 )
 
 func mustAdmit(t testing.TB, s *Store, others ...*Store) {
@@ -213,7 +215,8 @@ func ownRecords(t testing.TB, s *Store) []Record {
 // arrival.
 func TestBansConverge(t *testing.T) {
 	revoked, mutual := 0, 0
-	for seed := range uint64(120) {
+	seeds := testsize.Pick(t, 6, 120)
+	for seed := range uint64(seeds) {
 		rng := rand.New(rand.NewPCG(seed, 2))
 		var all []*Store
 		for i := range 4 {
@@ -339,8 +342,11 @@ func TestBansConverge(t *testing.T) {
 			}
 		}
 		checkAgainstScratch(t, first)
+		for _, s := range slices.Concat(members, observers) {
+			s.Close() // or those of all seeds would fill the memory
+		}
 	}
-	if revoked < 40 || mutual < 5 {
+	if revoked < seeds/3 || mutual < seeds/24 {
 		t.Errorf("%d seeds with a ban, %d with an invalid one: the test is too weak", revoked, mutual)
 	}
 }

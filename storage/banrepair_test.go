@@ -7,6 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage/datadir"
 )
 
@@ -14,7 +15,8 @@ import (
 // repair and a pull, the store equals its neighbor.
 func TestRepairWithBans(t *testing.T) {
 	islands, hidden := 0, 0
-	for seed := range uint64(40) {
+	seeds := testsize.Pick(t, 4, 40)
+	for seed := range uint64(seeds) {
 		rng := rand.New(rand.NewPCG(seed, 11))
 		fs := vfs.NewMem()
 		s, b, c := openTest(t, fs, "s"), openTest(t, vfs.NewMem(), "b"), openTest(t, vfs.NewMem(), "c")
@@ -79,7 +81,7 @@ func TestRepairWithBans(t *testing.T) {
 		checkNewest(t, s) // with late parents and revoked heads
 		hidden += len(s.FormerMembers())
 	}
-	if islands < 40 || hidden < 20 {
+	if islands < testsize.Pick(t, 0, 40) || hidden < seeds/2 {
 		t.Errorf("%d detached commits, %d stores with a ban: the test is too weak", islands, hidden)
 	}
 	t.Logf("%d detached commits, %d stores with a ban", islands, hidden)

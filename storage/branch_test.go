@@ -8,6 +8,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage/format"
 )
 
@@ -87,7 +88,7 @@ func standings(s *Store, of NodeID) (all []standingOf) {
 // Stores receive different parts of a log with many forks. After they have exchanged
 // everything, their vectors and digests are equal.
 func TestBranchesConverge(t *testing.T) {
-	for seed := range uint64(150) {
+	for seed := range testsize.Pick[uint64](t, 6, 150) {
 		rng := rand.New(rand.NewPCG(seed, 1))
 		liar := openTest(t, vfs.NewMem(), "liar")
 		e := &equivocator{s: liar, like: mustSave(t, liar, page("A.md", "one"))[0]}

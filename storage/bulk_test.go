@@ -17,6 +17,8 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
+
+	"github.com/erwik/erwik/internal/lib/testsize"
 )
 
 // history is a store with several logs, forks of pages, deletions and files.
@@ -165,7 +167,7 @@ func TestBulkWritesTheKeysOfReceive(t *testing.T) {
 func TestBulkStopsBeforeAnIrregularCommit(t *testing.T) {
 	h := newHistory(t, 1300)
 	at := 1100 + slices.IndexFunc(h.deltas(t)[1100:], func(d Delta) bool { return d.Kind == KindPage && d.Start > 0 && d.Size() > d.Start })
-	for name, spoil := range map[string]func(all []Delta){
+	spoilers := map[string]func(all []Delta){
 		"signature":    func(all []Delta) { all[at].Signature[3] ^= 1 },
 		"hash":         func(all []Delta) { all[at].Hash[3] ^= 1 },
 		"no hash":      func(all []Delta) { all[at].Hash = Hash{} },
@@ -176,11 +178,12 @@ func TestBulkStopsBeforeAnIrregularCommit(t *testing.T) {
 		"path":         func(all []Delta) { all[at].Path = all[0].Path + "\x00a" },
 		"known":        func(all []Delta) { all[at] = all[at-1] },
 		"stranger":     func(all []Delta) { all[at].Log.Node[0] ^= 1 },
-	} {
+	}
+	for _, name := range testsize.Sample(t, 3, slices.Sorted(maps.Keys(spoilers))) {
 		t.Run(name, func(t *testing.T) {
 			disk := vfs.NewMem()
 			s, deltas := h.receiver(t, disk), h.deltas(t)
-			spoil(deltas)
+			spoilers[name](deltas)
 			mustBulk(t, s, deltas, at)
 			wantNoTemporaries(t, disk, name)
 			checkWhole(t, s, name)
@@ -345,7 +348,7 @@ func TestBulkCrashAtEveryFileOperation(t *testing.T) {
 
 	repaired := map[int]bool{}
 	outcomes := map[int]int{} // commits of the runs → crashes
-	for _, c := range crashes {
+	for _, c := range testsize.Sample(t, 5, crashes) {
 		w.check(c.fs, c.acked, c.when)
 		wantNoTemporaries(t, c.fs, c.when)
 		again := openTest(t, c.fs, "e1")

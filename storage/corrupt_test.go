@@ -18,6 +18,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage/datadir"
 )
 
@@ -226,10 +227,8 @@ func TestCorruption(t *testing.T) {
 	d := newDamaged(t)
 	files := d.files(t)
 	kinds := slices.Sorted(maps.Keys(files))
-	cases := uint64(250)
-	if v, err := strconv.ParseUint(os.Getenv("ERWIK_CORRUPTIONS"), 10, 32); err == nil {
-		cases = v
-	}
+	// The small size damages each kind of file once in a closed store, and once in an open one.
+	cases := uint64(testsize.Setting(t, "ERWIK_CORRUPTIONS", testsize.Pick(t, 2*len(kinds), 250)))
 	first, _ := strconv.ParseUint(os.Getenv("ERWIK_CORRUPTION"), 10, 64)
 	outcomes := map[string]int{}
 	for i := first; i < first+cases; i++ {

@@ -16,6 +16,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage/format"
 )
 
@@ -287,7 +288,7 @@ func TestCrashAtEveryFileOperation(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for _, c := range crashes {
+	for _, c := range testsize.Sample(t, 20, crashes) {
 		w.check(c.fs, c.acked, c.when)
 	}
 	if len(crashes) < 200 {
@@ -320,10 +321,8 @@ func (c cloneable) ReuseForWrite(from, to string, category vfs.DiskWriteCategory
 //
 //suite:sim
 func TestCrashSeeds(t *testing.T) {
-	first, seeds := uint64(1), uint64(250)
-	if v, err := strconv.ParseUint(os.Getenv("ERWIK_SEEDS"), 10, 32); err == nil {
-		seeds = v
-	}
+	first := uint64(1)
+	seeds := uint64(testsize.Setting(t, "ERWIK_SEEDS", testsize.Pick(t, 5, 250)))
 	if v, err := strconv.ParseUint(os.Getenv("ERWIK_SEED"), 10, 64); err == nil {
 		first, seeds = v, 1
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/storage/format"
 )
@@ -36,7 +37,7 @@ func TestCloseWhileARangeReads(t *testing.T) {
 		if err != nil {
 			t.Error(err)
 		}
-	case <-time.After(20 * time.Second):
+	case <-time.After(timing.Patience):
 		t.Fatal("the reader and Close wait for one another")
 	}
 }

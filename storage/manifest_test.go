@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/record"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage/datadir"
 )
 
@@ -72,13 +73,14 @@ func TestManifestMustReplay(t *testing.T) {
 			t.Errorf("%s: close: %v", what, err)
 		}
 	}
+	stride := testsize.Pick(t, 100, 5)
 	for at := range whole {
-		if at%5 == 0 {
+		if at%stride == 0 {
 			changed := bytes.Clone(whole)
 			changed[at] ^= 0x10
 			try(fmt.Sprintf("byte %d of %d", at, len(whole)), changed)
 		}
-		if at%25 == 0 || ends[at] {
+		if at%(5*stride) == 0 || ends[at] {
 			try(fmt.Sprintf("cut at %d of %d", at, len(whole)), whole[:at])
 		}
 	}

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/erwik/erwik/internal/lib/testsize"
 )
 
 // Range returns exactly the requested commits, in the order of their arrival, for any
@@ -42,8 +44,24 @@ func TestRangeGivesArrivals(t *testing.T) {
 		heads[path] = c.Hash
 		own = append(own, Record{Commit: c, Content: text})
 	}
+	var arrived []*Commit
+	for at := uint64(1); at <= s.Stats().Arrival; at++ {
+		value, err := s.get(arrivalKey(nil, at))
+		if err != nil {
+			t.Fatal(err)
+		}
+		a, err := parseArrival(value)
+		if err != nil {
+			t.Fatal(err)
+		}
+		c, err := s.Record(a.hash)
+		if err != nil {
+			t.Fatal(err)
+		}
+		arrived = append(arrived, c.Commit)
+	}
 	logs := []LogID{own[0].Log, foreign[0].Log}
-	for round := range 60 {
+	for round := range testsize.Pick(t, 3, 60) {
 		var spans []Span
 		for _, id := range logs {
 			from := uint64(rng.IntN(650))
@@ -54,22 +72,10 @@ func TestRangeGivesArrivals(t *testing.T) {
 			spans = append(spans, span)
 		}
 		var want []Hash
-		for at := uint64(1); at <= s.Stats().Arrival; at++ {
-			value, err := s.get(arrivalKey(nil, at))
-			if err != nil {
-				t.Fatal(err)
-			}
-			a, err := parseArrival(value)
-			if err != nil {
-				t.Fatal(err)
-			}
-			c, err := s.Record(a.hash)
-			if err != nil {
-				t.Fatal(err)
-			}
+		for _, c := range arrived {
 			for _, span := range spans {
 				if c.Log == span.Log && c.Sequence > span.After && (span.UpTo == 0 || c.Sequence <= span.UpTo) {
-					want = append(want, a.hash)
+					want = append(want, c.Hash)
 				}
 			}
 		}

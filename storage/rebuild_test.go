@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage/datadir"
 )
 
@@ -42,15 +43,21 @@ func TestCrashInRepair(t *testing.T) {
 	var mu sync.Mutex
 	var crashes []crash
 	rng := rand.New(rand.NewPCG(3, 3))
+	operations := 0
+	stride := testsize.Pick(t, 37, 1) // each crash copies the whole disk
 	inject := errorfs.InjectorFunc(func(op errorfs.Op) error {
 		mu.Lock()
 		defer mu.Unlock()
-		if op.Kind.ReadOrWrite() == errorfs.OpIsWrite {
+		if op.Kind.ReadOrWrite() != errorfs.OpIsWrite {
+			return nil
+		}
+		if operations%stride == 0 {
 			for _, kept := range []int{0, 50} {
-				when := fmt.Sprintf("before operation %d, %v of %s, %d %% kept", len(crashes)/2, op.Kind, op.Path, kept)
+				when := fmt.Sprintf("before operation %d, %v of %s, %d %% kept", operations, op.Kind, op.Path, kept)
 				crashes = append(crashes, crash{mem.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: kept, RNG: rng}), when})
 			}
 		}
+		operations++
 		return nil
 	})
 	s, err := Open(Config{Dir: "/data", FS: errorfs.Wrap(cloneable{mem, &mu}, inject), Name: "e1", Logger: slog.New(slog.DiscardHandler)})
@@ -66,10 +73,10 @@ func TestCrashInRepair(t *testing.T) {
 	for _, c := range crashes {
 		d.survives(t, c.fs, c.when, string(whole))
 	}
-	if len(crashes) < 100 {
-		t.Errorf("only %d crash points", len(crashes))
+	if operations < 50 {
+		t.Errorf("only %d file operations", operations)
 	}
-	t.Logf("%d crashes at %d file operations", len(crashes), len(crashes)/2)
+	t.Logf("%d crashes at %d file operations", len(crashes), operations)
 }
 
 func (d *damaged) survives(t *testing.T, fs *vfs.MemFS, when, table string) {

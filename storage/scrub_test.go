@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage/datadir"
 )
 
@@ -51,7 +52,7 @@ func (c *scrubClock) until(t *testing.T, what string, done func() bool) {
 		}
 		select {
 		case <-c.step:
-		case <-time.After(time.Minute):
+		case <-time.After(timing.Patience):
 			t.Fatalf("%s: the scrub stands still", what)
 		}
 	}

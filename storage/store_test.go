@@ -14,10 +14,11 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/storage/format"
 )
@@ -421,11 +422,11 @@ func TestTablesAreCached(t *testing.T) {
 	}
 	defer s.Close()
 	var first []Hash
-	for i := range 1000 {
+	for i := range testsize.Pick(t, 300, 1000) {
 		c := mustSave(t, s, page(fmt.Sprintf("P%d.md", i), hex.EncodeToString(randomBytes(uint64(i), 30_000))))
 		first = append(first, c[0].Hash)
 	}
-	eventually(t, "the first memtables are tables", func() bool { return s.db.Metrics().Flush.Count > 0 && s.db.Metrics().Total().TablesCount > 0 })
+	timing.Until(t, "the first memtables are tables", func() bool { return s.db.Metrics().Flush.Count > 0 && s.db.Metrics().Total().TablesCount > 0 })
 	misses := func() int64 {
 		for _, h := range first[:20] {
 			if _, err := s.Record(h); err != nil {
@@ -436,18 +437,6 @@ func TestTablesAreCached(t *testing.T) {
 	}
 	if once, twice := misses(), misses(); once == 0 || twice != once {
 		t.Errorf("%d blocks were read the first time, %d more the second", once, twice-once)
-	}
-}
-
-func eventually(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	deadline := time.After(30 * time.Second)
-	for !ok() {
-		select {
-		case <-deadline:
-			t.Fatalf("no %s after 30 s", what)
-		case <-time.After(time.Millisecond):
-		}
 	}
 }
 

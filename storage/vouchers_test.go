@@ -11,6 +11,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/storage/internal/voucher"
 )
@@ -452,7 +453,7 @@ func TestFullDiskPostponesTheVoucher(t *testing.T) {
 
 // Nodes save, ban, and are restored and joined at random. Those of one mesh end equal.
 func TestVouchersConverge(t *testing.T) {
-	for seed := range uint64(12) {
+	for seed := range testsize.Pick[uint64](t, 2, 12) {
 		rng := rand.New(rand.NewPCG(seed, 5))
 		mesh := []*Store{newStore(t, "founder")}
 		var strays []*Store // restored, and not joined yet

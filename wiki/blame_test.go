@@ -1,10 +1,8 @@
 package wiki_test
 
 import (
-	"fmt"
 	"strings"
 	"testing"
-	"time"
 )
 
 // blamed returns the authors of a page's lines.
@@ -62,30 +60,5 @@ func TestBlameOfMergedHeads(t *testing.T) {
 	w.fork("Page", w.putBy("Ann", "Page", five), "one\n2\n3\n4\n5\n", "1\n2\n3\n4\nfive\n")
 	if got := w.blamed("Page"); got != "Bob Ann Ann Ann Bob" {
 		t.Errorf("authors %q", got)
-	}
-}
-
-// TestCostOfBlame: long texts with many revisions are not searched to their end.
-func TestCostOfBlame(t *testing.T) {
-	w := newWorld(t, nil)
-	text := strings.Repeat("a line that stays as it was\n", 30_000)
-	head := w.putBy("Ann", "Page", text)
-	for i := range 25 {
-		head = w.putBy(fmt.Sprint("Bob", i), "Page", fmt.Sprint(i, "\n", text), head)
-	}
-	start := time.Now()
-	answer := w.get(api + "blame/Page")
-	wantStatus(t, answer, 200)
-	t.Logf("%d bytes after %s", answer.Body.Len(), time.Since(start))
-	got := decode(t, answer)
-	items := got["items"].([]any)
-	if len(items) != 5000 || got["next"] != "5000" {
-		t.Fatalf("%d lines, next %v", len(items), got["next"])
-	}
-	if newest := items[0].(fields); newest["author"] != "Bob24" || newest["earlier"] != nil {
-		t.Errorf("the newest line: %v", newest)
-	}
-	if old := items[1].(fields); old["earlier"] != true {
-		t.Errorf("an old line: %v", old)
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/net/html"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/server"
 )
@@ -406,7 +407,7 @@ func TestRedLinkTurnsBlue(t *testing.T) {
 // TestRenderedTwiceAtOnce: two readers render a page at the same time; the one
 // that is kept last still hears of its links.
 func TestRenderedTwiceAtOnce(t *testing.T) {
-	for range 20 {
+	for range testsize.Pick(t, 3, 20) {
 		w := newWorld(t, nil)
 		w.put("Page", "[[Other]]\n")
 		var wg sync.WaitGroup

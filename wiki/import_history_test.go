@@ -14,6 +14,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki"
 	"github.com/erwik/erwik/wiki/server"
@@ -88,7 +89,7 @@ func (w *world) importBody(body io.Reader) fields {
 // leaves the very same commits as one in one go: the same digest, given the
 // same node, the same name of its log and the same time.
 func TestInterruptedImport(t *testing.T) {
-	lines := history(1500)
+	lines := history(testsize.Pick(t, 400, 1500))
 	disk := vfs.NewCrashableMem()
 	store, err := storage.Open(storage.Config{Dir: "data", FS: disk, Name: "e1"}) // the node's key
 	if err != nil {
@@ -103,7 +104,9 @@ func TestInterruptedImport(t *testing.T) {
 	got := once.importBody(strings.NewReader(strings.Join(lines, "")))
 	wantTally(t, got, len(lines), 0, 0)
 	want := once.store.Stats()
-	for _, breaks := range [][]int{{1}, {255}, {256}, {700}, {1499}, {300, 310, 900}} {
+	few := [][]int{{255}, {256, 310, 399}}
+	all := [][]int{{1}, {255}, {256}, {700}, {1499}, {300, 310, 900}}
+	for _, breaks := range testsize.Pick(t, few, all) {
 		w := stillWorld(t, clone())
 		for _, at := range breaks {
 			half := strings.Join(lines[:at], "") + lines[at][:len(lines[at])/2]

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/server"
 )
@@ -69,13 +69,11 @@ func TestSearchAndListsAreMarkedWhileFarBehind(t *testing.T) {
 // awaitUnmarked returns the first response that is not marked as outdated.
 func (w *world) awaitUnmarked(target string) string {
 	w.t.Helper()
-	again := time.NewTicker(10 * time.Millisecond)
-	defer again.Stop()
-	for late := time.Now().Add(time.Minute); time.Now().Before(late); <-again.C {
-		if answer := w.get(target); answer.Header().Get("Erwik-Outdated") == "" {
-			return answer.Body.String()
-		}
-	}
-	w.t.Fatalf("%s stays marked", target)
-	return ""
+	var body string
+	timing.Until(w.t, target+" loses its mark", func() bool {
+		answer := w.get(target)
+		body = answer.Body.String()
+		return answer.Header().Get("Erwik-Outdated") == ""
+	})
+	return body
 }

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"regexp"
 	"testing"
-	"time"
 
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -38,16 +38,15 @@ func (w *world) pullFrom(other *world) {
 // heal exchanges commits until state returns want on both sides.
 func heal(a, b *world, want string, state func(*world) string) {
 	a.t.Helper()
-	poll, late := time.Tick(10*time.Millisecond), time.After(time.Minute)
-	for state(a) != want || state(b) != want {
+	timing.Eventually(a.t, "both sides agree", func() error {
+		first, second := state(a), state(b)
+		if first == want && second == want {
+			return nil
+		}
 		a.pullFrom(b)
 		b.pullFrom(a)
-		select {
-		case <-poll:
-		case <-late:
-			a.t.Fatalf("got %q and %q, want %q", state(a), state(b), want)
-		}
-	}
+		return fmt.Errorf("got %q and %q, want %q", first, second, want)
+	})
 }
 
 func (w *world) rename(from, to string) {

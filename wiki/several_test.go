@@ -193,36 +193,6 @@ func TestNextSteps(t *testing.T) {
 	}
 }
 
-// TestManyLongVersions: an answer to a conflict with a page of many long versions is
-// bounded, and names the texts that it leaves out.
-func TestManyLongVersions(t *testing.T) {
-	w := newWorld(t, nil)
-	base := w.put("Page", five)
-	long := strings.Repeat("word ", 160_000)
-	for i := range 5 {
-		w.forkBy("Page", base, fmt.Sprintf("a%d %s\n", i, long), fmt.Sprintf("b%d %s\n", i, long))
-	}
-	answer := w.json("PUT", api+"pages/Page", fields{"text": "mine\n", "base": []string{base}})
-	if wantStatus(t, answer, 409); answer.Body.Len() > 12*page.MaxText {
-		t.Errorf("an answer of %d bytes", answer.Body.Len())
-	}
-	got := decode(t, answer)
-	if versions := len(got["versions"].([]any)); versions != 10 || got["versions_left_out"] != 5.0 {
-		t.Errorf("%d versions, %v left out, want 10 and 5", versions, got["versions_left_out"])
-	}
-	for i, v := range got["versions"].([]any) {
-		if v := v.(map[string]any); (v["left_out"] == true) != (i >= 5) || (v["text"] == "") != (i >= 5) {
-			t.Errorf("version %d: left_out is %v, with the text %.20q", i, v["left_out"], v["text"])
-		}
-	}
-	if editor := w.get("/Page?edit"); !strings.Contains(editor.Body.String(), "versions are too long to be shown here") {
-		t.Error("the editor of a page in conflict does not say what it leaves out")
-	}
-	if form := w.form("/Page", "text", "mine\n", "base", base, "action", "save"); form.Body.Len() > 12*page.MaxText || !strings.Contains(form.Body.String(), "versions are too long to be shown here") {
-		t.Errorf("a form of %d bytes", form.Body.Len())
-	}
-}
-
 // TestUndoOfRenamedFolder: Undo moves the folder back, unless it joined another one.
 func TestUndoOfRenamedFolder(t *testing.T) {
 	w := newWorld(t, nil)

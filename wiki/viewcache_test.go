@@ -49,8 +49,8 @@ func (hidingAuthority) Unclaimed() bool { return false }
 
 // settle waits until the catalog has all changes.
 func (w *world) settle() {
-	for poll := time.Tick(time.Millisecond); w.handler.Catalog.Reached() != w.store.LastArrival(); <-poll {
-	}
+	w.t.Helper()
+	timing.Until(w.t, "the catalog has all changes", func() bool { return w.handler.Catalog.Reached() == w.store.LastArrival() })
 }
 
 func TestCachedViewFollowsTheMesh(t *testing.T) {

@@ -16,6 +16,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki"
@@ -26,14 +27,14 @@ import (
 // TestCachedViewsAreCurrent makes random changes to all that a view depends on. While the catalog lags behind them, it
 // compares all views with those of a handler without caches. Once the catalog has caught up, it compares them again.
 func TestCachedViewsAreCurrent(t *testing.T) {
-	for seed := range uint64(3) {
+	for seed := range testsize.Pick[uint64](t, 1, 3) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			w := newChangingWorld(t, seed)
 			for range 8 {
 				w.save()
 			}
-			for range 30 {
+			for range testsize.Pick(t, 6, 30) {
 				w.round()
 			}
 		})

@@ -3,17 +3,19 @@ package wiki_test
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
-	"slices"
+	"runtime/debug"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki"
 	"github.com/erwik/erwik/wiki/page"
@@ -25,6 +27,11 @@ type world struct {
 	t       *testing.T
 	store   *storage.Store
 	handler *wiki.Handler
+}
+
+func TestMain(m *testing.M) {
+	debug.SetGCPercent(400) // the heap is small, and collecting it would take a quarter of the time
+	m.Run()
 }
 
 // newWorld serves a wiki; change, if not nil, changes its settings.
@@ -83,20 +90,15 @@ func (w *world) get(target string, headers ...string) *httptest.ResponseRecorder
 // later, such as the number of conflicts.
 func (w *world) awaitBody(target string, wants ...string) {
 	w.t.Helper()
-	again := time.NewTicker(time.Millisecond)
-	defer again.Stop()
-	for late := time.After(time.Minute); ; {
-		answer := w.get(target)
-		if !slices.ContainsFunc(wants, func(want string) bool { return !strings.Contains(answer.Body.String(), want) }) {
-			return
+	timing.Eventually(w.t, target, func() error {
+		body := w.get(target).Body.String()
+		for _, want := range wants {
+			if !strings.Contains(body, want) {
+				return fmt.Errorf("no %q in %s", want, body)
+			}
 		}
-		select {
-		case <-again.C:
-		case <-late:
-			w.t.Errorf("%s never has %q: %s", target, wants, answer.Body)
-			return
-		}
-	}
+		return nil
+	})
 }
 
 // json sends a JSON body.

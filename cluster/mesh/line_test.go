@@ -1,16 +1,24 @@
 package mesh
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/erwik/erwik/internal/lib/testsize"
 )
 
-var lineSeeds = flag.Uint64("line-seeds", 3, "number of seeds for each shape of sites")
+var lineSeeds = flag.Uint64("line-seeds", 0, "number of seeds for each shape of sites; 0 leaves it to ERWIK_TEST_SIZE")
 
-var shapes = [][]int{{2, 1}, {4, 1}, {9, 1}, {2, 2}, {5, 5}}
+func seedsPerShape(t *testing.T) uint64 { return cmp.Or(*lineSeeds, testsize.Pick[uint64](t, 1, 3)) }
+
+// usualShapes returns the numbers of nodes at two sites.
+func usualShapes(t *testing.T) [][]int {
+	return testsize.Pick(t, [][]int{{2, 1}, {2, 2}}, [][]int{{2, 1}, {4, 1}, {9, 1}, {2, 2}, {5, 5}})
+}
 
 // worst collects a figure of several seeds.
 type worst map[string]time.Duration
@@ -28,7 +36,7 @@ func eachShape(t *testing.T, shapes [][]int, scene func(*testing.T, uint64, wors
 	for _, shape := range shapes {
 		t.Run(fmt.Sprint(shape), func(t *testing.T) {
 			figures := worst{}
-			for seed := range *lineSeeds {
+			for seed := range seedsPerShape(t) {
 				w, bySite := sites(seed, shape...)
 				scene(t, seed, figures, w, bySite)
 				if w.failure != "" {
@@ -62,7 +70,7 @@ func (w *world) wantLinksAcross(t *testing.T, seed uint64, want int) {
 
 //suite:sites
 func TestSiteBehindLine(t *testing.T) {
-	eachShape(t, shapes, func(t *testing.T, seed uint64, figures worst, w *world, bySite [][]*simNode) {
+	eachShape(t, usualShapes(t), func(t *testing.T, seed uint64, figures worst, w *world, bySite [][]*simNode) {
 		line := w.coldStart(bySite, 1540)
 		figures.note(t, seed, "start", w.crossing(running(bySite)...), 90*time.Second)
 		if t.Failed() { // a full line takes long to simulate
@@ -121,7 +129,7 @@ func TestFarSiteBehindNAT(t *testing.T) {
 //
 //suite:sites
 func TestHiddenNodeFindsItsSite(t *testing.T) {
-	for seed := range uint64(16) { // in most of them, an early probe has luck
+	for seed := range testsize.Pick[uint64](t, 4, 16) { // in most of them, an early probe has luck
 		w, bySite := sites(seed, 3, 2)
 		hidden, other := bySite[1][0], bySite[1][1]
 		hidden.hidden = true
@@ -155,7 +163,7 @@ func TestThreeSites(t *testing.T) {
 //
 //suite:sites
 func TestLargeBurst(t *testing.T) {
-	eachShape(t, shapes, func(t *testing.T, seed uint64, figures worst, w *world, bySite [][]*simNode) {
+	eachShape(t, usualShapes(t), func(t *testing.T, seed uint64, figures worst, w *world, bySite [][]*simNode) {
 		w.coldStart(bySite, 16<<10)
 		figures.note(t, seed, "start", w.crossing(running(bySite)...), 5*time.Minute)
 		w.run(20 * time.Minute)
@@ -168,7 +176,7 @@ func TestLargeBurst(t *testing.T) {
 
 //suite:sites
 func TestLineSlowsDownAndRecovers(t *testing.T) {
-	eachShape(t, shapes, func(t *testing.T, seed uint64, figures worst, w *world, bySite [][]*simNode) {
+	eachShape(t, usualShapes(t), func(t *testing.T, seed uint64, figures worst, w *world, bySite [][]*simNode) {
 		w.run(settledTime)
 		line := w.throttle(1, 250, 1540)
 		w.run(20 * time.Second)
@@ -187,7 +195,7 @@ func TestLineSlowsDownAndRecovers(t *testing.T) {
 //
 //suite:sites
 func TestFastPartitionHeals(t *testing.T) {
-	eachShape(t, append(shapes, []int{1, 1}), func(t *testing.T, seed uint64, figures worst, w *world, bySite [][]*simNode) {
+	eachShape(t, append(usualShapes(t), []int{1, 1}), func(t *testing.T, seed uint64, figures worst, w *world, bySite [][]*simNode) {
 		for _, lasts := range []time.Duration{15 * time.Second, 40 * time.Second, 10 * time.Minute} {
 			lasts += w.between(0, 10*time.Second)
 			w.block(func(a, b *simNode) bool { return a.site != b.site }, lasts)
@@ -195,7 +203,7 @@ func TestFastPartitionHeals(t *testing.T) {
 			healed := w.now
 			took := w.crossing(running(bySite)...)
 			figures.note(t, seed, "healing", took, 3*dialMost/2)
-			figures["healing on average"] += took / time.Duration(3**lineSeeds)
+			figures["healing on average"] += took / time.Duration(3*seedsPerShape(t))
 			w.until(time.Minute, 100*time.Millisecond, func() bool { return len(w.linksAcross()) == len(bySite[0])*len(bySite[1]) })
 			figures.note(t, seed, "the full mesh", w.now.Sub(healed), 2*dialMost)
 			w.run(10 * time.Second)
@@ -225,7 +233,7 @@ func TestSiteHealsBesideLine(t *testing.T) {
 // TestBusyNeighborReturns: a node that answers slowly for a while seems to lie behind the slow line, and may lose its
 // fast link to the slow one. The link is back about as soon as the node was slow for.
 func TestBusyNeighborReturns(t *testing.T) {
-	for seed := range uint64(20) {
+	for seed := range testsize.Pick[uint64](t, 4, 20) {
 		w := triangle(seed)
 		e1, e2 := w.nodes[0], w.nodes[1]
 		pair := w.pair(e1, e2)

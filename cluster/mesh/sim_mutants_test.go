@@ -158,7 +158,9 @@ func hunt(ctx context.Context, dir string, m mistake) (r found, err error) {
 		{"-test.failfast", "-test.run", scenes, "-line-seeds", "1"},
 		{"-test.run", "^TestSeeds$", "-seeds", fmt.Sprint(*mutantSeeds)},
 	} {
-		out, err := exec.CommandContext(ctx, binary, args...).CombinedOutput()
+		run := exec.CommandContext(ctx, binary, args...)
+		run.Env = append(os.Environ(), "ERWIK_TEST_SIZE=full")
+		out, err := run.CombinedOutput()
 		r.took = time.Since(start)
 		if err != nil {
 			if r.by = bySeed.FindString(string(out)); r.by == "" {

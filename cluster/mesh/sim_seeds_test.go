@@ -1,6 +1,7 @@
 package mesh
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"os"
@@ -12,14 +13,20 @@ import (
 	"testing"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage"
 )
 
 var (
-	seeds     = flag.Int("seeds", 600, "number of simulation seeds to run")
+	seeds     = flag.Int("seeds", 0, "number of simulation seeds to run; 0 leaves it to ERWIK_SEEDS and ERWIK_TEST_SIZE")
 	allLines  = flag.Bool("lines", false, "give a shared line to every seed that can have one, not to every fifth")
 	firstSeed = flag.Uint64("first-seed", 0, "the first of them, so that a long run can be split or resumed")
 )
+
+func TestMain(m *testing.M) {
+	debug.SetGCPercent(800) // the heap is small, and collecting it would take a quarter of the time
+	m.Run()
+}
 
 // swarm are the choices of one seed.
 type swarm struct {
@@ -286,9 +293,9 @@ func TestSeeds(t *testing.T) {
 		}
 		return
 	}
-	defer debug.SetGCPercent(debug.SetGCPercent(800)) // the heap is small, and collecting it took a quarter of the time
+	count := cmp.Or(*seeds, testsize.Setting(t, "ERWIK_SEEDS", testsize.Pick(t, 20, 600)))
 	steps, lines := 0, 0
-	for seed := *firstSeed; seed < *firstSeed+uint64(*seeds); seed++ {
+	for seed := *firstSeed; seed < *firstSeed+uint64(count); seed++ {
 		w := runSeed(seed, nil)
 		steps += w.steps
 		if w.swarm.line {
@@ -303,5 +310,5 @@ func TestSeeds(t *testing.T) {
 			}
 		}
 	}
-	t.Logf("%d seeds, %d of them with a shared line, %d steps", *seeds, lines, steps)
+	t.Logf("%d seeds, %d of them with a shared line, %d steps", count, lines, steps)
 }

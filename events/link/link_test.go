@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 )
@@ -38,8 +39,8 @@ func within[T any](t testing.TB, c <-chan T, what string) (v T) {
 	t.Helper()
 	select {
 	case v = <-c:
-	case <-time.After(20 * time.Second):
-		t.Fatalf("no %s within 20 s", what)
+	case <-time.After(timing.Patience):
+		t.Fatalf("no %s within %s", what, timing.Patience)
 	}
 	return v
 }
@@ -126,7 +127,7 @@ func (c *slowStart) Write(b []byte) (int, error) {
 // trip. It may wait for the dialer's admission.
 func TestRoundTripIsOfTheLink(t *testing.T) {
 	a, b := newEnd(t, 1), newEnd(t, 2)
-	const wait = 2 * time.Second
+	wait := testsize.Pick(t, 200*time.Millisecond, 2*time.Second)
 	near, far := tcpPair(t)
 	begin := time.Now()
 	go b.hub.Accept(a.id, &slowStart{Conn: far, wait: wait})
@@ -208,9 +209,10 @@ func TestFailedLinkGivesWay(t *testing.T) {
 	dialed := make(chan error, 1)
 	go func() { dialed <- b.hub.Dial(t.Context(), a.id, near) }()
 	// Down stays blocked until a has accepted or refused the new connection.
-	for info, _ := a.hub.Info(b.id); !info.Accepted && len(dialed) == 0; info, _ = a.hub.Info(b.id) {
-		timing.Pause(time.Millisecond)
-	}
+	timing.Until(t, "an answer to the dial", func() bool {
+		info, _ := a.hub.Info(b.id)
+		return info.Accepted || len(dialed) > 0
+	})
 	release()
 	if err := within(t, dialed, "end of the dial"); err != nil {
 		t.Fatal(err)

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/klauspost/compress/zstd"
+
+	"github.com/erwik/erwik/internal/lib/testsize"
 )
 
 func write(t *testing.T) []byte {
@@ -59,7 +61,8 @@ func TestDamage(t *testing.T) {
 	if strings.Count(want, "\n") != 20 || err != nil {
 		t.Fatalf("%d entries, %v", strings.Count(want, "\n"), err)
 	}
-	for at := 0; at < len(file); at += 5 {
+	stride := testsize.Pick(t, 101, 5)
+	for at := 0; at < len(file); at += stride {
 		if _, err := read(bytes.NewReader(file[:at])); !errors.Is(err, ErrDamaged) {
 			t.Errorf("cut at %d of %d: %v", at, len(file), err)
 		}

@@ -10,6 +10,8 @@ import (
 
 	"github.com/oasisprotocol/curve25519-voi/curve"
 	"github.com/oasisprotocol/curve25519-voi/curve/scalar"
+
+	"github.com/erwik/erwik/internal/lib/testsize"
 )
 
 // awkwardPoints are encodings that implementations of Ed25519 treat differently: points
@@ -88,23 +90,25 @@ func TestSignedByLikeStandardLibrary(t *testing.T) {
 			refused++
 		}
 	}
+	messages := testsize.Pick(t, 1, 16)
 	// Keys and R of small order: with S = 0 some messages pass.
 	for _, key := range points {
 		for _, r := range points {
 			for _, s := range scalars {
-				for range 16 {
+				for range messages {
 					count(sameAsStandard(t, key, bytesOf(8), bytes.Join([][]byte{r, s}, nil)))
 				}
 			}
 		}
 	}
-	if accepted < 100 || refused < 1000 {
+	if accepted < 100*messages/16 || refused < 1000*messages/16 {
 		t.Fatalf("of the awkward signatures %d were accepted and %d refused: they try nothing", accepted, refused)
 	}
 	// Correct signatures, and variants of them: one bit changed, an awkward R or key, and S
 	// beyond the order.
 	accepted, refused = 0, 0
-	for range 300 {
+	keys := testsize.Pick(t, 10, 300)
+	for range keys {
 		private := ed25519.NewKeyFromSeed(bytesOf(32))
 		key, message := []byte(private.Public().(ed25519.PublicKey)), bytesOf(int(random.Uint64()%300)+1)
 		signature := ed25519.Sign(private, message)
@@ -132,7 +136,7 @@ func TestSignedByLikeStandardLibrary(t *testing.T) {
 		count(sameAsStandard(t, key, message, over))
 		count(sameAsStandard(t, bytesOf(32), message, bytesOf(64)))
 	}
-	if accepted < 300 || refused < 300*40 {
+	if accepted < keys || refused < keys*40 {
 		t.Fatalf("%d accepted, %d refused", accepted, refused)
 	}
 }
@@ -192,7 +196,8 @@ func TestSignedByMixedKeys(t *testing.T) {
 		return out[:]
 	}
 	accepted, refused := 0, 0
-	for range 30 {
+	secrets := testsize.Pick(t, 3, 30)
+	for range secrets {
 		secret := scalarOf()
 		for i := range torsion {
 			key := encode(secret, i)
@@ -218,7 +223,7 @@ func TestSignedByMixedKeys(t *testing.T) {
 			}
 		}
 	}
-	if accepted < 100 || refused < 1000 {
+	if accepted < 100*secrets/30 || refused < 1000*secrets/30 {
 		t.Fatalf("%d accepted, %d refused", accepted, refused)
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/markdown"
@@ -94,7 +95,8 @@ func views(t testing.TB, c *catalog.Catalog) map[string]func() int {
 // pages. The test counts allocations, which are the same on each machine.
 func TestViewsDoNotGrow(t *testing.T) {
 	cost := make(map[string]float64)
-	for _, n := range []int{300, 3000} {
+	pages := testsize.Pick(t, 100, 300)
+	for _, n := range []int{pages, 10 * pages} {
 		c, save := newWiki(t, n)
 		edits := 0
 		for name, view := range views(t, c) {

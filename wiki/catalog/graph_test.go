@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -22,7 +23,7 @@ func TestGraphFollowsEdits(t *testing.T) {
 		t.Fatal(err)
 	}
 	name := func() string { return pick("", "a/", "a/b/", "c/") + pick("One", "one", "Two", "Three#3") }
-	for edit := range 2000 {
+	for edit := range testsize.Pick(t, 200, 2000) {
 		e := page.Edit{Name: page.Name(name()), OnTop: true, Delete: random.IntN(3) == 0}
 		var text strings.Builder
 		fmt.Fprintf(&text, "---\naliases: %s\n---\n%d\n", pick("", "Two", "Other"), edit)

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/wiki/fromhtml"
 )
@@ -94,7 +95,8 @@ func TestMarkdown(t *testing.T) {
 //
 //suite:timing
 func TestHostile(t *testing.T) {
-	for _, size := range []int{fromhtml.MaxHTML/4 - 1000, fromhtml.MaxHTML - 1000} {
+	large := []int{fromhtml.MaxHTML/4 - 1000, fromhtml.MaxHTML - 1000}
+	for _, size := range testsize.Pick(t, []int{10_000}, large) {
 		testHostile(t, size)
 	}
 }

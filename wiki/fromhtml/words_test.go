@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/wiki/fromhtml"
 	"github.com/erwik/erwik/wiki/markdown"
 )
@@ -74,7 +75,7 @@ func (g *generator) fill(template string, depth int) string {
 func TestEveryWordIsShownOrCounted(t *testing.T) {
 	renderer, tags := markdown.New(), regexp.MustCompile(`<[^>]*>`)
 	markup := regexp.MustCompile(`</?(strong|em|del|su[bp]|t[dhr]|table|br)\b`)
-	for seed := range uint64(3000) {
+	for seed := range testsize.Pick[uint64](t, 300, 3000) {
 		g := &generator{Rand: rand.New(rand.NewPCG(seed, 0))}
 		source := g.fill(g.pick("B", "<head><title>t</title>B", "<p>D</p><main>B</main><footer>D</footer>", `<div class="wiki-content">B</div><div id="comments">B</div>`), 2+int(seed%5))
 		d, err := fromhtml.Read([]byte(source))

@@ -10,6 +10,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/table"
 )
@@ -51,7 +52,7 @@ func TestRandomChanges(t *testing.T) {
 	names := []string{"a", "a.md", "a b", "b", "B", "ä"}
 	want := make(map[string]storage.Hash)
 	var trees []storage.Hash
-	for step := range 300 {
+	for step := range testsize.Pick(t, 100, 300) {
 		c := r.Begin(nil)
 		tip, tree := c.Tip()
 		var files []File

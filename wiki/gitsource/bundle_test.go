@@ -13,6 +13,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/erwik/erwik/internal/lib/testsize"
 )
 
 const someHash = "0123456789012345678901234567890123456789"
@@ -90,7 +92,8 @@ func TestDamagedBundle(t *testing.T) {
 			t.Errorf("%s %d: no error", what, at)
 		}
 	}
-	for at := range content {
+	stride := testsize.Pick(t, 11, 1)
+	for at := 0; at < len(content); at += stride {
 		try("cut at", at, content[:at])
 		changed := bytes.Clone(content)
 		changed[at] ^= 0x10

@@ -4,10 +4,13 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/erwik/erwik/internal/lib/testsize"
 )
 
 // randomHistory returns a history with branches, merges, renames and deletions.
@@ -127,7 +130,8 @@ func ourHistory(all []Revision) map[string]map[string]string {
 // TestHistoriesAreGits compares random histories with git log.
 func TestHistoriesAreGits(t *testing.T) {
 	joins := 0
-	for seed := range uint64(40) {
+	seeds := testsize.Pick(t, 4, 40)
+	for seed := range uint64(seeds) {
 		rng := rand.New(rand.NewPCG(seed, 1))
 		dir := randomHistory(rng, 20+rng.IntN(60)).repository(t)
 		p := openPlan(t, dir, "")
@@ -148,7 +152,7 @@ func TestHistoriesAreGits(t *testing.T) {
 		}
 		wantTexts(t, dir, p)
 	}
-	if joins < 50 {
+	if joins < seeds*5/4 {
 		t.Errorf("only %d revisions with several parents: the histories are too simple", joins)
 	}
 }
@@ -168,12 +172,25 @@ func equalHistory(a, b map[string]string) bool {
 // wantTexts compares the text of every revision with git.
 func wantTexts(t *testing.T, dir string, p *Plan) {
 	t.Helper()
+	var names, texts []string
 	for _, r := range revisions(t, p) {
-		if r.Delete {
-			continue
+		if !r.Delete {
+			names = append(names, r.Source+":"+r.Name.File())
+			texts = append(texts, string(r.Text))
 		}
-		if want := git(t, dir, "cat-file", "blob", r.Source+":"+r.Name.File()); want != string(r.Text) {
-			t.Errorf("%s at %s is %q, want %q", r.Name, r.Source, r.Text, want)
+	}
+	cat := exec.Command("git", "-C", dir, "cat-file", "--batch=%(objectsize)")
+	cat.Stdin = strings.NewReader(strings.Join(names, "\n"))
+	out, err := cat.Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	rest := string(out)
+	for i, text := range texts {
+		var same bool
+		rest, same = strings.CutPrefix(rest, fmt.Sprintf("%d\n%s\n", len(text), text))
+		if !same {
+			t.Fatalf("%s is %q, but git goes on with %.200q", names[i], text, rest)
 		}
 	}
 }
@@ -227,7 +244,7 @@ func TestEverySourceGivesTheSame(t *testing.T) {
 
 // TestGrownHistory: new commits do not change earlier revisions.
 func TestGrownHistory(t *testing.T) {
-	for seed := range uint64(10) {
+	for seed := range testsize.Pick[uint64](t, 2, 10) {
 		dir := randomHistory(rand.New(rand.NewPCG(seed, 3)), 40).repository(t)
 		whole := ourHistory(revisions(t, openPlan(t, dir, "")))
 		for _, old := range []string{"b10", "b20"} {

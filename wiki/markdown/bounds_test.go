@@ -8,11 +8,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/wiki/markdown"
 )
 
@@ -102,8 +105,9 @@ func checkBounds(t *testing.T, name, source string) {
 }
 
 func TestHostileTexts(t *testing.T) {
-	for name, source := range hostile() {
-		checkBounds(t, name, source)
+	texts := hostile()
+	for _, name := range testsize.Sample(t, 6, slices.Sorted(maps.Keys(texts))) {
+		checkBounds(t, name, texts[name])
 	}
 }
 
@@ -112,7 +116,7 @@ func TestRandomTexts(t *testing.T) {
 	units := []string{"[", "![", "[[", "]", "]]", "](", ")", "(", "> ", "- ", "1. ", "*", "**", "_", "~~", "`", "``", "<", ">", "<a ", "href=x", "</a>", "<div>", "<!--", "-->", "\"", "'", "=",
 		"[^1]", "[^1]: ", "[a]: b", "|", "|-", "\\|", "\n", "\n\n", " ", "    ", "a", "é", "ا", "http://a.b", "www.a", "a@b.c", "#", "---\n", "```\n", "[!note]", "```js\n", "<!--", "%%", "&amp;", "\\", ":"}
 	random := rand.New(rand.NewPCG(1, 2))
-	for range 40 {
+	for range testsize.Pick(t, 3, 40) {
 		var source strings.Builder
 		parts := 1 + random.IntN(3)
 		for range parts {
@@ -132,8 +136,9 @@ const tooComplex = `<p class="notice">This page is too complex to format, so it 
 // TestTooComplex: the budget counts steps, so these texts are over it everywhere.
 func TestTooComplex(t *testing.T) {
 	texts := hostile()
-	for _, name := range []string{"columns", "columns behind a decoy", "escaped pipes", "footnotes", "definitions", "one long definition", "openers, then closers", "idle delimiters",
-		"emphasis in links", "open pictures", "open destinations", "open titles", "title of many lines", "label of many lines", "open code", "backquotes", "open tags", "wide nesting", "deep lists", "different wikilinks", "different hashes"} {
+	names := []string{"columns", "columns behind a decoy", "escaped pipes", "footnotes", "definitions", "one long definition", "openers, then closers", "idle delimiters",
+		"emphasis in links", "open pictures", "open destinations", "open titles", "title of many lines", "label of many lines", "open code", "backquotes", "open tags", "wide nesting", "deep lists", "different wikilinks", "different hashes"}
+	for _, name := range testsize.Sample(t, 3, names) {
 		if got := render(t, texts[name]); !strings.HasPrefix(got, tooComplex) {
 			t.Errorf("%s: the page is formatted: %.80s", name, got)
 		}
@@ -148,7 +153,7 @@ func TestTooComplex(t *testing.T) {
 // TestLongPages: pages as people write them are formatted up to the greatest length.
 func TestLongPages(t *testing.T) {
 	const words = "some words as people write them, one after another"
-	for name, line := range map[string]string{
+	lines := map[string]string{
 		"paragraphs":    strings.Repeat(words+" ", 5) + "with [words](page.md), a [[link|and a label]], `code` and *stress*.\n\n",
 		"one paragraph": words + " with [words](page.md) and *stress*\n",
 		"list":          "- " + words + "\n  - [one](x) " + words + "\n    1. " + words + "\n",
@@ -158,7 +163,9 @@ func TestLongPages(t *testing.T) {
 		"log":           "[12:30] <me> " + words + "\n",
 		"references":    "[" + words + "][1] text\n\n",
 		"code":          "    " + words + "\n",
-	} {
+	}
+	for _, name := range testsize.Sample(t, 2, slices.Sorted(maps.Keys(lines))) {
+		line := lines[name]
 		source := "| a | b | c |\n|---|---|---|\n"
 		if name != "table" {
 			source = ""

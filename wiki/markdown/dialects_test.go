@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/net/html"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/wiki/markdown"
 )
 
@@ -110,7 +111,7 @@ func TestEveryWordIsShown(t *testing.T) {
 	blocks := []string{"L", "L\nL", "# L", "- L\n- L\n--", "1. L\n   L", "> L\nL", "> [!note] L\n> L", "| W | W |\n|-|-|\n| L | L | L |", "<div>\nL\n</div>",
 		"!!! note\n    L", ":::tip\nL\n:::", "```\nL\n```", "    L", "W:: L"}
 	r := markdown.New()
-	for seed := range uint64(3000) {
+	for seed := range testsize.Pick[uint64](t, 300, 3000) {
 		rng := rand.New(rand.NewPCG(seed, 1))
 		var source string
 		for range 1 + rng.IntN(4) {

@@ -10,17 +10,17 @@ import (
 	"testing"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/wiki/merge"
 )
 
-// hardTexts are texts of the largest size of a page that are hard to compare: what they
+// hardTexts are texts of about size bytes that are hard to compare: what they
 // have in common is spread over many places.
-func hardTexts() map[string]func() string {
+func hardTexts(size int) map[string]func() string {
 	r := rand.New(rand.NewPCG(1, 1))
 	of := func(token func(i int) string) func() string {
 		return func() string {
-			const size = 1 << 20
 			var text strings.Builder
 			for i := 0; text.Len() < size-20; i++ {
 				text.WriteString(token(i))
@@ -52,7 +52,7 @@ func hardTexts() map[string]func() string {
 //suite:timing
 func TestHardTexts(t *testing.T) {
 	const mostTime, mostMemory = 5 * time.Second, 160 << 20
-	for name, text := range hardTexts() {
+	for name, text := range hardTexts(testsize.Pick(t, 32<<10, 1<<20)) {
 		t.Run(name, func(t *testing.T) {
 			base, a, b := text(), text(), text()
 			var before, after runtime.MemStats
@@ -87,7 +87,7 @@ func (c *leaving) Err() error {
 }
 
 func TestClientLeaves(t *testing.T) {
-	text := hardTexts()["unique lines between equal ones"]
+	text := hardTexts(1 << 20)["unique lines between equal ones"]
 	base, a, b := text(), text(), text()
 	for _, looks := range []int{0, 1, 20} {
 		if _, err := merge.Three(&leaving{t.Context(), looks}, base, a, b); !errors.Is(err, context.Canceled) {

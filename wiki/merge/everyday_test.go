@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"unicode"
+
+	"github.com/erwik/erwik/internal/lib/testsize"
 )
 
 // pages returns real pages of the folder ERWIK_CORPUS, or a few small ones without it.
@@ -141,7 +143,7 @@ func TestEverydayPairs(t *testing.T) {
 		clean float64
 	}{{"anywhere", 1 << 20, 0.95}, {"within three lines", 3, 0.85}} {
 		t.Run(tt.name, func(t *testing.T) {
-			const cases = 1000
+			cases := testsize.Pick(t, 200, 1000)
 			r := rand.New(rand.NewPCG(1, 2))
 			clean := 0
 			for i := range cases {

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/erwik/erwik/internal/lib/testsize"
 )
 
 // randomText draws lines of which many repeat, if most is small.
@@ -60,7 +62,7 @@ func join(r *rand.Rand, lines []string) string {
 // TestAgainstGit compares with `git merge-file` where that merges cleanly. The results are
 // the same, but for a few texts that repeat lines.
 func TestAgainstGit(t *testing.T) {
-	const cases = 500
+	cases := testsize.Pick(t, 30, 500)
 	for _, tt := range []struct {
 		name            string
 		most, different int
@@ -128,7 +130,8 @@ func editMuch(r *rand.Rand, base []string, share float64) []string {
 func TestLargeAgainstGit(t *testing.T) {
 	r := rand.New(rand.NewPCG(5, 6))
 	clean, different := 0, 0
-	for i := range 150 {
+	merges := testsize.Pick(t, 15, 150)
+	for i := range merges {
 		lines := make([]string, 200+r.IntN(2000))
 		for j := range lines {
 			if lines[j] = fmt.Sprintf("line %d\n", r.IntN(1e6)); r.IntN(5) == 0 {
@@ -163,20 +166,21 @@ func TestLargeAgainstGit(t *testing.T) {
 			}
 		}
 	}
-	if different > 1 || clean < 100 {
+	if different > 1 || clean < merges*2/3 {
 		t.Errorf("%d of %d differ", different, clean)
 	}
 }
 
 // TestManySavers merges many edits of different lines, one after the other.
 func TestManySavers(t *testing.T) {
-	lines := make([]string, 4000)
+	savers := testsize.Pick(t, 100, 1000)
+	lines := make([]string, 4*savers)
 	for i := range lines {
 		lines[i] = fmt.Sprintf("line %d\n", i)
 	}
 	base := strings.Join(lines, "")
 	text := base
-	for n, i := range rand.New(rand.NewPCG(7, 8)).Perm(1000) {
+	for n, i := range rand.New(rand.NewPCG(7, 8)).Perm(savers) {
 		mine := slices.Clone(lines)
 		mine[4*i+1] = fmt.Sprintf("saver %d\n", i)
 		got := three(t, base, text, strings.Join(mine, ""))
@@ -185,7 +189,7 @@ func TestManySavers(t *testing.T) {
 		}
 		text = got.Text()
 	}
-	if n := strings.Count(text, "saver"); n != 1000 {
-		t.Errorf("%d of 1000 lines are there", n)
+	if n := strings.Count(text, "saver"); n != savers {
+		t.Errorf("%d of %d lines are there", n, savers)
 	}
 }

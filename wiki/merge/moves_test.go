@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/wiki/merge"
 )
 
@@ -27,7 +28,8 @@ func TestConflictCoversMovedLines(t *testing.T) {
 // are resolved, each row is there once.
 func TestEveryChoiceKeepsEachRow(t *testing.T) {
 	conflicts := 0
-	for seed := range uint64(3000) {
+	seeds := testsize.Pick(t, 300, 3000)
+	for seed := range uint64(seeds) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		var base []string
 		for i := range 3 + random.IntN(12) {
@@ -59,7 +61,7 @@ func TestEveryChoiceKeepsEachRow(t *testing.T) {
 			}
 		}
 	}
-	if conflicts < 500 {
+	if conflicts < seeds/6 {
 		t.Errorf("only %d merges had a conflict", conflicts)
 	}
 }

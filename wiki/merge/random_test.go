@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/erwik/erwik/internal/lib/testsize"
 )
 
 // TestUniqueWords edits texts whose words are all different, so that each word can be
@@ -40,7 +42,7 @@ func TestUniqueWords(t *testing.T) {
 		return strings.Join(out, "")
 	}
 	clean := 0
-	const cases = 20000
+	cases := testsize.Pick(t, 2000, 20000)
 	for range cases {
 		var text []string
 		for range 1 + r.IntN(12) {
@@ -74,7 +76,7 @@ func TestSymmetry(t *testing.T) {
 		}
 		return strings.Join(out, "")
 	}
-	for range 30000 {
+	for range testsize.Pick(t, 3000, 30000) {
 		in := text(r.IntN(25))
 		checkSymmetry(t, strings.Join(in, ""), edit(in, text), edit(in, text))
 	}

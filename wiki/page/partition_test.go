@@ -4,14 +4,13 @@ import (
 	"bytes"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -142,10 +141,7 @@ func shownText(p *page.Page) []byte {
 //
 //suite:disk
 func TestPartitions(t *testing.T) {
-	cuts := 1000
-	if v, err := strconv.Atoi(os.Getenv("ERWIK_PARTITIONS")); err == nil {
-		cuts = v
-	}
+	cuts := testsize.Setting(t, "ERWIK_PARTITIONS", testsize.Pick(t, 50, 1000))
 	const each = 50 // cuts in the life of one mesh
 	clean, conflicts, written, inText := 0, 0, 0, 0
 	for seed := range (cuts + each - 1) / each {

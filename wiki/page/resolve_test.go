@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -125,7 +126,7 @@ func TestResolve(t *testing.T) {
 // TestNodesAgreeOnPlaces: the answer depends neither on the order of arrival, nor on earlier questions.
 func TestNodesAgreeOnPlaces(t *testing.T) {
 	names := []page.Name{"A", "B", "C"}
-	for seed := range uint64(20) {
+	for seed := range testsize.Pick[uint64](t, 3, 20) {
 		r, sides := rand.New(rand.NewPCG(seed, 0)), newSides(t, 3)
 		var refs []storage.Hash
 		for step := range 60 {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -285,9 +286,9 @@ func TestAuthorsThatPassAreSaved(t *testing.T) {
 // TestManySaversOfOnePage: of many who edit one page on an old revision each is merged
 // once or twice, not over and over on heads that are old when his turn comes.
 func TestManySaversOfOnePage(t *testing.T) {
-	const savers = 80
+	savers := testsize.Pick(t, 20, 80)
 	s, store := newService(t)
-	lines := make([]string, 4000)
+	lines := make([]string, 50*savers)
 	for i := range lines {
 		lines[i] = fmt.Sprintf("line %05d %s", i, strings.Repeat("x", 50))
 	}
@@ -308,7 +309,7 @@ func TestManySaversOfOnePage(t *testing.T) {
 	if got := strings.Count(text(t, s, "P"), "saver"); got != savers {
 		t.Errorf("%d of %d edits are there", got, savers)
 	}
-	if n := tries.Load(); n > 6*savers {
+	if n := tries.Load(); n > int64(6*savers) {
 		t.Errorf("%d merges for %d edits", n, savers)
 	}
 	t.Logf("%d merges for %d edits", tries.Load(), savers)

@@ -10,6 +10,7 @@ import (
 	"github.com/blevesearch/bleve/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -47,11 +48,12 @@ func TestDamagedIndex(t *testing.T) {
 			x.Add(c)
 			break
 		}
-		for total == 0 {
+		timing.Until(t, "a result", func() bool {
 			if _, total, err = x.Search(t.Context(), "tyre", 0, 10); err != nil {
 				t.Fatal(err)
 			}
-		}
+			return total > 0
+		})
 		return total, position
 	}
 	if total, position := found(); total != 1 || position != 0 {

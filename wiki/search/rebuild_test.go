@@ -10,6 +10,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/wiki/markdown"
@@ -25,16 +26,6 @@ func TestDamagedWhileOpen(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	await := func(what string, done func() bool) {
-		t.Helper()
-		poll := time.NewTicker(10 * time.Millisecond)
-		defer poll.Stop()
-		for late := time.Now().Add(time.Minute); !done(); <-poll.C {
-			if time.Now().After(late) {
-				t.Fatal("no " + what)
-			}
-		}
-	}
 	store, err := storage.Open(storage.Config{Dir: "data", FS: vfs.NewMem(), Name: "e1"})
 	check(err)
 	defer store.Close()
@@ -44,7 +35,7 @@ func TestDamagedWhileOpen(t *testing.T) {
 	x, err := Open(dir, pages, markdown.New(), slog.New(slog.DiscardHandler))
 	check(err)
 	check(x.fill(x.bleve))
-	await("segment on disk", func() bool { return x.Position() > 0 && len(x.segments.verified) > 0 })
+	timing.Until(t, "segment on disk", func() bool { return x.Position() > 0 && len(x.segments.verified) > 0 })
 	check(x.Close())
 
 	x, err = Open(dir, pages, markdown.New(), slog.New(slog.DiscardHandler))
@@ -59,7 +50,7 @@ func TestDamagedWhileOpen(t *testing.T) {
 		_, err = f.WriteAt([]byte("damage"), state.size/2)
 		check(errors.Join(err, f.Close(), os.Chtimes(path, time.Time{}, state.modified.Add(time.Second))))
 	}
-	await("rebuilt index", func() bool {
+	timing.Until(t, "rebuilt index", func() bool {
 		_, total, err := x.Search(t.Context(), "tyre", 0, 10)
 		if total != 1 && !errors.Is(err, ErrRebuilding) {
 			t.Fatalf("%d results, %v", total, err)

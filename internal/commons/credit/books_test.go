@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/internal/state/fact"
 	"github.com/erwik/erwik/internal/state/fact/facttest"
 	"github.com/erwik/erwik/internal/state/record"
@@ -48,7 +49,7 @@ func shown(l *Ledger) []any {
 // TestLedgerEqualsOneFromScratch books and charges over several weeks, while commits spread and bans come and go.
 // Some grants share their key, and a faulty node lowers a sheet.
 func TestLedgerEqualsOneFromScratch(t *testing.T) {
-	for seed := range uint64(2) {
+	for seed := range testsize.Pick[uint64](t, 1, 2) {
 		random, mesh, ctx := rand.New(rand.NewPCG(seed, 0)), recordtest.New(t, 3), t.Context()
 		w := &world{t: t, now: time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)}
 		start := func(store *storage.Store) *Ledger {
@@ -58,7 +59,7 @@ func TestLedgerEqualsOneFromScratch(t *testing.T) {
 		}
 		ledgers := api.Map(mesh.Stores, start)
 		account := func() api.Party { return api.Party(fmt.Sprint(random.IntN(3))) }
-		for step := range 150 {
+		for step := range testsize.Pick(t, 50, 150) {
 			w.now = w.now.Add(time.Duration(1+random.IntN(12*60)) * time.Minute / time.Duration(1+200*random.IntN(2)))
 			at := random.IntN(3)
 			l := ledgers[at]

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/internal/state/fact"
 	"github.com/erwik/erwik/storage"
 )
@@ -194,7 +195,7 @@ func (w *world) stir(random *rand.Rand) map[*Ledger]*run {
 }
 
 func TestSimulation(t *testing.T) {
-	for seed := range uint64(40) {
+	for seed := range testsize.Pick[uint64](t, 3, 40) {
 		w := newWorld(t, 4)
 		runs := w.stir(rand.New(rand.NewPCG(seed, 0)))
 		w.heal(2 * recordAfter)

@@ -14,6 +14,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/internal/route/routetest"
 )
 
@@ -39,7 +40,7 @@ func (s *worker) serve(w http.ResponseWriter, r *http.Request, _ string) {
 
 func (s *worker) await(t *testing.T, want string) {
 	t.Helper()
-	await(t, want, func() bool {
+	timing.Until(t, want, func() bool {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		return fmt.Sprint(s.done) == want
@@ -59,7 +60,7 @@ func TestFlowResumesAtItsCursor(t *testing.T) {
 	must(t, n.SetFlows(flows))
 	n.send("jobs.new", "a")
 	s.await(t, "map[a:1]")
-	await(t, "the result", func() bool { count, _ := n.kept.Usage("jobs.>"); return count == 3 })
+	timing.Until(t, "the result", func() bool { count, _ := n.kept.Usage("jobs.>"); return count == 3 })
 
 	s.down.Store(true)
 	n.send("jobs.new", "b")
@@ -89,7 +90,7 @@ func TestRequestGetsTheReplyOfTheService(t *testing.T) {
 	for _, name := range []string{"ask.kept", "ask.live"} {
 		reply, err := n.asking.RequestMsg(&nats.Msg{Subject: name, Header: nats.Header{
 			"Nats-Msg-Id": {"7"}, "traceparent": {"00-1"}, "Erwik-Depth": {"1"}, "erwik_depth": {"1"}, "Accept-Encoding": {"gzip"},
-		}}, patience)
+		}}, timing.Patience)
 		must(t, err)
 		if string(reply.Data) != "7[] [] []" || reply.Header.Get("traceparent") != "00-1" {
 			t.Errorf("%s: %s, %v", name, reply.Data, reply.Header)

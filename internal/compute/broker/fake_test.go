@@ -10,7 +10,6 @@ import (
 	"net/http/httptest"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/nats-io/nats.go"
@@ -19,14 +18,12 @@ import (
 	"github.com/erwik/erwik/internal/lib/message"
 	"github.com/erwik/erwik/internal/lib/pace"
 	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/route/routetest"
 	"github.com/erwik/erwik/internal/state/fact/facttest"
 	"github.com/erwik/erwik/storage"
 )
-
-// patience bounds waits that end at once unless a test fails.
-const patience = 20 * time.Second
 
 // node is a broker with its mesh, which it implements, and its API.
 type node struct {
@@ -129,7 +126,7 @@ func (n *node) listen(pattern string) (next func() *nats.Msg) {
 	must(n.t, conn.Flush())
 	return func() *nats.Msg {
 		n.t.Helper()
-		m, err := sub.NextMsg(patience)
+		m, err := sub.NextMsg(timing.Patience)
 		must(n.t, err)
 		return m
 	}
@@ -145,7 +142,7 @@ func (n *node) subscribe(target string) stream {
 	n.t.Helper()
 	server := httptest.NewServer(n.api)
 	n.t.Cleanup(server.Close)
-	response, err := (&http.Client{Timeout: patience}).Get(server.URL + route.V1 + "topics/" + target)
+	response, err := (&http.Client{Timeout: timing.Patience}).Get(server.URL + route.V1 + "topics/" + target)
 	must(n.t, err)
 	n.t.Cleanup(func() { response.Body.Close() })
 	if response.StatusCode != http.StatusOK {
@@ -184,16 +181,4 @@ func (s stream) wantEnd(reason error) {
 func (n *node) send(subject, data string) {
 	n.t.Helper()
 	n.api.Do("POST", "topics/"+subject, data).Want(n.t, 200, "")
-}
-
-func await(t *testing.T, what string, done func() bool) {
-	t.Helper()
-	late, again := time.After(patience), time.Tick(time.Millisecond)
-	for !done() {
-		select {
-		case <-again:
-		case <-late:
-			t.Fatalf("waited in vain for %s", what)
-		}
-	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/internal/state/fact"
 	"github.com/erwik/erwik/internal/state/fact/facttest"
 	"github.com/erwik/erwik/storage"
@@ -21,7 +22,7 @@ func TestFarRouteOpensForListeners(t *testing.T) {
 		pair[0].mu.Unlock()
 		pair[0].see(pair[1])
 	}
-	if _, err := here.asking.Request("nobody", nil, patience); err == nil {
+	if _, err := here.asking.Request("nobody", nil, timing.Patience); err == nil {
 		t.Fatal("a request without a responder got a response")
 	}
 	asking, err := here.asking.GetClientID()

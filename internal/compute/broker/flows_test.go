@@ -17,6 +17,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/broker/bus"
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/route/routetest"
 )
@@ -44,7 +45,7 @@ func TestFlowPublishesResponsesUntilItIsRemoved(t *testing.T) {
 		}
 	}
 	must(t, n.SetFlows(nil))
-	await(t, "the end of the flow", func() bool { return n.bus.Subscribers("in.a") == 0 })
+	timing.Until(t, "the end of the flow", func() bool { return n.bus.Subscribers("in.a") == 0 })
 }
 
 func TestCycleEndsInADeadLetter(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/broker/bus"
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/route/routetest"
 	"github.com/erwik/erwik/storage"
@@ -98,7 +99,7 @@ func TestRequestGetsItsReply(t *testing.T) {
 	if got := n.api.Do("POST", "requests/echo", "hi"); got.Body != "hi!" {
 		t.Errorf("%+v", got)
 	}
-	reply, err := n.asking.Request("$JS.API.INFO", nil, patience)
+	reply, err := n.asking.Request("$JS.API.INFO", nil, timing.Patience)
 	if err != nil || !strings.Contains(string(reply.Data), "JetStream not enabled") {
 		t.Error(reply, err)
 	}
@@ -179,7 +180,7 @@ func TestTwoBrokersPartAndMeetAgain(t *testing.T) {
 	for _, text := range []string{"first", "second"} {
 		a.see(b)
 		b.see(a)
-		await(t, "the route", func() bool { return a.bus.Subscribers("news") == 1 })
+		timing.Until(t, "the route", func() bool { return a.bus.Subscribers("news") == 1 })
 		a.send("news", text)
 		if got := string(next().Data); got != text {
 			t.Errorf("got %s, want %s", got, text)
@@ -187,8 +188,8 @@ func TestTwoBrokersPartAndMeetAgain(t *testing.T) {
 		wantCopies(2)
 		a.see()
 		b.see()
-		await(t, "the end of the route", func() bool { return a.Stats().Routes+b.Stats().Routes == 0 })
-		await(t, "the end of its interest", func() bool { return a.bus.Subscribers("news") == 0 })
+		timing.Until(t, "the end of the route", func() bool { return a.Stats().Routes+b.Stats().Routes == 0 })
+		timing.Until(t, "the end of its interest", func() bool { return a.bus.Subscribers("news") == 0 })
 		a.api.Do("POST", "requests/news", "").Want(t, 404, "no_responders")
 		wantCopies(1)
 	}

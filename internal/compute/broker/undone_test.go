@@ -12,6 +12,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/internal/route/routetest"
 )
 
@@ -20,7 +21,7 @@ func (n *node) listenOn(pattern string) {
 	n.t.Helper()
 	must(n.t, n.SetFlows(nil))
 	for _, p := range n.allProgress() {
-		await(n.t, "the end of the flow", func() bool { return len(p.turn) == 0 })
+		timing.Until(n.t, "the end of the flow", func() bool { return len(p.turn) == 0 })
 	}
 	if pattern != "" {
 		must(n.t, n.SetFlows([]api.Flow{{Service: "work", On: pattern}}))
@@ -123,7 +124,7 @@ func TestDropsAreReportedAfterARestart(t *testing.T) {
 	}
 	must(t, n.trim())
 	n.listenOn("m.a")
-	await(t, "the finding", func() bool { return strings.Contains(n.flowReport(), "expiry") })
+	timing.Until(t, "the finding", func() bool { return strings.Contains(n.flowReport(), "expiry") })
 	n.restart()
 	n.wantReport("it gave up 1 message, and nobody kept or received dead.work")
 	n.wantReport("to expiry or damage")

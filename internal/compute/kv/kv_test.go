@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/route/routetest"
 	"github.com/erwik/erwik/internal/state/blob"
@@ -293,10 +294,10 @@ func TestPinsFollowABanOfTheBucket(t *testing.T) {
 
 // TestSumsAndPinsEqualThoseFromScratch writes and deletes, while commits spread and bans come and go.
 func TestSumsAndPinsEqualThoseFromScratch(t *testing.T) {
-	for seed := range uint64(4) {
+	for seed := range testsize.Pick[uint64](t, 1, 4) {
 		random, mesh := rand.New(rand.NewPCG(seed, 0)), recordtest.New(t, 3)
 		nodes := api.Map(mesh.Stores, func(s *storage.Store) *node { return openNode(t, s) })
-		for step := range 150 {
+		for step := range testsize.Pick(t, 60, 150) {
 			n, k := nodes[random.IntN(3)], name{fmt.Sprint("b", step/30), fmt.Sprint(random.IntN(4))}
 			b, err := n.create(t.Context(), k.Bucket)
 			must(t, err)

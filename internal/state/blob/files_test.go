@@ -13,6 +13,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/erwik/erwik/internal/lib/testsize"
 )
 
 func TestReaderGoesOnWithAnotherCopy(t *testing.T) {
@@ -66,7 +68,7 @@ func TestRoundLooksOnlyAtWhatHasChanged(t *testing.T) {
 // TestListEqualsTheDisk puts, pins and damages blobs while nodes come and go. Each round must find what one finds
 // that looks at everything.
 func TestListEqualsTheDisk(t *testing.T) {
-	for seed := range uint64(5) {
+	for seed := range testsize.Pick[uint64](t, 1, 5) {
 		synctest.Test(t, func(t *testing.T) {
 			random, m := rand.New(rand.NewPCG(seed, 0)), newMesh(t, 3)
 			for step := range 150 {

@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"testing"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage/format"
 )
 
@@ -24,7 +25,7 @@ func encoded(t *testing.T, clock int, value string, replaces ...[]byte) []byte {
 // or an unban can leave them, and the first history exceeds what a record remembers.
 func TestStepsEqualFold(t *testing.T) {
 	steps, rereads := 0, 0
-	for seed := range uint64(200) {
+	for seed := range testsize.Pick[uint64](t, 20, 200) {
 		random := rand.New(rand.NewPCG(seed, 1))
 		count := 12
 		if seed == 0 {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 )
@@ -126,7 +127,7 @@ func (r replica) state() (text string) {
 // TestSameStateInAnyOrder writes, deletes, repeats, bans and unbans at random, while commits spread
 // a few at a time. All members end with one state, which a table that reads everything at once has too.
 func TestSameStateInAnyOrder(t *testing.T) {
-	for seed := range uint64(50) {
+	for seed := range testsize.Pick[uint64](t, 3, 50) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			random, all := rand.New(rand.NewPCG(seed, 0)), replicas(t, 4)
 			pick := func() replica { return all[random.IntN(len(all))] }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/internal/state/record/recordtest"
@@ -244,10 +245,10 @@ func TestCommentStandsUnderEachName(t *testing.T) {
 // TestIndexEqualsOneFromScratch comments, deletes and renames, while commits spread and bans come and go.
 func TestIndexEqualsOneFromScratch(t *testing.T) {
 	pages, users := []string{"A", "A/B", "C", "D/E"}, []string{"ann", "bob", "cy"}
-	for seed := range uint64(4) {
+	for seed := range testsize.Pick[uint64](t, 1, 4) {
 		random, mesh := rand.New(rand.NewPCG(seed, 0)), recordtest.New(t, 3)
 		boards := api.Map(mesh.Stores, func(s *storage.Store) board { return openBoard(t, s) })
-		for step := range 150 {
+		for step := range testsize.Pick(t, 60, 150) {
 			b, page, user := boards[random.IntN(3)], pages[random.IntN(4)], users[random.IntN(3)]
 			threads, some := b.threads(page), ""
 			if len(threads) > 0 {

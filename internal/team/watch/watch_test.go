@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/internal/state/record/recordtest"
@@ -214,10 +215,10 @@ func TestMarksOfAPartitionUnite(t *testing.T) {
 
 // TestListsEqualThoseFromScratch watches and reads, while commits spread and bans come and go.
 func TestListsEqualThoseFromScratch(t *testing.T) {
-	for seed := range uint64(4) {
+	for seed := range testsize.Pick[uint64](t, 1, 4) {
 		random, mesh, wiki := rand.New(rand.NewPCG(seed, 0)), recordtest.New(t, 3), &testWiki{}
 		nodes := api.Map(mesh.Stores, func(s *storage.Store) lists { return openLists(t, s, wiki) })
-		for step := range 150 {
+		for step := range testsize.Pick(t, 60, 150) {
 			at, page := random.IntN(3), fmt.Sprint("P", random.IntN(4))
 			l := nodes[at]
 			switch random.IntN(5) {

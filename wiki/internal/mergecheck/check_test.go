@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/wiki/internal/mergecheck"
 	"github.com/erwik/erwik/wiki/merge"
@@ -166,9 +167,10 @@ func TestHarmlessMerges(t *testing.T) {
 //
 //suite:timing
 func TestHardTexts(t *testing.T) {
+	size := testsize.Pick(t, 10_000, 500_000)
 	lines := func(format, side string) string {
 		var text strings.Builder
-		for i := 0; text.Len() < 500_000; i++ {
+		for i := 0; text.Len() < size; i++ {
 			fmt.Fprintf(&text, format, i, side)
 		}
 		return text.String()

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
+
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // TestChain guards two assumptions about nats-server: it dials nobody, and local queue groups stay local.
@@ -39,8 +41,7 @@ func TestChain(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, i := range []int{0, 2} {
-		for poll, late := time.Tick(time.Millisecond), time.Now().Add(time.Minute); chain[i].Subscribers("echo") == 0 && (<-poll).Before(late); {
-		}
+		timing.Until(t, "a subscriber", func() bool { return chain[i].Subscribers("echo") > 0 })
 		if _, err := conns[i].Request("echo", nil, time.Minute); err != nil || chain[i].Stats().Routes != 1 {
 			t.Errorf("server %d: %v, %+v", i, err, chain[i].Stats())
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // startHub returns an upstream and its leaf node port.
@@ -33,18 +34,15 @@ func startHub(t *testing.T, port int, maxPayload int32) (*server.Server, int) {
 
 func awaitUpstream(t *testing.T, b *Bus, level, text string, meanwhile func()) {
 	t.Helper()
-	for late, again := time.After(time.Minute), time.Tick(50*time.Millisecond); ; meanwhile() {
+	timing.Eventually(t, level+": "+text, func() error {
 		b.CheckUpstream(t.Context())
 		all := b.UpstreamFindings()
 		if last := all[len(all)-1]; last.Level == level && strings.Contains(last.Text, text) && !strings.Contains(last.Text, "hunter2") {
-			return
+			return nil
 		}
-		select {
-		case <-again:
-		case <-late:
-			t.Fatalf("got %+v, want %s: %s", all, level, text)
-		}
-	}
+		meanwhile()
+		return fmt.Errorf("got %+v", all)
+	})
 }
 
 func TestUpstreamFindings(t *testing.T) {

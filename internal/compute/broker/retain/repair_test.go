@@ -14,6 +14,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/broker/journal"
 	"github.com/erwik/erwik/internal/lib/jsonline"
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -205,7 +206,8 @@ func TestDescriptionSurvivesEveryBit(t *testing.T) {
 	must(t, err)
 	intact, err := os.ReadFile(filepath.Join(dir, originFile))
 	must(t, err)
-	for bit := range 8 * len(intact) {
+	stride := testsize.Pick(t, 17, 1)
+	for bit := 0; bit < 8*len(intact); bit += stride {
 		data := slices.Clone(intact)
 		data[bit/8] ^= 1 << (bit % 8)
 		must(t, os.WriteFile(filepath.Join(dir, originFile), data, 0o600))

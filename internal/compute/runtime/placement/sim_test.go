@@ -6,6 +6,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/erwik/erwik/internal/lib/testsize"
 )
 
 const step = 250 * time.Millisecond
@@ -110,7 +112,7 @@ func (w *world) expect(what string, d time.Duration, want, changes int) {
 
 // TestPlacementSeeds: while facts are timely, no instance is started or retired needlessly.
 func TestPlacementSeeds(t *testing.T) {
-	for seed := range uint64(100) {
+	for seed := range testsize.Pick[uint64](t, 5, 100) {
 		w := newWorld(t, seed, Period/2-step)
 		least := w.service.Min
 		w.expect("slow first start", 15*time.Second, least, least)
@@ -137,7 +139,7 @@ func TestPlacementSeeds(t *testing.T) {
 
 // TestStaleViews: late facts cause needless starts, but no outage, and the hosts come to rest.
 func TestStaleViews(t *testing.T) {
-	for seed := range uint64(20) {
+	for seed := range testsize.Pick[uint64](t, 2, 20) {
 		w := newWorld(t, seed, 4*Period)
 		w.run(30 * time.Second)
 		w.mustWork, w.demand = true, 500
