@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"fmt"
 	"io"
 	"log"
 	"net"
@@ -19,25 +20,35 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/node"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // TestMain lets the test binary act as the command in scripts.
 func TestMain(m *testing.M) {
+	if err := timing.Overlap(4); err != nil { // scripts wait for their nodes
+		log.Fatal(err)
+	}
 	testscript.Main(m, map[string]func(){"erwik": main})
 }
 
-// TestScripts runs the scripts in testdata/script. "node NAME [args]" starts a node
+// TestScripts runs the scripts that scriptFiles matches. "node NAME [args]" starts a node
 // with the data directory NAME. It sets $NAME to the URL, and $NAME_address to
 // HOST:PORT. "stop NAME" ends it. "hash NAME" sets $NAME to the last printed short hash. "await TEXT COMMAND"
 // repeats a command until it prints the text.
 func TestScripts(t *testing.T) {
+	files, err := filepath.Glob(scriptFiles)
+	if err != nil || len(files) == 0 {
+		t.Fatalf("no scripts in %s: %v", scriptFiles, err)
+	}
 	testscript.Run(t, testscript.Params{
-		Dir: "testdata/script",
+		Files: files,
 		Setup: func(e *testscript.Env) error {
 			e.Setenv("ERWIK_SECRET", "a secret for the tests")
 			e.Setenv("ERWIK_AUTHOR", "Ann")
+			e.Setenv("GOGC", "800") // collections during the start take a fifth of the time of a short command
 			e.Setenv("HOME", e.WorkDir)
 			e.Values["stop"] = make(map[string]func())
+			e.Values["test"] = e.T()
 			return nil
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"node": startNode, "stop": stopNode, "hash": readHash, "await": awaitOutput, "zip": writeZip},
@@ -56,18 +67,15 @@ func awaitOutput(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 2 {
 		ts.Fatalf("usage: await TEXT COMMAND")
 	}
-	again := time.NewTicker(20 * time.Millisecond)
-	defer again.Stop()
-	for late := time.After(time.Minute); ; {
-		if err := ts.Exec(args[1], args[2:]...); err == nil && strings.Contains(ts.ReadFile("stdout"), args[0]) {
-			return
+	timing.Eventually(ts.Value("test").(testing.TB), strings.Join(args[1:], " "), func() error {
+		if err := ts.Exec(args[1], args[2:]...); err != nil {
+			return err
 		}
-		select {
-		case <-again.C:
-		case <-late:
-			ts.Fatalf("%q never prints %q", args[1:], args[0])
+		if output := ts.ReadFile("stdout"); !strings.Contains(output, args[0]) {
+			return fmt.Errorf("no %q in %q", args[0], output)
 		}
-	}
+		return nil
+	})
 }
 
 func startNode(ts *testscript.TestScript, neg bool, args []string) {
@@ -111,7 +119,7 @@ func startNode(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Setenv(args[0]+"_address", strings.TrimPrefix(address, "http://"))
 	case <-ended:
 		ts.Fatalf("node %s ended", args[0])
-	case <-time.After(time.Minute):
+	case <-time.After(timing.Patience):
 		ts.Fatalf("node %s is not ready", args[0])
 	}
 }
