@@ -346,7 +346,7 @@ func TestBansConverge(t *testing.T) {
 			s.Close() // or those of all seeds would fill the memory
 		}
 	}
-	if revoked < seeds/3 || mutual < seeds/24 {
+	if revoked < testsize.Pick(t, 1, 40) || mutual < seeds/24 {
 		t.Errorf("%d seeds with a ban, %d with an invalid one: the test is too weak", revoked, mutual)
 	}
 }

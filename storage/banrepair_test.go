@@ -81,7 +81,7 @@ func TestRepairWithBans(t *testing.T) {
 		checkNewest(t, s) // with late parents and revoked heads
 		hidden += len(s.FormerMembers())
 	}
-	if islands < testsize.Pick(t, 0, 40) || hidden < seeds/2 {
+	if islands < seeds || hidden < seeds/2 {
 		t.Errorf("%d detached commits, %d stores with a ban: the test is too weak", islands, hidden)
 	}
 	t.Logf("%d detached commits, %d stores with a ban", islands, hidden)

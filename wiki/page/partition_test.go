@@ -208,7 +208,8 @@ func TestPartitions(t *testing.T) {
 	}
 	t.Logf("%d cuts: %d merged cleanly, %d shown as a conflict; %d lines written, %d of them still shown, all others in the history",
 		clean+conflicts, clean, conflicts, written, inText)
-	if clean < cuts/10 || conflicts < cuts/50 {
+	// Node keys are random, so a single mesh may see no conflict.
+	if clean < cuts/10 || cuts > each && conflicts < cuts/50 {
 		t.Error("too few clean merges or conflicts: the test shows little")
 	}
 }
