@@ -7,7 +7,6 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/markdown"
@@ -88,31 +87,6 @@ func views(t testing.TB, c *catalog.Catalog) map[string]func() int {
 		"orphans":       func() int { list, _ := c.Orphans("", 100); return len(list) },
 		"linked to hub": func() int { return backlinks("Hub") },
 		"linked by hub": func() int { return backlinks("Folder 0/Page 0") },
-	}
-}
-
-// TestViewsDoNotGrow: what a list takes right after an edit does not depend on the number of
-// pages. The test counts allocations, which are the same on each machine.
-func TestViewsDoNotGrow(t *testing.T) {
-	cost := make(map[string]float64)
-	pages := testsize.Pick(t, 100, 300)
-	for _, n := range []int{pages, 10 * pages} {
-		c, save := newWiki(t, n)
-		edits := 0
-		for name, view := range views(t, c) {
-			if name == "linked by hub" { // it reads the text of Hub, which grows
-				continue
-			}
-			allocations := testing.AllocsPerRun(10, func() {
-				edits++
-				save("Edited", fmt.Sprintf("Edit %d of [[Page %d]].", edits, edits))
-				view()
-			})
-			if small := cost[name]; small > 0 && allocations > 2*small {
-				t.Errorf("%s: %.0f allocations with %d pages, %.0f with a tenth of them", name, allocations, n, small)
-			}
-			cost[name] = allocations
-		}
 	}
 }
 

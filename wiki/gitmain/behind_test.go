@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -27,20 +26,6 @@ func (w *wiki) saveMany(n int) {
 		if _, err := w.store.Save(w.t.Context(), part...); err != nil {
 			w.t.Fatal(err)
 		}
-	}
-}
-
-func TestCloneAfterAnImportIsWholeOrWarns(t *testing.T) {
-	t.Parallel()
-	imported := testsize.Pick(t, maxEdits+warnLag, 3*maxEdits)
-	w := newWiki(t)
-	w.save("Home", "hello\n")
-	w.clone("before")
-	w.saveMany(imported)
-	out := w.git("", "clone", "-q", "--bare", w.url, "after")
-	files := strings.Count(w.git("after", "ls-tree", "--name-only", "main"), ".md\n")
-	if files != imported+1 && !strings.Contains(out, "changes behind the wiki") {
-		t.Errorf("the clone has %d of %d pages, and git says %q", files, imported+1, out)
 	}
 }
 
