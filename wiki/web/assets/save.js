@@ -12,7 +12,17 @@
  */
 function newSaver(form, { editor, draft, textToSave, ready, offerElsewhere }, onRefused) {
   const longestPause = 30; // seconds
+  const typingPause = 2000; // ms
   let isSaving = false;
+  let changedAt = -Infinity;
+  editor.onChange(() => { changedAt = performance.now(); });
+
+  /** afterTyping waits for a pause in typing, because a try locks the editor and would drop keys. @param {() => void} retry */
+  function afterTyping(retry) {
+    const left = changedAt + typingPause - performance.now();
+    if (left > 0) setTimeout(() => afterTyping(retry), left);
+    else retry();
+  }
 
   /** @returns {Promise<{response: Response, html: string} | null>} */
   async function send() {
@@ -58,7 +68,7 @@ function newSaver(form, { editor, draft, textToSave, ready, offerElsewhere }, on
     offerElsewhere();
     say(form, "");
     return new Promise((again) => {
-      setTimeout(again, seconds * 1000);
+      setTimeout(() => afterTyping(() => again(null)), seconds * 1000);
       showBar(form, "unsaved", [why, where, tr("Trying again in %d seconds.", seconds), ""].join(" "), button(tr("Try now"), () => again(null)));
     });
   }
