@@ -4,7 +4,7 @@ import globals from "globals";
 const assets = "wiki/web/assets/";
 
 export default [
-  { ignores: ["bin/", "data/", "integration/testdata/runtime/"] }, // the last has faults on purpose
+  { ignores: ["bin/", "data/", "integration/foreign/testdata/runtime/"] }, // the last has faults on purpose
   js.configs.recommended,
   { rules: { eqeqeq: "error", "no-var": "error", "prefer-const": "error", "no-unused-vars": ["error", { vars: "local", caughtErrors: "none" }] } },
   { files: ["**/*.js"], languageOptions: { sourceType: "script" } },
@@ -14,5 +14,5 @@ export default [
   { files: ["wiki/web/visual/**/*.js"], languageOptions: { sourceType: "module", globals: { ...globals.browser, tr: "readonly" } } },
   { files: [assets + "worker.js"], languageOptions: { globals: globals.serviceworker } },
   { files: [assets + "share.js"], languageOptions: { sourceType: "module" } },
-  { ignores: [assets + "{search,tools,wiki}.js", "integration/contrast.js"] }, // older than this file
+  { ignores: [assets + "{search,tools,wiki}.js", "integration/browser/contrast.js"] }, // older than this file
 ];

@@ -11,45 +11,49 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/erwik/erwik/integration/internal/harness"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // TestDamagedDiskHeals kills one of three nodes, flips bytes in its newest log, table
 // or manifest, or in a chunk, and starts it. The node recovers without help, and keeps
 // the damaged files.
 func TestDamagedDiskHeals(t *testing.T) {
-	all := mesh(t, "e1", "e2", "e3")
+	t.Parallel()
+	all := harness.Mesh(t, "e1", "e2", "e3")
 	victim := all[1]
-	data := randomBytes(1<<20 + 1000)
-	all[0].putFile("a.bin", data)
-	victim.awaitFile("a.bin", data)
+	data := harness.RandomBytes(1<<20 + 1000)
+	all[0].PutFile("a.bin", data)
+	victim.AwaitFile("a.bin", data)
 	for _, pattern := range []string{"*.log", "*.sst", "MANIFEST-*"} {
 		save(t, all, 60)
-		awaitEqual(t, all...)
-		victim.kill()
+		harness.AwaitEqual(t, all...)
+		victim.Kill()
 		if pattern != "*.log" { // a start writes the log to a table
-			victim.start().awaitReady()
-			victim.kill()
+			victim.Start().AwaitReady()
+			victim.Kill()
 		}
-		flip(t, filepath.Join(victim.dir, "pebble", pattern))
-		victim.start().awaitReady()
-		t.Logf("%s: equal after %v", pattern, awaitEqual(t, all...))
+		flip(t, filepath.Join(victim.Dir, "pebble", pattern))
+		victim.Start().AwaitReady()
+		t.Logf("%s: equal after %v", pattern, harness.AwaitEqual(t, all...))
 	}
-	if n := strings.Count(victim.log.String(), "the database was repaired"); n < 2 {
-		t.Errorf("repaired %d times: %s", n, victim.log)
+	if n := strings.Count(victim.Log.String(), "the database was repaired"); n < 2 {
+		t.Errorf("repaired %d times: %s", n, victim.Log)
 	}
-	if text, _ := exec.Command(erwik, "doctor", "--node", "http://"+victim.address).CombinedOutput(); !strings.Contains(string(text), "damaged copy is in") {
+	if text, _ := exec.Command(harness.Binary(), "doctor", "--node", "http://"+victim.Address).CombinedOutput(); !strings.Contains(string(text), "damaged copy is in") {
 		t.Errorf("doctor does not report the repair: %s", text)
 	}
-	victim.kill()
-	flip(t, filepath.Join(victim.dir, "chunks", "[0-9a-f][0-9a-f]", "*"))
-	victim.start().awaitReady()
-	victim.readAgain(t, "a.bin", data)
-	if _, _, err := victim.put("Healed", "and takes saves\n"); err != nil {
+	victim.Kill()
+	flip(t, filepath.Join(victim.Dir, "chunks", "[0-9a-f][0-9a-f]", "*"))
+	victim.Start().AwaitReady()
+	readAgain(victim, t, "a.bin", data)
+	if _, _, err := victim.Put("Healed", "and takes saves\n"); err != nil {
 		t.Error(err)
 	}
-	awaitEqual(t, all...)
+	harness.AwaitEqual(t, all...)
 	for _, pattern := range []string{"0*/pebble/*.sst", "0*/pebble/MANIFEST-*", "0*/report.txt", "chunks/*"} {
-		if kept, err := filepath.Glob(filepath.Join(victim.dir, "damaged", pattern)); err != nil || len(kept) == 0 {
+		if kept, err := filepath.Glob(filepath.Join(victim.Dir, "damaged", pattern)); err != nil || len(kept) == 0 {
 			t.Errorf("no damaged file like %s is kept: %v", pattern, err)
 		}
 	}
@@ -58,44 +62,46 @@ func TestDamagedDiskHeals(t *testing.T) {
 // TestDamagedWhileRunning flips bytes in all tables and in a chunk of a running node.
 // Readers get no wrong byte. The node restarts within its process, and recovers.
 func TestDamagedWhileRunning(t *testing.T) {
-	all := mesh(t, "e1", "e2")
+	t.Parallel()
+	all := harness.Mesh(t, "e1", "e2")
 	victim := all[1]
-	data := randomBytes(1<<20 + 1000)
-	all[0].putFile("a.bin", data)
-	victim.awaitFile("a.bin", data)
+	data := harness.RandomBytes(1<<20 + 1000)
+	all[0].PutFile("a.bin", data)
+	victim.AwaitFile("a.bin", data)
 	texts := map[string]string{} // more than the caches hold
 	for i := range 96 {
 		name := fmt.Sprintf("Long-%d", i)
-		texts[name] = hex.EncodeToString(randomBytes(200_000+i)) + "\n"
-		all[0].mustPut(name, texts[name])
+		// As a comment, which the search index leaves out.
+		texts[name] = "<!-- " + hex.EncodeToString(harness.RandomBytes(200_000+i)) + " -->\n"
+		all[0].MustPut(name, texts[name])
 	}
-	awaitEqual(t, all...)
-	victim.stop()
-	victim.start().awaitReady()
-	awaitEqual(t, all...)
-	process := victim.cmd.Process.Pid
-	flipAll(t, filepath.Join(victim.dir, "pebble", "*.sst"))
-	flip(t, filepath.Join(victim.dir, "chunks", "[0-9a-f][0-9a-f]", "*"))
-	victim.readAgain(t, "a.bin", data)
+	harness.AwaitEqual(t, all...)
+	victim.Stop()
+	victim.Start().AwaitReady()
+	harness.AwaitEqual(t, all...)
+	process := victim.Cmd.Process.Pid
+	flipAll(t, filepath.Join(victim.Dir, "pebble", "*.sst"))
+	flip(t, filepath.Join(victim.Dir, "chunks", "[0-9a-f][0-9a-f]", "*"))
+	readAgain(victim, t, "a.bin", data)
 	refused := 0
 	for name, text := range texts {
-		status, got, err := victim.do("GET", "/"+name+".md", nil, nil)
+		status, got, err := victim.Do("GET", "/"+name+".md", nil, nil)
 		if err != nil || status != http.StatusOK {
 			refused++
 		} else if string(got) != text {
 			t.Fatalf("%s: %d bytes of %d are given that are not its own", name, len(got), len(text))
 		}
 	}
-	eventually(t, "the node repairs its database", func() error {
-		if !strings.Contains(victim.log.String(), "the database was repaired") {
+	timing.Eventually(t, "the node repairs its database", func() error {
+		if !strings.Contains(victim.Log.String(), "the database was repaired") {
 			return fmt.Errorf("not yet; %d of %d pages were refused", refused, len(texts))
 		}
 		return nil
 	})
-	took := awaitEqual(t, all...)
+	took := harness.AwaitEqual(t, all...)
 	for name, text := range texts {
-		eventually(t, name+" is read", func() error {
-			status, got, err := victim.do("GET", "/"+name+".md", nil, nil)
+		timing.Eventually(t, name+" is read", func() error {
+			status, got, err := victim.Do("GET", "/"+name+".md", nil, nil)
 			if err != nil || status != http.StatusOK || string(got) != text {
 				return fmt.Errorf("status %d, %v, %d bytes of %d", status, err, len(got), len(text))
 			}
@@ -103,11 +109,11 @@ func TestDamagedWhileRunning(t *testing.T) {
 		})
 	}
 	select {
-	case <-victim.ended:
+	case <-victim.Ended:
 		t.Error("the process has ended")
 	default:
 	}
-	families, err := victim.families()
+	families, err := metricFamilies(victim)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -118,10 +124,10 @@ func TestDamagedWhileRunning(t *testing.T) {
 }
 
 // readAgain asks for a file of which a chunk is damaged until it is whole again.
-func (n *node) readAgain(t *testing.T, name string, want []byte) {
+func readAgain(n *harness.Node, t *testing.T, name string, want []byte) {
 	t.Helper()
-	eventually(t, name+" is whole again", func() error {
-		status, got, err := n.do("GET", "/-/files/"+name, nil, nil)
+	timing.Eventually(t, name+" is whole again", func() error {
+		status, got, err := n.Do("GET", "/-/files/"+name, nil, nil)
 		if err != nil || status != http.StatusOK {
 			return fmt.Errorf("status %d, %w", status, err)
 		}

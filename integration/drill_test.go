@@ -1,3 +1,5 @@
+//go:build unix
+
 package integration
 
 import (
@@ -8,6 +10,10 @@ import (
 	"slices"
 	"strconv"
 	"testing"
+
+	"github.com/erwik/erwik/integration/internal/harness"
+	"github.com/erwik/erwik/internal/lib/testsize"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // TestDrill plays disasters in random order on a closed wiki with a synced folder. After each, an operator
@@ -17,8 +23,8 @@ import (
 //suite:drill
 func TestDrill(t *testing.T) {
 	t.Parallel()
-	first := setting(t, "ERWIK_DRILL_SEED", 0)
-	for i := range setting(t, "ERWIK_DRILL_SEEDS", 4) {
+	first := testsize.Setting(t, "ERWIK_DRILL_SEED", 0)
+	for i := range testsize.Setting(t, "ERWIK_DRILL_SEEDS", testsize.Pick(t, 1, 4)) {
 		t.Run(strconv.Itoa(first+i), func(t *testing.T) {
 			t.Parallel()
 			d := newDrill(t, first+i)
@@ -48,7 +54,7 @@ type drill struct {
 	disputed map[string]bool
 	backups  []drillBackup // the newest last
 	visitor  *visitor
-	story    tail
+	story    harness.Tail
 	saves    int
 }
 
@@ -76,11 +82,11 @@ func newDrill(t *testing.T, seed int) *drill {
 	d.visitor = newVisitor(t)
 	founder := d.buy()
 	founder.folder = filepath.Join(t.TempDir(), "notes")
-	noError(t, os.Mkdir(founder.folder, 0o777))
+	harness.NoError(t, os.Mkdir(founder.folder, 0o777))
 	d.boot(founder)
-	founder.awaitReady()
-	founder.mustOperate("user", "add", "ann", "--role", "admin")
-	founder.restrict("/", "users", "users")
+	founder.AwaitReady()
+	founder.MustOperate("user", "add", "ann", "--role", "admin")
+	founder.Restrict("/", "users", "users")
 	d.save(founder, firstPage)
 	d.addMachine()
 	d.addMachine()
@@ -115,7 +121,7 @@ func (d *drill) work() {
 	d.save(d.pick(d.machines), d.newName())
 	name := d.newName()
 	d.pages[name] = d.newText()
-	noError(d.t, os.WriteFile(filepath.Join(d.machines[0].folder, name+".md"), []byte(d.pages[name]), 0o666))
+	harness.NoError(d.t, os.WriteFile(filepath.Join(d.machines[0].folder, name+".md"), []byte(d.pages[name]), 0o666))
 	d.mend()
 	if d.coin() {
 		d.backUp(d.pick(d.machines))
@@ -148,20 +154,20 @@ func (d *drill) carryOnAlone() {
 // wantGit clones all pages, and pushes another.
 func (d *drill) wantGit(m *machine) {
 	d.save(m, d.newName())
-	remote := "http://ann:" + m.administer("user", "token", "ann") + "@" + m.address + "/wiki.git"
+	remote := "http://ann:" + m.Administer("user", "token", "ann") + "@" + m.Address + "/wiki.git"
 	clone := d.t.TempDir()
-	git(d.t, clone, "init", "-q")
-	eventually(d.t, "a clone has all pages", func() error {
-		out, err := tryGit(clone, "pull", "-q", remote, "main")
+	harness.Git(d.t, clone, "init", "-q")
+	timing.Eventually(d.t, "a clone has all pages", func() error {
+		out, err := harness.TryGit(clone, "pull", "-q", remote, "main")
 		if err != nil {
 			return fmt.Errorf("%w: %s", err, out)
 		}
 		return d.checkFiles(clone)
 	})
 	d.pages["Pushed"] = d.newText()
-	noError(d.t, os.WriteFile(filepath.Join(clone, "Pushed.md"), []byte(d.pages["Pushed"]), 0o666))
-	git(d.t, clone, "add", ".")
-	git(d.t, clone, "commit", "-qm", "push")
-	git(d.t, clone, "push", "-q", remote, "main")
-	eventually(d.t, "the pushed page", func() error { return d.checkPages(m) })
+	harness.NoError(d.t, os.WriteFile(filepath.Join(clone, "Pushed.md"), []byte(d.pages["Pushed"]), 0o666))
+	harness.Git(d.t, clone, "add", ".")
+	harness.Git(d.t, clone, "commit", "-qm", "push")
+	harness.Git(d.t, clone, "push", "-q", remote, "main")
+	timing.Eventually(d.t, "the pushed page", func() error { return d.checkPages(m) })
 }

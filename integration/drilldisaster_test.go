@@ -1,3 +1,5 @@
+//go:build unix
+
 package integration
 
 import (
@@ -8,7 +10,9 @@ import (
 	"slices"
 	"syscall"
 
+	"github.com/erwik/erwik/integration/internal/harness"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // disaster strikes a whole wiki. It may take the first step of the recovery, such as a restore.
@@ -53,19 +57,19 @@ func (d *drill) loseFoundersDisk() {
 	d.awaitFinding(m, "folder "+m.folder)
 	d.signalOthers(m, syscall.SIGCONT)
 	if d.secret != "" { // then the others join it again, without an operator
-		eventually(d.t, "the founder has the wiki again", func() error { return d.checkPages(m) })
+		timing.Eventually(d.t, "the founder has the wiki again", func() error { return d.checkPages(m) })
 	}
 }
 
 func (d *drill) signalOthers(m *machine, s syscall.Signal) {
 	for _, other := range d.others(m) {
-		noError(d.t, other.cmd.Process.Signal(s))
+		harness.NoError(d.t, other.Cmd.Process.Signal(s))
 	}
 }
 
 // awaitFinding waits until doctor needs the operator for something.
 func (d *drill) awaitFinding(m *machine, about string) {
-	eventually(d.t, m.name+" has a finding about "+about, func() error {
+	timing.Eventually(d.t, m.Name+" has a finding about "+about, func() error {
 		findings, err := m.diagnose()
 		if err == nil && !slices.ContainsFunc(findings, func(f finding) bool { return f.About == about }) {
 			err = fmt.Errorf("it has %v", findings)
@@ -80,7 +84,7 @@ func (d *drill) replaceMachine() {
 	d.loseDisk(m)
 	d.loseFolder(m)
 	if m != d.machines[0] {
-		d.visitor.leave(m.address)
+		d.visitor.leave(m.Address)
 		d.move(m)
 	}
 	d.boot(m)
@@ -166,15 +170,15 @@ func (d *drill) missFolder() {
 // leakKey attaches the key or a backup of one node.
 func (d *drill) leakKey() {
 	m := d.pick(d.machines)
-	key, file := d.keyOf(m), filepath.Join(m.dir, "node.key")
+	key, file := d.keyOf(m), filepath.Join(m.Dir, "node.key")
 	if d.coin() {
-		file, _, _ = m.backUp()
+		file, _, _ = m.BackUp()
 	}
 	content, err := os.ReadFile(file)
-	noError(d.t, err)
-	d.note("%s of %s is attached", filepath.Base(file), m.name)
+	harness.NoError(d.t, err)
+	d.note("%s of %s is attached", filepath.Base(file), m.Name)
 	at := d.pick(d.machines)
-	at.send(at.operatorKey(), "PUT", "/-/files/holiday.bin", string(content))
+	at.Send(at.operatorKey(), "PUT", "/-/files/holiday.bin", string(content))
 	d.awaitFinding(at, "secrets")
 	d.mend()
 	d.wantUnlisted(key, d.machines)
@@ -186,7 +190,7 @@ func (d *drill) forgetNode() {
 	key := d.keyOf(gone)
 	d.scrap(gone)
 	remover := d.pick(d.machines)
-	d.mustRun(remover, "erwik network forget "+gone.name+" --data DIR")
+	d.mustRun(remover, "erwik network forget "+gone.Name+" --data DIR")
 	d.mend()
 	for _, m := range d.machines {
 		d.shutDown(m)
@@ -203,9 +207,9 @@ func (d *drill) forgetNode() {
 func (d *drill) wantUnlisted(key string, at []*machine) {
 	for _, m := range at {
 		var nodes []api.Node
-		noError(d.t, m.ask("network/nodes", &nodes))
+		harness.NoError(d.t, m.ask("network/nodes", &nodes))
 		if slices.ContainsFunc(nodes, func(n api.Node) bool { return n.ID == key }) {
-			d.t.Fatalf("%s lists the removed node %s: %+v", m.name, key, nodes)
+			d.t.Fatalf("%s lists the removed node %s: %+v", m.Name, key, nodes)
 		}
 	}
 }

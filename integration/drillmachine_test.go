@@ -1,3 +1,5 @@
+//go:build unix
+
 package integration
 
 import (
@@ -11,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/erwik/erwik/integration/internal/harness"
 	"github.com/erwik/erwik/internal/api"
 )
 
@@ -18,22 +21,22 @@ import (
 
 // machine runs a node with a fixed command line, as a service manager does.
 type machine struct {
-	*node
+	*harness.Node
 	folder  string   // of --folder, or ""
 	join    []string // its usual --join and --token
 	running bool
 }
 
 func newSecret(t *testing.T) string {
-	out, err := run("token", "secret")
-	noError(t, err)
+	out, err := harness.Run("token", "secret")
+	harness.NoError(t, err)
 	return strings.TrimSpace(out)
 }
 
 // buy returns a machine that has never run.
 func (d *drill) buy() *machine {
-	m := &machine{node: newNode(d.t, fmt.Sprint("e", d.bought+1))}
-	m.env, m.level = []string{"ERWIK_SECRET=" + d.secret}, "info"
+	m := &machine{Node: harness.NewNode(d.t, fmt.Sprint("e", d.bought+1))}
+	m.Env, m.Level = []string{"ERWIK_SECRET=" + d.secret}, "info"
 	d.move(m)
 	d.machines = append(d.machines, m)
 	return m
@@ -42,15 +45,15 @@ func (d *drill) buy() *machine {
 // move gives a machine a loopback address of its own, so that no other test takes its port while it is down.
 func (d *drill) move(m *machine) {
 	d.bought++
-	m.address = fmt.Sprintf("127.71.%d.%d:0", d.seed%256, d.bought)
+	m.Address = fmt.Sprintf("127.71.%d.%d:0", d.seed%256, d.bought)
 }
 
 // addMachine starts an empty node that joins the first machine.
 func (d *drill) addMachine() *machine {
 	m, first := d.buy(), d.machines[0]
-	m.join = []string{"--join", first.address}
+	m.join = []string{"--join", first.Address}
 	if d.secret == "" {
-		m.join = append(m.join, "--token", first.administer("token"))
+		m.join = append(m.join, "--token", first.Administer("token"))
 	}
 	d.boot(m)
 	return m
@@ -64,34 +67,34 @@ func (d *drill) boot(m *machine, flags ...string) {
 	if m.folder != "" {
 		flags = append(slices.Clip(flags), "--folder", m.folder)
 	}
-	d.note("%s: erwik serve --data %s %s", m.name, m.dir, strings.Join(flags, " "))
-	m.start(flags...)
+	d.note("%s: erwik serve --data %s %s", m.Name, m.Dir, strings.Join(flags, " "))
+	m.Start(flags...)
 	m.running = true
-	d.visitor.visit(m.address)
+	d.visitor.visit(m.Address)
 }
 
 func (d *drill) crash(m *machine) {
-	d.note("%s is killed", m.name)
-	m.kill()
+	d.note("%s is killed", m.Name)
+	m.Kill()
 	m.running = false
 }
 
 func (d *drill) shutDown(m *machine) {
-	m.stop()
+	m.Stop()
 	m.running = false
 }
 
 // scrap takes a machine away for good.
 func (d *drill) scrap(m *machine) {
 	d.crash(m)
-	d.visitor.leave(m.address)
+	d.visitor.leave(m.Address)
 	d.machines = d.others(m)
 }
 
 func (d *drill) loseDisk(m *machine) {
 	d.crash(m)
-	d.note("%s loses its data directory", m.name)
-	noError(d.t, os.RemoveAll(m.dir))
+	d.note("%s loses its data directory", m.Name)
+	harness.NoError(d.t, os.RemoveAll(m.Dir))
 }
 
 // loseFolder leaves an empty mount point.
@@ -99,34 +102,34 @@ func (d *drill) loseFolder(m *machine) {
 	if m.folder == "" {
 		return
 	}
-	d.note("%s loses its folder", m.name)
-	noError(d.t, os.Rename(m.folder, filepath.Join(d.t.TempDir(), "lost")))
-	noError(d.t, os.MkdirAll(m.folder, 0o777))
+	d.note("%s loses its folder", m.Name)
+	harness.NoError(d.t, os.Rename(m.folder, filepath.Join(d.t.TempDir(), "lost")))
+	harness.NoError(d.t, os.MkdirAll(m.folder, 0o777))
 }
 
 func (d *drill) backUp(m *machine) drillBackup {
-	file, _, _ := m.backUp()
+	file, _, _ := m.BackUp()
 	b := drillBackup{file: file, of: m, key: d.keyOf(m), pages: maps.Clone(d.pages)}
 	d.backups = append(d.backups, b)
-	d.note("%s is backed up to %s", m.name, file)
+	d.note("%s is backed up to %s", m.Name, file)
 	return b
 }
 
 func (d *drill) keyOf(m *machine) string {
-	var s statusInfo
-	noError(d.t, m.ask("status", &s))
+	var s harness.StatusInfo
+	harness.NoError(d.t, m.ask("status", &s))
 	return s.Node
 }
 
 func (m *machine) operatorKey() string {
-	key, _ := os.ReadFile(filepath.Join(m.dir, "operator.key")) // without it, the request fails
+	key, _ := os.ReadFile(filepath.Join(m.Dir, "operator.key")) // without it, the request fails
 	return strings.TrimSpace(string(key))
 }
 
 // ask reads JSON with the operator key.
 func (m *machine) ask(path string, v any) error {
-	if err := m.getAs(m.operatorKey(), path, v); err != nil {
-		return fmt.Errorf("%s: %w", m.name, err)
+	if err := m.GetAs(m.operatorKey(), path, v); err != nil {
+		return fmt.Errorf("%s: %w", m.Name, err)
 	}
 	return nil
 }
@@ -135,8 +138,8 @@ func (d *drill) save(m *machine, page string) {
 	d.pages[page] = d.newText()
 	delete(d.disputed, page)
 	body, err := json.Marshal(map[string]any{"text": d.pages[page], "base": []string{"current"}})
-	noError(d.t, err)
-	m.send(m.operatorKey(), "PUT", "pages/"+page, string(body))
+	harness.NoError(d.t, err)
+	m.Send(m.operatorKey(), "PUT", "pages/"+page, string(body))
 }
 
 // checkWhole returns an error unless the machines form one mesh without other nodes, and each holds the wiki.
@@ -149,10 +152,10 @@ func (d *drill) checkWhole() error {
 		}
 		absent := func(n api.Node) bool { return n.State != "alive" && n.State != "self" }
 		if len(nodes) != len(d.machines) || slices.ContainsFunc(nodes, absent) {
-			return fmt.Errorf("%s lists %+v", m.name, nodes)
+			return fmt.Errorf("%s lists %+v", m.Name, nodes)
 		}
 		var s struct {
-			statusInfo
+			harness.StatusInfo
 			Leader string
 		}
 		if err := m.ask("status", &s); err != nil {
@@ -160,7 +163,7 @@ func (d *drill) checkWhole() error {
 		}
 		digests[s.Digest] = true
 		if !s.Ready || s.Staged > 0 || s.Leader == "" || len(digests) > 1 {
-			return fmt.Errorf("%s is not ready, or differs from the others: %+v", m.name, s)
+			return fmt.Errorf("%s is not ready, or differs from the others: %+v", m.Name, s)
 		}
 	}
 	for _, m := range d.machines {
@@ -176,21 +179,21 @@ func (d *drill) checkWhole() error {
 
 func (d *drill) checkPages(m *machine) error {
 	for name, text := range d.pages {
-		var p pageInfo
+		var p harness.PageInfo
 		if err := m.ask("pages/"+name, &p); err != nil {
 			return err
 		}
 		if p.Text != text && !(d.disputed[name] && m.hasSide(name, p, text)) {
-			return fmt.Errorf("%s: %s is %+v, want %q", m.name, name, p, text)
+			return fmt.Errorf("%s: %s is %+v, want %q", m.Name, name, p, text)
 		}
 	}
 	return nil
 }
 
 // hasSide reports whether a text is one side of a page's conflict.
-func (m *machine) hasSide(name string, p pageInfo, text string) bool {
+func (m *machine) hasSide(name string, p harness.PageInfo, text string) bool {
 	return p.Conflict && slices.ContainsFunc(p.Heads, func(head string) bool {
-		return m.exchange(m.operatorKey(), "GET", "/"+name+".md?rev="+head, "") == "200 "+text
+		return m.Exchange(m.operatorKey(), "GET", "/"+name+".md?rev="+head, "") == "200 "+text
 	})
 }
 
@@ -219,7 +222,7 @@ func (d *drill) report() {
 		return
 	}
 	for _, m := range d.machines {
-		log := m.log.String()
-		d.t.Logf("the log of %s ends:\n%s", m.name, log[max(0, len(log)-6000):])
+		log := m.Log.String()
+		d.t.Logf("the log of %s ends:\n%s", m.Name, log[max(0, len(log)-6000):])
 	}
 }

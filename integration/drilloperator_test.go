@@ -1,3 +1,5 @@
+//go:build unix
+
 package integration
 
 import (
@@ -6,8 +8,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
+	"github.com/erwik/erwik/integration/internal/harness"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/internal/lib/words"
@@ -35,7 +37,7 @@ func (m *machine) diagnose() (all []finding, err error) {
 }
 
 func (f finding) String() string {
-	return fmt.Sprintf("%s: ACT %s: %s\n    do: %s", f.at.name, f.About, f.Text, f.Do)
+	return fmt.Sprintf("%s: ACT %s: %s\n    do: %s", f.at.Name, f.About, f.Text, f.Do)
 }
 
 // recipe carries out one kind of remedy.
@@ -67,15 +69,11 @@ func recipes() []recipe {
 func (d *drill) mend() {
 	d.t.Helper()
 	done := map[string]bool{}
-	within(d.t, 2*patience, "the wiki is whole, and doctor finds nothing", func() error {
-		err := d.followDoctor(done)
-		if err == nil {
-			err = d.checkWhole()
+	timing.Within(d.t, 2*timing.Patience, "the wiki is whole, and doctor finds nothing", func() error {
+		if err := d.followDoctor(done); err != nil {
+			return err
 		}
-		if err != nil {
-			timing.Pause(200 * time.Millisecond) // a round asks much of all nodes
-		}
-		return err
+		return d.checkWhole()
 	})
 }
 
@@ -131,7 +129,7 @@ func commandsIn(remedy string) (all []string) {
 // fill returns the arguments of a printed command. DIR is the data directory of the machine, and values are further
 // pairs of a placeholder and its value.
 func fill(m *machine, command string, values ...string) []string {
-	values = append(values, "DIR", m.dir)
+	values = append(values, "DIR", m.Dir)
 	args := api.Map(strings.Fields(command), words.Unquote)
 	for i, arg := range args {
 		for pair := range slices.Chunk(values, 2) {
@@ -146,8 +144,8 @@ func fill(m *machine, command string, values ...string) []string {
 // run runs a printed command on a machine.
 func (d *drill) run(m *machine, command string, values ...string) (string, error) {
 	args := fill(m, command, values...)
-	d.note("%s: %s", m.name, strings.Join(args, " "))
-	out, err := run(args[1:]...)
+	d.note("%s: %s", m.Name, strings.Join(args, " "))
+	out, err := harness.Run(args[1:]...)
 	if err != nil {
 		d.note("%s", out)
 		return out, fmt.Errorf("%s: %w: %s", command, err, out)
@@ -158,7 +156,7 @@ func (d *drill) run(m *machine, command string, values ...string) (string, error
 func (d *drill) mustRun(m *machine, command string, values ...string) string {
 	d.t.Helper()
 	out, err := d.run(m, command, values...)
-	noError(d.t, err)
+	harness.NoError(d.t, err)
 	return out
 }
 
@@ -171,23 +169,25 @@ func (d *drill) runFirstCommand(f finding) error {
 func (d *drill) serveAsPrinted(m *machine, printed, label string) {
 	d.t.Helper()
 	match := regexp.MustCompile(label + ` +erwik serve --data (\S+) --name (\S+)(.*)`).FindStringSubmatch(printed)
-	if match == nil || match[2] != "NAME" && match[2] != m.name {
-		d.t.Fatalf("no command for %s after %q in:\n%s", m.name, label, printed)
+	if match == nil || match[2] != "NAME" && match[2] != m.Name {
+		d.t.Fatalf("no command for %s after %q in:\n%s", m.Name, label, printed)
 	}
-	m.dir = words.Unquote(match[1])
+	m.Dir = words.Unquote(match[1])
 	if match[3] == "" {
 		d.boot(m)
 		return
 	}
 	holder := d.holder(m)
 	if holder == nil {
-		d.t.Fatalf("no node has the wiki that %s is to join", m.name)
+		d.t.Fatalf("no node has the wiki that %s is to join", m.Name)
 	}
-	d.boot(m, fill(m, match[3], "HOST:PORT", holder.address, "TOKEN", holder.administer("token"))...)
+	d.boot(m, fill(m, match[3], "HOST:PORT", holder.Address, "TOKEN", holder.Administer("token"))...)
 }
 
 // hasWiki reports whether a machine serves the team's pages.
-func (m *machine) hasWiki() bool { return m.running && m.ask("pages/"+firstPage, &pageInfo{}) == nil }
+func (m *machine) hasWiki() bool {
+	return m.running && m.ask("pages/"+firstPage, &harness.PageInfo{}) == nil
+}
 
 // holder returns another machine that has the wiki, or nil.
 func (d *drill) holder(except *machine) *machine {
@@ -201,12 +201,12 @@ func (d *drill) holder(except *machine) *machine {
 
 // restartJoining starts a node with the address and a token of another.
 func (d *drill) restartJoining(m, sponsor *machine) {
-	token := sponsor.administer("token")
+	token := sponsor.Administer("token")
 	d.shutDown(m)
-	d.boot(m, "--join", sponsor.address, "--token", token)
+	d.boot(m, "--join", sponsor.Address, "--token", token)
 }
 
-func joinTask(m *machine) string { return "join " + m.dir }
+func joinTask(m *machine) string { return "join " + m.Dir }
 
 func (d *drill) lacksWiki(f finding) string { return joinTask(f.at) }
 
@@ -228,7 +228,7 @@ func (d *drill) bringWiki(f finding) error {
 // machineAt returns the machine with one of some addresses, or nil.
 func (d *drill) machineAt(addresses []string) *machine {
 	for _, m := range d.machines {
-		if slices.Contains(addresses, m.address) {
+		if slices.Contains(addresses, m.Address) {
 			return m
 		}
 	}
@@ -249,7 +249,7 @@ func (d *drill) inviteStranger(f finding) error {
 	return nil
 }
 
-func (d *drill) needsToken(f finding) string { return "token for " + f.at.dir }
+func (d *drill) needsToken(f finding) string { return "token for " + f.at.Dir }
 
 func (d *drill) renewToken(f finding) error {
 	d.restartJoining(f.at, d.machines[0])
@@ -296,12 +296,12 @@ func (d *drill) replaceKeys(f finding) error {
 		if d.secret != "" && strings.Contains(f.Do, "give them a new one") {
 			d.secret = newSecret(d.t)
 			for _, m := range d.machines {
-				m.env = []string{"ERWIK_SECRET=" + d.secret}
+				m.Env = []string{"ERWIK_SECRET=" + d.secret}
 			}
 		}
 		first := d.machines[0]
 		d.serveAsPrinted(first, d.copyAsNew(first, commands), "As a wiki of its own:")
-		eventually(d.t, "the first node of the new mesh", func() error { return d.checkPages(first) })
+		timing.Eventually(d.t, "the first node of the new mesh", func() error { return d.checkPages(first) })
 		for _, m := range d.others(first) {
 			d.serveAsPrinted(m, d.copyAsNew(m, commands), "To join the wiki again:")
 		}
@@ -322,16 +322,16 @@ func (d *drill) replaceKeys(f finding) error {
 // copyAsNew runs the commands that back a stopped node up and restore it to NEW. It returns what the restore prints.
 func (d *drill) copyAsNew(m *machine, commands []string) string {
 	scratch := d.t.TempDir()
-	values := []string{"FILE", filepath.Join(scratch, "backup"), "NEW", filepath.Join(scratch, m.name)}
+	values := []string{"FILE", filepath.Join(scratch, "backup"), "NEW", filepath.Join(scratch, m.Name)}
 	d.mustRun(m, commands[0], values...)
 	printed := d.mustRun(m, commands[1], values...)
-	m.dir = values[3]
+	m.Dir = values[3]
 	return printed
 }
 
 func (d *drill) named(name string) *machine {
 	d.t.Helper()
-	i := slices.IndexFunc(d.machines, func(m *machine) bool { return m.name == name })
+	i := slices.IndexFunc(d.machines, func(m *machine) bool { return m.Name == name })
 	if i < 0 {
 		d.t.Fatalf("the remedy names %s, which does not exist", name)
 	}

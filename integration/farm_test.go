@@ -14,14 +14,15 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/erwik/erwik/integration/internal/harness"
 	"github.com/erwik/erwik/storage/datadir"
 )
 
 // startFarm returns a farm in the shape of a node, for its commands.
-func startFarm(t *testing.T, args ...string) *node {
-	f := newNode(t, "farm")
-	cmd := exec.Command(erwik, append([]string{"farm", "serve", "--listen", "127.0.0.1:0", "--data", f.dir}, args...)...)
-	cmd.Stderr, cmd.SysProcAttr = f.log, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+func startFarm(t *testing.T, args ...string) *harness.Node {
+	f := harness.NewNode(t, "farm")
+	cmd := exec.Command(harness.Binary(), append([]string{"farm", "serve", "--listen", "127.0.0.1:0", "--data", f.Dir}, args...)...)
+	cmd.Stderr, cmd.SysProcAttr = f.Log, harness.DieWithParent()
 	out, _ := cmd.StdoutPipe()
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
@@ -29,90 +30,82 @@ func startFarm(t *testing.T, args ...string) *node {
 	t.Cleanup(func() {
 		cmd.Process.Signal(syscall.SIGTERM)
 		if err := cmd.Wait(); err != nil || t.Failed() {
-			t.Errorf("the farm: %v\n%s", err, f.log)
+			t.Errorf("the farm: %v\n%s", err, f.Log)
 		}
 	})
-	if _, err := fmt.Fscanf(out, "listening on http://%s", &f.address); err != nil {
+	if _, err := fmt.Fscanf(out, "listening on http://%s", &f.Address); err != nil {
 		t.Fatal(err)
 	}
 	return f
 }
 
 // addWiki returns a wiki whose requests go through the farm.
-func (n *node) addWiki(host string, args ...string) *node {
-	n.mustOperate(append([]string{"farm", "add", host}, args...)...)
-	dial := func(context.Context, string, string) (net.Conn, error) { return net.Dial("tcp", n.address) }
-	return &node{t: n.t, name: host, address: host, dir: filepath.Join(n.dir, "wikis", host, "data"), client: &http.Client{
+func addWiki(n *harness.Node, host string, args ...string) *harness.Node {
+	n.MustOperate(append([]string{"farm", "add", host}, args...)...)
+	dial := func(context.Context, string, string) (net.Conn, error) { return net.Dial("tcp", n.Address) }
+	return &harness.Node{T: n.T, Name: host, Address: host, Dir: filepath.Join(n.Dir, "wikis", host, "data"), Client: &http.Client{
 		Transport:     &http.Transport{DialContext: dial},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}}
 }
 
-func (n *node) operatorHeader() map[string]string {
-	key, err := os.ReadFile(filepath.Join(n.dir, datadir.OperatorKeyName))
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	return map[string]string{"Authorization": "Bearer " + strings.TrimSpace(string(key)), "Content-Type": "application/json"}
-}
-
 func TestFarmKeepsWikisApart(t *testing.T) {
 	t.Parallel()
 	f := startFarm(t, "--awake", "1", "--idle", "1s")
-	a, b := f.addWiki("a.test"), f.addWiki("b.test", "--quota", "1MiB")
-	for _, w := range []*node{b, a} {
-		w.mustPut("Mine", "text of "+w.name)
-		w.awaitHTTP(200, "ann", "POST", "/-/api/v1/users",
-			`{"name": "ann", "role": "reader", "password": "long enough words"}`, w.operatorHeader())
+	a, b := addWiki(f, "a.test"), addWiki(f, "b.test", "--quota", "1MiB")
+	for _, w := range []*harness.Node{b, a} {
+		w.MustPut("Mine", "text of "+w.Name)
+		w.AwaitHTTP(200, "ann", "POST", "/-/api/v1/users",
+			`{"name": "ann", "role": "reader", "password": "long enough words"}`, w.OperatorHeader())
 	}
-	login, err := a.client.PostForm("http://a.test/-/login/password", url.Values{"name": {"ann"}, "password": {"long enough words"}})
+	login, err := a.Client.PostForm("http://a.test/-/login/password", url.Values{"name": {"ann"}, "password": {"long enough words"}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	login.Body.Close()
 	cookie := map[string]string{"Cookie": login.Header.Get("Set-Cookie")}
-	a.awaitHTTP(200, "erwik/user/", "GET", "/-/api/v1/identity", "", cookie)
-	a.awaitHTTP(403, "farm", "PUT", "/-/api/v1/services/echo/one", `{"address": ":1"}`, a.operatorHeader())
-	a.awaitHTTP(403, "farm", "POST", "/-/api/v1/deployments", `{"name": "echo"}`, a.operatorHeader())
-	b.awaitHTTP(200, "anonymous", "GET", "/-/api/v1/identity", "", cookie)
-	b.awaitHTTP(200, "anonymous", "GET", "/-/api/v1/identity", "", a.operatorHeader())
+	a.AwaitHTTP(200, "erwik/user/", "GET", "/-/api/v1/identity", "", cookie)
+	a.AwaitHTTP(403, "farm", "PUT", "/-/api/v1/services/echo/one", `{"address": ":1"}`, a.OperatorHeader())
+	a.AwaitHTTP(403, "farm", "POST", "/-/api/v1/deployments", `{"name": "echo"}`, a.OperatorHeader())
+	b.AwaitHTTP(200, "anonymous", "GET", "/-/api/v1/identity", "", cookie)
+	b.AwaitHTTP(200, "anonymous", "GET", "/-/api/v1/identity", "", a.OperatorHeader())
 	forged := map[string]string{"X-Forwarded-Host": "a.test", "X-Forwarded-For": "127.0.0.1", "Connection": "X-Forwarded-For"}
-	b.awaitHTTP(200, "text of b.test", "GET", "/Mine.md", "", forged)
-	b.awaitHTTP(401, "", "GET", "/-/api/v1/doctor", "", forged)
-	b.awaitHTTP(507, "quota", "PUT", "/-/api/v1/pages/Large", `{"text": "`+strings.Repeat("word ", 150_000)+`"}`, b.operatorHeader())
-	f.awaitCommand("a.test +stopped.*b.test +stopped", "farm", "ls")
+	b.AwaitHTTP(200, "text of b.test", "GET", "/Mine.md", "", forged)
+	b.AwaitHTTP(401, "", "GET", "/-/api/v1/doctor", "", forged)
+	b.AwaitHTTP(507, "quota", "PUT", "/-/api/v1/pages/Large", `{"text": "`+strings.Repeat("word ", 150_000)+`"}`, b.OperatorHeader())
+	f.AwaitCommand("a.test +stopped.*b.test +stopped", "farm", "ls")
 
-	f.mustOperate("farm", "rm", "a.test")
-	a.awaitHTTP(404, "no_wiki", "GET", "/", "", nil)
-	f.addWiki("a.test").awaitHTTP(200, "text of a.test", "GET", "/Mine.md", "", nil)
-	f.mustOperate("farm", "rm", "a.test", "--purge")
-	if _, err := os.Stat(a.dir); err == nil {
+	f.MustOperate("farm", "rm", "a.test")
+	a.AwaitHTTP(404, "no_wiki", "GET", "/", "", nil)
+	addWiki(f, "a.test").AwaitHTTP(200, "text of a.test", "GET", "/Mine.md", "", nil)
+	f.MustOperate("farm", "rm", "a.test", "--purge")
+	if _, err := os.Stat(a.Dir); err == nil {
 		t.Error("the data is still there")
 	}
 }
 
 func TestFarmJoinsAndCharges(t *testing.T) {
 	t.Parallel()
-	home := newNode(t, "home").start().awaitReady()
-	home.mustOperate("credit", "enable")
-	home.mustOperate("user", "invite", "ann", "--role", "reader")
-	home.mustOperate("credit", "grant", "ann", "100")
-	f := startFarm(t, "--ledger", "http://"+home.address, "--ledger-token-file", filepath.Join(home.dir, datadir.OperatorKeyName),
+	home := harness.NewNode(t, "home").Start().AwaitReady()
+	home.MustOperate("credit", "enable")
+	home.MustOperate("user", "invite", "ann", "--role", "reader")
+	home.MustOperate("credit", "grant", "ann", "100")
+	f := startFarm(t, "--ledger", "http://"+home.Address, "--ledger-token-file", filepath.Join(home.Dir, datadir.OperatorKeyName),
 		"--bill-every", "200ms", "--traffic-price", fmt.Sprint(1<<20))
-	paid := f.addWiki("paid.test", "--owner", "ann")
-	paid.mustPut("Long", strings.Repeat("word ", 30<<10))
-	home.awaitCommand(`ann has -50\n`, "credit", "balance", "ann")
-	paid.awaitHTTP(402, "read-only", "DELETE", "/-/api/v1/pages/Missing", "", nil)
-	paid.awaitHTTP(200, "word", "GET", "/Long.md", "", nil)
-	home.mustOperate("credit", "grant", "ann", "100000")
-	paid.awaitHTTP(201, "", "PUT", "/-/api/v1/pages/New", `{"text": "new"}`, paid.operatorHeader())
+	paid := addWiki(f, "paid.test", "--owner", "ann")
+	paid.MustPut("Long", strings.Repeat("word ", 30<<10))
+	home.AwaitCommand(`ann has -50\n`, "credit", "balance", "ann")
+	paid.AwaitHTTP(402, "read-only", "DELETE", "/-/api/v1/pages/Missing", "", nil)
+	paid.AwaitHTTP(200, "word", "GET", "/Long.md", "", nil)
+	home.MustOperate("credit", "grant", "ann", "100000")
+	paid.AwaitHTTP(201, "", "PUT", "/-/api/v1/pages/New", `{"text": "new"}`, paid.OperatorHeader())
 
-	home.mustPut("Shared", "from home")
-	token := regexp.MustCompile(`erw1\.\S+`).FindString(home.mustOperate("token"))
-	joined := f.addWiki("joined.test", "--mesh-listen", "127.0.0.1:0", "--join", home.address, "--token", token)
-	home.awaitNodes(2)
-	joined.awaitHTTP(200, "from home", "GET", "/Shared.md", "", nil)
-	port, _ := os.ReadFile(filepath.Join(joined.dir, "address"))
-	joined.address, joined.client = strings.TrimSpace(string(port)), home.client
-	joined.awaitHTTP(421, "joined.test", "GET", "/Shared.md", "", nil)
+	home.MustPut("Shared", "from home")
+	token := regexp.MustCompile(`erw1\.\S+`).FindString(home.MustOperate("token"))
+	joined := addWiki(f, "joined.test", "--mesh-listen", "127.0.0.1:0", "--join", home.Address, "--token", token)
+	home.AwaitNodes(2)
+	joined.AwaitHTTP(200, "from home", "GET", "/Shared.md", "", nil)
+	port, _ := os.ReadFile(filepath.Join(joined.Dir, "address"))
+	joined.Address, joined.Client = strings.TrimSpace(string(port)), home.Client
+	joined.AwaitHTTP(421, "joined.test", "GET", "/Shared.md", "", nil)
 }

@@ -6,49 +6,51 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/erwik/erwik/integration/internal/harness"
 )
 
 // TestClosedFolderOutlastsItsData starts a node without its data, and from backups before and after the rule.
 func TestClosedFolderOutlastsItsData(t *testing.T) {
 	t.Parallel()
 	folder := t.TempDir()
-	n := newNode(t, "e1", "--folder", folder).start().awaitReady()
-	n.mustPut("First", "first\n")
-	older, _, _ := n.backUp()
-	n.mustOperate("access", "set", "Pay", "--read", "users", "--write", "users", "--yes")
+	n := harness.NewNode(t, "e1", "--folder", folder).Start().AwaitReady()
+	n.MustPut("First", "first\n")
+	older, _, _ := n.BackUp()
+	n.MustOperate("access", "set", "Pay", "--read", "users", "--write", "users", "--yes")
 	if err := os.WriteFile(filepath.Join(folder, "Pay.md"), []byte("bonus\n"), 0o666); err != nil {
 		t.Fatal(err)
 	}
 	const synced = `ok +folder .*2 files, equal`
-	n.awaitFinding(synced)
-	newer, _, _ := n.backUp()
+	n.AwaitFinding(synced)
+	newer, _, _ := n.BackUp()
 	stopUnread := func() {
 		t.Helper()
-		if status, body, err := n.do("GET", "/Pay.md", nil, nil); err != nil || status == http.StatusOK {
+		if status, body, err := n.Do("GET", "/Pay.md", nil, nil); err != nil || status == http.StatusOK {
 			t.Fatalf("a visitor gets %d %s, %v", status, body, err)
 		}
-		n.stop()
+		n.Stop()
 	}
 	stopUnread()
 
-	n.dir = t.TempDir()
-	remedy := n.start().awaitReady().awaitFinding(`ACT +folder .*does not have that wiki`)
-	wantText(t, remedy, "erwik restore", "--join", "erwik folder adopt")
-	n.wantRefusal("everybody could read", "folder", "adopt", folder)
+	n.Dir = t.TempDir()
+	remedy := n.Start().AwaitReady().AwaitFinding(`ACT +folder .*does not have that wiki`)
+	harness.WantText(t, remedy, "erwik restore", "--join", "erwik folder adopt")
+	n.WantRefusal("everybody could read", "folder", "adopt", folder)
 	stopUnread()
 
-	n.restoreFrom(newer, "--as-new")
-	n.start().awaitReady().awaitFinding(synced)
+	restoreFrom(n, newer, "--as-new")
+	n.Start().AwaitReady().AwaitFinding(synced)
 	stopUnread()
 
-	n.restoreFrom(older)
-	remedy = n.start().awaitReady().awaitFinding(`ACT +folder .*rules that this node does not have`)
+	restoreFrom(n, older)
+	remedy = n.Start().AwaitReady().AwaitFinding(`ACT +folder .*rules that this node does not have`)
 	_, commands, _ := strings.Cut(remedy, ":  ")
 	for command := range strings.SplitSeq(commands, " && ") {
-		if out, err := run(strings.Fields(command)[1:]...); err != nil {
+		if out, err := harness.Run(strings.Fields(command)[1:]...); err != nil {
 			t.Fatalf("%s: %v\n%s", command, err, out)
 		}
 	}
-	n.awaitFinding(synced)
+	n.AwaitFinding(synced)
 	stopUnread()
 }

@@ -15,14 +15,16 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/erwik/erwik/integration/internal/harness"
 )
 
 // backend serves a bare repository with git's own program.
 func backend(t *testing.T, repository string) string {
 	t.Helper()
-	program := filepath.Join(git(t, "/", "--exec-path"), "git-http-backend")
+	program := filepath.Join(harness.Git(t, "/", "--exec-path"), "git-http-backend")
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		h := cgi.Handler{Path: program, Root: "/", Env: append(gitEnv(), "GIT_PROJECT_ROOT="+filepath.Dir(repository), "GIT_HTTP_EXPORT_ALL=1", "REMOTE_USER=test",
+		h := cgi.Handler{Path: program, Root: "/", Env: append(harness.GitEnv(), "GIT_PROJECT_ROOT="+filepath.Dir(repository), "GIT_HTTP_EXPORT_ALL=1", "REMOTE_USER=test",
 			"GIT_PROTOCOL="+r.Header.Get("Git-Protocol"))}
 		if r.ContentLength < 0 { // net/http/cgi refuses chunked requests
 			body, err := io.ReadAll(r.Body)
@@ -46,7 +48,7 @@ type gitWorld struct {
 }
 
 func (w *gitWorld) git(clone string, args ...string) (string, bool) {
-	out, err := tryGit(filepath.Join(w.dir, clone), append([]string{"-c", "protocol.version=" + w.protocol}, args...)...)
+	out, err := harness.TryGit(filepath.Join(w.dir, clone), append([]string{"-c", "protocol.version=" + w.protocol}, args...)...)
 	return out, err == nil
 }
 
@@ -105,7 +107,7 @@ func (w *gitWorld) edits(clone, mark string, count int) {
 		fmt.Fprintf(&s, "M 100644 inline docs/P1.md\ndata %d\n%s\n", len(text), text)
 	}
 	cmd := exec.Command("git", "fast-import", "--quiet")
-	cmd.Dir, cmd.Env, cmd.Stdin = filepath.Join(w.dir, clone), gitEnv(), strings.NewReader(s.String())
+	cmd.Dir, cmd.Env, cmd.Stdin = filepath.Join(w.dir, clone), harness.GitEnv(), strings.NewReader(s.String())
 	if out, err := cmd.CombinedOutput(); err != nil {
 		w.t.Fatalf("fast-import: %v\n%s", err, out)
 	}
@@ -242,7 +244,7 @@ func (w *gitWorld) concurrently() {
 func gitHistory(t *testing.T) string {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "wiki.git")
-	git(t, "/", "init", "-q", "--bare", dir)
+	harness.Git(t, "/", "init", "-q", "--bare", dir)
 	var s strings.Builder
 	for i := 1; i <= 40; i++ {
 		message := fmt.Sprintf("commit %d", i)
@@ -257,12 +259,12 @@ func gitHistory(t *testing.T) string {
 		fmt.Fprintf(&s, "M 100644 inline docs/P%d.md\ndata %d\n%s\n", i%9, len(text), text)
 	}
 	cmd := exec.Command("git", "fast-import", "--quiet", "--force")
-	cmd.Dir, cmd.Env, cmd.Stdin = dir, gitEnv(), strings.NewReader(s.String())
+	cmd.Dir, cmd.Env, cmd.Stdin = dir, harness.GitEnv(), strings.NewReader(s.String())
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("fast-import: %v\n%s", err, out)
 	}
 	for _, name := range []string{"http.receivepack", "receive.denyNonFastForwards", "receive.denyDeletes"} {
-		git(t, dir, "config", name, "true")
+		harness.Git(t, dir, "config", name, "true")
 	}
 	return dir
 }
@@ -270,17 +272,18 @@ func gitHistory(t *testing.T) string {
 // TestGitAgainstBackend runs real git against erwik and against git's own server. Both must give the
 // same results, in both versions of the protocol.
 func TestGitAgainstBackend(t *testing.T) {
+	t.Parallel()
 	for _, protocol := range []string{"2", "0"} {
 		t.Run("protocol "+protocol, func(t *testing.T) {
 			t.Parallel()
 			repository := gitHistory(t)
-			n := newNode(t, "e1").start().awaitReady()
-			voting(t, n, 1)
-			git(t, repository, "push", "-q", n.gitURL(), "main")
+			n := harness.NewNode(t, "e1").Start().AwaitReady()
+			harness.AwaitVoters(t, n, 1)
+			harness.Git(t, repository, "push", "-q", n.GitURL(), "main")
 			var results []string
-			for _, url := range []string{backend(t, repository), n.gitURL()} {
+			for _, url := range []string{backend(t, repository), n.GitURL()} {
 				w := &gitWorld{t: t, dir: t.TempDir(), url: url}
-				git(t, w.dir, "init", "-q", "--bare", "unused")
+				harness.Git(t, w.dir, "init", "-q", "--bare", "unused")
 				w.protocol = protocol
 				w.fetching()
 				w.pushing()

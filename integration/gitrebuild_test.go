@@ -6,29 +6,31 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/erwik/erwik/integration/internal/harness"
 )
 
 // TestFirstCloneAfterDamage damages objects that only a clone reads, far into its pack.
 func TestFirstCloneAfterDamage(t *testing.T) {
 	t.Parallel()
-	n := newNode(t, "e1").start().awaitReady()
+	n := harness.NewNode(t, "e1").Start().AwaitReady()
 	var files []string
 	for i := range 12 {
-		files = append(files, fmt.Sprintf("Page-%d.md", i), hex.EncodeToString(randomBytes(50_000+i))+"\n")
+		files = append(files, fmt.Sprintf("Page-%d.md", i), hex.EncodeToString(harness.RandomBytes(50_000+i))+"\n")
 	}
-	tip := git(t, n.pushFiles(files...), "rev-parse", "main")
-	n.stop()
-	n.start().awaitReady().stop() // a start turns the log into tables
-	tables, err := filepath.Glob(filepath.Join(n.dir, "git", "*.sst"))
-	noError(t, err)
+	tip := harness.Git(t, n.PushFiles(files...), "rev-parse", "main")
+	n.Stop()
+	n.Start().AwaitReady().Stop() // a start turns the log into tables
+	tables, err := filepath.Glob(filepath.Join(n.Dir, "git", "*.sst"))
+	harness.NoError(t, err)
 	for _, name := range tables {
 		if info, err := os.Stat(name); err == nil && info.Size() > 100_000 {
 			flip(t, name)
 		}
 	}
-	n.start().awaitReady()
+	n.Start().AwaitReady()
 	clone := t.TempDir()
-	git(t, clone, "clone", "-q", n.gitURL(), ".")
-	git(t, clone, "merge-base", "--is-ancestor", tip[:40], "main")
-	n.awaitResponse("/-/api/v1/doctor", "git/ was damaged")
+	harness.Git(t, clone, "clone", "-q", n.GitURL(), ".")
+	harness.Git(t, clone, "merge-base", "--is-ancestor", tip[:40], "main")
+	n.AwaitResponse("/-/api/v1/doctor", "git/ was damaged")
 }

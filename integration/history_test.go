@@ -11,8 +11,11 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
+
+	"github.com/erwik/erwik/integration/internal/harness"
+	"github.com/erwik/erwik/internal/lib/testsize"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // historySource returns the source of an import, and the same as a git repository. With
@@ -26,7 +29,7 @@ func historySource(t *testing.T) (source, repository string) {
 		return source, repository
 	}
 	realGit(t, "", "", "init", "-q", "--bare", "-b", "main", repository)
-	realGit(t, repository, madeUpHistory(1500), "fast-import", "--quiet")
+	realGit(t, repository, madeUpHistory(testsize.Pick(t, 200, 1500)), "fast-import", "--quiet")
 	source = filepath.Join(t.TempDir(), "source.bundle")
 	realGit(t, repository, "", "bundle", "create", "-q", source, "main")
 	return source, repository
@@ -96,8 +99,8 @@ func gitHistories(t *testing.T, repository string) map[string][]string {
 
 // sources is the history of a page as a node shows it: the git commits that
 // its revisions were made from.
-func (n *node) sources(page string) (all []string) {
-	n.t.Helper()
+func sources(n *harness.Node, page string) (all []string) {
+	n.T.Helper()
 	segments := strings.Split(page, "/")
 	for i, s := range segments {
 		segments[i] = url.PathEscape(s)
@@ -108,8 +111,8 @@ func (n *node) sources(page string) (all []string) {
 			Items []struct{ Source string }
 			Next  *string
 		}
-		if err := n.get("history/"+strings.Join(segments, "/")+query, &list); err != nil {
-			n.t.Fatal(err)
+		if err := n.Get("history/"+strings.Join(segments, "/")+query, &list); err != nil {
+			n.T.Fatal(err)
 		}
 		for _, item := range list.Items {
 			all = append(all, item.Source)
@@ -135,7 +138,7 @@ func pageOf(file string) string {
 // wantHistories compares the history of every page that is there with git's.
 // A merge that only joins two sides is shown by the simplified full history
 // alone; where a page has one, that is asked for.
-func wantHistories(t *testing.T, n *node, repository string) {
+func wantHistories(t *testing.T, n *harness.Node, repository string) {
 	t.Helper()
 	git := gitHistories(t, repository)
 	pages, joined := 0, 0
@@ -144,7 +147,7 @@ func wantHistories(t *testing.T, n *node, repository string) {
 			continue
 		}
 		pages++
-		got, want := n.sources(pageOf(file)), slices.Clone(git[file])
+		got, want := sources(n, pageOf(file)), slices.Clone(git[file])
 		slices.Sort(got)
 		slices.Sort(want)
 		if slices.Equal(got, want) {
@@ -157,8 +160,8 @@ func wantHistories(t *testing.T, n *node, repository string) {
 			t.Errorf("%s: %d revisions, git has %d", file, len(got), len(want))
 		}
 	}
-	if s := n.mustStatus(); s.Pages != pages {
-		t.Errorf("%s has %d pages, git has %d files", n.name, s.Pages, pages)
+	if s := n.MustStatus(); s.Pages != pages {
+		t.Errorf("%s has %d pages, git has %d files", n.Name, s.Pages, pages)
 	}
 	if joined > pages/10 && os.Getenv("ERWIK_CORPUS") != "" {
 		t.Errorf("%d of %d pages have revisions that git log --full-history does not show", joined, pages)
@@ -167,15 +170,15 @@ func wantHistories(t *testing.T, n *node, repository string) {
 }
 
 // importing starts an import that is killed once the node has so many commits.
-func (n *node) importUntil(source string, commits int) {
-	n.t.Helper()
-	cmd := exec.Command(erwik, "import", source, "--node", "http://"+n.address, "--data", n.dir)
-	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+func importUntil(n *harness.Node, source string, commits int) {
+	n.T.Helper()
+	cmd := exec.Command(harness.Binary(), "import", source, "--node", "http://"+n.Address, "--data", n.Dir)
+	cmd.SysProcAttr = harness.DieWithParent()
 	if err := cmd.Start(); err != nil {
-		n.t.Fatal(err)
+		n.T.Fatal(err)
 	}
-	eventually(n.t, "part of the import", func() error {
-		if s, err := n.status(); err != nil || s.Commits < commits {
+	timing.Eventually(n.T, "part of the import", func() error {
+		if s, err := n.Status(); err != nil || s.Commits < commits {
 			return fmt.Errorf("%d commits, %v", s.Commits, err)
 		}
 		return nil
@@ -189,9 +192,10 @@ func (n *node) importUntil(source string, commits int) {
 // pages are git's, another repetition changes nothing, and neither does the
 // copy to an empty node.
 func TestImportHistory(t *testing.T) {
+	t.Parallel()
 	source, repository := historySource(t)
-	e1 := newNode(t, "e1").start().awaitReady()
-	out, err := exec.Command(erwik, "import", source, "--dry-run", "--json", "--node", "http://"+e1.address).Output()
+	e1 := harness.NewNode(t, "e1").Start().AwaitReady()
+	out, err := exec.Command(harness.Binary(), "import", source, "--dry-run", "--json", "--node", "http://"+e1.Address).Output()
 	var report struct{ Revisions, Pages, Commits int }
 	if err == nil {
 		err = json.Unmarshal(out, &report)
@@ -199,31 +203,31 @@ func TestImportHistory(t *testing.T) {
 	if err != nil || report.Revisions == 0 {
 		t.Fatalf("dry run: %v: %s", err, out)
 	}
-	if s := e1.mustStatus(); s.Commits != 0 {
+	if s := e1.MustStatus(); s.Commits != 0 {
 		t.Fatalf("a dry run made %d commits", s.Commits)
 	}
-	e1.importUntil(source, report.Revisions/5)
-	e1.importUntil(source, report.Revisions/2)
-	e1.kill()
-	e1.start().awaitReady()
-	text, err := run("import", source, "--node", "http://"+e1.address, "--data", e1.dir)
+	importUntil(e1, source, report.Revisions/5)
+	importUntil(e1, source, report.Revisions/2)
+	e1.Kill()
+	e1.Start().AwaitReady()
+	text, err := harness.Run("import", source, "--node", "http://"+e1.Address, "--data", e1.Dir)
 	if err != nil {
 		t.Fatalf("import: %v: %s", err, text)
 	}
 	t.Log(text)
-	before := e1.mustStatus()
+	before := e1.MustStatus()
 	if before.Commits != report.Revisions || before.Pages != report.Pages {
 		t.Errorf("%d revisions of %d pages, announced were %d of %d", before.Commits, before.Pages, report.Revisions, report.Pages)
 	}
 	wantHistories(t, e1, repository)
-	if text, err := run("import", source, "--node", "http://"+e1.address, "--data", e1.dir); err != nil || e1.mustStatus().Digest != before.Digest {
+	if text, err := harness.Run("import", source, "--node", "http://"+e1.Address, "--data", e1.Dir); err != nil || e1.MustStatus().Digest != before.Digest {
 		t.Errorf("another import changes something: %v: %s", err, text)
 	}
-	e2 := newNode(t, "e2", "--join", e1.address).start().awaitReady()
-	awaitEqual(t, e1, e2)
+	e2 := harness.NewNode(t, "e2", "--join", e1.Address).Start().AwaitReady()
+	harness.AwaitEqual(t, e1, e2)
 	wantHistories(t, e2, repository)
 	exported, tree := filepath.Join(t.TempDir(), "exported"), filepath.Join(t.TempDir(), "tree")
-	if text, err := run("export", exported, "--node", "http://"+e2.address); err != nil {
+	if text, err := harness.Run("export", exported, "--node", "http://"+e2.Address); err != nil {
 		t.Fatalf("export: %v: %s", err, text)
 	}
 	realGit(t, "", "", "clone", "-q", "-b", "main", repository, tree)

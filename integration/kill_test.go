@@ -1,7 +1,6 @@
 package integration
 
 import (
-	"bytes"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -9,10 +8,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/erwik/erwik/integration/internal/harness"
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/internal/lib/timing"
 )
-
-func contains(text []byte, part string) bool { return bytes.Contains(text, []byte(part)) }
 
 // TestKillNine kills nodes of a mesh at random moments under load, over and
 // over. No save that was acknowledged may be missing anywhere afterwards.
@@ -20,21 +19,22 @@ func contains(text []byte, part string) bool { return bytes.Contains(text, []byt
 //
 //suite:kills
 func TestKillNine(t *testing.T) {
+	t.Parallel()
 	const perMesh = 100 // each start reads all pages, so a mesh that kept growing would mostly be starting
-	for left := setting(t, "ERWIK_KILLS", 60); left > 0; left -= perMesh {
+	for left := testsize.Setting(t, "ERWIK_KILLS", testsize.Pick(t, 6, 60)); left > 0; left -= perMesh {
 		t.Run(fmt.Sprint(left), func(t *testing.T) { killNine(t, uint64(left), min(left, perMesh)) })
 	}
 }
 
 func killNine(t *testing.T, seed uint64, cycles int) {
-	all := mesh(t, "e1", "e2", "e3")
+	all := harness.Mesh(t, "e1", "e2", "e3")
 	for i, n := range all {
-		n.args = []string{"--join", all[(i+1)%3].address}
+		n.Args = []string{"--join", all[(i+1)%3].Address}
 	}
 	rng := rand.New(rand.NewPCG(seed, 9))
 	var mu sync.Mutex
 	acked := make(map[string]string) // commit by page: each page is saved once
-	targets := make(chan *node)
+	targets := make(chan *harness.Node)
 	var wg sync.WaitGroup
 	for worker := range 6 {
 		wg.Go(func() {
@@ -42,7 +42,7 @@ func killNine(t *testing.T, seed uint64, cycles int) {
 			for n := range targets {
 				i++
 				page := fmt.Sprintf("K-%d-%d", worker, i)
-				s, _, err := n.put(page, fmt.Sprintf("text %d\n", i))
+				s, _, err := n.Put(page, fmt.Sprintf("text %d\n", i))
 				if err == nil {
 					mu.Lock()
 					acked[page] = s.Commit
@@ -69,19 +69,19 @@ func killNine(t *testing.T, seed uint64, cycles int) {
 		timing.Pause(time.Duration(rng.IntN(200)) * time.Millisecond) // the last victim is catching up
 		save(6 + rng.IntN(40))
 		for _, v := range victims {
-			all[v].kill()
+			all[v].Kill()
 		}
 		save(10, victims...)
 		for _, v := range victims {
-			all[v].start()
+			all[v].Start()
 		}
 	}
 	close(targets)
 	wg.Wait()
 	for _, n := range all {
-		n.awaitReady()
+		n.AwaitReady()
 	}
-	took := awaitEqual(t, all...)
+	took := harness.AwaitEqual(t, all...)
 	t.Logf("%d kills, %d acknowledged saves; equal digests %v after the last", cycles, len(acked), took.Round(time.Millisecond))
 	if len(acked) < cycles {
 		t.Errorf("only %d saves were acknowledged: was there any load?", len(acked))
@@ -90,9 +90,9 @@ func killNine(t *testing.T, seed uint64, cycles int) {
 	for _, n := range all {
 		wg.Go(func() {
 			for page, commit := range acked {
-				p, err := n.page(page)
+				p, err := n.Page(page)
 				if err != nil || len(p.Heads) != 1 || p.Heads[0] != commit {
-					t.Errorf("%s: acknowledged save %s of %s: %+v, %v", n.name, commit, page, p, err)
+					t.Errorf("%s: acknowledged save %s of %s: %+v, %v", n.Name, commit, page, p, err)
 					return
 				}
 			}

@@ -7,48 +7,52 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/erwik/erwik/integration/internal/harness"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // TestRecoverMain loses two of three voters. The operator lets the last one decide alone, and the others may come back.
 func TestRecoverMain(t *testing.T) {
 	t.Parallel()
-	all := mesh(t, "e1", "e2", "e3")
+	all := harness.Mesh(t, "e1", "e2", "e3")
 	for i, n := range all {
-		n.args = []string{"--join", all[(i+1)%3].address}
+		n.Args = []string{"--join", all[(i+1)%3].Address}
 	}
-	voting(t, all[0], 3)
+	harness.AwaitVoters(t, all[0], 3)
 	texts := map[string]string{"Before": "before\n"}
-	all[1].mustPut("Before", texts["Before"])
-	sameMain(t, patience, texts, all...)
+	all[1].MustPut("Before", texts["Before"])
+	harness.AwaitSameMain(t, timing.Patience, texts, all...)
 	recover := func() (string, error) {
-		return run("network", "recover", "--node", "http://"+all[0].address, "--data", all[0].dir)
+		return harness.Run("network", "recover", "--node", "http://"+all[0].Address, "--data", all[0].Dir)
 	}
 	if out, err := recover(); err == nil || !strings.Contains(out, "nothing is lost") {
 		t.Errorf("recover without a loss: %v\n%s", err, out)
 	}
-	all[1].kill()
-	all[2].kill()
+	all[1].Kill()
+	all[2].Kill()
 	texts["After"] = "after\n"
-	all[0].mustPut("After", texts["After"])
-	eventually(t, "recover", func() error {
+	all[0].MustPut("After", texts["After"])
+	timing.Eventually(t, "recover", func() error {
 		out, err := recover()
 		if err != nil {
 			return fmt.Errorf("%w: %s", err, out)
 		}
 		return nil
 	})
-	t.Logf("git goes on after %s", sameMain(t, patience, texts, all[0]))
-	all[1].start().awaitReady()
-	all[2].start().awaitReady()
+	t.Logf("git goes on after %s", harness.AwaitSameMain(t, timing.Patience, texts, all[0]))
+	all[1].Start().AwaitReady()
+	all[2].Start().AwaitReady()
 	texts["Later"] = "later\n"
-	all[2].mustPut("Later", texts["Later"])
-	t.Logf("the others have the same history after %s", sameMain(t, patience, texts, all...))
-	voting(t, all[2], 3)
+	all[2].MustPut("Later", texts["Later"])
+	t.Logf("the others have the same history after %s", harness.AwaitSameMain(t, timing.Patience, texts, all...))
+	harness.AwaitVoters(t, all[2], 3)
 }
 
 // TestRecoverTooEarly lets one voter decide alone, although the other two come back. The old quorum and the new one
 // must not mix: main only grows, and still does after another restart.
 func TestRecoverTooEarly(t *testing.T) {
+	t.Parallel()
 	for name, alone := range map[string]bool{"without a save": false, "with a save": true} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -59,27 +63,27 @@ func TestRecoverTooEarly(t *testing.T) {
 
 // recoverTooEarly does that. With alone, the voter saves a page before the others are back.
 func recoverTooEarly(t *testing.T, alone bool) {
-	all := mesh(t, "e1", "e2", "e3")
+	all := harness.Mesh(t, "e1", "e2", "e3")
 	for i, n := range all {
-		n.args = []string{"--join", all[(i+1)%3].address}
+		n.Args = []string{"--join", all[(i+1)%3].Address}
 	}
-	voting(t, all[0], 3)
+	harness.AwaitVoters(t, all[0], 3)
 	texts := map[string]string{}
-	save := func(n *node, page string) {
+	save := func(n *harness.Node, page string) {
 		texts[page] = page + "\n"
-		n.mustPut(page, texts[page])
+		n.MustPut(page, texts[page])
 	}
 	save(all[1], "First")
-	sameMain(t, patience, texts, all...)
-	before, err := all[0].tip()
+	harness.AwaitSameMain(t, timing.Patience, texts, all...)
+	before, err := all[0].Tip()
 	if err != nil {
 		t.Fatal(err)
 	}
 	restart := func() {
 		for _, n := range all {
-			n.kill()
+			n.Kill()
 		}
-		all[0].start().awaitReady()
+		all[0].Start().AwaitReady()
 	}
 	restart()
 	recoverGit(t, all[0])
@@ -87,108 +91,109 @@ func recoverTooEarly(t *testing.T, alone bool) {
 		save(all[0], "Alone")
 	}
 	for i := range 2 { // the next restart comes before all agree
-		all[1].start().awaitReady()
-		all[2].start().awaitReady()
+		all[1].Start().AwaitReady()
+		all[2].Start().AwaitReady()
 		save(all[0], fmt.Sprint("Together", i))
 		restart()
 	}
-	all[1].start().awaitReady()
-	all[2].start().awaitReady()
+	all[1].Start().AwaitReady()
+	all[2].Start().AwaitReady()
 	save(all[0], "Last")
-	t.Logf("one main after %s, three voters after %s", sameMain(t, patience, texts, all...), voting(t, all[2], 3))
+	t.Logf("one main after %s, three voters after %s", harness.AwaitSameMain(t, timing.Patience, texts, all...), harness.AwaitVoters(t, all[2], 3))
 	clone := filepath.Join(t.TempDir(), "clone")
-	git(t, "/", "clone", "-q", all[2].gitURL(), clone)
-	git(t, clone, "merge-base", "--is-ancestor", before, "main")
+	harness.Git(t, "/", "clone", "-q", all[2].GitURL(), clone)
+	harness.Git(t, clone, "merge-base", "--is-ancestor", before, "main")
 }
 
 // TestMainAfterMistakes: operators restore old backups of voters, or begin a new quorum on two nodes. All nodes have one
 // history afterwards, with all saves, and go on.
 func TestMainAfterMistakes(t *testing.T) {
+	t.Parallel()
 	for name, mistake := range map[string]struct {
 		nodes int
-		make  func(t *testing.T, all []*node, save func(on *node))
+		make  func(t *testing.T, all []*harness.Node, save func(on *harness.Node))
 	}{
-		"two recoveries": {3, func(t *testing.T, all []*node, save func(*node)) {
-			all[2].kill()
+		"two recoveries": {3, func(t *testing.T, all []*harness.Node, save func(*harness.Node)) {
+			all[2].Kill()
 			for range 3 {
 				save(all[0])
 			}
-			all[1].kill()
+			all[1].Kill()
 			recoverGit(t, all[0])
 			save(all[0])
-			all[0].kill()
-			all[2].start().awaitReady()
+			all[0].Kill()
+			all[2].Start().AwaitReady()
 			recoverGit(t, all[2])
 			save(all[2])
-			all[0].start().awaitReady()
-			all[1].start().awaitReady()
+			all[0].Start().AwaitReady()
+			all[1].Start().AwaitReady()
 		}},
-		"old backup of a voter": {3, func(t *testing.T, all []*node, save func(*node)) {
-			all[2].kill()
+		"old backup of a voter": {3, func(t *testing.T, all []*harness.Node, save func(*harness.Node)) {
+			all[2].Kill()
 			back := keep(t, all[2])
-			all[2].start().awaitReady()
-			all[1].kill()
+			all[2].Start().AwaitReady()
+			all[1].Kill()
 			for range 6 {
 				save(all[0])
 			}
-			all[0].kill()
-			all[2].kill()
+			all[0].Kill()
+			all[2].Kill()
 			back()
-			all[1].start().awaitReady()
-			all[2].start().awaitReady()
+			all[1].Start().AwaitReady()
+			all[2].Start().AwaitReady()
 			for range 3 {
 				save(all[1])
 			}
-			all[0].start().awaitReady()
+			all[0].Start().AwaitReady()
 		}},
-		"old backup of the only voter": {2, func(t *testing.T, all []*node, save func(*node)) {
-			all[0].kill()
+		"old backup of the only voter": {2, func(t *testing.T, all []*harness.Node, save func(*harness.Node)) {
+			all[0].Kill()
 			back := keep(t, all[0])
-			all[0].start().awaitReady()
+			all[0].Start().AwaitReady()
 			for range 3 {
 				save(all[0])
 			}
-			all[0].kill()
+			all[0].Kill()
 			back()
-			all[0].start().awaitReady()
+			all[0].Start().AwaitReady()
 		}},
-		"no votes on the only node": {1, func(t *testing.T, all []*node, save func(*node)) {
-			all[0].kill()
-			if err := errors.Join(os.RemoveAll(filepath.Join(all[0].dir, "quorum")), os.RemoveAll(filepath.Join(all[0].dir, "git"))); err != nil {
+		"no votes on the only node": {1, func(t *testing.T, all []*harness.Node, save func(*harness.Node)) {
+			all[0].Kill()
+			if err := errors.Join(os.RemoveAll(filepath.Join(all[0].Dir, "quorum")), os.RemoveAll(filepath.Join(all[0].Dir, "git"))); err != nil {
 				t.Fatal(err)
 			}
-			all[0].start().awaitReady()
+			all[0].Start().AwaitReady()
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			all := mesh(t, []string{"e1", "e2", "e3"}[:mistake.nodes]...)
+			all := harness.Mesh(t, []string{"e1", "e2", "e3"}[:mistake.nodes]...)
 			for i, n := range all[1:] {
-				n.args = []string{"--join", all[i].address}
+				n.Args = []string{"--join", all[i].Address}
 			}
-			voting(t, all[0], mistake.nodes-1+mistake.nodes%2)
+			harness.AwaitVoters(t, all[0], mistake.nodes-1+mistake.nodes%2)
 			texts := map[string]string{}
-			save := func(on *node) { // returns when main has it
+			save := func(on *harness.Node) { // returns when main has it
 				page := fmt.Sprint("P", len(texts))
 				texts[page] = page + "\n"
-				on.mustPut(page, texts[page])
-				sameMain(t, patience, map[string]string{page: texts[page]}, on)
+				on.MustPut(page, texts[page])
+				harness.AwaitSameMain(t, timing.Patience, map[string]string{page: texts[page]}, on)
 			}
 			save(all[0])
 			mistake.make(t, all, save)
 			for _, n := range all {
 				save(n)
 			}
-			t.Logf("one main after %s", sameMain(t, patience, texts, all...))
+			t.Logf("one main after %s", harness.AwaitSameMain(t, timing.Patience, texts, all...))
 		})
 	}
 }
 
 // recoverGit lets a node decide about git alone, once the other voters are missed.
-func recoverGit(t *testing.T, n *node) {
+func recoverGit(t *testing.T, n *harness.Node) {
 	t.Helper()
-	eventually(t, "recover", func() error {
-		out, err := run("network", "recover", "--node", "http://"+n.address, "--data", n.dir)
+	timing.Eventually(t, "recover", func() error {
+		out, err := harness.Run("network", "recover", "--node", "http://"+n.Address, "--data", n.Dir)
 		if err != nil {
 			return fmt.Errorf("%w: %s", err, out)
 		}
@@ -197,14 +202,14 @@ func recoverGit(t *testing.T, n *node) {
 }
 
 // keep copies the data of a stopped node, and returns a function that puts the copy back.
-func keep(t *testing.T, n *node) (back func()) {
+func keep(t *testing.T, n *harness.Node) (back func()) {
 	t.Helper()
 	copied := filepath.Join(t.TempDir(), "copy")
-	if err := os.CopyFS(copied, os.DirFS(n.dir)); err != nil {
+	if err := os.CopyFS(copied, os.DirFS(n.Dir)); err != nil {
 		t.Fatal(err)
 	}
 	return func() {
-		if err := errors.Join(os.RemoveAll(n.dir), os.CopyFS(n.dir, os.DirFS(copied))); err != nil {
+		if err := errors.Join(os.RemoveAll(n.Dir), os.CopyFS(n.Dir, os.DirFS(copied))); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -2,10 +2,9 @@
 
 package integration
 
-import "testing"
+import (
+	"testing"
+)
 
 //suite:kills
 func TestThousandJobsOutlastKills(t *testing.T) { checkJobs(t, 334, "js", "js", "js") }
-
-//suite:kills
-func TestTenDeploymentsLoseNoRow(t *testing.T) { checkExpress(t, 10) }

@@ -2,32 +2,28 @@ package integration
 
 import (
 	"bytes"
-	"crypto/ed25519"
-	"crypto/rand"
-	"crypto/x509"
 	"encoding/json"
-	"encoding/pem"
 	"errors"
 	"fmt"
-	"math/big"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	dto "github.com/prometheus/client_model/go"
 	"github.com/prometheus/common/expfmt"
 	"github.com/prometheus/common/model"
 	"go.yaml.in/yaml/v3"
+
+	"github.com/erwik/erwik/integration/internal/harness"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
-// families scrapes a node and reads the answer with Prometheus' own parser.
-func (n *node) families() (map[string]*dto.MetricFamily, error) {
-	status, text, err := n.do("GET", "/-/metrics", nil, nil)
+// metricFamilies scrapes a node and reads the answer with Prometheus' own parser.
+func metricFamilies(n *harness.Node) (map[string]*dto.MetricFamily, error) {
+	status, text, err := n.Do("GET", "/-/metrics", nil, nil)
 	if err != nil || status != 200 {
 		return nil, errors.Join(err, fmt.Errorf("status %d: %.200s", status, text))
 	}
@@ -72,11 +68,11 @@ var promised = map[string][]string{
 // with a save, a copy, a merge, a conflict and a refusal.
 func TestMetricsMove(t *testing.T) {
 	t.Parallel()
-	a := newNode(t, "e1").start().awaitReady()
-	b := newNode(t, "e2", "--join", a.address).start().awaitReady()
+	a := harness.NewNode(t, "e1").Start().AwaitReady()
+	b := harness.NewNode(t, "e2", "--join", a.Address).Start().AwaitReady()
 	var before, after map[string]*dto.MetricFamily
-	eventually(t, "both see each other", func() (err error) {
-		if before, err = a.families(); err != nil {
+	timing.Eventually(t, "both see each other", func() (err error) {
+		if before, err = metricFamilies(a); err != nil {
 			return err
 		}
 		up, _ := value(before, "erwik_peer_up", "peer", "e2")
@@ -97,13 +93,13 @@ func TestMetricsMove(t *testing.T) {
 			}
 		}
 	}
-	put := func(text string, base any) (int, saved) {
+	put := func(text string, base any) (int, harness.Saved) {
 		body, _ := json.Marshal(map[string]any{"text": text, "author": "Ann", "base": base})
-		status, answer, err := a.do("PUT", "/-/api/v1/pages/Page", map[string]string{"Content-Type": "application/json"}, bytes.NewReader(body))
+		status, answer, err := a.Do("PUT", "/-/api/v1/pages/Page", map[string]string{"Content-Type": "application/json"}, bytes.NewReader(body))
 		if err != nil {
 			t.Fatal(err)
 		}
-		var s saved
+		var s harness.Saved
 		json.Unmarshal(answer, &s)
 		return status, s
 	}
@@ -115,7 +111,7 @@ func TestMetricsMove(t *testing.T) {
 	if status, _ := put("uno\n\ntwo\n\nthree\n", first.Heads); status != 409 {
 		t.Errorf("status %d for a conflict", status)
 	}
-	if status, _, err := a.do("PUT", "/-/api/v1/pages/.git", map[string]string{"Content-Type": "application/json"}, strings.NewReader(`{"text":"x"}`)); err != nil || status != 400 {
+	if status, _, err := a.Do("PUT", "/-/api/v1/pages/.git", map[string]string{"Content-Type": "application/json"}, strings.NewReader(`{"text":"x"}`)); err != nil || status != 400 {
 		t.Errorf("status %d, %v", status, err)
 	}
 	moved := []struct {
@@ -129,7 +125,7 @@ func TestMetricsMove(t *testing.T) {
 		{"erwik_http_requests_total", []string{"route", "/-/api/v1/pages/{path}", "code", "400"}, 1},
 		{"erwik_http_problems_total", []string{"code", "bad_name"}, 1}, {"erwik_http_request_seconds", []string{"route", "/-/api/v1/pages/{path}"}, 5},
 	}
-	after, err := a.families()
+	after, err := metricFamilies(a)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -139,8 +135,8 @@ func TestMetricsMove(t *testing.T) {
 			t.Errorf("%s%v went from %v to %v, want %v more", m.name, m.pairs, was, now, m.by)
 		}
 	}
-	eventually(t, "the copy is counted", func() error {
-		copied, err := b.families()
+	timing.Eventually(t, "the copy is counted", func() error {
+		copied, err := metricFamilies(b)
 		if err != nil {
 			return err
 		}
@@ -151,9 +147,9 @@ func TestMetricsMove(t *testing.T) {
 		}
 		return nil
 	})
-	b.kill()
-	eventually(t, "the dead neighbor shows", func() error {
-		now, err := a.families()
+	b.Kill()
+	timing.Eventually(t, "the dead neighbor shows", func() error {
+		now, err := metricFamilies(a)
 		if err != nil {
 			return err
 		}
@@ -201,9 +197,9 @@ func balanced(expr string) bool {
 }
 
 // known are the names that a scrape gives, and those of parts of histograms.
-func known(t *testing.T, n *node) map[string]bool {
+func known(t *testing.T, n *harness.Node) map[string]bool {
 	t.Helper()
-	all, err := n.families()
+	all, err := metricFamilies(n)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -220,21 +216,22 @@ func known(t *testing.T, n *node) map[string]bool {
 // TestDeploy: the dashboard and the alert rules name only metrics that a node
 // gives, and say what they must.
 func TestDeploy(t *testing.T) {
-	cert, key := selfSigned(t)
-	a := newNode(t, "e1", "--tls-cert", cert, "--tls-key", key, "--backup-dir", t.TempDir()).start().awaitReady()
-	b := newNode(t, "e2", "--join", a.address).start().awaitReady()
+	t.Parallel()
+	cert, key := harness.SelfSigned(t)
+	a := harness.NewNode(t, "e1", "--tls-cert", cert, "--tls-key", key, "--backup-dir", t.TempDir()).Start().AwaitReady()
+	b := harness.NewNode(t, "e2", "--join", a.Address).Start().AwaitReady()
 	var names map[string]bool
-	if status, answer, err := a.do("PUT", "/-/api/v1/services/echo/one", jsonBody, strings.NewReader(`{"address":":9"}`)); err != nil || status != 200 {
+	if status, answer, err := a.Do("PUT", "/-/api/v1/services/echo/one", harness.JSONBody, strings.NewReader(`{"address":":9"}`)); err != nil || status != 200 {
 		t.Fatalf("register a service: %d %v %s", status, err, answer)
 	}
-	eventually(t, "metrics of a mesh", func() error {
+	timing.Eventually(t, "metrics of a mesh", func() error {
 		names = known(t, a)
 		if !names["erwik_peer_up"] || !names["erwik_service_working"] {
 			return errors.New("no peer or service yet")
 		}
 		return nil
 	})
-	b.stop()
+	b.Stop()
 	check := func(where, expr string) {
 		t.Helper()
 		found := metricNames(expr)
@@ -363,34 +360,9 @@ func checkDashboard(t *testing.T, check func(where, expr string)) {
 	}
 }
 
-// selfSigned makes a certificate for 127.0.0.1 that ends in an hour.
-func selfSigned(t *testing.T) (certFile, keyFile string) {
-	t.Helper()
-	public, private, err := ed25519.GenerateKey(nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	template := &x509.Certificate{SerialNumber: big.NewInt(1), NotAfter: time.Now().Add(time.Hour), DNSNames: []string{"localhost"}}
-	der, err := x509.CreateCertificate(rand.Reader, template, template, public, private)
-	if err != nil {
-		t.Fatal(err)
-	}
-	secret, err := x509.MarshalPKCS8PrivateKey(private)
-	if err != nil {
-		t.Fatal(err)
-	}
-	write := func(name, kind string, der []byte) string {
-		file := filepath.Join(t.TempDir(), name)
-		if err := os.WriteFile(file, pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		return file
-	}
-	return write("cert.pem", "CERTIFICATE", der), write("key.pem", "PRIVATE KEY", secret)
-}
-
 // TestMetricNamesOfExpressions: the reader of expressions finds what it must.
 func TestMetricNamesOfExpressions(t *testing.T) {
+	t.Parallel()
 	for expr, want := range map[string]string{
 		`up{job="x"} == 0`: "up",
 		`histogram_quantile(0.9, sum by (le) (rate(a_bucket{i=~"$i"}[5m])))`: "a_bucket",
@@ -406,13 +378,14 @@ func TestMetricNamesOfExpressions(t *testing.T) {
 
 // TestDoctor: a healthy mesh, a dead neighbor, a wrong secret.
 func TestDoctor(t *testing.T) {
-	a := newNode(t, "e1").start().awaitReady()
-	b := newNode(t, "e2", "--join", a.address).start().awaitReady()
-	c := newNode(t, "e3", "--join", a.address)
-	c.env = []string{"ERWIK_SECRET=another secret of sixteen"}
-	c.start()
-	doctor := func(n *node) (string, int) {
-		out, err := exec.Command(erwik, "doctor", "--node", "http://"+n.address).CombinedOutput()
+	t.Parallel()
+	a := harness.NewNode(t, "e1").Start().AwaitReady()
+	b := harness.NewNode(t, "e2", "--join", a.Address).Start().AwaitReady()
+	c := harness.NewNode(t, "e3", "--join", a.Address)
+	c.Env = []string{"ERWIK_SECRET=another secret of sixteen"}
+	c.Start()
+	doctor := func(n *harness.Node) (string, int) {
+		out, err := exec.Command(harness.Binary(), "doctor", "--node", "http://"+n.Address).CombinedOutput()
 		exit, isExit := errors.AsType[*exec.ExitError](err)
 		if err != nil && !isExit {
 			t.Fatal(err)
@@ -422,9 +395,9 @@ func TestDoctor(t *testing.T) {
 		}
 		return string(out), 0
 	}
-	expect := func(n *node, status int, parts ...string) {
+	expect := func(n *harness.Node, status int, parts ...string) {
 		t.Helper()
-		eventually(t, fmt.Sprintf("doctor of %s ends with %d and says %q", n.name, status, parts), func() error {
+		timing.Eventually(t, fmt.Sprintf("doctor of %s ends with %d and says %q", n.Name, status, parts), func() error {
 			text, got := doctor(n)
 			for _, part := range parts {
 				if !strings.Contains(text, part) {
@@ -440,10 +413,10 @@ func TestDoctor(t *testing.T) {
 	expect(a, 0, "ok    node e2: reachable, link up", "all is well")
 	expect(c, 1, "ACT   join: ", "the token or secret is wrong", "erwik token --data DIR")
 	expect(a, 0, "refused a join from 127.0.0.1")
-	b.kill()
-	a.put("Page", "text")
+	b.Kill()
+	a.Put("Page", "text")
 	expect(a, 1, "ACT   node e2: dead for", "it missed at most", "and this node at least 0", "connection refused", "Start it there", "erwik network forget e2 --data DIR")
-	b.start().awaitReady()
+	b.Start().AwaitReady()
 	expect(a, 0, "ok    node e2: reachable")
 	var facts struct {
 		OK        bool
@@ -453,7 +426,7 @@ func TestDoctor(t *testing.T) {
 			Level     string
 		}
 	}
-	out, err := exec.Command(erwik, "doctor", "--json", "--node", "http://"+a.address).Output()
+	out, err := exec.Command(harness.Binary(), "doctor", "--json", "--node", "http://"+a.Address).Output()
 	if err != nil || json.Unmarshal(out, &facts) != nil || !facts.OK || len(facts.Neighbors) != 1 || !facts.Neighbors[0].Reachable {
 		t.Errorf("%v: %s", err, out)
 	}

@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/erwik/erwik/integration/internal/harness"
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/internal/lib/timing"
 )
 
@@ -22,33 +24,33 @@ import (
 //suite:nodes
 func TestManyServices(t *testing.T) {
 	const size, each = 10, 5
-	services := setting(t, "ERWIK_SERVICES", 200)
+	services := testsize.Setting(t, "ERWIK_SERVICES", 200)
 	program := httptest.NewServer(http.NotFoundHandler())
 	t.Cleanup(program.Close)
-	var nodes []*node
+	var nodes []*harness.Node
 	for i := range size {
-		n := newNode(t, fmt.Sprint("n", i))
-		n.level = "warn"
+		n := harness.NewNode(t, fmt.Sprint("n", i))
+		n.Level = "warn"
 		if i > 0 {
-			n.args = []string{"--join", nodes[0].address}
+			n.Args = []string{"--join", nodes[0].Address}
 		}
-		nodes = append(nodes, n.start().awaitReady())
+		nodes = append(nodes, n.Start().AwaitReady())
 	}
 	for _, n := range nodes {
-		n.awaitNodes(size)
+		n.AwaitNodes(size)
 	}
 	before := make([]int, size)
 	for i, n := range nodes {
 		for range 300 { // so that the heap of the new process has the size that it needs for any work
-			if _, _, err := n.do("GET", "/-/recent", nil, nil); err != nil {
+			if _, _, err := n.Do("GET", "/-/recent", nil, nil); err != nil {
 				t.Fatal(err)
 			}
 		}
-		before[i] = resident(t, n)
+		before[i] = n.Memory()
 	}
 	body := `{"address":"` + strings.TrimPrefix(program.URL, "http://") + `"}`
-	put := func(n *node, service string, id int) {
-		if status, answer, err := n.do("PUT", fmt.Sprintf("/-/api/v1/services/%s/%d", service, id), jsonBody, strings.NewReader(body)); err != nil || status/100 != 2 {
+	put := func(n *harness.Node, service string, id int) {
+		if status, answer, err := n.Do("PUT", fmt.Sprintf("/-/api/v1/services/%s/%d", service, id), harness.JSONBody, strings.NewReader(body)); err != nil || status/100 != 2 {
 			t.Errorf("register: %d %v %s", status, err, answer)
 		}
 	}
@@ -65,7 +67,7 @@ func TestManyServices(t *testing.T) {
 		return func() error {
 			for _, n := range nodes {
 				var list struct{ Items []struct{ Healthy int } }
-				if err := n.get("services", &list); err != nil {
+				if err := n.Get("services", &list); err != nil {
 					return err
 				}
 				healthy := 0
@@ -73,23 +75,23 @@ func TestManyServices(t *testing.T) {
 					healthy += s.Healthy
 				}
 				if len(list.Items) != count || healthy != instances {
-					return fmt.Errorf("%s has %d services with %d healthy instances", n.name, len(list.Items), healthy)
+					return fmt.Errorf("%s has %d services with %d healthy instances", n.Name, len(list.Items), healthy)
 				}
 			}
 			return nil
 		}
 	}
-	t.Logf("all are healthy everywhere after %s", eventually(t, "all services", everywhere(services, services*each)))
+	t.Logf("all are healthy everywhere after %s", timing.Eventually(t, "all services", everywhere(services, services*each)))
 	var times []time.Duration
 	for i := range 10 {
 		put(nodes[i], fmt.Sprint("new", i), 0)
-		times = append(times, eventually(t, "a new service", everywhere(services+i+1, services*each+i+1)))
+		times = append(times, timing.Eventually(t, "a new service", everywhere(services+i+1, services*each+i+1)))
 	}
 	slices.Sort(times)
 	timing.Target(t, "a new service is everywhere, median", times[len(times)/2], 1500*time.Millisecond)
 	most := 0
 	for i, n := range nodes {
-		most = max(most, resident(t, n)-before[i])
+		most = max(most, n.Memory()-before[i])
 	}
 	t.Logf("a node grew by at most %d MiB (bar 15)", most>>20)
 	if most > 30<<20*max(1, services/200) {

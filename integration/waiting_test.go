@@ -4,21 +4,24 @@ import (
 	"fmt"
 	"net/http"
 	"testing"
+
+	"github.com/erwik/erwik/integration/internal/harness"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // pods describes the nodes of the Helm chart: each joins the first two, itself included.
-func pods(t *testing.T, replicas int) (all []*node) {
+func pods(t *testing.T, replicas int) (all []*harness.Node) {
 	var joins []string
 	for i := range replicas {
-		n := newNode(t, fmt.Sprint("wiki-", i))
-		n.address = "127.0.0.1:" + freePort(t)
+		n := harness.NewNode(t, fmt.Sprint("wiki-", i))
+		n.Address = "127.0.0.1:" + harness.FreePort(t)
 		if i < 2 {
-			joins = append(joins, "--join", n.address)
+			joins = append(joins, "--join", n.Address)
 		}
 		all = append(all, n)
 	}
 	for _, n := range all {
-		n.args = append([]string{"--advertise", n.address}, joins...)
+		n.Args = append([]string{"--advertise", n.Address}, joins...)
 	}
 	return all
 }
@@ -30,15 +33,15 @@ func TestEmptyPodsFoundOneMesh(t *testing.T) {
 			t.Parallel()
 			all := pods(t, replicas)
 			for _, n := range all {
-				n.start()
+				n.Start()
 			}
 			for _, n := range all {
-				n.awaitReady().awaitNodes(replicas)
+				n.AwaitReady().AwaitNodes(replicas)
 			}
-			all[replicas-1].pushFiles("Plan.md", "agreed\n")
-			sameMain(t, patience, map[string]string{"Plan": "agreed\n"}, all...)
+			all[replicas-1].PushFiles("Plan.md", "agreed\n")
+			harness.AwaitSameMain(t, timing.Patience, map[string]string{"Plan": "agreed\n"}, all...)
 			for _, n := range all {
-				n.awaitWell()
+				n.AwaitWell()
 			}
 		})
 	}
@@ -49,28 +52,28 @@ func TestEmptyPodWaits(t *testing.T) {
 	t.Parallel()
 	all := pods(t, 2)
 	empty, other := all[0], all[1]
-	joins := other.args
-	other.args = nil
-	other.start().awaitReady().mustPut("Staff/Plan", "closed\n")
-	token := other.newReader("ann")
-	other.restrict("Staff", "users", "users")
-	other.stop()
+	joins := other.Args
+	other.Args = nil
+	other.Start().AwaitReady().MustPut("Staff/Plan", "closed\n")
+	token := other.AddUser("ann", "reader")
+	other.Restrict("Staff", "users", "users")
+	other.Stop()
 
-	empty.start()
-	eventually(t, "several attempts to join", func() error { return holds(empty.log, "retry_in=800ms") })
-	if status, _, _ := empty.do("GET", "/-/readyz", nil, nil); status != http.StatusServiceUnavailable {
+	empty.Start()
+	timing.Eventually(t, "several attempts to join", func() error { return harness.Holds(empty.Log, "retry_in=800ms") })
+	if status, _, _ := empty.Do("GET", "/-/readyz", nil, nil); status != http.StatusServiceUnavailable {
 		t.Errorf("readyz: status %d", status)
 	}
-	if _, status, _ := empty.put("Staff/Plan", "mine"); status != http.StatusServiceUnavailable {
+	if _, status, _ := empty.Put("Staff/Plan", "mine"); status != http.StatusServiceUnavailable {
 		t.Errorf("an anonymous save: status %d", status)
 	}
 
-	other.start(joins...)
-	empty.awaitReady().awaitStatus(http.StatusOK, "/Staff/Plan.md", token)
-	if _, status, _ := empty.put("Staff/Plan", "mine"); status != http.StatusUnauthorized {
+	other.Start(joins...)
+	empty.AwaitReady().AwaitStatus(http.StatusOK, "/Staff/Plan.md", token)
+	if _, status, _ := empty.Put("Staff/Plan", "mine"); status != http.StatusUnauthorized {
 		t.Errorf("an anonymous save after the join: status %d", status)
 	}
-	empty.mustPut("Open", "visitors edit again\n")
+	empty.MustPut("Open", "visitors edit again\n")
 }
 
 // TestPodsFoundWithoutTheirPeer starts two empty pods while the first one, which has the wiki, is away.
@@ -78,24 +81,24 @@ func TestPodsFoundWithoutTheirPeer(t *testing.T) {
 	t.Parallel()
 	all := pods(t, 3)
 	away, empty := all[0], all[1:]
-	away.args = []string{"--advertise", away.address}
-	away.start().awaitReady().mustPut("Plan", "old\n")
-	away.stop()
+	away.Args = []string{"--advertise", away.Address}
+	away.Start().AwaitReady().MustPut("Plan", "old\n")
+	away.Stop()
 	for _, n := range empty {
-		n.start()
+		n.Start()
 	}
-	finding := "ACT +join: empty nodes have founded .* " + away.address
+	finding := "ACT +join: empty nodes have founded .* " + away.Address
 	for _, n := range empty {
-		n.awaitReady().awaitFinding(finding)
+		n.AwaitReady().AwaitFinding(finding)
 	}
-	empty[0].mustPut("New", "x\n")
-	empty[0].stop()
-	empty[0].start().awaitFinding(finding)
+	empty[0].MustPut("New", "x\n")
+	empty[0].Stop()
+	empty[0].Start().AwaitFinding(finding)
 
-	away.start()
+	away.Start()
 	for _, n := range empty {
-		n.awaitWell()
+		n.AwaitWell()
 	}
-	late := newNode(t, "late", "--join", away.address, "--join", "127.0.0.1:"+freePort(t))
-	late.start().awaitReady().awaitWell() // it has found a wiki
+	late := harness.NewNode(t, "late", "--join", away.Address, "--join", "127.0.0.1:"+harness.FreePort(t))
+	late.Start().AwaitReady().AwaitWell() // it has found a wiki
 }

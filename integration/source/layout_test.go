@@ -9,8 +9,10 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 )
 
@@ -26,10 +28,19 @@ type source struct {
 func (s source) pkg() string  { return path.Dir(s.path) }
 func (s source) isTest() bool { return strings.HasSuffix(s.path, "_test.go") }
 
-// sources parses every Go file of the repository. It opens the files itself, so
-// the test cache sees them change.
-func sources(t *testing.T) (all []source) {
+// sources returns every Go file of the repository. All tests share the trees, and must not change them.
+func sources(t *testing.T) []source {
 	t.Helper()
+	all, err := parseSources()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return slices.Clone(all)
+}
+
+// parseSources parses every Go file of the repository. It opens the files itself, so
+// the test cache sees them change.
+var parseSources = sync.OnceValues(func() (all []source, _ error) {
 	set := token.NewFileSet()
 	err := filepath.WalkDir("../..", func(name string, d fs.DirEntry, err error) error {
 		if err != nil {
@@ -52,11 +63,8 @@ func sources(t *testing.T) (all []source) {
 		all = append(all, source{filepath.ToSlash(strings.TrimPrefix(name, "../../")), file, set})
 		return nil
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return all
-}
+	return all, err
+})
 
 func imports(s source) (paths []string) {
 	for _, i := range s.file.Imports {
@@ -88,7 +96,7 @@ var importers = map[string][]string{
 	"github.com/yuin/goldmark":           {"wiki"},
 	"github.com/JohannesKaufmann":        {"wiki"}, // HTML to Markdown
 	"github.com/microcosm-cc/bluemonday": {"wiki"},
-	"github.com/blevesearch":             {"wiki"},
+	"github.com/blevesearch":             {"wiki", "cmd/erwik/internal/node"}, // node: its tests move the workers into a bubble
 	"github.com/google/btree":            {"wiki"},
 	"golang.org/x/text":                  {"internal/lib/i18n", "internal/operate/https", "internal/team/access", "internal/team/comment", "internal/compute/runtime", "wiki", "cmd/erwik"},
 	"golang.org/x/net":                   {"internal/operate/https", "cmd/erwik", "internal/compute/broker", "wiki", "services", "internal/compute/runtime", "internal/team/notify"},
@@ -120,6 +128,7 @@ var importers = map[string][]string{
 	"github.com/emersion/go-smtp":        {"cmd/erwik/internal/node"}, // the mail server of tests
 	"golang.org/x/oauth2":                {"internal/team/access"},
 	"golang.org/x/term":                  {"cmd/erwik"},
+	"golang.org/x/tools":                 {"integration/internal/typecheck"},
 	"go.yaml.in/yaml":                    {"integration", "wiki"}, // alert rules; front matter
 	"github.com/fsnotify/fsnotify":       {"wiki"},
 	"golang.org/x/sys":                   {"cluster", "integration", "wiki", "internal/compute/runtime"},
@@ -172,7 +181,7 @@ func TestPackageComments(t *testing.T) {
 			t.Errorf("%s has %d package comments, want one", pkg, comments[pkg])
 			continue
 		}
-		shown, err := doc.NewFromFiles(set, fs, module+pkg)
+		shown, err := doc.NewFromFiles(set, fs, module+pkg, doc.AllDecls|doc.PreserveAST)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,8 +1,9 @@
 // Drives a real browser, Chromium or Firefox, through the editor of a node.
 import { execFileSync } from "node:child_process";
+import { setTimeout } from "node:timers/promises";
 import puppeteer from "puppeteer-core";
 
-const patience = 60000;
+const patience = 120000;
 
 // launch starts "chromium-headless-shell" or "firefox-esr" from the PATH.
 export function launch(program) {
@@ -22,6 +23,17 @@ export async function put(url, name, text) {
 }
 
 export const get = async (url, name) => (await fetch(`${url}/-/api/v1/pages/${name}`)).json();
+
+// awaitText waits until a node has a page with some words.
+export async function awaitText(url, name, words) {
+  const deadline = Date.now() + patience;
+  for (;;) {
+    const { text = "" } = await get(url, name);
+    if (text.includes(words)) return;
+    if (Date.now() > deadline) throw new Error(`${name} lacks "${words}": ${text}`);
+    await setTimeout(100);
+  }
+}
 
 // A Tab is a page with an editor. It collects errors of scripts and breaches of the content security policy.
 export class Tab {

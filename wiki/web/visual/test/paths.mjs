@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import fs from "node:fs";
 import { after, test } from "node:test";
 import axe from "axe-core";
-import { get, launch, put, Tab } from "./browser.mjs";
+import { awaitText, get, launch, put, Tab } from "./browser.mjs";
 
 const [program, url, otherURL] = process.argv.slice(2);
 const sample = fs.readFileSync(new URL("sample.md", import.meta.url), "utf8");
@@ -139,8 +139,7 @@ test("the switch keeps text and cursor", async (t) => {
 test("two people edit one table on two nodes", async (t) => {
   await open(t, "Shared", sample);
   const other = await Tab.open(browser, otherURL);
-  const arrives = (words) => other.page.waitForFunction(async (name, words) => (await (await fetch(`/${name}.md`)).text()).includes(words), { polling: 100 }, prefix + "Shared", words);
-  await other.page.goto(otherURL + "/Home");
+  const arrives = (words) => awaitText(otherURL, prefix + "Shared", words);
   await arrives("Rollout");
   await other.edit(prefix + "Shared");
   await other.clickWord("Build");

@@ -1,0 +1,18 @@
+//go:build browser
+
+// Package browser tests the web interface in Chromium and Firefox. It needs the build tag browser, those programs,
+// and what `make test-deps web-libs` fetches with npm.
+package browser
+
+import (
+	"os"
+	"testing"
+
+	"github.com/erwik/erwik/integration/internal/harness"
+)
+
+func TestMain(m *testing.M) {
+	status := harness.Main(m, 3)
+	chromium.close()
+	os.Exit(status)
+}

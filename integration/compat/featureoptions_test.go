@@ -1,0 +1,133 @@
+//go:build network || compat
+
+package compat
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/integration/internal/harness"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/timing"
+)
+
+// featureOptions chooses among the features that release 924e44bb has added. Some of them raise a format.
+type featureOptions struct {
+	Order          bool // pages are arranged by hand
+	BackupMessages bool // the backup has the kept messages
+	LoginRules     bool // logins are restricted, and users suspended
+	App            bool // a guest has a volume and its own host name
+}
+
+// notebook keeps what is posted in its volume, and responds with all of it.
+const notebook = `
+import http.server, os
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        with open(os.environ["DATA_DIR"] + "/notes", "ab+") as notes:
+            notes.write(self.rfile.read(int(self.headers.get("Content-Length", 0))))
+            notes.seek(0)
+            text = notes.read()
+        self.send_response(200)
+        self.end_headers()
+        self.wfile.write(text)
+    do_POST = do_GET
+    def log_message(*_): pass
+http.server.ThreadingHTTPServer(("127.0.0.1", int(os.environ["PORT"])), Handler).serve_forever()
+`
+
+const notebookHost = "notes.example.org"
+
+func (f *features) beginOptions(n *harness.Node) {
+	if f.Options.Order {
+		n.Send(f.Ann, "PUT", "pages/Handbook/Appendix", `{"text": "comes last"}`)
+		f.Chapters = []string{"Appendix"}
+	}
+	if f.Options.LoginRules {
+		n.AwaitOperator("logins", "set", "--second-factor", "admins", "--yes")
+	}
+	if f.Options.App {
+		n.AsOperator("run", harness.SourceDir(n.T, "app.py", notebook), "--name", "notes", "--driver", "process", "--command", "python3 app.py",
+			"--volume", "--external", "--host", notebookHost, "--prefer", "node=e1", "--yes")
+	}
+}
+
+// useOptions is the part of use for the chosen options.
+func (f *features) useOptions(n *harness.Node, round string) {
+	if f.Options.Order {
+		n.Send(f.Ann, "PUT", "pages/Handbook/"+round, `{"text": "a chapter"}`)
+		move := fmt.Sprintf(`{"path": "Handbook/%s", "before": "Handbook/%s"}`, round, f.Chapters[0])
+		timing.Eventually(n.T, "the new page is arranged", func() error { return harness.Same(n.Exchange(f.Ann, "POST", "order", move), "204 ") })
+		f.Chapters = slices.Insert(f.Chapters, 0, round)
+	}
+	if f.Options.LoginRules {
+		user := "left-" + round
+		n.AsOperator("user", "add", user, "--role", "reader")
+		f.Suspended = append(f.Suspended, n.AsOperator("user", "token", user))
+		n.AsOperator("user", "suspend", user)
+		n.AsOperator("logins", "set", "--lifetime", f.loginLifetime())
+	}
+	if f.Options.App {
+		timing.Eventually(n.T, n.Name+" reaches the app", func() error { return f.checkApp(n) })
+		f.Notes += round + "\n"
+		harness.NoError(n.T, f.callApp(n, "POST", round+"\n"))
+	}
+}
+
+// loginLifetime is another in each round.
+func (f *features) loginLifetime() string { return fmt.Sprint(100+f.Rounds, "h") }
+
+var chapterLink = regexp.MustCompile(`<a href="/Handbook/([\w-]+)"`)
+
+func (f *features) checkOrder(n *harness.Node) error {
+	if !f.Options.Order {
+		return nil
+	}
+	var names []string
+	for _, link := range chapterLink.FindAllStringSubmatch(n.Exchange(f.Ann, "GET", "/-/pages?part=menu&in=Handbook", ""), -1) {
+		names = append(names, link[1])
+	}
+	return harness.Same(names, f.Chapters)
+}
+
+func (f *features) checkLoginRules(n *harness.Node) error {
+	if !f.Options.LoginRules {
+		return nil
+	}
+	var rules api.LoginSettings
+	err := n.GetAs(f.Admin, "access/logins", &rules)
+	for _, token := range f.Suspended {
+		err = errors.Join(err, harness.Holds(n.Exchange(token, "GET", "pages/Plan", ""), `"code":"suspended"`))
+	}
+	return errors.Join(err, harness.Same(rules.Active, true), harness.Same(rules.SecondFactor, "admins"), harness.Holds(rules.Lifetime, f.loginLifetime()))
+}
+
+func (f *features) checkApp(n *harness.Node) error {
+	if !f.Options.App {
+		return nil
+	}
+	return f.callApp(n, "GET", "")
+}
+
+// callApp asks a node for the app's host name, and wants all notes back.
+func (f *features) callApp(n *harness.Node, method, body string) error {
+	request, err := http.NewRequest(method, "http://"+n.Address+"/", strings.NewReader(body))
+	if err != nil {
+		return err
+	}
+	request.Host = notebookHost
+	client := *n.Client
+	client.Timeout = timing.Patience
+	response, err := client.Do(request)
+	if err != nil {
+		return err
+	}
+	defer response.Body.Close()
+	notes, err := io.ReadAll(response.Body)
+	return errors.Join(err, harness.Same(response.StatusCode, 200), harness.Same(string(notes), f.Notes))
+}
