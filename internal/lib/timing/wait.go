@@ -32,6 +32,7 @@ func Within(t testing.TB, limit time.Duration, what string, check func() error) 
 	t.Helper()
 	start := time.Now()
 	for {
+		before := time.Since(start)
 		err := check()
 		waited := time.Since(start)
 		if err == nil {
@@ -41,7 +42,13 @@ func Within(t testing.TB, limit time.Duration, what string, check func() error) 
 			t.Fatalf("%s: not within %s: %v", what, limit, err)
 			return waited
 		}
-		// Long waits poll less often, or tests that run side by side would keep the machine busy with it.
-		time.Sleep(min(2*time.Millisecond+waited/8, 250*time.Millisecond))
+		time.Sleep(pollInterval(waited, waited-before))
 	}
+}
+
+// pollInterval grows with the wait, or tests that run side by side would keep the machine busy with polls.
+// It grows further for a check that takes long, as one that starts a program does.
+func pollInterval(waited, check time.Duration) time.Duration {
+	longest := min(250*time.Millisecond+8*check, time.Second)
+	return min(2*time.Millisecond+waited/8, longest)
 }
