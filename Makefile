@@ -69,7 +69,7 @@ test-scripts: $(NPM) ## run the unit tests of the visual editor
 	node --test $$(find wiki/web/visual -name '*.test.mjs')
 race: ## run the unit tests and whole nodes with the race detector
 	@.ci/test race
-compat: ## check the Go API, commands, rolling upgrades and rollbacks against the releases, built from history
+compat: test-deps ## check the Go API, commands, rolling upgrades and rollbacks against the releases, built from history
 	@COMPAT_FLAGS=-thorough .ci/test compat
 test-deps: ## install what the tests need (Debian, as root)
 	@.ci/needs require foreign-units browser network foreign race film

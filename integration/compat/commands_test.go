@@ -77,7 +77,7 @@ func (r release) suite(t *testing.T, pkg, added string) releasedSuite {
 		}
 		overlay, err := json.Marshal(struct{ Replace map[string]string }{files})
 		harness.NoError(t, err)
-		tool(t, dir, "go", "test", "-c", "-vet=off", "-buildvcs=false", "-ldflags=-s -w", "-overlay", harness.PlainFile(t, string(overlay)), "-o", path)
+		tool(t, dir, "go", "test", "-c", "-tags=foreign", "-vet=off", "-buildvcs=false", "-ldflags=-s -w", "-overlay", harness.PlainFile(t, string(overlay)), "-o", path)
 	})
 	return releasedSuite{binary, dir}
 }
@@ -132,11 +132,11 @@ func TestCompatCommands(t *testing.T) {
 	if output, passed := scripts.run(t, "TestScripts/usage", "/bin/false"); passed {
 		t.Fatalf("the scripts do not use the binary that they are given:\n%s", output)
 	}
-	files, err := os.ReadDir(filepath.Join(scripts.dir, "testdata", "script"))
+	files, err := filepath.Glob(filepath.Join(scripts.dir, "testdata", "*", "*.txtar"))
 	harness.NoError(t, err)
 	var tests []string
 	for _, file := range files {
-		name := strings.TrimSuffix(file.Name(), ".txtar")
+		name := strings.TrimSuffix(filepath.Base(file), ".txtar")
 		if *thorough || slices.Contains(coreScripts, name) {
 			tests = append(tests, "TestScripts/"+name)
 		}
