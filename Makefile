@@ -84,7 +84,7 @@ sim: ## simulate the mesh and crash the store: make sim SEEDS=10000
 mutants: ## build each planted mistake into the mesh, and print what finds it and how soon
 	.ci/suite mutants -mutant-share 1 -mutant-seeds $(or $(SEEDS),1000) $(if $(MUTANT),-mutant $(MUTANT))
 scale: ## count what a save costs as the simulated mesh grows, into bin/scale.md: make scale SIZES=10,30,100
-	mkdir -p bin && .ci/suite scale $(if $(SIZES),-scale $(SIZES)) -scale-out $(CURDIR)/bin/scale.md
+	mkdir -p bin && .ci/suite scale $(if $(SIZES),-scale $(SIZES)) -scale-out '$(CURDIR)/bin/scale.md'
 fuzz: ## run each fuzz target for 20 s (FUZZTIME), two at a time
 	@set -o pipefail; git grep -oE '^func Fuzz[[:alnum:]_]*' -- '*_test.go' | sed -E 's|(.*)/[^/]*:func |./\1:|' | xargs -P 2 -I{} .ci/fuzz {} $(or $(FUZZTIME),20s)
 fuzz-decoders: ## run the fuzz targets of what comes from outside for 10 s each, two at a time

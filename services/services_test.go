@@ -248,30 +248,28 @@ func TestTooManyInstances(t *testing.T) {
 //
 //suite:timing
 func TestFrozenProgram(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		m := newMeshInMemory()
-		a, b := m.node(t, "a"), m.node(t, "b")
-		var frozen atomic.Bool
-		release := make(chan struct{})
-		freezing := answer("one")
-		a.program("one", `,"check":{"http":"/","interval":"200ms","timeout":"500ms"}`, func(w http.ResponseWriter, r *http.Request) {
-			if frozen.Load() {
-				<-release
-			}
-			freezing(w, r)
-		})
-		defer close(release)
-		a.program("two", "", answer("two"))
-		b.await("one=passing", "two=passing")
-		frozen.Store(true)
-		begin := time.Now()
-		for range 2 { // so that one begins with each instance
-			if got := text(t, b.get("GET", "/")); got != "two" {
-				t.Errorf("the answer is %q", got)
-			}
+	m := newMesh()
+	a, b := m.node(t, "a"), m.node(t, "b")
+	var frozen atomic.Bool
+	release := make(chan struct{})
+	freezing := answer("one")
+	a.program("one", `,"check":{"http":"/","interval":"200ms","timeout":"500ms"}`, func(w http.ResponseWriter, r *http.Request) {
+		if frozen.Load() {
+			<-release
 		}
-		timing.Target(t, "both responses, on the fake clock", time.Since(begin), answerTime/2)
+		freezing(w, r)
 	})
+	defer close(release)
+	a.program("two", "", answer("two"))
+	b.await("one=passing", "two=passing")
+	frozen.Store(true)
+	begin := time.Now()
+	for range 2 { // so that one begins with each instance
+		if got := text(t, b.get("GET", "/")); got != "two" {
+			t.Errorf("the answer is %q", got)
+		}
+	}
+	timing.Target(t, "both responses", time.Since(begin), answerTime/2)
 }
 
 // TestAddressForOthers: who asks from another machine does not get the address of a node for itself.

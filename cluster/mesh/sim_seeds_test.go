@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/gittest"
 	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage"
 )
@@ -25,6 +26,7 @@ var (
 
 func TestMain(m *testing.M) {
 	debug.SetGCPercent(800) // the heap is small, and collecting it would take a quarter of the time
+	gittest.Isolate()
 	m.Run()
 }
 

@@ -20,6 +20,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/internal/lib/gittest"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
@@ -33,6 +34,7 @@ func TestMain(m *testing.M) {
 	if err := timing.Overlap(12); err != nil {
 		log.Fatal(err)
 	}
+	gittest.Isolate()
 	m.Run()
 }
 

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/erwik/erwik/internal/lib/gittest"
 	"github.com/erwik/erwik/internal/lib/timing"
 )
 
@@ -30,7 +31,10 @@ func Main(m *testing.M, parallel int) int {
 	if err := timing.Overlap(parallel); err != nil {
 		return fail(err)
 	}
-	return withBinary(m.Run)
+	return withBinary(func() int {
+		gittest.Isolate()
+		return m.Run()
+	})
 }
 
 func fail(err error) (status int) {
