@@ -7,7 +7,8 @@ LDFLAGS := -s -w -X main.version=$(VERSION)
 DATA ?= data
 # All targets compile alike, because each variant compiles all dependencies again. Only the race detector needs cgo.
 BUILDFLAGS ?= -trimpath
-export GOFLAGS := $(filter-out -trimpath,$(shell $(GO) env GOFLAGS 2>/dev/null)) $(filter -trimpath,$(BUILDFLAGS))
+override GOFLAGS := $(filter-out -trimpath,$(or $(GOFLAGS),$(shell $(GO) env GOFLAGS 2>/dev/null))) $(filter -trimpath,$(BUILDFLAGS))
+export GOFLAGS
 export CGO_ENABLED := 0
 # How many seeds and rounds the tests run: small or full. The seed of the property tests: 0 picks a random one.
 export ERWIK_TEST_SIZE ?= full

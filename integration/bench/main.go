@@ -1,3 +1,5 @@
+//go:build linux
+
 // Command bench measures erwik beside its peers and the limits of the bare operations, and writes one report.
 // The exit status is 1 if a part fails or a target is missed.
 //

@@ -1,7 +1,7 @@
 //go:build browser
 
 // Package browser tests the web interface in Chromium and Firefox. It needs the build tag browser, those programs,
-// and what `make test-deps web-libs` fetches with npm.
+// and what `make test LANES=browser` fetches with npm.
 package browser
 
 import (
