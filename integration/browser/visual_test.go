@@ -8,11 +8,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/erwik/erwik/integration/internal/harness"
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/internal/lib/timing"
 )
 
@@ -80,7 +82,9 @@ func TestVisualEditorOnPages(t *testing.T) {
 func TestVisualEditorWithRandomEdits(t *testing.T) {
 	t.Parallel()
 	n := harness.NewNode(t, "elm").Start().AwaitReady()
-	checkCounts(t, runVisual(t, "random.mjs", "http://"+n.Address, "1", "200"), map[string]int{"edits": 2000})
+	runs := testsize.Pick(t, 20, 200)
+	out := runVisual(t, "random.mjs", "http://"+n.Address, "1", strconv.Itoa(runs))
+	checkCounts(t, out, map[string]int{"edits": 10 * runs})
 }
 
 func TestVisualEditorIsSmall(t *testing.T) {
