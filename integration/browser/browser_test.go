@@ -6,6 +6,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
+	"net/http"
+	"net/http/httptest"
 	"slices"
 	"strings"
 	"testing"
@@ -146,4 +149,13 @@ func (b *browser) submit(text string, fields ...string) {
 func (b *browser) script(statements string) {
 	b.t.Helper()
 	evaluate[bool](b, "{"+statements+"}; true")
+}
+
+// startServer is httptest.NewServer with requests that end with the test. Close would otherwise wait for ever for
+// the event stream of a page that is still open.
+func startServer(t testing.TB, handler http.Handler) *httptest.Server {
+	server := httptest.NewUnstartedServer(handler)
+	server.Config.BaseContext = func(net.Listener) context.Context { return t.Context() }
+	server.Start()
+	return server
 }

@@ -4,10 +4,12 @@ package browser
 
 import (
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"os"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -16,6 +18,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/erwik/erwik/integration/internal/harness"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // What the proxy of a test does with saves.
@@ -32,7 +35,7 @@ func proxyTo(t *testing.T, n *harness.Node, fault *atomic.Int32) (address string
 		t.Fatal(err)
 	}
 	pass := httputil.NewSingleHostReverseProxy(to)
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	server := startServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodPost && !strings.HasPrefix(r.URL.Path, "/-/") {
 			switch fault.Load() {
 			case askForLogin:
@@ -186,4 +189,24 @@ func TestBrowserRetryWaitsForTyping(t *testing.T) {
 		b.await(pageSaved)
 		wantPageText(n, "Page", "slowly\n")
 	})
+}
+
+// TestProxyEndsWithItsTest: a test that leaves an event stream open still comes to its end.
+func TestProxyEndsWithItsTest(t *testing.T) {
+	t.Parallel()
+	n := harness.NewNode(t, "e1").Start().AwaitReady()
+	client := http.Client{Timeout: timing.Patience}
+	var stream io.ReadCloser
+	opened := t.Run("open", func(t *testing.T) {
+		response, err := client.Get("http://" + proxyTo(t, n, new(atomic.Int32)) + "/-/api/v1/events")
+		harness.NoError(t, err)
+		stream = response.Body
+	})
+	if !opened {
+		return
+	}
+	defer stream.Close()
+	if _, err := io.Copy(io.Discard, stream); os.IsTimeout(err) {
+		t.Error("the proxy has waited for its client")
+	}
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
 
@@ -20,7 +19,7 @@ import (
 func TestBrowserTryItFollowsNoRedirect(t *testing.T) {
 	t.Parallel()
 	n := harness.NewNode(t, "e1").Start().AwaitReady()
-	program := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	program := startServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		io.Copy(io.Discard, r.Body)
 		w.Header().Set("Location", "../../api/v1/pages/Planted")
 		w.WriteHeader(http.StatusTemporaryRedirect)
@@ -47,7 +46,7 @@ func TestBrowserTryItFollowsNoRedirect(t *testing.T) {
 func TestBrowserService(t *testing.T) {
 	t.Parallel()
 	n := harness.NewNode(t, "e1").Start().AwaitReady()
-	program := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	program := startServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		io.Copy(w, io.MultiReader(strings.NewReader("You sent "), r.Body))
 	}))
 	t.Cleanup(program.Close)

@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
 	"regexp"
@@ -88,7 +87,7 @@ func TestBrowserVisualLoadsLate(t *testing.T) {
 	pass := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: n.Address})
 	released, release := context.WithCancel(t.Context())
 	var fails atomic.Bool
-	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	proxy := startServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if strings.HasSuffix(r.URL.Path, "/visual.js") {
 			if fails.Load() {
 				http.Error(w, "not now", http.StatusBadGateway)

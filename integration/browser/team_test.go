@@ -8,7 +8,6 @@ import (
 	"io"
 	"log"
 	"net/http"
-	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
 	"strings"
@@ -89,7 +88,7 @@ func TestBrowserFirstView(t *testing.T) {
 		}
 		return err
 	}
-	front := httptest.NewServer(proxy)
+	front := startServer(t, proxy)
 	defer front.Close()
 	defer n.Kill() // which ends the stream of changes
 	b.do(chromedp.Navigate(front.URL + "/Hours"))
