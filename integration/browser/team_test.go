@@ -89,7 +89,7 @@ func TestBrowserFirstView(t *testing.T) {
 		return err
 	}
 	front := startServer(t, proxy)
-	defer front.Close()
+	t.Cleanup(front.Close)
 	defer n.Kill() // which ends the stream of changes
 	b.do(chromedp.Navigate(front.URL + "/Hours"))
 	b.awaitWorker(`state.pages.length === 1 && state.refreshed`)
