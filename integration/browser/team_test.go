@@ -90,7 +90,6 @@ func TestBrowserFirstView(t *testing.T) {
 	}
 	front := startServer(t, proxy)
 	t.Cleanup(front.Close)
-	defer n.Kill() // which ends the stream of changes
 	b.do(chromedp.Navigate(front.URL + "/Hours"))
 	b.awaitWorker(`state.pages.length === 1 && state.refreshed`)
 	if t.Logf("%d bytes", bytes.Load()); bytes.Load() > 60_000 {
