@@ -4,6 +4,8 @@ import (
 	"net/http"
 	"strconv"
 	"time"
+
+	"github.com/erwik/erwik/internal/lib/retryafter"
 )
 
 // statusError is an HTTP error of a provider.
@@ -17,13 +19,11 @@ func (e *statusError) Error() string { return e.text }
 // RetryAfter returns how long the provider wants no requests, or 0.
 func (e *statusError) RetryAfter() time.Duration { return e.wait }
 
-// retryAfter reads Retry-After (RFC 9110, 10.2.3). For its hourly limit, DigitalOcean sends only a reset time.
+// retryAfter returns the pause that a provider asks for. For its hourly limit, DigitalOcean sends only a reset time.
 func retryAfter(h http.Header, now time.Time) time.Duration {
-	if seconds, err := strconv.ParseUint(h.Get("Retry-After"), 10, 32); err == nil {
-		return time.Duration(seconds) * time.Second
-	}
-	if at, err := http.ParseTime(h.Get("Retry-After")); err == nil {
-		return max(at.Sub(now), 0)
+	pause, found := retryafter.Parse(h, now)
+	if found {
+		return pause
 	}
 	if at, err := strconv.ParseInt(h.Get("Ratelimit-Reset"), 10, 64); err == nil && h.Get("Ratelimit-Remaining") == "0" {
 		return max(time.Unix(at, 0).Sub(now), 0)

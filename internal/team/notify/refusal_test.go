@@ -140,20 +140,6 @@ func TestRetryAfterIsObeyedAlsoAfterARestart(t *testing.T) {
 	})
 }
 
-func TestRetryAfterValues(t *testing.T) {
-	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
-	for values, want := range map[[2]string]time.Duration{
-		{"120"}: 2 * time.Minute, {"1.5"}: 1500 * time.Millisecond, {"99999999999999999999"}: maxRetryAfter,
-		{""}: 0, {"-1"}: 0, {"NaN"}: 0, {"soon"}: 0,
-		{"Sun, 01 Mar 2026 12:05:00 GMT"}:                                  5 * time.Minute,
-		{"Sun, 01 Mar 2026 11:05:00 GMT", "Sun, 01 Mar 2026 11:00:00 GMT"}: 5 * time.Minute,
-	} {
-		if got := retryAfter(http.Header{"Retry-After": values[:1], "Date": values[1:]}, now); got != want {
-			t.Errorf("%q: %s", values, got)
-		}
-	}
-}
-
 func TestSilentReceiversDelayNoOther(t *testing.T) {
 	inRunningWorld(t, func(t *testing.T, w *world) {
 		for range maxWebhooks - 1 {

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/retryafter"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 )
@@ -118,10 +119,11 @@ func (s *Sender) post(ctx context.Context, hook webhook, a api.Activity) attempt
 	}
 	defer response.Body.Close()
 	body, _ := io.ReadAll(io.LimitReader(response.Body, 4*maxResponse)) // the status decides, even if this breaks off
+	wait, _ := retryafter.Parse(response.Header, s.clock())
 	return attempt{
 		verdict: verdictOf(response.StatusCode), count: 1, status: response.StatusCode,
 		text: cmp.Or(strings.TrimSpace(string(body)), http.StatusText(response.StatusCode)),
-		wait: retryAfter(response.Header, s.clock()),
+		wait: wait,
 	}
 }
 
@@ -162,22 +164,4 @@ func verdictOf(status int) verdict {
 		return refused
 	}
 	return postponed
-}
-
-// retryAfter returns the pause that a response asks for. A date counts from the receiver's own clock, if it tells it.
-func retryAfter(header http.Header, now time.Time) time.Duration {
-	value := header.Get("Retry-After")
-	seconds, err := strconv.ParseFloat(value, 64)
-	if err == nil && seconds > 0 {
-		return time.Duration(min(seconds, maxRetryAfter.Seconds()) * float64(time.Second))
-	}
-	until, err := http.ParseTime(value)
-	if err != nil {
-		return 0
-	}
-	sent, err := http.ParseTime(header.Get("Date"))
-	if err != nil {
-		return until.Sub(now)
-	}
-	return until.Sub(sent)
 }
