@@ -12,7 +12,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/erwik/erwik/wiki/markdown"
+	"github.com/erwik/erwik/internal/lib/frontmatter"
 )
 
 var (
@@ -45,14 +45,11 @@ func fillTemplate(template, title string, now time.Time) string {
 			return values[i]
 		})
 	}
-	body := string(markdown.WithoutProperties([]byte(marked)))
-	head := marked[:len(marked)-len(body)]
-	opening, rest, _ := strings.Cut(head, "\n")
-	if strings.TrimSpace(opening) != "---" {
+	parts := frontmatter.Cut([]byte(marked))
+	if parts.Notation != frontmatter.YAML {
 		return fill(marked)
 	}
-	end := strings.LastIndexByte(strings.TrimSuffix(rest, "\n"), '\n') + 1
-	return opening + "\n" + fillProperties(rest[:end], fill) + rest[end:] + fill(body)
+	return string(parts.Open) + fillProperties(string(parts.Data), fill) + string(parts.Close) + fill(string(parts.Body))
 }
 
 func fieldValue(field, title string, now time.Time) string {

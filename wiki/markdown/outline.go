@@ -12,6 +12,8 @@ import (
 
 	"github.com/yuin/goldmark/ast"
 	"golang.org/x/net/html"
+
+	"github.com/erwik/erwik/internal/lib/frontmatter"
 )
 
 // Outline holds the title, properties and links of a text.
@@ -53,7 +55,8 @@ type Reference struct {
 // Outline reads the properties and links of a text. A text that is too complex to be
 // shown has no links. It fails only with the error of ctx.
 func (r *Renderer) Outline(ctx context.Context, source []byte) (*Outline, error) {
-	properties, body := cutProperties(source)
+	parts := frontmatter.Cut(source)
+	properties, body := parts.Data, parts.Body
 	o := &Outline{Properties: parseProperties(properties), source: body}
 	o.Properties.addPageFields(body)
 	for _, at := range propertyLink.FindAllSubmatchIndex(properties, maxValues) {

@@ -18,6 +18,8 @@ import (
 	"github.com/yuin/goldmark/renderer/html"
 	"github.com/yuin/goldmark/text"
 	"github.com/yuin/goldmark/util"
+
+	"github.com/erwik/erwik/internal/lib/frontmatter"
 )
 
 // Renderer renders pages. Make one with [New] and share it.
@@ -172,7 +174,8 @@ func (r *Renderer) RenderPart(ctx context.Context, source []byte, links Links) (
 }
 
 func (r *Renderer) render(ctx context.Context, source []byte, links Links, policy *bluemonday.Policy) (*Document, error) {
-	properties, body := cutProperties(source)
+	parts := frontmatter.Cut(source)
+	properties, body := parts.Data, parts.Body
 	state := newState(ctx, links)
 	state.offset, state.policy = len(source)-len(body), policy
 	collect(source)

@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -9,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/erwik/erwik/internal/lib/frontmatter"
 )
 
 // maxHeadings is how many headings a result names.
@@ -55,14 +58,12 @@ func headingsOf(lines []string) (all []heading) {
 
 // propertyLines returns the number of lines of the front matter.
 func propertyLines(lines []string) int {
-	isFence := func(line string) bool { return strings.TrimSpace(line) == "---" }
-	if len(lines) < 2 || !isFence(lines[0]) || strings.TrimSpace(lines[1]) == "" {
+	parts := frontmatter.Cut([]byte(strings.Join(lines, "")))
+	if parts.Notation == frontmatter.None {
 		return 0
 	}
-	if end := slices.IndexFunc(lines[1:], isFence); end >= 0 {
-		return end + 2
-	}
-	return 0
+	const fences = 2
+	return fences + bytes.Count(parts.Data, []byte("\n"))
 }
 
 // sectionOf returns the first and the last line of a section, with its subsections.

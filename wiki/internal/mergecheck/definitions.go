@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/erwik/erwik/wiki/markdown"
+	"github.com/erwik/erwik/internal/lib/frontmatter"
 )
 
 // name is something that a page may define once.
@@ -43,7 +43,7 @@ func cutFrontMatter(text string) (front, body string) {
 	if !strings.HasPrefix(text, "---") && !strings.HasPrefix(text, "+++") {
 		return "", text
 	}
-	end := len(text) - len(markdown.WithoutProperties([]byte(text)))
+	end := frontmatter.Length([]byte(text))
 	return text[:end], text[end:]
 }
 

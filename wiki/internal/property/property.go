@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/text/language"
 
-	"github.com/erwik/erwik/wiki/markdown"
+	"github.com/erwik/erwik/internal/lib/frontmatter"
 )
 
 // maxBytes is how much of the front matter is read.
@@ -22,7 +22,7 @@ var setting = regexp.MustCompile(`^["']?(\w+)["']?\s*[:=]\s*["']?([\w.+-]+)["']?
 
 // values returns the values of a page by their names in lower case.
 func values(text []byte) map[string]string {
-	matter := text[:len(text)-len(markdown.WithoutProperties(text))]
+	matter := text[:frontmatter.Length(text)]
 	var found map[string]string
 	for line := range bytes.Lines(matter[:min(len(matter), maxBytes)]) {
 		if line[0] == '[' { // a table of TOML
