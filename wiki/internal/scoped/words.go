@@ -54,9 +54,6 @@ func (e *ChangeError) summary(lang i18n.Language) string {
 	return lang.T("taking text from “%s” to “%s” changes who can read: %s", shown(e.From), shown(e.To), strings.Join(parts, "; "))
 }
 
-// Remains says what stays readable under the old names, or is empty.
-func (e *ChangeError) Remains() string { return e.remains(i18n.English) }
-
 func (e *ChangeError) remains(lang i18n.Language) string {
 	switch {
 	case !e.IsRename || !e.Narrows():
