@@ -12,6 +12,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/editkind"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -145,7 +146,7 @@ type movePlan struct {
 	only          func(markdown.Reference) bool // chooses among the links that would change; nil: all
 }
 
-func (p *movePlan) defaultSummary() string { return fmt.Sprintf("moved from %s to %s", p.from, p.to) }
+func (p *movePlan) defaultSummary() string { return editkind.MoveSummary(p.from, p.to) }
 
 // planNames finds the new names of all pages and files that move.
 func (c *Catalog) planNames(p *movePlan) error {

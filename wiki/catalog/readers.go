@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/wiki/internal/editkind"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/internal/stamp"
 	"github.com/erwik/erwik/wiki/page"
@@ -147,15 +148,20 @@ func (c *Catalog) checkVacated(p *movePlan) error {
 }
 
 // guardSummary gives the default summary to the commits of a step that more people may read than its new name.
-// Readers get that one only if they may read both names.
+// Readers get that one only if they may read both names. It also marks all commits that have the default summary.
 func (p *movePlan) guardSummary(step page.Step, name string) {
 	renamed := p.names[name]
 	if renamed == "" {
 		renamed = p.to
 	}
 	for i := range step {
-		if at, _ := page.ShownPath(step[i].Path); p.readers.Widens(renamed, at) {
+		at, _ := page.ShownPath(step[i].Path)
+		isWider := p.readers.Widens(renamed, at)
+		if isWider {
 			step[i].Message = p.defaultSummary()
+		}
+		if isWider || p.Summary == "" {
+			editkind.MarkNamedMove(&step[i])
 		}
 	}
 }

@@ -1,10 +1,10 @@
 package gitmain
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/editkind"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -27,7 +27,7 @@ func summaries(edits []edit, readers *scoped.Readers) ([]string, error) {
 		}
 		changed[e.commit] = append(changed[e.commit], e.path)
 		if e.from != "" { // readers get this summary only if they may read both names
-			summary := fmt.Sprintf("moved from %s to %s", shownName(e.from), shownName(e.path))
+			summary := editkind.MoveSummary(shownName(e.from), shownName(e.path))
 			moves[commitPath{e.commit, e.from}] = summary
 			moves[commitPath{e.commit, e.path}] = summary
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/editkind"
 )
 
 // stray is some heads that edit a page under a name which that page has left meanwhile.
@@ -47,6 +48,7 @@ func (s *Service) CarryEdits(ctx context.Context, name Name, self storage.NodeID
 		}
 		cleared := Edit{Name: name, Delete: !rest.Live, Author: edited.Latest.Author.Name, Summary: summary}
 		clearing := s.draftOf(&cleared, rest.Text, p.View, false).draft
+		editkind.Mark(&clearing, editkind.Carry)
 		clearing.Parents = sortedSet(slices.Concat(present, left.heads))
 		clearing.CheckHeads = drafts[0].Path != clearing.Path // else that draft has checked them, and added one
 		_, err = s.store.Save(ctx, append(drafts, clearing)...)
@@ -179,8 +181,7 @@ func conflictingDrafts(to Name, edited *View) (drafts []storage.Draft) {
 
 // copyOf returns a text under a name, in the name of whoever made a commit.
 func copyOf(by *storage.Commit, to Name, text []byte) storage.Draft {
-	return storage.Draft{
-		Kind: storage.KindPage, Path: to.Path(), Content: text, Author: by.Author, Message: by.Message,
-		CommitterEmail: by.Committer.Email, // it may name the user who sent an import
-	}
+	d := storage.Draft{Kind: storage.KindPage, Path: to.Path(), Content: text, Author: by.Author, Message: by.Message}
+	editkind.MarkCopy(&d, by)
+	return d
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/editkind"
 )
 
 // FileStore is the part of package storage that holds files.
@@ -237,6 +238,7 @@ func (s *Service) SaveFile(ctx context.Context, e FileEdit) (Saved, error) {
 		} else {
 			d.Content = e.Manifest.Encode()
 		}
+		editkind.Mark(&d, editkind.FromContext(ctx, editkind.Edit))
 		commits, err := s.store.Save(ctx, d)
 		if errors.Is(err, storage.ErrHeadsMoved) {
 			continue

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/editkind"
 )
 
 // A folder has no commits. It is known by its pages, and goes where their renames take it.
@@ -127,7 +128,7 @@ func (s *Service) trailOf(folder Name, ref storage.Hash) (trail, error) {
 		c = moves[0].arrival
 		to, _ := NameOfPath(c.Path)
 		next, alike := strings.CutSuffix(string(to), rest)
-		moved, told := namedIn(c.Message, from, to)
+		moved, told := namedIn(c, from, to)
 		if _, deeper := below(moved, t.folder); !alike || deeper {
 			continue
 		}
@@ -146,10 +147,11 @@ func below(name, folder Name) (rest string, inside bool) {
 }
 
 // namedIn returns the page or folder that the usual summary of a rename names.
-func namedIn(summary string, from, to Name) (moved Name, told bool) {
+func namedIn(arrival *storage.Commit, from, to Name) (moved Name, told bool) {
 	for moved = from; moved != ""; moved = Name(moved.Folder()) {
 		target, alike := strings.CutSuffix(string(to), string(from[len(moved):]))
-		if alike && strings.TrimSpace(summary) == "moved from "+string(moved)+" to "+target {
+		named, known := editkind.MovedTo(arrival, string(moved))
+		if alike && known && named == target {
 			return moved, true
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/editkind"
 )
 
 // The size of the batches in which an import is saved.
@@ -140,6 +141,9 @@ var errSkip = errors.New("wiki: imported before")
 func (r Record) Draft() (storage.Draft, error) {
 	r.Text = PlainText(r.Text)
 	d := storage.Draft{Kind: storage.KindPage, Path: r.Name.Path(), Content: r.Text, Import: r.Source}
+	if r.Source == "" { // it counts as written by whoever sends it
+		editkind.Mark(&d, editkind.Edit)
+	}
 	if r.File != "" {
 		d.Path = r.File.Path()
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/editkind"
 )
 
 // Step is a part of a move that is saved as a whole. An empty Step changes nothing.
@@ -67,6 +68,7 @@ func (s *Service) Move(ctx context.Context, author, summary string, steps []Step
 	if err := check.check(); err != nil {
 		return nil, err
 	}
+	kind := editkind.FromContext(ctx, editkind.Move)
 	most, tries := maxSteps, 0
 	for done := 0; done < len(steps); {
 		var drafts []storage.Draft
@@ -74,6 +76,9 @@ func (s *Service) Move(ctx context.Context, author, summary string, steps []Step
 		for ; end < len(steps) && end < done+most && size < maxStepBytes; end++ {
 			for _, d := range steps[end] {
 				d.CheckHeads, d.IfHeads, d.Author, d.Message = true, d.Parents, s.author(check.Author), cmp.Or(d.Message, check.Summary)
+				if d.CommitterEmail == "" {
+					editkind.Mark(&d, kind)
+				}
 				drafts, size = append(drafts, d), size+len(d.Content)
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/editkind"
 )
 
 // Restore saves the text that a deleted page had last. If it was in conflict, all its
@@ -19,7 +20,7 @@ func (s *Service) Restore(ctx context.Context, e Edit) (Saved, error) {
 		return Saved{}, err
 	}
 	if e.Summary == "" {
-		e.Summary = "restored"
+		e.Summary = editkind.RestoreSummary
 	}
 	p, err := s.Page(ctx, e.Name)
 	if err != nil {
@@ -65,6 +66,7 @@ func (s *Service) restore(ctx context.Context, e *Edit, gone, last *View) (Saved
 	drafts := make([]storage.Draft, len(versions))
 	for i, v := range versions {
 		drafts[i] = s.draftOf(e, v.Text, gone, false).draft
+		editkind.Mark(&drafts[i], editkind.Revert)
 		drafts[i].CheckHeads = i == 0 // the first draft moves them
 		if v.Commit != nil {
 			drafts[i].Author.Name = v.Commit.Author.Name
@@ -114,7 +116,7 @@ func (s *Service) Revert(ctx context.Context, e Edit, to storage.Hash) (Saved, e
 	}
 	e.Text = text
 	if e.Summary == "" {
-		e.Summary = "restored " + owner(c) + " version of " + minute(c)
+		e.Summary = editkind.RevertSummary(c)
 	}
-	return s.Save(ctx, e)
+	return s.Save(editkind.NewContext(ctx, editkind.Revert), e)
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/editkind"
 )
 
 // Through returns the service for one caller. store must be a filter of the service's own store, and
@@ -58,9 +59,9 @@ func (s *Service) mayCarryTo(edits []storage.Hash, to Name) (bool, error) {
 // carriedSummary is the summary under an old name whose edits went to another, which it names if its readers may know.
 func (s *Service) carriedSummary(old, to Name) string {
 	if s.mayCross(to.Path(), old) != nil {
-		return "carried an edit"
+		return editkind.CarrySummary("")
 	}
-	return "carried an edit to " + string(to)
+	return editkind.CarrySummary(string(to))
 }
 
 // reread returns a cached view with its commits as this service's store shows them.

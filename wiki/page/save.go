@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/editkind"
 	"github.com/erwik/erwik/wiki/internal/mergecheck"
 	"github.com/erwik/erwik/wiki/merge"
 )
@@ -29,6 +30,7 @@ func (s *Service) Save(ctx context.Context, e Edit) (Saved, error) {
 			saved = p.saved
 			return nil
 		}
+		editkind.Mark(&p.draft, editkind.FromContext(ctx, editkind.Edit))
 		commits, err := s.store.Save(ctx, p.draft)
 		if err != nil {
 			return fmt.Errorf("save %q: %w", e.Name, err)

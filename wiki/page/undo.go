@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/editkind"
 )
 
 // maxBetween is how many edits Between returns.
@@ -90,20 +91,7 @@ func (s *Service) Undo(ctx context.Context, e Edit, rev storage.Hash) (Saved, er
 	}
 	e.Text, e.Delete, e.Base = before.Text, !before.Live, []storage.Hash{rev}
 	if e.Summary == "" {
-		e.Summary = "undid " + owner(c) + " change of " + minute(c)
+		e.Summary = editkind.UndoSummary(c)
 	}
-	return s.Save(ctx, e)
-}
-
-// owner returns whose a revision is, for a summary.
-func owner(c *storage.Commit) string {
-	if c.Author.Name == "anonymous" {
-		return "somebody's"
-	}
-	return c.Author.Name + "'s"
-}
-
-// minute returns when a revision was made, for a summary.
-func minute(c *storage.Commit) string {
-	return c.Author.When().UTC().Format("2 January 2006, 15:04 UTC")
+	return s.Save(editkind.NewContext(ctx, editkind.Revert), e)
 }

@@ -4,11 +4,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/editkind"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -86,13 +86,10 @@ func (s *Server) activityOf(arrivals []storage.Arrival, position, next uint64, o
 		}
 		a := api.Activity{
 			Kind: api.PageChanged, ID: r.Hash.String(), Page: ShownPath(r.Path), Author: r.Author.Name, User: scoped.UserOf(r.Commit),
-			Time: r.Committer.When().UTC(), Text: fmt.Sprintf("%.500s", strings.TrimSpace(r.Message)),
+			Time: r.Committer.When().UTC(), Text: fmt.Sprintf("%.500s", editkind.WithoutMovedNames(r.Commit)),
 		}
 		if r.Kind == storage.KindDelete {
 			a.Kind = api.PageDeleted
-		}
-		if strings.HasPrefix(a.Text, "moved from ") { // a recipient may not know both names
-			a.Text = "moved"
 		}
 		changes = append(changes, a)
 	}

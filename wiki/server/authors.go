@@ -2,9 +2,9 @@ package server
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/editkind"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -18,13 +18,7 @@ const (
 // WriterOf returns the ID of the user who has written what a commit adds to a page. It is empty without a login,
 // and for commits that only move or repeat text: imports, renames, reverts and undos.
 func (*Server) WriterOf(c *storage.Commit) string {
-	summary := strings.TrimSpace(c.Message)
-	has := func(prefix, part string) bool {
-		return strings.HasPrefix(summary, prefix) && strings.Contains(summary, part)
-	}
-	repeats := summary == "restored" || has("restored ", " version of ") || has("undid ", " of ") ||
-		has("moved from ", " to ") || summary == "merged an import with later edits"
-	if c.Kind != storage.KindPage || c.From != nil || repeats {
+	if c.Kind != storage.KindPage || editkind.Of(c) != editkind.Edit {
 		return ""
 	}
 	return scoped.UserOf(c)

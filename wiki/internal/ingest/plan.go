@@ -10,6 +10,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/editkind"
 	"github.com/erwik/erwik/wiki/internal/mergecheck"
 	"github.com/erwik/erwik/wiki/merge"
 	"github.com/erwik/erwik/wiki/page"
@@ -164,8 +165,9 @@ func (b *Batch) reconcile(ctx context.Context, p *plan, in *incoming, t *target)
 	p.Outcome = api.ImportMerged
 	p.Warnings = mergecheck.Warnings(mergecheck.Merge{Base: l.base.content, A: in.content, B: t.content, Result: merged.Text()})
 	p.merge = &storage.Draft{
-		Kind: storage.KindPage, Path: t.path, Content: text, Author: storage.Ident{Name: in.draft.Author.Name}, Message: "merged an import with later edits",
+		Kind: storage.KindPage, Path: t.path, Content: text, Author: storage.Ident{Name: in.draft.Author.Name}, Message: editkind.ImportMergeSummary,
 		Parents: slices.DeleteFunc(t.parents(), func(h storage.Hash) bool { return h == l.base.Hash }),
 	}
+	editkind.Mark(p.merge, editkind.Import)
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/editkind"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -38,6 +39,9 @@ func Byline(author string, c *storage.Commit) string { return api.Byline(author,
 // markSent records the sender of a draft. Only a login gives an author the address of a user.
 func markSent(d *storage.Draft, sender route.Identity) {
 	d.CommitterEmail = senderAddress(sender)
+	if d.CommitterEmail == "" && d.Import == "" {
+		editkind.Mark(d, editkind.Import)
+	}
 	if strings.HasSuffix(d.Author.Email, userDomain) {
 		d.Author.Email = ""
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/editkind"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -50,7 +51,7 @@ func (s *Store) Save(ctx context.Context, drafts ...storage.Draft) ([]*storage.C
 }
 
 // userDomain ends the author's address in the commits of logged-in users.
-const userDomain = "@users.erwik.invalid"
+const userDomain = editkind.UserDomain
 
 // UserOf returns the ID of the logged-in user who saved a commit, or "" if its author is only a claim.
 // Imported and pushed commits can claim any address.
@@ -74,22 +75,14 @@ func (s *Store) Revision(h storage.Hash) (storage.Revision, error) {
 
 // redact removes the names of hidden pages that a move has left in a visible revision.
 func (s *Store) redact(r storage.Revision) storage.Revision {
+	summary := editkind.Redacted(r.Commit, s.by.CanRead)
 	if r.From != nil && s.hides(r.From.Path) {
 		r.Commit = new(*r.Commit)
 		r.From = nil
 	}
-	if to, carried := strings.CutPrefix(strings.TrimSpace(r.Message), "carried an edit to "); carried && s.hides(to+storage.PageSuffix) {
+	if summary != r.Message {
 		r.Commit = new(*r.Commit)
-		r.Message = "carried an edit"
-	}
-	if names, isMove := strings.CutPrefix(strings.TrimSpace(r.Message), "moved from "); isMove {
-		const between = " to " // which may also be part of a name
-		for i := range names {
-			if to, found := strings.CutPrefix(names[i:], between); found && (!s.by.CanRead(names[:i]) || !s.by.CanRead(to)) {
-				r.Commit = new(*r.Commit)
-				r.Message = "moved"
-			}
-		}
+		r.Message = summary
 	}
 	return r
 }

@@ -2,15 +2,11 @@ package takeback
 
 import (
 	"slices"
-	"strings"
-	"time"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/editkind"
 	"github.com/erwik/erwik/wiki/page"
 )
-
-// summaryPrefix begins the summary of an undo; a time in RFC 3339 follows. Later undos recognize it in the history.
-func summaryPrefix(author string) string { return "undid the edits of " + author + " since " }
 
 // earlierUndos finds the edits of an author that were taken back already. To take one back again would
 // report a false conflict, or remove what somebody else has written since.
@@ -24,11 +20,12 @@ func newEarlierUndos(store page.Store, author string) earlierUndos {
 	return earlierUndos{store, author, map[storage.Hash]int64{}}
 }
 
-// visit must see each commit before its parents. The author's own summaries cover nothing. An undo covers the
+// visit must see each commit before its parents. The author's own undos cover nothing. An undo covers the
 // commits of its page, and not those of another page that had the name before.
 func (e earlierUndos) visit(c *storage.Commit) {
-	if since, ok := e.parseSummary(c.Message); ok && !isBy(c, e.author) {
-		e.mark(c.Hash, since)
+	undoneSince, isUndo := editkind.TakenBackSince(c, e.author)
+	if isUndo && !isBy(c, e.author) {
+		e.mark(c.Hash, undoneSince.Unix())
 	}
 	since, covered := e.since[c.Hash]
 	if !covered || e.vacates(c) {
@@ -52,15 +49,6 @@ func (e earlierUndos) vacates(c *storage.Commit) bool {
 	}
 	previous, err := e.store.Commit(c.Previous)
 	return err == nil && isRename(previous, c)
-}
-
-func (e earlierUndos) parseSummary(summary string) (since int64, ok bool) {
-	last := strings.LastIndexByte(summary, ' ') + 1
-	if !strings.EqualFold(summary[:last], summaryPrefix(e.author)) {
-		return 0, false
-	}
-	t, err := time.Parse(time.RFC3339, strings.TrimSpace(summary[last:]))
-	return t.Unix(), err == nil
 }
 
 func (e earlierUndos) mark(commit storage.Hash, since int64) {

@@ -89,10 +89,11 @@ func pairRenames(edits []*edit) {
 // move identifies the commits of one request to rename: pages, files, and the links to them.
 type move struct {
 	log     storage.LogID
+	mark    string // of its kind, so that an edit with the same summary does not belong to it
 	summary string
 }
 
-func (e *edit) move() move { return move{e.Log, e.Message} }
+func (e *edit) move() move { return move{e.Log, e.Committer.Email, e.Message} }
 
 // run is edits that directly follow one another.
 type run struct {

@@ -9,11 +9,11 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/editkind"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -47,7 +47,8 @@ func Run(
 			return nil, err
 		}
 	}
-	summary := summaryPrefix(request.By) + request.Since.UTC().Format(time.RFC3339)
+	summary := editkind.TakebackSummary(request.By, request.Since)
+	ctx = editkind.NewContext(ctx, editkind.Takeback)
 	u := &undo{request, pages, mayMove, summary, map[page.Name]bool{}}
 	tasks, taskOf, err := u.tasksOf(edits)
 	if err != nil {

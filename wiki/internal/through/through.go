@@ -6,10 +6,10 @@ import (
 	"context"
 	"net/http"
 	"slices"
-	"strings"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/editkind"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 )
@@ -116,7 +116,7 @@ func movedTo(s *server.Server, r *http.Request, gone *page.Page) page.Name {
 	if gone.Latest == nil {
 		return ""
 	}
-	to, moved := strings.CutPrefix(strings.TrimSpace(gone.Latest.Message), "moved from "+string(gone.Name)+" to ")
+	to, moved := editkind.MovedTo(gone.Latest, string(gone.Name))
 	name, err := page.ParseName(to)
 	if !moved || err != nil || name == gone.Name {
 		return ""

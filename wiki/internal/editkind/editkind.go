@@ -1,0 +1,86 @@
+// Package editkind says what kind of edit a commit is: written text, a rename, an undo, and so on.
+//
+// The summary cannot say that, because people type it: "moved from Monday to Friday" is no rename. And a log entry
+// can gain no field, because older nodes would refuse it. So a node marks each commit that it makes in the
+// committer's address, which no request or git push can set, and which older nodes keep without reading it:
+//
+//	committer elm <revert@erwik.invalid> 1767225600 +0000
+//
+// A commit of an older release has no mark, so its kind is guessed from its summary; see summary.go.
+package editkind
+
+import (
+	"context"
+	"strings"
+
+	"github.com/erwik/erwik/storage"
+)
+
+// Kind is why a commit of a page or file was made. Its value is the mark, and so a stored format.
+type Kind string
+
+const (
+	// Edit is what somebody has written, uploaded or deleted.
+	Edit Kind = "edit@erwik.invalid"
+	// Move is a part of a rename: the new name, the deletion of the old one, or the change of links to it.
+	Move Kind = "move@erwik.invalid"
+	// Revert repeats earlier text of a page: it restores the page or a revision, or undoes one edit.
+	Revert Kind = "revert@erwik.invalid"
+	// Takeback is a part of undoing all edits of one author.
+	Takeback Kind = "takeback@erwik.invalid"
+	// Carry clears away an edit that has missed the rename of its page. The copy under the new name keeps its kind.
+	Carry Kind = "carry@erwik.invalid"
+	// Import has come with an import or a git push, or merges such a commit with later edits.
+	Import Kind = "import@erwik.invalid"
+)
+
+// namedMove marks a [Move] whose summary the node has written, with [MoveSummary].
+const namedMove = "named-move@erwik.invalid"
+
+// UserDomain ends the address of a logged-in user. As a committer's address, it takes the place of the mark [Import].
+const UserDomain = "@users.erwik.invalid"
+
+// Of returns the kind of a commit.
+func Of(c *storage.Commit) Kind {
+	if c.Import != "" || strings.HasSuffix(c.Committer.Email, UserDomain) {
+		return Import
+	}
+	switch mark := Kind(c.Committer.Email); mark {
+	case Edit, Move, Revert, Takeback, Carry, Import:
+		return mark
+	case namedMove:
+		return Move
+	}
+	return guess(c)
+}
+
+// Mark gives a draft a kind.
+func Mark(d *storage.Draft, kind Kind) { d.CommitterEmail = string(kind) }
+
+// MarkNamedMove gives a draft the kind [Move], and vouches for the names in its summary, which must be
+// a [MoveSummary].
+func MarkNamedMove(d *storage.Draft) { d.CommitterEmail = namedMove }
+
+// MarkCopy gives a draft the kind of the commit that it repeats under another name, and its sender, if it has one.
+func MarkCopy(d *storage.Draft, original *storage.Commit) {
+	d.CommitterEmail = original.Committer.Email
+	if original.Import != "" && !strings.HasSuffix(d.CommitterEmail, UserDomain) {
+		Mark(d, Import)
+	}
+}
+
+type contextKey struct{}
+
+// NewContext returns a context whose saves have a kind. The released types of edits have no field for it.
+func NewContext(ctx context.Context, kind Kind) context.Context {
+	return context.WithValue(ctx, contextKey{}, kind)
+}
+
+// FromContext returns the kind that [NewContext] was given, or else the usual one of the caller.
+func FromContext(ctx context.Context, usual Kind) Kind {
+	kind, found := ctx.Value(contextKey{}).(Kind)
+	if !found {
+		return usual
+	}
+	return kind
+}
