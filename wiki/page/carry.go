@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/ancestry"
 	"github.com/erwik/erwik/wiki/internal/editkind"
 )
 
@@ -62,7 +63,7 @@ func (s *Service) sortHeads(p *Page) (present []storage.Hash, strays []stray, er
 	if len(p.Heads) < 2 {
 		return p.Heads, nil, nil
 	}
-	common, err := bestCommonAncestors(s.store, p.Heads[:1], p.Heads[1:])
+	common, err := ancestry.BestCommon(s.store, p.Heads[:1], p.Heads[1:])
 	if err != nil {
 		return nil, nil, err
 	}

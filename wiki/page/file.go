@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/ancestry"
 	"github.com/erwik/erwik/wiki/internal/editkind"
 )
 
@@ -214,7 +215,7 @@ func (s *Service) SaveFile(ctx context.Context, e FileEdit) (Saved, error) {
 		cur, err := s.fileBase(ctx, &e)
 		if changed := (*FileConflictError)(nil); e.Beside && errors.As(err, &changed) {
 			cur = changed.Current
-			left, err = notAncestors(s.store, cur.Heads, e.Base)
+			left, err = ancestry.NotAncestors(s.store, cur.Heads, e.Base)
 		}
 		if err != nil {
 			return Saved{}, err

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/ancestry"
 	"github.com/erwik/erwik/wiki/internal/mergecheck"
 	"github.com/erwik/erwik/wiki/merge"
 )
@@ -59,7 +60,7 @@ func (m merger) mergeAll(versions []Version) (text []byte, clean bool, err error
 // created pages conflict, also after a deletion; the result then has no sections.
 func (m merger) mergeTwo(a []byte, tipsA []storage.Hash, b []byte, tipsB []storage.Hash) (merge.Result, error) {
 	conflict := merge.Result{Conflicts: 1}
-	commits, err := bestCommonAncestors(m.g, tipsA, tipsB)
+	commits, err := ancestry.BestCommon(m.g, tipsA, tipsB)
 	if err != nil || len(commits) == 0 || len(commits) > maxBases {
 		return conflict, err
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/ancestry"
 )
 
 // Place is where a page stands now. It follows from the commits alone, so nodes with the same commits agree.
@@ -167,6 +168,6 @@ func (s *Service) Locate(name Name, revision storage.Hash) Name {
 
 // Unrelated reports whether two revisions of a page or file were created independently.
 func (s *Service) Unrelated(a, b storage.Hash) (bool, error) {
-	common, err := bestCommonAncestors(s.store, []storage.Hash{a}, []storage.Hash{b})
+	common, err := ancestry.BestCommon(s.store, []storage.Hash{a}, []storage.Hash{b})
 	return !slices.ContainsFunc(common, func(c *storage.Commit) bool { return c.Kind != storage.KindDelete }), err
 }

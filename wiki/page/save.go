@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/ancestry"
 	"github.com/erwik/erwik/wiki/internal/editkind"
 	"github.com/erwik/erwik/wiki/internal/mergecheck"
 	"github.com/erwik/erwik/wiki/merge"
@@ -153,7 +154,7 @@ func (s *Service) planCommit(ctx context.Context, e *Edit, heads []storage.Head,
 		if err := s.findBase(ctx, e); err != nil {
 			return nil, err
 		}
-		if newer, err = notAncestors(s.store, set, e.Base); err != nil {
+		if newer, err = ancestry.NotAncestors(s.store, set, e.Base); err != nil {
 			return nil, err
 		}
 	case e.OnTop || !cur.Live || sameSet(set, e.Base):

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/ancestry"
 )
 
 // A name holds several pages in turn. This file tells them apart, by the commits of that one name:
@@ -147,16 +148,16 @@ func (l *ledger) of(h storage.Hash, generation uint64) holding {
 
 // advance enters the commits up to new heads.
 func (l *ledger) advance(store Store, heads []storage.Hash) error {
-	news, err := commitsSince(store, heads, l.heads, math.MaxInt)
+	news, err := ancestry.Since(store, heads, l.heads, math.MaxInt)
 	if err != nil {
 		return err
 	}
-	if !news.follow { // a ban has taken commits away
+	if !news.Descends { // a ban has taken commits away
 		*l = ledger{}
 		return l.advance(store, heads)
 	}
-	l.missing = append(l.missing, news.missing...)
-	for _, r := range slices.Backward(news.revisions) {
+	l.missing = append(l.missing, news.Missing...)
+	for _, r := range slices.Backward(news.Revisions) {
 		held, err := l.holdingOf(store, r.Commit)
 		if err != nil {
 			return err
@@ -265,7 +266,7 @@ func (t *tenant) leftBefore(g Graph, c *storage.Commit) (bool, error) {
 	for _, e := range t.ends {
 		ends = append(ends, e.commit)
 	}
-	unseen, err := notAncestors(g, ends, c.Parents)
+	unseen, err := ancestry.NotAncestors(g, ends, c.Parents)
 	if errors.Is(err, storage.ErrNotFound) { // this node has lost a commit between them
 		return true, nil
 	}
@@ -286,4 +287,19 @@ func renameOf(g Graph, gone *storage.Commit) (*rename, error) {
 		return nil, nil
 	}
 	return &rename{gone, c}, nil
+}
+
+// maxLookBack is how many commits a save reads to see that its page was only edited. Then it asks the resolver.
+const maxLookBack = 256
+
+// onlyEditedSince reports whether a short look back from the heads shows nothing but edits since some commits of
+// the same path. Their pages are then where they were, and a save need not read an old history to know it.
+func (s *Service) onlyEditedSince(heads, older []storage.Hash) (bool, error) {
+	found, err := ancestry.Since(s.whole, heads, older, maxLookBack)
+	if err != nil || found.Truncated || !found.Descends {
+		return false, err
+	}
+	return !slices.ContainsFunc(found.Revisions, func(r storage.Revision) bool {
+		return r.Kind == storage.KindDelete || r.From != nil
+	}), nil
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/ancestry"
 	"github.com/erwik/erwik/wiki/internal/editkind"
 )
 
@@ -20,30 +21,11 @@ func (s *Service) Between(d *Difference) ([]*storage.Commit, error) {
 			return s.acrossNames(d)
 		}
 	}
-	w := newWalk(s.store)
-	for _, h := range d.heads {
-		if err := w.mark(h, reachA); err != nil {
-			return nil, err
-		}
-	}
+	var older []storage.Hash
 	if d.From != nil {
-		if err := w.mark(d.From.Hash, stale); err != nil {
-			return nil, err
-		}
+		older = []storage.Hash{d.From.Hash}
 	}
-	var edits []*storage.Commit
-	for w.fresh > 0 && len(edits) < maxBetween {
-		c, marks := w.next()
-		if marks&stale == 0 {
-			edits = append(edits, c)
-		}
-		for _, p := range c.Parents {
-			if err := w.mark(p, marks); err != nil {
-				return nil, err
-			}
-		}
-	}
-	return edits, nil
+	return ancestry.Between(s.store, d.heads, older, maxBetween)
 }
 
 // acrossNames is Between for revisions under different names, whose generations cannot be compared.

@@ -1,4 +1,6 @@
-package page
+// Package ancestry walks the commits of one path: what do some heads have in common, and what is new in them?
+// A walk goes by generation, so it reads no further back than its question needs.
+package ancestry
 
 import (
 	"container/heap"
@@ -7,6 +9,11 @@ import (
 
 	"github.com/erwik/erwik/storage"
 )
+
+// Commits is where a walk reads. A commit that is not there gives [storage.ErrNotFound].
+type Commits interface {
+	Commit(h storage.Hash) (*storage.Commit, error)
+}
 
 // Which side of a search reaches a commit.
 const (
@@ -21,13 +28,13 @@ const (
 // walk visits commits from the highest generation down, so that all children
 // of a commit that the walk will ever see are visited before it.
 type walk struct {
-	g     Graph
+	g     Commits
 	marks map[storage.Hash]int
 	queue commitQueue
 	fresh int // commits in the queue that are not stale
 }
 
-func newWalk(g Graph) *walk { return &walk{g: g, marks: map[storage.Hash]int{}} }
+func newWalk(g Commits) *walk { return &walk{g: g, marks: map[storage.Hash]int{}} }
 
 // mark adds marks to a commit and puts it in the queue when they are new.
 func (w *walk) mark(h storage.Hash, marks int) error {
@@ -66,9 +73,9 @@ func (w *walk) next() (*storage.Commit, int) {
 	return c, marks
 }
 
-// bestCommonAncestors returns the common ancestors of both sides, sorted by hash, that
+// BestCommon returns the common ancestors of both sides, sorted by hash, that
 // are not ancestors of another common ancestor. A tip is an ancestor of itself.
-func bestCommonAncestors(g Graph, a, b []storage.Hash) ([]*storage.Commit, error) {
+func BestCommon(g Commits, a, b []storage.Hash) ([]*storage.Commit, error) {
 	w := newWalk(g)
 	for side, tips := range [][]storage.Hash{a, b} {
 		for _, h := range tips {
@@ -97,8 +104,8 @@ func bestCommonAncestors(g Graph, a, b []storage.Hash) ([]*storage.Commit, error
 	return found, nil
 }
 
-// notAncestors returns the heads that are neither tips nor ancestors of a tip.
-func notAncestors(g Graph, heads, tips []storage.Hash) ([]storage.Hash, error) {
+// NotAncestors returns the heads that are neither tips nor ancestors of a tip.
+func NotAncestors(g Commits, heads, tips []storage.Hash) ([]storage.Hash, error) {
 	wanted := make(map[storage.Hash]bool, len(heads))
 	lowest := ^uint64(0)
 	for _, h := range heads {
