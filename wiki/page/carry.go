@@ -9,12 +9,6 @@ import (
 	"github.com/erwik/erwik/wiki/internal/editkind"
 )
 
-// stray is some heads that edit a page under a name which that page has left meanwhile.
-type stray struct {
-	heads  []storage.Hash
-	missed *rename // nil if the page was deleted, and another was renamed onto its name
-}
-
 // CarryEdits moves edits that were made on a page while another node renamed it to the new name. They
 // are merged there, or stay beside its text as a conflict. Edits that cannot follow their page stay as a conflict
 // under the old name: they never become part of another page that has taken it. Only edits of the node self are
@@ -24,23 +18,23 @@ func (s *Service) CarryEdits(ctx context.Context, name Name, self storage.NodeID
 	if err != nil || len(p.Heads) > MaxShown {
 		return err
 	}
-	present, strays, err := s.sortHeads(p)
-	if err != nil || len(strays) == 0 {
+	present, late, err := s.sortHeads(p)
+	if err != nil || len(late) == 0 {
 		return err
 	}
 	rest, err := s.viewOf(ctx, present)
 	if err != nil || rest.Conflict {
 		return err
 	}
-	for _, left := range strays {
-		edited, err := s.viewOf(ctx, left.heads)
+	for _, left := range late {
+		edited, err := s.viewOf(ctx, left.Heads)
 		if err != nil {
 			return err
 		}
 		if edited.Latest.Log.Node != self {
 			continue
 		}
-		drafts, summary, err := s.placeStray(ctx, p, left.missed, edited)
+		drafts, summary, err := s.placeLateEdits(ctx, p, left.Missed, edited)
 		if err != nil {
 			return err
 		}
@@ -50,7 +44,7 @@ func (s *Service) CarryEdits(ctx context.Context, name Name, self storage.NodeID
 		cleared := Edit{Name: name, Delete: !rest.Live, Author: edited.Latest.Author.Name, Summary: summary}
 		clearing := s.draftOf(&cleared, rest.Text, p.View, false).draft
 		editkind.Mark(&clearing, editkind.Carry)
-		clearing.Parents = sortedSet(slices.Concat(present, left.heads))
+		clearing.Parents = sortedSet(slices.Concat(present, left.Heads))
 		clearing.CheckHeads = drafts[0].Path != clearing.Path // else that draft has checked them, and added one
 		_, err = s.store.Save(ctx, append(drafts, clearing)...)
 		return err
@@ -58,8 +52,8 @@ func (s *Service) CarryEdits(ctx context.Context, name Name, self storage.NodeID
 	return nil
 }
 
-// sortHeads tells the heads that show what stands under a name from those that have missed their page's departure.
-func (s *Service) sortHeads(p *Page) (present []storage.Hash, strays []stray, err error) {
+// sortHeads tells the heads that show what stands under a name from those that have missed their page's rename.
+func (s *Service) sortHeads(p *Page) (present []storage.Hash, late []lineageLateEdits, err error) {
 	if len(p.Heads) < 2 {
 		return p.Heads, nil, nil
 	}
@@ -68,49 +62,20 @@ func (s *Service) sortHeads(p *Page) (present []storage.Hash, strays []stray, er
 		return nil, nil, err
 	}
 	if len(p.Heads) == 2 && len(common) == 1 {
-		quiet, err := s.onlyEditedSince(p.Heads, []storage.Hash{common[0].Hash})
+		quiet, err := s.lineage.OnlyEditedSince(p.Heads, []storage.Hash{common[0].Hash})
 		if err != nil || quiet {
 			return p.Heads, nil, err
 		}
 	}
-	moved := false
-	err = s.readTenants(p.Name.Path(), func(l *ledger, heads []storage.Head) {
-		moved = !slices.Equal(hashes(heads), p.Heads)
-		for _, h := range heads {
-			pages := l.of(h.Hash, h.Generation).pages
-			if h.Kind != storage.KindPage || len(pages) == 0 || slices.ContainsFunc(pages, (*tenant).stays) {
-				present = append(present, h.Hash)
-				continue
-			}
-			strays = withStray(strays, h.Hash, renames(pages))
-		}
-	})
-	if err == nil && moved {
-		err = storage.ErrHeadsMoved
-	}
-	return present, strays, err
+	return s.lineage.SplitHeads(p.Name.Path(), p.Heads)
 }
 
-// withStray adds a head to those that have missed the same rename: the earliest of its page's moves.
-func withStray(strays []stray, head storage.Hash, moves []*rename) []stray {
-	var missed *rename
-	if len(moves) > 0 {
-		missed = moves[0]
-	}
-	i := slices.IndexFunc(strays, func(other stray) bool { return other.missed == missed })
-	if i < 0 {
-		return append(strays, stray{heads: []storage.Hash{head}, missed: missed})
-	}
-	strays[i].heads = append(strays[i].heads, head)
-	return strays
-}
-
-// placeStray returns the commits that put some edits of p where they belong, and the summary of the commit that
+// placeLateEdits returns the commits that put some edits of p where they belong, and the summary of the commit that
 // then clears them away. There are none if the edits can stay as they are.
-func (s *Service) placeStray(ctx context.Context, p *Page, missed *rename, edited *View) ([]storage.Draft, string, error) {
+func (s *Service) placeLateEdits(ctx context.Context, p *Page, missed *lineageRename, edited *View) ([]storage.Draft, string, error) {
 	var names []Name
 	if missed != nil {
-		place, err := s.follow(missed.arrival)
+		place, err := s.follow(missed.Arrival)
 		if err != nil {
 			return nil, "", err
 		}
@@ -139,7 +104,7 @@ func (s *Service) placeStray(ctx context.Context, p *Page, missed *rename, edite
 }
 
 // carriedDrafts returns the commits that bring edits to their renamed page; none if that is deleted.
-func (s *Service) carriedDrafts(ctx context.Context, r *rename, edited *View, to Name) ([]storage.Draft, error) {
+func (s *Service) carriedDrafts(ctx context.Context, r *lineageRename, edited *View, to Name) ([]storage.Draft, error) {
 	p, err := s.Page(ctx, to)
 	if err != nil {
 		return nil, err
@@ -155,7 +120,7 @@ func (s *Service) carriedDrafts(ctx context.Context, r *rename, edited *View, to
 	if edited.Conflict || target.Conflict {
 		return conflictingDrafts(to, edited), nil
 	}
-	merged, err := newMerger(ctx, s.store).mergeTwo(edited.Text, edited.Heads, target.Text, r.deletion.Parents)
+	merged, err := newMerger(ctx, s.store).mergeTwo(edited.Text, edited.Heads, target.Text, r.Deletion.Parents)
 	if err != nil {
 		return nil, err
 	}

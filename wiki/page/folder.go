@@ -114,8 +114,7 @@ func (s *Service) trailOf(folder Name, ref storage.Hash) (trail, error) {
 		if !inside {
 			break
 		}
-		var moves []*rename
-		err := s.readTenants(c.Path, func(l *ledger, _ []storage.Head) { moves = renames(l.of(c.Hash, c.Generation).pages) })
+		moves, err := s.lineage.RenamesAfter(c)
 		if err != nil {
 			return t, err
 		}
@@ -125,7 +124,7 @@ func (s *Service) trailOf(folder Name, ref storage.Hash) (trail, error) {
 			}
 			break
 		}
-		c = moves[0].arrival
+		c = moves[0].Arrival
 		to, _ := NameOfPath(c.Path)
 		next, alike := strings.CutSuffix(string(to), rest)
 		moved, told := namedIn(c, from, to)

@@ -12,8 +12,8 @@ const (
 	// viewCacheCost bounds the cache of views of pages with several heads, in bytes of
 	// their texts; one of a quarter of that or less is kept.
 	viewCacheCost = budget.MergedPages
-	// tenancyCacheCost bounds, in bytes, what is kept about the pages that names have held.
-	tenancyCacheCost = budget.PageNames
+	// lineageCacheCost bounds, in bytes, what is kept about the pages that names have held.
+	lineageCacheCost = budget.PageNames
 	// maxMoves is how many renames of one page are followed.
 	maxMoves = 10_000
 	// maxVersionBytes bounds the texts of a conflict. The versions beyond it are

@@ -2,7 +2,6 @@ package page
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -31,7 +30,7 @@ func (s *Service) placeAfter(deletions []storage.Hash) (Place, error) {
 			return Place{}, err
 		}
 		for _, r := range moves {
-			arrivals = append(arrivals, r.arrival)
+			arrivals = append(arrivals, r.Arrival)
 		}
 	}
 	if len(arrivals) == 0 {
@@ -41,26 +40,12 @@ func (s *Service) placeAfter(deletions []storage.Hash) (Place, error) {
 }
 
 // renamesBy returns the move that a deletion belongs to, or those whose conflict it settles.
-func (s *Service) renamesBy(h storage.Hash) (moves []*rename, err error) {
+func (s *Service) renamesBy(h storage.Hash) ([]*lineageRename, error) {
 	gone, err := s.store.Commit(h)
 	if err != nil {
 		return nil, fmt.Errorf("read commit %s: %w", h, err)
 	}
-	move, err := renameOf(s.whole, gone)
-	switch {
-	case err != nil && !errors.Is(err, storage.ErrNotFound):
-		return nil, err
-	case move != nil:
-		return []*rename{move}, nil
-	case gone.Kind != storage.KindDelete || len(gone.Parents) < 2:
-		return nil, nil
-	}
-	err = s.readTenants(gone.Path, func(l *ledger, _ []storage.Head) {
-		if held := l.of(h, gone.Generation); held.left {
-			moves = renames(held.pages)
-		}
-	})
-	return moves, err
+	return s.lineage.RenamesBy(gone)
 }
 
 // Leads reports whether the address of a page or file shows one: it exists, or was renamed.
@@ -92,7 +77,7 @@ func (s *Service) renamed(old Name) []Name {
 func (s *Service) MovedBy(h storage.Hash) (Name, error) {
 	moves, err := s.renamesBy(h)
 	for _, r := range moves {
-		if name, _ := NameOfPath(r.arrival.Path); !s.filtered || s.Holds(name) {
+		if name, _ := NameOfPath(r.Arrival.Path); !s.filtered || s.Holds(name) {
 			return name, nil
 		}
 	}

@@ -143,6 +143,11 @@ func NameOfPath(path string) (name Name, ok bool) {
 	return name, err == nil && string(name) == raw
 }
 
+func isPagePath(path string) bool {
+	_, isPage := NameOfPath(path)
+	return isPage
+}
+
 // Title is the last part of the name.
 func (n Name) Title() string { return string(n[strings.LastIndexByte(string(n), '/')+1:]) }
 

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/ancestry"
@@ -70,28 +71,13 @@ func (s *Service) reference(ref storage.Hash) (*storage.Commit, error) {
 
 // follow goes forward from some commits through all renames of their pages.
 func (s *Service) follow(from ...*storage.Commit) (Place, error) {
+	locations, err := s.lineage.Follow(from...)
+	if err != nil {
+		return Place{}, err
+	}
 	var p Place
-	seen := map[storage.Hash]bool{}
-	for queue := slices.Clone(from); len(queue) > 0; queue = queue[1:] {
-		c := queue[0]
-		name, isPage := NameOfPath(c.Path)
-		if seen[c.Hash] || !isPage {
-			continue
-		}
-		if len(seen) == maxMoves {
-			return Place{}, fmt.Errorf("find page %q: it was renamed more than %d times", name, maxMoves)
-		}
-		seen[c.Hash] = true
-		err := s.readTenants(c.Path, func(l *ledger, heads []storage.Head) {
-			pages := l.of(c.Hash, c.Generation).pages
-			p.add(name, l, heads, pages)
-			for _, r := range renames(pages) {
-				queue = append(queue, r.arrival)
-			}
-		})
-		if err != nil {
-			return Place{}, err
-		}
+	for _, at := range locations {
+		p.add(at)
 	}
 	p.hidden = s.filtered && slices.ContainsFunc(p.Via, func(name Name) bool { return !s.Holds(name) })
 	p.Names, p.Via = s.visibleSet(p.Names), s.visibleSet(p.Via)
@@ -99,22 +85,16 @@ func (s *Service) follow(from ...*storage.Commit) (Place, error) {
 	return p, nil
 }
 
-// add notes how some pages stand at a name.
-func (p *Place) add(name Name, l *ledger, heads []storage.Head, pages []*tenant) {
+func (p *Place) add(at lineageLocation) {
+	name := Name(strings.TrimSuffix(at.Path, storage.PageSuffix))
 	p.Via = append(p.Via, name)
-	var shown []*tenant
-	for _, h := range heads {
-		if h.Kind == storage.KindPage {
-			shown = append(shown, l.of(h.Hash, h.Generation).pages...)
-		}
-	}
-	stays := (*tenant).stays
-	switch {
-	case slices.ContainsFunc(pages, stays) && slices.ContainsFunc(shown, stays):
-		p.Names, p.settled = append(p.Names, name), append(p.settled, name)
-	case slices.ContainsFunc(pages, func(t *tenant) bool { return slices.Contains(shown, t) }):
+	switch at.Presence {
+	case lineagePresent:
 		p.Names = append(p.Names, name)
-	case slices.ContainsFunc(pages, stays):
+		p.settled = append(p.settled, name)
+	case lineageLateEdit:
+		p.Names = append(p.Names, name)
+	case lineageDeleted:
 		p.Deleted = append(p.Deleted, name)
 	}
 }

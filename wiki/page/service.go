@@ -69,11 +69,11 @@ type Service struct {
 	filtered   bool
 	clock      func() time.Time
 	log        *slog.Logger
-	views      *lru.Cache[string, *View]    // views of pages with several heads
-	marked     *lru.Cache[string, Marked]   // texts with conflict markers, of pages in conflict
-	tenancies  *lru.Cache[string, *tenancy] // by path
-	viewing    chan struct{}                // slots for merges of heads
-	merging    chan struct{}                // slots for merges of edits
+	views      *lru.Cache[string, *View]  // views of pages with several heads
+	marked     *lru.Cache[string, Marked] // texts with conflict markers, of pages in conflict
+	lineage    *lineageIndex              // of whole
+	viewing    chan struct{}              // slots for merges of heads
+	merging    chan struct{}              // slots for merges of edits
 }
 
 // fetchTime is how long an edit waits for a base that only others have.
@@ -103,13 +103,15 @@ func NewService(cfg Config) *Service {
 	s := &Service{
 		store: cfg.Store, whole: cfg.Store, checkWrite: func(string) error { return nil },
 		fetch: cfg.Fetch, starter: cfg.Starter, clock: cfg.Clock, crossing: cfg.CheckReaders,
-		mayCarry:  cfg.MayCarry,
-		log:       cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)),
-		views:     lru.New[string, *View](viewCacheCost, nil),
-		marked:    lru.New[string, Marked](viewCacheCost, nil),
-		tenancies: lru.New[string, *tenancy](tenancyCacheCost, nil),
-		viewing:   make(chan struct{}, maxViewMerges), merging: make(chan struct{}, maxEditMerges),
+		mayCarry: cfg.MayCarry,
+		log:      cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)),
+		views:    lru.New[string, *View](viewCacheCost, nil),
+		marked:   lru.New[string, Marked](viewCacheCost, nil),
+		viewing:  make(chan struct{}, maxViewMerges), merging: make(chan struct{}, maxEditMerges),
 	}
+	s.lineage = lineageNewIndex(lineageIndexConfig{
+		Store: cfg.Store, IsPage: isPagePath, CacheBytes: lineageCacheCost, MaxRenames: maxMoves,
+	})
 	if s.clock == nil {
 		s.clock = time.Now
 	}
