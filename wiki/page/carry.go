@@ -7,6 +7,7 @@ import (
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/ancestry"
 	"github.com/erwik/erwik/wiki/internal/editkind"
+	"github.com/erwik/erwik/wiki/internal/lineage"
 )
 
 // CarryEdits moves edits that were made on a page while another node renamed it to the new name. They
@@ -53,7 +54,7 @@ func (s *Service) CarryEdits(ctx context.Context, name Name, self storage.NodeID
 }
 
 // sortHeads tells the heads that show what stands under a name from those that have missed their page's rename.
-func (s *Service) sortHeads(p *Page) (present []storage.Hash, late []lineageLateEdits, err error) {
+func (s *Service) sortHeads(p *Page) (present []storage.Hash, late []lineage.LateEdits, err error) {
 	if len(p.Heads) < 2 {
 		return p.Heads, nil, nil
 	}
@@ -72,7 +73,7 @@ func (s *Service) sortHeads(p *Page) (present []storage.Hash, late []lineageLate
 
 // placeLateEdits returns the commits that put some edits of p where they belong, and the summary of the commit that
 // then clears them away. There are none if the edits can stay as they are.
-func (s *Service) placeLateEdits(ctx context.Context, p *Page, missed *lineageRename, edited *View) ([]storage.Draft, string, error) {
+func (s *Service) placeLateEdits(ctx context.Context, p *Page, missed *lineage.Rename, edited *View) ([]storage.Draft, string, error) {
 	var names []Name
 	if missed != nil {
 		place, err := s.follow(missed.Arrival)
@@ -104,7 +105,7 @@ func (s *Service) placeLateEdits(ctx context.Context, p *Page, missed *lineageRe
 }
 
 // carriedDrafts returns the commits that bring edits to their renamed page; none if that is deleted.
-func (s *Service) carriedDrafts(ctx context.Context, r *lineageRename, edited *View, to Name) ([]storage.Draft, error) {
+func (s *Service) carriedDrafts(ctx context.Context, r *lineage.Rename, edited *View, to Name) ([]storage.Draft, error) {
 	p, err := s.Page(ctx, to)
 	if err != nil {
 		return nil, err

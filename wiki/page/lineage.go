@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/lineage"
 )
 
 // Lineage is [Service.History] for the page that has a name, or had it last: it lists the revisions under all of
@@ -38,7 +39,7 @@ func (s *Service) Lineage(name Name, before uint64, limit int) ([]storage.Revisi
 }
 
 // revisionsOf returns about limit revisions of a segment that arrived before a number, or all that there are.
-func (s *Service) revisionsOf(at lineageExtent, before uint64, limit int) (found []storage.Revision, err error) {
+func (s *Service) revisionsOf(at lineage.Extent, before uint64, limit int) (found []storage.Revision, err error) {
 	if before == 0 || before > at.Last {
 		before = at.Last + 1
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/lineage"
 )
 
 // This file answers for those who know only an old name: it leads to the page that had it last.
@@ -40,7 +41,7 @@ func (s *Service) placeAfter(deletions []storage.Hash) (Place, error) {
 }
 
 // renamesBy returns the move that a deletion belongs to, or those whose conflict it settles.
-func (s *Service) renamesBy(h storage.Hash) ([]*lineageRename, error) {
+func (s *Service) renamesBy(h storage.Hash) ([]*lineage.Rename, error) {
 	gone, err := s.store.Commit(h)
 	if err != nil {
 		return nil, fmt.Errorf("read commit %s: %w", h, err)

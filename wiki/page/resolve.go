@@ -8,6 +8,7 @@ import (
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/ancestry"
+	"github.com/erwik/erwik/wiki/internal/lineage"
 )
 
 // Place is where a page stands now. It follows from the commits alone, so nodes with the same commits agree.
@@ -85,16 +86,16 @@ func (s *Service) follow(from ...*storage.Commit) (Place, error) {
 	return p, nil
 }
 
-func (p *Place) add(at lineageLocation) {
+func (p *Place) add(at lineage.Location) {
 	name := Name(strings.TrimSuffix(at.Path, storage.PageSuffix))
 	p.Via = append(p.Via, name)
 	switch at.Presence {
-	case lineagePresent:
+	case lineage.Present:
 		p.Names = append(p.Names, name)
 		p.settled = append(p.settled, name)
-	case lineageLateEdit:
+	case lineage.LateEdit:
 		p.Names = append(p.Names, name)
-	case lineageDeleted:
+	case lineage.Deleted:
 		p.Deleted = append(p.Deleted, name)
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/lineage"
 )
 
 // Store is the part of package storage that the service uses; *storage.Store implements it.
@@ -71,7 +72,7 @@ type Service struct {
 	log        *slog.Logger
 	views      *lru.Cache[string, *View]  // views of pages with several heads
 	marked     *lru.Cache[string, Marked] // texts with conflict markers, of pages in conflict
-	lineage    *lineageIndex              // of whole
+	lineage    *lineage.Index             // of whole
 	viewing    chan struct{}              // slots for merges of heads
 	merging    chan struct{}              // slots for merges of edits
 }
@@ -109,7 +110,7 @@ func NewService(cfg Config) *Service {
 		marked:   lru.New[string, Marked](viewCacheCost, nil),
 		viewing:  make(chan struct{}, maxViewMerges), merging: make(chan struct{}, maxEditMerges),
 	}
-	s.lineage = lineageNewIndex(lineageIndexConfig{
+	s.lineage = lineage.NewIndex(lineage.IndexConfig{
 		Store: cfg.Store, IsPage: isPagePath, CacheBytes: lineageCacheCost, MaxRenames: maxMoves,
 	})
 	if s.clock == nil {

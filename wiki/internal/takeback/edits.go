@@ -9,6 +9,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/lineage"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -67,9 +68,7 @@ func timeOf(c *storage.Commit, author string) int64 {
 
 // isRename reports whether two commits are the rename of a page.
 func isRename(arrival, deletion *storage.Commit) bool {
-	return arrival.Kind == storage.KindPage && arrival.From != nil && arrival.From.Path == deletion.Path &&
-		deletion.Kind == storage.KindDelete && deletion.Previous == arrival.Hash &&
-		slices.Contains(deletion.Parents, arrival.From.Commit)
+	return arrival.Kind == storage.KindPage && lineage.IsRename(arrival, deletion)
 }
 
 // pairRenames makes one change of the two commits of each rename.

@@ -1,4 +1,4 @@
-package page
+package lineage
 
 import (
 	"cmp"
@@ -29,7 +29,7 @@ type run struct {
 
 // departure is a rename away from the path, and the segments that it has ended.
 type departure struct {
-	*lineageRename
+	*Rename
 	segments []*segment
 }
 
@@ -54,7 +54,7 @@ func (t *table) of(h storage.Hash, generation uint64) membership {
 }
 
 // advance adds the commits up to new heads.
-func (t *table) advance(store lineageStore, heads []storage.Hash) error {
+func (t *table) advance(store Store, heads []storage.Hash) error {
 	newer, err := ancestry.Since(store, heads, t.heads, math.MaxInt)
 	if err != nil {
 		return err

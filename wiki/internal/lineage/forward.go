@@ -1,4 +1,4 @@
-package page
+package lineage
 
 import (
 	"errors"
@@ -11,30 +11,30 @@ import (
 
 // This file goes forward in time: where is the page of a commit now?
 
-// lineagePresence is how a page stands under a path that it has had.
-type lineagePresence int
+// Presence is how a page stands under a path that it has had.
+type Presence int
 
 const (
-	// lineageGone means that it was renamed away, or that another page was renamed onto its deletion.
-	lineageGone lineagePresence = iota
-	// lineagePresent means that readers see it there.
-	lineagePresent
-	// lineageLateEdit means that it is gone, but readers see an edit there that has missed this.
-	lineageLateEdit
-	// lineageDeleted means that it is deleted there, and can be restored.
-	lineageDeleted
+	// Gone means that it was renamed away, or that another page was renamed onto its deletion.
+	Gone Presence = iota
+	// Present means that readers see it there.
+	Present
+	// LateEdit means that it is gone, but readers see an edit there that has missed this.
+	LateEdit
+	// Deleted means that it is deleted there, and can be restored.
+	Deleted
 )
 
-// lineageLocation is a path that a page has had.
-type lineageLocation struct {
+// Location is a path that a page has had.
+type Location struct {
 	Path     string
-	Presence lineagePresence
+	Presence Presence
 }
 
 // Follow goes from some commits through all later renames of their pages. A path is listed once for each time that
 // they have come to it.
-func (x *lineageIndex) Follow(from ...*storage.Commit) ([]lineageLocation, error) {
-	var locations []lineageLocation
+func (x *Index) Follow(from ...*storage.Commit) ([]Location, error) {
+	var locations []Location
 	seen := map[storage.Hash]bool{}
 	for queue := slices.Clone(from); len(queue) > 0; queue = queue[1:] {
 		c := queue[0]
@@ -48,7 +48,7 @@ func (x *lineageIndex) Follow(from ...*storage.Commit) ([]lineageLocation, error
 		seen[c.Hash] = true
 		err := x.withTable(c.Path, func(t *table, heads []storage.Head) {
 			m := t.of(c.Hash, c.Generation)
-			locations = append(locations, lineageLocation{c.Path, t.presence(m, heads)})
+			locations = append(locations, Location{c.Path, t.presence(m, heads)})
 			for _, r := range m.renames() {
 				queue = append(queue, r.Arrival)
 			}
@@ -60,7 +60,7 @@ func (x *lineageIndex) Follow(from ...*storage.Commit) ([]lineageLocation, error
 	return locations, nil
 }
 
-func (t *table) presence(m membership, heads []storage.Head) lineagePresence {
+func (t *table) presence(m membership, heads []storage.Head) Presence {
 	var shown membership
 	for _, h := range heads {
 		if h.Kind == storage.KindPage {
@@ -69,18 +69,18 @@ func (t *table) presence(m membership, heads []storage.Head) lineagePresence {
 	}
 	switch {
 	case m.hasOpen() && shown.hasOpen():
-		return lineagePresent
+		return Present
 	case m.overlaps(shown):
-		return lineageLateEdit
+		return LateEdit
 	case m.hasOpen():
-		return lineageDeleted
+		return Deleted
 	}
-	return lineageGone
+	return Gone
 }
 
 // RenamesAfter returns the renames that have taken the page of a commit from that commit's path, the earliest first.
 // There are several if nodes have renamed it concurrently.
-func (x *lineageIndex) RenamesAfter(c *storage.Commit) (renames []*lineageRename, err error) {
+func (x *Index) RenamesAfter(c *storage.Commit) (renames []*Rename, err error) {
 	err = x.withTable(c.Path, func(t *table, _ []storage.Head) {
 		renames = t.of(c.Hash, c.Generation).renames()
 	})
@@ -88,13 +88,13 @@ func (x *lineageIndex) RenamesAfter(c *storage.Commit) (renames []*lineageRename
 }
 
 // RenamesBy returns the rename that a deletion belongs to, or those whose conflict it settles.
-func (x *lineageIndex) RenamesBy(deletion *storage.Commit) (renames []*lineageRename, err error) {
+func (x *Index) RenamesBy(deletion *storage.Commit) (renames []*Rename, err error) {
 	rename, err := renameOf(x.cfg.Store, deletion)
 	switch {
 	case err != nil && !errors.Is(err, storage.ErrNotFound):
 		return nil, err
 	case rename != nil:
-		return []*lineageRename{rename}, nil
+		return []*Rename{rename}, nil
 	case deletion.Kind != storage.KindDelete || len(deletion.Parents) < 2:
 		return nil, nil
 	}
@@ -107,16 +107,16 @@ func (x *lineageIndex) RenamesBy(deletion *storage.Commit) (renames []*lineageRe
 	return renames, err
 }
 
-// lineageLateEdits is some heads that edit a page under a path which it has left meanwhile.
-type lineageLateEdits struct {
+// LateEdits is some heads that edit a page under a path which it has left meanwhile.
+type LateEdits struct {
 	Heads []storage.Hash
 	// Missed is the earliest rename of the page. It is nil if the page was deleted, and another was renamed onto its path.
-	Missed *lineageRename
+	Missed *Rename
 }
 
 // SplitHeads tells the heads that show what stands under a path from the late edits of pages that have left it.
 // It returns [storage.ErrHeadsMoved] unless the heads are still the expected ones.
-func (x *lineageIndex) SplitHeads(path string, expected []storage.Hash) (present []storage.Hash, late []lineageLateEdits, err error) {
+func (x *Index) SplitHeads(path string, expected []storage.Hash) (present []storage.Hash, late []LateEdits, err error) {
 	moved := false
 	err = x.withTable(path, func(t *table, heads []storage.Head) {
 		moved = !slices.Equal(t.heads, expected)
@@ -136,14 +136,14 @@ func (x *lineageIndex) SplitHeads(path string, expected []storage.Hash) (present
 }
 
 // withLateEdit adds a head to those that have missed the same rename.
-func withLateEdit(late []lineageLateEdits, head storage.Hash, renames []*lineageRename) []lineageLateEdits {
-	var missed *lineageRename
+func withLateEdit(late []LateEdits, head storage.Hash, renames []*Rename) []LateEdits {
+	var missed *Rename
 	if len(renames) > 0 {
 		missed = renames[0]
 	}
-	i := slices.IndexFunc(late, func(other lineageLateEdits) bool { return other.Missed == missed })
+	i := slices.IndexFunc(late, func(other LateEdits) bool { return other.Missed == missed })
 	if i < 0 {
-		return append(late, lineageLateEdits{Heads: []storage.Hash{head}, Missed: missed})
+		return append(late, LateEdits{Heads: []storage.Hash{head}, Missed: missed})
 	}
 	late[i].Heads = append(late[i].Heads, head)
 	return late

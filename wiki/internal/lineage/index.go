@@ -1,4 +1,4 @@
-package page
+package lineage
 
 import (
 	"fmt"
@@ -10,28 +10,28 @@ import (
 	"github.com/erwik/erwik/wiki/internal/ancestry"
 )
 
-// maxLookBack is how many commits [lineageIndex.OnlyEditedSince] reads.
+// maxLookBack is how many commits [Index.OnlyEditedSince] reads.
 const maxLookBack = 256
 
-// lineageStore is what the index reads. It must hide nothing, because answers are shared between all callers.
-type lineageStore interface {
+// Store is what the index reads. It must hide nothing, because answers are shared between all callers.
+type Store interface {
 	ancestry.Commits
 	ancestry.Revisions
 	Heads(path string) ([]storage.Head, error)
 }
 
-// lineageIndexConfig configures an [lineageIndex]. All fields are required.
-type lineageIndexConfig struct {
-	Store      lineageStore
+// IndexConfig configures an [Index]. All fields are required.
+type IndexConfig struct {
+	Store      Store
 	IsPage     func(path string) bool // renames to other paths are not followed
 	CacheBytes int
 	MaxRenames int // of one page, that are followed
 }
 
-// lineageIndex answers questions about the lineage of pages. The first one about a path reads its whole history, and later
+// Index answers questions about the lineage of pages. The first one about a path reads its whole history, and later
 // ones read the new commits. Its methods may be called concurrently.
-type lineageIndex struct {
-	cfg    lineageIndexConfig
+type Index struct {
+	cfg    IndexConfig
 	tables *lru.Cache[string, *lockedTable] // by path
 }
 
@@ -40,14 +40,14 @@ type lockedTable struct {
 	table
 }
 
-// lineageNewIndex returns an index that has read nothing yet.
-func lineageNewIndex(cfg lineageIndexConfig) *lineageIndex {
-	return &lineageIndex{cfg: cfg, tables: lru.New[string, *lockedTable](cfg.CacheBytes, nil)}
+// NewIndex returns an index that has read nothing yet.
+func NewIndex(cfg IndexConfig) *Index {
+	return &Index{cfg: cfg, tables: lru.New[string, *lockedTable](cfg.CacheBytes, nil)}
 }
 
 // withTable calls use with the table of a path at its present heads. use must keep neither the table nor a segment,
 // and must not call withTable.
-func (x *lineageIndex) withTable(path string, use func(*table, []storage.Head)) error {
+func (x *Index) withTable(path string, use func(*table, []storage.Head)) error {
 	t, cached := x.tables.Get(path)
 	if !cached {
 		t = &lockedTable{}
@@ -74,7 +74,7 @@ func (x *lineageIndex) withTable(path string, use func(*table, []storage.Head)) 
 	return nil
 }
 
-func (x *lineageIndex) hasCommit(h storage.Hash) bool {
+func (x *Index) hasCommit(h storage.Hash) bool {
 	_, err := x.cfg.Store.Commit(h)
 	return err == nil
 }
@@ -89,7 +89,7 @@ func hashesOfHeads(heads []storage.Head) []storage.Hash {
 
 // OnlyEditedSince reports whether a short look back from some heads shows nothing but edits since older commits of
 // the same path. Their page is then where it was, and a save need not read a long history to know it.
-func (x *lineageIndex) OnlyEditedSince(heads, older []storage.Hash) (bool, error) {
+func (x *Index) OnlyEditedSince(heads, older []storage.Hash) (bool, error) {
 	newer, err := ancestry.Since(x.cfg.Store, heads, older, maxLookBack)
 	if err != nil || newer.Truncated || !newer.Descends {
 		return false, err

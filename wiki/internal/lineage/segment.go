@@ -1,4 +1,4 @@
-package page
+package lineage
 
 import (
 	"cmp"
@@ -10,12 +10,12 @@ import (
 	"github.com/erwik/erwik/wiki/internal/ancestry"
 )
 
-// lineageRename is the two commits that give a page another path.
-type lineageRename struct{ Deletion, Arrival *storage.Commit }
+// Rename is the two commits that give a page another path.
+type Rename struct{ Deletion, Arrival *storage.Commit }
 
-// lineageIsRename reports whether two commits are a rename. A node saves the arrival just before the deletion, so they
+// IsRename reports whether two commits are a rename. A node saves the arrival just before the deletion, so they
 // follow each other in its log.
-func lineageIsRename(arrival, deletion *storage.Commit) bool {
+func IsRename(arrival, deletion *storage.Commit) bool {
 	if deletion.Kind != storage.KindDelete || deletion.Previous != arrival.Hash || arrival.From == nil {
 		return false
 	}
@@ -23,7 +23,7 @@ func lineageIsRename(arrival, deletion *storage.Commit) bool {
 }
 
 // renameOf returns the rename that a deletion belongs to, or nil.
-func renameOf(g ancestry.Commits, deletion *storage.Commit) (*lineageRename, error) {
+func renameOf(g ancestry.Commits, deletion *storage.Commit) (*Rename, error) {
 	if deletion.Kind != storage.KindDelete || deletion.Previous.IsZero() {
 		return nil, nil
 	}
@@ -31,13 +31,13 @@ func renameOf(g ancestry.Commits, deletion *storage.Commit) (*lineageRename, err
 	if err != nil {
 		return nil, fmt.Errorf("read commit %s: %w", deletion.Previous, err)
 	}
-	if !lineageIsRename(previous, deletion) {
+	if !IsRename(previous, deletion) {
 		return nil, nil
 	}
-	return &lineageRename{Deletion: deletion, Arrival: previous}, nil
+	return &Rename{Deletion: deletion, Arrival: previous}, nil
 }
 
-func (r *lineageRename) compare(other *lineageRename) int {
+func (r *Rename) compare(other *Rename) int {
 	a, b := r.Deletion, other.Deletion
 	return cmp.Or(cmp.Compare(a.Generation, b.Generation), a.Hash.Compare(b.Hash))
 }
@@ -53,7 +53,7 @@ type segment struct {
 // segmentEnd is a commit that ends a segment.
 type segmentEnd struct {
 	commit storage.Hash
-	rename *lineageRename // nil if another page was renamed onto the path
+	rename *Rename // nil if another page was renamed onto the path
 }
 
 // isOpen reports whether the page is still under the segment's path, if only as a deleted one.
@@ -99,8 +99,8 @@ func (m membership) end(end segmentEnd) {
 }
 
 // renames returns those that have ended the segments, the earliest first.
-func (m membership) renames() []*lineageRename {
-	var all []*lineageRename
+func (m membership) renames() []*Rename {
+	var all []*Rename
 	for _, s := range m.segments {
 		for _, end := range s.ends {
 			if end.rename != nil && !slices.Contains(all, end.rename) {
@@ -108,6 +108,6 @@ func (m membership) renames() []*lineageRename {
 			}
 		}
 	}
-	slices.SortFunc(all, (*lineageRename).compare)
+	slices.SortFunc(all, (*Rename).compare)
 	return all
 }

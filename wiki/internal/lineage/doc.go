@@ -1,6 +1,4 @@
-package page
-
-// The files lineage_*.go tell pages apart, whatever their names are.
+// Package lineage tells pages apart, whatever their names are.
 //
 // The store knows only paths, but a name is not a page: a page can leave it, and another can take it. And a page
 // carries no ID, because two nodes that cannot reach each other may create it twice, and that must give one page.
@@ -22,3 +20,4 @@ package page
 // those have come.
 //
 // The package knows nothing of readers: its caller filters the paths that it returns. It starts no goroutine.
+package lineage

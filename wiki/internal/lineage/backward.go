@@ -1,4 +1,4 @@
-package page
+package lineage
 
 import (
 	"cmp"
@@ -9,8 +9,8 @@ import (
 
 // This file goes back in time: which commits belong to the history of a page?
 
-// lineageExtent says where the commits of one segment lie.
-type lineageExtent struct {
+// Extent says where the commits of one segment lie.
+type Extent struct {
 	Path        string
 	First, Last uint64 // their lowest and highest arrival number; commits of other pages may lie between
 	begin       storage.Hash
@@ -18,12 +18,12 @@ type lineageExtent struct {
 
 // Extents returns the whole lineage of the page that has a path, or had it last. The segment with the newest commit
 // comes first.
-func (x *lineageIndex) Extents(path string) ([]lineageExtent, error) {
+func (x *Index) Extents(path string) ([]Extent, error) {
 	type origin struct {
 		from    *storage.Source
 		arrival storage.Hash
 	}
-	var extents []lineageExtent
+	var extents []Extent
 	var origins []origin
 	seen := map[storage.Hash]bool{}
 	add := func(path string, segments []*segment) {
@@ -32,7 +32,7 @@ func (x *lineageIndex) Extents(path string) ([]lineageExtent, error) {
 				continue
 			}
 			seen[s.begin] = true
-			extents = append(extents, lineageExtent{path, s.first, s.last, s.begin})
+			extents = append(extents, Extent{path, s.first, s.last, s.begin})
 			if s.from != nil {
 				origins = append(origins, origin{s.from, s.begin})
 			}
@@ -60,12 +60,12 @@ func (x *lineageIndex) Extents(path string) ([]lineageExtent, error) {
 			return nil, err
 		}
 	}
-	slices.SortFunc(extents, func(a, b lineageExtent) int { return cmp.Compare(b.Last, a.Last) })
+	slices.SortFunc(extents, func(a, b Extent) int { return cmp.Compare(b.Last, a.Last) })
 	return extents, nil
 }
 
 // Select returns those of some revisions of an extent's path that are in its segment. The deletion of a rename is not.
-func (x *lineageIndex) Select(extent lineageExtent, revisions []storage.Revision) (selected []storage.Revision, err error) {
+func (x *Index) Select(extent Extent, revisions []storage.Revision) (selected []storage.Revision, err error) {
 	isWanted := func(s *segment) bool { return s.begin == extent.begin }
 	err = x.withTable(extent.Path, func(t *table, _ []storage.Head) {
 		for _, r := range revisions {
@@ -80,7 +80,7 @@ func (x *lineageIndex) Select(extent lineageExtent, revisions []storage.Revision
 
 // Predecessors returns the commits of the same page that a commit was made on. They are under another path if it
 // is the arrival of a rename, and there are none if it begins a page.
-func (x *lineageIndex) Predecessors(c *storage.Commit) (before []storage.Hash, err error) {
+func (x *Index) Predecessors(c *storage.Commit) (before []storage.Hash, err error) {
 	if c.From != nil {
 		return x.beforeRename(c)
 	}
@@ -106,7 +106,7 @@ func (x *lineageIndex) Predecessors(c *storage.Commit) (before []storage.Hash, e
 }
 
 // beforeRename returns all heads that a page had when it was renamed. The arrival names only one of them.
-func (x *lineageIndex) beforeRename(arrival *storage.Commit) ([]storage.Hash, error) {
+func (x *Index) beforeRename(arrival *storage.Commit) ([]storage.Hash, error) {
 	before := []storage.Hash{arrival.From.Commit}
 	err := x.withTable(arrival.From.Path, func(t *table, _ []storage.Head) {
 		d, found := t.departures[arrival.Hash]
