@@ -95,3 +95,23 @@ func TestSetupLinkStaysWithItsProcess(t *testing.T) {
 		t.Error("a node that has joined offers a link")
 	}
 }
+
+// TestIdleLoginEnds: the requests that an open tab sends by itself do not keep a login alive.
+func TestIdleLoginEnds(t *testing.T) {
+	t.Parallel()
+	n := harness.NewNode(t, "e1").Start().AwaitReady()
+	n.MustPut("Board/Pay", "salaries")
+	n.Administer("user", "add", "ann", "--role", "editor", "--password-file", harness.SecretFile(t, harness.Password))
+	n.Restrict("Board", "ann", "ann")
+	n.RestrictLogins("--idle-timeout", "1m")
+
+	jar, err := cookiejar.New(nil)
+	harness.NoError(t, err)
+	n.Client.Jar = jar
+	form := url.Values{"name": {"ann"}, "password": {harness.Password}, "next": {"/Board/Pay"}}
+	_, page, err := n.Do("POST", "/-/login/password", nil, strings.NewReader(form.Encode()))
+	harness.NoError(t, err)
+	harness.NoError(t, harness.Holds(string(page), "salaries"))
+
+	n.AwaitStatus(404, "/-/api/v1/pages/Board/Pay", "")
+}
