@@ -5,6 +5,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/catalog"
+	"github.com/erwik/erwik/wiki/internal/rename"
 	"github.com/erwik/erwik/wiki/internal/takeback"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -123,7 +124,7 @@ func (h *Handler) undo(c route.Call, request api.UndoRequest) (list api.List[api
 		if request.Confirm {
 			return nil
 		}
-		if err := view.Readers.Check(string(from), string(to)); err != nil {
+		if err := rename.CheckOne(view.Readers, string(from), string(to)); err != nil {
 			return fmt.Errorf(`%w; if that is intended, add --yes or "confirm": true`, err)
 		}
 		return nil

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/wiki/internal/mdsuffix"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -105,12 +106,12 @@ func linkKeys(l markdown.Reference) (keys []string) {
 	target := strings.ToLower(l.Target)
 	if !l.Wiki {
 		target = path.Base(target)
-		return slices.Compact([]string{target, withoutSuffix(target)})
+		return slices.Compact([]string{target, mdsuffix.Trim(target)})
 	}
 	for at := len(target); at > 0; at = strings.LastIndexByte(target[:at], '#') {
 		name := strings.Trim(target[:at], " /")
 		key := lastPart(name)
-		keys = append(keys, asNamespace(name), key, withoutSuffix(key), withHyphens(key))
+		keys = append(keys, asNamespace(name), key, mdsuffix.Trim(key), withHyphens(key))
 		if len(keys) >= maxLinkKeys {
 			break
 		}

@@ -7,7 +7,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/mdsuffix"
 	"github.com/erwik/erwik/wiki/internal/stamp"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -92,10 +92,10 @@ func (l *links) Resolve(target string, wiki bool) (string, bool) {
 		}
 	}
 	// A missing file, such as a picture, is not a wanted page.
-	if ext := path.Ext(target); len(names) == 0 || !wiki && len(ext) >= 3 && len(ext) <= 5 && !isPageFile(target) {
+	if ext := path.Ext(target); len(names) == 0 || !wiki && len(ext) >= 3 && len(ext) <= 5 && !mdsuffix.Has(target) {
 		return "", false
 	}
-	name, err := page.ParseName(withoutSuffix(names[0]))
+	name, err := page.ParseName(mdsuffix.Trim(names[0]))
 	// The index of links does not depend on rules.
 	if err == nil && l.isShown() && wiki && !strings.ContainsAny(target[:1], "/.") {
 		name = l.catalog.placeOf(l.from, name, l.trace.Targets)
@@ -107,8 +107,8 @@ func (l *links) Resolve(target string, wiki bool) (string, bool) {
 // Markdown begins in the folder of its page, but many notebooks write it from the root.
 func (l *links) readings(target string, wiki bool) (names []string) {
 	add := func(name string) {
-		if names = append(names, name); isPageFile(name) {
-			names = append(names, withoutSuffix(name))
+		if names = append(names, name); mdsuffix.Has(name) {
+			names = append(names, mdsuffix.Trim(name))
 		}
 	}
 	if wiki {
@@ -138,7 +138,7 @@ func (l *links) readings(target string, wiki bool) (names []string) {
 
 // Rival implements markdown.Ambiguities.
 func (l *links) Rival(target string) string {
-	target = norm.NFC.String(withoutSuffix(target))
+	target = norm.NFC.String(mdsuffix.Trim(target))
 	l.trace.Targets.Add(stamp.Names, lastPart(strings.ToLower(target)))
 	l.catalog.mu.RLock()
 	defer l.catalog.mu.RUnlock()
@@ -166,19 +166,6 @@ func indexOf(f finder, folder string) string {
 func asNamespace(name string) string { return strings.ReplaceAll(name, "/", "___") }
 
 func withHyphens(name string) string { return strings.ReplaceAll(name, " ", "-") }
-
-// isPageFile reports whether a name has the ending of a page's file, in any capitals.
-func isPageFile(name string) bool {
-	at := len(name) - len(storage.PageSuffix)
-	return at > 0 && strings.EqualFold(name[at:], storage.PageSuffix)
-}
-
-func withoutSuffix(name string) string {
-	if isPageFile(name) {
-		return name[:len(name)-len(storage.PageSuffix)]
-	}
-	return name
-}
 
 // Exists implements markdown.Links.
 func (l *links) Exists(name string) bool {

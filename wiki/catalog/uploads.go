@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/rename"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -41,15 +42,14 @@ func (c *Catalog) SplitUploads(ctx context.Context, name page.FileName, self sto
 	if err != nil || c.pages.FileLive(renamed) || c.Readers.Widens(name.Shown(), renamed.Shown()) {
 		return nil // there is no such name to give
 	}
-	plan := &movePlan{names: map[string]string{name.Shown(): renamed.Shown()}, updated: map[page.Name]bool{}}
-	plan.before, plan.after = c.beforeAndAfter(plan.names)
-	linking := c.linkingPages(plan)
+	relinker := rename.NewRelinker(c.forRenames(), map[string]string{name.Shown(): renamed.Shown()})
+	linking := relinker.LinkingPages()
 	if len(linking) > maxSplitPages {
 		return nil
 	}
 	var step page.Step
 	for _, from := range linking {
-		edit, sure, err := c.relinkUpload(ctx, plan, page.Name(from), self, kept.Log.Node)
+		edit, sure, err := c.relinkUpload(ctx, relinker, page.Name(from), self, kept.Log.Node)
 		if err != nil || !sure {
 			return err
 		}
@@ -67,7 +67,7 @@ func (c *Catalog) SplitUploads(ctx context.Context, name page.FileName, self sto
 
 // relinkUpload returns the edit that changes a page's links to the file, where they were written on the
 // node self. It is not sure if a link comes from neither of the two nodes.
-func (c *Catalog) relinkUpload(ctx context.Context, plan *movePlan, name page.Name, self, other storage.NodeID) (edit page.Step, sure bool, err error) {
+func (c *Catalog) relinkUpload(ctx context.Context, relinker *rename.Relinker, name page.Name, self, other storage.NodeID) (edit page.Step, sure bool, err error) {
 	p, err := c.pages.Page(ctx, name)
 	if err != nil || !p.Live || p.Conflict {
 		return nil, false, err
@@ -77,7 +77,7 @@ func (c *Catalog) relinkUpload(ctx context.Context, plan *movePlan, name page.Na
 		return nil, false, err
 	}
 	sure = true
-	plan.only = func(l markdown.Reference) bool {
+	isOwn := func(l markdown.Reference, _ string) bool {
 		var writer storage.NodeID
 		if at := bytes.Count(p.Text[:l.Start], []byte("\n")); at < len(lines) && lines[at].By != nil && !lines[at].Earlier {
 			writer = lines[at].By.Log.Node
@@ -85,8 +85,8 @@ func (c *Catalog) relinkUpload(ctx context.Context, plan *movePlan, name page.Na
 		sure = sure && (writer == self || writer == other)
 		return writer == self
 	}
-	text, err := c.rewrite(ctx, plan, p, name)
-	if plan.updated[name] {
+	text, changed, err := relinker.Rewrite(ctx, p, name, isOwn)
+	if changed {
 		edit = page.EditStep(p, text)
 	}
 	return edit, sure, err

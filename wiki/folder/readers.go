@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/rename"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -25,14 +26,18 @@ func (f *Folder) checkReaders(ctx context.Context, c *compared, old filed) error
 	}
 	from, _ := page.ShownPath(old.git)
 	to, _ := page.ShownPath(c.shown.git)
-	if err := plan.FollowAbove(from, to, func(folder string) (bool, error) { return f.lacksDir(c.root, folder) }); err != nil {
-		return err
-	}
-	if change, ok := errors.AsType[*scoped.ChangeError](plan.Check(from, to)); ok {
+	err = rename.Check(plan, rename.Change{
+		Pairs:     []rename.Pair{{From: from, To: to}},
+		IsVacated: func(folder string) (bool, error) { return f.lacksDir(c.root, folder) },
+	})
+	if change, ok := errors.AsType[*scoped.ChangeError](err); ok {
 		held := *old.baseline
 		held.HeldAt = c.shown.git
 		f.baselines.set(old.git, &held)
 		return &unfitError{why: change.Error(), advice: "move the file back, or confirm it:  " + change.Command()}
+	}
+	if err != nil {
+		return err
 	}
 	if copies := plan.Copies(); len(copies) > 0 {
 		f.cfg.Logger.Info("access rules follow a renamed directory", "to", copies)

@@ -13,6 +13,7 @@ import (
 	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/storage/table"
 	"github.com/erwik/erwik/wiki/gitrepo"
+	"github.com/erwik/erwik/wiki/internal/rename"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/internal/similar"
 	"github.com/erwik/erwik/wiki/page"
@@ -50,16 +51,15 @@ func (m *Main) checkReaders(ctx context.Context, c *gitrepo.Change, old storage.
 	for _, e := range edits {
 		deleted[e.path] = e.blob.IsZero()
 	}
-	isGone := func(folder string) (bool, error) { return m.isEmptied(folder, deleted) }
-	for _, move := range moves {
-		if err := plan.FollowAbove(move[0], move[1], isGone); err != nil {
-			return err
-		}
+	err = rename.Check(plan, rename.Change{
+		Pairs:     moves,
+		IsVacated: func(folder string) (bool, error) { return m.isEmptied(folder, deleted) },
+	})
+	if change, ok := errors.AsType[*scoped.ChangeError](err); ok {
+		return fmt.Errorf("%w. If that is intended, do it in the wiki and pull: %s", change, change.Command())
 	}
-	for _, move := range moves {
-		if change, ok := errors.AsType[*scoped.ChangeError](plan.Check(move[0], move[1])); ok {
-			return fmt.Errorf("%w. If that is intended, do it in the wiki and pull: %s", change, change.Command())
-		}
+	if err != nil {
+		return err
 	}
 	if copies := plan.Copies(); len(copies) > 0 {
 		report("Access rules follow their folders to: " + strings.Join(copies, ", "))
@@ -105,7 +105,7 @@ func deletedBy(c *gitrepo.Change, old storage.Hash, edits []edit) (gone []conten
 
 // findMoves returns old and new names. It finds all that moved unchanged, and the pages that were
 // edited on their way to wider readers.
-func findMoves(c *gitrepo.Change, gone []content, edits []edit, plan *scoped.Plan) (moves [][2]string, err error) {
+func findMoves(c *gitrepo.Change, gone []content, edits []edit, plan *scoped.Plan) (moves []rename.Pair, err error) {
 	byBlob, byBase := map[storage.Hash][]content{}, map[string][]content{}
 	for _, old := range gone {
 		byBlob[old.blob] = append(byBlob[old.blob], old)
@@ -114,10 +114,10 @@ func findMoves(c *gitrepo.Change, gone []content, edits []edit, plan *scoped.Pla
 	for _, e := range edits {
 		name, _ := page.ShownPath(e.path)
 		if e.from != "" && plan.Widens(shownName(e.from), name) && len(byBlob[e.blob]) == 0 {
-			moves = append(moves, [2]string{shownName(e.from), name}) // whatever the text was before the push
+			moves = append(moves, rename.Pair{From: shownName(e.from), To: name}) // whatever the text was before the push
 		}
 		if equal := byBlob[e.blob]; len(equal) > 0 {
-			moves = append(moves, [2]string{closestName(equal, name), name})
+			moves = append(moves, rename.Pair{From: closestName(equal, name), To: name})
 			continue
 		}
 		if e.blob.IsZero() || !e.isPage || !e.before.IsZero() {
@@ -132,7 +132,7 @@ func findMoves(c *gitrepo.Change, gone []content, edits []edit, plan *scoped.Pla
 			return nil, err
 		}
 		if origin != "" {
-			moves = append(moves, [2]string{origin, name})
+			moves = append(moves, rename.Pair{From: origin, To: name})
 		}
 	}
 	return moves, nil

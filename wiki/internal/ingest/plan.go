@@ -12,6 +12,7 @@ import (
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/editkind"
 	"github.com/erwik/erwik/wiki/internal/mergecheck"
+	"github.com/erwik/erwik/wiki/internal/rename"
 	"github.com/erwik/erwik/wiki/merge"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -76,7 +77,7 @@ func (b *Batch) plan(ctx context.Context, item api.ImportItem) (*plan, error) {
 		return nil, err
 	}
 	if !in.isFile() && !in.Deleted && in.content != t.content {
-		if err := b.Readers.Check(string(in.record.Name), t.name); err != nil { // the wiki has renamed the page
+		if err := rename.CheckOne(b.Readers, string(in.record.Name), t.name); err != nil { // the wiki has renamed the page
 			return failure(item, fmt.Errorf("%w. If that is intended, give it the new name in the source", err)), nil
 		}
 	}

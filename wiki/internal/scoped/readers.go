@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"path"
-	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/internal/lib/words"
@@ -89,7 +87,6 @@ type Plan struct {
 	book    route.Rulebook // nil without rules
 	readers *Readers
 	copies  []string
-	tried   map[[2]string]bool // see FollowAbove
 }
 
 // HasRules reports whether any two names can have different readers.
@@ -213,44 +210,6 @@ func (e *ChangeError) Problem() (status int, code, next string) {
 }
 
 func shown(name string) string { return strings.TrimPrefix(name, page.FilesFolder) }
-
-// FollowAbove lets rules follow the folder whose rename has moved a page or file, where only the moves of single
-// names are known. isGone reports whether nothing is left in a folder.
-func (p *Plan) FollowAbove(from, to string, isGone func(folder string) (bool, error)) error {
-	if p.book == nil {
-		return nil
-	}
-	for _, pair := range renamedFolders(shown(from), shown(to)) {
-		if p.tried[pair] {
-			continue
-		}
-		if p.tried == nil {
-			p.tried = map[[2]string]bool{}
-		}
-		p.tried[pair] = true
-		gone, err := isGone(pair[0])
-		if err == nil && gone {
-			err = p.Follow(pair[0], pair[1])
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// renamedFolders returns the renames of folders that would turn one name into another, the outermost first.
-func renamedFolders(from, to string) (pairs [][2]string) {
-	for path.Base(from) == path.Base(to) {
-		from, to = page.Name(from).Folder(), page.Name(to).Folder()
-		if from == "" || to == "" {
-			break
-		}
-		pairs = append(pairs, [2]string{from, to})
-	}
-	slices.Reverse(pairs)
-	return pairs
-}
 
 // Command returns the command that confirms a rename.
 func (e *ChangeError) Command() string {

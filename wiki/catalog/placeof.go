@@ -1,0 +1,35 @@
+package catalog
+
+import (
+	"path"
+	"strings"
+
+	"github.com/erwik/erwik/wiki/internal/rename"
+	"github.com/erwik/erwik/wiki/internal/stamp"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// PlaceOf returns the name of the page that a link to a missing page creates. That is its target, unless more
+// people could read it there than the linking page: then it lies beside that page.
+func (c *Catalog) PlaceOf(from, target page.Name) page.Name { return c.placeOf(from, target, nil) }
+
+// placeOf also adds the names on which the answer depends to some inputs.
+func (c *Catalog) placeOf(from, target page.Name, inputs *stamp.Inputs) page.Name {
+	readers, err := c.Readers.Plan()
+	if err != nil || !readers.Widens(string(from), string(target)) {
+		return target
+	}
+	inputs.Add(stamp.Heads, string(target))
+	inputs.Add(stamp.Names, topKey(string(target)))
+	if c.pages.Holds(target) {
+		return target
+	}
+	if top, _, hasFolder := strings.Cut(string(target), "/"); hasFolder && c.Count(top) > 0 {
+		return target // the author has chosen a folder
+	}
+	beside, err := page.ParseName(path.Join(rename.FolderBeside(readers, from), string(target)))
+	if err != nil {
+		return target
+	}
+	return beside
+}

@@ -1,0 +1,108 @@
+package catalog
+
+import (
+	"context"
+	"iter"
+	"maps"
+	"slices"
+
+	"github.com/erwik/erwik/wiki/internal/rename"
+	"github.com/erwik/erwik/wiki/markdown"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// linkIndex is the catalog as a [rename.LinkIndex].
+type linkIndex struct{ *Catalog }
+
+func (x linkIndex) Await(ctx context.Context) error { return x.await(ctx, x.pages.Position()) }
+
+func (x linkIndex) AllLinkers(file string) (names []string) {
+	x.readGraph()
+	defer x.mu.RUnlock()
+	for _, e := range x.linked[file] {
+		names = append(names, e.name)
+	}
+	return names
+}
+
+func (x linkIndex) Preview(names map[string]string) rename.Preview {
+	before, after := x.beforeAndAfter(names)
+	return preview{before, after}
+}
+
+type preview struct{ before, after *moving }
+
+func (p preview) Before(from page.Name) markdown.Links { return p.before.linksOf(from) }
+
+func (p preview) After(from page.Name) markdown.Links { return p.after.linksOf(from) }
+
+func (p preview) Candidates() iter.Seq2[page.Name, []markdown.Reference] {
+	moved := slices.Collect(maps.Values(p.before.moved.byName))
+	moved = slices.AppendSeq(moved, maps.Values(p.after.moved.byName))
+	return func(yield func(page.Name, []markdown.Reference) bool) {
+		for _, e := range p.before.candidates(moved...) {
+			references := make([]markdown.Reference, len(e.links))
+			for i, l := range e.links {
+				references[i] = l.reference()
+			}
+			if !yield(page.Name(e.name), references) {
+				return
+			}
+		}
+	}
+}
+
+// moving is the catalog as it is before a move, or will be after it. It stays the same while
+// the move is saved.
+type moving struct {
+	*Catalog
+	moved  index           // what moves, under its old or its new names
+	hidden map[string]bool // all old and new names
+}
+
+// beforeAndAfter returns the catalog before and after a move from old names to new ones.
+func (c *Catalog) beforeAndAfter(names map[string]string) (before, after *moving) {
+	hidden := make(map[string]bool)
+	before, after = &moving{c, newIndex(), hidden}, &moving{c, newIndex(), hidden}
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	for old, renamed := range names {
+		hidden[old], hidden[renamed] = true, true
+		e := entry{name: old}
+		if known := c.byName[old]; known != nil {
+			e.aliases = known.aliases
+		}
+		before.moved.add(new(e))
+		e.name = renamed
+		after.moved.add(new(e))
+	}
+	return before, after
+}
+
+// exists implements finder.
+func (m *moving) exists(name string) bool {
+	if m.hidden[name] {
+		return m.moved.exists(name)
+	}
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	return m.index.exists(name) && m.reads.Has(name)
+}
+
+// find implements finder.
+func (m *moving) find(q lookup) (name string, ok bool) {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	found, moved := m.index.best(q, m.hidden), m.moved.best(q, nil)
+	if found.entry == nil || moved.entry != nil && moved.before(found) {
+		found = moved
+	}
+	if found.entry == nil {
+		return "", false
+	}
+	return found.name, true
+}
+
+func (m *moving) linksOf(from page.Name) markdown.Links {
+	return &links{finder: m, catalog: m.Catalog, from: from}
+}

@@ -1,0 +1,22 @@
+// Package mdsuffix finds the ending .md with which people may write the target of a link.
+package mdsuffix
+
+import (
+	"strings"
+
+	"github.com/erwik/erwik/storage"
+)
+
+// Has reports whether a name has the ending of a page's file, in any capitals.
+func Has(name string) bool {
+	at := len(name) - len(storage.PageSuffix)
+	return at > 0 && strings.EqualFold(name[at:], storage.PageSuffix)
+}
+
+// Trim returns a name without that ending.
+func Trim(name string) string {
+	if Has(name) {
+		return name[:len(name)-len(storage.PageSuffix)]
+	}
+	return name
+}

@@ -1,0 +1,188 @@
+package rename
+
+import (
+	"cmp"
+	"context"
+	"iter"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/internal/lib/frontmatter"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/mdsuffix"
+	"github.com/erwik/erwik/wiki/markdown"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// LinkIndex knows the links between pages.
+type LinkIndex interface {
+	// Await returns when the index has all saves so far.
+	Await(ctx context.Context) error
+	// LinkedFiles returns the files that a page links to.
+	LinkedFiles(name page.Name) []page.Name
+	// AllLinkers returns the pages that link to a file, even those that the mover may not read.
+	AllLinkers(file string) []string
+	// Preview returns where links lead around a move from old names to new ones.
+	Preview(names map[string]string) Preview
+}
+
+// Preview resolves links as before a move, and as after it. It stays the same while the move is saved.
+type Preview interface {
+	Before(from page.Name) markdown.Links
+	After(from page.Name) markdown.Links
+	// Candidates yields the links of each page that the mover may write, and that the move may concern.
+	Candidates() iter.Seq2[page.Name, []markdown.Reference]
+}
+
+// Relinker changes links so that they lead to the same pages after a move.
+type Relinker struct {
+	names    map[string]string
+	preview  Preview
+	markdown *markdown.Renderer
+}
+
+// NewRelinker prepares a move from old names to new ones.
+func NewRelinker(w Wiki, names map[string]string) *Relinker {
+	return &Relinker{names: names, preview: w.Links.Preview(names), markdown: w.Markdown}
+}
+
+// LinkingPages returns the pages that do not move, and have links that the move concerns: to
+// moved pages, or to pages whose short names moved ones take over. They are sorted.
+func (r *Relinker) LinkingPages() []string {
+	var linking []string
+	for from, links := range r.preview.Candidates() {
+		isConcerned := func(l markdown.Reference) bool {
+			was, want, still := r.leads(l, from, from)
+			return was != want || !still
+		}
+		if r.names[string(from)] == "" && slices.ContainsFunc(links, isConcerned) {
+			linking = append(linking, string(from))
+		}
+	}
+	slices.Sort(linking)
+	return slices.Compact(linking)
+}
+
+// leads returns the page or file to which a link leads before the move, and where it must
+// lead afterwards. It reports whether the link does so without a change. The names are empty
+// for a link to a missing page.
+func (r *Relinker) leads(l markdown.Reference, from, renamed page.Name) (was, want string, still bool) {
+	was, exists := l.Find(r.preview.Before(from))
+	if !exists {
+		return "", "", true
+	}
+	want = cmp.Or(r.names[was], was)
+	name, _ := l.Find(r.preview.After(renamed))
+	return was, want, name == want
+}
+
+// Rewrite returns the text of a page with links that lead to the same pages after the move. The page itself gets the
+// name renamed. may is asked about each link that would change, with the name to which it must lead.
+func (r *Relinker) Rewrite(
+	ctx context.Context, from *page.Page, renamed page.Name, may func(l markdown.Reference, target string) bool,
+) (text []byte, changed bool, err error) {
+	outline, err := r.markdown.Outline(ctx, from.Text)
+	if err != nil {
+		return nil, false, err
+	}
+	last := 0
+	for _, l := range outline.Links {
+		l = l.Meant(r.preview.Before(from.Name))
+		was, want, still := r.leads(l, from.Name, renamed)
+		sameBase := l.Wiki || from.Name.Folder() == renamed.Folder()
+		if was == "" || was == want && still && sameBase || l.Start < last { // several links can use one definition
+			continue
+		}
+		if !may(l, want) {
+			continue
+		}
+		var written string
+		if l.Wiki {
+			written = r.wikiTarget(l, renamed, was, want)
+		} else {
+			written = r.markdownTarget(l, from.Name, renamed, was, want, still, l.Start > 0 && from.Text[l.Start-1] == '<')
+		}
+		inProperties := l.Start < frontmatter.Length(from.Text)
+		if written == "" || written == strings.TrimSpace(string(from.Text[l.Start:l.End])) || inProperties && strings.ContainsAny(written, `'"\`) {
+			continue // the old address leads on
+		}
+		text = append(append(text, from.Text[last:l.Start]...), written...)
+		last = l.End
+	}
+	text = append(text, from.Text[last:]...)
+	if last == 0 || len(text) > page.MaxText {
+		return from.Text, false, nil
+	}
+	return text, true, nil
+}
+
+// wikiTarget returns how a wikilink is written after a move, if it led to the page was and
+// must lead to want. A short link or an alias stays short if it then leads there.
+func (r *Relinker) wikiTarget(l markdown.Reference, from page.Name, was, want string) string {
+	old, renamed := strings.TrimPrefix(was, page.FilesFolder), strings.TrimPrefix(want, page.FilesFolder)
+	heading := l.Heading(r.preview.Before(from))
+	written := mdsuffix.Trim(strings.TrimSpace(strings.TrimSuffix(l.Target, heading)))
+	if strings.Contains(written, "/") || strings.EqualFold(written, old) {
+		return markdown.WikiTarget(renamed + heading)
+	}
+	short := path.Base(renamed)
+	if strings.EqualFold(short, written) || !strings.EqualFold(written, path.Base(old)) { // other capitals, or an alias
+		short = written
+	}
+	l.Target = short + heading
+	if name, _ := l.Find(r.preview.After(from)); name != want {
+		l.Target = renamed + heading
+	}
+	return markdown.WikiTarget(l.Target)
+}
+
+// markdownTarget is wikiTarget for a link of Markdown, which depends on the folder of its
+// page. That page has the name from before the move, and renamed after it.
+func (r *Relinker) markdownTarget(l markdown.Reference, from, renamed page.Name, was, want string, still, brackets bool) string {
+	file := strings.HasPrefix(want, page.FilesFolder)
+	old, target := strings.TrimPrefix(was, page.FilesFolder), strings.TrimPrefix(want, page.FilesFolder)
+	written := mdsuffix.Trim(path.Clean(l.Target))
+	prefix := ""
+	switch {
+	case strings.HasPrefix(l.Target, "/"+page.FilesFolder):
+		prefix = "/" + page.FilesFolder
+	case l.Target[0] == '/':
+		prefix = "/"
+	default:
+		inFolder := strings.TrimPrefix(path.Clean("/"+from.Folder()+"/"+written), "/") == old
+		name, _ := markdown.Reference{Target: target}.Find(r.preview.After(renamed))
+		switch {
+		case !inFolder && written == old && name == want: // it began at the root
+		case !inFolder && still: // it was found by the end of its name
+			return ""
+		default:
+			target = relative(renamed.Folder(), target)
+		}
+	}
+	if mdsuffix.Has(l.Target) && !file {
+		target += storage.PageSuffix
+	}
+	if first, _, _ := strings.Cut(target, "/"); prefix == "" && strings.Contains(first, ":") {
+		prefix = "./" // otherwise it would be the scheme of an address
+	}
+	if l.HTML {
+		return prefix + strings.NewReplacer("'", "%27", "&", "%26", "=", "%3D").Replace(markdown.URL(target)[1:])
+	}
+	if brackets {
+		return prefix + strings.NewReplacer("<", "%3C", ">", "%3E", "%", "%25", "#", "%23", "?", "%3F", `\`, "%5C").Replace(target)
+	}
+	return prefix + strings.NewReplacer("(", "%28", ")", "%29").Replace(markdown.URL(target)[1:])
+}
+
+// relative returns the path from a folder to a name.
+func relative(folder, name string) string {
+	up := ""
+	for folder != "" && !strings.HasPrefix(name, folder+"/") {
+		up, folder = up+"../", page.Name(folder).Folder()
+	}
+	if folder != "" {
+		name = name[len(folder)+1:]
+	}
+	return up + name
+}

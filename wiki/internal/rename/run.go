@@ -1,0 +1,176 @@
+package rename
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/editkind"
+	"github.com/erwik/erwik/wiki/internal/scoped"
+	"github.com/erwik/erwik/wiki/markdown"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// Request has the fields of the released catalog.Move, which describes them. Each converts to the other.
+type Request struct {
+	From, To        string
+	Base            []storage.Hash
+	UpdateLinks     bool
+	Retitle         bool
+	DryRun          bool
+	Author, Summary string
+	Allow           func(from, to string) error
+	Confirm         bool
+	Attachments     bool
+	CloseOld        bool
+}
+
+// Result has the fields of the released catalog.Moved.
+type Result struct {
+	Name     page.Name
+	Pages    int
+	Files    int
+	Updated  []page.Name
+	Rules    []string
+	Commit   *storage.Commit
+	Accepted []page.Name
+}
+
+// Wiki is the wiki as the mover may use it.
+type Wiki struct {
+	Pages    *page.Service
+	Readers  *scoped.Readers
+	Markdown *markdown.Renderer
+	Links    LinkIndex
+}
+
+// plan says which pages and files a request concerns.
+type plan struct {
+	Request
+	wiki     Wiki
+	from, to string // without slashes
+	isFolder bool
+	readers  *scoped.Plan
+	names    map[string]string  // old names of pages and files, to new ones
+	links    *Relinker          // nil if links stay
+	updated  map[page.Name]bool // pages whose links change, by their new names
+	accepted []page.Name        // see Result
+}
+
+// Run renames a page or folder, as catalog.Catalog.Move describes.
+func Run(ctx context.Context, w Wiki, r Request) (*Result, error) {
+	p, err := newPlan(ctx, w, r)
+	if err != nil {
+		return nil, err
+	}
+	concerned := slices.Sorted(maps.Keys(p.names))
+	if r.UpdateLinks {
+		p.links = NewRelinker(w, p.names)
+		concerned = append(concerned, p.links.LinkingPages()...)
+	}
+	steps := make([]page.Step, len(concerned))
+	for i, name := range concerned {
+		steps[i], err = p.planStep(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+	}
+	result := p.count()
+	if !r.DryRun {
+		err = p.readers.Save(ctx)
+		if err != nil {
+			return nil, err
+		}
+		result.Commit, err = p.save(ctx, concerned, steps)
+	}
+	result.Updated = slices.Sorted(maps.Keys(p.updated))
+	result.Accepted = slices.Compact(slices.Sorted(slices.Values(p.accepted)))
+	return result, err
+}
+
+// newPlan finds all that moves, and checks that it may.
+func newPlan(ctx context.Context, w Wiki, r Request) (*plan, error) {
+	to, err := page.ParseName(strings.TrimSuffix(r.To, "/"))
+	if err != nil {
+		return nil, err
+	}
+	r.From = norm.NFC.String(r.From)
+	err = w.Links.Await(ctx) // before that, links would be missed
+	if err != nil {
+		return nil, fmt.Errorf("move %q: read all changes: %w", r.From, err)
+	}
+	if strings.Trim(r.From, "/") == string(to) {
+		return nil, &page.EditError{Field: "to", Why: "it is the name that the page has"}
+	}
+	p := &plan{
+		Request: r, wiki: w, from: strings.TrimSuffix(r.From, "/"), to: string(to),
+		names: map[string]string{}, updated: map[page.Name]bool{},
+	}
+	err = p.planNames()
+	if err != nil {
+		return nil, err
+	}
+	err = p.planReaders()
+	if err != nil {
+		return nil, err
+	}
+	return p, p.askCaller()
+}
+
+func (p *plan) askCaller() error {
+	if p.Allow == nil {
+		return nil
+	}
+	for _, pair := range p.pairs() {
+		err := p.Allow(pair.From, pair.To)
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// pairs returns all that moves, sorted by the old names.
+func (p *plan) pairs() []Pair {
+	pairs := make([]Pair, 0, len(p.names))
+	for _, old := range slices.Sorted(maps.Keys(p.names)) {
+		pairs = append(pairs, Pair{old, p.names[old]})
+	}
+	return pairs
+}
+
+func (p *plan) count() *Result {
+	result := &Result{Name: page.Name(p.to), Rules: p.readers.Copies()}
+	for old := range p.names {
+		if strings.HasPrefix(old, page.FilesFolder) {
+			result.Files++
+		} else {
+			result.Pages++
+		}
+	}
+	return result
+}
+
+// save saves the steps of some names, and returns the first commit.
+func (p *plan) save(ctx context.Context, names []string, steps []page.Step) (*storage.Commit, error) {
+	summary := p.Summary
+	if summary == "" {
+		summary = p.defaultSummary()
+	}
+	replan := func(i int) (page.Step, error) {
+		step, err := p.planStep(ctx, names[i])
+		if errors.Is(err, page.ErrNoPage) && len(p.names) > 1 { // a user deleted it
+			return nil, nil
+		}
+		return step, err
+	}
+	return p.wiki.Pages.Move(ctx, p.Author, summary, steps, replan)
+}
+
+func (p *plan) defaultSummary() string { return editkind.MoveSummary(p.from, p.to) }
