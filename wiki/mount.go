@@ -3,7 +3,6 @@ package wiki
 import (
 	"cmp"
 	"fmt"
-	"html/template"
 	"maps"
 	"net/http"
 	"slices"
@@ -17,8 +16,8 @@ import (
 	"github.com/erwik/erwik/wiki/api"
 	"github.com/erwik/erwik/wiki/html"
 	"github.com/erwik/erwik/wiki/internal/mount"
+	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/server"
-	"github.com/erwik/erwik/wiki/web"
 )
 
 // mount builds the router from the wiki's routes and those of cfg. It neither cleans nor redirects
@@ -97,10 +96,8 @@ func (h *Handler) layout(w http.ResponseWriter, r *http.Request, p route.Page) e
 		return nil
 	}
 	view := h.site.ViewOf(r, h.Guard.Identify(r))
-	return server.AnswerPage(w, r, cmp.Or(p.Status, http.StatusOK), view.Web, "feature", struct {
-		*web.Chrome
-		Body template.HTML
-	}{view.Chrome(r, p.Title), p.Body})
+	show := screens.Feature{Chrome: view.Chrome(r, p.Title), Body: p.Body}
+	return screens.Respond(w, r, cmp.Or(p.Status, http.StatusOK), view.Web, show)
 }
 
 func (h *Handler) ifServices(serve route.Func) route.Func {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/html"
+	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/internal/thumbnail"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -37,7 +38,7 @@ func (h *Handler) ListPage(w http.ResponseWriter, r *http.Request) error {
 	if next != "" {
 		show.NextURL = server.FilesPath + "?" + url.Values{"prefix": {show.Prefix}, "q": {show.Query}, "cursor": {next}}.Encode()
 	}
-	return server.AnswerPage(w, r, http.StatusOK, h.Web, "files", show)
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Files{FilesData: show})
 }
 
 func (h *Handler) fileForm(r *http.Request) web.FileForm {
@@ -107,7 +108,7 @@ func (h *Handler) filePage(w http.ResponseWriter, r *http.Request, name page.Fil
 	if next != "" {
 		show.NextURL = show.URL + "?history&cursor=" + next
 	}
-	return server.AnswerPage(w, r, http.StatusOK, h.Web, "file", show)
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.File{FileData: show})
 }
 
 // missingFile offers to upload a file; the status is 404 all the same.
@@ -122,7 +123,7 @@ func (h *Handler) missingFile(w http.ResponseWriter, r *http.Request, f *page.Fi
 	}
 	show.Chrome.NoIndex = true
 	w.Header().Del("Cache-Control")
-	return server.AnswerPage(w, r, http.StatusNotFound, h.Web, "files", show)
+	return screens.Respond(w, r, http.StatusNotFound, h.Web, screens.Files{FilesData: show})
 }
 
 // The limits of the form's fields, in bytes and number.

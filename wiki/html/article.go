@@ -12,6 +12,7 @@ import (
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/property"
 	"github.com/erwik/erwik/wiki/internal/scoped"
+	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -79,7 +80,7 @@ func (s spread) state(lang i18n.Language) *web.State {
 // answerArticle sends a page with an entity tag.
 func (h *Handler) answerArticle(w http.ResponseWriter, r *http.Request, show *web.Page) error {
 	var buffer bytes.Buffer
-	if err := h.Web.Write(&buffer, "page", show); err != nil {
+	if err := screens.Write(&buffer, h.Web, screens.Page{PageData: show}); err != nil {
 		return err
 	}
 	sum := sha256.Sum256(buffer.Bytes())

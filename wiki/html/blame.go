@@ -7,6 +7,7 @@ import (
 
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/starter"
@@ -42,5 +43,5 @@ func (h *Handler) BlamePage(w http.ResponseWriter, r *http.Request) error {
 	if more {
 		show.NextURL = show.Chrome.URL + "?blame&cursor=" + strconv.Itoa(after+page.MaxBlame)
 	}
-	return server.AnswerPage(w, r, http.StatusOK, h.Web, "blame", show)
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Blame{BlameData: show})
 }

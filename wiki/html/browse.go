@@ -20,6 +20,7 @@ import (
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/internal/accents"
 	"github.com/erwik/erwik/wiki/internal/scoped"
+	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/internal/through"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -74,7 +75,7 @@ func (h *Handler) folderPage(w http.ResponseWriter, r *http.Request, folder stri
 	if next != "" {
 		show.NextURL = "/-/pages?" + url.Values{"in": {folder}, "cursor": {children[len(children)-1].Name}}.Encode()
 	}
-	return server.AnswerPage(w, r, http.StatusOK, h.Web, "folder", show)
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Folder{FolderData: show})
 }
 
 // lettersAreInRuns reports whether all names with one first letter stand together.
@@ -133,7 +134,7 @@ func (h *Handler) SearchPage(w http.ResponseWriter, r *http.Request) error {
 	if name, err := page.ParseName(show.Chrome.Query); err == nil && !isFiltered(asked) && !h.Pages.IsLive(name) {
 		show.Create = &web.Link{URL: h.createURL(name), Text: string(name)}
 	}
-	return server.AnswerPage(w, r, http.StatusOK, h.Web, "search", show)
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Search{SearchData: show})
 }
 
 // isFiltered reports whether a query has more than words.
@@ -161,7 +162,7 @@ func (h *Handler) TagsPage(w http.ResponseWriter, r *http.Request) error {
 	for _, t := range tags {
 		show.Tags = append(show.Tags, web.FolderItem{Link: web.Link{URL: markdown.TagURL(t.Name), Text: "#" + t.Name}, Pages: t.Pages})
 	}
-	return server.AnswerPage(w, r, http.StatusOK, h.Web, "tags", show)
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Tags{TagsData: show})
 }
 
 // OrphansPage serves GET /-/orphans.
@@ -187,7 +188,7 @@ func (h *Handler) namesPage(w http.ResponseWriter, r *http.Request, show *web.Li
 		query.Set("cursor", string(next))
 		show.NextURL = r.URL.Path + "?" + query.Encode()
 	}
-	return server.AnswerPage(w, r, http.StatusOK, h.Web, "list", show)
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.List{ListData: show})
 }
 
 // WantedPage serves GET /-/wanted, the missing pages to which others link.
@@ -209,7 +210,7 @@ func (h *Handler) WantedPage(w http.ResponseWriter, r *http.Request) error {
 		}
 		show.Items = append(show.Items, web.ListItem{Link: web.Link{URL: h.wantedURL(m.Name, m.From), Text: string(m.Name)}, Note: note})
 	}
-	return server.AnswerPage(w, r, http.StatusOK, h.Web, "list", show)
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.List{ListData: show})
 }
 
 // BacklinksPage serves GET /-/backlinks/{page}.
@@ -223,7 +224,7 @@ func (h *Handler) BacklinksPage(w http.ResponseWriter, r *http.Request) error {
 	if next != "" {
 		show.NextURL = r.URL.EscapedPath() + "?cursor=" + url.QueryEscape(next)
 	}
-	return server.AnswerPage(w, r, http.StatusOK, h.Web, "list", show)
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.List{ListData: show})
 }
 
 // NewPage serves GET /-/new?name=, the question for the name of a new page.
@@ -257,7 +258,7 @@ func (h *Handler) NewPage(w http.ResponseWriter, r *http.Request) error {
 	if folder, err := page.ParseName(r.URL.Query().Get("in")); err == nil && show.Name == "" {
 		show.Name = string(folder) + "/"
 	}
-	return server.AnswerPage(w, r, http.StatusOK, h.Web, "new", show)
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.NewPage{NewPageData: show})
 }
 
 // createURL is the editor of exactly this name, even if the name redirects to a renamed page.
@@ -288,7 +289,7 @@ func (h *Handler) NameForm(w http.ResponseWriter, r *http.Request) error {
 		show.Language = cookie.Value
 	}
 	show.Chrome.Asks = true
-	return server.AnswerPage(w, r, http.StatusOK, h.Web, "name", show)
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Name{NameData: show})
 }
 
 // cameFrom returns the page of this wiki from which the reader comes.
@@ -371,5 +372,5 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, name page.Nam
 		show.MoreUpdated = h.Lang.T("And more.")
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	return server.AnswerPage(w, r, status, h.Web, "move", show)
+	return screens.Respond(w, r, status, h.Web, screens.Move{MoveData: show})
 }

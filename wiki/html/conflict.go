@@ -8,6 +8,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/internal/through"
 	"github.com/erwik/erwik/wiki/merge"
 	"github.com/erwik/erwik/wiki/page"
@@ -66,7 +67,7 @@ func (h *Handler) conflictPage(w http.ResponseWriter, r *http.Request, p *page.P
 			}
 		}
 	}
-	return server.AnswerPage(w, r, http.StatusOK, h.Web, "conflict", show)
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Conflict{ConflictData: show})
 }
 
 // showConflict puts the text of an edit and the texts of others into the editor, as

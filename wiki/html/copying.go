@@ -4,9 +4,9 @@ import (
 	"context"
 	"net/http"
 
+	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/internal/through"
 	"github.com/erwik/erwik/wiki/page"
-	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
 )
 
@@ -71,7 +71,7 @@ func (h *Handler) absentPage(w http.ResponseWriter, r *http.Request, p through.R
 	if p.From != "" {
 		show.Heading, show.Detail = h.Lang.T("This page was deleted or renamed"), h.stillCopying(h.Lang.T("The history of the page follows."))
 	}
-	return server.AnswerPage(w, r, http.StatusNotFound, h.Web, "absent", show)
+	return screens.Respond(w, r, http.StatusNotFound, h.Web, screens.Absent{ErrorData: show})
 }
 
 // saveEdit is the [saveFunc] of edits and deletions.

@@ -16,6 +16,7 @@ import (
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/internal/scoped"
+	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/internal/through"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/merge"
@@ -80,7 +81,7 @@ func (h *Handler) editPage(w http.ResponseWriter, r *http.Request, name page.Nam
 	show.Notices = append(show.Notices, h.copyNotices(reading)...)
 	show.Notices = append(show.Notices, h.whyReadOnly(name)...)
 	w.Header().Set("Cache-Control", "no-store")
-	return server.AnswerPage(w, r, http.StatusOK, h.Web, "edit", show)
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Edit{EditData: show})
 }
 
 // fillOld puts an old version into the editor.
@@ -410,7 +411,7 @@ func (h *Handler) failEdit(w http.ResponseWriter, r *http.Request, f *pageForm, 
 		show.Base, show.Yours, show.Text, show.Marker = JoinBase(now.Heads), f.text, marked.Text, marked.Marker
 	}
 	show.Notices = []web.Notice{notice}
-	return server.AnswerPage(w, r, p.Status, h.Web, "edit", show)
+	return screens.Respond(w, r, p.Status, h.Web, screens.Edit{EditData: show})
 }
 
 // wasRenamed reports whether a save has failed because its page has another name by now.
@@ -470,5 +471,5 @@ func (h *Handler) previewPage(w http.ResponseWriter, r *http.Request, f *pageFor
 		return err
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	return server.AnswerPage(w, r, http.StatusOK, h.Web, "edit", show)
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Edit{EditData: show})
 }

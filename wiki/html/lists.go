@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
@@ -71,7 +72,7 @@ func (h *Handler) historyPage(w http.ResponseWriter, r *http.Request, name page.
 	if len(revisions) == 0 && before == 0 && !p.Live {
 		status = http.StatusNotFound
 	}
-	return server.AnswerPage(w, r, status, h.Web, "history", show)
+	return screens.Respond(w, r, status, h.Web, screens.History{HistoryData: show})
 }
 
 // followsOthers reports whether the oldest revision that a page has under a name was made on another page's.
@@ -139,7 +140,7 @@ func (h *Handler) diffPage(w http.ResponseWriter, r *http.Request, name page.Nam
 	if d.From != nil {
 		show.From = new(h.Revision(d.From))
 	}
-	return server.AnswerPage(w, r, http.StatusOK, h.Web, "diff", show)
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Diff{DiffData: show})
 }
 
 // renamedBy returns the present name of the page that a revision has renamed, and its name before. Both are empty
@@ -195,7 +196,7 @@ func (h *Handler) DeletedPage(w http.ResponseWriter, r *http.Request) error {
 	if before != 0 {
 		show.NextURL = "/-/deleted?cursor=" + server.CursorOf(before)
 	}
-	return server.AnswerPage(w, r, http.StatusOK, h.Web, "deleted", show)
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Deleted{RecentData: show})
 }
 
 // dayOf returns the reader's day of a revision, which may be a new one at the end of days.
@@ -234,7 +235,7 @@ func (h *Handler) ConflictsPage(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 	}
-	return server.AnswerPage(w, r, http.StatusOK, h.Web, "list", show)
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.List{ListData: show})
 }
 
 // spreadWords describes how many nodes hold a revision.

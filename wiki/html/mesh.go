@@ -12,6 +12,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/folder"
+	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
 )
@@ -60,7 +61,7 @@ func (h *Handler) NodesPage(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	show.Draw()
-	return server.AnswerPage(w, r, http.StatusOK, h.Web, "nodes", show)
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Nodes{MeshData: show})
 }
 
 // describeGit returns why clones of the wiki get no new edits, or "".

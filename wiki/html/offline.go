@@ -3,15 +3,14 @@ package html
 import (
 	"net/http"
 
-	"github.com/erwik/erwik/wiki/server"
-	"github.com/erwik/erwik/wiki/web"
+	"github.com/erwik/erwik/wiki/internal/screens"
 )
 
 // OfflinePage serves GET /-/offline. Browsers keep it, and show it while the node is unreachable.
 func (h *Handler) OfflinePage(w http.ResponseWriter, r *http.Request) error {
-	return server.AnswerPage(w, r, http.StatusOK, h.Web, "offline", struct {
-		*web.Chrome
-		Elsewhere  []web.Link
-		LineBreaks bool
-	}{h.Chrome(r, h.Lang.T("Offline pages")), h.elsewhere(r, "/"), h.LineBreaks()})
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Offline{
+		Chrome:     h.Chrome(r, h.Lang.T("Offline pages")),
+		Elsewhere:  h.elsewhere(r, "/"),
+		LineBreaks: h.LineBreaks(),
+	})
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/internal/property"
+	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/internal/through"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -300,7 +301,7 @@ func (h *Handler) missingPage(w http.ResponseWriter, r *http.Request, p *page.Pa
 	for _, s := range h.Catalog.Suggest(p.Name.Title(), 3) {
 		show.Similar = append(show.Similar, pageItem(s.Name))
 	}
-	return server.AnswerPage(w, r, http.StatusNotFound, h.Web, "missing", show)
+	return screens.Respond(w, r, http.StatusNotFound, h.Web, screens.Missing{MissingData: show})
 }
 
 // followsLink reports whether the reader comes from another page of this wiki. People
@@ -348,7 +349,7 @@ func (h *Handler) deletePage(w http.ResponseWriter, r *http.Request, name page.N
 		}}
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	return server.AnswerPage(w, r, status, h.Web, "delete", show)
+	return screens.Respond(w, r, status, h.Web, screens.Delete{DeleteData: show})
 }
 
 // movedFrom returns the old name of a page by which a reader asked for it, or "".
@@ -392,7 +393,7 @@ func (h *Handler) failPage(w http.ResponseWriter, r *http.Request, err error) {
 	case "no_file":
 		show.Next = h.Lang.T("The list of files is at /-/files/.")
 	}
-	if err := server.AnswerPage(w, r, p.Status, h.Web, "error", show); err != nil {
+	if err := screens.Respond(w, r, p.Status, h.Web, screens.Error{ErrorData: show}); err != nil {
 		h.Log.Error("write the page of an error", "err", err)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/wiki/internal/scoped"
+	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
@@ -34,7 +35,7 @@ func (h *Handler) askAgain(w http.ResponseWriter, r *http.Request, f *pageForm, 
 	fields.Set("confirm", change.To)
 	show.Fields = fields
 	w.Header().Set("Cache-Control", "no-store")
-	return server.AnswerPage(w, r, http.StatusConflict, h.Web, "confirm", show)
+	return screens.Respond(w, r, http.StatusConflict, h.Web, screens.Confirm{ConfirmData: show})
 }
 
 // mayFill reports whether the editor of a page may be filled with a text from another name. If not, it asks.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/scoped"
+	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
 )
@@ -48,7 +49,7 @@ func (h *Handler) RecentPage(w http.ResponseWriter, r *http.Request) error {
 	if next != "" {
 		show.NextURL = "/-/recent" + filter.query(next)
 	}
-	return server.AnswerPage(w, r, http.StatusOK, h.Web, "recent", show)
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Recent{RecentData: show})
 }
 
 // showRow adds changes to the people who made them.

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
 )
@@ -78,6 +79,6 @@ func (h *Handler) serviceTable(r *http.Request, room *int, lines string) ([]byte
 	}
 	show.Several = len(names) > 1
 	var b bytes.Buffer
-	err := h.Web.Write(&b, "servicetable", show)
+	err := screens.Write(&b, h.Web, screens.ServiceTable{ServiceTableData: show})
 	return b.Bytes(), err
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -136,7 +137,7 @@ func (h *Handler) ServicesPage(w http.ResponseWriter, r *http.Request) error {
 	case len(list) > 0:
 		show.State, show.Detail = web.State{Text: h.Lang.T("All services work")}, h.Lang.T("Every node leads to each of them.")
 	}
-	return server.AnswerPage(w, r, http.StatusOK, h.Web, "services", show)
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Services{ServicesListData: show})
 }
 
 // hostAndPort returns the port of this node for an example, with a colon.
@@ -169,7 +170,7 @@ func (h *Handler) ServicePage(w http.ResponseWriter, r *http.Request) error {
 			}
 		}
 	}
-	return server.AnswerPage(w, r, http.StatusOK, h.Web, "service", show)
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Service{ServicePageData: show})
 }
 
 func indent(text json.RawMessage) string {

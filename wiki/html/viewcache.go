@@ -16,6 +16,7 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/internal/stamp"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -154,7 +155,7 @@ func (h *Handler) newFrame(r *http.Request, p *page.Page, text *cachedPage) (f *
 	f.closed = chrome.Closed
 	buffer := h.buffer()
 	defer h.buffers.Put(buffer)
-	if err := h.Web.Write(buffer, "page", show); err != nil {
+	if err := screens.Write(buffer, h.Web, screens.Page{PageData: show}); err != nil {
 		return nil, err
 	}
 	parts := bytes.Split(bytes.Clone(buffer.Bytes()), []byte(gap))
@@ -219,7 +220,7 @@ func (h *Handler) findForm(pages int) (string, error) {
 		return form, nil
 	}
 	var form strings.Builder
-	if err := h.Web.Write(&form, "find", &web.Chrome{Pages: pages}); err != nil {
+	if err := screens.Write(&form, h.Web, screens.SearchForm{ChromeData: &web.Chrome{Pages: pages}}); err != nil {
 		return "", err
 	}
 	h.forms.Put(formKey{pages, h.Lang}, form.String(), 1)

@@ -1,0 +1,48 @@
+// Package screens has one type for each screen of the web interface, which ties its data to its template.
+//
+// The data types of package web are released, so each of their fields is a promise. A screen embeds one of them,
+// and a new field goes into the screen. Programs may still give a template the bare released type, so the template
+// must work without that field; a test checks it.
+package screens
+
+import (
+	"html/template"
+	"io"
+	"net/http"
+
+	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// Screen is the data of one template.
+type Screen interface {
+	web.Content
+	templateName() string
+}
+
+// Write writes a screen as HTML.
+func Write(out io.Writer, writer *web.Writer, s Screen) error {
+	return writer.Write(out, s.templateName(), s)
+}
+
+// Respond sends a screen. If its template fails, nothing is sent.
+func Respond(w http.ResponseWriter, r *http.Request, status int, writer *web.Writer, s Screen) error {
+	return server.AnswerPage(w, r, status, writer, s.templateName(), s)
+}
+
+// Offline is what browsers keep, and show while the node is unreachable.
+type Offline struct {
+	*web.Chrome
+	Elsewhere  []web.Link // the same wiki at other nodes
+	LineBreaks bool
+}
+
+func (Offline) templateName() string { return "offline" }
+
+// Feature is the content of another feature within the wiki's layout.
+type Feature struct {
+	*web.Chrome
+	Body template.HTML
+}
+
+func (Feature) templateName() string { return "feature" }
