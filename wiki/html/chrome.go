@@ -25,14 +25,14 @@ func (h *Handler) frame(r *http.Request, title, open string) *web.Chrome {
 	return c
 }
 
-// bareChrome returns a frame without its [navigation] and [surroundings].
+// bareChrome returns a frame without its navigation and [surroundings].
 func (h *Handler) bareChrome(r *http.Request, title string) *web.Chrome {
 	reader := h.reader(r)
 	return &web.Chrome{Title: title, Me: reader.name, Account: reader.account, Team: h.Team, Node: h.NodeName, NoIndex: true, Arranges: reader.arranges}
 }
 
 // surroundings is what the frame of every page shows of the wiki and the mesh. Cached views compare it, so
-// whatever else the frame comes to show belongs here, in [reader] or in [navigation].
+// whatever else the frame comes to show belongs here, in [reader] or in [menuState].
 type surroundings struct {
 	nodes     meshState
 	conflicts int

@@ -6,16 +6,15 @@
 package html
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"net/http"
-	"sync"
 
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/internal/thumbnail"
+	"github.com/erwik/erwik/wiki/internal/viewcache"
 	"github.com/erwik/erwik/wiki/metrics"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
@@ -32,8 +31,7 @@ type Handler struct {
 // caches is the state that the views of all principals share.
 type caches struct {
 	handlers *lru.Cache[route.Principal, *Handler]
-	views    *lru.Cache[viewKey, *cachedView]
-	buffers  sync.Pool
+	views    *viewCache
 	rendered *lru.Cache[textKey, *cachedPage]
 	menus    *lru.Cache[levelKey, menuLevel]
 	forms    *lru.Cache[formKey, string] // see findForm
@@ -57,8 +55,9 @@ func New(s *server.Server, site string, cacheBytes int) (*Handler, error) {
 		menus:    lru.New[levelKey, menuLevel](menuCacheBytes, nil), rows: lru.New[manyKey, many](keptRows, nil),
 		Thumbnails: thumbnail.NewMaker(),
 		forms:      lru.New[formKey, string](keptForms, nil),
-		renders:    make(chan struct{}, maxRenders), buffers: sync.Pool{New: func() any { return new(bytes.Buffer) }},
-		rendered: lru.New[textKey, *cachedPage](cacheBytes, nil), views: lru.New[viewKey, *cachedView](viewCacheFactor*cacheBytes, nil),
+		renders:    make(chan struct{}, maxRenders),
+		rendered:   lru.New[textKey, *cachedPage](cacheBytes, nil),
+		views:      viewcache.New[viewKey, frameInputs, menuState](viewCacheFactor * cacheBytes),
 	}}
 	s.ShowError = h.showError
 	s.Metrics.Add(h.samples)

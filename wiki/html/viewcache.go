@@ -3,23 +3,17 @@ package html
 import (
 	"bytes"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
-	"html/template"
 	"net/http"
 	"slices"
 	"strings"
-	"sync/atomic"
-
-	"github.com/klauspost/compress/gzip"
 
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/internal/stamp"
+	"github.com/erwik/erwik/wiki/internal/viewcache"
 	"github.com/erwik/erwik/wiki/page"
-	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
 )
 
@@ -31,28 +25,16 @@ type viewKey struct {
 	lang     i18n.Language
 }
 
-// cachedView is the whole response for a page. A new name in the wiki replaces its navigation, and keeps its frame.
-type cachedView struct {
-	*cachedFrame
-	navigation
-	etag    []string
-	gzipped atomic.Pointer[[]byte] // made on demand
-}
+type (
+	viewCache   = viewcache.Cache[viewKey, frameInputs, menuState]
+	cachedView  = viewcache.View[frameInputs, menuState]
+	cachedFrame = viewcache.Frame[frameInputs]
+)
 
-// navigation is what changes in every view when a page comes or goes.
-type navigation struct {
-	state menuState
-	find  string // the search form, which counts the pages
-	menu  template.HTML
-}
-
-// cachedFrame is a view without its navigation, and what it was made of. It is served only if these inputs have not
-// been touched, or after they were compared with the present ones.
-type cachedFrame struct {
-	// Between the parts stand the search form, the menu and the text, which readers share.
-	parts [4][]byte
-	text  *cachedPage
-	sum   [sha256.Size]byte // of parts and text
+// frameInputs is what the frame of a view was made of. It is served only if these have not been touched, or after
+// they were compared with the present ones.
+type frameInputs struct {
+	text *cachedPage
 
 	// These are compared at each view.
 	surroundings surroundings
@@ -60,8 +42,8 @@ type cachedFrame struct {
 	latest       storage.Hash
 	spread       spread
 
-	// These are compared, with the heads and the text, after an input was touched.
-	inputs    *stamp.Inputs
+	// These are compared, with the heads and the text, after a stamp says that one was touched.
+	stamps    *stamp.Inputs
 	heading   string
 	closed    bool
 	backlinks *web.Backlinks
@@ -75,21 +57,21 @@ func (h *Handler) viewKey(r *http.Request, name page.Name) viewKey {
 func (h *Handler) serveCached(w http.ResponseWriter, r *http.Request, name page.Name) bool {
 	key := h.viewKey(r, name)
 	v, found := h.views.Get(key)
-	if !found || !h.isFrameCurrent(r.Context(), name, v.cachedFrame) {
+	if !found || !h.isFrameCurrent(r.Context(), name, &v.Inputs) {
 		return false
 	}
-	if v.state != h.menuState() {
+	if v.State != h.menuState() {
 		var err error
-		v, err = h.cacheView(key, v.cachedFrame)
+		v, err = h.cacheView(key, v.Frame)
 		if err != nil {
 			return false // the caller meets it again, and reports it
 		}
 	}
-	h.sendView(w, r, v)
+	h.views.Send(w, r, v)
 	return true
 }
 
-func (h *Handler) isFrameCurrent(ctx context.Context, name page.Name, f *cachedFrame) bool {
+func (h *Handler) isFrameCurrent(ctx context.Context, name page.Name, f *frameInputs) bool {
 	if f.surroundings != h.surroundings() || f.spread != h.spreadOf(f.latest) {
 		return false
 	}
@@ -97,7 +79,7 @@ func (h *Handler) isFrameCurrent(ctx context.Context, name page.Name, f *cachedF
 		return false
 	}
 	now := h.Catalog.Stamps().Now()
-	if f.inputs.Unchanged() {
+	if f.stamps.Unchanged() {
 		return true
 	}
 	heads, err := h.Store.Heads(name.Path())
@@ -112,7 +94,7 @@ func (h *Handler) isFrameCurrent(ctx context.Context, name page.Name, f *cachedF
 	if err != nil || !sameBacklinks(backlinks, f.backlinks) {
 		return false
 	}
-	f.inputs.Confirm(now)
+	f.stamps.Confirm(now)
 	return true
 }
 
@@ -120,10 +102,7 @@ func sameBacklinks(a, b *web.Backlinks) bool {
 	return a == b || a != nil && b != nil && a.More == b.More && slices.Equal(a.Items, b.Items)
 }
 
-// gap stands for what is inserted into a frame. Rendered and escaped text has no NUL.
-const gap = "\x00"
-
-// serveAndCache responds with a page that depends on nothing but its [viewKey] and the inputs of a [cachedView].
+// serveAndCache responds with a page that depends on nothing but its [viewKey] and its [frameInputs].
 func (h *Handler) serveAndCache(w http.ResponseWriter, r *http.Request, p *page.Page, text *cachedPage) error {
 	frame, err := h.newFrame(r, p, text)
 	if err != nil {
@@ -133,43 +112,45 @@ func (h *Handler) serveAndCache(w http.ResponseWriter, r *http.Request, p *page.
 	if err != nil {
 		return err
 	}
-	h.sendView(w, r, v)
+	h.views.Send(w, r, v)
 	return nil
 }
 
-func (h *Handler) newFrame(r *http.Request, p *page.Page, text *cachedPage) (f *cachedFrame, err error) {
-	f = &cachedFrame{
+func (h *Handler) newFrame(r *http.Request, p *page.Page, text *cachedPage) (*cachedFrame, error) {
+	f := frameInputs{
 		text: text, surroundings: h.surroundings(), rules: h.RightsChanged(),
 		latest: p.Latest.Hash, spread: h.spreadOf(p.Latest.Hash), heading: h.Catalog.Heading(p.Name),
 	}
-	if f.backlinks, err = h.backlinks(r.Context(), p.Name); err != nil {
+	var err error
+	f.backlinks, err = h.backlinks(r.Context(), p.Name)
+	if err != nil {
 		return nil, err
 	}
-	f.inputs = h.inputsOf(p.Name, f)
+	f.stamps = h.inputsOf(p.Name, &f)
 	chrome := h.bareChrome(r, p.Name.Title())
 	h.describePage(chrome, r, p.Name, "")
 	f.surroundings.fill(chrome, h.Lang)
-	chrome.Pages, chrome.Tree, chrome.Backlinks = -1, gap, f.backlinks
+	chrome.Pages, chrome.Tree, chrome.Backlinks = -1, viewcache.Gap, f.backlinks
 	show := h.around(r, chrome, p, text.doc)
-	show.Body = gap
+	show.Body = viewcache.Gap
 	f.closed = chrome.Closed
-	buffer := h.buffer()
-	defer h.buffers.Put(buffer)
-	if err := screens.Write(buffer, h.Web, screens.Page{PageData: show}); err != nil {
+	html := bytes.NewBuffer(make([]byte, 0, usualFrameBytes))
+	err = screens.Write(html, h.Web, screens.Page{PageData: show})
+	if err != nil {
 		return nil, err
 	}
-	parts := bytes.Split(bytes.Clone(buffer.Bytes()), []byte(gap))
-	if len(parts) != len(f.parts) {
-		return nil, fmt.Errorf("the frame of %q has %d parts, want %d", p.Name, len(parts), len(f.parts))
+	frame, err := viewcache.NewFrame(html.Bytes(), text.doc.HTML, f)
+	if err != nil {
+		return nil, fmt.Errorf("cache the view of %q: %w", p.Name, err)
 	}
-	copy(f.parts[:], parts)
-	buffer.Write(text.doc.HTML)
-	f.sum = sha256.Sum256(buffer.Bytes())
-	return f, nil
+	return frame, nil
 }
 
+// usualFrameBytes spares the buffer of a frame from growing in many steps.
+const usualFrameBytes = 8 << 10
+
 // inputsOf returns the inputs of a new frame. They count as changed, because some were read long before.
-func (h *Handler) inputsOf(name page.Name, f *cachedFrame) *stamp.Inputs {
+func (h *Handler) inputsOf(name page.Name, f *frameInputs) *stamp.Inputs {
 	inputs := h.Catalog.Stamps().Inputs(0)
 	inputs.Include(f.text.trace.Targets)
 	inputs.Include(f.text.trace.Pages)
@@ -184,26 +165,14 @@ func (h *Handler) inputsOf(name page.Name, f *cachedFrame) *stamp.Inputs {
 }
 
 // cacheView gives a frame the present navigation, and keeps the result.
-func (h *Handler) cacheView(key viewKey, frame *cachedFrame) (_ *cachedView, err error) {
-	v := &cachedView{cachedFrame: frame}
-	v.state = h.menuState() // before the names are looked at
-	v.menu = h.menuWith(string(key.name), frame.heading)
-	if v.find, err = h.findForm(h.Catalog.Count("")); err != nil {
+func (h *Handler) cacheView(key viewKey, frame *cachedFrame) (*cachedView, error) {
+	state := h.menuState() // before the names are looked at
+	menu := h.menuWith(string(key.name), frame.Inputs.heading)
+	form, err := h.findForm(h.Catalog.Count(""))
+	if err != nil {
 		return nil, err
 	}
-	buffer := h.buffer()
-	defer h.buffers.Put(buffer)
-	buffer.Write(frame.sum[:])
-	buffer.WriteString(v.find)
-	buffer.WriteString(string(v.menu))
-	sum := sha256.Sum256(buffer.Bytes())
-	v.etag = []string{`"` + hex.EncodeToString(sum[:12]) + `"`}
-	size := len(v.menu) + len(frame.text.doc.HTML)
-	for _, part := range frame.parts {
-		size += len(part)
-	}
-	h.views.Put(key, v, size+size/4) // with room for gzipped
-	return v, nil
+	return h.views.Put(key, frame, viewcache.Navigation[menuState]{State: state, SearchForm: form, Menu: string(menu)}), nil
 }
 
 // keptForms is for how many numbers of pages the search form is kept. Readers with other rights count others.
@@ -225,54 +194,4 @@ func (h *Handler) findForm(pages int) (string, error) {
 	}
 	h.forms.Put(formKey{pages, h.Lang}, form.String(), 1)
 	return form.String(), nil
-}
-
-// buffer returns an empty buffer. Put it back into h.buffers.
-func (h *Handler) buffer() *bytes.Buffer {
-	buffer := h.buffers.Get().(*bytes.Buffer)
-	buffer.Reset()
-	return buffer
-}
-
-func (v *cachedView) writeTo(out *bytes.Buffer) {
-	out.Write(v.parts[0])
-	out.WriteString(v.find)
-	out.Write(v.parts[1])
-	out.WriteString(string(v.menu))
-	out.Write(v.parts[2])
-	out.Write(v.text.doc.HTML)
-	out.Write(v.parts[3])
-}
-
-func (h *Handler) sendView(w http.ResponseWriter, r *http.Request, v *cachedView) {
-	header := w.Header()
-	header["Content-Type"], header["Cache-Control"], header["Etag"] = server.ValueHTML, server.ValueNoCache, v.etag
-	if match := r.Header.Get("If-None-Match"); match != "" && server.ETagMatches(match, v.etag[0]) {
-		w.WriteHeader(http.StatusNotModified)
-		return
-	}
-	if web.AcceptsGzip(r) {
-		header.Set("Content-Encoding", "gzip")
-		header.Add("Vary", "Accept-Encoding")
-		server.Answer(w, r, http.StatusOK, v.compressed())
-		return
-	}
-	buffer := h.buffer() // one write costs fewer system calls than several
-	defer h.buffers.Put(buffer)
-	v.writeTo(buffer)
-	server.Answer(w, r, http.StatusOK, buffer.Bytes())
-}
-
-func (v *cachedView) compressed() []byte {
-	if body := v.gzipped.Load(); body != nil {
-		return *body
-	}
-	var plain, packed bytes.Buffer
-	v.writeTo(&plain)
-	out, _ := gzip.NewWriterLevel(&packed, gzip.StatelessCompression) // the level is valid, and a buffer takes everything
-	_, _ = out.Write(plain.Bytes())
-	_ = out.Close()
-	body := bytes.Clone(packed.Bytes())
-	v.gzipped.Store(&body)
-	return body
 }
