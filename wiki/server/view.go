@@ -21,22 +21,69 @@ func (s *Server) For(p route.Principal) *Server {
 	if !p.Accounts {
 		return whole
 	}
-	view := *whole
-	view.Principal, view.Search = p, nil
-	view.Store = scopedStore{scoped.New(whole.Store, p), whole.Store}
-	view.Pages = whole.Pages.Through(view.Store, p.Reads.Has, p.CheckWrite)
-	view.Catalog = whole.Catalog.Within(view.Pages, p.Reads, p.Writes)
-	view.Readers = whole.Readers.For(p)
-	view.Catalog.Readers = view.Readers
-	view.Federated = whole.Federated.Within(p.Reads)
-	if p.Reads != nil {
-		view.Folders = func() []folder.Status { return nil } // their states name files
+	store := scopedStore{scoped.New(whole.Store, p), whole.Store}
+	pages := whole.Pages.Through(store, p.Reads.Has, p.CheckWrite)
+	readers := whole.Readers.For(p)
+	catalog := whole.Catalog.Within(pages, p.Reads, p.Writes)
+	catalog.Readers = readers
+
+	// A field that is not named here stays empty, so a new one shows nothing until somebody has decided that it may.
+	view := &Server{
+		// These are filtered. Search cannot be, so handlers call Find.
+		Principal: p,
+		Store:     store,
+		Pages:     pages,
+		Catalog:   catalog,
+		Readers:   readers,
+		Federated: whole.Federated.Within(p.Reads),
+		Folders:   noFolders,
+
+		// These can name pages, so whoever uses one checks the principal.
+		MeshEvents: whole.MeshEvents,
+		PageEvents: whole.PageEvents,
+		NodeEvents: whole.NodeEvents,
+		Doctor:     whole.Doctor,
+		Backup:     whole.Backup,
+		Order:      whole.Order,
+		ReadRemote: whole.ReadRemote,
+		SaveRemote: whole.SaveRemote,
+		shared:     whole.shared,
+
+		// These are about the node and the mesh.
+		Mesh:       whole.Mesh,
+		Topology:   whole.Topology,
+		Node:       whole.Node,
+		NodeName:   whole.NodeName,
+		Version:    whole.Version,
+		Ready:      whole.Ready,
+		Copying:    whole.Copying,
+		Git:        whole.Git,
+		OnMain:     whole.OnMain,
+		PublicURLs: whole.PublicURLs,
+
+		// These are settings and tools.
+		Private:    whole.Private,
+		Team:       whole.Team,
+		LineBreaks: whole.LineBreaks,
+		Credits:    whole.Credits,
+		Markdown:   whole.Markdown,
+		Metrics:    whole.Metrics,
+		Limits:     whole.Limits,
+		Guard:      whole.Guard,
+		Log:        whole.Log,
+		ShowError:  whole.ShowError,
 	}
-	if !p.Can(route.Read) {
-		view.Services, view.Registry = nil, nil
+	if p.Reads == nil { // the states of folders name files
+		view.Folders = whole.Folders
 	}
-	return &view
+	if p.Can(route.Read) {
+		view.Services = whole.Services
+		view.Registry = whole.Registry
+	}
+	return view
 }
+
+func noFolders() []folder.Status { return nil }
 
 type scopedStore struct {
 	page.Store
