@@ -127,13 +127,6 @@ func (m *mdxPage) beginBlock() {
 	m.out.WriteString("\n" + indent)
 }
 
-func firstLine(text string) string {
-	if end := strings.IndexByte(text, '\n'); end >= 0 {
-		return text[:end+1]
-	}
-	return text
-}
-
 func (m *mdxPage) take(n int) string {
 	taken := m.rest[:n]
 	m.rest = m.rest[n:]

@@ -1,14 +1,10 @@
 package importer
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/wiki/page"
 )
 
 // The name of a web page, or of a file of Notion, depends on the other files of its source, and has changed between
@@ -16,62 +12,6 @@ import (
 
 // maxRounds bounds the levels of a page tree whose names are recognized.
 const maxRounds = 32
-
-// choice is a name that a file can have.
-type choice struct {
-	name      string
-	exclusive bool // no other file of the source can get it
-}
-
-// naming has the names of the files that have a choice.
-type naming struct {
-	choices map[string][]choice // by file; the first is for a file that is new
-	kept    map[string]string   // by file: the name that it has in the wiki
-	flat    bool                // Confluence's pages were imported without their tree
-}
-
-// choose returns the name of a file: the one that it has in the wiki, or else the first valid choice.
-func (f *sourceFolder) choose(file string, choices []choice) string {
-	var valid []choice
-	for _, c := range choices {
-		_, err := page.ParseName(c.name)
-		if err == nil && !slices.ContainsFunc(valid, func(v choice) bool { return v.name == c.name }) {
-			valid = append(valid, c)
-		}
-	}
-	f.naming.choices[file] = valid
-	if len(valid) == 0 {
-		return choices[len(choices)-1].name // the node says what is wrong with it
-	}
-	return cmp.Or(f.naming.kept[file], valid[0].name)
-}
-
-// nameOf returns the name that a file of the source has in the wiki, or "".
-func (f *sourceFolder) nameOf(file string) string { return f.byFile[norm.NFC.String(file)] }
-
-// assignNames names all files that have a choice.
-func (f *sourceFolder) assignNames() {
-	names := f.nameWebsite()
-	if len(f.notion.pages) > 0 {
-		f.nameNotion(names)
-	}
-	rename := func(list []source, isFile bool) {
-		for i, s := range list {
-			if name, ok := names[s.file]; ok {
-				list[i].name = name
-				f.note(list[i], isFile)
-			}
-			if plain, ok := f.notion.plain[s.file]; ok && (plain != list[i].name || isCSV(s.file)) {
-				f.moved[norm.NFC.String(s.file)] = true
-			}
-		}
-	}
-	rename(f.pages, false)
-	rename(f.files, true)
-	for file, p := range f.notion.byFile {
-		f.note(source{name: names[p.file], file: file}, false)
-	}
-}
 
 // keepNames gives files the names under which they were imported before. The names of their children then
 // change, so it asks again.

@@ -7,10 +7,13 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/secret"
 )
 
 // Remote is a [Node] that is reached over HTTP.
@@ -91,4 +94,35 @@ func (n *Remote) Names(ctx context.Context, prefix string) (names []string, err 
 		err = apiclient.Each(ctx, n.Operator, "files", url.Values{"prefix": {prefix}}, add)
 	}
 	return names, err
+}
+
+// Secrets asks the node which files must stay out. A node of an earlier release names none, and neither does one
+// that will refuse the import.
+func (n *Remote) Secrets(ctx context.Context) (secret.Digests, error) {
+	for _, client := range []*apiclient.Client{n.Operator, n.Editor} {
+		response, _, err := apiclient.Get[api.ImportSecrets](ctx, client, "import/secrets", nil)
+		refused := []int{http.StatusUnauthorized, http.StatusForbidden, http.StatusNotFound}
+		if !slices.Contains(refused, statusOf(err)) {
+			return response.Paths, err
+		}
+	}
+	return nil, nil
+}
+
+var errFound = errors.New("found")
+
+// LastSource implements Node.
+func (n *Remote) LastSource(ctx context.Context, name, prefix string) (source string, err error) {
+	path := "history/" + url.PathEscape(name)
+	err = apiclient.Each(ctx, n.Operator, path, url.Values{}, func(r struct{ Source string }, _ json.RawMessage) error {
+		if !strings.HasPrefix(r.Source, prefix) {
+			return nil
+		}
+		source = r.Source
+		return errFound
+	})
+	if errors.Is(err, errFound) || statusOf(err) == http.StatusNotFound {
+		return source, nil
+	}
+	return "", err
 }

@@ -1,13 +1,10 @@
 package importer
 
 import (
+	"errors"
+	"fmt"
 	"maps"
 	"slices"
-
-	"golang.org/x/text/unicode/norm"
-
-	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/wiki/gitsource"
 )
 
 // maxExamples bounds the names in a [Group].
@@ -28,38 +25,6 @@ func (g *Group) add(file string) {
 	}
 }
 
-// Summary describes a source.
-type Summary struct {
-	Pages, Files, Revisions int
-	Git                     *gitsource.Report // nil for other kinds
-	Engine                  string            // such as "MediaWiki", or empty
-	Refused                 []error           // files that the wiki cannot store
-	Renamed                 Group
-	Borrowed                Group   // files from beside the source
-	Missing                 Group   // links to pictures that the source lacks
-	Skipped                 []Group // whole files
-	Dropped                 []Group // parts of pages
-}
-
-// Summary describes the source.
-func (im *Import) Summary() Summary {
-	f := im.folder
-	s := Summary{
-		Pages: len(f.pages) + len(im.history.tips), Files: len(f.files), Revisions: im.history.revisions, Git: im.git, Dropped: []Group{},
-		Renamed: f.renamedGroup(), Borrowed: f.reserve.taken, Missing: groupOf("missing pictures", f.missing),
-		Skipped: []Group{f.hiddenGroup(), f.temporary, f.links, f.installed, f.web.layout, f.notion.views},
-	}
-	im.engine.describe(&s)
-	s.Skipped = slices.DeleteFunc(s.Skipped, func(g Group) bool { return g.Files == 0 })
-	for _, r := range f.refused {
-		s.Refused = append(s.Refused, r)
-	}
-	for _, reason := range slices.Sorted(maps.Keys(f.dropped)) {
-		s.Dropped = append(s.Dropped, groupOf(reason, f.dropped[reason]))
-	}
-	return s
-}
-
 // groupOf sums up the things that were counted in each file.
 func groupOf(reason string, counts map[string]int) Group {
 	g := Group{Reason: reason}
@@ -70,43 +35,6 @@ func groupOf(reason string, counts map[string]int) Group {
 	return g
 }
 
-// renamedGroup counts the files whose names in the wiki are not their paths.
-func (f *sourceFolder) renamedGroup() Group {
-	var files []string
-	for _, s := range f.renamed {
-		files = append(files, s.file)
-	}
-	files = append(files, f.web.files...)
-	for _, s := range slices.Concat(f.pages, f.files) {
-		if f.moved[norm.NFC.String(s.file)] && !isMDX(s.file) {
-			files = append(files, s.file)
-		}
-	}
-	g, seen := Group{Reason: "renamed"}, map[string]bool{}
-	for _, file := range files {
-		if !seen[file] {
-			g.add(file + " to " + f.nameOf(file))
-		}
-		seen[file] = true
-	}
-	return g
-}
-
-// Warnings returns what the user should know about the source as a whole.
-func (im *Import) Warnings() []string {
-	f := im.folder
-	warnings := slices.Clone(f.warnings)
-	if f.installed.Files > 0 {
-		warnings = append(warnings, "the source holds a DokuWiki, which is left out, since it has passwords and "+
-			"IP addresses. To get its pages, import its folder data by itself")
-	}
-	if len(f.pages)+len(im.history.tips) == 0 {
-		warnings = append(warnings, "the source has no pages. Only Markdown, MDX and HTML files become pages; "+
-			"an archive or a dump of a wiki must itself be named as SOURCE")
-	}
-	return warnings
-}
-
 // drop records how many things of one kind a file loses.
 func (f *sourceFolder) drop(reason, file string, n int) {
 	if f.dropped[reason] == nil {
@@ -115,49 +43,16 @@ func (f *sourceFolder) drop(reason, file string, n int) {
 	f.dropped[reason][file] = n
 }
 
-// Result is what an import did, or would do.
-type Result struct {
-	Done     int // pages, or revisions of a history
-	Pages    int // that were written
-	Files    int
-	Skipped  int // unchanged, or deleted in the wiki
-	Failed   int
-	Digest   string
-	Outcomes map[api.ImportOutcome][]string // names of pages and files
-	Warnings []string
+// refusal is the error for a file that the wiki cannot store.
+type refusal struct {
+	file string
+	why  error
 }
 
-func (im *Import) newResult() *Result {
-	r := &Result{Failed: len(im.folder.refused), Outcomes: map[api.ImportOutcome][]string{}}
-	r.Warnings = im.Warnings()
-	if im.git != nil {
-		r.Failed += im.git.Lost
-	}
-	return r
-}
+// Error returns the name of the file and the reason.
+func (r *refusal) Error() string { return fmt.Sprintf("%s: %v", r.file, r.why) }
 
-// add counts an entry. The stream counts the revisions that it has sent.
-func (r *Result) add(e *entry) {
-	outcome := e.result.Outcome
-	if e.tip == nil || !e.tip.Deleted || outcome != api.ImportUnchanged {
-		r.Outcomes[outcome] = append(r.Outcomes[outcome], e.result.Path)
-	}
-	for _, warning := range e.result.Warnings {
-		r.Warnings = append(r.Warnings, "check the merge of "+e.result.Path+": "+warning)
-	}
-	if e.sum == "" && e.writes() {
-		r.Pages++
-	}
-	switch {
-	case e.streamed:
-	case outcome == api.ImportFailed:
-		r.Failed++
-		r.Warnings = append(r.Warnings, e.file+": "+e.result.Detail)
-	case !e.writes():
-		r.Skipped++
-	case e.sum != "":
-		r.Files++
-	default:
-		r.Done++
-	}
+func isRefusal(err error) bool {
+	var r *refusal
+	return errors.As(err, &r)
 }

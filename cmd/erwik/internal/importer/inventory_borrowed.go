@@ -23,13 +23,7 @@ const maxStaticDepth = 3
 // staticFolders are where site generators keep the files that pages link from "/".
 var staticFolders = []string{"static", "website/static", "public", ".vuepress/public", "assets"}
 
-const mediaEndings = `a?png|jpe?g|gif|webp|avif|bmp|ico|svg|tiff?|heic|` +
-	`pdf|docx?|xlsx?|pptx?|od[tsp]|drawio|mp[34]|m4a|mov|webm|og[gv]|wav`
-
 var (
-	// media matches the files that pages show or offer. A link to anything else, such as .aws/credentials,
-	// must not publish it.
-	media = regexp.MustCompile(`\.(?i:` + mediaEndings + `)$`)
 	// borrowable matches the texts that may link to a picture, or to a file of the reserve.
 	borrowable = regexp.MustCompile(`\.(?i:` + mediaEndings + `|attachments|assets|gitbook)`)
 	// uploads matches the hidden folders in which wikis and editors keep attachments of any type.
@@ -79,15 +73,6 @@ func (r *reserve) Close() (err error) {
 		err = errors.Join(err, t.Close())
 	}
 	return err
-}
-
-// readings returns the paths that a link in a file can mean, from the top of the source.
-func readings(from, target string) []string {
-	target = norm.NFC.String(target)
-	if rooted, ok := strings.CutPrefix(target, "/"); ok {
-		return []string{path.Clean(rooted)}
-	}
-	return []string{path.Join(norm.NFC.String(path.Dir(from)), target), path.Clean(target)}
 }
 
 // borrow returns the file of the reserve that a link means, or "". It adds the file to the import.

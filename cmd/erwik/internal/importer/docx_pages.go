@@ -2,7 +2,6 @@ package importer
 
 import (
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"path"
@@ -89,17 +88,4 @@ func (im *Import) addDocument(ctx context.Context, program *pandoc.Program, s so
 	item := &api.ImportItem{Path: string(name), Text: document.Markdown, Author: im.options.Author, Summary: im.options.Summary}
 	im.history.tips = append(im.history.tips, item)
 	return nil
-}
-
-// addPicture makes an attachment of a picture within a file, named by its content. It returns "" if there are too many.
-func (f *sourceFolder) addPicture(content []byte, ending string) (name string) {
-	file := fmt.Sprintf("embedded/%.10x%s", sha256.Sum256(content), ending)
-	if f.embedded[file] == nil {
-		if f.embeddedSize+len(content) > maxEmbedded {
-			return ""
-		}
-		f.embedded[file], f.embeddedSize = content, f.embeddedSize+len(content)
-		f.add(file)
-	}
-	return f.place(file)
 }

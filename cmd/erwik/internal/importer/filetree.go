@@ -1,7 +1,6 @@
 package importer
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -12,9 +11,6 @@ import (
 
 	"github.com/erwik/erwik/storage"
 )
-
-// maxInMemory is the largest entry of an archive that is unpacked into memory instead of a temporary file.
-const maxInMemory = 16 << 20
 
 // tree has the files of a folder, of a zip archive, or of the folder around a single file.
 type tree struct {
@@ -99,38 +95,4 @@ func (t *tree) open(name string) (openFile, int64, error) {
 		return nil, 0, &refusal{name, fmt.Errorf("it is damaged in the archive (%w); download or pack it again", err)}
 	}
 	return content, size, err
-}
-
-// unpack makes a stream of a known size readable at any offset.
-func unpack(stream io.Reader, size int64) (openFile, int64, error) {
-	if size <= maxInMemory {
-		content := bytes.NewBuffer(make([]byte, 0, size+bytes.MinRead))
-		if _, err := content.ReadFrom(stream); err != nil {
-			return nil, 0, err
-		}
-		return inMemory(content.Bytes())
-	}
-	file, err := os.CreateTemp("", "erwik-import-*")
-	if err != nil {
-		return nil, 0, err
-	}
-	temporary := temporaryFile{file}
-	_ = os.Remove(file.Name()) // so that not even a kill leaves it behind; Windows refuses this
-	_, err = io.Copy(file, stream)
-	if err == nil {
-		_, err = file.Seek(0, io.SeekStart)
-	}
-	if err != nil {
-		return nil, 0, errors.Join(err, temporary.Close())
-	}
-	return temporary, size, nil
-}
-
-// temporaryFile is removed when it is closed.
-type temporaryFile struct{ *os.File }
-
-func (f temporaryFile) Close() error {
-	err := f.File.Close()
-	_ = os.Remove(f.Name()) // most systems have removed it already
-	return err
 }

@@ -223,3 +223,14 @@ func isDamage(err error) bool {
 	return inDeflate || inBzip2 ||
 		errors.Is(err, zip.ErrChecksum) || errors.Is(err, zip.ErrFormat) || errors.Is(err, io.ErrUnexpectedEOF)
 }
+
+// exportFolder matches the folder around an export of Notion.
+var exportFolder = regexp.MustCompile(`^(?:[0-9a-f-]{36}_)?Export\w*-[0-9a-f-]{36}(?:-Part-\d+)?(?:/|$)`)
+
+// withoutExportFolder cuts the folder that has another name in each export.
+func withoutExportFolder(file string) string {
+	for exportFolder.MatchString(file) {
+		file = exportFolder.ReplaceAllString(file, "")
+	}
+	return file
+}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"path"
 	"regexp"
-	"slices"
 	"strings"
 
 	"golang.org/x/text/unicode/norm"
@@ -12,20 +11,6 @@ import (
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
-
-// note records the name that a page or file has in the wiki, for links.
-func (f *sourceFolder) note(s source, isFile bool) {
-	f.noteTarget(s.name)
-	f.byFile[norm.NFC.String(s.file)] = s.name
-	if !isFile {
-		f.web.setName(s.file, s.name)
-		return
-	}
-	f.web.setName(s.file, page.FilesFolder+s.name)
-	for end, more := strings.ToLower(s.name), true; more; _, end, more = strings.Cut(end, "/") {
-		f.endings[end] = true
-	}
-}
 
 // sizedPicture matches how Azure DevOps gives a picture a size: ![words](/.attachments/a.png =500x).
 var sizedPicture = regexp.MustCompile(`(!\[[^\[\]\n]*)(\]\(\S*\.attachments/\S+) =(\d{1,4})x\d{0,4}\)`)
@@ -59,13 +44,6 @@ func (f *sourceFolder) mapLinks(ctx context.Context, p source, text string) (str
 		f.missing[p.file] = missing
 	}
 	return text, err
-}
-
-// hasLinks reports whether a text may have links. That is much cheaper than to find them.
-func hasLinks(text string) bool {
-	return slices.ContainsFunc([]string{"](", "]:", "[[", "<a", "<A", "<i", "<I"}, func(sign string) bool {
-		return strings.Contains(text, sign)
-	})
 }
 
 // follow reports whether the source has the file that a link means. It returns its name if the wiki would
@@ -112,44 +90,18 @@ func (f *sourceFolder) hasEnding(p source, target string) bool {
 	return false
 }
 
-// plainAddress escapes what would end an address in Markdown or in HTML.
-var plainAddress = strings.NewReplacer("(", "%28", ")", "%29", "'", "%27", "&", "%26")
-
-// addressOf returns the address of a page or file, as any link can hold it.
-func addressOf(name string) string { return plainAddress.Replace(markdown.URL(name)) }
-
-// fenceStart matches a line that begins or ends a block of code.
-var fenceStart = regexp.MustCompile("^[ \t>]*(?:[-*+] |\\d+\\. )?(`{3,}|~{3,})([^`]*)$")
-
-// fence follows the blocks of code in a text, line by line.
-type fence string
-
-// holds takes the next line, and reports whether it belongs to a block of code.
-func (f *fence) holds(line string) bool {
-	if !strings.Contains(line, "```") && !strings.Contains(line, "~~~") {
-		return *f != ""
-	}
-	found := fenceStart.FindStringSubmatch(line)
+// relocate prefixes the target of a link that names a page or file from the top of the source. It would
+// otherwise lead out of the import's folder.
+func (f *sourceFolder) relocate(r markdown.Reference, written string) string {
+	target, rooted := strings.CutPrefix(r.Target, "/")
+	page, _, _ := strings.Cut(target, "#")
+	exists := func(name string) bool { return f.targets[strings.TrimSuffix(strings.ToLower(f.prefix+name), ".md")] }
 	switch {
-	case found == nil:
-		return *f != ""
-	case *f == "":
-		*f = fence(found[1])
-	case strings.HasPrefix(found[1], string(*f)) && strings.TrimSpace(found[2]) == "":
-		*f = ""
+	case f.prefix == "", !exists(target) && !exists(page):
+	case r.Wiki:
+		return markdown.WikiTarget(f.prefix) + strings.TrimPrefix(written, "/")
+	case rooted:
+		return markdown.URL(strings.TrimSuffix(f.prefix, "/")) + written
 	}
-	return true
-}
-
-// mapProse changes the lines that are not in blocks of code.
-func mapProse(text string, change func(line string) string) string {
-	var b strings.Builder
-	var code fence
-	for line := range strings.Lines(text) {
-		if !code.holds(line) {
-			line = change(line)
-		}
-		b.WriteString(line)
-	}
-	return b.String()
+	return written
 }

@@ -8,43 +8,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"path"
-	"strings"
 	"unicode/utf8"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mediawiki"
-	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/gitsource"
 	"github.com/erwik/erwik/wiki/page"
 )
-
-// openFile is a file of the source.
-type openFile interface {
-	io.ReadCloser
-	io.ReaderAt
-}
-
-type memoryFile struct{ *bytes.Reader }
-
-func (memoryFile) Close() error { return nil }
-
-func inMemory(content []byte) (openFile, int64, error) {
-	return memoryFile{bytes.NewReader(content)}, int64(len(content)), nil
-}
-
-func withSize(file *os.File, err error) (openFile, int64, error) {
-	if err != nil {
-		return nil, 0, err
-	}
-	info, err := file.Stat()
-	if err != nil {
-		return nil, 0, errors.Join(err, file.Close())
-	}
-	return file, info.Size(), nil
-}
 
 // open returns the content of a file and its size. It resolves a Git LFS pointer, or refuses it.
 func (f *sourceFolder) open(name string) (openFile, int64, error) {
@@ -71,21 +41,6 @@ func (f *sourceFolder) open(name string) (openFile, int64, error) {
 		return withSize(object, nil)
 	}
 	return inMemory(content)
-}
-
-// readPage reads a page, with links that lead to the names in the wiki. The error is a *refusal if the wiki cannot
-// store it.
-func (f *sourceFolder) readPage(ctx context.Context, p source) (item api.ImportItem, err error) {
-	item.Path = p.name
-	switch {
-	case isHTML(p.file):
-		return f.convertHTML(p)
-	case isCSV(p.file):
-		item.Text, err = f.convertDatabase(p.file)
-	default:
-		item.Text, err = f.convertMarkdown(ctx, p)
-	}
-	return item, err
 }
 
 func (f *sourceFolder) convertMarkdown(ctx context.Context, p source) (string, error) {
@@ -136,10 +91,6 @@ func readText(name string, file io.Reader) (string, error) {
 	return string(text), nil
 }
 
-func refuseSize(name string, size int64) error {
-	return &refusal{name, fmt.Errorf("%d bytes, at most %d in a file; make it smaller", size, storage.MaxFile)}
-}
-
 // hashFile returns the SHA-256 of an attachment. The error is a *refusal if the wiki cannot store it.
 func (f *sourceFolder) hashFile(name string) (string, error) {
 	file, size, err := f.open(name)
@@ -161,13 +112,4 @@ func (f *sourceFolder) hashFile(name string) (string, error) {
 		return "", fmt.Errorf("read %s: %w", name, err)
 	}
 	return hex.EncodeToString(sum.Sum(nil)), nil
-}
-
-// refuseMediaWiki returns a *refusal if a file is a dump of MediaWiki.
-func refuseMediaWiki(name string, file io.Reader) error {
-	bare := strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(name), ".gz"), ".bz2")
-	if path.Ext(bare) == ".xml" && mediawiki.IsDump(file) {
-		return &refusal{name, errors.New("this is a dump of MediaWiki; import that file by itself")}
-	}
-	return nil
 }

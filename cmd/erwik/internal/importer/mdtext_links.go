@@ -3,38 +3,15 @@ package importer
 import (
 	"cmp"
 	"context"
+	"path"
+	"regexp"
 	"slices"
 	"strings"
 
+	"golang.org/x/text/unicode/norm"
+
 	"github.com/erwik/erwik/wiki/markdown"
-	"github.com/erwik/erwik/wiki/page"
 )
-
-// place returns where a name of the source lies in the wiki. Below a prefix, a name may begin with "_".
-func (f *sourceFolder) place(name string) string {
-	if f.prefix != "" && strings.HasPrefix(name, page.ImportedFolder+"_") {
-		name = strings.TrimPrefix(name, page.ImportedFolder)
-	}
-	return f.prefix + name
-}
-
-func (f *sourceFolder) noteTarget(name string) { f.targets[strings.ToLower(name)] = true }
-
-// relocate prefixes the target of a link that names a page or file from the top of the source. It would
-// otherwise lead out of the import's folder.
-func (f *sourceFolder) relocate(r markdown.Reference, written string) string {
-	target, rooted := strings.CutPrefix(r.Target, "/")
-	page, _, _ := strings.Cut(target, "#")
-	exists := func(name string) bool { return f.targets[strings.TrimSuffix(strings.ToLower(f.prefix+name), ".md")] }
-	switch {
-	case f.prefix == "", !exists(target) && !exists(page):
-	case r.Wiki:
-		return markdown.WikiTarget(f.prefix) + strings.TrimPrefix(written, "/")
-	case rooted:
-		return markdown.URL(strings.TrimSuffix(f.prefix, "/")) + written
-	}
-	return written
-}
 
 // rewriteLinks replaces the targets of links. A wikilink keeps the words that it showed.
 func (f *sourceFolder) rewriteLinks(ctx context.Context, text string, replace func(r markdown.Reference, written string) string) (string, error) {
@@ -68,3 +45,32 @@ func labelBar(text string, at int) string {
 	}
 	return "|"
 }
+
+// hasLinks reports whether a text may have links. That is much cheaper than to find them.
+func hasLinks(text string) bool {
+	return slices.ContainsFunc([]string{"](", "]:", "[[", "<a", "<A", "<i", "<I"}, func(sign string) bool {
+		return strings.Contains(text, sign)
+	})
+}
+
+// plainAddress escapes what would end an address in Markdown or in HTML.
+var plainAddress = strings.NewReplacer("(", "%28", ")", "%29", "'", "%27", "&", "%26")
+
+// addressOf returns the address of a page or file, as any link can hold it.
+func addressOf(name string) string { return plainAddress.Replace(markdown.URL(name)) }
+
+// readings returns the paths that a link in a file can mean, from the top of the source.
+func readings(from, target string) []string {
+	target = norm.NFC.String(target)
+	if rooted, ok := strings.CutPrefix(target, "/"); ok {
+		return []string{path.Clean(rooted)}
+	}
+	return []string{path.Join(norm.NFC.String(path.Dir(from)), target), path.Clean(target)}
+}
+
+const mediaEndings = `a?png|jpe?g|gif|webp|avif|bmp|ico|svg|tiff?|heic|` +
+	`pdf|docx?|xlsx?|pptx?|od[tsp]|drawio|mp[34]|m4a|mov|webm|og[gv]|wav`
+
+// media matches the files that pages show or offer. A link to anything else, such as .aws/credentials,
+// must not publish it.
+var media = regexp.MustCompile(`\.(?i:` + mediaEndings + `)$`)

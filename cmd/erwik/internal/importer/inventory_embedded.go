@@ -51,3 +51,16 @@ func decodeImage(address string) (content []byte, extension string) {
 	}
 	return content, extension
 }
+
+// addPicture makes an attachment of a picture within a file, named by its content. It returns "" if there are too many.
+func (f *sourceFolder) addPicture(content []byte, ending string) (name string) {
+	file := fmt.Sprintf("embedded/%.10x%s", sha256.Sum256(content), ending)
+	if f.embedded[file] == nil {
+		if f.embeddedSize+len(content) > maxEmbedded {
+			return ""
+		}
+		f.embedded[file], f.embeddedSize = content, f.embeddedSize+len(content)
+		f.add(file)
+	}
+	return f.place(file)
+}

@@ -14,19 +14,8 @@ var (
 	// notionRelation matches how a property names another page: "Title (address)".
 	notionRelation = regexp.MustCompile(`([^,\s][^\n]*?) \((\S*?([0-9a-f]{32})(?:\.md|\.csv|\.html|\?pvs=\d+)?)\)(, |$)`)
 	calloutIcon    = regexp.MustCompile(`^(?:<img src="[^"]*"[^>]*>|([\p{So}\p{Sk}ℹ‼⁉\x{FE0F}\x{200D}]+))[ \t]*`)
-	markupSigns    = regexp.MustCompile("[\\\\`*\\[\\]<|$~{]|\\b_|_\\b|==|%%|&#?\\w+;|(^|\\s)#")
 	bareAddress    = regexp.MustCompile(`^https?://[^\s<>|]+$`)
 )
-
-// escapeText returns Markdown that shows a line of text as it is.
-func escapeText(text string) string {
-	return markupSigns.ReplaceAllStringFunc(text, func(sign string) string {
-		if strings.HasSuffix(sign, "#") {
-			return sign[:len(sign)-1] + `\#`
-		}
-		return `\` + sign
-	})
-}
 
 // convertNotion rewrites the links to pages, the callouts and the properties in a Markdown page of Notion.
 func (f *sourceFolder) convertNotion(p source, text string) string {

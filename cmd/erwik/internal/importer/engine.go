@@ -8,8 +8,10 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/dokuwiki"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mediawiki"
@@ -161,4 +163,13 @@ func (e *engine) withText(item api.ImportItem) (_ api.ImportItem, err error) {
 		item.Text, err = e.wiki.Current(e.pages[item.Path])
 	}
 	return item, err
+}
+
+// refuseMediaWiki returns a *refusal if a file is a dump of MediaWiki.
+func refuseMediaWiki(name string, file io.Reader) error {
+	bare := strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(name), ".gz"), ".bz2")
+	if path.Ext(bare) == ".xml" && mediawiki.IsDump(file) {
+		return &refusal{name, errors.New("this is a dump of MediaWiki; import that file by itself")}
+	}
+	return nil
 }
