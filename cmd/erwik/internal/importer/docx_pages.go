@@ -20,18 +20,23 @@ func isWord(file string) bool {
 	return strings.EqualFold(path.Ext(file), ".docx") && !strings.HasPrefix(path.Base(file), "~$")
 }
 
+// wordOptions configure the import of Word documents.
+type wordOptions struct {
+	Author, Summary string // of the pages
+	Progress        func(stage string, done, total int)
+}
+
 // addDocuments makes a page of each Word document among the attachments, which it remains. One that cannot be
 // converted is an error only if the source has nothing else.
-func (im *Import) addDocuments(ctx context.Context) error {
-	f := im.folder
-	documents := slices.DeleteFunc(slices.Clone(f.files), func(s source) bool { return !isWord(s.file) })
-	if len(documents) == 0 || f.web.exported { // Confluence's are attachments of its pages
+func addDocuments(ctx context.Context, inv *inventory, o wordOptions) error {
+	documents := slices.DeleteFunc(slices.Clone(inv.Files), func(s source) bool { return !isWord(s.file) })
+	if len(documents) == 0 {
 		return nil
 	}
-	alone := len(f.pages) == 0 && len(f.files) == len(documents)
+	alone := len(inv.Pages) == 0 && len(inv.Files) == len(documents)
 	program, err := pandoc.Find(ctx)
 	if errors.Is(err, pandoc.ErrMissing) && !alone {
-		f.warnings = append(f.warnings, fmt.Sprintf("Word documents arrive only as files: %v", err))
+		inv.Report.Warn(fmt.Sprintf("Word documents arrive only as files: %v", err))
 		return nil
 	}
 	if err != nil {
@@ -39,26 +44,25 @@ func (im *Import) addDocuments(ctx context.Context) error {
 	}
 	defer program.Close()
 	taken := map[string]bool{}
-	for _, s := range f.pages {
+	for _, s := range inv.Pages {
 		taken[s.name] = true
 	}
 	for i, s := range documents {
-		err := im.addDocument(ctx, program, s, taken)
+		err := addDocument(ctx, inv, o, program, s, taken)
 		_, refused := errors.AsType[*pandoc.Refusal](err)
 		switch {
 		case err == nil, isRefusal(err): // check reports a refused file
 		case refused && (!alone || len(documents) > 1):
-			f.warnings = append(f.warnings, fmt.Sprintf("%s arrives only as a file: %v", s.file, err))
+			inv.Report.Warn(fmt.Sprintf("%s arrives only as a file: %v", s.file, err))
 		default:
 			return err
 		}
-		im.options.Progress("converting", i+1, len(documents))
+		o.Progress("converting", i+1, len(documents))
 	}
 	return nil
 }
 
-func (im *Import) addDocument(ctx context.Context, program *pandoc.Program, s source, taken map[string]bool) error {
-	f := im.folder
+func addDocument(ctx context.Context, inv *inventory, o wordOptions, program *pandoc.Program, s source, taken map[string]bool) error {
 	name, err := page.ParseName(strings.TrimSpace(strings.TrimSuffix(s.name, path.Ext(s.name))))
 	if err != nil {
 		return &pandoc.Refusal{Why: err.Error()}
@@ -66,15 +70,15 @@ func (im *Import) addDocument(ctx context.Context, program *pandoc.Program, s so
 	if taken[string(name)] {
 		return &pandoc.Refusal{Why: fmt.Sprintf("another file is the page %q", name)}
 	}
-	if _, err := f.hashFile(s.file); err != nil { // it refuses secrets
+	if _, err := inv.hashFile(s.file); err != nil { // it refuses secrets
 		return err
 	}
-	file, size, err := f.open(s.file)
+	file, size, err := inv.open(s.file)
 	if err != nil {
 		return err
 	}
 	defer file.Close()
-	document, err := docx.Convert(ctx, program, file, size, f.addPicture)
+	document, err := docx.Convert(ctx, program, file, size, inv.addPicture)
 	if err != nil {
 		return err
 	}
@@ -82,10 +86,10 @@ func (im *Import) addDocument(ctx context.Context, program *pandoc.Program, s so
 		return &pandoc.Refusal{Why: err.Error()}
 	}
 	for reason, n := range document.Dropped {
-		f.drop(reason, s.file, n)
+		inv.Report.Drop(reason, s.file, n)
 	}
 	taken[string(name)] = true
-	item := &api.ImportItem{Path: string(name), Text: document.Markdown, Author: im.options.Author, Summary: im.options.Summary}
-	im.history.tips = append(im.history.tips, item)
+	item := &api.ImportItem{Path: string(name), Text: document.Markdown, Author: o.Author, Summary: o.Summary}
+	inv.History.tips = append(inv.History.tips, item)
 	return nil
 }

@@ -13,31 +13,32 @@ const unconverted = "formatting of pages that arrive as their source"
 
 // engineReport implements [oldwiki.Report].
 type engineReport struct {
-	folder  *sourceFolder
+	to      *sourceReport
 	skipped []Group
 	renamed Group
 }
 
-// describe completes a summary. It may be called on nil.
-func (e *engine) describe(s *Summary) {
-	if e != nil {
-		s.Engine, s.Renamed = e.wiki.Engine, e.report.renamed
-		s.Skipped = append(s.Skipped, e.report.skipped...)
-	}
-}
+// Name returns the name of the engine, such as "MediaWiki".
+func (e *engine) Name() string { return e.wiki.Engine }
+
+// Renamed counts the pages and files whose titles are no names in the wiki.
+func (e *engine) Renamed() Group { return e.report.renamed }
+
+// Skipped counts the pages and files that are left out on purpose.
+func (e *engine) Skipped() []Group { return e.report.skipped }
 
 func (r *engineReport) Dropped(reason, title string, n int) {
 	if reason == draft.MissingFiles {
-		r.folder.missing[title] = n
+		r.to.Missing[title] = n
 		return
 	}
-	r.folder.drop(reason, title, n)
+	r.to.Drop(reason, title, n)
 }
 
 func (r *engineReport) Renamed(title, name string) { r.renamed.add(title + " to " + name) }
 
 func (r *engineReport) Refused(title string, why error) {
-	r.folder.refused = append(r.folder.refused, &refusal{strconv.Quote(title), why})
+	r.to.Refuse(strconv.Quote(title), why)
 }
 
 func (r *engineReport) Skipped(reason, title string) {
@@ -50,6 +51,6 @@ func (r *engineReport) Skipped(reason, title string) {
 }
 
 func (r *engineReport) Unconverted(title string, why error) {
-	r.folder.drop(unconverted, title, 1)
-	r.folder.warnings = append(r.folder.warnings, fmt.Sprintf("%q arrives as its source: %v", title, why))
+	r.to.Drop(unconverted, title, 1)
+	r.to.Warn(fmt.Sprintf("%q arrives as its source: %v", title, why))
 }

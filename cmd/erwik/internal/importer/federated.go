@@ -59,20 +59,22 @@ func readFederated(path string) (pages []fedwiki.Page, err error) {
 
 // federatedSite converts the pages of an export.
 type federatedSite struct {
-	*sourceFolder
+	inv             *inventory
+	renderer        *markdown.Renderer
 	root            *os.Root          // the directory of the export, which may hold its assets
 	byTitle, bySlug map[string]string // names in the wiki; "" for an ambiguous slug
 	assets          map[string]bool
 }
 
-// openFederated reads pages of Federated Wiki, with their journals as history.
-func (im *Import) openFederated(ctx context.Context, path string) error {
-	pages, err := readFederated(path)
+// addFederated enters the pages in the inventory's file, with their journals as history.
+func addFederated(ctx context.Context, inv *inventory) error {
+	pages, err := readFederated(inv.Path)
 	if err != nil {
 		return err
 	}
-	site := federatedSite{sourceFolder: im.folder, byTitle: map[string]string{}, bySlug: map[string]string{}, assets: map[string]bool{}}
-	if site.root, err = im.openRoot(filepath.Dir(path)); err != nil {
+	site := federatedSite{inv: inv, renderer: markdown.New(), byTitle: map[string]string{}, bySlug: map[string]string{}, assets: map[string]bool{}}
+	site.root, err = inv.UseRoot(filepath.Dir(inv.Path))
+	if err != nil {
 		return err
 	}
 	var all []api.ImportRevision
@@ -82,16 +84,16 @@ func (im *Import) openFederated(ctx context.Context, path string) error {
 		case err != nil:
 			return err
 		case len(revisions) == 0:
-			site.drop("pages without text", p.Title, 1)
+			inv.Report.Drop("pages without text", p.Title, 1)
 		case len(p.Journal) == 0: // like a file, it has only its current version
 			r := revisions[0]
-			im.history.tips = append(im.history.tips, &api.ImportItem{Path: r.Path, Text: r.Text, Author: r.Author, Last: r.Source})
-			im.history.revisions++
+			inv.History.tips = append(inv.History.tips, &api.ImportItem{Path: r.Path, Text: r.Text, Author: r.Author, Last: r.Source})
+			inv.History.revisions++
 		default:
 			all = append(all, revisions...)
 		}
 	}
-	im.history.each = func(visit func(api.ImportRevision) error) error {
+	inv.History.each = func(visit func(api.ImportRevision) error) error {
 		for _, r := range all {
 			if err := visit(r); err != nil {
 				return err
@@ -99,20 +101,20 @@ func (im *Import) openFederated(ctx context.Context, path string) error {
 		}
 		return nil
 	}
-	im.history.revisions += len(all)
-	return im.history.each(im.history.tipCollector())
+	inv.History.revisions += len(all)
+	return inv.History.each(inv.History.tipCollector())
 }
 
 // name gives the pages their names, and returns those that have one.
 func (s *federatedSite) name(pages []fedwiki.Page) (named []fedwiki.Page) {
 	taken := map[page.Name]bool{}
 	for _, p := range pages {
-		name, err := page.ParseName(s.prefix + strings.ReplaceAll(p.Title, "/", "-"))
+		name, err := page.ParseName(s.inv.Prefix + strings.ReplaceAll(p.Title, "/", "-"))
 		if err == nil && taken[name] {
 			err = fmt.Errorf("skipped, because another page has the same name %q in the wiki; rename one of them", name)
 		}
 		if err != nil {
-			s.refused = append(s.refused, &refusal{strconv.Quote(p.Title), err})
+			s.inv.Report.Refuse(strconv.Quote(p.Title), err)
 			continue
 		}
 		taken[name], s.byTitle[p.Title], named = true, string(name), append(named, p)
@@ -145,7 +147,7 @@ func (s *federatedSite) revisions(ctx context.Context, p fedwiki.Page) (all []ap
 // convert resolves links by slug, as Federated Wiki does, and makes attachments of images.
 func (s *federatedSite) convert(ctx context.Context, title, text string) (string, error) {
 	missing := 0
-	text, err := s.rewriteLinks(ctx, text, func(r markdown.Reference, written string) string {
+	text, err := rewriteLinks(ctx, s.renderer, text, func(r markdown.Reference, written string) string {
 		if name := cmp.Or(s.byTitle[r.Target], s.bySlug[fedwiki.Slug(r.Target)]); r.Wiki && name != "" {
 			return markdown.WikiTarget(name)
 		}
@@ -157,19 +159,19 @@ func (s *federatedSite) convert(ctx context.Context, title, text string) (string
 			missing++
 		} else if !s.assets[file] {
 			s.assets[file] = true
-			s.add(file)
+			s.inv.add(file)
 		}
-		return markdown.URL(s.place(file))
+		return markdown.URL(s.inv.place(file))
 	})
 	text = fedwiki.ExtractImages(text, func(data string) string {
-		if name := s.embed(data); name != "" {
+		if name := s.inv.embed(data); name != "" {
 			return markdown.URL(name)
 		}
 		missing++
 		return ""
 	})
 	if missing > 0 {
-		s.drop("images that are neither in the export nor in assets/ beside it", title, missing)
+		s.inv.Report.Drop("images that are neither in the export nor in assets/ beside it", title, missing)
 	}
 	return text, err
 }

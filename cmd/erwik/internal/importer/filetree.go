@@ -15,9 +15,9 @@ import (
 // tree has the files of a folder, of a zip archive, or of the folder around a single file.
 type tree struct {
 	fs.FS
-	dir      string     // on the disk; empty for an archive
-	only     string     // the single file that is imported, if any
-	refused  []*refusal // entries of an archive that FS lacks
+	dir      string  // on the disk; empty for an archive
+	only     string  // the single file that is imported, if any
+	refused  []error // entries of an archive that FS lacks
 	warnings []string
 	closers  []io.Closer
 }
@@ -50,6 +50,7 @@ func openTree(path, encoding string) (*tree, error) {
 	return t, nil
 }
 
+// openDirectory opens a folder. No link leads out of it. The caller closes the tree.
 func openDirectory(dir string) (*tree, error) {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
@@ -72,9 +73,9 @@ func (t *tree) hasFile(name string) bool {
 	return err == nil && info.Mode().IsRegular()
 }
 
-// open returns the content of a file and its size. The error is a *refusal for an entry of an archive
+// content returns the content of a file and its size. The error is a *refusal for an entry of an archive
 // that is damaged or too large.
-func (t *tree) open(name string) (openFile, int64, error) {
+func (t *tree) content(name string) (openFile, int64, error) {
 	file, err := t.Open(name)
 	if err != nil {
 		return nil, 0, err
@@ -92,7 +93,7 @@ func (t *tree) open(name string) (openFile, int64, error) {
 	}
 	content, size, err := unpack(file, info.Size())
 	if isDamage(err) {
-		return nil, 0, &refusal{name, fmt.Errorf("it is damaged in the archive (%w); download or pack it again", err)}
+		return nil, 0, newRefusal(name, fmt.Errorf("it is damaged in the archive (%w); download or pack it again", err))
 	}
 	return content, size, err
 }

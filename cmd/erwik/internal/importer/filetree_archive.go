@@ -84,10 +84,10 @@ func (a *archive) read(content io.ReaderAt, size int64, depth int) ([]*zip.File,
 		return nil, err
 	}
 	files := a.regularFiles(r.File)
-	isWrapper := !slices.ContainsFunc(files, func(f *zip.File) bool { return !isArchive(f.Name) && !isLitter(f.Name) })
+	isWrapper := !slices.ContainsFunc(files, func(f *zip.File) bool { return !isArchive(f.Name) && !isSystemFile(f.Name) })
 	var all []*zip.File
 	for _, f := range files {
-		if !notionPart.MatchString(f.Name) && (!isWrapper || isLitter(f.Name)) {
+		if !notionPart.MatchString(f.Name) && (!isWrapper || isSystemFile(f.Name)) {
 			all = append(all, f)
 			continue
 		}
@@ -169,7 +169,7 @@ func (a *archive) regularFiles(entries []*zip.File) (files []*zip.File) {
 }
 
 func (a *archive) refuse(name, why string) {
-	a.refused = append(a.refused, &refusal{strconv.Quote(name), errors.New("skipped, because " + why)})
+	a.refused = append(a.refused, newRefusal(strconv.Quote(name), errors.New("skipped, because "+why)))
 }
 
 // withoutClashes refuses what no folder could hold: a second file of one name, and files below a file.
@@ -195,8 +195,10 @@ func (a *archive) withoutClashes(entries []*zip.File) (kept []*zip.File) {
 	return kept
 }
 
-// isLitter reports whether a file is one that systems leave in any folder.
-func isLitter(file string) bool { return path.Base(file) == ".DS_Store" || folder.IsTemporary(file) }
+// isSystemFile reports whether a file is one that systems leave in any folder.
+func isSystemFile(file string) bool {
+	return path.Base(file) == ".DS_Store" || folder.IsTemporary(file)
+}
 
 // cutTopFolder takes a folder that holds all files out of their names.
 func cutTopFolder(files []*zip.File) {
@@ -204,7 +206,7 @@ func cutTopFolder(files []*zip.File) {
 	for _, f := range files {
 		dir, _, inFolder := strings.Cut(f.Name, "/")
 		switch {
-		case isLitter(f.Name):
+		case isSystemFile(f.Name):
 		case !inFolder, top != "" && dir != top:
 			return
 		default:
@@ -234,3 +236,6 @@ func withoutExportFolder(file string) string {
 	}
 	return file
 }
+
+// inExportFolder reports whether a path begins with the folder around an export of Notion.
+func inExportFolder(file string) bool { return exportFolder.MatchString(file) }

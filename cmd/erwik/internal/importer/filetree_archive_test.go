@@ -162,7 +162,7 @@ func TestDamagedEntryFailsAlone(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, _, err := opened.open("a"); !isRefusal(err) {
+		if _, _, err := opened.content("a"); !isRefusal(err) {
 			t.Errorf("%+v: %v", header, err)
 		}
 	}
@@ -176,7 +176,7 @@ func TestLargeEntryLeavesNoFile(t *testing.T) {
 	}
 	temporary := t.TempDir()
 	t.Setenv("TMPDIR", temporary)
-	file, _, err := opened.open("a")
+	file, _, err := opened.content("a")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -20,10 +20,12 @@ type memoryFile struct{ *bytes.Reader }
 
 func (memoryFile) Close() error { return nil }
 
+// inMemory returns a file with a content, and its size.
 func inMemory(content []byte) (openFile, int64, error) {
 	return memoryFile{bytes.NewReader(content)}, int64(len(content)), nil
 }
 
+// withSize adds the size to the results of os.Open.
 func withSize(file *os.File, err error) (openFile, int64, error) {
 	if err != nil {
 		return nil, 0, err
@@ -35,8 +37,9 @@ func withSize(file *os.File, err error) (openFile, int64, error) {
 	return file, info.Size(), nil
 }
 
+// refuseSize returns the *refusal of a file that is too large for the wiki.
 func refuseSize(name string, size int64) error {
-	return &refusal{name, fmt.Errorf("%d bytes, at most %d in a file; make it smaller", size, storage.MaxFile)}
+	return newRefusal(name, fmt.Errorf("%d bytes, at most %d in a file; make it smaller", size, storage.MaxFile))
 }
 
 // maxInMemory is the largest entry of an archive that is unpacked into memory instead of a temporary file.
@@ -70,6 +73,7 @@ func unpack(stream io.Reader, size int64) (openFile, int64, error) {
 // temporaryFile is removed when it is closed.
 type temporaryFile struct{ *os.File }
 
+// Close removes the file.
 func (f temporaryFile) Close() error {
 	err := f.File.Close()
 	_ = os.Remove(f.Name()) // most systems have removed it already

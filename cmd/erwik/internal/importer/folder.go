@@ -3,84 +3,78 @@ package importer
 import (
 	"context"
 	"errors"
-	"slices"
+	"maps"
 
-	"golang.org/x/text/unicode/norm"
-
-	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/dokuwiki"
 	"github.com/erwik/erwik/internal/api"
 )
 
-// openFolder lists the files of a folder, an archive or a single file.
-func (im *Import) openFolder(ctx context.Context, path string) error {
-	t, err := openTree(path, im.options.ZipEncoding)
-	if err != nil {
-		return err
-	}
-	im.closer = t
-	f := im.folder
-	f.useTree(t)
-	if t.only == "" && isDokuWiki(t.FS) {
-		return im.openDokuWiki(ctx, t.FS)
-	}
-	f.web = newWebsite()
-	files, err := f.list()
-	if err != nil {
-		return err
-	}
-	f.dokuWikis = dokuwiki.FindInstallations(files)
-	f.web.exported = slices.ContainsFunc(files, fileID.MatchString)
-	for _, file := range files {
-		f.add(file)
-	}
-	if err := f.addWebsite(); err != nil {
-		return err
-	}
-	if err := f.addNotion(); err != nil {
-		return err
-	}
-	if len(f.pages)+len(f.files)+len(f.refused)+f.installed.Files == 0 {
-		return errors.New("the folder is empty")
-	}
-	f.assignNames()
-	return im.addDocuments(ctx)
+// folderSource is a tree of files, in which Markdown, web pages and an export of Notion may be mixed.
+type folderSource struct {
+	inv    *inventory
+	site   *website
+	notion *notionExport
 }
 
-// assignNames names all files that have a choice.
-func (f *sourceFolder) assignNames() {
-	names := f.nameWebsite()
-	if len(f.notion.pages) > 0 {
-		f.nameNotion(names)
+// readFolder enters the files of the inventory's tree, and gives them their first names.
+func readFolder(ctx context.Context, inv *inventory, names *nameTable, word wordOptions) (*folderSource, error) {
+	files, err := inv.list()
+	if err != nil {
+		return nil, err
 	}
-	rename := func(list []source, isFile bool) {
-		for i, s := range list {
-			if name, ok := names[s.file]; ok {
-				list[i].name = name
-				f.note(list[i], isFile)
-			}
-			if plain, ok := f.notion.plain[s.file]; ok && (plain != list[i].name || isCSV(s.file)) {
-				f.moved[norm.NFC.String(s.file)] = true
-			}
+	inv.Exclude(dokuWikiExclusion(files))
+	f := &folderSource{inv: inv, site: newWebsite(inv, names, files)}
+	for _, file := range files {
+		if inv.Admit(file) && !f.site.Take(file) {
+			inv.Enter(file)
 		}
 	}
-	rename(f.pages, false)
-	rename(f.files, true)
-	for file, p := range f.notion.byFile {
-		f.note(source{name: names[p.file], file: file}, false)
+	if err := f.site.AddPages(); err != nil {
+		return nil, err
 	}
+	f.notion, err = readNotion(inv, names, f.site.Title)
+	if err != nil {
+		return nil, err
+	}
+	if inv.Empty() {
+		return nil, errors.New("the folder is empty")
+	}
+	f.assignNames()
+	if f.site.IsExport() { // its Word documents are attachments of its pages
+		return f, nil
+	}
+	return f, addDocuments(ctx, inv, word)
 }
 
-// readPage reads a page, with links that lead to the names in the wiki. The error is a *refusal if the wiki cannot
-// store it.
-func (f *sourceFolder) readPage(ctx context.Context, p source) (item api.ImportItem, err error) {
-	item.Path = p.name
+// assignNames names all files that have a choice. Call it again when the table of names has changed.
+func (f *folderSource) assignNames() {
+	names := f.site.Names(f.notion.Has)
+	maps.Copy(names, f.notion.Names())
+	f.inv.Rename(names)
+	f.notion.Relink(names)
+}
+
+// FlatName returns the name that a page of Confluence has without its ancestors.
+func (f *folderSource) FlatName(file string) (name string, nested bool) { return f.site.FlatName(file) }
+
+// Flatten gives all pages of Confluence their flat names.
+func (f *folderSource) Flatten() {
+	f.site.Flatten()
+	f.assignNames()
+}
+
+// ReadPage returns a page as the wiki gets it. The error is a *refusal if the wiki cannot store it.
+func (f *folderSource) ReadPage(ctx context.Context, p source) (api.ImportItem, error) {
 	switch {
 	case isHTML(p.file):
-		return f.convertHTML(p)
-	case isCSV(p.file):
-		item.Text, err = f.convertDatabase(p.file)
-	default:
-		item.Text, err = f.convertMarkdown(ctx, p)
+		return f.site.Convert(p, f.notion.Find)
+	case f.notion.Has(p.file):
+		return f.notion.ReadPage(ctx, p)
 	}
-	return item, err
+	return f.inv.ReadPage(ctx, p)
 }
+
+// Renamed counts the files whose names in the wiki are not their paths. Web pages are named by their titles, so all count.
+func (f *folderSource) Renamed() Group { return f.inv.Renamed(f.site.Files()) }
+
+// Skipped counts the files that web pages and Notion do without. Some groups may be empty.
+func (f *folderSource) Skipped() []Group { return []Group{f.site.Layout(), f.notion.Views()} }

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/oldwiki"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
 )
@@ -16,7 +15,7 @@ import (
 // sendHistory streams the revisions of all pages, except where they would revive a name that the
 // wiki has deleted or renamed.
 func (im *Import) sendHistory(ctx context.Context, node Node, result *Result) error {
-	if im.history.each == nil {
+	if im.inventory.History.each == nil {
 		return nil
 	}
 	wanted := map[string]bool{}
@@ -27,7 +26,7 @@ func (im *Import) sendHistory(ctx context.Context, node Node, result *Result) er
 	reader, writer := io.Pipe()
 	sent := make(chan error, 1)
 	go func() {
-		err := im.history.write(writer, wanted)
+		err := writeHistory(&im.inventory.History, writer, wanted)
 		writer.CloseWithError(err)
 		sent <- err
 	}()
@@ -43,7 +42,8 @@ func (im *Import) sendHistory(ctx context.Context, node Node, result *Result) er
 	return err
 }
 
-func (h *history) write(to io.Writer, wanted map[string]bool) error {
+// writeHistory writes the revisions of the wanted pages as lines of JSON.
+func writeHistory(h *history, to io.Writer, wanted map[string]bool) error {
 	w := bufio.NewWriterSize(to, 256<<10)
 	encoder := json.NewEncoder(w)
 	encoder.SetEscapeHTML(false)
@@ -69,7 +69,7 @@ func (im *Import) readProgress(body io.Reader, r *Result) error {
 		for _, f := range p.Failures {
 			r.Warnings = append(r.Warnings, f.Path+": "+f.Detail)
 		}
-		im.options.Progress("importing", p.Done+p.Skipped+p.Failed, im.history.revisions)
+		im.options.Progress("importing", p.Done+p.Skipped+p.Failed, im.inventory.History.revisions)
 		if p.Error != "" {
 			return fmt.Errorf("import interrupted: %s. Run it again to continue", p.Error)
 		}
@@ -87,31 +87,23 @@ func (im *Import) continueHistories(ctx context.Context, node Node) error {
 	if e == nil {
 		return nil
 	}
-	e.previous = map[string]string{}
 	known := filter(im.entries, func(en *entry) bool {
 		return en.tip != nil && en.tip.First != "" && en.result.Outcome != api.ImportCreated
 	})
 	var changed []*entry
 	for i, en := range known {
-		p := e.pages[en.name]
-		previous, err := node.LastSource(ctx, en.name, p.IDPrefix())
+		previous, err := node.LastSource(ctx, en.name, e.IDPrefix(en.name))
 		if err != nil {
 			return err
 		}
 		im.options.Progress("comparing", i+1, len(known))
-		e.previous[en.name] = previous
-		if previous == "" || previous == en.tip.Last {
-			continue
-		}
-		all, err := e.wiki.Revisions(p)
+		moved, err := e.Continue(en.tip, previous)
 		if err != nil {
 			return err
 		}
-		en.tip.First = previous
-		if len(p.After(previous, all)) == 0 { // the dump is older than the one before it
-			en.tip.Last = previous
+		if moved {
+			changed = append(changed, en)
 		}
-		changed = append(changed, en)
 	}
 	return im.submit(ctx, node, changed, true)
 }
@@ -129,37 +121,14 @@ func (im *Import) sendRevisions(ctx context.Context, node Node, result *Result) 
 	if len(wanted) == 0 {
 		return nil
 	}
-	lacking := func(p *oldwiki.Page, all []oldwiki.Revision) []oldwiki.Revision {
-		switch previous := e.previous[p.Name]; {
-		case !wanted[p.Name]:
-			return nil
-		case previous != "":
-			return p.After(previous, all)
-		}
-		return all
+	skipped, err := e.SelectRevisions(ctx, wanted)
+	if err != nil {
+		return err
 	}
-	im.history.revisions = 0
-	for name := range wanted {
-		all, err := e.wiki.Revisions(e.pages[name])
-		if err != nil {
-			return err
-		}
-		n := len(lacking(e.pages[name], all))
-		im.history.revisions += n
-		result.Skipped += len(all) - n
-	}
-	refused := 0
-	im.history.each = func(visit func(api.ImportRevision) error) error {
-		return e.converter.Each(ctx, lacking, func(c *oldwiki.Converted) error {
-			if c.Refusal != nil {
-				refused++
-			}
-			return visit(im.nextRevision(c))
-		})
-	}
-	err := im.sendHistory(ctx, node, result)
-	if refused > 0 {
-		warning := fmt.Sprintf("not converted, and kept as their source: %s of the past", words.Count(refused, "revision"))
+	result.Skipped += skipped
+	err = im.sendHistory(ctx, node, result)
+	if e.Unconverted() > 0 {
+		warning := fmt.Sprintf("not converted, and kept as their source: %s of the past", words.Count(e.Unconverted(), "revision"))
 		result.Warnings = append(result.Warnings, warning)
 	}
 	return err

@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -117,14 +118,17 @@ func whyUnknown(file *os.File, start string) error {
 
 // Import is an open source. It is used by one goroutine.
 type Import struct {
-	options Options
-	request api.ImportOptions
-	folder  *sourceFolder
-	history history
-	git     *gitsource.Report
-	engine  *engine  // nil for other kinds
-	entries []*entry // set by Predict
-	closer  io.Closer
+	options   Options
+	request   api.ImportOptions
+	inventory *inventory
+	names     *nameTable
+	readPage  pageReader
+	entries   []*entry // set by Predict
+
+	// At most one of these is set, by the kind of the source.
+	folder *folderSource
+	git    *gitsource.Report
+	engine *engine
 }
 
 // Open reads a source. The caller closes the import.
@@ -136,20 +140,25 @@ func Open(ctx context.Context, path string, kind Kind, o Options) (*Import, erro
 	if err != nil {
 		return nil, fmt.Errorf("import: %w", err)
 	}
-	im := &Import{options: o, folder: newSourceFolder(path, o.Into), request: api.ImportOptions{Source: location, Base: o.Base, Overwrite: o.Overwrite}}
-	im.folder.secrets = o.Secrets
+	im := &Import{
+		options:   o,
+		request:   api.ImportOptions{Source: location, Base: o.Base, Overwrite: o.Overwrite},
+		inventory: newInventory(inventoryConfig{Path: path, Into: o.Into, Secrets: o.Secrets, CheckFile: refuseMediaWiki}),
+		names:     newNameTable(),
+	}
+	im.readPage = im.inventory.ReadPage
 	switch kind {
 	case Folder, DokuWiki:
-		err = im.openFolder(ctx, path)
+		err = im.openTree(ctx, path)
 	case MediaWiki:
 		err = im.openMediaWiki(ctx, path)
 	case Git:
-		err = im.openGit(ctx, path)
+		im.git, err = readRepository(ctx, im.inventory, o.Branch, o.Progress)
 	case Federated:
-		err = im.openFederated(ctx, path)
+		err = addFederated(ctx, im.inventory)
 	}
 	if err == nil {
-		err = im.folder.check(ctx)
+		err = im.inventory.check(ctx, im.readPage)
 	}
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("import %s: %w", path, err), im.Close())
@@ -157,11 +166,50 @@ func Open(ctx context.Context, path string, kind Kind, o Options) (*Import, erro
 	return im, nil
 }
 
+// openTree reads a folder, an archive or a single file. Only now is it known whether an archive is a DokuWiki.
+func (im *Import) openTree(ctx context.Context, path string) error {
+	t, err := openTree(path, im.options.ZipEncoding)
+	if err != nil {
+		return err
+	}
+	im.inventory.useTree(t)
+	if t.only == "" && isDokuWiki(t.FS) {
+		return im.openDokuWiki(ctx, t.FS)
+	}
+	word := wordOptions{Author: im.options.Author, Summary: im.options.Summary, Progress: im.options.Progress}
+	im.folder, err = readFolder(ctx, im.inventory, im.names, word)
+	if err != nil {
+		return err
+	}
+	im.readPage = im.folder.ReadPage
+	return nil
+}
+
+func (im *Import) openMediaWiki(ctx context.Context, path string) error {
+	if err := im.startEngine(ctx); err != nil {
+		return err
+	}
+	return im.engine.ReadMediaWiki(ctx, path, im.options.Files)
+}
+
+func (im *Import) openDokuWiki(ctx context.Context, files fs.FS) error {
+	if err := im.startEngine(ctx); err != nil {
+		return err
+	}
+	return im.engine.ReadDokuWiki(ctx, files)
+}
+
+func (im *Import) startEngine(ctx context.Context) (err error) {
+	o := im.options
+	im.engine, err = startEngine(ctx, im.inventory, engineOptions{NoHistory: o.NoHistory, Author: o.Author, Summary: o.Summary, Progress: o.Progress})
+	return err
+}
+
 // Close releases the source.
 func (im *Import) Close() error {
-	err := errors.Join(im.folder.reserve.Close(), im.engine.close())
-	if im.closer != nil {
-		err = errors.Join(err, im.closer.Close())
+	var err error
+	if im.engine != nil {
+		err = im.engine.Close()
 	}
-	return err
+	return errors.Join(err, im.inventory.Close())
 }

@@ -1,60 +1,60 @@
 package importer
 
 import (
+	"errors"
+	"io"
 	"os"
+	"slices"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/dokuwiki"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// sourceFolder is the source of an import.
-type sourceFolder struct {
-	path     string
-	prefix   string                                     // of all names in the wiki: "" or "Team/"
-	openRaw  func(file string) (openFile, int64, error) // with the size
-	renderer *markdown.Renderer
-	secrets  secret.Digests
-	tree     *tree // nil unless the source is a folder, an archive or a single file
+// inventoryConfig describes the source of an inventory.
+type inventoryConfig struct {
+	Path    string
+	Into    page.Name      // the folder that receives everything
+	Secrets secret.Digests // of the node's files that must stay out
+	// CheckFile may refuse an attachment by its content, of which it reads as much as it needs. It may be nil.
+	CheckFile func(file string, content io.Reader) error
+}
 
-	pages        []source          // sorted by name
-	files        []source          // attachments
-	targets      map[string]bool   // the names of both, in lower case
-	byFile       map[string]string // the names of both, by their files in NFC
-	moved        map[string]bool   // files in NFC whose links must be rewritten, as their names are not their paths
-	endings      map[string]bool   // the names of attachments from each folder on, in lower case
-	naming       naming
-	reserve      reserve
-	notion       notionExport
-	web          website
+// opener returns the content of a file of the source, and its size.
+type opener func(file string) (openFile, int64, error)
+
+// inventory lists what an import will send. It is used by one goroutine, which closes it.
+type inventory struct {
+	Path    string   // on the disk; the checks for secrets and the search for Git LFS objects begin there
+	Prefix  string   // of all names in the wiki: "" or "Team/"
+	Pages   []source // that are read from files; sorted by name after Check
+	Files   []source // attachments
+	History history  // the pages that are not read from files
+	Report  *sourceReport
+
+	secrets   secret.Digests
+	checkFile func(file string, content io.Reader) error
+	exclusion exclusion
+	renderer  *markdown.Renderer
+
+	tree    *tree // nil unless the source is a folder, an archive or a single file
+	openRaw opener
+	closer  io.Closer // of what openRaw reads; may be nil
+
+	targets   map[string]bool   // the names of pages and attachments, in lower case
+	byFile    map[string]string // the same names, by their files in NFC
+	linkNames map[string]string // see LinkName
+	moved     map[string]bool   // files in NFC whose links must be rewritten, as their names are not their paths
+	endings   map[string]bool   // the names of attachments from each folder on, in lower case
+	renamed   []source          // under other names than their paths
+
+	optional     optionalFiles
 	embedded     map[string][]byte // attachments that lie within pages
 	embeddedSize int
 
-	refused   []*refusal                // neither pages nor attachments
-	dropped   map[string]map[string]int // by reason and file
-	missing   map[string]int            // links to pictures that the source lacks, by file
-	warnings  []string
-	renamed   []source // under other names than their paths
-	temporary Group    // copies that editors and systems make
-	links     Group    // links and special files
-
-	dokuWikis dokuwiki.Installations // among other files
-	installed Group                  // their files
-}
-
-func newSourceFolder(path string, into page.Name) *sourceFolder {
-	f := &sourceFolder{
-		path: path, renderer: markdown.New(), targets: map[string]bool{}, embedded: map[string][]byte{}, dropped: map[string]map[string]int{},
-		byFile: map[string]string{}, moved: map[string]bool{}, endings: map[string]bool{}, missing: map[string]int{},
-		naming: naming{choices: map[string][]choice{}, kept: map[string]string{}}, reserve: newReserve(),
-		temporary: Group{Reason: "temporary file"}, links: Group{Reason: "link or special file"},
-		installed: Group{Reason: "part of a DokuWiki"},
-	}
-	if into != "" {
-		f.prefix = string(into) + "/"
-	}
-	return f
+	temporary Group // copies that editors and systems make
+	links     Group // links and special files
+	excluded  Group
 }
 
 // source is a file and its name in the wiki.
@@ -63,22 +63,77 @@ type source struct {
 	sum        string // SHA-256 of an attachment; empty for a page
 }
 
-// useTree makes the import read its files from a tree.
-func (f *sourceFolder) useTree(t *tree) {
-	f.tree, f.openRaw = t, t.open
-	f.refused = append(f.refused, t.refused...)
-	f.warnings = append(f.warnings, t.warnings...)
+// newInventory returns an empty inventory. Before files are added, UseTree, UseRoot or UseOpener must say how to read them.
+func newInventory(cfg inventoryConfig) *inventory {
+	inv := &inventory{
+		Path: cfg.Path, Report: newReport(), secrets: cfg.Secrets, checkFile: cfg.CheckFile, renderer: markdown.New(),
+		targets: map[string]bool{}, byFile: map[string]string{}, linkNames: map[string]string{},
+		moved: map[string]bool{}, endings: map[string]bool{}, optional: newOptionalFiles(), embedded: map[string][]byte{},
+		temporary: Group{Reason: "temporary file"}, links: Group{Reason: "link or special file"},
+	}
+	if cfg.Into != "" {
+		inv.Prefix = string(cfg.Into) + "/"
+	}
+	return inv
+}
+
+// useTree makes the inventory read its files from a tree, which it closes in the end.
+func (inv *inventory) useTree(t *tree) {
+	inv.UseOpener(t.content, t)
+	inv.tree = t
+	inv.Report.Refused = append(inv.Report.Refused, t.refused...)
+	inv.Report.Warnings = append(inv.Report.Warnings, t.warnings...)
 	if t.dir != "" {
-		f.path = t.dir
+		inv.Path = t.dir
 	}
 }
 
-// openRoot makes the import read its files from a directory.
-func (im *Import) openRoot(dir string) (*os.Root, error) {
+// UseRoot makes the inventory read its files from a directory, which it closes in the end.
+func (inv *inventory) UseRoot(dir string) (*os.Root, error) {
 	root, err := os.OpenRoot(dir)
-	if err == nil {
-		im.closer = root
-		im.folder.openRaw = func(file string) (openFile, int64, error) { return withSize(root.Open(file)) }
+	if err != nil {
+		return nil, err
 	}
-	return root, err
+	inv.UseOpener(func(file string) (openFile, int64, error) { return withSize(root.Open(file)) }, root)
+	return root, nil
+}
+
+// UseOpener makes the inventory read its files through open. It calls closer in the end.
+func (inv *inventory) UseOpener(open opener, closer io.Closer) {
+	inv.openRaw = open
+	inv.closer = closer
+}
+
+// Close releases the files of the source.
+func (inv *inventory) Close() error {
+	err := inv.optional.Close()
+	if inv.closer != nil {
+		err = errors.Join(err, inv.closer.Close())
+	}
+	return err
+}
+
+// Items returns the pages that are read from files, and then the attachments.
+func (inv *inventory) Items() []source { return slices.Concat(inv.Pages, inv.Files) }
+
+// Empty reports whether the source has shown no file to import, to refuse or to exclude.
+func (inv *inventory) Empty() bool {
+	return len(inv.Pages)+len(inv.Files)+len(inv.Report.Refused)+inv.excluded.Files == 0
+}
+
+// Skipped counts the files that are left out on purpose. Some groups may be empty.
+func (inv *inventory) Skipped() []Group {
+	return []Group{inv.hiddenGroup(), inv.temporary, inv.links, inv.excluded}
+}
+
+// Outside counts the files from beside the source that pages use.
+func (inv *inventory) Outside() Group { return inv.optional.taken }
+
+// Warnings returns those of the report, and that of the exclusion if it has matched a file.
+func (inv *inventory) Warnings() []string {
+	warnings := slices.Clone(inv.Report.Warnings)
+	if inv.excluded.Files > 0 {
+		warnings = append(warnings, inv.exclusion.Warning)
+	}
+	return warnings
 }

@@ -8,21 +8,19 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/page"
 )
 
 // list returns the regular files of the tree, outside of .git.
-func (f *sourceFolder) list() (files []string, err error) {
-	if f.tree.only != "" {
-		return []string{f.tree.only}, nil
+func (inv *inventory) list() (files []string, err error) {
+	if inv.tree.only != "" {
+		return []string{inv.tree.only}, nil
 	}
-	err = fs.WalkDir(f.tree.FS, ".", func(path string, d fs.DirEntry, err error) error {
+	err = fs.WalkDir(inv.tree.FS, ".", func(path string, d fs.DirEntry, err error) error {
 		switch {
 		case !utf8.ValidString(path):
-			f.refused = append(f.refused, &refusal{strconv.Quote(path), errors.New("skipped, because its name is not valid UTF-8; rename it")})
+			inv.Report.Refuse(strconv.Quote(path), errors.New("skipped, because its name is not valid UTF-8; rename it"))
 			if d.IsDir() {
 				return fs.SkipDir
 			}
@@ -37,7 +35,7 @@ func (f *sourceFolder) list() (files []string, err error) {
 		case d.IsDir():
 			return nil
 		case !d.Type().IsRegular():
-			f.links.add(path)
+			inv.links.add(path)
 		default:
 			files = append(files, path)
 		}
@@ -46,63 +44,102 @@ func (f *sourceFolder) list() (files []string, err error) {
 	return files, err
 }
 
-// add enters a file by its path. A Markdown file becomes a page, and so do HTML and MDX if the
-// source is a folder. Any other file becomes an attachment.
-func (f *sourceFolder) add(path string) {
-	name, written := path, path
-	err := f.checkPlace(path)
-	list := &f.files
-	switch {
-	case err != nil:
-	case folder.IsTemporary(path):
-		f.temporary.add(path)
-		return
-	case f.dokuWikis.Holds(path):
-		f.installed.add(path)
-		return
-	case folder.PlaceholderOf(path) != "":
-		err = errors.New("skipped, because it is a cloud placeholder; download the file first")
-	case f.web.exported && attached.MatchString(path) && (isHTML(path) || page.IsPageFile(path)):
-		if page.IsPageFile(path) { // no attachment may be named like a page's file
-			name += ".txt"
-		}
-	case page.IsPageFile(path):
-		var n page.Name
-		n, err = page.NameOfFile(path)
-		name, written, list = string(n), strings.TrimSuffix(path, filepath.Ext(path)), &f.pages
-	case strings.HasPrefix(path, ".") || strings.Contains(path, "/."):
-		f.reserve.addHidden(path)
-		return
-	case f.isMDXPage(path):
-		var n page.Name
-		written = strings.TrimSuffix(path, filepath.Ext(path))
-		n, err = page.NameOfFile(written + ".md")
-		name, list = string(n), &f.pages
-		f.moved[norm.NFC.String(path)] = true
-	case f.web.names != nil && isHTML(path):
-		f.web.files = append(f.web.files, path)
-		return
-	default:
-		var n page.FileName
-		n, err = page.FileNameOfDisk(path)
-		name = string(n)
-	}
-	if err != nil {
-		f.refused = append(f.refused, &refusal{path, err})
-		return
-	}
-	s := source{name: f.place(name), file: path}
-	f.note(s, list == &f.files)
-	if same, err := page.ParseName(f.prefix + written); err != nil || string(same) != s.name {
-		f.renamed = append(f.renamed, s)
-	}
-	*list = append(*list, s)
+// exclusion describes files that must stay out of the wiki.
+type exclusion struct {
+	Matches func(file string) bool
+	Reason  string // under which they are counted
+	Warning string // for the user, if there are any
 }
 
+// Exclude sets the files that Admit leaves out.
+func (inv *inventory) Exclude(e exclusion) {
+	inv.exclusion = e
+	inv.excluded = Group{Reason: e.Reason}
+}
+
+// add enters a file by its path, if it may be imported.
+func (inv *inventory) add(file string) {
+	if inv.Admit(file) {
+		inv.Enter(file)
+	}
+}
+
+// Admit reports whether a file may be imported, by its path. Otherwise it records why not.
+func (inv *inventory) Admit(file string) bool {
+	err := inv.checkPlace(file)
+	switch {
+	case err != nil:
+		inv.Report.Refuse(file, err)
+	case folder.IsTemporary(file):
+		inv.temporary.add(file)
+	case inv.exclusion.Matches != nil && inv.exclusion.Matches(file):
+		inv.excluded.add(file)
+	case folder.PlaceholderOf(file) != "":
+		inv.Report.Refuse(file, errors.New("skipped, because it is a cloud placeholder; download the file first"))
+	default:
+		return true
+	}
+	return false
+}
+
+// Enter lists a file that was admitted. A Markdown file becomes a page, and so does MDX if the source is a tree.
+// Any other file becomes an attachment; a hidden one only if a page uses it.
+func (inv *inventory) Enter(file string) {
+	bare := strings.TrimSuffix(file, filepath.Ext(file))
+	switch {
+	case page.IsPageFile(file):
+		inv.enterPage(file, bare, file)
+	case isHidden(file):
+		inv.optional.addHidden(file)
+	case inv.isMDXPage(file):
+		inv.MarkMoved(file)
+		inv.enterPage(file, bare, bare+".md")
+	default:
+		name, err := page.FileNameOfDisk(file)
+		if err != nil {
+			inv.Report.Refuse(file, err)
+			return
+		}
+		inv.EnterAttachment(file, string(name))
+	}
+}
+
+// enterPage lists a file as the page of a Markdown file at another path, or at the same. bare is its path without the ending.
+func (inv *inventory) enterPage(file, bare, markdownFile string) {
+	name, err := page.NameOfFile(markdownFile)
+	if err != nil {
+		inv.Report.Refuse(file, err)
+		return
+	}
+	s := source{name: inv.place(string(name)), file: file}
+	inv.note(s, false)
+	inv.noteIfRenamed(s, bare)
+	inv.Pages = append(inv.Pages, s)
+}
+
+// EnterAttachment lists a file that was admitted as an attachment, whatever its type. The name lacks the prefix.
+func (inv *inventory) EnterAttachment(file, name string) {
+	s := source{name: inv.place(name), file: file}
+	inv.note(s, true)
+	inv.noteIfRenamed(s, file)
+	inv.Files = append(inv.Files, s)
+}
+
+// noteIfRenamed records an item whose name is not the one that its path suggests.
+func (inv *inventory) noteIfRenamed(s source, suggested string) {
+	same, err := page.ParseName(inv.Prefix + suggested)
+	if err != nil || string(same) != s.name {
+		inv.renamed = append(inv.renamed, s)
+	}
+}
+
+// isHidden reports whether a part of a path begins with a dot.
+func isHidden(file string) bool { return strings.HasPrefix(file, ".") || strings.Contains(file, "/.") }
+
 // isMDXPage reports whether a file is MDX, and no Markdown file beside it takes its name.
-func (f *sourceFolder) isMDXPage(file string) bool {
-	if !isMDX(file) || f.tree == nil {
+func (inv *inventory) isMDXPage(file string) bool {
+	if !isMDX(file) || inv.tree == nil {
 		return false
 	}
-	return f.tree.only != "" || !f.tree.hasFile(strings.TrimSuffix(file, filepath.Ext(file))+".md")
+	return inv.tree.only != "" || !inv.tree.hasFile(strings.TrimSuffix(file, filepath.Ext(file))+".md")
 }

@@ -9,33 +9,37 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/secret"
 )
 
-// check refuses the files that the wiki cannot store.
-func (f *sourceFolder) check(ctx context.Context) error {
+// pageReader returns a page as the wiki gets it. The error is a *refusal if the wiki cannot store it.
+type pageReader func(ctx context.Context, p source) (api.ImportItem, error)
+
+// check reads everything once, and refuses the files that the wiki cannot store. Afterwards, pages include no more files.
+func (inv *inventory) check(ctx context.Context, read pageReader) error {
 	var failed error
 	unfit := func(err error) bool {
 		var r *refusal
 		if errors.As(err, &r) {
-			f.refused = append(f.refused, r)
+			inv.Report.Refused = append(inv.Report.Refused, r)
 		} else {
 			failed = errors.Join(failed, err)
 		}
 		return err != nil
 	}
-	f.pages = f.withoutClashes(f.pages)
-	f.pages = slices.DeleteFunc(f.pages, func(s source) bool {
-		_, err := f.readPage(ctx, s)
+	inv.Pages = inv.withoutClashes(inv.Pages)
+	inv.Pages = slices.DeleteFunc(inv.Pages, func(s source) bool {
+		_, err := read(ctx, s)
 		return unfit(err)
 	})
-	f.reserve.closed = true
-	files := f.withoutClashes(f.files) // reading the pages has added the files that they embed or borrow
-	f.files = nil
+	inv.optional.closed = true
+	files := inv.withoutClashes(inv.Files) // reading the pages has added the files that they embed or include
+	inv.Files = nil
 	for _, s := range files {
 		var err error
-		if s.sum, err = f.hashFile(s.file); !unfit(err) {
-			f.files = append(f.files, s)
+		if s.sum, err = inv.hashFile(s.file); !unfit(err) {
+			inv.Files = append(inv.Files, s)
 		}
 	}
 	return failed
@@ -43,14 +47,14 @@ func (f *sourceFolder) check(ctx context.Context) error {
 
 // withoutClashes sorts the sources by name. If several files have the same name, it
 // keeps the first and refuses the others.
-func (f *sourceFolder) withoutClashes(all []source) []source {
+func (inv *inventory) withoutClashes(all []source) []source {
 	slices.SortFunc(all, func(a, b source) int {
 		return cmp.Or(strings.Compare(a.name, b.name), strings.Compare(a.file, b.file))
 	})
 	var kept []source
 	for _, s := range all {
 		if n := len(kept); n > 0 && kept[n-1].name == s.name {
-			f.refused = append(f.refused, &refusal{s.file, fmt.Errorf("skipped, because %q has the same name %q in the wiki; rename one of them", kept[n-1].file, s.name)})
+			inv.Report.Refuse(s.file, fmt.Errorf("skipped, because %q has the same name %q in the wiki; rename one of them", kept[n-1].file, s.name))
 			continue
 		}
 		kept = append(kept, s)
@@ -59,15 +63,15 @@ func (f *sourceFolder) withoutClashes(all []source) []source {
 }
 
 // checkPlace refuses a file whose path makes it a secret.
-func (f *sourceFolder) checkPlace(file string) error {
+func (inv *inventory) checkPlace(file string) error {
 	var err error
-	if f.tree != nil && f.tree.dir == "" {
-		err = secret.CheckDataIn(f.tree.FS, file)
+	if inv.tree != nil && inv.tree.dir == "" {
+		err = secret.CheckDataIn(inv.tree.FS, file)
 	} else {
-		err = secret.CheckData(f.path, filepath.FromSlash(file))
+		err = secret.CheckData(inv.Path, filepath.FromSlash(file))
 	}
 	if err == nil {
-		err = f.secrets.Check(filepath.Join(f.path, filepath.FromSlash(file)))
+		err = inv.secrets.Check(filepath.Join(inv.Path, filepath.FromSlash(file)))
 	}
 	if err != nil {
 		return fmt.Errorf("skipped, because %w", err)
@@ -78,7 +82,7 @@ func (f *sourceFolder) checkPlace(file string) error {
 // refuseSecret turns the result of a check of content into a *refusal, unless reading has failed.
 func refuseSecret(file string, err error) error {
 	if _, found := errors.AsType[*secret.Error](err); found {
-		return &refusal{file, fmt.Errorf("skipped, because %w", err)}
+		return newRefusal(file, fmt.Errorf("skipped, because %w", err))
 	}
 	if err != nil {
 		return fmt.Errorf("read %s: %w", file, err)

@@ -8,8 +8,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 	"unicode/utf8"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/gitsource"
@@ -17,14 +19,14 @@ import (
 )
 
 // open returns the content of a file and its size. It resolves a Git LFS pointer, or refuses it.
-func (f *sourceFolder) open(name string) (openFile, int64, error) {
-	if content, ok := f.embedded[name]; ok {
+func (inv *inventory) open(name string) (openFile, int64, error) {
+	if content, ok := inv.embedded[name]; ok {
 		return inMemory(content)
 	}
-	if outside, ok := f.reserve.outside[name]; ok {
-		return outside.tree.open(outside.name)
+	if outside, ok := inv.optional.outside[name]; ok {
+		return outside.tree.content(outside.name)
 	}
-	file, size, err := f.openRaw(name)
+	file, size, err := inv.openRaw(name)
 	if err != nil || size > gitsource.MaxPointer {
 		return file, size, err
 	}
@@ -33,9 +35,9 @@ func (f *sourceFolder) open(name string) (openFile, int64, error) {
 	if err != nil {
 		return nil, 0, err
 	}
-	object, err := gitsource.OpenLFS(f.path, content)
+	object, err := gitsource.OpenLFS(inv.Path, content)
 	if err != nil {
-		return nil, 0, &refusal{name, err}
+		return nil, 0, newRefusal(name, err)
 	}
 	if object != nil {
 		return withSize(object, nil)
@@ -43,57 +45,71 @@ func (f *sourceFolder) open(name string) (openFile, int64, error) {
 	return inMemory(content)
 }
 
-func (f *sourceFolder) convertMarkdown(ctx context.Context, p source) (string, error) {
-	text, err := f.readMarkdown(p.file)
+// ReadPage is the [PageReader] for Markdown and MDX.
+func (inv *inventory) ReadPage(ctx context.Context, p source) (api.ImportItem, error) {
+	text, err := inv.ReadMarkdown(ctx, p, nil)
+	return api.ImportItem{Path: p.name, Text: text}, err
+}
+
+// ReadMarkdown returns the Markdown of a page, with links that lead to the names in the wiki. find may be nil.
+func (inv *inventory) ReadMarkdown(ctx context.Context, p source, find finder) (string, error) {
+	text, err := inv.readText(p.file)
 	if err != nil {
 		return "", err
 	}
 	if isMDX(p.file) || usesComponents(text) {
-		text = f.convertMDX(p, text)
+		text = inv.fromMDX(p, text)
 	}
-	text, err = f.mapLinks(ctx, p, text)
-	if f.notion.byFile[p.file] != nil {
-		text = f.convertNotion(p, text)
-	}
-	return text, err
+	return inv.mapLinks(ctx, p, text, find)
 }
 
-// readMarkdown reads a text that fits a page. The error is a *refusal if the wiki cannot store it.
-func (f *sourceFolder) readMarkdown(name string) (string, error) {
-	file, size, err := f.open(name)
+func (inv *inventory) fromMDX(p source, text string) string {
+	text, dropped := convertMDX(text, func(target string) string {
+		return strings.TrimPrefix(inv.byFile[candidatePaths(p.file, target)[0]], inv.Prefix)
+	})
+	if dropped > 0 {
+		inv.Report.Drop("scripts and components of MDX", p.file, dropped)
+	}
+	return text
+}
+
+// readText reads a text that fits a page. The error is a *refusal if the wiki cannot store it.
+func (inv *inventory) readText(name string) (string, error) {
+	file, size, err := inv.open(name)
 	if err != nil {
 		return "", fmt.Errorf("read %s: %w", name, err)
 	}
 	defer file.Close()
 	if size > page.MaxText {
-		return "", &refusal{name, fmt.Errorf("%d bytes, at most %d in a page; split it", size, page.MaxText)}
+		return "", newRefusal(name, fmt.Errorf("%d bytes, at most %d in a page; split it", size, page.MaxText))
 	}
-	text, err := readText(name, file)
+	text, err := decodeText(name, file)
 	if err != nil {
 		return "", err
 	}
 	return text, refuseSecret(name, secret.CheckText([]byte(text)))
 }
 
-func readText(name string, file io.Reader) (string, error) {
+// decodeText reads a text that fits a page. The error is a *refusal if the wiki cannot store it.
+func decodeText(name string, file io.Reader) (string, error) {
 	raw, err := io.ReadAll(io.LimitReader(file, page.MaxText+1))
 	text := page.PlainText(raw)
 	switch {
 	case err != nil:
 		return "", fmt.Errorf("read %s: %w", name, err)
 	case max(len(raw), len(text)) > page.MaxText:
-		return "", &refusal{name, fmt.Errorf("a page has at most %d bytes; split it", page.MaxText)}
+		return "", newRefusal(name, fmt.Errorf("a page has at most %d bytes; split it", page.MaxText))
 	case !utf8.Valid(text):
-		return "", &refusal{name, errors.New("the text is not valid UTF-8; save it as UTF-8")}
+		return "", newRefusal(name, errors.New("the text is not valid UTF-8; save it as UTF-8"))
 	case bytes.IndexByte(text, 0) >= 0:
-		return "", &refusal{name, errors.New("the text contains a NUL byte; remove it, or give the file another ending")}
+		return "", newRefusal(name, errors.New("the text contains a NUL byte; remove it, or give the file another ending"))
 	}
 	return string(text), nil
 }
 
 // hashFile returns the SHA-256 of an attachment. The error is a *refusal if the wiki cannot store it.
-func (f *sourceFolder) hashFile(name string) (string, error) {
-	file, size, err := f.open(name)
+func (inv *inventory) hashFile(name string) (string, error) {
+	file, size, err := inv.open(name)
 	if err != nil {
 		return "", fmt.Errorf("read %s: %w", name, err)
 	}
@@ -105,8 +121,10 @@ func (f *sourceFolder) hashFile(name string) (string, error) {
 		return "", err
 	}
 	sum := sha256.New()
-	if err := refuseMediaWiki(name, io.TeeReader(file, sum)); err != nil {
-		return "", err
+	if inv.checkFile != nil {
+		if err := inv.checkFile(name, io.TeeReader(file, sum)); err != nil {
+			return "", err
+		}
 	}
 	if _, err := io.Copy(sum, file); err != nil {
 		return "", fmt.Errorf("read %s: %w", name, err)

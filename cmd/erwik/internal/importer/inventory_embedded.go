@@ -18,20 +18,12 @@ var imageExtensions = map[string]string{
 
 // embed makes an attachment of the image in a data: URL, named by its content. It returns "" for
 // any other address.
-func (f *sourceFolder) embed(address string) (name string) {
+func (inv *inventory) embed(address string) (name string) {
 	content, extension := decodeImage(address)
 	if len(content) == 0 {
 		return ""
 	}
-	file := fmt.Sprintf("embedded/%.10x%s", sha256.Sum256(content), extension)
-	if f.embedded[file] == nil {
-		if f.embeddedSize+len(content) > maxEmbedded {
-			return ""
-		}
-		f.embedded[file], f.embeddedSize = content, f.embeddedSize+len(content)
-		f.add(file)
-	}
-	return f.place(file)
+	return inv.addPicture(content, extension)
 }
 
 // decodeImage reads a data: URL (RFC 2397).
@@ -53,14 +45,14 @@ func decodeImage(address string) (content []byte, extension string) {
 }
 
 // addPicture makes an attachment of a picture within a file, named by its content. It returns "" if there are too many.
-func (f *sourceFolder) addPicture(content []byte, ending string) (name string) {
+func (inv *inventory) addPicture(content []byte, ending string) (name string) {
 	file := fmt.Sprintf("embedded/%.10x%s", sha256.Sum256(content), ending)
-	if f.embedded[file] == nil {
-		if f.embeddedSize+len(content) > maxEmbedded {
+	if inv.embedded[file] == nil {
+		if inv.embeddedSize+len(content) > maxEmbedded {
 			return ""
 		}
-		f.embedded[file], f.embeddedSize = content, f.embeddedSize+len(content)
-		f.add(file)
+		inv.embedded[file], inv.embeddedSize = content, inv.embeddedSize+len(content)
+		inv.add(file)
 	}
-	return f.place(file)
+	return inv.place(file)
 }

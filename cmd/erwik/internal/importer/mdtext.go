@@ -5,6 +5,7 @@ import (
 	"strings"
 )
 
+// firstLine returns the first line of a text, with its newline.
 func firstLine(text string) string {
 	if end := strings.IndexByte(text, '\n'); end >= 0 {
 		return text[:end+1]
@@ -48,6 +49,7 @@ func mapProse(text string, change func(line string) string) string {
 	return b.String()
 }
 
+// markupSigns matches what Markdown would not show as it is.
 var markupSigns = regexp.MustCompile("[\\\\`*\\[\\]<|$~{]|\\b_|_\\b|==|%%|&#?\\w+;|(^|\\s)#")
 
 // escapeText returns Markdown that shows a line of text as it is.

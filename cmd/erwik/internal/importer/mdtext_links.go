@@ -14,8 +14,8 @@ import (
 )
 
 // rewriteLinks replaces the targets of links. A wikilink keeps the words that it showed.
-func (f *sourceFolder) rewriteLinks(ctx context.Context, text string, replace func(r markdown.Reference, written string) string) (string, error) {
-	outline, err := f.renderer.Outline(ctx, []byte(text))
+func rewriteLinks(ctx context.Context, renderer *markdown.Renderer, text string, replace func(r markdown.Reference, written string) string) (string, error) {
+	outline, err := renderer.Outline(ctx, []byte(text))
 	if err != nil {
 		return "", err
 	}
@@ -59,8 +59,8 @@ var plainAddress = strings.NewReplacer("(", "%28", ")", "%29", "'", "%27", "&", 
 // addressOf returns the address of a page or file, as any link can hold it.
 func addressOf(name string) string { return plainAddress.Replace(markdown.URL(name)) }
 
-// readings returns the paths that a link in a file can mean, from the top of the source.
-func readings(from, target string) []string {
+// candidatePaths returns the paths that a link in a file can mean, from the top of the source.
+func candidatePaths(from, target string) []string {
 	target = norm.NFC.String(target)
 	if rooted, ok := strings.CutPrefix(target, "/"); ok {
 		return []string{path.Clean(rooted)}
@@ -68,9 +68,12 @@ func readings(from, target string) []string {
 	return []string{path.Join(norm.NFC.String(path.Dir(from)), target), path.Clean(target)}
 }
 
+// mediaEndings is a regular expression for the endings of the files that pages show or offer.
 const mediaEndings = `a?png|jpe?g|gif|webp|avif|bmp|ico|svg|tiff?|heic|` +
 	`pdf|docx?|xlsx?|pptx?|od[tsp]|drawio|mp[34]|m4a|mov|webm|og[gv]|wav`
 
-// media matches the files that pages show or offer. A link to anything else, such as .aws/credentials,
-// must not publish it.
 var media = regexp.MustCompile(`\.(?i:` + mediaEndings + `)$`)
+
+// isMedia reports whether a file is one that pages show or offer. A link to anything else, such as
+// .aws/credentials, must not publish it.
+func isMedia(file string) bool { return media.MatchString(file) }

@@ -28,6 +28,7 @@ var (
 	tagValue           = regexp.MustCompile(`([\w-]+)=\{?(?:"([^"]*)"|'([^']*)')`)
 )
 
+// isMDX reports whether a file is MDX, by its name.
 func isMDX(file string) bool { return strings.EqualFold(path.Ext(file), ".mdx") }
 
 // usesComponents reports whether a Markdown text is MDX: it imports a component and uses it, or it has the
@@ -70,19 +71,16 @@ type mdxPage struct {
 	dropped  int
 }
 
-// convertMDX returns the Markdown of a page.
-func (f *sourceFolder) convertMDX(p source, text string) string {
+// convertMDX returns the Markdown of a page, and how many scripts and components it has lost. find returns the
+// name of the page that an import statement means, or "".
+func convertMDX(text string, find func(target string) (name string)) (converted string, dropped int) {
 	body := string(markdown.WithoutProperties([]byte(text)))
-	m := &mdxPage{rest: body, partials: map[string]string{}, closed: map[string]bool{}}
-	m.find = func(target string) string { return strings.TrimPrefix(f.byFile[readings(p.file, target)[0]], f.prefix) }
+	m := &mdxPage{rest: body, find: find, partials: map[string]string{}, closed: map[string]bool{}}
 	for _, found := range endTag.FindAllStringSubmatch(body, -1) {
 		m.closed[found[1]] = true
 	}
 	m.convert()
-	if m.dropped > 0 {
-		f.drop("scripts and components of MDX", p.file, m.dropped)
-	}
-	return text[:len(text)-len(body)] + m.out.String()
+	return text[:len(text)-len(body)] + m.out.String(), m.dropped
 }
 
 func (m *mdxPage) convert() {
@@ -283,7 +281,7 @@ func (m *mdxPage) writeTag(tag string, alone bool) {
 	switch name := m.partials[start[2]]; {
 	case name != "":
 		shown = "![[" + markdown.WikiTarget(name) + "]]"
-	case address != "" && media.MatchString(address):
+	case address != "" && isMedia(address):
 		shown = "![" + title + "](<" + address + ">)"
 	case address != "":
 		shown = "[" + cmp.Or(title, escapeText(address)) + "](<" + address + ">)"

@@ -25,7 +25,7 @@ func TestConvertMDX(t *testing.T) {
 		{"export const a = {\n\ntext", "export const a = {\n\ntext"},
 		{"import duties are high. {/*/} <A b=\"", "import duties are high. {/*/} <A b=\""},
 	} {
-		if got := newSourceFolder("", "").convertMDX(source{file: "a.mdx"}, c[0]); got != c[1] {
+		if got, _ := convertMDX(c[0], func(string) string { return "" }); got != c[1] {
 			t.Errorf("%q: %q", c[0], got)
 		}
 	}

@@ -7,26 +7,25 @@ import (
 	"github.com/erwik/erwik/internal/api"
 )
 
-// The name of a web page, or of a file of Notion, depends on the other files of its source, and has changed between
-// releases. So the import asks the wiki under which of the possible names it has that file.
-
 // maxRounds bounds the levels of a page tree whose names are recognized.
 const maxRounds = 32
 
 // keepNames gives files the names under which they were imported before. The names of their children then
 // change, so it asks again.
 func (im *Import) keepNames(ctx context.Context, node Node) error {
-	f := im.folder
+	if im.folder == nil {
+		return nil
+	}
 	exists := map[source]bool{}
 	for range maxRounds {
 		probes, err := im.probeChoices(ctx, node, exists)
 		if err != nil {
 			return err
 		}
-		if !f.keepBest(probes) {
+		if !im.keepBest(probes) {
 			break
 		}
-		f.assignNames()
+		im.folder.assignNames()
 	}
 	return nil
 }
@@ -34,12 +33,11 @@ func (im *Import) keepNames(ctx context.Context, node Node) error {
 // probeChoices asks the node how much each file resembles what it has under the possible names. It leaves out the
 // files for which the node has none but the first. exists keeps the answers, by name and sum.
 func (im *Import) probeChoices(ctx context.Context, node Node, exists map[source]bool) ([]*entry, error) {
-	f := im.folder
 	var open []source
 	var questions []*entry
-	for _, s := range slices.Concat(f.pages, f.files) {
-		choices := f.naming.choices[s.file]
-		if len(choices) < 2 || f.naming.kept[s.file] != "" {
+	for _, s := range im.inventory.Items() {
+		choices := im.names.Choices(s.file)
+		if len(choices) < 2 || im.names.Kept(s.file) != "" {
 			continue
 		}
 		open = append(open, s)
@@ -58,7 +56,7 @@ func (im *Import) probeChoices(ctx context.Context, node Node, exists map[source
 	}
 	var probes []*entry
 	for _, s := range open {
-		choices := f.naming.choices[s.file]
+		choices := im.names.Choices(s.file)
 		if !slices.ContainsFunc(choices[1:], func(c choice) bool { return exists[source{name: c.name, sum: s.sum}] }) {
 			continue
 		}
@@ -70,28 +68,29 @@ func (im *Import) probeChoices(ctx context.Context, node Node, exists map[source
 }
 
 // keepBest gives each name to the file that resembles its page most. It reports whether a name has changed.
-func (f *sourceFolder) keepBest(probes []*entry) (changed bool) {
+func (im *Import) keepBest(probes []*entry) (changed bool) {
 	holder := map[string]string{}
-	for _, s := range slices.Concat(f.pages, f.files) {
+	for _, s := range im.inventory.Items() {
 		holder[s.name] = s.file
 	}
 	slices.SortStableFunc(probes, func(a, b *entry) int { return b.resemblance() - a.resemblance() })
 	for _, e := range probes {
 		isFree := holder[e.name] == "" || holder[e.name] == e.file
-		if !isFree || f.naming.kept[e.file] != "" || !f.wasNamed(e) {
+		if !isFree || im.names.Kept(e.file) != "" || !im.wasNamed(e) {
 			continue
 		}
 		changed = changed || holder[e.name] == ""
-		holder[e.name], f.naming.kept[e.file] = e.file, e.name
+		holder[e.name] = e.file
+		im.names.Keep(e.file, e.name)
 	}
 	return changed
 }
 
 // wasNamed reports whether a probe has found the page or file of an earlier import.
-func (f *sourceFolder) wasNamed(e *entry) bool {
+func (im *Import) wasNamed(e *entry) bool {
 	if e.result.Outcome == api.ImportCreated {
 		return false
 	}
-	exclusive := slices.Contains(f.naming.choices[e.file], choice{e.name, true})
-	return e.resemblance() >= halfOfWords || exclusive && (e.wasImported() || notionID.MatchString(e.name))
+	exclusive := slices.Contains(im.names.Choices(e.file), choice{name: e.name, exclusive: true})
+	return e.resemblance() >= halfOfWords || exclusive && (e.wasImported() || hasNotionID(e.name))
 }

@@ -13,15 +13,28 @@ type choice struct {
 	exclusive bool // no other file of the source can get it
 }
 
-// naming has the names of the files that have a choice.
-type naming struct {
+// nameTable has the possible names of the files that have a choice. It is used by one goroutine.
+type nameTable struct {
 	choices map[string][]choice // by file; the first is for a file that is new
 	kept    map[string]string   // by file: the name that it has in the wiki
-	flat    bool                // Confluence's pages were imported without their tree
 }
 
+// newNameTable returns an empty table.
+func newNameTable() *nameTable {
+	return &nameTable{choices: map[string][]choice{}, kept: map[string]string{}}
+}
+
+// Choices returns the valid names that were last offered for a file.
+func (t *nameTable) Choices(file string) []choice { return t.choices[file] }
+
+// Keep records the name under which the wiki has a file already.
+func (t *nameTable) Keep(file, name string) { t.kept[file] = name }
+
+// Kept returns the name that was given to Keep, or "".
+func (t *nameTable) Kept(file string) string { return t.kept[file] }
+
 // choose returns the name of a file: the one that it has in the wiki, or else the first valid choice.
-func (f *sourceFolder) choose(file string, choices []choice) string {
+func (t *nameTable) choose(file string, choices []choice) string {
 	var valid []choice
 	for _, c := range choices {
 		_, err := page.ParseName(c.name)
@@ -29,9 +42,9 @@ func (f *sourceFolder) choose(file string, choices []choice) string {
 			valid = append(valid, c)
 		}
 	}
-	f.naming.choices[file] = valid
+	t.choices[file] = valid
 	if len(valid) == 0 {
 		return choices[len(choices)-1].name // the node says what is wrong with it
 	}
-	return cmp.Or(f.naming.kept[file], valid[0].name)
+	return cmp.Or(t.kept[file], valid[0].name)
 }

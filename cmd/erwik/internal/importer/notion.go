@@ -29,6 +29,9 @@ type notionPage struct {
 
 // notionExport has the pages of Notion in a source.
 type notionExport struct {
+	inv   *inventory
+	names *nameTable
+
 	pages    []*notionPage          // by depth
 	byFile   map[string]*notionPage // also by the CSV files that are not imported
 	byID     map[string]*notionPage
@@ -57,17 +60,38 @@ func decodeName(name string) string {
 	return norm.NFC.String(decoded)
 }
 
-// addNotion finds the pages of Notion among the sources, and makes pages of its databases.
-func (f *sourceFolder) addNotion() error {
-	n := &f.notion
-	n.byFile, n.byID, n.byFolder = map[string]*notionPage{}, map[string]*notionPage{}, map[string]*notionPage{}
-	n.plain, n.files = map[string]string{}, map[string]string{}
-	for _, s := range f.pages {
+// readNotion finds the pages of Notion in an inventory, and makes pages of its databases. The export is empty if the
+// source is not from Notion. htmlTitle returns the title of an HTML file.
+func readNotion(inv *inventory, names *nameTable, htmlTitle func(file string) string) (*notionExport, error) {
+	n := &notionExport{
+		inv: inv, names: names, byFile: map[string]*notionPage{}, byID: map[string]*notionPage{},
+		byFolder: map[string]*notionPage{}, plain: map[string]string{}, files: map[string]string{},
+	}
+	if err := n.findPages(htmlTitle); err != nil {
+		return nil, err
+	}
+	return n, nil
+}
+
+// Has reports whether a file is a page or a database of the export.
+func (n *notionExport) Has(file string) bool { return n.byFile[file] != nil }
+
+// Find returns the file, in NFC, whose path is the given one once both are decoded, or "".
+func (n *notionExport) Find(path string) (file string) { return n.files[decodeName(path)] }
+
+// Views counts the CSV files that are left out, because they have only a part of a database.
+func (n *notionExport) Views() Group { return n.views }
+
+// hasNotionID reports whether a name contains the ID of a page.
+func hasNotionID(name string) bool { return notionID.MatchString(name) }
+
+func (n *notionExport) findPages(htmlTitle func(file string) string) error {
+	for _, s := range n.inv.Pages {
 		title, id := parseNotionFile(s.file)
 		if id == "" {
 			continue
 		}
-		full, err := f.notionTitle(s.file)
+		full, err := n.notionTitle(s.file, htmlTitle)
 		if err != nil && !isRefusal(err) { // check finds a refusal again
 			return err
 		}
@@ -76,14 +100,14 @@ func (f *sourceFolder) addNotion() error {
 		}
 		n.add(s.file, id, title)
 	}
-	if err := f.addDatabases(); err != nil || len(n.pages) == 0 {
+	if err := n.addDatabases(); err != nil || len(n.pages) == 0 {
 		return err
 	}
 	slices.SortStableFunc(n.pages, func(a, b *notionPage) int {
 		return strings.Count(a.file, "/") - strings.Count(b.file, "/")
 	})
 	n.findFolders()
-	for _, s := range slices.Concat(f.pages, f.files) {
+	for _, s := range n.inv.Items() {
 		n.plain[s.file] = s.name
 		n.files[decodeName(s.file)] = norm.NFC.String(s.file)
 	}
@@ -101,11 +125,11 @@ func (n *notionExport) add(file, id, title string) *notionPage {
 }
 
 // notionTitle returns the title in the content of a page, or "".
-func (f *sourceFolder) notionTitle(file string) (string, error) {
+func (n *notionExport) notionTitle(file string, htmlTitle func(string) string) (string, error) {
 	if isHTML(file) {
-		return f.web.titles[file], nil
+		return htmlTitle(file), nil
 	}
-	text, err := f.readMarkdown(file)
+	text, err := n.inv.readText(file)
 	title, isHeading := strings.CutPrefix(firstLine(text), "# ")
 	if !isHeading {
 		return "", err

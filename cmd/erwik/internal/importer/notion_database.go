@@ -18,11 +18,10 @@ func isCSV(file string) bool { return path.Ext(file) == ".csv" }
 
 // addDatabases makes pages of the CSV files of Notion. "Title ID_all.csv" has all rows, and "Title ID.csv" those of a
 // view. An export in HTML has the table in a page already.
-func (f *sourceFolder) addDatabases() error {
-	n := &f.notion
+func (n *notionExport) addDatabases() error {
 	n.views = Group{Reason: "view of a database"}
 	var tables []source
-	for _, s := range f.files {
+	for _, s := range n.inv.Files {
 		if _, id := parseNotionFile(s.file); id != "" && isCSV(s.file) {
 			tables = append(tables, s)
 		}
@@ -34,9 +33,9 @@ func (f *sourceFolder) addDatabases() error {
 		if other != nil && isHTML(other.file) {
 			continue
 		}
-		rows, err := f.readRows(s.file)
+		rows, err := n.readRows(s.file)
 		if isRefusal(err) {
-			f.warnings = append(f.warnings, fmt.Sprintf("%v. It stays a file, instead of becoming a table", err))
+			n.inv.Report.Warn(fmt.Sprintf("%v. It stays a file, instead of becoming a table", err))
 			continue
 		}
 		if err != nil {
@@ -52,15 +51,15 @@ func (f *sourceFolder) addDatabases() error {
 			title += " (table)"
 		}
 		n.add(s.file, id, title).columns = rows[0]
-		f.pages = append(f.pages, source{name: strings.TrimSuffix(s.name, ".csv"), file: s.file})
+		n.inv.Pages = append(n.inv.Pages, source{name: strings.TrimSuffix(s.name, ".csv"), file: s.file})
 	}
-	f.files = slices.DeleteFunc(f.files, func(s source) bool { return n.byFile[s.file] != nil })
+	n.inv.Files = slices.DeleteFunc(n.inv.Files, func(s source) bool { return n.byFile[s.file] != nil })
 	return nil
 }
 
 // readRows reads a database, with its header. The error is a *refusal if it cannot become a table.
-func (f *sourceFolder) readRows(file string) ([][]string, error) {
-	text, err := f.readMarkdown(file)
+func (n *notionExport) readRows(file string) ([][]string, error) {
+	text, err := n.inv.readText(file)
 	if err != nil {
 		return nil, err
 	}
@@ -69,11 +68,11 @@ func (f *sourceFolder) readRows(file string) ([][]string, error) {
 	rows, err := r.ReadAll()
 	switch {
 	case err != nil:
-		return nil, &refusal{file, err}
+		return nil, newRefusal(file, err)
 	case len(rows) == 0:
-		return nil, &refusal{file, errors.New("it is empty")}
+		return nil, newRefusal(file, errors.New("it is empty"))
 	case len(rows)*len(rows[0]) > maxTableCells:
-		return nil, &refusal{file, fmt.Errorf("it has more than %d cells", maxTableCells)}
+		return nil, newRefusal(file, fmt.Errorf("it has more than %d cells", maxTableCells))
 	}
 	return rows, nil
 }
@@ -91,32 +90,32 @@ func separatorOf(header string) rune {
 
 // convertDatabase returns the page of a database. The titles of its rows lead to their pages, as long as the
 // page has room for that.
-func (f *sourceFolder) convertDatabase(file string) (string, error) {
-	rows, err := f.readRows(file)
+func (n *notionExport) convertDatabase(file string) (string, error) {
+	rows, err := n.readRows(file)
 	if err != nil {
 		return "", err
 	}
-	database := f.notion.byID[f.notion.byFile[file].id]
-	text := f.tableOf(rows, f.notion.children[database])
+	database := n.byID[n.byFile[file].id]
+	text := n.tableOf(rows, n.children[database])
 	if len(text) > page.MaxText {
-		text = f.tableOf(rows, nil)
+		text = n.tableOf(rows, nil)
 	}
 	if len(text) > page.MaxText {
-		return "", &refusal{file, fmt.Errorf("its table has more than %d bytes; split it", page.MaxText)}
+		return "", newRefusal(file, fmt.Errorf("its table has more than %d bytes; split it", page.MaxText))
 	}
 	return text, nil
 }
 
 // tableOf writes rows as a table. pages are those of the rows, by the letters of their titles.
-func (f *sourceFolder) tableOf(rows [][]string, pages map[string][]*notionPage) string {
+func (n *notionExport) tableOf(rows [][]string, pages map[string][]*notionPage) string {
 	var b strings.Builder
 	for i, row := range rows {
 		cells := make([]string, len(row))
 		for column, value := range row {
-			cells[column] = f.cellOf(value)
+			cells[column] = n.cellOf(value)
 		}
 		if i > 0 {
-			cells[0] = f.linkRow(cells[0], row[0], pages[lettersOf(segmentOf(row[0]))])
+			cells[0] = n.linkRow(cells[0], row[0], pages[lettersOf(segmentOf(row[0]))])
 		}
 		b.WriteString("| " + strings.Join(cells, " | ") + " |\n")
 		if i == 0 {
@@ -127,7 +126,7 @@ func (f *sourceFolder) tableOf(rows [][]string, pages map[string][]*notionPage) 
 }
 
 // linkRow makes a link of the title of a row, if just one page has it.
-func (f *sourceFolder) linkRow(cell, title string, pages []*notionPage) string {
+func (n *notionExport) linkRow(cell, title string, pages []*notionPage) string {
 	if len(pages) > 1 {
 		pages = slices.DeleteFunc(slices.Clone(pages), func(p *notionPage) bool { return p.title != segmentOf(title) })
 	}
@@ -138,17 +137,17 @@ func (f *sourceFolder) linkRow(cell, title string, pages []*notionPage) string {
 	if words == "" {
 		words = pages[0].title
 	}
-	return "[" + words + "](" + addressOf(f.nameOf(pages[0].file)) + ")"
+	return "[" + words + "](" + addressOf(n.inv.nameOf(pages[0].file)) + ")"
 }
 
-func (f *sourceFolder) cellOf(value string) string {
+func (n *notionExport) cellOf(value string) string {
 	var lines []string
 	for line := range strings.Lines(strings.TrimSpace(value)) {
 		line = strings.TrimSpace(line)
 		if bareAddress.MatchString(line) {
 			lines = append(lines, "<"+line+">")
 		} else {
-			lines = append(lines, f.linkRelations(line, escapeText))
+			lines = append(lines, n.linkRelations(line, escapeText))
 		}
 	}
 	return strings.Join(lines, "<br>")

@@ -33,23 +33,44 @@ func segmentOf(title string) string {
 }
 
 // notionFolder returns what the names of the files in a directory begin with.
-func (f *sourceFolder) notionFolder(dir string, names map[string]string) string {
+func (n *notionExport) notionFolder(dir string, names map[string]string) string {
 	if withoutExportFolder(dir) == "" || dir == "." {
-		return f.prefix
+		return n.inv.Prefix
 	}
-	if p := f.notion.byFolder[decodeName(dir)]; p != nil {
+	if p := n.byFolder[decodeName(dir)]; p != nil {
 		return names[p.file] + "/"
 	}
 	title := notionID.ReplaceAllString(decodeName(path.Base(dir)), "")
-	return f.notionFolder(path.Dir(dir), names) + segmentOf(title) + "/"
+	return n.notionFolder(path.Dir(dir), names) + segmentOf(title) + "/"
+}
+
+// Names returns the names of the export's pages and attachments, by file.
+func (n *notionExport) Names() map[string]string {
+	names := map[string]string{}
+	if len(n.pages) > 0 {
+		n.nameNotion(names)
+	}
+	return names
+}
+
+// Relink makes links follow the files, after the inventory has got the names.
+func (n *notionExport) Relink(names map[string]string) {
+	for _, s := range n.inv.Items() {
+		plain, known := n.plain[s.file]
+		if known && (plain != s.name || isCSV(s.file)) {
+			n.inv.MarkMoved(s.file)
+		}
+	}
+	for file, p := range n.byFile {
+		n.inv.Redirect(file, names[p.file])
+	}
 }
 
 // nameNotion puts pages and files below their parents, under names without IDs. Pages that would share a name
 // get a suffix.
-func (f *sourceFolder) nameNotion(names map[string]string) {
-	n := &f.notion
+func (n *notionExport) nameNotion(names map[string]string) {
 	taken := map[string]int{}
-	for _, s := range f.pages {
+	for _, s := range n.inv.Pages {
 		if n.byFile[s.file] == nil {
 			taken[s.name]++
 		}
@@ -58,22 +79,22 @@ func (f *sourceFolder) nameNotion(names map[string]string) {
 		level := rest[:sameDepth(rest)]
 		rest = rest[len(level):]
 		for _, p := range level {
-			taken[f.notionFolder(path.Dir(p.file), names)+p.title]++
+			taken[n.notionFolder(path.Dir(p.file), names)+p.title]++
 		}
 		for _, p := range level {
-			short := f.notionFolder(path.Dir(p.file), names) + p.title
+			short := n.notionFolder(path.Dir(p.file), names) + p.title
 			long := fmt.Sprintf("%s (%.3x)", short, sha256.Sum256([]byte(p.id)))
-			choices := []choice{{name: short}, {long, true}, {n.plain[p.file], true}}
+			choices := []choice{{name: short}, {name: long, exclusive: true}, {name: n.plain[p.file], exclusive: true}}
 			if own, err := nameOfHTML(p.file); err == nil && isHTML(p.file) {
-				choices = append(choices, choice{f.place(string(own)), true})
+				choices = append(choices, choice{name: n.inv.place(string(own)), exclusive: true})
 			}
 			if taken[short] > 1 {
 				choices[0], choices[1] = choices[1], choices[0]
 			}
-			names[p.file] = f.choose(p.file, choices)
+			names[p.file] = n.names.choose(p.file, choices)
 		}
 	}
-	f.nameNotionFiles(names)
+	n.nameNotionFiles(names)
 }
 
 // sameDepth returns how many pages at the start of a list lie equally deep.
@@ -85,23 +106,23 @@ func sameDepth(pages []*notionPage) (n int) {
 }
 
 // nameNotionFiles puts attachments below their pages. One that would take the name of another keeps its path.
-func (f *sourceFolder) nameNotionFiles(names map[string]string) {
+func (n *notionExport) nameNotionFiles(names map[string]string) {
 	taken := map[string]bool{}
-	for _, name := range f.notion.plain {
+	for _, name := range n.plain {
 		taken[name] = true
 	}
-	for _, s := range f.files {
-		plain, known := f.notion.plain[s.file]
-		if !known || !f.notion.holds(s.file) {
+	for _, s := range n.inv.Files {
+		plain, known := n.plain[s.file]
+		if !known || !n.holds(s.file) {
 			continue
 		}
 		base := notionID.ReplaceAllString(decodeName(path.Base(s.file)), "")
-		name := f.notionFolder(path.Dir(s.file), names) + base
+		name := n.notionFolder(path.Dir(s.file), names) + base
 		if _, err := page.ParseFileName(name); err != nil || taken[name] {
 			name = plain
 		}
 		taken[name] = true
-		names[s.file] = f.choose(s.file, []choice{{name: name}, {plain, true}})
+		names[s.file] = n.names.choose(s.file, []choice{{name: name}, {name: plain, exclusive: true}})
 	}
 }
 
@@ -112,5 +133,5 @@ func (n *notionExport) holds(file string) bool {
 			return true
 		}
 	}
-	return exportFolder.MatchString(file) || notionID.MatchString(file)
+	return inExportFolder(file) || notionID.MatchString(file)
 }

@@ -1,9 +1,12 @@
 package importer
 
 import (
+	"context"
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/erwik/erwik/internal/api"
 )
 
 var (
@@ -17,19 +20,32 @@ var (
 	bareAddress    = regexp.MustCompile(`^https?://[^\s<>|]+$`)
 )
 
+// ReadPage returns a Markdown page or a database of the export as the wiki gets it.
+func (n *notionExport) ReadPage(ctx context.Context, p source) (api.ImportItem, error) {
+	if isCSV(p.file) {
+		text, err := n.convertDatabase(p.file)
+		return api.ImportItem{Path: p.name, Text: text}, err
+	}
+	text, err := n.inv.ReadMarkdown(ctx, p, n.Find)
+	if err != nil {
+		return api.ImportItem{}, err
+	}
+	return api.ImportItem{Path: p.name, Text: n.convertNotion(p, text)}, nil
+}
+
 // convertNotion rewrites the links to pages, the callouts and the properties in a Markdown page of Notion.
-func (f *sourceFolder) convertNotion(p source, text string) string {
+func (n *notionExport) convertNotion(p source, text string) string {
 	text = mapProse(text, func(line string) string {
 		return notionLink.ReplaceAllStringFunc(line, func(link string) string {
-			target := f.notion.byID[notionLink.FindStringSubmatch(link)[1]]
+			target := n.byID[notionLink.FindStringSubmatch(link)[1]]
 			if target == nil {
 				return link
 			}
-			return "](" + addressOf(f.nameOf(target.file)) + ")"
+			return "](" + addressOf(n.inv.nameOf(target.file)) + ")"
 		})
 	})
-	if database := f.notion.parent(p.file); database != nil {
-		text = f.listProperties(text, database.columns)
+	if database := n.parent(p.file); database != nil {
+		text = n.listProperties(text, database.columns)
 	}
 	return convertCallouts(belowTitle(text))
 }
@@ -53,7 +69,7 @@ func belowTitle(text string) string {
 }
 
 // listProperties makes a list of the lines "Column: value" below the title of a row. They would run together.
-func (f *sourceFolder) listProperties(text string, columns []string) string {
+func (n *notionExport) listProperties(text string, columns []string) string {
 	title, body, found := strings.Cut(text, "\n\n")
 	if !found || !strings.HasPrefix(title, "# ") || strings.Contains(title, "\n") {
 		return text
@@ -70,20 +86,20 @@ func (f *sourceFolder) listProperties(text string, columns []string) string {
 			list.WriteString("  " + line + "\n")
 			continue
 		}
-		value := f.linkRelations(line[len(columns[at]+": "):], func(text string) string { return text })
+		value := n.linkRelations(line[len(columns[at]+": "):], func(text string) string { return text })
 		list.WriteString("- **" + escapeText(columns[at]) + ":** " + value + "\n")
 	}
 	return title + "\n\n" + list.String() + body
 }
 
 // linkRelations makes links of the pages that the value of a property names. The rest goes through plain.
-func (f *sourceFolder) linkRelations(value string, plain func(string) string) string {
+func (n *notionExport) linkRelations(value string, plain func(string) string) string {
 	var b strings.Builder
 	done := 0
 	for _, at := range notionRelation.FindAllStringSubmatchIndex(value, -1) {
 		address := value[at[4]:at[5]]
-		if target := f.notion.byID[value[at[6]:at[7]]]; target != nil {
-			address = addressOf(f.nameOf(target.file))
+		if target := n.byID[value[at[6]:at[7]]]; target != nil {
+			address = addressOf(n.inv.nameOf(target.file))
 		}
 		b.WriteString(plain(value[done:at[0]]))
 		b.WriteString("[" + escapeText(value[at[2]:at[3]]) + "](<" + address + ">)")

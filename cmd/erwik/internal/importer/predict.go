@@ -26,10 +26,10 @@ func (im *Import) Predict(ctx context.Context, node Node) (*Result, error) {
 		return nil, err
 	}
 	im.entries = nil
-	for _, s := range slices.Concat(im.folder.pages, im.folder.files) {
+	for _, s := range im.inventory.Items() {
 		im.entries = append(im.entries, &entry{source: s})
 	}
-	for _, tip := range im.history.tips {
+	for _, tip := range im.inventory.History.tips {
 		im.entries = append(im.entries, &entry{source: source{name: tip.Path, file: tip.Path}, tip: tip})
 	}
 	if err := im.submit(ctx, node, im.entries, true); err != nil {
@@ -56,14 +56,15 @@ func (im *Import) Predict(ctx context.Context, node Node) (*Result, error) {
 
 // spareOtherSource predicts again if the earlier imports from this path were of another source.
 func (im *Import) spareOtherSource(ctx context.Context, node Node) error {
-	if im.history.each != nil || im.engine.hasLineages() || len(im.request.Base) > 0 || !isAnotherSource(im.entries) {
+	knowsOrigin := im.inventory.History.each != nil || im.engine != nil && im.engine.hasLineages()
+	if knowsOrigin || len(im.request.Base) > 0 || !isAnotherSource(im.entries) {
 		return nil
 	}
 	if !slices.ContainsFunc(im.entries, (*entry).replaces) {
 		return nil
 	}
 	im.request.Unrelated = true
-	im.folder.warnings = append(im.folder.warnings, "another source was imported from this path before, so nothing of it "+
+	im.inventory.Report.Warn("another source was imported from this path before, so nothing of it " +
 		"is replaced. To keep the two apart, add --into; to replace its pages, add --overwrite")
 	changed := filter(im.entries, func(e *entry) bool { return e.wasImported() && e.writes() })
 	return im.submit(ctx, node, changed, true)
@@ -97,10 +98,12 @@ func relatedOrigins(entries []*entry) (related []string) {
 // keepFlatNames gives up Confluence's page tree if the wiki has most of its pages under the flat
 // names of earlier releases, so that they are not imported twice.
 func (im *Import) keepFlatNames(ctx context.Context, node Node) error {
+	if im.folder == nil {
+		return nil
+	}
 	var flat, nested []*entry
-	web := &im.folder.web
-	for _, s := range im.folder.pages {
-		if name, ok := web.flat[s.file]; ok {
+	for _, s := range im.inventory.Pages {
+		if name, ok := im.folder.FlatName(s.file); ok {
 			flat = append(flat, &entry{tip: &api.ImportItem{Path: name}})
 			nested = append(nested, &entry{tip: &api.ImportItem{Path: s.name}})
 		}
@@ -112,15 +115,14 @@ func (im *Import) keepFlatNames(ctx context.Context, node Node) error {
 	if n := len(filter(flat, taken)); 2*n <= len(flat) || n <= len(filter(nested, taken)) {
 		return nil
 	}
-	im.folder.naming.flat = true
-	im.folder.assignNames()
+	im.folder.Flatten()
 	return nil
 }
 
 // warnCollisions names what the wiki has under the original name of something that the import puts
 // into a folder.
 func (im *Import) warnCollisions(ctx context.Context, node Node, r *Result) error {
-	folder, begin := im.folder.prefix, ""
+	folder, begin := im.inventory.Prefix, ""
 	if folder == "" {
 		folder, begin = page.ImportedFolder, "_"
 	}

@@ -15,7 +15,7 @@ type listing struct {
 func (l listing) Names(context.Context, string) ([]string, error) { return l.names, nil }
 
 func TestManyCollisionsAreCounted(t *testing.T) {
-	im := Import{folder: &sourceFolder{prefix: "Old/"}}
+	im := Import{inventory: newInventory(inventoryConfig{Into: "Old"})}
 	node := listing{names: []string{"Other"}}
 	for i := range maxCollisionsNamed + 3 {
 		name := fmt.Sprint("Page ", i)

@@ -5,83 +5,113 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/dokuwiki"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/wiki/gitsource"
 )
 
-// openGit reads the pages of a repository or bundle with their history, and its other files as of
-// the newest commit.
-func (im *Import) openGit(ctx context.Context, path string) error {
-	repository, err := gitsource.Open(path, im.options.Branch)
+// readRepository enters the pages of a repository or bundle with their history, and its other files as of the
+// newest commit of a branch. The inventory closes the repository.
+func readRepository(ctx context.Context, inv *inventory, branch string, progress func(stage string, done, total int)) (*gitsource.Report, error) {
+	repository, err := gitsource.Open(inv.Path, branch)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	im.closer = repository
-	plan, err := repository.Plan(ctx, im.options.Progress)
+	g := &gitReader{inv: inv, files: map[string]gitsource.File{}}
+	inv.UseOpener(g.open, repository)
+	g.plan, err = repository.Plan(ctx, progress)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	im.git = new(plan.Report())
-	f, files := im.folder, map[string]gitsource.File{}
-	f.openRaw = func(path string) (openFile, int64, error) {
-		content, err := plan.Read(files[path])
+	summary := g.plan.Report()
+	inv.History.revisions = summary.Revisions
+	g.addFiles()
+	return &summary, g.addPages(ctx)
+}
+
+// gitReader enters one branch into an inventory.
+type gitReader struct {
+	inv      *inventory
+	plan     *gitsource.Plan
+	files    map[string]gitsource.File // that are no pages, by path
+	excluded func(file string) bool
+}
+
+func (g *gitReader) open(file string) (openFile, int64, error) {
+	content, err := g.plan.Read(g.files[file])
+	if err != nil {
+		return nil, 0, err
+	}
+	return inMemory(content)
+}
+
+func (g *gitReader) addFiles() {
+	for _, file := range g.plan.Files() {
+		g.files[file.Path] = file
+	}
+	installed := dokuWikiExclusion(slices.Collect(maps.Keys(g.files)))
+	g.excluded = installed.Matches
+	g.inv.Exclude(installed)
+	for _, file := range g.plan.Files() {
+		g.inv.add(file.Path)
+	}
+	if slices.ContainsFunc(g.inv.Files, func(s source) bool { return isMDX(s.file) }) {
+		g.inv.Report.Warn("with a history, .mdx files stay files. To make pages of them, import again with --no-history")
+	}
+}
+
+func (g *gitReader) addPages(ctx context.Context) error {
+	g.inv.History.each = func(visit func(api.ImportRevision) error) error {
+		return g.plan.Each(g.converting(ctx, visit))
+	}
+	if g.inv.Prefix != "" { // links to all pages must lead into that folder
+		err := g.plan.Ends(func(r gitsource.Revision) error {
+			g.inv.noteTarget(g.inv.place(string(r.Name)))
+			return nil
+		})
 		if err != nil {
-			return nil, 0, err
-		}
-		return inMemory(content)
-	}
-	for _, file := range plan.Files() {
-		files[file.Path] = file
-	}
-	f.dokuWikis = dokuwiki.FindInstallations(slices.Collect(maps.Keys(files)))
-	for _, file := range plan.Files() {
-		f.add(file.Path)
-	}
-	if slices.ContainsFunc(f.files, func(s source) bool { return isMDX(s.file) }) {
-		f.warnings = append(f.warnings, "with a history, .mdx files stay files. To make pages of them, import again with --no-history")
-	}
-	convert := func(visit func(api.ImportRevision) error) func(gitsource.Revision) error {
-		return func(r gitsource.Revision) (err error) {
-			if f.dokuWikis.Holds(r.Name.Path()) {
-				return nil
-			}
-			line := api.ImportRevision{Path: f.place(string(r.Name)), Deleted: r.Delete, Author: r.Author, Time: r.Time, Summary: r.Summary, Source: r.Source, Parents: r.Parents}
-			if r.From != nil {
-				line.From = &api.ImportOrigin{Path: f.place(string(r.From.Name)), Source: r.From.Source}
-			}
-			file := source{name: line.Path, file: r.Name.Path()}
-			if line.Text, err = f.mapLinks(ctx, file, f.revisionText(r)); err != nil {
-				return err
-			}
-			return visit(line)
-		}
-	}
-	im.history.revisions = im.git.Revisions
-	im.history.each = func(visit func(api.ImportRevision) error) error { return plan.Each(convert(visit)) }
-	if f.prefix != "" {
-		if err := plan.Ends(func(r gitsource.Revision) error { f.noteTarget(f.place(string(r.Name))); return nil }); err != nil {
 			return err
 		}
 	}
-	return plan.Ends(convert(im.history.tipCollector()))
+	return g.plan.Ends(g.converting(ctx, g.inv.History.tipCollector()))
+}
+
+// converting returns a function that passes revisions to visit, with the names and links that they have in the wiki.
+func (g *gitReader) converting(ctx context.Context, visit func(api.ImportRevision) error) func(gitsource.Revision) error {
+	return func(r gitsource.Revision) error {
+		if g.excluded(r.Name.Path()) {
+			return nil
+		}
+		file := source{name: g.inv.place(string(r.Name)), file: r.Name.Path()}
+		text, err := g.inv.mapLinks(ctx, file, g.revisionText(r), nil)
+		if err != nil {
+			return err
+		}
+		line := api.ImportRevision{
+			Path: file.name, Text: text, Deleted: r.Delete, Author: r.Author, Time: r.Time,
+			Summary: r.Summary, Source: r.Source, Parents: r.Parents,
+		}
+		if r.From != nil {
+			line.From = &api.ImportOrigin{Path: g.inv.place(string(r.From.Name)), Source: r.From.Source}
+		}
+		return visit(line)
+	}
 }
 
 // revisionText resolves a Git LFS pointer. One without content stays, as later revisions need their parent.
-func (f *sourceFolder) revisionText(r gitsource.Revision) string {
-	object, err := gitsource.OpenLFS(f.path, r.Text)
+func (g *gitReader) revisionText(r gitsource.Revision) string {
+	object, err := gitsource.OpenLFS(g.inv.Path, r.Text)
 	text := string(r.Text)
 	if object != nil {
 		defer object.Close()
-		text, err = readText(r.Name.Path(), object)
+		text, err = decodeText(r.Name.Path(), object)
 	}
 	if err != nil {
-		f.drop("texts of pages that are Git LFS pointers", r.Name.Path(), 1)
+		g.inv.Report.Drop("texts of pages that are Git LFS pointers", r.Name.Path(), 1)
 		return string(r.Text)
 	}
 	if secret.CheckText([]byte(text)) != nil {
-		f.drop("private keys of nodes", r.Name.Path(), 1)
+		g.inv.Report.Drop("private keys of nodes", r.Name.Path(), 1)
 		return secret.Redact(text)
 	}
 	return text

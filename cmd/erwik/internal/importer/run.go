@@ -73,13 +73,16 @@ func (im *Import) save(ctx context.Context, node Node, entries []*entry) error {
 func (im *Import) item(ctx context.Context, e *entry) (item api.ImportItem, err error) {
 	switch {
 	case e.tip != nil:
-		item, err = im.engine.withText(*e.tip)
+		item = *e.tip
+		if im.engine != nil {
+			item.Text, err = im.engine.Text(item.Path)
+		}
 		e.telling = isTelling(item.Text)
 		return item, err
 	case e.sum != "":
 		item = api.ImportItem{Path: e.name, SHA256: e.sum}
 	default:
-		item, err = im.folder.readPage(ctx, e.source)
+		item, err = im.readPage(ctx, e.source)
 		e.telling = isTelling(item.Text)
 	}
 	item.Author = cmp.Or(item.Author, im.options.Author)
@@ -128,7 +131,7 @@ func (im *Import) upload(ctx context.Context, node Node, e *entry) error {
 	if err != nil {
 		return err
 	}
-	content, size, err := im.folder.open(e.file)
+	content, size, err := im.inventory.open(e.file)
 	if err != nil {
 		return err
 	}

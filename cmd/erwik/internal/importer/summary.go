@@ -1,7 +1,6 @@
 package importer
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/erwik/erwik/internal/api"
@@ -23,32 +22,31 @@ type Summary struct {
 
 // Summary describes the source.
 func (im *Import) Summary() Summary {
-	f := im.folder
+	inv := im.inventory
 	s := Summary{
-		Pages: len(f.pages) + len(im.history.tips), Files: len(f.files), Revisions: im.history.revisions, Git: im.git, Dropped: []Group{},
-		Renamed: f.renamedGroup(), Borrowed: f.reserve.taken, Missing: groupOf("missing pictures", f.missing),
-		Skipped: []Group{f.hiddenGroup(), f.temporary, f.links, f.installed, f.web.layout, f.notion.views},
+		Pages: len(inv.Pages) + len(inv.History.tips), Files: len(inv.Files), Revisions: inv.History.revisions, Git: im.git,
+		Refused: slices.Clone(inv.Report.Refused), Dropped: inv.Report.Dropped(), Missing: inv.Report.MissingPictures(),
+		Borrowed: inv.Outside(), Skipped: inv.Skipped(),
 	}
-	im.engine.describe(&s)
+	switch {
+	case im.folder != nil:
+		s.Renamed = im.folder.Renamed()
+		s.Skipped = append(s.Skipped, im.folder.Skipped()...)
+	case im.engine != nil:
+		s.Engine = im.engine.Name()
+		s.Renamed = im.engine.Renamed()
+		s.Skipped = append(s.Skipped, im.engine.Skipped()...)
+	default:
+		s.Renamed = inv.Renamed(nil)
+	}
 	s.Skipped = slices.DeleteFunc(s.Skipped, func(g Group) bool { return g.Files == 0 })
-	for _, r := range f.refused {
-		s.Refused = append(s.Refused, r)
-	}
-	for _, reason := range slices.Sorted(maps.Keys(f.dropped)) {
-		s.Dropped = append(s.Dropped, groupOf(reason, f.dropped[reason]))
-	}
 	return s
 }
 
 // Warnings returns what the user should know about the source as a whole.
 func (im *Import) Warnings() []string {
-	f := im.folder
-	warnings := slices.Clone(f.warnings)
-	if f.installed.Files > 0 {
-		warnings = append(warnings, "the source holds a DokuWiki, which is left out, since it has passwords and "+
-			"IP addresses. To get its pages, import its folder data by itself")
-	}
-	if len(f.pages)+len(im.history.tips) == 0 {
+	warnings := im.inventory.Warnings()
+	if len(im.inventory.Pages)+len(im.inventory.History.tips) == 0 {
 		warnings = append(warnings, "the source has no pages. Only Markdown, MDX and HTML files become pages; "+
 			"an archive or a dump of a wiki must itself be named as SOURCE")
 	}
@@ -68,7 +66,7 @@ type Result struct {
 }
 
 func (im *Import) newResult() *Result {
-	r := &Result{Failed: len(im.folder.refused), Outcomes: map[api.ImportOutcome][]string{}}
+	r := &Result{Failed: len(im.inventory.Report.Refused), Outcomes: map[api.ImportOutcome][]string{}}
 	r.Warnings = im.Warnings()
 	if im.git != nil {
 		r.Failed += im.git.Lost

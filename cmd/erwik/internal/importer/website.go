@@ -15,17 +15,18 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// website has the HTML files of a folder, which an import turns into pages.
+// website has the HTML files of a source, which become pages.
 type website struct {
-	files []string
-	// names are the pages and files of the wiki, by the files of the source. Those of
-	// attachments begin with page.FilesFolder.
-	names  map[string]string
-	layout Group // styles, scripts and pictures that only the layout has
+	inv   *inventory
+	names *nameTable
+
+	files    []string
+	layout   Group // styles, scripts and pictures that only the layout has
+	exported bool  // files are named by the ids of their pages
+	flatten  bool  // Confluence's pages get no tree
 
 	titles    map[string]string // by file
 	ancestors map[string][]fromhtml.Ancestor
-	exported  bool                         // files are named by the ids of their pages
 	flat      map[string]string            // by file: the name that a nested page has without its ancestors
 	anchors   map[string]map[string]string // by file and id: headings
 	byID      map[string]string            // files
@@ -33,20 +34,43 @@ type website struct {
 	spaces    map[string]string            // directories, by the key of their Confluence space
 }
 
-func newWebsite() website {
-	return website{
-		layout: Group{Reason: "layout of web pages"}, names: map[string]string{}, flat: map[string]string{}, anchors: map[string]map[string]string{},
+// newWebsite returns a site without pages. files are all files of the source.
+func newWebsite(inv *inventory, names *nameTable, files []string) *website {
+	return &website{
+		inv: inv, names: names, exported: slices.ContainsFunc(files, fileID.MatchString),
+		layout: Group{Reason: "layout of web pages"}, flat: map[string]string{}, anchors: map[string]map[string]string{},
 		titles: map[string]string{}, ancestors: map[string][]fromhtml.Ancestor{},
 		byID: map[string]string{}, byTitle: map[string]string{}, spaces: map[string]string{},
 	}
 }
 
-// setName notes where links to a file lead, if the source can have web pages.
-func (w *website) setName(file, name string) {
-	if w.names != nil {
-		w.names[file] = name
+// Take reports whether an admitted file is a web page, or an attachment of one that looks like a page.
+// The site then sees to it.
+func (w *website) Take(file string) bool {
+	switch {
+	case w.exported && attached.MatchString(file) && page.IsPageFile(file):
+		w.inv.EnterAttachment(file, file+".txt") // no attachment may be named like a page's file
+	case w.exported && attached.MatchString(file) && isHTML(file):
+		w.inv.EnterAttachment(file, file)
+	case isHTML(file) && !isHidden(file):
+		w.files = append(w.files, file)
+	default:
+		return false
 	}
+	return true
 }
+
+// Files returns the HTML files that are pages.
+func (w *website) Files() []string { return w.files }
+
+// Title returns the title of a page, or "". It is known after AddPages.
+func (w *website) Title(file string) string { return w.titles[file] }
+
+// Layout counts the files that are left out, because only the layout uses them.
+func (w *website) Layout() Group { return w.layout }
+
+// IsExport reports whether the files are named by the ids of their pages, as Confluence and Notion do.
+func (w *website) IsExport() bool { return w.exported }
 
 // fileAt returns the file of the source to which an address in another one leads, or "".
 func (w *website) fileAt(from, address string) (file, anchor string) {
@@ -56,7 +80,7 @@ func (w *website) fileAt(from, address string) (file, anchor string) {
 	}
 	if local := fileOfAddress(from, address); local != "" {
 		for _, file := range []string{local, path.Join(local, "index.html")} {
-			if _, ok := w.names[file]; ok {
+			if _, ok := w.inv.LinkName(file); ok {
 				return file, u.Fragment
 			}
 		}
@@ -70,23 +94,23 @@ func isHTML(file string) bool {
 	return ending == ".html" || ending == ".htm"
 }
 
-// addWebsite enters the HTML files as pages, once all other files are known.
-func (f *sourceFolder) addWebsite() error {
-	if len(f.web.files) == 0 {
+// AddPages enters the HTML files as pages, once all other files are known.
+func (w *website) AddPages() error {
+	if len(w.files) == 0 {
 		return nil
 	}
-	markdown := len(f.pages) > 0 // its links may lead to any file
+	markdown := len(w.inv.Pages) > 0 // its links may lead to any file
 	used, layout := make(map[string]bool), make(map[string]bool)
-	for _, file := range f.web.files {
-		d, err := f.readHTML(file)
+	for _, file := range w.files {
+		d, err := w.readHTML(file)
 		if isRefusal(err) {
 			continue // check finds it again
 		}
 		if err != nil {
 			return err
 		}
-		f.web.index(file, d)
-		f.web.titles[file], f.web.ancestors[file] = d.Title, d.Ancestors
+		w.index(file, d)
+		w.titles[file], w.ancestors[file] = d.Title, d.Ancestors
 		for _, address := range d.Links {
 			used[fileOfAddress(file, address)] = true
 		}
@@ -94,67 +118,68 @@ func (f *sourceFolder) addWebsite() error {
 			layout[fileOfAddress(file, address)] = true
 		}
 	}
-	f.web.files = slices.DeleteFunc(f.web.files, func(file string) bool {
-		if path.Base(file) == "index.html" && exportFolder.MatchString(f.web.titles[file]) {
-			f.web.layout.add(file) // Notion's list of files, which has another title in each export
+	w.files = slices.DeleteFunc(w.files, func(file string) bool {
+		if path.Base(file) == "index.html" && inExportFolder(w.titles[file]) {
+			w.layout.add(file) // Notion's list of files, which has another title in each export
 			return true
 		}
 		_, err := nameOfHTML(file)
-		nameless := err != nil && nameOfTitle(file, f.web.titles[file]) == ""
+		nameless := err != nil && nameOfTitle(file, w.titles[file]) == ""
 		if nameless {
-			f.refused = append(f.refused, &refusal{file, err})
+			w.inv.Report.Refuse(file, err)
 		}
 		return nameless
 	})
-	names := f.nameWebsite()
-	for _, file := range f.web.files {
-		f.pages = append(f.pages, source{name: names[file], file: file})
+	names := w.Names(func(string) bool { return false })
+	for _, file := range w.files {
+		w.inv.Pages = append(w.inv.Pages, source{name: names[file], file: file})
 	}
-	f.files = slices.DeleteFunc(f.files, func(s source) bool {
+	w.inv.Files = slices.DeleteFunc(w.inv.Files, func(s source) bool {
 		out := !markdown && layout[s.file] && !used[s.file]
 		if out {
-			f.web.layout.add(s.file)
+			w.layout.add(s.file)
 		}
 		return out
 	})
 	return nil
 }
 
-// nameWebsite returns the names of the web pages, by file. A page is called like its title. If another one has that
+// Names returns the names of the web pages, by file. A page is called like its title. If another one has that
 // name, it is called like its file.
-func (f *sourceFolder) nameWebsite() map[string]string {
+func (w *website) Names(namedElsewhere func(file string) bool) map[string]string {
 	taken := map[string]int{}
-	for _, s := range f.pages {
+	for _, s := range w.inv.Pages {
 		if !isHTML(s.file) {
 			taken[s.name]++
 		}
 	}
 	flat := map[string][]choice{}
-	for _, file := range f.web.files {
-		if name := nameOfTitle(file, f.web.titles[file]); name != "" {
-			flat[file] = []choice{{name: f.place(name)}}
-			taken[f.place(name)]++
+	for _, file := range w.files {
+		if name := nameOfTitle(file, w.titles[file]); name != "" {
+			flat[file] = []choice{{name: w.inv.place(name)}}
+			taken[w.inv.place(name)]++
 		}
 	}
-	for _, file := range f.web.files {
+	for _, file := range w.files {
 		name, err := nameOfHTML(file)
 		if err != nil {
 			continue
 		}
-		flat[file] = append(flat[file], choice{f.place(string(name)), true})
+		flat[file] = append(flat[file], choice{name: w.inv.place(string(name)), exclusive: true})
 		if taken[flat[file][0].name] > 1 {
 			slices.Reverse(flat[file])
 		}
 	}
 	names := map[string]string{}
-	for _, file := range f.web.files {
-		if f.notion.byFile[file] == nil {
-			names[file] = f.choose(file, f.nest(file, flat))
+	for _, file := range w.files {
+		if !namedElsewhere(file) {
+			names[file] = w.names.choose(file, w.nest(file, flat))
 		}
 	}
 	return names
 }
 
+// nameOfHTML returns the name that a page gets from the path of its file.
 func nameOfHTML(file string) (page.Name, error) {
 	return page.NameOfFile(strings.TrimSuffix(file, path.Ext(file)) + ".md")
 }
@@ -190,27 +215,27 @@ func fileOfAddress(from, address string) string {
 	return path.Join(path.Dir(from), u.Path)
 }
 
-// fileBeyond finds a file that the source has under a decoded name, or that a page can borrow. It returns "" otherwise.
-func (f *sourceFolder) fileBeyond(from, address string) string {
+// fileBeyond finds a file that the source has under another spelling, or that a page can include. It returns "" otherwise.
+func (w *website) fileBeyond(from, address string, find finder) string {
 	u, err := url.Parse(address)
 	if err != nil || u.Scheme != "" || u.Host != "" || u.Path == "" {
 		return ""
 	}
-	if file := f.notion.files[decodeName(fileOfAddress(from, address))]; file != "" {
+	if file := find(fileOfAddress(from, address)); file != "" {
 		return file
 	}
-	return f.borrow(from, u.Path, false)
+	return w.inv.include(from, u.Path, false)
 }
 
 // readHTML reads an HTML file. The error is a *refusal if it cannot become a page.
-func (f *sourceFolder) readHTML(name string) (*fromhtml.Document, error) {
-	file, size, err := f.open(name)
+func (w *website) readHTML(name string) (*fromhtml.Document, error) {
+	file, size, err := w.inv.open(name)
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", name, err)
 	}
 	defer file.Close()
 	if size > fromhtml.MaxHTML {
-		return nil, &refusal{name, fmt.Errorf("%d bytes, at most %d in an HTML file; split it", size, fromhtml.MaxHTML)}
+		return nil, newRefusal(name, fmt.Errorf("%d bytes, at most %d in an HTML file; split it", size, fromhtml.MaxHTML))
 	}
 	text, err := io.ReadAll(io.LimitReader(file, fromhtml.MaxHTML+1))
 	if err != nil {
@@ -218,43 +243,42 @@ func (f *sourceFolder) readHTML(name string) (*fromhtml.Document, error) {
 	}
 	d, err := fromhtml.Read(page.PlainText(text))
 	if err != nil {
-		return nil, &refusal{name, err}
+		return nil, newRefusal(name, err)
 	}
 	return d, nil
 }
 
-// convertHTML returns the Markdown of a page. Its links lead to the names in the wiki.
-func (f *sourceFolder) convertHTML(p source) (item api.ImportItem, err error) {
-	d, err := f.readHTML(p.file)
+// Convert returns the Markdown of a page. Its links lead to the names in the wiki.
+func (w *website) Convert(p source, find finder) (item api.ImportItem, err error) {
+	d, err := w.readHTML(p.file)
 	if err != nil {
 		return item, err
 	}
 	d.HeadingAt = func(address string) string {
-		file, anchor := f.web.fileAt(p.file, address)
-		return f.web.anchors[file][anchor]
+		file, anchor := w.fileAt(p.file, address)
+		return w.anchors[file][anchor]
 	}
 	text, err := d.Markdown(func(address string) (string, bool) {
-		if name := f.embed(address); name != "" {
+		if name := w.inv.embed(address); name != "" {
 			return page.FilesFolder + name, true
 		}
-		file, _ := f.web.fileAt(p.file, address)
+		file, _ := w.fileAt(p.file, address)
 		if file == "" {
-			file = f.fileBeyond(p.file, address)
+			file = w.fileBeyond(p.file, address, find)
 		}
-		name, ok := f.web.names[file]
-		return name, ok
+		return w.inv.LinkName(file)
 	})
 	if err == nil && len(text) > page.MaxText {
 		err = fromhtml.ErrTooLarge
 	}
 	if err != nil {
-		return item, &refusal{p.file, err}
+		return item, newRefusal(p.file, err)
 	}
 	if d.Title != "" && d.Title != page.Name(p.name).Title() && !strings.HasPrefix(text, "# ") {
 		text = "# " + d.Title + "\n\n" + text
 	}
 	for reason, n := range d.Dropped {
-		f.drop(reason, p.file, n)
+		w.inv.Report.Drop(reason, p.file, n)
 	}
 	item = api.ImportItem{Path: p.name, Text: text}
 	if _, err := page.ParseAuthor(d.Author); err == nil && len(d.Byline) <= page.MaxSummary {

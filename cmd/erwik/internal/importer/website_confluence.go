@@ -65,15 +65,15 @@ func (w *website) index(file string, d *fromhtml.Document) {
 }
 
 // nest returns the names that a page can have below its ancestors. flat has those of all pages without ancestors.
-func (f *sourceFolder) nest(file string, flat map[string][]choice) []choice {
-	if len(f.web.ancestors[file]) == 0 || f.naming.flat {
+func (w *website) nest(file string, flat map[string][]choice) []choice {
+	if len(w.ancestors[file]) == 0 || w.flatten {
 		return flat[file]
 	}
 	above := ""
-	for _, a := range f.web.ancestors[file] {
+	for _, a := range w.ancestors[file] {
 		parent, name := fileOfAddress(file, a.Address), nameOfTitle(file, a.Title)
 		if choices := flat[parent]; len(choices) > 0 {
-			name = cmp.Or(f.naming.kept[parent], choices[0].name)
+			name = cmp.Or(w.names.Kept(parent), choices[0].name)
 		}
 		above += path.Base(name) + "/"
 	}
@@ -83,9 +83,18 @@ func (f *sourceFolder) nest(file string, flat map[string][]choice) []choice {
 		nested[i].name = dir + above + base
 	}
 	if _, err := page.ParseName(nested[0].name); err != nil {
-		f.drop("places in the page tree, whose paths are no valid names", file, 1)
+		w.inv.Report.Drop("places in the page tree, whose paths are no valid names", file, 1)
 		return flat[file]
 	}
-	f.web.flat[file] = flat[file][0].name
+	w.flat[file] = flat[file][0].name
 	return nested
 }
+
+// FlatName returns the name that a page below ancestors has without them.
+func (w *website) FlatName(file string) (name string, nested bool) {
+	name, nested = w.flat[file]
+	return name, nested
+}
+
+// Flatten makes Names ignore the page tree, as earlier releases did.
+func (w *website) Flatten() { w.flatten = true }

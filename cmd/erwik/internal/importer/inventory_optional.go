@@ -24,8 +24,8 @@ const maxStaticDepth = 3
 var staticFolders = []string{"static", "website/static", "public", ".vuepress/public", "assets"}
 
 var (
-	// borrowable matches the texts that may link to a picture, or to a file of the reserve.
-	borrowable = regexp.MustCompile(`\.(?i:` + mediaEndings + `|attachments|assets|gitbook)`)
+	// mayLinkToOptional matches the texts that may link to a picture, or to an optional file.
+	mayLinkToOptional = regexp.MustCompile(`\.(?i:` + mediaEndings + `|attachments|assets|gitbook)`)
 	// uploads matches the hidden folders in which wikis and editors keep attachments of any type.
 	uploads = regexp.MustCompile(`(?i)(^|/)\.(attachments|assets|gitbook/assets)(\.\d+)?/`)
 	// discarded matches the folders of editors for deleted files and old versions.
@@ -34,8 +34,8 @@ var (
 	leadingDots = regexp.MustCompile(`(^|/)\.+`)
 )
 
-// reserve has the files that are imported only if a page uses them.
-type reserve struct {
+// optionalFiles has the files that are imported only if a page uses them.
+type optionalFiles struct {
 	hidden  []string          // in the order of the source
 	unused  map[string]string // hidden files, by their paths in NFC and by their last parts
 	static  []*tree           // beside the source; opened at first use
@@ -51,13 +51,13 @@ type outsideFile struct {
 	name string
 }
 
-func newReserve() reserve {
-	return reserve{unused: map[string]string{}, outside: map[string]outsideFile{}, taken: Group{Reason: "beside the source"}}
+func newOptionalFiles() optionalFiles {
+	return optionalFiles{unused: map[string]string{}, outside: map[string]outsideFile{}, taken: Group{Reason: "beside the source"}}
 }
 
-func (r *reserve) addHidden(file string) {
+func (r *optionalFiles) addHidden(file string) {
 	r.hidden = append(r.hidden, file)
-	if !media.MatchString(file) && !uploads.MatchString(file) || discarded.MatchString(file) {
+	if !isMedia(file) && !uploads.MatchString(file) || discarded.MatchString(file) {
 		return
 	}
 	key := norm.NFC.String(file)
@@ -68,35 +68,35 @@ func (r *reserve) addHidden(file string) {
 }
 
 // Close releases the static folders.
-func (r *reserve) Close() (err error) {
+func (r *optionalFiles) Close() (err error) {
 	for _, t := range r.static {
 		err = errors.Join(err, t.Close())
 	}
 	return err
 }
 
-// borrow returns the file of the reserve that a link means, or "". It adds the file to the import.
-func (f *sourceFolder) borrow(from, target string, wiki bool) (file string) {
-	paths := readings(from, target)
+// include returns the optional file that a link means, or "". It adds the file to the import.
+func (inv *inventory) include(from, target string, wiki bool) (file string) {
+	paths := candidatePaths(from, target)
 	for _, p := range paths {
-		if file := f.reserve.unused[p]; file != "" {
-			return f.take(file, leadingDots.ReplaceAllString(file, "$1"))
+		if file := inv.optional.unused[p]; file != "" {
+			return inv.take(file, leadingDots.ReplaceAllString(file, "$1"))
 		}
 	}
-	if file := f.reserve.unused["/"+paths[len(paths)-1]]; file != "" && wiki {
-		return f.take(file, leadingDots.ReplaceAllString(file, "$1"))
+	if file := inv.optional.unused["/"+paths[len(paths)-1]]; file != "" && wiki {
+		return inv.take(file, leadingDots.ReplaceAllString(file, "$1"))
 	}
-	if f.tree == nil || !media.MatchString(target) {
+	if inv.tree == nil || !isMedia(target) {
 		return ""
 	}
-	if file := paths[0]; f.tree.only != "" && f.tree.hasFile(file) {
-		return f.take(file, leadingDots.ReplaceAllString(file, "$1"))
+	if file := paths[0]; inv.tree.only != "" && inv.tree.hasFile(file) {
+		return inv.take(file, leadingDots.ReplaceAllString(file, "$1"))
 	}
-	return f.borrowStatic(target)
+	return inv.includeStatic(target)
 }
 
-// borrowStatic finds a file in the static folder of the site, which may lie in the source or beside it.
-func (f *sourceFolder) borrowStatic(target string) (file string) {
+// includeStatic finds a file in the static folder of the site, which may lie in the source or beside it.
+func (inv *inventory) includeStatic(target string) (file string) {
 	name, rooted := strings.CutPrefix(target, "/")
 	if _, below, found := strings.Cut(target, "/static/"); found && !rooted { // "../static/" or "@site/static/"
 		name, rooted = below, true
@@ -107,18 +107,18 @@ func (f *sourceFolder) borrowStatic(target string) (file string) {
 	name = path.Clean(name)
 	for _, dir := range staticFolders {
 		file := dir + "/" + name
-		if f.byFile[file] != "" {
+		if inv.byFile[file] != "" {
 			return file
 		}
-		if f.reserve.unused[file] != "" {
-			return f.take(f.reserve.unused[file], name)
+		if inv.optional.unused[file] != "" {
+			return inv.take(inv.optional.unused[file], name)
 		}
 	}
-	for _, t := range f.staticTrees() {
+	for _, t := range inv.staticTrees() {
 		if t.hasFile(name) {
 			file := path.Join(t.dir, name)
-			f.reserve.outside[file] = outsideFile{t, name}
-			return f.take(file, name)
+			inv.optional.outside[file] = outsideFile{t, name}
+			return inv.take(file, name)
 		}
 	}
 	return ""
@@ -126,13 +126,13 @@ func (f *sourceFolder) borrowStatic(target string) (file string) {
 
 // staticTrees opens the static folders above the source, the nearest first, up to the top of its repository.
 // Their dir is relative to the source.
-func (f *sourceFolder) staticTrees() []*tree {
-	r := &f.reserve
-	if r.looked || f.tree.dir == "" {
+func (inv *inventory) staticTrees() []*tree {
+	r := &inv.optional
+	if r.looked || inv.tree.dir == "" {
 		return r.static
 	}
 	r.looked = true
-	top := secret.Resolve(f.tree.dir)
+	top := secret.Resolve(inv.tree.dir)
 	for depth := range maxStaticDepth + 1 {
 		up := strings.Repeat("../", depth)
 		for _, name := range staticFolders {
@@ -152,42 +152,42 @@ func (f *sourceFolder) staticTrees() []*tree {
 	return r.static
 }
 
-// take adds a file of the reserve under a visible path. It returns the file, or "" if that is refused.
-func (f *sourceFolder) take(file, visible string) string {
+// take adds an optional file under a visible path. It returns the file, or "" if that is refused.
+func (inv *inventory) take(file, visible string) string {
 	key := norm.NFC.String(file)
-	if name, seen := f.byFile[key]; seen || f.reserve.closed {
+	if name, seen := inv.byFile[key]; seen || inv.optional.closed {
 		if name == "" {
 			return ""
 		}
 		return file
 	}
 	name, err := page.FileNameOfDisk(visible)
-	if err != nil || f.targets[strings.ToLower(f.place(string(name)))] {
+	if err != nil || inv.targets[strings.ToLower(inv.place(string(name)))] {
 		name, err = page.FileNameOfDisk(file) // with %2E for its dots
 	}
 	if err == nil {
-		err = f.checkPlace(file)
+		err = inv.checkPlace(file)
 	}
 	if err != nil {
-		f.byFile[key] = ""
-		f.refused = append(f.refused, &refusal{file, err})
+		inv.byFile[key] = ""
+		inv.Report.Refuse(file, err)
 		return ""
 	}
-	s := source{name: f.place(string(name)), file: file}
-	f.files = append(f.files, s)
-	f.moved[key] = true
-	f.note(s, true)
+	s := source{name: inv.place(string(name)), file: file}
+	inv.Files = append(inv.Files, s)
+	inv.moved[key] = true
+	inv.note(s, true)
 	if strings.HasPrefix(file, "../") {
-		f.reserve.taken.add(file)
+		inv.optional.taken.add(file)
 	}
 	return file
 }
 
 // hiddenGroup counts the hidden files that no page uses.
-func (f *sourceFolder) hiddenGroup() Group {
+func (inv *inventory) hiddenGroup() Group {
 	g := Group{Reason: "hidden"}
-	for _, file := range f.reserve.hidden {
-		if _, used := f.byFile[norm.NFC.String(file)]; !used {
+	for _, file := range inv.optional.hidden {
+		if _, used := inv.byFile[norm.NFC.String(file)]; !used {
 			g.add(file)
 		}
 	}

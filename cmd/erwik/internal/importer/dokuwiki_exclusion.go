@@ -1,0 +1,15 @@
+package importer
+
+import (
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/dokuwiki"
+)
+
+// dokuWikiExclusion keeps the DokuWikis that lie among the files of another source out of an import.
+func dokuWikiExclusion(files []string) exclusion {
+	return exclusion{
+		Matches: dokuwiki.FindInstallations(files).Holds,
+		Reason:  "part of a DokuWiki",
+		Warning: "the source holds a DokuWiki, which is left out, since it has passwords and " +
+			"IP addresses. To get its pages, import its folder data by itself",
+	}
+}
