@@ -10,6 +10,7 @@ import (
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/docx"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/pandoc"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/wiki/page"
@@ -51,7 +52,7 @@ func addDocuments(ctx context.Context, inv *inventory, o wordOptions) error {
 		err := addDocument(ctx, inv, o, program, s, taken)
 		_, refused := errors.AsType[*pandoc.Refusal](err)
 		switch {
-		case err == nil, isRefusal(err): // check reports a refused file
+		case err == nil, report.IsRefusal(err): // check reports a refused file
 		case refused && (!alone || len(documents) > 1):
 			inv.Report.Warn(fmt.Sprintf("%s arrives only as a file: %v", s.file, err))
 		default:

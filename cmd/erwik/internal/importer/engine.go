@@ -17,6 +17,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mediawiki"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/oldwiki"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/pandoc"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/internal/api"
 )
 
@@ -102,7 +103,7 @@ func startEngine(ctx context.Context, inv *inventory, o engineOptions) (*engine,
 	if err != nil {
 		return nil, err
 	}
-	notes := &engineReport{to: inv.Report, renamed: Group{Reason: "renamed"}}
+	notes := &engineReport{to: inv.Report, renamed: report.Group{Reason: "renamed"}}
 	wiki, err := oldwiki.New(inv.Prefix, notes)
 	if err != nil {
 		return nil, errors.Join(err, program.Close())
@@ -163,11 +164,11 @@ func (e *engine) byline(r oldwiki.Revision) (author, summary string) {
 // Text returns the current Markdown of a page. The tips in the inventory lack it, since it waits on the disk.
 func (e *engine) Text(name string) (string, error) { return e.wiki.Current(e.pages[name]) }
 
-// refuseMediaWiki returns a *refusal if a file is a dump of MediaWiki.
+// refuseMediaWiki returns a *report.Refusal if a file is a dump of MediaWiki.
 func refuseMediaWiki(name string, file io.Reader) error {
 	bare := strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(name), ".gz"), ".bz2")
 	if path.Ext(bare) == ".xml" && mediawiki.IsDump(file) {
-		return newRefusal(name, errors.New("this is a dump of MediaWiki; import that file by itself"))
+		return report.NewRefusal(name, errors.New("this is a dump of MediaWiki; import that file by itself"))
 	}
 	return nil
 }

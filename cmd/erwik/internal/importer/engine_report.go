@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/draft"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 )
 
 // unconverted is the reason under which the summary counts pages that arrive as their source.
@@ -13,19 +14,19 @@ const unconverted = "formatting of pages that arrive as their source"
 
 // engineReport implements [oldwiki.Report].
 type engineReport struct {
-	to      *sourceReport
-	skipped []Group
-	renamed Group
+	to      *report.Report
+	skipped []report.Group
+	renamed report.Group
 }
 
 // Name returns the name of the engine, such as "MediaWiki".
 func (e *engine) Name() string { return e.wiki.Engine }
 
 // Renamed counts the pages and files whose titles are no names in the wiki.
-func (e *engine) Renamed() Group { return e.report.renamed }
+func (e *engine) Renamed() report.Group { return e.report.renamed }
 
 // Skipped counts the pages and files that are left out on purpose.
-func (e *engine) Skipped() []Group { return e.report.skipped }
+func (e *engine) Skipped() []report.Group { return e.report.skipped }
 
 func (r *engineReport) Dropped(reason, title string, n int) {
 	if reason == draft.MissingFiles {
@@ -35,19 +36,19 @@ func (r *engineReport) Dropped(reason, title string, n int) {
 	r.to.Drop(reason, title, n)
 }
 
-func (r *engineReport) Renamed(title, name string) { r.renamed.add(title + " to " + name) }
+func (r *engineReport) Renamed(title, name string) { r.renamed.Add(title + " to " + name) }
 
 func (r *engineReport) Refused(title string, why error) {
 	r.to.Refuse(strconv.Quote(title), why)
 }
 
 func (r *engineReport) Skipped(reason, title string) {
-	at := slices.IndexFunc(r.skipped, func(g Group) bool { return g.Reason == reason })
+	at := slices.IndexFunc(r.skipped, func(g report.Group) bool { return g.Reason == reason })
 	if at < 0 {
 		at = len(r.skipped)
-		r.skipped = append(r.skipped, Group{Reason: reason})
+		r.skipped = append(r.skipped, report.Group{Reason: reason})
 	}
-	r.skipped[at].add(title)
+	r.skipped[at].Add(title)
 }
 
 func (r *engineReport) Unconverted(title string, why error) {

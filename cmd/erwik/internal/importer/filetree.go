@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -73,7 +74,7 @@ func (t *tree) hasFile(name string) bool {
 	return err == nil && info.Mode().IsRegular()
 }
 
-// content returns the content of a file and its size. The error is a *refusal for an entry of an archive
+// content returns the content of a file and its size. The error is a *report.Refusal for an entry of an archive
 // that is damaged or too large.
 func (t *tree) content(name string) (openFile, int64, error) {
 	file, err := t.Open(name)
@@ -93,7 +94,7 @@ func (t *tree) content(name string) (openFile, int64, error) {
 	}
 	content, size, err := unpack(file, info.Size())
 	if isDamage(err) {
-		return nil, 0, newRefusal(name, fmt.Errorf("it is damaged in the archive (%w); download or pack it again", err))
+		return nil, 0, report.NewRefusal(name, fmt.Errorf("it is damaged in the archive (%w); download or pack it again", err))
 	}
 	return content, size, err
 }

@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/wiki/folder"
 )
@@ -169,7 +170,7 @@ func (a *archive) regularFiles(entries []*zip.File) (files []*zip.File) {
 }
 
 func (a *archive) refuse(name, why string) {
-	a.refused = append(a.refused, newRefusal(strconv.Quote(name), errors.New("skipped, because "+why)))
+	a.refused = append(a.refused, report.NewRefusal(strconv.Quote(name), errors.New("skipped, because "+why)))
 }
 
 // withoutClashes refuses what no folder could hold: a second file of one name, and files below a file.

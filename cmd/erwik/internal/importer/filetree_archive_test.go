@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 )
 
 // zipOf packs pairs of a name and its content.
@@ -162,7 +164,7 @@ func TestDamagedEntryFailsAlone(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, _, err := opened.content("a"); !isRefusal(err) {
+		if _, _, err := opened.content("a"); !report.IsRefusal(err) {
 			t.Errorf("%+v: %v", header, err)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -37,9 +38,9 @@ func withSize(file *os.File, err error) (openFile, int64, error) {
 	return file, info.Size(), nil
 }
 
-// refuseSize returns the *refusal of a file that is too large for the wiki.
+// refuseSize returns the *report.Refusal of a file that is too large for the wiki.
 func refuseSize(name string, size int64) error {
-	return newRefusal(name, fmt.Errorf("%d bytes, at most %d in a file; make it smaller", size, storage.MaxFile))
+	return report.NewRefusal(name, fmt.Errorf("%d bytes, at most %d in a file; make it smaller", size, storage.MaxFile))
 }
 
 // maxInMemory is the largest entry of an archive that is unpacked into memory instead of a temporary file.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/internal/api"
 )
 
@@ -62,7 +63,7 @@ func (f *folderSource) Flatten() {
 	f.assignNames()
 }
 
-// ReadPage returns a page as the wiki gets it. The error is a *refusal if the wiki cannot store it.
+// ReadPage returns a page as the wiki gets it. The error is a *report.Refusal if the wiki cannot store it.
 func (f *folderSource) ReadPage(ctx context.Context, p source) (api.ImportItem, error) {
 	switch {
 	case isHTML(p.file):
@@ -74,7 +75,9 @@ func (f *folderSource) ReadPage(ctx context.Context, p source) (api.ImportItem, 
 }
 
 // Renamed counts the files whose names in the wiki are not their paths. Web pages are named by their titles, so all count.
-func (f *folderSource) Renamed() Group { return f.inv.Renamed(f.site.Files()) }
+func (f *folderSource) Renamed() report.Group { return f.inv.Renamed(f.site.Files()) }
 
 // Skipped counts the files that web pages and Notion do without. Some groups may be empty.
-func (f *folderSource) Skipped() []Group { return []Group{f.site.Layout(), f.notion.Views()} }
+func (f *folderSource) Skipped() []report.Group {
+	return []report.Group{f.site.Layout(), f.notion.Views()}
+}

@@ -6,6 +6,7 @@ import (
 	"os"
 	"slices"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -30,7 +31,7 @@ type inventory struct {
 	Pages   []source // that are read from files; sorted by name after Check
 	Files   []source // attachments
 	History history  // the pages that are not read from files
-	Report  *sourceReport
+	Report  *report.Report
 
 	secrets   secret.Digests
 	checkFile func(file string, content io.Reader) error
@@ -52,9 +53,9 @@ type inventory struct {
 	embedded     map[string][]byte // attachments that lie within pages
 	embeddedSize int
 
-	temporary Group // copies that editors and systems make
-	links     Group // links and special files
-	excluded  Group
+	temporary report.Group // copies that editors and systems make
+	links     report.Group // links and special files
+	excluded  report.Group
 }
 
 // source is a file and its name in the wiki.
@@ -66,10 +67,10 @@ type source struct {
 // newInventory returns an empty inventory. Before files are added, UseTree, UseRoot or UseOpener must say how to read them.
 func newInventory(cfg inventoryConfig) *inventory {
 	inv := &inventory{
-		Path: cfg.Path, Report: newReport(), secrets: cfg.Secrets, checkFile: cfg.CheckFile, renderer: markdown.New(),
+		Path: cfg.Path, Report: report.New(), secrets: cfg.Secrets, checkFile: cfg.CheckFile, renderer: markdown.New(),
 		targets: map[string]bool{}, byFile: map[string]string{}, linkNames: map[string]string{},
 		moved: map[string]bool{}, endings: map[string]bool{}, optional: newOptionalFiles(), embedded: map[string][]byte{},
-		temporary: Group{Reason: "temporary file"}, links: Group{Reason: "link or special file"},
+		temporary: report.Group{Reason: "temporary file"}, links: report.Group{Reason: "link or special file"},
 	}
 	if cfg.Into != "" {
 		inv.Prefix = string(cfg.Into) + "/"
@@ -122,12 +123,12 @@ func (inv *inventory) Empty() bool {
 }
 
 // Skipped counts the files that are left out on purpose. Some groups may be empty.
-func (inv *inventory) Skipped() []Group {
-	return []Group{inv.hiddenGroup(), inv.temporary, inv.links, inv.excluded}
+func (inv *inventory) Skipped() []report.Group {
+	return []report.Group{inv.hiddenGroup(), inv.temporary, inv.links, inv.excluded}
 }
 
 // Outside counts the files from beside the source that pages use.
-func (inv *inventory) Outside() Group { return inv.optional.taken }
+func (inv *inventory) Outside() report.Group { return inv.optional.taken }
 
 // Warnings returns those of the report, and that of the exclusion if it has matched a file.
 func (inv *inventory) Warnings() []string {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -35,7 +36,7 @@ func (inv *inventory) list() (files []string, err error) {
 		case d.IsDir():
 			return nil
 		case !d.Type().IsRegular():
-			inv.links.add(path)
+			inv.links.Add(path)
 		default:
 			files = append(files, path)
 		}
@@ -54,7 +55,7 @@ type exclusion struct {
 // Exclude sets the files that Admit leaves out.
 func (inv *inventory) Exclude(e exclusion) {
 	inv.exclusion = e
-	inv.excluded = Group{Reason: e.Reason}
+	inv.excluded = report.Group{Reason: e.Reason}
 }
 
 // add enters a file by its path, if it may be imported.
@@ -71,9 +72,9 @@ func (inv *inventory) Admit(file string) bool {
 	case err != nil:
 		inv.Report.Refuse(file, err)
 	case folder.IsTemporary(file):
-		inv.temporary.add(file)
+		inv.temporary.Add(file)
 	case inv.exclusion.Matches != nil && inv.exclusion.Matches(file):
-		inv.excluded.add(file)
+		inv.excluded.Add(file)
 	case folder.PlaceholderOf(file) != "":
 		inv.Report.Refuse(file, errors.New("skipped, because it is a cloud placeholder; download the file first"))
 	default:

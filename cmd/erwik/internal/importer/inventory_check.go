@@ -9,18 +9,19 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/secret"
 )
 
-// pageReader returns a page as the wiki gets it. The error is a *refusal if the wiki cannot store it.
+// pageReader returns a page as the wiki gets it. The error is a *report.Refusal if the wiki cannot store it.
 type pageReader func(ctx context.Context, p source) (api.ImportItem, error)
 
 // check reads everything once, and refuses the files that the wiki cannot store. Afterwards, pages include no more files.
 func (inv *inventory) check(ctx context.Context, read pageReader) error {
 	var failed error
 	unfit := func(err error) bool {
-		var r *refusal
+		var r *report.Refusal
 		if errors.As(err, &r) {
 			inv.Report.Refused = append(inv.Report.Refused, r)
 		} else {
@@ -79,10 +80,10 @@ func (inv *inventory) checkPlace(file string) error {
 	return nil
 }
 
-// refuseSecret turns the result of a check of content into a *refusal, unless reading has failed.
+// refuseSecret turns the result of a check of content into a *report.Refusal, unless reading has failed.
 func refuseSecret(file string, err error) error {
 	if _, found := errors.AsType[*secret.Error](err); found {
-		return newRefusal(file, fmt.Errorf("skipped, because %w", err))
+		return report.NewRefusal(file, fmt.Errorf("skipped, because %w", err))
 	}
 	if err != nil {
 		return fmt.Errorf("read %s: %w", file, err)

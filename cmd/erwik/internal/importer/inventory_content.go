@@ -11,6 +11,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/storage"
@@ -37,7 +38,7 @@ func (inv *inventory) open(name string) (openFile, int64, error) {
 	}
 	object, err := gitsource.OpenLFS(inv.Path, content)
 	if err != nil {
-		return nil, 0, newRefusal(name, err)
+		return nil, 0, report.NewRefusal(name, err)
 	}
 	if object != nil {
 		return withSize(object, nil)
@@ -73,7 +74,7 @@ func (inv *inventory) fromMDX(p source, text string) string {
 	return text
 }
 
-// readText reads a text that fits a page. The error is a *refusal if the wiki cannot store it.
+// readText reads a text that fits a page. The error is a *report.Refusal if the wiki cannot store it.
 func (inv *inventory) readText(name string) (string, error) {
 	file, size, err := inv.open(name)
 	if err != nil {
@@ -81,7 +82,7 @@ func (inv *inventory) readText(name string) (string, error) {
 	}
 	defer file.Close()
 	if size > page.MaxText {
-		return "", newRefusal(name, fmt.Errorf("%d bytes, at most %d in a page; split it", size, page.MaxText))
+		return "", report.NewRefusal(name, fmt.Errorf("%d bytes, at most %d in a page; split it", size, page.MaxText))
 	}
 	text, err := decodeText(name, file)
 	if err != nil {
@@ -90,7 +91,7 @@ func (inv *inventory) readText(name string) (string, error) {
 	return text, refuseSecret(name, secret.CheckText([]byte(text)))
 }
 
-// decodeText reads a text that fits a page. The error is a *refusal if the wiki cannot store it.
+// decodeText reads a text that fits a page. The error is a *report.Refusal if the wiki cannot store it.
 func decodeText(name string, file io.Reader) (string, error) {
 	raw, err := io.ReadAll(io.LimitReader(file, page.MaxText+1))
 	text := page.PlainText(raw)
@@ -98,16 +99,16 @@ func decodeText(name string, file io.Reader) (string, error) {
 	case err != nil:
 		return "", fmt.Errorf("read %s: %w", name, err)
 	case max(len(raw), len(text)) > page.MaxText:
-		return "", newRefusal(name, fmt.Errorf("a page has at most %d bytes; split it", page.MaxText))
+		return "", report.NewRefusal(name, fmt.Errorf("a page has at most %d bytes; split it", page.MaxText))
 	case !utf8.Valid(text):
-		return "", newRefusal(name, errors.New("the text is not valid UTF-8; save it as UTF-8"))
+		return "", report.NewRefusal(name, errors.New("the text is not valid UTF-8; save it as UTF-8"))
 	case bytes.IndexByte(text, 0) >= 0:
-		return "", newRefusal(name, errors.New("the text contains a NUL byte; remove it, or give the file another ending"))
+		return "", report.NewRefusal(name, errors.New("the text contains a NUL byte; remove it, or give the file another ending"))
 	}
 	return string(text), nil
 }
 
-// hashFile returns the SHA-256 of an attachment. The error is a *refusal if the wiki cannot store it.
+// hashFile returns the SHA-256 of an attachment. The error is a *report.Refusal if the wiki cannot store it.
 func (inv *inventory) hashFile(name string) (string, error) {
 	file, size, err := inv.open(name)
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -37,7 +38,7 @@ func (inv *inventory) note(s source, isFile bool) {
 func (inv *inventory) nameOf(file string) string { return inv.byFile[norm.NFC.String(file)] }
 
 // Renamed counts the files whose names in the wiki are not their paths, and those that are given.
-func (inv *inventory) Renamed(more []string) Group {
+func (inv *inventory) Renamed(more []string) report.Group {
 	var files []string
 	for _, s := range inv.renamed {
 		files = append(files, s.file)
@@ -48,10 +49,10 @@ func (inv *inventory) Renamed(more []string) Group {
 			files = append(files, s.file)
 		}
 	}
-	g, seen := Group{Reason: "renamed"}, map[string]bool{}
+	g, seen := report.Group{Reason: "renamed"}, map[string]bool{}
 	for _, file := range files {
 		if !seen[file] {
-			g.add(file + " to " + inv.nameOf(file))
+			g.Add(file + " to " + inv.nameOf(file))
 		}
 		seen[file] = true
 	}

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -41,8 +42,8 @@ type optionalFiles struct {
 	static  []*tree           // beside the source; opened at first use
 	looked  bool              // for static folders
 	outside map[string]outsideFile
-	taken   Group // outside the source
-	closed  bool  // the list of files is final
+	taken   report.Group // outside the source
+	closed  bool         // the list of files is final
 }
 
 // outsideFile is a file in a static folder beside the source.
@@ -52,7 +53,7 @@ type outsideFile struct {
 }
 
 func newOptionalFiles() optionalFiles {
-	return optionalFiles{unused: map[string]string{}, outside: map[string]outsideFile{}, taken: Group{Reason: "beside the source"}}
+	return optionalFiles{unused: map[string]string{}, outside: map[string]outsideFile{}, taken: report.Group{Reason: "beside the source"}}
 }
 
 func (r *optionalFiles) addHidden(file string) {
@@ -178,17 +179,17 @@ func (inv *inventory) take(file, visible string) string {
 	inv.moved[key] = true
 	inv.note(s, true)
 	if strings.HasPrefix(file, "../") {
-		inv.optional.taken.add(file)
+		inv.optional.taken.Add(file)
 	}
 	return file
 }
 
 // hiddenGroup counts the hidden files that no page uses.
-func (inv *inventory) hiddenGroup() Group {
-	g := Group{Reason: "hidden"}
+func (inv *inventory) hiddenGroup() report.Group {
+	g := report.Group{Reason: "hidden"}
 	for _, file := range inv.optional.hidden {
 		if _, used := inv.byFile[norm.NFC.String(file)]; !used {
-			g.add(file)
+			g.Add(file)
 		}
 	}
 	return g

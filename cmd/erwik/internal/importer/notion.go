@@ -10,6 +10,8 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
+
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 )
 
 // Notion calls the file of a page "Title ID.md" or "Title ID.html", and that of a database "Title ID.csv". What
@@ -39,7 +41,7 @@ type notionExport struct {
 	children map[*notionPage]map[string][]*notionPage
 	files    map[string]string // in NFC, by their decoded paths
 	plain    map[string]string // by file: the name that it would have in any other folder
-	views    Group             // CSV files that have a part of a database
+	views    report.Group      // CSV files that have a part of a database
 }
 
 // parseNotionFile returns the title in the name of a file, and the ID. The ID is empty for other files.
@@ -80,7 +82,7 @@ func (n *notionExport) Has(file string) bool { return n.byFile[file] != nil }
 func (n *notionExport) Find(path string) (file string) { return n.files[decodeName(path)] }
 
 // Views counts the CSV files that are left out, because they have only a part of a database.
-func (n *notionExport) Views() Group { return n.views }
+func (n *notionExport) Views() report.Group { return n.views }
 
 // hasNotionID reports whether a name contains the ID of a page.
 func hasNotionID(name string) bool { return notionID.MatchString(name) }
@@ -92,7 +94,7 @@ func (n *notionExport) findPages(htmlTitle func(file string) string) error {
 			continue
 		}
 		full, err := n.notionTitle(s.file, htmlTitle)
-		if err != nil && !isRefusal(err) { // check finds a refusal again
+		if err != nil && !report.IsRefusal(err) { // check finds a refusal again
 			return err
 		}
 		if isHTML(s.file) && full != "" || strings.HasPrefix(lettersOf(full), lettersOf(title)) && full != "" {

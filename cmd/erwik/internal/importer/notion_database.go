@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -19,7 +20,7 @@ func isCSV(file string) bool { return path.Ext(file) == ".csv" }
 // addDatabases makes pages of the CSV files of Notion. "Title ID_all.csv" has all rows, and "Title ID.csv" those of a
 // view. An export in HTML has the table in a page already.
 func (n *notionExport) addDatabases() error {
-	n.views = Group{Reason: "view of a database"}
+	n.views = report.Group{Reason: "view of a database"}
 	var tables []source
 	for _, s := range n.inv.Files {
 		if _, id := parseNotionFile(s.file); id != "" && isCSV(s.file) {
@@ -34,7 +35,7 @@ func (n *notionExport) addDatabases() error {
 			continue
 		}
 		rows, err := n.readRows(s.file)
-		if isRefusal(err) {
+		if report.IsRefusal(err) {
 			n.inv.Report.Warn(fmt.Sprintf("%v. It stays a file, instead of becoming a table", err))
 			continue
 		}
@@ -44,7 +45,7 @@ func (n *notionExport) addDatabases() error {
 		if other != nil {
 			if other.columns != nil {
 				n.byFile[s.file] = other
-				n.views.add(s.file)
+				n.views.Add(s.file)
 				continue
 			}
 			other.columns = rows[0]
@@ -57,7 +58,7 @@ func (n *notionExport) addDatabases() error {
 	return nil
 }
 
-// readRows reads a database, with its header. The error is a *refusal if it cannot become a table.
+// readRows reads a database, with its header. The error is a *report.Refusal if it cannot become a table.
 func (n *notionExport) readRows(file string) ([][]string, error) {
 	text, err := n.inv.readText(file)
 	if err != nil {
@@ -68,11 +69,11 @@ func (n *notionExport) readRows(file string) ([][]string, error) {
 	rows, err := r.ReadAll()
 	switch {
 	case err != nil:
-		return nil, newRefusal(file, err)
+		return nil, report.NewRefusal(file, err)
 	case len(rows) == 0:
-		return nil, newRefusal(file, errors.New("it is empty"))
+		return nil, report.NewRefusal(file, errors.New("it is empty"))
 	case len(rows)*len(rows[0]) > maxTableCells:
-		return nil, newRefusal(file, fmt.Errorf("it has more than %d cells", maxTableCells))
+		return nil, report.NewRefusal(file, fmt.Errorf("it has more than %d cells", maxTableCells))
 	}
 	return rows, nil
 }
@@ -101,7 +102,7 @@ func (n *notionExport) convertDatabase(file string) (string, error) {
 		text = n.tableOf(rows, nil)
 	}
 	if len(text) > page.MaxText {
-		return "", newRefusal(file, fmt.Errorf("its table has more than %d bytes; split it", page.MaxText))
+		return "", report.NewRefusal(file, fmt.Errorf("its table has more than %d bytes; split it", page.MaxText))
 	}
 	return text, nil
 }

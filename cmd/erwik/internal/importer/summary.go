@@ -3,9 +3,13 @@ package importer
 import (
 	"slices"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/gitsource"
 )
+
+// Group counts the files to which one reason applies.
+type Group = report.Group
 
 // Summary describes a source.
 type Summary struct {
@@ -13,11 +17,11 @@ type Summary struct {
 	Git                     *gitsource.Report // nil for other kinds
 	Engine                  string            // such as "MediaWiki", or empty
 	Refused                 []error           // files that the wiki cannot store
-	Renamed                 Group
-	Borrowed                Group   // files from beside the source
-	Missing                 Group   // links to pictures that the source lacks
-	Skipped                 []Group // whole files
-	Dropped                 []Group // parts of pages
+	Renamed                 report.Group
+	Borrowed                report.Group   // files from beside the source
+	Missing                 report.Group   // links to pictures that the source lacks
+	Skipped                 []report.Group // whole files
+	Dropped                 []report.Group // parts of pages
 }
 
 // Summary describes the source.
@@ -39,7 +43,7 @@ func (im *Import) Summary() Summary {
 	default:
 		s.Renamed = inv.Renamed(nil)
 	}
-	s.Skipped = slices.DeleteFunc(s.Skipped, func(g Group) bool { return g.Files == 0 })
+	s.Skipped = slices.DeleteFunc(s.Skipped, func(g report.Group) bool { return g.Files == 0 })
 	return s
 }
 

@@ -10,6 +10,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/fromhtml"
 	"github.com/erwik/erwik/wiki/page"
@@ -21,9 +22,9 @@ type website struct {
 	names *nameTable
 
 	files    []string
-	layout   Group // styles, scripts and pictures that only the layout has
-	exported bool  // files are named by the ids of their pages
-	flatten  bool  // Confluence's pages get no tree
+	layout   report.Group // styles, scripts and pictures that only the layout has
+	exported bool         // files are named by the ids of their pages
+	flatten  bool         // Confluence's pages get no tree
 
 	titles    map[string]string // by file
 	ancestors map[string][]fromhtml.Ancestor
@@ -38,7 +39,7 @@ type website struct {
 func newWebsite(inv *inventory, names *nameTable, files []string) *website {
 	return &website{
 		inv: inv, names: names, exported: slices.ContainsFunc(files, fileID.MatchString),
-		layout: Group{Reason: "layout of web pages"}, flat: map[string]string{}, anchors: map[string]map[string]string{},
+		layout: report.Group{Reason: "layout of web pages"}, flat: map[string]string{}, anchors: map[string]map[string]string{},
 		titles: map[string]string{}, ancestors: map[string][]fromhtml.Ancestor{},
 		byID: map[string]string{}, byTitle: map[string]string{}, spaces: map[string]string{},
 	}
@@ -67,7 +68,7 @@ func (w *website) Files() []string { return w.files }
 func (w *website) Title(file string) string { return w.titles[file] }
 
 // Layout counts the files that are left out, because only the layout uses them.
-func (w *website) Layout() Group { return w.layout }
+func (w *website) Layout() report.Group { return w.layout }
 
 // IsExport reports whether the files are named by the ids of their pages, as Confluence and Notion do.
 func (w *website) IsExport() bool { return w.exported }
@@ -103,7 +104,7 @@ func (w *website) AddPages() error {
 	used, layout := make(map[string]bool), make(map[string]bool)
 	for _, file := range w.files {
 		d, err := w.readHTML(file)
-		if isRefusal(err) {
+		if report.IsRefusal(err) {
 			continue // check finds it again
 		}
 		if err != nil {
@@ -120,7 +121,7 @@ func (w *website) AddPages() error {
 	}
 	w.files = slices.DeleteFunc(w.files, func(file string) bool {
 		if path.Base(file) == "index.html" && inExportFolder(w.titles[file]) {
-			w.layout.add(file) // Notion's list of files, which has another title in each export
+			w.layout.Add(file) // Notion's list of files, which has another title in each export
 			return true
 		}
 		_, err := nameOfHTML(file)
@@ -137,7 +138,7 @@ func (w *website) AddPages() error {
 	w.inv.Files = slices.DeleteFunc(w.inv.Files, func(s source) bool {
 		out := !markdown && layout[s.file] && !used[s.file]
 		if out {
-			w.layout.add(s.file)
+			w.layout.Add(s.file)
 		}
 		return out
 	})
@@ -227,7 +228,7 @@ func (w *website) fileBeyond(from, address string, find finder) string {
 	return w.inv.include(from, u.Path, false)
 }
 
-// readHTML reads an HTML file. The error is a *refusal if it cannot become a page.
+// readHTML reads an HTML file. The error is a *report.Refusal if it cannot become a page.
 func (w *website) readHTML(name string) (*fromhtml.Document, error) {
 	file, size, err := w.inv.open(name)
 	if err != nil {
@@ -235,7 +236,7 @@ func (w *website) readHTML(name string) (*fromhtml.Document, error) {
 	}
 	defer file.Close()
 	if size > fromhtml.MaxHTML {
-		return nil, newRefusal(name, fmt.Errorf("%d bytes, at most %d in an HTML file; split it", size, fromhtml.MaxHTML))
+		return nil, report.NewRefusal(name, fmt.Errorf("%d bytes, at most %d in an HTML file; split it", size, fromhtml.MaxHTML))
 	}
 	text, err := io.ReadAll(io.LimitReader(file, fromhtml.MaxHTML+1))
 	if err != nil {
@@ -243,7 +244,7 @@ func (w *website) readHTML(name string) (*fromhtml.Document, error) {
 	}
 	d, err := fromhtml.Read(page.PlainText(text))
 	if err != nil {
-		return nil, newRefusal(name, err)
+		return nil, report.NewRefusal(name, err)
 	}
 	return d, nil
 }
@@ -272,7 +273,7 @@ func (w *website) Convert(p source, find finder) (item api.ImportItem, err error
 		err = fromhtml.ErrTooLarge
 	}
 	if err != nil {
-		return item, newRefusal(p.file, err)
+		return item, report.NewRefusal(p.file, err)
 	}
 	if d.Title != "" && d.Title != page.Name(p.name).Title() && !strings.HasPrefix(text, "# ") {
 		text = "# " + d.Title + "\n\n" + text

@@ -1,4 +1,7 @@
-package importer
+// Package report counts what an import cannot keep as it is: refused files, parts that pages lose, and warnings.
+//
+// A [Refusal] concerns one file, and the import goes on without it. Any other error ends the import.
+package report
 
 import (
 	"errors"
@@ -18,8 +21,8 @@ type Group struct {
 	Examples []string `json:"examples"`
 }
 
-// add counts a file.
-func (g *Group) add(file string) {
+// Add counts a file.
+func (g *Group) Add(file string) {
 	g.Files++
 	if len(g.Examples) < maxExamples {
 		g.Examples = append(g.Examples, file)
@@ -30,14 +33,14 @@ func (g *Group) add(file string) {
 func groupOf(reason string, counts map[string]int) Group {
 	g := Group{Reason: reason}
 	for _, file := range slices.Sorted(maps.Keys(counts)) {
-		g.add(file)
+		g.Add(file)
 		g.Count += counts[file]
 	}
 	return g
 }
 
-// sourceReport collects what an import cannot keep as it is. It is used by one goroutine.
-type sourceReport struct {
+// Report collects what an import cannot keep as it is. It is used by one goroutine.
+type Report struct {
 	Refused  []error        // files that become neither pages nor attachments
 	Warnings []string       // about the source as a whole
 	Missing  map[string]int // links to pictures that the source lacks, by file
@@ -45,22 +48,22 @@ type sourceReport struct {
 	dropped map[string]map[string]int // by reason and file
 }
 
-// newReport returns an empty report.
-func newReport() *sourceReport {
-	return &sourceReport{Missing: map[string]int{}, dropped: map[string]map[string]int{}}
+// New returns an empty report.
+func New() *Report {
+	return &Report{Missing: map[string]int{}, dropped: map[string]map[string]int{}}
 }
 
 // Refuse records that the wiki cannot store a file.
-func (r *sourceReport) Refuse(file string, why error) {
-	r.Refused = append(r.Refused, newRefusal(file, why))
+func (r *Report) Refuse(file string, why error) {
+	r.Refused = append(r.Refused, NewRefusal(file, why))
 }
 
 // Warn records a warning.
-func (r *sourceReport) Warn(warning string) { r.Warnings = append(r.Warnings, warning) }
+func (r *Report) Warn(warning string) { r.Warnings = append(r.Warnings, warning) }
 
 // Drop records how many things of one kind a file loses. It replaces an earlier count, since a page is read
 // several times.
-func (r *sourceReport) Drop(reason, file string, n int) {
+func (r *Report) Drop(reason, file string, n int) {
 	if r.dropped[reason] == nil {
 		r.dropped[reason] = map[string]int{}
 	}
@@ -68,7 +71,7 @@ func (r *sourceReport) Drop(reason, file string, n int) {
 }
 
 // Dropped sums up what pages lose, sorted by reason. The result is never nil.
-func (r *sourceReport) Dropped() []Group {
+func (r *Report) Dropped() []Group {
 	groups := []Group{}
 	for _, reason := range slices.Sorted(maps.Keys(r.dropped)) {
 		groups = append(groups, groupOf(reason, r.dropped[reason]))
@@ -77,22 +80,22 @@ func (r *sourceReport) Dropped() []Group {
 }
 
 // MissingPictures sums up the links to pictures that the source lacks.
-func (r *sourceReport) MissingPictures() Group { return groupOf("missing pictures", r.Missing) }
+func (r *Report) MissingPictures() Group { return groupOf("missing pictures", r.Missing) }
 
-// refusal is the error for a file that the wiki cannot store.
-type refusal struct {
+// Refusal is the error for a file that the wiki cannot store.
+type Refusal struct {
 	file string
 	why  error
 }
 
-// newRefusal returns a *refusal.
-func newRefusal(file string, why error) error { return &refusal{file, why} }
+// NewRefusal returns a *report.Refusal.
+func NewRefusal(file string, why error) error { return &Refusal{file, why} }
 
 // Error returns the name of the file and the reason.
-func (r *refusal) Error() string { return fmt.Sprintf("%s: %v", r.file, r.why) }
+func (r *Refusal) Error() string { return fmt.Sprintf("%s: %v", r.file, r.why) }
 
-// isRefusal reports whether an error concerns only one file, so that the import can go on.
-func isRefusal(err error) bool {
-	var r *refusal
+// IsRefusal reports whether an error concerns only one file, so that the import can go on.
+func IsRefusal(err error) bool {
+	var r *Refusal
 	return errors.As(err, &r)
 }
