@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/dokuwiki"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mediawiki"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/oldwiki"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/pandoc"
@@ -60,7 +61,7 @@ func isDokuWiki(files fs.FS) bool {
 
 // ReadMediaWiki enters a dump, and the uploads in a folder. If that is empty, they are in "images" beside it.
 func (e *engine) ReadMediaWiki(ctx context.Context, path, uploadFolder string) error {
-	dump, size, err := withSize(os.Open(path))
+	dump, size, err := filetree.WithSize(os.Open(path))
 	if err != nil {
 		return err
 	}

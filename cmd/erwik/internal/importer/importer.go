@@ -16,6 +16,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mediawiki"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/secret"
@@ -78,7 +79,7 @@ func Detect(path string) (Kind, error) {
 		return MediaWiki, nil
 	case info.IsDir() && gitsource.IsRepository(path):
 		return Git, nil
-	case info.IsDir(), isArchive(path), page.IsPageFile(filepath.Base(path)), isMDX(path), isHTML(path), isWord(path):
+	case info.IsDir(), filetree.IsArchive(path), page.IsPageFile(filepath.Base(path)), isMDX(path), isHTML(path), isWord(path):
 		return Folder, nil
 	case strings.EqualFold(filepath.Ext(path), ".json"):
 		return Federated, nil
@@ -168,12 +169,12 @@ func Open(ctx context.Context, path string, kind Kind, o Options) (*Import, erro
 
 // openTree reads a folder, an archive or a single file. Only now is it known whether an archive is a DokuWiki.
 func (im *Import) openTree(ctx context.Context, path string) error {
-	t, err := openTree(path, im.options.ZipEncoding)
+	t, err := filetree.Open(path, im.options.ZipEncoding)
 	if err != nil {
 		return err
 	}
 	im.inventory.useTree(t)
-	if t.only == "" && isDokuWiki(t.FS) {
+	if t.Only == "" && isDokuWiki(t.FS) {
 		return im.openDokuWiki(ctx, t.FS)
 	}
 	word := wordOptions{Author: im.options.Author, Summary: im.options.Summary, Progress: im.options.Progress}

@@ -6,6 +6,7 @@ import (
 	"os"
 	"slices"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/wiki/markdown"
@@ -22,7 +23,7 @@ type inventoryConfig struct {
 }
 
 // opener returns the content of a file of the source, and its size.
-type opener func(file string) (openFile, int64, error)
+type opener func(file string) (filetree.File, int64, error)
 
 // inventory lists what an import will send. It is used by one goroutine, which closes it.
 type inventory struct {
@@ -38,7 +39,7 @@ type inventory struct {
 	exclusion exclusion
 	renderer  *markdown.Renderer
 
-	tree    *tree // nil unless the source is a folder, an archive or a single file
+	tree    *filetree.Tree // nil unless the source is a folder, an archive or a single file
 	openRaw opener
 	closer  io.Closer // of what openRaw reads; may be nil
 
@@ -79,13 +80,13 @@ func newInventory(cfg inventoryConfig) *inventory {
 }
 
 // useTree makes the inventory read its files from a tree, which it closes in the end.
-func (inv *inventory) useTree(t *tree) {
-	inv.UseOpener(t.content, t)
+func (inv *inventory) useTree(t *filetree.Tree) {
+	inv.UseOpener(t.Content, t)
 	inv.tree = t
-	inv.Report.Refused = append(inv.Report.Refused, t.refused...)
-	inv.Report.Warnings = append(inv.Report.Warnings, t.warnings...)
-	if t.dir != "" {
-		inv.Path = t.dir
+	inv.Report.Refused = append(inv.Report.Refused, t.Refused...)
+	inv.Report.Warnings = append(inv.Report.Warnings, t.Warnings...)
+	if t.Dir != "" {
+		inv.Path = t.Dir
 	}
 }
 
@@ -95,7 +96,7 @@ func (inv *inventory) UseRoot(dir string) (*os.Root, error) {
 	if err != nil {
 		return nil, err
 	}
-	inv.UseOpener(func(file string) (openFile, int64, error) { return withSize(root.Open(file)) }, root)
+	inv.UseOpener(func(file string) (filetree.File, int64, error) { return filetree.WithSize(root.Open(file)) }, root)
 	return root, nil
 }
 

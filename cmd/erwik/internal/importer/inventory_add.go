@@ -15,8 +15,8 @@ import (
 
 // list returns the regular files of the tree, outside of .git.
 func (inv *inventory) list() (files []string, err error) {
-	if inv.tree.only != "" {
-		return []string{inv.tree.only}, nil
+	if inv.tree.Only != "" {
+		return []string{inv.tree.Only}, nil
 	}
 	err = fs.WalkDir(inv.tree.FS, ".", func(path string, d fs.DirEntry, err error) error {
 		switch {
@@ -142,5 +142,5 @@ func (inv *inventory) isMDXPage(file string) bool {
 	if !isMDX(file) || inv.tree == nil {
 		return false
 	}
-	return inv.tree.only != "" || !inv.tree.hasFile(strings.TrimSuffix(file, filepath.Ext(file))+".md")
+	return inv.tree.Only != "" || !inv.tree.HasFile(strings.TrimSuffix(file, filepath.Ext(file))+".md")
 }

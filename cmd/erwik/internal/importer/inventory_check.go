@@ -66,7 +66,7 @@ func (inv *inventory) withoutClashes(all []source) []source {
 // checkPlace refuses a file whose path makes it a secret.
 func (inv *inventory) checkPlace(file string) error {
 	var err error
-	if inv.tree != nil && inv.tree.dir == "" {
+	if inv.tree != nil && inv.tree.Dir == "" {
 		err = secret.CheckDataIn(inv.tree.FS, file)
 	} else {
 		err = secret.CheckData(inv.Path, filepath.FromSlash(file))

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/secret"
@@ -20,12 +21,12 @@ import (
 )
 
 // open returns the content of a file and its size. It resolves a Git LFS pointer, or refuses it.
-func (inv *inventory) open(name string) (openFile, int64, error) {
+func (inv *inventory) open(name string) (filetree.File, int64, error) {
 	if content, ok := inv.embedded[name]; ok {
-		return inMemory(content)
+		return filetree.InMemory(content)
 	}
 	if outside, ok := inv.optional.outside[name]; ok {
-		return outside.tree.content(outside.name)
+		return outside.tree.Content(outside.name)
 	}
 	file, size, err := inv.openRaw(name)
 	if err != nil || size > gitsource.MaxPointer {
@@ -41,9 +42,9 @@ func (inv *inventory) open(name string) (openFile, int64, error) {
 		return nil, 0, report.NewRefusal(name, err)
 	}
 	if object != nil {
-		return withSize(object, nil)
+		return filetree.WithSize(object, nil)
 	}
-	return inMemory(content)
+	return filetree.InMemory(content)
 }
 
 // ReadPage is the [PageReader] for Markdown and MDX.
@@ -116,7 +117,7 @@ func (inv *inventory) hashFile(name string) (string, error) {
 	}
 	defer file.Close()
 	if size > storage.MaxFile {
-		return "", refuseSize(name, size)
+		return "", filetree.RefuseSize(name, size)
 	}
 	if err := refuseSecret(name, secret.Check(file, size)); err != nil {
 		return "", err

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/wiki/page"
@@ -39,7 +40,7 @@ var (
 type optionalFiles struct {
 	hidden  []string          // in the order of the source
 	unused  map[string]string // hidden files, by their paths in NFC and by their last parts
-	static  []*tree           // beside the source; opened at first use
+	static  []*filetree.Tree  // beside the source; opened at first use
 	looked  bool              // for static folders
 	outside map[string]outsideFile
 	taken   report.Group // outside the source
@@ -48,7 +49,7 @@ type optionalFiles struct {
 
 // outsideFile is a file in a static folder beside the source.
 type outsideFile struct {
-	tree *tree
+	tree *filetree.Tree
 	name string
 }
 
@@ -90,7 +91,7 @@ func (inv *inventory) include(from, target string, wiki bool) (file string) {
 	if inv.tree == nil || !isMedia(target) {
 		return ""
 	}
-	if file := paths[0]; inv.tree.only != "" && inv.tree.hasFile(file) {
+	if file := paths[0]; inv.tree.Only != "" && inv.tree.HasFile(file) {
 		return inv.take(file, leadingDots.ReplaceAllString(file, "$1"))
 	}
 	return inv.includeStatic(target)
@@ -116,8 +117,8 @@ func (inv *inventory) includeStatic(target string) (file string) {
 		}
 	}
 	for _, t := range inv.staticTrees() {
-		if t.hasFile(name) {
-			file := path.Join(t.dir, name)
+		if t.HasFile(name) {
+			file := path.Join(t.Dir, name)
 			inv.optional.outside[file] = outsideFile{t, name}
 			return inv.take(file, name)
 		}
@@ -127,13 +128,13 @@ func (inv *inventory) includeStatic(target string) (file string) {
 
 // staticTrees opens the static folders above the source, the nearest first, up to the top of its repository.
 // Their dir is relative to the source.
-func (inv *inventory) staticTrees() []*tree {
+func (inv *inventory) staticTrees() []*filetree.Tree {
 	r := &inv.optional
-	if r.looked || inv.tree.dir == "" {
+	if r.looked || inv.tree.Dir == "" {
 		return r.static
 	}
 	r.looked = true
-	top := secret.Resolve(inv.tree.dir)
+	top := secret.Resolve(inv.tree.Dir)
 	for depth := range maxStaticDepth + 1 {
 		up := strings.Repeat("../", depth)
 		for _, name := range staticFolders {
@@ -141,8 +142,8 @@ func (inv *inventory) staticTrees() []*tree {
 			if real, err := filepath.EvalSymlinks(dir); err != nil || real != dir { // a link could lead anywhere
 				continue
 			}
-			if t, err := openDirectory(dir); err == nil {
-				t.dir = up + name
+			if t, err := filetree.OpenDirectory(dir); err == nil {
+				t.Dir = up + name
 				r.static = append(r.static, t)
 			}
 		}

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -34,7 +35,7 @@ func segmentOf(title string) string {
 
 // notionFolder returns what the names of the files in a directory begin with.
 func (n *notionExport) notionFolder(dir string, names map[string]string) string {
-	if withoutExportFolder(dir) == "" || dir == "." {
+	if filetree.WithoutExportFolder(dir) == "" || dir == "." {
 		return n.inv.Prefix
 	}
 	if p := n.byFolder[decodeName(dir)]; p != nil {
@@ -133,5 +134,5 @@ func (n *notionExport) holds(file string) bool {
 			return true
 		}
 	}
-	return inExportFolder(file) || notionID.MatchString(file)
+	return filetree.InExportFolder(file) || notionID.MatchString(file)
 }

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/wiki/gitsource"
@@ -37,12 +38,12 @@ type gitReader struct {
 	excluded func(file string) bool
 }
 
-func (g *gitReader) open(file string) (openFile, int64, error) {
+func (g *gitReader) open(file string) (filetree.File, int64, error) {
 	content, err := g.plan.Read(g.files[file])
 	if err != nil {
 		return nil, 0, err
 	}
-	return inMemory(content)
+	return filetree.InMemory(content)
 }
 
 func (g *gitReader) addFiles() {

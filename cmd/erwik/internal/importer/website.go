@@ -10,6 +10,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/fromhtml"
@@ -120,7 +121,7 @@ func (w *website) AddPages() error {
 		}
 	}
 	w.files = slices.DeleteFunc(w.files, func(file string) bool {
-		if path.Base(file) == "index.html" && inExportFolder(w.titles[file]) {
+		if path.Base(file) == "index.html" && filetree.InExportFolder(w.titles[file]) {
 			w.layout.Add(file) // Notion's list of files, which has another title in each export
 			return true
 		}

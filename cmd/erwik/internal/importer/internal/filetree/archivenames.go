@@ -1,4 +1,4 @@
-package importer
+package filetree
 
 import (
 	"archive/zip"
@@ -46,7 +46,7 @@ func (a *archive) decodeNames(files []*zip.File) error {
 		}
 	}
 	if a.encoding == "" {
-		a.warnings = append(a.warnings, fmt.Sprintf("the names in the archive are not UTF-8, and were read as %s, "+
+		a.Warnings = append(a.Warnings, fmt.Sprintf("the names in the archive are not UTF-8, and were read as %s, "+
 			"such as %.200q. If that is wrong, choose another encoding with --zip-encoding", label, unknown[0].Name))
 	}
 	return nil

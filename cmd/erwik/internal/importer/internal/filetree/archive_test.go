@@ -1,4 +1,4 @@
-package importer
+package filetree
 
 import (
 	"archive/zip"
@@ -52,20 +52,20 @@ func zipOfHeader(t *testing.T, header zip.FileHeader, content string) string {
 	return b.String()
 }
 
-func openZip(t *testing.T, content, encoding string) (*tree, error) {
+func openZip(t *testing.T, content, encoding string) (*Tree, error) {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "a.zip")
 	if err := os.WriteFile(file, []byte(content), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	opened, err := openTree(file, encoding)
+	opened, err := Open(file, encoding)
 	if err == nil {
 		t.Cleanup(func() { opened.Close() })
 	}
 	return opened, err
 }
 
-func filesOf(t *testing.T, opened *tree) string {
+func filesOf(t *testing.T, opened *Tree) string {
 	t.Helper()
 	var files []string
 	err := fs.WalkDir(opened, ".", func(name string, d fs.DirEntry, err error) error {
@@ -101,8 +101,8 @@ func TestArchiveNames(t *testing.T) {
 		if err != nil {
 			t.Fatal(c.name, err)
 		}
-		if got := filesOf(t, opened); got != c.want || len(opened.refused) != c.refused {
-			t.Errorf("%s: %q, refused %v", c.name, got, opened.refused)
+		if got := filesOf(t, opened); got != c.want || len(opened.Refused) != c.refused {
+			t.Errorf("%s: %q, refused %v", c.name, got, opened.Refused)
 		}
 	}
 }
@@ -126,8 +126,8 @@ func TestArchiveEncodings(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got := filesOf(t, opened); got != c[1] || (len(opened.warnings) > 0) != (chosen == "") {
-				t.Errorf("%s as %q: %q, %q", c, chosen, got, opened.warnings)
+			if got := filesOf(t, opened); got != c[1] || (len(opened.Warnings) > 0) != (chosen == "") {
+				t.Errorf("%s as %q: %q, %q", c, chosen, got, opened.Warnings)
 			}
 		}
 	}
@@ -164,7 +164,7 @@ func TestDamagedEntryFailsAlone(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, _, err := opened.content("a"); !report.IsRefusal(err) {
+		if _, _, err := opened.Content("a"); !report.IsRefusal(err) {
 			t.Errorf("%+v: %v", header, err)
 		}
 	}
@@ -178,7 +178,7 @@ func TestLargeEntryLeavesNoFile(t *testing.T) {
 	}
 	temporary := t.TempDir()
 	t.Setenv("TMPDIR", temporary)
-	file, _, err := opened.content("a")
+	file, _, err := opened.Content("a")
 	if err != nil {
 		t.Fatal(err)
 	}

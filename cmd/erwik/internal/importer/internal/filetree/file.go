@@ -1,4 +1,4 @@
-package importer
+package filetree
 
 import (
 	"bytes"
@@ -11,8 +11,8 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// openFile is a file of the source.
-type openFile interface {
+// File is a file of the source.
+type File interface {
 	io.ReadCloser
 	io.ReaderAt
 }
@@ -21,13 +21,13 @@ type memoryFile struct{ *bytes.Reader }
 
 func (memoryFile) Close() error { return nil }
 
-// inMemory returns a file with a content, and its size.
-func inMemory(content []byte) (openFile, int64, error) {
+// InMemory returns a file with a content, and its size.
+func InMemory(content []byte) (File, int64, error) {
 	return memoryFile{bytes.NewReader(content)}, int64(len(content)), nil
 }
 
-// withSize adds the size to the results of os.Open.
-func withSize(file *os.File, err error) (openFile, int64, error) {
+// WithSize adds the size to the results of os.Open.
+func WithSize(file *os.File, err error) (File, int64, error) {
 	if err != nil {
 		return nil, 0, err
 	}
@@ -38,8 +38,8 @@ func withSize(file *os.File, err error) (openFile, int64, error) {
 	return file, info.Size(), nil
 }
 
-// refuseSize returns the *report.Refusal of a file that is too large for the wiki.
-func refuseSize(name string, size int64) error {
+// RefuseSize returns the *report.Refusal of a file that is too large for the wiki.
+func RefuseSize(name string, size int64) error {
 	return report.NewRefusal(name, fmt.Errorf("%d bytes, at most %d in a file; make it smaller", size, storage.MaxFile))
 }
 
@@ -47,13 +47,13 @@ func refuseSize(name string, size int64) error {
 const maxInMemory = 16 << 20
 
 // unpack makes a stream of a known size readable at any offset.
-func unpack(stream io.Reader, size int64) (openFile, int64, error) {
+func unpack(stream io.Reader, size int64) (File, int64, error) {
 	if size <= maxInMemory {
 		content := bytes.NewBuffer(make([]byte, 0, size+bytes.MinRead))
 		if _, err := content.ReadFrom(stream); err != nil {
 			return nil, 0, err
 		}
-		return inMemory(content.Bytes())
+		return InMemory(content.Bytes())
 	}
 	file, err := os.CreateTemp("", "erwik-import-*")
 	if err != nil {

@@ -1,4 +1,4 @@
-package importer
+package filetree
 
 import (
 	"archive/zip"
@@ -45,19 +45,19 @@ var (
 
 // archive collects the entries of a zip file, and of those that it wraps.
 type archive struct {
-	*tree
+	*Tree
 	encoding        string
 	entries         int
 	unpacked, limit uint64 // bytes
 }
 
 // openArchive returns the files of a zip file, without a single folder around them.
-func openArchive(file, encoding string) (*tree, error) {
-	content, size, err := withSize(os.Open(file))
+func openArchive(file, encoding string) (*Tree, error) {
+	content, size, err := WithSize(os.Open(file))
 	if err != nil {
 		return nil, err
 	}
-	a := &archive{tree: &tree{closers: []io.Closer{content}}, encoding: encoding}
+	a := &archive{Tree: &Tree{closers: []io.Closer{content}}, encoding: encoding}
 	a.limit = min(maxUnpacked, freeUnpacked+maxRatio*uint64(size))
 	entries, err := a.read(content, size, 1)
 	if err != nil {
@@ -65,7 +65,7 @@ func openArchive(file, encoding string) (*tree, error) {
 	}
 	cutTopFolder(entries)
 	a.FS = &zip.Reader{File: a.withoutClashes(entries)}
-	return a.tree, nil
+	return a.Tree, nil
 }
 
 // read returns the files in a zip file, under valid paths.
@@ -85,7 +85,7 @@ func (a *archive) read(content io.ReaderAt, size int64, depth int) ([]*zip.File,
 		return nil, err
 	}
 	files := a.regularFiles(r.File)
-	isWrapper := !slices.ContainsFunc(files, func(f *zip.File) bool { return !isArchive(f.Name) && !isSystemFile(f.Name) })
+	isWrapper := !slices.ContainsFunc(files, func(f *zip.File) bool { return !IsArchive(f.Name) && !isSystemFile(f.Name) })
 	var all []*zip.File
 	for _, f := range files {
 		if !notionPart.MatchString(f.Name) && (!isWrapper || isSystemFile(f.Name)) {
@@ -124,7 +124,7 @@ func (a *archive) readInner(f *zip.File, depth int) ([]*zip.File, error) {
 		cutTopFolder(files)
 	}
 	for _, inner := range files {
-		inner.Name = path.Join(dir, withoutExportFolder(inner.Name))
+		inner.Name = path.Join(dir, WithoutExportFolder(inner.Name))
 	}
 	return files, nil
 }
@@ -170,7 +170,7 @@ func (a *archive) regularFiles(entries []*zip.File) (files []*zip.File) {
 }
 
 func (a *archive) refuse(name, why string) {
-	a.refused = append(a.refused, report.NewRefusal(strconv.Quote(name), errors.New("skipped, because "+why)))
+	a.Refused = append(a.Refused, report.NewRefusal(strconv.Quote(name), errors.New("skipped, because "+why)))
 }
 
 // withoutClashes refuses what no folder could hold: a second file of one name, and files below a file.
@@ -230,13 +230,13 @@ func isDamage(err error) bool {
 // exportFolder matches the folder around an export of Notion.
 var exportFolder = regexp.MustCompile(`^(?:[0-9a-f-]{36}_)?Export\w*-[0-9a-f-]{36}(?:-Part-\d+)?(?:/|$)`)
 
-// withoutExportFolder cuts the folder that has another name in each export.
-func withoutExportFolder(file string) string {
+// WithoutExportFolder cuts the folder that has another name in each export.
+func WithoutExportFolder(file string) string {
 	for exportFolder.MatchString(file) {
 		file = exportFolder.ReplaceAllString(file, "")
 	}
 	return file
 }
 
-// inExportFolder reports whether a path begins with the folder around an export of Notion.
-func inExportFolder(file string) bool { return exportFolder.MatchString(file) }
+// InExportFolder reports whether a path begins with the folder around an export of Notion.
+func InExportFolder(file string) bool { return exportFolder.MatchString(file) }
