@@ -17,6 +17,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdtext"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/fedwiki"
 	"github.com/erwik/erwik/wiki/markdown"
@@ -147,7 +148,7 @@ func (s *federatedSite) revisions(ctx context.Context, p fedwiki.Page) (all []ap
 // convert resolves links by slug, as Federated Wiki does, and makes attachments of images.
 func (s *federatedSite) convert(ctx context.Context, title, text string) (string, error) {
 	missing := 0
-	text, err := rewriteLinks(ctx, s.renderer, text, func(r markdown.Reference, written string) string {
+	text, err := mdtext.RewriteLinks(ctx, s.renderer, text, func(r markdown.Reference, written string) string {
 		if name := cmp.Or(s.byTitle[r.Target], s.bySlug[fedwiki.Slug(r.Target)]); r.Wiki && name != "" {
 			return markdown.WikiTarget(name)
 		}

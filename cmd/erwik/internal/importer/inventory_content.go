@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdtext"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/secret"
@@ -67,7 +68,7 @@ func (inv *inventory) ReadMarkdown(ctx context.Context, p source, find finder) (
 
 func (inv *inventory) fromMDX(p source, text string) string {
 	text, dropped := convertMDX(text, func(target string) string {
-		return strings.TrimPrefix(inv.byFile[candidatePaths(p.file, target)[0]], inv.Prefix)
+		return strings.TrimPrefix(inv.byFile[mdtext.CandidatePaths(p.file, target)[0]], inv.Prefix)
 	})
 	if dropped > 0 {
 		inv.Report.Drop("scripts and components of MDX", p.file, dropped)

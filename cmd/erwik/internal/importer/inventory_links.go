@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdtext"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -23,14 +24,14 @@ type finder func(path string) (file string)
 // lacks. find may be nil.
 func (inv *inventory) mapLinks(ctx context.Context, p source, text string, find finder) (string, error) {
 	if strings.Contains(text, ".attachments/") {
-		text = mapProse(text, func(line string) string { return sizedPicture.ReplaceAllString(line, "$1|$3$2)") })
+		text = mdtext.MapProse(text, func(line string) string { return sizedPicture.ReplaceAllString(line, "$1|$3$2)") })
 	}
 	namesStay := len(inv.moved) == 0 && inv.Prefix == ""
-	if !hasLinks(text) || namesStay && (inv.optional.closed || !mayLinkToOptional.MatchString(text)) {
+	if !mdtext.HasLinks(text) || namesStay && (inv.optional.closed || !mayLinkToOptional.MatchString(text)) {
 		return text, nil
 	}
 	missing := 0
-	text, err := rewriteLinks(ctx, inv.renderer, text, func(r markdown.Reference, written string) string {
+	text, err := mdtext.RewriteLinks(ctx, inv.renderer, text, func(r markdown.Reference, written string) string {
 		name, found := inv.follow(p, r, find)
 		if !found && page.FileName(r.Target).IsImage() {
 			missing++
@@ -41,7 +42,7 @@ func (inv *inventory) mapLinks(ctx context.Context, p source, text string, find 
 		case r.Wiki:
 			return markdown.WikiTarget(name)
 		}
-		return addressOf(name)
+		return mdtext.Address(name)
 	})
 	if missing > 0 && !inv.optional.closed {
 		inv.Report.Missing[p.file] = missing
@@ -53,13 +54,13 @@ func (inv *inventory) mapLinks(ctx context.Context, p source, text string, find 
 // not find it by that link.
 func (inv *inventory) follow(p source, r markdown.Reference, find finder) (name string, found bool) {
 	file := ""
-	for _, candidate := range candidatePaths(p.file, r.Target) {
+	for _, candidate := range mdtext.CandidatePaths(p.file, r.Target) {
 		if file == "" && inv.byFile[candidate] != "" {
 			file = candidate
 		}
 	}
 	if file == "" && find != nil {
-		file = find(candidatePaths(p.file, r.Target)[0])
+		file = find(mdtext.CandidatePaths(p.file, r.Target)[0])
 	}
 	if file == "" && inv.hasEnding(p, r.Target) {
 		return "", true
@@ -74,7 +75,7 @@ func (inv *inventory) follow(p source, r markdown.Reference, find finder) (name 
 	if !inv.moved[file] && !inv.moved[norm.NFC.String(p.file)] && !strings.HasPrefix(r.Target, "@") {
 		return "", true
 	}
-	asWritten := candidatePaths(p.name, r.Target)[0]
+	asWritten := mdtext.CandidatePaths(p.name, r.Target)[0]
 	if asWritten == name || asWritten == name+".md" || r.Wiki && strings.HasSuffix("/"+name, "/"+r.Target) {
 		return "", true
 	}
@@ -84,7 +85,7 @@ func (inv *inventory) follow(p source, r markdown.Reference, find finder) (name 
 // hasEnding reports whether the wiki finds a file of the source by the end of its name.
 func (inv *inventory) hasEnding(p source, target string) bool {
 	target = strings.TrimPrefix(target, "/"+page.FilesFolder)
-	for _, candidate := range candidatePaths(p.name, target) {
+	for _, candidate := range mdtext.CandidatePaths(p.name, target) {
 		withinWiki := strings.TrimPrefix(path.Clean("/"+candidate), "/")
 		if inv.endings[strings.ToLower(withinWiki)] {
 			return true

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdtext"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/wiki/page"
@@ -27,7 +28,7 @@ var staticFolders = []string{"static", "website/static", "public", ".vuepress/pu
 
 var (
 	// mayLinkToOptional matches the texts that may link to a picture, or to an optional file.
-	mayLinkToOptional = regexp.MustCompile(`\.(?i:` + mediaEndings + `|attachments|assets|gitbook)`)
+	mayLinkToOptional = regexp.MustCompile(`\.(?i:` + mdtext.MediaEndings + `|attachments|assets|gitbook)`)
 	// uploads matches the hidden folders in which wikis and editors keep attachments of any type.
 	uploads = regexp.MustCompile(`(?i)(^|/)\.(attachments|assets|gitbook/assets)(\.\d+)?/`)
 	// discarded matches the folders of editors for deleted files and old versions.
@@ -59,7 +60,7 @@ func newOptionalFiles() optionalFiles {
 
 func (r *optionalFiles) addHidden(file string) {
 	r.hidden = append(r.hidden, file)
-	if !isMedia(file) && !uploads.MatchString(file) || discarded.MatchString(file) {
+	if !mdtext.IsMedia(file) && !uploads.MatchString(file) || discarded.MatchString(file) {
 		return
 	}
 	key := norm.NFC.String(file)
@@ -79,7 +80,7 @@ func (r *optionalFiles) Close() (err error) {
 
 // include returns the optional file that a link means, or "". It adds the file to the import.
 func (inv *inventory) include(from, target string, wiki bool) (file string) {
-	paths := candidatePaths(from, target)
+	paths := mdtext.CandidatePaths(from, target)
 	for _, p := range paths {
 		if file := inv.optional.unused[p]; file != "" {
 			return inv.take(file, leadingDots.ReplaceAllString(file, "$1"))
@@ -88,7 +89,7 @@ func (inv *inventory) include(from, target string, wiki bool) (file string) {
 	if file := inv.optional.unused["/"+paths[len(paths)-1]]; file != "" && wiki {
 		return inv.take(file, leadingDots.ReplaceAllString(file, "$1"))
 	}
-	if inv.tree == nil || !isMedia(target) {
+	if inv.tree == nil || !mdtext.IsMedia(target) {
 		return ""
 	}
 	if file := paths[0]; inv.tree.Only != "" && inv.tree.HasFile(file) {

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdtext"
 	"github.com/erwik/erwik/wiki/markdown"
 )
 
@@ -39,10 +40,10 @@ func usesComponents(text string) bool {
 	}
 	body := string(markdown.WithoutProperties([]byte(text)))
 	ofDocusaurus := docusaurusProperty.MatchString(text[:len(text)-len(body)])
-	var code fence
+	var code mdtext.Fence
 	imports := 0
 	for line := range strings.Lines(body) {
-		if code.holds(line) {
+		if code.Holds(line) {
 			continue
 		}
 		found := componentImport.FindStringSubmatch(line)
@@ -84,13 +85,13 @@ func convertMDX(text string, find func(target string) (name string)) (converted 
 }
 
 func (m *mdxPage) convert() {
-	var code fence
+	var code mdtext.Fence
 	afterBlank := true
 	for m.rest != "" {
 		m.dedent()
-		line := firstLine(m.rest)
+		line := mdtext.FirstLine(m.rest)
 		switch {
-		case code.holds(line):
+		case code.Holds(line):
 			m.out.WriteString(m.take(len(line)))
 		case afterBlank && len(m.indents) == 0 && statement.MatchString(line):
 			m.skipStatement()
@@ -133,7 +134,7 @@ func (m *mdxPage) take(n int) string {
 
 // dedent removes the indent of a component's content, which Markdown would take for code.
 func (m *mdxPage) dedent() {
-	if len(m.indents) == 0 || strings.TrimSpace(firstLine(m.rest)) == "" {
+	if len(m.indents) == 0 || strings.TrimSpace(mdtext.FirstLine(m.rest)) == "" {
 		return
 	}
 	indent := len(m.rest) - len(strings.TrimLeft(m.rest, " \t"))
@@ -225,7 +226,7 @@ func literalLength(text string) int {
 	if ticks == 0 {
 		return 1
 	}
-	line := firstLine(text[ticks:min(len(text), ticks+maxTag)])
+	line := mdtext.FirstLine(text[ticks:min(len(text), ticks+maxTag)])
 	if end := strings.Index(line, text[:ticks]); end >= 0 {
 		return end + 2*ticks
 	}
@@ -275,16 +276,16 @@ func (m *mdxPage) writeTag(tag string, alone bool) {
 	for _, found := range tagValue.FindAllStringSubmatch(tag, -1) {
 		values[found[1]] = strings.Join(strings.Fields(found[2]+found[3]), " ")
 	}
-	title := escapeText(cmp.Or(values["title"], values["label"], values["summary"], values["alt"], values["value"]))
+	title := mdtext.Escape(cmp.Or(values["title"], values["label"], values["summary"], values["alt"], values["value"]))
 	address := cmp.Or(values["src"], values["href"], values["url"], values["to"])
 	shown := ""
 	switch name := m.partials[start[2]]; {
 	case name != "":
 		shown = "![[" + markdown.WikiTarget(name) + "]]"
-	case address != "" && isMedia(address):
+	case address != "" && mdtext.IsMedia(address):
 		shown = "![" + title + "](<" + address + ">)"
 	case address != "":
-		shown = "[" + cmp.Or(title, escapeText(address)) + "](<" + address + ">)"
+		shown = "[" + cmp.Or(title, mdtext.Escape(address)) + "](<" + address + ">)"
 	case title != "":
 		shown = "**" + title + "**"
 	case empty:

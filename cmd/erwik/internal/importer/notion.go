@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdtext"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 )
 
@@ -132,7 +133,7 @@ func (n *notionExport) notionTitle(file string, htmlTitle func(string) string) (
 		return htmlTitle(file), nil
 	}
 	text, err := n.inv.readText(file)
-	title, isHeading := strings.CutPrefix(firstLine(text), "# ")
+	title, isHeading := strings.CutPrefix(mdtext.FirstLine(text), "# ")
 	if !isHeading {
 		return "", err
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdtext"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -65,7 +66,7 @@ func (n *notionExport) readRows(file string) ([][]string, error) {
 		return nil, err
 	}
 	r := csv.NewReader(strings.NewReader(text))
-	r.Comma = separatorOf(firstLine(text))
+	r.Comma = separatorOf(mdtext.FirstLine(text))
 	rows, err := r.ReadAll()
 	switch {
 	case err != nil:
@@ -134,11 +135,11 @@ func (n *notionExport) linkRow(cell, title string, pages []*notionPage) string {
 	if len(pages) != 1 {
 		return cell
 	}
-	words := escapeText(strings.Join(strings.Fields(title), " "))
+	words := mdtext.Escape(strings.Join(strings.Fields(title), " "))
 	if words == "" {
 		words = pages[0].title
 	}
-	return "[" + words + "](" + addressOf(n.inv.nameOf(pages[0].file)) + ")"
+	return "[" + words + "](" + mdtext.Address(n.inv.nameOf(pages[0].file)) + ")"
 }
 
 func (n *notionExport) cellOf(value string) string {
@@ -148,7 +149,7 @@ func (n *notionExport) cellOf(value string) string {
 		if bareAddress.MatchString(line) {
 			lines = append(lines, "<"+line+">")
 		} else {
-			lines = append(lines, n.linkRelations(line, escapeText))
+			lines = append(lines, n.linkRelations(line, mdtext.Escape))
 		}
 	}
 	return strings.Join(lines, "<br>")

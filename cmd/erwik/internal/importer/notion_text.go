@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdtext"
 	"github.com/erwik/erwik/internal/api"
 )
 
@@ -35,13 +36,13 @@ func (n *notionExport) ReadPage(ctx context.Context, p source) (api.ImportItem, 
 
 // convertNotion rewrites the links to pages, the callouts and the properties in a Markdown page of Notion.
 func (n *notionExport) convertNotion(p source, text string) string {
-	text = mapProse(text, func(line string) string {
+	text = mdtext.MapProse(text, func(line string) string {
 		return notionLink.ReplaceAllStringFunc(line, func(link string) string {
 			target := n.byID[notionLink.FindStringSubmatch(link)[1]]
 			if target == nil {
 				return link
 			}
-			return "](" + addressOf(n.inv.nameOf(target.file)) + ")"
+			return "](" + mdtext.Address(n.inv.nameOf(target.file)) + ")"
 		})
 	})
 	if database := n.parent(p.file); database != nil {
@@ -52,9 +53,9 @@ func (n *notionExport) convertNotion(p source, text string) string {
 
 // belowTitle lowers all headings by one level if some have that of the title, which would then show twice.
 func belowTitle(text string) string {
-	title := firstLine(text)
+	title := mdtext.FirstLine(text)
 	clash := false
-	lowered := mapProse(text[len(title):], func(line string) string {
+	lowered := mdtext.MapProse(text[len(title):], func(line string) string {
 		marks := len(line) - len(strings.TrimLeft(line, "#"))
 		if marks == 0 || marks > 5 || !strings.HasPrefix(line[marks:], " ") {
 			return line
@@ -87,7 +88,7 @@ func (n *notionExport) listProperties(text string, columns []string) string {
 			continue
 		}
 		value := n.linkRelations(line[len(columns[at]+": "):], func(text string) string { return text })
-		list.WriteString("- **" + escapeText(columns[at]) + ":** " + value + "\n")
+		list.WriteString("- **" + mdtext.Escape(columns[at]) + ":** " + value + "\n")
 	}
 	return title + "\n\n" + list.String() + body
 }
@@ -99,10 +100,10 @@ func (n *notionExport) linkRelations(value string, plain func(string) string) st
 	for _, at := range notionRelation.FindAllStringSubmatchIndex(value, -1) {
 		address := value[at[4]:at[5]]
 		if target := n.byID[value[at[6]:at[7]]]; target != nil {
-			address = addressOf(n.inv.nameOf(target.file))
+			address = mdtext.Address(n.inv.nameOf(target.file))
 		}
 		b.WriteString(plain(value[done:at[0]]))
-		b.WriteString("[" + escapeText(value[at[2]:at[3]]) + "](<" + address + ">)")
+		b.WriteString("[" + mdtext.Escape(value[at[2]:at[3]]) + "](<" + address + ">)")
 		done = at[8]
 	}
 	return b.String() + plain(value[done:])
@@ -114,7 +115,7 @@ func convertCallouts(text string) string {
 		return text
 	}
 	var b strings.Builder
-	var code fence
+	var code mdtext.Fence
 	var indents []string // of the open callouts
 	opening := false     // the icon may follow
 	for line := range strings.Lines(text) {
@@ -134,7 +135,7 @@ func convertCallouts(text string) string {
 			line, opening = words+"\n", false
 		}
 		switch {
-		case code.holds(line):
+		case code.Holds(line):
 			b.WriteString(marks + line)
 		case words == "<aside>" && len(indents) < maxCallouts:
 			indent := line[:strings.IndexByte(line, '<')]

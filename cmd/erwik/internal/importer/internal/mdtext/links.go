@@ -1,4 +1,4 @@
-package importer
+package mdtext
 
 import (
 	"cmp"
@@ -13,8 +13,8 @@ import (
 	"github.com/erwik/erwik/wiki/markdown"
 )
 
-// rewriteLinks replaces the targets of links. A wikilink keeps the words that it showed.
-func rewriteLinks(ctx context.Context, renderer *markdown.Renderer, text string, replace func(r markdown.Reference, written string) string) (string, error) {
+// RewriteLinks replaces the targets of links. A wikilink keeps the words that it showed.
+func RewriteLinks(ctx context.Context, renderer *markdown.Renderer, text string, replace func(r markdown.Reference, written string) string) (string, error) {
 	outline, err := renderer.Outline(ctx, []byte(text))
 	if err != nil {
 		return "", err
@@ -46,8 +46,8 @@ func labelBar(text string, at int) string {
 	return "|"
 }
 
-// hasLinks reports whether a text may have links. That is much cheaper than to find them.
-func hasLinks(text string) bool {
+// HasLinks reports whether a text may have links. That is much cheaper than to find them.
+func HasLinks(text string) bool {
 	return slices.ContainsFunc([]string{"](", "]:", "[[", "<a", "<A", "<i", "<I"}, func(sign string) bool {
 		return strings.Contains(text, sign)
 	})
@@ -56,11 +56,11 @@ func hasLinks(text string) bool {
 // plainAddress escapes what would end an address in Markdown or in HTML.
 var plainAddress = strings.NewReplacer("(", "%28", ")", "%29", "'", "%27", "&", "%26")
 
-// addressOf returns the address of a page or file, as any link can hold it.
-func addressOf(name string) string { return plainAddress.Replace(markdown.URL(name)) }
+// Address returns the address of a page or file, as any link can hold it.
+func Address(name string) string { return plainAddress.Replace(markdown.URL(name)) }
 
-// candidatePaths returns the paths that a link in a file can mean, from the top of the source.
-func candidatePaths(from, target string) []string {
+// CandidatePaths returns the paths that a link in a file can mean, from the top of the source.
+func CandidatePaths(from, target string) []string {
 	target = norm.NFC.String(target)
 	if rooted, ok := strings.CutPrefix(target, "/"); ok {
 		return []string{path.Clean(rooted)}
@@ -68,12 +68,12 @@ func candidatePaths(from, target string) []string {
 	return []string{path.Join(norm.NFC.String(path.Dir(from)), target), path.Clean(target)}
 }
 
-// mediaEndings is a regular expression for the endings of the files that pages show or offer.
-const mediaEndings = `a?png|jpe?g|gif|webp|avif|bmp|ico|svg|tiff?|heic|` +
+// MediaEndings is a regular expression for the endings of the files that pages show or offer.
+const MediaEndings = `a?png|jpe?g|gif|webp|avif|bmp|ico|svg|tiff?|heic|` +
 	`pdf|docx?|xlsx?|pptx?|od[tsp]|drawio|mp[34]|m4a|mov|webm|og[gv]|wav`
 
-var media = regexp.MustCompile(`\.(?i:` + mediaEndings + `)$`)
+var media = regexp.MustCompile(`\.(?i:` + MediaEndings + `)$`)
 
-// isMedia reports whether a file is one that pages show or offer. A link to anything else, such as
+// IsMedia reports whether a file is one that pages show or offer. A link to anything else, such as
 // .aws/credentials, must not publish it.
-func isMedia(file string) bool { return media.MatchString(file) }
+func IsMedia(file string) bool { return media.MatchString(file) }

@@ -1,12 +1,14 @@
-package importer
+// Package mdtext has the small operations on Markdown that the sources of an import share: escaping text,
+// telling prose from blocks of code, and rewriting links. They leave all other bytes of a text as they are.
+package mdtext
 
 import (
 	"regexp"
 	"strings"
 )
 
-// firstLine returns the first line of a text, with its newline.
-func firstLine(text string) string {
+// FirstLine returns the first line of a text, with its newline.
+func FirstLine(text string) string {
 	if end := strings.IndexByte(text, '\n'); end >= 0 {
 		return text[:end+1]
 	}
@@ -16,11 +18,11 @@ func firstLine(text string) string {
 // fenceStart matches a line that begins or ends a block of code.
 var fenceStart = regexp.MustCompile("^[ \t>]*(?:[-*+] |\\d+\\. )?(`{3,}|~{3,})([^`]*)$")
 
-// fence follows the blocks of code in a text, line by line.
-type fence string
+// Fence follows the blocks of code in a text, line by line.
+type Fence string
 
-// holds takes the next line, and reports whether it belongs to a block of code.
-func (f *fence) holds(line string) bool {
+// Holds takes the next line, and reports whether it belongs to a block of code.
+func (f *Fence) Holds(line string) bool {
 	if !strings.Contains(line, "```") && !strings.Contains(line, "~~~") {
 		return *f != ""
 	}
@@ -29,19 +31,19 @@ func (f *fence) holds(line string) bool {
 	case found == nil:
 		return *f != ""
 	case *f == "":
-		*f = fence(found[1])
+		*f = Fence(found[1])
 	case strings.HasPrefix(found[1], string(*f)) && strings.TrimSpace(found[2]) == "":
 		*f = ""
 	}
 	return true
 }
 
-// mapProse changes the lines that are not in blocks of code.
-func mapProse(text string, change func(line string) string) string {
+// MapProse changes the lines that are not in blocks of code.
+func MapProse(text string, change func(line string) string) string {
 	var b strings.Builder
-	var code fence
+	var code Fence
 	for line := range strings.Lines(text) {
-		if !code.holds(line) {
+		if !code.Holds(line) {
 			line = change(line)
 		}
 		b.WriteString(line)
@@ -52,8 +54,8 @@ func mapProse(text string, change func(line string) string) string {
 // markupSigns matches what Markdown would not show as it is.
 var markupSigns = regexp.MustCompile("[\\\\`*\\[\\]<|$~{]|\\b_|_\\b|==|%%|&#?\\w+;|(^|\\s)#")
 
-// escapeText returns Markdown that shows a line of text as it is.
-func escapeText(text string) string {
+// Escape returns Markdown that shows a line of text as it is.
+func Escape(text string) string {
 	return markupSigns.ReplaceAllStringFunc(text, func(sign string) string {
 		if strings.HasSuffix(sign, "#") {
 			return sign[:len(sign)-1] + `\#`
