@@ -17,6 +17,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdx"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mediawiki"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/secret"
@@ -79,7 +80,7 @@ func Detect(path string) (Kind, error) {
 		return MediaWiki, nil
 	case info.IsDir() && gitsource.IsRepository(path):
 		return Git, nil
-	case info.IsDir(), filetree.IsArchive(path), page.IsPageFile(filepath.Base(path)), isMDX(path), isHTML(path), isWord(path):
+	case info.IsDir(), filetree.IsArchive(path), page.IsPageFile(filepath.Base(path)), mdx.IsFile(path), isHTML(path), isWord(path):
 		return Folder, nil
 	case strings.EqualFold(filepath.Ext(path), ".json"):
 		return Federated, nil

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdx"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/page"
@@ -139,7 +140,7 @@ func isHidden(file string) bool { return strings.HasPrefix(file, ".") || strings
 
 // isMDXPage reports whether a file is MDX, and no Markdown file beside it takes its name.
 func (inv *inventory) isMDXPage(file string) bool {
-	if !isMDX(file) || inv.tree == nil {
+	if !mdx.IsFile(file) || inv.tree == nil {
 		return false
 	}
 	return inv.tree.Only != "" || !inv.tree.HasFile(strings.TrimSuffix(file, filepath.Ext(file))+".md")

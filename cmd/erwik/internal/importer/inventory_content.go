@@ -13,6 +13,7 @@ import (
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdtext"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdx"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/secret"
@@ -60,14 +61,14 @@ func (inv *inventory) ReadMarkdown(ctx context.Context, p source, find finder) (
 	if err != nil {
 		return "", err
 	}
-	if isMDX(p.file) || usesComponents(text) {
+	if mdx.IsFile(p.file) || mdx.UsesComponents(text) {
 		text = inv.fromMDX(p, text)
 	}
 	return inv.mapLinks(ctx, p, text, find)
 }
 
 func (inv *inventory) fromMDX(p source, text string) string {
-	text, dropped := convertMDX(text, func(target string) string {
+	text, dropped := mdx.Convert(text, func(target string) string {
 		return strings.TrimPrefix(inv.byFile[mdtext.CandidatePaths(p.file, target)[0]], inv.Prefix)
 	})
 	if dropped > 0 {

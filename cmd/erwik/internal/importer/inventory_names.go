@@ -5,6 +5,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdx"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -45,7 +46,7 @@ func (inv *inventory) Renamed(more []string) report.Group {
 	}
 	files = append(files, more...)
 	for _, s := range inv.Items() {
-		if inv.moved[norm.NFC.String(s.file)] && !isMDX(s.file) {
+		if inv.moved[norm.NFC.String(s.file)] && !mdx.IsFile(s.file) {
 			files = append(files, s.file)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdx"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/wiki/gitsource"
@@ -56,7 +57,7 @@ func (g *gitReader) addFiles() {
 	for _, file := range g.plan.Files() {
 		g.inv.add(file.Path)
 	}
-	if slices.ContainsFunc(g.inv.Files, func(s source) bool { return isMDX(s.file) }) {
+	if slices.ContainsFunc(g.inv.Files, func(s source) bool { return mdx.IsFile(s.file) }) {
 		g.inv.Report.Warn("with a history, .mdx files stay files. To make pages of them, import again with --no-history")
 	}
 }

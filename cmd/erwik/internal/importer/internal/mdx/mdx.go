@@ -1,4 +1,7 @@
-package importer
+// Package mdx converts MDX, which is Markdown with JavaScript imports and components, to plain Markdown.
+//
+// It runs no script. Of a component, it keeps the title, the address and the content.
+package mdx
 
 import (
 	"bytes"
@@ -29,12 +32,12 @@ var (
 	tagValue           = regexp.MustCompile(`([\w-]+)=\{?(?:"([^"]*)"|'([^']*)')`)
 )
 
-// isMDX reports whether a file is MDX, by its name.
-func isMDX(file string) bool { return strings.EqualFold(path.Ext(file), ".mdx") }
+// IsFile reports whether a file is MDX, by its name.
+func IsFile(file string) bool { return strings.EqualFold(path.Ext(file), ".mdx") }
 
-// usesComponents reports whether a Markdown text is MDX: it imports a component and uses it, or it has the
+// UsesComponents reports whether a Markdown text is MDX: it imports a component and uses it, or it has the
 // properties of Docusaurus, and an import or a frame.
-func usesComponents(text string) bool {
+func UsesComponents(text string) bool {
 	if !strings.Contains(text, "import ") && !strings.Contains(text, "<iframe") {
 		return false
 	}
@@ -72,9 +75,9 @@ type mdxPage struct {
 	dropped  int
 }
 
-// convertMDX returns the Markdown of a page, and how many scripts and components it has lost. find returns the
+// Convert returns the Markdown of a page, and how many scripts and components it has lost. find returns the
 // name of the page that an import statement means, or "".
-func convertMDX(text string, find func(target string) (name string)) (converted string, dropped int) {
+func Convert(text string, find func(target string) (name string)) (converted string, dropped int) {
 	body := string(markdown.WithoutProperties([]byte(text)))
 	m := &mdxPage{rest: body, find: find, partials: map[string]string{}, closed: map[string]bool{}}
 	for _, found := range endTag.FindAllStringSubmatch(body, -1) {

@@ -1,4 +1,4 @@
-package importer
+package mdx
 
 import "testing"
 
@@ -11,7 +11,7 @@ func TestUsesComponents(t *testing.T) {
 		"import React from 'react'\n\nis how a file begins.\n":    false,
 		"---\nid: a\n---\n```\nimport A from './A'\n<A />\n```\n": false,
 	} {
-		if got := usesComponents(text); got != want {
+		if got := UsesComponents(text); got != want {
 			t.Errorf("%q: %t", text, got)
 		}
 	}
@@ -25,7 +25,7 @@ func TestConvertMDX(t *testing.T) {
 		{"export const a = {\n\ntext", "export const a = {\n\ntext"},
 		{"import duties are high. {/*/} <A b=\"", "import duties are high. {/*/} <A b=\""},
 	} {
-		if got, _ := convertMDX(c[0], func(string) string { return "" }); got != c[1] {
+		if got, _ := Convert(c[0], func(string) string { return "" }); got != c[1] {
 			t.Errorf("%q: %q", c[0], got)
 		}
 	}
