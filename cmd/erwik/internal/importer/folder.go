@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/naming"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/internal/api"
 )
@@ -17,7 +18,7 @@ type folderSource struct {
 }
 
 // readFolder enters the files of the inventory's tree, and gives them their first names.
-func readFolder(ctx context.Context, inv *inventory, names *nameTable, word wordOptions) (*folderSource, error) {
+func readFolder(ctx context.Context, inv *inventory, names *naming.Table, word wordOptions) (*folderSource, error) {
 	files, err := inv.list()
 	if err != nil {
 		return nil, err

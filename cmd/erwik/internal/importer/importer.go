@@ -19,6 +19,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdx"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mediawiki"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/naming"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/wiki/gitsource"
@@ -123,7 +124,7 @@ type Import struct {
 	options   Options
 	request   api.ImportOptions
 	inventory *inventory
-	names     *nameTable
+	names     *naming.Table
 	readPage  pageReader
 	entries   []*entry // set by Predict
 
@@ -146,7 +147,7 @@ func Open(ctx context.Context, path string, kind Kind, o Options) (*Import, erro
 		options:   o,
 		request:   api.ImportOptions{Source: location, Base: o.Base, Overwrite: o.Overwrite},
 		inventory: newInventory(inventoryConfig{Path: path, Into: o.Into, Secrets: o.Secrets, CheckFile: refuseMediaWiki}),
-		names:     newNameTable(),
+		names:     naming.NewTable(),
 	}
 	im.readPage = im.inventory.ReadPage
 	switch kind {

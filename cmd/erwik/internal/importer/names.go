@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/naming"
 	"github.com/erwik/erwik/internal/api"
 )
 
@@ -42,9 +43,9 @@ func (im *Import) probeChoices(ctx context.Context, node Node, exists map[source
 		}
 		open = append(open, s)
 		for _, c := range choices[1:] {
-			key := source{name: c.name, sum: s.sum}
+			key := source{name: c.Name, sum: s.sum}
 			if _, asked := exists[key]; !asked {
-				questions = append(questions, &entry{source: key, tip: &api.ImportItem{Path: c.name, SHA256: s.sum}})
+				questions = append(questions, &entry{source: key, tip: &api.ImportItem{Path: c.Name, SHA256: s.sum}})
 			}
 		}
 	}
@@ -57,11 +58,11 @@ func (im *Import) probeChoices(ctx context.Context, node Node, exists map[source
 	var probes []*entry
 	for _, s := range open {
 		choices := im.names.Choices(s.file)
-		if !slices.ContainsFunc(choices[1:], func(c choice) bool { return exists[source{name: c.name, sum: s.sum}] }) {
+		if !slices.ContainsFunc(choices[1:], func(c naming.Choice) bool { return exists[source{name: c.Name, sum: s.sum}] }) {
 			continue
 		}
 		for _, c := range choices {
-			probes = append(probes, &entry{source: source{name: c.name, file: s.file, sum: s.sum}})
+			probes = append(probes, &entry{source: source{name: c.Name, file: s.file, sum: s.sum}})
 		}
 	}
 	return probes, im.submit(ctx, node, probes, true)
@@ -91,6 +92,6 @@ func (im *Import) wasNamed(e *entry) bool {
 	if e.result.Outcome == api.ImportCreated {
 		return false
 	}
-	exclusive := slices.Contains(im.names.Choices(e.file), choice{name: e.name, exclusive: true})
+	exclusive := slices.Contains(im.names.Choices(e.file), naming.Choice{Name: e.name, Exclusive: true})
 	return e.resemblance() >= halfOfWords || exclusive && (e.wasImported() || hasNotionID(e.name))
 }

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdtext"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/naming"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 )
 
@@ -33,7 +34,7 @@ type notionPage struct {
 // notionExport has the pages of Notion in a source.
 type notionExport struct {
 	inv   *inventory
-	names *nameTable
+	names *naming.Table
 
 	pages    []*notionPage          // by depth
 	byFile   map[string]*notionPage // also by the CSV files that are not imported
@@ -65,7 +66,7 @@ func decodeName(name string) string {
 
 // readNotion finds the pages of Notion in an inventory, and makes pages of its databases. The export is empty if the
 // source is not from Notion. htmlTitle returns the title of an HTML file.
-func readNotion(inv *inventory, names *nameTable, htmlTitle func(file string) string) (*notionExport, error) {
+func readNotion(inv *inventory, names *naming.Table, htmlTitle func(file string) string) (*notionExport, error) {
 	n := &notionExport{
 		inv: inv, names: names, byFile: map[string]*notionPage{}, byID: map[string]*notionPage{},
 		byFolder: map[string]*notionPage{}, plain: map[string]string{}, files: map[string]string{},

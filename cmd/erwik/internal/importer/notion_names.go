@@ -11,6 +11,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/naming"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -85,14 +86,14 @@ func (n *notionExport) nameNotion(names map[string]string) {
 		for _, p := range level {
 			short := n.notionFolder(path.Dir(p.file), names) + p.title
 			long := fmt.Sprintf("%s (%.3x)", short, sha256.Sum256([]byte(p.id)))
-			choices := []choice{{name: short}, {name: long, exclusive: true}, {name: n.plain[p.file], exclusive: true}}
+			choices := []naming.Choice{{Name: short}, {Name: long, Exclusive: true}, {Name: n.plain[p.file], Exclusive: true}}
 			if own, err := nameOfHTML(p.file); err == nil && isHTML(p.file) {
-				choices = append(choices, choice{name: n.inv.place(string(own)), exclusive: true})
+				choices = append(choices, naming.Choice{Name: n.inv.place(string(own)), Exclusive: true})
 			}
 			if taken[short] > 1 {
 				choices[0], choices[1] = choices[1], choices[0]
 			}
-			names[p.file] = n.names.choose(p.file, choices)
+			names[p.file] = n.names.Choose(p.file, choices)
 		}
 	}
 	n.nameNotionFiles(names)
@@ -123,7 +124,7 @@ func (n *notionExport) nameNotionFiles(names map[string]string) {
 			name = plain
 		}
 		taken[name] = true
-		names[s.file] = n.names.choose(s.file, []choice{{name: name}, {name: plain, exclusive: true}})
+		names[s.file] = n.names.Choose(s.file, []naming.Choice{{Name: name}, {Name: plain, Exclusive: true}})
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/naming"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/fromhtml"
@@ -20,7 +21,7 @@ import (
 // website has the HTML files of a source, which become pages.
 type website struct {
 	inv   *inventory
-	names *nameTable
+	names *naming.Table
 
 	files    []string
 	layout   report.Group // styles, scripts and pictures that only the layout has
@@ -37,7 +38,7 @@ type website struct {
 }
 
 // newWebsite returns a site without pages. files are all files of the source.
-func newWebsite(inv *inventory, names *nameTable, files []string) *website {
+func newWebsite(inv *inventory, names *naming.Table, files []string) *website {
 	return &website{
 		inv: inv, names: names, exported: slices.ContainsFunc(files, fileID.MatchString),
 		layout: report.Group{Reason: "layout of web pages"}, flat: map[string]string{}, anchors: map[string]map[string]string{},
@@ -155,10 +156,10 @@ func (w *website) Names(namedElsewhere func(file string) bool) map[string]string
 			taken[s.name]++
 		}
 	}
-	flat := map[string][]choice{}
+	flat := map[string][]naming.Choice{}
 	for _, file := range w.files {
 		if name := nameOfTitle(file, w.titles[file]); name != "" {
-			flat[file] = []choice{{name: w.inv.place(name)}}
+			flat[file] = []naming.Choice{{Name: w.inv.place(name)}}
 			taken[w.inv.place(name)]++
 		}
 	}
@@ -167,15 +168,15 @@ func (w *website) Names(namedElsewhere func(file string) bool) map[string]string
 		if err != nil {
 			continue
 		}
-		flat[file] = append(flat[file], choice{name: w.inv.place(string(name)), exclusive: true})
-		if taken[flat[file][0].name] > 1 {
+		flat[file] = append(flat[file], naming.Choice{Name: w.inv.place(string(name)), Exclusive: true})
+		if taken[flat[file][0].Name] > 1 {
 			slices.Reverse(flat[file])
 		}
 	}
 	names := map[string]string{}
 	for _, file := range w.files {
 		if !namedElsewhere(file) {
-			names[file] = w.names.choose(file, w.nest(file, flat))
+			names[file] = w.names.Choose(file, w.nest(file, flat))
 		}
 	}
 	return names

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/naming"
 	"github.com/erwik/erwik/wiki/fromhtml"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -65,7 +66,7 @@ func (w *website) index(file string, d *fromhtml.Document) {
 }
 
 // nest returns the names that a page can have below its ancestors. flat has those of all pages without ancestors.
-func (w *website) nest(file string, flat map[string][]choice) []choice {
+func (w *website) nest(file string, flat map[string][]naming.Choice) []naming.Choice {
 	if len(w.ancestors[file]) == 0 || w.flatten {
 		return flat[file]
 	}
@@ -73,20 +74,20 @@ func (w *website) nest(file string, flat map[string][]choice) []choice {
 	for _, a := range w.ancestors[file] {
 		parent, name := fileOfAddress(file, a.Address), nameOfTitle(file, a.Title)
 		if choices := flat[parent]; len(choices) > 0 {
-			name = cmp.Or(w.names.Kept(parent), choices[0].name)
+			name = cmp.Or(w.names.Kept(parent), choices[0].Name)
 		}
 		above += path.Base(name) + "/"
 	}
 	nested := slices.Clone(flat[file])
 	for i, c := range nested {
-		dir, base := path.Split(c.name)
-		nested[i].name = dir + above + base
+		dir, base := path.Split(c.Name)
+		nested[i].Name = dir + above + base
 	}
-	if _, err := page.ParseName(nested[0].name); err != nil {
+	if _, err := page.ParseName(nested[0].Name); err != nil {
 		w.inv.Report.Drop("places in the page tree, whose paths are no valid names", file, 1)
 		return flat[file]
 	}
-	w.flat[file] = flat[file][0].name
+	w.flat[file] = flat[file][0].Name
 	return nested
 }
 
