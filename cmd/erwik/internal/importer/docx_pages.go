@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/docx"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/pandoc"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/internal/api"
@@ -29,8 +30,8 @@ type wordOptions struct {
 
 // addDocuments makes a page of each Word document among the attachments, which it remains. One that cannot be
 // converted is an error only if the source has nothing else.
-func addDocuments(ctx context.Context, inv *inventory, o wordOptions) error {
-	documents := slices.DeleteFunc(slices.Clone(inv.Files), func(s source) bool { return !isWord(s.file) })
+func addDocuments(ctx context.Context, inv *inventory.Inventory, o wordOptions) error {
+	documents := slices.DeleteFunc(slices.Clone(inv.Files), func(s inventory.Item) bool { return !isWord(s.File) })
 	if len(documents) == 0 {
 		return nil
 	}
@@ -46,7 +47,7 @@ func addDocuments(ctx context.Context, inv *inventory, o wordOptions) error {
 	defer program.Close()
 	taken := map[string]bool{}
 	for _, s := range inv.Pages {
-		taken[s.name] = true
+		taken[s.Name] = true
 	}
 	for i, s := range documents {
 		err := addDocument(ctx, inv, o, program, s, taken)
@@ -54,7 +55,7 @@ func addDocuments(ctx context.Context, inv *inventory, o wordOptions) error {
 		switch {
 		case err == nil, report.IsRefusal(err): // check reports a refused file
 		case refused && (!alone || len(documents) > 1):
-			inv.Report.Warn(fmt.Sprintf("%s arrives only as a file: %v", s.file, err))
+			inv.Report.Warn(fmt.Sprintf("%s arrives only as a file: %v", s.File, err))
 		default:
 			return err
 		}
@@ -63,23 +64,23 @@ func addDocuments(ctx context.Context, inv *inventory, o wordOptions) error {
 	return nil
 }
 
-func addDocument(ctx context.Context, inv *inventory, o wordOptions, program *pandoc.Program, s source, taken map[string]bool) error {
-	name, err := page.ParseName(strings.TrimSpace(strings.TrimSuffix(s.name, path.Ext(s.name))))
+func addDocument(ctx context.Context, inv *inventory.Inventory, o wordOptions, program *pandoc.Program, s inventory.Item, taken map[string]bool) error {
+	name, err := page.ParseName(strings.TrimSpace(strings.TrimSuffix(s.Name, path.Ext(s.Name))))
 	if err != nil {
 		return &pandoc.Refusal{Why: err.Error()}
 	}
 	if taken[string(name)] {
 		return &pandoc.Refusal{Why: fmt.Sprintf("another file is the page %q", name)}
 	}
-	if _, err := inv.hashFile(s.file); err != nil { // it refuses secrets
+	if _, err := inv.HashFile(s.File); err != nil { // it refuses secrets
 		return err
 	}
-	file, size, err := inv.open(s.file)
+	file, size, err := inv.Open(s.File)
 	if err != nil {
 		return err
 	}
 	defer file.Close()
-	document, err := docx.Convert(ctx, program, file, size, inv.addPicture)
+	document, err := docx.Convert(ctx, program, file, size, inv.AddPicture)
 	if err != nil {
 		return err
 	}
@@ -87,10 +88,10 @@ func addDocument(ctx context.Context, inv *inventory, o wordOptions, program *pa
 		return &pandoc.Refusal{Why: err.Error()}
 	}
 	for reason, n := range document.Dropped {
-		inv.Report.Drop(reason, s.file, n)
+		inv.Report.Drop(reason, s.File, n)
 	}
 	taken[string(name)] = true
 	item := &api.ImportItem{Path: string(name), Text: document.Markdown, Author: o.Author, Summary: o.Summary}
-	inv.History.tips = append(inv.History.tips, item)
+	inv.History.Tips = append(inv.History.Tips, item)
 	return nil
 }

@@ -2,11 +2,12 @@ package importer
 
 import (
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/dokuwiki"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 )
 
 // dokuWikiExclusion keeps the DokuWikis that lie among the files of another source out of an import.
-func dokuWikiExclusion(files []string) exclusion {
-	return exclusion{
+func dokuWikiExclusion(files []string) inventory.Exclusion {
+	return inventory.Exclusion{
 		Matches: dokuwiki.FindInstallations(files).Holds,
 		Reason:  "part of a DokuWiki",
 		Warning: "the source holds a DokuWiki, which is left out, since it has passwords and " +

@@ -15,6 +15,7 @@ import (
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/dokuwiki"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mediawiki"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/oldwiki"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/pandoc"
@@ -31,7 +32,7 @@ type engineOptions struct {
 
 // engine is a source that another wiki engine has written. It is used by one goroutine, which closes it.
 type engine struct {
-	inv       *inventory
+	inv       *inventory.Inventory
 	options   engineOptions
 	wiki      *oldwiki.Wiki
 	program   *pandoc.Program
@@ -99,7 +100,7 @@ func (e *engine) ReadDokuWiki(ctx context.Context, files fs.FS) error {
 }
 
 // startEngine finds pandoc, and returns a source that has read nothing yet.
-func startEngine(ctx context.Context, inv *inventory, o engineOptions) (*engine, error) {
+func startEngine(ctx context.Context, inv *inventory.Inventory, o engineOptions) (*engine, error) {
 	program, err := pandoc.Find(ctx)
 	if err != nil {
 		return nil, err
@@ -134,26 +135,26 @@ func (e *engine) convertCurrent(ctx context.Context) error {
 		return errors.New("it has no page with a text")
 	}
 	for _, file := range e.wiki.Files {
-		if err := e.inv.checkPlace(file.Path); err != nil {
+		if err := e.inv.CheckPlace(file.Path); err != nil {
 			e.inv.Report.Refuse(file.Path, err)
 			continue
 		}
-		e.inv.Files = append(e.inv.Files, source{name: file.Name, file: file.Path})
+		e.inv.Files = append(e.inv.Files, inventory.Item{Name: file.Name, File: file.Path})
 	}
 	e.converter = e.wiki.NewConverter(e.program)
 	return e.converter.ConvertCurrent(ctx, func(last *oldwiki.Converted) {
 		p := last.Page
 		tip := &api.ImportItem{Path: p.Name, Time: last.Revision.Time}
 		tip.Author, tip.Summary = e.byline(last.Revision)
-		e.inv.History.revisions++
+		e.inv.History.Revisions++
 		if p.Lineage != "" && !e.options.NoHistory {
 			tip.Last = p.ID(last.Revision)
 			tip.First = tip.Last // until Continue finds an earlier import
-			e.inv.History.revisions += p.Count - 1
+			e.inv.History.Revisions += p.Count - 1
 		}
 		e.pages[p.Name] = p
-		e.inv.History.tips = append(e.inv.History.tips, tip)
-		e.options.Progress("converting", len(e.inv.History.tips), len(e.wiki.Pages))
+		e.inv.History.Tips = append(e.inv.History.Tips, tip)
+		e.options.Progress("converting", len(e.inv.History.Tips), len(e.wiki.Pages))
 	})
 }
 

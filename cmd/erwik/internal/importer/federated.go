@@ -17,6 +17,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdtext"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/fedwiki"
@@ -60,7 +61,7 @@ func readFederated(path string) (pages []fedwiki.Page, err error) {
 
 // federatedSite converts the pages of an export.
 type federatedSite struct {
-	inv             *inventory
+	inv             *inventory.Inventory
 	renderer        *markdown.Renderer
 	root            *os.Root          // the directory of the export, which may hold its assets
 	byTitle, bySlug map[string]string // names in the wiki; "" for an ambiguous slug
@@ -68,7 +69,7 @@ type federatedSite struct {
 }
 
 // addFederated enters the pages in the inventory's file, with their journals as history.
-func addFederated(ctx context.Context, inv *inventory) error {
+func addFederated(ctx context.Context, inv *inventory.Inventory) error {
 	pages, err := readFederated(inv.Path)
 	if err != nil {
 		return err
@@ -88,13 +89,13 @@ func addFederated(ctx context.Context, inv *inventory) error {
 			inv.Report.Drop("pages without text", p.Title, 1)
 		case len(p.Journal) == 0: // like a file, it has only its current version
 			r := revisions[0]
-			inv.History.tips = append(inv.History.tips, &api.ImportItem{Path: r.Path, Text: r.Text, Author: r.Author, Last: r.Source})
-			inv.History.revisions++
+			inv.History.Tips = append(inv.History.Tips, &api.ImportItem{Path: r.Path, Text: r.Text, Author: r.Author, Last: r.Source})
+			inv.History.Revisions++
 		default:
 			all = append(all, revisions...)
 		}
 	}
-	inv.History.each = func(visit func(api.ImportRevision) error) error {
+	inv.History.Each = func(visit func(api.ImportRevision) error) error {
 		for _, r := range all {
 			if err := visit(r); err != nil {
 				return err
@@ -102,8 +103,8 @@ func addFederated(ctx context.Context, inv *inventory) error {
 		}
 		return nil
 	}
-	inv.History.revisions += len(all)
-	return inv.History.each(inv.History.tipCollector())
+	inv.History.Revisions += len(all)
+	return inv.History.Each(inv.History.TipCollector())
 }
 
 // name gives the pages their names, and returns those that have one.
@@ -160,12 +161,12 @@ func (s *federatedSite) convert(ctx context.Context, title, text string) (string
 			missing++
 		} else if !s.assets[file] {
 			s.assets[file] = true
-			s.inv.add(file)
+			s.inv.Add(file)
 		}
-		return markdown.URL(s.inv.place(file))
+		return markdown.URL(s.inv.Place(file))
 	})
 	text = fedwiki.ExtractImages(text, func(data string) string {
-		if name := s.inv.embed(data); name != "" {
+		if name := s.inv.Embed(data); name != "" {
 			return markdown.URL(name)
 		}
 		missing++

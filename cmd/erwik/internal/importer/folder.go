@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/naming"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/internal/api"
@@ -12,14 +13,14 @@ import (
 
 // folderSource is a tree of files, in which Markdown, web pages and an export of Notion may be mixed.
 type folderSource struct {
-	inv    *inventory
+	inv    *inventory.Inventory
 	site   *website
 	notion *notionExport
 }
 
 // readFolder enters the files of the inventory's tree, and gives them their first names.
-func readFolder(ctx context.Context, inv *inventory, names *naming.Table, word wordOptions) (*folderSource, error) {
-	files, err := inv.list()
+func readFolder(ctx context.Context, inv *inventory.Inventory, names *naming.Table, word wordOptions) (*folderSource, error) {
+	files, err := inv.List()
 	if err != nil {
 		return nil, err
 	}
@@ -65,11 +66,11 @@ func (f *folderSource) Flatten() {
 }
 
 // ReadPage returns a page as the wiki gets it. The error is a *report.Refusal if the wiki cannot store it.
-func (f *folderSource) ReadPage(ctx context.Context, p source) (api.ImportItem, error) {
+func (f *folderSource) ReadPage(ctx context.Context, p inventory.Item) (api.ImportItem, error) {
 	switch {
-	case isHTML(p.file):
+	case isHTML(p.File):
 		return f.site.Convert(p, f.notion.Find)
-	case f.notion.Has(p.file):
+	case f.notion.Has(p.File):
 		return f.notion.ReadPage(ctx, p)
 	}
 	return f.inv.ReadPage(ctx, p)

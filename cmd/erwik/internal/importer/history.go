@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
 )
@@ -15,13 +16,13 @@ import (
 // sendHistory streams the revisions of all pages, except where they would revive a name that the
 // wiki has deleted or renamed.
 func (im *Import) sendHistory(ctx context.Context, node Node, result *Result) error {
-	if im.inventory.History.each == nil {
+	if im.inventory.History.Each == nil {
 		return nil
 	}
 	wanted := map[string]bool{}
 	for _, e := range filter(im.entries, func(e *entry) bool { return e.tip != nil && e.tip.First != "" }) {
-		wanted[e.name] = e.takesHistory()
-		e.streamed = wanted[e.name] && e.result.Outcome != api.ImportOverwritten
+		wanted[e.Name] = e.takesHistory()
+		e.streamed = wanted[e.Name] && e.result.Outcome != api.ImportOverwritten
 	}
 	reader, writer := io.Pipe()
 	sent := make(chan error, 1)
@@ -43,11 +44,11 @@ func (im *Import) sendHistory(ctx context.Context, node Node, result *Result) er
 }
 
 // writeHistory writes the revisions of the wanted pages as lines of JSON.
-func writeHistory(h *history, to io.Writer, wanted map[string]bool) error {
+func writeHistory(h *inventory.History, to io.Writer, wanted map[string]bool) error {
 	w := bufio.NewWriterSize(to, 256<<10)
 	encoder := json.NewEncoder(w)
 	encoder.SetEscapeHTML(false)
-	err := h.each(func(r api.ImportRevision) error {
+	err := h.Each(func(r api.ImportRevision) error {
 		if !wanted[r.Path] {
 			return nil
 		}
@@ -69,7 +70,7 @@ func (im *Import) readProgress(body io.Reader, r *Result) error {
 		for _, f := range p.Failures {
 			r.Warnings = append(r.Warnings, f.Path+": "+f.Detail)
 		}
-		im.options.Progress("importing", p.Done+p.Skipped+p.Failed, im.inventory.History.revisions)
+		im.options.Progress("importing", p.Done+p.Skipped+p.Failed, im.inventory.History.Revisions)
 		if p.Error != "" {
 			return fmt.Errorf("import interrupted: %s. Run it again to continue", p.Error)
 		}
@@ -92,7 +93,7 @@ func (im *Import) continueHistories(ctx context.Context, node Node) error {
 	})
 	var changed []*entry
 	for i, en := range known {
-		previous, err := node.LastSource(ctx, en.name, e.IDPrefix(en.name))
+		previous, err := node.LastSource(ctx, en.Name, e.IDPrefix(en.Name))
 		if err != nil {
 			return err
 		}
@@ -116,7 +117,7 @@ func (im *Import) sendRevisions(ctx context.Context, node Node, result *Result) 
 	}
 	wanted := map[string]bool{}
 	for _, en := range filter(im.entries, (*entry).takesHistory) {
-		wanted[en.name] = true
+		wanted[en.Name] = true
 	}
 	if len(wanted) == 0 {
 		return nil
@@ -137,5 +138,5 @@ func (im *Import) sendRevisions(ctx context.Context, node Node, result *Result) 
 // takesHistory reports whether an entry has revisions, and they would not revive a name that the wiki has deleted
 // or renamed.
 func (e *entry) takesHistory() bool {
-	return e.tip != nil && e.tip.First != "" && e.result.Outcome != api.ImportKeptDeleted && e.result.Path == e.name
+	return e.tip != nil && e.tip.First != "" && e.result.Outcome != api.ImportKeptDeleted && e.result.Path == e.Name
 }

@@ -17,6 +17,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdx"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mediawiki"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/naming"
@@ -123,9 +124,9 @@ func whyUnknown(file *os.File, start string) error {
 type Import struct {
 	options   Options
 	request   api.ImportOptions
-	inventory *inventory
+	inventory *inventory.Inventory
 	names     *naming.Table
-	readPage  pageReader
+	readPage  inventory.PageReader
 	entries   []*entry // set by Predict
 
 	// At most one of these is set, by the kind of the source.
@@ -146,7 +147,7 @@ func Open(ctx context.Context, path string, kind Kind, o Options) (*Import, erro
 	im := &Import{
 		options:   o,
 		request:   api.ImportOptions{Source: location, Base: o.Base, Overwrite: o.Overwrite},
-		inventory: newInventory(inventoryConfig{Path: path, Into: o.Into, Secrets: o.Secrets, CheckFile: refuseMediaWiki}),
+		inventory: inventory.New(inventory.Config{Path: path, Into: o.Into, Secrets: o.Secrets, CheckFile: refuseMediaWiki}),
 		names:     naming.NewTable(),
 	}
 	im.readPage = im.inventory.ReadPage
@@ -161,7 +162,7 @@ func Open(ctx context.Context, path string, kind Kind, o Options) (*Import, erro
 		err = addFederated(ctx, im.inventory)
 	}
 	if err == nil {
-		err = im.inventory.check(ctx, im.readPage)
+		err = im.inventory.Check(ctx, im.readPage)
 	}
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("import %s: %w", path, err), im.Close())
@@ -175,7 +176,7 @@ func (im *Import) openTree(ctx context.Context, path string) error {
 	if err != nil {
 		return err
 	}
-	im.inventory.useTree(t)
+	im.inventory.UseTree(t)
 	if t.Only == "" && isDokuWiki(t.FS) {
 		return im.openDokuWiki(ctx, t.FS)
 	}

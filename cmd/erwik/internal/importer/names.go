@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/naming"
 	"github.com/erwik/erwik/internal/api"
 )
@@ -17,7 +18,7 @@ func (im *Import) keepNames(ctx context.Context, node Node) error {
 	if im.folder == nil {
 		return nil
 	}
-	exists := map[source]bool{}
+	exists := map[inventory.Item]bool{}
 	for range maxRounds {
 		probes, err := im.probeChoices(ctx, node, exists)
 		if err != nil {
@@ -33,19 +34,19 @@ func (im *Import) keepNames(ctx context.Context, node Node) error {
 
 // probeChoices asks the node how much each file resembles what it has under the possible names. It leaves out the
 // files for which the node has none but the first. exists keeps the answers, by name and sum.
-func (im *Import) probeChoices(ctx context.Context, node Node, exists map[source]bool) ([]*entry, error) {
-	var open []source
+func (im *Import) probeChoices(ctx context.Context, node Node, exists map[inventory.Item]bool) ([]*entry, error) {
+	var open []inventory.Item
 	var questions []*entry
 	for _, s := range im.inventory.Items() {
-		choices := im.names.Choices(s.file)
-		if len(choices) < 2 || im.names.Kept(s.file) != "" {
+		choices := im.names.Choices(s.File)
+		if len(choices) < 2 || im.names.Kept(s.File) != "" {
 			continue
 		}
 		open = append(open, s)
 		for _, c := range choices[1:] {
-			key := source{name: c.Name, sum: s.sum}
+			key := inventory.Item{Name: c.Name, Sum: s.Sum}
 			if _, asked := exists[key]; !asked {
-				questions = append(questions, &entry{source: key, tip: &api.ImportItem{Path: c.Name, SHA256: s.sum}})
+				questions = append(questions, &entry{Item: key, tip: &api.ImportItem{Path: c.Name, SHA256: s.Sum}})
 			}
 		}
 	}
@@ -53,16 +54,16 @@ func (im *Import) probeChoices(ctx context.Context, node Node, exists map[source
 		return nil, err
 	}
 	for _, e := range questions {
-		exists[e.source] = e.result.Outcome != api.ImportCreated
+		exists[e.Item] = e.result.Outcome != api.ImportCreated
 	}
 	var probes []*entry
 	for _, s := range open {
-		choices := im.names.Choices(s.file)
-		if !slices.ContainsFunc(choices[1:], func(c naming.Choice) bool { return exists[source{name: c.Name, sum: s.sum}] }) {
+		choices := im.names.Choices(s.File)
+		if !slices.ContainsFunc(choices[1:], func(c naming.Choice) bool { return exists[inventory.Item{Name: c.Name, Sum: s.Sum}] }) {
 			continue
 		}
 		for _, c := range choices {
-			probes = append(probes, &entry{source: source{name: c.Name, file: s.file, sum: s.sum}})
+			probes = append(probes, &entry{Item: inventory.Item{Name: c.Name, File: s.File, Sum: s.Sum}})
 		}
 	}
 	return probes, im.submit(ctx, node, probes, true)
@@ -72,17 +73,17 @@ func (im *Import) probeChoices(ctx context.Context, node Node, exists map[source
 func (im *Import) keepBest(probes []*entry) (changed bool) {
 	holder := map[string]string{}
 	for _, s := range im.inventory.Items() {
-		holder[s.name] = s.file
+		holder[s.Name] = s.File
 	}
 	slices.SortStableFunc(probes, func(a, b *entry) int { return b.resemblance() - a.resemblance() })
 	for _, e := range probes {
-		isFree := holder[e.name] == "" || holder[e.name] == e.file
-		if !isFree || im.names.Kept(e.file) != "" || !im.wasNamed(e) {
+		isFree := holder[e.Name] == "" || holder[e.Name] == e.File
+		if !isFree || im.names.Kept(e.File) != "" || !im.wasNamed(e) {
 			continue
 		}
-		changed = changed || holder[e.name] == ""
-		holder[e.name] = e.file
-		im.names.Keep(e.file, e.name)
+		changed = changed || holder[e.Name] == ""
+		holder[e.Name] = e.File
+		im.names.Keep(e.File, e.Name)
 	}
 	return changed
 }
@@ -92,6 +93,6 @@ func (im *Import) wasNamed(e *entry) bool {
 	if e.result.Outcome == api.ImportCreated {
 		return false
 	}
-	exclusive := slices.Contains(im.names.Choices(e.file), naming.Choice{Name: e.name, Exclusive: true})
-	return e.resemblance() >= halfOfWords || exclusive && (e.wasImported() || hasNotionID(e.name))
+	exclusive := slices.Contains(im.names.Choices(e.File), naming.Choice{Name: e.Name, Exclusive: true})
+	return e.resemblance() >= halfOfWords || exclusive && (e.wasImported() || hasNotionID(e.Name))
 }

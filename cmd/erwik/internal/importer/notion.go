@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdtext"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/naming"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
@@ -33,7 +34,7 @@ type notionPage struct {
 
 // notionExport has the pages of Notion in a source.
 type notionExport struct {
-	inv   *inventory
+	inv   *inventory.Inventory
 	names *naming.Table
 
 	pages    []*notionPage          // by depth
@@ -66,7 +67,7 @@ func decodeName(name string) string {
 
 // readNotion finds the pages of Notion in an inventory, and makes pages of its databases. The export is empty if the
 // source is not from Notion. htmlTitle returns the title of an HTML file.
-func readNotion(inv *inventory, names *naming.Table, htmlTitle func(file string) string) (*notionExport, error) {
+func readNotion(inv *inventory.Inventory, names *naming.Table, htmlTitle func(file string) string) (*notionExport, error) {
 	n := &notionExport{
 		inv: inv, names: names, byFile: map[string]*notionPage{}, byID: map[string]*notionPage{},
 		byFolder: map[string]*notionPage{}, plain: map[string]string{}, files: map[string]string{},
@@ -91,18 +92,18 @@ func hasNotionID(name string) bool { return notionID.MatchString(name) }
 
 func (n *notionExport) findPages(htmlTitle func(file string) string) error {
 	for _, s := range n.inv.Pages {
-		title, id := parseNotionFile(s.file)
+		title, id := parseNotionFile(s.File)
 		if id == "" {
 			continue
 		}
-		full, err := n.notionTitle(s.file, htmlTitle)
+		full, err := n.notionTitle(s.File, htmlTitle)
 		if err != nil && !report.IsRefusal(err) { // check finds a refusal again
 			return err
 		}
-		if isHTML(s.file) && full != "" || strings.HasPrefix(lettersOf(full), lettersOf(title)) && full != "" {
+		if isHTML(s.File) && full != "" || strings.HasPrefix(lettersOf(full), lettersOf(title)) && full != "" {
 			title = full // the name of a file is cut, and lacks punctuation
 		}
-		n.add(s.file, id, title)
+		n.add(s.File, id, title)
 	}
 	if err := n.addDatabases(); err != nil || len(n.pages) == 0 {
 		return err
@@ -112,8 +113,8 @@ func (n *notionExport) findPages(htmlTitle func(file string) string) error {
 	})
 	n.findFolders()
 	for _, s := range n.inv.Items() {
-		n.plain[s.file] = s.name
-		n.files[decodeName(s.file)] = norm.NFC.String(s.file)
+		n.plain[s.File] = s.Name
+		n.files[decodeName(s.File)] = norm.NFC.String(s.File)
 	}
 	return nil
 }
@@ -133,7 +134,7 @@ func (n *notionExport) notionTitle(file string, htmlTitle func(string) string) (
 	if isHTML(file) {
 		return htmlTitle(file), nil
 	}
-	text, err := n.inv.readText(file)
+	text, err := n.inv.ReadText(file)
 	title, isHeading := strings.CutPrefix(mdtext.FirstLine(text), "# ")
 	if !isHeading {
 		return "", err

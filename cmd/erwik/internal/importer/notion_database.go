@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdtext"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/wiki/page"
@@ -22,20 +23,20 @@ func isCSV(file string) bool { return path.Ext(file) == ".csv" }
 // view. An export in HTML has the table in a page already.
 func (n *notionExport) addDatabases() error {
 	n.views = report.Group{Reason: "view of a database"}
-	var tables []source
+	var tables []inventory.Item
 	for _, s := range n.inv.Files {
-		if _, id := parseNotionFile(s.file); id != "" && isCSV(s.file) {
+		if _, id := parseNotionFile(s.File); id != "" && isCSV(s.File) {
 			tables = append(tables, s)
 		}
 	}
-	slices.SortFunc(tables, func(a, b source) int { return strings.Compare(b.file, a.file) }) // "_all" comes first
+	slices.SortFunc(tables, func(a, b inventory.Item) int { return strings.Compare(b.File, a.File) }) // "_all" comes first
 	for _, s := range tables {
-		title, id := parseNotionFile(s.file)
+		title, id := parseNotionFile(s.File)
 		other := n.byID[id]
 		if other != nil && isHTML(other.file) {
 			continue
 		}
-		rows, err := n.readRows(s.file)
+		rows, err := n.readRows(s.File)
 		if report.IsRefusal(err) {
 			n.inv.Report.Warn(fmt.Sprintf("%v. It stays a file, instead of becoming a table", err))
 			continue
@@ -45,23 +46,23 @@ func (n *notionExport) addDatabases() error {
 		}
 		if other != nil {
 			if other.columns != nil {
-				n.byFile[s.file] = other
-				n.views.Add(s.file)
+				n.byFile[s.File] = other
+				n.views.Add(s.File)
 				continue
 			}
 			other.columns = rows[0]
 			title += " (table)"
 		}
-		n.add(s.file, id, title).columns = rows[0]
-		n.inv.Pages = append(n.inv.Pages, source{name: strings.TrimSuffix(s.name, ".csv"), file: s.file})
+		n.add(s.File, id, title).columns = rows[0]
+		n.inv.Pages = append(n.inv.Pages, inventory.Item{Name: strings.TrimSuffix(s.Name, ".csv"), File: s.File})
 	}
-	n.inv.Files = slices.DeleteFunc(n.inv.Files, func(s source) bool { return n.byFile[s.file] != nil })
+	n.inv.Files = slices.DeleteFunc(n.inv.Files, func(s inventory.Item) bool { return n.byFile[s.File] != nil })
 	return nil
 }
 
 // readRows reads a database, with its header. The error is a *report.Refusal if it cannot become a table.
 func (n *notionExport) readRows(file string) ([][]string, error) {
-	text, err := n.inv.readText(file)
+	text, err := n.inv.ReadText(file)
 	if err != nil {
 		return nil, err
 	}
@@ -139,7 +140,7 @@ func (n *notionExport) linkRow(cell, title string, pages []*notionPage) string {
 	if words == "" {
 		words = pages[0].title
 	}
-	return "[" + words + "](" + mdtext.Address(n.inv.nameOf(pages[0].file)) + ")"
+	return "[" + words + "](" + mdtext.Address(n.inv.NameOf(pages[0].file)) + ")"
 }
 
 func (n *notionExport) cellOf(value string) string {

@@ -58,9 +58,9 @@ func (n *notionExport) Names() map[string]string {
 // Relink makes links follow the files, after the inventory has got the names.
 func (n *notionExport) Relink(names map[string]string) {
 	for _, s := range n.inv.Items() {
-		plain, known := n.plain[s.file]
-		if known && (plain != s.name || isCSV(s.file)) {
-			n.inv.MarkMoved(s.file)
+		plain, known := n.plain[s.File]
+		if known && (plain != s.Name || isCSV(s.File)) {
+			n.inv.MarkMoved(s.File)
 		}
 	}
 	for file, p := range n.byFile {
@@ -73,8 +73,8 @@ func (n *notionExport) Relink(names map[string]string) {
 func (n *notionExport) nameNotion(names map[string]string) {
 	taken := map[string]int{}
 	for _, s := range n.inv.Pages {
-		if n.byFile[s.file] == nil {
-			taken[s.name]++
+		if n.byFile[s.File] == nil {
+			taken[s.Name]++
 		}
 	}
 	for rest := n.pages; len(rest) > 0; {
@@ -88,7 +88,7 @@ func (n *notionExport) nameNotion(names map[string]string) {
 			long := fmt.Sprintf("%s (%.3x)", short, sha256.Sum256([]byte(p.id)))
 			choices := []naming.Choice{{Name: short}, {Name: long, Exclusive: true}, {Name: n.plain[p.file], Exclusive: true}}
 			if own, err := nameOfHTML(p.file); err == nil && isHTML(p.file) {
-				choices = append(choices, naming.Choice{Name: n.inv.place(string(own)), Exclusive: true})
+				choices = append(choices, naming.Choice{Name: n.inv.Place(string(own)), Exclusive: true})
 			}
 			if taken[short] > 1 {
 				choices[0], choices[1] = choices[1], choices[0]
@@ -114,17 +114,17 @@ func (n *notionExport) nameNotionFiles(names map[string]string) {
 		taken[name] = true
 	}
 	for _, s := range n.inv.Files {
-		plain, known := n.plain[s.file]
-		if !known || !n.holds(s.file) {
+		plain, known := n.plain[s.File]
+		if !known || !n.holds(s.File) {
 			continue
 		}
-		base := notionID.ReplaceAllString(decodeName(path.Base(s.file)), "")
-		name := n.notionFolder(path.Dir(s.file), names) + base
+		base := notionID.ReplaceAllString(decodeName(path.Base(s.File)), "")
+		name := n.notionFolder(path.Dir(s.File), names) + base
 		if _, err := page.ParseFileName(name); err != nil || taken[name] {
 			name = plain
 		}
 		taken[name] = true
-		names[s.file] = n.names.Choose(s.file, []naming.Choice{{Name: name}, {Name: plain, Exclusive: true}})
+		names[s.File] = n.names.Choose(s.File, []naming.Choice{{Name: name}, {Name: plain, Exclusive: true}})
 	}
 }
 

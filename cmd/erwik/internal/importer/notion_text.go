@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdtext"
 	"github.com/erwik/erwik/internal/api"
 )
@@ -22,30 +23,30 @@ var (
 )
 
 // ReadPage returns a Markdown page or a database of the export as the wiki gets it.
-func (n *notionExport) ReadPage(ctx context.Context, p source) (api.ImportItem, error) {
-	if isCSV(p.file) {
-		text, err := n.convertDatabase(p.file)
-		return api.ImportItem{Path: p.name, Text: text}, err
+func (n *notionExport) ReadPage(ctx context.Context, p inventory.Item) (api.ImportItem, error) {
+	if isCSV(p.File) {
+		text, err := n.convertDatabase(p.File)
+		return api.ImportItem{Path: p.Name, Text: text}, err
 	}
 	text, err := n.inv.ReadMarkdown(ctx, p, n.Find)
 	if err != nil {
 		return api.ImportItem{}, err
 	}
-	return api.ImportItem{Path: p.name, Text: n.convertNotion(p, text)}, nil
+	return api.ImportItem{Path: p.Name, Text: n.convertNotion(p, text)}, nil
 }
 
 // convertNotion rewrites the links to pages, the callouts and the properties in a Markdown page of Notion.
-func (n *notionExport) convertNotion(p source, text string) string {
+func (n *notionExport) convertNotion(p inventory.Item, text string) string {
 	text = mdtext.MapProse(text, func(line string) string {
 		return notionLink.ReplaceAllStringFunc(line, func(link string) string {
 			target := n.byID[notionLink.FindStringSubmatch(link)[1]]
 			if target == nil {
 				return link
 			}
-			return "](" + mdtext.Address(n.inv.nameOf(target.file)) + ")"
+			return "](" + mdtext.Address(n.inv.NameOf(target.file)) + ")"
 		})
 	})
-	if database := n.parent(p.file); database != nil {
+	if database := n.parent(p.File); database != nil {
 		text = n.listProperties(text, database.columns)
 	}
 	return convertCallouts(belowTitle(text))
@@ -100,7 +101,7 @@ func (n *notionExport) linkRelations(value string, plain func(string) string) st
 	for _, at := range notionRelation.FindAllStringSubmatchIndex(value, -1) {
 		address := value[at[4]:at[5]]
 		if target := n.byID[value[at[6]:at[7]]]; target != nil {
-			address = mdtext.Address(n.inv.nameOf(target.file))
+			address = mdtext.Address(n.inv.NameOf(target.file))
 		}
 		b.WriteString(plain(value[done:at[0]]))
 		b.WriteString("[" + mdtext.Escape(value[at[2]:at[3]]) + "](<" + address + ">)")

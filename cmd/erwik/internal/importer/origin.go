@@ -36,7 +36,7 @@ func isAnotherSource(entries []*entry) bool {
 	var alike, unlike, telling, added int
 	for _, e := range entries {
 		switch {
-		case e.sum != "":
+		case e.Sum != "":
 		case e.result.Outcome == api.ImportCreated:
 			added++
 		case e.result.Outcome == api.ImportUnchanged:

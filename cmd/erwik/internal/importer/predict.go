@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -27,10 +28,10 @@ func (im *Import) Predict(ctx context.Context, node Node) (*Result, error) {
 	}
 	im.entries = nil
 	for _, s := range im.inventory.Items() {
-		im.entries = append(im.entries, &entry{source: s})
+		im.entries = append(im.entries, &entry{Item: s})
 	}
-	for _, tip := range im.inventory.History.tips {
-		im.entries = append(im.entries, &entry{source: source{name: tip.Path, file: tip.Path}, tip: tip})
+	for _, tip := range im.inventory.History.Tips {
+		im.entries = append(im.entries, &entry{Item: inventory.Item{Name: tip.Path, File: tip.Path}, tip: tip})
 	}
 	if err := im.submit(ctx, node, im.entries, true); err != nil {
 		return nil, err
@@ -56,7 +57,7 @@ func (im *Import) Predict(ctx context.Context, node Node) (*Result, error) {
 
 // spareOtherSource predicts again if the earlier imports from this path were of another source.
 func (im *Import) spareOtherSource(ctx context.Context, node Node) error {
-	knowsOrigin := im.inventory.History.each != nil || im.engine != nil && im.engine.hasLineages()
+	knowsOrigin := im.inventory.History.Each != nil || im.engine != nil && im.engine.hasLineages()
 	if knowsOrigin || len(im.request.Base) > 0 || !isAnotherSource(im.entries) {
 		return nil
 	}
@@ -103,9 +104,9 @@ func (im *Import) keepFlatNames(ctx context.Context, node Node) error {
 	}
 	var flat, nested []*entry
 	for _, s := range im.inventory.Pages {
-		if name, ok := im.folder.FlatName(s.file); ok {
+		if name, ok := im.folder.FlatName(s.File); ok {
 			flat = append(flat, &entry{tip: &api.ImportItem{Path: name}})
-			nested = append(nested, &entry{tip: &api.ImportItem{Path: s.name}})
+			nested = append(nested, &entry{tip: &api.ImportItem{Path: s.Name}})
 		}
 	}
 	if err := im.submit(ctx, node, slices.Concat(flat, nested), true); err != nil {
@@ -128,8 +129,8 @@ func (im *Import) warnCollisions(ctx context.Context, node Node, r *Result) erro
 	}
 	moved := map[string]bool{}
 	for _, e := range im.entries {
-		if strings.HasPrefix(e.name, folder+begin) {
-			moved[e.name] = true
+		if strings.HasPrefix(e.Name, folder+begin) {
+			moved[e.Name] = true
 		}
 	}
 	if len(moved) == 0 {

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"testing"
+
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 )
 
 // listing is a node that only lists names.
@@ -15,12 +17,12 @@ type listing struct {
 func (l listing) Names(context.Context, string) ([]string, error) { return l.names, nil }
 
 func TestManyCollisionsAreCounted(t *testing.T) {
-	im := Import{inventory: newInventory(inventoryConfig{Into: "Old"})}
+	im := Import{inventory: inventory.New(inventory.Config{Into: "Old"})}
 	node := listing{names: []string{"Other"}}
 	for i := range maxCollisionsNamed + 3 {
 		name := fmt.Sprint("Page ", i)
 		node.names = append(node.names, name)
-		im.entries = append(im.entries, &entry{source: source{name: "Old/" + name}})
+		im.entries = append(im.entries, &entry{Item: inventory.Item{Name: "Old/" + name}})
 	}
 	var r Result
 	if err := im.warnCollisions(t.Context(), node, &r); err != nil {

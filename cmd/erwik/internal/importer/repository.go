@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdx"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/secret"
@@ -14,7 +15,7 @@ import (
 
 // readRepository enters the pages of a repository or bundle with their history, and its other files as of the
 // newest commit of a branch. The inventory closes the repository.
-func readRepository(ctx context.Context, inv *inventory, branch string, progress func(stage string, done, total int)) (*gitsource.Report, error) {
+func readRepository(ctx context.Context, inv *inventory.Inventory, branch string, progress func(stage string, done, total int)) (*gitsource.Report, error) {
 	repository, err := gitsource.Open(inv.Path, branch)
 	if err != nil {
 		return nil, err
@@ -26,14 +27,14 @@ func readRepository(ctx context.Context, inv *inventory, branch string, progress
 		return nil, err
 	}
 	summary := g.plan.Report()
-	inv.History.revisions = summary.Revisions
+	inv.History.Revisions = summary.Revisions
 	g.addFiles()
 	return &summary, g.addPages(ctx)
 }
 
 // gitReader enters one branch into an inventory.
 type gitReader struct {
-	inv      *inventory
+	inv      *inventory.Inventory
 	plan     *gitsource.Plan
 	files    map[string]gitsource.File // that are no pages, by path
 	excluded func(file string) bool
@@ -55,27 +56,27 @@ func (g *gitReader) addFiles() {
 	g.excluded = installed.Matches
 	g.inv.Exclude(installed)
 	for _, file := range g.plan.Files() {
-		g.inv.add(file.Path)
+		g.inv.Add(file.Path)
 	}
-	if slices.ContainsFunc(g.inv.Files, func(s source) bool { return mdx.IsFile(s.file) }) {
+	if slices.ContainsFunc(g.inv.Files, func(s inventory.Item) bool { return mdx.IsFile(s.File) }) {
 		g.inv.Report.Warn("with a history, .mdx files stay files. To make pages of them, import again with --no-history")
 	}
 }
 
 func (g *gitReader) addPages(ctx context.Context) error {
-	g.inv.History.each = func(visit func(api.ImportRevision) error) error {
+	g.inv.History.Each = func(visit func(api.ImportRevision) error) error {
 		return g.plan.Each(g.converting(ctx, visit))
 	}
 	if g.inv.Prefix != "" { // links to all pages must lead into that folder
 		err := g.plan.Ends(func(r gitsource.Revision) error {
-			g.inv.noteTarget(g.inv.place(string(r.Name)))
+			g.inv.NoteTarget(g.inv.Place(string(r.Name)))
 			return nil
 		})
 		if err != nil {
 			return err
 		}
 	}
-	return g.plan.Ends(g.converting(ctx, g.inv.History.tipCollector()))
+	return g.plan.Ends(g.converting(ctx, g.inv.History.TipCollector()))
 }
 
 // converting returns a function that passes revisions to visit, with the names and links that they have in the wiki.
@@ -84,17 +85,17 @@ func (g *gitReader) converting(ctx context.Context, visit func(api.ImportRevisio
 		if g.excluded(r.Name.Path()) {
 			return nil
 		}
-		file := source{name: g.inv.place(string(r.Name)), file: r.Name.Path()}
-		text, err := g.inv.mapLinks(ctx, file, g.revisionText(r), nil)
+		file := inventory.Item{Name: g.inv.Place(string(r.Name)), File: r.Name.Path()}
+		text, err := g.inv.MapLinks(ctx, file, g.revisionText(r), nil)
 		if err != nil {
 			return err
 		}
 		line := api.ImportRevision{
-			Path: file.name, Text: text, Deleted: r.Delete, Author: r.Author, Time: r.Time,
+			Path: file.Name, Text: text, Deleted: r.Delete, Author: r.Author, Time: r.Time,
 			Summary: r.Summary, Source: r.Source, Parents: r.Parents,
 		}
 		if r.From != nil {
-			line.From = &api.ImportOrigin{Path: g.inv.place(string(r.From.Name)), Source: r.From.Source}
+			line.From = &api.ImportOrigin{Path: g.inv.Place(string(r.From.Name)), Source: r.From.Source}
 		}
 		return visit(line)
 	}
@@ -106,7 +107,7 @@ func (g *gitReader) revisionText(r gitsource.Revision) string {
 	text := string(r.Text)
 	if object != nil {
 		defer object.Close()
-		text, err = decodeText(r.Name.Path(), object)
+		text, err = inventory.DecodeText(r.Name.Path(), object)
 	}
 	if err != nil {
 		g.inv.Report.Drop("texts of pages that are Git LFS pointers", r.Name.Path(), 1)

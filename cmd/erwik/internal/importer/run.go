@@ -7,13 +7,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/page"
 )
 
 // entry is a page or file on its way to the node.
 type entry struct {
-	source
+	inventory.Item
 	tip      *api.ImportItem // set for a page that is not read from a file
 	result   api.ImportResult
 	telling  bool // see isTelling
@@ -55,14 +56,14 @@ func (im *Import) Run(ctx context.Context, node Node) (*Result, error) {
 
 // save sends the pages and files that the wiki lacks.
 func (im *Import) save(ctx context.Context, node Node, entries []*entry) error {
-	pages := filter(entries, func(e *entry) bool { return e.sum == "" && !e.streamed && e.writes() })
+	pages := filter(entries, func(e *entry) bool { return e.Sum == "" && !e.streamed && e.writes() })
 	if err := im.submit(ctx, node, pages, false); err != nil {
 		return err
 	}
-	files := filter(entries, func(e *entry) bool { return e.sum != "" && (e.writes() || e.result.Incomplete) })
+	files := filter(entries, func(e *entry) bool { return e.Sum != "" && (e.writes() || e.result.Incomplete) })
 	for i, e := range files {
 		if err := im.upload(ctx, node, e); err != nil {
-			return fmt.Errorf("import %s: %w", e.file, err)
+			return fmt.Errorf("import %s: %w", e.File, err)
 		}
 		im.options.Progress("uploading", i+1, len(files))
 	}
@@ -79,10 +80,10 @@ func (im *Import) item(ctx context.Context, e *entry) (item api.ImportItem, err 
 		}
 		e.telling = isTelling(item.Text)
 		return item, err
-	case e.sum != "":
-		item = api.ImportItem{Path: e.name, SHA256: e.sum}
+	case e.Sum != "":
+		item = api.ImportItem{Path: e.Name, SHA256: e.Sum}
 	default:
-		item, err = im.readPage(ctx, e.source)
+		item, err = im.readPage(ctx, e.Item)
 		e.telling = isTelling(item.Text)
 	}
 	item.Author = cmp.Or(item.Author, im.options.Author)
@@ -131,7 +132,7 @@ func (im *Import) upload(ctx context.Context, node Node, e *entry) error {
 	if err != nil {
 		return err
 	}
-	content, size, err := im.inventory.open(e.file)
+	content, size, err := im.inventory.Open(e.File)
 	if err != nil {
 		return err
 	}

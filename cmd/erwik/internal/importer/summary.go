@@ -28,7 +28,7 @@ type Summary struct {
 func (im *Import) Summary() Summary {
 	inv := im.inventory
 	s := Summary{
-		Pages: len(inv.Pages) + len(inv.History.tips), Files: len(inv.Files), Revisions: inv.History.revisions, Git: im.git,
+		Pages: len(inv.Pages) + len(inv.History.Tips), Files: len(inv.Files), Revisions: inv.History.Revisions, Git: im.git,
 		Refused: slices.Clone(inv.Report.Refused), Dropped: inv.Report.Dropped(), Missing: inv.Report.MissingPictures(),
 		Borrowed: inv.Outside(), Skipped: inv.Skipped(),
 	}
@@ -50,7 +50,7 @@ func (im *Import) Summary() Summary {
 // Warnings returns what the user should know about the source as a whole.
 func (im *Import) Warnings() []string {
 	warnings := im.inventory.Warnings()
-	if len(im.inventory.Pages)+len(im.inventory.History.tips) == 0 {
+	if len(im.inventory.Pages)+len(im.inventory.History.Tips) == 0 {
 		warnings = append(warnings, "the source has no pages. Only Markdown, MDX and HTML files become pages; "+
 			"an archive or a dump of a wiki must itself be named as SOURCE")
 	}
@@ -87,17 +87,17 @@ func (r *Result) add(e *entry) {
 	for _, warning := range e.result.Warnings {
 		r.Warnings = append(r.Warnings, "check the merge of "+e.result.Path+": "+warning)
 	}
-	if e.sum == "" && e.writes() {
+	if e.Sum == "" && e.writes() {
 		r.Pages++
 	}
 	switch {
 	case e.streamed:
 	case outcome == api.ImportFailed:
 		r.Failed++
-		r.Warnings = append(r.Warnings, e.file+": "+e.result.Detail)
+		r.Warnings = append(r.Warnings, e.File+": "+e.result.Detail)
 	case !e.writes():
 		r.Skipped++
-	case e.sum != "":
+	case e.Sum != "":
 		r.Files++
 	default:
 		r.Done++

@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/naming"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/internal/api"
@@ -20,7 +21,7 @@ import (
 
 // website has the HTML files of a source, which become pages.
 type website struct {
-	inv   *inventory
+	inv   *inventory.Inventory
 	names *naming.Table
 
 	files    []string
@@ -38,7 +39,7 @@ type website struct {
 }
 
 // newWebsite returns a site without pages. files are all files of the source.
-func newWebsite(inv *inventory, names *naming.Table, files []string) *website {
+func newWebsite(inv *inventory.Inventory, names *naming.Table, files []string) *website {
 	return &website{
 		inv: inv, names: names, exported: slices.ContainsFunc(files, fileID.MatchString),
 		layout: report.Group{Reason: "layout of web pages"}, flat: map[string]string{}, anchors: map[string]map[string]string{},
@@ -55,7 +56,7 @@ func (w *website) Take(file string) bool {
 		w.inv.EnterAttachment(file, file+".txt") // no attachment may be named like a page's file
 	case w.exported && attached.MatchString(file) && isHTML(file):
 		w.inv.EnterAttachment(file, file)
-	case isHTML(file) && !isHidden(file):
+	case isHTML(file) && !inventory.IsHidden(file):
 		w.files = append(w.files, file)
 	default:
 		return false
@@ -135,12 +136,12 @@ func (w *website) AddPages() error {
 	})
 	names := w.Names(func(string) bool { return false })
 	for _, file := range w.files {
-		w.inv.Pages = append(w.inv.Pages, source{name: names[file], file: file})
+		w.inv.Pages = append(w.inv.Pages, inventory.Item{Name: names[file], File: file})
 	}
-	w.inv.Files = slices.DeleteFunc(w.inv.Files, func(s source) bool {
-		out := !markdown && layout[s.file] && !used[s.file]
+	w.inv.Files = slices.DeleteFunc(w.inv.Files, func(s inventory.Item) bool {
+		out := !markdown && layout[s.File] && !used[s.File]
 		if out {
-			w.layout.Add(s.file)
+			w.layout.Add(s.File)
 		}
 		return out
 	})
@@ -152,15 +153,15 @@ func (w *website) AddPages() error {
 func (w *website) Names(namedElsewhere func(file string) bool) map[string]string {
 	taken := map[string]int{}
 	for _, s := range w.inv.Pages {
-		if !isHTML(s.file) {
-			taken[s.name]++
+		if !isHTML(s.File) {
+			taken[s.Name]++
 		}
 	}
 	flat := map[string][]naming.Choice{}
 	for _, file := range w.files {
 		if name := nameOfTitle(file, w.titles[file]); name != "" {
-			flat[file] = []naming.Choice{{Name: w.inv.place(name)}}
-			taken[w.inv.place(name)]++
+			flat[file] = []naming.Choice{{Name: w.inv.Place(name)}}
+			taken[w.inv.Place(name)]++
 		}
 	}
 	for _, file := range w.files {
@@ -168,7 +169,7 @@ func (w *website) Names(namedElsewhere func(file string) bool) map[string]string
 		if err != nil {
 			continue
 		}
-		flat[file] = append(flat[file], naming.Choice{Name: w.inv.place(string(name)), Exclusive: true})
+		flat[file] = append(flat[file], naming.Choice{Name: w.inv.Place(string(name)), Exclusive: true})
 		if taken[flat[file][0].Name] > 1 {
 			slices.Reverse(flat[file])
 		}
@@ -219,7 +220,7 @@ func fileOfAddress(from, address string) string {
 }
 
 // fileBeyond finds a file that the source has under another spelling, or that a page can include. It returns "" otherwise.
-func (w *website) fileBeyond(from, address string, find finder) string {
+func (w *website) fileBeyond(from, address string, find inventory.Finder) string {
 	u, err := url.Parse(address)
 	if err != nil || u.Scheme != "" || u.Host != "" || u.Path == "" {
 		return ""
@@ -227,12 +228,12 @@ func (w *website) fileBeyond(from, address string, find finder) string {
 	if file := find(fileOfAddress(from, address)); file != "" {
 		return file
 	}
-	return w.inv.include(from, u.Path, false)
+	return w.inv.Include(from, u.Path, false)
 }
 
 // readHTML reads an HTML file. The error is a *report.Refusal if it cannot become a page.
 func (w *website) readHTML(name string) (*fromhtml.Document, error) {
-	file, size, err := w.inv.open(name)
+	file, size, err := w.inv.Open(name)
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", name, err)
 	}
@@ -252,22 +253,22 @@ func (w *website) readHTML(name string) (*fromhtml.Document, error) {
 }
 
 // Convert returns the Markdown of a page. Its links lead to the names in the wiki.
-func (w *website) Convert(p source, find finder) (item api.ImportItem, err error) {
-	d, err := w.readHTML(p.file)
+func (w *website) Convert(p inventory.Item, find inventory.Finder) (item api.ImportItem, err error) {
+	d, err := w.readHTML(p.File)
 	if err != nil {
 		return item, err
 	}
 	d.HeadingAt = func(address string) string {
-		file, anchor := w.fileAt(p.file, address)
+		file, anchor := w.fileAt(p.File, address)
 		return w.anchors[file][anchor]
 	}
 	text, err := d.Markdown(func(address string) (string, bool) {
-		if name := w.inv.embed(address); name != "" {
+		if name := w.inv.Embed(address); name != "" {
 			return page.FilesFolder + name, true
 		}
-		file, _ := w.fileAt(p.file, address)
+		file, _ := w.fileAt(p.File, address)
 		if file == "" {
-			file = w.fileBeyond(p.file, address, find)
+			file = w.fileBeyond(p.File, address, find)
 		}
 		return w.inv.LinkName(file)
 	})
@@ -275,15 +276,15 @@ func (w *website) Convert(p source, find finder) (item api.ImportItem, err error
 		err = fromhtml.ErrTooLarge
 	}
 	if err != nil {
-		return item, report.NewRefusal(p.file, err)
+		return item, report.NewRefusal(p.File, err)
 	}
-	if d.Title != "" && d.Title != page.Name(p.name).Title() && !strings.HasPrefix(text, "# ") {
+	if d.Title != "" && d.Title != page.Name(p.Name).Title() && !strings.HasPrefix(text, "# ") {
 		text = "# " + d.Title + "\n\n" + text
 	}
 	for reason, n := range d.Dropped {
-		w.inv.Report.Drop(reason, p.file, n)
+		w.inv.Report.Drop(reason, p.File, n)
 	}
-	item = api.ImportItem{Path: p.name, Text: text}
+	item = api.ImportItem{Path: p.Name, Text: text}
 	if _, err := page.ParseAuthor(d.Author); err == nil && len(d.Byline) <= page.MaxSummary {
 		item.Author, item.Summary = d.Author, d.Byline
 	}

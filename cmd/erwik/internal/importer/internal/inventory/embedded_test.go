@@ -1,4 +1,4 @@
-package importer
+package inventory
 
 import (
 	"encoding/base64"

@@ -1,4 +1,8 @@
-package importer
+// Package inventory lists the pages and attachments of an import under their names in the wiki, and reads them.
+//
+// It knows no particular source. A source says how its files are opened, and adds them. The inventory keeps secrets
+// and unfit files out, makes links lead to the new names, and adds the files that only links reveal.
+package inventory
 
 import (
 	"errors"
@@ -13,8 +17,8 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// inventoryConfig describes the source of an inventory.
-type inventoryConfig struct {
+// Config describes the source of an inventory.
+type Config struct {
 	Path    string
 	Into    page.Name      // the folder that receives everything
 	Secrets secret.Digests // of the node's files that must stay out
@@ -22,25 +26,25 @@ type inventoryConfig struct {
 	CheckFile func(file string, content io.Reader) error
 }
 
-// opener returns the content of a file of the source, and its size.
-type opener func(file string) (filetree.File, int64, error)
+// Opener returns the content of a file of the source, and its size.
+type Opener func(file string) (filetree.File, int64, error)
 
-// inventory lists what an import will send. It is used by one goroutine, which closes it.
-type inventory struct {
-	Path    string   // on the disk; the checks for secrets and the search for Git LFS objects begin there
-	Prefix  string   // of all names in the wiki: "" or "Team/"
-	Pages   []source // that are read from files; sorted by name after Check
-	Files   []source // attachments
-	History history  // the pages that are not read from files
+// Inventory lists what an import will send. It is used by one goroutine, which closes it.
+type Inventory struct {
+	Path    string  // on the disk; the checks for secrets and the search for Git LFS objects begin there
+	Prefix  string  // of all names in the wiki: "" or "Team/"
+	Pages   []Item  // that are read from files; sorted by name after Check
+	Files   []Item  // attachments
+	History History // the pages that are not read from files
 	Report  *report.Report
 
 	secrets   secret.Digests
 	checkFile func(file string, content io.Reader) error
-	exclusion exclusion
+	exclusion Exclusion
 	renderer  *markdown.Renderer
 
 	tree    *filetree.Tree // nil unless the source is a folder, an archive or a single file
-	openRaw opener
+	openRaw Opener
 	closer  io.Closer // of what openRaw reads; may be nil
 
 	targets   map[string]bool   // the names of pages and attachments, in lower case
@@ -48,7 +52,7 @@ type inventory struct {
 	linkNames map[string]string // see LinkName
 	moved     map[string]bool   // files in NFC whose links must be rewritten, as their names are not their paths
 	endings   map[string]bool   // the names of attachments from each folder on, in lower case
-	renamed   []source          // under other names than their paths
+	renamed   []Item            // under other names than their paths
 
 	optional     optionalFiles
 	embedded     map[string][]byte // attachments that lie within pages
@@ -59,15 +63,15 @@ type inventory struct {
 	excluded  report.Group
 }
 
-// source is a file and its name in the wiki.
-type source struct {
-	name, file string
-	sum        string // SHA-256 of an attachment; empty for a page
+// Item is a file and its name in the wiki.
+type Item struct {
+	Name, File string
+	Sum        string // SHA-256 of an attachment; empty for a page
 }
 
-// newInventory returns an empty inventory. Before files are added, UseTree, UseRoot or UseOpener must say how to read them.
-func newInventory(cfg inventoryConfig) *inventory {
-	inv := &inventory{
+// New returns an empty inventory. Before files are added, UseTree, UseRoot or UseOpener must say how to read them.
+func New(cfg Config) *Inventory {
+	inv := &Inventory{
 		Path: cfg.Path, Report: report.New(), secrets: cfg.Secrets, checkFile: cfg.CheckFile, renderer: markdown.New(),
 		targets: map[string]bool{}, byFile: map[string]string{}, linkNames: map[string]string{},
 		moved: map[string]bool{}, endings: map[string]bool{}, optional: newOptionalFiles(), embedded: map[string][]byte{},
@@ -79,8 +83,8 @@ func newInventory(cfg inventoryConfig) *inventory {
 	return inv
 }
 
-// useTree makes the inventory read its files from a tree, which it closes in the end.
-func (inv *inventory) useTree(t *filetree.Tree) {
+// UseTree makes the inventory read its files from a tree, which it closes in the end.
+func (inv *Inventory) UseTree(t *filetree.Tree) {
 	inv.UseOpener(t.Content, t)
 	inv.tree = t
 	inv.Report.Refused = append(inv.Report.Refused, t.Refused...)
@@ -91,7 +95,7 @@ func (inv *inventory) useTree(t *filetree.Tree) {
 }
 
 // UseRoot makes the inventory read its files from a directory, which it closes in the end.
-func (inv *inventory) UseRoot(dir string) (*os.Root, error) {
+func (inv *Inventory) UseRoot(dir string) (*os.Root, error) {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
 		return nil, err
@@ -101,13 +105,13 @@ func (inv *inventory) UseRoot(dir string) (*os.Root, error) {
 }
 
 // UseOpener makes the inventory read its files through open. It calls closer in the end.
-func (inv *inventory) UseOpener(open opener, closer io.Closer) {
+func (inv *Inventory) UseOpener(open Opener, closer io.Closer) {
 	inv.openRaw = open
 	inv.closer = closer
 }
 
 // Close releases the files of the source.
-func (inv *inventory) Close() error {
+func (inv *Inventory) Close() error {
 	err := inv.optional.Close()
 	if inv.closer != nil {
 		err = errors.Join(err, inv.closer.Close())
@@ -116,23 +120,23 @@ func (inv *inventory) Close() error {
 }
 
 // Items returns the pages that are read from files, and then the attachments.
-func (inv *inventory) Items() []source { return slices.Concat(inv.Pages, inv.Files) }
+func (inv *Inventory) Items() []Item { return slices.Concat(inv.Pages, inv.Files) }
 
 // Empty reports whether the source has shown no file to import, to refuse or to exclude.
-func (inv *inventory) Empty() bool {
+func (inv *Inventory) Empty() bool {
 	return len(inv.Pages)+len(inv.Files)+len(inv.Report.Refused)+inv.excluded.Files == 0
 }
 
 // Skipped counts the files that are left out on purpose. Some groups may be empty.
-func (inv *inventory) Skipped() []report.Group {
+func (inv *Inventory) Skipped() []report.Group {
 	return []report.Group{inv.hiddenGroup(), inv.temporary, inv.links, inv.excluded}
 }
 
 // Outside counts the files from beside the source that pages use.
-func (inv *inventory) Outside() report.Group { return inv.optional.taken }
+func (inv *Inventory) Outside() report.Group { return inv.optional.taken }
 
 // Warnings returns those of the report, and that of the exclusion if it has matched a file.
-func (inv *inventory) Warnings() []string {
+func (inv *Inventory) Warnings() []string {
 	warnings := slices.Clone(inv.Report.Warnings)
 	if inv.excluded.Files > 0 {
 		warnings = append(warnings, inv.exclusion.Warning)

@@ -1,4 +1,4 @@
-package importer
+package inventory
 
 import (
 	"errors"
@@ -78,8 +78,8 @@ func (r *optionalFiles) Close() (err error) {
 	return err
 }
 
-// include returns the optional file that a link means, or "". It adds the file to the import.
-func (inv *inventory) include(from, target string, wiki bool) (file string) {
+// Include returns the optional file that a link means, or "". It adds the file to the import.
+func (inv *Inventory) Include(from, target string, wiki bool) (file string) {
 	paths := mdtext.CandidatePaths(from, target)
 	for _, p := range paths {
 		if file := inv.optional.unused[p]; file != "" {
@@ -99,7 +99,7 @@ func (inv *inventory) include(from, target string, wiki bool) (file string) {
 }
 
 // includeStatic finds a file in the static folder of the site, which may lie in the source or beside it.
-func (inv *inventory) includeStatic(target string) (file string) {
+func (inv *Inventory) includeStatic(target string) (file string) {
 	name, rooted := strings.CutPrefix(target, "/")
 	if _, below, found := strings.Cut(target, "/static/"); found && !rooted { // "../static/" or "@site/static/"
 		name, rooted = below, true
@@ -129,7 +129,7 @@ func (inv *inventory) includeStatic(target string) (file string) {
 
 // staticTrees opens the static folders above the source, the nearest first, up to the top of its repository.
 // Their dir is relative to the source.
-func (inv *inventory) staticTrees() []*filetree.Tree {
+func (inv *Inventory) staticTrees() []*filetree.Tree {
 	r := &inv.optional
 	if r.looked || inv.tree.Dir == "" {
 		return r.static
@@ -156,7 +156,7 @@ func (inv *inventory) staticTrees() []*filetree.Tree {
 }
 
 // take adds an optional file under a visible path. It returns the file, or "" if that is refused.
-func (inv *inventory) take(file, visible string) string {
+func (inv *Inventory) take(file, visible string) string {
 	key := norm.NFC.String(file)
 	if name, seen := inv.byFile[key]; seen || inv.optional.closed {
 		if name == "" {
@@ -165,18 +165,18 @@ func (inv *inventory) take(file, visible string) string {
 		return file
 	}
 	name, err := page.FileNameOfDisk(visible)
-	if err != nil || inv.targets[strings.ToLower(inv.place(string(name)))] {
+	if err != nil || inv.targets[strings.ToLower(inv.Place(string(name)))] {
 		name, err = page.FileNameOfDisk(file) // with %2E for its dots
 	}
 	if err == nil {
-		err = inv.checkPlace(file)
+		err = inv.CheckPlace(file)
 	}
 	if err != nil {
 		inv.byFile[key] = ""
 		inv.Report.Refuse(file, err)
 		return ""
 	}
-	s := source{name: inv.place(string(name)), file: file}
+	s := Item{Name: inv.Place(string(name)), File: file}
 	inv.Files = append(inv.Files, s)
 	inv.moved[key] = true
 	inv.note(s, true)
@@ -187,7 +187,7 @@ func (inv *inventory) take(file, visible string) string {
 }
 
 // hiddenGroup counts the hidden files that no page uses.
-func (inv *inventory) hiddenGroup() report.Group {
+func (inv *Inventory) hiddenGroup() report.Group {
 	g := report.Group{Reason: "hidden"}
 	for _, file := range inv.optional.hidden {
 		if _, used := inv.byFile[norm.NFC.String(file)]; !used {

@@ -1,4 +1,4 @@
-package importer
+package inventory
 
 import (
 	"cmp"
@@ -14,11 +14,11 @@ import (
 	"github.com/erwik/erwik/internal/secret"
 )
 
-// pageReader returns a page as the wiki gets it. The error is a *report.Refusal if the wiki cannot store it.
-type pageReader func(ctx context.Context, p source) (api.ImportItem, error)
+// PageReader returns a page as the wiki gets it. The error is a *report.Refusal if the wiki cannot store it.
+type PageReader func(ctx context.Context, p Item) (api.ImportItem, error)
 
-// check reads everything once, and refuses the files that the wiki cannot store. Afterwards, pages include no more files.
-func (inv *inventory) check(ctx context.Context, read pageReader) error {
+// Check reads everything once, and refuses the files that the wiki cannot store. Afterwards, pages include no more files.
+func (inv *Inventory) Check(ctx context.Context, read PageReader) error {
 	var failed error
 	unfit := func(err error) bool {
 		var r *report.Refusal
@@ -30,7 +30,7 @@ func (inv *inventory) check(ctx context.Context, read pageReader) error {
 		return err != nil
 	}
 	inv.Pages = inv.withoutClashes(inv.Pages)
-	inv.Pages = slices.DeleteFunc(inv.Pages, func(s source) bool {
+	inv.Pages = slices.DeleteFunc(inv.Pages, func(s Item) bool {
 		_, err := read(ctx, s)
 		return unfit(err)
 	})
@@ -39,7 +39,7 @@ func (inv *inventory) check(ctx context.Context, read pageReader) error {
 	inv.Files = nil
 	for _, s := range files {
 		var err error
-		if s.sum, err = inv.hashFile(s.file); !unfit(err) {
+		if s.Sum, err = inv.HashFile(s.File); !unfit(err) {
 			inv.Files = append(inv.Files, s)
 		}
 	}
@@ -48,14 +48,14 @@ func (inv *inventory) check(ctx context.Context, read pageReader) error {
 
 // withoutClashes sorts the sources by name. If several files have the same name, it
 // keeps the first and refuses the others.
-func (inv *inventory) withoutClashes(all []source) []source {
-	slices.SortFunc(all, func(a, b source) int {
-		return cmp.Or(strings.Compare(a.name, b.name), strings.Compare(a.file, b.file))
+func (inv *Inventory) withoutClashes(all []Item) []Item {
+	slices.SortFunc(all, func(a, b Item) int {
+		return cmp.Or(strings.Compare(a.Name, b.Name), strings.Compare(a.File, b.File))
 	})
-	var kept []source
+	var kept []Item
 	for _, s := range all {
-		if n := len(kept); n > 0 && kept[n-1].name == s.name {
-			inv.Report.Refuse(s.file, fmt.Errorf("skipped, because %q has the same name %q in the wiki; rename one of them", kept[n-1].file, s.name))
+		if n := len(kept); n > 0 && kept[n-1].Name == s.Name {
+			inv.Report.Refuse(s.File, fmt.Errorf("skipped, because %q has the same name %q in the wiki; rename one of them", kept[n-1].File, s.Name))
 			continue
 		}
 		kept = append(kept, s)
@@ -63,8 +63,8 @@ func (inv *inventory) withoutClashes(all []source) []source {
 	return kept
 }
 
-// checkPlace refuses a file whose path makes it a secret.
-func (inv *inventory) checkPlace(file string) error {
+// CheckPlace refuses a file whose path makes it a secret.
+func (inv *Inventory) CheckPlace(file string) error {
 	var err error
 	if inv.tree != nil && inv.tree.Dir == "" {
 		err = secret.CheckDataIn(inv.tree.FS, file)

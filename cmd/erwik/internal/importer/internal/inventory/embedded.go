@@ -1,4 +1,4 @@
-package importer
+package inventory
 
 import (
 	"crypto/sha256"
@@ -16,14 +16,14 @@ var imageExtensions = map[string]string{
 	"image/avif": ".avif", "image/bmp": ".bmp", "image/svg+xml": ".svg",
 }
 
-// embed makes an attachment of the image in a data: URL, named by its content. It returns "" for
+// Embed makes an attachment of the image in a data: URL, named by its content. It returns "" for
 // any other address.
-func (inv *inventory) embed(address string) (name string) {
+func (inv *Inventory) Embed(address string) (name string) {
 	content, extension := decodeImage(address)
 	if len(content) == 0 {
 		return ""
 	}
-	return inv.addPicture(content, extension)
+	return inv.AddPicture(content, extension)
 }
 
 // decodeImage reads a data: URL (RFC 2397).
@@ -44,15 +44,15 @@ func decodeImage(address string) (content []byte, extension string) {
 	return content, extension
 }
 
-// addPicture makes an attachment of a picture within a file, named by its content. It returns "" if there are too many.
-func (inv *inventory) addPicture(content []byte, ending string) (name string) {
+// AddPicture makes an attachment of a picture within a file, named by its content. It returns "" if there are too many.
+func (inv *Inventory) AddPicture(content []byte, ending string) (name string) {
 	file := fmt.Sprintf("embedded/%.10x%s", sha256.Sum256(content), ending)
 	if inv.embedded[file] == nil {
 		if inv.embeddedSize+len(content) > maxEmbedded {
 			return ""
 		}
 		inv.embedded[file], inv.embeddedSize = content, inv.embeddedSize+len(content)
-		inv.add(file)
+		inv.Add(file)
 	}
-	return inv.place(file)
+	return inv.Place(file)
 }

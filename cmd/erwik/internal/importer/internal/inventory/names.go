@@ -1,4 +1,4 @@
-package importer
+package inventory
 
 import (
 	"strings"
@@ -10,50 +10,50 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// place returns where a name of the source lies in the wiki. Below a prefix, a name may begin with "_".
-func (inv *inventory) place(name string) string {
+// Place returns where a name of the source lies in the wiki. Below a prefix, a name may begin with "_".
+func (inv *Inventory) Place(name string) string {
 	if inv.Prefix != "" && strings.HasPrefix(name, page.ImportedFolder+"_") {
 		name = strings.TrimPrefix(name, page.ImportedFolder)
 	}
 	return inv.Prefix + name
 }
 
-// noteTarget records that links can lead to a name.
-func (inv *inventory) noteTarget(name string) { inv.targets[strings.ToLower(name)] = true }
+// NoteTarget records that links can lead to a name.
+func (inv *Inventory) NoteTarget(name string) { inv.targets[strings.ToLower(name)] = true }
 
 // note records the name that a page or file has in the wiki, for links.
-func (inv *inventory) note(s source, isFile bool) {
-	inv.noteTarget(s.name)
-	inv.byFile[norm.NFC.String(s.file)] = s.name
+func (inv *Inventory) note(s Item, isFile bool) {
+	inv.NoteTarget(s.Name)
+	inv.byFile[norm.NFC.String(s.File)] = s.Name
 	if !isFile {
-		inv.linkNames[s.file] = s.name
+		inv.linkNames[s.File] = s.Name
 		return
 	}
-	inv.linkNames[s.file] = page.FilesFolder + s.name
-	for end, more := strings.ToLower(s.name), true; more; _, end, more = strings.Cut(end, "/") {
+	inv.linkNames[s.File] = page.FilesFolder + s.Name
+	for end, more := strings.ToLower(s.Name), true; more; _, end, more = strings.Cut(end, "/") {
 		inv.endings[end] = true
 	}
 }
 
-// nameOf returns the name that a file of the source has in the wiki, or "".
-func (inv *inventory) nameOf(file string) string { return inv.byFile[norm.NFC.String(file)] }
+// NameOf returns the name that a file of the source has in the wiki, or "".
+func (inv *Inventory) NameOf(file string) string { return inv.byFile[norm.NFC.String(file)] }
 
 // Renamed counts the files whose names in the wiki are not their paths, and those that are given.
-func (inv *inventory) Renamed(more []string) report.Group {
+func (inv *Inventory) Renamed(more []string) report.Group {
 	var files []string
 	for _, s := range inv.renamed {
-		files = append(files, s.file)
+		files = append(files, s.File)
 	}
 	files = append(files, more...)
 	for _, s := range inv.Items() {
-		if inv.moved[norm.NFC.String(s.file)] && !mdx.IsFile(s.file) {
-			files = append(files, s.file)
+		if inv.moved[norm.NFC.String(s.File)] && !mdx.IsFile(s.File) {
+			files = append(files, s.File)
 		}
 	}
 	g, seen := report.Group{Reason: "renamed"}, map[string]bool{}
 	for _, file := range files {
 		if !seen[file] {
-			g.Add(file + " to " + inv.nameOf(file))
+			g.Add(file + " to " + inv.NameOf(file))
 		}
 		seen[file] = true
 	}
@@ -61,17 +61,17 @@ func (inv *inventory) Renamed(more []string) report.Group {
 }
 
 // LinkName is NameOf for a file as the source spells it. The name of an attachment begins with [page.FilesFolder].
-func (inv *inventory) LinkName(file string) (name string, ok bool) {
+func (inv *Inventory) LinkName(file string) (name string, ok bool) {
 	name, ok = inv.linkNames[file]
 	return name, ok
 }
 
 // Rename gives pages and attachments new names, by their files.
-func (inv *inventory) Rename(names map[string]string) {
-	rename := func(list []source, isFile bool) {
+func (inv *Inventory) Rename(names map[string]string) {
+	rename := func(list []Item, isFile bool) {
 		for i, s := range list {
-			if name, ok := names[s.file]; ok {
-				list[i].name = name
+			if name, ok := names[s.File]; ok {
+				list[i].Name = name
 				inv.note(list[i], isFile)
 			}
 		}
@@ -81,7 +81,7 @@ func (inv *inventory) Rename(names map[string]string) {
 }
 
 // Redirect makes the links to a file lead to a page. The file itself need not be imported.
-func (inv *inventory) Redirect(file, name string) { inv.note(source{name: name, file: file}, false) }
+func (inv *Inventory) Redirect(file, name string) { inv.note(Item{Name: name, File: file}, false) }
 
 // MarkMoved records that the name of a file is not its path, so that the links in it and to it are rewritten.
-func (inv *inventory) MarkMoved(file string) { inv.moved[norm.NFC.String(file)] = true }
+func (inv *Inventory) MarkMoved(file string) { inv.moved[norm.NFC.String(file)] = true }

@@ -1,4 +1,4 @@
-package importer
+package inventory
 
 import (
 	"context"
@@ -16,13 +16,13 @@ import (
 // sizedPicture matches how Azure DevOps gives a picture a size: ![words](/.attachments/a.png =500x).
 var sizedPicture = regexp.MustCompile(`(!\[[^\[\]\n]*)(\]\(\S*\.attachments/\S+) =(\d{1,4})x\d{0,4}\)`)
 
-// finder returns the file, in NFC, that a source has under another spelling of a path, or "".
-type finder func(path string) (file string)
+// Finder returns the file, in NFC, that a source has under another spelling of a path, or "".
+type Finder func(path string) (file string)
 
-// mapLinks makes the links of a Markdown page lead to the files that it includes, to those whose names are not their
+// MapLinks makes the links of a Markdown page lead to the files that it includes, to those whose names are not their
 // paths, and into the import's folder. Until the list of files is final, it also counts the pictures that the source
 // lacks. find may be nil.
-func (inv *inventory) mapLinks(ctx context.Context, p source, text string, find finder) (string, error) {
+func (inv *Inventory) MapLinks(ctx context.Context, p Item, text string, find Finder) (string, error) {
 	if strings.Contains(text, ".attachments/") {
 		text = mdtext.MapProse(text, func(line string) string { return sizedPicture.ReplaceAllString(line, "$1|$3$2)") })
 	}
@@ -45,37 +45,37 @@ func (inv *inventory) mapLinks(ctx context.Context, p source, text string, find 
 		return mdtext.Address(name)
 	})
 	if missing > 0 && !inv.optional.closed {
-		inv.Report.Missing[p.file] = missing
+		inv.Report.Missing[p.File] = missing
 	}
 	return text, err
 }
 
 // follow reports whether the source has the file that a link means. It returns its name if the wiki would
 // not find it by that link.
-func (inv *inventory) follow(p source, r markdown.Reference, find finder) (name string, found bool) {
+func (inv *Inventory) follow(p Item, r markdown.Reference, find Finder) (name string, found bool) {
 	file := ""
-	for _, candidate := range mdtext.CandidatePaths(p.file, r.Target) {
+	for _, candidate := range mdtext.CandidatePaths(p.File, r.Target) {
 		if file == "" && inv.byFile[candidate] != "" {
 			file = candidate
 		}
 	}
 	if file == "" && find != nil {
-		file = find(mdtext.CandidatePaths(p.file, r.Target)[0])
+		file = find(mdtext.CandidatePaths(p.File, r.Target)[0])
 	}
 	if file == "" && inv.hasEnding(p, r.Target) {
 		return "", true
 	}
 	if file == "" {
-		file = norm.NFC.String(inv.include(p.file, r.Target, r.Wiki))
+		file = norm.NFC.String(inv.Include(p.File, r.Target, r.Wiki))
 	}
 	if file == "" {
 		return "", false
 	}
 	name = inv.byFile[file]
-	if !inv.moved[file] && !inv.moved[norm.NFC.String(p.file)] && !strings.HasPrefix(r.Target, "@") {
+	if !inv.moved[file] && !inv.moved[norm.NFC.String(p.File)] && !strings.HasPrefix(r.Target, "@") {
 		return "", true
 	}
-	asWritten := mdtext.CandidatePaths(p.name, r.Target)[0]
+	asWritten := mdtext.CandidatePaths(p.Name, r.Target)[0]
 	if asWritten == name || asWritten == name+".md" || r.Wiki && strings.HasSuffix("/"+name, "/"+r.Target) {
 		return "", true
 	}
@@ -83,9 +83,9 @@ func (inv *inventory) follow(p source, r markdown.Reference, find finder) (name 
 }
 
 // hasEnding reports whether the wiki finds a file of the source by the end of its name.
-func (inv *inventory) hasEnding(p source, target string) bool {
+func (inv *Inventory) hasEnding(p Item, target string) bool {
 	target = strings.TrimPrefix(target, "/"+page.FilesFolder)
-	for _, candidate := range mdtext.CandidatePaths(p.name, target) {
+	for _, candidate := range mdtext.CandidatePaths(p.Name, target) {
 		withinWiki := strings.TrimPrefix(path.Clean("/"+candidate), "/")
 		if inv.endings[strings.ToLower(withinWiki)] {
 			return true
@@ -96,7 +96,7 @@ func (inv *inventory) hasEnding(p source, target string) bool {
 
 // relocate prefixes the target of a link that names a page or file from the top of the source. It would
 // otherwise lead out of the import's folder.
-func (inv *inventory) relocate(r markdown.Reference, written string) string {
+func (inv *Inventory) relocate(r markdown.Reference, written string) string {
 	target, rooted := strings.CutPrefix(r.Target, "/")
 	page, _, _ := strings.Cut(target, "#")
 	exists := func(name string) bool {

@@ -1,4 +1,4 @@
-package importer
+package inventory
 
 import (
 	"errors"
@@ -14,8 +14,8 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// list returns the regular files of the tree, outside of .git.
-func (inv *inventory) list() (files []string, err error) {
+// List returns the regular files of the tree, outside of .git.
+func (inv *Inventory) List() (files []string, err error) {
 	if inv.tree.Only != "" {
 		return []string{inv.tree.Only}, nil
 	}
@@ -46,29 +46,29 @@ func (inv *inventory) list() (files []string, err error) {
 	return files, err
 }
 
-// exclusion describes files that must stay out of the wiki.
-type exclusion struct {
+// Exclusion describes files that must stay out of the wiki.
+type Exclusion struct {
 	Matches func(file string) bool
 	Reason  string // under which they are counted
 	Warning string // for the user, if there are any
 }
 
 // Exclude sets the files that Admit leaves out.
-func (inv *inventory) Exclude(e exclusion) {
+func (inv *Inventory) Exclude(e Exclusion) {
 	inv.exclusion = e
 	inv.excluded = report.Group{Reason: e.Reason}
 }
 
-// add enters a file by its path, if it may be imported.
-func (inv *inventory) add(file string) {
+// Add enters a file by its path, if it may be imported.
+func (inv *Inventory) Add(file string) {
 	if inv.Admit(file) {
 		inv.Enter(file)
 	}
 }
 
 // Admit reports whether a file may be imported, by its path. Otherwise it records why not.
-func (inv *inventory) Admit(file string) bool {
-	err := inv.checkPlace(file)
+func (inv *Inventory) Admit(file string) bool {
+	err := inv.CheckPlace(file)
 	switch {
 	case err != nil:
 		inv.Report.Refuse(file, err)
@@ -86,12 +86,12 @@ func (inv *inventory) Admit(file string) bool {
 
 // Enter lists a file that was admitted. A Markdown file becomes a page, and so does MDX if the source is a tree.
 // Any other file becomes an attachment; a hidden one only if a page uses it.
-func (inv *inventory) Enter(file string) {
+func (inv *Inventory) Enter(file string) {
 	bare := strings.TrimSuffix(file, filepath.Ext(file))
 	switch {
 	case page.IsPageFile(file):
 		inv.enterPage(file, bare, file)
-	case isHidden(file):
+	case IsHidden(file):
 		inv.optional.addHidden(file)
 	case inv.isMDXPage(file):
 		inv.MarkMoved(file)
@@ -107,39 +107,39 @@ func (inv *inventory) Enter(file string) {
 }
 
 // enterPage lists a file as the page of a Markdown file at another path, or at the same. bare is its path without the ending.
-func (inv *inventory) enterPage(file, bare, markdownFile string) {
+func (inv *Inventory) enterPage(file, bare, markdownFile string) {
 	name, err := page.NameOfFile(markdownFile)
 	if err != nil {
 		inv.Report.Refuse(file, err)
 		return
 	}
-	s := source{name: inv.place(string(name)), file: file}
+	s := Item{Name: inv.Place(string(name)), File: file}
 	inv.note(s, false)
 	inv.noteIfRenamed(s, bare)
 	inv.Pages = append(inv.Pages, s)
 }
 
 // EnterAttachment lists a file that was admitted as an attachment, whatever its type. The name lacks the prefix.
-func (inv *inventory) EnterAttachment(file, name string) {
-	s := source{name: inv.place(name), file: file}
+func (inv *Inventory) EnterAttachment(file, name string) {
+	s := Item{Name: inv.Place(name), File: file}
 	inv.note(s, true)
 	inv.noteIfRenamed(s, file)
 	inv.Files = append(inv.Files, s)
 }
 
 // noteIfRenamed records an item whose name is not the one that its path suggests.
-func (inv *inventory) noteIfRenamed(s source, suggested string) {
+func (inv *Inventory) noteIfRenamed(s Item, suggested string) {
 	same, err := page.ParseName(inv.Prefix + suggested)
-	if err != nil || string(same) != s.name {
+	if err != nil || string(same) != s.Name {
 		inv.renamed = append(inv.renamed, s)
 	}
 }
 
-// isHidden reports whether a part of a path begins with a dot.
-func isHidden(file string) bool { return strings.HasPrefix(file, ".") || strings.Contains(file, "/.") }
+// IsHidden reports whether a part of a path begins with a dot.
+func IsHidden(file string) bool { return strings.HasPrefix(file, ".") || strings.Contains(file, "/.") }
 
 // isMDXPage reports whether a file is MDX, and no Markdown file beside it takes its name.
-func (inv *inventory) isMDXPage(file string) bool {
+func (inv *Inventory) isMDXPage(file string) bool {
 	if !mdx.IsFile(file) || inv.tree == nil {
 		return false
 	}

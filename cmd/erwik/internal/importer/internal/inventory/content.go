@@ -1,4 +1,4 @@
-package importer
+package inventory
 
 import (
 	"bytes"
@@ -22,8 +22,8 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// open returns the content of a file and its size. It resolves a Git LFS pointer, or refuses it.
-func (inv *inventory) open(name string) (filetree.File, int64, error) {
+// Open returns the content of a file and its size. It resolves a Git LFS pointer, or refuses it.
+func (inv *Inventory) Open(name string) (filetree.File, int64, error) {
 	if content, ok := inv.embedded[name]; ok {
 		return filetree.InMemory(content)
 	}
@@ -50,36 +50,36 @@ func (inv *inventory) open(name string) (filetree.File, int64, error) {
 }
 
 // ReadPage is the [PageReader] for Markdown and MDX.
-func (inv *inventory) ReadPage(ctx context.Context, p source) (api.ImportItem, error) {
+func (inv *Inventory) ReadPage(ctx context.Context, p Item) (api.ImportItem, error) {
 	text, err := inv.ReadMarkdown(ctx, p, nil)
-	return api.ImportItem{Path: p.name, Text: text}, err
+	return api.ImportItem{Path: p.Name, Text: text}, err
 }
 
 // ReadMarkdown returns the Markdown of a page, with links that lead to the names in the wiki. find may be nil.
-func (inv *inventory) ReadMarkdown(ctx context.Context, p source, find finder) (string, error) {
-	text, err := inv.readText(p.file)
+func (inv *Inventory) ReadMarkdown(ctx context.Context, p Item, find Finder) (string, error) {
+	text, err := inv.ReadText(p.File)
 	if err != nil {
 		return "", err
 	}
-	if mdx.IsFile(p.file) || mdx.UsesComponents(text) {
+	if mdx.IsFile(p.File) || mdx.UsesComponents(text) {
 		text = inv.fromMDX(p, text)
 	}
-	return inv.mapLinks(ctx, p, text, find)
+	return inv.MapLinks(ctx, p, text, find)
 }
 
-func (inv *inventory) fromMDX(p source, text string) string {
+func (inv *Inventory) fromMDX(p Item, text string) string {
 	text, dropped := mdx.Convert(text, func(target string) string {
-		return strings.TrimPrefix(inv.byFile[mdtext.CandidatePaths(p.file, target)[0]], inv.Prefix)
+		return strings.TrimPrefix(inv.byFile[mdtext.CandidatePaths(p.File, target)[0]], inv.Prefix)
 	})
 	if dropped > 0 {
-		inv.Report.Drop("scripts and components of MDX", p.file, dropped)
+		inv.Report.Drop("scripts and components of MDX", p.File, dropped)
 	}
 	return text
 }
 
-// readText reads a text that fits a page. The error is a *report.Refusal if the wiki cannot store it.
-func (inv *inventory) readText(name string) (string, error) {
-	file, size, err := inv.open(name)
+// ReadText reads a text that fits a page. The error is a *report.Refusal if the wiki cannot store it.
+func (inv *Inventory) ReadText(name string) (string, error) {
+	file, size, err := inv.Open(name)
 	if err != nil {
 		return "", fmt.Errorf("read %s: %w", name, err)
 	}
@@ -87,15 +87,15 @@ func (inv *inventory) readText(name string) (string, error) {
 	if size > page.MaxText {
 		return "", report.NewRefusal(name, fmt.Errorf("%d bytes, at most %d in a page; split it", size, page.MaxText))
 	}
-	text, err := decodeText(name, file)
+	text, err := DecodeText(name, file)
 	if err != nil {
 		return "", err
 	}
 	return text, refuseSecret(name, secret.CheckText([]byte(text)))
 }
 
-// decodeText reads a text that fits a page. The error is a *report.Refusal if the wiki cannot store it.
-func decodeText(name string, file io.Reader) (string, error) {
+// DecodeText reads a text that fits a page. The error is a *report.Refusal if the wiki cannot store it.
+func DecodeText(name string, file io.Reader) (string, error) {
 	raw, err := io.ReadAll(io.LimitReader(file, page.MaxText+1))
 	text := page.PlainText(raw)
 	switch {
@@ -111,9 +111,9 @@ func decodeText(name string, file io.Reader) (string, error) {
 	return string(text), nil
 }
 
-// hashFile returns the SHA-256 of an attachment. The error is a *report.Refusal if the wiki cannot store it.
-func (inv *inventory) hashFile(name string) (string, error) {
-	file, size, err := inv.open(name)
+// HashFile returns the SHA-256 of an attachment. The error is a *report.Refusal if the wiki cannot store it.
+func (inv *Inventory) HashFile(name string) (string, error) {
+	file, size, err := inv.Open(name)
 	if err != nil {
 		return "", fmt.Errorf("read %s: %w", name, err)
 	}
