@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/dokuwiki"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/naming"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
@@ -24,7 +25,7 @@ func readFolder(ctx context.Context, inv *inventory.Inventory, names *naming.Tab
 	if err != nil {
 		return nil, err
 	}
-	inv.Exclude(dokuWikiExclusion(files))
+	inv.Exclude(dokuwiki.Exclusion(files))
 	f := &folderSource{inv: inv, site: newWebsite(inv, names, files)}
 	for _, file := range files {
 		if inv.Admit(file) && !f.site.Take(file) {

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/dokuwiki"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdx"
@@ -52,7 +53,7 @@ func (g *gitReader) addFiles() {
 	for _, file := range g.plan.Files() {
 		g.files[file.Path] = file
 	}
-	installed := dokuWikiExclusion(slices.Collect(maps.Keys(g.files)))
+	installed := dokuwiki.Exclusion(slices.Collect(maps.Keys(g.files)))
 	g.excluded = installed.Matches
 	g.inv.Exclude(installed)
 	for _, file := range g.plan.Files() {

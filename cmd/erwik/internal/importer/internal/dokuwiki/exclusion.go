@@ -1,14 +1,13 @@
-package importer
+package dokuwiki
 
 import (
-	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/dokuwiki"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 )
 
-// dokuWikiExclusion keeps the DokuWikis that lie among the files of another source out of an import.
-func dokuWikiExclusion(files []string) inventory.Exclusion {
+// Exclusion keeps the DokuWikis that lie among the files of another source out of an import.
+func Exclusion(files []string) inventory.Exclusion {
 	return inventory.Exclusion{
-		Matches: dokuwiki.FindInstallations(files).Holds,
+		Matches: FindInstallations(files).Holds,
 		Reason:  "part of a DokuWiki",
 		Warning: "the source holds a DokuWiki, which is left out, since it has passwords and " +
 			"IP addresses. To get its pages, import its folder data by itself",
