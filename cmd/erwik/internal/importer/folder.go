@@ -9,13 +9,14 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/naming"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/website"
 	"github.com/erwik/erwik/internal/api"
 )
 
 // folderSource is a tree of files, in which Markdown, web pages and an export of Notion may be mixed.
 type folderSource struct {
 	inv    *inventory.Inventory
-	site   *website
+	site   *website.Site
 	notion *notionExport
 }
 
@@ -26,7 +27,7 @@ func readFolder(ctx context.Context, inv *inventory.Inventory, names *naming.Tab
 		return nil, err
 	}
 	inv.Exclude(dokuwiki.Exclusion(files))
-	f := &folderSource{inv: inv, site: newWebsite(inv, names, files)}
+	f := &folderSource{inv: inv, site: website.New(inv, names, files)}
 	for _, file := range files {
 		if inv.Admit(file) && !f.site.Take(file) {
 			inv.Enter(file)
@@ -69,7 +70,7 @@ func (f *folderSource) Flatten() {
 // ReadPage returns a page as the wiki gets it. The error is a *report.Refusal if the wiki cannot store it.
 func (f *folderSource) ReadPage(ctx context.Context, p inventory.Item) (api.ImportItem, error) {
 	switch {
-	case isHTML(p.File):
+	case website.IsHTML(p.File):
 		return f.site.Convert(p, f.notion.Find)
 	case f.notion.Has(p.File):
 		return f.notion.ReadPage(ctx, p)

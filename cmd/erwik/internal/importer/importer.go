@@ -21,6 +21,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdx"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mediawiki"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/naming"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/website"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/wiki/gitsource"
@@ -82,7 +83,7 @@ func Detect(path string) (Kind, error) {
 		return MediaWiki, nil
 	case info.IsDir() && gitsource.IsRepository(path):
 		return Git, nil
-	case info.IsDir(), filetree.IsArchive(path), page.IsPageFile(filepath.Base(path)), mdx.IsFile(path), isHTML(path), isWord(path):
+	case info.IsDir(), filetree.IsArchive(path), page.IsPageFile(filepath.Base(path)), mdx.IsFile(path), website.IsHTML(path), isWord(path):
 		return Folder, nil
 	case strings.EqualFold(filepath.Ext(path), ".json"):
 		return Federated, nil

@@ -15,6 +15,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdtext"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/naming"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/website"
 )
 
 // Notion calls the file of a page "Title ID.md" or "Title ID.html", and that of a database "Title ID.csv". What
@@ -100,7 +101,7 @@ func (n *notionExport) findPages(htmlTitle func(file string) string) error {
 		if err != nil && !report.IsRefusal(err) { // check finds a refusal again
 			return err
 		}
-		if isHTML(s.File) && full != "" || strings.HasPrefix(lettersOf(full), lettersOf(title)) && full != "" {
+		if website.IsHTML(s.File) && full != "" || strings.HasPrefix(lettersOf(full), lettersOf(title)) && full != "" {
 			title = full // the name of a file is cut, and lacks punctuation
 		}
 		n.add(s.File, id, title)
@@ -131,7 +132,7 @@ func (n *notionExport) add(file, id, title string) *notionPage {
 
 // notionTitle returns the title in the content of a page, or "".
 func (n *notionExport) notionTitle(file string, htmlTitle func(string) string) (string, error) {
-	if isHTML(file) {
+	if website.IsHTML(file) {
 		return htmlTitle(file), nil
 	}
 	text, err := n.inv.ReadText(file)

@@ -11,6 +11,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdtext"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/website"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -33,7 +34,7 @@ func (n *notionExport) addDatabases() error {
 	for _, s := range tables {
 		title, id := parseNotionFile(s.File)
 		other := n.byID[id]
-		if other != nil && isHTML(other.file) {
+		if other != nil && website.IsHTML(other.file) {
 			continue
 		}
 		rows, err := n.readRows(s.File)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/naming"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/website"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -87,7 +88,7 @@ func (n *notionExport) nameNotion(names map[string]string) {
 			short := n.notionFolder(path.Dir(p.file), names) + p.title
 			long := fmt.Sprintf("%s (%.3x)", short, sha256.Sum256([]byte(p.id)))
 			choices := []naming.Choice{{Name: short}, {Name: long, Exclusive: true}, {Name: n.plain[p.file], Exclusive: true}}
-			if own, err := nameOfHTML(p.file); err == nil && isHTML(p.file) {
+			if own, err := website.NameOfFile(p.file); err == nil && website.IsHTML(p.file) {
 				choices = append(choices, naming.Choice{Name: n.inv.Place(string(own)), Exclusive: true})
 			}
 			if taken[short] > 1 {

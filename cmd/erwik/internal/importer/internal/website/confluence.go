@@ -1,4 +1,4 @@
-package importer
+package website
 
 import (
 	"cmp"
@@ -26,7 +26,7 @@ var (
 )
 
 // fileOnServer returns the exported file that had an address on its server, or "".
-func (w *website) fileOnServer(from string, u *url.URL) string {
+func (w *Site) fileOnServer(from string, u *url.URL) string {
 	query := u.Query()
 	if id := query.Get("pageId"); id != "" {
 		return w.byID[id]
@@ -50,7 +50,7 @@ func (w *website) fileOnServer(from string, u *url.URL) string {
 }
 
 // index notes by which server addresses a file can be found.
-func (w *website) index(file string, d *fromhtml.Document) {
+func (w *Site) index(file string, d *fromhtml.Document) {
 	w.anchors[file] = d.Anchors
 	if id := fileID.FindStringSubmatch(file); id != nil {
 		w.byID[id[1]] = file
@@ -66,7 +66,7 @@ func (w *website) index(file string, d *fromhtml.Document) {
 }
 
 // nest returns the names that a page can have below its ancestors. flat has those of all pages without ancestors.
-func (w *website) nest(file string, flat map[string][]naming.Choice) []naming.Choice {
+func (w *Site) nest(file string, flat map[string][]naming.Choice) []naming.Choice {
 	if len(w.ancestors[file]) == 0 || w.flatten {
 		return flat[file]
 	}
@@ -92,10 +92,10 @@ func (w *website) nest(file string, flat map[string][]naming.Choice) []naming.Ch
 }
 
 // FlatName returns the name that a page below ancestors has without them.
-func (w *website) FlatName(file string) (name string, nested bool) {
+func (w *Site) FlatName(file string) (name string, nested bool) {
 	name, nested = w.flat[file]
 	return name, nested
 }
 
 // Flatten makes Names ignore the page tree, as earlier releases did.
-func (w *website) Flatten() { w.flatten = true }
+func (w *Site) Flatten() { w.flatten = true }

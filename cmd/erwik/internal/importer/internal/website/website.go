@@ -1,4 +1,8 @@
-package importer
+// Package website makes pages of the HTML files of an import: a saved site, or an export of Confluence or Notion.
+//
+// Pages are named by their titles, and Confluence's lie below their ancestors. Links lead to the new names, also
+// those that name a page by its address on the old server. Files that only the layout uses are left out.
+package website
 
 import (
 	"fmt"
@@ -19,8 +23,8 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// website has the HTML files of a source, which become pages.
-type website struct {
+// Site has the HTML files of a source, which become pages.
+type Site struct {
 	inv   *inventory.Inventory
 	names *naming.Table
 
@@ -38,9 +42,9 @@ type website struct {
 	spaces    map[string]string            // directories, by the key of their Confluence space
 }
 
-// newWebsite returns a site without pages. files are all files of the source.
-func newWebsite(inv *inventory.Inventory, names *naming.Table, files []string) *website {
-	return &website{
+// New returns a site without pages. files are all files of the source.
+func New(inv *inventory.Inventory, names *naming.Table, files []string) *Site {
+	return &Site{
 		inv: inv, names: names, exported: slices.ContainsFunc(files, fileID.MatchString),
 		layout: report.Group{Reason: "layout of web pages"}, flat: map[string]string{}, anchors: map[string]map[string]string{},
 		titles: map[string]string{}, ancestors: map[string][]fromhtml.Ancestor{},
@@ -50,13 +54,13 @@ func newWebsite(inv *inventory.Inventory, names *naming.Table, files []string) *
 
 // Take reports whether an admitted file is a web page, or an attachment of one that looks like a page.
 // The site then sees to it.
-func (w *website) Take(file string) bool {
+func (w *Site) Take(file string) bool {
 	switch {
 	case w.exported && attached.MatchString(file) && page.IsPageFile(file):
 		w.inv.EnterAttachment(file, file+".txt") // no attachment may be named like a page's file
-	case w.exported && attached.MatchString(file) && isHTML(file):
+	case w.exported && attached.MatchString(file) && IsHTML(file):
 		w.inv.EnterAttachment(file, file)
-	case isHTML(file) && !inventory.IsHidden(file):
+	case IsHTML(file) && !inventory.IsHidden(file):
 		w.files = append(w.files, file)
 	default:
 		return false
@@ -65,19 +69,19 @@ func (w *website) Take(file string) bool {
 }
 
 // Files returns the HTML files that are pages.
-func (w *website) Files() []string { return w.files }
+func (w *Site) Files() []string { return w.files }
 
 // Title returns the title of a page, or "". It is known after AddPages.
-func (w *website) Title(file string) string { return w.titles[file] }
+func (w *Site) Title(file string) string { return w.titles[file] }
 
 // Layout counts the files that are left out, because only the layout uses them.
-func (w *website) Layout() report.Group { return w.layout }
+func (w *Site) Layout() report.Group { return w.layout }
 
 // IsExport reports whether the files are named by the ids of their pages, as Confluence and Notion do.
-func (w *website) IsExport() bool { return w.exported }
+func (w *Site) IsExport() bool { return w.exported }
 
 // fileAt returns the file of the source to which an address in another one leads, or "".
-func (w *website) fileAt(from, address string) (file, anchor string) {
+func (w *Site) fileAt(from, address string) (file, anchor string) {
 	u, err := url.Parse(address)
 	if err != nil {
 		return "", ""
@@ -92,14 +96,14 @@ func (w *website) fileAt(from, address string) (file, anchor string) {
 	return w.fileOnServer(from, u), u.Fragment
 }
 
-// isHTML reports whether a file is a web page, by its name.
-func isHTML(file string) bool {
+// IsHTML reports whether a file is a web page, by its name.
+func IsHTML(file string) bool {
 	ending := strings.ToLower(path.Ext(file))
 	return ending == ".html" || ending == ".htm"
 }
 
 // AddPages enters the HTML files as pages, once all other files are known.
-func (w *website) AddPages() error {
+func (w *Site) AddPages() error {
 	if len(w.files) == 0 {
 		return nil
 	}
@@ -127,7 +131,7 @@ func (w *website) AddPages() error {
 			w.layout.Add(file) // Notion's list of files, which has another title in each export
 			return true
 		}
-		_, err := nameOfHTML(file)
+		_, err := NameOfFile(file)
 		nameless := err != nil && nameOfTitle(file, w.titles[file]) == ""
 		if nameless {
 			w.inv.Report.Refuse(file, err)
@@ -150,10 +154,10 @@ func (w *website) AddPages() error {
 
 // Names returns the names of the web pages, by file. A page is called like its title. If another one has that
 // name, it is called like its file.
-func (w *website) Names(namedElsewhere func(file string) bool) map[string]string {
+func (w *Site) Names(namedElsewhere func(file string) bool) map[string]string {
 	taken := map[string]int{}
 	for _, s := range w.inv.Pages {
-		if !isHTML(s.File) {
+		if !IsHTML(s.File) {
 			taken[s.Name]++
 		}
 	}
@@ -165,7 +169,7 @@ func (w *website) Names(namedElsewhere func(file string) bool) map[string]string
 		}
 	}
 	for _, file := range w.files {
-		name, err := nameOfHTML(file)
+		name, err := NameOfFile(file)
 		if err != nil {
 			continue
 		}
@@ -183,8 +187,8 @@ func (w *website) Names(namedElsewhere func(file string) bool) map[string]string
 	return names
 }
 
-// nameOfHTML returns the name that a page gets from the path of its file.
-func nameOfHTML(file string) (page.Name, error) {
+// NameOfFile returns the name that a page gets from the path of its file.
+func NameOfFile(file string) (page.Name, error) {
 	return page.NameOfFile(strings.TrimSuffix(file, path.Ext(file)) + ".md")
 }
 
@@ -220,7 +224,7 @@ func fileOfAddress(from, address string) string {
 }
 
 // fileBeyond finds a file that the source has under another spelling, or that a page can include. It returns "" otherwise.
-func (w *website) fileBeyond(from, address string, find inventory.Finder) string {
+func (w *Site) fileBeyond(from, address string, find inventory.Finder) string {
 	u, err := url.Parse(address)
 	if err != nil || u.Scheme != "" || u.Host != "" || u.Path == "" {
 		return ""
@@ -232,7 +236,7 @@ func (w *website) fileBeyond(from, address string, find inventory.Finder) string
 }
 
 // readHTML reads an HTML file. The error is a *report.Refusal if it cannot become a page.
-func (w *website) readHTML(name string) (*fromhtml.Document, error) {
+func (w *Site) readHTML(name string) (*fromhtml.Document, error) {
 	file, size, err := w.inv.Open(name)
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", name, err)
@@ -253,7 +257,7 @@ func (w *website) readHTML(name string) (*fromhtml.Document, error) {
 }
 
 // Convert returns the Markdown of a page. Its links lead to the names in the wiki.
-func (w *website) Convert(p inventory.Item, find inventory.Finder) (item api.ImportItem, err error) {
+func (w *Site) Convert(p inventory.Item, find inventory.Finder) (item api.ImportItem, err error) {
 	d, err := w.readHTML(p.File)
 	if err != nil {
 		return item, err
