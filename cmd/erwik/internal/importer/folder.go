@@ -8,6 +8,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/dokuwiki"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/naming"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/notion"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/website"
 	"github.com/erwik/erwik/internal/api"
@@ -17,7 +18,7 @@ import (
 type folderSource struct {
 	inv    *inventory.Inventory
 	site   *website.Site
-	notion *notionExport
+	notion *notion.Export
 }
 
 // readFolder enters the files of the inventory's tree, and gives them their first names.
@@ -36,7 +37,7 @@ func readFolder(ctx context.Context, inv *inventory.Inventory, names *naming.Tab
 	if err := f.site.AddPages(); err != nil {
 		return nil, err
 	}
-	f.notion, err = readNotion(inv, names, f.site.Title)
+	f.notion, err = notion.Read(inv, names, f.site.Title)
 	if err != nil {
 		return nil, err
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/naming"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/notion"
 	"github.com/erwik/erwik/internal/api"
 )
 
@@ -94,5 +95,5 @@ func (im *Import) wasNamed(e *entry) bool {
 		return false
 	}
 	exclusive := slices.Contains(im.names.Choices(e.File), naming.Choice{Name: e.Name, Exclusive: true})
-	return e.resemblance() >= halfOfWords || exclusive && (e.wasImported() || hasNotionID(e.Name))
+	return e.resemblance() >= halfOfWords || exclusive && (e.wasImported() || notion.HasID(e.Name))
 }

@@ -1,4 +1,8 @@
-package importer
+// Package notion recognizes an export of Notion among the files of an import, and converts it.
+//
+// Pages lie below their parents, under their titles and without their IDs. Databases become tables, and callouts,
+// properties and links take the wiki's form. Package website converts the pages of an export in HTML.
+package notion
 
 import (
 	"net/url"
@@ -26,30 +30,30 @@ var (
 	notionID   = regexp.MustCompile(` [0-9a-f]{32}\b| [0-9a-f]{32}_all\b`)
 )
 
-// notionPage is a page or a database of an export.
-type notionPage struct {
+// exportPage is a page or a database of an export.
+type exportPage struct {
 	file, id string
 	title    string   // as the last part of a name
 	columns  []string // of a database
 }
 
-// notionExport has the pages of Notion in a source.
-type notionExport struct {
+// Export has the pages of Notion in a source.
+type Export struct {
 	inv   *inventory.Inventory
 	names *naming.Table
 
-	pages    []*notionPage          // by depth
-	byFile   map[string]*notionPage // also by the CSV files that are not imported
-	byID     map[string]*notionPage
-	byFolder map[string]*notionPage // the page above the files of a folder
-	children map[*notionPage]map[string][]*notionPage
+	pages    []*exportPage          // by depth
+	byFile   map[string]*exportPage // also by the CSV files that are not imported
+	byID     map[string]*exportPage
+	byFolder map[string]*exportPage // the page above the files of a folder
+	children map[*exportPage]map[string][]*exportPage
 	files    map[string]string // in NFC, by their decoded paths
 	plain    map[string]string // by file: the name that it would have in any other folder
 	views    report.Group      // CSV files that have a part of a database
 }
 
-// parseNotionFile returns the title in the name of a file, and the ID. The ID is empty for other files.
-func parseNotionFile(file string) (title, id string) {
+// parseFileName returns the title in the name of a file, and the ID. The ID is empty for other files.
+func parseFileName(file string) (title, id string) {
 	found := notionFile.FindStringSubmatch(decodeName(path.Base(file)))
 	if found == nil || found[1] == "" { // a hash alone is the name of many other files
 		return "", ""
@@ -66,12 +70,12 @@ func decodeName(name string) string {
 	return norm.NFC.String(decoded)
 }
 
-// readNotion finds the pages of Notion in an inventory, and makes pages of its databases. The export is empty if the
+// Read finds the pages of Notion in an inventory, and makes pages of its databases. The export is empty if the
 // source is not from Notion. htmlTitle returns the title of an HTML file.
-func readNotion(inv *inventory.Inventory, names *naming.Table, htmlTitle func(file string) string) (*notionExport, error) {
-	n := &notionExport{
-		inv: inv, names: names, byFile: map[string]*notionPage{}, byID: map[string]*notionPage{},
-		byFolder: map[string]*notionPage{}, plain: map[string]string{}, files: map[string]string{},
+func Read(inv *inventory.Inventory, names *naming.Table, htmlTitle func(file string) string) (*Export, error) {
+	n := &Export{
+		inv: inv, names: names, byFile: map[string]*exportPage{}, byID: map[string]*exportPage{},
+		byFolder: map[string]*exportPage{}, plain: map[string]string{}, files: map[string]string{},
 	}
 	if err := n.findPages(htmlTitle); err != nil {
 		return nil, err
@@ -80,24 +84,24 @@ func readNotion(inv *inventory.Inventory, names *naming.Table, htmlTitle func(fi
 }
 
 // Has reports whether a file is a page or a database of the export.
-func (n *notionExport) Has(file string) bool { return n.byFile[file] != nil }
+func (n *Export) Has(file string) bool { return n.byFile[file] != nil }
 
 // Find returns the file, in NFC, whose path is the given one once both are decoded, or "".
-func (n *notionExport) Find(path string) (file string) { return n.files[decodeName(path)] }
+func (n *Export) Find(path string) (file string) { return n.files[decodeName(path)] }
 
 // Views counts the CSV files that are left out, because they have only a part of a database.
-func (n *notionExport) Views() report.Group { return n.views }
+func (n *Export) Views() report.Group { return n.views }
 
-// hasNotionID reports whether a name contains the ID of a page.
-func hasNotionID(name string) bool { return notionID.MatchString(name) }
+// HasID reports whether a name contains the ID of a page.
+func HasID(name string) bool { return notionID.MatchString(name) }
 
-func (n *notionExport) findPages(htmlTitle func(file string) string) error {
+func (n *Export) findPages(htmlTitle func(file string) string) error {
 	for _, s := range n.inv.Pages {
-		title, id := parseNotionFile(s.File)
+		title, id := parseFileName(s.File)
 		if id == "" {
 			continue
 		}
-		full, err := n.notionTitle(s.File, htmlTitle)
+		full, err := n.titleOf(s.File, htmlTitle)
 		if err != nil && !report.IsRefusal(err) { // check finds a refusal again
 			return err
 		}
@@ -109,7 +113,7 @@ func (n *notionExport) findPages(htmlTitle func(file string) string) error {
 	if err := n.addDatabases(); err != nil || len(n.pages) == 0 {
 		return err
 	}
-	slices.SortStableFunc(n.pages, func(a, b *notionPage) int {
+	slices.SortStableFunc(n.pages, func(a, b *exportPage) int {
 		return strings.Count(a.file, "/") - strings.Count(b.file, "/")
 	})
 	n.findFolders()
@@ -120,8 +124,8 @@ func (n *notionExport) findPages(htmlTitle func(file string) string) error {
 	return nil
 }
 
-func (n *notionExport) add(file, id, title string) *notionPage {
-	p := &notionPage{file: file, id: id, title: segmentOf(title)}
+func (n *Export) add(file, id, title string) *exportPage {
+	p := &exportPage{file: file, id: id, title: segmentOf(title)}
 	n.pages = append(n.pages, p)
 	n.byFile[file] = p
 	if n.byID[id] == nil {
@@ -130,8 +134,8 @@ func (n *notionExport) add(file, id, title string) *notionPage {
 	return p
 }
 
-// notionTitle returns the title in the content of a page, or "".
-func (n *notionExport) notionTitle(file string, htmlTitle func(string) string) (string, error) {
+// titleOf returns the title in the content of a page, or "".
+func (n *Export) titleOf(file string, htmlTitle func(string) string) (string, error) {
 	if website.IsHTML(file) {
 		return htmlTitle(file), nil
 	}
@@ -153,9 +157,9 @@ func lettersOf(title string) string {
 }
 
 // findFolders notes which folders belong to each page, and which pages lie in them.
-func (n *notionExport) findFolders() {
+func (n *Export) findFolders() {
 	for _, p := range n.pages {
-		title, _ := parseNotionFile(p.file)
+		title, _ := parseFileName(p.file)
 		start := path.Join(decodeName(path.Dir(p.file)), title)
 		for _, dir := range []string{start + " " + p.id, start + " " + p.id[:4] + "-" + p.id[28:]} {
 			if n.byFolder[dir] == nil {
@@ -163,22 +167,22 @@ func (n *notionExport) findFolders() {
 			}
 		}
 	}
-	used := map[*notionPage]bool{}
+	used := map[*exportPage]bool{}
 	for _, p := range n.pages {
 		used[n.parent(p.file)] = true
 	}
 	for _, p := range n.pages {
-		title, _ := parseNotionFile(p.file)
+		title, _ := parseFileName(p.file)
 		dir := path.Join(decodeName(path.Dir(p.file)), title)
 		if n.byFolder[dir] == nil && !used[p] {
 			n.byFolder[dir] = p
 		}
 	}
-	n.children = map[*notionPage]map[string][]*notionPage{}
+	n.children = map[*exportPage]map[string][]*exportPage{}
 	for _, p := range n.pages {
 		parent := n.parent(p.file)
 		if n.children[parent] == nil {
-			n.children[parent] = map[string][]*notionPage{}
+			n.children[parent] = map[string][]*exportPage{}
 		}
 		key := lettersOf(p.title)
 		n.children[parent][key] = append(n.children[parent][key], p)
@@ -186,4 +190,4 @@ func (n *notionExport) findFolders() {
 }
 
 // parent returns the page in whose folder a file lies, or nil.
-func (n *notionExport) parent(file string) *notionPage { return n.byFolder[decodeName(path.Dir(file))] }
+func (n *Export) parent(file string) *exportPage { return n.byFolder[decodeName(path.Dir(file))] }

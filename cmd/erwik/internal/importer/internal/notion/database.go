@@ -1,4 +1,4 @@
-package importer
+package notion
 
 import (
 	"encoding/csv"
@@ -22,17 +22,17 @@ func isCSV(file string) bool { return path.Ext(file) == ".csv" }
 
 // addDatabases makes pages of the CSV files of Notion. "Title ID_all.csv" has all rows, and "Title ID.csv" those of a
 // view. An export in HTML has the table in a page already.
-func (n *notionExport) addDatabases() error {
+func (n *Export) addDatabases() error {
 	n.views = report.Group{Reason: "view of a database"}
 	var tables []inventory.Item
 	for _, s := range n.inv.Files {
-		if _, id := parseNotionFile(s.File); id != "" && isCSV(s.File) {
+		if _, id := parseFileName(s.File); id != "" && isCSV(s.File) {
 			tables = append(tables, s)
 		}
 	}
 	slices.SortFunc(tables, func(a, b inventory.Item) int { return strings.Compare(b.File, a.File) }) // "_all" comes first
 	for _, s := range tables {
-		title, id := parseNotionFile(s.File)
+		title, id := parseFileName(s.File)
 		other := n.byID[id]
 		if other != nil && website.IsHTML(other.file) {
 			continue
@@ -62,7 +62,7 @@ func (n *notionExport) addDatabases() error {
 }
 
 // readRows reads a database, with its header. The error is a *report.Refusal if it cannot become a table.
-func (n *notionExport) readRows(file string) ([][]string, error) {
+func (n *Export) readRows(file string) ([][]string, error) {
 	text, err := n.inv.ReadText(file)
 	if err != nil {
 		return nil, err
@@ -94,7 +94,7 @@ func separatorOf(header string) rune {
 
 // convertDatabase returns the page of a database. The titles of its rows lead to their pages, as long as the
 // page has room for that.
-func (n *notionExport) convertDatabase(file string) (string, error) {
+func (n *Export) convertDatabase(file string) (string, error) {
 	rows, err := n.readRows(file)
 	if err != nil {
 		return "", err
@@ -111,7 +111,7 @@ func (n *notionExport) convertDatabase(file string) (string, error) {
 }
 
 // tableOf writes rows as a table. pages are those of the rows, by the letters of their titles.
-func (n *notionExport) tableOf(rows [][]string, pages map[string][]*notionPage) string {
+func (n *Export) tableOf(rows [][]string, pages map[string][]*exportPage) string {
 	var b strings.Builder
 	for i, row := range rows {
 		cells := make([]string, len(row))
@@ -130,9 +130,9 @@ func (n *notionExport) tableOf(rows [][]string, pages map[string][]*notionPage) 
 }
 
 // linkRow makes a link of the title of a row, if just one page has it.
-func (n *notionExport) linkRow(cell, title string, pages []*notionPage) string {
+func (n *Export) linkRow(cell, title string, pages []*exportPage) string {
 	if len(pages) > 1 {
-		pages = slices.DeleteFunc(slices.Clone(pages), func(p *notionPage) bool { return p.title != segmentOf(title) })
+		pages = slices.DeleteFunc(slices.Clone(pages), func(p *exportPage) bool { return p.title != segmentOf(title) })
 	}
 	if len(pages) != 1 {
 		return cell
@@ -144,7 +144,7 @@ func (n *notionExport) linkRow(cell, title string, pages []*notionPage) string {
 	return "[" + words + "](" + mdtext.Address(n.inv.NameOf(pages[0].file)) + ")"
 }
 
-func (n *notionExport) cellOf(value string) string {
+func (n *Export) cellOf(value string) string {
 	var lines []string
 	for line := range strings.Lines(strings.TrimSpace(value)) {
 		line = strings.TrimSpace(line)

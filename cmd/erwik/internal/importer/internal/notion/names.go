@@ -1,4 +1,4 @@
-package importer
+package notion
 
 import (
 	"crypto/sha256"
@@ -35,8 +35,8 @@ func segmentOf(title string) string {
 	return title
 }
 
-// notionFolder returns what the names of the files in a directory begin with.
-func (n *notionExport) notionFolder(dir string, names map[string]string) string {
+// folderOf returns what the names of the files in a directory begin with.
+func (n *Export) folderOf(dir string, names map[string]string) string {
 	if filetree.WithoutExportFolder(dir) == "" || dir == "." {
 		return n.inv.Prefix
 	}
@@ -44,20 +44,20 @@ func (n *notionExport) notionFolder(dir string, names map[string]string) string 
 		return names[p.file] + "/"
 	}
 	title := notionID.ReplaceAllString(decodeName(path.Base(dir)), "")
-	return n.notionFolder(path.Dir(dir), names) + segmentOf(title) + "/"
+	return n.folderOf(path.Dir(dir), names) + segmentOf(title) + "/"
 }
 
 // Names returns the names of the export's pages and attachments, by file.
-func (n *notionExport) Names() map[string]string {
+func (n *Export) Names() map[string]string {
 	names := map[string]string{}
 	if len(n.pages) > 0 {
-		n.nameNotion(names)
+		n.namePages(names)
 	}
 	return names
 }
 
 // Relink makes links follow the files, after the inventory has got the names.
-func (n *notionExport) Relink(names map[string]string) {
+func (n *Export) Relink(names map[string]string) {
 	for _, s := range n.inv.Items() {
 		plain, known := n.plain[s.File]
 		if known && (plain != s.Name || isCSV(s.File)) {
@@ -69,9 +69,9 @@ func (n *notionExport) Relink(names map[string]string) {
 	}
 }
 
-// nameNotion puts pages and files below their parents, under names without IDs. Pages that would share a name
+// namePages puts pages and files below their parents, under names without IDs. Pages that would share a name
 // get a suffix.
-func (n *notionExport) nameNotion(names map[string]string) {
+func (n *Export) namePages(names map[string]string) {
 	taken := map[string]int{}
 	for _, s := range n.inv.Pages {
 		if n.byFile[s.File] == nil {
@@ -82,10 +82,10 @@ func (n *notionExport) nameNotion(names map[string]string) {
 		level := rest[:sameDepth(rest)]
 		rest = rest[len(level):]
 		for _, p := range level {
-			taken[n.notionFolder(path.Dir(p.file), names)+p.title]++
+			taken[n.folderOf(path.Dir(p.file), names)+p.title]++
 		}
 		for _, p := range level {
-			short := n.notionFolder(path.Dir(p.file), names) + p.title
+			short := n.folderOf(path.Dir(p.file), names) + p.title
 			long := fmt.Sprintf("%s (%.3x)", short, sha256.Sum256([]byte(p.id)))
 			choices := []naming.Choice{{Name: short}, {Name: long, Exclusive: true}, {Name: n.plain[p.file], Exclusive: true}}
 			if own, err := website.NameOfFile(p.file); err == nil && website.IsHTML(p.file) {
@@ -97,19 +97,19 @@ func (n *notionExport) nameNotion(names map[string]string) {
 			names[p.file] = n.names.Choose(p.file, choices)
 		}
 	}
-	n.nameNotionFiles(names)
+	n.nameFiles(names)
 }
 
 // sameDepth returns how many pages at the start of a list lie equally deep.
-func sameDepth(pages []*notionPage) (n int) {
+func sameDepth(pages []*exportPage) (n int) {
 	for n < len(pages) && strings.Count(pages[n].file, "/") == strings.Count(pages[0].file, "/") {
 		n++
 	}
 	return n
 }
 
-// nameNotionFiles puts attachments below their pages. One that would take the name of another keeps its path.
-func (n *notionExport) nameNotionFiles(names map[string]string) {
+// nameFiles puts attachments below their pages. One that would take the name of another keeps its path.
+func (n *Export) nameFiles(names map[string]string) {
 	taken := map[string]bool{}
 	for _, name := range n.plain {
 		taken[name] = true
@@ -120,7 +120,7 @@ func (n *notionExport) nameNotionFiles(names map[string]string) {
 			continue
 		}
 		base := notionID.ReplaceAllString(decodeName(path.Base(s.File)), "")
-		name := n.notionFolder(path.Dir(s.File), names) + base
+		name := n.folderOf(path.Dir(s.File), names) + base
 		if _, err := page.ParseFileName(name); err != nil || taken[name] {
 			name = plain
 		}
@@ -130,7 +130,7 @@ func (n *notionExport) nameNotionFiles(names map[string]string) {
 }
 
 // holds reports whether an attachment belongs to the export.
-func (n *notionExport) holds(file string) bool {
+func (n *Export) holds(file string) bool {
 	for dir := path.Dir(file); dir != "."; dir = path.Dir(dir) {
 		if n.byFolder[decodeName(dir)] != nil {
 			return true

@@ -1,4 +1,4 @@
-package importer
+package notion
 
 import (
 	"context"
@@ -23,7 +23,7 @@ var (
 )
 
 // ReadPage returns a Markdown page or a database of the export as the wiki gets it.
-func (n *notionExport) ReadPage(ctx context.Context, p inventory.Item) (api.ImportItem, error) {
+func (n *Export) ReadPage(ctx context.Context, p inventory.Item) (api.ImportItem, error) {
 	if isCSV(p.File) {
 		text, err := n.convertDatabase(p.File)
 		return api.ImportItem{Path: p.Name, Text: text}, err
@@ -32,11 +32,11 @@ func (n *notionExport) ReadPage(ctx context.Context, p inventory.Item) (api.Impo
 	if err != nil {
 		return api.ImportItem{}, err
 	}
-	return api.ImportItem{Path: p.Name, Text: n.convertNotion(p, text)}, nil
+	return api.ImportItem{Path: p.Name, Text: n.convertMarkdown(p, text)}, nil
 }
 
-// convertNotion rewrites the links to pages, the callouts and the properties in a Markdown page of Notion.
-func (n *notionExport) convertNotion(p inventory.Item, text string) string {
+// convertMarkdown rewrites the links to pages, the callouts and the properties in a Markdown page of Notion.
+func (n *Export) convertMarkdown(p inventory.Item, text string) string {
 	text = mdtext.MapProse(text, func(line string) string {
 		return notionLink.ReplaceAllStringFunc(line, func(link string) string {
 			target := n.byID[notionLink.FindStringSubmatch(link)[1]]
@@ -71,7 +71,7 @@ func belowTitle(text string) string {
 }
 
 // listProperties makes a list of the lines "Column: value" below the title of a row. They would run together.
-func (n *notionExport) listProperties(text string, columns []string) string {
+func (n *Export) listProperties(text string, columns []string) string {
 	title, body, found := strings.Cut(text, "\n\n")
 	if !found || !strings.HasPrefix(title, "# ") || strings.Contains(title, "\n") {
 		return text
@@ -95,7 +95,7 @@ func (n *notionExport) listProperties(text string, columns []string) string {
 }
 
 // linkRelations makes links of the pages that the value of a property names. The rest goes through plain.
-func (n *notionExport) linkRelations(value string, plain func(string) string) string {
+func (n *Export) linkRelations(value string, plain func(string) string) string {
 	var b strings.Builder
 	done := 0
 	for _, at := range notionRelation.FindAllStringSubmatchIndex(value, -1) {
