@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/docx"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/dokuwiki"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/naming"
@@ -22,7 +23,7 @@ type folderSource struct {
 }
 
 // readFolder enters the files of the inventory's tree, and gives them their first names.
-func readFolder(ctx context.Context, inv *inventory.Inventory, names *naming.Table, word wordOptions) (*folderSource, error) {
+func readFolder(ctx context.Context, inv *inventory.Inventory, names *naming.Table, word docx.Options) (*folderSource, error) {
 	files, err := inv.List()
 	if err != nil {
 		return nil, err
@@ -48,7 +49,7 @@ func readFolder(ctx context.Context, inv *inventory.Inventory, names *naming.Tab
 	if f.site.IsExport() { // its Word documents are attachments of its pages
 		return f, nil
 	}
-	return f, addDocuments(ctx, inv, word)
+	return f, docx.AddPages(ctx, inv, word)
 }
 
 // assignNames names all files that have a choice. Call it again when the table of names has changed.

@@ -16,6 +16,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/docx"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdx"
@@ -83,7 +84,7 @@ func Detect(path string) (Kind, error) {
 		return MediaWiki, nil
 	case info.IsDir() && gitsource.IsRepository(path):
 		return Git, nil
-	case info.IsDir(), filetree.IsArchive(path), page.IsPageFile(filepath.Base(path)), mdx.IsFile(path), website.IsHTML(path), isWord(path):
+	case info.IsDir(), filetree.IsArchive(path), page.IsPageFile(filepath.Base(path)), mdx.IsFile(path), website.IsHTML(path), docx.IsFile(path):
 		return Folder, nil
 	case strings.EqualFold(filepath.Ext(path), ".json"):
 		return Federated, nil
@@ -181,7 +182,7 @@ func (im *Import) openTree(ctx context.Context, path string) error {
 	if t.Only == "" && isDokuWiki(t.FS) {
 		return im.openDokuWiki(ctx, t.FS)
 	}
-	word := wordOptions{Author: im.options.Author, Summary: im.options.Summary, Progress: im.options.Progress}
+	word := docx.Options{Author: im.options.Author, Summary: im.options.Summary, Progress: im.options.Progress}
 	im.folder, err = readFolder(ctx, im.inventory, im.names, word)
 	if err != nil {
 		return err

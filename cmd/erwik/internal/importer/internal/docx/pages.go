@@ -1,4 +1,4 @@
-package importer
+package docx
 
 import (
 	"context"
@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/docx"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/pandoc"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
@@ -17,21 +16,21 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// isWord reports whether a file is a Word document, by its name. Word's lock files begin with "~$".
-func isWord(file string) bool {
+// IsFile reports whether a file is a Word document, by its name. Word's lock files begin with "~$".
+func IsFile(file string) bool {
 	return strings.EqualFold(path.Ext(file), ".docx") && !strings.HasPrefix(path.Base(file), "~$")
 }
 
-// wordOptions configure the import of Word documents.
-type wordOptions struct {
+// Options configure the import of Word documents.
+type Options struct {
 	Author, Summary string // of the pages
 	Progress        func(stage string, done, total int)
 }
 
-// addDocuments makes a page of each Word document among the attachments, which it remains. One that cannot be
+// AddPages makes a page of each Word document among the attachments, which it remains. One that cannot be
 // converted is an error only if the source has nothing else.
-func addDocuments(ctx context.Context, inv *inventory.Inventory, o wordOptions) error {
-	documents := slices.DeleteFunc(slices.Clone(inv.Files), func(s inventory.Item) bool { return !isWord(s.File) })
+func AddPages(ctx context.Context, inv *inventory.Inventory, o Options) error {
+	documents := slices.DeleteFunc(slices.Clone(inv.Files), func(s inventory.Item) bool { return !IsFile(s.File) })
 	if len(documents) == 0 {
 		return nil
 	}
@@ -64,7 +63,7 @@ func addDocuments(ctx context.Context, inv *inventory.Inventory, o wordOptions) 
 	return nil
 }
 
-func addDocument(ctx context.Context, inv *inventory.Inventory, o wordOptions, program *pandoc.Program, s inventory.Item, taken map[string]bool) error {
+func addDocument(ctx context.Context, inv *inventory.Inventory, o Options, program *pandoc.Program, s inventory.Item, taken map[string]bool) error {
 	name, err := page.ParseName(strings.TrimSpace(strings.TrimSuffix(s.Name, path.Ext(s.Name))))
 	if err != nil {
 		return &pandoc.Refusal{Why: err.Error()}
@@ -80,7 +79,7 @@ func addDocument(ctx context.Context, inv *inventory.Inventory, o wordOptions, p
 		return err
 	}
 	defer file.Close()
-	document, err := docx.Convert(ctx, program, file, size, inv.AddPicture)
+	document, err := Convert(ctx, program, file, size, inv.AddPicture)
 	if err != nil {
 		return err
 	}
