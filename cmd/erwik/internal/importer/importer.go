@@ -18,6 +18,7 @@ import (
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/docx"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/folder"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdx"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mediawiki"
@@ -132,7 +133,7 @@ type Import struct {
 	entries   []*entry // set by Predict
 
 	// At most one of these is set, by the kind of the source.
-	folder *folderSource
+	folder *folder.Source
 	git    *gitsource.Report
 	engine *engine
 }
@@ -183,7 +184,7 @@ func (im *Import) openTree(ctx context.Context, path string) error {
 		return im.openDokuWiki(ctx, t.FS)
 	}
 	word := docx.Options{Author: im.options.Author, Summary: im.options.Summary, Progress: im.options.Progress}
-	im.folder, err = readFolder(ctx, im.inventory, im.names, word)
+	im.folder, err = folder.Read(ctx, im.inventory, im.names, word)
 	if err != nil {
 		return err
 	}

@@ -28,7 +28,7 @@ func (im *Import) keepNames(ctx context.Context, node Node) error {
 		if !im.keepBest(probes) {
 			break
 		}
-		im.folder.assignNames()
+		im.folder.AssignNames()
 	}
 	return nil
 }
