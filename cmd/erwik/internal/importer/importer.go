@@ -23,6 +23,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdx"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mediawiki"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/naming"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/repository"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/website"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/secret"
@@ -160,7 +161,7 @@ func Open(ctx context.Context, path string, kind Kind, o Options) (*Import, erro
 	case MediaWiki:
 		err = im.openMediaWiki(ctx, path)
 	case Git:
-		im.git, err = readRepository(ctx, im.inventory, o.Branch, o.Progress)
+		im.git, err = repository.Read(ctx, im.inventory, o.Branch, o.Progress)
 	case Federated:
 		err = addFederated(ctx, im.inventory)
 	}

@@ -1,4 +1,8 @@
-package importer
+// Package repository reads a git repository or bundle as the source of an import.
+//
+// Pages arrive with their history, and other files as of the newest commit. Private keys of nodes are taken out of
+// all revisions.
+package repository
 
 import (
 	"context"
@@ -14,14 +18,14 @@ import (
 	"github.com/erwik/erwik/wiki/gitsource"
 )
 
-// readRepository enters the pages of a repository or bundle with their history, and its other files as of the
+// Read enters the pages of a repository or bundle with their history, and its other files as of the
 // newest commit of a branch. The inventory closes the repository.
-func readRepository(ctx context.Context, inv *inventory.Inventory, branch string, progress func(stage string, done, total int)) (*gitsource.Report, error) {
+func Read(ctx context.Context, inv *inventory.Inventory, branch string, progress func(stage string, done, total int)) (*gitsource.Report, error) {
 	repository, err := gitsource.Open(inv.Path, branch)
 	if err != nil {
 		return nil, err
 	}
-	g := &gitReader{inv: inv, files: map[string]gitsource.File{}}
+	g := &reader{inv: inv, files: map[string]gitsource.File{}}
 	inv.UseOpener(g.open, repository)
 	g.plan, err = repository.Plan(ctx, progress)
 	if err != nil {
@@ -33,15 +37,15 @@ func readRepository(ctx context.Context, inv *inventory.Inventory, branch string
 	return &summary, g.addPages(ctx)
 }
 
-// gitReader enters one branch into an inventory.
-type gitReader struct {
+// reader enters one branch into an inventory.
+type reader struct {
 	inv      *inventory.Inventory
 	plan     *gitsource.Plan
 	files    map[string]gitsource.File // that are no pages, by path
 	excluded func(file string) bool
 }
 
-func (g *gitReader) open(file string) (filetree.File, int64, error) {
+func (g *reader) open(file string) (filetree.File, int64, error) {
 	content, err := g.plan.Read(g.files[file])
 	if err != nil {
 		return nil, 0, err
@@ -49,7 +53,7 @@ func (g *gitReader) open(file string) (filetree.File, int64, error) {
 	return filetree.InMemory(content)
 }
 
-func (g *gitReader) addFiles() {
+func (g *reader) addFiles() {
 	for _, file := range g.plan.Files() {
 		g.files[file.Path] = file
 	}
@@ -64,7 +68,7 @@ func (g *gitReader) addFiles() {
 	}
 }
 
-func (g *gitReader) addPages(ctx context.Context) error {
+func (g *reader) addPages(ctx context.Context) error {
 	g.inv.History.Each = func(visit func(api.ImportRevision) error) error {
 		return g.plan.Each(g.converting(ctx, visit))
 	}
@@ -81,7 +85,7 @@ func (g *gitReader) addPages(ctx context.Context) error {
 }
 
 // converting returns a function that passes revisions to visit, with the names and links that they have in the wiki.
-func (g *gitReader) converting(ctx context.Context, visit func(api.ImportRevision) error) func(gitsource.Revision) error {
+func (g *reader) converting(ctx context.Context, visit func(api.ImportRevision) error) func(gitsource.Revision) error {
 	return func(r gitsource.Revision) error {
 		if g.excluded(r.Name.Path()) {
 			return nil
@@ -103,7 +107,7 @@ func (g *gitReader) converting(ctx context.Context, visit func(api.ImportRevisio
 }
 
 // revisionText resolves a Git LFS pointer. One without content stays, as later revisions need their parent.
-func (g *gitReader) revisionText(r gitsource.Revision) string {
+func (g *reader) revisionText(r gitsource.Revision) string {
 	object, err := gitsource.OpenLFS(g.inv.Path, r.Text)
 	text := string(r.Text)
 	if object != nil {

@@ -1,0 +1,50 @@
+package repository
+
+import (
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory/inventorytest"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/gittest"
+)
+
+func TestMain(m *testing.M) {
+	gittest.Isolate()
+	m.Run()
+}
+
+func TestPagesHaveTheirHistory(t *testing.T) {
+	dir := inventorytest.Write(t, map[string]string{"A.md": "[[B]]\n", "B.md": "one\n", "c.txt": "file"})
+	git := func(args ...string) {
+		t.Helper()
+		args = append([]string{"-C", dir, "-c", "user.name=Ann", "-c", "user.email=ann@example.org"}, args...)
+		if out, err := exec.Command("git", args...).CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+	}
+	git("init")
+	git("add", ".")
+	git("commit", "-m", "first")
+	if err := os.WriteFile(filepath.Join(dir, "B.md"), []byte("two\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	git("commit", "-a", "-m", "second")
+
+	inv := inventorytest.New(t, dir, "Old")
+	if _, err := Read(t.Context(), inv, "", func(string, int, int) {}); err != nil {
+		t.Fatal(err)
+	}
+	inventorytest.Want(t, inv, inv.ReadPage, map[string]string{"Old/c.txt": ""})
+	texts := map[string]string{}
+	err := inv.History.Each(func(r api.ImportRevision) error {
+		texts[r.Path] += r.Text
+		return nil
+	})
+	if want := map[string]string{"Old/A": "[[Old/B|B]]\n", "Old/B": "one\ntwo\n"}; err != nil || !maps.Equal(texts, want) {
+		t.Errorf("%q, %v", texts, err)
+	}
+}
