@@ -17,6 +17,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/docx"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/federated"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/folder"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
@@ -163,7 +164,7 @@ func Open(ctx context.Context, path string, kind Kind, o Options) (*Import, erro
 	case Git:
 		im.git, err = repository.Read(ctx, im.inventory, o.Branch, o.Progress)
 	case Federated:
-		err = addFederated(ctx, im.inventory)
+		err = federated.Read(ctx, im.inventory)
 	}
 	if err == nil {
 		err = im.inventory.Check(ctx, im.readPage)

@@ -1,4 +1,7 @@
-package importer
+// Package federated reads a page or a site of Federated Wiki, exported as JSON, as the source of an import.
+//
+// The journal of a page becomes its history. Links are resolved by slug, and images become attachments.
+package federated
 
 import (
 	"cmp"
@@ -28,8 +31,8 @@ import (
 // maxFederated is the largest export of Federated Wiki, in bytes.
 const maxFederated = 1 << 30
 
-// readFederated reads a page or the export of a site.
-func readFederated(path string) (pages []fedwiki.Page, err error) {
+// readPages reads a page or the export of a site.
+func readPages(path string) (pages []fedwiki.Page, err error) {
 	if info, err := os.Stat(path); err == nil && info.Size() > maxFederated {
 		return nil, fmt.Errorf("it is larger than %d bytes", maxFederated)
 	}
@@ -68,9 +71,9 @@ type federatedSite struct {
 	assets          map[string]bool
 }
 
-// addFederated enters the pages in the inventory's file, with their journals as history.
-func addFederated(ctx context.Context, inv *inventory.Inventory) error {
-	pages, err := readFederated(inv.Path)
+// Read enters the pages in the inventory's file, with their journals as history.
+func Read(ctx context.Context, inv *inventory.Inventory) error {
+	pages, err := readPages(inv.Path)
 	if err != nil {
 		return err
 	}
