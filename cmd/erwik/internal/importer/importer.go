@@ -17,6 +17,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/docx"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/engine"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/federated"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/folder"
@@ -81,9 +82,9 @@ func Detect(path string) (Kind, error) {
 	switch {
 	case err != nil:
 		return 0, fmt.Errorf("import: %w. %s", err, sourceHint)
-	case info.IsDir() && isDokuWiki(os.DirFS(path)): // also in a repository, whose other files are not for readers
+	case info.IsDir() && engine.IsDokuWiki(os.DirFS(path)): // also in a repository, whose other files are not for readers
 		return DokuWiki, nil
-	case !info.IsDir() && isMediaWiki(path):
+	case !info.IsDir() && engine.IsMediaWiki(path):
 		return MediaWiki, nil
 	case info.IsDir() && gitsource.IsRepository(path):
 		return Git, nil
@@ -137,7 +138,7 @@ type Import struct {
 	// At most one of these is set, by the kind of the source.
 	folder *folder.Source
 	git    *gitsource.Report
-	engine *engine
+	engine *engine.Source
 }
 
 // Open reads a source. The caller closes the import.
@@ -152,7 +153,7 @@ func Open(ctx context.Context, path string, kind Kind, o Options) (*Import, erro
 	im := &Import{
 		options:   o,
 		request:   api.ImportOptions{Source: location, Base: o.Base, Overwrite: o.Overwrite},
-		inventory: inventory.New(inventory.Config{Path: path, Into: o.Into, Secrets: o.Secrets, CheckFile: refuseMediaWiki}),
+		inventory: inventory.New(inventory.Config{Path: path, Into: o.Into, Secrets: o.Secrets, CheckFile: engine.RefuseMediaWiki}),
 		names:     naming.NewTable(),
 	}
 	im.readPage = im.inventory.ReadPage
@@ -182,7 +183,7 @@ func (im *Import) openTree(ctx context.Context, path string) error {
 		return err
 	}
 	im.inventory.UseTree(t)
-	if t.Only == "" && isDokuWiki(t.FS) {
+	if t.Only == "" && engine.IsDokuWiki(t.FS) {
 		return im.openDokuWiki(ctx, t.FS)
 	}
 	word := docx.Options{Author: im.options.Author, Summary: im.options.Summary, Progress: im.options.Progress}
@@ -210,7 +211,7 @@ func (im *Import) openDokuWiki(ctx context.Context, files fs.FS) error {
 
 func (im *Import) startEngine(ctx context.Context) (err error) {
 	o := im.options
-	im.engine, err = startEngine(ctx, im.inventory, engineOptions{NoHistory: o.NoHistory, Author: o.Author, Summary: o.Summary, Progress: o.Progress})
+	im.engine, err = engine.Start(ctx, im.inventory, engine.Options{NoHistory: o.NoHistory, Author: o.Author, Summary: o.Summary, Progress: o.Progress})
 	return err
 }
 

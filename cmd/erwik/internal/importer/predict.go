@@ -57,7 +57,7 @@ func (im *Import) Predict(ctx context.Context, node Node) (*Result, error) {
 
 // spareOtherSource predicts again if the earlier imports from this path were of another source.
 func (im *Import) spareOtherSource(ctx context.Context, node Node) error {
-	knowsOrigin := im.inventory.History.Each != nil || im.engine != nil && im.engine.hasLineages()
+	knowsOrigin := im.inventory.History.Each != nil || im.engine != nil && im.engine.HasLineages()
 	if knowsOrigin || len(im.request.Base) > 0 || !isAnotherSource(im.entries) {
 		return nil
 	}

@@ -1,4 +1,4 @@
-package importer
+package engine
 
 import (
 	"fmt"
@@ -12,23 +12,23 @@ import (
 // unconverted is the reason under which the summary counts pages that arrive as their source.
 const unconverted = "formatting of pages that arrive as their source"
 
-// engineReport implements [oldwiki.Report].
-type engineReport struct {
+// wikiReport implements [oldwiki.Report].
+type wikiReport struct {
 	to      *report.Report
 	skipped []report.Group
 	renamed report.Group
 }
 
 // Name returns the name of the engine, such as "MediaWiki".
-func (e *engine) Name() string { return e.wiki.Engine }
+func (e *Source) Name() string { return e.wiki.Engine }
 
 // Renamed counts the pages and files whose titles are no names in the wiki.
-func (e *engine) Renamed() report.Group { return e.report.renamed }
+func (e *Source) Renamed() report.Group { return e.report.renamed }
 
 // Skipped counts the pages and files that are left out on purpose.
-func (e *engine) Skipped() []report.Group { return e.report.skipped }
+func (e *Source) Skipped() []report.Group { return e.report.skipped }
 
-func (r *engineReport) Dropped(reason, title string, n int) {
+func (r *wikiReport) Dropped(reason, title string, n int) {
 	if reason == draft.MissingFiles {
 		r.to.Missing[title] = n
 		return
@@ -36,13 +36,13 @@ func (r *engineReport) Dropped(reason, title string, n int) {
 	r.to.Drop(reason, title, n)
 }
 
-func (r *engineReport) Renamed(title, name string) { r.renamed.Add(title + " to " + name) }
+func (r *wikiReport) Renamed(title, name string) { r.renamed.Add(title + " to " + name) }
 
-func (r *engineReport) Refused(title string, why error) {
+func (r *wikiReport) Refused(title string, why error) {
 	r.to.Refuse(strconv.Quote(title), why)
 }
 
-func (r *engineReport) Skipped(reason, title string) {
+func (r *wikiReport) Skipped(reason, title string) {
 	at := slices.IndexFunc(r.skipped, func(g report.Group) bool { return g.Reason == reason })
 	if at < 0 {
 		at = len(r.skipped)
@@ -51,7 +51,7 @@ func (r *engineReport) Skipped(reason, title string) {
 	r.skipped[at].Add(title)
 }
 
-func (r *engineReport) Unconverted(title string, why error) {
+func (r *wikiReport) Unconverted(title string, why error) {
 	r.to.Drop(unconverted, title, 1)
 	r.to.Warn(fmt.Sprintf("%q arrives as its source: %v", title, why))
 }

@@ -1,4 +1,4 @@
-package importer
+package engine
 
 import (
 	"context"
@@ -8,11 +8,11 @@ import (
 )
 
 // IDPrefix returns what the IDs of all revisions of a page begin with.
-func (e *engine) IDPrefix(name string) string { return e.pages[name].IDPrefix() }
+func (e *Source) IDPrefix(name string) string { return e.pages[name].IDPrefix() }
 
 // Continue makes the history of a page begin after the revision at which an earlier import has ended, or at its
 // start if previous is empty. It reports whether it has changed the tip.
-func (e *engine) Continue(tip *api.ImportItem, previous string) (changed bool, err error) {
+func (e *Source) Continue(tip *api.ImportItem, previous string) (changed bool, err error) {
 	e.previous[tip.Path] = previous
 	if previous == "" || previous == tip.Last {
 		return false, nil
@@ -31,7 +31,7 @@ func (e *engine) Continue(tip *api.ImportItem, previous string) (changed bool, e
 
 // SelectRevisions sets the inventory's history to the revisions of the wanted pages that the wiki lacks. They are
 // converted while they are visited. It returns how many revisions of these pages the wiki has already.
-func (e *engine) SelectRevisions(ctx context.Context, wanted map[string]bool) (skipped int, err error) {
+func (e *Source) SelectRevisions(ctx context.Context, wanted map[string]bool) (skipped int, err error) {
 	lacking := func(p *oldwiki.Page, all []oldwiki.Revision) []oldwiki.Revision {
 		switch previous := e.previous[p.Name]; {
 		case !wanted[p.Name]:
@@ -63,10 +63,10 @@ func (e *engine) SelectRevisions(ctx context.Context, wanted map[string]bool) (s
 }
 
 // Unconverted returns how many of the visited revisions were kept as their source.
-func (e *engine) Unconverted() int { return e.unconverted }
+func (e *Source) Unconverted() int { return e.unconverted }
 
 // nextRevision returns the line for a revision that follows the previous one of its page.
-func (e *engine) nextRevision(c *oldwiki.Converted) api.ImportRevision {
+func (e *Source) nextRevision(c *oldwiki.Converted) api.ImportRevision {
 	name := c.Page.Name
 	line := api.ImportRevision{Path: name, Text: c.Text, Time: c.Revision.Time, Source: c.Page.ID(c.Revision), Parents: []string{}}
 	line.Author, line.Summary = e.byline(c.Revision)

@@ -1,4 +1,8 @@
-package importer
+// Package engine reads a MediaWiki or a DokuWiki as the source of an import.
+//
+// Packages mediawiki and dokuwiki parse them. This one enters the result into the inventory, and selects the
+// revisions that an earlier import has not brought, so that only those are converted.
+package engine
 
 import (
 	"cmp"
@@ -23,29 +27,29 @@ import (
 	"github.com/erwik/erwik/internal/api"
 )
 
-// engineOptions configure the import of another wiki engine.
-type engineOptions struct {
+// Options configure the import of another wiki engine.
+type Options struct {
 	NoHistory       bool   // only the current texts count
 	Author, Summary string // where a revision has none
 	Progress        func(stage string, done, total int)
 }
 
-// engine is a source that another wiki engine has written. It is used by one goroutine, which closes it.
-type engine struct {
+// Source is a source that another wiki engine has written. It is used by one goroutine, which closes it.
+type Source struct {
 	inv       *inventory.Inventory
-	options   engineOptions
+	options   Options
 	wiki      *oldwiki.Wiki
 	program   *pandoc.Program
 	converter *oldwiki.Converter
-	report    *engineReport
+	report    *wikiReport
 	pages     map[string]*oldwiki.Page // by name
 	// previous has, by name, the ID of the newest revision that an earlier import has brought.
 	previous    map[string]string
 	unconverted int // revisions that were sent as their source
 }
 
-// isMediaWiki reports whether a file is a dump of MediaWiki.
-func isMediaWiki(path string) bool {
+// IsMediaWiki reports whether a file is a dump of MediaWiki.
+func IsMediaWiki(path string) bool {
 	file, err := os.Open(path)
 	if err != nil {
 		return false
@@ -54,14 +58,14 @@ func isMediaWiki(path string) bool {
 	return mediawiki.IsDump(file)
 }
 
-// isDokuWiki reports whether a folder is the folder "data" of a DokuWiki, or holds it.
-func isDokuWiki(files fs.FS) bool {
+// IsDokuWiki reports whether a folder is the folder "data" of a DokuWiki, or holds it.
+func IsDokuWiki(files fs.FS) bool {
 	_, found := dokuwiki.Find(files)
 	return found
 }
 
 // ReadMediaWiki enters a dump, and the uploads in a folder. If that is empty, they are in "images" beside it.
-func (e *engine) ReadMediaWiki(ctx context.Context, path, uploadFolder string) error {
+func (e *Source) ReadMediaWiki(ctx context.Context, path, uploadFolder string) error {
 	dump, size, err := filetree.WithSize(os.Open(path))
 	if err != nil {
 		return err
@@ -90,7 +94,7 @@ func (e *engine) ReadMediaWiki(ctx context.Context, path, uploadFolder string) e
 }
 
 // ReadDokuWiki enters the wiki among files, from which the inventory must also open its attachments.
-func (e *engine) ReadDokuWiki(ctx context.Context, files fs.FS) error {
+func (e *Source) ReadDokuWiki(ctx context.Context, files fs.FS) error {
 	dir, _ := dokuwiki.Find(files)
 	progress := func(done, total int) { e.options.Progress("reading", done, total) }
 	if err := dokuwiki.Read(ctx, files, dir, e.wiki, progress); err != nil {
@@ -99,30 +103,30 @@ func (e *engine) ReadDokuWiki(ctx context.Context, files fs.FS) error {
 	return e.convertCurrent(ctx)
 }
 
-// startEngine finds pandoc, and returns a source that has read nothing yet.
-func startEngine(ctx context.Context, inv *inventory.Inventory, o engineOptions) (*engine, error) {
+// Start finds pandoc, and returns a source that has read nothing yet.
+func Start(ctx context.Context, inv *inventory.Inventory, o Options) (*Source, error) {
 	program, err := pandoc.Find(ctx)
 	if err != nil {
 		return nil, err
 	}
-	notes := &engineReport{to: inv.Report, renamed: report.Group{Reason: "renamed"}}
+	notes := &wikiReport{to: inv.Report, renamed: report.Group{Reason: "renamed"}}
 	wiki, err := oldwiki.New(inv.Prefix, notes)
 	if err != nil {
 		return nil, errors.Join(err, program.Close())
 	}
-	return &engine{
+	return &Source{
 		inv: inv, options: o, wiki: wiki, program: program, report: notes,
 		pages: map[string]*oldwiki.Page{}, previous: map[string]string{},
 	}, nil
 }
 
-// hasLineages reports whether the source shows which wiki it is from, whatever its path.
-func (e *engine) hasLineages() bool {
+// HasLineages reports whether the source shows which wiki it is from, whatever its path.
+func (e *Source) HasLineages() bool {
 	return slices.ContainsFunc(e.wiki.Pages, func(p *oldwiki.Page) bool { return p.Lineage != "" })
 }
 
 // Close ends pandoc, and removes the temporary files.
-func (e *engine) Close() error {
+func (e *Source) Close() error {
 	if e.converter != nil {
 		e.converter.Close()
 	}
@@ -130,7 +134,7 @@ func (e *engine) Close() error {
 }
 
 // convertCurrent converts the current pages, and enters them and the attachments.
-func (e *engine) convertCurrent(ctx context.Context) error {
+func (e *Source) convertCurrent(ctx context.Context) error {
 	if len(e.wiki.Pages)+len(e.inv.Report.Refused) == 0 {
 		return errors.New("it has no page with a text")
 	}
@@ -159,15 +163,15 @@ func (e *engine) convertCurrent(ctx context.Context) error {
 }
 
 // byline returns the author and the summary of a revision, or those of the options where it has none.
-func (e *engine) byline(r oldwiki.Revision) (author, summary string) {
+func (e *Source) byline(r oldwiki.Revision) (author, summary string) {
 	return cmp.Or(r.Author, e.options.Author), cmp.Or(r.Summary, e.options.Summary)
 }
 
 // Text returns the current Markdown of a page. The tips in the inventory lack it, since it waits on the disk.
-func (e *engine) Text(name string) (string, error) { return e.wiki.Current(e.pages[name]) }
+func (e *Source) Text(name string) (string, error) { return e.wiki.Current(e.pages[name]) }
 
-// refuseMediaWiki returns a *report.Refusal if a file is a dump of MediaWiki.
-func refuseMediaWiki(name string, file io.Reader) error {
+// RefuseMediaWiki returns a *report.Refusal if a file is a dump of MediaWiki.
+func RefuseMediaWiki(name string, file io.Reader) error {
 	bare := strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(name), ".gz"), ".bz2")
 	if path.Ext(bare) == ".xml" && mediawiki.IsDump(file) {
 		return report.NewRefusal(name, errors.New("this is a dump of MediaWiki; import that file by itself"))
