@@ -5,11 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/erwik/erwik/internal/compute/runtime/build"
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
@@ -52,7 +49,7 @@ func (r *Runtime) buildAndTry(ctx context.Context, v version, report progress) (
 		report(strings.TrimPrefix(text, "erwik: "))
 	})
 	defer log.Close()
-	if v.Source != "" && !r.hasBlob(ctx, v.Artifact) {
+	if v.Source != "" && !r.artifacts.Has(ctx, v.Artifact) {
 		if err := r.build(ctx, &v, log); errors.Is(err, build.ErrToolchain) {
 			return reply{}, err
 		} else if err != nil {
@@ -68,56 +65,25 @@ func (r *Runtime) buildAndTry(ctx context.Context, v version, report progress) (
 		return reply{Faulty: driver.Sandboxed(v.Plan.Driver), Product: v.product}, fmt.Errorf("the service failed to start: %w", err)
 	}
 	for _, id := range v.blobs() {
-		r.secure(ctx, id, log)
+		if err := r.artifacts.Replicate(ctx, id); err != nil {
+			log.note("warning: only one node holds this version so far: %v", err)
+		}
 	}
 	return reply{Product: v.product}, nil
 }
 
-func (r *Runtime) hasBlob(ctx context.Context, id blob.ID) bool {
-	file, err := r.cfg.Blobs.Get(ctx, id)
-	return err == nil && file.Close() == nil
-}
-
-// secure gives a blob its second copy. Behind a slow link, the blob store finishes that after the deployment.
-func (r *Runtime) secure(ctx context.Context, id blob.ID, log *lineWriter) {
-	ctx, cancel := context.WithTimeout(ctx, time.Minute)
-	defer cancel()
-	if r.hasBlob(ctx, id) {
-		if err := r.cfg.Blobs.Replicate(ctx, id); err != nil {
-			log.note("warning: only one node holds this version so far: %v", err)
-		}
-	}
-}
-
+// build sets the product of a version.
 func (r *Runtime) build(ctx context.Context, v *version, log *lineWriter) error {
-	source, err := r.cfg.Blobs.Get(ctx, v.Source)
-	if err != nil {
-		return err
-	}
-	defer source.Close()
-	if v.Plan.Build != "" {
-		log.note("building on %s with: %s", r.cfg.Store.Name(), v.Plan.Build)
-	}
-	if v.Plan.Language != "" {
-		log.note("building %s for the %s driver on %s", v.Plan.Language, v.Plan.Driver, r.cfg.Store.Name())
-	}
-	if v.Plan.Works() {
-		select {
-		case r.building <- struct{}{}:
-			defer func() { <-r.building }()
-		case <-ctx.Done():
-			return context.Cause(ctx)
+	announce := func() {
+		if v.Plan.Build != "" {
+			log.note("building on %s with: %s", r.cfg.Store.Name(), v.Plan.Build)
+		}
+		if v.Plan.Language != "" {
+			log.note("building %s for the %s driver on %s", v.Plan.Language, v.Plan.Driver, r.cfg.Store.Name())
 		}
 	}
-	return r.inFolder(func(work string) (err error) {
-		b := build.Build{
-			Plan: v.Plan, Source: source, Work: work, Cache: filepath.Join(r.cfg.CacheDir, "build"), Hidden: r.cfg.DataDir, Log: log,
-			Memory: max(build.LeastMemory, v.Spec.memory()),
-		}
-		v.Result, err = b.Run(ctx, func(artifact io.Reader) (err error) {
-			v.Artifact, err = r.cfg.Blobs.Put(artifact)
-			return err
-		})
-		return err
-	})
+	job := buildJob{Source: v.Source, Plan: v.Plan, Memory: v.Spec.memory(), Log: log, Accepted: announce}
+	id, result, err := r.artifacts.Build(ctx, job)
+	v.Artifact, v.Result = cmp.Or(id, v.Artifact), result
+	return err
 }

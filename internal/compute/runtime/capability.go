@@ -3,6 +3,7 @@ package runtime
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"net/http"
 	"strings"
 	"time"
@@ -37,23 +38,31 @@ func NoteBirth(store *storage.Store) error {
 	return store.PutState(storage.State{Name: bornState, Value: []byte("1")})
 }
 
-func (r *Runtime) bornCapable() (bool, error) {
-	stored, err := r.cfg.Store.ReadState(bornState)
+// capabilityGate guards the first use of the settings that need [Capability], since that use ends rollback.
+type capabilityGate struct {
+	store         *storage.Store
+	capabilities  Capabilities
+	log           *slog.Logger
+	isBornCapable func(ctx context.Context, node storage.NodeID) bool // asks that node
+}
+
+// bornCapable reports whether a release with the capability has created this node.
+func (g capabilityGate) bornCapable() (bool, error) {
+	stored, err := g.store.ReadState(bornState)
 	return len(stored) > 0, err
 }
 
 // foundedCapable reports whether a release with the capability has created the wiki. In doubt, it has not.
-func (r *Runtime) foundedCapable(ctx context.Context) bool {
+func (g capabilityGate) foundedCapable(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, founderTime)
 	defer cancel()
-	founder := r.self
-	for _, member := range r.cfg.Store.Members() {
-		if r.cfg.Store.Distance(member) < r.cfg.Store.Distance(founder) {
+	founder := g.store.Node()
+	for _, member := range g.store.Members() {
+		if g.store.Distance(member) < g.store.Distance(founder) {
 			founder = member
 		}
 	}
-	a, err := r.ask(ctx, founder, request{Op: opBorn}, nil)
-	return err == nil && a.Found
+	return g.isBornCapable(ctx, founder)
 }
 
 // newSettings names what a version has that needs the capability.
@@ -82,12 +91,12 @@ func (v *version) newSettings() (names []string) {
 
 // mayActivate refuses the first version that needs the capability, unless all members have that, and nobody is
 // surprised that it ends rollback.
-func (r *Runtime) mayActivate(ctx context.Context, v *version, confirmed bool) error {
+func (g capabilityGate) mayActivate(ctx context.Context, v *version, confirmed bool) error {
 	settings := strings.Join(v.newSettings(), " and ")
-	if settings == "" || r.cfg.Capabilities.Active(Capability) {
+	if settings == "" || g.capabilities.Active(Capability) {
 		return nil
 	}
-	lacking, unheard, err := r.cfg.Capabilities.Lacking(Capability)
+	lacking, unheard, err := g.capabilities.Lacking(Capability)
 	switch {
 	case err != nil:
 		return err
@@ -97,7 +106,7 @@ func (r *Runtime) mayActivate(ctx context.Context, v *version, confirmed bool) e
 	case len(unheard) > 0:
 		return route.Refuse(http.StatusConflict, "held_back", "start, forget or ban them",
 			"this node has not heard what these nodes support: %s", strings.Join(unheard, ", "))
-	case !confirmed && !r.foundedCapable(ctx):
+	case !confirmed && !g.foundedCapable(ctx):
 		return route.Refuse(http.StatusConflict, "confirm", "to go ahead, deploy with --yes, or add confirm=true to the query",
 			"after the first use of %s, release f1db717 can neither link to this mesh nor open its data directories and backups", settings)
 	}
@@ -105,25 +114,25 @@ func (r *Runtime) mayActivate(ctx context.Context, v *version, confirmed bool) e
 }
 
 // activate precedes the record of a version that mayActivate has allowed.
-func (r *Runtime) activate(ctx context.Context, v *version) error {
+func (g capabilityGate) activate(ctx context.Context, v *version) error {
 	if len(v.newSettings()) == 0 {
 		return nil
 	}
-	if err := r.cfg.Capabilities.Activate(ctx, Capability); err != nil {
+	if err := g.capabilities.Activate(ctx, Capability); err != nil {
 		return fmt.Errorf("activate the capability %w", err)
 	}
-	return r.cfg.Store.MarkExtended()
+	return g.store.MarkExtended()
 }
 
 // shutOutOlder keeps older releases from opening a store with deployments that they would misread.
-func (r *Runtime) shutOutOlder(all map[string]deployment) {
+func (g capabilityGate) shutOutOlder(all map[string]deployment) {
 	for _, d := range all {
 		for _, v := range d.versions() {
 			if len(v.newSettings()) == 0 {
 				continue
 			}
-			if err := r.cfg.Store.MarkExtended(); err != nil {
-				r.cfg.Logger.Error("raise the format of the data directory", "err", err)
+			if err := g.store.MarkExtended(); err != nil {
+				g.log.Error("raise the format of the data directory", "err", err)
 			}
 			return
 		}

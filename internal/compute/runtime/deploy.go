@@ -41,9 +41,9 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 	v := &version{Number: 1, Origin: r.self, Spec: s, Path: o.path, Projects: o.projects}
 	var hint string
 	if o.again {
-		hint, err = r.keepSource(ctx, v, old.Current, report)
+		hint, err = r.sources.keepSource(ctx, v, old.Current, report)
 	} else {
-		hint, err = r.readSource(ctx, v, report)
+		hint, err = r.sources.readSource(ctx, v, report)
 	}
 	if err != nil {
 		return nil, err
@@ -61,7 +61,7 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 	if err := cmp.Or(s.check(), v.Spec.checkFor(v.Plan)); err != nil {
 		return nil, err
 	}
-	if err := r.mayActivate(ctx, v, o.confirmed); err != nil {
+	if err := r.gate.mayActivate(ctx, v, o.confirmed); err != nil {
 		return nil, err
 	}
 	if old.Current == nil && len(s.Hosts) == 0 && v.Plan.Driver != driver.JS {
@@ -101,7 +101,7 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 	if err := r.buildAnywhere(ctx, v, report); err != nil {
 		return nil, err
 	}
-	if err := r.activate(ctx, v); err != nil {
+	if err := r.gate.activate(ctx, v); err != nil {
 		return nil, err
 	}
 	if s.Volume && old.Home == nil {

@@ -17,25 +17,39 @@ import (
 // spareModules is how many modules keep their machine code without a deployment.
 const spareModules = 4
 
+// errDiskFull means that the rest of the disk is reserved for the wiki.
 var errDiskFull = errors.New("the node's disk is nearly full")
 
+// scratchSpace has the runtime's files that can be made again. Its methods are safe for concurrent use.
+type scratchSpace struct {
+	DataDir  string
+	CacheDir string // nodes of one operator may share it
+	DiskFull func() bool
+}
+
+// workRoot returns the folder of all temporary folders in a data directory.
 func workRoot(dataDir string) string { return filepath.Join(dataDir, "runtime", "work") }
 
-func (r *Runtime) workRoot() string { return workRoot(r.cfg.DataDir) }
+// Clear removes the temporary folders of earlier runs.
+func (s scratchSpace) Clear() error { return os.RemoveAll(workRoot(s.DataDir)) }
 
-func (r *Runtime) codeCache(artifact blob.ID) string {
-	return filepath.Join(r.cfg.CacheDir, "code", string(artifact))
+// BuildCache returns the folder in which builds keep what later ones can use.
+func (s scratchSpace) BuildCache() string { return filepath.Join(s.CacheDir, "build") }
+
+// codeCache returns the folder for the machine code of a WebAssembly module.
+func (s scratchSpace) codeCache(artifact blob.ID) string {
+	return filepath.Join(s.CacheDir, "code", string(artifact))
 }
 
 // inFolder gives do an empty folder, and removes it afterwards.
-func (r *Runtime) inFolder(do func(dir string) error) error {
-	if r.cfg.Store.DiskFull() {
+func (s scratchSpace) inFolder(do func(dir string) error) error {
+	if s.DiskFull() {
 		return errDiskFull
 	}
-	if err := os.MkdirAll(r.workRoot(), 0o700); err != nil {
+	if err := os.MkdirAll(workRoot(s.DataDir), 0o700); err != nil {
 		return err
 	}
-	dir, err := os.MkdirTemp(r.workRoot(), "")
+	dir, err := os.MkdirTemp(workRoot(s.DataDir), "")
 	if err != nil {
 		return err
 	}
@@ -84,7 +98,13 @@ func (r *Runtime) evictCode() error {
 		return err
 	}
 	pinned := api.Map(pins, func(pin blob.Pin) blob.ID { return pin.ID })
-	entries, _ := os.ReadDir(r.codeCache("")) // it appears with the first module
+	return r.scratch.EvictCode(pinned, slowStartTime) // a younger module may be on trial
+}
+
+// EvictCode removes the machine code of modules that are not pinned, except the newest few and those that are
+// not older than minAge.
+func (s scratchSpace) EvictCode(pinned []blob.ID, minAge time.Duration) (err error) {
+	entries, _ := os.ReadDir(s.codeCache("")) // it appears with the first module
 	var spare []fs.FileInfo
 	for _, entry := range entries {
 		id := blob.ID(entry.Name())
@@ -94,8 +114,8 @@ func (r *Runtime) evictCode() error {
 	}
 	slices.SortFunc(spare, func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
 	for _, info := range spare[min(len(spare), spareModules):] {
-		if time.Since(info.ModTime()) > slowStartTime { // otherwise it may be on trial
-			err = errors.Join(err, os.RemoveAll(r.codeCache(blob.ID(info.Name()))))
+		if time.Since(info.ModTime()) > minAge {
+			err = errors.Join(err, os.RemoveAll(s.codeCache(blob.ID(info.Name()))))
 		}
 	}
 	return err

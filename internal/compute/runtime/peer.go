@@ -89,6 +89,12 @@ func (r *Runtime) ask(ctx context.Context, node storage.NodeID, q request, repor
 	}
 }
 
+// askBorn reports whether a release with [Capability] has created a node. In doubt, it has not.
+func (r *Runtime) askBorn(ctx context.Context, node storage.NodeID) bool {
+	a, err := r.ask(ctx, node, request{Op: opBorn}, nil)
+	return err == nil && a.Found
+}
+
 // Serve takes over a stream of another node.
 func (r *Runtime) Serve(_ storage.NodeID, conn net.Conn) {
 	if !r.tasks.Go(func(context.Context) { r.serve(conn) }) {
@@ -136,7 +142,7 @@ func (r *Runtime) answer(ctx context.Context, q request, report progress) (reply
 	case q.Op == opRemoveVolume && validService(q.Service):
 		return reply{}, cmp.Or(r.host.removeVolume(ctx, q.Service), r.shareOffer(ctx))
 	case q.Op == opBorn:
-		born, err := r.bornCapable()
+		born, err := r.gate.bornCapable()
 		return reply{Found: born}, err
 	case q.Op == opEnd:
 		return reply{}, r.host.end(ctx, q.Service)

@@ -13,7 +13,6 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
-	"os"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -76,22 +75,25 @@ type Registry interface {
 
 // Runtime is the runtime of one node.
 type Runtime struct {
-	cfg     Config
-	self    storage.NodeID
-	table   *record.Table[deployment]
-	facts   *fact.Table[hostEntry]
-	host    *host
-	volumes volume.Folder
-	logs    logs
-	loads   loadHistory
-	flows   atomic.Pointer[[]api.Flow]
-	domains atomic.Pointer[domains]
+	cfg       Config
+	self      storage.NodeID
+	table     *record.Table[deployment]
+	facts     *fact.Table[hostEntry]
+	host      *host
+	volumes   volume.Folder
+	scratch   scratchSpace
+	artifacts *artifactMaker
+	sources   sourceReader
+	gate      capabilityGate
+	logs      logs
+	loads     loadHistory
+	flows     atomic.Pointer[[]api.Flow]
+	domains   atomic.Pointer[domains]
 
 	tasks *task.Group
 	ctx   context.Context // of tasks
 
-	building  chan struct{} // one build at a time
-	recording sync.Mutex    // held from reading a deployment to writing it
+	recording sync.Mutex // held from reading a deployment to writing it
 	reserving sync.Mutex
 	offering  sync.Mutex
 	waking    singleflight.Group
@@ -105,8 +107,12 @@ var errClosed = errors.New("the node is shutting down")
 
 // Open reserves the deployed names. Nothing runs before Start.
 func Open(cfg Config) (*Runtime, error) {
-	r := &Runtime{cfg: cfg, self: cfg.Store.Node(), building: make(chan struct{}, 1), claimed: make(map[string]bool)}
-	if err := os.RemoveAll(r.workRoot()); err != nil {
+	r := &Runtime{cfg: cfg, self: cfg.Store.Node(), claimed: make(map[string]bool)}
+	r.scratch = scratchSpace{DataDir: cfg.DataDir, CacheDir: cfg.CacheDir, DiskFull: cfg.Store.DiskFull}
+	r.artifacts = newArtifactMaker(cfg.Blobs, r.scratch)
+	r.sources = sourceReader{artifacts: r.artifacts, script: cfg.Script}
+	r.gate = capabilityGate{store: cfg.Store, capabilities: cfg.Capabilities, log: cfg.Logger, isBornCapable: r.askBorn}
+	if err := r.scratch.Clear(); err != nil {
 		cfg.Logger.Warn("remove the folders of earlier guests", "err", err)
 	}
 	r.volumes, r.uses = volume.In(cfg.DataDir), make(map[string]*volumeUse)
@@ -186,7 +192,7 @@ func (r *Runtime) follow(ctx context.Context) {
 		case <-r.table.Changed():
 			if fresh, err := r.reserve(); err == nil {
 				all, tidied = fresh, time.Time{}
-				r.shutOutOlder(all)
+				r.gate.shutOutOlder(all)
 			} else {
 				r.cfg.Logger.Error("read the deployments", "err", err)
 				task.Sleep(ctx, tidyEvery)

@@ -5,19 +5,22 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
-	"testing/fstest"
 
 	"github.com/erwik/erwik/internal/compute/runtime/build"
-	"github.com/erwik/erwik/internal/compute/runtime/bundle"
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
 	"github.com/erwik/erwik/internal/state/blob"
 )
 
+// sourceReader gives new versions their sources and plans.
+type sourceReader struct {
+	artifacts *artifactMaker
+	script    func(ctx context.Context, page, revision string) (script, found string, err error) // see Config.Script
+}
+
 // readSource stores the source of a version as a blob, and sets its revision and plan. The hint, if there is one,
 // says what may work if that plan fails.
-func (r *Runtime) readSource(ctx context.Context, v *version, report progress) (hint string, err error) {
+func (r sourceReader) readSource(ctx context.Context, v *version, report progress) (hint string, err error) {
 	s, dir := &v.Spec, "."
 	if image, ok := s.image(); ok {
 		if !validImage.MatchString(image) || cmp.Or(s.Driver, driver.Container) != driver.Container || s.Build != "" {
@@ -38,7 +41,7 @@ func (r *Runtime) readSource(ctx context.Context, v *version, report progress) (
 }
 
 // keepSource is readSource for a version that differs from an earlier one only in its settings.
-func (r *Runtime) keepSource(ctx context.Context, v, earlier *version, report progress) (hint string, err error) {
+func (r sourceReader) keepSource(ctx context.Context, v, earlier *version, report progress) (hint string, err error) {
 	s, was := &v.Spec, &earlier.Spec
 	if earlier.Source == "" { // an image
 		return r.readSource(ctx, v, report)
@@ -55,14 +58,9 @@ func (r *Runtime) keepSource(ctx context.Context, v, earlier *version, report pr
 }
 
 // detect sets the plan for a folder of a version's source.
-func (r *Runtime) detect(ctx context.Context, v *version, dir string, report progress) (hint string, err error) {
+func (r sourceReader) detect(ctx context.Context, v *version, dir string, report progress) (hint string, err error) {
 	s := &v.Spec
-	file, err := r.cfg.Blobs.Get(ctx, v.Source)
-	if err != nil {
-		return "", err
-	}
-	defer file.Close()
-	d, err := build.Detect(file, dir, build.Wishes{Driver: s.Driver, Build: s.Build, Command: len(s.Command) > 0})
+	d, err := r.artifacts.Detect(ctx, v.Source, dir, build.Wishes{Driver: s.Driver, Build: s.Build, Command: len(s.Command) > 0})
 	if err != nil {
 		return "", err
 	}
@@ -74,19 +72,17 @@ func (r *Runtime) detect(ctx context.Context, v *version, dir string, report pro
 	return d.Hint, nil
 }
 
-func (r *Runtime) readPage(ctx context.Context, v *version, page, revision string) (err error) {
-	script, revision, err := r.cfg.Script(ctx, page, revision)
+func (r sourceReader) readPage(ctx context.Context, v *version, page, revision string) (err error) {
+	script, revision, err := r.script(ctx, page, revision)
 	if err != nil {
 		return err
 	}
-	packed := bundle.Reader(fstest.MapFS{"index.js": {Data: []byte(script)}}, ".")
-	defer packed.Close()
 	v.Revision, v.Spec.From, v.Spec.Doc = revision, "wiki:"+page, cmp.Or(v.Spec.Doc, page)
-	v.Source, err = r.cfg.Blobs.Put(packed)
+	v.Source, err = r.artifacts.PutScript(script)
 	return err
 }
 
-func (r *Runtime) readRepository(ctx context.Context, v *version, report progress) (dir string, err error) {
+func (r sourceReader) readRepository(ctx context.Context, v *version, report progress) (dir string, err error) {
 	repository, err := build.ParseRepository(v.Spec.From)
 	if err != nil {
 		return "", fmt.Errorf("source: %w", err)
@@ -95,18 +91,6 @@ func (r *Runtime) readRepository(ctx context.Context, v *version, report progres
 		v.Spec.Source = cmp.Or(v.Spec.Source, repository.Public())
 	}
 	report.printf("fetching %s", repository.Public())
-	return repository.Dir, r.inFolder(func(work string) error {
-		revision, path, err := repository.Fetch(ctx, work, newLineWriter(report))
-		if err != nil {
-			return err
-		}
-		file, err := os.Open(path)
-		if err != nil {
-			return err
-		}
-		defer file.Close()
-		v.Revision = revision
-		v.Source, err = r.cfg.Blobs.Put(file)
-		return err
-	})
+	v.Source, v.Revision, err = r.artifacts.Fetch(ctx, repository, newLineWriter(report))
+	return repository.Dir, err
 }
