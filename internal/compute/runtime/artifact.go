@@ -9,6 +9,7 @@ import (
 
 	"github.com/erwik/erwik/internal/compute/runtime/build"
 	"github.com/erwik/erwik/internal/compute/runtime/bundle"
+	"github.com/erwik/erwik/internal/compute/runtime/scratch"
 	"github.com/erwik/erwik/internal/state/blob"
 )
 
@@ -18,12 +19,12 @@ const replicateTime = time.Minute
 // artifactMaker stores sources as blobs, and builds them. Its methods are safe for concurrent use.
 type artifactMaker struct {
 	blobs    *blob.Store
-	scratch  scratchSpace
+	scratch  scratch.Space
 	building chan struct{} // one build at a time
 }
 
 // newArtifactMaker returns a maker that works in a scratch space.
-func newArtifactMaker(blobs *blob.Store, space scratchSpace) *artifactMaker {
+func newArtifactMaker(blobs *blob.Store, space scratch.Space) *artifactMaker {
 	return &artifactMaker{blobs: blobs, scratch: space, building: make(chan struct{}, 1)}
 }
 
@@ -36,7 +37,7 @@ func (m *artifactMaker) PutScript(script string) (source blob.ID, err error) {
 
 // Fetch stores a commit of a repository as a source. log gets the output of git.
 func (m *artifactMaker) Fetch(ctx context.Context, repository build.Repository, log io.Writer) (source blob.ID, revision string, err error) {
-	err = m.scratch.inFolder(func(work string) error {
+	err = m.scratch.InFolder(func(work string) error {
 		fetched, path, err := repository.Fetch(ctx, work, log)
 		if err != nil {
 			return err
@@ -93,7 +94,7 @@ func (m *artifactMaker) Build(ctx context.Context, job buildJob) (artifact blob.
 		artifact, err = m.blobs.Put(content)
 		return err
 	}
-	err = m.scratch.inFolder(func(work string) (err error) {
+	err = m.scratch.InFolder(func(work string) (err error) {
 		b := build.Build{
 			Plan: job.Plan, Source: source, Work: work, Cache: m.scratch.BuildCache(), Hidden: m.scratch.DataDir,
 			Log: job.Log, Memory: max(build.LeastMemory, job.Memory),

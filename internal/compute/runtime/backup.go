@@ -15,6 +15,7 @@ import (
 
 	"github.com/erwik/erwik/internal/compute/runtime/child"
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
+	"github.com/erwik/erwik/internal/compute/runtime/scratch"
 	"github.com/erwik/erwik/internal/compute/runtime/volume"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/state/record"
@@ -179,7 +180,7 @@ func (c *VolumeCopies) nameOthers(to *storage.Supplement, here []string) error {
 
 func (c *VolumeCopies) copy(ctx context.Context, service string) (name string, err error) {
 	if c.scratch == "" {
-		work := workRoot(c.DataDir)
+		work := scratch.WorkRoot(c.DataDir)
 		if err := os.MkdirAll(work, 0o700); err != nil {
 			return "", err
 		}
@@ -224,7 +225,7 @@ type sparingWriter struct {
 
 func (w sparingWriter) Write(p []byte) (int, error) {
 	if w.store.DiskFull() {
-		return 0, fmt.Errorf("there is no room for its copy: %w", errDiskFull)
+		return 0, fmt.Errorf("there is no room for its copy: %w", scratch.ErrDiskFull)
 	}
 	if err := w.ctx.Err(); err != nil {
 		return 0, err

@@ -11,6 +11,7 @@ import (
 	"github.com/erwik/erwik/internal/compute/runtime/build"
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
 	"github.com/erwik/erwik/internal/compute/runtime/placement"
+	"github.com/erwik/erwik/internal/compute/runtime/scratch"
 	"github.com/erwik/erwik/internal/state/blob"
 )
 
@@ -53,7 +54,7 @@ func (r *Runtime) buildAndTry(ctx context.Context, v version, report progress) (
 		if err := r.build(ctx, &v, log); errors.Is(err, build.ErrToolchain) {
 			return reply{}, err
 		} else if err != nil {
-			return reply{Faulty: !errors.Is(err, errDiskFull) && !errors.Is(err, blob.ErrFull)}, fmt.Errorf("the build failed: %w", err)
+			return reply{Faulty: !errors.Is(err, scratch.ErrDiskFull) && !errors.Is(err, blob.ErrFull)}, fmt.Errorf("the build failed: %w", err)
 		}
 	}
 	log.note("trying %s on %s", v.ID, r.cfg.Store.Name())

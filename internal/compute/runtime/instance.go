@@ -72,7 +72,7 @@ func (r *Runtime) withProgram(ctx context.Context, v *version, use func(*driver.
 	s := &v.Spec
 	p := &driver.Program{
 		Image: v.Image, Command: s.Command, Sidecars: s.Sidecars, Env: s.Env, Memory: s.memory(), Timeout: s.timeout(),
-		CPUs: s.CPUs, Grace: s.grace(), Cache: r.scratch.codeCache(v.Artifact), Log: io.Discard,
+		CPUs: s.CPUs, Grace: s.grace(), Cache: r.scratch.CodeCache(v.Artifact), Log: io.Discard,
 		AllowHosts: s.AllowHosts,
 	}
 	if v.Plan.Driver == driver.Process {
@@ -94,7 +94,7 @@ func (r *Runtime) withProgram(ctx context.Context, v *version, use func(*driver.
 		defer file.Close()
 		p.Artifact = file
 	}
-	return r.scratch.inFolder(func(dir string) error {
+	return r.scratch.InFolder(func(dir string) error {
 		p.Dir = dir
 		return use(p)
 	})

@@ -54,7 +54,7 @@ func (r *Runtime) polls(v *version, repository build.Repository, hosts hostViews
 
 func (p *polled) poll(r *Runtime, d deployment, repository build.Repository) error {
 	var head string
-	err := r.scratch.inFolder(func(work string) (err error) {
+	err := r.scratch.InFolder(func(work string) (err error) {
 		head, err = repository.Head(r.ctx, work, io.Discard)
 		return err
 	})

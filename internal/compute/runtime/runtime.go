@@ -20,6 +20,7 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/compute/runtime/scratch"
 	"github.com/erwik/erwik/internal/compute/runtime/volume"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
@@ -81,7 +82,7 @@ type Runtime struct {
 	facts     *fact.Table[hostEntry]
 	host      *host
 	volumes   volume.Folder
-	scratch   scratchSpace
+	scratch   scratch.Space
 	artifacts *artifactMaker
 	sources   sourceReader
 	gate      capabilityGate
@@ -108,7 +109,7 @@ var errClosed = errors.New("the node is shutting down")
 // Open reserves the deployed names. Nothing runs before Start.
 func Open(cfg Config) (*Runtime, error) {
 	r := &Runtime{cfg: cfg, self: cfg.Store.Node(), claimed: make(map[string]bool)}
-	r.scratch = scratchSpace{DataDir: cfg.DataDir, CacheDir: cfg.CacheDir, DiskFull: cfg.Store.DiskFull}
+	r.scratch = scratch.Space{DataDir: cfg.DataDir, CacheDir: cfg.CacheDir, DiskFull: cfg.Store.DiskFull}
 	r.artifacts = newArtifactMaker(cfg.Blobs, r.scratch)
 	r.sources = sourceReader{artifacts: r.artifacts, script: cfg.Script}
 	r.gate = capabilityGate{store: cfg.Store, capabilities: cfg.Capabilities, log: cfg.Logger, isBornCapable: r.askBorn}
