@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/compute/runtime/artifact"
 	"github.com/erwik/erwik/internal/compute/runtime/build"
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
 	"github.com/erwik/erwik/internal/compute/runtime/placement"
@@ -83,7 +84,7 @@ func (r *Runtime) build(ctx context.Context, v *version, log *lineWriter) error 
 			log.note("building %s for the %s driver on %s", v.Plan.Language, v.Plan.Driver, r.cfg.Store.Name())
 		}
 	}
-	job := buildJob{Source: v.Source, Plan: v.Plan, Memory: v.Spec.memory(), Log: log, Accepted: announce}
+	job := artifact.Job{Source: v.Source, Plan: v.Plan, Memory: v.Spec.memory(), Log: log, Accepted: announce}
 	id, result, err := r.artifacts.Build(ctx, job)
 	v.Artifact, v.Result = cmp.Or(id, v.Artifact), result
 	return err

@@ -20,6 +20,7 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/compute/runtime/artifact"
 	"github.com/erwik/erwik/internal/compute/runtime/scratch"
 	"github.com/erwik/erwik/internal/compute/runtime/volume"
 	"github.com/erwik/erwik/internal/lib/task"
@@ -83,7 +84,7 @@ type Runtime struct {
 	host      *host
 	volumes   volume.Folder
 	scratch   scratch.Space
-	artifacts *artifactMaker
+	artifacts *artifact.Maker
 	sources   sourceReader
 	gate      capabilityGate
 	logs      logs
@@ -110,7 +111,7 @@ var errClosed = errors.New("the node is shutting down")
 func Open(cfg Config) (*Runtime, error) {
 	r := &Runtime{cfg: cfg, self: cfg.Store.Node(), claimed: make(map[string]bool)}
 	r.scratch = scratch.Space{DataDir: cfg.DataDir, CacheDir: cfg.CacheDir, DiskFull: cfg.Store.DiskFull}
-	r.artifacts = newArtifactMaker(cfg.Blobs, r.scratch)
+	r.artifacts = artifact.NewMaker(cfg.Blobs, r.scratch)
 	r.sources = sourceReader{artifacts: r.artifacts, script: cfg.Script}
 	r.gate = capabilityGate{store: cfg.Store, capabilities: cfg.Capabilities, log: cfg.Logger, isBornCapable: r.askBorn}
 	if err := r.scratch.Clear(); err != nil {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/erwik/erwik/internal/compute/runtime/artifact"
 	"github.com/erwik/erwik/internal/compute/runtime/build"
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
 	"github.com/erwik/erwik/internal/state/blob"
@@ -14,7 +15,7 @@ import (
 
 // sourceReader gives new versions their sources and plans.
 type sourceReader struct {
-	artifacts *artifactMaker
+	artifacts *artifact.Maker
 	script    func(ctx context.Context, page, revision string) (script, found string, err error) // see Config.Script
 }
 

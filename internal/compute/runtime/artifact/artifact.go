@@ -1,4 +1,8 @@
-package runtime
+// Package artifact turns the source of a service into its artifact, and keeps both as blobs.
+//
+// It knows nothing of deployments or hosts. It runs one build at a time, in a temporary folder; package build has
+// the rules for each language.
+package artifact
 
 import (
 	"context"
@@ -16,27 +20,27 @@ import (
 // replicateTime bounds the wait for the second copy of a blob.
 const replicateTime = time.Minute
 
-// artifactMaker stores sources as blobs, and builds them. Its methods are safe for concurrent use.
-type artifactMaker struct {
+// Maker stores sources as blobs, and builds them. Its methods are safe for concurrent use.
+type Maker struct {
 	blobs    *blob.Store
 	scratch  scratch.Space
 	building chan struct{} // one build at a time
 }
 
-// newArtifactMaker returns a maker that works in a scratch space.
-func newArtifactMaker(blobs *blob.Store, space scratch.Space) *artifactMaker {
-	return &artifactMaker{blobs: blobs, scratch: space, building: make(chan struct{}, 1)}
+// NewMaker returns a maker that works in a scratch space.
+func NewMaker(blobs *blob.Store, space scratch.Space) *Maker {
+	return &Maker{blobs: blobs, scratch: space, building: make(chan struct{}, 1)}
 }
 
 // PutScript stores a source that has only the file index.js.
-func (m *artifactMaker) PutScript(script string) (source blob.ID, err error) {
+func (m *Maker) PutScript(script string) (source blob.ID, err error) {
 	packed := bundle.Reader(fstest.MapFS{"index.js": {Data: []byte(script)}}, ".")
 	defer packed.Close()
 	return m.blobs.Put(packed)
 }
 
 // Fetch stores a commit of a repository as a source. log gets the output of git.
-func (m *artifactMaker) Fetch(ctx context.Context, repository build.Repository, log io.Writer) (source blob.ID, revision string, err error) {
+func (m *Maker) Fetch(ctx context.Context, repository build.Repository, log io.Writer) (source blob.ID, revision string, err error) {
 	err = m.scratch.InFolder(func(work string) error {
 		fetched, path, err := repository.Fetch(ctx, work, log)
 		if err != nil {
@@ -55,7 +59,7 @@ func (m *artifactMaker) Fetch(ctx context.Context, repository build.Repository, 
 }
 
 // Detect finds out how to build and start a folder of a source.
-func (m *artifactMaker) Detect(ctx context.Context, source blob.ID, dir string, wishes build.Wishes) (build.Detection, error) {
+func (m *Maker) Detect(ctx context.Context, source blob.ID, dir string, wishes build.Wishes) (build.Detection, error) {
 	file, err := m.blobs.Get(ctx, source)
 	if err != nil {
 		return build.Detection{}, err
@@ -64,8 +68,8 @@ func (m *artifactMaker) Detect(ctx context.Context, source blob.ID, dir string, 
 	return build.Detect(file, dir, wishes)
 }
 
-// buildJob describes a build.
-type buildJob struct {
+// Job describes a build.
+type Job struct {
 	Source blob.ID
 	Plan   build.Plan
 	Memory int64 // of the service, in bytes; a build gets at least build.LeastMemory
@@ -75,7 +79,7 @@ type buildJob struct {
 }
 
 // Build runs a job, and stores its artifact. Jobs that run a compiler or a command wait for one another.
-func (m *artifactMaker) Build(ctx context.Context, job buildJob) (artifact blob.ID, result build.Result, err error) {
+func (m *Maker) Build(ctx context.Context, job Job) (artifact blob.ID, result build.Result, err error) {
 	source, err := m.blobs.Get(ctx, job.Source)
 	if err != nil {
 		return "", result, err
@@ -106,14 +110,14 @@ func (m *artifactMaker) Build(ctx context.Context, job buildJob) (artifact blob.
 }
 
 // Has reports whether a source or an artifact is here. It fetches a missing one from other nodes.
-func (m *artifactMaker) Has(ctx context.Context, id blob.ID) bool {
+func (m *Maker) Has(ctx context.Context, id blob.ID) bool {
 	file, err := m.blobs.Get(ctx, id)
 	return err == nil && file.Close() == nil
 }
 
 // Replicate gives a source or an artifact its second copy, if there is a first one. After an error, as behind a
 // slow link, the blob store finishes that later.
-func (m *artifactMaker) Replicate(ctx context.Context, id blob.ID) error {
+func (m *Maker) Replicate(ctx context.Context, id blob.ID) error {
 	ctx, cancel := context.WithTimeout(ctx, replicateTime)
 	defer cancel()
 	if !m.Has(ctx, id) {
