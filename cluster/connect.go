@@ -213,7 +213,29 @@ func (n *Node) dialPeer(ctx context.Context, peer storage.NodeID, proto string) 
 	if err != nil {
 		return nil, err
 	}
-	return newPullConn(n, peer, conn), nil
+	return n.wrapPull(peer, conn, proto), nil
+}
+
+// wrapPull makes a connection of erwik-pull or erwik-file serve this node.
+func (n *Node) wrapPull(peer storage.NodeID, conn *tls.Conn, proto string) *pullConn {
+	cfg := connConfig{Peer: peer, Files: proto == protoFile, Node: host{n}, Limiter: n.conns.limitsOf(peer), Handlers: n.handlers}
+	if counted, ok := conn.NetConn().(*countedConn); ok {
+		cfg.Received = counted.received.Load
+	}
+	return newPullConn(conn, cfg)
+}
+
+// requestHandlers returns who responds to each request on such a connection.
+func (n *Node) requestHandlers() map[byte]requestHandler {
+	commits := &pullServer{Store: n.cfg.Store, Packer: &n.packer}
+	return map[byte]requestHandler{
+		frameRequest:  commits.ServeSpans,
+		frameLocate:   commits.ServeLocate,
+		framePiece:    newPieceServer(n.ctx, n.cfg.Store).ServePiece,
+		frameStories:  n.serveStories,
+		frameHeads:    n.serveHeads,
+		frameCallBack: n.serveCallBack,
+	}
 }
 
 // addPull uses p for requests of this node, unless it already has a connection for
@@ -222,11 +244,11 @@ func (n *Node) addPull(p *pullConn) error {
 	n.conns.mu.Lock()
 	defer n.conns.mu.Unlock()
 	if n.conns.closed {
-		p.conn.NetConn().Close()
+		p.close(ErrClosed)
 		return ErrClosed
 	}
-	if n.conns.pulls[p.peer] == nil {
-		n.conns.pulls[p.peer] = p
+	if n.conns.pulls[p.Peer()] == nil {
+		n.conns.pulls[p.Peer()] = p
 		n.conns.pullAdded.Notify()
 	}
 	return nil
@@ -235,20 +257,21 @@ func (n *Node) addPull(p *pullConn) error {
 func (n *Node) runPull(p *pullConn) {
 	stop := context.AfterFunc(n.ctx, func() { p.close(ErrClosed) })
 	defer stop()
+	limits := n.conns.limitsOf(p.Peer())
 	switch {
-	case !p.from.enter(p):
+	case !limits.enter(p):
 		n.count("pull_connections")
-		n.blame(p.peer, mesh.DropPull)
+		n.blame(p.Peer(), mesh.DropPull)
 		p.close(errTooMany)
-	case n.cfg.Store.Accepts(p.peer) && !n.cfg.Store.IsMember(p.peer): // banned after its handshake
+	case n.cfg.Store.Accepts(p.Peer()) && !n.cfg.Store.IsMember(p.Peer()): // banned after its handshake
 		p.close(errNotAdmitted)
 	default:
 		p.run()
 	}
-	p.from.leave(p)
+	limits.leave(p)
 	n.conns.mu.Lock()
-	if n.conns.pulls[p.peer] == p {
-		delete(n.conns.pulls, p.peer)
+	if n.conns.pulls[p.Peer()] == p {
+		delete(n.conns.pulls, p.Peer())
 	}
 	n.conns.mu.Unlock()
 	p.close(nil)
@@ -267,7 +290,7 @@ func (n *Node) serve(conn *tls.Conn, proto string) error {
 }
 
 func (n *Node) acceptPull(peer storage.NodeID, conn *tls.Conn) error {
-	p := newPullConn(n, peer, conn)
+	p := n.wrapPull(peer, conn, protoPull)
 	if err := n.addPull(p); err != nil {
 		return err
 	}
@@ -276,8 +299,7 @@ func (n *Node) acceptPull(peer storage.NodeID, conn *tls.Conn) error {
 }
 
 func (n *Node) acceptFilePull(peer storage.NodeID, conn *tls.Conn) error {
-	p := newPullConn(n, peer, conn)
-	p.file = true
+	p := n.wrapPull(peer, conn, protoFile)
 	n.runPull(p)
 	return nil
 }

@@ -212,19 +212,19 @@ func (n *Node) requestCallBack(ctx context.Context, id dialBackID) error {
 	return err
 }
 
-func (p *pullConn) callBack(key []byte) error {
+func (n *Node) serveCallBack(request *peerRequest) ([]byte, error) {
+	key, peer := request.Body, request.Peer()
 	if len(key) != dialBackKeySize {
-		return errors.New("cluster: malformed request to call back")
+		return nil, errors.New("cluster: malformed request to call back")
 	}
-	n := p.node
-	conn, err := n.dialBack(n.neighbor(p.peer).ctx, p.peer, protoCall, append(routeHeader(storage.NodeID{}, calledBack), key...))
+	conn, err := n.dialBack(n.neighbor(peer).ctx, peer, protoCall, append(routeHeader(storage.NodeID{}, calledBack), key...))
 	if err != nil {
-		return err
+		return nil, err
 	}
 	n.spawn(func() {
-		if err := n.serveStream(p.peer, conn, protoCall); err != nil {
-			n.log.Debug("dial-back", "node", p.peer.Short(), "err", err)
+		if err := n.serveStream(peer, conn, protoCall); err != nil {
+			n.log.Debug("dial-back", "node", peer.Short(), "err", err)
 		}
 	})
-	return nil
+	return nil, nil
 }

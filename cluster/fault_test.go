@@ -65,8 +65,7 @@ func TestEndedPullsAreForgotten(t *testing.T) {
 // TestCancelledAnswersKeepTheirPlace: cancelled requests count for maxServedConn
 // until their answers have ended.
 func TestCancelledAnswersKeepTheirPlace(t *testing.T) {
-	n := start(t, "n")
-	p := &pullConn{node: n, done: make(chan struct{}), served: make(map[uint64]*serving)}
+	p := &pullConn{done: make(chan struct{}), served: make(map[uint64]*serving)}
 	for id := range uint64(maxServedConn) {
 		p.served[id] = &serving{stop: make(chan struct{})}
 	}

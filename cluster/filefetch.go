@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -193,8 +194,8 @@ func (n *Node) fetchChunk(ctx context.Context, l queue, m storage.MissingChunk, 
 // seconds on a slow link.
 func (n *Node) waitForPages(ctx context.Context, l queue) error {
 	for end := time.Now().Add(yieldTime); l == slowQueue && n.pulling() && time.Now().Before(end); {
-		if err := n.wait(ctx, 50*time.Millisecond); err != nil {
-			return err
+		if !task.Sleep(ctx, 50*time.Millisecond) {
+			break
 		}
 	}
 	return ctx.Err()
@@ -224,13 +225,16 @@ func (n *Node) fetchPiece(ctx context.Context, l queue, m storage.MissingChunk, 
 	n.files.mu.Unlock()
 	begun := time.Now()
 	var took time.Duration
-	err = conn.askPiece(ctx, m.ID, at, min(length, m.Size-int(at)), func(data []byte, size int64) error {
+	err = askPiece(ctx, conn, m.ID, at, min(length, m.Size-int(at)), func(data []byte, size int64) error {
 		took, got = time.Since(begun), len(data)
 		if size != int64(m.Size) {
 			return fmt.Errorf("%w: %d bytes, want %d", errWrongSize, size, m.Size)
 		}
 		return n.cfg.Store.AddPart(ctx, m.ID, at, data)
 	})
+	if errors.Is(err, errPiece) {
+		n.count("file_piece")
+	}
 	if err != nil {
 		if l == healthyQueue && errors.Is(err, context.DeadlineExceeded) {
 			conn.close(err) // its answer may still arrive, but is ignored
@@ -284,18 +288,13 @@ func (n *Node) fileConn(ctx context.Context, l queue, peer storage.NodeID) (*pul
 	f.mu.Lock()
 	conn := f.peer(peer).conn
 	f.mu.Unlock()
-	if conn != nil {
-		select {
-		case <-conn.done:
-		default:
-			return conn, nil
-		}
+	if conn != nil && !conn.Closed() {
+		return conn, nil
 	}
 	conn, err := n.dialPeer(ctx, peer, protoFile)
 	if err != nil {
 		return nil, err
 	}
-	conn.file = true
 	f.mu.Lock()
 	f.peer(peer).conn = conn
 	f.mu.Unlock()

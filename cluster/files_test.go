@@ -9,6 +9,7 @@ import (
 	"io"
 	"testing"
 
+	"github.com/erwik/erwik/cluster/internal/pullconn/pullconntest"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 )
@@ -184,18 +185,18 @@ func TestWrongPieces(t *testing.T) {
 	wrong := bytes.Clone(data)
 	wrong[9] ^= 1
 	for name, c := range map[string]struct {
-		answer func(p *pullConn, id uint64)
+		answer func(p pullconntest.Raw, id uint64)
 		err    error
 		count  string
 	}{
-		"other bytes":         {func(p *pullConn, id uint64) { p.send(frameEnd, id, good(len(wrong), wrong)) }, errWrongBytes, "file_bytes"},
-		"a chunk of no size":  {func(p *pullConn, id uint64) { p.send(frameEnd, id, good(0, wrong)) }, errWrongSize, ""},
-		"a larger chunk":      {func(p *pullConn, id uint64) { p.send(frameEnd, id, good(1<<30, wrong)) }, errWrongSize, ""},
-		"more than asked for": {func(p *pullConn, id uint64) { p.send(frameEnd, id, good(len(data), make([]byte, maxPiece))) }, errPiece, "file_piece"},
-		"nothing":             {func(p *pullConn, id uint64) { p.send(frameEnd, id, good(len(data), nil)) }, errPiece, "file_piece"},
-		"not here":            {func(p *pullConn, id uint64) { p.send(frameEnd, id, []byte{endAbsent}) }, errAbsent, ""},
-		"a frame of 4 GiB": {func(p *pullConn, id uint64) {
-			p.conn.Write([]byte{255, 255, 255, 255, frameEnd, 0, 0, 0, 0, 0, 0, 0, 1})
+		"other bytes":         {func(p pullconntest.Raw, id uint64) { p.Send(frameEnd, id, good(len(wrong), wrong)) }, errWrongBytes, "file_bytes"},
+		"a chunk of no size":  {func(p pullconntest.Raw, id uint64) { p.Send(frameEnd, id, good(0, wrong)) }, errWrongSize, ""},
+		"a larger chunk":      {func(p pullconntest.Raw, id uint64) { p.Send(frameEnd, id, good(1<<30, wrong)) }, errWrongSize, ""},
+		"more than asked for": {func(p pullconntest.Raw, id uint64) { p.Send(frameEnd, id, good(len(data), make([]byte, maxPiece))) }, errPiece, "file_piece"},
+		"nothing":             {func(p pullconntest.Raw, id uint64) { p.Send(frameEnd, id, good(len(data), nil)) }, errPiece, "file_piece"},
+		"not here":            {func(p pullconntest.Raw, id uint64) { p.Send(frameEnd, id, []byte{endAbsent}) }, errAbsent, ""},
+		"a frame of 4 GiB": {func(p pullconntest.Raw, id uint64) {
+			p.Write([]byte{255, 255, 255, 255, frameEnd, 0, 0, 0, 0, 0, 0, 0, 1})
 		}, errPullClosed, "pull_frame"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -250,7 +251,6 @@ func TestBadPieceRequests(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		conn.file = true
 		b.spawn(func() { b.runPull(conn) })
 		for name, body := range map[string][]byte{
 			"short": {1}, "of no length": make([]byte, pieceRequest),
@@ -258,17 +258,17 @@ func TestBadPieceRequests(t *testing.T) {
 			"too long":  append(append([]byte{}, m.Chunks[0][:]...), 0, 0, 0, 0, 255, 255, 255, 255),
 			"elsewhere": append([]byte("../../../../../../../etc/passwd\x00"), 0, 0, 0, 0, 0, 0, 0, 9),
 		} {
-			id, asked, err := conn.ask(framePiece, body)
+			asked, err := conn.ask(framePiece, body)
 			if err != nil {
 				t.Fatal(err)
 			}
-			f, err := asked.await(t.Context(), conn, nil)
-			conn.forget(id, asked)
+			f, err := asked.await(t.Context(), nil)
+			asked.forget()
 			if err != nil || len(f.body) == 0 || f.body[0] == endComplete {
 				t.Errorf("%s: %v, %q", name, err, f.body)
 			}
 		}
-		err = conn.askPiece(t.Context(), m.Chunks[0], 1000, 9000, func(got []byte, size int64) error {
+		err = askPiece(t.Context(), conn, m.Chunks[0], 1000, 9000, func(got []byte, size int64) error {
 			if size != 5000 || !bytes.Equal(got, data[1000:]) {
 				t.Errorf("%d bytes of %d", len(got), size)
 			}
@@ -277,10 +277,10 @@ func TestBadPieceRequests(t *testing.T) {
 		if err != nil {
 			t.Error(err)
 		}
-		if err := conn.send(frameLocate, 99, nil); err != nil {
+		if _, err := conn.ask(frameLocate, nil); err != nil {
 			t.Fatal(err)
 		}
-		<-conn.done // other frames close a connection for files
+		<-conn.Done() // other frames close a connection for files
 	})
 }
 

@@ -35,18 +35,18 @@ func (n *Node) inlineContent(commits []storage.Committed) [][]byte {
 
 // inlineBody returns the inline form of a commit, or nil if it is too long.
 func (n *Node) inlineBody(c storage.Committed) []byte {
-	batch := appendRecord(nil, storage.Record{Commit: c.Commit, Content: c.Content}, func(h storage.Hash) ([]byte, bool) {
+	unpacked := appendRecord(nil, storage.Record{Commit: c.Commit, Content: c.Content}, func(h storage.Hash) ([]byte, bool) {
 		content, err := n.cfg.Store.Content(h)
 		return content, err == nil
 	})
-	if len(batch) >= 4*mesh.MaxContent {
+	if len(unpacked) >= 4*mesh.MaxContent {
 		return nil
 	}
-	at := bytes.Index(batch, logBytes(c.Log))
+	at := bytes.Index(unpacked, logBytes(c.Log))
 	if at < len(c.Hash) || at > mesh.MaxContent {
 		return nil
 	}
-	rest := slices.Concat(batch[len(c.Hash):at], batch[at+storage.LogIDSize:])
+	rest := slices.Concat(unpacked[len(c.Hash):at], unpacked[at+storage.LogIDSize:])
 	body := binary.AppendUvarint(make([]byte, 0, len(rest)+4), uint64(at-len(c.Hash)))
 	if body = n.packer.pack(body, rest); len(body) > mesh.MaxContent {
 		return nil
@@ -59,8 +59,8 @@ func logBytes(log storage.LogID) []byte {
 	return b
 }
 
-// restore turns an inline commit into the answer of a pull.
-func (p *packer) restore(body []byte, log storage.LogID, hash storage.Hash) ([]byte, error) {
+// restoreInline turns an inline commit into the answer of a pull.
+func restoreInline(p *packer, body []byte, log storage.LogID, hash storage.Hash) ([]byte, error) {
 	at, n := binary.Uvarint(body)
 	if n <= 0 {
 		return nil, errRecords
@@ -81,7 +81,7 @@ func (n *Node) storeInline(c mesh.Carried) {
 	if !n.awaitAdmission(c.Log.Node) {
 		return
 	}
-	frame, err := n.packer.restore(c.Content, c.Log, c.Hash)
+	frame, err := restoreInline(&n.packer, c.Content, c.Log, c.Hash)
 	if err == nil {
 		err = n.storeFrame(n.ctx, c.From, frame, newContents())
 	}

@@ -32,7 +32,7 @@ func TestInlineCommit(t *testing.T) {
 		if len(body) == 0 || len(body) > mesh.MaxContent {
 			t.Fatalf("%d bytes: %d bytes inline", size, len(body))
 		}
-		whole, err := p.restore(body, c.Log, c.Hash)
+		whole, err := restoreInline(&p, body, c.Log, c.Hash)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -41,7 +41,7 @@ func TestInlineCommit(t *testing.T) {
 		}
 	}
 	for _, bad := range [][]byte{nil, {200}, {5, codecRaw, 1, 2}, {0}, {0, 9, 1}, {255, 255, 255, 255, 255, 255, 255, 255, 255, 1, codecRaw, 1}} {
-		if _, err := p.restore(bad, storage.LogID{}, storage.Hash{}); err == nil {
+		if _, err := restoreInline(&p, bad, storage.LogID{}, storage.Hash{}); err == nil {
 			t.Errorf("%x is restored", bad)
 		}
 	}

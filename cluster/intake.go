@@ -155,14 +155,14 @@ func (in *intake) dequeue() (f pullFrame, found bool) {
 
 // parseFrame returns the commits of a data frame, and its unpacked size.
 func (n *Node) parseFrame(peer storage.NodeID, body []byte) (deltas []storage.Delta, size int, err error) {
-	batch, err := n.packer.unpack(nil, body)
+	unpacked, err := n.packer.unpack(nil, body)
 	if err == nil {
-		deltas, err = parseDeltas(batch)
+		deltas, err = parseDeltas(unpacked)
 	}
 	if err != nil {
 		n.blameRecords(peer)
 	}
-	return deltas, len(batch), err
+	return deltas, len(unpacked), err
 }
 
 func (n *Node) blameRecords(peer storage.NodeID) {

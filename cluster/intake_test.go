@@ -7,6 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/cluster/internal/pullconn/pullconntest"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 )
@@ -83,9 +84,9 @@ func TestHeldCommitsAreStoredInTime(t *testing.T) {
 			c := save(t, source, fmt.Sprintf("P%d.md", i), "text")
 			frames = append(frames, appendRecord([]byte{codecRaw}, storage.Record{Commit: c, Content: []byte("text")}, nil), []byte{codecRaw})
 		}
-		peer := liar(t, n, func(p *pullConn, id uint64) {
+		peer := liar(t, n, func(p pullconntest.Raw, id uint64) {
 			for _, frame := range frames {
-				p.send(frameData, id, frame)
+				p.Send(frameData, id, frame)
 			}
 		})
 		n.spawn(func() { n.pullSpans(n.ctx, peer, 0, []storage.Span{{Log: source.OwnLog()}}, 0) })

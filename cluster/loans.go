@@ -124,12 +124,8 @@ func (n *Node) loanConn(ctx context.Context, peer storage.NodeID) (*pullConn, er
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	if conn := n.loans.get(peer).conn; conn != nil {
-		select {
-		case <-conn.done:
-		default:
-			return conn, nil
-		}
+	if conn := n.loans.get(peer).conn; conn != nil && !conn.Closed() {
+		return conn, nil
 	}
 	conn, err := n.dialPeer(ctx, peer, protoPull)
 	if err != nil {

@@ -65,7 +65,6 @@ type Node struct {
 	hub    *link.Hub
 	packer packer
 	files  files
-	pieces chan struct{} // bounds the pieces that are read at the same time
 	start  time.Time
 	places atomic.Pointer[lru.Cache[storage.Hash, storage.Span]] // see locate
 
@@ -93,9 +92,10 @@ type Node struct {
 	ticks      tickTimer
 	dials      linkDials
 
-	conns  connections
-	state  state
-	health health
+	conns    connections
+	handlers map[byte]requestHandler // of pull connections
+	state    state
+	health   health
 
 	meetings   meetings
 	turnedAway task.Signal // an address of a member has refused this node, or has another key
@@ -118,7 +118,7 @@ var ErrClosed = errors.New("cluster: closed")
 func Open(cfg Config) (*Node, error) {
 	n := &Node{
 		cfg: cfg, log: cfg.Logger, self: cfg.Store.Node(), key: cfg.Store.Key(), start: time.Now(), members: make(map[storage.NodeID]bool),
-		joins: make(chan struct{}, maxJoins), pieces: make(chan struct{}, maxPieces),
+		joins: make(chan struct{}, maxJoins),
 	}
 	if cfg.Dial == nil {
 		n.cfg.Dial, n.cfg.lookup = dialTCP, net.DefaultResolver.LookupNetIP
@@ -138,6 +138,7 @@ func Open(cfg Config) (*Node, error) {
 	n.health.init()
 	n.files.init(n)
 	n.loans.init()
+	n.handlers = n.requestHandlers()
 	n.initProtocols()
 	var err error
 	if n.cert, err = n.certificate(nil); err != nil {

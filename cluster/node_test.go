@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/pullconn/pullconntest"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
@@ -173,12 +174,12 @@ func TestNodesOfOneName(t *testing.T) {
 }
 
 // liar is a neighbor with arbitrary answers on the pull protocol.
-func liar(t *testing.T, victim *Node, answer func(p *pullConn, id uint64)) storage.NodeID {
+func liar(t *testing.T, victim *Node, answer func(p pullconntest.Raw, id uint64)) storage.NodeID {
 	t.Helper()
 	return liarOf(t, victim, protoPull, answer)
 }
 
-func liarOf(t *testing.T, victim *Node, proto string, answer func(p *pullConn, id uint64)) storage.NodeID {
+func liarOf(t *testing.T, victim *Node, proto string, answer func(p pullconntest.Raw, id uint64)) storage.NodeID {
 	t.Helper()
 	n := &Node{cfg: Config{Store: openStore(t, "liar")}, log: slog.New(slog.DiscardHandler), ctx: context.Background()}
 	n.state.init()
@@ -211,14 +212,7 @@ func liarOf(t *testing.T, victim *Node, proto string, answer func(p *pullConn, i
 				if secure.Handshake() != nil {
 					return
 				}
-				p := newPullConn(n, victim.self, secure)
-				for {
-					_, id, err := p.read()
-					if err != nil {
-						return
-					}
-					answer(p, id)
-				}
+				pullconntest.Raw{Conn: secure}.Serve(answer)
 			}()
 		}
 	}()
@@ -231,32 +225,32 @@ func TestLyingNeighborChangesNothing(t *testing.T) {
 	_, good := history(t, 3)
 	foreign := appendRecord(nil, good[0], nil)
 	for name, c := range map[string]struct {
-		answer  func(p *pullConn, id uint64)
+		answer  func(p pullconntest.Raw, id uint64)
 		counted string
 	}{
-		"a commit of a node that is not admitted": {func(p *pullConn, id uint64) {
-			p.send(frameData, id, append([]byte{codecRaw}, foreign...))
-			p.send(frameEnd, id, []byte{endComplete})
+		"a commit of a node that is not admitted": {func(p pullconntest.Raw, id uint64) {
+			p.Send(frameData, id, append([]byte{codecRaw}, foreign...))
+			p.Send(frameEnd, id, []byte{endComplete})
 		}, "commit_" + storage.RefusedStranger},
-		"a commit with one byte changed": {func(p *pullConn, id uint64) {
+		"a commit with one byte changed": {func(p pullconntest.Raw, id uint64) {
 			bad := append([]byte{codecRaw}, foreign...)
 			bad[len(bad)-3] ^= 1
-			p.send(frameData, id, bad)
-			p.send(frameEnd, id, []byte{endComplete})
+			p.Send(frameData, id, bad)
+			p.Send(frameEnd, id, []byte{endComplete})
 		}, "commit_" + storage.RefusedSignature},
-		"a commit under a wrong hash": {func(p *pullConn, id uint64) {
+		"a commit under a wrong hash": {func(p pullconntest.Raw, id uint64) {
 			bad := append([]byte{codecRaw}, foreign...)
 			bad[1] ^= 1
-			p.send(frameData, id, bad)
-			p.send(frameEnd, id, []byte{endComplete})
+			p.Send(frameData, id, bad)
+			p.Send(frameEnd, id, []byte{endComplete})
 		}, "commit_" + storage.RefusedSignature},
-		"garbage": {func(p *pullConn, id uint64) {
-			p.send(frameData, id, []byte{codecRaw, 1, 2, 3})
+		"garbage": {func(p pullconntest.Raw, id uint64) {
+			p.Send(frameData, id, []byte{codecRaw, 1, 2, 3})
 		}, "pull_records"},
-		"a frame of 4 GiB": {func(p *pullConn, id uint64) {
-			p.conn.Write([]byte{255, 255, 255, 255, frameData, 0, 0, 0, 0, 0, 0, 0, 1})
+		"a frame of 4 GiB": {func(p pullconntest.Raw, id uint64) {
+			p.Write([]byte{255, 255, 255, 255, frameData, 0, 0, 0, 0, 0, 0, 0, 1})
 		}, "pull_frame"},
-		"a frame of no type": {func(p *pullConn, id uint64) { p.send(99, id, nil) }, "pull_frame"},
+		"a frame of no type": {func(p pullconntest.Raw, id uint64) { p.Send(99, id, nil) }, "pull_frame"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := start(t, "victim")

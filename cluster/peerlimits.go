@@ -67,8 +67,8 @@ func (g *peerLimits) leave(p *pullConn) {
 	delete(g.conns, p)
 }
 
-// begin reserves an answer. end releases it.
-func (g *peerLimits) begin() bool {
+// Begin reserves an answer. End releases it.
+func (g *peerLimits) Begin() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.served >= maxServed {
@@ -78,15 +78,15 @@ func (g *peerLimits) begin() bool {
 	return true
 }
 
-func (g *peerLimits) end() {
+func (g *peerLimits) End() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.served--
 }
 
-// wait delays a neighbor that has sent too many requests in this second. It reports
+// Wait delays a neighbor that has sent too many requests in this second. It reports
 // whether it did.
-func (g *peerLimits) wait(done <-chan struct{}) bool {
+func (g *peerLimits) Wait(done <-chan struct{}) bool {
 	g.mu.Lock()
 	now := time.Now()
 	g.second(now)
@@ -139,10 +139,10 @@ func (c *connections) closePeer(peer storage.NodeID, reason error) {
 	}
 }
 
-// wrong counts a malformed frame.
-func (p *pullConn) wrong() {
-	p.node.count("pull_frame")
-	p.node.blame(p.peer, mesh.DropPull)
+// reportMalformed counts a malformed frame.
+func (p *pullConn) reportMalformed() {
+	p.cfg.Node.Count("pull_frame", 1)
+	p.cfg.Node.Blame(p.cfg.Peer, mesh.DropPull)
 }
 
 // blame reports a refused message of a neighbor to the core.

@@ -66,16 +66,16 @@ func (n *Node) pullSpans(ctx context.Context, peer storage.NodeID, pull uint64, 
 	for _, s := range spans {
 		body = appendSpan(body, s)
 	}
-	request, a, err := conn.ask(frameRequest, body)
+	a, err := conn.ask(frameRequest, body)
 	if err != nil {
 		return 0, err
 	}
-	return n.receive(ctx, conn, request, a, pull)
+	return n.receive(ctx, conn.Peer(), a, pull)
 }
 
 // receive stores the answer of a request. pull is as for pullSpans.
-func (n *Node) receive(ctx context.Context, conn *pullConn, request uint64, a *openRequest, pull uint64) (int, error) {
-	defer conn.forget(request, a)
+func (n *Node) receive(ctx context.Context, peer storage.NodeID, a *openRequest, pull uint64) (int, error) {
+	defer a.forget()
 	// progress reports received bytes to the core, also within a long frame. Otherwise
 	// the core would cancel and repeat the pull on a slow link.
 	progress := func(bytes int) {
@@ -83,17 +83,16 @@ func (n *Node) receive(ctx context.Context, conn *pullConn, request uint64, a *o
 			n.put(func(c *mesh.Core, now mesh.Time) { c.PullProgress(now, pull, bytes) })
 		}
 	}
-	in := &intake{node: n, peer: conn.peer, recent: newContents(), source: a.frames, busy: func() { progress(1) }}
-	total, ended, err := a.readAll(ctx, conn, in, progress)
+	in := &intake{node: n, peer: peer, recent: newContents(), source: a.Frames(), busy: func() { progress(1) }}
+	total, ended, err := in.readAll(ctx, a, progress)
 	if !ended {
-		conn.forget(request, a) // at once, so that no unread frame blocks the connection
-		conn.send(frameCancel, request, nil)
+		a.Cancel()
 	}
 	return total, errors.Join(err, in.flush())
 }
 
-// readAll passes the data frames of an answer to in, and returns their bytes. ended is whether the last frame came.
-func (a *openRequest) readAll(ctx context.Context, conn *pullConn, in *intake, progress func(bytes int)) (total int, ended bool, err error) {
+// readAll passes the data frames of a response to add, and returns their bytes. ended is whether the last frame came.
+func (in *intake) readAll(ctx context.Context, a *openRequest, progress func(bytes int)) (total int, ended bool, err error) {
 	reported := 0 // bytes of the current frame
 	report := func(bytes int) {
 		reported += bytes
@@ -103,7 +102,7 @@ func (a *openRequest) readAll(ctx context.Context, conn *pullConn, in *intake, p
 		f, queued := in.dequeue()
 		err := ctx.Err()
 		if !queued {
-			f, err = a.awaitUntil(ctx, in.due(), conn, report)
+			f, err = a.awaitUntil(ctx, in.due(), report)
 		}
 		if errors.Is(err, errDue) {
 			if err := in.flush(); err != nil {
@@ -126,16 +125,17 @@ func (a *openRequest) readAll(ctx context.Context, conn *pullConn, in *intake, p
 	}
 }
 
+// errDue means that AwaitUntil has reached its deadline.
 var errDue = errors.New("cluster: no frame before the deadline")
 
-// awaitUntil is await that returns errDue at a deadline, unless that is zero.
-func (a *openRequest) awaitUntil(ctx context.Context, due time.Time, conn *pullConn, progress func(bytes int)) (pullFrame, error) {
+// awaitUntil is Await that returns ErrDue at a deadline, unless that is zero.
+func (a *openRequest) awaitUntil(ctx context.Context, due time.Time, progress func(bytes int)) (pullFrame, error) {
 	if due.IsZero() {
-		return a.await(ctx, conn, progress)
+		return a.await(ctx, progress)
 	}
 	limited, cancel := context.WithDeadline(ctx, due)
 	defer cancel()
-	f, err := a.await(limited, conn, progress)
+	f, err := a.await(limited, progress)
 	if ctx.Err() == nil && limited.Err() != nil && err == limited.Err() {
 		return f, errDue
 	}
@@ -143,12 +143,13 @@ func (a *openRequest) awaitUntil(ctx context.Context, due time.Time, conn *pullC
 }
 
 // await waits for a frame. It calls progress with the received bytes of a long frame.
-func (a *openRequest) await(ctx context.Context, conn *pullConn, progress func(bytes int)) (pullFrame, error) {
+func (a *openRequest) await(ctx context.Context, progress func(bytes int)) (pullFrame, error) {
 	select {
 	case f := <-a.frames:
 		return f, nil
 	default:
 	}
+	conn := a.conn
 	var look <-chan time.Time
 	if progress != nil {
 		ticker := time.NewTicker(progressEach)
@@ -177,6 +178,7 @@ func (a *openRequest) await(ctx context.Context, conn *pullConn, progress func(b
 	}
 }
 
+// endError returns the error that the last frame of a response reports, or nil.
 func endError(body []byte) error {
 	if len(body) > 0 && body[0] == endComplete {
 		return nil

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"sync"
 	"time"
 
@@ -15,16 +16,29 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
+// The types of frames. The comment of package cluster has their bodies.
 const (
-	frameRequest = 1
-	frameData    = 2
-	frameEnd     = 3
-	frameCancel  = 4
-	frameLocate  = 5
-	frameStories = 6
-	// frameCallBack asks for a connection for calls; see dialback.go.
+	frameRequest  = 1
+	frameData     = 2
+	frameEnd      = 3
+	frameCancel   = 4
+	frameLocate   = 5
+	frameStories  = 6
+	framePiece    = 7
+	frameHeads    = 8
 	frameCallBack = 9
+)
 
+// The first byte of an end frame.
+const (
+	endComplete = 0
+	endFailed   = 1
+)
+
+const (
+	// maxPiece bounds the bytes of one piece of a file.
+	maxPiece = 256 << 10
+	// pullHead is the size of what precedes the body of a frame: length, type and number of the request.
 	pullHead     = 4 + 1 + 8
 	maxPullFrame = maxBatch + 64<<10
 	// maxServedConn bounds the requests of one connection that are answered at the
@@ -44,17 +58,49 @@ const (
 	progressEach = 2 * time.Second
 )
 
+// errPullClosed ends the open requests of a closed connection.
 var errPullClosed = errors.New("cluster: pull connection is closed")
 
-// pullConn is a connection for pulls. Both ends may send requests.
+// connNode is the node at this end of a connection.
+type connNode interface {
+	// Spawn runs a function in a goroutine for which the node waits when it closes.
+	Spawn(func())
+	// Count adds to the inputs that were refused for a reason.
+	Count(reason string, times int)
+	// Blame reports a refused message of a neighbor.
+	Blame(peer storage.NodeID, reason mesh.Drop)
+	// Heard reports that a connection with a neighbor moves bytes.
+	Heard(peer storage.NodeID)
+	// Slow reports whether the link to a neighbor is slow.
+	Slow(peer storage.NodeID) bool
+}
+
+// connLimiter bounds the requests of one neighbor, over all its connections.
+type connLimiter interface {
+	// Begin reserves a response, unless too many are running. End releases it.
+	Begin() bool
+	End()
+	// Wait delays a neighbor that sends requests too fast, at most until done is closed. It reports whether it did.
+	Wait(done <-chan struct{}) bool
+}
+
+// connConfig describes a connection.
+type connConfig struct {
+	Peer     storage.NodeID
+	Files    bool // the protocol is erwik-file, which has only requests for pieces
+	Node     connNode
+	Limiter  connLimiter
+	Handlers map[byte]requestHandler // by the type of a request's frame
+	// Received returns the bytes that have arrived, also those of an incomplete TLS record. It may be nil.
+	Received func() int64
+}
+
+// pullConn is a connection for pulls. Both ends may send requests. All methods are safe for concurrent use.
 type pullConn struct {
-	node *Node
-	peer storage.NodeID
-	from *peerLimits // limits of the neighbor, for all its connections
-	conn *tls.Conn
+	cfg  connConfig
+	conn net.Conn
 	in   *bufio.Reader
 	done chan struct{}
-	file bool // the protocol is erwik-file, which has only requests for pieces
 
 	write sync.Mutex // orders frames
 
@@ -84,20 +130,48 @@ func (s *serving) cancel() {
 
 // openRequest is a request of this end that waits for answers.
 type openRequest struct {
+	conn   *pullConn
+	id     uint64
 	frames chan pullFrame
 	gone   chan struct{} // closed when the answer is not needed
 }
 
+// pullFrame is a frame without its length and the number of its request.
 type pullFrame struct {
 	kind byte
 	body []byte
 }
 
-func newPullConn(n *Node, peer storage.NodeID, conn *tls.Conn) *pullConn {
+// newPullConn takes over a connection whose far end has proved its key. Nothing is read before Run.
+func newPullConn(conn net.Conn, cfg connConfig) *pullConn {
 	return &pullConn{
-		node: n, peer: peer, from: n.conns.limitsOf(peer), conn: conn, in: bufio.NewReaderSize(conn, 16<<10), done: make(chan struct{}),
+		cfg: cfg, conn: conn, in: bufio.NewReaderSize(conn, 16<<10), done: make(chan struct{}),
 		asked: make(map[uint64]*openRequest), served: make(map[uint64]*serving),
 	}
+}
+
+// Peer returns the node at the far end.
+func (p *pullConn) Peer() storage.NodeID { return p.cfg.Peer }
+
+// Done returns a channel that is closed with the connection.
+func (p *pullConn) Done() <-chan struct{} { return p.done }
+
+// Closed reports whether the connection has ended.
+func (p *pullConn) Closed() bool {
+	select {
+	case <-p.done:
+		return true
+	default:
+		return false
+	}
+}
+
+// transportOf returns the connection below TLS. Closing that sends no alert, and so never waits.
+func transportOf(conn net.Conn) net.Conn {
+	if secure, ok := conn.(*tls.Conn); ok {
+		return secure.NetConn()
+	}
+	return conn
 }
 
 // send writes one frame.
@@ -119,20 +193,12 @@ func (p *pullConn) sendFrame(kind byte, id uint64, b []byte) error {
 		p.conn.SetWriteDeadline(time.Now().Add(pullWriteTime))
 		if _, err := p.conn.Write(b[:n]); err != nil {
 			p.close(err)
-			return fmt.Errorf("write to %s: %w", p.peer.Short(), err)
+			return fmt.Errorf("write to %s: %w", p.cfg.Peer.Short(), err)
 		}
 		b = b[n:]
-		p.node.heard(p.peer)
+		p.cfg.Node.Heard(p.cfg.Peer)
 	}
 	return nil
-}
-
-// heard reports to the core that a connection with a neighbor moves bytes. So a slow link is not
-// taken for dead while its frames wait behind a long answer.
-func (n *Node) heard(peer storage.NodeID) {
-	if n.conns.limitsOf(peer).moved() {
-		n.put(func(c *mesh.Core, now mesh.Time) { c.Heard(now, peer) })
-	}
 }
 
 // close ends the connection. All requests of this end fail.
@@ -142,36 +208,36 @@ func (p *pullConn) close(err error) {
 	if p.err == nil {
 		p.err = errors.Join(errPullClosed, err)
 		close(p.done)
-		p.conn.NetConn().Close()
+		transportOf(p.conn).Close()
 	}
 }
 
-// ask sends a request.
-func (p *pullConn) ask(kind byte, body []byte) (uint64, *openRequest, error) {
+// ask sends a request. The caller must end it with Forget or Cancel.
+func (p *pullConn) ask(kind byte, body []byte) (*openRequest, error) {
 	p.mu.Lock()
 	if p.err != nil {
 		p.mu.Unlock()
-		return 0, nil, p.err
+		return nil, p.err
 	}
 	p.next++
-	id, a := p.next, &openRequest{frames: make(chan pullFrame, pullBuffer), gone: make(chan struct{})}
-	p.asked[id] = a
+	a := &openRequest{conn: p, id: p.next, frames: make(chan pullFrame, pullBuffer), gone: make(chan struct{})}
+	p.asked[a.id] = a
 	p.mu.Unlock()
-	if err := p.send(kind, id, body); err != nil {
-		p.forget(id, a)
-		return 0, nil, err
+	if err := p.send(kind, a.id, body); err != nil {
+		a.forget()
+		return nil, err
 	}
-	return id, a, nil
+	return a, nil
 }
 
 // request sends a request that has one answer, and returns the answer.
 func (p *pullConn) request(ctx context.Context, kind byte, body []byte) ([]byte, error) {
-	id, a, err := p.ask(kind, body)
+	a, err := p.ask(kind, body)
 	if err != nil {
 		return nil, err
 	}
-	defer p.forget(id, a)
-	f, err := a.await(ctx, p, nil)
+	defer a.forget()
+	f, err := a.await(ctx, nil)
 	if err == nil {
 		err = endError(f.body)
 	}
@@ -181,13 +247,24 @@ func (p *pullConn) request(ctx context.Context, kind byte, body []byte) ([]byte,
 	return f.body[1:], nil
 }
 
-func (p *pullConn) forget(id uint64, a *openRequest) {
+// Frames returns the frames of the response, for a caller that cannot wait in Await.
+func (a *openRequest) Frames() <-chan pullFrame { return a.frames }
+
+// forget drops the rest of the response. It may be called repeatedly.
+func (a *openRequest) forget() {
+	p := a.conn
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.asked[id] == a {
-		delete(p.asked, id)
+	if p.asked[a.id] == a {
+		delete(p.asked, a.id)
 		close(a.gone)
 	}
+}
+
+// Cancel is Forget, and asks the far end to send no more.
+func (a *openRequest) Cancel() {
+	a.forget() // first, so that no unread frame blocks the connection
+	a.conn.send(frameCancel, a.id, nil)
 }
 
 // run reads frames until the connection ends.
@@ -216,11 +293,11 @@ func (p *pullConn) read() (f pullFrame, id uint64, err error) {
 	}
 	size := binary.BigEndian.Uint32(head[:])
 	most := uint32(maxPullFrame)
-	if p.file {
+	if p.cfg.Files {
 		most = 9 + 5 + maxPiece
 	}
 	if size < 9 || size > most {
-		p.wrong()
+		p.reportMalformed()
 		return f, 0, fmt.Errorf("cluster: frame of %d bytes, at most %d", size, most)
 	}
 	f, id = pullFrame{head[4], make([]byte, size-9)}, binary.BigEndian.Uint64(head[5:])
@@ -230,10 +307,10 @@ func (p *pullConn) read() (f pullFrame, id uint64, err error) {
 
 // received returns the bytes that have arrived, also those of an incomplete TLS record.
 func (p *pullConn) received() int64 {
-	if c, ok := p.conn.NetConn().(*countedConn); ok {
-		return c.received.Load()
+	if p.cfg.Received == nil {
+		return 0
 	}
-	return 0
+	return p.cfg.Received()
 }
 
 func (p *pullConn) handle(f pullFrame, id uint64) error {
@@ -250,12 +327,6 @@ func (p *pullConn) handle(f pullFrame, id uint64) error {
 		case <-a.gone:
 		case <-p.done:
 		}
-	case frameRequest, frameLocate, frameStories, framePiece, frameHeads, frameCallBack:
-		if p.file && f.kind != framePiece {
-			p.wrong()
-			return fmt.Errorf("cluster: frame of type %d on a connection for files", f.kind)
-		}
-		return p.serve(f, id)
 	case frameCancel:
 		p.mu.Lock()
 		if s := p.served[id]; s != nil {
@@ -263,8 +334,7 @@ func (p *pullConn) handle(f pullFrame, id uint64) error {
 		}
 		p.mu.Unlock()
 	default:
-		p.wrong()
-		return fmt.Errorf("cluster: frame of unknown type %d", f.kind)
+		return p.serve(f, id)
 	}
 	return nil
 }

@@ -14,61 +14,107 @@ const (
 	requestNoDeltas = 1
 	spanSize        = storage.LogIDSize + 16
 	maxLocate       = 64
-
-	endComplete = 0
-	endFailed   = 1
 )
 
-// serve answers a request in its own goroutine.
+// requestHandler responds to a request, in a goroutine of its own. Its result becomes the last frame of the
+// response, unless it has sent that itself.
+type requestHandler func(r *peerRequest) (response []byte, err error)
+
+// peerRequest is a request of the far end.
+type peerRequest struct {
+	Body []byte
+
+	conn  *pullConn
+	id    uint64
+	stop  <-chan struct{}
+	ended bool
+}
+
+// Peer returns the node that asks.
+func (r *peerRequest) Peer() storage.NodeID { return r.conn.cfg.Peer }
+
+// Done returns a channel that is closed with the connection.
+func (r *peerRequest) Done() <-chan struct{} { return r.conn.done }
+
+// Cancelled reports whether nobody waits for the response any more.
+func (r *peerRequest) Cancelled() bool {
+	select {
+	case <-r.stop:
+		return true
+	default:
+		return r.conn.Closed()
+	}
+}
+
+// SendData sends a part of the response. frame begins with HeaderSize free bytes, which spares a copy.
+func (r *peerRequest) SendData(frame []byte) error { return r.conn.sendFrame(frameData, r.id, frame) }
+
+// SendEnd is SendData for the last frame.
+func (r *peerRequest) SendEnd(frame []byte) error {
+	r.ended = true
+	return r.conn.sendFrame(frameEnd, r.id, frame)
+}
+
+// OnlyPieces reports whether all running requests of the far end on this connection are for pieces of files.
+func (r *peerRequest) OnlyPieces() bool {
+	p := r.conn
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, s := range p.served {
+		if !s.piece {
+			return false
+		}
+	}
+	return true
+}
+
+// serve admits a request, and starts its handler. An error ends the connection.
 func (p *pullConn) serve(f pullFrame, id uint64) error {
+	handle := p.cfg.Handlers[f.kind]
+	switch {
+	case handle == nil:
+		p.reportMalformed()
+		return fmt.Errorf("cluster: frame of unknown type %d", f.kind)
+	case p.cfg.Files && f.kind != framePiece:
+		p.reportMalformed()
+		return fmt.Errorf("cluster: frame of type %d on a connection for files", f.kind)
+	}
 	s := &serving{stop: make(chan struct{}), piece: f.kind == framePiece}
 	p.mu.Lock()
 	_, twice := p.served[id]
-	free := len(p.served) < maxServedConn && (twice || p.from.begin())
+	free := len(p.served) < maxServedConn && (twice || p.cfg.Limiter.Begin())
 	if free && !twice {
 		p.served[id] = s
 	}
 	p.mu.Unlock()
 	if twice {
-		p.wrong()
+		p.reportMalformed()
 		return errors.New("cluster: request number is already in use")
 	}
-	if p.from.wait(p.done) {
-		p.node.blame(p.peer, mesh.DropFlood)
+	if p.cfg.Limiter.Wait(p.done) {
+		p.cfg.Node.Blame(p.cfg.Peer, mesh.DropFlood)
 	}
 	if !free {
 		return p.send(frameEnd, id, append([]byte{endFailed}, "too many pulls at once"...))
 	}
-	p.node.spawn(func() {
-		end := []byte{endComplete}
-		var err error
-		sent := false
-		switch f.kind {
-		case frameLocate:
-			end, err = p.locate(f.body)
-		case frameStories:
-			end, err = p.stories(f.body)
-		case frameHeads:
-			end, err = p.heads(f.body)
-		case frameCallBack:
-			err = p.callBack(f.body)
-		case framePiece:
-			sent, err = p.piece(id, f.body)
-		default:
-			err = p.answer(f.body, id, s.stop)
-		}
-		if err != nil {
-			end = fmt.Appendf([]byte{endFailed}, "%.200s", err)
-		}
-		if !sent {
-			p.send(frameEnd, id, end)
-		}
-		p.mu.Lock()
-		delete(p.served, id)
-		p.mu.Unlock()
-		p.from.end()
-	})
+	p.cfg.Node.Spawn(func() { p.respond(handle, &peerRequest{Body: f.body, conn: p, id: id, stop: s.stop}) })
 	return nil
+}
+
+// respond runs a handler, ends its response, and releases the request's place.
+func (p *pullConn) respond(handle requestHandler, r *peerRequest) {
+	response, err := handle(r)
+	switch {
+	case r.ended:
+	case err != nil:
+		p.send(frameEnd, r.id, fmt.Appendf([]byte{endFailed}, "%.200s", err))
+	default:
+		p.send(frameEnd, r.id, append([]byte{endComplete}, response...))
+	}
+	p.mu.Lock()
+	delete(p.served, r.id)
+	p.mu.Unlock()
+	p.cfg.Limiter.End()
 }
 
 func parseSpans(body []byte) ([]storage.Span, error) {
@@ -92,14 +138,21 @@ func appendSpan(dst []byte, s storage.Span) []byte {
 	return binary.BigEndian.AppendUint64(dst, s.UpTo)
 }
 
-// answer sends the records of the spans, parents first.
-func (p *pullConn) answer(body []byte, id uint64, stop chan struct{}) error {
+// pullServer responds to the pulls of neighbors.
+type pullServer struct {
+	Store  *storage.Store
+	Packer *packer
+}
+
+// ServeSpans sends the records of the spans, parents first.
+func (s *pullServer) ServeSpans(request *peerRequest) ([]byte, error) {
+	body := request.Body
 	if len(body) == 0 || body[0]&^requestNoDeltas != 0 {
-		return errors.New("cluster: unknown flags in a request")
+		return nil, errors.New("cluster: unknown flags in a request")
 	}
 	spans, err := parseSpans(body[1:])
 	if err != nil {
-		return err
+		return nil, err
 	}
 	encode := func(dst []byte, r storage.Record, base func(storage.Hash) ([]byte, bool)) []byte {
 		if body[0]&requestNoDeltas != 0 {
@@ -107,33 +160,29 @@ func (p *pullConn) answer(body []byte, id uint64, stop chan struct{}) error {
 		}
 		return appendRecord(dst, r, base)
 	}
-	var batch, frame []byte
+	var unpacked, frame []byte
 	looked := false
 	flush := func() error {
-		frame = p.node.packer.pack(append(frame[:0], make([]byte, pullHead)...), batch)
+		frame = s.Packer.pack(append(frame[:0], make([]byte, pullHead)...), unpacked)
 		if len(frame) > narrowBuffer && !looked {
 			looked = true
-			p.narrow()
+			request.FitBuffer()
 		}
-		batch = batch[:0]
-		return p.sendFrame(frameData, id, frame)
+		unpacked = unpacked[:0]
+		return request.SendData(frame)
 	}
 	var failed error
-	err = p.node.cfg.Store.Sweep(spans, encode, func(record []byte) bool {
-		select {
-		case <-stop:
+	err = s.Store.Sweep(spans, encode, func(record []byte) bool {
+		if request.Cancelled() {
 			return false
-		case <-p.done:
-			return false
-		default:
 		}
-		if len(batch) > 0 && len(batch)+len(record) > maxBatch {
+		if len(unpacked) > 0 && len(unpacked)+len(record) > maxBatch {
 			if failed = flush(); failed != nil {
 				return false
 			}
 		}
-		batch = append(batch, record...)
-		if len(batch) >= batchTarget || record == nil { // even an empty frame keeps the receiver from asking elsewhere
+		unpacked = append(unpacked, record...)
+		if len(unpacked) >= batchTarget || record == nil { // even an empty frame keeps the receiver from asking elsewhere
 			failed = flush()
 		}
 		return failed == nil
@@ -141,17 +190,17 @@ func (p *pullConn) answer(body []byte, id uint64, stop chan struct{}) error {
 	if err == nil {
 		err = failed
 	}
-	if err == nil && len(batch) > 0 {
+	if err == nil && len(unpacked) > 0 {
 		err = flush()
 	}
-	return err
+	return nil, err
 }
 
-// narrow reduces the kernel's send buffer on a slow link. A full buffer would delay
+// FitBuffer reduces the kernel's send buffer on a slow link. A full buffer would delay
 // the frames of the link, and the link would seem dead.
-func (p *pullConn) narrow() {
-	slow := false
-	p.node.do(func(c *mesh.Core, _ mesh.Time) { slow = c.Slow(p.peer) })
+func (r *peerRequest) FitBuffer() {
+	p := r.conn
+	slow := p.cfg.Node.Slow(p.cfg.Peer)
 	tcp := tcpOf(p.conn)
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -181,22 +230,23 @@ func tcpOf(conn net.Conn) *net.TCPConn {
 	}
 }
 
-// locate answers with the logs and sequences of commits.
-func (p *pullConn) locate(body []byte) ([]byte, error) {
+// ServeLocate responds with the logs and sequences of commits.
+func (s *pullServer) ServeLocate(request *peerRequest) ([]byte, error) {
+	body := request.Body
 	if len(body)%20 != 0 || len(body) > 20*maxLocate {
 		return nil, errors.New("cluster: malformed list of hashes")
 	}
-	end := []byte{endComplete}
+	var spans []byte
 	for ; len(body) > 0; body = body[20:] {
-		c, err := p.node.cfg.Store.Commit(storage.Hash(body[:20]))
+		c, err := s.Store.Commit(storage.Hash(body[:20]))
 		if err != nil {
 			continue
 		}
-		at, err := p.node.cfg.Store.Place(c)
+		at, err := s.Store.Place(c)
 		if err != nil {
 			return nil, err
 		}
-		end = appendSpan(end, storage.Span{Log: at.Log, UpTo: at.Sequence})
+		spans = appendSpan(spans, storage.Span{Log: at.Log, UpTo: at.Sequence})
 	}
-	return end, nil
+	return spans, nil
 }

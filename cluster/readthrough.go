@@ -17,7 +17,6 @@ const (
 	// its path.
 	maxHeads     = 64
 	maxHeadsPath = storage.MaxPath
-	frameHeads   = 8
 	// readThroughTime is how long a reader waits for a neighbor's page. The first burst of a copy can
 	// fill the queue of a line for seconds.
 	readThroughTime = 5 * time.Second
@@ -109,11 +108,11 @@ func (n *Node) askHeads(ctx context.Context, peer storage.NodeID, path string) (
 		return 0, nil, err
 	}
 	heads = int(answer[0])
-	batch, err := n.packer.unpack(nil, answer[1:])
+	unpacked, err := n.packer.unpack(nil, answer[1:])
 	if err != nil {
 		return 0, nil, err
 	}
-	err = parseRecords(batch, nil, func(r storage.Record) error {
+	err = parseRecords(unpacked, nil, func(r storage.Record) error {
 		if r.Path != path || len(records) >= maxHeads {
 			return errHeads
 		}
@@ -135,30 +134,31 @@ func (n *Node) askHeads(ctx context.Context, peer storage.NodeID, path string) (
 	return heads, records, nil
 }
 
-// heads answers the request of a neighbor: 0, the number of heads (1 byte), then
+// serveHeads answers the request of a neighbor: the number of heads (1 byte), then
 // records.
-func (p *pullConn) heads(body []byte) ([]byte, error) {
+func (n *Node) serveHeads(request *peerRequest) ([]byte, error) {
+	body := request.Body
 	if len(body) == 0 || len(body) > maxHeadsPath {
 		return nil, errors.New("cluster: malformed path")
 	}
-	if p.node.Copying() != nil { // the neighbor has not heard of that yet
+	if n.Copying() != nil { // the neighbor has not heard of that yet
 		return nil, errLenderCopies
 	}
-	store := p.node.cfg.Store
+	store := n.cfg.Store
 	found, err := store.Heads(string(body))
 	if err != nil || len(found) == 0 {
-		return []byte{endComplete}, err
+		return nil, err
 	}
 	seen := make(map[storage.Hash]bool)
-	var batch []byte
+	var unpacked []byte
 	add := func(h storage.Hash) (storage.Record, bool, error) {
 		r, err := store.Record(h)
-		if err != nil || len(seen) >= maxHeads || len(batch)+len(r.Content)+storage.MaxRecord > maxBatch {
+		if err != nil || len(seen) >= maxHeads || len(unpacked)+len(r.Content)+storage.MaxRecord > maxBatch {
 			return r, false, err
 		}
 		if !seen[h] {
 			seen[h] = true
-			batch = appendRecord(batch, r, nil)
+			unpacked = appendRecord(unpacked, r, nil)
 		}
 		return r, true, nil
 	}
@@ -178,5 +178,5 @@ func (p *pullConn) heads(body []byte) ([]byte, error) {
 			break
 		}
 	}
-	return p.node.packer.pack([]byte{endComplete, byte(len(found))}, batch), nil
+	return n.packer.pack([]byte{byte(len(found))}, unpacked), nil
 }

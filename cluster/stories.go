@@ -100,21 +100,22 @@ func (n *Node) askStories(ctx context.Context, peer storage.NodeID, hashes []sto
 	return list, nil
 }
 
-// stories answers the request of a neighbor.
-func (p *pullConn) stories(body []byte) ([]byte, error) {
+// serveStories answers the request of a neighbor.
+func (n *Node) serveStories(request *peerRequest) ([]byte, error) {
+	body := request.Body
 	if len(body)%20 != 0 || len(body) > 20*maxStories {
 		return nil, errors.New("cluster: malformed list of hashes")
 	}
 	list := make([]api.Story, 0, maxStories)
 	for ; len(body) > 0; body = body[20:] {
-		s, _ := p.node.story(storage.Hash(body[:20]))
+		s, _ := n.story(storage.Hash(body[:20]))
 		list = append(list, s)
 	}
 	text, err := json.Marshal(list)
 	if err != nil {
 		return nil, fmt.Errorf("encode stories: %w", err)
 	}
-	return append([]byte{endComplete}, text...), nil
+	return text, nil
 }
 
 // Item is an event for local readers. Each form is encoded once, for the first

@@ -137,22 +137,22 @@ func TestAnswersOfOneNeighborAreBounded(t *testing.T) {
 	c.init()
 	g := c.limitsOf(storage.NodeID{1})
 	for range maxServed {
-		if !g.begin() {
+		if !g.Begin() {
 			t.Fatal("a place within the share is refused")
 		}
 	}
-	if g.begin() || !c.limitsOf(storage.NodeID{2}).begin() {
+	if g.Begin() || !c.limitsOf(storage.NodeID{2}).Begin() {
 		t.Error("the share of one neighbor is not its own")
 	}
-	g.end()
-	if !g.begin() {
+	g.End()
+	if !g.Begin() {
 		t.Error("a place that was given back is refused")
 	}
 	held := 0
 	done := make(chan struct{})
 	close(done)
 	for range maxServedPerSecond + 50 {
-		if g.wait(done) {
+		if g.Wait(done) {
 			held++
 		}
 	}

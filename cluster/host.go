@@ -1,0 +1,28 @@
+package cluster
+
+import (
+	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/storage"
+)
+
+// host is a node as its parts see it. Each part declares the methods that it needs. They are not those of Node,
+// whose exported methods are a promise.
+type host struct{ n *Node }
+
+func (h host) Spawn(fn func()) { h.n.spawn(fn) }
+
+func (h host) Count(reason string, times int) { h.n.countN(reason, times) }
+
+func (h host) Blame(peer storage.NodeID, reason mesh.Drop) { h.n.blame(peer, reason) }
+
+// Heard keeps a slow link from being taken for dead while its frames wait behind a long response.
+func (h host) Heard(peer storage.NodeID) {
+	if h.n.conns.limitsOf(peer).moved() {
+		h.n.put(func(c *mesh.Core, now mesh.Time) { c.Heard(now, peer) })
+	}
+}
+
+func (h host) Slow(peer storage.NodeID) (slow bool) {
+	h.n.do(func(c *mesh.Core, _ mesh.Time) { slow = c.Slow(peer) })
+	return slow
+}
