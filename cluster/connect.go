@@ -52,7 +52,7 @@ func (c *connections) closeAll() {
 
 // Up implements link.Handler, as Frame and Down do.
 func (n *Node) Up(peer storage.NodeID, rtt time.Duration, remote string) {
-	defer n.files.up(peer)
+	defer n.files.linkUp(peer)
 	n.health.up(peer)
 	n.conns.mu.Lock()
 	n.conns.linked[peer] = time.Now()
@@ -97,7 +97,7 @@ func (n *Node) Down(peer storage.NodeID, reason error) {
 	if pulls != nil {
 		pulls.close(reason)
 	}
-	n.files.down(peer, reason)
+	n.files.linkDown(peer, reason)
 	if age > youngLink {
 		n.closeStreams(peer)
 	}

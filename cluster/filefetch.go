@@ -43,11 +43,10 @@ var (
 	errMixed      = errors.New("cluster: pieces of several neighbors do not match")
 )
 
-// fileSources returns the neighbors whose links the queue serves, the nearest first,
+// sources returns the neighbors whose links the queue serves, the nearest first,
 // and all neighbors on fast links.
-func (n *Node) fileSources(l queue) (sources, healthy []storage.NodeID) {
-	var all []mesh.NeighborInfo
-	n.do(func(c *mesh.Core, _ mesh.Time) { all = c.Neighbors() })
+func (f *fileFetcher) sources(q queue) (sources, healthy []storage.NodeID) {
+	all := f.node.Neighbors()
 	slices.SortStableFunc(all, func(a, b mesh.NeighborInfo) int { return cmp.Compare(a.RTT, b.RTT) })
 	for _, info := range all {
 		kind := healthyQueue
@@ -59,7 +58,7 @@ func (n *Node) fileSources(l queue) (sources, healthy []storage.NodeID) {
 		default:
 			continue
 		}
-		if kind == l {
+		if kind == q {
 			sources = append(sources, info.ID)
 		}
 	}
@@ -67,14 +66,14 @@ func (n *Node) fileSources(l queue) (sources, healthy []storage.NodeID) {
 }
 
 // choose returns a missing chunk and its source, or the time to wait for work.
-func (f *files) choose(l queue, sources, healthy []storage.NodeID) (m storage.MissingChunk, from storage.NodeID, wait time.Duration) {
+func (f *fileFetcher) choose(q queue, sources, healthy []storage.NodeID) (m storage.MissingChunk, from storage.NodeID, wait time.Duration) {
 	now := time.Now()
 	wait = idleTime
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	usable := sources[:0:0]
 	for _, id := range sources {
-		if at := f.peer(id).shunned.at; at.After(now) {
+		if at := f.peer(id).paused.at; at.After(now) {
 			wait = min(wait, at.Sub(now))
 		} else {
 			usable = append(usable, id)
@@ -84,13 +83,13 @@ func (f *files) choose(l queue, sources, healthy []storage.NodeID) (m storage.Mi
 		if u.over {
 			continue
 		}
-		id, later, found := f.source(l, u.ID, usable, healthy, now)
+		id, later, found := f.source(q, u.ID, usable, healthy, now)
 		if found {
 			return u.MissingChunk, id, 0
 		}
 		wait = min(wait, max(later, avoidMin))
 		if later > 0 {
-			if u.none[l] = true; u.none[healthyQueue] && u.none[slowQueue] {
+			if u.none[q] = true; u.none[healthyQueue] && u.none[slowQueue] {
 				u.finish()
 			}
 		}
@@ -100,13 +99,13 @@ func (f *files) choose(l queue, sources, healthy []storage.NodeID) (m storage.Mi
 	}
 	var at storage.MissingChunk
 	for range maxScan / scanStep {
-		missing, err := f.node.cfg.Store.MissingChunks(at, scanStep)
+		missing, err := f.store.MissingChunks(at, scanStep)
 		if err != nil {
-			f.node.log.Error("list missing chunks", "err", err)
+			f.log.Error("list missing chunks", "err", err)
 			return m, from, idleTime
 		}
 		for _, m := range missing {
-			id, later, found := f.source(l, m.ID, usable, healthy, now)
+			id, later, found := f.source(q, m.ID, usable, healthy, now)
 			if found {
 				return m, id, 0
 			}
@@ -125,13 +124,13 @@ func (f *files) choose(l queue, sources, healthy []storage.NodeID) (m storage.Mi
 
 // source returns the neighbor to ask for a chunk, or the time until the next attempt.
 // The time is 0 if the other queue must try first. The caller holds mu.
-func (f *files) source(l queue, id storage.ChunkID, sources, healthy []storage.NodeID, now time.Time) (from storage.NodeID, later time.Duration, found bool) {
+func (f *fileFetcher) source(q queue, id storage.ChunkID, sources, healthy []storage.NodeID, now time.Time) (from storage.NodeID, later time.Duration, found bool) {
 	later = idleTime
-	if at := f.flight[id]; at != nil && (at.queue == healthyQueue || at.queue == l) {
+	if at := f.flight[id]; at != nil && (at.queue == healthyQueue || at.queue == q) {
 		return from, 0, false
 	}
 	by := f.avoid[id]
-	if l == slowQueue {
+	if q == slowQueue {
 		for _, peer := range healthy {
 			if _, asked := by[peer]; !asked {
 				return from, 0, false
@@ -149,8 +148,8 @@ func (f *files) source(l queue, id storage.ChunkID, sources, healthy []storage.N
 }
 
 // fetchChunk fetches the missing pieces of a chunk.
-func (n *Node) fetchChunk(ctx context.Context, l queue, m storage.MissingChunk, from storage.NodeID) error {
-	store := n.cfg.Store
+func (f *fileFetcher) fetchChunk(ctx context.Context, q queue, m storage.MissingChunk, from storage.NodeID) error {
+	store := f.store
 	at := store.PartSize(m.ID)
 	if at > int64(m.Size) {
 		if err := store.DropPart(m.ID); err != nil {
@@ -160,16 +159,16 @@ func (n *Node) fetchChunk(ctx context.Context, l queue, m storage.MissingChunk, 
 	}
 	first, looked, begun := at, time.Now(), time.Now()
 	for at < int64(m.Size) {
-		if err := n.waitForPages(ctx, l); err != nil {
+		if err := f.waitForPages(ctx, q); err != nil {
 			return err
 		}
 		if time.Since(looked) > recheckTime {
-			if sources, _ := n.fileSources(l); !slices.Contains(sources, from) {
+			if sources, _ := f.sources(q); !slices.Contains(sources, from) {
 				return errLinkClass
 			}
 			looked = time.Now()
 		}
-		got, err := n.fetchPiece(ctx, l, m, from, at)
+		got, err := f.fetchPiece(ctx, q, m, from, at)
 		if err != nil {
 			return err
 		}
@@ -180,20 +179,20 @@ func (n *Node) fetchChunk(ctx context.Context, l queue, m storage.MissingChunk, 
 	case errors.Is(err, storage.ErrInvalid) && first > 0:
 		return fmt.Errorf("%w: %w", errMixed, err)
 	case errors.Is(err, storage.ErrInvalid):
-		n.count("file_bytes")
-		n.log.Warn("wrong chunk received", "from", from.String(), "err", err)
+		f.node.Count("file_bytes", 1)
+		f.log.Warn("wrong chunk received", "from", from.String(), "err", err)
 		return fmt.Errorf("%w: %w", errWrongBytes, err)
 	case err != nil:
 		return err
 	}
-	n.log.Debug("chunk received", "chunk", m.ID.String(), "from", from.Short(), "bytes", at-first, "kept", first, "took", time.Since(begun))
+	f.log.Debug("chunk received", "chunk", m.ID.String(), "from", from.Short(), "bytes", at-first, "kept", first, "took", time.Since(begun))
 	return nil
 }
 
 // waitForPages waits for running pulls of pages, because a piece would delay them by
 // seconds on a slow link.
-func (n *Node) waitForPages(ctx context.Context, l queue) error {
-	for end := time.Now().Add(yieldTime); l == slowQueue && n.pulling() && time.Now().Before(end); {
+func (f *fileFetcher) waitForPages(ctx context.Context, q queue) error {
+	for end := time.Now().Add(yieldTime); q == slowQueue && f.node.Pulling() && time.Now().Before(end); {
 		if !task.Sleep(ctx, 50*time.Millisecond) {
 			break
 		}
@@ -201,28 +200,21 @@ func (n *Node) waitForPages(ctx context.Context, l queue) error {
 	return ctx.Err()
 }
 
-// pulling reports whether a pull is running.
-func (n *Node) pulling() bool {
-	n.state.mu.Lock()
-	defer n.state.mu.Unlock()
-	return len(n.state.cancels) > 0
-}
-
 // fetchPiece fetches and stores one piece.
-func (n *Node) fetchPiece(ctx context.Context, l queue, m storage.MissingChunk, from storage.NodeID, at int64) (got int, err error) {
+func (f *fileFetcher) fetchPiece(ctx context.Context, q queue, m storage.MissingChunk, from storage.NodeID, at int64) (got int, err error) {
 	limit := askHealthy
-	if l == slowQueue {
+	if q == slowQueue {
 		limit = askSlow
 	}
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	conn, err := n.fileConn(ctx, l, from)
+	conn, err := f.fileConn(ctx, q, from)
 	if err != nil {
 		return 0, err
 	}
-	n.files.mu.Lock()
-	length := n.files.peer(from).length[l]
-	n.files.mu.Unlock()
+	f.mu.Lock()
+	length := f.peer(from).length[q]
+	f.mu.Unlock()
 	begun := time.Now()
 	var took time.Duration
 	err = askPiece(ctx, conn, m.ID, at, min(length, m.Size-int(at)), func(data []byte, size int64) error {
@@ -230,25 +222,25 @@ func (n *Node) fetchPiece(ctx context.Context, l queue, m storage.MissingChunk, 
 		if size != int64(m.Size) {
 			return fmt.Errorf("%w: %d bytes, want %d", errWrongSize, size, m.Size)
 		}
-		return n.cfg.Store.AddPart(ctx, m.ID, at, data)
+		return f.store.AddPart(ctx, m.ID, at, data)
 	})
 	if errors.Is(err, errPiece) {
-		n.count("file_piece")
+		f.node.Count("file_piece", 1)
 	}
 	if err != nil {
-		if l == healthyQueue && errors.Is(err, context.DeadlineExceeded) {
+		if q == healthyQueue && errors.Is(err, context.DeadlineExceeded) {
 			conn.close(err) // its answer may still arrive, but is ignored
 		}
 		return 0, err
 	}
-	n.files.mu.Lock()
-	p := n.files.peer(from)
-	p.length[l], p.shunned = nextLength(l, length, got, took), retry{}
-	n.files.waitingSince = time.Now()
-	if l == slowQueue {
+	f.mu.Lock()
+	p := f.peer(from)
+	p.length[q], p.paused = nextLength(q, length, got, took), retry{}
+	f.waitingSince = time.Now()
+	if q == slowQueue {
 		p.noteSlowPiece(got, took)
 	}
-	n.files.mu.Unlock()
+	f.mu.Unlock()
 	return got, nil
 }
 
@@ -263,8 +255,8 @@ func (p *filePeer) noteSlowPiece(bytes int, took time.Duration) {
 }
 
 // nextLength adapts the length of pieces to the time of the last one.
-func nextLength(l queue, length, got int, took time.Duration) int {
-	if l == slowQueue {
+func nextLength(q queue, length, got int, took time.Duration) int {
+	if q == slowQueue {
 		want := int(float64(got) * float64(slowPiece) / float64(max(took, time.Millisecond)))
 		return max(minSlow, min(want, 2*length, maxSlow))
 	}
@@ -280,24 +272,22 @@ func nextLength(l queue, length, got int, took time.Duration) int {
 // fileConn returns the connection for files. On healthy links it is separate, so that
 // pages are not delayed. Slow links use the pull connection, because a new one needs
 // ten seconds.
-func (n *Node) fileConn(ctx context.Context, l queue, peer storage.NodeID) (*pullConn, error) {
-	if l == slowQueue {
-		return n.pullConn(ctx, peer)
+func (f *fileFetcher) fileConn(ctx context.Context, q queue, peer storage.NodeID) (*pullConn, error) {
+	if q == slowQueue {
+		return f.node.PullConn(ctx, peer)
 	}
-	f := &n.files
 	f.mu.Lock()
 	conn := f.peer(peer).conn
 	f.mu.Unlock()
 	if conn != nil && !conn.Closed() {
 		return conn, nil
 	}
-	conn, err := n.dialPeer(ctx, peer, protoFile)
+	conn, err := f.node.DialFiles(ctx, peer)
 	if err != nil {
 		return nil, err
 	}
 	f.mu.Lock()
 	f.peer(peer).conn = conn
 	f.mu.Unlock()
-	n.spawn(func() { n.runPull(conn) })
 	return conn, nil
 }

@@ -3,9 +3,11 @@ package cluster
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -25,10 +27,10 @@ const (
 	// for a missing chunk. The time doubles with each attempt.
 	avoidMin = 100 * time.Millisecond
 	avoidMax = time.Minute
-	// avoidWrong is this time after a chunk with wrong bytes. shunWrong is the time
+	// avoidWrong is this time after a chunk with wrong bytes. pauseWrong is the time
 	// for which that neighbor is asked for no chunk at all.
 	avoidWrong = 10 * time.Minute
-	shunWrong  = 30 * time.Second
+	pauseWrong = 30 * time.Second
 	// maxAvoid bounds the stored retry times. Above it, all are deleted.
 	maxAvoid = 1 << 16
 	// scanStep is the number of missing chunks in one step. maxScan is the number
@@ -39,10 +41,27 @@ const (
 	idleTime = time.Minute
 )
 
-// files fetches missing chunks. It never waits while it holds its lock.
-type files struct {
-	node *Node
-	wake [queues]chan struct{}
+// fileNode is what a fetcher needs from its node.
+type fileNode interface {
+	// Neighbors returns the state of all links.
+	Neighbors() []mesh.NeighborInfo
+	// PullConn returns the connection on which pages are pulled from a neighbor, and opens it if necessary.
+	PullConn(ctx context.Context, peer storage.NodeID) (*pullConn, error)
+	// DialFiles opens a new connection for files. The node reads it, and closes it in the end.
+	DialFiles(ctx context.Context, peer storage.NodeID) (*pullConn, error)
+	// Pulling reports whether pages are being pulled.
+	Pulling() bool
+	// Count adds to the inputs that were refused for a reason.
+	Count(reason string, times int)
+}
+
+// fileFetcher fetches missing chunks. All methods are safe for concurrent use, and none waits while it holds the lock.
+type fileFetcher struct {
+	life  context.Context
+	store *storage.Store
+	node  fileNode
+	log   *slog.Logger
+	wake  [queues]chan struct{}
 
 	mu     sync.Mutex
 	urgent map[storage.ChunkID]*urgentChunk
@@ -76,27 +95,38 @@ type retry struct {
 
 // filePeer holds facts about a neighbor.
 type filePeer struct {
-	shunned retry
-	length  [queues]int // length of the next piece in bytes
-	conn    *pullConn
+	paused retry
+	length [queues]int // length of the next piece in bytes
+	conn   *pullConn
 
 	slowRate    float64   // bytes a second in which pieces have crossed a slow link; 0: none has
 	slowPieceAt time.Time // of the last one
 }
 
-func (f *files) init(n *Node) {
-	f.node = n
+// newFetcher returns a fetcher that works from Start until life ends.
+func newFetcher(life context.Context, store *storage.Store, node fileNode, log *slog.Logger) *fileFetcher {
+	f := &fileFetcher{
+		life: life, store: store, node: node, log: log,
+		urgent: make(map[storage.ChunkID]*urgentChunk),
+		flight: make(map[storage.ChunkID]*flight),
+		avoid:  make(map[storage.ChunkID]map[storage.NodeID]retry),
+		peers:  make(map[storage.NodeID]*filePeer),
+	}
 	for i := range f.wake {
 		f.wake[i] = make(chan struct{}, 1)
 	}
-	f.urgent = make(map[storage.ChunkID]*urgentChunk)
-	f.flight = make(map[storage.ChunkID]*flight)
-	f.avoid = make(map[storage.ChunkID]map[storage.NodeID]retry)
-	f.peers = make(map[storage.NodeID]*filePeer)
+	return f
 }
 
-// signal wakes both queues.
-func (f *files) signal() {
+// Start runs the two queues, each in a goroutine that it gets from spawn.
+func (f *fileFetcher) Start(spawn func(func())) {
+	for q := range queues {
+		spawn(func() { f.run(q) })
+	}
+}
+
+// wakeUp makes the fetcher look for missing chunks at once.
+func (f *fileFetcher) wakeUp() {
 	for _, wake := range f.wake {
 		select {
 		case wake <- struct{}{}:
@@ -105,8 +135,8 @@ func (f *files) signal() {
 	}
 }
 
-// up handles a new link. Its neighbor is asked again for all chunks.
-func (f *files) up(peer storage.NodeID) {
+// linkUp handles a new link. Its neighbor is asked again for all chunks.
+func (f *fileFetcher) linkUp(peer storage.NodeID) {
 	f.mu.Lock()
 	delete(f.peers, peer)
 	for id, by := range f.avoid {
@@ -115,10 +145,11 @@ func (f *files) up(peer storage.NodeID) {
 		}
 	}
 	f.mu.Unlock()
-	f.signal()
+	f.wakeUp()
 }
 
-func (f *files) down(peer storage.NodeID, reason error) {
+// linkDown closes the connection for files with a neighbor.
+func (f *fileFetcher) linkDown(peer storage.NodeID, reason error) {
 	f.mu.Lock()
 	p := f.peers[peer]
 	delete(f.peers, peer)
@@ -129,7 +160,7 @@ func (f *files) down(peer storage.NodeID, reason error) {
 }
 
 // peer returns the facts about a neighbor. The caller holds mu.
-func (f *files) peer(id storage.NodeID) *filePeer {
+func (f *fileFetcher) peer(id storage.NodeID) *filePeer {
 	p := f.peers[id]
 	if p == nil {
 		p = &filePeer{length: [queues]int{pieceHealthy, pieceSlow}}
@@ -139,17 +170,16 @@ func (f *files) peer(id storage.NodeID) *filePeer {
 }
 
 // run is the loop of one queue.
-func (f *files) run(l queue) {
-	n := f.node
-	for n.ctx.Err() == nil {
-		again := f.step(l)
+func (f *fileFetcher) run(q queue) {
+	for f.life.Err() == nil {
+		again := f.step(q)
 		if again <= 0 {
 			continue
 		}
 		timer := time.NewTimer(again)
 		select {
-		case <-n.ctx.Done():
-		case <-f.wake[l]:
+		case <-f.life.Done():
+		case <-f.wake[q]:
 		case <-timer.C:
 		}
 		timer.Stop()
@@ -157,34 +187,33 @@ func (f *files) run(l queue) {
 }
 
 // step fetches one chunk, or returns the time to sleep.
-func (f *files) step(l queue) time.Duration {
-	n := f.node
+func (f *fileFetcher) step(q queue) time.Duration {
 	if !f.noteMissing() {
 		return idleTime
 	}
-	if n.cfg.Store.DiskFull() { // no neighbor is to blame, and no piece would be kept
+	if f.store.DiskFull() { // no neighbor is to blame, and no piece would be kept
 		return time.Second
 	}
-	sources, healthy := n.fileSources(l)
-	m, from, wait := f.choose(l, sources, healthy)
+	sources, healthy := f.sources(q)
+	m, from, wait := f.choose(q, sources, healthy)
 	if wait > 0 {
 		return wait
 	}
-	ctx, cancel := context.WithCancel(n.ctx)
+	ctx, cancel := context.WithCancel(f.life)
 	defer cancel()
-	if !f.begin(m.ID, l, cancel) {
+	if !f.begin(m.ID, q, cancel) {
 		return time.Millisecond
 	}
-	err := n.fetchChunk(ctx, l, m, from)
-	f.end(m.ID, l)
-	f.record(l, m, from, err)
+	err := f.fetchChunk(ctx, q, m, from)
+	f.end(m.ID, q)
+	f.record(q, m, from, err)
 	return 0
 }
 
 // noteMissing reports whether chunks are missing, and notes since when they could have arrived.
-func (f *files) noteMissing() bool {
-	missing := f.node.cfg.Store.Stats().Incomplete > 0
-	awaited := missing && !f.node.cfg.Store.DiskFull()
+func (f *fileFetcher) noteMissing() bool {
+	missing := f.store.Stats().Incomplete > 0
+	awaited := missing && !f.store.DiskFull()
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if !awaited {
@@ -196,7 +225,7 @@ func (f *files) noteMissing() bool {
 }
 
 // stalled returns for how long chunks have been missing without a piece arriving.
-func (f *files) stalled() time.Duration {
+func (f *fileFetcher) stalled() time.Duration {
 	f.noteMissing()
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -208,7 +237,7 @@ func (f *files) stalled() time.Duration {
 
 // begin assigns a chunk to a queue. The fast queue takes chunks away from the slow
 // one.
-func (f *files) begin(id storage.ChunkID, l queue, cancel context.CancelFunc) bool {
+func (f *fileFetcher) begin(id storage.ChunkID, q queue, cancel context.CancelFunc) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if other := f.flight[id]; other != nil {
@@ -217,26 +246,26 @@ func (f *files) begin(id storage.ChunkID, l queue, cancel context.CancelFunc) bo
 		}
 		other.cancel()
 	}
-	f.flight[id] = &flight{l, cancel}
+	f.flight[id] = &flight{q, cancel}
 	return true
 }
 
-func (f *files) end(id storage.ChunkID, l queue) {
+func (f *fileFetcher) end(id storage.ChunkID, q queue) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if at := f.flight[id]; at != nil && at.queue == l {
+	if at := f.flight[id]; at != nil && at.queue == q {
 		delete(f.flight, id)
 	}
 }
 
 // record stores the outcome of a request.
-func (f *files) record(l queue, m storage.MissingChunk, from storage.NodeID, err error) {
-	n, now := f.node, time.Now()
+func (f *fileFetcher) record(q queue, m storage.MissingChunk, from storage.NodeID, err error) {
+	now := time.Now()
 	if err == nil {
 		f.arrived(m.ID)
 		return
 	}
-	n.log.Debug("fetch chunk", "chunk", m.ID.String(), "from", from.Short(), "err", err)
+	f.log.Debug("fetch chunk", "chunk", m.ID.String(), "from", from.Short(), "err", err)
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	switch {
@@ -247,20 +276,20 @@ func (f *files) record(l queue, m storage.MissingChunk, from storage.NodeID, err
 		f.avoidFor(m.ID, from, now, avoidMax)
 	case errors.Is(err, errWrongBytes):
 		f.avoidFor(m.ID, from, now, avoidWrong)
-		f.peer(from).shunned = retry{now.Add(shunWrong), shunWrong}
+		f.peer(from).paused = retry{now.Add(pauseWrong), pauseWrong}
 	default: // failure of the connection, the neighbor, or the local disk
 		p := f.peer(from)
-		p.shunned.after = min(max(2*p.shunned.after, 10*avoidMin), avoidMax)
-		p.shunned.at = now.Add(p.shunned.after)
-		if l == slowQueue {
-			p.shunned.at = now.Add(max(p.shunned.after, 5*time.Second))
+		p.paused.after = min(max(2*p.paused.after, 10*avoidMin), avoidMax)
+		p.paused.at = now.Add(p.paused.after)
+		if q == slowQueue {
+			p.paused.at = now.Add(max(p.paused.after, 5*time.Second))
 		}
 	}
 }
 
 // avoidFor delays the next request to a neighbor for a chunk. 0 doubles the last
 // delay. The caller holds mu.
-func (f *files) avoidFor(id storage.ChunkID, peer storage.NodeID, now time.Time, d time.Duration) {
+func (f *fileFetcher) avoidFor(id storage.ChunkID, peer storage.NodeID, now time.Time, d time.Duration) {
 	if len(f.avoid) >= maxAvoid {
 		clear(f.avoid)
 	}
@@ -276,7 +305,7 @@ func (f *files) avoidFor(id storage.ChunkID, peer storage.NodeID, now time.Time,
 }
 
 // arrived removes the retry times of a chunk, and wakes its readers.
-func (f *files) arrived(id storage.ChunkID) {
+func (f *fileFetcher) arrived(id storage.ChunkID) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	delete(f.avoid, id)
@@ -293,10 +322,9 @@ func (u *urgentChunk) finish() {
 	}
 }
 
-// FetchChunk fetches a missing chunk before all others. It returns when the chunk has
+// Fetch fetches a missing chunk before all others. It returns when the chunk has
 // arrived, when no reachable neighbor has it, or when ctx ends.
-func (n *Node) FetchChunk(ctx context.Context, m storage.MissingChunk) error {
-	f := &n.files
+func (f *fileFetcher) Fetch(ctx context.Context, m storage.MissingChunk) error {
 	f.mu.Lock()
 	u := f.urgent[m.ID]
 	if u == nil || u.over {
@@ -313,15 +341,15 @@ func (n *Node) FetchChunk(ctx context.Context, m storage.MissingChunk) error {
 			delete(f.urgent, m.ID)
 		}
 	}()
-	f.signal()
+	f.wakeUp()
 	select {
 	case <-u.done:
 	case <-ctx.Done():
 		return ctx.Err()
-	case <-n.ctx.Done():
-		return ErrClosed
+	case <-f.life.Done():
+		return context.Cause(f.life)
 	}
-	if !n.cfg.Store.HasChunk(m.ID) {
+	if !f.store.HasChunk(m.ID) {
 		return errors.New("cluster: no reachable neighbor has this part of the file")
 	}
 	return nil

@@ -213,7 +213,7 @@ func TestWrongPieces(t *testing.T) {
 					t.Fatal(err)
 				}
 				missing := storage.MissingChunk{ID: m.Chunks[0], Size: len(data)}
-				err = n.fetchChunk(t.Context(), healthyQueue, missing, peer)
+				err = n.files.fetchChunk(t.Context(), healthyQueue, missing, peer)
 				if !errors.Is(err, c.err) {
 					t.Errorf("got %v, want %v", err, c.err)
 				}

@@ -1,6 +1,8 @@
 package cluster
 
 import (
+	"context"
+
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/storage"
 )
@@ -26,3 +28,20 @@ func (h host) Slow(peer storage.NodeID) (slow bool) {
 	h.n.do(func(c *mesh.Core, _ mesh.Time) { slow = c.Slow(peer) })
 	return slow
 }
+
+func (h host) Neighbors() []mesh.NeighborInfo { return readCore(h.n, (*mesh.Core).Neighbors) }
+
+func (h host) PullConn(ctx context.Context, peer storage.NodeID) (*pullConn, error) {
+	return h.n.pullConn(ctx, peer)
+}
+
+func (h host) DialFiles(ctx context.Context, peer storage.NodeID) (*pullConn, error) {
+	conn, err := h.n.dialPeer(ctx, peer, protoFile)
+	if err != nil {
+		return nil, err
+	}
+	h.n.spawn(func() { h.n.runPull(conn) })
+	return conn, nil
+}
+
+func (h host) Pulling() bool { return h.n.pulling() }

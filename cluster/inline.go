@@ -140,7 +140,7 @@ func (n *Node) announce(core *mesh.Core, now mesh.Time, commits []storage.Commit
 	core.Watch(n.cfg.Watched())
 	core.Appended(now, entries...)
 	if file {
-		n.files.signal()
+		n.files.wakeUp()
 	}
 	if membership {
 		n.spawn(n.updateMembers)

@@ -64,7 +64,7 @@ type Node struct {
 	cert   tls.Certificate
 	hub    *link.Hub
 	packer packer
-	files  files
+	files  *fileFetcher
 	start  time.Time
 	places atomic.Pointer[lru.Cache[storage.Hash, storage.Span]] // see locate
 
@@ -136,7 +136,7 @@ func Open(cfg Config) (*Node, error) {
 	n.conns.init()
 	n.state.init()
 	n.health.init()
-	n.files.init(n)
+	n.files = newFetcher(n.ctx, cfg.Store, host{n}, n.log)
 	n.loans.init()
 	n.handlers = n.requestHandlers()
 	n.initProtocols()
@@ -155,9 +155,7 @@ func Open(cfg Config) (*Node, error) {
 	}
 	n.observeCopy()
 	n.wg.Go(n.loop)
-	for queue := range queues {
-		n.wg.Go(func() { n.files.run(queue) })
-	}
+	n.files.Start(n.wg.Go)
 	for _, address := range cfg.Join {
 		n.spawn(func() { n.join(address, cfg.Token) })
 	}

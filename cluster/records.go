@@ -261,8 +261,8 @@ const (
 	pieceRequest = len(storage.ChunkID{}) + 8 // chunk, offset, length
 	// maxPieces bounds the pieces that are read from the disk at the same time.
 	maxPieces = 4
-	// politeTime is how long a piece waits for records to the same neighbor.
-	politeTime = 10 * time.Second
+	// yieldToPages is how long a piece waits for records to the same neighbor.
+	yieldToPages = 10 * time.Second
 )
 
 var (
@@ -319,7 +319,7 @@ func (s *pieceServer) ServePiece(request *peerRequest) ([]byte, error) {
 // waitForRecords waits until no records are sent over the same connection, because
 // pages go before files.
 func (s *pieceServer) waitForRecords(request *peerRequest) {
-	for end := time.Now().Add(politeTime); time.Now().Before(end); {
+	for end := time.Now().Add(yieldToPages); time.Now().Before(end); {
 		if request.OnlyPieces() || !task.Sleep(s.life, 20*time.Millisecond) {
 			return
 		}

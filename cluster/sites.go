@@ -69,7 +69,7 @@ func (n *Node) ownSites() api.Sites {
 }
 
 // describe adds the missing files to an own line: if they are crossing it, or if no other site can have them.
-func (f *files) describe(line *api.Line, from storage.NodeID, onlySource bool) {
+func (f *fileFetcher) describe(line *api.Line, from storage.NodeID, onlySource bool) {
 	f.mu.Lock()
 	rate, last := f.peer(from).slowRate, f.peer(from).slowPieceAt
 	f.mu.Unlock()
@@ -83,17 +83,17 @@ func (f *files) describe(line *api.Line, from storage.NodeID, onlySource bool) {
 	if rate == 0 {
 		rate = assumedFileRate
 	}
-	line.In.Files = f.node.cfg.Store.Stats().Incomplete
+	line.In.Files = f.store.Stats().Incomplete
 	line.In.FileBytes = f.missingBytes()
 	line.In.Time += float64(line.In.FileBytes) / rate
 }
 
 // missingBytes adds up the first maxScan missing chunks.
-func (f *files) missingBytes() (bytes int64) {
-	store := f.node.cfg.Store
+func (f *fileFetcher) missingBytes() (bytes int64) {
+	store := f.store
 	missing, err := store.MissingChunks(storage.MissingChunk{}, maxScan)
 	if err != nil {
-		f.node.log.Error("list missing chunks", "err", err)
+		f.log.Error("list missing chunks", "err", err)
 	}
 	counted := map[storage.ChunkID]bool{}
 	for _, m := range missing {

@@ -230,3 +230,10 @@ func (n *Node) applyInbox() {
 		in(n.core, n.now())
 	}
 }
+
+// pulling reports whether a pull is running.
+func (n *Node) pulling() bool {
+	n.state.mu.Lock()
+	defer n.state.mu.Unlock()
+	return len(n.state.cancels) > 0
+}
