@@ -43,7 +43,7 @@ func TestDeltasDoNotFillTheMemory(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := n.storeFrame(t.Context(), s.Node(), chunk, newContents()); err != nil {
+	if err := n.pulls.StoreFrame(t.Context(), s.Node(), chunk); err != nil {
 		t.Errorf("200 copies of one edit, %d bytes: %v", len(chunk), err)
 	}
 	if got := n.cfg.Store.Stats().Commits; got != 2 {
@@ -55,8 +55,8 @@ func TestDeltasDoNotFillTheMemory(t *testing.T) {
 // pull.
 func TestEndedPullsAreForgotten(t *testing.T) {
 	n := start(t, "n")
-	ctx := n.beginPull(7)
-	n.cancelPull(7)
+	ctx := n.pulls.begin(7)
+	n.pulls.Cancel(7)
 	if ctx.Err() == nil {
 		t.Error("the context of a pull that has ended lives on")
 	}

@@ -11,3 +11,9 @@ import (
 func (n *Node) FetchChunk(ctx context.Context, m storage.MissingChunk) error {
 	return n.files.Fetch(ctx, m)
 }
+
+// Fetch fetches missing commits. It ends when all have arrived, when all neighbors
+// have been asked, or when ctx ends.
+func (n *Node) Fetch(ctx context.Context, hashes []storage.Hash) error {
+	return n.pulls.Fetch(ctx, n.linked(), hashes)
+}

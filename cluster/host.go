@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"time"
 
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/storage"
@@ -44,4 +45,20 @@ func (h host) DialFiles(ctx context.Context, peer storage.NodeID) (*pullConn, er
 	return conn, nil
 }
 
-func (h host) Pulling() bool { return h.n.pulling() }
+func (h host) Pulling() bool { return h.n.pulls.Running() }
+
+func (h host) UpdateMembers() { h.n.updateMembers() }
+
+func (h host) PullProgress(id uint64, bytes int) {
+	h.n.put(func(c *mesh.Core, now mesh.Time) { c.PullProgress(now, id, bytes) })
+}
+
+func (h host) PullDone(id uint64, bytes int, took time.Duration) {
+	h.n.put(func(c *mesh.Core, now mesh.Time) { c.PullDone(now, id, bytes, took) })
+}
+
+func (h host) PullFailed(id uint64) {
+	h.n.put(func(c *mesh.Core, now mesh.Time) { c.PullFailed(now, id) })
+}
+
+func (h host) Pulled(peer storage.NodeID, err error) { h.n.health.pulled(peer, err) }

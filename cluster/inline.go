@@ -83,7 +83,7 @@ func (n *Node) storeInline(c mesh.Carried) {
 	}
 	frame, err := restoreInline(&n.packer, c.Content, c.Log, c.Hash)
 	if err == nil {
-		err = n.storeFrame(n.ctx, c.From, frame, newContents())
+		err = n.pulls.StoreFrame(n.ctx, c.From, frame)
 	}
 	if err != nil {
 		n.count("inline")

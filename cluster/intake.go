@@ -36,7 +36,7 @@ const (
 
 // intake stores the frames of one pull. Call flush at its end.
 type intake struct {
-	node   *Node
+	puller *puller
 	peer   storage.NodeID
 	recent *contents
 	busy   func() // keeps the core from giving up the pull
@@ -53,7 +53,7 @@ type intake struct {
 
 // add takes a data frame. The first one is stored at once: it has the admissions, and often nothing follows.
 func (in *intake) add(ctx context.Context, body []byte) error {
-	deltas, size, err := in.node.parseFrame(in.peer, body)
+	deltas, size, err := in.puller.parseFrame(in.peer, body)
 	if err != nil {
 		return err
 	}
@@ -62,7 +62,7 @@ func (in *intake) add(ctx context.Context, body []byte) error {
 	}
 	in.frames++
 	if in.since.IsZero() && (in.frames == 1 || !in.beginHold()) {
-		return in.node.storeDeltas(ctx, in.peer, deltas, in.recent)
+		return in.puller.storeDeltas(ctx, in.peer, deltas, in.recent)
 	}
 	in.held = append(in.held, deltas...)
 	in.heldBytes += size + heldCommit*len(deltas)
@@ -73,8 +73,8 @@ func (in *intake) add(ctx context.Context, body []byte) error {
 }
 
 func (in *intake) beginHold() bool {
-	if in.node.holders.Add(1) > maxHolders {
-		in.node.holders.Add(-1)
+	if in.puller.holders.Add(1) > maxHolders {
+		in.puller.holders.Add(-1)
 		return false
 	}
 	in.since = time.Now()
@@ -94,18 +94,18 @@ func (in *intake) flush() error {
 	if in.since.IsZero() {
 		return nil
 	}
-	n, held := in.node, in.held
-	defer n.holders.Add(-1)
+	p, held := in.puller, in.held
+	defer p.holders.Add(-1)
 	in.held, in.heldBytes, in.since = nil, 0, time.Time{}
 	defer in.whileBusy()()
 	for len(held) > 0 {
-		stored, err := n.cfg.Store.ReceiveBulk(n.ctx, held)
+		stored, err := p.cfg.Store.ReceiveBulk(p.life, held)
 		if err != nil {
 			return fmt.Errorf("store pulled commits: %w", err)
 		}
 		held = held[stored:]
 		irregular := held[:min(len(held), storeRecords)]
-		if err := n.storeDeltas(n.ctx, in.peer, irregular, in.recent); err != nil {
+		if err := p.storeDeltas(p.life, in.peer, irregular, in.recent); err != nil {
 			return err
 		}
 		held = held[len(irregular):]
@@ -154,29 +154,29 @@ func (in *intake) dequeue() (f pullFrame, found bool) {
 }
 
 // parseFrame returns the commits of a data frame, and its unpacked size.
-func (n *Node) parseFrame(peer storage.NodeID, body []byte) (deltas []storage.Delta, size int, err error) {
-	unpacked, err := n.packer.unpack(nil, body)
+func (p *puller) parseFrame(peer storage.NodeID, body []byte) (deltas []storage.Delta, size int, err error) {
+	unpacked, err := p.cfg.Packer.unpack(nil, body)
 	if err == nil {
 		deltas, err = parseDeltas(unpacked)
 	}
 	if err != nil {
-		n.blameRecords(peer)
+		p.blameRecords(peer)
 	}
 	return deltas, len(unpacked), err
 }
 
-func (n *Node) blameRecords(peer storage.NodeID) {
-	n.count("pull_records")
-	n.blame(peer, mesh.DropPull)
+func (p *puller) blameRecords(peer storage.NodeID) {
+	p.cfg.Node.Count("pull_records", 1)
+	p.cfg.Node.Blame(peer, mesh.DropPull)
 }
 
-// storeFrame unpacks one data frame, and stores its records.
-func (n *Node) storeFrame(ctx context.Context, peer storage.NodeID, body []byte, recent *contents) error {
-	deltas, _, err := n.parseFrame(peer, body)
+// StoreFrame stores the commits in the body of one data frame that has come from a neighbor without a pull.
+func (p *puller) StoreFrame(ctx context.Context, peer storage.NodeID, body []byte) error {
+	deltas, _, err := p.parseFrame(peer, body)
 	if err != nil {
 		return err
 	}
-	return n.storeDeltas(ctx, peer, deltas, recent)
+	return p.storeDeltas(ctx, peer, deltas, newContents())
 }
 
 // outcome sums up what the store has said about the commits of a frame.
@@ -187,22 +187,22 @@ type outcome struct {
 }
 
 // storeDeltas stores commits of any kind, and deals with those that are refused or must wait.
-func (n *Node) storeDeltas(ctx context.Context, peer storage.NodeID, deltas []storage.Delta, recent *contents) error {
+func (p *puller) storeDeltas(ctx context.Context, peer storage.NodeID, deltas []storage.Delta, recent *contents) error {
 	base := func(h storage.Hash) ([]byte, bool) {
 		if content, found := recent.get(h); found {
 			return content, true
 		}
-		content, err := n.cfg.Store.Content(h)
+		content, err := p.cfg.Store.Content(h)
 		return content, err == nil
 	}
 	var all outcome
 	for len(deltas) > 0 {
 		records, err := expandSome(deltas, base, recent)
 		if errors.Is(err, errRecords) {
-			n.blameRecords(peer)
+			p.blameRecords(peer)
 			return err
 		}
-		if err = errors.Join(err, n.receiveRecords(ctx, peer, records, recent, &all)); err != nil {
+		if err = errors.Join(err, p.receiveRecords(ctx, peer, records, recent, &all)); err != nil {
 			return err
 		}
 		deltas = deltas[len(records):]
@@ -233,30 +233,30 @@ func expandSome(deltas []storage.Delta, base contentOf, recent *contents) (recor
 	return records, nil
 }
 
-func (n *Node) receiveRecords(ctx context.Context, peer storage.NodeID, records []storage.Record, recent *contents, all *outcome) error {
-	got, err := n.cfg.Store.Receive(ctx, records)
+func (p *puller) receiveRecords(ctx context.Context, peer storage.NodeID, records []storage.Record, recent *contents, all *outcome) error {
+	got, err := p.cfg.Store.Receive(ctx, records)
 	if err != nil {
 		return fmt.Errorf("store pulled commits: %w", err)
 	}
 	for reason, times := range got.Refused {
-		n.countN("commit_"+reason, times)
+		p.cfg.Node.Count("commit_"+reason, times)
 	}
 	if got.Refused[storage.RefusedStranger] > 0 {
-		n.spawn(n.updateMembers) // all that is vouched for may be here by now, which ends these pulls
+		p.cfg.Node.Spawn(p.cfg.Node.UpdateMembers) // all that is vouched for may be here by now, which ends these pulls
 	}
 	if got.First != nil {
 		if got.Refused[storage.RefusedSignature] > 0 {
-			n.blame(peer, mesh.DropCommit)
+			p.cfg.Node.Blame(peer, mesh.DropCommit)
 		}
-		n.log.Warn("invalid commit received", "from", peer.String(), "err", got.First)
+		p.cfg.Logger.Warn("invalid commit received", "from", peer.String(), "err", got.First)
 		all.refused = got.First
 	}
 	if len(got.Missing) > 0 {
-		n.want(peer, got.Missing)
+		p.fetchParents(peer, got.Missing)
 	}
 	for _, log := range got.Diverged {
 		all.diverged = true
-		n.spawn(func() { n.findFork(peer, log) })
+		p.cfg.Node.Spawn(func() { p.findFork(peer, log) })
 	}
 	if got.Accepted+got.Known == len(records) && got.Pending == 0 {
 		recent.dropParents(records...)

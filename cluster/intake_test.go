@@ -65,7 +65,7 @@ func TestLongPullIsStoredInBulk(t *testing.T) {
 		t.Errorf("%d runs, former members %v", runs, store.FormerMembers())
 	}
 	timing.Eventually(t, "the end of the pull", func() error {
-		if holders := b.holders.Load(); holders != 0 {
+		if holders := b.pulls.holders.Load(); holders != 0 {
 			return fmt.Errorf("%d pulls hold commits", holders)
 		}
 		return nil
@@ -89,7 +89,7 @@ func TestHeldCommitsAreStoredInTime(t *testing.T) {
 				p.Send(frameData, id, frame)
 			}
 		})
-		n.spawn(func() { n.pullSpans(n.ctx, peer, 0, []storage.Span{{Log: source.OwnLog()}}, 0) })
+		n.spawn(func() { n.pulls.FetchSpans(n.ctx, peer, []storage.Span{{Log: source.OwnLog()}}) })
 		timing.Eventually(t, "all three commits", func() error {
 			if got := n.cfg.Store.Stats().Commits; got != 3 {
 				return fmt.Errorf("%d commits", got)

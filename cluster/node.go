@@ -64,6 +64,7 @@ type Node struct {
 	cert   tls.Certificate
 	hub    *link.Hub
 	packer packer
+	pulls  *puller
 	files  *fileFetcher
 	start  time.Time
 	places atomic.Pointer[lru.Cache[storage.Hash, storage.Span]] // see locate
@@ -76,7 +77,6 @@ type Node struct {
 
 	inbox inbox
 	// queuedContent is the number of content bytes in the inbox.
-	holders       atomic.Int32 // pulls that collect commits; see intake
 	queuedContent atomic.Int64
 	unwatch       func()
 	membersMu     sync.Mutex // orders the calls of updateMembers
@@ -136,6 +136,7 @@ func Open(cfg Config) (*Node, error) {
 	n.conns.init()
 	n.state.init()
 	n.health.init()
+	n.pulls = newPuller(n.ctx, pullerConfig{Store: cfg.Store, Packer: &n.packer, Node: host{n}, Observer: host{n}, Logger: n.log})
 	n.files = newFetcher(n.ctx, cfg.Store, host{n}, n.log)
 	n.loans.init()
 	n.handlers = n.requestHandlers()
@@ -298,14 +299,13 @@ func (n *Node) act() {
 		n.spawn(func() { n.storeInline(c) })
 	}
 	for _, id := range o.Cancel {
-		n.cancelPull(id)
+		n.pulls.Cancel(id)
 	}
 	for _, p := range o.Pull {
-		ctx := n.beginPull(p.ID)
-		n.spawn(func() { n.pull(ctx, p) })
+		n.pulls.Start(p)
 	}
 	for _, d := range o.Dig {
-		n.spawn(func() { n.findFork(d.From, d.Log) })
+		n.spawn(func() { n.pulls.findFork(d.From, d.Log) })
 	}
 	for _, id := range o.Abandon {
 		n.dials.abandon(id)

@@ -262,7 +262,7 @@ func TestLyingNeighborChangesNothing(t *testing.T) {
 			}
 			n.do(func(c *mesh.Core, now mesh.Time) { c.LinkUp(now, peer, mesh.LinkInfo{}) })
 			before := n.cfg.Store.Stats()
-			if _, err := n.pullSpans(t.Context(), peer, 0, []storage.Span{{Log: good[0].Log}}, 0); err == nil {
+			if err := n.pulls.FetchSpans(t.Context(), peer, []storage.Span{{Log: good[0].Log}}); err == nil {
 				t.Error("the pull succeeds")
 			}
 			if n.Dropped()[c.counted] == 0 {
@@ -277,7 +277,7 @@ func TestLyingNeighborChangesNothing(t *testing.T) {
 			for range 6 {
 				counted := n.Dropped()[c.counted]
 				timing.Eventually(t, "one more refused answer", func() error { // a closed connection may still be registered
-					if _, err := n.pullSpans(t.Context(), peer, 0, []storage.Span{{Log: good[0].Log}}, 0); err == nil {
+					if err := n.pulls.FetchSpans(t.Context(), peer, []storage.Span{{Log: good[0].Log}}); err == nil {
 						t.Error("the pull succeeds")
 					}
 					if n.Dropped()[c.counted] == counted {

@@ -4,7 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/erwik/erwik/cluster/mesh"
@@ -18,47 +21,134 @@ const pullSilence = 50 * time.Second
 
 var errSilent = errors.New("cluster: no response")
 
-// pull fetches the commits that the core wants, and reports the outcome to it.
-func (n *Node) pull(ctx context.Context, p mesh.Pull) {
-	spans := make([]storage.Span, len(p.Ranges))
-	for i, r := range p.Ranges {
+// pullNode is what a puller needs from its node.
+type pullNode interface {
+	// PullConn returns the connection with a neighbor, and opens it if necessary.
+	PullConn(ctx context.Context, peer storage.NodeID) (*pullConn, error)
+	// Spawn runs a function in a goroutine for which the node waits when it closes.
+	Spawn(func())
+	// Count adds to the inputs that were refused for a reason.
+	Count(reason string, times int)
+	// Blame reports a refused message of a neighbor.
+	Blame(peer storage.NodeID, reason mesh.Drop)
+	// UpdateMembers makes the node read its members from the store again.
+	UpdateMembers()
+}
+
+// pullObserver follows the pulls that were given to Start. A cancelled one is neither done nor failed.
+type pullObserver interface {
+	PullProgress(id uint64, bytes int)
+	PullDone(id uint64, bytes int, took time.Duration)
+	PullFailed(id uint64)
+	// Pulled reports whether a neighbor works as a source: err is nil if it does.
+	Pulled(peer storage.NodeID, err error)
+}
+
+// pullerConfig connects a puller to its node. All fields are required.
+type pullerConfig struct {
+	Store    *storage.Store
+	Packer   *packer
+	Node     pullNode
+	Observer pullObserver
+	Logger   *slog.Logger
+}
+
+// puller fetches commits from neighbors, and stores them. All methods are safe for concurrent use.
+type puller struct {
+	life    context.Context
+	cfg     pullerConfig
+	holders atomic.Int32 // pulls that collect commits; see intake
+
+	mu        sync.Mutex
+	cancels   map[uint64]context.CancelFunc // of the running pulls
+	searching map[storage.LogID]bool        // logs with a running search for a fork
+}
+
+// newPuller returns a puller whose work ends with life.
+func newPuller(life context.Context, cfg pullerConfig) *puller {
+	return &puller{life: life, cfg: cfg, cancels: make(map[uint64]context.CancelFunc), searching: make(map[storage.LogID]bool)}
+}
+
+// Start begins a pull that the core wants. It does not wait.
+func (p *puller) Start(wanted mesh.Pull) {
+	ctx := p.begin(wanted.ID)
+	p.cfg.Node.Spawn(func() { p.run(ctx, wanted) })
+}
+
+// begin returns the context of a pull, which Cancel ends.
+func (p *puller) begin(id uint64) context.Context {
+	ctx, cancel := context.WithCancel(p.life)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.cancels[id] = cancel
+	return ctx
+}
+
+// Cancel ends a pull, if it is running.
+func (p *puller) Cancel(id uint64) {
+	p.mu.Lock()
+	cancel := p.cancels[id]
+	delete(p.cancels, id)
+	p.mu.Unlock()
+	if cancel != nil {
+		cancel()
+	}
+}
+
+// Running reports whether a pull that was given to Start has not ended yet.
+func (p *puller) Running() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return len(p.cancels) > 0
+}
+
+// run fetches the commits of a pull, and reports the outcome.
+func (p *puller) run(ctx context.Context, wanted mesh.Pull) {
+	spans := make([]storage.Span, len(wanted.Ranges))
+	for i, r := range wanted.Ranges {
 		// The upper end is open, so newer commits of the source arrive too.
 		spans[i] = storage.Span{Log: r.Log, After: r.After}
 	}
-	conn, err := n.pullConn(ctx, p.From) // the time to connect says nothing about the speed of the link
+	conn, err := p.cfg.Node.PullConn(ctx, wanted.From) // the time to connect says nothing about the speed of the link
 	start, bytes := time.Now(), 0
 	if err == nil {
 		before := conn.received()
-		bytes, err = n.pullSpans(ctx, p.From, p.ID, spans, 0)
+		bytes, err = p.pullSpans(ctx, wanted.From, wanted.ID, spans, 0)
 		if conn.received() == before && time.Since(start) > pullSilence {
 			conn.close(errSilent)
 		}
 	}
 	if errors.Is(err, errNoDeltaBase) { // repeat the pull without deltas
-		bytes, err = n.pullSpans(ctx, p.From, p.ID, spans, requestNoDeltas)
+		bytes, err = p.pullSpans(ctx, wanted.From, wanted.ID, spans, requestNoDeltas)
 	}
 	took := time.Since(start)
-	// The core has cancelled the pull, or the node closes. cancelPull also ends ctx.
+	// The core has cancelled the pull, or the node closes. Cancel also ends ctx.
 	cancelled := ctx.Err() != nil
-	n.cancelPull(p.ID)
+	p.Cancel(wanted.ID)
 	if !cancelled || conn == nil {
-		n.health.pulled(p.From, err)
+		p.cfg.Observer.Pulled(wanted.From, err)
 	}
 	if cancelled {
 		return
 	}
 	if err != nil {
-		n.log.Debug("pull", "from", p.From.Short(), "err", err)
-		n.put(func(c *mesh.Core, now mesh.Time) { c.PullFailed(now, p.ID) })
+		p.cfg.Logger.Debug("pull", "from", wanted.From.Short(), "err", err)
+		p.cfg.Observer.PullFailed(wanted.ID)
 		return
 	}
-	n.put(func(c *mesh.Core, now mesh.Time) { c.PullDone(now, p.ID, bytes, took) })
+	p.cfg.Observer.PullDone(wanted.ID, bytes, took)
+}
+
+// FetchSpans fetches ranges of logs from a neighbor, unknown to the observer.
+func (p *puller) FetchSpans(ctx context.Context, peer storage.NodeID, spans []storage.Span) error {
+	_, err := p.pullSpans(ctx, peer, 0, spans, 0)
+	return err
 }
 
 // pullSpans fetches commits from peer, and returns the number of received bytes. pull is
 // the core's number of the pull, or 0.
-func (n *Node) pullSpans(ctx context.Context, peer storage.NodeID, pull uint64, spans []storage.Span, flags byte) (int, error) {
-	conn, err := n.pullConn(ctx, peer)
+func (p *puller) pullSpans(ctx context.Context, peer storage.NodeID, pull uint64, spans []storage.Span, flags byte) (int, error) {
+	conn, err := p.cfg.Node.PullConn(ctx, peer)
 	if err != nil {
 		return 0, err
 	}
@@ -70,20 +160,20 @@ func (n *Node) pullSpans(ctx context.Context, peer storage.NodeID, pull uint64, 
 	if err != nil {
 		return 0, err
 	}
-	return n.receive(ctx, conn.Peer(), a, pull)
+	return p.receive(ctx, conn.Peer(), a, pull)
 }
 
 // receive stores the answer of a request. pull is as for pullSpans.
-func (n *Node) receive(ctx context.Context, peer storage.NodeID, a *openRequest, pull uint64) (int, error) {
+func (p *puller) receive(ctx context.Context, peer storage.NodeID, a *openRequest, pull uint64) (int, error) {
 	defer a.forget()
 	// progress reports received bytes to the core, also within a long frame. Otherwise
 	// the core would cancel and repeat the pull on a slow link.
 	progress := func(bytes int) {
 		if pull != 0 {
-			n.put(func(c *mesh.Core, now mesh.Time) { c.PullProgress(now, pull, bytes) })
+			p.cfg.Observer.PullProgress(pull, bytes)
 		}
 	}
-	in := &intake{node: n, peer: peer, recent: newContents(), source: a.Frames(), busy: func() { progress(1) }}
+	in := &intake{puller: p, peer: peer, recent: newContents(), source: a.Frames(), busy: func() { progress(1) }}
 	total, ended, err := in.readAll(ctx, a, progress)
 	if !ended {
 		a.Cancel()
@@ -189,21 +279,21 @@ func endError(body []byte) error {
 	return fmt.Errorf("cluster: neighbor refused the pull: %.200q", body[1:])
 }
 
-// want pulls the missing parents of pending commits from peer.
-func (n *Node) want(peer storage.NodeID, hashes []storage.Hash) {
-	n.spawn(func() {
-		ctx, cancel := context.WithTimeout(n.ctx, time.Minute)
+// fetchParents pulls the missing parents of pending commits from peer.
+func (p *puller) fetchParents(peer storage.NodeID, hashes []storage.Hash) {
+	p.cfg.Node.Spawn(func() {
+		ctx, cancel := context.WithTimeout(p.life, time.Minute)
 		defer cancel()
-		if err := n.fetchFrom(ctx, peer, hashes); err != nil {
-			n.log.Debug("fetch missing parents", "from", peer.Short(), "err", err)
+		if err := p.fetchFrom(ctx, peer, hashes); err != nil {
+			p.cfg.Logger.Debug("fetch missing parents", "from", peer.Short(), "err", err)
 		}
 	})
 }
 
 // fetchFrom asks peer in which logs the commits are, and at which sequences. Then it pulls
 // these logs up to there.
-func (n *Node) fetchFrom(ctx context.Context, peer storage.NodeID, hashes []storage.Hash) error {
-	conn, err := n.pullConn(ctx, peer)
+func (p *puller) fetchFrom(ctx context.Context, peer storage.NodeID, hashes []storage.Hash) error {
+	conn, err := p.cfg.Node.PullConn(ctx, peer)
 	if err != nil {
 		return err
 	}
@@ -219,14 +309,14 @@ func (n *Node) fetchFrom(ctx context.Context, peer storage.NodeID, hashes []stor
 	if err != nil {
 		return err
 	}
-	vouched, err := n.cfg.Store.Vouched()
+	vouched, err := p.cfg.Store.Vouched()
 	if err != nil {
 		return err
 	}
 	var missing []storage.Span
 	for _, s := range spans {
-		s.After = n.cfg.Store.Position(s.Log).Sequence
-		isTaken := n.cfg.Store.Accepts(s.Log.Node) || slices.Contains(vouched.Incomplete, s.Log.Node)
+		s.After = p.cfg.Store.Position(s.Log).Sequence
+		isTaken := p.cfg.Store.Accepts(s.Log.Node) || slices.Contains(vouched.Incomplete, s.Log.Node)
 		if s.UpTo > s.After && isTaken {
 			missing = append(missing, s)
 		}
@@ -234,35 +324,34 @@ func (n *Node) fetchFrom(ctx context.Context, peer storage.NodeID, hashes []stor
 	if len(missing) == 0 {
 		return nil
 	}
-	_, err = n.pullSpans(ctx, peer, 0, missing, 0)
-	return err
+	return p.FetchSpans(ctx, peer, missing)
 }
 
-// Fetch fetches missing commits. It ends when all have arrived, when all neighbors
+// Fetch fetches missing commits. It ends when all have arrived, when all of the peers
 // have been asked, or when ctx ends.
-func (n *Node) Fetch(ctx context.Context, hashes []storage.Hash) error {
+func (p *puller) Fetch(ctx context.Context, peers []storage.NodeID, hashes []storage.Hash) error {
 	var last error
-	for _, peer := range n.linked() {
-		missing := n.missing(hashes)
+	for _, peer := range peers {
+		missing := p.missing(hashes)
 		if len(missing) == 0 {
 			return nil
 		}
-		if err := n.fetchFrom(ctx, peer, missing); err != nil {
+		if err := p.fetchFrom(ctx, peer, missing); err != nil {
 			last = err
 		}
 		if ctx.Err() != nil {
 			break
 		}
 	}
-	if len(n.missing(hashes)) == 0 {
+	if len(p.missing(hashes)) == 0 {
 		return nil
 	}
 	return errors.Join(errors.New("cluster: no reachable neighbor has the commit"), last, ctx.Err())
 }
 
-func (n *Node) missing(hashes []storage.Hash) (missing []storage.Hash) {
+func (p *puller) missing(hashes []storage.Hash) (missing []storage.Hash) {
 	for _, h := range hashes {
-		if _, err := n.cfg.Store.Commit(h); err != nil {
+		if _, err := p.cfg.Store.Commit(h); err != nil {
 			missing = append(missing, h)
 		}
 	}

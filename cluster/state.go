@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"context"
 	"maps"
 	"slices"
 	"sync"
@@ -19,15 +18,11 @@ type state struct {
 	own       int      // how many addresses of Config.Join lead to this node
 	addresses []string // own addresses, best first
 	counters  map[string]uint64
-	cancels   map[uint64]context.CancelFunc // cancels open pulls
-	digging   map[storage.LogID]bool        // logs with a running search for a fork
-	admission []byte                        // ID and signature of the sponsor
+	admission []byte // ID and signature of the sponsor
 }
 
 func (s *state) init() {
 	s.counters = make(map[string]uint64)
-	s.cancels = make(map[uint64]context.CancelFunc)
-	s.digging = make(map[storage.LogID]bool)
 }
 
 // sponsor returns the node that let this one in, and its signature.
@@ -115,24 +110,6 @@ func (n *Node) Dropped() map[string]uint64 {
 		}
 	})
 	return all
-}
-
-func (n *Node) beginPull(id uint64) context.Context {
-	ctx, cancel := context.WithCancel(n.ctx)
-	n.state.mu.Lock()
-	defer n.state.mu.Unlock()
-	n.state.cancels[id] = cancel
-	return ctx
-}
-
-func (n *Node) cancelPull(id uint64) {
-	n.state.mu.Lock()
-	cancel := n.state.cancels[id]
-	delete(n.state.cancels, id)
-	n.state.mu.Unlock()
-	if cancel != nil {
-		cancel()
-	}
 }
 
 func sortHeads(heads []mesh.Head) {
@@ -229,11 +206,4 @@ func (n *Node) applyInbox() {
 	for _, in := range n.inbox.take() {
 		in(n.core, n.now())
 	}
-}
-
-// pulling reports whether a pull is running.
-func (n *Node) pulling() bool {
-	n.state.mu.Lock()
-	defer n.state.mu.Unlock()
-	return len(n.state.cancels) > 0
 }
