@@ -69,14 +69,14 @@ func TestBan(t *testing.T) {
 			}
 		}
 		for _, n := range []*Node{a, b} {
-			if err := c.joinOnce(joinAttempt{address: n.address(), token: Token{Node: c.self, Secret: testSecret}}); err == nil || !strings.Contains(err.Error(), "Create one on the node that you join") {
+			if err := c.joiner.joinOnce(joinAttempt{address: n.address(), token: joinToken{Node: c.self, Secret: testSecret}}); err == nil || !strings.Contains(err.Error(), "Create one on the node that you join") {
 				t.Errorf("a token of another node: %v", err)
 			}
-			if err := c.joinOnce(joinAttempt{address: n.address(), token: Token{Secret: testSecret}}); err == nil || !strings.Contains(err.Error(), "banned") {
+			if err := c.joiner.joinOnce(joinAttempt{address: n.address(), token: joinToken{Secret: testSecret}}); err == nil || !strings.Contains(err.Error(), "banned") {
 				t.Errorf("it joins again through %s: %v", n.cfg.Name, err)
 			}
 		}
-		if err := a.joinOnce(joinAttempt{address: c.address(), token: Token{Secret: testSecret}}); err == nil {
+		if err := a.joiner.joinOnce(joinAttempt{address: c.address(), token: joinToken{Secret: testSecret}}); err == nil {
 			t.Error("a member joins the banned one")
 		}
 		save(t, a.cfg.Store, "Goes on.md", "x")

@@ -117,10 +117,7 @@ func TestFetchGoesOnWhereItEnded(t *testing.T) {
 		if err := b.cfg.Store.AddPart(t.Context(), id, 0, half); err != nil {
 			t.Fatal(err)
 		}
-		b.state.mu.Lock() // the loop of the node reads it
-		b.cfg.Join = []string{a.address()}
-		b.state.mu.Unlock()
-		b.spawn(func() { b.join(a.address(), b.cfg.Token) })
+		b.spawn(func() { b.joiner.Run(a.address(), joinToken(b.cfg.Token)) })
 		awaitFile(t, b, c.Hash, data)
 		if b.Dropped()["file_bytes"] != 0 {
 			t.Error("the neighbor was blamed for older damage")
@@ -224,7 +221,7 @@ func TestWrongPieces(t *testing.T) {
 					t.Error("something is kept")
 				}
 				n.files.record(healthyQueue, missing, peer, err)
-				n.spawn(func() { n.join(a.address(), n.cfg.Token) })
+				n.spawn(func() { n.joiner.Run(a.address(), joinToken(n.cfg.Token)) })
 				awaitFile(t, n, commit.Hash, data)
 			})
 		})

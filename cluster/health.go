@@ -254,3 +254,11 @@ func (c *countedConn) belongs(p *peerNotes) {
 	p.out.Add(c.early[1].Swap(0))
 	c.peer.Store(p)
 }
+
+// unmetAmong leaves out the addresses that members advertise, because the next attempt to join them may be far off.
+func (n *Node) unmetAmong(h *Health) []string {
+	return slices.DeleteFunc(n.joiner.unmet(), func(address string) bool {
+		advertises := func(p PeerHealth) bool { return slices.Contains(p.Addresses, address) }
+		return slices.Contains(h.Addresses, address) || slices.ContainsFunc(h.Peers, advertises)
+	})
+}

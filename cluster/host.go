@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"crypto/tls"
 	"time"
 
 	"github.com/erwik/erwik/cluster/mesh"
@@ -62,3 +63,40 @@ func (h host) PullFailed(id uint64) {
 }
 
 func (h host) Pulled(peer storage.NodeID, err error) { h.n.health.pulled(peer, err) }
+
+func (h host) DialJoin(ctx context.Context, address string, want storage.NodeID) (*tls.Conn, storage.NodeID, error) {
+	conn, err := h.n.dialTLS(ctx, address, protoJoin, want)
+	if err != nil {
+		return nil, storage.NodeID{}, err
+	}
+	peer, err := peerKey(conn.ConnectionState())
+	if err != nil {
+		conn.Close()
+		return nil, storage.NodeID{}, err
+	}
+	return conn, peer, nil
+}
+
+func (h host) CheckCapabilities(peer storage.NodeID, state tls.ConnectionState) error {
+	return h.n.checkCapabilities(peer, state)
+}
+
+func (h host) FoundAt(peer storage.NodeID, address string) { h.n.foundAt(peer, address) }
+
+func (h host) SponsorChanged() {
+	h.n.put(func(c *mesh.Core, now mesh.Time) {
+		if err := h.n.setSelf(c, now); err != nil {
+			h.n.log.Error("state the own sponsor", "err", err)
+		}
+	})
+}
+
+func (h host) WithCore(fn func(c *mesh.Core, now mesh.Time)) { h.n.do(fn) }
+
+func (h host) ListChanged() <-chan struct{} { return h.n.ListChanged() }
+
+func (h host) HasPathTo(peer storage.NodeID) bool { return !h.n.pathTo(peer).Next.IsZero() }
+
+func (h host) AddressesOf(peer storage.NodeID) []string { return h.n.AddressesOf(peer) }
+
+func (h host) RefusedJoin(address string, err error) { h.n.health.refusedJoin(address, err) }

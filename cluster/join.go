@@ -12,7 +12,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"slices"
 	"time"
 
@@ -26,11 +25,19 @@ import (
 )
 
 const (
+	// maxJoins bounds the joins that a node serves at a time. It closes further ones.
+	maxJoins = 64
+	// joinTime bounds one join.
+	joinTime = 2 * time.Minute
+)
+
+const (
 	joinVersion = 2
 	maxJoin     = 1 << 20
-	maxJoins    = 64 // running joins; the node closes further ones
-	joinTime    = 2 * time.Minute
+)
 
+// The roles of a proof.
+const (
 	roleDialer   = "erwik join 1 dialer\x00"
 	roleListener = "erwik join 1 listener\x00"
 )
@@ -42,8 +49,8 @@ type joinMessage struct {
 	Proof   string `json:"proof,omitempty"`
 	Name    string `json:"name,omitempty"`
 	introduction
-	Greeting json.RawMessage `json:"greeting,omitempty"` // see Greeter; older releases ignore it
-	Seeking  bool            `json:"seeking,omitempty"`  // see Node.seeksWiki; older releases ignore it
+	Greeting json.RawMessage `json:"greeting,omitempty"` // see cluster.Greeter; older releases ignore it
+	Seeking  bool            `json:"seeking,omitempty"`  // the wiki that it was told to join may be elsewhere; older releases ignore it
 	standing                 // older releases ignore it
 	Error    string          `json:"error,omitempty"`
 	Code     string          `json:"code,omitempty"` // names some errors
@@ -63,6 +70,7 @@ type introduction struct {
 	Admission []byte           `json:"admission,omitempty"` // signature that admits the other side
 }
 
+// joinProof returns the proof that one side of a connection knows a secret.
 func joinProof(secret, role string, exporter []byte) []byte {
 	mac := hmac.New(sha256.New, []byte(secret))
 	mac.Write([]byte(role))
@@ -70,12 +78,14 @@ func joinProof(secret, role string, exporter []byte) []byte {
 	return mac.Sum(nil)
 }
 
+// joinExporter returns the value that only the two ends of a connection share.
 func joinExporter(conn *tls.Conn) ([]byte, error) {
 	state := conn.ConnectionState()
 	return state.ExportKeyingMaterial("EXPORTER-erwik-join", nil, 32)
 }
 
-func writeJoin(conn net.Conn, m joinMessage) error {
+// writeJoin sends a message. One without a version gets the current one.
+func writeJoin(conn io.Writer, m joinMessage) error {
 	m.Version = cmp.Or(m.Version, joinVersion)
 	text, err := json.Marshal(m)
 	if err != nil {
@@ -85,7 +95,8 @@ func writeJoin(conn net.Conn, m joinMessage) error {
 	return err
 }
 
-func readJoin(conn net.Conn) (m joinMessage, err error) {
+// readJoin receives a message. The error is errVersion if that has another version.
+func readJoin(conn io.Reader) (m joinMessage, err error) {
 	var head [4]byte
 	if _, err := io.ReadFull(conn, head[:]); err != nil {
 		return m, fmt.Errorf("read join: %w", err)
@@ -108,9 +119,9 @@ func readJoin(conn net.Conn) (m joinMessage, err error) {
 }
 
 // introduce returns the introduction of this node for another one.
-func (n *Node) introduce(to storage.NodeID) (i introduction) {
-	i.Admission = ed25519.Sign(n.key, mesh.AdmissionBytes(to))
-	n.do(func(c *mesh.Core, _ mesh.Time) {
+func (j *joiner) introduce(to storage.NodeID) (i introduction) {
+	i.Admission = ed25519.Sign(j.cfg.Store.Key(), mesh.AdmissionBytes(to))
+	j.cfg.Node.WithCore(func(c *mesh.Core, _ mesh.Time) {
 		i.Known = c.Known()
 		for _, e := range c.Entries() {
 			i.Entries = append(i.Entries, e.Append(nil))
@@ -131,7 +142,7 @@ func (i introduction) without(theirs introduction) introduction {
 
 // learn takes the introduction of another node. Only a sponsor is trusted to name nodes; a
 // newcomer could fill the mesh with nodes that do not exist.
-func (n *Node) learn(i introduction, from storage.NodeID, sponsor bool) error {
+func (j *joiner) learn(i introduction, from storage.NodeID, sponsor bool) error {
 	var entries []*replicated.Entry
 	for _, b := range i.Entries {
 		r := wire.NewReader(b)
@@ -144,7 +155,7 @@ func (n *Node) learn(i introduction, from storage.NodeID, sponsor bool) error {
 	if len(i.Known) > events.MaxNodes {
 		return fmt.Errorf("join message with %d nodes", len(i.Known))
 	}
-	n.do(func(c *mesh.Core, now mesh.Time) {
+	j.cfg.Node.WithCore(func(c *mesh.Core, now mesh.Time) {
 		if sponsor {
 			c.Learn(now, i.Known, entries...)
 		} else {
@@ -179,11 +190,11 @@ func refusal(err error) joinMessage {
 }
 
 // admit makes a node a member by a commit.
-func (n *Node) admit(save func(context.Context, storage.NodeID, string) error, id storage.NodeID, name string) error {
-	if err := save(n.ctx, id, name); err != nil {
+func (j *joiner) admit(save func(context.Context, storage.NodeID, string) error, id storage.NodeID, name string) error {
+	if err := save(j.life, id, name); err != nil {
 		return err
 	}
-	n.updateMembers()
+	j.cfg.Node.UpdateMembers()
 	return nil
 }
 
@@ -191,30 +202,26 @@ func (n *Node) admit(save func(context.Context, storage.NodeID, string) error, i
 const admissionState = "admission"
 
 // setSponsor stores who let this node in. The own record names the first one.
-func (n *Node) setSponsor(id storage.NodeID, admission []byte) error {
+func (j *joiner) setSponsor(id storage.NodeID, admission []byte) error {
 	if len(admission) != ed25519.SignatureSize {
 		return fmt.Errorf("join: admission of %d bytes", len(admission))
 	}
-	if sponsor, _ := n.state.sponsor(); !sponsor.IsZero() {
+	if sponsor, _ := j.sponsor(); !sponsor.IsZero() {
 		return nil
 	}
 	value := append(id[:], admission...)
-	if err := n.cfg.Store.PutState(storage.State{Name: admissionState, Value: value}); err != nil {
+	if err := j.cfg.Store.PutState(storage.State{Name: admissionState, Value: value}); err != nil {
 		return err
 	}
-	n.state.setAdmission(value)
-	n.put(func(c *mesh.Core, now mesh.Time) {
-		if err := n.setSelf(c, now); err != nil {
-			n.log.Error("state the own sponsor", "err", err)
-		}
-	})
+	j.setAdmission(value)
+	j.cfg.Node.SponsorChanged()
 	return nil
 }
 
-func (n *Node) readAdmission() error {
-	kept, err := n.cfg.Store.ReadState(admissionState)
+func (j *joiner) readAdmission() error {
+	kept, err := j.cfg.Store.ReadState(admissionState)
 	for _, s := range kept {
-		n.state.setAdmission(s.Value)
+		j.setAdmission(s.Value)
 	}
 	return err
 }

@@ -18,7 +18,7 @@ import (
 // joinAttempt is one attempt to join the node at an address of Config.Join.
 type joinAttempt struct {
 	address string
-	token   Token
+	token   joinToken
 	// settled says that the address has led to a member in this run, which needs no further join.
 	settled bool
 	// plain asks for an ordinary join, also if the node there has replaced a member.
@@ -26,38 +26,34 @@ type joinAttempt struct {
 }
 
 // joinOnce is the dialer's side of a join.
-func (n *Node) joinOnce(a joinAttempt) error {
-	ctx, cancel := context.WithTimeout(n.ctx, joinTime)
+func (j *joiner) joinOnce(a joinAttempt) error {
+	ctx, cancel := context.WithTimeout(j.life, joinTime)
 	defer cancel()
 	want := a.token.Node
-	if n.cfg.Secret != "" && n.hasMesh() {
+	if j.cfg.Secret != "" && j.hasMesh() {
 		want = storage.NodeID{} // the secret serves for a node that has replaced the one of the token
 	}
-	conn, err := n.dialTLS(ctx, a.address, protoJoin, want)
+	conn, peer, err := j.cfg.Node.DialJoin(ctx, a.address, want)
 	if err != nil {
 		return err
 	}
 	defer conn.Close()
-	peer, err := peerKey(conn.ConnectionState())
-	if err != nil {
-		return err
-	}
-	if peer == n.self {
-		n.setOccupant(a.address, peer)
+	if peer == j.self {
+		j.setOccupant(a.address, peer)
 		return errOwnAddress
 	}
-	rejoins := !a.plain && n.isReplaced(a.address, peer) && peer != a.token.Node
-	member := n.cfg.Store.IsMember(peer)
+	rejoins := !a.plain && j.isReplaced(a.address, peer) && peer != a.token.Node
+	member := j.cfg.Store.IsMember(peer)
 	if member {
-		n.foundAt(peer, a.address) // whatever becomes of the token
-		n.meet(a.address)
+		j.cfg.Node.FoundAt(peer, a.address) // whatever becomes of the token
+		j.meet(a.address)
 	}
 	secret := a.token.Secret
 	switch {
-	case rejoins && n.cfg.Secret != "":
-		secret = n.cfg.Secret
+	case rejoins && j.cfg.Secret != "":
+		secret = j.cfg.Secret
 	case member && (secret == "" || a.settled):
-		n.setOccupant(a.address, peer)
+		j.setOccupant(a.address, peer)
 		return nil
 	case secret == "":
 		return fmt.Errorf("%w: that node is not in this node's mesh, so the join needs a token or a secret", errRefused)
@@ -65,9 +61,9 @@ func (n *Node) joinOnce(a joinAttempt) error {
 		return fmt.Errorf("node %s… is at this address, but node %s… made the token. Create one on the node that you join: erwik token",
 			peer.Short(), a.token.Node.Short())
 	}
-	err = n.askToJoin(ctx, conn, joinPeer{id: peer, address: a.address, secret: secret, rejoins: rejoins})
+	err = j.askToJoin(ctx, conn, joinPeer{id: peer, address: a.address, secret: secret, rejoins: rejoins})
 	if err == nil {
-		n.setOccupant(a.address, peer)
+		j.setOccupant(a.address, peer)
 	}
 	return err
 }
@@ -81,61 +77,61 @@ type joinPeer struct {
 }
 
 // askToJoin exchanges the messages of a join.
-func (n *Node) askToJoin(ctx context.Context, conn *tls.Conn, peer joinPeer) error {
+func (j *joiner) askToJoin(ctx context.Context, conn *tls.Conn, peer joinPeer) error {
 	conn.SetDeadline(time.Now().Add(joinTime))
-	if n.cfg.Store.IsBanned(peer.id) {
+	if j.cfg.Store.IsBanned(peer.id) {
 		return fmt.Errorf("node %s…: %w", peer.id.Short(), storage.ErrBanned)
 	}
-	if err := n.checkCapabilities(peer.id, conn.ConnectionState()); err != nil {
+	if err := j.cfg.Node.CheckCapabilities(peer.id, conn.ConnectionState()); err != nil {
 		return fmt.Errorf("%w: %w", errRefused, err)
 	}
-	request, answer, err := n.exchangeProofs(ctx, conn, peer)
+	request, answer, err := j.exchangeProofs(ctx, conn, peer)
 	if err != nil {
 		return err
 	}
-	member, members := n.cfg.Store.IsMember(peer.id), n.cfg.Store.Members()
-	if peer.rejoins && !member && n.strangers().BringsAccounts(answer.Greeting, request.Greeting) {
+	member, members := j.cfg.Store.IsMember(peer.id), j.cfg.Store.Members()
+	if peer.rejoins && !member && j.strangers().BringsAccounts(answer.Greeting, request.Greeting) {
 		return fmt.Errorf("%w: %w", errRefused, errForeignAccounts) // an older release has not checked this itself
 	}
-	if err := n.greeter().Accept(ctx, peer.id, answer.Greeting); err != nil {
+	if err := j.cfg.Greeter.Accept(ctx, peer.id, answer.Greeting); err != nil {
 		return fmt.Errorf("%w: %w", errRefused, err)
 	}
-	n.foundAt(peer.id, peer.address)
+	j.cfg.Node.FoundAt(peer.id, peer.address)
 	sponsored := isSponsored(request, answer, member)
-	save := n.cfg.Store.Admit
+	save := j.cfg.Store.Admit
 	if sponsored {
-		save = n.cfg.Store.AdmitSponsor
+		save = j.cfg.Store.AdmitSponsor
 	}
-	if err := n.admit(save, peer.id, answer.Name); err != nil {
+	if err := j.admit(save, peer.id, answer.Name); err != nil {
 		return err
 	}
-	n.meet(peer.address)
-	n.noteFounding(answer)
+	j.meet(peer.address)
+	j.noteFounding(answer)
 	if sponsored {
 		if request.Seeking && !answer.Seeking && !member {
-			n.noteUnion(request, members, nil)
+			j.noteUnion(request, members, nil)
 		}
-		err = n.takeSponsor(peer.id, answer.introduction)
+		err = j.takeSponsor(peer.id, answer.introduction)
 	} else {
-		n.noteUnion(answer, answer.Known, members)
-		err = n.learn(answer.introduction, peer.id, false)
+		j.noteUnion(answer, answer.Known, members)
+		err = j.learn(answer.introduction, peer.id, false)
 	}
 	if err != nil {
 		return err
 	}
-	return writeJoin(conn, joinMessage{introduction: n.introduce(peer.id).without(answer.introduction)})
+	return writeJoin(conn, joinMessage{introduction: j.introduce(peer.id).without(answer.introduction)})
 }
 
 // exchangeProofs sends the first message, and returns it with an answer whose proof is valid.
-func (n *Node) exchangeProofs(ctx context.Context, conn *tls.Conn, peer joinPeer) (request, answer joinMessage, err error) {
+func (j *joiner) exchangeProofs(ctx context.Context, conn *tls.Conn, peer joinPeer) (request, answer joinMessage, err error) {
 	exporter, err := joinExporter(conn)
 	if err != nil {
 		return request, answer, err
 	}
-	request = joinMessage{Proof: hex.EncodeToString(joinProof(peer.secret, roleDialer, exporter)), Name: n.cfg.Name}
-	request.Seeking, request.standing = n.seeksWiki(), n.standing()
+	request = joinMessage{Proof: hex.EncodeToString(joinProof(peer.secret, roleDialer, exporter)), Name: j.cfg.Name}
+	request.Seeking, request.standing = j.seeksWiki(), j.standing()
 	request.Rejoins = peer.rejoins
-	request.Greeting, err = n.greeter().Greeting(ctx)
+	request.Greeting, err = j.cfg.Greeter.Greeting(ctx)
 	if err == nil {
 		err = writeJoin(conn, request)
 	}
@@ -144,7 +140,7 @@ func (n *Node) exchangeProofs(ctx context.Context, conn *tls.Conn, peer joinPeer
 	}
 	answer, err = readJoin(conn)
 	if errors.Is(err, io.EOF) {
-		err = n.explainHangUp(ctx, peer.address, peer.id, err)
+		err = j.explainHangUp(ctx, peer.address, peer.id, err)
 	}
 	err = cmp.Or(err, refusalOf(answer))
 	if err != nil {

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"crypto/hmac"
 	"crypto/tls"
 	"encoding/hex"
 	"encoding/json"
@@ -12,24 +13,24 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// serveJoin is the listener's side of a join.
-func (n *Node) serveJoin(conn *tls.Conn, from storage.NodeID) error {
+// Serve is the listener's side of a join. It closes the connection.
+func (j *joiner) Serve(conn *tls.Conn, from storage.NodeID) error {
 	defer conn.Close()
 	select {
-	case n.joins <- struct{}{}:
-		defer func() { <-n.joins }()
+	case j.serving <- struct{}{}:
+		defer func() { <-j.serving }()
 	default:
-		n.count("join_flood")
+		j.cfg.Node.Count("join_flood", 1)
 		return errors.New("cluster: too many running joins")
 	}
 	conn.SetDeadline(time.Now().Add(joinTime))
 	refuse := func(err error) error {
-		n.count("join_refused")
-		n.health.refusedJoin(conn.RemoteAddr().String(), err)
+		j.cfg.Node.Count("join_refused", 1)
+		j.cfg.Node.RefusedJoin(conn.RemoteAddr().String(), err)
 		return errors.Join(err, writeJoin(conn, refusal(err)))
 	}
 	asked, err := readJoin(conn)
-	if errors.Is(err, ErrVersion) {
+	if errors.Is(err, errVersion) {
 		return refuse(err)
 	}
 	if err != nil {
@@ -39,31 +40,31 @@ func (n *Node) serveJoin(conn *tls.Conn, from storage.NodeID) error {
 	if err != nil {
 		return err
 	}
-	secret, err := n.checkJoin(exporter, asked, from)
+	secret, err := j.checkJoin(exporter, asked, from)
 	if err == nil {
-		err = n.checkCapabilities(from, conn.ConnectionState())
+		err = j.cfg.Node.CheckCapabilities(from, conn.ConnectionState())
 	}
 	if err != nil {
 		return refuse(err)
 	}
-	if n.defersFounding(asked) {
+	if j.defersFounding(asked) {
 		return writeJoin(conn, refusal(errNoWikiYet))
 	}
-	greeting, err := n.greetDialer(from, asked)
+	greeting, err := j.greetDialer(from, asked)
 	if err != nil {
 		return refuse(err)
 	}
-	answer := joinMessage{Proof: hex.EncodeToString(joinProof(secret, roleListener, exporter)), Name: n.cfg.Name, Greeting: greeting}
-	answer.standing = n.standing()
-	answer.Follows = secret == n.cfg.Secret && n.follows(from, asked, answer)
-	members := n.cfg.Store.Members()
-	err = n.admitDialer(from, asked.Name, secret, answer.Follows)
+	answer := joinMessage{Proof: hex.EncodeToString(joinProof(secret, roleListener, exporter)), Name: j.cfg.Name, Greeting: greeting}
+	answer.standing = j.standing()
+	answer.Follows = secret == j.cfg.Secret && j.takesAsSponsor(from, asked, answer)
+	members := j.cfg.Store.Members()
+	err = j.admitDialer(from, asked.Name, secret, answer.Follows)
 	if err != nil {
 		return errors.Join(err, writeJoin(conn, refusal(fmt.Errorf("store admission: %w", err))))
 	}
-	n.noteFounding(asked)
-	n.log.Info("node joined", "node", asked.Name, "id", from.String(), "address", conn.RemoteAddr().String())
-	answer.Seeking, answer.introduction = n.seeksWiki(), n.introduce(from)
+	j.noteFounding(asked)
+	j.cfg.Logger.Info("node joined", "node", asked.Name, "id", from.String(), "address", conn.RemoteAddr().String())
+	answer.Seeking, answer.introduction = j.seeksWiki(), j.introduce(from)
 	if err := writeJoin(conn, answer); err != nil {
 		return err
 	}
@@ -73,55 +74,60 @@ func (n *Node) serveJoin(conn *tls.Conn, from storage.NodeID) error {
 	}
 	switch {
 	case answer.Follows:
-		n.noteUnion(answer, members, nil)
-		err = n.takeSponsor(from, theirs.introduction)
+		j.noteUnion(answer, members, nil)
+		err = j.takeSponsor(from, theirs.introduction)
 	case asked.Seeking && !answer.Seeking && asked.Since != 0:
-		n.noteUnion(asked, theirs.Known, members)
+		j.noteUnion(asked, theirs.Known, members)
 		fallthrough
 	default:
-		err = n.learn(theirs.introduction, from, false)
+		err = j.learn(theirs.introduction, from, false)
 	}
 	if err != nil {
 		return err
 	}
-	n.joined() // nodes that wait for one another have now founded a mesh
+	j.joined() // nodes that wait for one another have now founded a mesh
 	return nil
 }
 
-func (n *Node) checkJoin(exporter []byte, asked joinMessage, from storage.NodeID) (secret string, err error) {
+// isProofOf returns a function that reports whether a dialer's proof is that of a secret. It takes constant time.
+func isProofOf(proof, exporter []byte) func(secret string) bool {
+	return func(secret string) bool { return hmac.Equal(proof, joinProof(secret, roleDialer, exporter)) }
+}
+
+func (j *joiner) checkJoin(exporter []byte, asked joinMessage, from storage.NodeID) (secret string, err error) {
 	proof, err := hex.DecodeString(asked.Proof)
 	if err != nil {
 		return "", errWrongSecret
 	}
-	if secret, err = n.matchSecret(proof, roleDialer, exporter, from); err != nil {
+	if secret, err = matchSecret(j.cfg.Dir, j.cfg.Secret, from, j.cfg.Logger, isProofOf(proof, exporter)); err != nil {
 		return "", err
 	}
-	if n.cfg.Store.IsBanned(from) {
+	if j.cfg.Store.IsBanned(from) {
 		return "", errBanned
 	}
-	n.do(func(c *mesh.Core, _ mesh.Time) { err = c.Full(from) })
+	j.cfg.Node.WithCore(func(c *mesh.Core, _ mesh.Time) { err = c.Full(from) })
 	return secret, err
 }
 
 // greetDialer takes the greeting of the dialer, and returns that of this node.
-func (n *Node) greetDialer(from storage.NodeID, asked joinMessage) (json.RawMessage, error) {
-	greeting, err := n.greeter().Greeting(n.ctx)
+func (j *joiner) greetDialer(from storage.NodeID, asked joinMessage) (json.RawMessage, error) {
+	greeting, err := j.cfg.Greeter.Greeting(j.life)
 	if err != nil {
 		return nil, err
 	}
-	if asked.Rejoins && !n.cfg.Store.IsMember(from) && n.strangers().BringsAccounts(greeting, asked.Greeting) {
+	if asked.Rejoins && !j.cfg.Store.IsMember(from) && j.strangers().BringsAccounts(greeting, asked.Greeting) {
 		return nil, errForeignAccounts
 	}
-	return greeting, n.greeter().Accept(n.ctx, from, asked.Greeting)
+	return greeting, j.cfg.Greeter.Accept(j.life, from, asked.Greeting)
 }
 
 // admitDialer stores the admission, and that a token was used for it.
-func (n *Node) admitDialer(from storage.NodeID, name, secret string, asSponsor bool) error {
+func (j *joiner) admitDialer(from storage.NodeID, name, secret string, asSponsor bool) error {
 	switch {
 	case asSponsor:
-		return n.admit(n.cfg.Store.AdmitSponsor, from, name)
-	case secret == n.cfg.Secret:
-		return n.admit(n.cfg.Store.Admit, from, name)
+		return j.admit(j.cfg.Store.AdmitSponsor, from, name)
+	case secret == j.cfg.Secret:
+		return j.admit(j.cfg.Store.Admit, from, name)
 	}
-	return useToken(n.cfg.Dir, secret, from, func() error { return n.admit(n.cfg.Store.Admit, from, name) })
+	return useToken(j.cfg.Dir, secret, from, func() error { return j.admit(j.cfg.Store.Admit, from, name) })
 }

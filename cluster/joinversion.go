@@ -8,17 +8,17 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// ErrVersion means that the other side of a join runs a release that cannot talk to this one.
-var ErrVersion = errors.New("version mismatch")
+// errVersion means that the other side of a join runs a release that cannot talk to this one.
+var errVersion = errors.New("version mismatch")
 
 func versionMismatch(theirs int) error {
-	return fmt.Errorf("%w: the other node speaks mesh protocol %d, this node %d; upgrade the older one", ErrVersion, theirs, joinVersion)
+	return fmt.Errorf("%w: the other node speaks mesh protocol %d, this node %d; upgrade the older one", errVersion, theirs, joinVersion)
 }
 
 // explainHangUp finds out why a node closed a join without a response. Protocol 1 does that to a
 // request of another version, but responds to one of its own. The probe carries no proof.
-func (n *Node) explainHangUp(ctx context.Context, address string, peer storage.NodeID, cause error) error {
-	conn, err := n.dialTLS(ctx, address, protoJoin, peer)
+func (j *joiner) explainHangUp(ctx context.Context, address string, peer storage.NodeID, cause error) error {
+	conn, _, err := j.cfg.Node.DialJoin(ctx, address, peer)
 	if err != nil {
 		return cause
 	}
@@ -27,7 +27,7 @@ func (n *Node) explainHangUp(ctx context.Context, address string, peer storage.N
 	if err := writeJoin(conn, joinMessage{Version: 1}); err != nil {
 		return cause
 	}
-	if _, err := readJoin(conn); errors.Is(err, ErrVersion) {
+	if _, err := readJoin(conn); errors.Is(err, errVersion) {
 		return err
 	}
 	return cause

@@ -100,6 +100,6 @@ func (n *Node) noteDialFailure(d mesh.Dial, err error) {
 		n.put(func(c *mesh.Core, _ mesh.Time) { c.Refused(d.Node) })
 	}
 	if errors.Is(err, cause.ErrTurnedAway) || errors.Is(err, cause.ErrHandshake) && !timedOut(err) {
-		n.turnedAway.Notify()
+		n.joiner.TurnedAway()
 	}
 }

@@ -20,7 +20,6 @@ import (
 	"github.com/erwik/erwik/events"
 	"github.com/erwik/erwik/events/link"
 	"github.com/erwik/erwik/internal/lib/lru"
-	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -64,6 +63,7 @@ type Node struct {
 	cert   tls.Certificate
 	hub    *link.Hub
 	packer packer
+	joiner *joiner
 	pulls  *puller
 	files  *fileFetcher
 	start  time.Time
@@ -73,7 +73,6 @@ type Node struct {
 	cancel context.CancelCauseFunc
 	life   sync.RWMutex // guards cancel against spawn
 	wg     sync.WaitGroup
-	joins  chan struct{} // bounds running joins
 
 	inbox inbox
 	// queuedContent is the number of content bytes in the inbox.
@@ -97,9 +96,6 @@ type Node struct {
 	state    state
 	health   health
 
-	meetings   meetings
-	turnedAway task.Signal // an address of a member has refused this node, or has another key
-
 	lacking atomic.Uint64 // commits that neighbors have and this node misses
 	behind  atomic.Bool   // see Behind
 	copy    copyState
@@ -118,7 +114,6 @@ var ErrClosed = errors.New("cluster: closed")
 func Open(cfg Config) (*Node, error) {
 	n := &Node{
 		cfg: cfg, log: cfg.Logger, self: cfg.Store.Node(), key: cfg.Store.Key(), start: time.Now(), members: make(map[storage.NodeID]bool),
-		joins: make(chan struct{}, maxJoins),
 	}
 	if cfg.Dial == nil {
 		n.cfg.Dial, n.cfg.lookup = dialTCP, net.DefaultResolver.LookupNetIP
@@ -136,6 +131,7 @@ func Open(cfg Config) (*Node, error) {
 	n.conns.init()
 	n.state.init()
 	n.health.init()
+	n.joiner = n.newJoiner()
 	n.pulls = newPuller(n.ctx, pullerConfig{Store: cfg.Store, Packer: &n.packer, Node: host{n}, Observer: host{n}, Logger: n.log})
 	n.files = newFetcher(n.ctx, cfg.Store, host{n}, n.log)
 	n.loans.init()
@@ -158,7 +154,7 @@ func Open(cfg Config) (*Node, error) {
 	n.wg.Go(n.loop)
 	n.files.Start(n.wg.Go)
 	for _, address := range cfg.Join {
-		n.spawn(func() { n.join(address, cfg.Token) })
+		n.spawn(func() { n.joiner.Run(address, joinToken(cfg.Token)) })
 	}
 	return n, nil
 }
@@ -184,7 +180,7 @@ func (n *Node) openCore() error {
 		return err
 	}
 	n.core = core
-	if err := errors.Join(n.readAdmission(), n.readReached(), n.readUnmet(), n.readOccupants(), n.readRequired()); err != nil {
+	if err := errors.Join(n.readReached(), n.joiner.Restore(n.conns.reached), n.readRequired()); err != nil {
 		return err
 	}
 	kept, err := n.cfg.Store.ReadState(statePrefix)
@@ -200,7 +196,6 @@ func (n *Node) openCore() error {
 		n.members[id] = true
 		found.Admitted = append(found.Admitted, mesh.Member{Node: id, Sponsor: n.cfg.Store.Sponsor(id)})
 	}
-	n.state.member = len(found.Admitted)+len(found.Banned) > 1
 	vector, unwatch := n.cfg.Store.WatchVector(n.committed)
 	n.unwatch = unwatch
 	for log, at := range vector {
@@ -232,7 +227,7 @@ const statePrefix = "mesh/"
 
 func (n *Node) setSelf(core *mesh.Core, now mesh.Time) error {
 	r := mesh.Record{Name: n.cfg.Name, Addresses: n.state.ownAddresses(), Version: n.cfg.Version, MergeRules: n.cfg.MergeRules}
-	r.Sponsor, r.Admission = n.state.sponsor()
+	r.Sponsor, r.Admission = n.joiner.sponsor()
 	return core.SetSelf(now, mesh.Self{Record: r, UnixMillis: uint64(time.Now().UnixMilli())})
 }
 

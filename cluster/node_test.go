@@ -328,10 +328,10 @@ func TestTokenWorksOnce(t *testing.T) {
 	if err := use(second, nil); !errors.Is(err, errUsedToken) || admitted != 3 {
 		t.Errorf("second node: %v, %d admissions", err, admitted)
 	}
-	n := &Node{cfg: Config{Dir: dir}, log: slog.New(slog.DiscardHandler)}
+	log := slog.New(slog.DiscardHandler)
 	exporter := []byte("of this connection")
 	for node, want := range map[storage.NodeID]error{first: nil, second: errUsedToken} {
-		if _, err := n.matchSecret(joinProof(token.Secret, roleDialer, exporter), roleDialer, exporter, node); !errors.Is(err, want) {
+		if _, err := matchSecret(dir, "", node, log, isProofOf(joinProof(token.Secret, roleDialer, exporter), exporter)); !errors.Is(err, want) {
 			t.Errorf("proof of %v: %v, want %v", node, err, want)
 		}
 	}
@@ -347,17 +347,17 @@ func TestTokens(t *testing.T) {
 	if parsed, err := ParseToken(" " + token.String() + "\n"); err != nil || parsed != token {
 		t.Errorf("got %v, %v", parsed, err)
 	}
-	n := &Node{cfg: Config{Dir: dir, Secret: testSecret}, log: slog.New(slog.DiscardHandler)}
+	log := slog.New(slog.DiscardHandler)
 	exporter := []byte("of this connection")
 	for secret, want := range map[string]error{token.Secret: nil, testSecret: nil, "a wrong secret of the length": errWrongSecret} {
-		if _, err := n.matchSecret(joinProof(secret, roleDialer, exporter), roleDialer, exporter, storage.NodeID{2}); !errors.Is(err, want) {
+		if _, err := matchSecret(dir, testSecret, storage.NodeID{2}, log, isProofOf(joinProof(secret, roleDialer, exporter), exporter)); !errors.Is(err, want) {
 			t.Errorf("%s: got %v, want %v", secret, err, want)
 		}
 	}
-	if _, err := n.matchSecret(joinProof(testSecret, roleListener, exporter), roleDialer, exporter, storage.NodeID{2}); err == nil {
+	if _, err := matchSecret(dir, testSecret, storage.NodeID{2}, log, isProofOf(joinProof(testSecret, roleListener, exporter), exporter)); err == nil {
 		t.Error("the listener's proof passes for the dialer's")
 	}
-	if _, err := n.matchSecret(joinProof(testSecret, roleDialer, []byte("of another")), roleDialer, exporter, storage.NodeID{2}); err == nil {
+	if _, err := matchSecret(dir, testSecret, storage.NodeID{2}, log, isProofOf(joinProof(testSecret, roleDialer, []byte("of another")), exporter)); err == nil {
 		t.Error("a proof of another connection passes")
 	}
 	for _, bad := range []string{"", "short", "erw1.x.y", "erw1." + storage.NodeID{}.String() + ".short"} {

@@ -57,7 +57,7 @@ func (n *Node) initProtocols() {
 	n.protocols.handlers = map[string]StreamHandler{protoGreeting: n.serveGreeting, protoLines: n.serveLines}
 	n.protocols.byName = map[string]protocol{
 		protoLink:   {serve: func(peer storage.NodeID, conn *tls.Conn) error { return n.hub.Accept(peer, conn) }},
-		protoJoin:   {serve: func(peer storage.NodeID, conn *tls.Conn) error { return n.serveJoin(conn, peer) }},
+		protoJoin:   {serve: func(peer storage.NodeID, conn *tls.Conn) error { return n.joiner.Serve(conn, peer) }},
 		protoBack:   {serve: n.acceptDialBack},
 		protoPull:   {neighborsOnly, handshakeTime, n.acceptPull},
 		protoFile:   {neighborsOnly, handshakeTime, n.acceptFilePull},

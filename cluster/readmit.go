@@ -24,10 +24,11 @@ func (n *Node) readmit(r mesh.Readmit) {
 	}
 	err := n.acceptGreeting(r.Node)
 	if err == nil {
-		err = n.admit(n.cfg.Store.Admit, r.Node, r.Name)
+		err = n.cfg.Store.Admit(n.ctx, r.Node, r.Name)
 	}
 	switch {
 	case err == nil:
+		n.updateMembers()
 		n.log.Info("repeated a lost admission", "node", r.Name, "id", r.Node.String())
 	case n.ctx.Err() == nil:
 		n.health.readmitFailed(r.Node, err)

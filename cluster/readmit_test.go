@@ -43,8 +43,12 @@ func TestLostAdmission(t *testing.T) {
 			c.Greeter = &pickyGreeter{name: "b"}
 			f.closed.Store(c.Listen, true)
 		})
-		welcome := a.introduce(b.self)
-		if err := errors.Join(b.admit(b.cfg.Store.AdmitSponsor, a.self, "a"), b.learn(welcome, a.self, true), b.setSponsor(a.self, welcome.Admission)); err != nil {
+		welcome := a.joiner.introduce(b.self)
+		if err := b.cfg.Store.AdmitSponsor(t.Context(), a.self, "a"); err != nil {
+			t.Fatal(err)
+		}
+		b.updateMembers()
+		if err := b.joiner.takeSponsor(a.self, welcome); err != nil {
 			t.Fatal(err)
 		}
 		save(t, b.cfg.Store, "Plan.md", "only on b")

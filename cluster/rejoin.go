@@ -23,117 +23,118 @@ const (
 	rejoinRest = 20
 )
 
-// join joins the node at an address of Config.Join. With a shared secret, it does so again whenever another node has
-// taken its place. It sends nothing while a path leads to the member there.
-func (n *Node) join(address string, token Token) {
+// Run joins the node at an address of Config.Join, and tries until that succeeds. With a shared secret, it goes on
+// for the life of the joiner, and joins again whenever another node has taken that place. It sends nothing while a
+// path leads to the member there.
+func (j *joiner) Run(address string, token joinToken) {
 	a := joinAttempt{address: address, token: token}
-	for attempts := 1; n.ctx.Err() == nil; attempts++ {
-		id, reached := n.reachesAgain(a)
+	for attempts := 1; j.life.Err() == nil; attempts++ {
+		id, reached := j.reachesAgain(a)
 		began := time.Now()
 		var err error
 		switch {
 		case reached:
-			n.setOccupant(address, id)
-		case n.surveying():
-			err = n.survey(a)
+			j.setOccupant(address, id)
+		case j.surveying():
+			err = j.survey(a)
 		default:
-			err = n.joinOnce(a)
+			err = j.joinOnce(a)
 		}
 		if errors.Is(err, errForeignAccounts) && !a.settled {
-			err = n.joinDespiteAccounts(a, err)
+			err = j.joinDespiteAccounts(a, err)
 		}
-		n.strangers().KeptOut(address, errors.Is(err, errForeignAccounts))
+		j.strangers().KeptOut(address, errors.Is(err, errForeignAccounts))
 		switch {
 		case errors.Is(err, errOwnAddress):
-			n.meet(address)
-			n.reachedSelf()
+			j.meet(address)
+			j.reachedSelf()
 			return
-		case errors.Is(err, errSpentToken) && n.Joined():
-			n.log.Info("join token expired; this node is already a member", "address", address)
+		case errors.Is(err, errSpentToken) && j.isReady():
+			j.cfg.Logger.Info("join token expired; this node is already a member", "address", address)
 			err = nil
 		case err == nil:
-			n.meet(address)
-			n.joined()
+			j.meet(address)
+			j.joined()
 		}
-		if err == nil && n.cfg.Secret == "" {
+		if err == nil && j.cfg.Secret == "" {
 			return
 		}
 		if err == nil {
-			a.token, a.settled = Token{Secret: n.cfg.Secret}, true
+			a.token, a.settled = joinToken{Secret: j.cfg.Secret}, true
 		}
 		if reached {
-			n.awaitLoss(id)
+			j.awaitLoss(id)
 			attempts = 0
 			continue
 		}
-		pause := n.joinPause(attempts, time.Since(began), err)
+		pause := j.joinPause(attempts, time.Since(began), err)
 		if err != nil {
-			n.reportJoin(a, err, pause)
+			j.reportJoin(a, err, pause)
 		}
-		task.Sleep(n.ctx, pause/2+rand.N(pause/2))
+		task.Sleep(j.life, pause/2+rand.N(pause/2))
 	}
 }
 
 // joinDespiteAccounts follows a refusal of the first join after a start. --join has always led a wiki without accounts
 // into one that has some, so it still does, with a warning.
-func (n *Node) joinDespiteAccounts(a joinAttempt, refusal error) error {
-	greeting, err := n.greeter().Greeting(n.ctx)
-	if err != nil || n.strangers().HasAccounts(greeting) {
+func (j *joiner) joinDespiteAccounts(a joinAttempt, refusal error) error {
+	greeting, err := j.cfg.Greeter.Greeting(j.life)
+	if err != nil || j.strangers().HasAccounts(greeting) {
 		return refusal
 	}
 	a.plain = true
-	err = n.joinOnce(a)
+	err = j.joinOnce(a)
 	if err == nil {
-		n.log.Warn("joined a node that has replaced a member and has accounts; its admins are now admins of this wiki: see erwik user ls",
+		j.cfg.Logger.Warn("joined a node that has replaced a member and has accounts; its admins are now admins of this wiki: see erwik user ls",
 			"address", a.address)
 	}
 	return err
 }
 
 // joinPause returns the longest pause after an attempt.
-func (n *Node) joinPause(attempts int, took time.Duration, err error) time.Duration {
+func (j *joiner) joinPause(attempts int, took time.Duration, err error) time.Duration {
 	pause := task.Backoff{First: joinRetryMin, Max: joinRetryMax}.After(attempts)
 	switch {
-	case errors.Is(err, errNoWikiYet), n.surveying():
+	case errors.Is(err, errNoWikiYet), j.surveying():
 		return min(pause, foundingRetryMax)
-	case n.Joined() && len(n.unmet()) == 0:
+	case j.isReady() && len(j.unmet()) == 0:
 		return max(pause, min(rejoinRest*took, rejoinAfter))
 	}
 	return pause
 }
 
 // reportJoin tells the operator of a failed attempt. That a member is down is reported elsewhere.
-func (n *Node) reportJoin(a joinAttempt, err error, pause time.Duration) {
-	refused := errors.Is(err, errRefused) || errors.Is(err, ErrVersion)
+func (j *joiner) reportJoin(a joinAttempt, err error, pause time.Duration) {
+	refused := errors.Is(err, errRefused) || errors.Is(err, errVersion)
 	if (refused || !a.settled) && !errors.Is(err, errForeignAccounts) {
-		n.setJoinError(fmt.Errorf("join %s: %w", a.address, err))
+		j.setJoinError(fmt.Errorf("join %s: %w", a.address, err))
 	}
 	level := slog.LevelWarn
-	if !refused && n.Joined() || errors.Is(err, errNoWikiYet) {
+	if !refused && j.isReady() || errors.Is(err, errNoWikiYet) {
 		level = slog.LevelDebug
 	}
-	n.log.Log(n.ctx, level, "join", "address", a.address, "err", err, "retry_in", pause.String())
+	j.cfg.Logger.Log(j.life, level, "join", "address", a.address, "err", err, "retry_in", pause.String())
 }
 
 // reachesAgain waits for a path to the member that was last seen at an address. Then no join is needed, which would
 // occupy a slow line for a minute. It gives up if the core does not dial such a member, if a node turns this one away,
 // or after rejoinAfter.
-func (n *Node) reachesAgain(a joinAttempt) (id storage.NodeID, reached bool) {
-	id, found := n.occupant(a.address)
-	sponsor, _ := n.state.sponsor()
-	if !found || id == n.self || !n.cfg.Store.IsMember(id) || sponsor.IsZero() && !a.settled {
+func (j *joiner) reachesAgain(a joinAttempt) (id storage.NodeID, reached bool) {
+	id, found := j.occupant(a.address)
+	sponsor, _ := j.sponsor()
+	if !found || id == j.self || !j.cfg.Store.IsMember(id) || sponsor.IsZero() && !a.settled {
 		return id, false
 	}
-	n.foundAt(id, a.address)
-	ctx, cancel := context.WithTimeout(n.ctx, rejoinAfter)
+	j.cfg.Node.FoundAt(id, a.address)
+	ctx, cancel := context.WithTimeout(j.life, rejoinAfter)
 	defer cancel()
-	turnedAway := n.turnedAway.Changed()
+	turnedAway := j.turnedAway.Changed()
 	for {
-		changed := n.ListChanged()
-		if n.hasPathTo(id) {
+		changed := j.cfg.Node.ListChanged()
+		if j.cfg.Node.HasPathTo(id) {
 			return id, true
 		}
-		if len(n.AddressesOf(id)) == 0 {
+		if len(j.cfg.Node.AddressesOf(id)) == 0 {
 			return id, false
 		}
 		select {
@@ -147,14 +148,12 @@ func (n *Node) reachesAgain(a joinAttempt) (id storage.NodeID, reached bool) {
 }
 
 // awaitLoss returns when no path leads to a node.
-func (n *Node) awaitLoss(id storage.NodeID) {
-	for n.ctx.Err() == nil {
-		changed := n.ListChanged()
-		if !n.hasPathTo(id) {
+func (j *joiner) awaitLoss(id storage.NodeID) {
+	for j.life.Err() == nil {
+		changed := j.cfg.Node.ListChanged()
+		if !j.cfg.Node.HasPathTo(id) {
 			return
 		}
-		task.Wait(n.ctx, 0, changed)
+		task.Wait(j.life, 0, changed)
 	}
 }
-
-func (n *Node) hasPathTo(id storage.NodeID) bool { return !n.pathTo(id).Next.IsZero() }

@@ -104,7 +104,7 @@ func TestWhoTakesADialerAsSponsor(t *testing.T) {
 			"a younger dialer":   {meshed, standing{Rejoins: true, Since: ago(time.Minute)}, ago(time.Hour), false},
 			"an established one": {meshed, standing{Rejoins: true, Since: 1}, ago(2 * youngFor), false},
 		} {
-			got := c.listener.follows(storage.NodeID{1}, joinMessage{standing: c.asked}, joinMessage{standing: standing{Since: c.since}})
+			got := c.listener.joiner.takesAsSponsor(storage.NodeID{1}, joinMessage{standing: c.asked}, joinMessage{standing: standing{Since: c.since}})
 			if got != c.want {
 				t.Errorf("%s: %v, want %v", name, got, c.want)
 			}
@@ -148,7 +148,7 @@ func TestEmptyNodesAskEveryAddressOfAName(t *testing.T) {
 
 func TestMemberSparesASlowLine(t *testing.T) {
 	n := start(t, "a")
-	if got := n.joinPause(1, time.Minute, errRefused); got != rejoinAfter {
+	if got := n.joiner.joinPause(1, time.Minute, errRefused); got != rejoinAfter {
 		t.Errorf("after a join of a minute, the pause is %s, want %s", got, rejoinAfter)
 	}
 }

@@ -21,22 +21,22 @@ const youngFor = 24 * time.Hour
 type standing struct {
 	Since     int64 `json:"since,omitempty"`     // Unix time of the node's first commit, or the present
 	Empty     bool  `json:"empty,omitempty"`     // it has no pages or files
-	Surveying bool  `json:"surveying,omitempty"` // see Node.surveying
+	Surveying bool  `json:"surveying,omitempty"` // it is empty, and still asks others for a wiki
 	// Rejoins says that the dialer knew another node of its mesh at this address. It takes no sponsor.
 	Rejoins bool `json:"rejoins,omitempty"`
 	// Follows says that the listener takes the dialer as its sponsor.
 	Follows bool `json:"follows,omitempty"`
 }
 
-func (n *Node) standing() standing {
-	return standing{Since: n.firstCommitTime(), Empty: n.cfg.Store.Stats().Commits == 0, Surveying: n.surveying()}
+func (j *joiner) standing() standing {
+	return standing{Since: j.firstCommitTime(), Empty: j.cfg.Store.Stats().Commits == 0, Surveying: j.surveying()}
 }
 
 // firstCommitTime returns the value of standing.Since.
-func (n *Node) firstCommitTime() int64 {
-	store, since := n.cfg.Store, time.Now().Unix()
+func (j *joiner) firstCommitTime() int64 {
+	store, since := j.cfg.Store, time.Now().Unix()
 	for log, sequence := range store.Vector() {
-		if log.Node != n.self || sequence == 0 {
+		if log.Node != j.self || sequence == 0 {
 			continue
 		}
 		hash, err := store.TipAt(storage.LogPlace{Log: log, Sequence: 1})
@@ -53,18 +53,20 @@ func (n *Node) firstCommitTime() int64 {
 }
 
 // hasMesh reports whether this node has ever had another member.
-func (n *Node) hasMesh() bool { return len(n.cfg.Store.Members())+len(n.cfg.Store.FormerMembers()) > 1 }
+func (j *joiner) hasMesh() bool {
+	return len(j.cfg.Store.Members())+len(j.cfg.Store.FormerMembers()) > 1
+}
 
-// follows reports whether this node, as the listener, takes the dialer as its sponsor. ours is its own answer.
-func (n *Node) follows(dialer storage.NodeID, asked, ours joinMessage) bool {
+// takesAsSponsor reports whether this node, as the listener, takes the dialer as its sponsor. ours is its own answer.
+func (j *joiner) takesAsSponsor(dialer storage.NodeID, asked, ours joinMessage) bool {
 	if asked.Since == 0 { // an older release takes the listener as its sponsor in any case
 		return false
 	}
-	hasSoughtWiki := n.seeksWiki() && !asked.Seeking && !n.cfg.Store.IsMember(dialer)
-	if !asked.Rejoins && !hasSoughtWiki || n.strangers().HasAccounts(ours.Greeting) {
+	hasSoughtWiki := j.seeksWiki() && !asked.Seeking && !j.cfg.Store.IsMember(dialer)
+	if !asked.Rejoins && !hasSoughtWiki || j.strangers().HasAccounts(ours.Greeting) {
 		return false
 	}
-	return !n.hasMesh() || asked.Since < ours.Since && time.Since(time.Unix(ours.Since, 0)) < youngFor
+	return !j.hasMesh() || asked.Since < ours.Since && time.Since(time.Unix(ours.Since, 0)) < youngFor
 }
 
 // isSponsored reports whether the dialer takes the listener as its sponsor. If neither side takes one, each can ban
@@ -74,11 +76,11 @@ func isSponsored(request, answer joinMessage, member bool) bool {
 }
 
 // takeSponsor stores what a sponsor has sent.
-func (n *Node) takeSponsor(id storage.NodeID, i introduction) error {
-	if err := n.learn(i, id, true); err != nil {
+func (j *joiner) takeSponsor(id storage.NodeID, i introduction) error {
+	if err := j.learn(i, id, true); err != nil {
 		return err
 	}
-	return n.setSponsor(id, i.Admission)
+	return j.setSponsor(id, i.Admission)
 }
 
 var errForeignAccounts = errors.New("a node with the accounts of another wiki has replaced a member")
@@ -103,17 +105,17 @@ func (noStrangerKeeper) BringsAccounts(_, _ json.RawMessage) bool { return false
 func (noStrangerKeeper) KeptOut(string, bool)                     {}
 func (noStrangerKeeper) United([]storage.NodeID)                  {}
 
-func (n *Node) strangers() strangerKeeper {
-	if keeper, ok := n.cfg.Greeter.(strangerKeeper); ok {
+func (j *joiner) strangers() strangerKeeper {
+	if keeper, ok := j.cfg.Greeter.(strangerKeeper); ok {
 		return keeper
 	}
 	return noStrangerKeeper{}
 }
 
 // noteUnion reports the nodes on a stranger's side of a join, except those that were members already.
-func (n *Node) noteUnion(stranger joinMessage, nodes, members []storage.NodeID) {
+func (j *joiner) noteUnion(stranger joinMessage, nodes, members []storage.NodeID) {
 	nodes = slices.DeleteFunc(slices.Clone(nodes), func(id storage.NodeID) bool { return slices.Contains(members, id) })
 	if !stranger.Empty && len(nodes) > 0 {
-		n.strangers().United(nodes)
+		j.strangers().United(nodes)
 	}
 }

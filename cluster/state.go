@@ -6,40 +6,18 @@ import (
 	"sync"
 
 	"github.com/erwik/erwik/cluster/mesh"
-	"github.com/erwik/erwik/events"
 	"github.com/erwik/erwik/storage"
 )
 
 // state holds facts that are read without the core.
 type state struct {
 	mu        sync.Mutex
-	member    bool // has been in a mesh with other members
-	joinError error
-	own       int      // how many addresses of Config.Join lead to this node
 	addresses []string // own addresses, best first
 	counters  map[string]uint64
-	admission []byte // ID and signature of the sponsor
 }
 
 func (s *state) init() {
 	s.counters = make(map[string]uint64)
-}
-
-// sponsor returns the node that let this one in, and its signature.
-func (s *state) sponsor() (id storage.NodeID, sig [events.SignatureSize]byte) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if len(s.admission) == len(id)+len(sig) {
-		copy(id[:], s.admission)
-		copy(sig[:], s.admission[len(id):])
-	}
-	return id, sig
-}
-
-func (s *state) setAdmission(value []byte) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.admission = value
 }
 
 func (s *state) ownAddresses() []string {
@@ -48,44 +26,9 @@ func (s *state) ownAddresses() []string {
 	return slices.Clone(s.addresses)
 }
 
-func (n *Node) joined() {
-	n.state.mu.Lock()
-	defer n.state.mu.Unlock()
-	n.state.member, n.state.joinError = true, nil
-}
-
-// reachedSelf notes that an address of Config.Join is the own one. An empty node goes on waiting for the
-// others, because they may have a wiki with access rules.
-func (n *Node) reachedSelf() {
-	hasPages := n.cfg.Store.Stats().Commits > 0
-	n.state.mu.Lock()
-	defer n.state.mu.Unlock()
-	n.state.own++
-	if hasPages || n.state.own == len(n.cfg.Join) {
-		n.state.member, n.state.joinError = true, nil
-	}
-}
-
-// founds reports whether this node has nobody to join: Config.Join is empty, or names it, and it no longer waits.
-func (n *Node) founds() bool {
-	n.state.mu.Lock()
-	defer n.state.mu.Unlock()
-	return len(n.cfg.Join) == 0 || n.state.member && n.state.own > 0
-}
-
-func (n *Node) setJoinError(err error) {
-	n.state.mu.Lock()
-	defer n.state.mu.Unlock()
-	n.state.joinError = err
-}
-
 // Ready reports whether the node can be used. It is not ready during its first join;
 // then the error has the reason.
-func (n *Node) Ready() (bool, error) {
-	n.state.mu.Lock()
-	defer n.state.mu.Unlock()
-	return n.state.member || len(n.cfg.Join) == 0, n.state.joinError
-}
+func (n *Node) Ready() (bool, error) { return n.joiner.Ready() }
 
 // Behind reports whether this node has learned of commits that are missing here, also if their holder is away
 // by now. It is cheap, and lags by a moment.

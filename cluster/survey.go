@@ -26,31 +26,31 @@ const (
 var errNoWikiYet = errors.New("that node has no wiki either; the two found one when all other nodes have answered, or half a minute after their starts")
 
 // surveying reports whether this node is empty, and still asks for a wiki before it would found one.
-func (n *Node) surveying() bool {
-	if time.Since(n.start) >= surveyTime || !n.awaitsWiki() {
+func (j *joiner) surveying() bool {
+	if time.Since(j.start) >= surveyTime || !j.awaitsWiki() {
 		return false
 	}
-	m := &n.meetings
+	m := &j.addresses
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return slices.ContainsFunc(n.cfg.Join, func(address string) bool { return !slices.Contains(m.answered, address) })
+	return slices.ContainsFunc(j.cfg.Join, func(address string) bool { return !slices.Contains(m.answered, address) })
 }
 
 // defersFounding reports whether a join must wait, because neither side has found the wiki, and one still asks for it.
-func (n *Node) defersFounding(asked joinMessage) bool {
-	return asked.Seeking && n.seeksWiki() && (asked.Surveying || n.surveying())
+func (j *joiner) defersFounding(asked joinMessage) bool {
+	return asked.Seeking && j.seeksWiki() && (asked.Surveying || j.surveying())
 }
 
 // survey is joinOnce for a node that is surveying.
-func (n *Node) survey(a joinAttempt) error {
+func (j *joiner) survey(a joinAttempt) error {
 	var err error
-	if all := n.addressesBehind(a); len(all) > 1 {
-		err = n.askAll(all, a.token)
+	if all := j.addressesBehind(a); len(all) > 1 {
+		err = j.askAll(all, a.token)
 	} else {
-		err = n.joinOnce(a)
+		err = j.joinOnce(a)
 	}
 	if errors.Is(err, errNoWikiYet) || errors.Is(err, errOwnAddress) {
-		m := &n.meetings
+		m := &j.addresses
 		m.mu.Lock()
 		defer m.mu.Unlock()
 		if !slices.Contains(m.answered, a.address) {
@@ -61,14 +61,14 @@ func (n *Node) survey(a joinAttempt) error {
 }
 
 // addressesBehind resolves the host of an attempt. It keeps to one IP version, because a machine often has both.
-func (n *Node) addressesBehind(a joinAttempt) (all []string) {
+func (j *joiner) addressesBehind(a joinAttempt) (all []string) {
 	host, port, err := net.SplitHostPort(a.address)
-	if err != nil || n.cfg.lookup == nil || !a.token.Node.IsZero() { // a token is for one node
+	if err != nil || j.cfg.Lookup == nil || !a.token.Node.IsZero() { // a token is for one node
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(n.ctx, surveyDialTime)
+	ctx, cancel := context.WithTimeout(j.life, surveyDialTime)
 	defer cancel()
-	found, _ := n.cfg.lookup(ctx, "ip", host) // the dial of the name reports the error
+	found, _ := j.cfg.Lookup(ctx, "ip", host) // the dial of the name reports the error
 	isV6 := func(ip netip.Addr) bool { return !ip.Unmap().Is4() }
 	if v4 := slices.DeleteFunc(slices.Clone(found), isV6); len(v4) > 0 {
 		found = v4
@@ -80,7 +80,7 @@ func (n *Node) addressesBehind(a joinAttempt) (all []string) {
 }
 
 // askAll joins the first of the nodes that has a wiki. It returns errNoWikiYet if all have answered that they have none.
-func (n *Node) askAll(addresses []string, token Token) error {
+func (j *joiner) askAll(addresses []string, token joinToken) error {
 	var (
 		asking  sync.WaitGroup
 		turn    sync.Mutex // one sponsor is enough, so the joins run one after another
@@ -89,19 +89,18 @@ func (n *Node) askAll(addresses []string, token Token) error {
 	)
 	for i, address := range addresses {
 		asking.Go(func() {
-			dialing, cancel := context.WithTimeout(n.ctx, surveyDialTime)
+			dialing, cancel := context.WithTimeout(j.life, surveyDialTime)
 			defer cancel()
-			conn, err := n.dialTLS(dialing, address, protoJoin, token.Node)
+			conn, peer, err := j.cfg.Node.DialJoin(dialing, address, token.Node)
 			if err != nil {
 				results[i] = err
 				return
 			}
 			defer conn.Close()
-			peer, err := peerKey(conn.ConnectionState())
 			turn.Lock()
 			defer turn.Unlock()
-			if err == nil && peer != n.self && !joined.Load() {
-				err = n.askToJoin(n.ctx, conn, joinPeer{id: peer, address: address, secret: token.Secret})
+			if peer != j.self && !joined.Load() {
+				err = j.askToJoin(j.life, conn, joinPeer{id: peer, address: address, secret: token.Secret})
 				joined.Store(err == nil)
 			}
 			results[i] = err

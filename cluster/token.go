@@ -2,11 +2,11 @@ package cluster
 
 import (
 	"crypto/rand"
-	"crypto/subtle"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
@@ -28,8 +28,8 @@ const (
 	maxTokens    = 1000 // further ones replace the oldest
 )
 
-// NewSecret returns a random secret that the nodes of a mesh can share.
-func NewSecret() string { return secretPrefix + strings.ToLower(rand.Text()) }
+// newSecret returns a random secret that the nodes of a mesh can share.
+func newSecret() string { return secretPrefix + strings.ToLower(rand.Text()) }
 
 // stretch makes guesses expensive, because an attacker can compare them with a proof. The
 // parameters are the smallest ones that OWASP recommends: 19 MiB and two passes of Argon2id
@@ -38,34 +38,34 @@ func stretch(secret string) string {
 	return secretPrefix + hex.EncodeToString(argon2.IDKey([]byte(secret), []byte("erwik shared secret 1"), 2, 19<<10, 1, 32))
 }
 
-// Token lets one node join another.
-type Token struct {
+// joinToken lets one node join another.
+type joinToken struct {
 	Node   storage.NodeID // node that may see the secret; zero means any
 	Secret string
 }
 
 // String returns the text that `erwik token` prints.
-func (t Token) String() string { return tokenPrefix + t.Node.String() + "." + t.Secret }
+func (t joinToken) String() string { return tokenPrefix + t.Node.String() + "." + t.Secret }
 
-// ParseToken reads the text of a token. Any other text is a shared secret, which takes some
-// 50 ms unless [NewSecret] has made it.
-func ParseToken(text string) (Token, error) {
+// parseToken reads the text of a token. Any other text is a shared secret, which takes some
+// 50 ms unless [newSecret] has made it.
+func parseToken(text string) (joinToken, error) {
 	text = strings.TrimSpace(text)
 	if rest, found := strings.CutPrefix(text, tokenPrefix); found {
 		node, secret, found := strings.Cut(rest, ".")
 		id, err := storage.ParseNodeID(node)
 		if err != nil || !found || len(secret) < minRandom {
-			return Token{}, errors.New("cluster: damaged join token; copy the whole line that `erwik token` printed")
+			return joinToken{}, errors.New("cluster: damaged join token; copy the whole line that `erwik token` printed")
 		}
-		return Token{Node: id, Secret: secret}, nil
+		return joinToken{Node: id, Secret: secret}, nil
 	}
 	if len(text) < minSecret {
-		return Token{}, fmt.Errorf("the shared secret has %d bytes, want at least %d. Create one: erwik token secret", len(text), minSecret)
+		return joinToken{}, fmt.Errorf("the shared secret has %d bytes, want at least %d. Create one: erwik token secret", len(text), minSecret)
 	}
 	if strings.HasPrefix(text, secretPrefix) && len(text) >= minRandom {
-		return Token{Secret: text}, nil
+		return joinToken{Secret: text}, nil
 	}
-	return Token{Secret: stretch(text)}, nil
+	return joinToken{Secret: stretch(text)}, nil
 }
 
 type issued struct {
@@ -81,10 +81,10 @@ func (t *issued) admits(node storage.NodeID) bool {
 	return len(t.Used) < max(t.Uses, 1) || slices.Contains(t.Used, node)
 }
 
-// IssueToken creates a token for a number of nodes, and stores it in dir. The running
+// issueToken creates a token for a number of nodes, and stores it in dir. The running
 // node finds it there.
-func IssueToken(dir string, node storage.NodeID, ttl time.Duration, uses int, now time.Time) (Token, error) {
-	token := Token{Node: node, Secret: strings.ToLower(rand.Text())}
+func issueToken(dir string, node storage.NodeID, ttl time.Duration, uses int, now time.Time) (joinToken, error) {
+	token := joinToken{Node: node, Secret: strings.ToLower(rand.Text())}
 	err := changeTokens(dir, func(all []issued) ([]issued, error) {
 		all = slices.DeleteFunc(all, func(t issued) bool { return now.After(t.Expires) })
 		all = all[max(0, len(all)-maxTokens+1):]
@@ -153,6 +153,7 @@ func readTokens(dir string) ([]issued, error) {
 	return all, nil
 }
 
+// The reasons for which a proof is refused. The dialer recognizes some of them by their texts.
 var (
 	errNoSecret     = errors.New("this node has no valid join token. Create one: erwik token --data DIR")
 	errWrongSecret  = errors.New("the token or secret is wrong, or from another node. Create a token on the node that you join: erwik token --data DIR")
@@ -160,22 +161,23 @@ var (
 	errExpiredToken = errors.New("the token has expired. Create a new one on the node that you join: erwik token --data DIR")
 )
 
-// matchSecret returns the secret of a node's proof.
-func (n *Node) matchSecret(proof []byte, role string, exporter []byte, from storage.NodeID) (string, error) {
+// matchSecret returns the secret that a node has proved to know: the shared one, which may be empty, or that of
+// a token in dir which admits it.
+func matchSecret(dir, shared string, from storage.NodeID, log *slog.Logger, isProved func(secret string) bool) (string, error) {
 	result := errNoSecret
-	if s := n.cfg.Secret; s != "" {
-		if subtle.ConstantTimeCompare(proof, joinProof(s, role, exporter)) == 1 {
-			return s, nil
+	if shared != "" {
+		if isProved(shared) {
+			return shared, nil
 		}
 		result = errWrongSecret
 	}
-	tokens, err := readTokens(n.cfg.Dir)
+	tokens, err := readTokens(dir)
 	if err != nil {
-		n.log.Error("tokens", "err", err)
+		log.Error("tokens", "err", err)
 	}
 	for _, t := range tokens {
 		result = errWrongSecret
-		if subtle.ConstantTimeCompare(proof, joinProof(t.Secret, role, exporter)) != 1 {
+		if !isProved(t.Secret) {
 			continue
 		}
 		if time.Now().After(t.Expires) {
