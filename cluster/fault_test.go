@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/batch"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
@@ -21,11 +22,11 @@ func TestDeltasDoNotFillTheMemory(t *testing.T) {
 	body := bytes.Repeat([]byte("x"), storage.MaxContent-10)
 	first := save(t, s, "Large.md", string(body))
 	save(t, s, "Large.md", string(body)+"y", first.Hash)
-	chunk := []byte{codecRaw}
+	chunk := []byte{batch.CodecRaw}
 	base := func(storage.Hash) ([]byte, bool) { return body, true }
 	err := s.Range([]storage.Span{{Log: first.Log, After: 1}}, func(r storage.Record) bool {
 		for range 200 {
-			chunk = appendRecord(chunk, r, base)
+			chunk = batch.AppendRecord(chunk, r, base)
 		}
 		return true
 	})

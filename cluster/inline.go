@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/batch"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/internal/lib/budget"
 	"github.com/erwik/erwik/storage"
@@ -35,7 +36,7 @@ func (n *Node) inlineContent(commits []storage.Committed) [][]byte {
 
 // inlineBody returns the inline form of a commit, or nil if it is too long.
 func (n *Node) inlineBody(c storage.Committed) []byte {
-	unpacked := appendRecord(nil, storage.Record{Commit: c.Commit, Content: c.Content}, func(h storage.Hash) ([]byte, bool) {
+	unpacked := batch.AppendRecord(nil, storage.Record{Commit: c.Commit, Content: c.Content}, func(h storage.Hash) ([]byte, bool) {
 		content, err := n.cfg.Store.Content(h)
 		return content, err == nil
 	})
@@ -48,7 +49,7 @@ func (n *Node) inlineBody(c storage.Committed) []byte {
 	}
 	rest := slices.Concat(unpacked[len(c.Hash):at], unpacked[at+storage.LogIDSize:])
 	body := binary.AppendUvarint(make([]byte, 0, len(rest)+4), uint64(at-len(c.Hash)))
-	if body = n.packer.pack(body, rest); len(body) > mesh.MaxContent {
+	if body = n.packer.Pack(body, rest); len(body) > mesh.MaxContent {
 		return nil
 	}
 	return body
@@ -60,19 +61,19 @@ func logBytes(log storage.LogID) []byte {
 }
 
 // restoreInline turns an inline commit into the answer of a pull.
-func restoreInline(p *packer, body []byte, log storage.LogID, hash storage.Hash) ([]byte, error) {
+func restoreInline(p *batch.Packer, body []byte, log storage.LogID, hash storage.Hash) ([]byte, error) {
 	at, n := binary.Uvarint(body)
 	if n <= 0 {
-		return nil, errRecords
+		return nil, batch.ErrMalformed
 	}
-	rest, err := p.unpack(nil, body[n:])
+	rest, err := p.Unpack(nil, body[n:])
 	if err != nil {
 		return nil, err
 	}
 	if len(rest) > 4*mesh.MaxContent || at > uint64(len(rest)) {
-		return nil, errRecords
+		return nil, batch.ErrMalformed
 	}
-	return slices.Concat([]byte{codecRaw}, hash[:], rest[:at], logBytes(log), rest[at:]), nil
+	return slices.Concat([]byte{batch.CodecRaw}, hash[:], rest[:at], logBytes(log), rest[at:]), nil
 }
 
 // storeInline verifies and stores a commit that came inside its notice. If that fails, the core

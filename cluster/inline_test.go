@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/erwik/erwik/cluster/internal/batch"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
@@ -15,7 +16,7 @@ import (
 // are refused.
 func TestInlineCommit(t *testing.T) {
 	s := openStore(t, "a")
-	var p packer
+	var p batch.Packer
 	for _, size := range []int{10, 400, 900} {
 		c := save(t, s, fmt.Sprintf("P%d.md", size), strings.Repeat("long text ", size/10))
 		r, err := s.Record(c.Hash)
@@ -36,11 +37,11 @@ func TestInlineCommit(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if want := append([]byte{codecRaw}, appendRecord(nil, r, nil)...); !bytes.Equal(whole, want) {
+		if want := append([]byte{batch.CodecRaw}, batch.AppendRecord(nil, r, nil)...); !bytes.Equal(whole, want) {
 			t.Errorf("%d bytes: restored %x, want %x", size, whole, want)
 		}
 	}
-	for _, bad := range [][]byte{nil, {200}, {5, codecRaw, 1, 2}, {0}, {0, 9, 1}, {255, 255, 255, 255, 255, 255, 255, 255, 255, 1, codecRaw, 1}} {
+	for _, bad := range [][]byte{nil, {200}, {5, batch.CodecRaw, 1, 2}, {0}, {0, 9, 1}, {255, 255, 255, 255, 255, 255, 255, 255, 255, 1, batch.CodecRaw, 1}} {
 		if _, err := restoreInline(&p, bad, storage.LogID{}, storage.Hash{}); err == nil {
 			t.Errorf("%x is restored", bad)
 		}

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/batch"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/internal/lib/budget"
 	"github.com/erwik/erwik/storage"
@@ -38,7 +39,7 @@ const (
 type intake struct {
 	puller *puller
 	peer   storage.NodeID
-	recent *contents
+	recent *batch.Cache
 	busy   func() // keeps the core from giving up the pull
 
 	source      <-chan pullFrame
@@ -155,9 +156,9 @@ func (in *intake) dequeue() (f pullFrame, found bool) {
 
 // parseFrame returns the commits of a data frame, and its unpacked size.
 func (p *puller) parseFrame(peer storage.NodeID, body []byte) (deltas []storage.Delta, size int, err error) {
-	unpacked, err := p.cfg.Packer.unpack(nil, body)
+	unpacked, err := p.cfg.Packer.Unpack(nil, body)
 	if err == nil {
-		deltas, err = parseDeltas(unpacked)
+		deltas, err = batch.ParseDeltas(unpacked)
 	}
 	if err != nil {
 		p.blameRecords(peer)
@@ -176,7 +177,7 @@ func (p *puller) StoreFrame(ctx context.Context, peer storage.NodeID, body []byt
 	if err != nil {
 		return err
 	}
-	return p.storeDeltas(ctx, peer, deltas, newContents())
+	return p.storeDeltas(ctx, peer, deltas, batch.NewCache())
 }
 
 // outcome sums up what the store has said about the commits of a frame.
@@ -187,9 +188,9 @@ type outcome struct {
 }
 
 // storeDeltas stores commits of any kind, and deals with those that are refused or must wait.
-func (p *puller) storeDeltas(ctx context.Context, peer storage.NodeID, deltas []storage.Delta, recent *contents) error {
+func (p *puller) storeDeltas(ctx context.Context, peer storage.NodeID, deltas []storage.Delta, recent *batch.Cache) error {
 	base := func(h storage.Hash) ([]byte, bool) {
-		if content, found := recent.get(h); found {
+		if content, found := recent.Get(h); found {
 			return content, true
 		}
 		content, err := p.cfg.Store.Content(h)
@@ -198,7 +199,7 @@ func (p *puller) storeDeltas(ctx context.Context, peer storage.NodeID, deltas []
 	var all outcome
 	for len(deltas) > 0 {
 		records, err := expandSome(deltas, base, recent)
-		if errors.Is(err, errRecords) {
+		if errors.Is(err, batch.ErrMalformed) {
 			p.blameRecords(peer)
 			return err
 		}
@@ -217,14 +218,14 @@ func (p *puller) storeDeltas(ctx context.Context, peer storage.NodeID, deltas []
 }
 
 // expandSome expands the first deltas, as many as one call of the store takes. After an error it returns those before.
-func expandSome(deltas []storage.Delta, base contentOf, recent *contents) (records []storage.Record, err error) {
+func expandSome(deltas []storage.Delta, base batch.ContentOf, recent *batch.Cache) (records []storage.Record, err error) {
 	size := 0
 	for _, d := range deltas[:min(len(deltas), storeRecords)] {
-		r, err := expand(d, base)
+		r, err := batch.Expand(d, base)
 		if err != nil {
 			return records, err
 		}
-		recent.add(r)
+		recent.Add(r)
 		records = append(records, r)
 		if size += len(r.Content); size >= storeBytes {
 			break
@@ -233,7 +234,7 @@ func expandSome(deltas []storage.Delta, base contentOf, recent *contents) (recor
 	return records, nil
 }
 
-func (p *puller) receiveRecords(ctx context.Context, peer storage.NodeID, records []storage.Record, recent *contents, all *outcome) error {
+func (p *puller) receiveRecords(ctx context.Context, peer storage.NodeID, records []storage.Record, recent *batch.Cache, all *outcome) error {
 	got, err := p.cfg.Store.Receive(ctx, records)
 	if err != nil {
 		return fmt.Errorf("store pulled commits: %w", err)
@@ -259,7 +260,7 @@ func (p *puller) receiveRecords(ctx context.Context, peer storage.NodeID, record
 		p.cfg.Node.Spawn(func() { p.findFork(peer, log) })
 	}
 	if got.Accepted+got.Known == len(records) && got.Pending == 0 {
-		recent.dropParents(records...)
+		recent.DropParents(records...)
 	}
 	all.used += got.Accepted + got.Pending + got.Known
 	return nil

@@ -7,6 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/cluster/internal/batch"
 	"github.com/erwik/erwik/cluster/internal/pullconn/pullconntest"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
@@ -82,7 +83,7 @@ func TestHeldCommitsAreStoredInTime(t *testing.T) {
 		var frames [][]byte
 		for i := range 3 {
 			c := save(t, source, fmt.Sprintf("P%d.md", i), "text")
-			frames = append(frames, appendRecord([]byte{codecRaw}, storage.Record{Commit: c, Content: []byte("text")}, nil), []byte{codecRaw})
+			frames = append(frames, batch.AppendRecord([]byte{batch.CodecRaw}, storage.Record{Commit: c, Content: []byte("text")}, nil), []byte{batch.CodecRaw})
 		}
 		peer := liar(t, n, func(p pullconntest.Raw, id uint64) {
 			for _, frame := range frames {

@@ -15,6 +15,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/batch"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/events"
@@ -62,7 +63,7 @@ type Node struct {
 	key    ed25519.PrivateKey
 	cert   tls.Certificate
 	hub    *link.Hub
-	packer packer
+	packer batch.Packer
 	joiner *joiner
 	pulls  *puller
 	files  *fileFetcher

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/batch"
 	"github.com/erwik/erwik/cluster/internal/pullconn/pullconntest"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/internal/lib/timing"
@@ -223,29 +224,29 @@ func liarOf(t *testing.T, victim *Node, proto string, answer func(p pullconntest
 // node keeps working.
 func TestLyingNeighborChangesNothing(t *testing.T) {
 	_, good := history(t, 3)
-	foreign := appendRecord(nil, good[0], nil)
+	foreign := batch.AppendRecord(nil, good[0], nil)
 	for name, c := range map[string]struct {
 		answer  func(p pullconntest.Raw, id uint64)
 		counted string
 	}{
 		"a commit of a node that is not admitted": {func(p pullconntest.Raw, id uint64) {
-			p.Send(frameData, id, append([]byte{codecRaw}, foreign...))
+			p.Send(frameData, id, append([]byte{batch.CodecRaw}, foreign...))
 			p.Send(frameEnd, id, []byte{endComplete})
 		}, "commit_" + storage.RefusedStranger},
 		"a commit with one byte changed": {func(p pullconntest.Raw, id uint64) {
-			bad := append([]byte{codecRaw}, foreign...)
+			bad := append([]byte{batch.CodecRaw}, foreign...)
 			bad[len(bad)-3] ^= 1
 			p.Send(frameData, id, bad)
 			p.Send(frameEnd, id, []byte{endComplete})
 		}, "commit_" + storage.RefusedSignature},
 		"a commit under a wrong hash": {func(p pullconntest.Raw, id uint64) {
-			bad := append([]byte{codecRaw}, foreign...)
+			bad := append([]byte{batch.CodecRaw}, foreign...)
 			bad[1] ^= 1
 			p.Send(frameData, id, bad)
 			p.Send(frameEnd, id, []byte{endComplete})
 		}, "commit_" + storage.RefusedSignature},
 		"garbage": {func(p pullconntest.Raw, id uint64) {
-			p.Send(frameData, id, []byte{codecRaw, 1, 2, 3})
+			p.Send(frameData, id, []byte{batch.CodecRaw, 1, 2, 3})
 		}, "pull_records"},
 		"a frame of 4 GiB": {func(p pullconntest.Raw, id uint64) {
 			p.Write([]byte{255, 255, 255, 255, frameData, 0, 0, 0, 0, 0, 0, 0, 1})
@@ -289,19 +290,6 @@ func TestLyingNeighborChangesNothing(t *testing.T) {
 			awaitNamed(t, n, peer.Short())
 			save(t, n.cfg.Store, "Goes-on.md", "x")
 		})
-	}
-}
-
-func TestDeltaWithoutBaseIsAskedForAgain(t *testing.T) {
-	s, records := history(t, 3)
-	base := func(h storage.Hash) ([]byte, bool) {
-		content, err := s.Content(h)
-		return content, err == nil
-	}
-	delta := appendRecord(nil, records[1], base)
-	err := parseRecords(delta, func(storage.Hash) ([]byte, bool) { return nil, false }, func(storage.Record) error { return nil })
-	if !errors.Is(err, errNoDeltaBase) {
-		t.Errorf("got %v", err)
 	}
 }
 

@@ -10,8 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/batch"
 	"github.com/erwik/erwik/cluster/mesh"
-	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -47,7 +47,7 @@ type pullObserver interface {
 // pullerConfig connects a puller to its node. All fields are required.
 type pullerConfig struct {
 	Store    *storage.Store
-	Packer   *packer
+	Packer   *batch.Packer
 	Node     pullNode
 	Observer pullObserver
 	Logger   *slog.Logger
@@ -118,7 +118,7 @@ func (p *puller) run(ctx context.Context, wanted mesh.Pull) {
 			conn.close(errSilent)
 		}
 	}
-	if errors.Is(err, errNoDeltaBase) { // repeat the pull without deltas
+	if errors.Is(err, batch.ErrNoDeltaBase) { // repeat the pull without deltas
 		bytes, err = p.pullSpans(ctx, wanted.From, wanted.ID, spans, requestNoDeltas)
 	}
 	took := time.Since(start)
@@ -173,7 +173,7 @@ func (p *puller) receive(ctx context.Context, peer storage.NodeID, a *openReques
 			p.cfg.Observer.PullProgress(pull, bytes)
 		}
 	}
-	in := &intake{puller: p, peer: peer, recent: newContents(), source: a.Frames(), busy: func() { progress(1) }}
+	in := &intake{puller: p, peer: peer, recent: batch.NewCache(), source: a.Frames(), busy: func() { progress(1) }}
 	total, ended, err := in.readAll(ctx, a, progress)
 	if !ended {
 		a.Cancel()
@@ -274,7 +274,7 @@ func endError(body []byte) error {
 		return nil
 	}
 	if len(body) == 0 {
-		return errRecords
+		return batch.ErrMalformed
 	}
 	return fmt.Errorf("cluster: neighbor refused the pull: %.200q", body[1:])
 }
@@ -356,31 +356,4 @@ func (p *puller) missing(hashes []storage.Hash) (missing []storage.Hash) {
 		}
 	}
 	return missing
-}
-
-// contents holds recent contents of a pull, to which its deltas apply.
-type contents struct {
-	cache *lru.Cache[storage.Hash, []byte]
-}
-
-// maxContents bounds the bytes of contents of one pull.
-const maxContents = 32 << 20
-
-func newContents() *contents { return &contents{lru.New[storage.Hash, []byte](maxContents, nil)} }
-
-func (c *contents) get(h storage.Hash) ([]byte, bool) { return c.cache.Get(h) }
-
-func (c *contents) add(r storage.Record) {
-	if _, twice := c.cache.Get(r.Hash); !twice {
-		c.cache.Put(r.Hash, r.Content, len(r.Content)+200)
-	}
-}
-
-// dropParents makes room, since few commits have a second child. The store must have the parents.
-func (c *contents) dropParents(records ...storage.Record) {
-	for _, r := range records {
-		for _, parent := range r.Parents {
-			c.cache.Delete(parent)
-		}
-	}
 }

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/batch"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/storage"
 )
@@ -40,7 +41,7 @@ const (
 	maxPiece = 256 << 10
 	// pullHead is the size of what precedes the body of a frame: length, type and number of the request.
 	pullHead     = 4 + 1 + 8
-	maxPullFrame = maxBatch + 64<<10
+	maxPullFrame = batch.MaxSize + 64<<10
 	// maxServedConn bounds the requests of one connection that are answered at the
 	// same time. One more is refused.
 	maxServedConn = 8

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 
+	"github.com/erwik/erwik/cluster/internal/batch"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/storage"
 )
@@ -141,7 +142,7 @@ func appendSpan(dst []byte, s storage.Span) []byte {
 // pullServer responds to the pulls of neighbors.
 type pullServer struct {
 	Store  *storage.Store
-	Packer *packer
+	Packer *batch.Packer
 }
 
 // ServeSpans sends the records of the spans, parents first.
@@ -158,12 +159,12 @@ func (s *pullServer) ServeSpans(request *peerRequest) ([]byte, error) {
 		if body[0]&requestNoDeltas != 0 {
 			base = nil
 		}
-		return appendRecord(dst, r, base)
+		return batch.AppendRecord(dst, r, base)
 	}
 	var unpacked, frame []byte
 	looked := false
 	flush := func() error {
-		frame = s.Packer.pack(append(frame[:0], make([]byte, pullHead)...), unpacked)
+		frame = s.Packer.Pack(append(frame[:0], make([]byte, pullHead)...), unpacked)
 		if len(frame) > narrowBuffer && !looked {
 			looked = true
 			request.FitBuffer()
@@ -176,13 +177,13 @@ func (s *pullServer) ServeSpans(request *peerRequest) ([]byte, error) {
 		if request.Cancelled() {
 			return false
 		}
-		if len(unpacked) > 0 && len(unpacked)+len(record) > maxBatch {
+		if len(unpacked) > 0 && len(unpacked)+len(record) > batch.MaxSize {
 			if failed = flush(); failed != nil {
 				return false
 			}
 		}
 		unpacked = append(unpacked, record...)
-		if len(unpacked) >= batchTarget || record == nil { // even an empty frame keeps the receiver from asking elsewhere
+		if len(unpacked) >= batch.TargetSize || record == nil { // even an empty frame keeps the receiver from asking elsewhere
 			failed = flush()
 		}
 		return failed == nil

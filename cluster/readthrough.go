@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/batch"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
@@ -108,11 +109,11 @@ func (n *Node) askHeads(ctx context.Context, peer storage.NodeID, path string) (
 		return 0, nil, err
 	}
 	heads = int(answer[0])
-	unpacked, err := n.packer.unpack(nil, answer[1:])
+	unpacked, err := n.packer.Unpack(nil, answer[1:])
 	if err != nil {
 		return 0, nil, err
 	}
-	err = parseRecords(unpacked, nil, func(r storage.Record) error {
+	err = batch.ParseRecords(unpacked, nil, func(r storage.Record) error {
 		if r.Path != path || len(records) >= maxHeads {
 			return errHeads
 		}
@@ -153,12 +154,12 @@ func (n *Node) serveHeads(request *peerRequest) ([]byte, error) {
 	var unpacked []byte
 	add := func(h storage.Hash) (storage.Record, bool, error) {
 		r, err := store.Record(h)
-		if err != nil || len(seen) >= maxHeads || len(unpacked)+len(r.Content)+storage.MaxRecord > maxBatch {
+		if err != nil || len(seen) >= maxHeads || len(unpacked)+len(r.Content)+storage.MaxRecord > batch.MaxSize {
 			return r, false, err
 		}
 		if !seen[h] {
 			seen[h] = true
-			unpacked = appendRecord(unpacked, r, nil)
+			unpacked = batch.AppendRecord(unpacked, r, nil)
 		}
 		return r, true, nil
 	}
@@ -178,5 +179,5 @@ func (n *Node) serveHeads(request *peerRequest) ([]byte, error) {
 			break
 		}
 	}
-	return n.packer.pack([]byte{byte(len(found))}, unpacked), nil
+	return n.packer.Pack([]byte{byte(len(found))}, unpacked), nil
 }

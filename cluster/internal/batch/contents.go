@@ -1,0 +1,33 @@
+package batch
+
+import (
+	"github.com/erwik/erwik/internal/lib/lru"
+	"github.com/erwik/erwik/storage"
+)
+
+// Cache holds recent contents of a pull, to which its deltas apply.
+type Cache struct {
+	cache *lru.Cache[storage.Hash, []byte]
+}
+
+// maxContents bounds the bytes of contents of one pull.
+const maxContents = 32 << 20
+
+func NewCache() *Cache { return &Cache{lru.New[storage.Hash, []byte](maxContents, nil)} }
+
+func (c *Cache) Get(h storage.Hash) ([]byte, bool) { return c.cache.Get(h) }
+
+func (c *Cache) Add(r storage.Record) {
+	if _, twice := c.cache.Get(r.Hash); !twice {
+		c.cache.Put(r.Hash, r.Content, len(r.Content)+200)
+	}
+}
+
+// DropParents makes room, since few commits have a second child. The store must have the parents.
+func (c *Cache) DropParents(records ...storage.Record) {
+	for _, r := range records {
+		for _, parent := range r.Parents {
+			c.cache.Delete(parent)
+		}
+	}
+}
