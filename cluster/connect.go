@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/internal/lib/task"
@@ -16,7 +17,7 @@ import (
 // connections holds the pull connections and the linked neighbors.
 type connections struct {
 	mu        sync.Mutex
-	pulls     map[storage.NodeID]*pullConn
+	pulls     map[storage.NodeID]*pullconn.Conn
 	dialing   map[storage.NodeID]chan struct{}
 	joined    map[storage.NodeID]string    // address of the join
 	reached   map[storage.NodeID]string    // address that worked last
@@ -28,7 +29,7 @@ type connections struct {
 }
 
 func (c *connections) init() {
-	c.pulls = make(map[storage.NodeID]*pullConn)
+	c.pulls = make(map[storage.NodeID]*pullconn.Conn)
 	c.dialing = make(map[storage.NodeID]chan struct{})
 	c.joined = make(map[storage.NodeID]string)
 	c.reached = make(map[storage.NodeID]string)
@@ -40,13 +41,13 @@ func (c *connections) init() {
 func (c *connections) closeAll() {
 	c.mu.Lock()
 	c.closed = true
-	all := make([]*pullConn, 0, len(c.pulls))
+	all := make([]*pullconn.Conn, 0, len(c.pulls))
 	for _, p := range c.pulls {
 		all = append(all, p)
 	}
 	c.mu.Unlock()
 	for _, p := range all {
-		p.close(ErrClosed)
+		p.Close(ErrClosed)
 	}
 }
 
@@ -95,7 +96,7 @@ func (n *Node) Down(peer storage.NodeID, reason error) {
 	pulls := n.conns.pulls[peer]
 	n.conns.mu.Unlock()
 	if pulls != nil {
-		pulls.close(reason)
+		pulls.Close(reason)
 	}
 	n.files.linkDown(peer, reason)
 	if age > youngLink {
@@ -123,7 +124,7 @@ func (n *Node) hasLinks() bool {
 }
 
 // pullConn returns the pull connection to peer, and opens it if necessary.
-func (n *Node) pullConn(ctx context.Context, peer storage.NodeID) (*pullConn, error) {
+func (n *Node) pullConn(ctx context.Context, peer storage.NodeID) (*pullconn.Conn, error) {
 	for {
 		if p := n.conns.pullWith(peer); p != nil {
 			return p, nil
@@ -158,7 +159,7 @@ func (c *connections) beginPullDial(peer storage.NodeID) (done func(), wait <-ch
 	}), nil
 }
 
-func (c *connections) pullWith(peer storage.NodeID) *pullConn {
+func (c *connections) pullWith(peer storage.NodeID) *pullconn.Conn {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.pulls[peer]
@@ -183,7 +184,7 @@ func (n *Node) untilPull(parent context.Context, peer storage.NodeID) (ctx conte
 	return ctx, stop
 }
 
-func (n *Node) dialPull(ctx context.Context, peer storage.NodeID, done func()) (*pullConn, error) {
+func (n *Node) dialPull(ctx context.Context, peer storage.NodeID, done func()) (*pullconn.Conn, error) {
 	defer done()
 	if p := n.conns.pullWith(peer); p != nil { // it has come just now
 		return p, nil
@@ -208,7 +209,7 @@ func (n *Node) dialPull(ctx context.Context, peer storage.NodeID, done func()) (
 }
 
 // dialPeer connects to a known node.
-func (n *Node) dialPeer(ctx context.Context, peer storage.NodeID, proto string) (*pullConn, error) {
+func (n *Node) dialPeer(ctx context.Context, peer storage.NodeID, proto string) (*pullconn.Conn, error) {
 	conn, err := n.openStream(ctx, peer, proto)
 	if err != nil {
 		return nil, err
@@ -217,34 +218,34 @@ func (n *Node) dialPeer(ctx context.Context, peer storage.NodeID, proto string) 
 }
 
 // wrapPull makes a connection of erwik-pull or erwik-file serve this node.
-func (n *Node) wrapPull(peer storage.NodeID, conn *tls.Conn, proto string) *pullConn {
-	cfg := connConfig{Peer: peer, Files: proto == protoFile, Node: host{n}, Limiter: n.conns.limitsOf(peer), Handlers: n.handlers}
+func (n *Node) wrapPull(peer storage.NodeID, conn *tls.Conn, proto string) *pullconn.Conn {
+	cfg := pullconn.Config{Peer: peer, Files: proto == protoFile, Node: host{n}, Limiter: n.conns.limitsOf(peer), Handlers: n.handlers}
 	if counted, ok := conn.NetConn().(*countedConn); ok {
 		cfg.Received = counted.received.Load
 	}
-	return newPullConn(conn, cfg)
+	return pullconn.New(conn, cfg)
 }
 
 // requestHandlers returns who responds to each request on such a connection.
-func (n *Node) requestHandlers() map[byte]requestHandler {
+func (n *Node) requestHandlers() map[byte]pullconn.Handler {
 	commits := &pullServer{Store: n.cfg.Store, Packer: &n.packer}
-	return map[byte]requestHandler{
-		frameRequest:  commits.ServeSpans,
-		frameLocate:   commits.ServeLocate,
-		framePiece:    newPieceServer(n.ctx, n.cfg.Store).ServePiece,
-		frameStories:  n.serveStories,
-		frameHeads:    n.serveHeads,
-		frameCallBack: n.serveCallBack,
+	return map[byte]pullconn.Handler{
+		pullconn.FrameRequest:  commits.ServeSpans,
+		pullconn.FrameLocate:   commits.ServeLocate,
+		pullconn.FramePiece:    newPieceServer(n.ctx, n.cfg.Store).ServePiece,
+		pullconn.FrameStories:  n.serveStories,
+		pullconn.FrameHeads:    n.serveHeads,
+		pullconn.FrameCallBack: n.serveCallBack,
 	}
 }
 
 // addPull uses p for requests of this node, unless it already has a connection for
 // them.
-func (n *Node) addPull(p *pullConn) error {
+func (n *Node) addPull(p *pullconn.Conn) error {
 	n.conns.mu.Lock()
 	defer n.conns.mu.Unlock()
 	if n.conns.closed {
-		p.close(ErrClosed)
+		p.Close(ErrClosed)
 		return ErrClosed
 	}
 	if n.conns.pulls[p.Peer()] == nil {
@@ -254,19 +255,19 @@ func (n *Node) addPull(p *pullConn) error {
 	return nil
 }
 
-func (n *Node) runPull(p *pullConn) {
-	stop := context.AfterFunc(n.ctx, func() { p.close(ErrClosed) })
+func (n *Node) runPull(p *pullconn.Conn) {
+	stop := context.AfterFunc(n.ctx, func() { p.Close(ErrClosed) })
 	defer stop()
 	limits := n.conns.limitsOf(p.Peer())
 	switch {
 	case !limits.enter(p):
 		n.count("pull_connections")
 		n.blame(p.Peer(), mesh.DropPull)
-		p.close(errTooMany)
+		p.Close(errTooMany)
 	case n.cfg.Store.Accepts(p.Peer()) && !n.cfg.Store.IsMember(p.Peer()): // banned after its handshake
-		p.close(errNotAdmitted)
+		p.Close(errNotAdmitted)
 	default:
-		p.run()
+		p.Run()
 	}
 	limits.leave(p)
 	n.conns.mu.Lock()
@@ -274,7 +275,7 @@ func (n *Node) runPull(p *pullConn) {
 		delete(n.conns.pulls, p.Peer())
 	}
 	n.conns.mu.Unlock()
-	p.close(nil)
+	p.Close(nil)
 }
 
 // serve handles a connection of a mesh protocol until it ends. The keys of both ends

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -207,12 +208,12 @@ const calledBack = 0xff
 func (n *Node) requestCallBack(ctx context.Context, id dialBackID) error {
 	pull, err := n.pullConn(ctx, id.peer)
 	if err == nil {
-		_, err = pull.request(ctx, frameCallBack, id.key[:])
+		_, err = pull.Request(ctx, pullconn.FrameCallBack, id.key[:])
 	}
 	return err
 }
 
-func (n *Node) serveCallBack(request *peerRequest) ([]byte, error) {
+func (n *Node) serveCallBack(request *pullconn.Request) ([]byte, error) {
 	key, peer := request.Body, request.Peer()
 	if len(key) != dialBackKeySize {
 		return nil, errors.New("cluster: malformed request to call back")

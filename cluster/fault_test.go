@@ -63,28 +63,6 @@ func TestEndedPullsAreForgotten(t *testing.T) {
 	}
 }
 
-// TestCancelledAnswersKeepTheirPlace: cancelled requests count for maxServedConn
-// until their answers have ended.
-func TestCancelledAnswersKeepTheirPlace(t *testing.T) {
-	p := &pullConn{done: make(chan struct{}), served: make(map[uint64]*serving)}
-	for id := range uint64(maxServedConn) {
-		p.served[id] = &serving{stop: make(chan struct{})}
-	}
-	for range 2 { // a second cancel has no effect
-		if err := p.handle(pullFrame{kind: frameCancel}, 3); err != nil {
-			t.Fatal(err)
-		}
-	}
-	select {
-	case <-p.served[3].stop:
-	default:
-		t.Error("the answer was not stopped")
-	}
-	if len(p.served) != maxServedConn {
-		t.Error("a cancelled answer that is still being sent has given its place away")
-	}
-}
-
 // TestJoinsUnderWayAreBounded: unknown nodes cannot start more than maxJoins joins.
 func TestJoinsUnderWayAreBounded(t *testing.T) {
 	inBubble(t, func(t *testing.T) {

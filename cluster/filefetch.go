@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
@@ -229,7 +230,7 @@ func (f *fileFetcher) fetchPiece(ctx context.Context, q queue, m storage.Missing
 	}
 	if err != nil {
 		if q == healthyQueue && errors.Is(err, context.DeadlineExceeded) {
-			conn.close(err) // its answer may still arrive, but is ignored
+			conn.Close(err) // its answer may still arrive, but is ignored
 		}
 		return 0, err
 	}
@@ -264,7 +265,7 @@ func nextLength(q queue, length, got int, took time.Duration) int {
 	case took > longPiece:
 		return max(minHealthy, length/2)
 	case took < quickPiece && got == length:
-		return min(2*length, maxPiece)
+		return min(2*length, pullconn.MaxPiece)
 	}
 	return length
 }
@@ -272,7 +273,7 @@ func nextLength(q queue, length, got int, took time.Duration) int {
 // fileConn returns the connection for files. On healthy links it is separate, so that
 // pages are not delayed. Slow links use the pull connection, because a new one needs
 // ten seconds.
-func (f *fileFetcher) fileConn(ctx context.Context, q queue, peer storage.NodeID) (*pullConn, error) {
+func (f *fileFetcher) fileConn(ctx context.Context, q queue, peer storage.NodeID) (*pullconn.Conn, error) {
 	if q == slowQueue {
 		return f.node.PullConn(ctx, peer)
 	}

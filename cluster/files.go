@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/storage"
 )
@@ -46,9 +47,9 @@ type fileNode interface {
 	// Neighbors returns the state of all links.
 	Neighbors() []mesh.NeighborInfo
 	// PullConn returns the connection on which pages are pulled from a neighbor, and opens it if necessary.
-	PullConn(ctx context.Context, peer storage.NodeID) (*pullConn, error)
+	PullConn(ctx context.Context, peer storage.NodeID) (*pullconn.Conn, error)
 	// DialFiles opens a new connection for files. The node reads it, and closes it in the end.
-	DialFiles(ctx context.Context, peer storage.NodeID) (*pullConn, error)
+	DialFiles(ctx context.Context, peer storage.NodeID) (*pullconn.Conn, error)
 	// Pulling reports whether pages are being pulled.
 	Pulling() bool
 	// Count adds to the inputs that were refused for a reason.
@@ -97,7 +98,7 @@ type retry struct {
 type filePeer struct {
 	paused retry
 	length [queues]int // length of the next piece in bytes
-	conn   *pullConn
+	conn   *pullconn.Conn
 
 	slowRate    float64   // bytes a second in which pieces have crossed a slow link; 0: none has
 	slowPieceAt time.Time // of the last one
@@ -155,7 +156,7 @@ func (f *fileFetcher) linkDown(peer storage.NodeID, reason error) {
 	delete(f.peers, peer)
 	f.mu.Unlock()
 	if p != nil && p.conn != nil {
-		p.conn.close(reason)
+		p.conn.Close(reason)
 	}
 }
 

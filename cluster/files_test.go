@@ -9,6 +9,7 @@ import (
 	"io"
 	"testing"
 
+	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/internal/pullconn/pullconntest"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
@@ -177,7 +178,7 @@ func receiveOrphan(t testing.TB, to *storage.Store) {
 func TestWrongPieces(t *testing.T) {
 	data := someBytes(5, 100_000)
 	good := func(size int, b []byte) []byte {
-		return append(binary.BigEndian.AppendUint32([]byte{endComplete}, uint32(size)), b...)
+		return append(binary.BigEndian.AppendUint32([]byte{pullconn.EndComplete}, uint32(size)), b...)
 	}
 	wrong := bytes.Clone(data)
 	wrong[9] ^= 1
@@ -186,15 +187,17 @@ func TestWrongPieces(t *testing.T) {
 		err    error
 		count  string
 	}{
-		"other bytes":         {func(p pullconntest.Raw, id uint64) { p.Send(frameEnd, id, good(len(wrong), wrong)) }, errWrongBytes, "file_bytes"},
-		"a chunk of no size":  {func(p pullconntest.Raw, id uint64) { p.Send(frameEnd, id, good(0, wrong)) }, errWrongSize, ""},
-		"a larger chunk":      {func(p pullconntest.Raw, id uint64) { p.Send(frameEnd, id, good(1<<30, wrong)) }, errWrongSize, ""},
-		"more than asked for": {func(p pullconntest.Raw, id uint64) { p.Send(frameEnd, id, good(len(data), make([]byte, maxPiece))) }, errPiece, "file_piece"},
-		"nothing":             {func(p pullconntest.Raw, id uint64) { p.Send(frameEnd, id, good(len(data), nil)) }, errPiece, "file_piece"},
-		"not here":            {func(p pullconntest.Raw, id uint64) { p.Send(frameEnd, id, []byte{endAbsent}) }, errAbsent, ""},
+		"other bytes":        {func(p pullconntest.Raw, id uint64) { p.Send(pullconn.FrameEnd, id, good(len(wrong), wrong)) }, errWrongBytes, "file_bytes"},
+		"a chunk of no size": {func(p pullconntest.Raw, id uint64) { p.Send(pullconn.FrameEnd, id, good(0, wrong)) }, errWrongSize, ""},
+		"a larger chunk":     {func(p pullconntest.Raw, id uint64) { p.Send(pullconn.FrameEnd, id, good(1<<30, wrong)) }, errWrongSize, ""},
+		"more than asked for": {func(p pullconntest.Raw, id uint64) {
+			p.Send(pullconn.FrameEnd, id, good(len(data), make([]byte, pullconn.MaxPiece)))
+		}, errPiece, "file_piece"},
+		"nothing":  {func(p pullconntest.Raw, id uint64) { p.Send(pullconn.FrameEnd, id, good(len(data), nil)) }, errPiece, "file_piece"},
+		"not here": {func(p pullconntest.Raw, id uint64) { p.Send(pullconn.FrameEnd, id, []byte{endAbsent}) }, errAbsent, ""},
 		"a frame of 4 GiB": {func(p pullconntest.Raw, id uint64) {
-			p.Write([]byte{255, 255, 255, 255, frameEnd, 0, 0, 0, 0, 0, 0, 0, 1})
-		}, errPullClosed, "pull_frame"},
+			p.Write([]byte{255, 255, 255, 255, pullconn.FrameEnd, 0, 0, 0, 0, 0, 0, 0, 1})
+		}, pullconn.ErrClosed, "pull_frame"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inBubble(t, func(t *testing.T) {
@@ -255,14 +258,14 @@ func TestBadPieceRequests(t *testing.T) {
 			"too long":  append(append([]byte{}, m.Chunks[0][:]...), 0, 0, 0, 0, 255, 255, 255, 255),
 			"elsewhere": append([]byte("../../../../../../../etc/passwd\x00"), 0, 0, 0, 0, 0, 0, 0, 9),
 		} {
-			asked, err := conn.ask(framePiece, body)
+			asked, err := conn.Ask(pullconn.FramePiece, body)
 			if err != nil {
 				t.Fatal(err)
 			}
-			f, err := asked.await(t.Context(), nil)
-			asked.forget()
-			if err != nil || len(f.body) == 0 || f.body[0] == endComplete {
-				t.Errorf("%s: %v, %q", name, err, f.body)
+			f, err := asked.Await(t.Context(), nil)
+			asked.Forget()
+			if err != nil || len(f.Body) == 0 || f.Body[0] == pullconn.EndComplete {
+				t.Errorf("%s: %v, %q", name, err, f.Body)
 			}
 		}
 		err = askPiece(t.Context(), conn, m.Chunks[0], 1000, 9000, func(got []byte, size int64) error {
@@ -274,7 +277,7 @@ func TestBadPieceRequests(t *testing.T) {
 		if err != nil {
 			t.Error(err)
 		}
-		if _, err := conn.ask(frameLocate, nil); err != nil {
+		if _, err := conn.Ask(pullconn.FrameLocate, nil); err != nil {
 			t.Fatal(err)
 		}
 		<-conn.Done() // other frames close a connection for files
@@ -287,7 +290,7 @@ func TestPieceLengths(t *testing.T) {
 	for range 20 {
 		length = nextLength(healthyQueue, length, length, 0)
 	}
-	if length != maxPiece {
+	if length != pullconn.MaxPiece {
 		t.Errorf("quick ones: %d", length)
 	}
 	for range 20 {

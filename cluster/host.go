@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/storage"
 )
@@ -33,11 +34,11 @@ func (h host) Slow(peer storage.NodeID) (slow bool) {
 
 func (h host) Neighbors() []mesh.NeighborInfo { return readCore(h.n, (*mesh.Core).Neighbors) }
 
-func (h host) PullConn(ctx context.Context, peer storage.NodeID) (*pullConn, error) {
+func (h host) PullConn(ctx context.Context, peer storage.NodeID) (*pullconn.Conn, error) {
 	return h.n.pullConn(ctx, peer)
 }
 
-func (h host) DialFiles(ctx context.Context, peer storage.NodeID) (*pullConn, error) {
+func (h host) DialFiles(ctx context.Context, peer storage.NodeID) (*pullconn.Conn, error) {
 	conn, err := h.n.dialPeer(ctx, peer, protoFile)
 	if err != nil {
 		return nil, err

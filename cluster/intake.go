@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/internal/batch"
+	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/internal/lib/budget"
 	"github.com/erwik/erwik/storage"
@@ -42,8 +43,8 @@ type intake struct {
 	recent *batch.Cache
 	busy   func() // keeps the core from giving up the pull
 
-	source      <-chan pullFrame
-	queue       []pullFrame // read from source while commits were stored
+	source      <-chan pullconn.Frame
+	queue       []pullconn.Frame // read from source while commits were stored
 	queuedBytes int
 
 	frames    int
@@ -133,7 +134,7 @@ func (in *intake) whileBusy() (done func()) {
 				in.busy()
 			case f := <-source:
 				in.queue = append(in.queue, f)
-				in.queuedBytes += len(f.body) + heldCommit
+				in.queuedBytes += len(f.Body) + heldCommit
 			}
 		}
 	})
@@ -144,13 +145,13 @@ func (in *intake) whileBusy() (done func()) {
 }
 
 // dequeue returns the oldest frame of the queue, if there is one.
-func (in *intake) dequeue() (f pullFrame, found bool) {
+func (in *intake) dequeue() (f pullconn.Frame, found bool) {
 	if len(in.queue) == 0 {
 		return f, false
 	}
 	f = in.queue[0]
-	in.queue[0], in.queue = pullFrame{}, in.queue[1:]
-	in.queuedBytes -= len(f.body) + heldCommit
+	in.queue[0], in.queue = pullconn.Frame{}, in.queue[1:]
+	in.queuedBytes -= len(f.Body) + heldCommit
 	return f, true
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/erwik/erwik/cluster/internal/batch"
+	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/internal/pullconn/pullconntest"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
@@ -87,7 +88,7 @@ func TestHeldCommitsAreStoredInTime(t *testing.T) {
 		}
 		peer := liar(t, n, func(p pullconntest.Raw, id uint64) {
 			for _, frame := range frames {
-				p.Send(frameData, id, frame)
+				p.Send(pullconn.FrameData, id, frame)
 			}
 		})
 		n.spawn(func() { n.pulls.FetchSpans(n.ctx, peer, []storage.Span{{Log: source.OwnLog()}}) })
@@ -102,15 +103,15 @@ func TestHeldCommitsAreStoredInTime(t *testing.T) {
 
 // While commits are stored, the connection is read on, and no frame is lost or changes its place.
 func TestFramesAreQueuedWhileBusy(t *testing.T) {
-	source := make(chan pullFrame)
+	source := make(chan pullconn.Frame)
 	in := &intake{source: source, busy: func() {}}
 	done := in.whileBusy()
-	for i := range 3 * pullBuffer {
-		source <- pullFrame{kind: frameData, body: []byte{byte(i)}}
+	for i := range 3 * pullconn.CallBuffer {
+		source <- pullconn.Frame{Kind: pullconn.FrameData, Body: []byte{byte(i)}}
 	}
 	done()
-	for i := range 3 * pullBuffer {
-		if f, found := in.dequeue(); !found || f.body[0] != byte(i) {
+	for i := range 3 * pullconn.CallBuffer {
+		if f, found := in.dequeue(); !found || f.Body[0] != byte(i) {
 			t.Fatalf("frame %d is %v", i, f)
 		}
 	}

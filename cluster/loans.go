@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
@@ -41,7 +42,7 @@ type loans struct {
 
 // lender is the state of one neighbor.
 type lender struct {
-	conn     *pullConn // apart from that for pulls, so that no answer waits behind the copy
+	conn     *pullconn.Conn // apart from that for pulls, so that no answer waits behind the copy
 	failures int
 	resume   time.Time
 	greeting json.RawMessage // its last one, if that named rules that were missing here
@@ -75,7 +76,7 @@ func (l *loans) pause(peer storage.NodeID) {
 		state.failures++
 		state.resume = time.Now().Add(lenderPause.After(state.failures))
 		if state.conn != nil {
-			state.conn.close(errSilent)
+			state.conn.Close(errSilent)
 		}
 	})
 }
@@ -86,7 +87,7 @@ func (l *loans) hangUp() {
 	defer l.mu.Unlock()
 	for _, state := range l.lenders {
 		if state.conn != nil {
-			state.conn.close(nil)
+			state.conn.Close(nil)
 		}
 	}
 	clear(l.lenders)
@@ -117,7 +118,7 @@ func (n *Node) Lenders() (peers []storage.NodeID) {
 }
 
 // loanConn returns the connection for reading through peer, and opens it if necessary.
-func (n *Node) loanConn(ctx context.Context, peer storage.NodeID) (*pullConn, error) {
+func (n *Node) loanConn(ctx context.Context, peer storage.NodeID) (*pullconn.Conn, error) {
 	select {
 	case n.loans.dialing <- struct{}{}:
 		defer func() { <-n.loans.dialing }()

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/internal/batch"
+	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/events"
@@ -93,7 +94,7 @@ type Node struct {
 	dials      linkDials
 
 	conns    connections
-	handlers map[byte]requestHandler // of pull connections
+	handlers map[byte]pullconn.Handler // of pull connections
 	state    state
 	health   health
 

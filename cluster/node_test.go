@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/internal/batch"
+	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/internal/pullconn/pullconntest"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/internal/lib/timing"
@@ -230,26 +231,26 @@ func TestLyingNeighborChangesNothing(t *testing.T) {
 		counted string
 	}{
 		"a commit of a node that is not admitted": {func(p pullconntest.Raw, id uint64) {
-			p.Send(frameData, id, append([]byte{batch.CodecRaw}, foreign...))
-			p.Send(frameEnd, id, []byte{endComplete})
+			p.Send(pullconn.FrameData, id, append([]byte{batch.CodecRaw}, foreign...))
+			p.Send(pullconn.FrameEnd, id, []byte{pullconn.EndComplete})
 		}, "commit_" + storage.RefusedStranger},
 		"a commit with one byte changed": {func(p pullconntest.Raw, id uint64) {
 			bad := append([]byte{batch.CodecRaw}, foreign...)
 			bad[len(bad)-3] ^= 1
-			p.Send(frameData, id, bad)
-			p.Send(frameEnd, id, []byte{endComplete})
+			p.Send(pullconn.FrameData, id, bad)
+			p.Send(pullconn.FrameEnd, id, []byte{pullconn.EndComplete})
 		}, "commit_" + storage.RefusedSignature},
 		"a commit under a wrong hash": {func(p pullconntest.Raw, id uint64) {
 			bad := append([]byte{batch.CodecRaw}, foreign...)
 			bad[1] ^= 1
-			p.Send(frameData, id, bad)
-			p.Send(frameEnd, id, []byte{endComplete})
+			p.Send(pullconn.FrameData, id, bad)
+			p.Send(pullconn.FrameEnd, id, []byte{pullconn.EndComplete})
 		}, "commit_" + storage.RefusedSignature},
 		"garbage": {func(p pullconntest.Raw, id uint64) {
-			p.Send(frameData, id, []byte{batch.CodecRaw, 1, 2, 3})
+			p.Send(pullconn.FrameData, id, []byte{batch.CodecRaw, 1, 2, 3})
 		}, "pull_records"},
 		"a frame of 4 GiB": {func(p pullconntest.Raw, id uint64) {
-			p.Write([]byte{255, 255, 255, 255, frameData, 0, 0, 0, 0, 0, 0, 0, 1})
+			p.Write([]byte{255, 255, 255, 255, pullconn.FrameData, 0, 0, 0, 0, 0, 0, 0, 1})
 		}, "pull_frame"},
 		"a frame of no type": {func(p pullconntest.Raw, id uint64) { p.Send(99, id, nil) }, "pull_frame"},
 	} {

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/storage"
 )
@@ -14,7 +15,7 @@ import (
 // their rate.
 type peerLimits struct {
 	mu     sync.Mutex
-	conns  map[*pullConn]bool
+	conns  map[*pullconn.Conn]bool
 	served int
 	until  time.Time // end of the current second
 	begun  int       // answers in this second
@@ -32,7 +33,7 @@ func (c *connections) limitsOf(peer storage.NodeID) *peerLimits {
 	defer c.mu.Unlock()
 	g := c.limits[peer]
 	if g == nil {
-		g = &peerLimits{conns: make(map[*pullConn]bool)}
+		g = &peerLimits{conns: make(map[*pullconn.Conn]bool)}
 		c.limits[peer] = g
 	}
 	return g
@@ -51,7 +52,7 @@ func (g *peerLimits) moved() bool {
 }
 
 // enter counts a new connection, unless there are too many.
-func (g *peerLimits) enter(p *pullConn) bool {
+func (g *peerLimits) enter(p *pullconn.Conn) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if len(g.conns) >= maxPullConns {
@@ -61,7 +62,7 @@ func (g *peerLimits) enter(p *pullConn) bool {
 	return true
 }
 
-func (g *peerLimits) leave(p *pullConn) {
+func (g *peerLimits) leave(p *pullconn.Conn) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	delete(g.conns, p)
@@ -129,20 +130,14 @@ func (g *peerLimits) frame() (took, first bool) {
 func (c *connections) closePeer(peer storage.NodeID, reason error) {
 	g := c.limitsOf(peer)
 	g.mu.Lock()
-	all := make([]*pullConn, 0, len(g.conns))
+	all := make([]*pullconn.Conn, 0, len(g.conns))
 	for p := range g.conns {
 		all = append(all, p)
 	}
 	g.mu.Unlock()
 	for _, p := range all {
-		p.close(reason)
+		p.Close(reason)
 	}
-}
-
-// reportMalformed counts a malformed frame.
-func (p *pullConn) reportMalformed() {
-	p.cfg.Node.Count("pull_frame", 1)
-	p.cfg.Node.Blame(p.cfg.Peer, mesh.DropPull)
 }
 
 // blame reports a refused message of a neighbor to the core.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 )
@@ -41,7 +42,7 @@ func newPieceServer(life context.Context, store *storage.Store) *pieceServer {
 }
 
 // ServePiece answers a request for a piece with the size of the chunk and the bytes.
-func (s *pieceServer) ServePiece(request *peerRequest) ([]byte, error) {
+func (s *pieceServer) ServePiece(request *pullconn.Request) ([]byte, error) {
 	body := request.Body
 	if len(body) != pieceRequest {
 		return nil, errors.New("cluster: malformed request for a piece")
@@ -49,7 +50,7 @@ func (s *pieceServer) ServePiece(request *peerRequest) ([]byte, error) {
 	chunk := storage.ChunkID(body)
 	at := binary.BigEndian.Uint32(body[len(chunk):])
 	length := binary.BigEndian.Uint32(body[len(chunk)+4:])
-	if at > storage.MaxChunk || length == 0 || length > maxPiece {
+	if at > storage.MaxChunk || length == 0 || length > pullconn.MaxPiece {
 		return nil, fmt.Errorf("cluster: piece of %d bytes at %d", length, at)
 	}
 	s.waitForRecords(request)
@@ -57,26 +58,26 @@ func (s *pieceServer) ServePiece(request *peerRequest) ([]byte, error) {
 	case s.reading <- struct{}{}:
 		defer func() { <-s.reading }()
 	case <-request.Done():
-		return nil, errPullClosed
+		return nil, pullconn.ErrClosed
 	}
-	const head = pullHead + 5
+	const head = pullconn.HeaderSize + 5
 	b := make([]byte, head+length)
 	got, size, err := s.store.ReadChunkAt(chunk, int64(at), b[head:])
 	if errors.Is(err, storage.ErrNotFound) {
-		return nil, request.SendEnd(append(b[:pullHead], endAbsent))
+		return nil, request.SendEnd(append(b[:pullconn.HeaderSize], endAbsent))
 	}
 	if err != nil {
 		return nil, err
 	}
 	b = b[:head+got]
-	b[pullHead] = endComplete
-	binary.BigEndian.PutUint32(b[pullHead+1:], uint32(size))
+	b[pullconn.HeaderSize] = pullconn.EndComplete
+	binary.BigEndian.PutUint32(b[pullconn.HeaderSize+1:], uint32(size))
 	return nil, request.SendEnd(b)
 }
 
 // waitForRecords waits until no records are sent over the same connection, because
 // pages go before files.
-func (s *pieceServer) waitForRecords(request *peerRequest) {
+func (s *pieceServer) waitForRecords(request *pullconn.Request) {
 	for end := time.Now().Add(yieldToPages); time.Now().Before(end); {
 		if request.OnlyPieces() || !task.Sleep(s.life, 20*time.Millisecond) {
 			return
@@ -86,28 +87,28 @@ func (s *pieceServer) waitForRecords(request *peerRequest) {
 
 // askPiece requests a piece, and calls take with its bytes and the size of the whole
 // chunk.
-func askPiece(ctx context.Context, p *pullConn, chunk storage.ChunkID, at int64, length int, take func(data []byte, size int64) error) error {
+func askPiece(ctx context.Context, p *pullconn.Conn, chunk storage.ChunkID, at int64, length int, take func(data []byte, size int64) error) error {
 	body := make([]byte, 0, pieceRequest)
 	body = append(body, chunk[:]...)
 	body = binary.BigEndian.AppendUint32(body, uint32(at))
 	body = binary.BigEndian.AppendUint32(body, uint32(length))
-	a, err := p.ask(framePiece, body)
+	a, err := p.Ask(pullconn.FramePiece, body)
 	if err != nil {
 		return err
 	}
-	f, err := a.await(ctx, nil)
-	a.forget()
+	f, err := a.Await(ctx, nil)
+	a.Forget()
 	if err != nil {
 		return err
 	}
 	switch {
-	case len(f.body) == 1 && f.body[0] == endAbsent:
+	case len(f.Body) == 1 && f.Body[0] == endAbsent:
 		return errAbsent
-	case len(f.body) < 6 || f.body[0] != endComplete || len(f.body)-5 > length:
-		if err := endError(f.body); err != nil && len(f.body) > 0 && f.body[0] == endFailed {
+	case len(f.Body) < 6 || f.Body[0] != pullconn.EndComplete || len(f.Body)-5 > length:
+		if err := pullconn.EndError(f.Body); err != nil && len(f.Body) > 0 && f.Body[0] == pullconn.EndFailed {
 			return err
 		}
 		return errPiece
 	}
-	return take(f.body[5:], int64(binary.BigEndian.Uint32(f.body[1:])))
+	return take(f.Body[5:], int64(binary.BigEndian.Uint32(f.Body[1:])))
 }

@@ -3,7 +3,6 @@ package cluster
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"slices"
 	"sync"
@@ -11,6 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/internal/batch"
+	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/storage"
 )
@@ -24,7 +24,7 @@ var errSilent = errors.New("cluster: no response")
 // pullNode is what a puller needs from its node.
 type pullNode interface {
 	// PullConn returns the connection with a neighbor, and opens it if necessary.
-	PullConn(ctx context.Context, peer storage.NodeID) (*pullConn, error)
+	PullConn(ctx context.Context, peer storage.NodeID) (*pullconn.Conn, error)
 	// Spawn runs a function in a goroutine for which the node waits when it closes.
 	Spawn(func())
 	// Count adds to the inputs that were refused for a reason.
@@ -112,10 +112,10 @@ func (p *puller) run(ctx context.Context, wanted mesh.Pull) {
 	conn, err := p.cfg.Node.PullConn(ctx, wanted.From) // the time to connect says nothing about the speed of the link
 	start, bytes := time.Now(), 0
 	if err == nil {
-		before := conn.received()
+		before := conn.Received()
 		bytes, err = p.pullSpans(ctx, wanted.From, wanted.ID, spans, 0)
-		if conn.received() == before && time.Since(start) > pullSilence {
-			conn.close(errSilent)
+		if conn.Received() == before && time.Since(start) > pullSilence {
+			conn.Close(errSilent)
 		}
 	}
 	if errors.Is(err, batch.ErrNoDeltaBase) { // repeat the pull without deltas
@@ -156,7 +156,7 @@ func (p *puller) pullSpans(ctx context.Context, peer storage.NodeID, pull uint64
 	for _, s := range spans {
 		body = appendSpan(body, s)
 	}
-	a, err := conn.ask(frameRequest, body)
+	a, err := conn.Ask(pullconn.FrameRequest, body)
 	if err != nil {
 		return 0, err
 	}
@@ -164,8 +164,8 @@ func (p *puller) pullSpans(ctx context.Context, peer storage.NodeID, pull uint64
 }
 
 // receive stores the answer of a request. pull is as for pullSpans.
-func (p *puller) receive(ctx context.Context, peer storage.NodeID, a *openRequest, pull uint64) (int, error) {
-	defer a.forget()
+func (p *puller) receive(ctx context.Context, peer storage.NodeID, a *pullconn.Call, pull uint64) (int, error) {
+	defer a.Forget()
 	// progress reports received bytes to the core, also within a long frame. Otherwise
 	// the core would cancel and repeat the pull on a slow link.
 	progress := func(bytes int) {
@@ -182,7 +182,7 @@ func (p *puller) receive(ctx context.Context, peer storage.NodeID, a *openReques
 }
 
 // readAll passes the data frames of a response to add, and returns their bytes. ended is whether the last frame came.
-func (in *intake) readAll(ctx context.Context, a *openRequest, progress func(bytes int)) (total int, ended bool, err error) {
+func (in *intake) readAll(ctx context.Context, a *pullconn.Call, progress func(bytes int)) (total int, ended bool, err error) {
 	reported := 0 // bytes of the current frame
 	report := func(bytes int) {
 		reported += bytes
@@ -192,9 +192,9 @@ func (in *intake) readAll(ctx context.Context, a *openRequest, progress func(byt
 		f, queued := in.dequeue()
 		err := ctx.Err()
 		if !queued {
-			f, err = a.awaitUntil(ctx, in.due(), report)
+			f, err = a.AwaitUntil(ctx, in.due(), report)
 		}
-		if errors.Is(err, errDue) {
+		if errors.Is(err, pullconn.ErrDue) {
 			if err := in.flush(); err != nil {
 				return total, false, err
 			}
@@ -203,80 +203,16 @@ func (in *intake) readAll(ctx context.Context, a *openRequest, progress func(byt
 		if err != nil {
 			return total, false, err
 		}
-		total += len(f.body) + pullHead
-		if f.kind == frameEnd {
-			return total, true, endError(f.body)
+		total += len(f.Body) + pullconn.HeaderSize
+		if f.Kind == pullconn.FrameEnd {
+			return total, true, pullconn.EndError(f.Body)
 		}
-		progress(max(len(f.body)-reported, 1))
+		progress(max(len(f.Body)-reported, 1))
 		reported = 0
-		if err := in.add(ctx, f.body); err != nil {
+		if err := in.add(ctx, f.Body); err != nil {
 			return total, false, err
 		}
 	}
-}
-
-// errDue means that AwaitUntil has reached its deadline.
-var errDue = errors.New("cluster: no frame before the deadline")
-
-// awaitUntil is Await that returns ErrDue at a deadline, unless that is zero.
-func (a *openRequest) awaitUntil(ctx context.Context, due time.Time, progress func(bytes int)) (pullFrame, error) {
-	if due.IsZero() {
-		return a.await(ctx, progress)
-	}
-	limited, cancel := context.WithDeadline(ctx, due)
-	defer cancel()
-	f, err := a.await(limited, progress)
-	if ctx.Err() == nil && limited.Err() != nil && err == limited.Err() {
-		return f, errDue
-	}
-	return f, err
-}
-
-// await waits for a frame. It calls progress with the received bytes of a long frame.
-func (a *openRequest) await(ctx context.Context, progress func(bytes int)) (pullFrame, error) {
-	select {
-	case f := <-a.frames:
-		return f, nil
-	default:
-	}
-	conn := a.conn
-	var look <-chan time.Time
-	if progress != nil {
-		ticker := time.NewTicker(progressEach)
-		defer ticker.Stop()
-		look = ticker.C
-	}
-	for last := conn.received(); ; {
-		select {
-		case f := <-a.frames:
-			return f, nil
-		case <-conn.done:
-			select {
-			case f := <-a.frames:
-				return f, nil
-			default:
-				return pullFrame{}, conn.err
-			}
-		case <-ctx.Done():
-			return pullFrame{}, ctx.Err()
-		case <-look:
-			if received := conn.received(); received != last {
-				progress(int(received - last))
-				last = received
-			}
-		}
-	}
-}
-
-// endError returns the error that the last frame of a response reports, or nil.
-func endError(body []byte) error {
-	if len(body) > 0 && body[0] == endComplete {
-		return nil
-	}
-	if len(body) == 0 {
-		return batch.ErrMalformed
-	}
-	return fmt.Errorf("cluster: neighbor refused the pull: %.200q", body[1:])
 }
 
 // fetchParents pulls the missing parents of pending commits from peer.
@@ -301,7 +237,7 @@ func (p *puller) fetchFrom(ctx context.Context, peer storage.NodeID, hashes []st
 	for _, h := range hashes[:min(len(hashes), maxLocate)] {
 		body = append(body, h[:]...)
 	}
-	answer, err := conn.request(ctx, frameLocate, body)
+	answer, err := conn.Request(ctx, pullconn.FrameLocate, body)
 	if err != nil {
 		return err
 	}

@@ -4,9 +4,9 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"net"
 
 	"github.com/erwik/erwik/cluster/internal/batch"
+	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/storage"
 )
@@ -16,107 +16,6 @@ const (
 	spanSize        = storage.LogIDSize + 16
 	maxLocate       = 64
 )
-
-// requestHandler responds to a request, in a goroutine of its own. Its result becomes the last frame of the
-// response, unless it has sent that itself.
-type requestHandler func(r *peerRequest) (response []byte, err error)
-
-// peerRequest is a request of the far end.
-type peerRequest struct {
-	Body []byte
-
-	conn  *pullConn
-	id    uint64
-	stop  <-chan struct{}
-	ended bool
-}
-
-// Peer returns the node that asks.
-func (r *peerRequest) Peer() storage.NodeID { return r.conn.cfg.Peer }
-
-// Done returns a channel that is closed with the connection.
-func (r *peerRequest) Done() <-chan struct{} { return r.conn.done }
-
-// Cancelled reports whether nobody waits for the response any more.
-func (r *peerRequest) Cancelled() bool {
-	select {
-	case <-r.stop:
-		return true
-	default:
-		return r.conn.Closed()
-	}
-}
-
-// SendData sends a part of the response. frame begins with HeaderSize free bytes, which spares a copy.
-func (r *peerRequest) SendData(frame []byte) error { return r.conn.sendFrame(frameData, r.id, frame) }
-
-// SendEnd is SendData for the last frame.
-func (r *peerRequest) SendEnd(frame []byte) error {
-	r.ended = true
-	return r.conn.sendFrame(frameEnd, r.id, frame)
-}
-
-// OnlyPieces reports whether all running requests of the far end on this connection are for pieces of files.
-func (r *peerRequest) OnlyPieces() bool {
-	p := r.conn
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for _, s := range p.served {
-		if !s.piece {
-			return false
-		}
-	}
-	return true
-}
-
-// serve admits a request, and starts its handler. An error ends the connection.
-func (p *pullConn) serve(f pullFrame, id uint64) error {
-	handle := p.cfg.Handlers[f.kind]
-	switch {
-	case handle == nil:
-		p.reportMalformed()
-		return fmt.Errorf("cluster: frame of unknown type %d", f.kind)
-	case p.cfg.Files && f.kind != framePiece:
-		p.reportMalformed()
-		return fmt.Errorf("cluster: frame of type %d on a connection for files", f.kind)
-	}
-	s := &serving{stop: make(chan struct{}), piece: f.kind == framePiece}
-	p.mu.Lock()
-	_, twice := p.served[id]
-	free := len(p.served) < maxServedConn && (twice || p.cfg.Limiter.Begin())
-	if free && !twice {
-		p.served[id] = s
-	}
-	p.mu.Unlock()
-	if twice {
-		p.reportMalformed()
-		return errors.New("cluster: request number is already in use")
-	}
-	if p.cfg.Limiter.Wait(p.done) {
-		p.cfg.Node.Blame(p.cfg.Peer, mesh.DropFlood)
-	}
-	if !free {
-		return p.send(frameEnd, id, append([]byte{endFailed}, "too many pulls at once"...))
-	}
-	p.cfg.Node.Spawn(func() { p.respond(handle, &peerRequest{Body: f.body, conn: p, id: id, stop: s.stop}) })
-	return nil
-}
-
-// respond runs a handler, ends its response, and releases the request's place.
-func (p *pullConn) respond(handle requestHandler, r *peerRequest) {
-	response, err := handle(r)
-	switch {
-	case r.ended:
-	case err != nil:
-		p.send(frameEnd, r.id, fmt.Appendf([]byte{endFailed}, "%.200s", err))
-	default:
-		p.send(frameEnd, r.id, append([]byte{endComplete}, response...))
-	}
-	p.mu.Lock()
-	delete(p.served, r.id)
-	p.mu.Unlock()
-	p.cfg.Limiter.End()
-}
 
 func parseSpans(body []byte) ([]storage.Span, error) {
 	if len(body)%spanSize != 0 || len(body) > mesh.MaxRanges*spanSize {
@@ -146,7 +45,7 @@ type pullServer struct {
 }
 
 // ServeSpans sends the records of the spans, parents first.
-func (s *pullServer) ServeSpans(request *peerRequest) ([]byte, error) {
+func (s *pullServer) ServeSpans(request *pullconn.Request) ([]byte, error) {
 	body := request.Body
 	if len(body) == 0 || body[0]&^requestNoDeltas != 0 {
 		return nil, errors.New("cluster: unknown flags in a request")
@@ -164,8 +63,8 @@ func (s *pullServer) ServeSpans(request *peerRequest) ([]byte, error) {
 	var unpacked, frame []byte
 	looked := false
 	flush := func() error {
-		frame = s.Packer.Pack(append(frame[:0], make([]byte, pullHead)...), unpacked)
-		if len(frame) > narrowBuffer && !looked {
+		frame = s.Packer.Pack(append(frame[:0], make([]byte, pullconn.HeaderSize)...), unpacked)
+		if len(frame) > pullconn.NarrowBuffer && !looked {
 			looked = true
 			request.FitBuffer()
 		}
@@ -197,42 +96,8 @@ func (s *pullServer) ServeSpans(request *peerRequest) ([]byte, error) {
 	return nil, err
 }
 
-// FitBuffer reduces the kernel's send buffer on a slow link. A full buffer would delay
-// the frames of the link, and the link would seem dead.
-func (r *peerRequest) FitBuffer() {
-	p := r.conn
-	slow := p.cfg.Node.Slow(p.cfg.Peer)
-	tcp := tcpOf(p.conn)
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if slow == p.narrowed || tcp == nil {
-		return
-	}
-	size := wideBuffer
-	if slow {
-		size = narrowBuffer
-	}
-	if tcp.SetWriteBuffer(size) == nil {
-		p.narrowed = slow
-	}
-}
-
-// tcpOf returns the TCP connection inside conn, or nil.
-func tcpOf(conn net.Conn) *net.TCPConn {
-	for {
-		if tcp, ok := conn.(*net.TCPConn); ok {
-			return tcp
-		}
-		below, ok := conn.(interface{ NetConn() net.Conn })
-		if !ok {
-			return nil
-		}
-		conn = below.NetConn()
-	}
-}
-
 // ServeLocate responds with the logs and sequences of commits.
-func (s *pullServer) ServeLocate(request *peerRequest) ([]byte, error) {
+func (s *pullServer) ServeLocate(request *pullconn.Request) ([]byte, error) {
 	body := request.Body
 	if len(body)%20 != 0 || len(body) > 20*maxLocate {
 		return nil, errors.New("cluster: malformed list of hashes")

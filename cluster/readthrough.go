@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/internal/batch"
+	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
@@ -104,7 +105,7 @@ func (n *Node) askHeads(ctx context.Context, peer storage.NodeID, path string) (
 	if err != nil {
 		return 0, nil, err
 	}
-	answer, err := conn.request(ctx, frameHeads, []byte(path))
+	answer, err := conn.Request(ctx, pullconn.FrameHeads, []byte(path))
 	if err != nil || len(answer) == 0 {
 		return 0, nil, err
 	}
@@ -137,7 +138,7 @@ func (n *Node) askHeads(ctx context.Context, peer storage.NodeID, path string) (
 
 // serveHeads answers the request of a neighbor: the number of heads (1 byte), then
 // records.
-func (n *Node) serveHeads(request *peerRequest) ([]byte, error) {
+func (n *Node) serveHeads(request *pullconn.Request) ([]byte, error) {
 	body := request.Body
 	if len(body) == 0 || len(body) > maxHeadsPath {
 		return nil, errors.New("cluster: malformed path")

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/events"
 	"github.com/erwik/erwik/internal/api"
@@ -83,7 +84,7 @@ func (n *Node) askStories(ctx context.Context, peer storage.NodeID, hashes []sto
 	for _, h := range hashes {
 		body = append(body, h[:]...)
 	}
-	answer, err := conn.request(ctx, frameStories, body)
+	answer, err := conn.Request(ctx, pullconn.FrameStories, body)
 	if err != nil {
 		return nil, err
 	}
@@ -101,7 +102,7 @@ func (n *Node) askStories(ctx context.Context, peer storage.NodeID, hashes []sto
 }
 
 // serveStories answers the request of a neighbor.
-func (n *Node) serveStories(request *peerRequest) ([]byte, error) {
+func (n *Node) serveStories(request *pullconn.Request) ([]byte, error) {
 	body := request.Body
 	if len(body)%20 != 0 || len(body) > 20*maxStories {
 		return nil, errors.New("cluster: malformed list of hashes")
