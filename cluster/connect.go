@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/files"
 	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/cluster/routing"
@@ -53,7 +54,7 @@ func (c *connections) closeAll() {
 
 // Up implements link.Handler, as Frame and Down do.
 func (n *Node) Up(peer storage.NodeID, rtt time.Duration, remote string) {
-	defer n.files.linkUp(peer)
+	defer n.files.LinkUp(peer)
 	n.health.up(peer)
 	n.conns.mu.Lock()
 	n.conns.linked[peer] = time.Now()
@@ -98,7 +99,7 @@ func (n *Node) Down(peer storage.NodeID, reason error) {
 	if pulls != nil {
 		pulls.Close(reason)
 	}
-	n.files.linkDown(peer, reason)
+	n.files.LinkDown(peer, reason)
 	if age > youngLink {
 		n.closeStreams(peer)
 	}
@@ -232,7 +233,7 @@ func (n *Node) requestHandlers() map[byte]pullconn.Handler {
 	return map[byte]pullconn.Handler{
 		pullconn.FrameRequest:  commits.ServeSpans,
 		pullconn.FrameLocate:   commits.ServeLocate,
-		pullconn.FramePiece:    newPieceServer(n.ctx, n.cfg.Store).ServePiece,
+		pullconn.FramePiece:    files.NewServer(n.ctx, n.cfg.Store).ServePiece,
 		pullconn.FrameStories:  n.serveStories,
 		pullconn.FrameHeads:    n.serveHeads,
 		pullconn.FrameCallBack: n.serveCallBack,

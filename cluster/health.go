@@ -176,7 +176,7 @@ func (n *Node) Health() Health {
 	n.do(func(c *mesh.Core, _ mesh.Time) { known = c.Health() })
 	h := Health{Listen: n.cfg.Listen, Advertise: n.cfg.Advertise, Addresses: n.state.ownAddresses()}
 	h.Ready, h.JoinError = n.Ready()
-	h.FilesStalled = n.files.stalled()
+	h.FilesStalled = n.files.Stalled()
 	members := make(map[storage.NodeID]bool, len(known))
 	for _, k := range known {
 		members[k.ID] = n.cfg.Store.IsMember(k.ID)

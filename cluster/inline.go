@@ -141,7 +141,7 @@ func (n *Node) announce(core *mesh.Core, now mesh.Time, commits []storage.Commit
 	core.Watch(n.cfg.Watched())
 	core.Appended(now, entries...)
 	if file {
-		n.files.wakeUp()
+		n.files.WakeUp()
 	}
 	if membership {
 		n.spawn(n.updateMembers)

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/internal/batch"
+	"github.com/erwik/erwik/cluster/internal/files"
 	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/cluster/replicated"
@@ -67,7 +68,7 @@ type Node struct {
 	packer batch.Packer
 	joiner *joiner
 	pulls  *puller
-	files  *fileFetcher
+	files  *files.Fetcher
 	start  time.Time
 	places atomic.Pointer[lru.Cache[storage.Hash, storage.Span]] // see locate
 
@@ -135,7 +136,7 @@ func Open(cfg Config) (*Node, error) {
 	n.health.init()
 	n.joiner = n.newJoiner()
 	n.pulls = newPuller(n.ctx, pullerConfig{Store: cfg.Store, Packer: &n.packer, Node: host{n}, Observer: host{n}, Logger: n.log})
-	n.files = newFetcher(n.ctx, cfg.Store, host{n}, n.log)
+	n.files = files.NewFetcher(n.ctx, cfg.Store, host{n}, n.log)
 	n.loans.init()
 	n.handlers = n.requestHandlers()
 	n.initProtocols()

@@ -21,10 +21,6 @@ const (
 	protoLines     = "erwik-lines"
 	linesTime      = time.Second // for all questions of one view
 	maxLinesAnswer = 256 << 10   // bytes
-	// movingTime is for how long after their last piece files count as moving.
-	movingTime = 5 * time.Minute
-	// assumedFileRate is in bytes a second, until a piece has crossed.
-	assumedFileRate = 150
 )
 
 // Sites returns the sites, and the lines between them. It sends nothing over a line.
@@ -62,47 +58,10 @@ func (n *Node) ownSites() api.Sites {
 	for _, neighbor := range readCore(n, (*mesh.Core).Neighbors) {
 		i := slices.IndexFunc(view.Lines, func(l api.Line) bool { return l.To == neighbor.Name && l.In != nil })
 		if i >= 0 {
-			n.files.describe(&view.Lines[i], neighbor.ID, len(view.Sites) == 2)
+			n.files.Describe(&view.Lines[i], neighbor.ID, len(view.Sites) == 2)
 		}
 	}
 	return view
-}
-
-// describe adds the missing files to an own line: if they are crossing it, or if no other site can have them.
-func (f *fileFetcher) describe(line *api.Line, from storage.NodeID, onlySource bool) {
-	f.mu.Lock()
-	rate, last := f.peer(from).slowRate, f.peer(from).slowPieceAt
-	f.mu.Unlock()
-	if line.Speed == 0 {
-		line.Speed = int64(rate)
-	}
-	line.In.FilesMoving = time.Since(last) < movingTime
-	if !line.In.FilesMoving && !onlySource {
-		return
-	}
-	if rate == 0 {
-		rate = assumedFileRate
-	}
-	line.In.Files = f.store.Stats().Incomplete
-	line.In.FileBytes = f.missingBytes()
-	line.In.Time += float64(line.In.FileBytes) / rate
-}
-
-// missingBytes adds up the first maxScan missing chunks.
-func (f *fileFetcher) missingBytes() (bytes int64) {
-	store := f.store
-	missing, err := store.MissingChunks(storage.MissingChunk{}, maxScan)
-	if err != nil {
-		f.log.Error("list missing chunks", "err", err)
-	}
-	counted := map[storage.ChunkID]bool{}
-	for _, m := range missing {
-		if !counted[m.ID] {
-			counted[m.ID] = true
-			bytes += max(0, int64(m.Size)-store.PartSize(m.ID))
-		}
-	}
-	return bytes
 }
 
 func (n *Node) askLines(ctx context.Context, end storage.NodeID) (lines []api.Line, err error) {

@@ -1,4 +1,9 @@
-package cluster
+// Package files replicates the contents of files. A commit names only the chunks of a file; the [Fetcher] gets the
+// missing ones from neighbors, and the [Server] sends them.
+//
+// Pages must not wait behind files. So a chunk travels in pieces, whose length adapts to the link, and a transfer
+// that was interrupted goes on where it stopped. A chunk is stored only if its hash is correct.
+package files
 
 import (
 	"context"
@@ -42,8 +47,8 @@ const (
 	idleTime = time.Minute
 )
 
-// fileNode is what a fetcher needs from its node.
-type fileNode interface {
+// Node is what a fetcher needs from its node.
+type Node interface {
 	// Neighbors returns the state of all links.
 	Neighbors() []mesh.NeighborInfo
 	// PullConn returns the connection on which pages are pulled from a neighbor, and opens it if necessary.
@@ -56,11 +61,11 @@ type fileNode interface {
 	Count(reason string, times int)
 }
 
-// fileFetcher fetches missing chunks. All methods are safe for concurrent use, and none waits while it holds the lock.
-type fileFetcher struct {
+// Fetcher fetches missing chunks. All methods are safe for concurrent use, and none waits while it holds the lock.
+type Fetcher struct {
 	life  context.Context
 	store *storage.Store
-	node  fileNode
+	node  Node
 	log   *slog.Logger
 	wake  [queues]chan struct{}
 
@@ -104,9 +109,9 @@ type filePeer struct {
 	slowPieceAt time.Time // of the last one
 }
 
-// newFetcher returns a fetcher that works from Start until life ends.
-func newFetcher(life context.Context, store *storage.Store, node fileNode, log *slog.Logger) *fileFetcher {
-	f := &fileFetcher{
+// NewFetcher returns a fetcher that works from Start until life ends.
+func NewFetcher(life context.Context, store *storage.Store, node Node, log *slog.Logger) *Fetcher {
+	f := &Fetcher{
 		life: life, store: store, node: node, log: log,
 		urgent: make(map[storage.ChunkID]*urgentChunk),
 		flight: make(map[storage.ChunkID]*flight),
@@ -120,14 +125,14 @@ func newFetcher(life context.Context, store *storage.Store, node fileNode, log *
 }
 
 // Start runs the two queues, each in a goroutine that it gets from spawn.
-func (f *fileFetcher) Start(spawn func(func())) {
+func (f *Fetcher) Start(spawn func(func())) {
 	for q := range queues {
 		spawn(func() { f.run(q) })
 	}
 }
 
-// wakeUp makes the fetcher look for missing chunks at once.
-func (f *fileFetcher) wakeUp() {
+// WakeUp makes the fetcher look for missing chunks at once.
+func (f *Fetcher) WakeUp() {
 	for _, wake := range f.wake {
 		select {
 		case wake <- struct{}{}:
@@ -136,8 +141,8 @@ func (f *fileFetcher) wakeUp() {
 	}
 }
 
-// linkUp handles a new link. Its neighbor is asked again for all chunks.
-func (f *fileFetcher) linkUp(peer storage.NodeID) {
+// LinkUp handles a new link. Its neighbor is asked again for all chunks.
+func (f *Fetcher) LinkUp(peer storage.NodeID) {
 	f.mu.Lock()
 	delete(f.peers, peer)
 	for id, by := range f.avoid {
@@ -146,11 +151,11 @@ func (f *fileFetcher) linkUp(peer storage.NodeID) {
 		}
 	}
 	f.mu.Unlock()
-	f.wakeUp()
+	f.WakeUp()
 }
 
-// linkDown closes the connection for files with a neighbor.
-func (f *fileFetcher) linkDown(peer storage.NodeID, reason error) {
+// LinkDown closes the connection for files with a neighbor.
+func (f *Fetcher) LinkDown(peer storage.NodeID, reason error) {
 	f.mu.Lock()
 	p := f.peers[peer]
 	delete(f.peers, peer)
@@ -161,7 +166,7 @@ func (f *fileFetcher) linkDown(peer storage.NodeID, reason error) {
 }
 
 // peer returns the facts about a neighbor. The caller holds mu.
-func (f *fileFetcher) peer(id storage.NodeID) *filePeer {
+func (f *Fetcher) peer(id storage.NodeID) *filePeer {
 	p := f.peers[id]
 	if p == nil {
 		p = &filePeer{length: [queues]int{pieceHealthy, pieceSlow}}
@@ -171,7 +176,7 @@ func (f *fileFetcher) peer(id storage.NodeID) *filePeer {
 }
 
 // run is the loop of one queue.
-func (f *fileFetcher) run(q queue) {
+func (f *Fetcher) run(q queue) {
 	for f.life.Err() == nil {
 		again := f.step(q)
 		if again <= 0 {
@@ -188,7 +193,7 @@ func (f *fileFetcher) run(q queue) {
 }
 
 // step fetches one chunk, or returns the time to sleep.
-func (f *fileFetcher) step(q queue) time.Duration {
+func (f *Fetcher) step(q queue) time.Duration {
 	if !f.noteMissing() {
 		return idleTime
 	}
@@ -212,7 +217,7 @@ func (f *fileFetcher) step(q queue) time.Duration {
 }
 
 // noteMissing reports whether chunks are missing, and notes since when they could have arrived.
-func (f *fileFetcher) noteMissing() bool {
+func (f *Fetcher) noteMissing() bool {
 	missing := f.store.Stats().Incomplete > 0
 	awaited := missing && !f.store.DiskFull()
 	f.mu.Lock()
@@ -225,8 +230,8 @@ func (f *fileFetcher) noteMissing() bool {
 	return missing
 }
 
-// stalled returns for how long chunks have been missing without a piece arriving.
-func (f *fileFetcher) stalled() time.Duration {
+// Stalled returns for how long chunks have been missing without a piece arriving.
+func (f *Fetcher) Stalled() time.Duration {
 	f.noteMissing()
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -238,7 +243,7 @@ func (f *fileFetcher) stalled() time.Duration {
 
 // begin assigns a chunk to a queue. The fast queue takes chunks away from the slow
 // one.
-func (f *fileFetcher) begin(id storage.ChunkID, q queue, cancel context.CancelFunc) bool {
+func (f *Fetcher) begin(id storage.ChunkID, q queue, cancel context.CancelFunc) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if other := f.flight[id]; other != nil {
@@ -251,7 +256,7 @@ func (f *fileFetcher) begin(id storage.ChunkID, q queue, cancel context.CancelFu
 	return true
 }
 
-func (f *fileFetcher) end(id storage.ChunkID, q queue) {
+func (f *Fetcher) end(id storage.ChunkID, q queue) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if at := f.flight[id]; at != nil && at.queue == q {
@@ -260,7 +265,7 @@ func (f *fileFetcher) end(id storage.ChunkID, q queue) {
 }
 
 // record stores the outcome of a request.
-func (f *fileFetcher) record(q queue, m storage.MissingChunk, from storage.NodeID, err error) {
+func (f *Fetcher) record(q queue, m storage.MissingChunk, from storage.NodeID, err error) {
 	now := time.Now()
 	if err == nil {
 		f.arrived(m.ID)
@@ -290,7 +295,7 @@ func (f *fileFetcher) record(q queue, m storage.MissingChunk, from storage.NodeI
 
 // avoidFor delays the next request to a neighbor for a chunk. 0 doubles the last
 // delay. The caller holds mu.
-func (f *fileFetcher) avoidFor(id storage.ChunkID, peer storage.NodeID, now time.Time, d time.Duration) {
+func (f *Fetcher) avoidFor(id storage.ChunkID, peer storage.NodeID, now time.Time, d time.Duration) {
 	if len(f.avoid) >= maxAvoid {
 		clear(f.avoid)
 	}
@@ -306,7 +311,7 @@ func (f *fileFetcher) avoidFor(id storage.ChunkID, peer storage.NodeID, now time
 }
 
 // arrived removes the retry times of a chunk, and wakes its readers.
-func (f *fileFetcher) arrived(id storage.ChunkID) {
+func (f *Fetcher) arrived(id storage.ChunkID) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	delete(f.avoid, id)
@@ -325,7 +330,7 @@ func (u *urgentChunk) finish() {
 
 // Fetch fetches a missing chunk before all others. It returns when the chunk has
 // arrived, when no reachable neighbor has it, or when ctx ends.
-func (f *fileFetcher) Fetch(ctx context.Context, m storage.MissingChunk) error {
+func (f *Fetcher) Fetch(ctx context.Context, m storage.MissingChunk) error {
 	f.mu.Lock()
 	u := f.urgent[m.ID]
 	if u == nil || u.over {
@@ -342,7 +347,7 @@ func (f *fileFetcher) Fetch(ctx context.Context, m storage.MissingChunk) error {
 			delete(f.urgent, m.ID)
 		}
 	}()
-	f.wakeUp()
+	f.WakeUp()
 	select {
 	case <-u.done:
 	case <-ctx.Done():

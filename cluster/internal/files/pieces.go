@@ -1,4 +1,4 @@
-package cluster
+package files
 
 import (
 	"context"
@@ -29,20 +29,20 @@ var (
 	errPiece  = errors.New("cluster: malformed piece")
 )
 
-// pieceServer sends pieces to neighbors.
-type pieceServer struct {
+// Server sends pieces to neighbors.
+type Server struct {
 	life    context.Context
 	store   *storage.Store
 	reading chan struct{} // bounds the pieces that are read at the same time
 }
 
-// newPieceServer returns a server whose waits end with life.
-func newPieceServer(life context.Context, store *storage.Store) *pieceServer {
-	return &pieceServer{life: life, store: store, reading: make(chan struct{}, maxPieces)}
+// NewServer returns a server whose waits end with life.
+func NewServer(life context.Context, store *storage.Store) *Server {
+	return &Server{life: life, store: store, reading: make(chan struct{}, maxPieces)}
 }
 
 // ServePiece answers a request for a piece with the size of the chunk and the bytes.
-func (s *pieceServer) ServePiece(request *pullconn.Request) ([]byte, error) {
+func (s *Server) ServePiece(request *pullconn.Request) ([]byte, error) {
 	body := request.Body
 	if len(body) != pieceRequest {
 		return nil, errors.New("cluster: malformed request for a piece")
@@ -77,7 +77,7 @@ func (s *pieceServer) ServePiece(request *pullconn.Request) ([]byte, error) {
 
 // waitForRecords waits until no records are sent over the same connection, because
 // pages go before files.
-func (s *pieceServer) waitForRecords(request *pullconn.Request) {
+func (s *Server) waitForRecords(request *pullconn.Request) {
 	for end := time.Now().Add(yieldToPages); time.Now().Before(end); {
 		if request.OnlyPieces() || !task.Sleep(s.life, 20*time.Millisecond) {
 			return

@@ -1,4 +1,4 @@
-package cluster
+package files
 
 import (
 	"cmp"
@@ -46,7 +46,7 @@ var (
 
 // sources returns the neighbors whose links the queue serves, the nearest first,
 // and all neighbors on fast links.
-func (f *fileFetcher) sources(q queue) (sources, healthy []storage.NodeID) {
+func (f *Fetcher) sources(q queue) (sources, healthy []storage.NodeID) {
 	all := f.node.Neighbors()
 	slices.SortStableFunc(all, func(a, b mesh.NeighborInfo) int { return cmp.Compare(a.RTT, b.RTT) })
 	for _, info := range all {
@@ -67,7 +67,7 @@ func (f *fileFetcher) sources(q queue) (sources, healthy []storage.NodeID) {
 }
 
 // choose returns a missing chunk and its source, or the time to wait for work.
-func (f *fileFetcher) choose(q queue, sources, healthy []storage.NodeID) (m storage.MissingChunk, from storage.NodeID, wait time.Duration) {
+func (f *Fetcher) choose(q queue, sources, healthy []storage.NodeID) (m storage.MissingChunk, from storage.NodeID, wait time.Duration) {
 	now := time.Now()
 	wait = idleTime
 	f.mu.Lock()
@@ -125,7 +125,7 @@ func (f *fileFetcher) choose(q queue, sources, healthy []storage.NodeID) (m stor
 
 // source returns the neighbor to ask for a chunk, or the time until the next attempt.
 // The time is 0 if the other queue must try first. The caller holds mu.
-func (f *fileFetcher) source(q queue, id storage.ChunkID, sources, healthy []storage.NodeID, now time.Time) (from storage.NodeID, later time.Duration, found bool) {
+func (f *Fetcher) source(q queue, id storage.ChunkID, sources, healthy []storage.NodeID, now time.Time) (from storage.NodeID, later time.Duration, found bool) {
 	later = idleTime
 	if at := f.flight[id]; at != nil && (at.queue == healthyQueue || at.queue == q) {
 		return from, 0, false
@@ -149,7 +149,7 @@ func (f *fileFetcher) source(q queue, id storage.ChunkID, sources, healthy []sto
 }
 
 // fetchChunk fetches the missing pieces of a chunk.
-func (f *fileFetcher) fetchChunk(ctx context.Context, q queue, m storage.MissingChunk, from storage.NodeID) error {
+func (f *Fetcher) fetchChunk(ctx context.Context, q queue, m storage.MissingChunk, from storage.NodeID) error {
 	store := f.store
 	at := store.PartSize(m.ID)
 	if at > int64(m.Size) {
@@ -192,7 +192,7 @@ func (f *fileFetcher) fetchChunk(ctx context.Context, q queue, m storage.Missing
 
 // waitForPages waits for running pulls of pages, because a piece would delay them by
 // seconds on a slow link.
-func (f *fileFetcher) waitForPages(ctx context.Context, q queue) error {
+func (f *Fetcher) waitForPages(ctx context.Context, q queue) error {
 	for end := time.Now().Add(yieldTime); q == slowQueue && f.node.Pulling() && time.Now().Before(end); {
 		if !task.Sleep(ctx, 50*time.Millisecond) {
 			break
@@ -202,7 +202,7 @@ func (f *fileFetcher) waitForPages(ctx context.Context, q queue) error {
 }
 
 // fetchPiece fetches and stores one piece.
-func (f *fileFetcher) fetchPiece(ctx context.Context, q queue, m storage.MissingChunk, from storage.NodeID, at int64) (got int, err error) {
+func (f *Fetcher) fetchPiece(ctx context.Context, q queue, m storage.MissingChunk, from storage.NodeID, at int64) (got int, err error) {
 	limit := askHealthy
 	if q == slowQueue {
 		limit = askSlow
@@ -273,7 +273,7 @@ func nextLength(q queue, length, got int, took time.Duration) int {
 // fileConn returns the connection for files. On healthy links it is separate, so that
 // pages are not delayed. Slow links use the pull connection, because a new one needs
 // ten seconds.
-func (f *fileFetcher) fileConn(ctx context.Context, q queue, peer storage.NodeID) (*pullconn.Conn, error) {
+func (f *Fetcher) fileConn(ctx context.Context, q queue, peer storage.NodeID) (*pullconn.Conn, error) {
 	if q == slowQueue {
 		return f.node.PullConn(ctx, peer)
 	}
