@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/internal/files"
+	"github.com/erwik/erwik/cluster/internal/pull"
 	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/cluster/routing"
@@ -229,7 +230,7 @@ func (n *Node) wrapPull(peer storage.NodeID, conn *tls.Conn, proto string) *pull
 
 // requestHandlers returns who responds to each request on such a connection.
 func (n *Node) requestHandlers() map[byte]pullconn.Handler {
-	commits := &pullServer{Store: n.cfg.Store, Packer: &n.packer}
+	commits := &pull.Server{Store: n.cfg.Store, Packer: &n.packer}
 	return map[byte]pullconn.Handler{
 		pullconn.FrameRequest:  commits.ServeSpans,
 		pullconn.FrameLocate:   commits.ServeLocate,

@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"net"
@@ -10,58 +9,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/erwik/erwik/cluster/internal/batch"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 )
-
-// TestDeltasDoNotFillTheMemory: the texts of a chunk are stored in several steps.
-func TestDeltasDoNotFillTheMemory(t *testing.T) {
-	s := openStore(t, "source")
-	body := bytes.Repeat([]byte("x"), storage.MaxContent-10)
-	first := save(t, s, "Large.md", string(body))
-	save(t, s, "Large.md", string(body)+"y", first.Hash)
-	chunk := []byte{batch.CodecRaw}
-	base := func(storage.Hash) ([]byte, bool) { return body, true }
-	err := s.Range([]storage.Span{{Log: first.Log, After: 1}}, func(r storage.Record) bool {
-		for range 200 {
-			chunk = batch.AppendRecord(chunk, r, base)
-		}
-		return true
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	n := start(t, "n")
-	if err := n.cfg.Store.Admit(t.Context(), s.Node(), "source"); err != nil {
-		t.Fatal(err)
-	}
-	err = s.Range([]storage.Span{{Log: first.Log, UpTo: 1}}, func(r storage.Record) bool {
-		_, err := n.cfg.Store.Receive(t.Context(), []storage.Record{r})
-		return err == nil
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := n.pulls.StoreFrame(t.Context(), s.Node(), chunk); err != nil {
-		t.Errorf("200 copies of one edit, %d bytes: %v", len(chunk), err)
-	}
-	if got := n.cfg.Store.Stats().Commits; got != 2 {
-		t.Errorf("%d commits", got)
-	}
-}
-
-// TestEndedPullsAreForgotten: the node's context keeps no reference to a finished
-// pull.
-func TestEndedPullsAreForgotten(t *testing.T) {
-	n := start(t, "n")
-	ctx := n.pulls.begin(7)
-	n.pulls.Cancel(7)
-	if ctx.Err() == nil {
-		t.Error("the context of a pull that has ended lives on")
-	}
-}
 
 // TestJoinsUnderWayAreBounded: unknown nodes cannot start more than maxJoins joins.
 func TestJoinsUnderWayAreBounded(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/pull"
 	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/internal/lib/task"
@@ -76,7 +77,7 @@ func (l *loans) pause(peer storage.NodeID) {
 		state.failures++
 		state.resume = time.Now().Add(lenderPause.After(state.failures))
 		if state.conn != nil {
-			state.conn.Close(errSilent)
+			state.conn.Close(pull.ErrSilent)
 		}
 	})
 }

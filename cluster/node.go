@@ -17,6 +17,7 @@ import (
 
 	"github.com/erwik/erwik/cluster/internal/batch"
 	"github.com/erwik/erwik/cluster/internal/files"
+	"github.com/erwik/erwik/cluster/internal/pull"
 	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/cluster/replicated"
@@ -67,7 +68,7 @@ type Node struct {
 	hub    *link.Hub
 	packer batch.Packer
 	joiner *joiner
-	pulls  *puller
+	pulls  *pull.Puller
 	files  *files.Fetcher
 	start  time.Time
 	places atomic.Pointer[lru.Cache[storage.Hash, storage.Span]] // see locate
@@ -135,7 +136,7 @@ func Open(cfg Config) (*Node, error) {
 	n.state.init()
 	n.health.init()
 	n.joiner = n.newJoiner()
-	n.pulls = newPuller(n.ctx, pullerConfig{Store: cfg.Store, Packer: &n.packer, Node: host{n}, Observer: host{n}, Logger: n.log})
+	n.pulls = pull.New(n.ctx, pull.Config{Store: cfg.Store, Packer: &n.packer, Node: host{n}, Observer: host{n}, Logger: n.log})
 	n.files = files.NewFetcher(n.ctx, cfg.Store, host{n}, n.log)
 	n.loans.init()
 	n.handlers = n.requestHandlers()
@@ -303,7 +304,7 @@ func (n *Node) act() {
 		n.pulls.Start(p)
 	}
 	for _, d := range o.Dig {
-		n.spawn(func() { n.pulls.findFork(d.From, d.Log) })
+		n.spawn(func() { n.pulls.FindFork(d.From, d.Log) })
 	}
 	for _, id := range o.Abandon {
 		n.dials.abandon(id)

@@ -1,4 +1,9 @@
-package cluster
+// Package pull transfers commits between neighbors. The [Puller] requests ranges of logs and stores what arrives,
+// and the [Server] responds.
+//
+// Package mesh decides what to pull from whom. This package adds only the pulls that a received commit calls for:
+// of its missing parents, and in search of a fork. The store verifies every commit.
+package pull
 
 import (
 	"context"
@@ -19,10 +24,10 @@ import (
 // replaced. A NAT can drop an idle connection without a word, while the link stays up.
 const pullSilence = 50 * time.Second
 
-var errSilent = errors.New("cluster: no response")
+var ErrSilent = errors.New("cluster: no response")
 
-// pullNode is what a puller needs from its node.
-type pullNode interface {
+// Node is what a puller needs from its node.
+type Node interface {
 	// PullConn returns the connection with a neighbor, and opens it if necessary.
 	PullConn(ctx context.Context, peer storage.NodeID) (*pullconn.Conn, error)
 	// Spawn runs a function in a goroutine for which the node waits when it closes.
@@ -35,8 +40,8 @@ type pullNode interface {
 	UpdateMembers()
 }
 
-// pullObserver follows the pulls that were given to Start. A cancelled one is neither done nor failed.
-type pullObserver interface {
+// Observer follows the pulls that were given to Start. A cancelled one is neither done nor failed.
+type Observer interface {
 	PullProgress(id uint64, bytes int)
 	PullDone(id uint64, bytes int, took time.Duration)
 	PullFailed(id uint64)
@@ -44,19 +49,19 @@ type pullObserver interface {
 	Pulled(peer storage.NodeID, err error)
 }
 
-// pullerConfig connects a puller to its node. All fields are required.
-type pullerConfig struct {
+// Config connects a puller to its node. All fields are required.
+type Config struct {
 	Store    *storage.Store
 	Packer   *batch.Packer
-	Node     pullNode
-	Observer pullObserver
+	Node     Node
+	Observer Observer
 	Logger   *slog.Logger
 }
 
-// puller fetches commits from neighbors, and stores them. All methods are safe for concurrent use.
-type puller struct {
+// Puller fetches commits from neighbors, and stores them. All methods are safe for concurrent use.
+type Puller struct {
 	life    context.Context
-	cfg     pullerConfig
+	cfg     Config
 	holders atomic.Int32 // pulls that collect commits; see intake
 
 	mu        sync.Mutex
@@ -64,19 +69,19 @@ type puller struct {
 	searching map[storage.LogID]bool        // logs with a running search for a fork
 }
 
-// newPuller returns a puller whose work ends with life.
-func newPuller(life context.Context, cfg pullerConfig) *puller {
-	return &puller{life: life, cfg: cfg, cancels: make(map[uint64]context.CancelFunc), searching: make(map[storage.LogID]bool)}
+// New returns a puller whose work ends with life.
+func New(life context.Context, cfg Config) *Puller {
+	return &Puller{life: life, cfg: cfg, cancels: make(map[uint64]context.CancelFunc), searching: make(map[storage.LogID]bool)}
 }
 
 // Start begins a pull that the core wants. It does not wait.
-func (p *puller) Start(wanted mesh.Pull) {
+func (p *Puller) Start(wanted mesh.Pull) {
 	ctx := p.begin(wanted.ID)
 	p.cfg.Node.Spawn(func() { p.run(ctx, wanted) })
 }
 
 // begin returns the context of a pull, which Cancel ends.
-func (p *puller) begin(id uint64) context.Context {
+func (p *Puller) begin(id uint64) context.Context {
 	ctx, cancel := context.WithCancel(p.life)
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -85,7 +90,7 @@ func (p *puller) begin(id uint64) context.Context {
 }
 
 // Cancel ends a pull, if it is running.
-func (p *puller) Cancel(id uint64) {
+func (p *Puller) Cancel(id uint64) {
 	p.mu.Lock()
 	cancel := p.cancels[id]
 	delete(p.cancels, id)
@@ -96,14 +101,14 @@ func (p *puller) Cancel(id uint64) {
 }
 
 // Running reports whether a pull that was given to Start has not ended yet.
-func (p *puller) Running() bool {
+func (p *Puller) Running() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return len(p.cancels) > 0
 }
 
 // run fetches the commits of a pull, and reports the outcome.
-func (p *puller) run(ctx context.Context, wanted mesh.Pull) {
+func (p *Puller) run(ctx context.Context, wanted mesh.Pull) {
 	spans := make([]storage.Span, len(wanted.Ranges))
 	for i, r := range wanted.Ranges {
 		// The upper end is open, so newer commits of the source arrive too.
@@ -115,7 +120,7 @@ func (p *puller) run(ctx context.Context, wanted mesh.Pull) {
 		before := conn.Received()
 		bytes, err = p.pullSpans(ctx, wanted.From, wanted.ID, spans, 0)
 		if conn.Received() == before && time.Since(start) > pullSilence {
-			conn.Close(errSilent)
+			conn.Close(ErrSilent)
 		}
 	}
 	if errors.Is(err, batch.ErrNoDeltaBase) { // repeat the pull without deltas
@@ -140,14 +145,14 @@ func (p *puller) run(ctx context.Context, wanted mesh.Pull) {
 }
 
 // FetchSpans fetches ranges of logs from a neighbor, unknown to the observer.
-func (p *puller) FetchSpans(ctx context.Context, peer storage.NodeID, spans []storage.Span) error {
+func (p *Puller) FetchSpans(ctx context.Context, peer storage.NodeID, spans []storage.Span) error {
 	_, err := p.pullSpans(ctx, peer, 0, spans, 0)
 	return err
 }
 
 // pullSpans fetches commits from peer, and returns the number of received bytes. pull is
 // the core's number of the pull, or 0.
-func (p *puller) pullSpans(ctx context.Context, peer storage.NodeID, pull uint64, spans []storage.Span, flags byte) (int, error) {
+func (p *Puller) pullSpans(ctx context.Context, peer storage.NodeID, pull uint64, spans []storage.Span, flags byte) (int, error) {
 	conn, err := p.cfg.Node.PullConn(ctx, peer)
 	if err != nil {
 		return 0, err
@@ -164,7 +169,7 @@ func (p *puller) pullSpans(ctx context.Context, peer storage.NodeID, pull uint64
 }
 
 // receive stores the answer of a request. pull is as for pullSpans.
-func (p *puller) receive(ctx context.Context, peer storage.NodeID, a *pullconn.Call, pull uint64) (int, error) {
+func (p *Puller) receive(ctx context.Context, peer storage.NodeID, a *pullconn.Call, pull uint64) (int, error) {
 	defer a.Forget()
 	// progress reports received bytes to the core, also within a long frame. Otherwise
 	// the core would cancel and repeat the pull on a slow link.
@@ -216,7 +221,7 @@ func (in *intake) readAll(ctx context.Context, a *pullconn.Call, progress func(b
 }
 
 // fetchParents pulls the missing parents of pending commits from peer.
-func (p *puller) fetchParents(peer storage.NodeID, hashes []storage.Hash) {
+func (p *Puller) fetchParents(peer storage.NodeID, hashes []storage.Hash) {
 	p.cfg.Node.Spawn(func() {
 		ctx, cancel := context.WithTimeout(p.life, time.Minute)
 		defer cancel()
@@ -228,7 +233,7 @@ func (p *puller) fetchParents(peer storage.NodeID, hashes []storage.Hash) {
 
 // fetchFrom asks peer in which logs the commits are, and at which sequences. Then it pulls
 // these logs up to there.
-func (p *puller) fetchFrom(ctx context.Context, peer storage.NodeID, hashes []storage.Hash) error {
+func (p *Puller) fetchFrom(ctx context.Context, peer storage.NodeID, hashes []storage.Hash) error {
 	conn, err := p.cfg.Node.PullConn(ctx, peer)
 	if err != nil {
 		return err
@@ -265,7 +270,7 @@ func (p *puller) fetchFrom(ctx context.Context, peer storage.NodeID, hashes []st
 
 // Fetch fetches missing commits. It ends when all have arrived, when all of the peers
 // have been asked, or when ctx ends.
-func (p *puller) Fetch(ctx context.Context, peers []storage.NodeID, hashes []storage.Hash) error {
+func (p *Puller) Fetch(ctx context.Context, peers []storage.NodeID, hashes []storage.Hash) error {
 	var last error
 	for _, peer := range peers {
 		missing := p.missing(hashes)
@@ -285,7 +290,7 @@ func (p *puller) Fetch(ctx context.Context, peers []storage.NodeID, hashes []sto
 	return errors.Join(errors.New("cluster: no reachable neighbor has the commit"), last, ctx.Err())
 }
 
-func (p *puller) missing(hashes []storage.Hash) (missing []storage.Hash) {
+func (p *Puller) missing(hashes []storage.Hash) (missing []storage.Hash) {
 	for _, h := range hashes {
 		if _, err := p.cfg.Store.Commit(h); err != nil {
 			missing = append(missing, h)

@@ -1,4 +1,4 @@
-package cluster
+package pull
 
 import (
 	"encoding/binary"
@@ -38,14 +38,14 @@ func appendSpan(dst []byte, s storage.Span) []byte {
 	return binary.BigEndian.AppendUint64(dst, s.UpTo)
 }
 
-// pullServer responds to the pulls of neighbors.
-type pullServer struct {
+// Server responds to the pulls of neighbors.
+type Server struct {
 	Store  *storage.Store
 	Packer *batch.Packer
 }
 
 // ServeSpans sends the records of the spans, parents first.
-func (s *pullServer) ServeSpans(request *pullconn.Request) ([]byte, error) {
+func (s *Server) ServeSpans(request *pullconn.Request) ([]byte, error) {
 	body := request.Body
 	if len(body) == 0 || body[0]&^requestNoDeltas != 0 {
 		return nil, errors.New("cluster: unknown flags in a request")
@@ -97,7 +97,7 @@ func (s *pullServer) ServeSpans(request *pullconn.Request) ([]byte, error) {
 }
 
 // ServeLocate responds with the logs and sequences of commits.
-func (s *pullServer) ServeLocate(request *pullconn.Request) ([]byte, error) {
+func (s *Server) ServeLocate(request *pullconn.Request) ([]byte, error) {
 	body := request.Body
 	if len(body)%20 != 0 || len(body) > 20*maxLocate {
 		return nil, errors.New("cluster: malformed list of hashes")

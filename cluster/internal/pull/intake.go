@@ -1,4 +1,4 @@
-package cluster
+package pull
 
 import (
 	"context"
@@ -38,7 +38,7 @@ const (
 
 // intake stores the frames of one pull. Call flush at its end.
 type intake struct {
-	puller *puller
+	puller *Puller
 	peer   storage.NodeID
 	recent *batch.Cache
 	busy   func() // keeps the core from giving up the pull
@@ -156,7 +156,7 @@ func (in *intake) dequeue() (f pullconn.Frame, found bool) {
 }
 
 // parseFrame returns the commits of a data frame, and its unpacked size.
-func (p *puller) parseFrame(peer storage.NodeID, body []byte) (deltas []storage.Delta, size int, err error) {
+func (p *Puller) parseFrame(peer storage.NodeID, body []byte) (deltas []storage.Delta, size int, err error) {
 	unpacked, err := p.cfg.Packer.Unpack(nil, body)
 	if err == nil {
 		deltas, err = batch.ParseDeltas(unpacked)
@@ -167,13 +167,13 @@ func (p *puller) parseFrame(peer storage.NodeID, body []byte) (deltas []storage.
 	return deltas, len(unpacked), err
 }
 
-func (p *puller) blameRecords(peer storage.NodeID) {
+func (p *Puller) blameRecords(peer storage.NodeID) {
 	p.cfg.Node.Count("pull_records", 1)
 	p.cfg.Node.Blame(peer, mesh.DropPull)
 }
 
 // StoreFrame stores the commits in the body of one data frame that has come from a neighbor without a pull.
-func (p *puller) StoreFrame(ctx context.Context, peer storage.NodeID, body []byte) error {
+func (p *Puller) StoreFrame(ctx context.Context, peer storage.NodeID, body []byte) error {
 	deltas, _, err := p.parseFrame(peer, body)
 	if err != nil {
 		return err
@@ -189,7 +189,7 @@ type outcome struct {
 }
 
 // storeDeltas stores commits of any kind, and deals with those that are refused or must wait.
-func (p *puller) storeDeltas(ctx context.Context, peer storage.NodeID, deltas []storage.Delta, recent *batch.Cache) error {
+func (p *Puller) storeDeltas(ctx context.Context, peer storage.NodeID, deltas []storage.Delta, recent *batch.Cache) error {
 	base := func(h storage.Hash) ([]byte, bool) {
 		if content, found := recent.Get(h); found {
 			return content, true
@@ -235,7 +235,7 @@ func expandSome(deltas []storage.Delta, base batch.ContentOf, recent *batch.Cach
 	return records, nil
 }
 
-func (p *puller) receiveRecords(ctx context.Context, peer storage.NodeID, records []storage.Record, recent *batch.Cache, all *outcome) error {
+func (p *Puller) receiveRecords(ctx context.Context, peer storage.NodeID, records []storage.Record, recent *batch.Cache, all *outcome) error {
 	got, err := p.cfg.Store.Receive(ctx, records)
 	if err != nil {
 		return fmt.Errorf("store pulled commits: %w", err)
@@ -258,7 +258,7 @@ func (p *puller) receiveRecords(ctx context.Context, peer storage.NodeID, record
 	}
 	for _, log := range got.Diverged {
 		all.diverged = true
-		p.cfg.Node.Spawn(func() { p.findFork(peer, log) })
+		p.cfg.Node.Spawn(func() { p.FindFork(peer, log) })
 	}
 	if got.Accepted+got.Known == len(records) && got.Pending == 0 {
 		recent.DropParents(records...)

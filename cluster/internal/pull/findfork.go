@@ -1,4 +1,4 @@
-package cluster
+package pull
 
 import (
 	"context"
@@ -14,10 +14,10 @@ var errDiverged = errors.New("cluster: log differs from the neighbor's")
 // forkTime bounds the search for one fork.
 const forkTime = 2 * time.Minute
 
-// findFork searches the fork between a neighbor's log and the local one. It pulls earlier
+// FindFork searches the fork between a neighbor's log and the local one. It pulls earlier
 // commits, twice as many each time, until the store finds the fork. The store turns
 // the fork into branches, and normal pulls fetch the rest.
-func (p *puller) findFork(peer storage.NodeID, log storage.LogID) {
+func (p *Puller) FindFork(peer storage.NodeID, log storage.LogID) {
 	p.mu.Lock()
 	busy := p.searching[log] || len(p.searching) >= maxForkSearches
 	if !busy {
