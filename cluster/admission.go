@@ -3,6 +3,7 @@ package cluster
 import (
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/jointoken"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -10,7 +11,7 @@ import (
 var ErrVersion = errVersion
 
 // NewSecret returns a random secret that the nodes of a mesh can share.
-func NewSecret() string { return newSecret() }
+func NewSecret() string { return jointoken.NewSecret() }
 
 // Token lets one node join another.
 type Token struct {
@@ -19,19 +20,19 @@ type Token struct {
 }
 
 // String returns the text that `erwik token` prints.
-func (t Token) String() string { return joinToken(t).String() }
+func (t Token) String() string { return jointoken.Token(t).String() }
 
 // ParseToken reads the text of a token. Any other text is a shared secret, which takes some
 // 50 ms unless [NewSecret] has made it.
 func ParseToken(text string) (Token, error) {
-	token, err := parseToken(text)
+	token, err := jointoken.Parse(text)
 	return Token(token), err
 }
 
 // IssueToken creates a token for a number of nodes, and stores it in dir. The running
 // node finds it there.
 func IssueToken(dir string, node storage.NodeID, ttl time.Duration, uses int, now time.Time) (Token, error) {
-	token, err := issueToken(dir, node, ttl, uses, now)
+	token, err := jointoken.Issue(dir, node, ttl, uses, now)
 	return Token(token), err
 }
 

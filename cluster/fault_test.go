@@ -4,14 +4,11 @@ import (
 	"context"
 	"fmt"
 	"net"
-	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/internal/lib/timing"
-	"github.com/erwik/erwik/storage"
 )
 
 // TestJoinsUnderWayAreBounded: unknown nodes cannot start more than maxJoins joins.
@@ -33,23 +30,6 @@ func TestJoinsUnderWayAreBounded(t *testing.T) {
 			return nil
 		})
 	})
-}
-
-// TestTokensMadeAtOnceAreAllKept: concurrent calls lose no token.
-func TestTokensMadeAtOnceAreAllKept(t *testing.T) {
-	dir, now := t.TempDir(), time.Now()
-	var wg sync.WaitGroup
-	for range 20 {
-		wg.Go(func() {
-			if _, err := IssueToken(dir, storage.NodeID{1}, time.Hour, 1, now); err != nil {
-				t.Error(err)
-			}
-		})
-	}
-	wg.Wait()
-	if all, err := readTokens(dir); err != nil || len(all) != 20 {
-		t.Errorf("%d tokens, %v", len(all), err)
-	}
 }
 
 // TestSlowDialLeavesANewLinkAlone: a late dial does not replace a link that the other

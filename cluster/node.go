@@ -17,6 +17,7 @@ import (
 
 	"github.com/erwik/erwik/cluster/internal/batch"
 	"github.com/erwik/erwik/cluster/internal/files"
+	"github.com/erwik/erwik/cluster/internal/jointoken"
 	"github.com/erwik/erwik/cluster/internal/pull"
 	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/mesh"
@@ -158,7 +159,7 @@ func Open(cfg Config) (*Node, error) {
 	n.wg.Go(n.loop)
 	n.files.Start(n.wg.Go)
 	for _, address := range cfg.Join {
-		n.spawn(func() { n.joiner.Run(address, joinToken(cfg.Token)) })
+		n.spawn(func() { n.joiner.Run(address, jointoken.Token(cfg.Token)) })
 	}
 	return n, nil
 }

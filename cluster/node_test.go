@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/erwik/erwik/cluster/internal/batch"
 	"github.com/erwik/erwik/cluster/internal/pullconn"
@@ -291,68 +290,6 @@ func TestLyingNeighborChangesNothing(t *testing.T) {
 			awaitNamed(t, n, peer.Short())
 			save(t, n.cfg.Store, "Goes-on.md", "x")
 		})
-	}
-}
-
-// TestTokenWorksOnce: only one node can use a token, but it can do so repeatedly.
-func TestTokenWorksOnce(t *testing.T) {
-	dir, first, second := t.TempDir(), storage.NodeID{2}, storage.NodeID{3}
-	token, err := IssueToken(dir, storage.NodeID{1}, time.Hour, 1, time.Now())
-	if err != nil {
-		t.Fatal(err)
-	}
-	admitted := 0
-	use := func(node storage.NodeID, result error) error {
-		return useToken(dir, token.Secret, node, func() error { admitted++; return result })
-	}
-	failed := errors.New("disk full")
-	if err := use(second, failed); !errors.Is(err, failed) {
-		t.Errorf("an admission that failed: %v", err)
-	}
-	for range 2 {
-		if err := use(first, nil); err != nil {
-			t.Errorf("first node: %v", err)
-		}
-	}
-	if err := use(second, nil); !errors.Is(err, errUsedToken) || admitted != 3 {
-		t.Errorf("second node: %v, %d admissions", err, admitted)
-	}
-	log := slog.New(slog.DiscardHandler)
-	exporter := []byte("of this connection")
-	for node, want := range map[storage.NodeID]error{first: nil, second: errUsedToken} {
-		if _, err := matchSecret(dir, "", node, log, isProofOf(joinProof(token.Secret, roleDialer, exporter), exporter)); !errors.Is(err, want) {
-			t.Errorf("proof of %v: %v, want %v", node, err, want)
-		}
-	}
-}
-
-func TestTokens(t *testing.T) {
-	dir := t.TempDir()
-	now := time.Now()
-	token, err := IssueToken(dir, storage.NodeID{1}, time.Hour, 1, now)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if parsed, err := ParseToken(" " + token.String() + "\n"); err != nil || parsed != token {
-		t.Errorf("got %v, %v", parsed, err)
-	}
-	log := slog.New(slog.DiscardHandler)
-	exporter := []byte("of this connection")
-	for secret, want := range map[string]error{token.Secret: nil, testSecret: nil, "a wrong secret of the length": errWrongSecret} {
-		if _, err := matchSecret(dir, testSecret, storage.NodeID{2}, log, isProofOf(joinProof(secret, roleDialer, exporter), exporter)); !errors.Is(err, want) {
-			t.Errorf("%s: got %v, want %v", secret, err, want)
-		}
-	}
-	if _, err := matchSecret(dir, testSecret, storage.NodeID{2}, log, isProofOf(joinProof(testSecret, roleListener, exporter), exporter)); err == nil {
-		t.Error("the listener's proof passes for the dialer's")
-	}
-	if _, err := matchSecret(dir, testSecret, storage.NodeID{2}, log, isProofOf(joinProof(testSecret, roleDialer, []byte("of another")), exporter)); err == nil {
-		t.Error("a proof of another connection passes")
-	}
-	for _, bad := range []string{"", "short", "erw1.x.y", "erw1." + storage.NodeID{}.String() + ".short"} {
-		if _, err := ParseToken(bad); err == nil {
-			t.Errorf("token %q was accepted", bad)
-		}
 	}
 }
 

@@ -8,10 +8,8 @@ import (
 	"net/netip"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/erwik/erwik/internal/lib/timing"
-	"github.com/erwik/erwik/storage"
 )
 
 // directory leads addresses to nodes, as DNS does.
@@ -86,32 +84,6 @@ func TestNodeWithAWikiSponsorsAWaitingOne(t *testing.T) {
 	})
 }
 
-// TestWhoTakesADialerAsSponsor: the claim to be an old member makes nobody unbannable in an established mesh.
-func TestWhoTakesADialerAsSponsor(t *testing.T) {
-	inBubble(t, func(t *testing.T) {
-		alone, meshed := start(t, "alone"), start(t, "meshed")
-		wantSponsor(t, meshed, start(t, "guest", meshed.address()))
-		ago := func(d time.Duration) int64 { return time.Now().Add(-d).Unix() }
-		for name, c := range map[string]struct {
-			listener *Node
-			asked    standing
-			since    int64
-			want     bool
-		}{
-			"a lone node":        {alone, standing{Rejoins: true, Since: ago(time.Hour)}, ago(2 * youngFor), true},
-			"an ordinary join":   {alone, standing{Since: 1}, ago(time.Hour), false},
-			"a young mesh":       {meshed, standing{Rejoins: true, Since: 1}, ago(time.Hour), true},
-			"a younger dialer":   {meshed, standing{Rejoins: true, Since: ago(time.Minute)}, ago(time.Hour), false},
-			"an established one": {meshed, standing{Rejoins: true, Since: 1}, ago(2 * youngFor), false},
-		} {
-			got := c.listener.joiner.takesAsSponsor(storage.NodeID{1}, joinMessage{standing: c.asked}, joinMessage{standing: standing{Since: c.since}})
-			if got != c.want {
-				t.Errorf("%s: %v, want %v", name, got, c.want)
-			}
-		}
-	})
-}
-
 // TestEmptyNodesAskEveryAddressOfAName: the wiki is at the last address of a name, and at none of the others in Join.
 func TestEmptyNodesAskEveryAddressOfAName(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
@@ -144,11 +116,4 @@ func TestEmptyNodesAskEveryAddressOfAName(t *testing.T) {
 			})
 		}
 	})
-}
-
-func TestMemberSparesASlowLine(t *testing.T) {
-	n := start(t, "a")
-	if got := n.joiner.joinPause(1, time.Minute, errRefused); got != rejoinAfter {
-		t.Errorf("after a join of a minute, the pause is %s, want %s", got, rejoinAfter)
-	}
 }

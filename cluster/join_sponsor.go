@@ -17,17 +17,6 @@ import (
 // whoever has the secret could become unbannable in an established wiki.
 const youngFor = 24 * time.Hour
 
-// standing is what both sides of a join say about themselves, to agree on the sponsor.
-type standing struct {
-	Since     int64 `json:"since,omitempty"`     // Unix time of the node's first commit, or the present
-	Empty     bool  `json:"empty,omitempty"`     // it has no pages or files
-	Surveying bool  `json:"surveying,omitempty"` // it is empty, and still asks others for a wiki
-	// Rejoins says that the dialer knew another node of its mesh at this address. It takes no sponsor.
-	Rejoins bool `json:"rejoins,omitempty"`
-	// Follows says that the listener takes the dialer as its sponsor.
-	Follows bool `json:"follows,omitempty"`
-}
-
 func (j *joiner) standing() standing {
 	return standing{Since: j.firstCommitTime(), Empty: j.cfg.Store.Stats().Commits == 0, Surveying: j.surveying()}
 }

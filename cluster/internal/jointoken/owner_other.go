@@ -1,5 +1,5 @@
 //go:build !unix
 
-package cluster
+package jointoken
 
 func handOver(string) error { return nil }

@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/jointoken"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 )
@@ -26,7 +27,7 @@ const (
 // Run joins the node at an address of Config.Join, and tries until that succeeds. With a shared secret, it goes on
 // for the life of the joiner, and joins again whenever another node has taken that place. It sends nothing while a
 // path leads to the member there.
-func (j *joiner) Run(address string, token joinToken) {
+func (j *joiner) Run(address string, token jointoken.Token) {
 	a := joinAttempt{address: address, token: token}
 	for attempts := 1; j.life.Err() == nil; attempts++ {
 		id, reached := j.reachesAgain(a)
@@ -60,7 +61,7 @@ func (j *joiner) Run(address string, token joinToken) {
 			return
 		}
 		if err == nil {
-			a.token, a.settled = joinToken{Secret: j.cfg.Secret}, true
+			a.token, a.settled = jointoken.Token{Secret: j.cfg.Secret}, true
 		}
 		if reached {
 			j.awaitLoss(id)

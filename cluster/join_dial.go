@@ -11,6 +11,7 @@ import (
 	"io"
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/jointoken"
 	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/storage"
 )
@@ -18,7 +19,7 @@ import (
 // joinAttempt is one attempt to join the node at an address of Config.Join.
 type joinAttempt struct {
 	address string
-	token   joinToken
+	token   jointoken.Token
 	// settled says that the address has led to a member in this run, which needs no further join.
 	settled bool
 	// plain asks for an ordinary join, also if the node there has replaced a member.
@@ -162,7 +163,7 @@ func refusalOf(answer joinMessage) error {
 		return errNoWikiYet
 	case answer.Code == codeForeignAccounts:
 		return fmt.Errorf("%w: %w", errRefused, errForeignAccounts)
-	case answer.Error == errExpiredToken.Error(), answer.Error == errUsedToken.Error():
+	case answer.Error == jointoken.ErrExpired.Error(), answer.Error == jointoken.ErrUsed.Error():
 		return fmt.Errorf("%w: %w: %s", errRefused, errSpentToken, answer.Error)
 	case answer.Error == errBanned.Error():
 		return fmt.Errorf("%w: %w", errRefused, cause.Mark(errBanned, cause.ErrBanned))
@@ -170,4 +171,22 @@ func refusalOf(answer joinMessage) error {
 		return fmt.Errorf("%w: %w", errRefused, cause.Mark(errPeerFull, cause.ErrPeerFull))
 	}
 	return fmt.Errorf("%w: %.500s", errRefused, answer.Error)
+}
+
+// explainHangUp finds out why a node closed a join without a response. Protocol 1 does that to a
+// request of another version, but responds to one of its own. The probe carries no proof.
+func (j *joiner) explainHangUp(ctx context.Context, address string, peer storage.NodeID, cause error) error {
+	conn, _, err := j.cfg.Node.DialJoin(ctx, address, peer)
+	if err != nil {
+		return cause
+	}
+	defer conn.Close()
+	defer context.AfterFunc(ctx, func() { conn.Close() })()
+	if err := writeJoin(conn, joinMessage{Version: 1}); err != nil {
+		return cause
+	}
+	if _, err := readJoin(conn); errors.Is(err, errVersion) {
+		return err
+	}
+	return cause
 }

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/erwik/erwik/cluster/internal/jointoken"
 )
 
 // Before empty nodes found a wiki with one another, each asks all nodes of Config.Join whether they have one. For this
@@ -80,7 +82,7 @@ func (j *joiner) addressesBehind(a joinAttempt) (all []string) {
 }
 
 // askAll joins the first of the nodes that has a wiki. It returns errNoWikiYet if all have answered that they have none.
-func (j *joiner) askAll(addresses []string, token joinToken) error {
+func (j *joiner) askAll(addresses []string, token jointoken.Token) error {
 	var (
 		asking  sync.WaitGroup
 		turn    sync.Mutex // one sponsor is enough, so the joins run one after another

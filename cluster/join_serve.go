@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/jointoken"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/storage"
 )
@@ -97,9 +98,9 @@ func isProofOf(proof, exporter []byte) func(secret string) bool {
 func (j *joiner) checkJoin(exporter []byte, asked joinMessage, from storage.NodeID) (secret string, err error) {
 	proof, err := hex.DecodeString(asked.Proof)
 	if err != nil {
-		return "", errWrongSecret
+		return "", jointoken.ErrWrongSecret
 	}
-	if secret, err = matchSecret(j.cfg.Dir, j.cfg.Secret, from, j.cfg.Logger, isProofOf(proof, exporter)); err != nil {
+	if secret, err = jointoken.Match(j.cfg.Dir, j.cfg.Secret, from, j.cfg.Logger, isProofOf(proof, exporter)); err != nil {
 		return "", err
 	}
 	if j.cfg.Store.IsBanned(from) {
@@ -129,5 +130,5 @@ func (j *joiner) admitDialer(from storage.NodeID, name, secret string, asSponsor
 	case secret == j.cfg.Secret:
 		return j.admit(j.cfg.Store.Admit, from, name)
 	}
-	return useToken(j.cfg.Dir, secret, from, func() error { return j.admit(j.cfg.Store.Admit, from, name) })
+	return jointoken.Use(j.cfg.Dir, secret, from, func() error { return j.admit(j.cfg.Store.Admit, from, name) })
 }

@@ -1,4 +1,8 @@
-package cluster
+// Package jointoken makes and checks what lets a node join: tokens, and the shared secret of a mesh.
+//
+// Tokens are kept in a file under a lock, so a command can issue one while the node runs, and concurrent joins
+// cannot use one more often than it allows.
+package jointoken
 
 import (
 	"crypto/rand"
@@ -28,8 +32,8 @@ const (
 	maxTokens    = 1000 // further ones replace the oldest
 )
 
-// newSecret returns a random secret that the nodes of a mesh can share.
-func newSecret() string { return secretPrefix + strings.ToLower(rand.Text()) }
+// NewSecret returns a random secret that the nodes of a mesh can share.
+func NewSecret() string { return secretPrefix + strings.ToLower(rand.Text()) }
 
 // stretch makes guesses expensive, because an attacker can compare them with a proof. The
 // parameters are the smallest ones that OWASP recommends: 19 MiB and two passes of Argon2id
@@ -38,34 +42,34 @@ func stretch(secret string) string {
 	return secretPrefix + hex.EncodeToString(argon2.IDKey([]byte(secret), []byte("erwik shared secret 1"), 2, 19<<10, 1, 32))
 }
 
-// joinToken lets one node join another.
-type joinToken struct {
+// Token lets one node join another.
+type Token struct {
 	Node   storage.NodeID // node that may see the secret; zero means any
 	Secret string
 }
 
 // String returns the text that `erwik token` prints.
-func (t joinToken) String() string { return tokenPrefix + t.Node.String() + "." + t.Secret }
+func (t Token) String() string { return tokenPrefix + t.Node.String() + "." + t.Secret }
 
-// parseToken reads the text of a token. Any other text is a shared secret, which takes some
+// Parse reads the text of a token. Any other text is a shared secret, which takes some
 // 50 ms unless [newSecret] has made it.
-func parseToken(text string) (joinToken, error) {
+func Parse(text string) (Token, error) {
 	text = strings.TrimSpace(text)
 	if rest, found := strings.CutPrefix(text, tokenPrefix); found {
 		node, secret, found := strings.Cut(rest, ".")
 		id, err := storage.ParseNodeID(node)
 		if err != nil || !found || len(secret) < minRandom {
-			return joinToken{}, errors.New("cluster: damaged join token; copy the whole line that `erwik token` printed")
+			return Token{}, errors.New("cluster: damaged join token; copy the whole line that `erwik token` printed")
 		}
-		return joinToken{Node: id, Secret: secret}, nil
+		return Token{Node: id, Secret: secret}, nil
 	}
 	if len(text) < minSecret {
-		return joinToken{}, fmt.Errorf("the shared secret has %d bytes, want at least %d. Create one: erwik token secret", len(text), minSecret)
+		return Token{}, fmt.Errorf("the shared secret has %d bytes, want at least %d. Create one: erwik token secret", len(text), minSecret)
 	}
 	if strings.HasPrefix(text, secretPrefix) && len(text) >= minRandom {
-		return joinToken{Secret: text}, nil
+		return Token{Secret: text}, nil
 	}
-	return joinToken{Secret: stretch(text)}, nil
+	return Token{Secret: stretch(text)}, nil
 }
 
 type issued struct {
@@ -81,10 +85,10 @@ func (t *issued) admits(node storage.NodeID) bool {
 	return len(t.Used) < max(t.Uses, 1) || slices.Contains(t.Used, node)
 }
 
-// issueToken creates a token for a number of nodes, and stores it in dir. The running
+// Issue creates a token for a number of nodes, and stores it in dir. The running
 // node finds it there.
-func issueToken(dir string, node storage.NodeID, ttl time.Duration, uses int, now time.Time) (joinToken, error) {
-	token := joinToken{Node: node, Secret: strings.ToLower(rand.Text())}
+func Issue(dir string, node storage.NodeID, ttl time.Duration, uses int, now time.Time) (Token, error) {
+	token := Token{Node: node, Secret: strings.ToLower(rand.Text())}
 	err := changeTokens(dir, func(all []issued) ([]issued, error) {
 		all = slices.DeleteFunc(all, func(t issued) bool { return now.After(t.Expires) })
 		all = all[max(0, len(all)-maxTokens+1):]
@@ -93,13 +97,13 @@ func issueToken(dir string, node storage.NodeID, ttl time.Duration, uses int, no
 	return token, err
 }
 
-// useToken stores that a node joined with a token. Concurrent joins cannot use the
+// Use stores that a node joined with a token. Concurrent joins cannot use the
 // token twice.
-func useToken(dir, secret string, node storage.NodeID, admit func() error) error {
+func Use(dir, secret string, node storage.NodeID, admit func() error) error {
 	return changeTokens(dir, func(all []issued) ([]issued, error) {
 		i := slices.IndexFunc(all, func(t issued) bool { return t.Secret == secret })
 		if i < 0 || !all[i].admits(node) {
-			return nil, errUsedToken
+			return nil, ErrUsed
 		}
 		if !slices.Contains(all[i].Used, node) {
 			all[i].Used = append(all[i].Used, node)
@@ -155,36 +159,36 @@ func readTokens(dir string) ([]issued, error) {
 
 // The reasons for which a proof is refused. The dialer recognizes some of them by their texts.
 var (
-	errNoSecret     = errors.New("this node has no valid join token. Create one: erwik token --data DIR")
-	errWrongSecret  = errors.New("the token or secret is wrong, or from another node. Create a token on the node that you join: erwik token --data DIR")
-	errUsedToken    = errors.New("the token is already used. Create a new one on the node that you join: erwik token --data DIR; for several nodes, add --uses N")
-	errExpiredToken = errors.New("the token has expired. Create a new one on the node that you join: erwik token --data DIR")
+	errNoSecret    = errors.New("this node has no valid join token. Create one: erwik token --data DIR")
+	ErrWrongSecret = errors.New("the token or secret is wrong, or from another node. Create a token on the node that you join: erwik token --data DIR")
+	ErrUsed        = errors.New("the token is already used. Create a new one on the node that you join: erwik token --data DIR; for several nodes, add --uses N")
+	ErrExpired     = errors.New("the token has expired. Create a new one on the node that you join: erwik token --data DIR")
 )
 
-// matchSecret returns the secret that a node has proved to know: the shared one, which may be empty, or that of
+// Match returns the secret that a node has proved to know: the shared one, which may be empty, or that of
 // a token in dir which admits it.
-func matchSecret(dir, shared string, from storage.NodeID, log *slog.Logger, isProved func(secret string) bool) (string, error) {
+func Match(dir, shared string, from storage.NodeID, log *slog.Logger, isProved func(secret string) bool) (string, error) {
 	result := errNoSecret
 	if shared != "" {
 		if isProved(shared) {
 			return shared, nil
 		}
-		result = errWrongSecret
+		result = ErrWrongSecret
 	}
 	tokens, err := readTokens(dir)
 	if err != nil {
 		log.Error("tokens", "err", err)
 	}
 	for _, t := range tokens {
-		result = errWrongSecret
+		result = ErrWrongSecret
 		if !isProved(t.Secret) {
 			continue
 		}
 		if time.Now().After(t.Expires) {
-			return "", errExpiredToken
+			return "", ErrExpired
 		}
 		if !t.admits(from) {
-			return "", errUsedToken
+			return "", ErrUsed
 		}
 		return t.Secret, nil
 	}
