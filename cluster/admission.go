@@ -4,11 +4,12 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/internal/jointoken"
+	"github.com/erwik/erwik/cluster/internal/joinwire"
 	"github.com/erwik/erwik/storage"
 )
 
 // ErrVersion means that the other side of a join runs a release that cannot talk to this one.
-var ErrVersion = errVersion
+var ErrVersion = joinwire.ErrVersion
 
 // NewSecret returns a random secret that the nodes of a mesh can share.
 func NewSecret() string { return jointoken.NewSecret() }

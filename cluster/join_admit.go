@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/joinwire"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/events"
@@ -24,7 +25,7 @@ const (
 )
 
 // introduce returns the introduction of this node for another one.
-func (j *joiner) introduce(to storage.NodeID) (i introduction) {
+func (j *joiner) introduce(to storage.NodeID) (i joinwire.Introduction) {
 	i.Admission = ed25519.Sign(j.cfg.Store.Key(), mesh.AdmissionBytes(to))
 	j.cfg.Node.WithCore(func(c *mesh.Core, _ mesh.Time) {
 		i.Known = c.Known()
@@ -37,7 +38,7 @@ func (j *joiner) introduce(to storage.NodeID) (i introduction) {
 
 // learn takes the introduction of another node. Only a sponsor is trusted to name nodes; a
 // newcomer could fill the mesh with nodes that do not exist.
-func (j *joiner) learn(i introduction, from storage.NodeID, sponsor bool) error {
+func (j *joiner) learn(i joinwire.Introduction, from storage.NodeID, sponsor bool) error {
 	var entries []*replicated.Entry
 	for _, b := range i.Entries {
 		r := wire.NewReader(b)
@@ -72,16 +73,16 @@ var errBanned = errors.New("this node is banned from the mesh. Export its pages,
 var errPeerFull = errors.New("the disk of that node is too full to admit another")
 
 // refusal returns the message that refuses a join. See refusalOf.
-func refusal(err error) joinMessage {
+func refusal(err error) joinwire.Message {
 	switch {
 	case errors.Is(err, storage.ErrDiskFull), errno.IsDiskFull(err):
 		err = errPeerFull
 	case errors.Is(err, errNoWikiYet):
-		return joinMessage{Error: err.Error(), Code: codeNoWikiYet}
+		return joinwire.Message{Error: err.Error(), Code: joinwire.CodeNoWikiYet}
 	case errors.Is(err, errForeignAccounts):
-		return joinMessage{Error: err.Error(), Code: codeForeignAccounts}
+		return joinwire.Message{Error: err.Error(), Code: joinwire.CodeForeignAccounts}
 	}
-	return joinMessage{Error: err.Error()}
+	return joinwire.Message{Error: err.Error()}
 }
 
 // admit makes a node a member by a commit.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/internal/jointoken"
+	"github.com/erwik/erwik/cluster/internal/joinwire"
 	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/storage"
 )
@@ -112,34 +113,34 @@ func (j *joiner) askToJoin(ctx context.Context, conn *tls.Conn, peer joinPeer) e
 		if request.Seeking && !answer.Seeking && !member {
 			j.noteUnion(request, members, nil)
 		}
-		err = j.takeSponsor(peer.id, answer.introduction)
+		err = j.takeSponsor(peer.id, answer.Introduction)
 	} else {
 		j.noteUnion(answer, answer.Known, members)
-		err = j.learn(answer.introduction, peer.id, false)
+		err = j.learn(answer.Introduction, peer.id, false)
 	}
 	if err != nil {
 		return err
 	}
-	return writeJoin(conn, joinMessage{introduction: j.introduce(peer.id).without(answer.introduction)})
+	return joinwire.Write(conn, joinwire.Message{Introduction: j.introduce(peer.id).Without(answer.Introduction)})
 }
 
 // exchangeProofs sends the first message, and returns it with an answer whose proof is valid.
-func (j *joiner) exchangeProofs(ctx context.Context, conn *tls.Conn, peer joinPeer) (request, answer joinMessage, err error) {
-	exporter, err := joinExporter(conn)
+func (j *joiner) exchangeProofs(ctx context.Context, conn *tls.Conn, peer joinPeer) (request, answer joinwire.Message, err error) {
+	exporter, err := joinwire.Exporter(conn)
 	if err != nil {
 		return request, answer, err
 	}
-	request = joinMessage{Proof: hex.EncodeToString(joinProof(peer.secret, roleDialer, exporter)), Name: j.cfg.Name}
-	request.Seeking, request.standing = j.seeksWiki(), j.standing()
+	request = joinwire.Message{Proof: hex.EncodeToString(joinwire.Proof(peer.secret, joinwire.RoleDialer, exporter)), Name: j.cfg.Name}
+	request.Seeking, request.Standing = j.seeksWiki(), j.standing()
 	request.Rejoins = peer.rejoins
 	request.Greeting, err = j.cfg.Greeter.Greeting(ctx)
 	if err == nil {
-		err = writeJoin(conn, request)
+		err = joinwire.Write(conn, request)
 	}
 	if err != nil {
 		return request, answer, err
 	}
-	answer, err = readJoin(conn)
+	answer, err = joinwire.Read(conn)
 	if errors.Is(err, io.EOF) {
 		err = j.explainHangUp(ctx, peer.address, peer.id, err)
 	}
@@ -148,20 +149,20 @@ func (j *joiner) exchangeProofs(ctx context.Context, conn *tls.Conn, peer joinPe
 		return request, answer, err
 	}
 	proof, err := hex.DecodeString(answer.Proof)
-	if err != nil || !hmac.Equal(proof, joinProof(peer.secret, roleListener, exporter)) {
+	if err != nil || !hmac.Equal(proof, joinwire.Proof(peer.secret, joinwire.RoleListener, exporter)) {
 		return request, answer, errors.New("the other node does not know the secret; possibly a man in the middle")
 	}
 	return request, answer, nil
 }
 
 // refusalOf returns the error of an answer, or nil. Refusals that older releases send have no code.
-func refusalOf(answer joinMessage) error {
+func refusalOf(answer joinwire.Message) error {
 	switch {
 	case answer.Error == "":
 		return nil
-	case answer.Code == codeNoWikiYet:
+	case answer.Code == joinwire.CodeNoWikiYet:
 		return errNoWikiYet
-	case answer.Code == codeForeignAccounts:
+	case answer.Code == joinwire.CodeForeignAccounts:
 		return fmt.Errorf("%w: %w", errRefused, errForeignAccounts)
 	case answer.Error == jointoken.ErrExpired.Error(), answer.Error == jointoken.ErrUsed.Error():
 		return fmt.Errorf("%w: %w: %s", errRefused, errSpentToken, answer.Error)
@@ -182,10 +183,10 @@ func (j *joiner) explainHangUp(ctx context.Context, address string, peer storage
 	}
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { conn.Close() })()
-	if err := writeJoin(conn, joinMessage{Version: 1}); err != nil {
+	if err := joinwire.Write(conn, joinwire.Message{Version: 1}); err != nil {
 		return cause
 	}
-	if _, err := readJoin(conn); errors.Is(err, errVersion) {
+	if _, err := joinwire.Read(conn); errors.Is(err, joinwire.ErrVersion) {
 		return err
 	}
 	return cause

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/internal/jointoken"
+	"github.com/erwik/erwik/cluster/internal/joinwire"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 )
@@ -106,7 +107,7 @@ func (j *joiner) joinPause(attempts int, took time.Duration, err error) time.Dur
 
 // reportJoin tells the operator of a failed attempt. That a member is down is reported elsewhere.
 func (j *joiner) reportJoin(a joinAttempt, err error, pause time.Duration) {
-	refused := errors.Is(err, errRefused) || errors.Is(err, errVersion)
+	refused := errors.Is(err, errRefused) || errors.Is(err, joinwire.ErrVersion)
 	if (refused || !a.settled) && !errors.Is(err, errForeignAccounts) {
 		j.setJoinError(fmt.Errorf("join %s: %w", a.address, err))
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/internal/jointoken"
+	"github.com/erwik/erwik/cluster/internal/joinwire"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/storage"
 )
@@ -28,16 +29,16 @@ func (j *joiner) Serve(conn *tls.Conn, from storage.NodeID) error {
 	refuse := func(err error) error {
 		j.cfg.Node.Count("join_refused", 1)
 		j.cfg.Node.RefusedJoin(conn.RemoteAddr().String(), err)
-		return errors.Join(err, writeJoin(conn, refusal(err)))
+		return errors.Join(err, joinwire.Write(conn, refusal(err)))
 	}
-	asked, err := readJoin(conn)
-	if errors.Is(err, errVersion) {
+	asked, err := joinwire.Read(conn)
+	if errors.Is(err, joinwire.ErrVersion) {
 		return refuse(err)
 	}
 	if err != nil {
 		return err
 	}
-	exporter, err := joinExporter(conn)
+	exporter, err := joinwire.Exporter(conn)
 	if err != nil {
 		return err
 	}
@@ -49,39 +50,39 @@ func (j *joiner) Serve(conn *tls.Conn, from storage.NodeID) error {
 		return refuse(err)
 	}
 	if j.defersFounding(asked) {
-		return writeJoin(conn, refusal(errNoWikiYet))
+		return joinwire.Write(conn, refusal(errNoWikiYet))
 	}
 	greeting, err := j.greetDialer(from, asked)
 	if err != nil {
 		return refuse(err)
 	}
-	answer := joinMessage{Proof: hex.EncodeToString(joinProof(secret, roleListener, exporter)), Name: j.cfg.Name, Greeting: greeting}
-	answer.standing = j.standing()
+	answer := joinwire.Message{Proof: hex.EncodeToString(joinwire.Proof(secret, joinwire.RoleListener, exporter)), Name: j.cfg.Name, Greeting: greeting}
+	answer.Standing = j.standing()
 	answer.Follows = secret == j.cfg.Secret && j.takesAsSponsor(from, asked, answer)
 	members := j.cfg.Store.Members()
 	err = j.admitDialer(from, asked.Name, secret, answer.Follows)
 	if err != nil {
-		return errors.Join(err, writeJoin(conn, refusal(fmt.Errorf("store admission: %w", err))))
+		return errors.Join(err, joinwire.Write(conn, refusal(fmt.Errorf("store admission: %w", err))))
 	}
 	j.noteFounding(asked)
 	j.cfg.Logger.Info("node joined", "node", asked.Name, "id", from.String(), "address", conn.RemoteAddr().String())
-	answer.Seeking, answer.introduction = j.seeksWiki(), j.introduce(from)
-	if err := writeJoin(conn, answer); err != nil {
+	answer.Seeking, answer.Introduction = j.seeksWiki(), j.introduce(from)
+	if err := joinwire.Write(conn, answer); err != nil {
 		return err
 	}
-	theirs, err := readJoin(conn)
+	theirs, err := joinwire.Read(conn)
 	if err != nil {
 		return err
 	}
 	switch {
 	case answer.Follows:
 		j.noteUnion(answer, members, nil)
-		err = j.takeSponsor(from, theirs.introduction)
+		err = j.takeSponsor(from, theirs.Introduction)
 	case asked.Seeking && !answer.Seeking && asked.Since != 0:
 		j.noteUnion(asked, theirs.Known, members)
 		fallthrough
 	default:
-		err = j.learn(theirs.introduction, from, false)
+		err = j.learn(theirs.Introduction, from, false)
 	}
 	if err != nil {
 		return err
@@ -92,10 +93,12 @@ func (j *joiner) Serve(conn *tls.Conn, from storage.NodeID) error {
 
 // isProofOf returns a function that reports whether a dialer's proof is that of a secret. It takes constant time.
 func isProofOf(proof, exporter []byte) func(secret string) bool {
-	return func(secret string) bool { return hmac.Equal(proof, joinProof(secret, roleDialer, exporter)) }
+	return func(secret string) bool {
+		return hmac.Equal(proof, joinwire.Proof(secret, joinwire.RoleDialer, exporter))
+	}
 }
 
-func (j *joiner) checkJoin(exporter []byte, asked joinMessage, from storage.NodeID) (secret string, err error) {
+func (j *joiner) checkJoin(exporter []byte, asked joinwire.Message, from storage.NodeID) (secret string, err error) {
 	proof, err := hex.DecodeString(asked.Proof)
 	if err != nil {
 		return "", jointoken.ErrWrongSecret
@@ -111,7 +114,7 @@ func (j *joiner) checkJoin(exporter []byte, asked joinMessage, from storage.Node
 }
 
 // greetDialer takes the greeting of the dialer, and returns that of this node.
-func (j *joiner) greetDialer(from storage.NodeID, asked joinMessage) (json.RawMessage, error) {
+func (j *joiner) greetDialer(from storage.NodeID, asked joinwire.Message) (json.RawMessage, error) {
 	greeting, err := j.cfg.Greeter.Greeting(j.life)
 	if err != nil {
 		return nil, err

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/joinwire"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -17,8 +18,8 @@ import (
 // whoever has the secret could become unbannable in an established wiki.
 const youngFor = 24 * time.Hour
 
-func (j *joiner) standing() standing {
-	return standing{Since: j.firstCommitTime(), Empty: j.cfg.Store.Stats().Commits == 0, Surveying: j.surveying()}
+func (j *joiner) standing() joinwire.Standing {
+	return joinwire.Standing{Since: j.firstCommitTime(), Empty: j.cfg.Store.Stats().Commits == 0, Surveying: j.surveying()}
 }
 
 // firstCommitTime returns the value of standing.Since.
@@ -47,7 +48,7 @@ func (j *joiner) hasMesh() bool {
 }
 
 // takesAsSponsor reports whether this node, as the listener, takes the dialer as its sponsor. ours is its own answer.
-func (j *joiner) takesAsSponsor(dialer storage.NodeID, asked, ours joinMessage) bool {
+func (j *joiner) takesAsSponsor(dialer storage.NodeID, asked, ours joinwire.Message) bool {
 	if asked.Since == 0 { // an older release takes the listener as its sponsor in any case
 		return false
 	}
@@ -60,12 +61,12 @@ func (j *joiner) takesAsSponsor(dialer storage.NodeID, asked, ours joinMessage) 
 
 // isSponsored reports whether the dialer takes the listener as its sponsor. If neither side takes one, each can ban
 // the other. A younger member has come in through somebody else, so the dialer does not join through it.
-func isSponsored(request, answer joinMessage, member bool) bool {
+func isSponsored(request, answer joinwire.Message, member bool) bool {
 	return !request.Rejoins && !answer.Follows && (!member || answer.Since <= request.Since)
 }
 
 // takeSponsor stores what a sponsor has sent.
-func (j *joiner) takeSponsor(id storage.NodeID, i introduction) error {
+func (j *joiner) takeSponsor(id storage.NodeID, i joinwire.Introduction) error {
 	if err := j.learn(i, id, true); err != nil {
 		return err
 	}
@@ -102,7 +103,7 @@ func (j *joiner) strangers() strangerKeeper {
 }
 
 // noteUnion reports the nodes on a stranger's side of a join, except those that were members already.
-func (j *joiner) noteUnion(stranger joinMessage, nodes, members []storage.NodeID) {
+func (j *joiner) noteUnion(stranger joinwire.Message, nodes, members []storage.NodeID) {
 	nodes = slices.DeleteFunc(slices.Clone(nodes), func(id storage.NodeID) bool { return slices.Contains(members, id) })
 	if !stranger.Empty && len(nodes) > 0 {
 		j.strangers().United(nodes)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/internal/jointoken"
+	"github.com/erwik/erwik/cluster/internal/joinwire"
 )
 
 // Before empty nodes found a wiki with one another, each asks all nodes of Config.Join whether they have one. For this
@@ -39,7 +40,7 @@ func (j *joiner) surveying() bool {
 }
 
 // defersFounding reports whether a join must wait, because neither side has found the wiki, and one still asks for it.
-func (j *joiner) defersFounding(asked joinMessage) bool {
+func (j *joiner) defersFounding(asked joinwire.Message) bool {
 	return asked.Seeking && j.seeksWiki() && (asked.Surveying || j.surveying())
 }
 

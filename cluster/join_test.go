@@ -9,6 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/erwik/erwik/cluster/internal/jointoken"
+	"github.com/erwik/erwik/cluster/internal/joinwire"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -38,7 +39,7 @@ func TestTokenWorksOnce(t *testing.T) {
 	log := slog.New(slog.DiscardHandler)
 	exporter := []byte("of this connection")
 	for node, want := range map[storage.NodeID]error{first: nil, second: jointoken.ErrUsed} {
-		if _, err := jointoken.Match(dir, "", node, log, isProofOf(joinProof(token.Secret, roleDialer, exporter), exporter)); !errors.Is(err, want) {
+		if _, err := jointoken.Match(dir, "", node, log, isProofOf(joinwire.Proof(token.Secret, joinwire.RoleDialer, exporter), exporter)); !errors.Is(err, want) {
 			t.Errorf("proof of %v: %v, want %v", node, err, want)
 		}
 	}
@@ -57,14 +58,14 @@ func TestTokens(t *testing.T) {
 	log := slog.New(slog.DiscardHandler)
 	exporter := []byte("of this connection")
 	for secret, want := range map[string]error{token.Secret: nil, sharedSecret: nil, "a wrong secret of the length": jointoken.ErrWrongSecret} {
-		if _, err := jointoken.Match(dir, sharedSecret, storage.NodeID{2}, log, isProofOf(joinProof(secret, roleDialer, exporter), exporter)); !errors.Is(err, want) {
+		if _, err := jointoken.Match(dir, sharedSecret, storage.NodeID{2}, log, isProofOf(joinwire.Proof(secret, joinwire.RoleDialer, exporter), exporter)); !errors.Is(err, want) {
 			t.Errorf("%s: got %v, want %v", secret, err, want)
 		}
 	}
-	if _, err := jointoken.Match(dir, sharedSecret, storage.NodeID{2}, log, isProofOf(joinProof(sharedSecret, roleListener, exporter), exporter)); err == nil {
+	if _, err := jointoken.Match(dir, sharedSecret, storage.NodeID{2}, log, isProofOf(joinwire.Proof(sharedSecret, joinwire.RoleListener, exporter), exporter)); err == nil {
 		t.Error("the listener's proof passes for the dialer's")
 	}
-	if _, err := jointoken.Match(dir, sharedSecret, storage.NodeID{2}, log, isProofOf(joinProof(sharedSecret, roleDialer, []byte("of another")), exporter)); err == nil {
+	if _, err := jointoken.Match(dir, sharedSecret, storage.NodeID{2}, log, isProofOf(joinwire.Proof(sharedSecret, joinwire.RoleDialer, []byte("of another")), exporter)); err == nil {
 		t.Error("a proof of another connection passes")
 	}
 	for _, bad := range []string{"", "short", "erw1.x.y", "erw1." + storage.NodeID{}.String() + ".short"} {
@@ -83,17 +84,17 @@ func TestWhoTakesADialerAsSponsor(t *testing.T) {
 	ago := func(d time.Duration) int64 { return time.Now().Add(-d).Unix() }
 	for name, c := range map[string]struct {
 		listener *joiner
-		asked    standing
+		asked    joinwire.Standing
 		since    int64
 		want     bool
 	}{
-		"a lone node":        {alone, standing{Rejoins: true, Since: ago(time.Hour)}, ago(2 * youngFor), true},
-		"an ordinary join":   {alone, standing{Since: 1}, ago(time.Hour), false},
-		"a young mesh":       {meshed, standing{Rejoins: true, Since: 1}, ago(time.Hour), true},
-		"a younger dialer":   {meshed, standing{Rejoins: true, Since: ago(time.Minute)}, ago(time.Hour), false},
-		"an established one": {meshed, standing{Rejoins: true, Since: 1}, ago(2 * youngFor), false},
+		"a lone node":        {alone, joinwire.Standing{Rejoins: true, Since: ago(time.Hour)}, ago(2 * youngFor), true},
+		"an ordinary join":   {alone, joinwire.Standing{Since: 1}, ago(time.Hour), false},
+		"a young mesh":       {meshed, joinwire.Standing{Rejoins: true, Since: 1}, ago(time.Hour), true},
+		"a younger dialer":   {meshed, joinwire.Standing{Rejoins: true, Since: ago(time.Minute)}, ago(time.Hour), false},
+		"an established one": {meshed, joinwire.Standing{Rejoins: true, Since: 1}, ago(2 * youngFor), false},
 	} {
-		got := c.listener.takesAsSponsor(storage.NodeID{1}, joinMessage{standing: c.asked}, joinMessage{standing: standing{Since: c.since}})
+		got := c.listener.takesAsSponsor(storage.NodeID{1}, joinwire.Message{Standing: c.asked}, joinwire.Message{Standing: joinwire.Standing{Since: c.since}})
 		if got != c.want {
 			t.Errorf("%s: %v, want %v", name, got, c.want)
 		}

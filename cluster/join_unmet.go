@@ -5,6 +5,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/erwik/erwik/cluster/internal/joinwire"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -43,7 +44,7 @@ func (j *joiner) awaitsWiki() bool { return !j.isReady() && j.cfg.Store.Stats().
 func (j *joiner) seeksWiki() bool { return j.awaitsWiki() || len(j.unmet()) > 0 }
 
 // noteFounding takes the message of the other side of a join, before that join makes this node ready.
-func (j *joiner) noteFounding(theirs joinMessage) {
+func (j *joiner) noteFounding(theirs joinwire.Message) {
 	if !theirs.Seeking || !j.awaitsWiki() {
 		return
 	}

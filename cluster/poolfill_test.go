@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"testing"
 
+	"github.com/erwik/erwik/cluster/internal/joinwire"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/storage"
@@ -20,17 +21,17 @@ func TestNewcomerNamesGhosts(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	exporter, err := joinExporter(conn)
+	exporter, err := joinwire.Exporter(conn)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := writeJoin(conn, joinMessage{Proof: hex.EncodeToString(joinProof(testSecret, roleDialer, exporter)), Name: "evil"}); err != nil {
+	if err := joinwire.Write(conn, joinwire.Message{Proof: hex.EncodeToString(joinwire.Proof(testSecret, joinwire.RoleDialer, exporter)), Name: "evil"}); err != nil {
 		t.Fatal(err)
 	}
-	if answer, err := readJoin(conn); err != nil || answer.Error != "" {
+	if answer, err := joinwire.Read(conn); err != nil || answer.Error != "" {
 		t.Fatalf("join: %v %s", err, answer.Error)
 	}
-	var ghosts introduction
+	var ghosts joinwire.Introduction
 	for range 1000 {
 		public, key, _ := ed25519.GenerateKey(nil)
 		id := storage.NodeID(public)
@@ -40,7 +41,7 @@ func TestNewcomerNamesGhosts(t *testing.T) {
 		copy(e.Sig[:], ed25519.Sign(key, e.SignedBytes(nil)))
 		ghosts.Known, ghosts.Entries = append(ghosts.Known, id), append(ghosts.Entries, e.Append(nil))
 	}
-	if err := writeJoin(conn, joinMessage{introduction: ghosts}); err != nil {
+	if err := joinwire.Write(conn, joinwire.Message{Introduction: ghosts}); err != nil {
 		t.Fatal(err)
 	}
 	conn.Read(make([]byte, 1)) // the far end closes when it has read all

@@ -8,6 +8,7 @@ import (
 	"net"
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/joinwire"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/storage"
 )
@@ -57,7 +58,7 @@ func (n *Node) askGreeting(ctx context.Context, peer storage.NodeID) (json.RawMe
 	}
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { conn.Close() })()
-	response, err := readJoin(conn)
+	response, err := joinwire.Read(conn)
 	if err != nil {
 		return nil, err
 	}
@@ -72,11 +73,11 @@ func (n *Node) serveGreeting(from storage.NodeID, conn net.Conn) {
 	ctx, cancel := context.WithTimeout(n.ctx, joinTime)
 	defer cancel()
 	greeting, err := n.greeter().Greeting(ctx)
-	response := joinMessage{Greeting: greeting}
+	response := joinwire.Message{Greeting: greeting}
 	if err != nil {
 		response.Error = err.Error()
 	}
-	if err := errors.Join(conn.SetDeadline(time.Now().Add(joinTime)), writeJoin(conn, response)); err != nil {
+	if err := errors.Join(conn.SetDeadline(time.Now().Add(joinTime)), joinwire.Write(conn, response)); err != nil {
 		n.log.Debug("send greeting", "node", from.String(), "err", err)
 	}
 }

@@ -1,4 +1,8 @@
-package cluster
+// Package joinwire defines the messages of a join, and the proofs of its secret.
+//
+// A proof is an HMAC over the TLS exporter. So the secret is never sent, and a proof is good for one connection and
+// one role only. docs/PROTOCOL.md has the order of the messages.
+package joinwire
 
 import (
 	"cmp"
@@ -22,39 +26,39 @@ const (
 
 // The roles of a proof.
 const (
-	roleDialer   = "erwik join 1 dialer\x00"
-	roleListener = "erwik join 1 listener\x00"
+	RoleDialer   = "erwik join 1 dialer\x00"
+	RoleListener = "erwik join 1 listener\x00"
 )
 
-// errVersion means that the other side of a join runs a release that cannot talk to this one.
-var errVersion = errors.New("version mismatch")
+// ErrVersion means that the other side of a join runs a release that cannot talk to this one.
+var ErrVersion = errors.New("version mismatch")
 
 func versionMismatch(theirs int) error {
-	return fmt.Errorf("%w: the other node speaks mesh protocol %d, this node %d; upgrade the older one", errVersion, theirs, joinVersion)
+	return fmt.Errorf("%w: the other node speaks mesh protocol %d, this node %d; upgrade the older one", ErrVersion, theirs, joinVersion)
 }
 
-// joinMessage is one step of a join. The dialer sends its proof and name, the listener its
+// Message is one step of a join. The dialer sends its proof and name, the listener its
 // proof and introduction, and the dialer its introduction.
-type joinMessage struct {
+type Message struct {
 	Version int    `json:"version"`
 	Proof   string `json:"proof,omitempty"`
 	Name    string `json:"name,omitempty"`
-	introduction
+	Introduction
 	Greeting json.RawMessage `json:"greeting,omitempty"` // see cluster.Greeter; older releases ignore it
 	Seeking  bool            `json:"seeking,omitempty"`  // the wiki that it was told to join may be elsewhere; older releases ignore it
-	standing                 // older releases ignore it
+	Standing                 // older releases ignore it
 	Error    string          `json:"error,omitempty"`
 	Code     string          `json:"code,omitempty"` // names some errors
 }
 
 // The codes of refusals.
 const (
-	codeNoWikiYet       = "no_wiki_yet"
-	codeForeignAccounts = "foreign_accounts"
+	CodeNoWikiYet       = "no_wiki_yet"
+	CodeForeignAccounts = "foreign_accounts"
 )
 
-// standing is what both sides of a join say about themselves, to agree on the sponsor.
-type standing struct {
+// Standing is what both sides of a join say about themselves, to agree on the sponsor.
+type Standing struct {
 	Since     int64 `json:"since,omitempty"`     // Unix time of the node's first commit, or the present
 	Empty     bool  `json:"empty,omitempty"`     // it has no pages or files
 	Surveying bool  `json:"surveying,omitempty"` // it is empty, and still asks others for a wiki
@@ -64,16 +68,16 @@ type standing struct {
 	Follows bool `json:"follows,omitempty"`
 }
 
-// introduction holds the nodes and entries of a mesh. A node sends it only to a far end that has
+// Introduction holds the nodes and entries of a mesh. A node sends it only to a far end that has
 // proved that it knows the secret.
-type introduction struct {
+type Introduction struct {
 	Known     []storage.NodeID `json:"known,omitempty"`
 	Entries   [][]byte         `json:"entries,omitempty"`
 	Admission []byte           `json:"admission,omitempty"` // signature that admits the other side
 }
 
-// without leaves out the entries that the far end has sent itself. A slow line would carry them twice.
-func (i introduction) without(theirs introduction) introduction {
+// Without leaves out the entries that the far end has sent itself. A slow line would carry them twice.
+func (i Introduction) Without(theirs Introduction) Introduction {
 	sent := make(map[string]bool, len(theirs.Entries))
 	for _, e := range theirs.Entries {
 		sent[string(e)] = true
@@ -82,22 +86,22 @@ func (i introduction) without(theirs introduction) introduction {
 	return i
 }
 
-// joinProof returns the proof that one side of a connection knows a secret.
-func joinProof(secret, role string, exporter []byte) []byte {
+// Proof returns the proof that one side of a connection knows a secret.
+func Proof(secret, role string, exporter []byte) []byte {
 	mac := hmac.New(sha256.New, []byte(secret))
 	mac.Write([]byte(role))
 	mac.Write(exporter)
 	return mac.Sum(nil)
 }
 
-// joinExporter returns the value that only the two ends of a connection share.
-func joinExporter(conn *tls.Conn) ([]byte, error) {
+// Exporter returns the value that only the two ends of a connection share.
+func Exporter(conn *tls.Conn) ([]byte, error) {
 	state := conn.ConnectionState()
 	return state.ExportKeyingMaterial("EXPORTER-erwik-join", nil, 32)
 }
 
-// writeJoin sends a message. One without a version gets the current one.
-func writeJoin(conn io.Writer, m joinMessage) error {
+// Write sends a message. One without a version gets the current one.
+func Write(conn io.Writer, m Message) error {
 	m.Version = cmp.Or(m.Version, joinVersion)
 	text, err := json.Marshal(m)
 	if err != nil {
@@ -107,8 +111,8 @@ func writeJoin(conn io.Writer, m joinMessage) error {
 	return err
 }
 
-// readJoin receives a message. The error is errVersion if that has another version.
-func readJoin(conn io.Reader) (m joinMessage, err error) {
+// Read receives a message. The error is errVersion if that has another version.
+func Read(conn io.Reader) (m Message, err error) {
 	var head [4]byte
 	if _, err := io.ReadFull(conn, head[:]); err != nil {
 		return m, fmt.Errorf("read join: %w", err)
