@@ -3,6 +3,7 @@ package cluster
 import (
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/join"
 	"github.com/erwik/erwik/cluster/internal/jointoken"
 	"github.com/erwik/erwik/cluster/internal/joinwire"
 	"github.com/erwik/erwik/storage"
@@ -38,8 +39,8 @@ func IssueToken(dir string, node storage.NodeID, ttl time.Duration, uses int, no
 }
 
 // newJoiner returns the part of the node that joins others, and admits them.
-func (n *Node) newJoiner() *joiner {
-	return newJoiner(n.ctx, joinConfig{
+func (n *Node) newJoiner() *join.Joiner {
+	return join.New(n.ctx, join.Config{
 		Store: n.cfg.Store, Dir: n.cfg.Dir, Name: n.cfg.Name, Secret: n.cfg.Secret, Join: n.cfg.Join,
 		Greeter: n.greeter(), Node: host{n}, Logger: n.log, Lookup: n.cfg.lookup,
 	})

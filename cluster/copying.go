@@ -147,9 +147,9 @@ func (n *Node) announceCopy(before, now mesh.Copy) {
 // awaitsFirstCommit covers the time before a new node knows what it lacks. A sponsor has at least one
 // commit: the admission.
 func (n *Node) awaitsFirstCommit() (awaits, founder bool) {
-	sponsor, _ := n.joiner.sponsor()
+	sponsor, _ := n.joiner.Sponsor()
 	if sponsor.IsZero() {
-		founder = n.joiner.founds()
+		founder = n.joiner.Founds()
 		return !founder && !n.hasMetNodes(), founder
 	}
 	if n.copy.begun {

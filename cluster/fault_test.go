@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/erwik/erwik/cluster/internal/join"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/internal/lib/timing"
 )
@@ -15,7 +16,7 @@ import (
 func TestJoinsUnderWayAreBounded(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		a, b := start(t, "a"), start(t, "b")
-		for range maxJoins + 1 {
+		for range join.MaxServed + 1 {
 			conn, err := b.dialTLS(t.Context(), a.address(), protoJoin, a.self)
 			if err != nil {
 				t.Fatal(err)

@@ -257,7 +257,7 @@ func (c *countedConn) belongs(p *peerNotes) {
 
 // unmetAmong leaves out the addresses that members advertise, because the next attempt to join them may be far off.
 func (n *Node) unmetAmong(h *Health) []string {
-	return slices.DeleteFunc(n.joiner.unmet(), func(address string) bool {
+	return slices.DeleteFunc(n.joiner.Unmet(), func(address string) bool {
 		advertises := func(p PeerHealth) bool { return slices.Contains(p.Addresses, address) }
 		return slices.Contains(h.Addresses, address) || slices.ContainsFunc(h.Peers, advertises)
 	})

@@ -17,6 +17,7 @@ import (
 
 	"github.com/erwik/erwik/cluster/internal/batch"
 	"github.com/erwik/erwik/cluster/internal/files"
+	"github.com/erwik/erwik/cluster/internal/join"
 	"github.com/erwik/erwik/cluster/internal/jointoken"
 	"github.com/erwik/erwik/cluster/internal/pull"
 	"github.com/erwik/erwik/cluster/internal/pullconn"
@@ -68,7 +69,7 @@ type Node struct {
 	cert   tls.Certificate
 	hub    *link.Hub
 	packer batch.Packer
-	joiner *joiner
+	joiner *join.Joiner
 	pulls  *pull.Puller
 	files  *files.Fetcher
 	start  time.Time
@@ -232,7 +233,7 @@ const statePrefix = "mesh/"
 
 func (n *Node) setSelf(core *mesh.Core, now mesh.Time) error {
 	r := mesh.Record{Name: n.cfg.Name, Addresses: n.state.ownAddresses(), Version: n.cfg.Version, MergeRules: n.cfg.MergeRules}
-	r.Sponsor, r.Admission = n.joiner.sponsor()
+	r.Sponsor, r.Admission = n.joiner.Sponsor()
 	return core.SetSelf(now, mesh.Self{Record: r, UnixMillis: uint64(time.Now().UnixMilli())})
 }
 

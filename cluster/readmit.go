@@ -8,6 +8,7 @@ import (
 	"net"
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/join"
 	"github.com/erwik/erwik/cluster/internal/joinwire"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/storage"
@@ -39,7 +40,7 @@ func (n *Node) readmit(r mesh.Readmit) {
 }
 
 func (n *Node) acceptGreeting(peer storage.NodeID) error {
-	ctx, cancel := context.WithTimeout(n.ctx, joinTime)
+	ctx, cancel := context.WithTimeout(n.ctx, join.Timeout)
 	defer cancel()
 	if _, err := n.greeter().Greeting(ctx); err != nil { // as in a join, it comes before Accept
 		return err
@@ -70,14 +71,14 @@ func (n *Node) askGreeting(ctx context.Context, peer storage.NodeID) (json.RawMe
 
 func (n *Node) serveGreeting(from storage.NodeID, conn net.Conn) {
 	defer conn.Close()
-	ctx, cancel := context.WithTimeout(n.ctx, joinTime)
+	ctx, cancel := context.WithTimeout(n.ctx, join.Timeout)
 	defer cancel()
 	greeting, err := n.greeter().Greeting(ctx)
 	response := joinwire.Message{Greeting: greeting}
 	if err != nil {
 		response.Error = err.Error()
 	}
-	if err := errors.Join(conn.SetDeadline(time.Now().Add(joinTime)), joinwire.Write(conn, response)); err != nil {
+	if err := errors.Join(conn.SetDeadline(time.Now().Add(join.Timeout)), joinwire.Write(conn, response)); err != nil {
 		n.log.Debug("send greeting", "node", from.String(), "err", err)
 	}
 }

@@ -43,12 +43,12 @@ func TestLostAdmission(t *testing.T) {
 			c.Greeter = &pickyGreeter{name: "b"}
 			f.closed.Store(c.Listen, true)
 		})
-		welcome := a.joiner.introduce(b.self)
+		welcome := a.joiner.Introduce(b.self)
 		if err := b.cfg.Store.AdmitSponsor(t.Context(), a.self, "a"); err != nil {
 			t.Fatal(err)
 		}
 		b.updateMembers()
-		if err := b.joiner.takeSponsor(a.self, welcome); err != nil {
+		if err := b.joiner.TakeSponsor(a.self, welcome); err != nil {
 			t.Fatal(err)
 		}
 		save(t, b.cfg.Store, "Plan.md", "only on b")

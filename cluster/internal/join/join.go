@@ -1,4 +1,9 @@
-package cluster
+// Package join makes a node a member of a mesh, and admits others: both sides of the protocol erwik-join.
+//
+// Each side proves that it knows a secret, the dialer first. Then they agree on the sponsor, admit each other, and
+// exchange what they know of the mesh. The [Joiner] also repeats failed joins, and keeps empty nodes from founding
+// a new wiki while the one that they were told to join may only be down.
+package join
 
 import (
 	"context"
@@ -16,8 +21,8 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// joinNode is what a joiner needs from its node.
-type joinNode interface {
+// Node is what a joiner needs from its node.
+type Node interface {
 	// DialJoin opens a connection for a join, and returns the node at its far end. Unless want is zero, it is that node.
 	DialJoin(ctx context.Context, address string, want storage.NodeID) (*tls.Conn, storage.NodeID, error)
 	// CheckCapabilities refuses a node that lacks an active capability.
@@ -42,31 +47,31 @@ type joinNode interface {
 	RefusedJoin(address string, err error)
 }
 
-// joinGreeter is the Greeter of package cluster. It may also be a strangerKeeper.
-type joinGreeter interface {
+// Greeter is the Greeter of package cluster. It may also be a strangerKeeper.
+type Greeter interface {
 	Greeting(ctx context.Context) (json.RawMessage, error)
 	Accept(ctx context.Context, peer storage.NodeID, greeting json.RawMessage) error
 }
 
-// joinConfig connects a joiner to its node.
-type joinConfig struct {
+// Config connects a joiner to its node.
+type Config struct {
 	Store   *storage.Store
 	Dir     string   // of the join tokens
 	Name    string   // of this node
 	Secret  string   // shared secret; "" allows only tokens
 	Join    []string // HOST:PORT of the nodes to join
-	Greeter joinGreeter
-	Node    joinNode
+	Greeter Greeter
+	Node    Node
 	Logger  *slog.Logger
 	// Lookup resolves a host name. If it is nil, a name stands for one node.
 	Lookup func(ctx context.Context, network, host string) ([]netip.Addr, error)
 }
 
-// joiner takes both sides of a node's joins. It starts no goroutine that outlasts a call, and all methods are safe for
+// Joiner takes both sides of a node's joins. It starts no goroutine that outlasts a call, and all methods are safe for
 // concurrent use.
-type joiner struct {
+type Joiner struct {
 	life  context.Context
-	cfg   joinConfig
+	cfg   Config
 	self  storage.NodeID
 	start time.Time
 
@@ -81,34 +86,34 @@ type joiner struct {
 	admission []byte // ID and signature of the sponsor
 }
 
-// newJoiner returns a joiner whose work ends with life. Call Restore before any other method.
-func newJoiner(life context.Context, cfg joinConfig) *joiner {
-	return &joiner{life: life, cfg: cfg, self: cfg.Store.Node(), start: time.Now(), serving: make(chan struct{}, maxJoins)}
+// New returns a joiner whose work ends with life. Call Restore before any other method.
+func New(life context.Context, cfg Config) *Joiner {
+	return &Joiner{life: life, cfg: cfg, self: cfg.Store.Node(), start: time.Now(), serving: make(chan struct{}, MaxServed)}
 }
 
 // Restore reads what earlier runs have stored. reached has the address at which each node was reached last.
-func (j *joiner) Restore(reached map[storage.NodeID]string) error {
+func (j *Joiner) Restore(reached map[storage.NodeID]string) error {
 	j.member = j.hasMesh()
 	return errors.Join(j.readAdmission(), j.readUnmet(), j.readOccupants(reached))
 }
 
 // Ready reports whether the node has joined, or has nobody to join. The error is that of the last failed attempt.
-func (j *joiner) Ready() (bool, error) {
+func (j *Joiner) Ready() (bool, error) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	return j.member || len(j.cfg.Join) == 0, j.joinError
 }
 
-func (j *joiner) isReady() bool {
+func (j *Joiner) isReady() bool {
 	ready, _ := j.Ready()
 	return ready
 }
 
 // TurnedAway reports that an address of a member has refused this node, or has another key. A new join may help.
-func (j *joiner) TurnedAway() { j.turnedAway.Notify() }
+func (j *Joiner) TurnedAway() { j.turnedAway.Notify() }
 
-// sponsor returns the node that let this one in, and its signature.
-func (j *joiner) sponsor() (id storage.NodeID, sig [events.SignatureSize]byte) {
+// Sponsor returns the node that let this one in, and its signature.
+func (j *Joiner) Sponsor() (id storage.NodeID, sig [events.SignatureSize]byte) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if len(j.admission) == len(id)+len(sig) {
@@ -118,13 +123,13 @@ func (j *joiner) sponsor() (id storage.NodeID, sig [events.SignatureSize]byte) {
 	return id, sig
 }
 
-func (j *joiner) setAdmission(value []byte) {
+func (j *Joiner) setAdmission(value []byte) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	j.admission = value
 }
 
-func (j *joiner) joined() {
+func (j *Joiner) joined() {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	j.member, j.joinError = true, nil
@@ -132,7 +137,7 @@ func (j *joiner) joined() {
 
 // reachedSelf notes that an address of Config.Join is the own one. An empty node goes on waiting for the
 // others, because they may have a wiki with access rules.
-func (j *joiner) reachedSelf() {
+func (j *Joiner) reachedSelf() {
 	hasPages := j.cfg.Store.Stats().Commits > 0
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -142,14 +147,14 @@ func (j *joiner) reachedSelf() {
 	}
 }
 
-// founds reports whether this node has nobody to join: Config.Join is empty, or names it, and it no longer waits.
-func (j *joiner) founds() bool {
+// Founds reports whether this node has nobody to join: Config.Join is empty, or names it, and it no longer waits.
+func (j *Joiner) Founds() bool {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	return len(j.cfg.Join) == 0 || j.member && j.own > 0
 }
 
-func (j *joiner) setJoinError(err error) {
+func (j *Joiner) setJoinError(err error) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	j.joinError = err

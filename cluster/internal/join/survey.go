@@ -1,4 +1,4 @@
-package cluster
+package join
 
 import (
 	"context"
@@ -29,7 +29,7 @@ const (
 var errNoWikiYet = errors.New("that node has no wiki either; the two found one when all other nodes have answered, or half a minute after their starts")
 
 // surveying reports whether this node is empty, and still asks for a wiki before it would found one.
-func (j *joiner) surveying() bool {
+func (j *Joiner) surveying() bool {
 	if time.Since(j.start) >= surveyTime || !j.awaitsWiki() {
 		return false
 	}
@@ -40,33 +40,33 @@ func (j *joiner) surveying() bool {
 }
 
 // defersFounding reports whether a join must wait, because neither side has found the wiki, and one still asks for it.
-func (j *joiner) defersFounding(asked joinwire.Message) bool {
+func (j *Joiner) defersFounding(asked joinwire.Message) bool {
 	return asked.Seeking && j.seeksWiki() && (asked.Surveying || j.surveying())
 }
 
 // survey is joinOnce for a node that is surveying.
-func (j *joiner) survey(a joinAttempt) error {
+func (j *Joiner) survey(a Attempt) error {
 	var err error
 	if all := j.addressesBehind(a); len(all) > 1 {
-		err = j.askAll(all, a.token)
+		err = j.askAll(all, a.Token)
 	} else {
-		err = j.joinOnce(a)
+		err = j.Try(a)
 	}
 	if errors.Is(err, errNoWikiYet) || errors.Is(err, errOwnAddress) {
 		m := &j.addresses
 		m.mu.Lock()
 		defer m.mu.Unlock()
-		if !slices.Contains(m.answered, a.address) {
-			m.answered = append(m.answered, a.address)
+		if !slices.Contains(m.answered, a.Address) {
+			m.answered = append(m.answered, a.Address)
 		}
 	}
 	return err
 }
 
 // addressesBehind resolves the host of an attempt. It keeps to one IP version, because a machine often has both.
-func (j *joiner) addressesBehind(a joinAttempt) (all []string) {
-	host, port, err := net.SplitHostPort(a.address)
-	if err != nil || j.cfg.Lookup == nil || !a.token.Node.IsZero() { // a token is for one node
+func (j *Joiner) addressesBehind(a Attempt) (all []string) {
+	host, port, err := net.SplitHostPort(a.Address)
+	if err != nil || j.cfg.Lookup == nil || !a.Token.Node.IsZero() { // a token is for one node
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(j.life, surveyDialTime)
@@ -83,7 +83,7 @@ func (j *joiner) addressesBehind(a joinAttempt) (all []string) {
 }
 
 // askAll joins the first of the nodes that has a wiki. It returns errNoWikiYet if all have answered that they have none.
-func (j *joiner) askAll(addresses []string, token jointoken.Token) error {
+func (j *Joiner) askAll(addresses []string, token jointoken.Token) error {
 	var (
 		asking  sync.WaitGroup
 		turn    sync.Mutex // one sponsor is enough, so the joins run one after another

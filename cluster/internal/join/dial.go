@@ -1,4 +1,4 @@
-package cluster
+package join
 
 import (
 	"cmp"
@@ -17,55 +17,55 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// joinAttempt is one attempt to join the node at an address of Config.Join.
-type joinAttempt struct {
-	address string
-	token   jointoken.Token
+// Attempt is one attempt to join the node at an address of Config.Join.
+type Attempt struct {
+	Address string
+	Token   jointoken.Token
 	// settled says that the address has led to a member in this run, which needs no further join.
 	settled bool
 	// plain asks for an ordinary join, also if the node there has replaced a member.
 	plain bool
 }
 
-// joinOnce is the dialer's side of a join.
-func (j *joiner) joinOnce(a joinAttempt) error {
-	ctx, cancel := context.WithTimeout(j.life, joinTime)
+// Try is the dialer's side of a join.
+func (j *Joiner) Try(a Attempt) error {
+	ctx, cancel := context.WithTimeout(j.life, Timeout)
 	defer cancel()
-	want := a.token.Node
+	want := a.Token.Node
 	if j.cfg.Secret != "" && j.hasMesh() {
 		want = storage.NodeID{} // the secret serves for a node that has replaced the one of the token
 	}
-	conn, peer, err := j.cfg.Node.DialJoin(ctx, a.address, want)
+	conn, peer, err := j.cfg.Node.DialJoin(ctx, a.Address, want)
 	if err != nil {
 		return err
 	}
 	defer conn.Close()
 	if peer == j.self {
-		j.setOccupant(a.address, peer)
+		j.setOccupant(a.Address, peer)
 		return errOwnAddress
 	}
-	rejoins := !a.plain && j.isReplaced(a.address, peer) && peer != a.token.Node
+	rejoins := !a.plain && j.isReplaced(a.Address, peer) && peer != a.Token.Node
 	member := j.cfg.Store.IsMember(peer)
 	if member {
-		j.cfg.Node.FoundAt(peer, a.address) // whatever becomes of the token
-		j.meet(a.address)
+		j.cfg.Node.FoundAt(peer, a.Address) // whatever becomes of the token
+		j.meet(a.Address)
 	}
-	secret := a.token.Secret
+	secret := a.Token.Secret
 	switch {
 	case rejoins && j.cfg.Secret != "":
 		secret = j.cfg.Secret
 	case member && (secret == "" || a.settled):
-		j.setOccupant(a.address, peer)
+		j.setOccupant(a.Address, peer)
 		return nil
 	case secret == "":
 		return fmt.Errorf("%w: that node is not in this node's mesh, so the join needs a token or a secret", errRefused)
-	case !a.token.Node.IsZero() && peer != a.token.Node:
+	case !a.Token.Node.IsZero() && peer != a.Token.Node:
 		return fmt.Errorf("node %s… is at this address, but node %s… made the token. Create one on the node that you join: erwik token",
-			peer.Short(), a.token.Node.Short())
+			peer.Short(), a.Token.Node.Short())
 	}
-	err = j.askToJoin(ctx, conn, joinPeer{id: peer, address: a.address, secret: secret, rejoins: rejoins})
+	err = j.askToJoin(ctx, conn, joinPeer{id: peer, address: a.Address, secret: secret, rejoins: rejoins})
 	if err == nil {
-		j.setOccupant(a.address, peer)
+		j.setOccupant(a.Address, peer)
 	}
 	return err
 }
@@ -79,8 +79,8 @@ type joinPeer struct {
 }
 
 // askToJoin exchanges the messages of a join.
-func (j *joiner) askToJoin(ctx context.Context, conn *tls.Conn, peer joinPeer) error {
-	conn.SetDeadline(time.Now().Add(joinTime))
+func (j *Joiner) askToJoin(ctx context.Context, conn *tls.Conn, peer joinPeer) error {
+	conn.SetDeadline(time.Now().Add(Timeout))
 	if j.cfg.Store.IsBanned(peer.id) {
 		return fmt.Errorf("node %s…: %w", peer.id.Short(), storage.ErrBanned)
 	}
@@ -113,7 +113,7 @@ func (j *joiner) askToJoin(ctx context.Context, conn *tls.Conn, peer joinPeer) e
 		if request.Seeking && !answer.Seeking && !member {
 			j.noteUnion(request, members, nil)
 		}
-		err = j.takeSponsor(peer.id, answer.Introduction)
+		err = j.TakeSponsor(peer.id, answer.Introduction)
 	} else {
 		j.noteUnion(answer, answer.Known, members)
 		err = j.learn(answer.Introduction, peer.id, false)
@@ -121,11 +121,11 @@ func (j *joiner) askToJoin(ctx context.Context, conn *tls.Conn, peer joinPeer) e
 	if err != nil {
 		return err
 	}
-	return joinwire.Write(conn, joinwire.Message{Introduction: j.introduce(peer.id).Without(answer.Introduction)})
+	return joinwire.Write(conn, joinwire.Message{Introduction: j.Introduce(peer.id).Without(answer.Introduction)})
 }
 
 // exchangeProofs sends the first message, and returns it with an answer whose proof is valid.
-func (j *joiner) exchangeProofs(ctx context.Context, conn *tls.Conn, peer joinPeer) (request, answer joinwire.Message, err error) {
+func (j *Joiner) exchangeProofs(ctx context.Context, conn *tls.Conn, peer joinPeer) (request, answer joinwire.Message, err error) {
 	exporter, err := joinwire.Exporter(conn)
 	if err != nil {
 		return request, answer, err
@@ -176,7 +176,7 @@ func refusalOf(answer joinwire.Message) error {
 
 // explainHangUp finds out why a node closed a join without a response. Protocol 1 does that to a
 // request of another version, but responds to one of its own. The probe carries no proof.
-func (j *joiner) explainHangUp(ctx context.Context, address string, peer storage.NodeID, cause error) error {
+func (j *Joiner) explainHangUp(ctx context.Context, address string, peer storage.NodeID, cause error) error {
 	conn, _, err := j.cfg.Node.DialJoin(ctx, address, peer)
 	if err != nil {
 		return cause

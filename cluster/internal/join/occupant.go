@@ -1,4 +1,4 @@
-package cluster
+package join
 
 import (
 	"slices"
@@ -14,7 +14,7 @@ import (
 // occupantState, followed by an address, names the stored ID of the node that was there last.
 const occupantState = "occupant/"
 
-func (j *joiner) readOccupants(reached map[storage.NodeID]string) error {
+func (j *Joiner) readOccupants(reached map[storage.NodeID]string) error {
 	j.addresses.occupants = make(map[string]storage.NodeID)
 	kept, err := j.cfg.Store.ReadState(occupantState)
 	for _, s := range kept {
@@ -37,14 +37,14 @@ func (j *joiner) readOccupants(reached map[storage.NodeID]string) error {
 }
 
 // occupant returns the node of this mesh that an address led to last.
-func (j *joiner) occupant(address string) (id storage.NodeID, found bool) {
+func (j *Joiner) occupant(address string) (id storage.NodeID, found bool) {
 	j.addresses.mu.Lock()
 	defer j.addresses.mu.Unlock()
 	id, found = j.addresses.occupants[address]
 	return id, found
 }
 
-func (j *joiner) setOccupant(address string, id storage.NodeID) {
+func (j *Joiner) setOccupant(address string, id storage.NodeID) {
 	m := &j.addresses
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -58,7 +58,7 @@ func (j *joiner) setOccupant(address string, id storage.NodeID) {
 }
 
 // isReplaced reports whether an address, which now leads to peer, belonged to another node of this mesh.
-func (j *joiner) isReplaced(address string, peer storage.NodeID) (replaced bool) {
+func (j *Joiner) isReplaced(address string, peer storage.NodeID) (replaced bool) {
 	if !j.hasMesh() {
 		return false
 	}

@@ -1,4 +1,4 @@
-package cluster
+package join
 
 import (
 	"context"
@@ -28,8 +28,8 @@ const (
 // Run joins the node at an address of Config.Join, and tries until that succeeds. With a shared secret, it goes on
 // for the life of the joiner, and joins again whenever another node has taken that place. It sends nothing while a
 // path leads to the member there.
-func (j *joiner) Run(address string, token jointoken.Token) {
-	a := joinAttempt{address: address, token: token}
+func (j *Joiner) Run(address string, token jointoken.Token) {
+	a := Attempt{Address: address, Token: token}
 	for attempts := 1; j.life.Err() == nil; attempts++ {
 		id, reached := j.reachesAgain(a)
 		began := time.Now()
@@ -40,7 +40,7 @@ func (j *joiner) Run(address string, token jointoken.Token) {
 		case j.surveying():
 			err = j.survey(a)
 		default:
-			err = j.joinOnce(a)
+			err = j.Try(a)
 		}
 		if errors.Is(err, errForeignAccounts) && !a.settled {
 			err = j.joinDespiteAccounts(a, err)
@@ -62,7 +62,7 @@ func (j *joiner) Run(address string, token jointoken.Token) {
 			return
 		}
 		if err == nil {
-			a.token, a.settled = jointoken.Token{Secret: j.cfg.Secret}, true
+			a.Token, a.settled = jointoken.Token{Secret: j.cfg.Secret}, true
 		}
 		if reached {
 			j.awaitLoss(id)
@@ -79,55 +79,55 @@ func (j *joiner) Run(address string, token jointoken.Token) {
 
 // joinDespiteAccounts follows a refusal of the first join after a start. --join has always led a wiki without accounts
 // into one that has some, so it still does, with a warning.
-func (j *joiner) joinDespiteAccounts(a joinAttempt, refusal error) error {
+func (j *Joiner) joinDespiteAccounts(a Attempt, refusal error) error {
 	greeting, err := j.cfg.Greeter.Greeting(j.life)
 	if err != nil || j.strangers().HasAccounts(greeting) {
 		return refusal
 	}
 	a.plain = true
-	err = j.joinOnce(a)
+	err = j.Try(a)
 	if err == nil {
 		j.cfg.Logger.Warn("joined a node that has replaced a member and has accounts; its admins are now admins of this wiki: see erwik user ls",
-			"address", a.address)
+			"address", a.Address)
 	}
 	return err
 }
 
 // joinPause returns the longest pause after an attempt.
-func (j *joiner) joinPause(attempts int, took time.Duration, err error) time.Duration {
+func (j *Joiner) joinPause(attempts int, took time.Duration, err error) time.Duration {
 	pause := task.Backoff{First: joinRetryMin, Max: joinRetryMax}.After(attempts)
 	switch {
 	case errors.Is(err, errNoWikiYet), j.surveying():
 		return min(pause, foundingRetryMax)
-	case j.isReady() && len(j.unmet()) == 0:
+	case j.isReady() && len(j.Unmet()) == 0:
 		return max(pause, min(rejoinRest*took, rejoinAfter))
 	}
 	return pause
 }
 
 // reportJoin tells the operator of a failed attempt. That a member is down is reported elsewhere.
-func (j *joiner) reportJoin(a joinAttempt, err error, pause time.Duration) {
+func (j *Joiner) reportJoin(a Attempt, err error, pause time.Duration) {
 	refused := errors.Is(err, errRefused) || errors.Is(err, joinwire.ErrVersion)
 	if (refused || !a.settled) && !errors.Is(err, errForeignAccounts) {
-		j.setJoinError(fmt.Errorf("join %s: %w", a.address, err))
+		j.setJoinError(fmt.Errorf("join %s: %w", a.Address, err))
 	}
 	level := slog.LevelWarn
 	if !refused && j.isReady() || errors.Is(err, errNoWikiYet) {
 		level = slog.LevelDebug
 	}
-	j.cfg.Logger.Log(j.life, level, "join", "address", a.address, "err", err, "retry_in", pause.String())
+	j.cfg.Logger.Log(j.life, level, "join", "address", a.Address, "err", err, "retry_in", pause.String())
 }
 
 // reachesAgain waits for a path to the member that was last seen at an address. Then no join is needed, which would
 // occupy a slow line for a minute. It gives up if the core does not dial such a member, if a node turns this one away,
 // or after rejoinAfter.
-func (j *joiner) reachesAgain(a joinAttempt) (id storage.NodeID, reached bool) {
-	id, found := j.occupant(a.address)
-	sponsor, _ := j.sponsor()
+func (j *Joiner) reachesAgain(a Attempt) (id storage.NodeID, reached bool) {
+	id, found := j.occupant(a.Address)
+	sponsor, _ := j.Sponsor()
 	if !found || id == j.self || !j.cfg.Store.IsMember(id) || sponsor.IsZero() && !a.settled {
 		return id, false
 	}
-	j.cfg.Node.FoundAt(id, a.address)
+	j.cfg.Node.FoundAt(id, a.Address)
 	ctx, cancel := context.WithTimeout(j.life, rejoinAfter)
 	defer cancel()
 	turnedAway := j.turnedAway.Changed()
@@ -150,7 +150,7 @@ func (j *joiner) reachesAgain(a joinAttempt) (id storage.NodeID, reached bool) {
 }
 
 // awaitLoss returns when no path leads to a node.
-func (j *joiner) awaitLoss(id storage.NodeID) {
+func (j *Joiner) awaitLoss(id storage.NodeID) {
 	for j.life.Err() == nil {
 		changed := j.cfg.Node.ListChanged()
 		if !j.cfg.Node.HasPathTo(id) {

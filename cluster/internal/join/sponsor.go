@@ -1,4 +1,4 @@
-package cluster
+package join
 
 import (
 	"encoding/json"
@@ -18,12 +18,12 @@ import (
 // whoever has the secret could become unbannable in an established wiki.
 const youngFor = 24 * time.Hour
 
-func (j *joiner) standing() joinwire.Standing {
+func (j *Joiner) standing() joinwire.Standing {
 	return joinwire.Standing{Since: j.firstCommitTime(), Empty: j.cfg.Store.Stats().Commits == 0, Surveying: j.surveying()}
 }
 
 // firstCommitTime returns the value of standing.Since.
-func (j *joiner) firstCommitTime() int64 {
+func (j *Joiner) firstCommitTime() int64 {
 	store, since := j.cfg.Store, time.Now().Unix()
 	for log, sequence := range store.Vector() {
 		if log.Node != j.self || sequence == 0 {
@@ -43,12 +43,12 @@ func (j *joiner) firstCommitTime() int64 {
 }
 
 // hasMesh reports whether this node has ever had another member.
-func (j *joiner) hasMesh() bool {
+func (j *Joiner) hasMesh() bool {
 	return len(j.cfg.Store.Members())+len(j.cfg.Store.FormerMembers()) > 1
 }
 
 // takesAsSponsor reports whether this node, as the listener, takes the dialer as its sponsor. ours is its own answer.
-func (j *joiner) takesAsSponsor(dialer storage.NodeID, asked, ours joinwire.Message) bool {
+func (j *Joiner) takesAsSponsor(dialer storage.NodeID, asked, ours joinwire.Message) bool {
 	if asked.Since == 0 { // an older release takes the listener as its sponsor in any case
 		return false
 	}
@@ -65,8 +65,8 @@ func isSponsored(request, answer joinwire.Message, member bool) bool {
 	return !request.Rejoins && !answer.Follows && (!member || answer.Since <= request.Since)
 }
 
-// takeSponsor stores what a sponsor has sent.
-func (j *joiner) takeSponsor(id storage.NodeID, i joinwire.Introduction) error {
+// TakeSponsor stores what a sponsor has sent.
+func (j *Joiner) TakeSponsor(id storage.NodeID, i joinwire.Introduction) error {
 	if err := j.learn(i, id, true); err != nil {
 		return err
 	}
@@ -95,7 +95,7 @@ func (noStrangerKeeper) BringsAccounts(_, _ json.RawMessage) bool { return false
 func (noStrangerKeeper) KeptOut(string, bool)                     {}
 func (noStrangerKeeper) United([]storage.NodeID)                  {}
 
-func (j *joiner) strangers() strangerKeeper {
+func (j *Joiner) strangers() strangerKeeper {
 	if keeper, ok := j.cfg.Greeter.(strangerKeeper); ok {
 		return keeper
 	}
@@ -103,7 +103,7 @@ func (j *joiner) strangers() strangerKeeper {
 }
 
 // noteUnion reports the nodes on a stranger's side of a join, except those that were members already.
-func (j *joiner) noteUnion(stranger joinwire.Message, nodes, members []storage.NodeID) {
+func (j *Joiner) noteUnion(stranger joinwire.Message, nodes, members []storage.NodeID) {
 	nodes = slices.DeleteFunc(slices.Clone(nodes), func(id storage.NodeID) bool { return slices.Contains(members, id) })
 	if !stranger.Empty && len(nodes) > 0 {
 		j.strangers().United(nodes)

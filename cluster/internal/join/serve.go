@@ -1,4 +1,4 @@
-package cluster
+package join
 
 import (
 	"crypto/hmac"
@@ -16,7 +16,7 @@ import (
 )
 
 // Serve is the listener's side of a join. It closes the connection.
-func (j *joiner) Serve(conn *tls.Conn, from storage.NodeID) error {
+func (j *Joiner) Serve(conn *tls.Conn, from storage.NodeID) error {
 	defer conn.Close()
 	select {
 	case j.serving <- struct{}{}:
@@ -25,7 +25,7 @@ func (j *joiner) Serve(conn *tls.Conn, from storage.NodeID) error {
 		j.cfg.Node.Count("join_flood", 1)
 		return errors.New("cluster: too many running joins")
 	}
-	conn.SetDeadline(time.Now().Add(joinTime))
+	conn.SetDeadline(time.Now().Add(Timeout))
 	refuse := func(err error) error {
 		j.cfg.Node.Count("join_refused", 1)
 		j.cfg.Node.RefusedJoin(conn.RemoteAddr().String(), err)
@@ -66,7 +66,7 @@ func (j *joiner) Serve(conn *tls.Conn, from storage.NodeID) error {
 	}
 	j.noteFounding(asked)
 	j.cfg.Logger.Info("node joined", "node", asked.Name, "id", from.String(), "address", conn.RemoteAddr().String())
-	answer.Seeking, answer.Introduction = j.seeksWiki(), j.introduce(from)
+	answer.Seeking, answer.Introduction = j.seeksWiki(), j.Introduce(from)
 	if err := joinwire.Write(conn, answer); err != nil {
 		return err
 	}
@@ -77,7 +77,7 @@ func (j *joiner) Serve(conn *tls.Conn, from storage.NodeID) error {
 	switch {
 	case answer.Follows:
 		j.noteUnion(answer, members, nil)
-		err = j.takeSponsor(from, theirs.Introduction)
+		err = j.TakeSponsor(from, theirs.Introduction)
 	case asked.Seeking && !answer.Seeking && asked.Since != 0:
 		j.noteUnion(asked, theirs.Known, members)
 		fallthrough
@@ -98,7 +98,7 @@ func isProofOf(proof, exporter []byte) func(secret string) bool {
 	}
 }
 
-func (j *joiner) checkJoin(exporter []byte, asked joinwire.Message, from storage.NodeID) (secret string, err error) {
+func (j *Joiner) checkJoin(exporter []byte, asked joinwire.Message, from storage.NodeID) (secret string, err error) {
 	proof, err := hex.DecodeString(asked.Proof)
 	if err != nil {
 		return "", jointoken.ErrWrongSecret
@@ -114,7 +114,7 @@ func (j *joiner) checkJoin(exporter []byte, asked joinwire.Message, from storage
 }
 
 // greetDialer takes the greeting of the dialer, and returns that of this node.
-func (j *joiner) greetDialer(from storage.NodeID, asked joinwire.Message) (json.RawMessage, error) {
+func (j *Joiner) greetDialer(from storage.NodeID, asked joinwire.Message) (json.RawMessage, error) {
 	greeting, err := j.cfg.Greeter.Greeting(j.life)
 	if err != nil {
 		return nil, err
@@ -126,7 +126,7 @@ func (j *joiner) greetDialer(from storage.NodeID, asked joinwire.Message) (json.
 }
 
 // admitDialer stores the admission, and that a token was used for it.
-func (j *joiner) admitDialer(from storage.NodeID, name, secret string, asSponsor bool) error {
+func (j *Joiner) admitDialer(from storage.NodeID, name, secret string, asSponsor bool) error {
 	switch {
 	case asSponsor:
 		return j.admit(j.cfg.Store.AdmitSponsor, from, name)

@@ -1,4 +1,4 @@
-package cluster
+package join
 
 import (
 	"errors"
@@ -83,7 +83,7 @@ func TestWhoTakesADialerAsSponsor(t *testing.T) {
 	}
 	ago := func(d time.Duration) int64 { return time.Now().Add(-d).Unix() }
 	for name, c := range map[string]struct {
-		listener *joiner
+		listener *Joiner
 		asked    joinwire.Standing
 		since    int64
 		want     bool
@@ -111,14 +111,14 @@ func TestMemberSparesASlowLine(t *testing.T) {
 const sharedSecret = "a secret for the tests"
 
 // openJoiner returns the joiner of a new node that has nobody to join.
-func openJoiner(t *testing.T) *joiner {
+func openJoiner(t *testing.T) *Joiner {
 	t.Helper()
 	store, err := storage.Open(storage.Config{Dir: "/data", FS: vfs.NewMem(), Name: "a"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { store.Close() })
-	j := newJoiner(t.Context(), joinConfig{Store: store, Logger: slog.New(slog.DiscardHandler)})
+	j := New(t.Context(), Config{Store: store, Logger: slog.New(slog.DiscardHandler)})
 	if err := j.Restore(nil); err != nil {
 		t.Fatal(err)
 	}

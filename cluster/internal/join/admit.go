@@ -1,4 +1,4 @@
-package cluster
+package join
 
 import (
 	"context"
@@ -18,14 +18,14 @@ import (
 )
 
 const (
-	// maxJoins bounds the joins that a node serves at a time. It closes further ones.
-	maxJoins = 64
-	// joinTime bounds one join.
-	joinTime = 2 * time.Minute
+	// MaxServed bounds the joins that a node serves at a time. It closes further ones.
+	MaxServed = 64
+	// Timeout bounds one join.
+	Timeout = 2 * time.Minute
 )
 
-// introduce returns the introduction of this node for another one.
-func (j *joiner) introduce(to storage.NodeID) (i joinwire.Introduction) {
+// Introduce returns the introduction of this node for another one.
+func (j *Joiner) Introduce(to storage.NodeID) (i joinwire.Introduction) {
 	i.Admission = ed25519.Sign(j.cfg.Store.Key(), mesh.AdmissionBytes(to))
 	j.cfg.Node.WithCore(func(c *mesh.Core, _ mesh.Time) {
 		i.Known = c.Known()
@@ -38,7 +38,7 @@ func (j *joiner) introduce(to storage.NodeID) (i joinwire.Introduction) {
 
 // learn takes the introduction of another node. Only a sponsor is trusted to name nodes; a
 // newcomer could fill the mesh with nodes that do not exist.
-func (j *joiner) learn(i joinwire.Introduction, from storage.NodeID, sponsor bool) error {
+func (j *Joiner) learn(i joinwire.Introduction, from storage.NodeID, sponsor bool) error {
 	var entries []*replicated.Entry
 	for _, b := range i.Entries {
 		r := wire.NewReader(b)
@@ -86,7 +86,7 @@ func refusal(err error) joinwire.Message {
 }
 
 // admit makes a node a member by a commit.
-func (j *joiner) admit(save func(context.Context, storage.NodeID, string) error, id storage.NodeID, name string) error {
+func (j *Joiner) admit(save func(context.Context, storage.NodeID, string) error, id storage.NodeID, name string) error {
 	if err := save(j.life, id, name); err != nil {
 		return err
 	}
@@ -98,11 +98,11 @@ func (j *joiner) admit(save func(context.Context, storage.NodeID, string) error,
 const admissionState = "admission"
 
 // setSponsor stores who let this node in. The own record names the first one.
-func (j *joiner) setSponsor(id storage.NodeID, admission []byte) error {
+func (j *Joiner) setSponsor(id storage.NodeID, admission []byte) error {
 	if len(admission) != ed25519.SignatureSize {
 		return fmt.Errorf("join: admission of %d bytes", len(admission))
 	}
-	if sponsor, _ := j.sponsor(); !sponsor.IsZero() {
+	if sponsor, _ := j.Sponsor(); !sponsor.IsZero() {
 		return nil
 	}
 	value := append(id[:], admission...)
@@ -114,7 +114,7 @@ func (j *joiner) setSponsor(id storage.NodeID, admission []byte) error {
 	return nil
 }
 
-func (j *joiner) readAdmission() error {
+func (j *Joiner) readAdmission() error {
 	kept, err := j.cfg.Store.ReadState(admissionState)
 	for _, s := range kept {
 		j.setAdmission(s.Value)

@@ -1,4 +1,4 @@
-package cluster
+package join
 
 import (
 	"slices"
@@ -26,7 +26,7 @@ type addressNotes struct {
 	occupants map[string]storage.NodeID
 }
 
-func (j *joiner) readUnmet() error {
+func (j *Joiner) readUnmet() error {
 	kept, err := j.cfg.Store.ReadState(unmetState)
 	for _, s := range kept {
 		address := strings.TrimPrefix(s.Name, unmetState)
@@ -38,13 +38,13 @@ func (j *joiner) readUnmet() error {
 }
 
 // awaitsWiki reports whether this node is empty, and waits for its first join.
-func (j *joiner) awaitsWiki() bool { return !j.isReady() && j.cfg.Store.Stats().Commits == 0 }
+func (j *Joiner) awaitsWiki() bool { return !j.isReady() && j.cfg.Store.Stats().Commits == 0 }
 
 // seeksWiki reports whether the wiki that this node was told to join may still be elsewhere.
-func (j *joiner) seeksWiki() bool { return j.awaitsWiki() || len(j.unmet()) > 0 }
+func (j *Joiner) seeksWiki() bool { return j.awaitsWiki() || len(j.Unmet()) > 0 }
 
 // noteFounding takes the message of the other side of a join, before that join makes this node ready.
-func (j *joiner) noteFounding(theirs joinwire.Message) {
+func (j *Joiner) noteFounding(theirs joinwire.Message) {
 	if !theirs.Seeking || !j.awaitsWiki() {
 		return
 	}
@@ -60,7 +60,7 @@ func (j *joiner) noteFounding(theirs joinwire.Message) {
 }
 
 // meet notes that an address of Config.Join leads to this node or to a member.
-func (j *joiner) meet(address string) {
+func (j *Joiner) meet(address string) {
 	m := &j.addresses
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -73,13 +73,13 @@ func (j *joiner) meet(address string) {
 	}
 }
 
-func (j *joiner) storeUnmet(address string, value []byte) {
+func (j *Joiner) storeUnmet(address string, value []byte) {
 	if err := j.cfg.Store.PutState(storage.State{Name: unmetState + address, Value: value}); err != nil {
 		j.cfg.Logger.Warn("store whether a peer has answered", "address", address, "err", err)
 	}
 }
 
-func (j *joiner) unmet() []string {
+func (j *Joiner) Unmet() []string {
 	j.addresses.mu.Lock()
 	defer j.addresses.mu.Unlock()
 	return slices.Clone(j.addresses.unmet)
