@@ -5,6 +5,9 @@
 // the time, the network and the disk. Saves never wait for the core or for other
 // nodes.
 //
+// A [Node] owns the port, the links and the core. Three parts below cluster/internal do the
+// rest: join, pull and files. Each declares what it needs of the node, and host.go provides it.
+//
 // Features add named streams with [Node.HandleStream] and [Node.OpenStream].
 // Nodes announce capabilities, and refuse peers that lack an active one (capabilities.go).
 // Records (package internal/state/record) replicate as ordinary commits.

@@ -12,7 +12,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/timing"
 )
 
-// TestJoinsUnderWayAreBounded: unknown nodes cannot start more than maxJoins joins.
+// TestJoinsUnderWayAreBounded: unknown nodes cannot start more than join.MaxServed joins.
 func TestJoinsUnderWayAreBounded(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		a, b := start(t, "a"), start(t, "b")

@@ -13,10 +13,13 @@ type Cache struct {
 // maxContents bounds the bytes of contents of one pull.
 const maxContents = 32 << 20
 
+// NewCache returns an empty cache.
 func NewCache() *Cache { return &Cache{lru.New[storage.Hash, []byte](maxContents, nil)} }
 
+// Get is a [ContentOf].
 func (c *Cache) Get(h storage.Hash) ([]byte, bool) { return c.cache.Get(h) }
 
+// Add keeps the content of a commit, and drops the oldest ones if necessary.
 func (c *Cache) Add(r storage.Record) {
 	if _, twice := c.cache.Get(r.Hash); !twice {
 		c.cache.Put(r.Hash, r.Content, len(r.Content)+200)

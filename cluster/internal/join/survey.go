@@ -44,7 +44,7 @@ func (j *Joiner) defersFounding(asked joinwire.Message) bool {
 	return asked.Seeking && j.seeksWiki() && (asked.Surveying || j.surveying())
 }
 
-// survey is joinOnce for a node that is surveying.
+// survey is Try for a node that is surveying.
 func (j *Joiner) survey(a Attempt) error {
 	var err error
 	if all := j.addressesBehind(a); len(all) > 1 {

@@ -79,6 +79,8 @@ func (j *Joiner) storeUnmet(address string, value []byte) {
 	}
 }
 
+// Unmet returns the addresses of Config.Join that have led to no member since this node founded a mesh with
+// other empty ones. The wiki that it was meant to join may be there.
 func (j *Joiner) Unmet() []string {
 	j.addresses.mu.Lock()
 	defer j.addresses.mu.Unlock()

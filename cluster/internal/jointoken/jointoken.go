@@ -52,7 +52,7 @@ type Token struct {
 func (t Token) String() string { return tokenPrefix + t.Node.String() + "." + t.Secret }
 
 // Parse reads the text of a token. Any other text is a shared secret, which takes some
-// 50 ms unless [newSecret] has made it.
+// 50 ms unless [NewSecret] has made it.
 func Parse(text string) (Token, error) {
 	text = strings.TrimSpace(text)
 	if rest, found := strings.CutPrefix(text, tokenPrefix); found {

@@ -20,8 +20,8 @@ import (
 )
 
 const (
-	joinVersion = 2
-	maxJoin     = 1 << 20
+	version    = 2
+	maxMessage = 1 << 20
 )
 
 // The roles of a proof.
@@ -34,7 +34,7 @@ const (
 var ErrVersion = errors.New("version mismatch")
 
 func versionMismatch(theirs int) error {
-	return fmt.Errorf("%w: the other node speaks mesh protocol %d, this node %d; upgrade the older one", ErrVersion, theirs, joinVersion)
+	return fmt.Errorf("%w: the other node speaks mesh protocol %d, this node %d; upgrade the older one", ErrVersion, theirs, version)
 }
 
 // Message is one step of a join. The dialer sends its proof and name, the listener its
@@ -102,7 +102,7 @@ func Exporter(conn *tls.Conn) ([]byte, error) {
 
 // Write sends a message. One without a version gets the current one.
 func Write(conn io.Writer, m Message) error {
-	m.Version = cmp.Or(m.Version, joinVersion)
+	m.Version = cmp.Or(m.Version, version)
 	text, err := json.Marshal(m)
 	if err != nil {
 		return fmt.Errorf("encode join: %w", err)
@@ -111,15 +111,15 @@ func Write(conn io.Writer, m Message) error {
 	return err
 }
 
-// Read receives a message. The error is errVersion if that has another version.
+// Read receives a message. The error is ErrVersion if that has another version.
 func Read(conn io.Reader) (m Message, err error) {
 	var head [4]byte
 	if _, err := io.ReadFull(conn, head[:]); err != nil {
 		return m, fmt.Errorf("read join: %w", err)
 	}
 	size := binary.BigEndian.Uint32(head[:])
-	if size > maxJoin {
-		return m, fmt.Errorf("read join: %d bytes, at most %d", size, maxJoin)
+	if size > maxMessage {
+		return m, fmt.Errorf("read join: %d bytes, at most %d", size, maxMessage)
 	}
 	text, err := io.ReadAll(io.LimitReader(conn, int64(size)))
 	if err != nil || len(text) < int(size) {
@@ -128,7 +128,7 @@ func Read(conn io.Reader) (m Message, err error) {
 	if err := json.Unmarshal(text, &m); err != nil {
 		return m, fmt.Errorf("read join: %w", err)
 	}
-	if m.Version != joinVersion {
+	if m.Version != version {
 		return m, versionMismatch(m.Version)
 	}
 	return m, nil

@@ -10,7 +10,7 @@ import (
 // Older releases read these names, at the top of the object.
 func TestMessageIsFlat(t *testing.T) {
 	var wire bytes.Buffer
-	sent := Message{Version: joinVersion, Name: "a", Introduction: Introduction{Admission: []byte{1}}, Standing: Standing{Since: 5}}
+	sent := Message{Version: version, Name: "a", Introduction: Introduction{Admission: []byte{1}}, Standing: Standing{Since: 5}}
 	if err := Write(&wire, sent); err != nil {
 		t.Fatal(err)
 	}

@@ -24,6 +24,7 @@ import (
 // replaced. A NAT can drop an idle connection without a word, while the link stays up.
 const pullSilence = 50 * time.Second
 
+// ErrSilent is the reason for closing a connection on which nothing arrives.
 var ErrSilent = errors.New("cluster: no response")
 
 // Node is what a puller needs from its node.

@@ -44,17 +44,17 @@ const (
 	// MaxPiece bounds the bytes of one piece of a file.
 	MaxPiece = 256 << 10
 	// HeaderSize is the size of what precedes the body of a frame: length, type and number of the request.
-	HeaderSize   = 4 + 1 + 8
-	maxPullFrame = batch.MaxSize + 64<<10
+	HeaderSize = 4 + 1 + 8
+	maxFrame   = batch.MaxSize + 64<<10
 	// maxServedConn bounds the requests of one connection that are answered at the
 	// same time. One more is refused.
 	maxServedConn = 8
 	// CallBuffer is the number of data frames that may wait for the store. Above it,
 	// the connection is not read.
 	CallBuffer = 4
-	// pullWriteTime bounds a write of pullWrite bytes, at 250 bytes a second.
-	pullWriteTime = 10 * time.Minute
-	pullWrite     = 64 << 10
+	// writeTime bounds a write of writeSize bytes, at 250 bytes a second.
+	writeTime = 10 * time.Minute
+	writeSize = 64 << 10
 	// NarrowBuffer is the kernel's send buffer on a slow link. wideBuffer is the one
 	// on a healthy link.
 	NarrowBuffer = 4 << 10
@@ -162,7 +162,7 @@ func (p *Conn) send(kind byte, id uint64, body []byte) error {
 	return p.sendFrame(kind, id, b)
 }
 
-// sendFrame writes one frame. b begins with pullHead free bytes for the header.
+// sendFrame writes one frame. b begins with HeaderSize free bytes for the header.
 func (p *Conn) sendFrame(kind byte, id uint64, b []byte) error {
 	binary.BigEndian.PutUint32(b, uint32(len(b)-4))
 	b[4] = kind
@@ -170,8 +170,8 @@ func (p *Conn) sendFrame(kind byte, id uint64, b []byte) error {
 	p.write.Lock()
 	defer p.write.Unlock()
 	for len(b) > 0 {
-		n := min(len(b), pullWrite)
-		p.conn.SetWriteDeadline(time.Now().Add(pullWriteTime))
+		n := min(len(b), writeSize)
+		p.conn.SetWriteDeadline(time.Now().Add(writeTime))
 		if _, err := p.conn.Write(b[:n]); err != nil {
 			p.Close(err)
 			return fmt.Errorf("write to %s: %w", p.cfg.Peer.Short(), err)
@@ -218,7 +218,7 @@ func (p *Conn) read() (f Frame, id uint64, err error) {
 		return f, 0, err
 	}
 	size := binary.BigEndian.Uint32(head[:])
-	most := uint32(maxPullFrame)
+	most := uint32(maxFrame)
 	if p.cfg.Files {
 		most = 9 + 5 + MaxPiece
 	}

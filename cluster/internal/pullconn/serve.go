@@ -17,7 +17,7 @@ type serving struct {
 	piece   bool // a request for a piece of a file
 }
 
-// cancel stops the answer. The caller holds pullConn.mu.
+// cancel stops the answer. The caller holds Conn.mu.
 func (s *serving) cancel() {
 	if !s.stopped {
 		s.stopped = true
