@@ -3,13 +3,11 @@ package access
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
@@ -122,59 +120,4 @@ func (a *auditLog) update(store *storage.Store) error {
 	}
 	slices.SortFunc(a.entries, oldestFirst)
 	return nil
-}
-
-// Findings returns what an admin should settle after a partition, a ban or a join.
-func (d *Directory) Findings() (all []api.Finding) {
-	add := func(level, text, remedy string) {
-		all = append(all, api.Finding{Level: level, About: "access", Text: text, Do: remedy})
-	}
-	s, err := d.current()
-	rules, rulesErr := d.Rules()
-	if err := cmp.Or(err, rulesErr); err != nil {
-		add(api.LevelAct, err.Error(), "restart the node")
-		return all
-	}
-	if len(s.awaited) > 0 {
-		add(api.LevelAct, "this node serves nothing until it has the access rules",
-			"wait; if the node that it joined is lost, join another with a new token. If an older release has restored that node with --as-new, upgrade it")
-	}
-	for _, name := range slices.Sorted(maps.Keys(s.userNames)) {
-		if ids := s.userNames.matching(name); len(ids) > 1 {
-			add(api.LevelNote, "several users are called "+name, "rename one: erwik user set "+s.userName(ids[0])+" --name NAME")
-		}
-	}
-	for _, r := range rules {
-		for _, warning := range r.Warnings {
-			add(api.LevelNote, warning, "see: erwik access ls")
-		}
-	}
-	all = slices.Concat(all, d.loginFindings(s), d.cfg.Journals.Own.Findings())
-	all = append(all, d.signUpFindings(s)...)
-	unused, err := d.unusedRules(s)
-	if err != nil {
-		add(api.LevelAct, "look for pages under the rules: "+err.Error(), "restart the node")
-	}
-	if len(unused) > 0 {
-		add(api.LevelNote, "no page has ever stood under the rule for "+words.List(unused),
-			"check the name and its capitals; to remove a rule: erwik access rm "+words.Quote(unused[0]))
-	}
-	return all
-}
-
-// unusedRules returns the folders with a rule in which no page or file has ever stood.
-func (d *Directory) unusedRules(s *state) (folders []string, err error) {
-	for _, folder := range s.rulesIn("") {
-		if folder == "" || d.cfg.EverHeld == nil {
-			continue
-		}
-		held, err := d.cfg.EverHeld(folder)
-		if err != nil {
-			return nil, err
-		}
-		if !held {
-			folders = append(folders, folder)
-		}
-	}
-	return folders, nil
 }

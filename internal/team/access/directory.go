@@ -1,11 +1,3 @@
-// Package access holds a wiki's users, groups, tokens and access rules, and decides what each caller may do.
-//
-// All of these are records, so every node decides alone, also during a partition. Users and groups have
-// random IDs that are never reused, and rights refer only to those. Concurrent versions of a record combine
-// to the narrower right. A version that a ban has revoked grants nothing, but still takes away.
-//
-// A node never serves content without its rule: see gate.go for later writes, and join.go for a new node.
-// doubt.go withholds rights while a node cannot know the present rules.
 package access
 
 import (
@@ -13,127 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/internal/team/access/journal"
 	"github.com/erwik/erwik/storage"
 )
-
-// Capability must be active in the mesh before the first rule is set.
-const Capability = "access"
-
-// Capabilities is the part of [capability.Tracker] that rules need.
-type Capabilities interface {
-	Lacking(capability string) (lacking, unheard []string, err error)
-	Activate(ctx context.Context, capability string) error
-}
-
-// SingleSignOn names the sources of identities besides passwords. The zero value has none.
-type SingleSignOn struct {
-	Issuer       string   // of OpenID Connect
-	UserHeader   string   // by which a trusted proxy names the user
-	GroupsHeader string   // and the user's groups, separated by commas or bars
-	NameHeader   string   // and the display name
-	Role         api.Role // of users who come for the first time; empty means reader
-}
-
-// Config configures a [Directory].
-type Config struct {
-	Store        *storage.Store
-	Capabilities Capabilities
-	// Require makes this node refuse nodes without a capability.
-	Require func(capability string) error
-	// PageName returns the name of the page or file at a commit's path, or "".
-	PageName func(path string) string
-	// ParseFolder returns a valid name of a folder in its normal form.
-	ParseFolder func(string) (string, error)
-	// EverHeld reports whether a page or file has ever had a name, or lain below it. Nil means always.
-	EverHeld func(folder string) (bool, error)
-	SSO      SingleSignOn
-	// Audited begin the paths of other features' records, whose notes the audit log lists too.
-	Audited []string
-	// Journals list logins and used codes.
-	Journals journal.Survey
-	// MergeAccounts allows a join although both wikis have accounts.
-	MergeAccounts bool
-	// Joining reports whether this node is empty and still has to join a wiki, whose rules it cannot know.
-	// Stuck reports whether it cannot store commits that it has learned of, which may take rights away.
-	// Both run for each request. Nil means never.
-	Joining, Stuck func() bool
-	Logger         *slog.Logger
-	Clock          func() time.Time
-}
-
-// Directory implements [route.Authority]. It is safe for concurrent use.
-type Directory struct {
-	cfg Config
-	tables
-	hasher   *hasher
-	attempts *attempts
-	sessions *lru.Cache[string, ticket] // cookies whose signatures were verified
-	uses     *lru.Cache[string, ticket] // the same for the cookies of the idle timeout
-	audit    auditLog
-	noted    *lru.Cache[string, time.Time] // see NoteActivity and noteLock
-	stop     func()
-	closed   <-chan struct{}
-
-	setup     atomic.Pointer[setupLink]
-	firstPage atomic.Pointer[firstPage]
-	created   time.Time // of the data directory; zero if an older release has made it
-
-	writing sync.Mutex // makes the checks and writes of each change atomic on this node
-
-	// Commits are readable before their sync, but records are folded after it. In between, applied is ahead.
-	applied, synced atomic.Uint64
-	changed         atomic.Pointer[chan struct{}]
-	folding         sync.Mutex
-	views           *views // folding guards it
-	folded          atomic.Pointer[state]
-}
-
-// Open follows the records of a store until Close.
-func Open(cfg Config) *Directory {
-	d := &Directory{
-		cfg: cfg, tables: openTables(cfg.Store), hasher: newHasher(), attempts: newAttempts(),
-		sessions: lru.New[string, ticket](cachedLogins, nil), noted: lru.New[string, time.Time](cachedLogins, nil),
-		uses: lru.New[string, ticket](cachedLogins, nil),
-	}
-	if err := d.noteCreation(); err != nil {
-		cfg.Logger.Warn("note the age of the data directory", "err", err)
-	}
-	d.audit.prefixes = append([]string{RecordPrefix}, cfg.Audited...)
-	d.changed.Store(new(make(chan struct{})))
-	unwatch := cfg.Store.Watch(func(commits []storage.Committed) { // after the tables
-		d.audit.note(commits)
-		d.advance(&d.synced, commits)
-	})
-	cfg.Store.SetGate(gate{d})
-	ctx, cancel := context.WithCancel(context.Background())
-	d.closed = ctx.Done()
-	var running sync.WaitGroup
-	running.Go(func() { d.maintain(ctx) })
-	running.Go(func() { d.announceDoubts(ctx) })
-	d.stop = func() {
-		cancel()
-		running.Wait()
-		unwatch()
-	}
-	return d
-}
-
-// Close must be called after the last save of a page, and before the store is closed.
-func (d *Directory) Close() error {
-	d.stop()
-	return d.tables.close()
-}
 
 // Changed is closed when anybody's rights or profile may have changed.
 func (d *Directory) Changed() <-chan struct{} { return *d.changed.Load() }
@@ -217,6 +96,19 @@ func (d *Directory) maintain(ctx context.Context) {
 	})
 }
 
-func (d *Directory) shutOutOlderReleases() error {
-	return errors.Join(d.cfg.Store.MarkRestricted(), d.cfg.Require(Capability))
+// announceLapse outdates a state that is overdue.
+func (d *Directory) announceLapse() {
+	s := d.folded.Load()
+	if s != nil && s.isOverdue(d.cfg.Clock) && s.until == d.Changed() {
+		d.announceChange()
+	}
+}
+
+// read computes a result from the current state.
+func read[T any](d *Directory, fn func(*state) (T, error)) (result T, err error) {
+	s, err := d.current()
+	if err != nil {
+		return result, err
+	}
+	return fn(s)
 }

@@ -5,8 +5,6 @@ import (
 	"errors"
 	"log/slog"
 	"net"
-	"net/http"
-	"net/http/httptest"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -109,20 +107,6 @@ func threeReplicas(t *testing.T) (a, b, c *replica) {
 	return a, b, c
 }
 
-func got[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
-}
-
-func (r *replica) must(err error) {
-	r.t.Helper()
-	if err != nil {
-		r.t.Fatal(err)
-	}
-}
-
 func (r *replica) join(sponsor *replica) error {
 	ctx, mine, theirs := r.t.Context(), got(r.Greeting()), got(sponsor.Greeting())
 	if err := sponsor.Accept(ctx, r.store.Node(), mine); err != nil {
@@ -161,72 +145,3 @@ func heal(all ...*replica) {
 		}
 	}
 }
-
-func (r *replica) add(name string, role api.Role) {
-	got(r.AddUser(r.t.Context(), byOperator, api.UserRequest{Name: name, Role: role}))
-}
-
-func (r *replica) set(name string, request api.UserRequest) {
-	got(r.SetUser(r.t.Context(), byOperator, name, request))
-}
-
-func (r *replica) restrict(folder, who string) {
-	list := strings.Split(who, ",")
-	got(r.SetRule(r.t.Context(), byOperator, api.RuleRequest{Folder: folder, Read: list, Write: list, Confirm: true}))
-}
-
-func (r *replica) group(name, add, remove string) {
-	r.t.Helper()
-	r.must(r.ChangeGroup(r.t.Context(), byOperator, name, api.GroupRequest{Add: strings.Fields(add), Remove: strings.Fields(remove)}))
-}
-
-func (r *replica) token(name string) api.Token {
-	return got(r.NewToken(r.t.Context(), byOperator, name, api.TokenRequest{}))
-}
-
-func (r *replica) save(page string) {
-	got(r.store.Save(r.t.Context(), storage.Draft{Kind: storage.KindPage, Path: page + ".md", Content: []byte("x"), Author: storage.Ident{Name: "x"}}))
-}
-
-func (r *replica) ban(other *replica) {
-	r.must(r.store.Ban(r.t.Context(), other.store.Node(), other.store.Name()))
-}
-
-func (r *replica) holds(page string) bool { return len(got(r.store.Heads(page+".md"))) > 0 }
-
-func (r *replica) bearer(token api.Token) route.Principal {
-	return r.Identify(nil, route.Credentials{Bearer: token.Secret, Unlocked: true})
-}
-
-func (r *replica) visitor() route.Principal { return r.bearer(api.Token{}) }
-
-func requestWith(s Session) *http.Request {
-	request := httptest.NewRequest("GET", "/", nil)
-	request.AddCookie(&http.Cookie{Name: Cookie, Value: s.Value})
-	return request
-}
-
-func (r *replica) browser(s Session) route.Principal {
-	return r.Identify(requestWith(s), route.Credentials{})
-}
-
-func (r *replica) login(name, password string) (Session, error) {
-	return r.Login(r.t.Context(), Client{Address: "192.0.2.1"}, name, password)
-}
-
-func (r *replica) wantReaders(page, want string) {
-	r.t.Helper()
-	rights := got(r.Rights(route.Credentials{}.Principal(), page, true))
-	if have := strings.Join(rights.Readers, " "); have != want {
-		r.t.Errorf("%s: %s is readable by %q, want %q", r.store.Name(), page, have, want)
-	}
-}
-
-func wantError(t *testing.T, err error, text string) {
-	t.Helper()
-	if err == nil || !strings.Contains(err.Error(), text) {
-		t.Errorf("got the error %v, want one with %q", err, text)
-	}
-}
-
-func failure[T any](_ T, err error) error { return err }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -72,31 +71,6 @@ func (d *Directory) putRule(ctx context.Context, s *state, by route.Identity, fo
 	return d.rules.PutNoted(ctx, "/"+folder, r, note(by, "set the rule for %s: read %s; write %s", shown.Folder, shown.Read, shown.Write))
 }
 
-func (d *Directory) activate(ctx context.Context, confirmed bool) error {
-	lacking, unheard, err := d.cfg.Capabilities.Lacking(Capability)
-	switch {
-	case err != nil:
-		return err
-	case len(lacking) > 0:
-		return refuse(http.StatusConflict, "held_back", "upgrade, forget or ban them",
-			"these nodes have not announced that they enforce access rules: %s", strings.Join(lacking, ", "))
-	case len(unheard) > 0:
-		return refuseUnheard(unheard)
-	case !confirmed:
-		return refuse(http.StatusConflict, "confirm", `to go ahead, send "confirm": true`,
-			"after the first access rule, older releases can neither link to this mesh nor open its data directories and backups")
-	}
-	if err := d.cfg.Capabilities.Activate(ctx, Capability); err != nil {
-		return err
-	}
-	return d.shutOutOlderReleases()
-}
-
-func refuseUnheard(nodes []string) error {
-	return refuse(http.StatusConflict, "held_back", "start, forget or ban them",
-		"this node has not heard what these nodes support: %s", strings.Join(nodes, ", "))
-}
-
 // RemoveRule lets a folder follow its parent again.
 func (d *Directory) RemoveRule(ctx context.Context, by route.Identity, folder string) error {
 	folder, err := d.parseFolder(folder)
@@ -111,46 +85,6 @@ func (d *Directory) RemoveRule(ctx context.Context, by route.Identity, folder st
 	})
 }
 
-// EditTokenHolders stands for the holders of the shared token in [api.Rights]. No user can have that name.
-const EditTokenHolders = "the edit token"
-
-// Rights explains who may read and write a page or folder that by may read. unlocked is whether the node
-// has no edit token.
-func (d *Directory) Rights(by route.Principal, name string, unlocked bool) (api.Rights, error) {
-	name, err := d.parseFolder(strings.TrimPrefix(name, "-/files/"))
-	if err != nil {
-		return api.Rights{}, err
-	}
-	if !by.CanRead(name) {
-		return api.Rights{}, route.ErrNoPage
-	}
-	return read(d, func(s *state) (api.Rights, error) {
-		folder, r := s.ruleOf(name)
-		rights := api.Rights{Path: shownFolder(name), Rule: s.describeRule(folder, r), Readers: []string{}, Writers: []string{}}
-		rights.ProxyGroups = d.cfg.SSO.GroupsHeader != "" && slices.ContainsFunc(r.entries(), s.isGroup)
-		byName := slices.SortedFunc(maps.Keys(s.users), func(a, b string) int { return strings.Compare(s.users[a].Name, s.users[b].Name) })
-		byName = slices.DeleteFunc(byName, func(user string) bool { return s.standings[user].Suspended })
-		rules := map[string]rule{folder: r}
-		for _, user := range append([]string{""}, byName...) {
-			p := s.decide(caller{user: user, unlocked: unlocked}, rules)
-			if p.CanRead(name) {
-				rights.Readers = append(rights.Readers, cmp.Or(p.Name, everyone))
-			}
-			if p.CanWrite(name) {
-				rights.Writers = append(rights.Writers, cmp.Or(p.Name, everyone))
-			}
-		}
-		visitor, holder := s.decide(caller{}, rules), s.decide(caller{editToken: true}, rules)
-		if !unlocked && holder.CanRead(name) && !visitor.CanRead(name) {
-			rights.Readers = append(rights.Readers, EditTokenHolders)
-		}
-		if !unlocked && holder.CanWrite(name) {
-			rights.Writers = append(rights.Writers, EditTokenHolders)
-		}
-		return rights, nil
-	})
-}
-
 // parseFolder returns the normal form of a folder's name. That of "/" is "".
 func (d *Directory) parseFolder(folder string) (string, error) {
 	switch bare := strings.Trim(folder, "/"); {
@@ -162,8 +96,6 @@ func (d *Directory) parseFolder(folder string) (string, error) {
 		return d.cfg.ParseFolder(bare)
 	}
 }
-
-func shownFolder(folder string) string { return cmp.Or(folder, "/") }
 
 // parseList turns names into the entries of a condition. Admins need no entry.
 func (s *state) parseList(field string, names []string) (entries []string, err error) {
@@ -189,26 +121,19 @@ func (s *state) parseList(field string, names []string) (entries []string, err e
 	return slices.Compact(entries), nil
 }
 
-func (s *state) describeRule(folder string, r rule) api.Rule {
-	describe := func(c condition) string {
-		return cmp.Or(strings.Join(api.Map(c, s.describeList), " and "), everyone)
+// unusedRules returns the folders with a rule in which no page or file has ever stood.
+func (d *Directory) unusedRules(s *state) (folders []string, err error) {
+	for _, folder := range s.rulesIn("") {
+		if folder == "" || d.cfg.EverHeld == nil {
+			continue
+		}
+		held, err := d.cfg.EverHeld(folder)
+		if err != nil {
+			return nil, err
+		}
+		if !held {
+			folders = append(folders, folder)
+		}
 	}
-	return api.Rule{Folder: shownFolder(folder), Read: describe(r.Read), Write: describe(r.Write)}
-}
-
-func (s *state) describeList(entries []string) string {
-	names := slices.DeleteFunc(api.Map(entries, s.describeEntry), func(name string) bool { return name == "" })
-	slices.Sort(names)
-	return cmp.Or(strings.Join(names, ","), admins)
-}
-
-// describeEntry returns "" for a removed user or group.
-func (s *state) describeEntry(entry string) string {
-	if _, isGroup := s.groups[entry]; isGroup {
-		return "@" + s.groupName(entry)
-	}
-	if entry == everyone || entry == users {
-		return entry
-	}
-	return s.userName(entry)
+	return folders, nil
 }

@@ -88,12 +88,3 @@ func (s *state) honors(t ticket, now time.Time) bool {
 	}
 	return exists && (t.Issuer == "" || s.users[t.Issuer].Role == api.RoleAdmin)
 }
-
-func (s *state) hasAdmin() bool {
-	for _, u := range s.users {
-		if u.Role == api.RoleAdmin {
-			return true
-		}
-	}
-	return false
-}

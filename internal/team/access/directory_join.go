@@ -1,0 +1,190 @@
+package access
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/erwik/erwik/internal/state/record"
+	"github.com/erwik/erwik/storage"
+)
+
+// Pages can be older than their rules, so a node that joins a restricted wiki must get the rules first. Each
+// side's greeting names the last record about access in each log. Before it admits the other side, a node
+// writes these as a barrier, and the nodes of its own side serve nothing until they hold them all.
+
+// mark is a commit that stands for its log up to there.
+type mark struct {
+	Commit storage.Hash `json:"commit"`
+	// Member wrote it, and a ban may still cut it off. It is zero if the commit has outlived a ban.
+	Member storage.NodeID `json:"member,omitzero"`
+}
+
+// barrier is stored under the ID of the node that took part in the join.
+type barrier struct {
+	For   []storage.NodeID `json:"for"`
+	Marks []mark           `json:"marks"`
+}
+
+type greeting struct {
+	Marks      []mark         `json:"marks,omitempty"`
+	Origins    []storage.Hash `json:"origins,omitempty"` // the first such record of each log
+	Accounts   bool           `json:"accounts,omitempty"`
+	Restricted bool           `json:"restricted,omitempty"`
+	Outdated   bool           `json:"outdated,omitempty"` // a member cannot enforce rules
+	Merge      bool           `json:"merge,omitempty"`
+	Guarded    bool           `json:"guarded,omitempty"`
+	Unguarded  bool           `json:"unguarded,omitempty"` // a member cannot enforce restrictions of logins
+}
+
+// related reports whether both sides have the same accounts, as a restored backup and its mesh do.
+func (g greeting) related(other greeting) bool {
+	return slices.ContainsFunc(g.Origins, func(h storage.Hash) bool { return slices.Contains(other.Origins, h) })
+}
+
+// mustPrecede reports whether a node may serve only with all records of this side: a page must not come
+// without its rule, nor a password without its second factor.
+func (g greeting) mustPrecede() bool { return g.Restricted || g.Guarded }
+
+// Greeting returns what this node tells the far end of a join.
+func (d *Directory) Greeting() (json.RawMessage, error) {
+	g, err := read(d, d.greeting)
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(g)
+}
+
+func (d *Directory) greeting(s *state) (greeting, error) {
+	outdated, err := d.heldBack(Capability)
+	if err != nil {
+		return greeting{}, err
+	}
+	unguarded, err := d.heldBack(LoginsCapability)
+	if err != nil {
+		return greeting{}, err
+	}
+	g := greeting{
+		Marks: slices.Clone(s.awaited), Accounts: len(s.rules)+len(s.users) > 0, Restricted: s.restricted,
+		Outdated: !s.restricted && outdated, Merge: d.cfg.MergeAccounts,
+		Guarded: s.guarded, Unguarded: !s.guarded && unguarded,
+	}
+	logs, seen := map[storage.LogID][]*storage.Commit{}, map[record.ID]bool{}
+	err = d.cfg.Store.RecordCommits(RecordPrefix, func(r storage.Revision, content []byte) error {
+		if id := sha256.Sum256(content); !r.Revoked && !seen[id] { // one copy is enough
+			seen[id], logs[r.Log] = true, append(logs[r.Log], r.Commit)
+		}
+		return nil
+	})
+	bySequence := func(a, b *storage.Commit) int { return cmp.Compare(a.Sequence, b.Sequence) }
+	for log, commits := range logs {
+		last := mark{Commit: slices.MaxFunc(commits, bySequence).Hash}
+		if slices.Contains(s.members, log.Node) {
+			last.Member = log.Node
+		}
+		g.Marks = append(g.Marks, last)
+		g.Origins = append(g.Origins, slices.MinFunc(commits, bySequence).Hash)
+	}
+	return g, err
+}
+
+// Accept takes the greeting of the far end of a join. Its error refuses the join.
+func (d *Directory) Accept(ctx context.Context, peer storage.NodeID, message json.RawMessage) error {
+	theirs, err := parseGreeting(message)
+	if err != nil {
+		return fmt.Errorf("read greeting: %w", err)
+	}
+	return d.change(func(s *state) error {
+		if slices.Contains(s.members, peer) {
+			return d.renewBarrier(ctx, s, theirs)
+		}
+		ours, err := d.greeting(s)
+		switch {
+		case err != nil:
+			return err
+		case ours.Restricted && theirs.Outdated || theirs.Restricted && ours.Outdated:
+			return errors.New("one wiki has access rules, and the other has nodes that cannot enforce them; upgrade those first")
+		case ours.Guarded && theirs.Unguarded || theirs.Guarded && ours.Unguarded:
+			return errors.New("one wiki restricts logins, and the other has nodes that cannot enforce that; upgrade those first")
+		case ours.Accounts && theirs.Accounts && !ours.Merge && !theirs.Merge && !ours.related(theirs):
+			return errors.New("both wikis have accounts, so the admins of each would be admins of both; to confirm, join with --merge-accounts")
+		case !theirs.mustPrecede() || len(d.missing(theirs.Marks)) == 0:
+			return nil
+		}
+		if err := d.shutOutOlderReleases(); err != nil {
+			return err
+		}
+		return d.barriers.Put(ctx, d.cfg.Store.Node().String(), barrier{s.members, slices.Concat(s.awaited, theirs.Marks)})
+	})
+}
+
+// renewBarrier lets a node whose first sponsor is lost wait for what another member has instead.
+func (d *Directory) renewBarrier(ctx context.Context, s *state, theirs greeting) error {
+	own, err := d.barriers.Get(d.cfg.Store.Node().String())
+	if err != nil || own.Deleted || len(s.awaited) == 0 || !theirs.mustPrecede() {
+		return err
+	}
+	return d.barriers.Put(ctx, own.Key, barrier{own.Value.For, theirs.Marks})
+}
+
+// awaited returns the marks that this node still lacks.
+func (d *Directory) awaited() (marks []mark, err error) {
+	all, err := d.barriers.All()
+	for _, r := range all {
+		if slices.Contains(r.Value.For, d.cfg.Store.Node()) {
+			marks = append(marks, d.missing(r.Value.Marks)...)
+		}
+	}
+	return marks, err
+}
+
+// missing leaves out the marks that are synced here, and those of nodes that were banned since.
+func (d *Directory) missing(marks []mark) []mark {
+	store := d.cfg.Store
+	former := store.FormerMembers()
+	return slices.DeleteFunc(slices.Clone(marks), func(m mark) bool {
+		at, err := store.Locate(m.Commit)
+		return err == nil && store.Position(at.Log).Sequence >= at.UpTo || slices.Contains(former, m.Member)
+	})
+}
+
+// Holds reports whether this node has all records about access that another node names in its greeting.
+func (d *Directory) Holds(message json.RawMessage) bool {
+	var theirs greeting
+	return json.Unmarshal(message, &theirs) == nil && len(d.missing(theirs.Marks)) == 0
+}
+
+// HasAccounts reports whether the node of a greeting has users or rules. One that cannot be read counts as such.
+func HasAccounts(message json.RawMessage) bool {
+	g, err := parseGreeting(message)
+	return err != nil || g.Accounts
+}
+
+// BringsAccounts reports whether a stranger has accounts that are not those of a member's wiki, and that no operator
+// has confirmed. Its admins would be admins of that wiki. The arguments are the greetings of both.
+func BringsAccounts(stranger, member json.RawMessage) bool {
+	theirs, theirErr := parseGreeting(stranger)
+	ours, ourErr := parseGreeting(member)
+	if theirErr != nil || ourErr != nil {
+		return true
+	}
+	return theirs.Accounts && !ours.Merge && !theirs.Merge && !ours.related(theirs)
+}
+
+// parseGreeting also takes the empty greeting of a release without accounts.
+func parseGreeting(message json.RawMessage) (g greeting, err error) {
+	if len(message) > 0 {
+		err = json.Unmarshal(message, &g)
+	}
+	return g, err
+}
+
+// Waiting reports whether this node serves nothing because it lacks rules.
+func (d *Directory) Waiting() bool {
+	s, err := d.current()
+	return err != nil || len(s.awaited) > 0
+}

@@ -1,0 +1,187 @@
+package access
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/erwik/erwik/internal/state/record"
+)
+
+// views keep the combined records between two states. Making a state then costs what is in force, and not what has
+// ever been; the end of a login, which is the most frequent change, costs nothing. They are not safe for concurrent use.
+type views struct {
+	users       *view[user]
+	passwords   *view[password]
+	tokens      *view[token] // without removed ones, as are groups
+	groups      *view[group]
+	rules       *view[rule]
+	epochs      *view[removal]
+	activations *view[activation]
+	settings    *view[settings]
+	standings   *view[standing]
+	factors     *view[secondFactor]
+	displays    *view[display]
+	languages   *view[language]
+	looks       looks
+	removals    *view[removal] // hands its keys on to removed
+	removed     *sync.Map      // only grows, because a revoked removal still counts
+	indexed     *state         // nil if outdated
+}
+
+func newViews(t tables) *views {
+	return &views{
+		users: newView(t.users, user{}), passwords: newView(t.passwords, password{}), tokens: newView(t.tokens, token{}),
+		groups: newView(t.groups, group{}), rules: newView(t.rules, rule{Read: condition{{}}, Write: condition{{}}}),
+		epochs: newView(t.epochs, removal{}), removals: newView(t.removals, removal{}), removed: &sync.Map{},
+		activations: newView(t.activations, activation{}), settings: newView(t.settings, damagedSettings),
+		standings: newView(t.standings, standing{Suspended: true}), factors: newView(t.factors, secondFactor{Void: true}),
+		displays: newView(t.displays, display{}), languages: newView(t.languages, language{}),
+	}
+}
+
+// state returns the part of a state that follows from the tables and the time alone.
+func (v *views) state(clock func() time.Time) (state, error) {
+	outdate := func(string) { v.indexed = nil }
+	err := errors.Join(
+		v.users.update(outdate), v.groups.update(outdate), v.passwords.update(outdate), v.tokens.update(outdate),
+		v.removals.update(v.noteRemoval), v.epochs.update(outdate), v.rules.update(outdate),
+		v.activations.update(outdate), v.settings.update(outdate), v.standings.update(outdate), v.factors.update(outdate),
+		v.displays.update(outdate), v.languages.update(outdate),
+	)
+	if err != nil {
+		return state{}, err
+	}
+	if v.indexed == nil || v.indexed.isOverdue(clock) {
+		v.indexed = v.index()
+		v.indexed.indexClaims(clock)
+	}
+	s := *v.indexed
+	s.revoked = slices.Concat(v.users.restates(), v.groups.restates(), v.passwords.restates(), v.tokens.restates(),
+		v.removals.restates(), v.epochs.restates(), v.rules.restates(),
+		v.activations.restates(), v.settings.restates(), v.standings.restates(), v.factors.restates(),
+		v.displays.restates(), v.languages.restates())
+	return s, nil
+}
+
+func (v *views) noteRemoval(id string) {
+	v.removed.Store(id, nil)
+	delete(v.removals.current, id)
+	if v.users.current[id] != nil || v.groups.current[id] != nil || v.tokens.current[id] != nil {
+		v.indexed = nil
+	}
+}
+
+func (v *views) index() *state {
+	s := &state{
+		userNames: names{}, groupNames: names{}, externals: map[external]string{}, rules: map[string]rule{},
+		governing: map[string]rule{}, removals: v.removed,
+	}
+	maps.DeleteFunc(v.tokens.current, func(id string, _ *combined[token]) bool { return s.isRemoved(id) })
+	maps.DeleteFunc(v.groups.current, func(id string, _ *combined[group]) bool { return s.isRemoved(id) })
+	s.users, s.updateUser = v.users.values(), v.users.updater()
+	s.groups, s.updateGroup = v.groups.values(), v.groups.updater()
+	s.passwords, s.tokens, s.epoch = v.passwords.values(), v.tokens.values(), epochOf(v.epochs.values())
+	s.settings, s.updateSettings = v.settings.values()[settingsKey], v.settings.updater()
+	s.standings, s.updateStanding = v.standings.values(), v.standings.updater()
+	s.factors, s.updateFactor = v.factors.values(), v.factors.updater()
+	s.guarded = len(v.activations.current)+len(v.settings.current)+len(s.standings)+len(s.factors) > 0 // whichever arrives first
+	for key, r := range v.rules.values() {
+		s.rules[strings.TrimPrefix(key, "/")] = r
+	}
+	s.displays, s.languages, s.hadUsers = v.displays.values(), v.languages.values(), len(s.users) > 0
+	v.looks = s.indexDisplayNames(v.looks)
+	s.index()
+	return s
+}
+
+// view holds the combined values of one table.
+type view[V narrowing[V]] struct {
+	table   *record.Table[V]
+	feed    *record.Feed[V]
+	damaged V // stands for a version that cannot be decoded
+	current map[string]*combined[V]
+	revoked map[string]*combined[V] // those with revoked versions
+}
+
+// combined never changes.
+type combined[V any] struct {
+	value V
+	from  record.Record[V]
+}
+
+func newView[V narrowing[V]](t *record.Table[V], damaged V) *view[V] {
+	return &view[V]{t, t.Follow(), damaged, map[string]*combined[V]{}, map[string]*combined[V]{}}
+}
+
+// update calls changed with each key that it has combined again. No key leaves a table, so it never starts afresh.
+func (v *view[V]) update(changed func(key string)) error {
+	changes, err := v.feed.Next()
+	if err != nil {
+		return err
+	}
+	for _, now := range changes.Records() {
+		c := &combined[V]{combine(now, v.damaged), now}
+		v.current[now.Key] = c
+		delete(v.revoked, now.Key)
+		if len(now.Revoked) > 0 {
+			v.revoked[now.Key] = c
+		}
+		changed(now.Key)
+	}
+	return nil
+}
+
+func (v *view[V]) values() map[string]V {
+	values := make(map[string]V, len(v.current))
+	for key, c := range v.current {
+		values[key] = c.value
+	}
+	return values
+}
+
+func (v *view[V]) updater() updater[V] {
+	seen := maps.Clone(v.current)
+	return func(ctx context.Context, key string, value V, note record.Note) error {
+		if c := seen[key]; c != nil {
+			return v.table.Replace(ctx, c.from, value, note)
+		}
+		return v.table.PutNoted(ctx, key, value, note)
+	}
+}
+
+// restates returns what writes the remains of each record with a revoked version, which other nodes may never get.
+func (v *view[V]) restates() (all []func(context.Context) error) {
+	for _, c := range v.revoked {
+		all = append(all, func(ctx context.Context) error { return v.table.Replace(ctx, c.from, c.value, record.Note{}) })
+	}
+	return all
+}
+
+// narrowing is a value that combines with a concurrent or revoked one, without gaining a right.
+type narrowing[V any] interface {
+	narrow(other V, revoked bool) V
+}
+
+// updater writes a value that was computed from a state. What has arrived since stays concurrent with it.
+type updater[V any] func(ctx context.Context, key string, value V, note record.Note) error
+
+// combine returns the value of a record. One of which a ban has left nothing starts from the zero value. A version
+// that cannot be decoded counts as damaged.
+func combine[V narrowing[V]](r record.Record[V], damaged V) (value V) {
+	valid := r.Versions()
+	for i, v := range append(valid, r.Revoked...) {
+		if v.Err != nil {
+			v.Value = damaged
+		}
+		if revoked := i >= len(valid); i > 0 || revoked {
+			v.Value = value.narrow(v.Value, revoked)
+		}
+		value = v.Value
+	}
+	return value
+}

@@ -1,0 +1,176 @@
+package access
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
+)
+
+// LoginSettings returns the settings, and whether they can be changed.
+func (d *Directory) LoginSettings() (api.LoginSettings, error) {
+	s, err := d.current()
+	if err != nil {
+		return api.LoginSettings{}, err
+	}
+	shown := s.settings.describe()
+	shown.Active = s.guarded
+	if s.guarded {
+		return shown, nil
+	}
+	lacking, unheard, err := d.cfg.Capabilities.Lacking(LoginsCapability)
+	shown.HeldBackBy, shown.NotHeardFrom = append(lacking, unheard...), unheard
+	return shown, err
+}
+
+// PasswordsOff reports whether nobody may log in with a password.
+func (d *Directory) PasswordsOff() (bool, error) {
+	return read(d, func(s *state) (bool, error) { return s.settings.NoPasswords, nil })
+}
+
+func (t settings) describe() api.LoginSettings {
+	return api.LoginSettings{
+		Lifetime:      shownDuration(t.lifetime()),
+		IdleTimeout:   shownDuration(t.Idle),
+		SecondFactor:  cmp.Or(t.SecondFactor, api.FactorOptional),
+		Passwords:     !t.NoPasswords,
+		SignUpDomains: append([]string{}, t.SignUp.Domains...),
+		SignUpGroups:  append([]string{}, t.SignUp.Groups...),
+		InvitedOnly:   t.SignUp.InvitedOnly,
+		GroupLifetime: shownDuration(t.GroupLifetime),
+	}
+}
+
+// shownDuration writes "720h" for "720h0m0s".
+func shownDuration(d time.Duration) string {
+	return strings.NewReplacer("h0m0s", "h", "m0s", "m").Replace(d.String())
+}
+
+// SetLoginSettings changes the fields that are set. The first call must be confirmed, even if it changes none.
+func (d *Directory) SetLoginSettings(
+	ctx context.Context, by route.Identity, request api.LoginSettingsRequest,
+) (api.LoginSettings, error) {
+	err := d.change(func(s *state) error {
+		wanted, err := s.settings.edited(request)
+		if err != nil {
+			return err
+		}
+		if wanted.NoPasswords && !s.settings.NoPasswords && !d.hasExternalAdmin(s) {
+			return refuse(http.StatusConflict, "lock_out", "first make a user of single sign-on an admin",
+				"without passwords, no admin could log in at this node")
+		}
+		if err := d.guard(ctx, s, by, request.Confirm); err != nil {
+			return err
+		}
+		changes := wanted.changesFrom(s.settings)
+		if len(changes) == 0 {
+			return nil
+		}
+		why := note(by, "changed the settings of logins: %s", strings.Join(changes, ", "))
+		return s.updateSettings(ctx, settingsKey, wanted, why)
+	})
+	if err != nil {
+		return api.LoginSettings{}, err
+	}
+	return d.LoginSettings()
+}
+
+// edited returns the settings after a request.
+func (t settings) edited(request api.LoginSettingsRequest) (settings, error) {
+	err := errors.Join(
+		setDuration(&t.Lifetime, "lifetime", request.Lifetime),
+		setDuration(&t.Idle, "idle_timeout", request.IdleTimeout),
+		setDuration(&t.GroupLifetime, "group_lifetime", request.GroupLifetime),
+		setList(&t.SignUp.Domains, "sign_up_domains", request.SignUpDomains, parseDomain),
+		setList(&t.SignUp.Groups, "sign_up_groups", request.SignUpGroups, parseClaimedGroup),
+	)
+	if invalid, found := errors.AsType[*route.Error](err); found {
+		return t, invalid
+	}
+	if request.Lifetime != nil && t.Lifetime == 0 {
+		return t, route.BadRequest("lifetime", "a login must end; the default is %s", shownDuration(passwordSession))
+	}
+	if request.SecondFactor != nil {
+		t.SecondFactor = *request.SecondFactor
+		if !slices.Contains(factorDuties, t.SecondFactor) {
+			return t, route.BadRequest("second_factor", "%.40q is none of optional, admins, all", t.SecondFactor)
+		}
+	}
+	if request.Passwords != nil {
+		t.NoPasswords = !*request.Passwords
+	}
+	if request.InvitedOnly != nil {
+		t.SignUp.InvitedOnly = *request.InvitedOnly
+	}
+	return t, nil
+}
+
+func setDuration(to *time.Duration, field string, text *string) error {
+	if text == nil {
+		return nil
+	}
+	d, err := time.ParseDuration(*text)
+	if err != nil || d != 0 && (d < minSetting || d > maxSetting) {
+		return route.BadRequest(field, "%.40q is no duration from %s to %s, such as 12h",
+			*text, shownDuration(minSetting), shownDuration(maxSetting))
+	}
+	*to = d
+	return nil
+}
+
+func setList(to *[]string, field string, entries *[]string, parse func(string) (string, bool)) error {
+	if entries == nil {
+		return nil
+	}
+	if len(*entries) > maxSignUpEntries {
+		return route.BadRequest(field, "name at most %d", maxSignUpEntries)
+	}
+	var list []string
+	for _, entry := range *entries {
+		parsed, valid := parse(strings.TrimSpace(entry))
+		if !valid {
+			return route.BadRequest(field, "%.100q is no valid entry", entry)
+		}
+		list = append(list, parsed)
+	}
+	slices.Sort(list)
+	*to = slices.Compact(list)
+	return nil
+}
+
+func parseDomain(text string) (domain string, valid bool) {
+	domain = strings.ToLower(strings.TrimPrefix(text, "@"))
+	return domain, checkEmail("name@"+domain) == nil && !strings.Contains(domain, "*")
+}
+
+// changesFrom describes the differences for the audit log.
+func (t settings) changesFrom(old settings) (changes []string) {
+	before := old.lines()
+	for i, line := range t.lines() {
+		if line != before[i] {
+			changes = append(changes, line)
+		}
+	}
+	return changes
+}
+
+func (t settings) lines() []string {
+	shown := t.describe()
+	return []string{
+		"lifetime " + shown.Lifetime,
+		"idle timeout " + shown.IdleTimeout,
+		"second factor " + shown.SecondFactor,
+		fmt.Sprint("passwords ", shown.Passwords),
+		fmt.Sprint("invited only ", shown.InvitedOnly),
+		"lifetime of claimed groups " + shown.GroupLifetime,
+		fmt.Sprintf("sign-up domains %q", shown.SignUpDomains),
+		fmt.Sprintf("sign-up groups %q", shown.SignUpGroups),
+	}
+}
