@@ -148,7 +148,8 @@ func TestLibraries(t *testing.T) {
 			for library, packages := range importers {
 				if p == library || strings.HasPrefix(p, library+"/") {
 					found = true
-					memory := s.isTest() && p == "github.com/cockroachdb/pebble/v2/vfs" // stores in memory
+					forTests := s.isTest() || s.pkg() == "internal/team/access/accesstest"
+					memory := forTests && p == "github.com/cockroachdb/pebble/v2/vfs" // stores in memory
 					if !within(s.pkg(), packages...) && !memory {
 						t.Errorf("%s imports %s; only %v may do so", s.path, p, packages)
 					}

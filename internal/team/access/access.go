@@ -1,31 +1,33 @@
-// Package access holds a wiki's users, groups, tokens and access rules, and decides what each caller may do.
+// Package access connects the parts of access control, and tells the routes who is calling and with which rights.
 //
-// All of these are records, so every node decides alone, also during a partition. Users and groups have
-// random IDs that are never reused, and rights refer only to those. Concurrent versions of a record combine
-// to the narrower right. A version that a ban has revoked grants nothing, but still takes away.
+// Users, groups, tokens and rules are records, so every node decides alone, also during a partition. The parts are
+// packages below this one. Each imports only those in lower rows:
 //
-// A node never serves content without its rule: see gate.go for later writes, and join.go for a new node.
-// doubt.go withholds rights while a node cannot know the present rules.
+//	invitations
+//	logins  accounts  rules
+//	sso
+//	links
+//	ticket  password
+//	directory
+//	audit  age
+//
+// A part that calls one of the three upper rows declares a small interface for it, which [Open] fills.
 package access
 
 import (
 	"cmp"
-	"context"
+	"errors"
 	"log/slog"
-	"maps"
 	"slices"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/lib/lru"
-	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/journal"
 	"github.com/erwik/erwik/storage"
 )
 
-// Config configures a [Directory].
+// Config configures a [Control].
 type Config struct {
 	Store        *storage.Store
 	Capabilities Capabilities
@@ -37,118 +39,85 @@ type Config struct {
 	ParseFolder func(string) (string, error)
 	// EverHeld reports whether a page or file has ever had a name, or lain below it. Nil means always.
 	EverHeld func(folder string) (bool, error)
-	SSO      SingleSignOn
+	SSO      Options
 	// Audited begin the paths of other features' records, whose notes the audit log lists too.
 	Audited []string
 	// Journals list logins and used codes.
 	Journals journal.Survey
 	// MergeAccounts allows a join although both wikis have accounts.
 	MergeAccounts bool
-	// Joining reports whether this node is empty and still has to join a wiki, whose rules it cannot know.
-	// Stuck reports whether it cannot store commits that it has learned of, which may take rights away.
-	// Both run for each request. Nil means never.
+	// Joining and Stuck run for each request; see [directory.Doubts]. Nil means never.
 	Joining, Stuck func() bool
-	Logger         *slog.Logger
-	Clock          func() time.Time
+	// HashMemory is the cost of a password's hash in KiB. Zero means [password.Memory]; only tests may differ.
+	HashMemory uint32
+	Logger     *slog.Logger
+	Clock      func() time.Time
 }
 
-// Directory implements [route.Authority]. It is safe for concurrent use.
-type Directory struct {
-	cfg Config
-	tables
-	hasher   *hasher
-	attempts *attempts
-	sessions *lru.Cache[string, ticket] // cookies whose signatures were verified
-	uses     *lru.Cache[string, ticket] // the same for the cookies of the idle timeout
-	audit    auditLog
-	noted    *lru.Cache[string, time.Time] // see NoteActivity and noteLock
-	stop     func()
-	closed   <-chan struct{}
+// Control is the access control of one node. It and its parts are safe for concurrent use.
+type Control struct {
+	Directory   *Directory
+	Accounts    *AccountsService
+	Logins      *LoginsService
+	Invitations *InvitationsService
+	Rules       *RulesService
+	Audit       *Log
+	Age         *Wiki
 
-	setup     atomic.Pointer[setupLink]
-	firstPage atomic.Pointer[firstPage]
-	created   time.Time // of the data directory; zero if an older release has made it
-
-	writing sync.Mutex // makes the checks and writes of each change atomic on this node
-
-	// Commits are readable before their sync, but records are folded after it. In between, applied is ahead.
-	applied, synced atomic.Uint64
-	changed         atomic.Pointer[chan struct{}]
-	folding         sync.Mutex
-	views           *views // folding guards it
-	folded          atomic.Pointer[state]
+	cfg   Config
+	sso   *SsoService
+	links *LinksLinks
 }
 
-// Open follows the records of a store until Close.
-func Open(cfg Config) *Directory {
-	d := &Directory{
-		cfg: cfg, tables: openTables(cfg.Store), hasher: newHasher(), attempts: newAttempts(),
-		sessions: lru.New[string, ticket](cachedLogins, nil), noted: lru.New[string, time.Time](cachedLogins, nil),
-		uses: lru.New[string, ticket](cachedLogins, nil),
-	}
-	if err := d.noteCreation(); err != nil {
-		cfg.Logger.Warn("note the age of the data directory", "err", err)
-	}
-	d.audit.prefixes = append([]string{RecordPrefix}, cfg.Audited...)
-	d.changed.Store(new(make(chan struct{})))
-	unwatch := cfg.Store.Watch(func(commits []storage.Committed) { // after the tables
-		d.audit.note(commits)
-		d.advance(&d.synced, commits)
+// The wiki gets only an Authority, and asks it at run time whether it has rules.
+var (
+	_ route.Authority = (*Control)(nil)
+	_ route.Rules     = (*Control)(nil)
+)
+
+// Open follows the records of a store until Close. It must run before the node's first commit.
+func Open(cfg Config) *Control {
+	c := &Control{cfg: cfg, Age: OpenAge(cfg.Store, cfg.Clock, cfg.Logger)}
+	// The store calls its watchers in order, so the log has an entry before the directory announces the change.
+	c.Audit = OpenAudit(cfg.Store, cfg.Clock, append([]string{RecordPrefix}, cfg.Audited...))
+	c.Directory = OpenDirectory(DirectoryConfig{
+		Store: cfg.Store, Capabilities: cfg.Capabilities, Require: cfg.Require, PageName: cfg.PageName,
+		SingleSignOn: cfg.SSO.Enabled(), MergeAccounts: cfg.MergeAccounts, Joining: cfg.Joining, Stuck: cfg.Stuck,
+		Logger: cfg.Logger, Clock: cfg.Clock,
 	})
-	cfg.Store.SetGate(gate{d})
-	ctx, cancel := context.WithCancel(context.Background())
-	d.closed = ctx.Done()
-	var running sync.WaitGroup
-	running.Go(func() { d.maintain(ctx) })
-	running.Go(func() { d.announceDoubts(ctx) })
-	d.stop = func() {
-		cancel()
-		running.Wait()
-		unwatch()
-	}
-	return d
+	signer := NewSigner(cfg.Store, cfg.Clock)
+	hasher := NewHasher(cmp.Or(cfg.HashMemory, Memory))
+	c.links = OpenLinks(c.Directory, cfg.Store, cfg.Clock)
+	c.sso = NewSso(c.Directory, SsoConfig{Options: cfg.SSO, Links: c.links, Logger: cfg.Logger, Clock: cfg.Clock})
+	c.Accounts = NewAccounts(c.Directory, AccountsConfig{Issuer: cfg.SSO.Issuer, Hasher: hasher, Links: c.links, Clock: cfg.Clock})
+	c.Rules = NewRules(c.Directory, RulesConfig{
+		ParseFolder: cfg.ParseFolder, EverHeld: cfg.EverHeld, HasOlderPast: c.Age.HasOlderPast,
+		ProxyGroups: cfg.SSO.GroupsHeader != "",
+	})
+	c.Logins = NewLogins(c.Directory, LoginsConfig{
+		Signer: signer, Hasher: hasher, SSO: c.sso, Journals: cfg.Journals, Logger: cfg.Logger, Clock: cfg.Clock,
+	})
+	c.Invitations = NewInvitations(c.Directory, InvitationsConfig{
+		Links: c.links, Signer: signer, Hasher: hasher, Accounts: c.Accounts, Logins: c.Logins, Rules: c.Rules,
+	})
+	return c
 }
 
 // Close must be called after the last save of a page, and before the store is closed.
-func (d *Directory) Close() error {
-	d.stop()
-	return d.tables.close()
+func (c *Control) Close() error {
+	return errors.Join(c.Directory.Close(), c.links.Close(), c.Audit.Close())
 }
 
 // Findings returns what an admin should settle after a partition, a ban or a join.
-func (d *Directory) Findings() (all []api.Finding) {
-	add := func(level, text, remedy string) {
-		all = append(all, api.Finding{Level: level, About: "access", Text: text, Do: remedy})
-	}
-	s, err := d.current()
-	rules, rulesErr := d.Rules()
-	if err := cmp.Or(err, rulesErr); err != nil {
-		add(api.LevelAct, err.Error(), "restart the node")
-		return all
-	}
-	if len(s.awaited) > 0 {
-		add(api.LevelAct, "this node serves nothing until it has the access rules",
-			"wait; if the node that it joined is lost, join another with a new token. If an older release has restored that node with --as-new, upgrade it")
-	}
-	for _, name := range slices.Sorted(maps.Keys(s.userNames)) {
-		if ids := s.userNames.matching(name); len(ids) > 1 {
-			add(api.LevelNote, "several users are called "+name, "rename one: erwik user set "+s.userName(ids[0])+" --name NAME")
-		}
-	}
-	for _, r := range rules {
-		for _, warning := range r.Warnings {
-			add(api.LevelNote, warning, "see: erwik access ls")
-		}
-	}
-	all = slices.Concat(all, d.loginFindings(s), d.cfg.Journals.Own.Findings())
-	all = append(all, d.signUpFindings(s)...)
-	unused, err := d.unusedRules(s)
+func (c *Control) Findings() []api.Finding {
+	s, err := c.Directory.Current()
+	conflicts, rulesErr := c.Rules.ConflictFindings()
+	err = cmp.Or(err, rulesErr)
 	if err != nil {
-		add(api.LevelAct, "look for pages under the rules: "+err.Error(), "restart the node")
+		return []api.Finding{Finding(api.LevelAct, err.Error(), "restart the node")}
 	}
-	if len(unused) > 0 {
-		add(api.LevelNote, "no page has ever stood under the rule for "+words.List(unused),
-			"check the name and its capitals; to remove a rule: erwik access rm "+words.Quote(unused[0]))
-	}
-	return all
+	return slices.Concat(
+		s.Findings(), conflicts, c.sso.LockOutFindings(s), c.cfg.Journals.Own.Findings(),
+		c.sso.SignUpFindings(s), c.Rules.UnusedFindings(s),
+	)
 }

@@ -1,4 +1,4 @@
-package access
+package access_test
 
 import (
 	"strings"
@@ -7,26 +7,28 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access"
+	. "github.com/erwik/erwik/internal/team/access/accesstest"
 )
 
 func TestRights(t *testing.T) {
-	a, _, _ := threeReplicas(t)
-	a.add("root", api.RoleAdmin)
-	a.add("rita", api.RoleReader)
-	a.restrict("/", "users")
-	a.restrict("Pay", "ann")
-	a.restrict("Pay/Open", "everyone")
+	a, _, _ := ThreeReplicas(t)
+	a.Add("root", api.RoleAdmin)
+	a.Add("rita", api.RoleReader)
+	a.Restrict("/", "users")
+	a.Restrict("Pay", "ann")
+	a.Restrict("Pay/Open", "everyone")
 	scoped := func(name, scope string) route.Principal {
-		return a.bearer(got(a.NewToken(t.Context(), byOperator, name, api.TokenRequest{Scope: scope, TTL: "1h"})))
+		return a.Bearer(Got(a.Accounts.NewToken(t.Context(), ByOperator, name, api.TokenRequest{Scope: scope, TTL: "1h"})))
 	}
 	for i, c := range []struct {
 		route.Principal
 		want string // for Payroll, Pay, a file in Pay, a page in Pay/Open; and administration
 	}{
-		{a.visitor(), "---w-"}, {a.Identify(nil, route.Credentials{}), "---r-"}, {a.Identify(nil, route.Credentials{EditToken: true}), "w--w-"},
+		{a.Visitor(), "---w-"}, {a.Identify(nil, route.Credentials{}), "---r-"}, {a.Identify(nil, route.Credentials{EditToken: true}), "w--w-"},
 		{scoped("ann", ""), "wwww-"}, {scoped("ann", "read"), "rrrr-"}, {scoped("bob", ""), "w--w-"}, {scoped("rita", ""), "r--r-"},
 		{scoped("root", ""), "wwwwa"}, {scoped("root", "write"), "wwww-"}, {scoped("root", "read"), "rrrr-"},
-		{a.bearer(api.Token{Secret: a.token("root").Secret + "x"}), "-----"},
+		{a.Bearer(api.Token{Secret: a.Token("root").Secret + "x"}), "-----"},
 	} {
 		have := []byte("-----")
 		for at, name := range []string{"Payroll", "Pay", "-/files/Pay/a.pdf", "Pay/Open/Page"} {
@@ -43,22 +45,22 @@ func TestRights(t *testing.T) {
 			t.Errorf("case %d (%s): %s, want %s", i, c.Name, have, c.want)
 		}
 	}
-	brief := got(a.NewToken(t.Context(), byOperator, "ann", api.TokenRequest{TTL: "1h"}))
-	a.setClockAhead(time.Hour)
-	wantError(t, a.bearer(brief).CheckWrite("Pay/Open"), "expired")
+	brief := Got(a.Accounts.NewToken(t.Context(), ByOperator, "ann", api.TokenRequest{TTL: "1h"}))
+	a.SetClockAhead(time.Hour)
+	WantError(t, a.Bearer(brief).CheckWrite("Pay/Open"), "expired")
 }
 
 func TestBadInputChangesNothing(t *testing.T) {
-	a, _, _ := threeReplicas(t)
-	ctx, before := t.Context(), a.store.LastArrival()
+	a, _, _ := ThreeReplicas(t)
+	ctx, before := t.Context(), a.Store.LastArrival()
 	add := func(name string, role api.Role, password string) error {
-		return failure(a.AddUser(ctx, byOperator, api.UserRequest{Name: name, Role: role, Password: password}))
+		return Failure(a.Accounts.AddUser(ctx, ByOperator, api.UserRequest{Name: name, Role: role, Password: password}))
 	}
 	rule := func(folder, who string, confirm bool) error {
-		return failure(a.SetRule(ctx, byOperator, api.RuleRequest{Folder: folder, Read: []string{users}, Write: strings.Fields(who), Confirm: confirm}))
+		return Failure(a.Rules.SetRule(ctx, ByOperator, api.RuleRequest{Folder: folder, Read: []string{access.Users}, Write: strings.Fields(who), Confirm: confirm}))
 	}
 	for text, err := range map[string]error{
-		`"ANN" already`:      add("ANN", api.RoleReader, goodPassword),
+		`"ANN" already`:      add("ANN", api.RoleReader, GoodPassword),
 		"reserved":           add("Everyone", api.RoleReader, ""),
 		"no valid name":      add("a,b", api.RoleReader, ""),
 		"none of reader":     add("kim", "boss", ""),
@@ -69,17 +71,17 @@ func TestBadInputChangesNothing(t *testing.T) {
 		`no user "kim"`:      rule("Pay", "kim", true),
 		"write: name 1":      rule("Pay", "", true),
 		"folder: it is":      rule("", "ann", true),
-		"no rule":            a.RemoveRule(ctx, byOperator, "Pay"),
-		`no user "zed"`:      a.ChangeGroup(ctx, byOperator, "crew", api.GroupRequest{Add: []string{"ann", "zed"}}),
-		"no address":         failure(a.SetUser(ctx, byOperator, "ann", api.UserRequest{Role: api.RoleAdmin, Email: new("a@b\r\nBcc: c@d")})),
-		"more than the role": failure(a.NewToken(ctx, byOperator, "ann", api.TokenRequest{Scope: "admin"})),
-		"no duration":        failure(a.NewToken(ctx, byOperator, "ann", api.TokenRequest{TTL: "-1h"})),
+		"no rule":            a.Rules.RemoveRule(ctx, ByOperator, "Pay"),
+		`no user "zed"`:      a.Accounts.ChangeGroup(ctx, ByOperator, "crew", api.GroupRequest{Add: []string{"ann", "zed"}}),
+		"no address":         Failure(a.Accounts.SetUser(ctx, ByOperator, "ann", api.UserRequest{Role: api.RoleAdmin, Email: new("a@b\r\nBcc: c@d")})),
+		"more than the role": Failure(a.Accounts.NewToken(ctx, ByOperator, "ann", api.TokenRequest{Scope: "admin"})),
+		"no duration":        Failure(a.Accounts.NewToken(ctx, ByOperator, "ann", api.TokenRequest{TTL: "-1h"})),
 	} {
-		wantError(t, err, text)
+		WantError(t, err, text)
 	}
-	a.lacking = []string{"laptop"}
-	wantError(t, rule("Pay", "ann", true), "access rules: laptop")
-	if a.store.LastArrival() != before {
+	a.Lacking = []string{"laptop"}
+	WantError(t, rule("Pay", "ann", true), "access rules: laptop")
+	if a.Store.LastArrival() != before {
 		t.Error("something was written")
 	}
 }

@@ -13,18 +13,18 @@ import (
 )
 
 // Groups lists all groups by name, with the members that a provider has claimed.
-func (d *Directory) Groups() ([]api.Group, error) {
-	return read(d, func(s *state) (all []api.Group, _ error) {
+func (svc *AccountsService) Groups() ([]api.Group, error) {
+	return Read(svc.dir, func(s *State) (all []api.Group, _ error) {
 		members := map[string][]string{}
-		for user := range s.users {
-			for _, id := range s.groupsOf(user, nil) {
-				members[id] = append(members[id], s.userName(user))
+		for user := range s.UserIDs() {
+			for _, id := range s.GroupsOf(user, nil) {
+				members[id] = append(members[id], s.UserName(user))
 			}
 		}
-		for id := range s.groups {
+		for id := range s.GroupIDs() {
 			slices.Sort(members[id])
 			all = append(all, api.Group{
-				Name: s.groupName(id), Members: append([]string{}, members[id]...), Outside: s.groups[id].outsideNames(),
+				Name: s.GroupName(id), Members: append([]string{}, members[id]...), Outside: s.Group(id).OutsideNames(),
 			})
 		}
 		slices.SortFunc(all, func(a, b api.Group) int { return strings.Compare(a.Name, b.Name) })
@@ -33,34 +33,34 @@ func (d *Directory) Groups() ([]api.Group, error) {
 }
 
 // ChangeGroup adds and removes members and outside names, all or none. It creates the group unless it is to remove any.
-func (d *Directory) ChangeGroup(ctx context.Context, by route.Identity, name string, request api.GroupRequest) error {
+func (svc *AccountsService) ChangeGroup(ctx context.Context, by route.Identity, name string, request api.GroupRequest) error {
 	name = strings.TrimPrefix(name, "@")
-	return d.change(func(s *state) error {
-		id, err := s.groupNames.find("group", name)
-		g, changes := s.groups[id].clone(), []string(nil)
-		if len(s.groupNames.matching(name)) == 0 && len(request.Remove)+len(request.RemoveOutside) == 0 {
-			id, g.Name, changes = newID(), name, []string{"created"}
-			err = cmp.Or(s.groupNames.checkFree("group", name, id), checkRoom(fullOfGroups, len(s.groups), maxGroups))
+	return svc.dir.Change(func(s *State) error {
+		id, err := s.FindGroup(name)
+		g, changes := s.Group(id).Clone(), []string(nil)
+		if len(s.GroupsNamed(name)) == 0 && len(request.Remove)+len(request.RemoveOutside) == 0 {
+			id, g.Name, changes = NewID(), name, []string{"created"}
+			err = cmp.Or(s.CheckGroupName(name, id), CheckRoom(FullOfGroups, s.GroupCount(), MaxGroups))
 		}
 		if err != nil {
 			return err
 		}
 		for i, member := range slices.Concat(request.Add, request.Remove) {
-			user, err := s.userNames.find("user", member)
+			user, err := s.FindUser(member)
 			switch add := i < len(request.Add); {
 			case err != nil:
 				return err
-			case add != g.has(user):
+			case add != g.Has(user):
 				g.Changes[user]++
-				changes = append(changes, map[bool]string{true: "added ", false: "removed "}[add]+s.userName(user))
-			case !add && slices.Contains(s.groupsOf(user, nil), id):
-				return refuse(http.StatusConflict, "claimed", "change it there; it takes effect at their next login, or when claimed groups expire",
+				changes = append(changes, map[bool]string{true: "added ", false: "removed "}[add]+s.UserName(user))
+			case !add && slices.Contains(s.GroupsOf(user, nil), id):
+				return route.Refuse(http.StatusConflict, "claimed", "change it there; it takes effect at their next login, or when claimed groups expire",
 					"the identity provider has put %s into @%s", member, name)
 			case !add:
 				return route.BadRequest("group", "%s is not in @%s", member, name)
 			}
 		}
-		renamed, err := g.changeOutside(request)
+		renamed, err := changeOutside(g, request)
 		if err != nil {
 			return err
 		}
@@ -68,47 +68,47 @@ func (d *Directory) ChangeGroup(ctx context.Context, by route.Identity, name str
 		if len(changes) == 0 {
 			return nil
 		}
-		return s.updateGroup(ctx, id, g, note(by, "changed @%s: %s", name, strings.Join(changes, ", ")))
+		return s.UpdateGroup(ctx, id, g, Note(by, "changed @%s: %s", name, strings.Join(changes, ", ")))
 	})
 }
 
 // changeOutside adds and removes the outside names of a clone, and describes what has changed.
-func (g group) changeOutside(request api.GroupRequest) (changes []string, err error) {
+func changeOutside(g Group, request api.GroupRequest) (changes []string, err error) {
 	for _, name := range request.RemoveOutside {
-		if !g.has(outsideMark + name) {
+		if !g.Has(OutsideMark + name) {
 			return nil, route.BadRequest("outside", "@%s has no outside name %.100q", g.Name, name)
 		}
-		g.Changes[outsideMark+name]++
+		g.Changes[OutsideMark+name]++
 		changes = append(changes, fmt.Sprintf("removed the outside name %q", name))
 	}
 	for _, name := range request.AddOutside {
-		if _, valid := parseClaimedGroup(name); !valid {
-			return nil, route.BadRequest("outside", "want 1 to %d bytes without control characters", maxSubject)
+		if _, valid := ParseClaimedGroup(name); !valid {
+			return nil, route.BadRequest("outside", "want 1 to %d bytes without control characters", MaxSubject)
 		}
-		if !g.has(outsideMark + name) {
-			g.Changes[outsideMark+name]++
+		if !g.Has(OutsideMark + name) {
+			g.Changes[OutsideMark+name]++
 			changes = append(changes, fmt.Sprintf("added the outside name %q", name))
 		}
 	}
-	if len(request.AddOutside) > 0 && len(g.outsideNames()) > maxOutside {
-		return nil, route.BadRequest("outside", "a group has at most %d outside names", maxOutside)
+	if len(request.AddOutside) > 0 && len(g.OutsideNames()) > MaxOutside {
+		return nil, route.BadRequest("outside", "a group has at most %d outside names", MaxOutside)
 	}
 	return changes, nil
 }
 
 // RemoveGroup ends a group that no rule names.
-func (d *Directory) RemoveGroup(ctx context.Context, by route.Identity, name string) error {
+func (svc *AccountsService) RemoveGroup(ctx context.Context, by route.Identity, name string) error {
 	name = strings.TrimPrefix(name, "@")
-	return d.change(func(s *state) error {
-		id, err := s.groupNames.find("group", name)
+	return svc.dir.Change(func(s *State) error {
+		id, err := s.FindGroup(name)
 		if err != nil {
 			return err
 		}
-		for folder, r := range s.rules {
-			if slices.Contains(r.entries(), id) {
-				return refuse(http.StatusConflict, "in_use", "change that rule first", "the rule for %s names @%s", shownFolder(folder), name)
+		for folder, r := range s.Rules() {
+			if slices.Contains(r.Entries(), id) {
+				return route.Refuse(http.StatusConflict, "in_use", "change that rule first", "the rule for %s names @%s", ShownFolder(folder), name)
 			}
 		}
-		return d.removals.PutNoted(ctx, id, removal{}, note(by, "removed the group @%s", name))
+		return svc.dir.Revoke(ctx, id, Note(by, "removed the group @%s", name))
 	})
 }

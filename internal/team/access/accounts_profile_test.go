@@ -1,4 +1,4 @@
-package access
+package access_test
 
 import (
 	"strings"
@@ -6,59 +6,61 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/internal/team/access"
+	. "github.com/erwik/erwik/internal/team/access/accesstest"
 )
 
 func TestDisplayNames(t *testing.T) {
-	a := newReplica(t, "a")
+	a := NewReplica(t, "a")
 	for _, login := range []string{"ann", "bob", "gone"} {
-		a.add(login, api.RoleEditor)
+		a.Add(login, api.RoleEditor)
 	}
-	a.must(a.RemoveUser(t.Context(), byOperator, "gone"))
+	a.Must(a.Accounts.RemoveUser(t.Context(), ByOperator, "gone"))
 	for name, want := range map[string]string{" Ann \n Mu\u0308ller ": "Ann Müller", "Ann": "Ann", "李明": "李明", "علی\u200cرضا": "علی\u200cرضا", "": ""} {
-		a.set("ann", api.UserRequest{DisplayName: &name})
-		a.wantDisplayName("ann", want)
+		a.Set("ann", api.UserRequest{DisplayName: &name})
+		a.WantDisplayName("ann", want)
 	}
 	for name, why := range map[string]string{
 		"Bob Berg (bob)": "taken for", "bob（admin）": "taken for", "Berg @Bob": "taken for",
 		"Bob": "taken for", "\u0412\u041e\u0412": "taken for", "Gone": "taken for", "Anonymous": "taken for",
 		"\u202ebob": "invisible", "b\u200bob": "invisible", "\xff": "invisible", "…": "letter or digit",
-		strings.Repeat("名", maxDisplayName+1): "at most",
+		strings.Repeat("名", access.MaxDisplayName+1): "at most",
 	} {
-		wantError(t, failure(a.SetUser(t.Context(), byOperator, "ann", api.UserRequest{DisplayName: &name, Role: api.RoleAdmin})), why)
+		WantError(t, Failure(a.Accounts.SetUser(t.Context(), ByOperator, "ann", api.UserRequest{DisplayName: &name, Role: api.RoleAdmin})), why)
 	}
-	wantError(t, failure(a.SetUser(t.Context(), byOperator, "ann", api.UserRequest{Language: new("tlh")})), "none of the languages")
-	if got(a.User("ann")).Role != api.RoleEditor {
+	WantError(t, Failure(a.Accounts.SetUser(t.Context(), ByOperator, "ann", api.UserRequest{Language: new("tlh")})), "none of the languages")
+	if Got(a.Accounts.User("ann")).Role != api.RoleEditor {
 		t.Error("a refused request has changed the role")
 	}
 	changed := a.Changed()
-	a.set("ann", api.UserRequest{DisplayName: new("Kim")})
+	a.Set("ann", api.UserRequest{DisplayName: new("Kim")})
 	<-changed
-	a.add("kim", api.RoleReader)
-	a.wantDisplayName("ann", "")
-	a.set("kim", api.UserRequest{Name: "kim.lee"})
-	a.wantDisplayName("ann", "Kim")
-	a.set("bob", api.UserRequest{DisplayName: new("KIM")})
-	if name := a.DisplayName(got(a.User("ann")).ID); name != "Kim (ann)" {
+	a.Add("kim", api.RoleReader)
+	a.WantDisplayName("ann", "")
+	a.Set("kim", api.UserRequest{Name: "kim.lee"})
+	a.WantDisplayName("ann", "Kim")
+	a.Set("bob", api.UserRequest{DisplayName: new("KIM")})
+	if name := a.DisplayName(Got(a.Accounts.User("ann")).ID); name != "Kim (ann)" {
 		t.Errorf("one of two namesakes is called %q", name)
 	}
 }
 
 func TestProfilesInPartition(t *testing.T) {
-	a, b, c := threeReplicas(t)
-	a.add("eve", api.RoleEditor)
-	heal(a, b, c)
-	a.set("eve", api.UserRequest{DisplayName: new("Zoe")})
-	b.set("eve", api.UserRequest{Language: new("de")})
-	c.set("eve", api.UserRequest{Role: api.RoleReader}) // rewrites only the record that older releases know
-	heal(a, b, c)
-	c.wantDisplayName("eve", "Zoe")
-	if p := c.PrincipalOf(got(c.User("eve")).ID); p.Language != i18n.German {
+	a, b, c := ThreeReplicas(t)
+	a.Add("eve", api.RoleEditor)
+	Heal(a, b, c)
+	a.Set("eve", api.UserRequest{DisplayName: new("Zoe")})
+	b.Set("eve", api.UserRequest{Language: new("de")})
+	c.Set("eve", api.UserRequest{Role: api.RoleReader}) // rewrites only the record that older releases know
+	Heal(a, b, c)
+	c.WantDisplayName("eve", "Zoe")
+	if p := c.PrincipalOf(Got(c.Accounts.User("eve")).ID); p.Language != i18n.German {
 		t.Errorf("language %q", p.Language)
 	}
-	a.set("eve", api.UserRequest{DisplayName: new("Max")})
-	b.add("max", api.RoleAdmin)
-	heal(a, b, c)
-	for _, r := range []*replica{a, b, c} {
-		r.wantDisplayName("eve", "")
+	a.Set("eve", api.UserRequest{DisplayName: new("Max")})
+	b.Add("max", api.RoleAdmin)
+	Heal(a, b, c)
+	for _, r := range []*Replica{a, b, c} {
+		r.WantDisplayName("eve", "")
 	}
 }

@@ -1,4 +1,4 @@
-package access
+package access_test
 
 import (
 	"strings"
@@ -6,45 +6,47 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access"
+	. "github.com/erwik/erwik/internal/team/access/accesstest"
 )
 
 func TestNamesInheritNothing(t *testing.T) {
-	a, b, _ := threeReplicas(t)
-	a.set("ann", api.UserRequest{Password: goodPassword})
-	a.restrict("Diary", "ann")
-	session, token := got(a.login("Ann", goodPassword)), a.token("ann")
-	a.must(a.RemoveUser(t.Context(), byOperator, "ann"))
-	a.add("ann", api.RoleEditor)
-	a.wantReaders("Diary", "")
-	wantError(t, failure(a.login("ann", goodPassword)), "is wrong")
-	if a.browser(session).User != "" || a.bearer(token).User != "" {
+	a, b, _ := ThreeReplicas(t)
+	a.Set("ann", api.UserRequest{Password: GoodPassword})
+	a.Restrict("Diary", "ann")
+	session, token := Got(a.Login("Ann", GoodPassword)), a.Token("ann")
+	a.Must(a.Accounts.RemoveUser(t.Context(), ByOperator, "ann"))
+	a.Add("ann", api.RoleEditor)
+	a.WantReaders("Diary", "")
+	WantError(t, Failure(a.Login("ann", GoodPassword)), "is wrong")
+	if a.Browser(session).User != "" || a.Bearer(token).User != "" {
 		t.Error("the new ann has the logins of the old one")
 	}
 
-	sides := map[string]*replica{"West": a, "East": b}
+	sides := map[string]*Replica{"West": a, "East": b}
 	for side, r := range sides {
-		got(r.AddUser(t.Context(), byOperator, api.UserRequest{Name: "kim", Role: api.RoleEditor, Password: goodPassword + side}))
-		r.group("team", "kim", "")
-		r.restrict(side, "@team")
+		Got(r.Accounts.AddUser(t.Context(), ByOperator, api.UserRequest{Name: "kim", Role: api.RoleEditor, Password: GoodPassword + side}))
+		r.Group("team", "kim", "")
+		r.Restrict(side, "@team")
 	}
-	heal(a, b)
+	Heal(a, b)
 	for side := range sides {
-		p := b.browser(got(a.login("kim", goodPassword+side)))
+		p := b.Browser(Got(a.Login("kim", GoodPassword+side)))
 		if !p.CanRead(side) || p.CanRead("West") == p.CanRead("East") || !strings.HasPrefix(p.Name, "kim~") {
 			t.Errorf("kim of the %s side is %+v", side, p)
 		}
-		a.wantReaders(side, got(a.User(p.Name)).Name)
+		a.WantReaders(side, Got(a.Accounts.User(p.Name)).Name)
 	}
-	wantError(t, failure(a.User("kim")), `2 users are called "kim"`)
+	WantError(t, Failure(a.Accounts.User("kim")), `2 users are called "kim"`)
 }
 
 func TestOnlyAdminsSetEasyPasswords(t *testing.T) {
-	a, _, _ := threeReplicas(t)
-	kim, err := a.AddUser(t.Context(), byOperator, api.UserRequest{Name: "kim", Role: api.RoleReader, Password: "Summer2026!"})
+	a, _, _ := ThreeReplicas(t)
+	kim, err := a.Accounts.AddUser(t.Context(), ByOperator, api.UserRequest{Name: "kim", Role: api.RoleReader, Password: "Summer2026!"})
 	if err != nil || kim.Warning == "" {
 		t.Fatalf("%+v, %v", kim, err)
 	}
-	a.must(failure(a.login("kim", "Summer2026!")))
+	a.Must(Failure(a.Login("kim", "Summer2026!")))
 	self := route.Identity{User: kim.ID, Name: kim.Name}
-	wantError(t, failure(a.ChangePassword(t.Context(), self, Client{}, "Summer2026!", "Winter2026!")), "too easy")
+	WantError(t, Failure(a.Logins.ChangePassword(t.Context(), self, access.Client{}, "Summer2026!", "Winter2026!")), "too easy")
 }

@@ -1,28 +1,54 @@
+// Package age tells how old a wiki is. A new wiki offers to create its first admin, and one that has never run an
+// older release need not be asked before such releases are shut out.
+
 package access
 
 import (
+	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"github.com/erwik/erwik/storage"
 )
 
+// newFor is how long a wiki counts as new.
+const newFor = 7 * 24 * time.Hour
+
+// Wiki knows when a wiki and this node's data directory were begun. It is safe for concurrent use.
+type Wiki struct {
+	store     *storage.Store
+	clock     func() time.Time
+	created   time.Time // of the data directory; zero if an older release has made it
+	firstPage atomic.Pointer[firstPage]
+}
+
+// Open must run before the node's first commit. After a failure, which it logs, the directory may count as old.
+func OpenAge(store *storage.Store, clock func() time.Time, logger *slog.Logger) *Wiki {
+	w := &Wiki{store: store, clock: clock}
+	err := w.noteCreation()
+	if err != nil {
+		logger.Warn("note the age of the data directory", "err", err)
+	}
+	return w
+}
+
 // createdState names a stored value: when the data directory was created. The directories of older
 // releases lack it.
 const createdState = "access/created"
 
-// noteCreation sets created. It must run before the node's first commit.
-func (d *Directory) noteCreation() error {
-	stored, err := d.cfg.Store.ReadState(createdState)
+// noteCreation sets created.
+func (w *Wiki) noteCreation() error {
+	stored, err := w.store.ReadState(createdState)
 	switch {
 	case err != nil:
 		return err
 	case len(stored) > 0:
-		return d.created.UnmarshalText(stored[0].Value)
-	case d.cfg.Store.Stats().Commits > 0:
+		return w.created.UnmarshalText(stored[0].Value)
+	case w.store.Stats().Commits > 0:
 		return nil
 	}
-	d.created = d.cfg.Clock()
-	return d.cfg.Store.PutStateUnsynced(storage.State{Name: createdState, Value: d.created.AppendFormat(nil, time.RFC3339)})
+	w.created = w.clock()
+	return w.store.PutStateUnsynced(storage.State{Name: createdState, Value: w.created.AppendFormat(nil, time.RFC3339)})
 }
 
 // firstPage is the result of a look for the first page or file that has arrived here.
@@ -32,29 +58,29 @@ type firstPage struct {
 }
 
 // begun returns when the wiki was begun: with its first page, or with this data directory. It is zero if unknown.
-func (d *Directory) begun() (time.Time, error) {
-	first := d.firstPage.Load()
-	if first == nil || first.saved.IsZero() && first.upTo != d.cfg.Store.LastArrival() {
-		found, err := d.findFirstPage()
+func (w *Wiki) begun() (time.Time, error) {
+	first := w.firstPage.Load()
+	if first == nil || first.saved.IsZero() && first.upTo != w.store.LastArrival() {
+		found, err := w.findFirstPage()
 		if err != nil {
 			return time.Time{}, err
 		}
 		first = &found
-		d.firstPage.Store(first)
+		w.firstPage.Store(first)
 	}
-	if first.saved.IsZero() || !d.created.IsZero() && d.created.Before(first.saved) {
-		return d.created, nil
+	if first.saved.IsZero() || !w.created.IsZero() && w.created.Before(first.saved) {
+		return w.created, nil
 	}
 	return first.saved, nil
 }
 
-func (d *Directory) findFirstPage() (firstPage, error) {
-	first := firstPage{upTo: d.cfg.Store.LastArrival()}
-	arrivals, _, err := d.cfg.Store.Arrivals(0, 1)
+func (w *Wiki) findFirstPage() (firstPage, error) {
+	first := firstPage{upTo: w.store.LastArrival()}
+	arrivals, _, err := w.store.Arrivals(0, 1)
 	if err != nil || len(arrivals) == 0 {
 		return first, err
 	}
-	revisions, err := d.cfg.Store.Recent(arrivals[0].Number+1, 1)
+	revisions, err := w.store.Recent(arrivals[0].Number+1, 1)
 	if len(revisions) > 0 {
 		first.saved = revisions[0].Committer.When()
 	}
@@ -63,7 +89,13 @@ func (d *Directory) findFirstPage() (firstPage, error) {
 
 // HasOlderPast reports whether somebody may want to go back to an older release: one has created the data directory,
 // or the wiki was no longer new when this node came.
-func (d *Directory) HasOlderPast() bool {
-	begun, err := d.begun()
-	return err != nil || d.created.IsZero() || d.created.Sub(begun) >= newFor
+func (w *Wiki) HasOlderPast() bool {
+	begun, err := w.begun()
+	return err != nil || w.created.IsZero() || w.created.Sub(begun) >= newFor
+}
+
+// IsNew reports whether the wiki was begun less than a week ago.
+func (w *Wiki) IsNew() bool {
+	begun, err := w.begun()
+	return err == nil && w.clock().Sub(begun) < newFor
 }

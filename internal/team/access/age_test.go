@@ -1,31 +1,33 @@
-package access
+package access_test
 
 import (
 	"testing"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/team/access"
+	. "github.com/erwik/erwik/internal/team/access/accesstest"
 )
 
 func TestWikiIsNewForAWeek(t *testing.T) {
-	a := newReplica(t, "a")
-	a.save("Page")
+	a := NewReplica(t, "a")
+	a.Save("Page")
 	if !a.Unclaimed() {
 		t.Error("not new at once")
 	}
-	a.setClockAhead(newFor)
-	if a.Unclaimed() || a.HasOlderPast() {
-		t.Errorf("after a week: unclaimed %v, older past %v", a.Unclaimed(), a.HasOlderPast())
+	a.SetClockAhead(access.NewFor)
+	if a.Unclaimed() || a.Age.HasOlderPast() {
+		t.Errorf("after a week: unclaimed %v, older past %v", a.Unclaimed(), a.Age.HasOlderPast())
 	}
 }
 
 func TestOnlyOlderWikisAskAboutReleases(t *testing.T) {
-	request := api.RuleRequest{Folder: "Pay", Read: []string{users}, Write: []string{users}}
-	for name, created := range map[string]time.Time{"upgraded": {}, "late node": time.Now().Add(newFor + time.Hour)} {
-		a := newReplica(t, name[:4])
-		a.save("Page")
-		a.created = created
-		wantError(t, failure(a.SetRule(t.Context(), byOperator, request)), "older releases")
+	request := api.RuleRequest{Folder: "Pay", Read: []string{access.Users}, Write: []string{access.Users}}
+	for name, created := range map[string]time.Time{"upgraded": {}, "late node": time.Now().Add(access.NewFor + time.Hour)} {
+		a := NewReplica(t, name[:4])
+		a.Save("Page")
+		a.Age.SetCreated(created)
+		WantError(t, Failure(a.Rules.SetRule(t.Context(), ByOperator, request)), "older releases")
 	}
-	got(newReplica(t, "new").SetRule(t.Context(), byOperator, request))
+	Got(NewReplica(t, "new").Rules.SetRule(t.Context(), ByOperator, request))
 }

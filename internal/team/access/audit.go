@@ -1,3 +1,8 @@
+// Package audit lists who has changed accounts, rules and settings, on all nodes.
+//
+// The log has no storage of its own. An entry is the author and the message of the commit that made the change, so it
+// is signed, replicated, and cannot be missing.
+
 package access
 
 import (
@@ -6,30 +11,32 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
 )
 
-// operator stands in the audit log for whoever used the operator key.
-const operator = "operator"
+// Operator is the actor for whoever used the operator key.
+const Operator = "operator"
 
-// note describes a change. It is saved in the same signed commit, so the audit log misses none.
-func note(by route.Identity, format string, args ...any) record.Note {
-	return record.Note{Author: cmp.Or(by.Name, operator), Message: fmt.Sprintf("%.1000s", fmt.Sprintf(format, args...))}
+// Note describes a change. Save it with the record that makes the change.
+func Note(by route.Identity, format string, args ...any) record.Note {
+	return record.Note{Author: cmp.Or(by.Name, Operator), Message: fmt.Sprintf("%.1000s", fmt.Sprintf(format, args...))}
 }
 
-// Audit lists the changes made on all nodes, the newest first, behind the first skip ones.
-func (d *Directory) Audit(skip, limit int) (entries []api.AuditEntry, more bool, err error) {
-	d.audit.mu.Lock()
-	defer d.audit.mu.Unlock()
-	if err := d.audit.update(d.cfg.Store); err != nil {
+// List lists the changes made on all nodes, the newest first, behind the first skip ones.
+func (a *Log) List(skip, limit int) (entries []api.AuditEntry, more bool, err error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if err := a.update(); err != nil {
 		return nil, false, err
 	}
-	older := d.audit.entries[:max(0, len(d.audit.entries)-skip)]
-	entries = api.Map(older[max(0, len(older)-limit):], func(e auditEntry) api.AuditEntry { return e.AuditEntry })
+	older := a.entries[:max(0, len(a.entries)-skip)]
+	entries = api.Map(older[max(0, len(older)-limit):], func(e entry) api.AuditEntry { return e.AuditEntry })
 	slices.Reverse(entries)
 	return entries, len(older) > limit, nil
 }
@@ -37,39 +44,61 @@ func (d *Directory) Audit(skip, limit int) (entries []api.AuditEntry, more bool,
 // maxUnseen is how many changes wait for the next look at the audit log. After more, it reads all records again.
 const maxUnseen = 10_000
 
-// auditLog is in memory from its first use on, so that showing a page of it reads no record.
-type auditLog struct {
+// Log is in memory from its first use on, so that showing a page of it reads no record. It is safe for concurrent use.
+type Log struct {
+	store    *storage.Store
 	prefixes []string // of the paths of the records that it lists
+	clock    func() time.Time
+	unwatch  func()
+
+	activities *record.Table[activity]
+	noted      *lru.Cache[string, time.Time] // when NoteActivity last wrote, by user and topic
 
 	mu      sync.Mutex
-	entries []auditEntry // the oldest first
+	entries []entry // the oldest first
 
 	unseenMu  sync.Mutex // taken inside the store's saves
 	following bool       // entries and unseen together are complete
-	unseen    []auditEntry
+	unseen    []entry
 }
 
-type auditEntry struct {
+// Open lists the notes of the records whose paths begin with one of the prefixes, until Close.
+func OpenAudit(store *storage.Store, clock func() time.Time, prefixes []string) *Log {
+	a := &Log{
+		store: store, prefixes: prefixes, clock: clock,
+		activities: record.Open[activity](store, "access-activity"), noted: lru.New[string, time.Time](cachedTopics, nil),
+	}
+	a.unwatch = store.Watch(a.note)
+	return a
+}
+
+// Close must be called before the store is closed.
+func (a *Log) Close() error {
+	a.unwatch()
+	return a.activities.Close()
+}
+
+type entry struct {
 	api.AuditEntry
 	arrival uint64
 }
 
-func oldestFirst(a, b auditEntry) int {
+func oldestFirst(a, b entry) int {
 	return cmp.Or(a.Time.Compare(b.Time), cmp.Compare(a.arrival, b.arrival))
 }
 
-func appendAudited(to []auditEntry, r storage.Revision) []auditEntry {
+func appendAudited(to []entry, r storage.Revision) []entry {
 	if r.Message == "" { // a copy
 		return to
 	}
 	e := api.AuditEntry{
 		Time: r.Committer.When().UTC(), Actor: r.Author.Name, Node: r.Committer.Name, Action: r.Message, Banned: r.Revoked,
 	}
-	return append(to, auditEntry{e, r.Arrival})
+	return append(to, entry{e, r.Arrival})
 }
 
 // note runs inside the store's saves.
-func (a *auditLog) note(commits []storage.Committed) {
+func (a *Log) note(commits []storage.Committed) {
 	a.unseenMu.Lock()
 	defer a.unseenMu.Unlock()
 	for _, c := range commits {
@@ -83,12 +112,12 @@ func (a *auditLog) note(commits []storage.Committed) {
 	}
 }
 
-func (a *auditLog) lists(path string) bool {
+func (a *Log) lists(path string) bool {
 	return slices.ContainsFunc(a.prefixes, func(prefix string) bool { return strings.HasPrefix(path, prefix) })
 }
 
 // follow sets following, and returns what it was, with the unseen entries.
-func (a *auditLog) follow(on bool) (was bool, unseen []auditEntry) {
+func (a *Log) follow(on bool) (was bool, unseen []entry) {
 	a.unseenMu.Lock()
 	defer a.unseenMu.Unlock()
 	was, unseen = a.following, a.unseen
@@ -97,7 +126,7 @@ func (a *auditLog) follow(on bool) (was bool, unseen []auditEntry) {
 }
 
 // update completes the entries. The caller holds mu.
-func (a *auditLog) update(store *storage.Store) error {
+func (a *Log) update() error {
 	complete, unseen := a.follow(true)
 	for _, e := range unseen {
 		if at, listed := slices.BinarySearchFunc(a.entries, e, oldestFirst); !listed {
@@ -109,7 +138,7 @@ func (a *auditLog) update(store *storage.Store) error {
 	}
 	a.entries = nil
 	for _, prefix := range a.prefixes {
-		err := store.RecordCommits(prefix, func(r storage.Revision, _ []byte) error {
+		err := a.store.RecordCommits(prefix, func(r storage.Revision, _ []byte) error {
 			a.entries = appendAudited(a.entries, r)
 			return nil
 		})

@@ -2,22 +2,29 @@ package access
 
 import (
 	"context"
+	"time"
 
 	"github.com/erwik/erwik/internal/route"
+)
+
+const (
+	auditNoteEvery = time.Minute // an import of many requests is one entry
+	cachedTopics   = 4096
 )
 
 // activity is stored under a user's ID. Only the note of its commit matters, which the audit log shows.
 type activity struct{}
 
-// NoteActivity implements [route.Rules].
-func (d *Directory) NoteActivity(ctx context.Context, by route.Identity, topic, action string) error {
-	key, now := by.User+" "+topic, d.cfg.Clock()
-	if last, found := d.noted.Get(key); found && now.Sub(last) < noteEvery {
+// NoteActivity lists an action that changes no record, such as an import. Repetitions of a topic within a minute
+// are left out.
+func (a *Log) NoteActivity(ctx context.Context, by route.Identity, topic, action string) error {
+	key, now := by.User+" "+topic, a.clock()
+	if last, found := a.noted.Get(key); found && now.Sub(last) < auditNoteEvery {
 		return nil
 	}
-	if err := d.activities.PutNoted(ctx, by.User, activity{}, note(by, "%s", action)); err != nil {
+	if err := a.activities.PutNoted(ctx, by.User, activity{}, Note(by, "%s", action)); err != nil {
 		return err
 	}
-	d.noted.Put(key, now, 1)
+	a.noted.Put(key, now, 1)
 	return nil
 }

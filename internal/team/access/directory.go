@@ -1,3 +1,12 @@
+// Package directory keeps the replicated records of users, groups, tokens and rules, and combines them into one
+// consistent [State].
+//
+// Users and groups have random IDs that are never reused, and rights refer only to those. Concurrent versions of a
+// record combine to the narrower right. revocation.go says how rights end.
+//
+// A node never has content without its rule: see gate.go for later writes, and join.go for a new node.
+// [Doubts] tell when a node cannot know the present records.
+
 package access
 
 import (
@@ -5,14 +14,80 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 )
+
+// Config configures a [Directory].
+type DirectoryConfig struct {
+	Store        *storage.Store
+	Capabilities Capabilities
+	// Require makes this node refuse nodes without a capability.
+	Require func(capability string) error
+	// PageName returns the name of the page or file at a commit's path, or "".
+	PageName func(path string) string
+	// SingleSignOn is whether a provider or a proxy can name users. The wiki then has accounts from the start.
+	SingleSignOn bool
+	// MergeAccounts allows a join although both wikis have accounts.
+	MergeAccounts bool
+	// Joining and Stuck give the [Doubts]. Nil means never.
+	Joining, Stuck func() bool
+	Logger         *slog.Logger
+	Clock          func() time.Time
+}
+
+// Directory is safe for concurrent use. Its writes check nothing: call those that depend on a state inside
+// [Directory.Change].
+type Directory struct {
+	cfg DirectoryConfig
+	tables
+	stop   func()
+	closed <-chan struct{}
+
+	writing sync.Mutex // makes the checks and writes of each change atomic on this node
+
+	// Commits are readable before their sync, but records are folded after it. In between, applied is ahead.
+	applied, synced atomic.Uint64
+	changed         atomic.Pointer[chan struct{}]
+	folding         sync.Mutex
+	views           *views // folding guards it
+	folded          atomic.Pointer[State]
+}
+
+// Open follows the records of a store until Close.
+func OpenDirectory(cfg DirectoryConfig) *Directory {
+	d := &Directory{cfg: cfg, tables: openTables(cfg.Store)}
+	d.changed.Store(new(make(chan struct{})))
+	unwatch := cfg.Store.Watch(func(commits []storage.Committed) { d.advance(&d.synced, commits) }) // after the tables
+	cfg.Store.SetGate(gate{d})
+	ctx, cancel := context.WithCancel(context.Background())
+	d.closed = ctx.Done()
+	var running sync.WaitGroup
+	running.Go(func() { d.maintain(ctx) })
+	running.Go(func() { d.announceDoubts(ctx) })
+	d.stop = func() {
+		cancel()
+		running.Wait()
+		unwatch()
+	}
+	return d
+}
+
+// Close must be called after the last save of a page, and before the store is closed.
+func (d *Directory) Close() error {
+	d.stop()
+	return d.tables.close()
+}
+
+// Latest returns the last state that was computed, or nil. It never waits, and may be outdated.
+func (d *Directory) Latest() *State { return d.folded.Load() }
 
 // Changed is closed when anybody's rights or profile may have changed.
 func (d *Directory) Changed() <-chan struct{} { return *d.changed.Load() }
@@ -30,9 +105,9 @@ func (d *Directory) advance(position *atomic.Uint64, commits []storage.Committed
 
 func (d *Directory) announceChange() { close(*d.changed.Swap(new(make(chan struct{})))) }
 
-// current returns the state of all records that can be read.
-func (d *Directory) current() (*state, error) {
-	d.announceLapse()
+// Current returns the state of all records that can be read.
+func (d *Directory) Current() (*State, error) {
+	d.announceExpiry()
 	changed := d.Changed()
 	if s := d.folded.Load(); s != nil && s.until == changed {
 		return s, nil
@@ -51,7 +126,7 @@ func (d *Directory) current() (*state, error) {
 }
 
 // fold returns a state that is at least as new as the time when until was the current channel.
-func (d *Directory) fold(until <-chan struct{}) (*state, error) {
+func (d *Directory) fold(until <-chan struct{}) (*State, error) {
 	d.folding.Lock()
 	defer d.folding.Unlock()
 	if s := d.folded.Load(); s != nil && (s.until == until || s.until == d.Changed()) {
@@ -66,11 +141,11 @@ func (d *Directory) fold(until <-chan struct{}) (*state, error) {
 	return s, nil
 }
 
-// change runs fn on the current state, while no other change runs on this node.
-func (d *Directory) change(fn func(*state) error) error {
+// Change runs fn on the current state, while no other change runs on this node. fn must not call Change.
+func (d *Directory) Change(fn func(*State) error) error {
 	d.writing.Lock()
 	defer d.writing.Unlock()
-	s, err := d.current()
+	s, err := d.Current()
 	if err != nil {
 		return err
 	}
@@ -81,32 +156,32 @@ func (d *Directory) change(fn func(*state) error) error {
 func (d *Directory) maintain(ctx context.Context) {
 	loop := task.Loop{What: "maintain access rules", Logger: d.cfg.Logger, Retry: time.Second, Wake: task.On(d.Changed)}
 	loop.Run(ctx, func(ctx context.Context) error {
-		return d.change(func(s *state) (err error) {
-			if s.restricted {
+		return d.Change(func(s *State) (err error) {
+			if s.Restricted {
 				err = d.shutOutOlderReleases()
 			}
-			if s.guarded {
+			if s.Guarded {
 				err = errors.Join(err, d.shutOutUnguarded())
 			}
-			for _, restate := range s.revoked {
-				err = cmp.Or(err, restate(ctx))
+			for _, rewrite := range s.revoked {
+				err = cmp.Or(err, rewrite(ctx))
 			}
 			return err
 		})
 	})
 }
 
-// announceLapse outdates a state that is overdue.
-func (d *Directory) announceLapse() {
+// announceExpiry outdates a state that is overdue.
+func (d *Directory) announceExpiry() {
 	s := d.folded.Load()
 	if s != nil && s.isOverdue(d.cfg.Clock) && s.until == d.Changed() {
 		d.announceChange()
 	}
 }
 
-// read computes a result from the current state.
-func read[T any](d *Directory, fn func(*state) (T, error)) (result T, err error) {
-	s, err := d.current()
+// Read computes a result from the current state.
+func Read[T any](d *Directory, fn func(*State) (T, error)) (result T, err error) {
+	s, err := d.Current()
 	if err != nil {
 		return result, err
 	}

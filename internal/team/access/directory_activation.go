@@ -18,18 +18,19 @@ type Capabilities interface {
 	Activate(ctx context.Context, capability string) error
 }
 
-func (d *Directory) activate(ctx context.Context, confirmed bool) error {
+// ActivateRules shuts out the releases that would ignore rules. That must be confirmed, and supported by all members.
+func (d *Directory) ActivateRules(ctx context.Context, confirmed bool) error {
 	lacking, unheard, err := d.cfg.Capabilities.Lacking(Capability)
 	switch {
 	case err != nil:
 		return err
 	case len(lacking) > 0:
-		return refuse(http.StatusConflict, "held_back", "upgrade, forget or ban them",
+		return route.Refuse(http.StatusConflict, "held_back", "upgrade, forget or ban them",
 			"these nodes have not announced that they enforce access rules: %s", strings.Join(lacking, ", "))
 	case len(unheard) > 0:
 		return refuseUnheard(unheard)
 	case !confirmed:
-		return refuse(http.StatusConflict, "confirm", `to go ahead, send "confirm": true`,
+		return route.Refuse(http.StatusConflict, "confirm", `to go ahead, send "confirm": true`,
 			"after the first access rule, older releases can neither link to this mesh nor open its data directories and backups")
 	}
 	if err := d.cfg.Capabilities.Activate(ctx, Capability); err != nil {
@@ -39,7 +40,7 @@ func (d *Directory) activate(ctx context.Context, confirmed bool) error {
 }
 
 func refuseUnheard(nodes []string) error {
-	return refuse(http.StatusConflict, "held_back", "start, forget or ban them",
+	return route.Refuse(http.StatusConflict, "held_back", "start, forget or ban them",
 		"this node has not heard what these nodes support: %s", strings.Join(nodes, ", "))
 }
 
@@ -56,9 +57,9 @@ const LoginsCapability = "logins"
 // activation is stored under [LoginsCapability], with the name of the admin in its note.
 type activation = removal
 
-// guard makes the wiki guarded, unless it is. That must be confirmed, and supported by all members.
-func (d *Directory) guard(ctx context.Context, s *state, by route.Identity, confirmed bool) error {
-	if s.guarded {
+// Guard makes the wiki guarded, unless it is. That must be confirmed, and supported by all members.
+func (d *Directory) Guard(ctx context.Context, s *State, by route.Identity, confirmed bool) error {
+	if s.Guarded {
 		return nil
 	}
 	lacking, unheard, err := d.cfg.Capabilities.Lacking(LoginsCapability)
@@ -66,12 +67,12 @@ func (d *Directory) guard(ctx context.Context, s *state, by route.Identity, conf
 	case err != nil:
 		return err
 	case len(lacking) > 0:
-		return refuse(http.StatusConflict, "held_back", "upgrade, forget or ban them",
+		return route.Refuse(http.StatusConflict, "held_back", "upgrade, forget or ban them",
 			"these nodes have not announced that they enforce restrictions of logins: %s", strings.Join(lacking, ", "))
 	case len(unheard) > 0:
 		return refuseUnheard(unheard)
 	case !confirmed:
-		return refuse(http.StatusConflict, "confirm", `to go ahead, send "confirm": true`,
+		return route.Refuse(http.StatusConflict, "confirm", `to go ahead, send "confirm": true`,
 			"after the first restriction of logins, older releases can neither link to this mesh "+
 				"nor open its data directories and backups")
 	}
@@ -81,7 +82,7 @@ func (d *Directory) guard(ctx context.Context, s *state, by route.Identity, conf
 	if err := d.shutOutUnguarded(); err != nil {
 		return err
 	}
-	why := note(by, "switched on the restrictions of logins, and shut out older releases")
+	why := Note(by, "switched on the restrictions of logins, and shut out older releases")
 	return d.activations.PutNoted(ctx, LoginsCapability, activation{}, why)
 }
 
@@ -93,4 +94,9 @@ func (d *Directory) shutOutUnguarded() error {
 func (d *Directory) heldBack(capability string) (bool, error) {
 	lacking, unheard, err := d.cfg.Capabilities.Lacking(capability)
 	return len(lacking)+len(unheard) > 0, err
+}
+
+// GuardHeldBackBy names the members that lack [LoginsCapability], and those of which this node does not know it.
+func (d *Directory) GuardHeldBackBy() (lacking, unheard []string, err error) {
+	return d.cfg.Capabilities.Lacking(LoginsCapability)
 }

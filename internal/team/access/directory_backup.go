@@ -20,7 +20,7 @@ func Supplement(to *storage.Supplement, store *storage.Store) error {
 		removed[r.Key] = true
 	}
 	users, err := t.users.All()
-	users = slices.DeleteFunc(users, func(r record.Record[user]) bool { return removed[r.Key] })
+	users = slices.DeleteFunc(users, func(r record.Record[User]) bool { return removed[r.Key] })
 	if len(users) > 0 {
 		to.Holds = append(to.Holds, storage.BackupItem{Kind: BackupKind, Count: len(users)})
 	}

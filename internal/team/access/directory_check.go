@@ -1,7 +1,6 @@
 package access
 
 import (
-	"fmt"
 	"net/http"
 	"net/mail"
 	"slices"
@@ -13,41 +12,37 @@ import (
 	"github.com/erwik/erwik/internal/route"
 )
 
+// The refusals of callers who have no rights at present.
 var (
-	errAwaiting = refuse(http.StatusServiceUnavailable, "joining", "try again in a moment, or use another node",
+	ErrAwaiting = route.Refuse(http.StatusServiceUnavailable, "joining", "try again in a moment, or use another node",
 		"this node is still copying the access rules")
-	errToken = refuse(http.StatusUnauthorized, "bad_token", "create another one: erwik user token NAME",
-		"the token is unknown to this node, expired or revoked")
-	errRemoved = refuse(http.StatusForbidden, "removed", "ask an admin", "this account was removed")
+	ErrRemoved   = route.Refuse(http.StatusForbidden, "removed", "ask an admin", "this account was removed")
+	ErrSuspended = route.Refuse(http.StatusForbidden, "suspended", "ask an admin", "this account is suspended")
 )
-
-var errSuspended = refuse(http.StatusForbidden, "suspended", "ask an admin", "this account is suspended")
-
-func refuse(status int, code, next, format string, args ...any) *route.Error {
-	return &route.Error{Status: status, Code: code, Detail: fmt.Sprintf(format, args...), Next: next}
-}
 
 // CheckRole returns an error for an unknown role.
 func CheckRole(role api.Role) error {
-	if !slices.Contains(roles, role) {
+	if !slices.Contains(Roles, role) {
 		return route.BadRequest("role", "%.40q is none of reader, editor, admin", role)
 	}
 	return nil
 }
 
-func checkEmail(address string) error {
-	if parsed, err := mail.ParseAddress(address); address != "" && (err != nil || parsed.Address != address || len(address) > maxSubject) {
+// CheckEmail returns a refusal for anything but a bare address or the empty text.
+func CheckEmail(address string) error {
+	if parsed, err := mail.ParseAddress(address); address != "" && (err != nil || parsed.Address != address || len(address) > MaxSubject) {
 		return route.BadRequest("email", "%.100q is no address such as name@example.org", address)
 	}
 	return nil
 }
 
-func parseClaimedGroup(text string) (group string, valid bool) {
-	return text, text != "" && len(text) <= maxSubject && !strings.ContainsFunc(text, unicode.IsControl)
+// ParseClaimedGroup checks the name that a group has at single sign-on.
+func ParseClaimedGroup(text string) (group string, valid bool) {
+	return text, text != "" && len(text) <= MaxSubject && !strings.ContainsFunc(text, unicode.IsControl)
 }
 
-// parseTTL returns 0 for the empty text.
-func parseTTL(text string) (time.Duration, error) {
+// ParseTTL returns 0 for the empty text.
+func ParseTTL(text string) (time.Duration, error) {
 	ttl, err := time.ParseDuration(text)
 	if text != "" && (err != nil || ttl <= 0) {
 		return 0, route.BadRequest("ttl", "%.40q is no duration above 0, such as 720h", text)
@@ -55,17 +50,18 @@ func parseTTL(text string) (time.Duration, error) {
 	return ttl, nil
 }
 
-// The errors of [checkRoom].
+// The errors of [CheckRoom].
 const (
-	fullOfUsers  = "there are %d users, which is the limit"
-	fullOfGroups = "there are %d groups, which is the limit"
-	fullOfRules  = "there are %d rules, which is the limit"
-	fullOfTokens = "there are %d tokens of this user, which is the limit"
+	FullOfUsers  = "there are %d users, which is the limit"
+	FullOfGroups = "there are %d groups, which is the limit"
+	FullOfRules  = "there are %d rules, which is the limit"
+	FullOfTokens = "there are %d tokens of this user, which is the limit"
 )
 
-func checkRoom(full string, have, limit int) error {
+// CheckRoom returns a refusal with the format full if there is no room for one more.
+func CheckRoom(full string, have, limit int) error {
 	if have >= limit {
-		return refuse(http.StatusConflict, "limit", "remove some first", full, limit)
+		return route.Refuse(http.StatusConflict, "limit", "remove some first", full, limit)
 	}
 	return nil
 }

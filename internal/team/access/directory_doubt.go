@@ -6,31 +6,37 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/internal/route"
 )
 
-// doubts are the reasons why the records of this node may not be those of its wiki; see [Config].
-type doubts struct{ joining, stuck bool }
+// Doubts are the reasons why the records of this node may not be those of its wiki.
+type Doubts struct {
+	Joining bool // the node is empty and still has to join a wiki, whose rules it cannot know
+	Stuck   bool // it cannot store commits that it has learned of, which may take rights away
+}
 
+// The refusals of a node in doubt.
 var (
-	errJoining = refuse(http.StatusServiceUnavailable, "joining", "try again in a moment, or use another node",
+	ErrJoining = route.Refuse(http.StatusServiceUnavailable, "joining", "try again in a moment, or use another node",
 		"this node takes no edits before it has joined its mesh")
-	errStuck = refuse(http.StatusServiceUnavailable, "behind", "use another node, or free space on the disk of this one",
+	ErrStuck = route.Refuse(http.StatusServiceUnavailable, "behind", "use another node, or free space on the disk of this one",
 		"this node cannot write to its disk, and may lack changes of accounts and access rules")
 )
 
-func (d *Directory) doubts() doubts {
-	return doubts{joining: d.cfg.Joining != nil && d.cfg.Joining(), stuck: d.cfg.Stuck != nil && d.cfg.Stuck()}
+// Doubts is cheap enough for each request.
+func (d *Directory) Doubts() Doubts {
+	return Doubts{Joining: d.cfg.Joining != nil && d.cfg.Joining(), Stuck: d.cfg.Stuck != nil && d.cfg.Stuck()}
 }
 
-// doubtsEvery is how soon streams and connections learn that a doubt has begun or ended.
-const doubtsEvery = time.Second
+// DoubtsEvery is how soon streams and connections learn that a doubt has begun or ended.
+const DoubtsEvery = time.Second
 
 // announceDoubts closes [Directory.Changed] when the doubts change or claimed groups expire, until ctx ends.
 func (d *Directory) announceDoubts(ctx context.Context) {
-	var last doubts
-	for task.Sleep(ctx, doubtsEvery) {
-		d.announceLapse()
-		now := d.doubts()
+	var last Doubts
+	for task.Sleep(ctx, DoubtsEvery) {
+		d.announceExpiry()
+		now := d.Doubts()
 		if now != last {
 			d.announceChange()
 		}

@@ -21,7 +21,7 @@ func (g gate) BeforeSave(ctx context.Context, drafts []storage.Draft) error {
 	if !slices.ContainsFunc(drafts, func(d storage.Draft) bool { return d.Kind.Listed() || d.Kind == storage.KindPush }) {
 		return nil
 	}
-	s, err := g.current()
+	s, err := g.Current()
 	if err != nil || len(s.rules) == 0 {
 		return err
 	}
@@ -38,7 +38,7 @@ func (g gate) BeforeSave(ctx context.Context, drafts []storage.Draft) error {
 // CarryRules copies the rules that govern pages or files, and their groups, into this node's current log,
 // unless they are there. Saves of pages do it themselves. Call it before writing a record that quotes a page.
 func (d *Directory) CarryRules(ctx context.Context, names ...string) error {
-	s, err := d.current()
+	s, err := d.Current()
 	if err != nil {
 		return err
 	}
@@ -60,8 +60,8 @@ func (d *Directory) CarryRules(ctx context.Context, names ...string) error {
 	return nil
 }
 
-func (d *Directory) carryRule(ctx context.Context, s *state, folder string) error {
-	for _, id := range s.rules[folder].entries() {
+func (d *Directory) carryRule(ctx context.Context, s *State, folder string) error {
+	for _, id := range s.rules[folder].Entries() {
 		if err := cmp.Or(d.groups.Carry(ctx, id), d.removals.Carry(ctx, id)); err != nil {
 			return err
 		}

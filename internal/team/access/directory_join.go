@@ -52,14 +52,14 @@ func (g greeting) mustPrecede() bool { return g.Restricted || g.Guarded }
 
 // Greeting returns what this node tells the far end of a join.
 func (d *Directory) Greeting() (json.RawMessage, error) {
-	g, err := read(d, d.greeting)
+	g, err := Read(d, d.greeting)
 	if err != nil {
 		return nil, err
 	}
 	return json.Marshal(g)
 }
 
-func (d *Directory) greeting(s *state) (greeting, error) {
+func (d *Directory) greeting(s *State) (greeting, error) {
 	outdated, err := d.heldBack(Capability)
 	if err != nil {
 		return greeting{}, err
@@ -69,9 +69,9 @@ func (d *Directory) greeting(s *state) (greeting, error) {
 		return greeting{}, err
 	}
 	g := greeting{
-		Marks: slices.Clone(s.awaited), Accounts: len(s.rules)+len(s.users) > 0, Restricted: s.restricted,
-		Outdated: !s.restricted && outdated, Merge: d.cfg.MergeAccounts,
-		Guarded: s.guarded, Unguarded: !s.guarded && unguarded,
+		Marks: slices.Clone(s.awaited), Accounts: len(s.rules)+len(s.users) > 0, Restricted: s.Restricted,
+		Outdated: !s.Restricted && outdated, Merge: d.cfg.MergeAccounts,
+		Guarded: s.Guarded, Unguarded: !s.Guarded && unguarded,
 	}
 	logs, seen := map[storage.LogID][]*storage.Commit{}, map[record.ID]bool{}
 	err = d.cfg.Store.RecordCommits(RecordPrefix, func(r storage.Revision, content []byte) error {
@@ -83,7 +83,7 @@ func (d *Directory) greeting(s *state) (greeting, error) {
 	bySequence := func(a, b *storage.Commit) int { return cmp.Compare(a.Sequence, b.Sequence) }
 	for log, commits := range logs {
 		last := mark{Commit: slices.MaxFunc(commits, bySequence).Hash}
-		if slices.Contains(s.members, log.Node) {
+		if slices.Contains(s.Members, log.Node) {
 			last.Member = log.Node
 		}
 		g.Marks = append(g.Marks, last)
@@ -98,8 +98,8 @@ func (d *Directory) Accept(ctx context.Context, peer storage.NodeID, message jso
 	if err != nil {
 		return fmt.Errorf("read greeting: %w", err)
 	}
-	return d.change(func(s *state) error {
-		if slices.Contains(s.members, peer) {
+	return d.Change(func(s *State) error {
+		if slices.Contains(s.Members, peer) {
 			return d.renewBarrier(ctx, s, theirs)
 		}
 		ours, err := d.greeting(s)
@@ -118,12 +118,12 @@ func (d *Directory) Accept(ctx context.Context, peer storage.NodeID, message jso
 		if err := d.shutOutOlderReleases(); err != nil {
 			return err
 		}
-		return d.barriers.Put(ctx, d.cfg.Store.Node().String(), barrier{s.members, slices.Concat(s.awaited, theirs.Marks)})
+		return d.barriers.Put(ctx, d.cfg.Store.Node().String(), barrier{s.Members, slices.Concat(s.awaited, theirs.Marks)})
 	})
 }
 
 // renewBarrier lets a node whose first sponsor is lost wait for what another member has instead.
-func (d *Directory) renewBarrier(ctx context.Context, s *state, theirs greeting) error {
+func (d *Directory) renewBarrier(ctx context.Context, s *State, theirs greeting) error {
 	own, err := d.barriers.Get(d.cfg.Store.Node().String())
 	if err != nil || own.Deleted || len(s.awaited) == 0 || !theirs.mustPrecede() {
 		return err
@@ -185,6 +185,9 @@ func parseGreeting(message json.RawMessage) (g greeting, err error) {
 
 // Waiting reports whether this node serves nothing because it lacks rules.
 func (d *Directory) Waiting() bool {
-	s, err := d.current()
-	return err != nil || len(s.awaited) > 0
+	s, err := d.Current()
+	return err != nil || s.Awaiting()
 }
+
+// Awaiting reports whether this node lacks records that a join has named. It must serve nothing until it has them.
+func (s *State) Awaiting() bool { return len(s.awaited) > 0 }

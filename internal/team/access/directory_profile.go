@@ -9,34 +9,35 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/likeness"
 )
 
 // This file has the display names and languages of users. They have records of their own, because an older release
 // drops the fields that it does not know when it rewrites a user.
 
-// display is stored under its user's ID.
-type display struct {
+// Display is stored under its user's ID.
+type Display struct {
 	Name    string `json:"name,omitempty"`
 	Claimed string `json:"claimed,omitempty"` // the last name that single sign-on has given
 }
 
-func (n display) narrow(display, bool) display { return n }
+func (n Display) narrow(Display, bool) Display { return n }
 
-// language is stored under its user's ID.
-type language struct {
+// Language is stored under its user's ID.
+type Language struct {
 	Tag string `json:"tag,omitempty"`
 }
 
-func (l language) narrow(language, bool) language { return l }
+func (l Language) narrow(Language, bool) Language { return l }
 
-// looks remembers [likeness.Keys] by name, from one state to the next.
-type looks map[string][]string
+// likenessKeys remembers [likeness.Keys] by name, from one state to the next.
+type likenessKeys map[string][]string
 
 // indexDisplayNames fills lookalikes and displayNames, while users still has the removed ones. A name is withheld for
 // as long as it passes for a login, which may be younger, or come from the other side of a partition.
-func (s *state) indexDisplayNames(known looks) (used looks) {
-	s.displayNames, used = map[string]string{}, looks{}
+func (s *State) indexDisplayNames(known likenessKeys) (used likenessKeys) {
+	s.displayNames, used = map[string]string{}, likenessKeys{}
 	keysOf := func(name string) []string {
 		keys, found := known[name]
 		if !found {
@@ -51,14 +52,14 @@ func (s *state) indexDisplayNames(known looks) (used looks) {
 			s.lookalikes[key] = append(s.lookalikes[key], id)
 		}
 	}
-	add(operator, operator)
+	add(Operator, Operator)
 	add("anonymous", "anonymous")
 	for id, u := range s.users {
 		add(u.Name, id)
 	}
 	for id, stored := range s.displays {
-		name, err := parseDisplayName(stored.Name)
-		if err == nil && name != "" && !s.isRemoved(id) && !s.passesForOther(keysOf(name), id, s.users[id].Name) {
+		name, err := ParseDisplayName(stored.Name)
+		if err == nil && name != "" && !s.IsRemoved(id) && !s.PassesForOther(keysOf(name), id, s.users[id].Name) {
 			s.displayNames[id] = name
 		}
 	}
@@ -67,7 +68,7 @@ func (s *state) indexDisplayNames(known looks) (used looks) {
 }
 
 // indexBylines adds the login to each display name that looks like another one.
-func (s *state) indexBylines(keysOf func(name string) []string) {
+func (s *State) indexBylines(keysOf func(name string) []string) {
 	holders := map[string]int{}
 	for _, name := range s.displayNames {
 		for _, key := range keysOf(name) {
@@ -77,17 +78,17 @@ func (s *state) indexBylines(keysOf func(name string) []string) {
 	s.bylines = maps.Clone(s.displayNames)
 	for id, name := range s.displayNames {
 		if slices.ContainsFunc(keysOf(name), func(key string) bool { return holders[key] > 1 }) {
-			s.bylines[id] = name + " (" + s.userName(id) + ")"
+			s.bylines[id] = name + " (" + s.UserName(id) + ")"
 		}
 	}
 }
 
-// passesForOther reports whether a name looks like the login of somebody but its owner. The logins of removed users
+// PassesForOther reports whether a name looks like the login of somebody but its owner. The logins of removed users
 // count, since the history still has them, unless the owner's own login looks the same.
-func (s *state) passesForOther(keys []string, owner, login string) bool {
+func (s *State) PassesForOther(keys []string, owner, login string) bool {
 	for _, key := range keys {
 		for _, id := range s.lookalikes[key] {
-			if id != owner && !(s.isRemoved(id) && slices.Contains(likeness.Keys(login), key)) {
+			if id != owner && !(s.IsRemoved(id) && slices.Contains(likeness.Keys(login), key)) {
 				return true
 			}
 		}
@@ -95,12 +96,12 @@ func (s *state) passesForOther(keys []string, owner, login string) bool {
 	return false
 }
 
-// parseDisplayName returns the normal form of a name, which is empty for none.
-func parseDisplayName(text string) (string, error) {
+// ParseDisplayName returns the normal form of a name, which is empty for none.
+func ParseDisplayName(text string) (string, error) {
 	name := norm.NFC.String(strings.Join(strings.Fields(text), " "))
 	switch {
-	case utf8.RuneCountInString(name) > maxDisplayName:
-		return "", errDisplayName("a display name has at most %d characters", maxDisplayName)
+	case utf8.RuneCountInString(name) > MaxDisplayName:
+		return "", errDisplayName("a display name has at most %d characters", MaxDisplayName)
 	case strings.ContainsFunc(name, likeness.Hidden):
 		return "", errDisplayName("a display name cannot have invisible characters, or ones that change the direction of text")
 	case name != "" && !strings.ContainsFunc(name, isAlphanumeric):
@@ -110,5 +111,5 @@ func parseDisplayName(text string) (string, error) {
 }
 
 func errDisplayName(format string, args ...any) error {
-	return refuse(http.StatusBadRequest, "bad_request", "choose another name", format, args...)
+	return route.Refuse(http.StatusBadRequest, "bad_request", "choose another name", format, args...)
 }

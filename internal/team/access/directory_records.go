@@ -9,74 +9,79 @@ import (
 	"github.com/erwik/erwik/internal/api"
 )
 
-// This file defines the records, and how their concurrent versions combine. docs/PROTOCOL.md specifies both.
+// Each type of record says in its method narrow how concurrent versions combine. docs/PROTOCOL.md specifies both.
 
-// RecordPrefix begins the paths of all records of this package.
+// RecordPrefix begins the paths of all records about access.
 const RecordPrefix = ".erwik/records/access-"
 
-// user is stored under its ID.
-type user struct {
-	Name     string   `json:"name"`
-	Role     api.Role `json:"role"`
-	Email    string   `json:"email,omitempty"`
-	External external `json:"external,omitzero"`
-	Claimed  []string `json:"claimed,omitempty"` // names of groups, by the provider at the last login
+// User is stored under its ID.
+type User struct {
+	Name     string     `json:"name"`
+	Role     api.Role   `json:"role"`
+	Email    string     `json:"email,omitempty"`
+	External ExternalID `json:"external,omitzero"`
+	Claimed  []string   `json:"claimed,omitempty"` // names of groups, by the provider at the last login
 	// ClaimedAt is when the provider named them at the latest, in Unix seconds; ClaimedEmail is its last address.
 	ClaimedAt    int64  `json:"claimed_at,omitempty"`
 	ClaimedEmail string `json:"claimed_email,omitempty"`
 }
 
-// external is an identity of single sign-on.
-type external struct {
-	Issuer  string `json:"issuer"` // a URL, or proxyIssuer
+// ExternalID is an identity of single sign-on.
+type ExternalID struct {
+	Issuer  string `json:"issuer"` // a URL, or ProxyIssuer
 	Subject string `json:"subject"`
 }
 
-const proxyIssuer = "proxy"
+// ProxyIssuer stands for a trusted proxy as the issuer of an identity.
+const ProxyIssuer = "proxy"
 
-func (u user) narrow(other user, _ bool) user {
-	u.Role = narrowerRole(u.Role, other.Role)
+func (u User) narrow(other User, _ bool) User {
+	u.Role = NarrowerRole(u.Role, other.Role)
 	u.Claimed = slices.DeleteFunc(slices.Clone(u.Claimed), func(g string) bool { return !slices.Contains(other.Claimed, g) })
 	if u.External != other.External {
-		u.External = external{}
+		u.External = ExternalID{}
 	}
 	return u
 }
 
-var roles = []api.Role{api.RoleReader, api.RoleEditor, api.RoleAdmin}
+// Roles begins with the narrowest.
+var Roles = []api.Role{api.RoleReader, api.RoleEditor, api.RoleAdmin}
 
-func narrowerRole(a, b api.Role) api.Role {
-	if slices.Index(roles, b) < slices.Index(roles, a) {
+// NarrowerRole returns the role that may do less.
+func NarrowerRole(a, b api.Role) api.Role {
+	if slices.Index(Roles, b) < slices.Index(Roles, a) {
 		return b
 	}
 	return a
 }
 
-// group is stored under its ID.
-type group struct {
+// Group is stored under its ID.
+type Group struct {
 	Name string `json:"name"`
 	// Changes counts how often each user has joined or left, so an odd number means a member.
-	// It counts outside names in the same way; see outsideMark.
+	// It counts outside names in the same way; see OutsideMark.
 	Changes map[string]int `json:"changes"`
 }
 
-func (g group) has(user string) bool { return g.Changes[user]%2 == 1 }
+// Has reports whether a user was put into the group. Claims do not count.
+func (g Group) Has(user string) bool { return g.Changes[user]%2 == 1 }
 
-func (g group) clone() group {
+// Clone returns a group that the caller may change.
+func (g Group) Clone() Group {
 	changes := map[string]int{}
 	maps.Copy(changes, g.Changes)
-	return group{g.Name, changes}
+	return Group{g.Name, changes}
 }
 
-func (g group) narrow(other group, revoked bool) group {
-	g = g.clone()
+func (g Group) narrow(other Group, revoked bool) Group {
+	g = g.Clone()
 	for user, n := range other.Changes {
-		if !revoked || !other.has(user) {
+		if !revoked || !other.Has(user) {
 			g.Changes[user] = max(g.Changes[user], n)
 		}
 	}
 	return g
 }
 
-// newID returns an ID of 80 random bits.
-func newID() string { return strings.ToLower(rand.Text()[:16]) }
+// NewID returns an ID of 80 random bits.
+func NewID() string { return strings.ToLower(rand.Text()[:16]) }

@@ -13,12 +13,12 @@ import (
 
 // Restrictions implements [route.Restrictions]. A removed rule counts if its folder now follows a closed parent.
 func (d *Directory) Restrictions() ([]route.Restriction, error) {
-	return read(d, func(s *state) (all []route.Restriction, err error) {
+	return Read(d, func(s *State) (all []route.Restriction, err error) {
 		if len(s.awaited) > 0 {
-			return nil, errAwaiting
+			return nil, ErrAwaiting
 		}
 		for _, folder := range slices.Sorted(maps.Keys(s.rules)) {
-			if _, r := s.ruleOf(folder); r.Read.metBy([]string{everyone}) {
+			if _, r := s.RuleOf(folder); r.Read.MetBy([]string{Everyone}) {
 				continue
 			}
 			stored, err := d.rules.Get("/" + folder)

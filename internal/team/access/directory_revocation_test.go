@@ -1,88 +1,89 @@
-package access
+package access_test
 
 import (
 	"errors"
-	"reflect"
 	"testing"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/team/access"
+	. "github.com/erwik/erwik/internal/team/access/accesstest"
 )
 
 func TestEpochEndsLoginsAndLinks(t *testing.T) {
-	a, b, _ := threeReplicas(t)
-	a.set("ann", api.UserRequest{Password: goodPassword})
-	heal(a, b)
-	session := got(b.login("ann", goodPassword))
-	link, _, err := b.Invite(t.Context(), byOperator, api.InvitationRequest{Name: "bob"})
-	b.must(err)
-	request := EndLogins()
+	a, b, _ := ThreeReplicas(t)
+	a.Set("ann", api.UserRequest{Password: GoodPassword})
+	Heal(a, b)
+	session := Got(b.Login("ann", GoodPassword))
+	link, _, err := b.Invitations.Invite(t.Context(), ByOperator, api.InvitationRequest{Name: "bob"})
+	b.Must(err)
+	request := access.EndLogins()
 	endLogins := func() {
-		a.must(a.store.PutState(request))
-		a.must(a.EndLoginsIfAsked(t.Context()))
-		heal(a, b)
+		a.Must(a.Store.PutState(request))
+		a.Must(a.Directory.EndLoginsIfAsked(t.Context()))
+		Heal(a, b)
 	}
 	endLogins()
-	if name := b.browser(session).Name; name != "" {
+	if name := b.Browser(session).Name; name != "" {
 		t.Errorf("%s is still logged in", name)
 	}
-	wantError(t, failure(b.Invited(link)), "used up")
-	session = got(b.login("ann", goodPassword))
+	WantError(t, Failure(b.Invitations.Invited(link)), "used up")
+	session = Got(b.Login("ann", GoodPassword))
 	endLogins() // a crash has kept the request
-	if a.browser(session).Name != "ann" {
+	if a.Browser(session).Name != "ann" {
 		t.Error("a new login does not work")
 	}
 }
 
 func TestLogoutCombinesNothingAgain(t *testing.T) {
-	r := newReplica(t, "a")
-	r.add("ann", api.RoleEditor)
-	ann := got(r.User("ann")).ID
-	ended, other := got(r.newSession(ann, byProvider)), got(r.newSession(ann, byProvider))
-	before := got(r.current())
-	r.must(r.Logout(requestWith(ended)))
-	if r.browser(ended).User != "" || r.browser(other).User != ann {
-		t.Errorf("the ended login is %+v, and the other %+v", r.browser(ended), r.browser(other))
+	r := NewReplica(t, "a")
+	r.Add("ann", api.RoleEditor)
+	ann := Got(r.Accounts.User("ann")).ID
+	ended, other := Got(r.Logins.AfterNewCredentials(ann)), Got(r.Logins.AfterNewCredentials(ann))
+	before := Got(r.Directory.Current())
+	r.Must(r.Logins.Logout(RequestWith(ended)))
+	if r.Browser(ended).User != "" || r.Browser(other).User != ann {
+		t.Errorf("the ended login is %+v, and the other %+v", r.Browser(ended), r.Browser(other))
 	}
-	if after := got(r.current()); reflect.ValueOf(after.users).Pointer() != reflect.ValueOf(before.users).Pointer() {
+	if after := Got(r.Directory.Current()); after.Version != before.Version {
 		t.Error("the users were indexed again")
 	}
 }
 
 // TestBanUndoesNoRestriction: only b has seen the last changes of c when a bans it.
 func TestBanUndoesNoRestriction(t *testing.T) {
-	a, b, c := threeReplicas(t)
-	a.add("cat", api.RoleAdmin)
-	a.add("dan", api.RoleAdmin)
-	a.set("ann", api.UserRequest{Password: goodPassword})
-	a.group("crew", "ann bob", "")
-	a.restrict("Crew", "@crew")
-	a.restrict("Board", "ann")
-	revoked, session := a.token("ann"), got(a.login("ann", goodPassword))
-	heal(a, b, c)
+	a, b, c := ThreeReplicas(t)
+	a.Add("cat", api.RoleAdmin)
+	a.Add("dan", api.RoleAdmin)
+	a.Set("ann", api.UserRequest{Password: GoodPassword})
+	a.Group("crew", "ann bob", "")
+	a.Restrict("Crew", "@crew")
+	a.Restrict("Board", "ann")
+	revoked, session := a.Token("ann"), Got(a.Login("ann", GoodPassword))
+	Heal(a, b, c)
 
-	c.restrict("Pay", "bob")
-	c.group("crew", "cat", "bob")
-	c.set("cat", api.UserRequest{Role: api.RoleReader})
-	c.set("ann", api.UserRequest{Password: "known to the thief"})
-	c.must(errors.Join(c.RemoveUser(t.Context(), byOperator, "dan"), c.RevokeToken(t.Context(), byOperator, "ann", revoked.ID)))
-	c.add("eve", api.RoleAdmin)
-	c.set("bob", api.UserRequest{Role: api.RoleAdmin})
-	c.restrict("Board", "everyone")
-	c.restrict("Crew/Leak", "everyone")
-	stolen, forged := c.token("bob"), got(c.newSession(got(c.User("bob")).ID, byProvider))
-	b.pull(c, 1000)
-	a.must(a.store.Ban(t.Context(), c.store.Node(), "c"))
-	b.pull(a, 1000)
-	b.wantReaders("Pay", "bob") // at once
-	heal(a, b)
+	c.Restrict("Pay", "bob")
+	c.Group("crew", "cat", "bob")
+	c.Set("cat", api.UserRequest{Role: api.RoleReader})
+	c.Set("ann", api.UserRequest{Password: "known to the thief"})
+	c.Must(errors.Join(c.Accounts.RemoveUser(t.Context(), ByOperator, "dan"), c.Accounts.RevokeToken(t.Context(), ByOperator, "ann", revoked.ID)))
+	c.Add("eve", api.RoleAdmin)
+	c.Set("bob", api.UserRequest{Role: api.RoleAdmin})
+	c.Restrict("Board", "everyone")
+	c.Restrict("Crew/Leak", "everyone")
+	stolen, forged := c.Token("bob"), Got(c.Logins.AfterNewCredentials(Got(c.Accounts.User("bob")).ID))
+	b.Pull(c, 1000)
+	a.Must(a.Store.Ban(t.Context(), c.Store.Node(), "c"))
+	b.Pull(a, 1000)
+	b.WantReaders("Pay", "bob") // at once
+	Heal(a, b)
 
-	for _, r := range []*replica{a, b} {
-		r.wantReaders("Pay", "bob")
-		r.wantReaders("Board", "ann")
-		r.wantReaders("Crew/Leak", "ann")
-		wantError(t, failure(r.login("ann", goodPassword)), "is wrong")
-		wantError(t, failure(r.login("ann", "known to the thief")), "is wrong")
-		if who := r.bearer(revoked).Name + r.bearer(stolen).Name + r.browser(session).Name + r.browser(forged).Name; who != "" {
+	for _, r := range []*Replica{a, b} {
+		r.WantReaders("Pay", "bob")
+		r.WantReaders("Board", "ann")
+		r.WantReaders("Crew/Leak", "ann")
+		WantError(t, Failure(r.Login("ann", GoodPassword)), "is wrong")
+		WantError(t, Failure(r.Login("ann", "known to the thief")), "is wrong")
+		if who := r.Bearer(revoked).Name + r.Bearer(stolen).Name + r.Browser(session).Name + r.Browser(forged).Name; who != "" {
 			t.Errorf("still logged in: %s", who)
 		}
 	}

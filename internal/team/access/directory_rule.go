@@ -13,25 +13,28 @@ import (
 	"github.com/erwik/erwik/storage/format"
 )
 
-// rule is stored under "/" and its folder. The zero value is a removed rule.
-type rule struct {
-	Read  condition `json:"read,omitempty"`
-	Write condition `json:"write,omitempty"`
+// Rule is stored under "/" and its folder. The zero value is a removed rule.
+type Rule struct {
+	Read  Condition `json:"read,omitempty"`
+	Write Condition `json:"write,omitempty"`
 	// Own is false if the rule of the parent folder holds as well.
 	Own bool `json:"own,omitempty"`
 }
 
-// condition is met by whoever matches an entry of each list. Entries are everyone, users, and IDs.
-type condition [][]string
+// Condition is met by whoever matches an entry of each list. Entries are Everyone, Users, and IDs.
+type Condition [][]string
 
-const everyone, users, admins = "everyone", "users", "admins"
+// Everyone and Users are entries of a [Condition]. Admins only names the empty list, as they meet every condition.
+const Everyone, Users, Admins = "everyone", "users", "admins"
 
-func (c condition) and(other condition) condition {
+// And returns the condition that is met by whoever meets both.
+func (c Condition) And(other Condition) Condition {
 	both := slices.SortedFunc(slices.Values(slices.Concat(c, other)), slices.Compare)
 	return slices.CompactFunc(both, slices.Equal)
 }
 
-func (c condition) metBy(is []string) bool {
+// MetBy reports whether somebody whom these entries stand for meets the condition.
+func (c Condition) MetBy(is []string) bool {
 	for _, list := range c {
 		if !slices.ContainsFunc(list, func(entry string) bool { return slices.Contains(is, entry) }) {
 			return false
@@ -40,41 +43,46 @@ func (c condition) metBy(is []string) bool {
 	return true
 }
 
-func (r rule) narrow(other rule, _ bool) rule {
-	return rule{r.Read.and(other.Read), r.Write.and(other.Write), r.Own && other.Own}
+func (r Rule) narrow(other Rule, _ bool) Rule { return r.And(other) }
+
+// And returns the rule that gives only what both give.
+func (r Rule) And(other Rule) Rule {
+	return Rule{r.Read.And(other.Read), r.Write.And(other.Write), r.Own && other.Own}
 }
 
-func (r rule) removed() bool { return len(r.Read) == 0 }
+// Removed reports whether the folder has no rule of its own.
+func (r Rule) Removed() bool { return len(r.Read) == 0 }
 
-// entries returns all whom a rule names.
-func (r rule) entries() []string { return slices.Concat(r.Read.and(r.Write)...) }
+// Entries returns all whom a rule names.
+func (r Rule) Entries() []string { return slices.Concat(r.Read.And(r.Write)...) }
 
-func shownFolder(folder string) string { return cmp.Or(folder, "/") }
+// ShownFolder returns the name of a folder for people, who write the whole wiki as "/".
+func ShownFolder(folder string) string { return cmp.Or(folder, "/") }
 
 // indexRules fills governing.
-func (s *state) indexRules() {
+func (s *State) indexRules() {
 	for _, folder := range slices.Sorted(maps.Keys(s.rules)) { // parents first
 		if r := s.rules[folder]; r.Own {
 			s.governing[folder] = r
-		} else if !r.removed() {
-			_, inherited := s.ruleOf(folder)
-			s.governing[folder] = r.narrow(inherited, false)
+		} else if !r.Removed() {
+			_, inherited := s.RuleOf(folder)
+			s.governing[folder] = r.And(inherited)
 		}
 	}
 }
 
-// ruleOf returns the rule that governs a page, file or folder. The zero rule lets everybody in.
-func (s *state) ruleOf(name string) (folder string, r rule) {
+// RuleOf returns the rule that governs a page, file or folder. The zero rule lets everybody in.
+func (s *State) RuleOf(name string) (folder string, r Rule) {
 	for folder := range route.Folders(name) {
 		if r, found := s.governing[folder]; found {
 			return folder, r
 		}
 	}
-	return "", rule{}
+	return "", Rule{}
 }
 
-// rulesIn returns the folders with a rule that are a folder or lie below it, parents first.
-func (s *state) rulesIn(folder string) (found []string) {
+// RulesIn returns the folders with a rule that are a folder or lie below it, parents first.
+func (s *State) RulesIn(folder string) (found []string) {
 	for name := range s.governing {
 		if folder == "" || name == folder || strings.HasPrefix(name, folder+"/") {
 			found = append(found, name)
@@ -84,20 +92,18 @@ func (s *state) rulesIn(folder string) (found []string) {
 	return found
 }
 
-// with returns a state in which the folders have their planned rules.
-func (s *state) with(folders []string, planned map[string]plannedRule) *state {
+// WithRules returns a state in which some folders have other rules. It keeps its Version, so cache nothing by that.
+func (s *State) WithRules(rules map[string]Rule) *State {
 	next := *s
-	next.rules, next.governing, next.changes = maps.Clone(s.rules), map[string]rule{}, newChanges()
-	for _, folder := range folders {
-		next.rules[folder] = planned[folder].rule
-	}
+	next.rules, next.governing = maps.Clone(s.rules), map[string]Rule{}
+	maps.Copy(next.rules, rules)
 	next.indexRules()
 	return &next
 }
 
-// isCopy reports whether the rule of a folder is as a move has written it. A rule that is left of concurrent
+// IsCopiedRule reports whether the rule of a folder is as a move has written it. A rule that is left of concurrent
 // or revoked versions can look the same, but has no note of its own.
-func (d *Directory) isCopy(folder string, r rule) (noted bool, err error) {
+func (d *Directory) IsCopiedRule(folder string, r Rule) (noted bool, err error) {
 	stored, err := d.rules.Get("/" + folder)
 	if err != nil || r.Own || len(stored.Revoked) > 0 {
 		return false, err

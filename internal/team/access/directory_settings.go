@@ -2,45 +2,48 @@ package access
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/state/record"
 )
 
-// settingsKey is the key of the only record of [settings].
+// settingsKey is the key of the only record of [Settings].
 const settingsKey = "logins"
 
-// settings say how people may log in. The zero value restricts nothing.
-type settings struct {
-	Lifetime      time.Duration `json:"lifetime,omitempty"` // of a login; zero means passwordSession
+// Settings say how people may log in. The zero value restricts nothing.
+type Settings struct {
+	Lifetime      time.Duration `json:"lifetime,omitempty"` // of a login; zero means DefaultLifetime
 	Idle          time.Duration `json:"idle,omitempty"`
-	SecondFactor  string        `json:"second_factor,omitempty"` // one of factorDuties; empty means the first
+	SecondFactor  string        `json:"second_factor,omitempty"` // one of FactorDuties; empty means the first
 	NoPasswords   bool          `json:"no_passwords,omitempty"`
-	SignUp        signUp        `json:"sign_up,omitzero"`
+	SignUp        SignUpLimits  `json:"sign_up,omitzero"`
 	GroupLifetime time.Duration `json:"group_lifetime,omitempty"` // of claimed groups; zero means for ever
 }
 
-// signUp limits whom single sign-on makes a user. A newcomer must match each list that is not empty.
-type signUp struct {
+// SignUpLimits limits whom single sign-on makes a user. A newcomer must match each list that is not empty.
+type SignUpLimits struct {
 	Domains     []string `json:"domains,omitempty"` // in lower case
 	Groups      []string `json:"groups,omitempty"`  // as the provider names them
 	InvitedOnly bool     `json:"invited_only,omitempty"`
 }
 
-// factorDuties begins with the laxest.
-var factorDuties = []string{api.FactorOptional, api.FactorAdmins, api.FactorAll}
+// FactorDuties begins with the laxest.
+var FactorDuties = []string{api.FactorOptional, api.FactorAdmins, api.FactorAll}
 
 // damagedSettings stand for a version that cannot be decoded.
-var damagedSettings = settings{SecondFactor: api.FactorAll, SignUp: signUp{InvitedOnly: true}}
+var damagedSettings = Settings{SecondFactor: api.FactorAll, SignUp: SignUpLimits{InvitedOnly: true}}
 
-func (t settings) lifetime() time.Duration { return cmp.Or(t.Lifetime, passwordSession) }
+// LoginLifetime returns how long a login lasts at most.
+func (t Settings) LoginLifetime() time.Duration { return cmp.Or(t.Lifetime, DefaultLifetime) }
 
-func (t settings) narrow(other settings, _ bool) settings {
-	t.Lifetime = min(t.lifetime(), other.lifetime())
+func (t Settings) narrow(other Settings, _ bool) Settings {
+	t.Lifetime = min(t.LoginLifetime(), other.LoginLifetime())
 	t.Idle = shorterLimit(t.Idle, other.Idle)
 	t.GroupLifetime = shorterLimit(t.GroupLifetime, other.GroupLifetime)
-	if slices.Index(factorDuties, other.SecondFactor) > slices.Index(factorDuties, t.SecondFactor) {
+	if slices.Index(FactorDuties, other.SecondFactor) > slices.Index(FactorDuties, t.SecondFactor) {
 		t.SecondFactor = other.SecondFactor
 	}
 	t.NoPasswords = t.NoPasswords || other.NoPasswords
@@ -56,10 +59,10 @@ func shorterLimit(a, b time.Duration) time.Duration {
 	return min(a, b)
 }
 
-func (u signUp) narrow(other signUp) signUp {
+func (u SignUpLimits) narrow(other SignUpLimits) SignUpLimits {
 	domains, someDomain := commonEntries(u.Domains, other.Domains)
 	groups, someGroup := commonEntries(u.Groups, other.Groups)
-	return signUp{domains, groups, u.InvitedOnly || other.InvitedOnly || !someDomain || !someGroup}
+	return SignUpLimits{domains, groups, u.InvitedOnly || other.InvitedOnly || !someDomain || !someGroup}
 }
 
 // commonEntries takes an empty list for one that admits everything. some is false if nothing is admitted by both.
@@ -69,4 +72,9 @@ func commonEntries(a, b []string) (both []string, some bool) {
 	}
 	both = slices.DeleteFunc(slices.Clone(a), func(entry string) bool { return !slices.Contains(b, entry) })
 	return both, len(both) > 0
+}
+
+// UpdateSettings is the [Updater] of the settings.
+func (s *State) UpdateSettings(ctx context.Context, t Settings, why record.Note) error {
+	return s.updateSettings(ctx, settingsKey, t, why)
 }

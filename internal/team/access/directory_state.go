@@ -8,60 +8,62 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 )
 
-// state is all records at one moment. It never changes, except that later removals show in it.
-type state struct {
-	until <-chan struct{} // closed when it is outdated
+// State is all records at one moment, and is safe for concurrent use. It never changes, except that later revocations
+// show in it. Callers must not change it either, nor the slices and maps in its records.
+type State struct {
+	// Version grows when the records that rights follow from have changed. The end of a login leaves it as it is.
+	Version uint64
 
-	users     map[string]user // without removed ones, as are tokens and groups
-	passwords map[string]password
-	tokens    map[string]token
-	groups    map[string]group
-	rules     map[string]rule // by folder
-	removals  *sync.Map       // the IDs that have ended
-	members   []storage.NodeID
-	epoch     string
-	settings  settings
-	standings map[string]standing // by user
-	factors   map[string]secondFactor
-	displays  map[string]display
-	languages map[string]language
+	Members  []storage.NodeID // of the mesh
+	Epoch    string           // see revocation.go
+	Settings Settings
+
+	HasAccounts bool // the wiki has users, rules or single sign-on
+	Restricted  bool // it has or had rules
+	Guarded     bool // see [Directory.Guard]
+
+	UpdateUser     Updater[User]
+	UpdateGroup    Updater[Group]
+	UpdateStanding Updater[Standing]
+	UpdateFactor   Updater[SecondFactor]
+	updateSettings Updater[Settings]
+
+	users     map[string]User // without removed ones, as are tokens and groups
+	passwords map[string]Password
+	tokens    map[string]Token
+	groups    map[string]Group
+	rules     map[string]Rule     // by folder
+	removals  *sync.Map           // the IDs that have ended
+	standings map[string]Standing // by user
+	factors   map[string]SecondFactor
+	displays  map[string]Display
+	languages map[string]Language
 
 	displayNames map[string]string   // by user, without those that are withheld
 	bylines      map[string]string   // displayNames that tell namesakes apart
 	lookalikes   map[string][]string // the users, also removed ones, by the keys of package likeness for their logins
 
 	userNames, groupNames names
-	externals             map[external]string // → user; "" if the user was removed
-	governing             map[string]rule     // by folder, with what they inherit
-	principals            *lru.Cache[caller, route.Principal]
-	changes               *lru.Cache[[2]string, route.ReaderChange] // by the folders of two rules
-	entriesOfUsers        func() map[string][]string                // see indexEntries
+	externals             map[ExternalID]string // → user; "" if the user was removed
+	governing             map[string]Rule       // by folder, with what they inherit
 
-	outside   map[string][]string // the groups with an outside name; see claimed.go
-	lapsed    map[string]bool     // the users whose claimed groups have expired
-	nextLapse time.Time           // zero if none will
+	outside    map[string][]string // the groups with an outside name; see claimed.go
+	expired    map[string]bool     // the users whose claimed groups have expired
+	nextExpiry time.Time           // zero if none will
 
-	accounts   bool   // the wiki has users, rules or single sign-on
-	hadUsers   bool   // even if all are removed
-	restricted bool   // it has or had rules
-	guarded    bool   // see guard.go
-	awaited    []mark // records without which this node serves nothing
+	hadUsers bool   // even if all are removed
+	awaited  []mark // records without which this node serves nothing
 
-	updateUser     updater[user]
-	updateGroup    updater[group]
-	updateSettings updater[settings]
-	updateStanding updater[standing]
-	updateFactor   updater[secondFactor]
-	revoked        []func(context.Context) error // each writes what remains of a record after a ban
+	revoked []func(context.Context) error // each writes what remains of a record after a ban
+	until   <-chan struct{}               // closed when the state is outdated
 }
 
 // load returns the current state. The caller holds folding.
-func (d *Directory) load() (*state, error) {
+func (d *Directory) load() (*State, error) {
 	members := d.cfg.Store.Members()
 	awaited, err := d.awaited() // first, so that all that counts as arrived is read below
 	if err != nil {
@@ -74,45 +76,43 @@ func (d *Directory) load() (*state, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.members, s.awaited = members, awaited
-	s.restricted = len(s.rules) > 0 || len(s.awaited) > 0
-	s.accounts = s.restricted || len(s.users) > 0 || d.cfg.SSO.Issuer != "" || d.cfg.SSO.UserHeader != ""
-	s.principals = lru.New[caller, route.Principal](cachedLogins, nil)
+	s.Members, s.awaited = members, awaited
+	s.Restricted = len(s.rules) > 0 || len(s.awaited) > 0
+	s.HasAccounts = s.Restricted || len(s.users) > 0 || d.cfg.SingleSignOn
 	return &s, nil
 }
 
-func (s *state) index() {
+func (s *State) index() {
 	for id, u := range s.users {
-		if s.isRemoved(id) || !slices.Contains(roles, u.Role) {
+		if s.IsRemoved(id) || !slices.Contains(Roles, u.Role) {
 			delete(s.users, id)
 			id = ""
 		} else {
 			s.userNames.add(u.Name, id)
 		}
-		if u.External != (external{}) {
+		if u.External != (ExternalID{}) {
 			s.externals[u.External] = max(s.externals[u.External], id)
 		}
 	}
-	maps.DeleteFunc(s.tokens, func(id string, t token) bool {
-		return s.isRemoved(id) || s.users[t.User].Role == "" || t.Epoch != s.epoch
+	maps.DeleteFunc(s.tokens, func(id string, t Token) bool {
+		return s.IsRemoved(id) || s.users[t.User].Role == "" || t.Epoch != s.Epoch
 	})
-	maps.DeleteFunc(s.groups, func(id string, g group) bool { return s.isRemoved(id) || g.Name == "" })
+	maps.DeleteFunc(s.groups, func(id string, g Group) bool { return s.IsRemoved(id) || g.Name == "" })
 	for id, g := range s.groups {
 		s.groupNames.add(g.Name, id)
 	}
 	s.indexRules()
-	s.changes, s.entriesOfUsers = newChanges(), sync.OnceValue(s.indexEntries)
 }
 
-// groupsOf returns the IDs of a user's groups. claimed are those that a proxy has named.
-func (s *state) groupsOf(user string, claimed []string) (ids []string) {
+// GroupsOf returns the IDs of a user's groups. claimed are those that a proxy has named.
+func (s *State) GroupsOf(user string, claimed []string) (ids []string) {
 	for id, g := range s.groups {
-		if g.has(user) {
+		if g.Has(user) {
 			ids = append(ids, id)
 		}
 	}
 	for _, name := range slices.Concat(claimed, s.claimsOf(user)) {
-		for _, id := range s.groupsCalled(name) {
+		for _, id := range s.GroupsCalled(name) {
 			if !slices.Contains(ids, id) {
 				ids = append(ids, id)
 			}
@@ -121,16 +121,20 @@ func (s *state) groupsOf(user string, claimed []string) (ids []string) {
 	return ids
 }
 
-func (s *state) userName(id string) string { return s.userNames.unique(s.users[id].Name, id) }
+// UserName returns the login of a user, with a suffix if a partition has left a namesake. It is empty for an unknown ID.
+func (s *State) UserName(id string) string { return s.userNames.unique(s.users[id].Name, id) }
 
-func (s *state) groupName(id string) string { return s.groupNames.unique(s.groups[id].Name, id) }
+// GroupName is [State.UserName] for a group.
+func (s *State) GroupName(id string) string { return s.groupNames.unique(s.groups[id].Name, id) }
 
-func (s *state) isGroup(id string) bool {
+// HasGroup reports whether a group exists, and is not removed.
+func (s *State) HasGroup(id string) bool {
 	_, found := s.groups[id]
 	return found
 }
 
-func (s *state) hasAdmin() bool {
+// HasAdmin reports whether some user is an admin.
+func (s *State) HasAdmin() bool {
 	for _, u := range s.users {
 		if u.Role == api.RoleAdmin {
 			return true
@@ -139,11 +143,33 @@ func (s *state) hasAdmin() bool {
 	return false
 }
 
-func (s *state) identity(user string) route.Identity {
-	return route.Identity{User: user, Name: s.userName(user)}
+// Identity returns a user as the actor of a change.
+func (s *State) Identity(user string) route.Identity {
+	return route.Identity{User: user, Name: s.UserName(user)}
 }
 
-// awaitsAdmin reports whether the wiki has never had accounts, and this node can know that.
-func (d *Directory) awaitsAdmin(s *state) bool {
-	return !s.accounts && !s.hadUsers && d.doubts() == doubts{}
+// AwaitsAdmin reports whether the wiki has never had accounts, and this node can know that.
+func (d *Directory) AwaitsAdmin(s *State) bool {
+	return !s.HasAccounts && !s.hadUsers && d.Doubts() == Doubts{}
+}
+
+// Findings reports records that this node lacks, and users whom a partition has given the same name.
+func (s *State) Findings() (all []api.Finding) {
+	if s.Awaiting() {
+		all = append(all, Finding(api.LevelAct, "this node serves nothing until it has the access rules",
+			"wait; if the node that it joined is lost, join another with a new token. If an older release has restored that node with --as-new, upgrade it"))
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.userNames)) {
+		ids := s.userNames.matching(name)
+		if len(ids) > 1 {
+			remedy := "rename one: erwik user set " + s.UserName(ids[0]) + " --name NAME"
+			all = append(all, Finding(api.LevelNote, "several users are called "+name, remedy))
+		}
+	}
+	return all
+}
+
+// Finding returns a finding about access.
+func Finding(level, text, remedy string) api.Finding {
+	return api.Finding{Level: level, About: "access", Text: text, Do: remedy}
 }

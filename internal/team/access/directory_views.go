@@ -15,37 +15,38 @@ import (
 // views keep the combined records between two states. Making a state then costs what is in force, and not what has
 // ever been; the end of a login, which is the most frequent change, costs nothing. They are not safe for concurrent use.
 type views struct {
-	users       *view[user]
-	passwords   *view[password]
-	tokens      *view[token] // without removed ones, as are groups
-	groups      *view[group]
-	rules       *view[rule]
+	users       *view[User]
+	passwords   *view[Password]
+	tokens      *view[Token] // without removed ones, as are groups
+	groups      *view[Group]
+	rules       *view[Rule]
 	epochs      *view[removal]
 	activations *view[activation]
-	settings    *view[settings]
-	standings   *view[standing]
-	factors     *view[secondFactor]
-	displays    *view[display]
-	languages   *view[language]
-	looks       looks
+	settings    *view[Settings]
+	standings   *view[Standing]
+	factors     *view[SecondFactor]
+	displays    *view[Display]
+	languages   *view[Language]
+	likeness    likenessKeys
 	removals    *view[removal] // hands its keys on to removed
 	removed     *sync.Map      // only grows, because a revoked removal still counts
-	indexed     *state         // nil if outdated
+	indexed     *State         // nil if outdated
+	version     uint64         // of indexed
 }
 
 func newViews(t tables) *views {
 	return &views{
-		users: newView(t.users, user{}), passwords: newView(t.passwords, password{}), tokens: newView(t.tokens, token{}),
-		groups: newView(t.groups, group{}), rules: newView(t.rules, rule{Read: condition{{}}, Write: condition{{}}}),
+		users: newView(t.users, User{}), passwords: newView(t.passwords, Password{}), tokens: newView(t.tokens, Token{}),
+		groups: newView(t.groups, Group{}), rules: newView(t.rules, Rule{Read: Condition{{}}, Write: Condition{{}}}),
 		epochs: newView(t.epochs, removal{}), removals: newView(t.removals, removal{}), removed: &sync.Map{},
 		activations: newView(t.activations, activation{}), settings: newView(t.settings, damagedSettings),
-		standings: newView(t.standings, standing{Suspended: true}), factors: newView(t.factors, secondFactor{Void: true}),
-		displays: newView(t.displays, display{}), languages: newView(t.languages, language{}),
+		standings: newView(t.standings, Standing{Suspended: true}), factors: newView(t.factors, SecondFactor{Void: true}),
+		displays: newView(t.displays, Display{}), languages: newView(t.languages, Language{}),
 	}
 }
 
-// state returns the part of a state that follows from the tables and the time alone.
-func (v *views) state(clock func() time.Time) (state, error) {
+// State returns the part of a state that follows from the tables and the time alone.
+func (v *views) state(clock func() time.Time) (State, error) {
 	outdate := func(string) { v.indexed = nil }
 	err := errors.Join(
 		v.users.update(outdate), v.groups.update(outdate), v.passwords.update(outdate), v.tokens.update(outdate),
@@ -54,17 +55,19 @@ func (v *views) state(clock func() time.Time) (state, error) {
 		v.displays.update(outdate), v.languages.update(outdate),
 	)
 	if err != nil {
-		return state{}, err
+		return State{}, err
 	}
 	if v.indexed == nil || v.indexed.isOverdue(clock) {
 		v.indexed = v.index()
 		v.indexed.indexClaims(clock)
+		v.version++
+		v.indexed.Version = v.version
 	}
 	s := *v.indexed
-	s.revoked = slices.Concat(v.users.restates(), v.groups.restates(), v.passwords.restates(), v.tokens.restates(),
-		v.removals.restates(), v.epochs.restates(), v.rules.restates(),
-		v.activations.restates(), v.settings.restates(), v.standings.restates(), v.factors.restates(),
-		v.displays.restates(), v.languages.restates())
+	s.revoked = slices.Concat(v.users.rewrites(), v.groups.rewrites(), v.passwords.rewrites(), v.tokens.rewrites(),
+		v.removals.rewrites(), v.epochs.rewrites(), v.rules.rewrites(),
+		v.activations.rewrites(), v.settings.rewrites(), v.standings.rewrites(), v.factors.rewrites(),
+		v.displays.rewrites(), v.languages.rewrites())
 	return s, nil
 }
 
@@ -76,25 +79,25 @@ func (v *views) noteRemoval(id string) {
 	}
 }
 
-func (v *views) index() *state {
-	s := &state{
-		userNames: names{}, groupNames: names{}, externals: map[external]string{}, rules: map[string]rule{},
-		governing: map[string]rule{}, removals: v.removed,
+func (v *views) index() *State {
+	s := &State{
+		userNames: names{}, groupNames: names{}, externals: map[ExternalID]string{}, rules: map[string]Rule{},
+		governing: map[string]Rule{}, removals: v.removed,
 	}
-	maps.DeleteFunc(v.tokens.current, func(id string, _ *combined[token]) bool { return s.isRemoved(id) })
-	maps.DeleteFunc(v.groups.current, func(id string, _ *combined[group]) bool { return s.isRemoved(id) })
-	s.users, s.updateUser = v.users.values(), v.users.updater()
-	s.groups, s.updateGroup = v.groups.values(), v.groups.updater()
-	s.passwords, s.tokens, s.epoch = v.passwords.values(), v.tokens.values(), epochOf(v.epochs.values())
-	s.settings, s.updateSettings = v.settings.values()[settingsKey], v.settings.updater()
-	s.standings, s.updateStanding = v.standings.values(), v.standings.updater()
-	s.factors, s.updateFactor = v.factors.values(), v.factors.updater()
-	s.guarded = len(v.activations.current)+len(v.settings.current)+len(s.standings)+len(s.factors) > 0 // whichever arrives first
+	maps.DeleteFunc(v.tokens.current, func(id string, _ *combined[Token]) bool { return s.IsRemoved(id) })
+	maps.DeleteFunc(v.groups.current, func(id string, _ *combined[Group]) bool { return s.IsRemoved(id) })
+	s.users, s.UpdateUser = v.users.values(), v.users.updater()
+	s.groups, s.UpdateGroup = v.groups.values(), v.groups.updater()
+	s.passwords, s.tokens, s.Epoch = v.passwords.values(), v.tokens.values(), epochOf(v.epochs.values())
+	s.Settings, s.updateSettings = v.settings.values()[settingsKey], v.settings.updater()
+	s.standings, s.UpdateStanding = v.standings.values(), v.standings.updater()
+	s.factors, s.UpdateFactor = v.factors.values(), v.factors.updater()
+	s.Guarded = len(v.activations.current)+len(v.settings.current)+len(s.standings)+len(s.factors) > 0 // whichever arrives first
 	for key, r := range v.rules.values() {
 		s.rules[strings.TrimPrefix(key, "/")] = r
 	}
 	s.displays, s.languages, s.hadUsers = v.displays.values(), v.languages.values(), len(s.users) > 0
-	v.looks = s.indexDisplayNames(v.looks)
+	v.likeness = s.indexDisplayNames(v.likeness)
 	s.index()
 	return s
 }
@@ -144,7 +147,7 @@ func (v *view[V]) values() map[string]V {
 	return values
 }
 
-func (v *view[V]) updater() updater[V] {
+func (v *view[V]) updater() Updater[V] {
 	seen := maps.Clone(v.current)
 	return func(ctx context.Context, key string, value V, note record.Note) error {
 		if c := seen[key]; c != nil {
@@ -154,8 +157,8 @@ func (v *view[V]) updater() updater[V] {
 	}
 }
 
-// restates returns what writes the remains of each record with a revoked version, which other nodes may never get.
-func (v *view[V]) restates() (all []func(context.Context) error) {
+// rewrites returns what writes the remains of each record with a revoked version, which other nodes may never get.
+func (v *view[V]) rewrites() (all []func(context.Context) error) {
 	for _, c := range v.revoked {
 		all = append(all, func(ctx context.Context) error { return v.table.Replace(ctx, c.from, c.value, record.Note{}) })
 	}
@@ -167,8 +170,8 @@ type narrowing[V any] interface {
 	narrow(other V, revoked bool) V
 }
 
-// updater writes a value that was computed from a state. What has arrived since stays concurrent with it.
-type updater[V any] func(ctx context.Context, key string, value V, note record.Note) error
+// Updater writes a value that was computed from a state. What has arrived since stays concurrent with it.
+type Updater[V any] func(ctx context.Context, key string, value V, note record.Note) error
 
 // combine returns the value of a record. One of which a ban has left nothing starts from the zero value. A version
 // that cannot be decoded counts as damaged.

@@ -3,6 +3,7 @@ package access
 import (
 	"errors"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"reflect"
 	"slices"
@@ -11,12 +12,13 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/testsize"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record/recordtest"
 	"github.com/erwik/erwik/storage"
 )
 
 // summary returns what rights follow from.
-func summary(s state) []any {
+func summary(s State) []any {
 	removed := map[any]bool{}
 	for id := range s.removals.Range {
 		removed[id] = true
@@ -27,7 +29,7 @@ func summary(s state) []any {
 		}
 	}
 	return []any{
-		s.users, s.passwords, s.tokens, s.groups, s.rules, s.governing, removed, s.epoch, s.userNames, s.groupNames,
+		s.users, s.passwords, s.tokens, s.groups, s.rules, s.governing, removed, s.Epoch, s.userNames, s.groupNames,
 		s.externals, len(s.revoked),
 	}
 }
@@ -39,10 +41,10 @@ func TestStateEqualsOneFromScratch(t *testing.T) {
 		random, mesh, ctx := rand.New(rand.NewPCG(seed, 0)), recordtest.New(t, 3), t.Context()
 		nodes := api.Map(mesh.Stores, openTables)
 		kept := api.Map(nodes, newViews)
-		audits := api.Map(mesh.Stores, func(store *storage.Store) *auditLog {
-			audit := &auditLog{}
-			t.Cleanup(store.Watch(audit.note))
-			return audit
+		audits := api.Map(mesh.Stores, func(store *storage.Store) *Log {
+			log := openAudit(store)
+			t.Cleanup(func() { log.Close() })
+			return log
 		})
 		id := func(kind string) string { return fmt.Sprint(kind, random.IntN(6)) }
 		for step := range testsize.Pick(t, 60, 200) {
@@ -50,15 +52,15 @@ func TestStateEqualsOneFromScratch(t *testing.T) {
 			var err error
 			switch node := nodes[at]; random.IntN(14) {
 			case 0, 1:
-				err = node.users.Put(ctx, id("u"), user{Name: id("n"), Role: roles[step%3], External: external{"i", id("s")}})
+				err = node.users.Put(ctx, id("u"), User{Name: id("n"), Role: Roles[step%3], External: ExternalID{"i", id("s")}})
 			case 2:
-				err = node.passwords.PutNoted(ctx, id("u"), password{Stamp: id("s")}, note(byOperator, "step %d", step))
+				err = node.passwords.PutNoted(ctx, id("u"), Password{Stamp: id("s")}, Note(route.Identity{}, "step %d", step))
 			case 3, 4:
-				err = node.tokens.Put(ctx, id("t"), token{User: id("u")})
+				err = node.tokens.Put(ctx, id("t"), Token{User: id("u")})
 			case 5:
-				err = node.groups.Put(ctx, id("g"), group{id("n"), map[string]int{id("u"): step}})
+				err = node.groups.Put(ctx, id("g"), Group{id("n"), map[string]int{id("u"): step}})
 			case 6:
-				err = node.rules.Put(ctx, id("/f"), rule{Read: condition{{id("u")}}, Write: condition{{id("g")}}})
+				err = node.rules.Put(ctx, id("/f"), Rule{Read: Condition{{id("u")}}, Write: Condition{{id("g")}}})
 			case 7:
 				err = node.removals.Put(ctx, id([]string{"u", "t", "g", "login"}[random.IntN(4)]), removal{})
 			case 8:
@@ -77,11 +79,24 @@ func TestStateEqualsOneFromScratch(t *testing.T) {
 				t.Fatalf("seed %d, step %d:\n got %v\nwant %v", seed, step, have, want)
 			}
 			fresh.close()
-			var audit auditLog
-			err = errors.Join(audits[at].update(mesh.Stores[at]), audit.update(mesh.Stores[at]))
-			if err != nil || !slices.Equal(audits[at].entries, audit.entries) {
-				t.Fatalf("seed %d, step %d: %v\n got %v\nwant %v", seed, step, err, audits[at].entries, audit.entries)
+			freshLog := openAudit(mesh.Stores[at])
+			listed, _, err := audits[at].List(0, math.MaxInt)
+			all, _, freshErr := freshLog.List(0, math.MaxInt)
+			err = errors.Join(err, freshErr, freshLog.Close())
+			if err != nil || !slices.Equal(listed, all) {
+				t.Fatalf("seed %d, step %d: %v\n got %v\nwant %v", seed, step, err, listed, all)
 			}
 		}
 	}
+}
+
+func openAudit(store *storage.Store) *Log {
+	return OpenAudit(store, time.Now, []string{RecordPrefix})
+}
+
+func got[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
 }

@@ -10,84 +10,94 @@ import (
 
 // Identify implements [route.Authority]. The operator key works whatever the records say. r may be nil
 // for a token that came by another protocol.
-func (d *Directory) Identify(r *http.Request, c route.Credentials) route.Principal {
-	doubt := d.doubts() // before the records are read, because a doubt ends when they arrive
-	p := d.identify(r, c)
-	anonymous := p.User == "" && !c.EditToken
+func (c *Control) Identify(r *http.Request, creds route.Credentials) route.Principal {
+	doubts := c.Directory.Doubts() // before the records are read, because a doubt ends when they arrive
+	p := c.identify(r, creds)
+	anonymous := p.User == "" && !creds.EditToken
 	switch {
-	case c.Operator || p.Refusal != nil:
-	case doubt.joining && anonymous:
+	case creds.Operator || p.Refusal != nil:
+	case doubts.Joining && anonymous:
 		return withoutEdits(p)
-	case doubt.stuck && p.Accounts && !anonymous:
-		return d.asVisitor(p)
+	case doubts.Stuck && p.Accounts && !anonymous:
+		return c.asVisitor(p)
 	}
 	return p
 }
 
 // identify returns the caller by the records that are here.
-func (d *Directory) identify(r *http.Request, c route.Credentials) route.Principal {
-	s, err := d.current()
-	open, isToken := c.Principal(), strings.HasPrefix(c.Bearer, route.TokenPrefix) && !c.EditToken
-	who := caller{editToken: c.EditToken, unlocked: c.Unlocked, monitor: open.Can(route.Monitor)}
+func (c *Control) identify(r *http.Request, creds route.Credentials) route.Principal {
+	s, err := c.Directory.Current()
+	open := creds.Principal()
+	isToken := strings.HasPrefix(creds.Bearer, route.TokenPrefix) && !creds.EditToken
+	who := Caller{EditToken: creds.EditToken, Unlocked: creds.Unlocked, Monitor: open.Can(route.Monitor)}
 	switch {
-	case c.Operator:
-		open.Accounts = err != nil || s.accounts
+	case creds.Operator:
+		open.Accounts = err != nil || s.HasAccounts
 		return open
 	case err != nil:
-	case !s.accounts && !isToken:
+	case !s.HasAccounts && !isToken:
 		return open
-	case len(s.awaited) > 0:
-		err = errAwaiting
+	case s.Awaiting():
+		err = ErrAwaiting
 	case isToken:
-		who, err = s.tokenCaller(c.Bearer, d.cfg.Clock())
+		who = Caller{}
+		who.User, who.Token, err = CheckToken(s, creds.Bearer, c.cfg.Clock())
 	case r == nil:
-	case c.ViaProxy && d.cfg.SSO.UserHeader != "" && r.Header.Get(d.cfg.SSO.UserHeader) != "":
-		who.claimed = strings.Join(r.Header.Values(d.cfg.SSO.GroupsHeader), ",")
-		s, who.user, err = d.proxyUser(r, s)
+	case creds.ViaProxy && c.sso.NamesUser(r):
+		who.ProxyGroups = c.sso.ProxyGroups(r)
+		s, who.User, err = c.sso.ProxyUser(r, s)
 	default:
-		who.user = d.session(s, r).User
+		who.User = c.Logins.UserOf(s, r)
 	}
-	if err == nil && s.standings[who.user].Suspended {
-		err = errSuspended
+	if err == nil && s.Standing(who.User).Suspended {
+		err = ErrSuspended
 	}
 	if err != nil {
-		return refused(err, c.Local && !isToken)
+		return refused(err, creds.Local && !isToken)
 	}
-	return s.principal(who)
+	return c.Rules.Principal(s, who)
 }
 
 // PrincipalOf returns the present rights of a user, by ID. A removed or suspended user has none.
-func (d *Directory) PrincipalOf(user string) route.Principal {
-	doubt := d.doubts()
-	switch s, err := d.current(); {
+func (c *Control) PrincipalOf(user string) route.Principal {
+	doubts := c.Directory.Doubts()
+	s, err := c.Directory.Current()
+	switch {
 	case err != nil:
 		return refused(err, false)
-	case len(s.awaited) > 0:
-		return refused(errAwaiting, false)
-	case s.users[user].Role == "":
-		return refused(errRemoved, false)
-	case s.standings[user].Suspended:
-		return s.refusedUser(user, errSuspended)
-	case doubt.stuck:
-		return s.refusedUser(user, errStuck)
-	default:
-		return s.principal(caller{user: user})
+	case s.Awaiting():
+		return refused(ErrAwaiting, false)
+	case !s.HasUser(user):
+		return refused(ErrRemoved, false)
+	case s.Standing(user).Suspended:
+		return c.refusedUser(s, user, ErrSuspended)
+	case doubts.Stuck:
+		return c.refusedUser(s, user, ErrStuck)
 	}
+	return c.Rules.Principal(s, Caller{User: user})
 }
 
 // refused returns a principal that may read nothing.
 func refused(err error, monitor bool) route.Principal {
-	why, known := errors.AsType[*route.Error](err)
-	if !known {
-		why = refuse(http.StatusServiceUnavailable, "store_failed", "use another node", "%v", err)
-	}
 	nothing := route.NewScope(map[string]bool{"": false})
-	return route.Principal{Accounts: true, Refusal: why, Reads: nothing, Writes: nothing, Grants: route.Grants(0).If(monitor, route.Monitor)}
+	return route.Principal{
+		Accounts: true, Refusal: refusalOf(err), Reads: nothing, Writes: nothing, Grants: route.Grants(0).If(monitor, route.Monitor),
+	}
+}
+
+// refusalOf takes an error that is no refusal for a failure of the store.
+func refusalOf(err error) *route.Error {
+	why, known := errors.AsType[*route.Error](err)
+	if known {
+		return why
+	}
+	return &route.Error{Status: http.StatusServiceUnavailable, Code: "store_failed", Detail: err.Error(), Next: "use another node"}
 }
 
 // refusedUser is [refused] with the names and the language of a user.
-func (s *state) refusedUser(user string, why error) route.Principal {
-	p, usual := refused(why, false), s.principal(caller{user: user})
+func (c *Control) refusedUser(s *State, user string, why error) route.Principal {
+	usual := c.Rules.Principal(s, Caller{User: user})
+	p := refused(why, false)
 	p.Name, p.DisplayName, p.Language = usual.Name, usual.DisplayName, usual.Language
 	return p
 }
@@ -95,18 +105,18 @@ func (s *state) refusedUser(user string, why error) route.Principal {
 // withoutEdits returns a visitor of a node that has not joined yet.
 func withoutEdits(p route.Principal) route.Principal {
 	p.Grants = p.Grants.Without(route.EditSome, route.Edit)
-	p.Writes, p.Refusal = route.NewScope(map[string]bool{"": false}), errJoining
+	p.Writes, p.Refusal = route.NewScope(map[string]bool{"": false}), refusalOf(ErrJoining)
 	return p
 }
 
 // asVisitor returns what is left of a principal on a stuck node. It may still monitor the node, so that
 // the full disk raises its alert.
-func (d *Directory) asVisitor(p route.Principal) route.Principal {
-	s, err := d.current()
+func (c *Control) asVisitor(p route.Principal) route.Principal {
+	s, err := c.Directory.Current()
 	if err != nil {
 		return refused(err, false)
 	}
-	visitor := s.principal(caller{monitor: p.Can(route.Monitor)})
-	visitor.Refusal, visitor.Language = errStuck, p.Language
+	visitor := c.Rules.Principal(s, Caller{Monitor: p.Can(route.Monitor)})
+	visitor.Refusal, visitor.Language = refusalOf(ErrStuck), p.Language
 	return visitor
 }

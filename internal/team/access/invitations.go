@@ -1,3 +1,6 @@
+// Package invitations brings people into a wiki by a link with which they choose a password: new users, users who have
+// forgotten theirs, and the first admin. A link works once, on any node.
+
 package access
 
 import (
@@ -12,9 +15,53 @@ import (
 	"github.com/erwik/erwik/internal/state/record"
 )
 
+// docs/LIMITS.md lists these limits.
+const (
+	linkTTL, maxLinkTTL = 72 * time.Hour, 30 * 24 * time.Hour
+	setupTTL            = 24 * time.Hour // of the link that a new wiki prints
+)
+
+// Accounts writes users. Its methods run inside a change of the directory, as do those of [Logins] and [Rules].
+type Accounts interface {
+	CheckNew(s *State, id string, request api.UserRequest) error
+	Create(ctx context.Context, s *State, by route.Identity, id string, request api.UserRequest, p Password) error
+	SetDisplayName(ctx context.Context, s *State, id string, name *string) error
+}
+
+// Logins logs in a user who has just chosen a password.
+type Logins interface {
+	AfterNewCredentials(user string) (Session, error)
+}
+
+// Rules closes a new wiki to visitors.
+type Rules interface {
+	AdmitOnlyUsers(ctx context.Context, s *State, by route.Identity) error
+}
+
+// Config configures a [Service].
+type InvitationsConfig struct {
+	Links    *LinksLinks
+	Signer   *Signer
+	Hasher   *Hasher
+	Accounts Accounts
+	Logins   Logins
+	Rules    Rules
+}
+
+// Service is safe for concurrent use.
+type InvitationsService struct {
+	dir *Directory
+	cfg InvitationsConfig
+}
+
+// New returns a service, which starts no goroutine.
+func NewInvitations(dir *Directory, cfg InvitationsConfig) *InvitationsService {
+	return &InvitationsService{dir, cfg}
+}
+
 // Invite returns the code of a link with which a person chooses a password, once. Earlier links of that user end.
-func (d *Directory) Invite(ctx context.Context, by route.Identity, request api.InvitationRequest) (code string, expires time.Time, err error) {
-	ttl, err := parseTTL(request.TTL)
+func (svc *InvitationsService) Invite(ctx context.Context, by route.Identity, request api.InvitationRequest) (code string, expires time.Time, err error) {
+	ttl, err := ParseTTL(request.TTL)
 	if err != nil {
 		return "", expires, err
 	}
@@ -22,83 +69,82 @@ func (d *Directory) Invite(ctx context.Context, by route.Identity, request api.I
 		return "", expires, route.BadRequest("ttl", "a link is valid for at most %.0fh", maxLinkTTL.Hours())
 	}
 	ttl = cmp.Or(ttl, linkTTL)
-	var t ticket
-	err = d.change(func(s *state) error {
-		user, why := newID(), record.Note{}
+	var t Ticket
+	err = svc.dir.Change(func(s *State) error {
+		user, why := NewID(), record.Note{}
 		switch {
-		case request.Name == "" && (s.hasAdmin() || request.Role != "" && request.Role != api.RoleAdmin):
+		case request.Name == "" && (s.HasAdmin() || request.Role != "" && request.Role != api.RoleAdmin):
 			return route.BadRequest("name", "it is missing; only the wiki's first admin is invited without one")
 		case request.DisplayName != "" && (request.Name == "" || request.Role == ""):
 			return route.BadRequest("display_name", "only a new user with a name and a role is invited with one")
 		case request.Name == "":
 		case request.Role != "":
 			invited := api.UserRequest{Name: request.Name, Role: request.Role, DisplayName: &request.DisplayName}
-			err = d.addUser(ctx, s, by, user, invited, password{})
+			err = svc.cfg.Accounts.Create(ctx, s, by, user, invited, Password{})
 		default:
-			user, err = s.userNames.find("user", request.Name)
-			why = note(by, "made a password link for %s", s.userName(user))
+			user, err = s.FindUser(request.Name)
+			why = Note(by, "made a password link for %s", s.UserName(user))
 		}
 		if err != nil {
 			return err
 		}
-		t = d.ticketOf(s, user, ttl)
-		t.Issuer, t.First, t.Role = by.User, request.Name == "", cmp.Or(request.Role, s.users[user].Role)
-		t.Maker = s.standings[by.User].Stamp
+		t = svc.cfg.Signer.Issue(s, user, ttl)
+		t.Issuer, t.First, t.Role = by.User, request.Name == "", cmp.Or(request.Role, s.User(user).Role)
+		t.Maker = s.Standing(by.User).Stamp
 		if t.First { // a wiki without accounts stays without records
 			return nil
 		}
-		return d.replaceLinks(ctx, t, why)
+		return svc.cfg.Links.Replace(ctx, t, why)
 	})
 	if err != nil {
 		return "", expires, err
 	}
-	return d.sign(forLink, t), unixTime(t.Expires), nil
+	return svc.cfg.Signer.Sign(ForLink, t), unixTime(t.Expires), nil
 }
 
-// Invitations lists the links that still work, the newest first. Those for a first admin are not among them.
-func (d *Directory) Invitations() ([]api.OpenInvitation, error) {
-	s, err := d.current()
+// List lists the links that still work, the newest first. Those for a first admin are not among them.
+func (svc *InvitationsService) List() ([]api.OpenInvitation, error) {
+	s, err := svc.dir.Current()
 	if err != nil {
 		return nil, err
 	}
-	stored, err := d.links.All()
+	open, err := svc.cfg.Links.All(s)
 	var all []api.OpenInvitation
-	for _, r := range stored {
-		for _, t := range d.openLinks(s, r) {
-			all = append(all, api.OpenInvitation{
-				Name: s.userName(t.User), Role: s.users[t.User].Role, By: s.userName(t.Issuer),
-				Created: unixTime(t.Issued), Expires: unixTime(t.Expires),
-			})
-		}
+	for _, t := range open {
+		all = append(all, api.OpenInvitation{
+			Name: s.UserName(t.User), Role: s.User(t.User).Role, By: s.UserName(t.Issuer),
+			Created: unixTime(t.Issued), Expires: unixTime(t.Expires),
+		})
 	}
 	slices.SortStableFunc(all, func(a, b api.OpenInvitation) int { return b.Created.Compare(a.Created) })
 	return all, err
 }
 
-// RevokeInvitation ends the links of a user, who stays.
-func (d *Directory) RevokeInvitation(ctx context.Context, by route.Identity, name string, confirmed bool) error {
-	return d.change(func(s *state) error {
-		user, err := s.userNames.find("user", name)
+// Revoke ends the links of a user, who stays.
+func (svc *InvitationsService) Revoke(ctx context.Context, by route.Identity, name string, confirmed bool) error {
+	return svc.dir.Change(func(s *State) error {
+		user, err := s.FindUser(name)
 		if err != nil {
 			return err
 		}
-		stored, err := d.links.Get(user)
+		open, err := svc.cfg.Links.Of(s, user)
 		if err != nil {
 			return err
 		}
-		open := d.openLinks(s, stored)
-		if len(open) == 0 && s.guarded { // before, an older release may have made one
-			return refuse(http.StatusNotFound, "not_found", "list them: erwik user invitations", "%s has no open link", name)
+		if len(open) == 0 && s.Guarded { // before, an older release may have made one
+			return route.Refuse(http.StatusNotFound, "not_found", "list them: erwik user invitations", "%s has no open link", name)
 		}
-		if err := d.guard(ctx, s, by, confirmed); err != nil {
+		if err := svc.dir.Guard(ctx, s, by, confirmed); err != nil {
 			return err
 		}
 		for _, t := range open {
-			why := note(by, "revoked the link for %s", s.userName(user))
-			if err := d.removals.PutNoted(ctx, t.Session, removal{}, why); err != nil {
+			why := Note(by, "revoked the link for %s", s.UserName(user))
+			if err := svc.dir.Revoke(ctx, t.Session, why); err != nil {
 				return err
 			}
 		}
 		return nil
 	})
 }
+
+func unixTime(seconds int64) time.Time { return time.Unix(seconds, 0).UTC() }

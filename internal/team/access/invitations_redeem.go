@@ -9,10 +9,10 @@ import (
 )
 
 // Invited returns whom a link is for, or "" if it is for the first admin.
-func (d *Directory) Invited(code string) (name string, err error) {
-	return read(d, func(s *state) (string, error) {
-		t, err := d.link(s, code)
-		return s.userName(t.User), err
+func (svc *InvitationsService) Invited(code string) (name string, err error) {
+	return Read(svc.dir, func(s *State) (string, error) {
+		t, err := svc.cfg.Links.Check(s, code)
+		return s.UserName(t.User), err
 	})
 }
 
@@ -30,46 +30,43 @@ func (form SignUp) firstAdmin() api.UserRequest {
 }
 
 // Redeem uses up a link and logs its user in, but not past a second factor.
-func (d *Directory) Redeem(ctx context.Context, code string, form SignUp) (session Session, err error) {
-	invited, err := d.Invited(code)
+func (svc *InvitationsService) Redeem(ctx context.Context, code string, form SignUp) (session Session, err error) {
+	invited, err := svc.Invited(code)
 	if err != nil {
 		return session, err
 	}
 	by := route.Identity{Name: cmp.Or(invited, form.Name)}
-	p, err := d.hasher.newPassword(ctx, by.Name, form.Password)
+	p, err := svc.cfg.Hasher.Chosen(ctx, by.Name, form.Password)
 	if err != nil {
 		return session, err
 	}
-	err = d.change(func(s *state) error {
-		t, err := d.link(s, code)
+	err = svc.dir.Change(func(s *State) error {
+		t, err := svc.cfg.Links.Check(s, code)
 		if err != nil {
 			return err
 		}
 		switch {
-		case s.settings.NoPasswords:
-			err = errNoPasswords
+		case s.Settings.NoPasswords:
+			err = ErrNoPasswords
 		case t.First:
-			err = d.foundWiki(ctx, s, t.User, form, p)
+			err = svc.foundWiki(ctx, s, t.User, form, p)
 		default:
-			err = d.finishSignUp(ctx, s, t.User, form, p)
+			err = svc.finishSignUp(ctx, s, t.User, form, p)
 		}
 		if err != nil {
 			return err
 		}
-		session, err = d.afterNewCredentials(t.User)
+		session, err = svc.cfg.Logins.AfterNewCredentials(t.User)
 		return err
 	})
 	return session, err
 }
 
-func (d *Directory) finishSignUp(ctx context.Context, s *state, id string, form SignUp, p password) error {
-	by := route.Identity{Name: s.userName(id)}
-	profile, err := s.editedProfile(id, s.users[id].Name, api.UserRequest{DisplayName: form.DisplayName})
+func (svc *InvitationsService) finishSignUp(ctx context.Context, s *State, id string, form SignUp, p Password) error {
+	err := svc.cfg.Accounts.SetDisplayName(ctx, s, id, form.DisplayName) // first, since the password uses up the link
 	if err != nil {
 		return err
 	}
-	if err := d.saveProfile(ctx, by, id, by.Name, profile); err != nil { // first, since the password uses up the link
-		return err
-	}
-	return d.passwords.PutNoted(ctx, id, p, note(by, "chose a password through a link"))
+	by := route.Identity{Name: s.UserName(id)}
+	return svc.dir.PutPassword(ctx, id, p, Note(by, "chose a password through a link"))
 }

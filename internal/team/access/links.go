@@ -1,82 +1,122 @@
+// Package links keeps track of the links with which people choose a password, and ends them.
+//
+// A link is a ticket. So that admins can list and revoke it, the ticket of a user's latest link is stored under the
+// user's ID, without its signature. Revoking the ticket's ID ends the link, also on older releases.
+
 package access
 
 import (
 	"context"
 	"net/http"
+	"sync/atomic"
+	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
+	"github.com/erwik/erwik/storage"
 )
 
-// The ticket of a user's latest link is stored under the user's ID, without its signature. A removal under the
-// ticket's ID ends the link, also on older releases.
-
-// honorsLink checks what a link needs besides [state.honors]. It ends when its user is promoted.
-func (s *state) honorsLink(t ticket) bool {
-	if t.Session == "" { // an older release has made it, so it can be neither listed nor revoked
-		return !s.guarded
-	}
-	return t.First || narrowerRole(t.Role, s.users[t.User].Role) == s.users[t.User].Role
+// Links is safe for concurrent use. Call the methods that write inside [directory.Directory.Change].
+type LinksLinks struct {
+	dir   *Directory
+	table *record.Table[Ticket]
+	clock func() time.Time
+	setup atomic.Pointer[setupLink]
 }
 
-// openLinks returns the links of a user that still work. After a partition, there can be several.
-func (d *Directory) openLinks(s *state, stored record.Record[ticket]) (open []ticket) {
+// Open follows the links in a store until Close.
+func OpenLinks(dir *Directory, store *storage.Store, clock func() time.Time) *LinksLinks {
+	return &LinksLinks{dir: dir, table: record.Open[Ticket](store, "access-link"), clock: clock}
+}
+
+// Close must be called before the store is closed.
+func (l *LinksLinks) Close() error { return l.table.Close() }
+
+// Of returns the links of a user that still work. After a partition, there can be several.
+func (l *LinksLinks) Of(s *State, user string) ([]Ticket, error) {
+	stored, err := l.table.Get(user)
+	if err != nil {
+		return nil, err
+	}
+	return l.openLinks(s, stored), nil
+}
+
+// All returns the links of all users that still work. Those for a first admin are not among them.
+func (l *LinksLinks) All(s *State) (open []Ticket, err error) {
+	stored, err := l.table.All()
+	for _, r := range stored {
+		open = append(open, l.openLinks(s, r)...)
+	}
+	return open, err
+}
+
+// honorsLink checks what a link needs besides [ticket.Valid]. It ends when its user is promoted.
+func honorsLink(s *State, t Ticket) bool {
+	if t.Session == "" { // an older release has made it, so it can be neither listed nor revoked
+		return !s.Guarded
+	}
+	return t.First || NarrowerRole(t.Role, s.User(t.User).Role) == s.User(t.User).Role
+}
+
+// openLinks returns the versions of a record that still work.
+func (l *LinksLinks) openLinks(s *State, stored record.Record[Ticket]) (open []Ticket) {
 	for _, v := range stored.Versions() {
-		if v.Err == nil && s.honors(v.Value, d.cfg.Clock()) && s.honorsLink(v.Value) {
+		if v.Err == nil && Valid(s, v.Value, l.clock()) && honorsLink(s, v.Value) {
 			open = append(open, v.Value)
 		}
 	}
 	return open
 }
 
-// replaceLinks makes t the only link of its user.
-func (d *Directory) replaceLinks(ctx context.Context, t ticket, why record.Note) error {
-	stored, err := d.links.Get(t.User)
+// Replace makes t the only link of its user.
+func (l *LinksLinks) Replace(ctx context.Context, t Ticket, why record.Note) error {
+	stored, err := l.table.Get(t.User)
 	if err != nil {
 		return err
 	}
 	for _, v := range stored.Versions() {
-		if v.Value.Expires <= d.cfg.Clock().Unix() {
+		if v.Value.Expires <= l.clock().Unix() {
 			continue
 		}
-		if err := d.removals.Put(ctx, v.Value.Session, removal{}); err != nil {
+		if err := l.dir.Revoke(ctx, v.Value.Session, record.Note{}); err != nil {
 			return err
 		}
 	}
-	return d.links.Replace(ctx, stored, t, why)
+	return l.table.Replace(ctx, stored, t, why)
 }
 
-// endLinksForRole ends the links that a user's new role stops, so that the former role does not bring them back.
-func (d *Directory) endLinksForRole(ctx context.Context, s *state, user string, role api.Role) error {
-	if role == s.users[user].Role {
+// EndForRole ends the links that a user's new role stops, so that the former role does not bring them back.
+func (l *LinksLinks) EndForRole(ctx context.Context, s *State, user string, role api.Role) error {
+	if role == s.User(user).Role {
 		return nil
 	}
-	stored, err := d.links.All()
+	open, err := l.All(s)
 	if err != nil {
 		return err
 	}
-	for _, r := range stored {
-		for _, t := range d.openLinks(s, r) {
-			promoted := t.User == user && narrowerRole(t.Role, role) != role
-			if !promoted && t.Issuer != user {
-				continue
-			}
-			if err := d.removals.Put(ctx, t.Session, removal{}); err != nil {
-				return err
-			}
+	for _, t := range open {
+		promoted := t.User == user && NarrowerRole(t.Role, role) != role
+		if !promoted && t.Issuer != user {
+			continue
+		}
+		err := l.dir.Revoke(ctx, t.Session, record.Note{})
+		if err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-// link returns the ticket of a valid link. It stands for a password, and so never for a second factor.
-func (d *Directory) link(s *state, code string) (ticket, error) {
-	if t, valid := d.setupTicket(s, code); valid {
+// Check returns the ticket for the code of a valid link. A link stands for a password, and so never for a second factor.
+func (l *LinksLinks) Check(s *State, code string) (Ticket, error) {
+	if t, valid := l.setupTicket(s, code); valid {
 		return t, nil
 	}
-	t, signed := parseTicket(forLink, code)
-	if signed && s.honors(t, d.cfg.Clock()) && s.honorsLink(t) {
+	t, signed := Parse(ForLink, code)
+	if signed && Valid(s, t, l.clock()) && honorsLink(s, t) {
 		return t, nil
 	}
-	return ticket{}, refuse(http.StatusGone, "bad_link", "ask an admin for a new one", "this link is used up, expired, replaced or incomplete")
+	return Ticket{}, route.Refuse(http.StatusGone, "bad_link", "ask an admin for a new one",
+		"this link is used up, expired, replaced or incomplete")
 }

@@ -1,4 +1,4 @@
-package access
+package access_test
 
 import (
 	"testing"
@@ -6,60 +6,62 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access"
+	. "github.com/erwik/erwik/internal/team/access/accesstest"
 )
 
 func TestLinksEnd(t *testing.T) {
-	a, b, c := threeReplicas(t)
+	a, b, c := ThreeReplicas(t)
 	ctx := t.Context()
-	invite := func(r *replica, name string, role api.Role) string {
-		code, _, err := r.Invite(ctx, byOperator, api.InvitationRequest{Name: name, Role: role})
-		r.must(err)
+	invite := func(r *Replica, name string, role api.Role) string {
+		code, _, err := r.Invitations.Invite(ctx, ByOperator, api.InvitationRequest{Name: name, Role: role})
+		r.Must(err)
 		return code
 	}
 	promoted, demoted := invite(a, "rita", api.RoleReader), invite(a, "ed", api.RoleEditor)
-	a.set("rita", api.UserRequest{Role: api.RoleAdmin})
-	a.set("ed", api.UserRequest{Role: api.RoleReader})
+	a.Set("rita", api.UserRequest{Role: api.RoleAdmin})
+	a.Set("ed", api.UserRequest{Role: api.RoleReader})
 	replaced := invite(a, "ann", "")
 	left, right := invite(a, "ann", ""), invite(b, "ann", "")
-	older := a.sign(forLink, ticket{Node: a.store.Node(), User: got(a.FindUser("bob")), Expires: time.Now().Unix() + 600})
-	heal(a, b, c)
+	older := access.NewSigner(a.Store, time.Now).Sign(access.ForLink, access.Ticket{Node: a.Store.Node(), User: Got(a.Accounts.FindUser("bob")), Expires: time.Now().Unix() + 600})
+	Heal(a, b, c)
 	for _, code := range []string{demoted, left, right, older} {
-		got(c.Invited(code))
+		Got(c.Invitations.Invited(code))
 	}
-	if open := got(c.Invitations()); len(open) != 3 {
+	if open := Got(c.Invitations.List()); len(open) != 3 {
 		t.Errorf("want one link for ed, and two for ann: %+v", open)
 	}
 
-	wantError(t, c.RevokeInvitation(ctx, byOperator, "ann", false), "older releases")
-	c.must(c.RevokeInvitation(ctx, byOperator, "ann", true))
+	WantError(t, c.Invitations.Revoke(ctx, ByOperator, "ann", false), "older releases")
+	c.Must(c.Invitations.Revoke(ctx, ByOperator, "ann", true))
 	for _, code := range []string{promoted, replaced, left, right, older} {
-		wantError(t, failure(c.Invited(code)), "used up")
+		WantError(t, Failure(c.Invitations.Invited(code)), "used up")
 	}
-	got(c.Redeem(ctx, demoted, SignUp{Password: goodPassword}))
-	wantError(t, c.RevokeInvitation(ctx, byOperator, "ed", false), "no open link")
+	Got(c.Invitations.Redeem(ctx, demoted, access.SignUp{Password: GoodPassword}))
+	WantError(t, c.Invitations.Revoke(ctx, ByOperator, "ed", false), "no open link")
 }
 
 func TestEndedLinksStayEnded(t *testing.T) {
-	a, _, _ := threeReplicas(t)
+	a, _, _ := ThreeReplicas(t)
 	ctx := t.Context()
-	a.set("bob", api.UserRequest{Role: api.RoleAdmin})
-	bob := route.Identity{User: got(a.FindUser("bob")), Name: "bob"}
+	a.Set("bob", api.UserRequest{Role: api.RoleAdmin})
+	bob := route.Identity{User: Got(a.Accounts.FindUser("bob")), Name: "bob"}
 	setAndSetBack := func(name string, role, former api.Role) {
-		a.set(name, api.UserRequest{Role: role})
-		a.set(name, api.UserRequest{Role: former})
+		a.Set(name, api.UserRequest{Role: role})
+		a.Set(name, api.UserRequest{Role: former})
 	}
 	for name, change := range map[string]func(){
 		"promoted": func() { setAndSetBack("promoted", api.RoleEditor, api.RoleReader) },
 		"demoted":  func() { setAndSetBack("bob", api.RoleEditor, api.RoleAdmin) },
 		"suspended": func() {
-			a.must(a.Suspend(ctx, byOperator, "bob", true))
-			a.must(a.Resume(ctx, byOperator, "bob"))
+			a.Must(a.Logins.Suspend(ctx, ByOperator, "bob", true))
+			a.Must(a.Logins.Resume(ctx, ByOperator, "bob"))
 		},
 	} {
-		code, _, err := a.Invite(ctx, bob, api.InvitationRequest{Name: name, Role: api.RoleReader})
-		a.must(err)
-		got(a.Invited(code))
+		code, _, err := a.Invitations.Invite(ctx, bob, api.InvitationRequest{Name: name, Role: api.RoleReader})
+		a.Must(err)
+		Got(a.Invitations.Invited(code))
 		change()
-		wantError(t, failure(a.Invited(code)), "used up")
+		WantError(t, Failure(a.Invitations.Invited(code)), "used up")
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/secret/guess"
 	"github.com/erwik/erwik/internal/team/access/journal"
 )
@@ -32,10 +33,10 @@ type attempts struct {
 
 func newAttempts() *attempts {
 	return &attempts{
-		byClient:  guess.New(freeAttempts, attemptEvery, maxUsers),
-		byName:    guess.New(5*freeAttempts, attemptEvery, 2*maxUsers),
-		byBrowser: guess.New(freeAttempts, browserAttemptEvery, 2*maxUsers),
-		codes:     guess.New(freeAttempts, codeAttemptEvery, maxUsers),
+		byClient:  guess.New(freeAttempts, attemptEvery, MaxUsers),
+		byName:    guess.New(5*freeAttempts, attemptEvery, 2*MaxUsers),
+		byBrowser: guess.New(freeAttempts, browserAttemptEvery, 2*MaxUsers),
+		codes:     guess.New(freeAttempts, codeAttemptEvery, MaxUsers),
 	}
 }
 
@@ -48,7 +49,7 @@ var (
 )
 
 func locked(wait, what string) error {
-	return refuse(http.StatusTooManyRequests, "wait", wait, "%s", what)
+	return route.Refuse(http.StatusTooManyRequests, "wait", wait, "%s", what)
 }
 
 // begin counts the attempt of an unknown browser. Call refund if it succeeds.
@@ -57,8 +58,8 @@ func (a *attempts) begin(now time.Time, address, name string) (refund func(), er
 	if err != nil {
 		return nil, errAddressLocked
 	}
-	name, _, _ = strings.Cut(foldName(name), "~")
-	refundName, err := a.byName.Begin(now, fmt.Sprintf("%.*s", maxName, name))
+	name, _, _ = strings.Cut(FoldName(name), "~")
+	refundName, err := a.byName.Begin(now, fmt.Sprintf("%.*s", MaxName, name))
 	if err != nil {
 		refundClient()
 		return nil, errNameLocked
@@ -79,32 +80,32 @@ func (a *attempts) beginKnown(now time.Time, browser string) (refund func(), err
 }
 
 // beginLogin counts an attempt under a name, which leads to a user or to "".
-func (d *Directory) beginLogin(s *state, client Client, name, user string) (refund func(), err error) {
-	now := d.cfg.Clock()
-	device, signed := parseTicket(forDevice, client.Device)
-	if signed && device.User == user && s.honors(device, now) {
-		return d.attempts.beginKnown(now, device.Session)
+func (svc *LoginsService) beginLogin(s *State, client Client, name, user string) (refund func(), err error) {
+	now := svc.cfg.Clock()
+	device, signed := Parse(ForDevice, client.Device)
+	if signed && device.User == user && Valid(s, device, now) {
+		return svc.attempts.beginKnown(now, device.Session)
 	}
-	return d.attempts.begin(now, client.Address, name)
+	return svc.attempts.begin(now, client.Address, name)
 }
 
 // noteFailure logs why a login has failed. user is "" for an unknown name, which may be a mistyped password.
-func (d *Directory) noteFailure(s *state, client Client, user, why string) {
-	name := s.userName(user)
-	d.cfg.Logger.Warn("failed login", "user", name, "client", client.Address, "why", why)
-	d.cfg.Journals.Own.Add(journal.Entry{
-		Kind: journal.Failure, Time: d.cfg.Clock().UTC(), User: user, Name: name, Client: client.Address,
+func (svc *LoginsService) noteFailure(s *State, client Client, user, why string) {
+	name := s.UserName(user)
+	svc.cfg.Logger.Warn("failed login", "user", name, "client", client.Address, "why", why)
+	svc.cfg.Journals.Own.Add(journal.Entry{
+		Kind: journal.Failure, Time: svc.cfg.Clock().UTC(), User: user, Name: name, Client: client.Address,
 		Text: fmt.Sprintf("failed to log in: %s", why),
 	})
 }
 
 // noteLock logs a lock at most once a minute, because refusals cost a stranger nothing.
-func (d *Directory) noteLock(s *state, client Client, user string, lock error) {
-	key, now := user+" "+lock.Error(), d.cfg.Clock()
-	last, found := d.noted.Get(key)
-	if found && now.Sub(last) < noteEvery {
+func (svc *LoginsService) noteLock(s *State, client Client, user string, lock error) {
+	key, now := user+" "+lock.Error(), svc.cfg.Clock()
+	last, found := svc.noted.Get(key)
+	if found && now.Sub(last) < loginsNoteEvery {
 		return
 	}
-	d.noted.Put(key, now, 1)
-	d.noteFailure(s, client, user, fmt.Sprintf("locked after %s", lock))
+	svc.noted.Put(key, now, 1)
+	svc.noteFailure(s, client, user, fmt.Sprintf("locked after %s", lock))
 }

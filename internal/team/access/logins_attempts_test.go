@@ -1,29 +1,26 @@
-package access
+package access_test
 
 import (
 	"fmt"
 	"testing"
 	"time"
+
+	"github.com/erwik/erwik/internal/team/access"
+	. "github.com/erwik/erwik/internal/team/access/accesstest"
 )
 
 func TestGuessesAreLimited(t *testing.T) {
-	limiter, now := newAttempts(), time.Now()
-	for range 10 * freeAttempts {
-		got(limiter.begin(now, "192.0.2.1", "ann"))() // successful logins are free
+	limiter, now := access.NewAttempts(), time.Now()
+	for range 10 * access.FreeAttempts {
+		Got(limiter.Begin(now, "192.0.2.1", "ann"))() // successful logins are free
 	}
-	for i := range freeAttempts {
-		got(limiter.begin(now, fmt.Sprint("2001:db8::", i), fmt.Sprint("user", i)))
+	for i := range access.FreeAttempts {
+		Got(limiter.Begin(now, fmt.Sprint("2001:db8::", i), fmt.Sprint("user", i)))
 	}
-	wantError(t, failure(limiter.begin(now, "2001:db8::ffff", "bob")), "too many")
-	for i := range 5 * freeAttempts {
-		got(limiter.begin(now, fmt.Sprint("192.0.2.", i), "ann"))
+	WantError(t, Failure(limiter.Begin(now, "2001:db8::ffff", "bob")), "too many")
+	for i := range 5 * access.FreeAttempts {
+		Got(limiter.Begin(now, fmt.Sprint("192.0.2.", i), "ann"))
 	}
-	wantError(t, failure(limiter.begin(now, "198.51.100.1", "ANN~")), "too many")
-	got(limiter.begin(now.Add(attemptEvery), "198.51.100.1", "ann"))
-
-	full := newHasher()
-	for range cap(full.admitted) {
-		full.admitted <- struct{}{}
-	}
-	wantError(t, failure(full.verify(t.Context(), goodPassword, password{})), "at once")
+	WantError(t, Failure(limiter.Begin(now, "198.51.100.1", "ANN~")), "too many")
+	Got(limiter.Begin(now.Add(access.AttemptEvery), "198.51.100.1", "ann"))
 }

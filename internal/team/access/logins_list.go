@@ -17,8 +17,8 @@ import (
 // A login is only a signed cookie. So that people can see and end theirs, each node notes those that it has signed.
 
 // NoteLogin lists a complete login that a client is about to get.
-func (d *Directory) NoteLogin(session Session, client Client) error {
-	s, err := d.current()
+func (svc *LoginsService) NoteLogin(session Session, client Client) error {
+	s, err := svc.dir.Current()
 	if err != nil {
 		return err
 	}
@@ -31,13 +31,13 @@ func (d *Directory) NoteLogin(session Session, client Client) error {
 	switch {
 	case t.Method == byProvider:
 		how = "single sign-on"
-	case s.factors[t.User].enrolled():
+	case s.Factor(t.User).Enrolled():
 		how = "a password and a second factor"
 	}
-	name := s.userName(t.User)
-	d.cfg.Logger.Info("login", "user", name, "client", client.Address, "with", how)
-	d.cfg.Journals.Own.Add(journal.Entry{
-		Kind: journal.Login, Time: d.cfg.Clock().UTC(), User: t.User, Name: name, Client: client.Address,
+	name := s.UserName(t.User)
+	svc.cfg.Logger.Info("login", "user", name, "client", client.Address, "with", how)
+	svc.cfg.Journals.Own.Add(journal.Entry{
+		Kind: journal.Login, Time: svc.cfg.Clock().UTC(), User: t.User, Name: name, Client: client.Address,
 		Agent: shownAgent(client.Agent), Text: fmt.Sprintf("logged in with %s", how), Ticket: stated,
 	})
 	return nil
@@ -53,52 +53,56 @@ func shownAgent(agent string) string {
 	}, fmt.Sprintf("%.*s", maxAgent, agent))
 }
 
-// Logins asks all nodes for the valid logins of a user, and marks that of the request.
-func (d *Directory) Logins(r *http.Request, name string) (api.Logins, error) {
-	user, err := d.FindUser(name)
+// List asks all nodes for the valid logins of a user, and marks that of the request.
+func (svc *LoginsService) List(r *http.Request, name string) (api.Logins, error) {
+	user, err := svc.findUser(name)
 	if err != nil {
 		return api.Logins{}, err
 	}
-	report := d.cfg.Journals.LoginsOf(r.Context(), user)
-	s, err := d.current()
+	report := svc.cfg.Journals.LoginsOf(r.Context(), user)
+	s, err := svc.dir.Current()
 	if err != nil {
 		return api.Logins{}, err
 	}
-	own := d.session(s, r)
+	own := svc.session(s, r)
 	logins := api.Logins{Items: []api.Login{}, Unreached: report.Unreached}
 	for _, found := range report.Entries {
-		var t ticket
+		var t Ticket
 		if err := json.Unmarshal(found.Ticket, &t); err != nil {
 			return logins, fmt.Errorf("read a login of %s: %w", found.Node, err)
 		}
-		if t.User != user || !s.honorsLogin(t, d.cfg.Clock()) {
+		if t.User != user || !honorsLogin(s, t, svc.cfg.Clock()) {
 			continue
 		}
 		logins.Items = append(logins.Items, api.Login{
-			ID: t.Session, Created: found.Time, Expires: s.endOf(t).UTC(), Method: t.Method, Node: found.Node,
+			ID: t.Session, Created: found.Time, Expires: endOf(s, t).UTC(), Method: t.Method, Node: found.Node,
 			Client: found.Client, Agent: found.Agent, Current: t.Session == own.Session,
 		})
 	}
 	return logins, nil
 }
 
-// EndListedLogins ends some of the [Directory.Logins] of a user, or none if one is not listed.
-func (d *Directory) EndListedLogins(r *http.Request, by route.Identity, name string, ids ...string) error {
+func (svc *LoginsService) findUser(name string) (string, error) {
+	return Read(svc.dir, func(s *State) (string, error) { return s.FindUser(name) })
+}
+
+// EndListedLogins ends some of the [Service.List] of a user, or none if one is not listed.
+func (svc *LoginsService) EndListedLogins(r *http.Request, by route.Identity, name string, ids ...string) error {
 	if len(ids) == 0 {
 		return route.BadRequest("login", "choose at least one")
 	}
-	listed, err := d.Logins(r, name)
+	listed, err := svc.List(r, name)
 	if err != nil {
 		return err
 	}
 	for _, id := range ids { // a removal under any other ID could end a user or a group
 		if !slices.ContainsFunc(listed.Items, func(l api.Login) bool { return l.ID == id }) {
-			return refuse(http.StatusNotFound, "not_found", "list them again, or end all of them",
+			return route.Refuse(http.StatusNotFound, "not_found", "list them again, or end all of them",
 				"no node that responds lists the login %.16q of %s", id, name)
 		}
 	}
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(ids))) {
-		if err := d.removals.PutNoted(r.Context(), id, removal{}, note(by, "ended the login %s of %s", id, name)); err != nil {
+		if err := svc.dir.Revoke(r.Context(), id, Note(by, "ended the login %s of %s", id, name)); err != nil {
 			return err
 		}
 	}
@@ -106,8 +110,8 @@ func (d *Directory) EndListedLogins(r *http.Request, by route.Identity, name str
 }
 
 // LoginAudit asks all nodes for their latest logins and failed logins.
-func (d *Directory) LoginAudit(ctx context.Context) api.LoginAudit {
-	report := d.cfg.Journals.Latest(ctx)
+func (svc *LoginsService) LoginAudit(ctx context.Context) api.LoginAudit {
+	report := svc.cfg.Journals.Latest(ctx)
 	audit := api.LoginAudit{Items: []api.LoginEvent{}, Unreached: report.Unreached}
 	for _, e := range report.Entries {
 		audit.Items = append(audit.Items, api.LoginEvent{

@@ -1,4 +1,4 @@
-package access
+package access_test
 
 import (
 	"fmt"
@@ -8,57 +8,59 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access"
+	. "github.com/erwik/erwik/internal/team/access/accesstest"
 )
 
 func TestLoginEndsEverywhere(t *testing.T) {
-	for name, end := range map[string]func(a, b *replica, s Session){
-		"logout": func(a, _ *replica, s Session) { a.must(a.Logout(requestWith(s))) },
-		"password": func(a, _ *replica, s Session) {
-			got(a.ChangePassword(t.Context(), a.browser(s).Identity, Client{}, goodPassword, "other words here"))
+	for name, end := range map[string]func(a, b *Replica, s access.Session){
+		"logout": func(a, _ *Replica, s access.Session) { a.Must(a.Logins.Logout(RequestWith(s))) },
+		"password": func(a, _ *Replica, s access.Session) {
+			Got(a.Logins.ChangePassword(t.Context(), a.Browser(s).Identity, access.Client{}, GoodPassword, "other words here"))
 		},
-		"removal": func(a, _ *replica, _ Session) { a.must(a.RemoveUser(t.Context(), byOperator, "ann")) },
-		"expiry":  func(_, b *replica, _ Session) { b.setClockAhead(passwordSession) },
+		"removal": func(a, _ *Replica, _ access.Session) { a.Must(a.Accounts.RemoveUser(t.Context(), ByOperator, "ann")) },
+		"expiry":  func(_, b *Replica, _ access.Session) { b.SetClockAhead(access.DefaultLifetime) },
 	} {
-		a, b, c := threeReplicas(t)
-		a.set("ann", api.UserRequest{Password: goodPassword})
-		heal(a, b, c)
-		session := got(c.login("ann", goodPassword))
-		before := b.browser(session).Name
+		a, b, c := ThreeReplicas(t)
+		a.Set("ann", api.UserRequest{Password: GoodPassword})
+		Heal(a, b, c)
+		session := Got(c.Login("ann", GoodPassword))
+		before := b.Browser(session).Name
 		end(a, b, session)
-		if heal(a, b); before != "ann" || b.browser(session).User != "" {
-			t.Errorf("%s: logged in as %q before, and %q after", name, before, b.browser(session).Name)
+		if Heal(a, b); before != "ann" || b.Browser(session).User != "" {
+			t.Errorf("%s: logged in as %q before, and %q after", name, before, b.Browser(session).Name)
 		}
 	}
 }
 
-func (r *replica) notedLogin(agent string) Session {
-	session := got(r.login("ann", goodPassword))
-	r.must(r.NoteLogin(session, Client{Address: "192.0.2.1", Agent: agent}))
+func notedLogin(r *Replica, agent string) access.Session {
+	session := Got(r.Login("ann", GoodPassword))
+	r.Must(r.Logins.NoteLogin(session, access.Client{Address: "192.0.2.1", Agent: agent}))
 	return session
 }
 
 func TestLoginsAreListedAndEnded(t *testing.T) {
 	a, b, c := withAnn(t)
-	laptop, phone, far := a.notedLogin("laptop"), b.notedLogin("phone\x1b"), c.notedLogin("far")
-	connect(a, b)
-	request := requestWith(laptop)
-	list := got(a.Logins(request, "ann"))
+	laptop, phone, far := notedLogin(a, "laptop"), notedLogin(b, "phone\x1b"), notedLogin(c, "far")
+	Connect(a, b)
+	request := RequestWith(laptop)
+	list := Got(a.Logins.List(request, "ann"))
 	if len(list.Items) != 2 || len(list.Unreached) != 1 || list.Items[0].Agent != "phone?" || !list.Items[1].Current {
 		t.Fatalf("%+v", list)
 	}
-	for _, id := range []string{got(a.FindUser("bob")), far.ticket.Session} {
-		wantError(t, a.EndListedLogins(request, byOperator, "ann", list.Items[0].ID, id), "no node that responds")
+	for _, id := range []string{Got(a.Accounts.FindUser("bob")), far.ID()} {
+		WantError(t, a.Logins.EndListedLogins(request, ByOperator, "ann", list.Items[0].ID, id), "no node that responds")
 	}
-	wantError(t, a.EndListedLogins(request, byOperator, "bob", list.Items[0].ID), "no node that responds")
-	a.must(a.EndListedLogins(request, byOperator, "ann", list.Items[0].ID))
-	if a.browser(phone).User != "" || len(got(a.Logins(request, "ann")).Items) != 1 || a.browser(far).Name != "ann" {
+	WantError(t, a.Logins.EndListedLogins(request, ByOperator, "bob", list.Items[0].ID), "no node that responds")
+	a.Must(a.Logins.EndListedLogins(request, ByOperator, "ann", list.Items[0].ID))
+	if a.Browser(phone).User != "" || len(Got(a.Logins.List(request, "ann")).Items) != 1 || a.Browser(far).Name != "ann" {
 		t.Error("just the phone's login should have ended")
 	}
 
-	a.must(a.EndAllLogins(t.Context(), byOperator, "ann", false))
-	later := a.notedLogin("later")
-	heal(a, b, c)
-	if c.browser(far).User != "" || c.browser(laptop).User != "" || c.browser(later).Name != "ann" {
+	a.Must(a.Logins.EndAllLogins(t.Context(), ByOperator, "ann", false))
+	later := notedLogin(a, "later")
+	Heal(a, b, c)
+	if c.Browser(far).User != "" || c.Browser(laptop).User != "" || c.Browser(later).Name != "ann" {
 		t.Error("just the later login should be left")
 	}
 }
@@ -66,59 +68,59 @@ func TestLoginsAreListedAndEnded(t *testing.T) {
 func TestStrangersLockNoKnownBrowserOut(t *testing.T) {
 	a, _, _ := withAnn(t)
 	ctx, stopped := t.Context(), time.Now()
-	a.setClock(func() time.Time { return stopped })
-	a.set("bob", api.UserRequest{Password: goodPassword})
-	anns, bobs := got(a.login("ann", goodPassword)).Device, got(a.login("bob", goodPassword)).Device
-	for i := range 5 * freeAttempts {
-		got(a.attempts.begin(stopped, fmt.Sprint("192.0.2.", i), "ann"))
+	a.SetClock(func() time.Time { return stopped })
+	a.Set("bob", api.UserRequest{Password: GoodPassword})
+	anns, bobs := Got(a.Login("ann", GoodPassword)).Device, Got(a.Login("bob", GoodPassword)).Device
+	for i := range 5 * access.FreeAttempts {
+		Got(a.Logins.Attempts().Begin(stopped, fmt.Sprint("192.0.2.", i), "ann"))
 	}
 	for _, device := range []string{"", bobs, anns[1:]} {
-		wantError(t, failure(a.Login(ctx, Client{Address: "198.51.100.1", Device: device}, "ann", goodPassword)), "under this name")
+		WantError(t, Failure(a.Logins.Login(ctx, access.Client{Address: "198.51.100.1", Device: device}, "ann", GoodPassword)), "under this name")
 	}
-	known := Client{Address: "198.51.100.1", Device: anns}
-	got(a.Login(ctx, known, "ann", goodPassword))
-	a.must(a.ConfirmPassword(ctx, got(a.FindUser("ann")), Client{}, goodPassword))
-	events := a.LoginAudit(ctx).Items
-	if len(events) != 1 || events[0].User != "ann" || events[0].Action != "failed to log in: locked after "+errNameLocked.Error() {
+	known := access.Client{Address: "198.51.100.1", Device: anns}
+	Got(a.Logins.Login(ctx, known, "ann", GoodPassword))
+	a.Must(a.Logins.ConfirmPassword(ctx, Got(a.Accounts.FindUser("ann")), access.Client{}, GoodPassword))
+	events := a.Logins.LoginAudit(ctx).Items
+	if len(events) != 1 || events[0].User != "ann" || events[0].Action != "failed to log in: locked after "+access.ErrNameLocked.Error() {
 		t.Errorf("the lock should be noted once: %+v", events)
 	}
 
-	for range freeAttempts {
-		wantError(t, failure(a.Login(ctx, known, "ann", "a guess")), "is wrong")
+	for range access.FreeAttempts {
+		WantError(t, Failure(a.Logins.Login(ctx, known, "ann", "a guess")), "is wrong")
 	}
-	wantError(t, failure(a.Login(ctx, known, "ann", goodPassword)), "in this browser")
+	WantError(t, Failure(a.Logins.Login(ctx, known, "ann", GoodPassword)), "in this browser")
 }
 
 func TestIdleTimeout(t *testing.T) {
 	a, b, c := withAnn(t)
-	a.configure(api.LoginSettingsRequest{IdleTimeout: new("1h")})
-	heal(a, b, c)
-	session, other := got(c.login("ann", goodPassword)), got(a.login("ann", goodPassword))
-	with := func(s Session, activity string) *http.Request {
-		request := requestWith(s)
-		request.AddCookie(&http.Cookie{Name: ActivityCookie, Value: activity})
+	a.Configure(api.LoginSettingsRequest{IdleTimeout: new("1h")})
+	Heal(a, b, c)
+	session, other := Got(c.Login("ann", GoodPassword)), Got(a.Login("ann", GoodPassword))
+	with := func(s access.Session, activity string) *http.Request {
+		request := RequestWith(s)
+		request.AddCookie(&http.Cookie{Name: access.ActivityCookie, Value: activity})
 		return request
 	}
-	loggedIn := func(r *replica, request *http.Request) bool {
+	loggedIn := func(r *Replica, request *http.Request) bool {
 		return r.Identify(request, route.Credentials{}).User != ""
 	}
 
-	before := b.store.LastArrival()
-	b.setClockAhead(50 * time.Minute)
-	activity, _ := b.Touch(requestWith(session))
-	if again, _ := b.Touch(with(session, activity)); again != "" || b.store.LastArrival() != before {
+	before := b.Store.LastArrival()
+	b.SetClockAhead(50 * time.Minute)
+	activity, _ := b.Logins.Touch(RequestWith(session))
+	if again, _ := b.Logins.Touch(with(session, activity)); again != "" || b.Store.LastArrival() != before {
 		t.Error("a fresh cookie is signed again, or a view has written something")
 	}
-	a.setClockAhead(100 * time.Minute)
+	a.SetClockAhead(100 * time.Minute)
 	if !loggedIn(a, with(session, activity)) {
 		t.Error("a login that is in use has ended")
 	}
-	for _, request := range []*http.Request{requestWith(session), with(other, activity), requestWith(Session{Value: activity})} {
-		if revived, _ := a.Touch(request); loggedIn(a, request) || revived != "" {
+	for _, request := range []*http.Request{RequestWith(session), with(other, activity), RequestWith(access.Session{Value: activity})} {
+		if revived, _ := a.Logins.Touch(request); loggedIn(a, request) || revived != "" {
 			t.Errorf("these cookies count: %v", request.Cookies())
 		}
 	}
-	a.ban(c)
+	a.Ban(c)
 	if loggedIn(a, with(session, activity)) {
 		t.Error("use on another node lets a login outlive the ban of its own")
 	}
@@ -126,17 +128,17 @@ func TestIdleTimeout(t *testing.T) {
 
 func TestJoiningNodeAwaitsSecondFactors(t *testing.T) {
 	a, b, c := withAnn(t)
-	b.enrollAnn()
-	heal(a, b, c)
-	late := newReplica(t, "late")
-	late.lacking = []string{"laptop"}
-	wantError(t, late.join(a), "upgrade those first")
-	late.lacking = nil
-	late.must(late.join(a))
-	late.pull(a, 1000)
-	wantError(t, failure(late.login("ann", goodPassword)), "still copying")
-	late.pull(b, 1000)
-	if got(late.login("ann", goodPassword)).Step == nil {
+	enrollAnn(b)
+	Heal(a, b, c)
+	late := NewReplica(t, "late")
+	late.Lacking = []string{"laptop"}
+	WantError(t, late.Join(a), "upgrade those first")
+	late.Lacking = nil
+	late.Must(late.Join(a))
+	late.Pull(a, 1000)
+	WantError(t, Failure(late.Login("ann", GoodPassword)), "still copying")
+	late.Pull(b, 1000)
+	if Got(late.Login("ann", GoodPassword)).Step == nil {
 		t.Error("the password alone logs ann in")
 	}
 }

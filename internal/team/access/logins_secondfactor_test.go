@@ -1,4 +1,4 @@
-package access
+package access_test
 
 import (
 	"fmt"
@@ -8,15 +8,17 @@ import (
 	"github.com/pquerna/otp/totp"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/team/access"
+	. "github.com/erwik/erwik/internal/team/access/accesstest"
 )
 
 // withAnn returns a guarded mesh, in which ann has a password.
-func withAnn(t *testing.T) (a, b, c *replica) {
-	a, b, c = threeReplicas(t)
-	a.set("ann", api.UserRequest{Password: goodPassword})
-	a.configure(api.LoginSettingsRequest{})
-	heal(a, b, c)
-	connect(a, b, c)
+func withAnn(t *testing.T) (a, b, c *Replica) {
+	a, b, c = ThreeReplicas(t)
+	a.Set("ann", api.UserRequest{Password: GoodPassword})
+	a.Configure(api.LoginSettingsRequest{})
+	Heal(a, b, c)
+	Connect(a, b, c)
 	return a, b, c
 }
 
@@ -24,70 +26,70 @@ func withAnn(t *testing.T) (a, b, c *replica) {
 type app struct {
 	secret   string
 	recovery []string
-	session  Session
+	session  access.Session
 }
 
 // nextCode returns a code that the enrollment has not used.
 func (p app) nextCode() string {
-	return got(totp.GenerateCode(p.secret, time.Now().Add(30*time.Second)))
+	return Got(totp.GenerateCode(p.secret, time.Now().Add(30*time.Second)))
 }
 
-func (r *replica) enrollAnn() app {
-	r.t.Helper()
-	return r.finishEnrollment(got(r.BeginEnrollment(r.t.Context(), got(r.FindUser("ann")), Client{}, goodPassword)))
+func enrollAnn(r *Replica) app {
+	r.T.Helper()
+	return finishEnrollment(r, Got(r.Logins.BeginEnrollment(r.T.Context(), Got(r.Accounts.FindUser("ann")), access.Client{}, GoodPassword)))
 }
 
-func (r *replica) finishEnrollment(begun Session) app {
-	r.t.Helper()
-	code := got(totp.GenerateCode(begun.Step.Secret, time.Now()))
-	session, recovery, err := r.FinishLogin(r.t.Context(), Client{}, begun.Step.Ticket, code)
-	r.must(err)
+func finishEnrollment(r *Replica, begun access.Session) app {
+	r.T.Helper()
+	code := Got(totp.GenerateCode(begun.Step.Secret, time.Now()))
+	session, recovery, err := r.Logins.FinishLogin(r.T.Context(), access.Client{}, begun.Step.Ticket, code)
+	r.Must(err)
 	return app{begun.Step.Secret, recovery, session}
 }
 
 // finish types a code, and fails unless that logs ann in.
-func (r *replica) finish(begun Session, code string) error {
-	session, _, err := r.FinishLogin(r.t.Context(), Client{}, begun.Step.Ticket, code)
-	if err == nil && r.browser(session).Name != "ann" {
-		r.t.Error("the code is taken, but ann is not logged in")
+func finish(r *Replica, begun access.Session, code string) error {
+	session, _, err := r.Logins.FinishLogin(r.T.Context(), access.Client{}, begun.Step.Ticket, code)
+	if err == nil && r.Browser(session).Name != "ann" {
+		r.T.Error("the code is taken, but ann is not logged in")
 	}
 	return err
 }
 
 func TestCodeWorksOnceOnEachSide(t *testing.T) {
 	a, b, c := withAnn(t)
-	early := got(b.login("ann", goodPassword))
-	phone := a.enrollAnn()
-	heal(a, b, c)
-	begun := got(b.login("ann", goodPassword))
-	if begun.Value != "" || b.browser(Session{Value: begun.Step.Ticket}).User != "" || b.browser(early).User != "" {
+	early := Got(b.Login("ann", GoodPassword))
+	phone := enrollAnn(a)
+	Heal(a, b, c)
+	begun := Got(b.Login("ann", GoodPassword))
+	if begun.Value != "" || b.Browser(access.Session{Value: begun.Step.Ticket}).User != "" || b.Browser(early).User != "" {
 		t.Fatal("the password alone logs ann in")
 	}
 
-	connect(a, b)
-	connect(c)
+	Connect(a, b)
+	Connect(c)
 	for _, code := range []string{phone.nextCode(), phone.recovery[0]} {
-		b.must(b.finish(begun, code))
-		wantError(t, b.finish(begun, code), "has been used")
-		wantError(t, a.finish(begun, code), "has been used")
-		c.must(c.finish(begun, code))
-		wantError(t, c.finish(begun, code), "has been used")
+		b.Must(finish(b, begun, code))
+		WantError(t, finish(b, begun, code), "has been used")
+		WantError(t, finish(a, begun, code), "has been used")
+		c.Must(finish(c, begun, code))
+		WantError(t, finish(c, begun, code), "has been used")
 	}
-	a.must(a.finish(begun, phone.recovery[1]))
-	heal(a, b, c)
-	wantError(t, c.finish(begun, phone.recovery[1]), "has been used") // by its record, since c has not been asked
-	if left := got(c.CredentialsOf(got(c.FindUser("ann")))).RecoveryCodes; left != 8 {
+	a.Must(finish(a, begun, phone.recovery[1]))
+	Heal(a, b, c)
+	WantError(t, finish(c, begun, phone.recovery[1]), "has been used") // by its record, since c has not been asked
+	if left := Got(c.Logins.CredentialsOf(Got(c.Accounts.FindUser("ann")))).RecoveryCodes; left != 8 {
 		t.Errorf("%d recovery codes are left", left)
 	}
 }
 
 func TestCodeWorksAtMostOnceInARace(t *testing.T) {
 	a, b, c := withAnn(t)
-	phone := a.enrollAnn()
-	heal(a, b, c)
-	begun, code, results := got(a.login("ann", goodPassword)), phone.nextCode(), make(chan error)
-	for _, r := range []*replica{a, b, c} {
-		go func() { results <- r.finish(begun, code) }()
+	phone := enrollAnn(a)
+	Heal(a, b, c)
+	begun, code, results := Got(a.Login("ann", GoodPassword)), phone.nextCode(), make(chan error)
+	for _, r := range []*Replica{a, b, c} {
+		go func() { results <- finish(r, begun, code) }()
 	}
 	logins := 0
 	for range 3 {
@@ -102,83 +104,83 @@ func TestCodeWorksAtMostOnceInARace(t *testing.T) {
 
 func TestGuessingCodesIsLimited(t *testing.T) {
 	a, _, _ := withAnn(t)
-	phone := a.enrollAnn()
-	begun := got(a.login("ann", goodPassword))
-	for i := range freeAttempts {
-		wantError(t, a.finish(begun, fmt.Sprint(i)), "is wrong")
+	phone := enrollAnn(a)
+	begun := Got(a.Login("ann", GoodPassword))
+	for i := range access.FreeAttempts {
+		WantError(t, finish(a, begun, fmt.Sprint(i)), "is wrong")
 	}
-	wantError(t, a.finish(got(a.login("ann", goodPassword)), phone.recovery[0]), "too many wrong codes")
-	a.setClockAhead(codeAttemptEvery)
-	wantError(t, a.finish(begun, phone.recovery[0]), "took too long")
-	a.must(a.finish(got(a.login("ann", goodPassword)), phone.recovery[0]))
+	WantError(t, finish(a, Got(a.Login("ann", GoodPassword)), phone.recovery[0]), "too many wrong codes")
+	a.SetClockAhead(access.CodeAttemptEvery)
+	WantError(t, finish(a, begun, phone.recovery[0]), "took too long")
+	a.Must(finish(a, Got(a.Login("ann", GoodPassword)), phone.recovery[0]))
 }
 
 func TestRequiredFactorComesFirst(t *testing.T) {
 	a, _, _ := withAnn(t)
-	ctx, before, token := t.Context(), got(a.login("ann", goodPassword)), a.token("ann")
-	a.configure(api.LoginSettingsRequest{SecondFactor: new(api.FactorAdmins)})
-	asEditor := a.browser(before).Name
-	a.set("ann", api.UserRequest{Role: api.RoleAdmin})
-	if asEditor != "ann" || a.browser(before).User != "" || a.bearer(token).Name != "ann" {
+	ctx, before, token := t.Context(), Got(a.Login("ann", GoodPassword)), a.Token("ann")
+	a.Configure(api.LoginSettingsRequest{SecondFactor: new(api.FactorAdmins)})
+	asEditor := a.Browser(before).Name
+	a.Set("ann", api.UserRequest{Role: api.RoleAdmin})
+	if asEditor != "ann" || a.Browser(before).User != "" || a.Bearer(token).Name != "ann" {
 		t.Fatal("the login should end with the promotion, and the token should stay")
 	}
-	first, second := got(a.login("ann", goodPassword)), got(a.login("ann", goodPassword))
-	phone := a.finishEnrollment(first)
-	wantError(t, a.finish(second, got(totp.GenerateCode(second.Step.Secret, time.Now()))), "account has changed")
+	first, second := Got(a.Login("ann", GoodPassword)), Got(a.Login("ann", GoodPassword))
+	phone := finishEnrollment(a, first)
+	WantError(t, finish(a, second, Got(totp.GenerateCode(second.Step.Secret, time.Now()))), "account has changed")
 
-	link, _, err := a.Invite(ctx, byOperator, api.InvitationRequest{Name: "ann"})
-	a.must(err)
-	redeemed := got(a.Redeem(ctx, link, SignUp{Password: goodPassword}))
+	link, _, err := a.Invitations.Invite(ctx, ByOperator, api.InvitationRequest{Name: "ann"})
+	a.Must(err)
+	redeemed := Got(a.Invitations.Redeem(ctx, link, access.SignUp{Password: GoodPassword}))
 	if redeemed.Value != "" || redeemed.Step.Secret != "" {
 		t.Fatal("a link leads past the second factor")
 	}
-	session, _, err := a.FinishLogin(ctx, Client{}, redeemed.Step.Ticket, phone.nextCode())
-	a.must(err)
-	a.must(a.ResetFactor(ctx, byOperator, "ann"))
-	if a.browser(session).User != "" || got(a.login("ann", goodPassword)).Step.Secret == "" {
+	session, _, err := a.Logins.FinishLogin(ctx, access.Client{}, redeemed.Step.Ticket, phone.nextCode())
+	a.Must(err)
+	a.Must(a.Logins.ResetFactor(ctx, ByOperator, "ann"))
+	if a.Browser(session).User != "" || Got(a.Login("ann", GoodPassword)).Step.Secret == "" {
 		t.Error("after a reset, ann should be logged out, and set up another factor")
 	}
 }
 
 func TestChangingTheFactorNeedsBoth(t *testing.T) {
 	a, _, _ := withAnn(t)
-	ctx, ann, phone := t.Context(), got(a.FindUser("ann")), a.enrollAnn()
-	wantError(t, failure(a.BeginEnrollment(ctx, ann, Client{}, goodPassword)), "you have a second factor")
-	wantError(t, failure(a.RemoveFactor(ctx, ann, Client{}, "", phone.recovery[0])), "password is missing or wrong")
-	wantError(t, failure(a.RenewRecoveryCodes(ctx, ann, Client{}, goodPassword, "")), "code is wrong")
-	renewed := got(a.RenewRecoveryCodes(ctx, ann, Client{}, goodPassword, phone.recovery[0]))
-	wantError(t, failure(a.RemoveFactor(ctx, ann, Client{}, goodPassword, phone.recovery[1])), "code is wrong")
-	session := got(a.RemoveFactor(ctx, ann, Client{}, goodPassword, renewed[0]))
-	if a.browser(session).Name != "ann" || a.browser(phone.session).User != "" {
+	ctx, ann, phone := t.Context(), Got(a.Accounts.FindUser("ann")), enrollAnn(a)
+	WantError(t, Failure(a.Logins.BeginEnrollment(ctx, ann, access.Client{}, GoodPassword)), "you have a second factor")
+	WantError(t, Failure(a.Logins.RemoveFactor(ctx, ann, access.Client{}, "", phone.recovery[0])), "password is missing or wrong")
+	WantError(t, Failure(a.Logins.RenewRecoveryCodes(ctx, ann, access.Client{}, GoodPassword, "")), "code is wrong")
+	renewed := Got(a.Logins.RenewRecoveryCodes(ctx, ann, access.Client{}, GoodPassword, phone.recovery[0]))
+	WantError(t, Failure(a.Logins.RemoveFactor(ctx, ann, access.Client{}, GoodPassword, phone.recovery[1])), "code is wrong")
+	session := Got(a.Logins.RemoveFactor(ctx, ann, access.Client{}, GoodPassword, renewed[0]))
+	if a.Browser(session).Name != "ann" || a.Browser(phone.session).User != "" {
 		t.Error("only the new login should be left")
 	}
 }
 
 func TestEnrollingActivatesNothing(t *testing.T) {
-	a, _, _ := threeReplicas(t)
-	a.set("ann", api.UserRequest{Password: goodPassword})
-	wantError(t, failure(a.BeginEnrollment(t.Context(), got(a.FindUser("ann")), Client{}, goodPassword)), "no second factors yet")
+	a, _, _ := ThreeReplicas(t)
+	a.Set("ann", api.UserRequest{Password: GoodPassword})
+	WantError(t, Failure(a.Logins.BeginEnrollment(t.Context(), Got(a.Accounts.FindUser("ann")), access.Client{}, GoodPassword)), "no second factors yet")
 }
 
 func TestFactorAfterAPartitionAndABan(t *testing.T) {
 	a, b, c := withAnn(t)
 	ctx := t.Context()
-	a.enrollAnn()
-	heal(a, b, c)
-	a.must(a.ResetFactor(ctx, byOperator, "ann"))
-	b.must(b.ResetFactor(ctx, byOperator, "ann"))
-	phone := b.enrollAnn()
-	heal(a, b, c)
-	a.must(a.finish(got(a.login("ann", goodPassword)), phone.nextCode()))
+	enrollAnn(a)
+	Heal(a, b, c)
+	a.Must(a.Logins.ResetFactor(ctx, ByOperator, "ann"))
+	b.Must(b.Logins.ResetFactor(ctx, ByOperator, "ann"))
+	phone := enrollAnn(b)
+	Heal(a, b, c)
+	a.Must(finish(a, Got(a.Login("ann", GoodPassword)), phone.nextCode()))
 
-	c.must(c.ResetFactor(ctx, byOperator, "ann"))
-	stolen := c.enrollAnn()
-	b.pull(c, 1000)
-	a.ban(c)
-	heal(a, b)
-	wantError(t, a.finish(got(a.login("ann", goodPassword)), stolen.nextCode()), "now banned")
-	a.must(a.ResetFactor(ctx, byOperator, "ann"))
-	if a.browser(got(a.login("ann", goodPassword))).Name != "ann" {
+	c.Must(c.Logins.ResetFactor(ctx, ByOperator, "ann"))
+	stolen := enrollAnn(c)
+	b.Pull(c, 1000)
+	a.Ban(c)
+	Heal(a, b)
+	WantError(t, finish(a, Got(a.Login("ann", GoodPassword)), stolen.nextCode()), "now banned")
+	a.Must(a.Logins.ResetFactor(ctx, ByOperator, "ann"))
+	if a.Browser(Got(a.Login("ann", GoodPassword))).Name != "ann" {
 		t.Error("after the reset, ann cannot log in")
 	}
 }

@@ -16,7 +16,7 @@ const Cookie = "erwik_session"
 // again, so a ban of its node still ends it.
 const ActivityCookie = "erwik_active"
 
-// Session is the result of a login. Pass a complete one to [Directory.NoteLogin].
+// Session is the result of a login. Pass a complete one to [Service.NoteLogin].
 type Session struct {
 	Value   string // of the [Cookie]
 	Expires time.Time
@@ -25,88 +25,91 @@ type Session struct {
 	// Step is set, and nothing else, while the login needs a second factor.
 	Step *Step
 
-	ticket ticket
+	ticket Ticket
 }
 
 // The methods of logins.
 const byPassword, byProvider = "password", "oidc"
 
 // newSession logs in a user who has been authenticated by a method. It sees what the caller has just written.
-func (d *Directory) newSession(user, method string) (Session, error) {
-	s, err := d.current()
+func (svc *LoginsService) newSession(user, method string) (Session, error) {
+	s, err := svc.dir.Current()
 	if err != nil {
 		return Session{}, err
 	}
-	return d.sessionIn(s, user, method)
+	return svc.sessionIn(s, user, method)
 }
 
 // sessionIn is newSession for the state in which the user was authenticated.
-func (d *Directory) sessionIn(s *state, user, method string) (Session, error) {
-	if s.standings[user].Suspended {
-		return Session{}, errSuspended
+func (svc *LoginsService) sessionIn(s *State, user, method string) (Session, error) {
+	if s.Standing(user).Suspended {
+		return Session{}, ErrSuspended
 	}
-	ttl := s.settings.lifetime()
+	ttl := s.Settings.LoginLifetime()
 	if method == byProvider {
 		ttl = min(ttl, providerSession)
 	}
-	t := d.ticketOf(s, user, ttl)
+	t := svc.cfg.Signer.Issue(s, user, ttl)
 	t.Method = method
-	session := Session{Value: d.sign(forSession, t), Expires: time.Unix(t.Expires, 0), ticket: t}
+	session := Session{Value: svc.cfg.Signer.Sign(ForSession, t), Expires: time.Unix(t.Expires, 0), ticket: t}
 	if method == byPassword {
-		session.Device = d.sign(forDevice, d.ticketOf(s, user, DeviceTTL))
+		session.Device = svc.cfg.Signer.Sign(ForDevice, svc.cfg.Signer.Issue(s, user, DeviceTTL))
 	}
 	return session, nil
 }
 
 // completed fills in what the login of an older release does not say.
-func (s *state) completed(t ticket) ticket {
+func completed(s *State, t Ticket) Ticket {
 	if t.Method != "" {
 		return t
 	}
-	t.Method, t.Issued = byPassword, t.Expires-int64(passwordSession.Seconds())
-	if s.passwords[t.User].Hash == "" {
+	t.Method, t.Issued = byPassword, t.Expires-int64(DefaultLifetime.Seconds())
+	if s.Password(t.User).Hash == "" {
 		t.Method, t.Issued = byProvider, t.Expires-int64(providerSession.Seconds())
 	}
 	return t
 }
 
-// honorsLogin is [state.honors] with the present settings, which also hold for earlier logins.
-func (s *state) honorsLogin(t ticket, now time.Time) bool {
+// honorsLogin is [ticket.Valid] with the present settings, which also hold for earlier logins.
+func honorsLogin(s *State, t Ticket, now time.Time) bool {
 	switch {
-	case !s.honors(t, now), !now.Before(s.endOf(t)):
+	case !Valid(s, t, now), !now.Before(endOf(s, t)):
 		return false
 	case t.Method == byProvider:
-		return !s.lapsed[t.User] // so that the next login renews the groups
+		return !s.ClaimsExpired(t.User) // so that the next login renews the groups
 	}
-	return s.honorsPassword(t) && !s.lacksFactor(t.User)
+	return honorsPassword(s, t) && !lacksFactor(s, t.User)
 }
 
 // honorsPassword reports whether passwords count, and the user's second factor is still that of the ticket.
-func (s *state) honorsPassword(t ticket) bool {
-	return !s.settings.NoPasswords && s.factors[t.User].Stamp == t.Factor
+func honorsPassword(s *State, t Ticket) bool {
+	return !s.Settings.NoPasswords && s.Factor(t.User).Stamp == t.Factor
 }
 
 // endOf returns when a login ends at the latest.
-func (s *state) endOf(t ticket) time.Time {
-	return time.Unix(min(t.Expires, t.Issued+int64(s.settings.lifetime().Seconds())), 0)
+func endOf(s *State, t Ticket) time.Time {
+	return time.Unix(min(t.Expires, t.Issued+int64(s.Settings.LoginLifetime().Seconds())), 0)
 }
 
+// UserOf returns the ID of the user whose valid login a request has, or "". It is cheap enough for each request.
+func (svc *LoginsService) UserOf(s *State, r *http.Request) string { return svc.session(s, r).User }
+
 // session returns the valid login of a request, or the zero ticket.
-func (d *Directory) session(s *state, r *http.Request) ticket {
-	t, signed := cookieTicket(r, Cookie, forSession, d.sessions)
+func (svc *LoginsService) session(s *State, r *http.Request) Ticket {
+	t, signed := cookieTicket(r, Cookie, ForSession, svc.sessions)
 	if !signed {
-		return ticket{}
+		return Ticket{}
 	}
-	t = s.completed(t)
-	now := d.cfg.Clock()
-	if !s.honorsLogin(t, now) || s.settings.Idle > 0 && now.Sub(d.lastUse(s, r, t)) >= s.settings.Idle {
-		return ticket{}
+	t = completed(s, t)
+	now := svc.cfg.Clock()
+	if !honorsLogin(s, t, now) || s.Settings.Idle > 0 && now.Sub(svc.lastUse(s, r, t)) >= s.Settings.Idle {
+		return Ticket{}
 	}
 	return t
 }
 
 // cookieTicket checks only the signature of a cookie, and remembers the result.
-func cookieTicket(r *http.Request, name, purpose string, verified *lru.Cache[string, ticket]) (t ticket, signed bool) {
+func cookieTicket(r *http.Request, name string, purpose Purpose, verified *lru.Cache[string, Ticket]) (t Ticket, signed bool) {
 	cookie, err := r.Cookie(name)
 	if err != nil {
 		return t, false
@@ -115,7 +118,7 @@ func cookieTicket(r *http.Request, name, purpose string, verified *lru.Cache[str
 	if signed {
 		return t, true
 	}
-	t, signed = parseTicket(purpose, cookie.Value)
+	t, signed = Parse(purpose, cookie.Value)
 	if signed {
 		verified.Put(strings.Clone(cookie.Value), t, 1)
 	}
@@ -123,9 +126,9 @@ func cookieTicket(r *http.Request, name, purpose string, verified *lru.Cache[str
 }
 
 // lastUse returns when a login was last used, as far as its request proves that.
-func (d *Directory) lastUse(s *state, r *http.Request, login ticket) time.Time {
-	use, signed := cookieTicket(r, ActivityCookie, forActivity, d.uses)
-	if !signed || use.Session != login.Session || !s.honors(use, d.cfg.Clock()) {
+func (svc *LoginsService) lastUse(s *State, r *http.Request, login Ticket) time.Time {
+	use, signed := cookieTicket(r, ActivityCookie, ForActivity, svc.uses)
+	if !signed || use.Session != login.Session || !Valid(s, use, svc.cfg.Clock()) {
 		return time.Unix(login.Issued, 0)
 	}
 	return time.Unix(use.Issued, 0)
@@ -133,53 +136,53 @@ func (d *Directory) lastUse(s *state, r *http.Request, login ticket) time.Time {
 
 // Touch returns a new value of the [ActivityCookie] for a request that a person has made, if one is due.
 // It writes nothing.
-func (d *Directory) Touch(r *http.Request) (value string, expires time.Time) {
-	s := d.folded.Load()
-	if s == nil || s.settings.Idle == 0 { // a state that has just become outdated will do
+func (svc *LoginsService) Touch(r *http.Request) (value string, expires time.Time) {
+	s := svc.dir.Latest()
+	if s == nil || s.Settings.Idle == 0 { // a state that has just become outdated will do
 		return "", expires
 	}
-	t, now := d.session(s, r), d.cfg.Clock()
-	if t.Session == "" || now.Sub(d.lastUse(s, r, t)) < min(s.settings.Idle/10, touchEvery) {
+	t, now := svc.session(s, r), svc.cfg.Clock()
+	if t.Session == "" || now.Sub(svc.lastUse(s, r, t)) < min(s.Settings.Idle/10, touchEvery) {
 		return "", expires
 	}
-	t.Node, t.Issued = d.cfg.Store.Node(), now.Unix()
-	return d.sign(forActivity, t), time.Unix(t.Expires, 0)
+	t = svc.cfg.Signer.Renew(t)
+	return svc.cfg.Signer.Sign(ForActivity, t), time.Unix(t.Expires, 0)
 }
 
 // Ended reports whether a request has the cookie of a login that this node does not honor, and when that expires.
-func (d *Directory) Ended(r *http.Request) (expires time.Time, ended bool) {
-	t, signed := cookieTicket(r, Cookie, forSession, d.sessions)
+func (svc *LoginsService) Ended(r *http.Request) (expires time.Time, ended bool) {
+	t, signed := cookieTicket(r, Cookie, ForSession, svc.sessions)
 	if !signed {
 		return expires, false
 	}
-	s, err := d.current()
-	return time.Unix(t.Expires, 0), err == nil && d.session(s, r).Session == ""
+	s, err := svc.dir.Current()
+	return time.Unix(t.Expires, 0), err == nil && svc.session(s, r).Session == ""
 }
 
 // EndReplaced ends the login of a request whose browser gets the next one. The audit log lists that only if the
 // user changes.
-func (d *Directory) EndReplaced(r *http.Request, next Session) error {
-	return d.change(func(s *state) error {
-		t := d.session(s, r)
+func (svc *LoginsService) EndReplaced(r *http.Request, next Session) error {
+	return svc.dir.Change(func(s *State) error {
+		t := svc.session(s, r)
 		if t.Session == "" {
 			return nil
 		}
-		why := note(route.Identity{Name: s.userName(next.ticket.User)},
-			"logged in, which ended the login of %s in that browser", s.userName(t.User))
+		why := Note(route.Identity{Name: s.UserName(next.ticket.User)},
+			"logged in, which ended the login of %s in that browser", s.UserName(t.User))
 		if t.User == next.ticket.User {
 			why.Message = ""
 		}
-		return d.removals.PutNoted(r.Context(), t.Session, removal{}, why)
+		return svc.dir.Revoke(r.Context(), t.Session, why)
 	})
 }
 
 // Logout ends the login of a request on all nodes.
-func (d *Directory) Logout(r *http.Request) error {
-	return d.change(func(s *state) error {
-		t := d.session(s, r)
+func (svc *LoginsService) Logout(r *http.Request) error {
+	return svc.dir.Change(func(s *State) error {
+		t := svc.session(s, r)
 		if t.Session == "" {
 			return nil
 		}
-		return d.removals.PutNoted(r.Context(), t.Session, removal{}, note(route.Identity{Name: s.userName(t.User)}, "logged out"))
+		return svc.dir.Revoke(r.Context(), t.Session, Note(route.Identity{Name: s.UserName(t.User)}, "logged out"))
 	})
 }

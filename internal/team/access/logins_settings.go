@@ -14,30 +14,30 @@ import (
 	"github.com/erwik/erwik/internal/route"
 )
 
-// LoginSettings returns the settings, and whether they can be changed.
-func (d *Directory) LoginSettings() (api.LoginSettings, error) {
-	s, err := d.current()
+// Settings returns the settings, and whether they can be changed.
+func (svc *LoginsService) Settings() (api.LoginSettings, error) {
+	s, err := svc.dir.Current()
 	if err != nil {
 		return api.LoginSettings{}, err
 	}
-	shown := s.settings.describe()
-	shown.Active = s.guarded
-	if s.guarded {
+	shown := describeSettings(s.Settings)
+	shown.Active = s.Guarded
+	if s.Guarded {
 		return shown, nil
 	}
-	lacking, unheard, err := d.cfg.Capabilities.Lacking(LoginsCapability)
+	lacking, unheard, err := svc.dir.GuardHeldBackBy()
 	shown.HeldBackBy, shown.NotHeardFrom = append(lacking, unheard...), unheard
 	return shown, err
 }
 
 // PasswordsOff reports whether nobody may log in with a password.
-func (d *Directory) PasswordsOff() (bool, error) {
-	return read(d, func(s *state) (bool, error) { return s.settings.NoPasswords, nil })
+func (svc *LoginsService) PasswordsOff() (bool, error) {
+	return Read(svc.dir, func(s *State) (bool, error) { return s.Settings.NoPasswords, nil })
 }
 
-func (t settings) describe() api.LoginSettings {
+func describeSettings(t Settings) api.LoginSettings {
 	return api.LoginSettings{
-		Lifetime:      shownDuration(t.lifetime()),
+		Lifetime:      shownDuration(t.LoginLifetime()),
 		IdleTimeout:   shownDuration(t.Idle),
 		SecondFactor:  cmp.Or(t.SecondFactor, api.FactorOptional),
 		Passwords:     !t.NoPasswords,
@@ -53,53 +53,53 @@ func shownDuration(d time.Duration) string {
 	return strings.NewReplacer("h0m0s", "h", "m0s", "m").Replace(d.String())
 }
 
-// SetLoginSettings changes the fields that are set. The first call must be confirmed, even if it changes none.
-func (d *Directory) SetLoginSettings(
+// SetSettings changes the fields that are set. The first call must be confirmed, even if it changes none.
+func (svc *LoginsService) SetSettings(
 	ctx context.Context, by route.Identity, request api.LoginSettingsRequest,
 ) (api.LoginSettings, error) {
-	err := d.change(func(s *state) error {
-		wanted, err := s.settings.edited(request)
+	err := svc.dir.Change(func(s *State) error {
+		wanted, err := editedSettings(s.Settings, request)
 		if err != nil {
 			return err
 		}
-		if wanted.NoPasswords && !s.settings.NoPasswords && !d.hasExternalAdmin(s) {
-			return refuse(http.StatusConflict, "lock_out", "first make a user of single sign-on an admin",
+		if wanted.NoPasswords && !s.Settings.NoPasswords && !svc.cfg.SSO.HasAdmin(s) {
+			return route.Refuse(http.StatusConflict, "lock_out", "first make a user of single sign-on an admin",
 				"without passwords, no admin could log in at this node")
 		}
-		if err := d.guard(ctx, s, by, request.Confirm); err != nil {
+		if err := svc.dir.Guard(ctx, s, by, request.Confirm); err != nil {
 			return err
 		}
-		changes := wanted.changesFrom(s.settings)
+		changes := changedSettings(wanted, s.Settings)
 		if len(changes) == 0 {
 			return nil
 		}
-		why := note(by, "changed the settings of logins: %s", strings.Join(changes, ", "))
-		return s.updateSettings(ctx, settingsKey, wanted, why)
+		why := Note(by, "changed the settings of logins: %s", strings.Join(changes, ", "))
+		return s.UpdateSettings(ctx, wanted, why)
 	})
 	if err != nil {
 		return api.LoginSettings{}, err
 	}
-	return d.LoginSettings()
+	return svc.Settings()
 }
 
-// edited returns the settings after a request.
-func (t settings) edited(request api.LoginSettingsRequest) (settings, error) {
+// editedSettings returns the settings after a request.
+func editedSettings(t Settings, request api.LoginSettingsRequest) (Settings, error) {
 	err := errors.Join(
 		setDuration(&t.Lifetime, "lifetime", request.Lifetime),
 		setDuration(&t.Idle, "idle_timeout", request.IdleTimeout),
 		setDuration(&t.GroupLifetime, "group_lifetime", request.GroupLifetime),
 		setList(&t.SignUp.Domains, "sign_up_domains", request.SignUpDomains, parseDomain),
-		setList(&t.SignUp.Groups, "sign_up_groups", request.SignUpGroups, parseClaimedGroup),
+		setList(&t.SignUp.Groups, "sign_up_groups", request.SignUpGroups, ParseClaimedGroup),
 	)
 	if invalid, found := errors.AsType[*route.Error](err); found {
 		return t, invalid
 	}
 	if request.Lifetime != nil && t.Lifetime == 0 {
-		return t, route.BadRequest("lifetime", "a login must end; the default is %s", shownDuration(passwordSession))
+		return t, route.BadRequest("lifetime", "a login must end; the default is %s", shownDuration(DefaultLifetime))
 	}
 	if request.SecondFactor != nil {
 		t.SecondFactor = *request.SecondFactor
-		if !slices.Contains(factorDuties, t.SecondFactor) {
+		if !slices.Contains(FactorDuties, t.SecondFactor) {
 			return t, route.BadRequest("second_factor", "%.40q is none of optional, admins, all", t.SecondFactor)
 		}
 	}
@@ -147,13 +147,13 @@ func setList(to *[]string, field string, entries *[]string, parse func(string) (
 
 func parseDomain(text string) (domain string, valid bool) {
 	domain = strings.ToLower(strings.TrimPrefix(text, "@"))
-	return domain, checkEmail("name@"+domain) == nil && !strings.Contains(domain, "*")
+	return domain, CheckEmail("name@"+domain) == nil && !strings.Contains(domain, "*")
 }
 
-// changesFrom describes the differences for the audit log.
-func (t settings) changesFrom(old settings) (changes []string) {
-	before := old.lines()
-	for i, line := range t.lines() {
+// changedSettings describes the differences for the audit log.
+func changedSettings(t Settings, old Settings) (changes []string) {
+	before := settingLines(old)
+	for i, line := range settingLines(t) {
 		if line != before[i] {
 			changes = append(changes, line)
 		}
@@ -161,8 +161,8 @@ func (t settings) changesFrom(old settings) (changes []string) {
 	return changes
 }
 
-func (t settings) lines() []string {
-	shown := t.describe()
+func settingLines(t Settings) []string {
+	shown := describeSettings(t)
 	return []string{
 		"lifetime " + shown.Lifetime,
 		"idle timeout " + shown.IdleTimeout,

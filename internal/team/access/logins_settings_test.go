@@ -1,4 +1,4 @@
-package access
+package access_test
 
 import (
 	"reflect"
@@ -7,109 +7,111 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access"
+	. "github.com/erwik/erwik/internal/team/access/accesstest"
 )
 
 func TestRestrictionsNeedAConfirmation(t *testing.T) {
-	a, b, c := threeReplicas(t)
-	ctx, before := t.Context(), a.store.LastArrival()
+	a, b, c := ThreeReplicas(t)
+	ctx, before := t.Context(), a.Store.LastArrival()
 	set := func(request api.LoginSettingsRequest) error {
 		request.Confirm = true
-		return failure(a.SetLoginSettings(ctx, byOperator, request))
+		return Failure(a.Logins.SetSettings(ctx, ByOperator, request))
 	}
 	for text, err := range map[string]error{
-		"older releases":     failure(a.SetLoginSettings(ctx, byOperator, api.LoginSettingsRequest{})),
-		"can neither link":   a.Suspend(ctx, byOperator, "ann", false),
-		`no user "zed"`:      a.Suspend(ctx, byOperator, "zed", true),
-		"is not suspended":   a.Resume(ctx, byOperator, "ann"),
+		"older releases":     Failure(a.Logins.SetSettings(ctx, ByOperator, api.LoginSettingsRequest{})),
+		"can neither link":   a.Logins.Suspend(ctx, ByOperator, "ann", false),
+		`no user "zed"`:      a.Logins.Suspend(ctx, ByOperator, "zed", true),
+		"is not suspended":   a.Logins.Resume(ctx, ByOperator, "ann"),
 		"must end":           set(api.LoginSettingsRequest{Lifetime: new("0")}),
 		"from 1m to 8760h":   set(api.LoginSettingsRequest{IdleTimeout: new("5s")}),
 		"none of optional":   set(api.LoginSettingsRequest{SecondFactor: new("some")}),
 		"no valid entry":     set(api.LoginSettingsRequest{SignUpDomains: &[]string{"ann@example.org"}}),
 		"no admin could log": set(api.LoginSettingsRequest{Passwords: new(false)}),
 	} {
-		wantError(t, err, text)
+		WantError(t, err, text)
 	}
-	a.lacking = []string{"laptop"}
-	wantError(t, set(api.LoginSettingsRequest{}), "restrictions of logins: laptop")
-	if a.store.LastArrival() != before || got(a.LoginSettings()).HeldBackBy[0] != "laptop" {
+	a.Lacking = []string{"laptop"}
+	WantError(t, set(api.LoginSettingsRequest{}), "restrictions of logins: laptop")
+	if a.Store.LastArrival() != before || Got(a.Logins.Settings()).HeldBackBy[0] != "laptop" {
 		t.Error("something was written, or the settings do not name the node")
 	}
-	a.lacking = nil
-	a.must(set(api.LoginSettingsRequest{}))
-	heal(a, b, c)
-	c.must(c.Suspend(ctx, byOperator, "ann", false))
+	a.Lacking = nil
+	a.Must(set(api.LoginSettingsRequest{}))
+	Heal(a, b, c)
+	c.Must(c.Logins.Suspend(ctx, ByOperator, "ann", false))
 }
 
 func TestConcurrentSettingsCombineToTheStricter(t *testing.T) {
-	a, b, c := threeReplicas(t)
-	a.configure(api.LoginSettingsRequest{
+	a, b, c := ThreeReplicas(t)
+	a.Configure(api.LoginSettingsRequest{
 		Lifetime: new("1000h"), IdleTimeout: new("1h"), SecondFactor: new(api.FactorAdmins),
 		SignUpDomains: &[]string{"@A.example", "b.example"}, SignUpGroups: &[]string{"crew"},
 	})
-	b.configure(api.LoginSettingsRequest{
+	b.Configure(api.LoginSettingsRequest{
 		GroupLifetime: new("90m"), SecondFactor: new(api.FactorAll),
 		SignUpDomains: &[]string{"a.example"}, SignUpGroups: &[]string{"staff"},
 	})
-	heal(a, b, c)
+	Heal(a, b, c)
 	want := api.LoginSettings{
 		Active: true, Lifetime: "720h", IdleTimeout: "1h", SecondFactor: api.FactorAll, Passwords: true,
 		SignUpDomains: []string{"a.example"}, SignUpGroups: []string{}, InvitedOnly: true, GroupLifetime: "1h30m",
 	}
-	for _, r := range []*replica{a, b, c} {
-		if have := got(r.LoginSettings()); !reflect.DeepEqual(have, want) {
-			t.Errorf("%s has %+v, want %+v", r.store.Name(), have, want)
+	for _, r := range []*Replica{a, b, c} {
+		if have := Got(r.Logins.Settings()); !reflect.DeepEqual(have, want) {
+			t.Errorf("%s has %+v, want %+v", r.Store.Name(), have, want)
 		}
 	}
 }
 
 func TestSettingsHoldForEarlierLogins(t *testing.T) {
-	a, _, _ := threeReplicas(t)
-	a.setSSO(SingleSignOn{Issuer: "https://id.example", Role: api.RoleAdmin})
-	a.set("ann", api.UserRequest{Password: goodPassword})
-	byPassword := got(a.login("ann", goodPassword))
-	byProvider := got(a.LoginExternal(t.Context(), Claims{Issuer: "https://id.example", Subject: "7", Name: "root"}))
+	a, _, _ := ThreeReplicas(t)
+	a.SetSSO(access.Options{Issuer: "https://id.example", Role: api.RoleAdmin})
+	a.Set("ann", api.UserRequest{Password: GoodPassword})
+	byPassword := Got(a.Login("ann", GoodPassword))
+	byProvider := Got(a.Logins.LoginExternal(t.Context(), access.Client{}, access.Claims{Issuer: "https://id.example", Subject: "7", Name: "root"}))
 
-	a.configure(api.LoginSettingsRequest{Passwords: new(false), Lifetime: new("2h")})
-	wantError(t, failure(a.login("ann", goodPassword)), "takes no passwords")
-	if a.browser(byPassword).User != "" || a.browser(byProvider).Name != "root" {
+	a.Configure(api.LoginSettingsRequest{Passwords: new(false), Lifetime: new("2h")})
+	WantError(t, Failure(a.Login("ann", GoodPassword)), "takes no passwords")
+	if a.Browser(byPassword).User != "" || a.Browser(byProvider).Name != "root" {
 		t.Error("without passwords, only the login by the provider should be left")
 	}
-	a.setClockAhead(2 * time.Hour)
-	if a.browser(byProvider).User != "" {
+	a.SetClockAhead(2 * time.Hour)
+	if a.Browser(byProvider).User != "" {
 		t.Error("a login has outlived the new lifetime")
 	}
-	a.must(a.Suspend(t.Context(), byOperator, "root", false))
+	a.Must(a.Logins.Suspend(t.Context(), ByOperator, "root", false))
 	if findings := a.Findings(); len(findings) != 1 || findings[0].Level != api.LevelAct {
 		t.Errorf("no admin can log in, and the findings are %+v", findings)
 	}
 }
 
 func TestSuspensionClosesEveryWayIn(t *testing.T) {
-	a, b, c := threeReplicas(t)
+	a, b, c := ThreeReplicas(t)
 	ctx := t.Context()
-	b.setSSO(SingleSignOn{Issuer: "https://id.example", UserHeader: "Remote-User"})
-	b.set("ann", api.UserRequest{Password: goodPassword, ProxyName: "ann"})
-	b.set("bob", api.UserRequest{OIDCSubject: "7"})
-	session, token := got(b.login("ann", goodPassword)), b.token("ann")
-	proxied := requestWith(Session{})
+	b.SetSSO(access.Options{Issuer: "https://id.example", UserHeader: "Remote-User"})
+	b.Set("ann", api.UserRequest{Password: GoodPassword, ProxyName: "ann"})
+	b.Set("bob", api.UserRequest{OIDCSubject: "7"})
+	session, token := Got(b.Login("ann", GoodPassword)), b.Token("ann")
+	proxied := RequestWith(access.Session{})
 	proxied.Header.Set("Remote-User", "ann")
-	heal(a, b, c)
+	Heal(a, b, c)
 
-	a.must(a.Suspend(ctx, byOperator, "ann", true))
-	a.must(a.Suspend(ctx, byOperator, "bob", true))
-	c.must(c.EndAllLogins(ctx, byOperator, "ann", true)) // concurrent, and not suspended
-	heal(a, b, c)
-	wantError(t, failure(b.login("ann", goodPassword)), "suspended")
-	wantError(t, failure(b.LoginExternal(ctx, Claims{Issuer: "https://id.example", Subject: "7"})), "suspended")
-	wantError(t, b.bearer(token).CheckWrite("Home"), "suspended")
-	wantError(t, b.Identify(proxied, route.Credentials{ViaProxy: true}).CheckWrite("Home"), "suspended")
-	wantError(t, b.PrincipalOf(got(b.FindUser("ann"))).CheckWrite("Home"), "suspended")
+	a.Must(a.Logins.Suspend(ctx, ByOperator, "ann", true))
+	a.Must(a.Logins.Suspend(ctx, ByOperator, "bob", true))
+	c.Must(c.Logins.EndAllLogins(ctx, ByOperator, "ann", true)) // concurrent, and not suspended
+	Heal(a, b, c)
+	WantError(t, Failure(b.Login("ann", GoodPassword)), "suspended")
+	WantError(t, Failure(b.Logins.LoginExternal(ctx, access.Client{}, access.Claims{Issuer: "https://id.example", Subject: "7"})), "suspended")
+	WantError(t, b.Bearer(token).CheckWrite("Home"), "suspended")
+	WantError(t, b.Identify(proxied, route.Credentials{ViaProxy: true}).CheckWrite("Home"), "suspended")
+	WantError(t, b.PrincipalOf(Got(b.Accounts.FindUser("ann"))).CheckWrite("Home"), "suspended")
 
-	b.must(b.Resume(ctx, byOperator, "ann"))
-	if b.browser(session).User != "" || b.bearer(token).Name != "ann" {
+	b.Must(b.Logins.Resume(ctx, ByOperator, "ann"))
+	if b.Browser(session).User != "" || b.Bearer(token).Name != "ann" {
 		t.Error("after the suspension, the token should work again, and the login should not")
 	}
-	if b.browser(got(b.login("ann", goodPassword))).Name != "ann" {
+	if b.Browser(Got(b.Login("ann", GoodPassword))).Name != "ann" {
 		t.Error("ann cannot log in again")
 	}
 }

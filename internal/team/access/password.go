@@ -1,3 +1,6 @@
+// Package password hashes and verifies passwords with Argon2id, and refuses weak ones. It bounds the memory and the
+// queue of hashing, so that a flood of logins cannot exhaust a node.
+
 package access
 
 import (
@@ -14,31 +17,40 @@ import (
 	"golang.org/x/crypto/argon2"
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/strength"
+)
+
+// docs/LIMITS.md lists these limits.
+const (
+	minPassword, maxPassword = 10, 1024 // characters
+	// maxHashing passwords are hashed at once, and maxHashWaiting wait.
+	maxHashing, maxHashWaiting = 2, 64
 )
 
 // The costs of Argon2id are those that OWASP recommends. A hash is stored as a PHC string.
 const (
-	hashMemory, hashPasses = 19 << 10, 2
-	hashPrefix             = "$argon2id$v=19$m=19456,t=2,p=1$"
+	Memory, hashPasses = 19 << 10, 2
+	hashPrefix         = "$argon2id$v=19$m=19456,t=2,p=1$"
 )
 
-// hasher bounds the memory and the queue of password hashing.
-type hasher struct {
+// Hasher is safe for concurrent use. A node has only one, so that its bounds hold.
+type Hasher struct {
 	running, admitted chan struct{}
-	memory            uint32 // hashMemory, except in tests
+	memory            uint32 // in KiB
 }
 
-func newHasher() *hasher {
-	return &hasher{make(chan struct{}, maxHashing), make(chan struct{}, maxHashing+maxHashWaiting), hashMemory}
+// NewHasher returns a hasher whose hashes take memory KiB. Other nodes accept them only if that is [Memory].
+func NewHasher(memory uint32) *Hasher {
+	return &Hasher{make(chan struct{}, maxHashing), make(chan struct{}, maxHashing+maxHashWaiting), memory}
 }
 
-func (h *hasher) hash(ctx context.Context, plain string, salt []byte) (string, error) {
+func (h *Hasher) hash(ctx context.Context, plain string, salt []byte) (string, error) {
 	select {
 	case h.admitted <- struct{}{}:
 		defer func() { <-h.admitted }()
 	default:
-		return "", refuse(http.StatusServiceUnavailable, "busy", "try again in a few seconds", "too many logins at once")
+		return "", route.Refuse(http.StatusServiceUnavailable, "busy", "try again in a few seconds", "too many logins at once")
 	}
 	select {
 	case h.running <- struct{}{}:
@@ -50,28 +62,28 @@ func (h *hasher) hash(ctx context.Context, plain string, salt []byte) (string, e
 	return hashPrefix + base64.RawStdEncoding.EncodeToString(salt) + "$" + base64.RawStdEncoding.EncodeToString(key), nil
 }
 
-// verify takes equally long if there is no password.
-func (h *hasher) verify(ctx context.Context, plain string, p password) (bool, error) {
+// Verify reports whether plain is the password. It takes equally long if there is no password.
+func (h *Hasher) Verify(ctx context.Context, plain string, p Password) (bool, error) {
 	encoded, _, _ := strings.Cut(strings.TrimPrefix(p.Hash, hashPrefix), "$")
 	salt, _ := base64.RawStdEncoding.DecodeString(encoded) // a damaged hash matches nothing
 	hash, err := h.hash(ctx, plain, salt)
 	return err == nil && subtle.ConstantTimeCompare([]byte(hash), []byte(p.Hash)) == 1, err
 }
 
-// newPassword refuses a weak password that a user has chosen, and hashes a good one.
-func (h *hasher) newPassword(ctx context.Context, user, plain string) (password, error) {
+// Chosen refuses a weak password that a user has chosen, and hashes a good one.
+func (h *Hasher) Chosen(ctx context.Context, user, plain string) (Password, error) {
 	easy, err := strength.Easy(user, plain)
 	if err != nil {
-		return password{}, err
+		return Password{}, err
 	}
 	return h.hashUnlessWeak(ctx, plain, easy)
 }
 
-// assignedPassword is newPassword for one that an admin sets, perhaps by a script. Of most easy ones it only warns.
-func (h *hasher) assignedPassword(ctx context.Context, user, plain string) (p password, warning string, err error) {
+// Assigned is Chosen for one that an admin sets, perhaps by a script. Of most easy ones it only warns.
+func (h *Hasher) Assigned(ctx context.Context, user, plain string) (p Password, warning string, err error) {
 	easy, err := strength.Easy(user, plain)
 	if err != nil {
-		return password{}, "", err
+		return Password{}, "", err
 	}
 	if easy {
 		warning = "the password is easy to guess; choose a few unrelated words"
@@ -80,12 +92,12 @@ func (h *hasher) assignedPassword(ctx context.Context, user, plain string) (p pa
 	return p, warning, err
 }
 
-func (h *hasher) hashUnlessWeak(ctx context.Context, plain string, tooEasy bool) (password, error) {
+func (h *Hasher) hashUnlessWeak(ctx context.Context, plain string, tooEasy bool) (Password, error) {
 	if why := weakness(plain, tooEasy); why != "" {
-		return password{}, refuse(http.StatusBadRequest, "weak_password", "choose a few unrelated words", "%s", why)
+		return Password{}, route.Refuse(http.StatusBadRequest, "weak_password", "choose a few unrelated words", "%s", why)
 	}
 	hash, err := h.hash(ctx, plain, []byte(rand.Text()))
-	return password{hash, newID()}, err
+	return Password{Hash: hash, Stamp: NewID()}, err
 }
 
 // weakness says why a password is refused, or nothing.

@@ -1,3 +1,8 @@
+// Package rules decides who may read and write each folder, and lets admins set that.
+//
+// It is the only place where rules become rights. It also explains a rule to people, and compares the readers of two
+// names before a page moves.
+
 package access
 
 import (
@@ -7,19 +12,45 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/route"
 )
 
-// Rules lists all rules by folder.
-func (d *Directory) Rules() ([]api.Rule, error) {
-	return read(d, func(s *state) ([]api.Rule, error) {
+// Config configures a [Service].
+type RulesConfig struct {
+	// ParseFolder returns a valid name of a folder in its normal form.
+	ParseFolder func(string) (string, error)
+	// EverHeld reports whether a page or file has ever had a name, or lain below it. Nil means always.
+	EverHeld func(folder string) (bool, error)
+	// HasOlderPast reports whether somebody may want to go back to a release that knows no rules.
+	HasOlderPast func() bool
+	// ProxyGroups is whether a proxy names groups, whose members the records then do not all know.
+	ProxyGroups bool
+}
+
+// Service is safe for concurrent use.
+type RulesService struct {
+	dir   *Directory
+	cfg   RulesConfig
+	cache atomic.Pointer[cache] // for the newest state that was used
+}
+
+// New returns a service, which starts no goroutine.
+func NewRules(dir *Directory, cfg RulesConfig) *RulesService {
+	return &RulesService{dir: dir, cfg: cfg}
+}
+
+// List lists all rules by folder.
+func (svc *RulesService) List() ([]api.Rule, error) {
+	return read(svc, func(s policy) ([]api.Rule, error) {
 		all := []api.Rule{}
-		for _, folder := range s.rulesIn("") {
-			shown := s.describeRule(folder, s.governing[folder])
-			if r := s.rules[folder]; !r.Own || len(r.Read) > 1 || len(r.Write) > 1 {
-				copied, err := d.isCopy(folder, r)
+		for _, folder := range s.RulesIn("") {
+			shown := s.describeRule(folder, s.EffectiveRule(folder))
+			if r := s.Rule(folder); !r.Own || len(r.Read) > 1 || len(r.Write) > 1 {
+				copied, err := svc.dir.IsCopiedRule(folder, r)
 				if err != nil {
 					return nil, err
 				}
@@ -35,82 +66,88 @@ func (d *Directory) Rules() ([]api.Rule, error) {
 }
 
 // SetRule replaces the rule of a folder. The first rule must be supported by all members, and confirmed
-// if the wiki [Directory.HasOlderPast].
-func (d *Directory) SetRule(ctx context.Context, by route.Identity, request api.RuleRequest) (shown api.Rule, err error) {
-	folder, err := d.parseFolder(request.Folder)
+// if the wiki may have run an older release.
+func (svc *RulesService) SetRule(ctx context.Context, by route.Identity, request api.RuleRequest) (shown api.Rule, err error) {
+	folder, err := svc.parseFolder(request.Folder)
 	if err != nil {
 		return shown, err
 	}
-	err = d.change(func(s *state) error {
+	err = svc.change(func(s policy) error {
 		readers, readErr := s.parseList("read", request.Read)
 		writers, writeErr := s.parseList("write", request.Write)
 		err := cmp.Or(readErr, writeErr)
-		if err == nil && s.rules[folder].removed() {
-			err = checkRoom(fullOfRules, len(s.governing), maxRules)
+		if err == nil && s.Rule(folder).Removed() {
+			err = CheckRoom(FullOfRules, s.RuleCount(), MaxRules)
 		}
-		if err == nil && !s.restricted {
-			err = d.activate(ctx, request.Confirm || !d.HasOlderPast())
+		if err == nil && !s.Restricted {
+			err = svc.dir.ActivateRules(ctx, request.Confirm || !svc.cfg.HasOlderPast())
 		}
 		if err != nil {
 			return err
 		}
-		r := rule{condition{readers}, condition{writers}, true}
+		r := Rule{Read: Condition{readers}, Write: Condition{writers}, Own: true}
 		shown = s.describeRule(folder, r)
 		for _, writer := range writers {
-			if is := append(s.groupsOf(writer, nil), writer, users, everyone); !r.Read.metBy(is) {
+			if is := append(s.GroupsOf(writer, nil), writer, Users, Everyone); !r.Read.MetBy(is) {
 				shown.Warnings = append(shown.Warnings, fmt.Sprintf("%s may write only with the right to read, too", s.describeEntry(writer)))
 			}
 		}
-		return d.putRule(ctx, s, by, folder, r)
+		return svc.putRule(ctx, s, by, folder, r)
 	})
 	return shown, err
 }
 
-func (d *Directory) putRule(ctx context.Context, s *state, by route.Identity, folder string, r rule) error {
+// AdmitOnlyUsers sets the rule of the whole wiki, inside a change of the directory. Rules must have been activated.
+func (svc *RulesService) AdmitOnlyUsers(ctx context.Context, s *State, by route.Identity) error {
+	users := Condition{{Users}}
+	return svc.putRule(ctx, svc.policyOf(s), by, "", Rule{Read: users, Write: users, Own: true})
+}
+
+func (svc *RulesService) putRule(ctx context.Context, s policy, by route.Identity, folder string, r Rule) error {
 	shown := s.describeRule(folder, r)
-	return d.rules.PutNoted(ctx, "/"+folder, r, note(by, "set the rule for %s: read %s; write %s", shown.Folder, shown.Read, shown.Write))
+	return svc.dir.PutRule(ctx, folder, r, Note(by, "set the rule for %s: read %s; write %s", shown.Folder, shown.Read, shown.Write))
 }
 
 // RemoveRule lets a folder follow its parent again.
-func (d *Directory) RemoveRule(ctx context.Context, by route.Identity, folder string) error {
-	folder, err := d.parseFolder(folder)
+func (svc *RulesService) RemoveRule(ctx context.Context, by route.Identity, folder string) error {
+	folder, err := svc.parseFolder(folder)
 	if err != nil {
 		return err
 	}
-	return d.change(func(s *state) error {
-		if s.rules[folder].removed() {
-			return refuse(http.StatusNotFound, "no_rule", "list them: erwik access ls", "%s has no rule of its own", shownFolder(folder))
+	return svc.change(func(s policy) error {
+		if s.Rule(folder).Removed() {
+			return route.Refuse(http.StatusNotFound, "no_rule", "list them: erwik access ls", "%s has no rule of its own", ShownFolder(folder))
 		}
-		return d.rules.PutNoted(ctx, "/"+folder, rule{}, note(by, "removed the rule for %s", shownFolder(folder)))
+		return svc.dir.PutRule(ctx, folder, Rule{}, Note(by, "removed the rule for %s", ShownFolder(folder)))
 	})
 }
 
 // parseFolder returns the normal form of a folder's name. That of "/" is "".
-func (d *Directory) parseFolder(folder string) (string, error) {
+func (svc *RulesService) parseFolder(folder string) (string, error) {
 	switch bare := strings.Trim(folder, "/"); {
 	case folder == "":
 		return "", route.BadRequest("folder", "it is missing; / is the whole wiki")
 	case bare == "":
 		return "", nil
 	default:
-		return d.cfg.ParseFolder(bare)
+		return svc.cfg.ParseFolder(bare)
 	}
 }
 
 // parseList turns names into the entries of a condition. Admins need no entry.
-func (s *state) parseList(field string, names []string) (entries []string, err error) {
-	if len(names) == 0 || len(names) > maxNamed {
-		return nil, route.BadRequest(field, "name 1 to %d of: everyone, users, admins, @group, a user", maxNamed)
+func (s policy) parseList(field string, names []string) (entries []string, err error) {
+	if len(names) == 0 || len(names) > MaxNamed {
+		return nil, route.BadRequest(field, "name 1 to %d of: everyone, users, admins, @group, a user", MaxNamed)
 	}
 	entries = []string{}
 	for _, name := range names {
-		entry := foldName(name)
+		entry := FoldName(name)
 		if group, isGroup := strings.CutPrefix(entry, "@"); isGroup {
-			entry, err = s.groupNames.find("group", group)
-		} else if entry == admins {
+			entry, err = s.FindGroup(group)
+		} else if entry == Admins {
 			continue
-		} else if entry != everyone && entry != users {
-			entry, err = s.userNames.find("user", name)
+		} else if entry != Everyone && entry != Users {
+			entry, err = s.FindUser(name)
 		}
 		if err != nil {
 			return nil, err
@@ -121,13 +158,37 @@ func (s *state) parseList(field string, names []string) (entries []string, err e
 	return slices.Compact(entries), nil
 }
 
+// ConflictFindings reports the rules of which several versions hold.
+func (svc *RulesService) ConflictFindings() (all []api.Finding, err error) {
+	rules, err := svc.List()
+	for _, r := range rules {
+		for _, warning := range r.Warnings {
+			all = append(all, Finding(api.LevelNote, warning, "see: erwik access ls"))
+		}
+	}
+	return all, err
+}
+
+// UnusedFindings reports the rules whose folders may be misspelled.
+func (svc *RulesService) UnusedFindings(s *State) []api.Finding {
+	unused, err := svc.unusedRules(s)
+	if err != nil {
+		return []api.Finding{Finding(api.LevelAct, "look for pages under the rules: "+err.Error(), "restart the node")}
+	}
+	if len(unused) == 0 {
+		return nil
+	}
+	return []api.Finding{Finding(api.LevelNote, "no page has ever stood under the rule for "+words.List(unused),
+		"check the name and its capitals; to remove a rule: erwik access rm "+words.Quote(unused[0]))}
+}
+
 // unusedRules returns the folders with a rule in which no page or file has ever stood.
-func (d *Directory) unusedRules(s *state) (folders []string, err error) {
-	for _, folder := range s.rulesIn("") {
-		if folder == "" || d.cfg.EverHeld == nil {
+func (svc *RulesService) unusedRules(s *State) (folders []string, err error) {
+	for _, folder := range s.RulesIn("") {
+		if folder == "" || svc.cfg.EverHeld == nil {
 			continue
 		}
-		held, err := d.cfg.EverHeld(folder)
+		held, err := svc.cfg.EverHeld(folder)
 		if err != nil {
 			return nil, err
 		}

@@ -2,6 +2,7 @@ package access
 
 import (
 	"fmt"
+	"iter"
 	"slices"
 
 	"github.com/erwik/erwik/internal/api"
@@ -9,49 +10,54 @@ import (
 	"github.com/erwik/erwik/internal/route"
 )
 
-// caller is all that rights depend on, besides the records.
-type caller struct {
-	user, token string
-	claimed     string // groups by a proxy, with commas
-	editToken   bool
-	unlocked    bool
-	monitor     bool
+// Caller is all that rights depend on, besides the records. The zero value is a visitor.
+type Caller struct {
+	User, Token string // IDs
+	ProxyGroups string // that a proxy has named for this request; see [directory.SplitProxyGroups]
+	EditToken   bool   // the caller has the node's shared token
+	Unlocked    bool   // the node has none, so visitors may edit
+	Monitor     bool   // the caller may read the metrics, whatever the records say
 }
 
-func (s *state) principal(who caller) route.Principal {
+// Principal returns the rights of a caller who has been authenticated in a state. It is cheap enough for each request.
+func (svc *RulesService) Principal(s *State, who Caller) route.Principal {
+	return svc.policyOf(s).principal(who)
+}
+
+func (s policy) principal(who Caller) route.Principal {
 	p, found := s.principals.Get(who)
 	if !found {
-		p = s.decide(who, s.governing)
-		s.principals.Put(who, p, 1+len(s.governing)/100)
+		p = s.decide(who, s.EffectiveRules())
+		s.principals.Put(who, p, 1+s.RuleCount()/100)
 	}
 	return p
 }
 
 // decide is the only place where rules become rights. Writing needs the right to read as well.
-func (s *state) decide(who caller, rules map[string]rule) route.Principal {
-	p, role, is := route.Principal{Accounts: true}, api.RoleReader, []string{everyone}
+func (s policy) decide(who Caller, rules iter.Seq2[string, Rule]) route.Principal {
+	p, role, is := route.Principal{Accounts: true}, api.RoleReader, []string{Everyone}
 	switch {
-	case who.user != "":
-		p.Identity, role = route.Identity{User: who.user, Name: s.userName(who.user), Token: who.token}, s.users[who.user].Role
-		p.DisplayName = s.displayNames[who.user]
-		p.Language, _ = i18n.Parse(s.languages[who.user].Tag) // a later release may know more
-		is = append(s.groupsOf(who.user, proxyGroups(who.claimed)), everyone, users, who.user)
-	case who.editToken:
-		role, is = api.RoleEditor, append(is, users)
-	case who.unlocked:
+	case who.User != "":
+		p.Identity, role = route.Identity{User: who.User, Name: s.UserName(who.User), Token: who.Token}, s.User(who.User).Role
+		p.DisplayName = s.DisplayName(who.User)
+		p.Language, _ = i18n.Parse(s.Language(who.User).Tag) // a later release may know more
+		is = append(s.GroupsOf(who.User, SplitProxyGroups(who.ProxyGroups)), Everyone, Users, who.User)
+	case who.EditToken:
+		role, is = api.RoleEditor, append(is, Users)
+	case who.Unlocked:
 		role = api.RoleEditor
 	}
 	reads, writes := map[string]bool{}, map[string]bool{}
 	if role != api.RoleAdmin {
 		for folder, r := range rules {
-			reads[folder] = r.Read.metBy(is)
-			writes[folder] = reads[folder] && r.Write.metBy(is)
+			reads[folder] = r.Read.MetBy(is)
+			writes[folder] = reads[folder] && r.Write.MetBy(is)
 		}
 	}
-	if who.token != "" {
-		role = narrowerRole(role, s.tokens[who.token].Role)
+	if who.Token != "" {
+		role = NarrowerRole(role, s.Token(who.Token).Role)
 	}
-	if t := s.tokens[who.token]; t.Limited() {
+	if t := s.Token(who.Token); t.Limited() {
 		p.Limits = &route.Limits{Subjects: t.Subjects, Buckets: t.Buckets}
 	}
 	edits := role == api.RoleEditor || role == api.RoleAdmin
@@ -60,19 +66,19 @@ func (s *state) decide(who caller, rules map[string]rule) route.Principal {
 	}
 	p.Reads, p.Writes = route.NewScope(reads), route.NewScope(writes)
 	p.Grants = p.Grants.If(!p.Reads.Empty(), route.ReadSome).If(p.Reads.Has(""), route.Read).If(p.Reads == nil, route.ReadAll).
-		If(!p.Writes.Empty(), route.EditSome).If(p.Writes.Has("") || edits && slices.Contains(is, users) && p.Reads.Has(""), route.Edit).
-		If(who.user != "", route.Account).If(who.monitor || who.token != "", route.Monitor).
+		If(!p.Writes.Empty(), route.EditSome).If(p.Writes.Has("") || edits && slices.Contains(is, Users) && p.Reads.Has(""), route.Edit).
+		If(who.User != "", route.Account).If(who.Monitor || who.Token != "", route.Monitor).
 		If(role == api.RoleAdmin, route.Admin, route.Monitor)
 	return p
 }
 
-// Audience implements [route.Authority].
-func (d *Directory) Audience(name string) string {
-	s, err := d.current()
-	if err != nil || len(s.awaited) > 0 {
+// Audience returns a text that is equal for names with the same readers, and empty if everybody may read.
+func (svc *RulesService) Audience(name string) string {
+	s, err := svc.dir.Current()
+	if err != nil || s.Awaiting() {
 		return "unknown " + name
 	}
-	if _, r := s.ruleOf(name); !r.Read.metBy([]string{everyone}) {
+	if _, r := s.RuleOf(name); !r.Read.MetBy([]string{Everyone}) {
 		return fmt.Sprint(r.Read)
 	}
 	return ""

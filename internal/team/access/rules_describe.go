@@ -8,26 +8,26 @@ import (
 	"github.com/erwik/erwik/internal/api"
 )
 
-func (s *state) describeRule(folder string, r rule) api.Rule {
-	describe := func(c condition) string {
-		return cmp.Or(strings.Join(api.Map(c, s.describeList), " and "), everyone)
+func (s policy) describeRule(folder string, r Rule) api.Rule {
+	describe := func(c Condition) string {
+		return cmp.Or(strings.Join(api.Map(c, s.describeList), " and "), Everyone)
 	}
-	return api.Rule{Folder: shownFolder(folder), Read: describe(r.Read), Write: describe(r.Write)}
+	return api.Rule{Folder: ShownFolder(folder), Read: describe(r.Read), Write: describe(r.Write)}
 }
 
-func (s *state) describeList(entries []string) string {
+func (s policy) describeList(entries []string) string {
 	names := slices.DeleteFunc(api.Map(entries, s.describeEntry), func(name string) bool { return name == "" })
 	slices.Sort(names)
-	return cmp.Or(strings.Join(names, ","), admins)
+	return cmp.Or(strings.Join(names, ","), Admins)
 }
 
 // describeEntry returns "" for a removed user or group.
-func (s *state) describeEntry(entry string) string {
-	if _, isGroup := s.groups[entry]; isGroup {
-		return "@" + s.groupName(entry)
+func (s policy) describeEntry(entry string) string {
+	if s.HasGroup(entry) {
+		return "@" + s.GroupName(entry)
 	}
-	if entry == everyone || entry == users {
+	if entry == Everyone || entry == Users {
 		return entry
 	}
-	return s.userName(entry)
+	return s.UserName(entry)
 }

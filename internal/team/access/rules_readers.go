@@ -9,9 +9,9 @@ import (
 // This file turns the conditions of rules into the people who meet them.
 
 // gainers names who meets to, but not from. Admins read everything, and never count.
-func (s *state) gainers(from, to condition) (names []string) {
-	visitor, newUser := []string{everyone}, []string{everyone, users}
-	gains := func(is []string) bool { return to.metBy(is) && !from.metBy(is) }
+func (s policy) gainers(from, to Condition) (names []string) {
+	visitor, newUser := []string{Everyone}, []string{Everyone, Users}
+	gains := func(is []string) bool { return to.MetBy(is) && !from.MetBy(is) }
 	if gains(visitor) {
 		names = append(names, "visitors")
 	}
@@ -20,21 +20,20 @@ func (s *state) gainers(from, to condition) (names []string) {
 		return append(names, "new users")
 	}
 	for _, id := range s.gainingGroups(from, to) {
-		names = append(names, "new members of @"+s.groupName(id))
+		names = append(names, "new members of @"+s.GroupName(id))
 	}
 	return names
 }
 
 // gainingGroups returns the groups through which somebody can meet to, but not from. Their members need not
 // be known: a proxy names a user's groups only for one request.
-func (s *state) gainingGroups(from, to condition) (ids []string) {
+func (s policy) gainingGroups(from, to Condition) (ids []string) {
 	for _, list := range from {
 		others := slices.DeleteFunc(slices.Concat(to...), func(entry string) bool {
-			_, isGroup := s.groups[entry]
-			return !isGroup || slices.Contains(list, entry)
+			return !s.HasGroup(entry) || slices.Contains(list, entry)
 		})
-		is := append([]string{everyone, users}, others...)
-		if to.metBy(is) && !from.metBy(is) {
+		is := append([]string{Everyone, Users}, others...)
+		if to.MetBy(is) && !from.MetBy(is) {
 			ids = append(ids, others...)
 		}
 	}
@@ -43,10 +42,10 @@ func (s *state) gainingGroups(from, to condition) (ids []string) {
 }
 
 // usersWho returns the sorted names of the users, other than admins, whose entries pass a test.
-func (s *state) usersWho(test func(is []string) bool) (names []string) {
+func (s policy) usersWho(test func(is []string) bool) (names []string) {
 	for id, is := range s.entriesOfUsers() {
 		if test(is) {
-			names = append(names, s.userName(id))
+			names = append(names, s.UserName(id))
 		}
 	}
 	slices.Sort(names)
@@ -54,24 +53,24 @@ func (s *state) usersWho(test func(is []string) bool) (names []string) {
 }
 
 // indexEntries returns the entries of rules that admit each user who is no admin.
-func (s *state) indexEntries() map[string][]string {
+func indexEntries(s *State) map[string][]string {
 	entries := map[string][]string{}
-	for id, u := range s.users {
+	for id, u := range s.Users() {
 		if u.Role != api.RoleAdmin {
-			entries[id] = append(s.groupsOf(id, nil), everyone, users, id)
+			entries[id] = append(s.GroupsOf(id, nil), Everyone, Users, id)
 		}
 	}
 	return entries
 }
 
 // readersOf names who meets a condition. It is nil for everybody.
-func (s *state) readersOf(c condition) []string {
+func (s policy) readersOf(c Condition) []string {
 	switch {
-	case c.metBy([]string{everyone}):
+	case c.MetBy([]string{Everyone}):
 		return nil
-	case c.metBy([]string{everyone, users}):
+	case c.MetBy([]string{Everyone, Users}):
 		return []string{"all users"}
 	}
-	nobody := condition{{}}
+	nobody := Condition{{}}
 	return append([]string{}, s.gainers(nobody, c)...)
 }

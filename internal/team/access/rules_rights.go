@@ -15,31 +15,31 @@ const EditTokenHolders = "the edit token"
 
 // Rights explains who may read and write a page or folder that by may read. unlocked is whether the node
 // has no edit token.
-func (d *Directory) Rights(by route.Principal, name string, unlocked bool) (api.Rights, error) {
-	name, err := d.parseFolder(strings.TrimPrefix(name, "-/files/"))
+func (svc *RulesService) Rights(by route.Principal, name string, unlocked bool) (api.Rights, error) {
+	name, err := svc.parseFolder(strings.TrimPrefix(name, "-/files/"))
 	if err != nil {
 		return api.Rights{}, err
 	}
 	if !by.CanRead(name) {
 		return api.Rights{}, route.ErrNoPage
 	}
-	return read(d, func(s *state) (api.Rights, error) {
-		folder, r := s.ruleOf(name)
-		rights := api.Rights{Path: shownFolder(name), Rule: s.describeRule(folder, r), Readers: []string{}, Writers: []string{}}
-		rights.ProxyGroups = d.cfg.SSO.GroupsHeader != "" && slices.ContainsFunc(r.entries(), s.isGroup)
-		byName := slices.SortedFunc(maps.Keys(s.users), func(a, b string) int { return strings.Compare(s.users[a].Name, s.users[b].Name) })
-		byName = slices.DeleteFunc(byName, func(user string) bool { return s.standings[user].Suspended })
-		rules := map[string]rule{folder: r}
+	return read(svc, func(s policy) (api.Rights, error) {
+		folder, r := s.RuleOf(name)
+		rights := api.Rights{Path: ShownFolder(name), Rule: s.describeRule(folder, r), Readers: []string{}, Writers: []string{}}
+		rights.ProxyGroups = svc.cfg.ProxyGroups && slices.ContainsFunc(r.Entries(), s.HasGroup)
+		byName := slices.SortedFunc(s.UserIDs(), func(a, b string) int { return strings.Compare(s.User(a).Name, s.User(b).Name) })
+		byName = slices.DeleteFunc(byName, func(user string) bool { return s.Standing(user).Suspended })
+		rules := maps.All(map[string]Rule{folder: r})
 		for _, user := range append([]string{""}, byName...) {
-			p := s.decide(caller{user: user, unlocked: unlocked}, rules)
+			p := s.decide(Caller{User: user, Unlocked: unlocked}, rules)
 			if p.CanRead(name) {
-				rights.Readers = append(rights.Readers, cmp.Or(p.Name, everyone))
+				rights.Readers = append(rights.Readers, cmp.Or(p.Name, Everyone))
 			}
 			if p.CanWrite(name) {
-				rights.Writers = append(rights.Writers, cmp.Or(p.Name, everyone))
+				rights.Writers = append(rights.Writers, cmp.Or(p.Name, Everyone))
 			}
 		}
-		visitor, holder := s.decide(caller{}, rules), s.decide(caller{editToken: true}, rules)
+		visitor, holder := s.decide(Caller{}, rules), s.decide(Caller{EditToken: true}, rules)
 		if !unlocked && holder.CanRead(name) && !visitor.CanRead(name) {
 			rights.Readers = append(rights.Readers, EditTokenHolders)
 		}

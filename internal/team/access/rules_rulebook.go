@@ -7,56 +7,56 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/route"
 )
 
 // rulebook implements [route.Rulebook]. All rules that it writes lack Own, so they only narrow.
 type rulebook struct {
-	directory *Directory
-	by        route.Principal
-	present   *state
-	future    *state // with the planned copies; present until there is one
-	planned   map[string]plannedRule
+	service *RulesService
+	by      route.Principal
+	present policy
+	future  policy // with the planned copies; present until there is one
+	planned map[string]plannedRule
 }
 
 type plannedRule struct {
-	rule
+	rule   Rule
 	source string // the folder from which it comes
 }
 
-// Rulebook implements [route.Rules].
-func (d *Directory) Rulebook(by route.Principal) (route.Rulebook, error) {
-	s, err := d.current()
+// Rulebook returns the present rules for a caller. It fails while the node cannot know them.
+func (svc *RulesService) Rulebook(by route.Principal) (route.Rulebook, error) {
+	s, err := svc.dir.Current()
 	if err != nil {
 		return nil, err
 	}
-	if len(s.awaited) > 0 {
-		return nil, errAwaiting
+	if s.Awaiting() {
+		return nil, ErrAwaiting
 	}
-	return &rulebook{directory: d, by: by, present: s, future: s}, nil
+	now := svc.policyOf(s)
+	return &rulebook{service: svc, by: by, present: now, future: now}, nil
 }
 
-func (b *rulebook) HasRules() bool { return len(b.present.governing) > 0 }
+func (b *rulebook) HasRules() bool { return b.present.RuleCount() > 0 }
 
 // MayCarry also holds if all writers of from may write to, because the records know neither who has edited without a
 // login, nor the groups that a proxy has named.
 func (b *rulebook) MayCarry(user, from, to string) bool {
 	s := b.present
-	if _, exists := s.users[user]; exists && s.principal(caller{user: user}).CanWrite(to) {
+	if s.HasUser(user) && s.principal(Caller{User: user}).CanWrite(to) {
 		return true
 	}
-	_, before := s.ruleOf(from)
-	_, after := s.ruleOf(to)
-	return len(s.gainers(after.Read.and(after.Write), before.Read.and(before.Write))) == 0
+	_, before := s.RuleOf(from)
+	_, after := s.RuleOf(to)
+	return len(s.gainers(after.Read.And(after.Write), before.Read.And(before.Write))) == 0
 }
 
 func (b *rulebook) Compare(from, to string) route.ReaderChange {
 	s := b.future
-	fromFolder, before := s.ruleOf(from)
-	toFolder, after := s.ruleOf(to)
+	fromFolder, before := s.RuleOf(from)
+	toFolder, after := s.RuleOf(to)
 	folders := [2]string{fromFolder, toFolder}
-	change := route.ReaderChange{From: shownFolder(fromFolder), To: shownFolder(toFolder)}
+	change := route.ReaderChange{From: ShownFolder(fromFolder), To: ShownFolder(toFolder)}
 	if fromFolder == toFolder {
 		return change
 	}
@@ -68,35 +68,33 @@ func (b *rulebook) Compare(from, to string) route.ReaderChange {
 	return change
 }
 
-func newChanges() *lru.Cache[[2]string, route.ReaderChange] {
-	return lru.New[[2]string, route.ReaderChange](cachedNames, nil)
-}
-
 func (b *rulebook) Readers(name string) []string {
-	_, r := b.future.ruleOf(name)
+	_, r := b.future.RuleOf(name)
 	return b.future.readersOf(r.Read)
 }
 
 func (b *rulebook) Folders() []string {
-	return slices.DeleteFunc(b.future.rulesIn(""), func(folder string) bool { return !b.by.Reads.Has(folder) })
+	return slices.DeleteFunc(b.future.RulesIn(""), func(folder string) bool { return !b.by.Reads.Has(folder) })
 }
 
 func (b *rulebook) Follow(from, to string) (copies []string, err error) {
-	if from == "" || len(b.future.rulesIn(to)) > 0 {
+	if from == "" || len(b.future.RulesIn(to)) > 0 {
 		return nil, nil
 	}
-	for _, source := range b.present.rulesIn(from) {
+	copied := map[string]Rule{}
+	for _, source := range b.present.RulesIn(from) {
 		if !b.by.Reads.Has(source) {
 			continue
 		}
 		folder := to + source[len(from):]
-		if err := b.plan(folder, b.present.rules[source], source); err != nil {
+		if err := b.plan(folder, b.present.Rule(source), source); err != nil {
 			return nil, err
 		}
 		copies = append(copies, folder)
+		copied[folder] = b.planned[folder].rule
 	}
 	if len(copies) > 0 {
-		b.future = b.future.with(copies, b.planned)
+		b.future = b.future.withRules(copied)
 	}
 	return copies, nil
 }
@@ -106,21 +104,21 @@ func (b *rulebook) Hide(old, renamed string) error {
 		return b.by.Deny("set the rule of an old name")
 	}
 	old, renamed = strings.TrimPrefix(old, "-/files/"), strings.TrimPrefix(renamed, "-/files/")
-	for _, folder := range append(b.present.rulesIn(old), old) {
+	for _, folder := range append(b.present.RulesIn(old), old) {
 		moved := renamed + folder[len(old):]
 		if len(b.Compare(folder, moved).Lose) == 0 {
 			continue
 		}
-		source, r := b.future.ruleOf(moved)
-		if err := b.plan(folder, r.narrow(b.present.rules[folder], false), source); err != nil {
+		source, r := b.future.RuleOf(moved)
+		if err := b.plan(folder, r.And(b.present.Rule(folder)), source); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (b *rulebook) plan(folder string, r rule, source string) error {
-	if _, err := b.directory.cfg.ParseFolder(folder); err != nil {
+func (b *rulebook) plan(folder string, r Rule, source string) error {
+	if _, err := b.service.cfg.ParseFolder(folder); err != nil {
 		return err
 	}
 	if b.planned == nil {
@@ -128,7 +126,7 @@ func (b *rulebook) plan(folder string, r rule, source string) error {
 	}
 	r.Own = false
 	b.planned[folder] = plannedRule{r, source}
-	return checkRoom(fullOfRules, len(b.present.governing)+len(b.planned)-1, maxRules)
+	return CheckRoom(FullOfRules, b.present.RuleCount()+len(b.planned)-1, MaxRules)
 }
 
 // Save keeps a rule in force that was set since the plan was made.
@@ -136,14 +134,14 @@ func (b *rulebook) Save(ctx context.Context) error {
 	if len(b.planned) == 0 {
 		return nil
 	}
-	return b.directory.change(func(now *state) error {
+	return b.service.change(func(now policy) error {
 		for _, folder := range slices.Sorted(maps.Keys(b.planned)) {
 			p := b.planned[folder]
-			if !reflect.DeepEqual(now.rules[folder], b.present.rules[folder]) {
-				p.rule = p.narrow(now.rules[folder], false)
+			if !reflect.DeepEqual(now.Rule(folder), b.present.Rule(folder)) {
+				p.rule = p.rule.And(now.Rule(folder))
 			}
-			why := note(b.by.Identity, "copied the rule for %s to %s, with a move", shownFolder(p.source), folder)
-			if err := b.directory.rules.PutNoted(ctx, "/"+folder, p.rule, why); err != nil {
+			why := Note(b.by.Identity, "copied the rule for %s to %s, with a move", ShownFolder(p.source), folder)
+			if err := b.service.dir.PutRule(ctx, folder, p.rule, why); err != nil {
 				return err
 			}
 		}

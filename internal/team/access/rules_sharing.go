@@ -3,7 +3,6 @@ package access
 import (
 	"crypto/sha256"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -40,29 +39,29 @@ type Sharing struct {
 }
 
 // SharingOf describes a folder or page for admins.
-func (d *Directory) SharingOf(name string) (Sharing, error) {
-	folder, err := d.parseFolder(strings.TrimPrefix(name, "-/files/"))
+func (svc *RulesService) SharingOf(name string) (Sharing, error) {
+	folder, err := svc.parseFolder(strings.TrimPrefix(name, "-/files/"))
 	if err != nil {
 		return Sharing{}, err
 	}
-	return read(d, func(s *state) (Sharing, error) {
-		governed, r := s.ruleOf(folder)
+	return read(svc, func(s policy) (Sharing, error) {
+		governed, r := s.RuleOf(folder)
 		shown := Sharing{
-			Users: r.levelOf([]string{everyone, users}, nil), Visitors: r.levelOf([]string{everyone}, nil),
-			Own: !s.rules[folder].removed(), Version: fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, governed, r))),
-			Below: slices.DeleteFunc(s.rulesIn(folder), func(below string) bool { return below == folder }),
+			Users: levelOf(r, []string{Everyone, Users}, nil), Visitors: levelOf(r, []string{Everyone}, nil),
+			Own: !s.Rule(folder).Removed(), Version: fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, governed, r))),
+			Below: slices.DeleteFunc(s.RulesIn(folder), func(below string) bool { return below == folder }),
 		}
-		shown.Inherited = s.describeRule("", rule{})
+		shown.Inherited = s.describeRule("", Rule{})
 		if folder != "" {
-			shown.Inherited = s.describeRule(s.ruleOf(folder[:max(0, strings.LastIndexByte(folder, '/'))]))
+			shown.Inherited = s.describeRule(s.RuleOf(folder[:max(0, strings.LastIndexByte(folder, '/'))]))
 		}
-		named := r.entries()
-		for _, id := range slices.Concat(slices.Collect(maps.Keys(s.groups)), slices.Collect(maps.Keys(s.users))) {
-			party := Party{Name: s.describeEntry(id), DisplayName: s.displayNames[id]}
+		named := r.Entries()
+		for _, id := range slices.Concat(slices.Collect(s.GroupIDs()), slices.Collect(s.UserIDs())) {
+			party := Party{Name: s.describeEntry(id), DisplayName: s.DisplayName(id)}
 			if slices.Contains(named, id) {
-				party.Level = r.levelOf([]string{everyone, users, id}, s.groupsOf(id, nil))
+				party.Level = levelOf(r, []string{Everyone, Users, id}, s.GroupsOf(id, nil))
 				shown.Parties = append(shown.Parties, party)
-			} else if s.users[id].Role != api.RoleAdmin {
+			} else if s.User(id).Role != api.RoleAdmin {
 				shown.Others = append(shown.Others, party)
 			}
 		}
@@ -74,11 +73,11 @@ func (d *Directory) SharingOf(name string) (Sharing, error) {
 }
 
 // levelOf returns what a rule gives to entries. A right to write that comes only through groups stays with those.
-func (r rule) levelOf(is, groups []string) Level {
+func levelOf(r Rule, is, groups []string) Level {
 	switch {
-	case !r.Read.metBy(slices.Concat(is, groups)):
+	case !r.Read.MetBy(slices.Concat(is, groups)):
 		return LevelNone
-	case !r.Write.metBy(is):
+	case !r.Write.MetBy(is):
 		return LevelRead
 	}
 	return LevelWrite
@@ -87,7 +86,7 @@ func (r rule) levelOf(is, groups []string) Level {
 // Request returns the rule for a folder that has the levels of Parties, Users and Visitors.
 func (sharing Sharing) Request(folder string) api.RuleRequest {
 	request := api.RuleRequest{Folder: folder}
-	all := append([]Party{{Name: users, Level: sharing.Users}, {Name: everyone, Level: sharing.Visitors}}, sharing.Parties...)
+	all := append([]Party{{Name: Users, Level: sharing.Users}, {Name: Everyone, Level: sharing.Visitors}}, sharing.Parties...)
 	for _, party := range all {
 		if party.Level == LevelRead || party.Level == LevelWrite {
 			request.Read = append(request.Read, party.Name)
@@ -97,10 +96,10 @@ func (sharing Sharing) Request(folder string) api.RuleRequest {
 		}
 	}
 	if len(request.Read) == 0 {
-		request.Read = []string{admins}
+		request.Read = []string{Admins}
 	}
 	if len(request.Write) == 0 {
-		request.Write = []string{admins}
+		request.Write = []string{Admins}
 	}
 	return request
 }

@@ -1,4 +1,4 @@
-package access
+package access_test
 
 import (
 	"slices"
@@ -6,29 +6,30 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
+	. "github.com/erwik/erwik/internal/team/access/accesstest"
 )
 
 // TestSharingGivesNoRight: a form that is saved as it is shown changes nobody's rights, or narrows them.
 func TestSharingGivesNoRight(t *testing.T) {
-	a, b, c := threeReplicas(t)
+	a, b, c := ThreeReplicas(t)
 	for _, name := range []string{"kim", "lou", "max"} {
-		a.add(name, api.RoleEditor)
+		a.Add(name, api.RoleEditor)
 	}
-	a.group("deck", "kim", "")
-	got(a.SetRule(t.Context(), byOperator, api.RuleRequest{Folder: "Mixed", Read: []string{"@deck", "lou"}, Write: []string{"kim", "max"}}))
-	heal(a, b, c)
-	a.restrict("Split", "kim,lou")
-	b.restrict("Split", "lou,max")
-	heal(a, b, c)
+	a.Group("deck", "kim", "")
+	Got(a.Rules.SetRule(t.Context(), ByOperator, api.RuleRequest{Folder: "Mixed", Read: []string{"@deck", "lou"}, Write: []string{"kim", "max"}}))
+	Heal(a, b, c)
+	a.Restrict("Split", "kim,lou")
+	b.Restrict("Split", "lou,max")
+	Heal(a, b, c)
 	operator := route.Credentials{Operator: true}.Principal()
 	for _, folder := range []string{"Mixed", "Mixed/Below", "Split", "Free"} {
-		before, shown := got(a.Rights(operator, folder, true)), got(a.SharingOf(folder))
-		got(a.SetRule(t.Context(), byOperator, shown.Request(folder)))
-		after := got(a.Rights(operator, folder, true))
+		before, shown := Got(a.Rules.Rights(operator, folder, true)), Got(a.Rules.SharingOf(folder))
+		Got(a.Rules.SetRule(t.Context(), ByOperator, shown.Request(folder)))
+		after := Got(a.Rules.Rights(operator, folder, true))
 		if !slices.Equal(before.Readers, after.Readers) || !slices.Equal(before.Writers, after.Writers) {
 			t.Errorf("%s: %+v became %+v", folder, before, after)
 		}
-		if got(a.SharingOf(folder)).Version == shown.Version {
+		if Got(a.Rules.SharingOf(folder)).Version == shown.Version {
 			t.Errorf("%s: the version has stayed", folder)
 		}
 	}

@@ -1,18 +1,54 @@
+// Package sso turns the identities that a provider or a trusted proxy has confirmed into users.
+//
+// It creates a newcomer whom the settings admit, binds an invited user to an identity, and follows later changes of
+// groups, address and display name. It speaks no protocol, and logs nobody in.
+
 package access
 
 import (
+	"log/slog"
+	"time"
+
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/team/access/claims"
 )
 
-// SingleSignOn names the sources of identities besides passwords. The zero value has none.
-type SingleSignOn struct {
+// Options names the sources of identities besides passwords. The zero value has none.
+type Options struct {
 	Issuer       string   // of OpenID Connect
 	UserHeader   string   // by which a trusted proxy names the user
 	GroupsHeader string   // and the user's groups, separated by commas or bars
 	NameHeader   string   // and the display name
 	Role         api.Role // of users who come for the first time; empty means reader
 }
+
+// Enabled reports whether there is any source.
+func (o Options) Enabled() bool { return o.Issuer != "" || o.UserHeader != "" }
+
+// Links are those with which admins invite people.
+type SsoLinks interface {
+	// Check returns the ticket for the code of a valid link, or a refusal.
+	Check(s *State, code string) (Ticket, error)
+	// Of returns the links of a user that still work.
+	Of(s *State, user string) ([]Ticket, error)
+}
+
+// Config configures a [Service].
+type SsoConfig struct {
+	Options
+	Links  SsoLinks
+	Logger *slog.Logger
+	Clock  func() time.Time
+}
+
+// Service is safe for concurrent use.
+type SsoService struct {
+	dir *Directory
+	cfg SsoConfig
+}
+
+// New returns a service, which starts no goroutine.
+func NewSso(dir *Directory, cfg SsoConfig) *SsoService { return &SsoService{dir, cfg} }
 
 // Claims is what a provider or a proxy has confirmed about a person.
 type Claims struct {
@@ -24,44 +60,42 @@ type Claims struct {
 	Problems        []claims.Problem // for the log
 	// Invitation is the code of a link that the person has brought, or empty.
 	Invitation string
-	Client     Client // for the log of failed logins
 }
 
-func (c Claims) identity() external { return external{c.Issuer, c.Subject} }
+// Identity returns the issuer and the subject.
+func (c Claims) Identity() ExternalID {
+	return ExternalID{Issuer: c.Issuer, Subject: c.Subject}
+}
 
-// hasExternalAdmin reports whether an admin can log in at this node by single sign-on.
-func (d *Directory) hasExternalAdmin(s *state) bool {
-	for id, u := range s.users {
-		byProvider := u.External.Issuer != "" && u.External.Issuer == d.cfg.SSO.Issuer
-		byProxy := u.External.Issuer == proxyIssuer && d.cfg.SSO.UserHeader != ""
-		if u.Role == api.RoleAdmin && !s.standings[id].Suspended && (byProvider || byProxy) {
+// HasAdmin reports whether an admin can log in at this node by single sign-on.
+func (svc *SsoService) HasAdmin(s *State) bool {
+	for id, u := range s.Users() {
+		byProvider := u.External.Issuer != "" && u.External.Issuer == svc.cfg.Issuer
+		byProxy := u.External.Issuer == ProxyIssuer && svc.cfg.UserHeader != ""
+		if u.Role == api.RoleAdmin && !s.Standing(id).Suspended && (byProvider || byProxy) {
 			return true
 		}
 	}
 	return false
 }
 
-// loginFindings reports settings under which no admin can log in here.
-func (d *Directory) loginFindings(s *state) []api.Finding {
-	if !s.settings.NoPasswords || d.hasExternalAdmin(s) {
+// LockOutFindings reports settings under which no admin can log in here.
+func (svc *SsoService) LockOutFindings(s *State) []api.Finding {
+	if !s.Settings.NoPasswords || svc.HasAdmin(s) {
 		return nil
 	}
-	return []api.Finding{{
-		Level: api.LevelAct, About: "access",
-		Text: "passwords are off, and no admin can log in at this node by single sign-on",
-		Do:   "start it with single sign-on, or on its machine: erwik logins set --passwords=true --data DIR",
-	}}
+	return []api.Finding{Finding(api.LevelAct,
+		"passwords are off, and no admin can log in at this node by single sign-on",
+		"start it with single sign-on, or on its machine: erwik logins set --passwords=true --data DIR")}
 }
 
-// signUpFindings warns of a provider that admits the whole world.
-func (d *Directory) signUpFindings(s *state) []api.Finding {
-	limit := s.settings.SignUp
-	if d.cfg.SSO.Issuer != claims.Google || limit.InvitedOnly || len(limit.Domains)+len(limit.Groups) > 0 {
+// SignUpFindings warns of a provider that admits the whole world.
+func (svc *SsoService) SignUpFindings(s *State) []api.Finding {
+	limit := s.Settings.SignUp
+	if svc.cfg.Issuer != claims.Google || limit.InvitedOnly || len(limit.Domains)+len(limit.Groups) > 0 {
 		return nil
 	}
-	return []api.Finding{{
-		Level: api.LevelNote, About: "access",
-		Text: "anybody with a Google account can become a user, unless the client is internal to your organization",
-		Do:   "erwik logins set --sign-up-domain DOMAIN, or --invited-only",
-	}}
+	return []api.Finding{Finding(api.LevelNote,
+		"anybody with a Google account can become a user, unless the client is internal to your organization",
+		"erwik logins set --sign-up-domain DOMAIN, or --invited-only")}
 }

@@ -10,23 +10,23 @@ import (
 const renewalsPerLifetime = 4
 
 // needsRenewal reports whether a login should store that the provider still claims a user's groups.
-func (s *state) needsRenewal(u user, now time.Time) bool {
+func needsRenewal(s *State, u User, now time.Time) bool {
 	age := now.Sub(time.Unix(u.ClaimedAt, 0)).Abs() // the clock of another node may have been ahead
-	lifetime := s.settings.GroupLifetime
+	lifetime := s.Settings.GroupLifetime
 	return lifetime > 0 && len(u.Claimed) > 0 && age >= lifetime/renewalsPerLifetime
 }
 
 // groupsToKeep returns the claimed names for a user's record. While they are few, it keeps those without a
 // group too, so that a new group has its members at once.
-func (d *Directory) groupsToKeep(s *state, c Claims) []string {
+func (svc *SsoService) groupsToKeep(s *State, c Claims) []string {
 	names := slices.Compact(slices.Sorted(slices.Values(c.Groups)))
-	names = slices.DeleteFunc(names, func(name string) bool { return len(name) > maxSubject }) // no group has it
-	if len(names) > maxNamed {
-		names = slices.DeleteFunc(names, func(name string) bool { return len(s.groupsCalled(name)) == 0 })
+	names = slices.DeleteFunc(names, func(name string) bool { return len(name) > MaxSubject }) // no group has it
+	if len(names) > MaxNamed {
+		names = slices.DeleteFunc(names, func(name string) bool { return len(s.GroupsCalled(name)) == 0 })
 	}
-	if len(names) > maxNamed {
-		d.warnAboutClaim(c, "groups", fmt.Sprintf("%d of them exist here, and only the first %d count", len(names), maxNamed))
-		names = names[:maxNamed]
+	if len(names) > MaxNamed {
+		svc.warnAboutClaim(c, "groups", fmt.Sprintf("%d of them exist here, and only the first %d count", len(names), MaxNamed))
+		names = names[:MaxNamed]
 	}
 	return names
 }

@@ -9,55 +9,63 @@ import (
 	"github.com/erwik/erwik/internal/team/access/claims"
 )
 
-// proxyUser returns the user whom a trusted proxy has named, and a state that has this user.
-func (d *Directory) proxyUser(r *http.Request, s *state) (_ *state, user string, err error) {
-	names := r.Header.Values(d.cfg.SSO.UserHeader)
+// NamesUser reports whether a request has the header with a user's name. Only that of a trusted proxy counts.
+func (svc *SsoService) NamesUser(r *http.Request) bool {
+	return svc.cfg.UserHeader != "" && r.Header.Get(svc.cfg.UserHeader) != ""
+}
+
+// ProxyGroups returns the groups that a request names, in the form for [directory.SplitProxyGroups].
+func (svc *SsoService) ProxyGroups(r *http.Request) string {
+	return strings.Join(r.Header.Values(svc.cfg.GroupsHeader), ",")
+}
+
+// ProxyUser returns the user whom a trusted proxy has named, and a state that has this user.
+func (svc *SsoService) ProxyUser(r *http.Request, s *State) (_ *State, user string, err error) {
+	names := r.Header.Values(svc.cfg.UserHeader)
 	if len(names) > 1 {
-		return nil, "", route.BadRequest(d.cfg.SSO.UserHeader, "the header came twice; the proxy must replace it, not add it")
+		return nil, "", route.BadRequest(svc.cfg.UserHeader, "the header came twice; the proxy must replace it, not add it")
 	}
-	c := Claims{Issuer: proxyIssuer, Subject: names[0], Name: names[0], DisplayName: r.Header.Get(d.cfg.SSO.NameHeader)}
-	if user = s.externals[c.identity()]; user != "" {
-		s, err = d.followProxyName(r.Context(), s, user, c)
+	c := Claims{Issuer: ProxyIssuer, Subject: names[0], Name: names[0], DisplayName: r.Header.Get(svc.cfg.NameHeader)}
+	if user = s.UserOf(c.Identity()); user != "" {
+		s, err = svc.followProxyName(r.Context(), s, user, c)
 		return s, user, err
 	}
-	c.Groups = proxyGroups(strings.Join(r.Header.Values(d.cfg.SSO.GroupsHeader), ","))
-	if checkEmail(c.Subject) == nil {
+	c.Groups = SplitProxyGroups(svc.ProxyGroups(r))
+	if CheckEmail(c.Subject) == nil {
 		c.Domain = claims.DomainOf(c.Subject)
 	}
-	err = d.change(func(s *state) (err error) {
-		user, err = d.provision(r.Context(), s, c)
-		if err == nil {
-			d.adoptDisplayName(r.Context(), user, c)
-		}
+	err = svc.dir.Change(func(s *State) (err error) {
+		user, err = svc.Provision(r.Context(), s, c)
 		return err
 	})
 	if err != nil {
 		return nil, "", err
 	}
-	if s, err = d.current(); err == nil && s.users[user].Role == "" {
-		err = errRemoved
+	if s, err = svc.dir.Current(); err == nil && s.User(user).Role == "" {
+		err = ErrRemoved
 	}
 	return s, user, err
 }
 
 // followProxyName returns a state with the display name that a proxy has sent. Most requests change nothing.
-func (d *Directory) followProxyName(ctx context.Context, s *state, user string, c Claims) (*state, error) {
-	if _, differs, _ := s.claimedDisplay(user, c.DisplayName); !differs || s.standings[user].Suspended {
+func (svc *SsoService) followProxyName(ctx context.Context, s *State, user string, c Claims) (*State, error) {
+	if _, differs, _ := claimedDisplay(s, user, c.DisplayName); !differs || s.Standing(user).Suspended {
 		return s, nil
 	}
-	d.writing.Lock()
-	defer d.writing.Unlock()
-	d.adoptDisplayName(ctx, user, c)
-	s, err := d.current()
-	if err == nil && s.users[user].Role == "" {
-		err = errRemoved
+	err := svc.dir.Change(func(*State) (err error) {
+		svc.adoptDisplayName(ctx, user, c)
+		s, err = svc.dir.Current()
+		return err
+	})
+	if err == nil && s.User(user).Role == "" {
+		err = ErrRemoved
 	}
 	return s, err
 }
 
-// Strip implements [route.Authority].
-func (d *Directory) Strip(header http.Header) {
-	header.Del(d.cfg.SSO.UserHeader)
-	header.Del(d.cfg.SSO.GroupsHeader)
-	header.Del(d.cfg.SSO.NameHeader)
+// Strip removes the headers by which a proxy names a user.
+func (svc *SsoService) Strip(header http.Header) {
+	header.Del(svc.cfg.UserHeader)
+	header.Del(svc.cfg.GroupsHeader)
+	header.Del(svc.cfg.NameHeader)
 }

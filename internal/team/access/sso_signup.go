@@ -9,13 +9,14 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/internal/team/access/claims"
 )
 
 // This file decides who becomes a user through single sign-on, and who is an invited one.
 
 // admit returns why a newcomer may not sign up. The text names the identity, which an admin needs to let them in.
-func (limit signUp) admit(c Claims) error {
+func admit(limit SignUpLimits, c Claims) error {
 	var why string
 	switch {
 	case limit.InvitedOnly:
@@ -24,79 +25,81 @@ func (limit signUp) admit(c Claims) error {
 		why = "this wiki admits only addresses of certain domains, and single sign-on has not confirmed yours"
 	case len(limit.Domains) > 0 && !slices.Contains(limit.Domains, c.Domain):
 		why = fmt.Sprintf("this wiki admits no addresses of %s", c.Domain)
-	case len(limit.Groups) > 0 && !slices.ContainsFunc(c.Groups, limit.hasGroup):
+	case len(limit.Groups) > 0 && !admitsSome(limit, c.Groups):
 		why = "this wiki admits only members of certain groups, and single sign-on has named none of them for you"
 	default:
 		return nil
 	}
 	flag := "--oidc-subject"
-	if c.Issuer == proxyIssuer {
+	if c.Issuer == ProxyIssuer {
 		flag = "--proxy-name"
 	}
 	next := fmt.Sprintf("ask an admin to invite you, or to run: erwik user add NAME --role ROLE %s %s", flag, words.Quote(c.Subject))
-	return refuse(http.StatusForbidden, "sign_up", next, "%s (identity %q)", why, c.Subject)
+	return route.Refuse(http.StatusForbidden, "sign_up", next, "%s (identity %q)", why, c.Subject)
 }
 
-func (limit signUp) hasGroup(claimed string) bool {
-	return slices.Contains(limit.Groups, claimed) || slices.Contains(limit.Groups, strings.TrimPrefix(claimed, "/"))
+func admitsSome(limit SignUpLimits, groups []string) bool {
+	return slices.ContainsFunc(groups, func(claimed string) bool {
+		return slices.Contains(limit.Groups, claimed) || slices.Contains(limit.Groups, strings.TrimPrefix(claimed, "/"))
+	})
 }
 
 // invitee returns the invited user whom an identity is to become, or "".
-func (d *Directory) invitee(s *state, c Claims) (id string, err error) {
-	owner := s.externals[c.identity()]
+func (svc *SsoService) invitee(s *State, c Claims) (id string, err error) {
+	owner := s.UserOf(c.Identity())
 	if c.Invitation == "" && owner != "" {
 		return "", nil
 	}
 	if c.Invitation == "" {
-		return d.inviteeByAddress(s, c)
+		return svc.inviteeByAddress(s, c)
 	}
-	t, err := d.link(s, c.Invitation)
+	t, err := svc.cfg.Links.Check(s, c.Invitation)
 	switch {
 	case err != nil:
 		return "", err
 	case t.First:
-		return "", refuse(http.StatusConflict, "first_admin", "choose a password", "the first admin needs a password")
+		return "", route.Refuse(http.StatusConflict, "first_admin", "choose a password", "the first admin needs a password")
 	case owner == t.User:
 		return "", nil
 	case owner != "":
-		return "", refuse(http.StatusConflict, "exists", "log in as that user, or ask an admin to remove them first",
-			"single sign-on knows you as the user %s already", s.userName(owner))
-	case !s.canBind(t.User):
-		return "", refuse(http.StatusConflict, "bound", "choose a password, or ask an admin to set your identity",
-			"%s has another identity or a second factor, which a link does not replace", s.userName(t.User))
+		return "", route.Refuse(http.StatusConflict, "exists", "log in as that user, or ask an admin to remove them first",
+			"single sign-on knows you as the user %s already", s.UserName(owner))
+	case !canBind(s, t.User):
+		return "", route.Refuse(http.StatusConflict, "bound", "choose a password, or ask an admin to set your identity",
+			"%s has another identity or a second factor, which a link does not replace", s.UserName(t.User))
 	}
 	return t.User, nil
 }
 
-func (s *state) canBind(id string) bool {
-	return s.users[id].External == external{} && !s.factors[id].enrolled()
+func canBind(s *State, id string) bool {
+	return s.User(id).External == ExternalID{} && !s.Factor(id).Enrolled()
 }
 
 // inviteeByAddress finds the only user who has an open link, no password, and an address that the provider
 // vouches for. Such a user has never logged in, so an admin has set that address.
-func (d *Directory) inviteeByAddress(s *state, c Claims) (id string, err error) {
+func (svc *SsoService) inviteeByAddress(s *State, c Claims) (id string, err error) {
 	address := c.Email
-	if c.Issuer == proxyIssuer {
+	if c.Issuer == ProxyIssuer {
 		address = c.Subject
 	}
 	if c.Domain == "" || address == "" {
 		return "", nil
 	}
 	var found []string
-	for id, u := range s.users {
-		if claims.Lower(u.Email) != claims.Lower(address) || s.passwords[id] != (password{}) || !s.canBind(id) {
+	for id, u := range s.Users() {
+		if claims.Lower(u.Email) != claims.Lower(address) || s.Password(id) != (Password{}) || !canBind(s, id) {
 			continue
 		}
-		stored, err := d.links.Get(id)
+		open, err := svc.cfg.Links.Of(s, id)
 		if err != nil {
 			return "", err
 		}
-		if len(d.openLinks(s, stored)) > 0 {
+		if len(open) > 0 {
 			found = append(found, id)
 		}
 	}
 	if len(found) > 1 {
-		return "", refuse(http.StatusConflict, "ambiguous", "open the link that you were sent",
+		return "", route.Refuse(http.StatusConflict, "ambiguous", "open the link that you were sent",
 			"%d invited users have your address", len(found))
 	}
 	if len(found) == 0 {
@@ -106,12 +109,12 @@ func (d *Directory) inviteeByAddress(s *state, c Claims) (id string, err error) 
 }
 
 // bind gives an invited user an identity in place of a password. The new stamp uses up the link.
-func (d *Directory) bind(ctx context.Context, s *state, id string, c Claims) error {
-	if err := d.passwords.Put(ctx, id, password{Stamp: newID()}); err != nil {
+func (svc *SsoService) bind(ctx context.Context, s *State, id string, c Claims) error {
+	if err := svc.dir.PutPassword(ctx, id, Password{Stamp: NewID()}, record.Note{}); err != nil {
 		return err
 	}
-	u := s.users[id]
-	u.External = c.identity()
-	why := note(route.Identity{Name: u.Name}, "accepted an invitation through single sign-on, with the identity %q", c.Subject)
-	return s.updateUser(ctx, id, d.withClaims(s, u, c), why)
+	u := s.User(id)
+	u.External = c.Identity()
+	why := Note(route.Identity{Name: u.Name}, "accepted an invitation through single sign-on, with the identity %q", c.Subject)
+	return s.UpdateUser(ctx, id, svc.withClaims(s, u, c), why)
 }

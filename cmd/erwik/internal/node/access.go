@@ -73,7 +73,7 @@ func (n *Node) openAccess() error {
 	journals := journal.Survey{Self: n.store.Node(), Own: journal.New(n.cfg.Data), Mesh: n.member}
 	n.access = access.Open(access.Config{
 		Store: n.store, Capabilities: n.capabilities, Require: n.member.Require, PageName: pageName, ParseFolder: parseFolder,
-		SSO: access.SingleSignOn{
+		SSO: access.Options{
 			Issuer: a.OIDC.Issuer, UserHeader: a.AuthHeader, GroupsHeader: a.GroupsHeader, NameHeader: a.NameHeader, Role: api.Role(a.Role),
 		},
 		Joining: n.awaitsWiki, Stuck: n.stuck, EverHeld: n.everHeld,
@@ -93,7 +93,9 @@ func (n *Node) openAccessWeb() error {
 		survey.Own = append(survey.Own, copies.Folder(f.dir, string(f.prefix)))
 	}
 	n.accessWeb = accessweb.New(accessweb.Config{
-		Directory: n.access, OIDC: s.Accounts.OIDC, URL: cmp.Or(s.URLs...), EditToken: s.EditToken != "",
+		Accounts: n.access.Accounts, Logins: n.access.Logins, Invitations: n.access.Invitations,
+		Rules: n.access.Rules, Audit: n.access.Audit, Age: n.access.Age,
+		OIDC: s.Accounts.OIDC, URL: cmp.Or(s.URLs...), EditToken: s.EditToken != "",
 		Site:      cmp.Or(s.Site, "erwik"),
 		LogoutURL: s.Accounts.LogoutURL,
 		Warnings: func(ctx context.Context, folder string) []string {
@@ -134,7 +136,7 @@ func (n *Node) stuck() bool { return n.behind.Stuck(n.member.Behind(), n.store.R
 
 // foundingFindings warns of a wiki without rules that empty nodes have founded in the absence of a peer.
 func (n *Node) foundingFindings() []api.Finding {
-	rules, _ := n.access.Rules() // the findings about access have the error
+	rules, _ := n.access.Rules.List() // the findings about access have the error
 	if len(rules) > 0 {
 		return nil
 	}
@@ -149,13 +151,23 @@ func parseFolder(folder string) (string, error) {
 	return string(name), err
 }
 
+// people gives other features the accounts together with their rights.
+type people struct {
+	*access.AccountsService
+	access *access.Control
+}
+
+func peopleOf(c *access.Control) people { return people{c.Accounts, c} }
+
+func (p people) PrincipalOf(user string) route.Principal { return p.access.PrincipalOf(user) }
+
 // greeter holds joins back until the accounts are open, because the mesh opens first.
 type greeter struct{ *Node }
 
 func (g greeter) Greeting(ctx context.Context) (json.RawMessage, error) {
 	select {
 	case <-g.accessOpen:
-		return g.access.Greeting()
+		return g.access.Directory.Greeting()
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
@@ -163,7 +175,7 @@ func (g greeter) Greeting(ctx context.Context) (json.RawMessage, error) {
 
 // Accept follows Greeting on both sides of a join.
 func (g greeter) Accept(ctx context.Context, peer storage.NodeID, greeting json.RawMessage) error {
-	return g.access.Accept(ctx, peer, greeting)
+	return g.access.Directory.Accept(ctx, peer, greeting)
 }
 
 // OpenToEdits reports whether visitors may write at the top of the wiki. For a node that waits for its first
@@ -186,7 +198,7 @@ func (n *Node) SetupLink(origin string, forLog bool) (string, error) {
 func (g greeter) HoldsRules(greeting json.RawMessage) bool {
 	select {
 	case <-g.accessOpen:
-		return g.access.Holds(greeting)
+		return g.access.Directory.Holds(greeting)
 	default:
 		return false
 	}

@@ -122,4 +122,4 @@ func MayHaveUsers(b storage.Backup) bool {
 	return false
 }
 
-func (n *Node) endLogins() error { return n.access.EndLoginsIfAsked(context.Background()) }
+func (n *Node) endLogins() error { return n.access.Directory.EndLoginsIfAsked(context.Background()) }

@@ -61,7 +61,7 @@ func within(path, dir string) bool {
 func (n *Node) folderConfig(f sharedFolder, author string) folder.Config {
 	return folder.Config{
 		Dir: f.dir, Prefix: f.prefix, Pages: n.wiki.Pages, Store: n.store, Author: author, Ready: n.readyForFolders, Logger: n.log,
-		Secrets: n.cfg.SecretFiles, Readers: n.wiki.Readers, Rules: n.access, Joins: len(n.cfg.Join) > 0, Heard: n.heardNeighbor,
+		Secrets: n.cfg.SecretFiles, Readers: n.wiki.Readers, Rules: n.access.Directory, Joins: len(n.cfg.Join) > 0, Heard: n.heardNeighbor,
 	}
 }
 
@@ -90,7 +90,7 @@ func (n *Node) openFolders() error {
 	return nil
 }
 
-func (n *Node) readyForFolders() bool { return n.upToDate() && !n.access.Waiting() }
+func (n *Node) readyForFolders() bool { return n.upToDate() && !n.access.Directory.Waiting() }
 
 // heardNeighbor reports whether a neighbor is known to have all commits of this node, or there is no other member.
 func (n *Node) heardNeighbor() bool {
@@ -143,7 +143,7 @@ func (n *Node) onAdopt(_ route.Call, request api.AdoptRequest) (api.Empty, error
 
 // checkClosed returns an error unless a rule restricts reading for each of some folders of the wiki.
 func (n *Node) checkClosed(folders []string) error {
-	rules, err := n.access.Restrictions()
+	rules, err := n.access.Directory.Restrictions()
 	if err != nil {
 		return err
 	}

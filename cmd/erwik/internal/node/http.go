@@ -91,7 +91,7 @@ func (n *Node) serveRemoteSaves() error {
 // Ready reports whether the node may be used, and otherwise why not.
 func (n *Node) Ready() (ready bool, reason string) {
 	ready, err := n.member.Ready()
-	if ready && n.access.Waiting() {
+	if ready && n.access.Directory.Waiting() {
 		return false, "copying the access rules"
 	}
 	if err != nil {

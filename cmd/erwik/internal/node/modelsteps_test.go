@@ -267,7 +267,7 @@ func (a *action) checkOthers(after map[string]revision) {
 func (m *model) readers(s *site) map[string][]string {
 	all := map[string][]string{}
 	for _, outsider := range modelOutsiders {
-		user, _ := s.access.User(outsider)
+		user, _ := s.access.Accounts.User(outsider)
 		for _, name := range modelNames {
 			if s.access.PrincipalOf(user.ID).CanRead(name) {
 				all[name] = append(all[name], outsider)

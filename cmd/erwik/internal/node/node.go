@@ -62,7 +62,7 @@ type Node struct {
 	member       *cluster.Node
 	port         *cluster.Port
 	capabilities *capability.Tracker
-	access       *access.Directory
+	access       *access.Control
 	behind       *behind.Mark
 	accessWeb    *accessweb.Handler
 	accessOpen   chan struct{} // closed once access is set

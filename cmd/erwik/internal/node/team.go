@@ -30,8 +30,8 @@ type team struct {
 
 func (n *Node) openTeam() (err error) {
 	pages, t := &teamWiki{Node: n}, &n.team
-	t.comments, t.watches = comment.Open(n.store, pages, n.access), watch.Open(n.store, pages)
-	t.mentions = comment.OpenPageMentions(n.store, pages, n.access)
+	t.comments, t.watches = comment.Open(n.store, pages, peopleOf(n.access)), watch.Open(n.store, pages)
+	t.mentions = comment.OpenPageMentions(n.store, pages, peopleOf(n.access))
 	t.settings = setting.Open(n.store)
 	t.editors = presence.New(presence.Config{
 		Self: n.store.Node(), Wiki: pages, Facts: n.facts(replicated.KindEditors), Distant: n.member.Distant, Logger: n.log,

@@ -103,7 +103,7 @@ func (w *teamWiki) Distribute(all []api.Activity) (map[string][]api.Activity, er
 }
 
 func (w *teamWiki) CarryRules(ctx context.Context, pages ...string) error {
-	return w.access.CarryRules(ctx, pages...)
+	return w.access.Directory.CarryRules(ctx, pages...)
 }
 
 func (w *teamWiki) PrincipalOf(user string) route.Principal { return w.access.PrincipalOf(user) }
@@ -130,11 +130,11 @@ func (w *teamWiki) LinksOf(reader route.Principal, from string) comment.Links {
 func (w *teamWiki) ReadersComment() bool { return w.team.settings.ReadersComment() }
 
 func (w *teamWiki) DisplayName(id string) string {
-	user, _ := w.access.UserByID(id) // zero for a removed user
+	user, _ := w.access.Accounts.UserByID(id) // zero for a removed user
 	return user.DisplayName
 }
 
 func (w *teamWiki) EmailOf(id string) string {
-	user, _ := w.access.UserByID(id) // zero for a removed user
+	user, _ := w.access.Accounts.UserByID(id) // zero for a removed user
 	return user.Email
 }

@@ -12,11 +12,10 @@ import (
 )
 
 func (h *Handler) adminRoutes() []route.Route {
-	d := h.Directory
 	users := screen[people]{"users", i18n.Mark("Users"), h.people, h.inviteUser}
 	user := screen[account]{"user", i18n.Mark("Users"), func(c route.Call) (account, error) { return h.account(c.Var("id")) }, h.changeUser}
-	groups := screen[[]api.Group]{"groups", i18n.Mark("Groups"), func(route.Call) ([]api.Group, error) { return d.Groups() }, h.changeGroups}
-	rules := screen[[]api.Rule]{"rules", i18n.Mark("Access rules"), func(route.Call) ([]api.Rule, error) { return d.Rules() }, h.changeRules}
+	groups := screen[[]api.Group]{"groups", i18n.Mark("Groups"), func(route.Call) ([]api.Group, error) { return h.Accounts.Groups() }, h.changeGroups}
+	rules := screen[[]api.Rule]{"rules", i18n.Mark("Access rules"), func(route.Call) ([]api.Rule, error) { return h.Rules.List() }, h.changeRules}
 	audit := screen[api.List[api.AuditEntry]]{name: "audit", title: i18n.Mark("Audit log"), load: h.audit}
 	return slices.Concat(
 		users.routes(h, "/-/admin/users", route.Admin, "Shows all users."),
@@ -34,17 +33,17 @@ type people struct {
 }
 
 func (h *Handler) people(route.Call) (p people, err error) {
-	p.Users, err = h.Directory.Users()
+	p.Users, err = h.Accounts.Users()
 	if err != nil {
 		return p, err
 	}
-	p.Invitations, err = h.Directory.Invitations()
+	p.Invitations, err = h.Invitations.List()
 	return p, err
 }
 
 func (h *Handler) inviteUser(c route.Call, form url.Values) (outcome, error) {
 	if form.Has("revoke") {
-		err := h.Directory.RevokeInvitation(c.Context(), actor(c), form.Get("revoke"), form.Has("confirm"))
+		err := h.Invitations.Revoke(c.Context(), actor(c), form.Get("revoke"), form.Has("confirm"))
 		return outcome{Done: i18n.Mark("The link is revoked.")}, err
 	}
 	return h.showLink(c, api.InvitationRequest{
@@ -59,8 +58,8 @@ func (h *Handler) showLink(c route.Call, request api.InvitationRequest) (outcome
 }
 
 func (h *Handler) changeUser(c route.Call, form url.Values) (outcome, error) {
-	d, ctx, me := h.Directory, c.Context(), actor(c)
-	u, err := d.UserByID(c.Var("id"))
+	ctx, me := c.Context(), actor(c)
+	u, err := h.Accounts.UserByID(c.Var("id"))
 	if err != nil {
 		return outcome{}, err
 	}
@@ -73,22 +72,22 @@ func (h *Handler) changeUser(c route.Call, form url.Values) (outcome, error) {
 		if u.ID == me.User && form.Get("email") != u.Email {
 			return outcome{}, route.BadRequest("email", "change your own address under Your account, which asks for your password")
 		}
-		_, err := d.SetUser(ctx, me, u.Name, api.UserRequest{
+		_, err := h.Accounts.SetUser(ctx, me, u.Name, api.UserRequest{
 			Name: form.Get("name"), DisplayName: optional(form, "display"), Role: role, Email: new(form.Get("email")),
 		})
 		return outcome{Done: i18n.Mark("Saved.")}, err
 	case "link":
 		return h.showLink(c, api.InvitationRequest{Name: u.Name})
 	case "revoke":
-		return outcome{Done: i18n.Mark("The token is revoked.")}, d.RevokeToken(ctx, me, u.Name, form.Get("id"))
+		return outcome{Done: i18n.Mark("The token is revoked.")}, h.Accounts.RevokeToken(ctx, me, u.Name, form.Get("id"))
 	case "suspend":
-		return outcome{Done: i18n.Mark("%s is suspended."), about: []any{u.Name}}, d.Suspend(ctx, me, u.Name, form.Has("confirm"))
+		return outcome{Done: i18n.Mark("%s is suspended."), about: []any{u.Name}}, h.Logins.Suspend(ctx, me, u.Name, form.Has("confirm"))
 	case "resume":
-		return outcome{Done: i18n.Mark("%s can log in again."), about: []any{u.Name}}, d.Resume(ctx, me, u.Name)
+		return outcome{Done: i18n.Mark("%s can log in again."), about: []any{u.Name}}, h.Logins.Resume(ctx, me, u.Name)
 	case "factor":
-		return outcome{Done: i18n.Mark("The second factor is reset.")}, d.ResetFactor(ctx, me, u.Name)
+		return outcome{Done: i18n.Mark("The second factor is reset.")}, h.Logins.ResetFactor(ctx, me, u.Name)
 	case "remove":
-		return outcome{redirect: "/-/admin/users"}, d.RemoveUser(ctx, me, u.Name)
+		return outcome{redirect: "/-/admin/users"}, h.Accounts.RemoveUser(ctx, me, u.Name)
 	}
 	return outcome{}, errAction(form)
 }
@@ -96,20 +95,20 @@ func (h *Handler) changeUser(c route.Call, form url.Values) (outcome, error) {
 func (h *Handler) changeGroups(c route.Call, form url.Values) (outcome, error) {
 	group := strings.TrimSpace(form.Get("group"))
 	if form.Has("delete") {
-		return outcome{Done: i18n.Mark("The group is removed.")}, h.Directory.RemoveGroup(c.Context(), actor(c), group)
+		return outcome{Done: i18n.Mark("The group is removed.")}, h.Accounts.RemoveGroup(c.Context(), actor(c), group)
 	}
 	request := api.GroupRequest{Add: listOf(form.Get("add")), Remove: form["remove"], RemoveOutside: form["remove_outside"]}
 	outside := strings.TrimSpace(form.Get("outside"))
 	if outside != "" {
 		request.AddOutside = []string{outside}
 	}
-	return outcome{Done: i18n.Mark("Saved.")}, h.Directory.ChangeGroup(c.Context(), actor(c), group, request)
+	return outcome{Done: i18n.Mark("Saved.")}, h.Accounts.ChangeGroup(c.Context(), actor(c), group, request)
 }
 
 func (h *Handler) changeRules(c route.Call, form url.Values) (outcome, error) {
 	folder := strings.TrimSpace(form.Get("folder"))
 	if form.Has("delete") {
-		return outcome{Done: i18n.Mark("The rule is removed.")}, h.Directory.RemoveRule(c.Context(), actor(c), folder)
+		return outcome{Done: i18n.Mark("The rule is removed.")}, h.Rules.RemoveRule(c.Context(), actor(c), folder)
 	}
 	rule, err := h.setRule(c, api.RuleRequest{
 		Folder: folder, Read: listOf(form.Get("read")), Write: listOf(form.Get("write")), Confirm: form.Has("confirm"),

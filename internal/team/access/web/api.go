@@ -27,46 +27,44 @@ func listing[T any](read func(route.Call) ([]T, error)) route.Handler {
 }
 
 func (h *Handler) userRoutes() []route.Route {
-	d := h.Directory
 	return []route.Route{
-		forAdmins("GET", "users", "Lists all users.", listing(func(route.Call) ([]api.User, error) { return d.Users() })),
+		forAdmins("GET", "users", "Lists all users.", listing(func(route.Call) ([]api.User, error) { return h.Accounts.Users() })),
 		forAdmins("POST", "users", "Adds a user.", route.JSON(func(c route.Call, r api.UserRequest) (api.User, error) {
-			return d.AddUser(c.Context(), actor(c), r)
+			return h.Accounts.AddUser(c.Context(), actor(c), r)
 		})),
 		forAdmins("GET", "users/{user}", "Describes a user.", route.Returns(func(c route.Call) (api.User, error) {
-			return d.User(c.Var("user"))
+			return h.Accounts.User(c.Var("user"))
 		})),
 		forAdmins("PATCH", "users/{user}", "Changes a user.", route.JSON(func(c route.Call, r api.UserRequest) (api.User, error) {
-			return d.SetUser(c.Context(), actor(c), c.Var("user"), r)
+			return h.Accounts.SetUser(c.Context(), actor(c), c.Var("user"), r)
 		})),
 		forAdmins("DELETE", "users/{user}", "Removes a user, with all logins and tokens.", route.NoContent(func(c route.Call) error {
-			return d.RemoveUser(c.Context(), actor(c), c.Var("user"))
+			return h.Accounts.RemoveUser(c.Context(), actor(c), c.Var("user"))
 		})),
 		forAdmins("GET", "users/{user}/tokens", "Lists the tokens of a user.", listing(func(c route.Call) ([]api.Token, error) {
-			return d.Tokens(c.Var("user"))
+			return h.Accounts.Tokens(c.Var("user"))
 		})),
 		forAdmins("POST", "users/{user}/tokens", "Creates a token.", route.JSON(func(c route.Call, r api.TokenRequest) (api.Token, error) {
-			return d.NewToken(c.Context(), actor(c), c.Var("user"), r)
+			return h.Accounts.NewToken(c.Context(), actor(c), c.Var("user"), r)
 		})),
 		forAdmins("DELETE", "users/{user}/tokens/{id}", "Revokes a token.", route.NoContent(func(c route.Call) error {
-			return d.RevokeToken(c.Context(), actor(c), c.Var("user"), c.Var("id"))
+			return h.Accounts.RevokeToken(c.Context(), actor(c), c.Var("user"), c.Var("id"))
 		})),
 		forAdmins("POST", "invitations", "Creates a link with which a person chooses a password.", route.JSON(h.invite)),
-		forAdmins("GET", "groups", "Lists all groups.", listing(func(route.Call) ([]api.Group, error) { return d.Groups() })),
+		forAdmins("GET", "groups", "Lists all groups.", listing(func(route.Call) ([]api.Group, error) { return h.Accounts.Groups() })),
 		forAdmins("PATCH", "groups/{group}", "Adds and removes members of a group.", route.NoContent(h.changeGroup).Accepts(route.Of[api.GroupRequest]())),
 		forAdmins("DELETE", "groups/{group}", "Removes a group.", route.NoContent(func(c route.Call) error {
-			return d.RemoveGroup(c.Context(), actor(c), c.Var("group"))
+			return h.Accounts.RemoveGroup(c.Context(), actor(c), c.Var("group"))
 		})),
 	}
 }
 
 func (h *Handler) ruleRoutes() []route.Route {
-	d := h.Directory
 	return []route.Route{
-		forAdmins("GET", "access/rules", "Lists all access rules.", listing(func(route.Call) ([]api.Rule, error) { return d.Rules() })),
+		forAdmins("GET", "access/rules", "Lists all access rules.", listing(func(route.Call) ([]api.Rule, error) { return h.Rules.List() })),
 		forAdmins("PUT", "access/rules", "Sets who may read and write a folder.", route.JSON(h.setRule)),
 		forAdmins("DELETE", "access/rules", "Lets a folder follow its parent again.", route.NoContent(func(c route.Call) error {
-			return d.RemoveRule(c.Context(), actor(c), c.Query("folder"))
+			return h.Rules.RemoveRule(c.Context(), actor(c), c.Query("folder"))
 		}), route.String("folder", "The folder; / is the whole wiki.")),
 		forAdmins("GET", "access/check", "Explains who may read and write a page.", route.Returns(h.rights),
 			route.String("page", "A page or folder.")),
@@ -76,7 +74,7 @@ func (h *Handler) ruleRoutes() []route.Route {
 }
 
 func (h *Handler) invite(c route.Call, request api.InvitationRequest) (api.Invitation, error) {
-	code, expires, err := h.Directory.Invite(c.Context(), actor(c), request)
+	code, expires, err := h.Invitations.Invite(c.Context(), actor(c), request)
 	return api.Invitation{URL: h.linkTo(c.Origin(), code), Expires: expires}, err
 }
 
@@ -90,16 +88,16 @@ func (h *Handler) changeGroup(c route.Call) error {
 	if err := c.Host.ReadJSON(c.W, c.R, &request); err != nil {
 		return err
 	}
-	return h.Directory.ChangeGroup(c.Context(), actor(c), c.Var("group"), request)
+	return h.Accounts.ChangeGroup(c.Context(), actor(c), c.Var("group"), request)
 }
 
 func (h *Handler) setRule(c route.Call, request api.RuleRequest) (api.Rule, error) {
-	rule, err := h.Directory.SetRule(c.Context(), actor(c), request)
+	rule, err := h.Rules.SetRule(c.Context(), actor(c), request)
 	if err != nil {
 		return rule, err
 	}
 	rule.Warnings = append(rule.Warnings, h.Warnings(c.Context(), strings.Trim(rule.Folder, "/"))...)
-	rights, err := h.Directory.Rights(c.Principal(), rule.Folder, !h.EditToken)
+	rights, err := h.Rules.Rights(c.Principal(), rule.Folder, !h.EditToken)
 	if slices.Contains(rights.Readers, access.EditTokenHolders) {
 		rule.Warnings = append(rule.Warnings, "whoever has this node's edit token counts as one of the users, and can read it")
 	}
@@ -107,7 +105,7 @@ func (h *Handler) setRule(c route.Call, request api.RuleRequest) (api.Rule, erro
 }
 
 func (h *Handler) rights(c route.Call) (api.Rights, error) {
-	return h.Directory.Rights(c.Principal(), c.Query("page"), !h.EditToken)
+	return h.Rules.Rights(c.Principal(), c.Query("page"), !h.EditToken)
 }
 
 const auditLength = 200
@@ -117,7 +115,7 @@ func (h *Handler) audit(c route.Call) (list api.List[api.AuditEntry], err error)
 	if err != nil {
 		return list, route.BadRequest("cursor", "%.40q is none that this list has given", c.Query("cursor"))
 	}
-	entries, more, err := h.Directory.Audit(int(skip), auditLength)
+	entries, more, err := h.Audit.List(int(skip), auditLength)
 	if more {
 		return api.ListOf(entries, fmt.Sprint(skip+auditLength)), err
 	}

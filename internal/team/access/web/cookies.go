@@ -22,8 +22,8 @@ func clientOf(c route.Call) access.Client {
 
 // setSession gives a complete login to the browser, in place of any other.
 func (h *Handler) setSession(c route.Call, s access.Session) error {
-	_ = h.Directory.EndReplaced(c.R, s) // the browser forgets its earlier login, even if the disk is full
-	if err := h.Directory.NoteLogin(s, clientOf(c)); err != nil {
+	_ = h.Logins.EndReplaced(c.R, s) // the browser forgets its earlier login, even if the disk is full
+	if err := h.Logins.NoteLogin(s, clientOf(c)); err != nil {
 		return err
 	}
 	setCookie(c, access.Cookie, s.Value, "/", time.Until(s.Expires))
@@ -81,7 +81,7 @@ func (h *Handler) KeepingLogins(next route.Interceptor) route.Interceptor {
 		set := func(name, value string, expires time.Time) {
 			setCookie(route.Call{W: w, R: front.FromClient(r)}, name, value, "/", time.Until(expires))
 		}
-		expires, ended := h.Directory.Ended(r)
+		expires, ended := h.Logins.Ended(r)
 		if ended {
 			set(endedCookie, rand.Text(), expires.Add(time.Hour)) // it must outlast the login's cookie
 			return false
@@ -89,7 +89,7 @@ func (h *Handler) KeepingLogins(next route.Interceptor) route.Interceptor {
 		if !byPerson(r) {
 			return false
 		}
-		value, expires := h.Directory.Touch(r)
+		value, expires := h.Logins.Touch(r)
 		if value != "" {
 			set(access.ActivityCookie, value, expires)
 		}

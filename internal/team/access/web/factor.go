@@ -35,7 +35,7 @@ func (h *Handler) proceed(c route.Call, session access.Session, next string) (ou
 
 // finishLogin takes the form of a step.
 func (h *Handler) finishLogin(c route.Call, form url.Values, next string) (outcome, error) {
-	session, recovery, refusal := h.Directory.FinishLogin(c.Context(), clientOf(c), form.Get("step"), form.Get("code"))
+	session, recovery, refusal := h.Logins.FinishLogin(c.Context(), clientOf(c), form.Get("step"), form.Get("code"))
 	if refusal != nil && session.Step == nil {
 		return outcome{}, refusal
 	}
@@ -58,18 +58,18 @@ type recoveryCodes struct {
 
 // changeFactor takes the forms of the profile about the second factor.
 func (h *Handler) changeFactor(c route.Call, form url.Values) (outcome, error) {
-	d, ctx, user, client := h.Directory, c.Context(), actor(c).User, clientOf(c)
+	ctx, user, client := c.Context(), actor(c).User, clientOf(c)
 	password, code := form.Get("old"), form.Get("code")
 	var session access.Session
 	var err error
 	switch form.Get("action") {
 	case "recovery":
-		codes, err := d.RenewRecoveryCodes(ctx, user, client, password, code)
+		codes, err := h.Logins.RenewRecoveryCodes(ctx, user, client, password, code)
 		return outcome{Recovery: &recoveryCodes{codes, profilePath}}, err
 	case "enroll":
-		session, err = d.BeginEnrollment(ctx, user, client, password)
+		session, err = h.Logins.BeginEnrollment(ctx, user, client, password)
 	default:
-		session, err = d.RemoveFactor(ctx, user, client, password, code)
+		session, err = h.Logins.RemoveFactor(ctx, user, client, password, code)
 	}
 	if err != nil {
 		return outcome{}, err

@@ -39,7 +39,7 @@ func (h *Handler) LoginPage(c route.Call) error {
 
 func (h *Handler) loginScreen() screen[loginChoices] {
 	return screen[loginChoices]{"login", i18n.Mark("Log in"), func(route.Call) (loginChoices, error) {
-		off, err := h.Directory.PasswordsOff()
+		off, err := h.Logins.PasswordsOff()
 		return loginChoices{!off, h.OIDC.Issuer != "", h.EditToken}, err
 	}, h.login}
 }
@@ -49,7 +49,7 @@ func (h *Handler) login(c route.Call, form url.Values) (outcome, error) {
 	if form.Has("step") {
 		return h.finishLogin(c, form, next)
 	}
-	session, err := h.Directory.Login(c.Context(), clientOf(c), form.Get("name"), form.Get("password"))
+	session, err := h.Logins.Login(c.Context(), clientOf(c), form.Get("name"), form.Get("password"))
 	if err != nil {
 		return outcome{}, err
 	}
@@ -60,15 +60,15 @@ func (h *Handler) login(c route.Call, form url.Values) (outcome, error) {
 type invited struct{ Name, DisplayName string }
 
 func (h *Handler) invited(c route.Call) (who invited, err error) {
-	who.Name, err = h.Directory.Invited(c.Query("code"))
+	who.Name, err = h.Invitations.Invited(c.Query("code"))
 	if err != nil || who.Name == "" {
 		return who, err
 	}
-	u, err := h.Directory.User(who.Name)
+	u, err := h.Accounts.User(who.Name)
 	if err != nil {
 		return who, err
 	}
-	who.DisplayName, err = h.Directory.ChosenName(u.ID)
+	who.DisplayName, err = h.Accounts.ChosenName(u.ID)
 	return who, err
 }
 
@@ -76,7 +76,7 @@ func (h *Handler) redeem(c route.Call, form url.Values) (outcome, error) {
 	if err := checkRepeated(form); err != nil {
 		return outcome{}, err
 	}
-	session, err := h.Directory.Redeem(c.Context(), c.Query("code"), access.SignUp{
+	session, err := h.Invitations.Redeem(c.Context(), c.Query("code"), access.SignUp{
 		Name: strings.TrimSpace(form.Get("name")), DisplayName: optional(form, "display"), Password: form.Get("password"),
 		Close: form.Has("close"),
 	})
@@ -98,7 +98,7 @@ func checkRepeated(form url.Values) error {
 
 func (h *Handler) logout(c route.Call) error {
 	clearSession(c) // even if the disk is full
-	if err := h.Directory.Logout(c.R); err != nil {
+	if err := h.Logins.Logout(c.R); err != nil {
 		return err
 	}
 	c.Redirect(h.afterLogout(c))

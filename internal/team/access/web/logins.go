@@ -13,39 +13,38 @@ import (
 
 // restrictionRoutes returns the API by which admins see and restrict logins.
 func (h *Handler) restrictionRoutes() []route.Route {
-	d := h.Directory
 	confirm := route.Int("confirm", "1 accepts that the first restriction of logins shuts out older releases.")
 	confirmed := func(c route.Call) bool { return route.IsSet(c.Query("confirm")) }
 	return []route.Route{
 		forAdmins("GET", "access/logins", "Shows how people may log in.",
-			route.Returns(func(route.Call) (api.LoginSettings, error) { return d.LoginSettings() })),
+			route.Returns(func(route.Call) (api.LoginSettings, error) { return h.Logins.Settings() })),
 		forAdmins("PATCH", "access/logins", "Changes how people may log in.",
 			route.JSON(func(c route.Call, r api.LoginSettingsRequest) (api.LoginSettings, error) {
-				return d.SetLoginSettings(c.Context(), actor(c), r)
+				return h.Logins.SetSettings(c.Context(), actor(c), r)
 			})),
 		forAdmins("GET", "access/audit/logins", "Lists the latest logins and failed logins of all nodes.",
 			route.Returns(h.loginAudit)),
 		forAdmins("GET", "users/{user}/logins", "Lists the logins of a user, from all nodes that respond.",
-			route.Returns(func(c route.Call) (api.Logins, error) { return d.Logins(c.R, c.Var("user")) })),
+			route.Returns(func(c route.Call) (api.Logins, error) { return h.Logins.List(c.R, c.Var("user")) })),
 		forAdmins("DELETE", "users/{user}/logins", "Ends all logins and links of a user.",
 			route.NoContent(func(c route.Call) error {
-				return d.EndAllLogins(c.Context(), actor(c), c.Var("user"), confirmed(c))
+				return h.Logins.EndAllLogins(c.Context(), actor(c), c.Var("user"), confirmed(c))
 			}), confirm),
 		forAdmins("DELETE", "users/{user}/logins/{id}", "Ends one login of a user.",
-			route.NoContent(func(c route.Call) error { return d.EndListedLogins(c.R, actor(c), c.Var("user"), c.Var("id")) })),
+			route.NoContent(func(c route.Call) error { return h.Logins.EndListedLogins(c.R, actor(c), c.Var("user"), c.Var("id")) })),
 		forAdmins("PUT", "users/{user}/suspension", "Suspends a user.",
 			route.NoContent(func(c route.Call) error {
-				return d.Suspend(c.Context(), actor(c), c.Var("user"), confirmed(c))
+				return h.Logins.Suspend(c.Context(), actor(c), c.Var("user"), confirmed(c))
 			}), confirm),
 		forAdmins("DELETE", "users/{user}/suspension", "Ends the suspension of a user.",
-			route.NoContent(func(c route.Call) error { return d.Resume(c.Context(), actor(c), c.Var("user")) })),
+			route.NoContent(func(c route.Call) error { return h.Logins.Resume(c.Context(), actor(c), c.Var("user")) })),
 		forAdmins("DELETE", "users/{user}/second-factor", "Resets the second factor of a user.",
-			route.NoContent(func(c route.Call) error { return d.ResetFactor(c.Context(), actor(c), c.Var("user")) })),
+			route.NoContent(func(c route.Call) error { return h.Logins.ResetFactor(c.Context(), actor(c), c.Var("user")) })),
 		forAdmins("GET", "invitations", "Lists the links that still work.",
-			listing(func(route.Call) ([]api.OpenInvitation, error) { return d.Invitations() })),
+			listing(func(route.Call) ([]api.OpenInvitation, error) { return h.Invitations.List() })),
 		forAdmins("DELETE", "users/{user}/invitation", "Revokes the link of a user.",
 			route.NoContent(func(c route.Call) error {
-				return d.RevokeInvitation(c.Context(), actor(c), c.Var("user"), confirmed(c))
+				return h.Invitations.Revoke(c.Context(), actor(c), c.Var("user"), confirmed(c))
 			}), confirm),
 	}
 }
@@ -55,7 +54,7 @@ func (h *Handler) loginPages() []route.Route {
 	own := screen[loginList]{"own logins", i18n.Mark("Your logins"), h.ownLogins, h.endOwnLogins}
 	ofUser := screen[loginList]{"user logins", i18n.Mark("Users"), h.userLogins, h.endUserLogins}
 	settings := screen[api.LoginSettings]{"login settings", i18n.Mark("Logins"), func(route.Call) (api.LoginSettings, error) {
-		return h.Directory.LoginSettings()
+		return h.Logins.Settings()
 	}, h.changeLoginSettings}
 	audit := screen[api.LoginAudit]{name: "login audit", title: i18n.Mark("Audit log"), load: h.loginAudit}
 	return slices.Concat(
@@ -67,7 +66,7 @@ func (h *Handler) loginPages() []route.Route {
 }
 
 func (h *Handler) loginAudit(c route.Call) (api.LoginAudit, error) {
-	return h.Directory.LoginAudit(c.Context()), nil
+	return h.Logins.LoginAudit(c.Context()), nil
 }
 
 // loginList is the logins of a user.
@@ -78,16 +77,16 @@ type loginList struct {
 }
 
 func (h *Handler) listLogins(c route.Call, user string) (list loginList, err error) {
-	u, err := h.Directory.UserByID(user)
+	u, err := h.Accounts.UserByID(user)
 	if err != nil {
 		return list, err
 	}
 	list.Name = u.Name
-	list.Credentials, err = h.Directory.CredentialsOf(user)
+	list.Credentials, err = h.Logins.CredentialsOf(user)
 	if err != nil {
 		return list, err
 	}
-	list.Logins, err = h.Directory.Logins(c.R, u.Name)
+	list.Logins, err = h.Logins.List(c.R, u.Name)
 	return list, err
 }
 
@@ -112,7 +111,7 @@ func (h *Handler) endOwnLogins(c route.Call, form url.Values) (outcome, error) {
 }
 
 func (h *Handler) endUserLogins(c route.Call, form url.Values) (outcome, error) {
-	u, err := h.Directory.UserByID(c.Var("id"))
+	u, err := h.Accounts.UserByID(c.Var("id"))
 	if err != nil {
 		return outcome{}, err
 	}
@@ -122,9 +121,9 @@ func (h *Handler) endUserLogins(c route.Call, form url.Values) (outcome, error) 
 func (h *Handler) endLogins(c route.Call, name string, form url.Values, confirmed bool) error {
 	switch form.Get("action") {
 	case "chosen":
-		return h.Directory.EndListedLogins(c.R, actor(c), name, form["id"]...)
+		return h.Logins.EndListedLogins(c.R, actor(c), name, form["id"]...)
 	case "all":
-		return h.Directory.EndAllLogins(c.Context(), actor(c), name, confirmed)
+		return h.Logins.EndAllLogins(c.Context(), actor(c), name, confirmed)
 	}
 	return errAction(form)
 }
@@ -138,7 +137,7 @@ func (h *Handler) changeLoginSettings(c route.Call, form url.Values) (outcome, e
 		return &text
 	}
 	lines := strings.FieldsFunc(form.Get("groups"), func(r rune) bool { return r == '\r' || r == '\n' })
-	_, err := h.Directory.SetLoginSettings(c.Context(), actor(c), api.LoginSettingsRequest{
+	_, err := h.Logins.SetSettings(c.Context(), actor(c), api.LoginSettingsRequest{
 		Lifetime:      duration("lifetime"),
 		IdleTimeout:   duration("idle"),
 		SecondFactor:  new(form.Get("factor")),

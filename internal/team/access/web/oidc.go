@@ -82,7 +82,7 @@ func (h *Handler) beginInvited(c route.Call) error {
 	if err != nil {
 		return err
 	}
-	if _, err := h.Directory.Invited(form.Get("code")); err != nil {
+	if _, err := h.Invitations.Invited(form.Get("code")); err != nil {
 		return err
 	}
 	target, err := h.begin(c, url.Values{"invitation": {form.Get("code")}})
@@ -128,8 +128,8 @@ func (h *Handler) finishOIDC(c route.Call) error {
 	if err != nil {
 		return providerError(err)
 	}
-	person.Invitation, person.Client = attempt.Get("invitation"), clientOf(c)
-	session, err := h.Directory.LoginExternal(c.Context(), person)
+	person.Invitation = attempt.Get("invitation")
+	session, err := h.Logins.LoginExternal(c.Context(), clientOf(c), person)
 	if err != nil {
 		return err
 	}
@@ -143,7 +143,7 @@ func (h *Handler) finishOIDC(c route.Call) error {
 
 // afterLogout returns where the caller goes once their login has ended.
 func (h *Handler) afterLogout(c route.Call) string {
-	u, err := h.Directory.UserByID(actor(c).User)
+	u, err := h.Accounts.UserByID(actor(c).User)
 	switch {
 	case err != nil: // a visitor
 	case u.Login == "oidc" && h.OIDC.Issuer != "":
@@ -157,7 +157,7 @@ func (h *Handler) afterLogout(c route.Call) string {
 
 // leave ends the session of single sign-on, if there is a way.
 func (h *Handler) leave(c route.Call) error {
-	u, err := h.Directory.UserByID(actor(c).User)
+	u, err := h.Accounts.UserByID(actor(c).User)
 	byProxy := err == nil && u.Login == "proxy"
 	if h.LogoutURL != "" || byProxy {
 		return h.forward(c, i18n.Mark("Log out"), h.LogoutURL)

@@ -32,25 +32,25 @@ func (h *Handler) profileRoutes() []route.Route {
 }
 
 func (h *Handler) account(id string) (a account, err error) {
-	a.User, err = h.Directory.UserByID(id)
+	a.User, err = h.Accounts.UserByID(id)
 	if err != nil {
 		return a, err
 	}
-	a.Credentials, err = h.Directory.CredentialsOf(id)
+	a.Credentials, err = h.Logins.CredentialsOf(id)
 	if err != nil {
 		return a, err
 	}
-	a.ChosenName, err = h.Directory.ChosenName(id)
+	a.ChosenName, err = h.Accounts.ChosenName(id)
 	if err != nil {
 		return a, err
 	}
-	a.Tokens, err = h.Directory.Tokens(a.Name)
+	a.Tokens, err = h.Accounts.Tokens(a.Name)
 	return a, err
 }
 
 // confirmPassword guards what would outlast a login that somebody has found open.
 func (h *Handler) confirmPassword(c route.Call, form url.Values) error {
-	return h.Directory.ConfirmPassword(c.Context(), actor(c).User, clientOf(c), form.Get("old"))
+	return h.Logins.ConfirmPassword(c.Context(), actor(c).User, clientOf(c), form.Get("old"))
 }
 
 // outlastsLogin reports whether a form of the profile sets an address, or makes a lasting token.
@@ -66,7 +66,7 @@ func outlastsLogin(form url.Values) bool {
 }
 
 func (h *Handler) changeProfile(c route.Call, form url.Values) (outcome, error) {
-	d, ctx, me := h.Directory, c.Context(), actor(c)
+	ctx, me := c.Context(), actor(c)
 	if me.Token != "" { // or a narrow token could make a wide one
 		return outcome{}, c.Principal().Deny("change the account")
 	}
@@ -79,28 +79,28 @@ func (h *Handler) changeProfile(c route.Call, form url.Values) (outcome, error) 
 	case "enroll", "recovery", "unenroll":
 		return h.changeFactor(c, form)
 	case "profile":
-		_, err := d.SetUser(ctx, me, me.Name, api.UserRequest{DisplayName: optional(form, "display"), Language: optional(form, "language")})
+		_, err := h.Accounts.SetUser(ctx, me, me.Name, api.UserRequest{DisplayName: optional(form, "display"), Language: optional(form, "language")})
 		if err == nil {
 			clearCookie(c, i18n.Cookie) // or it would outrank the browser
 		}
 		return outcome{redirect: profilePath + "?saved"}, err // for the new language
 	case "email":
-		_, err := d.SetUser(ctx, me, me.Name, api.UserRequest{Email: new(strings.TrimSpace(form.Get("email")))})
+		_, err := h.Accounts.SetUser(ctx, me, me.Name, api.UserRequest{Email: new(strings.TrimSpace(form.Get("email")))})
 		return outcome{Done: i18n.Mark("Your address is saved.")}, err
 	case "password":
 		if err := checkRepeated(form); err != nil {
 			return outcome{}, err
 		}
-		session, err := d.ChangePassword(ctx, me, clientOf(c), form.Get("old"), form.Get("password"))
+		session, err := h.Logins.ChangePassword(ctx, me, clientOf(c), form.Get("old"), form.Get("password"))
 		if err != nil {
 			return outcome{}, err
 		}
 		return h.proceed(c, session, profilePath+"?changed")
 	case "token":
-		token, err := d.NewToken(ctx, me, me.Name, api.TokenRequest{Label: form.Get("label"), Scope: form.Get("scope"), TTL: form.Get("ttl")})
+		token, err := h.Accounts.NewToken(ctx, me, me.Name, api.TokenRequest{Label: form.Get("label"), Scope: form.Get("scope"), TTL: form.Get("ttl")})
 		return outcome{Done: i18n.Mark("Copy the token now. It is not shown again."), Secret: token.Secret}, err
 	case "revoke":
-		return outcome{Done: i18n.Mark("The token is revoked.")}, d.RevokeToken(ctx, me, me.Name, form.Get("id"))
+		return outcome{Done: i18n.Mark("The token is revoked.")}, h.Accounts.RevokeToken(ctx, me, me.Name, form.Get("id"))
 	}
 	return outcome{}, errAction(form)
 }

@@ -21,10 +21,10 @@ func (h *Handler) setupRoutes() []route.Route {
 	return slices.Concat(welcome.routes(h, welcomePath, route.Admin, "Lets the first admin invite people."), []route.Route{explain})
 }
 
-// SetupLink returns a link that creates the first admin, or ""; see [access.Directory.OfferSetup].
+// SetupLink returns a link that creates the first admin, or ""; see [invitations.Service.OfferSetup].
 // origin counts unless the wiki has a public address.
 func (h *Handler) SetupLink(origin string) (string, error) {
-	code, err := h.Directory.OfferSetup()
+	code, err := h.Invitations.OfferSetup()
 	if code == "" {
 		return "", err
 	}

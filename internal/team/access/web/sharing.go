@@ -33,7 +33,7 @@ func (h *Handler) sharing(c route.Call) (shown sharing, err error) {
 	if err != nil {
 		return shown, err
 	}
-	all, err := h.Directory.Users()
+	all, err := h.Accounts.Users()
 	if err != nil {
 		return shown, err
 	}
@@ -49,7 +49,7 @@ func (h *Handler) sharing(c route.Call) (shown sharing, err error) {
 	if !c.Principal().Can(route.Admin) {
 		return shown, nil
 	}
-	rule, err := h.Directory.SharingOf(shown.Path)
+	rule, err := h.Rules.SharingOf(shown.Path)
 	shown.Levels = &rule
 	return shown, err
 }
@@ -60,7 +60,7 @@ func (h *Handler) share(c route.Call, form url.Values) (outcome, error) {
 		return outcome{}, c.Principal().Deny("administer this wiki")
 	}
 	folder := strings.TrimPrefix(c.Query("page"), "-/files/")
-	present, err := h.Directory.SharingOf(folder)
+	present, err := h.Rules.SharingOf(folder)
 	if err != nil {
 		return outcome{}, err
 	}
@@ -69,7 +69,7 @@ func (h *Handler) share(c route.Call, form url.Values) (outcome, error) {
 			"somebody has changed this rule meanwhile")
 	}
 	if form.Has("inherit") {
-		return outcome{Done: i18n.Mark("The rule is removed.")}, h.Directory.RemoveRule(c.Context(), actor(c), folder)
+		return outcome{Done: i18n.Mark("The rule is removed.")}, h.Rules.RemoveRule(c.Context(), actor(c), folder)
 	}
 	added, err := h.partiesIn(form.Get("add"))
 	if err != nil {
@@ -88,11 +88,11 @@ func (h *Handler) share(c route.Call, form url.Values) (outcome, error) {
 // partiesIn reads a list of logins and groups. It also takes a group without its @, and a display name that only one
 // user has.
 func (h *Handler) partiesIn(text string) (parties []string, err error) {
-	users, err := h.Directory.Users()
+	users, err := h.Accounts.Users()
 	if err != nil {
 		return nil, err
 	}
-	groups, err := h.Directory.Groups()
+	groups, err := h.Accounts.Groups()
 	if err != nil {
 		return nil, err
 	}

@@ -17,8 +17,14 @@ import (
 
 // Config configures a [Handler].
 type Config struct {
-	Directory *access.Directory
-	OIDC      OIDC
+	Accounts    *access.AccountsService
+	Logins      *access.LoginsService
+	Invitations *access.InvitationsService
+	Rules       *access.RulesService
+	Audit       *access.Log
+	Age         *access.Wiki
+
+	OIDC OIDC
 	// LogoutURL ends the session at the proxy or the provider. Empty: as the provider says.
 	LogoutURL string
 	// URL is the public address for links. Empty: the address of the request.
@@ -56,8 +62,8 @@ func New(cfg Config) *Handler {
 			"hasOIDC":      func() bool { return cfg.OIDC.Issuer != "" },
 			"hasLogoutURL": func() bool { return cfg.LogoutURL != "" },
 			"hasEditToken": func() bool { return cfg.EditToken },
-			"hasOlderPast": cfg.Directory.HasOlderPast,
-			"passwordsOff": cfg.Directory.PasswordsOff,
+			"hasOlderPast": cfg.Age.HasOlderPast,
+			"passwordsOff": cfg.Logins.PasswordsOff,
 			"roles":        func() []api.Role { return []api.Role{api.RoleReader, api.RoleEditor, api.RoleAdmin} },
 		}), templates, "templates/*.html")
 		return parsed{t, err}

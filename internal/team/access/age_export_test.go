@@ -1,0 +1,7 @@
+package access
+
+import "time"
+
+const NewFor = newFor
+
+func (w *Wiki) SetCreated(created time.Time) { w.created = created }

@@ -1,0 +1,43 @@
+package access
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/erwik/erwik/internal/route"
+)
+
+// Changed implements [route.Authority].
+func (c *Control) Changed() <-chan struct{} { return c.Directory.Changed() }
+
+// Audience implements [route.Authority].
+func (c *Control) Audience(name string) string { return c.Rules.Audience(name) }
+
+// DisplayName implements [route.Authority]. Namesakes have their logins behind the name.
+func (c *Control) DisplayName(userID string) string {
+	s, err := c.Directory.Current()
+	if err != nil {
+		return ""
+	}
+	return s.Byline(userID)
+}
+
+// Unclaimed implements [route.Authority].
+func (c *Control) Unclaimed() bool {
+	s, err := c.Directory.Current()
+	if err != nil || s.HasAccounts {
+		return false
+	}
+	return c.Age.IsNew() && c.Directory.AwaitsAdmin(s)
+}
+
+// Strip implements [route.Authority].
+func (c *Control) Strip(header http.Header) { c.sso.Strip(header) }
+
+// Rulebook implements [route.Rules].
+func (c *Control) Rulebook(by route.Principal) (route.Rulebook, error) { return c.Rules.Rulebook(by) }
+
+// NoteActivity implements [route.Rules].
+func (c *Control) NoteActivity(ctx context.Context, by route.Identity, topic, action string) error {
+	return c.Audit.NoteActivity(ctx, by, topic, action)
+}

@@ -1,0 +1,56 @@
+// Package logins logs people in, by a password and a second factor or by single sign-on, and ends their logins.
+//
+// A login is a ticket in a cookie, which every member accepts. The package also has what restricts logins: the limits
+// on guessing, the wiki's settings, and suspensions.
+
+package access
+
+import (
+	"context"
+	"log/slog"
+	"time"
+
+	"github.com/erwik/erwik/internal/lib/lru"
+	"github.com/erwik/erwik/internal/team/access/journal"
+)
+
+// SingleSignOn turns confirmed identities into users.
+type SingleSignOn interface {
+	// Provision returns the ID of the user with an identity. It runs inside a change of the directory.
+	Provision(ctx context.Context, s *State, c Claims) (user string, err error)
+	// HasAdmin reports whether an admin can log in at this node without a password.
+	HasAdmin(s *State) bool
+}
+
+// Config configures a [Service].
+type LoginsConfig struct {
+	Signer *Signer
+	Hasher *Hasher
+	SSO    SingleSignOn
+	// Journals list logins and used codes.
+	Journals journal.Survey
+	Logger   *slog.Logger
+	Clock    func() time.Time
+}
+
+// Service is safe for concurrent use.
+type LoginsService struct {
+	dir      *Directory
+	cfg      LoginsConfig
+	attempts *attempts
+	sessions *lru.Cache[string, Ticket]    // cookies whose signatures were verified
+	uses     *lru.Cache[string, Ticket]    // the same for the cookies of the idle timeout
+	noted    *lru.Cache[string, time.Time] // when noteLock last logged a lock
+}
+
+// New returns a service, which starts no goroutine.
+func NewLogins(dir *Directory, cfg LoginsConfig) *LoginsService {
+	return &LoginsService{
+		dir:      dir,
+		cfg:      cfg,
+		attempts: newAttempts(),
+		sessions: lru.New[string, Ticket](cachedLogins, nil),
+		uses:     lru.New[string, Ticket](cachedLogins, nil),
+		noted:    lru.New[string, time.Time](cachedLogins, nil),
+	}
+}

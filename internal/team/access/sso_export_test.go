@@ -1,0 +1,3 @@
+package access
+
+const RenewalsPerLifetime = renewalsPerLifetime
