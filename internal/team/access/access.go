@@ -23,6 +23,8 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/age"
+	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/journal"
 	"github.com/erwik/erwik/storage"
 )
@@ -61,8 +63,8 @@ type Control struct {
 	Logins      *LoginsService
 	Invitations *InvitationsService
 	Rules       *RulesService
-	Audit       *Log
-	Age         *Wiki
+	Audit       *audit.Log
+	Age         *age.Wiki
 
 	cfg   Config
 	sso   *SsoService
@@ -77,9 +79,9 @@ var (
 
 // Open follows the records of a store until Close. It must run before the node's first commit.
 func Open(cfg Config) *Control {
-	c := &Control{cfg: cfg, Age: OpenAge(cfg.Store, cfg.Clock, cfg.Logger)}
+	c := &Control{cfg: cfg, Age: age.Open(cfg.Store, cfg.Clock, cfg.Logger)}
 	// The store calls its watchers in order, so the log has an entry before the directory announces the change.
-	c.Audit = OpenAudit(cfg.Store, cfg.Clock, append([]string{RecordPrefix}, cfg.Audited...))
+	c.Audit = audit.Open(cfg.Store, cfg.Clock, append([]string{RecordPrefix}, cfg.Audited...))
 	c.Directory = OpenDirectory(DirectoryConfig{
 		Store: cfg.Store, Capabilities: cfg.Capabilities, Require: cfg.Require, PageName: cfg.PageName,
 		SingleSignOn: cfg.SSO.Enabled(), MergeAccounts: cfg.MergeAccounts, Joining: cfg.Joining, Stuck: cfg.Stuck,

@@ -10,6 +10,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/audit"
 )
 
 // Groups lists all groups by name, with the members that a provider has claimed.
@@ -68,7 +69,7 @@ func (svc *AccountsService) ChangeGroup(ctx context.Context, by route.Identity, 
 		if len(changes) == 0 {
 			return nil
 		}
-		return s.UpdateGroup(ctx, id, g, Note(by, "changed @%s: %s", name, strings.Join(changes, ", ")))
+		return s.UpdateGroup(ctx, id, g, audit.Note(by, "changed @%s: %s", name, strings.Join(changes, ", ")))
 	})
 }
 
@@ -109,6 +110,6 @@ func (svc *AccountsService) RemoveGroup(ctx context.Context, by route.Identity, 
 				return route.Refuse(http.StatusConflict, "in_use", "change that rule first", "the rule for %s names @%s", ShownFolder(folder), name)
 			}
 		}
-		return svc.dir.Revoke(ctx, id, Note(by, "removed the group @%s", name))
+		return svc.dir.Revoke(ctx, id, audit.Note(by, "removed the group @%s", name))
 	})
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/likeness"
 )
 
@@ -51,7 +52,7 @@ func (svc *AccountsService) saveProfile(ctx context.Context, by route.Identity, 
 	if change.display == nil {
 		return nil
 	}
-	return svc.dir.PutDisplay(ctx, id, *change.display, Note(by, "set the display name of %s to %q", login, change.display.Name))
+	return svc.dir.PutDisplay(ctx, id, *change.display, audit.Note(by, "set the display name of %s to %q", login, change.display.Name))
 }
 
 // SetDisplayName stores the name that a user has chosen, inside a change of the directory. Nil leaves it as it is.

@@ -15,6 +15,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/subject"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/audit"
 )
 
 // scopes are the names of roles in tokens.
@@ -62,7 +63,7 @@ func (svc *AccountsService) NewToken(ctx context.Context, by route.Identity, nam
 			return err
 		}
 		t.Epoch = s.Epoch
-		return svc.dir.PutToken(ctx, id, t, Note(by, "created the %s token %s for %s", describeToken(t, id).Scope, id, s.UserName(t.User)))
+		return svc.dir.PutToken(ctx, id, t, audit.Note(by, "created the %s token %s for %s", describeToken(t, id).Scope, id, s.UserName(t.User)))
 	})
 	if err != nil {
 		return api.Token{}, err
@@ -107,7 +108,7 @@ func (svc *AccountsService) RevokeToken(ctx context.Context, by route.Identity, 
 		if s.Token(id).User != user {
 			return route.Refuse(http.StatusNotFound, "not_found", "list them: erwik user token NAME --list", "%s has no token with the ID %.16q", name, id)
 		}
-		return svc.dir.Revoke(ctx, id, Note(by, "revoked the token %s of %s", id, s.UserName(user)))
+		return svc.dir.Revoke(ctx, id, audit.Note(by, "revoked the token %s of %s", id, s.UserName(user)))
 	})
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
+	"github.com/erwik/erwik/internal/team/access/audit"
 )
 
 // Users lists all users by name.
@@ -101,7 +102,7 @@ func (svc *AccountsService) Create(
 			return err
 		}
 	}
-	if err := s.UpdateUser(ctx, id, u, Note(by, "added the %s %s", u.Role, u.Name)); err != nil {
+	if err := s.UpdateUser(ctx, id, u, audit.Note(by, "added the %s %s", u.Role, u.Name)); err != nil {
 		return err
 	}
 	return svc.saveProfile(ctx, by, id, u.Name, profile)
@@ -124,13 +125,13 @@ func (svc *AccountsService) SetUser(ctx context.Context, by route.Identity, name
 			err = svc.cfg.Links.EndForRole(ctx, s, id, u.Role)
 		}
 		if err == nil && len(changes) > 0 {
-			err = s.UpdateUser(ctx, id, u, Note(by, "changed %s: %s", s.UserName(id), strings.Join(changes, ", ")))
+			err = s.UpdateUser(ctx, id, u, audit.Note(by, "changed %s: %s", s.UserName(id), strings.Join(changes, ", ")))
 		}
 		if err == nil {
 			err = svc.saveProfile(ctx, by, id, u.Name, profile)
 		}
 		if err == nil && p.Hash != "" {
-			err = svc.dir.PutPassword(ctx, id, p, Note(by, "set the password of %s", u.Name))
+			err = svc.dir.PutPassword(ctx, id, p, audit.Note(by, "set the password of %s", u.Name))
 		}
 		return err
 	})
@@ -196,7 +197,7 @@ func (svc *AccountsService) RemoveUser(ctx context.Context, by route.Identity, n
 		if err != nil {
 			return err
 		}
-		return svc.dir.Revoke(ctx, id, Note(by, "removed the user %s", s.UserName(id)))
+		return svc.dir.Revoke(ctx, id, audit.Note(by, "removed the user %s", s.UserName(id)))
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/audit"
 )
 
 // Capability must be active in the mesh before the first rule is set.
@@ -82,7 +83,7 @@ func (d *Directory) Guard(ctx context.Context, s *State, by route.Identity, conf
 	if err := d.shutOutUnguarded(); err != nil {
 		return err
 	}
-	why := Note(by, "switched on the restrictions of logins, and shut out older releases")
+	why := audit.Note(by, "switched on the restrictions of logins, and shut out older releases")
 	return d.activations.PutNoted(ctx, LoginsCapability, activation{}, why)
 }
 

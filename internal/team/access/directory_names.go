@@ -13,6 +13,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/likeness"
 )
 
@@ -74,7 +75,7 @@ func (n names) checkFree(kind, name, owner string) error {
 	switch {
 	case len(name) > MaxName || !isAlphanumeric(first) || strings.ContainsFunc(name, func(r rune) bool { return !inNames(r) }):
 		return route.BadRequest(kind, "%.100q is no valid name: begin with a letter or digit, and use up to %d bytes of those and . _ - + @", name, MaxName)
-	case kind == "user" && slices.Contains([]string{Everyone, Users, Admins, "anonymous", Operator}, FoldName(name)):
+	case kind == "user" && slices.Contains([]string{Everyone, Users, Admins, "anonymous", audit.Operator}, FoldName(name)):
 		return route.BadRequest(kind, "the name %q is reserved", name)
 	case slices.ContainsFunc(n[FoldName(name)], func(id string) bool { return id != owner }):
 		return errTakenName(kind, name)

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/likeness"
 )
 
@@ -52,7 +53,7 @@ func (s *State) indexDisplayNames(known likenessKeys) (used likenessKeys) {
 			s.lookalikes[key] = append(s.lookalikes[key], id)
 		}
 	}
-	add(Operator, Operator)
+	add(audit.Operator, audit.Operator)
 	add("anonymous", "anonymous")
 	for id, u := range s.users {
 		add(u.Name, id)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
+	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -72,7 +73,7 @@ func (d *Directory) EndLoginsIfAsked(ctx context.Context) error {
 			}
 		}
 		by := route.Identity{Name: "restore"}
-		return d.epochs.PutNoted(ctx, string(asked[0].Value), removal{}, Note(by, "ended all logins and tokens"))
+		return d.epochs.PutNoted(ctx, string(asked[0].Value), removal{}, audit.Note(by, "ended all logins and tokens"))
 	})
 	if err != nil {
 		return fmt.Errorf("end all logins and tokens: %w", err)

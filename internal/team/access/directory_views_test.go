@@ -14,6 +14,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record/recordtest"
+	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -41,7 +42,7 @@ func TestStateEqualsOneFromScratch(t *testing.T) {
 		random, mesh, ctx := rand.New(rand.NewPCG(seed, 0)), recordtest.New(t, 3), t.Context()
 		nodes := api.Map(mesh.Stores, openTables)
 		kept := api.Map(nodes, newViews)
-		audits := api.Map(mesh.Stores, func(store *storage.Store) *Log {
+		audits := api.Map(mesh.Stores, func(store *storage.Store) *audit.Log {
 			log := openAudit(store)
 			t.Cleanup(func() { log.Close() })
 			return log
@@ -54,7 +55,7 @@ func TestStateEqualsOneFromScratch(t *testing.T) {
 			case 0, 1:
 				err = node.users.Put(ctx, id("u"), User{Name: id("n"), Role: Roles[step%3], External: ExternalID{"i", id("s")}})
 			case 2:
-				err = node.passwords.PutNoted(ctx, id("u"), Password{Stamp: id("s")}, Note(route.Identity{}, "step %d", step))
+				err = node.passwords.PutNoted(ctx, id("u"), Password{Stamp: id("s")}, audit.Note(route.Identity{}, "step %d", step))
 			case 3, 4:
 				err = node.tokens.Put(ctx, id("t"), Token{User: id("u")})
 			case 5:
@@ -90,8 +91,8 @@ func TestStateEqualsOneFromScratch(t *testing.T) {
 	}
 }
 
-func openAudit(store *storage.Store) *Log {
-	return OpenAudit(store, time.Now, []string{RecordPrefix})
+func openAudit(store *storage.Store) *audit.Log {
+	return audit.Open(store, time.Now, []string{RecordPrefix})
 }
 
 func got[T any](value T, err error) T {

@@ -13,6 +13,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
+	"github.com/erwik/erwik/internal/team/access/audit"
 )
 
 // docs/LIMITS.md lists these limits.
@@ -83,7 +84,7 @@ func (svc *InvitationsService) Invite(ctx context.Context, by route.Identity, re
 			err = svc.cfg.Accounts.Create(ctx, s, by, user, invited, Password{})
 		default:
 			user, err = s.FindUser(request.Name)
-			why = Note(by, "made a password link for %s", s.UserName(user))
+			why = audit.Note(by, "made a password link for %s", s.UserName(user))
 		}
 		if err != nil {
 			return err
@@ -138,7 +139,7 @@ func (svc *InvitationsService) Revoke(ctx context.Context, by route.Identity, na
 			return err
 		}
 		for _, t := range open {
-			why := Note(by, "revoked the link for %s", s.UserName(user))
+			why := audit.Note(by, "revoked the link for %s", s.UserName(user))
 			if err := svc.dir.Revoke(ctx, t.Session, why); err != nil {
 				return err
 			}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/audit"
 )
 
 // Invited returns whom a link is for, or "" if it is for the first admin.
@@ -68,5 +69,5 @@ func (svc *InvitationsService) finishSignUp(ctx context.Context, s *State, id st
 		return err
 	}
 	by := route.Identity{Name: s.UserName(id)}
-	return svc.dir.PutPassword(ctx, id, p, Note(by, "chose a password through a link"))
+	return svc.dir.PutPassword(ctx, id, p, audit.Note(by, "chose a password through a link"))
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/journal"
 )
 
@@ -102,7 +103,7 @@ func (svc *LoginsService) EndListedLogins(r *http.Request, by route.Identity, na
 		}
 	}
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(ids))) {
-		if err := svc.dir.Revoke(r.Context(), id, Note(by, "ended the login %s of %s", id, name)); err != nil {
+		if err := svc.dir.Revoke(r.Context(), id, audit.Note(by, "ended the login %s of %s", id, name)); err != nil {
 			return err
 		}
 	}

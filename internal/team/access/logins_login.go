@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/audit"
 )
 
 // This file checks passwords. secondfactor.go has what may follow, and session.go the result.
@@ -140,7 +141,7 @@ func (svc *LoginsService) ChangePassword(ctx context.Context, by route.Identity,
 	}
 	var session Session
 	err = svc.changeAuthenticated(before, by.User, func(*State) (err error) {
-		if err := svc.dir.PutPassword(ctx, by.User, p, Note(by, "changed their password")); err != nil {
+		if err := svc.dir.PutPassword(ctx, by.User, p, audit.Note(by, "changed their password")); err != nil {
 			return err
 		}
 		session, err = svc.newSession(by.User, byPassword)

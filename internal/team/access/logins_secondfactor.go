@@ -6,6 +6,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/factor"
 )
 
@@ -98,7 +99,7 @@ func (svc *LoginsService) enroll(
 	recovery, hashes := factor.NewRecoveryCodes()
 	err = svc.changeAuthenticated(before, user, func(s *State) (err error) {
 		f := SecondFactor{Stamp: NewID(), Secret: secret, Recovery: hashes}
-		if err := s.UpdateFactor(ctx, user, f, Note(s.Identity(user), "set up a second factor")); err != nil {
+		if err := s.UpdateFactor(ctx, user, f, audit.Note(s.Identity(user), "set up a second factor")); err != nil {
 			return err
 		}
 		session, err = svc.newSession(user, byPassword)
@@ -139,7 +140,7 @@ func (svc *LoginsService) checkCode(ctx context.Context, s *State, client Client
 	if byApp {
 		return nil
 	}
-	return svc.dir.Revoke(ctx, id, Note(s.Identity(user), "used a recovery code"))
+	return svc.dir.Revoke(ctx, id, audit.Note(s.Identity(user), "used a recovery code"))
 }
 
 // BeginEnrollment returns the step with which a user who is logged in sets up a second factor.
@@ -166,7 +167,7 @@ func (svc *LoginsService) RenewRecoveryCodes(ctx context.Context, user string, c
 	err := svc.changeWithBothFactors(ctx, user, client, plain, code, func(s *State) error {
 		f := s.Factor(user)
 		f.Recovery = hashes
-		return s.UpdateFactor(ctx, user, f, Note(s.Identity(user), "made new recovery codes"))
+		return s.UpdateFactor(ctx, user, f, audit.Note(s.Identity(user), "made new recovery codes"))
 	})
 	if err != nil {
 		return nil, err
@@ -180,7 +181,7 @@ func (svc *LoginsService) RemoveFactor(
 	ctx context.Context, user string, client Client, plain, code string,
 ) (session Session, err error) {
 	err = svc.changeWithBothFactors(ctx, user, client, plain, code, func(s *State) (err error) {
-		why := Note(s.Identity(user), "removed their second factor")
+		why := audit.Note(s.Identity(user), "removed their second factor")
 		if err := s.UpdateFactor(ctx, user, SecondFactor{Stamp: NewID()}, why); err != nil {
 			return err
 		}
@@ -219,7 +220,7 @@ func (svc *LoginsService) ResetFactor(ctx context.Context, by route.Identity, na
 		if !s.Factor(id).Enrolled() {
 			return errNoFactor
 		}
-		return s.UpdateFactor(ctx, id, SecondFactor{Stamp: NewID()}, Note(by, "reset the second factor of %s", s.UserName(id)))
+		return s.UpdateFactor(ctx, id, SecondFactor{Stamp: NewID()}, audit.Note(by, "reset the second factor of %s", s.UserName(id)))
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/audit"
 )
 
 // Cookie is the name of the cookie that holds a login.
@@ -167,7 +168,7 @@ func (svc *LoginsService) EndReplaced(r *http.Request, next Session) error {
 		if t.Session == "" {
 			return nil
 		}
-		why := Note(route.Identity{Name: s.UserName(next.ticket.User)},
+		why := audit.Note(route.Identity{Name: s.UserName(next.ticket.User)},
 			"logged in, which ended the login of %s in that browser", s.UserName(t.User))
 		if t.User == next.ticket.User {
 			why.Message = ""
@@ -183,6 +184,6 @@ func (svc *LoginsService) Logout(r *http.Request) error {
 		if t.Session == "" {
 			return nil
 		}
-		return svc.dir.Revoke(r.Context(), t.Session, Note(route.Identity{Name: s.UserName(t.User)}, "logged out"))
+		return svc.dir.Revoke(r.Context(), t.Session, audit.Note(route.Identity{Name: s.UserName(t.User)}, "logged out"))
 	})
 }

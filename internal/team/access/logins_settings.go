@@ -12,6 +12,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/audit"
 )
 
 // Settings returns the settings, and whether they can be changed.
@@ -73,7 +74,7 @@ func (svc *LoginsService) SetSettings(
 		if len(changes) == 0 {
 			return nil
 		}
-		why := Note(by, "changed the settings of logins: %s", strings.Join(changes, ", "))
+		why := audit.Note(by, "changed the settings of logins: %s", strings.Join(changes, ", "))
 		return s.UpdateSettings(ctx, wanted, why)
 	})
 	if err != nil {

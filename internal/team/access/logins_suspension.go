@@ -5,12 +5,13 @@ import (
 	"net/http"
 
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/audit"
 )
 
 // Suspend ends the logins and links of a user, and refuses tokens and new logins until [Service.Resume].
 func (svc *LoginsService) Suspend(ctx context.Context, by route.Identity, name string, confirmed bool) error {
 	return svc.restrictUser(ctx, by, name, confirmed, func(s *State, id string) error {
-		return s.UpdateStanding(ctx, id, Standing{Suspended: true, Stamp: NewID()}, Note(by, "suspended %s", s.UserName(id)))
+		return s.UpdateStanding(ctx, id, Standing{Suspended: true, Stamp: NewID()}, audit.Note(by, "suspended %s", s.UserName(id)))
 	})
 }
 
@@ -24,7 +25,7 @@ func (svc *LoginsService) Resume(ctx context.Context, by route.Identity, name st
 		if !s.Standing(id).Suspended {
 			return route.Refuse(http.StatusConflict, "not_suspended", "check the name", "%s is not suspended", name)
 		}
-		why := Note(by, "ended the suspension of %s", s.UserName(id))
+		why := audit.Note(by, "ended the suspension of %s", s.UserName(id))
 		return s.UpdateStanding(ctx, id, Standing{Stamp: s.Standing(id).Stamp}, why)
 	})
 }
@@ -32,7 +33,7 @@ func (svc *LoginsService) Resume(ctx context.Context, by route.Identity, name st
 // EndAllLogins ends the logins and links of a user, whichever nodes have signed them. Tokens stay valid.
 func (svc *LoginsService) EndAllLogins(ctx context.Context, by route.Identity, name string, confirmed bool) error {
 	return svc.restrictUser(ctx, by, name, confirmed, func(s *State, id string) error {
-		why := Note(by, "ended all logins of %s", s.UserName(id))
+		why := audit.Note(by, "ended all logins of %s", s.UserName(id))
 		return s.UpdateStanding(ctx, id, Standing{Suspended: s.Standing(id).Suspended, Stamp: NewID()}, why)
 	})
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/audit"
 )
 
 // Config configures a [Service].
@@ -105,7 +106,7 @@ func (svc *RulesService) AdmitOnlyUsers(ctx context.Context, s *State, by route.
 
 func (svc *RulesService) putRule(ctx context.Context, s policy, by route.Identity, folder string, r Rule) error {
 	shown := s.describeRule(folder, r)
-	return svc.dir.PutRule(ctx, folder, r, Note(by, "set the rule for %s: read %s; write %s", shown.Folder, shown.Read, shown.Write))
+	return svc.dir.PutRule(ctx, folder, r, audit.Note(by, "set the rule for %s: read %s; write %s", shown.Folder, shown.Read, shown.Write))
 }
 
 // RemoveRule lets a folder follow its parent again.
@@ -118,7 +119,7 @@ func (svc *RulesService) RemoveRule(ctx context.Context, by route.Identity, fold
 		if s.Rule(folder).Removed() {
 			return route.Refuse(http.StatusNotFound, "no_rule", "list them: erwik access ls", "%s has no rule of its own", ShownFolder(folder))
 		}
-		return svc.dir.PutRule(ctx, folder, Rule{}, Note(by, "removed the rule for %s", ShownFolder(folder)))
+		return svc.dir.PutRule(ctx, folder, Rule{}, audit.Note(by, "removed the rule for %s", ShownFolder(folder)))
 	})
 }
 

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/audit"
 )
 
 // rulebook implements [route.Rulebook]. All rules that it writes lack Own, so they only narrow.
@@ -140,7 +141,7 @@ func (b *rulebook) Save(ctx context.Context) error {
 			if !reflect.DeepEqual(now.Rule(folder), b.present.Rule(folder)) {
 				p.rule = p.rule.And(now.Rule(folder))
 			}
-			why := Note(b.by.Identity, "copied the rule for %s to %s, with a move", ShownFolder(p.source), folder)
+			why := audit.Note(b.by.Identity, "copied the rule for %s to %s, with a move", ShownFolder(p.source), folder)
 			if err := b.service.dir.PutRule(ctx, folder, p.rule, why); err != nil {
 				return err
 			}

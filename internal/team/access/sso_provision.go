@@ -13,6 +13,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
+	"github.com/erwik/erwik/internal/team/access/audit"
 )
 
 // Provision returns the user with an identity, who is created or updated if need be. Only an invitation leads a new
@@ -74,7 +75,7 @@ func (svc *SsoService) create(ctx context.Context, s *State, c Claims) (id strin
 	}
 	u := User{Name: s.FreeNameLike(c.Name), Role: cmp.Or(svc.cfg.Role, api.RoleReader), External: c.Identity()}
 	u = svc.withClaims(s, u, c)
-	why := Note(route.Identity{Name: u.Name}, "joined as %s through single sign-on, with the identity %q", u.Role, c.Subject)
+	why := audit.Note(route.Identity{Name: u.Name}, "joined as %s through single sign-on, with the identity %q", u.Role, c.Subject)
 	return id, s.UpdateUser(ctx, id, u, why)
 }
 
@@ -93,7 +94,7 @@ func (svc *SsoService) refresh(ctx context.Context, s *State, id string, c Claim
 		changes = append(changes, "a new e-mail address")
 	}
 	if len(changes) > 0 {
-		why := Note(route.Identity{Name: u.Name}, "got %s from the provider", strings.Join(changes, " and "))
+		why := audit.Note(route.Identity{Name: u.Name}, "got %s from the provider", strings.Join(changes, " and "))
 		return s.UpdateUser(ctx, id, u, why)
 	}
 	if u.ClaimedEmail == old.ClaimedEmail && !needsRenewal(s, old, svc.cfg.Clock()) {
@@ -156,7 +157,7 @@ func (svc *SsoService) adoptDisplayName(ctx context.Context, id string, c Claims
 	if differs {
 		var why record.Note
 		if next.Name != s.Display(id).Name {
-			why = Note(s.Identity(id), "got the display name %q from single sign-on", next.Name)
+			why = audit.Note(s.Identity(id), "got the display name %q from single sign-on", next.Name)
 		}
 		err = svc.dir.PutDisplay(ctx, id, next, why)
 	}

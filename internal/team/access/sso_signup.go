@@ -10,6 +10,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
+	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/claims"
 )
 
@@ -115,6 +116,6 @@ func (svc *SsoService) bind(ctx context.Context, s *State, id string, c Claims) 
 	}
 	u := s.User(id)
 	u.External = c.Identity()
-	why := Note(route.Identity{Name: u.Name}, "accepted an invitation through single sign-on, with the identity %q", c.Subject)
+	why := audit.Note(route.Identity{Name: u.Name}, "accepted an invitation through single sign-on, with the identity %q", c.Subject)
 	return s.UpdateUser(ctx, id, svc.withClaims(s, u, c), why)
 }

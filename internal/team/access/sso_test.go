@@ -12,6 +12,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access"
 	. "github.com/erwik/erwik/internal/team/access/accesstest"
+	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/claims"
 )
 
@@ -106,7 +107,7 @@ func TestLinkBindsAnIdentityOnce(t *testing.T) {
 func TestLinkDoesNotPassASecondFactor(t *testing.T) {
 	a, _, _ := ThreeReplicas(t)
 	a.Must(a.Directory.Change(func(s *access.State) error {
-		return s.UpdateFactor(t.Context(), Got(a.Accounts.User("ann")).ID, access.SecondFactor{Void: true}, access.Note(ByOperator, "test"))
+		return s.UpdateFactor(t.Context(), Got(a.Accounts.User("ann")).ID, access.SecondFactor{Void: true}, audit.Note(ByOperator, "test"))
 	}))
 	thief := person("thief")
 	thief.Invitation = a.LinkFor("ann", "")

@@ -13,6 +13,8 @@ import (
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access"
+	"github.com/erwik/erwik/internal/team/access/age"
+	"github.com/erwik/erwik/internal/team/access/audit"
 )
 
 // Config configures a [Handler].
@@ -21,8 +23,8 @@ type Config struct {
 	Logins      *access.LoginsService
 	Invitations *access.InvitationsService
 	Rules       *access.RulesService
-	Audit       *access.Log
-	Age         *access.Wiki
+	Audit       *audit.Log
+	Age         *age.Wiki
 
 	OIDC OIDC
 	// LogoutURL ends the session at the proxy or the provider. Empty: as the provider says.

@@ -2,8 +2,7 @@
 //
 // The log has no storage of its own. An entry is the author and the message of the commit that made the change, so it
 // is signed, replicated, and cannot be missing.
-
-package access
+package audit
 
 import (
 	"cmp"
@@ -63,7 +62,7 @@ type Log struct {
 }
 
 // Open lists the notes of the records whose paths begin with one of the prefixes, until Close.
-func OpenAudit(store *storage.Store, clock func() time.Time, prefixes []string) *Log {
+func Open(store *storage.Store, clock func() time.Time, prefixes []string) *Log {
 	a := &Log{
 		store: store, prefixes: prefixes, clock: clock,
 		activities: record.Open[activity](store, "access-activity"), noted: lru.New[string, time.Time](cachedTopics, nil),

@@ -1,4 +1,4 @@
-package access
+package audit
 
 import (
 	"context"
@@ -8,8 +8,8 @@ import (
 )
 
 const (
-	auditNoteEvery = time.Minute // an import of many requests is one entry
-	cachedTopics   = 4096
+	noteEvery    = time.Minute // an import of many requests is one entry
+	cachedTopics = 4096
 )
 
 // activity is stored under a user's ID. Only the note of its commit matters, which the audit log shows.
@@ -19,7 +19,7 @@ type activity struct{}
 // are left out.
 func (a *Log) NoteActivity(ctx context.Context, by route.Identity, topic, action string) error {
 	key, now := by.User+" "+topic, a.clock()
-	if last, found := a.noted.Get(key); found && now.Sub(last) < auditNoteEvery {
+	if last, found := a.noted.Get(key); found && now.Sub(last) < noteEvery {
 		return nil
 	}
 	if err := a.activities.PutNoted(ctx, by.User, activity{}, Note(by, "%s", action)); err != nil {

@@ -1,4 +1,4 @@
-package access_test
+package audit_test
 
 import (
 	"fmt"

@@ -1,7 +1,6 @@
 // Package age tells how old a wiki is. A new wiki offers to create its first admin, and one that has never run an
 // older release need not be asked before such releases are shut out.
-
-package access
+package age
 
 import (
 	"log/slog"
@@ -23,7 +22,7 @@ type Wiki struct {
 }
 
 // Open must run before the node's first commit. After a failure, which it logs, the directory may count as old.
-func OpenAge(store *storage.Store, clock func() time.Time, logger *slog.Logger) *Wiki {
+func Open(store *storage.Store, clock func() time.Time, logger *slog.Logger) *Wiki {
 	w := &Wiki{store: store, clock: clock}
 	err := w.noteCreation()
 	if err != nil {

@@ -1,4 +1,4 @@
-package access_test
+package age_test
 
 import (
 	"testing"
@@ -7,6 +7,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/team/access"
 	. "github.com/erwik/erwik/internal/team/access/accesstest"
+	"github.com/erwik/erwik/internal/team/access/age"
 )
 
 func TestWikiIsNewForAWeek(t *testing.T) {
@@ -15,7 +16,7 @@ func TestWikiIsNewForAWeek(t *testing.T) {
 	if !a.Unclaimed() {
 		t.Error("not new at once")
 	}
-	a.SetClockAhead(access.NewFor)
+	a.SetClockAhead(age.NewFor)
 	if a.Unclaimed() || a.Age.HasOlderPast() {
 		t.Errorf("after a week: unclaimed %v, older past %v", a.Unclaimed(), a.Age.HasOlderPast())
 	}
@@ -23,7 +24,7 @@ func TestWikiIsNewForAWeek(t *testing.T) {
 
 func TestOnlyOlderWikisAskAboutReleases(t *testing.T) {
 	request := api.RuleRequest{Folder: "Pay", Read: []string{access.Users}, Write: []string{access.Users}}
-	for name, created := range map[string]time.Time{"upgraded": {}, "late node": time.Now().Add(access.NewFor + time.Hour)} {
+	for name, created := range map[string]time.Time{"upgraded": {}, "late node": time.Now().Add(age.NewFor + time.Hour)} {
 		a := NewReplica(t, name[:4])
 		a.Save("Page")
 		a.Age.SetCreated(created)
