@@ -25,6 +25,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/age"
 	"github.com/erwik/erwik/internal/team/access/audit"
+	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/internal/team/access/journal"
 	"github.com/erwik/erwik/storage"
 )
@@ -32,7 +33,7 @@ import (
 // Config configures a [Control].
 type Config struct {
 	Store        *storage.Store
-	Capabilities Capabilities
+	Capabilities directory.Capabilities
 	// Require makes this node refuse nodes without a capability.
 	Require func(capability string) error
 	// PageName returns the name of the page or file at a commit's path, or "".
@@ -58,7 +59,7 @@ type Config struct {
 
 // Control is the access control of one node. It and its parts are safe for concurrent use.
 type Control struct {
-	Directory   *Directory
+	Directory   *directory.Directory
 	Accounts    *AccountsService
 	Logins      *LoginsService
 	Invitations *InvitationsService
@@ -81,8 +82,8 @@ var (
 func Open(cfg Config) *Control {
 	c := &Control{cfg: cfg, Age: age.Open(cfg.Store, cfg.Clock, cfg.Logger)}
 	// The store calls its watchers in order, so the log has an entry before the directory announces the change.
-	c.Audit = audit.Open(cfg.Store, cfg.Clock, append([]string{RecordPrefix}, cfg.Audited...))
-	c.Directory = OpenDirectory(DirectoryConfig{
+	c.Audit = audit.Open(cfg.Store, cfg.Clock, append([]string{directory.RecordPrefix}, cfg.Audited...))
+	c.Directory = directory.Open(directory.Config{
 		Store: cfg.Store, Capabilities: cfg.Capabilities, Require: cfg.Require, PageName: cfg.PageName,
 		SingleSignOn: cfg.SSO.Enabled(), MergeAccounts: cfg.MergeAccounts, Joining: cfg.Joining, Stuck: cfg.Stuck,
 		Logger: cfg.Logger, Clock: cfg.Clock,
@@ -116,7 +117,7 @@ func (c *Control) Findings() []api.Finding {
 	conflicts, rulesErr := c.Rules.ConflictFindings()
 	err = cmp.Or(err, rulesErr)
 	if err != nil {
-		return []api.Finding{Finding(api.LevelAct, err.Error(), "restart the node")}
+		return []api.Finding{directory.Finding(api.LevelAct, err.Error(), "restart the node")}
 	}
 	return slices.Concat(
 		s.Findings(), conflicts, c.sso.LockOutFindings(s), c.cfg.Journals.Own.Findings(),

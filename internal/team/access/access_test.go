@@ -7,8 +7,8 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/internal/team/access"
 	. "github.com/erwik/erwik/internal/team/access/accesstest"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 func TestRights(t *testing.T) {
@@ -57,7 +57,7 @@ func TestBadInputChangesNothing(t *testing.T) {
 		return Failure(a.Accounts.AddUser(ctx, ByOperator, api.UserRequest{Name: name, Role: role, Password: password}))
 	}
 	rule := func(folder, who string, confirm bool) error {
-		return Failure(a.Rules.SetRule(ctx, ByOperator, api.RuleRequest{Folder: folder, Read: []string{access.Users}, Write: strings.Fields(who), Confirm: confirm}))
+		return Failure(a.Rules.SetRule(ctx, ByOperator, api.RuleRequest{Folder: folder, Read: []string{directory.Users}, Write: strings.Fields(who), Confirm: confirm}))
 	}
 	for text, err := range map[string]error{
 		`"ANN" already`:      add("ANN", api.RoleReader, GoodPassword),

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 // docs/LIMITS.md lists these limits.
@@ -21,7 +22,7 @@ const (
 // Links are those with which people choose a password.
 type AccountsLinks interface {
 	// EndForRole ends the links that must not outlast a change of a user's role.
-	EndForRole(ctx context.Context, s *State, user string, role api.Role) error
+	EndForRole(ctx context.Context, s *directory.State, user string, role api.Role) error
 }
 
 // Config configures a [Service].
@@ -34,11 +35,11 @@ type AccountsConfig struct {
 
 // Service is safe for concurrent use.
 type AccountsService struct {
-	dir *Directory
+	dir *directory.Directory
 	cfg AccountsConfig
 }
 
 // New returns a service, which starts no goroutine.
-func NewAccounts(dir *Directory, cfg AccountsConfig) *AccountsService {
+func NewAccounts(dir *directory.Directory, cfg AccountsConfig) *AccountsService {
 	return &AccountsService{dir, cfg}
 }

@@ -11,11 +11,12 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/audit"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 // Groups lists all groups by name, with the members that a provider has claimed.
 func (svc *AccountsService) Groups() ([]api.Group, error) {
-	return Read(svc.dir, func(s *State) (all []api.Group, _ error) {
+	return directory.Read(svc.dir, func(s *directory.State) (all []api.Group, _ error) {
 		members := map[string][]string{}
 		for user := range s.UserIDs() {
 			for _, id := range s.GroupsOf(user, nil) {
@@ -36,12 +37,12 @@ func (svc *AccountsService) Groups() ([]api.Group, error) {
 // ChangeGroup adds and removes members and outside names, all or none. It creates the group unless it is to remove any.
 func (svc *AccountsService) ChangeGroup(ctx context.Context, by route.Identity, name string, request api.GroupRequest) error {
 	name = strings.TrimPrefix(name, "@")
-	return svc.dir.Change(func(s *State) error {
+	return svc.dir.Change(func(s *directory.State) error {
 		id, err := s.FindGroup(name)
 		g, changes := s.Group(id).Clone(), []string(nil)
 		if len(s.GroupsNamed(name)) == 0 && len(request.Remove)+len(request.RemoveOutside) == 0 {
-			id, g.Name, changes = NewID(), name, []string{"created"}
-			err = cmp.Or(s.CheckGroupName(name, id), CheckRoom(FullOfGroups, s.GroupCount(), MaxGroups))
+			id, g.Name, changes = directory.NewID(), name, []string{"created"}
+			err = cmp.Or(s.CheckGroupName(name, id), directory.CheckRoom(directory.FullOfGroups, s.GroupCount(), directory.MaxGroups))
 		}
 		if err != nil {
 			return err
@@ -74,25 +75,25 @@ func (svc *AccountsService) ChangeGroup(ctx context.Context, by route.Identity, 
 }
 
 // changeOutside adds and removes the outside names of a clone, and describes what has changed.
-func changeOutside(g Group, request api.GroupRequest) (changes []string, err error) {
+func changeOutside(g directory.Group, request api.GroupRequest) (changes []string, err error) {
 	for _, name := range request.RemoveOutside {
-		if !g.Has(OutsideMark + name) {
+		if !g.Has(directory.OutsideMark + name) {
 			return nil, route.BadRequest("outside", "@%s has no outside name %.100q", g.Name, name)
 		}
-		g.Changes[OutsideMark+name]++
+		g.Changes[directory.OutsideMark+name]++
 		changes = append(changes, fmt.Sprintf("removed the outside name %q", name))
 	}
 	for _, name := range request.AddOutside {
-		if _, valid := ParseClaimedGroup(name); !valid {
-			return nil, route.BadRequest("outside", "want 1 to %d bytes without control characters", MaxSubject)
+		if _, valid := directory.ParseClaimedGroup(name); !valid {
+			return nil, route.BadRequest("outside", "want 1 to %d bytes without control characters", directory.MaxSubject)
 		}
-		if !g.Has(OutsideMark + name) {
-			g.Changes[OutsideMark+name]++
+		if !g.Has(directory.OutsideMark + name) {
+			g.Changes[directory.OutsideMark+name]++
 			changes = append(changes, fmt.Sprintf("added the outside name %q", name))
 		}
 	}
-	if len(request.AddOutside) > 0 && len(g.OutsideNames()) > MaxOutside {
-		return nil, route.BadRequest("outside", "a group has at most %d outside names", MaxOutside)
+	if len(request.AddOutside) > 0 && len(g.OutsideNames()) > directory.MaxOutside {
+		return nil, route.BadRequest("outside", "a group has at most %d outside names", directory.MaxOutside)
 	}
 	return changes, nil
 }
@@ -100,14 +101,14 @@ func changeOutside(g Group, request api.GroupRequest) (changes []string, err err
 // RemoveGroup ends a group that no rule names.
 func (svc *AccountsService) RemoveGroup(ctx context.Context, by route.Identity, name string) error {
 	name = strings.TrimPrefix(name, "@")
-	return svc.dir.Change(func(s *State) error {
+	return svc.dir.Change(func(s *directory.State) error {
 		id, err := s.FindGroup(name)
 		if err != nil {
 			return err
 		}
 		for folder, r := range s.Rules() {
 			if slices.Contains(r.Entries(), id) {
-				return route.Refuse(http.StatusConflict, "in_use", "change that rule first", "the rule for %s names @%s", ShownFolder(folder), name)
+				return route.Refuse(http.StatusConflict, "in_use", "change that rule first", "the rule for %s names @%s", directory.ShownFolder(folder), name)
 			}
 		}
 		return svc.dir.Revoke(ctx, id, audit.Note(by, "removed the group @%s", name))

@@ -10,28 +10,29 @@ import (
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/audit"
+	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/internal/team/access/likeness"
 )
 
 // profileChange is a checked change of a user's profile. Fields that stay are nil.
 type profileChange struct {
-	display  *Display
-	language *Language
+	display  *directory.Display
+	language *directory.Language
 }
 
 // editedProfile checks a request for a user, who may be new, and has the login after it.
-func editedProfile(s *State, id, login string, request api.UserRequest) (change profileChange, err error) {
+func editedProfile(s *directory.State, id, login string, request api.UserRequest) (change profileChange, err error) {
 	if request.Language != nil && *request.Language != s.Language(id).Tag {
 		if *request.Language != "" && !slices.Contains(i18n.Languages(), i18n.Language(*request.Language)) {
 			tags := strings.Join(api.Map(i18n.Languages(), i18n.Language.Tag), ", ")
 			return change, route.BadRequest("language", "%.40q is none of the languages %s", *request.Language, tags)
 		}
-		change.language = &Language{Tag: *request.Language}
+		change.language = &directory.Language{Tag: *request.Language}
 	}
 	if request.DisplayName == nil {
 		return change, nil
 	}
-	name, err := ParseDisplayName(*request.DisplayName)
+	name, err := directory.ParseDisplayName(*request.DisplayName)
 	if err != nil || name == s.Display(id).Name {
 		return change, err
 	}
@@ -39,7 +40,7 @@ func editedProfile(s *State, id, login string, request api.UserRequest) (change 
 		return change, route.Refuse(http.StatusConflict, "lookalike", "add a family name or an initial",
 			"the display name %q could be taken for the login of somebody else", name)
 	}
-	change.display = &Display{Name: name, Claimed: s.Display(id).Claimed}
+	change.display = &directory.Display{Name: name, Claimed: s.Display(id).Claimed}
 	return change, nil
 }
 
@@ -56,7 +57,7 @@ func (svc *AccountsService) saveProfile(ctx context.Context, by route.Identity, 
 }
 
 // SetDisplayName stores the name that a user has chosen, inside a change of the directory. Nil leaves it as it is.
-func (svc *AccountsService) SetDisplayName(ctx context.Context, s *State, id string, name *string) error {
+func (svc *AccountsService) SetDisplayName(ctx context.Context, s *directory.State, id string, name *string) error {
 	change, err := editedProfile(s, id, s.User(id).Name, api.UserRequest{DisplayName: name})
 	if err != nil {
 		return err
@@ -67,5 +68,5 @@ func (svc *AccountsService) SetDisplayName(ctx context.Context, s *State, id str
 
 // ChosenName returns the display name that is stored for a user, even while it is withheld.
 func (svc *AccountsService) ChosenName(userID string) (string, error) {
-	return Read(svc.dir, func(s *State) (string, error) { return s.Display(userID).Name, nil })
+	return directory.Read(svc.dir, func(s *directory.State) (string, error) { return s.Display(userID).Name, nil })
 }

@@ -6,8 +6,8 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/team/access"
 	. "github.com/erwik/erwik/internal/team/access/accesstest"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 func TestDisplayNames(t *testing.T) {
@@ -24,7 +24,7 @@ func TestDisplayNames(t *testing.T) {
 		"Bob Berg (bob)": "taken for", "bob（admin）": "taken for", "Berg @Bob": "taken for",
 		"Bob": "taken for", "\u0412\u041e\u0412": "taken for", "Gone": "taken for", "Anonymous": "taken for",
 		"\u202ebob": "invisible", "b\u200bob": "invisible", "\xff": "invisible", "…": "letter or digit",
-		strings.Repeat("名", access.MaxDisplayName+1): "at most",
+		strings.Repeat("名", directory.MaxDisplayName+1): "at most",
 	} {
 		WantError(t, Failure(a.Accounts.SetUser(t.Context(), ByOperator, "ann", api.UserRequest{DisplayName: &name, Role: api.RoleAdmin})), why)
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/subject"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/audit"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 // scopes are the names of roles in tokens.
@@ -29,7 +30,7 @@ func (svc *AccountsService) NewToken(ctx context.Context, by route.Identity, nam
 	if err := subject.CheckLimits(request.Subjects, request.Buckets); err != nil {
 		return api.Token{}, route.BadRequest("subjects and buckets", "%v", err)
 	}
-	ttl, err := ParseTTL(request.TTL)
+	ttl, err := directory.ParseTTL(request.TTL)
 	scope := slices.Index(scopes, request.Scope)
 	switch {
 	case request.Spend < 0 || request.Spend > api.MaxCredits:
@@ -43,23 +44,23 @@ func (svc *AccountsService) NewToken(ctx context.Context, by route.Identity, nam
 	case len(request.Label) > maxLabel || strings.ContainsFunc(request.Label, unicode.IsControl):
 		return api.Token{}, route.BadRequest("label", "want one line of at most %d bytes", maxLabel)
 	}
-	id, now := NewID(), svc.cfg.Clock().UTC()
+	id, now := directory.NewID(), svc.cfg.Clock().UTC()
 	secret := route.TokenPrefix + id + "_" + rand.Text()
 	hash := sha256.Sum256([]byte(secret))
-	t := Token{Hash: hash[:], Label: request.Label, Spend: request.Spend, Created: now, TokenLimits: request.TokenLimits}
+	t := directory.Token{Hash: hash[:], Label: request.Label, Spend: request.Spend, Created: now, TokenLimits: request.TokenLimits}
 	if ttl > 0 {
 		t.Expires = now.Add(ttl)
 	}
-	err = svc.dir.Change(func(s *State) (err error) {
+	err = svc.dir.Change(func(s *directory.State) (err error) {
 		if t.User, err = s.FindUser(name); err != nil {
 			return err
 		}
-		if t.Role = s.User(t.User).Role; scope > slices.Index(Roles, t.Role) {
+		if t.Role = s.User(t.User).Role; scope > slices.Index(directory.Roles, t.Role) {
 			return route.BadRequest("scope", "%s is more than the role %s allows", request.Scope, t.Role)
 		} else if scope >= 0 {
-			t.Role = Roles[scope]
+			t.Role = directory.Roles[scope]
 		}
-		if err := CheckRoom(FullOfTokens, len(tokensOf(s, t.User, now)), maxTokens); err != nil {
+		if err := directory.CheckRoom(directory.FullOfTokens, len(tokensOf(s, t.User, now)), maxTokens); err != nil {
 			return err
 		}
 		t.Epoch = s.Epoch
@@ -73,22 +74,22 @@ func (svc *AccountsService) NewToken(ctx context.Context, by route.Identity, nam
 	return shown, nil
 }
 
-func describeToken(t Token, id string) api.Token {
+func describeToken(t directory.Token, id string) api.Token {
 	return api.Token{
-		ID: id, Label: t.Label, Spend: t.Spend, Scope: scopes[max(0, slices.Index(Roles, t.Role))], Created: t.Created, Expires: t.Expires,
+		ID: id, Label: t.Label, Spend: t.Spend, Scope: scopes[max(0, slices.Index(directory.Roles, t.Role))], Created: t.Created, Expires: t.Expires,
 		TokenLimits: t.TokenLimits,
 	}
 }
 
 // Tokens lists the valid tokens of a user, the newest first.
 func (svc *AccountsService) Tokens(name string) ([]api.Token, error) {
-	return Read(svc.dir, func(s *State) ([]api.Token, error) {
+	return directory.Read(svc.dir, func(s *directory.State) ([]api.Token, error) {
 		id, err := s.FindUser(name)
 		return tokensOf(s, id, svc.cfg.Clock()), err
 	})
 }
 
-func tokensOf(s *State, user string, now time.Time) (all []api.Token) {
+func tokensOf(s *directory.State, user string, now time.Time) (all []api.Token) {
 	for id, t := range s.Tokens() {
 		if t.User == user && !t.Expired(now) {
 			all = append(all, describeToken(t, id))
@@ -100,7 +101,7 @@ func tokensOf(s *State, user string, now time.Time) (all []api.Token) {
 
 // RevokeToken ends a token of a user.
 func (svc *AccountsService) RevokeToken(ctx context.Context, by route.Identity, name, id string) error {
-	return svc.dir.Change(func(s *State) error {
+	return svc.dir.Change(func(s *directory.State) error {
 		user, err := s.FindUser(name)
 		if err != nil {
 			return err
@@ -116,7 +117,7 @@ var errToken = route.Refuse(http.StatusUnauthorized, "bad_token", "create anothe
 	"the token is unknown to this node, expired or revoked")
 
 // CheckToken returns the IDs of the user and the token that a secret stands for, or a refusal.
-func CheckToken(s *State, secret string, now time.Time) (user, token string, err error) {
+func CheckToken(s *directory.State, secret string, now time.Time) (user, token string, err error) {
 	id, _, _ := strings.Cut(strings.TrimPrefix(secret, route.TokenPrefix), "_")
 	t, hash := s.Token(id), sha256.Sum256([]byte(secret))
 	if subtle.ConstantTimeCompare(t.Hash, hash[:]) != 1 || t.Expired(now) {

@@ -12,11 +12,12 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/internal/team/access/audit"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 // Users lists all users by name.
 func (svc *AccountsService) Users() ([]api.User, error) {
-	return Read(svc.dir, func(s *State) ([]api.User, error) {
+	return directory.Read(svc.dir, func(s *directory.State) ([]api.User, error) {
 		all := make([]api.User, 0, s.UserCount())
 		for id := range s.UserIDs() {
 			all = append(all, describeUser(s, id))
@@ -28,7 +29,7 @@ func (svc *AccountsService) Users() ([]api.User, error) {
 
 // User finds a user by name.
 func (svc *AccountsService) User(name string) (api.User, error) {
-	return Read(svc.dir, func(s *State) (api.User, error) {
+	return directory.Read(svc.dir, func(s *directory.State) (api.User, error) {
 		id, err := s.FindUser(name)
 		return describeUser(s, id), err
 	})
@@ -36,15 +37,15 @@ func (svc *AccountsService) User(name string) (api.User, error) {
 
 // UserByID finds a user who is not removed.
 func (svc *AccountsService) UserByID(id string) (api.User, error) {
-	return Read(svc.dir, func(s *State) (api.User, error) {
+	return directory.Read(svc.dir, func(s *directory.State) (api.User, error) {
 		if !s.HasUser(id) {
-			return api.User{}, ErrRemoved
+			return api.User{}, directory.ErrRemoved
 		}
 		return describeUser(s, id), nil
 	})
 }
 
-func describeUser(s *State, id string) api.User {
+func describeUser(s *directory.State, id string) api.User {
 	u := s.User(id)
 	shown := api.User{ID: id, Name: s.UserName(id), Role: u.Role, Email: u.Email, Login: "none"}
 	shown.DisplayName, shown.Language = s.DisplayName(id), s.Language(id).Tag
@@ -53,7 +54,7 @@ func describeUser(s *State, id string) api.User {
 	shown.Groups = api.Map(s.GroupsOf(id, nil), s.GroupName)
 	slices.Sort(shown.Groups)
 	switch {
-	case u.External.Issuer == ProxyIssuer:
+	case u.External.Issuer == directory.ProxyIssuer:
 		shown.Login = "proxy"
 	case u.External.Issuer != "":
 		shown.Login = "oidc"
@@ -65,10 +66,10 @@ func describeUser(s *State, id string) api.User {
 
 // AddUser creates a user with a new ID, and so without the rights of earlier users of that name.
 func (svc *AccountsService) AddUser(ctx context.Context, by route.Identity, request api.UserRequest) (api.User, error) {
-	id := NewID()
+	id := directory.NewID()
 	p, warning, err := svc.requestedPassword(ctx, request.Name, request)
 	if err == nil {
-		err = svc.dir.Change(func(s *State) error { return svc.Create(ctx, s, by, id, request, p) })
+		err = svc.dir.Change(func(s *directory.State) error { return svc.Create(ctx, s, by, id, request, p) })
 	}
 	if err != nil {
 		return api.User{}, err
@@ -79,7 +80,7 @@ func (svc *AccountsService) AddUser(ctx context.Context, by route.Identity, requ
 }
 
 // CheckNew returns the refusal that [Service.Create] would give for the fields of a request. It writes nothing.
-func (svc *AccountsService) CheckNew(s *State, id string, request api.UserRequest) error {
+func (svc *AccountsService) CheckNew(s *directory.State, id string, request api.UserRequest) error {
 	_, _, err := svc.edited(s, id, request)
 	if err != nil {
 		return err
@@ -90,11 +91,11 @@ func (svc *AccountsService) CheckNew(s *State, id string, request api.UserReques
 
 // Create is [Service.AddUser] inside a change of the directory, with an ID and a password that may be zero.
 func (svc *AccountsService) Create(
-	ctx context.Context, s *State, by route.Identity, id string, request api.UserRequest, p Password,
+	ctx context.Context, s *directory.State, by route.Identity, id string, request api.UserRequest, p directory.Password,
 ) error {
 	u, _, err := svc.edited(s, id, request)
 	profile, profileErr := editedProfile(s, id, u.Name, request)
-	if err := cmp.Or(err, profileErr, CheckRoom(FullOfUsers, s.UserCount(), MaxUsers)); err != nil {
+	if err := cmp.Or(err, profileErr, directory.CheckRoom(directory.FullOfUsers, s.UserCount(), directory.MaxUsers)); err != nil {
 		return err
 	}
 	if p.Hash != "" { // first, so that a failure leaves no half user
@@ -115,7 +116,7 @@ func (svc *AccountsService) SetUser(ctx context.Context, by route.Identity, name
 		return api.User{}, err
 	}
 	var id string
-	err = svc.dir.Change(func(s *State) (err error) {
+	err = svc.dir.Change(func(s *directory.State) (err error) {
 		if id, err = s.FindUser(name); err != nil {
 			return err
 		}
@@ -143,15 +144,15 @@ func (svc *AccountsService) SetUser(ctx context.Context, by route.Identity, name
 	return shown, err
 }
 
-func (svc *AccountsService) requestedPassword(ctx context.Context, name string, request api.UserRequest) (p Password, warning string, err error) {
+func (svc *AccountsService) requestedPassword(ctx context.Context, name string, request api.UserRequest) (p directory.Password, warning string, err error) {
 	if request.Password == "" {
-		return Password{}, "", nil
+		return directory.Password{}, "", nil
 	}
 	return svc.cfg.Hasher.Assigned(ctx, name, request.Password)
 }
 
 // edited returns a user, who may be new, after a request, and what has changed.
-func (svc *AccountsService) edited(s *State, id string, request api.UserRequest) (u User, changes []string, err error) {
+func (svc *AccountsService) edited(s *directory.State, id string, request api.UserRequest) (u directory.User, changes []string, err error) {
 	u, exists := s.User(id), s.HasUser(id)
 	change := func(what string, invalid error) { changes, err = append(changes, what), cmp.Or(err, invalid) }
 	if !exists || request.Name != "" && request.Name != s.UserName(id) {
@@ -160,11 +161,11 @@ func (svc *AccountsService) edited(s *State, id string, request api.UserRequest)
 	}
 	if !exists || request.Role != "" && request.Role != u.Role {
 		u.Role = request.Role
-		change("role "+string(u.Role), CheckRole(u.Role))
+		change("role "+string(u.Role), directory.CheckRole(u.Role))
 	}
 	if request.Email != nil && *request.Email != u.Email {
 		u.Email = *request.Email
-		change("e-mail address", CheckEmail(u.Email))
+		change("e-mail address", directory.CheckEmail(u.Email))
 	}
 	if request.OIDCSubject+request.ProxyName != "" {
 		identity, invalid := svc.requestedIdentity(s, id, request)
@@ -174,14 +175,14 @@ func (svc *AccountsService) edited(s *State, id string, request api.UserRequest)
 	return u, changes, err
 }
 
-func (svc *AccountsService) requestedIdentity(s *State, id string, request api.UserRequest) (identity ExternalID, err error) {
-	identity = ExternalID{Issuer: ProxyIssuer, Subject: request.ProxyName}
+func (svc *AccountsService) requestedIdentity(s *directory.State, id string, request api.UserRequest) (identity directory.ExternalID, err error) {
+	identity = directory.ExternalID{Issuer: directory.ProxyIssuer, Subject: request.ProxyName}
 	if request.OIDCSubject != "" {
-		identity = ExternalID{Issuer: svc.cfg.Issuer, Subject: request.OIDCSubject}
+		identity = directory.ExternalID{Issuer: svc.cfg.Issuer, Subject: request.OIDCSubject}
 	}
 	switch owner := s.UserOf(identity); {
-	case request.OIDCSubject != "" && request.ProxyName != "", len(identity.Subject) > MaxSubject:
-		err = route.BadRequest("identity", "give either an OIDC subject or a proxy's name, of at most %d bytes", MaxSubject)
+	case request.OIDCSubject != "" && request.ProxyName != "", len(identity.Subject) > directory.MaxSubject:
+		err = route.BadRequest("identity", "give either an OIDC subject or a proxy's name, of at most %d bytes", directory.MaxSubject)
 	case identity.Issuer == "":
 		err = route.BadRequest("identity", "this node runs without --oidc-issuer")
 	case owner != "" && owner != id:
@@ -192,7 +193,7 @@ func (svc *AccountsService) requestedIdentity(s *State, id string, request api.U
 
 // RemoveUser ends a user with all logins and tokens, for ever. Edits stay in the history.
 func (svc *AccountsService) RemoveUser(ctx context.Context, by route.Identity, name string) error {
-	return svc.dir.Change(func(s *State) error {
+	return svc.dir.Change(func(s *directory.State) error {
 		id, err := s.FindUser(name)
 		if err != nil {
 			return err
@@ -203,5 +204,5 @@ func (svc *AccountsService) RemoveUser(ctx context.Context, by route.Identity, n
 
 // FindUser returns the ID of the user with a name.
 func (svc *AccountsService) FindUser(name string) (string, error) {
-	return Read(svc.dir, func(s *State) (string, error) { return s.FindUser(name) })
+	return directory.Read(svc.dir, func(s *directory.State) (string, error) { return s.FindUser(name) })
 }

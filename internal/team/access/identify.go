@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 // Identify implements [route.Authority]. The operator key works whatever the records say. r may be nil
@@ -38,7 +39,7 @@ func (c *Control) identify(r *http.Request, creds route.Credentials) route.Princ
 	case !s.HasAccounts && !isToken:
 		return open
 	case s.Awaiting():
-		err = ErrAwaiting
+		err = directory.ErrAwaiting
 	case isToken:
 		who = Caller{}
 		who.User, who.Token, err = CheckToken(s, creds.Bearer, c.cfg.Clock())
@@ -50,7 +51,7 @@ func (c *Control) identify(r *http.Request, creds route.Credentials) route.Princ
 		who.User = c.Logins.UserOf(s, r)
 	}
 	if err == nil && s.Standing(who.User).Suspended {
-		err = ErrSuspended
+		err = directory.ErrSuspended
 	}
 	if err != nil {
 		return refused(err, creds.Local && !isToken)
@@ -66,13 +67,13 @@ func (c *Control) PrincipalOf(user string) route.Principal {
 	case err != nil:
 		return refused(err, false)
 	case s.Awaiting():
-		return refused(ErrAwaiting, false)
+		return refused(directory.ErrAwaiting, false)
 	case !s.HasUser(user):
-		return refused(ErrRemoved, false)
+		return refused(directory.ErrRemoved, false)
 	case s.Standing(user).Suspended:
-		return c.refusedUser(s, user, ErrSuspended)
+		return c.refusedUser(s, user, directory.ErrSuspended)
 	case doubts.Stuck:
-		return c.refusedUser(s, user, ErrStuck)
+		return c.refusedUser(s, user, directory.ErrStuck)
 	}
 	return c.Rules.Principal(s, Caller{User: user})
 }
@@ -95,7 +96,7 @@ func refusalOf(err error) *route.Error {
 }
 
 // refusedUser is [refused] with the names and the language of a user.
-func (c *Control) refusedUser(s *State, user string, why error) route.Principal {
+func (c *Control) refusedUser(s *directory.State, user string, why error) route.Principal {
 	usual := c.Rules.Principal(s, Caller{User: user})
 	p := refused(why, false)
 	p.Name, p.DisplayName, p.Language = usual.Name, usual.DisplayName, usual.Language
@@ -105,7 +106,7 @@ func (c *Control) refusedUser(s *State, user string, why error) route.Principal 
 // withoutEdits returns a visitor of a node that has not joined yet.
 func withoutEdits(p route.Principal) route.Principal {
 	p.Grants = p.Grants.Without(route.EditSome, route.Edit)
-	p.Writes, p.Refusal = route.NewScope(map[string]bool{"": false}), refusalOf(ErrJoining)
+	p.Writes, p.Refusal = route.NewScope(map[string]bool{"": false}), refusalOf(directory.ErrJoining)
 	return p
 }
 
@@ -117,6 +118,6 @@ func (c *Control) asVisitor(p route.Principal) route.Principal {
 		return refused(err, false)
 	}
 	visitor := c.Rules.Principal(s, Caller{Monitor: p.Can(route.Monitor)})
-	visitor.Refusal, visitor.Language = refusalOf(ErrStuck), p.Language
+	visitor.Refusal, visitor.Language = refusalOf(directory.ErrStuck), p.Language
 	return visitor
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/internal/team/access/audit"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 // docs/LIMITS.md lists these limits.
@@ -24,9 +25,9 @@ const (
 
 // Accounts writes users. Its methods run inside a change of the directory, as do those of [Logins] and [Rules].
 type Accounts interface {
-	CheckNew(s *State, id string, request api.UserRequest) error
-	Create(ctx context.Context, s *State, by route.Identity, id string, request api.UserRequest, p Password) error
-	SetDisplayName(ctx context.Context, s *State, id string, name *string) error
+	CheckNew(s *directory.State, id string, request api.UserRequest) error
+	Create(ctx context.Context, s *directory.State, by route.Identity, id string, request api.UserRequest, p directory.Password) error
+	SetDisplayName(ctx context.Context, s *directory.State, id string, name *string) error
 }
 
 // Logins logs in a user who has just chosen a password.
@@ -36,7 +37,7 @@ type Logins interface {
 
 // Rules closes a new wiki to visitors.
 type Rules interface {
-	AdmitOnlyUsers(ctx context.Context, s *State, by route.Identity) error
+	AdmitOnlyUsers(ctx context.Context, s *directory.State, by route.Identity) error
 }
 
 // Config configures a [Service].
@@ -51,18 +52,18 @@ type InvitationsConfig struct {
 
 // Service is safe for concurrent use.
 type InvitationsService struct {
-	dir *Directory
+	dir *directory.Directory
 	cfg InvitationsConfig
 }
 
 // New returns a service, which starts no goroutine.
-func NewInvitations(dir *Directory, cfg InvitationsConfig) *InvitationsService {
+func NewInvitations(dir *directory.Directory, cfg InvitationsConfig) *InvitationsService {
 	return &InvitationsService{dir, cfg}
 }
 
 // Invite returns the code of a link with which a person chooses a password, once. Earlier links of that user end.
 func (svc *InvitationsService) Invite(ctx context.Context, by route.Identity, request api.InvitationRequest) (code string, expires time.Time, err error) {
-	ttl, err := ParseTTL(request.TTL)
+	ttl, err := directory.ParseTTL(request.TTL)
 	if err != nil {
 		return "", expires, err
 	}
@@ -71,8 +72,8 @@ func (svc *InvitationsService) Invite(ctx context.Context, by route.Identity, re
 	}
 	ttl = cmp.Or(ttl, linkTTL)
 	var t Ticket
-	err = svc.dir.Change(func(s *State) error {
-		user, why := NewID(), record.Note{}
+	err = svc.dir.Change(func(s *directory.State) error {
+		user, why := directory.NewID(), record.Note{}
 		switch {
 		case request.Name == "" && (s.HasAdmin() || request.Role != "" && request.Role != api.RoleAdmin):
 			return route.BadRequest("name", "it is missing; only the wiki's first admin is invited without one")
@@ -81,7 +82,7 @@ func (svc *InvitationsService) Invite(ctx context.Context, by route.Identity, re
 		case request.Name == "":
 		case request.Role != "":
 			invited := api.UserRequest{Name: request.Name, Role: request.Role, DisplayName: &request.DisplayName}
-			err = svc.cfg.Accounts.Create(ctx, s, by, user, invited, Password{})
+			err = svc.cfg.Accounts.Create(ctx, s, by, user, invited, directory.Password{})
 		default:
 			user, err = s.FindUser(request.Name)
 			why = audit.Note(by, "made a password link for %s", s.UserName(user))
@@ -123,7 +124,7 @@ func (svc *InvitationsService) List() ([]api.OpenInvitation, error) {
 
 // Revoke ends the links of a user, who stays.
 func (svc *InvitationsService) Revoke(ctx context.Context, by route.Identity, name string, confirmed bool) error {
-	return svc.dir.Change(func(s *State) error {
+	return svc.dir.Change(func(s *directory.State) error {
 		user, err := s.FindUser(name)
 		if err != nil {
 			return err

@@ -7,11 +7,12 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/audit"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 // Invited returns whom a link is for, or "" if it is for the first admin.
 func (svc *InvitationsService) Invited(code string) (name string, err error) {
-	return Read(svc.dir, func(s *State) (string, error) {
+	return directory.Read(svc.dir, func(s *directory.State) (string, error) {
 		t, err := svc.cfg.Links.Check(s, code)
 		return s.UserName(t.User), err
 	})
@@ -41,7 +42,7 @@ func (svc *InvitationsService) Redeem(ctx context.Context, code string, form Sig
 	if err != nil {
 		return session, err
 	}
-	err = svc.dir.Change(func(s *State) error {
+	err = svc.dir.Change(func(s *directory.State) error {
 		t, err := svc.cfg.Links.Check(s, code)
 		if err != nil {
 			return err
@@ -63,7 +64,7 @@ func (svc *InvitationsService) Redeem(ctx context.Context, code string, form Sig
 	return session, err
 }
 
-func (svc *InvitationsService) finishSignUp(ctx context.Context, s *State, id string, form SignUp, p Password) error {
+func (svc *InvitationsService) finishSignUp(ctx context.Context, s *directory.State, id string, form SignUp, p directory.Password) error {
 	err := svc.cfg.Accounts.SetDisplayName(ctx, s, id, form.DisplayName) // first, since the password uses up the link
 	if err != nil {
 		return err

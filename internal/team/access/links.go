@@ -14,19 +14,20 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
+	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/storage"
 )
 
 // Links is safe for concurrent use. Call the methods that write inside [directory.Directory.Change].
 type LinksLinks struct {
-	dir   *Directory
+	dir   *directory.Directory
 	table *record.Table[Ticket]
 	clock func() time.Time
 	setup atomic.Pointer[setupLink]
 }
 
 // Open follows the links in a store until Close.
-func OpenLinks(dir *Directory, store *storage.Store, clock func() time.Time) *LinksLinks {
+func OpenLinks(dir *directory.Directory, store *storage.Store, clock func() time.Time) *LinksLinks {
 	return &LinksLinks{dir: dir, table: record.Open[Ticket](store, "access-link"), clock: clock}
 }
 
@@ -34,7 +35,7 @@ func OpenLinks(dir *Directory, store *storage.Store, clock func() time.Time) *Li
 func (l *LinksLinks) Close() error { return l.table.Close() }
 
 // Of returns the links of a user that still work. After a partition, there can be several.
-func (l *LinksLinks) Of(s *State, user string) ([]Ticket, error) {
+func (l *LinksLinks) Of(s *directory.State, user string) ([]Ticket, error) {
 	stored, err := l.table.Get(user)
 	if err != nil {
 		return nil, err
@@ -43,7 +44,7 @@ func (l *LinksLinks) Of(s *State, user string) ([]Ticket, error) {
 }
 
 // All returns the links of all users that still work. Those for a first admin are not among them.
-func (l *LinksLinks) All(s *State) (open []Ticket, err error) {
+func (l *LinksLinks) All(s *directory.State) (open []Ticket, err error) {
 	stored, err := l.table.All()
 	for _, r := range stored {
 		open = append(open, l.openLinks(s, r)...)
@@ -52,15 +53,15 @@ func (l *LinksLinks) All(s *State) (open []Ticket, err error) {
 }
 
 // honorsLink checks what a link needs besides [ticket.Valid]. It ends when its user is promoted.
-func honorsLink(s *State, t Ticket) bool {
+func honorsLink(s *directory.State, t Ticket) bool {
 	if t.Session == "" { // an older release has made it, so it can be neither listed nor revoked
 		return !s.Guarded
 	}
-	return t.First || NarrowerRole(t.Role, s.User(t.User).Role) == s.User(t.User).Role
+	return t.First || directory.NarrowerRole(t.Role, s.User(t.User).Role) == s.User(t.User).Role
 }
 
 // openLinks returns the versions of a record that still work.
-func (l *LinksLinks) openLinks(s *State, stored record.Record[Ticket]) (open []Ticket) {
+func (l *LinksLinks) openLinks(s *directory.State, stored record.Record[Ticket]) (open []Ticket) {
 	for _, v := range stored.Versions() {
 		if v.Err == nil && Valid(s, v.Value, l.clock()) && honorsLink(s, v.Value) {
 			open = append(open, v.Value)
@@ -87,7 +88,7 @@ func (l *LinksLinks) Replace(ctx context.Context, t Ticket, why record.Note) err
 }
 
 // EndForRole ends the links that a user's new role stops, so that the former role does not bring them back.
-func (l *LinksLinks) EndForRole(ctx context.Context, s *State, user string, role api.Role) error {
+func (l *LinksLinks) EndForRole(ctx context.Context, s *directory.State, user string, role api.Role) error {
 	if role == s.User(user).Role {
 		return nil
 	}
@@ -96,7 +97,7 @@ func (l *LinksLinks) EndForRole(ctx context.Context, s *State, user string, role
 		return err
 	}
 	for _, t := range open {
-		promoted := t.User == user && NarrowerRole(t.Role, role) != role
+		promoted := t.User == user && directory.NarrowerRole(t.Role, role) != role
 		if !promoted && t.Issuer != user {
 			continue
 		}
@@ -109,7 +110,7 @@ func (l *LinksLinks) EndForRole(ctx context.Context, s *State, user string, role
 }
 
 // Check returns the ticket for the code of a valid link. A link stands for a password, and so never for a second factor.
-func (l *LinksLinks) Check(s *State, code string) (Ticket, error) {
+func (l *LinksLinks) Check(s *directory.State, code string) (Ticket, error) {
 	if t, valid := l.setupTicket(s, code); valid {
 		return t, nil
 	}

@@ -3,6 +3,8 @@ package access
 import (
 	"crypto/rand"
 	"crypto/subtle"
+
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 // setupLink stands for a link to create the first admin. Such a link may end up in a log. So, unlike a signed one,
@@ -20,7 +22,7 @@ func (l *LinksLinks) Offer(t Ticket) (code string) {
 }
 
 // setupTicket returns the ticket for a code of [Links.Offer] that still works.
-func (l *LinksLinks) setupTicket(s *State, code string) (t Ticket, valid bool) {
+func (l *LinksLinks) setupTicket(s *directory.State, code string) (t Ticket, valid bool) {
 	offer := l.setup.Load()
 	if offer == nil || subtle.ConstantTimeCompare([]byte(code), []byte(offer.code)) != 1 {
 		return t, false

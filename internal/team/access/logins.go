@@ -11,15 +11,16 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/lru"
+	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/internal/team/access/journal"
 )
 
 // SingleSignOn turns confirmed identities into users.
 type SingleSignOn interface {
 	// Provision returns the ID of the user with an identity. It runs inside a change of the directory.
-	Provision(ctx context.Context, s *State, c Claims) (user string, err error)
+	Provision(ctx context.Context, s *directory.State, c Claims) (user string, err error)
 	// HasAdmin reports whether an admin can log in at this node without a password.
-	HasAdmin(s *State) bool
+	HasAdmin(s *directory.State) bool
 }
 
 // Config configures a [Service].
@@ -35,7 +36,7 @@ type LoginsConfig struct {
 
 // Service is safe for concurrent use.
 type LoginsService struct {
-	dir      *Directory
+	dir      *directory.Directory
 	cfg      LoginsConfig
 	attempts *attempts
 	sessions *lru.Cache[string, Ticket]    // cookies whose signatures were verified
@@ -44,7 +45,7 @@ type LoginsService struct {
 }
 
 // New returns a service, which starts no goroutine.
-func NewLogins(dir *Directory, cfg LoginsConfig) *LoginsService {
+func NewLogins(dir *directory.Directory, cfg LoginsConfig) *LoginsService {
 	return &LoginsService{
 		dir:      dir,
 		cfg:      cfg,

@@ -8,6 +8,7 @@ import (
 
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/secret/guess"
+	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/internal/team/access/journal"
 )
 
@@ -33,10 +34,10 @@ type attempts struct {
 
 func newAttempts() *attempts {
 	return &attempts{
-		byClient:  guess.New(freeAttempts, attemptEvery, MaxUsers),
-		byName:    guess.New(5*freeAttempts, attemptEvery, 2*MaxUsers),
-		byBrowser: guess.New(freeAttempts, browserAttemptEvery, 2*MaxUsers),
-		codes:     guess.New(freeAttempts, codeAttemptEvery, MaxUsers),
+		byClient:  guess.New(freeAttempts, attemptEvery, directory.MaxUsers),
+		byName:    guess.New(5*freeAttempts, attemptEvery, 2*directory.MaxUsers),
+		byBrowser: guess.New(freeAttempts, browserAttemptEvery, 2*directory.MaxUsers),
+		codes:     guess.New(freeAttempts, codeAttemptEvery, directory.MaxUsers),
 	}
 }
 
@@ -58,8 +59,8 @@ func (a *attempts) begin(now time.Time, address, name string) (refund func(), er
 	if err != nil {
 		return nil, errAddressLocked
 	}
-	name, _, _ = strings.Cut(FoldName(name), "~")
-	refundName, err := a.byName.Begin(now, fmt.Sprintf("%.*s", MaxName, name))
+	name, _, _ = strings.Cut(directory.FoldName(name), "~")
+	refundName, err := a.byName.Begin(now, fmt.Sprintf("%.*s", directory.MaxName, name))
 	if err != nil {
 		refundClient()
 		return nil, errNameLocked
@@ -80,7 +81,7 @@ func (a *attempts) beginKnown(now time.Time, browser string) (refund func(), err
 }
 
 // beginLogin counts an attempt under a name, which leads to a user or to "".
-func (svc *LoginsService) beginLogin(s *State, client Client, name, user string) (refund func(), err error) {
+func (svc *LoginsService) beginLogin(s *directory.State, client Client, name, user string) (refund func(), err error) {
 	now := svc.cfg.Clock()
 	device, signed := Parse(ForDevice, client.Device)
 	if signed && device.User == user && Valid(s, device, now) {
@@ -90,7 +91,7 @@ func (svc *LoginsService) beginLogin(s *State, client Client, name, user string)
 }
 
 // noteFailure logs why a login has failed. user is "" for an unknown name, which may be a mistyped password.
-func (svc *LoginsService) noteFailure(s *State, client Client, user, why string) {
+func (svc *LoginsService) noteFailure(s *directory.State, client Client, user, why string) {
 	name := s.UserName(user)
 	svc.cfg.Logger.Warn("failed login", "user", name, "client", client.Address, "why", why)
 	svc.cfg.Journals.Own.Add(journal.Entry{
@@ -100,7 +101,7 @@ func (svc *LoginsService) noteFailure(s *State, client Client, user, why string)
 }
 
 // noteLock logs a lock at most once a minute, because refusals cost a stranger nothing.
-func (svc *LoginsService) noteLock(s *State, client Client, user string, lock error) {
+func (svc *LoginsService) noteLock(s *directory.State, client Client, user string, lock error) {
 	key, now := user+" "+lock.Error(), svc.cfg.Clock()
 	last, found := svc.noted.Get(key)
 	if found && now.Sub(last) < loginsNoteEvery {

@@ -12,6 +12,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/audit"
+	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/internal/team/access/journal"
 )
 
@@ -84,7 +85,7 @@ func (svc *LoginsService) List(r *http.Request, name string) (api.Logins, error)
 }
 
 func (svc *LoginsService) findUser(name string) (string, error) {
-	return Read(svc.dir, func(s *State) (string, error) { return s.FindUser(name) })
+	return directory.Read(svc.dir, func(s *directory.State) (string, error) { return s.FindUser(name) })
 }
 
 // EndListedLogins ends some of the [Service.List] of a user, or none if one is not listed.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/audit"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 // This file checks passwords. secondfactor.go has what may follow, and session.go the result.
@@ -36,10 +37,10 @@ func (svc *LoginsService) Login(ctx context.Context, client Client, name, plain 
 }
 
 // authenticate returns the only user who has both the name and the password.
-func (svc *LoginsService) authenticate(ctx context.Context, s *State, client Client, name, plain string) (user string, err error) {
+func (svc *LoginsService) authenticate(ctx context.Context, s *directory.State, client Client, name, plain string) (user string, err error) {
 	switch {
 	case s.Awaiting():
-		return "", ErrAwaiting
+		return "", directory.ErrAwaiting
 	case s.Settings.NoPasswords:
 		return "", ErrNoPasswords
 	}
@@ -76,7 +77,7 @@ func (svc *LoginsService) authenticate(ctx context.Context, s *State, client Cli
 }
 
 // hasPassword reports whether a user has a password that the wiki takes.
-func hasPassword(s *State, user string) bool {
+func hasPassword(s *directory.State, user string) bool {
 	return s.Password(user).Hash != "" && !s.Settings.NoPasswords
 }
 
@@ -90,7 +91,7 @@ func (svc *LoginsService) ConfirmPassword(ctx context.Context, user string, clie
 }
 
 // reauthenticate checks the password of a user who is logged in.
-func (svc *LoginsService) reauthenticate(ctx context.Context, s *State, client Client, user, plain string) error {
+func (svc *LoginsService) reauthenticate(ctx context.Context, s *directory.State, client Client, user, plain string) error {
 	if s.Settings.NoPasswords {
 		return ErrNoPasswords
 	}
@@ -113,7 +114,7 @@ func (svc *LoginsService) reauthenticate(ctx context.Context, s *State, client C
 
 // LoginExternal logs in the user with an identity of single sign-on, who is created if need be.
 func (svc *LoginsService) LoginExternal(ctx context.Context, client Client, c Claims) (session Session, err error) {
-	err = svc.dir.Change(func(s *State) error {
+	err = svc.dir.Change(func(s *directory.State) error {
 		id, err := svc.cfg.SSO.Provision(ctx, s, c)
 		if err != nil {
 			svc.noteFailure(s, client, s.UserOf(c.Identity()), fmt.Sprintf("%.500s", err))
@@ -140,7 +141,7 @@ func (svc *LoginsService) ChangePassword(ctx context.Context, by route.Identity,
 		return Session{}, err
 	}
 	var session Session
-	err = svc.changeAuthenticated(before, by.User, func(*State) (err error) {
+	err = svc.changeAuthenticated(before, by.User, func(*directory.State) (err error) {
 		if err := svc.dir.PutPassword(ctx, by.User, p, audit.Note(by, "changed their password")); err != nil {
 			return err
 		}
@@ -152,8 +153,8 @@ func (svc *LoginsService) ChangePassword(ctx context.Context, by route.Identity,
 
 // changeAuthenticated is [directory.Directory.Change] for a user who was authenticated in an earlier state. It refuses if the
 // user's logins have been ended since.
-func (svc *LoginsService) changeAuthenticated(before *State, user string, fn func(*State) error) error {
-	return svc.dir.Change(func(s *State) error {
+func (svc *LoginsService) changeAuthenticated(before *directory.State, user string, fn func(*directory.State) error) error {
+	return svc.dir.Change(func(s *directory.State) error {
 		same := s.Password(user) == before.Password(user) && s.Standing(user) == before.Standing(user) &&
 			s.Factor(user).Stamp == before.Factor(user).Stamp
 		if !same {

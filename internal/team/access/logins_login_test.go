@@ -10,6 +10,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access"
 	. "github.com/erwik/erwik/internal/team/access/accesstest"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 func TestLoginEndsEverywhere(t *testing.T) {
@@ -19,7 +20,7 @@ func TestLoginEndsEverywhere(t *testing.T) {
 			Got(a.Logins.ChangePassword(t.Context(), a.Browser(s).Identity, access.Client{}, GoodPassword, "other words here"))
 		},
 		"removal": func(a, _ *Replica, _ access.Session) { a.Must(a.Accounts.RemoveUser(t.Context(), ByOperator, "ann")) },
-		"expiry":  func(_, b *Replica, _ access.Session) { b.SetClockAhead(access.DefaultLifetime) },
+		"expiry":  func(_, b *Replica, _ access.Session) { b.SetClockAhead(directory.DefaultLifetime) },
 	} {
 		a, b, c := ThreeReplicas(t)
 		a.Set("ann", api.UserRequest{Password: GoodPassword})

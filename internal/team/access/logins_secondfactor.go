@@ -7,6 +7,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/audit"
+	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/internal/team/access/factor"
 )
 
@@ -31,20 +32,20 @@ var (
 	errNoFactor = route.Refuse(http.StatusConflict, "no_factor", "check the name", "this account has no second factor")
 )
 
-func needsFactor(s *State, user string) bool {
+func needsFactor(s *directory.State, user string) bool {
 	duty := s.Settings.SecondFactor
 	return duty == api.FactorAll || duty == api.FactorAdmins && s.User(user).Role == api.RoleAdmin
 }
 
-func lacksFactor(s *State, user string) bool {
+func lacksFactor(s *directory.State, user string) bool {
 	return needsFactor(s, user) && !s.Factor(user).Enrolled()
 }
 
 // afterPassword returns the login of a user who has shown the password, or the step that comes first.
-func (svc *LoginsService) afterPassword(s *State, user string) (Session, error) {
+func (svc *LoginsService) afterPassword(s *directory.State, user string) (Session, error) {
 	switch {
 	case s.Standing(user).Suspended:
-		return Session{}, ErrSuspended
+		return Session{}, directory.ErrSuspended
 	case s.Factor(user).Enrolled():
 		return svc.newStep(s, user, ""), nil
 	case needsFactor(s, user):
@@ -56,10 +57,10 @@ func (svc *LoginsService) afterPassword(s *State, user string) (Session, error) 
 // AfterNewCredentials returns the login of a user whose password or second factor the caller has just written, or the
 // step that comes first. It checks no credential.
 func (svc *LoginsService) AfterNewCredentials(user string) (Session, error) {
-	return Read(svc.dir, func(s *State) (Session, error) { return svc.afterPassword(s, user) })
+	return directory.Read(svc.dir, func(s *directory.State) (Session, error) { return svc.afterPassword(s, user) })
 }
 
-func (svc *LoginsService) newStep(s *State, user, secret string) Session {
+func (svc *LoginsService) newStep(s *directory.State, user, secret string) Session {
 	t := svc.cfg.Signer.Issue(s, user, stepTTL)
 	t.Secret = secret
 	return Session{Step: &Step{Ticket: svc.cfg.Signer.Sign(ForStep, t), Name: s.UserName(user), Secret: secret}}
@@ -80,7 +81,7 @@ func (svc *LoginsService) FinishLogin(
 	}
 	f := s.Factor(t.User)
 	if t.Secret != "" {
-		f = SecondFactor{Secret: t.Secret}
+		f = directory.SecondFactor{Secret: t.Secret}
 	}
 	if err := svc.checkCode(ctx, s, client, t.User, f, code); err != nil {
 		return Session{Step: &Step{Ticket: step, Name: s.UserName(t.User), Secret: t.Secret}}, nil, err
@@ -94,11 +95,11 @@ func (svc *LoginsService) FinishLogin(
 
 // enroll stores a second factor, which ends the user's other logins by password.
 func (svc *LoginsService) enroll(
-	ctx context.Context, before *State, user, secret string,
+	ctx context.Context, before *directory.State, user, secret string,
 ) (session Session, recovery []string, err error) {
 	recovery, hashes := factor.NewRecoveryCodes()
-	err = svc.changeAuthenticated(before, user, func(s *State) (err error) {
-		f := SecondFactor{Stamp: NewID(), Secret: secret, Recovery: hashes}
+	err = svc.changeAuthenticated(before, user, func(s *directory.State) (err error) {
+		f := directory.SecondFactor{Stamp: directory.NewID(), Secret: secret, Recovery: hashes}
 		if err := s.UpdateFactor(ctx, user, f, audit.Note(s.Identity(user), "set up a second factor")); err != nil {
 			return err
 		}
@@ -112,7 +113,7 @@ func (svc *LoginsService) enroll(
 }
 
 // checkCode uses up a code of the app, or a recovery code.
-func (svc *LoginsService) checkCode(ctx context.Context, s *State, client Client, user string, f SecondFactor, code string) error {
+func (svc *LoginsService) checkCode(ctx context.Context, s *directory.State, client Client, user string, f directory.SecondFactor, code string) error {
 	if f.Void {
 		return errVoidFactor
 	}
@@ -164,7 +165,7 @@ func (svc *LoginsService) BeginEnrollment(ctx context.Context, user string, clie
 // RenewRecoveryCodes replaces the recovery codes of a user who shows both factors.
 func (svc *LoginsService) RenewRecoveryCodes(ctx context.Context, user string, client Client, plain, code string) ([]string, error) {
 	recovery, hashes := factor.NewRecoveryCodes()
-	err := svc.changeWithBothFactors(ctx, user, client, plain, code, func(s *State) error {
+	err := svc.changeWithBothFactors(ctx, user, client, plain, code, func(s *directory.State) error {
 		f := s.Factor(user)
 		f.Recovery = hashes
 		return s.UpdateFactor(ctx, user, f, audit.Note(s.Identity(user), "made new recovery codes"))
@@ -180,9 +181,9 @@ func (svc *LoginsService) RenewRecoveryCodes(ctx context.Context, user string, c
 func (svc *LoginsService) RemoveFactor(
 	ctx context.Context, user string, client Client, plain, code string,
 ) (session Session, err error) {
-	err = svc.changeWithBothFactors(ctx, user, client, plain, code, func(s *State) (err error) {
+	err = svc.changeWithBothFactors(ctx, user, client, plain, code, func(s *directory.State) (err error) {
 		why := audit.Note(s.Identity(user), "removed their second factor")
-		if err := s.UpdateFactor(ctx, user, SecondFactor{Stamp: NewID()}, why); err != nil {
+		if err := s.UpdateFactor(ctx, user, directory.SecondFactor{Stamp: directory.NewID()}, why); err != nil {
 			return err
 		}
 		session, err = svc.AfterNewCredentials(user)
@@ -192,7 +193,7 @@ func (svc *LoginsService) RemoveFactor(
 }
 
 func (svc *LoginsService) changeWithBothFactors(
-	ctx context.Context, user string, client Client, plain, code string, fn func(*State) error,
+	ctx context.Context, user string, client Client, plain, code string, fn func(*directory.State) error,
 ) error {
 	s, err := svc.dir.Current()
 	if err != nil {
@@ -212,7 +213,7 @@ func (svc *LoginsService) changeWithBothFactors(
 
 // ResetFactor ends the second factor of a user who has lost it, and the user's logins by password.
 func (svc *LoginsService) ResetFactor(ctx context.Context, by route.Identity, name string) error {
-	return svc.dir.Change(func(s *State) error {
+	return svc.dir.Change(func(s *directory.State) error {
 		id, err := s.FindUser(name)
 		if err != nil {
 			return err
@@ -220,7 +221,7 @@ func (svc *LoginsService) ResetFactor(ctx context.Context, by route.Identity, na
 		if !s.Factor(id).Enrolled() {
 			return errNoFactor
 		}
-		return s.UpdateFactor(ctx, id, SecondFactor{Stamp: NewID()}, audit.Note(by, "reset the second factor of %s", s.UserName(id)))
+		return s.UpdateFactor(ctx, id, directory.SecondFactor{Stamp: directory.NewID()}, audit.Note(by, "reset the second factor of %s", s.UserName(id)))
 	})
 }
 
@@ -233,7 +234,7 @@ type Credentials struct {
 
 // CredentialsOf describes how a user logs in, by ID.
 func (svc *LoginsService) CredentialsOf(user string) (Credentials, error) {
-	return Read(svc.dir, func(s *State) (Credentials, error) {
+	return directory.Read(svc.dir, func(s *directory.State) (Credentials, error) {
 		c := Credentials{Password: hasPassword(s, user), Guarded: s.Guarded}
 		for _, hash := range s.Factor(user).Recovery {
 			if !s.IsRemoved(hash) {

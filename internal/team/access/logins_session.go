@@ -8,6 +8,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/audit"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 // Cookie is the name of the cookie that holds a login.
@@ -42,9 +43,9 @@ func (svc *LoginsService) newSession(user, method string) (Session, error) {
 }
 
 // sessionIn is newSession for the state in which the user was authenticated.
-func (svc *LoginsService) sessionIn(s *State, user, method string) (Session, error) {
+func (svc *LoginsService) sessionIn(s *directory.State, user, method string) (Session, error) {
 	if s.Standing(user).Suspended {
-		return Session{}, ErrSuspended
+		return Session{}, directory.ErrSuspended
 	}
 	ttl := s.Settings.LoginLifetime()
 	if method == byProvider {
@@ -60,11 +61,11 @@ func (svc *LoginsService) sessionIn(s *State, user, method string) (Session, err
 }
 
 // completed fills in what the login of an older release does not say.
-func completed(s *State, t Ticket) Ticket {
+func completed(s *directory.State, t Ticket) Ticket {
 	if t.Method != "" {
 		return t
 	}
-	t.Method, t.Issued = byPassword, t.Expires-int64(DefaultLifetime.Seconds())
+	t.Method, t.Issued = byPassword, t.Expires-int64(directory.DefaultLifetime.Seconds())
 	if s.Password(t.User).Hash == "" {
 		t.Method, t.Issued = byProvider, t.Expires-int64(providerSession.Seconds())
 	}
@@ -72,7 +73,7 @@ func completed(s *State, t Ticket) Ticket {
 }
 
 // honorsLogin is [ticket.Valid] with the present settings, which also hold for earlier logins.
-func honorsLogin(s *State, t Ticket, now time.Time) bool {
+func honorsLogin(s *directory.State, t Ticket, now time.Time) bool {
 	switch {
 	case !Valid(s, t, now), !now.Before(endOf(s, t)):
 		return false
@@ -83,20 +84,22 @@ func honorsLogin(s *State, t Ticket, now time.Time) bool {
 }
 
 // honorsPassword reports whether passwords count, and the user's second factor is still that of the ticket.
-func honorsPassword(s *State, t Ticket) bool {
+func honorsPassword(s *directory.State, t Ticket) bool {
 	return !s.Settings.NoPasswords && s.Factor(t.User).Stamp == t.Factor
 }
 
 // endOf returns when a login ends at the latest.
-func endOf(s *State, t Ticket) time.Time {
+func endOf(s *directory.State, t Ticket) time.Time {
 	return time.Unix(min(t.Expires, t.Issued+int64(s.Settings.LoginLifetime().Seconds())), 0)
 }
 
 // UserOf returns the ID of the user whose valid login a request has, or "". It is cheap enough for each request.
-func (svc *LoginsService) UserOf(s *State, r *http.Request) string { return svc.session(s, r).User }
+func (svc *LoginsService) UserOf(s *directory.State, r *http.Request) string {
+	return svc.session(s, r).User
+}
 
 // session returns the valid login of a request, or the zero ticket.
-func (svc *LoginsService) session(s *State, r *http.Request) Ticket {
+func (svc *LoginsService) session(s *directory.State, r *http.Request) Ticket {
 	t, signed := cookieTicket(r, Cookie, ForSession, svc.sessions)
 	if !signed {
 		return Ticket{}
@@ -127,7 +130,7 @@ func cookieTicket(r *http.Request, name string, purpose Purpose, verified *lru.C
 }
 
 // lastUse returns when a login was last used, as far as its request proves that.
-func (svc *LoginsService) lastUse(s *State, r *http.Request, login Ticket) time.Time {
+func (svc *LoginsService) lastUse(s *directory.State, r *http.Request, login Ticket) time.Time {
 	use, signed := cookieTicket(r, ActivityCookie, ForActivity, svc.uses)
 	if !signed || use.Session != login.Session || !Valid(s, use, svc.cfg.Clock()) {
 		return time.Unix(login.Issued, 0)
@@ -163,7 +166,7 @@ func (svc *LoginsService) Ended(r *http.Request) (expires time.Time, ended bool)
 // EndReplaced ends the login of a request whose browser gets the next one. The audit log lists that only if the
 // user changes.
 func (svc *LoginsService) EndReplaced(r *http.Request, next Session) error {
-	return svc.dir.Change(func(s *State) error {
+	return svc.dir.Change(func(s *directory.State) error {
 		t := svc.session(s, r)
 		if t.Session == "" {
 			return nil
@@ -179,7 +182,7 @@ func (svc *LoginsService) EndReplaced(r *http.Request, next Session) error {
 
 // Logout ends the login of a request on all nodes.
 func (svc *LoginsService) Logout(r *http.Request) error {
-	return svc.dir.Change(func(s *State) error {
+	return svc.dir.Change(func(s *directory.State) error {
 		t := svc.session(s, r)
 		if t.Session == "" {
 			return nil

@@ -13,6 +13,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/audit"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 // Settings returns the settings, and whether they can be changed.
@@ -33,10 +34,10 @@ func (svc *LoginsService) Settings() (api.LoginSettings, error) {
 
 // PasswordsOff reports whether nobody may log in with a password.
 func (svc *LoginsService) PasswordsOff() (bool, error) {
-	return Read(svc.dir, func(s *State) (bool, error) { return s.Settings.NoPasswords, nil })
+	return directory.Read(svc.dir, func(s *directory.State) (bool, error) { return s.Settings.NoPasswords, nil })
 }
 
-func describeSettings(t Settings) api.LoginSettings {
+func describeSettings(t directory.Settings) api.LoginSettings {
 	return api.LoginSettings{
 		Lifetime:      shownDuration(t.LoginLifetime()),
 		IdleTimeout:   shownDuration(t.Idle),
@@ -58,7 +59,7 @@ func shownDuration(d time.Duration) string {
 func (svc *LoginsService) SetSettings(
 	ctx context.Context, by route.Identity, request api.LoginSettingsRequest,
 ) (api.LoginSettings, error) {
-	err := svc.dir.Change(func(s *State) error {
+	err := svc.dir.Change(func(s *directory.State) error {
 		wanted, err := editedSettings(s.Settings, request)
 		if err != nil {
 			return err
@@ -84,23 +85,23 @@ func (svc *LoginsService) SetSettings(
 }
 
 // editedSettings returns the settings after a request.
-func editedSettings(t Settings, request api.LoginSettingsRequest) (Settings, error) {
+func editedSettings(t directory.Settings, request api.LoginSettingsRequest) (directory.Settings, error) {
 	err := errors.Join(
 		setDuration(&t.Lifetime, "lifetime", request.Lifetime),
 		setDuration(&t.Idle, "idle_timeout", request.IdleTimeout),
 		setDuration(&t.GroupLifetime, "group_lifetime", request.GroupLifetime),
 		setList(&t.SignUp.Domains, "sign_up_domains", request.SignUpDomains, parseDomain),
-		setList(&t.SignUp.Groups, "sign_up_groups", request.SignUpGroups, ParseClaimedGroup),
+		setList(&t.SignUp.Groups, "sign_up_groups", request.SignUpGroups, directory.ParseClaimedGroup),
 	)
 	if invalid, found := errors.AsType[*route.Error](err); found {
 		return t, invalid
 	}
 	if request.Lifetime != nil && t.Lifetime == 0 {
-		return t, route.BadRequest("lifetime", "a login must end; the default is %s", shownDuration(DefaultLifetime))
+		return t, route.BadRequest("lifetime", "a login must end; the default is %s", shownDuration(directory.DefaultLifetime))
 	}
 	if request.SecondFactor != nil {
 		t.SecondFactor = *request.SecondFactor
-		if !slices.Contains(FactorDuties, t.SecondFactor) {
+		if !slices.Contains(directory.FactorDuties, t.SecondFactor) {
 			return t, route.BadRequest("second_factor", "%.40q is none of optional, admins, all", t.SecondFactor)
 		}
 	}
@@ -148,11 +149,11 @@ func setList(to *[]string, field string, entries *[]string, parse func(string) (
 
 func parseDomain(text string) (domain string, valid bool) {
 	domain = strings.ToLower(strings.TrimPrefix(text, "@"))
-	return domain, CheckEmail("name@"+domain) == nil && !strings.Contains(domain, "*")
+	return domain, directory.CheckEmail("name@"+domain) == nil && !strings.Contains(domain, "*")
 }
 
 // changedSettings describes the differences for the audit log.
-func changedSettings(t Settings, old Settings) (changes []string) {
+func changedSettings(t directory.Settings, old directory.Settings) (changes []string) {
 	before := settingLines(old)
 	for i, line := range settingLines(t) {
 		if line != before[i] {
@@ -162,7 +163,7 @@ func changedSettings(t Settings, old Settings) (changes []string) {
 	return changes
 }
 
-func settingLines(t Settings) []string {
+func settingLines(t directory.Settings) []string {
 	shown := describeSettings(t)
 	return []string{
 		"lifetime " + shown.Lifetime,

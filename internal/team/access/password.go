@@ -18,6 +18,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/internal/team/access/strength"
 )
 
@@ -63,7 +64,7 @@ func (h *Hasher) hash(ctx context.Context, plain string, salt []byte) (string, e
 }
 
 // Verify reports whether plain is the password. It takes equally long if there is no password.
-func (h *Hasher) Verify(ctx context.Context, plain string, p Password) (bool, error) {
+func (h *Hasher) Verify(ctx context.Context, plain string, p directory.Password) (bool, error) {
 	encoded, _, _ := strings.Cut(strings.TrimPrefix(p.Hash, hashPrefix), "$")
 	salt, _ := base64.RawStdEncoding.DecodeString(encoded) // a damaged hash matches nothing
 	hash, err := h.hash(ctx, plain, salt)
@@ -71,19 +72,19 @@ func (h *Hasher) Verify(ctx context.Context, plain string, p Password) (bool, er
 }
 
 // Chosen refuses a weak password that a user has chosen, and hashes a good one.
-func (h *Hasher) Chosen(ctx context.Context, user, plain string) (Password, error) {
+func (h *Hasher) Chosen(ctx context.Context, user, plain string) (directory.Password, error) {
 	easy, err := strength.Easy(user, plain)
 	if err != nil {
-		return Password{}, err
+		return directory.Password{}, err
 	}
 	return h.hashUnlessWeak(ctx, plain, easy)
 }
 
 // Assigned is Chosen for one that an admin sets, perhaps by a script. Of most easy ones it only warns.
-func (h *Hasher) Assigned(ctx context.Context, user, plain string) (p Password, warning string, err error) {
+func (h *Hasher) Assigned(ctx context.Context, user, plain string) (p directory.Password, warning string, err error) {
 	easy, err := strength.Easy(user, plain)
 	if err != nil {
-		return Password{}, "", err
+		return directory.Password{}, "", err
 	}
 	if easy {
 		warning = "the password is easy to guess; choose a few unrelated words"
@@ -92,12 +93,12 @@ func (h *Hasher) Assigned(ctx context.Context, user, plain string) (p Password, 
 	return p, warning, err
 }
 
-func (h *Hasher) hashUnlessWeak(ctx context.Context, plain string, tooEasy bool) (Password, error) {
+func (h *Hasher) hashUnlessWeak(ctx context.Context, plain string, tooEasy bool) (directory.Password, error) {
 	if why := weakness(plain, tooEasy); why != "" {
-		return Password{}, route.Refuse(http.StatusBadRequest, "weak_password", "choose a few unrelated words", "%s", why)
+		return directory.Password{}, route.Refuse(http.StatusBadRequest, "weak_password", "choose a few unrelated words", "%s", why)
 	}
 	hash, err := h.hash(ctx, plain, []byte(rand.Text()))
-	return Password{Hash: hash, Stamp: NewID()}, err
+	return directory.Password{Hash: hash, Stamp: directory.NewID()}, err
 }
 
 // weakness says why a password is refused, or nothing.

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"golang.org/x/crypto/argon2"
+
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 const goodPassword = "gull tar rope oar"
@@ -27,7 +29,7 @@ func TestFullQueueRefuses(t *testing.T) {
 	for range cap(full.admitted) {
 		full.admitted <- struct{}{}
 	}
-	_, err := full.Verify(t.Context(), goodPassword, Password{})
+	_, err := full.Verify(t.Context(), goodPassword, directory.Password{})
 	if err == nil || !strings.Contains(err.Error(), "at once") {
 		t.Errorf("got the error %v, want one about too many logins at once", err)
 	}

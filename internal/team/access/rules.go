@@ -18,6 +18,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/audit"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 // Config configures a [Service].
@@ -34,13 +35,13 @@ type RulesConfig struct {
 
 // Service is safe for concurrent use.
 type RulesService struct {
-	dir   *Directory
+	dir   *directory.Directory
 	cfg   RulesConfig
 	cache atomic.Pointer[cache] // for the newest state that was used
 }
 
 // New returns a service, which starts no goroutine.
-func NewRules(dir *Directory, cfg RulesConfig) *RulesService {
+func NewRules(dir *directory.Directory, cfg RulesConfig) *RulesService {
 	return &RulesService{dir: dir, cfg: cfg}
 }
 
@@ -78,7 +79,7 @@ func (svc *RulesService) SetRule(ctx context.Context, by route.Identity, request
 		writers, writeErr := s.parseList("write", request.Write)
 		err := cmp.Or(readErr, writeErr)
 		if err == nil && s.Rule(folder).Removed() {
-			err = CheckRoom(FullOfRules, s.RuleCount(), MaxRules)
+			err = directory.CheckRoom(directory.FullOfRules, s.RuleCount(), directory.MaxRules)
 		}
 		if err == nil && !s.Restricted {
 			err = svc.dir.ActivateRules(ctx, request.Confirm || !svc.cfg.HasOlderPast())
@@ -86,10 +87,10 @@ func (svc *RulesService) SetRule(ctx context.Context, by route.Identity, request
 		if err != nil {
 			return err
 		}
-		r := Rule{Read: Condition{readers}, Write: Condition{writers}, Own: true}
+		r := directory.Rule{Read: directory.Condition{readers}, Write: directory.Condition{writers}, Own: true}
 		shown = s.describeRule(folder, r)
 		for _, writer := range writers {
-			if is := append(s.GroupsOf(writer, nil), writer, Users, Everyone); !r.Read.MetBy(is) {
+			if is := append(s.GroupsOf(writer, nil), writer, directory.Users, directory.Everyone); !r.Read.MetBy(is) {
 				shown.Warnings = append(shown.Warnings, fmt.Sprintf("%s may write only with the right to read, too", s.describeEntry(writer)))
 			}
 		}
@@ -99,12 +100,12 @@ func (svc *RulesService) SetRule(ctx context.Context, by route.Identity, request
 }
 
 // AdmitOnlyUsers sets the rule of the whole wiki, inside a change of the directory. Rules must have been activated.
-func (svc *RulesService) AdmitOnlyUsers(ctx context.Context, s *State, by route.Identity) error {
-	users := Condition{{Users}}
-	return svc.putRule(ctx, svc.policyOf(s), by, "", Rule{Read: users, Write: users, Own: true})
+func (svc *RulesService) AdmitOnlyUsers(ctx context.Context, s *directory.State, by route.Identity) error {
+	users := directory.Condition{{directory.Users}}
+	return svc.putRule(ctx, svc.policyOf(s), by, "", directory.Rule{Read: users, Write: users, Own: true})
 }
 
-func (svc *RulesService) putRule(ctx context.Context, s policy, by route.Identity, folder string, r Rule) error {
+func (svc *RulesService) putRule(ctx context.Context, s policy, by route.Identity, folder string, r directory.Rule) error {
 	shown := s.describeRule(folder, r)
 	return svc.dir.PutRule(ctx, folder, r, audit.Note(by, "set the rule for %s: read %s; write %s", shown.Folder, shown.Read, shown.Write))
 }
@@ -117,9 +118,9 @@ func (svc *RulesService) RemoveRule(ctx context.Context, by route.Identity, fold
 	}
 	return svc.change(func(s policy) error {
 		if s.Rule(folder).Removed() {
-			return route.Refuse(http.StatusNotFound, "no_rule", "list them: erwik access ls", "%s has no rule of its own", ShownFolder(folder))
+			return route.Refuse(http.StatusNotFound, "no_rule", "list them: erwik access ls", "%s has no rule of its own", directory.ShownFolder(folder))
 		}
-		return svc.dir.PutRule(ctx, folder, Rule{}, audit.Note(by, "removed the rule for %s", ShownFolder(folder)))
+		return svc.dir.PutRule(ctx, folder, directory.Rule{}, audit.Note(by, "removed the rule for %s", directory.ShownFolder(folder)))
 	})
 }
 
@@ -137,17 +138,17 @@ func (svc *RulesService) parseFolder(folder string) (string, error) {
 
 // parseList turns names into the entries of a condition. Admins need no entry.
 func (s policy) parseList(field string, names []string) (entries []string, err error) {
-	if len(names) == 0 || len(names) > MaxNamed {
-		return nil, route.BadRequest(field, "name 1 to %d of: everyone, users, admins, @group, a user", MaxNamed)
+	if len(names) == 0 || len(names) > directory.MaxNamed {
+		return nil, route.BadRequest(field, "name 1 to %d of: everyone, users, admins, @group, a user", directory.MaxNamed)
 	}
 	entries = []string{}
 	for _, name := range names {
-		entry := FoldName(name)
+		entry := directory.FoldName(name)
 		if group, isGroup := strings.CutPrefix(entry, "@"); isGroup {
 			entry, err = s.FindGroup(group)
-		} else if entry == Admins {
+		} else if entry == directory.Admins {
 			continue
-		} else if entry != Everyone && entry != Users {
+		} else if entry != directory.Everyone && entry != directory.Users {
 			entry, err = s.FindUser(name)
 		}
 		if err != nil {
@@ -164,27 +165,27 @@ func (svc *RulesService) ConflictFindings() (all []api.Finding, err error) {
 	rules, err := svc.List()
 	for _, r := range rules {
 		for _, warning := range r.Warnings {
-			all = append(all, Finding(api.LevelNote, warning, "see: erwik access ls"))
+			all = append(all, directory.Finding(api.LevelNote, warning, "see: erwik access ls"))
 		}
 	}
 	return all, err
 }
 
 // UnusedFindings reports the rules whose folders may be misspelled.
-func (svc *RulesService) UnusedFindings(s *State) []api.Finding {
+func (svc *RulesService) UnusedFindings(s *directory.State) []api.Finding {
 	unused, err := svc.unusedRules(s)
 	if err != nil {
-		return []api.Finding{Finding(api.LevelAct, "look for pages under the rules: "+err.Error(), "restart the node")}
+		return []api.Finding{directory.Finding(api.LevelAct, "look for pages under the rules: "+err.Error(), "restart the node")}
 	}
 	if len(unused) == 0 {
 		return nil
 	}
-	return []api.Finding{Finding(api.LevelNote, "no page has ever stood under the rule for "+words.List(unused),
+	return []api.Finding{directory.Finding(api.LevelNote, "no page has ever stood under the rule for "+words.List(unused),
 		"check the name and its capitals; to remove a rule: erwik access rm "+words.Quote(unused[0]))}
 }
 
 // unusedRules returns the folders with a rule in which no page or file has ever stood.
-func (svc *RulesService) unusedRules(s *State) (folders []string, err error) {
+func (svc *RulesService) unusedRules(s *directory.State) (folders []string, err error) {
 	for _, folder := range s.RulesIn("") {
 		if folder == "" || svc.cfg.EverHeld == nil {
 			continue

@@ -8,6 +8,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 // Caller is all that rights depend on, besides the records. The zero value is a visitor.
@@ -20,7 +21,7 @@ type Caller struct {
 }
 
 // Principal returns the rights of a caller who has been authenticated in a state. It is cheap enough for each request.
-func (svc *RulesService) Principal(s *State, who Caller) route.Principal {
+func (svc *RulesService) Principal(s *directory.State, who Caller) route.Principal {
 	return svc.policyOf(s).principal(who)
 }
 
@@ -34,16 +35,16 @@ func (s policy) principal(who Caller) route.Principal {
 }
 
 // decide is the only place where rules become rights. Writing needs the right to read as well.
-func (s policy) decide(who Caller, rules iter.Seq2[string, Rule]) route.Principal {
-	p, role, is := route.Principal{Accounts: true}, api.RoleReader, []string{Everyone}
+func (s policy) decide(who Caller, rules iter.Seq2[string, directory.Rule]) route.Principal {
+	p, role, is := route.Principal{Accounts: true}, api.RoleReader, []string{directory.Everyone}
 	switch {
 	case who.User != "":
 		p.Identity, role = route.Identity{User: who.User, Name: s.UserName(who.User), Token: who.Token}, s.User(who.User).Role
 		p.DisplayName = s.DisplayName(who.User)
 		p.Language, _ = i18n.Parse(s.Language(who.User).Tag) // a later release may know more
-		is = append(s.GroupsOf(who.User, SplitProxyGroups(who.ProxyGroups)), Everyone, Users, who.User)
+		is = append(s.GroupsOf(who.User, directory.SplitProxyGroups(who.ProxyGroups)), directory.Everyone, directory.Users, who.User)
 	case who.EditToken:
-		role, is = api.RoleEditor, append(is, Users)
+		role, is = api.RoleEditor, append(is, directory.Users)
 	case who.Unlocked:
 		role = api.RoleEditor
 	}
@@ -55,7 +56,7 @@ func (s policy) decide(who Caller, rules iter.Seq2[string, Rule]) route.Principa
 		}
 	}
 	if who.Token != "" {
-		role = NarrowerRole(role, s.Token(who.Token).Role)
+		role = directory.NarrowerRole(role, s.Token(who.Token).Role)
 	}
 	if t := s.Token(who.Token); t.Limited() {
 		p.Limits = &route.Limits{Subjects: t.Subjects, Buckets: t.Buckets}
@@ -66,7 +67,7 @@ func (s policy) decide(who Caller, rules iter.Seq2[string, Rule]) route.Principa
 	}
 	p.Reads, p.Writes = route.NewScope(reads), route.NewScope(writes)
 	p.Grants = p.Grants.If(!p.Reads.Empty(), route.ReadSome).If(p.Reads.Has(""), route.Read).If(p.Reads == nil, route.ReadAll).
-		If(!p.Writes.Empty(), route.EditSome).If(p.Writes.Has("") || edits && slices.Contains(is, Users) && p.Reads.Has(""), route.Edit).
+		If(!p.Writes.Empty(), route.EditSome).If(p.Writes.Has("") || edits && slices.Contains(is, directory.Users) && p.Reads.Has(""), route.Edit).
 		If(who.User != "", route.Account).If(who.Monitor || who.Token != "", route.Monitor).
 		If(role == api.RoleAdmin, route.Admin, route.Monitor)
 	return p
@@ -78,7 +79,7 @@ func (svc *RulesService) Audience(name string) string {
 	if err != nil || s.Awaiting() {
 		return "unknown " + name
 	}
-	if _, r := s.RuleOf(name); !r.Read.MetBy([]string{Everyone}) {
+	if _, r := s.RuleOf(name); !r.Read.MetBy([]string{directory.Everyone}) {
 		return fmt.Sprint(r.Read)
 	}
 	return ""

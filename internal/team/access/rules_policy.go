@@ -5,6 +5,7 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 const (
@@ -14,7 +15,7 @@ const (
 
 // policy is a state of the directory, with the results that were computed from it.
 type policy struct {
-	*State
+	*directory.State
 	*cache
 }
 
@@ -26,7 +27,7 @@ type cache struct {
 	entriesOfUsers func() map[string][]string                // see indexEntries
 }
 
-func newCache(s *State) *cache {
+func newCache(s *directory.State) *cache {
 	return &cache{
 		version:        s.Version,
 		principals:     lru.New[Caller, route.Principal](cachedCallers, nil),
@@ -36,7 +37,7 @@ func newCache(s *State) *cache {
 }
 
 // policyOf shares one cache among all users of a version. A request that still has an older state gets an empty one.
-func (svc *RulesService) policyOf(s *State) policy {
+func (svc *RulesService) policyOf(s *directory.State) policy {
 	known := svc.cache.Load()
 	if known != nil && known.version == s.Version {
 		return policy{s, known}
@@ -49,7 +50,7 @@ func (svc *RulesService) policyOf(s *State) policy {
 }
 
 // withRules returns the policy that would hold if some folders had other rules.
-func (s policy) withRules(rules map[string]Rule) policy {
+func (s policy) withRules(rules map[string]directory.Rule) policy {
 	next := s.WithRules(rules)
 	fresh := newCache(next)
 	fresh.entriesOfUsers = s.entriesOfUsers // no rule changes them
@@ -58,10 +59,10 @@ func (s policy) withRules(rules map[string]Rule) policy {
 
 // read computes a result from the current policy.
 func read[T any](svc *RulesService, fn func(policy) (T, error)) (T, error) {
-	return Read(svc.dir, func(s *State) (T, error) { return fn(svc.policyOf(s)) })
+	return directory.Read(svc.dir, func(s *directory.State) (T, error) { return fn(svc.policyOf(s)) })
 }
 
 // change runs fn on the current policy, inside a change of the directory.
 func (svc *RulesService) change(fn func(policy) error) error {
-	return svc.dir.Change(func(s *State) error { return fn(svc.policyOf(s)) })
+	return svc.dir.Change(func(s *directory.State) error { return fn(svc.policyOf(s)) })
 }

@@ -4,13 +4,14 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 // This file turns the conditions of rules into the people who meet them.
 
 // gainers names who meets to, but not from. Admins read everything, and never count.
-func (s policy) gainers(from, to Condition) (names []string) {
-	visitor, newUser := []string{Everyone}, []string{Everyone, Users}
+func (s policy) gainers(from, to directory.Condition) (names []string) {
+	visitor, newUser := []string{directory.Everyone}, []string{directory.Everyone, directory.Users}
 	gains := func(is []string) bool { return to.MetBy(is) && !from.MetBy(is) }
 	if gains(visitor) {
 		names = append(names, "visitors")
@@ -27,12 +28,12 @@ func (s policy) gainers(from, to Condition) (names []string) {
 
 // gainingGroups returns the groups through which somebody can meet to, but not from. Their members need not
 // be known: a proxy names a user's groups only for one request.
-func (s policy) gainingGroups(from, to Condition) (ids []string) {
+func (s policy) gainingGroups(from, to directory.Condition) (ids []string) {
 	for _, list := range from {
 		others := slices.DeleteFunc(slices.Concat(to...), func(entry string) bool {
 			return !s.HasGroup(entry) || slices.Contains(list, entry)
 		})
-		is := append([]string{Everyone, Users}, others...)
+		is := append([]string{directory.Everyone, directory.Users}, others...)
 		if to.MetBy(is) && !from.MetBy(is) {
 			ids = append(ids, others...)
 		}
@@ -53,24 +54,24 @@ func (s policy) usersWho(test func(is []string) bool) (names []string) {
 }
 
 // indexEntries returns the entries of rules that admit each user who is no admin.
-func indexEntries(s *State) map[string][]string {
+func indexEntries(s *directory.State) map[string][]string {
 	entries := map[string][]string{}
 	for id, u := range s.Users() {
 		if u.Role != api.RoleAdmin {
-			entries[id] = append(s.GroupsOf(id, nil), Everyone, Users, id)
+			entries[id] = append(s.GroupsOf(id, nil), directory.Everyone, directory.Users, id)
 		}
 	}
 	return entries
 }
 
 // readersOf names who meets a condition. It is nil for everybody.
-func (s policy) readersOf(c Condition) []string {
+func (s policy) readersOf(c directory.Condition) []string {
 	switch {
-	case c.MetBy([]string{Everyone}):
+	case c.MetBy([]string{directory.Everyone}):
 		return nil
-	case c.MetBy([]string{Everyone, Users}):
+	case c.MetBy([]string{directory.Everyone, directory.Users}):
 		return []string{"all users"}
 	}
-	nobody := Condition{{}}
+	nobody := directory.Condition{{}}
 	return append([]string{}, s.gainers(nobody, c)...)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 // EditTokenHolders stands for the holders of the shared token in [api.Rights]. No user can have that name.
@@ -25,18 +26,18 @@ func (svc *RulesService) Rights(by route.Principal, name string, unlocked bool) 
 	}
 	return read(svc, func(s policy) (api.Rights, error) {
 		folder, r := s.RuleOf(name)
-		rights := api.Rights{Path: ShownFolder(name), Rule: s.describeRule(folder, r), Readers: []string{}, Writers: []string{}}
+		rights := api.Rights{Path: directory.ShownFolder(name), Rule: s.describeRule(folder, r), Readers: []string{}, Writers: []string{}}
 		rights.ProxyGroups = svc.cfg.ProxyGroups && slices.ContainsFunc(r.Entries(), s.HasGroup)
 		byName := slices.SortedFunc(s.UserIDs(), func(a, b string) int { return strings.Compare(s.User(a).Name, s.User(b).Name) })
 		byName = slices.DeleteFunc(byName, func(user string) bool { return s.Standing(user).Suspended })
-		rules := maps.All(map[string]Rule{folder: r})
+		rules := maps.All(map[string]directory.Rule{folder: r})
 		for _, user := range append([]string{""}, byName...) {
 			p := s.decide(Caller{User: user, Unlocked: unlocked}, rules)
 			if p.CanRead(name) {
-				rights.Readers = append(rights.Readers, cmp.Or(p.Name, Everyone))
+				rights.Readers = append(rights.Readers, cmp.Or(p.Name, directory.Everyone))
 			}
 			if p.CanWrite(name) {
-				rights.Writers = append(rights.Writers, cmp.Or(p.Name, Everyone))
+				rights.Writers = append(rights.Writers, cmp.Or(p.Name, directory.Everyone))
 			}
 		}
 		visitor, holder := s.decide(Caller{}, rules), s.decide(Caller{EditToken: true}, rules)

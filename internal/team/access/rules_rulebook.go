@@ -9,6 +9,7 @@ import (
 
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/audit"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 // rulebook implements [route.Rulebook]. All rules that it writes lack Own, so they only narrow.
@@ -21,7 +22,7 @@ type rulebook struct {
 }
 
 type plannedRule struct {
-	rule   Rule
+	rule   directory.Rule
 	source string // the folder from which it comes
 }
 
@@ -32,7 +33,7 @@ func (svc *RulesService) Rulebook(by route.Principal) (route.Rulebook, error) {
 		return nil, err
 	}
 	if s.Awaiting() {
-		return nil, ErrAwaiting
+		return nil, directory.ErrAwaiting
 	}
 	now := svc.policyOf(s)
 	return &rulebook{service: svc, by: by, present: now, future: now}, nil
@@ -57,7 +58,7 @@ func (b *rulebook) Compare(from, to string) route.ReaderChange {
 	fromFolder, before := s.RuleOf(from)
 	toFolder, after := s.RuleOf(to)
 	folders := [2]string{fromFolder, toFolder}
-	change := route.ReaderChange{From: ShownFolder(fromFolder), To: ShownFolder(toFolder)}
+	change := route.ReaderChange{From: directory.ShownFolder(fromFolder), To: directory.ShownFolder(toFolder)}
 	if fromFolder == toFolder {
 		return change
 	}
@@ -82,7 +83,7 @@ func (b *rulebook) Follow(from, to string) (copies []string, err error) {
 	if from == "" || len(b.future.RulesIn(to)) > 0 {
 		return nil, nil
 	}
-	copied := map[string]Rule{}
+	copied := map[string]directory.Rule{}
 	for _, source := range b.present.RulesIn(from) {
 		if !b.by.Reads.Has(source) {
 			continue
@@ -118,7 +119,7 @@ func (b *rulebook) Hide(old, renamed string) error {
 	return nil
 }
 
-func (b *rulebook) plan(folder string, r Rule, source string) error {
+func (b *rulebook) plan(folder string, r directory.Rule, source string) error {
 	if _, err := b.service.cfg.ParseFolder(folder); err != nil {
 		return err
 	}
@@ -127,7 +128,7 @@ func (b *rulebook) plan(folder string, r Rule, source string) error {
 	}
 	r.Own = false
 	b.planned[folder] = plannedRule{r, source}
-	return CheckRoom(FullOfRules, b.present.RuleCount()+len(b.planned)-1, MaxRules)
+	return directory.CheckRoom(directory.FullOfRules, b.present.RuleCount()+len(b.planned)-1, directory.MaxRules)
 }
 
 // Save keeps a rule in force that was set since the plan was made.
@@ -141,7 +142,7 @@ func (b *rulebook) Save(ctx context.Context) error {
 			if !reflect.DeepEqual(now.Rule(folder), b.present.Rule(folder)) {
 				p.rule = p.rule.And(now.Rule(folder))
 			}
-			why := audit.Note(b.by.Identity, "copied the rule for %s to %s, with a move", ShownFolder(p.source), folder)
+			why := audit.Note(b.by.Identity, "copied the rule for %s to %s, with a move", directory.ShownFolder(p.source), folder)
 			if err := b.service.dir.PutRule(ctx, folder, p.rule, why); err != nil {
 				return err
 			}

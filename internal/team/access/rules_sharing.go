@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 // Level is what somebody may do in a folder.
@@ -47,11 +48,11 @@ func (svc *RulesService) SharingOf(name string) (Sharing, error) {
 	return read(svc, func(s policy) (Sharing, error) {
 		governed, r := s.RuleOf(folder)
 		shown := Sharing{
-			Users: levelOf(r, []string{Everyone, Users}, nil), Visitors: levelOf(r, []string{Everyone}, nil),
+			Users: levelOf(r, []string{directory.Everyone, directory.Users}, nil), Visitors: levelOf(r, []string{directory.Everyone}, nil),
 			Own: !s.Rule(folder).Removed(), Version: fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, governed, r))),
 			Below: slices.DeleteFunc(s.RulesIn(folder), func(below string) bool { return below == folder }),
 		}
-		shown.Inherited = s.describeRule("", Rule{})
+		shown.Inherited = s.describeRule("", directory.Rule{})
 		if folder != "" {
 			shown.Inherited = s.describeRule(s.RuleOf(folder[:max(0, strings.LastIndexByte(folder, '/'))]))
 		}
@@ -59,7 +60,7 @@ func (svc *RulesService) SharingOf(name string) (Sharing, error) {
 		for _, id := range slices.Concat(slices.Collect(s.GroupIDs()), slices.Collect(s.UserIDs())) {
 			party := Party{Name: s.describeEntry(id), DisplayName: s.DisplayName(id)}
 			if slices.Contains(named, id) {
-				party.Level = levelOf(r, []string{Everyone, Users, id}, s.GroupsOf(id, nil))
+				party.Level = levelOf(r, []string{directory.Everyone, directory.Users, id}, s.GroupsOf(id, nil))
 				shown.Parties = append(shown.Parties, party)
 			} else if s.User(id).Role != api.RoleAdmin {
 				shown.Others = append(shown.Others, party)
@@ -73,7 +74,7 @@ func (svc *RulesService) SharingOf(name string) (Sharing, error) {
 }
 
 // levelOf returns what a rule gives to entries. A right to write that comes only through groups stays with those.
-func levelOf(r Rule, is, groups []string) Level {
+func levelOf(r directory.Rule, is, groups []string) Level {
 	switch {
 	case !r.Read.MetBy(slices.Concat(is, groups)):
 		return LevelNone
@@ -86,7 +87,7 @@ func levelOf(r Rule, is, groups []string) Level {
 // Request returns the rule for a folder that has the levels of Parties, Users and Visitors.
 func (sharing Sharing) Request(folder string) api.RuleRequest {
 	request := api.RuleRequest{Folder: folder}
-	all := append([]Party{{Name: Users, Level: sharing.Users}, {Name: Everyone, Level: sharing.Visitors}}, sharing.Parties...)
+	all := append([]Party{{Name: directory.Users, Level: sharing.Users}, {Name: directory.Everyone, Level: sharing.Visitors}}, sharing.Parties...)
 	for _, party := range all {
 		if party.Level == LevelRead || party.Level == LevelWrite {
 			request.Read = append(request.Read, party.Name)
@@ -96,10 +97,10 @@ func (sharing Sharing) Request(folder string) api.RuleRequest {
 		}
 	}
 	if len(request.Read) == 0 {
-		request.Read = []string{Admins}
+		request.Read = []string{directory.Admins}
 	}
 	if len(request.Write) == 0 {
-		request.Write = []string{Admins}
+		request.Write = []string{directory.Admins}
 	}
 	return request
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/team/access/claims"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 // Options names the sources of identities besides passwords. The zero value has none.
@@ -28,9 +29,9 @@ func (o Options) Enabled() bool { return o.Issuer != "" || o.UserHeader != "" }
 // Links are those with which admins invite people.
 type SsoLinks interface {
 	// Check returns the ticket for the code of a valid link, or a refusal.
-	Check(s *State, code string) (Ticket, error)
+	Check(s *directory.State, code string) (Ticket, error)
 	// Of returns the links of a user that still work.
-	Of(s *State, user string) ([]Ticket, error)
+	Of(s *directory.State, user string) ([]Ticket, error)
 }
 
 // Config configures a [Service].
@@ -43,12 +44,12 @@ type SsoConfig struct {
 
 // Service is safe for concurrent use.
 type SsoService struct {
-	dir *Directory
+	dir *directory.Directory
 	cfg SsoConfig
 }
 
 // New returns a service, which starts no goroutine.
-func NewSso(dir *Directory, cfg SsoConfig) *SsoService { return &SsoService{dir, cfg} }
+func NewSso(dir *directory.Directory, cfg SsoConfig) *SsoService { return &SsoService{dir, cfg} }
 
 // Claims is what a provider or a proxy has confirmed about a person.
 type Claims struct {
@@ -63,15 +64,15 @@ type Claims struct {
 }
 
 // Identity returns the issuer and the subject.
-func (c Claims) Identity() ExternalID {
-	return ExternalID{Issuer: c.Issuer, Subject: c.Subject}
+func (c Claims) Identity() directory.ExternalID {
+	return directory.ExternalID{Issuer: c.Issuer, Subject: c.Subject}
 }
 
 // HasAdmin reports whether an admin can log in at this node by single sign-on.
-func (svc *SsoService) HasAdmin(s *State) bool {
+func (svc *SsoService) HasAdmin(s *directory.State) bool {
 	for id, u := range s.Users() {
 		byProvider := u.External.Issuer != "" && u.External.Issuer == svc.cfg.Issuer
-		byProxy := u.External.Issuer == ProxyIssuer && svc.cfg.UserHeader != ""
+		byProxy := u.External.Issuer == directory.ProxyIssuer && svc.cfg.UserHeader != ""
 		if u.Role == api.RoleAdmin && !s.Standing(id).Suspended && (byProvider || byProxy) {
 			return true
 		}
@@ -80,22 +81,22 @@ func (svc *SsoService) HasAdmin(s *State) bool {
 }
 
 // LockOutFindings reports settings under which no admin can log in here.
-func (svc *SsoService) LockOutFindings(s *State) []api.Finding {
+func (svc *SsoService) LockOutFindings(s *directory.State) []api.Finding {
 	if !s.Settings.NoPasswords || svc.HasAdmin(s) {
 		return nil
 	}
-	return []api.Finding{Finding(api.LevelAct,
+	return []api.Finding{directory.Finding(api.LevelAct,
 		"passwords are off, and no admin can log in at this node by single sign-on",
 		"start it with single sign-on, or on its machine: erwik logins set --passwords=true --data DIR")}
 }
 
 // SignUpFindings warns of a provider that admits the whole world.
-func (svc *SsoService) SignUpFindings(s *State) []api.Finding {
+func (svc *SsoService) SignUpFindings(s *directory.State) []api.Finding {
 	limit := s.Settings.SignUp
 	if svc.cfg.Issuer != claims.Google || limit.InvitedOnly || len(limit.Domains)+len(limit.Groups) > 0 {
 		return nil
 	}
-	return []api.Finding{Finding(api.LevelNote,
+	return []api.Finding{directory.Finding(api.LevelNote,
 		"anybody with a Google account can become a user, unless the client is internal to your organization",
 		"erwik logins set --sign-up-domain DOMAIN, or --invited-only")}
 }

@@ -14,11 +14,12 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/internal/team/access/audit"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 // Provision returns the user with an identity, who is created or updated if need be. Only an invitation leads a new
 // identity to an existing user. Call it inside a change of the directory, whose state does not show what it writes.
-func (svc *SsoService) Provision(ctx context.Context, s *State, c Claims) (id string, err error) {
+func (svc *SsoService) Provision(ctx context.Context, s *directory.State, c Claims) (id string, err error) {
 	for _, p := range c.Problems {
 		svc.warnAboutClaim(c, p.Claim, p.Why)
 	}
@@ -35,14 +36,14 @@ func (svc *SsoService) warnAboutClaim(c Claims, claim, why string) {
 }
 
 // saveUser creates, binds or updates the user of an identity.
-func (svc *SsoService) saveUser(ctx context.Context, s *State, c Claims) (id string, err error) {
+func (svc *SsoService) saveUser(ctx context.Context, s *directory.State, c Claims) (id string, err error) {
 	switch {
 	case s.Awaiting():
-		return "", ErrAwaiting
+		return "", directory.ErrAwaiting
 	case svc.dir.Doubts().Joining: // an account would make the join fail
-		return "", ErrJoining
-	case c.Subject == "" || len(c.Subject) > MaxSubject || !utf8.ValidString(c.Subject):
-		return "", route.BadRequest("identity", "want 1 to %d bytes of UTF-8", MaxSubject)
+		return "", directory.ErrJoining
+	case c.Subject == "" || len(c.Subject) > directory.MaxSubject || !utf8.ValidString(c.Subject):
+		return "", route.BadRequest("identity", "want 1 to %d bytes of UTF-8", directory.MaxSubject)
 	}
 	invited, err := svc.invitee(s, c)
 	if err != nil {
@@ -59,7 +60,7 @@ func (svc *SsoService) saveUser(ctx context.Context, s *State, c Claims) (id str
 }
 
 // create adds a newcomer. The ID is a hash of the identity, so both sides of a partition create the same user.
-func (svc *SsoService) create(ctx context.Context, s *State, c Claims) (id string, err error) {
+func (svc *SsoService) create(ctx context.Context, s *directory.State, c Claims) (id string, err error) {
 	id = fmt.Sprintf("%.16x", sha256.Sum256([]byte(c.Issuer+"\x00"+c.Subject)))
 	known := s.KnowsIdentity(c.Identity())
 	rebound := s.HasUser(id)
@@ -70,19 +71,19 @@ func (svc *SsoService) create(ctx context.Context, s *State, c Claims) (id strin
 		svc.cfg.Logger.Warn("single sign-on: a newcomer is refused", "issuer", c.Issuer, "why", err)
 		return "", err
 	}
-	if err := CheckRoom(FullOfUsers, s.UserCount(), MaxUsers); err != nil {
+	if err := directory.CheckRoom(directory.FullOfUsers, s.UserCount(), directory.MaxUsers); err != nil {
 		return "", err
 	}
-	u := User{Name: s.FreeNameLike(c.Name), Role: cmp.Or(svc.cfg.Role, api.RoleReader), External: c.Identity()}
+	u := directory.User{Name: s.FreeNameLike(c.Name), Role: cmp.Or(svc.cfg.Role, api.RoleReader), External: c.Identity()}
 	u = svc.withClaims(s, u, c)
 	why := audit.Note(route.Identity{Name: u.Name}, "joined as %s through single sign-on, with the identity %q", u.Role, c.Subject)
 	return id, s.UpdateUser(ctx, id, u, why)
 }
 
 // refresh stores what has changed at the provider. Most logins write nothing, because logs are never pruned.
-func (svc *SsoService) refresh(ctx context.Context, s *State, id string, c Claims) error {
+func (svc *SsoService) refresh(ctx context.Context, s *directory.State, id string, c Claims) error {
 	if s.Standing(id).Suspended {
-		return ErrSuspended
+		return directory.ErrSuspended
 	}
 	old := s.User(id)
 	u := svc.withClaims(s, old, c)
@@ -110,15 +111,15 @@ func (svc *SsoService) refresh(ctx context.Context, s *State, id string, c Claim
 
 // withClaims returns a user with the groups and the address of a login. An address that somebody has changed or
 // removed in the wiki stays so. A proxy's groups count only for one request.
-func (svc *SsoService) withClaims(s *State, u User, c Claims) User {
-	if c.Issuer == ProxyIssuer {
+func (svc *SsoService) withClaims(s *directory.State, u directory.User, c Claims) directory.User {
+	if c.Issuer == directory.ProxyIssuer {
 		return u
 	}
 	u.Claimed, u.ClaimedAt = svc.groupsToKeep(s, c), svc.cfg.Clock().Unix()
 	if c.Email == "" {
 		return u
 	}
-	if err := CheckEmail(c.Email); err != nil {
+	if err := directory.CheckEmail(c.Email); err != nil {
 		svc.warnAboutClaim(c, "email", err.Error())
 		return u
 	}
@@ -131,12 +132,12 @@ func (svc *SsoService) withClaims(s *State, u User, c Claims) User {
 
 // claimedDisplay returns the record of a user after a login by single sign-on, and whether that differs.
 // A name that somebody has changed or removed in the wiki stays so.
-func claimedDisplay(s *State, id, claimed string) (next Display, differs bool, err error) {
+func claimedDisplay(s *directory.State, id, claimed string) (next directory.Display, differs bool, err error) {
 	next = s.Display(id)
 	if claimed == "" || claimed == next.Claimed {
 		return next, false, nil
 	}
-	name, err := ParseDisplayName(claimed)
+	name, err := directory.ParseDisplayName(claimed)
 	if err != nil || name == "" || name == next.Claimed {
 		return next, false, err
 	}

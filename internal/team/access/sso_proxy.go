@@ -7,6 +7,7 @@ import (
 
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/claims"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 // NamesUser reports whether a request has the header with a user's name. Only that of a trusted proxy counts.
@@ -20,21 +21,21 @@ func (svc *SsoService) ProxyGroups(r *http.Request) string {
 }
 
 // ProxyUser returns the user whom a trusted proxy has named, and a state that has this user.
-func (svc *SsoService) ProxyUser(r *http.Request, s *State) (_ *State, user string, err error) {
+func (svc *SsoService) ProxyUser(r *http.Request, s *directory.State) (_ *directory.State, user string, err error) {
 	names := r.Header.Values(svc.cfg.UserHeader)
 	if len(names) > 1 {
 		return nil, "", route.BadRequest(svc.cfg.UserHeader, "the header came twice; the proxy must replace it, not add it")
 	}
-	c := Claims{Issuer: ProxyIssuer, Subject: names[0], Name: names[0], DisplayName: r.Header.Get(svc.cfg.NameHeader)}
+	c := Claims{Issuer: directory.ProxyIssuer, Subject: names[0], Name: names[0], DisplayName: r.Header.Get(svc.cfg.NameHeader)}
 	if user = s.UserOf(c.Identity()); user != "" {
 		s, err = svc.followProxyName(r.Context(), s, user, c)
 		return s, user, err
 	}
-	c.Groups = SplitProxyGroups(svc.ProxyGroups(r))
-	if CheckEmail(c.Subject) == nil {
+	c.Groups = directory.SplitProxyGroups(svc.ProxyGroups(r))
+	if directory.CheckEmail(c.Subject) == nil {
 		c.Domain = claims.DomainOf(c.Subject)
 	}
-	err = svc.dir.Change(func(s *State) (err error) {
+	err = svc.dir.Change(func(s *directory.State) (err error) {
 		user, err = svc.Provision(r.Context(), s, c)
 		return err
 	})
@@ -42,23 +43,23 @@ func (svc *SsoService) ProxyUser(r *http.Request, s *State) (_ *State, user stri
 		return nil, "", err
 	}
 	if s, err = svc.dir.Current(); err == nil && s.User(user).Role == "" {
-		err = ErrRemoved
+		err = directory.ErrRemoved
 	}
 	return s, user, err
 }
 
 // followProxyName returns a state with the display name that a proxy has sent. Most requests change nothing.
-func (svc *SsoService) followProxyName(ctx context.Context, s *State, user string, c Claims) (*State, error) {
+func (svc *SsoService) followProxyName(ctx context.Context, s *directory.State, user string, c Claims) (*directory.State, error) {
 	if _, differs, _ := claimedDisplay(s, user, c.DisplayName); !differs || s.Standing(user).Suspended {
 		return s, nil
 	}
-	err := svc.dir.Change(func(*State) (err error) {
+	err := svc.dir.Change(func(*directory.State) (err error) {
 		svc.adoptDisplayName(ctx, user, c)
 		s, err = svc.dir.Current()
 		return err
 	})
 	if err == nil && s.User(user).Role == "" {
-		err = ErrRemoved
+		err = directory.ErrRemoved
 	}
 	return s, err
 }

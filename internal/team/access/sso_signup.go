@@ -12,12 +12,13 @@ import (
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/claims"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 // This file decides who becomes a user through single sign-on, and who is an invited one.
 
 // admit returns why a newcomer may not sign up. The text names the identity, which an admin needs to let them in.
-func admit(limit SignUpLimits, c Claims) error {
+func admit(limit directory.SignUpLimits, c Claims) error {
 	var why string
 	switch {
 	case limit.InvitedOnly:
@@ -32,21 +33,21 @@ func admit(limit SignUpLimits, c Claims) error {
 		return nil
 	}
 	flag := "--oidc-subject"
-	if c.Issuer == ProxyIssuer {
+	if c.Issuer == directory.ProxyIssuer {
 		flag = "--proxy-name"
 	}
 	next := fmt.Sprintf("ask an admin to invite you, or to run: erwik user add NAME --role ROLE %s %s", flag, words.Quote(c.Subject))
 	return route.Refuse(http.StatusForbidden, "sign_up", next, "%s (identity %q)", why, c.Subject)
 }
 
-func admitsSome(limit SignUpLimits, groups []string) bool {
+func admitsSome(limit directory.SignUpLimits, groups []string) bool {
 	return slices.ContainsFunc(groups, func(claimed string) bool {
 		return slices.Contains(limit.Groups, claimed) || slices.Contains(limit.Groups, strings.TrimPrefix(claimed, "/"))
 	})
 }
 
 // invitee returns the invited user whom an identity is to become, or "".
-func (svc *SsoService) invitee(s *State, c Claims) (id string, err error) {
+func (svc *SsoService) invitee(s *directory.State, c Claims) (id string, err error) {
 	owner := s.UserOf(c.Identity())
 	if c.Invitation == "" && owner != "" {
 		return "", nil
@@ -72,15 +73,15 @@ func (svc *SsoService) invitee(s *State, c Claims) (id string, err error) {
 	return t.User, nil
 }
 
-func canBind(s *State, id string) bool {
-	return s.User(id).External == ExternalID{} && !s.Factor(id).Enrolled()
+func canBind(s *directory.State, id string) bool {
+	return s.User(id).External == directory.ExternalID{} && !s.Factor(id).Enrolled()
 }
 
 // inviteeByAddress finds the only user who has an open link, no password, and an address that the provider
 // vouches for. Such a user has never logged in, so an admin has set that address.
-func (svc *SsoService) inviteeByAddress(s *State, c Claims) (id string, err error) {
+func (svc *SsoService) inviteeByAddress(s *directory.State, c Claims) (id string, err error) {
 	address := c.Email
-	if c.Issuer == ProxyIssuer {
+	if c.Issuer == directory.ProxyIssuer {
 		address = c.Subject
 	}
 	if c.Domain == "" || address == "" {
@@ -88,7 +89,7 @@ func (svc *SsoService) inviteeByAddress(s *State, c Claims) (id string, err erro
 	}
 	var found []string
 	for id, u := range s.Users() {
-		if claims.Lower(u.Email) != claims.Lower(address) || s.Password(id) != (Password{}) || !canBind(s, id) {
+		if claims.Lower(u.Email) != claims.Lower(address) || s.Password(id) != (directory.Password{}) || !canBind(s, id) {
 			continue
 		}
 		open, err := svc.cfg.Links.Of(s, id)
@@ -110,8 +111,8 @@ func (svc *SsoService) inviteeByAddress(s *State, c Claims) (id string, err erro
 }
 
 // bind gives an invited user an identity in place of a password. The new stamp uses up the link.
-func (svc *SsoService) bind(ctx context.Context, s *State, id string, c Claims) error {
-	if err := svc.dir.PutPassword(ctx, id, Password{Stamp: NewID()}, record.Note{}); err != nil {
+func (svc *SsoService) bind(ctx context.Context, s *directory.State, id string, c Claims) error {
+	if err := svc.dir.PutPassword(ctx, id, directory.Password{Stamp: directory.NewID()}, record.Note{}); err != nil {
 		return err
 	}
 	u := s.User(id)

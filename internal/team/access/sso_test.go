@@ -14,6 +14,7 @@ import (
 	. "github.com/erwik/erwik/internal/team/access/accesstest"
 	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/claims"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 // person returns claims with an address that the provider vouches for.
@@ -106,8 +107,8 @@ func TestLinkBindsAnIdentityOnce(t *testing.T) {
 
 func TestLinkDoesNotPassASecondFactor(t *testing.T) {
 	a, _, _ := ThreeReplicas(t)
-	a.Must(a.Directory.Change(func(s *access.State) error {
-		return s.UpdateFactor(t.Context(), Got(a.Accounts.User("ann")).ID, access.SecondFactor{Void: true}, audit.Note(ByOperator, "test"))
+	a.Must(a.Directory.Change(func(s *directory.State) error {
+		return s.UpdateFactor(t.Context(), Got(a.Accounts.User("ann")).ID, directory.SecondFactor{Void: true}, audit.Note(ByOperator, "test"))
 	}))
 	thief := person("thief")
 	thief.Invitation = a.LinkFor("ann", "")
@@ -212,7 +213,7 @@ func TestClaimedGroupsExpire(t *testing.T) {
 		time.Sleep(time.Hour - time.Second)
 		b.WantReaders("HR", "ann eva")
 		changed := b.Changed()
-		time.Sleep(time.Second + access.DoubtsEvery)
+		time.Sleep(time.Second + directory.DoubtsEvery)
 		select {
 		case <-changed:
 		default:

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -68,10 +69,10 @@ func (g *Signer) Renew(t Ticket) Ticket {
 }
 
 // Issue returns a ticket of a user that holds until one of the user's stamps changes.
-func (g *Signer) Issue(s *State, user string, ttl time.Duration) Ticket {
+func (g *Signer) Issue(s *directory.State, user string, ttl time.Duration) Ticket {
 	now := g.clock()
 	return Ticket{
-		Node: g.store.Node(), Epoch: s.Epoch, User: user, Session: NewID(), Issued: now.Unix(), Expires: now.Add(ttl).Unix(),
+		Node: g.store.Node(), Epoch: s.Epoch, User: user, Session: directory.NewID(), Issued: now.Unix(), Expires: now.Add(ttl).Unix(),
 		Stamp: s.Password(user).Stamp, Standing: s.Standing(user).Stamp, Factor: s.Factor(user).Stamp,
 	}
 }
@@ -95,7 +96,7 @@ func Parse(purpose Purpose, text string) (t Ticket, ok bool) {
 }
 
 // Valid reports whether a ticket still holds. Its signature must have been checked.
-func Valid(s *State, t Ticket, now time.Time) bool {
+func Valid(s *directory.State, t Ticket, now time.Time) bool {
 	exists := s.HasUser(t.User)
 	switch {
 	case now.Unix() >= t.Expires, !slices.Contains(s.Members, t.Node), s.Awaiting():

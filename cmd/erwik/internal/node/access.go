@@ -18,6 +18,7 @@ import (
 	"github.com/erwik/erwik/internal/team/access"
 	"github.com/erwik/erwik/internal/team/access/behind"
 	"github.com/erwik/erwik/internal/team/access/copies"
+	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/internal/team/access/journal"
 	accessweb "github.com/erwik/erwik/internal/team/access/web"
 	"github.com/erwik/erwik/internal/team/notify"
@@ -39,7 +40,7 @@ func (s *Config) checkAccounts() error {
 	a := &s.Accounts
 	issuer, err := url.Parse(a.OIDC.Issuer)
 	switch {
-	case a.Role != "" && access.CheckRole(api.Role(a.Role)) != nil:
+	case a.Role != "" && directory.CheckRole(api.Role(a.Role)) != nil:
 		return fmt.Errorf("--sso-role %q: want reader, editor or admin", a.Role)
 	case a.AuthHeader != "" && len(s.Proxies) == 0:
 		return errors.New("--auth-header needs --proxy: only a trusted proxy may name users")

@@ -10,7 +10,7 @@ import (
 	"github.com/erwik/erwik/internal/compute/runtime"
 	"github.com/erwik/erwik/internal/compute/runtime/volume"
 	"github.com/erwik/erwik/internal/state/blob"
-	"github.com/erwik/erwik/internal/team/access"
+	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/folder"
 )
@@ -100,7 +100,7 @@ func Restore(ctx context.Context, dir string, from io.Reader, o RestoreOptions) 
 	options := storage.RestoreOptions{AsNew: o.AsNew, Keep: []string{credit.SharedState}}
 	options.Set = append(options.Set, folder.Restored())
 	if o.EndLogins {
-		options.Set = append(options.Set, access.EndLogins())
+		options.Set = append(options.Set, directory.EndLogins())
 	}
 	about, err := storage.RestoreWith(ctx, storage.Config{Dir: dir}, from, options)
 	if err != nil {
@@ -115,7 +115,7 @@ func MayHaveUsers(b storage.Backup) bool {
 		return true
 	}
 	for _, item := range b.Inventory.Holds {
-		if item.Kind == access.BackupKind {
+		if item.Kind == directory.BackupKind {
 			return true
 		}
 	}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/internal/compute/runtime"
-	"github.com/erwik/erwik/internal/team/access"
+	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/merge"
 	"github.com/erwik/erwik/wiki/page"
@@ -65,7 +65,7 @@ func (n *Node) openStore() (err error) {
 	s := &n.cfg
 	n.store, err = storage.Open(storage.Config{
 		Dir: s.Data, Name: s.Name, Logger: n.log, Damaged: n.reportDamage, Fatal: s.Fatal, Quota: s.hosting.quota,
-		Urgent: []string{access.RecordPrefix, capabilityRecords}, Bulk: true,
+		Urgent: []string{directory.RecordPrefix, capabilityRecords}, Bulk: true,
 	})
 	if err != nil {
 		return ExplainData(s.Data, err)

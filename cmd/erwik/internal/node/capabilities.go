@@ -5,14 +5,14 @@ import (
 	"github.com/erwik/erwik/internal/compute/runtime"
 	"github.com/erwik/erwik/internal/operate/clock"
 	"github.com/erwik/erwik/internal/state/capability"
-	"github.com/erwik/erwik/internal/team/access"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 // supported lists the capabilities of this binary. A name is never removed.
 func supported() []string {
 	return []string{
-		"records", access.Capability, runtimeCapability, toll.Capability, kvCapability, clock.Capability,
-		access.EpochCapability, access.LoginsCapability, runtime.Capability, vouchersCapability,
+		"records", directory.Capability, runtimeCapability, toll.Capability, kvCapability, clock.Capability,
+		directory.EpochCapability, directory.LoginsCapability, runtime.Capability, vouchersCapability,
 	}
 }
 

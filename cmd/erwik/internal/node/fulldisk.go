@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/internal/lib/errno"
-	"github.com/erwik/erwik/internal/team/access"
+	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -26,7 +26,7 @@ func (n *Node) checkReadOnlyStart() error {
 	if !n.readOnly() {
 		return nil
 	}
-	asked, err := n.store.ReadState(access.EndLoginsState)
+	asked, err := n.store.ReadState(directory.EndLoginsState)
 	if err != nil {
 		return err
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/erwik/erwik/internal/compute/broker"
 	"github.com/erwik/erwik/internal/compute/broker/retain"
 	"github.com/erwik/erwik/internal/compute/runtime/volume"
-	"github.com/erwik/erwik/internal/team/access"
 	"github.com/erwik/erwik/internal/team/access/behind"
+	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/internal/team/access/journal"
 	"github.com/erwik/erwik/internal/team/notify"
 	"github.com/erwik/erwik/storage"
@@ -58,7 +58,7 @@ func (n *Node) parts() []part {
 			name:     "access",
 			entries:  []string{journal.FileName},
 			findings: func() []api.Finding { return n.access.Findings() },
-			backup:   n.fromStore(access.Supplement),
+			backup:   n.fromStore(directory.Supplement),
 		}, {
 			name:     "provider",
 			check:    func(ctx context.Context) { n.accessWeb.Check(ctx) },

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/team/access"
+	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -13,11 +13,11 @@ import (
 // own, mostly after losing their disks.
 
 // HasAccounts keeps a wiki with accounts from taking a sponsor that it has not asked for.
-func (greeter) HasAccounts(greeting json.RawMessage) bool { return access.HasAccounts(greeting) }
+func (greeter) HasAccounts(greeting json.RawMessage) bool { return directory.HasAccounts(greeting) }
 
 // BringsAccounts keeps the admins of a stranger out.
 func (greeter) BringsAccounts(stranger, member json.RawMessage) bool {
-	return access.BringsAccounts(stranger, member)
+	return directory.BringsAccounts(stranger, member)
 }
 
 // KeptOut notes for doctor whether an address of --join leads to a stranger with accounts.

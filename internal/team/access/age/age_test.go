@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/team/access"
 	. "github.com/erwik/erwik/internal/team/access/accesstest"
 	"github.com/erwik/erwik/internal/team/access/age"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 func TestWikiIsNewForAWeek(t *testing.T) {
@@ -23,7 +23,7 @@ func TestWikiIsNewForAWeek(t *testing.T) {
 }
 
 func TestOnlyOlderWikisAskAboutReleases(t *testing.T) {
-	request := api.RuleRequest{Folder: "Pay", Read: []string{access.Users}, Write: []string{access.Users}}
+	request := api.RuleRequest{Folder: "Pay", Read: []string{directory.Users}, Write: []string{directory.Users}}
 	for name, created := range map[string]time.Time{"upgraded": {}, "late node": time.Now().Add(age.NewFor + time.Hour)} {
 		a := NewReplica(t, name[:4])
 		a.Save("Page")

@@ -9,6 +9,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/team/access"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 // wording turns the values of package access, which are English, into text for a reader.
@@ -116,7 +117,7 @@ func (w wording) action(text string) string {
 	}
 	if rest, found := strings.CutPrefix(text, "added the "); found {
 		role, name, _ := strings.Cut(rest, " ")
-		if access.CheckRole(api.Role(role)) == nil {
+		if directory.CheckRole(api.Role(role)) == nil {
 			return w.T("added the %s %s", w.role(api.Role(role)), name)
 		}
 	}

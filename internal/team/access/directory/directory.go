@@ -6,8 +6,7 @@
 //
 // A node never has content without its rule: see gate.go for later writes, and join.go for a new node.
 // [Doubts] tell when a node cannot know the present records.
-
-package access
+package directory
 
 import (
 	"cmp"
@@ -26,7 +25,7 @@ import (
 )
 
 // Config configures a [Directory].
-type DirectoryConfig struct {
+type Config struct {
 	Store        *storage.Store
 	Capabilities Capabilities
 	// Require makes this node refuse nodes without a capability.
@@ -46,7 +45,7 @@ type DirectoryConfig struct {
 // Directory is safe for concurrent use. Its writes check nothing: call those that depend on a state inside
 // [Directory.Change].
 type Directory struct {
-	cfg DirectoryConfig
+	cfg Config
 	tables
 	stop   func()
 	closed <-chan struct{}
@@ -62,7 +61,7 @@ type Directory struct {
 }
 
 // Open follows the records of a store until Close.
-func OpenDirectory(cfg DirectoryConfig) *Directory {
+func Open(cfg Config) *Directory {
 	d := &Directory{cfg: cfg, tables: openTables(cfg.Store)}
 	d.changed.Store(new(make(chan struct{})))
 	unwatch := cfg.Store.Watch(func(commits []storage.Committed) { d.advance(&d.synced, commits) }) // after the tables

@@ -1,4 +1,4 @@
-package access_test
+package directory_test
 
 import (
 	"errors"
@@ -11,6 +11,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access"
 	. "github.com/erwik/erwik/internal/team/access/accesstest"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 func TestNarrowerRightWins(t *testing.T) {
@@ -133,7 +134,7 @@ func TestRandomOrders(t *testing.T) {
 			case 0:
 				r.Restrict(folder, name)
 			case 1:
-				r.Set(name, api.UserRequest{Role: access.Roles[random.IntN(3)]})
+				r.Set(name, api.UserRequest{Role: directory.Roles[random.IntN(3)]})
 			case 2, 3:
 				if r.Save(page); !r.Visitor().CanRead(page) {
 					secrets = append(secrets, page)

@@ -1,12 +1,12 @@
-package access_test
+package directory_test
 
 import (
 	"errors"
 	"testing"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/team/access"
 	. "github.com/erwik/erwik/internal/team/access/accesstest"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 func TestEpochEndsLoginsAndLinks(t *testing.T) {
@@ -16,7 +16,7 @@ func TestEpochEndsLoginsAndLinks(t *testing.T) {
 	session := Got(b.Login("ann", GoodPassword))
 	link, _, err := b.Invitations.Invite(t.Context(), ByOperator, api.InvitationRequest{Name: "bob"})
 	b.Must(err)
-	request := access.EndLogins()
+	request := directory.EndLogins()
 	endLogins := func() {
 		a.Must(a.Store.PutState(request))
 		a.Must(a.Directory.EndLoginsIfAsked(t.Context()))
