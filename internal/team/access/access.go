@@ -27,6 +27,9 @@ import (
 	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/internal/team/access/journal"
+	"github.com/erwik/erwik/internal/team/access/links"
+	"github.com/erwik/erwik/internal/team/access/password"
+	"github.com/erwik/erwik/internal/team/access/ticket"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -69,7 +72,7 @@ type Control struct {
 
 	cfg   Config
 	sso   *SsoService
-	links *LinksLinks
+	links *links.Links
 }
 
 // The wiki gets only an Authority, and asks it at run time whether it has rules.
@@ -88,9 +91,9 @@ func Open(cfg Config) *Control {
 		SingleSignOn: cfg.SSO.Enabled(), MergeAccounts: cfg.MergeAccounts, Joining: cfg.Joining, Stuck: cfg.Stuck,
 		Logger: cfg.Logger, Clock: cfg.Clock,
 	})
-	signer := NewSigner(cfg.Store, cfg.Clock)
-	hasher := NewHasher(cmp.Or(cfg.HashMemory, Memory))
-	c.links = OpenLinks(c.Directory, cfg.Store, cfg.Clock)
+	signer := ticket.NewSigner(cfg.Store, cfg.Clock)
+	hasher := password.NewHasher(cmp.Or(cfg.HashMemory, password.Memory))
+	c.links = links.Open(c.Directory, cfg.Store, cfg.Clock)
 	c.sso = NewSso(c.Directory, SsoConfig{Options: cfg.SSO, Links: c.links, Logger: cfg.Logger, Clock: cfg.Clock})
 	c.Accounts = NewAccounts(c.Directory, AccountsConfig{Issuer: cfg.SSO.Issuer, Hasher: hasher, Links: c.links, Clock: cfg.Clock})
 	c.Rules = NewRules(c.Directory, RulesConfig{

@@ -11,6 +11,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/team/access/directory"
+	"github.com/erwik/erwik/internal/team/access/password"
 )
 
 // docs/LIMITS.md lists these limits.
@@ -28,7 +29,7 @@ type AccountsLinks interface {
 // Config configures a [Service].
 type AccountsConfig struct {
 	Issuer string // of OpenID Connect; empty without it
-	Hasher *Hasher
+	Hasher *password.Hasher
 	Links  AccountsLinks
 	Clock  func() time.Time
 }

@@ -15,6 +15,9 @@ import (
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/directory"
+	"github.com/erwik/erwik/internal/team/access/links"
+	"github.com/erwik/erwik/internal/team/access/password"
+	"github.com/erwik/erwik/internal/team/access/ticket"
 )
 
 // docs/LIMITS.md lists these limits.
@@ -42,9 +45,9 @@ type Rules interface {
 
 // Config configures a [Service].
 type InvitationsConfig struct {
-	Links    *LinksLinks
-	Signer   *Signer
-	Hasher   *Hasher
+	Links    *links.Links
+	Signer   *ticket.Signer
+	Hasher   *password.Hasher
 	Accounts Accounts
 	Logins   Logins
 	Rules    Rules
@@ -71,7 +74,7 @@ func (svc *InvitationsService) Invite(ctx context.Context, by route.Identity, re
 		return "", expires, route.BadRequest("ttl", "a link is valid for at most %.0fh", maxLinkTTL.Hours())
 	}
 	ttl = cmp.Or(ttl, linkTTL)
-	var t Ticket
+	var t ticket.Ticket
 	err = svc.dir.Change(func(s *directory.State) error {
 		user, why := directory.NewID(), record.Note{}
 		switch {
@@ -101,7 +104,7 @@ func (svc *InvitationsService) Invite(ctx context.Context, by route.Identity, re
 	if err != nil {
 		return "", expires, err
 	}
-	return svc.cfg.Signer.Sign(ForLink, t), unixTime(t.Expires), nil
+	return svc.cfg.Signer.Sign(ticket.ForLink, t), unixTime(t.Expires), nil
 }
 
 // List lists the links that still work, the newest first. Those for a first admin are not among them.

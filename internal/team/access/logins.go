@@ -13,6 +13,8 @@ import (
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/internal/team/access/journal"
+	"github.com/erwik/erwik/internal/team/access/password"
+	"github.com/erwik/erwik/internal/team/access/ticket"
 )
 
 // SingleSignOn turns confirmed identities into users.
@@ -25,8 +27,8 @@ type SingleSignOn interface {
 
 // Config configures a [Service].
 type LoginsConfig struct {
-	Signer *Signer
-	Hasher *Hasher
+	Signer *ticket.Signer
+	Hasher *password.Hasher
 	SSO    SingleSignOn
 	// Journals list logins and used codes.
 	Journals journal.Survey
@@ -39,9 +41,9 @@ type LoginsService struct {
 	dir      *directory.Directory
 	cfg      LoginsConfig
 	attempts *attempts
-	sessions *lru.Cache[string, Ticket]    // cookies whose signatures were verified
-	uses     *lru.Cache[string, Ticket]    // the same for the cookies of the idle timeout
-	noted    *lru.Cache[string, time.Time] // when noteLock last logged a lock
+	sessions *lru.Cache[string, ticket.Ticket] // cookies whose signatures were verified
+	uses     *lru.Cache[string, ticket.Ticket] // the same for the cookies of the idle timeout
+	noted    *lru.Cache[string, time.Time]     // when noteLock last logged a lock
 }
 
 // New returns a service, which starts no goroutine.
@@ -50,8 +52,8 @@ func NewLogins(dir *directory.Directory, cfg LoginsConfig) *LoginsService {
 		dir:      dir,
 		cfg:      cfg,
 		attempts: newAttempts(),
-		sessions: lru.New[string, Ticket](cachedLogins, nil),
-		uses:     lru.New[string, Ticket](cachedLogins, nil),
+		sessions: lru.New[string, ticket.Ticket](cachedLogins, nil),
+		uses:     lru.New[string, ticket.Ticket](cachedLogins, nil),
 		noted:    lru.New[string, time.Time](cachedLogins, nil),
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/erwik/erwik/internal/secret/guess"
 	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/internal/team/access/journal"
+	"github.com/erwik/erwik/internal/team/access/ticket"
 )
 
 // Wrong passwords count against the address and the name. A browser in which the user has logged in before shows a
@@ -83,8 +84,8 @@ func (a *attempts) beginKnown(now time.Time, browser string) (refund func(), err
 // beginLogin counts an attempt under a name, which leads to a user or to "".
 func (svc *LoginsService) beginLogin(s *directory.State, client Client, name, user string) (refund func(), err error) {
 	now := svc.cfg.Clock()
-	device, signed := Parse(ForDevice, client.Device)
-	if signed && device.User == user && Valid(s, device, now) {
+	device, signed := ticket.Parse(ticket.ForDevice, client.Device)
+	if signed && device.User == user && ticket.Valid(s, device, now) {
 		return svc.attempts.beginKnown(now, device.Session)
 	}
 	return svc.attempts.begin(now, client.Address, name)

@@ -14,6 +14,7 @@ import (
 	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/internal/team/access/journal"
+	"github.com/erwik/erwik/internal/team/access/ticket"
 )
 
 // A login is only a signed cookie. So that people can see and end theirs, each node notes those that it has signed.
@@ -69,7 +70,7 @@ func (svc *LoginsService) List(r *http.Request, name string) (api.Logins, error)
 	own := svc.session(s, r)
 	logins := api.Logins{Items: []api.Login{}, Unreached: report.Unreached}
 	for _, found := range report.Entries {
-		var t Ticket
+		var t ticket.Ticket
 		if err := json.Unmarshal(found.Ticket, &t); err != nil {
 			return logins, fmt.Errorf("read a login of %s: %w", found.Node, err)
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/internal/team/access/factor"
+	"github.com/erwik/erwik/internal/team/access/ticket"
 )
 
 // A second factor guards the login by password. Tokens have none, and single sign-on leaves it to the provider.
@@ -63,7 +64,7 @@ func (svc *LoginsService) AfterNewCredentials(user string) (Session, error) {
 func (svc *LoginsService) newStep(s *directory.State, user, secret string) Session {
 	t := svc.cfg.Signer.Issue(s, user, stepTTL)
 	t.Secret = secret
-	return Session{Step: &Step{Ticket: svc.cfg.Signer.Sign(ForStep, t), Name: s.UserName(user), Secret: secret}}
+	return Session{Step: &Step{Ticket: svc.cfg.Signer.Sign(ticket.ForStep, t), Name: s.UserName(user), Secret: secret}}
 }
 
 // FinishLogin takes the code for a [Step]. If that sets up the second factor, it returns the recovery codes.
@@ -75,8 +76,8 @@ func (svc *LoginsService) FinishLogin(
 	if err != nil {
 		return session, nil, err
 	}
-	t, signed := Parse(ForStep, step)
-	if !signed || !Valid(s, t, svc.cfg.Clock()) || !honorsPassword(s, t) {
+	t, signed := ticket.Parse(ticket.ForStep, step)
+	if !signed || !ticket.Valid(s, t, svc.cfg.Clock()) || !honorsPassword(s, t) {
 		return session, nil, errBadStep
 	}
 	f := s.Factor(t.User)

@@ -9,6 +9,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/directory"
+	"github.com/erwik/erwik/internal/team/access/ticket"
 )
 
 // Cookie is the name of the cookie that holds a login.
@@ -27,7 +28,7 @@ type Session struct {
 	// Step is set, and nothing else, while the login needs a second factor.
 	Step *Step
 
-	ticket Ticket
+	ticket ticket.Ticket
 }
 
 // The methods of logins.
@@ -53,15 +54,15 @@ func (svc *LoginsService) sessionIn(s *directory.State, user, method string) (Se
 	}
 	t := svc.cfg.Signer.Issue(s, user, ttl)
 	t.Method = method
-	session := Session{Value: svc.cfg.Signer.Sign(ForSession, t), Expires: time.Unix(t.Expires, 0), ticket: t}
+	session := Session{Value: svc.cfg.Signer.Sign(ticket.ForSession, t), Expires: time.Unix(t.Expires, 0), ticket: t}
 	if method == byPassword {
-		session.Device = svc.cfg.Signer.Sign(ForDevice, svc.cfg.Signer.Issue(s, user, DeviceTTL))
+		session.Device = svc.cfg.Signer.Sign(ticket.ForDevice, svc.cfg.Signer.Issue(s, user, DeviceTTL))
 	}
 	return session, nil
 }
 
 // completed fills in what the login of an older release does not say.
-func completed(s *directory.State, t Ticket) Ticket {
+func completed(s *directory.State, t ticket.Ticket) ticket.Ticket {
 	if t.Method != "" {
 		return t
 	}
@@ -73,9 +74,9 @@ func completed(s *directory.State, t Ticket) Ticket {
 }
 
 // honorsLogin is [ticket.Valid] with the present settings, which also hold for earlier logins.
-func honorsLogin(s *directory.State, t Ticket, now time.Time) bool {
+func honorsLogin(s *directory.State, t ticket.Ticket, now time.Time) bool {
 	switch {
-	case !Valid(s, t, now), !now.Before(endOf(s, t)):
+	case !ticket.Valid(s, t, now), !now.Before(endOf(s, t)):
 		return false
 	case t.Method == byProvider:
 		return !s.ClaimsExpired(t.User) // so that the next login renews the groups
@@ -84,12 +85,12 @@ func honorsLogin(s *directory.State, t Ticket, now time.Time) bool {
 }
 
 // honorsPassword reports whether passwords count, and the user's second factor is still that of the ticket.
-func honorsPassword(s *directory.State, t Ticket) bool {
+func honorsPassword(s *directory.State, t ticket.Ticket) bool {
 	return !s.Settings.NoPasswords && s.Factor(t.User).Stamp == t.Factor
 }
 
 // endOf returns when a login ends at the latest.
-func endOf(s *directory.State, t Ticket) time.Time {
+func endOf(s *directory.State, t ticket.Ticket) time.Time {
 	return time.Unix(min(t.Expires, t.Issued+int64(s.Settings.LoginLifetime().Seconds())), 0)
 }
 
@@ -99,21 +100,21 @@ func (svc *LoginsService) UserOf(s *directory.State, r *http.Request) string {
 }
 
 // session returns the valid login of a request, or the zero ticket.
-func (svc *LoginsService) session(s *directory.State, r *http.Request) Ticket {
-	t, signed := cookieTicket(r, Cookie, ForSession, svc.sessions)
+func (svc *LoginsService) session(s *directory.State, r *http.Request) ticket.Ticket {
+	t, signed := cookieTicket(r, Cookie, ticket.ForSession, svc.sessions)
 	if !signed {
-		return Ticket{}
+		return ticket.Ticket{}
 	}
 	t = completed(s, t)
 	now := svc.cfg.Clock()
 	if !honorsLogin(s, t, now) || s.Settings.Idle > 0 && now.Sub(svc.lastUse(s, r, t)) >= s.Settings.Idle {
-		return Ticket{}
+		return ticket.Ticket{}
 	}
 	return t
 }
 
 // cookieTicket checks only the signature of a cookie, and remembers the result.
-func cookieTicket(r *http.Request, name string, purpose Purpose, verified *lru.Cache[string, Ticket]) (t Ticket, signed bool) {
+func cookieTicket(r *http.Request, name string, purpose ticket.Purpose, verified *lru.Cache[string, ticket.Ticket]) (t ticket.Ticket, signed bool) {
 	cookie, err := r.Cookie(name)
 	if err != nil {
 		return t, false
@@ -122,7 +123,7 @@ func cookieTicket(r *http.Request, name string, purpose Purpose, verified *lru.C
 	if signed {
 		return t, true
 	}
-	t, signed = Parse(purpose, cookie.Value)
+	t, signed = ticket.Parse(purpose, cookie.Value)
 	if signed {
 		verified.Put(strings.Clone(cookie.Value), t, 1)
 	}
@@ -130,9 +131,9 @@ func cookieTicket(r *http.Request, name string, purpose Purpose, verified *lru.C
 }
 
 // lastUse returns when a login was last used, as far as its request proves that.
-func (svc *LoginsService) lastUse(s *directory.State, r *http.Request, login Ticket) time.Time {
-	use, signed := cookieTicket(r, ActivityCookie, ForActivity, svc.uses)
-	if !signed || use.Session != login.Session || !Valid(s, use, svc.cfg.Clock()) {
+func (svc *LoginsService) lastUse(s *directory.State, r *http.Request, login ticket.Ticket) time.Time {
+	use, signed := cookieTicket(r, ActivityCookie, ticket.ForActivity, svc.uses)
+	if !signed || use.Session != login.Session || !ticket.Valid(s, use, svc.cfg.Clock()) {
 		return time.Unix(login.Issued, 0)
 	}
 	return time.Unix(use.Issued, 0)
@@ -150,12 +151,12 @@ func (svc *LoginsService) Touch(r *http.Request) (value string, expires time.Tim
 		return "", expires
 	}
 	t = svc.cfg.Signer.Renew(t)
-	return svc.cfg.Signer.Sign(ForActivity, t), time.Unix(t.Expires, 0)
+	return svc.cfg.Signer.Sign(ticket.ForActivity, t), time.Unix(t.Expires, 0)
 }
 
 // Ended reports whether a request has the cookie of a login that this node does not honor, and when that expires.
 func (svc *LoginsService) Ended(r *http.Request) (expires time.Time, ended bool) {
-	t, signed := cookieTicket(r, Cookie, ForSession, svc.sessions)
+	t, signed := cookieTicket(r, Cookie, ticket.ForSession, svc.sessions)
 	if !signed {
 		return expires, false
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/team/access/claims"
 	"github.com/erwik/erwik/internal/team/access/directory"
+	"github.com/erwik/erwik/internal/team/access/ticket"
 )
 
 // Options names the sources of identities besides passwords. The zero value has none.
@@ -29,9 +30,9 @@ func (o Options) Enabled() bool { return o.Issuer != "" || o.UserHeader != "" }
 // Links are those with which admins invite people.
 type SsoLinks interface {
 	// Check returns the ticket for the code of a valid link, or a refusal.
-	Check(s *directory.State, code string) (Ticket, error)
+	Check(s *directory.State, code string) (ticket.Ticket, error)
 	// Of returns the links of a user that still work.
-	Of(s *directory.State, user string) ([]Ticket, error)
+	Of(s *directory.State, user string) ([]ticket.Ticket, error)
 }
 
 // Config configures a [Service].

@@ -1,4 +1,4 @@
-package access_test
+package links_test
 
 import (
 	"testing"
@@ -8,6 +8,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access"
 	. "github.com/erwik/erwik/internal/team/access/accesstest"
+	"github.com/erwik/erwik/internal/team/access/ticket"
 )
 
 func TestLinksEnd(t *testing.T) {
@@ -23,7 +24,7 @@ func TestLinksEnd(t *testing.T) {
 	a.Set("ed", api.UserRequest{Role: api.RoleReader})
 	replaced := invite(a, "ann", "")
 	left, right := invite(a, "ann", ""), invite(b, "ann", "")
-	older := access.NewSigner(a.Store, time.Now).Sign(access.ForLink, access.Ticket{Node: a.Store.Node(), User: Got(a.Accounts.FindUser("bob")), Expires: time.Now().Unix() + 600})
+	older := ticket.NewSigner(a.Store, time.Now).Sign(ticket.ForLink, ticket.Ticket{Node: a.Store.Node(), User: Got(a.Accounts.FindUser("bob")), Expires: time.Now().Unix() + 600})
 	Heal(a, b, c)
 	for _, code := range []string{demoted, left, right, older} {
 		Got(c.Invitations.Invited(code))

@@ -3,8 +3,7 @@
 // A ticket is stored nowhere, so a login writes nothing and works on both sides of a partition. Instead it names the
 // stamps of its user's records, and is valid only while they stay. For example, a new password has a new stamp, and so
 // ends the user's logins on each node that gets the record.
-
-package access
+package ticket
 
 import (
 	"crypto/ed25519"

@@ -2,8 +2,7 @@
 //
 // A link is a ticket. So that admins can list and revoke it, the ticket of a user's latest link is stored under the
 // user's ID, without its signature. Revoking the ticket's ID ends the link, also on older releases.
-
-package access
+package links
 
 import (
 	"context"
@@ -15,27 +14,28 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/internal/team/access/directory"
+	"github.com/erwik/erwik/internal/team/access/ticket"
 	"github.com/erwik/erwik/storage"
 )
 
 // Links is safe for concurrent use. Call the methods that write inside [directory.Directory.Change].
-type LinksLinks struct {
+type Links struct {
 	dir   *directory.Directory
-	table *record.Table[Ticket]
+	table *record.Table[ticket.Ticket]
 	clock func() time.Time
 	setup atomic.Pointer[setupLink]
 }
 
 // Open follows the links in a store until Close.
-func OpenLinks(dir *directory.Directory, store *storage.Store, clock func() time.Time) *LinksLinks {
-	return &LinksLinks{dir: dir, table: record.Open[Ticket](store, "access-link"), clock: clock}
+func Open(dir *directory.Directory, store *storage.Store, clock func() time.Time) *Links {
+	return &Links{dir: dir, table: record.Open[ticket.Ticket](store, "access-link"), clock: clock}
 }
 
 // Close must be called before the store is closed.
-func (l *LinksLinks) Close() error { return l.table.Close() }
+func (l *Links) Close() error { return l.table.Close() }
 
 // Of returns the links of a user that still work. After a partition, there can be several.
-func (l *LinksLinks) Of(s *directory.State, user string) ([]Ticket, error) {
+func (l *Links) Of(s *directory.State, user string) ([]ticket.Ticket, error) {
 	stored, err := l.table.Get(user)
 	if err != nil {
 		return nil, err
@@ -44,7 +44,7 @@ func (l *LinksLinks) Of(s *directory.State, user string) ([]Ticket, error) {
 }
 
 // All returns the links of all users that still work. Those for a first admin are not among them.
-func (l *LinksLinks) All(s *directory.State) (open []Ticket, err error) {
+func (l *Links) All(s *directory.State) (open []ticket.Ticket, err error) {
 	stored, err := l.table.All()
 	for _, r := range stored {
 		open = append(open, l.openLinks(s, r)...)
@@ -53,7 +53,7 @@ func (l *LinksLinks) All(s *directory.State) (open []Ticket, err error) {
 }
 
 // honorsLink checks what a link needs besides [ticket.Valid]. It ends when its user is promoted.
-func honorsLink(s *directory.State, t Ticket) bool {
+func honorsLink(s *directory.State, t ticket.Ticket) bool {
 	if t.Session == "" { // an older release has made it, so it can be neither listed nor revoked
 		return !s.Guarded
 	}
@@ -61,9 +61,9 @@ func honorsLink(s *directory.State, t Ticket) bool {
 }
 
 // openLinks returns the versions of a record that still work.
-func (l *LinksLinks) openLinks(s *directory.State, stored record.Record[Ticket]) (open []Ticket) {
+func (l *Links) openLinks(s *directory.State, stored record.Record[ticket.Ticket]) (open []ticket.Ticket) {
 	for _, v := range stored.Versions() {
-		if v.Err == nil && Valid(s, v.Value, l.clock()) && honorsLink(s, v.Value) {
+		if v.Err == nil && ticket.Valid(s, v.Value, l.clock()) && honorsLink(s, v.Value) {
 			open = append(open, v.Value)
 		}
 	}
@@ -71,7 +71,7 @@ func (l *LinksLinks) openLinks(s *directory.State, stored record.Record[Ticket])
 }
 
 // Replace makes t the only link of its user.
-func (l *LinksLinks) Replace(ctx context.Context, t Ticket, why record.Note) error {
+func (l *Links) Replace(ctx context.Context, t ticket.Ticket, why record.Note) error {
 	stored, err := l.table.Get(t.User)
 	if err != nil {
 		return err
@@ -88,7 +88,7 @@ func (l *LinksLinks) Replace(ctx context.Context, t Ticket, why record.Note) err
 }
 
 // EndForRole ends the links that a user's new role stops, so that the former role does not bring them back.
-func (l *LinksLinks) EndForRole(ctx context.Context, s *directory.State, user string, role api.Role) error {
+func (l *Links) EndForRole(ctx context.Context, s *directory.State, user string, role api.Role) error {
 	if role == s.User(user).Role {
 		return nil
 	}
@@ -110,14 +110,14 @@ func (l *LinksLinks) EndForRole(ctx context.Context, s *directory.State, user st
 }
 
 // Check returns the ticket for the code of a valid link. A link stands for a password, and so never for a second factor.
-func (l *LinksLinks) Check(s *directory.State, code string) (Ticket, error) {
+func (l *Links) Check(s *directory.State, code string) (ticket.Ticket, error) {
 	if t, valid := l.setupTicket(s, code); valid {
 		return t, nil
 	}
-	t, signed := Parse(ForLink, code)
-	if signed && Valid(s, t, l.clock()) && honorsLink(s, t) {
+	t, signed := ticket.Parse(ticket.ForLink, code)
+	if signed && ticket.Valid(s, t, l.clock()) && honorsLink(s, t) {
 		return t, nil
 	}
-	return Ticket{}, route.Refuse(http.StatusGone, "bad_link", "ask an admin for a new one",
+	return ticket.Ticket{}, route.Refuse(http.StatusGone, "bad_link", "ask an admin for a new one",
 		"this link is used up, expired, replaced or incomplete")
 }

@@ -1,7 +1,6 @@
 // Package password hashes and verifies passwords with Argon2id, and refuses weak ones. It bounds the memory and the
 // queue of hashing, so that a flood of logins cannot exhaust a node.
-
-package access
+package password
 
 import (
 	"context"
