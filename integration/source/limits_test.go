@@ -69,7 +69,7 @@ var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"wiki/server", "services shown on a page", "MaxShownServices"},
 	{"internal/team/access/directory", "users, groups, rules", "MaxUsers MaxGroups MaxRules"},
 	{"internal/team/access/directory", "display name", "MaxDisplayName"},
-	{"internal/team/access", "tokens of a user", "maxTokens"},
+	{"internal/team/access/accounts", "tokens of a user", "maxTokens"},
 	{"internal/team/access/directory", "names in a rule's list, or groups in a claim", "MaxNamed"},
 	{"internal/team/access/directory", "outside names of a group", "MaxOutside MaxSubject"},
 	{"internal/team/access/password", "password", "minPassword maxPassword"},

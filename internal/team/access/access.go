@@ -23,12 +23,14 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/accounts"
 	"github.com/erwik/erwik/internal/team/access/age"
 	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/internal/team/access/journal"
 	"github.com/erwik/erwik/internal/team/access/links"
 	"github.com/erwik/erwik/internal/team/access/password"
+	"github.com/erwik/erwik/internal/team/access/sso"
 	"github.com/erwik/erwik/internal/team/access/ticket"
 	"github.com/erwik/erwik/storage"
 )
@@ -45,7 +47,7 @@ type Config struct {
 	ParseFolder func(string) (string, error)
 	// EverHeld reports whether a page or file has ever had a name, or lain below it. Nil means always.
 	EverHeld func(folder string) (bool, error)
-	SSO      Options
+	SSO      sso.Options
 	// Audited begin the paths of other features' records, whose notes the audit log lists too.
 	Audited []string
 	// Journals list logins and used codes.
@@ -63,7 +65,7 @@ type Config struct {
 // Control is the access control of one node. It and its parts are safe for concurrent use.
 type Control struct {
 	Directory   *directory.Directory
-	Accounts    *AccountsService
+	Accounts    *accounts.Service
 	Logins      *LoginsService
 	Invitations *InvitationsService
 	Rules       *RulesService
@@ -71,7 +73,7 @@ type Control struct {
 	Age         *age.Wiki
 
 	cfg   Config
-	sso   *SsoService
+	sso   *sso.Service
 	links *links.Links
 }
 
@@ -94,8 +96,8 @@ func Open(cfg Config) *Control {
 	signer := ticket.NewSigner(cfg.Store, cfg.Clock)
 	hasher := password.NewHasher(cmp.Or(cfg.HashMemory, password.Memory))
 	c.links = links.Open(c.Directory, cfg.Store, cfg.Clock)
-	c.sso = NewSso(c.Directory, SsoConfig{Options: cfg.SSO, Links: c.links, Logger: cfg.Logger, Clock: cfg.Clock})
-	c.Accounts = NewAccounts(c.Directory, AccountsConfig{Issuer: cfg.SSO.Issuer, Hasher: hasher, Links: c.links, Clock: cfg.Clock})
+	c.sso = sso.New(c.Directory, sso.Config{Options: cfg.SSO, Links: c.links, Logger: cfg.Logger, Clock: cfg.Clock})
+	c.Accounts = accounts.New(c.Directory, accounts.Config{Issuer: cfg.SSO.Issuer, Hasher: hasher, Links: c.links, Clock: cfg.Clock})
 	c.Rules = NewRules(c.Directory, RulesConfig{
 		ParseFolder: cfg.ParseFolder, EverHeld: cfg.EverHeld, HasOlderPast: c.Age.HasOlderPast,
 		ProxyGroups: cfg.SSO.GroupsHeader != "",

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/accounts"
 	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
@@ -42,7 +43,7 @@ func (c *Control) identify(r *http.Request, creds route.Credentials) route.Princ
 		err = directory.ErrAwaiting
 	case isToken:
 		who = Caller{}
-		who.User, who.Token, err = CheckToken(s, creds.Bearer, c.cfg.Clock())
+		who.User, who.Token, err = accounts.CheckToken(s, creds.Bearer, c.cfg.Clock())
 	case r == nil:
 	case creds.ViaProxy && c.sso.NamesUser(r):
 		who.ProxyGroups = c.sso.ProxyGroups(r)

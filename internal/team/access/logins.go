@@ -14,13 +14,14 @@ import (
 	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/internal/team/access/journal"
 	"github.com/erwik/erwik/internal/team/access/password"
+	"github.com/erwik/erwik/internal/team/access/sso"
 	"github.com/erwik/erwik/internal/team/access/ticket"
 )
 
 // SingleSignOn turns confirmed identities into users.
 type SingleSignOn interface {
 	// Provision returns the ID of the user with an identity. It runs inside a change of the directory.
-	Provision(ctx context.Context, s *directory.State, c Claims) (user string, err error)
+	Provision(ctx context.Context, s *directory.State, c sso.Claims) (user string, err error)
 	// HasAdmin reports whether an admin can log in at this node without a password.
 	HasAdmin(s *directory.State) bool
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/directory"
+	"github.com/erwik/erwik/internal/team/access/sso"
 )
 
 // This file checks passwords. secondfactor.go has what may follow, and session.go the result.
@@ -113,7 +114,7 @@ func (svc *LoginsService) reauthenticate(ctx context.Context, s *directory.State
 }
 
 // LoginExternal logs in the user with an identity of single sign-on, who is created if need be.
-func (svc *LoginsService) LoginExternal(ctx context.Context, client Client, c Claims) (session Session, err error) {
+func (svc *LoginsService) LoginExternal(ctx context.Context, client Client, c sso.Claims) (session Session, err error) {
 	err = svc.dir.Change(func(s *directory.State) error {
 		id, err := svc.cfg.SSO.Provision(ctx, s, c)
 		if err != nil {

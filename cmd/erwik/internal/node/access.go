@@ -16,10 +16,12 @@ import (
 	"github.com/erwik/erwik/internal/compute/runtime"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access"
+	"github.com/erwik/erwik/internal/team/access/accounts"
 	"github.com/erwik/erwik/internal/team/access/behind"
 	"github.com/erwik/erwik/internal/team/access/copies"
 	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/internal/team/access/journal"
+	"github.com/erwik/erwik/internal/team/access/sso"
 	accessweb "github.com/erwik/erwik/internal/team/access/web"
 	"github.com/erwik/erwik/internal/team/notify"
 	"github.com/erwik/erwik/storage"
@@ -74,7 +76,7 @@ func (n *Node) openAccess() error {
 	journals := journal.Survey{Self: n.store.Node(), Own: journal.New(n.cfg.Data), Mesh: n.member}
 	n.access = access.Open(access.Config{
 		Store: n.store, Capabilities: n.capabilities, Require: n.member.Require, PageName: pageName, ParseFolder: parseFolder,
-		SSO: access.Options{
+		SSO: sso.Options{
 			Issuer: a.OIDC.Issuer, UserHeader: a.AuthHeader, GroupsHeader: a.GroupsHeader, NameHeader: a.NameHeader, Role: api.Role(a.Role),
 		},
 		Joining: n.awaitsWiki, Stuck: n.stuck, EverHeld: n.everHeld,
@@ -154,7 +156,7 @@ func parseFolder(folder string) (string, error) {
 
 // people gives other features the accounts together with their rights.
 type people struct {
-	*access.AccountsService
+	*accounts.Service
 	access *access.Control
 }
 

@@ -19,6 +19,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access"
 	"github.com/erwik/erwik/internal/team/access/journal"
+	"github.com/erwik/erwik/internal/team/access/sso"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -52,7 +53,7 @@ func (r *Replica) Restart(change func(*access.Config)) {
 }
 
 // SetSSO restarts the replica, unless it has these options.
-func (r *Replica) SetSSO(options access.Options) {
+func (r *Replica) SetSSO(options sso.Options) {
 	if options != r.cfg.SSO {
 		r.Restart(func(cfg *access.Config) { cfg.SSO = options })
 	}

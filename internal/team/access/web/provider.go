@@ -14,8 +14,8 @@ import (
 	"golang.org/x/oauth2"
 
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/internal/team/access"
 	"github.com/erwik/erwik/internal/team/access/claims"
+	"github.com/erwik/erwik/internal/team/access/sso"
 )
 
 // This file talks to the OpenID provider; oidc.go talks to the browser.
@@ -127,19 +127,19 @@ func isBadCode(err error) bool {
 }
 
 // claimsOf verifies the ID token, which is enough to log in. Many providers keep the rest at their UserInfo endpoint.
-func (p *provider) claimsOf(ctx context.Context, token *oauth2.Token, nonce string) (access.Claims, error) {
+func (p *provider) claimsOf(ctx context.Context, token *oauth2.Token, nonce string) (sso.Claims, error) {
 	ctx = withTimeout(ctx)
 	raw, _ := token.Extra("id_token").(string)
 	id, err := p.found.Verifier(&oidc.Config{ClientID: p.ClientID}).Verify(ctx, raw)
 	if err != nil {
-		return access.Claims{}, err
+		return sso.Claims{}, err
 	}
 	if id.Nonce != nonce {
-		return access.Claims{}, errors.New("the ID token is for another login")
+		return sso.Claims{}, errors.New("the ID token is for another login")
 	}
 	var signed, info claims.Set
 	if err := id.Claims(&signed); err != nil {
-		return access.Claims{}, err
+		return sso.Claims{}, err
 	}
 	reader := claims.Reader{Issuer: p.Issuer, GroupsClaim: p.GroupsClaim}
 	var problems []claims.Problem
@@ -150,7 +150,7 @@ func (p *provider) claimsOf(ctx context.Context, token *oauth2.Token, nonce stri
 		}
 	}
 	person := reader.Read(signed, info)
-	return access.Claims{
+	return sso.Claims{
 		Issuer: p.Issuer, Subject: id.Subject, Name: person.Name, Email: person.Email, Domain: person.Domain,
 		DisplayName: person.DisplayName, Groups: person.Groups, Problems: append(problems, person.Problems...),
 	}, nil

@@ -13,13 +13,14 @@ import (
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access"
+	"github.com/erwik/erwik/internal/team/access/accounts"
 	"github.com/erwik/erwik/internal/team/access/age"
 	"github.com/erwik/erwik/internal/team/access/audit"
 )
 
 // Config configures a [Handler].
 type Config struct {
-	Accounts    *access.AccountsService
+	Accounts    *accounts.Service
 	Logins      *access.LoginsService
 	Invitations *access.InvitationsService
 	Rules       *access.RulesService

@@ -1,4 +1,4 @@
-package access
+package sso
 
 import (
 	"context"
@@ -47,7 +47,7 @@ func admitsSome(limit directory.SignUpLimits, groups []string) bool {
 }
 
 // invitee returns the invited user whom an identity is to become, or "".
-func (svc *SsoService) invitee(s *directory.State, c Claims) (id string, err error) {
+func (svc *Service) invitee(s *directory.State, c Claims) (id string, err error) {
 	owner := s.UserOf(c.Identity())
 	if c.Invitation == "" && owner != "" {
 		return "", nil
@@ -79,7 +79,7 @@ func canBind(s *directory.State, id string) bool {
 
 // inviteeByAddress finds the only user who has an open link, no password, and an address that the provider
 // vouches for. Such a user has never logged in, so an admin has set that address.
-func (svc *SsoService) inviteeByAddress(s *directory.State, c Claims) (id string, err error) {
+func (svc *Service) inviteeByAddress(s *directory.State, c Claims) (id string, err error) {
 	address := c.Email
 	if c.Issuer == directory.ProxyIssuer {
 		address = c.Subject
@@ -111,7 +111,7 @@ func (svc *SsoService) inviteeByAddress(s *directory.State, c Claims) (id string
 }
 
 // bind gives an invited user an identity in place of a password. The new stamp uses up the link.
-func (svc *SsoService) bind(ctx context.Context, s *directory.State, id string, c Claims) error {
+func (svc *Service) bind(ctx context.Context, s *directory.State, id string, c Claims) error {
 	if err := svc.dir.PutPassword(ctx, id, directory.Password{Stamp: directory.NewID()}, record.Note{}); err != nil {
 		return err
 	}

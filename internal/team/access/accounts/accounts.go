@@ -2,8 +2,7 @@
 //
 // Each change is checked against the present records, and noted in the audit log. Whether the actor may make it is
 // for the routes to check.
-
-package access
+package accounts
 
 import (
 	"context"
@@ -21,26 +20,24 @@ const (
 )
 
 // Links are those with which people choose a password.
-type AccountsLinks interface {
+type Links interface {
 	// EndForRole ends the links that must not outlast a change of a user's role.
 	EndForRole(ctx context.Context, s *directory.State, user string, role api.Role) error
 }
 
 // Config configures a [Service].
-type AccountsConfig struct {
+type Config struct {
 	Issuer string // of OpenID Connect; empty without it
 	Hasher *password.Hasher
-	Links  AccountsLinks
+	Links  Links
 	Clock  func() time.Time
 }
 
 // Service is safe for concurrent use.
-type AccountsService struct {
+type Service struct {
 	dir *directory.Directory
-	cfg AccountsConfig
+	cfg Config
 }
 
 // New returns a service, which starts no goroutine.
-func NewAccounts(dir *directory.Directory, cfg AccountsConfig) *AccountsService {
-	return &AccountsService{dir, cfg}
-}
+func New(dir *directory.Directory, cfg Config) *Service { return &Service{dir, cfg} }

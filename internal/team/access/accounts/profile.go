@@ -1,4 +1,4 @@
-package access
+package accounts
 
 import (
 	"context"
@@ -44,7 +44,7 @@ func editedProfile(s *directory.State, id, login string, request api.UserRequest
 	return change, nil
 }
 
-func (svc *AccountsService) saveProfile(ctx context.Context, by route.Identity, id, login string, change profileChange) error {
+func (svc *Service) saveProfile(ctx context.Context, by route.Identity, id, login string, change profileChange) error {
 	if change.language != nil {
 		if err := svc.dir.PutLanguage(ctx, id, *change.language); err != nil {
 			return err
@@ -57,7 +57,7 @@ func (svc *AccountsService) saveProfile(ctx context.Context, by route.Identity, 
 }
 
 // SetDisplayName stores the name that a user has chosen, inside a change of the directory. Nil leaves it as it is.
-func (svc *AccountsService) SetDisplayName(ctx context.Context, s *directory.State, id string, name *string) error {
+func (svc *Service) SetDisplayName(ctx context.Context, s *directory.State, id string, name *string) error {
 	change, err := editedProfile(s, id, s.User(id).Name, api.UserRequest{DisplayName: name})
 	if err != nil {
 		return err
@@ -67,6 +67,6 @@ func (svc *AccountsService) SetDisplayName(ctx context.Context, s *directory.Sta
 }
 
 // ChosenName returns the display name that is stored for a user, even while it is withheld.
-func (svc *AccountsService) ChosenName(userID string) (string, error) {
+func (svc *Service) ChosenName(userID string) (string, error) {
 	return directory.Read(svc.dir, func(s *directory.State) (string, error) { return s.Display(userID).Name, nil })
 }

@@ -2,8 +2,7 @@
 //
 // It creates a newcomer whom the settings admit, binds an invited user to an identity, and follows later changes of
 // groups, address and display name. It speaks no protocol, and logs nobody in.
-
-package access
+package sso
 
 import (
 	"log/slog"
@@ -28,7 +27,7 @@ type Options struct {
 func (o Options) Enabled() bool { return o.Issuer != "" || o.UserHeader != "" }
 
 // Links are those with which admins invite people.
-type SsoLinks interface {
+type Links interface {
 	// Check returns the ticket for the code of a valid link, or a refusal.
 	Check(s *directory.State, code string) (ticket.Ticket, error)
 	// Of returns the links of a user that still work.
@@ -36,21 +35,21 @@ type SsoLinks interface {
 }
 
 // Config configures a [Service].
-type SsoConfig struct {
+type Config struct {
 	Options
-	Links  SsoLinks
+	Links  Links
 	Logger *slog.Logger
 	Clock  func() time.Time
 }
 
 // Service is safe for concurrent use.
-type SsoService struct {
+type Service struct {
 	dir *directory.Directory
-	cfg SsoConfig
+	cfg Config
 }
 
 // New returns a service, which starts no goroutine.
-func NewSso(dir *directory.Directory, cfg SsoConfig) *SsoService { return &SsoService{dir, cfg} }
+func New(dir *directory.Directory, cfg Config) *Service { return &Service{dir, cfg} }
 
 // Claims is what a provider or a proxy has confirmed about a person.
 type Claims struct {
@@ -70,7 +69,7 @@ func (c Claims) Identity() directory.ExternalID {
 }
 
 // HasAdmin reports whether an admin can log in at this node by single sign-on.
-func (svc *SsoService) HasAdmin(s *directory.State) bool {
+func (svc *Service) HasAdmin(s *directory.State) bool {
 	for id, u := range s.Users() {
 		byProvider := u.External.Issuer != "" && u.External.Issuer == svc.cfg.Issuer
 		byProxy := u.External.Issuer == directory.ProxyIssuer && svc.cfg.UserHeader != ""
@@ -82,7 +81,7 @@ func (svc *SsoService) HasAdmin(s *directory.State) bool {
 }
 
 // LockOutFindings reports settings under which no admin can log in here.
-func (svc *SsoService) LockOutFindings(s *directory.State) []api.Finding {
+func (svc *Service) LockOutFindings(s *directory.State) []api.Finding {
 	if !s.Settings.NoPasswords || svc.HasAdmin(s) {
 		return nil
 	}
@@ -92,7 +91,7 @@ func (svc *SsoService) LockOutFindings(s *directory.State) []api.Finding {
 }
 
 // SignUpFindings warns of a provider that admits the whole world.
-func (svc *SsoService) SignUpFindings(s *directory.State) []api.Finding {
+func (svc *Service) SignUpFindings(s *directory.State) []api.Finding {
 	limit := s.Settings.SignUp
 	if svc.cfg.Issuer != claims.Google || limit.InvitedOnly || len(limit.Domains)+len(limit.Groups) > 0 {
 		return nil

@@ -1,4 +1,4 @@
-package access
+package sso
 
 import (
 	"context"
@@ -11,17 +11,17 @@ import (
 )
 
 // NamesUser reports whether a request has the header with a user's name. Only that of a trusted proxy counts.
-func (svc *SsoService) NamesUser(r *http.Request) bool {
+func (svc *Service) NamesUser(r *http.Request) bool {
 	return svc.cfg.UserHeader != "" && r.Header.Get(svc.cfg.UserHeader) != ""
 }
 
 // ProxyGroups returns the groups that a request names, in the form for [directory.SplitProxyGroups].
-func (svc *SsoService) ProxyGroups(r *http.Request) string {
+func (svc *Service) ProxyGroups(r *http.Request) string {
 	return strings.Join(r.Header.Values(svc.cfg.GroupsHeader), ",")
 }
 
 // ProxyUser returns the user whom a trusted proxy has named, and a state that has this user.
-func (svc *SsoService) ProxyUser(r *http.Request, s *directory.State) (_ *directory.State, user string, err error) {
+func (svc *Service) ProxyUser(r *http.Request, s *directory.State) (_ *directory.State, user string, err error) {
 	names := r.Header.Values(svc.cfg.UserHeader)
 	if len(names) > 1 {
 		return nil, "", route.BadRequest(svc.cfg.UserHeader, "the header came twice; the proxy must replace it, not add it")
@@ -49,7 +49,7 @@ func (svc *SsoService) ProxyUser(r *http.Request, s *directory.State) (_ *direct
 }
 
 // followProxyName returns a state with the display name that a proxy has sent. Most requests change nothing.
-func (svc *SsoService) followProxyName(ctx context.Context, s *directory.State, user string, c Claims) (*directory.State, error) {
+func (svc *Service) followProxyName(ctx context.Context, s *directory.State, user string, c Claims) (*directory.State, error) {
 	if _, differs, _ := claimedDisplay(s, user, c.DisplayName); !differs || s.Standing(user).Suspended {
 		return s, nil
 	}
@@ -65,7 +65,7 @@ func (svc *SsoService) followProxyName(ctx context.Context, s *directory.State, 
 }
 
 // Strip removes the headers by which a proxy names a user.
-func (svc *SsoService) Strip(header http.Header) {
+func (svc *Service) Strip(header http.Header) {
 	header.Del(svc.cfg.UserHeader)
 	header.Del(svc.cfg.GroupsHeader)
 	header.Del(svc.cfg.NameHeader)

@@ -1,4 +1,4 @@
-package access
+package accounts
 
 import (
 	"cmp"
@@ -23,7 +23,7 @@ import (
 var scopes = []string{"read", "write", "admin"}
 
 // NewToken returns a token of a user with its secret, of which only a hash is kept.
-func (svc *AccountsService) NewToken(ctx context.Context, by route.Identity, name string, request api.TokenRequest) (api.Token, error) {
+func (svc *Service) NewToken(ctx context.Context, by route.Identity, name string, request api.TokenRequest) (api.Token, error) {
 	if request.Limited() {
 		request.Scope = cmp.Or(request.Scope, "write")
 	}
@@ -82,7 +82,7 @@ func describeToken(t directory.Token, id string) api.Token {
 }
 
 // Tokens lists the valid tokens of a user, the newest first.
-func (svc *AccountsService) Tokens(name string) ([]api.Token, error) {
+func (svc *Service) Tokens(name string) ([]api.Token, error) {
 	return directory.Read(svc.dir, func(s *directory.State) ([]api.Token, error) {
 		id, err := s.FindUser(name)
 		return tokensOf(s, id, svc.cfg.Clock()), err
@@ -100,7 +100,7 @@ func tokensOf(s *directory.State, user string, now time.Time) (all []api.Token) 
 }
 
 // RevokeToken ends a token of a user.
-func (svc *AccountsService) RevokeToken(ctx context.Context, by route.Identity, name, id string) error {
+func (svc *Service) RevokeToken(ctx context.Context, by route.Identity, name, id string) error {
 	return svc.dir.Change(func(s *directory.State) error {
 		user, err := s.FindUser(name)
 		if err != nil {
@@ -127,7 +127,7 @@ func CheckToken(s *directory.State, secret string, now time.Time) (user, token s
 }
 
 // SpendCap returns how many credits the token with an ID may spend in all.
-func (svc *AccountsService) SpendCap(token string) int64 {
+func (svc *Service) SpendCap(token string) int64 {
 	s, err := svc.dir.Current()
 	if err != nil {
 		return 0

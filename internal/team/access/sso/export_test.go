@@ -1,3 +1,3 @@
-package access
+package sso
 
 const RenewalsPerLifetime = renewalsPerLifetime

@@ -1,4 +1,4 @@
-package access_test
+package sso_test
 
 import (
 	"fmt"
@@ -15,17 +15,18 @@ import (
 	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/claims"
 	"github.com/erwik/erwik/internal/team/access/directory"
+	"github.com/erwik/erwik/internal/team/access/sso"
 )
 
 // person returns claims with an address that the provider vouches for.
-func person(name string, groups ...string) access.Claims {
-	return access.Claims{
+func person(name string, groups ...string) sso.Claims {
+	return sso.Claims{
 		Issuer: "https://id.example", Subject: "s-" + name, Name: name,
 		Email: name + "@example.org", Domain: "example.org", Groups: groups,
 	}
 }
 
-func arrive(r *Replica, c access.Claims) (access.Session, error) {
+func arrive(r *Replica, c sso.Claims) (access.Session, error) {
 	return r.Logins.LoginExternal(r.T.Context(), access.Client{}, c)
 }
 
@@ -73,7 +74,7 @@ func TestNewcomerCannotPassForAnotherLogin(t *testing.T) {
 		{"rosalie", "rosalie"},
 		{"小明", "小明"},
 	} {
-		session := Got(arrive(a, access.Claims{Issuer: "https://id.example", Subject: c.wanted, Name: c.wanted}))
+		session := Got(arrive(a, sso.Claims{Issuer: "https://id.example", Subject: c.wanted, Name: c.wanted}))
 		if name := a.Browser(session).Name; name != c.want {
 			t.Errorf("%+q has got the login %+q, want %+q", c.wanted, name, c.want)
 		}
@@ -206,7 +207,7 @@ func TestClaimedGroupsExpire(t *testing.T) {
 			time.Sleep(time.Minute)
 			session = Got(arrive(a, eva))
 		}
-		if writes := a.Store.LastArrival() - before; writes != access.RenewalsPerLifetime {
+		if writes := a.Store.LastArrival() - before; writes != sso.RenewalsPerLifetime {
 			t.Errorf("an hour of logins has written %d records", writes)
 		}
 		Heal(a, b)
@@ -232,7 +233,7 @@ func TestClaimedGroupsExpire(t *testing.T) {
 
 func TestGoogleWithoutALimitIsNoted(t *testing.T) {
 	a, _, _ := ThreeReplicas(t)
-	service := access.NewSso(a.Directory, access.SsoConfig{Options: access.Options{Issuer: claims.Google}})
+	service := sso.New(a.Directory, sso.Config{Options: sso.Options{Issuer: claims.Google}})
 	open := service.SignUpFindings(Got(a.Directory.Current()))
 	a.Configure(api.LoginSettingsRequest{SignUpDomains: &[]string{"example.org"}})
 	if limited := service.SignUpFindings(Got(a.Directory.Current())); len(open) != 1 || len(limited) != 0 {
@@ -244,7 +245,7 @@ func TestExternalIdentities(t *testing.T) {
 	a, b, _ := ThreeReplicas(t)
 	a.Group("crew", "", "")
 	a.Restrict("Crew", "@crew,ann")
-	claims := access.Claims{Issuer: "https://id.example", Subject: "7", Name: "ann", Groups: []string{"/Crew"}}
+	claims := sso.Claims{Issuer: "https://id.example", Subject: "7", Name: "ann", Groups: []string{"/Crew"}}
 	session := Got(a.Logins.LoginExternal(t.Context(), access.Client{}, claims))
 	Got(b.Logins.LoginExternal(t.Context(), access.Client{}, claims))
 	Heal(a, b)
@@ -265,14 +266,14 @@ func TestDisplayNamesOfSingleSignOn(t *testing.T) {
 		{"Ann Müller", "", "Ann Müller"}, {"Ann Schmidt", "", "Ann Schmidt"}, {"A\u202enn", "", "Ann Schmidt"},
 		{"BOB", "", ""}, {"Ann Meier", "Annie", "Annie"}, {"Ann Weber", "", "Annie"},
 	} {
-		Got(a.Logins.LoginExternal(t.Context(), access.Client{}, access.Claims{Issuer: "https://id.example", Subject: "1", Name: "ann", DisplayName: step.claimed}))
+		Got(a.Logins.LoginExternal(t.Context(), access.Client{}, sso.Claims{Issuer: "https://id.example", Subject: "1", Name: "ann", DisplayName: step.claimed}))
 		if step.chosen != "" {
 			a.Set("ann", api.UserRequest{DisplayName: &step.chosen})
 		}
 		a.WantDisplayName("ann", step.want)
 	}
 
-	a.SetSSO(access.Options{UserHeader: "Remote-User", NameHeader: "Remote-Name"})
+	a.SetSSO(sso.Options{UserHeader: "Remote-User", NameHeader: "Remote-Name"})
 	r := httptest.NewRequest("GET", "/", nil)
 	r.Header.Set("Remote-User", "li")
 	for _, name := range []string{"李明", "李小明"} {

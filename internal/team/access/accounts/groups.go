@@ -1,4 +1,4 @@
-package access
+package accounts
 
 import (
 	"cmp"
@@ -15,7 +15,7 @@ import (
 )
 
 // Groups lists all groups by name, with the members that a provider has claimed.
-func (svc *AccountsService) Groups() ([]api.Group, error) {
+func (svc *Service) Groups() ([]api.Group, error) {
 	return directory.Read(svc.dir, func(s *directory.State) (all []api.Group, _ error) {
 		members := map[string][]string{}
 		for user := range s.UserIDs() {
@@ -35,7 +35,7 @@ func (svc *AccountsService) Groups() ([]api.Group, error) {
 }
 
 // ChangeGroup adds and removes members and outside names, all or none. It creates the group unless it is to remove any.
-func (svc *AccountsService) ChangeGroup(ctx context.Context, by route.Identity, name string, request api.GroupRequest) error {
+func (svc *Service) ChangeGroup(ctx context.Context, by route.Identity, name string, request api.GroupRequest) error {
 	name = strings.TrimPrefix(name, "@")
 	return svc.dir.Change(func(s *directory.State) error {
 		id, err := s.FindGroup(name)
@@ -99,7 +99,7 @@ func changeOutside(g directory.Group, request api.GroupRequest) (changes []strin
 }
 
 // RemoveGroup ends a group that no rule names.
-func (svc *AccountsService) RemoveGroup(ctx context.Context, by route.Identity, name string) error {
+func (svc *Service) RemoveGroup(ctx context.Context, by route.Identity, name string) error {
 	name = strings.TrimPrefix(name, "@")
 	return svc.dir.Change(func(s *directory.State) error {
 		id, err := s.FindGroup(name)

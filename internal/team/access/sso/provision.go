@@ -1,4 +1,4 @@
-package access
+package sso
 
 import (
 	"cmp"
@@ -19,7 +19,7 @@ import (
 
 // Provision returns the user with an identity, who is created or updated if need be. Only an invitation leads a new
 // identity to an existing user. Call it inside a change of the directory, whose state does not show what it writes.
-func (svc *SsoService) Provision(ctx context.Context, s *directory.State, c Claims) (id string, err error) {
+func (svc *Service) Provision(ctx context.Context, s *directory.State, c Claims) (id string, err error) {
 	for _, p := range c.Problems {
 		svc.warnAboutClaim(c, p.Claim, p.Why)
 	}
@@ -31,12 +31,12 @@ func (svc *SsoService) Provision(ctx context.Context, s *directory.State, c Clai
 	return id, nil
 }
 
-func (svc *SsoService) warnAboutClaim(c Claims, claim, why string) {
+func (svc *Service) warnAboutClaim(c Claims, claim, why string) {
 	svc.cfg.Logger.Warn("single sign-on: a claim is missing or unusable", "claim", claim, "why", why, "subject", c.Subject)
 }
 
 // saveUser creates, binds or updates the user of an identity.
-func (svc *SsoService) saveUser(ctx context.Context, s *directory.State, c Claims) (id string, err error) {
+func (svc *Service) saveUser(ctx context.Context, s *directory.State, c Claims) (id string, err error) {
 	switch {
 	case s.Awaiting():
 		return "", directory.ErrAwaiting
@@ -60,7 +60,7 @@ func (svc *SsoService) saveUser(ctx context.Context, s *directory.State, c Claim
 }
 
 // create adds a newcomer. The ID is a hash of the identity, so both sides of a partition create the same user.
-func (svc *SsoService) create(ctx context.Context, s *directory.State, c Claims) (id string, err error) {
+func (svc *Service) create(ctx context.Context, s *directory.State, c Claims) (id string, err error) {
 	id = fmt.Sprintf("%.16x", sha256.Sum256([]byte(c.Issuer+"\x00"+c.Subject)))
 	known := s.KnowsIdentity(c.Identity())
 	rebound := s.HasUser(id)
@@ -81,7 +81,7 @@ func (svc *SsoService) create(ctx context.Context, s *directory.State, c Claims)
 }
 
 // refresh stores what has changed at the provider. Most logins write nothing, because logs are never pruned.
-func (svc *SsoService) refresh(ctx context.Context, s *directory.State, id string, c Claims) error {
+func (svc *Service) refresh(ctx context.Context, s *directory.State, id string, c Claims) error {
 	if s.Standing(id).Suspended {
 		return directory.ErrSuspended
 	}
@@ -111,7 +111,7 @@ func (svc *SsoService) refresh(ctx context.Context, s *directory.State, id strin
 
 // withClaims returns a user with the groups and the address of a login. An address that somebody has changed or
 // removed in the wiki stays so. A proxy's groups count only for one request.
-func (svc *SsoService) withClaims(s *directory.State, u directory.User, c Claims) directory.User {
+func (svc *Service) withClaims(s *directory.State, u directory.User, c Claims) directory.User {
 	if c.Issuer == directory.ProxyIssuer {
 		return u
 	}
@@ -149,7 +149,7 @@ func claimedDisplay(s *directory.State, id, claimed string) (next directory.Disp
 }
 
 // adoptDisplayName stores the name that single sign-on has given. No login fails because of it.
-func (svc *SsoService) adoptDisplayName(ctx context.Context, id string, c Claims) {
+func (svc *Service) adoptDisplayName(ctx context.Context, id string, c Claims) {
 	s, err := svc.dir.Current()
 	if err != nil {
 		return // the login reports it

@@ -1,4 +1,4 @@
-package access
+package accounts
 
 import (
 	"cmp"
@@ -16,7 +16,7 @@ import (
 )
 
 // Users lists all users by name.
-func (svc *AccountsService) Users() ([]api.User, error) {
+func (svc *Service) Users() ([]api.User, error) {
 	return directory.Read(svc.dir, func(s *directory.State) ([]api.User, error) {
 		all := make([]api.User, 0, s.UserCount())
 		for id := range s.UserIDs() {
@@ -28,7 +28,7 @@ func (svc *AccountsService) Users() ([]api.User, error) {
 }
 
 // User finds a user by name.
-func (svc *AccountsService) User(name string) (api.User, error) {
+func (svc *Service) User(name string) (api.User, error) {
 	return directory.Read(svc.dir, func(s *directory.State) (api.User, error) {
 		id, err := s.FindUser(name)
 		return describeUser(s, id), err
@@ -36,7 +36,7 @@ func (svc *AccountsService) User(name string) (api.User, error) {
 }
 
 // UserByID finds a user who is not removed.
-func (svc *AccountsService) UserByID(id string) (api.User, error) {
+func (svc *Service) UserByID(id string) (api.User, error) {
 	return directory.Read(svc.dir, func(s *directory.State) (api.User, error) {
 		if !s.HasUser(id) {
 			return api.User{}, directory.ErrRemoved
@@ -65,7 +65,7 @@ func describeUser(s *directory.State, id string) api.User {
 }
 
 // AddUser creates a user with a new ID, and so without the rights of earlier users of that name.
-func (svc *AccountsService) AddUser(ctx context.Context, by route.Identity, request api.UserRequest) (api.User, error) {
+func (svc *Service) AddUser(ctx context.Context, by route.Identity, request api.UserRequest) (api.User, error) {
 	id := directory.NewID()
 	p, warning, err := svc.requestedPassword(ctx, request.Name, request)
 	if err == nil {
@@ -80,7 +80,7 @@ func (svc *AccountsService) AddUser(ctx context.Context, by route.Identity, requ
 }
 
 // CheckNew returns the refusal that [Service.Create] would give for the fields of a request. It writes nothing.
-func (svc *AccountsService) CheckNew(s *directory.State, id string, request api.UserRequest) error {
+func (svc *Service) CheckNew(s *directory.State, id string, request api.UserRequest) error {
 	_, _, err := svc.edited(s, id, request)
 	if err != nil {
 		return err
@@ -90,7 +90,7 @@ func (svc *AccountsService) CheckNew(s *directory.State, id string, request api.
 }
 
 // Create is [Service.AddUser] inside a change of the directory, with an ID and a password that may be zero.
-func (svc *AccountsService) Create(
+func (svc *Service) Create(
 	ctx context.Context, s *directory.State, by route.Identity, id string, request api.UserRequest, p directory.Password,
 ) error {
 	u, _, err := svc.edited(s, id, request)
@@ -110,7 +110,7 @@ func (svc *AccountsService) Create(
 }
 
 // SetUser changes the fields that are set. A new password ends all logins of the user.
-func (svc *AccountsService) SetUser(ctx context.Context, by route.Identity, name string, request api.UserRequest) (api.User, error) {
+func (svc *Service) SetUser(ctx context.Context, by route.Identity, name string, request api.UserRequest) (api.User, error) {
 	p, warning, err := svc.requestedPassword(ctx, name, request)
 	if err != nil {
 		return api.User{}, err
@@ -144,7 +144,7 @@ func (svc *AccountsService) SetUser(ctx context.Context, by route.Identity, name
 	return shown, err
 }
 
-func (svc *AccountsService) requestedPassword(ctx context.Context, name string, request api.UserRequest) (p directory.Password, warning string, err error) {
+func (svc *Service) requestedPassword(ctx context.Context, name string, request api.UserRequest) (p directory.Password, warning string, err error) {
 	if request.Password == "" {
 		return directory.Password{}, "", nil
 	}
@@ -152,7 +152,7 @@ func (svc *AccountsService) requestedPassword(ctx context.Context, name string, 
 }
 
 // edited returns a user, who may be new, after a request, and what has changed.
-func (svc *AccountsService) edited(s *directory.State, id string, request api.UserRequest) (u directory.User, changes []string, err error) {
+func (svc *Service) edited(s *directory.State, id string, request api.UserRequest) (u directory.User, changes []string, err error) {
 	u, exists := s.User(id), s.HasUser(id)
 	change := func(what string, invalid error) { changes, err = append(changes, what), cmp.Or(err, invalid) }
 	if !exists || request.Name != "" && request.Name != s.UserName(id) {
@@ -175,7 +175,7 @@ func (svc *AccountsService) edited(s *directory.State, id string, request api.Us
 	return u, changes, err
 }
 
-func (svc *AccountsService) requestedIdentity(s *directory.State, id string, request api.UserRequest) (identity directory.ExternalID, err error) {
+func (svc *Service) requestedIdentity(s *directory.State, id string, request api.UserRequest) (identity directory.ExternalID, err error) {
 	identity = directory.ExternalID{Issuer: directory.ProxyIssuer, Subject: request.ProxyName}
 	if request.OIDCSubject != "" {
 		identity = directory.ExternalID{Issuer: svc.cfg.Issuer, Subject: request.OIDCSubject}
@@ -192,7 +192,7 @@ func (svc *AccountsService) requestedIdentity(s *directory.State, id string, req
 }
 
 // RemoveUser ends a user with all logins and tokens, for ever. Edits stay in the history.
-func (svc *AccountsService) RemoveUser(ctx context.Context, by route.Identity, name string) error {
+func (svc *Service) RemoveUser(ctx context.Context, by route.Identity, name string) error {
 	return svc.dir.Change(func(s *directory.State) error {
 		id, err := s.FindUser(name)
 		if err != nil {
@@ -203,6 +203,6 @@ func (svc *AccountsService) RemoveUser(ctx context.Context, by route.Identity, n
 }
 
 // FindUser returns the ID of the user with a name.
-func (svc *AccountsService) FindUser(name string) (string, error) {
+func (svc *Service) FindUser(name string) (string, error) {
 	return directory.Read(svc.dir, func(s *directory.State) (string, error) { return s.FindUser(name) })
 }

@@ -1,4 +1,4 @@
-package access
+package sso
 
 import (
 	"fmt"
@@ -20,7 +20,7 @@ func needsRenewal(s *directory.State, u directory.User, now time.Time) bool {
 
 // groupsToKeep returns the claimed names for a user's record. While they are few, it keeps those without a
 // group too, so that a new group has its members at once.
-func (svc *SsoService) groupsToKeep(s *directory.State, c Claims) []string {
+func (svc *Service) groupsToKeep(s *directory.State, c Claims) []string {
 	names := slices.Compact(slices.Sorted(slices.Values(c.Groups)))
 	names = slices.DeleteFunc(names, func(name string) bool { return len(name) > directory.MaxSubject }) // no group has it
 	if len(names) > directory.MaxNamed {
