@@ -29,6 +29,7 @@ import (
 	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/internal/team/access/journal"
 	"github.com/erwik/erwik/internal/team/access/links"
+	"github.com/erwik/erwik/internal/team/access/logins"
 	"github.com/erwik/erwik/internal/team/access/password"
 	"github.com/erwik/erwik/internal/team/access/sso"
 	"github.com/erwik/erwik/internal/team/access/ticket"
@@ -66,7 +67,7 @@ type Config struct {
 type Control struct {
 	Directory   *directory.Directory
 	Accounts    *accounts.Service
-	Logins      *LoginsService
+	Logins      *logins.Service
 	Invitations *InvitationsService
 	Rules       *RulesService
 	Audit       *audit.Log
@@ -102,7 +103,7 @@ func Open(cfg Config) *Control {
 		ParseFolder: cfg.ParseFolder, EverHeld: cfg.EverHeld, HasOlderPast: c.Age.HasOlderPast,
 		ProxyGroups: cfg.SSO.GroupsHeader != "",
 	})
-	c.Logins = NewLogins(c.Directory, LoginsConfig{
+	c.Logins = logins.New(c.Directory, logins.Config{
 		Signer: signer, Hasher: hasher, SSO: c.sso, Journals: cfg.Journals, Logger: cfg.Logger, Clock: cfg.Clock,
 	})
 	c.Invitations = NewInvitations(c.Directory, InvitationsConfig{

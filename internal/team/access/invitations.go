@@ -16,6 +16,7 @@ import (
 	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/internal/team/access/links"
+	"github.com/erwik/erwik/internal/team/access/logins"
 	"github.com/erwik/erwik/internal/team/access/password"
 	"github.com/erwik/erwik/internal/team/access/ticket"
 )
@@ -35,7 +36,7 @@ type Accounts interface {
 
 // Logins logs in a user who has just chosen a password.
 type Logins interface {
-	AfterNewCredentials(user string) (Session, error)
+	AfterNewCredentials(user string) (logins.Session, error)
 }
 
 // Rules closes a new wiki to visitors.

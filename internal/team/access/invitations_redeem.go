@@ -8,6 +8,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/directory"
+	"github.com/erwik/erwik/internal/team/access/logins"
 )
 
 // Invited returns whom a link is for, or "" if it is for the first admin.
@@ -32,7 +33,7 @@ func (form SignUp) firstAdmin() api.UserRequest {
 }
 
 // Redeem uses up a link and logs its user in, but not past a second factor.
-func (svc *InvitationsService) Redeem(ctx context.Context, code string, form SignUp) (session Session, err error) {
+func (svc *InvitationsService) Redeem(ctx context.Context, code string, form SignUp) (session logins.Session, err error) {
 	invited, err := svc.Invited(code)
 	if err != nil {
 		return session, err
@@ -49,7 +50,7 @@ func (svc *InvitationsService) Redeem(ctx context.Context, code string, form Sig
 		}
 		switch {
 		case s.Settings.NoPasswords:
-			err = ErrNoPasswords
+			err = logins.ErrNoPasswords
 		case t.First:
 			err = svc.foundWiki(ctx, s, t.User, form, p)
 		default:

@@ -7,6 +7,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access"
 	. "github.com/erwik/erwik/internal/team/access/accesstest"
+	"github.com/erwik/erwik/internal/team/access/logins"
 )
 
 func TestLinks(t *testing.T) {
@@ -21,7 +22,7 @@ func TestLinks(t *testing.T) {
 	admin := b.Browser(Got(b.Invitations.Redeem(t.Context(), first, access.SignUp{Name: "root", Password: GoodPassword})))
 	Heal(a, b)
 	reset, orphaned, late := invite(admin.Identity, "ann"), invite(admin.Identity, "bob"), invite(ByOperator, "bob")
-	if !admin.Can(route.Admin) || a.Browser(access.Session{Value: reset}).User != "" {
+	if !admin.Can(route.Admin) || a.Browser(logins.Session{Value: reset}).User != "" {
 		t.Errorf("the first admin is %+v, or a link is a login", admin)
 	}
 	session := Got(a.Invitations.Redeem(t.Context(), reset, access.SignUp{Password: GoodPassword}))

@@ -17,7 +17,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/internal/team/access"
+	"github.com/erwik/erwik/internal/team/access/logins"
 )
 
 const bobsPassword = "four unrelated words here"
@@ -180,7 +180,7 @@ func TestOnlyPeoplePutOffTheIdleTimeout(t *testing.T) {
 		operator.want(200, "PATCH", "access/logins", `{"idle_timeout": "1m"}`)
 		renews := func(accept, path string) bool {
 			bob.header.Set("Accept", accept)
-			return strings.HasPrefix(bob.send("GET", path, "").Header().Get("Set-Cookie"), access.ActivityCookie)
+			return strings.HasPrefix(bob.send("GET", path, "").Header().Get("Set-Cookie"), logins.ActivityCookie)
 		}
 		before := operator.node.store.LastArrival()
 		timing.Within(t, 50*time.Second, "a view before the idle timeout", func() error {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/internal/team/access"
+	"github.com/erwik/erwik/internal/team/access/logins"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -60,20 +60,20 @@ func (r *Replica) Bearer(token api.Token) route.Principal {
 func (r *Replica) Visitor() route.Principal { return r.Bearer(api.Token{}) }
 
 // RequestWith returns a request with the cookie of a login.
-func RequestWith(s access.Session) *http.Request {
+func RequestWith(s logins.Session) *http.Request {
 	request := httptest.NewRequest("GET", "/", nil)
-	request.AddCookie(&http.Cookie{Name: access.Cookie, Value: s.Value})
+	request.AddCookie(&http.Cookie{Name: logins.Cookie, Value: s.Value})
 	return request
 }
 
 // Browser returns the principal of a login.
-func (r *Replica) Browser(s access.Session) route.Principal {
+func (r *Replica) Browser(s logins.Session) route.Principal {
 	return r.Identify(RequestWith(s), route.Credentials{})
 }
 
 // Login logs in by password, always from the same address.
-func (r *Replica) Login(name, password string) (access.Session, error) {
-	return r.Logins.Login(r.T.Context(), access.Client{Address: "192.0.2.1"}, name, password)
+func (r *Replica) Login(name, password string) (logins.Session, error) {
+	return r.Logins.Login(r.T.Context(), logins.Client{Address: "192.0.2.1"}, name, password)
 }
 
 // Configure changes the settings of logins, and confirms that.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/internal/team/access"
 	. "github.com/erwik/erwik/internal/team/access/accesstest"
+	"github.com/erwik/erwik/internal/team/access/logins"
 )
 
 func TestNamesInheritNothing(t *testing.T) {
@@ -48,5 +48,5 @@ func TestOnlyAdminsSetEasyPasswords(t *testing.T) {
 	}
 	a.Must(Failure(a.Login("kim", "Summer2026!")))
 	self := route.Identity{User: kim.ID, Name: kim.Name}
-	WantError(t, Failure(a.Logins.ChangePassword(t.Context(), self, access.Client{}, "Summer2026!", "Winter2026!")), "too easy")
+	WantError(t, Failure(a.Logins.ChangePassword(t.Context(), self, logins.Client{}, "Summer2026!", "Winter2026!")), "too easy")
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/claims"
 	"github.com/erwik/erwik/internal/team/access/directory"
+	"github.com/erwik/erwik/internal/team/access/logins"
 	"github.com/erwik/erwik/internal/team/access/sso"
 )
 
@@ -26,8 +27,8 @@ func person(name string, groups ...string) sso.Claims {
 	}
 }
 
-func arrive(r *Replica, c sso.Claims) (access.Session, error) {
-	return r.Logins.LoginExternal(r.T.Context(), access.Client{}, c)
+func arrive(r *Replica, c sso.Claims) (logins.Session, error) {
+	return r.Logins.LoginExternal(r.T.Context(), logins.Client{}, c)
 }
 
 func changeOutside(r *Replica, group string, request api.GroupRequest) {
@@ -202,7 +203,7 @@ func TestClaimedGroupsExpire(t *testing.T) {
 		a.Configure(api.LoginSettingsRequest{GroupLifetime: new("1h")})
 		token := a.Token("eva")
 		before = a.Store.LastArrival()
-		var session access.Session
+		var session logins.Session
 		for range 59 {
 			time.Sleep(time.Minute)
 			session = Got(arrive(a, eva))
@@ -246,17 +247,17 @@ func TestExternalIdentities(t *testing.T) {
 	a.Group("crew", "", "")
 	a.Restrict("Crew", "@crew,ann")
 	claims := sso.Claims{Issuer: "https://id.example", Subject: "7", Name: "ann", Groups: []string{"/Crew"}}
-	session := Got(a.Logins.LoginExternal(t.Context(), access.Client{}, claims))
-	Got(b.Logins.LoginExternal(t.Context(), access.Client{}, claims))
+	session := Got(a.Logins.LoginExternal(t.Context(), logins.Client{}, claims))
+	Got(b.Logins.LoginExternal(t.Context(), logins.Client{}, claims))
 	Heal(a, b)
 	b.WantReaders("Crew", "ann ann-2")
 	claims.Groups, claims.Name = nil, "renamed"
-	Got(a.Logins.LoginExternal(t.Context(), access.Client{}, claims))
+	Got(a.Logins.LoginExternal(t.Context(), logins.Client{}, claims))
 	if p := a.Browser(session); p.Name != "ann-2" || p.CanRead("Crew") {
 		t.Errorf("after leaving the group: %+v", p)
 	}
 	a.Must(a.Accounts.RemoveUser(t.Context(), ByOperator, "ann-2"))
-	WantError(t, Failure(a.Logins.LoginExternal(t.Context(), access.Client{}, claims)), "was removed")
+	WantError(t, Failure(a.Logins.LoginExternal(t.Context(), logins.Client{}, claims)), "was removed")
 }
 
 func TestDisplayNamesOfSingleSignOn(t *testing.T) {
@@ -266,7 +267,7 @@ func TestDisplayNamesOfSingleSignOn(t *testing.T) {
 		{"Ann Müller", "", "Ann Müller"}, {"Ann Schmidt", "", "Ann Schmidt"}, {"A\u202enn", "", "Ann Schmidt"},
 		{"BOB", "", ""}, {"Ann Meier", "Annie", "Annie"}, {"Ann Weber", "", "Annie"},
 	} {
-		Got(a.Logins.LoginExternal(t.Context(), access.Client{}, sso.Claims{Issuer: "https://id.example", Subject: "1", Name: "ann", DisplayName: step.claimed}))
+		Got(a.Logins.LoginExternal(t.Context(), logins.Client{}, sso.Claims{Issuer: "https://id.example", Subject: "1", Name: "ann", DisplayName: step.claimed}))
 		if step.chosen != "" {
 			a.Set("ann", api.UserRequest{DisplayName: &step.chosen})
 		}

@@ -7,13 +7,13 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/internal/team/access"
+	"github.com/erwik/erwik/internal/team/access/logins"
 )
 
 // clientOf describes the browser of a call.
-func clientOf(c route.Call) access.Client {
-	client := access.Client{Address: c.Client(), Agent: c.R.UserAgent()}
-	cookie, err := c.R.Cookie(access.DeviceCookie)
+func clientOf(c route.Call) logins.Client {
+	client := logins.Client{Address: c.Client(), Agent: c.R.UserAgent()}
+	cookie, err := c.R.Cookie(logins.DeviceCookie)
 	if err == nil {
 		client.Device = cookie.Value
 	}
@@ -21,26 +21,26 @@ func clientOf(c route.Call) access.Client {
 }
 
 // setSession gives a complete login to the browser, in place of any other.
-func (h *Handler) setSession(c route.Call, s access.Session) error {
+func (h *Handler) setSession(c route.Call, s logins.Session) error {
 	_ = h.Logins.EndReplaced(c.R, s) // the browser forgets its earlier login, even if the disk is full
 	if err := h.Logins.NoteLogin(s, clientOf(c)); err != nil {
 		return err
 	}
-	setCookie(c, access.Cookie, s.Value, "/", time.Until(s.Expires))
+	setCookie(c, logins.Cookie, s.Value, "/", time.Until(s.Expires))
 	if s.Device != "" {
-		setCookie(c, access.DeviceCookie, s.Device, "/-/login", access.DeviceTTL)
+		setCookie(c, logins.DeviceCookie, s.Device, "/-/login", logins.DeviceTTL)
 	}
 	clearCookie(c, route.EditCookie) // or its rights would be back when the login ends
 	return nil
 }
 
 // useSession lets the rest of a request run under the login that its response sets.
-func useSession(r *http.Request, s access.Session) {
+func useSession(r *http.Request, s logins.Session) {
 	earlier := r.Cookies()
 	r.Header.Del("Cookie")
-	r.AddCookie(&http.Cookie{Name: access.Cookie, Value: s.Value})
+	r.AddCookie(&http.Cookie{Name: logins.Cookie, Value: s.Value})
 	for _, cookie := range earlier {
-		if cookie.Name != access.Cookie && cookie.Name != route.EditCookie {
+		if cookie.Name != logins.Cookie && cookie.Name != route.EditCookie {
 			r.AddCookie(cookie)
 		}
 	}
@@ -48,8 +48,8 @@ func useSession(r *http.Request, s access.Session) {
 
 // clearSession leaves a browser with the rights of a visitor.
 func clearSession(c route.Call) {
-	setCookie(c, access.Cookie, "", "/", -time.Second)
-	clearCookie(c, access.ActivityCookie)
+	setCookie(c, logins.Cookie, "", "/", -time.Second)
+	clearCookie(c, logins.ActivityCookie)
 	clearCookie(c, route.EditCookie)
 }
 
@@ -91,7 +91,7 @@ func (h *Handler) KeepingLogins(next route.Interceptor) route.Interceptor {
 		}
 		value, expires := h.Logins.Touch(r)
 		if value != "" {
-			set(access.ActivityCookie, value, expires)
+			set(logins.ActivityCookie, value, expires)
 		}
 		return false
 	}

@@ -6,19 +6,19 @@ import (
 	"net/url"
 
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/internal/team/access"
 	"github.com/erwik/erwik/internal/team/access/factor"
+	"github.com/erwik/erwik/internal/team/access/logins"
 )
 
 // step is the form for a code, which replaces the page that has led to it.
 type step struct {
-	access.Step
+	logins.Step
 	Next string       // where the login leads
 	QR   template.URL // of the secret, if there is one
 }
 
 // proceed logs the browser in and sends it to next, or else asks for the code that the login needs.
-func (h *Handler) proceed(c route.Call, session access.Session, next string) (outcome, error) {
+func (h *Handler) proceed(c route.Call, session logins.Session, next string) (outcome, error) {
 	if session.Step == nil {
 		return outcome{redirect: next}, h.setSession(c, session)
 	}
@@ -60,7 +60,7 @@ type recoveryCodes struct {
 func (h *Handler) changeFactor(c route.Call, form url.Values) (outcome, error) {
 	ctx, user, client := c.Context(), actor(c).User, clientOf(c)
 	password, code := form.Get("old"), form.Get("code")
-	var session access.Session
+	var session logins.Session
 	var err error
 	switch form.Get("action") {
 	case "recovery":

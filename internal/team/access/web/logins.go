@@ -8,7 +8,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/internal/team/access"
+	"github.com/erwik/erwik/internal/team/access/logins"
 )
 
 // restrictionRoutes returns the API by which admins see and restrict logins.
@@ -72,7 +72,7 @@ func (h *Handler) loginAudit(c route.Call) (api.LoginAudit, error) {
 // loginList is the logins of a user.
 type loginList struct {
 	api.Logins
-	access.Credentials
+	logins.Credentials
 	Name string
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/internal/team/access"
+	"github.com/erwik/erwik/internal/team/access/logins"
 )
 
 const (
@@ -20,7 +20,7 @@ const (
 // account is a user with all tokens.
 type account struct {
 	api.User
-	access.Credentials
+	logins.Credentials
 	Tokens []api.Token
 	// ChosenName is the display name, even while it is withheld.
 	ChosenName string

@@ -16,12 +16,13 @@ import (
 	"github.com/erwik/erwik/internal/team/access/accounts"
 	"github.com/erwik/erwik/internal/team/access/age"
 	"github.com/erwik/erwik/internal/team/access/audit"
+	"github.com/erwik/erwik/internal/team/access/logins"
 )
 
 // Config configures a [Handler].
 type Config struct {
 	Accounts    *accounts.Service
-	Logins      *access.LoginsService
+	Logins      *logins.Service
 	Invitations *access.InvitationsService
 	Rules       *access.RulesService
 	Audit       *audit.Log

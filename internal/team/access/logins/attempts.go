@@ -1,4 +1,4 @@
-package access
+package logins
 
 import (
 	"fmt"
@@ -82,7 +82,7 @@ func (a *attempts) beginKnown(now time.Time, browser string) (refund func(), err
 }
 
 // beginLogin counts an attempt under a name, which leads to a user or to "".
-func (svc *LoginsService) beginLogin(s *directory.State, client Client, name, user string) (refund func(), err error) {
+func (svc *Service) beginLogin(s *directory.State, client Client, name, user string) (refund func(), err error) {
 	now := svc.cfg.Clock()
 	device, signed := ticket.Parse(ticket.ForDevice, client.Device)
 	if signed && device.User == user && ticket.Valid(s, device, now) {
@@ -92,7 +92,7 @@ func (svc *LoginsService) beginLogin(s *directory.State, client Client, name, us
 }
 
 // noteFailure logs why a login has failed. user is "" for an unknown name, which may be a mistyped password.
-func (svc *LoginsService) noteFailure(s *directory.State, client Client, user, why string) {
+func (svc *Service) noteFailure(s *directory.State, client Client, user, why string) {
 	name := s.UserName(user)
 	svc.cfg.Logger.Warn("failed login", "user", name, "client", client.Address, "why", why)
 	svc.cfg.Journals.Own.Add(journal.Entry{
@@ -102,10 +102,10 @@ func (svc *LoginsService) noteFailure(s *directory.State, client Client, user, w
 }
 
 // noteLock logs a lock at most once a minute, because refusals cost a stranger nothing.
-func (svc *LoginsService) noteLock(s *directory.State, client Client, user string, lock error) {
+func (svc *Service) noteLock(s *directory.State, client Client, user string, lock error) {
 	key, now := user+" "+lock.Error(), svc.cfg.Clock()
 	last, found := svc.noted.Get(key)
-	if found && now.Sub(last) < loginsNoteEvery {
+	if found && now.Sub(last) < noteEvery {
 		return
 	}
 	svc.noted.Put(key, now, 1)

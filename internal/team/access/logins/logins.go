@@ -2,8 +2,7 @@
 //
 // A login is a ticket in a cookie, which every member accepts. The package also has what restricts logins: the limits
 // on guessing, the wiki's settings, and suspensions.
-
-package access
+package logins
 
 import (
 	"context"
@@ -27,7 +26,7 @@ type SingleSignOn interface {
 }
 
 // Config configures a [Service].
-type LoginsConfig struct {
+type Config struct {
 	Signer *ticket.Signer
 	Hasher *password.Hasher
 	SSO    SingleSignOn
@@ -38,9 +37,9 @@ type LoginsConfig struct {
 }
 
 // Service is safe for concurrent use.
-type LoginsService struct {
+type Service struct {
 	dir      *directory.Directory
-	cfg      LoginsConfig
+	cfg      Config
 	attempts *attempts
 	sessions *lru.Cache[string, ticket.Ticket] // cookies whose signatures were verified
 	uses     *lru.Cache[string, ticket.Ticket] // the same for the cookies of the idle timeout
@@ -48,8 +47,8 @@ type LoginsService struct {
 }
 
 // New returns a service, which starts no goroutine.
-func NewLogins(dir *directory.Directory, cfg LoginsConfig) *LoginsService {
-	return &LoginsService{
+func New(dir *directory.Directory, cfg Config) *Service {
+	return &Service{
 		dir:      dir,
 		cfg:      cfg,
 		attempts: newAttempts(),

@@ -1,4 +1,4 @@
-package access
+package logins
 
 import (
 	"context"
@@ -43,7 +43,7 @@ func lacksFactor(s *directory.State, user string) bool {
 }
 
 // afterPassword returns the login of a user who has shown the password, or the step that comes first.
-func (svc *LoginsService) afterPassword(s *directory.State, user string) (Session, error) {
+func (svc *Service) afterPassword(s *directory.State, user string) (Session, error) {
 	switch {
 	case s.Standing(user).Suspended:
 		return Session{}, directory.ErrSuspended
@@ -57,11 +57,11 @@ func (svc *LoginsService) afterPassword(s *directory.State, user string) (Sessio
 
 // AfterNewCredentials returns the login of a user whose password or second factor the caller has just written, or the
 // step that comes first. It checks no credential.
-func (svc *LoginsService) AfterNewCredentials(user string) (Session, error) {
+func (svc *Service) AfterNewCredentials(user string) (Session, error) {
 	return directory.Read(svc.dir, func(s *directory.State) (Session, error) { return svc.afterPassword(s, user) })
 }
 
-func (svc *LoginsService) newStep(s *directory.State, user, secret string) Session {
+func (svc *Service) newStep(s *directory.State, user, secret string) Session {
 	t := svc.cfg.Signer.Issue(s, user, stepTTL)
 	t.Secret = secret
 	return Session{Step: &Step{Ticket: svc.cfg.Signer.Sign(ticket.ForStep, t), Name: s.UserName(user), Secret: secret}}
@@ -69,7 +69,7 @@ func (svc *LoginsService) newStep(s *directory.State, user, secret string) Sessi
 
 // FinishLogin takes the code for a [Step]. If that sets up the second factor, it returns the recovery codes.
 // With an error, the session has the step again if another code may follow.
-func (svc *LoginsService) FinishLogin(
+func (svc *Service) FinishLogin(
 	ctx context.Context, client Client, step, code string,
 ) (session Session, recovery []string, err error) {
 	s, err := svc.dir.Current()
@@ -95,7 +95,7 @@ func (svc *LoginsService) FinishLogin(
 }
 
 // enroll stores a second factor, which ends the user's other logins by password.
-func (svc *LoginsService) enroll(
+func (svc *Service) enroll(
 	ctx context.Context, before *directory.State, user, secret string,
 ) (session Session, recovery []string, err error) {
 	recovery, hashes := factor.NewRecoveryCodes()
@@ -114,7 +114,7 @@ func (svc *LoginsService) enroll(
 }
 
 // checkCode uses up a code of the app, or a recovery code.
-func (svc *LoginsService) checkCode(ctx context.Context, s *directory.State, client Client, user string, f directory.SecondFactor, code string) error {
+func (svc *Service) checkCode(ctx context.Context, s *directory.State, client Client, user string, f directory.SecondFactor, code string) error {
 	if f.Void {
 		return errVoidFactor
 	}
@@ -146,7 +146,7 @@ func (svc *LoginsService) checkCode(ctx context.Context, s *directory.State, cli
 }
 
 // BeginEnrollment returns the step with which a user who is logged in sets up a second factor.
-func (svc *LoginsService) BeginEnrollment(ctx context.Context, user string, client Client, plain string) (Session, error) {
+func (svc *Service) BeginEnrollment(ctx context.Context, user string, client Client, plain string) (Session, error) {
 	s, err := svc.dir.Current()
 	switch {
 	case err != nil:
@@ -164,7 +164,7 @@ func (svc *LoginsService) BeginEnrollment(ctx context.Context, user string, clie
 }
 
 // RenewRecoveryCodes replaces the recovery codes of a user who shows both factors.
-func (svc *LoginsService) RenewRecoveryCodes(ctx context.Context, user string, client Client, plain, code string) ([]string, error) {
+func (svc *Service) RenewRecoveryCodes(ctx context.Context, user string, client Client, plain, code string) ([]string, error) {
 	recovery, hashes := factor.NewRecoveryCodes()
 	err := svc.changeWithBothFactors(ctx, user, client, plain, code, func(s *directory.State) error {
 		f := s.Factor(user)
@@ -179,7 +179,7 @@ func (svc *LoginsService) RenewRecoveryCodes(ctx context.Context, user string, c
 
 // RemoveFactor ends the second factor and the logins of a user who shows both factors. It returns a new login, or
 // the step to set up another factor.
-func (svc *LoginsService) RemoveFactor(
+func (svc *Service) RemoveFactor(
 	ctx context.Context, user string, client Client, plain, code string,
 ) (session Session, err error) {
 	err = svc.changeWithBothFactors(ctx, user, client, plain, code, func(s *directory.State) (err error) {
@@ -193,7 +193,7 @@ func (svc *LoginsService) RemoveFactor(
 	return session, err
 }
 
-func (svc *LoginsService) changeWithBothFactors(
+func (svc *Service) changeWithBothFactors(
 	ctx context.Context, user string, client Client, plain, code string, fn func(*directory.State) error,
 ) error {
 	s, err := svc.dir.Current()
@@ -213,7 +213,7 @@ func (svc *LoginsService) changeWithBothFactors(
 }
 
 // ResetFactor ends the second factor of a user who has lost it, and the user's logins by password.
-func (svc *LoginsService) ResetFactor(ctx context.Context, by route.Identity, name string) error {
+func (svc *Service) ResetFactor(ctx context.Context, by route.Identity, name string) error {
 	return svc.dir.Change(func(s *directory.State) error {
 		id, err := s.FindUser(name)
 		if err != nil {
@@ -234,7 +234,7 @@ type Credentials struct {
 }
 
 // CredentialsOf describes how a user logs in, by ID.
-func (svc *LoginsService) CredentialsOf(user string) (Credentials, error) {
+func (svc *Service) CredentialsOf(user string) (Credentials, error) {
 	return directory.Read(svc.dir, func(s *directory.State) (Credentials, error) {
 		c := Credentials{Password: hasPassword(s, user), Guarded: s.Guarded}
 		for _, hash := range s.Factor(user).Recovery {

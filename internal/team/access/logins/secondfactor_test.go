@@ -1,4 +1,4 @@
-package access_test
+package logins_test
 
 import (
 	"fmt"
@@ -10,6 +10,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/team/access"
 	. "github.com/erwik/erwik/internal/team/access/accesstest"
+	"github.com/erwik/erwik/internal/team/access/logins"
 )
 
 // withAnn returns a guarded mesh, in which ann has a password.
@@ -26,7 +27,7 @@ func withAnn(t *testing.T) (a, b, c *Replica) {
 type app struct {
 	secret   string
 	recovery []string
-	session  access.Session
+	session  logins.Session
 }
 
 // nextCode returns a code that the enrollment has not used.
@@ -36,20 +37,20 @@ func (p app) nextCode() string {
 
 func enrollAnn(r *Replica) app {
 	r.T.Helper()
-	return finishEnrollment(r, Got(r.Logins.BeginEnrollment(r.T.Context(), Got(r.Accounts.FindUser("ann")), access.Client{}, GoodPassword)))
+	return finishEnrollment(r, Got(r.Logins.BeginEnrollment(r.T.Context(), Got(r.Accounts.FindUser("ann")), logins.Client{}, GoodPassword)))
 }
 
-func finishEnrollment(r *Replica, begun access.Session) app {
+func finishEnrollment(r *Replica, begun logins.Session) app {
 	r.T.Helper()
 	code := Got(totp.GenerateCode(begun.Step.Secret, time.Now()))
-	session, recovery, err := r.Logins.FinishLogin(r.T.Context(), access.Client{}, begun.Step.Ticket, code)
+	session, recovery, err := r.Logins.FinishLogin(r.T.Context(), logins.Client{}, begun.Step.Ticket, code)
 	r.Must(err)
 	return app{begun.Step.Secret, recovery, session}
 }
 
 // finish types a code, and fails unless that logs ann in.
-func finish(r *Replica, begun access.Session, code string) error {
-	session, _, err := r.Logins.FinishLogin(r.T.Context(), access.Client{}, begun.Step.Ticket, code)
+func finish(r *Replica, begun logins.Session, code string) error {
+	session, _, err := r.Logins.FinishLogin(r.T.Context(), logins.Client{}, begun.Step.Ticket, code)
 	if err == nil && r.Browser(session).Name != "ann" {
 		r.T.Error("the code is taken, but ann is not logged in")
 	}
@@ -62,7 +63,7 @@ func TestCodeWorksOnceOnEachSide(t *testing.T) {
 	phone := enrollAnn(a)
 	Heal(a, b, c)
 	begun := Got(b.Login("ann", GoodPassword))
-	if begun.Value != "" || b.Browser(access.Session{Value: begun.Step.Ticket}).User != "" || b.Browser(early).User != "" {
+	if begun.Value != "" || b.Browser(logins.Session{Value: begun.Step.Ticket}).User != "" || b.Browser(early).User != "" {
 		t.Fatal("the password alone logs ann in")
 	}
 
@@ -106,11 +107,11 @@ func TestGuessingCodesIsLimited(t *testing.T) {
 	a, _, _ := withAnn(t)
 	phone := enrollAnn(a)
 	begun := Got(a.Login("ann", GoodPassword))
-	for i := range access.FreeAttempts {
+	for i := range logins.FreeAttempts {
 		WantError(t, finish(a, begun, fmt.Sprint(i)), "is wrong")
 	}
 	WantError(t, finish(a, Got(a.Login("ann", GoodPassword)), phone.recovery[0]), "too many wrong codes")
-	a.SetClockAhead(access.CodeAttemptEvery)
+	a.SetClockAhead(logins.CodeAttemptEvery)
 	WantError(t, finish(a, begun, phone.recovery[0]), "took too long")
 	a.Must(finish(a, Got(a.Login("ann", GoodPassword)), phone.recovery[0]))
 }
@@ -134,7 +135,7 @@ func TestRequiredFactorComesFirst(t *testing.T) {
 	if redeemed.Value != "" || redeemed.Step.Secret != "" {
 		t.Fatal("a link leads past the second factor")
 	}
-	session, _, err := a.Logins.FinishLogin(ctx, access.Client{}, redeemed.Step.Ticket, phone.nextCode())
+	session, _, err := a.Logins.FinishLogin(ctx, logins.Client{}, redeemed.Step.Ticket, phone.nextCode())
 	a.Must(err)
 	a.Must(a.Logins.ResetFactor(ctx, ByOperator, "ann"))
 	if a.Browser(session).User != "" || Got(a.Login("ann", GoodPassword)).Step.Secret == "" {
@@ -145,12 +146,12 @@ func TestRequiredFactorComesFirst(t *testing.T) {
 func TestChangingTheFactorNeedsBoth(t *testing.T) {
 	a, _, _ := withAnn(t)
 	ctx, ann, phone := t.Context(), Got(a.Accounts.FindUser("ann")), enrollAnn(a)
-	WantError(t, Failure(a.Logins.BeginEnrollment(ctx, ann, access.Client{}, GoodPassword)), "you have a second factor")
-	WantError(t, Failure(a.Logins.RemoveFactor(ctx, ann, access.Client{}, "", phone.recovery[0])), "password is missing or wrong")
-	WantError(t, Failure(a.Logins.RenewRecoveryCodes(ctx, ann, access.Client{}, GoodPassword, "")), "code is wrong")
-	renewed := Got(a.Logins.RenewRecoveryCodes(ctx, ann, access.Client{}, GoodPassword, phone.recovery[0]))
-	WantError(t, Failure(a.Logins.RemoveFactor(ctx, ann, access.Client{}, GoodPassword, phone.recovery[1])), "code is wrong")
-	session := Got(a.Logins.RemoveFactor(ctx, ann, access.Client{}, GoodPassword, renewed[0]))
+	WantError(t, Failure(a.Logins.BeginEnrollment(ctx, ann, logins.Client{}, GoodPassword)), "you have a second factor")
+	WantError(t, Failure(a.Logins.RemoveFactor(ctx, ann, logins.Client{}, "", phone.recovery[0])), "password is missing or wrong")
+	WantError(t, Failure(a.Logins.RenewRecoveryCodes(ctx, ann, logins.Client{}, GoodPassword, "")), "code is wrong")
+	renewed := Got(a.Logins.RenewRecoveryCodes(ctx, ann, logins.Client{}, GoodPassword, phone.recovery[0]))
+	WantError(t, Failure(a.Logins.RemoveFactor(ctx, ann, logins.Client{}, GoodPassword, phone.recovery[1])), "code is wrong")
+	session := Got(a.Logins.RemoveFactor(ctx, ann, logins.Client{}, GoodPassword, renewed[0]))
 	if a.Browser(session).Name != "ann" || a.Browser(phone.session).User != "" {
 		t.Error("only the new login should be left")
 	}
@@ -159,7 +160,7 @@ func TestChangingTheFactorNeedsBoth(t *testing.T) {
 func TestEnrollingActivatesNothing(t *testing.T) {
 	a, _, _ := ThreeReplicas(t)
 	a.Set("ann", api.UserRequest{Password: GoodPassword})
-	WantError(t, Failure(a.Logins.BeginEnrollment(t.Context(), Got(a.Accounts.FindUser("ann")), access.Client{}, GoodPassword)), "no second factors yet")
+	WantError(t, Failure(a.Logins.BeginEnrollment(t.Context(), Got(a.Accounts.FindUser("ann")), logins.Client{}, GoodPassword)), "no second factors yet")
 }
 
 func TestFactorAfterAPartitionAndABan(t *testing.T) {

@@ -1,4 +1,4 @@
-package access
+package logins
 
 import (
 	"cmp"
@@ -17,7 +17,7 @@ import (
 )
 
 // Settings returns the settings, and whether they can be changed.
-func (svc *LoginsService) Settings() (api.LoginSettings, error) {
+func (svc *Service) Settings() (api.LoginSettings, error) {
 	s, err := svc.dir.Current()
 	if err != nil {
 		return api.LoginSettings{}, err
@@ -33,7 +33,7 @@ func (svc *LoginsService) Settings() (api.LoginSettings, error) {
 }
 
 // PasswordsOff reports whether nobody may log in with a password.
-func (svc *LoginsService) PasswordsOff() (bool, error) {
+func (svc *Service) PasswordsOff() (bool, error) {
 	return directory.Read(svc.dir, func(s *directory.State) (bool, error) { return s.Settings.NoPasswords, nil })
 }
 
@@ -56,7 +56,7 @@ func shownDuration(d time.Duration) string {
 }
 
 // SetSettings changes the fields that are set. The first call must be confirmed, even if it changes none.
-func (svc *LoginsService) SetSettings(
+func (svc *Service) SetSettings(
 	ctx context.Context, by route.Identity, request api.LoginSettingsRequest,
 ) (api.LoginSettings, error) {
 	err := svc.dir.Change(func(s *directory.State) error {

@@ -1,4 +1,4 @@
-package access
+package logins
 
 import (
 	"context"
@@ -10,14 +10,14 @@ import (
 )
 
 // Suspend ends the logins and links of a user, and refuses tokens and new logins until [Service.Resume].
-func (svc *LoginsService) Suspend(ctx context.Context, by route.Identity, name string, confirmed bool) error {
+func (svc *Service) Suspend(ctx context.Context, by route.Identity, name string, confirmed bool) error {
 	return svc.restrictUser(ctx, by, name, confirmed, func(s *directory.State, id string) error {
 		return s.UpdateStanding(ctx, id, directory.Standing{Suspended: true, Stamp: directory.NewID()}, audit.Note(by, "suspended %s", s.UserName(id)))
 	})
 }
 
 // Resume ends a suspension. Tokens work again; logins do not.
-func (svc *LoginsService) Resume(ctx context.Context, by route.Identity, name string) error {
+func (svc *Service) Resume(ctx context.Context, by route.Identity, name string) error {
 	return svc.dir.Change(func(s *directory.State) error {
 		id, err := s.FindUser(name)
 		if err != nil {
@@ -32,7 +32,7 @@ func (svc *LoginsService) Resume(ctx context.Context, by route.Identity, name st
 }
 
 // EndAllLogins ends the logins and links of a user, whichever nodes have signed them. Tokens stay valid.
-func (svc *LoginsService) EndAllLogins(ctx context.Context, by route.Identity, name string, confirmed bool) error {
+func (svc *Service) EndAllLogins(ctx context.Context, by route.Identity, name string, confirmed bool) error {
 	return svc.restrictUser(ctx, by, name, confirmed, func(s *directory.State, id string) error {
 		why := audit.Note(by, "ended all logins of %s", s.UserName(id))
 		return s.UpdateStanding(ctx, id, directory.Standing{Suspended: s.Standing(id).Suspended, Stamp: directory.NewID()}, why)
@@ -40,7 +40,7 @@ func (svc *LoginsService) EndAllLogins(ctx context.Context, by route.Identity, n
 }
 
 // restrictUser runs a change of a user that needs a guarded wiki.
-func (svc *LoginsService) restrictUser(
+func (svc *Service) restrictUser(
 	ctx context.Context, by route.Identity, name string, confirmed bool, write func(s *directory.State, id string) error,
 ) error {
 	return svc.dir.Change(func(s *directory.State) error {

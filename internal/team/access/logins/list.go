@@ -1,4 +1,4 @@
-package access
+package logins
 
 import (
 	"cmp"
@@ -20,7 +20,7 @@ import (
 // A login is only a signed cookie. So that people can see and end theirs, each node notes those that it has signed.
 
 // NoteLogin lists a complete login that a client is about to get.
-func (svc *LoginsService) NoteLogin(session Session, client Client) error {
+func (svc *Service) NoteLogin(session Session, client Client) error {
 	s, err := svc.dir.Current()
 	if err != nil {
 		return err
@@ -57,7 +57,7 @@ func shownAgent(agent string) string {
 }
 
 // List asks all nodes for the valid logins of a user, and marks that of the request.
-func (svc *LoginsService) List(r *http.Request, name string) (api.Logins, error) {
+func (svc *Service) List(r *http.Request, name string) (api.Logins, error) {
 	user, err := svc.findUser(name)
 	if err != nil {
 		return api.Logins{}, err
@@ -85,12 +85,12 @@ func (svc *LoginsService) List(r *http.Request, name string) (api.Logins, error)
 	return logins, nil
 }
 
-func (svc *LoginsService) findUser(name string) (string, error) {
+func (svc *Service) findUser(name string) (string, error) {
 	return directory.Read(svc.dir, func(s *directory.State) (string, error) { return s.FindUser(name) })
 }
 
 // EndListedLogins ends some of the [Service.List] of a user, or none if one is not listed.
-func (svc *LoginsService) EndListedLogins(r *http.Request, by route.Identity, name string, ids ...string) error {
+func (svc *Service) EndListedLogins(r *http.Request, by route.Identity, name string, ids ...string) error {
 	if len(ids) == 0 {
 		return route.BadRequest("login", "choose at least one")
 	}
@@ -113,7 +113,7 @@ func (svc *LoginsService) EndListedLogins(r *http.Request, by route.Identity, na
 }
 
 // LoginAudit asks all nodes for their latest logins and failed logins.
-func (svc *LoginsService) LoginAudit(ctx context.Context) api.LoginAudit {
+func (svc *Service) LoginAudit(ctx context.Context) api.LoginAudit {
 	report := svc.cfg.Journals.Latest(ctx)
 	audit := api.LoginAudit{Items: []api.LoginEvent{}, Unreached: report.Unreached}
 	for _, e := range report.Entries {

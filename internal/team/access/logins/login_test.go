@@ -1,4 +1,4 @@
-package access_test
+package logins_test
 
 import (
 	"fmt"
@@ -8,19 +8,19 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/internal/team/access"
 	. "github.com/erwik/erwik/internal/team/access/accesstest"
 	"github.com/erwik/erwik/internal/team/access/directory"
+	"github.com/erwik/erwik/internal/team/access/logins"
 )
 
 func TestLoginEndsEverywhere(t *testing.T) {
-	for name, end := range map[string]func(a, b *Replica, s access.Session){
-		"logout": func(a, _ *Replica, s access.Session) { a.Must(a.Logins.Logout(RequestWith(s))) },
-		"password": func(a, _ *Replica, s access.Session) {
-			Got(a.Logins.ChangePassword(t.Context(), a.Browser(s).Identity, access.Client{}, GoodPassword, "other words here"))
+	for name, end := range map[string]func(a, b *Replica, s logins.Session){
+		"logout": func(a, _ *Replica, s logins.Session) { a.Must(a.Logins.Logout(RequestWith(s))) },
+		"password": func(a, _ *Replica, s logins.Session) {
+			Got(a.Logins.ChangePassword(t.Context(), a.Browser(s).Identity, logins.Client{}, GoodPassword, "other words here"))
 		},
-		"removal": func(a, _ *Replica, _ access.Session) { a.Must(a.Accounts.RemoveUser(t.Context(), ByOperator, "ann")) },
-		"expiry":  func(_, b *Replica, _ access.Session) { b.SetClockAhead(directory.DefaultLifetime) },
+		"removal": func(a, _ *Replica, _ logins.Session) { a.Must(a.Accounts.RemoveUser(t.Context(), ByOperator, "ann")) },
+		"expiry":  func(_, b *Replica, _ logins.Session) { b.SetClockAhead(directory.DefaultLifetime) },
 	} {
 		a, b, c := ThreeReplicas(t)
 		a.Set("ann", api.UserRequest{Password: GoodPassword})
@@ -34,9 +34,9 @@ func TestLoginEndsEverywhere(t *testing.T) {
 	}
 }
 
-func notedLogin(r *Replica, agent string) access.Session {
+func notedLogin(r *Replica, agent string) logins.Session {
 	session := Got(r.Login("ann", GoodPassword))
-	r.Must(r.Logins.NoteLogin(session, access.Client{Address: "192.0.2.1", Agent: agent}))
+	r.Must(r.Logins.NoteLogin(session, logins.Client{Address: "192.0.2.1", Agent: agent}))
 	return session
 }
 
@@ -72,21 +72,21 @@ func TestStrangersLockNoKnownBrowserOut(t *testing.T) {
 	a.SetClock(func() time.Time { return stopped })
 	a.Set("bob", api.UserRequest{Password: GoodPassword})
 	anns, bobs := Got(a.Login("ann", GoodPassword)).Device, Got(a.Login("bob", GoodPassword)).Device
-	for i := range 5 * access.FreeAttempts {
+	for i := range 5 * logins.FreeAttempts {
 		Got(a.Logins.Attempts().Begin(stopped, fmt.Sprint("192.0.2.", i), "ann"))
 	}
 	for _, device := range []string{"", bobs, anns[1:]} {
-		WantError(t, Failure(a.Logins.Login(ctx, access.Client{Address: "198.51.100.1", Device: device}, "ann", GoodPassword)), "under this name")
+		WantError(t, Failure(a.Logins.Login(ctx, logins.Client{Address: "198.51.100.1", Device: device}, "ann", GoodPassword)), "under this name")
 	}
-	known := access.Client{Address: "198.51.100.1", Device: anns}
+	known := logins.Client{Address: "198.51.100.1", Device: anns}
 	Got(a.Logins.Login(ctx, known, "ann", GoodPassword))
-	a.Must(a.Logins.ConfirmPassword(ctx, Got(a.Accounts.FindUser("ann")), access.Client{}, GoodPassword))
+	a.Must(a.Logins.ConfirmPassword(ctx, Got(a.Accounts.FindUser("ann")), logins.Client{}, GoodPassword))
 	events := a.Logins.LoginAudit(ctx).Items
-	if len(events) != 1 || events[0].User != "ann" || events[0].Action != "failed to log in: locked after "+access.ErrNameLocked.Error() {
+	if len(events) != 1 || events[0].User != "ann" || events[0].Action != "failed to log in: locked after "+logins.ErrNameLocked.Error() {
 		t.Errorf("the lock should be noted once: %+v", events)
 	}
 
-	for range access.FreeAttempts {
+	for range logins.FreeAttempts {
 		WantError(t, Failure(a.Logins.Login(ctx, known, "ann", "a guess")), "is wrong")
 	}
 	WantError(t, Failure(a.Logins.Login(ctx, known, "ann", GoodPassword)), "in this browser")
@@ -97,9 +97,9 @@ func TestIdleTimeout(t *testing.T) {
 	a.Configure(api.LoginSettingsRequest{IdleTimeout: new("1h")})
 	Heal(a, b, c)
 	session, other := Got(c.Login("ann", GoodPassword)), Got(a.Login("ann", GoodPassword))
-	with := func(s access.Session, activity string) *http.Request {
+	with := func(s logins.Session, activity string) *http.Request {
 		request := RequestWith(s)
-		request.AddCookie(&http.Cookie{Name: access.ActivityCookie, Value: activity})
+		request.AddCookie(&http.Cookie{Name: logins.ActivityCookie, Value: activity})
 		return request
 	}
 	loggedIn := func(r *Replica, request *http.Request) bool {
@@ -116,7 +116,7 @@ func TestIdleTimeout(t *testing.T) {
 	if !loggedIn(a, with(session, activity)) {
 		t.Error("a login that is in use has ended")
 	}
-	for _, request := range []*http.Request{RequestWith(session), with(other, activity), RequestWith(access.Session{Value: activity})} {
+	for _, request := range []*http.Request{RequestWith(session), with(other, activity), RequestWith(logins.Session{Value: activity})} {
 		if revived, _ := a.Logins.Touch(request); loggedIn(a, request) || revived != "" {
 			t.Errorf("these cookies count: %v", request.Cookies())
 		}

@@ -1,4 +1,4 @@
-package access
+package logins
 
 import "time"
 
@@ -8,7 +8,7 @@ var ErrNameLocked = errNameLocked
 
 func NewAttempts() *attempts { return newAttempts() }
 
-func (svc *LoginsService) Attempts() *attempts { return svc.attempts }
+func (svc *Service) Attempts() *attempts { return svc.attempts }
 
 func (a *attempts) Begin(now time.Time, address, name string) (refund func(), err error) {
 	return a.begin(now, address, name)

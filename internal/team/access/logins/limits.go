@@ -1,4 +1,4 @@
-package access
+package logins
 
 import "time"
 
@@ -21,7 +21,7 @@ const (
 	minSetting, maxSetting = time.Minute, 365 * 24 * time.Hour
 	maxSignUpEntries       = 50
 
-	loginsNoteEvery = time.Minute // how often one lock is logged
+	noteEvery = time.Minute // how often one lock is logged
 
 	cachedLogins = 4096
 )

@@ -1,4 +1,4 @@
-package access_test
+package logins_test
 
 import (
 	"reflect"
@@ -7,8 +7,8 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/internal/team/access"
 	. "github.com/erwik/erwik/internal/team/access/accesstest"
+	"github.com/erwik/erwik/internal/team/access/logins"
 	"github.com/erwik/erwik/internal/team/access/sso"
 )
 
@@ -70,7 +70,7 @@ func TestSettingsHoldForEarlierLogins(t *testing.T) {
 	a.SetSSO(sso.Options{Issuer: "https://id.example", Role: api.RoleAdmin})
 	a.Set("ann", api.UserRequest{Password: GoodPassword})
 	byPassword := Got(a.Login("ann", GoodPassword))
-	byProvider := Got(a.Logins.LoginExternal(t.Context(), access.Client{}, sso.Claims{Issuer: "https://id.example", Subject: "7", Name: "root"}))
+	byProvider := Got(a.Logins.LoginExternal(t.Context(), logins.Client{}, sso.Claims{Issuer: "https://id.example", Subject: "7", Name: "root"}))
 
 	a.Configure(api.LoginSettingsRequest{Passwords: new(false), Lifetime: new("2h")})
 	WantError(t, Failure(a.Login("ann", GoodPassword)), "takes no passwords")
@@ -94,7 +94,7 @@ func TestSuspensionClosesEveryWayIn(t *testing.T) {
 	b.Set("ann", api.UserRequest{Password: GoodPassword, ProxyName: "ann"})
 	b.Set("bob", api.UserRequest{OIDCSubject: "7"})
 	session, token := Got(b.Login("ann", GoodPassword)), b.Token("ann")
-	proxied := RequestWith(access.Session{})
+	proxied := RequestWith(logins.Session{})
 	proxied.Header.Set("Remote-User", "ann")
 	Heal(a, b, c)
 
@@ -103,7 +103,7 @@ func TestSuspensionClosesEveryWayIn(t *testing.T) {
 	c.Must(c.Logins.EndAllLogins(ctx, ByOperator, "ann", true)) // concurrent, and not suspended
 	Heal(a, b, c)
 	WantError(t, Failure(b.Login("ann", GoodPassword)), "suspended")
-	WantError(t, Failure(b.Logins.LoginExternal(ctx, access.Client{}, sso.Claims{Issuer: "https://id.example", Subject: "7"})), "suspended")
+	WantError(t, Failure(b.Logins.LoginExternal(ctx, logins.Client{}, sso.Claims{Issuer: "https://id.example", Subject: "7"})), "suspended")
 	WantError(t, b.Bearer(token).CheckWrite("Home"), "suspended")
 	WantError(t, b.Identify(proxied, route.Credentials{ViaProxy: true}).CheckWrite("Home"), "suspended")
 	WantError(t, b.PrincipalOf(Got(b.Accounts.FindUser("ann"))).CheckWrite("Home"), "suspended")

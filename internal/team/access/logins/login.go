@@ -1,4 +1,4 @@
-package access
+package logins
 
 import (
 	"context"
@@ -22,7 +22,7 @@ var (
 )
 
 // Login checks a password. The result has only a [Step] if a second factor is due.
-func (svc *LoginsService) Login(ctx context.Context, client Client, name, plain string) (Session, error) {
+func (svc *Service) Login(ctx context.Context, client Client, name, plain string) (Session, error) {
 	s, err := svc.dir.Current()
 	if err != nil {
 		return Session{}, err
@@ -38,7 +38,7 @@ func (svc *LoginsService) Login(ctx context.Context, client Client, name, plain 
 }
 
 // authenticate returns the only user who has both the name and the password.
-func (svc *LoginsService) authenticate(ctx context.Context, s *directory.State, client Client, name, plain string) (user string, err error) {
+func (svc *Service) authenticate(ctx context.Context, s *directory.State, client Client, name, plain string) (user string, err error) {
 	switch {
 	case s.Awaiting():
 		return "", directory.ErrAwaiting
@@ -83,7 +83,7 @@ func hasPassword(s *directory.State, user string) bool {
 }
 
 // ConfirmPassword asks a user who is logged in for the password again. Users without one pass.
-func (svc *LoginsService) ConfirmPassword(ctx context.Context, user string, client Client, plain string) error {
+func (svc *Service) ConfirmPassword(ctx context.Context, user string, client Client, plain string) error {
 	s, err := svc.dir.Current()
 	if err != nil || !hasPassword(s, user) {
 		return err
@@ -92,7 +92,7 @@ func (svc *LoginsService) ConfirmPassword(ctx context.Context, user string, clie
 }
 
 // reauthenticate checks the password of a user who is logged in.
-func (svc *LoginsService) reauthenticate(ctx context.Context, s *directory.State, client Client, user, plain string) error {
+func (svc *Service) reauthenticate(ctx context.Context, s *directory.State, client Client, user, plain string) error {
 	if s.Settings.NoPasswords {
 		return ErrNoPasswords
 	}
@@ -114,7 +114,7 @@ func (svc *LoginsService) reauthenticate(ctx context.Context, s *directory.State
 }
 
 // LoginExternal logs in the user with an identity of single sign-on, who is created if need be.
-func (svc *LoginsService) LoginExternal(ctx context.Context, client Client, c sso.Claims) (session Session, err error) {
+func (svc *Service) LoginExternal(ctx context.Context, client Client, c sso.Claims) (session Session, err error) {
 	err = svc.dir.Change(func(s *directory.State) error {
 		id, err := svc.cfg.SSO.Provision(ctx, s, c)
 		if err != nil {
@@ -129,7 +129,7 @@ func (svc *LoginsService) LoginExternal(ctx context.Context, client Client, c ss
 }
 
 // ChangePassword ends all logins of a user who knows the old password, and returns a new one.
-func (svc *LoginsService) ChangePassword(ctx context.Context, by route.Identity, client Client, old, plain string) (Session, error) {
+func (svc *Service) ChangePassword(ctx context.Context, by route.Identity, client Client, old, plain string) (Session, error) {
 	before, err := svc.dir.Current()
 	if err != nil {
 		return Session{}, err
@@ -154,7 +154,7 @@ func (svc *LoginsService) ChangePassword(ctx context.Context, by route.Identity,
 
 // changeAuthenticated is [directory.Directory.Change] for a user who was authenticated in an earlier state. It refuses if the
 // user's logins have been ended since.
-func (svc *LoginsService) changeAuthenticated(before *directory.State, user string, fn func(*directory.State) error) error {
+func (svc *Service) changeAuthenticated(before *directory.State, user string, fn func(*directory.State) error) error {
 	return svc.dir.Change(func(s *directory.State) error {
 		same := s.Password(user) == before.Password(user) && s.Standing(user) == before.Standing(user) &&
 			s.Factor(user).Stamp == before.Factor(user).Stamp

@@ -1,4 +1,4 @@
-package access
+package logins
 
 import (
 	"net/http"
@@ -35,7 +35,7 @@ type Session struct {
 const byPassword, byProvider = "password", "oidc"
 
 // newSession logs in a user who has been authenticated by a method. It sees what the caller has just written.
-func (svc *LoginsService) newSession(user, method string) (Session, error) {
+func (svc *Service) newSession(user, method string) (Session, error) {
 	s, err := svc.dir.Current()
 	if err != nil {
 		return Session{}, err
@@ -44,7 +44,7 @@ func (svc *LoginsService) newSession(user, method string) (Session, error) {
 }
 
 // sessionIn is newSession for the state in which the user was authenticated.
-func (svc *LoginsService) sessionIn(s *directory.State, user, method string) (Session, error) {
+func (svc *Service) sessionIn(s *directory.State, user, method string) (Session, error) {
 	if s.Standing(user).Suspended {
 		return Session{}, directory.ErrSuspended
 	}
@@ -95,12 +95,10 @@ func endOf(s *directory.State, t ticket.Ticket) time.Time {
 }
 
 // UserOf returns the ID of the user whose valid login a request has, or "". It is cheap enough for each request.
-func (svc *LoginsService) UserOf(s *directory.State, r *http.Request) string {
-	return svc.session(s, r).User
-}
+func (svc *Service) UserOf(s *directory.State, r *http.Request) string { return svc.session(s, r).User }
 
 // session returns the valid login of a request, or the zero ticket.
-func (svc *LoginsService) session(s *directory.State, r *http.Request) ticket.Ticket {
+func (svc *Service) session(s *directory.State, r *http.Request) ticket.Ticket {
 	t, signed := cookieTicket(r, Cookie, ticket.ForSession, svc.sessions)
 	if !signed {
 		return ticket.Ticket{}
@@ -131,7 +129,7 @@ func cookieTicket(r *http.Request, name string, purpose ticket.Purpose, verified
 }
 
 // lastUse returns when a login was last used, as far as its request proves that.
-func (svc *LoginsService) lastUse(s *directory.State, r *http.Request, login ticket.Ticket) time.Time {
+func (svc *Service) lastUse(s *directory.State, r *http.Request, login ticket.Ticket) time.Time {
 	use, signed := cookieTicket(r, ActivityCookie, ticket.ForActivity, svc.uses)
 	if !signed || use.Session != login.Session || !ticket.Valid(s, use, svc.cfg.Clock()) {
 		return time.Unix(login.Issued, 0)
@@ -141,7 +139,7 @@ func (svc *LoginsService) lastUse(s *directory.State, r *http.Request, login tic
 
 // Touch returns a new value of the [ActivityCookie] for a request that a person has made, if one is due.
 // It writes nothing.
-func (svc *LoginsService) Touch(r *http.Request) (value string, expires time.Time) {
+func (svc *Service) Touch(r *http.Request) (value string, expires time.Time) {
 	s := svc.dir.Latest()
 	if s == nil || s.Settings.Idle == 0 { // a state that has just become outdated will do
 		return "", expires
@@ -155,7 +153,7 @@ func (svc *LoginsService) Touch(r *http.Request) (value string, expires time.Tim
 }
 
 // Ended reports whether a request has the cookie of a login that this node does not honor, and when that expires.
-func (svc *LoginsService) Ended(r *http.Request) (expires time.Time, ended bool) {
+func (svc *Service) Ended(r *http.Request) (expires time.Time, ended bool) {
 	t, signed := cookieTicket(r, Cookie, ticket.ForSession, svc.sessions)
 	if !signed {
 		return expires, false
@@ -166,7 +164,7 @@ func (svc *LoginsService) Ended(r *http.Request) (expires time.Time, ended bool)
 
 // EndReplaced ends the login of a request whose browser gets the next one. The audit log lists that only if the
 // user changes.
-func (svc *LoginsService) EndReplaced(r *http.Request, next Session) error {
+func (svc *Service) EndReplaced(r *http.Request, next Session) error {
 	return svc.dir.Change(func(s *directory.State) error {
 		t := svc.session(s, r)
 		if t.Session == "" {
@@ -182,7 +180,7 @@ func (svc *LoginsService) EndReplaced(r *http.Request, next Session) error {
 }
 
 // Logout ends the login of a request on all nodes.
-func (svc *LoginsService) Logout(r *http.Request) error {
+func (svc *Service) Logout(r *http.Request) error {
 	return svc.dir.Change(func(s *directory.State) error {
 		t := svc.session(s, r)
 		if t.Session == "" {
