@@ -84,7 +84,7 @@ var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"internal/team/access/logins", "idle timeout", "touchEvery"},
 	{"internal/team/access/journal", "listed logins, per node", "maxLogins maxLoginsOfUser maxFailures maxCodes"},
 	{"internal/team/access/journal", "asking nodes for logins", "responseTime maxLatest"},
-	{"internal/team/access", "invitation link", "linkTTL maxLinkTTL"},
+	{"internal/team/access/invitations", "invitation link", "linkTTL maxLinkTTL"},
 	{"cluster/internal/pull", "commits that a pull collects", "maxHeldBytes maxQueuedFrames maxHold maxHolders"},
 	{"storage", "commits that are read ahead for a pull", "maxWindow windowBytes maxSweeps"},
 	{"internal/team/comment", "comment", "maxText maxMentions"},

@@ -27,10 +27,12 @@ import (
 	"github.com/erwik/erwik/internal/team/access/age"
 	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/directory"
+	"github.com/erwik/erwik/internal/team/access/invitations"
 	"github.com/erwik/erwik/internal/team/access/journal"
 	"github.com/erwik/erwik/internal/team/access/links"
 	"github.com/erwik/erwik/internal/team/access/logins"
 	"github.com/erwik/erwik/internal/team/access/password"
+	"github.com/erwik/erwik/internal/team/access/rules"
 	"github.com/erwik/erwik/internal/team/access/sso"
 	"github.com/erwik/erwik/internal/team/access/ticket"
 	"github.com/erwik/erwik/storage"
@@ -68,8 +70,8 @@ type Control struct {
 	Directory   *directory.Directory
 	Accounts    *accounts.Service
 	Logins      *logins.Service
-	Invitations *InvitationsService
-	Rules       *RulesService
+	Invitations *invitations.Service
+	Rules       *rules.Service
 	Audit       *audit.Log
 	Age         *age.Wiki
 
@@ -99,14 +101,14 @@ func Open(cfg Config) *Control {
 	c.links = links.Open(c.Directory, cfg.Store, cfg.Clock)
 	c.sso = sso.New(c.Directory, sso.Config{Options: cfg.SSO, Links: c.links, Logger: cfg.Logger, Clock: cfg.Clock})
 	c.Accounts = accounts.New(c.Directory, accounts.Config{Issuer: cfg.SSO.Issuer, Hasher: hasher, Links: c.links, Clock: cfg.Clock})
-	c.Rules = NewRules(c.Directory, RulesConfig{
+	c.Rules = rules.New(c.Directory, rules.Config{
 		ParseFolder: cfg.ParseFolder, EverHeld: cfg.EverHeld, HasOlderPast: c.Age.HasOlderPast,
 		ProxyGroups: cfg.SSO.GroupsHeader != "",
 	})
 	c.Logins = logins.New(c.Directory, logins.Config{
 		Signer: signer, Hasher: hasher, SSO: c.sso, Journals: cfg.Journals, Logger: cfg.Logger, Clock: cfg.Clock,
 	})
-	c.Invitations = NewInvitations(c.Directory, InvitationsConfig{
+	c.Invitations = invitations.New(c.Directory, invitations.Config{
 		Links: c.links, Signer: signer, Hasher: hasher, Accounts: c.Accounts, Logins: c.Logins, Rules: c.Rules,
 	})
 	return c

@@ -8,6 +8,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/accounts"
 	"github.com/erwik/erwik/internal/team/access/directory"
+	"github.com/erwik/erwik/internal/team/access/rules"
 )
 
 // Identify implements [route.Authority]. The operator key works whatever the records say. r may be nil
@@ -31,7 +32,7 @@ func (c *Control) identify(r *http.Request, creds route.Credentials) route.Princ
 	s, err := c.Directory.Current()
 	open := creds.Principal()
 	isToken := strings.HasPrefix(creds.Bearer, route.TokenPrefix) && !creds.EditToken
-	who := Caller{EditToken: creds.EditToken, Unlocked: creds.Unlocked, Monitor: open.Can(route.Monitor)}
+	who := rules.Caller{EditToken: creds.EditToken, Unlocked: creds.Unlocked, Monitor: open.Can(route.Monitor)}
 	switch {
 	case creds.Operator:
 		open.Accounts = err != nil || s.HasAccounts
@@ -42,7 +43,7 @@ func (c *Control) identify(r *http.Request, creds route.Credentials) route.Princ
 	case s.Awaiting():
 		err = directory.ErrAwaiting
 	case isToken:
-		who = Caller{}
+		who = rules.Caller{}
 		who.User, who.Token, err = accounts.CheckToken(s, creds.Bearer, c.cfg.Clock())
 	case r == nil:
 	case creds.ViaProxy && c.sso.NamesUser(r):
@@ -76,7 +77,7 @@ func (c *Control) PrincipalOf(user string) route.Principal {
 	case doubts.Stuck:
 		return c.refusedUser(s, user, directory.ErrStuck)
 	}
-	return c.Rules.Principal(s, Caller{User: user})
+	return c.Rules.Principal(s, rules.Caller{User: user})
 }
 
 // refused returns a principal that may read nothing.
@@ -98,7 +99,7 @@ func refusalOf(err error) *route.Error {
 
 // refusedUser is [refused] with the names and the language of a user.
 func (c *Control) refusedUser(s *directory.State, user string, why error) route.Principal {
-	usual := c.Rules.Principal(s, Caller{User: user})
+	usual := c.Rules.Principal(s, rules.Caller{User: user})
 	p := refused(why, false)
 	p.Name, p.DisplayName, p.Language = usual.Name, usual.DisplayName, usual.Language
 	return p
@@ -118,7 +119,7 @@ func (c *Control) asVisitor(p route.Principal) route.Principal {
 	if err != nil {
 		return refused(err, false)
 	}
-	visitor := c.Rules.Principal(s, Caller{Monitor: p.Can(route.Monitor)})
+	visitor := c.Rules.Principal(s, rules.Caller{Monitor: p.Can(route.Monitor)})
 	visitor.Refusal, visitor.Language = refusalOf(directory.ErrStuck), p.Language
 	return visitor
 }

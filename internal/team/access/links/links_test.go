@@ -6,8 +6,8 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/internal/team/access"
 	. "github.com/erwik/erwik/internal/team/access/accesstest"
+	"github.com/erwik/erwik/internal/team/access/invitations"
 	"github.com/erwik/erwik/internal/team/access/ticket"
 )
 
@@ -38,7 +38,7 @@ func TestLinksEnd(t *testing.T) {
 	for _, code := range []string{promoted, replaced, left, right, older} {
 		WantError(t, Failure(c.Invitations.Invited(code)), "used up")
 	}
-	Got(c.Invitations.Redeem(ctx, demoted, access.SignUp{Password: GoodPassword}))
+	Got(c.Invitations.Redeem(ctx, demoted, invitations.SignUp{Password: GoodPassword}))
 	WantError(t, c.Invitations.Revoke(ctx, ByOperator, "ed", false), "no open link")
 }
 

@@ -8,8 +8,8 @@ import (
 	"github.com/pquerna/otp/totp"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/team/access"
 	. "github.com/erwik/erwik/internal/team/access/accesstest"
+	"github.com/erwik/erwik/internal/team/access/invitations"
 	"github.com/erwik/erwik/internal/team/access/logins"
 )
 
@@ -131,7 +131,7 @@ func TestRequiredFactorComesFirst(t *testing.T) {
 
 	link, _, err := a.Invitations.Invite(ctx, ByOperator, api.InvitationRequest{Name: "ann"})
 	a.Must(err)
-	redeemed := Got(a.Invitations.Redeem(ctx, link, access.SignUp{Password: GoodPassword}))
+	redeemed := Got(a.Invitations.Redeem(ctx, link, invitations.SignUp{Password: GoodPassword}))
 	if redeemed.Value != "" || redeemed.Step.Secret != "" {
 		t.Fatal("a link leads past the second factor")
 	}

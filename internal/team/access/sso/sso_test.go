@@ -10,11 +10,11 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/internal/team/access"
 	. "github.com/erwik/erwik/internal/team/access/accesstest"
 	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/claims"
 	"github.com/erwik/erwik/internal/team/access/directory"
+	"github.com/erwik/erwik/internal/team/access/invitations"
 	"github.com/erwik/erwik/internal/team/access/logins"
 	"github.com/erwik/erwik/internal/team/access/sso"
 )
@@ -100,7 +100,7 @@ func TestLinkBindsAnIdentityOnce(t *testing.T) {
 		t.Errorf("%+v", u)
 	}
 	WantError(t, Failure(arrive(a, other)), "used up")
-	WantError(t, Failure(a.Invitations.Redeem(t.Context(), amy.Invitation, access.SignUp{Password: GoodPassword})), "used up")
+	WantError(t, Failure(a.Invitations.Redeem(t.Context(), amy.Invitation, invitations.SignUp{Password: GoodPassword})), "used up")
 	other.Invitation = a.LinkFor("amy", "")
 	WantError(t, Failure(arrive(a, other)), "has another identity")
 	amy.Invitation = a.LinkFor("zoe", api.RoleAdmin)

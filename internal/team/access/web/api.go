@@ -9,7 +9,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/internal/team/access"
+	"github.com/erwik/erwik/internal/team/access/rules"
 )
 
 func forAdmins(method, path, summary string, handler route.Handler, query ...route.Param) route.Route {
@@ -98,7 +98,7 @@ func (h *Handler) setRule(c route.Call, request api.RuleRequest) (api.Rule, erro
 	}
 	rule.Warnings = append(rule.Warnings, h.Warnings(c.Context(), strings.Trim(rule.Folder, "/"))...)
 	rights, err := h.Rules.Rights(c.Principal(), rule.Folder, !h.EditToken)
-	if slices.Contains(rights.Readers, access.EditTokenHolders) {
+	if slices.Contains(rights.Readers, rules.EditTokenHolders) {
 		rule.Warnings = append(rule.Warnings, "whoever has this node's edit token counts as one of the users, and can read it")
 	}
 	return rule, err

@@ -9,7 +9,7 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/internal/team/access"
+	"github.com/erwik/erwik/internal/team/access/invitations"
 )
 
 const invitationPath = "/-/invitation"
@@ -76,7 +76,7 @@ func (h *Handler) redeem(c route.Call, form url.Values) (outcome, error) {
 	if err := checkRepeated(form); err != nil {
 		return outcome{}, err
 	}
-	session, err := h.Invitations.Redeem(c.Context(), c.Query("code"), access.SignUp{
+	session, err := h.Invitations.Redeem(c.Context(), c.Query("code"), invitations.SignUp{
 		Name: strings.TrimSpace(form.Get("name")), DisplayName: optional(form, "display"), Password: form.Get("password"),
 		Close: form.Has("close"),
 	})

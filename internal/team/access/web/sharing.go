@@ -10,14 +10,14 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/internal/team/access"
+	"github.com/erwik/erwik/internal/team/access/rules"
 )
 
 // sharing is who may use a page or folder. It is a page, and with the parameter "bare" the content of a dialog.
 type sharing struct {
 	api.Rights
 	ReaderNames, WriterNames, Admins []api.User
-	Levels                           *access.Sharing // only for admins
+	Levels                           *rules.Sharing // only for admins
 }
 
 // levelField begins the name of the field for a party's level.
@@ -119,22 +119,22 @@ func (h *Handler) partiesIn(text string) (parties []string, err error) {
 }
 
 // levelsOf reads the levels of a form. That of a party who is added again replaces the listed one.
-func levelsOf(form url.Values, added []string) (wanted access.Sharing, err error) {
-	level := func(field string) access.Level {
-		chosen := access.Level(form.Get(field))
-		if !slices.Contains([]access.Level{access.LevelNone, access.LevelRead, access.LevelWrite}, chosen) {
+func levelsOf(form url.Values, added []string) (wanted rules.Sharing, err error) {
+	level := func(field string) rules.Level {
+		chosen := rules.Level(form.Get(field))
+		if !slices.Contains([]rules.Level{rules.LevelNone, rules.LevelRead, rules.LevelWrite}, chosen) {
 			err = cmp.Or(err, route.BadRequest(field, "%.40q is none of none, read, write", chosen))
 		}
 		return chosen
 	}
 	wanted.Users, wanted.Visitors = level("users"), level("visitors")
 	for _, name := range added {
-		wanted.Parties = append(wanted.Parties, access.Party{Name: name, Level: level("level")})
+		wanted.Parties = append(wanted.Parties, rules.Party{Name: name, Level: level("level")})
 	}
 	for field := range form {
 		name, isLevel := strings.CutPrefix(field, levelField)
 		if isLevel && !slices.ContainsFunc(added, func(other string) bool { return strings.EqualFold(name, other) }) {
-			wanted.Parties = append(wanted.Parties, access.Party{Name: name, Level: level(field)})
+			wanted.Parties = append(wanted.Parties, rules.Party{Name: name, Level: level(field)})
 		}
 	}
 	return wanted, err
@@ -143,13 +143,13 @@ func levelsOf(form url.Values, added []string) (wanted access.Sharing, err error
 // choice is a list from which a level is chosen.
 type choice struct {
 	Field string
-	Level access.Level
+	Level rules.Level
 }
 
 // choiceOf keeps what was chosen in a refused form, unless that was for an earlier rule.
-func choiceOf(v view[sharing], field string, present access.Level) choice {
+func choiceOf(v view[sharing], field string, present rules.Level) choice {
 	if v.Problem != nil && v.Problem.Code != "changed" && v.Form.Has(field) {
-		return choice{field, access.Level(v.Form.Get(field))}
+		return choice{field, rules.Level(v.Form.Get(field))}
 	}
 	return choice{field, present}
 }

@@ -12,19 +12,20 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/internal/team/access"
 	"github.com/erwik/erwik/internal/team/access/accounts"
 	"github.com/erwik/erwik/internal/team/access/age"
 	"github.com/erwik/erwik/internal/team/access/audit"
+	"github.com/erwik/erwik/internal/team/access/invitations"
 	"github.com/erwik/erwik/internal/team/access/logins"
+	"github.com/erwik/erwik/internal/team/access/rules"
 )
 
 // Config configures a [Handler].
 type Config struct {
 	Accounts    *accounts.Service
 	Logins      *logins.Service
-	Invitations *access.InvitationsService
-	Rules       *access.RulesService
+	Invitations *invitations.Service
+	Rules       *rules.Service
 	Audit       *audit.Log
 	Age         *age.Wiki
 

@@ -8,8 +8,8 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/team/access"
 	"github.com/erwik/erwik/internal/team/access/directory"
+	"github.com/erwik/erwik/internal/team/access/rules"
 )
 
 // wording turns the values of package access, which are English, into text for a reader.
@@ -61,7 +61,7 @@ func (w wording) actor(name string) string {
 		return w.T("operator")
 	case "(unknown name)":
 		return w.T("(unknown name)")
-	case access.EditTokenHolders:
+	case rules.EditTokenHolders:
 		return w.T("the edit token")
 	}
 	return name

@@ -1,4 +1,4 @@
-package access
+package rules
 
 import (
 	"fmt"
@@ -21,7 +21,7 @@ type Caller struct {
 }
 
 // Principal returns the rights of a caller who has been authenticated in a state. It is cheap enough for each request.
-func (svc *RulesService) Principal(s *directory.State, who Caller) route.Principal {
+func (svc *Service) Principal(s *directory.State, who Caller) route.Principal {
 	return svc.policyOf(s).principal(who)
 }
 
@@ -74,7 +74,7 @@ func (s policy) decide(who Caller, rules iter.Seq2[string, directory.Rule]) rout
 }
 
 // Audience returns a text that is equal for names with the same readers, and empty if everybody may read.
-func (svc *RulesService) Audience(name string) string {
+func (svc *Service) Audience(name string) string {
 	s, err := svc.dir.Current()
 	if err != nil || s.Awaiting() {
 		return "unknown " + name

@@ -1,4 +1,4 @@
-package access
+package rules
 
 import (
 	"context"
@@ -14,7 +14,7 @@ import (
 
 // rulebook implements [route.Rulebook]. All rules that it writes lack Own, so they only narrow.
 type rulebook struct {
-	service *RulesService
+	service *Service
 	by      route.Principal
 	present policy
 	future  policy // with the planned copies; present until there is one
@@ -27,7 +27,7 @@ type plannedRule struct {
 }
 
 // Rulebook returns the present rules for a caller. It fails while the node cannot know them.
-func (svc *RulesService) Rulebook(by route.Principal) (route.Rulebook, error) {
+func (svc *Service) Rulebook(by route.Principal) (route.Rulebook, error) {
 	s, err := svc.dir.Current()
 	if err != nil {
 		return nil, err

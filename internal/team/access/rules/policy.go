@@ -1,4 +1,4 @@
-package access
+package rules
 
 import (
 	"sync"
@@ -37,7 +37,7 @@ func newCache(s *directory.State) *cache {
 }
 
 // policyOf shares one cache among all users of a version. A request that still has an older state gets an empty one.
-func (svc *RulesService) policyOf(s *directory.State) policy {
+func (svc *Service) policyOf(s *directory.State) policy {
 	known := svc.cache.Load()
 	if known != nil && known.version == s.Version {
 		return policy{s, known}
@@ -58,11 +58,11 @@ func (s policy) withRules(rules map[string]directory.Rule) policy {
 }
 
 // read computes a result from the current policy.
-func read[T any](svc *RulesService, fn func(policy) (T, error)) (T, error) {
+func read[T any](svc *Service, fn func(policy) (T, error)) (T, error) {
 	return directory.Read(svc.dir, func(s *directory.State) (T, error) { return fn(svc.policyOf(s)) })
 }
 
 // change runs fn on the current policy, inside a change of the directory.
-func (svc *RulesService) change(fn func(policy) error) error {
+func (svc *Service) change(fn func(policy) error) error {
 	return svc.dir.Change(func(s *directory.State) error { return fn(svc.policyOf(s)) })
 }

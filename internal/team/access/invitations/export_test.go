@@ -1,3 +1,3 @@
-package access
+package invitations
 
 const LinkTTL, SetupTTL = linkTTL, setupTTL

@@ -2,8 +2,7 @@
 //
 // It is the only place where rules become rights. It also explains a rule to people, and compares the readers of two
 // names before a page moves.
-
-package access
+package rules
 
 import (
 	"cmp"
@@ -22,7 +21,7 @@ import (
 )
 
 // Config configures a [Service].
-type RulesConfig struct {
+type Config struct {
 	// ParseFolder returns a valid name of a folder in its normal form.
 	ParseFolder func(string) (string, error)
 	// EverHeld reports whether a page or file has ever had a name, or lain below it. Nil means always.
@@ -34,19 +33,17 @@ type RulesConfig struct {
 }
 
 // Service is safe for concurrent use.
-type RulesService struct {
+type Service struct {
 	dir   *directory.Directory
-	cfg   RulesConfig
+	cfg   Config
 	cache atomic.Pointer[cache] // for the newest state that was used
 }
 
 // New returns a service, which starts no goroutine.
-func NewRules(dir *directory.Directory, cfg RulesConfig) *RulesService {
-	return &RulesService{dir: dir, cfg: cfg}
-}
+func New(dir *directory.Directory, cfg Config) *Service { return &Service{dir: dir, cfg: cfg} }
 
 // List lists all rules by folder.
-func (svc *RulesService) List() ([]api.Rule, error) {
+func (svc *Service) List() ([]api.Rule, error) {
 	return read(svc, func(s policy) ([]api.Rule, error) {
 		all := []api.Rule{}
 		for _, folder := range s.RulesIn("") {
@@ -69,7 +66,7 @@ func (svc *RulesService) List() ([]api.Rule, error) {
 
 // SetRule replaces the rule of a folder. The first rule must be supported by all members, and confirmed
 // if the wiki may have run an older release.
-func (svc *RulesService) SetRule(ctx context.Context, by route.Identity, request api.RuleRequest) (shown api.Rule, err error) {
+func (svc *Service) SetRule(ctx context.Context, by route.Identity, request api.RuleRequest) (shown api.Rule, err error) {
 	folder, err := svc.parseFolder(request.Folder)
 	if err != nil {
 		return shown, err
@@ -100,18 +97,18 @@ func (svc *RulesService) SetRule(ctx context.Context, by route.Identity, request
 }
 
 // AdmitOnlyUsers sets the rule of the whole wiki, inside a change of the directory. Rules must have been activated.
-func (svc *RulesService) AdmitOnlyUsers(ctx context.Context, s *directory.State, by route.Identity) error {
+func (svc *Service) AdmitOnlyUsers(ctx context.Context, s *directory.State, by route.Identity) error {
 	users := directory.Condition{{directory.Users}}
 	return svc.putRule(ctx, svc.policyOf(s), by, "", directory.Rule{Read: users, Write: users, Own: true})
 }
 
-func (svc *RulesService) putRule(ctx context.Context, s policy, by route.Identity, folder string, r directory.Rule) error {
+func (svc *Service) putRule(ctx context.Context, s policy, by route.Identity, folder string, r directory.Rule) error {
 	shown := s.describeRule(folder, r)
 	return svc.dir.PutRule(ctx, folder, r, audit.Note(by, "set the rule for %s: read %s; write %s", shown.Folder, shown.Read, shown.Write))
 }
 
 // RemoveRule lets a folder follow its parent again.
-func (svc *RulesService) RemoveRule(ctx context.Context, by route.Identity, folder string) error {
+func (svc *Service) RemoveRule(ctx context.Context, by route.Identity, folder string) error {
 	folder, err := svc.parseFolder(folder)
 	if err != nil {
 		return err
@@ -125,7 +122,7 @@ func (svc *RulesService) RemoveRule(ctx context.Context, by route.Identity, fold
 }
 
 // parseFolder returns the normal form of a folder's name. That of "/" is "".
-func (svc *RulesService) parseFolder(folder string) (string, error) {
+func (svc *Service) parseFolder(folder string) (string, error) {
 	switch bare := strings.Trim(folder, "/"); {
 	case folder == "":
 		return "", route.BadRequest("folder", "it is missing; / is the whole wiki")
@@ -161,7 +158,7 @@ func (s policy) parseList(field string, names []string) (entries []string, err e
 }
 
 // ConflictFindings reports the rules of which several versions hold.
-func (svc *RulesService) ConflictFindings() (all []api.Finding, err error) {
+func (svc *Service) ConflictFindings() (all []api.Finding, err error) {
 	rules, err := svc.List()
 	for _, r := range rules {
 		for _, warning := range r.Warnings {
@@ -172,7 +169,7 @@ func (svc *RulesService) ConflictFindings() (all []api.Finding, err error) {
 }
 
 // UnusedFindings reports the rules whose folders may be misspelled.
-func (svc *RulesService) UnusedFindings(s *directory.State) []api.Finding {
+func (svc *Service) UnusedFindings(s *directory.State) []api.Finding {
 	unused, err := svc.unusedRules(s)
 	if err != nil {
 		return []api.Finding{directory.Finding(api.LevelAct, "look for pages under the rules: "+err.Error(), "restart the node")}
@@ -185,7 +182,7 @@ func (svc *RulesService) UnusedFindings(s *directory.State) []api.Finding {
 }
 
 // unusedRules returns the folders with a rule in which no page or file has ever stood.
-func (svc *RulesService) unusedRules(s *directory.State) (folders []string, err error) {
+func (svc *Service) unusedRules(s *directory.State) (folders []string, err error) {
 	for _, folder := range s.RulesIn("") {
 		if folder == "" || svc.cfg.EverHeld == nil {
 			continue

@@ -1,4 +1,4 @@
-package access
+package rules
 
 import (
 	"cmp"
@@ -16,7 +16,7 @@ const EditTokenHolders = "the edit token"
 
 // Rights explains who may read and write a page or folder that by may read. unlocked is whether the node
 // has no edit token.
-func (svc *RulesService) Rights(by route.Principal, name string, unlocked bool) (api.Rights, error) {
+func (svc *Service) Rights(by route.Principal, name string, unlocked bool) (api.Rights, error) {
 	name, err := svc.parseFolder(strings.TrimPrefix(name, "-/files/"))
 	if err != nil {
 		return api.Rights{}, err

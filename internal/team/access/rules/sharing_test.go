@@ -1,4 +1,4 @@
-package access_test
+package rules_test
 
 import (
 	"slices"

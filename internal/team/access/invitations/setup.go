@@ -1,4 +1,4 @@
-package access
+package invitations
 
 import (
 	"context"
@@ -11,7 +11,7 @@ import (
 
 // OfferSetup returns the code of a link that creates the first admin, and ends the earlier one. It is empty if the
 // wiki has or had accounts, or has other nodes, which may know of some.
-func (svc *InvitationsService) OfferSetup() (code string, err error) {
+func (svc *Service) OfferSetup() (code string, err error) {
 	return directory.Read(svc.dir, func(s *directory.State) (string, error) {
 		if !svc.dir.AwaitsAdmin(s) || len(s.Members) > 1 {
 			return "", nil
@@ -23,7 +23,7 @@ func (svc *InvitationsService) OfferSetup() (code string, err error) {
 }
 
 // foundWiki adds the first admin, and closes the wiki if they want. What can be refused is checked before any write.
-func (svc *InvitationsService) foundWiki(ctx context.Context, s *directory.State, id string, form SignUp, p directory.Password) error {
+func (svc *Service) foundWiki(ctx context.Context, s *directory.State, id string, form SignUp, p directory.Password) error {
 	by, request := route.Identity{Name: form.Name}, form.firstAdmin()
 	closes := form.Close && s.Rule("").Removed()
 	if err := svc.cfg.Accounts.CheckNew(s, id, request); err != nil {

@@ -1,4 +1,4 @@
-package access
+package invitations
 
 import (
 	"cmp"
@@ -12,7 +12,7 @@ import (
 )
 
 // Invited returns whom a link is for, or "" if it is for the first admin.
-func (svc *InvitationsService) Invited(code string) (name string, err error) {
+func (svc *Service) Invited(code string) (name string, err error) {
 	return directory.Read(svc.dir, func(s *directory.State) (string, error) {
 		t, err := svc.cfg.Links.Check(s, code)
 		return s.UserName(t.User), err
@@ -33,7 +33,7 @@ func (form SignUp) firstAdmin() api.UserRequest {
 }
 
 // Redeem uses up a link and logs its user in, but not past a second factor.
-func (svc *InvitationsService) Redeem(ctx context.Context, code string, form SignUp) (session logins.Session, err error) {
+func (svc *Service) Redeem(ctx context.Context, code string, form SignUp) (session logins.Session, err error) {
 	invited, err := svc.Invited(code)
 	if err != nil {
 		return session, err
@@ -65,7 +65,7 @@ func (svc *InvitationsService) Redeem(ctx context.Context, code string, form Sig
 	return session, err
 }
 
-func (svc *InvitationsService) finishSignUp(ctx context.Context, s *directory.State, id string, form SignUp, p directory.Password) error {
+func (svc *Service) finishSignUp(ctx context.Context, s *directory.State, id string, form SignUp, p directory.Password) error {
 	err := svc.cfg.Accounts.SetDisplayName(ctx, s, id, form.DisplayName) // first, since the password uses up the link
 	if err != nil {
 		return err

@@ -1,7 +1,6 @@
 // Package invitations brings people into a wiki by a link with which they choose a password: new users, users who have
 // forgotten theirs, and the first admin. A link works once, on any node.
-
-package access
+package invitations
 
 import (
 	"cmp"
@@ -45,7 +44,7 @@ type Rules interface {
 }
 
 // Config configures a [Service].
-type InvitationsConfig struct {
+type Config struct {
 	Links    *links.Links
 	Signer   *ticket.Signer
 	Hasher   *password.Hasher
@@ -55,18 +54,16 @@ type InvitationsConfig struct {
 }
 
 // Service is safe for concurrent use.
-type InvitationsService struct {
+type Service struct {
 	dir *directory.Directory
-	cfg InvitationsConfig
+	cfg Config
 }
 
 // New returns a service, which starts no goroutine.
-func NewInvitations(dir *directory.Directory, cfg InvitationsConfig) *InvitationsService {
-	return &InvitationsService{dir, cfg}
-}
+func New(dir *directory.Directory, cfg Config) *Service { return &Service{dir, cfg} }
 
 // Invite returns the code of a link with which a person chooses a password, once. Earlier links of that user end.
-func (svc *InvitationsService) Invite(ctx context.Context, by route.Identity, request api.InvitationRequest) (code string, expires time.Time, err error) {
+func (svc *Service) Invite(ctx context.Context, by route.Identity, request api.InvitationRequest) (code string, expires time.Time, err error) {
 	ttl, err := directory.ParseTTL(request.TTL)
 	if err != nil {
 		return "", expires, err
@@ -109,7 +106,7 @@ func (svc *InvitationsService) Invite(ctx context.Context, by route.Identity, re
 }
 
 // List lists the links that still work, the newest first. Those for a first admin are not among them.
-func (svc *InvitationsService) List() ([]api.OpenInvitation, error) {
+func (svc *Service) List() ([]api.OpenInvitation, error) {
 	s, err := svc.dir.Current()
 	if err != nil {
 		return nil, err
@@ -127,7 +124,7 @@ func (svc *InvitationsService) List() ([]api.OpenInvitation, error) {
 }
 
 // Revoke ends the links of a user, who stays.
-func (svc *InvitationsService) Revoke(ctx context.Context, by route.Identity, name string, confirmed bool) error {
+func (svc *Service) Revoke(ctx context.Context, by route.Identity, name string, confirmed bool) error {
 	return svc.dir.Change(func(s *directory.State) error {
 		user, err := s.FindUser(name)
 		if err != nil {

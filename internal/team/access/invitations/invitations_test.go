@@ -1,12 +1,12 @@
-package access_test
+package invitations_test
 
 import (
 	"testing"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/internal/team/access"
 	. "github.com/erwik/erwik/internal/team/access/accesstest"
+	"github.com/erwik/erwik/internal/team/access/invitations"
 	"github.com/erwik/erwik/internal/team/access/logins"
 )
 
@@ -18,21 +18,21 @@ func TestLinks(t *testing.T) {
 		return code
 	}
 	first, second := invite(ByOperator, ""), invite(ByOperator, "")
-	WantError(t, Failure(b.Invitations.Redeem(t.Context(), first, access.SignUp{Name: "ann", Password: GoodPassword})), "already")
-	admin := b.Browser(Got(b.Invitations.Redeem(t.Context(), first, access.SignUp{Name: "root", Password: GoodPassword})))
+	WantError(t, Failure(b.Invitations.Redeem(t.Context(), first, invitations.SignUp{Name: "ann", Password: GoodPassword})), "already")
+	admin := b.Browser(Got(b.Invitations.Redeem(t.Context(), first, invitations.SignUp{Name: "root", Password: GoodPassword})))
 	Heal(a, b)
 	reset, orphaned, late := invite(admin.Identity, "ann"), invite(admin.Identity, "bob"), invite(ByOperator, "bob")
 	if !admin.Can(route.Admin) || a.Browser(logins.Session{Value: reset}).User != "" {
 		t.Errorf("the first admin is %+v, or a link is a login", admin)
 	}
-	session := Got(a.Invitations.Redeem(t.Context(), reset, access.SignUp{Password: GoodPassword}))
+	session := Got(a.Invitations.Redeem(t.Context(), reset, invitations.SignUp{Password: GoodPassword}))
 	for _, code := range []string{first, second, reset, session.Value, late[:len(late)-4]} {
 		WantError(t, Failure(a.Invitations.Invited(code)), "used up")
 	}
 	a.Must(a.Accounts.RemoveUser(t.Context(), ByOperator, "root"))
 	WantError(t, Failure(a.Invitations.Invited(orphaned)), "used up")
 	Got(a.Invitations.Invited(late))
-	a.SetClockAhead(access.LinkTTL)
+	a.SetClockAhead(invitations.LinkTTL)
 	WantError(t, Failure(a.Invitations.Invited(late)), "expired")
 }
 
@@ -42,7 +42,7 @@ func TestSetupLinkWorksOnce(t *testing.T) {
 	WantError(t, Failure(a.Invitations.Invited(earlier)), "used up")
 	WantError(t, Failure(other.Invitations.Invited(code)), "used up")
 
-	form := access.SignUp{Name: "ann", DisplayName: new("Operator"), Password: GoodPassword, Close: true}
+	form := invitations.SignUp{Name: "ann", DisplayName: new("Operator"), Password: GoodPassword, Close: true}
 	WantError(t, Failure(a.Invitations.Redeem(t.Context(), code, form)), "taken for the login")
 	form.DisplayName, a.Lacking = new("Ann Müller"), []string{"old"}
 	WantError(t, Failure(a.Invitations.Redeem(t.Context(), code, form)), "have not announced")
@@ -61,7 +61,7 @@ func TestSetupLinkWorksOnce(t *testing.T) {
 
 func TestSetupLinkEnds(t *testing.T) {
 	for name, change := range map[string]func(r *Replica){
-		"after a day": func(r *Replica) { r.SetClockAhead(access.SetupTTL) },
+		"after a day": func(r *Replica) { r.SetClockAhead(invitations.SetupTTL) },
 		"with a user": func(r *Replica) { r.Add("bob", api.RoleReader) },
 		"with a rule": func(r *Replica) { r.Restrict("Board", "users") },
 		"with a user who is gone": func(r *Replica) {

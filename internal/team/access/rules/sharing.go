@@ -1,4 +1,4 @@
-package access
+package rules
 
 import (
 	"crypto/sha256"
@@ -40,7 +40,7 @@ type Sharing struct {
 }
 
 // SharingOf describes a folder or page for admins.
-func (svc *RulesService) SharingOf(name string) (Sharing, error) {
+func (svc *Service) SharingOf(name string) (Sharing, error) {
 	folder, err := svc.parseFolder(strings.TrimPrefix(name, "-/files/"))
 	if err != nil {
 		return Sharing{}, err
