@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -9,17 +8,43 @@ import (
 	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
-func (s policy) describeRule(folder string, r directory.Rule) api.Rule {
-	describe := func(c directory.Condition) string {
-		return cmp.Or(strings.Join(api.Map(c, s.describeList), " and "), directory.Everyone)
-	}
-	return api.Rule{Folder: directory.ShownFolder(folder), Read: describe(r.Read), Write: describe(r.Write)}
+// Audience is who meets a condition of a rule: whoever is in each of its lists. A list has logins, groups with "@",
+// and the words [directory.Everyone], [directory.Users] and [directory.Admins], which no user can have as a login.
+// There are several lists after concurrent changes, or if a rule inherits. Neither it nor a list is empty.
+type Audience [][]string
+
+// String returns the form of the API, such as "@crew,ann and users".
+func (a Audience) String() string {
+	lists := api.Map(a, func(names []string) string { return strings.Join(names, ",") })
+	return strings.Join(lists, " and ")
 }
 
-func (s policy) describeList(entries []string) string {
+// Description is a rule in the English of the API, and as data for pages that translate it.
+type Description struct {
+	api.Rule
+	Readers, Writers Audience
+}
+
+func (s policy) describeRule(folder string, r directory.Rule) Description {
+	readers, writers := s.audienceOf(r.Read), s.audienceOf(r.Write)
+	text := api.Rule{Folder: directory.ShownFolder(folder), Read: readers.String(), Write: writers.String()}
+	return Description{Rule: text, Readers: readers, Writers: writers}
+}
+
+func (s policy) audienceOf(c directory.Condition) Audience {
+	if len(c) == 0 {
+		return Audience{{directory.Everyone}}
+	}
+	return api.Map(c, s.describeList)
+}
+
+func (s policy) describeList(entries []string) []string {
 	names := slices.DeleteFunc(api.Map(entries, s.describeEntry), func(name string) bool { return name == "" })
+	if len(names) == 0 {
+		return []string{directory.Admins}
+	}
 	slices.Sort(names)
-	return cmp.Or(strings.Join(names, ","), directory.Admins)
+	return names
 }
 
 // describeEntry returns "" for a removed user or group.

@@ -14,19 +14,26 @@ import (
 // EditTokenHolders stands for the holders of the shared token in [api.Rights]. No user can have that name.
 const EditTokenHolders = "the edit token"
 
+// Rights is who may read and write a page or folder. Governing is its Rule as data.
+type Rights struct {
+	api.Rights
+	Governing Description
+}
+
 // Rights explains who may read and write a page or folder that by may read. unlocked is whether the node
 // has no edit token.
-func (svc *Service) Rights(by route.Principal, name string, unlocked bool) (api.Rights, error) {
+func (svc *Service) Rights(by route.Principal, name string, unlocked bool) (Rights, error) {
 	name, err := svc.parseFolder(strings.TrimPrefix(name, "-/files/"))
 	if err != nil {
-		return api.Rights{}, err
+		return Rights{}, err
 	}
 	if !by.CanRead(name) {
-		return api.Rights{}, route.ErrNoPage
+		return Rights{}, route.ErrNoPage
 	}
-	return read(svc, func(s policy) (api.Rights, error) {
+	return read(svc, func(s policy) (Rights, error) {
 		folder, r := s.RuleOf(name)
-		rights := api.Rights{Path: directory.ShownFolder(name), Rule: s.describeRule(folder, r), Readers: []string{}, Writers: []string{}}
+		governing := s.describeRule(folder, r)
+		rights := api.Rights{Path: directory.ShownFolder(name), Rule: governing.Rule, Readers: []string{}, Writers: []string{}}
 		rights.ProxyGroups = svc.cfg.ProxyGroups && slices.ContainsFunc(r.Entries(), s.HasGroup)
 		byName := slices.SortedFunc(s.UserIDs(), func(a, b string) int { return strings.Compare(s.User(a).Name, s.User(b).Name) })
 		byName = slices.DeleteFunc(byName, func(user string) bool { return s.Standing(user).Suspended })
@@ -47,6 +54,6 @@ func (svc *Service) Rights(by route.Principal, name string, unlocked bool) (api.
 		if !unlocked && holder.CanWrite(name) {
 			rights.Writers = append(rights.Writers, EditTokenHolders)
 		}
-		return rights, nil
+		return Rights{rights, governing}, nil
 	})
 }

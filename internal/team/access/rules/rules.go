@@ -42,10 +42,16 @@ type Service struct {
 // New returns a service, which starts no goroutine.
 func New(dir *directory.Directory, cfg Config) *Service { return &Service{dir: dir, cfg: cfg} }
 
-// List lists all rules by folder.
+// List returns all rules by folder, for the API.
 func (svc *Service) List() ([]api.Rule, error) {
-	return read(svc, func(s policy) ([]api.Rule, error) {
-		all := []api.Rule{}
+	all, err := svc.Describe()
+	return api.Map(all, func(d Description) api.Rule { return d.Rule }), err
+}
+
+// Describe returns all rules by folder.
+func (svc *Service) Describe() ([]Description, error) {
+	return read(svc, func(s policy) ([]Description, error) {
+		var all []Description
 		for _, folder := range s.RulesIn("") {
 			shown := s.describeRule(folder, s.EffectiveRule(folder))
 			if r := s.Rule(folder); !r.Own || len(r.Read) > 1 || len(r.Write) > 1 {
@@ -85,7 +91,7 @@ func (svc *Service) SetRule(ctx context.Context, by route.Identity, request api.
 			return err
 		}
 		r := directory.Rule{Read: directory.Condition{readers}, Write: directory.Condition{writers}, Own: true}
-		shown = s.describeRule(folder, r)
+		shown = s.describeRule(folder, r).Rule
 		for _, writer := range writers {
 			if is := append(s.GroupsOf(writer, nil), writer, directory.Users, directory.Everyone); !r.Read.MetBy(is) {
 				shown.Warnings = append(shown.Warnings, fmt.Sprintf("%s may write only with the right to read, too", s.describeEntry(writer)))

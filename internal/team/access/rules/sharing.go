@@ -34,7 +34,7 @@ type Sharing struct {
 	Others          []Party // whom it could name: no admins
 	// Own is whether the folder has a rule. Without it, Inherited would govern.
 	Own       bool
-	Inherited api.Rule
+	Inherited Description
 	Below     []string // the folders in it that have rules of their own
 	Version   string   // changes with the rule
 }

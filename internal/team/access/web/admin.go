@@ -9,19 +9,20 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/rules"
 )
 
 func (h *Handler) adminRoutes() []route.Route {
 	users := screen[people]{"users", i18n.Mark("Users"), h.people, h.inviteUser}
 	user := screen[account]{"user", i18n.Mark("Users"), func(c route.Call) (account, error) { return h.account(c.Var("id")) }, h.changeUser}
 	groups := screen[[]api.Group]{"groups", i18n.Mark("Groups"), func(route.Call) ([]api.Group, error) { return h.Accounts.Groups() }, h.changeGroups}
-	rules := screen[[]api.Rule]{"rules", i18n.Mark("Access rules"), func(route.Call) ([]api.Rule, error) { return h.Rules.List() }, h.changeRules}
+	folders := screen[[]rules.Description]{"rules", i18n.Mark("Access rules"), h.describeRules, h.changeRules}
 	audit := screen[api.List[api.AuditEntry]]{name: "audit", title: i18n.Mark("Audit log"), load: h.audit}
 	return slices.Concat(
 		users.routes(h, "/-/admin/users", route.Admin, "Shows all users."),
 		user.routes(h, "/-/admin/users/{id}", route.Admin, "Shows a user."),
 		groups.routes(h, "/-/admin/groups", route.Admin, "Shows all groups."),
-		rules.routes(h, "/-/admin/rules", route.Admin, "Shows all access rules."),
+		folders.routes(h, "/-/admin/rules", route.Admin, "Shows all access rules."),
 		audit.routes(h, "/-/admin/audit", route.Admin, "Shows the changes of users, groups, tokens and rules."),
 	)
 }
@@ -104,6 +105,8 @@ func (h *Handler) changeGroups(c route.Call, form url.Values) (outcome, error) {
 	}
 	return outcome{Done: i18n.Mark("Saved.")}, h.Accounts.ChangeGroup(c.Context(), actor(c), group, request)
 }
+
+func (h *Handler) describeRules(route.Call) ([]rules.Description, error) { return h.Rules.Describe() }
 
 func (h *Handler) changeRules(c route.Call, form url.Values) (outcome, error) {
 	folder := strings.TrimSpace(form.Get("folder"))

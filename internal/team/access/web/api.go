@@ -105,6 +105,11 @@ func (h *Handler) setRule(c route.Call, request api.RuleRequest) (api.Rule, erro
 }
 
 func (h *Handler) rights(c route.Call) (api.Rights, error) {
+	rights, err := h.rightsOfPage(c)
+	return rights.Rights, err
+}
+
+func (h *Handler) rightsOfPage(c route.Call) (rules.Rights, error) {
 	return h.Rules.Rights(c.Principal(), c.Query("page"), !h.EditToken)
 }
 

@@ -15,7 +15,7 @@ import (
 
 // sharing is who may use a page or folder. It is a page, and with the parameter "bare" the content of a dialog.
 type sharing struct {
-	api.Rights
+	rules.Rights
 	ReaderNames, WriterNames, Admins []api.User
 	Levels                           *rules.Sharing // only for admins
 }
@@ -29,7 +29,7 @@ func (h *Handler) sharingRoutes() []route.Route {
 }
 
 func (h *Handler) sharing(c route.Call) (shown sharing, err error) {
-	shown.Rights, err = h.rights(c)
+	shown.Rights, err = h.rightsOfPage(c)
 	if err != nil {
 		return shown, err
 	}

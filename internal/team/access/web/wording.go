@@ -67,18 +67,17 @@ func (w wording) actor(name string) string {
 	return name
 }
 
-// audience translates a list of [api.Rule].
-// Several lists must all be met, so those that admit every user say nothing beside others.
-func (w wording) audience(rule string) string {
-	lists := strings.Split(rule, " and ")
-	for _, wide := range []string{"everyone", "users"} {
-		if rest := slices.DeleteFunc(slices.Clone(lists), func(list string) bool { return list == wide }); len(rest) > 0 {
+// audience translates who meets a rule. All lists must be met, so those that admit every user say nothing beside others.
+func (w wording) audience(lists rules.Audience) string {
+	for _, wide := range []string{directory.Everyone, directory.Users} {
+		rest := slices.DeleteFunc(slices.Clone(lists), func(list []string) bool { return slices.Equal(list, []string{wide}) })
+		if len(rest) > 0 {
 			lists = rest
 		}
 	}
 	words := ""
 	for _, list := range lists {
-		names := w.join(api.Map(strings.Split(list, ","), w.actor))
+		names := w.join(api.Map(list, w.actor))
 		if words != "" {
 			names = w.T("%s, if also among %s", words, names)
 		}

@@ -1,0 +1,26 @@
+package web
+
+import (
+	"testing"
+
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/internal/team/access/rules"
+)
+
+func TestAudienceLeavesOutWideLists(t *testing.T) {
+	english := wording{i18n.English}
+	for _, c := range []struct {
+		audience    rules.Audience
+		text, shown string
+	}{
+		{rules.Audience{{"everyone"}}, "everyone", "everyone"},
+		{rules.Audience{{"everyone"}, {"users"}}, "everyone and users", "users"},
+		{rules.Audience{{"@crew", "ann"}, {"users"}}, "@crew,ann and users", "@crew, ann"},
+		{rules.Audience{{"ann", "users"}, {"bob"}}, "ann,users and bob", "ann, users, if also among bob"},
+	} {
+		text, shown := c.audience.String(), english.audience(c.audience)
+		if text != c.text || shown != c.shown {
+			t.Errorf("got %q and %q, want %q and %q", text, shown, c.text, c.shown)
+		}
+	}
+}
