@@ -8,6 +8,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/internal/team/access/rules"
 )
@@ -105,50 +106,29 @@ func (w wording) moment(t time.Time) template.HTML {
 	return template.HTML(`<time data-moment datetime="` + t.Format(time.RFC3339) + `">` + w.Date(t) + t.Format(" 15:04 UTC") + "</time>")
 }
 
-// action translates an entry of the audit log, which is stored in English. An unknown one stays so.
-func (w wording) action(text string) string {
-	if changes, found := strings.CutPrefix(text, "changed the settings of logins: "); found {
-		return w.T("changed the settings of logins: %s", w.changes(changes))
+// action translates the message of an entry of the audit log. An unknown one stays in English.
+func (w wording) action(message string) string {
+	a := audit.ParseAction(message)
+	if a.Key == "" {
+		return w.Explain(a.Text)
 	}
-	subject, changes, listed := strings.Cut(text, ": ")
-	if name, found := strings.CutPrefix(subject, "changed "); found && listed && !strings.Contains(name, " ") {
-		return w.T("changed %s: %s", name, w.changes(changes))
-	}
-	if rest, found := strings.CutPrefix(text, "added the "); found {
-		role, name, _ := strings.Cut(rest, " ")
-		if directory.CheckRole(api.Role(role)) == nil {
-			return w.T("added the %s %s", w.role(api.Role(role)), name)
-		}
-	}
-	if rest, found := strings.CutPrefix(text, "joined as "); found {
-		role, identity, _ := strings.Cut(rest, " through single sign-on, with the identity ")
-		return w.T("joined as %s through single sign-on, with the identity %s", w.role(api.Role(role)), identity)
-	}
-	return w.Explain(text)
+	return w.phrase(a)
 }
 
-// changes translates a list of what has changed about a user, a group or the settings.
-func (w wording) changes(list string) string {
-	formats := []string{ // the first that fits counts
-		i18n.Mark("added the outside name %s"), i18n.Mark("removed the outside name %s"), i18n.Mark("added %s"), i18n.Mark("removed %s"),
-		i18n.Mark("name %s"), i18n.Mark("identity %s"), i18n.Mark("lifetime of claimed groups %s"), i18n.Mark("lifetime %s"),
-		i18n.Mark("idle timeout %s"), i18n.Mark("second factor %s"), i18n.Mark("passwords %s"), i18n.Mark("invited only %s"),
-		i18n.Mark("sign-up domains %s"), i18n.Mark("sign-up groups %s"),
+func (w wording) phrase(a audit.Action) string {
+	if a.Key == "" {
+		return a.Text
 	}
-	return w.join(api.Map(strings.Split(list, ", "), func(change string) string {
-		switch role, isRole := strings.CutPrefix(change, "role "); {
-		case isRole:
-			return w.T("role %s", w.role(api.Role(role)))
-		case change == "created":
-			return w.T("created (a group)")
-		case change == "e-mail address":
-			return w.T("e-mail address")
-		}
-		for _, format := range formats {
-			if value, found := strings.CutPrefix(change, strings.TrimSuffix(format, "%s")); found {
-				return w.T(format, value)
-			}
-		}
-		return change
-	}))
+	args := api.Map(a.Args, func(arg audit.Argument) any { return w.argument(arg) })
+	return w.T(a.Key, args...)
+}
+
+func (w wording) argument(arg audit.Argument) string {
+	switch {
+	case arg.Role != "":
+		return w.role(arg.Role)
+	case arg.Changes != nil:
+		return w.join(api.Map(arg.Changes, w.phrase))
+	}
+	return arg.Text
 }
