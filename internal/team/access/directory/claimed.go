@@ -63,9 +63,9 @@ func (s *State) claimsOf(user string) []string {
 	return s.users[user].Claimed
 }
 
-// GroupsCalled returns the IDs of the groups that have a claimed name as an outside name, exactly, and of the
+// GroupsOfClaim returns the IDs of the groups that have a claimed name as an outside name, exactly, and of the
 // only one that has it as its own.
-func (s *State) GroupsCalled(claimed string) []string {
+func (s *State) GroupsOfClaim(claimed string) []string {
 	own := s.groupNames[strings.TrimPrefix(FoldName(claimed), "/")] // as Keycloak writes them
 	if len(own) != 1 {
 		own = nil

@@ -112,7 +112,7 @@ func (s *State) GroupsOf(user string, claimed []string) (ids []string) {
 		}
 	}
 	for _, name := range slices.Concat(claimed, s.claimsOf(user)) {
-		for _, id := range s.GroupsCalled(name) {
+		for _, id := range s.GroupsOfClaim(name) {
 			if !slices.Contains(ids, id) {
 				ids = append(ids, id)
 			}

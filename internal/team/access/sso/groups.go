@@ -24,7 +24,7 @@ func (svc *Service) groupsToKeep(s *directory.State, c Claims) []string {
 	names := slices.Compact(slices.Sorted(slices.Values(c.Groups)))
 	names = slices.DeleteFunc(names, func(name string) bool { return len(name) > directory.MaxSubject }) // no group has it
 	if len(names) > directory.MaxNamed {
-		names = slices.DeleteFunc(names, func(name string) bool { return len(s.GroupsCalled(name)) == 0 })
+		names = slices.DeleteFunc(names, func(name string) bool { return len(s.GroupsOfClaim(name)) == 0 })
 	}
 	if len(names) > directory.MaxNamed {
 		svc.warnAboutClaim(c, "groups", fmt.Sprintf("%d of them exist here, and only the first %d count", len(names), directory.MaxNamed))
