@@ -201,6 +201,8 @@ func (c *Core) Reachable() (all []storage.NodeID) {
 }
 
 // NextHop returns the first node on the fastest path to another one, or zero.
+//
+// Deprecated: use the field Next of [Core.PathTo].
 func (c *Core) NextHop(to storage.NodeID) (next storage.NodeID) { return c.PathTo(to).Next }
 
 // Distant reports whether only paths over slow links lead to some node.

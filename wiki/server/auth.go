@@ -134,6 +134,8 @@ func (g *Guard) setCookie(w http.ResponseWriter, r *http.Request) {
 }
 
 // ForEditors refuses an action to clients that may not edit.
+//
+// Deprecated: the handler of package wiki checks the permission of each route.
 func (s *Server) ForEditors(run Action) Action {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		p := s.Guard.Identify(r)

@@ -8,6 +8,8 @@ import (
 )
 
 // Plural returns a number with its noun, such as "2 versions".
+//
+// Deprecated: it knows only English, and no template uses it.
 func Plural(n int, noun string) string {
 	if n == 1 {
 		return "1 " + noun
