@@ -13,6 +13,15 @@ import (
 	"github.com/erwik/erwik/storage/format"
 )
 
+// A ban must stop a stolen key, which can go on signing, and claim any time. And it may remove nothing from a log,
+// because nodes hear of it in different orders, and it can be taken back. So a ban names a place in each log of the
+// key, and every node hides what follows that place:
+//
+//	log of oak   1  2  3 | 4  5      elm bans oak while it holds oak's commits up to 3.
+//	                                 Then 4 and 5 are revoked, also on a node that showed them before the ban came.
+//
+// The result is computed anew from all bans, so their order of arrival makes no difference.
+
 // revocation holds the last valid sequence of each log of a banned, excluded or vouched node.
 // All commits of nodes without a revocation are valid.
 //

@@ -13,6 +13,14 @@ import (
 	"github.com/erwik/erwik/storage/table"
 )
 
+// Raft orders the decisions of one quorum, but a mesh can have had several: main must go on after most voters were
+// lost, and two wikis can join. So no quorum's log is the history of main. Decisions are commits that all nodes get,
+// each names the tip of main that it follows, and every node picks the same chain from those that it holds:
+//
+//	quorum A   1 ── 2 ── 3 ── 4      A lost its majority, and B took over after 2. When A's last decisions
+//	                 \               arrive, B still wins, because its term is higher. They are
+//	quorum B          3 ── 4 ── 5    orphans, and the leader merges what they made into main.
+
 // followed describes a decision that main follows.
 type followed struct {
 	after  storage.Hash // tip of main before it
