@@ -14,7 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/node"
+	"github.com/erwik/erwik/cmd/erwik/internal/operator"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/lib/words"
@@ -269,7 +269,7 @@ func (a *app) findKey(c *cobra.Command, data string) (string, error) {
 	if key := a.getenv("ERWIK_OPERATOR_KEY"); key != "" {
 		return key, nil
 	}
-	key, err := node.ReadOperatorKey(data)
+	key, err := operator.ReadKey(data)
 	if !c.Flags().Changed("data") && a.getenv("ERWIK_DATA") == "" && !a.nodeIsHere() {
 		err = fmt.Errorf("read operator key: %s is on another machine", a.node)
 	}

@@ -2,9 +2,13 @@ package doctor
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/storage"
 )
 
 // VoucherHasFallen says what the ban of a restored node does to the history in its backup.
@@ -39,4 +43,46 @@ func (h RestoredHistory) Findings() (all []api.Finding) {
 		all = append(all, advise(api.LevelNote, about, text, do))
 	}
 	return all
+}
+
+// VoucherFindings reports on the history that came from a restore under a new key. older names the nodes that do not
+// know vouchers.
+func VoucherFindings(store *storage.Store, member *cluster.Node, older func() ([]string, error)) []api.Finding {
+	vouched, err := store.Vouched()
+	if err != nil {
+		return RestoredHistory{Unreadable: err}.Findings()
+	}
+	nameOf := func(id storage.NodeID) string { return bannedName(store, id) }
+	history := RestoredHistory{Unsaved: vouched.Unsaved, BannedSigners: api.Map(vouched.BannedSigners, nameOf)}
+	if len(vouched.Nodes) > 0 {
+		names, err := older()
+		history.Stuck, history.Unreadable = unableToCopy(member, names), err
+	}
+	return history.Findings()
+}
+
+// copyTolerance is how long, in seconds, an older node may lack commits before it counts as stuck.
+const copyTolerance = 10
+
+// unableToCopy names the nodes that do not know vouchers, and keep lacking commits. Others have the history from a
+// backup of their own.
+func unableToCopy(member *cluster.Node, older []string) []string {
+	var stuck []string
+	for _, p := range member.Health().Peers {
+		lags := p.State == mesh.StateAlive && p.Lacks > 0 && p.LacksFor >= copyTolerance
+		if lags && slices.Contains(older, p.Name) {
+			stuck = append(stuck, p.Name)
+		}
+	}
+	return stuck
+}
+
+// bannedName returns the name that `erwik network unban` takes.
+func bannedName(store *storage.Store, id storage.NodeID) string {
+	for _, ban := range store.Bans() {
+		if ban.Node == id && ban.Name != "" {
+			return ban.Name
+		}
+	}
+	return id.String()
 }

@@ -10,7 +10,6 @@ import (
 
 	"github.com/erwik/erwik/internal/operate/backup"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/metrics"
 )
 
 const maxBackups = 10_000
@@ -58,23 +57,4 @@ func (n *Node) knownNodes() map[string]bool {
 		known[log.Node.Short()] = true
 	}
 	return known
-}
-
-func (n *Node) backupSamples(yield func(metrics.Sample)) {
-	if n.backups == nil {
-		return
-	}
-	status, failed := n.backups.Status(), 0.0
-	if status.Failure != nil {
-		failed = 1
-	}
-	yield(metrics.Sample{Name: "erwik_backup_failed", Help: "1 if the last scheduled backup failed.", Value: failed})
-	yield(metrics.Sample{
-		Name: "erwik_backup_last_seconds", Help: "Start of the newest scheduled backup, in Unix seconds; 0 = none.",
-		Value: float64(max(0, status.Last.Time.Unix())),
-	})
-	yield(metrics.Sample{
-		Name: "erwik_backup_deadline_seconds", Help: "When the next scheduled backup is overdue, in Unix seconds.",
-		Value: float64(status.Overdue.Unix()),
-	})
 }

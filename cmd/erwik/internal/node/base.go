@@ -10,6 +10,7 @@ import (
 	"syscall"
 
 	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/cmd/erwik/internal/operator"
 	"github.com/erwik/erwik/internal/compute/runtime"
 	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/storage"
@@ -77,7 +78,7 @@ func (n *Node) openStore() (err error) {
 	if err := runtime.NoteBirth(n.store); err != nil {
 		return err
 	}
-	n.operatorKey, err = operatorKey(s.Data)
+	n.operatorKey, err = operator.Key(s.Data)
 	return err
 }
 

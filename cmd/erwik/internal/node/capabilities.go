@@ -22,3 +22,7 @@ func (n *Node) openCapabilities() (err error) {
 	}
 	return err
 }
+
+// vouchersCapability says that a node can copy the history of a wiki that was restored under a new key. It is never
+// activated, because older nodes misread nothing.
+const vouchersCapability = "vouchers"

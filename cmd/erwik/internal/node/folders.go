@@ -2,17 +2,13 @@ package node
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/cluster/mesh"
-	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -120,41 +116,6 @@ func (n *Node) folderStatus() (all []folder.Status) {
 		all = append(all, f.Status())
 	}
 	return all
-}
-
-func (n *Node) onAdopt(_ route.Call, request api.AdoptRequest) (api.Empty, error) {
-	for _, f := range n.folders {
-		if f.Status().Dir != request.Dir {
-			continue
-		}
-		if !request.Confirm {
-			if err := n.checkClosed(f.Status().Exposed); err != nil {
-				return api.Empty{}, err
-			}
-		}
-		adopted, err := f.Adopt()
-		if err == nil && !adopted {
-			err = &refused{errors.New("the folder does not wait to be adopted"), "erwik doctor shows its state"}
-		}
-		return api.Empty{}, err
-	}
-	return api.Empty{}, &refused{fmt.Errorf("this node syncs no folder %s", request.Dir), "erwik doctor shows the folders"}
-}
-
-// checkClosed returns an error unless a rule restricts reading for each of some folders of the wiki.
-func (n *Node) checkClosed(folders []string) error {
-	rules, err := n.access.Directory.Restrictions()
-	if err != nil {
-		return err
-	}
-	for _, name := range folders {
-		closes := func(r route.Restriction) bool { return r.Folder == "" || strings.HasPrefix(name+"/", r.Folder+"/") }
-		if !slices.ContainsFunc(rules, closes) {
-			return route.Refuse(http.StatusConflict, "confirm", "close them first, as erwik doctor shows, or add --yes",
-				"everybody could read the pages in %s, which may have been closed", "/"+name)
-		}
-	}
-	return nil
 }
 
 // TryFolders describes what syncing each folder would change, and changes nothing.

@@ -16,6 +16,7 @@ import (
 
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
+	"github.com/erwik/erwik/cmd/erwik/internal/operator"
 	"github.com/erwik/erwik/cmd/erwik/internal/remotesave"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/gather"
@@ -44,6 +45,14 @@ func (n *Node) routes() []route.Route {
 		n.toll.Routes(n.runtime),
 		n.unlessHosted(registry.Handlers{Registry: services.Typed{Services: n.services}, Payee: n.toll.OwnerOf}.Routes()),
 	)
+}
+
+func (n *Node) operatorRoutes() []route.Route {
+	operated := &operator.Node{
+		Store: n.store, Member: n.member, Quorum: n.quorum, Main: n.main, Folders: n.folders,
+		Restrictions: n.access.Directory.Restrictions, ForgetWarning: n.forgetWarning,
+	}
+	return operated.Routes()
 }
 
 // openWiki opens the pages, on which other features build. mountWiki adds those features to it.
@@ -104,7 +113,7 @@ func (n *Node) diagnose(ctx context.Context) *api.Report {
 	examined := doctor.Node{
 		Store: n.store, Member: n.member, Quorum: n.quorum, Main: n.main, Git: n.gitStatus(), Folders: n.folderStatus(),
 		DataDir: n.cfg.Data, Version: n.cfg.Version, Supported: n.cfg.capabilities, Lacking: n.capabilities.Lacking,
-		Features: n.askParts(ctx), ClockAhead: n.clocks.Ahead, ForgetWarning: n.forgetWarning, NameOf: uniqueNames{n.member}.NameOf,
+		Features: askParts(ctx, n.parts()), ClockAhead: n.clocks.Ahead, ForgetWarning: n.forgetWarning, NameOf: uniqueNames{n.member}.NameOf,
 		DialSelf: n.cfg.dialSelf,
 	}
 	return examined.Diagnose(ctx)

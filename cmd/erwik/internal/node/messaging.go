@@ -11,7 +11,6 @@ import (
 	"net/http"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/replicated"
@@ -25,7 +24,6 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/services"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/metrics"
 )
 
 // kvCapability says that a node holds a share of the cache, and pins objects.
@@ -192,19 +190,4 @@ func (n *Node) pageChanges(ctx context.Context, after uint64) iter.Seq2[broker.P
 			}
 		}
 	}
-}
-
-func (n *Node) brokerSamples(yield func(metrics.Sample)) {
-	if n.broker == nil {
-		return
-	}
-	emit := func(name, help string, value int) {
-		yield(metrics.Sample{Name: name, Help: help, Counter: strings.HasSuffix(name, "_total"), Value: float64(value)})
-	}
-	s := n.broker.Stats()
-	emit("erwik_broker_routes", "Other brokers to which this one is connected.", s.Routes)
-	emit("erwik_broker_upstreams", "1 while the upstream is connected.", s.Upstreams)
-	emit("erwik_broker_subscriptions", "Subscriptions that this broker knows, with those of other nodes.", s.Subscriptions)
-	emit("erwik_broker_slow_subscribers_total", "NATS connections that were closed because they did not read.", s.SlowSubscribers)
-	emit("erwik_broker_dropped_total", "Times that this node dropped messages; the log has the reasons.", int(s.Dropped))
 }

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/commons/credit"
 	"github.com/erwik/erwik/internal/compute/broker"
@@ -105,6 +106,13 @@ func (n *Node) parts() []part {
 	}
 }
 
+func (n *Node) voucherFindings() []api.Finding {
+	return doctor.VoucherFindings(n.store, n.member, func() ([]string, error) {
+		older, _, err := n.capabilities.Lacking(vouchersCapability)
+		return older, err
+	})
+}
+
 func (n *Node) fromStore(supplement func(*storage.Supplement, *storage.Store) error) func(context.Context, *backupPlan) error {
 	return func(_ context.Context, b *backupPlan) error { return supplement(&b.Supplement, n.store) }
 }
@@ -156,10 +164,9 @@ func (n *Node) schedulePart() part {
 }
 
 // askParts has every part check itself, and returns all findings.
-func (n *Node) askParts(ctx context.Context) (all []api.Finding) {
+func askParts(ctx context.Context, parts []part) (all []api.Finding) {
 	ctx, cancel := context.WithTimeout(ctx, checkTime)
 	defer cancel()
-	parts := n.parts()
 	var checking sync.WaitGroup
 	for _, p := range parts {
 		if p.check != nil {
@@ -175,8 +182,8 @@ func (n *Node) askParts(ctx context.Context) (all []api.Finding) {
 	return all
 }
 
-func (n *Node) partSamples(yield func(metrics.Sample)) {
-	for _, p := range n.parts() {
+func problemSamples(parts []part, yield func(metrics.Sample)) {
+	for _, p := range parts {
 		if p.findings == nil {
 			continue
 		}

@@ -16,7 +16,6 @@ import (
 	"github.com/erwik/erwik/internal/operate/https"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/services"
-	"github.com/erwik/erwik/wiki/metrics"
 )
 
 // runtimeCapability says that a node serves the streams of the runtime and the blob store.
@@ -101,21 +100,4 @@ type panelRegistry struct {
 
 func (p panelRegistry) Panel(ctx context.Context, reader route.Principal, service string, details bool) (api.Panel, error) {
 	return p.runtime.Panel(ctx, reader, service, details)
-}
-
-// runtimeSamples returns the metrics of the services on this node.
-func (n *Node) runtimeSamples(yield func(metrics.Sample)) {
-	for _, u := range n.runtime.Usage() {
-		emit := func(name, help string, value float64) {
-			yield(metrics.Sample{
-				Name: name, Help: help, Counter: strings.HasSuffix(name, "_total"), Labels: [][2]string{{"service", u.Service}}, Value: value,
-			})
-		}
-		emit("erwik_runtime_instances", "Instances that run on this node.", float64(u.Running))
-		emit("erwik_runtime_load", "Their working calls, as a share of the concurrency of one.", float64(u.Load)/100)
-		emit("erwik_runtime_calls_total", "Calls to instances on this node.", float64(u.Calls))
-		emit("erwik_runtime_errors_total", "Calls that ended with a 5xx or without a response.", float64(u.Errors))
-		emit("erwik_runtime_call_seconds_total", "Time from calls to the start of their responses.", u.Time.Seconds())
-		emit("erwik_runtime_failures_total", "Instances that crashed, hung or failed to start.", float64(u.Failures))
-	}
 }

@@ -1,60 +1,47 @@
-package node
+// Package operator serves the calls that only the operator of a node may make: bans, removals, the recovery of the
+// quorum, and decisions about synced folders. It also keeps the key by which the operator is known.
+package operator
 
 import (
 	"context"
-	"crypto/rand"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"net/http"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/cluster/quorum"
+	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/wiki/folder"
+	"github.com/erwik/erwik/wiki/gitmain"
 	"github.com/erwik/erwik/wiki/server"
 )
 
-// operatorKey reads the operator key, or creates it.
-func operatorKey(dir string) (string, error) {
-	key, err := ReadOperatorKey(dir)
-	if !errors.Is(err, os.ErrNotExist) {
-		return key, err
-	}
-	key = rand.Text() + rand.Text()
-	if err := datadir.WriteFile(nil, dir, datadir.OperatorKeyName, []byte(key+"\n")); err != nil {
-		return "", fmt.Errorf("create operator key: %w", err)
-	}
-	return key, nil
+// Node is the parts of a node on which the operator's calls act.
+type Node struct {
+	Store   *storage.Store
+	Member  *cluster.Node
+	Quorum  *quorum.Quorum
+	Main    *gitmain.Main
+	Folders []*folder.Folder
+	// Restrictions returns the access rules that restrict reading.
+	Restrictions func() ([]route.Restriction, error)
+	// ForgetWarning says what is lost with a node, or is empty.
+	ForgetWarning func(storage.NodeID) string
 }
 
-// ReadOperatorKey returns the operator key of the node with this data directory.
-func ReadOperatorKey(dir string) (string, error) {
-	path := filepath.Join(dir, datadir.OperatorKeyName)
-	text, err := os.ReadFile(path)
-	if err != nil {
-		return "", fmt.Errorf("read operator key: %w", err)
-	}
-	key := strings.TrimSpace(string(text))
-	if len(key) < 32 {
-		return "", fmt.Errorf("operator key %s: damaged; delete the file, and the node creates a new one", path)
-	}
-	return key, nil
-}
-
-func (n *Node) operatorRoutes() []route.Route {
+// Routes returns the calls. Each needs the permission [route.Operate].
+func (n *Node) Routes() []route.Route {
 	return []route.Route{
 		operatorRoute("folder/adopt", "Syncs a folder although its marker names another wiki, or rules that are not here.", route.JSON(n.onAdopt)),
 		operatorRoute("folder/confirm", "Deletes the pages of files that vanished from a folder.", route.Returns(n.onFolders((*folder.Folder).Confirm))),
 		operatorRoute("folder/restore", "Rewrites the files that vanished from a folder.", route.Returns(n.onFolders((*folder.Folder).Restore))),
 		operatorRoute("network/ban", "Bans a node from the mesh.", aboutNode(n.onBan)),
-		operatorRoute("network/unban", "Revokes the bans of a node.", onNode(n.member.Unban)),
+		operatorRoute("network/unban", "Revokes the bans of a node.", onNode(n.Member.Unban)),
 		operatorRoute("network/forget", "Removes a node that will not come back.", aboutNode(n.onForget)),
 		operatorRoute("network/recover", "Starts a new quorum after most voters were lost.", route.Returns(n.onRecover)),
 	}
@@ -94,7 +81,7 @@ func (n *Node) onBan(ctx context.Context, request api.BanRequest) (api.Banned, e
 	if request.Node == "" {
 		return api.Banned{}, errNoNode
 	}
-	banned, err := n.member.Ban(ctx, request.Node, request.WithAdmitted)
+	banned, err := n.Member.Ban(ctx, request.Node, request.WithAdmitted)
 	banned.Warning = n.banWarning(banned.Node)
 	return api.Banned(banned), err
 }
@@ -117,12 +104,12 @@ func (n *Node) onForget(_ context.Context, request api.NodeRequest) (api.NodeRes
 	if request.Node == "" {
 		return api.NodeResponse{}, errNoNode
 	}
-	running := n.member.Reachable()
-	id, err := n.member.Forget(request.Node)
+	running := n.Member.Reachable()
+	id, err := n.Member.Forget(request.Node)
 	if errors.Is(err, cluster.ErrSelf) {
 		err = &refused{err, "stop this node, then run the command on another one"}
 	}
-	warning := n.forgetWarning(id)
+	warning := n.ForgetWarning(id)
 	if slices.Contains(running, id) {
 		warning = strings.TrimSuffix(stillRuns+". Also, "+warning, ". Also, ")
 	}
@@ -131,24 +118,10 @@ func (n *Node) onForget(_ context.Context, request api.NodeRequest) (api.NodeRes
 
 // onRecover is the operator's call that begins a new quorum.
 func (n *Node) onRecover(route.Call) (api.Empty, error) {
-	if !n.quorum.IsLost() {
+	if !n.Quorum.IsLost() {
 		return api.Empty{}, &refused{errors.New("recover: nothing is lost; enough of the nodes that agree on the history for git can be reached"), "there is nothing to do; erwik doctor lists problems"}
 	}
-	return api.Empty{}, n.quorum.Recover(n.main.Decisions() + 1)
-}
-
-// onFolders returns the handler of an operator's answer about files that vanished.
-func (n *Node) onFolders(answer func(*folder.Folder) int) func(route.Call) (api.FolderResponse, error) {
-	return func(route.Call) (api.FolderResponse, error) {
-		files := 0
-		for _, f := range n.folders {
-			files += answer(f)
-		}
-		if files == 0 {
-			return api.FolderResponse{}, &refused{errors.New("no files are waiting for a decision"), "there is nothing to do; erwik status shows the folders"}
-		}
-		return api.FolderResponse{Files: files}, nil
-	}
+	return api.Empty{}, n.Quorum.Recover(n.Main.Decisions() + 1)
 }
 
 // refused is the answer to a call of the operator that does not fit the state of the node. next
@@ -161,4 +134,13 @@ type refused struct {
 // Problem returns the parts of an answer to a program.
 func (r *refused) Problem() (status int, code, next string) {
 	return http.StatusBadRequest, "bad_request", r.next
+}
+
+// banWarning says if a ban has changed more than the later saves of its node.
+func (n *Node) banWarning(id storage.NodeID) string {
+	vouched, err := n.Store.Vouched()
+	if err != nil || !slices.Contains(vouched.BannedSigners, id) { // doctor reports the error
+		return ""
+	}
+	return doctor.VoucherHasFallen + ". To take that back:  erwik network unban " + id.String()
 }

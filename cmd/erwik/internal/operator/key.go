@@ -1,0 +1,39 @@
+package operator
+
+import (
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/erwik/erwik/storage/datadir"
+)
+
+// Key reads the operator key, or creates it.
+func Key(dir string) (string, error) {
+	key, err := ReadKey(dir)
+	if !errors.Is(err, os.ErrNotExist) {
+		return key, err
+	}
+	key = rand.Text() + rand.Text()
+	if err := datadir.WriteFile(nil, dir, datadir.OperatorKeyName, []byte(key+"\n")); err != nil {
+		return "", fmt.Errorf("create operator key: %w", err)
+	}
+	return key, nil
+}
+
+// ReadKey returns the operator key of the node with this data directory.
+func ReadKey(dir string) (string, error) {
+	path := filepath.Join(dir, datadir.OperatorKeyName)
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return "", fmt.Errorf("read operator key: %w", err)
+	}
+	key := strings.TrimSpace(string(text))
+	if len(key) < 32 {
+		return "", fmt.Errorf("operator key %s: damaged; delete the file, and the node creates a new one", path)
+	}
+	return key, nil
+}
