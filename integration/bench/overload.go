@@ -21,10 +21,13 @@ import (
 // load brought in the same round.
 const peakClients = 64
 
+// overloadBench is the parts that measure a node with too many clients.
+type overloadBench struct{ *bench }
+
 // overload: more load than fits, with the server on one core and the generator on
 // another. Rounds alternate between the peak and each kind of more, and the median
 // counts. All pages are there before, since a store that grows gets slower by itself.
-func (b *bench) overload() error {
+func (b overloadBench) overload() error {
 	b.generatorCore = 1
 	defer func() { b.generatorCore = -1 }()
 	var a *process
@@ -36,7 +39,7 @@ func (b *bench) overload() error {
 
 // overloadShared is the same where both have all cores: the generator takes what it
 // needs of them, which is printed.
-func (b *bench) overloadShared() error {
+func (b overloadBench) overloadShared() error {
 	a, err := b.node("overload-shared")
 	if err != nil {
 		return err
@@ -44,7 +47,7 @@ func (b *bench) overloadShared() error {
 	return b.overloaded(a)
 }
 
-func (b *bench) overloaded(a *process) error {
+func (b overloadBench) overloaded(a *process) error {
 	defer a.stop()
 	if _, err := b.pour(a, pouring{Saves: true, Clients: 256, Length: 3 * b.length}); err != nil {
 		return err
@@ -55,7 +58,7 @@ func (b *bench) overloaded(a *process) error {
 	return b.tenfold(a, false)
 }
 
-func (b *bench) tenfold(a *process, saves bool) error {
+func (b overloadBench) tenfold(a *process, saves bool) error {
 	what := map[bool]string{true: "saves", false: "views"}[saves]
 	kinds := []struct {
 		name  string
@@ -141,7 +144,7 @@ const dribblers = 5000
 // dribble measures a visitor without and with 5,000 slow clients, which send a byte now
 // and then from 100 addresses. They run in a process of their own. To separate its cost
 // from that of the node, a second round sends the same bytes to another node.
-func (b *bench) dribble() error {
+func (b overloadBench) dribble() error {
 	a, err := b.node("visited")
 	if err != nil {
 		return err

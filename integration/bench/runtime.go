@@ -42,12 +42,15 @@ func workerdProgram() string {
 	return testCache("node_modules/@cloudflare/workerd-linux-" + strings.TrimPrefix(runtime.GOARCH, "amd") + "/bin/workerd")
 }
 
-func (b *bench) host(name string, args ...string) (*process, error) {
+// runtimeBench is the part that measures deployed services.
+type runtimeBench struct{ *bench }
+
+func (b runtimeBench) host(name string, args ...string) (*process, error) {
 	return b.node(name, append(args, "--runtime", "wasm,js", "--runtime-cache", testCache("runtime"))...)
 }
 
 // operate runs a command as the operator of the node e1.
-func (b *bench) operate(args ...string) error {
+func (b runtimeBench) operate(args ...string) error {
 	return run(b.erwik, append(args, "--data", filepath.Join(b.dir, "e1"))...)
 }
 
@@ -55,7 +58,7 @@ func (p *process) callURL(service string) string {
 	return "http://" + p.address + "/-/call/" + service + "/"
 }
 
-func (b *bench) runtime() error {
+func (b runtimeBench) measure() error {
 	script := filepath.Join(b.dir, "hello.js")
 	if err := writeFile(script, helloJS); err != nil {
 		return err
@@ -79,11 +82,12 @@ func (b *bench) runtime() error {
 	return errors.Join(b.guestRates(node, sources), b.healing(node, sources), b.idleGrowth())
 }
 
-func (b *bench) releasedColdStarts(sources map[string]string) (map[string][]float64, error) {
-	release, err := b.released()
+func (b runtimeBench) releasedColdStarts(sources map[string]string) (map[string][]float64, error) {
+	older, err := b.released()
 	if err != nil {
 		return nil, err
 	}
+	release := runtimeBench{older}
 	release.dir = filepath.Join(b.dir, "released")
 	node, err := release.host("e1")
 	if err != nil {
@@ -94,7 +98,7 @@ func (b *bench) releasedColdStarts(sources map[string]string) (map[string][]floa
 }
 
 // coldStarts deploys sources, and returns the times of first calls in ms, by service.
-func (b *bench) coldStarts(node *process, sources map[string]string) (map[string][]float64, error) {
+func (b runtimeBench) coldStarts(node *process, sources map[string]string) (map[string][]float64, error) {
 	times := map[string][]float64{}
 	names := []string{"js", "go"}
 	for _, name := range names {
@@ -138,7 +142,7 @@ func retry(try func() error) error {
 
 // registerPeers starts gunicorn and workerd as services of a node, and returns the address of workerd. stop is
 // valid even after an error.
-func (b *bench) registerPeers(node *process) (worker string, stop func(), err error) {
+func (b runtimeBench) registerPeers(node *process) (worker string, stop func(), err error) {
 	var started []*process
 	stop = func() {
 		for _, p := range started {
@@ -165,7 +169,7 @@ func (b *bench) registerPeers(node *process) (worker string, stop func(), err er
 	return worker, stop, err
 }
 
-func (b *bench) guestRates(node *process, sources map[string]string) error {
+func (b runtimeBench) guestRates(node *process, sources map[string]string) error {
 	worker, stop, err := b.registerPeers(node)
 	defer stop()
 	for name, source := range sources {
@@ -200,7 +204,7 @@ func (b *bench) guestRates(node *process, sources map[string]string) error {
 }
 
 // healing kills the host of all services. No call hurries their return.
-func (b *bench) healing(node *process, sources map[string]string) error {
+func (b runtimeBench) healing(node *process, sources map[string]string) error {
 	victim, err := b.host("e2", "--join", node.address)
 	if err != nil {
 		return err
@@ -223,7 +227,7 @@ func (b *bench) healing(node *process, sources map[string]string) error {
 }
 
 // idleGrowth compares with -base, if that is given.
-func (b *bench) idleGrowth() (err error) {
+func (b runtimeBench) idleGrowth() (err error) {
 	without := &bench{erwik: b.base, dir: b.dir}
 	if b.base == "" {
 		if without.erwik, err = b.buildWithoutEngines(); err != nil {
@@ -232,7 +236,7 @@ func (b *bench) idleGrowth() (err error) {
 	}
 	var sizes [2]float64
 	var measuring sync.WaitGroup
-	for i, side := range []*bench{b, without} {
+	for i, side := range []*bench{b.bench, without} {
 		node, err := side.node(fmt.Sprint("idle", i))
 		if err != nil {
 			return err
@@ -245,7 +249,7 @@ func (b *bench) idleGrowth() (err error) {
 	return nil
 }
 
-func (b *bench) buildWithoutEngines() (string, error) {
+func (b runtimeBench) buildWithoutEngines() (string, error) {
 	stub, overlay, binary := filepath.Join(b.dir, "stub.go"), filepath.Join(b.dir, "overlay.json"), filepath.Join(b.dir, "erwik")
 	info, err := buildinfo.ReadFile(b.erwik)
 	if err := errors.Join(err, writeFile(stub, "package guest\nfunc Main() int { return 1 }"),

@@ -45,16 +45,16 @@ func (b *bench) parts() []part {
 		{name: "folder", run: b.folder, method: folderMethod},
 		{name: "idle", run: b.idle, method: idleMethod},
 		{name: "gateway", run: b.gateway, needs: []string{"nginx", "wrk"}, method: "The gateway and nginx as proxies of the same backend."},
-		{name: "runtime", run: b.runtime, needs: []string{"wrk", "go", "clang", "gunicorn", workerdProgram()}, method: runtimeMethod},
+		{name: "runtime", run: runtimeBench{b}.measure, needs: []string{"wrk", "go", "clang", "gunicorn", workerdProgram()}, method: runtimeMethod},
 		{name: "messages", run: b.messages, method: messagesMethod},
 		{name: "credits", run: b.credits, method: creditsMethod},
 		{name: "aging", run: b.aging, method: agingMethod},
 		{name: "farm", run: b.farm, method: farmMethod},
 		{name: "quick", run: b.quick, extra: true, method: "This build beside another, each with five copies of the notes."},
 		{name: "growth", run: b.growth, extra: true, method: growthMethod},
-		{name: "overload", run: b.overload, extra: true, method: "More requests than a node can answer, sent from another core."},
-		{name: "overload-shared", run: b.overloadShared, extra: true, method: "Overload, with node and clients on the same cores."},
-		{name: "dribble", run: b.dribble, extra: true, method: "One visitor beside 5,000 slow clients."},
+		{name: "overload", run: overloadBench{b}.overload, extra: true, method: "More requests than a node can answer, sent from another core."},
+		{name: "overload-shared", run: overloadBench{b}.overloadShared, extra: true, method: "Overload, with node and clients on the same cores."},
+		{name: "dribble", run: overloadBench{b}.dribble, extra: true, method: "One visitor beside 5,000 slow clients."},
 	}
 }
 
