@@ -371,7 +371,7 @@ func (h *Handler) movedFrom(r *http.Request, p *page.Page) string {
 // failPage answers with err as a page for people.
 func (h *Handler) failPage(w http.ResponseWriter, r *http.Request, err error) {
 	p := server.ProblemOf(err)
-	if h.Principal.Accounts && p.Code == route.CodeLogin && r.Method == http.MethodGet && strings.Contains(r.Header.Get(h.Lang.T("Accept")), "text/html") {
+	if h.Principal.Accounts && p.Code == route.CodeLogin && r.Method == http.MethodGet && strings.Contains(r.Header.Get("Accept"), "text/html") {
 		http.Redirect(w, r, loginURL(r.URL.RequestURI()), http.StatusSeeOther)
 		return
 	}
