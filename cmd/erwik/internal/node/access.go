@@ -25,6 +25,7 @@ import (
 	accessweb "github.com/erwik/erwik/internal/team/access/web"
 	"github.com/erwik/erwik/internal/team/notify"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -79,7 +80,8 @@ func (n *Node) openAccess() error {
 		SSO: sso.Options{
 			Issuer: a.OIDC.Issuer, UserHeader: a.AuthHeader, GroupsHeader: a.GroupsHeader, NameHeader: a.NameHeader, Role: api.Role(a.Role),
 		},
-		Joining: n.awaitsWiki, Stuck: n.stuck, EverHeld: n.everHeld,
+		Joining: n.awaitsWiki, Stuck: n.stuck,
+		EverHeld:      func(folder string) (bool, error) { return everHeld(n.wiki, n.store, folder) }, // the wiki opens later
 		Audited:       append(notify.RecordPrefixes(), runtime.RecordPrefix),
 		MergeAccounts: a.Merge, Journals: journals, Logger: n.log, Clock: time.Now,
 	})
@@ -90,7 +92,8 @@ func (n *Node) openAccess() error {
 
 func (n *Node) openAccessWeb() error {
 	s := &n.cfg
-	survey := copies.Survey{Self: n.store.Node(), Own: api.Map(s.Mirrors, copies.Mirror), Mesh: n.member, IsEmpty: n.hasNoPage}
+	survey := copies.Survey{Self: n.store.Node(), Own: api.Map(s.Mirrors, copies.Mirror), Mesh: n.member}
+	survey.IsEmpty = func(folder string) bool { return hasNoPage(n.wiki.Pages, folder) }
 	folders, _ := s.sharedFolders() // openFolders reports the error
 	for _, f := range folders {
 		survey.Own = append(survey.Own, copies.Folder(f.dir, string(f.prefix)))
@@ -108,26 +111,26 @@ func (n *Node) openAccessWeb() error {
 	return n.member.HandleStream(copies.Stream, survey.Serve)
 }
 
-func (n *Node) hasNoPage(folder string) bool {
-	below, _, err := n.wiki.Pages.Pages(folder+"/", "", 1)
-	return err == nil && len(below) == 0 && !n.wiki.Pages.Exists(folder)
+func hasNoPage(pages *page.Service, folder string) bool {
+	below, _, err := pages.Pages(folder+"/", "", 1)
+	return err == nil && len(below) == 0 && !pages.Exists(folder)
 }
 
 // everHeld reports whether a page or file, even a deleted one, has a name or lies below it.
-func (n *Node) everHeld(folder string) (bool, error) {
-	pages := n.wiki.Pages
-	if pages.Holds(page.Name(folder)) || pages.Exists(folder) || n.wiki.Catalog.Count(folder) > 0 {
+func everHeld(w *wiki.Handler, store *storage.Store, folder string) (bool, error) {
+	pages := w.Pages
+	if pages.Holds(page.Name(folder)) || pages.Exists(folder) || w.Catalog.Count(folder) > 0 {
 		return true, nil
 	}
-	file, err := n.store.Heads(page.FileName(folder).Path())
+	file, err := store.Heads(page.FileName(folder).Path())
 	if err != nil || len(file) > 0 {
 		return len(file) > 0, err
 	}
-	below, err := n.store.Paths(folder+"/", "", 1)
+	below, err := store.Paths(folder+"/", "", 1)
 	if err != nil || len(below) > 0 {
 		return len(below) > 0, err
 	}
-	below, err = n.store.Files(folder+"/", "", 1)
+	below, err = store.Files(folder+"/", "", 1)
 	return len(below) > 0, err
 }
 

@@ -57,8 +57,8 @@ func (n *Node) writeBackup(ctx context.Context, w io.Writer, messages bool) erro
 	})
 }
 
-func (n *Node) storedName() (string, error) {
-	stored, err := n.store.ReadState(nameState)
+func storedName(store *storage.Store) (string, error) {
+	stored, err := store.ReadState(nameState)
 	if len(stored) == 0 {
 		return "", err
 	}
@@ -66,7 +66,7 @@ func (n *Node) storedName() (string, error) {
 }
 
 func (n *Node) noteName() error {
-	name, err := n.storedName()
+	name, err := storedName(n.store)
 	if err == nil && name != n.cfg.Name && !n.store.DiskFull() {
 		err = n.store.PutState(storage.State{Name: nameState, Value: []byte(n.cfg.Name)})
 	}
@@ -76,7 +76,7 @@ func (n *Node) noteName() error {
 // BackupStopped writes the backup of a node that does not run. store is that of the data directory dir.
 func BackupStopped(ctx context.Context, store *storage.Store, dir string, w io.Writer, messages bool) (err error) {
 	n := &Node{cfg: Config{Data: dir}, store: store}
-	if n.cfg.Name, err = n.storedName(); err != nil {
+	if n.cfg.Name, err = storedName(n.store); err != nil {
 		return err
 	}
 	versions := func() ([]blob.Pin, error) { return runtime.ReadPins(store) }

@@ -34,7 +34,8 @@ func (n *Node) startBackups() error {
 		return err
 	}
 	n.backups = backup.Start(backup.Config{
-		Plan: n.cfg.Backups, Node: n.store.Node().Short(), Logger: n.log, Data: data, Known: n.knownNodes,
+		Plan: n.cfg.Backups, Node: n.store.Node().Short(), Logger: n.log, Data: data,
+		Known:   func() map[string]bool { return knownNodes(n.store) },
 		Copying: func() bool { return n.member.Copying() != nil || n.access.Directory.Waiting() },
 		Empty:   func() bool { return n.store.Stats().Commits == 0 },
 		Write:   func(ctx context.Context, w io.Writer) error { return n.writeBackup(ctx, w, n.cfg.Backups.Messages) },
@@ -48,12 +49,12 @@ func (n *Node) startBackups() error {
 }
 
 // knownNodes returns the short IDs of all nodes that have had a part in this wiki.
-func (n *Node) knownNodes() map[string]bool {
+func knownNodes(store *storage.Store) map[string]bool {
 	known := map[string]bool{}
-	for _, node := range slices.Concat(n.store.Members(), n.store.FormerMembers()) {
+	for _, node := range slices.Concat(store.Members(), store.FormerMembers()) {
 		known[node.Short()] = true
 	}
-	for log := range n.store.Vector() {
+	for log := range store.Vector() {
 		known[log.Node.Short()] = true
 	}
 	return known

@@ -71,7 +71,7 @@ func (n *Node) openStore() (err error) {
 	if err != nil {
 		return ExplainData(s.Data, err)
 	}
-	n.onClose(func() error { return n.excuseFullDisk(n.store.Close()) })
+	n.onClose(func() error { return excuseFullDisk(n.log, n.store.Close()) })
 	if err := s.checkJoin(n.store); err != nil {
 		return err
 	}

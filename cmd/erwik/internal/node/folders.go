@@ -8,7 +8,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -57,7 +59,8 @@ func within(path, dir string) bool {
 func (n *Node) folderConfig(f sharedFolder, author string) folder.Config {
 	return folder.Config{
 		Dir: f.dir, Prefix: f.prefix, Pages: n.wiki.Pages, Store: n.store, Author: author, Ready: n.readyForFolders, Logger: n.log,
-		Secrets: n.cfg.SecretFiles, Readers: n.wiki.Readers, Rules: n.access.Directory, Joins: len(n.cfg.Join) > 0, Heard: n.heardNeighbor,
+		Secrets: n.cfg.SecretFiles, Readers: n.wiki.Readers, Rules: n.access.Directory, Joins: len(n.cfg.Join) > 0,
+		Heard: func() bool { return heardNeighbor(n.member, n.store) },
 	}
 }
 
@@ -86,24 +89,24 @@ func (n *Node) openFolders() error {
 	return nil
 }
 
-func (n *Node) readyForFolders() bool { return n.upToDate() && !n.access.Directory.Waiting() }
+func (n *Node) readyForFolders() bool { return upToDate(n.member) && !n.access.Directory.Waiting() }
 
 // heardNeighbor reports whether a neighbor is known to have all commits of this node, or there is no other member.
-func (n *Node) heardNeighbor() bool {
-	for _, p := range n.member.Health().Peers {
+func heardNeighbor(member *cluster.Node, store *storage.Store) bool {
+	for _, p := range member.Health().Peers {
 		if p.State == mesh.StateAlive && p.Lacks == 0 {
 			return true
 		}
 	}
-	return len(n.store.Members()) == 1
+	return len(store.Members()) == 1
 }
 
 // upToDate reports whether this node has all that its neighbors have.
-func (n *Node) upToDate() bool {
-	if ready, _ := n.member.Ready(); !ready {
+func upToDate(member *cluster.Node) bool {
+	if ready, _ := member.Ready(); !ready {
 		return false
 	}
-	for _, p := range n.member.Health().Peers {
+	for _, p := range member.Health().Peers {
 		if p.State == mesh.StateAlive && p.Leads > 0 {
 			return false
 		}

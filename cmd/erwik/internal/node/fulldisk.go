@@ -3,6 +3,7 @@ package node
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 
 	"github.com/erwik/erwik/internal/lib/errno"
@@ -41,11 +42,11 @@ func (n *Node) checkReadOnlyStart() error {
 
 // excuseFullDisk turns the error of a close into a warning if a full disk is its only cause. It is for parts
 // that have synced all that they acknowledged.
-func (n *Node) excuseFullDisk(err error) error {
+func excuseFullDisk(log *slog.Logger, err error) error {
 	if !onlyDiskFull(err) {
 		return err
 	}
-	n.log.Warn("the disk is full, so the shutdown could not write everything; no saves are lost", "err", err.Error())
+	log.Warn("the disk is full, so the shutdown could not write everything; no saves are lost", "err", err.Error())
 	return nil
 }
 

@@ -29,7 +29,7 @@ func (n *Node) openGit() (err error) {
 	if err != nil {
 		return errors.Join(err, n.quorum.Close())
 	}
-	n.closeGit = n.onClose(func() error { return n.excuseFullDisk(errors.Join(n.main.Close(), n.quorum.Close())) })
+	n.closeGit = n.onClose(func() error { return excuseFullDisk(n.log, errors.Join(n.main.Close(), n.quorum.Close())) })
 	n.wiki.ServeGit(n.main)
 	for _, url := range s.Mirrors {
 		if err := n.main.Mirror(url); err != nil {

@@ -33,17 +33,17 @@ var errHosted = &route.Error{
 }
 
 // unlessHosted makes routes refuse all changes in a farm.
-func (n *Node) unlessHosted(routes []route.Route) []route.Route {
+func (s *Config) unlessHosted(routes []route.Route) []route.Route {
 	for i := range routes {
-		if n.cfg.hosted() && routes[i].Method != http.MethodGet {
+		if s.hosted() && routes[i].Method != http.MethodGet {
 			routes[i].Handler.Serve = func(route.Call) error { return errHosted }
 		}
 	}
 	return routes
 }
 
-func (n *Node) evaluator() policy.Evaluator {
-	if n.cfg.hosted() { // as if the script had no functions
+func (s *Config) evaluator() policy.Evaluator {
+	if s.hosted() { // as if the script had no functions
 		return func(string, string, []byte) ([]byte, error) { return nil, nil }
 	}
 	return runtime.Evaluate

@@ -36,14 +36,14 @@ func (n *Node) routes() []route.Route {
 	return slices.Concat(
 		n.statusRoutes(),
 		n.operatorRoutes(),
-		n.secretRoutes(),
-		n.unlessHosted(n.runtime.Routes()),
+		secretRoutes(n.cfg.SecretFiles),
+		n.cfg.unlessHosted(n.runtime.Routes()),
 		n.messagingRoutes(),
 		n.accessWeb.Routes(),
 		n.teamRoutes(),
 		n.arrangement.routes(),
 		n.toll.Routes(n.runtime),
-		n.unlessHosted(registry.Handlers{Registry: services.Typed{Services: n.services}, Payee: n.toll.OwnerOf}.Routes()),
+		n.cfg.unlessHosted(registry.Handlers{Registry: services.Typed{Services: n.services}, Payee: n.toll.OwnerOf}.Routes()),
 	)
 }
 

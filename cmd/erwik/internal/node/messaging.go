@@ -24,6 +24,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/services"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/page"
 )
 
 // kvCapability says that a node holds a share of the cache, and pins objects.
@@ -172,14 +173,16 @@ func (n *Node) startBroker() error {
 		ready, _ := n.member.Ready()
 		return ready
 	}
-	n.broker.PublishChanges(broker.PageFeed{Changes: n.pageChanges, Joined: joined})
+	n.broker.PublishChanges(broker.PageFeed{Changes: pageFeed{n.wiki.Pages}.changes, Joined: joined})
 	return nil
 }
 
-// pageChanges is the wiki's change feed in the broker's types.
-func (n *Node) pageChanges(ctx context.Context, after uint64) iter.Seq2[broker.PageChange, error] {
+// pageFeed is the wiki's change feed in the broker's types.
+type pageFeed struct{ pages *page.Service }
+
+func (f pageFeed) changes(ctx context.Context, after uint64) iter.Seq2[broker.PageChange, error] {
 	return func(yield func(broker.PageChange, error) bool) {
-		for c, err := range n.wiki.Pages.Changes(ctx, after) {
+		for c, err := range f.pages.Changes(ctx, after) {
 			change := broker.PageChange{Position: c.Position}
 			if err == nil && c.Page != nil && !c.File && c.Latest != nil {
 				change.Page = &api.ChangedPage{Path: string(c.Name), Commit: c.Latest.Hash.String(), Deleted: !c.Live}

@@ -193,7 +193,7 @@ func (n *Node) Close() (err error) {
 		err = errors.Join(err, closer())
 	}
 	if n.readOnly() { // it has taken no saves
-		return n.excuseFullDisk(err)
+		return excuseFullDisk(n.log, err)
 	}
 	return err
 }

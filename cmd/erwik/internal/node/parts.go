@@ -13,6 +13,8 @@ import (
 	"github.com/erwik/erwik/internal/compute/broker"
 	"github.com/erwik/erwik/internal/compute/broker/retain"
 	"github.com/erwik/erwik/internal/compute/runtime/volume"
+	"github.com/erwik/erwik/internal/operate/backup"
+	"github.com/erwik/erwik/internal/operate/https"
 	"github.com/erwik/erwik/internal/team/access/behind"
 	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/internal/team/access/journal"
@@ -48,7 +50,7 @@ func (n *Node) parts() []part {
 		{name: "store", entries: []string{"format", "lock", "node.key", "operator.key", "pebble", "incoming", "chunks", "mark", "pool", "repair", "damaged"}},
 		{name: "mesh", entries: []string{addressName, "tokens.json", "tokens.json.lock", behind.FileName}, findings: n.joinFindings},
 		{name: "vouchers", findings: n.voucherFindings},
-		{name: "twins", findings: n.twinFindings},
+		{name: "twins", findings: func() []api.Finding { return twinFindings(n.member, n.store.Node()) }},
 		{name: "caches", entries: []string{"search", catalogName, "git", "quorum"}},
 
 		{
@@ -59,7 +61,7 @@ func (n *Node) parts() []part {
 			name:     "access",
 			entries:  []string{journal.FileName},
 			findings: func() []api.Finding { return n.access.Findings() },
-			backup:   n.fromStore(directory.Supplement),
+			backup:   fromStore(n.store, directory.Supplement),
 		}, {
 			name:     "provider",
 			check:    func(ctx context.Context) { n.accessWeb.Check(ctx) },
@@ -88,21 +90,21 @@ func (n *Node) parts() []part {
 			backup:   func(ctx context.Context, b *backupPlan) error { return b.volumes.Supplement(ctx, &b.Supplement) },
 		},
 		n.messagesPart(),
-		n.upstreamPart(),
+		upstreamPart(n.broker),
 		{
 			name:     "credits",
 			findings: func() []api.Finding { return n.toll.CreditFindings() },
-			backup:   n.fromStore(credit.Supplement),
+			backup:   fromStore(n.store, credit.Supplement),
 		}, {
 			name:     "policy",
 			findings: func() []api.Finding { return n.toll.PolicyFindings() },
 		}, {
 			name:     "notifications",
 			findings: func() []api.Finding { return n.team.sender.Findings() },
-			backup:   n.fromStore(notify.Supplement),
+			backup:   fromStore(n.store, notify.Supplement),
 		},
-		n.certificatePart(),
-		n.schedulePart(),
+		certificatePart(n.certificate, n.serviceCertificates),
+		schedulePart(n.backups),
 	}
 }
 
@@ -113,8 +115,8 @@ func (n *Node) voucherFindings() []api.Finding {
 	})
 }
 
-func (n *Node) fromStore(supplement func(*storage.Supplement, *storage.Store) error) func(context.Context, *backupPlan) error {
-	return func(_ context.Context, b *backupPlan) error { return supplement(&b.Supplement, n.store) }
+func fromStore(store *storage.Store, supplement func(*storage.Supplement, *storage.Store) error) func(context.Context, *backupPlan) error {
+	return func(_ context.Context, b *backupPlan) error { return supplement(&b.Supplement, store) }
 }
 
 func (n *Node) messagesPart() part {
@@ -133,21 +135,21 @@ func (n *Node) messagesPart() part {
 	return p
 }
 
-func (n *Node) upstreamPart() part {
+func upstreamPart(b *broker.Broker) part {
 	p := part{name: "upstream"}
-	if n.broker != nil {
-		p.check, p.findings = n.broker.CheckUpstream, n.broker.UpstreamFindings
+	if b != nil {
+		p.check, p.findings = b.CheckUpstream, b.UpstreamFindings
 	}
 	return p
 }
 
-func (n *Node) certificatePart() part {
+func certificatePart(own *https.Keeper, ofServices *https.Services) part {
 	p := part{name: "certificate", entries: []string{"acme"}}
-	if n.certificate != nil {
+	if own != nil {
 		p.findings = func() []api.Finding {
-			all := []api.Finding{n.certificate.Finding()}
-			if n.serviceCertificates != nil {
-				all = append(all, n.serviceCertificates.Findings()...)
+			all := []api.Finding{own.Finding()}
+			if ofServices != nil {
+				all = append(all, ofServices.Findings()...)
 			}
 			return all
 		}
@@ -155,10 +157,10 @@ func (n *Node) certificatePart() part {
 	return p
 }
 
-func (n *Node) schedulePart() part {
+func schedulePart(backups *backup.Schedule) part {
 	p := part{name: "backups"}
-	if n.backups != nil {
-		p.findings = n.backups.Findings
+	if backups != nil {
+		p.findings = backups.Findings
 	}
 	return p
 }

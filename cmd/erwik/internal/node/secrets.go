@@ -27,13 +27,13 @@ func (n *Node) openAudit() (err error) {
 	return err
 }
 
-func (n *Node) secretRoutes() []route.Route {
+func secretRoutes(files secret.Files) []route.Route {
 	return []route.Route{{
 		Method: http.MethodGet, Path: route.V1 + "import/secrets", Permission: route.EditSome, Limit: route.Costly,
 		Summary: "Lets an import recognise the secret files of the node's settings.",
 		Handler: route.Returns(func(c route.Call) (api.ImportSecrets, error) {
 			c.NoStore()
-			return api.ImportSecrets{Paths: secret.Files(n.cfg.SecretFiles).Digests()}, nil
+			return api.ImportSecrets{Paths: files.Digests()}, nil
 		}),
 	}}
 }

@@ -16,7 +16,7 @@ func (n *Node) openToll() (err error) {
 		Store: n.store, Mesh: tollMesh{n.member}, Registry: tollRegistry{n.services}, Logger: n.log,
 		Charges: n.facts(replicated.KindCharges), Opinions: n.facts(replicated.KindOpinions),
 		Capabilities: n.capabilities, Users: peopleOf(n.access), CarryRules: n.access.Directory.CarryRules,
-		Evaluate: n.evaluator(), Script: n.wiki.Script,
+		Evaluate: n.cfg.evaluator(), Script: n.wiki.Script,
 	})
 	if err == nil {
 		n.onClose(n.toll.Close)

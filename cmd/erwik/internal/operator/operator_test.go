@@ -36,7 +36,7 @@ func TestVisitorsAreRefused(t *testing.T) {
 	routes := new(Node).Routes()
 	visitor := routetest.New(t, routes, routetest.Visitor())
 	for _, row := range routes {
-		visitor.Do(row.Method, row.Path, "{}").Want(t, http.StatusUnauthorized, "not_operator")
+		visitor.Do(row.Method, row.Path, "{}").Want(t, http.StatusUnauthorized, route.CodeLogin)
 	}
 }
 
