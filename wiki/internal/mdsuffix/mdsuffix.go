@@ -1,4 +1,5 @@
-// Package mdsuffix finds the ending .md with which people may write the target of a link.
+// Package mdsuffix finds the ending .md with which people may write the target of a link. It ignores capitals,
+// and never leaves an empty name.
 package mdsuffix
 
 import (
