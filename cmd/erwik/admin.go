@@ -15,7 +15,6 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/internal/route"
 )
 
 // adminCall is a running command that needs an admin's token or the operator key.
@@ -24,23 +23,6 @@ type adminCall struct {
 	ctx    context.Context
 	client *apiclient.Client
 	args   []string
-}
-
-// forAdmin completes a command. An explicit --data or ERWIK_OPERATOR_KEY comes first, then a user's token in
-// ERWIK_EDIT_TOKEN, then the default data directory.
-func (a *app) forAdmin(c *cobra.Command, run func(adminCall) error) *cobra.Command {
-	var data string
-	a.dataFlag(a.client(c), &data)
-	c.RunE = func(c *cobra.Command, args []string) (err error) {
-		key := a.getenv("ERWIK_EDIT_TOKEN")
-		if c.Flags().Changed("data") || a.getenv("ERWIK_OPERATOR_KEY") != "" || !strings.HasPrefix(key, route.TokenPrefix) {
-			if key, err = a.findKey(c, data); err != nil {
-				return fmt.Errorf("%w\n  Set ERWIK_EDIT_TOKEN to an admin's token, or run this on the node's machine with --data DIR", errors.Unwrap(err))
-			}
-		}
-		return run(adminCall{a, c.Context(), a.api(key), args})
-	}
-	return c
 }
 
 // change sends a request whose response has no body, and reports what was done.

@@ -14,7 +14,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/operator"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/lib/words"
@@ -253,50 +252,6 @@ func (a *app) networkUnban() *cobra.Command {
 The node is a member again, and its hidden saves are shown. Run this on the node that
 issued the ban, or on one that is closer to the founder of the mesh, because it needs
 the operator key.`, nodeRequest, doneText("no longer banned:"))
-}
-
-func (a *app) dataFlag(c *cobra.Command, data *string) {
-	def := a.getenv("ERWIK_DATA")
-	if def == "" {
-		def = defaultData(a.getenv)
-	}
-	c.Flags().StringVar(data, "data", def, "data directory of the node, with its operator key (ERWIK_DATA)")
-}
-
-// findKey returns the operator key. It never sends the key of the default data
-// directory to another machine.
-func (a *app) findKey(c *cobra.Command, data string) (string, error) {
-	if key := a.getenv("ERWIK_OPERATOR_KEY"); key != "" {
-		return key, nil
-	}
-	key, err := operator.ReadKey(data)
-	if !c.Flags().Changed("data") && a.getenv("ERWIK_DATA") == "" && !a.nodeIsHere() {
-		err = fmt.Errorf("read operator key: %s is on another machine", a.node)
-	}
-	if err != nil {
-		return "", fmt.Errorf("%w\n  Only the operator can do this. Run it on the machine of the node, with --data DIR", err)
-	}
-	return key, nil
-}
-
-// optionalKey returns the operator key for a command that may also work without it: that of --data,
-// or else that of ERWIK_DATA, if it can be read and no node is named. Otherwise the key is empty.
-func (a *app) optionalKey(c *cobra.Command, data string) (string, error) {
-	if c.Flags().Changed("data") {
-		return a.findKey(c, data)
-	}
-	otherNode := c.Flags().Changed("node") || a.getenv("ERWIK_NODE") != ""
-	if a.getenv("ERWIK_DATA") == "" || otherNode {
-		return "", nil
-	}
-	key, _ := a.findKey(c, data) // without it, loopback or the edit token may do
-	return key, nil
-}
-
-// nodeIsHere reports whether the URL of the node is a loopback address.
-func (a *app) nodeIsHere() bool {
-	u, err := url.Parse(a.node)
-	return err == nil && isLocal(u.Hostname())
 }
 
 // answerTime bounds the wait of status and doctor, so that scripts notice a hanging

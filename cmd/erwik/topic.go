@@ -20,18 +20,6 @@ import (
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
-// forEditor completes a command that uses ERWIK_EDIT_TOKEN or, with --data, the operator key.
-func (a *app) forEditor(c *cobra.Command, run func(adminCall) error) *cobra.Command {
-	asOperator := a.forAdmin(c, run).RunE
-	c.RunE = func(c *cobra.Command, args []string) error {
-		if c.Flags().Changed("data") {
-			return asOperator(c, args)
-		}
-		return run(adminCall{a, c.Context(), a.api(cmp.Or(a.getenv("ERWIK_EDIT_TOKEN"), a.getenv("ERWIK_OPERATOR_KEY"))), args})
-	}
-	return c
-}
-
 // payload returns an argument, or standard input for "-".
 func (a *app) payload(argument string) io.Reader {
 	if argument == "-" {
