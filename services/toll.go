@@ -131,7 +131,7 @@ func writeTollRefusal(w http.ResponseWriter, err error) (written bool) {
 		if refusal.Status == http.StatusTooManyRequests {
 			w.Header().Set("Retry-After", "1")
 		}
-		http.Error(w, refusal.Detail+"\n"+refusal.Next, refusal.Status)
+		http.Error(w, refusal.Detail.String()+"\n"+refusal.Next.String(), refusal.Status)
 	}
 	return ok
 }

@@ -86,7 +86,7 @@ func askForToken(c route.Call) error {
 	const rights = "Git needs the right to read every page, and a push the right to edit."
 	switch p := c.Principal(); {
 	case p.Refusal != nil && p.Refusal.Status >= http.StatusInternalServerError: // after a 401, git forgets its token
-		http.Error(c.W, p.Refusal.Detail+"; "+p.Refusal.Next, p.Refusal.Status)
+		http.Error(c.W, p.Refusal.Detail.String()+"; "+p.Refusal.Next.String(), p.Refusal.Status)
 	case p.User != "":
 		http.Error(c.W, rights+" This token of "+p.Name+" lacks it.", http.StatusForbidden)
 	case p.Accounts:

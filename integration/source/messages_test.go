@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"go/ast"
 	"go/token"
+	"go/types"
 	"io/fs"
 	"maps"
 	"os"
@@ -70,37 +71,55 @@ var shownInPages = []string{
 	"wiki/html", "wiki/files", "wiki/internal/mount", "wiki/internal/scoped", "internal/team/order",
 }
 
-// errorsForPeople finds the details and the advice of the refusals in those packages.
-func errorsForPeople(code []source) uses {
-	found := uses{}
-	texts := map[string][]int{"Refuse": {2, 3}, "refuse": {2, 3}, "BadRequest": {1}} // by function, which arguments
+// keyArguments says, by function, which arguments are keys of the catalogue of errors.
+var keyArguments = map[string][]int{
+	"Refuse": {2, 3}, "refuse": {2, 3}, "BadRequest": {1}, "Deny": {0}, "i18n.Format": {0}, "i18n.Phrase": {0},
+	"errWeak": {0}, "errDisplayName": {0}, "errLimit": {0, 1}, "locked": {0, 1},
+}
+
+// eachErrorKey visits the details and the advice of the refusals in those packages.
+func eachErrorKey(code []source, visit func(key ast.Expr, s source)) {
 	for _, s := range code {
 		if !within(s.pkg(), shownInPages...) || strings.HasSuffix(s.pkg(), "routetest") {
 			continue
 		}
 		ast.Inspect(s.file, func(n ast.Node) bool {
-			switch n := n.(type) {
-			case *ast.CallExpr:
-				for _, i := range texts[nameOf(n.Fun)] {
-					if i < len(n.Args) {
-						found.add(n.Args[i], s)
-					}
-				}
-			case *ast.CompositeLit:
-				for i, field := range n.Elts {
-					pair, named := field.(*ast.KeyValueExpr)
-					if nameOf(n.Type) == "Error" && named && slices.Contains([]string{"Detail", "Next"}, nameOf(pair.Key)) {
-						found.add(pair.Value, s)
-					} else if nameOf(n.Type) == "Error" && !named && i >= 2 {
-						found.add(field, s)
-					}
+			call, ok := n.(*ast.CallExpr)
+			if !ok {
+				return true
+			}
+			keys, found := keyArguments[types.ExprString(call.Fun)]
+			if !found {
+				keys = keyArguments[nameOf(call.Fun)]
+			}
+			for _, i := range keys {
+				if i < len(call.Args) {
+					visit(call.Args[i], s)
 				}
 			}
 			return true
 		})
 	}
+}
+
+// errorsForPeople finds the keys that have words to translate.
+func errorsForPeople(code []source) uses {
+	found := uses{}
+	eachErrorKey(code, found.add)
 	maps.DeleteFunc(found, func(format, _ string) bool { return !strings.Contains(placeholder.ReplaceAllString(format, ""), " ") })
 	return found
+}
+
+// TestErrorKeysAreWhole: a key that is put together when the error happens is in no catalogue.
+func TestErrorKeysAreWhole(t *testing.T) {
+	eachErrorKey(slices.DeleteFunc(sources(t), source.isTest), func(key ast.Expr, s source) {
+		call, isCall := key.(*ast.CallExpr)
+		_, isSum := key.(*ast.BinaryExpr)
+		_, constant := literal(key)
+		if isCall && nameOf(call.Fun) == "Sprintf" || isSum && !constant {
+			t.Errorf("%s: pass a format and its arguments instead of %s", s.path, types.ExprString(key))
+		}
+	})
 }
 
 var placeholder = regexp.MustCompile(`%[.\d]*[a-z]:? ?`)

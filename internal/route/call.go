@@ -2,7 +2,6 @@ package route
 
 import (
 	"context"
-	"fmt"
 	"net/http"
 	"net/url"
 	"strings"
@@ -123,21 +122,3 @@ func LocalPath(path string) string {
 
 // NoStore keeps the response out of caches.
 func (c Call) NoStore() { c.W.Header().Set("Cache-Control", "no-store") }
-
-// Error is an error response. Errors that the host does not know become status 500.
-type Error struct {
-	Status int
-	Code   string // for programs, such as "not_found"
-	Detail string
-	Next   string // what the caller can do
-}
-
-func (e *Error) Error() string { return e.Detail }
-
-// Problem returns the fields of the response.
-func (e *Error) Problem() (status int, code, next string) { return e.Status, e.Code, e.Next }
-
-// BadRequest returns the error for an invalid part of a request.
-func BadRequest(part, format string, args ...any) error {
-	return &Error{http.StatusBadRequest, "bad_request", part + ": " + fmt.Sprintf(format, args...), "correct it and try again"}
-}

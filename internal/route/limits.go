@@ -1,10 +1,10 @@
 package route
 
 import (
-	"fmt"
 	"net/http"
 	"slices"
 
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/subject"
 )
 
@@ -20,7 +20,7 @@ func (p Principal) CheckPublish(s string) error {
 		return BadRequest("subject", "%v", err)
 	}
 	if subject.Covers(subject.Wiki, s) || subject.Covers(subject.System, s) {
-		return &Error{http.StatusForbidden, "forbidden", fmt.Sprintf("only nodes publish to %s", s), "choose another subject"}
+		return Refuse(http.StatusForbidden, "forbidden", "choose another subject", "only nodes publish to %s", s)
 	}
 	listed := p.Limits == nil || subject.AnyCovers(p.Limits.Subjects, s) || subject.Covers(subject.Inboxes, s)
 	return p.checkListed(listed, "publish to", "--subject", s)
@@ -33,7 +33,7 @@ func (p Principal) CheckSubscribe(pattern string) error {
 		return BadRequest("subject", "%v", err)
 	}
 	if subject.Covers(subject.System, pattern) {
-		return &Error{http.StatusForbidden, "forbidden", fmt.Sprintf("%s is internal", pattern), "choose another subject"}
+		return Refuse(http.StatusForbidden, "forbidden", "choose another subject", "%s is internal", pattern)
 	}
 	hidden := subject.Covers(subject.Wiki, pattern) && !p.Can(ReadAll)
 	listed := p.Limits == nil || subject.AnyCovers(p.Limits.Subjects, pattern)
@@ -53,8 +53,11 @@ func (p Principal) checkListed(listed bool, verb, flag, name string) error {
 	case listed && p.Can(Edit):
 		return nil
 	case p.Limits != nil && p.Limits.Guest != "":
-		return &Error{http.StatusForbidden, "forbidden", fmt.Sprintf("the service %s may not %s %s", p.Limits.Guest, verb, name),
-			fmt.Sprintf("declare it: erwik run %s '%s'", flag, name)}
+		return &Error{
+			Status: http.StatusForbidden, Code: "forbidden",
+			Detail: i18n.Format("the service %s may not %s %s", p.Limits.Guest, verb, name),
+			Next:   i18n.Format("declare it: erwik run %s '%s'", flag, name),
+		}
 	}
-	return p.Deny(verb + " " + name)
+	return p.Deny("%s %s", verb, name)
 }

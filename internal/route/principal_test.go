@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/erwik/erwik/internal/lib/i18n"
 )
 
 // statusOf returns 0 for no error.
@@ -65,7 +67,7 @@ func TestDeny(t *testing.T) {
 		{Principal{}, 401, `you need an account with the right to write "A"`},
 		{Principal{Identity: ann}, 403, `the user ann may not write "A"`},
 		{Principal{Identity: Identity{"u1", "ann", "t1"}}, 403, `the user ann may not write "A" with this token`},
-		{Principal{Identity: ann, Refusal: &Error{Status: 401, Detail: "revoked"}}, 401, "revoked"},
+		{Principal{Identity: ann, Refusal: &Error{Status: 401, Detail: i18n.Phrase("revoked")}}, 401, "revoked"},
 	} {
 		err := c.who.CheckWrite("A")
 		if statusOf(err) != c.status || err.Error() != c.detail {
@@ -159,7 +161,7 @@ func TestSubjectsAndBuckets(t *testing.T) {
 func TestGuestIsToldWhatToDeclare(t *testing.T) {
 	guest := Principal{Grants: Grants(0).If(true, Edit), Limits: &Limits{Guest: "shop"}}
 	e, _ := errors.AsType[*Error](guest.CheckBucket("cart"))
-	if e == nil || e.Status != 403 || e.Next != "declare it: erwik run --bucket 'cart'" {
+	if e == nil || e.Status != 403 || e.Next.String() != "declare it: erwik run --bucket 'cart'" {
 		t.Errorf("%+v", e)
 	}
 }

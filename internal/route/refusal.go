@@ -1,26 +1,28 @@
 package route
 
 import (
-	"fmt"
 	"net/http"
+
+	"github.com/erwik/erwik/internal/lib/i18n"
 )
 
 // CodeLogin is the code of an error that a login or a token may resolve.
 const CodeLogin = "no_token"
 
 // Deny returns the error for something that p may not do, such as "read this wiki".
-func (p Principal) Deny(what string) error {
+func (p Principal) Deny(format string, args ...any) error {
+	what := i18n.Format(format, args...)
 	switch {
 	case p.Refusal != nil:
 		return p.Refusal
 	case p.User == "":
-		return &Error{http.StatusUnauthorized, CodeLogin, fmt.Sprintf("you need an account with the right to %s", what),
-			"log in, or send a user's token as Authorization: Bearer"}
+		return Refuse(http.StatusUnauthorized, CodeLogin, "log in, or send a user's token as Authorization: Bearer",
+			"you need an account with the right to %s", what)
 	case p.Token != "":
-		return &Error{http.StatusForbidden, "forbidden", fmt.Sprintf("the user %s may not %s with this token", p.Name, what),
-			"use a token with a wider scope, or ask an admin"}
+		return Refuse(http.StatusForbidden, "forbidden", "use a token with a wider scope, or ask an admin",
+			"the user %s may not %s with this token", p.Name, what)
 	}
-	return &Error{http.StatusForbidden, "forbidden", fmt.Sprintf("the user %s may not %s", p.Name, what), "ask an admin"}
+	return Refuse(http.StatusForbidden, "forbidden", "ask an admin", "the user %s may not %s", p.Name, what)
 }
 
 // CheckWrite returns an error unless p may change a page or file. It does not depend on whether that exists.
@@ -28,5 +30,5 @@ func (p Principal) CheckWrite(name string) error {
 	if p.CanWrite(name) {
 		return nil
 	}
-	return p.Deny(fmt.Sprintf("write %q", name))
+	return p.Deny("write %q", name)
 }

@@ -3,14 +3,10 @@ package route
 import (
 	"encoding/json"
 	"errors"
-	"fmt"
 	"net/http"
-)
 
-// Refuse returns an error response. next says what the caller can do.
-func Refuse(status int, code, next, format string, args ...any) error {
-	return &Error{status, code, fmt.Sprintf(format, args...), next}
-}
+	"github.com/erwik/erwik/internal/lib/i18n"
+)
 
 // Download marks a response as data from a user, which no browser may interpret or keep.
 func (c Call) Download() {
@@ -26,11 +22,11 @@ func WriteProblem(w http.ResponseWriter, err error) {
 	}
 	e, known := errors.AsType[*Error](err)
 	if !known {
-		e = &Error{Status: http.StatusInternalServerError, Code: "internal", Detail: err.Error(), Next: "try again"}
+		e = &Error{Status: http.StatusInternalServerError, Code: "internal", Detail: i18n.Format("%v", err), Next: i18n.Phrase("try again")}
 	}
 	w.Header().Set("Content-Type", "application/problem+json")
 	w.WriteHeader(e.Status)
 	json.NewEncoder(w).Encode(map[string]any{
-		"title": http.StatusText(e.Status), "status": e.Status, "code": e.Code, "detail": e.Detail, "next": e.Next,
+		"title": http.StatusText(e.Status), "status": e.Status, "code": e.Code, "detail": e.Detail.String(), "next": e.Next.String(),
 	})
 }

@@ -38,4 +38,4 @@ func FormBody() []Body { return Media("application/x-www-form-urlencoded") }
 func PagePath(name string) string { return (&url.URL{Path: "/" + name}).EscapedPath() }
 
 // ErrNoPage is the error for a page that is missing, or hidden from the caller.
-var ErrNoPage = &Error{http.StatusNotFound, "no_page", "no such page", "check the name"}
+var ErrNoPage = Refuse(http.StatusNotFound, "no_page", "check the name", "no such page")

@@ -323,7 +323,7 @@ func (h *Handler) whyNotMoved(err error, to string) *web.Notice {
 		return &web.Notice{Class: "warn", Text: h.Lang.T("Not renamed yet: %s.", h.aboutReaders(err))}
 	}
 	if denied, ok := errors.AsType[*route.Error](err); ok && denied.Status == http.StatusForbidden {
-		return &web.Notice{Class: "bad", Text: h.sentence(denied.Detail)}
+		return &web.Notice{Class: "bad", Text: h.asSentence(h.Lang.Translate(denied.Detail))}
 	}
 	if errors.Is(err, page.ErrPageExists) {
 		return &web.Notice{Class: "bad", Text: h.Lang.T("There is a page “%s” already. Choose another name.", to), Links: []web.Link{{URL: markdown.URL(to), Text: h.Lang.T("Open it")}}}

@@ -82,7 +82,7 @@ func (h *Handler) mayWrite(r *http.Request, name page.Name) bool {
 // whose login has ended, so that the edit is not saved under another name.
 func (h *Handler) Authorize(w http.ResponseWriter, r *http.Request, form url.Values) (*Handler, error) {
 	if form.Get("login") != "" && h.Principal.User == "" {
-		return nil, &route.Error{Status: http.StatusUnauthorized, Code: route.CodeLogin, Detail: "your login has ended", Next: "log in again"}
+		return nil, route.Refuse(http.StatusUnauthorized, route.CodeLogin, "log in again", "your login has ended")
 	}
 	if err := h.Guard.AuthorizeForm(w, r, form); err != nil {
 		return nil, err

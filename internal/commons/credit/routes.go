@@ -91,10 +91,8 @@ func (h Handler) subject(c route.Call, others bool) (api.Party, error) {
 	return account, err
 }
 
-var errForeign = &route.Error{
-	Status: http.StatusForbidden, Code: "forbidden", Detail: "you may see this only for your own account",
-	Next: "use a token of that account, or of an admin",
-}
+var errForeign = route.Refuse(http.StatusForbidden, "forbidden", "use a token of that account, or of an admin",
+	"you may see this only for your own account")
 
 func (h Handler) describe(account api.Party) api.Balance {
 	return api.Balance{Account: h.Parties.Name(account), Balance: h.Ledger.Balance(account)}

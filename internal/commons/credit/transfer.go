@@ -10,13 +10,14 @@ import (
 	"unicode"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
 
 // ErrOff is the error of everything that needs credits before they are enabled.
 var ErrOff = &route.Error{
-	Status: http.StatusConflict, Code: "credits_off", Detail: "credits are not enabled in this mesh",
-	Next: "an admin can run: erwik credit enable",
+	Status: http.StatusConflict, Code: "credits_off", Detail: i18n.Phrase("credits are not enabled in this mesh"),
+	Next: i18n.Phrase("an admin can run: erwik credit enable"),
 }
 
 // Enable switches credits on for all nodes, for good.
@@ -56,8 +57,8 @@ func (l *Ledger) book(ctx context.Context, kind string, payer api.Caller, payee 
 	case booked && old.Payee == payee && old.Amount == e.Amount:
 		return nil
 	case booked:
-		return &route.Error{Status: http.StatusConflict, Code: "key_reused", Next: "use another key",
-			Detail: fmt.Sprintf("the key %q has booked another amount or account", r.Key)}
+		return route.Refuse(http.StatusConflict, "key_reused", "use another key",
+			"the key %q has booked another amount or account", r.Key)
 	case e.Payer == payee && kind != kindBill:
 		return route.BadRequest("account", "it is the one that pays")
 	case l.Balance(e.Payer)-e.Amount < -maxBalance, l.Balance(payee)+e.Amount > maxBalance:

@@ -28,10 +28,8 @@ const (
 	cachedTokens = 10_000
 )
 
-var errToken = &route.Error{
-	Status: http.StatusUnauthorized, Code: "bad_token", Detail: "the key's token is invalid or has expired",
-	Next: "prove the key again: erwik id token --key FILE",
-}
+var errToken = route.Refuse(http.StatusUnauthorized, "bad_token", "prove the key again: erwik id token --key FILE",
+	"the key's token is invalid or has expired")
 
 // Prove returns the request for a token at a host, which is written as in the Host header.
 func Prove(key ed25519.PrivateKey, host string, now time.Time, spend int64) api.KeyProof {

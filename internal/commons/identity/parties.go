@@ -5,7 +5,6 @@ import (
 	"crypto/ed25519"
 	"encoding/hex"
 	"errors"
-	"fmt"
 	"net/http"
 	"net/url"
 	"slices"
@@ -130,10 +129,8 @@ func (p *Parties) Find(text string) (api.Party, error) {
 	if namesakes := p.namesakes(name); mayBe("node") && len(namesakes) > 0 {
 		return "", route.Refuse(http.StatusConflict, "ambiguous", "name one of them", "several nodes are called %.100q: %s", name, strings.Join(namesakes, ", "))
 	}
-	return "", &route.Error{
-		Status: http.StatusNotFound, Code: "no_party", Detail: fmt.Sprintf("nobody is called %.100q", text),
-		Next: "name a user (erwik user ls), node:NAME or key:HEX",
-	}
+	return "", route.Refuse(http.StatusNotFound, "no_party", "name a user (erwik user ls), node:NAME or key:HEX",
+		"nobody is called %.100q", text)
 }
 
 // Account is Find for the parties that can hold credits.

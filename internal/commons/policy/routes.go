@@ -135,9 +135,8 @@ func (s *state) find(prefix string) (*ballot, error) {
 	case !differs(s.current()):
 		return s.current(), nil
 	}
-	return nil, &route.Error{
-		Status: http.StatusNotFound, Code: "no_proposal", Detail: "this node knows no such open proposal", Next: "see: erwik policy show",
-	}
+	return nil, route.Refuse(http.StatusNotFound, "no_proposal", "see: erwik policy show",
+		"this node knows no such open proposal")
 }
 
 func (p *Policy) approve(c route.Call, r api.ApprovalRequest) (shown api.Proposal, err error) {

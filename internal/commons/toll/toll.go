@@ -210,7 +210,7 @@ func (t *Toll) checkOn() error {
 func (t *Toll) activate(ctx context.Context) error {
 	err := t.cfg.Capabilities.Activate(ctx, Capability)
 	if errors.Is(err, capability.ErrHeldBack) {
-		return &route.Error{Status: http.StatusConflict, Code: "held_back", Detail: err.Error(), Next: "see: erwik doctor"}
+		return route.Refuse(http.StatusConflict, "held_back", "see: erwik doctor", "%v", err)
 	}
 	return err
 }

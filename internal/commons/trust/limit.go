@@ -1,7 +1,6 @@
 package trust
 
 import (
-	"fmt"
 	"net/http"
 	"net/netip"
 	"time"
@@ -90,10 +89,8 @@ func withRate(l *rate.Limiter, perSecond int) *rate.Limiter {
 }
 
 func tooMany(who string, perSecond int) error {
-	return &route.Error{
-		Status: http.StatusTooManyRequests, Code: "rate_limited", Detail: fmt.Sprintf("%s may make %d calls a second", who, perSecond),
-		Next: "slow down; time in good standing or credits raise the rate",
-	}
+	return route.Refuse(http.StatusTooManyRequests, "rate_limited", "slow down; time in good standing or credits raise the rate",
+		"%s may make %d calls a second", who, perSecond)
 }
 
 // judge gives a caller a minute of standing for each minute with a good call, unless another key of its address

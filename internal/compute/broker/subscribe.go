@@ -55,7 +55,7 @@ func (b *Broker) parseSubscription(c route.Call) (s *subscription, err error) {
 	case s.queue != "" && (subject.Check(s.queue) != nil || strings.HasPrefix(s.queue, bus.LocalQueue)):
 		return nil, route.BadRequest("queue", "want a name such as workers")
 	case s.queue != "" && !s.readAll && subject.Overlap(s.pattern, subject.Wiki): // it would swallow its share of them
-		return nil, c.Principal().Deny("join a queue group for subjects that include " + subject.Wiki)
+		return nil, c.Principal().Deny("join a queue group for subjects that include %s", subject.Wiki)
 	case from == "":
 		return s, nil
 	case s.queue != "":

@@ -3,7 +3,6 @@ package runtime
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"net/http"
 	"slices"
 	"time"
@@ -106,10 +105,7 @@ func (r *Runtime) recordOf(service string) (deployment, error) {
 }
 
 func errNotDeployed(service string) error {
-	return &route.Error{
-		Status: http.StatusNotFound, Code: "no_deployment", Detail: fmt.Sprintf("no service %.70q is deployed", service),
-		Next: "see: erwik ps",
-	}
+	return route.Refuse(http.StatusNotFound, "no_deployment", "see: erwik ps", "no service %.70q is deployed", service)
 }
 
 var errOvertaken = errors.New("the service was deployed again or stopped in the meantime")

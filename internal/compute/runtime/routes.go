@@ -10,6 +10,7 @@ import (
 	"net/url"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/internal/state/record"
@@ -79,13 +80,13 @@ func (r *Runtime) stream(c route.Call, change func(context.Context, progress) (*
 
 func failureEvent(err error) api.DeployEvent {
 	if refused, ok := err.(*route.Error); ok {
-		return api.DeployEvent{Error: refused.Detail, Code: refused.Code, Next: refused.Next}
+		return api.DeployEvent{Error: refused.Detail.String(), Code: refused.Code, Next: refused.Next.String()}
 	}
 	return api.DeployEvent{Error: err.Error()}
 }
 
 func refusal(status int, code, detail, next string) error {
-	return &route.Error{Status: status, Code: code, Detail: detail, Next: next}
+	return route.Refuse(status, code, next, "%s", i18n.Text(detail))
 }
 
 // readSpec returns the checked settings of a request, and all deployments.

@@ -21,7 +21,7 @@ type Domain string
 const (
 	Pages   Domain = "pages"   // templates, mail, and the Go code behind them
 	Scripts Domain = "scripts" // the browser gets these; see [Language.ScriptMessages]
-	Errors  Domain = "errors"  // see [Language.Explain]
+	Errors  Domain = "errors"  // see [Message]
 )
 
 // Translation is the text of a message by plural form, as CLDR names them. Each has the form "other".
@@ -73,10 +73,11 @@ func (l Language) ScriptMessages() ([]byte, error) {
 
 // catalog is what the server needs of a language. It is never changed.
 type catalog struct {
-	tag     language.Tag
-	numbers *message.Printer
-	pages   map[string]Translation
-	errors  []errorPattern
+	tag      language.Tag
+	numbers  *message.Printer
+	pages    map[string]Translation
+	errors   map[string]Translation
+	patterns []errorPattern // of errors, for [Language.Explain]
 }
 
 // catalogs holds the parsed form of the embedded files.
@@ -84,7 +85,7 @@ var catalogs = Each(func(l Language) *catalog {
 	tag := language.Make(l.Tag())
 	pages, _ := l.Messages(Pages) // a test reads all files; without one, the text is English
 	errors, _ := l.Messages(Errors)
-	return &catalog{tag: tag, numbers: message.NewPrinter(tag), pages: pages, errors: patternsOf(errors)}
+	return &catalog{tag: tag, numbers: message.NewPrinter(tag), pages: pages, errors: errors, patterns: patternsOf(errors)}
 })
 
 // Each returns a function that calls build once for each language, when that is first asked for.

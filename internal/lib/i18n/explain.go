@@ -6,16 +6,22 @@ import (
 	"strings"
 )
 
+// This file alone translates by matching English text against the keys of [Errors]. That is a guess, since a name can
+// look like a part of a format. It is for text that arrives without its key: from another node, which may be of an older
+// release, from stored data, or in a released string field or error. Everything else is a [Message] with a key.
+
 // maxExplained bounds the text that Explain looks at, in bytes.
 const maxExplained = 4 << 10
 
-// Explain translates the text of an error, or its advice. Errors are made in English, since the API, the command
-// line and the logs need them so. The catalogue of [Errors] names them by their formats, and Explain recognizes the
-// format in the text. It does the same with each part of "context: cause", and with an argument that is a phrase.
-// What it does not know stays as it is.
-func (l Language) Explain(text string) string {
-	c := catalogs(l)
-	if len(c.errors) == 0 || len(text) > maxExplained {
+// Text returns the message for a text whose key is not known. It is translated as by [Language.Explain].
+func Text(english string) Message { return Message{english: english} }
+
+// Explain translates a text in which it recognizes a key. It does the same with each part of "context: cause", and with
+// an argument that is a phrase. What it does not know stays as it is.
+func (l Language) Explain(text string) string { return catalogs(l).explainText(text) }
+
+func (c *catalog) explainText(text string) string {
+	if len(c.patterns) == 0 || len(text) > maxExplained {
 		return text
 	}
 	return c.explain(text, maxNesting)
@@ -28,7 +34,7 @@ func (c *catalog) explain(text string, depth int) string {
 	if depth == 0 {
 		return text
 	}
-	for _, pattern := range c.errors {
+	for _, pattern := range c.patterns {
 		args, matches := pattern.match(text)
 		if !matches {
 			continue

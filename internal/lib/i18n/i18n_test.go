@@ -65,7 +65,7 @@ func TestArgumentsStayText(t *testing.T) {
 }
 
 func TestExplain(t *testing.T) {
-	c := &catalog{errors: patternsOf(map[string]Translation{
+	c := &catalog{patterns: patternsOf(map[string]Translation{
 		"the user %s may not %s":                 {"other": "%[2]s darf %[1]s nicht"},
 		"the user %s may not %s with this token": {"other": "mit diesem Token darf %s nicht %s"},
 		"write %q":                               {"other": "%q schreiben"},

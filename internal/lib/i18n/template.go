@@ -16,6 +16,7 @@ var plainMessage = regexp.MustCompile(`\{\{t ("(?:[^"\\]|\\.)*")\}\}`)
 //
 //	t MESSAGE ARG...       [Language.T]
 //	markup MESSAGE ARG...  [Language.Markup], for a sentence with the results of link, bold, code or when
+//	translate MESSAGE      [Language.Translate], for the detail or the advice of an error
 //	explain TEXT           [Language.Explain]
 //	number N, list WORDS   [Language.Number], [Language.List]
 //	when TIME              an element time, which the page's script writes in the reader's zone
@@ -33,8 +34,8 @@ func (l Language) Parse(into *template.Template, text string) (*template.Templat
 		return escapeText.Replace(l.T(message))
 	})
 	return into.Funcs(template.FuncMap{
-		"t": l.T, "markup": l.Markup, "explain": l.Explain, "number": l.Number, "list": l.List, "when": l.when,
-		"link": link, "bold": wrapIn("b"), "code": wrapIn("code"),
+		"t": l.T, "markup": l.Markup, "translate": l.Translate, "explain": l.Explain,
+		"number": l.Number, "list": l.List, "when": l.when, "link": link, "bold": wrapIn("b"), "code": wrapIn("code"),
 		"language": func() Language { return l }, "languages": Languages,
 	}).Parse(text)
 }

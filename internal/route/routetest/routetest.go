@@ -61,7 +61,7 @@ func (s *Server) SetCaller(caller route.Principal) { s.caller.Store(&caller) }
 func (s *Server) serve(row route.Route, w http.ResponseWriter, r *http.Request) error {
 	call := route.Call{W: w, R: r, Host: host{s}}
 	if caller := call.Principal(); !caller.Can(row.Permission) {
-		return caller.Deny("call " + row.String())
+		return caller.Deny("call %s", row.String())
 	}
 	return row.Handler.Serve(call)
 }

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/accounts"
 	"github.com/erwik/erwik/internal/team/access/directory"
@@ -94,7 +95,7 @@ func refusalOf(err error) *route.Error {
 	if known {
 		return why
 	}
-	return &route.Error{Status: http.StatusServiceUnavailable, Code: "store_failed", Detail: err.Error(), Next: "use another node"}
+	return &route.Error{Status: http.StatusServiceUnavailable, Code: "store_failed", Detail: i18n.Format("%v", err), Next: i18n.Phrase("use another node")}
 }
 
 // refusedUser is [refused] with the names and the language of a user.

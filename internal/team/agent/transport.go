@@ -32,7 +32,7 @@ func Routes(wiki http.Handler, version string) []route.Route {
 	options := &mcp.StreamableHTTPOptions{Stateless: true, JSONResponse: true, DisableLocalhostProtection: true, MaxRequestBodyBytes: maxMessage}
 	serve := func(c route.Call) error {
 		if origin := c.R.Header.Get("Origin"); origin != "" && origin != c.Origin() {
-			return &route.Error{Status: http.StatusForbidden, Code: "cross_origin", Detail: "the request comes from another site", Next: "send no Origin"}
+			return route.Refuse(http.StatusForbidden, "cross_origin", "send no Origin", "the request comes from another site")
 		}
 		direct := inProcess{wiki, c.R}
 		if p := c.Host.Principal(direct.request(c.Context(), c.R)); !p.Can(route.ReadSome) {

@@ -85,7 +85,7 @@ func editor(name string) route.Principal {
 func wantRefusal(t *testing.T, err error, status int, text string) {
 	t.Helper()
 	refusal, _ := errors.AsType[*route.Error](err)
-	if refusal == nil || refusal.Status != status || !strings.Contains(refusal.Detail, text) {
+	if refusal == nil || refusal.Status != status || !strings.Contains(refusal.Detail.String(), text) {
 		t.Errorf("got %#v, want status %d with %q", err, status, text)
 	}
 }

@@ -25,7 +25,8 @@ type view struct {
 	Threads               []api.Thread
 	MayComment            bool
 	Fewer                 map[string]bool // by thread: the page has its quote less often than it had
-	Problem, Unsent       string
+	Problem               *route.Error
+	Unsent                string
 	Saved                 string        // the comment that the reader has just written
 	Report                template.HTML // whom it has notified
 
@@ -71,7 +72,7 @@ func (b *Board) servePage(c route.Call) (err error) {
 		}
 		v.Saved, err = b.act(c, form)
 		if problem, ok := errors.AsType[*route.Error](err); ok {
-			v.Problem, v.Unsent, page.Status = problem.Detail, form.Get("text"), problem.Status
+			v.Problem, v.Unsent, page.Status = problem, form.Get("text"), problem.Status
 		} else if err != nil {
 			return err
 		} else if !part {

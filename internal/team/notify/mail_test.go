@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/route/routetest"
 )
@@ -49,7 +50,7 @@ func TestBurstOfEditsIsOneMail(t *testing.T) {
 
 func TestRightsAreCheckedWhenAMailIsSent(t *testing.T) {
 	inMailWorld(t, func(t *testing.T, w *world, o *office) {
-		w.locked(func() { w.ann.Refusal = &route.Error{Status: 503, Detail: "the rules cannot be read"} })
+		w.locked(func() { w.ann.Refusal = &route.Error{Status: 503, Detail: i18n.Phrase("the rules cannot be read")} })
 		w.edit("HR/Pay", "Moved", "Open")
 		pass(pollEvery)
 		w.wantFinding("3 wait for the user ann: the rules cannot be read")

@@ -245,7 +245,7 @@ func (t *Tracker) set(c route.Call) error {
 		return nil
 	}
 	if len(t.own) >= maxEditors {
-		return &route.Error{Status: http.StatusTooManyRequests, Code: "limit", Detail: "too many editors are open to show them all", Next: "go on editing"}
+		return route.Refuse(http.StatusTooManyRequests, "limit", "go on editing", "too many editors are open to show them all")
 	}
 	t.own[e] = time.Now()
 	return nil

@@ -3,7 +3,6 @@ package watch
 import (
 	"context"
 	"crypto/rand"
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -48,8 +47,8 @@ func (l *Lists) Set(ctx context.Context, by route.Principal, name string, watchi
 		return nil
 	}
 	if len(own)-len(lost) >= maxWatches {
-		detail := fmt.Sprintf("you watch %d pages and folders, which is the limit", maxWatches)
-		return &route.Error{Status: http.StatusConflict, Code: "limit", Detail: detail, Next: "watch their folders instead"}
+		return route.Refuse(http.StatusConflict, "limit", "watch their folders instead",
+			"you watch %d pages and folders, which is the limit", maxWatches)
 	}
 	if err := l.remove(ctx, lost, own); err != nil {
 		return err

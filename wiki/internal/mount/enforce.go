@@ -11,6 +11,7 @@ import (
 
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/server"
@@ -75,11 +76,12 @@ func Refuse(p route.Principal, lacks route.Permission) error {
 	case !p.Accounts && p.Refusal == nil:
 		return server.ErrNoToken
 	}
-	return p.Deny(map[route.Permission]string{
+	action := map[route.Permission]string{
 		route.ReadSome: "read this wiki", route.Read: "read this wiki", route.ReadAll: "read all pages",
 		route.EditSome: "edit pages", route.Edit: "use buckets, messages or the registry, which are for editors who may read /",
 		route.Monitor: "monitor this node", route.Admin: "administer this wiki",
-	}[lacks])
+	}[lacks]
+	return p.Deny("%s", i18n.Phrase(action))
 }
 
 // expiryCheck is how often a stream checks whether its login or token has expired.

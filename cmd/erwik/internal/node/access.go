@@ -14,6 +14,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/runtime"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access"
 	"github.com/erwik/erwik/internal/team/access/accounts"
@@ -152,7 +153,7 @@ func (n *Node) foundingFindings() []api.Finding {
 func parseFolder(folder string) (string, error) {
 	name, err := page.ParseName(folder)
 	if invalid, ok := errors.AsType[*page.NameError](err); ok {
-		err = route.BadRequest("folder", "%.100q is refused: %s", folder, invalid.Why)
+		err = route.BadRequest("folder", "%q is refused: %s", fmt.Sprintf("%.100s", folder), i18n.Text(invalid.Why))
 	}
 	return string(name), err
 }

@@ -27,10 +27,8 @@ func (s *Config) InFarm(host, secret string, quota uint64) {
 
 func (s *Config) hosted() bool { return s.hosting.host != "" }
 
-var errHosted = &route.Error{
-	Status: http.StatusForbidden, Code: "farm", Detail: "the wikis of a farm have no runtime and no services",
-	Next: "use a node of your own",
-}
+var errHosted = route.Refuse(http.StatusForbidden, "farm", "use a node of your own",
+	"the wikis of a farm have no runtime and no services")
 
 // unlessHosted makes routes refuse all changes in a farm.
 func (s *Config) unlessHosted(routes []route.Route) []route.Route {

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/likeness"
@@ -47,11 +48,12 @@ func (n names) find(kind, name string) (string, error) {
 		return "", errUnknownName(kind, name)
 	default:
 		choices := api.Map(ids, func(id string) string { return n.unique(name, id) })
-		next := fmt.Sprintf("write %s or %s", strings.Join(choices[:len(ids)-1], ", "), choices[len(ids)-1])
+		next := i18n.Format("write %s or %s", strings.Join(choices[:len(ids)-1], ", "), choices[len(ids)-1])
+		detail := i18n.Format("%d users are called %q", len(ids), name)
 		if kind == "group" {
-			return "", route.Refuse(http.StatusConflict, "ambiguous", next, "%d groups are called %q", len(ids), name)
+			detail = i18n.Format("%d groups are called %q", len(ids), name)
 		}
-		return "", route.Refuse(http.StatusConflict, "ambiguous", next, "%d users are called %q", len(ids), name)
+		return "", &route.Error{Status: http.StatusConflict, Code: "ambiguous", Detail: detail, Next: next}
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/secret/guess"
 	"github.com/erwik/erwik/internal/team/access/directory"
@@ -51,7 +52,7 @@ var (
 )
 
 func locked(wait, what string) error {
-	return route.Refuse(http.StatusTooManyRequests, "wait", wait, "%s", what)
+	return route.Refuse(http.StatusTooManyRequests, "wait", wait, "%s", i18n.Phrase(what))
 }
 
 // begin counts the attempt of an unknown browser. Call refund if it succeeds.

@@ -7,7 +7,6 @@ import (
 	"crypto/rand"
 	"crypto/subtle"
 	"encoding/base64"
-	"fmt"
 	"net/http"
 	"strings"
 	"unicode"
@@ -93,25 +92,30 @@ func (h *Hasher) Assigned(ctx context.Context, user, plain string) (p directory.
 }
 
 func (h *Hasher) hashUnlessWeak(ctx context.Context, plain string, tooEasy bool) (directory.Password, error) {
-	if why := weakness(plain, tooEasy); why != "" {
-		return directory.Password{}, route.Refuse(http.StatusBadRequest, "weak_password", "choose a few unrelated words", "%s", why)
+	err := checkStrength(plain, tooEasy)
+	if err != nil {
+		return directory.Password{}, err
 	}
 	hash, err := h.hash(ctx, plain, []byte(rand.Text()))
 	return directory.Password{Hash: hash, Stamp: directory.NewID()}, err
 }
 
-// weakness says why a password is refused, or nothing.
-func weakness(plain string, tooEasy bool) string {
+// checkStrength says why a password is refused, or nothing.
+func checkStrength(plain string, tooEasy bool) error {
 	length := utf8.RuneCountInString(plain)
 	switch {
 	case length < minPassword:
-		return fmt.Sprintf("the password is too short: it has %d characters, and needs at least %d", length, minPassword)
+		return errWeak("the password is too short: it has %d characters, and needs at least %d", length, minPassword)
 	case length > maxPassword:
-		return fmt.Sprintf("the password has more than %d characters", maxPassword)
+		return errWeak("the password has more than %d characters", maxPassword)
 	case strings.ContainsFunc(plain, unicode.IsControl):
-		return "the password has a line break or another control character, which cannot be typed at the login"
+		return errWeak("the password has a line break or another control character, which cannot be typed at the login")
 	case tooEasy:
-		return "the password is too easy to guess"
+		return errWeak("the password is too easy to guess")
 	}
-	return ""
+	return nil
+}
+
+func errWeak(format string, args ...any) error {
+	return route.Refuse(http.StatusBadRequest, "weak_password", "choose a few unrelated words", format, args...)
 }

@@ -2,11 +2,11 @@ package sso
 
 import (
 	"context"
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
@@ -19,16 +19,16 @@ import (
 
 // admit returns why a newcomer may not sign up. The text names the identity, which an admin needs to let them in.
 func admit(limit directory.SignUpLimits, c Claims) error {
-	var why string
+	var why i18n.Message
 	switch {
 	case limit.InvitedOnly:
-		why = "this wiki admits only invited people"
+		why = i18n.Phrase("this wiki admits only invited people")
 	case len(limit.Domains) > 0 && c.Domain == "":
-		why = "this wiki admits only addresses of certain domains, and single sign-on has not confirmed yours"
+		why = i18n.Phrase("this wiki admits only addresses of certain domains, and single sign-on has not confirmed yours")
 	case len(limit.Domains) > 0 && !slices.Contains(limit.Domains, c.Domain):
-		why = fmt.Sprintf("this wiki admits no addresses of %s", c.Domain)
+		why = i18n.Format("this wiki admits no addresses of %s", c.Domain)
 	case len(limit.Groups) > 0 && !admitsSome(limit, c.Groups):
-		why = "this wiki admits only members of certain groups, and single sign-on has named none of them for you"
+		why = i18n.Phrase("this wiki admits only members of certain groups, and single sign-on has named none of them for you")
 	default:
 		return nil
 	}
@@ -36,8 +36,9 @@ func admit(limit directory.SignUpLimits, c Claims) error {
 	if c.Issuer == directory.ProxyIssuer {
 		flag = "--proxy-name"
 	}
-	next := fmt.Sprintf("ask an admin to invite you, or to run: erwik user add NAME --role ROLE %s %s", flag, words.Quote(c.Subject))
-	return route.Refuse(http.StatusForbidden, "sign_up", next, "%s (identity %q)", why, c.Subject)
+	next := i18n.Format("ask an admin to invite you, or to run: erwik user add NAME --role ROLE %s %s", flag, words.Quote(c.Subject))
+	detail := i18n.Format("%s (identity %q)", why, c.Subject)
+	return &route.Error{Status: http.StatusForbidden, Code: "sign_up", Detail: detail, Next: next}
 }
 
 func admitsSome(limit directory.SignUpLimits, groups []string) bool {

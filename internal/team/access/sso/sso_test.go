@@ -58,7 +58,7 @@ func TestSignUpLimits(t *testing.T) {
 	}
 	a.Configure(api.LoginSettingsRequest{InvitedOnly: new(true)})
 	WantError(t, Failure(arrive(a, person("late", "hr"))), "only invited people")
-	if refusal := a.ViaProxy("late@example.org", "hr").Refusal; !strings.HasSuffix(refusal.Next, "--proxy-name late@example.org") {
+	if refusal := a.ViaProxy("late@example.org", "hr").Refusal; !strings.HasSuffix(refusal.Next.String(), "--proxy-name late@example.org") {
 		t.Error(refusal.Next)
 	}
 	Got(arrive(a, person("early")))

@@ -66,7 +66,7 @@ func (h *Handler) changeUser(c route.Call, form url.Values) (outcome, error) {
 	}
 	action, role := form.Get("action"), api.Role(form.Get("role"))
 	if u.ID == me.User && (action == "remove" || action == "suspend" || action == "save" && role != api.RoleAdmin) {
-		return outcome{}, &route.Error{Status: http.StatusConflict, Code: "self", Detail: "this would lock you out", Next: "ask another admin to do it"}
+		return outcome{}, route.Refuse(http.StatusConflict, "self", "ask another admin to do it", "this would lock you out")
 	}
 	switch action {
 	case "save":

@@ -91,7 +91,7 @@ func (h *Handler) redeem(c route.Call, form url.Values) (outcome, error) {
 
 func checkRepeated(form url.Values) error {
 	if form.Get("password") != form.Get("again") {
-		return &route.Error{Status: http.StatusBadRequest, Code: "bad_request", Detail: "the two passwords differ", Next: "type them again"}
+		return route.Refuse(http.StatusBadRequest, "bad_request", "type them again", "the two passwords differ")
 	}
 	return nil
 }
