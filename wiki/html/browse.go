@@ -239,7 +239,8 @@ func (h *Handler) NewPage(w http.ResponseWriter, r *http.Request) error {
 		}
 		switch {
 		case err != nil:
-			show.Notices = []web.Notice{{Class: "bad", Text: h.sentence(server.ProblemOf(err).Detail)}}
+			detail, _ := h.wordsOf(err)
+			show.Notices = []web.Notice{{Class: "bad", Text: h.asSentence(detail)}}
 		case twin != "":
 			show.Notices = []web.Notice{{Class: "warn", Text: h.Lang.T("There is a page “%s” already.", twin), Links: []web.Link{
 				{URL: server.PageURL(twin), Text: h.Lang.T("Open it")}, {URL: h.createURL(name), Text: h.Lang.T("Write “%s” all the same", name)},

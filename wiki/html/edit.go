@@ -372,9 +372,10 @@ func (h *Handler) failEdit(w http.ResponseWriter, r *http.Request, f *pageForm, 
 	show.CanManage = false
 	h.fillIn(show, f)
 	show.NeedToken = errors.Is(err, server.ErrNoToken)
-	notice := web.Notice{Class: "bad", Text: h.Lang.T("Not saved. Your text is still below.") + " " + h.sentence(p.Detail) + " " + h.sentence(p.Next)}
+	detail, next := h.wordsOf(err)
+	notice := web.Notice{Class: "bad", Text: h.Lang.T("Not saved. Your text is still below.") + " " + h.asSentence(detail) + " " + h.asSentence(next)}
 	if show.NeedLogin = p.Code == route.CodeLogin && !show.NeedToken; show.NeedLogin {
-		notice.Text = h.Lang.T("Not saved yet: %s. Your text is still below.", h.explain(p.Detail))
+		notice.Text = h.Lang.T("Not saved yet: %s. Your text is still below.", detail)
 	}
 	if show.NeedToken {
 		notice.Text = h.Lang.T("Not saved yet: this wiki asks for its edit token. Your text is still below.")

@@ -11,6 +11,7 @@ import (
 
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
@@ -375,14 +376,15 @@ func (h *Handler) failPage(w http.ResponseWriter, r *http.Request, err error) {
 		http.Redirect(w, r, loginURL(r.URL.RequestURI()), http.StatusSeeOther)
 		return
 	}
-	p.Detail = h.Copying().Explain(p.Code, p.Detail)
+	detail, next := h.wordsOf(err)
+	detail = h.Copying().Explain(p.Code, detail)
 	h.LogProblem(r, p, err)
 	server.SetProblemHeaders(w.Header(), p, err)
 	chrome := h.Chrome(r, h.problemTitle(p))
 	chrome.NoIndex = true
-	show := &web.Error{Chrome: chrome, Heading: chrome.Title, Detail: h.sentence(p.Detail), Next: h.sentence(p.Next), Status: p.Status, RequestID: p.RequestID}
+	show := &web.Error{Chrome: chrome, Heading: chrome.Title, Detail: h.asSentence(detail), Next: h.asSentence(next), Status: p.Status, RequestID: p.RequestID}
 	if name, ok := errors.AsType[*page.NameError](err); ok {
-		show.Detail, show.Next = h.Lang.T("This %s is refused: %s.", h.explain(name.What()), h.explain(name.Why)), h.sentence(name.Do)
+		show.Detail, show.Next = h.Lang.T("This %s is refused: %s.", h.Lang.Translate(i18n.Phrase(name.What())), h.explain(name.Why)), h.sentence(name.Do)
 	}
 	if errors.Is(err, page.ErrBusy) {
 		show.Detail, show.Next = h.Lang.T("Somebody else changed this page at the same time, so nothing was done."), h.Lang.T("Go back, reload the page, and try again.")

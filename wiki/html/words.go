@@ -14,6 +14,7 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/problem"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/server"
@@ -22,12 +23,18 @@ import (
 
 // This file puts errors, people and measures into the reader's language.
 
-// explain translates the words of an error.
+// wordsOf returns the detail of an error and its advice in the reader's language.
+func (h *Handler) wordsOf(err error) (detail, next string) {
+	e := problem.Of(err)
+	return h.Lang.Translate(e.Detail), h.Lang.Translate(e.Next)
+}
+
+// explain translates words that have no key, such as a field of a released error.
 func (h *Handler) explain(words string) string {
 	return h.Lang.Explain(strings.TrimPrefix(words, "wiki: "))
 }
 
-// sentence makes a sentence of the words of an error.
+// sentence makes a sentence of words that have no key.
 func (h *Handler) sentence(words string) string { return h.asSentence(h.explain(words)) }
 
 // asSentence gives translated words a capital and a full stop.

@@ -1,7 +1,6 @@
 package server
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/problem"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -24,8 +24,12 @@ func Milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 
 
 // NoPage returns the error for a missing page.
 func (s *Server) NoPage(ctx context.Context, p *page.Page) error {
-	if to, err := s.Pages.MovedTo(ctx, p); err != nil || len(to) > 0 {
-		return cmp.Or[error](err, &movedError{to})
+	to, err := s.Pages.MovedTo(ctx, p)
+	if err != nil {
+		return err
+	}
+	if len(to) > 0 {
+		return errMoved(to)
 	}
 	return page.ErrNoPage
 }
@@ -57,7 +61,7 @@ func (s *Server) OldRevision(name page.Name, rev string) (*storage.Commit, []byt
 	}
 	c, text, err := s.Pages.Revision(name, hash)
 	if err == nil && c.Kind == storage.KindDelete {
-		err = errDeletes
+		err = problem.ErrDeletes
 	}
 	return c, text, err
 }
@@ -97,10 +101,10 @@ func PageURL(name page.Name) string { return markdown.URL(string(name)) }
 // empty if there is none.
 func CheckMatch(r *http.Request, etag string) error {
 	if match := strings.Join(r.Header.Values("If-Match"), ","); match != "" && (etag == "" || !ETagMatches(match, etag)) {
-		return errChanged
+		return problem.ErrChanged
 	}
 	if none := strings.Join(r.Header.Values("If-None-Match"), ","); none != "" && etag != "" && ETagMatches(none, etag) {
-		return errExists
+		return problem.ErrExists
 	}
 	return nil
 }

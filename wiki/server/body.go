@@ -15,6 +15,7 @@ import (
 
 	"github.com/klauspost/compress/gzip"
 
+	"github.com/erwik/erwik/wiki/internal/problem"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/web"
@@ -76,7 +77,7 @@ func (s *Server) ReadBody(w http.ResponseWriter, r *http.Request, most int64) ([
 func (s *Server) readJSONBody(w http.ResponseWriter, r *http.Request) ([]byte, error) {
 	if declared := r.Header.Get("Content-Type"); declared != "application/json" {
 		if kind, _, err := mime.ParseMediaType(declared); err != nil || kind != "application/json" {
-			return nil, errNotJSON
+			return nil, problem.ErrNotJSON
 		}
 	}
 	return s.ReadBody(w, r, MaxJSONBody)

@@ -4,6 +4,8 @@ import (
 	"net/http"
 	"strconv"
 	"time"
+
+	"github.com/erwik/erwik/wiki/internal/problem"
 )
 
 // keepAliveTime is the time between keep-alive comments, and eventTimeout the time
@@ -48,7 +50,7 @@ func stream(feed, other *Feed, allow func(*http.Request, Event) bool, w http.Res
 			continue
 		}
 		if !f.add(reader) {
-			return errTooManyReaders
+			return problem.ErrTooManyReaders
 		}
 		defer f.unsubscribe(reader)
 	}

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/limit"
 )
 
@@ -50,19 +52,19 @@ func newFront(cfg *Config) (*front, error) {
 	return f, nil
 }
 
-// hostError is a request for a host name that this node does not serve.
-type hostError struct {
-	host, forwarded string
-	names           []string
-}
-
-// Error names the hosts that arrived, and those that are served.
-func (e *hostError) Error() string {
+// errHost returns the error for a host name that this node does not serve. It names those that arrived, and those that
+// are served.
+func (f *front) errHost(r *http.Request) error {
 	also := ""
-	if e.forwarded != "" {
-		also = fmt.Sprintf(" (X-Forwarded-Host: %.100q)", e.forwarded)
+	if forwarded := r.Header.Get("X-Forwarded-Host"); forwarded != "" {
+		also = fmt.Sprintf(" (X-Forwarded-Host: %.100q)", forwarded)
 	}
-	return fmt.Sprintf("this node does not serve the host %.100q%s, only addresses and the names localhost, %s", e.host, also, strings.Join(e.names, ", "))
+	served := strings.Join(f.names, ", ")
+	return &route.Error{
+		Status: http.StatusMisdirectedRequest, Code: "wrong_host",
+		Detail: i18n.Format("this node does not serve the host %.100q%s, only addresses and the names localhost, %s", r.Host, also, served),
+		Next:   i18n.Format("if this is a name of the wiki, start the node with --url, such as --url http://%s", r.Host),
+	}
 }
 
 // checkHost refuses requests for host names of others.
@@ -80,7 +82,7 @@ func (f *front) checkHost(r *http.Request) error {
 	if _, err := netip.ParseAddr(name); err == nil {
 		return nil
 	}
-	return &hostError{r.Host, r.Header.Get("X-Forwarded-Host"), f.names}
+	return f.errHost(r)
 }
 
 // isProxy reports whether --proxy names an address.
@@ -134,18 +136,12 @@ func isLocal(r *http.Request) bool {
 	return err == nil && address.Unmap().IsLoopback() && !limit.Proxied(r)
 }
 
-// originError is a request from a page of another site.
-type originError struct{ origin, host string }
-
-// Error names both.
-func (e *originError) Error() string {
-	return fmt.Sprintf("the request comes from a page of %.100q, but it arrived for the host %.100q", e.origin, e.host)
-}
-
 // checkOrigin refuses changes that pages of other sites ask for.
 func (f *front) checkOrigin(r *http.Request) error {
 	if f.origins.Check(r) == nil {
 		return nil
 	}
-	return &originError{r.Header.Get("Origin"), r.Host}
+	return route.Refuse(http.StatusForbidden, "cross_origin",
+		"send the request from a page of this wiki; a proxy in front must pass the Host header on, or be named by --proxy",
+		"the request comes from a page of %.100q, but it arrived for the host %.100q", r.Header.Get("Origin"), r.Host)
 }

@@ -63,7 +63,7 @@ func (s *Server) Dispatch(route Route) http.Handler {
 			w.Header().Set("Allow", allow)
 			w.WriteHeader(http.StatusNoContent)
 		case run == nil:
-			err = &methodError{r.Method, allow}
+			err = errMethod(r.Method, allow)
 		case err != nil:
 		case strings.Contains(r.URL.RawQuery, "%") && badQuery(r):
 			err = BadRequest("query", "%.200q has a %% that is not followed by two hex digits", r.URL.RawQuery)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/wiki/catalog"
+	"github.com/erwik/erwik/wiki/internal/problem"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/metrics"
@@ -31,8 +32,6 @@ func (s *Server) Save(w http.ResponseWriter, r *http.Request, save func() (page.
 	return saved, err
 }
 
-var errNotCopied = errors.New("this node is still copying the wiki, and has no page of that name yet")
-
 // Move renames a page or folder once the limiter allows it.
 func (s *Server) Move(w http.ResponseWriter, r *http.Request, m catalog.Move) (moved *catalog.Moved, err error) {
 	_, err = s.Save(w, r, func() (page.Saved, error) {
@@ -40,7 +39,7 @@ func (s *Server) Move(w http.ResponseWriter, r *http.Request, m catalog.Move) (m
 		return page.Saved{Unchanged: m.DryRun}, err
 	})
 	if errors.Is(err, page.ErrNoPage) && s.Copying() != nil {
-		return nil, errNotCopied
+		return nil, problem.ErrNotCopied
 	}
 	return moved, err
 }

@@ -99,9 +99,3 @@ func (s *Server) enter(p *page.Page) {
 
 // CheckOrigin refuses changes that pages of other sites ask for.
 func (s *Server) CheckOrigin(r *http.Request) error { return s.front.checkOrigin(r) }
-
-// problematic is an error of another package that knows its answer.
-type problematic interface {
-	error
-	Problem() (status int, code, next string)
-}
