@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/internal/team/comment"
@@ -82,7 +83,7 @@ func (*teamWiki) ParseFolder(name string) (string, error) { return parseFolder(n
 func (*teamWiki) ParseAuthor(name string) (string, error) {
 	author, err := page.ParseAuthor(name)
 	if invalid, ok := errors.AsType[*page.EditError](err); ok {
-		err = route.BadRequest("author", "%s", invalid.Why)
+		err = route.BadRequest("author", "%s", i18n.Text(invalid.Why))
 	}
 	return author, err
 }
