@@ -22,7 +22,6 @@ func Services(working map[string]int, yield func(metrics.Sample)) {
 	}
 }
 
-// runtimeSamples returns the metrics of the services on this node.
 // Runtime yields the metrics of the services that this node hosts.
 func Runtime(usage []runtime.Usage, yield func(metrics.Sample)) {
 	for _, u := range usage {
