@@ -232,6 +232,6 @@ func TestImportHistory(t *testing.T) {
 	}
 	realGit(t, "", "", "clone", "-q", "-b", "main", repository, tree)
 	if out, err := exec.Command("diff", "-r", "-x", ".git", "-x", ".d", "-x", "%2Ed", "-x", "..md", "-x", "%2E.md", tree, exported).CombinedOutput(); err != nil {
-		t.Errorf("the exported folder differs: %s", out)
+		t.Errorf("the exported folder differs: %v: %s", err, out)
 	}
 }

@@ -166,7 +166,7 @@ func TestImportThenJoin(t *testing.T) {
 		t.Fatalf("export: %v: %s", err, out)
 	}
 	if out, err := exec.Command("diff", "-r", "-x", "..md", "-x", "%2E.md", folder, exported).CombinedOutput(); err != nil {
-		t.Errorf("the exported folder differs: %s", out)
+		t.Errorf("the exported folder differs: %v: %s", err, out)
 	}
 }
 
