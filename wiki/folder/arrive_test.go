@@ -29,6 +29,8 @@ func TestFileArrivesSlowly(t *testing.T) {
 	s.must(err)
 	_, err = page.NewService(page.Config{Store: other}).SaveFile(t.Context(), page.FileEdit{Name: "film.bin", Manifest: upload.Manifest()})
 	s.must(errors.Join(err, upload.Release()))
+	s.write("a.md", "first\n")
+	s.awaitPage("a", "first\n") // by now the node has made the temporary file with which it tests the file system
 	watcher, err := fsnotify.NewBufferedWatcher(1000)
 	s.must(err)
 	defer watcher.Close()
