@@ -62,8 +62,10 @@ func (b *browser) awaitReport(text string) {
 // editComment replaces the text of the reader's first comment.
 func (b *browser) editComment(text string) {
 	b.t.Helper()
-	b.click(".change summary")
-	b.script(`const field = document.querySelector(".redo textarea"); field.focus(); field.select()`)
+	// A pointer could miss: after a new comment, the thread is replaced and moves into the margin.
+	b.script(`document.querySelector(".change summary").click()`)
+	b.await(`document.activeElement.matches(".change[open] .redo textarea")`)
+	b.script(`document.activeElement.select()`)
 	b.do(chromedp.KeyEvent(text))
 	b.sendForm()
 	b.await(`document.querySelector("[data-edited]") && !document.querySelector(".change[open]")`)
