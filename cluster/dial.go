@@ -29,6 +29,8 @@ const (
 	// links sooner. The probes only keep address translators from dropping idle pull
 	// connections, so they are rare.
 	meshKeepAlive = 5 * time.Minute
+	// callKeepAlive is that interval for a call to a service, on a link without cost.
+	callKeepAlive = 10 * time.Second
 )
 
 var errLinked = errors.New("cluster: link already established")

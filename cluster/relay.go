@@ -38,10 +38,26 @@ func (n *Node) openRouted(ctx context.Context, node storage.NodeID, proto string
 	if err != nil {
 		return nil, err
 	}
+	if proto == protoCall {
+		probeWhileSilent(conn, n.pathTo(next).LinkCost)
+	}
 	if _, err := conn.Write(routeHeader(node, hops)); err != nil {
 		return nil, errors.Join(err, conn.Close())
 	}
 	return conn, nil
+}
+
+// probeWhileSilent makes TCP notice soon that the far end has forgotten a stream. A relay that gives up closes with
+// unread data, and so with a reset, which TCP sends only once. A short cut can swallow that, and spare the link.
+// Other protocols have deadlines or pings, but a call waits for as long as its service may work.
+func probeWhileSilent(conn *tls.Conn, cost time.Duration) {
+	counted, ok := conn.NetConn().(*countedConn)
+	if !ok || counted.segments.socket == nil {
+		return
+	}
+	every := min(callKeepAlive+2*handshakeCosts*cost, meshKeepAlive)
+	// If this fails, the rare probes of all streams remain.
+	_ = counted.segments.socket.SetKeepAliveConfig(net.KeepAliveConfig{Enable: true, Idle: every, Interval: every})
 }
 
 // nextHop breaks routing loops. Each node knows the present cost only of its own links, so the neighbors of a busy

@@ -3,9 +3,13 @@
 package network
 
 import (
+	"net/http"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/erwik/erwik/integration/internal/harness"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // TestRuntimePartition: even with --max 1, each side runs the service until they meet again.
@@ -24,4 +28,52 @@ func TestRuntimePartition(t *testing.T) {
 	w.Heal("e1", "e2")
 	e2.AwaitRunning("one", 0, "e1")
 	stop()
+}
+
+// TestCallOutlivesLostReset: a relay gives up, and a cut that is too short to end the link swallows its reset.
+// The caller must find that out by itself, long before the five minutes after which any stream is probed.
+func TestCallOutlivesLostReset(t *testing.T) {
+	t.Parallel()
+	w := harness.NewNetwork(t, "e1", "e2", "e3")
+	w.Cut("e1", "e3")
+	e2 := w.Node("e2")
+	e2.Level = "debug"
+	e2.Start().AwaitReady()
+	e1 := w.Node("e1", "--join", w.IP("e2")+":8000").Start().AwaitReady()
+	e3 := w.Node("e3", "--runtime", "js", "--join", w.IP("e2")+":8000").Start().AwaitReady()
+	e1.AwaitNodes(3)
+	e3.MustOperate("run", harness.SourceDir(t, "a.js", harness.Returning("here")), "--name", "one")
+	timing.Eventually(t, "e1 knows the instance", func() error { // a call would leave a connection for the next one
+		return harness.Holds(e1.Exchange("", "GET", "services/one", ""), `"passing"`)
+	})
+
+	nft := "ip netns exec " + w.Namespace("e2") + " nft "
+	w.Sh(nft + "add table ip loss")
+	w.Sh(nft + "add chain ip loss out { type filter hook output priority 0 ; }")
+	w.Sh(nft+"add rule ip loss out ip daddr %s tcp flags syn drop", w.IP("e3"))
+	statuses := make(chan int, 1)
+	go func() { // it ends with e1, at the latest
+		status, _, _ := e1.Do("POST", "/-/call/one/", nil, strings.NewReader(harness.Prose(20_000)))
+		statuses <- status
+	}()
+	givesUp := func() error { return harness.Holds(e2.Log.String(), "open erwik-call to node") }
+	timing.Eventually(t, "the relay has the call", func() error {
+		if givesUp() == nil { // this test was too slow to cut in time
+			return nil
+		}
+		return harness.Holds(w.Sh("ip netns exec %s ss -tn state syn-sent", w.Namespace("e2")), w.IP("e3"))
+	})
+	w.Cut("e1", "e2")
+	timing.Eventually(t, "the relay gives up", givesUp)
+	w.Heal("e1", "e2")
+	w.Sh(nft + "delete table ip loss")
+	select {
+	case status := <-statuses:
+		if status != http.StatusBadGateway {
+			t.Errorf("got status %d", status)
+		}
+	case <-time.After(timing.Patience):
+		t.Fatal("the call still waits")
+	}
+	e1.AwaitServed("one/", "here")
 }
