@@ -1,6 +1,6 @@
 // Package page defines pages, edits and conflicts.
 //
-// It knows nothing of HTTP or HTML, and asks other nodes only through a [Fetcher].
+// It serves no HTTP and writes no HTML, and asks other nodes only through a [Fetcher].
 // Package storage keeps the commits.
 //
 // # How it works

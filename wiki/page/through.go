@@ -10,7 +10,7 @@ import (
 // are heads, the others their ancestors. Without a common ancestor among them, the page
 // is shown as a conflict.
 func Through(ctx context.Context, name Name, heads int, records []storage.Record) (*Page, error) {
-	g := make(lent, len(records))
+	g := make(remoteGraph, len(records))
 	for _, r := range records {
 		g[r.Hash] = r
 	}
@@ -25,17 +25,17 @@ func Through(ctx context.Context, name Name, heads int, records []storage.Record
 	return &Page{Name: name, View: v}, nil
 }
 
-// lent is a graph of commits that this node does not hold.
-type lent map[storage.Hash]storage.Record
+// remoteGraph is a graph of commits that this node does not hold.
+type remoteGraph map[storage.Hash]storage.Record
 
-func (g lent) Commit(h storage.Hash) (*storage.Commit, error) {
+func (g remoteGraph) Commit(h storage.Hash) (*storage.Commit, error) {
 	if r, ok := g[h]; ok {
 		return r.Commit, nil
 	}
 	return nil, storage.ErrNotFound
 }
 
-func (g lent) Content(h storage.Hash) ([]byte, error) {
+func (g remoteGraph) Content(h storage.Hash) ([]byte, error) {
 	if r, ok := g[h]; ok {
 		return r.Content, nil
 	}
