@@ -1,8 +1,6 @@
 package operator
 
 import (
-	"errors"
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -20,7 +18,7 @@ func (n *Node) onFolders(answer func(*folder.Folder) int) func(route.Call) (api.
 			files += answer(f)
 		}
 		if files == 0 {
-			return api.FolderResponse{}, &refused{errors.New("no files are waiting for a decision"), "there is nothing to do; erwik status shows the folders"}
+			return api.FolderResponse{}, refuse("there is nothing to do; erwik status shows the folders", "no files are waiting for a decision")
 		}
 		return api.FolderResponse{Files: files}, nil
 	}
@@ -38,11 +36,11 @@ func (n *Node) onAdopt(_ route.Call, request api.AdoptRequest) (api.Empty, error
 		}
 		adopted, err := f.Adopt()
 		if err == nil && !adopted {
-			err = &refused{errors.New("the folder does not wait to be adopted"), "erwik doctor shows its state"}
+			err = refuse("erwik doctor shows its state", "the folder does not wait to be adopted")
 		}
 		return api.Empty{}, err
 	}
-	return api.Empty{}, &refused{fmt.Errorf("this node syncs no folder %s", request.Dir), "erwik doctor shows the folders"}
+	return api.Empty{}, refuse("erwik doctor shows the folders", "this node syncs no folder %s", request.Dir)
 }
 
 // checkClosed returns an error unless a rule restricts reading for each of some folders of the wiki.

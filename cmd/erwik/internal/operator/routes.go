@@ -107,7 +107,7 @@ func (n *Node) onForget(_ context.Context, request api.NodeRequest) (api.NodeRes
 	running := n.Member.Reachable()
 	id, err := n.Member.Forget(request.Node)
 	if errors.Is(err, cluster.ErrSelf) {
-		err = &refused{err, "stop this node, then run the command on another one"}
+		err = refuse("stop this node, then run the command on another one", "%s", err)
 	}
 	warning := n.ForgetWarning(id)
 	if slices.Contains(running, id) {
@@ -119,21 +119,16 @@ func (n *Node) onForget(_ context.Context, request api.NodeRequest) (api.NodeRes
 // onRecover is the operator's call that begins a new quorum.
 func (n *Node) onRecover(route.Call) (api.Empty, error) {
 	if !n.Quorum.IsLost() {
-		return api.Empty{}, &refused{errors.New("recover: nothing is lost; enough of the nodes that agree on the history for git can be reached"), "there is nothing to do; erwik doctor lists problems"}
+		return api.Empty{}, refuse("there is nothing to do; erwik doctor lists problems",
+			"recover: nothing is lost; enough of the nodes that agree on the history for git can be reached")
 	}
 	return api.Empty{}, n.Quorum.Recover(n.Main.Decisions() + 1)
 }
 
-// refused is the answer to a call of the operator that does not fit the state of the node. next
-// says what to do instead.
-type refused struct {
-	error
-	next string
-}
-
-// Problem returns the parts of an answer to a program.
-func (r *refused) Problem() (status int, code, next string) {
-	return http.StatusBadRequest, "bad_request", r.next
+// refuse returns the response to a call of the operator that does not fit the state of the node. next says what to do
+// instead.
+func refuse(next, format string, args ...any) error {
+	return route.Refuse(http.StatusBadRequest, "bad_request", next, format, args...)
 }
 
 // banWarning says if a ban has changed more than the later saves of its node.
