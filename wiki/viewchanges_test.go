@@ -16,6 +16,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
@@ -389,7 +390,9 @@ func (r *shiftingRules) Rulebook(route.Principal) (route.Rulebook, error) {
 	return closedFolder(r.closed), nil
 }
 
-func (*shiftingRules) NoteActivity(context.Context, route.Identity, string, string) error { return nil }
+func (*shiftingRules) NoteActivity(context.Context, route.Identity, string, i18n.Message) error {
+	return nil
+}
 
 // closedFolder is the rulebook of shiftingRules.
 type closedFolder string

@@ -51,12 +51,16 @@ func checkCatalogues(t *testing.T, domain i18n.Domain, needed, known uses) {
 	}
 }
 
-// messagesInGo finds the literal arguments of T, Markup and i18n.Mark.
+// messagesInGo finds the literal arguments of T, Markup, i18n.Mark and audit.Change.
 func messagesInGo(code []source) uses {
 	found := uses{}
 	for _, s := range code {
 		ast.Inspect(s.file, func(n ast.Node) bool {
-			if call, ok := n.(*ast.CallExpr); ok && slices.Contains([]string{"T", "Markup", "Mark"}, nameOf(call.Fun)) && len(call.Args) > 0 {
+			call, ok := n.(*ast.CallExpr)
+			if !ok || len(call.Args) == 0 {
+				return true
+			}
+			if slices.Contains([]string{"T", "Markup", "Mark"}, nameOf(call.Fun)) || types.ExprString(call.Fun) == "audit.Change" {
 				found.add(call.Args[0], s)
 			}
 			return true
@@ -74,7 +78,7 @@ var shownInPages = []string{
 // keyArguments says, by function, which arguments are keys of the catalogue of errors.
 var keyArguments = map[string][]int{
 	"Refuse": {2, 3}, "refuse": {2, 3}, "BadRequest": {1}, "Deny": {0}, "i18n.Format": {0}, "i18n.Phrase": {0},
-	"errWeak": {0}, "errDisplayName": {0}, "errLimit": {0, 1}, "locked": {0, 1},
+	"audit.Note": {1}, "errWeak": {0}, "errDisplayName": {0}, "errLimit": {0, 1}, "locked": {0, 1},
 }
 
 // eachErrorKey visits the details and the advice of the refusals in those packages.

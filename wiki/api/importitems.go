@@ -12,6 +12,7 @@ import (
 	"github.com/gorilla/mux"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/ingest"
 	"github.com/erwik/erwik/wiki/metrics"
@@ -99,7 +100,7 @@ func (h *Handler) ingest(w http.ResponseWriter, r *http.Request, request api.Imp
 // noteImport puts an import into the audit log. Its commits name their sender even if that fails.
 func (h *Handler) noteImport(r *http.Request, request api.ImportRequest) {
 	first := request.Items[0]
-	action := fmt.Sprintf("imported pages or files, beginning with %.200q by %.200q", first.Path, first.Author)
+	action := i18n.Format("imported pages or files, beginning with %.200q by %.200q", first.Path, first.Author)
 	topic := fmt.Sprintf("%.200s", request.Source)
 	if err := h.Readers.NoteSent(context.WithoutCancel(r.Context()), topic, action); err != nil {
 		h.Log.Error("note an import in the audit log", "err", err)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/wiki/githttp"
@@ -73,7 +74,7 @@ func (m *Main) Push(ctx context.Context, tip storage.Hash, pack io.Reader, repor
 // submit asks the leader to move main from base to tip, whose objects are in a stored pack, and waits for the decision.
 func (m *Main) submit(ctx context.Context, base, tip storage.Hash, pack *storage.Manifest, report func(string)) error {
 	readers := scoped.FromContext(ctx)
-	if err := readers.NoteSent(ctx, tip.String(), fmt.Sprintf("sent a git push that ends in %.10s", tip)); err != nil {
+	if err := readers.NoteSent(ctx, tip.String(), i18n.Format("sent a git push that ends in %.10s", tip)); err != nil {
 		return err
 	}
 	_, err := scoped.SentBy(m.cfg.Store, readers.Mover()).Save(ctx, storage.Draft{

@@ -1,9 +1,8 @@
 package kv
 
 import (
-	"fmt"
-
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 )
@@ -29,7 +28,7 @@ func (s *Store) serveQuota(c route.Call, q api.BucketQuota) (api.Bucket, error) 
 	if err != nil {
 		return api.Bucket{}, err
 	}
-	note := record.Note{Author: c.Principal().Actor(), Message: fmt.Sprintf("set the quota of the bucket %s to %d MiB", name, q.Bytes>>20)}
+	note := record.Note{Author: c.Principal().Actor(), Message: i18n.Format("set the quota of the bucket %s to %d MiB", name, q.Bytes>>20)}
 	if err := s.quotas.PutNoted(c.Context(), name, q, note); err != nil {
 		return api.Bucket{}, err
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
 	"github.com/erwik/erwik/internal/compute/runtime/placement"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
@@ -112,7 +113,7 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 		report.printf("warning: without --volume, this version does not get the data on %s, which is kept", old.Home.Name)
 	}
 	v.Time = time.Now().UTC()
-	note := record.Note{Author: o.actor, Message: fmt.Sprintf("deployed %s of the service %s", v.ID, s.Name)}
+	note := record.Note{Author: o.actor, Message: i18n.Format("deployed %s of the service %s", v.ID, s.Name)}
 	next := deployment{Current: v, Previous: old.Current, Seen: v.Revision, Home: cmp.Or(v.Home, old.Home)}
 	if o.again { // a rollback lasts
 		next.Seen = old.Seen
@@ -179,7 +180,7 @@ func (r *Runtime) rollOut(ctx context.Context, old, next deployment, note record
 		done, err := watch.observe(hosts)
 		switch {
 		case err != nil:
-			note.Message = fmt.Sprintf("took back %s of the service %s, which no host could start", v.ID, v.Spec.Name)
+			note.Message = i18n.Format("took back %s of the service %s, which no host could start", v.ID, v.Spec.Name)
 			old.Home = next.Home
 			if backErr := r.replace(v.Spec.Name, next, old, note); backErr != nil || old.Current == nil {
 				return errors.Join(fmt.Errorf("%w\n  see why: erwik logs %s", err, v.Spec.Name), backErr)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
 	"github.com/erwik/erwik/internal/compute/runtime/placement"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
@@ -114,7 +115,7 @@ func (h *host) takeBack(s *hosted, v *version, cause error) error {
 		return err
 	}
 	back := deployment{Current: d.Previous, Seen: d.Seen, Home: d.Home, Failure: clip(v.ID+": "+cause.Error(), maxReason)}
-	return h.r.replace(s.name, d, back, record.Note{Message: fmt.Sprintf("took back %s of the service %s, which did not start", v.ID, s.name)})
+	return h.r.replace(s.name, d, back, record.Note{Message: i18n.Format("took back %s of the service %s, which did not start", v.ID, s.name)})
 }
 
 // removeVolume deletes the directory of a service, when that has ceased to use it.

@@ -2,13 +2,13 @@ package runtime
 
 import (
 	"cmp"
-	"fmt"
 	"net/http"
 	"path"
 	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/internal/compute/runtime/project"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -67,6 +67,8 @@ func refuseOtherProject(current *version, o *order, reader route.Principal) erro
 		return nil
 	}
 	source := cmp.Or(current.Path, current.describe(reader).From, "another source")
-	return refusal(http.StatusConflict, "name_taken", fmt.Sprintf("the service %s runs from %s", o.spec.Name, source),
-		fmt.Sprintf("choose another name with --name, or replace that service with --name %s", o.spec.Name))
+	return &route.Error{
+		Status: http.StatusConflict, Code: "name_taken", Detail: i18n.Format("the service %s runs from %s", o.spec.Name, source),
+		Next: i18n.Format("choose another name with --name, or replace that service with --name %s", o.spec.Name),
+	}
 }

@@ -95,7 +95,7 @@ func (r *Runtime) approve(c route.Call) (route.Page, error) {
 	}
 	v, err := r.deploy(c.Context(), d, order{spec: s, actor: c.Principal().Actor()}, func(string) {})
 	if err != nil {
-		return route.Page{}, refusal(http.StatusUnprocessableEntity, "not_deployed", err.Error(), "see the log on the service's page")
+		return route.Page{}, route.Refuse(http.StatusUnprocessableEntity, "not_deployed", "see the log on the service's page", "%s", err)
 	}
 	body, err := render(c.Language(), "approved", v)
 	return route.Page{Title: c.Language().T("Deployed"), Body: body}, err

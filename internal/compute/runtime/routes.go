@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"net/http"
 	"net/url"
 
@@ -85,10 +84,6 @@ func failureEvent(err error) api.DeployEvent {
 	return api.DeployEvent{Error: err.Error()}
 }
 
-func refusal(status int, code, detail, next string) error {
-	return route.Refuse(status, code, next, "%s", i18n.Text(detail))
-}
-
 // readSpec returns the checked settings of a request, and all deployments.
 func (r *Runtime) readSpec(c route.Call) (s spec, all map[string]deployment, err error) {
 	s = spec(api.DefaultServiceSpec())
@@ -117,7 +112,7 @@ func (r *Runtime) redeploy(c route.Call) error {
 	case old.Current == nil:
 		return errNotDeployed(c.Var("service"))
 	case c.Query("base") != old.id():
-		return refusal(http.StatusConflict, "overtaken", "the service now has the version "+old.id(), "try again")
+		return route.Refuse(http.StatusConflict, "overtaken", "try again", "the service now has the version %s", old.id())
 	case s.Name != old.Current.Spec.Name || s.From != old.Current.Spec.From || s.Upload != old.Current.Spec.Upload:
 		return route.BadRequest("name, from and upload", "want those of the current version")
 	}
@@ -134,13 +129,13 @@ func (r *Runtime) post(c route.Call) error {
 	page, _, isPage := s.page()
 	switch {
 	case isGit && repository.Local() && !c.Principal().Can(route.Operate):
-		return refusal(http.StatusForbidden, "local_source", "a file: URL reads the node's disk, and needs the operator key",
-			"deploy with --data DIR, or name the folder itself to upload it")
+		return route.Refuse(http.StatusForbidden, "local_source", "deploy with --data DIR, or name the folder itself to upload it",
+			"a file: URL reads the node's disk, and needs the operator key")
 	case isPage && !c.Principal().CanRead(page):
-		return refusal(http.StatusForbidden, "forbidden", "this token may not read the page", "use another token")
+		return route.Refuse(http.StatusForbidden, "forbidden", "use another token", "this token may not read the page")
 	case all[s.Name].Current == nil && len(all) >= maxDeployments:
-		return refusal(http.StatusTooManyRequests, "too_many_deployments",
-			fmt.Sprintf("the mesh has %d deployments, which is the limit", len(all)), "stop one: erwik stop NAME")
+		return route.Refuse(http.StatusTooManyRequests, "too_many_deployments", "stop one: erwik stop NAME",
+			"the mesh has %d deployments, which is the limit", len(all))
 	}
 	o := order{spec: s, actor: c.Principal().Actor(), path: clip(c.Query("path"), maxPath), confirmed: c.Query("confirm") == "true"}
 	if o.projects, err = readProjectIDs(c); err != nil {
@@ -166,9 +161,9 @@ func (r *Runtime) rollback(c route.Call) error {
 		return err
 	}
 	if d.Previous == nil || d.Previous.check() != nil {
-		return refusal(http.StatusConflict, "no_previous_version", "the service has no previous version", "deploy one with erwik run")
+		return route.Refuse(http.StatusConflict, "no_previous_version", "deploy one with erwik run", "the service has no previous version")
 	}
-	action := fmt.Sprintf("rolled the service %s back to %s", d.Current.Spec.Name, d.Previous.ID)
+	action := i18n.Format("rolled the service %s back to %s", d.Current.Spec.Name, d.Previous.ID)
 	note := record.Note{Author: c.Principal().Actor(), Message: action}
 	return r.stream(c, func(ctx context.Context, report progress) (*version, error) {
 		return d.Previous, r.rollOut(ctx, d, deployment{Current: d.Previous, Previous: d.Current, Seen: d.Seen, Home: d.Home}, note, report)
@@ -192,11 +187,11 @@ func (r *Runtime) upload(c route.Call) (api.Blob, error) {
 	id, err := r.cfg.Blobs.Put(c.R.Body)
 	switch {
 	case errors.Is(err, blob.ErrTooLarge):
-		err = refusal(http.StatusRequestEntityTooLarge, "too_large", err.Error(), "deploy a smaller folder")
+		err = route.Refuse(http.StatusRequestEntityTooLarge, "too_large", "deploy a smaller folder", "%s", err)
 	case errors.Is(err, blob.ErrFull):
-		err = refusal(http.StatusInsufficientStorage, "blobs_full", err.Error(), "stop other services, or free some space")
+		err = route.Refuse(http.StatusInsufficientStorage, "blobs_full", "stop other services, or free some space", "%s", err)
 	case errors.Is(err, blob.ErrBusy):
-		err = refusal(http.StatusServiceUnavailable, "busy", err.Error(), "try again")
+		err = route.Refuse(http.StatusServiceUnavailable, "busy", "try again", "%s", err)
 	}
 	return api.Blob{ID: string(id)}, err
 }

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
@@ -24,7 +25,7 @@ func (r *Runtime) stop(c route.Call) error {
 	service, now := c.Var("service"), c.Query("now") == "true"
 	d, err := r.deployment(service)
 	if err == nil {
-		note := record.Note{Author: c.Principal().Actor(), Message: "stopped the service " + service}
+		note := record.Note{Author: c.Principal().Actor(), Message: i18n.Format("stopped the service %s", service)}
 		err = r.replace(service, d, deployment{Home: d.Home}, note)
 	} else if now && d.Current == nil && len(r.hosts().instancesOf(service)) > 0 { // it is draining
 		err = nil
@@ -57,8 +58,8 @@ func (r *Runtime) endEverywhere(ctx context.Context, service string) error {
 		return nil
 	}
 	slices.Sort(failures)
-	return refusal(http.StatusBadGateway, "still_draining",
-		"the service is stopped, but some instances are still draining: "+strings.Join(failures, "; "), "see: erwik ps")
+	return route.Refuse(http.StatusBadGateway, "still_draining", "see: erwik ps",
+		"the service is stopped, but some instances are still draining: %s", strings.Join(failures, "; "))
 }
 
 // end ends the instances of a stopped service without draining, and waits for that.

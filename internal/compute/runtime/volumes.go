@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
@@ -142,7 +143,7 @@ func (r *Runtime) rebind(c route.Call, to api.VolumeHost) (api.Volume, error) {
 	case used && h.misfit(next.Current) != "":
 		return bound, route.Refuse(http.StatusConflict, "misfit", "choose another host", "%s: %s", h.name, h.misfit(next.Current))
 	}
-	note := record.Note{Author: c.Principal().Actor(), Message: fmt.Sprintf("bound the service %s to its volume on %s", service, h.name)}
+	note := record.Note{Author: c.Principal().Actor(), Message: i18n.Format("bound the service %s to its volume on %s", service, h.name)}
 	return bound, r.replace(service, d, next, note)
 }
 
@@ -176,7 +177,8 @@ func (r *Runtime) deleteVolume(c route.Call) error {
 	if next.Home = nil; d.Previous != nil && d.Previous.Home != nil {
 		next.Previous = nil
 	}
-	return r.replace(service, d, next, record.Note{Author: c.Principal().Actor(), Message: "deleted the volume of the service " + service})
+	note := record.Note{Author: c.Principal().Actor(), Message: i18n.Format("deleted the volume of the service %s", service)}
+	return r.replace(service, d, next, note)
 }
 
 func (r *Runtime) removeAt(ctx context.Context, h *hostView, service string) error {

@@ -1,9 +1,14 @@
 package i18n
 
-import "fmt"
+import (
+	"fmt"
+	"io"
+	"strings"
+)
 
-// Message is the text of an error, or its advice. Its key is its English format, which names it in the catalogue of
-// [Errors]. The API, the command line and the logs get it in English, and a page calls [Language.Translate]:
+// Message is the text of an error, of its advice, or of an audit entry. Its key is its English format, which names it in
+// the catalogue of [Errors], or else in that of [Pages]. The API, the command line and the logs get it in English, and
+// a page calls [Language.Translate]:
 //
 //	m := Format("the user %s may not %s", name, Phrase("edit pages"))
 //	m.String()          // the user ann may not edit pages
@@ -14,8 +19,8 @@ type Message struct {
 	args    []any
 }
 
-// Format returns the message for a format of package fmt. An argument that is a Message or an error is translated
-// with it. The message keeps the arguments, so do not change them later.
+// Format returns the message for a format of package fmt. An argument that is a Message, a List or an error is
+// translated with it. The message keeps the arguments, so do not change them later.
 func Format(format string, args ...any) Message {
 	return Message{english: fmt.Sprintf(format, args...), key: format, args: args}
 }
@@ -25,6 +30,26 @@ func Phrase(key string) Message { return Message{english: key, key: key} }
 
 // String returns the message in English.
 func (m Message) String() string { return m.english }
+
+// List is an argument whose items are joined by commas.
+type List []Message
+
+// String returns the list in English.
+func (l List) String() string { return l.join(", ", Message.String) }
+
+func (l List) join(comma string, text func(Message) string) string {
+	texts := make([]string, len(l))
+	for i, item := range l {
+		texts[i] = text(item)
+	}
+	return strings.Join(texts, comma)
+}
+
+// Verbatim is an argument that is already formatted, so no verb quotes or cuts it again.
+type Verbatim string
+
+// Format implements [fmt.Formatter].
+func (v Verbatim) Format(f fmt.State, _ rune) { io.WriteString(f, string(v)) }
 
 // keyedError is an error that knows its message.
 type keyedError interface {
@@ -49,6 +74,9 @@ func (c *catalog) translate(m Message) string {
 		args[i] = c.translateArgument(arg)
 	}
 	translation, found := c.errors[m.key]
+	if !found {
+		translation, found = c.pages[m.key]
+	}
 	switch {
 	case !found && len(args) == 0:
 		return m.english
@@ -67,6 +95,8 @@ func (c *catalog) translateArgument(arg any) any {
 	switch arg := arg.(type) {
 	case Message:
 		return c.translate(arg)
+	case List:
+		return arg.join(c.text(", ", nil), c.translate)
 	case keyedError:
 		return c.translate(arg.Message())
 	case error:

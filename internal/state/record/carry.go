@@ -30,19 +30,19 @@ func (t *Table[V]) Carry(ctx context.Context, key string) error {
 	return nil
 }
 
-// Note says who changed a record and why. It is kept in the commit, for an audit.
-type Note struct{ Author, Message string }
-
 // save commits an envelope. The caller holds writing.
 func (t *Table[V]) save(ctx context.Context, e *format.Envelope, note Note) error {
 	content, err := e.Encode()
 	if err != nil {
 		return fmt.Errorf("write %s: %w", t.recordType, err)
 	}
-	commits, err := t.store.Save(ctx, storage.Draft{
-		Kind: storage.KindRecord, Path: format.RecordPath(t.recordType, e.Key), Content: content,
-		Author: storage.Ident{Name: cmp.Or(note.Author, t.store.Name())}, Message: note.Message,
-	})
+	path, author := format.RecordPath(t.recordType, e.Key), storage.Ident{Name: cmp.Or(note.Author, t.store.Name())}
+	drafts, err := note.drafts(path, author)
+	if err != nil {
+		return fmt.Errorf("write the note of %s: %w", t.recordType, err)
+	}
+	change := storage.Draft{Kind: storage.KindRecord, Path: path, Content: content, Author: author, Message: note.Message.String()}
+	commits, err := t.store.Save(ctx, append(drafts, change)...)
 	if err != nil {
 		return fmt.Errorf("write %s: %w", t.recordType, err)
 	}

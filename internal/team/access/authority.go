@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -38,6 +39,6 @@ func (c *Control) Strip(header http.Header) { c.sso.Strip(header) }
 func (c *Control) Rulebook(by route.Principal) (route.Rulebook, error) { return c.Rules.Rulebook(by) }
 
 // NoteActivity implements [route.Rules].
-func (c *Control) NoteActivity(ctx context.Context, by route.Identity, topic, action string) error {
+func (c *Control) NoteActivity(ctx context.Context, by route.Identity, topic string, action i18n.Message) error {
 	return c.Audit.NoteActivity(ctx, by, topic, action)
 }

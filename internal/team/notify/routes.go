@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage/format"
@@ -76,16 +77,22 @@ func (s *Sender) addHook(c route.Call, request api.WebhookRequest) (api.Webhook,
 	}
 	shown := s.describeHook(strings.ToLower(rand.Text()[:10]), hook)
 	shown.Secret = "whsec_" + base64.StdEncoding.EncodeToString(hook.Key)
-	return shown, s.tableOf(hook).PutNoted(c.Context(), shown.ID, hook, hookNote(c, "added", shown.ID, hook))
+	return shown, s.tableOf(hook).PutNoted(c.Context(), shown.ID, hook, hookNote(c, hookAdded, shown.ID, hook))
 }
 
+// The formats of [hookNote].
+const (
+	hookAdded   = "added the webhook %s for %.200s to %.200s"
+	hookRemoved = "removed the webhook %s for %.200s to %.200s"
+)
+
 // hookNote is the entry of the audit log. It has only the receiver's host, because the rest of a URL is often a secret.
-func hookNote(c route.Call, verb, id string, hook webhook) record.Note {
+func hookNote(c route.Call, format, id string, hook webhook) record.Note {
 	host := "an invalid address"
 	if target, err := url.Parse(hook.URL); err == nil {
 		host = target.Host
 	}
-	action := fmt.Sprintf("%s the webhook %s for %.200s to %.200s", verb, id, cmp.Or(hook.Folder, "/"), host)
+	action := i18n.Format(format, id, cmp.Or(hook.Folder, "/"), host)
 	return record.Note{Author: c.Principal().Actor(), Message: action}
 }
 
@@ -123,7 +130,7 @@ func (s *Sender) removeHook(c route.Call) error {
 	if err != nil {
 		return err
 	}
-	return s.tableOf(hook).DeleteNoted(c.Context(), to.Webhook, hookNote(c, "removed", to.Webhook, hook))
+	return s.tableOf(hook).DeleteNoted(c.Context(), to.Webhook, hookNote(c, hookRemoved, to.Webhook, hook))
 }
 
 // testHook passes the queue by. If the receiver accepts the test, whatever waits follows at once.

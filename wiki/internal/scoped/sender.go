@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/editkind"
@@ -73,7 +74,7 @@ func (r *Readers) Mover() route.Identity {
 
 // NoteSent puts an import or a push into the audit log, if its sender is logged in. The requests of one
 // topic share an entry.
-func (r *Readers) NoteSent(ctx context.Context, topic, action string) error {
+func (r *Readers) NoteSent(ctx context.Context, topic string, action i18n.Message) error {
 	if r.Mover().User == "" {
 		return nil
 	}

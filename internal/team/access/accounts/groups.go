@@ -3,12 +3,12 @@ package accounts
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/directory"
@@ -39,9 +39,9 @@ func (svc *Service) ChangeGroup(ctx context.Context, by route.Identity, name str
 	name = strings.TrimPrefix(name, "@")
 	return svc.dir.Change(func(s *directory.State) error {
 		id, err := s.FindGroup(name)
-		g, changes := s.Group(id).Clone(), []string(nil)
+		g, changes := s.Group(id).Clone(), i18n.List(nil)
 		if len(s.GroupsNamed(name)) == 0 && len(request.Remove)+len(request.RemoveOutside) == 0 {
-			id, g.Name, changes = directory.NewID(), name, []string{"created"}
+			id, g.Name, changes = directory.NewID(), name, i18n.List{i18n.Phrase("created")}
 			err = cmp.Or(s.CheckGroupName(name, id), directory.CheckRoom(directory.FullOfGroups, s.GroupCount(), directory.MaxGroups))
 		}
 		if err != nil {
@@ -54,7 +54,7 @@ func (svc *Service) ChangeGroup(ctx context.Context, by route.Identity, name str
 				return err
 			case add != g.Has(user):
 				g.Changes[user]++
-				changes = append(changes, map[bool]string{true: "added ", false: "removed "}[add]+s.UserName(user))
+				changes = append(changes, changeOfMember(s.UserName(user), add))
 			case !add && slices.Contains(s.GroupsOf(user, nil), id):
 				return route.Refuse(http.StatusConflict, "claimed", "change it there; it takes effect at their next login, or when claimed groups expire",
 					"the identity provider has put %s into @%s", member, name)
@@ -70,18 +70,25 @@ func (svc *Service) ChangeGroup(ctx context.Context, by route.Identity, name str
 		if len(changes) == 0 {
 			return nil
 		}
-		return s.UpdateGroup(ctx, id, g, audit.Note(by, "changed @%s: %s", name, strings.Join(changes, ", ")))
+		return s.UpdateGroup(ctx, id, g, audit.Note(by, "changed %s: %s", "@"+name, changes))
 	})
 }
 
+func changeOfMember(name string, added bool) i18n.Message {
+	if added {
+		return audit.Change("added %s", name)
+	}
+	return audit.Change("removed %s", name)
+}
+
 // changeOutside adds and removes the outside names of a clone, and describes what has changed.
-func changeOutside(g directory.Group, request api.GroupRequest) (changes []string, err error) {
+func changeOutside(g directory.Group, request api.GroupRequest) (changes i18n.List, err error) {
 	for _, name := range request.RemoveOutside {
 		if !g.Has(directory.OutsideMark + name) {
 			return nil, route.BadRequest("outside", "@%s has no outside name %.100q", g.Name, name)
 		}
 		g.Changes[directory.OutsideMark+name]++
-		changes = append(changes, fmt.Sprintf("removed the outside name %q", name))
+		changes = append(changes, audit.Change("removed the outside name %q", name))
 	}
 	for _, name := range request.AddOutside {
 		if _, valid := directory.ParseClaimedGroup(name); !valid {
@@ -89,7 +96,7 @@ func changeOutside(g directory.Group, request api.GroupRequest) (changes []strin
 		}
 		if !g.Has(directory.OutsideMark + name) {
 			g.Changes[directory.OutsideMark+name]++
-			changes = append(changes, fmt.Sprintf("added the outside name %q", name))
+			changes = append(changes, audit.Change("added the outside name %q", name))
 		}
 	}
 	if len(request.AddOutside) > 0 && len(g.OutsideNames()) > directory.MaxOutside {

@@ -3,12 +3,12 @@ package accounts
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/internal/team/access/audit"
@@ -103,7 +103,7 @@ func (svc *Service) Create(
 			return err
 		}
 	}
-	if err := s.UpdateUser(ctx, id, u, audit.Note(by, "added the %s %s", u.Role, u.Name)); err != nil {
+	if err := s.UpdateUser(ctx, id, u, audit.Note(by, "added the %s %s", audit.Role(u.Role), u.Name)); err != nil {
 		return err
 	}
 	return svc.saveProfile(ctx, by, id, u.Name, profile)
@@ -126,7 +126,7 @@ func (svc *Service) SetUser(ctx context.Context, by route.Identity, name string,
 			err = svc.cfg.Links.EndForRole(ctx, s, id, u.Role)
 		}
 		if err == nil && len(changes) > 0 {
-			err = s.UpdateUser(ctx, id, u, audit.Note(by, "changed %s: %s", s.UserName(id), strings.Join(changes, ", ")))
+			err = s.UpdateUser(ctx, id, u, audit.Note(by, "changed %s: %s", s.UserName(id), changes))
 		}
 		if err == nil {
 			err = svc.saveProfile(ctx, by, id, u.Name, profile)
@@ -152,25 +152,25 @@ func (svc *Service) requestedPassword(ctx context.Context, name string, request 
 }
 
 // edited returns a user, who may be new, after a request, and what has changed.
-func (svc *Service) edited(s *directory.State, id string, request api.UserRequest) (u directory.User, changes []string, err error) {
+func (svc *Service) edited(s *directory.State, id string, request api.UserRequest) (u directory.User, changes i18n.List, err error) {
 	u, exists := s.User(id), s.HasUser(id)
-	change := func(what string, invalid error) { changes, err = append(changes, what), cmp.Or(err, invalid) }
+	change := func(what i18n.Message, invalid error) { changes, err = append(changes, what), cmp.Or(err, invalid) }
 	if !exists || request.Name != "" && request.Name != s.UserName(id) {
 		u.Name = request.Name
-		change("name "+u.Name, s.CheckUserName(u.Name, id))
+		change(audit.Change("name %s", u.Name), s.CheckUserName(u.Name, id))
 	}
 	if !exists || request.Role != "" && request.Role != u.Role {
 		u.Role = request.Role
-		change("role "+string(u.Role), directory.CheckRole(u.Role))
+		change(audit.Change("role %s", audit.Role(u.Role)), directory.CheckRole(u.Role))
 	}
 	if request.Email != nil && *request.Email != u.Email {
 		u.Email = *request.Email
-		change("e-mail address", directory.CheckEmail(u.Email))
+		change(audit.Change("e-mail address"), directory.CheckEmail(u.Email))
 	}
 	if request.OIDCSubject+request.ProxyName != "" {
 		identity, invalid := svc.requestedIdentity(s, id, request)
 		u.External, u.Claimed = identity, nil
-		change(fmt.Sprintf("identity %q", identity.Subject), invalid)
+		change(audit.Change("identity %q", identity.Subject), invalid)
 	}
 	return u, changes, err
 }

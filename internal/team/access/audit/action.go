@@ -7,80 +7,57 @@ import (
 	"github.com/erwik/erwik/internal/lib/i18n"
 )
 
-// An entry is stored only as the English message of a commit, which older releases show as it is. This file alone takes
-// such messages apart. No right depends on the result; it only decides how an entry is worded.
+// Older releases have stored only the English text of an entry. This file alone takes such texts apart. No right depends
+// on the result; it only decides how an entry is worded.
 
-// Action is what an entry says, in a form that can be translated.
-type Action struct {
-	Key  string // a message in the catalogue of pages; empty if only Text is known
-	Args []Argument
-	Text string
-}
-
-// Argument fills a placeholder of a key. It has one of its fields.
-type Argument struct {
-	Text    string // a name or a value, which no language changes
-	Role    api.Role
-	Changes []Action
-}
-
-// ParseAction finds the key and the arguments of a message that has roles or a list of changes in it. Any other is
-// returned as text, for [i18n.Language.Explain].
-func ParseAction(message string) Action {
-	list, found := strings.CutPrefix(message, "changed the settings of logins: ")
+// parseAction finds the key and the arguments of a text that has roles or a list of changes in it. Any other is left to
+// [i18n.Text].
+func parseAction(text string) i18n.Message {
+	list, found := strings.CutPrefix(text, "changed the settings of logins: ")
 	if found {
-		return keyed(i18n.Mark("changed the settings of logins: %s"), parseChanges(list))
+		return i18n.Format("changed the settings of logins: %s", parseChanges(list))
 	}
-	subject, list, listed := strings.Cut(message, ": ")
+	subject, list, listed := strings.Cut(text, ": ")
 	name, found := strings.CutPrefix(subject, "changed ")
 	if found && listed && !strings.Contains(name, " ") {
-		return keyed(i18n.Mark("changed %s: %s"), Argument{Text: name}, parseChanges(list))
+		return i18n.Format("changed %s: %s", name, parseChanges(list))
 	}
 	for _, role := range []api.Role{api.RoleReader, api.RoleEditor, api.RoleAdmin} {
-		name, found := strings.CutPrefix(message, "added the "+string(role)+" ")
+		name, found := strings.CutPrefix(text, "added the "+string(role)+" ")
 		if found {
-			return keyed(i18n.Mark("added the %s %s"), Argument{Role: role}, Argument{Text: name})
+			return i18n.Format("added the %s %s", Role(role), name)
 		}
 	}
-	rest, found := strings.CutPrefix(message, "joined as ")
-	if found {
-		role, identity, _ := strings.Cut(rest, " through single sign-on, with the identity ")
-		key := i18n.Mark("joined as %s through single sign-on, with the identity %s")
-		return keyed(key, Argument{Role: api.Role(role)}, Argument{Text: identity})
+	rest, joined := strings.CutPrefix(text, "joined as ")
+	role, identity, found := strings.Cut(rest, " through single sign-on, with the identity ")
+	if joined && found {
+		return i18n.Format("joined as %s through single sign-on, with the identity %q", Role(api.Role(role)), i18n.Verbatim(identity))
 	}
-	return Action{Text: message}
+	return i18n.Text(text)
 }
-
-func keyed(key string, args ...Argument) Action { return Action{Key: key, Args: args} }
 
 // parseChanges takes the list of what has changed about a user, a group or the settings.
-func parseChanges(list string) Argument {
-	return Argument{Changes: api.Map(strings.Split(list, ", "), parseChange)}
+func parseChanges(list string) i18n.List {
+	return api.Map(strings.Split(list, ", "), parseChange)
 }
 
-// changeKeys end with their only placeholder. The first that fits counts.
-var changeKeys = []string{
-	i18n.Mark("added the outside name %s"), i18n.Mark("removed the outside name %s"), i18n.Mark("added %s"), i18n.Mark("removed %s"),
-	i18n.Mark("name %s"), i18n.Mark("identity %s"), i18n.Mark("lifetime of claimed groups %s"), i18n.Mark("lifetime %s"),
-	i18n.Mark("idle timeout %s"), i18n.Mark("second factor %s"), i18n.Mark("passwords %s"), i18n.Mark("invited only %s"),
-	i18n.Mark("sign-up domains %s"), i18n.Mark("sign-up groups %s"),
-}
-
-func parseChange(change string) Action {
+func parseChange(change string) i18n.Message {
 	role, isRole := strings.CutPrefix(change, "role ")
-	switch {
-	case isRole:
-		return keyed(i18n.Mark("role %s"), Argument{Role: api.Role(role)})
-	case change == "created":
-		return keyed(i18n.Mark("created (a group)"))
-	case change == "e-mail address":
-		return keyed(i18n.Mark("e-mail address"))
+	if isRole {
+		return Change("role %s", Role(api.Role(role)))
 	}
-	for _, key := range changeKeys {
-		value, found := strings.CutPrefix(change, strings.TrimSuffix(key, "%s"))
+	keys := []string{ // the first that fits counts
+		"added the outside name %q", "removed the outside name %q", "added %s", "removed %s",
+		"name %s", "identity %q", "lifetime of claimed groups %s", "lifetime %s",
+		"idle timeout %s", "second factor %s", "passwords %s", "invited only %s",
+		"sign-up domains %q", "sign-up groups %q",
+	}
+	for _, key := range keys {
+		prefix, _, _ := strings.Cut(key, "%")
+		value, found := strings.CutPrefix(change, prefix)
 		if found {
-			return keyed(key, Argument{Text: value})
+			return Change(key, i18n.Verbatim(value))
 		}
 	}
-	return Action{Text: change}
+	return i18n.Phrase(change)
 }

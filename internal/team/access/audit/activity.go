@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -17,12 +18,12 @@ type activity struct{}
 
 // NoteActivity lists an action that changes no record, such as an import. Repetitions of a topic within a minute
 // are left out.
-func (a *Log) NoteActivity(ctx context.Context, by route.Identity, topic, action string) error {
+func (a *Log) NoteActivity(ctx context.Context, by route.Identity, topic string, action i18n.Message) error {
 	key, now := by.User+" "+topic, a.clock()
 	if last, found := a.noted.Get(key); found && now.Sub(last) < noteEvery {
 		return nil
 	}
-	if err := a.activities.PutNoted(ctx, by.User, activity{}, Note(by, "%s", action)); err != nil {
+	if err := a.activities.PutNoted(ctx, by.User, activity{}, noteOf(by, action)); err != nil {
 		return err
 	}
 	a.noted.Put(key, now, 1)

@@ -1,7 +1,7 @@
 // Package audit lists who has changed accounts, rules and settings, on all nodes.
 //
-// The log has no storage of its own. An entry is the author and the message of the commit that made the change, so it
-// is signed, replicated, and cannot be missing.
+// The log has no storage of its own. An entry is the [record.Note] that was saved with the change, so it is signed,
+// replicated, and cannot be missing.
 package audit
 
 import (
@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
@@ -22,28 +23,60 @@ import (
 // Operator is the actor for whoever used the operator key.
 const Operator = "operator"
 
-// Note describes a change. Save it with the record that makes the change.
+// maxAction is the number of characters at which the text of an entry is cut.
+const maxAction = 1000
+
+// Note describes a change. Save it with the record that makes the change. format is a key of [i18n.Format].
 func Note(by route.Identity, format string, args ...any) record.Note {
-	return record.Note{Author: cmp.Or(by.Name, Operator), Message: fmt.Sprintf("%.1000s", fmt.Sprintf(format, args...))}
+	return noteOf(by, i18n.Format(format, args...))
+}
+
+func noteOf(by route.Identity, action i18n.Message) record.Note {
+	if cut := fmt.Sprintf("%.*s", maxAction, action); cut != action.String() {
+		action = i18n.Format("%s", cut)
+	}
+	return record.Note{Author: cmp.Or(by.Name, Operator), Message: action}
+}
+
+// Change returns an item of the [i18n.List] in a note that names several changes. Its key belongs into the catalogue of
+// pages: among the errors, a key as short as "name %s" would match texts that have nothing to do with it.
+func Change(format string, args ...any) i18n.Message { return i18n.Format(format, args...) }
+
+// Role returns a role as an argument that is translated.
+func Role(role api.Role) i18n.Message { return i18n.Phrase(string(role)) }
+
+// Entry is a change. Message is its action, for translation.
+type Entry struct {
+	api.AuditEntry
+	Message i18n.Message
 }
 
 // List lists the changes made on all nodes, the newest first, behind the first skip ones.
-func (a *Log) List(skip, limit int) (entries []api.AuditEntry, more bool, err error) {
+func (a *Log) List(skip, limit int) (entries []Entry, more bool, err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if err := a.update(); err != nil {
 		return nil, false, err
 	}
 	older := a.entries[:max(0, len(a.entries)-skip)]
-	entries = api.Map(older[max(0, len(older)-limit):], func(e entry) api.AuditEntry { return e.AuditEntry })
+	entries = api.Map(older[max(0, len(older)-limit):], a.describe)
 	slices.Reverse(entries)
 	return entries, len(older) > limit, nil
+}
+
+// describe adds the key and the arguments. If those are unreadable, the text still tells the whole change.
+func (a *Log) describe(e entry) Entry {
+	message, found, err := record.ReadNote(a.store, e.commit)
+	if err != nil || !found {
+		message = parseAction(e.Action)
+	}
+	return Entry{e.AuditEntry, message}
 }
 
 // maxUnseen is how many changes wait for the next look at the audit log. After more, it reads all records again.
 const maxUnseen = 10_000
 
-// Log is in memory from its first use on, so that showing a page of it reads no record. It is safe for concurrent use.
+// Log is in memory from its first use on, so that a page of it reads only its own notes. It is safe for concurrent use.
 type Log struct {
 	store    *storage.Store
 	prefixes []string // of the paths of the records that it lists
@@ -80,6 +113,7 @@ func (a *Log) Close() error {
 type entry struct {
 	api.AuditEntry
 	arrival uint64
+	commit  storage.Hash
 }
 
 func oldestFirst(a, b entry) int {
@@ -93,7 +127,7 @@ func appendAudited(to []entry, r storage.Revision) []entry {
 	e := api.AuditEntry{
 		Time: r.Committer.When().UTC(), Actor: r.Author.Name, Node: r.Committer.Name, Action: r.Message, Banned: r.Revoked,
 	}
-	return append(to, entry{e, r.Arrival})
+	return append(to, entry{e, r.Arrival, r.Hash})
 }
 
 // note runs inside the store's saves.

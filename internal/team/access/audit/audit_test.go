@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/internal/route"
 	. "github.com/erwik/erwik/internal/team/access/accesstest"
 	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/logins"
@@ -18,7 +20,7 @@ func TestAuditPages(t *testing.T) {
 	want := func(skip, limit int, want string) {
 		t.Helper()
 		entries, more, err := r.Audit.List(skip, limit)
-		actions := api.Map(entries, func(e api.AuditEntry) string { return e.Action })
+		actions := api.Map(entries, func(e audit.Entry) string { return e.Action })
 		if have := fmt.Sprint(actions, more, err); have != want {
 			t.Errorf("behind %d: got %s, want %s", skip, have, want)
 		}
@@ -32,8 +34,8 @@ func TestAuditPages(t *testing.T) {
 	want(9, 2, "[] false <nil>")
 }
 
-// TestWrittenMessagesHaveKeys holds the messages that the other packages write against the parser.
-func TestWrittenMessagesHaveKeys(t *testing.T) {
+// TestEntriesAreTranslated: each entry reads the same if an older release has stored only its text.
+func TestEntriesAreTranslated(t *testing.T) {
 	r := NewReplica(t, "a")
 	r.SetSSO(sso.Options{Issuer: "https://id.example", Role: api.RoleAdmin})
 	Got(r.Logins.LoginExternal(t.Context(), logins.Client{}, sso.Claims{Issuer: "https://id.example", Subject: "7", Name: "root"}))
@@ -49,32 +51,59 @@ func TestWrittenMessagesHaveKeys(t *testing.T) {
 		Lifetime: new("2h"), IdleTimeout: new("1h"), GroupLifetime: new("3h"), SecondFactor: new(api.FactorAll),
 		Passwords: new(false), InvitedOnly: new(true), SignUpDomains: &[]string{"example.org"}, SignUpGroups: &[]string{"Crew"},
 	})
-	entries, _, err := r.Audit.List(0, 100)
-	r.Must(err)
-	var have []string
-	for _, e := range slices.Backward(entries) {
-		have = append(have, keysOf(audit.ParseAction(e.Action)))
-	}
 	want := []string{
-		"joined as %s through single sign-on, with the identity %s",
-		"added the %s %s",
-		"changed %s: %s|name %s|role %s|e-mail address|identity %s",
-		"changed %s: %s|created (a group)|added %s|added the outside name %s",
-		"changed %s: %s|removed %s|removed the outside name %s",
-		"", // the restrictions of logins were switched on
-		"changed the settings of logins: %s|lifetime %s|idle timeout %s|second factor %s|passwords %s|invited only %s" +
-			"|lifetime of claimed groups %s|sign-up domains %s|sign-up groups %s",
+		`kam als Admin über Single Sign-on hinzu, mit der Identität "7"`,
+		"hat ann als Bearbeiter hinzugefügt",
+		`hat ann geändert: Name anna, Rolle Leser, E-Mail-Adresse, Identität "ann"`,
+		`hat @crew geändert: erstellt, hat anna hinzugefügt, externen Namen "Crew" hinzugefügt`,
+		`hat @crew geändert: anna entfernt, externen Namen "Crew" entfernt`,
+		i18n.German.Translate(i18n.Phrase("switched on the restrictions of logins, and shut out older releases")),
+		"hat die Einstellungen der Anmeldung geändert: Dauer 2h, Ende bei Untätigkeit 1h, zweiter Faktor all, Passwörter false, " +
+			`nur Eingeladene true, Dauer gemeldeter Gruppen 3h, Domains für die Registrierung ["example.org"], ` +
+			`Gruppen für die Registrierung ["Crew"]`,
 	}
-	if !slices.Equal(have, want) {
+	entries := oldestFirst(r)
+	if have := api.Map(entries, inGerman); !slices.Equal(have, want) {
 		t.Errorf("got %q\nwant %q", have, want)
+	}
+	old := NewReplica(t, "old")
+	for i, e := range entries {
+		old.Must(old.Audit.NoteActivity(t.Context(), route.Identity{User: "u"}, fmt.Sprint(i), i18n.Text(e.Action)))
+	}
+	if have := api.Map(oldestFirst(old), inGerman); !slices.Equal(have, want) {
+		t.Errorf("from texts: got %q\nwant %q", have, want)
 	}
 }
 
-// keysOf joins the key of an action and those of its changes.
-func keysOf(a audit.Action) string {
-	keys := []string{a.Key}
-	for _, arg := range a.Args {
-		keys = append(keys, api.Map(arg.Changes, keysOf)...)
+// TestNamesStayNames: what somebody has chosen is never taken for a part of the entry, also on another node.
+func TestNamesStayNames(t *testing.T) {
+	a, b, c := ThreeReplicas(t)
+	a.Must(a.Accounts.ChangeGroup(t.Context(), ByOperator, "crew", api.GroupRequest{AddOutside: []string{"x, role admin, created"}}))
+	Heal(a, b, c)
+	for _, r := range []*Replica{a, b} {
+		entries := oldestFirst(r)
+		last := entries[len(entries)-1]
+		english := `changed @crew: created, added the outside name "x, role admin, created"`
+		german := `hat @crew geändert: erstellt, externen Namen "x, role admin, created" hinzugefügt`
+		if last.Action != english || last.Message.String() != english || inGerman(last) != german {
+			t.Errorf("got %s and %s", last.Action, inGerman(last))
+		}
 	}
-	return strings.Join(keys, "|")
 }
+
+func TestLongEntriesAreCut(t *testing.T) {
+	note := audit.Note(ByOperator, "removed the user %s", strings.Repeat("名", 2000))
+	want := "removed the user " + strings.Repeat("名", 983)
+	if stored := note.Message.Stored().Message(""); note.Message.String() != want || i18n.German.Translate(stored) != want {
+		t.Errorf("got %s and %s", note.Message, i18n.German.Translate(stored))
+	}
+}
+
+func oldestFirst(r *Replica) []audit.Entry {
+	entries, _, err := r.Audit.List(0, 100)
+	r.Must(err)
+	slices.Reverse(entries)
+	return entries
+}
+
+func inGerman(e audit.Entry) string { return i18n.German.Translate(e.Message) }

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage/datadir"
 )
 
@@ -50,7 +51,16 @@ type Entry struct {
 	Client string          `json:"client,omitempty"`
 	Agent  string          `json:"agent,omitempty"`
 	Text   string          `json:"text,omitempty"`   // what happened; of a code, its ID
+	Action i18n.Stored     `json:"action,omitzero"`  // the same, for translation; older releases write none
 	Ticket json.RawMessage `json:"ticket,omitempty"` // what a login states, without the signature
+}
+
+// Message returns what has happened.
+func (e Entry) Message() i18n.Message {
+	if e.Action.Key == "" {
+		return i18n.Text(e.Text)
+	}
+	return e.Action.Message(e.Text)
 }
 
 // Journal reads its file at the first use. It has no goroutine, and is safe for concurrent use.

@@ -93,13 +93,22 @@ func (svc *Service) beginLogin(s *directory.State, client Client, name, user str
 }
 
 // noteFailure logs why a login has failed. user is "" for an unknown name, which may be a mistyped password.
-func (svc *Service) noteFailure(s *directory.State, client Client, user, why string) {
+func (svc *Service) noteFailure(s *directory.State, client Client, user string, why i18n.Message) {
 	name := s.UserName(user)
-	svc.cfg.Logger.Warn("failed login", "user", name, "client", client.Address, "why", why)
+	svc.cfg.Logger.Warn("failed login", "user", name, "client", client.Address, "why", why.String())
+	action := i18n.Format("failed to log in: %s", why)
 	svc.cfg.Journals.Own.Add(journal.Entry{
 		Kind: journal.Failure, Time: svc.cfg.Clock().UTC(), User: user, Name: name, Client: client.Address,
-		Text: fmt.Sprintf("failed to log in: %s", why),
+		Text: action.String(), Action: action.Stored(),
 	})
+}
+
+// reasonOf returns the text of a refusal, which a provider may have made long.
+func reasonOf(refusal error) i18n.Message {
+	if cut := fmt.Sprintf("%.500s", refusal); cut != refusal.Error() {
+		return i18n.Format("%s", cut)
+	}
+	return i18n.Format("%s", refusal)
 }
 
 // noteLock logs a lock at most once a minute, because refusals cost a stranger nothing.
@@ -110,5 +119,5 @@ func (svc *Service) noteLock(s *directory.State, client Client, user string, loc
 		return
 	}
 	svc.noted.Put(key, now, 1)
-	svc.noteFailure(s, client, user, fmt.Sprintf("locked after %s", lock))
+	svc.noteFailure(s, client, user, i18n.Format("locked after %s", lock))
 }

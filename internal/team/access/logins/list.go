@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/directory"
@@ -30,18 +31,19 @@ func (svc *Service) NoteLogin(session Session, client Client) error {
 	if err != nil {
 		return err
 	}
-	how := "a password"
+	how := i18n.Phrase("a password")
 	switch {
 	case t.Method == byProvider:
-		how = "single sign-on"
+		how = i18n.Phrase("single sign-on")
 	case s.Factor(t.User).Enrolled():
-		how = "a password and a second factor"
+		how = i18n.Phrase("a password and a second factor")
 	}
 	name := s.UserName(t.User)
-	svc.cfg.Logger.Info("login", "user", name, "client", client.Address, "with", how)
+	svc.cfg.Logger.Info("login", "user", name, "client", client.Address, "with", how.String())
+	action := i18n.Format("logged in with %s", how)
 	svc.cfg.Journals.Own.Add(journal.Entry{
 		Kind: journal.Login, Time: svc.cfg.Clock().UTC(), User: t.User, Name: name, Client: client.Address,
-		Agent: shownAgent(client.Agent), Text: fmt.Sprintf("logged in with %s", how), Ticket: stated,
+		Agent: shownAgent(client.Agent), Text: action.String(), Action: action.Stored(), Ticket: stated,
 	})
 	return nil
 }
@@ -112,15 +114,38 @@ func (svc *Service) EndListedLogins(r *http.Request, by route.Identity, name str
 	return nil
 }
 
-// LoginAudit asks all nodes for their latest logins and failed logins.
-func (svc *Service) LoginAudit(ctx context.Context) api.LoginAudit {
+// Event is a login, or an attempt that failed. Message is its action, for translation.
+type Event struct {
+	api.LoginEvent
+	Message i18n.Message
+}
+
+// Events is what [api.LoginAudit] tells.
+type Events struct {
+	Items     []Event
+	Unreached []string
+}
+
+// LatestEvents asks all nodes for their latest logins and failed logins.
+func (svc *Service) LatestEvents(ctx context.Context) Events {
 	report := svc.cfg.Journals.Latest(ctx)
-	audit := api.LoginAudit{Items: []api.LoginEvent{}, Unreached: report.Unreached}
+	events := Events{Unreached: report.Unreached}
 	for _, e := range report.Entries {
-		audit.Items = append(audit.Items, api.LoginEvent{
+		event := api.LoginEvent{
 			Time: e.Time, User: cmp.Or(e.Name, "(unknown name)"), Node: e.Node, Client: e.Client, Action: e.Text,
 			Failed: e.Kind == journal.Failure,
-		})
+		}
+		events.Items = append(events.Items, Event{event, e.Message()})
+	}
+	return events
+}
+
+// LoginAudit is [Service.LatestEvents] for the API.
+func (svc *Service) LoginAudit(ctx context.Context) api.LoginAudit {
+	events := svc.LatestEvents(ctx)
+	audit := api.LoginAudit{Items: []api.LoginEvent{}, Unreached: events.Unreached}
+	for _, e := range events.Items {
+		audit.Items = append(audit.Items, e.LoginEvent)
 	}
 	return audit
 }

@@ -2,9 +2,9 @@ package logins
 
 import (
 	"context"
-	"fmt"
 	"net/http"
 
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/directory"
@@ -32,7 +32,7 @@ func (svc *Service) Login(ctx context.Context, client Client, name, plain string
 		return Session{}, err
 	}
 	if s.Standing(user).Suspended {
-		svc.noteFailure(s, client, user, "suspended")
+		svc.noteFailure(s, client, user, i18n.Phrase("suspended"))
 	}
 	return svc.afterPassword(s, user)
 }
@@ -70,7 +70,7 @@ func (svc *Service) authenticate(ctx context.Context, s *directory.State, client
 		}
 	}
 	if user == "" {
-		svc.noteFailure(s, client, candidates[0], "wrong name or password")
+		svc.noteFailure(s, client, candidates[0], i18n.Phrase("wrong name or password"))
 		return "", errBadLogin
 	}
 	refund()
@@ -106,7 +106,7 @@ func (svc *Service) reauthenticate(ctx context.Context, s *directory.State, clie
 		return err
 	}
 	if !right {
-		svc.noteFailure(s, client, user, "wrong password when asked again")
+		svc.noteFailure(s, client, user, i18n.Phrase("wrong password when asked again"))
 		return errBadPassword
 	}
 	refund()
@@ -118,7 +118,7 @@ func (svc *Service) LoginExternal(ctx context.Context, client Client, c sso.Clai
 	err = svc.dir.Change(func(s *directory.State) error {
 		id, err := svc.cfg.SSO.Provision(ctx, s, c)
 		if err != nil {
-			svc.noteFailure(s, client, s.UserOf(c.Identity()), fmt.Sprintf("%.500s", err))
+			svc.noteFailure(s, client, s.UserOf(c.Identity()), reasonOf(err))
 			return err
 		}
 		svc.cfg.Logger.Info("login", "issuer", c.Issuer, "subject", c.Subject)

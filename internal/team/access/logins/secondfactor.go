@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/directory"
@@ -130,12 +131,12 @@ func (svc *Service) checkCode(ctx context.Context, s *directory.State, client Cl
 		id, right = factor.MatchRecovery(f.Recovery, code)
 	}
 	if !right {
-		svc.noteFailure(s, client, user, "wrong code")
+		svc.noteFailure(s, client, user, i18n.Phrase("wrong code"))
 		return errBadCode
 	}
 	unused := !s.IsRemoved(id) && svc.cfg.Journals.Spend(ctx, id)
 	if !unused {
-		svc.noteFailure(s, client, user, "used code")
+		svc.noteFailure(s, client, user, i18n.Phrase("used code"))
 		return errSpentCode
 	}
 	refund()

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/audit"
@@ -173,7 +174,7 @@ func (svc *Service) EndReplaced(r *http.Request, next Session) error {
 		why := audit.Note(route.Identity{Name: s.UserName(next.ticket.User)},
 			"logged in, which ended the login of %s in that browser", s.UserName(t.User))
 		if t.User == next.ticket.User {
-			why.Message = ""
+			why.Message = i18n.Message{}
 		}
 		return svc.dir.Revoke(r.Context(), t.Session, why)
 	})

@@ -4,13 +4,14 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/directory"
@@ -75,7 +76,7 @@ func (svc *Service) SetSettings(
 		if len(changes) == 0 {
 			return nil
 		}
-		why := audit.Note(by, "changed the settings of logins: %s", strings.Join(changes, ", "))
+		why := audit.Note(by, "changed the settings of logins: %s", changes)
 		return s.UpdateSettings(ctx, wanted, why)
 	})
 	if err != nil {
@@ -153,26 +154,26 @@ func parseDomain(text string) (domain string, valid bool) {
 }
 
 // changedSettings describes the differences for the audit log.
-func changedSettings(t directory.Settings, old directory.Settings) (changes []string) {
+func changedSettings(t directory.Settings, old directory.Settings) (changes i18n.List) {
 	before := settingLines(old)
 	for i, line := range settingLines(t) {
-		if line != before[i] {
+		if line.String() != before[i].String() {
 			changes = append(changes, line)
 		}
 	}
 	return changes
 }
 
-func settingLines(t directory.Settings) []string {
+func settingLines(t directory.Settings) i18n.List {
 	shown := describeSettings(t)
-	return []string{
-		"lifetime " + shown.Lifetime,
-		"idle timeout " + shown.IdleTimeout,
-		"second factor " + shown.SecondFactor,
-		fmt.Sprint("passwords ", shown.Passwords),
-		fmt.Sprint("invited only ", shown.InvitedOnly),
-		"lifetime of claimed groups " + shown.GroupLifetime,
-		fmt.Sprintf("sign-up domains %q", shown.SignUpDomains),
-		fmt.Sprintf("sign-up groups %q", shown.SignUpGroups),
+	return i18n.List{
+		audit.Change("lifetime %s", shown.Lifetime),
+		audit.Change("idle timeout %s", shown.IdleTimeout),
+		audit.Change("second factor %s", shown.SecondFactor),
+		audit.Change("passwords %s", strconv.FormatBool(shown.Passwords)),
+		audit.Change("invited only %s", strconv.FormatBool(shown.InvitedOnly)),
+		audit.Change("lifetime of claimed groups %s", shown.GroupLifetime),
+		audit.Change("sign-up domains %q", shown.SignUpDomains),
+		audit.Change("sign-up groups %q", shown.SignUpGroups),
 	}
 }

@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"strings"
 	"unicode/utf8"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/internal/team/access/audit"
@@ -76,7 +76,7 @@ func (svc *Service) create(ctx context.Context, s *directory.State, c Claims) (i
 	}
 	u := directory.User{Name: s.FreeNameLike(c.Name), Role: cmp.Or(svc.cfg.Role, api.RoleReader), External: c.Identity()}
 	u = svc.withClaims(s, u, c)
-	why := audit.Note(route.Identity{Name: u.Name}, "joined as %s through single sign-on, with the identity %q", u.Role, c.Subject)
+	why := audit.Note(route.Identity{Name: u.Name}, "joined as %s through single sign-on, with the identity %q", audit.Role(u.Role), c.Subject)
 	return id, s.UpdateUser(ctx, id, u, why)
 }
 
@@ -87,15 +87,19 @@ func (svc *Service) refresh(ctx context.Context, s *directory.State, id string, 
 	}
 	old := s.User(id)
 	u := svc.withClaims(s, old, c)
-	var changes []string
+	var changes []i18n.Message
 	if !slices.Equal(u.Claimed, old.Claimed) {
-		changes = append(changes, fmt.Sprintf("the groups %.64q", u.Claimed))
+		changes = append(changes, i18n.Format("the groups %.64q", u.Claimed))
 	}
 	if u.Email != old.Email {
-		changes = append(changes, "a new e-mail address")
+		changes = append(changes, i18n.Phrase("a new e-mail address"))
 	}
 	if len(changes) > 0 {
-		why := audit.Note(route.Identity{Name: u.Name}, "got %s from the provider", strings.Join(changes, " and "))
+		news := changes[0]
+		if len(changes) > 1 {
+			news = audit.Change("%s and %s", changes[0], changes[1])
+		}
+		why := audit.Note(route.Identity{Name: u.Name}, "got %s from the provider", news)
 		return s.UpdateUser(ctx, id, u, why)
 	}
 	if u.ClaimedEmail == old.ClaimedEmail && !needsRenewal(s, old, svc.cfg.Clock()) {

@@ -9,6 +9,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/rules"
 )
 
@@ -17,13 +18,13 @@ func (h *Handler) adminRoutes() []route.Route {
 	user := screen[account]{"user", i18n.Mark("Users"), func(c route.Call) (account, error) { return h.account(c.Var("id")) }, h.changeUser}
 	groups := screen[[]api.Group]{"groups", i18n.Mark("Groups"), func(route.Call) ([]api.Group, error) { return h.Accounts.Groups() }, h.changeGroups}
 	folders := screen[[]rules.Description]{"rules", i18n.Mark("Access rules"), h.describeRules, h.changeRules}
-	audit := screen[api.List[api.AuditEntry]]{name: "audit", title: i18n.Mark("Audit log"), load: h.audit}
+	changes := screen[api.List[audit.Entry]]{name: "audit", title: i18n.Mark("Audit log"), load: h.auditEntries}
 	return slices.Concat(
 		users.routes(h, "/-/admin/users", route.Admin, "Shows all users."),
 		user.routes(h, "/-/admin/users/{id}", route.Admin, "Shows a user."),
 		groups.routes(h, "/-/admin/groups", route.Admin, "Shows all groups."),
 		folders.routes(h, "/-/admin/rules", route.Admin, "Shows all access rules."),
-		audit.routes(h, "/-/admin/audit", route.Admin, "Shows the changes of users, groups, tokens and rules."),
+		changes.routes(h, "/-/admin/audit", route.Admin, "Shows the changes of users, groups, tokens and rules."),
 	)
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/rules"
 )
 
@@ -115,7 +116,13 @@ func (h *Handler) rightsOfPage(c route.Call) (rules.Rights, error) {
 
 const auditLength = 200
 
-func (h *Handler) audit(c route.Call) (list api.List[api.AuditEntry], err error) {
+func (h *Handler) audit(c route.Call) (api.List[api.AuditEntry], error) {
+	list, err := h.auditEntries(c)
+	items := api.Map(list.Items, func(e audit.Entry) api.AuditEntry { return e.AuditEntry })
+	return api.List[api.AuditEntry]{Items: items, Next: list.Next}, err
+}
+
+func (h *Handler) auditEntries(c route.Call) (list api.List[audit.Entry], err error) {
 	skip, err := strconv.ParseUint(cmp.Or(c.Query("cursor"), "0"), 10, 30)
 	if err != nil {
 		return list, route.BadRequest("cursor", "%.40q is none that this list has given", c.Query("cursor"))

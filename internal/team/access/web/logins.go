@@ -56,13 +56,17 @@ func (h *Handler) loginPages() []route.Route {
 	settings := screen[api.LoginSettings]{"login settings", i18n.Mark("Logins"), func(route.Call) (api.LoginSettings, error) {
 		return h.Logins.Settings()
 	}, h.changeLoginSettings}
-	audit := screen[api.LoginAudit]{name: "login audit", title: i18n.Mark("Audit log"), load: h.loginAudit}
+	audit := screen[logins.Events]{name: "login audit", title: i18n.Mark("Audit log"), load: h.loginEvents}
 	return slices.Concat(
 		own.routes(h, "/-/profile/logins", route.Account, "Shows the user's own logins."),
 		ofUser.routes(h, "/-/admin/users/{id}/logins", route.Admin, "Shows the logins of a user."),
 		settings.routes(h, "/-/admin/logins", route.Admin, "Shows how people may log in."),
 		audit.routes(h, "/-/admin/audit/logins", route.Admin, "Shows the latest logins and failed logins."),
 	)
+}
+
+func (h *Handler) loginEvents(c route.Call) (logins.Events, error) {
+	return h.Logins.LatestEvents(c.Context()), nil
 }
 
 func (h *Handler) loginAudit(c route.Call) (api.LoginAudit, error) {

@@ -8,7 +8,6 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/internal/team/access/rules"
 )
@@ -19,7 +18,7 @@ type wording struct{ i18n.Language }
 func (w wording) funcs() template.FuncMap {
 	return template.FuncMap{
 		"join": w.join, "role": w.role, "scope": w.scope, "audience": w.audience, "person": w.person, "people": w.people,
-		"moment": w.moment, "action": w.action, "actor": w.actor, "choice": choiceOf,
+		"moment": w.moment, "actor": w.actor, "choice": choiceOf,
 	}
 }
 
@@ -104,31 +103,4 @@ func (w wording) people(all []api.User) template.HTML {
 func (w wording) moment(t time.Time) template.HTML {
 	t = t.UTC()
 	return template.HTML(`<time data-moment datetime="` + t.Format(time.RFC3339) + `">` + w.Date(t) + t.Format(" 15:04 UTC") + "</time>")
-}
-
-// action translates the message of an entry of the audit log. An unknown one stays in English.
-func (w wording) action(message string) string {
-	a := audit.ParseAction(message)
-	if a.Key == "" {
-		return w.Explain(a.Text)
-	}
-	return w.phrase(a)
-}
-
-func (w wording) phrase(a audit.Action) string {
-	if a.Key == "" {
-		return a.Text
-	}
-	args := api.Map(a.Args, func(arg audit.Argument) any { return w.argument(arg) })
-	return w.T(a.Key, args...)
-}
-
-func (w wording) argument(arg audit.Argument) string {
-	switch {
-	case arg.Role != "":
-		return w.role(arg.Role)
-	case arg.Changes != nil:
-		return w.join(api.Map(arg.Changes, w.phrase))
-	}
-	return arg.Text
 }
