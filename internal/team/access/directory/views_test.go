@@ -84,7 +84,7 @@ func TestStateEqualsOneFromScratch(t *testing.T) {
 			listed, _, err := audits[at].List(0, math.MaxInt)
 			all, _, freshErr := freshLog.List(0, math.MaxInt)
 			err = errors.Join(err, freshErr, freshLog.Close())
-			if err != nil || !slices.Equal(listed, all) {
+			if err != nil || !reflect.DeepEqual(listed, all) {
 				t.Fatalf("seed %d, step %d: %v\n got %v\nwant %v", seed, step, err, listed, all)
 			}
 		}
