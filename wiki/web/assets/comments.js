@@ -186,8 +186,9 @@
     completed.add(target);
   });
   section.addEventListener("click", ({ target }) => {
-    const opening = target.closest(".change:not([open]) > summary");
-    if (opening) requestAnimationFrame(() => opening.parentElement.querySelector("textarea").focus());
+    // The field is looked up at once, because show may move it into a new thread before the next frame.
+    const field = target.closest(".change:not([open]) > summary")?.parentElement.querySelector("textarea");
+    if (field) requestAnimationFrame(() => field.focus());
   });
   section.addEventListener("reset", ({ target }) => {
     target.closest(".change")?.removeAttribute("open");
