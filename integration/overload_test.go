@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -121,7 +122,7 @@ func TestMemoryOfLargeConflicts(t *testing.T) {
 
 	var mu sync.Mutex
 	var kept []int
-	conflicts, refused, wrong := 0, 0, ""
+	conflicts, refused, cutOff, wrong := 0, 0, 0, ""
 	var wg sync.WaitGroup
 	for i := 2; i < savers; i++ {
 		wg.Go(func() {
@@ -136,6 +137,8 @@ func TestMemoryOfLargeConflicts(t *testing.T) {
 				conflicts++
 			case err == nil && (status == 503 || status == 409) && bytes.Contains(said, []byte(`"code":"busy"`)):
 				refused++
+			case isWriteError(err) && cutOff < savers/10: // a starved client can miss the deadlines for its header and its rest
+				cutOff++
 			default:
 				wrong = fmt.Sprintf("saver %d: status %d, %v, %d bytes: %.200s", i, status, err, len(said), said)
 			}
@@ -153,7 +156,7 @@ func TestMemoryOfLargeConflicts(t *testing.T) {
 			highest = max(highest, a.Memory())
 		}
 	}
-	t.Logf("%d merged, %d conflicted, %d refused; %d MiB", len(kept), conflicts, refused, highest>>20)
+	t.Logf("%d merged, %d conflicted, %d refused, %d cut off; %d MiB", len(kept), conflicts, refused, cutOff, highest>>20)
 	if wrong != "" || len(kept) == 0 || conflicts == 0 {
 		t.Errorf("%d merged, %d conflicted, %d refused; wrong: %s", len(kept), conflicts, refused, wrong)
 	}
@@ -172,4 +175,10 @@ func TestMemoryOfLargeConflicts(t *testing.T) {
 	if _, _, err := a.Put("After", "text"); err != nil {
 		t.Error(err)
 	}
+}
+
+// isWriteError reports whether a connection was closed before the whole request was sent.
+func isWriteError(err error) bool {
+	op, found := errors.AsType[*net.OpError](err)
+	return found && op.Op == "write"
 }
