@@ -33,7 +33,7 @@ func checkEditKinds(t *testing.T, old release) {
 		n.Send(hana, "PUT", "pages/HR/Layoffs-"+n.Name, `{"text": "a plan\n"}`)
 		n.Send(hana, "PUT", "pages/Index-"+n.Name, fmt.Sprintf(`{"text": "[[HR/Layoffs-%s]]\n"}`, n.Name))
 		n.Send(hana, "POST", "move", fmt.Sprintf(`{"from": "HR/Layoffs-%s", "to": "Plan-%[1]s", "confirm": true}`, n.Name))
-		n.Send(vandal, "DELETE", "pages/Plan-"+n.Name, "")
+		n.Send(vandal, "POST", "move", fmt.Sprintf(`{"from": "Plan-%s", "to": "Junk-%[1]s"}`, n.Name))
 		since := time.Now().Add(-time.Hour).UTC().Format(time.RFC3339)
 		n.Send(root, "POST", "undo", fmt.Sprintf(`{"by": "vandal-%s", "since": %q}`, n.Name, since))
 		texts["Plan-"+n.Name] = "a plan\n"
