@@ -327,7 +327,8 @@ func (a *app) pageDiff() *cobra.Command {
 				from = args[1]
 			}
 			query := url.Values{}
-			for key, hash := range map[string]string{"from": from, "to": to} {
+			for _, end := range [][2]string{{"from", from}, {"to", to}} {
+				key, hash := end[0], end[1]
 				if hash == "" {
 					continue
 				}
