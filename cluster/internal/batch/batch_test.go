@@ -65,7 +65,7 @@ func TestBombsAreRefused(t *testing.T) {
 
 //suite:decoders
 func FuzzRecords(f *testing.F) {
-	_, records := revisedPage(f, 3)
+	_, records := revisedPage(f, 4)
 	for _, r := range records {
 		f.Add(AppendRecord(nil, r, nil))
 	}
