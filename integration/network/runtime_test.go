@@ -47,10 +47,10 @@ func TestCallOutlivesLostReset(t *testing.T) {
 		return harness.Holds(e1.Exchange("", "GET", "services/one", ""), `"passing"`)
 	})
 
-	nft := "ip netns exec " + w.Namespace("e2") + " nft "
-	w.Sh(nft + "add table ip loss")
-	w.Sh(nft + "add chain ip loss out { type filter hook output priority 0 ; }")
-	w.Sh(nft+"add rule ip loss out ip daddr %s tcp flags syn drop", w.IP("e3"))
+	nft := func(command string) { w.Sh("ip netns exec %s nft %s", w.Namespace("e2"), command) }
+	nft("add table ip loss")
+	nft("add chain ip loss out { type filter hook output priority 0 ; }")
+	nft("add rule ip loss out ip daddr " + w.IP("e3") + " tcp flags syn drop")
 	statuses := make(chan int, 1)
 	go func() { // it ends with e1, at the latest
 		status, _, _ := e1.Do("POST", "/-/call/one/", nil, strings.NewReader(harness.Prose(20_000)))
@@ -66,7 +66,7 @@ func TestCallOutlivesLostReset(t *testing.T) {
 	w.Cut("e1", "e2")
 	timing.Eventually(t, "the relay gives up", givesUp)
 	w.Heal("e1", "e2")
-	w.Sh(nft + "delete table ip loss")
+	nft("delete table ip loss")
 	select {
 	case status := <-statuses:
 		if status != http.StatusBadGateway {
