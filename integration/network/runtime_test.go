@@ -3,7 +3,9 @@
 package network
 
 import (
+	"errors"
 	"net/http"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -61,7 +63,11 @@ func TestCallOutlivesLostReset(t *testing.T) {
 		if givesUp() == nil { // this test was too slow to cut in time
 			return nil
 		}
-		return harness.Holds(w.Sh("ip netns exec %s ss -tn state syn-sent", w.Namespace("e2")), w.IP("e3"))
+		sockets := w.Sh("ip netns exec %s ss -Htn state established", w.Namespace("e2"))
+		if !regexp.MustCompile(`(?m)^\d{5} `).MatchString(sockets) { // the first column counts unread bytes
+			return errors.New(sockets)
+		}
+		return nil
 	})
 	w.Cut("e1", "e2")
 	timing.Eventually(t, "the relay gives up", givesUp)
