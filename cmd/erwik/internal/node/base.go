@@ -62,11 +62,15 @@ func (s *Config) dialSelf(ctx context.Context, address string) (net.Conn, error)
 // capabilityRecords begins the paths of activations, one of which precedes the first access rule.
 const capabilityRecords = ".erwik/records/capability/"
 
+// noteRecords begins the paths of the notes that are saved with audited changes. A save is urgent only if all its
+// commits are, so a note must not hold back the removal of a user, and lets no other change through.
+const noteRecords = ".erwik/records/note/"
+
 func (n *Node) openStore() (err error) {
 	s := &n.cfg
 	n.store, err = storage.Open(storage.Config{
 		Dir: s.Data, Name: s.Name, Logger: n.log, Damaged: n.reportDamage, Fatal: s.Fatal, Quota: s.hosting.quota,
-		Urgent: []string{directory.RecordPrefix, capabilityRecords}, Bulk: true,
+		Urgent: []string{directory.RecordPrefix, capabilityRecords, noteRecords}, Bulk: true,
 	})
 	if err != nil {
 		return ExplainData(s.Data, err)
