@@ -3,6 +3,8 @@
 package network
 
 import (
+	"bufio"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -98,13 +100,23 @@ func TestMessagesHaveLimits(t *testing.T) {
 		conn.SubscribeSync(fmt.Sprint("s.", i))
 	}
 	harness.NoError(t, conn.Flush(), harness.Holds(conn.LastError(), "maximum subscriptions"))
-	raw("SUB flood 1\r\n")
+	dead := bufio.NewScanner(raw("SUB flood 1\r\nPING\r\n"))
+	for dead.Text() != "PONG" { // after that it has its subscription, and reads no more
+		if !dead.Scan() {
+			t.Fatalf("the subscriber got no PONG: %v", dead.Err())
+		}
+	}
 	_, _, slow := n.ListenHTTP("", "flood", "")
 	for range 120 {
 		harness.NoError(t, conn.Publish("flood", []byte(strings.Repeat("x", 500_000))))
 	}
 	harness.NoError(t, harness.Holds(endOf(slow), "too slow"))
-	timing.Eventually(t, "the dead subscriber is logged", func() error { return harness.Holds(n.Log, "Slow Consumer") })
+	timing.Eventually(t, "the dead subscriber is logged", func() error {
+		if log := n.Log.String(); !strings.Contains(log, "Slow Consumer") {
+			return errors.New(log)
+		}
+		return nil
+	})
 
 	n.MustOperate("topic", "keep", "small.>", "--max-bytes", "4KiB")
 	n.WantRefusal("overlaps", "topic", "keep", "small.a")
