@@ -57,6 +57,11 @@ func (t Topology) Neighbors() []api.Neighbor {
 // Bans lists all bans, including void ones.
 func (t Topology) Bans() []api.Ban { return t.node.bans() }
 
+// Holds reports whether another node is known to hold a commit. Only neighbors tell that.
+func (t Topology) Holds(node storage.NodeID, log storage.LogID, sequence uint64) bool {
+	return readCore(t.node, func(c *mesh.Core) bool { return c.Holds(node, log, sequence) })
+}
+
 // Story is [Node.Story].
 func (t Topology) Story(h storage.Hash) (api.Story, bool) { return t.node.story(h) }
 

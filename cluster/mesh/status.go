@@ -271,6 +271,12 @@ func (c *Core) Spread(id storage.LogID, sequence uint64) (have, of int) {
 	return have, of
 }
 
+// Holds reports whether another node is known to hold a commit.
+func (c *Core) Holds(node storage.NodeID, id storage.LogID, sequence uint64) bool {
+	n, l := c.table.byID[node], c.vector.byID[id]
+	return n != nil && l != nil && n.holding(l) >= sequence
+}
+
 // VectorHash is equal on nodes that hold the same commits.
 func (c *Core) VectorHash() uint64 { return c.vector.sum }
 

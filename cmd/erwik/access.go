@@ -66,7 +66,7 @@ func (c adminCall) changeGroup(request api.GroupRequest) error {
 func (a *app) accessCommand() *cobra.Command {
 	list := a.forAdmin(&cobra.Command{Use: "ls", Short: "List the rules", Args: cobra.NoArgs}, func(c adminCall) error {
 		return printList(c, "access/rules", "FOLDER\tREAD\tWRITE", func(r api.Rule) []string {
-			a.warnAbout(r)
+			a.printWarnings(r.Warnings)
 			return []string{r.Folder, r.Read, r.Write}
 		})
 	})
@@ -101,12 +101,14 @@ wiki; the longest matching folder wins. Admins may always read and write.`,
 		if err != nil {
 			return err
 		}
-		defer a.warnAbout(rule)
+		defer a.reportBelongings(rule)
 		return a.print(raw, "%s: read %s; write %s\n", rule.Folder, rule.Read, rule.Write)
 	})
 	c.Flags().StringSliceVar(&request.Read, "read", nil, "who may read")
 	c.Flags().StringSliceVar(&request.Write, "write", nil, "who may write, if they may read and their role allows it")
 	c.Flags().BoolVar(&request.Confirm, "yes", false, "accept that the first rule shuts out older releases; a new wiki does not ask")
+	c.Flags().BoolVar(&request.Attachments, "attachments", false, "move files that lie outside the rule below their pages")
+	c.Flags().BoolVar(&request.CloseOld, "close-old", false, "close the old names of its pages and files, which hides their old revisions")
 	return c
 }
 
@@ -120,9 +122,19 @@ func (a *app) agrees(warning string) bool {
 	return strings.HasPrefix(strings.ToLower(answer), "y")
 }
 
-func (a *app) warnAbout(rule api.Rule) {
-	for _, warning := range rule.Warnings {
-		fmt.Fprintln(a.stderr, "warning:", warning)
+// reportBelongings says what a new rule has not reached, and how it can.
+func (a *app) reportBelongings(rule api.Rule) {
+	if len(rule.Moved) > 0 {
+		fmt.Fprintln(a.stderr, "files were moved to", words.List(rule.Moved))
+	}
+	if len(rule.Closed) > 0 {
+		fmt.Fprintln(a.stderr, "old names were closed:", words.List(rule.Closed))
+	}
+	a.printWarnings(rule.Warnings)
+	if len(rule.Movable) > 0 {
+		fmt.Fprintln(a.stderr, "to move the files below their pages and close old names, repeat this with --attachments --close-old")
+	} else if len(rule.Closable) > 0 {
+		fmt.Fprintln(a.stderr, "to close the old names, repeat this with --close-old")
 	}
 }
 

@@ -20,7 +20,13 @@ import (
 
 // api returns the client for the node. Without an operator key, it sends the edit token.
 func (a *app) api(key string) *apiclient.Client {
-	return &apiclient.Client{URL: a.node, Key: cmp.Or(key, a.getenv("ERWIK_EDIT_TOKEN")), Advise: a.hint, Outdated: a.warnOfLag}
+	return &apiclient.Client{URL: a.node, Key: cmp.Or(key, a.getenv("ERWIK_EDIT_TOKEN")), Advise: a.hint, Outdated: a.warnOfLag, Warn: a.printWarnings}
+}
+
+func (a *app) printWarnings(warnings []string) {
+	for _, warning := range warnings {
+		fmt.Fprintln(a.stderr, "warning:", warning)
+	}
 }
 
 // warnOfLag says once that a node is catching up, if that concerns what was read at a path of the API.

@@ -41,11 +41,16 @@ func (a *app) webhookAdd() *cobra.Command {
 	c := &cobra.Command{Use: "add URL", Short: "Add a webhook, and print the secret that signs it", Args: cobra.ExactArgs(1)}
 	c.Flags().StringVar(&request.Folder, "folder", "/", "send only what happens in this folder")
 	c.Flags().StringVar(&request.Format, "format", "", "json (the default), or a line for a chat: slack (also Mattermost) or discord")
+	c.Flags().BoolVar(&request.SkipClosed, "skip-closed", false, "leave out closed pages and folders, also those that are closed later")
 	return a.forAdmin(c, func(c adminCall) error {
 		request.URL = c.args[0]
 		hook, raw, err := apiclient.Send[api.Webhook](c.ctx, c.client, http.MethodPost, "webhooks", request)
 		if err != nil {
 			return err
+		}
+		a.printWarnings(hook.Warnings)
+		if len(hook.Warnings) > 0 && !hook.SkipClosed {
+			fmt.Fprintf(a.stderr, "to leave them out: erwik webhook rm %s; then add it with --skip-closed\n", hook.ID)
 		}
 		return a.print(raw, "%s\n", hook.Secret)
 	})
@@ -58,6 +63,9 @@ func (c adminCall) listWebhooks() error {
 		last := describeDelivery(w.Last)
 		if w.Gone {
 			last = "stopped; " + last
+		}
+		if w.SkipClosed {
+			w.Folder += " (skips closed)"
 		}
 		return []string{w.ID, w.Folder, w.URL, w.Format, strconv.Itoa(w.Waiting), strconv.Itoa(w.Refused), last}
 	})

@@ -151,12 +151,13 @@ func (a *app) pageRemove() *cobra.Command {
 
 func (a *app) pageMove() *cobra.Command {
 	var e editFlags
-	var yes, attachments, closeOld bool
+	var yes, attachments, closeOld, withFiles, withRule bool
 	c := e.add(a, a.client(&cobra.Command{
 		Use: "mv FROM TO", Short: "Rename a page", Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			body := api.MoveRequest{From: args[0], To: args[1], Author: e.author, Summary: e.summary, Confirm: yes}
 			body.Attachments, body.CloseOld = attachments, closeOld
+			body.WithFiles, body.WithRule = withFiles, withRule
 			if c.Flags().Changed("base") {
 				base, err := a.fullHashes(c, args[0], e.base)
 				if err != nil {
@@ -171,6 +172,7 @@ func (a *app) pageMove() *cobra.Command {
 			if len(moved.Rules) > 0 {
 				fmt.Fprintf(a.stderr, "access rules were copied to %s\n", words.List(moved.Rules))
 			}
+			a.printWarnings(moved.Warnings)
 			for _, name := range moved.Accepted {
 				a.warnOfMerge(name, []string{"nobody had checked it, and the move has ended its notice"})
 			}
@@ -179,6 +181,8 @@ func (a *app) pageMove() *cobra.Command {
 	}))
 	c.Flags().BoolVar(&yes, "yes", false, "move it even if that changes who can read")
 	c.Flags().BoolVar(&attachments, "attachments", false, "take its attachments along into a closed folder")
+	c.Flags().BoolVar(&withFiles, "with-files", false, "take the files along that lie directly below the page, as the browser does")
+	c.Flags().BoolVar(&withRule, "with-rule", false, "take the access rule along that the page has of its own")
 	c.Flags().BoolVar(&closeOld, "close-old", false, "give the old name the new one's rule, which hides the old revisions (admins)")
 	return c
 }

@@ -30,6 +30,9 @@ type MoveRequest struct {
 	Attachments bool `json:"attachments,omitempty"`
 	// CloseOld gives the old name the rule of the new one, which hides the old revisions. It is for admins.
 	CloseOld bool `json:"close_old,omitempty"`
+	// WithFiles takes the files along that lie directly below the page, and WithRule the rule that it has of its own.
+	WithFiles bool `json:"with_files,omitempty"`
+	WithRule  bool `json:"with_rule,omitempty"`
 }
 
 // RevertRequest is the body of POST revert.
@@ -75,6 +78,9 @@ type Moved struct {
 	Rules   []string      `json:"rules,omitempty"` // folders that got a copy of a rule
 	// Accepted are the moved or updated pages whose merge was to be checked, and now shows no notice.
 	Accepted []string `json:"accepted,omitempty"`
+	// Left are the files that stay, although they lie below the old name, or keep readers that their page has lost.
+	Left     []string `json:"left,omitempty"`
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // ConvertRequest is the body of POST convert.

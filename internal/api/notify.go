@@ -17,15 +17,20 @@ type WebhookRequest struct {
 	URL    string `json:"url" jsonschema:"required"`
 	Folder string `json:"folder,omitempty"` // empty: the whole wiki
 	Format string `json:"format,omitempty"` // empty: json
+	// SkipClosed leaves out the pages that some readers of the top of the wiki may not read.
+	SkipClosed bool `json:"skip_closed,omitempty"`
 }
 
 // Webhook is an address that gets each [Activity] in a folder.
 type Webhook struct {
-	ID     string `json:"id"`
-	URL    string `json:"url"`
-	Folder string `json:"folder"`
-	Format string `json:"format"`
-	Secret string `json:"secret,omitempty"` // only in the response that creates it
+	ID         string `json:"id"`
+	URL        string `json:"url"`
+	Folder     string `json:"folder"`
+	Format     string `json:"format"`
+	SkipClosed bool   `json:"skip_closed,omitempty"`
+	// Secret and Warnings are only in the response that creates it.
+	Secret   string   `json:"secret,omitempty"`
+	Warnings []string `json:"warnings,omitempty"`
 	// The rest is about the node that responds. Each node sends the events of the edits that it has taken.
 	Waiting int      `json:"waiting"`
 	Refused int      `json:"refused"`        // events that are set aside

@@ -33,6 +33,8 @@ type Client struct {
 	Advise func(p *api.Problem, method, path string) string
 	// Outdated, if not nil, gets the path of each read that the node has marked as perhaps incomplete or old.
 	Outdated func(path string)
+	// Warn, if not nil, gets what the node says in [api.WarningHeader].
+	Warn func(warnings []string)
 }
 
 // Request is a request whose body or response is a stream.
@@ -58,6 +60,9 @@ func (c *Client) Open(ctx context.Context, request Request) (*http.Response, err
 	}
 	if c.Outdated != nil && r.Method == http.MethodGet && response.Header.Get(api.OutdatedHeader) != "" {
 		c.Outdated(request.Path)
+	}
+	if c.Warn != nil {
+		c.Warn(api.Warnings(response.Header))
 	}
 	if response.StatusCode/100 == 2 {
 		return response, nil

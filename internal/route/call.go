@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 )
 
@@ -31,6 +32,7 @@ type Call struct {
 
 	principal  Principal
 	identified bool
+	onSuccess  func(Call) // see [Handler.OnSuccess]
 }
 
 // As returns the call with a principal that is known already.
@@ -122,3 +124,16 @@ func LocalPath(path string) string {
 
 // NoStore keeps the response out of caches.
 func (c Call) NoStore() { c.W.Header().Set("Cache-Control", "no-store") }
+
+// Warn adds warnings to a response that has no field for them; see [api.WarningHeader].
+func (c Call) Warn(warnings ...string) {
+	for _, warning := range warnings {
+		api.AddWarning(c.W.Header(), warning)
+	}
+}
+
+func (c Call) succeed() {
+	if c.onSuccess != nil {
+		c.onSuccess(c)
+	}
+}

@@ -43,6 +43,16 @@ func (h Handler) Accepts(request []Body) Handler {
 	return h
 }
 
+// OnSuccess returns a handler of [JSON], [Returns] or [NoContent] that calls fn between its work and its response.
+func (h Handler) OnSuccess(fn func(Call)) Handler {
+	serve := h.Serve
+	h.Serve = func(c Call) error {
+		c.onSuccess = fn
+		return serve(c)
+	}
+	return h
+}
+
 // JSON decodes the request body, refusing unknown fields, and responds with the result.
 func JSON[Request, Response any](serve func(Call, Request) (Response, error)) Handler {
 	return Returns(func(c Call) (response Response, err error) {
@@ -61,6 +71,7 @@ func Returns[Response any](serve func(Call) (Response, error)) Handler {
 		if err != nil {
 			return err
 		}
+		c.succeed()
 		return c.Host.WriteJSON(c.W, c.R, http.StatusOK, response)
 	}}
 }
@@ -70,6 +81,7 @@ func NoContent(serve Func) Handler {
 	return Handler{Serve: func(c Call) error {
 		err := serve(c)
 		if err == nil {
+			c.succeed()
 			c.W.WriteHeader(http.StatusNoContent)
 		}
 		return err

@@ -31,6 +31,9 @@ type Rulebook interface {
 	// Follow plans copies of the rules at and below a folder that the caller may read, unless its new name has
 	// rules there. It returns the folders that get them.
 	Follow(from, to string) (copies []string, err error)
+	// Keep plans a copy of the rule that a name has of its own, unless the new name has one. If the caller could
+	// set it, it holds as it is; otherwise it only narrows, as those of Follow do.
+	Keep(from, to string) (planned bool, err error)
 	// Hide plans that an old name, and all below it, is closed to those who may not read the new one.
 	Hide(old, renamed string) error
 	// Save writes what was planned. Each later save of this node follows it in the log.

@@ -250,12 +250,13 @@ func (h *Handler) Move(w http.ResponseWriter, r *http.Request) error {
 		From: body.From, To: body.To, Base: e.Base, Author: body.Author, Summary: body.Summary,
 		UpdateLinks: body.UpdateLinks == nil || *body.UpdateLinks, DryRun: body.DryRun,
 		Confirm: body.Confirm, Attachments: body.Attachments, CloseOld: body.CloseOld,
+		WithFiles: body.WithFiles, WithRule: body.WithRule,
 	})
 	if err != nil {
 		return err
 	}
 	answer := api.Moved{From: body.From, Path: string(moved.Name), Pages: moved.Pages, Files: moved.Files, Updated: api.Map(moved.Updated, func(n page.Name) string { return string(n) })}
-	answer.Rules = moved.Rules
+	answer.Rules, answer.Left, answer.Warnings = moved.Rules, moved.Left, moved.Warnings
 	for _, name := range moved.Accepted {
 		answer.Accepted = append(answer.Accepted, string(name))
 	}

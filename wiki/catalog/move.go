@@ -27,6 +27,12 @@ type Move struct {
 	Attachments bool
 	// CloseOld gives the old name the rule of the new one, which hides the old revisions. Only admins may.
 	CloseOld bool
+	// WithFiles takes the files along that lie directly below a page. Attachments then go below their pages, too.
+	WithFiles bool
+	// WithRule gives the new name the rule that the old one has of its own.
+	WithRule bool
+	// Interactive says that a person can be asked. What is otherwise a warning about readers then needs Confirm.
+	Interactive bool
 }
 
 // Moved describes what a move has changed, or would change.
@@ -39,6 +45,10 @@ type Moved struct {
 	Commit  *storage.Commit // of the first moved page; nil for a dry run
 	// Accepted are the moved or updated pages that had [page.View.Warnings], by their new names. The move has ended those.
 	Accepted []page.Name
+	// Left are the files that stay, although they lie below the old name, or keep readers that their page has lost.
+	Left []string
+	// Warnings say in English who still gets the text, or gets it now, against the rule of the new name.
+	Warnings []string
 }
 
 // Move renames a page or folder, and changes the links to it. Old addresses lead to the new

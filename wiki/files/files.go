@@ -69,13 +69,28 @@ func (h *Handler) Get(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if !f.Live {
-		return h.missingFile(w, r, f)
+		return h.goneFile(w, r, f)
 	}
 	w.Header()["Cache-Control"] = server.ValueNoCache
 	if query.Has("thumbnail") {
 		return h.sendThumbnail(w, r, name, f.Shown)
 	}
 	return h.sendFile(w, r, name, f.Shown)
+}
+
+// goneFile leads to the present name of a renamed file. As for pages, programs that ask for JSON get an error instead.
+func (h *Handler) goneFile(w http.ResponseWriter, r *http.Request, f *page.File) error {
+	to := h.Pages.RenamedTo(page.Name(f.Name.Shown()))
+	if to == "" || strings.HasPrefix(r.Header.Get("Accept"), "application/json") {
+		return h.missingFile(w, r, f)
+	}
+	target := markdown.URL(string(to))
+	if r.URL.RawQuery != "" {
+		target += "?" + r.URL.RawQuery
+	}
+	w.Header()["Cache-Control"] = server.ValueNoCache
+	http.Redirect(w, r, target, http.StatusTemporaryRedirect)
+	return nil
 }
 
 // fileTag is the entity tag of a revision of a file.

@@ -251,7 +251,7 @@ func (h *Handler) NewPage(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	if beside, err := page.ParseName(r.URL.Query().Get("beside")); err == nil && show.Name == "" {
-		show.Name = h.uploadFolder(beside) // which has the same readers
+		show.Name = h.siblingFolder(beside) // which has the same readers
 		if h.Catalog.Count(string(beside)) > 0 {
 			show.Name = string(beside) + "/"
 		}
@@ -341,9 +341,14 @@ func (h *Handler) whyNotMoved(err error, to string) *web.Notice {
 	return nil
 }
 
-// movePage serves GET /{page}?move, the question for the new name. refusal is why the last answer was
-// refused, or nil; see whyNotMoved.
-func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, name page.Name, to string, refusal error) error {
+// refusedMove is the last answer to the question for a new name. It is zero before the first.
+type refusedMove struct {
+	why  error // see whyNotMoved
+	form url.Values
+}
+
+// movePage serves GET /{page}?move, the question for the new name.
+func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, name page.Name, to string, last refusedMove) error {
 	p, err := h.Pages.Page(r.Context(), name)
 	if err != nil {
 		return err
@@ -355,11 +360,17 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, name page.Nam
 	show := &web.Move{Chrome: h.pageChrome(r, name, "move"), Base: JoinBase(p.Heads), To: to, Below: below, IsFolder: !p.Live}
 	show.Chrome.Asks = true
 	status := http.StatusOK
-	if notice := h.whyNotMoved(refusal, to); notice != nil {
+	if notice := h.whyNotMoved(last.why, to); notice != nil {
 		status, show.Notices = http.StatusConflict, []web.Notice{*notice}
 	}
-	if change, ok := errors.AsType[*scoped.ChangeError](refusal); ok {
+	if change, ok := errors.AsType[*scoped.ChangeError](last.why); ok {
 		show.Confirm, show.Attachments, show.CanHide = true, change.Attachments, change.CanHide
+	}
+	if readers, err := h.Readers.Plan(); err == nil {
+		show.HasRule = p.Live && readers.HasRule(string(name))
+	}
+	if last.form != nil {
+		show.LeavesRule, show.LeavesBelow = !last.form.Has("rule"), !last.form.Has("below")
 	}
 	links, next, err := h.Catalog.Backlinks(r.Context(), string(name), "", shownUpdated)
 	if err != nil {

@@ -106,7 +106,7 @@ func (h *Handler) fillOld(r *http.Request, show *web.Edit, name page.Name, rev s
 // editor is the empty editor of a page.
 func (h *Handler) editor(r *http.Request, p *page.Page) *web.Edit {
 	show := &web.Edit{Chrome: h.pageChrome(r, p.Name, "edit"), Base: JoinBase(p.Heads), Heading: h.Lang.T("Edit %s", p.Name)}
-	show.Chrome.Editor, show.Uploads, show.Login = true, h.uploadFolder(p.Name), h.Principal.User
+	show.Chrome.Editor, show.Uploads, show.Login = true, string(p.Name)+"/", h.Principal.User
 	if !p.Live {
 		show.Heading, show.Chrome.Missing = h.Lang.T("Create %s", p.Name), true
 	}
@@ -255,7 +255,7 @@ func (h *Handler) actOnce(w http.ResponseWriter, r *http.Request, f *pageForm) e
 			f.name = present
 			err := h.rename(w, r, catalog.Move{From: f.moved(), To: back, UpdateLinks: true, Retitle: true, Author: e.Author, Summary: e.Summary})
 			if errors.Is(err, server.ErrReadersChange) {
-				return h.movePage(w, r, f.name, back, err)
+				return h.movePage(w, r, f.name, back, refusedMove{err, f.values})
 			}
 			return err
 		}
@@ -268,9 +268,10 @@ func (h *Handler) actOnce(w http.ResponseWriter, r *http.Request, f *pageForm) e
 		err := h.rename(w, r, catalog.Move{
 			From: f.moved(), To: to, Base: e.Base, UpdateLinks: !f.values.Has("keep_links"), Retitle: true, Author: e.Author, Summary: e.Summary,
 			Confirm: f.values.Get("confirm") == to, Attachments: f.values.Has("attachments"), CloseOld: f.values.Has("close_old"),
+			WithRule: f.values.Has("rule"),
 		})
 		if h.whyNotMoved(err, to) != nil {
-			return h.movePage(w, r, f.name, to, err)
+			return h.movePage(w, r, f.name, to, refusedMove{err, f.values})
 		}
 		return err
 	}
@@ -281,6 +282,7 @@ func (h *Handler) actOnce(w http.ResponseWriter, r *http.Request, f *pageForm) e
 func (h *Handler) rename(w http.ResponseWriter, r *http.Request, m catalog.Move) error {
 	below := strings.HasSuffix(m.From, "/")
 	joins := below && h.Catalog.Count(strings.Trim(m.To, "/")) > 0
+	m.WithFiles, m.Interactive = true, true
 	moved, err := h.Move(w, r, m)
 	if err != nil {
 		return err

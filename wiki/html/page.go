@@ -58,7 +58,7 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 	case query.Has("delete"):
 		return h.deletePage(w, r, name, http.StatusOK)
 	case query.Has("move"):
-		return h.movePage(w, r, name, cmp.Or(query.Get("to"), string(name)), nil)
+		return h.movePage(w, r, name, cmp.Or(query.Get("to"), string(name)), refusedMove{})
 	case query.Has("history"):
 		return h.historyPage(w, r, name)
 	case query.Has("diff"):

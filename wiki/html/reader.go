@@ -92,8 +92,8 @@ func (h *Handler) Authorize(w http.ResponseWriter, r *http.Request, form url.Val
 
 func loginURL(next string) string { return "/-/login?" + url.Values{"next": {next}}.Encode() }
 
-// uploadFolder returns where files go that are dropped on a page: beside it, unless other rules hold there.
-func (h *Handler) uploadFolder(name page.Name) string {
+// siblingFolder returns where a page goes that is begun from another: beside it, unless other rules hold there.
+func (h *Handler) siblingFolder(name page.Name) string {
 	folder := name.Folder()
 	if h.Audience(folder) != h.Audience(string(name)) || !h.Principal.Writes.Has(folder) {
 		folder = string(name)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/lineage"
@@ -52,7 +53,7 @@ func (s *Service) renamesBy(h storage.Hash) ([]*lineage.Rename, error) {
 // Leads reports whether the address of a page or file shows one: it exists, or was renamed.
 func (s *Service) Leads(name string) bool { return s.Exists(name) || len(s.renamed(Name(name))) > 0 }
 
-// RenamedTo returns the name under which readers find a page that was renamed, or "".
+// RenamedTo returns the name under which readers find a page or file that was renamed, or "".
 func (s *Service) RenamedTo(old Name) Name {
 	if to := s.renamed(old); len(to) == 1 {
 		return to[0]
@@ -62,6 +63,12 @@ func (s *Service) RenamedTo(old Name) Name {
 
 // renamed returns the pages to which an old name leads.
 func (s *Service) renamed(old Name) []Name {
+	if strings.HasPrefix(string(old), FilesFolder) {
+		if file := s.renamedFile(string(old)); file != "" {
+			return []Name{file}
+		}
+		return nil
+	}
 	heads, err := s.store.Heads(old.Path())
 	if err != nil || len(heads) == 0 || hasText(heads) {
 		return nil

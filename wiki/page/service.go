@@ -220,10 +220,10 @@ func hashes(heads []storage.Head) []storage.Hash {
 	return out
 }
 
-// Holds reports whether this node has a revision of the page, live or deleted. It reads
-// only the heads.
+// Holds reports whether this node has a revision of the page, or of a file named below [FilesFolder], live or
+// deleted. It reads only the heads.
 func (s *Service) Holds(name Name) bool {
-	heads, err := s.store.Heads(name.Path())
+	heads, err := s.store.Heads(pathOf(string(name)))
 	return err == nil && len(heads) > 0
 }
 

@@ -76,6 +76,9 @@ type Move struct {
 	IsFolder    bool     // there is no page of this name, only a folder
 	Updated     []ListItem
 	MoreUpdated string // that there are more, or empty
+	HasRule     bool   // the page has one of its own
+	// LeavesRule and LeavesBelow keep what a refused form has chosen, because its question was about that move.
+	LeavesRule, LeavesBelow bool
 }
 
 // Confirm asks whether a form may change who can read.

@@ -57,7 +57,7 @@ func TestBadInputChangesNothing(t *testing.T) {
 		return Failure(a.Accounts.AddUser(ctx, ByOperator, api.UserRequest{Name: name, Role: role, Password: password}))
 	}
 	rule := func(folder, who string, confirm bool) error {
-		return Failure(a.Rules.SetRule(ctx, ByOperator, api.RuleRequest{Folder: folder, Read: []string{directory.Users}, Write: strings.Fields(who), Confirm: confirm}))
+		return Failure(a.SetRule(api.RuleRequest{Folder: folder, Read: []string{directory.Users}, Write: strings.Fields(who), Confirm: confirm}))
 	}
 	for text, err := range map[string]error{
 		`"ANN" already`:      add("ANN", api.RoleReader, GoodPassword),
@@ -71,7 +71,7 @@ func TestBadInputChangesNothing(t *testing.T) {
 		`no user "kim"`:      rule("Pay", "kim", true),
 		"write: name 1":      rule("Pay", "", true),
 		"folder: it is":      rule("", "ann", true),
-		"no rule":            a.Rules.RemoveRule(ctx, ByOperator, "Pay"),
+		"no rule":            a.RemoveRule("Pay"),
 		`no user "zed"`:      a.Accounts.ChangeGroup(ctx, ByOperator, "crew", api.GroupRequest{Add: []string{"ann", "zed"}}),
 		"no address":         Failure(a.Accounts.SetUser(ctx, ByOperator, "ann", api.UserRequest{Role: api.RoleAdmin, Email: new("a@b\r\nBcc: c@d")})),
 		"more than the role": Failure(a.Accounts.NewToken(ctx, ByOperator, "ann", api.TokenRequest{Scope: "admin"})),

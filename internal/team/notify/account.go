@@ -40,7 +40,7 @@ func (s *Sender) noteDropped(count int) {
 	s.troubles.dropped, s.troubles.droppedAt = s.troubles.dropped+count, time.Now()
 }
 
-// Findings reports recipients that cannot be reached, and notifications that were lost.
+// Findings reports recipients that cannot be reached or get closed pages, and notifications that were lost.
 func (s *Sender) Findings() (all []api.Finding) {
 	add := func(level, text, do string) {
 		all = append(all, api.Finding{Level: level, About: "notifications", Text: text, Do: do})
@@ -65,6 +65,7 @@ func (s *Sender) Findings() (all []api.Finding) {
 			s.examine(q, add)
 		}
 	}
+	s.examineClosed(add)
 	if time.Since(t.droppedAt) < dropMemory {
 		add(api.LevelNote, fmt.Sprintf("%d were dropped as too many or too old, the last %s ago", t.dropped, words.Duration(time.Since(t.droppedAt))),
 			"the log names their recipients")

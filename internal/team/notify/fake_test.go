@@ -64,6 +64,7 @@ func newWorld(t *testing.T, m Mail) *world {
 
 func (w *world) open(m Mail) {
 	cfg := Config{Store: w.store, Wiki: w, Mail: m, Site: "Club", URL: "https://club.example"}
+	cfg.Rules = func() (route.Rulebook, error) { return noRules{}, nil }
 	cfg.Logger = slog.New(slog.DiscardHandler)
 	sender, err := Open(cfg)
 	if err != nil {
@@ -213,3 +214,12 @@ func (w *world) PagesOf(a api.Activity) ([]string, error) {
 }
 
 func (*world) DisplayName(user string) string { return map[string]string{"zoe": "Zoë Müller"}[user] }
+
+// noRules is the rulebook of an open wiki. The tests of whole nodes have closed folders.
+type noRules struct{ route.Rulebook }
+
+func (noRules) Compare(_, _ string) route.ReaderChange { return route.ReaderChange{} }
+
+func (noRules) Readers(string) []string { return nil }
+
+func (noRules) Folders() []string { return nil }

@@ -61,6 +61,7 @@ type Config struct {
 	Mail       Mail
 	Site, URL  string // of the wiki, for mails and links
 	NoWebhooks bool
+	Rules      func() (route.Rulebook, error) // all of them
 	Logger     *slog.Logger
 }
 
@@ -69,6 +70,7 @@ type Sender struct {
 	Config
 	webhooks *record.Table[webhook]
 	chats    *record.Table[webhook]
+	filtered *record.Table[webhook]
 	client   *webhookClient
 	mailer   *mailer // nil without a server
 	outbox   *outbox
@@ -98,20 +100,21 @@ func Open(cfg Config) (*Sender, error) {
 	}
 	s.webhooks = record.Open[webhook](cfg.Store, hookType)
 	s.chats = record.Open[webhook](cfg.Store, chatType)
+	s.filtered = record.Open[webhook](cfg.Store, filteredType)
 	return s, nil
 }
 
 // Close must follow the end of Run.
 func (s *Sender) Close() error {
 	s.client.close()
-	return errors.Join(s.webhooks.Close(), s.chats.Close())
+	return errors.Join(s.webhooks.Close(), s.chats.Close(), s.filtered.Close())
 }
 
 // Run sends until ctx ends. Without mail and webhooks, it only waits for the first webhook.
 func (s *Sender) Run(ctx context.Context) {
 	senders := task.NewGroup(ctx)
 	defer senders.Close()
-	wake := task.On(s.webhooks.Changed, s.chats.Changed, s.wake.Changed)
+	wake := task.On(s.webhooks.Changed, s.chats.Changed, s.filtered.Changed, s.wake.Changed)
 	loop := task.Loop{What: "queue notifications", Logger: s.Logger, Every: pollEvery, Wake: wake}
 	loop.Run(ctx, func(ctx context.Context) error {
 		hooks, err := s.forgetRemovedHooks()
@@ -186,7 +189,10 @@ func (s *Sender) enqueue(activities []api.Activity, position uint64) error {
 	}
 	added := map[recipient][]api.Activity{}
 	for id, hook := range hooks {
-		added[recipient{Webhook: id}] = slices.DeleteFunc(slices.Clone(activities), hook.ignores)
+		added[recipient{Webhook: id}] = slices.DeleteFunc(slices.Clone(activities), func(a api.Activity) bool {
+			withheld, err := s.withholds(hook, a) // sending asks again, and reports the error
+			return hook.ignores(a) || withheld && err == nil
+		})
 	}
 	if s.mailer != nil && len(activities) > 0 {
 		byUser, err := s.Wiki.Distribute(activities)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"crypto/rand"
 	"encoding/base64"
-	"fmt"
 	"maps"
 	"net/http"
 	"net/url"
@@ -20,11 +19,11 @@ import (
 )
 
 // The types of the records of webhooks.
-const hookType, chatType = "webhook", "chat-webhook"
+const hookType, chatType, filteredType = "webhook", "chat-webhook", "filtered-webhook"
 
 // RecordPrefixes begin the paths of the records of webhooks, whose notes are for the audit log.
 func RecordPrefixes() []string {
-	return []string{format.RecordFolder(hookType), format.RecordFolder(chatType)}
+	return []string{format.RecordFolder(hookType), format.RecordFolder(chatType), format.RecordFolder(filteredType)}
 }
 
 // Routes returns the administration of webhooks and mail.
@@ -46,7 +45,7 @@ func (s *Sender) Routes() []route.Route {
 func (s *Sender) describeHook(id string, hook webhook) api.Webhook {
 	q := s.outbox.get(recipient{Webhook: id})
 	return api.Webhook{
-		ID: id, URL: hook.URL, Folder: cmp.Or(hook.Folder, "/"), Format: cmp.Or(hook.Format, api.FormatJSON),
+		ID: id, URL: hook.URL, Folder: cmp.Or(hook.Folder, "/"), Format: cmp.Or(hook.Format, api.FormatJSON), SkipClosed: hook.SkipClosed,
 		Waiting: len(q.Waiting), Refused: len(q.Aside), Gone: q.Gone, Last: q.Last,
 	}
 }
@@ -62,7 +61,7 @@ func (s *Sender) listHooks(route.Call) (api.List[api.Webhook], error) {
 
 func (s *Sender) addHook(c route.Call, request api.WebhookRequest) (api.Webhook, error) {
 	hook := webhook{
-		URL: request.URL, Folder: strings.Trim(request.Folder, "/"), Key: []byte(rand.Text()),
+		URL: request.URL, Folder: strings.Trim(request.Folder, "/"), Key: []byte(rand.Text()), SkipClosed: request.SkipClosed,
 		Owner: c.Principal().User, Since: time.Now().Truncate(time.Second), Origin: cmp.Or(s.URL, c.Origin()),
 	}
 	if request.Format != api.FormatJSON {
@@ -75,7 +74,12 @@ func (s *Sender) addHook(c route.Call, request api.WebhookRequest) (api.Webhook,
 	if err != nil {
 		return api.Webhook{}, err
 	}
+	rules, err := s.Rules()
+	if err != nil {
+		return api.Webhook{}, err
+	}
 	shown := s.describeHook(strings.ToLower(rand.Text()[:10]), hook)
+	shown.Warnings = closedWarnings(rules, hook)
 	shown.Secret = "whsec_" + base64.StdEncoding.EncodeToString(hook.Key)
 	return shown, s.tableOf(hook).PutNoted(c.Context(), shown.ID, hook, hookNote(c, hookAdded, shown.ID, hook))
 }
@@ -86,13 +90,9 @@ const (
 	hookRemoved = "removed the webhook %s for %.200s to %.200s"
 )
 
-// hookNote is the entry of the audit log. It has only the receiver's host, because the rest of a URL is often a secret.
+// hookNote is the entry of the audit log.
 func hookNote(c route.Call, format, id string, hook webhook) record.Note {
-	host := "an invalid address"
-	if target, err := url.Parse(hook.URL); err == nil {
-		host = target.Host
-	}
-	action := i18n.Format(format, id, cmp.Or(hook.Folder, "/"), host)
+	action := i18n.Format(format, id, cmp.Or(hook.Folder, "/"), hook.host())
 	return record.Note{Author: c.Principal().Actor(), Message: action}
 }
 
@@ -173,27 +173,4 @@ func (s *Sender) resend(c route.Call) (api.Webhook, error) {
 	shown := s.describeHook(to.Webhook, hook)
 	s.wake.Notify()
 	return shown, nil
-}
-
-// Warnings names the webhooks that tell of a folder or a part of it, whoever may read it.
-func (s *Sender) Warnings(folder string) (warnings []string) {
-	hooks, err := s.hooks()
-	if err != nil {
-		return []string{fmt.Sprint("the webhooks cannot be read, and may tell of this folder: ", err)}
-	}
-	for _, id := range slices.Sorted(maps.Keys(hooks)) {
-		hook := hooks[id]
-		if !contains(hook.Folder, folder) && !contains(folder, hook.Folder) {
-			continue
-		}
-		host := "its receiver"
-		target, err := url.Parse(hook.URL)
-		if err == nil {
-			host = target.Host // the rest may hold a secret
-		}
-		warnings = append(warnings, fmt.Sprintf(
-			"the webhook %s still sends the page names, summaries and comments of %s to %s; to end that: erwik webhook rm %[1]s",
-			id, cmp.Or(hook.Folder, "/"), host))
-	}
-	return warnings
 }

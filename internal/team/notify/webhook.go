@@ -12,6 +12,7 @@ import (
 	"io"
 	"net/http"
 	"net/netip"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -32,39 +33,54 @@ type webhook struct {
 	Since  time.Time `json:"since"`
 	Format string    `json:"format,omitempty"` // empty for api.FormatJSON
 	Origin string    `json:"origin,omitempty"` // of the wiki, for the links of nodes that have no --url
+
+	SkipClosed bool `json:"skip_closed,omitempty"`
 }
 
 func (w webhook) ignores(a api.Activity) bool {
-	return a.IsMention() || a.Time.Before(w.Since) || !contains(w.Folder, a.Page)
+	return a.IsMention() || a.Time.Before(w.Since) || !route.Contains(w.Folder, a.Page)
 }
 
-// contains reports whether a name is a folder, or lies below it.
-func contains(folder, name string) bool {
-	return folder == "" || slices.Contains(slices.Collect(route.Folders(name)), folder)
-}
-
-// tableOf returns where a webhook is stored. Those for chats have a type of their own: release f1db717 would
-// ignore their format, and post users' text with its mentions.
-func (s *Sender) tableOf(hook webhook) *record.Table[webhook] {
-	if hook.Format == "" {
-		return s.webhooks
+// host is all that messages show of the URL, because the rest is often a secret.
+func (w webhook) host() string {
+	target, err := url.Parse(w.URL)
+	if err != nil {
+		return "an invalid address"
 	}
-	return s.chats
+	return target.Host
 }
 
+// tableOf returns where a webhook is stored. An older node must not find one whose fields it would ignore: release
+// f1db717 would post users' text to a chat with its mentions, and 924e44bb would tell of closed pages.
+func (s *Sender) tableOf(hook webhook) *record.Table[webhook] {
+	switch {
+	case hook.SkipClosed:
+		return s.filtered
+	case hook.Format != "":
+		return s.chats
+	}
+	return s.webhooks
+}
+
+// hooks returns the webhooks that this node serves, by ID.
 func (s *Sender) hooks() (map[string]webhook, error) {
 	if s.NoWebhooks {
 		return nil, nil
 	}
+	return s.storedHooks()
+}
+
+func (s *Sender) storedHooks() (map[string]webhook, error) {
 	plain, plainErr := s.webhooks.All()
 	chats, chatErr := s.chats.All()
+	filtered, filteredErr := s.filtered.All()
 	hooks := map[string]webhook{}
-	for _, r := range slices.Concat(plain, chats) {
+	for _, r := range slices.Concat(plain, chats, filtered) {
 		if len(r.Revoked) == 0 { // a webhook never changes, so a banned node has removed it
 			hooks[r.Key] = r.Value
 		}
 	}
-	return hooks, errors.Join(plainErr, chatErr)
+	return hooks, errors.Join(plainErr, chatErr, filteredErr)
 }
 
 // checkAddress refuses link-local addresses, at which clouds hand out the machine's credentials.
@@ -100,7 +116,15 @@ func (s *Sender) postAll(ctx context.Context, to recipient) {
 		if !exists {
 			return
 		}
-		s.settle(ctx, to, s.post(ctx, hook, q.Waiting[0]))
+		withheld, err := s.withholds(hook, q.Waiting[0])
+		switch {
+		case err != nil:
+			s.settle(ctx, to, failed(err))
+		case withheld:
+			s.settle(ctx, to, attempt{verdict: skipped, count: 1})
+		default:
+			s.settle(ctx, to, s.post(ctx, hook, q.Waiting[0]))
+		}
 	}
 }
 

@@ -21,6 +21,8 @@ type Change struct {
 	Asked *Pair
 	// IsFolder says that Asked is a folder, so that its rules follow it.
 	IsFolder bool
+	// WithRule says that the rule of Asked itself goes along as it is.
+	WithRule bool
 	// IsVacated, if not nil, reports whether detected pairs leave nothing in a folder. Its rules then follow them.
 	IsVacated func(folder string) (bool, error)
 }
@@ -68,6 +70,12 @@ func checkAsked(readers *scoped.Plan, c Change) error {
 			return err
 		}
 	}
+	if c.WithRule {
+		err := readers.Keep(c.Asked.From, c.Asked.To)
+		if err != nil {
+			return err
+		}
+	}
 	changes := changesOf(readers, c.Pairs)
 	if len(changes) == 0 {
 		return nil
@@ -101,7 +109,7 @@ func changesOf(readers *scoped.Plan, pairs []Pair) (all []route.ReaderChange) {
 func followVacated(readers *scoped.Plan, c Change) error {
 	tried := map[Pair]bool{}
 	for _, pair := range c.Pairs {
-		for _, folder := range renamedFolders(pair) {
+		for _, folder := range RenamedFolders(pair) {
 			if tried[folder] {
 				continue
 			}
@@ -118,8 +126,8 @@ func followVacated(readers *scoped.Plan, c Change) error {
 	return nil
 }
 
-// renamedFolders returns the renames of folders that would turn one name into the other, the outermost first.
-func renamedFolders(pair Pair) (folders []Pair) {
+// RenamedFolders returns the renames of folders that would turn one name into the other, the outermost first.
+func RenamedFolders(pair Pair) (folders []Pair) {
 	from := strings.TrimPrefix(pair.From, page.FilesFolder)
 	to := strings.TrimPrefix(pair.To, page.FilesFolder)
 	for path.Base(from) == path.Base(to) {

@@ -117,7 +117,7 @@ func TestRenamedFolders(t *testing.T) {
 		{"A/B", "X/C"}:                         nil,
 		{"A/B", "B"}:                           nil,
 	} {
-		if got := renamedFolders(pair); !slices.Equal(got, want) {
+		if got := RenamedFolders(pair); !slices.Equal(got, want) {
 			t.Errorf("%v is explained by %v, want %v", pair, got, want)
 		}
 	}

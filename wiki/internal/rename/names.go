@@ -22,9 +22,12 @@ func (p *plan) planNames() error {
 	}
 	p.isFolder = !live || from != p.From
 	if p.isFolder {
-		if err := p.movedBelow(from+"/", to+"/"); err != nil {
-			return err
-		}
+		err = p.movedBelow(from+"/", to+"/")
+	} else {
+		err = p.planOwnFiles()
+	}
+	if err != nil {
+		return err
 	}
 	if len(p.names) == 0 {
 		return fmt.Errorf("move %q: %w", p.From, page.ErrNoPage)
@@ -34,20 +37,13 @@ func (p *plan) planNames() error {
 
 // movedBelow finds the new names of all pages and files in a folder.
 func (p *plan) movedBelow(from, to string) error {
-	enter := func(prefix, name string) error {
-		p.names[prefix+name] = prefix + to + name[len(from):]
-		if len(p.names) > maxMoved {
-			return &page.EditError{Field: "from", Why: fmt.Sprintf("the folder holds more than %d pages and files; move its parts", maxMoved)}
-		}
-		return nil
-	}
 	for after := ""; ; {
 		list, next, err := p.wiki.Pages.Pages(from, after, page.MaxList)
 		if err != nil {
 			return err
 		}
 		for _, found := range list {
-			if err := enter("", string(found.Name)); err != nil {
+			if err := p.enter(string(found.Name), to+string(found.Name[len(from):])); err != nil {
 				return err
 			}
 		}
@@ -55,13 +51,29 @@ func (p *plan) movedBelow(from, to string) error {
 			break
 		}
 	}
+	return p.eachFileBelow(from, func(f *page.File) error {
+		return p.enter(f.Name.Shown(), page.FilesFolder+to+string(f.Name[len(from):]))
+	})
+}
+
+// enter notes the new name of a page or file.
+func (p *plan) enter(old, renamed string) error {
+	p.names[old] = renamed
+	if len(p.names) > maxMoved {
+		return &page.EditError{Field: "from", Why: fmt.Sprintf("the folder holds more than %d pages and files; move its parts", maxMoved)}
+	}
+	return nil
+}
+
+// eachFileBelow visits the live files whose names have a prefix.
+func (p *plan) eachFileBelow(prefix string, visit func(*page.File) error) error {
 	for after := ""; ; {
-		list, next, err := p.wiki.Pages.Files(from, after, page.MaxList)
+		list, next, err := p.wiki.Pages.Files(prefix, after, page.MaxList)
 		if err != nil {
 			return err
 		}
 		for _, f := range list {
-			if err := enter(page.FilesFolder, string(f.Name)); err != nil {
+			if err := visit(f); err != nil {
 				return err
 			}
 		}

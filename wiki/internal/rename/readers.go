@@ -5,7 +5,6 @@ import (
 	"maps"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/erwik/erwik/wiki/internal/editkind"
 	"github.com/erwik/erwik/wiki/internal/scoped"
@@ -19,33 +18,62 @@ func (p *plan) planReaders() (err error) {
 	if err != nil {
 		return err
 	}
-	err = Check(p.readers, Change{Pairs: p.pairs(), Asked: &Pair{p.from, p.to}, IsFolder: p.isFolder})
-	refusal, changesReaders := errors.AsType[*scoped.ChangeError](err)
+	err = Check(p.readers, Change{Pairs: p.pairs(), Asked: &Pair{p.from, p.to}, IsFolder: p.isFolder, WithRule: p.WithRule})
+	change, changesReaders := errors.AsType[*scoped.ChangeError](err)
 	if err != nil && !changesReaders {
 		return err
 	}
+	if !changesReaders {
+		change = &scoped.ChangeError{From: p.from, To: p.to, IsRename: true}
+	}
+	if err := p.planBelongings(change); err != nil {
+		return err
+	}
+	change.Webhooks, err = p.readers.NewWebhooks(maps.All(p.names))
+	if err != nil {
+		return err
+	}
+	p.change = change
+	mustAsk := changesReaders || p.Interactive && len(change.Webhooks) > 0
+	if p.Confirm || !mustAsk {
+		return nil
+	}
+	change.CanHide = !p.CloseOld && change.Narrows() && p.readers.MayHide() && p.checkVacated() == nil
+	return change
+}
+
+// planBelongings plans what the request wants for attachments and old names, and notes in change what remains.
+func (p *plan) planBelongings(change *scoped.ChangeError) error {
 	attachments := p.attachments()
-	var left []string
 	if p.Attachments {
 		maps.Copy(p.names, attachments)
 	} else {
-		for _, file := range slices.Sorted(maps.Keys(attachments)) {
-			left = append(left, strings.TrimPrefix(file, page.FilesFolder))
-		}
+		change.Attachments = sortedBare(slices.Collect(maps.Keys(attachments)))
 		clear(attachments)
 	}
+	change.Left = p.leftBehind()
+	earlier, err := p.earlierNames()
+	if err != nil {
+		return err
+	}
 	if p.CloseOld {
-		err = p.hideOld(attachments)
-		if err != nil {
+		if err := p.hideOld(attachments); err != nil {
 			return err
 		}
+		earlier, err = p.hideEarlier(earlier)
+	} else if change.Narrows() {
+		change.OldNames = append(slices.Collect(maps.Keys(attachments)), p.from)
 	}
-	if p.Confirm || !changesReaders {
-		return nil
+	for _, pair := range earlier {
+		change.OldNames = append(change.OldNames, pair.From)
 	}
-	refusal.Attachments = left
-	refusal.CanHide = !p.CloseOld && refusal.Narrows() && p.readers.MayHide() && p.checkVacated() == nil
-	return refusal
+	change.OldNames = sortedBare(change.OldNames)
+	return err
+}
+
+// narrowed returns the moves by which somebody loses the right to read.
+func (p *plan) narrowed() []Pair {
+	return slices.DeleteFunc(p.pairs(), func(pair Pair) bool { return len(p.readers.Compare(pair.From, pair.To).Lose) == 0 })
 }
 
 // isLinkedByOthers reports whether a page that does not move links to a file, even a hidden page.
@@ -56,20 +84,23 @@ func (p *plan) isLinkedByOthers(file string) bool {
 // attachments returns new names for the files that only moving pages link to, and that more people may read
 // than these pages afterwards.
 func (p *plan) attachments() map[string]string {
-	names := map[string]string{}
-	for _, old := range slices.Sorted(maps.Keys(p.names)) {
-		renamed := page.Name(p.names[old])
-		if len(p.readers.Compare(old, string(renamed)).Lose) == 0 {
-			continue
+	names, taken := map[string]string{}, map[string]bool{}
+	for _, target := range p.names {
+		taken[target] = true
+	}
+	for _, pair := range p.narrowed() {
+		renamed := page.Name(pair.To)
+		folder := FolderBeside(p.readers, renamed)
+		if p.WithFiles {
+			folder = string(renamed)
 		}
-		for _, linked := range p.wiki.Links.LinkedFiles(page.Name(old)) {
-			file := string(linked)
-			target := page.FilesFolder + path.Join(FolderBeside(p.readers, renamed), path.Base(file))
+		for _, file := range LiveFilesOf(p.wiki, page.Name(pair.From)) {
+			target := page.FilesFolder + path.Join(folder, path.Base(file))
 			change := p.readers.Compare(file, target)
 			switch {
-			case p.names[file] != "", names[file] != "", !p.wiki.Pages.Exists(file), p.isLinkedByOthers(file):
+			case p.names[file] != "", names[file] != "", taken[target], p.wiki.Pages.Exists(target), p.isLinkedByOthers(file):
 			case len(change.Lose) > 0 && len(change.Gain) == 0 && checkWrite(p.readers, Pair{file, target}) == nil:
-				names[file] = target
+				names[file], taken[target] = target, true
 			}
 		}
 	}
@@ -83,39 +114,6 @@ func FolderBeside(readers *scoped.Plan, name page.Name) string {
 		return string(name)
 	}
 	return name.Folder()
-}
-
-// hideOld plans that the old names get the rules of the new ones.
-func (p *plan) hideOld(attachments map[string]string) error {
-	if err := p.checkVacated(); err != nil {
-		return err
-	}
-	err := p.readers.Hide(p.from, p.to)
-	for old, renamed := range attachments {
-		if err == nil {
-			err = p.readers.Hide(old, renamed)
-		}
-	}
-	return err
-}
-
-// checkVacated returns an error if a rule for the old name would also hold for pages or files that do not move.
-func (p *plan) checkVacated() error {
-	refusal := &page.EditError{Field: "close_old", Why: "the rule would also close what stays below " + p.from}
-	if strings.HasPrefix(p.to, p.from+"/") {
-		return refusal
-	}
-	below := &plan{wiki: p.wiki, names: map[string]string{}}
-	err := below.movedBelow(p.from+"/", p.to+"/")
-	if _, tooMany := errors.AsType[*page.EditError](err); tooMany {
-		return refusal
-	}
-	for name := range below.names {
-		if p.names[name] == "" {
-			return refusal
-		}
-	}
-	return err
 }
 
 // guardSummary gives the default summary to the commits of a step that more people may read than its new name.

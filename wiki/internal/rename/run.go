@@ -29,6 +29,9 @@ type Request struct {
 	Confirm         bool
 	Attachments     bool
 	CloseOld        bool
+	WithFiles       bool
+	WithRule        bool
+	Interactive     bool
 }
 
 // Result has the fields of the released catalog.Moved.
@@ -40,6 +43,8 @@ type Result struct {
 	Rules    []string
 	Commit   *storage.Commit
 	Accepted []page.Name
+	Left     []string
+	Warnings []string
 }
 
 // Wiki is the wiki as the mover may use it.
@@ -57,10 +62,12 @@ type plan struct {
 	from, to string // without slashes
 	isFolder bool
 	readers  *scoped.Plan
-	names    map[string]string  // old names of pages and files, to new ones
-	links    *Relinker          // nil if links stay
-	updated  map[page.Name]bool // pages whose links change, by their new names
-	accepted []page.Name        // see Result
+	names    map[string]string   // old names of pages and files, to new ones
+	links    *Relinker           // nil if links stay
+	updated  map[page.Name]bool  // pages whose links change, by their new names
+	accepted []page.Name         // see Result
+	ownFiles []string            // that stay below the old name
+	change   *scoped.ChangeError // what the move does to readers, also if it needs no confirmation
 }
 
 // Run renames a page or folder, as catalog.Catalog.Move describes.
@@ -69,7 +76,7 @@ func Run(ctx context.Context, w Wiki, r Request) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	concerned := slices.Sorted(maps.Keys(p.names))
+	concerned := slices.SortedFunc(maps.Keys(p.names), pagesFirst)
 	if r.UpdateLinks {
 		p.links = NewRelinker(w, p.names)
 		concerned = append(concerned, p.links.LinkingPages()...)
@@ -92,6 +99,18 @@ func Run(ctx context.Context, w Wiki, r Request) (*Result, error) {
 	result.Updated = slices.Sorted(maps.Keys(p.updated))
 	result.Accepted = slices.Compact(slices.Sorted(slices.Values(p.accepted)))
 	return result, err
+}
+
+// pagesFirst orders names so that the first commit of a move is that of a page.
+func pagesFirst(a, b string) int {
+	isFile := strings.HasPrefix(a, page.FilesFolder)
+	switch {
+	case isFile == strings.HasPrefix(b, page.FilesFolder):
+		return strings.Compare(a, b)
+	case isFile:
+		return 1
+	}
+	return -1
 }
 
 // newPlan finds all that moves, and checks that it may.
@@ -146,7 +165,7 @@ func (p *plan) pairs() []Pair {
 }
 
 func (p *plan) count() *Result {
-	result := &Result{Name: page.Name(p.to), Rules: p.readers.Copies()}
+	result := &Result{Name: page.Name(p.to), Rules: p.readers.Copies(), Left: p.change.Left, Warnings: p.change.Warnings()}
 	for old := range p.names {
 		if strings.HasPrefix(old, page.FilesFolder) {
 			result.Files++

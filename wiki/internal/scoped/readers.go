@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/internal/lib/words"
@@ -21,6 +22,7 @@ import (
 type Readers struct {
 	rules    route.Rules
 	occupied func(folder string) (bool, error)
+	webhooks route.Webhooks // may be nil
 	by       route.Principal
 }
 
@@ -39,8 +41,18 @@ func (r *Readers) For(by route.Principal) *Readers {
 	if r == nil {
 		return nil
 	}
-	return &Readers{r.rules, r.occupied, by}
+	view := *r
+	view.by = by
+	return &view
 }
+
+// MayWrite reports whether the mover may change a name.
+func (r *Readers) MayWrite(name string) bool {
+	return r == nil || !r.by.Accounts || r.by.CanWrite(name)
+}
+
+// IsOccupied reports whether any page or file, hidden or not, has a name or lies below it. r must not be nil.
+func (r *Readers) IsOccupied(name string) (bool, error) { return r.occupied(name) }
 
 // Plan begins a move under the present rules.
 func (r *Readers) Plan() (*Plan, error) {
@@ -133,7 +145,29 @@ func (p *Plan) Follow(from, to string) error {
 	return err
 }
 
-// Copies returns the folders that get a rule by [Plan.Follow].
+// HasRule reports whether a name has a rule of its own.
+func (p *Plan) HasRule(name string) bool { return p.Compare(name, name).From == name }
+
+// Keep lets the rule that a page has of its own follow it, unless the new name has one.
+func (p *Plan) Keep(from, to string) error {
+	if !p.HasRule(from) {
+		return nil
+	}
+	occupied, err := p.readers.occupied(to)
+	if err != nil || occupied && p.HasRule(to) {
+		return err
+	}
+	if occupied {
+		return &page.EditError{Field: "to", Why: "the page's rule would also hold for what is there already"}
+	}
+	planned, err := p.book.Keep(from, to)
+	if planned && !slices.Contains(p.copies, to) {
+		p.copies = append(p.copies, to)
+	}
+	return err
+}
+
+// Copies returns the folders that get a rule by [Plan.Follow] and [Plan.Keep].
 func (p *Plan) Copies() []string { return p.copies }
 
 // MayHide reports whether the mover may call [Plan.Hide].
@@ -178,8 +212,12 @@ type ChangeError struct {
 	From, To string
 	Changes  []route.ReaderChange // one for each pair of rules
 	IsRename bool                 // otherwise the text is an edit, an old revision or a template
-	// Attachments are files that would keep their readers, although their pages lose some.
-	Attachments []string
+	// Left are the files that would stay behind, and Attachments those of them that the mover can take along.
+	Left, Attachments []string
+	// OldNames keep revisions for people who may not read the new name.
+	OldNames []string
+	// Webhooks are the IDs of those that would tell of the closed page.
+	Webhooks []string
 	// CanHide is whether the mover may close the old name.
 	CanHide bool
 }

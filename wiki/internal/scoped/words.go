@@ -27,10 +27,16 @@ func (e *ChangeError) Error() string { return e.In(i18n.English) }
 
 // In returns the text of the error in a language.
 func (e *ChangeError) In(lang i18n.Language) string {
-	if remains := e.remains(lang); remains != "" {
-		return lang.T("%s.", e.summary(lang)) + " " + remains
+	text := e.summary(lang)
+	for _, sentence := range e.remains(lang) {
+		text = lang.T("%s.", text) + " " + sentence
 	}
-	return e.summary(lang)
+	return text
+}
+
+// Warnings says what a rename that goes ahead leaves to others than its readers.
+func (e *ChangeError) Warnings() []string {
+	return append(e.remains(i18n.English), e.receivers(i18n.English)...)
 }
 
 // Summary names the folders and the people.
@@ -51,17 +57,28 @@ func (e *ChangeError) summary(lang i18n.Language) string {
 	if more := len(e.Changes) - maxListed; more > 0 {
 		parts = append(parts, lang.T("%d more folders change", more))
 	}
+	parts = append(parts, e.receivers(lang)...)
 	return lang.T("taking text from “%s” to “%s” changes who can read: %s", shown(e.From), shown(e.To), strings.Join(parts, "; "))
 }
 
-func (e *ChangeError) remains(lang i18n.Language) string {
+func (e *ChangeError) receivers(lang i18n.Language) []string {
+	return api.Map(e.Webhooks, func(id string) string {
+		return lang.T("the webhook %s obeys no rules, and gets the page names, summaries and comments of “%s”", id, e.To)
+	})
+}
+
+// remains returns sentences about what keeps its readers.
+func (e *ChangeError) remains(lang i18n.Language) []string {
+	oldNames := list(lang, api.Map(e.OldNames, func(name string) string { return lang.T("“%s”", name) }))
 	switch {
-	case !e.IsRename || !e.Narrows():
-		return ""
-	case len(e.Attachments) > 0:
-		return lang.T("The old revisions stay readable at “%s”, and so do the attachments %s", shown(e.From), list(lang, e.Attachments))
+	case len(e.Left) > 0 && len(e.OldNames) > 0:
+		return []string{lang.T("The old revisions stay readable at %s, and so do the attachments %s", oldNames, list(lang, e.Left))}
+	case len(e.OldNames) > 0:
+		return []string{lang.T("The old revisions stay readable at %s", oldNames)}
+	case len(e.Left) > 0:
+		return []string{lang.T("These files stay behind, and keep their readers: %s", list(lang, e.Left))}
 	}
-	return lang.T("The old revisions stay readable at “%s”", shown(e.From))
+	return nil
 }
 
 // Kept says why an edit has stayed under the name that its page had, and how to go on.

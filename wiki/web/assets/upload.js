@@ -1,5 +1,5 @@
-// Files that people drop on a text, paste or choose. They are uploaded into the folder of the
-// page, and the text names them.
+// Files that people drop on a text, paste or choose. They are uploaded below the name of the
+// page, so that its rule covers them, and the text names them.
 /* global element, fieldOf, pagePath, say, sendChange, whyFailed */
 "use strict";
 

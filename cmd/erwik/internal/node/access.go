@@ -22,6 +22,7 @@ import (
 	"github.com/erwik/erwik/internal/team/access/copies"
 	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/internal/team/access/journal"
+	"github.com/erwik/erwik/internal/team/access/receipt"
 	"github.com/erwik/erwik/internal/team/access/sso"
 	accessweb "github.com/erwik/erwik/internal/team/access/web"
 	"github.com/erwik/erwik/internal/team/notify"
@@ -99,6 +100,7 @@ func (n *Node) openAccessWeb() error {
 	for _, f := range folders {
 		survey.Own = append(survey.Own, copies.Folder(f.dir, string(f.prefix)))
 	}
+	receipts := receipt.Collector{Store: n.store, Mesh: accessMesh{n.member}}
 	n.accessWeb = accessweb.New(accessweb.Config{
 		Accounts: n.access.Accounts, Logins: n.access.Logins, Invitations: n.access.Invitations,
 		Rules: n.access.Rules, Audit: n.access.Audit, Age: n.access.Age,
@@ -108,8 +110,11 @@ func (n *Node) openAccessWeb() error {
 		Warnings: func(ctx context.Context, folder string) []string {
 			return append(survey.Warnings(ctx, folder), n.team.sender.Warnings(folder)...)
 		},
+		Belongings:  func(by route.Principal) route.Belongings { return n.wiki.For(by).Catalog.Belongings() },
+		Webhooks:    func() ([]route.Webhook, error) { return n.team.sender.Unfiltered() }, // the sender opens later
+		Unconfirmed: receipts.Missing,
 	})
-	return n.member.HandleStream(copies.Stream, survey.Serve)
+	return errors.Join(n.member.HandleStream(copies.Stream, survey.Serve), n.member.HandleStream(receipt.Stream, receipts.Serve))
 }
 
 func hasNoPage(pages *page.Service, folder string) bool {

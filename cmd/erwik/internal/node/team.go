@@ -44,8 +44,10 @@ func (n *Node) openTeam() (err error) {
 	t.sender, err = notify.Open(notify.Config{
 		Store: n.store, Wiki: pages, Mail: n.cfg.Mail, NoWebhooks: n.cfg.NoWebhooks, Logger: n.log,
 		Site: cmp.Or(n.cfg.Site, "erwik"), URL: strings.TrimSuffix(cmp.Or(n.cfg.URLs...), "/"),
+		Rules: func() (route.Rulebook, error) { return n.access.Rulebook(route.Principal{}) },
 	})
 	if err == nil {
+		n.wiki.Readers.SetWebhooks(t.sender)
 		t.comments.Added, t.mentions.Added = t.sender.Add, t.sender.Add
 		n.onClose(t.sender.Close)
 	}
@@ -55,7 +57,8 @@ func (n *Node) openTeam() (err error) {
 func (n *Node) teamRoutes() []route.Route {
 	t := &n.team
 	return slices.Concat(
-		t.comments.Routes(), t.watches.Routes(), t.sender.Routes(), t.editors.Routes(), t.settings.Routes(),
+		t.comments.Routes(), t.watches.Routes(), n.accessWeb.NamingUnconfirmed(t.sender.Routes()),
+		t.editors.Routes(), t.settings.Routes(),
 		t.mentions.Routes(), agent.Routes(n.wiki, n.cfg.Version),
 	)
 }

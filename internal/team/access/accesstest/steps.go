@@ -24,7 +24,7 @@ func (r *Replica) Set(name string, request api.UserRequest) {
 // Restrict lets only a list with commas read and write a folder.
 func (r *Replica) Restrict(folder, who string) {
 	list := strings.Split(who, ",")
-	Got(r.Rules.SetRule(r.T.Context(), ByOperator, api.RuleRequest{Folder: folder, Read: list, Write: list, Confirm: true}))
+	Got(r.SetRule(api.RuleRequest{Folder: folder, Read: list, Write: list, Confirm: true}))
 }
 
 // Group adds and removes members, whose names spaces separate.
@@ -99,4 +99,22 @@ func (r *Replica) LinkFor(name string, role api.Role) string {
 	code, _, err := r.Invitations.Invite(r.T.Context(), ByOperator, api.InvitationRequest{Name: name, Role: role})
 	r.Must(err)
 	return code
+}
+
+// SetRule sets a rule as the operator.
+func (r *Replica) SetRule(request api.RuleRequest) (api.Rule, error) {
+	change, err := r.Rules.PlanRule(route.Credentials{Operator: true}.Principal(), request)
+	if err != nil {
+		return api.Rule{}, err
+	}
+	return change.Save(r.T.Context(), request.Confirm)
+}
+
+// RemoveRule removes a rule as the operator.
+func (r *Replica) RemoveRule(folder string) error {
+	change, err := r.Rules.PlanRemoval(route.Credentials{Operator: true}.Principal(), folder)
+	if err != nil {
+		return err
+	}
+	return Failure(change.Save(r.T.Context(), false))
 }

@@ -28,7 +28,7 @@ func TestOnlyOlderWikisAskAboutReleases(t *testing.T) {
 		a := NewReplica(t, name[:4])
 		a.Save("Page")
 		a.Age.SetCreated(created)
-		WantError(t, Failure(a.Rules.SetRule(t.Context(), ByOperator, request)), "older releases")
+		WantError(t, Failure(a.SetRule(request)), "older releases")
 	}
-	Got(NewReplica(t, "new").Rules.SetRule(t.Context(), ByOperator, request))
+	Got(NewReplica(t, "new").SetRule(request))
 }

@@ -82,7 +82,7 @@ func (s Survey) warningsAbout(ctx context.Context, node storage.NodeID, folder s
 	name := cmp.Or(s.Mesh.NameOf(node), node.Short())
 	all, err := s.ask(ctx, node)
 	if err != nil {
-		return []string{fmt.Sprintf("%s did not respond: it enforces the rule once it has it, and may have mirrors or synced folders", name)}
+		return []string{fmt.Sprintf("%s did not respond, and may have mirrors or synced folders", name)}
 	}
 	for _, c := range all {
 		if includes(c.Prefix, folder) || includes(folder, c.Prefix) {

@@ -29,7 +29,7 @@ func TestNarrowerRightWins(t *testing.T) {
 	a.Group("crew", "bob", "ann")
 	a.Restrict("Both", "ann,bob")
 	a.Restrict("Pay", "bob")
-	a.Must(a.Rules.RemoveRule(t.Context(), ByOperator, "Crew/Open"))
+	a.Must(a.RemoveRule("Crew/Open"))
 	for _, role := range []api.Role{api.RoleAdmin, api.RoleEditor, api.RoleAdmin} { // b's clocks are higher
 		b.Set("ann", api.UserRequest{Role: role})
 		b.Set("dan", api.UserRequest{Role: role})
@@ -37,7 +37,7 @@ func TestNarrowerRightWins(t *testing.T) {
 		b.Restrict("Crew/Open", "users")
 	}
 	b.Group("crew", "cat", "")
-	b.Must(b.Rules.RemoveRule(t.Context(), ByOperator, "Pay"))
+	b.Must(b.RemoveRule("Pay"))
 	late := b.Token("dan")
 	Heal(a, b, c)
 
@@ -65,7 +65,7 @@ func TestRuleTravelsWithContent(t *testing.T) {
 	Heal(a, b, c)
 	a.Group("crew", "", "bob")
 	a.Restrict("Crew", "@crew")
-	a.Must(a.Rules.RemoveRule(t.Context(), ByOperator, "Crew/Plans"))
+	a.Must(a.RemoveRule("Crew/Plans"))
 	b.Pull(a, 1000)
 	b.Save("Crew/Plans/One")
 	for !c.Holds("Crew/Plans/One") {

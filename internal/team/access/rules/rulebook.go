@@ -12,7 +12,7 @@ import (
 	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
-// rulebook implements [route.Rulebook]. All rules that it writes lack Own, so they only narrow.
+// rulebook implements [route.Rulebook]. The rules that it writes lack Own, so they only narrow; see Keep for the exception.
 type rulebook struct {
 	service *Service
 	by      route.Principal
@@ -35,8 +35,11 @@ func (svc *Service) Rulebook(by route.Principal) (route.Rulebook, error) {
 	if s.Awaiting() {
 		return nil, directory.ErrAwaiting
 	}
-	now := svc.policyOf(s)
-	return &rulebook{service: svc, by: by, present: now, future: now}, nil
+	return svc.rulebookOf(svc.policyOf(s), by), nil
+}
+
+func (svc *Service) rulebookOf(s policy, by route.Principal) *rulebook {
+	return &rulebook{service: svc, by: by, present: s, future: s}
 }
 
 func (b *rulebook) HasRules() bool { return b.present.RuleCount() > 0 }
@@ -101,6 +104,33 @@ func (b *rulebook) Follow(from, to string) (copies []string, err error) {
 	return copies, nil
 }
 
+func (b *rulebook) Keep(from, to string) (planned bool, err error) {
+	r := b.present.Rule(from)
+	if r.Removed() || !b.present.Rule(to).Removed() {
+		return false, nil
+	}
+	if err := b.plan(to, r, from); err != nil {
+		return false, err
+	}
+	mayWiden, err := b.mayWiden(to)
+	if err != nil {
+		return false, err
+	}
+	r.Own = r.Own && mayWiden
+	b.planned[to] = plannedRule{r, from}
+	b.future = b.future.withRules(map[string]directory.Rule{to: r})
+	return true, nil
+}
+
+// mayWiden reports whether a rename may give a name more readers than it has. That would open what was deleted there.
+func (b *rulebook) mayWiden(name string) (bool, error) {
+	if !b.by.Can(route.Admin) || b.service.cfg.EverHeld == nil {
+		return false, nil
+	}
+	held, err := b.service.cfg.EverHeld(name)
+	return !held, err
+}
+
 func (b *rulebook) Hide(old, renamed string) error {
 	if !b.by.Can(route.Admin) {
 		return b.by.Deny("set the rule of an old name")
@@ -112,7 +142,8 @@ func (b *rulebook) Hide(old, renamed string) error {
 			continue
 		}
 		source, r := b.future.RuleOf(moved)
-		if err := b.plan(folder, r.And(b.present.Rule(folder)), source); err != nil {
+		r = r.And(b.present.Rule(folder)).And(b.planned[folder].rule) // several pages can have had one name
+		if err := b.plan(folder, r, source); err != nil {
 			return err
 		}
 	}

@@ -5,10 +5,7 @@
 package rules
 
 import (
-	"cmp"
 	"context"
-	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -70,38 +67,6 @@ func (svc *Service) Describe() ([]Description, error) {
 	})
 }
 
-// SetRule replaces the rule of a folder. The first rule must be supported by all members, and confirmed
-// if the wiki may have run an older release.
-func (svc *Service) SetRule(ctx context.Context, by route.Identity, request api.RuleRequest) (shown api.Rule, err error) {
-	folder, err := svc.parseFolder(request.Folder)
-	if err != nil {
-		return shown, err
-	}
-	err = svc.change(func(s policy) error {
-		readers, readErr := s.parseList("read", request.Read)
-		writers, writeErr := s.parseList("write", request.Write)
-		err := cmp.Or(readErr, writeErr)
-		if err == nil && s.Rule(folder).Removed() {
-			err = directory.CheckRoom(directory.FullOfRules, s.RuleCount(), directory.MaxRules)
-		}
-		if err == nil && !s.Restricted {
-			err = svc.dir.ActivateRules(ctx, request.Confirm || !svc.cfg.HasOlderPast())
-		}
-		if err != nil {
-			return err
-		}
-		r := directory.Rule{Read: directory.Condition{readers}, Write: directory.Condition{writers}, Own: true}
-		shown = s.describeRule(folder, r).Rule
-		for _, writer := range writers {
-			if is := append(s.GroupsOf(writer, nil), writer, directory.Users, directory.Everyone); !r.Read.MetBy(is) {
-				shown.Warnings = append(shown.Warnings, fmt.Sprintf("%s may write only with the right to read, too", s.describeEntry(writer)))
-			}
-		}
-		return svc.putRule(ctx, s, by, folder, r)
-	})
-	return shown, err
-}
-
 // AdmitOnlyUsers sets the rule of the whole wiki, inside a change of the directory. Rules must have been activated.
 func (svc *Service) AdmitOnlyUsers(ctx context.Context, s *directory.State, by route.Identity) error {
 	users := directory.Condition{{directory.Users}}
@@ -111,20 +76,6 @@ func (svc *Service) AdmitOnlyUsers(ctx context.Context, s *directory.State, by r
 func (svc *Service) putRule(ctx context.Context, s policy, by route.Identity, folder string, r directory.Rule) error {
 	shown := s.describeRule(folder, r)
 	return svc.dir.PutRule(ctx, folder, r, audit.Note(by, "set the rule for %s: read %s; write %s", shown.Folder, shown.Read, shown.Write))
-}
-
-// RemoveRule lets a folder follow its parent again.
-func (svc *Service) RemoveRule(ctx context.Context, by route.Identity, folder string) error {
-	folder, err := svc.parseFolder(folder)
-	if err != nil {
-		return err
-	}
-	return svc.change(func(s policy) error {
-		if s.Rule(folder).Removed() {
-			return route.Refuse(http.StatusNotFound, "no_rule", "list them: erwik access ls", "%s has no rule of its own", directory.ShownFolder(folder))
-		}
-		return svc.dir.PutRule(ctx, folder, directory.Rule{}, audit.Note(by, "removed the rule for %s", directory.ShownFolder(folder)))
-	})
 }
 
 // parseFolder returns the normal form of a folder's name. That of "/" is "".
@@ -142,7 +93,7 @@ func (svc *Service) parseFolder(folder string) (string, error) {
 // parseList turns names into the entries of a condition. Admins need no entry.
 func (s policy) parseList(field string, names []string) (entries []string, err error) {
 	if len(names) == 0 || len(names) > directory.MaxNamed {
-		return nil, route.BadRequest(field, "name 1 to %d of: everyone, users, admins, @group, a user", directory.MaxNamed)
+		return nil, errListLength(field)
 	}
 	entries = []string{}
 	for _, name := range names {
@@ -161,6 +112,10 @@ func (s policy) parseList(field string, names []string) (entries []string, err e
 	}
 	slices.Sort(entries)
 	return slices.Compact(entries), nil
+}
+
+func errListLength(field string) error {
+	return route.BadRequest(field, "name 1 to %d of: everyone, users, admins, @group, a user", directory.MaxNamed)
 }
 
 // ConflictFindings reports the rules of which several versions hold.

@@ -7,17 +7,8 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/directory"
-)
-
-// Level is what somebody may do in a folder.
-type Level string
-
-// The levels.
-const (
-	LevelNone  Level = "none"
-	LevelRead  Level = "read"
-	LevelWrite Level = "write"
 )
 
 // Party is a user or a group, as rules name them.
@@ -27,8 +18,9 @@ type Party struct {
 	Level       Level
 }
 
-// Sharing is the rule that governs a folder, as a level for each party. Setting these levels gives nobody a right.
+// Sharing is the rule that governs a folder, as a level for each party. Setting these levels changes no right.
 type Sharing struct {
+	Folder          string  // "" is the whole wiki
 	Parties         []Party // whom the rule names
 	Users, Visitors Level
 	Others          []Party // whom it could name: no admins
@@ -46,10 +38,10 @@ func (svc *Service) SharingOf(name string) (Sharing, error) {
 		return Sharing{}, err
 	}
 	return read(svc, func(s policy) (Sharing, error) {
-		governed, r := s.RuleOf(folder)
+		r := s.editableRule(folder)
 		shown := Sharing{
-			Users: levelOf(r, []string{directory.Everyone, directory.Users}, nil), Visitors: levelOf(r, []string{directory.Everyone}, nil),
-			Own: !s.Rule(folder).Removed(), Version: fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, governed, r))),
+			Folder: folder, Users: levelOf(r, directory.Users), Visitors: levelOf(r, directory.Everyone),
+			Own: !s.Rule(folder).Removed(), Version: s.versionOf(folder),
 			Below: slices.DeleteFunc(s.RulesIn(folder), func(below string) bool { return below == folder }),
 		}
 		shown.Inherited = s.describeRule("", directory.Rule{})
@@ -60,7 +52,7 @@ func (svc *Service) SharingOf(name string) (Sharing, error) {
 		for _, id := range slices.Concat(slices.Collect(s.GroupIDs()), slices.Collect(s.UserIDs())) {
 			party := Party{Name: s.describeEntry(id), DisplayName: s.DisplayName(id)}
 			if slices.Contains(named, id) {
-				party.Level = levelOf(r, []string{directory.Everyone, directory.Users, id}, s.GroupsOf(id, nil))
+				party.Level = levelOf(r, id)
 				shown.Parties = append(shown.Parties, party)
 			} else if s.User(id).Role != api.RoleAdmin {
 				shown.Others = append(shown.Others, party)
@@ -73,34 +65,54 @@ func (svc *Service) SharingOf(name string) (Sharing, error) {
 	})
 }
 
-// levelOf returns what a rule gives to entries. A right to write that comes only through groups stays with those.
-func levelOf(r directory.Rule, is, groups []string) Level {
-	switch {
-	case !r.Read.MetBy(slices.Concat(is, groups)):
-		return LevelNone
-	case !r.Write.MetBy(is):
-		return LevelRead
-	}
-	return LevelWrite
+func (s policy) versionOf(folder string) string {
+	governed, r := s.RuleOf(folder)
+	return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, governed, r)))
 }
 
-// Request returns the rule for a folder that has the levels of Parties, Users and Visitors.
-func (sharing Sharing) Request(folder string) api.RuleRequest {
-	request := api.RuleRequest{Folder: folder}
-	all := append([]Party{{Name: directory.Users, Level: sharing.Users}, {Name: directory.Everyone, Level: sharing.Visitors}}, sharing.Parties...)
-	for _, party := range all {
-		if party.Level == LevelRead || party.Level == LevelWrite {
-			request.Read = append(request.Read, party.Name)
-		}
-		if party.Level == LevelWrite {
-			request.Write = append(request.Write, party.Name)
+// editableRule returns the rule that governs a folder, without removed users and groups. Those that have not
+// arrived here stay.
+func (s policy) editableRule(folder string) directory.Rule {
+	_, r := s.RuleOf(folder)
+	for _, entry := range r.Entries() {
+		if s.IsRemoved(entry) {
+			r = withLevel(r, entry, LevelNone)
 		}
 	}
-	if len(request.Read) == 0 {
-		request.Read = []string{directory.Admins}
+	return editable(r)
+}
+
+// CheckVersion returns a refusal if the rule has changed since a form has shown it.
+func (sharing Sharing) CheckVersion(shown string) error {
+	if shown != sharing.Version {
+		return errChanged
 	}
-	if len(request.Write) == 0 {
-		request.Write = []string{directory.Admins}
-	}
-	return request
+	return nil
+}
+
+// PlanLevels plans a rule with the levels of Users, Visitors and Parties, of which a later one wins. It changes the
+// rule of that Version, so whatever these do not name stays as it is.
+func (svc *Service) PlanLevels(by route.Principal, folder string, wanted Sharing) (*Change, error) {
+	wide := []Party{{Name: directory.Users, Level: wanted.Users}, {Name: directory.Everyone, Level: wanted.Visitors}}
+	return svc.plan(by, folder, func(s policy, c *Change) error {
+		c.version = s.versionOf(c.Folder)
+		if err := wanted.CheckVersion(c.version); err != nil {
+			return err
+		}
+		r := s.editableRule(c.Folder)
+		for _, party := range append(wide, wanted.Parties...) {
+			entries, err := s.parseList("add", []string{party.Name})
+			if err != nil {
+				return err
+			}
+			for _, entry := range entries {
+				r = withLevel(r, entry, party.Level)
+			}
+		}
+		c.rule = editable(r)
+		if slices.ContainsFunc(c.rule.Read, func(list []string) bool { return len(list) > directory.MaxNamed }) {
+			return errListLength("add")
+		}
+		return nil
+	})
 }

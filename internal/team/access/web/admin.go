@@ -112,10 +112,12 @@ func (h *Handler) describeRules(route.Call) ([]rules.Description, error) { retur
 func (h *Handler) changeRules(c route.Call, form url.Values) (outcome, error) {
 	folder := strings.TrimSpace(form.Get("folder"))
 	if form.Has("delete") {
-		return outcome{Done: i18n.Mark("The rule is removed.")}, h.Rules.RemoveRule(c.Context(), actor(c), folder)
+		return h.takeRemoval(c, form, folder)
 	}
-	rule, err := h.setRule(c, api.RuleRequest{
-		Folder: folder, Read: listOf(form.Get("read")), Write: listOf(form.Get("write")), Confirm: form.Has("confirm"),
-	})
-	return outcome{Done: i18n.Mark("The rule for %s is set."), about: []any{rule.Folder}, Warnings: rule.Warnings}, err
+	request := api.RuleRequest{Folder: folder, Read: listOf(form.Get("read")), Write: listOf(form.Get("write"))}
+	change, err := h.Rules.PlanRule(c.Principal(), request)
+	if err != nil {
+		return outcome{}, err
+	}
+	return h.takeChange(c, form, change, nil)
 }

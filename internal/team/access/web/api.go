@@ -3,7 +3,6 @@ package web
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -64,9 +63,8 @@ func (h *Handler) ruleRoutes() []route.Route {
 	return []route.Route{
 		forAdmins("GET", "access/rules", "Lists all access rules.", listing(func(route.Call) ([]api.Rule, error) { return h.Rules.List() })),
 		forAdmins("PUT", "access/rules", "Sets who may read and write a folder.", route.JSON(h.setRule)),
-		forAdmins("DELETE", "access/rules", "Lets a folder follow its parent again.", route.NoContent(func(c route.Call) error {
-			return h.Rules.RemoveRule(c.Context(), actor(c), c.Query("folder"))
-		}), route.String("folder", "The folder; / is the whole wiki.")),
+		forAdmins("DELETE", "access/rules", "Lets a folder follow its parent again.", route.NoContent(h.removeRule),
+			route.String("folder", "The folder; / is the whole wiki.")),
 		forAdmins("GET", "access/check", "Explains who may read and write a page.", route.Returns(h.rights),
 			route.String("page", "A page or folder.")),
 		forAdmins("GET", "access/audit", "Lists the changes of users, groups, tokens and rules.", route.Returns(h.audit),
@@ -90,19 +88,6 @@ func (h *Handler) changeGroup(c route.Call) error {
 		return err
 	}
 	return h.Accounts.ChangeGroup(c.Context(), actor(c), c.Var("group"), request)
-}
-
-func (h *Handler) setRule(c route.Call, request api.RuleRequest) (api.Rule, error) {
-	rule, err := h.Rules.SetRule(c.Context(), actor(c), request)
-	if err != nil {
-		return rule, err
-	}
-	rule.Warnings = append(rule.Warnings, h.Warnings(c.Context(), strings.Trim(rule.Folder, "/"))...)
-	rights, err := h.Rules.Rights(c.Principal(), rule.Folder, !h.EditToken)
-	if slices.Contains(rights.Readers, rules.EditTokenHolders) {
-		rule.Warnings = append(rule.Warnings, "whoever has this node's edit token counts as one of the users, and can read it")
-	}
-	return rule, err
 }
 
 func (h *Handler) rights(c route.Call) (api.Rights, error) {

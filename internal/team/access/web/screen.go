@@ -16,8 +16,11 @@ import (
 type screen[Data any] struct {
 	name, title string // the title is a message
 	load        func(route.Call) (Data, error)
-	act         func(route.Call, url.Values) (outcome, error) // nil without forms
+	act         action // nil without forms
 }
+
+// action takes a form.
+type action func(route.Call, url.Values) (outcome, error)
 
 // outcome is what a form has done.
 type outcome struct {
@@ -25,9 +28,11 @@ type outcome struct {
 	about    []any  // its arguments
 	Secret   string // shown once, for copying
 	Warnings []string
+	Notes    []i18n.Message // warnings with their keys
 	// Each of the rest replaces the page. A step also does that after an error.
 	Step     *step
 	Recovery *recoveryCodes
+	Question *question
 	redirect string
 }
 
@@ -38,11 +43,15 @@ type view[Data any] struct {
 	outcome
 	Text    template.HTML // of Done
 	Problem *route.Error
+	Onward  string     // where the form would have led, had there been nothing to note
 	Bare    bool       // a script shows it in a dialog
 	Form    url.Values // of a refused form, so that nothing must be typed again; otherwise the query
 }
 
 func (s screen[Data]) routes(h *Handler, path string, permission route.Permission, summary string) []route.Route {
+	if s.act != nil && permission != route.Public { // the public forms only log in
+		s.act = h.notingUnconfirmed(s.act)
+	}
 	handler := route.Handler{Response: route.Media("text/html"), Serve: func(c route.Call) error { return s.serve(h, c) }}
 	rows := []route.Route{{Method: http.MethodGet, Path: path, Permission: permission, Summary: summary, Handler: handler}}
 	if s.act != nil {
@@ -73,7 +82,7 @@ func (s screen[Data]) serve(h *Handler, c route.Call) (err error) {
 			v.Form, v.Step, page.Status = form, result.Step, v.Problem.Status
 		case err != nil:
 			return err
-		case result.redirect != "":
+		case result.redirect != "" && len(result.Notes) == 0:
 			c.Redirect(result.redirect)
 			return nil
 		default:
@@ -82,6 +91,10 @@ func (s screen[Data]) serve(h *Handler, c route.Call) (err error) {
 	}
 	shown := s.name
 	switch {
+	case v.redirect != "":
+		shown, v.Onward = "onward", route.LocalPath(v.redirect)
+	case v.Question != nil:
+		shown, page.Title, page.Status = "question", i18n.Mark("Change who can read?"), http.StatusConflict
 	case v.Step != nil:
 		shown, page.Title = "step", i18n.Mark("Second factor")
 	case v.Recovery != nil:

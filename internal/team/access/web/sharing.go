@@ -2,7 +2,6 @@ package web
 
 import (
 	"cmp"
-	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -18,6 +17,7 @@ type sharing struct {
 	rules.Rights
 	ReaderNames, WriterNames, Admins []api.User
 	Levels                           *rules.Sharing // only for admins
+	Survey                           survey
 }
 
 // levelField begins the name of the field for a party's level.
@@ -25,7 +25,9 @@ const levelField = "level:"
 
 func (h *Handler) sharingRoutes() []route.Route {
 	rights := screen[sharing]{"rights", i18n.Mark("Who can see this page"), h.sharing, h.share}
-	return rights.routes(h, "/-/access", route.Account, "Shows who may read and write a page.")
+	routes := rights.routes(h, "/-/access", route.Account, "Shows who may read and write a page.")
+	routes[0].Limit = route.Costly // its survey reads histories
+	return routes
 }
 
 func (h *Handler) sharing(c route.Call) (shown sharing, err error) {
@@ -46,8 +48,9 @@ func (h *Handler) sharing(c route.Call) (shown sharing, err error) {
 	}
 	describe := func(name string) api.User { return api.User{Name: name, DisplayName: byName[name].DisplayName} }
 	shown.ReaderNames, shown.WriterNames = api.Map(shown.Readers, describe), api.Map(shown.Writers, describe)
-	if !c.Principal().Can(route.Admin) {
-		return shown, nil
+	shown.Survey, err = h.presentSurvey(c, strings.Trim(shown.Path, "/"))
+	if err != nil || !c.Principal().Can(route.Admin) {
+		return shown, err
 	}
 	rule, err := h.Rules.SharingOf(shown.Path)
 	shown.Levels = &rule
@@ -59,97 +62,88 @@ func (h *Handler) share(c route.Call, form url.Values) (outcome, error) {
 	if !c.Principal().Can(route.Admin) {
 		return outcome{}, c.Principal().Deny("administer this wiki")
 	}
-	folder := strings.TrimPrefix(c.Query("page"), "-/files/")
+	folder := bareName(c.Query("page"))
 	present, err := h.Rules.SharingOf(folder)
 	if err != nil {
 		return outcome{}, err
 	}
-	if form.Get("version") != present.Version {
-		return outcome{}, route.Refuse(http.StatusConflict, "changed", "check it, and make your change again",
-			"somebody has changed this rule meanwhile")
+	if err := present.CheckVersion(form.Get("version")); err != nil {
+		return outcome{}, err
 	}
-	if form.Has("inherit") {
-		return outcome{Done: i18n.Mark("The rule is removed.")}, h.Rules.RemoveRule(c.Context(), actor(c), folder)
+	switch {
+	case form.Has("remedy"):
+		return h.takeRemedy(c, form, present.Folder)
+	case form.Has("inherit"):
+		return h.takeRemoval(c, form, folder)
 	}
-	added, err := h.partiesIn(form.Get("add"))
+	return h.takeLevels(c, form, folder)
+}
+
+func (h *Handler) takeRemoval(c route.Call, form url.Values, folder string) (outcome, error) {
+	change, err := h.Rules.PlanRemoval(c.Principal(), folder)
 	if err != nil {
 		return outcome{}, err
 	}
+	return h.takeChange(c, form, change, nil)
+}
+
+func (h *Handler) takeLevels(c route.Call, form url.Values, folder string) (outcome, error) {
+	known, err := h.roster()
+	if err != nil {
+		return outcome{}, err
+	}
+	added, guesses := known.partiesIn(form.Get("add"))
 	wanted, err := levelsOf(form, added)
 	if err != nil {
 		return outcome{}, err
 	}
-	request := wanted.Request(folder)
-	request.Confirm = form.Has("confirm")
-	rule, err := h.setRule(c, request)
-	return outcome{Done: i18n.Mark("The rule for %s is set."), about: []any{rule.Folder}, Warnings: rule.Warnings}, err
-}
-
-// partiesIn reads a list of logins and groups. It also takes a group without its @, and a display name that only one
-// user has.
-func (h *Handler) partiesIn(text string) (parties []string, err error) {
-	users, err := h.Accounts.Users()
+	change, err := h.Rules.PlanLevels(c.Principal(), folder, wanted)
 	if err != nil {
-		return nil, err
+		return outcome{}, err
 	}
-	groups, err := h.Accounts.Groups()
-	if err != nil {
-		return nil, err
-	}
-	meant := map[string][]string{} // by what was typed, in lower case
-	for _, u := range users {
-		typed := strings.ToLower(u.DisplayName)
-		meant[typed] = append(meant[typed], u.Name)
-	}
-	for _, g := range groups {
-		typed := strings.ToLower(g.Name)
-		meant[typed] = append(meant[typed], "@"+g.Name)
-	}
-	for _, u := range users {
-		meant[strings.ToLower(u.Name)] = []string{u.Name}
-	}
-	for part := range strings.SplitSeq(text, ",") {
-		typed := strings.ToLower(strings.TrimSpace(part))
-		if typed != "" && len(meant[typed]) == 1 {
-			part = meant[typed][0]
-		}
-		parties = append(parties, listOf(part)...)
-	}
-	return parties, nil
+	return h.takeChange(c, form, change, guesses)
 }
 
 // levelsOf reads the levels of a form. That of a party who is added again replaces the listed one.
 func levelsOf(form url.Values, added []string) (wanted rules.Sharing, err error) {
 	level := func(field string) rules.Level {
 		chosen := rules.Level(form.Get(field))
-		if !slices.Contains([]rules.Level{rules.LevelNone, rules.LevelRead, rules.LevelWrite}, chosen) {
+		if !slices.Contains([]rules.Level{rules.LevelNone, rules.LevelRead, rules.LevelWrite, rules.LevelPartial}, chosen) {
 			err = cmp.Or(err, route.BadRequest(field, "%.40q is none of none, read, write", chosen))
 		}
 		return chosen
 	}
 	wanted.Users, wanted.Visitors = level("users"), level("visitors")
-	for _, name := range added {
-		wanted.Parties = append(wanted.Parties, rules.Party{Name: name, Level: level("level")})
-	}
+	wanted.Version = form.Get("version")
 	for field := range form {
-		name, isLevel := strings.CutPrefix(field, levelField)
-		if isLevel && !slices.ContainsFunc(added, func(other string) bool { return strings.EqualFold(name, other) }) {
+		if name, isLevel := strings.CutPrefix(field, levelField); isLevel {
 			wanted.Parties = append(wanted.Parties, rules.Party{Name: name, Level: level(field)})
 		}
+	}
+	for _, name := range added {
+		wanted.Parties = append(wanted.Parties, rules.Party{Name: name, Level: level("level")})
 	}
 	return wanted, err
 }
 
 // choice is a list from which a level is chosen.
 type choice struct {
-	Field string
-	Level rules.Level
+	Field     string
+	Level     rules.Level
+	IsPartial bool // the rule has more to say than a level can
 }
 
 // choiceOf keeps what was chosen in a refused form, unless that was for an earlier rule.
 func choiceOf(v view[sharing], field string, present rules.Level) choice {
+	list := choice{Field: field, Level: present, IsPartial: present == rules.LevelPartial}
 	if v.Problem != nil && v.Problem.Code != "changed" && v.Form.Has(field) {
-		return choice{field, rules.Level(v.Form.Get(field))}
+		list.Level = rules.Level(v.Form.Get(field))
 	}
-	return choice{field, present}
+	return list
+}
+
+// otherNotes returns the notes about the present state that the outcome of a form has not shown.
+func otherNotes(v view[sharing]) []i18n.Message {
+	shown := api.Map(v.Notes, i18n.Message.String)
+	return slices.DeleteFunc(v.Data.Survey.Notes(), func(note i18n.Message) bool { return slices.Contains(shown, note.String()) })
 }

@@ -40,6 +40,12 @@ type Config struct {
 	EditToken bool
 	// Warnings returns what an admin should know after restricting a folder.
 	Warnings func(ctx context.Context, folder string) []string
+	// Belongings returns the wiki as a principal may use it.
+	Belongings func(by route.Principal) route.Belongings
+	// Webhooks returns those that also tell of closed pages.
+	Webhooks func() ([]route.Webhook, error)
+	// Unconfirmed names the members that are not known to have all that this node has written. It waits a moment.
+	Unconfirmed func(ctx context.Context) []string
 }
 
 // Handler has the routes about accounts. It starts no goroutine.
@@ -77,6 +83,7 @@ func New(cfg Config) *Handler {
 
 // Routes returns all routes but that of [Handler.LoginPage].
 func (h *Handler) Routes() []route.Route {
-	return slices.Concat(h.userRoutes(), h.ruleRoutes(), h.loginRoutes(), h.profileRoutes(), h.adminRoutes(),
+	routes := slices.Concat(h.userRoutes(), h.ruleRoutes(), h.loginRoutes(), h.profileRoutes(), h.adminRoutes(),
 		h.restrictionRoutes(), h.loginPages(), h.setupRoutes(), h.sharingRoutes())
+	return h.NamingUnconfirmed(routes)
 }

@@ -1,0 +1,109 @@
+package rules
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/audit"
+	"github.com/erwik/erwik/internal/team/access/directory"
+)
+
+// Change is another rule for one folder, planned but not saved. Its caller checks what it does to readers in between.
+type Change struct {
+	Folder string // "" is the whole wiki
+	// Before and After are the rules without and with the change, as its maker may know them.
+	Before, After route.Rulebook
+	// Gain and Lose name who gets and loses the right to read the folder; see [route.ReaderChange].
+	Gain, Lose []string
+
+	service  *Service
+	by       route.Principal
+	rule     directory.Rule
+	version  string // of the rule that it was derived from; empty if it replaces any
+	warnings []string
+}
+
+var errChanged = route.Refuse(http.StatusConflict, "changed", "check it, and make your change again",
+	"somebody has changed this rule meanwhile")
+
+// plan begins every change of a rule that somebody asks for. fill sets the new rule.
+func (svc *Service) plan(by route.Principal, name string, fill func(policy, *Change) error) (*Change, error) {
+	folder, err := svc.parseFolder(name)
+	if err != nil {
+		return nil, err
+	}
+	return read(svc, func(s policy) (*Change, error) {
+		c := &Change{Folder: folder, service: svc, by: by}
+		if err := fill(s, c); err != nil {
+			return nil, err
+		}
+		next := s.withRules(map[string]directory.Rule{folder: c.rule})
+		c.Before, c.After = svc.rulebookOf(s, by), svc.rulebookOf(next, by)
+		_, before := s.RuleOf(folder)
+		_, after := next.RuleOf(folder)
+		c.Gain, c.Lose = s.gainers(before.Read, after.Read), s.gainers(after.Read, before.Read)
+		return c, nil
+	})
+}
+
+// PlanRule plans to replace the rule of a folder.
+func (svc *Service) PlanRule(by route.Principal, request api.RuleRequest) (*Change, error) {
+	return svc.plan(by, request.Folder, func(s policy, c *Change) error {
+		readers, readErr := s.parseList("read", request.Read)
+		writers, writeErr := s.parseList("write", request.Write)
+		c.rule = directory.Rule{Read: directory.Condition{readers}, Write: directory.Condition{writers}, Own: true}
+		for _, writer := range writers {
+			if is := append(s.GroupsOf(writer, nil), writer, directory.Users, directory.Everyone); !c.rule.Read.MetBy(is) {
+				c.warnings = append(c.warnings, fmt.Sprintf("%s may write only with the right to read, too", s.describeEntry(writer)))
+			}
+		}
+		return cmp.Or(readErr, writeErr)
+	})
+}
+
+// PlanRemoval plans that a folder follows its parent again.
+func (svc *Service) PlanRemoval(by route.Principal, folder string) (*Change, error) {
+	return svc.plan(by, folder, func(s policy, c *Change) error {
+		if s.Rule(c.Folder).Removed() {
+			return route.Refuse(http.StatusNotFound, "no_rule", "list them: erwik access ls",
+				"%s has no rule of its own", directory.ShownFolder(c.Folder))
+		}
+		return nil
+	})
+}
+
+// IsRemoval reports whether the folder will follow its parent.
+func (c *Change) IsRemoval() bool { return c.rule.Removed() }
+
+// Save writes the rule. The first one must be supported by all members, and confirmed if the wiki may have run an
+// older release.
+func (c *Change) Save(ctx context.Context, confirmed bool) (shown api.Rule, err error) {
+	svc := c.service
+	err = svc.change(func(s policy) error {
+		if c.version != "" && c.version != s.versionOf(c.Folder) {
+			return errChanged
+		}
+		if c.IsRemoval() {
+			why := audit.Note(c.by.Identity, "removed the rule for %s", directory.ShownFolder(c.Folder))
+			return svc.dir.PutRule(ctx, c.Folder, c.rule, why)
+		}
+		if s.Rule(c.Folder).Removed() {
+			if err := directory.CheckRoom(directory.FullOfRules, s.RuleCount(), directory.MaxRules); err != nil {
+				return err
+			}
+		}
+		if !s.Restricted {
+			if err := svc.dir.ActivateRules(ctx, confirmed || !svc.cfg.HasOlderPast()); err != nil {
+				return err
+			}
+		}
+		shown = s.describeRule(c.Folder, c.rule).Rule
+		shown.Warnings = c.warnings
+		return svc.putRule(ctx, s, c.by.Identity, c.Folder, c.rule)
+	})
+	return shown, err
+}

@@ -1,0 +1,24 @@
+package catalog
+
+import (
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/wiki/internal/belongings"
+)
+
+// Belongings returns what finds the files and old names that the rules of their pages do not cover.
+func (c *Catalog) Belongings() route.Belongings {
+	return belongings.Finder{Wiki: c.forRenames(), Names: c.visibleNames}
+}
+
+// visibleNames returns the names of all pages and files that the caller may read.
+func (c *Catalog) visibleNames() []string {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	var names []string
+	for name, e := range c.byName {
+		if !c.hides(e) {
+			names = append(names, name)
+		}
+	}
+	return names
+}

@@ -1,0 +1,132 @@
+// Package belongings finds the files and old names of pages whose readers differ from those of the pages.
+//
+// Rules go by names. So a rule for a page covers neither a picture that lies beside it, nor the revisions that it had
+// under an earlier name. Whoever changes a rule asks this package what the change misses.
+package belongings
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/wiki/internal/rename"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// maxExamined bounds the pages and files whose history one survey reads.
+const maxExamined = 10_000
+
+// Finder implements [route.Belongings].
+type Finder struct {
+	Wiki rename.Wiki
+	// Names returns the live pages and files that the caller may read, in any order.
+	Names func() []string
+}
+
+// survey is one run of [Finder.Survey].
+type survey struct {
+	Finder
+	folder        string
+	before, after route.Rulebook
+	found         route.Survey
+}
+
+// Survey implements [route.Belongings].
+func (f Finder) Survey(ctx context.Context, folder string, before, after route.Rulebook) (route.Survey, error) {
+	if !hasBorders(after) {
+		return route.Survey{}, nil
+	}
+	if err := f.Wiki.Links.Await(ctx); err != nil {
+		return route.Survey{}, err
+	}
+	s := &survey{Finder: f, folder: folder, before: before, after: after}
+	names := slices.DeleteFunc(f.Names(), s.isUnconcerned())
+	slices.Sort(names)
+	s.found.Unexamined = max(0, len(names)-maxExamined)
+	for _, name := range names[:len(names)-s.found.Unexamined] {
+		if err := ctx.Err(); err != nil {
+			return route.Survey{}, err
+		}
+		if err := s.examine(name); err != nil {
+			return route.Survey{}, err
+		}
+	}
+	var err error
+	s.found.OldNames, err = s.shorten(s.found.OldNames)
+	return s.found, err
+}
+
+// hasBorders reports whether two names that the caller may read can have different readers.
+func hasBorders(rules route.Rulebook) bool {
+	return slices.ContainsFunc(rules.Folders(), func(folder string) bool { return folder != "" })
+}
+
+// isUnconcerned returns a test that leaves the pages in the folder, and those elsewhere whose belongings a change
+// of its rule may open.
+func (s *survey) isUnconcerned() func(name string) bool {
+	changes := s.before != s.after
+	return func(name string) bool {
+		if route.Contains(s.folder, name) {
+			return false
+		}
+		return !changes || !hasNew(gainers(s.before, name, s.folder), gainers(s.after, name, s.folder))
+	}
+}
+
+// gainers names who may read to, but not from.
+func gainers(rules route.Rulebook, from, to string) []string { return rules.Compare(from, to).Gain }
+
+func hasNew(before, after []string) bool {
+	return slices.ContainsFunc(after, func(who string) bool { return !slices.Contains(before, who) })
+}
+
+// examine notes the belongings of a page or file.
+func (s *survey) examine(name string) error {
+	if err := s.examineOldNames(name); err != nil || isFile(name) {
+		return err
+	}
+	for _, file := range s.filesOf(name) {
+		open, closed := s.compare(name, file), s.compare(file, name)
+		list, found := &s.found.OpenFiles, open
+		if len(open.People) == 0 {
+			list, found = &s.found.ClosedFiles, closed
+		}
+		if s.isWorthNaming(name, found) {
+			found.Name, found.Of = file, name
+			found.Fixable = s.canMove(s.after, file, name, s.folder)
+			*list = append(*list, found)
+		}
+	}
+	return nil
+}
+
+func (s *survey) examineOldNames(name string) error {
+	if s.after.Readers(name) == nil {
+		return nil
+	}
+	oldNames, err := s.Wiki.Pages.OldNames(name)
+	for _, old := range oldNames {
+		if found := s.compare(name, old); s.isWorthNaming(name, found) {
+			found.Name, found.Of = old, name
+			s.found.OldNames = append(s.found.OldNames, found)
+		}
+	}
+	return err
+}
+
+// compare returns who will read to, but not from.
+func (s *survey) compare(from, to string) route.Belonging {
+	people := gainers(s.after, from, to)
+	return route.Belonging{People: people, IsNew: hasNew(gainers(s.before, from, to), people)}
+}
+
+// isWorthNaming leaves out what has to do neither with the folder nor with the change.
+func (s *survey) isWorthNaming(name string, found route.Belonging) bool {
+	return found.IsNew || len(found.People) > 0 && route.Contains(s.folder, name)
+}
+
+func isFile(name string) bool { return strings.HasPrefix(name, page.FilesFolder) }
+
+// bare returns the name of a page or file as rules write it.
+func bare(name string) page.Name { return page.Name(strings.TrimPrefix(name, page.FilesFolder)) }

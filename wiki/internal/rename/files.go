@@ -1,0 +1,94 @@
+package rename
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// filesSummary has no names, because the old addresses may have more readers than the new ones.
+const filesSummary = "moved attachments below their page"
+
+// Files renames files, and changes the links to them. The caller has checked their readers.
+func Files(ctx context.Context, w Wiki, author string, names map[string]string) error {
+	readers, err := w.Readers.Plan()
+	if err != nil {
+		return err
+	}
+	p := &plan{wiki: w, readers: readers, names: names, links: NewRelinker(w, names), updated: map[page.Name]bool{}}
+	concerned := append(slices.Sorted(maps.Keys(names)), p.links.LinkingPages()...)
+	planStep := func(i int) (page.Step, error) { return p.planDrafts(ctx, concerned[i]) }
+	steps := make([]page.Step, len(concerned))
+	for i := range steps {
+		steps[i], err = planStep(i)
+		if err != nil {
+			return err
+		}
+	}
+	_, err = w.Pages.Move(ctx, author, filesSummary, steps, planStep)
+	return err
+}
+
+// LiveFilesOf returns the present names of the files that a page shows or links to, sorted.
+func LiveFilesOf(w Wiki, name page.Name) []string {
+	var files []string
+	for _, file := range w.Links.LinkedFiles(name) {
+		if !w.Pages.Exists(string(file)) {
+			file = w.Pages.RenamedTo(file)
+		}
+		if file != "" {
+			files = append(files, string(file))
+		}
+	}
+	slices.Sort(files)
+	return slices.Compact(files)
+}
+
+// planOwnFiles finds the files of a page that moves without its folder, and takes them along if that is asked for.
+// They lie directly below it. One there that only other pages use is theirs.
+func (p *plan) planOwnFiles() error {
+	return p.eachFileBelow(p.from+"/", func(f *page.File) error {
+		file := f.Name.Shown()
+		if page.Name(f.Name).Folder() != p.from {
+			return nil
+		}
+		linkers := p.wiki.Links.AllLinkers(file)
+		if len(linkers) > 0 && !slices.Contains(linkers, p.from) {
+			return nil
+		}
+		target, err := page.ParseFileName(p.to + "/" + f.Name.Title())
+		canMove := err == nil && !f.Conflict && !p.wiki.Pages.FileLive(target) && p.wiki.Readers.MayWrite(file)
+		if p.WithFiles && canMove {
+			return p.enter(file, target.Shown())
+		}
+		p.ownFiles = append(p.ownFiles, file)
+		return nil
+	})
+}
+
+// leftBehind returns the files that do not move, although they lie below the page, or keep readers that it loses.
+func (p *plan) leftBehind() []string {
+	left := slices.Clone(p.ownFiles)
+	for _, pair := range p.narrowed() {
+		for _, file := range LiveFilesOf(p.wiki, page.Name(pair.From)) {
+			if p.readers.Widens(pair.To, file) {
+				left = append(left, file)
+			}
+		}
+	}
+	left = slices.DeleteFunc(left, func(file string) bool { return p.names[file] != "" })
+	return sortedBare(left)
+}
+
+// sortedBare returns names of pages and files as people write them, each once.
+func sortedBare(names []string) []string {
+	var all []string
+	for _, name := range names {
+		all = append(all, strings.TrimPrefix(name, page.FilesFolder))
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
