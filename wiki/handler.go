@@ -27,6 +27,7 @@ type Handler struct {
 	rows      []route.Route
 	intercept route.Interceptor // may be nil
 	loginPage route.Func        // may be nil
+	guests    route.Guests      // may be nil
 	openAPI   func() (json.RawMessage, error)
 }
 
@@ -50,7 +51,8 @@ func Open(cfg server.Config) (*Handler, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Handler{Server: s, git: withoutGit(), siteName: cfg.Site, cacheBytes: cfg.CacheBytes}, nil
+	guests, _ := cfg.Authority.(route.Guests)
+	return &Handler{Server: s, guests: guests, git: withoutGit(), siteName: cfg.Site, cacheBytes: cfg.CacheBytes}, nil
 }
 
 // Mount is the second half of [NewHandler]; call it once. Of features, it reads Routes, OperatorCalls,

@@ -115,7 +115,7 @@ func (r Route) operation(hasProblems func(path string) bool) operation {
 	if hasProblems(example) {
 		op.Responses["default"] = message{Ref: "#/components/responses/Problem"}
 	}
-	if r.Permission == Operate || r.Permission == Admin || r.Permission == Account {
+	if r.Permission == Operate || r.Permission == Admin || r.Permission == Share || r.Permission == Account {
 		op.Security = []requirement{{"token": {}}}
 	}
 	return op

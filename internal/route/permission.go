@@ -15,11 +15,12 @@ const (
 	Edit     Permission = "edit"      // an editor who may read the top of the wiki, or a visitor who may write there
 	Account  Permission = "account"   // a user
 	Monitor  Permission = "monitor"   // has a token, or is a client on the node's machine
+	Share    Permission = "share"     // an admin, or a user with a personal folder; the handler must check the name
 	Admin    Permission = "admin"     // an admin, or the operator
 	Operate  Permission = "operate"   // has the operator key
 )
 
-var permissions = []Permission{Public, ReadSome, Read, ReadAll, EditSome, Edit, Account, Monitor, Admin, Operate}
+var permissions = []Permission{Public, ReadSome, Read, ReadAll, EditSome, Edit, Account, Monitor, Admin, Operate, Share}
 
 // Grants is a set of permissions.
 type Grants uint16

@@ -26,6 +26,8 @@ type Principal struct {
 	Limits *Limits
 	// Accounts is whether the wiki has users, access rules or single sign-on.
 	Accounts bool
+	// Personal is whether the caller has a personal folder, or gets one at its first use.
+	Personal bool
 	// Refusal, if not nil, says why the caller lacks its usual rights, such as a revoked token. At most those
 	// of a visitor are left.
 	Refusal *Error
@@ -67,7 +69,7 @@ func (c Credentials) Principal() Principal {
 	return Principal{Grants: Grants(0).If(true, ReadSome, Read, ReadAll).
 		If(c.Operator || c.EditToken || c.Unlocked, EditSome, Edit).
 		If(c.Operator || c.Local || c.EditToken && c.Bearer != "", Monitor).
-		If(c.Operator, Admin, Operate)}
+		If(c.Operator, Share, Admin, Operate)}
 }
 
 // Authority decides who a caller is, and what it may do.

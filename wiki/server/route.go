@@ -65,8 +65,8 @@ func (s *Server) Dispatch(route Route) http.Handler {
 		case run == nil:
 			err = errMethod(r.Method, allow)
 		case err != nil:
-		case strings.Contains(r.URL.RawQuery, "%") && badQuery(r):
-			err = BadRequest("query", "%.200q has a %% that is not followed by two hex digits", r.URL.RawQuery)
+		case strings.Contains(r.URL.RawQuery, "%") && badEscape(r) != "":
+			err = BadRequest("query", "%.200q has a %% that is not followed by two hex digits", badEscape(r))
 		case strings.HasPrefix(r.URL.Path, APIPrefix) && strings.HasSuffix(r.URL.Path, "/") && strings.Trim(mux.Vars(r)["path"], "/") != "":
 			ToBarePath(w, r)
 		default:
@@ -83,12 +83,12 @@ func (s *Server) Dispatch(route Route) http.Handler {
 	})
 }
 
-// badQuery reports whether a query is malformed. url.Values drops malformed pairs
-// silently, so such a request is refused.
-func badQuery(r *http.Request) bool {
+// badEscape returns the malformed part of a query, or "". url.Values drops malformed pairs
+// silently, so such a request is refused. The rest may hold a secret, and must not reach the log.
+func badEscape(r *http.Request) string {
 	_, err := url.ParseQuery(r.URL.RawQuery)
-	var escape url.EscapeError
-	return errors.As(err, &escape)
+	escape, _ := errors.AsType[url.EscapeError](err)
+	return string(escape)
 }
 
 // ToBarePath sends a client to the same address without the slashes at its end.

@@ -68,6 +68,9 @@ func withholds(p route.Principal, r *http.Request) bool {
 
 // Refuse returns the error for a principal that lacks a permission.
 func Refuse(p route.Principal, lacks route.Permission) error {
+	if lacks == route.Share { // without a personal folder, it takes an admin
+		lacks = route.Admin
+	}
 	switch {
 	case lacks == route.Operate, lacks == route.Admin && !p.Accounts:
 		return server.ErrNotOperator

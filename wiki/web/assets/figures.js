@@ -66,6 +66,7 @@
 
   // fetchPreamble resolves to the text of the file with the page's macros, which is empty if there is none.
   async function fetchPreamble() {
+    if (!addresses.macros) return ""; // a guest gets nothing from outside the page
     try {
       const response = await fetch(addresses.macros, { signal: AbortSignal.timeout(patience) });
       return response.ok ? (await response.text()).slice(0, most.preamble) : "";

@@ -31,6 +31,7 @@ import (
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/team/access"
 	"github.com/erwik/erwik/internal/team/access/behind"
+	"github.com/erwik/erwik/internal/team/access/guests"
 	accessweb "github.com/erwik/erwik/internal/team/access/web"
 	"github.com/erwik/erwik/services"
 	"github.com/erwik/erwik/storage"
@@ -64,6 +65,7 @@ type Node struct {
 	capabilities *capability.Tracker
 	access       *access.Control
 	behind       *behind.Mark
+	guests       *guests.Service
 	accessWeb    *accessweb.Handler
 	accessOpen   chan struct{} // closed once access is set
 	services     *services.Services
@@ -152,6 +154,7 @@ func (n *Node) steps() []func() error {
 		n.openClocks,
 		n.openAudit,
 		n.openServices,
+		n.openGuests,
 		n.openWiki,
 		n.openGit,
 		n.openAccessWeb,

@@ -194,6 +194,7 @@ func TestOpenAPI(t *testing.T) {
 	guestMessaging{c.node}.SetFlows([]api.Flow{{Service: "work", On: "jobs"}})
 	c.do(200, "POST", "dead-letters/work/resend", "")
 	c.accounts()
+	c.guests()
 	c.team()
 	c.do(200, "POST", "network/ban", `{"node": "e2"}`)
 	c.do(200, "GET", "network/bans", "")

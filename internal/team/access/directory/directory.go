@@ -50,7 +50,8 @@ type Directory struct {
 	stop   func()
 	closed <-chan struct{}
 
-	writing sync.Mutex // makes the checks and writes of each change atomic on this node
+	writing     sync.Mutex  // makes the checks and writes of each change atomic on this node
+	afterChange Consequence // writing guards it; may be nil
 
 	// Commits are readable before their sync, but records are folded after it. In between, applied is ahead.
 	applied, synced atomic.Uint64
@@ -148,7 +149,25 @@ func (d *Directory) Change(fn func(*State) error) error {
 	if err != nil {
 		return err
 	}
-	return fn(s)
+	err = fn(s)
+	if d.afterChange == nil {
+		return err
+	}
+	after, readErr := d.Current()
+	if readErr != nil || after.Version == s.Version {
+		return cmp.Or(err, readErr)
+	}
+	return cmp.Or(err, d.afterChange(context.Background(), s, after)) // also if the caller has left
+}
+
+// Consequence writes what follows from a change of rights. It must not call [Directory.Change].
+type Consequence func(ctx context.Context, before, after *State) error
+
+// AfterChange sets the one function that ends each change of rights that is made on this node. Nil removes it.
+func (d *Directory) AfterChange(fn Consequence) {
+	d.writing.Lock()
+	defer d.writing.Unlock()
+	d.afterChange = fn
 }
 
 // maintain does what follows from records of other nodes, until ctx ends.

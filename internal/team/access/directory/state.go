@@ -21,6 +21,7 @@ type State struct {
 	Members  []storage.NodeID // of the mesh
 	Epoch    string           // see revocation.go
 	Settings Settings
+	Sharing  Sharing
 
 	HasAccounts bool // the wiki has users, rules or single sign-on
 	Restricted  bool // it has or had rules
@@ -31,6 +32,7 @@ type State struct {
 	UpdateStanding Updater[Standing]
 	UpdateFactor   Updater[SecondFactor]
 	updateSettings Updater[Settings]
+	updateSharing  Updater[Sharing]
 
 	users     map[string]User // without removed ones, as are tokens and groups
 	passwords map[string]Password
@@ -42,6 +44,8 @@ type State struct {
 	factors   map[string]SecondFactor
 	displays  map[string]Display
 	languages map[string]Language
+	owners    map[string]owner    // by personal folder
+	owned     map[string][]string // those folders by user
 
 	displayNames map[string]string   // by user, without those that are withheld
 	bylines      map[string]string   // displayNames that tell namesakes apart
@@ -102,6 +106,7 @@ func (s *State) index() {
 		s.groupNames.add(g.Name, id)
 	}
 	s.indexRules()
+	s.indexOwners()
 }
 
 // GroupsOf returns the IDs of a user's groups. claimed are those that a proxy has named.

@@ -10,7 +10,7 @@ import (
 
 const ruleType = "access-rule"
 
-// tables has the records that a state is made of. Packages audit and links have one more each.
+// tables has the records that a state is made of. Packages audit, links and guests have one more each.
 type tables struct {
 	users     *record.Table[User]
 	passwords *record.Table[Password]
@@ -28,6 +28,9 @@ type tables struct {
 
 	displays  *record.Table[Display]
 	languages *record.Table[Language]
+
+	sharing *record.Table[Sharing]
+	owners  *record.Table[owner]
 }
 
 func openTables(s *storage.Store) tables {
@@ -46,6 +49,8 @@ func openTables(s *storage.Store) tables {
 		factors:     record.Open[SecondFactor](s, "access-factor"),
 		displays:    record.Open[Display](s, "access-display"),
 		languages:   record.Open[Language](s, "access-language"),
+		sharing:     record.Open[Sharing](s, "access-sharing"),
+		owners:      record.Open[owner](s, "access-owner"),
 	}
 }
 
@@ -53,7 +58,7 @@ func (t tables) close() error {
 	return errors.Join(t.users.Close(), t.passwords.Close(), t.tokens.Close(), t.groups.Close(), t.rules.Close(),
 		t.removals.Close(), t.barriers.Close(), t.epochs.Close(),
 		t.activations.Close(), t.settings.Close(), t.standings.Close(), t.factors.Close(),
-		t.displays.Close(), t.languages.Close())
+		t.displays.Close(), t.languages.Close(), t.sharing.Close(), t.owners.Close())
 }
 
 // The writes below replace every version that this node has. Records that are edited have an [Updater] instead.

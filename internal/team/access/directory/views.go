@@ -27,6 +27,8 @@ type views struct {
 	factors     *view[SecondFactor]
 	displays    *view[Display]
 	languages   *view[Language]
+	sharing     *view[Sharing]
+	owners      *view[owner]
 	likeness    likenessKeys
 	removals    *view[removal] // hands its keys on to removed
 	removed     *sync.Map      // only grows, because a revoked removal still counts
@@ -42,6 +44,7 @@ func newViews(t tables) *views {
 		activations: newView(t.activations, activation{}), settings: newView(t.settings, damagedSettings),
 		standings: newView(t.standings, Standing{Suspended: true}), factors: newView(t.factors, SecondFactor{Void: true}),
 		displays: newView(t.displays, Display{}), languages: newView(t.languages, Language{}),
+		sharing: newView(t.sharing, Sharing{NoGuests: true}), owners: newView(t.owners, owner{}),
 	}
 }
 
@@ -52,7 +55,7 @@ func (v *views) state(clock func() time.Time) (State, error) {
 		v.users.update(outdate), v.groups.update(outdate), v.passwords.update(outdate), v.tokens.update(outdate),
 		v.removals.update(v.noteRemoval), v.epochs.update(outdate), v.rules.update(outdate),
 		v.activations.update(outdate), v.settings.update(outdate), v.standings.update(outdate), v.factors.update(outdate),
-		v.displays.update(outdate), v.languages.update(outdate),
+		v.displays.update(outdate), v.languages.update(outdate), v.sharing.update(outdate), v.owners.update(outdate),
 	)
 	if err != nil {
 		return State{}, err
@@ -67,7 +70,7 @@ func (v *views) state(clock func() time.Time) (State, error) {
 	s.revoked = slices.Concat(v.users.rewrites(), v.groups.rewrites(), v.passwords.rewrites(), v.tokens.rewrites(),
 		v.removals.rewrites(), v.epochs.rewrites(), v.rules.rewrites(),
 		v.activations.rewrites(), v.settings.rewrites(), v.standings.rewrites(), v.factors.rewrites(),
-		v.displays.rewrites(), v.languages.rewrites())
+		v.displays.rewrites(), v.languages.rewrites(), v.sharing.rewrites(), v.owners.rewrites())
 	return s, nil
 }
 
@@ -97,6 +100,8 @@ func (v *views) index() *State {
 		s.rules[strings.TrimPrefix(key, "/")] = r
 	}
 	s.displays, s.languages, s.hadUsers = v.displays.values(), v.languages.values(), len(s.users) > 0
+	s.Sharing, s.updateSharing = v.sharing.values()[sharingKey], v.sharing.updater()
+	s.owners = v.owners.values()
 	v.likeness = s.indexDisplayNames(v.likeness)
 	s.index()
 	return s

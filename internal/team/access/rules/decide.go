@@ -65,11 +65,12 @@ func (s policy) decide(who Caller, rules iter.Seq2[string, directory.Rule]) rout
 	if !edits {
 		writes = map[string]bool{"": false}
 	}
+	p.Personal = s.Sharing.Personal && edits && who.User != ""
 	p.Reads, p.Writes = route.NewScope(reads), route.NewScope(writes)
 	p.Grants = p.Grants.If(!p.Reads.Empty(), route.ReadSome).If(p.Reads.Has(""), route.Read).If(p.Reads == nil, route.ReadAll).
 		If(!p.Writes.Empty(), route.EditSome).If(p.Writes.Has("") || edits && slices.Contains(is, directory.Users) && p.Reads.Has(""), route.Edit).
 		If(who.User != "", route.Account).If(who.Monitor || who.Token != "", route.Monitor).
-		If(role == api.RoleAdmin, route.Admin, route.Monitor)
+		If(p.Personal, route.Share).If(role == api.RoleAdmin, route.Share, route.Admin, route.Monitor)
 	return p
 }
 

@@ -1,0 +1,39 @@
+package api
+
+import "time"
+
+// GuestLinkRequest asks for a link that reads one page without a login.
+type GuestLinkRequest struct {
+	Page string `json:"page" jsonschema:"required"`
+	TTL  string `json:"ttl,omitempty"` // such as 48h; empty means 30 days
+}
+
+// GuestLink is a link that has neither expired nor ended.
+type GuestLink struct {
+	ID      string         `json:"id"`
+	Page    string         `json:"page"` // its present name
+	Maker   string         `json:"maker"`
+	State   GuestLinkState `json:"state"`
+	Created time.Time      `json:"created"`
+	Expires time.Time      `json:"expires"`
+	// URL, Files and Warnings are only in the response that makes the link.
+	URL      string   `json:"url,omitempty"`
+	Files    []string `json:"files,omitempty"` // that it serves at present; the first 100
+	Warnings []string `json:"warnings,omitempty"`
+}
+
+// GuestLinkState says whether a guest link works, or why not.
+type GuestLinkState string
+
+// The states of a guest link.
+const (
+	GuestLinkActive    GuestLinkState = "active"
+	GuestLinkSuspended GuestLinkState = "suspended" // the page has lost readers, or the maker may not share it at present
+	GuestLinkDeleted   GuestLinkState = "deleted"   // its page is
+	GuestLinkUnknown   GuestLinkState = "unknown"   // its page has not reached this node
+)
+
+// GuestSettings say whether the wiki has guest links.
+type GuestSettings struct {
+	Allowed bool `json:"allowed" jsonschema:"required"`
+}

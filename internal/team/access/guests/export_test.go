@@ -1,0 +1,3 @@
+package guests
+
+const MaxPerMaker = maxPerMaker

@@ -1,0 +1,94 @@
+package guests
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/pageref"
+	"github.com/erwik/erwik/internal/team/access/audit"
+	"github.com/erwik/erwik/internal/team/access/directory"
+	"github.com/erwik/erwik/internal/team/access/rules"
+)
+
+// Offer is what a link for a page would show.
+type Offer struct {
+	pageref.Ref
+	Files   []string // the first of them
+	Allowed bool     // the caller may make one
+}
+
+// Offer returns [route.ErrNoPage] unless the caller may read a saved page under that name.
+func (svc *Service) Offer(ctx context.Context, by route.Principal, name string) (Offer, error) {
+	ref, found, err := svc.cfg.Wiki.Find(ctx, name)
+	if err != nil {
+		return Offer{}, err
+	}
+	if !found || !by.CanRead(ref.Page) {
+		return Offer{}, route.ErrNoPage
+	}
+	s, err := svc.dir.Current()
+	if err != nil {
+		return Offer{}, err
+	}
+	files, err := svc.cfg.Wiki.FilesBelow(ref.Page, passFor(s, ref.Page).Covers, maxNamed)
+	for i, file := range files {
+		files[i] = strings.TrimPrefix(file, "-/files/")
+	}
+	return Offer{Ref: ref, Files: files, Allowed: checkMaker(s, by, ref.Page) == nil}, err
+}
+
+// List returns the links that a caller may revoke, the newest first. Only those count whose page has the name of a
+// folder or lies in it; "" is the whole wiki.
+func (svc *Service) List(by route.Principal, folder string) ([]api.GuestLink, error) {
+	return svc.list(by, folder, func(s *directory.State, l link, page string) bool {
+		return rules.MayShare(s, by, page) || by.Can(route.Share) && l.Maker == by.User
+	})
+}
+
+// Active is [Service.List] for the links that work, of all pages that the caller may read.
+func (svc *Service) Active(by route.Principal, folder string) ([]api.GuestLink, error) {
+	links, err := svc.list(by, folder, func(_ *directory.State, _ link, page string) bool { return by.CanRead(page) })
+	return slices.DeleteFunc(links, func(l api.GuestLink) bool { return l.State != api.GuestLinkActive }), err
+}
+
+func (svc *Service) list(by route.Principal, folder string, wanted func(s *directory.State, l link, page string) bool) ([]api.GuestLink, error) {
+	s, err := svc.dir.Current()
+	if err != nil {
+		return nil, err
+	}
+	all, err := svc.all(s)
+	if err != nil {
+		return nil, err
+	}
+	var links []api.GuestLink
+	for id, l := range all {
+		names, state, err := svc.locate(s, l)
+		if err != nil {
+			return nil, err
+		}
+		for _, name := range names {
+			shown := name
+			if !by.CanRead(name) { // its maker must not learn where the page has gone
+				shown = l.Page
+			}
+			if wanted(s, l, name) && (folder == "" || strings.HasPrefix(shown+"/", folder+"/")) {
+				links = append(links, api.GuestLink{ID: id, Page: shown, Maker: makerOf(s, l), State: state, Created: l.Created, Expires: l.Expires})
+				break
+			}
+		}
+	}
+	slices.SortFunc(links, func(a, b api.GuestLink) int { return cmp.Or(b.Created.Compare(a.Created), cmp.Compare(a.ID, b.ID)) })
+	return links, nil
+}
+
+// makerOf returns "" for a removed user.
+func makerOf(s *directory.State, l link) string {
+	if l.Maker == "" {
+		return audit.Operator
+	}
+	return s.UserName(l.Maker)
+}
