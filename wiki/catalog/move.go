@@ -45,7 +45,7 @@ type Moved struct {
 	Commit  *storage.Commit // of the first moved page; nil for a dry run
 	// Accepted are the moved or updated pages that had [page.View.Warnings], by their new names. The move has ended those.
 	Accepted []page.Name
-	// Left are the files that stay, although they lie below the old name, or keep readers that their page has lost.
+	// Left are the files that stay, although they lie below the old name, or have other readers than their page now.
 	Left []string
 	// Warnings say in English who still gets the text, or gets it now, against the rule of the new name.
 	Warnings []string

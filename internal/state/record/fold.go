@@ -45,6 +45,17 @@ func (r Record[V]) Versions() []Version[V] {
 	return append([]Version[V]{r.Version}, r.Concurrent...)
 }
 
+// Awaits decodes the content of a commit that may not be here yet. isNew is false if r has that version, or has a
+// higher clock, and so may have replaced it.
+func (r Record[V]) Awaits(content []byte) (v Version[V], isNew bool) {
+	v, err := parse[V](content)
+	if err != nil || r.envelope != nil && r.envelope.Clock > v.envelope.Clock {
+		return v, false
+	}
+	isHeld := slices.ContainsFunc(r.Versions(), func(held Version[V]) bool { return held.ID == v.ID })
+	return v.decoded(), !isHeld
+}
+
 // unwritten returns the record of a key that has no version.
 func unwritten[V any](key string) Record[V] {
 	return Record[V]{Key: key, Version: Version[V]{Deleted: true}}

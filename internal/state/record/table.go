@@ -54,6 +54,9 @@ func (t *Table[V]) Close() error {
 	return nil
 }
 
+// Type returns the type of the records.
+func (t *Table[V]) Type() string { return t.recordType }
+
 // Changed tells one receiver that records may have changed since it last received.
 func (t *Table[V]) Changed() <-chan struct{} { return t.arrivals.changed }
 

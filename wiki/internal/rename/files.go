@@ -69,12 +69,16 @@ func (p *plan) planOwnFiles() error {
 	})
 }
 
-// leftBehind returns the files that do not move, although they lie below the page, or keep readers that it loses.
+// leftBehind returns the files that do not move, although they lie below the page, or do not follow a change of its readers.
 func (p *plan) leftBehind() []string {
 	left := slices.Clone(p.ownFiles)
-	for _, pair := range p.narrowed() {
+	differ := func(a, b string) bool { return p.readers.Widens(a, b) || p.readers.Widens(b, a) }
+	for _, pair := range p.pairs() {
+		if !differ(pair.From, pair.To) {
+			continue
+		}
 		for _, file := range LiveFilesOf(p.wiki, page.Name(pair.From)) {
-			if p.readers.Widens(pair.To, file) {
+			if differ(pair.To, file) {
 				left = append(left, file)
 			}
 		}

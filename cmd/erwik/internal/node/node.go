@@ -172,6 +172,7 @@ func (n *Node) steps() []func() error {
 	} else {
 		steps = append(steps,
 			n.noteName,
+			n.startPrefetch,
 			n.startBlobs,
 			n.startBroker,
 			n.openFolders,

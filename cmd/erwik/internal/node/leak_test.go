@@ -1,0 +1,342 @@
+package node
+
+import (
+	"cmp"
+	"fmt"
+	"html"
+	"maps"
+	"math/rand/v2"
+	"net/url"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/testsize"
+	"github.com/erwik/erwik/internal/lib/timing"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// TestNoWordLeaks mixes all that changes who gets a text, on two nodes. Each text, file and comment has a word of its
+// own. After each step, everybody tries every address. The model allows:
+//
+//   - A page gains only readers whom the step has named.
+//   - Its readers get its words; that of a comment only if they may also read the name under which it was written.
+//   - Others get them only under a name that the step has told of which made it so, and that the page's dialog lists.
+//   - A webhook gets closed pages only if it was told of, and never if it skips them.
+//   - A guest gets the present text and the files directly below it, while no reader has lost the page.
+//   - A node that keeps a lost right is named.
+//
+// More seeds: go test ./cmd/erwik/internal/node -run TestNoWordLeaks -model.seeds 100
+//
+//suite:model
+func TestNoWordLeaks(t *testing.T) {
+	t.Parallel()
+	seeds := cmp.Or(*modelSeeds, testsize.Pick[uint64](t, 1, 4))
+	for seed := *modelFirst; seed < *modelFirst+seeds; seed++ {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			t.Parallel()
+			m := newLeakModel(t, seed)
+			for range testsize.Pick(t, 40, *modelSteps) {
+				m.takeStep()
+			}
+			m.awaitWebhooks()
+		})
+	}
+}
+
+// No rule or group names dan, so a page is closed if he cannot read it.
+var leakPeople = []string{"ann", "bob", "cat", "dan", "visitors"}
+
+var leakWord = regexp.MustCompile(`word\d+x`)
+
+// leakPage is a page, whatever its name is.
+type leakPage struct {
+	name, word string
+	readers    []string
+	comments   []api.Comment
+}
+
+// secret is what the model knows of a word.
+type secret struct {
+	page      *leakPage
+	writtenAt string
+	isComment bool
+	wasOpen   bool // writtenAt has been, at some time since
+}
+
+// exposure is a word that somebody gets under a name, although they may not read its page.
+type exposure struct{ who, word, place string }
+
+type leakHook struct {
+	api.Webhook
+	told map[*leakPage]bool // the closed pages that it gets
+
+	mu       sync.Mutex
+	received []string // words
+}
+
+type leakGuest struct {
+	api.GuestLink
+	page    *leakPage
+	readers []string // when it was made
+	revoked bool
+}
+
+type leakModel struct {
+	*model  // for its nodes, its log and its random numbers
+	pages   []*leakPage
+	secrets map[string]*secret
+	crew    map[string]bool
+	hooks   []*leakHook
+	guests  []*leakGuest
+	exposed map[exposure]bool
+}
+
+func newLeakModel(t *testing.T, seed uint64) *leakModel {
+	m := &leakModel{
+		model: &model{t: t, random: rand.New(rand.NewPCG(seed, 1))}, secrets: map[string]*secret{}, crew: map[string]bool{"ann": true},
+	}
+	first, second := startAsOperator(t, Config{}), startAsOperator(t, Config{Name: "e2"})
+	callers := map[string]caller{"root": first.addUser("root", api.RoleAdmin), "visitors": {}}
+	for _, name := range leakPeople[:4] {
+		callers[name] = first.addUser(name, api.RoleEditor)
+	}
+	for i, n := range []*Node{first.node, second.node} {
+		m.sites[i] = &site{Node: n, as: map[string]caller{}}
+		for name, c := range callers {
+			m.sites[i].as[name] = caller{t, n, c.header}
+		}
+	}
+	first.want(204, "PATCH", "groups/crew", `{"add": ["ann"]}`)
+	first.restrict("/", "users", "users")
+	first.restrict("Dc", "@crew", "@crew")
+	m.must(first.node.store.Admit(t.Context(), second.node.store.Node(), "e2"))
+	m.must(second.node.store.Admit(t.Context(), first.node.store.Node(), "e1"))
+	m.exchange()
+	return m
+}
+
+func (m *leakModel) takeStep() {
+	at := m.random.IntN(2)
+	here, other := m.sites[at], m.sites[1-at]
+	step := &leakStep{leakModel: m, site: here, root: here.as["root"]}
+	step.run()
+	m.log = append(m.log, "\tsaid: "+step.said)
+	step.checkReaders(other)
+	m.exchange()
+	step.checkExposures(pick(m.model, m.sites[:]))
+	step.checkWebhooks()
+	m.checkGuests(other)
+}
+
+// readersAt returns whom the dialog of a name lists.
+func (m *leakModel) readersAt(s *site, name string) []string {
+	rights := decoded[api.Rights](m.t, s.as["root"].want(200, "GET", "access/check?page="+name, ""))
+	if slices.Contains(rights.Readers, "everyone") {
+		return leakPeople
+	}
+	return slices.DeleteFunc(rights.Readers, func(name string) bool { return name == "root" })
+}
+
+func without(all, some []string) []string {
+	return slices.DeleteFunc(slices.Clone(all), func(name string) bool { return slices.Contains(some, name) })
+}
+
+// mentions reports whether a text has a name as a whole.
+func mentions(text, name string) bool {
+	return regexp.MustCompile(`(^|[^\w/])` + regexp.QuoteMeta(name) + `($|[^\w/])`).MatchString(text)
+}
+
+// mentionsPlace also takes a folder above the name.
+func mentionsPlace(text, name string) bool {
+	for folder := range route.Folders(name) {
+		if folder != "" && mentions(text, folder) {
+			return true
+		}
+	}
+	return false
+}
+
+func (s *leakStep) checkReaders(unaware *site) {
+	for _, p := range s.pages {
+		now := s.readersAt(s.site, p.name)
+		for _, who := range without(now, p.readers) {
+			if !slices.Contains(s.granted, who) && !mentions(s.said, who) {
+				s.fail("%s has gained %s unnamed", who, p.name)
+			}
+		}
+		lagging := cmp.Or(s.site.member.NameOf(unaware.store.Node()), unaware.store.Node().Short())
+		if lost := without(p.readers, now); s.changesAccess && len(lost) > 0 && !mentions(s.receipts, lagging) {
+			s.fail("%s still read %s at the node %s, which nobody was told", lost, p.name, lagging)
+		}
+		p.readers = now
+	}
+}
+
+// addresses returns all that may show a word, each with the name whose rule decides about it.
+func (m *leakModel) addresses(s *site) map[string]string {
+	revisions, err := s.store.Recent(0, page.MaxList)
+	m.must(err)
+	all := map[string]string{}
+	for _, r := range revisions {
+		name, _ := page.ShownPath(r.Path)
+		if r.Kind == storage.KindFile {
+			all["/"+name], all["/"+name+"?rev="+r.Hash.String()] = name, name
+		}
+		if r.Kind == storage.KindPage {
+			all["/"+name+".md"], all["comments/"+name], all["pages/"+name+"?rev="+r.Hash.String()] = name, name, name
+		}
+	}
+	return all
+}
+
+// overviews show words of several names. They must add none to what those names give.
+func (m *leakModel) overviews() []string {
+	all := []string{"recent", "search?q=secret", "inbox", "/-/recent.atom", "/-/comments"}
+	for _, p := range m.pages {
+		all = append(all, "/"+p.name, "history/"+p.name, "blame/"+p.name)
+	}
+	return all
+}
+
+func wordsAt(c caller, address string) []string {
+	return leakWord.FindAllString(c.send("GET", address, "").Body.String(), -1)
+}
+
+func (s *leakStep) checkExposures(at *site) {
+	exposed, addresses := map[exposure]bool{}, s.addresses(at)
+	for _, who := range leakPeople {
+		got := map[string]bool{}
+		for address, place := range addresses {
+			for _, word := range wordsAt(at.as[who], address) {
+				got[word] = true
+				if !s.allows(at, who, word) {
+					exposed[exposure{who, word, place}] = true
+				}
+			}
+		}
+		for _, address := range s.overviews() {
+			for _, word := range wordsAt(at.as[who], address) {
+				if !got[word] && !s.allows(at, who, word) {
+					s.fail("%s gets %s at %s", who, word, address)
+				}
+			}
+		}
+		for _, p := range s.pages {
+			if slices.Contains(p.readers, who) && !got[p.word] {
+				s.fail("%s does not get %s, whose dialog names them", who, p.name)
+			}
+		}
+	}
+	for e := range exposed {
+		if !s.exposed[e] {
+			s.checkTold(at, e)
+		}
+	}
+	s.exposed = exposed
+}
+
+func (m *leakModel) allows(at *site, who, word string) bool {
+	secret := m.secrets[word]
+	if !slices.Contains(secret.page.readers, who) {
+		return false
+	}
+	return !secret.isComment || slices.Contains(m.readersAt(at, secret.writtenAt), who)
+}
+
+// checkTold looks at a new exposure.
+func (s *leakStep) checkTold(at *site, e exposure) {
+	secret := s.secrets[e.word]
+	if secret.isComment || !s.choseThePlace && !mentionsPlace(s.said, e.place) {
+		s.fail("%s gets %s of %s under %s, and nobody was told", e.who, e.word, secret.page.name, e.place)
+	}
+	dialog := notesIn(at.as["root"].want(200, "GET", "/-/access?bare&page="+secret.page.name, ""))
+	if !mentionsPlace(dialog, e.place) || !mentions(dialog, e.who) {
+		s.fail("%s gets %s under %s, but the dialog of %s says: %s", e.who, e.word, e.place, secret.page.name, dialog)
+	}
+}
+
+var warningInPage = regexp.MustCompile(`(?s)class="[^"]*\bwarn"[^>]*>(.*?)</(?:div|p)>`)
+
+// notesIn returns the warnings of a page.
+func notesIn(body string) (notes string) {
+	for _, match := range warningInPage.FindAllStringSubmatch(body, -1) {
+		notes += html.UnescapeString(match[1]) + "\n"
+	}
+	return notes
+}
+
+func (s *leakStep) checkWebhooks() {
+	isOpen := map[string]bool{}
+	for _, name := range leakNames {
+		isOpen[name] = slices.Contains(s.readersAt(s.site, name), "dan")
+	}
+	for _, secret := range s.secrets {
+		secret.wasOpen = secret.wasOpen || isOpen[secret.writtenAt]
+	}
+	for _, hook := range s.hooks {
+		isNew := hook.told == nil
+		told := map[*leakPage]bool{}
+		for _, p := range s.pages {
+			told[p] = !hook.SkipClosed && !isOpen[p.name] && route.Contains(strings.Trim(hook.Folder, "/"), p.name)
+			isSaid := mentions(s.said, hook.ID) || isNew && mentionsPlace(s.said, p.name)
+			if told[p] && !hook.told[p] && !isSaid && !s.choseThePlace {
+				s.fail("the webhook %s gets the closed page %s, and nobody was told", hook.ID, p.name)
+			}
+		}
+		hook.told = told
+	}
+	s.checkDeliveries()
+}
+
+func (m *leakModel) checkDeliveries() {
+	for _, hook := range m.hooks {
+		hook.mu.Lock()
+		received := slices.Clone(hook.received)
+		hook.mu.Unlock()
+		for _, word := range received {
+			secret := m.secrets[word]
+			if !route.Contains(strings.Trim(hook.Folder, "/"), secret.writtenAt) || hook.SkipClosed && !secret.wasOpen {
+				m.fail("the webhook %+v has got %s of %s", hook.Webhook, word, secret.writtenAt)
+			}
+		}
+	}
+}
+
+func (m *leakModel) awaitWebhooks() {
+	for _, s := range m.sites {
+		timing.Until(m.t, "the webhooks are served", func() bool {
+			hooks := decoded[api.List[api.Webhook]](m.t, s.as["root"].want(200, "GET", "webhooks", "")).Items
+			return !slices.ContainsFunc(hooks, func(hook api.Webhook) bool { return hook.Waiting > 0 })
+		})
+	}
+	m.checkDeliveries()
+}
+
+func (m *leakModel) checkGuests(at *site) {
+	titles := map[string]bool{}
+	for place := range maps.Values(m.addresses(at)) {
+		titles[path.Base(place)] = true
+	}
+	for _, guest := range m.guests {
+		link, err := url.Parse(guest.URL)
+		m.must(err)
+		isOver := guest.revoked || len(without(guest.readers, guest.page.readers)) > 0
+		check := func(address string, allowed ...string) {
+			got := wordsAt(at.as["visitors"], address+"?"+link.RawQuery)
+			if isOver && len(got) > 0 || len(without(got, allowed)) > 0 {
+				m.fail("a guest of %s gets %s at %s", guest.page.name, got, address)
+			}
+		}
+		check(link.Path, guest.page.word)
+		for title := range titles {
+			check(link.Path+"/"+title, wordsAt(at.as["root"], "/-/files/"+guest.page.name+"/"+title)...)
+		}
+	}
+}
