@@ -19,7 +19,7 @@ type slowConn struct{ net.Conn }
 
 func (c slowConn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p[:min(len(p), 1000)])
-	time.Sleep(time.Duration(n) * time.Second / 50_000)
+	timing.Pause(time.Duration(n) * time.Second / 50_000)
 	return n, err
 }
 

@@ -62,8 +62,8 @@ type leakPage struct {
 	comments   []api.Comment
 }
 
-// secret is what the model knows of a word.
-type secret struct {
+// leakSecret is what the model knows of a word.
+type leakSecret struct {
 	page      *leakPage
 	writtenAt string
 	isComment bool
@@ -91,7 +91,7 @@ type leakGuest struct {
 type leakModel struct {
 	*model  // for its nodes, its log and its random numbers
 	pages   []*leakPage
-	secrets map[string]*secret
+	secrets map[string]*leakSecret
 	crew    map[string]bool
 	hooks   []*leakHook
 	guests  []*leakGuest
@@ -100,7 +100,7 @@ type leakModel struct {
 
 func newLeakModel(t *testing.T, seed uint64) *leakModel {
 	m := &leakModel{
-		model: &model{t: t, random: rand.New(rand.NewPCG(seed, 1))}, secrets: map[string]*secret{}, crew: map[string]bool{"ann": true},
+		model: &model{t: t, random: rand.New(rand.NewPCG(seed, 1))}, secrets: map[string]*leakSecret{}, crew: map[string]bool{"ann": true},
 	}
 	first, second := startAsOperator(t, Config{}), startAsOperator(t, Config{Name: "e2"})
 	callers := map[string]caller{"root": first.addUser("root", api.RoleAdmin), "visitors": {}}

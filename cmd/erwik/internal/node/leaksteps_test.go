@@ -112,7 +112,7 @@ func (s *leakStep) withRemedies(form url.Values) url.Values {
 
 func (s *leakStep) newWord(p *leakPage, isComment bool) string {
 	word := fmt.Sprintf("word%dx", len(s.secrets))
-	s.secrets[word] = &secret{page: p, writtenAt: p.name, isComment: isComment}
+	s.secrets[word] = &leakSecret{page: p, writtenAt: p.name, isComment: isComment}
 	return word
 }
 
