@@ -56,13 +56,13 @@ func TestLostRightsAtAnAbsentNode(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		secret := cluster.NewSecret()
 		o := newOffice(t, Config{Secret: secret})
-		o.hana.create("HR/Case", "text")
-		o.hana.create("Plan", "text")
+		o.hana.create("HR/Case", "gull")
+		o.hana.create("Plan", "gull")
 		o.operator.addUser("leo", api.RoleEditor)
 		cfg := Config{Name: "far", Data: t.TempDir(), Secret: secret, Join: []string{o.root.node.Addr().String()}}
 		far := startBehindLine(t, cfg)
 		defer func() { far.Close() }()
-		caller{t, far, o.rita.header}.await("/Plan.md", "text")
+		caller{t, far, o.rita.header}.await("/Plan.md", "gull")
 		awaitAnnouncements(t, o.root.node)
 		warningsOf := func(method, path, body string) string {
 			return strings.Join(api.Warnings(o.root.send(method, path, body).Header()), "\n")
@@ -98,7 +98,7 @@ func TestLostRightsAtAnAbsentNode(t *testing.T) {
 			t.Error("the suspension has waited for the pages")
 		}
 		rita.lacks("pages", "Plan", "HR/Case") // a new right waits for its commit
-		rita.await("/HR/Case.md", "text")
+		rita.await("/HR/Case.md", "gull")
 		rita.lacks("pages", "Plan")
 	})
 }

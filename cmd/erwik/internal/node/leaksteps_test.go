@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/storage"
 )
 
 var (
@@ -143,7 +144,13 @@ func (s *leakStep) edit() { s.rewrite(pick(s.model, s.pages), "") }
 func (s *leakStep) newFileTitle() string { return fmt.Sprintf("f%d.png", len(s.secrets)) }
 
 func (s *leakStep) upload(p *leakPage, name string) {
-	if w := s.send("PUT", "/-/files/"+name, s.newWord(p, false)); w.Code != http.StatusCreated {
+	word := s.newWord(p, false)
+	for _, at := range s.sites { // the model hands on only commits
+		upload, err := at.store.Upload(s.t.Context(), strings.NewReader(word), storage.MaxFile)
+		s.must(err)
+		s.t.Cleanup(func() { s.must(upload.Release()) })
+	}
+	if w := s.send("PUT", "/-/files/"+name, word); w.Code != http.StatusCreated {
 		s.fail("%s", w.Body)
 	}
 }
