@@ -82,11 +82,11 @@ func TestBrowserFiles(t *testing.T) {
 	})`
 	evaluate[bool](b, drop+`(["a.pdf", "b.pdf"])`)
 	b.do(chromedp.SendKeys("textarea", ", and after"))
-	b.await(`document.querySelector("textarea").value === "before![[a.pdf]]\n![[b.pdf]], and after"`)
+	b.await(`document.querySelector("textarea").value === "before![[Page/a.pdf]]\n![[Page/b.pdf]], and after"`)
 	evaluate[bool](b, drop+`(["c.png"])`)
 	b.click(saveButton)
 	b.await(pageSaved)
-	if got := n.RawText("Page"); got != "before![[a.pdf]]\n![[b.pdf]], and after\n\n![[c.png]]\n" {
+	if got := n.RawText("Page"); got != "before![[Page/a.pdf]]\n![[Page/b.pdf]], and after\n\n![[Page/c.png]]\n" {
 		t.Errorf("saved %q", got)
 	}
 }

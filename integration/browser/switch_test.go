@@ -169,7 +169,7 @@ func TestBrowserVisualPaste(t *testing.T) {
 		document.activeElement.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }))`)
 	b.click(saveButton)
 	b.await(pageSaved)
-	if got := n.RawText("Page"); !regexp.MustCompile(`^Pay ~~500~~ or 10<sup>2</sup> now\s*!\[\[a.png]]\s*!\[\[b.png]]\n+$`).MatchString(got) {
+	if got := n.RawText("Page"); !regexp.MustCompile(`^Pay ~~500~~ or 10<sup>2</sup> now\s*!\[\[Page/a.png]]\s*!\[\[Page/b.png]]\n+$`).MatchString(got) {
 		t.Errorf("saved %q", got)
 	}
 }
