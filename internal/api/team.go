@@ -127,8 +127,8 @@ type Activity struct {
 	Authors []string `json:"-"`
 	// DisplayName is the author's. It is looked up when the activity is shown.
 	DisplayName string `json:"display_name,omitempty"`
-	// WrittenAt is the name that the page had then, if it may differ. Readers need the right to read both.
-	WrittenAt string `json:"-"`
+	// WrittenAt has the names under which a comment was written or edited. Readers need the right to read these, too.
+	WrittenAt []string `json:"-"`
 }
 
 // ActivityQuery asks for the activities that may concern a user. It is not sent anywhere.

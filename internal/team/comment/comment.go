@@ -1,7 +1,8 @@
 // Package comment keeps threads of comments on pages. Each comment is a record of its own, so comments never
 // conflict. It names the revision that it was written on, and belongs to whatever that page is called now.
-// Whoever may read that page, and the name that it had then, sees the comment. Whoever may write it can comment,
-// and its readers if the wiki lets them. [PageMentions] notifies those who are mentioned in the text of a page.
+// Whoever may read that page, and each name under which the comment was written or edited, sees the comment.
+// Whoever may write it can comment, and its readers if the wiki lets them. [PageMentions] notifies those who are
+// mentioned in the text of a page.
 package comment
 
 import (
@@ -30,6 +31,7 @@ const (
 	maxOfPage                     = 1000              // without deleted comments
 	maxOfThread, maxOfWiki        = 1000, 100_000     // with them
 	maxMentions                   = 50
+	maxNames                      = 20 // of its page, under which one comment is written and edited
 )
 
 // Wiki is what comments need of pages.
@@ -43,6 +45,8 @@ type Wiki interface {
 	// ReadersComment reports whether users can comment on pages that they may only read.
 	ReadersComment() bool
 	ParseAuthor(name string) (string, error)
+	// Widens reports whether somebody may read to who may not read from, or the rules are unknown.
+	Widens(from, to string) bool
 	// CarryRules makes the access rules of pages precede this node's next record.
 	CarryRules(ctx context.Context, pages ...string) error
 }
@@ -58,6 +62,7 @@ type comment struct {
 	Answered  []string          `json:"answered,omitempty"`
 	Authors   []string          `json:"authors,omitempty"` // of the page
 	Worked    map[string]string `json:"worked,omitempty"`  // see [mention.Reach]
+	AlsoAt    []string          `json:"also_at,omitempty"` // see [comment.names]
 }
 
 // Board holds all comments. It starts no goroutine, and is safe for concurrent use.
@@ -129,7 +134,7 @@ func (b *Board) Threads(ctx context.Context, by route.Principal, page string) ([
 // readable returns the comments of a thread that were written under names that a principal may read, or nil if
 // all of those are deleted. The quote belongs to the first comment, and is hidden with it.
 func readable(by route.Principal, thread []*filed) []*filed {
-	comments := slices.DeleteFunc(slices.Clone(thread), func(c *filed) bool { return !by.CanRead(c.Page) })
+	comments := slices.DeleteFunc(slices.Clone(thread), func(c *filed) bool { return !c.isReadableBy(by) })
 	if !slices.ContainsFunc(comments, func(c *filed) bool { return c.Text != "" }) {
 		return nil
 	}
@@ -171,7 +176,7 @@ func (b *Board) thread(ctx context.Context, by route.Principal, page, id string)
 	var comments []*filed
 	err = b.read(func(x index) {
 		thread := id
-		if c := x.byKey[id]; c != nil && by.CanRead(c.Page) {
+		if c := x.byKey[id]; c != nil && c.isReadableBy(by) {
 			thread = c.Thread
 		}
 		all := x.page(page).threads[thread]
@@ -349,6 +354,6 @@ func mayResolve(by route.Principal, page string, t api.Thread) bool {
 func (c comment) activity(page string) api.Activity {
 	return api.Activity{
 		Kind: api.CommentAdded, ID: c.ID, Page: page, Author: c.Author, User: c.User, Time: c.Time, Text: c.Text,
-		Mentioned: c.Mentioned, Answered: c.Answered, Authors: c.Authors, WrittenAt: c.Page,
+		Mentioned: c.Mentioned, Answered: c.Answered, Authors: c.Authors, WrittenAt: c.names(),
 	}
 }

@@ -46,7 +46,7 @@ func (w *testWiki) Users() ([]api.User, error) {
 }
 
 func (w *testWiki) UserByID(id string) (api.User, error)        { return api.User{ID: id, Name: id}, nil }
-func (w *testWiki) PrincipalOf(id string) route.Principal       { return editor(id) }
+func (w *testWiki) PrincipalOf(id string) route.Principal       { return member(id) }
 func (w *testWiki) AuthorsOf(string) ([]string, error)          { return slices.Clone(w.authors), nil }
 func (w *testWiki) LinksOf(route.Principal, string) Links       { return nil }
 func (w *testWiki) ReadersComment() bool                        { return w.readersComment }

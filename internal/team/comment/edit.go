@@ -24,6 +24,7 @@ func merged(r record.Record[comment]) comment {
 		if other.Deleted || other.Err != nil {
 			continue
 		}
+		c.addNames(other.Value.names()...)
 		text := other.Value.Text
 		if text == "" || c.Text == "" {
 			c.Text, c.Concurrent = "", nil
@@ -85,14 +86,21 @@ func (b *Board) Edit(ctx context.Context, by route.Principal, page string, reque
 	if text == before.Text && len(before.Concurrent) == 0 {
 		return api.SavedComment{Comment: b.shown(before.Comment)}, nil
 	}
-	reach, err := b.reach(by, text, nil, page, before.Page)
+	at, err := b.find(ctx, by, page)
 	if err != nil {
 		return api.SavedComment{}, err
 	}
 	c := before
+	if err := b.noteEdit(&c, at); err != nil {
+		return api.SavedComment{}, err
+	}
+	reach, err := b.reach(by, text, nil, c.names()...)
+	if err != nil {
+		return api.SavedComment{}, err
+	}
 	c.Text, c.Concurrent, c.Edited = text, nil, time.Now().UTC()
 	c.Mentioned, c.Worked = distinct(reach.Users), reach.Worked
-	if err := b.wiki.CarryRules(ctx, c.Page); err != nil {
+	if err := b.wiki.CarryRules(ctx, c.names()...); err != nil {
 		return api.SavedComment{}, err
 	}
 	if err := b.comments.Replace(ctx, seen, c, record.Note{}); err != nil {
@@ -100,7 +108,10 @@ func (b *Board) Edit(ctx context.Context, by route.Principal, page string, reque
 	}
 	news := c.activity(c.Page)
 	news.Kind, news.Time, news.Answered, news.Authors = api.CommentMentioned, c.Edited, nil, nil
-	news.Mentioned = slices.DeleteFunc(slices.Clone(c.Mentioned), func(id string) bool { return slices.Contains(before.Mentioned, id) })
+	news.Mentioned = slices.DeleteFunc(slices.Clone(c.Mentioned), func(id string) bool {
+		// The queue of mail keeps only one of the names.
+		return slices.Contains(before.Mentioned, id) || !c.isReadableBy(b.people.PrincipalOf(id))
+	})
 	if len(news.Mentioned) > 0 {
 		b.Added(news)
 	}

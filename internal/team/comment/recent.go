@@ -35,7 +35,7 @@ func (b *Board) Recent(by route.Principal) (found []api.Activity, err error) {
 				break
 			}
 			isRepeated := len(found) > 0 && found[len(found)-1].ID == c.ID // its page has several names
-			if !isRepeated && by.CanRead(c.page) && by.CanRead(c.Page) {
+			if !isRepeated && by.CanRead(c.page) && c.isReadableBy(by) {
 				found = append(found, c.activity(c.page))
 			}
 		}

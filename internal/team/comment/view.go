@@ -125,7 +125,7 @@ func (b *Board) fill(c route.Call, v *view) (err error) {
 	if saved.Edited.IsZero() {
 		others = slices.Concat(saved.Answered, saved.Authors)
 	}
-	reach, err := b.reach(v.Principal, saved.Text, others, v.Page, saved.Page)
+	reach, err := b.reach(v.Principal, saved.Text, others, append(saved.names(), v.Page)...)
 	if err == nil {
 		v.Report, err = reportHTML(c.Language(), reach.Report)
 	}

@@ -49,10 +49,11 @@ func (l *Lists) inbox(by route.Principal) (inbox, error) {
 
 // newest returns the activities of an inbox. Of the changes of a page, only the last one is among them.
 func (l *Lists) newest(by route.Principal, i interest) ([]api.Activity, error) {
+	isHidden := func(name string) bool { return !by.CanRead(name) }
 	all, err := l.wiki.Activities(api.ActivityQuery{
 		User: by.User, Folders: i.since, Most: inboxLength,
 		Wanted: func(a api.Activity) bool {
-			return i.mayConcern(a) && by.CanRead(a.Page) && by.CanRead(cmp.Or(a.WrittenAt, a.Page))
+			return i.mayConcern(a) && by.CanRead(a.Page) && !slices.ContainsFunc(a.WrittenAt, isHidden)
 		},
 	})
 	if err != nil {

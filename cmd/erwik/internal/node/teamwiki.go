@@ -49,6 +49,8 @@ func (w *teamWiki) Locate(ref pageref.Ref) (pageref.Place, error) {
 	return pageref.Place{Names: plain(place.Names), Deleted: plain(place.Deleted), Via: plain(place.Via)}, nil
 }
 
+func (w *teamWiki) Widens(from, to string) bool { return w.wiki.Readers.Widens(from, to) }
+
 func plain(names []page.Name) []string {
 	return api.Map(names, func(name page.Name) string { return string(name) })
 }
