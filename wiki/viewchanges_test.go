@@ -413,3 +413,6 @@ func (closedFolder) Folders() []string                    { return nil }
 func (closedFolder) Follow(_, _ string) ([]string, error) { return nil, nil }
 func (closedFolder) Hide(_, _ string) error               { return nil }
 func (closedFolder) Save(context.Context) error           { return nil }
+
+func (f closedFolder) Writers() route.Writers      { return f }
+func (f closedFolder) Widens(from, to string) bool { return f.holds(from) && !f.holds(to) }

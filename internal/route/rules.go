@@ -24,6 +24,8 @@ type Rulebook interface {
 	// MayCarry reports whether an edit that was saved under one name may be saved under another in its author's
 	// stead. user is an ID, or empty for an edit without a login.
 	MayCarry(user, from, to string) bool
+	// Writers compares who may write, by the rules and the copies that are planned so far.
+	Writers() Writers
 	// Readers names who may read, besides admins. It is nil if everybody may.
 	Readers(name string) []string
 	// Folders returns the folders with a rule that the caller may read, in order.
@@ -38,6 +40,12 @@ type Rulebook interface {
 	Hide(old, renamed string) error
 	// Save writes what was planned. Each later save of this node follows it in the log.
 	Save(ctx context.Context) error
+}
+
+// Writers compares the writers of names at one moment. It is safe for concurrent use.
+type Writers interface {
+	// Widens reports whether somebody may write to who may not write from.
+	Widens(from, to string) bool
 }
 
 // ReaderChange is the difference between the readers of two names. Its lists must not be changed.

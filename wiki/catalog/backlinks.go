@@ -57,6 +57,7 @@ func (c *Catalog) lookUpLinksTo(name string) {
 		c.lookUpStale()
 		return
 	}
+	c.followRules()
 	var linking []*entry
 	c.mu.RLock()
 	target := cmp.Or(c.byName[name], &entry{name: name})

@@ -45,6 +45,7 @@ type entries struct {
 	contexts *lru.Cache[linkID, string]
 	names    atomic.Uint64 // changes when a name, an alias or a weight comes or goes
 	stamps   *stamp.Table
+	rules    atomic.Pointer[knownRules] // replaced under mu
 
 	mu      sync.RWMutex  // guards all below
 	reached uint64        // position in the change feed
@@ -88,10 +89,11 @@ type link struct {
 	start   int32  // where the link stands in its page
 	context uint32 // checksum of the words around it
 	wiki    bool
+	embed   bool
 }
 
 func (l link) reference() markdown.Reference {
-	return markdown.Reference{Target: l.text[:l.label], Label: l.text[l.label:], Wiki: l.wiki}
+	return markdown.Reference{Target: l.text[:l.label], Label: l.text[l.label:], Wiki: l.wiki, Embed: l.embed}
 }
 
 // New returns an empty catalog. Give it the changes of pages with [Catalog.Apply], and
@@ -105,6 +107,7 @@ func New(pages *page.Service, renderer *markdown.Renderer) *Catalog {
 		ordered: btree.NewG(32, func(a, b *entry) bool { return a.key < b.key }),
 		tags:    make(map[string]*tag), folders: make(map[string]int), weighted: make(map[string][]*entry),
 	}
+	c.rules.Store(&knownRules{})
 	return c
 }
 
@@ -172,7 +175,7 @@ func (c *Catalog) parse(ctx context.Context, p *page.Page) (*entry, error) {
 	e.weight.value, e.weight.isSet = property.Weight(p.Text)
 	e.links = make([]link, len(outline.Links))
 	for i, l := range outline.Links {
-		e.links[i] = link{l.Target + l.Label, int32(len(l.Target)), int32(l.Start), contextSum(outline.Context(l)), l.Wiki}
+		e.links[i] = link{l.Target + l.Label, int32(len(l.Target)), int32(l.Start), contextSum(outline.Context(l)), l.Wiki, l.Embed}
 	}
 	if c.mayKeep(p) {
 		e.head = p.Heads[0]
@@ -216,6 +219,7 @@ func (c *Catalog) remove(e *entry) {
 	}
 	c.setLeads(e, nil)
 	delete(c.stale, e)
+	delete(c.contested, e)
 	c.relist(e.name, func() { c.index.remove(e) })
 	c.turn(e)
 	if !e.isFile() {

@@ -13,10 +13,14 @@
 // one in the fewest folders, then the first in the order of the bytes. So nodes with the same pages
 // resolve links alike. A link to a folder means its page index, _index or README.
 //
+// An embed or a picture without a slash prefers what only writers of its page may write, unless that order leads
+// into the page's own folder.
+//
 // # Cost
 //
 // An edit costs as much as the page has links. A new or deleted page also costs as much as
-// there are links with its short name. A lookup or a list does not depend on the number of
+// there are links with its short name, and a change of rights as much as there are pages with an embed
+// that several names fit. A lookup or a list does not depend on the number of
 // pages; only [Catalog.Suggest] looks at all of them. A start parses the pages that
 // the snapshot lacks, and looks up all links.
 package catalog

@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/btree"
 
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/internal/stamp"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/starter"
@@ -21,6 +22,7 @@ type graph struct {
 	linked    map[string][]*entry // pages that link to a name, ordered by name
 	wanted    *btree.BTreeG[listed]
 	orphans   *btree.BTreeG[listed]
+	contested map[*entry]bool // pages with an embed that other rules could lead elsewhere; none without rules
 	stale     map[*entry]bool // pages whose links must be looked up again
 	staleKeys map[string]bool // all pages with such links are stale
 	hasStale  atomic.Bool     // one of those two has entries; it may be read without the lock
@@ -44,7 +46,7 @@ func newGraph() graph {
 	return graph{
 		linking: make(map[string][]*entry), linked: make(map[string][]*entry),
 		wanted: btree.NewG(32, mostLinks), orphans: btree.NewG(32, mostLinks),
-		stale: make(map[*entry]bool), staleKeys: make(map[string]bool),
+		stale: make(map[*entry]bool), staleKeys: make(map[string]bool), contested: make(map[*entry]bool),
 	}
 }
 
@@ -64,6 +66,7 @@ const (
 
 // lookUpStale looks up the links that are stale now.
 func (c *Catalog) lookUpStale() {
+	c.followRules()
 	if !c.hasStale.Load() {
 		return
 	}
@@ -109,7 +112,11 @@ func (c *Catalog) lookUpSlice(pages []*entry, limit int) (left []*entry) {
 // lookUpLinks finds where the links of a page lead. The caller holds the lock.
 func (c *Catalog) lookUpLinks(e *entry) {
 	var leads []lead
-	from := &links{finder: c.index, catalog: c, from: page.Name(e.name)}
+	from := c.indexedLinks(e, c.rules.Load().writers)
+	if from.HasRules() {
+		from.onContest = func() { c.contested[e] = true }
+	}
+	delete(c.contested, e)
 	for i, l := range e.links {
 		to, exists := l.reference().Find(from)
 		if !exists && to != "" {
@@ -124,6 +131,11 @@ func (c *Catalog) lookUpLinks(e *entry) {
 	if !slices.Equal(leads, e.leads) {
 		c.setLeads(e, leads)
 	}
+}
+
+// indexedLinks resolves the links of a page by the index alone. Whoever uses it holds the lock.
+func (c *Catalog) indexedLinks(e *entry, writers route.Writers) *links {
+	return &links{finder: c.index, catalog: c, from: page.Name(e.name), writers: writers}
 }
 
 // setLeads enters where the links of a page lead.

@@ -72,6 +72,7 @@ type lookup struct {
 	file   bool
 	folder string // of the linking page
 	within *route.Scope
+	admits func(name string) bool // nil admits all
 }
 
 // match is a page or file that fits a lookup.
@@ -95,7 +96,7 @@ func (x index) best(q lookup, hidden map[string]bool) match {
 	end, suffix := lastPart(folded), "/"+folded
 	for fit, list := range [...][]*entry{x.byFold[root+folded], x.byEnd[end], x.byAlias[folded]} {
 		fits := func(e *entry) bool {
-			return !hidden[e.name] && q.within.Has(e.name) && (fit == otherCapitals ||
+			return !hidden[e.name] && q.within.Has(e.name) && (q.admits == nil || q.admits(e.name)) && (fit == otherCapitals ||
 				e.isFile() == q.file && (fit == sameAlias || end == folded || strings.HasSuffix(e.folded, suffix)))
 		}
 		for folder := q.folder; len(list) > 0; folder = page.Name(folder).Folder() {

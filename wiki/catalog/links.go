@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/internal/mdsuffix"
 	"github.com/erwik/erwik/wiki/internal/stamp"
 	"github.com/erwik/erwik/wiki/markdown"
@@ -49,7 +50,7 @@ func (c *Catalog) LinksOf(from page.Name) markdown.Links { return c.TracedLinksO
 
 // TracedLinksOf is LinksOf for one goroutine. It adds the inputs of all answers to a trace.
 func (c *Catalog) TracedLinksOf(from page.Name, trace stamp.Trace) markdown.Links {
-	return &links{finder: shown{c, trace.Targets}, catalog: c, from: from, trace: trace}
+	return &links{finder: shown{c, trace.Targets}, catalog: c, from: from, trace: trace, writers: c.followRules()}
 }
 
 type links struct {
@@ -57,6 +58,13 @@ type links struct {
 	catalog *Catalog
 	from    page.Name
 	trace   stamp.Trace
+	writers route.Writers // nil without access rules
+	// onContest, if not nil, is called for each embed that other rules could lead elsewhere.
+	onContest func()
+}
+
+func (l *links) lookup(target string, file bool) lookup {
+	return lookup{target: target, file: file, folder: l.from.Folder(), within: l.catalog.reads}
 }
 
 // isShown is false for the index of links, and for the plan of a move.
@@ -80,13 +88,13 @@ func (l *links) Resolve(target string, wiki bool) (string, bool) {
 		}
 	}
 	for _, name := range names {
-		if name, ok := l.find(lookup{name, false, l.from.Folder(), l.catalog.reads}); ok {
+		if name, ok := l.find(l.lookup(name, false)); ok {
 			return name, true
 		}
 	}
 	for _, name := range names {
 		for _, index := range indexNames {
-			if name, ok := l.find(lookup{name + "/" + index, false, l.from.Folder(), l.catalog.reads}); ok {
+			if name, ok := l.find(l.lookup(name+"/"+index, false)); ok {
 				return name, true
 			}
 		}
@@ -96,7 +104,7 @@ func (l *links) Resolve(target string, wiki bool) (string, bool) {
 		return "", false
 	}
 	name, err := page.ParseName(mdsuffix.Trim(names[0]))
-	// The index of links does not depend on rules.
+	// The index of links keeps a missing page under the name that was written.
 	if err == nil && l.isShown() && wiki && !strings.ContainsAny(target[:1], "/.") {
 		name = l.catalog.placeOf(l.from, name, l.trace.Targets)
 	}
@@ -142,7 +150,7 @@ func (l *links) Rival(target string) string {
 	l.trace.Targets.Add(stamp.Names, lastPart(strings.ToLower(target)))
 	l.catalog.mu.RLock()
 	defer l.catalog.mu.RUnlock()
-	return l.catalog.index.rival(lookup{target, false, l.from.Folder(), l.catalog.reads})
+	return l.catalog.index.rival(l.lookup(target, false))
 }
 
 // indexNames are the pages that stand for their folder, the preferred one first.
@@ -212,7 +220,7 @@ func (l *links) File(target string, wiki bool) (name string, image, ok bool) {
 		}
 	}
 	for _, name := range names {
-		if name, ok := l.find(lookup{name, true, l.from.Folder(), l.catalog.reads}); ok {
+		if name, ok := l.find(l.lookup(name, true)); ok {
 			return name, page.FileName(name).IsImage(), true
 		}
 	}
@@ -220,6 +228,9 @@ func (l *links) File(target string, wiki bool) (name string, image, ok bool) {
 		return "", false, false
 	}
 	file, err := page.ParseFileName(names[0])
+	if err == nil && l.isShown() && l.HasRules() {
+		file = l.placeOfFile(target, file)
+	}
 	return file.Shown(), file.IsImage(), err == nil
 }
 

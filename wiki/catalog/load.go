@@ -25,6 +25,7 @@ func (c *Catalog) Load(ctx context.Context) error {
 			return err
 		}
 	}
+	c.followRules()
 	left := c.lookUpSlice(c.staleEntries(), urgentLinks) // all links of a small wiki
 	close(c.loaded)
 	for len(left) > 0 && ctx.Err() == nil {

@@ -33,3 +33,22 @@ func (c *Catalog) placeOf(from, target page.Name, inputs *stamp.Inputs) page.Nam
 	}
 	return beside
 }
+
+// placeOfFile returns the name under which a link offers to upload its missing file. That is the literal one, unless
+// more people could read it there than the page: then it lies below the page, where the link finds it by its end.
+func (l *links) placeOfFile(target string, literal page.FileName) page.FileName {
+	if !l.catalog.Readers.Widens(string(l.from), literal.Shown()) {
+		return literal
+	}
+	if top, _, hasFolder := strings.Cut(target, "/"); hasFolder {
+		l.trace.Targets.Add(stamp.Names, topKey(target))
+		if l.catalog.Count(top) > 0 {
+			return literal // the author has chosen a folder
+		}
+	}
+	below, err := page.ParseFileName(string(l.from) + "/" + target)
+	if err != nil { // also for a target that begins with "/" or ".", which names its place
+		return literal
+	}
+	return below
+}

@@ -6,7 +6,9 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/internal/rename"
+	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -25,8 +27,11 @@ func (x linkIndex) AllLinkers(file string) (names []string) {
 	return names
 }
 
-func (x linkIndex) Preview(names map[string]string) rename.Preview {
+func (x linkIndex) Preview(names map[string]string, planned *scoped.Plan) rename.Preview {
 	before, after := x.beforeAndAfter(names)
+	if planned != nil {
+		after.writers = planned.Writers()
+	}
 	return preview{before, after}
 }
 
@@ -56,14 +61,20 @@ func (p preview) Candidates() iter.Seq2[page.Name, []markdown.Reference] {
 // the move is saved.
 type moving struct {
 	*Catalog
-	moved  index           // what moves, under its old or its new names
-	hidden map[string]bool // all old and new names
+	moved   index           // what moves, under its old or its new names
+	hidden  map[string]bool // all old and new names
+	writers route.Writers
+}
+
+// without returns the catalog as it would be without some names.
+func (c *Catalog) without(hidden map[string]bool) *moving {
+	return &moving{Catalog: c, moved: newIndex(), hidden: hidden, writers: c.followRules()}
 }
 
 // beforeAndAfter returns the catalog before and after a move from old names to new ones.
 func (c *Catalog) beforeAndAfter(names map[string]string) (before, after *moving) {
 	hidden := make(map[string]bool)
-	before, after = &moving{c, newIndex(), hidden}, &moving{c, newIndex(), hidden}
+	before, after = c.without(hidden), c.without(hidden)
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	for old, renamed := range names {
@@ -104,5 +115,5 @@ func (m *moving) find(q lookup) (name string, ok bool) {
 }
 
 func (m *moving) linksOf(from page.Name) markdown.Links {
-	return &links{finder: m, catalog: m.Catalog, from: from}
+	return &links{finder: m, catalog: m.Catalog, from: from, writers: m.writers}
 }

@@ -62,7 +62,7 @@ func (c *Catalog) toKeep(e *entry) *snapshot.Entry {
 	kept.Links = make([]snapshot.Link, len(e.links))
 	for i, l := range e.links {
 		r := l.reference()
-		kept.Links[i] = snapshot.Link{Target: r.Target, Label: r.Label, Wiki: l.wiki, Start: l.start, Context: l.context}
+		kept.Links[i] = snapshot.Link{Target: r.Target, Label: r.Label, Wiki: l.wiki, Embed: l.embed, Start: l.start, Context: l.context}
 	}
 	return kept
 }
@@ -74,7 +74,7 @@ func restored(kept *snapshot.Entry) *entry {
 	e.weight = weight{kept.Weight, kept.HasWeight}
 	e.links = make([]link, len(kept.Links))
 	for i, l := range kept.Links {
-		e.links[i] = link{l.Target + l.Label, int32(len(l.Target)), l.Start, l.Context, l.Wiki}
+		e.links[i] = link{l.Target + l.Label, int32(len(l.Target)), l.Start, l.Context, l.Wiki, l.Embed}
 	}
 	return e
 }

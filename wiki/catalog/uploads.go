@@ -94,10 +94,11 @@ func (c *Catalog) relinkUpload(ctx context.Context, relinker *rename.Relinker, n
 
 // LinkedFiles returns the files that a page links to, by their names below [page.FilesFolder].
 func (c *Catalog) LinkedFiles(name page.Name) (files []page.Name) {
+	writers := c.followRules()
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	if e := c.byName[string(name)]; e != nil {
-		from := &links{finder: c.index, catalog: c, from: name}
+		from := c.indexedLinks(e, writers)
 		for _, l := range e.links {
 			if to, _ := l.reference().Find(from); strings.HasPrefix(to, page.FilesFolder) {
 				files = append(files, page.Name(to))

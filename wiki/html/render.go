@@ -50,8 +50,7 @@ type cachedPage struct {
 	doc        *markdown.Document
 	trace      stamp.Trace
 	lineBreaks bool
-	rules      <-chan struct{} // closed when rights change, on which links to missing pages depend
-	hasRedLink bool
+	rules      <-chan struct{} // closed when rights change, on which embeds and links to missing pages depend
 }
 
 // document returns the rendered text of a page, from the cache if its heads and links are
@@ -74,7 +73,9 @@ func (h *Handler) document(ctx context.Context, p *page.Page) (*cachedPage, erro
 	e.doc = doc
 	cost := 1024 + len(doc.HTML)
 	for name, exists := range doc.Pages {
-		e.hasRedLink = e.hasRedLink || !exists
+		if !exists {
+			e.trace.Targets.AddRules()
+		}
 		cost += 128 + len(name)
 	}
 	h.rendered.Put(textKey{h.scoped(p.Name), h.Lang}, e, cost)
@@ -84,7 +85,7 @@ func (h *Handler) document(ctx context.Context, p *page.Page) (*cachedPage, erro
 // isCurrent reports whether the links of a text lead where they did, whether those pages still exist,
 // or still do not, and whether embedded pages are unchanged.
 func (h *Handler) isCurrent(e *cachedPage) bool {
-	if e.lineBreaks != h.LineBreaks() || e.hasRedLink && e.rules != h.RightsChanged() || !e.trace.Targets.Unchanged() {
+	if e.lineBreaks != h.LineBreaks() || e.trace.Targets.HasRules() && e.rules != h.RightsChanged() || !e.trace.Targets.Unchanged() {
 		return false
 	}
 	if e.trace.Pages.Unchanged() {

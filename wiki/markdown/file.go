@@ -15,9 +15,13 @@ import (
 // too.
 const filesAddress = "/-/files/"
 
-// uploadURL is where a file that is missing can be uploaded.
-func uploadURL(name string) string {
-	return filesAddress + "?" + url.Values{"path": {strings.TrimPrefix("/"+name, filesAddress)}}.Encode()
+// uploadURL is where a file that is missing can be uploaded. The form compares its readers with those of the page.
+func (s *renderState) uploadURL(name string) string {
+	query := url.Values{"path": {strings.TrimPrefix("/"+name, filesAddress)}}
+	if rules, isRuled := s.links.(ruled); isRuled && rules.HasRules() {
+		query.Set("page", s.links.Page())
+	}
+	return filesAddress + "?" + query.Encode()
 }
 
 // embedParser reads ![[file.png]], ![[file.png|words]] and, with a width in
@@ -54,6 +58,13 @@ func (embedParser) Parse(_ ast.Node, block text.Reader, pc parser.Context) ast.N
 		return nil
 	}
 	s.budget.spend(2 * costLink)
+	preferred := s.preferred(target, true)
+	if isFile(preferred.name) {
+		name, file, part = preferred.name, strings.TrimSuffix(target, preferred.part), ""
+		if preferred.part != "" {
+			part = "#" + url.PathEscape(preferred.part[1:])
+		}
+	}
 	image := ast.NewImage(ast.NewLink())
 	image.Destination = []byte(URL(name) + part)
 	words := file
@@ -69,11 +80,14 @@ func (embedParser) Parse(_ ast.Node, block text.Reader, pc parser.Context) ast.N
 	}
 	image.AppendChild(image, ast.NewString([]byte(words)))
 	n := ast.Node(image)
-	if !isImage && !s.exists(name) {
+	switch {
+	case preferred.name != "" && !isFile(preferred.name):
+		n = s.embedLink(image, preferred.name, preferred.part, words == file)
+	case !isImage && !s.exists(name):
 		n = s.embedPage(image, target, words == file)
 	}
 	written, _, _ := strings.Cut(inside, "|")
-	s.note(n, strings.TrimSuffix(written, `\`), segment.Start+3, "", 0)
+	s.note(Reference{node: n, Embed: true}, strings.TrimSuffix(written, `\`), segment.Start+3)
 	block.Advance(end + 2)
 	return n
 }
@@ -83,14 +97,7 @@ func (embedParser) Parse(_ ast.Node, block text.Reader, pc parser.Context) ast.N
 func (s *renderState) embedPage(image *ast.Image, target string, short bool) ast.Node {
 	page, heading := s.find(target)
 	if page != "" {
-		if short {
-			image.RemoveChildren(image)
-			image.AppendChild(image, ast.NewString([]byte(page[strings.LastIndexByte(page, '/')+1:])))
-		}
-		image.Destination = []byte(URL(page) + anchor(heading))
-		link := linkTo(image, "wikilink")
-		s.embeds = append(s.embeds, embeddedLink{link, page, heading})
-		return link
+		return s.embedLink(image, page, heading, short)
 	}
 	if name, _ := splitTarget(target); fileEnding.MatchString(name) {
 		return image
@@ -101,6 +108,18 @@ func (s *renderState) embedPage(image *ast.Image, target string, short bool) ast
 	}
 	image.Destination = []byte(address)
 	return linkTo(image, class)
+}
+
+// embedLink is embedPage for a page that has been found.
+func (s *renderState) embedLink(image *ast.Image, page, heading string, short bool) ast.Node {
+	if short {
+		image.RemoveChildren(image)
+		image.AppendChild(image, ast.NewString([]byte(page[strings.LastIndexByte(page, '/')+1:])))
+	}
+	image.Destination = []byte(URL(page) + anchor(heading))
+	link := linkTo(image, "wikilink")
+	s.embeds = append(s.embeds, embeddedLink{link, page, heading})
+	return link
 }
 
 // fileEnding matches a target that means a file, even if it is missing.
@@ -140,12 +159,15 @@ func (s *renderState) picture(destination string) (address, class string, shown 
 	if !ok {
 		return destination, "external-image", false
 	}
+	if preferred := s.preferred(path, false); preferred.name != "" {
+		path = "/" + preferred.name
+	}
 	name, image, ok := s.links.File(path, false)
 	switch {
 	case !ok:
 		return destination, "external-image", false
 	case !s.exists(name):
-		return uploadURL(name), "missing", false
+		return s.uploadURL(name), "missing", false
 	case !image && part != "":
 		return URL(name) + "#" + url.PathEscape(part), "wikilink", false
 	case !image:

@@ -108,7 +108,7 @@ func (s *renderState) noteAttribute(f *htmlFragment, offset int, tag []byte, nam
 		value := tag[at[4]:at[5]]
 		written := bytes.Trim(value, "\"' ")
 		if start := f.place(offset + at[4] + bytes.Index(value, written)); bytes.HasPrefix(f.source[start:], written) {
-			s.noteAddress(Reference{HTML: true, node: f.node}, html.UnescapeString(string(written)), written, start)
+			s.noteAddress(Reference{HTML: true, Embed: name == "src", node: f.node}, html.UnescapeString(string(written)), written, start)
 		}
 		return
 	}

@@ -211,7 +211,7 @@ func (s *renderState) link(destination string) (address, class string) {
 	case !ok:
 		return destination, ""
 	case !s.exists(name):
-		return uploadURL(name), "missing"
+		return s.uploadURL(name), "missing"
 	case fragment == "":
 		return URL(name), ""
 	}

@@ -44,6 +44,8 @@ type Reference struct {
 	Wiki bool
 	// HTML is set for the address of an <a> or <img>.
 	HTML bool
+	// Embed is set for ![[Target]] and for pictures.
+	Embed bool
 	// Label is what a wikilink has behind "|", as it was written. See [Reference.Meant].
 	Label string
 	// Start and End enclose the target in the text, as it was written.
@@ -86,11 +88,11 @@ func (noLinks) Page() string                                       { return "" }
 func (noLinks) Read(context.Context, string) (Source, error)       { return Source{}, nil }
 func (noLinks) File(target string, wiki bool) (string, bool, bool) { return target, false, true }
 
-// note records a wikilink whose target begins at start. label is what stands behind "|", at labelStart.
-func (s *renderState) note(n ast.Node, target string, start int, label string, labelStart int) {
+// note records a wikilink whose target begins at start.
+func (s *renderState) note(r Reference, target string, start int) {
 	if o := s.outline; o != nil {
-		r := wikiReference(target, s.offset+start)
-		r.node, r.Label, r.labelStart = n, label, s.offset+labelStart
+		written := wikiReference(target, s.offset+start)
+		r.Target, r.Wiki, r.Start, r.End = written.Target, true, written.Start, written.End
 		o.Links = append(o.Links, r)
 	}
 }
@@ -107,7 +109,7 @@ func (s *renderState) noteDestination(n ast.Node, destination []byte) {
 		return
 	}
 	if start := cap(o.source) - cap(destination); start >= 0 && start < len(o.source) && &o.source[start] == &destination[0] {
-		s.noteAddress(Reference{node: n}, string(unescape(destination)), destination, start)
+		s.noteAddress(Reference{node: n, Embed: n.Kind() == ast.KindImage}, string(unescape(destination)), destination, start)
 	}
 }
 
@@ -140,7 +142,7 @@ func (r Reference) Meant(links Links) Reference {
 	swapped := wikiReference(r.Label, r.labelStart)
 	swapped.node, r.Label = r.node, ""
 	if _, exists := r.find(links); !exists && !strings.HasPrefix(r.Target, "#") {
-		if name, exists := swapped.find(links); exists && !strings.HasPrefix("/"+name, filesAddress) {
+		if name, exists := swapped.find(links); exists && !isFile(name) {
 			return swapped
 		}
 	}
@@ -152,6 +154,9 @@ func (r Reference) Meant(links Links) Reference {
 func (r Reference) Find(links Links) (name string, exists bool) { return r.Meant(links).find(links) }
 
 func (r Reference) find(links Links) (name string, exists bool) {
+	if found := r.shows(links); found.name != "" {
+		return found.name, true
+	}
 	if !r.Wiki {
 		if !strings.HasPrefix(r.Target, filesAddress) {
 			if name, ok := links.Resolve(r.Target, false); ok {
@@ -180,6 +185,9 @@ func (r Reference) find(links Links) (name string, exists bool) {
 // Heading returns the rest of the target of a wikilink behind the name: "#" and a heading, or
 // nothing.
 func (r Reference) Heading(links Links) string {
+	if found := r.shows(links); found.name != "" {
+		return found.part
+	}
 	for name, heading := range readings(r.Target) {
 		if name, ok := links.Resolve(name, true); ok && links.Exists(name) {
 			return heading

@@ -77,7 +77,7 @@ func (wikilinkParser) Parse(_ ast.Node, block text.Reader, pc parser.Context) as
 		if hint := s.ambiguity(decoded); hint != nil {
 			link.SetAttributeString("title", hint)
 		}
-		s.note(link, target, targetAt, label, labelAt)
+		s.note(Reference{node: link, Label: label, labelStart: s.offset + labelAt}, target, targetAt)
 	}
 	if labelled || decoded == target {
 		link.AppendChild(link, ast.NewTextSegment(words))

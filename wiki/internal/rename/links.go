@@ -11,6 +11,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/frontmatter"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/mdsuffix"
+	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -23,8 +24,8 @@ type LinkIndex interface {
 	LinkedFiles(name page.Name) []page.Name
 	// AllLinkers returns the pages that link to a file, even those that the mover may not read.
 	AllLinkers(file string) []string
-	// Preview returns where links lead around a move from old names to new ones.
-	Preview(names map[string]string) Preview
+	// Preview returns where links lead around a move from old names to new ones. planned is nil if no rule changes.
+	Preview(names map[string]string, planned *scoped.Plan) Preview
 }
 
 // Preview resolves links as before a move, and as after it. It stays the same while the move is saved.
@@ -43,8 +44,11 @@ type Relinker struct {
 }
 
 // NewRelinker prepares a move from old names to new ones.
-func NewRelinker(w Wiki, names map[string]string) *Relinker {
-	return &Relinker{names: names, preview: w.Links.Preview(names), markdown: w.Markdown}
+func NewRelinker(w Wiki, names map[string]string) *Relinker { return relinkerUnder(nil, w, names) }
+
+// relinkerUnder is NewRelinker for a move that may take rules along, on which embeds depend.
+func relinkerUnder(planned *scoped.Plan, w Wiki, names map[string]string) *Relinker {
+	return &Relinker{names: names, preview: w.Links.Preview(names, planned), markdown: w.Markdown}
 }
 
 // LinkingPages returns the pages that do not move, and have links that the move concerns: to
@@ -123,18 +127,26 @@ func (r *Relinker) wikiTarget(l markdown.Reference, from page.Name, was, want st
 	old, renamed := strings.TrimPrefix(was, page.FilesFolder), strings.TrimPrefix(want, page.FilesFolder)
 	heading := l.Heading(r.preview.Before(from))
 	written := mdsuffix.Trim(strings.TrimSpace(strings.TrimSuffix(l.Target, heading)))
+	leadsThere := func(target string) bool {
+		l.Target = target + heading
+		name, _ := l.Find(r.preview.After(from))
+		return name == want
+	}
+	whole := renamed
+	if l.Embed && !leadsThere(whole) && leadsThere("/"+whole) { // a name at the top would count as a short one
+		whole = "/" + whole
+	}
 	if strings.Contains(written, "/") || strings.EqualFold(written, old) {
-		return markdown.WikiTarget(renamed + heading)
+		return markdown.WikiTarget(whole + heading)
 	}
 	short := path.Base(renamed)
 	if strings.EqualFold(short, written) || !strings.EqualFold(written, path.Base(old)) { // other capitals, or an alias
 		short = written
 	}
-	l.Target = short + heading
-	if name, _ := l.Find(r.preview.After(from)); name != want {
-		l.Target = renamed + heading
+	if leadsThere(short) {
+		return markdown.WikiTarget(short + heading)
 	}
-	return markdown.WikiTarget(l.Target)
+	return markdown.WikiTarget(whole + heading)
 }
 
 // markdownTarget is wikiTarget for a link of Markdown, which depends on the folder of its
@@ -151,7 +163,7 @@ func (r *Relinker) markdownTarget(l markdown.Reference, from, renamed page.Name,
 		prefix = "/"
 	default:
 		inFolder := strings.TrimPrefix(path.Clean("/"+from.Folder()+"/"+written), "/") == old
-		name, _ := markdown.Reference{Target: target}.Find(r.preview.After(renamed))
+		name, _ := markdown.Reference{Target: target, Embed: l.Embed}.Find(r.preview.After(renamed))
 		switch {
 		case !inFolder && written == old && name == want: // it began at the root
 		case !inFolder && still: // it was found by the end of its name

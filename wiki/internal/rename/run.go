@@ -78,7 +78,7 @@ func Run(ctx context.Context, w Wiki, r Request) (*Result, error) {
 	}
 	concerned := slices.SortedFunc(maps.Keys(p.names), pagesFirst)
 	if r.UpdateLinks {
-		p.links = NewRelinker(w, p.names)
+		p.links = relinkerUnder(p.readers, w, p.names)
 		concerned = append(concerned, p.links.LinkingPages()...)
 	}
 	steps := make([]page.Step, len(concerned))

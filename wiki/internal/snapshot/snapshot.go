@@ -43,7 +43,7 @@ type Entry struct {
 // Link is a link of a page.
 type Link struct {
 	Target, Label string
-	Wiki          bool
+	Wiki, Embed   bool
 	Start         int32  // its place in the text
 	Context       uint32 // checksum of the words around it
 }

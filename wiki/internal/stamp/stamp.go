@@ -75,6 +75,7 @@ type Inputs struct {
 	table   *Table
 	slots   []uint16 // sorted
 	anyName bool
+	rules   bool
 	current atomic.Uint64 // when the value was last known to be current
 }
 
@@ -104,12 +105,23 @@ func (in *Inputs) AddAny() {
 	}
 }
 
+// AddRules notes that the value depends on access rules. No touch tells of those, so its cache must watch them.
+func (in *Inputs) AddRules() {
+	if in != nil {
+		in.rules = true
+	}
+}
+
+// HasRules reports whether the value depends on access rules.
+func (in *Inputs) HasRules() bool { return in.rules }
+
 // Include adds all inputs of another value of the same table.
 func (in *Inputs) Include(other *Inputs) {
 	in.slots = append(in.slots, other.slots...)
 	slices.Sort(in.slots)
 	in.slots = slices.Compact(in.slots)
 	in.anyName = in.anyName || other.anyName
+	in.rules = in.rules || other.rules
 }
 
 // Confirm notes that the value was current at some time.

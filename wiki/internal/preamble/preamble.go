@@ -1,0 +1,30 @@
+// Package preamble finds the file whose TeX macros apply to a page.
+package preamble
+
+import (
+	"cmp"
+	"path"
+
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// Name is that of a file whose macros apply to the pages in its folder and below, as in Obsidian vaults.
+const Name = "preamble.sty"
+
+// Of returns the preamble of a page by its name below [page.FilesFolder], or "". That is the one beside the page, else
+// the nearest whose writers may all write the page, else the nearest. writers is nil in a wiki without rules.
+func Of(name page.Name, exists func(file string) bool, writers route.Writers) string {
+	nearest := ""
+	for folder := range route.Folders(name.Folder()) {
+		file := page.FilesFolder + path.Join(folder, Name)
+		if !exists(file) {
+			continue
+		}
+		if writers == nil || folder == name.Folder() || !writers.Widens(string(name), file) {
+			return file
+		}
+		nearest = cmp.Or(nearest, file)
+	}
+	return nearest
+}

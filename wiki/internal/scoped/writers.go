@@ -1,0 +1,19 @@
+package scoped
+
+import "github.com/erwik/erwik/internal/route"
+
+// Writers compares who may write names once the planned rules are saved. It is nil in a wiki without rules.
+func (p *Plan) Writers() route.Writers {
+	if p.book == nil {
+		return nil
+	}
+	return p.book.Writers()
+}
+
+// Changed returns a channel that is closed, and replaced, when anybody's rights may have changed.
+func (r *Readers) Changed() <-chan struct{} {
+	if r == nil {
+		return nil
+	}
+	return r.rules.(route.Authority).Changed() // NewReaders has got the rules from one
+}
