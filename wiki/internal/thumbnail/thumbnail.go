@@ -15,6 +15,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"golang.org/x/image/draw"
 
@@ -24,13 +25,13 @@ import (
 const (
 	// MaxBytes bounds the file of a picture.
 	MaxBytes = 16 << 20
-	// maxPixels bounds the picture, which is whole in memory.
-	maxPixels = 16_000_000
+	// maxTime bounds how long one picture keeps the others waiting.
+	maxTime   = 20 * time.Second
 	side      = 96      // pixels
 	keptBytes = 4 << 20 // of all thumbnails
 )
 
-// ErrUnusable is the error for a file that is no picture, or a too large one.
+// ErrUnusable is the error for a file that is no picture, or one that takes too much memory or time.
 var ErrUnusable = errors.New("no thumbnail can be made of this file")
 
 // Fits reports whether a file may have a thumbnail, by its name and size.
@@ -53,18 +54,11 @@ func NewMaker() *Maker {
 func (m *Maker) Of(ctx context.Context, id string, file io.Reader) ([]byte, error) {
 	small, found := m.kept.Get(id)
 	if !found {
-		select {
-		case m.turn <- struct{}{}:
-			defer func() { <-m.turn }()
-		case <-ctx.Done():
-			return nil, ctx.Err()
-		}
-		whole, err := io.ReadAll(io.LimitReader(file, MaxBytes))
+		var err error
+		small, err = m.create(ctx, id, file)
 		if err != nil {
-			return nil, fmt.Errorf("read a picture: %w", err)
+			return nil, err
 		}
-		small = shrink(whole)
-		m.kept.Put(id, small, len(id)+len(small))
 	}
 	if len(small) == 0 {
 		return nil, ErrUnusable
@@ -72,13 +66,55 @@ func (m *Maker) Of(ctx context.Context, id string, file io.Reader) ([]byte, erro
 	return small, nil
 }
 
-// shrink returns nil for an unusable file.
-func shrink(file []byte) []byte {
-	size, _, err := image.DecodeConfig(bytes.NewReader(file))
-	if err != nil || int64(size.Width)*int64(size.Height) > maxPixels {
+// create waits for its turn, and keeps the result unless it was interrupted.
+func (m *Maker) create(ctx context.Context, id string, file io.Reader) ([]byte, error) {
+	select {
+	case m.turn <- struct{}{}:
+		defer func() { <-m.turn }()
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	if small, found := m.kept.Get(id); found { // made during the wait
+		return small, nil
+	}
+	ctx, cancel := context.WithTimeoutCause(ctx, maxTime, ErrUnusable)
+	defer cancel()
+	whole, err := io.ReadAll(interruptible{ctx, io.LimitReader(file, MaxBytes), MaxBytes})
+	if err != nil {
+		return nil, fmt.Errorf("read a picture: %w", err)
+	}
+	small := shrink(ctx, whole)
+	if small == nil && ctx.Err() != nil {
+		return nil, context.Cause(ctx)
+	}
+	m.kept.Put(id, small, len(id)+len(small))
+	return small, nil
+}
+
+// decodeStep is how many bytes a decoder gets at once. It is small, because a few bytes can be much work.
+const decodeStep = 128
+
+// interruptible is a reader that ends with a context. That is the only way to stop a decoder.
+type interruptible struct {
+	ctx  context.Context
+	from io.Reader
+	step int
+}
+
+// Read implements io.Reader.
+func (r interruptible) Read(p []byte) (int, error) {
+	if r.ctx.Err() != nil {
+		return 0, context.Cause(r.ctx)
+	}
+	return r.from.Read(p[:min(len(p), r.step)])
+}
+
+// shrink returns nil for an unusable file, or if ctx ends.
+func shrink(ctx context.Context, file []byte) []byte {
+	if !isAffordable(file) {
 		return nil
 	}
-	picture, format, err := image.Decode(bytes.NewReader(file))
+	picture, format, err := image.Decode(interruptible{ctx, bytes.NewReader(file), decodeStep})
 	if err != nil {
 		return nil
 	}
