@@ -46,6 +46,19 @@ func dropWikiCookies(h http.Header) {
 	if cookies := h["Set-Cookie"]; cookies != nil {
 		h["Set-Cookie"] = slices.DeleteFunc(cookies, func(c string) bool { return strings.HasPrefix(strings.TrimLeft(c, " \t="), "erwik_") })
 	}
+	if asked := h["Clear-Site-Data"]; asked != nil {
+		h["Clear-Site-Data"] = ownSiteData(strings.Join(asked, ","))
+	}
+}
+
+// ownSiteData returns the directives of a Clear-Site-Data header that concern only the sender's origin. Browsers
+// clear cookies for all its sibling names, too.
+func ownSiteData(asked string) []string {
+	own := []string{`"cache"`, `"storage"`, `"executionContexts"`, `"clientHints"`, `"prefetchCache"`, `"prerenderCache"`}
+	if strings.Contains(asked, `"*"`) {
+		return own
+	}
+	return slices.DeleteFunc(own, func(directive string) bool { return !strings.Contains(asked, directive) })
 }
 
 // below moves an address of the service below its root.

@@ -98,9 +98,23 @@ func endOf(s *directory.State, t ticket.Ticket) time.Time {
 // UserOf returns the ID of the user whose valid login a request has, or "". It is cheap enough for each request.
 func (svc *Service) UserOf(s *directory.State, r *http.Request) string { return svc.session(s, r).User }
 
-// session returns the valid login of a request, or the zero ticket.
-func (svc *Service) session(s *directory.State, r *http.Request) ticket.Ticket {
-	t, signed := cookieTicket(r, Cookie, ticket.ForSession, svc.sessions)
+// session returns the valid login of a request, or the zero ticket. Of the logins of several users, none counts.
+func (svc *Service) session(s *directory.State, r *http.Request) (found ticket.Ticket) {
+	for _, cookie := range candidates(r, Cookie) {
+		t := svc.sessionOf(s, r, cookie)
+		switch {
+		case found.User == "":
+			found = t
+		case t.User != "" && t.User != found.User:
+			return ticket.Ticket{}
+		}
+	}
+	return found
+}
+
+// sessionOf is session for one cookie.
+func (svc *Service) sessionOf(s *directory.State, r *http.Request, cookie *http.Cookie) ticket.Ticket {
+	t, signed := cookieTicket(cookie, ticket.ForSession, svc.sessions)
 	if !signed {
 		return ticket.Ticket{}
 	}
@@ -113,11 +127,7 @@ func (svc *Service) session(s *directory.State, r *http.Request) ticket.Ticket {
 }
 
 // cookieTicket checks only the signature of a cookie, and remembers the result.
-func cookieTicket(r *http.Request, name string, purpose ticket.Purpose, verified *lru.Cache[string, ticket.Ticket]) (t ticket.Ticket, signed bool) {
-	cookie, err := r.Cookie(name)
-	if err != nil {
-		return t, false
-	}
+func cookieTicket(cookie *http.Cookie, purpose ticket.Purpose, verified *lru.Cache[string, ticket.Ticket]) (t ticket.Ticket, signed bool) {
 	t, signed = verified.Get(cookie.Value)
 	if signed {
 		return t, true
@@ -131,11 +141,13 @@ func cookieTicket(r *http.Request, name string, purpose ticket.Purpose, verified
 
 // lastUse returns when a login was last used, as far as its request proves that.
 func (svc *Service) lastUse(s *directory.State, r *http.Request, login ticket.Ticket) time.Time {
-	use, signed := cookieTicket(r, ActivityCookie, ticket.ForActivity, svc.uses)
-	if !signed || use.Session != login.Session || !ticket.Valid(s, use, svc.cfg.Clock()) {
-		return time.Unix(login.Issued, 0)
+	for _, cookie := range candidates(r, ActivityCookie) {
+		use, signed := cookieTicket(cookie, ticket.ForActivity, svc.uses)
+		if signed && use.Session == login.Session && ticket.Valid(s, use, svc.cfg.Clock()) {
+			return time.Unix(use.Issued, 0)
+		}
 	}
-	return time.Unix(use.Issued, 0)
+	return time.Unix(login.Issued, 0)
 }
 
 // Touch returns a new value of the [ActivityCookie] for a request that a person has made, if one is due.
@@ -155,12 +167,13 @@ func (svc *Service) Touch(r *http.Request) (value string, expires time.Time) {
 
 // Ended reports whether a request has the cookie of a login that this node does not honor, and when that expires.
 func (svc *Service) Ended(r *http.Request) (expires time.Time, ended bool) {
-	t, signed := cookieTicket(r, Cookie, ticket.ForSession, svc.sessions)
-	if !signed {
-		return expires, false
+	for _, cookie := range candidates(r, Cookie) {
+		if t, signed := cookieTicket(cookie, ticket.ForSession, svc.sessions); signed {
+			s, err := svc.dir.Current()
+			return time.Unix(t.Expires, 0), err == nil && svc.session(s, r).Session == ""
+		}
 	}
-	s, err := svc.dir.Current()
-	return time.Unix(t.Expires, 0), err == nil && svc.session(s, r).Session == ""
+	return expires, false
 }
 
 // EndReplaced ends the login of a request whose browser gets the next one. The audit log lists that only if the

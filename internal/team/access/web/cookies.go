@@ -26,7 +26,7 @@ func (h *Handler) setSession(c route.Call, s logins.Session) error {
 	if err := h.Logins.NoteLogin(s, clientOf(c)); err != nil {
 		return err
 	}
-	setCookie(c, logins.Cookie, s.Value, "/", time.Until(s.Expires))
+	setPinnedCookie(c, logins.Cookie, s.Value, "/", time.Until(s.Expires))
 	if s.Device != "" {
 		setCookie(c, logins.DeviceCookie, s.Device, "/-/login", logins.DeviceTTL)
 	}
@@ -48,7 +48,7 @@ func useSession(r *http.Request, s logins.Session) {
 
 // clearSession leaves a browser with the rights of a visitor.
 func clearSession(c route.Call) {
-	setCookie(c, logins.Cookie, "", "/", -time.Second)
+	setPinnedCookie(c, logins.Cookie, "", "/", -time.Second)
 	clearCookie(c, logins.ActivityCookie)
 	clearCookie(c, route.EditCookie)
 }
@@ -58,6 +58,15 @@ func clearSession(c route.Call) {
 func clearCookie(c route.Call, name string) {
 	if len(c.R.CookiesNamed(name)) > 0 || c.R.Method == http.MethodGet {
 		setCookie(c, name, "", "/", -time.Second)
+	}
+}
+
+// setPinnedCookie also sets the cookie's [logins.Pin], if the browser will take it.
+func setPinnedCookie(c route.Call, name, value, path string, ttl time.Duration) {
+	setCookie(c, name, value, path, ttl)
+	if c.Secure() {
+		pinName, pinValue := logins.Pin(name, value)
+		setCookie(c, pinName, pinValue, "/", ttl)
 	}
 }
 

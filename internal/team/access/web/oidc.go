@@ -13,6 +13,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/claims"
+	"github.com/erwik/erwik/internal/team/access/logins"
 )
 
 const (
@@ -51,7 +52,7 @@ func (h *Handler) begin(c route.Call, attempt url.Values) (string, error) {
 	attempt.Set("nonce", nonce)
 	attempt.Set("verifier", verifier)
 	c.NoStore()
-	setCookie(c, attemptCookie, attempt.Encode(), oidcPath, attemptTTL)
+	setPinnedCookie(c, attemptCookie, attempt.Encode(), oidcPath, attemptTTL)
 	options := []oauth2.AuthCodeOption{oidc.Nonce(nonce), oauth2.S256ChallengeOption(verifier)}
 	if len(c.R.CookiesNamed(leftCookie)) > 0 {
 		prompt := "login"
@@ -102,16 +103,28 @@ func (h *Handler) forward(c route.Call, title, target string) error {
 	return screen[string]{name: "forward", title: title, load: load}.serve(h, c)
 }
 
-func (h *Handler) finishOIDC(c route.Call) error {
-	var attempt url.Values
-	if cookie, err := c.R.Cookie(attemptCookie); err == nil {
-		attempt, _ = url.ParseQuery(cookie.Value) // a damaged one has no matching state
+// attemptOf returns the attempt that a browser has begun, or nil. One without a pin is from an older node, or from a
+// site under a sibling name, so it cannot replace a pinned login.
+func attemptOf(c route.Call) url.Values {
+	cookie := logins.Pinned(c.R, attemptCookie)
+	hasPinnedLogin := c.Principal().User != "" && logins.Pinned(c.R, logins.Cookie) != nil
+	if cookie == nil && !hasPinnedLogin {
+		cookie, _ = c.R.Cookie(attemptCookie) // nil if there is none
 	}
+	if cookie == nil {
+		return nil
+	}
+	attempt, _ := url.ParseQuery(cookie.Value) // a damaged one has no matching state
+	return attempt
+}
+
+func (h *Handler) finishOIDC(c route.Call) error {
+	attempt := attemptOf(c)
 	if attempt.Get("state") == "" || attempt.Get("state") != c.Query("state") {
 		return route.Refuse(http.StatusBadRequest, "bad_request", "log in again",
 			"this login was not begun in this browser, or took too long")
 	}
-	setCookie(c, attemptCookie, "", oidcPath, -time.Second)
+	setPinnedCookie(c, attemptCookie, "", oidcPath, -time.Second)
 	if refusal := c.Query("error"); refusal != "" {
 		return providerError(fmt.Errorf("%s %s", refusal, c.Query("error_description")))
 	}
