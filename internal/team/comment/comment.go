@@ -44,6 +44,8 @@ type Wiki interface {
 	LinksOf(reader route.Principal, page string) Links
 	// ReadersComment reports whether users can comment on pages that they may only read.
 	ReadersComment() bool
+	// Byline returns the display name of a user, with the login if another user has a similar one.
+	Byline(id string) string
 	ParseAuthor(name string) (string, error)
 	// Widens reports whether somebody may read to who may not read from, or the rules are unknown.
 	Widens(from, to string) bool
@@ -313,6 +315,11 @@ func (b *Board) person(id, otherwise string) api.Person {
 		return api.Person{Name: otherwise}
 	}
 	return user.Person()
+}
+
+// mentioned is person for a mention, which shows only one name, and must still tell namesakes apart.
+func (b *Board) mentioned(id, otherwise string) api.Person {
+	return api.Person{Name: b.person(id, otherwise).Name, DisplayName: b.wiki.Byline(id)}
 }
 
 // shown adds what is not stored.

@@ -49,6 +49,7 @@ func (w *testWiki) UserByID(id string) (api.User, error)        { return api.Use
 func (w *testWiki) PrincipalOf(id string) route.Principal       { return member(id) }
 func (w *testWiki) AuthorsOf(string) ([]string, error)          { return slices.Clone(w.authors), nil }
 func (w *testWiki) LinksOf(route.Principal, string) Links       { return nil }
+func (w *testWiki) Byline(string) string                        { return "" }
 func (w *testWiki) ReadersComment() bool                        { return w.readersComment }
 func (w *testWiki) ParseAuthor(name string) (string, error)     { return name, nil }
 func (w *testWiki) CarryRules(context.Context, ...string) error { return w.carryErr }

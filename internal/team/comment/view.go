@@ -51,7 +51,7 @@ func (v view) AuthorOf(c api.Comment) api.Person { return v.board.person(c.User,
 
 // Markup returns one of the texts of a comment as HTML.
 func (v view) Markup(c api.Comment, text string) template.HTML {
-	m := markup{links: v.links, person: v.board.person}
+	m := markup{links: v.links, person: v.board.mentioned}
 	if stored := v.stored[c.ID]; stored != nil {
 		m.worked = stored.Worked
 	}

@@ -51,6 +51,8 @@ func (w *teamWiki) Locate(ref pageref.Ref) (pageref.Place, error) {
 
 func (w *teamWiki) Widens(from, to string) bool { return w.wiki.Readers.Widens(from, to) }
 
+func (w *teamWiki) Byline(id string) string { return w.access.DisplayName(id) }
+
 func plain(names []page.Name) []string {
 	return api.Map(names, func(name page.Name) string { return string(name) })
 }

@@ -172,7 +172,8 @@ func (r *Roster) addGroup(reach *Reach, by route.Principal, name string, seen ma
 }
 
 // Suggest returns the users who can read the page, and the groups with such members, that match typed words by
-// login or display name. Those that begin with the words come first. The writer is not among them.
+// login or display name. Those that begin with the words come first. The writer is not among them. Whoever may
+// not read the top of the wiki is a guest, and learns only of their own groups.
 func (r *Roster) Suggest(by route.Principal, words string) (found []api.Mentionable) {
 	type match struct {
 		api.Mentionable
@@ -191,8 +192,10 @@ func (r *Roster) Suggest(by route.Principal, words string) (found []api.Mentiona
 	for _, user := range r.users {
 		add(api.Mentionable{Person: user.Person()})
 	}
+	isWriter := func(user api.User) bool { return user.ID == by.User }
 	for key, g := range r.groups {
-		if _, hidden := r.users[key]; !hidden {
+		_, hidden := r.users[key]
+		if !hidden && (by.Reads.Has("") || slices.ContainsFunc(g.members, isWriter)) {
 			add(api.Mentionable{Person: api.Person{Name: g.name}, Group: true})
 		}
 	}
