@@ -139,7 +139,8 @@ func (r Reader) readGroups(p *Person, token, info Set) {
 		p.complain(r.GroupsClaim, "the provider only refers to it (_claim_names or hasgroups), as Entra ID does above "+
 			"200 groups, so the person has no groups here; let it send only those that are assigned to the wiki")
 	default:
-		p.complain(r.GroupsClaim, "it is missing, so the person has no groups here")
+		p.complain(r.GroupsClaim, "it is missing, so the person has no groups here; "+
+			"some providers, such as Dex and Authelia, send it only with --oidc-scope groups")
 	}
 }
 
