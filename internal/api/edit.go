@@ -64,6 +64,8 @@ type Saved struct {
 	Warning  string `json:"warning,omitempty"`
 	// Warnings say why a merge may have changed the meaning.
 	Warnings []string `json:"warnings,omitempty"`
+	// Redirects is only for a page that is new or restored.
+	Redirects Redirects `json:"redirects,omitzero"`
 }
 
 // Moved is the response of POST move.

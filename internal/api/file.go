@@ -15,6 +15,8 @@ type SavedFile struct {
 	Size   int64         `json:"size"`
 	SHA256 string        `json:"sha256,omitempty"`
 	Link   string        `json:"link,omitempty"` // what stands in a wikilink: ![[Link]]
+	// Redirects is only for a new file.
+	Redirects Redirects `json:"redirects,omitzero"`
 }
 
 // File is an item of GET files.

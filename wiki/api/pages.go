@@ -18,9 +18,12 @@ import (
 	"github.com/erwik/erwik/wiki/server"
 )
 
-func saveAnswerOf(s page.Saved) api.Saved {
+func (h *Handler) saveAnswerOf(s page.Saved) api.Saved {
 	a := api.Saved{Path: string(s.Name), Commit: s.Commit.Hash, Heads: orEmpty(s.Heads), Merged: s.Merged, SameLine: s.SameLine}
 	a.Warnings = s.Warnings
+	if s.Created && s.Commit.Kind != storage.KindDelete {
+		a.Redirects = h.Catalog.Redirects(string(s.Name))
+	}
 	if s.SameLine {
 		a.Diff = server.PageURL(s.Name) + "?diff=.." + s.Commit.Hash.String()
 	}
@@ -183,7 +186,7 @@ func (h *Handler) saveWithWarning(w http.ResponseWriter, r *http.Request, e page
 		status = http.StatusCreated
 		w.Header().Set("Location", server.APIPrefix+"v1/pages"+server.PageURL(e.Name))
 	}
-	response := saveAnswerOf(saved)
+	response := h.saveAnswerOf(saved)
 	response.Warning = warning
 	return server.AnswerJSON(w, r, status, response)
 }
@@ -290,7 +293,7 @@ func (h *Handler) Revert(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return server.AnswerJSON(w, r, http.StatusOK, saveAnswerOf(saved))
+	return server.AnswerJSON(w, r, http.StatusOK, h.saveAnswerOf(saved))
 }
 
 func (h *Handler) Restore(w http.ResponseWriter, r *http.Request) error {
@@ -308,7 +311,7 @@ func (h *Handler) Restore(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return server.AnswerJSON(w, r, http.StatusOK, saveAnswerOf(saved))
+	return server.AnswerJSON(w, r, http.StatusOK, h.saveAnswerOf(saved))
 }
 
 // Operator serves an action that only the operator may ask for.

@@ -196,12 +196,14 @@ func (h *Handler) Put(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	status := http.StatusOK
+	var redirects api.Redirects
 	if saved.Created {
 		status = http.StatusCreated
+		redirects = h.Catalog.Redirects(name.Shown())
 		w.Header().Set("Location", fileURL(name))
 	}
 	return server.AnswerJSON(w, r, status, api.SavedFile{
-		Path: string(name), Commit: saved.Commit.Hash, Heads: saved.Heads,
+		Path: string(name), Commit: saved.Commit.Hash, Heads: saved.Heads, Redirects: redirects,
 		Size: m.Size, SHA256: hex.EncodeToString(m.SHA256[:]), Link: markdown.WikiTarget(string(name)),
 	})
 }

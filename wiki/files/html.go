@@ -25,6 +25,15 @@ const filesLength = 100
 // ListPage serves GET /-/files/: the list, and the form for a new one.
 func (h *Handler) ListPage(w http.ResponseWriter, r *http.Request) error {
 	query := r.URL.Query()
+	if name, err := page.ParseFileName(query.Get("path")); err == nil {
+		upload, err := h.uploadScreen(r, name, query.Get("page"))
+		if err != nil {
+			return err
+		}
+		if len(upload.Remarks) > 0 { // below the list, nobody would see them
+			return screens.Respond(w, r, http.StatusOK, h.Web, upload)
+		}
+	}
 	show := &web.Files{Chrome: h.Chrome(r, h.Lang.T("Files")), Prefix: query.Get("prefix"), Query: strings.TrimSpace(query.Get("q")), Form: h.fileForm(r)}
 	show.Form.Path = query.Get("path")
 	files, next, err := h.Pages.FindFiles(show.Prefix, show.Query, query.Get("cursor"), filesLength)
@@ -108,7 +117,14 @@ func (h *Handler) filePage(w http.ResponseWriter, r *http.Request, name page.Fil
 	if next != "" {
 		show.NextURL = show.URL + "?history&cursor=" + next
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.File{FileData: show})
+	remarks, err := h.readersNotices(name)
+	if err != nil {
+		return err
+	}
+	if r.URL.Query().Has("redirects") {
+		remarks = append(remarks, h.redirectNotices(name)...)
+	}
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.RemarkedFile{FileData: show, Remarks: remarks})
 }
 
 // missingFile offers to upload a file; the status is 404 all the same.
@@ -116,14 +132,16 @@ func (h *Handler) missingFile(w http.ResponseWriter, r *http.Request, f *page.Fi
 	if server.WantsFileProblem(r) {
 		return page.ErrNoFile
 	}
-	show := &web.Files{Chrome: h.Chrome(r, f.Name.Title()), Form: h.fileForm(r), Missing: string(f.Name)}
-	show.Form.Path = string(f.Name)
+	show, err := h.uploadScreen(r, f.Name, "")
+	if err != nil {
+		return err
+	}
+	show.Chrome.Title, show.Missing = f.Name.Title(), string(f.Name)
 	if len(f.Heads) > 0 {
 		show.HistoryURL = fileURL(f.Name) + "?history"
 	}
-	show.Chrome.NoIndex = true
 	w.Header().Del("Cache-Control")
-	return screens.Respond(w, r, http.StatusNotFound, h.Web, screens.Files{FilesData: show})
+	return screens.Respond(w, r, http.StatusNotFound, h.Web, show)
 }
 
 // The limits of the form's fields, in bytes and number.
@@ -208,14 +226,22 @@ func (h *Handler) uploadPart(w http.ResponseWriter, r *http.Request, name page.F
 			return err
 		}
 	}
+	if from := fields.Get("page"); h.isWider(name, from) && fields.Get("confirm") != string(name) {
+		return h.askAboutReaders(w, r, name, from, part)
+	}
 	e, err := fileEdit(name, fields.Get, fields["base"])
 	if err != nil {
 		return err
 	}
-	if _, _, err := h.saveFile(w, r, e, part); err != nil {
+	saved, _, err := h.saveFile(w, r, e, part)
+	if err != nil {
 		return err
 	}
-	http.Redirect(w, r, fileURL(name)+"?history", http.StatusSeeOther)
+	next := fileURL(name) + "?history"
+	if saved.Created && !h.Catalog.Redirects(name.Shown()).IsZero() {
+		next += "&redirects"
+	}
+	http.Redirect(w, r, next, http.StatusSeeOther)
 	return nil
 }
 

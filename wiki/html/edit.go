@@ -55,7 +55,7 @@ func (h *Handler) editPage(w http.ResponseWriter, r *http.Request, name page.Nam
 	show.Chrome.From = h.movedFrom(r, p)
 	show.Text = string(p.Text)
 	if !p.Live {
-		show.Notices = h.twinNotices(name)
+		show.Notices = append(h.twinNotices(name), screens.RedirectNotices(h.Lang, h.Catalog.Redirects(string(name)))...)
 		if err := h.offerTemplates(r, show, name); err != nil {
 			return err
 		}

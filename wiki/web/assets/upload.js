@@ -55,7 +55,9 @@ function acceptFiles(form, editor, mark, fail) {
       const about = await response?.json().catch(() => null);
       if (response?.status === 409 && tries < mostTries) continue;
       if (!response?.ok || !about) return refuse(file, whyFailed(response?.ok ? null : response, about?.detail));
-      say(form, tr("Uploaded %s.", about.path));
+      const redirected = about.redirects?.pages?.join(", ");
+      if (redirected) say(form, tr("Uploaded %s. It takes the place of another file in: %s", about.path, redirected));
+      else say(form, tr("Uploaded %s.", about.path));
       return about;
     }
   }

@@ -1,0 +1,66 @@
+package files
+
+import (
+	"io"
+	"net/http"
+
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/screens"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// This file says who will read an upload, and asks before it gets wider readers than the page that lacks it.
+
+// readersNotices says who can read a file, to those who may replace it. It says nothing in a wiki without rules.
+func (h *Handler) readersNotices(name page.FileName) ([]web.Notice, error) {
+	plan, err := h.Readers.Plan()
+	if err != nil || !plan.HasRules() || !h.Principal.CanWrite(name.Shown()) {
+		return nil, err
+	}
+	return []web.Notice{{Text: h.Lang.T("Who can read the file “%s”: %s.", name, plan.Who(h.Lang, name.Shown()))}}, nil
+}
+
+// isWider reports whether more people could read an upload than the page from which it was begun, if any.
+func (h *Handler) isWider(name page.FileName, from string) bool {
+	mayKnow := h.Principal.CanRead(from) && h.Principal.CanWrite(name.Shown())
+	return from != "" && mayKnow && h.Readers.Widens(from, name.Shown())
+}
+
+// uploadScreen returns the form for a name. from is the page whose link has led to it, or "".
+func (h *Handler) uploadScreen(r *http.Request, name page.FileName, from string) (screens.Upload, error) {
+	show := screens.Upload{
+		FilesData: &web.Files{Chrome: h.Chrome(r, h.Lang.T("Upload a file")), Form: h.fileForm(r)},
+		From:      from, Asks: h.isWider(name, from),
+	}
+	show.Chrome.NoIndex, show.Form.Path = true, string(name)
+	var err error
+	show.Remarks, err = h.readersNotices(name)
+	if show.Asks {
+		text := h.Lang.T("Some of them cannot read the page “%s”. A name that begins with “%s” keeps the file from them.", from, from+"/")
+		show.Remarks = append(show.Remarks, web.Notice{Class: "warn", Text: text})
+	}
+	show.Remarks = append(show.Remarks, h.redirectNotices(name)...)
+	return show, err
+}
+
+func (h *Handler) redirectNotices(name page.FileName) []web.Notice {
+	return screens.RedirectNotices(h.Lang, h.Catalog.Redirects(name.Shown()))
+}
+
+// askAboutReaders shows the form again, in place of saving its file.
+func (h *Handler) askAboutReaders(w http.ResponseWriter, r *http.Request, name page.FileName, from string, file io.Reader) error {
+	in := h.HoldBody(w, r, io.LimitReader(file, storage.MaxFile))
+	_, err := io.Copy(io.Discard, &fileBody{in}) // a browser shows no response before it has sent everything
+	in.Release()
+	if err != nil {
+		return err
+	}
+	show, err := h.uploadScreen(r, name, from)
+	if err != nil {
+		return err
+	}
+	text := h.Lang.T("Not uploaded yet. Change the name or tick the box, then choose the file again.")
+	show.Remarks = append(show.Remarks, web.Notice{Class: "bad", Text: text})
+	return screens.Respond(w, r, http.StatusConflict, h.Web, show)
+}

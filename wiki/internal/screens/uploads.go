@@ -1,0 +1,40 @@
+package screens
+
+import (
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/wiki/markdown"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// Upload is the form for a file that has a name already, with what follows from that name.
+type Upload struct {
+	*FilesData
+	Remarks []web.Notice
+	From    string // the page whose link has led here
+	Asks    bool   // the name has wider readers than that page
+}
+
+func (Upload) templateName() string { return "upload-named" }
+
+// RemarkedFile is a [File] below some notices.
+type RemarkedFile struct {
+	*FileData
+	Remarks []web.Notice
+}
+
+func (RemarkedFile) templateName() string { return "file-remarked" }
+
+// RedirectNotices tells whoever creates a page or file where it takes the place of another one.
+func RedirectNotices(lang i18n.Language, r api.Redirects) (all []web.Notice) {
+	if len(r.Pages) > 0 {
+		all = append(all, web.Notice{
+			Class: "warn", Text: lang.T("This name takes the place of another page or file in:"),
+			Links: api.Map(r.Pages, func(name string) web.Link { return web.Link{URL: markdown.URL(name), Text: name} }),
+		})
+	}
+	if r.Incomplete {
+		all = append(all, web.Notice{Text: lang.T("Too many pages use this name to list all that it changes.")})
+	}
+	return all
+}
