@@ -167,6 +167,6 @@ func (a *app) byteProgress(total int64, what string) *progressbar.ProgressBar {
 	if !terminal(a.stderr) {
 		return progressbar.DefaultSilent(total)
 	}
-	return progressbar.NewOptions64(total, progressbar.OptionSetWriter(a.stderr), progressbar.OptionSetDescription(what),
+	return progressbar.NewOptions64(total, progressbar.OptionSetWriter(verbatim(a.stderr)), progressbar.OptionSetDescription(what),
 		progressbar.OptionShowBytes(true), progressbar.OptionThrottle(100*time.Millisecond), progressbar.OptionClearOnFinish())
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
@@ -26,9 +27,9 @@ func (a *app) showCopies(ctx context.Context, copying func() *api.Copy) {
 	for task.Sleep(ctx, copyLineEvery) {
 		c := copying()
 		if c != nil {
-			fmt.Fprint(a.stdout, clearLine, copyLine(c), "\r") // a log line overwrites it
+			fmt.Fprint(verbatim(a.stdout), clearLine, strings.Map(visible, copyLine(c)), "\r") // a log line overwrites it
 		} else if shown {
-			fmt.Fprintln(a.stdout, clearLine+"the copy is complete")
+			fmt.Fprintln(verbatim(a.stdout), clearLine+"the copy is complete")
 		}
 		shown = c != nil
 	}

@@ -45,7 +45,7 @@ func (a *app) farmServe() *cobra.Command {
 	f.Uint32Var(&s.Billing.StoragePrice, "storage-price", 10, "credits per GiB and day")
 	f.Uint32Var(&s.Billing.TrafficPrice, "traffic-price", 10, "credits per GiB")
 	return a.onFarm(c, func(dir farm.Dir, _ string) error {
-		s.Dir, s.Log, s.Logger = dir, a.stderr, slog.New(slog.NewTextHandler(a.stderr, nil))
+		s.Dir, s.Log, s.Logger = dir, verbatim(a.stderr), slog.New(slog.NewTextHandler(a.stderr, nil))
 		if err := s.complete(c.Context(), a.getenv("ERWIK_EDIT_TOKEN")); err != nil {
 			return err
 		}

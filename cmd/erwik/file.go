@@ -81,6 +81,7 @@ func (a *app) filePut() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			a.warnOfRedirects(s.Path, s.Redirects)
 			return a.print(raw, "saved %s %s, %s\n", s.Path, shortHash(&s.Commit), words.Count(s.Size, "byte"))
 		},
 	}))
@@ -104,7 +105,7 @@ func (a *app) fileGet() *cobra.Command {
 			}
 			defer response.Body.Close()
 			if out == "" && !a.json {
-				if _, err = io.Copy(a.stdout, response.Body); err != nil {
+				if _, err = io.Copy(verbatim(a.stdout), response.Body); err != nil {
 					err = fmt.Errorf("read %s: %w", args[0], err)
 				}
 				return err

@@ -110,9 +110,9 @@ func (a *app) kvGet() *cobra.Command {
 
 func (a *app) printValue(from io.Reader) error {
 	if !a.json {
-		_, err := io.Copy(a.stdout, from)
-		if f, ok := a.stdout.(*os.File); ok && terminal(f) {
-			fmt.Fprintln(f)
+		_, err := io.Copy(verbatim(a.stdout), from)
+		if terminal(a.stdout) {
+			fmt.Fprintln(a.stdout)
 		}
 		return err
 	}

@@ -11,7 +11,6 @@ import (
 	"sync"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/farm"
 	"github.com/erwik/erwik/events"
@@ -58,6 +57,7 @@ type app struct {
 
 // run executes one command line and returns the exit status.
 func run(ctx context.Context, args []string, getenv func(string) string, stdin io.Reader, stdout, stderr io.Writer) int {
+	stdout, stderr = filtered(stdout), filtered(stderr)
 	a := &app{getenv: getenv, stdin: stdin, stdout: stdout, stderr: stderr}
 	root := a.root()
 	root.SetArgs(args)
@@ -115,7 +115,7 @@ Environment variables:
   ERWIK_OPERATOR_KEY  operator key, if the data directory is on another machine
 Each flag of "erwik serve" has a variable too: ERWIK_ and the name of the flag.`,
 		SilenceErrors: true, SilenceUsage: true,
-		PersistentPreRun: func(c *cobra.Command, _ []string) { a.findNode(c) },
+		PersistentPreRun: func(c *cobra.Command, _ []string) { a.prepare(c) },
 		Args:             onlyCommands,
 		RunE:             func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
@@ -131,6 +131,14 @@ Each flag of "erwik serve" has a variable too: ERWIK_ and the name of the flag.`
 	root.AddCommand(a.topicCommand(), a.kvCommand())
 	refuseUnknownHelp(root)
 	return root
+}
+
+// prepare applies the common flags.
+func (a *app) prepare(c *cobra.Command) {
+	if a.json {
+		a.stdout = verbatim(a.stdout)
+	}
+	a.findNode(c)
 }
 
 // onlyCommands refuses arguments that are no subcommand.
@@ -205,10 +213,4 @@ func shortVersion(v string) string {
 		v = v[strings.LastIndexByte(v, '-')+1:]
 	}
 	return v[:min(len(v), events.MaxVersion)]
-}
-
-// terminal reports whether w is a terminal.
-func terminal(w io.Writer) bool {
-	f, ok := w.(*os.File)
-	return ok && term.IsTerminal(int(f.Fd()))
 }

@@ -53,6 +53,7 @@ func (a *app) pageGet() *cobra.Command {
 				fmt.Fprintf(a.stderr, "erwik: %s is in conflict; this is one of its versions. See: erwik page get --json %s, or %s/%s\n", args[0], words.Quote(args[0]), strings.TrimSuffix(a.node, "/"), pagePath(args[0]))
 			}
 			a.warnOfMerge(args[0], p.Warnings)
+			a.stdout = verbatim(a.stdout)
 			return a.print(raw, "%s", p.Text)
 		},
 	})
@@ -93,6 +94,7 @@ func (a *app) printSaved(verb string, s api.Saved, raw json.RawMessage, err erro
 		merged += "; both edits changed the same line, see: erwik page diff " + words.Quote(s.Path)
 	}
 	a.warnOfMerge(s.Path, s.Warnings)
+	a.warnOfRedirects(s.Path, s.Redirects)
 	return a.print(raw, "%s %s %s%s\n", verb, s.Path, shortHash(&s.Commit), merged)
 }
 

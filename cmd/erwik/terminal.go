@@ -1,0 +1,65 @@
+package main
+
+import (
+	"io"
+	"os"
+	"sync"
+	"unicode"
+
+	"golang.org/x/term"
+	"golang.org/x/text/runes"
+	"golang.org/x/text/transform"
+)
+
+// terminal reports whether w is a terminal.
+func terminal(w io.Writer) bool {
+	f, ok := verbatim(w).(*os.File)
+	return ok && term.IsTerminal(int(f.Fd()))
+}
+
+// controlFilter shows control characters in place of letting a terminal obey them. Commands quote what other people
+// have written, which could otherwise clear the screen, or fake a line. It is safe for concurrent use.
+type controlFilter struct {
+	terminal io.Writer
+
+	mu       sync.Mutex
+	filtered *transform.Writer // keeps the beginning of a character that is split between two writes
+}
+
+func newControlFilter(w io.Writer) *controlFilter {
+	return &controlFilter{terminal: w, filtered: transform.NewWriter(w, runes.Map(visible))}
+}
+
+// Write implements io.Writer.
+func (f *controlFilter) Write(p []byte) (int, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.filtered.Write(p)
+}
+
+// visible replaces one character by one, so that tables stay aligned.
+func visible(r rune) rune {
+	switch {
+	case r == '\n', r == '\t', !unicode.IsControl(r):
+		return r
+	case r < ' ':
+		return '␀' + r // Unicode has pictures of these, in the same order
+	}
+	return unicode.ReplacementChar
+}
+
+// filtered puts a [controlFilter] before a terminal. Pipes and files get all bytes as they are.
+func filtered(w io.Writer) io.Writer {
+	if terminal(w) {
+		return newControlFilter(w)
+	}
+	return w
+}
+
+// verbatim undoes filtered, for raw data that the user has asked for, and for erwik's own escape sequences.
+func verbatim(w io.Writer) io.Writer {
+	if f, ok := w.(*controlFilter); ok {
+		return f.terminal
+	}
+	return w
+}
