@@ -77,7 +77,8 @@ func (a *app) accessCommand() *cobra.Command {
 	check := a.forAdmin(&cobra.Command{
 		Use: "check PAGE [USER]", Short: "Show who may read and write a page, and by which rule", Args: cobra.RangeArgs(1, 2),
 	}, adminCall.checkAccess)
-	return parent(&cobra.Command{Use: "access", Short: "Set who may read and write folders"}, a.accessSet(), list, remove, check)
+	return parent(&cobra.Command{Use: "access", Short: "Set who may read and write folders"}, a.accessSet(),
+		list, remove, check, a.personalCommand())
 }
 
 func (a *app) accessSet() *cobra.Command {
@@ -87,7 +88,8 @@ func (a *app) accessSet() *cobra.Command {
 		Long: `Set who may read and write a folder, the page of its name, and its files.
 
 WHO is a list, with commas, of everyone, users, admins, @group and names. / is the whole
-wiki; the longest matching folder wins. Admins may always read and write.`,
+wiki; the longest matching folder wins. Admins may always read and write. With their own
+token, users may set rules within their personal folder.`,
 		Example: "  erwik access set / --read everyone --write users\n  erwik access set Board --read @board --write @board",
 	}, func(c adminCall) error {
 		if request.Folder = c.args[0]; len(request.Read) == 0 || len(request.Write) == 0 {
@@ -155,6 +157,9 @@ func (c adminCall) checkAccess() error {
 	}
 	if c.json {
 		return c.printJSON(rights)
+	}
+	for _, link := range rights.GuestLinks {
+		defer fmt.Fprintf(c.stderr, "note: whoever has the guest link %s can read %s\n", link.ID, link.Page)
 	}
 	if rights.ProxyGroups {
 		defer fmt.Fprintln(c.stderr, "note: the proxy can put more people into these groups, for one request at a time")

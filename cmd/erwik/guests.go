@@ -58,9 +58,7 @@ renames, and is suspended while the page has fewer readers than now.`,
 		}
 		shown := strings.Join(append([]string{link.Page}, link.Files...), ", ")
 		fmt.Fprintf(a.stderr, "until %s, whoever has the link %s can read: %s\n", link.Expires.Format(time.RFC3339), link.ID, shown)
-		for _, warning := range link.Warnings {
-			fmt.Fprintln(a.stderr, "warning:", warning)
-		}
+		a.printWarnings(link.Warnings)
 		return a.print(raw, "%s\n", link.URL)
 	})
 	add.Flags().DurationVar(&ttl, "ttl", 30*24*time.Hour, "how long the link works, up to 8760h")

@@ -150,6 +150,8 @@ type Rights struct {
 	Writers []string `json:"writers"`
 	// ProxyGroups is set if the rule names a group, to which a proxy can add people who are not listed.
 	ProxyGroups bool `json:"proxy_groups,omitempty"`
+	// GuestLinks are those that work, of the page and of the pages below it.
+	GuestLinks []GuestLink `json:"guest_links,omitempty"`
 }
 
 // AuditEntry is a change of users, groups, tokens or rules.

@@ -37,3 +37,26 @@ const (
 type GuestSettings struct {
 	Allowed bool `json:"allowed" jsonschema:"required"`
 }
+
+// PersonalRequest switches personal folders on or off.
+type PersonalRequest struct {
+	Enabled bool   `json:"enabled" jsonschema:"required"`
+	Parent  string `json:"parent,omitempty"`  // empty: as before, or People
+	Outside *bool  `json:"outside,omitempty"` // absent: as before
+	Confirm bool   `json:"confirm,omitempty"` // that the first rule shuts out older releases
+}
+
+// Personal describes the personal folders of a wiki.
+type Personal struct {
+	Enabled  bool             `json:"enabled"`
+	Parent   string           `json:"parent"`
+	Outside  bool             `json:"outside"` // owners may share with visitors and guests
+	Folders  []PersonalFolder `json:"folders"`
+	Warnings []string         `json:"warnings,omitempty"`
+}
+
+// PersonalFolder is a folder that a user has taken into use.
+type PersonalFolder struct {
+	Folder string `json:"folder"`
+	Owner  string `json:"owner"` // the present login; empty if nobody has it any more
+}

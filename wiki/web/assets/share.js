@@ -1,4 +1,4 @@
-// The dialog that shows who can use a page or folder, and lets admins change that. The node makes its content.
+// The dialog that shows who can use a page or folder, and lets admins and owners change that. The node makes its content.
 /* global element, sendChange, whyFailed */
 
 /**
@@ -32,7 +32,7 @@ export async function share(link) {
       failure.textContent = tr("The rule was not changed: %s", whyFailed(response));
       dialog.querySelector(".body")?.prepend(failure);
     }
-    dialog.querySelector("button")?.focus({ preventScroll: true });
+    dialog.querySelector("footer")?.querySelector("button")?.focus({ preventScroll: true });
     dialog.querySelector(".body")?.scrollTo(0, 0);
     sending = false;
   }

@@ -94,8 +94,9 @@ func (n *Node) openAccess() error {
 
 func (n *Node) openAccessWeb() error {
 	s := &n.cfg
+	personal := n.newPersonal()
 	survey := copies.Survey{Self: n.store.Node(), Own: api.Map(s.Mirrors, copies.Mirror), Mesh: n.member}
-	survey.IsEmpty = func(folder string) bool { return hasNoPage(n.wiki.Pages, folder) }
+	survey.IsEmpty = func(folder string) bool { return hasNoPage(n.wiki.Pages, folder) && !personal.IsParent(folder) }
 	folders, _ := s.sharedFolders() // openFolders reports the error
 	for _, f := range folders {
 		survey.Own = append(survey.Own, copies.Folder(f.dir, string(f.prefix)))
@@ -103,7 +104,7 @@ func (n *Node) openAccessWeb() error {
 	receipts := receipt.Collector{Store: n.store, Mesh: accessMesh{n.member}}
 	n.accessWeb = accessweb.New(accessweb.Config{
 		Accounts: n.access.Accounts, Logins: n.access.Logins, Invitations: n.access.Invitations,
-		Rules: n.access.Rules, Audit: n.access.Audit, Age: n.access.Age,
+		Rules: n.access.Rules, Guests: n.guests, Personal: personal, Audit: n.access.Audit, Age: n.access.Age,
 		OIDC: s.Accounts.OIDC, URL: cmp.Or(s.URLs...), EditToken: s.EditToken != "",
 		Site:      cmp.Or(s.Site, "erwik"),
 		LogoutURL: s.Accounts.LogoutURL,

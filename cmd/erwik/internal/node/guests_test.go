@@ -21,6 +21,7 @@ func (c *contract) guests() {
 	c.do(204, "DELETE", "access/links/"+link.ID, "")
 	c.do(200, "PUT", "access/guests", `{"allowed": true}`)
 	c.do(200, "GET", "access/guests", "")
+	c.personal()
 }
 
 // linkHolder is a visitor with a guest link.

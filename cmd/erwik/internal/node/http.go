@@ -40,7 +40,6 @@ func (n *Node) routes() []route.Route {
 		n.cfg.unlessHosted(n.runtime.Routes()),
 		n.messagingRoutes(),
 		n.accessWeb.Routes(),
-		n.guests.Routes(),
 		n.teamRoutes(),
 		n.arrangement.routes(),
 		n.toll.Routes(n.runtime),
@@ -81,8 +80,9 @@ func (n *Node) openWiki() (err error) {
 }
 
 func (n *Node) mountWiki() error {
+	intercept := n.accessWeb.Personal.AtFirstUse(n.interceptor(), n.log)
 	return n.wiki.Mount(server.Config{
-		Routes: n.routes(), Intercept: n.accessWeb.KeepingLogins(n.interceptor()), LoginPage: n.accessWeb.LoginPage,
+		Routes: n.routes(), Intercept: n.accessWeb.KeepingLogins(intercept), LoginPage: n.accessWeb.LoginPage,
 		Registry: panelRegistry{services.Typed{Services: n.services}, n.runtime},
 		Git:      n.gitStatus, Folders: n.folderStatus, Backup: n.writeBackup, Sources: []metrics.Source{n.samples},
 		Team: true, LineBreaks: n.team.settings.LineBreaks, Credits: n.toll.CreditsEnabled,

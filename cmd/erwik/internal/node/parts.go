@@ -60,7 +60,7 @@ func (n *Node) parts() []part {
 		}, {
 			name:     "access",
 			entries:  []string{journal.FileName},
-			findings: func() []api.Finding { return n.access.Findings() },
+			findings: func() []api.Finding { return append(n.access.Findings(), n.accessWeb.Personal.Findings()...) },
 			backup:   fromStore(n.store, directory.Supplement),
 		}, {
 			name:     "provider",

@@ -10,6 +10,10 @@ const (
 	MaxName, MaxSubject           = 64, 255
 	MaxDisplayName                = 100 // characters
 
+	// Users must not use up the rules with their personal folders.
+	ReservedRules = 100 // of MaxRules, for admins
+	MaxOwnRules   = 50  // in one personal folder
+
 	// DefaultLifetime is that of a login, unless the [Settings] have another.
 	DefaultLifetime = 30 * 24 * time.Hour
 

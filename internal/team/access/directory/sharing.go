@@ -4,6 +4,7 @@ import (
 	"context"
 	"iter"
 	"maps"
+	"net/http"
 	"slices"
 
 	"github.com/erwik/erwik/internal/route"
@@ -87,4 +88,13 @@ func (s *State) indexOwners() {
 			s.owned[user] = append(s.owned[user], folder)
 		}
 	}
+}
+
+// CheckRoomOfOwners returns a refusal if the rules that are left are reserved for admins.
+func (s *State) CheckRoomOfOwners() error {
+	if s.RuleCount() >= MaxRules-ReservedRules {
+		return route.Refuse(http.StatusConflict, "limit", "ask an admin",
+			"the wiki has %d rules, which leaves no room for personal folders", s.RuleCount())
+	}
+	return nil
 }

@@ -75,7 +75,7 @@ func (svc *Service) list(by route.Principal, folder string, wanted func(s *direc
 			if !by.CanRead(name) { // its maker must not learn where the page has gone
 				shown = l.Page
 			}
-			if wanted(s, l, name) && (folder == "" || strings.HasPrefix(shown+"/", folder+"/")) {
+			if wanted(s, l, name) && route.Contains(folder, shown) {
 				links = append(links, api.GuestLink{ID: id, Page: shown, Maker: makerOf(s, l), State: state, Created: l.Created, Expires: l.Expires})
 				break
 			}

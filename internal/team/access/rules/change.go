@@ -37,8 +37,15 @@ func (svc *Service) plan(by route.Principal, name string, fill func(policy, *Cha
 		return nil, err
 	}
 	return read(svc, func(s policy) (*Change, error) {
+		if err := checkSharer(s.State, by, folder); err != nil { // first, because other errors tell of the folder
+			return nil, err
+		}
 		c := &Change{Folder: folder, service: svc, by: by}
 		if err := fill(s, c); err != nil {
+			return nil, err
+		}
+		c.keepOwner()
+		if err := s.checkOwnersRule(by, folder, c.rule); err != nil {
 			return nil, err
 		}
 		next := s.withRules(map[string]directory.Rule{folder: c.rule})
@@ -56,6 +63,7 @@ func (svc *Service) PlanRule(by route.Principal, request api.RuleRequest) (*Chan
 		readers, readErr := s.parseList("read", request.Read)
 		writers, writeErr := s.parseList("write", request.Write)
 		c.rule = directory.Rule{Read: directory.Condition{readers}, Write: directory.Condition{writers}, Own: true}
+		c.keepOwner() // before the warnings, which it may settle
 		for _, writer := range writers {
 			if is := append(s.GroupsOf(writer, nil), writer, directory.Users, directory.Everyone); !c.rule.Read.MetBy(is) {
 				c.warnings = append(c.warnings, fmt.Sprintf("%s may write only with the right to read, too", s.describeEntry(writer)))
@@ -86,6 +94,9 @@ func (c *Change) Save(ctx context.Context, confirmed bool) (shown api.Rule, err 
 	err = svc.change(func(s policy) error {
 		if c.version != "" && c.version != s.versionOf(c.Folder) {
 			return errChanged
+		}
+		if err := s.checkOwnersRule(c.by, c.Folder, c.rule); err != nil { // others may have taken the room since the plan
+			return err
 		}
 		if c.IsRemoval() {
 			why := audit.Note(c.by.Identity, "removed the rule for %s", directory.ShownFolder(c.Folder))

@@ -1,8 +1,7 @@
 package rules
 
 import (
-	"reflect"
-	"slices"
+	"net/http"
 
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/directory"
@@ -26,27 +25,59 @@ func MayShareOutside(s *directory.State, by route.Principal, name string) bool {
 	return MayShare(s, by, name) && (by.Can(route.Admin) || s.Sharing.Outside)
 }
 
-// ReadCondition returns who may read a name, for [Service.Narrowed]. Removed users and groups are left out.
-func ReadCondition(s *directory.State, name string) (readers directory.Condition) {
-	_, r := s.RuleOf(name)
-	for _, list := range r.Read {
-		readers = append(readers, slices.DeleteFunc(slices.Clone(list), s.IsRemoved))
+// CheckSharer is [MayShare] with a refusal, in the present state.
+func (svc *Service) CheckSharer(by route.Principal, name string) error {
+	s, err := svc.dir.Current()
+	if err != nil {
+		return err
 	}
-	return readers
+	return checkSharer(s, by, name)
 }
 
-// Narrowed reports whether the rule of a name shuts somebody out who meets an earlier condition.
-func (svc *Service) Narrowed(s *directory.State, earlier directory.Condition, name string) bool {
-	_, r := s.RuleOf(name)
-	if reflect.DeepEqual(earlier, r.Read) {
-		return false
+func checkSharer(s *directory.State, by route.Principal, name string) error {
+	switch {
+	case MayShare(s, by, name):
+		return nil
+	case by.Personal:
+		return by.Deny("choose who reads %q", directory.ShownFolder(name))
 	}
-	// Removing a user or group that was shut out must not undo the answer.
-	for _, entry := range slices.Concat(earlier...) {
-		is := []string{directory.Everyone, directory.Users, entry}
-		if s.IsRemoved(entry) && earlier.MetBy(is) && !r.Read.MetBy(is) {
-			return true
-		}
+	return by.Deny("administer this wiki")
+}
+
+// keepOwner adds an owner to the rule that they set, so that they cannot lock themselves out.
+func (c *Change) keepOwner() {
+	if c.by.Can(route.Admin) || c.IsRemoval() {
+		return
 	}
-	return len(svc.policyOf(s).gainers(r.Read, earlier)) > 0
+	if !c.rule.Read.And(c.rule.Write).MetBy(standsFor(c.by.User)) {
+		c.rule = withLevel(c.rule, c.by.User, LevelWrite)
+	}
+}
+
+// checkOwnersRule returns a refusal unless a caller may give a folder a rule, or with the zero rule remove it.
+func (s policy) checkOwnersRule(by route.Principal, folder string, r directory.Rule) error {
+	if err := checkSharer(s.State, by, folder); err != nil || by.Can(route.Admin) {
+		return err
+	}
+	personal, _ := s.OwnerOf(folder)
+	_, before := s.RuleOf(folder)
+	_, after := s.WithRules(map[string]directory.Rule{folder: r}).RuleOf(folder)
+	switch {
+	case r.Removed() && folder == personal:
+		return route.Refuse(http.StatusConflict, "self", "ask an admin", "this would lock you out")
+	case opensToVisitors(before, after) && !s.Sharing.Outside:
+		return by.Deny("share %q with people who have no login", folder)
+	case r.Removed() || !s.Rule(folder).Removed():
+		return nil
+	case len(s.RulesIn(personal)) >= directory.MaxOwnRules:
+		return route.Refuse(http.StatusConflict, "limit", "remove some first", "a personal folder has at most %d rules", directory.MaxOwnRules)
+	}
+	return s.CheckRoomOfOwners()
+}
+
+// opensToVisitors reports whether they gain the right to read or to write.
+func opensToVisitors(before, after directory.Rule) bool {
+	visitor := standsFor(directory.Everyone)
+	gain := func(before, after directory.Condition) bool { return after.MetBy(visitor) && !before.MetBy(visitor) }
+	return gain(before.Read, after.Read) || gain(before.Read.And(before.Write), after.Read.And(after.Write))
 }

@@ -112,7 +112,7 @@ func (b *rulebook) Keep(from, to string) (planned bool, err error) {
 	if err := b.plan(to, r, from); err != nil {
 		return false, err
 	}
-	mayWiden, err := b.mayWiden(to)
+	mayWiden, err := b.mayWiden(to, r)
 	if err != nil {
 		return false, err
 	}
@@ -123,8 +123,8 @@ func (b *rulebook) Keep(from, to string) (planned bool, err error) {
 }
 
 // mayWiden reports whether a rename may give a name more readers than it has. That would open what was deleted there.
-func (b *rulebook) mayWiden(name string) (bool, error) {
-	if !b.by.Can(route.Admin) || b.service.cfg.EverHeld == nil {
+func (b *rulebook) mayWiden(name string, r directory.Rule) (bool, error) {
+	if b.present.checkOwnersRule(b.by, name, r) != nil || b.service.cfg.EverHeld == nil {
 		return false, nil
 	}
 	held, err := b.service.cfg.EverHeld(name)
@@ -132,13 +132,13 @@ func (b *rulebook) mayWiden(name string) (bool, error) {
 }
 
 func (b *rulebook) Hide(old, renamed string) error {
-	if !b.by.Can(route.Admin) {
+	if !MayShare(b.present.State, b.by, old) {
 		return b.by.Deny("set the rule of an old name")
 	}
 	old, renamed = strings.TrimPrefix(old, "-/files/"), strings.TrimPrefix(renamed, "-/files/")
 	for _, folder := range append(b.present.RulesIn(old), old) {
 		moved := renamed + folder[len(old):]
-		if len(b.Compare(folder, moved).Lose) == 0 {
+		if !MayShare(b.present.State, b.by, folder) || len(b.Compare(folder, moved).Lose) == 0 {
 			continue
 		}
 		source, r := b.future.RuleOf(moved)

@@ -145,7 +145,8 @@ func (svc *Service) UnusedFindings(s *directory.State) []api.Finding {
 // unusedRules returns the folders with a rule in which no page or file has ever stood.
 func (svc *Service) unusedRules(s *directory.State) (folders []string, err error) {
 	for _, folder := range s.RulesIn("") {
-		if folder == "" || svc.cfg.EverHeld == nil {
+		personal, _ := s.OwnerOf(folder) // such a folder and its parent begin empty
+		if folder == "" || folder == personal || folder == s.Sharing.Parent || svc.cfg.EverHeld == nil {
 			continue
 		}
 		held, err := svc.cfg.EverHeld(folder)

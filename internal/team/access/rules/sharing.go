@@ -29,9 +29,11 @@ type Sharing struct {
 	Inherited Description
 	Below     []string // the folders in it that have rules of their own
 	Version   string   // changes with the rule
+	// IsPersonal is whether it is a personal folder, and not just in one.
+	IsPersonal bool
 }
 
-// SharingOf describes a folder or page for admins.
+// SharingOf describes a folder or page for those who may share it.
 func (svc *Service) SharingOf(name string) (Sharing, error) {
 	folder, err := svc.parseFolder(strings.TrimPrefix(name, "-/files/"))
 	if err != nil {
@@ -44,6 +46,8 @@ func (svc *Service) SharingOf(name string) (Sharing, error) {
 			Own: !s.Rule(folder).Removed(), Version: s.versionOf(folder),
 			Below: slices.DeleteFunc(s.RulesIn(folder), func(below string) bool { return below == folder }),
 		}
+		personal, _ := s.OwnerOf(folder)
+		shown.IsPersonal = folder != "" && folder == personal
 		shown.Inherited = s.describeRule("", directory.Rule{})
 		if folder != "" {
 			shown.Inherited = s.describeRule(s.RuleOf(folder[:max(0, strings.LastIndexByte(folder, '/'))]))

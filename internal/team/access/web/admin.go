@@ -18,12 +18,14 @@ func (h *Handler) adminRoutes() []route.Route {
 	user := screen[account]{"user", i18n.Mark("Users"), func(c route.Call) (account, error) { return h.account(c.Var("id")) }, h.changeUser}
 	groups := screen[[]api.Group]{"groups", i18n.Mark("Groups"), func(route.Call) ([]api.Group, error) { return h.Accounts.Groups() }, h.changeGroups}
 	folders := screen[[]rules.Description]{"rules", i18n.Mark("Access rules"), h.describeRules, h.changeRules}
+	settings := screen[sharingSettings]{"sharing settings", i18n.Mark("Sharing"), h.sharingSettings, h.changeSharingSettings}
 	changes := screen[api.List[audit.Entry]]{name: "audit", title: i18n.Mark("Audit log"), load: h.auditEntries}
 	return slices.Concat(
 		users.routes(h, "/-/admin/users", route.Admin, "Shows all users."),
 		user.routes(h, "/-/admin/users/{id}", route.Admin, "Shows a user."),
 		groups.routes(h, "/-/admin/groups", route.Admin, "Shows all groups."),
 		folders.routes(h, "/-/admin/rules", route.Admin, "Shows all access rules."),
+		settings.routes(h, "/-/admin/sharing", route.Admin, "Shows the personal folders and the guest links."),
 		changes.routes(h, "/-/admin/audit", route.Admin, "Shows the changes of users, groups, tokens and rules."),
 	)
 }

@@ -18,6 +18,13 @@ func forAdmins(method, path, summary string, handler route.Handler, query ...rou
 	}
 }
 
+// forSharers is [forAdmins] for a route that the owners of personal folders may use, too.
+func forSharers(method, path, summary string, handler route.Handler, query ...route.Param) route.Route {
+	r := forAdmins(method, path, summary, handler, query...)
+	r.Permission = route.Share
+	return r
+}
+
 // listing responds with a whole list; the limits of package access keep it short.
 func listing[T any](read func(route.Call) ([]T, error)) route.Handler {
 	return route.Returns(func(c route.Call) (api.List[T], error) {
@@ -62,8 +69,8 @@ func (h *Handler) userRoutes() []route.Route {
 func (h *Handler) ruleRoutes() []route.Route {
 	return []route.Route{
 		forAdmins("GET", "access/rules", "Lists all access rules.", listing(func(route.Call) ([]api.Rule, error) { return h.Rules.List() })),
-		forAdmins("PUT", "access/rules", "Sets who may read and write a folder.", route.JSON(h.setRule)),
-		forAdmins("DELETE", "access/rules", "Lets a folder follow its parent again.", route.NoContent(h.removeRule),
+		forSharers("PUT", "access/rules", "Sets who may read and write a folder.", route.JSON(h.setRule)),
+		forSharers("DELETE", "access/rules", "Lets a folder follow its parent again.", route.NoContent(h.removeRule),
 			route.String("folder", "The folder; / is the whole wiki.")),
 		forAdmins("GET", "access/check", "Explains who may read and write a page.", route.Returns(h.rights),
 			route.String("page", "A page or folder.")),
@@ -92,6 +99,10 @@ func (h *Handler) changeGroup(c route.Call) error {
 
 func (h *Handler) rights(c route.Call) (api.Rights, error) {
 	rights, err := h.rightsOfPage(c)
+	if err != nil {
+		return api.Rights{}, err
+	}
+	rights.GuestLinks, err = h.Guests.Active(c.Principal(), strings.Trim(rights.Path, "/"))
 	return rights.Rights, err
 }
 

@@ -76,7 +76,11 @@ func (h *Handler) takeChange(c route.Call, form url.Values, change *rules.Change
 	if err != nil {
 		return outcome{}, err
 	}
-	notes := append(guesses, removalNotes(change)...)
+	revived, err := h.revivalNotes(c, change)
+	if err != nil {
+		return outcome{}, err
+	}
+	notes := slices.Concat(guesses, removalNotes(change), revived)
 	if len(notes) > 0 || found.hasNews() || len(change.Lose) > 0 && len(found.webhooks) > 0 {
 		if q := ask(form, notes, found); q != nil {
 			return outcome{Question: q}, nil
@@ -140,10 +144,16 @@ func (h *Handler) apply(c route.Call, change *rules.Change, chosen choices) (api
 	}
 	rule.Moved, rule.Closed = done.moved, done.closed
 	rule.Movable, rule.Closable = done.left.Movable(), done.left.Closable()
-	if change.IsRemoval() && len(change.Lose) == 0 {
-		return rule, notes, nil
+	ofGuests, err := h.guestNotes(c, change.Folder)
+	notes = append(notes, ofGuests...)
+	if err != nil || change.IsRemoval() && len(change.Lose) == 0 {
+		return rule, notes, err
 	}
-	rule.Warnings = append(rule.Warnings, h.Warnings(c.Context(), change.Folder)...)
+	if c.Principal().Can(route.Admin) { // they name hosts, and paths on other machines
+		rule.Warnings = append(rule.Warnings, h.Warnings(c.Context(), change.Folder)...)
+	} else {
+		notes = append(notes, done.left.webhookNotes()...)
+	}
 	rights, err := h.Rules.Rights(c.Principal(), directory.ShownFolder(change.Folder), !h.EditToken)
 	if slices.Contains(rights.Readers, rules.EditTokenHolders) {
 		rule.Warnings = append(rule.Warnings, "whoever has this node's edit token counts as one of the users, and can read it")
@@ -180,10 +190,10 @@ func (h *Handler) remedy(c route.Call, folder string, before route.Rulebook, cho
 			return done, err
 		}
 	}
-	if !chosen.closeOld || len(fixable(done.left.OldNames)) == 0 {
+	if !chosen.closeOld || len(done.left.Closable()) == 0 {
 		return done, nil
 	}
-	for _, old := range fixable(done.left.OldNames) {
+	for _, old := range done.left.closable(done.left.OldNames) {
 		if err := now.Hide(old.Name, old.Of); err != nil {
 			return done, err
 		}

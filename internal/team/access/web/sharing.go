@@ -16,7 +16,9 @@ import (
 type sharing struct {
 	rules.Rights
 	ReaderNames, WriterNames, Admins []api.User
-	Levels                           *rules.Sharing // only for admins
+	Levels                           *rules.Sharing // only for those who may share it
+	Removable                        bool           // the caller may remove its rule
+	Guests                           guestSection
 	Survey                           survey
 }
 
@@ -48,29 +50,43 @@ func (h *Handler) sharing(c route.Call) (shown sharing, err error) {
 	}
 	describe := func(name string) api.User { return api.User{Name: name, DisplayName: byName[name].DisplayName} }
 	shown.ReaderNames, shown.WriterNames = api.Map(shown.Readers, describe), api.Map(shown.Writers, describe)
-	shown.Survey, err = h.presentSurvey(c, strings.Trim(shown.Path, "/"))
-	if err != nil || !c.Principal().Can(route.Admin) {
+	folder := strings.Trim(shown.Path, "/")
+	shown.Guests, err = h.guestSection(c, folder)
+	if err != nil {
+		return shown, err
+	}
+	shown.Survey, err = h.presentSurvey(c, folder)
+	if err != nil || h.Rules.CheckSharer(c.Principal(), folder) != nil {
 		return shown, err
 	}
 	rule, err := h.Rules.SharingOf(shown.Path)
+	rule.Below = slices.DeleteFunc(rule.Below, func(below string) bool { return !c.Principal().CanRead(below) })
 	shown.Levels = &rule
+	shown.Removable = rule.Own && folder != "" && (!rule.IsPersonal || c.Principal().Can(route.Admin))
 	return shown, err
 }
 
-// share takes the form of an admin, unless somebody has changed the rule since it was shown.
+// share takes the form of an admin or owner, unless somebody has changed the rule since it was shown.
 func (h *Handler) share(c route.Call, form url.Values) (outcome, error) {
-	if !c.Principal().Can(route.Admin) {
-		return outcome{}, c.Principal().Deny("administer this wiki")
-	}
 	folder := bareName(c.Query("page"))
 	present, err := h.Rules.SharingOf(folder)
 	if err != nil {
 		return outcome{}, err
 	}
+	if err := h.Rules.CheckSharer(c.Principal(), present.Folder); err != nil {
+		return outcome{}, err
+	}
+	if form.Has("revoke") {
+		return h.takeGuestRevocation(c, form)
+	}
 	if err := present.CheckVersion(form.Get("version")); err != nil {
 		return outcome{}, err
 	}
 	switch {
+	case form.Has("guest_link"):
+		return h.takeGuestLink(c, form, present.Folder)
+	case form.Has("guest_files"):
+		return h.takeGuestFiles(c, form, present.Folder)
 	case form.Has("remedy"):
 		return h.takeRemedy(c, form, present.Folder)
 	case form.Has("inherit"):

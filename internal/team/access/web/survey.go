@@ -17,11 +17,13 @@ type survey struct {
 	route.Survey
 	webhooks []route.Webhook // that tell of the folder, if it is closed
 	isAdmin  bool
+	mayShare func(name string) bool
 }
 
 // survey looks at a folder around a change of its rule.
 func (h *Handler) survey(c route.Call, folder string, before, after route.Rulebook) (s survey, err error) {
 	s.isAdmin = c.Principal().Can(route.Admin)
+	s.mayShare = func(name string) bool { return h.Rules.CheckSharer(c.Principal(), name) == nil }
 	s.Survey, err = h.Belongings(c.Principal()).Survey(c.Context(), folder, before, after)
 	if err != nil || !route.IsClosed(after, folder) {
 		return s, err
@@ -56,16 +58,15 @@ func (s survey) hasNews() bool {
 func (s survey) Movable() []string { return namesOf(fixable(s.files())) }
 
 // Closable returns the old names that the caller can close.
-func (s survey) Closable() []string {
-	if !s.isAdmin {
-		return nil
-	}
-	return namesOf(fixable(s.OldNames))
+func (s survey) Closable() []string { return namesOf(s.closable(s.OldNames)) }
+
+func (s survey) closable(all []route.Belonging) []route.Belonging {
+	return slices.DeleteFunc(fixable(all), func(b route.Belonging) bool { return !s.mayShare(b.Name) })
 }
 
 // CanClose reports whether there are old names to close, if only those that the files have now.
 func (s survey) CanClose() bool {
-	return s.isAdmin && len(fixable(s.OldNames))+len(fixable(s.OpenFiles)) > 0
+	return len(s.closable(s.OldNames))+len(s.closable(s.OpenFiles)) > 0
 }
 
 func fixable(all []route.Belonging) []route.Belonging {
@@ -73,8 +74,9 @@ func fixable(all []route.Belonging) []route.Belonging {
 }
 
 // Notes describes the whole survey.
-func (s survey) Notes() []i18n.Message {
-	notes := s.belongingNotes()
+func (s survey) Notes() []i18n.Message { return append(s.belongingNotes(), s.webhookNotes()...) }
+
+func (s survey) webhookNotes() (notes []i18n.Message) {
 	for _, hook := range s.webhooks {
 		name := hook.ID
 		if s.isAdmin {

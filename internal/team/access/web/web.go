@@ -15,8 +15,10 @@ import (
 	"github.com/erwik/erwik/internal/team/access/accounts"
 	"github.com/erwik/erwik/internal/team/access/age"
 	"github.com/erwik/erwik/internal/team/access/audit"
+	"github.com/erwik/erwik/internal/team/access/guests"
 	"github.com/erwik/erwik/internal/team/access/invitations"
 	"github.com/erwik/erwik/internal/team/access/logins"
+	"github.com/erwik/erwik/internal/team/access/personal"
 	"github.com/erwik/erwik/internal/team/access/rules"
 )
 
@@ -26,6 +28,8 @@ type Config struct {
 	Logins      *logins.Service
 	Invitations *invitations.Service
 	Rules       *rules.Service
+	Guests      *guests.Service
+	Personal    *personal.Service
 	Audit       *audit.Log
 	Age         *age.Wiki
 
@@ -84,6 +88,6 @@ func New(cfg Config) *Handler {
 // Routes returns all routes but that of [Handler.LoginPage].
 func (h *Handler) Routes() []route.Route {
 	routes := slices.Concat(h.userRoutes(), h.ruleRoutes(), h.loginRoutes(), h.profileRoutes(), h.adminRoutes(),
-		h.restrictionRoutes(), h.loginPages(), h.setupRoutes(), h.sharingRoutes())
+		h.restrictionRoutes(), h.loginPages(), h.setupRoutes(), h.sharingRoutes(), h.guestRoutes(), h.personalRoutes())
 	return h.NamingUnconfirmed(routes)
 }

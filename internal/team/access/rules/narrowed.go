@@ -1,0 +1,33 @@
+package rules
+
+import (
+	"reflect"
+	"slices"
+
+	"github.com/erwik/erwik/internal/team/access/directory"
+)
+
+// ReadCondition returns who may read a name, for [Service.Narrowed]. Removed users and groups are left out.
+func ReadCondition(s *directory.State, name string) (readers directory.Condition) {
+	_, r := s.RuleOf(name)
+	for _, list := range r.Read {
+		readers = append(readers, slices.DeleteFunc(slices.Clone(list), s.IsRemoved))
+	}
+	return readers
+}
+
+// Narrowed reports whether the rule of a name shuts somebody out who meets an earlier condition.
+func (svc *Service) Narrowed(s *directory.State, earlier directory.Condition, name string) bool {
+	_, r := s.RuleOf(name)
+	if reflect.DeepEqual(earlier, r.Read) {
+		return false
+	}
+	// Removing a user or group that was shut out must not undo the answer.
+	for _, entry := range slices.Concat(earlier...) {
+		is := []string{directory.Everyone, directory.Users, entry}
+		if s.IsRemoved(entry) && earlier.MetBy(is) && !r.Read.MetBy(is) {
+			return true
+		}
+	}
+	return len(svc.policyOf(s).gainers(r.Read, earlier)) > 0
+}
