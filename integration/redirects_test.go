@@ -14,7 +14,7 @@ func TestCommandsWarnOfRedirectedPages(t *testing.T) {
 	n.MustPut("Shop/Offers", "[[Prices]] ![[logo.png]]")
 	n.AwaitBody("/-/api/v1/backlinks/Shop/Prices", "Shop/Offers")
 	for kind, name := range map[string]string{"page": "Prices", "file": "logo.png"} {
-		harness.WantText(t, n.Command(kind, "put", name, harness.PlainFile(t, "b")),
+		harness.WantText(t, n.Command(kind, "put", name, harness.PlainFile(t, "b"), "--node", "http://"+n.Address),
 			"warning: "+name+" takes the place of another page or file in: Shop/Offers\n")
 	}
 }

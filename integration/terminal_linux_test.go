@@ -39,10 +39,10 @@ func TestControlCharactersStayOffTheTerminal(t *testing.T) {
 	n.PutFile("note.txt", []byte(text))
 	n.AwaitBody("/-/api/v1/search?q=lantern", "Note")
 	for line, want := range map[string]string{
-		"search lantern":         "␛[2J",
-		"page blame Note":        "␛[2J",
-		"page diff Note":         "␛[2J",
-		"file put a no\x1b[2J":   "␛[2J", // in an error
+		"search lantern":         "\uFFFD[2J",
+		"page blame Note":        "\uFFFD[2J",
+		"page diff Note":         "\uFFFD[2J",
+		"file put a no\x1b[2J":   "\uFFFD[2J", // in an error
 		"page get Note":          "\x1b[2J",
 		"file get note.txt":      "\x1b[2J",
 		"page blame Note --json": "here\x7f",
@@ -51,5 +51,5 @@ func TestControlCharactersStayOffTheTerminal(t *testing.T) {
 			t.Errorf("%q shows %q, want %q", line, got, want)
 		}
 	}
-	harness.WantText(t, n.Command("page", "blame", "Note"), "\x1b[2J")
+	harness.WantText(t, n.Command("page", "blame", "Note", "--node", "http://"+n.Address), "\x1b[2J")
 }

@@ -17,7 +17,7 @@ func terminal(w io.Writer) bool {
 	return ok && term.IsTerminal(int(f.Fd()))
 }
 
-// controlFilter shows control characters in place of letting a terminal obey them. Commands quote what other people
+// controlFilter marks control characters in place of letting a terminal obey them. Commands quote what other people
 // have written, which could otherwise clear the screen, or fake a line. It is safe for concurrent use.
 type controlFilter struct {
 	terminal io.Writer
@@ -37,13 +37,14 @@ func (f *controlFilter) Write(p []byte) (int, error) {
 	return f.filtered.Write(p)
 }
 
-// visible replaces one character by one, so that tables stay aligned.
+// visible replaces one character by one, so that tables stay aligned. The pictures that Unicode has of control
+// characters will not do: their bytes are controls again, to a terminal that does not read UTF-8.
 func visible(r rune) rune {
 	switch {
 	case r == '\n', r == '\t', !unicode.IsControl(r):
 		return r
-	case r < ' ':
-		return '␀' + r // Unicode has pictures of these, in the same order
+	case r == '\r': // it mostly ends a line from Windows
+		return ' '
 	}
 	return unicode.ReplacementChar
 }

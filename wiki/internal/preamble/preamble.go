@@ -1,4 +1,5 @@
-// Package preamble finds the file whose TeX macros apply to a page.
+// Package preamble finds the file whose TeX macros apply to a page. The answer depends only on names and access
+// rules, so views, doctor and all nodes agree on it.
 package preamble
 
 import (
