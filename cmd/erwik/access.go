@@ -78,7 +78,7 @@ func (a *app) accessCommand() *cobra.Command {
 		Use: "check PAGE [USER]", Short: "Show who may read and write a page, and by which rule", Args: cobra.RangeArgs(1, 2),
 	}, adminCall.checkAccess)
 	return parent(&cobra.Command{Use: "access", Short: "Set who may read and write folders"}, a.accessSet(),
-		list, remove, check, a.personalCommand())
+		list, remove, check, a.linkCommand(), a.personalCommand())
 }
 
 func (a *app) accessSet() *cobra.Command {

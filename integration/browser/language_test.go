@@ -45,7 +45,7 @@ func foreignScreens(t *testing.T) (*harness.Node, *browser, map[string]string) {
 		screens[name] = "/Цех/План?" + name
 	}
 	for name := range strings.FieldsSeq(`pages recent deleted conflicts nodes services tags wanted orphans new name offline inbox favourites
-		comments settings profile admin/users admin/groups admin/rules admin/logins admin/audit`) {
+		comments settings profile admin/users admin/groups admin/rules admin/sharing admin/logins admin/audit`) {
 		screens[strings.ReplaceAll(name, "/", "-")] = "/-/" + name
 	}
 	return n, b, screens

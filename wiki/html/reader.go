@@ -67,7 +67,7 @@ func (h *Handler) reader(r *http.Request) reader {
 	token, err := r.Cookie(route.EditCookie)
 	return reader{p.Name, web.Account{
 		Enabled: true, User: p.User, Called: p.DisplayName, Admin: p.Can(route.Admin), ReadOnly: p.User != "" && !p.Can(route.EditSome), Outside: !p.Can(route.ReadSome),
-		EditToken: err == nil && token.Value != "",
+		EditToken: err == nil && token.Value != "", Personal: p.Personal,
 	}, h.Team && p.Can(route.EditSome)}
 }
 

@@ -103,6 +103,7 @@ type Account struct {
 	Outside  bool // may read nothing
 	// EditToken is whether the browser has the cookie of the edit token, which a logout removes.
 	EditToken bool
+	Personal  bool // the user has a personal folder
 }
 
 // State is a state in words. Its class is empty, warn, bad or off.

@@ -94,7 +94,7 @@ func (n *Node) openAccess() error {
 
 func (n *Node) openAccessWeb() error {
 	s := &n.cfg
-	personal := n.newPersonal()
+	personal := newPersonal(n)
 	survey := copies.Survey{Self: n.store.Node(), Own: api.Map(s.Mirrors, copies.Mirror), Mesh: n.member}
 	survey.IsEmpty = func(folder string) bool { return hasNoPage(n.wiki.Pages, folder) && !personal.IsParent(folder) }
 	folders, _ := s.sharedFolders() // openFolders reports the error

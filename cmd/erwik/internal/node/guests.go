@@ -19,12 +19,13 @@ type authority struct {
 	route.Guests
 }
 
-func (n *Node) openGuests() error {
+// openAuthority opens the guest links, which the rest of access control does not need.
+func openAuthority(n *Node) authority {
 	n.guests = guests.Open(n.access.Directory, guests.Config{
 		Store: n.store, Rules: n.access.Rules, Wiki: guestWiki{n}, URL: cmp.Or(n.cfg.URLs...), Clock: time.Now,
 	})
 	n.onClose(n.guests.Close)
-	return nil
+	return authority{n.access, n.guests}
 }
 
 // guestWiki implements [guests.Wiki]. The wiki opens later, but before the first request.

@@ -65,7 +65,7 @@ func (n *Node) openWiki() (err error) {
 		Mesh:       n.member, Topology: n.member.Topology(), ReadRemote: n.member.ReadThrough, MeshEvents: n.feed, Ready: n.Ready,
 		Site: s.Site, NodeName: s.Name, Version: s.Version, Commit: sourceCommit(),
 		Names: s.names(n.certificate), URLs: s.URLs, Proxies: s.Proxies, Trusted: s.trusted(), Private: s.Private,
-		EditToken: s.EditToken, Guesses: n.guesses, OperatorKey: n.operatorKey, Authority: authority{n.access, n.guests},
+		EditToken: s.EditToken, Guesses: n.guesses, OperatorKey: n.operatorKey, Authority: openAuthority(n),
 		Services: n.services, Copying: n.member.Copying, SaveRemote: remotesave.Sender{Mesh: n.member}.Save,
 		PublicURLs: n.urls.All,
 	})

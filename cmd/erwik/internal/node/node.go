@@ -154,7 +154,6 @@ func (n *Node) steps() []func() error {
 		n.openClocks,
 		n.openAudit,
 		n.openServices,
-		n.openGuests,
 		n.openWiki,
 		n.openGit,
 		n.openAccessWeb,

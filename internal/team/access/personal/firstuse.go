@@ -17,11 +17,12 @@ func (svc *Service) AtFirstUse(next route.Interceptor, log *slog.Logger) route.I
 			return true
 		}
 		s, err := svc.dir.Current() // the route reports the error
-		if err != nil || !s.Sharing.Personal || !mayName(r, s.Sharing.Parent+"/") {
+		if err != nil || !s.Sharing.Personal || !addressHas(r, s.Sharing.Parent+"/") && !hidesTarget(r) {
 			return false
 		}
 		by := front.Principal(front.FromClient(r))
-		if !by.Personal || folderOf(s, by.User) != "" || !mayName(r, s.Sharing.Parent+"/"+by.Name) {
+		mayNeed := addressHas(r, s.Sharing.Parent+"/"+by.Name) || hidesTarget(r) && !by.Can(route.Admin)
+		if !mayNeed || !by.Personal || folderOf(s, by.User) != "" {
 			return false
 		}
 		if _, err := svc.Claim(r.Context(), by); err != nil {
@@ -31,15 +32,18 @@ func (svc *Service) AtFirstUse(next route.Interceptor, log *slog.Logger) route.I
 	}
 }
 
-// mayName reports whether a request has the beginning of a name in its address, or may have it in its body, which
-// must stay unread here.
-func mayName(r *http.Request, name string) bool {
+// addressHas reports whether the path or the query of a request has the beginning of a name.
+func addressHas(r *http.Request, name string) bool {
+	query, _ := url.QueryUnescape(r.URL.RawQuery) // the route refuses a malformed one
+	return strings.Contains(r.URL.Path, "/"+name) || strings.Contains(query, name)
+}
+
+// hidesTarget reports whether a request, or the form that it asks for, has its target in the body, which must stay
+// unread here.
+func hidesTarget(r *http.Request) bool {
 	switch r.URL.Path {
 	case route.V1 + "move", route.V1 + "import/items", route.V1 + "access/rules", "/-/files/":
-		if r.Method == http.MethodPost || r.Method == http.MethodPut {
-			return true
-		}
+		return r.Method == http.MethodPost || r.Method == http.MethodPut
 	}
-	query, _ := url.QueryUnescape(r.URL.RawQuery) // the route refuses a malformed one
-	return query == "move" || strings.Contains(query, name) || strings.Contains(r.URL.Path, "/"+name)
+	return r.URL.RawQuery == "move"
 }

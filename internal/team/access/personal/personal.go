@@ -19,7 +19,11 @@ import (
 
 const defaultParent = "People"
 
-// Wiki tells which names are free. It checks no rights, and fails while this node may lack pages.
+// ErrCopying is the error of a [Wiki] while this node may lack pages.
+var ErrCopying = route.Refuse(http.StatusServiceUnavailable, "copying", "try again in a moment, or use another node",
+	"this node is still copying pages, and cannot tell whether a folder is empty")
+
+// Wiki tells which names are free. It checks no rights.
 type Wiki interface {
 	// ParseFolder returns a valid name of a folder in its normal form.
 	ParseFolder(name string) (string, error)

@@ -1,7 +1,6 @@
 package personal_test
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -77,7 +76,7 @@ func TestFirstUseAfterACrash(t *testing.T) {
 
 func TestUnknownPagesAreNotTakenOver(t *testing.T) {
 	a, _, _ := ThreeReplicas(t)
-	copying := personal.New(a.Directory, emptyWiki{errors.New("copying")}, a.Age.HasOlderPast)
+	copying := personal.New(a.Directory, emptyWiki{personal.ErrCopying}, a.Age.HasOlderPast)
 	WantError(t, copying.Set(t.Context(), ByOperator, api.PersonalRequest{Enabled: true}), "copying")
 	switchOn(a)
 	WantError(t, Failure(copying.Claim(t.Context(), a.Bearer(a.Token("ann")))), "copying")

@@ -18,7 +18,7 @@ func (h *Handler) adminRoutes() []route.Route {
 	user := screen[account]{"user", i18n.Mark("Users"), func(c route.Call) (account, error) { return h.account(c.Var("id")) }, h.changeUser}
 	groups := screen[[]api.Group]{"groups", i18n.Mark("Groups"), func(route.Call) ([]api.Group, error) { return h.Accounts.Groups() }, h.changeGroups}
 	folders := screen[[]rules.Description]{"rules", i18n.Mark("Access rules"), h.describeRules, h.changeRules}
-	settings := screen[sharingSettings]{"sharing settings", i18n.Mark("Sharing"), h.sharingSettings, h.changeSharingSettings}
+	settings := screen[sharingSettings]{"sharing settings", i18n.Mark("Sharing"), h.forOwners.settings, h.forOwners.changeSettings}
 	changes := screen[api.List[audit.Entry]]{name: "audit", title: i18n.Mark("Audit log"), load: h.auditEntries}
 	return slices.Concat(
 		users.routes(h, "/-/admin/users", route.Admin, "Shows all users."),

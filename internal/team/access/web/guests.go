@@ -13,33 +13,35 @@ import (
 	"github.com/erwik/erwik/internal/team/access/rules"
 )
 
-// guestRoutes manage the links. The wiki serves the guests themselves.
-func (h *Handler) guestRoutes() []route.Route {
+// guestHandler manages guest links. The wiki serves the guests themselves.
+type guestHandler struct{ *Config }
+
+func (h guestHandler) routes() []route.Route {
 	return []route.Route{
-		forSharers("GET", "access/links", "Lists the guest links that the caller may revoke.", listing(h.guestLinks),
+		forSharers("GET", "access/links", "Lists the guest links that the caller may revoke.", listing(h.list),
 			route.String("page", "Only those of this page, and of the pages below it.")),
-		forSharers("POST", "access/links", "Makes a link that reads one page without a login.", route.JSON(h.addGuestLink)),
+		forSharers("POST", "access/links", "Makes a link that reads one page without a login.", route.JSON(h.add)),
 		forSharers("DELETE", "access/links/{id}", "Revokes a guest link.", route.NoContent(func(c route.Call) error {
 			return h.Guests.Revoke(c.Context(), c.Principal(), c.Var("id"))
 		})),
 		forAdmins("GET", "access/guests", "Tells whether guest links are allowed.", route.Returns(func(route.Call) (api.GuestSettings, error) {
 			return h.Guests.Settings()
 		})),
-		forAdmins("PUT", "access/guests", "Allows guest links, or forbids them and ends all.", route.JSON(h.setGuestSettings)),
+		forAdmins("PUT", "access/guests", "Allows guest links, or forbids them and ends all.", route.JSON(h.setSettings)),
 	}
 }
 
-func (h *Handler) guestLinks(c route.Call) ([]api.GuestLink, error) {
+func (h guestHandler) list(c route.Call) ([]api.GuestLink, error) {
 	return h.Guests.List(c.Principal(), strings.Trim(c.Query("page"), "/"))
 }
 
-func (h *Handler) setGuestSettings(c route.Call, wanted api.GuestSettings) (api.GuestSettings, error) {
+func (h guestHandler) setSettings(c route.Call, wanted api.GuestSettings) (api.GuestSettings, error) {
 	return wanted, h.Guests.SetSettings(c.Context(), actor(c), wanted)
 }
 
-func (h *Handler) addGuestLink(c route.Call, request api.GuestLinkRequest) (api.GuestLink, error) {
+func (h guestHandler) add(c route.Call, request api.GuestLinkRequest) (api.GuestLink, error) {
 	c.NoStore()
-	offer, err := h.guestOffer(c, request.Page)
+	offer, err := h.offer(c, request.Page)
 	if err != nil {
 		return api.GuestLink{}, err
 	}
@@ -54,7 +56,7 @@ type guestOffer struct {
 	elsewhere []route.Belonging
 }
 
-func (h *Handler) guestOffer(c route.Call, name string) (offer guestOffer, err error) {
+func (h guestHandler) offer(c route.Call, name string) (offer guestOffer, err error) {
 	offer.Offer, err = h.Guests.Offer(c.Context(), c.Principal(), name)
 	if err != nil || !offer.Allowed {
 		return offer, err
@@ -85,13 +87,13 @@ type guestSection struct {
 	MayRevoke  bool // otherwise Links has only those that work
 }
 
-func (h *Handler) guestSection(c route.Call, folder string) (section guestSection, err error) {
+func (h guestHandler) section(c route.Call, folder string) (section guestSection, err error) {
 	section.MayRevoke = h.Rules.CheckSharer(c.Principal(), folder) == nil
 	if !section.MayRevoke {
 		section.Links, err = h.Guests.Active(c.Principal(), folder)
 		return section, err
 	}
-	section.guestOffer, err = h.guestOffer(c, folder)
+	section.guestOffer, err = h.offer(c, folder)
 	if err != nil && !errors.Is(err, route.ErrNoPage) {
 		return section, err
 	}
@@ -99,19 +101,19 @@ func (h *Handler) guestSection(c route.Call, folder string) (section guestSectio
 	return section, err
 }
 
-func (h *Handler) takeGuestLink(c route.Call, form url.Values, page string) (outcome, error) {
+func (h guestHandler) takeLink(c route.Call, form url.Values, page string) (outcome, error) {
 	link, err := h.Guests.Add(c.Context(), c.Principal(), c.Origin(), api.GuestLinkRequest{Page: page, TTL: form.Get("ttl")})
 	done := i18n.Mark("Copy the link now: it cannot be shown again. It works until %s.")
 	return outcome{Done: done, about: []any{wording{c.Language()}.moment(link.Expires)}, Secret: link.URL}, err
 }
 
-func (h *Handler) takeGuestRevocation(c route.Call, form url.Values) (outcome, error) {
+func (h guestHandler) takeRevocation(c route.Call, form url.Values) (outcome, error) {
 	return outcome{Done: i18n.Mark("The link is revoked.")}, h.Guests.Revoke(c.Context(), c.Principal(), form.Get("revoke"))
 }
 
-// takeGuestFiles moves only the files that the dialog has named. An edit may have added others since.
-func (h *Handler) takeGuestFiles(c route.Call, form url.Values, page string) (outcome, error) {
-	offer, err := h.guestOffer(c, page)
+// takeFiles moves only the files that the dialog has named. An edit may have added others since.
+func (h guestHandler) takeFiles(c route.Call, form url.Values, page string) (outcome, error) {
+	offer, err := h.offer(c, page)
 	if err != nil {
 		return outcome{}, err
 	}
@@ -121,7 +123,7 @@ func (h *Handler) takeGuestFiles(c route.Call, form url.Values, page string) (ou
 }
 
 // revivalNotes names the guests whom a wider rule may let in again.
-func (h *Handler) revivalNotes(c route.Call, change *rules.Change) ([]i18n.Message, error) {
+func (h guestHandler) revivalNotes(c route.Call, change *rules.Change) ([]i18n.Message, error) {
 	links, err := h.Guests.List(c.Principal(), change.Folder)
 	pages := pagesOf(links, api.GuestLinkSuspended)
 	if len(change.Gain) == 0 || len(pages) == 0 {
@@ -130,8 +132,8 @@ func (h *Handler) revivalNotes(c route.Call, change *rules.Change) ([]i18n.Messa
 	return []i18n.Message{i18n.Format("suspended guest links may work again for: %s", nameList(pages))}, nil
 }
 
-// guestNotes says what has become of the guests of a folder whose rule was changed.
-func (h *Handler) guestNotes(c route.Call, folder string) (notes []i18n.Message, err error) {
+// stateNotes says what has become of the guests of a folder whose rule was changed.
+func (h guestHandler) stateNotes(c route.Call, folder string) (notes []i18n.Message, err error) {
 	links, err := h.Guests.List(c.Principal(), folder)
 	if pages := pagesOf(links, api.GuestLinkActive); len(pages) > 0 {
 		notes = append(notes, i18n.Format("guests with a link can read: %s", nameList(pages)))

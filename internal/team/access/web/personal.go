@@ -10,29 +10,33 @@ import (
 	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
-func (h *Handler) personalRoutes() []route.Route {
+// personalHandler leads users to their folders, and lets admins switch those on.
+type personalHandler struct{ *Config }
+
+// routes takes what asks a browser to log in.
+func (h personalHandler) routes(challenge route.Func) []route.Route {
 	return []route.Route{
 		forAdmins("GET", "access/personal", "Describes the personal folders.", route.Returns(func(route.Call) (api.Personal, error) {
 			return h.Personal.Describe()
 		})),
-		forAdmins("PUT", "access/personal", "Switches personal folders on or off.", route.JSON(h.putPersonal)),
+		forAdmins("PUT", "access/personal", "Switches personal folders on or off.", route.JSON(h.put)),
 		{
 			Method: "POST", Path: route.V1 + "access/personal/mine", Summary: "Returns the caller's personal folder, and makes it if need be.",
 			Permission: route.Account, Handler: route.Returns(h.ownFolder),
 		}, {
 			Method: "GET", Path: "/-/personal", Summary: "Leads to the caller's personal folder.",
-			Permission: route.Account, Challenge: h.challenge(route.Account),
+			Permission: route.Account, Challenge: challenge,
 			Handler: route.Handler{Response: route.Media("text/html"), Serve: h.openOwnFolder},
 		},
 	}
 }
 
-func (h *Handler) ownFolder(c route.Call) (api.PersonalFolder, error) {
+func (h personalHandler) ownFolder(c route.Call) (api.PersonalFolder, error) {
 	folder, err := h.Personal.Claim(c.Context(), c.Principal())
 	return api.PersonalFolder{Folder: folder, Owner: actor(c).Name}, err
 }
 
-func (h *Handler) openOwnFolder(c route.Call) error {
+func (h personalHandler) openOwnFolder(c route.Call) error {
 	folder, err := h.Personal.Claim(c.Context(), c.Principal())
 	if err != nil {
 		return err
@@ -42,8 +46,8 @@ func (h *Handler) openOwnFolder(c route.Call) error {
 	return nil
 }
 
-func (h *Handler) putPersonal(c route.Call, request api.PersonalRequest) (api.Personal, error) {
-	settings, notes, err := h.setPersonal(c, request)
+func (h personalHandler) put(c route.Call, request api.PersonalRequest) (api.Personal, error) {
+	settings, notes, err := h.set(c, request)
 	if settings.Enabled {
 		notes = append(notes, personalCosts()...)
 	}
@@ -59,8 +63,8 @@ func personalCosts() []i18n.Message {
 	}
 }
 
-// setPersonal returns the new settings with warnings of copies, and notes about what stays open.
-func (h *Handler) setPersonal(c route.Call, request api.PersonalRequest) (settings api.Personal, notes []i18n.Message, err error) {
+// set returns the new settings with warnings of copies, and notes about what stays open.
+func (h personalHandler) set(c route.Call, request api.PersonalRequest) (settings api.Personal, notes []i18n.Message, err error) {
 	if err := h.Personal.Set(c.Context(), actor(c), request); err != nil {
 		return settings, nil, err
 	}
@@ -85,7 +89,7 @@ type sharingSettings struct {
 	Guests   guestSection
 }
 
-func (h *Handler) sharingSettings(c route.Call) (shown sharingSettings, err error) {
+func (h personalHandler) settings(c route.Call) (shown sharingSettings, err error) {
 	shown.Costs = personalCosts()
 	shown.Personal, err = h.Personal.Describe()
 	if err != nil {
@@ -100,15 +104,15 @@ func (h *Handler) sharingSettings(c route.Call) (shown sharingSettings, err erro
 	return shown, err
 }
 
-func (h *Handler) changeSharingSettings(c route.Call, form url.Values) (outcome, error) {
+func (h personalHandler) changeSettings(c route.Call, form url.Values) (outcome, error) {
 	if form.Has("revoke") {
-		return h.takeGuestRevocation(c, form)
+		return guestHandler(h).takeRevocation(c, form)
 	}
 	switch form.Get("action") {
 	case "guests":
 		return outcome{Done: i18n.Mark("Saved.")}, h.Guests.SetSettings(c.Context(), actor(c), api.GuestSettings{Allowed: form.Has("allowed")})
 	case "personal":
-		settings, notes, err := h.setPersonal(c, api.PersonalRequest{
+		settings, notes, err := h.set(c, api.PersonalRequest{
 			Enabled: form.Has("enabled"), Parent: strings.TrimSpace(form.Get("parent")), Outside: new(form.Has("outside")), Confirm: form.Has("confirm"),
 		})
 		return outcome{Done: i18n.Mark("Saved."), Notes: notes, Warnings: settings.Warnings}, err

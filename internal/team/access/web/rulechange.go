@@ -76,7 +76,7 @@ func (h *Handler) takeChange(c route.Call, form url.Values, change *rules.Change
 	if err != nil {
 		return outcome{}, err
 	}
-	revived, err := h.revivalNotes(c, change)
+	revived, err := h.forGuests.revivalNotes(c, change)
 	if err != nil {
 		return outcome{}, err
 	}
@@ -144,7 +144,7 @@ func (h *Handler) apply(c route.Call, change *rules.Change, chosen choices) (api
 	}
 	rule.Moved, rule.Closed = done.moved, done.closed
 	rule.Movable, rule.Closable = done.left.Movable(), done.left.Closable()
-	ofGuests, err := h.guestNotes(c, change.Folder)
+	ofGuests, err := h.forGuests.stateNotes(c, change.Folder)
 	notes = append(notes, ofGuests...)
 	if err != nil || change.IsRemoval() && len(change.Lose) == 0 {
 		return rule, notes, err

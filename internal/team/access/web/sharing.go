@@ -51,7 +51,7 @@ func (h *Handler) sharing(c route.Call) (shown sharing, err error) {
 	describe := func(name string) api.User { return api.User{Name: name, DisplayName: byName[name].DisplayName} }
 	shown.ReaderNames, shown.WriterNames = api.Map(shown.Readers, describe), api.Map(shown.Writers, describe)
 	folder := strings.Trim(shown.Path, "/")
-	shown.Guests, err = h.guestSection(c, folder)
+	shown.Guests, err = h.forGuests.section(c, folder)
 	if err != nil {
 		return shown, err
 	}
@@ -77,16 +77,16 @@ func (h *Handler) share(c route.Call, form url.Values) (outcome, error) {
 		return outcome{}, err
 	}
 	if form.Has("revoke") {
-		return h.takeGuestRevocation(c, form)
+		return h.forGuests.takeRevocation(c, form)
 	}
 	if err := present.CheckVersion(form.Get("version")); err != nil {
 		return outcome{}, err
 	}
 	switch {
 	case form.Has("guest_link"):
-		return h.takeGuestLink(c, form, present.Folder)
+		return h.forGuests.takeLink(c, form, present.Folder)
 	case form.Has("guest_files"):
-		return h.takeGuestFiles(c, form, present.Folder)
+		return h.forGuests.takeFiles(c, form, present.Folder)
 	case form.Has("remedy"):
 		return h.takeRemedy(c, form, present.Folder)
 	case form.Has("inherit"):

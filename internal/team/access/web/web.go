@@ -55,6 +55,8 @@ type Config struct {
 // Handler has the routes about accounts. It starts no goroutine.
 type Handler struct {
 	Config
+	forGuests guestHandler
+	forOwners personalHandler
 	templates func(i18n.Language) parsed
 	provider  atomic.Pointer[provider] // nil until it was discovered
 	health    providerHealth
@@ -71,7 +73,8 @@ type parsed struct {
 
 // New returns a handler.
 func New(cfg Config) *Handler {
-	return &Handler{Config: cfg, templates: i18n.Each(func(lang i18n.Language) parsed {
+	h := &Handler{Config: cfg, forGuests: guestHandler{&cfg}, forOwners: personalHandler{&cfg}}
+	h.templates = i18n.Each(func(lang i18n.Language) parsed {
 		t, err := lang.ParseFS(template.New("").Funcs(wording{lang}.funcs()).Funcs(template.FuncMap{
 			"settingsForm": settingsForm,
 			"hasOIDC":      func() bool { return cfg.OIDC.Issuer != "" },
@@ -82,12 +85,14 @@ func New(cfg Config) *Handler {
 			"roles":        func() []api.Role { return []api.Role{api.RoleReader, api.RoleEditor, api.RoleAdmin} },
 		}), templates, "templates/*.html")
 		return parsed{t, err}
-	})}
+	})
+	return h
 }
 
 // Routes returns all routes but that of [Handler.LoginPage].
 func (h *Handler) Routes() []route.Route {
 	routes := slices.Concat(h.userRoutes(), h.ruleRoutes(), h.loginRoutes(), h.profileRoutes(), h.adminRoutes(),
-		h.restrictionRoutes(), h.loginPages(), h.setupRoutes(), h.sharingRoutes(), h.guestRoutes(), h.personalRoutes())
+		h.restrictionRoutes(), h.loginPages(), h.setupRoutes(), h.sharingRoutes(),
+		h.forGuests.routes(), h.forOwners.routes(h.challenge(route.Account)))
 	return h.NamingUnconfirmed(routes)
 }
