@@ -83,7 +83,7 @@ func hasNew(before, after []string) bool {
 
 // examine notes the belongings of a page or file.
 func (s *survey) examine(name string) error {
-	if err := s.examineOldNames(name); err != nil || isFile(name) {
+	if err := s.examineOldNames(name, name); err != nil || isFile(name) {
 		return err
 	}
 	for _, file := range s.filesOf(name) {
@@ -97,15 +97,22 @@ func (s *survey) examine(name string) error {
 			found.Fixable = s.canMove(s.after, file, name, s.folder)
 			*list = append(*list, found)
 		}
+		if route.Contains(name, file) { // it has a turn of its own
+			continue
+		}
+		if err := s.examineOldNames(file, name); err != nil {
+			return err
+		}
 	}
 	return nil
 }
 
-func (s *survey) examineOldNames(name string) error {
+// examineOldNames compares the old names of a page or file with the name whose readers they should have.
+func (s *survey) examineOldNames(renamed, name string) error {
 	if s.after.Readers(name) == nil {
 		return nil
 	}
-	oldNames, err := s.Wiki.Pages.OldNames(name)
+	oldNames, err := s.Wiki.Pages.OldNames(renamed)
 	for _, old := range oldNames {
 		if found := s.compare(name, old); s.isWorthNaming(name, found) {
 			found.Name, found.Of = old, name

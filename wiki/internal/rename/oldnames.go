@@ -2,6 +2,7 @@ package rename
 
 import (
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/internal/route"
@@ -14,13 +15,16 @@ import (
 func (p *plan) earlierNames() ([]Pair, error) {
 	var open []Pair
 	for _, pair := range p.narrowed() {
-		names, err := p.wiki.Pages.OldNames(pair.From)
-		if err != nil {
-			return nil, err
-		}
-		for _, old := range names {
-			if !route.Contains(p.from, old) && p.readers.Widens(pair.To, old) {
-				open = append(open, Pair{old, pair.To})
+		staying := slices.DeleteFunc(LiveFilesOf(p.wiki, page.Name(pair.From)), func(file string) bool { return p.names[file] != "" })
+		for _, name := range append(staying, pair.From) {
+			names, err := p.wiki.Pages.OldNames(name)
+			if err != nil {
+				return nil, err
+			}
+			for _, old := range names {
+				if !route.Contains(p.from, old) && p.readers.Widens(pair.To, old) {
+					open = append(open, Pair{old, pair.To})
+				}
 			}
 		}
 	}
@@ -33,11 +37,12 @@ const maxHiddenEarlier = 20
 // hideEarlier plans rules for the earlier names that nothing else uses, and returns the others.
 func (p *plan) hideEarlier(earlier []Pair) (open []Pair, err error) {
 	for i, pair := range earlier {
-		occupied, err := p.wiki.Readers.IsOccupied(strings.TrimPrefix(pair.From, page.FilesFolder))
+		old := strings.TrimPrefix(pair.From, page.FilesFolder)
+		occupied, err := p.wiki.Readers.IsOccupied(old)
 		if err != nil {
 			return nil, err
 		}
-		if occupied || i >= maxHiddenEarlier || route.Contains(pair.From, p.to) {
+		if occupied || i >= maxHiddenEarlier || route.Contains(old, p.to) {
 			open = append(open, pair)
 			continue
 		}
