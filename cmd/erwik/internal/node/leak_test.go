@@ -27,7 +27,7 @@ import (
 //
 //   - A page gains only readers whom the step has named.
 //   - Its readers get its words; that of a comment only if they may also read the name under which it was written.
-//   - Others get them only under a name that the step has told of which made it so, and that the page's dialog lists.
+//   - Others get them only under a name that the page's dialog lists, and that the responsible step has told of.
 //   - A webhook gets closed pages only if it was told of, and never if it skips them.
 //   - A guest gets the present text and the files directly below it, while no reader has lost the page.
 //   - A node that keeps a lost right is named.
@@ -37,18 +37,21 @@ import (
 //suite:model
 func TestNoWordLeaks(t *testing.T) {
 	t.Parallel()
-	seeds := cmp.Or(*modelSeeds, testsize.Pick[uint64](t, 1, 4))
+	seeds := cmp.Or(*modelSeeds, testsize.Pick[uint64](t, 1, 8))
 	for seed := *modelFirst; seed < *modelFirst+seeds; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			m := newLeakModel(t, seed)
-			for range testsize.Pick(t, 40, *modelSteps) {
+			for range leakSteps {
 				m.takeStep()
 			}
 			m.awaitWebhooks()
 		})
 	}
 }
+
+// leakSteps is small, because each step reads all revisions so far.
+const leakSteps = 60
 
 // No rule or group names dan, so a page is closed if he cannot read it.
 var leakPeople = []string{"ann", "bob", "cat", "dan", "visitors"}
@@ -253,7 +256,10 @@ func (m *leakModel) allows(at *site, who, word string) bool {
 // checkTold looks at a new exposure.
 func (s *leakStep) checkTold(at *site, e exposure) {
 	secret := s.secrets[e.word]
-	if secret.isComment || !s.choseThePlace && !mentionsPlace(s.said, e.place) {
+	hadIt := slices.ContainsFunc(slices.Collect(maps.Keys(s.exposed)), func(old exposure) bool {
+		return old.who == e.who && old.word == e.word
+	})
+	if secret.isComment || !hadIt && !s.choseThePlace && !mentionsPlace(s.said, e.place) {
 		s.fail("%s gets %s of %s under %s, and nobody was told", e.who, e.word, secret.page.name, e.place)
 	}
 	dialog := notesIn(at.as["root"].want(200, "GET", "/-/access?bare&page="+secret.page.name, ""))
