@@ -34,7 +34,7 @@ func TestRightsWithoutAccounts(t *testing.T) {
 		{Credentials{Unlocked: true}, reader + " edit-some edit"},
 		{Credentials{EditToken: true}, reader + " edit-some edit"}, // by its cookie
 		{Credentials{EditToken: true, Bearer: "token"}, reader + " edit-some edit monitor"},
-		{Credentials{Operator: true}, reader + " edit-some edit monitor admin operate"},
+		{Credentials{Operator: true}, reader + " edit-some edit monitor admin operate share"},
 	} {
 		var got []string
 		for _, permission := range permissions {
