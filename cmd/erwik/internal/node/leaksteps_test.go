@@ -159,6 +159,9 @@ func (s *leakStep) upload(p *leakPage, name string) {
 func (s *leakStep) drop() {
 	p := pick(s.model, s.pages)
 	name := found(s.t, `data-uploads="([^"]*)"`, s.root.want(200, "GET", "/"+p.name+"?edit", "")) + s.newFileTitle()
+	if path.Dir(name) != p.name {
+		s.fail("a rule for %s would not cover %s", p.name, name)
+	}
 	s.upload(p, name)
 	s.rewrite(p, "\n![["+name+"]]\n")
 }
