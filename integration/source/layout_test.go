@@ -132,9 +132,9 @@ var importers = map[string][]string{
 	"go.yaml.in/yaml":                    {"integration", "wiki"}, // alert rules; front matter
 	"github.com/fsnotify/fsnotify":       {"wiki"},
 	"golang.org/x/sys":                   {"cluster", "integration", "wiki", "internal/compute/runtime"},
-	"pgregory.net/rapid":                 {"storage", "events", "cluster", "wiki"}, // property tests
-	"github.com/chromedp":                {"integration"},                          // browser tests
-	"github.com/rogpeppe/go-internal":    {"cmd/erwik"},                            // scripts of the command line
+	"pgregory.net/rapid":                 {"storage", "events", "cluster", "wiki", "internal/team/access"}, // property tests
+	"github.com/chromedp":                {"integration"},                                                  // browser tests
+	"github.com/rogpeppe/go-internal":    {"cmd/erwik"},                                                    // scripts of the command line
 }
 
 // TestLibraries keeps each library in few packages, so that it can be replaced.

@@ -42,9 +42,14 @@ func (s *leakStep) run() {
 		s.create()
 		return
 	}
+	if len(s.hooks) < 3 { // early, so that many moves and rules meet one
+		s.addWebhook()
+		return
+	}
 	pick(s.model, []func(){
 		s.create, s.edit, s.drop, s.uploadBeside, s.uploadMissing, s.comment, s.editComment, s.editComment,
-		s.rename, s.rename, s.rename, s.rename, s.renameFolder, s.setRule, s.setRule, s.setRule, s.removeRule, s.removeRule,
+		s.rename, s.rename, s.rename, s.rename, s.renameFolder, s.renameFolder, s.setRule, s.setRule,
+		s.setRule, s.setRule, s.removeRule, s.removeRule,
 		s.changeGroup, s.addWebhook, s.addGuest,
 	})()
 }
@@ -309,10 +314,8 @@ func (s *leakStep) addWebhook() {
 		hook.received = append(hook.received, leakWord.FindAllString(string(body), -1)...)
 	}))
 	s.t.Cleanup(receiver.Close)
-	request := fields{"url": receiver.URL, "folder": pick(s.model, append([]string{"/"}, leakFolders...))}
-	if len(s.hooks) == 0 {
-		request["folder"], request["skip_closed"] = "/", true
-	}
+	folders := []string{"/", "Da", "Db", "Dc", "/", "Dd"}
+	request := fields{"url": receiver.URL, "folder": folders[len(s.hooks)%len(folders)], "skip_closed": len(s.hooks) == 0}
 	hook.Webhook = decoded[api.Webhook](s.t, s.mustCall("POST", "webhooks", request))
 	s.hooks = append(s.hooks, hook)
 }
