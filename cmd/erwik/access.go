@@ -109,7 +109,8 @@ token, users may set rules within their personal folder.`,
 	c.Flags().StringSliceVar(&request.Read, "read", nil, "who may read")
 	c.Flags().StringSliceVar(&request.Write, "write", nil, "who may write, if they may read and their role allows it")
 	c.Flags().BoolVar(&request.Confirm, "yes", false, "accept that the first rule shuts out older releases; a new wiki does not ask")
-	c.Flags().BoolVar(&request.Attachments, "attachments", false, "move files that lie outside the rule below their pages")
+	c.Flags().BoolVar(&request.Attachments, "attachments", false, "move files that would stay more open below their pages")
+	c.Flags().BoolVar(&request.OpenFiles, "open-files", false, "move files that some readers would lack below their pages, which opens them")
 	c.Flags().BoolVar(&request.CloseOld, "close-old", false, "close the old names of its pages and files, which hides their old revisions")
 	return c
 }
@@ -133,6 +134,9 @@ func (a *app) reportBelongings(rule api.Rule) {
 		fmt.Fprintln(a.stderr, "old names were closed:", words.List(rule.Closed))
 	}
 	a.printWarnings(rule.Warnings)
+	if len(rule.Openable) > 0 {
+		fmt.Fprintln(a.stderr, "to open the missing files to the readers of their pages, repeat this with --open-files")
+	}
 	if len(rule.Movable) > 0 {
 		fmt.Fprintln(a.stderr, "to move the files below their pages and close old names, repeat this with --attachments --close-old")
 	} else if len(rule.Closable) > 0 {

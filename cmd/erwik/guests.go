@@ -44,7 +44,7 @@ func (a *app) linkAdd() *cobra.Command {
 		Use: "add PAGE", Short: "Print a link that reads one page without a login", Args: cobra.ExactArgs(1),
 		Long: `Print a link that reads one page without a login. It cannot be shown again.
 
-Guests get the current text, and the files that lie directly below the page. The link follows
+Guests get the current text, and those of its files that lie directly below the page. The link follows
 renames, and is suspended while the page has fewer readers than now.`,
 		Example: "  erwik access link add Sales/Offer --ttl 48h",
 	}, func(c adminCall) error {

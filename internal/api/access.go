@@ -119,8 +119,10 @@ type RuleRequest struct {
 	Write  []string `json:"write" jsonschema:"required"`
 	// Confirm accepts that the first rule shuts out older releases. A new wiki does not need it.
 	Confirm bool `json:"confirm,omitempty"`
-	// Attachments moves files below their pages if they have other readers, and no page elsewhere uses them.
+	// Attachments moves files below their pages if they have more readers, and no page elsewhere uses them. OpenFiles
+	// does that for files that some readers of their page lack.
 	Attachments bool `json:"attachments,omitempty"`
+	OpenFiles   bool `json:"open_files,omitempty"`
 	// CloseOld closes the unused old names of its pages and files to those who may not read the present ones.
 	CloseOld bool `json:"close_old,omitempty"`
 }
@@ -132,11 +134,12 @@ type Rule struct {
 	Read     string   `json:"read"`
 	Write    string   `json:"write"`
 	Warnings []string `json:"warnings,omitempty"`
-	// The rest is only in the response to a [RuleRequest]. Moved and Closed are what Attachments and CloseOld have
-	// done, and Movable and Closable what they still could.
+	// The rest is only in the response to a [RuleRequest]. Moved and Closed are what it has done. Attachments,
+	// OpenFiles and CloseOld could still take Movable, Openable and Closable.
 	Moved    []string `json:"moved,omitempty"`
 	Closed   []string `json:"closed,omitempty"`
 	Movable  []string `json:"movable,omitempty"`
+	Openable []string `json:"openable,omitempty"`
 	Closable []string `json:"closable,omitempty"`
 }
 

@@ -80,7 +80,7 @@ type Moved struct {
 	Rules   []string      `json:"rules,omitempty"` // folders that got a copy of a rule
 	// Accepted are the moved or updated pages whose merge was to be checked, and now shows no notice.
 	Accepted []string `json:"accepted,omitempty"`
-	// Left are the files that stay, although they lie below the old name, or keep readers that their page has lost.
+	// Left are the files that stay, although they lie below the old name, or have other readers than their page now.
 	Left     []string `json:"left,omitempty"`
 	Warnings []string `json:"warnings,omitempty"`
 }

@@ -29,7 +29,7 @@ type GuestLinkState string
 const (
 	GuestLinkActive    GuestLinkState = "active"
 	GuestLinkSuspended GuestLinkState = "suspended" // the page has lost readers, or the maker may not share it at present
-	GuestLinkDeleted   GuestLinkState = "deleted"   // its page is
+	GuestLinkDeleted   GuestLinkState = "deleted"   // its page is, or has been
 	GuestLinkUnknown   GuestLinkState = "unknown"   // its page has not reached this node
 )
 

@@ -18,7 +18,7 @@ type Belongings interface {
 type Survey struct {
 	// OpenFiles and OldNames can be read by somebody who may not read their page.
 	OpenFiles, OldNames []Belonging
-	// ClosedFiles are missing for some readers of their page.
+	// ClosedFiles are missing for some readers of their page. A file can be both.
 	ClosedFiles []Belonging
 	// Unexamined counts the pages and files that were beyond the limit.
 	Unexamined int
@@ -35,6 +35,8 @@ type Belonging struct {
 	IsNew bool
 	// Fixable is whether a file can move below its page, or an old name be closed, without harm to other pages.
 	Fixable bool
+	// Opens is whether that move gives the file new readers.
+	Opens bool
 }
 
 // IsClosed reports whether a name is kept from the wiki's ordinary readers, who are those of its top. If only admins
@@ -47,13 +49,7 @@ func IsClosed(rules Rulebook, name string) bool {
 	return top != nil && len(top) == 0 && rules.Readers(name) != nil
 }
 
-// Webhooks knows the receivers that get edits and comments whatever the rules say.
-type Webhooks interface {
-	// Unfiltered returns the webhooks that also tell of closed pages.
-	Unfiltered() ([]Webhook, error)
-}
-
-// Webhook is a receiver of what happens in a folder.
+// Webhook is a receiver of what happens in a folder, whatever the rules say.
 type Webhook struct {
 	ID     string
 	Folder string // "" is the whole wiki

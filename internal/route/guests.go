@@ -35,6 +35,6 @@ type Guests interface {
 // GuestPass is what a guest may read: the current text of one page, and some current files.
 type GuestPass struct {
 	Page string
-	// Covers reports whether a name, which for a file begins with "-/files/", is one of those files.
+	// Covers reports whether a name, which for a file begins with "-/files/", may be one of those files. The text must also name it.
 	Covers func(name string) bool
 }

@@ -2,6 +2,7 @@ package route
 
 import (
 	"context"
+	"strings"
 
 	"github.com/erwik/erwik/internal/lib/i18n"
 )
@@ -54,4 +55,9 @@ type ReaderChange struct {
 	From, To string
 	// Gain and Lose name users, and those who have no name: "visitors", "new users", "new members of @group".
 	Gain, Lose []string
+}
+
+// UnconfirmedNote warns that a right which was taken away may still work at some nodes.
+func UnconfirmedNote(nodes []string) i18n.Message {
+	return i18n.Format("these nodes have not confirmed the change, and keep the old rights until they have it: %s", strings.Join(nodes, ", "))
 }

@@ -49,6 +49,8 @@ type Moved struct {
 	Left []string
 	// Warnings say in English who still gets the text, or gets it now, against the rule of the new name.
 	Warnings []string
+	// Unconfirmed names the nodes that may still show the page to those whom the move has shut out.
+	Unconfirmed []string
 }
 
 // Move renames a page or folder, and changes the links to it. Old addresses lead to the new

@@ -106,7 +106,7 @@ func (h *Handler) fillOld(r *http.Request, show *web.Edit, name page.Name, rev s
 // editor is the empty editor of a page.
 func (h *Handler) editor(r *http.Request, p *page.Page) *web.Edit {
 	show := &web.Edit{Chrome: h.pageChrome(r, p.Name, "edit"), Base: JoinBase(p.Heads), Heading: h.Lang.T("Edit %s", p.Name)}
-	show.Chrome.Editor, show.Uploads, show.Login = true, string(p.Name)+"/", h.Principal.User
+	show.Chrome.Editor, show.Uploads, show.Login = true, h.uploadFolder(p.Name), h.Principal.User
 	if !p.Live {
 		show.Heading, show.Chrome.Missing = h.Lang.T("Create %s", p.Name), true
 	}
@@ -286,6 +286,9 @@ func (h *Handler) rename(w http.ResponseWriter, r *http.Request, m catalog.Move)
 	moved, err := h.Move(w, r, m)
 	if err != nil {
 		return err
+	}
+	if len(moved.Unconfirmed) > 0 {
+		return h.showUnconfirmed(w, r, moved)
 	}
 	if !h.Pages.IsLive(moved.Name) { // a folder without a page of its own
 		http.Redirect(w, r, server.PageURL(moved.Name), http.StatusSeeOther)

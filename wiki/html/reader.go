@@ -92,6 +92,15 @@ func (h *Handler) Authorize(w http.ResponseWriter, r *http.Request, form url.Val
 
 func loginURL(next string) string { return "/-/login?" + url.Values{"next": {next}}.Encode() }
 
+// uploadFolder returns where files go that are dropped on a page: below it, so that its rule covers them. In git and
+// in exports that is a directory, so a page such as README.md beside README keeps its files beside it.
+func (h *Handler) uploadFolder(name page.Name) string {
+	if other, isListed := page.ShownPath(string(name)); isListed && h.Pages.Exists(other) {
+		return h.siblingFolder(name)
+	}
+	return string(name) + "/"
+}
+
 // siblingFolder returns where a page goes that is begun from another: beside it, unless other rules hold there.
 func (h *Handler) siblingFolder(name page.Name) string {
 	folder := name.Folder()

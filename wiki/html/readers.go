@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/page"
@@ -36,6 +38,15 @@ func (h *Handler) askAgain(w http.ResponseWriter, r *http.Request, f *pageForm, 
 	show.Fields = fields
 	w.Header().Set("Cache-Control", "no-store")
 	return screens.Respond(w, r, http.StatusConflict, h.Web, screens.Confirm{ConfirmData: show})
+}
+
+// showUnconfirmed follows a move that has shut readers out, but may not have reached all nodes.
+func (h *Handler) showUnconfirmed(w http.ResponseWriter, r *http.Request, moved *catalog.Moved) error {
+	show := screens.Notices{Chrome: h.Chrome(r, moved.Name.Title()), Notices: []web.Notice{{
+		Class: "warn", Text: h.asSentence(h.Lang.Translate(route.UnconfirmedNote(moved.Unconfirmed))),
+		Links: []web.Link{{URL: server.PageURL(moved.Name), Text: h.Lang.T("Continue")}},
+	}}}
+	return screens.Respond(w, r, http.StatusOK, h.Web, show)
 }
 
 // mayFill reports whether the editor of a page may be filled with a text from another name. If not, it asks.

@@ -22,6 +22,8 @@ type Place struct {
 	// Via are all names that the page has had from the reference on. Only a commit of one of them, or a ban,
 	// changes the answer. It is empty if the reference is not here yet: use the stored name, and ask again.
 	Via []Name
+	// WasDeleted is whether the page has been deleted since the reference, even if it is back.
+	WasDeleted bool
 
 	settled []Name // Names, without those at which only an edit stands that missed a rename
 	hidden  bool   // the caller may not read one of its names
@@ -89,6 +91,7 @@ func (s *Service) follow(from ...*storage.Commit) (Place, error) {
 func (p *Place) add(at lineage.Location) {
 	name := Name(strings.TrimSuffix(at.Path, storage.PageSuffix))
 	p.Via = append(p.Via, name)
+	p.WasDeleted = p.WasDeleted || at.WasDeleted
 	switch at.Presence {
 	case lineage.Present:
 		p.Names = append(p.Names, name)

@@ -14,7 +14,7 @@ import (
 // A webhook is no reader whom rules name. So it either leaves closed pages out, or all who decide about readers are
 // told of it.
 
-// Unfiltered implements [route.Webhooks].
+// Unfiltered returns the webhooks that also tell of closed pages.
 func (s *Sender) Unfiltered() ([]route.Webhook, error) {
 	hooks, err := s.storedHooks() // also with NoWebhooks, because other nodes may send
 	var all []route.Webhook

@@ -87,16 +87,17 @@ func (s *survey) examine(name string) error {
 		return err
 	}
 	for _, file := range s.filesOf(name) {
-		open, closed := s.compare(name, file), s.compare(file, name)
-		list, found := &s.found.OpenFiles, open
-		if len(open.People) == 0 {
-			list, found = &s.found.ClosedFiles, closed
-		}
-		if s.isWorthNaming(name, found) {
+		note := func(list []route.Belonging, found route.Belonging) []route.Belonging {
+			if !s.isWorthNaming(name, found) {
+				return list
+			}
 			found.Name, found.Of = file, name
 			found.Fixable = s.canMove(s.after, file, name, s.folder)
-			*list = append(*list, found)
+			found.Opens = len(gainers(s.after, file, name)) > 0
+			return append(list, found)
 		}
+		s.found.OpenFiles = note(s.found.OpenFiles, s.compare(name, file))
+		s.found.ClosedFiles = note(s.found.ClosedFiles, s.compare(file, name))
 		if route.Contains(name, file) { // it has a turn of its own
 			continue
 		}

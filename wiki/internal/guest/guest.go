@@ -101,25 +101,35 @@ func (v visit) readmit() (route.GuestPass, error) {
 }
 
 func (v visit) showPage() error {
-	p, err := v.view.Pages.Page(v.Context(), page.Name(v.pass.Page))
+	show, _, err := v.readPage()
 	if err != nil {
 		return err
+	}
+	return screens.Respond(v.W, v.R, http.StatusOK, v.view.Web, show)
+}
+
+// readPage returns the page as the guest sees it, and the files that it leads to.
+func (v visit) readPage() (show screens.Guest, named map[string]bool, err error) {
+	p, err := v.view.Pages.Page(v.Context(), page.Name(v.pass.Page))
+	if err != nil {
+		return show, nil, err
 	}
 	doc, err := v.render(v.Context(), p)
 	if err != nil {
-		return err
+		return show, nil, err
 	}
 	pass, err := v.readmit()
 	if err != nil {
-		return err
+		return show, nil, err
 	}
-	addresses := addresses{v.key, pass}
-	return screens.Respond(v.W, v.R, http.StatusOK, v.view.Web, screens.Guest{
+	addresses := addresses{v.key, pass, map[string]bool{}}
+	show = screens.Guest{
 		Chrome:  &web.Chrome{Title: cmp.Or(doc.Title, p.Name.Title())},
 		Heading: template.HTML(addresses.rewrite(doc.HeadingHTML)),
 		Body:    template.HTML(addresses.rewrite(doc.HTML)),
 		Lang:    property.Language(p.Text),
-	})
+	}
+	return show, addresses.files, nil
 }
 
 // render leaves out the properties, which arrange the page within the wiki.
@@ -135,6 +145,7 @@ func (v visit) render(ctx context.Context, p *page.Page) (*markdown.Document, er
 	return v.view.Markdown.Render(ctx, markdown.WithoutProperties(p.Text), onlyFiles{v.view.Catalog.LinksOf(p.Name), v.pass})
 }
 
+// sendFile sends only what the page leads to. A rename can put the page above files that were never meant for it.
 func (v visit) sendFile() error {
 	name, err := page.ParseFileName(v.pass.Page + "/" + v.Var("file"))
 	if err != nil {
@@ -144,11 +155,11 @@ func (v visit) sendFile() error {
 	if err != nil {
 		return err
 	}
-	pass, err := v.readmit()
+	_, named, err := v.readPage()
 	if err != nil {
 		return err
 	}
-	if !file.Live || !pass.Covers(name.Shown()) {
+	if !file.Live || !named[name.Shown()] {
 		return page.ErrNoFile
 	}
 	// The handler of files gets the revision that was checked, and nothing of the guest's query.

@@ -27,8 +27,9 @@ func (l onlyFiles) Exists(name string) bool { return l.pass.Covers(name) && l.Li
 
 // addresses turns those of a rendered text into a guest's.
 type addresses struct {
-	key  string
-	pass route.GuestPass
+	key   string
+	pass  route.GuestPass
+	files map[string]bool // that the rewritten texts lead to
 }
 
 // rewrite takes sanitized HTML. Of a link or picture that leads elsewhere in the wiki, only the words remain.
@@ -77,6 +78,7 @@ func (a addresses) forGuest(address string) (_ string, reachable bool) {
 	case !a.pass.Covers(strings.TrimPrefix(u.Path, "/")):
 		return "", false
 	}
+	a.files[strings.TrimPrefix(u.Path, "/")] = true
 	part := url.URL{Fragment: u.Fragment}
 	return route.GuestAddress(a.key, path.Base(u.Path)) + part.String(), true
 }

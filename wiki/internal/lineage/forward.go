@@ -27,8 +27,9 @@ const (
 
 // Location is a path that a page has had.
 type Location struct {
-	Path     string
-	Presence Presence
+	Path       string
+	Presence   Presence
+	WasDeleted bool // there, even if it was written again
 }
 
 // Follow goes from some commits through all later renames of their pages. A path is listed once for each time that
@@ -48,7 +49,7 @@ func (x *Index) Follow(from ...*storage.Commit) ([]Location, error) {
 		seen[c.Hash] = true
 		err := x.withTable(c.Path, func(t *table, heads []storage.Head) {
 			m := t.of(c.Hash, c.Generation)
-			locations = append(locations, Location{c.Path, t.presence(m, heads)})
+			locations = append(locations, Location{c.Path, t.presence(m, heads), m.deletedAfter(c.Generation)})
 			for _, r := range m.renames() {
 				queue = append(queue, r.Arrival)
 			}

@@ -78,8 +78,8 @@ func TestNameIsReused(t *testing.T) {
 	last := h.edit("Old", renamed.Arrival)
 	second := h.edit("Plan", renamed.Deletion)
 
-	h.wantLocations(created, Location{"Plan.md", Gone}, Location{"Old.md", Present})
-	h.wantLocations(second, Location{"Plan.md", Present})
+	h.wantLocations(created, Location{"Plan.md", Gone, false}, Location{"Old.md", Present, false})
+	h.wantLocations(second, Location{"Plan.md", Present, false})
 
 	extents, err := h.Extents("Old.md")
 	must(t, err)
@@ -106,10 +106,10 @@ func TestDeletedPageLosesItsNameToARename(t *testing.T) {
 	h := newHistory(t)
 	first := h.edit("A")
 	deletion := h.save(draft(storage.KindDelete, "A", first))[0]
-	h.wantLocations(first, Location{"A.md", Deleted})
+	h.wantLocations(first, Location{"A.md", Deleted, true})
 
 	h.rename(h.edit("B"), "A", deletion)
-	h.wantLocations(first, Location{"A.md", Gone})
+	h.wantLocations(first, Location{"A.md", Gone, true})
 }
 
 func TestEditMissesARename(t *testing.T) {
@@ -117,7 +117,7 @@ func TestEditMissesARename(t *testing.T) {
 	first := h.edit("A")
 	renamed := h.rename(first, "B")
 	late := h.edit("A", first)
-	h.wantLocations(first, Location{"A.md", LateEdit}, Location{"B.md", Present})
+	h.wantLocations(first, Location{"A.md", LateEdit, false}, Location{"B.md", Present, false})
 
 	heads, err := h.store.Heads("A.md")
 	must(t, err)

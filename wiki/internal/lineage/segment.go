@@ -48,6 +48,7 @@ type segment struct {
 	from        *storage.Source // where a rename has taken the page from, or nil
 	ends        []segmentEnd    // several if nodes have ended it concurrently
 	first, last uint64          // the lowest and highest arrival number of its commits
+	deleted     uint64          // the highest generation of its plain deletions
 }
 
 // segmentEnd is a commit that ends a segment.
@@ -84,6 +85,11 @@ func (m membership) equal(other membership) bool {
 
 func (m membership) overlaps(other membership) bool {
 	return slices.ContainsFunc(m.segments, func(s *segment) bool { return slices.Contains(other.segments, s) })
+}
+
+// deletedAfter reports whether a plain deletion has a higher generation.
+func (m membership) deletedAfter(generation uint64) bool {
+	return slices.ContainsFunc(m.segments, func(s *segment) bool { return s.deleted > generation })
 }
 
 func (m membership) hasOpen() bool { return slices.ContainsFunc(m.segments, (*segment).isOpen) }

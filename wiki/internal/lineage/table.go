@@ -79,6 +79,9 @@ func (t *table) add(r storage.Revision, m membership) {
 	for _, s := range m.segments {
 		s.first = min(cmp.Or(s.first, r.Arrival), r.Arrival)
 		s.last = max(s.last, r.Arrival)
+		if r.Kind == storage.KindDelete && !m.ended {
+			s.deleted = max(s.deleted, r.Generation)
+		}
 	}
 	switch {
 	case m.equal(t.of(r.Hash, r.Generation)):

@@ -5,7 +5,9 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/internal/editkind"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
@@ -33,13 +35,37 @@ func (p *plan) planReaders() (err error) {
 	if err != nil {
 		return err
 	}
+	if err := p.noteGuests(change); err != nil {
+		return err
+	}
 	p.change = change
-	mustAsk := changesReaders || p.Interactive && len(change.Webhooks) > 0
+	mustAsk := changesReaders || len(change.GuestsReturn) > 0 || p.Interactive && len(change.Webhooks) > 0
 	if p.Confirm || !mustAsk {
 		return nil
 	}
 	change.CanHide = !p.CloseOld && change.Narrows() && p.readers.MayHide() && p.checkVacated() == nil
 	return change
+}
+
+// noteGuests notes the pages whose guest links the move may suspend, or bring back.
+func (p *plan) noteGuests(change *scoped.ChangeError) error {
+	links, err := p.readers.GuestLinks(p.from)
+	var leave, back []string
+	for _, link := range links {
+		to := p.names[link.Page]
+		if to == "" {
+			continue
+		}
+		readers := p.readers.Compare(link.Page, to)
+		switch {
+		case link.State == api.GuestLinkActive && len(readers.Lose) > 0:
+			leave = append(leave, link.Page)
+		case link.State == api.GuestLinkSuspended && readers.From != readers.To:
+			back = append(back, link.Page)
+		}
+	}
+	change.GuestsLeave, change.GuestsReturn = sortedBare(leave), sortedBare(back)
+	return err
 }
 
 // planBelongings plans what the request wants for attachments and old names, and notes in change what remains.
@@ -52,6 +78,14 @@ func (p *plan) planBelongings(change *scoped.ChangeError) error {
 		clear(attachments)
 	}
 	change.Left = p.leftBehind()
+	var closedFiles []string
+	for _, pair := range p.narrowed() {
+		if strings.HasPrefix(pair.From, page.FilesFolder) {
+			closedFiles = append(closedFiles, pair.From)
+		}
+	}
+	isOwn := func(file string) bool { return !p.isLinkedByOthers(file) }
+	change.Shared = sortedBare(slices.DeleteFunc(slices.Clone(closedFiles), isOwn))
 	earlier, err := p.earlierNames()
 	if err != nil {
 		return err
@@ -62,7 +96,7 @@ func (p *plan) planBelongings(change *scoped.ChangeError) error {
 		}
 		earlier, err = p.hideEarlier(earlier)
 	} else if change.Narrows() {
-		change.OldNames = append(slices.Collect(maps.Keys(attachments)), p.from)
+		change.OldNames = append(closedFiles, p.from)
 	}
 	for _, pair := range earlier {
 		change.OldNames = append(change.OldNames, pair.From)

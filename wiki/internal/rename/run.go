@@ -36,15 +36,16 @@ type Request struct {
 
 // Result has the fields of the released catalog.Moved.
 type Result struct {
-	Name     page.Name
-	Pages    int
-	Files    int
-	Updated  []page.Name
-	Rules    []string
-	Commit   *storage.Commit
-	Accepted []page.Name
-	Left     []string
-	Warnings []string
+	Name        page.Name
+	Pages       int
+	Files       int
+	Updated     []page.Name
+	Rules       []string
+	Commit      *storage.Commit
+	Accepted    []page.Name
+	Left        []string
+	Warnings    []string
+	Unconfirmed []string
 }
 
 // Wiki is the wiki as the mover may use it.
@@ -95,6 +96,9 @@ func Run(ctx context.Context, w Wiki, r Request) (*Result, error) {
 			return nil, err
 		}
 		result.Commit, err = p.save(ctx, concerned, steps)
+	}
+	if err == nil && !r.DryRun && p.change.Narrows() {
+		result.Unconfirmed = p.readers.Unconfirmed(ctx)
 	}
 	result.Updated = slices.Sorted(maps.Keys(p.updated))
 	result.Accepted = slices.Compact(slices.Sorted(slices.Values(p.accepted)))

@@ -20,10 +20,10 @@ import (
 //
 // The nil Readers is a wiki without rules. It is safe for concurrent use.
 type Readers struct {
-	rules    route.Rules
-	occupied func(folder string) (bool, error)
-	webhooks route.Webhooks // may be nil
-	by       route.Principal
+	rules     route.Rules
+	occupied  func(folder string) (bool, error)
+	outsiders Outsiders // may be nil
+	by        route.Principal
 }
 
 // NewReaders returns the readers by an authority, which may be nil. occupied reports whether any page or file,
@@ -218,6 +218,10 @@ type ChangeError struct {
 	OldNames []string
 	// Webhooks are the IDs of those that would tell of the closed page.
 	Webhooks []string
+	// GuestsLeave and GuestsReturn are the pages whose guest links may be suspended, and may work again.
+	GuestsLeave, GuestsReturn []string
+	// Shared are files that would go to fewer readers, although pages that stay use them too.
+	Shared []string
 	// CanHide is whether the mover may close the old name.
 	CanHide bool
 }

@@ -20,7 +20,11 @@ func (p *Plan) Who(lang i18n.Language, name string) string {
 	if names == nil {
 		return people(lang, []string{"everyone"})
 	}
-	return people(lang, append(names, "admins"))
+	names = append(names, "admins")
+	if p.hasGuests(name) {
+		names = append(names, lang.T("guests with a link"))
+	}
+	return people(lang, names)
 }
 
 func (e *ChangeError) Error() string { return e.In(i18n.English) }
@@ -36,7 +40,7 @@ func (e *ChangeError) In(lang i18n.Language) string {
 
 // Warnings says what a rename that goes ahead leaves to others than its readers.
 func (e *ChangeError) Warnings() []string {
-	return append(e.remains(i18n.English), e.receivers(i18n.English)...)
+	return append(e.remains(i18n.English), e.sideEffects(i18n.English)...)
 }
 
 // Summary names the folders and the people.
@@ -57,14 +61,25 @@ func (e *ChangeError) summary(lang i18n.Language) string {
 	if more := len(e.Changes) - maxListed; more > 0 {
 		parts = append(parts, lang.T("%d more folders change", more))
 	}
-	parts = append(parts, e.receivers(lang)...)
+	parts = append(parts, e.sideEffects(lang)...)
 	return lang.T("taking text from “%s” to “%s” changes who can read: %s", shown(e.From), shown(e.To), strings.Join(parts, "; "))
 }
 
-func (e *ChangeError) receivers(lang i18n.Language) []string {
-	return api.Map(e.Webhooks, func(id string) string {
+// sideEffects describes what the move does to those whom no rule names, and to other pages.
+func (e *ChangeError) sideEffects(lang i18n.Language) []string {
+	parts := api.Map(e.Webhooks, func(id string) string {
 		return lang.T("the webhook %s obeys no rules, and gets the page names, summaries and comments of “%s”", id, e.To)
 	})
+	if len(e.GuestsLeave) > 0 {
+		parts = append(parts, lang.T("guest links may stop working for %s", list(lang, e.GuestsLeave)))
+	}
+	if len(e.GuestsReturn) > 0 {
+		parts = append(parts, lang.T("suspended guest links may work again for %s", list(lang, e.GuestsReturn)))
+	}
+	if len(e.Shared) > 0 {
+		parts = append(parts, lang.T("some readers of other pages lose the files %s", list(lang, e.Shared)))
+	}
+	return parts
 }
 
 // remains returns sentences about what keeps its readers.

@@ -46,3 +46,11 @@ type Feature struct {
 }
 
 func (Feature) templateName() string { return "feature" }
+
+// Notices is the result of a form that has something to say before it leads on.
+type Notices struct {
+	*web.Chrome
+	Notices []web.Notice
+}
+
+func (Notices) templateName() string { return "only notices" }

@@ -112,7 +112,7 @@ func (n *Node) openAccessWeb() error {
 			return append(survey.Warnings(ctx, folder), n.team.sender.Warnings(folder)...)
 		},
 		Belongings:  func(by route.Principal) route.Belongings { return n.wiki.For(by).Catalog.Belongings() },
-		Webhooks:    func() ([]route.Webhook, error) { return n.team.sender.Unfiltered() }, // the sender opens later
+		Webhooks:    outsiders{n}.Webhooks,
 		Unconfirmed: receipts.Missing,
 	})
 	return errors.Join(n.member.HandleStream(copies.Stream, survey.Serve), n.member.HandleStream(receipt.Stream, receipts.Serve))

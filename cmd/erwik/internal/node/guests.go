@@ -5,11 +5,13 @@ import (
 	"context"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/internal/team/access"
 	"github.com/erwik/erwik/internal/team/access/guests"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -46,23 +48,37 @@ func (w guestWiki) Find(ctx context.Context, raw string) (ref pageref.Ref, found
 // Resolve does not fall back on the page's old name, as [teamWiki.Locate] does: another page may have that.
 func (w guestWiki) Resolve(commit storage.Hash) (pageref.Place, error) {
 	place, err := w.wiki.Pages.Resolve(commit)
+	if place.WasDeleted {
+		place.Names, place.Deleted = nil, append(place.Deleted, place.Names...)
+	}
 	return pageref.Place{Names: plain(place.Names), Deleted: plain(place.Deleted), Via: plain(place.Via)}, err
 }
 
-func (w guestWiki) FilesBelow(name string, wanted func(string) bool, most int) (names []string, err error) {
-	for after := ""; ; {
-		files, next, err := w.wiki.Pages.Files(name+"/", after, most)
-		if err != nil {
-			return nil, err
-		}
-		for _, f := range files {
-			if f.Live && wanted(f.Name.Shown()) && len(names) < most {
-				names = append(names, f.Name.Shown())
-			}
-		}
-		if next == "" || len(names) == most {
-			return names, nil
-		}
-		after = next
+func (w guestWiki) LinksOf(ctx context.Context, name string) (targets []string, err error) {
+	p, err := w.wiki.Pages.Page(ctx, page.Name(name))
+	if err != nil {
+		return nil, err
 	}
+	outline, err := w.wiki.Markdown.Outline(ctx, markdown.WithoutProperties(p.Text))
+	if err != nil {
+		return nil, err
+	}
+	links := w.wiki.Catalog.LinksOf(p.Name)
+	for _, l := range outline.Links {
+		if target, exists := l.Find(links); exists {
+			targets = append(targets, target)
+		}
+	}
+	return targets, nil
 }
+
+// outsiders tells the wiki who gets a text although no rule names them.
+type outsiders struct{ *Node }
+
+func (o outsiders) Webhooks() ([]route.Webhook, error) { return o.team.sender.Unfiltered() }
+
+func (o outsiders) GuestLinks(by route.Principal, name string) ([]api.GuestLink, error) {
+	return o.guests.Visible(by, name)
+}
+
+func (o outsiders) Unconfirmed(ctx context.Context) []string { return o.accessWeb.Unconfirmed(ctx) }

@@ -93,7 +93,7 @@ func TestGuestKeyIsKeptNowhere(t *testing.T) {
 	}
 	t.Cleanup(func() { log.Close() })
 	operator := startAsOperator(t, Config{Private: true, Logger: slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelDebug}))})
-	operator.create("Offer", "text")
+	operator.create("Offer", "![[Offer/a.txt]]")
 	operator.want(201, "PUT", "/-/files/Offer/a.txt", "file")
 	guest := operator.inviteGuest("Offer")
 	for _, file := range []string{"", "a.txt", "missing.txt"} {
@@ -136,12 +136,13 @@ func TestGuestLinkFollowsItsPage(t *testing.T) {
 	guest.gets(200, "", "the offer", route.GuestAddress(guest.key, "plan.png"))
 	guest.gets(200, "plan.png", "a picture")
 
-	ann.want(201, "POST", "move", `{"from": "Sales/Offer", "to": "Board/Offer", "confirm": true}`)
+	ann.want(201, "POST", "move", `{"from": "Sales/Offer", "to": "Board/Offer", "confirm": true}`, "guest links may stop")
 	suspended := guest.gets(404, "")
 	if unknown := guest.want(404, "GET", route.GuestPath, ""); unknown != suspended {
 		t.Errorf("a suspended link differs from an unknown one:\n%s\n%s", suspended, unknown)
 	}
 	operator.want(200, "GET", "access/links?page=Board", "", `"page":"Board/Offer"`, `"state":"suspended"`)
+	ann.want(409, "POST", "move", `{"from": "Board/Offer", "to": "Final"}`, "guest links may work again")
 	ann.want(201, "POST", "move", `{"from": "Board/Offer", "to": "Final", "confirm": true}`)
 	guest.gets(200, "", "the offer")
 
@@ -164,4 +165,23 @@ func TestGuestLinkAtAnotherNode(t *testing.T) {
 	guest.await(route.GuestAddress(guest.key, ""), "the manual")
 	operator.want(204, "DELETE", "access/links/"+route.GuestLinkID(guest.key), "")
 	guest.await(route.GuestAddress(guest.key, ""), "works no longer")
+}
+
+func TestGuestGetsNothingThatWasMeantForOthers(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t, Config{})
+	o.hana.create("Offer", "the offer")
+	o.hana.attach("Contracts/other.txt")
+	o.root.sendDialog(409, "Offer", "guest_link=&users=none", "not saved yet")
+	guest := o.root.inviteGuest("Offer")
+	o.hana.move("Offer", "Contracts")
+	o.hana.want(200, "GET", "/Contracts?edit", "", "guests with a link")
+	guest.gets(200, "", "the offer")
+	guest.gets(404, "other.txt")
+
+	o.hana.want(200, "DELETE", "pages/Contracts?base=current", "")
+	o.hana.create("Contracts", "another text")
+	guest.gets(404, "")
+	o.hana.lacks("/Contracts?edit", "guests with a link")
+	o.root.inviteGuest("Contracts").gets(200, "", "another text")
 }

@@ -29,7 +29,7 @@ import (
 //   - Its readers get its words; that of a comment only if they may also read the name under which it was written.
 //   - Others get them only under a name that the page's dialog lists, and that the responsible step has told of.
 //   - A webhook gets closed pages only if it was told of, and never if it skips them.
-//   - A guest gets the present text and the files directly below it, while no reader has lost the page.
+//   - A guest gets the present text and its own files directly below it, while no reader has lost the page.
 //   - A node that keeps a lost right is named.
 //
 // More seeds: go test ./cmd/erwik/internal/node -run TestNoWordLeaks -model.seeds 100
@@ -334,9 +334,10 @@ func (m *leakModel) checkGuests(at *site) {
 		link, err := url.Parse(guest.URL)
 		m.must(err)
 		isOver := guest.revoked || len(without(guest.readers, guest.page.readers)) > 0
+		isForeign := func(word string) bool { return m.secrets[word].page != guest.page }
 		check := func(address string, allowed ...string) {
 			got := wordsAt(at.as["visitors"], address+"?"+link.RawQuery)
-			if isOver && len(got) > 0 || len(without(got, allowed)) > 0 {
+			if isOver && len(got) > 0 || len(without(got, allowed)) > 0 || slices.ContainsFunc(got, isForeign) {
 				m.fail("a guest of %s gets %s at %s", guest.page.name, got, address)
 			}
 		}

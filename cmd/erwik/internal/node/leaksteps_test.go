@@ -250,7 +250,7 @@ func (s *leakStep) moveInBrowser(from, to string) bool {
 		form.Set("confirm", to)
 		w = s.send("POST", "/"+from, s.withRemedies(form).Encode())
 	}
-	return w.Code == http.StatusSeeOther
+	return w.Code < http.StatusBadRequest
 }
 
 func (s *leakStep) setRule() {
@@ -268,7 +268,7 @@ func (s *leakStep) setRule() {
 		return
 	}
 	remedy := s.random.IntN(3) == 0
-	s.mustCall("PUT", "access/rules", fields{"folder": folder, "read": who, "write": who, "attachments": remedy, "close_old": remedy})
+	s.mustCall("PUT", "access/rules", fields{"folder": folder, "read": who, "write": who, "attachments": remedy, "open_files": remedy, "close_old": remedy})
 }
 
 func (s *leakStep) removeRule() {

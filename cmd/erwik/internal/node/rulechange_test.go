@@ -110,6 +110,9 @@ func TestOpeningMovesNoClosedFile(t *testing.T) {
 	o.hana.attach("HR/pay.png")
 	o.hana.create("Guides/Arrival", "![[map.png]] ![[HR/pay.png]]")
 	request := `{"folder": "Guides/Arrival", "read": ["everyone"], "write": ["users"], "attachments": true}`
+	o.root.want(200, "PUT", "access/rules", request, `"openable":["Guides/map.png"]`)
+	o.root.agree("Guides/Arrival", o.root.sendDialog(409, "Guides/Arrival", "remedy=", `name="open_files">`))
+	request = strings.Replace(request, "attachments", "open_files", 1)
 	o.root.want(200, "PUT", "access/rules", request, `"moved":["Guides/Arrival/map.png"]`, "missing there for visitors, rita, new users: HR/pay.png")
 	caller{t, o.root.node, nil}.want(200, "GET", "/-/files/Guides/Arrival/map.png", "")
 	o.rita.lacks(dialogOf("Guides/Arrival"), "pay.png")
@@ -186,7 +189,8 @@ func TestFilesFollowARenameInTheBrowser(t *testing.T) {
 	o.rita.want(200, "GET", "/-/files/Manual/a.png", "")
 
 	o.hana.want(200, "POST", "move", `{"from": "Manual", "to": "Text", "dry_run": true}`, `"left":["Manual/a.png"]`, "stay behind")
-	o.hana.want(201, "POST", "move", `{"from": "Manual", "to": "HR/Text", "with_files": true, "confirm": true}`, `"files":1`, "“Book”", "“Guide”")
+	o.hana.want(201, "POST", "move", `{"from": "Manual", "to": "HR/Text", "with_files": true, "confirm": true}`, `"files":1`, "“Book”", "“Guide”",
+		"“Manual/a.png”", "other pages lose the files Manual/a.png")
 	o.rita.want(404, "GET", "/-/files/Guide/a.png", "")
 }
 
@@ -210,4 +214,27 @@ func TestRuleFollowsARename(t *testing.T) {
 	o.root.want(409, "POST", "move", `{"from": "HR/Offer", "to": "HR/Gone", "with_rule": true}`, "would lose")
 	o.root.want(201, "POST", "move", `{"from": "HR/Offer", "to": "HR/Job", "with_rule": true}`, `"rules":["HR/Job"]`)
 	o.rita.want(200, "GET", "/HR/Job", "")
+}
+
+func TestDroppedFilesAvoidAClashOnDisk(t *testing.T) {
+	t.Parallel()
+	operator := startAsOperator(t, Config{})
+	operator.create("Docs/README.md", "text")
+	operator.want(200, "GET", "/Docs/README.md?edit", "", `data-uploads="Docs/README.md/"`)
+	operator.create("Docs/README", "text")
+	operator.want(200, "GET", "/Docs/README.md?edit", "", `data-uploads="Docs/"`)
+}
+
+func TestRenamesKeepToTheLimitOfOwners(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t, Config{})
+	o.operator.want(200, "PUT", "access/personal", `{"enabled": true}`)
+	o.hana.create("People/hana/2", "text")
+	o.hana.restrict("People/hana/2", "rita", "hana")
+	const move = `{"from": "People/hana/%d", "to": "People/hana/%d", "with_rule": true, "confirm": true}`
+	for rules := 2; rules < 50; rules++ {
+		o.hana.want(201, "POST", "move", fmt.Sprintf(move, rules, rules+1))
+	}
+	o.hana.want(409, "POST", "move", fmt.Sprintf(move, 50, 51), "at most 50 rules")
+	o.root.want(201, "POST", "move", fmt.Sprintf(move, 50, 51))
 }

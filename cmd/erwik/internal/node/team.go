@@ -47,7 +47,7 @@ func (n *Node) openTeam() (err error) {
 		Rules: func() (route.Rulebook, error) { return n.access.Rulebook(route.Principal{}) },
 	})
 	if err == nil {
-		n.wiki.Readers.SetWebhooks(t.sender)
+		n.wiki.Readers.SetOutsiders(outsiders{n})
 		t.comments.Added, t.mentions.Added = t.sender.Add, t.sender.Add
 		n.onClose(t.sender.Close)
 	}

@@ -94,7 +94,7 @@ func (s *State) indexOwners() {
 func (s *State) CheckRoomOfOwners() error {
 	if s.RuleCount() >= MaxRules-ReservedRules {
 		return route.Refuse(http.StatusConflict, "limit", "ask an admin",
-			"the wiki has %d rules, which leaves no room for personal folders", s.RuleCount())
+			"the wiki has %d rules, which leaves no room but for those of admins", s.RuleCount())
 	}
 	return nil
 }

@@ -70,8 +70,10 @@ func checkMaker(s *directory.State, by route.Principal, page string) error {
 		return directory.ErrAwaiting
 	case s.Sharing.NoGuests:
 		return errForbidden
-	case !rules.MayShareOutside(s, by, page):
+	case !rules.MayShare(s, by, page):
 		return by.Deny("share %q with people who have no login", page)
+	case !rules.MayShareOutside(s, by, page):
+		return rules.ErrOutside
 	}
 	return nil
 }

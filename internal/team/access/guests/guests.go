@@ -31,10 +31,11 @@ const (
 type Wiki interface {
 	// Find returns the saved page with a name, or the one that stands for the folder of that name.
 	Find(ctx context.Context, name string) (ref pageref.Ref, found bool, err error)
-	// Resolve returns where the page of a commit stands. Via is empty while the commit is not here.
+	// Resolve returns where the page of a commit stands. Via is empty while the commit is not here. A page that has
+	// been deleted since still counts as deleted, because whoever writes there next may mean another one.
 	Resolve(commit storage.Hash) (pageref.Place, error)
-	// FilesBelow returns the first current files below a page that pass a test. Their names begin with "-/files/".
-	FilesBelow(page string, wanted func(name string) bool, most int) ([]string, error)
+	// LinksOf returns what a page shows or links to. Names of files begin with "-/files/".
+	LinksOf(ctx context.Context, page string) ([]string, error)
 }
 
 // Config configures a [Service].

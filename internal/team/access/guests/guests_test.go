@@ -48,7 +48,7 @@ func (n *node) Resolve(commit storage.Hash) (pageref.Place, error) {
 	return pageref.At(strings.TrimSuffix(Got(c, err).Path, ".md")), nil
 }
 
-func (*node) FilesBelow(string, func(string) bool, int) ([]string, error) { return nil, nil }
+func (*node) LinksOf(context.Context, string) ([]string, error) { return nil, nil }
 
 func operator() route.Principal { return route.Credentials{Operator: true}.Principal() }
 

@@ -34,9 +34,13 @@ func (svc *Service) Offer(ctx context.Context, by route.Principal, name string) 
 	if err != nil {
 		return Offer{}, err
 	}
-	files, err := svc.cfg.Wiki.FilesBelow(ref.Page, passFor(s, ref.Page).Covers, maxNamed)
-	for i, file := range files {
-		files[i] = strings.TrimPrefix(file, "-/files/")
+	targets, err := svc.cfg.Wiki.LinksOf(ctx, ref.Page)
+	slices.Sort(targets)
+	var files []string
+	for _, target := range slices.Compact(targets) {
+		if len(files) < maxNamed && passFor(s, ref.Page).Covers(target) {
+			files = append(files, strings.TrimPrefix(target, "-/files/"))
+		}
 	}
 	return Offer{Ref: ref, Files: files, Allowed: checkMaker(s, by, ref.Page) == nil}, err
 }
@@ -49,9 +53,14 @@ func (svc *Service) List(by route.Principal, folder string) ([]api.GuestLink, er
 	})
 }
 
-// Active is [Service.List] for the links that work, of all pages that the caller may read.
+// Visible is [Service.List] for all pages that the caller may read.
+func (svc *Service) Visible(by route.Principal, folder string) ([]api.GuestLink, error) {
+	return svc.list(by, folder, func(_ *directory.State, _ link, page string) bool { return by.CanRead(page) })
+}
+
+// Active is [Service.Visible] for the links that work.
 func (svc *Service) Active(by route.Principal, folder string) ([]api.GuestLink, error) {
-	links, err := svc.list(by, folder, func(_ *directory.State, _ link, page string) bool { return by.CanRead(page) })
+	links, err := svc.Visible(by, folder)
 	return slices.DeleteFunc(links, func(l api.GuestLink) bool { return l.State != api.GuestLinkActive }), err
 }
 

@@ -7,6 +7,10 @@ import (
 	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
+// ErrOutside refuses an owner who fails only [MayShareOutside].
+var ErrOutside = route.Refuse(http.StatusForbidden, "forbidden", "ask an admin to allow it: erwik access personal on --outside",
+	"owners may not share with people who have no login")
+
 // MayShare reports whether a caller may choose the readers of a page or folder. Admins may everywhere. Owners may in
 // their personal folders, except where an admin has taken their right to write away.
 func MayShare(s *directory.State, by route.Principal, name string) bool {
@@ -66,10 +70,16 @@ func (s policy) checkOwnersRule(by route.Principal, folder string, r directory.R
 	case r.Removed() && folder == personal:
 		return route.Refuse(http.StatusConflict, "self", "ask an admin", "this would lock you out")
 	case opensToVisitors(before, after) && !s.Sharing.Outside:
-		return by.Deny("share %q with people who have no login", folder)
+		return ErrOutside
 	case r.Removed() || !s.Rule(folder).Removed():
 		return nil
-	case len(s.RulesIn(personal)) >= directory.MaxOwnRules:
+	}
+	return s.checkRoomOfEditors(folder)
+}
+
+// checkRoomOfEditors returns a refusal unless somebody who is no admin may give one more folder a rule.
+func (s policy) checkRoomOfEditors(folder string) error {
+	if personal, owner := s.OwnerOf(folder); owner != "" && len(s.RulesIn(personal)) >= directory.MaxOwnRules {
 		return route.Refuse(http.StatusConflict, "limit", "remove some first", "a personal folder has at most %d rules", directory.MaxOwnRules)
 	}
 	return s.CheckRoomOfOwners()

@@ -92,6 +92,9 @@ func (b *rulebook) Follow(from, to string) (copies []string, err error) {
 			continue
 		}
 		folder := to + source[len(from):]
+		if err := b.checkReserve(folder); err != nil && b.present.Sharing.Personal { // otherwise folders move as they always have
+			return nil, err
+		}
 		if err := b.plan(folder, b.present.Rule(source), source); err != nil {
 			return nil, err
 		}
@@ -109,6 +112,9 @@ func (b *rulebook) Keep(from, to string) (planned bool, err error) {
 	if r.Removed() || !b.present.Rule(to).Removed() {
 		return false, nil
 	}
+	if err := b.checkReserve(to); err != nil {
+		return false, err
+	}
 	if err := b.plan(to, r, from); err != nil {
 		return false, err
 	}
@@ -120,6 +126,14 @@ func (b *rulebook) Keep(from, to string) (planned bool, err error) {
 	b.planned[to] = plannedRule{r, from}
 	b.future = b.future.withRules(map[string]directory.Rule{to: r})
 	return true, nil
+}
+
+// checkReserve keeps the last rules for admins. Each rename leaves one behind, so an editor could take them all.
+func (b *rulebook) checkReserve(folder string) error {
+	if !b.by.Accounts || b.by.Can(route.Admin) {
+		return nil
+	}
+	return b.present.checkRoomOfEditors(folder)
 }
 
 // mayWiden reports whether a rename may give a name more readers than it has. That would open what was deleted there.

@@ -21,11 +21,14 @@ import (
 type choices struct {
 	confirmed bool // the first rule may shut out older releases
 	moveFiles bool
+	openFiles bool
 	closeOld  bool
 }
 
 func choicesOf(form url.Values) choices {
-	return choices{confirmed: form.Has("confirm"), moveFiles: form.Has("attachments"), closeOld: form.Has("close_old")}
+	return choices{
+		confirmed: form.Has("confirm"), moveFiles: form.Has("attachments"), openFiles: form.Has("open_files"), closeOld: form.Has("close_old"),
+	}
 }
 
 // setRule serves PUT access/rules.
@@ -34,7 +37,9 @@ func (h *Handler) setRule(c route.Call, request api.RuleRequest) (api.Rule, erro
 	if err != nil {
 		return api.Rule{}, err
 	}
-	rule, notes, err := h.apply(c, change, choices{confirmed: request.Confirm, moveFiles: request.Attachments, closeOld: request.CloseOld})
+	rule, notes, err := h.apply(c, change, choices{
+		confirmed: request.Confirm, moveFiles: request.Attachments, openFiles: request.OpenFiles, closeOld: request.CloseOld,
+	})
 	rule.Warnings = append(rule.Warnings, api.Map(notes, i18n.Message.String)...)
 	return rule, err
 }
@@ -120,13 +125,14 @@ type question struct {
 // ask returns nil if the form is the answer to the same question. An agreement thus ends when the facts change.
 func ask(form url.Values, notes []i18n.Message, found survey) *question {
 	notes = append(notes, found.Notes()...)
-	agreement := fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, notes, found.Movable(), found.Closable())))
+	agreement := fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, notes, found.Movable(), found.Openable(), found.Closable())))
 	if form.Get("agreed") == agreement {
 		return nil
 	}
 	fields := maps.Clone(form)
 	fields.Set("agreed", agreement)
 	fields.Del("attachments")
+	fields.Del("open_files")
 	fields.Del("close_old")
 	return &question{Notes: notes, Survey: found, Fields: fields}
 }
@@ -143,7 +149,7 @@ func (h *Handler) apply(c route.Call, change *rules.Change, chosen choices) (api
 		notes = append(notes, i18n.Format("the rule is changed, but files and old names may not follow it: %v", err))
 	}
 	rule.Moved, rule.Closed = done.moved, done.closed
-	rule.Movable, rule.Closable = done.left.Movable(), done.left.Closable()
+	rule.Movable, rule.Openable, rule.Closable = done.left.Movable(), done.left.Openable(), done.left.Closable()
 	ofGuests, err := h.forGuests.stateNotes(c, change.Folder)
 	notes = append(notes, ofGuests...)
 	if err != nil || change.IsRemoval() && len(change.Lose) == 0 {
@@ -180,8 +186,8 @@ func (h *Handler) remedy(c route.Call, folder string, before route.Rulebook, cho
 	if err := look(); err != nil {
 		return done, err
 	}
-	if chosen.moveFiles && len(done.left.Movable()) > 0 {
-		moved, err := h.Belongings(c.Principal()).MoveFiles(c.Context(), actor(c).Actor(), done.left.files())
+	if files := done.left.chosenFiles(chosen); len(files) > 0 {
+		moved, err := h.Belongings(c.Principal()).MoveFiles(c.Context(), actor(c).Actor(), files)
 		if err != nil {
 			return done, err
 		}

@@ -2,6 +2,7 @@ package web
 
 import (
 	"cmp"
+	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -83,6 +84,8 @@ func (h *Handler) share(c route.Call, form url.Values) (outcome, error) {
 		return outcome{}, err
 	}
 	switch {
+	case (form.Has("guest_link") || form.Has("guest_files") || form.Has("remedy")) && hasUnsavedLevels(form, present):
+		return outcome{}, route.Refuse(http.StatusConflict, "unsaved", "save it first", "your change of the rule is not saved yet")
 	case form.Has("guest_link"):
 		return h.forGuests.takeLink(c, form, present.Folder)
 	case form.Has("guest_files"):
@@ -140,6 +143,17 @@ func levelsOf(form url.Values, added []string) (wanted rules.Sharing, err error)
 		wanted.Parties = append(wanted.Parties, rules.Party{Name: name, Level: level("level")})
 	}
 	return wanted, err
+}
+
+// hasUnsavedLevels reports whether a button other than Save would drop what was chosen.
+func hasUnsavedLevels(form url.Values, present rules.Sharing) bool {
+	differs := func(field string, level rules.Level) bool {
+		return form.Has(field) && rules.Level(form.Get(field)) != level
+	}
+	if strings.TrimSpace(form.Get("add")) != "" || differs("users", present.Users) || differs("visitors", present.Visitors) {
+		return true
+	}
+	return slices.ContainsFunc(present.Parties, func(p rules.Party) bool { return differs(levelField+p.Name, p.Level) })
 }
 
 // choice is a list from which a level is chosen.

@@ -54,8 +54,20 @@ func (s survey) hasNews() bool {
 	return s.Unexamined > 0 || slices.ContainsFunc(append(s.files(), s.OldNames...), isNew)
 }
 
-// Movable returns the files that can go below their pages.
-func (s survey) Movable() []string { return namesOf(fixable(s.files())) }
+// Movable returns the files that can go below their pages, and get no new readers by that.
+func (s survey) Movable() []string { return namesOf(s.chosenFiles(choices{moveFiles: true})) }
+
+// Openable returns those that do get some. Any writer of a page can name any file, so that is a choice of its own.
+func (s survey) Openable() []string { return namesOf(s.chosenFiles(choices{openFiles: true})) }
+
+func (s survey) chosenFiles(chosen choices) (files []route.Belonging) {
+	for _, file := range fixable(s.files()) {
+		if file.Opens && chosen.openFiles || !file.Opens && chosen.moveFiles {
+			files = append(files, file)
+		}
+	}
+	return files
+}
 
 // Closable returns the old names that the caller can close.
 func (s survey) Closable() []string { return namesOf(s.closable(s.OldNames)) }
@@ -104,6 +116,10 @@ func (s survey) belongingNotes() (notes []i18n.Message) {
 	if len(inUse) > 0 {
 		notes = append(notes, i18n.Format("these cannot follow the rule, because other pages or rules concern them too: %s",
 			nameList(namesOf(inUse))))
+	}
+	forAdmins := slices.DeleteFunc(fixable(s.OldNames), func(b route.Belonging) bool { return s.mayShare(b.Name) })
+	if len(forAdmins) > 0 {
+		notes = append(notes, i18n.Format("ask an admin to close these names: %s", nameList(namesOf(forAdmins))))
 	}
 	if s.Unexamined > 0 {
 		notes = append(notes, i18n.Format("%d more pages and files were not examined; look at their folders one by one", s.Unexamined))

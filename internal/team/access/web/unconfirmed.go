@@ -38,5 +38,5 @@ func (h *Handler) unconfirmedNotes(c route.Call) []i18n.Message {
 	if len(nodes) == 0 {
 		return nil
 	}
-	return []i18n.Message{i18n.Format("these nodes have not confirmed the change, and keep the old rights until they have it: %s", nameList(nodes))}
+	return []i18n.Message{route.UnconfirmedNote(nodes)}
 }
