@@ -37,7 +37,7 @@ import (
 //suite:model
 func TestNoWordLeaks(t *testing.T) {
 	t.Parallel()
-	seeds := cmp.Or(*modelSeeds, testsize.Pick[uint64](t, 1, 8))
+	seeds := cmp.Or(*modelSeeds, testsize.Pick[uint64](t, 1, 11))
 	for seed := *modelFirst; seed < *modelFirst+seeds; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
