@@ -16,7 +16,7 @@ import (
 var (
 	first = &Entry{
 		Name: "A", Head: storage.Hash{1}, Title: "Title", Aliases: []string{"Other"}, Tags: []string{"tag"},
-		Links: []Link{{"B", "label", true, 7, 9}},
+		Links: []Link{{"B", "label", true, true, 7, 9}},
 	}
 	second = &Entry{Name: "B", Head: storage.Hash{2}}
 	both   = []*Entry{first, second}
