@@ -47,6 +47,9 @@ func (f *Folder) isClosedElsewhere(dir string) (bool, error) {
 	if m == nil || !m.Closed {
 		return false, nil
 	}
+	if len(m.Origins) == 0 { // it was written before the first commit was synced, so its wiki is not known
+		return true, nil
+	}
 	return f.lacksAll(m.Origins)
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/folder"
+	"github.com/erwik/erwik/wiki/folder/internal/marker"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -32,4 +33,14 @@ func TestFolderAboveOrBelowAClosedOne(t *testing.T) {
 		fresh.adopt()
 		fresh.awaitPage(name, "4711\n")
 	}
+}
+
+func TestClosedFolderOfAnUnknownWiki(t *testing.T) {
+	t.Parallel()
+	disk, fresh := t.TempDir(), synced(t)
+	closed := marker.Marker{ID: "id", Closed: true}
+	fresh.must(os.Mkdir(filepath.Join(disk, "notes"), 0o777))
+	fresh.must(os.WriteFile(filepath.Join(disk, "notes", marker.Name), closed.Encode(), 0o666))
+	fresh.reopen(func(c *folder.Config) { c.Dir = disk })
+	fresh.awaitHold(api.HoldOtherWiki)
 }
