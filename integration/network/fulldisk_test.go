@@ -106,9 +106,10 @@ func TestRemovalsOnFullDisk(t *testing.T) {
 	disk.leave(0)
 	e1.AwaitFinding("ACT +disk: .*also those of other nodes")
 	e2.MustOperate("user", "rm", "cy")
+	e1.AwaitStatus(http.StatusUnauthorized, "/Staff/Pay.md", cy) // it is prefetched, though it cannot be stored
 	withheld := func() {
 		for _, path := range []string{"/Staff/Pay.md", "/Staff/Pay", "/-/api/v1/pages/Staff/Pay", "/-/api/v1/pages", "/wiki.git/info/refs"} {
-			e1.AwaitStatus(http.StatusServiceUnavailable, path, cy)
+			e1.AwaitStatus(http.StatusServiceUnavailable, path, dee)
 		}
 		e1.AwaitStatus(http.StatusOK, "/Open.md", dee)
 		e1.AwaitResponse("/-/api/v1/search?q=quokka", `"Open"`)
@@ -130,6 +131,7 @@ func TestRemovalsOnFullDisk(t *testing.T) {
 	disk.leave(0)
 	e1.Start().AwaitReady()
 	withheld()
+	e1.AwaitStatus(http.StatusServiceUnavailable, "/Staff/Pay.md", cy) // nobody is there to tell of the removal again
 	e2.Start().AwaitReady()
 
 	disk.leave(plentyFree)
