@@ -68,7 +68,8 @@ func startPebble(w *harness.Network, t *testing.T, host string, validSeconds int
 	config := harness.PlainFile(t, fmt.Sprintf(`{"pebble": {"listenAddress": "127.0.0.1:14000", "managementListenAddress": "127.0.0.1:15000",
 		"certificate": %q, "privateKey": %q, "tlsPort": 8000, "certificateValidityPeriod": %d}}`, cert, key, validSeconds))
 	startDaemon(w, host, "pebble-challtestsrv", "-defaultIPv6=", "-http01=", "-https01=", "-tlsalpn01=")
-	stop = startDaemon(w, host, "env", "PEBBLE_VA_NOSLEEP=1", "pebble", "-config", config, "-dnsserver", "127.0.0.1:8053")
+	// Pebble can hang if it completes an order during a poll of it. With one processor the two hardly ever overlap.
+	stop = startDaemon(w, host, "env", "GOMAXPROCS=1", "PEBBLE_VA_NOSLEEP=1", "pebble", "-config", config, "-dnsserver", "127.0.0.1:8053")
 	timing.Eventually(t, "the authority responds", func() (err error) {
 		_, root, err = secureRequest(w, host, harness.ContentOf(t, cert), "GET", "https://localhost:15000/roots/0", "")
 		_, _, directory := secureRequest(w, host, harness.ContentOf(t, cert), "GET", "https://localhost:14000/dir", "")
