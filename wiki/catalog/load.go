@@ -129,6 +129,9 @@ func (c *Catalog) await(ctx context.Context, position uint64) error {
 	}
 }
 
+// Await returns when the catalog has all saves so far.
+func (c *Catalog) Await(ctx context.Context) error { return c.await(ctx, c.pages.Position()) }
+
 // IsAwaited reports whether a move waits for changes to be entered.
 func (c *Catalog) IsAwaited() bool { return c.waiters.Load() > 0 }
 

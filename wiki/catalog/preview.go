@@ -1,7 +1,6 @@
 package catalog
 
 import (
-	"context"
 	"iter"
 	"maps"
 	"slices"
@@ -15,8 +14,6 @@ import (
 
 // linkIndex is the catalog as a [rename.LinkIndex].
 type linkIndex struct{ *Catalog }
-
-func (x linkIndex) Await(ctx context.Context) error { return x.await(ctx, x.pages.Position()) }
 
 func (x linkIndex) AllLinkers(file string) (names []string) {
 	x.readGraph()

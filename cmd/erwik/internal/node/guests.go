@@ -55,6 +55,9 @@ func (w guestWiki) Resolve(commit storage.Hash) (pageref.Place, error) {
 }
 
 func (w guestWiki) LinksOf(ctx context.Context, name string) (targets []string, err error) {
+	if err := w.wiki.Catalog.Await(ctx); err != nil { // a short name may mean a file that has just come
+		return nil, err
+	}
 	p, err := w.wiki.Pages.Page(ctx, page.Name(name))
 	if err != nil {
 		return nil, err
