@@ -34,6 +34,7 @@ type Config struct {
 	Store   *storage.Store
 	Dir     string // directory of the join tokens
 	Name    string // shown to people
+	Site    string // at which the node stands; "" leaves that to inference
 	Version string // version of erwik
 	// MergeRules is the version of the merge rules of this node. The list of nodes
 	// marks nodes with other rules.
@@ -219,7 +220,10 @@ func (n *Node) openCore() error {
 	} else if host, _, err := net.SplitHostPort(n.cfg.Listen); err == nil && host != "" && !net.ParseIP(host).IsUnspecified() {
 		n.state.addresses = []string{n.cfg.Listen}
 	}
-	if err := n.setSelf(core, n.now()); err != nil || len(n.cfg.Capabilities) == 0 {
+	if err := n.setSelf(core, n.now()); err != nil {
+		return err
+	}
+	if err := stateSite(core, n.now(), n.cfg.Site); err != nil || len(n.cfg.Capabilities) == 0 {
 		return err
 	}
 	return core.Set(n.now(), replicated.KindCapabilities, "", n.announcement())

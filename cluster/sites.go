@@ -3,12 +3,14 @@ package cluster
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"io"
 	"net"
 	"slices"
 	"time"
 
 	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
@@ -23,6 +25,17 @@ const (
 	maxLinesAnswer = 256 << 10   // bytes
 )
 
+// stateSite tells all nodes where this one stands, unless site is empty.
+func stateSite(core *mesh.Core, now mesh.Time, site string) error {
+	if site == "" {
+		return nil
+	}
+	if err := api.CheckSiteName(site); err != nil {
+		return fmt.Errorf("site %q: %w", site, err)
+	}
+	return core.Set(now, replicated.KindSite, "", []byte(site))
+}
+
 // Sites returns the sites, and the lines between them. It sends nothing over a line.
 func (t Topology) Sites(ctx context.Context) api.Sites {
 	ctx, cancel := context.WithTimeout(ctx, linesTime)
@@ -31,7 +44,7 @@ func (t Topology) Sites(ctx context.Context) api.Sites {
 	view := n.ownSites()
 	for _, end := range readCore(n, (*mesh.Core).Nodes) {
 		isEnd := slices.ContainsFunc(view.Lines, func(l api.Line) bool { return l.From == end.Name })
-		if !isEnd || end.ID == n.self {
+		if !isEnd || end.ID == n.self || view.Beyond(end.Name) {
 			continue
 		}
 		if path := n.pathTo(end.ID); path.Distant || path.Cost >= routing.Slow {

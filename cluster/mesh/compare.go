@@ -25,6 +25,8 @@ func (c *Core) receiveBeat(l *link, b *beat) {
 	}
 	if b.entries != c.table.entries.Digest() {
 		l.queue.summary, l.waits = true, true
+	} else {
+		c.holdsSameMap(l.node)
 	}
 }
 

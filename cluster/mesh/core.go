@@ -91,6 +91,7 @@ type Core struct {
 	pulls   pulls
 	stories stories
 	site    site
+	home    home
 	probes  probes
 	patient pause // misses counts the unanswered dials
 	ticks   ticks
@@ -152,6 +153,7 @@ func (c *Core) Tick(now Time) {
 	c.tickPulls()
 	c.tickAlive()
 	c.tickSite()
+	c.tickStatements()
 	c.tickDial()
 	c.tickLag()
 	c.tickReadmit()

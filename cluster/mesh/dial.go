@@ -13,6 +13,8 @@ import (
 //
 //   - A probe finds a fast link. It ends as soon as it is slow. See probe.go.
 //   - A patient dial makes a slow link. One node of the site makes it, to a node without any path. See patient.go.
+//
+// Where operators have stated the sites of both nodes, stateddial.go decides first.
 
 // way is how a node is dialled.
 type way uint8
@@ -22,6 +24,7 @@ const (
 	freely
 	probing
 	patiently
+	withinSite // freely, because both nodes state the same site
 )
 
 // dial is the state of reaching a node without a link.
@@ -43,28 +46,40 @@ func (d *dial) soon(t Time) {
 }
 
 func (c *Core) tickDial() {
-	var beyond []*node // the due ones outside the site
+	c.followJoints()
+	var beyond []*node    // the due ones outside the site
+	var elsewhere []*node // the due ones that state another site
 	for _, n := range c.table.nodes[1:] {
 		c.superviseDial(n)
 		due := n.dial.way == notDialing && c.now >= n.dial.at
 		switch {
 		case !due || n.link != nil || n.record == nil || !n.known || len(n.record.Addresses) == 0:
+		case c.dialsWithinSite(n):
+			c.startDial(n, withinSite)
+		case otherSite(c.self(), n):
+			elsewhere = append(elsewhere, n)
 		case c.trustedNear(n):
 			c.startDial(n, freely)
 		default:
 			beyond = append(beyond, n)
 		}
 	}
-	if len(beyond) == 0 {
-		return
-	}
-	c.rng.Shuffle(len(beyond), func(i, j int) { beyond[i], beyond[j] = beyond[j], beyond[i] })
-	c.dialPatiently(beyond)
-	c.probe(beyond)
+	c.shuffle(beyond)
+	c.shuffle(elsewhere)
+	patient, probed := c.dialOtherSites(elsewhere)
+	c.dialPatiently(append(patient, beyond...))
+	c.probe(append(probed, beyond...))
+}
+
+func (c *Core) shuffle(nodes []*node) {
+	c.rng.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
 }
 
 func (c *Core) startDial(n *node, how way) {
 	n.dial.way, n.dial.at, n.dial.answeredAt, n.dial.verified = how, c.now, 0, false
+	if how == probing {
+		n.across.probedAt = c.now
+	}
 	c.out.Dial = append(c.out.Dial, Dial{
 		Node: n.id, Addresses: slices.Clone(n.record.Addresses), Probe: how == probing, Patient: how == patiently,
 	})
@@ -81,6 +96,8 @@ func (c *Core) superviseDial(n *node) {
 		c.superviseProbe(n)
 	case d.way == patiently:
 		c.supervisePatient(n)
+	case d.way == withinSite:
+		c.superviseWithinSite(n)
 	case d.answeredAt == 0 && !c.routes().Near.Has(n.place):
 		c.abandon(n)
 	}

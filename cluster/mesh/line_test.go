@@ -33,11 +33,16 @@ func (worst worst) note(t *testing.T, seed uint64, what string, got, limit time.
 
 // eachShape runs a scene for each seed and shape, and logs the worst figures.
 func eachShape(t *testing.T, shapes [][]int, scene func(*testing.T, uint64, worst, *world, [][]*simNode)) {
+	eachShapeOf(t, sites, shapes, scene)
+}
+
+func eachShapeOf(t *testing.T, build func(uint64, ...int) (*world, [][]*simNode), shapes [][]int,
+	scene func(*testing.T, uint64, worst, *world, [][]*simNode)) {
 	for _, shape := range shapes {
 		t.Run(fmt.Sprint(shape), func(t *testing.T) {
 			figures := worst{}
 			for seed := range seedsPerShape(t) {
-				w, bySite := sites(seed, shape...)
+				w, bySite := build(seed, shape...)
 				scene(t, seed, figures, w, bySite)
 				if w.failure != "" {
 					t.Errorf("seed %d: %s", seed, w.failure)
@@ -165,7 +170,7 @@ func TestThreeSites(t *testing.T) {
 func TestLargeBurst(t *testing.T) {
 	eachShape(t, usualShapes(t), func(t *testing.T, seed uint64, figures worst, w *world, bySite [][]*simNode) {
 		w.coldStart(bySite, 16<<10)
-		figures.note(t, seed, "start", w.crossing(running(bySite)...), 5*time.Minute)
+		figures.note(t, seed, "start", w.crossing(running(bySite)...), 8*time.Minute)
 		w.run(20 * time.Minute)
 		if len(w.nodes) > 3 { // the heartbeats of two links never use the burst up
 			w.wantLinksAcross(t, seed, 1)

@@ -124,6 +124,7 @@ func (c *Core) linkUp(peer storage.NodeID, info LinkInfo) {
 	n.alive.seen, n.alive.lostAt = true, 0
 	l.queue.beat, l.waits = true, true
 	l.queueEntry(c, c.self().entry)
+	c.introduceSite(l)
 	if copying := c.copyEntry(c.self()); copying != nil && copying.Value != nil {
 		l.queue.add(copying.Ref())
 	}
@@ -250,6 +251,7 @@ func (c *Core) receive(peer storage.NodeID, b []byte) {
 			c.receiveOffer(l, item)
 		case []replicated.Short:
 			for _, e := range c.table.entries.Named(item) {
+				delete(l.said, e.Ref()) // it has lost the entry, as by a ban that was taken back
 				l.queue.add(e.Ref())
 				l.waits = true
 			}

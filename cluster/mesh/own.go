@@ -119,6 +119,7 @@ func (c *Core) put(kind replicated.Kind, key string, value []byte) *replicated.E
 	}
 	e.Sig = c.cfg.Sign(e.SignedBytes(nil))
 	c.table.entries.Put(e)
+	c.noteStatement(c.self(), e)
 	c.spread(e, nil)
 	return e
 }

@@ -14,6 +14,7 @@ type Path struct {
 	Linked   bool           // the node is a neighbor
 	LinkCost time.Duration  // of the own link with it
 	Distant  bool           // the node lies behind a slow line; a link that is late for a moment is none
+	Site     string         // that the node has last stated, even if no path leads there; "": none
 }
 
 // PathTo returns the path to a node.
@@ -26,6 +27,7 @@ func (c *Core) PathTo(id storage.NodeID) (p Path) {
 		p.Linked, p.LinkCost = true, c.measuredCost(n.link)
 	}
 	p.Distant = c.behindLine(n)
+	p.Site = n.stated.site
 	routes := c.routes()
 	if hops := routes.To(n.place); len(hops) > 0 {
 		next := c.table.nodes[hops[0]]

@@ -227,6 +227,7 @@ func (b *builder) addLogs() {
 // addMap adds entries, and what their comparison needs. A running comparison goes before a new one.
 func (b *builder) addMap() {
 	c, q := b.core, &b.link.queue
+	c.putSiteFirst(b.link)
 	for len(q.entries) > 0 && !b.full && !b.gathers() {
 		e := c.table.entries.Get(q.entries[0])
 		if e == nil || b.link.has(e) || b.add(appendEntries(nil, []*replicated.Entry{e})) {

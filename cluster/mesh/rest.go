@@ -27,6 +27,7 @@ func (c *Core) restOf(n *node) Time {
 		return c.now
 	case n.link != nil && c.cfg.Self.Compare(n.id) < 0: // this side sends the heartbeats
 		return n.link.beatAt
+	case n.across.joint == linkedToComponent: // it is not dialled
 	case n.link == nil && n.record != nil && n.known && len(n.record.Addresses) > 0:
 		return n.dial.at
 	}

@@ -180,6 +180,7 @@ func (d *simDial) linkUp(id storage.NodeID, handshake time.Duration) {
 	w.displace(to, from)
 	p.epoch++
 	p.up, p.upSince = true, w.now
+	p.tcp = newConnection(handshake * 2 / 3)
 	if p.line == nil { // what waited belonged to connections that are gone
 		p.busy, p.arrived = [2]Time{w.now, w.now}, [2]Time{}
 	}

@@ -13,6 +13,8 @@ type simLine struct {
 	// by direction: 0 = out of the site, 1 = into it
 	paid  [2]Time // when the bucket will be full again
 	bytes [2]int64
+
+	votes, repeated int // packets
 }
 
 // send returns when a packet has left the queue.
@@ -50,6 +52,14 @@ func (w *world) allPairs(yield func(*wirePair) bool) {
 
 // sites returns a full, fast mesh at rest whose nodes stand at sites of some sizes.
 func sites(seed uint64, sizes ...int) (w *world, bySite [][]*simNode) {
+	w, bySite = wiredSites(seed, sizes)
+	w.assemble()
+	w.run(20 * time.Second)
+	return w, bySite
+}
+
+// wiredSites returns the nodes and wires of sites, and starts no node.
+func wiredSites(seed uint64, sizes []int) (w *world, bySite [][]*simNode) {
 	w = newWorld(seed)
 	w.unchecked = true
 	bySite = make([][]*simNode, len(sizes))
@@ -62,8 +72,7 @@ func sites(seed uint64, sizes ...int) (w *world, bySite [][]*simNode) {
 	for p := range w.allPairs {
 		p.exists, p.latency, p.built, p.rate = true, 200*time.Microsecond, 200*time.Microsecond, 100<<20
 	}
-	w.assemble()
-	w.run(20 * time.Second)
+	w.beginVotes()
 	return w, bySite
 }
 
@@ -123,10 +132,15 @@ func running(bySite [][]*simNode) (savers []*simNode) {
 // survivesLine reports whether a line of 2,000 bit/s carries all that a seed does.
 func (s swarm) survivesLine() bool { return s.nodes <= 10 && !s.twin && !s.manyLogs }
 
-// shareLine puts some of the last nodes behind one line of 2,000 to 8,000 bit/s.
-func (w *world) shareLine() {
+// splitSites moves some of the last nodes to a second site.
+func (w *world) splitSites() {
 	for _, n := range w.nodes[1+w.rng.IntN(len(w.nodes)-1):] {
 		n.site = 1
 	}
+	w.beginVotes()
+}
+
+// shareLine puts the second site behind one line of 2,000 to 8,000 bit/s.
+func (w *world) shareLine() {
 	w.throttle(1, 250*(1+w.rng.Int64N(4)), 1540<<w.rng.IntN(3))
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/events"
 	"github.com/erwik/erwik/storage"
 )
@@ -37,6 +38,7 @@ type simNode struct {
 	hidden bool // behind NAT: it dials, but cannot be dialed
 	off    bool // while it is down, its machine does not even refuse dials
 	site   int
+	states string // as its site, or ""
 	dials  map[storage.NodeID]*simDial
 	writes []write // not synced yet, in order
 	syncAt Time
@@ -105,6 +107,11 @@ func (n *simNode) start() {
 	core.Restore(w.now, r)
 	if err := core.SetSelf(w.now, Self{Record: Record{Name: n.name, Addresses: []string{n.name + ":8000"}, Version: "sim", Sponsor: n.disk.sponsor, Admission: n.disk.admission}, UnixMillis: w.wall(n)}); err != nil {
 		w.fail("set self: %v", err)
+	}
+	if n.states != "" {
+		if err := core.Set(w.now, replicated.KindSite, "", []byte(n.states)); err != nil {
+			w.fail("state the site: %v", err)
+		}
 	}
 	if own := core.own.incarnation; own <= n.most {
 		w.fail("%s starts with incarnation %d, and had %d", n.name, own, n.most)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"flag"
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"os/exec"
 	"runtime/debug"
@@ -53,6 +54,7 @@ type swarm struct {
 	absence             bool // after rest, one node is away for a minute
 	nat                 bool // every second node moves behind a NAT of its own
 	line                bool // the last nodes share one slow line
+	stating             stating
 	saves               int
 	safety              time.Duration
 }
@@ -177,6 +179,10 @@ func runSeed(seed uint64, prepare func(*world, *swarm)) *world {
 		w.nodes[first].left = true // until it is made
 	}
 	lineLater := s.line && w.chance(0.3)
+	if s.line {
+		w.splitSites()
+	}
+	w.stateSites(s, rand.New(rand.NewPCG(seed, 1)))
 	if s.line && !lineLater {
 		w.shareLine()
 	}
@@ -280,34 +286,41 @@ func revision() string {
 }
 
 // TestSeeds runs the swarm. Each hundredth seed runs twice, and its traces must
-// be equal bit for bit.
+// be equal bit for bit. A third as many seeds run with stated sites, and with a mixture.
 //
 //suite:sim
 func TestSeeds(t *testing.T) {
+	count := cmp.Or(*seeds, testsize.Setting(t, "ERWIK_SEEDS", testsize.Pick(t, 20, 600)))
+	t.Run("inferred", func(t *testing.T) { runSeeds(t, noneState, count) })
+	t.Run("stated", func(t *testing.T) { runSeeds(t, allState, (count+2)/3) })
+	t.Run("mixed", func(t *testing.T) { runSeeds(t, someState, (count+2)/3) })
+}
+
+func runSeeds(t *testing.T, who stating, count int) {
+	prepare := func(_ *world, s *swarm) { s.stating = who }
 	if text := os.Getenv("ERWIK_SEED"); text != "" {
 		seed, err := strconv.ParseUint(text, 10, 64)
 		if err != nil {
 			t.Fatal(err)
 		}
-		w := runSeed(seed, nil)
+		w := runSeed(seed, prepare)
 		if w.failure != "" {
 			t.Fatalf("%s\n%+v", describe(seed, w), w.swarm)
 		}
 		return
 	}
-	count := cmp.Or(*seeds, testsize.Setting(t, "ERWIK_SEEDS", testsize.Pick(t, 20, 600)))
 	steps, lines := 0, 0
 	for seed := *firstSeed; seed < *firstSeed+uint64(count); seed++ {
-		w := runSeed(seed, nil)
+		w := runSeed(seed, prepare)
 		steps += w.steps
 		if w.swarm.line {
 			lines++
 		}
 		if w.failure != "" {
-			t.Fatal(describe(seed, w))
+			t.Errorf("%s\n%+v", describe(seed, w), w.swarm) //TMP
 		}
 		if seed%100 == 0 {
-			if again := runSeed(seed, nil); again.trace != w.trace || again.steps != w.steps {
+			if again := runSeed(seed, prepare); again.trace != w.trace || again.steps != w.steps {
 				t.Fatalf("seed %d did not replay: %d steps, then %d", seed, w.steps, again.steps)
 			}
 		}

@@ -199,6 +199,7 @@ type wirePair struct {
 	// by direction: 0 = a to b, 1 = b to a
 	busy       [2]Time
 	arrived    [2]Time // of the last frame: the wire keeps the order
+	tcp        [2]tcpSender
 	blocked    [2]bool
 	clogged    [2]bool
 	stuck      [2][]func() // what waits where it is clogged
@@ -235,10 +236,10 @@ func (p *wirePair) slow() bool { return p.rate < 4000 }
 func (w *world) transmit(p *wirePair, from *simNode, bytes int) Time {
 	d := p.dir(from)
 	p.bytes[1-d] += tcpAck
-	if p.line != nil {
-		p.line.send(w.now, p.other(from), tcpAck)
-	}
 	p.arrived[d] = max(p.arrived[d], w.occupy(p, from, bytes))
+	if epoch := p.epoch; p.line != nil {
+		w.repeatLate(&p.tcp[d], p, from, bytes, p.arrived[d], func() bool { return p.epoch == epoch })
+	}
 	return p.arrived[d]
 }
 

@@ -88,6 +88,7 @@ func (c *Core) tickSite() {
 	}
 	if c.now >= s.trimAt {
 		s.trimAt = c.now.Add(beatEvery)
+		c.trimStated()
 		c.trimLinks()
 	}
 }
@@ -195,7 +196,7 @@ func (c *Core) trimLinks() {
 		if l == nil || !l.slow() || !n.distance.distant || n.distance.nearSince != 0 || c.now.Sub(l.since) < surplusAge {
 			continue
 		}
-		if c.hasBetterLink(n) {
+		if !sameSite(c.self(), n) && c.hasBetterLink(n) {
 			c.giveUp(l, "another link crosses the same slow line")
 		}
 	}

@@ -12,14 +12,17 @@ func (c *Core) Sites() api.Sites {
 	view := api.Sites{Sites: []api.Site{}, Lines: []api.Line{}}
 	graph, costs := c.graph(), c.routes().Cost
 	nodes := slices.DeleteFunc(c.shown(), func(n *node) bool { return costs[n.place] == routing.Far })
-	siteOf, count := c.numberSites(graph, nodes)
-	if count == 1 {
+	sites, siteOf := c.groupSites(graph, nodes)
+	if len(sites) == 1 && sites[0].Name == "" {
 		return view
 	}
-	view.Sites = make([]api.Site, count)
+	view.Sites = sites
 	for i, a := range nodes {
 		site := &view.Sites[siteOf[a.place]]
 		site.Nodes = append(site.Nodes, c.nameOf(a))
+		if a.stated.site == "" {
+			site.Inferred = append(site.Inferred, c.nameOf(a))
+		}
 		for _, b := range nodes[:i] {
 			cost := graph.Cost(a.place, b.place)
 			if cost == routing.Far || siteOf[a.place] == siteOf[b.place] {
@@ -39,7 +42,37 @@ func (c *Core) Sites() api.Sites {
 	return view
 }
 
-// numberSites returns the site of each place. The own one is 0, and has the nodes that are only slow for a moment.
+// groupSites divides each inferred site by what its nodes state. It returns the sites without their nodes, the own
+// one first, and the site of each place. Nodes without a statement join those beside them, if these all agree.
+func (c *Core) groupSites(graph *routing.Graph, nodes []*node) (sites []api.Site, siteOf []int) {
+	type group struct {
+		inferred int
+		name     string
+	}
+	inferred, count := c.numberSites(graph, nodes)
+	names := make([][]string, count)
+	for _, n := range nodes {
+		if i := inferred[n.place]; n.stated.site != "" && !slices.Contains(names[i], n.stated.site) {
+			names[i] = append(names[i], n.stated.site)
+		}
+	}
+	var groups []group
+	siteOf = make([]int, len(c.table.nodes))
+	for _, n := range append([]*node{c.self()}, nodes...) {
+		g := group{inferred[n.place], n.stated.site}
+		if len(names[g.inferred]) == 1 {
+			g.name = names[g.inferred][0]
+		}
+		if !slices.Contains(groups, g) {
+			groups = append(groups, g)
+			sites = append(sites, api.Site{Name: g.name, Slow: g.inferred != 0})
+		}
+		siteOf[n.place] = slices.Index(groups, g)
+	}
+	return sites, siteOf
+}
+
+// numberSites returns the inferred site of each place. The own one is 0, and has the nodes that are only slow for a moment.
 func (c *Core) numberSites(graph *routing.Graph, nodes []*node) (siteOf []int, count int) {
 	siteOf, count = make([]int, len(c.table.nodes)), 1
 	for _, n := range nodes {

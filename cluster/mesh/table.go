@@ -34,6 +34,8 @@ type node struct {
 	met        bool // there was a link
 	dial       dial
 	distance   distance
+	stated     statement
+	across     across
 	alive      alive
 	readmitAt  Time // when its admission by this node counts as lost; 0: none is missing
 	// lagsAt is since when it lacks commits that are here, and leadsAt the opposite; 0: it does not.
@@ -162,6 +164,7 @@ func (c *Core) ban(id storage.NodeID) {
 	t.entries.Remove(id)
 	c.dropRemoval(id)
 	c.setDistant(n, false)
+	c.setStatement(n, "")
 	n.entry, n.record, n.known, n.dial = nil, nil, false, dial{}
 	t.paths = nil
 	c.persist("known/"+id.String(), nil, false)
@@ -245,6 +248,7 @@ func (c *Core) learn(e *replicated.Entry, from *link) {
 	if e.Kind == replicated.KindCopy {
 		c.noteCopy(n, parseCopy(before))
 	}
+	c.noteStatement(n, e)
 	n.known = true
 	if from != nil {
 		from.said[e.Ref()] = e
@@ -299,7 +303,7 @@ func (c *Core) restoreState(p Persist) {
 		if c.restoreLegacy(p.Value) {
 			return
 		}
-	case kind == "known" && c.restoreDistant(key):
+	case kind == "known" && c.restoreDistant(key), kind == "known" && c.restoreStatement(key, p.Value):
 		return
 	case kind == "known":
 		id, err := storage.ParseNodeID(key)

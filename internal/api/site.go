@@ -5,19 +5,53 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
-// Sites is the response of GET network/sites. Both lists are empty in a mesh of one site.
+// Sites is the response of GET network/sites. Both lists are empty in a mesh of one site that nobody states.
 type Sites struct {
 	Sites []Site `json:"sites"` // that of this node first
 	Lines []Line `json:"lines"`
 }
 
-// Site is a group of reachable nodes with fast links between them.
+// Site is a group of reachable nodes with fast links between them, none of which states another site than the rest.
+// So a name appears twice if a slow line divides the nodes that state it.
 type Site struct {
-	Nodes []string `json:"nodes"`
+	Name     string   `json:"name,omitempty"` // as its nodes state it; empty if it is only inferred
+	Nodes    []string `json:"nodes"`
+	Inferred []string `json:"inferred,omitempty"` // those of Nodes that state no site
+	Slow     bool     `json:"slow"`               // only slow paths lead there from this node
+}
+
+// Stated returns the nodes that state the site.
+func (s Site) Stated() []string {
+	return slices.DeleteFunc(slices.Clone(s.Nodes), func(node string) bool { return slices.Contains(s.Inferred, node) })
+}
+
+// Source says for people what is stated of the site, and what is inferred.
+func (s Site) Source() string {
+	switch {
+	case s.Name == "":
+		return "inferred"
+	case len(s.Inferred) == 0:
+		return fmt.Sprintf("stated as %q", s.Name)
+	}
+	return fmt.Sprintf("stated as %q, inferred for %s", s.Name, words.List(s.Inferred))
+}
+
+// MaxSiteName is the longest name of a site, in bytes.
+const MaxSiteName = 64
+
+// CheckSiteName returns why a text cannot be stated as the name of a site.
+func CheckSiteName(name string) error {
+	unprintable := !utf8.ValidString(name) || strings.ContainsFunc(name, func(r rune) bool { return !unicode.IsPrint(r) })
+	if name == "" || len(name) > MaxSiteName || unprintable || name != strings.TrimSpace(name) {
+		return fmt.Errorf("want 1 to %d bytes of printable UTF-8, and no space at either end", MaxSiteName)
+	}
+	return nil
 }
 
 // Line is a link between two sites. From is the end that is nearer to this node.
@@ -38,6 +72,16 @@ type Backlog struct {
 	FileBytes   int64   `json:"file_bytes,omitempty"`
 	FilesMoving bool    `json:"files_moving,omitempty"` // a part of one has crossed in the last minutes
 	Time        float64 `json:"time_s"`                 // an estimate, for all of it
+}
+
+// Of returns the site of a node, or the zero value if no path leads to it.
+func (s Sites) Of(node string) Site {
+	for _, site := range s.Sites {
+		if slices.Contains(site.Nodes, node) {
+			return site
+		}
+	}
+	return Site{}
 }
 
 // Beyond reports whether a node is at another site than this one.
