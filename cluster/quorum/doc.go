@@ -6,7 +6,8 @@
 // # How it works
 //
 // The founder of the mesh is the first voter. The leader adds voters among the nodes with quick links to
-// all others: three in total, or five if the mesh is that large. It replaces those that stay away.
+// all others: three in total, or five if the mesh is that large. It replaces those that stay away. Where operators
+// have stated sites, the voters stay within the largest one.
 //
 // When a majority has stored a decision, the leader saves it as a commit of kind decision. So all nodes
 // get it in the same way as pages. A new leader first saves what the old one left.
@@ -21,10 +22,12 @@
 //  2. A decision that [Quorum.Decide] accepted reaches every node, unless a majority of the voters is
 //     lost.
 //  3. There are one, three or five voters, except while their number changes.
+//  4. The leader makes no change of voters after which those that can vote with it are no majority.
 //
 // # Goroutines
 //
-// [Open] starts one. A voter also runs those of Raft. [Quorum.Close] ends all of them and waits.
+// [Open] starts one. A voter also runs those of Raft, and one that sets the pace of heartbeats.
+// [Quorum.Close] ends all of them and waits.
 //
 // # Formats
 //

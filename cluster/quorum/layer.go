@@ -98,11 +98,8 @@ func (q *Quorum) dial(ctx context.Context, id string, purpose byte) (net.Conn, e
 	if err != nil {
 		return nil, err
 	}
-	if !q.cfg.Store.IsMember(node) {
-		return nil, fmt.Errorf("node %s is no longer a member", node.Short())
-	}
-	if q.cfg.Mesh.Detour(node) {
-		return nil, fmt.Errorf("no quick link leads to node %s", node.Short())
+	if err := q.checkVotes(node); err != nil {
+		return nil, err
 	}
 	q.connsMu.Lock()
 	last := q.silent[node]
@@ -151,12 +148,12 @@ func (q *Quorum) keep(node storage.NodeID, conn net.Conn) net.Conn {
 	return c
 }
 
-// pruneConns closes connections with nodes that are no longer members, and those for which a faster way exists.
+// pruneConns closes connections with nodes that can no longer vote with this one.
 func (q *Quorum) pruneConns() {
 	q.connsMu.Lock()
 	var unfit []*memberConn
 	for c, node := range q.conns {
-		if !q.cfg.Store.IsMember(node) || q.cfg.Mesh.Detour(node) {
+		if !q.CanVoteWith(node) {
 			unfit = append(unfit, c)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
@@ -39,8 +40,12 @@ type Mesh interface {
 
 // Config configures a Quorum.
 type Config struct {
-	Store  *storage.Store
-	Mesh   Mesh
+	Store *storage.Store
+	Mesh  Mesh
+	// Paths tells of slow lines and stated sites; *cluster.Node implements it. Nil means that there are none.
+	Paths interface {
+		PathTo(node storage.NodeID) mesh.Path
+	}
 	Dir    string // of Raft's log and votes
 	Logger *slog.Logger
 }
@@ -71,12 +76,13 @@ type Quorum struct {
 	silent  map[storage.NodeID]silence
 
 	// These are used by manage only.
-	seen  map[storage.NodeID]time.Time // when the leader could last reach a node
+	away  map[storage.NodeID]time.Time // since when the leader cannot reach a voter
 	unfit map[storage.NodeID]unfit
 	slow  map[storage.NodeID]time.Time // since when the link to a voter is slow
 
-	polled  time.Time // when mustTakeOver last asked the other nodes
-	lostLog bool      // damaged state was set aside, so this node has voted before
+	misplacedSince time.Time // this node leads, although another site should vote
+	polled         time.Time // when mustTakeOver last asked the other nodes
+	lostLog        bool      // damaged state was set aside, so this node has voted before
 }
 
 // manageEvery is how often a node looks after its part in the quorum.
@@ -85,7 +91,7 @@ const manageEvery = time.Second
 // Open takes up the part that this node had before, and looks after it. If it can't, the node goes on
 // without; see [Quorum.Suspended].
 func Open(cfg Config) (*Quorum, error) {
-	q := &Quorum{cfg: cfg, log: cfg.Logger, self: cfg.Store.Node(), notify: func() {}, askers: make(map[string]*asker), asked: make(map[storage.Hash]int), unfit: make(map[storage.NodeID]unfit), slow: make(map[storage.NodeID]time.Time), conns: make(map[*memberConn]storage.NodeID), silent: make(map[storage.NodeID]silence)}
+	q := &Quorum{cfg: cfg, log: cfg.Logger, self: cfg.Store.Node(), notify: func() {}, askers: make(map[string]*asker), asked: make(map[storage.Hash]int), unfit: make(map[storage.NodeID]unfit), conns: make(map[*memberConn]storage.NodeID), silent: make(map[storage.NodeID]silence)}
 	if q.log == nil {
 		q.log = slog.New(slog.DiscardHandler)
 	}
@@ -166,6 +172,13 @@ func (q *Quorum) manage() {
 			q.finishCatchUp(v)
 		}
 	}
+}
+
+func (q *Quorum) pathTo(node storage.NodeID) mesh.Path {
+	if q.cfg.Paths == nil {
+		return mesh.Path{Next: node}
+	}
+	return q.cfg.Paths.PathTo(node)
 }
 
 func (q *Quorum) current() *voter {
@@ -252,7 +265,7 @@ func (q *Quorum) lead(v *voter) error {
 		if err := v.raft.Barrier(decideTime).Error(); err != nil {
 			return err
 		}
-		q.seen = nil
+		q.away, q.slow, q.misplacedSince = nil, nil, time.Time{}
 	}
 	for _, e := range v.state.open() {
 		if err := q.publish(&e); err != nil {

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -25,17 +26,18 @@ type voter struct {
 	id    format.QuorumID // the quorum in which it votes
 	raft  *raft.Raft
 	layer *layer
-	net   *raft.NetworkTransport
+	net   *quietTransport
 	db    *table.Table
 	state *state
 
 	logs       *raftStore
 	snapshots  raft.SnapshotStore
-	verified   time.Time   // when manage last verified the snapshot
-	catchingUp atomic.Bool // see catchingUpKey
+	pacing     sync.WaitGroup // ends when layer is closed
+	verified   time.Time      // when manage last verified the snapshot
+	catchingUp atomic.Bool    // see catchingUpKey
 }
 
-// The settings of Raft. A new leader is there two to three seconds after the old one has died.
+// The settings of Raft. quiet.go says how an idle quorum departs from them.
 const (
 	electionTime = time.Second
 	leaseTime    = 500 * time.Millisecond
@@ -120,7 +122,7 @@ func (q *Quorum) start(id format.QuorumID, how startMode) (_ *voter, err error) 
 		return nil, err
 	}
 	v.state.kept.Last = v.id.First - 1
-	v.net = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{Stream: v.layer, MaxPool: connections, Timeout: decideTime, Logger: log})
+	v.net = newQuietTransport(&raft.NetworkTransportConfig{Stream: v.layer, MaxPool: connections, Timeout: decideTime, Logger: log})
 	cfg := raft.DefaultConfig()
 	cfg.LocalID, cfg.Logger, cfg.NoLegacyTelemetry = raft.ServerID(q.self.String()), log, true
 	cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLeaseTimeout = electionTime, electionTime, leaseTime
@@ -135,6 +137,7 @@ func (q *Quorum) start(id format.QuorumID, how startMode) (_ *voter, err error) 
 	if v.raft, err = raft.NewRaft(cfg, v.state, v.logs, v.logs, v.snapshots, v.net); err != nil {
 		return nil, errors.Join(err, v.net.Close())
 	}
+	v.pacing.Go(func() { q.pace(v) })
 	return v, nil
 }
 
@@ -180,6 +183,7 @@ func (q *Quorum) stopVoting() error {
 		return nil
 	}
 	q.voter, q.leads, q.unnamedSince = nil, false, time.Time{}
+	defer v.pacing.Wait()
 	return errors.Join(v.raft.Shutdown().Error(), v.net.Close(), v.layer.Close(), v.db.Close())
 }
 

@@ -1,0 +1,137 @@
+package quorum
+
+import (
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/erwik/erwik/cluster/replicated"
+)
+
+// An idle leader of hashicorp/raft sends each follower nine requests a second that say nothing new. That rate follows
+// from its lease, which cannot change while Raft runs, and must suit followers of older releases. So the transport
+// leaves most of these requests out, and repeats the follower's last answer to Raft.
+//
+// That is safe: a request without entries commits nothing, and no read relies on the lease. A leader that is cut off
+// merely steps down quietEvery later.
+
+// QuietCapability says that a node waits for the rare heartbeats of an idle leader. It is never activated.
+const QuietCapability = "quiet"
+
+const (
+	// quietEvery is the time between two heartbeats of an idle leader.
+	quietEvery = 2 * time.Second
+	// quietTimeout is how long a follower waits for one.
+	quietTimeout = quietEvery + electionTime
+	// paceEvery is how often a voter looks which of the two paces holds. A follower must notice a quiet leader
+	// within electionTime, and a new leader must be back at Raft's own pace within leaseTime.
+	paceEvery = leaseTime / 2
+)
+
+// quietTransport is Raft's transport. While it is quiet, it sends a follower nothing that it has just confirmed.
+type quietTransport struct {
+	*raft.NetworkTransport
+	quiet atomic.Bool
+
+	mu        sync.Mutex
+	confirmed map[raft.ServerID]confirmation
+}
+
+// confirmation is the last successful exchange with a follower.
+type confirmation struct {
+	at       time.Time // when the request left
+	position position  // of the last request of that term that was no mere heartbeat
+	response raft.AppendEntriesResponse
+}
+
+// position is all that a request without entries says besides its term. It is zero in a heartbeat.
+type position struct{ index, term, committed uint64 }
+
+func newQuietTransport(cfg *raft.NetworkTransportConfig) *quietTransport {
+	cfg.MaxRPCsInFlight = 1 // a pipeline would bypass AppendEntries, and decisions are made one by one anyway
+	return &quietTransport{NetworkTransport: raft.NewNetworkTransportWithConfig(cfg), confirmed: map[raft.ServerID]confirmation{}}
+}
+
+// AppendEntries implements raft.Transport.
+func (t *quietTransport) AppendEntries(id raft.ServerID, to raft.ServerAddress, request *raft.AppendEntriesRequest, response *raft.AppendEntriesResponse) error {
+	at := position{request.PrevLogEntry, request.PrevLogTerm, request.LeaderCommitIndex}
+	heartbeat := at == position{} && len(request.Entries) == 0
+	t.mu.Lock()
+	last := t.confirmed[id]
+	t.mu.Unlock()
+	repeats := len(request.Entries) == 0 && request.Term == last.response.Term && (heartbeat || at == last.position)
+	if repeats && t.quiet.Load() && time.Since(last.at) < quietEvery {
+		*response = last.response
+		return nil
+	}
+
+	sent := time.Now()
+	err := t.NetworkTransport.AppendEntries(id, to, request, response)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if err != nil || !response.Success {
+		delete(t.confirmed, id)
+		return err
+	}
+	if last = t.confirmed[id]; heartbeat && last.response.Term == response.Term {
+		at = last.position
+	}
+	t.confirmed[id] = confirmation{at: sent, position: at, response: *response}
+	return nil
+}
+
+// pace keeps a leader quiet while all members of Raft support that, and a follower patient while its leader does.
+// It returns when the voter stops.
+func (q *Quorum) pace(v *voter) {
+	next := time.NewTimer(paceEvery)
+	defer next.Stop()
+	for {
+		select {
+		case <-v.layer.closed:
+			return
+		case <-next.C:
+		}
+		state, members, supports := v.raft.State(), v.members(), q.quietNodes()
+		alone := state == raft.Leader && len(members) == 1
+		older := slices.ContainsFunc(members, func(m member) bool { return !supports[m.id] })
+		v.net.quiet.Store(state == raft.Leader && !alone && !older)
+		if alone { // it has no heartbeats, and should let the machine sleep
+			next.Reset(quietEvery)
+		} else {
+			next.Reset(paceEvery)
+		}
+
+		// Raft's own timer would take up to three timeouts to notice a silent leader. A shorter timeout makes it look
+		// at once. So it does as soon as the mesh has lost the leader, and with it its capabilities.
+		_, leader := v.raft.LeaderWithID()
+		timeout := electionTime
+		if state == raft.Follower && supports[string(leader)] && time.Since(v.raft.LastContact()) < quietTimeout {
+			timeout = quietTimeout
+		}
+		if err := v.setTimeout(timeout); err != nil {
+			q.log.Error("set how long to wait for the leader", "err", err)
+		}
+	}
+}
+
+// quietNodes returns the reachable nodes that announce QuietCapability, by their names in Raft.
+func (q *Quorum) quietNodes() map[string]bool {
+	nodes := map[string]bool{}
+	for _, e := range q.cfg.Mesh.List(replicated.KindCapabilities) {
+		nodes[e.Owner.String()] = slices.Contains(strings.Fields(string(e.Value)), QuietCapability)
+	}
+	return nodes
+}
+
+func (v *voter) setTimeout(timeout time.Duration) error {
+	cfg := v.raft.ReloadableConfig()
+	if cfg.HeartbeatTimeout == timeout {
+		return nil
+	}
+	cfg.HeartbeatTimeout, cfg.ElectionTimeout = timeout, timeout
+	return v.raft.ReloadConfig(cfg)
+}
