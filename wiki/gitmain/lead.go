@@ -36,12 +36,15 @@ func (m *Main) lead() time.Duration {
 	tip, _ := m.repo.Tip()
 	d := &format.Decision{Quorum: quorum, Number: m.number + 1, After: tip, Time: m.cfg.Clock().Unix(), Rules: m.cfg.Rules}
 	waits := time.Minute
+	began := m.cfg.Clock()
 	if pushed == nil {
+		m.noteFarPushes()
 		if d.Push, waits = m.nextRequest(); d.Push != nil {
 			d.Time, d.Rules = 0, 0
+			m.turn = turn{reset: began}
 			return m.decide(d)
 		}
-		if m.isHeld() {
+		if m.isHeld() || m.isFarPushesTurn() {
 			return retryEvery
 		}
 		if due := m.due(); due > 0 {
@@ -56,6 +59,7 @@ func (m *Main) lead() time.Duration {
 		return time.Second
 	}
 	if len(d.Logs) > 0 {
+		m.turn = turn{reset: began}
 		return m.decide(d)
 	}
 	if pushed != nil { // the voters will have the edits of the push in a moment

@@ -59,6 +59,8 @@ type Config struct {
 	Readers *scoped.Readers
 	// Copying returns the progress of a copy, during which decisions wait, or nil. Nil: the node never copies.
 	Copying func() *api.Copy
+	// OtherSite reports whether a node stands at another site, so that its pushes need a turn. Nil: none does.
+	OtherSite func(storage.NodeID) bool
 }
 
 // Main is the branch main on this node.
@@ -82,8 +84,9 @@ type Main struct {
 	behind     bool            // there are more edits than fit into a decision
 	atAuthor   bool            // it ended where the author changes
 	remade     bool            // main was made again, because this node had computed another commit
-	stuckSince time.Time       // since when this node leads a quorum that can't go on
-	saved      struct {        // the last push whose edits were saved, and the ends of their logs
+	turn       turn
+	stuckSince time.Time // since when this node leads a quorum that can't go on
+	saved      struct {  // the last push whose edits were saved, and the ends of their logs
 		tip  storage.Hash
 		ends map[storage.LogID]uint64
 	}
@@ -115,6 +118,7 @@ type Main struct {
 // request is a push that waits for a decision of this node.
 type request struct {
 	push format.Push
+	from storage.NodeID
 	at   time.Time
 }
 
@@ -254,7 +258,7 @@ func (m *Main) committed(all []storage.Committed) {
 		case c.Kind == storage.KindPush:
 			tip, err := storage.ParseHash(path.Base(c.Path)) // watchers get invalid commits, too
 			if err == nil && !c.Hidden && c.Path == format.PushPath(tip) {
-				m.requests = append(m.requests[max(len(m.requests)-maxRequests+1, 0):], request{format.Push{Tip: tip, Pack: c.Hash}, m.cfg.Clock()})
+				m.requests = append(m.requests[max(len(m.requests)-maxRequests+1, 0):], request{format.Push{Tip: tip, Pack: c.Hash}, c.Log.Node, m.cfg.Clock()})
 				urgent = true
 			}
 		case c.Kind == storage.KindBan:

@@ -135,6 +135,7 @@ func (s *single) Requested(tip storage.Hash) bool {
 
 // wiki is a wiki with the branch main behind an HTTP server.
 type wiki struct {
+	far    atomic.Bool // pushes count as those of another site
 	t      testing.TB
 	store  *storage.Store
 	pages  *page.Service
@@ -160,8 +161,9 @@ func newWikiAt(t testing.TB, clock func() time.Time) *wiki {
 	w.quorum = &single{store: w.store, asked: map[storage.Hash]bool{}, id: format.QuorumID{Term: 1, First: 1, Founder: w.store.Node()}}
 	w.main, err = Open(Config{
 		Store: w.store, Pages: w.pages, Quorum: w.quorum, Dir: t.TempDir(), Rules: merge.RulesVersion,
-		Clock:  func() time.Time { return clock().Add(time.Duration(w.quorum.wishes.Load()) * wantedEvery) },
-		Logger: slog.New(slog.NewTextHandler(os.Stderr, nil)),
+		Clock:     func() time.Time { return clock().Add(time.Duration(w.quorum.wishes.Load()) * wantedEvery) },
+		OtherSite: func(storage.NodeID) bool { return w.far.Load() },
+		Logger:    slog.New(slog.NewTextHandler(os.Stderr, nil)),
 	})
 	if err != nil {
 		t.Fatal(err)
