@@ -45,6 +45,7 @@ services:
     environment:
       <<: *secret
       ERWIK_NAME: a1
+      ERWIK_MESH_SITE: a
       ERWIK_LISTEN: ":8011"
       ERWIK_NODE: http://localhost:8011
       ERWIK_ADVERTISE: site-a:8011
@@ -57,6 +58,7 @@ services:
     environment:
       <<: *secret
       ERWIK_NAME: a2
+      ERWIK_MESH_SITE: a
       ERWIK_LISTEN: ":8012"
       ERWIK_NODE: http://localhost:8012
       ERWIK_ADVERTISE: site-a:8012
@@ -71,6 +73,7 @@ services:
     environment:
       <<: *secret
       ERWIK_NAME: b1
+      ERWIK_MESH_SITE: b
       ERWIK_LISTEN: ":8013"
       ERWIK_NODE: http://localhost:8013
       ERWIK_ADVERTISE: site-b:8013
@@ -84,6 +87,7 @@ services:
     environment:
       <<: *secret
       ERWIK_NAME: b2
+      ERWIK_MESH_SITE: b
       ERWIK_LISTEN: ":8014"
       ERWIK_NODE: http://localhost:8014
       ERWIK_ADVERTISE: site-b:8014

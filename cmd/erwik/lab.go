@@ -28,6 +28,7 @@ With --keep, the nodes run until Ctrl-C. Control them from another terminal:
 erwik lab cut e1-e3, mend e1-e3, kill e2, start e2, list.`,
 		Example: `  erwik lab --throttle e1-e3=2kbps
   erwik lab --nodes 4 --throttle e1,e2-e3,e4=2kbps
+  erwik lab --nodes 4 --mesh-site e1,e2=town --mesh-site e3,e4=village
   erwik lab --nodes 5 --saves 5 --keep
   erwik lab cut e1-e2`,
 		Args: onlyCommands,
@@ -52,6 +53,7 @@ erwik lab cut e1-e3, mend e1-e3, kill e2, start e2, list.`,
 	f := c.Flags()
 	f.IntVar(&o.Nodes, "nodes", 3, "number of nodes")
 	f.StringArrayVar(&o.Throttle, "throttle", nil, "speed of a link, such as e1-e3=2kbps, or of a line, such as e1,e2-e3=2kbps; repeatable")
+	f.StringArrayVar(&o.Sites, "mesh-site", nil, "nodes and the site that they state, such as e1,e2=town; repeatable")
 	f.IntVar(&o.Saves, "saves", 15, "number of pages to save on e1")
 	f.DurationVar(&o.Every, "every", time.Second, "time between saves; 200ms if no link is throttled")
 	f.BoolVar(&o.Keep, "keep", false, "keep the nodes running until Ctrl-C")

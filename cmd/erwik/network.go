@@ -122,11 +122,16 @@ func printSites(w io.Writer, sites api.Sites) {
 		fmt.Fprintln(w, "All reachable nodes are at one site.")
 		return
 	}
-	fmt.Fprintln(w, "SITE\tNODES")
-	where := "here"
-	for _, site := range sites.Sites {
-		fmt.Fprintf(w, "%s\t%s\n", where, strings.Join(site.Nodes, ", "))
-		where = "behind a line"
+	fmt.Fprintln(w, "SITE\tNODES\tSOURCE")
+	for i, site := range sites.Sites {
+		where := "behind a line"
+		if i == 0 {
+			where = "here"
+		}
+		fmt.Fprintf(w, "%s\t%s\t%s\n", where, strings.Join(site.Nodes, ", "), site.Source())
+	}
+	if len(sites.Lines) == 0 {
+		return
 	}
 	fmt.Fprintln(w, "\nLINE\tRATE\tWAITING")
 	for _, l := range sites.Lines {

@@ -34,7 +34,9 @@ func (s *settings) flags(f *pflag.FlagSet) {
 	f.StringVar(&s.Advertise, "advertise", "", "HOST:PORT at which other nodes reach this one (default: detected)")
 	f.StringVar(&s.Data, "data", "", "data directory (default: "+defaultData(os.Getenv)+")")
 	f.StringVar(&s.Name, "name", "", "name of this node (default: name of the machine)")
-	f.StringVar(&s.Site, "site", "", "name of the wiki")
+	f.StringVar(&s.Site, "site", "", "name of the wiki, as readers see it; for where this node stands, see --mesh-site")
+	f.StringVar(&s.MeshSite, "mesh-site", "",
+		"where this node stands, such as an office; one link joins two sites. The wiki's name is --site (default: inferred)")
 	f.StringArrayVar(&s.Join, "join", nil, "HOST:PORT of a node to join; repeatable; harmless after the join")
 	f.StringVar(&s.Token, "token", "", "join token that \"erwik token\" printed on the other node")
 	f.StringVar(&s.tokenFile, "token-file", "", "file with the join token; hides it from the process list")

@@ -121,11 +121,13 @@ func (h *Handler) describeNodes(show *web.Mesh, nodes []meshNode) {
 		case !n.reached():
 			row.State = web.State{Class: "warn", Text: h.Lang.T("Not reachable")}
 			away = append(away, n.Name)
-		case show.Sites.Beyond(n.Name):
+		case show.Sites.Of(n.Name).Slow:
 			row.Text = h.Lang.T("Behind a slow line")
 		case n.behind > 0:
 			row.State = web.State{Class: "warn", Text: h.Lang.T("Still needs %d edits", n.behind)}
 			late = append(late, n.Name)
+		case show.Sites.Beyond(n.Name):
+			row.Text = h.Lang.T("At another site")
 		default:
 			row.Text = h.Lang.T("In sync")
 		}

@@ -17,7 +17,7 @@ type Mesh struct {
 	// OtherRules names the nodes that merge pages by other rules than this one.
 	OtherRules string
 	Nodes      []MeshNode
-	Sites      api.Sites    // empty without a slow line
+	Sites      api.Sites    // empty without a slow line or a stated site
 	Folders    []DiskFolder // kept equal to the wiki by this node
 	GitURL     string       // of the wiki as a git repository
 	GitProblem string       // why clones get no new edits, or empty

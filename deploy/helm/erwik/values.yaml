@@ -3,6 +3,8 @@ image: ""
 imagePullSecrets: []
 
 replicas: 3
+# Where these pods stand (--mesh-site), if a slow or metered line leads to other nodes of the mesh.
+meshSite: ""
 # Further flags of `erwik serve`, such as ["--site=Our wiki"].
 args: []
 # Further variables, volumes and mounts of the container, in the form of Kubernetes.

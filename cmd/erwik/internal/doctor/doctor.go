@@ -84,7 +84,7 @@ func (n *Node) Diagnose(ctx context.Context) *api.Report {
 	r.Findings = append(r.Findings, n.capabilityFindings()...)
 	r.Findings = append(r.Findings, n.Features...)
 	for i := range h.Peers {
-		report := n.neighborReport(&h.Peers[i], sites.Beyond(h.Peers[i].Name))
+		report := n.neighborReport(&h.Peers[i], placeOf(h.Peers[i].Name, sites))
 		noteReplaced(&report, n.successorOf(&h.Peers[i], &h))
 		if strings.Contains(report.Do, "network forget") {
 			if warning := n.ForgetWarning(h.Peers[i].ID); warning != "" {
@@ -103,13 +103,13 @@ func (n *Node) Diagnose(ctx context.Context) *api.Report {
 }
 
 // neighborReport prefers a measured clock to the estimate from the node's last save, which may be outdated.
-func (n *Node) neighborReport(p *cluster.PeerHealth, beyondLine bool) api.NeighborReport {
+func (n *Node) neighborReport(p *cluster.PeerHealth, at place) api.NeighborReport {
 	ahead, measured := n.ClockAhead(p.ID)
 	if !measured {
-		return neighborFinding(p, beyondLine)
+		return neighborFinding(p, at)
 	}
 	p.ClockAhead = 0
-	r := neighborFinding(p, beyondLine)
+	r := neighborFinding(p, at)
 	r.Clock, r.ClockBehind = max(0, ahead).Seconds(), max(0, -ahead).Seconds()
 	return r
 }

@@ -25,20 +25,20 @@ func TestStallsNeedAction(t *testing.T) {
 		{mesh.Health{State: mesh.StateUnreachable, GoneFor: 60}, api.LevelAct, "unreachable for 1m0s"},
 		{mesh.Health{State: mesh.StateUnreachable, Outdated: true}, api.LevelAct, "version mismatch"},
 	} {
-		if got := neighborFinding(&cluster.PeerHealth{Health: c.peer}, false); got.Level != c.level || !strings.Contains(got.Text, c.text) {
+		if got := neighborFinding(&cluster.PeerHealth{Health: c.peer}, atThisSite); got.Level != c.level || !strings.Contains(got.Text, c.text) {
 			t.Errorf("got %+v, want %s and %q", got.Finding, c.level, c.text)
 		}
 	}
 	lost := cluster.PeerHealth{Health: mesh.Health{State: mesh.StateAlive}, LostAdmission: cluster.Incident{What: "refused", At: time.Now()}}
-	if got := neighborFinding(&lost, false); got.Level != api.LevelAct || !strings.Contains(got.Text, "lost its admission") || !strings.HasSuffix(got.Text, ": refused") {
+	if got := neighborFinding(&lost, atThisSite); got.Level != api.LevelAct || !strings.Contains(got.Text, "lost its admission") || !strings.HasSuffix(got.Text, ": refused") {
 		t.Errorf("lost admission: %+v", got.Finding)
 	}
 	refusing := cluster.PeerHealth{Health: mesh.Health{State: mesh.StateUnreachable}, Trouble: cluster.Incident{Err: cause.ErrTurnedAway, At: time.Now()}}
-	if got := neighborFinding(&refusing, false); !strings.Contains(got.Do, "erwik network bans") {
+	if got := neighborFinding(&refusing, atThisSite); !strings.Contains(got.Do, "erwik network bans") {
 		t.Errorf("a neighbor that has just begun to refuse this node: %+v", got.Finding)
 	}
 	refusing.Trouble.Err = cause.ErrOtherKey
-	if got := neighborFinding(&refusing, false); got.Level != api.LevelAct || !strings.Contains(got.Do, "erwik token") {
+	if got := neighborFinding(&refusing, atThisSite); got.Level != api.LevelAct || !strings.Contains(got.Do, "erwik token") {
 		t.Errorf("another key at a neighbor's address: %+v", got.Finding)
 	}
 	if got := stallFindings(&cluster.Health{FilesStalled: time.Minute}); len(got) != 1 || got[0].Level != api.LevelAct {

@@ -69,23 +69,24 @@ func (n *Node) leaderlessFinding(peers []cluster.PeerHealth) api.Finding {
 	for _, id := range voters {
 		if !slices.Contains(reachable, id) {
 			away = append(away, n.NameOf(id))
-		} else if n.Member.PathTo(id).Distant {
+		} else if !n.Quorum.CanVoteWith(id) {
 			distant = append(distant, n.NameOf(id))
 		}
 	}
+	mayLeadThere := 2*len(distant) > len(voters) || len(distant) > 0 && len(n.Quorum.Status().Voters) == 0
 	switch waited := n.Quorum.Leaderless(); {
 	case len(away) > 0 && n.Quorum.IsLost():
 		return advise(api.LevelAct, "git", "clones get no new edits, because nodes that agree on the history can't be reached: "+strings.Join(away, ", "),
 			lostVotersAdvice(peers, n.Store.DiskFull()))
 
-	case waited > electionTolerance && len(distant) > 0 && waited < lineElectionTolerance:
+	case waited > electionTolerance && mayLeadThere && waited < lineElectionTolerance:
 		return advise(api.LevelNote, "git", "a leader for the history is being elected, or its word has yet to cross a slow line",
 			"wait a few minutes")
 
 	case waited > electionTolerance && len(distant) > 0:
 		return advise(api.LevelAct, "git", "clones get no new edits: the history has had no leader for "+words.Duration(waited)+
 			", and these voters cannot vote across a slow line: "+strings.Join(distant, ", "),
-			"at the site that is to decide, "+recoverAdvice(n.Store.DiskFull()))
+			"on one node of the site that is to decide, "+recoverAdvice(n.Store.DiskFull()))
 
 	case waited > electionTolerance:
 		return advise(api.LevelAct, "git", "clones get no new edits: the nodes that agree on the history run, but have had no leader for "+words.Duration(waited),

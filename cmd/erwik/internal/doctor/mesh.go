@@ -125,7 +125,7 @@ func alarmFinding(a cluster.Alarm) api.Finding {
 }
 
 // neighborFinding reports the state of another node.
-func neighborFinding(p *cluster.PeerHealth, beyondLine bool) api.NeighborReport {
+func neighborFinding(p *cluster.PeerHealth, at place) api.NeighborReport {
 	r := api.NeighborReport{ID: p.ID.String(), Name: p.Name, Link: p.Link, Addresses: p.Addresses, Reachable: p.State == mesh.StateAlive,
 		Lacks: p.Lacks, LacksFor: p.LacksFor, Has: p.Leads, HasFor: p.LeadsFor, AsOf: p.GoneFor, Clock: p.ClockAhead.Seconds()}
 	r.Finding = api.Finding{Level: api.LevelOK, About: "node " + p.Name}
@@ -135,7 +135,7 @@ func neighborFinding(p *cluster.PeerHealth, beyondLine bool) api.NeighborReport 
 		r.LastError, r.ErrorAge = p.Trouble.What, time.Since(p.Trouble.At).Seconds()
 	}
 	switch {
-	case p.State == mesh.StateAlive && beyondLine:
+	case p.State == mesh.StateAlive && at == behindSlowLine:
 		describeBeyond(&r, p)
 	case p.State == mesh.StateAlive && p.Via == "":
 		r.Text = fmt.Sprintf("reachable, link %s, %.1f ms; %s", p.Link, 1000*p.RTT, balance(&r))
@@ -143,6 +143,9 @@ func neighborFinding(p *cluster.PeerHealth, beyondLine bool) api.NeighborReport 
 		r.Level = api.LevelNote
 		r.Text = fmt.Sprintf("reachable, link %s, but faster via %s; %s", p.Link, p.Via, balance(&r))
 		r.Do = "see  erwik network links"
+	case p.State == mesh.StateAlive && at == atOtherSite: // it needs no link of its own
+		r.LastError, r.ErrorAge = "", 0
+		r.Text = "reachable at another site, via " + p.Via
 	case p.State == mesh.StateAlive:
 		r.Level = api.LevelNote
 		r.Text = "reachable only via " + p.Via // what it holds is known to its neighbors only
@@ -159,7 +162,7 @@ func neighborFinding(p *cluster.PeerHealth, beyondLine bool) api.NeighborReport 
 		}
 	}
 	lags := api.Seconds(max(p.LacksFor, p.LeadsFor)) > lagTolerance
-	if r.Reachable && r.Level == api.LevelOK && lags && !beyondLine {
+	if r.Reachable && r.Level == api.LevelOK && lags && at == atThisSite {
 		r.Level, r.Do = api.LevelNote, "if this does not change, check the network between them:  erwik network links"
 	}
 	noteStall(&r, p)

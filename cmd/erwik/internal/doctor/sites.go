@@ -26,18 +26,68 @@ func siteFindings(sites api.Sites, older []string) (all []api.Finding) {
 	if len(sites.Sites) == 0 {
 		return nil
 	}
-	lists := api.Map(sites.Sites, func(s api.Site) string { return words.List(s.Nodes) })
-	text := fmt.Sprintf("here: %s; behind a slow line: %s", lists[0], strings.Join(lists[1:], "; behind another: "))
-	all = append(all, advise(api.LevelOK, "sites", text, ""))
+	all = append(all, advise(api.LevelOK, "sites", describeSites(sites), ""))
 	for _, l := range sites.Lines {
 		text := fmt.Sprintf("%s to %s, %s. Waiting for %[2]s: %[4]s. Waiting for %[1]s: %[5]s",
 			l.From, l.To, l.Rate(), l.Out.Describe(), l.In.Describe())
 		all = append(all, advise(api.LevelOK, "line", text, ""))
 	}
-	if len(older) > 0 {
+	all = append(all, statementFindings(sites)...)
+	if len(older) > 0 && hasSlowLine(sites) {
 		all = append(all, advise(api.LevelNote, "line",
 			"these nodes run an older release, which floods a slow line with connection attempts: "+words.List(older),
 			"upgrade them, those at the far site first; see docs/UPGRADING.md"))
+	}
+	return all
+}
+
+func hasSlowLine(sites api.Sites) bool {
+	return slices.ContainsFunc(sites.Sites, func(s api.Site) bool { return s.Slow })
+}
+
+func describeSites(sites api.Sites) string {
+	var parts []string
+	for i, site := range sites.Sites {
+		where := "at another site"
+		switch {
+		case i == 0:
+			where = "here"
+		case site.Slow && sites.Sites[i-1].Slow:
+			where = "behind another"
+		case site.Slow:
+			where = "behind a slow line"
+		}
+		part := where + ": " + words.List(site.Nodes)
+		if site.Name != "" {
+			part += " (" + site.Source() + ")"
+		}
+		parts = append(parts, part)
+	}
+	return strings.Join(parts, "; ")
+}
+
+// statementFindings names the nodes that should state a site, and the statements that seem to be wrong.
+func statementFindings(sites api.Sites) (all []api.Finding) {
+	var unstated []string
+	for i, site := range sites.Sites {
+		unstated = append(unstated, site.Inferred...)
+		j := slices.IndexFunc(sites.Sites[:i], func(s api.Site) bool { return s.Name != "" && strings.EqualFold(s.Name, site.Name) })
+		if j < 0 {
+			continue
+		}
+		other := sites.Sites[j]
+		text := fmt.Sprintf("a slow line lies between nodes that state the site %q: %s on one side, %s on the other",
+			site.Name, words.List(other.Stated()), words.List(site.Stated()))
+		if other.Name != site.Name {
+			text = fmt.Sprintf("%q (%s) and %q (%s) count as two sites",
+				other.Name, words.List(other.Stated()), site.Name, words.List(site.Stated()))
+		}
+		all = append(all, advise(api.LevelNote, "sites", text, "correct --mesh-site, so that each side of a line has one name of its own"))
+	}
+	if len(unstated) > 0 && len(sites.Sites) > 1 {
+		all = append(all, advise(api.LevelNote, "sites",
+			"edits can stall for minutes when a line slows down, because these nodes state no site: "+words.List(unstated),
+			"start each with  --mesh-site NAME , with one name for each side of the line; see docs/MESH.md"))
 	}
 	return all
 }
@@ -56,12 +106,12 @@ func (n *Node) olderNodes() (names []string) {
 // allowForLines clears the stalls that a working line explains.
 func allowForLines(h *cluster.Health, sites api.Sites) {
 	moving := slices.ContainsFunc(sites.Lines, func(l api.Line) bool { return l.In != nil && l.In.FilesMoving })
-	if moving || len(sites.Lines) > 0 && h.FilesStalled < lineTolerance {
+	if moving || hasSlowLine(sites) && h.FilesStalled < lineTolerance {
 		h.FilesStalled = 0
 	}
 	for i := range h.Peers {
 		p := &h.Peers[i]
-		if !sites.Beyond(p.Name) {
+		if !sites.Of(p.Name).Slow {
 			continue
 		}
 		if api.Seconds(p.StalledIn) < lineTolerance {
@@ -71,6 +121,25 @@ func allowForLines(h *cluster.Health, sites api.Sites) {
 			p.StalledOut = 0
 		}
 	}
+}
+
+// place says where another node stands.
+type place int
+
+const (
+	atThisSite place = iota
+	atOtherSite
+	behindSlowLine
+)
+
+func placeOf(node string, sites api.Sites) place {
+	switch site := sites.Of(node); {
+	case site.Slow:
+		return behindSlowLine
+	case sites.Beyond(node) && site.Name != "" && sites.Sites[0].Name != "":
+		return atOtherSite
+	}
+	return atThisSite
 }
 
 // describeBeyond is the report about a reachable node behind a line. It needs no link of its own.

@@ -13,7 +13,7 @@ import (
 
 func twoSites(in api.Backlog) api.Sites {
 	return api.Sites{
-		Sites: []api.Site{{Nodes: []string{"e1", "e2"}}, {Nodes: []string{"e3", "e4"}}},
+		Sites: []api.Site{{Nodes: []string{"e1", "e2"}}, {Nodes: []string{"e3", "e4"}, Slow: true}},
 		Lines: []api.Line{{From: "e1", To: "e3", Speed: 250, Out: &api.Backlog{Commits: 2, Time: 5}, In: &in}},
 	}
 }
@@ -47,7 +47,7 @@ func TestLineIsNoFault(t *testing.T) {
 	h := health(time.Hour)
 	allowForLines(h, twoSites(api.Backlog{FilesMoving: true}))
 	for _, p := range h.Peers {
-		if got := neighborFinding(&p, true); got.Level != api.LevelOK || got.Do != "" || got.LastError != "" {
+		if got := neighborFinding(&p, behindSlowLine); got.Level != api.LevelOK || got.Do != "" || got.LastError != "" {
 			t.Errorf("%+v", got)
 		}
 	}
@@ -57,7 +57,37 @@ func TestLineIsNoFault(t *testing.T) {
 
 	h = health(3 * time.Hour)
 	allowForLines(h, twoSites(api.Backlog{}))
-	if len(stallFindings(h)) != 1 || neighborFinding(&h.Peers[0], true).Level != api.LevelAct {
+	if len(stallFindings(h)) != 1 || neighborFinding(&h.Peers[0], behindSlowLine).Level != api.LevelAct {
 		t.Errorf("the line excuses a standstill of hours: %+v", h)
+	}
+}
+
+func TestStatementFindings(t *testing.T) {
+	stated := func(name, node string, slow bool) api.Site {
+		return api.Site{Name: name, Nodes: []string{node}, Slow: slow}
+	}
+	here := stated("town", "e1", false)
+	for want, other := range map[string]api.Site{
+		"[]": stated("village", "e2", true),
+		"state no site: e2 start each with  --mesh-site NAME": {Nodes: []string{"e2"}, Inferred: []string{"e2"}, Slow: true},
+		`the site "town": e1 on one side, e2 on the other`:    stated("town", "e2", true),
+		`"town" (e1) and "Town" (e2) count as two sites`:      stated("Town", "e2", false),
+	} {
+		if got := fmt.Sprint(statementFindings(api.Sites{Sites: []api.Site{here, other}})); !strings.Contains(got, want) {
+			t.Errorf("want %q in %s", want, got)
+		}
+	}
+}
+
+func TestFastLineNeedsNoLinkAndExcusesNoStall(t *testing.T) {
+	sites := twoSites(api.Backlog{})
+	sites.Sites[0].Name, sites.Sites[1].Name, sites.Sites[1].Slow = "town", "village", false
+	relayed := cluster.PeerHealth{Health: mesh.Health{Name: "e4", State: mesh.StateAlive, Link: "down", Via: "e3"}}
+	if got := neighborFinding(&relayed, placeOf("e4", sites)); got.Level != api.LevelOK || got.Do != "" {
+		t.Errorf("%+v", got)
+	}
+	h := &cluster.Health{FilesStalled: 10 * time.Minute}
+	if allowForLines(h, sites); h.FilesStalled == 0 {
+		t.Error("the stall is excused")
 	}
 }

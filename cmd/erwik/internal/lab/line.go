@@ -59,7 +59,7 @@ func endOf(self, other string) int {
 // sponsor returns the node that node i joins: the last earlier one of its site, so that one join crosses a line.
 func (l *lab) sponsor(i int) string {
 	for _, name := range slices.Backward(l.names[:i]) {
-		if l.wires[name+"-"+l.names[i]].line == nil {
+		if !l.apart(name, l.names[i]) {
 			return name
 		}
 	}

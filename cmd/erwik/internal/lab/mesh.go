@@ -25,6 +25,7 @@ type lab struct {
 	secret string
 	names  []string // e1, e2, …
 	lines  []*line
+	sites  map[string]string // by node, as stated
 
 	mu    sync.Mutex
 	wires map[string]*wire    // key: "e1-e2", the smaller number first
@@ -39,6 +40,7 @@ const maxLabNodes = 32
 // newLab creates the wires, and starts no node.
 func newLab(dir string, count int, shared node.Config) *lab {
 	l := &lab{dir: dir, shared: shared, secret: cluster.NewSecret(), wires: make(map[string]*wire), nodes: make(map[string]*labNode), home: make(map[string]string)}
+	l.sites = map[string]string{}
 	for i := range count {
 		l.names = append(l.names, fmt.Sprintf("e%d", i+1))
 		for j := range i {
@@ -89,6 +91,7 @@ func (l *lab) start(name string) error {
 	running, home := l.nodes[name] != nil, l.home[name]
 	s := l.shared
 	s.Listen, s.Data, s.Name, s.Site = home, filepath.Join(l.dir, name), name, "lab: "+name
+	s.MeshSite = l.sites[name]
 	s.Secret, s.Drain, s.Dial, s.Logger = l.secret, time.Millisecond, l.dialer(name), s.Logger.With("node", name)
 	if home == "" {
 		s.Listen = "127.0.0.1:0"
@@ -190,7 +193,7 @@ func (l *lab) missing() (missing string) {
 func (l *lab) missingLink(rows []api.Link) string {
 	for link, w := range l.wires {
 		a, b, _ := strings.Cut(link, "-")
-		if w.isCut() || w.line != nil || l.get(a) == nil || l.get(b) == nil {
+		if w.isCut() || l.apart(a, b) || l.get(a) == nil || l.get(b) == nil {
 			continue
 		}
 		up := 0

@@ -20,6 +20,7 @@ import (
 type Options struct {
 	Nodes    int
 	Throttle []string // such as e1-e3=2kbps or e1,e2-e3,e4=2kbps
+	Sites    []string // such as e1,e2=town
 	Saves    int
 	Every    time.Duration
 	Keep     bool // run on until the context ends
@@ -57,6 +58,11 @@ func Run(ctx context.Context, o *Options) (err error) {
 			return err
 		}
 	}
+	for _, site := range o.Sites {
+		if err := l.stateSite(site); err != nil {
+			return err
+		}
+	}
 	closeControl, err := l.control()
 	if err != nil {
 		o.printf("other terminals cannot control this lab: %v\n", err)
@@ -88,7 +94,7 @@ const labUpTime = 2 * time.Minute
 func (o *Options) labUp(ctx context.Context, l *lab) error {
 	begin := time.Now()
 	for i, name := range l.names {
-		if i > 0 && len(l.lines) > 0 { // else the nodes of a far site would found a wiki of their own
+		if i > 0 && l.hasSites() { // else the nodes of a far site would found a wiki of their own
 			if err := awaitNothingMissing(ctx, l.get(l.sponsor(i)).missingJoin); err != nil {
 				return err
 			}
@@ -105,7 +111,7 @@ func (o *Options) labUp(ctx context.Context, l *lab) error {
 		return err
 	}
 	took := time.Since(begin).Round(10 * time.Millisecond)
-	if len(l.lines) > 0 {
+	if l.hasSites() {
 		o.printf("all nodes reach each other after %s\n\n", took)
 	} else {
 		o.printf("all links are up after %s\n\n", took)

@@ -46,7 +46,9 @@ func newLike[T any](*T) *T { return new(T) }
 func onTestNetwork(cfg Config) Config {
 	if bubbleNetwork != nil {
 		cfg.OpenListener = bubbleNetwork.Listen
-		cfg.Dial = bubbleNetwork.Dial
+		if cfg.Dial == nil {
+			cfg.Dial = bubbleNetwork.Dial
+		}
 	}
 	return cfg
 }

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"github.com/erwik/erwik/cluster/quorum"
 	"github.com/erwik/erwik/internal/commons/toll"
 	"github.com/erwik/erwik/internal/compute/runtime"
 	"github.com/erwik/erwik/internal/operate/clock"
@@ -12,7 +13,7 @@ import (
 func supported() []string {
 	return []string{
 		"records", directory.Capability, runtimeCapability, toll.Capability, kvCapability, clock.Capability,
-		directory.EpochCapability, directory.LoginsCapability, runtime.Capability, vouchersCapability,
+		directory.EpochCapability, directory.LoginsCapability, runtime.Capability, vouchersCapability, quorum.QuietCapability,
 	}
 }
 

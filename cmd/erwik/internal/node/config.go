@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/operate/backup"
 	"github.com/erwik/erwik/internal/operate/https"
 	"github.com/erwik/erwik/internal/team/notify"
@@ -25,6 +26,7 @@ type Config struct {
 	Listen, Advertise string
 	Data              string // the data directory
 	Name, Site        string
+	MeshSite          string // where the node stands; Site is the name of the wiki
 	Version           string
 	Drain             time.Duration // how long Close waits for requests
 
@@ -87,6 +89,9 @@ func (s *Config) Check() error {
 	}
 	if storage.CheckIdentText(s.Name) != nil {
 		return fmt.Errorf("--name %q: want at most %d bytes of UTF-8 without control characters, < or >, and no space at either end", s.Name, storage.MaxIdent)
+	}
+	if err := api.CheckSiteName(s.MeshSite); err != nil && s.MeshSite != "" {
+		return fmt.Errorf("--mesh-site %q: %w", s.MeshSite, err)
 	}
 	if s.Advertise != "" && !canBeDialed(s.Advertise) {
 		return fmt.Errorf("--advertise %q: want HOST:PORT at which other nodes reach this one", s.Advertise)

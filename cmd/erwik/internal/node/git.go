@@ -16,7 +16,7 @@ import (
 // openGit opens the branch main, and this node's part in agreeing on it.
 func (n *Node) openGit() (err error) {
 	s := &n.cfg
-	if n.quorum, err = quorum.Open(quorum.Config{Store: n.store, Mesh: n.member, Dir: filepath.Join(s.Data, "quorum"), Logger: n.log}); err != nil {
+	if n.quorum, err = quorum.Open(quorum.Config{Store: n.store, Mesh: n.member, Paths: n.member, Dir: filepath.Join(s.Data, "quorum"), Logger: n.log}); err != nil {
 		return err
 	}
 	if err := n.member.HandleStream(cluster.StreamQuorum, n.quorum.Serve); err != nil {
@@ -25,6 +25,10 @@ func (n *Node) openGit() (err error) {
 	n.main, err = gitmain.Open(gitmain.Config{
 		Store: n.store, Pages: n.wiki.Pages, Quorum: n.quorum, Dir: filepath.Join(s.Data, "git"), Rules: merge.RulesVersion, Logger: n.log,
 		Readers: n.wiki.Readers, Copying: n.member.Copying,
+		OtherSite: func(id storage.NodeID) bool {
+			path := n.member.PathTo(id)
+			return path.Distant || s.MeshSite != "" && path.Site != "" && path.Site != s.MeshSite
+		},
 	})
 	if err != nil {
 		return errors.Join(err, n.quorum.Close())

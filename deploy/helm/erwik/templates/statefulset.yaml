@@ -68,6 +68,9 @@ spec:
             - serve
             - --name=$(POD)
             - --advertise=$(POD).{{ $name }}-nodes.{{ $domain }}:8000
+            {{- with .Values.meshSite }}
+            - {{ printf "--mesh-site=%s" . | quote }}
+            {{- end }}
             # Two peers, so that the first pod finds the mesh again after losing its volume.
             {{- range until (int (min 2 .Values.replicas)) }}
             - --join={{ $name }}-{{ . }}.{{ $name }}-nodes.{{ $domain }}:8000
