@@ -79,6 +79,7 @@ func (c controlPlane) checkChart() {
 	} {
 		harness.NoError(c.t, harness.Holds(c.validate(c.helm(append([]string{"template", "--set", values}, chart...)...)), kinds))
 	}
+	harness.NoError(c.t, harness.Holds(c.helm(append([]string{"template", "--set=meshSite=main hall"}, chart...)...), `"--mesh-site=main hall"`))
 	c.helm(append([]string{"install"}, chart...)...)
 	secret := c.secret("wiki", "secret")
 	c.helm(append([]string{"upgrade", "--set=args={--site=Our wiki}"}, chart...)...)

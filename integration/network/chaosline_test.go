@@ -38,4 +38,5 @@ func TestChaosBehindLine(t *testing.T) {
 	c.restore(c.nodes[2])
 	stop()
 	timing.Within(t, 2*timing.Patience, "all guarantees hold", c.check)
+	wantGit(t, c.token, c.nodes...)
 }

@@ -31,6 +31,11 @@ import (
 //suite:timing
 //suite:nodes
 func TestFifty(t *testing.T) {
+	t.Run("inferred", func(t *testing.T) { runFifty(t) })
+	t.Run("stated", func(t *testing.T) { runFifty(t, "--mesh-site", "hall") })
+}
+
+func runFifty(t *testing.T, args ...string) {
 	crowd := testsize.Setting(t, "ERWIK_CROWD", 50)
 	half := func(i int) (host string) { return []string{"a", "b"}[i*2/crowd] }
 	w := harness.NewNetwork(t, "a", "b")
@@ -40,7 +45,7 @@ func TestFifty(t *testing.T) {
 	for i := range nodes {
 		name := fmt.Sprintf("n%02d", i)
 		address := fmt.Sprintf("%s:%d", w.IP(half(i)), 8000+i)
-		n := harness.NewNode(t, name)
+		n := harness.NewNode(t, name, args...)
 		n.Namespace, n.Address = w.Namespace(half(i)), address
 		n.Level = "warn"
 		n.Client = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 4,
@@ -48,7 +53,7 @@ func TestFifty(t *testing.T) {
 				return harness.DialIn(ctx, n.Namespace, address)
 			}}}
 		if i > 0 {
-			n.Args = []string{"--join", w.IP(half(0)) + ":8000"}
+			n.Args = append([]string{"--join", w.IP(half(0)) + ":8000"}, args...)
 		}
 		nodes[i] = n
 		if i == 0 {

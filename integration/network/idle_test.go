@@ -57,6 +57,7 @@ func TestIdleSlowLink(t *testing.T) {
 		t.Errorf("connections changed: %v, then %v", held, now)
 	}
 	nobodyDead(t, []*harness.Node{e1, e2})
+	wantGit(t, "", e1, e2)
 }
 
 var errNotReady = errors.New("not ready")

@@ -15,15 +15,16 @@ import (
 
 // line is a link that all traffic between two sites shares.
 type line struct {
-	w    *harness.Network
-	ends [2]string // its interfaces in the switch
+	w       *harness.Network
+	ends    [2]string // its interfaces in the switch
+	bridges [2]string // that they belong to
 }
 
 // separate moves some hosts to a bridge of their own, which a line joins to the first. It is fast at first.
 func separate(w *harness.Network, hosts ...string) *line {
 	w.T.Helper()
 	site, sw := slices.Index(w.Hosts, hosts[0]), w.Namespace("sw")
-	l := &line{w, [2]string{fmt.Sprint("near", site), fmt.Sprint("far", site)}}
+	l := &line{w, [2]string{fmt.Sprint("near", site), fmt.Sprint("far", site)}, [2]string{"br0", fmt.Sprint("site", site)}}
 	w.Sh("ip -n %s link add site%d type bridge", sw, site)
 	w.Sh("ip -n %s link set site%d up", sw, site)
 	w.Sh("ip -n %s link add %s type veth peer name %s", sw, l.ends[0], l.ends[1])
@@ -56,10 +57,13 @@ func silence(w *harness.Network) {
 }
 
 // throttle limits the line to 2,000 bit/s each way. A shaper lets so many bytes pass at once.
-func (l *line) throttle(burst int) {
+func (l *line) throttle(burst int) { l.shape(2, burst) }
+
+// shape is throttle for any rate.
+func (l *line) shape(kbits, burst int) {
 	l.w.T.Helper()
 	for _, end := range l.ends {
-		l.w.Sh("tc -n %s qdisc replace dev %s root tbf rate 2kbit burst %d limit 32768", l.w.Namespace("sw"), end, burst)
+		l.w.Sh("tc -n %s qdisc replace dev %s root tbf rate %dkbit burst %d limit 32768", l.w.Namespace("sw"), end, kbits, burst)
 	}
 }
 
@@ -89,25 +93,55 @@ type twoSites struct {
 	line      *line
 	near, far []*harness.Node
 	saves     int
+	killed    *harness.Node // by a takeover
+	token     string        // of an admin, if there are accounts
 }
 
-// newTwoSites forms a mesh while the line is still fast. All nodes join the first one.
-func newTwoSites(t *testing.T, near, far int, args ...string) *twoSites {
-	var hosts []string
-	for i := range near + far {
+func (s *twoSites) all() []*harness.Node { return slices.Concat(s.near, s.far) }
+
+func hostNames(count int) (hosts []string) {
+	for i := range count {
 		hosts = append(hosts, fmt.Sprint("e", i+1))
 	}
-	w := harness.NewNetwork(t, hosts...)
-	s := &twoSites{t: t, line: separate(w, hosts[near:]...)}
-	all := []*harness.Node{w.Node("e1", args...).Start().AwaitReady()}
-	for _, host := range hosts[1:] {
-		all = append(all, w.Node(host, append([]string{"--join", w.IP("e1") + ":8000"}, args...)...).Start().AwaitReady())
+	return hosts
+}
+
+// formMesh starts a node on each host, with the flags for its index. All nodes join the first one.
+func formMesh(w *harness.Network, args func(int) []string) (all []*harness.Node) {
+	var join []string
+	for i, host := range w.Hosts {
+		all = append(all, w.Node(host, slices.Concat(join, args(i))...).Start().AwaitReady())
+		join = []string{"--join", w.IP(w.Hosts[0]) + ":8000"}
 	}
 	for _, n := range all {
 		n.AwaitNodes(len(all))
 	}
-	harness.AwaitEqual(t, all...)
+	harness.AwaitEqual(w.T, all...)
+	return all
+}
+
+func formTwoSites(t *testing.T, near, far int, args func(int) []string) *twoSites {
+	w := harness.NewNetwork(t, hostNames(near+far)...)
+	s := &twoSites{t: t, line: separate(w, w.Hosts[near:]...)}
+	all := formMesh(w, args)
 	s.near, s.far = all[:near:near], all[near:]
+	return s
+}
+
+// newTwoSites forms a mesh while the line is still fast.
+func newTwoSites(t *testing.T, near, far int, args ...string) *twoSites {
+	return formTwoSites(t, near, far, func(int) []string { return args })
+}
+
+// newStatedSites is newTwoSites with --mesh-site.
+func newStatedSites(t *testing.T, near, far int, args ...string) *twoSites {
+	s := formTwoSites(t, near, far, func(i int) []string {
+		if i < near {
+			return append([]string{"--mesh-site", "town"}, args...)
+		}
+		return append([]string{"--mesh-site", "village"}, args...)
+	})
+	s.awaitOneLink(linePatience)
 	return s
 }
 
@@ -182,6 +216,7 @@ func (s *twoSites) takeover() time.Duration {
 	s.t.Helper()
 	end := s.awaitOneLink(linePatience)[0]
 	end.Kill()
+	s.killed = end
 	s.near = slices.DeleteFunc(s.near, func(n *harness.Node) bool { return n == end })
 	return s.bothWays(linePatience)
 }
@@ -197,4 +232,19 @@ func TestSiteBehindLine(t *testing.T) {
 	s.restartBehindLine(1540)
 	t.Logf("saves crossed %v after the start", s.bothWays(linePatience).Round(time.Second))
 	t.Logf("and %v after the death of the near end", s.takeover().Round(time.Second))
+	s.wantGit()
+}
+
+// TestStatedSites: one link joins two stated sites on a fast line, and another node takes it over. Saves go on
+// crossing when the line falls to 2,000 bit/s.
+func TestStatedSites(t *testing.T) {
+	t.Parallel()
+	s := newStatedSites(t, 3, 2)
+	harness.AwaitVoters(t, s.near[0], 3)
+	s.far[0].AwaitCommand(`here +e4, e5 +stated as "village"\nbehind a line +e1, e2, e3 +stated as "town"`, "network", "sites")
+	t.Logf("saves crossed %v after the death of the near end", s.takeover().Round(time.Second))
+	s.awaitOneLink(linePatience)
+	s.line.throttle(1540)
+	t.Logf("and %v after the fall", s.bothWays(linePatience).Round(time.Second))
+	wantGit(t, "", s.near...)
 }

@@ -29,6 +29,7 @@ const (
 //
 //suite:lines
 func TestLineBulk(t *testing.T) {
+	t.Parallel()
 	for name, check := range map[string]func(*twoSites){
 		"attachment":   (*twoSites).savesPassAttachment,
 		"object":       (*twoSites).savesPassObject,
@@ -42,6 +43,7 @@ func TestLineBulk(t *testing.T) {
 			s.bothWays(linePatience)
 			s.awaitQuiet()
 			check(s)
+			s.wantGit()
 		})
 	}
 }
@@ -73,8 +75,7 @@ func (s *twoSites) savesPassAttachment() {
 func (s *twoSites) checkStatus(site []*harness.Node, waiting string) {
 	for _, n := range site {
 		out, _ := n.Operate("doctor")
-		// Voters on both sides of the line may have left git without a leader, which does need the operator.
-		faults := strings.Count(out, "\nACT ") - strings.Count(out, "\nACT   git:")
+		faults := strings.Count(out, "\nACT ")
 		s.t.Logf("doctor on %s:\n%s", n.Name, out)
 		sites := "here: " + site[0].Name + ", " + site[1].Name + "; behind a slow line: e., e.\n"
 		if faults > 0 || !regexp.MustCompile("(?s)"+sites+".*"+waiting).MatchString(out) {

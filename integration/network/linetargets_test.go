@@ -5,6 +5,7 @@ package network
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"syscall"
 	"testing"
@@ -18,6 +19,7 @@ import (
 //
 //suite:lines
 func TestLineTargets(t *testing.T) {
+	t.Parallel()
 	for _, shape := range [][2]int{{2, 1}, {4, 1}, {9, 1}, {2, 2}, {5, 5}} {
 		t.Run(fmt.Sprintf("%d+%d", shape[0], shape[1]), func(t *testing.T) {
 			t.Parallel()
@@ -29,17 +31,11 @@ func TestLineTargets(t *testing.T) {
 			timing.Target(t, "from the start until saves have crossed", time.Since(began), 90*time.Second)
 
 			timing.Pause(3*time.Minute - time.Since(began))
-			before := s.line.carried()
-			timing.Pause(3 * time.Minute)
-			after := s.line.carried()
-			idle := max(after[0]-before[0], after[1]-before[1]) / 180
-			t.Logf("idle, minutes 3 to 6: %d B/s", idle)
-			if idle > 80 {
-				t.Errorf("the idle line carries %d B/s, want at most 80", idle)
-			}
+			s.line.wantIdle("in minutes 3 to 6", 3*time.Minute, 80)
 
 			s.measureSaves()
 			timing.Target(t, "takeover", s.takeover(), 2*time.Minute)
+			s.wantGit()
 		})
 	}
 }
@@ -87,6 +83,7 @@ func (s *twoSites) wantOneCrossing(name string, from, to []*harness.Node) {
 //
 //suite:lines
 func TestLineTroubles(t *testing.T) {
+	t.Parallel()
 	const patience = 15 * time.Minute
 	for name, trouble := range map[string]func(*twoSites){
 		"5% loss":     func(s *twoSites) { s.line.lose(5); s.restartBehindLine(1540) },
@@ -102,6 +99,7 @@ func TestLineTroubles(t *testing.T) {
 			t.Logf("saves crossed after %v", s.bothWays(patience).Round(time.Second))
 			s.awaitOneLink(patience)
 			t.Logf("and later after %v", s.bothWays(patience).Round(time.Second))
+			s.wantGit()
 		})
 	}
 }
@@ -124,6 +122,7 @@ func shutIn(w *harness.Network, host string) {
 // useAccounts adds an admin, and closes a folder.
 func (s *twoSites) useAccounts() {
 	s.near[0].AsOperator("user", "add", "root", "--role", "admin")
+	s.token = regexp.MustCompile(`erwu_\S+`).FindString(s.near[0].AsOperator("user", "token", "root"))
 	s.near[0].AwaitOperator("access", "set", "Board", "--read", "users", "--write", "users", "--yes")
 	harness.AwaitEqual(s.t, slices.Concat(s.near, s.far)...)
 	s.bothWays(timing.Patience)

@@ -93,6 +93,7 @@ func TestSlowLink(t *testing.T) {
 	})
 	t.Logf("E2 killed: the last of %d saves was on E3 after %v", late, time.Since(start).Round(time.Millisecond))
 	harness.AwaitEqual(t, e1, e3)
+	wantGit(t, "", e1)
 }
 
 func assertNobodyDead(t *testing.T, nodes ...*harness.Node) {

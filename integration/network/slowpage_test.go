@@ -42,4 +42,5 @@ func TestLongPageOverSlowLink(t *testing.T) {
 		t.Errorf("%d bytes of IP for a page that packs to 17,000: it came twice", bytes)
 	}
 	t.Logf("a page of %d bytes came after %v, in %d bytes of IP", len(text), took, bytes)
+	wantGit(t, "", e1, e2)
 }

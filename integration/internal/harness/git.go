@@ -40,7 +40,12 @@ func TryGit(dir string, args ...string) (string, error) { return new(Node).Git(d
 
 // Git runs git where the node can be reached, for a minute at most.
 func (n *Node) Git(dir string, args ...string) (string, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	return n.GitWithin(time.Minute, dir, args...)
+}
+
+// GitWithin is Git with another time limit.
+func (n *Node) GitWithin(limit time.Duration, dir string, args ...string) (string, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
 	cmd := n.program(ctx, append([]string{"git"}, args...)...)
 	cmd.Dir, cmd.Env = dir, GitEnv()
