@@ -172,7 +172,7 @@ func (c *Core) tickLinks() {
 		if l == nil {
 			continue
 		}
-		if c.now.Sub(l.heard) > l.patience() {
+		if c.now.Sub(l.heard) > max(l.patience(), c.statedPatience(l)) {
 			c.fellSilent(l)
 			c.giveUp(l, "no word for "+c.now.Sub(l.heard).Round(time.Second).String())
 			continue

@@ -9,12 +9,13 @@ import (
 // Path says how a stream gets to a node. Costs are measured ones: an acknowledgement that is
 // merely late does not raise them, so a cut link does not prolong deadlines.
 type Path struct {
-	Next     storage.NodeID // first node on the fastest path; zero: there is none
-	Cost     time.Duration  // of that path
-	Linked   bool           // the node is a neighbor
-	LinkCost time.Duration  // of the own link with it
-	Distant  bool           // the node lies behind a slow line; a link that is late for a moment is none
-	Site     string         // that the node has last stated, even if no path leads there; "": none
+	Next      storage.NodeID // first node on the fastest path; zero: there is none
+	Cost      time.Duration  // of that path
+	Linked    bool           // the node is a neighbor
+	LinkCost  time.Duration  // of the own link with it
+	Distant   bool           // the node lies behind a slow line; a link that is late for a moment is none
+	Site      string         // that the node has last stated, even if no path leads there; "": none
+	OtherSite bool           // this node states one, too, and not the same
 }
 
 // PathTo returns the path to a node.
@@ -27,7 +28,7 @@ func (c *Core) PathTo(id storage.NodeID) (p Path) {
 		p.Linked, p.LinkCost = true, c.measuredCost(n.link)
 	}
 	p.Distant = c.behindLine(n)
-	p.Site = n.stated.site
+	p.Site, p.OtherSite = n.stated.site, otherSite(c.self(), n)
 	routes := c.routes()
 	if hops := routes.To(n.place); len(hops) > 0 {
 		next := c.table.nodes[hops[0]]

@@ -44,6 +44,19 @@ func TestStatedLineSlowsDown(t *testing.T) {
 	})
 }
 
+func TestStatedLinkOutlastsAQueue(t *testing.T) {
+	w, bySite := statedSites(0, 2, 2)
+	line, dials := w.throttle(1, 250, 1540), w.dials
+	for _, n := range running(bySite) {
+		line.send(w.now, n, 6000) // other traffic, for 18 s
+	}
+	w.crossing(running(bySite)...)
+	w.run(time.Minute)
+	if w.dials != dials {
+		t.Errorf("the link has ended, and %d dials have followed", w.dials-dials)
+	}
+}
+
 // TestUnstatedLineStalls: the simulator shows what statements are for, even in a small mesh.
 func TestUnstatedLineStalls(t *testing.T) {
 	w, bySite := sites(1, 2, 2)

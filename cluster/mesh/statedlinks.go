@@ -3,6 +3,7 @@ package mesh
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/cluster/routing"
@@ -132,6 +133,18 @@ func (c *Core) putSiteFirst(l *link) {
 		return ref.Kind == replicated.KindNode && sameSite(c.self(), c.table.byID[ref.Owner])
 	}
 	slices.SortStableFunc(l.queue.entries, func(a, b replicated.Ref) int { return trueFirst(first(a), first(b)) })
+}
+
+// statedPatience returns how long a link between stated sites may be silent at least, and 0 for any other. When a
+// line slows down, its queue holds up the answers that would show that. Closing the link would only add dials to it.
+func (c *Core) statedPatience(l *link) time.Duration {
+	switch {
+	case !otherSite(c.self(), l.node):
+		return 0
+	case l.sluggishAt != 0:
+		return silence * beatSlow
+	}
+	return beatSlow
 }
 
 // trimStated closes each own link to another stated site if a better one joins the same components.

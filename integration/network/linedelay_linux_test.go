@@ -81,7 +81,7 @@ func TestStatedLineWithDelay(t *testing.T) {
 		t.Errorf("saves crossed in %v, so the line has no delay", took)
 	}
 	timing.Target(t, "the first saves", took, 30*time.Second)
-	s.measureSaves()
+	s.measureSaves(3 * time.Second)
 	timing.Pause(time.Minute)
 	s.line.wantIdle("with delay and loss", 2*time.Minute, 100)
 	t.Logf("a push from the far site took %d attempts", commitPage(s.far[0], "", "Report").push())

@@ -74,7 +74,7 @@ func TestStatedLineFalls(t *testing.T) {
 		s.line.throttle(1540)
 		timing.Pause(20 * time.Second) // in which all that runs across the line would fill it
 		timing.Target(s.t, "the first saves after the fall", s.bothWays(linePatience), 30*time.Second)
-		s.measureSaves()
+		s.measureSaves(10 * time.Second) // until the link is found slow, a decision about main follows each save
 		timing.Pause(time.Minute)
 		s.line.wantIdle("after the fall", 2*time.Minute, 100)
 	})

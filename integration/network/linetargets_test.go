@@ -33,7 +33,7 @@ func TestLineTargets(t *testing.T) {
 			timing.Pause(3*time.Minute - time.Since(began))
 			s.line.wantIdle("in minutes 3 to 6", 3*time.Minute, 80)
 
-			s.measureSaves()
+			s.measureSaves(3 * time.Second)
 			timing.Target(t, "takeover", s.takeover(), 2*time.Minute)
 			s.wantGit()
 		})
@@ -41,7 +41,7 @@ func TestLineTargets(t *testing.T) {
 }
 
 // measureSaves makes short saves at both sites in turn.
-func (s *twoSites) measureSaves() {
+func (s *twoSites) measureSaves(median time.Duration) {
 	var times []time.Duration
 	for i := range 8 {
 		site := [][]*harness.Node{s.near, s.far}[i%2]
@@ -50,7 +50,7 @@ func (s *twoSites) measureSaves() {
 		timing.Pause(8 * time.Second)
 	}
 	slices.Sort(times)
-	timing.Target(s.t, "a short save, median", times[len(times)/2], 3*time.Second)
+	timing.Target(s.t, "a short save, median", times[len(times)/2], median)
 	timing.Target(s.t, "a short save, at worst", times[len(times)-1], 30*time.Second)
 }
 

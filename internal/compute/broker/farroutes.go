@@ -11,7 +11,7 @@ import (
 )
 
 // Each pair of brokers has a route of its own, whose handshakes take a line of 2,000 bit/s for half a minute. So a
-// route crosses a slow path only while one of its ends has listeners, and such routes open one after another.
+// route crosses a line only while one of its ends has listeners, and such routes open one after another.
 
 const (
 	// listenLinger is how long a broker counts as listening after its last listener has gone.
@@ -48,7 +48,7 @@ func (b *Broker) listens(node storage.NodeID) bool {
 }
 
 func (b *Broker) wantsRoute(p *peer) bool {
-	return !p.slow() || b.listens(b.cfg.Store.Node()) || b.listens(p.id)
+	return !p.far() || b.listens(b.cfg.Store.Node()) || b.listens(p.id)
 }
 
 // awaitRoute returns once the route to a peer should open, or false if the peer has gone.
@@ -56,7 +56,7 @@ func (b *Broker) awaitRoute(p *peer) bool {
 	var wantedAt time.Time
 	for {
 		switch {
-		case !p.slow():
+		case !p.far():
 			return p.ctx.Err() == nil
 		case !b.wantsRoute(p):
 			wantedAt = time.Time{}
@@ -64,7 +64,7 @@ func (b *Broker) awaitRoute(p *peer) bool {
 			wantedAt = time.Now()
 			continue
 		case time.Since(wantedAt) < b.slotOf(p):
-		case time.Since(wantedAt) >= b.slotOf(p)+maxPagesFirst || !b.cfg.Mesh.Replicating():
+		case time.Since(wantedAt) >= b.slotOf(p)+maxPagesFirst || !p.slow() || !b.cfg.Mesh.Replicating():
 			return p.ctx.Err() == nil
 		}
 		if !task.Sleep(p.ctx, watchEvery) {
@@ -79,7 +79,7 @@ func (b *Broker) slotOf(p *peer) time.Duration {
 	self := b.cfg.Store.Node()
 	near, far := []storage.NodeID{self}, []storage.NodeID(nil)
 	for id, other := range b.peers.view.Load().byID {
-		if other.slow() {
+		if other.far() {
 			far = append(far, id)
 		} else {
 			near = append(near, id)

@@ -41,7 +41,8 @@ func TestFarRouteOpensForListeners(t *testing.T) {
 	}
 }
 
-// TestFarRoutesHaveTheirOwnSlots: of two brokers here and two there, one listens.
+// TestFarRoutesHaveTheirOwnSlots: of two brokers here and two there, one listens. A slow path and
+// another stated site count alike.
 func TestFarRoutesHaveTheirOwnSlots(t *testing.T) {
 	var facts facttest.Map
 	stores := []*storage.Store{memoryStore(t), memoryStore(t), memoryStore(t), memoryStore(t)}
@@ -55,7 +56,7 @@ func TestFarRoutesHaveTheirOwnSlots(t *testing.T) {
 		for j, other := range stores {
 			if j != i {
 				p := &peer{id: other.Node()}
-				p.path.Store(&Path{Slow: j >= 2, Cost: time.Second})
+				p.path.Store(&Path{Slow: j >= 2 && i == 0, OtherSite: j >= 2 && i == 1, Cost: time.Second})
 				view.byID[p.id] = p
 			}
 		}

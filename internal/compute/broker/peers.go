@@ -37,11 +37,12 @@ type Mesh interface {
 
 // Path is the way to another broker.
 type Path struct {
-	Node     storage.NodeID
-	Cost     time.Duration // of sending 1 KiB
-	Slow     bool
-	Neighbor bool // a fast link leads there
-	Detour   bool // it goes around a slow link
+	Node      storage.NodeID
+	Cost      time.Duration // of sending 1 KiB
+	Slow      bool
+	Neighbor  bool // a fast link leads there
+	Detour    bool // it goes around a slow link
+	OtherSite bool // it crosses a line between stated sites, which may be metered, or slow down
 }
 
 // peer is another broker, for as long as its streams can stay as they are.
@@ -55,6 +56,8 @@ type peer struct {
 }
 
 func (p *peer) slow() bool { return p.path.Load().Slow }
+
+func (p *peer) far() bool { return p.slow() || p.path.Load().OtherSite }
 
 // peers implements retain.Mesh.
 type peers struct {

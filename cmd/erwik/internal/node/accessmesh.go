@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/internal/team/access/prefetch"
 	"github.com/erwik/erwik/storage"
 )
@@ -22,11 +23,19 @@ func (m accessMesh) Holds(node storage.NodeID, log storage.LogID, sequence uint6
 	return m.Topology().Holds(node, log, sequence)
 }
 
+// fewCommits cross a fast line before anybody would ask for them.
+const fewCommits = 8
+
 func (m accessMesh) Ahead() map[storage.NodeID]time.Duration {
 	costs := map[storage.NodeID]time.Duration{}
 	for _, peer := range m.Health().Peers {
-		if path := m.PathTo(peer.ID); peer.Leads > 0 && path.Linked {
-			costs[peer.ID] = path.Cost
+		path := m.PathTo(peer.ID)
+		if peer.Leads == 0 || !path.Linked {
+			continue
+		}
+		costs[peer.ID] = path.Cost
+		if path.OtherSite && peer.Leads <= fewCommits { // the line has just slowed down, and a handshake would fill it
+			costs[peer.ID] = max(path.Cost, 2*routing.Slow)
 		}
 	}
 	return costs

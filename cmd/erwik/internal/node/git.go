@@ -27,7 +27,7 @@ func (n *Node) openGit() (err error) {
 		Readers: n.wiki.Readers, Copying: n.member.Copying,
 		OtherSite: func(id storage.NodeID) bool {
 			path := n.member.PathTo(id)
-			return path.Distant || s.MeshSite != "" && path.Site != "" && path.Site != s.MeshSite
+			return path.Distant || path.OtherSite
 		},
 	})
 	if err != nil {
