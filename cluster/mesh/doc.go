@@ -22,8 +22,7 @@
 //  6. A node is dead if no path of working links has led to it for a while (alive.go).
 //  7. Nodes that fast links join are a site. One link crosses a slow line between two sites, and dials
 //     beyond a site are rationed (site.go, dial.go). These rules of inference are frozen.
-//  8. Operators may state sites instead. One link joins two of those at any speed (stated.go, statedlinks.go,
-//     stateddial.go).
+//  8. Operators may state sites instead. One link joins two of those at any speed (stated*.go).
 //
 // # Calls
 //

@@ -29,7 +29,7 @@ type queue struct {
 	offer   []*replicated.Entry
 	origins bool
 	logs    []logsJob
-	carried map[replicated.Ref][32]byte // what went over a slow link last
+	carried map[replicated.Ref][32]byte // what went over a slow link, or to another stated site, last
 }
 
 // notice is a copy of the newest event of a log. The receiver must notify the nodes in open.
@@ -71,6 +71,8 @@ func (l *link) queueEntry(c *Core, e *replicated.Entry) {
 			return
 		}
 		l.queue.carried[e.Ref()] = sum
+	} else if c.isJitter(l, e) {
+		return
 	}
 	if e.Owner != c.cfg.Self {
 		l.gather(c.now)

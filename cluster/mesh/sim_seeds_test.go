@@ -317,7 +317,7 @@ func runSeeds(t *testing.T, who stating, count int) {
 			lines++
 		}
 		if w.failure != "" {
-			t.Errorf("%s\n%+v", describe(seed, w), w.swarm) //TMP
+			t.Fatal(describe(seed, w))
 		}
 		if seed%100 == 0 {
 			if again := runSeed(seed, prepare); again.trace != w.trace || again.steps != w.steps {

@@ -44,6 +44,19 @@ func TestStatedLineSlowsDown(t *testing.T) {
 	})
 }
 
+func TestJitterStaysWithinSite(t *testing.T) {
+	w, bySite := statedSites(0, 2, 2)
+	a, b, far := bySite[0][0], bySite[0][1], bySite[1][0]
+	for _, latency := range []time.Duration{10 * time.Millisecond, 200 * time.Millisecond} {
+		w.pair(a, b).latency = latency
+		w.run(5 * time.Minute)
+		here, there := a.core.LinkCost(a.id, b.id), far.core.LinkCost(a.id, b.id)
+		if (here == there) != (latency > smallCost) {
+			t.Errorf("a latency of %v costs %v here, and %v at the other site", latency, here, there)
+		}
+	}
+}
+
 func TestStatedLinkOutlastsAQueue(t *testing.T) {
 	w, bySite := statedSites(0, 2, 2)
 	line, dials := w.throttle(1, 250, 1540), w.dials

@@ -3,9 +3,7 @@ package mesh
 import (
 	"cmp"
 	"slices"
-	"time"
 
-	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/events"
 )
@@ -110,41 +108,6 @@ func (c *Core) claimsLink(from, to *node) bool {
 	}
 	_, listed := from.record.link(to.id)
 	return listed
-}
-
-// introduceSite queues the own statement for a new link. Another site also gets the records of this one: until then
-// it takes these nodes for dead, and a comparison can wait for minutes on a busy line.
-func (c *Core) introduceSite(l *link) {
-	l.queueEntry(c, c.siteEntry(c.self()))
-	if !otherSite(c.self(), l.node) {
-		return
-	}
-	for _, n := range c.component(c.self())[1:] {
-		l.queueEntry(c, n.entry)
-	}
-}
-
-// putSiteFirst lets these records overtake the other entries that wait for a slow line.
-func (c *Core) putSiteFirst(l *link) {
-	if !l.slow() || !otherSite(c.self(), l.node) {
-		return
-	}
-	first := func(ref replicated.Ref) bool {
-		return ref.Kind == replicated.KindNode && sameSite(c.self(), c.table.byID[ref.Owner])
-	}
-	slices.SortStableFunc(l.queue.entries, func(a, b replicated.Ref) int { return trueFirst(first(a), first(b)) })
-}
-
-// statedPatience returns how long a link between stated sites may be silent at least, and 0 for any other. When a
-// line slows down, its queue holds up the answers that would show that. Closing the link would only add dials to it.
-func (c *Core) statedPatience(l *link) time.Duration {
-	switch {
-	case !otherSite(c.self(), l.node):
-		return 0
-	case l.sluggishAt != 0:
-		return silence * beatSlow
-	}
-	return beatSlow
 }
 
 // trimStated closes each own link to another stated site if a better one joins the same components.
