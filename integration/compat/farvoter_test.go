@@ -24,6 +24,7 @@ func TestCompatStuckQuorum(t *testing.T) {
 		all = append(all, restartAs(w.Node(host, "--join", w.IP("e1")+":8000"), old.binary))
 	}
 	harness.AwaitVoters(t, all[0], 3)
+	all[0].MustPut("Home", "Welcome.\n")
 	all[0].PushPage("Before", "Pushed before.\n")
 	var status struct{ Voters []string }
 	harness.NoError(t, all[0].Get("status", &status))

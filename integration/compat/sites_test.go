@@ -20,6 +20,7 @@ func checkStatedSites(t *testing.T, old release) {
 	join := "--join=" + w.IP("e1") + ":8000"
 	w.Cut("e2", "e3")
 	e1 := restartAs(w.Node("e1"), old.binary)
+	e1.MustPut("Home", "Welcome.\n")
 	e2 := restartAs(w.Node("e2", join, "--mesh-site=town"), "")
 	e3 := restartAs(w.Node("e3", join, "--mesh-site=town"), "")
 	e3.AwaitCommand(`e1, e2, e3 +stated as "town", inferred for e1\n`, "network", "sites")

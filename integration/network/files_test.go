@@ -45,18 +45,21 @@ func TestFileWhileEditsGoOn(t *testing.T) {
 	defer end()
 	for i, n := range []*harness.Node{all[0], all[2]} {
 		go func() {
-			saves := 0
+			saves, pause := 0, time.Duration(0)
 			for ; ; saves++ {
 				select {
 				case <-stop:
 					ended <- saves
 					return
-				case <-time.After(20 * time.Millisecond):
+				case <-time.After(max(pause, 20*time.Millisecond)):
+					began := time.Now()
 					if _, _, err := n.Put(fmt.Sprintf("Page-%d-%d", i, saves%20), fmt.Sprintf("text %d\n", saves)); err != nil {
 						t.Errorf("a save failed: %v", err)
 						ended <- saves
 						return
 					}
+					// On a busy machine, a fixed rate of saves would slow the pieces down, and so shrink them.
+					pause = 10 * time.Since(began)
 				}
 			}
 		}()
