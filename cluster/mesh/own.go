@@ -17,6 +17,7 @@ type own struct {
 	incarnation uint64
 	record      Record
 	started     bool
+	hasStated   bool              // a site, in an earlier run
 	kept        map[string][]byte // removed nodes, as a start finds them on disk
 	signedAt    Time
 	row         int  // records that were signed soon after one another, up to 2
@@ -55,6 +56,7 @@ func (c *Core) renew(incarnation uint64) {
 			c.put(e.Kind, e.Key, e.Value)
 		}
 	}
+	c.withdrawStatement()
 }
 
 // Set states a fact of this node, or takes it back if value is nil. All nodes get it. It holds

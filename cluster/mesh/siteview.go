@@ -25,7 +25,7 @@ func (c *Core) Sites() api.Sites {
 		}
 		for _, b := range nodes[:i] {
 			cost := graph.Cost(a.place, b.place)
-			if cost == routing.Far || siteOf[a.place] == siteOf[b.place] {
+			if cost == routing.Far || siteOf[a.place] == siteOf[b.place] || cost < slowCost && !otherSite(a, b) {
 				continue
 			}
 			from, to := a, b
@@ -43,7 +43,8 @@ func (c *Core) Sites() api.Sites {
 }
 
 // groupSites divides each inferred site by what its nodes state. It returns the sites without their nodes, the own
-// one first, and the site of each place. Nodes without a statement join those beside them, if these all agree.
+// one first, and the site of each place. Nodes without a statement join those beside them if these all agree,
+// or else this node if a fast path leads there.
 func (c *Core) groupSites(graph *routing.Graph, nodes []*node) (sites []api.Site, siteOf []int) {
 	type group struct {
 		inferred int
@@ -62,6 +63,8 @@ func (c *Core) groupSites(graph *routing.Graph, nodes []*node) (sites []api.Site
 		g := group{inferred[n.place], n.stated.site}
 		if len(names[g.inferred]) == 1 {
 			g.name = names[g.inferred][0]
+		} else if g.name == "" && g.inferred == 0 {
+			g.name = c.self().stated.site
 		}
 		if !slices.Contains(groups, g) {
 			groups = append(groups, g)

@@ -58,9 +58,6 @@ func (c *Core) setStatement(n *node, site string) {
 	}
 	n.stated = statement{site: site}
 	c.table.paths = nil
-	if n == c.self() {
-		return
-	}
 	var value []byte
 	if site != "" {
 		value = []byte(site)
@@ -72,13 +69,24 @@ func (c *Core) setStatement(n *node, site string) {
 func (c *Core) restoreStatement(key string, value []byte) bool {
 	name, found := strings.CutSuffix(key, statedSuffix)
 	id, err := storage.ParseNodeID(name)
-	if !found || err != nil || c.table.banned[id] || id == c.cfg.Self {
+	if !found || err != nil || c.table.banned[id] {
 		return found
+	}
+	if id == c.cfg.Self {
+		c.own.hasStated = true
+		return true
 	}
 	if n := c.addNode(id); n != nil {
 		n.stated.site = string(value)
 	}
 	return true
+}
+
+// withdrawStatement lets a node that has once stated a site say that it does not now. Others need not wait then.
+func (c *Core) withdrawStatement() {
+	if c.own.hasStated && c.siteEntry(c.self()) == nil {
+		c.put(replicated.KindSite, "", nil)
+	}
 }
 
 // holdsSameMap notes that a neighbor has no entry that is missing here.
@@ -88,7 +96,7 @@ func (c *Core) holdsSameMap(n *node) {
 	}
 }
 
-// tickStatements forgets the sites of nodes that have come back without one.
+// tickStatements forgets the sites of nodes that have come back with an older release, or from an old backup.
 func (c *Core) tickStatements() {
 	for _, n := range c.table.nodes[1:] {
 		s := &n.stated

@@ -172,10 +172,26 @@ func TestStatementOutlastsRestarts(t *testing.T) {
 	}
 }
 
-// TestStatementIsTakenBack: a node without the flag, or of an older release, says nothing at all.
 func TestStatementIsTakenBack(t *testing.T) {
+	w, _ := statedSites(0, 3, 2)
+	for i := range w.nodes {
+		restate(w.nodes[i:i+1], "")
+		w.run(2 * time.Second)
+	}
+	w.run(5 * time.Second)
+	for _, n := range w.nodes {
+		if view := n.core.Sites(); len(view.Sites) > 0 {
+			t.Errorf("%s sees %+v", n.name, view)
+		}
+	}
+}
+
+// TestStatementEndsAfterRollback: a node with an older release says nothing at all.
+func TestStatementEndsAfterRollback(t *testing.T) {
 	w, bySite := statedSites(0, 2, 2)
 	far, unlinked := bySite[1][0], bySite[0][1]
+	far.syncState()
+	delete(far.disk.state, "known/"+far.id.String()+statedSuffix)
 	restate([]*simNode{far}, "")
 	w.pair(far, unlinked).exists = false
 	for _, wait := range []time.Duration{2 * signCosts, statementTime} {
@@ -231,6 +247,9 @@ func TestViewTellsStatedFromInferred(t *testing.T) {
 
 	restate(bySite[1][1:], "")
 	w.run(time.Minute)
+	check("beside a node without the flag",
+		api.Site{Name: here.Name, Nodes: []string{"e1", "e2", "e4"}, Inferred: []string{"e4"}},
+		api.Site{Name: there.Name, Nodes: []string{"e3"}})
 	w.coldStart(bySite, 1540)
 	w.run(10 * time.Minute)
 	there.Slow, there.Inferred = true, []string{"e4"}

@@ -24,6 +24,7 @@ func (c *Core) introduceSite(l *link) {
 	}
 	for _, n := range c.component(c.self())[1:] {
 		l.queueEntry(c, n.entry)
+		l.queueEntry(c, c.siteEntry(n))
 	}
 }
 

@@ -124,9 +124,11 @@ func printSites(w io.Writer, sites api.Sites) {
 	}
 	fmt.Fprintln(w, "SITE\tNODES\tSOURCE")
 	for i, site := range sites.Sites {
-		where := "behind a line"
+		where := "elsewhere"
 		if i == 0 {
 			where = "here"
+		} else if site.Slow || site.Name == "" { // older nodes list only slow sites, and do not say so
+			where = "behind a line"
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\n", where, strings.Join(site.Nodes, ", "), site.Source())
 	}

@@ -241,7 +241,7 @@ func TestStatedSites(t *testing.T) {
 	t.Parallel()
 	s := newStatedSites(t, 3, 2)
 	harness.AwaitVoters(t, s.near[0], 3)
-	s.far[0].AwaitCommand(`here +e4, e5 +stated as "village"\nbehind a line +e1, e2, e3 +stated as "town"`, "network", "sites")
+	s.far[0].AwaitCommand(`here +e4, e5 +stated as "village"\n.* +e1, e2, e3 +stated as "town"`, "network", "sites")
 	t.Logf("saves crossed %v after the death of the near end", s.takeover().Round(time.Second))
 	s.awaitOneLink(linePatience)
 	s.line.throttle(1540)

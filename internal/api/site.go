@@ -37,9 +37,9 @@ func (s Site) Source() string {
 	case s.Name == "":
 		return "inferred"
 	case len(s.Inferred) == 0:
-		return fmt.Sprintf("stated as %q", s.Name)
+		return fmt.Sprintf(`stated as "%s"`, s.Name)
 	}
-	return fmt.Sprintf("stated as %q, inferred for %s", s.Name, words.List(s.Inferred))
+	return fmt.Sprintf(`stated as "%s", inferred for %s`, s.Name, words.List(s.Inferred))
 }
 
 // MaxSiteName is the longest name of a site, in bytes.
@@ -47,7 +47,9 @@ const MaxSiteName = 64
 
 // CheckSiteName returns why a text cannot be stated as the name of a site.
 func CheckSiteName(name string) error {
-	unprintable := !utf8.ValidString(name) || strings.ContainsFunc(name, func(r rune) bool { return !unicode.IsPrint(r) })
+	const joiners = "\u200c\u200d" // Persian and Indic words have them
+	invisible := func(r rune) bool { return !unicode.IsGraphic(r) && !strings.ContainsRune(joiners, r) }
+	unprintable := !utf8.ValidString(name) || strings.ContainsFunc(name, invisible)
 	if name == "" || len(name) > MaxSiteName || unprintable || name != strings.TrimSpace(name) {
 		return fmt.Errorf("want 1 to %d bytes of printable UTF-8, and no space at either end", MaxSiteName)
 	}

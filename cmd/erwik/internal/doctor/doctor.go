@@ -81,6 +81,7 @@ func (n *Node) Diagnose(ctx context.Context) *api.Report {
 	r.Findings = append(r.Findings, stallFindings(&h)...)
 	r.Findings = append(r.Findings, n.folderFindings()...)
 	r.Findings = append(r.Findings, n.gitFindings(h.Peers)...)
+	r.Findings = append(r.Findings, voterFindings(sites, n.Git.Leader)...)
 	r.Findings = append(r.Findings, n.capabilityFindings()...)
 	r.Findings = append(r.Findings, n.Features...)
 	for i := range h.Peers {

@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -87,9 +88,25 @@ func statementFindings(sites api.Sites) (all []api.Finding) {
 	if len(unstated) > 0 && len(sites.Sites) > 1 {
 		all = append(all, advise(api.LevelNote, "sites",
 			"edits can stall for minutes when a line slows down, because these nodes state no site: "+words.List(unstated),
-			"start each with  --mesh-site NAME , with one name for each side of the line; see docs/MESH.md"))
+			"start each with  --mesh-site NAME , with one name for each side of the line. Older releases need an upgrade first; see docs/MESH.md"))
 	}
 	return all
+}
+
+// voterFindings says if git depends on a smaller stated site than it could.
+func voterFindings(sites api.Sites, leader string) []api.Finding {
+	voting := sites.Of(leader)
+	if !slices.Contains(voting.Stated(), leader) {
+		return nil
+	}
+	largest := slices.MaxFunc(sites.Sites, func(a, b api.Site) int { return cmp.Compare(len(a.Stated()), len(b.Stated())) })
+	if len(largest.Stated()) <= len(voting.Stated()) {
+		return nil
+	}
+	return []api.Finding{advise(api.LevelNote, "git",
+		fmt.Sprintf("%s leads at the site %q, although more nodes run at %q", leader, voting.Name, largest.Name),
+		"the votes move by themselves across a quick line; if it has just become fast, restart one end of its link. "+
+			"To move them across a slow one, see docs/GIT.md")}
 }
 
 // olderNodes names the reachable nodes with release f1db717 or an earlier one, none of which has the clock capability.

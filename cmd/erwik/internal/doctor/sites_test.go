@@ -91,3 +91,12 @@ func TestFastLineNeedsNoLinkAndExcusesNoStall(t *testing.T) {
 		t.Error("the stall is excused")
 	}
 }
+
+func TestVotersAtSmallerSite(t *testing.T) {
+	sites := api.Sites{Sites: []api.Site{{Name: "town", Nodes: []string{"e1", "e2"}}, {Name: "village", Nodes: []string{"e3"}}}}
+	for leader, want := range map[string]int{"e1": 0, "e3": 1, "": 0} {
+		if got := voterFindings(sites, leader); len(got) != want {
+			t.Errorf("%q leads: %+v", leader, got)
+		}
+	}
+}
