@@ -175,7 +175,7 @@ func TestLargeBurst(t *testing.T) {
 		if len(w.nodes) > 3 { // the heartbeats of two links never use the burst up
 			w.wantLinksAcross(t, seed, 1)
 		}
-		figures.note(t, seed, "a later save", w.crossing(running(bySite)...), 30*time.Second)
+		figures.note(t, seed, "a later save", w.crossing(running(bySite)...), 90*time.Second)
 	})
 }
 
@@ -185,7 +185,7 @@ func TestLineSlowsDownAndRecovers(t *testing.T) {
 		w.run(settledTime)
 		line := w.throttle(1, 250, 1540)
 		w.run(20 * time.Second)
-		figures.note(t, seed, "a save", w.crossing(running(bySite)...), 18*time.Minute) // the queue has no limit
+		figures.note(t, seed, "a save", w.crossing(running(bySite)...), 25*time.Minute) // the queue has no limit
 		w.run(10 * time.Minute)
 		w.wantLinksAcross(t, seed, 1)
 

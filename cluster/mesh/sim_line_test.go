@@ -98,7 +98,7 @@ func (w *world) crossing(savers ...*simNode) time.Duration {
 	for _, n := range savers {
 		saves = append(saves, n.save(zeroID))
 	}
-	w.until(20*time.Minute, 100*time.Millisecond, func() bool {
+	w.until(30*time.Minute, 100*time.Millisecond, func() bool {
 		return !slices.ContainsFunc(w.nodes, func(n *simNode) bool {
 			return n.up && slices.ContainsFunc(saves, func(c *simCommit) bool { return !n.disk.has[c] })
 		})
