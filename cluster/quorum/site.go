@@ -79,7 +79,10 @@ func (q *Quorum) handOver(v *voter, members []member, to storage.NodeID) (begun 
 		}
 	}
 	name := to.String()
-	if !slices.Contains(v.members(), member{name, true}) { // it is catching up
+	if !slices.Contains(v.members(), member{name, true}) { // it is catching up, or cannot run Raft
+		if time.Since(q.misplacedSince) > 2*settleTime {
+			q.noteUnfit(to)
+		}
 		return true, nil
 	}
 	if err := v.raft.LeadershipTransferToServer(raft.ServerID(name), raft.ServerAddress(name)).Error(); err != nil {

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -70,6 +72,22 @@ func TestVotersStayWithinOneSite(t *testing.T) {
 			})
 		})
 	}
+}
+
+// TestHandoverPassesOverUnfitNode: the first choice answers, but cannot store Raft's log.
+func TestHandoverPassesOverUnfitNode(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		nodes := startAtSites(t, "abb")
+		unfit, fit := nodes[1], nodes[2]
+		if fit.store.Node().Compare(unfit.store.Node()) < 0 {
+			unfit, fit = fit, unfit
+		}
+		if err := os.Symlink("missing/disk", filepath.Join(unfit.cfg.Data, "quorum")); err != nil {
+			t.Fatal(err)
+		}
+		timing.Until(t, "the other node leads", func() bool { return nodes[0].gitStatus().Leader == fit.cfg.Name })
+		wantDecision(t, nodes)
+	})
 }
 
 // countingConn counts the writes of the end that has dialled.
