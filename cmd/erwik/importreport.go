@@ -21,19 +21,22 @@ type importReport struct {
 
 // importDetails are the JSON fields that a dry run and an import share.
 type importDetails struct {
-	Files    int                            `json:"files"`
-	Failed   int                            `json:"failed"`
-	Renamed  int                            `json:"renamed"`
-	Missing  int                            `json:"missing_pictures"`
-	LeftOut  []importer.Group               `json:"left_out"`
-	Dropped  []importer.Group               `json:"dropped"`
-	Outcomes map[api.ImportOutcome][]string `json:"outcomes"`
+	Files     int                            `json:"files"`
+	Failed    int                            `json:"failed"`
+	Renamed   int                            `json:"renamed"`
+	Missing   int                            `json:"missing_pictures"`
+	LeftOut   []importer.Group               `json:"left_out"`
+	Dropped   []importer.Group               `json:"dropped"`
+	Outcomes  map[api.ImportOutcome][]string `json:"outcomes"`
+	Losses    []importer.Loss                `json:"missing_words"`
+	StartPage string                         `json:"start_page,omitempty"`
 }
 
 func (r importReport) details(files int) importDetails {
 	return importDetails{
 		Files: files, Failed: r.result.Failed, Renamed: r.summary.Renamed.Files, Missing: r.summary.Missing.Count,
 		LeftOut: r.summary.Skipped, Dropped: r.summary.Dropped, Outcomes: r.result.Outcomes,
+		Losses: r.summary.Losses, StartPage: r.result.StartPage,
 	}
 }
 
@@ -114,6 +117,36 @@ func (r importReport) describeSource() string {
 	for _, g := range s.Dropped {
 		fmt.Fprintf(&b, "dropped, %s: %d in %s\n", g.Reason, g.Count, files(g))
 	}
+	return b.String() + describeLosses(s.Losses)
+}
+
+// The report lists the missing words of so many files, and so many of each; --json has more.
+const (
+	maxLossesListed = 20
+	maxWordsListed  = 12
+)
+
+// describeLosses lists the words that converted pages lack.
+func describeLosses(losses []importer.Loss) string {
+	if len(losses) == 0 {
+		return ""
+	}
+	total := 0
+	for _, l := range losses {
+		total += l.Count
+	}
+	var b strings.Builder
+	fmt.Fprintf(&b, "missing after the conversion: %s in %s\n", words.Count(total, "word"), words.Count(len(losses), "file"))
+	for _, l := range losses[:min(len(losses), maxLossesListed)] {
+		listed := strings.Join(l.Words[:min(len(l.Words), maxWordsListed)], " ")
+		if l.Count > maxWordsListed {
+			listed += " …"
+		}
+		fmt.Fprintf(&b, "  %q: %d (%s)\n", l.File, l.Count, listed)
+	}
+	if more := len(losses) - maxLossesListed; more > 0 {
+		fmt.Fprintf(&b, "  and %d more; --json lists all\n", more)
+	}
 	return b.String()
 }
 
@@ -140,6 +173,9 @@ func (r importReport) describeOutcomes(all bool) string {
 		if names := outcomes[line.outcome]; len(names) > 0 {
 			fmt.Fprintf(&b, "%s: %d %s\n", line.label, len(names), examples(names[:min(len(names), maxOutcomeNames)], len(names)))
 		}
+	}
+	if r.result.StartPage != "" {
+		fmt.Fprintf(&b, "start page: Home shows %q\n", r.result.StartPage)
 	}
 	return b.String()
 }

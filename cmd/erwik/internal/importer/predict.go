@@ -52,6 +52,9 @@ func (im *Import) Predict(ctx context.Context, node Node) (*Result, error) {
 	for _, e := range im.entries {
 		r.add(e)
 	}
+	if err := im.showStartPage(ctx, node, r, true); err != nil {
+		return nil, err
+	}
 	return r, im.warnCollisions(ctx, node, r)
 }
 

@@ -46,6 +46,9 @@ func (im *Import) Run(ctx context.Context, node Node) (*Result, error) {
 	for _, e := range im.entries {
 		r.add(e)
 	}
+	if err := im.showStartPage(ctx, node, r, false); err != nil {
+		return nil, err
+	}
 	last, err := node.Submit(ctx, api.ImportRequest{ImportOptions: im.request})
 	if err != nil {
 		return nil, err

@@ -11,6 +11,9 @@ import (
 // Group counts the files to which one reason applies.
 type Group = report.Group
 
+// Loss lists the words that a source shows, and its page does not.
+type Loss = report.Loss
+
 // Summary describes a source.
 type Summary struct {
 	Pages, Files, Revisions int
@@ -22,6 +25,7 @@ type Summary struct {
 	Missing                 report.Group   // links to pictures that the source lacks
 	Skipped                 []report.Group // whole files
 	Dropped                 []report.Group // parts of pages
+	Losses                  []report.Loss  // words of converted pages
 }
 
 // Summary describes the source.
@@ -30,7 +34,7 @@ func (im *Import) Summary() Summary {
 	s := Summary{
 		Pages: len(inv.Pages) + len(inv.History.Tips), Files: len(inv.Files), Revisions: inv.History.Revisions, Git: im.git,
 		Refused: slices.Clone(inv.Report.Refused), Dropped: inv.Report.Dropped(), Missing: inv.Report.MissingPictures(),
-		Borrowed: inv.Outside(), Skipped: inv.Skipped(),
+		Borrowed: inv.Outside(), Skipped: inv.Skipped(), Losses: inv.Report.Losses(),
 	}
 	switch {
 	case im.folder != nil:
@@ -67,6 +71,8 @@ type Result struct {
 	Digest   string
 	Outcomes map[api.ImportOutcome][]string // names of pages and files
 	Warnings []string
+	// StartPage is the page that the wiki's start page shows because of this import.
+	StartPage string
 }
 
 func (im *Import) newResult() *Result {

@@ -37,6 +37,8 @@ type Inventory struct {
 	Files   []Item  // attachments
 	History History // the pages that are not read from files
 	Report  *report.Report
+	// StartPage is the name in the wiki of the page with which the source begins, if it has one.
+	StartPage string
 
 	secrets   secret.Digests
 	checkFile func(file string, content io.Reader) error

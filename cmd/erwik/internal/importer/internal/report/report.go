@@ -46,11 +46,12 @@ type Report struct {
 	Missing  map[string]int // links to pictures that the source lacks, by file
 
 	dropped map[string]map[string]int // by reason and file
+	losses  map[string]Loss           // by file
 }
 
 // New returns an empty report.
 func New() *Report {
-	return &Report{Missing: map[string]int{}, dropped: map[string]map[string]int{}}
+	return &Report{Missing: map[string]int{}, dropped: map[string]map[string]int{}, losses: map[string]Loss{}}
 }
 
 // Refuse records that the wiki cannot store a file.
