@@ -146,15 +146,8 @@ func (c *Converter) convert(ctx context.Context, session *pandoc.Session, job *C
 		job.Text = fenced(p.Language, source)
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, pandoc.Timeout)
-	defer cancel()
-	d := draft.New(func(markup string) (string, error) {
-		if p.slow.Load() {
-			return "", errSlowPage
-		}
-		return c.toHTML(ctx, session, markup)
-	})
-	job.Text, err = d.Markdown(c.wiki.Convert(d, p, source))
+	d, body := c.draft(ctx, session, p, source)
+	job.Text, err = d.Markdown(body)
 	refusal, refused := errors.AsType[*pandoc.Refusal](err)
 	switch {
 	case err == nil:
@@ -170,12 +163,26 @@ func (c *Converter) convert(ctx context.Context, session *pandoc.Session, job *C
 	return nil
 }
 
-func (c *Converter) toHTML(ctx context.Context, session *pandoc.Session, markup string) (string, error) {
+// draft does the part of a conversion that needs pandoc.
+func (c *Converter) draft(ctx context.Context, session *pandoc.Session, p *Page, source string) (d *draft.Draft, body string) {
+	session.Page(ctx, func(toHTML pandoc.ToHTML) {
+		d = draft.New(func(markup string) (string, error) {
+			if p.slow.Load() {
+				return "", errSlowPage
+			}
+			return c.cached(toHTML, markup)
+		})
+		body = c.wiki.Convert(d, p, source)
+	})
+	return d, body
+}
+
+func (c *Converter) cached(toHTML pandoc.ToHTML, markup string) (string, error) {
 	html, known := c.cache.Get(markup)
 	if known {
 		return html, nil
 	}
-	html, err := session.HTML(ctx, markup)
+	html, err := toHTML(markup)
 	if err == nil {
 		const entrySize = 200
 		c.cache.Put(strings.Clone(markup), html, len(markup)+len(html)+entrySize)

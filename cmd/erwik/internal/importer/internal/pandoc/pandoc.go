@@ -1,7 +1,7 @@
 // Package pandoc runs the program of that name, which converts other markup to HTML.
 //
-// Every process has a memory limit, an empty environment and an empty folder of its own, and ends with the
-// context of the call. A [Session] converts any number of texts in one process.
+// Every process has limits on memory and CPU time, an empty environment and an empty folder of its own, and ends
+// with the context of the call. A [Session] converts any number of texts in one process.
 package pandoc
 
 import (
@@ -20,8 +20,6 @@ import (
 )
 
 const (
-	// Timeout is how long the conversion of one page or document should take at most.
-	Timeout = 30 * time.Second
 	// maxMemory bounds the heap of one process, in bytes.
 	maxMemory = 1 << 30
 	// maxOutput bounds the HTML of one text, in bytes.
@@ -73,9 +71,7 @@ func (p *Program) Close() error { return os.RemoveAll(p.dir) }
 var versionLine = regexp.MustCompile(`^\S+ ((\d+)\.(\d+)\S*)`)
 
 func (p *Program) checkVersion(ctx context.Context) error {
-	limited, cancel := context.WithTimeout(ctx, Timeout)
-	defer cancel()
-	output, err := p.run(limited, nil, "--version")
+	output, err := p.run(ctx, nil, "--version")
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
@@ -117,7 +113,7 @@ func (p *Program) script(source string) (string, error) {
 }
 
 // Convert returns the HTML of a document, after a Lua filter has changed it. The error is a [*Refusal] if the
-// document is at fault, or the deadline of ctx has passed.
+// document is at fault, or needs more CPU time than [Timeout].
 func (p *Program) Convert(ctx context.Context, document io.Reader, filter string, args ...string) (string, error) {
 	path, err := p.script(filter)
 	if err != nil {
@@ -128,10 +124,17 @@ func (p *Program) Convert(ctx context.Context, document io.Reader, filter string
 }
 
 func (p *Program) run(ctx context.Context, input io.Reader, args ...string) (string, error) {
+	var cpu clock
+	ctx, stop := withLimit(ctx, cpu.read)
+	defer stop()
 	cmd, messages := p.command(ctx, args...)
 	output := &capped{room: maxOutput}
 	cmd.Stdin, cmd.Stdout = input, output
-	if err := cmd.Run(); err != nil {
+	if err := cmd.Start(); err != nil {
+		return "", failure(ctx, err, messages)
+	}
+	cpu.process.Store(cmd.Process)
+	if err := cmd.Wait(); err != nil {
 		return "", failure(ctx, err, messages)
 	}
 	if output.overflow {
@@ -146,7 +149,7 @@ var errTooLong = &Refusal{Why: "the converted text is too long"}
 func failure(ctx context.Context, err error, messages *capped) error {
 	_, exited := errors.AsType[*exec.ExitError](err)
 	switch {
-	case errors.Is(ctx.Err(), context.DeadlineExceeded):
+	case errors.Is(context.Cause(ctx), context.DeadlineExceeded):
 		return &Refusal{Why: "pandoc took too long", Slow: true}
 	case ctx.Err() != nil:
 		return ctx.Err()

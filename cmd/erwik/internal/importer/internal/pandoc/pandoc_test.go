@@ -24,7 +24,7 @@ func find(t *testing.T) *Program {
 
 func wantHTML(t *testing.T, s *Session, text, want string) {
 	t.Helper()
-	got, err := s.HTML(t.Context(), text)
+	got, err := s.toHTML(t.Context(), text)
 	if err != nil || strings.TrimSpace(got) != want {
 		t.Fatalf("%q gives %q, %v; want %q", text, got, err, want)
 	}
@@ -35,7 +35,7 @@ func TestOneProcessOutlivesRefusals(t *testing.T) {
 	defer s.Close()
 	wantHTML(t, s, "''größer''\n\n中文", "<p><em>größer</em></p>\n<p>中文</p>")
 	first := s.process
-	_, err := s.HTML(t.Context(), "{|\n| never closed")
+	_, err := s.toHTML(t.Context(), "{|\n| never closed")
 	if refusal, ok := errors.AsType[*Refusal](err); !ok || refusal.Slow || !strings.Contains(refusal.Why, "unexpected") {
 		t.Errorf("an open table gives %v", err)
 	}
@@ -51,7 +51,7 @@ func TestSessionGoesOnAfterTimeout(t *testing.T) {
 	wantHTML(t, s, "a", "<p>a</p>")
 	late, cancel := context.WithDeadline(t.Context(), time.Unix(0, 0))
 	defer cancel()
-	_, err := s.HTML(late, strings.Repeat("''slow'' ", 100_000))
+	_, err := s.toHTML(late, strings.Repeat("''slow'' ", 100_000))
 	if refusal, ok := errors.AsType[*Refusal](err); !ok || !refusal.Slow {
 		t.Errorf("got %v, want a timeout", err)
 	}
@@ -64,7 +64,7 @@ func TestCancellationIsNoRefusal(t *testing.T) {
 	wantHTML(t, s, "a", "<p>a</p>")
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := s.HTML(ctx, strings.Repeat("''slow'' ", 100_000)); !errors.Is(err, context.Canceled) {
+	if _, err := s.toHTML(ctx, strings.Repeat("''slow'' ", 100_000)); !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v", err)
 	}
 }

@@ -22,6 +22,7 @@ type Session struct {
 	program *Program
 	format  string
 	process *process
+	cpu     clock
 }
 
 // process is a pandoc that runs serve.lua.
@@ -40,9 +41,18 @@ func (p *Program) NewSession(format string) *Session {
 	return &Session{program: p, format: format}
 }
 
-// HTML converts a text without control characters other than tabs and line feeds. The error is a [*Refusal] if the
-// text is at fault, or the deadline of ctx has passed.
-func (s *Session) HTML(ctx context.Context, text string) (string, error) {
+// ToHTML converts a text without control characters other than tabs and line feeds. The error is a [*Refusal] if the
+// text is at fault, or the time is used up.
+type ToHTML func(text string) (string, error)
+
+// Page lets convert turn the parts of one page into HTML. They share the CPU time [Timeout].
+func (s *Session) Page(ctx context.Context, convert func(ToHTML)) {
+	ctx, stop := withLimit(ctx, s.cpu.read)
+	defer stop()
+	convert(func(text string) (string, error) { return s.toHTML(ctx, text) })
+}
+
+func (s *Session) toHTML(ctx context.Context, text string) (string, error) {
 	if s.process == nil {
 		if err := s.start(ctx); err != nil {
 			return "", err
@@ -78,6 +88,7 @@ func (s *Session) start(ctx context.Context) (err error) {
 	}
 	p.lines = bufio.NewReader(p.output)
 	s.process = p
+	s.cpu.process.Store(p.cmd.Process)
 	if _, err := s.exchange(ctx, ""); err != nil { // it greets
 		return fmt.Errorf("start pandoc: %v", err) // no refusal, as no text is at fault
 	}
@@ -115,6 +126,7 @@ func lastPart(message string) string {
 func (s *Session) end() error {
 	p := s.process
 	s.process = nil
+	s.cpu.process.Store(nil)
 	p.closePipes()
 	_ = p.cmd.Process.Kill() // it may have ended
 	err := p.cmd.Wait()
