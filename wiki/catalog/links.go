@@ -99,8 +99,7 @@ func (l *links) Resolve(target string, wiki bool) (string, bool) {
 			}
 		}
 	}
-	// A missing file, such as a picture, is not a wanted page.
-	if ext := path.Ext(target); len(names) == 0 || !wiki && len(ext) >= 3 && len(ext) <= 5 && !mdsuffix.Has(target) {
+	if len(names) == 0 {
 		return "", false
 	}
 	name, err := page.ParseName(mdsuffix.Trim(names[0]))

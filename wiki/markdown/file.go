@@ -50,7 +50,7 @@ func (embedParser) Parse(_ ast.Node, block text.Reader, pc parser.Context) ast.N
 	s := stateOf(pc)
 	name, isImage, ok := s.links.File(target, true)
 	file, part := target, ""
-	if base, after, found := strings.Cut(target, "#"); found && fileEnding.MatchString(base) && !s.exists(name) {
+	if base, after, found := strings.Cut(target, "#"); found && looksLikeFile(base) && !s.exists(name) {
 		file, part = base, "#"+url.PathEscape(after) // such as "paper.pdf#page=3"
 		name, isImage, ok = s.links.File(base, true)
 	}
@@ -99,7 +99,7 @@ func (s *renderState) embedPage(image *ast.Image, target string, short bool) ast
 	if page != "" {
 		return s.embedLink(image, page, heading, short)
 	}
-	if name, _ := splitTarget(target); fileEnding.MatchString(name) {
+	if name, _ := splitTarget(target); looksLikeFile(name) {
 		return image
 	}
 	address, class, ok := s.wikilink(target)
@@ -121,9 +121,6 @@ func (s *renderState) embedLink(image *ast.Image, page, heading string, short bo
 	s.embeds = append(s.embeds, embeddedLink{link, page, heading})
 	return link
 }
-
-// fileEnding matches a target that means a file, even if it is missing.
-var fileEnding = regexp.MustCompile(`\.([A-Za-z][A-Za-z0-9]{1,4}|canvas)$`)
 
 var imageSize = regexp.MustCompile(`^([0-9]{1,4})(?:x([0-9]{1,4}))?$`)
 

@@ -39,6 +39,8 @@ type renderState struct {
 	inLink bool
 	// texParentheses is the result of usesTeXParentheses, once it is known.
 	texParentheses *bool
+	// forTables reads a copy of the text, once hideFormulaBars has needed one.
+	forTables text.Reader
 	counts
 }
 
@@ -198,19 +200,15 @@ func (s *renderState) link(destination string) (address, class string) {
 	case strings.HasPrefix(path, "/-/") && !strings.HasPrefix(path, filesAddress):
 		return destination, ""
 	}
-	if !strings.HasPrefix(path, filesAddress) {
-		if name, ok := s.links.Resolve(path, false); ok {
-			if !s.exists(name) {
-				class = "missing"
-			}
-			return URL(name) + anchor("#"+fragment), class
-		}
-	}
-	name, _, ok := s.links.File(path, false)
+	name, exists := pathTarget(s.links, s.exists, path)
 	switch {
-	case !ok:
+	case name == "":
 		return destination, ""
-	case !s.exists(name):
+	case !isFile(name) && exists:
+		return URL(name) + anchor("#"+fragment), ""
+	case !isFile(name):
+		return URL(name) + anchor("#"+fragment), "missing"
+	case !exists:
 		return s.uploadURL(name), "missing"
 	case fragment == "":
 		return URL(name), ""

@@ -2,8 +2,10 @@ package markdown
 
 import (
 	"bytes"
+	"regexp"
 
 	"github.com/yuin/goldmark/ast"
+	extast "github.com/yuin/goldmark/extension/ast"
 	"github.com/yuin/goldmark/parser"
 	"github.com/yuin/goldmark/renderer"
 	"github.com/yuin/goldmark/text"
@@ -13,8 +15,13 @@ import (
 // maxFormulaLines bounds the search for the end of a formula.
 const maxFormulaLines = 500
 
-// delimiters enclose a formula that may have several lines. Each has two bytes.
+// delimiters enclose a formula that may have several lines.
 type delimiters struct{ open, close string }
+
+// environment matches the start of those that LaTeX sets as formulas without other delimiters.
+var environment = regexp.MustCompile(`^\\begin(\{(?:equation|align|alignat|gather|multline)\*?\})`)
+
+const environmentStart = `\begin{`
 
 // delimitersAt returns those with which a text begins.
 func delimitersAt(line []byte) (delimiters, bool) {
@@ -25,6 +32,10 @@ func delimitersAt(line []byte) (delimiters, bool) {
 		return delimiters{`\[`, `\]`}, true
 	case `\(`:
 		return delimiters{`\(`, `\)`}, true
+	case environmentStart[:2]:
+		if found := environment.FindSubmatch(line); found != nil {
+			return delimiters{string(found[0]), `\end` + string(found[1])}, true
+		}
 	}
 	return delimiters{}, false
 }
@@ -32,8 +43,12 @@ func delimitersAt(line []byte) (delimiters, bool) {
 // find returns the place of the first of the delimiters that no backslash escapes, or -1, and whether it closes.
 func (d delimiters) find(line []byte) (at int, closes bool) {
 	for i := 0; i+1 < len(line); i++ {
-		if pair := string(line[i : i+2]); pair == d.close || pair == d.open {
-			return i, pair == d.close
+		if line[i] != '$' && line[i] != '\\' {
+			continue
+		}
+		closes = bytes.HasPrefix(line[i:], []byte(d.close))
+		if closes || bytes.HasPrefix(line[i:], []byte(d.open)) {
+			return i, closes
 		}
 		if line[i] == '\\' {
 			i++
@@ -50,7 +65,24 @@ func (mathParser) Trigger() []byte { return []byte(`$\`) }
 
 func (mathParser) Parse(parent ast.Node, block text.Reader, pc parser.Context) ast.Node {
 	s := stateOf(pc)
+	n := s.parseMath(parent, block)
+	if n == nil || n.Kind() != kindMath || parent.Kind() != extast.KindTableCell {
+		return n
+	}
+	formula := n.FirstChild().(*ast.Text) // a cell has one line
+	return newMath(s.withoutBarEscapes(formula.Segment, block.Source())...)
+}
+
+// equationReference matches \eqref{label}, which LaTeX allows outside formulas.
+var equationReference = regexp.MustCompile(`^\\eqref\{[^{}\\\n]{1,100}\}`)
+
+func (s *renderState) parseMath(parent ast.Node, block text.Reader) ast.Node {
 	line, at := block.PeekLine()
+	if length := len(equationReference.Find(line)); length > 0 {
+		s.budget.spend(costNode)
+		block.Advance(length)
+		return newMath(at.WithStop(at.Start + length))
+	}
 	number, place := block.Position()
 	if d, ok := delimitersAt(line); ok {
 		opensLine := at.Start == parent.Lines().At(number).Start

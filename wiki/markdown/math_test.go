@@ -95,3 +95,48 @@ func TestTextAroundPriceMarksStays(t *testing.T) {
 		{"code", "$$\n```\nx^2\n$$\n```", "<p>$$</p>\n<pre><code>x^2\n$$\n</code></pre>"},
 	})
 }
+
+func TestBarsOfFormulasInCells(t *testing.T) {
+	math := func(tex string) string { return `<span class="math">` + tex + "</span>" }
+	for row, cells := range map[string][2]string{
+		`| $\|x - y\|$ | b |`:      {math(`$|x - y|$`), "b"},
+		`| $\\|x\\|$ | $$a\|b$$ |`: {math(`$\|x\|$`), math(`$$a|b$$`)},
+		"| $`a\\|b`$ | b |":        {math("$`a|b`$"), "b"},
+		`| $P(A|B)$ | $|x|$ |`:     {math(`$P(A|B)$`), math(`$|x|$`)},
+		`\(P(A | B)\) | $$|x|$$`:   {math(`\(P(A | B)\)`), math(`$$|x|$$`)},
+		"| $a|b$ | `c\\|d` |":      {math(`$a|b$`), "<code>c|d</code>"},
+		`|$a|b$|`:                  {"$a", "b$"},
+		`| $5 | $6 | $7 |`:         {"$5", "$6 | $7"},
+	} {
+		want := "<td>" + cells[0] + "</td>\n<td>" + cells[1] + "</td>"
+		for _, source := range []string{"| A | B |\n|-|-|\n" + row, "> A | B\n> -|-\n> " + row + "\n"} {
+			if got := render(t, source); !strings.Contains(got, want) {
+				t.Errorf("%q gives %q, want %q", source, got, want)
+			}
+		}
+	}
+	if got := render(t, `$\|x\|$`); !strings.Contains(got, math(`$\|x\|$`)) {
+		t.Errorf("a norm outside a table gives %q", got)
+	}
+}
+
+func TestTeXWithoutDelimiters(t *testing.T) {
+	const equation = "\\begin{equation}\na_1 * b_1\n- c * d\n=\ne\n\\end{equation}"
+	for source, want := range map[string][]string{
+		"So\n" + equation + "\nby \\eqref{eq:a_1}.": {equation, `\eqref{eq:a_1}`},
+		`\begin{gather*}a\\b\end{gather*}`:          {`\begin{gather*}a\\b\end{gather*}`},
+		`Write \begin{align} and then \end{align}.`: nil,
+		"\\begin{equation}\nx = 1":                  nil,
+		`\begin{itemize}\item a\end{itemize}`:       nil,
+	} {
+		got := render(t, source)
+		if strings.Count(got, `class="math"`) != len(want) {
+			t.Errorf("%q gives %q, want %d formulas", source, got, len(want))
+		}
+		for _, formula := range want {
+			if !strings.Contains(got, `class="math">`+formula+"</span>") {
+				t.Errorf("%q gives %q, which lacks %q", source, got, formula)
+			}
+		}
+	}
+}

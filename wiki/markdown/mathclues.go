@@ -182,6 +182,8 @@ func (s *renderState) isFormula(e enclosed, source []byte) bool {
 		return false
 	case e.hasBlankLine && (c.dollar || c.phrase > 3): // the text between two formulas
 		return false
+	case strings.HasPrefix(e.open, environmentStart): // unless a sentence names both delimiters
+		return c.isTeX() || c.equation || c.words == 0
 	case e.open == "$$":
 		return isDollarFormula(e, c)
 	case c.dollar, c.words > 0 && bytes.Contains(e.content, []byte(`:\`)): // \[ $x$ \], C:\Users

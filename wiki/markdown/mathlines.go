@@ -53,7 +53,7 @@ func (s *renderState) takeFormulas(paragraph, parent ast.Node, line []byte, read
 
 // openFormula returns the beginning of a display formula that does not end in its line.
 func (s *renderState) openFormula(line []byte) (begun enclosed, isOpen bool) {
-	if !bytes.Contains(line, []byte("$$")) && !bytes.Contains(line, []byte(`\[`)) {
+	if !bytes.Contains(line, []byte("$$")) && !bytes.Contains(line, []byte(`\[`)) && !bytes.Contains(line, []byte(environmentStart)) {
 		return begun, false
 	}
 	for i := 0; i < len(line); {

@@ -158,25 +158,19 @@ func (r Reference) find(links Links) (name string, exists bool) {
 		return found.name, true
 	}
 	if !r.Wiki {
-		if !strings.HasPrefix(r.Target, filesAddress) {
-			if name, ok := links.Resolve(r.Target, false); ok {
-				return name, links.Exists(name)
-			}
-		}
-		name, _, ok := links.File(r.Target, false)
-		return name, ok && links.Exists(name)
+		return pathTarget(links, links.Exists, r.Target)
 	}
 	for name := range readings(r.Target) {
 		if name, ok := links.Resolve(name, true); ok && links.Exists(name) {
 			return name, true
 		}
 	}
-	if name, _, ok := links.File(r.Target, true); ok && links.Exists(name) {
-		return name, true
+	if file, _ := fileTarget(links, links.Exists, r.Target); file != "" {
+		return file, true
 	}
 	name, _ = splitTarget(r.Target)
-	if file, image, ok := links.File(name, true); ok && (image || links.Exists(file)) { // with a part, such as "#page=3"
-		return file, links.Exists(file)
+	if file, image, ok := links.File(name, true); ok && image {
+		return file, false
 	}
 	name, _ = links.Resolve(name, true)
 	return name, false
@@ -192,6 +186,9 @@ func (r Reference) Heading(links Links) string {
 		if name, ok := links.Resolve(name, true); ok && links.Exists(name) {
 			return heading
 		}
+	}
+	if file, part := fileTarget(links, links.Exists, r.Target); file != "" {
+		return part
 	}
 	if _, heading := splitTarget(r.Target); heading != "#" {
 		return heading

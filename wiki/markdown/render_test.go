@@ -109,8 +109,8 @@ func TestHeadings(t *testing.T) {
 	if doc.Title != "Title x" {
 		t.Errorf("title %q, want %q", doc.Title, "Title x")
 	}
-	if exists, known := doc.Pages["A"]; !known || exists || !doc.Pages["Home"] || len(doc.Pages) != 2 {
-		t.Errorf("pages %v, want Home true and A false", doc.Pages)
+	if exists, known := doc.Pages["A"]; !known || exists || !doc.Pages["Home"] || len(doc.Pages) != 3 {
+		t.Errorf("pages %v, want Home true and A false, as a page and as a file", doc.Pages)
 	}
 }
 

@@ -55,7 +55,7 @@ func (r Reference) firstFit(links Links) shown {
 	if !r.Wiki {
 		return shown{}
 	}
-	if base, _, hasPart := strings.Cut(r.Target, "#"); hasPart && fileEnding.MatchString(base) {
+	if base, _, hasPart := strings.Cut(r.Target, "#"); hasPart && looksLikeFile(base) {
 		file, isImage, ok = links.File(base, true)
 		if ok && links.Exists(file) {
 			return shown{file, r.Target[len(base):]}

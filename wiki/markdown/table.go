@@ -13,8 +13,8 @@ import (
 	"github.com/yuin/goldmark/util"
 )
 
-// tables are GitHub's, with two differences: a table needs a bar, and cells beyond those of the
-// header stay in the last cell instead of being dropped.
+// tables are GitHub's, with three differences: a table needs a bar, a formula may keep its bars, and cells
+// beyond those of the header stay in the last cell instead of being dropped.
 type tables struct{ parser.ParagraphTransformer }
 
 // Extend implements goldmark.Extender.
@@ -30,9 +30,12 @@ func (tables) Extend(m goldmark.Markdown) {
 // Transform implements parser.ParagraphTransformer.
 func (t tables) Transform(node *ast.Paragraph, reader text.Reader, pc parser.Context) {
 	source, parent, next := reader.Source(), node.Parent(), node.NextSibling()
-	if !hasDelimiterRow(node.Lines(), source) {
+	lines := node.Lines()
+	at, found := findDelimiterRow(lines, source)
+	if !found {
 		return
 	}
+	reader = stateOf(pc).hideFormulaBars(lines.At(at), lines.Sliced(at+1, lines.Len()), reader)
 	t.ParagraphTransformer.Transform(node, reader, pc)
 	table := parent.LastChild()
 	if next != nil {
@@ -50,14 +53,14 @@ func (t tables) Transform(node *ast.Paragraph, reader text.Reader, pc parser.Con
 	}
 }
 
-// hasDelimiterRow reports whether the first row of hyphens has a bar, or stands below a row that
+// findDelimiterRow returns the first row of hyphens, and whether it has a bar, or stands below a row that
 // begins with one.
-func hasDelimiterRow(lines *text.Segments, source []byte) bool {
+func findDelimiterRow(lines *text.Segments, source []byte) (index int, found bool) {
 	for i := 1; i < lines.Len(); i++ {
 		above, at := lines.At(i-1), lines.At(i)
 		if line := at.Value(source); len(bytes.Trim(line, " \t\r\n|:-")) == 0 && bytes.IndexByte(line, '-') >= 0 {
-			return bytes.IndexByte(line, '|') >= 0 || bytes.HasPrefix(bytes.TrimSpace(above.Value(source)), []byte("|"))
+			return i, bytes.IndexByte(line, '|') >= 0 || bytes.HasPrefix(bytes.TrimSpace(above.Value(source)), []byte("|"))
 		}
 	}
-	return false
+	return 0, false
 }

@@ -118,15 +118,13 @@ func (s *renderState) wikilink(target string) (destination, class string, ok boo
 	if name, heading := s.find(target); name != "" {
 		return URL(name) + anchor(heading), "wikilink", true
 	}
-	name, heading := splitTarget(target)
-	if fileEnding.MatchString(name) {
-		if file, _, ok := s.links.File(name, true); ok && s.exists(file) {
-			if heading = url.PathEscape(strings.TrimPrefix(heading, "#")); heading != "" {
-				heading = "#" + heading
-			}
-			return URL(file) + heading, "wikilink", true
+	if file, part := fileTarget(s.links, s.exists, target); file != "" {
+		if len(part) > 1 {
+			return URL(file) + "#" + url.PathEscape(part[1:]), "wikilink", true
 		}
+		return URL(file), "wikilink", true
 	}
+	name, heading := splitTarget(target)
 	if name == "" {
 		return s.here(anchor(heading)), "wikilink", anchor(heading) != ""
 	}
