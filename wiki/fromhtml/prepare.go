@@ -204,15 +204,20 @@ func (d *Document) link(n *html.Node, names Names) {
 		return
 	}
 	name, ok := names(address)
+	heading := ""
 	if _, anchor, _ := strings.Cut(address, "#"); ok && anchor != "" {
 		if d.HeadingAt != nil {
-			if heading := d.HeadingAt(address); heading != "" && wikilink(n, name+"#"+heading) {
-				return
-			}
+			heading = d.HeadingAt(address)
 		}
-		d.drop(lostAnchors, 1)
+		if heading == "" {
+			d.drop(lostAnchors, 1)
+		}
 	}
 	switch {
+	case heading != "" && wikilink(n, name+"#"+heading):
+		return
+	case heading != "":
+		address = markdown.URL(name) + "#" + url.PathEscape(strings.ReplaceAll(heading, "#", ""))
 	case ok && !strings.HasPrefix(name, page.FilesFolder) && wikilink(n, name):
 		return
 	case ok:

@@ -196,22 +196,22 @@ func (im *Import) openTree(ctx context.Context, path string) error {
 }
 
 func (im *Import) openMediaWiki(ctx context.Context, path string) error {
-	if err := im.startEngine(ctx); err != nil {
+	if err := im.startEngine(); err != nil {
 		return err
 	}
 	return im.engine.ReadMediaWiki(ctx, path, im.options.Files)
 }
 
 func (im *Import) openDokuWiki(ctx context.Context, files fs.FS) error {
-	if err := im.startEngine(ctx); err != nil {
+	if err := im.startEngine(); err != nil {
 		return err
 	}
 	return im.engine.ReadDokuWiki(ctx, files)
 }
 
-func (im *Import) startEngine(ctx context.Context) (err error) {
+func (im *Import) startEngine() (err error) {
 	o := im.options
-	im.engine, err = engine.Start(ctx, im.inventory, engine.Options{NoHistory: o.NoHistory, Author: o.Author, Summary: o.Summary, Progress: o.Progress})
+	im.engine, err = engine.Start(im.inventory, engine.Options{NoHistory: o.NoHistory, Author: o.Author, Summary: o.Summary, Progress: o.Progress})
 	return err
 }
 

@@ -19,6 +19,7 @@ type Summary struct {
 	Pages, Files, Revisions int
 	Git                     *gitsource.Report // nil for other kinds
 	Engine                  string            // such as "MediaWiki", or empty
+	Closed                  []string          // pages and folders that not everybody may read in the source
 	Refused                 []error           // files that the wiki cannot store
 	Renamed                 report.Group
 	Borrowed                report.Group   // files from beside the source
@@ -42,6 +43,7 @@ func (im *Import) Summary() Summary {
 		s.Skipped = append(s.Skipped, im.folder.Skipped()...)
 	case im.engine != nil:
 		s.Engine = im.engine.Name()
+		s.Closed = im.engine.Closed()
 		s.Renamed = im.engine.Renamed()
 		s.Skipped = append(s.Skipped, im.engine.Skipped()...)
 	default:

@@ -8,38 +8,37 @@ import (
 )
 
 var (
-	listItem = regexp.MustCompile(`^( {2,}|\t+)([*-])(.*)`)
+	listItem = regexp.MustCompile(`^((?:  |\t)[ \t]*)([*-])(.*)`)
 	rule     = regexp.MustCompile(`^\s*-{4,}\s*$`)
 	// tableCell matches a cell with the sign before it.
 	tableCell = regexp.MustCompile(`[|^][^|^]*`)
 )
 
-// blocks rewrites lines with tokens as pandoc expects them: it is stricter than DokuWiki about blank lines and indents,
-// and knows no merged cells.
+// blocks returns the HTML of lines with tokens.
 func (c *conversion) blocks(text string) string {
-	var out []string
+	var b strings.Builder
 	lines := strings.Split(text, "\n")
 	for len(lines) > 0 {
-		var block string
 		n := 1
 		switch line := lines[0]; {
 		case rule.MatchString(line):
-			block = "\n----\n"
-		case listItem.MatchString(line):
-			n = count(lines, listItem.MatchString)
-			block = "\n" + c.list(lines[:n])
+			b.WriteString("<hr>")
+		case isItem(line):
+			n = count(lines, isItem)
+			b.WriteString(c.list(lines[:n]))
 		case isRow(line):
 			n = count(lines, isRow)
-			block = "\n" + c.table(lines[:n]) + "\n"
+			b.WriteString(c.table(lines[:n]))
 		case isQuote(line):
 			n = count(lines, isQuote)
-			block = "\n" + c.quote(lines[:n])
-		case strings.TrimSpace(line) != "":
-			block = c.d.Text("") + strings.TrimSpace(line) // the token keeps it from beginning a block
+			b.WriteString(c.quote(lines[:n]))
+		case isProse(line):
+			n = count(lines, isProse)
+			b.WriteString("<p>" + c.line(strings.Join(lines[:n], "\n")) + "</p>")
 		}
-		out, lines = append(out, block), lines[n:]
+		lines = lines[n:]
 	}
-	return strings.Trim(strings.Join(out, "\n"), "\n")
+	return b.String()
 }
 
 // count returns how many lines at the beginning are of a kind.
@@ -52,36 +51,41 @@ func count(lines []string, is func(string) bool) (n int) {
 
 func isRow(line string) bool   { return strings.HasPrefix(line, "|") || strings.HasPrefix(line, "^") }
 func isQuote(line string) bool { return strings.HasPrefix(line, ">") }
+func isItem(line string) bool  { return listItem.MatchString(line) && !rule.MatchString(line) }
 
-// list indents each item by two spaces for each level.
+func isProse(line string) bool {
+	return strings.TrimSpace(line) != "" && !isRow(line) && !isQuote(line) && !isItem(line) && !rule.MatchString(line)
+}
+
+// list returns the HTML of items. Any deeper indent begins one more level.
 func (c *conversion) list(lines []string) string {
-	var b strings.Builder
+	var items []draft.Item
 	var depths []int // of the open lists, as they were written
+	marks := ""
 	for _, line := range lines {
 		item := listItem.FindStringSubmatch(line)
 		depth := len(strings.ReplaceAll(item[1], "\t", "  ")) / 2
 		for len(depths) > 0 && depths[len(depths)-1] >= depth {
 			depths = depths[:len(depths)-1]
 		}
+		marks = marks[:len(depths)] + strings.ReplaceAll(item[2], "-", "#")
 		depths = append(depths, depth)
-		indent := strings.Repeat("  ", min(len(depths), draft.MaxDepth))
-		b.WriteString(indent + item[2] + " " + c.d.Text("") + strings.TrimSpace(item[3]) + "\n")
+		items = append(items, draft.Item{Marks: marks, HTML: c.line(item[3])})
 	}
-	return b.String()
+	return draft.List(items)
 }
 
-// quote keeps the lines of a quotation apart.
+// quote returns the HTML of a quotation, whose lines stay apart.
 func (c *conversion) quote(lines []string) string {
-	var b strings.Builder
+	var items []draft.Item
 	for _, line := range lines {
 		text := strings.TrimLeft(line, ">")
-		level := min(len(line)-len(text), draft.MaxDepth)
-		b.WriteString(line[:level] + c.d.Block("<p>", "") + strings.TrimSpace(text) + "\n")
+		items = append(items, draft.Item{Marks: strings.Repeat(":", len(line)-len(text)), HTML: c.line(text)})
 	}
-	return b.String()
+	return draft.List(items)
 }
 
-// table returns the token of a table. An empty cell continues the one to its left, and ":::" the one above.
+// table returns the HTML of a table. An empty cell continues the one to its left, and ":::" the one above.
 func (c *conversion) table(lines []string) string {
 	rows := make([][]*draft.Cell, len(lines))
 	var above []*draft.Cell // by column
@@ -113,5 +117,5 @@ func (c *conversion) table(lines []string) string {
 		}
 		above = here
 	}
-	return c.d.Block(draft.Table("", rows), strings.Join(lines, "\n"))
+	return draft.Table("", rows)
 }

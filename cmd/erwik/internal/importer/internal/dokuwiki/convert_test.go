@@ -13,10 +13,10 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/oldwiki/oldwikitest"
 )
 
-func read(t *testing.T, files fstest.MapFS) *oldwikitest.Wiki {
+func read(t *testing.T, files fstest.MapFS, conf ...string) *oldwikitest.Wiki {
 	t.Helper()
 	w := oldwikitest.New(t, "")
-	if err := Read(t.Context(), files, ".", w.Wiki, func(int, int) {}); err != nil {
+	if err := Read(t.Context(), files, ".", folderOf(conf...), w.Wiki, func(int, int) {}); err != nil {
 		t.Fatal(err)
 	}
 	return w

@@ -78,10 +78,10 @@ func FuzzMarkup(f *testing.F) {
 	for _, example := range examples {
 		f.Add(example[0])
 	}
-	site := newSite(oldwikitest.New(f, "").Wiki)
+	site := newSite(oldwikitest.New(f, "").Wiki, defaultSettings())
 	f.Fuzz(func(t *testing.T, text string) {
 		d := draft.New(func(markup string) (string, error) { return markup, nil })
-		converted, err := d.Markdown(site.convert(d, &oldwiki.Page{Title: "a:b"}, draft.Clean(text)))
+		converted, err := d.Markdown(site.Convert(d, &oldwiki.Page{Title: "a:b"}, draft.Clean(text)))
 		if err == nil && page.CheckText([]byte(converted)) != nil {
 			t.Errorf("%q is no page", converted)
 		}
@@ -93,7 +93,7 @@ func FuzzChanges(f *testing.F) {
 	f.Fuzz(func(t *testing.T, log, old string) {
 		w := oldwikitest.New(t, "")
 		files := folderOf("pages/a.txt", "now", "meta/a.changes", log, "attic/a.100.txt", old)
-		if err := Read(t.Context(), files, ".", w.Wiki, func(int, int) {}); err != nil {
+		if err := Read(t.Context(), files, ".", folderOf(), w.Wiki, func(int, int) {}); err != nil {
 			return
 		}
 		revisions, err := w.Revisions(w.Pages[0])

@@ -2,6 +2,8 @@
 //
 // It takes the current pages, their revisions in the attic, and the media. Of the change logs it takes only times, user
 // names and summaries, so no IP address is published. Namespaces become folders.
+//
+// Only Markdown goes through pandoc, whose versions read DokuWiki's own markup differently, even within code.
 package dokuwiki
 
 import (
@@ -80,10 +82,13 @@ type archived struct {
 	time int64
 }
 
-// Read adds the pages and media in the folder dir to a wiki.
-func Read(ctx context.Context, files fs.FS, dir string, w *oldwiki.Wiki, progress func(done, total int)) error {
-	r := &reader{site: newSite(w), files: files, dir: dir, attic: map[string][]archived{}}
-	w.Engine, w.Format, w.Convert = "DokuWiki", "dokuwiki", r.convert
+// Read adds the pages and media in the folder dir to a wiki. The folder conf has its settings, or does not exist.
+func Read(ctx context.Context, files fs.FS, dir string, conf fs.FS, w *oldwiki.Wiki, progress func(done, total int)) error {
+	r := &reader{site: newSite(w, readSettings(conf, w.Report.Warn)), files: files, dir: dir, attic: map[string][]archived{}}
+	w.Engine, w.Markup = "DokuWiki", r.site
+	if r.settings.readsMarkdown() {
+		w.Format = markdownFormat
+	}
 	if err := r.listAttic(); err != nil {
 		return err
 	}
@@ -101,14 +106,16 @@ func Read(ctx context.Context, files fs.FS, dir string, w *oldwiki.Wiki, progres
 		progress(i+1, len(pages))
 	}
 	for _, stem := range slices.Sorted(maps.Keys(r.attic)) {
-		w.Report.Skipped("deleted page", idOfFile(stem))
+		w.Report.Skipped("deleted page", r.idOfFile(stem))
 	}
 	media, err := r.list("media")
 	for _, file := range media {
-		id := idOfFile(file)
+		id := r.idOfFile(file)
 		name := w.AddFile(path.Join(dir, "media", file), strings.Split(id, ":")...)
-		r.media.add(id, name)
+		r.add(r.media, id, name)
 	}
+	w.StartPage = r.find(r.pages, r.settings["start"])
+	w.Closed = r.closed(conf)
 	return err
 }
 
@@ -146,9 +153,17 @@ func (r *reader) listAttic() error {
 	return err
 }
 
-// idOfFile returns the ID of a page or of media, whose files have percent signs for all but ASCII.
-func idOfFile(file string) string {
-	if decoded, err := url.PathUnescape(file); err == nil && utf8.ValidString(decoded) {
+// safeLetter matches a character in the encoding "safe": its number less 32, in base 36.
+var safeLetter = regexp.MustCompile(`%[0-9a-z]{1,4}\]?`)
+
+// idOfFile returns the ID of a page or of media, whose files may have percent signs for all but ASCII.
+func (r *reader) idOfFile(file string) string {
+	if r.settings["fnencode"] == "safe" {
+		file = safeLetter.ReplaceAllStringFunc(file, func(written string) string {
+			number, _ := strconv.ParseInt(strings.Trim(written, "%]"), 36, 32) // the pattern has checked it
+			return string(rune(number + ' '))
+		})
+	} else if decoded, err := url.PathUnescape(file); err == nil && utf8.ValidString(decoded) {
 		file = decoded
 	}
 	return strings.ReplaceAll(strings.ToValidUTF8(file, "_"), "/", ":")

@@ -78,7 +78,7 @@ func (r *reader) addPage(file string) error {
 		r.wiki.Report.Skipped("not a page", file)
 		return nil
 	}
-	p := &oldwiki.Page{Title: idOfFile(stem)}
+	p := &oldwiki.Page{Title: r.idOfFile(stem)}
 	log, err := r.log(stem)
 	if err != nil {
 		return err
@@ -97,9 +97,11 @@ func (r *reader) addPage(file string) error {
 	if revisions, err = r.withCurrent(revisions, file, log); err != nil {
 		return err
 	}
-	err = r.wiki.Add(p, strings.Split(p.Title, ":"), revisions)
-	r.pages.add(p.Title, p.Name)
-	return err
+	if err := r.wiki.Add(p, strings.Split(p.Title, ":"), revisions); err != nil {
+		return err
+	}
+	r.add(r.pages, p.Title, p.Name)
+	return r.noteTitle(p)
 }
 
 // oldRevisions takes those of a page out of the attic.

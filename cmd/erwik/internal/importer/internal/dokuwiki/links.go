@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/draft"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/oldwiki"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -26,6 +27,7 @@ var (
 	mailAddress    = regexp.MustCompile(`^[^\s@:]+@[\w.-]+\.\w+$`)
 	prefixed       = regexp.MustCompile(`(?s)^([\w.-]+)>(.*)`)
 	pictureLabel   = regexp.MustCompile(`^\{\{([^}]+)\}\}$`)
+	anchorCall     = regexp.MustCompile(`^anchor:([^:.|]+)(?::(.*))?$`) // with its name and its words
 	mediaWidth     = regexp.MustCompile(`\d+`)
 )
 
@@ -34,10 +36,13 @@ func (c *conversion) link(inside string) string {
 	target, label, _ := strings.Cut(inside, "|")
 	target, label = strings.TrimSpace(target), strings.TrimSpace(label)
 	if picture := pictureLabel.FindStringSubmatch(label); picture != nil {
-		label = c.embed(picture[1])
-	} else {
-		label = html.EscapeString(label)
+		return c.linkTo(target, c.embed(picture[1]))
 	}
+	return c.linkTo(target, html.EscapeString(label))
+}
+
+// linkTo returns the HTML of a link. Its label is HTML, and may be empty.
+func (c *conversion) linkTo(target, label string) string {
 	other := prefixed.FindStringSubmatch(target)
 	switch {
 	case externalTarget.MatchString(target):
@@ -56,7 +61,7 @@ func (c *conversion) link(inside string) string {
 	id, _, _ = strings.Cut(id, "?")
 	name, exists := c.pageName(c.id, cmp.Or(id, ":"+c.id))
 	shown := strings.TrimRight(id, ":")
-	shown = cmp.Or(heading, shown[strings.LastIndexByte(shown, ':')+1:], path.Base(name))
+	shown = cmp.Or(heading, c.titles[name], shown[strings.LastIndexByte(shown, ':')+1:], path.Base(name))
 	heading, label = strings.ReplaceAll(heading, "_", " "), cmp.Or(label, html.EscapeString(shown))
 	if !exists {
 		return c.d.MissingPageLink(name, heading, label)
@@ -66,6 +71,9 @@ func (c *conversion) link(inside string) string {
 
 // embed returns the HTML for what stands between {{ and }}.
 func (c *conversion) embed(inside string) string {
+	if anchor := anchorCall.FindStringSubmatch(inside); anchor != nil {
+		return c.d.Anchor(anchor[1]) + html.EscapeString(anchor[2])
+	}
 	target, label, _ := strings.Cut(inside, "|")
 	target, label = strings.TrimSpace(target), strings.TrimSpace(label)
 	if plugin := prefixed.FindStringSubmatch(target); plugin != nil && plugin[1] == "tag" {
@@ -104,4 +112,18 @@ func withQuery(address, options string) string {
 		return address
 	}
 	return address + "?" + options
+}
+
+var firstHeading = regexp.MustCompile(`(?m)^ ?==+(.+?)==+[ \t]*$|\A\s*#+ (.+)`)
+
+// noteTitle keeps the first heading of a page, if links without a label show it.
+func (s *site) noteTitle(p *oldwiki.Page) error {
+	if use := s.settings["useheading"]; use != "1" && use != "content" {
+		return nil
+	}
+	source, err := s.wiki.Source(p)
+	if found := firstHeading.FindStringSubmatch(source); found != nil {
+		s.titles[p.Name] = strings.Clone(strings.TrimSpace(found[1] + found[2]))
+	}
+	return err
 }

@@ -23,39 +23,67 @@ type conversion struct {
 	id string
 }
 
-// convert returns the HTML of a revision.
-func (s *site) convert(d *draft.Draft, p *oldwiki.Page, text string) string {
+// Convert implements [oldwiki.Markup].
+func (s *site) Convert(d *draft.Draft, p *oldwiki.Page, text string) string {
 	c := &conversion{site: s, d: d, id: p.Title}
-	return keepUnderlines(d.Convert(c.tight(c.blocks(c.footnotes(c.tokens("\n" + text))))))
+	text = c.footnotes(c.tokens("\n" + text))
+	if s.settings.readsMarkdown() {
+		return c.markdownBlocks(text)
+	}
+	return c.blocks(text)
 }
 
-// markupStart matches the beginning of all markup within which no other counts.
-var markupStart = regexp.MustCompile(strings.Join([]string{
-	`\n(?:  |\t)[ \t]*[^\s*-].*(?:\n(?:  |\t).*)*`, // indented code
-	`\n ?={2,}.+={2,}[ \t]*(?m:$)`,                 // a heading
-	`<(?:code|file|sxh|html|HTML|php|PHP|nowiki)\b[^<>\n]*>`,
-	`</?(?:WRAP|wrap|note|box)\b[^<>\n]*>`,
-	`%%|\[\[|\{\{|~~[A-Z]+(?::[^~\n]*)?~~`,
-	`\\\\(?:[ \t]|(?m:$))`,
-	`\b(?:https?|ftps?)://[\w/#~:.?+=&%@!;,$-]*[\w/#~+=&%@!$]`,
-}, "|"))
+// markupStartOf returns a pattern for the beginning of all markup within which no other counts.
+func markupStartOf(s settings) *regexp.Regexp {
+	starts := []string{
+		`</?(?:WRAP|wrap|note|box|color)\b[^<>\n]*>`,
+		`<[\w.+-]+@[\w.-]+\.\w+>`,
+		`~~(?:NOTOC|NOCACHE|[A-Z]+:[^~\n]*)~~`,
+		`\b(?:https?|s?ftps?|ssh|smb|git|file|irc|ldap|telnet|gopher)://[\w/#~:.?+=&%@!;,$-]*[\w/#~+=&%@!$]`,
+	}
+	if s.prefersOwnMarkup() {
+		starts = append(starts, `\n(?:  |\t)[ \t]*[^\s*-].*(?:\n(?:  |\t).*)*`) // indented code
+	}
+	if s.readsOwnMarkup() {
+		starts = append(starts,
+			`\n ?={2,}.+={2,}[ \t]*(?m:$)`, // a heading
+			`<(?:code|file|sxh|html|HTML|php|PHP|nowiki)\b[^<>\n]*>`,
+			`%%|\[\[|\{\{`,
+			`\\\\(?:[ \t]|(?m:$))`,
+		)
+	}
+	if s.readsMarkdown() {
+		starts = append(starts, fenceStart, "`+", escape, inlineLink)
+	} else {
+		starts = append(starts, `~~[A-Z]+~~`)
+	}
+	return regexp.MustCompile(strings.Join(starts, "|"))
+}
 
 var tagName = regexp.MustCompile(`^</?(\w+)\s*([^<>]*)>`)
 
 // tokens replaces the markup within which no other counts.
 func (c *conversion) tokens(text string) string {
 	s := draft.NewScanner(text)
-	for start := s.Next(markupStart); start != ""; start = s.Next(markupStart) {
+	for start := s.Next(c.markupStart); start != ""; start = s.Next(c.markupStart) {
 		s.Write(c.token(s, start))
 	}
 	return s.String()
 }
 
 func (c *conversion) token(s *draft.Scanner, start string) string {
+	if c.settings.readsMarkdown() {
+		if token := c.markdownToken(s, start); token != "" {
+			return token
+		}
+	}
 	switch start[0] {
 	case '\n':
 		return "\n\n" + c.wholeLines(start[1:]) + "\n"
 	case '<':
+		if address := strings.Trim(start, "<>"); mailAddress.MatchString(address) {
+			return c.d.Literal(c.linkTo(address, ""), start)
+		}
 		return c.tag(s, start)
 	case '\\':
 		return c.d.Inline("<br>", " ")
@@ -67,7 +95,7 @@ func (c *conversion) token(s *draft.Scanner, start string) string {
 	case '%', '[', '{':
 		return c.pair(s, start)
 	}
-	return c.d.Inline(draft.Link(start, html.EscapeString(start)), start)
+	return c.d.Literal(draft.Link(start, html.EscapeString(start)), start)
 }
 
 var indent = regexp.MustCompile(`(?m)^(?:  |\t)`)
@@ -79,9 +107,8 @@ func (c *conversion) wholeLines(text string) string {
 	}
 	text = strings.TrimSpace(text)
 	signs := len(text) - len(strings.TrimLeft(text, "="))
-	tag := "h" + string(rune('0'+max(1, 7-signs)))
 	words := strings.TrimSpace(strings.Trim(text, "="))
-	return c.d.Block("<"+tag+">"+html.EscapeString(words)+"</"+tag+">", text)
+	return c.d.Heading(max(1, 7-signs), html.EscapeString(words), text)
 }
 
 // pair returns the token of what stands between %%, brackets or braces.
@@ -112,6 +139,8 @@ func (c *conversion) tag(s *draft.Scanner, start string) string {
 	case name == "note" || name == "box":
 		_, title, _ := strings.Cut(found[2], "|")
 		return c.d.Block("<blockquote><p>"+c.line(title)+"</p>", "")
+	case name == "color":
+		return c.d.Text("")
 	case name == "wrap":
 		if start[1] != '/' {
 			c.d.Changes[lostBoxes]++
@@ -138,32 +167,6 @@ func (c *conversion) tag(s *draft.Scanner, start string) string {
 		return c.d.Block("<p>"+c.d.Code(file)+"</p>", file+"\n") + code
 	}
 	return code
-}
-
-// line returns the HTML of a part of a line.
-func (c *conversion) line(text string) string { return keepUnderlines(c.d.ConvertLine(c.tight(text))) }
-
-var underlineTag = regexp.MustCompile(`</?u>`)
-
-// keepUnderlines lets the tags of underlined words through as HTML, since Markdown has no sign for them.
-func keepUnderlines(converted string) string {
-	return underlineTag.ReplaceAllStringFunc(converted, draft.Verbatim)
-}
-
-var formatted = regexp.MustCompile(`\*\*[^*\n].*?\*\*|//.+?//|__.+?__|''.+?''`)
-
-// tight hides the spaces just within the marks of a format, which pandoc does not allow.
-func (c *conversion) tight(line string) string {
-	return formatted.ReplaceAllStringFunc(line, func(found string) string {
-		mark, words := found[:2], found[2:len(found)-2]
-		if strings.HasPrefix(words, " ") {
-			words = c.d.Text(" ") + words[1:]
-		}
-		if strings.HasSuffix(words, " ") {
-			words = words[:len(words)-1] + c.d.Text(" ")
-		}
-		return mark + words + mark
-	})
 }
 
 // plugin shows a call as code.

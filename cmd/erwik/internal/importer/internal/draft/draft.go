@@ -5,7 +5,7 @@
 package draft
 
 import (
-	"encoding/hex"
+	"cmp"
 	"errors"
 	"html"
 	"regexp"
@@ -28,8 +28,6 @@ var (
 	tokenOrTag = regexp.MustCompile(`<[^>]*>|` + token.String())
 	verbatim   = regexp.MustCompile(verbatimStart + `[0-9a-f]*` + verbatimEnd)
 	reference  = regexp.MustCompile(`&#?\w{1,32};`)
-	// enclosing matches the tags whose end pandoc looks for beyond the paragraph.
-	enclosing = regexp.MustCompile(`(?i)<(?:blockquote|ul|ol|li)\b`)
 	// plainWords need no conversion.
 	plainWords = regexp.MustCompile(`^(?:[\pL\pN ,()\n` + tokenStart + tokenEnd + `]|\.(?: |\d|\n|$))*$`)
 )
@@ -41,6 +39,8 @@ const MissingFiles = "pictures and files that were not found"
 type Draft struct {
 	// Changes counts what differs from the source, by description.
 	Changes map[string]int
+	// Anchors are the names that [Draft.Anchor] has got.
+	Anchors []string
 
 	toHTML   func(markup string) (string, error)
 	err      error
@@ -55,8 +55,18 @@ type Draft struct {
 type piece struct {
 	html  string
 	plain string // within code and attributes
-	block bool
+	kind  kind
 }
+
+// kind says where a piece can stand.
+type kind int
+
+const (
+	literal kind = iota // also within code, as its source
+	inline              // within a line
+	block
+	codeBlock
+)
 
 // New returns a draft whose markup toHTML converts, a paragraph at a time.
 func New(toHTML func(markup string) (string, error)) *Draft {
@@ -101,20 +111,25 @@ func (d *Draft) piece(token string) piece {
 // maxExpanded bounds the work for one page, in bytes. Nested pieces count once for each level.
 const maxExpanded = 8 * fromhtml.MaxHTML
 
-// Inline returns a token for HTML within a line. Code shows its source instead. Both may hold tokens.
+// Inline returns a token for HTML within a line. Attributes get its source instead. Both may hold tokens.
 func (d *Draft) Inline(html, source string) string {
-	return d.add(piece{html: d.expand(html), plain: d.Plain(source)})
+	return d.add(piece{html: d.expand(html), plain: d.Plain(source), kind: inline})
+}
+
+// Literal is like Inline, for HTML whose source is good enough within code.
+func (d *Draft) Literal(html, source string) string {
+	return d.add(piece{html: d.expand(html), plain: d.Plain(source), kind: literal})
 }
 
 // Block is like Inline, for HTML that is no part of a paragraph.
 func (d *Draft) Block(html, source string) string {
-	return d.add(piece{html: d.expand(html), plain: d.Plain(source), block: true})
+	return d.add(piece{html: d.expand(html), plain: d.Plain(source), kind: block})
 }
 
 // HasBlock reports whether a text holds the token of a block.
 func (d *Draft) HasBlock(text string) bool {
 	for _, t := range token.FindAllString(text, -1) {
-		if d.piece(t).block {
+		if d.piece(t).kind >= block {
 			return true
 		}
 	}
@@ -147,21 +162,21 @@ func (d *Draft) expand(source string) string {
 
 // Convert returns the HTML of markup, with its tokens. [Draft.Markdown] reports an error.
 func (d *Draft) Convert(markup string) string {
-	if enclosing.MatchString(markup) {
-		return d.convertPart(markup)
-	}
 	var b strings.Builder
 	for paragraph := range strings.SplitSeq(markup, "\n\n") {
-		b.WriteString(d.convertPart(strings.Trim(paragraph, "\n")))
+		paragraph = strings.Trim(paragraph, "\n")
+		if plainWords.MatchString(paragraph) {
+			b.WriteString("<p>" + paragraph + "</p>")
+		} else {
+			b.WriteString(d.ConvertWhole(paragraph))
+		}
 	}
 	return b.String()
 }
 
-// convertPart numbers the tokens anew, so that equal paragraphs of two revisions are equal for toHTML.
-func (d *Draft) convertPart(markup string) string {
-	if plainWords.MatchString(markup) && !strings.Contains(markup, "((") {
-		return "<p>" + markup + "</p>"
-	}
+// ConvertWhole is like Convert, for markup that cannot be split at blank lines. It numbers the tokens anew, so that
+// equal parts of two revisions are equal for toHTML.
+func (d *Draft) ConvertWhole(markup string) string {
 	if d.err != nil {
 		return ""
 	}
@@ -181,7 +196,7 @@ var paragraphTags = strings.NewReplacer("<p>", "", "</p>", " ")
 // ConvertLine is like Convert, for markup within a line.
 func (d *Draft) ConvertLine(markup string) string {
 	// The token keeps a first sign from beginning a list.
-	line := d.Text("") + strings.Join(strings.Fields(markup), " ")
+	line := d.Text("") + strings.ReplaceAll(strings.TrimSpace(markup), "\n", " ")
 	return strings.TrimSpace(paragraphTags.Replace(d.Convert(line)))
 }
 
@@ -193,29 +208,11 @@ var ErrNested = errors.New("its markup is nested too deeply")
 
 // TooDeep reports whether a depth is beyond [MaxDepth]. [Draft.Markdown] then returns [ErrNested].
 func (d *Draft) TooDeep(depth int) bool {
-	if depth > MaxDepth && d.err == nil {
-		d.err = ErrNested
+	if depth > MaxDepth {
+		d.Fail(ErrNested)
 	}
 	return depth > MaxDepth
 }
 
-// Verbatim returns a word for HTML that becomes exactly this Markdown.
-func Verbatim(markdown string) string {
-	return verbatimStart + hex.EncodeToString([]byte(markdown)) + verbatimEnd
-}
-
-// Restore replaces the words of [Verbatim] in Markdown.
-func Restore(markdown string) string {
-	var b strings.Builder
-	for line := range strings.Lines(markdown) {
-		inTable := strings.HasPrefix(strings.TrimLeft(line, "> "), "|")
-		b.WriteString(verbatim.ReplaceAllStringFunc(line, func(word string) string {
-			text, _ := hex.DecodeString(strings.Trim(word, verbatimStart+verbatimEnd)) // a forged one may be cut short
-			if inTable {
-				return strings.ReplaceAll(string(text), "|", `\|`)
-			}
-			return string(text)
-		}))
-	}
-	return Clean(b.String())
-}
+// Fail makes [Draft.Markdown] return an error, unless it is nil or there is an earlier one.
+func (d *Draft) Fail(err error) { d.err = cmp.Or(d.err, err) }

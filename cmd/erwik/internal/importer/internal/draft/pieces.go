@@ -14,40 +14,7 @@ import (
 
 // Text returns a token for words in which no markup counts.
 func (d *Draft) Text(text string) string {
-	return d.Inline(html.EscapeString(d.Plain(text)), text)
-}
-
-// Code returns a token for code within a line.
-func (d *Draft) Code(code string) string {
-	return d.Inline("<code>"+html.EscapeString(d.Plain(code))+"</code>", code)
-}
-
-var languageName = regexp.MustCompile(`^\w[\w+#-]*$`)
-
-// CodeBlock returns a token for lines of code. The language may be empty.
-func (d *Draft) CodeBlock(language, code string) string {
-	code = strings.TrimRight(strings.TrimLeft(d.Plain(code), "\n"), " \t\n")
-	if code == "" {
-		return d.Block("", "")
-	}
-	class := ""
-	if languageName.MatchString(language) {
-		class = ` class="language-` + strings.ToLower(language) + `"`
-	}
-	return d.Block("<pre><code"+class+">"+html.EscapeString(code)+"</code></pre>", code)
-}
-
-// Math returns a token for a formula in TeX.
-func (d *Draft) Math(tex string, display bool) string {
-	tex = strings.Join(strings.Fields(tex), " ")
-	if tex == "" {
-		return ""
-	}
-	mark := "$"
-	if display {
-		mark = "$$"
-	}
-	return d.Inline(Verbatim(mark+tex+mark), tex)
+	return d.Literal(html.EscapeString(d.Plain(text)), text)
 }
 
 // target is a page, or a file whose name begins with [page.FilesFolder].
@@ -85,6 +52,9 @@ func LocalLink(path, label string) string {
 
 // PageLink returns the HTML of a link to a page of the source. The heading may be empty.
 func (d *Draft) PageLink(name, heading, label string) string {
+	if strings.Contains(d.expand(label), verbatimStart) {
+		label = withoutWikilink(label)
+	}
 	return Link(d.address(target{name, strings.TrimSpace(heading)}), label)
 }
 
@@ -94,10 +64,13 @@ func (d *Draft) MissingPageLink(name, heading, label string) string {
 	words := d.expand(label)
 	emphasized := strings.Contains(words, "<em>") || strings.Contains(words, "<strong>")
 	if !emphasized && !strings.EqualFold(html.UnescapeString(words), name) {
-		label = "<bdi>" + label + "</bdi>" // it leaves no trace, but a label with an element makes no wikilink
+		label = withoutWikilink(label)
 	}
 	return d.PageLink(name, heading, label)
 }
+
+// withoutWikilink adds an element that leaves no trace, since only plain words make a wikilink.
+func withoutWikilink(label string) string { return "<bdi>" + label + "</bdi>" }
 
 // FileLink returns the HTML of a link to an attachment, which need not exist.
 func (d *Draft) FileLink(name, label string) string {
@@ -130,7 +103,7 @@ func (d *Draft) NewNote() int {
 }
 
 // SetNote gives a footnote its line of HTML.
-func (d *Draft) SetNote(number int, html string) { d.notes[number-1] = html }
+func (d *Draft) SetNote(number int, html string) { d.notes[number-1] = d.WithinLine(html) }
 
 // NoteMark returns a token that refers to a footnote.
 func (d *Draft) NoteMark(number int, source string) string {
@@ -150,6 +123,11 @@ func (d *Draft) Tag(words string) {
 	if tag != "" && !slices.Contains(d.tags, tag) {
 		d.tags = append(d.tags, tag)
 	}
+}
+
+// Heading returns a token for a heading with this HTML.
+func (d *Draft) Heading(level int, html, source string) string {
+	return d.Block(fmt.Sprintf("<h%d>%s</h%[1]d>", level, d.WithinLine(html)), source)
 }
 
 // Cell is a cell of a table.

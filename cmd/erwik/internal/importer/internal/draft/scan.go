@@ -67,3 +67,18 @@ func (s *Scanner) Write(text string) { s.out.WriteString(text) }
 
 // String returns the copy, followed by the remaining text.
 func (s *Scanner) String() string { return s.out.String() + s.rest }
+
+// Rest returns the remaining text.
+func (s *Scanner) Rest() string { return s.rest }
+
+// Flush returns the copy, and begins a new one.
+func (s *Scanner) Flush() string {
+	defer s.out.Reset()
+	return s.out.String()
+}
+
+// Line returns the last line of the copy.
+func (s *Scanner) Line() string {
+	out := s.out.String()
+	return out[strings.LastIndexByte(out, '\n')+1:]
+}

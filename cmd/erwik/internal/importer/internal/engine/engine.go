@@ -39,7 +39,7 @@ type Source struct {
 	inv       *inventory.Inventory
 	options   Options
 	wiki      *oldwiki.Wiki
-	program   *pandoc.Program
+	program   *pandoc.Program // nil unless the markup needs it
 	converter *oldwiki.Converter
 	report    *wikiReport
 	pages     map[string]*oldwiki.Page // by name
@@ -66,6 +66,9 @@ func IsDokuWiki(files fs.FS) bool {
 
 // ReadMediaWiki enters a dump, and the uploads in a folder. If that is empty, they are in "images" beside it.
 func (e *Source) ReadMediaWiki(ctx context.Context, path, uploadFolder string) error {
+	if err := e.findPandoc(ctx); err != nil {
+		return err
+	}
 	dump, size, err := filetree.WithSize(os.Open(path))
 	if err != nil {
 		return err
@@ -97,25 +100,41 @@ func (e *Source) ReadMediaWiki(ctx context.Context, path, uploadFolder string) e
 func (e *Source) ReadDokuWiki(ctx context.Context, files fs.FS) error {
 	dir, _ := dokuwiki.Find(files)
 	progress := func(done, total int) { e.options.Progress("reading", done, total) }
-	if err := dokuwiki.Read(ctx, files, dir, e.wiki, progress); err != nil {
+	if err := dokuwiki.Read(ctx, files, dir, e.confFolder(files, dir), e.wiki, progress); err != nil {
 		return err
+	}
+	if e.wiki.Format != "" {
+		if err := e.findPandoc(ctx); err != nil {
+			return err
+		}
 	}
 	return e.convertCurrent(ctx)
 }
 
-// Start finds pandoc, and returns a source that has read nothing yet.
-func Start(ctx context.Context, inv *inventory.Inventory, o Options) (*Source, error) {
-	program, err := pandoc.Find(ctx)
-	if err != nil {
-		return nil, err
+// confFolder returns the folder with the settings of a DokuWiki, which need not exist. It lies beside that of the
+// data, even if only that was named as the source.
+func (e *Source) confFolder(files fs.FS, dir string) fs.FS {
+	if info, err := os.Stat(e.inv.Path); dir == "." && err == nil && info.IsDir() {
+		return os.DirFS(filepath.Join(e.inv.Path, "..", "conf"))
 	}
+	conf, _ := fs.Sub(files, path.Join(path.Dir(dir), "conf")) // the path is valid
+	return conf
+}
+
+func (e *Source) findPandoc(ctx context.Context) (err error) {
+	e.program, err = pandoc.Find(ctx)
+	return err
+}
+
+// Start returns a source that has read nothing yet.
+func Start(inv *inventory.Inventory, o Options) (*Source, error) {
 	notes := &wikiReport{to: inv.Report, renamed: report.Group{Reason: "renamed"}}
 	wiki, err := oldwiki.New(inv.Prefix, notes)
 	if err != nil {
-		return nil, errors.Join(err, program.Close())
+		return nil, err
 	}
 	return &Source{
-		inv: inv, options: o, wiki: wiki, program: program, report: notes,
+		inv: inv, options: o, wiki: wiki, report: notes,
 		pages: map[string]*oldwiki.Page{}, previous: map[string]string{},
 	}, nil
 }
@@ -129,6 +148,9 @@ func (e *Source) HasLineages() bool {
 func (e *Source) Close() error {
 	if e.converter != nil {
 		e.converter.Close()
+	}
+	if e.program == nil {
+		return e.wiki.Close()
 	}
 	return errors.Join(e.wiki.Close(), e.program.Close())
 }
@@ -145,6 +167,7 @@ func (e *Source) convertCurrent(ctx context.Context) error {
 		}
 		e.inv.Files = append(e.inv.Files, inventory.Item{Name: file.Name, File: file.Path})
 	}
+	e.inv.StartPage = e.wiki.StartPage
 	e.converter = e.wiki.NewConverter(e.program)
 	return e.converter.ConvertCurrent(ctx, func(last *oldwiki.Converted) {
 		p := last.Page

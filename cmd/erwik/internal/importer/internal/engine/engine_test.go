@@ -21,7 +21,7 @@ func importAfter(t *testing.T, previous string) (sent []api.ImportRevision, skip
 	t.Helper()
 	path := filepath.Join(inventorytest.Write(t, map[string]string{"dump.xml": dump}), "dump.xml")
 	inv := inventorytest.New(t, path, "")
-	source, err := Start(t.Context(), inv, Options{Progress: func(string, int, int) {}})
+	source, err := Start(inv, Options{Progress: func(string, int, int) {}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -22,6 +22,9 @@ type wikiReport struct {
 // Name returns the name of the engine, such as "MediaWiki".
 func (e *Source) Name() string { return e.wiki.Engine }
 
+// Closed names the pages and folders that not everybody may read in the source. "/" is the whole wiki.
+func (e *Source) Closed() []string { return e.wiki.Closed }
+
 // Renamed counts the pages and files whose titles are no names in the wiki.
 func (e *Source) Renamed() report.Group { return e.report.renamed }
 
@@ -55,3 +58,7 @@ func (r *wikiReport) Unconverted(title string, why error) {
 	r.to.Drop(unconverted, title, 1)
 	r.to.Warn(fmt.Sprintf("%q arrives as its source: %v", title, why))
 }
+
+func (r *wikiReport) Lost(title string, words []string) { r.to.Lose(title, words) }
+
+func (r *wikiReport) Warn(warning string) { r.to.Warn(warning) }

@@ -34,7 +34,7 @@ func TestHistoryHasNoAddresses(t *testing.T) {
 	want(t, oldwikitest.Log(w.Histories(t)["Boot"]), `
 10 Ann (new): one
 20 Ann (): between
-30 anonymous (): two --anonymous on 10.0.0.1 `+"`{{unsigned|anonymous}}`"+`
+30 anonymous (): two --anonymous on 10.0.0.1 \[unsigned: anonymous]
 40 Ann (Undid anonymous, anonymous in 1.2.3.4): one`)
 	want(t, w.Lines(), `
 Benutzer Diskussion:192.0.2.7 is skipped: page of an IP address

@@ -1,7 +1,7 @@
 // Package mediawiki reads an XML dump of MediaWiki as a stream, and converts its wikitext.
 //
-// Namespaces become folders, and categories become tags. Templates are not expanded: their calls stay visible. The IP
-// addresses of anonymous editors are left out.
+// Namespaces become folders, and categories become tags. Templates are expanded unless they call parser functions.
+// The IP addresses of anonymous editors are left out.
 package mediawiki
 
 import (
@@ -96,7 +96,7 @@ func Read(ctx context.Context, dump io.Reader, w *oldwiki.Wiki, progress func())
 	r := &reader{Site: newSite(w), ctx: ctx, limit: &io.LimitedReader{R: plain, N: maxElement}}
 	r.decoder = xml.NewDecoder(r.limit)
 	r.decoder.CharsetReader = charsetReader
-	w.Engine, w.Format, w.Convert = "MediaWiki", "mediawiki", r.convert
+	w.Engine, w.Format, w.Markup = "MediaWiki", "mediawiki", r.Site
 	err = r.children(func(root xml.StartElement) error {
 		if root.Name.Local != "mediawiki" {
 			return fmt.Errorf("it has the element <%s>, so it is no dump of MediaWiki", root.Name.Local)
@@ -111,6 +111,7 @@ func Read(ctx context.Context, dump io.Reader, w *oldwiki.Wiki, progress func())
 		line, _ := r.decoder.InputPos()
 		return nil, fmt.Errorf("line %d: an element has more than %d bytes; dump without --include-files", line, maxElement)
 	case err == io.EOF:
+		w.StartPage = r.mainPage()
 		return r.Site, nil
 	case ctx.Err() != nil:
 		return nil, ctx.Err()

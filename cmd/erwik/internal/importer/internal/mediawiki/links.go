@@ -25,14 +25,20 @@ func (c *conversion) externalLink(source string) string {
 	return c.d.Inline(draft.Link(address, label), source)
 }
 
+var (
+	// myLanguage matches the prefix of a link to a page or to its translation.
+	myLanguage = regexp.MustCompile(`(?i)^:?Special:\s*MyLanguage/`)
+	titleStart = regexp.MustCompile(`^[#:/]?\pL[^$]*[^:]$|^\pL$`)
+)
+
 // internalLink replaces what stands between [[ and ]].
 func (c *conversion) internalLink(inside string) string {
 	source := "[[" + inside + "]]"
 	written, label, _ := strings.Cut(inside, "|")
 	if externalTarget.MatchString(written) { // an external link in brackets
-		return c.d.Inline("[", "[") + "[" + inside + "]" + c.d.Inline("]", "]")
+		return c.d.Text("[") + "[" + inside + "]" + c.d.Text("]")
 	}
-	written = strings.TrimSpace(c.d.Plain(written))
+	written = myLanguage.ReplaceAllString(strings.TrimSpace(c.d.Plain(written)), ":")
 	if strings.Trim(written, ":#_ ") == "" || strings.ContainsAny(written, "\n[]{}<>") {
 		return c.d.Text("[[") + inside + c.d.Text("]]")
 	}
@@ -54,6 +60,9 @@ func (c *conversion) internalLink(inside string) string {
 	if strings.TrimSpace(label) != "" {
 		words = c.line(label)
 	}
+	if c.pages[l.title] == nil && !titleStart.MatchString(inside) { // within code, it is rather a test of the shell
+		return c.d.Literal(c.pageLink(l, words), source)
+	}
 	return c.d.Inline(c.pageLink(l, words), source)
 }
 
@@ -71,8 +80,8 @@ func (c *conversion) absolute(written string) string {
 }
 
 // isPicture recognizes a file by its ending, because a dump does not list the other names of its namespace.
-func (c *conversion) isPicture(t title) bool {
-	return t.namespace == nsMain && c.pages[t] == nil && strings.Contains(t.text, ":") && page.FileName(t.text).IsImage()
+func (s *Site) isPicture(t title) bool {
+	return t.namespace == nsMain && s.pages[t] == nil && strings.Contains(t.text, ":") && page.FileName(t.text).IsImage()
 }
 
 // fileTitle returns the title of a file, with or without a namespace.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/draft"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/oldwiki"
+	"github.com/erwik/erwik/internal/lib/lru"
 )
 
 // The namespaces that have a meaning.
@@ -42,6 +43,9 @@ const filesFolder = "images"
 type Site struct {
 	wiki          *oldwiki.Wiki
 	lineage       string
+	name          string
+	base          string // the address of the main page
+	templates     *lru.Cache[*oldwiki.Page, template]
 	folders       map[int]string // by namespace
 	namespaces    map[string]int // by name, in lower case
 	keepsCase     map[int]bool   // the first letter of a title may be small
@@ -83,6 +87,7 @@ func newSite(w *oldwiki.Wiki) *Site {
 		wiki: w, lineage: "mediawiki", folders: map[int]string{}, namespaces: map[string]int{"image": nsFile},
 		keepsCase: map[int]bool{}, pages: map[title]*oldwiki.Page{}, redirects: map[title]link{},
 		redirectWords: map[string]bool{"REDIRECT": true}, files: map[string]string{}, prefixes: map[string]bool{},
+		templates: lru.New[*oldwiki.Page, template](templateCache, nil),
 	}
 	for key, name := range canonical {
 		s.folders[key], s.namespaces[strings.ToLower(name)] = name, key
@@ -92,6 +97,7 @@ func newSite(w *oldwiki.Wiki) *Site {
 
 func (s *Site) configure(info siteInfo) {
 	s.lineage = "mediawiki\x00" + spaced(info.Name) + "\x00" + spaced(info.Database)
+	s.name, s.base = withoutCallMarks.Replace(draft.Clean(info.Name)), info.Base
 	s.family = familyOf(info.Base)
 	s.keepsCase[nsMain] = info.Case == "case-sensitive"
 	for _, n := range info.Namespaces {

@@ -16,6 +16,7 @@ func opensTable(line string) bool { return strings.HasPrefix(strings.TrimLeft(li
 type cell struct {
 	header     bool
 	attributes string
+	ofRow      string // the attributes of the row that it begins
 	lines      []string
 }
 
@@ -23,7 +24,8 @@ type cell struct {
 type tableParts struct {
 	outside []*cell // the caption, and text that is in no cell
 	rows    [][]*cell
-	last    *cell // which further lines continue
+	ofRow   string // the attributes of a row that has no cell yet
+	last    *cell  // which further lines continue
 }
 
 var (
@@ -56,7 +58,7 @@ func (c *conversion) table(lines []string) (token string, n int) {
 		t.read(lines[n])
 		n++
 	}
-	return c.d.Block(c.tableHTML(t), "") + after, n
+	return c.d.Block(c.anchor(lines[0])+c.tableHTML(t), "") + after, n
 }
 
 func (t *tableParts) read(written string) {
@@ -64,6 +66,7 @@ func (t *tableParts) read(written string) {
 	switch {
 	case strings.HasPrefix(line, "|-"):
 		t.rows, t.last = append(t.rows, nil), nil
+		t.ofRow = line
 	case strings.HasPrefix(line, "|+"):
 		t.last = newCell(line[2:], false)
 		t.outside = append(t.outside, t.last)
@@ -75,6 +78,7 @@ func (t *tableParts) read(written string) {
 		row := &t.rows[len(t.rows)-1]
 		for _, text := range separator.Split(line[1:], -1) {
 			t.last = newCell(text, header)
+			t.last.ofRow, t.ofRow = t.ofRow, ""
 			*row = append(*row, t.last)
 		}
 	default:
@@ -100,6 +104,8 @@ func (t *tableParts) continueCell(line string) {
 }
 
 func (c *conversion) tableHTML(t *tableParts) string {
+	c.tables++
+	defer func() { c.tables-- }()
 	var caption strings.Builder
 	for _, text := range t.outside {
 		caption.WriteString(c.cellHTML(text))
@@ -118,8 +124,8 @@ func (c *conversion) tableHTML(t *tableParts) string {
 
 func (c *conversion) cellHTML(in *cell) string {
 	text := strings.Join(in.lines, "\n")
-	if in.lines[0] != "" {
-		text = c.d.Text("") + text // it is not the beginning of a line, so it begins no list
+	if anchors := c.anchor(in.ofRow) + c.anchor(in.attributes); anchors+in.lines[0] != "" {
+		text = c.d.Text("") + anchors + text // it is not the beginning of a line, so it begins no list
 	}
 	return c.blocks(text)
 }

@@ -3,6 +3,7 @@ package mediawiki
 import (
 	"cmp"
 	"html"
+	"maps"
 	"regexp"
 	"strings"
 
@@ -13,56 +14,69 @@ import (
 
 // What the report counts.
 const (
-	keptTemplates  = "effects of templates, whose calls stay visible"
+	keptTemplates  = "effects of templates, whose names and arguments stay visible"
+	lostArguments  = "arguments that their templates do not show"
+	lostTitles     = "titles that differ from the name of their page"
 	lostComments   = "hidden comments"
 	lostSpecials   = "links to special pages"
 	lostLanguages  = "links to the page in other languages"
 	lostOtherWikis = "links to other wikis whose address is unknown"
 )
 
-// conversion is that of one revision. Like MediaWiki, it reads tags first, then templates, links, and lines.
+// conversion is that of one revision. Like MediaWiki, it reads templates first, then tags, links, and lines.
 type conversion struct {
 	*Site
-	d     *draft.Draft
-	page  title
-	notes map[string]int // numbers, by name
-	depth int
+	d      *draft.Draft
+	page   title
+	notes  map[string]int // numbers, by name
+	depth  int
+	tables int // that are open
 }
 
-// convert returns the HTML of a revision.
-func (s *Site) convert(d *draft.Draft, p *oldwiki.Page, text string) string {
+// Convert implements [oldwiki.Markup].
+func (s *Site) Convert(d *draft.Draft, p *oldwiki.Page, text string) string {
 	c := &conversion{Site: s, d: d, page: s.title(p.Title), notes: map[string]int{}}
 	if found := redirectLine.FindStringSubmatch(text); found != nil && s.redirectWords[strings.ToUpper(found[1])] {
 		target := strings.TrimLeft(found[2], ": ")
-		return "<p>See " + c.pageLink(c.link(target), html.EscapeString(spaced(target))) + ".</p>" + c.blocks(c.inlines(text[len(found[0]):]))
+		return "<p>See " + c.pageLink(c.link(target), html.EscapeString(spaced(target))) + ".</p>" + c.body(text[len(found[0]):])
 	}
 	switch c.page.namespace {
 	case nsTemplate: // it is a program, which would show little by itself
 		return d.CodeBlock("text", text)
 	case nsFile:
-		return "<p>" + c.file(c.page, nil) + "</p>" + c.blocks(c.inlines(text))
+		return "<p>" + c.file(c.page, nil) + "</p>" + c.body(text)
 	case nsCategory:
 		list := draft.LocalLink(markdown.TagURL(draft.TagOf(c.page.text)), "Pages in this category")
-		return c.blocks(c.inlines(text)) + "<p>" + list + "</p>"
+		return c.body(text) + "<p>" + list + "</p>"
 	}
+	return c.body(text)
+}
+
+// body returns the HTML of a page's wikitext.
+func (c *conversion) body(text string) string {
+	text, changes, err := c.expand(c.page, text)
+	c.d.Fail(err)
+	maps.Copy(c.d.Changes, changes)
 	return c.blocks(c.inlines(text))
 }
 
-// inlines replaces tags, templates and links by tokens.
+// inlines replaces tags, calls and links by tokens.
 func (c *conversion) inlines(text string) string {
 	c.depth++
 	defer func() { c.depth-- }()
 	if c.d.TooDeep(c.depth) {
 		return ""
 	}
-	text = c.tags(text)
-	text = c.pairs(text, templateMarks, c.template)
-	text = c.pairs(text, linkMarks, c.internalLink)
+	return c.links(c.calls(c.tags(text)))
+}
+
+// links replaces links by tokens.
+func (c *conversion) links(text string) string {
+	text = c.pairs(text, linkMarks, func(inside string, _ bool) string { return c.internalLink(inside) })
 	return bracketedURL.ReplaceAllStringFunc(text, c.externalLink)
 }
 
 var (
-	tagStart  = regexp.MustCompile(`(?i)<!--|<(nowiki|pre|source|syntaxhighlight|math|chem|ce|gallery|ref|references|includeonly)(\s[^<>]*)?/?>`)
 	attribute = regexp.MustCompile(`([\w-]+)\s*=\s*(?:"([^"]*)"|'([^']*)'|([^\s"'/>]+))`)
 	nowikiTag = regexp.MustCompile(`(?i)</?nowiki\s*/?>`)
 )
@@ -81,16 +95,8 @@ func valueOf(attributes, name string) string {
 func (c *conversion) tags(text string) string {
 	s := draft.NewScanner(text)
 	for start := s.Next(tagStart); start != ""; start = s.Next(tagStart) {
-		name := strings.ToLower(tagStart.FindStringSubmatch(start)[1])
-		content, closed := "", true
-		switch {
-		case name == "":
-			content, closed = s.Until("-->")
-		case !strings.HasSuffix(start, "/>"):
-			content, closed = s.Until("</" + name + ">")
-		}
-		if closed {
-			s.Write(c.tag(name, start, content))
+		if t, closed := readTag(s, start); closed {
+			s.Write(c.tag(t.name, start, t.content))
 		} else {
 			s.Write(c.d.Text(start))
 		}
@@ -113,11 +119,13 @@ func (c *conversion) tag(name, start, content string) string {
 		}
 		return d.CodeBlock(valueOf(start, "lang"), content)
 	case "math":
-		return d.Math(content, valueOf(start, "display") == "block" || strings.Contains(content, `\begin{align`))
+		return c.formula(content, valueOf(start, "display") == "block" || strings.Contains(content, `\begin{align`))
 	case "chem", "ce":
-		return d.Math(`\ce{`+content+`}`, false)
+		return c.formula(`\ce{`+content+`}`, false)
 	case "gallery":
-		return c.gallery(content)
+		return c.gallery(valueOf(start, "caption"), content)
+	case "poem":
+		return c.poem(content)
 	case "ref":
 		return c.reference(valueOf(start, "name"), content)
 	case "references": // it may define named ones
@@ -137,22 +145,23 @@ func (c *conversion) reference(name, content string) string {
 		c.d.SetNote(number, html.EscapeString(name))
 	}
 	if strings.TrimSpace(content) != "" {
-		c.d.SetNote(number, c.line(c.inlines(content)))
+		c.d.SetNote(number, c.line(c.inlines(c.d.Text("")+content))) // the token keeps a call from becoming a box
 	}
-	return c.d.NoteMark(number, "<ref>"+cmp.Or(content, name)+"</ref>")
+	return c.d.NoteMark(number, "<ref>"+cmp.Or(withBraces.Replace(content), name)+"</ref>")
 }
 
-func (c *conversion) gallery(content string) string {
+func (c *conversion) gallery(title, content string) string {
 	var b strings.Builder
-	for line := range strings.Lines(content) {
+	b.WriteString("<p>" + c.line(c.inlines(title)) + "</p>")
+	for line := range strings.Lines(c.calls(c.tags(content))) {
 		name, caption, _ := strings.Cut(strings.TrimSpace(line), "|")
 		if name == "" {
 			continue
 		}
-		options := append([]string{"thumb"}, strings.Split(c.inlines(caption), "|")...)
-		b.WriteString("<p>" + c.file(c.fileTitle(name), options) + "</p>")
+		options := append([]string{"thumb"}, strings.Split(c.links(caption), "|")...)
+		b.WriteString("<p>" + c.file(c.fileTitle(c.d.Plain(name)), options) + "</p>")
 	}
-	return c.d.Block(b.String(), content)
+	return c.d.Block(b.String(), withBraces.Replace(content))
 }
 
 // marks enclose a template or a link.
@@ -161,13 +170,10 @@ type marks struct {
 	pattern     *regexp.Regexp // matches runs of either
 }
 
-var (
-	templateMarks = marks{"{{", "}}", regexp.MustCompile(`\{\{+|\}\}`)}
-	linkMarks     = marks{"[[", "]]", regexp.MustCompile(`\[\[+|\]\]`)}
-)
+var linkMarks = marks{"[[", "]]", regexp.MustCompile(`\[\[+|\]\]`)}
 
 // pairs replaces what stands between marks, the innermost first. Marks without a partner stay.
-func (c *conversion) pairs(text string, m marks, replace func(inside string) string) string {
+func (c *conversion) pairs(text string, m marks, replace func(inside string, fillsLines bool) string) string {
 	var out []byte
 	var open []int // places in out
 	at := 0
@@ -175,7 +181,7 @@ func (c *conversion) pairs(text string, m marks, replace func(inside string) str
 		out = append(out, text[at:found[1]]...)
 		at = found[1]
 		switch {
-		case text[found[0]] == m.open[0]:
+		case strings.HasPrefix(text[found[0]:], m.open):
 			open = append(open, len(out)-len(m.open))
 			if len(open) > draft.MaxDepth { // the oldest will hardly be closed
 				open = open[1:]
@@ -184,31 +190,11 @@ func (c *conversion) pairs(text string, m marks, replace func(inside string) str
 			start := open[len(open)-1]
 			open = open[:len(open)-1]
 			inside := string(out[start+len(m.open) : len(out)-len(m.close)])
-			out = append(out[:start], replace(inside)...)
+			beginsLine := start == 0 || out[start-1] == '\n'
+			rest := strings.TrimLeft(text[at:], " ")
+			endsLine := rest == "" || rest[0] == '\n' || strings.Contains(inside, "\n")
+			out = append(out[:start], replace(inside, beginsLine && endsLine)...)
 		}
 	}
 	return string(out) + text[at:]
-}
-
-var templateName = regexp.MustCompile(`^\s*[\pL\pN#:][^\n|{}\[\]<>]*\s*(?:\||$)`)
-
-// template shows a call as code.
-func (c *conversion) template(inside string) string {
-	call := "{{" + inside + "}}"
-	switch strings.TrimSpace(inside) {
-	case "!":
-		return c.d.Text("|")
-	case "=":
-		return c.d.Text("=")
-	case "PAGENAME":
-		return c.page.text
-	}
-	if !templateName.MatchString(inside) { // braces of code
-		return call
-	}
-	c.d.Changes[keptTemplates]++
-	if strings.Contains(c.d.Plain(inside), "\n") {
-		return c.d.CodeBlock("text", call)
-	}
-	return c.d.Code(call)
 }

@@ -12,7 +12,7 @@ import (
 // examples are wikitext and its Markdown, in which ´ stands for a backtick.
 var examples = [][2]string{
 	{"== Title ==\n'''bold''' and ''slanted''\n* one\n** two\n# three", "## Title\n\n**bold** and *slanted*\n\n- one\n  - two\n\n1. three"},
-	{"[[main page]], [[Main_Page#Some_part|''there'']], [[#Here]]", "[[Main page|main page]], [*there*](/Main%20Page), [[Example 1#Here|#Here]]"},
+	{"[[main page]], [[Main_Page#Some_part|''there'']], [[#Here]]", "[[Main page|main page]], [*there*](/Main%20Page#Some%20part), [[Example 1#Here|#Here]]"},
 	{"[[/sub]] [[../Other]] [[Talk:A b|talk]]", "[/sub](/Example%202/sub) [../Other](/Other) [talk](/Talk/A%20b)"},
 	{"Hi![[Nobody|you]]", `Hi\![you](/Nobody)`},
 	{"[[No such page|Example 0]] [[Example 0|first]]", "[Example 0](/No%20such%20page) [[Example 0|first]]"},
@@ -21,8 +21,8 @@ var examples = [][2]string{
 	{"[[:Category:Old boats|boats]] [[Media:a.pdf|plan]]", "[boats](/-/tags?tag=Old-boats) [plan](/images/A.pdf)"},
 	{"[[Image:a.png|20px|left|Fig. 1 of [[B]]]]", "![Fig. 1 of B|20](/images/A.png)"},
 	{"<gallery>\nFile:a.png|First\nb.png\n</gallery>", "![First|300](/images/A.png)  \nFirst\n\n![B.png|300](/images/B.png)"},
-	{"a {{Note|see [[B]]|x={{y}}}} {{{1}}} {{!}}", "a ´{{Note|see [[B]]|x={{y}}}}´ \\{´{{1}}´} |"},
-	{"{{Box\n| a = 1\n}}\ntext", "´´´text\n{{Box\n| a = 1\n}}\n´´´\n\ntext"},
+	{"a {{Note|see [[B]]|x={{y}}}} {{{1}}} {{!}}", `a \[Note: see [[B]]; x = \[y]] \{\{\{1}}} |`},
+	{"{{Box\n| a = 1\n}}\ntext", "> [!note]+ Box\n>\n> **a:** 1\n\ntext"},
 	{"text\n if a &lt; b {{1}}\n   '''then''' [[ -f x ]]\nmore", "text\n\n´´´\nif a < b {{1}}\n  then [[ -f x ]]\n´´´\n\nmore"},
 	{"<source lang=\"Lua\">\nt = {{a}} -- ''x'' &amp;\n</source>", "´´´lua\nt = {{a}} -- ''x'' &amp;\n´´´"},
 	{"<code><pre>\na\n b\n</pre></code>", "´´´\na\n b\n´´´"},
@@ -45,7 +45,7 @@ func FuzzWikitext(f *testing.F) {
 	site := newSite(oldwikitest.New(f, "").Wiki)
 	f.Fuzz(func(t *testing.T, text string) {
 		d := draft.New(func(markup string) (string, error) { return markup, nil })
-		converted, err := d.Markdown(site.convert(d, &oldwiki.Page{Title: "A/B"}, draft.Clean(text)))
+		converted, err := d.Markdown(site.Convert(d, &oldwiki.Page{Title: "A/B"}, draft.Clean(text)))
 		if err == nil && page.CheckText([]byte(converted)) != nil {
 			t.Errorf("%q is no page", converted)
 		}

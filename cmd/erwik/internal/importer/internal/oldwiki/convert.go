@@ -11,9 +11,11 @@ import (
 	"sync/atomic"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/draft"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/loss"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/pandoc"
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/wiki/fromhtml"
+	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -24,6 +26,10 @@ const (
 	batchSize = 64
 	// cacheSize bounds the converted paragraphs that are kept, in bytes. Most return in the next revision.
 	cacheSize = 2 << 20
+	// sectionCache bounds the sections of linked pages that are kept, in bytes.
+	sectionCache = 32 << 20
+	// entrySize is about what an entry of a cache takes, in bytes.
+	entrySize = 200
 )
 
 // Converter turns the revisions of a wiki into Markdown. It is used by one goroutine at a time, and closed.
@@ -31,6 +37,10 @@ type Converter struct {
 	wiki     *Wiki
 	sessions []*pandoc.Session
 	cache    *lru.Cache[string, string] // HTML, by markup
+	pages    map[string]*Page           // by name
+	sections *lru.Cache[*Page, sections]
+	renderer *markdown.Renderer
+	meter    *loss.Meter
 }
 
 // Converted is a revision in Markdown.
@@ -42,12 +52,20 @@ type Converted struct {
 	Refusal error
 
 	changes map[string]int
-	ready   bool // ConvertCurrent has converted it
+	lost    []string // words; only the current revision is measured
+	ready   bool     // ConvertCurrent has converted it
 }
 
-// NewConverter returns a converter for a wiki to which everything was added.
+// NewConverter returns a converter for a wiki to which everything was added. The program may be nil if the wiki
+// has no format.
 func (w *Wiki) NewConverter(program *pandoc.Program) *Converter {
-	c := &Converter{wiki: w, cache: lru.New[string, string](cacheSize, nil)}
+	c := &Converter{
+		wiki: w, cache: lru.New[string, string](cacheSize, nil), pages: map[string]*Page{},
+		sections: lru.New[*Page, sections](sectionCache, nil), renderer: markdown.New(), meter: loss.NewMeter(),
+	}
+	for _, p := range w.Pages {
+		c.pages[p.Name] = p
+	}
 	for range min(runtime.GOMAXPROCS(0), maxProcesses) {
 		c.sessions = append(c.sessions, program.NewSession(w.Format))
 	}
@@ -69,6 +87,9 @@ func (c *Converter) ConvertCurrent(ctx context.Context, visit func(*Converted)) 
 	return c.Each(ctx, last, func(done *Converted) (err error) {
 		for reason, n := range done.changes {
 			w.Report.Dropped(reason, done.Page.Title, n)
+		}
+		if len(done.lost) > 0 {
+			w.Report.Lost(done.Page.Title, done.lost)
 		}
 		if done.Refusal != nil {
 			w.Report.Unconverted(done.Page.Title, done.Refusal)
@@ -127,7 +148,7 @@ func (c *Converter) run(ctx context.Context, batch []*Converted, visit func(*Con
 	return nil
 }
 
-var errSlowPage = errors.New("pandoc took too long for another revision of this page")
+var errSlowPage = errors.New("pandoc took too long for a revision of this page")
 
 func (c *Converter) convert(ctx context.Context, session *pandoc.Session, job *Converted) (err error) {
 	if ctx.Err() != nil {
@@ -147,20 +168,37 @@ func (c *Converter) convert(ctx context.Context, session *pandoc.Session, job *C
 		return nil
 	}
 	d, body := c.draft(ctx, session, p, source)
+	d.ResolveSections(func(name, section string) (string, bool, error) { return c.findSection(ctx, session, name, section) })
 	job.Text, err = d.Markdown(body)
-	refusal, refused := errors.AsType[*pandoc.Refusal](err)
-	switch {
-	case err == nil:
+	if err == nil {
 		job.changes = d.Changes
-		return nil
-	case refused && refusal.Slow:
-		p.slow.Store(true)
-	case !refused && !errors.Is(err, errSlowPage) && !errors.Is(err, fromhtml.ErrTooLarge) && !errors.Is(err, draft.ErrNested):
+		return c.measure(ctx, job, source)
+	}
+	if !isRefusal(err) {
 		return fmt.Errorf("convert %q: %w", p.Title, err)
 	}
 	job.Refusal = err
 	job.Text = fmt.Sprintf("> [!warning] This text could not be converted from %s.\n\n%s", c.wiki.Engine, fenced("text", source))
 	return nil
+}
+
+// isRefusal reports whether an error concerns only one text.
+func isRefusal(err error) bool {
+	_, refused := errors.AsType[*pandoc.Refusal](err)
+	return refused || errors.Is(err, errSlowPage) || errors.Is(err, fromhtml.ErrTooLarge) || errors.Is(err, draft.ErrNested)
+}
+
+// measure finds the words that a current revision has lost.
+func (c *Converter) measure(ctx context.Context, job *Converted, source string) error {
+	if job.Revision.Text != job.Page.source {
+		return nil
+	}
+	visible, err := c.wiki.Markup.Visible(job.Page, source)
+	if err != nil {
+		return err
+	}
+	job.lost, err = c.meter.Missing(ctx, visible, job.Text)
+	return err
 }
 
 // draft does the part of a conversion that needs pandoc.
@@ -170,9 +208,13 @@ func (c *Converter) draft(ctx context.Context, session *pandoc.Session, p *Page,
 			if p.slow.Load() {
 				return "", errSlowPage
 			}
-			return c.cached(toHTML, markup)
+			html, err := c.cached(toHTML, markup)
+			if refusal, refused := errors.AsType[*pandoc.Refusal](err); refused && refusal.Slow {
+				p.slow.Store(true)
+			}
+			return html, err
 		})
-		body = c.wiki.Convert(d, p, source)
+		body = c.wiki.Markup.Convert(d, p, source)
 	})
 	return d, body
 }
@@ -184,7 +226,6 @@ func (c *Converter) cached(toHTML pandoc.ToHTML, markup string) (string, error) 
 	}
 	html, err := toHTML(markup)
 	if err == nil {
-		const entrySize = 200
 		c.cache.Put(strings.Clone(markup), html, len(markup)+len(html)+entrySize)
 	}
 	return html, err

@@ -1,6 +1,7 @@
 package oldwiki
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"strings"
@@ -38,6 +39,9 @@ func (w *Wiki) Name(parts ...string) string {
 	}
 	return string(name)
 }
+
+// Top returns the name of the folder that receives everything, or "/".
+func (w *Wiki) Top() string { return cmp.Or(strings.TrimSuffix(w.prefix, "/"), "/") }
 
 // FileName is like Name, for an attachment.
 func (w *Wiki) FileName(parts ...string) string {

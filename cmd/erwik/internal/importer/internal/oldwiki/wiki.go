@@ -23,10 +23,13 @@ const MaxSource = page.MaxText - 4<<10
 
 // Wiki collects what a reader finds. It is used by one goroutine, which closes it.
 type Wiki struct {
-	// Engine names the markup for people, and Format for pandoc.
+	// Engine names the markup for people, and Format for pandoc. That is empty if the conversion needs no pandoc.
 	Engine, Format string
-	// Convert returns the HTML of a revision. It is called concurrently, once everything was added.
-	Convert func(d *draft.Draft, p *Page, text string) string
+	Markup         Markup
+	// StartPage is the name of the page that the engine shows first, or "".
+	StartPage string
+	// Closed names the pages and folders that not everybody may read in the source. "/" is the whole wiki.
+	Closed []string
 
 	Pages []*Page
 	Files []File
@@ -50,6 +53,10 @@ type Report interface {
 	Renamed(title, name string)
 	// Unconverted names a page that arrives as its source.
 	Unconverted(title string, why error)
+	// Lost lists the words that the source of a page shows, and its conversion does not.
+	Lost(title string, words []string)
+	// Warn tells of something that concerns the source as a whole.
+	Warn(warning string)
 }
 
 // File is an attachment.
@@ -70,6 +77,7 @@ type Page struct {
 	Count    int // of revisions
 
 	list      extent      // of its revisions
+	source    extent      // the text of the last one
 	current   extent      // the Markdown of the last one
 	converted bool        // current is set
 	slow      atomic.Bool // pandoc has run out of time with a revision
@@ -158,12 +166,16 @@ func (w *Wiki) Add(p *Page, parts []string, revisions []Revision) error {
 	}
 	var err error
 	p.Count = len(revisions)
+	p.source = revisions[p.Count-1].Text
 	p.list, err = w.spool.writeList(revisions)
 	return err
 }
 
 // Revisions returns those of a page, the oldest first.
 func (w *Wiki) Revisions(p *Page) ([]Revision, error) { return w.spool.readList(p.list) }
+
+// Source returns the text of a page's last revision.
+func (w *Wiki) Source(p *Page) (string, error) { return w.spool.read(p.source) }
 
 // Current returns the Markdown of a page's last revision, after [Converter.ConvertCurrent].
 func (w *Wiki) Current(p *Page) (string, error) { return w.spool.read(p.current) }

@@ -79,3 +79,5 @@ func (l *lines) Skipped(reason, title string)        { l.add("%s is skipped: %s"
 func (l *lines) Refused(title string, why error)     { l.add("%s is refused: %v", title, why) }
 func (l *lines) Renamed(title, name string)          { l.add("%s becomes %s", title, name) }
 func (l *lines) Unconverted(title string, _ error)   { l.add("%s stays source", title) }
+func (l *lines) Lost(title string, words []string)   { l.add("%s loses %s", title, words) }
+func (l *lines) Warn(warning string)                 { l.add("%s", warning) }
