@@ -10,6 +10,8 @@ import (
 var (
 	listItem = regexp.MustCompile(`^((?:  |\t)[ \t]*)([*-])(.*)`)
 	rule     = regexp.MustCompile(`^\s*-{4,}\s*$`)
+	// monospaced matches code, within which no cell ends.
+	monospaced = regexp.MustCompile(`''.+?''`)
 	// tableCell matches a cell with the sign before it.
 	tableCell = regexp.MustCompile(`[|^][^|^]*`)
 )
@@ -91,6 +93,7 @@ func (c *conversion) table(lines []string) string {
 	var above []*draft.Cell // by column
 	for i, line := range lines {
 		var here []*draft.Cell
+		line = monospaced.ReplaceAllStringFunc(line, func(code string) string { return c.formats(code, false) })
 		cells := tableCell.FindAllString(strings.TrimSpace(line), -1)
 		if len(cells[len(cells)-1]) == 1 { // the sign that ends the row
 			cells = cells[:len(cells)-1]

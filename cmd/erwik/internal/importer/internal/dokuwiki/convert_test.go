@@ -7,27 +7,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/fstest"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/draft"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/oldwiki"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/oldwiki/oldwikitest"
 )
-
-func read(t *testing.T, files fstest.MapFS, conf ...string) *oldwikitest.Wiki {
-	t.Helper()
-	w := oldwikitest.New(t, "")
-	if err := Read(t.Context(), files, ".", folderOf(conf...), w.Wiki, func(int, int) {}); err != nil {
-		t.Fatal(err)
-	}
-	return w
-}
-
-func want(t *testing.T, got, want string) {
-	t.Helper()
-	if got, want = strings.TrimSpace(got), strings.TrimSpace(want); got != want {
-		t.Errorf("got:\n%s\nwant:\n%s", got, want)
-	}
-}
 
 func TestHistory(t *testing.T) {
 	files := folderOf(
@@ -64,5 +48,53 @@ func TestMarkup(t *testing.T) {
 	pages := read(t, folderOf(pairs...)).Histories(t)
 	for i, example := range examples {
 		want(t, pages[fmt.Sprint("club/", i)][0].Text, strings.ReplaceAll(example[1], "´", "`"))
+	}
+}
+
+func TestLinksToSections(t *testing.T) {
+	w := read(t, folderOf(
+		"pages/rules.txt", "== Fees & dues ==\n== 2. Größe ==\n== Fees & dues ==\n== 1.2 ==\n== C# ==\n{{anchor:pay_here:}}",
+		"pages/a.txt", "[[rules#fees_dues|a]] [[rules#groesse|b]] [[rules#fees_dues1|c]] [[rules#section12|d]] "+
+			"[[rules#C|e]] [[rules#Pay here|f]] [[rules#gone|g]]"))
+	pages := w.Histories(t)
+	want(t, pages["a"][0].Text, "[[rules#Fees & dues|a]] [[rules#2. Größe|b]] [[rules#fees--dues-1|c]] [[rules#1.2|d]] "+
+		"[[rules#c|e]] [[rules#pay_here|f]] [[rules#gone|g]]")
+	want(t, w.Lines(), "a drops 1 "+draft.DeadSections)
+	if text := pages["rules"][0].Text; !strings.Contains(text, `<a id="pay_here"></a>`) {
+		t.Errorf("no anchor in %q", text)
+	}
+}
+
+func TestSettings(t *testing.T) {
+	for _, c := range []struct{ setting, value, file, source, want string }{
+		{"fnencode", "safe", "%tb%tc%sw%sy%t4%t7%sw]_2", "[[Правила 2|a]]", "[[правила_2|a]]"},
+		{"deaccent", "2", "lodka", "[[Лодка]]", "[[lodka|Лодка]]"},
+		{"deaccent", "0", "moewe", "[[möwe]]", "[[möwe]]"},
+		{"sepchar", "-", "old-boat_2", "[[Old boat_2|a]]", "[[old-boat_2|a]]"},
+		{"start", "index", "club/index", "[[club:]]", "[[club/index|club]]"},
+		{"useslash", "1", "club/start", "[[club/|a]]", "[[club/start|a]]"},
+		{"autoplural", "1", "boat", "[[boats]]", "[[boat|boats]]"},
+		{"useheading", "1", "boat", "[[boat]]", "[[boat|Title]]"},
+		{"syntax", "md", "club/boat", "# A\n\n- [b](Club:Boat) `[c](d)` //e// <f> \\*g", "# A\n\n- [[club/boat|b]] `[c](d)` //e// \\<f> \\*g"},
+		{"syntax", "md", "b", "1. a\n   ```sh\n   b\n\n    c\n   ```\n2. d", "1. a\n\n   ```sh\n   b\n   \n    c\n   ```\n2. d"},
+		{"syntax", "md", "b", "a\n\n    [b](c) `d` <e>", "a\n\n```\n[b](c) `d` <e>\n```"},
+		{"syntax", "md", "b", "| a | b |\n|---|---|\n| `c\\|d` | ~~E~~ |", "| a | b |\n|---|---|\n| `c\\|d` | ~~E~~ |"},
+		{"syntax", "md+dw", "b", "====== A ======\n  - [[b]] //c// __d__", "# A\n\n- [[b]] *c* **d**"},
+		{"syntax", "dw+md", "b", "# A\n  - [[b]] *c* __d__", "# A\n\n1. [[b]] *c* <u>d</u>"},
+	} {
+		files := folderOf("pages/a.txt", c.source, "pages/"+c.file+".txt", "== Title ==")
+		w := read(t, files, "local.php", php(c.setting, c.value))
+		want(t, w.Histories(t)["a"][0].Text, c.want)
+		if strings.Contains(w.Lines(), "loses") {
+			t.Errorf("%q: %s", c.source, w.Lines())
+		}
+	}
+}
+
+func TestLostWordsAreReported(t *testing.T) {
+	w := read(t, folderOf("pages/a.txt", "Kept <html><button>Pay now</button></html>"))
+	w.Histories(t)
+	if !strings.Contains(w.Lines(), "a loses [Pay now]") {
+		t.Error(w.Lines())
 	}
 }

@@ -32,6 +32,22 @@ func folderOf(pairs ...string) fstest.MapFS {
 	return files
 }
 
+func read(t *testing.T, files fstest.MapFS, conf ...string) *oldwikitest.Wiki {
+	t.Helper()
+	w := oldwikitest.New(t, "")
+	if err := Read(t.Context(), files, ".", folderOf(conf...), w.Wiki, func(int, int) {}); err != nil {
+		t.Fatal(err)
+	}
+	return w
+}
+
+func want(t *testing.T, got, want string) {
+	t.Helper()
+	if got, want = strings.TrimSpace(got), strings.TrimSpace(want); got != want {
+		t.Errorf("got:\n%s\nwant:\n%s", got, want)
+	}
+}
+
 func TestFind(t *testing.T) {
 	for names, wanted := range map[string]string{
 		"pages/a.txt meta/a.changes":                   ".",
@@ -64,6 +80,10 @@ var examples = [][2]string{
 	{"run\n  if [[ a ]]\n    b\n<code bash x.sh>\n  * c\n</code>", "run\n\n´´´\nif [[ a ]]\n  b\n´´´\n\n´x.sh´\n\n´´´bash\n  * c\n´´´"},
 	{"<box red|Hint>a** b **c</box>", "> Hint\n>\n> a **b** c"},
 	{"__a__ **__b__** ''__c__''((__d__))", "<u>a</u> **<u>b</u>** ´c´[^1]\n\n[^1]: <u>d</u>"},
+	{
+		`''git push --force "a"'' ''see [[:start]]'' <ann@example.org>`,
+		`´git push --force "a"´ ´see´ [[start]] [ann@example.org](mailto:ann@example.org)`,
+	},
 	{"> one\n> two\n>> three", "> one\n>\n> two\n>\n> > three"},
 	{"{{tag>boats sea}}{{page>other}} ~~NOTOC~~", "---\ntags: [\"boats\", \"sea\"]\n---\n\n´{{page>other}}´"},
 	{"text\n^ A ^ B ^\n| [[:start|s]] | **b** | \n", "text\n\n| A | B |\n|---|---|\n| [[start\\|s]] | **b** |"},
@@ -78,12 +98,23 @@ func FuzzMarkup(f *testing.F) {
 	for _, example := range examples {
 		f.Add(example[0])
 	}
-	site := newSite(oldwikitest.New(f, "").Wiki, defaultSettings())
+	f.Add("- [a](b) `c`\n  ```d\n  e\n  ```\n| f |\n|---|")
+	var sites []*site
+	for syntax := range formatStarts {
+		s := defaultSettings()
+		s["syntax"] = syntax
+		sites = append(sites, newSite(oldwikitest.New(f, "").Wiki, s))
+	}
 	f.Fuzz(func(t *testing.T, text string) {
-		d := draft.New(func(markup string) (string, error) { return markup, nil })
-		converted, err := d.Markdown(site.Convert(d, &oldwiki.Page{Title: "a:b"}, draft.Clean(text)))
-		if err == nil && page.CheckText([]byte(converted)) != nil {
-			t.Errorf("%q is no page", converted)
+		for _, site := range sites {
+			if _, err := site.Visible(nil, text); err != nil {
+				t.Error(err)
+			}
+			d := draft.New(func(markup string) (string, error) { return markup, nil })
+			converted, err := d.Markdown(site.Convert(d, &oldwiki.Page{Title: "a:b"}, draft.Clean(text)))
+			if err == nil && page.CheckText([]byte(converted)) != nil {
+				t.Errorf("%q is no page", converted)
+			}
 		}
 	})
 }

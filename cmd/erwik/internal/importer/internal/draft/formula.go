@@ -6,7 +6,7 @@ import (
 )
 
 // spacedWords matches a formula that the wiki could take for the prose between two prices.
-var spacedWords = regexp.MustCompile(`^[^\\^=]*(?:\pL\pL [^\\^=]*| \pL\pL[^\\^=]*)$`)
+var spacedWords = regexp.MustCompile(`^(?:[^\\^=]*\pL\pL,? |\d[^\\^=]* )\pL\pL[^\\^=]*$`)
 
 // Math returns a token for a formula in TeX. It is joined into one line, so it must have no comments.
 func (d *Draft) Math(tex string, display bool) string {

@@ -19,8 +19,9 @@ var (
 	meaningless = regexp.MustCompile(`(?i)</?(?:onlyinclude|translate|tvar(?:\s[^<>]*)?)>|<(?:languages|section\s[^<>]*)\s*/>|` +
 		`__(?:(?:NO|FORCE)?TOC|NOEDITSECTION|(?:NO)?NEWSECTIONLINK|(?:NO)?INDEX|HIDDENCAT|NOGALLERY|NOTITLE|` +
 		`(?:KEIN_)?INHALTSVERZEICHNIS)__`)
-	// misread matches tags, and what pandoc would take for a template or a link.
-	misread    = regexp.MustCompile(`<[^<>]*>|<|\{|\[\[`)
+	// misread matches tags, and what pandoc would take for a template or a link. It would also take a token for a
+	// part of an address.
+	misread    = regexp.MustCompile(`<[^<>]*>|<|\{|\[\[|` + bareURL)
 	wrappedTag = regexp.MustCompile(`<\w+\s+[\w-]+=[^<>\n]*\n[^<>]*>`)
 	heading    = regexp.MustCompile(`^=.+=\s*$`)
 	quotes     = regexp.MustCompile(`''+`)
@@ -110,6 +111,9 @@ func (c *conversion) forPandoc(text string) string {
 	return misread.ReplaceAllStringFunc(text, func(found string) string {
 		if allowedTag.MatchString(found) {
 			return c.element(found)
+		}
+		if externalTarget.MatchString(found) {
+			return c.bareLink(found)
 		}
 		if len(found) > len("[[") {
 			return c.d.Text("<") + c.forPandoc(found[1:])

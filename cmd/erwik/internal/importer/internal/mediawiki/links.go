@@ -18,10 +18,38 @@ var externalTarget = regexp.MustCompile(`(?i)^\s*(?:[a-z]+://|mailto:)`)
 // bracketedURL matches an external link, with its address and its label as groups.
 var bracketedURL = regexp.MustCompile(`(?i)\[((?:(?:https?|ftps?|sftp|ssh|git|svn|ircs?|news)://|mailto:|tel:)[^\s\[\]<>"]+)([^\]\n]*)\]`)
 
+// bareURL matches an address in prose, which ends at a token or at the marks of a format.
+const bareURL = `\b(?:[a-z]+://|mailto:)(?:'?[^\s\pZ\pC\[\]<>"'])+`
+
+// bareLink returns the token of an address, and the punctuation after it.
+func (c *conversion) bareLink(found string) string {
+	punctuation := ",;.:!?"
+	if !strings.Contains(found, "(") {
+		punctuation += ")"
+	}
+	found = draft.Unescape(found)
+	address := found
+	if end := strings.IndexAny(found, "<>\u00a0"); end >= 0 {
+		address = found[:end]
+	}
+	address = strings.TrimRight(address, punctuation)
+	if c.inLink {
+		return c.d.Text(found)
+	}
+	return c.d.Literal(draft.Link(address, html.EscapeString(address))+html.EscapeString(found[len(address):]), found)
+}
+
+// label is like line, for the words of a link.
+func (c *conversion) label(text string) string {
+	c.inLink = true
+	defer func() { c.inLink = false }()
+	return c.line(text)
+}
+
 func (c *conversion) externalLink(source string) string {
 	found := bracketedURL.FindStringSubmatch(source)
 	address := draft.Unescape(c.d.Plain(found[1]))
-	label := cmp.Or(c.line(found[2]), html.EscapeString(address))
+	label := cmp.Or(c.label(found[2]), html.EscapeString(address))
 	return c.d.Inline(draft.Link(address, label), source)
 }
 
@@ -58,7 +86,7 @@ func (c *conversion) internalLink(inside string) string {
 	}
 	words := html.EscapeString(draft.Unescape(strings.TrimPrefix(written, ":")))
 	if strings.TrimSpace(label) != "" {
-		words = c.line(label)
+		words = c.label(label)
 	}
 	if c.pages[l.title] == nil && !titleStart.MatchString(inside) { // within code, it is rather a test of the shell
 		return c.d.Literal(c.pageLink(l, words), source)

@@ -31,6 +31,7 @@ type conversion struct {
 	notes  map[string]int // numbers, by name
 	depth  int
 	tables int // that are open
+	inLink bool
 }
 
 // Convert implements [oldwiki.Markup].

@@ -1,6 +1,7 @@
 package mediawiki
 
 import (
+	"errors"
 	"testing"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/draft"
@@ -30,6 +31,16 @@ var examples = [][2]string{
 	{"<math>a_1 < b</math> costs $5", "$a_1 < b$ costs $5"},
 	{"a<ref name=n>[[B]] ''c''</ref> d<ref name=n/><!-- hidden -->\n<references/>", "a[^1] d[^1]\n\n[^1]: [[B]] *c*"},
 	{"==a <= b==\n===c==\n''open\nshut [irc://example.org/x chat]", "## a <= b\n\n## =c\n\n*open* shut chat (irc://example.org/x)"},
+	{"; term : meaning\n; http://example.org/a", "**term**\n\n> meaning\n\n**[http://example.org/a](http://example.org/a)**"},
+	{"# a\n<!-- b -->\n# c\n#: d", "1. a\n2. c\n\n   > d"},
+	{"<poem>\none\n two\n\nthree\n</poem>", "one  \n\u00a0two\n\nthree"},
+	{"[[Special:MyLanguage/Example 0|first]]", "[[Example 0|first]]"},
+	{"a\n see [[Example 0]]\n b", "a\n\n´see´ [[Example 0]]  \n´b´"},
+	{
+		"<math>p = n % net\n + t</math> <math>5% + $2</math> <math>mass times speed</math>",
+		`$p = n + t$ $5\% + \$2$ ${mass times speed}$`,
+	},
+	{"<math>a</math><math>b</math> H<math>_2</math>O", "$a$<!-- -->$b$ H$_2$O"},
 	{"asked\n:answered\n::again", "asked\n\n> answered\n>\n> > again"},
 	{
 		"{| class=x\n|+ Boats\n! A !! B\n|- style=\"a\"\n| align=left | - [[C|d]] || <math>|x|</math> || extra\n|}",
@@ -42,8 +53,15 @@ func FuzzWikitext(f *testing.F) {
 	for _, example := range examples {
 		f.Add(example[0])
 	}
-	site := newSite(oldwikitest.New(f, "").Wiki)
 	f.Fuzz(func(t *testing.T, text string) {
+		site := newSite(oldwikitest.New(t, "").Wiki)
+		revision, err := site.wiki.Keep(oldwiki.Revision{}, text)
+		if err := errors.Join(err, site.add(&dumpedPage{written: "Template:Note", revisions: []oldwiki.Revision{revision}})); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := site.Visible(&oldwiki.Page{Title: "A/B"}, draft.Clean(text)); err != nil && !errors.Is(err, draft.ErrNested) {
+			t.Error(err)
+		}
 		d := draft.New(func(markup string) (string, error) { return markup, nil })
 		converted, err := d.Markdown(site.Convert(d, &oldwiki.Page{Title: "A/B"}, draft.Clean(text)))
 		if err == nil && page.CheckText([]byte(converted)) != nil {
