@@ -40,9 +40,8 @@ authors, times, messages, merges, renames and deletions. Attachments come from t
 newest commit. This needs the operator key, so run it on the machine of the node,
 with --data. The same holds for a JSON export of Federated Wiki.
 
-With pandoc on PATH, a dump of MediaWiki (.xml, .xml.gz, .xml.bz2) and the folder of
-a DokuWiki are imported with their history, too, and Word documents (.docx) become
-pages.
+A dump of MediaWiki (.xml, .xml.gz, .xml.bz2) and the folder of a DokuWiki are imported
+with their history, too. With pandoc on PATH, Word documents (.docx) become pages.
 
 Repeating an import changes nothing. A changed source file is merged with later edits
 in the wiki, and deleted pages stay deleted. An unrelated page of the same name becomes

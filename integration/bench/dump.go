@@ -12,8 +12,7 @@ import (
 	"time"
 )
 
-const dumpMethod = "Peak anonymous memory of `erwik import` for generated dumps of MediaWiki. " +
-	"The processes of pandoc, which have one text each, are not counted."
+const dumpMethod = "Peak anonymous memory of `erwik import` for generated dumps of MediaWiki."
 
 // dump: a dump of ten times the size may take twice the memory.
 func (b *bench) dump() error {

@@ -39,7 +39,7 @@ func (b *bench) parts() []part {
 		{name: "copy", run: b.copy, needs: []string{"git", "diff"}, method: "One node imports 7,426 pages, and an empty one joins."},
 		{name: "history", run: b.history, needs: git, method: "One node imports the history. Empty nodes join, until their digests are equal."},
 		{name: "long-history", run: b.longHistory, needs: git, method: longHistoryMethod},
-		{name: "dump", run: b.dump, needs: []string{"pandoc"}, method: dumpMethod},
+		{name: "dump", run: b.dump, method: dumpMethod},
 		{name: "git", run: b.git, needs: git, method: "A node as a git remote, beside `git http-backend` with the same history."},
 		{name: "files", run: b.files, method: "Saves while a large file travels between two nodes."},
 		{name: "folder", run: b.folder, method: folderMethod},

@@ -60,13 +60,21 @@ func (c *conversion) linkTo(target, label string) string {
 	id, heading, _ := strings.Cut(target, "#")
 	id, _, _ = strings.Cut(id, "?")
 	name, exists := c.pageName(c.id, cmp.Or(id, ":"+c.id))
-	shown := strings.TrimRight(id, ":")
+	shown := withoutStart(id, c.settings["start"])
 	shown = cmp.Or(heading, c.titles[name], shown[strings.LastIndexByte(shown, ':')+1:], path.Base(name))
 	heading, label = strings.ReplaceAll(heading, "_", " "), cmp.Or(label, html.EscapeString(shown))
 	if !exists {
 		return c.d.MissingPageLink(name, heading, label)
 	}
 	return c.d.PageLink(name, heading, label)
+}
+
+// withoutStart returns the namespace for its start page, as a link without a label shows that.
+func withoutStart(id, start string) string {
+	if namespace := strings.TrimSuffix(id, ":"+start); strings.Trim(namespace, ":.~") != "" {
+		id = namespace
+	}
+	return strings.TrimRight(id, ":")
 }
 
 // embed returns the HTML for what stands between {{ and }}.

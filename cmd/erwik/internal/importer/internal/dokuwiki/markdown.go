@@ -119,7 +119,7 @@ func (c *conversion) markdownBlocks(text string) string {
 		}
 		lines = lines[n:]
 	}
-	return indentedCode.ReplaceAllStringFunc(c.d.ConvertWhole(strings.Join(out, "\n")), func(element string) string {
+	return indentedCode.ReplaceAllStringFunc(c.d.Convert(strings.Join(out, "\n")), func(element string) string {
 		return c.d.CodeBlock("", html.UnescapeString(indentedCode.FindStringSubmatch(element)[1]))
 	})
 }

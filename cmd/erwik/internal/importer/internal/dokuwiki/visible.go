@@ -13,7 +13,8 @@ import (
 // The text that a match shows is in its groups. Their names are the kinds of visiblePart.
 const (
 	shownOwn = `(?P<indented>(?:\n(?:  |\t)[ \t]*[^\s*-].*)(?:\n(?:  |\t).*)*)|(?P<heading>\n ?==.*==)|` +
-		`<(?:code|file|sxh|php|PHP)\b[^<>\n]*>(?P<code>(?s:.*?))</(?:code|file|sxh|php|PHP)>|` +
+		`<code\b[^<>\n]*>(?P<code>(?s:.*?))</code>|` +
+		`<(?:file|sxh|php|PHP)\b[^<>\n]*>(?P<code>(?s:.*?))</(?:file|sxh|php|PHP)>|` +
 		`(?s:<nowiki>(.*?)</nowiki>|%%(.*?)%%|(?i:<html>)(?P<html>.*?)(?i:</html>))|` +
 		`\[\[(?P<link>(?s:.*?))\]\]|\{\{(?P<media>(?s:.*?))\}\}|</?del>|`
 	shownMarkdown = "(?s:\\n[ \\t>]*(?:```|~~~)[^\\n]*(?P<code>.*?)\\n[ \\t>]*(?:```|~~~))|`([^`\\n]+)`|" +
@@ -86,5 +87,6 @@ func (s *site) visibleLink(target, label string) string {
 		return target
 	}
 	target, _, _ = strings.Cut(target, "?")
+	target = withoutStart(target, s.settings["start"])
 	return target[strings.LastIndexAny(target, ":#>")+1:]
 }

@@ -1,7 +1,7 @@
-// Package draft assembles a page from foreign markup, of which pandoc understands only a part.
+// Package draft assembles a page from foreign markup.
 //
-// A converter replaces what pandoc would lose or misread, such as links, code and tables, by tokens. A token is a
-// word that no markup changes. Pandoc converts the rest to HTML, and [Draft.Markdown] puts the pieces back.
+// A converter replaces what it has read, such as links, code and tables, by tokens. A token is a word that no later
+// step changes. [Draft.Markdown] puts the pieces back.
 package draft
 
 import (
@@ -26,10 +26,8 @@ const (
 var (
 	token      = regexp.MustCompile(tokenStart + `\d+` + tokenEnd)
 	tokenOrTag = regexp.MustCompile(`<[^>]*>|` + token.String())
-	verbatim   = regexp.MustCompile(verbatimStart + `[0-9a-f]*` + verbatimEnd)
+	verbatim   = regexp.MustCompile(verbatimStart + `\\?\$?[0-9a-f]*` + verbatimEnd)
 	reference  = regexp.MustCompile(`&#?\w{1,32};`)
-	// plainWords need no conversion.
-	plainWords = regexp.MustCompile(`^(?:[\pL\pN ,()\n` + tokenStart + tokenEnd + `]|\.(?: |\d|\n|$))*$`)
 )
 
 // MissingFiles is the key of [Draft.Changes] for links to uploads that the source lacks.
@@ -68,7 +66,7 @@ const (
 	codeBlock
 )
 
-// New returns a draft whose markup toHTML converts, a paragraph at a time.
+// New returns a draft for which toHTML does the work of [Draft.Convert].
 func New(toHTML func(markup string) (string, error)) *Draft {
 	return &Draft{Changes: map[string]int{}, toHTML: toHTML}
 }
@@ -145,6 +143,12 @@ func (d *Draft) Plain(text string) string {
 	})
 }
 
+// Words returns the plain text of HTML with tokens, without formulas and footnotes.
+func (d *Draft) Words(source string) string {
+	source = strings.ReplaceAll(d.expand(source), "<br>", " ")
+	return Unescape(verbatim.ReplaceAllString(tokenOrTag.ReplaceAllString(source, ""), ""))
+}
+
 // expand replaces the tokens in HTML by their pieces.
 func (d *Draft) expand(source string) string {
 	if !strings.Contains(source, tokenStart) {
@@ -160,23 +164,9 @@ func (d *Draft) expand(source string) string {
 	})
 }
 
-// Convert returns the HTML of markup, with its tokens. [Draft.Markdown] reports an error.
+// Convert lets pandoc turn markup into HTML, with its tokens. It numbers them anew, so that equal parts of two
+// revisions are equal for toHTML. [Draft.Markdown] reports an error.
 func (d *Draft) Convert(markup string) string {
-	var b strings.Builder
-	for paragraph := range strings.SplitSeq(markup, "\n\n") {
-		paragraph = strings.Trim(paragraph, "\n")
-		if plainWords.MatchString(paragraph) {
-			b.WriteString("<p>" + paragraph + "</p>")
-		} else {
-			b.WriteString(d.ConvertWhole(paragraph))
-		}
-	}
-	return b.String()
-}
-
-// ConvertWhole is like Convert, for markup that cannot be split at blank lines. It numbers the tokens anew, so that
-// equal parts of two revisions are equal for toHTML.
-func (d *Draft) ConvertWhole(markup string) string {
 	if d.err != nil {
 		return ""
 	}

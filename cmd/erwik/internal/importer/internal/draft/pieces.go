@@ -62,7 +62,7 @@ func (d *Draft) PageLink(name, heading, label string) string {
 // if only the label is a page, so this becomes [label](/name).
 func (d *Draft) MissingPageLink(name, heading, label string) string {
 	words := d.expand(label)
-	emphasized := strings.Contains(words, "<em>") || strings.Contains(words, "<strong>")
+	emphasized := strings.Contains(words, "<i>") || strings.Contains(words, "<b>")
 	if !emphasized && !strings.EqualFold(html.UnescapeString(words), name) {
 		label = withoutWikilink(label)
 	}

@@ -8,7 +8,11 @@ import (
 
 // Verbatim returns a word for HTML that becomes exactly this Markdown.
 func Verbatim(markdown string) string {
-	return verbatimStart + hex.EncodeToString([]byte(markdown)) + verbatimEnd
+	hint := ""
+	if strings.HasPrefix(markdown, "$") { // a price is escaped only if another dollar sign follows it
+		hint = "$"
+	}
+	return verbatimStart + hint + hex.EncodeToString([]byte(markdown)) + verbatimEnd
 }
 
 // Restore replaces the words of [Verbatim] in Markdown. It keeps each from changing its meaning where it stands.
@@ -36,7 +40,7 @@ func restoreLine(line string) string {
 	for _, found := range verbatim.FindAllStringIndex(line, -1) {
 		b.WriteString(line[at:found[0]])
 		at = found[1]
-		digits := strings.Trim(line[found[0]:at], verbatimStart+verbatimEnd)
+		digits := strings.Trim(line[found[0]:at], verbatimStart+verbatimEnd+`\$`)
 		decoded, _ := hex.DecodeString(digits) // a forged one may be cut short
 		text := string(decoded)
 		switch {

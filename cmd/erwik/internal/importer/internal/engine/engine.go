@@ -66,9 +66,6 @@ func IsDokuWiki(files fs.FS) bool {
 
 // ReadMediaWiki enters a dump, and the uploads in a folder. If that is empty, they are in "images" beside it.
 func (e *Source) ReadMediaWiki(ctx context.Context, path, uploadFolder string) error {
-	if err := e.findPandoc(ctx); err != nil {
-		return err
-	}
 	dump, size, err := filetree.WithSize(os.Open(path))
 	if err != nil {
 		return err
@@ -104,9 +101,11 @@ func (e *Source) ReadDokuWiki(ctx context.Context, files fs.FS) error {
 		return err
 	}
 	if e.wiki.Format != "" {
-		if err := e.findPandoc(ctx); err != nil {
+		program, err := pandoc.Find(ctx)
+		if err != nil {
 			return err
 		}
+		e.program = program
 	}
 	return e.convertCurrent(ctx)
 }
@@ -119,11 +118,6 @@ func (e *Source) confFolder(files fs.FS, dir string) fs.FS {
 	}
 	conf, _ := fs.Sub(files, path.Join(path.Dir(dir), "conf")) // the path is valid
 	return conf
-}
-
-func (e *Source) findPandoc(ctx context.Context) (err error) {
-	e.program, err = pandoc.Find(ctx)
-	return err
 }
 
 // Start returns a source that has read nothing yet.

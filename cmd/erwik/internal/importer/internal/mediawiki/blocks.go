@@ -1,8 +1,11 @@
 package mediawiki
 
 import (
+	"html"
 	"regexp"
 	"strings"
+
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/draft"
 )
 
 // The elements that MediaWiki allows. It shows other tags as text.
@@ -19,40 +22,54 @@ var (
 	meaningless = regexp.MustCompile(`(?i)</?(?:onlyinclude|translate|tvar(?:\s[^<>]*)?)>|<(?:languages|section\s[^<>]*)\s*/>|` +
 		`__(?:(?:NO|FORCE)?TOC|NOEDITSECTION|(?:NO)?NEWSECTIONLINK|(?:NO)?INDEX|HIDDENCAT|NOGALLERY|NOTITLE|` +
 		`(?:KEIN_)?INHALTSVERZEICHNIS)__`)
-	// misread matches tags, and what pandoc would take for a template or a link. It would also take a token for a
-	// part of an address.
-	misread    = regexp.MustCompile(`<[^<>]*>|<|\{|\[\[|` + bareURL)
-	wrappedTag = regexp.MustCompile(`<\w+\s+[\w-]+=[^<>\n]*\n[^<>]*>`)
-	heading    = regexp.MustCompile(`^=.+=\s*$`)
-	quotes     = regexp.MustCompile(`''+`)
+	tagOrAddress = regexp.MustCompile(`(?i:</?(?:` + blockElements + `|` + inlineElements + `)(?:\s[^<>]*)?/?>)|` + bareURL)
+	wrappedTag   = regexp.MustCompile(`<\w+\s+[\w-]+=[^<>\n]*\n[^<>]*>`)
+	heading      = regexp.MustCompile(`^=.+=\s*$`)
 	// indentation makes quotations of what a list of definitions indents.
 	indentation = strings.NewReplacer("<dd>", "<blockquote>", "</dd>", "</blockquote>")
 )
 
 // blocks returns the HTML of lines whose links, templates and tags are tokens.
 func (c *conversion) blocks(text string) string {
-	var out []string
+	var b strings.Builder
 	lines := strings.Split(c.codeElements(joinTags(text)), "\n")
 	for len(lines) > 0 {
-		line, n := lines[0], 1
-		switch {
-		case opensTable(line):
-			line, n = c.table(lines)
-			line = "\n" + line + "\n"
-		case c.isPreformatted(line):
-			line, n = c.preformatted(lines)
-			line = "\n" + line + "\n"
-		case isItem(line):
-			line, n = c.list(lines)
-			line = "\n" + line + "\n"
-		case heading.MatchString(line):
-			line = "\n" + c.heading(line) + "\n"
-		default:
-			line = closeQuotes(strings.TrimSpace(line))
-		}
-		out, lines = append(out, line), lines[n:]
+		block, n := c.block(lines)
+		b.WriteString(block)
+		lines = lines[n:]
 	}
-	return c.d.Convert(c.forPandoc(strings.TrimSpace(strings.Join(out, "\n"))))
+	return b.String()
+}
+
+// block returns the HTML of the block at the beginning of lines, and how many it takes.
+func (c *conversion) block(lines []string) (_ string, n int) {
+	switch line := lines[0]; {
+	case opensTable(line):
+		table, n := c.table(lines)
+		return c.line(table), n
+	case c.isPreformatted(line):
+		return c.preformatted(lines)
+	case isItem(line):
+		return c.list(lines)
+	case heading.MatchString(line):
+		return c.heading(line), 1
+	case isRule(line):
+		return "<hr>" + c.line(strings.TrimLeft(line, "-")), 1
+	case strings.TrimSpace(line) == "":
+		return "", 1
+	}
+	var paragraph []string
+	for ; n < len(lines) && c.isProse(lines[n]); n++ {
+		paragraph = append(paragraph, c.line(lines[n]))
+	}
+	return "<p>" + strings.Join(paragraph, " ") + "</p>", n
+}
+
+func isRule(line string) bool { return strings.HasPrefix(line, "----") }
+
+func (c *conversion) isProse(line string) bool {
+	isBlock := opensTable(line) || c.isPreformatted(line) || isItem(line) || heading.MatchString(line) || isRule(line)
+	return !isBlock && strings.TrimSpace(line) != ""
 }
 
 // joinTags puts each tag on one line, so that its attributes begin no block.
@@ -67,66 +84,32 @@ func joinTags(text string) string {
 
 // line is like blocks, for a part of a line.
 func (c *conversion) line(text string) string {
-	if strings.TrimSpace(text) == "" {
-		return ""
-	}
-	return c.d.ConvertLine(c.forPandoc(closeQuotes(c.codeElements(text))))
+	text = meaningless.ReplaceAllString(c.codeElements(strings.TrimSpace(text)), "")
+	text = tagOrAddress.ReplaceAllStringFunc(text, c.tagOrLink)
+	return html.EscapeString(draft.Unescape(c.formats(text)))
 }
 
-// heading returns the token of a heading. Pandoc would miss one that holds an equals sign.
+// heading returns the token of a heading.
 func (c *conversion) heading(line string) string {
 	line = strings.TrimSpace(line)
 	before := len(line) - len(strings.TrimLeft(line, "="))
 	after := len(line) - len(strings.TrimRight(line, "="))
 	level := min(before, after, (len(line)-1)/2, 6)
-	words := line[level : len(line)-level]
+	words := c.line(line[level : len(line)-level])
 	anchor := ""
 	if c.tables > 0 { // in a cell, it becomes bold text
-		anchor = c.d.Anchor(quotes.ReplaceAllString(inlineTag.ReplaceAllString(words, ""), ""))
+		anchor = c.d.Anchor(c.d.Words(words))
 	}
-	return c.d.Heading(level, anchor+c.line(words), line)
+	return c.d.Heading(level, anchor+words, line)
 }
 
-// closeQuotes ends slanted and bold text with its line, as MediaWiki does.
-func closeQuotes(line string) string {
-	slanted, bold := false, false
-	for _, run := range quotes.FindAllString(line, -1) {
-		slanted = slanted != (len(run) == 2 || len(run) >= 5)
-		bold = bold != (len(run) >= 3)
-	}
+// tagOrLink returns the token of a bare address, or that of a tag of HTML with the anchor that its id makes.
+func (c *conversion) tagOrLink(found string) string {
 	switch {
-	case slanted == bold: // with both, a mark is probably an apostrophe
-		return line
-	case strings.HasSuffix(line, "''"): // it has just begun
-		return strings.TrimRight(line, "'")
-	case bold:
-		return line + "'''"
+	case found[0] != '<':
+		return c.bareLink(found)
+	case blockTag.MatchString(found):
+		return c.d.Block(indentation.Replace(found), found) + c.anchor(found)
 	}
-	return line + "''"
-}
-
-// forPandoc hides what pandoc would drop.
-func (c *conversion) forPandoc(text string) string {
-	text = meaningless.ReplaceAllString(text, "")
-	return misread.ReplaceAllStringFunc(text, func(found string) string {
-		if allowedTag.MatchString(found) {
-			return c.element(found)
-		}
-		if externalTarget.MatchString(found) {
-			return c.bareLink(found)
-		}
-		if len(found) > len("[[") {
-			return c.d.Text("<") + c.forPandoc(found[1:])
-		}
-		return c.d.Text(found)
-	})
-}
-
-// element returns a tag of HTML, and the anchor that its id makes. Pandoc would drop the attributes of lists, and
-// blocks that do not end within their paragraph.
-func (c *conversion) element(tag string) string {
-	if blockTag.MatchString(tag) {
-		return c.d.Block(indentation.Replace(tag), tag) + c.anchor(tag)
-	}
-	return c.anchor(tag) + c.d.Inline(tag, tag)
+	return c.anchor(found) + c.d.Inline(found, found)
 }

@@ -85,7 +85,7 @@ func (c *conversion) box(name string, fields []field) string {
 	for _, f := range fields {
 		label := c.d.Text("")
 		if f.key != "" {
-			label = c.d.Inline("<b>"+c.line(f.key)+":</b> ", "")
+			label = c.d.Inline("<b>"+c.line(f.key)+":</b>", "") + " "
 		}
 		if blockStart.MatchString(f.value) && strings.Contains(f.value, "\n") || strings.HasPrefix(f.value, "==") {
 			label += "\n"

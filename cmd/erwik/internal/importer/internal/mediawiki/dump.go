@@ -96,7 +96,7 @@ func Read(ctx context.Context, dump io.Reader, w *oldwiki.Wiki, progress func())
 	r := &reader{Site: newSite(w), ctx: ctx, limit: &io.LimitedReader{R: plain, N: maxElement}}
 	r.decoder = xml.NewDecoder(r.limit)
 	r.decoder.CharsetReader = charsetReader
-	w.Engine, w.Format, w.Markup = "MediaWiki", "mediawiki", r.Site
+	w.Engine, w.Markup = "MediaWiki", r.Site
 	err = r.children(func(root xml.StartElement) error {
 		if root.Name.Local != "mediawiki" {
 			return fmt.Errorf("it has the element <%s>, so it is no dump of MediaWiki", root.Name.Local)

@@ -194,7 +194,7 @@ func (c *conversion) file(t title, options []string) string {
 	if framed && width == 0 {
 		width = thumbnailWidth
 	}
-	picture := c.d.Picture(name, cmp.Or(alt, strings.ReplaceAll(caption, "''", "")), width)
+	picture := c.d.Picture(name, c.d.Words(c.line(cmp.Or(alt, caption))), width)
 	switch {
 	case externalTarget.MatchString(target):
 		picture = draft.Link(target, picture)

@@ -7,9 +7,6 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/draft"
 )
 
-// Pandoc misreads lists that mix their kinds or skip a level, and terms with their meaning on one line. So it gets
-// only their items.
-
 const listMarks = "*#:;"
 
 func isItem(line string) bool {

@@ -8,8 +8,6 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/draft"
 )
 
-// Pandoc refuses many tables, and cuts off the cells beyond those of the first row. So it gets only their cells.
-
 func opensTable(line string) bool { return strings.HasPrefix(strings.TrimLeft(line, " \t:"), "{|") }
 
 // cell is a cell, or the caption, while its lines are read.

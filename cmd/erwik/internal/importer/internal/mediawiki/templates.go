@@ -38,7 +38,7 @@ var (
 	inclusionMarkup = regexp.MustCompile(`(?i)<(?:noinclude|includeonly|onlyinclude)>|\{\{\{`)
 	modifier        = regexp.MustCompile(`(?i)^\s*(?:(?:safe)?subst:|msg:|raw:)?\s*`)
 	blockStart      = regexp.MustCompile(`^(?:\{\||[:;#*])`)
-	templateName    = regexp.MustCompile(`^(?:#\pL+:|[\pL\pN:/][^\n{}\[\]<>=,"]*$)`)
+	templateName    = regexp.MustCompile(`^(?:#\pL+:|\p{Lu}[^\n{}\[\]<>=]*$|[^\n{}\[\]<>=,]+$)`)
 )
 
 // template returns the current revision of a page, which MediaWiki uses for old revisions of its callers, too.

@@ -1,5 +1,3 @@
-//go:build foreign
-
 package mediawiki
 
 import (

@@ -17,6 +17,7 @@ var (
 	innerLink   = regexp.MustCompile(`\[\[([^\[\]|\n<>{}]+)(?:\|((?:[^\[\]]|\[[^\[\]]*\])*))?\]\]`)
 	tableLine   = regexp.MustCompile(`(?m)^[ \t:]*(?:\{\||\|-).*|(?:^[ \t]*[|!]|\|\||!!)[^|\n!=]*=[^|\n]*`)
 	anyBlockTag = regexp.MustCompile(`(?i)</?(?:br|` + blockElements + `)(?:\s[^<>]*)?/?>`)
+	genitive    = regexp.MustCompile(`([^']''[^'\n]+)'''s\b`) // of slanted words
 	texComment  = regexp.MustCompile(`%.*\n`)
 	galleryLine = regexp.MustCompile(`.*\S.*`)
 )
@@ -30,24 +31,25 @@ func (s *Site) Visible(p *oldwiki.Page, text string) (string, error) {
 		return text, nil
 	}
 	text, _, err := s.expand(page, text)
-	text = callFrame.ReplaceAllString(visibleTags(text), "\n")
-	text = bracketedURL.ReplaceAllStringFunc(text, func(link string) string {
-		return cmp.Or(strings.TrimSpace(bracketedURL.FindStringSubmatch(link)[2]), link[1:len(link)-1])
-	})
+	text = callFrame.ReplaceAllString(visibleTags(text, map[tag]bool{}), callStart)
 	for range 2 { // the caption of a picture may hold links
 		text = innerLink.ReplaceAllStringFunc(text, s.visibleLink)
 	}
-	text = anyBlockTag.ReplaceAllString(text, " ")
-	for _, markup := range []*regexp.Regexp{inlineTag, meaningless} {
-		text = markup.ReplaceAllString(text, "")
-	}
-	text = quotes.ReplaceAllStringFunc(withoutAttributes(text), func(run string) string {
+	text = bracketedURL.ReplaceAllStringFunc(text, func(link string) string {
+		return cmp.Or(strings.TrimSpace(bracketedURL.FindStringSubmatch(link)[2]), link[1:len(link)-1])
+	})
+	text = genitive.ReplaceAllString(text, "$1 s")
+	text = quotes.ReplaceAllStringFunc(text, func(run string) string {
 		if len(run) == 4 { // the first one is an apostrophe
 			return "'"
 		}
 		return ""
 	})
-	return draft.Unescape(text), err
+	text = anyBlockTag.ReplaceAllString(text, " ")
+	for _, markup := range []*regexp.Regexp{inlineTag, meaningless} {
+		text = markup.ReplaceAllString(text, "")
+	}
+	return draft.Unescape(withoutAttributes(text)), err
 }
 
 // withoutAttributes removes those of tables, rows and cells. A cell's end with a single bar.
@@ -62,8 +64,8 @@ func withoutAttributes(text string) string {
 	return s.String()
 }
 
-// visibleTags replaces the tags of extensions by what they show.
-func visibleTags(text string) string {
+// visibleTags replaces the tags of extensions by what they show. A footnote that is repeated shows once.
+func visibleTags(text string, notes map[tag]bool) string {
 	s := draft.NewScanner(text)
 	for start := s.Next(tagStart); start != ""; start = s.Next(tagStart) {
 		t, _ := readTag(s, start)
@@ -77,9 +79,16 @@ func visibleTags(text string) string {
 		case "math", "chem", "ce":
 			s.Write(" " + oldwiki.WithoutSigns(texComment.ReplaceAllString(t.content, " ")) + " ")
 		case "gallery":
-			s.Write(" " + valueOf(start, "caption") + galleryLine.ReplaceAllString(visibleTags(t.content), "[[File:$0|thumb]]"))
-		case "ref", "references", "poem":
-			s.Write(" " + visibleTags(t.content) + " ")
+			s.Write(" " + valueOf(start, "caption") + galleryLine.ReplaceAllString(visibleTags(t.content, notes), "[[File:$0|thumb]]"))
+		case "ref":
+			note := tag{name: valueOf(start, "name"), content: strings.TrimSpace(t.content)}
+			if note.name == "" || !notes[note] {
+				s.Write(" " + visibleTags(t.content, notes))
+			}
+			notes[note] = true
+			s.Write(" ")
+		case "references", "poem":
+			s.Write(" " + visibleTags(t.content, notes) + " ")
 		}
 	}
 	return s.String()
@@ -92,13 +101,15 @@ func (s *Site) visibleLink(source string) string {
 	t := s.link(target).title
 	other, _ := s.otherWiki(t)
 	switch {
+	case externalTarget.MatchString(target):
+		return source
 	case strings.HasPrefix(target, ":"):
 	case t.namespace == nsCategory, other.isLanguage:
 		return ""
 	case t.namespace == nsFile, s.isPicture(t):
 		return " " + visibleCaption(label) + " "
 	}
-	return cmp.Or(label, strings.TrimPrefix(myLanguage.ReplaceAllString(target, ""), ":"))
+	return cmp.Or(label, found[2], strings.TrimPrefix(myLanguage.ReplaceAllString(target, ""), ":"))
 }
 
 // visibleCaption returns the last option of a picture that is no keyword. It shows only below a frame.

@@ -28,7 +28,7 @@ type conversion struct {
 	*Site
 	d      *draft.Draft
 	page   title
-	notes  map[string]int // numbers, by name
+	notes  map[string]*note // by name
 	depth  int
 	tables int // that are open
 	inLink bool
@@ -36,7 +36,7 @@ type conversion struct {
 
 // Convert implements [oldwiki.Markup].
 func (s *Site) Convert(d *draft.Draft, p *oldwiki.Page, text string) string {
-	c := &conversion{Site: s, d: d, page: s.title(p.Title), notes: map[string]int{}}
+	c := &conversion{Site: s, d: d, page: s.title(p.Title), notes: map[string]*note{}}
 	if found := redirectLine.FindStringSubmatch(text); found != nil && s.redirectWords[strings.ToUpper(found[1])] {
 		target := strings.TrimLeft(found[2], ": ")
 		return "<p>See " + c.pageLink(c.link(target), html.EscapeString(spaced(target))) + ".</p>" + c.body(text[len(found[0]):])
@@ -73,6 +73,12 @@ func (c *conversion) inlines(text string) string {
 
 // links replaces links by tokens.
 func (c *conversion) links(text string) string {
+	text = bracketedURL.ReplaceAllStringFunc(text, func(link string) string {
+		if strings.Contains(link, "[[") { // its label holds a picture; others may themselves stand in a caption
+			return link
+		}
+		return c.externalLink(link)
+	})
 	text = c.pairs(text, linkMarks, func(inside string, _ bool) string { return c.internalLink(inside) })
 	return bracketedURL.ReplaceAllStringFunc(text, c.externalLink)
 }
@@ -137,18 +143,26 @@ func (c *conversion) tag(name, start, content string) string {
 	return ""
 }
 
-// reference returns the mark of a footnote. Several marks may share one by its name.
+// note is a footnote. Several marks may share one by its name.
+type note struct {
+	number  int
+	content string
+}
+
+// reference returns the mark of a footnote. A name that returns with another text gets a footnote for each.
 func (c *conversion) reference(name, content string) string {
-	number := c.notes[name]
-	if number == 0 || name == "" {
-		number = c.d.NewNote()
-		c.notes[name] = number
-		c.d.SetNote(number, html.EscapeString(name))
+	content = strings.TrimSpace(content)
+	n := c.notes[name]
+	if n == nil || name == "" || content != "" && n.content != "" && content != n.content {
+		n = &note{number: c.d.NewNote()}
+		c.notes[name] = cmp.Or(c.notes[name], n)
+		c.d.SetNote(n.number, html.EscapeString(name))
 	}
-	if strings.TrimSpace(content) != "" {
-		c.d.SetNote(number, c.line(c.inlines(c.d.Text("")+content))) // the token keeps a call from becoming a box
+	if content != "" && n.content == "" {
+		n.content = content
+		c.d.SetNote(n.number, c.line(c.inlines(c.d.Text("")+content))) // the token keeps a call from becoming a box
 	}
-	return c.d.NoteMark(number, "<ref>"+cmp.Or(withBraces.Replace(content), name)+"</ref>")
+	return c.d.NoteMark(n.number, "<ref>"+cmp.Or(withBraces.Replace(content), name)+"</ref>")
 }
 
 func (c *conversion) gallery(title, content string) string {

@@ -31,7 +31,7 @@ var examples = [][2]string{
 	{"<math>a_1 < b</math> costs $5", "$a_1 < b$ costs $5"},
 	{"a<ref name=n>[[B]] ''c''</ref> d<ref name=n/><!-- hidden -->\n<references/>", "a[^1] d[^1]\n\n[^1]: [[B]] *c*"},
 	{"==a <= b==\n===c==\n''open\nshut [irc://example.org/x chat]", "## a <= b\n\n## =c\n\n*open* shut chat (irc://example.org/x)"},
-	{"; term : meaning\n; http://example.org/a", "**term**\n\n> meaning\n\n**[http://example.org/a](http://example.org/a)**"},
+	{"; term : meaning\n; http://example.org/a", "**term**\n\n> meaning\n\n[**http://example.org/a**](http://example.org/a)"},
 	{"# a\n<!-- b -->\n# c\n#: d", "1. a\n2. c\n\n   > d"},
 	{"<poem>\none\n two\n\nthree\n</poem>", "one  \n\u00a0two\n\nthree"},
 	{"[[Special:MyLanguage/Example 0|first]]", "[[Example 0|first]]"},
@@ -41,6 +41,8 @@ var examples = [][2]string{
 		`$p = n + t$ $5\% + \$2$ ${mass times speed}$`,
 	},
 	{"<math>a</math><math>b</math> H<math>_2</math>O", "$a$<!-- -->$b$ H$_2$O"},
+	{"'''''a''''' or '''''b''' c''\nthe ''Gull'''s [DOI:1/2]\n----", "**<em>a</em>** or *<strong>b</strong> c* the <em>Gull'</em>s \\[DOI:1/2]\n\n* * *"},
+	{"a<ref name=n>b</ref><ref name=n>b</ref><ref name=n>c</ref>", "a[^1][^1][^2]\n\n[^1]: b\n\n[^2]: c"},
 	{"asked\n:answered\n::again", "asked\n\n> answered\n>\n> > again"},
 	{
 		"{| class=x\n|+ Boats\n! A !! B\n|- style=\"a\"\n| align=left | - [[C|d]] || <math>|x|</math> || extra\n|}",

@@ -1,5 +1,4 @@
-// Package oldwikitest helps to test the readers of other wiki engines. It converts with the real pandoc, and fails
-// the test if that is missing.
+// Package oldwikitest helps to test the readers of other wiki engines.
 package oldwikitest
 
 import (
@@ -34,14 +33,18 @@ func New(t testing.TB, prefix string) *Wiki {
 func (w *Wiki) Lines() string { return strings.Join(slices.Sorted(slices.Values(w.report)), "\n") }
 
 // Histories converts all revisions, and returns them by the names of their pages.
-// It runs pandoc, so its callers need the build tag foreign.
+// If the markup needs pandoc, the caller needs the build tag foreign.
 func (w *Wiki) Histories(t testing.TB) map[string][]*oldwiki.Converted {
 	t.Helper()
-	program, err := pandoc.Find(t.Context())
-	if err != nil {
-		t.Fatal(err)
+	var program *pandoc.Program
+	var err error
+	if w.Format != "" {
+		program, err = pandoc.Find(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer program.Close()
 	}
-	defer program.Close()
 	c := w.NewConverter(program)
 	defer c.Close()
 	if err := c.ConvertCurrent(t.Context(), func(*oldwiki.Converted) {}); err != nil {
