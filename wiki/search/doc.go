@@ -13,12 +13,15 @@
 //
 // # Queries
 //
-//	tyre pump        pages with both words, their English inflections, or words that begin like them
+//	tyre pump        pages with both words, their inflections, or words that begin like them
 //	"flat tyre"      the words in this order
 //	-flat            no pages with this word; also before a phrase or one of the following
 //	tag:shop, #shop  pages with this tag, or one below it such as #shop/tools
 //	in:Guides        pages in this folder and below
 //	by:ann           pages that Ann changed last
+//
+// English inflections count in all pages. German, French, Spanish and Russian ones count in pages that may be in that
+// language, and rank below the typed form unless the query is a question. Müller and Mueller find each other.
 //
 // A word is also found in a longer one, such as user in getUserName. It is found at the end of
 // long words, such as Haltestelle in Straßenbahnhaltestelle.

@@ -14,15 +14,16 @@ import (
 
 // The fields of a document.
 const (
-	fieldName     = "Name"
-	fieldTitle    = "Title"
-	fieldHeadings = "Headings"
-	fieldText     = "Text"
-	fieldAuthor   = "Author"
-	fieldParts    = "Parts"
-	fieldTags     = "Tags"
-	fieldFolders  = "Folders"
-	fieldShown    = "Shown" // only stored: see packShown
+	fieldName      = "Name"
+	fieldTitle     = "Title"
+	fieldHeadings  = "Headings"
+	fieldText      = "Text"
+	fieldAuthor    = "Author"
+	fieldParts     = "Parts"
+	fieldTags      = "Tags"
+	fieldFolders   = "Folders"
+	fieldLanguages = "Languages"
+	fieldShown     = "Shown" // only stored: see packShown
 )
 
 const (
@@ -50,7 +51,10 @@ func newDocument(p *page.Page, outline *markdown.Outline) *document.Document {
 	d.AddField(textField(fieldName, folded(name)))
 	d.AddField(textField(fieldTitle, folded(titles)))
 	d.AddField(textField(fieldHeadings, folded(headings.String())))
-	d.AddField(textField(fieldText, everyPage+" "+folded(text)))
+	foldedText := folded(text)
+	d.AddField(textField(fieldText, everyPage+" "+foldedText))
+	writtenIn := languagesOf(name+titles+text, folded(name+" "+titles)+" "+foldedText)
+	d.AddField(setField(fieldLanguages, slices.Values([]string{writtenIn.term()})))
 	author := ""
 	if p.Latest != nil {
 		author = folded(p.Latest.Author.Name)

@@ -10,8 +10,8 @@ import (
 	"github.com/blevesearch/snowballstem/english"
 )
 
-// Pages do not name their language. Stems and stop words are those of English, and apply to the query
-// alone: the index has each word as it was written, so other languages lose nothing.
+// English stems and stop words count for all pages. They apply to the query alone: the index has each word as it
+// was written, so other languages lose nothing.
 
 var stopWords = sync.OnceValue(func() analysis.TokenMap {
 	words := analysis.NewTokenMap()

@@ -2,6 +2,7 @@ package search
 
 import (
 	"math"
+	"slices"
 	"strings"
 	"unicode/utf8"
 )
@@ -56,6 +57,9 @@ type scorer struct {
 	typos     bool           // similar words count
 	marks     map[string]int // words of the index that have matched, with the number of their part
 	part      int
+	// exact is positive for the documents that have the current part as it was typed, or by the rules of English if
+	// they may be English.
+	exact scores
 }
 
 // rarity is the inverse document frequency.
@@ -77,7 +81,7 @@ func (s *scorer) score(p part) scores {
 	case p.phrase || p.not || p.filler || len(p.terms) > 1:
 		s.addPhrase(found, p.terms)
 	default:
-		s.addWord(found, p.terms[0])
+		s.addWord(found, formsOf(p, s.present))
 	}
 	if p.symbol != "" {
 		s.applySymbol(found, p)
@@ -106,13 +110,35 @@ func (s *scorer) applySymbol(found scores, p part) {
 func (s *scorer) add(found scores, score float32, field string, terms ...string) {
 	for p := range s.postings(field, terms...) {
 		found[p.doc] += score
+		s.exact[p.doc] = 1
 	}
 }
 
 // variant is a term or phrase of the index that counts for a part of the query.
 type variant struct {
 	terms  []string
-	weight float32
+	weight float32   // in any page; 1 if it was typed
+	formIn languages // in pages of these, it has sameStemWeight
+}
+
+// exactIn returns the languages of the pages that the variant ranks among the exact matches.
+func (v variant) exactIn() languages {
+	switch v.weight {
+	case 1:
+		return inAny
+	case 0:
+		return 0
+	}
+	return inEnglish
+}
+
+// mark has snippets show some terms for the current part.
+func (s *scorer) mark(terms ...string) {
+	for _, term := range terms {
+		if _, known := s.marks[term]; !known {
+			s.marks[term] = s.part
+		}
+	}
 }
 
 func (s *scorer) addField(found scores, f scoredField, variants ...variant) {
@@ -121,16 +147,26 @@ func (s *scorer) addField(found scores, f scoredField, variants ...variant) {
 	}
 	perWord := lengthBias / f.usual
 	for _, v := range variants {
+		counts := v.weight > 0
+		exactIn := v.exactIn()
 		for p := range s.postings(f.name, v.terms...) {
+			weight, writtenIn := v.weight, s.languages[p.doc]
+			if writtenIn&v.formIn != 0 {
+				weight, counts = sameStemWeight, true
+			}
+			if weight == 0 {
+				continue
+			}
+			if writtenIn&exactIn != 0 {
+				s.exact[p.doc] = 1
+			}
 			if s.frequency[p.doc] == 0 {
 				s.touched = append(s.touched, int32(p.doc))
 			}
-			s.frequency[p.doc] += v.weight * p.count / (1 - lengthBias + perWord*p.length)
+			s.frequency[p.doc] += weight * p.count / (1 - lengthBias + perWord*p.length)
 		}
-		for _, term := range v.terms {
-			if _, known := s.marks[term]; !known {
-				s.marks[term] = s.part
-			}
+		if counts {
+			s.mark(v.terms...)
 		}
 	}
 	for _, doc := range s.touched {
@@ -143,14 +179,15 @@ func (s *scorer) addField(found scores, f scoredField, variants ...variant) {
 
 func (s *scorer) addPhrase(found scores, terms []string) {
 	for _, f := range scoredFields {
-		s.addField(found, f, variant{terms, 1})
+		s.addField(found, f, variant{terms: terms, weight: 1})
 	}
 }
 
-func (s *scorer) addWord(found scores, word string) {
+func (s *scorer) addWord(found scores, forms forms) {
+	word := forms.word
 	letters := utf8.RuneCountInString(word)
 	for _, f := range scoredFields {
-		s.addField(found, f, s.variants(f.name, word)...)
+		s.addField(found, f, s.variants(f.name, forms)...)
 	}
 	s.add(found, tagWeight, fieldTags, word)
 	var longer []string
@@ -163,34 +200,70 @@ func (s *scorer) addWord(found scores, word string) {
 	for _, term := range longer {
 		for p := range s.postings(fieldParts, term) {
 			found[p.doc] = max(found[p.doc], partWeight)
+			if s.languages[p.doc]&inEnglish != 0 {
+				s.exact[p.doc] = 1
+			}
 		}
 	}
+	s.addCompounds(found, forms)
 	if letters < 4 || !s.typos && found.matches() > 0 {
 		return
 	}
 	for _, f := range scoredFields {
 		var similar []variant
 		for _, term := range s.similar(f.name, word, min(2, letters-3)) {
-			similar = append(similar, variant{[]string{term}, typoWeight})
+			similar = append(similar, variant{terms: []string{term}, weight: typoWeight})
 		}
 		s.addField(found, f, similar...)
 	}
 }
 
-// variants returns a word, and the words of a field that have its stem or begin with it.
-func (s *scorer) variants(field, word string) []variant {
-	all, root := []variant{{[]string{word}, 1}}, stem(word)
-	if utf8.RuneCountInString(word) == 1 {
+// addCompounds finds Urlaubsanträge for Antrag.
+func (s *scorer) addCompounds(found scores, forms forms) {
+	for _, end := range forms.compoundEnds() {
+		for _, term := range s.withPrefix(fieldParts, reversed(end)) {
+			compound := strings.Trim(reversed(term), backwards)
+			for p := range s.postings(fieldParts, term) {
+				if s.languages[p.doc]&inGerman != 0 {
+					found[p.doc] = max(found[p.doc], partWeight)
+					s.mark(compound)
+				}
+			}
+		}
+	}
+}
+
+// variants returns a word, and the words of a field that are forms of it or begin with it.
+func (s *scorer) variants(field string, forms forms) []variant {
+	all := []variant{{terms: []string{forms.word}, weight: 1}}
+	if utf8.RuneCountInString(forms.word) == 1 {
 		return all
 	}
-	for _, term := range s.withPrefix(field, stemPrefix(word, root)) {
-		switch {
-		case term == word:
-		case stem(term) == root, term+"s" == word: // the plural of many languages
-			all = append(all, variant{[]string{term}, sameStemWeight})
-		case strings.HasPrefix(term, word):
-			all = append(all, variant{[]string{term}, prefixWeight})
+	for _, term := range s.candidates(field, forms) {
+		if term == forms.word {
+			continue
+		}
+		if v, counts := forms.judge(term); counts {
+			all = append(all, v)
 		}
 	}
 	return all
+}
+
+// candidates returns the terms of a field that may be among some forms, each once.
+func (s *scorer) candidates(field string, forms forms) []string {
+	all := []string{forms.spelledOut, forms.contracted}
+	covered := "" // a prefix of which all terms were read
+	for _, prefix := range forms.prefixes() {
+		if covered != "" && strings.HasPrefix(prefix, covered) {
+			continue
+		}
+		terms := s.withPrefix(field, prefix)
+		if len(terms) < maxVariants {
+			covered = prefix
+		}
+		all = append(all, terms...)
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
 }

@@ -16,8 +16,8 @@ type reader struct {
 	ctx      context.Context
 	snapshot *scorch.IndexSnapshot
 	pages    int
-	slots    int                    // all document numbers are below it
-	names    []string               // by document number
+	slots    int // all document numbers are below it
+	documents
 	visible  func(path string) bool // nil: all pages
 	verdicts []verdict              // of visible, by document number
 	err      error
@@ -44,7 +44,7 @@ func newReader(ctx context.Context, x bleve.Index, names *nameCache) (*reader, e
 		r.pages += int(s.Count())
 		r.slots += int(s.FullSize())
 	}
-	r.names = names.of(r)
+	r.documents = names.of(r)
 	return r, nil
 }
 

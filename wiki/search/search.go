@@ -104,11 +104,13 @@ type hit struct {
 	doc      int32
 	score    float32
 	complete bool  // it has all words of the query
-	exact    uint8 // how many of the parts with pieces it has as they were typed, if it is complete
+	exact    uint8 // how many of the words it has as they were typed, if it is complete
 }
 
 // find returns the pages that match a query, in no order.
 func (s *scorer) find(q query) []hit {
+	s.exact = s.newScores()
+	defer s.release(s.exact)
 	hits, words := s.gather(q)
 	complete := countComplete(hits)
 	if complete == 0 && words > 0 && !q.question && !q.runOn {
@@ -176,8 +178,14 @@ func (s *scorer) gather(q query) (hits []hit, words int) {
 		}
 		if len(p.pieces) > 0 {
 			s.tallyPieces(tallies, p)
-		} else {
-			s.tallyPart(tallies, p)
+			continue
+		}
+		clear(s.exact)
+		s.tallyPart(tallies, p)
+		if p.isWord() && !q.question { // a question has its words in whatever form its grammar needs
+			for doc, exact := range s.exact {
+				tallies[doc].exact += uint8(isPositive(exact))
+			}
 		}
 	}
 	if words == 0 {

@@ -1,0 +1,61 @@
+package search
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// TestFormsOfAWord: each form finds and marks all others, and comes first although they are more frequent.
+func TestFormsOfAWord(t *testing.T) {
+	for around, families := range map[string][]string{
+		"и":   {"заявка заявки заявку заявкой", "новый новая новых", "отчёт отчетов", "линия линию линий"},
+		"und": {"Antrag Anträge Anträgen Antrags", "Haus Häuser", "Müller Mueller", "Öl Oel", "Größe Groesse Größen"},
+		"et":  {"demande demander demandées demandait", "cheval chevaux", "envoyer envoyée", "premier première"},
+		"los": {"factura facturas", "información informaciones", "nuevo nuevas", "escribir escribió escribían"},
+	} {
+		for _, family := range families {
+			forms, texts := strings.Fields(family), map[string]string{}
+			for i, form := range forms {
+				texts[fmt.Sprint("P", i)] = around + strings.Repeat(" "+form, 1+3*i)
+			}
+			x := indexOf(t, texts)
+			for i, form := range forms {
+				results, _, err := x.Search(t.Context(), form, 0, 10)
+				if err != nil || len(results) != len(forms) || string(results[0].Name) != fmt.Sprint("P", i) {
+					t.Errorf("%s of %q: %v, %v", form, family, results, err)
+				}
+				for _, r := range results {
+					if !strings.Contains(r.Snippet, "<mark>") {
+						t.Errorf("%s: nothing is marked in %q", form, r.Snippet)
+					}
+				}
+			}
+		}
+	}
+}
+
+func TestFormsCountInPagesOfTheirLanguage(t *testing.T) {
+	x := indexOf(t, map[string]string{
+		"A": "The data of the poet Mueller.",
+		"B": "The date of the pot.",
+		"C": "Los datos.",
+	})
+	addSegment(t, x, map[string]string{
+		"D": "Der Antrag.",
+		"E": "Die Urlaubsanträge.",
+		"F": "The office of Müller.",
+	})
+	for query, want := range map[string]string{
+		"data": "AC", "poet": "A", "Antrag": "DE", `"Antrag"`: "D", "Müller": "FA", "Mueller": "AF",
+	} {
+		results, _, err := x.Search(t.Context(), query, 0, 10)
+		got := ""
+		for _, r := range results {
+			got += string(r.Name)
+		}
+		if err != nil || got != want {
+			t.Errorf("%s: %s, %v; want %s", query, got, err, want)
+		}
+	}
+}
