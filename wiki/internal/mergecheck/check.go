@@ -31,6 +31,8 @@ type finding struct {
 	warning string
 	// a and b are what the sides put there, if one of them should go. Otherwise they are empty.
 	a, b span
+	// lineA and lineB are the versions of a line to choose from, if the result has neither. Then a and b are that line.
+	lineA, lineB string
 }
 
 // Warnings describes what is doubtful in a merge, each in a phrase for people.
@@ -56,7 +58,7 @@ func (m Merge) findings() []finding {
 	if m.Result == m.A || m.Result == m.B { // somebody has written just that
 		return nil
 	}
-	return slices.Concat(m.lostProperties(), m.doubleDefinitions(), m.brokenCitations(), m.repeatedInsertions(), m.misfitRows())
+	return slices.Concat(m.lostProperties(), m.doubleDefinitions(), m.brokenCitations(), m.repeatedInsertions(), m.misfitRows(), m.inventedNumbers())
 }
 
 // line is a line of a text, without its line break.

@@ -102,6 +102,26 @@ var doubtful = []struct{ name, base, a, b, warning, proposal string }{
 		"订单\n\n" + choice("今天为东边的水井买两台水泵。", "为东边的水井买两台水泵。"),
 	},
 	{
+		"Chinese number", "预算是三千五百元。\n", "预算是四千五百元。\n", "预算是三千八百元。\n",
+		"the number or date “四千八百元”", choice("预算是四千五百元。", "预算是三千八百元。"),
+	},
+	{
+		"Japanese date", "会議は2026年3月5日です。\n", "会議は2026年4月5日です。\n", "会議は2026年3月9日です。\n",
+		"the number or date “2026年4月9日”", choice("会議は2026年4月5日です。", "会議は2026年3月9日です。"),
+	},
+	{
+		"wide digits", "予算は３万５千円です。\n", "予算は４万５千円です。\n", "予算は３万８千円です。\n",
+		"the number or date “４万８千円”", choice("予算は４万５千円です。", "予算は３万８千円です。"),
+	},
+	{
+		"fraction", "需要三分之一同意。\n", "需要五分之一同意。\n", "需要三分之二同意。\n",
+		"the number or date “五分之二”", choice("需要五分之一同意。", "需要三分之二同意。"),
+	},
+	{
+		"a number that the page has elsewhere", "去年四千八百。\n\n今年三千五百。\n", "去年四千八百。\n\n今年四千五百。\n", "去年四千八百。\n\n今年三千八百。\n",
+		"the number or date “四千八百”", "",
+	},
+	{
 		"new column", table, table + "| east | 3 |\n", "| Pump | Year | Limit |\n|---|---|---|\n| north | 1 | 4 |\n| west | 7 | 2 |\n",
 		"the table row “| east | 3 |” no longer fits its header", "",
 	},
@@ -142,6 +162,8 @@ func TestHarmlessMerges(t *testing.T) {
 	const log = "The meter in the cellar showed 1200 units on Monday.\n"
 	for _, tt := range []struct{ name, base, a, b string }{
 		{"items", "- milk\n", "- milk\n- bread\n", "- milk\n- bread rolls\n"},
+		{"two numbers", "预算三千元，五人参加。\n", "预算四千元，五人参加。\n", "预算三千元，八人参加。\n"},
+		{"one numeral twice", "买水泵，修水井。\n", "买一台水泵，修水井。\n", "买水泵，修一口水井。\n"},
 		{"like items", "- milk\n", "- milk\n- Buy two pumps for the east well\n", "- milk\n- Buy two pumps for the west well\n"},
 		{"lines of a log", log, log + strings.Replace(log, "1200", "1300", 1), log + strings.Replace(log, "1200", "1400", 1)},
 		{"dated lines", "Log\n", "Log\n\n2026-03-01: Done. The backup was fine.\n", "Log\n\n2026-03-02: Done. The backup was fine.\n"},

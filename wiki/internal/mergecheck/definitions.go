@@ -171,7 +171,7 @@ func (s span) of(text string) string { return text[s.from:s.to] }
 func (m Merge) doubleDefinitions() []finding {
 	var found []finding
 	for _, c := range m.clashes() {
-		found = append(found, finding{"both edits define " + c.name.String(), c.a, c.b})
+		found = append(found, finding{warning: "both edits define " + c.name.String(), a: c.a, b: c.b})
 	}
 	return found
 }

@@ -148,17 +148,28 @@ func withChoices(text string, findings []finding) merge.Result {
 	done := 0
 	for _, f := range findings {
 		lines := wholeLines(text, f.a.cover(f.b))
-		isApart := f.a.to <= f.b.from || f.b.to <= f.a.from
-		if f.a == f.b || !isApart || lines.from < done {
+		choice := f.choice(text, lines)
+		if !choice.Conflict || lines.from < done {
 			continue
 		}
-		choice := merge.Section{Conflict: true, A: cutOut(text, lines, f.b), B: cutOut(text, lines, f.a)}
 		result.Sections = append(result.Sections, merge.Section{Text: text[done:lines.from]}, choice)
 		result.Conflicts++
 		done = min(lines.to+1, len(text))
 	}
 	result.Sections = append(result.Sections, merge.Section{Text: text[done:]})
 	return result
+}
+
+// choice returns the two versions of the lines of a finding. If there are none, it is no conflict.
+func (f finding) choice(text string, lines span) merge.Section {
+	if f.lineA != "" {
+		return merge.Section{Conflict: true, A: f.lineA, B: f.lineB}
+	}
+	isApart := f.a.to <= f.b.from || f.b.to <= f.a.from
+	if f.a == f.b || !isApart {
+		return merge.Section{}
+	}
+	return merge.Section{Conflict: true, A: cutOut(text, lines, f.b), B: cutOut(text, lines, f.a)}
 }
 
 // wholeLines widens a span to its lines, without the last line break.

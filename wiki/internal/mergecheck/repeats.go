@@ -120,7 +120,7 @@ func (m Merge) repeatedInsertions() []finding {
 			old = wordingsOf(base)
 		}
 		if len(found) < maxWarnings && !followsPattern(r.first, old, &left) {
-			found = append(found, finding{"both edits add nearly the same text, and both are kept: " + quote(r.first.text), r.a, r.b})
+			found = append(found, finding{warning: "both edits add nearly the same text, and both are kept: " + quote(r.first.text), a: r.a, b: r.b})
 		}
 	}
 	return found
