@@ -14,7 +14,7 @@ import (
 var libraries embed.FS
 
 // libraryNames are the files of make web-libs. They share a folder, because the style sheet names the font.
-var libraryNames = []string{"mermaid.min.js", "temml.min.js", "mhchem.min.js", "Temml-Local.css", "Temml.woff2", "visual.js"}
+var libraryNames = []string{"mermaid.min.js", "temml.min.js", "mhchem.min.js", "texvc.js", "Temml-Local.css", "Temml.woff2", "visual.js"}
 
 // addLibraries gives addresses to the libraries that the binary has. They stay in it, compressed.
 func (w *Writer) addLibraries() {

@@ -11,9 +11,10 @@
   const lineEnd = (value, at) => (value + "\n").indexOf("\n", at);
   const inCode = (text) => (text.value.slice(0, text.selectionStart).match(/^\s*(```|~~~)/gm) ?? []).length % 2 === 1;
 
-  // escapeLinks keeps the bar of [[Page|label]] from ending a cell.
-  const escapeLinks = (line) => line.replace(/\[\[[^\]]*\]\]/g, (link) => link.split(bar).join("\\|"));
-  const cellsOf = (line) => escapeLinks(line).trim().replace(/^\||(?<!\\)\|$/g, "").split(bar).map((cell) => cell.trim());
+  // escapeBars keeps the bars of [[Page|label]] and $P(A|B)$ from ending a cell.
+  const unbroken = /\[\[[^\]]*\]\]|(?<=\s)\$(?![\s\d])(?:[^$|]|(?<!\s)\||\|(?!\s))+(?<!\s)\$(?=\s)/g;
+  const escapeBars = (line) => line.replace(unbroken, (part) => part.split(bar).join("\\|"));
+  const cellsOf = (line) => escapeBars(line).trim().replace(/^\||(?<!\\)\|$/g, "").split(bar).map((cell) => cell.trim());
 
   // align returns the lines of a table whose second row is the ruler. One long cell does not widen its column.
   function align(rows, indent = "") {
@@ -29,7 +30,7 @@
     const isRow = (start) => /^ *\|/.test(value.slice(start, lineEnd(value, start)));
     let from = lineStart(value, at), to = lineEnd(value, at);
     if (!isRow(from)) return null;
-    const column = escapeLinks(value.slice(from, at)).split(bar).length - 2;
+    const column = escapeBars(value.slice(from, at)).split(bar).length - 2;
     while (from > 0 && isRow(lineStart(value, from - 1))) from = lineStart(value, from - 1);
     while (to < value.length && isRow(to + 1)) to = lineEnd(value, to + 1);
     const rows = value.slice(from, to).split("\n").map(cellsOf), row = value.slice(from, at).split("\n").length - 1;

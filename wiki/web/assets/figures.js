@@ -1,5 +1,5 @@
 // Shows formulas and diagrams. Their libraries load only when a text has one.
-/* global element, onText, temml */
+/* global commonMacros, element, onText, resolveReferences, spellLabels, temml */
 "use strict";
 
 (function () {
@@ -18,14 +18,15 @@
     });
   }
 
-  function explain(source, error) {
-    source.after(element("small", { className: "unshown", role: "note" }, error.message));
+  function explain(source, error, about = "") {
+    source.after(element("small", { className: ("unshown " + about).trim(), role: "note" }, error.message));
   }
 
   async function loadTemml(sources) {
     if (!addresses.mathScript) throw new Error(missing);
     await (temmlLoaded ??= Promise.all([
-      load(element("script", { src: addresses.mathScript })), load(element("link", { rel: "stylesheet", href: addresses.mathStyle })),
+      load(element("script", { src: addresses.mathScript })).then(() => load(element("script", { src: addresses.mathTexvc }))),
+      load(element("script", { src: addresses.mathAdditions })), load(element("link", { rel: "stylesheet", href: addresses.mathStyle })),
     ]));
     if (sources.some((source) => /\\(ce|pu)\b/.test(source.textContent))) {
       await (chemistryLoaded ??= load(element("script", { src: addresses.mathChemistry })));
@@ -64,42 +65,54 @@
     return statements;
   }
 
-  // fetchPreamble resolves to the text of the file with the page's macros, which is empty if there is none.
+  // fetchPreamble resolves to the text of the file with the page's macros: empty if there is none, null if it does not load.
   async function fetchPreamble() {
     if (!addresses.macros) return ""; // a guest gets nothing from outside the page
     try {
       const response = await fetch(addresses.macros, { signal: AbortSignal.timeout(patience) });
-      return response.ok ? (await response.text()).slice(0, most.preamble) : "";
+      if (!response.ok) return null;
+      return response.headers.get("Content-Type")?.startsWith("text/html") ? "" : await response.text(); // only pages have macros
     } catch {
-      return ""; // a formula that needs a macro says so
+      return null;
     }
   }
 
   // loadMacros resolves to the macros of the preamble. It passes over what only LaTeX knows, such as \usepackage.
   async function loadMacros(sources) {
-    const [, preamble] = await Promise.all([loadTemml(sources), preambleLoaded ??= fetchPreamble()]);
+    const [, whole] = await Promise.all([loadTemml(sources), preambleLoaded ??= fetchPreamble()]);
+    const preamble = whole?.slice(0, most.preamble) ?? "";
     await loadTemml([{ textContent: preamble }]);
-    let macros = { "\\vdotswithin": "\\vdots\\vphantom{#1}" }; // of mathtools, which MathJax has and Temml lacks
+    let macros = commonMacros(), problem = "";
+    if (whole === null) problem = tr("preamble.sty did not load, so formulas may lack its macros. Reload the page.");
+    else if (whole !== preamble) problem = tr("Only the first %d characters of preamble.sty count.", most.preamble);
     for (const statement of statementsOf(preamble).filter((text) => text.trim() !== "")) {
-      const more = { ...macros };
+      const more = { ...macros }, tex = lasting(statement);
       try {
-        temml.render(lasting(statement), element("span"), { macros: more, throwOnError: true });
+        temml.render(tex, element("span"), { macros: more, throwOnError: true });
         macros = more;
       } catch {
-        continue;
+        const definesMacro = tex !== statement;
+        if (definesMacro) problem ||= tr("This definition in preamble.sty cannot be read: %s", statement.trim().slice(0, 80));
       }
     }
+    if (problem && !document.querySelector(".unshown.preamble")) explain(sources[0].closest(".code") ?? sources[0], new Error(problem), "preamble");
     return macros;
+  }
+
+  // withoutDelimiters returns the TeX of a formula within a paragraph.
+  function withoutDelimiters(text) {
+    if (/^\\[a-z]/.test(text)) return text; // an environment or a reference
+    return /^(\$\$|\\)/.test(text) ? text.slice(2, -2) : text.replace(/^\$`?|`?\$$/g, "");
   }
 
   // showFormula sets a formula with the macros of the earlier ones in its text. A comment is a text of its own.
   function showFormula(source, macrosOf, preamble) {
     const text = source.textContent, isBlock = source.localName === "pre";
-    const displayMode = isBlock || /^(\$\$|\\\[|\$\\begin\{(align|alignat|equation|gather|multline)\*?\})/.test(text);
+    const displayMode = isBlock || /^(\$\$|\\\[|\$?\\begin\{(align|alignat|equation|gather|multline)\*?\})/.test(text);
     const shown = element("span", { className: displayMode ? "formula alone" : "formula" });
-    const tex = isBlock ? text : /^(\$\$|\\)/.test(text) ? text.slice(2, -2) : text.replace(/^\$`?|`?\$$/g, "");
+    const tex = isBlock ? text : withoutDelimiters(text);
     const around = source.closest(".text"), macros = { ...macrosOf.get(around) ?? preamble }; // a copy, since an error leaves local ones in it
-    temml.render(lasting(tex), shown, { displayMode, macros, throwOnError: true, maxSize: [50, 500] });
+    temml.render(spellLabels(lasting(tex)), shown, { displayMode, macros, throwOnError: true, maxSize: [50, 500] });
     macrosOf.set(around, macros);
     shown.dataset.tex = tex; // it survives copying
     for (const styled of shown.querySelectorAll("[style]")) styled.style.cssText = styled.getAttribute("style"); // the policy ignores the attribute
@@ -150,8 +163,9 @@
     const earlier = drawn, formulas = sourcesOf("span.math, pre[data-language=math i]"), macrosOf = new Map();
     const loaded = formulas.length > 0 ? loadMacros(formulas) : null;
     drawn = new Map();
+    const set = showAll(formulas, most.formulas, (source) => loaded.then((preamble) => source.isConnected && showFormula(source, macrosOf, preamble)));
     await Promise.all([
-      ...showAll(formulas, most.formulas, (source) => loaded.then((preamble) => source.isConnected && showFormula(source, macrosOf, preamble))),
+      Promise.all(set).then(() => macrosOf.forEach((_, text) => resolveReferences(text))),
       ...showAll(sourcesOf("pre[data-language=mermaid i]"), most.diagrams, (source) => showDiagram(source, earlier)),
     ]);
     document.dispatchEvent(new Event("wiki:figures"));

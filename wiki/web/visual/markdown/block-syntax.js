@@ -1,6 +1,6 @@
 // The parser of blocks. It follows wiki/markdown, and leaves the text within a block to inline-syntax.js.
 import { parser as commonmark, Table } from "@lezer/markdown";
-import { cluesOf } from "./formula.js";
+import { cluesOf, environmentEnd } from "./formula.js";
 
 /** @import { BlockContext, BlockParser, Line } from "@lezer/markdown" */
 
@@ -38,6 +38,8 @@ function extentOf(text) {
   if (!/^[$\\%!?=:#[<]/.test(text)) return null;
   const element = /^<(table|details)[\s>]/i.exec(text)?.[1];
   if (element) return extentOfElement(element, text);
+  const end = environmentEnd(text);
+  if (end && !text.includes(end)) return { test: (line) => line.includes(end) };
   const rest = text.slice(2);
   const opensFormula = () => rest === "" || cluesOf(rest).isTeX;
   if (text.startsWith("$$") && !rest.includes("$$") && opensFormula()) return /\$\$/;

@@ -7,6 +7,14 @@ const functions = /^(sin|cos|tan|log|exp|max|min|mod|det|lim|gcd)$/;
 const variable = /^(\w{2,}|\{\w+\}|\(\w{2,}\))$/;
 const parts = /\\(?:[a-zA-Z]+|[^])?|[a-zA-Z]+|[^\P{L}a-zA-Z]+|[^]/gu;
 
+const reference = /^\\eqref\{[^{}\\\n]{1,100}\}/;
+
+/**
+ * Returns the end that belongs to the environment with which a text begins, if that is a formula by itself.
+ * @param {string} text
+ */
+export const environmentEnd = (text) => /^\\begin\{(equation|align|alignat|gather|multline)\*?\}/.exec(text)?.[0].replace("begin", "end");
+
 /** @param {string} letters */
 function countWords(letters) {
   if (/^[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}]/u.test(letters)) return Math.floor((letters.length + 1) / 3);
@@ -89,6 +97,7 @@ function isEnclosed(open, content) {
   const clues = cluesOf(content);
   const isPadded = /^\s/.test(content) && /\s$/.test(content);
   if (content.trim() === "") return false;
+  if (environmentEnd(open)) return clues.isTeX || clues.equation || clues.words === 0;
   if (open === "$$") {
     if (clues.isTeX) return true;
     if (!clues.operand || clues.dollar || /^[)\],;:/]/.test(content)) return false;
@@ -130,12 +139,15 @@ function closingDollar(text, at) {
  * @param {number} at
  */
 export function formulaEnd(text, at) {
-  const open = text.slice(at, at + 2);
-  const close = { "$$": "$$", "\\[": "\\]", "\\(": "\\)" }[open];
+  const start = text.slice(at, at + 110);
+  if (reference.test(start)) return text.indexOf("}", at) + 1;
+  const environment = environmentEnd(start);
+  const open = start.slice(0, environment ? start.indexOf("}") + 1 : 2);
+  const close = environment ?? { "$$": "$$", "\\[": "\\]", "\\(": "\\)" }[open];
   if (text[at] === "$" && (text[at - 1] === "$" && text[at - 2] !== "\\" && close || text.startsWith("$$$", at))) return -1;
   if (close) {
-    for (let i = at + 2; i < Math.min(text.length, at + longest); i += text[i] === "\\" ? 2 : 1) {
-      if (text.startsWith(close, i)) return isEnclosed(open, text.slice(at + 2, i)) ? i + 2 : -1;
+    for (let i = at + open.length; i < Math.min(text.length, at + longest); i += text[i] === "\\" ? 2 : 1) {
+      if (text.startsWith(close, i)) return isEnclosed(open, text.slice(at + open.length, i)) ? i + close.length : -1;
       if (text.startsWith(open, i)) break;
     }
     return -1;

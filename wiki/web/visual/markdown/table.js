@@ -1,6 +1,7 @@
 // Finds the cells of a table in its source.
 import { lineEnd } from "./blocks.js";
 import { matchMargin } from "./container.js";
+import { formulaEnd } from "./formula.js";
 
 /** @import { Range } from "../interface.js" */
 /** @import { Origin } from "./blocks.js" */
@@ -19,6 +20,25 @@ import { matchMargin } from "./container.js";
  */
 
 /**
+ * Leaves out the bars within formulas, if a row has enough others. See wiki/markdown/mathcells.go.
+ * @param {string} line
+ * @param {number[]} bars
+ * @param {number} needed
+ */
+function outsideFormulas(line, bars, needed) {
+  if (bars.length <= needed) return bars;
+  let outside = bars;
+  let done = 0;
+  for (const { index } of line.matchAll(/(`+).*?\1|\\.|\$/g)) {
+    const end = index < done ? -1 : formulaEnd(line, index);
+    if (end < 0) continue;
+    outside = outside.filter((at) => at < index || at >= end);
+    done = end;
+  }
+  return outside.length < needed ? bars : outside;
+}
+
+/**
  * @param {string} source
  * @param {number} from
  * @param {number} to
@@ -30,7 +50,8 @@ function readRow(source, from, to, width) {
   const start = /^\s*\|?/.exec(line)?.[0].length ?? 0;
   const closed = line.search(/(?<!\\)\|\s*$/);
   const end = closed >= start ? closed : line.length;
-  const bars = Array.from(line.matchAll(/(?<!\\)\|/g), (bar) => bar.index).filter((at) => at >= start && at < end).slice(0, width - 1);
+  const inner = Array.from(line.matchAll(/(?<!\\)\|/g), (bar) => bar.index).filter((at) => at >= start && at < end);
+  const bars = outsideFormulas(line, inner, width - 1).slice(0, width - 1);
   const cells = [start - 1, ...bars].map((bar, i) => ({ from: from + bar + 1, to: from + (bars[i] ?? end) }));
   return { from, to, cells };
 }

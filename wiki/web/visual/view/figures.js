@@ -18,6 +18,18 @@ export function standAlone(source, isBlock) {
   return (isBlock ? "" : ". ") + source + Array.from(notes, (note) => `\n\n${note}: .`).join("");
 }
 
+/**
+ * Returns a formula for the page's script to set. If it is put into a cell, \| stands for a bar.
+ * @param {string} source
+ */
+function formulaElement(source) {
+  const formula = element("span", { className: "math" }, source);
+  queueMicrotask(() => {
+    if (formula.closest("td, th")) formula.textContent = source.replaceAll("\\|", "|");
+  });
+  return formula;
+}
+
 /** Figures asks the node for one rendering at a time, so that a page full of them stays within its limits. */
 export class Figures {
   /** @param {string} page */
@@ -94,7 +106,7 @@ export class Figures {
    */
   inline(kind, source) {
     const host = element("span", { className: "v-figure" });
-    if (kind === "formula") host.append(element("span", { className: "math" }, source));
+    if (kind === "formula") host.append(formulaElement(source));
     else if (kind === "footnote") host.append(element("sup", {}, source.slice(2, -1)));
     else if (kind === "hidden") host.append(element("span", { className: "v-hidden", title: tr("Readers do not see this.") }, source));
     else this.fill(host, source, false);
