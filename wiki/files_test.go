@@ -328,7 +328,7 @@ func TestFilesInPages(t *testing.T) {
 	w.putFile("img/net.png", png, 201, "")
 	w.putFile("docs/paper.pdf", "%PDF", 201, "")
 	page := w.get("/docs/Page").Body.String()
-	for _, want := range []string{`<img src="/-/files/img/net.png" alt="img/net.png" width="300">`, `<img src="/-/files/img/net.png" alt="x">`, `<a href="/-/files/docs/paper.pdf">paper</a>`} {
+	for _, want := range []string{`<img src="/-/files/img/net.png?width=300" alt="img/net.png" width="300">`, `<img src="/-/files/img/net.png" alt="x">`, `<a href="/-/files/docs/paper.pdf">paper</a>`} {
 		if !strings.Contains(page, want) {
 			t.Errorf("no %s in %s", want, page)
 		}

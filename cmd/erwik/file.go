@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -18,6 +19,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/lib/geotag"
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
@@ -30,7 +32,7 @@ func (a *app) fileCommand() *cobra.Command {
 		Args: onlyCommands,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
-	c.AddCommand(a.filePut(), a.fileGet(), a.fileRemove(), a.fileList())
+	c.AddCommand(a.filePut(), a.fileGet(), a.fileMove(), a.fileRemove(), a.fileList())
 	return c
 }
 
@@ -47,7 +49,7 @@ func (a *app) sendFile(ctx context.Context, method, name string, body io.Reader,
 
 func (a *app) filePut() *cobra.Command {
 	var e editFlags
-	var allowEmpty bool
+	var allowEmpty, removeGPS bool
 	c := e.add(a, a.client(&cobra.Command{
 		Use: "put PATH [FILE]", Short: "Upload a file from disk or standard input", Args: cobra.RangeArgs(1, 2),
 		Example: "  erwik file put img/net.png ~/net.png -m \"the new network\"",
@@ -77,15 +79,69 @@ func (a *app) filePut() *cobra.Command {
 				}
 				body = file
 			}
+			body, hasPosition, err := screenPhoto(body, removeGPS)
+			if err != nil {
+				return fmt.Errorf("nothing was saved: %w", err)
+			}
 			s, raw, err := a.sendFile(c.Context(), http.MethodPut, args[0], body, length, "", &e)
 			if err != nil {
 				return err
+			}
+			if hasPosition {
+				a.printWarnings([]string{s.Path + " has a GPS position, which its history keeps. To upload a JPEG, PNG or WebP without it, add --remove-gps"})
 			}
 			a.warnOfRedirects(s.Path, s.Redirects)
 			return a.print(raw, "saved %s %s, %s\n", s.Path, shortHash(&s.Commit), words.Count(s.Size, "byte"))
 		},
 	}))
 	c.Flags().BoolVar(&allowEmpty, "allow-empty", false, "save the file even if standard input is empty")
+	c.Flags().BoolVar(&removeGPS, "remove-gps", false, "upload a photo without its GPS position, or fail if that cannot be removed")
+	return c
+}
+
+// screenPhoto returns what to upload of a file, and whether that has a GPS position. The length stays. This is not left
+// to the node, because an older one would ignore the request.
+func screenPhoto(file io.Reader, removeGPS bool) (upload io.Reader, hasPosition bool, err error) {
+	in := bufio.NewReader(file)
+	head, err := in.Peek(geotag.HeadSize)
+	if err != nil && !errors.Is(err, io.EOF) {
+		return nil, false, err
+	}
+	if !geotag.IsPhoto(head) {
+		if removeGPS { // a video can have a position, too
+			return nil, false, geotag.ErrStays
+		}
+		return in, false, nil
+	}
+	photo, err := io.ReadAll(io.LimitReader(in, geotag.MaxBytes))
+	if err == nil && removeGPS {
+		err = geotag.Remove(photo)
+	}
+	return io.MultiReader(bytes.NewReader(photo), in), geotag.Has(photo), err
+}
+
+func (a *app) fileMove() *cobra.Command {
+	var e editFlags
+	var yes, closeOld bool
+	c := e.add(a, a.client(&cobra.Command{
+		Use: "mv FROM TO", Short: "Rename a file, and change the links to it", Args: cobra.ExactArgs(2),
+		Example: "  erwik file mv IMG_0042.jpg Shop/front.jpg",
+		RunE: func(c *cobra.Command, args []string) error {
+			const folder = "-/files/"
+			body := api.MoveRequest{
+				From: folder + args[0], To: folder + args[1], Base: e.base,
+				Author: e.author, Summary: e.summary, Confirm: yes, CloseOld: closeOld,
+			}
+			moved, raw, err := apiclient.Send[api.Moved](c.Context(), a.api(""), http.MethodPost, "move", body)
+			if err != nil {
+				return err
+			}
+			a.warnOfMove(moved)
+			return a.print(raw, "moved %s %s\n", strings.TrimPrefix(moved.Path, folder), shortHash(moved.Commit))
+		},
+	}))
+	c.Flags().BoolVar(&yes, "yes", false, "move it even if that changes who can read")
+	c.Flags().BoolVar(&closeOld, "close-old", false, "give the old name the new one's rule, which hides the old revisions (admins)")
 	return c
 }
 

@@ -171,13 +171,7 @@ func (a *app) pageMove() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if len(moved.Rules) > 0 {
-				fmt.Fprintf(a.stderr, "access rules were copied to %s\n", words.List(moved.Rules))
-			}
-			a.printWarnings(moved.Warnings)
-			for _, name := range moved.Accepted {
-				a.warnOfMerge(name, []string{"nobody had checked it, and the move has ended its notice"})
-			}
+			a.warnOfMove(moved)
 			return a.print(raw, "moved %s %s\n", moved.Path, shortHash(moved.Commit))
 		},
 	}))
@@ -187,6 +181,17 @@ func (a *app) pageMove() *cobra.Command {
 	c.Flags().BoolVar(&withRule, "with-rule", false, "take the access rule along that the page has of its own")
 	c.Flags().BoolVar(&closeOld, "close-old", false, "give the old name the new one's rule, which hides the old revisions (admins)")
 	return c
+}
+
+// warnOfMove says what a rename has done besides.
+func (a *app) warnOfMove(moved api.Moved) {
+	if len(moved.Rules) > 0 {
+		fmt.Fprintf(a.stderr, "access rules were copied to %s\n", words.List(moved.Rules))
+	}
+	a.printWarnings(moved.Warnings)
+	for _, name := range moved.Accepted {
+		a.warnOfMerge(name, []string{"nobody had checked it, and the move has ended its notice"})
+	}
 }
 
 func (a *app) pageRevert() *cobra.Command {

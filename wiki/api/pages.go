@@ -271,7 +271,11 @@ func (h *Handler) Move(w http.ResponseWriter, r *http.Request) error {
 		return server.AnswerJSON(w, r, http.StatusOK, answer)
 	}
 	answer.Commit, answer.Heads = &moved.Commit.Hash, []storage.Hash{moved.Commit.Hash}
-	w.Header().Set("Location", server.APIPrefix+"v1/pages"+server.PageURL(moved.Name))
+	location := server.PageURL(moved.Name)
+	if !strings.HasPrefix(location, server.FilesPath) {
+		location = server.APIPrefix + "v1/pages" + location
+	}
+	w.Header().Set("Location", location)
 	return server.AnswerJSON(w, r, http.StatusCreated, answer)
 }
 

@@ -62,7 +62,7 @@ func (h *Handler) Get(w http.ResponseWriter, r *http.Request) error {
 		if h.Audience(name.Shown()) != "" {
 			w.Header().Set("Cache-Control", "private, no-cache")
 		}
-		return h.sendFile(w, r, name, v)
+		return h.sendSized(w, r, name, v)
 	}
 	f, err := h.Pages.File(name)
 	if err != nil {
@@ -75,7 +75,7 @@ func (h *Handler) Get(w http.ResponseWriter, r *http.Request) error {
 	if query.Has("thumbnail") {
 		return h.sendThumbnail(w, r, name, f.Shown)
 	}
-	return h.sendFile(w, r, name, f.Shown)
+	return h.sendSized(w, r, name, f.Shown)
 }
 
 // goneFile leads to the present name of a renamed file. As for pages, programs that ask for JSON get an error instead.
@@ -99,13 +99,21 @@ func fileTag(v *page.FileVersion) string {
 	return `"` + hex.EncodeToString(sum[:16]) + `"`
 }
 
+// sendUnchanged sets an entity tag. If the client has that version, it responds and returns true.
+func sendUnchanged(w http.ResponseWriter, r *http.Request, etag string) bool {
+	w.Header()["Etag"] = []string{etag}
+	match := r.Header.Get("If-None-Match")
+	if match == "" || !server.ETagMatches(match, etag) {
+		return false
+	}
+	w.WriteHeader(http.StatusNotModified)
+	return true
+}
+
 // sendFile streams a file.
 func (h *Handler) sendFile(w http.ResponseWriter, r *http.Request, name page.FileName, v *page.FileVersion) error {
 	header := w.Header()
-	etag := fileTag(v)
-	header["Etag"] = []string{etag}
-	if match := r.Header.Get("If-None-Match"); match != "" && server.ETagMatches(match, etag) {
-		w.WriteHeader(http.StatusNotModified)
+	if sendUnchanged(w, r, fileTag(v)) {
 		return nil
 	}
 	content := h.openFile(r.Context(), v)
@@ -191,7 +199,7 @@ func (h *Handler) Put(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	matchFile(r, &e)
-	saved, m, err := h.saveFile(w, r, e, r.Body)
+	saved, m, err := h.saveFile(w, r, e, r.Body, query.Get("gps"))
 	if err != nil {
 		return err
 	}
@@ -208,8 +216,8 @@ func (h *Handler) Put(w http.ResponseWriter, r *http.Request) error {
 	})
 }
 
-// saveFile takes the bytes of a file in and saves it.
-func (h *Handler) saveFile(w http.ResponseWriter, r *http.Request, e page.FileEdit, body io.Reader) (page.Saved, *storage.Manifest, error) {
+// saveFile takes the bytes of a file in and saves it. gps is the choice of [screenPosition].
+func (h *Handler) saveFile(w http.ResponseWriter, r *http.Request, e page.FileEdit, body io.Reader, gps string) (page.Saved, *storage.Manifest, error) {
 	ctx := r.Context()
 	if err := h.Pages.CheckFile(ctx, e); err != nil {
 		return page.Saved{}, nil, err
@@ -219,7 +227,11 @@ func (h *Handler) saveFile(w http.ResponseWriter, r *http.Request, e page.FileEd
 	if err := in.Grow(storage.MaxChunk); err != nil {
 		return page.Saved{}, nil, err
 	}
-	upload, err := h.Store.Upload(ctx, &fileBody{in}, storage.MaxFile)
+	content, err := screenPosition(in, gps, r.ContentLength)
+	if err != nil {
+		return page.Saved{}, nil, err
+	}
+	upload, err := h.Store.Upload(ctx, content, storage.MaxFile)
 	in.Release()
 	if err != nil {
 		if errors.Is(err, storage.ErrTooLarge) {

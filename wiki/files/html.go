@@ -71,8 +71,8 @@ func (h *Handler) fileRow(v *page.FileVersion, name page.FileName, conflict bool
 	row.Folder = row.Name[:strings.LastIndex(row.Name, "/")+1]
 	if v.Manifest != nil {
 		row.Size = h.size(v.Manifest.Size)
-		row.Preview = name.IsImage() && v.Missing == 0 && v.Manifest.Size <= previewBytes
-		row.Thumbnail = !row.Preview && v.Missing == 0 && thumbnail.Fits(row.Name, v.Manifest.Size)
+		row.Thumbnail = v.Missing == 0 && thumbnail.Fits(row.Name, v.Manifest.Size)
+		row.Preview = !row.Thumbnail && name.IsImage() && v.Missing == 0 && v.Manifest.Size <= previewBytes
 	}
 	if v.Missing > 0 {
 		row.Missing = h.size(v.Missing)
@@ -227,13 +227,16 @@ func (h *Handler) uploadPart(w http.ResponseWriter, r *http.Request, name page.F
 		}
 	}
 	if from := fields.Get("page"); h.isWider(name, from) && fields.Get("confirm") != string(name) {
-		return h.askAboutReaders(w, r, name, from, part)
+		return h.askAboutReaders(w, r, name, fields, part)
 	}
 	e, err := fileEdit(name, fields.Get, fields["base"])
 	if err != nil {
 		return err
 	}
-	saved, _, err := h.saveFile(w, r, e, part)
+	saved, _, err := h.saveFile(w, r, e, part, fields.Get("gps"))
+	if question := h.positionQuestion(err); question != "" {
+		return h.askAgain(w, r, name, fields, question)
+	}
 	if err != nil {
 		return err
 	}

@@ -3,6 +3,8 @@ package files
 import (
 	"io"
 	"net/http"
+	"net/url"
+	"strings"
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/screens"
@@ -49,18 +51,25 @@ func (h *Handler) redirectNotices(name page.FileName) []web.Notice {
 }
 
 // askAboutReaders shows the form again, in place of saving its file.
-func (h *Handler) askAboutReaders(w http.ResponseWriter, r *http.Request, name page.FileName, from string, file io.Reader) error {
+func (h *Handler) askAboutReaders(w http.ResponseWriter, r *http.Request, name page.FileName, fields url.Values, file io.Reader) error {
 	in := h.HoldBody(w, r, io.LimitReader(file, storage.MaxFile))
 	_, err := io.Copy(io.Discard, &fileBody{in}) // a browser shows no response before it has sent everything
 	in.Release()
 	if err != nil {
 		return err
 	}
-	show, err := h.uploadScreen(r, name, from)
+	return h.askAgain(w, r, name, fields, h.Lang.T("Not uploaded yet. Change the name or tick the box, then choose the file again."))
+}
+
+// askAgain shows the form that had some fields, with the reason why its file was not saved.
+func (h *Handler) askAgain(w http.ResponseWriter, r *http.Request, name page.FileName, fields url.Values, text string) error {
+	show, err := h.uploadScreen(r, name, fields.Get("page"))
 	if err != nil {
 		return err
 	}
-	text := h.Lang.T("Not uploaded yet. Change the name or tick the box, then choose the file again.")
+	if fields.Has("base") { // it replaces a file
+		show.Form.Action, show.Form.Fixed, show.Form.Base = fileURL(name), true, strings.Join(fields["base"], " ")
+	}
 	show.Remarks = append(show.Remarks, web.Notice{Class: "bad", Text: text})
 	return screens.Respond(w, r, http.StatusConflict, h.Web, show)
 }

@@ -3,33 +3,67 @@ package files
 import (
 	"errors"
 	"net/http"
+	"strconv"
+	"strings"
 
 	"github.com/erwik/erwik/wiki/internal/thumbnail"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 )
 
+// standIn is the thumbnail of a picture that is damaged or too costly. The list cannot know that without reading each file.
+const standIn = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="-18 -18 60 60" fill="none" stroke="#777" stroke-width="1.7">` +
+	`<rect x="4" y="5" width="16" height="14" rx="2"/><path d="m4 16 4.5-4.5 4 4 3-3L20 17"/></svg>`
+
 // sendThumbnail serves GET /-/files/{path}?thumbnail.
 func (h *Handler) sendThumbnail(w http.ResponseWriter, r *http.Request, name page.FileName, v *page.FileVersion) error {
 	if !thumbnail.Fits(string(name), v.Manifest.Size) {
 		return server.BadRequest("thumbnail", "%v", thumbnail.ErrUnusable)
 	}
-	etag := fileTag(v)
-	w.Header()["Etag"] = []string{etag}
-	if match := r.Header.Get("If-None-Match"); match != "" && server.ETagMatches(match, etag) {
-		w.WriteHeader(http.StatusNotModified)
+	if sendUnchanged(w, r, fileTag(v)) {
 		return nil
 	}
 	content := h.openFile(r.Context(), v)
 	defer content.Close()
-	small, err := h.Thumbnails.Of(r.Context(), etag, content)
+	small, err := h.Thumbnails.Of(r.Context(), fileTag(v), content)
+	switch {
+	case errors.Is(err, thumbnail.ErrUnusable):
+		w.Header().Del("Etag") // a less busy node may succeed
+		w.Header().Set("Content-Type", "image/svg+xml")
+		small = []byte(standIn)
+	case err != nil:
+		return err
+	default:
+		w.Header().Set("Content-Type", "image/png")
+	}
+	server.Answer(w, r, http.StatusOK, small)
+	return nil
+}
+
+// sendSized sends a smaller copy of a picture if the query has a width and there can be one, and otherwise the file.
+func (h *Handler) sendSized(w http.ResponseWriter, r *http.Request, name page.FileName, v *page.FileVersion) error {
+	shown, err := strconv.Atoi(r.URL.Query().Get("width"))
+	if err != nil || shown < 1 || v.Missing > 0 { // no other picture should wait for missing bytes
+		return h.sendFile(w, r, name, v)
+	}
+	width := thumbnail.CopyWidth(string(name), v.Manifest.Size, shown)
+	if width == 0 {
+		return h.sendFile(w, r, name, v)
+	}
+	if sendUnchanged(w, r, strings.TrimSuffix(fileTag(v), `"`)+"-"+strconv.Itoa(width)+`"`) {
+		return nil
+	}
+	content := h.openFile(r.Context(), v)
+	defer content.Close()
+	small, err := h.Thumbnails.Copy(r.Context(), fileTag(v), content, width)
 	if errors.Is(err, thumbnail.ErrUnusable) {
-		return server.BadRequest("thumbnail", "%v", err)
+		return h.sendFile(w, r, name, v)
 	}
 	if err != nil {
 		return err
 	}
-	w.Header().Set("Content-Type", "image/png")
+	w.Header().Set("Content-Type", http.DetectContentType(small))
+	w.Header().Set("Content-Security-Policy", server.FilePolicy)
 	server.Answer(w, r, http.StatusOK, small)
 	return nil
 }

@@ -75,8 +75,8 @@ func TestWikilinksInTables(t *testing.T) {
 		`[[Home\|the *start*]]`:         `<a href="/Home" class="wikilink">the *start*</a>`,
 		`[[Home\|a\|b]]`:                `<a href="/Home" class="wikilink">a|b</a>`,
 		`[[Home#Two words\|x]]`:         `<a href="/Home#two-words" class="wikilink">x</a>`,
-		`![[net.png\|50]]`:              `<img src="/-/files/net.png" alt="net.png" width="50">`,
-		`![[net.png\|a net\|50x20]]`:    `<img src="/-/files/net.png" alt="a net" width="50" height="20">`,
+		`![[net.png\|50]]`:              `<img src="/-/files/net.png?width=50" alt="net.png" width="50">`,
+		`![[net.png\|a net\|50x20]]`:    `<img src="/-/files/net.png?width=50" alt="a net" width="50" height="20">`,
 		`[[Home\|x]] \\ [[No page\|y]]`: `<a href="/Home" class="wikilink">x</a> \ <a href="/No%20page" class="wikilink missing">y</a>`,
 	} {
 		if got := cell(text); got != want {
@@ -144,7 +144,7 @@ func TestBareAddresses(t *testing.T) {
 
 func TestPicturesAndLinksInHTML(t *testing.T) {
 	checkRender(t, []struct{ name, source, want string }{
-		{"width", `<img src="net.png" width="100">`, `<img src="/-/files/net.png" width="100">`},
+		{"width", `<img src="net.png" width="100">`, `<img src="/-/files/net.png?width=100" width="100">`},
 		{"address on GitHub", `<img src="net.png?raw=true" align="right">`, `<img src="/-/files/net.png" align="right">`},
 		{"in a line", `a <IMG SRC='net.png' alt="x"/> b`, `<p>a <img src="/-/files/net.png" alt="x"/> b</p>`},
 		{"in the middle", "<p align=\"center\">\n  <img src=\"net.png\" width=\"50%\">\n</p>", "<p align=\"center\">\n  <img src=\"/-/files/net.png\" width=\"50%\">\n</p>"},

@@ -82,7 +82,7 @@ func TestDialects(t *testing.T) {
 		{"::::note[One]\n:::danger Two\n```\n:::\n```\n:::\nb\n::::\nc", `<b>One</b><div class="callout bad"><b>Two</b><pre><code>:::</code></pre></div><p>b</p></div><p>c</p>`},
 		{":::tip\na\n:::\nb", `<b>Tip</b><p>a</p></div><p>b</p>`},
 		{"- #+BEGIN_NOTE\n  a\n  #+END_NOTE\n- b", `<b>Note</b><p>a</p></div></li><li>b`},
-		{"[a](Home){:target=\"_blank\"}. ![b](net.png){ width=\"90\" onload=x }", `a</a>. <img src="/-/files/net.png" alt="b" width="90"></p>`},
+		{"[a](Home){:target=\"_blank\"}. ![b](net.png){ width=\"90\" onload=x }", `a</a>. <img src="/-/files/net.png?width=90" alt="b" width="90"></p>`},
 		{"## Costs { #My.Id }\n[x](#My.Id)", `<h2 id="myid">Costs</h2><p><a href="#myid">`},
 		{"a\n{: .lead }", "<p>a</p>"},
 		{"up{job=\"x\"} {a=1} {.5} cp a{.txt} {:a 1}", "up{job=&#34;x&#34;} {a=1} {.5} cp a{.txt} {:a 1}"},

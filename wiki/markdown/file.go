@@ -172,3 +172,23 @@ func (s *renderState) picture(destination string) (address, class string, shown 
 	}
 	return URL(name), "", true
 }
+
+var (
+	pixelWidth = regexp.MustCompile(`^([1-9][0-9]{0,3})(?:px)?$`)
+	// pictureQuery matches what GitHub and [sized] add to the address of a picture.
+	pictureQuery = regexp.MustCompile(`^(raw=true|width=[0-9]+)$`)
+)
+
+// sized returns the address at which the node may send a smaller copy of a picture, if its width is in pixels.
+func sized(address, width string) string {
+	if pixels := pixelWidth.FindStringSubmatch(width); pixels != nil {
+		return address + "?width=" + pixels[1]
+	}
+	return address
+}
+
+func widthOf(image *ast.Image) string {
+	attribute, _ := image.AttributeString("width")
+	width, _ := attribute.([]byte)
+	return string(width)
+}

@@ -135,12 +135,14 @@ func (s *renderState) anchorTag(tag html.Token) string {
 // imageTag sets the address of an image. An image that is not shown becomes a link, or
 // plain words within a link.
 func (s *renderState) imageTag(tag html.Token) string {
-	words := "image"
+	words, width := "image", ""
 	var source *string
 	for i := range tag.Attr {
 		switch a := &tag.Attr[i]; a.Key {
 		case "alt":
 			words = cmp.Or(strings.TrimSpace(a.Val), words)
+		case "width":
+			width = a.Val
 		case "src":
 			source = &a.Val
 		}
@@ -152,7 +154,7 @@ func (s *renderState) imageTag(tag html.Token) string {
 	words = html.EscapeString(words)
 	switch {
 	case shown:
-		*source = address
+		*source = sized(address, width)
 		return tag.String()
 	case s.inLink:
 		return words

@@ -150,6 +150,9 @@ func (s *renderState) resolveImage(n *ast.Image, source []byte) {
 	s.noteDestination(n, n.Destination)
 	setSize(n, source)
 	address, class, shown := s.picture(destination)
+	if shown {
+		address = sized(address, widthOf(n))
+	}
 	if address != destination {
 		n.Destination = []byte(address)
 	}
@@ -183,7 +186,7 @@ func local(destination string) (path, fragment string, ok bool) {
 		return "", "", false
 	}
 	u, err := url.Parse(destination)
-	if err != nil || u.Scheme != "" || u.Host != "" || u.RawQuery != "" && u.RawQuery != "raw=true" { // GitHub adds ?raw=true to addresses of images
+	if err != nil || u.Scheme != "" || u.Host != "" || u.RawQuery != "" && !pictureQuery.MatchString(u.RawQuery) {
 		return "", "", false
 	}
 	return u.Path, u.Fragment, true

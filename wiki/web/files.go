@@ -9,7 +9,7 @@ type FileRow struct {
 	Missing  string // size of the chunks that this node lacks, or empty
 	Conflict bool
 	Preview  bool // an image that is small enough to be shown in the list
-	// Thumbnail is whether a larger image has a small one.
+	// Thumbnail is whether an image has a small one.
 	Thumbnail bool
 }
 

@@ -162,9 +162,10 @@ func (v visit) sendFile() error {
 	if !file.Live || !named[name.Shown()] {
 		return page.ErrNoFile
 	}
-	// The handler of files gets the revision that was checked, and nothing of the guest's query.
+	// The handler of files gets the revision that was checked, and of the guest's query only the width.
 	r := mux.SetURLVars(v.R, map[string]string{"path": string(name)})
-	r.URL = &url.URL{Path: v.R.URL.Path, RawQuery: "rev=" + file.Shown.Hash.String()}
+	query := url.Values{"rev": {file.Shown.Hash.String()}, "width": {v.R.URL.Query().Get("width")}}
+	r.URL = &url.URL{Path: v.R.URL.Path, RawQuery: query.Encode()}
 	return (&files.Handler{Handler: v.view}).Get(v.W, r)
 }
 

@@ -80,5 +80,9 @@ func (a addresses) forGuest(address string) (_ string, reachable bool) {
 	}
 	a.files[strings.TrimPrefix(u.Path, "/")] = true
 	part := url.URL{Fragment: u.Fragment}
-	return route.GuestAddress(a.key, path.Base(u.Path)) + part.String(), true
+	address = route.GuestAddress(a.key, path.Base(u.Path))
+	if width := u.Query().Get("width"); width != "" {
+		address += "&width=" + url.QueryEscape(width)
+	}
+	return address + part.String(), true
 }

@@ -2,6 +2,7 @@ package rename
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -9,8 +10,36 @@ import (
 // maxMoved is how many pages and files a folder may hold that moves.
 const maxMoved = 50_000
 
+// parseTarget reads the new name of a request. That of a file may lack [page.FilesFolder].
+func parseTarget(to string, isFile bool) (string, error) {
+	if isFile {
+		name, err := page.ParseFileName(strings.TrimPrefix(to, page.FilesFolder))
+		return string(name), err
+	}
+	name, err := page.ParseName(strings.TrimSuffix(to, "/"))
+	return string(name), err
+}
+
+// planOneFile is planNames for a file that moves alone.
+func (p *plan) planOneFile() error {
+	name, err := page.ParseFileName(p.from)
+	if err != nil {
+		return err
+	}
+	if !p.wiki.Pages.FileLive(name) {
+		return fmt.Errorf("move %q: %w", name, page.ErrNoFile)
+	}
+	if p.wiki.Pages.FileLive(page.FileName(p.to)) {
+		return &page.EditError{Field: "to", Why: "a file has this name already"}
+	}
+	return p.enter(name.Shown(), page.FilesFolder+p.to)
+}
+
 // planNames finds the new names of all pages and files that move.
 func (p *plan) planNames() error {
+	if p.isFile {
+		return p.planOneFile()
+	}
 	from, to := p.from, p.to
 	name, err := page.ParseName(from)
 	if err != nil {

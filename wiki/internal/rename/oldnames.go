@@ -70,7 +70,7 @@ func (p *plan) hideOld(attachments map[string]string) error {
 // checkVacated returns an error if a rule for the old name would also hold for pages or files that do not move.
 func (p *plan) checkVacated() error {
 	refusal := &page.EditError{Field: "close_old", Why: "the rule would also close what stays below " + p.from}
-	if strings.HasPrefix(p.to, p.from+"/") {
+	if strings.HasPrefix(p.to, p.from+"/") || p.isFile && p.wiki.Pages.Exists(p.from) {
 		return refusal
 	}
 	below := &plan{wiki: p.wiki, names: map[string]string{}}

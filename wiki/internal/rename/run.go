@@ -62,6 +62,7 @@ type plan struct {
 	wiki     Wiki
 	from, to string // without slashes
 	isFolder bool
+	isFile   bool // one file moves; from and to lack page.FilesFolder, like the names of rules
 	readers  *scoped.Plan
 	names    map[string]string   // old names of pages and files, to new ones
 	links    *Relinker           // nil if links stay
@@ -71,7 +72,7 @@ type plan struct {
 	change   *scoped.ChangeError // what the move does to readers, also if it needs no confirmation
 }
 
-// Run renames a page or folder, as catalog.Catalog.Move describes.
+// Run renames a page, file or folder, as catalog.Catalog.Move describes.
 func Run(ctx context.Context, w Wiki, r Request) (*Result, error) {
 	p, err := newPlan(ctx, w, r)
 	if err != nil {
@@ -119,7 +120,8 @@ func pagesFirst(a, b string) int {
 
 // newPlan finds all that moves, and checks that it may.
 func newPlan(ctx context.Context, w Wiki, r Request) (*plan, error) {
-	to, err := page.ParseName(strings.TrimSuffix(r.To, "/"))
+	from, isFile := strings.CutPrefix(norm.NFC.String(r.From), page.FilesFolder)
+	to, err := parseTarget(r.To, isFile)
 	if err != nil {
 		return nil, err
 	}
@@ -128,11 +130,11 @@ func newPlan(ctx context.Context, w Wiki, r Request) (*plan, error) {
 	if err != nil {
 		return nil, fmt.Errorf("move %q: read all changes: %w", r.From, err)
 	}
-	if strings.Trim(r.From, "/") == string(to) {
+	if !isFile && strings.Trim(from, "/") == to {
 		return nil, &page.EditError{Field: "to", Why: "it is the name that the page has"}
 	}
 	p := &plan{
-		Request: r, wiki: w, from: strings.TrimSuffix(r.From, "/"), to: string(to),
+		Request: r, wiki: w, from: strings.TrimSuffix(from, "/"), to: to, isFile: isFile,
 		names: map[string]string{}, updated: map[page.Name]bool{},
 	}
 	err = p.planNames()
@@ -170,6 +172,9 @@ func (p *plan) pairs() []Pair {
 
 func (p *plan) count() *Result {
 	result := &Result{Name: page.Name(p.to), Rules: p.readers.Copies(), Left: p.change.Left, Warnings: p.change.Warnings()}
+	if p.isFile {
+		result.Name = page.FilesFolder + result.Name
+	}
 	for old := range p.names {
 		if strings.HasPrefix(old, page.FilesFolder) {
 			result.Files++
@@ -196,4 +201,9 @@ func (p *plan) save(ctx context.Context, names []string, steps []page.Step) (*st
 	return p.wiki.Pages.Move(ctx, p.Author, summary, steps, replan)
 }
 
-func (p *plan) defaultSummary() string { return editkind.MoveSummary(p.from, p.to) }
+func (p *plan) defaultSummary() string {
+	if p.isFile { // bare names would stand for a page or folder
+		return editkind.MoveSummary(page.FilesFolder+p.from, page.FilesFolder+p.to)
+	}
+	return editkind.MoveSummary(p.from, p.to)
+}

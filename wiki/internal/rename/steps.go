@@ -100,6 +100,8 @@ func (p *plan) planFile(name page.FileName, renamed string) (page.Step, error) {
 	switch {
 	case !from.Live:
 		return nil, fmt.Errorf("move %q: %w", name, page.ErrNoPage)
+	case p.isFile && len(p.Base) > 0 && !slices.Equal(from.Heads, p.Base):
+		return nil, &page.FileConflictError{Name: name, Current: from}
 	case to.Live || from.Conflict:
 		return nil, fmt.Errorf("move %q to %q: %w", name, renamed, page.ErrPageExists)
 	}

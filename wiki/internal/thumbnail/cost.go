@@ -13,7 +13,7 @@ import (
 
 // docs/LIMITS.md lists these limits.
 const (
-	maxPixels = 16_000_000
+	maxPixels = 70_000_000
 	maxMemory = 128 << 20 // that a decoder allocates
 	maxScans  = 32        // of a JPEG; each passes over all pixels, and encoders write about ten
 )

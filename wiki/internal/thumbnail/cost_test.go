@@ -47,13 +47,15 @@ func TestWorkIsBounded(t *testing.T) {
 		"a large photo":           {photo, true},
 		"with a video behind it":  {slices.Concat(photo, likeScans), true},
 		"with other data in it":   {slices.Concat(photo[:2], jpegSegment(0xE2, likeScans...), photo[2:]), true},
+		"a phone's 50 megapixels": {slices.Concat(photo[:3], []byte{baselineFrame}, progressive(7100, 1, 0x21, 0x11, 0x11)[4:]), true},
+		"as many, progressive":    {progressive(7100, 1, 0x22, 0x11, 0x11), false},
 		"the most scans":          {progressive(64, maxScans, 0x11), true},
 		"too many scans":          {progressive(64, maxScans+1, 0x11), false},
 		"small in CMYK":           {progressive(1000, 1, 0x11, 0x11, 0x11, 0x11), true},
 		"large in CMYK":           {progressive(4000, 1, 0x11, 0x11, 0x11, 0x11), false},
 		"a deep PNG":              {pngHeader(4000, 4000, 16, 0), true},
 		"a deep, interlaced PNG":  {pngHeader(4000, 4000, 16, 1), false},
-		"a PNG with one long row": {pngHeader(maxPixels, 1, 8, 0), false},
+		"a PNG with one long row": {pngHeader(16_000_000, 1, 8, 0), false},
 	} {
 		if got := isAffordable(c.file); got != c.want {
 			t.Errorf("%s: affordable is %v", name, got)

@@ -13,12 +13,16 @@ type orientation uint16
 
 const upright orientation = 1
 
-// orientationOf reads the tag of a JPEG file. Without a readable one, the picture is upright, as in browsers.
-func orientationOf(jpeg []byte) orientation {
+// orientationOf reads the tag of a JPEG or PNG file. Without a readable one, the picture is upright, as in browsers.
+func orientationOf(file []byte, format string) orientation {
+	kind, hasTags := map[string]imagemeta.ImageFormat{"jpeg": imagemeta.JPEG, "png": imagemeta.PNG}[format]
+	if !hasTags {
+		return upright
+	}
 	found := upright
 	_, _ = imagemeta.Decode(imagemeta.Options{
-		R:           bytes.NewReader(jpeg),
-		ImageFormat: imagemeta.JPEG,
+		R:           bytes.NewReader(file),
+		ImageFormat: kind,
 		Sources:     imagemeta.EXIF,
 		ShouldHandleTag: func(tag imagemeta.TagInfo) bool {
 			return tag.Namespace == "IFD0" && tag.Tag == "Orientation"
@@ -33,23 +37,36 @@ func orientationOf(jpeg []byte) orientation {
 	return found
 }
 
-// apply returns a stored square as it is meant to be seen.
+func (o orientation) transposes() bool { return o >= 5 }
+
+// size turns the stored size of a picture into the one that is seen, and back.
+func (o orientation) size(of image.Point) image.Point {
+	if o.transposes() {
+		return image.Pt(of.Y, of.X)
+	}
+	return of
+}
+
+// apply returns a stored picture as it is meant to be seen.
 func (o orientation) apply(stored *image.RGBA) *image.RGBA {
-	transposes := o >= 5
+	if o == upright {
+		return stored
+	}
 	mirrors := o == 2 || o == 3 || o == 6 || o == 7
 	flips := o == 3 || o == 4 || o == 7 || o == 8
-	shown := image.NewRGBA(stored.Bounds())
-	for y := range side {
-		for x := range side {
+	size := o.size(stored.Rect.Size())
+	shown := image.NewRGBA(image.Rectangle{Max: size})
+	for y := range stored.Rect.Dy() {
+		for x := range stored.Rect.Dx() {
 			to := image.Pt(x, y)
-			if transposes {
+			if o.transposes() {
 				to = image.Pt(y, x)
 			}
 			if mirrors {
-				to.X = side - 1 - to.X
+				to.X = size.X - 1 - to.X
 			}
 			if flips {
-				to.Y = side - 1 - to.Y
+				to.Y = size.Y - 1 - to.Y
 			}
 			shown.SetRGBA(to.X, to.Y, stored.RGBAAt(x, y))
 		}

@@ -1,5 +1,5 @@
-// Package thumbnail makes the small pictures of the list of files. It reads PNG, JPEG and GIF, one at a time, and keeps
-// its results in memory.
+// Package thumbnail makes the small pictures of the list of files, and smaller copies for pages. It reads PNG, JPEG
+// and GIF, one at a time, and keeps its results in memory.
 package thumbnail
 
 import (
@@ -13,22 +13,23 @@ import (
 	"image/png"
 	"io"
 	"path"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"time"
-
-	"golang.org/x/image/draw"
 
 	"github.com/erwik/erwik/internal/lib/lru"
 )
 
 const (
 	// MaxBytes bounds the file of a picture.
-	MaxBytes = 16 << 20
+	MaxBytes = 32 << 20
 	// maxTime bounds how long one picture keeps the others waiting.
 	maxTime   = 20 * time.Second
-	side      = 96      // pixels
-	keptBytes = 4 << 20 // of all thumbnails
+	side      = 96       // pixels
+	keptBytes = 16 << 20 // of all thumbnails and copies
+	// manyPixels is the size of a picture whose memory is freed before the next one is decoded.
+	manyPixels = 8_000_000
 )
 
 // ErrUnusable is the error for a file that is no picture, or one that takes too much memory or time.
@@ -52,10 +53,17 @@ func NewMaker() *Maker {
 
 // Of returns the middle square of a picture, as a small PNG. id is equal for equal files.
 func (m *Maker) Of(ctx context.Context, id string, file io.Reader) ([]byte, error) {
+	return m.get(ctx, id, file, shrink)
+}
+
+// conversion makes a small picture of a file. It returns nil for an unusable file, or if ctx ends.
+type conversion func(ctx context.Context, file []byte) []byte
+
+func (m *Maker) get(ctx context.Context, id string, file io.Reader, convert conversion) ([]byte, error) {
 	small, found := m.kept.Get(id)
 	if !found {
 		var err error
-		small, err = m.create(ctx, id, file)
+		small, err = m.create(ctx, id, file, convert)
 		if err != nil {
 			return nil, err
 		}
@@ -67,12 +75,12 @@ func (m *Maker) Of(ctx context.Context, id string, file io.Reader) ([]byte, erro
 }
 
 // create waits for its turn, and keeps the result unless it was interrupted.
-func (m *Maker) create(ctx context.Context, id string, file io.Reader) ([]byte, error) {
+func (m *Maker) create(ctx context.Context, id string, file io.Reader, convert conversion) ([]byte, error) {
 	select {
 	case m.turn <- struct{}{}:
 		defer func() { <-m.turn }()
 	case <-ctx.Done():
-		return nil, ctx.Err()
+		return nil, context.Cause(ctx)
 	}
 	if small, found := m.kept.Get(id); found { // made during the wait
 		return small, nil
@@ -83,7 +91,10 @@ func (m *Maker) create(ctx context.Context, id string, file io.Reader) ([]byte, 
 	if err != nil {
 		return nil, fmt.Errorf("read a picture: %w", err)
 	}
-	small := shrink(ctx, whole)
+	if c, _, err := image.DecodeConfig(bytes.NewReader(whole)); err == nil && int64(c.Width)*int64(c.Height) >= manyPixels {
+		defer debug.FreeOSMemory() // otherwise a list of photos would pile up several of them
+	}
+	small := convert(ctx, whole)
 	if small == nil && ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
@@ -109,24 +120,33 @@ func (r interruptible) Read(p []byte) (int, error) {
 	return r.from.Read(p[:min(len(p), r.step)])
 }
 
-// shrink returns nil for an unusable file, or if ctx ends.
-func shrink(ctx context.Context, file []byte) []byte {
+// decode returns nil for an unusable file, or if ctx ends.
+func decode(ctx context.Context, file []byte) (picture image.Image, format string) {
 	if !isAffordable(file) {
-		return nil
+		return nil, ""
 	}
 	picture, format, err := image.Decode(interruptible{ctx, bytes.NewReader(file), decodeStep})
 	if err != nil {
+		return nil, ""
+	}
+	return picture, format
+}
+
+// shrink is the conversion for a thumbnail.
+func shrink(ctx context.Context, file []byte) []byte {
+	picture, format := decode(ctx, file)
+	if picture == nil {
 		return nil
 	}
 	whole := picture.Bounds()
 	edge := min(whole.Dx(), whole.Dy())
 	square := image.Rect(0, 0, edge, edge).Add(whole.Min).Add(image.Pt(whole.Dx()-edge, whole.Dy()-edge).Div(2))
-	small := image.NewRGBA(image.Rect(0, 0, side, side))
-	draw.BiLinear.Scale(small, small.Bounds(), picture, square, draw.Src, nil)
-	if format == "jpeg" {
-		small = orientationOf(file).apply(small)
-	}
+	small := scale(picture, square, image.Pt(side, side))
+	return encodePNG(orientationOf(file, format).apply(small))
+}
+
+func encodePNG(picture image.Image) []byte {
 	var out bytes.Buffer
-	_ = png.Encode(&out, small) // a buffer takes everything
-	return out.Bytes()
+	_ = png.Encode(&out, picture)   // a buffer takes everything
+	return bytes.Clone(out.Bytes()) // without spare capacity, since it is kept
 }

@@ -1,6 +1,6 @@
 // Files that people drop on a text, paste or choose. They are uploaded below the name of the
 // page, so that its rule covers them, and the text names them.
-/* global element, fieldOf, pagePath, say, sendChange, whyFailed */
+/* global button, element, fieldOf, pagePath, partOf, say, sendChange, showBar, whyFailed */
 "use strict";
 
 /** @typedef {{path: string, link: string}} Uploaded */
@@ -39,21 +39,47 @@ function acceptFiles(form, editor, mark, fail) {
   }
 
   /**
+   * askAboutPosition resolves to what becomes of a photo's GPS position, or to "" if the photo is not to be uploaded.
+   * @param {File} file
+   * @param {boolean} canRemove
+   * @returns {Promise<string>}
+   */
+  async function askAboutPosition(file, canRemove) {
+    const words = canRemove ? tr("%s has a GPS position, which tells its readers where it was taken.", file.name) :
+      tr("%s has a GPS position, which erwik cannot remove from this file.", file.name);
+    const choices = [["keep", tr("Keep the position")], ["", tr("Cancel")]];
+    if (canRemove) choices.unshift(["remove", tr("Remove the position")]);
+    say(form, words);
+    const choice = await new Promise((chosen) => {
+      showBar(form, "position", words, ...choices.map(([value, label]) => button(label, () => chosen(value))));
+      partOf(form, "position").scrollIntoView({ block: "nearest" });
+    });
+    showBar(form, "position", "");
+    say(form, "");
+    return choice;
+  }
+
+  /**
    * upload sends a file. If there is another one of its name, it gets a new name.
    * @param {File} file
    * @param {boolean} isPasted
+   * @param {string} gps says what becomes of a photo's position.
    * @returns {Promise<Uploaded | null>}
    */
-  async function upload(file, isPasted) {
+  async function upload(file, isPasted, gps = "ask") {
     const [name, ending] = nameOf(file, isPasted), folder = form.dataset.uploads;
     if (folder === undefined) return refuse(file, tr("files cannot be added offline."));
     for (let tries = 1; ; tries++) {
       const suffix = tries === 1 ? "" : tries < 4 ? "-" + tries : "-" + now() + "-" + tries;
-      const path = folder + name + suffix + ending, query = new URLSearchParams({ author: fieldOf(form, "author").value });
+      const path = folder + name + suffix + ending, query = new URLSearchParams({ author: fieldOf(form, "author").value, gps });
       say(form, tr("Uploading %s …", path));
       const response = await sendChange("/-/files" + pagePath(path) + "?" + query, { method: "PUT", body: file });
       const about = await response?.json().catch(() => null);
       if (response?.status === 409 && tries < mostTries) continue;
+      if (about?.code === "gps_position" || about?.code === "gps_stays") {
+        const choice = await askAboutPosition(file, about.code === "gps_position");
+        return choice ? upload(file, isPasted, choice) : null;
+      }
       if (!response?.ok || !about) return refuse(file, whyFailed(response?.ok ? null : response, about?.detail));
       const redirected = about.redirects?.pages?.join(", ");
       if (redirected) say(form, tr("Uploaded %s. It takes the place of another file in: %s", about.path, redirected));

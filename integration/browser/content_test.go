@@ -1,0 +1,77 @@
+//go:build browser
+
+package browser
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/erwik/erwik/integration/internal/harness"
+)
+
+const paper = `By \eqref{eq:β}, $\ref{eq:α}$, $x = \eqref{own}$ and \eqref{none}:
+
+\begin{equation}
+x \in \R \label{eq:α}
+\end{equation}
+
+\begin{align}
+\part f \and \infin &= \N \nonumber \\
+\mbox{if $x$ is odd} &= \Q \label{eq:β}
+\end{align}
+
+$$y \tag{A}\label{own}$$
+
+| a | b |
+|---|---|
+| $P(A|B)$ | $\|x\|$ |
+`
+
+func TestBrowserCommonTeX(t *testing.T) {
+	t.Parallel()
+	n, b := harness.NewNode(t, "elm").Start().AwaitReady(), newDefaultBrowser(t)
+	n.MustPut("Paper", paper)
+	for _, address := range []string{"/Paper", "/Paper?edit"} {
+		b.visit(n, address, "Paper")
+		const shown = `((selector) => [...document.querySelectorAll(selector)].filter((part) => part.getBoundingClientRect().width > 0))`
+		b.await(shown + `(".tml-ref").map((a) => a.textContent).join() === "(2),1,(A),(??)" && !document.querySelector(".unshown")`)
+		b.await(shown + `("td .formula").map((formula) => formula.dataset.tex).join() === "P(A|B),|x|"`)
+	}
+	b.await(`Object.keys(commonMacros()).every((name) => temml.renderToString(name + "{a}{b}", { macros: commonMacros(), throwOnError: true }))`)
+
+	if _, _, err := n.Do("PUT", "/-/files/preamble.sty", nil, strings.NewReader(`\newcommand{\open}{\frac{1}{2}`)); err != nil {
+		t.Fatal(err)
+	}
+	b.visit(n, "/Paper", `preamble.sty cannot be read: \newcommand{\open}`)
+	b.beforeEachPage(`{
+		const send = fetch;
+		window.fetch = (url, options) => String(url).endsWith("?macros") ? new Response("", { status: 503 }) : send(url, options);
+	}`)
+	b.visit(n, "/Paper", "preamble.sty did not load")
+}
+
+func TestBrowserAsksAboutAPosition(t *testing.T) {
+	t.Parallel()
+	n, b := harness.NewNode(t, "elm").Start().AwaitReady(), newBrowser(t)
+	b.editor(n, "Trip")
+	b.script(`
+		const jpeg = [new Uint8Array([255, 216, 255, 225, 0, 61]), 'http://ns.adobe.com/xap/1.0/\0<a exif:GPSLatitude="52,31N"/>'];
+		const files = new DataTransfer();
+		for (const name of ["removed.jpg", "kept.jpg", "cancelled.jpg"]) files.items.add(new File(jpeg, name));
+		document.querySelector("textarea").dispatchEvent(new DragEvent("drop", { dataTransfer: files, cancelable: true }));`)
+	for _, answer := range [][2]string{{"removed", "1"}, {"kept", "2"}, {"cancelled", "3"}} {
+		b.awaitText(answer[0] + ".jpg has a GPS position")
+		b.click("[data-position] button:nth-of-type(" + answer[1] + ")")
+	}
+	b.click(saveButton)
+	b.await(pageSaved)
+	if text := n.RawText("Trip"); strings.Count(text, "![[") != 2 {
+		t.Errorf("the page is %q", text)
+	}
+	for name, want := range map[string]bool{"removed.jpg": false, "kept.jpg": true} {
+		_, file, err := n.Do("GET", "/-/files/Trip/"+name, nil, nil)
+		if err != nil || strings.Contains(string(file), "GPSLatitude") != want {
+			t.Errorf("%s is %q, %v", name, file, err)
+		}
+	}
+}

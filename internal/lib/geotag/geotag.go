@@ -1,0 +1,109 @@
+// Package geotag finds and removes the GPS position of a photo, in Exif and XMP.
+//
+// Finding goes by signatures, so it also sees the previews and videos that cameras put into a photo. Removing goes by the
+// structure of JPEG, PNG and WebP, and only overwrites the position: pixels, other tags and all offsets stay. What is
+// still found after that is an error. A camera maker's private notes are not read.
+package geotag
+
+import (
+	"bytes"
+	"errors"
+	"slices"
+)
+
+const (
+	// HeadSize is how much of a file [IsPhoto] needs.
+	HeadSize = 12
+	// MaxBytes is how much of a file callers hold in memory. A file of this size may be cut off, so [Remove] refuses it.
+	MaxBytes = 32 << 20
+)
+
+// ErrStays is the error for a file whose position cannot be removed.
+var ErrStays = errors.New("a GPS position can only be removed from a JPEG, PNG or WebP below 32 MiB, and not from a video in it")
+
+type format int
+
+const (
+	notPhoto format = iota
+	jpegFormat
+	pngFormat
+	webpFormat
+	otherFormat // HEIC, AVIF, TIFF, and the raw formats that build on it
+)
+
+func formatOf(file []byte) format {
+	if len(file) < HeadSize {
+		return notPhoto
+	}
+	head := string(file[:HeadSize])
+	heifBrands := []string{"heic", "heix", "heim", "heis", "hevc", "mif1", "msf1", "avif", "avis"}
+	switch {
+	case head[:3] == "\xff\xd8\xff":
+		return jpegFormat
+	case head[:8] == pngSignature:
+		return pngFormat
+	case head[:4] == "RIFF" && head[8:] == "WEBP":
+		return webpFormat
+	case head[:4] == littleTIFF, head[:4] == bigTIFF, head[4:8] == "ftyp" && slices.Contains(heifBrands, head[8:]):
+		return otherFormat
+	}
+	return notPhoto
+}
+
+// IsPhoto reports whether a file begins like one in which [Has] looks.
+func IsPhoto(head []byte) bool { return formatOf(head) != notPhoto }
+
+// Has reports whether a file is a photo with a position.
+func Has(file []byte) bool {
+	if formatOf(file) == pngFormat && len(encodedPositions(file)) > 0 {
+		return true
+	}
+	return IsPhoto(file) && (hasExif(file) || hasXMP(file) || hasVideoPosition(file))
+}
+
+// Remove overwrites the position of a photo. After [ErrStays], its only error, it may have overwritten some of it.
+func Remove(file []byte) error {
+	switch formatOf(file) {
+	case jpegFormat:
+		cleanJPEG(file)
+	case pngFormat:
+		cleanPNG(file)
+	case webpFormat:
+		cleanWebP(file)
+	}
+	if len(file) >= MaxBytes || Has(file) {
+		return ErrStays
+	}
+	return nil
+}
+
+// hasVideoPosition finds that of the MP4 in a motion photo: a name, a length, a language, and a signed latitude.
+func hasVideoPosition(file []byte) bool {
+	const name, signAt = "\xa9xyz\x00", 8
+	return slices.ContainsFunc(placesOf(file, name), func(at int) bool {
+		return at+signAt < len(file) && (file[at+signAt] == '+' || file[at+signAt] == '-')
+	})
+}
+
+// maxPlaces bounds the places of one signature that are examined. A photo has a few.
+const maxPlaces = 256
+
+func placesOf(data []byte, signature string) (places []int) {
+	for from := 0; len(places) < maxPlaces; {
+		at := bytes.Index(data[from:], []byte(signature))
+		if at < 0 {
+			break
+		}
+		places = append(places, from+at)
+		from += at + len(signature)
+	}
+	return places
+}
+
+// within returns some bytes of data, or nil if it lacks any of them.
+func within(data []byte, offset, size int64) []byte {
+	if offset < 0 || size < 0 || offset+size > int64(len(data)) {
+		return nil
+	}
+	return data[offset : offset+size]
+}

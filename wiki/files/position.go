@@ -1,0 +1,92 @@
+package files
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"io"
+	"net/http"
+
+	"github.com/erwik/erwik/internal/lib/geotag"
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/limit"
+	"github.com/erwik/erwik/wiki/server"
+)
+
+// This file deals with the GPS position of a photo before it is saved, because history keeps every version.
+
+// The codes of the errors that refuse a photo.
+const (
+	codePosition      = "gps_position"
+	codePositionStays = "gps_stays"
+)
+
+// screenPosition returns what to save of an upload. choice is "keep" or empty, "remove", or "ask". declared is
+// the length of the request, or -1. A photo stays in memory until in is released.
+func screenPosition(in *limit.Body, choice string, declared int64) (io.Reader, error) {
+	switch choice {
+	case "", "keep":
+		return &fileBody{in}, nil
+	case "ask", "remove":
+	default:
+		return nil, server.BadRequest("gps", "it must be keep, remove or ask")
+	}
+	body := bufio.NewReader(&fileBody{in})
+	head, err := body.Peek(geotag.HeadSize)
+	if err != nil && !errors.Is(err, io.EOF) {
+		return nil, err
+	}
+	if !geotag.IsPhoto(head) {
+		return body, nil
+	}
+	size := int64(geotag.MaxBytes)
+	if declared >= 0 {
+		size = min(size, declared)
+	}
+	if err := in.Grow(size + storage.MaxChunk); err != nil {
+		return nil, err
+	}
+	photo := bytes.NewBuffer(make([]byte, 0, size+bytes.MinRead))
+	if _, err := photo.ReadFrom(io.LimitReader(body, size)); err != nil {
+		return nil, err
+	}
+	if err := applyChoice(photo.Bytes(), choice); err != nil {
+		_, _ = io.CopyN(io.Discard, body, storage.MaxFile) // a browser shows no response before it has sent everything
+		return nil, err
+	}
+	return io.MultiReader(photo, body), nil
+}
+
+func applyChoice(photo []byte, choice string) error {
+	if choice == "ask" && !geotag.Has(photo) {
+		return nil
+	}
+	if geotag.Remove(photo) != nil {
+		return &route.Error{
+			Status: http.StatusUnprocessableEntity, Code: codePositionStays,
+			Detail: i18n.Phrase("the GPS position cannot be removed from this file"),
+			Next:   i18n.Phrase("remove it with another program, or send gps=keep"),
+		}
+	}
+	if choice == "ask" {
+		return &route.Error{
+			Status: http.StatusUnprocessableEntity, Code: codePosition,
+			Detail: i18n.Phrase("the photo has a GPS position"), Next: i18n.Phrase("send gps=remove or gps=keep"),
+		}
+	}
+	return nil
+}
+
+// positionQuestion returns what the form says after an error of screenPosition, or "" for any other.
+func (h *Handler) positionQuestion(err error) string {
+	refusal, ok := errors.AsType[*route.Error](err)
+	switch {
+	case ok && refusal.Code == codePosition:
+		return h.Lang.T("Not uploaded yet: the photo has a GPS position. Choose whether to remove or keep it, then choose the file again.")
+	case ok && refusal.Code == codePositionStays:
+		return h.Lang.T("Not uploaded yet: erwik cannot remove the GPS position from this file. Use another program for that, or choose to keep it.")
+	}
+	return ""
+}
