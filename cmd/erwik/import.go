@@ -145,7 +145,7 @@ func (a *app) runImport(c *cobra.Command, path string, f *importFlags) error {
 	for _, err := range r.summary.Refused {
 		fmt.Fprintf(a.stderr, "erwik: %v\n", err)
 	}
-	if err := a.warnOfClosed(r, f); err != nil {
+	if err := a.warnOfClosed(c, r, f); err != nil {
 		return err
 	}
 	if f.dryRun {

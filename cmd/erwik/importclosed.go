@@ -5,17 +5,19 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
 // warnOfClosed names what the source hides from some readers, before anything is written. On a terminal, it asks
 // whether to go on.
-func (a *app) warnOfClosed(r importReport, f *importFlags) error {
+func (a *app) warnOfClosed(c *cobra.Command, r importReport, f *importFlags) error {
 	if len(r.summary.Closed) == 0 {
 		return nil
 	}
 	data := ""
-	if f.data != "" {
+	if c.Flags().Changed("data") {
 		data = " --data " + words.Quote(f.data)
 	}
 	var warning strings.Builder

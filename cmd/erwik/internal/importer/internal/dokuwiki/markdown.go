@@ -17,7 +17,7 @@ const markdownFormat = "commonmark+pipe_tables+strikeout"
 const (
 	fenceStart  = "\\n([ \\t>]*(?:[-*+] |\\d+\\. )?)(```+|~~~+)([^`\\n]*)(?m:$)"
 	linkLabel   = `(?:\\.|[^\[\]\n])*`
-	linkAddress = `(?:\\.|[^)\n])+`
+	linkAddress = `(?:\\.|[^)\[\n])+`
 	inlineLink  = `(!?)\[(` + linkLabel + `|!\[` + linkLabel + `\]\(` + linkAddress + `\))\]\((` + linkAddress + `)\)`
 	escape      = `\\([[:punct:]])`
 )
@@ -78,7 +78,7 @@ func (c *conversion) codeSpan(s *draft.Scanner, ticks string) string {
 	}
 	source := ticks + code + ticks
 	s.Take(code + ticks)
-	if strings.Contains(code, `\|`) && isRow(s.Line()) {
+	if strings.Contains(code, `\|`) && isRow(s.Line(maxCodeSpan)) {
 		code = strings.ReplaceAll(code, `\|`, "|")
 	}
 	return c.d.Literal(c.d.Code(strings.TrimSpace(code)), source)

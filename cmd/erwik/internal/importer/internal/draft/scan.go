@@ -77,8 +77,8 @@ func (s *Scanner) Flush() string {
 	return s.out.String()
 }
 
-// Line returns the last line of the copy.
-func (s *Scanner) Line() string {
-	out := s.out.String()
+// Line returns the last line of the copy, or the end of one with more bytes than limit.
+func (s *Scanner) Line(limit int) string {
+	out := s.out.String()[max(0, s.out.Len()-limit):]
 	return out[strings.LastIndexByte(out, '\n')+1:]
 }

@@ -25,8 +25,8 @@ var (
 	tagOrAddress = regexp.MustCompile(`(?i:</?(?:` + blockElements + `|` + inlineElements + `)(?:\s[^<>]*)?/?>)|` + bareURL)
 	wrappedTag   = regexp.MustCompile(`<\w+\s+[\w-]+=[^<>\n]*\n[^<>]*>`)
 	heading      = regexp.MustCompile(`^=.+=\s*$`)
-	// indentation makes quotations of what a list of definitions indents.
-	indentation = strings.NewReplacer("<dd>", "<blockquote>", "</dd>", "</blockquote>")
+	// substitutes are for the blocks that Markdown would run together.
+	substitutes = strings.NewReplacer("<dd>", "<blockquote>", "</dd>", "</blockquote>", "<center>", "<div>", "</center>", "</div>")
 )
 
 // blocks returns the HTML of lines whose links, templates and tags are tokens.
@@ -109,7 +109,7 @@ func (c *conversion) tagOrLink(found string) string {
 	case found[0] != '<':
 		return c.bareLink(found)
 	case blockTag.MatchString(found):
-		return c.d.Block(indentation.Replace(found), found) + c.anchor(found)
+		return c.d.Block(substitutes.Replace(found), found) + c.anchor(found)
 	}
 	return c.anchor(found) + c.d.Inline(found, found)
 }

@@ -43,6 +43,7 @@ var examples = [][2]string{
 	{"<math>a</math><math>b</math> H<math>_2</math>O", "$a$<!-- -->$b$ H$_2$O"},
 	{"'''''a''''' or '''''b''' c''\nthe ''Gull'''s [DOI:1/2]\n----", "**<em>a</em>** or *<strong>b</strong> c* the <em>Gull'</em>s \\[DOI:1/2]\n\n* * *"},
 	{"a<ref name=n>b</ref><ref name=n>b</ref><ref name=n>c</ref>", "a[^1][^1][^2]\n\n[^1]: b\n\n[^2]: c"},
+	{"<center>a</center><center>b</center>", "a\n\nb"},
 	{"asked\n:answered\n::again", "asked\n\n> answered\n>\n> > again"},
 	{
 		"{| class=x\n|+ Boats\n! A !! B\n|- style=\"a\"\n| align=left | - [[C|d]] || <math>|x|</math> || extra\n|}",
