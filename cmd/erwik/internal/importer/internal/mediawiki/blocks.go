@@ -58,11 +58,24 @@ func (c *conversion) block(lines []string) (_ string, n int) {
 	case strings.TrimSpace(line) == "":
 		return "", 1
 	}
-	var paragraph []string
+	return c.paragraph(lines)
+}
+
+// paragraph is like block, for prose. It may begin or end a part of a list or table in HTML, which a <p> around it
+// would cut off. So an empty one only sets it apart.
+func (c *conversion) paragraph(lines []string) (_ string, n int) {
+	var converted []string
 	for ; n < len(lines) && c.isProse(lines[n]); n++ {
-		paragraph = append(paragraph, c.line(lines[n]))
+		converted = append(converted, c.line(lines[n]))
 	}
-	return "<p>" + strings.Join(paragraph, " ") + "</p>", n
+	text := strings.Join(converted, " ")
+	switch {
+	case blockTag.MatchString(lines[0]):
+		return text, n
+	case c.d.HasBlock(text):
+		return "<p></p>" + text, n
+	}
+	return "<p>" + text + "</p>", n
 }
 
 func isRule(line string) bool { return strings.HasPrefix(line, "----") }
@@ -109,6 +122,9 @@ func (c *conversion) tagOrLink(found string) string {
 	case found[0] != '<':
 		return c.bareLink(found)
 	case blockTag.MatchString(found):
+		if strings.Contains(strings.ToLower(found), "blockquote") {
+			c.inQuote = found[1] != '/'
+		}
 		return c.d.Block(substitutes.Replace(found), found) + c.anchor(found)
 	}
 	return c.anchor(found) + c.d.Inline(found, found)

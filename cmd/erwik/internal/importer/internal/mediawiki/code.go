@@ -62,7 +62,7 @@ func (c *conversion) plainCode(code, lineBreak string) string {
 
 // isPreformatted reports whether a line begins a block of code by its leading space.
 func (c *conversion) isPreformatted(line string) bool {
-	if !strings.HasPrefix(line, " ") || strings.TrimSpace(line) == "" {
+	if c.inQuote || !strings.HasPrefix(line, " ") || strings.TrimSpace(line) == "" {
 		return false
 	}
 	return !blockTag.MatchString(line) && !c.d.HasBlock(line)
@@ -72,7 +72,7 @@ func (c *conversion) isPreformatted(line string) bool {
 func (c *conversion) preformatted(lines []string) (token string, n int) {
 	var code strings.Builder
 	for _, line := range lines {
-		if !strings.HasPrefix(line, " ") || opensTable(line) || c.d.HasBlock(line) {
+		if !strings.HasPrefix(line, " ") || opensTable(line) || blockTag.MatchString(line) || c.d.HasBlock(line) {
 			break
 		}
 		code.WriteString(line[1:] + "\n")

@@ -44,6 +44,8 @@ var examples = [][2]string{
 	{"'''''a''''' or '''''b''' c''\nthe ''Gull'''s [DOI:1/2]\n----", "**<em>a</em>** or *<strong>b</strong> c* the <em>Gull'</em>s \\[DOI:1/2]\n\n* * *"},
 	{"a<ref name=n>b</ref><ref name=n>b</ref><ref name=n>c</ref>", "a[^1][^1][^2]\n\n[^1]: b\n\n[^2]: c"},
 	{"<center>a</center><center>b</center>", "a\n\nb"},
+	{"<ol>\n<li>a</li>\n\n<li>b\n</ol>\n<blockquote>\n c\n\nd</blockquote>", "1. a\n2. b\n\n> c\n>\n> d"},
+	{"<table><tr><th>a</th>\n\n<th>b</th></tr>\n\n <tr><td>c\n\nd<td>e</table>", "| a | b |\n|---|---|\n| c<br>d | e |"},
 	{"asked\n:answered\n::again", "asked\n\n> answered\n>\n> > again"},
 	{
 		"{| class=x\n|+ Boats\n! A !! B\n|- style=\"a\"\n| align=left | - [[C|d]] || <math>|x|</math> || extra\n|}",

@@ -1,4 +1,5 @@
-// Package oldwikitest helps to test the readers of other wiki engines.
+// Package oldwikitest helps to test the readers of other wiki engines. It converts and renders as an import
+// does, and fails the test if that needs pandoc and finds none.
 package oldwikitest
 
 import (
