@@ -87,3 +87,36 @@ func TestHeldFileOutlastsRestart(t *testing.T) {
 		n.AwaitStatus(404, "/"+name, "")
 	}
 }
+
+func TestFileMoveKeepsReaders(t *testing.T) {
+	t.Parallel()
+	n := harness.NewNode(t, "e1").Start().AwaitReady()
+	run := func(token, want string, args ...string) {
+		t.Helper()
+		cmd := exec.Command(harness.Binary(), append(args, "--node", "http://"+n.Address)...)
+		cmd.Env, cmd.Stdin = append(os.Environ(), "ERWIK_EDIT_TOKEN="+token), strings.NewReader("content")
+		out, _ := cmd.CombinedOutput()
+		if !strings.Contains(string(out), want) {
+			t.Fatalf("%v: want %q: %s", args, want, out)
+		}
+	}
+	run("", "saved", "file", "put", "plan.drawio")
+	run("", "saved", "file", "put", "pay.csv")
+	n.MustPut("Start", "[plan](plan.drawio) [[hidden.drawio]]\n")
+	hana := n.AddUser("hana", "admin")
+	n.Restrict("HR", "hana", "hana")
+	run(hana, "saved", "file", "put", "HR/hidden.drawio")
+
+	run("", "right to write", "file", "mv", "plan.drawio", "HR/secret.drawio", "--yes")
+	run(hana, "would lose", "file", "mv", "plan.drawio", "HR/secret.drawio")
+	run(hana, "moved HR/secret", "file", "mv", "plan.drawio", "HR/secret.drawio", "--yes")
+	run(hana, "would gain", "file", "mv", "HR/secret.drawio", "open.drawio")
+	run(hana, "moved HR/pay", "file", "mv", "pay.csv", "HR/pay.csv", "--yes", "--close-old")
+	n.AwaitStatus(404, "/-/files/plan.drawio", "")
+	n.AwaitStatus(404, "/-/files/pay.csv?history", "")
+	for _, address := range []string{"/Start", "/-/recent", "/-/files/plan.drawio?history"} {
+		if status, body, err := n.Do("GET", address, nil, nil); status != 200 || strings.Contains(string(body), "HR/") {
+			t.Errorf("a visitor gets %d, %v for %s: %s", status, err, address, body)
+		}
+	}
+}

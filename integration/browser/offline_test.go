@@ -60,7 +60,7 @@ func TestBrowserOutlivesItsNode(t *testing.T) {
 		b.visit(elm, "/-/search?q=PUMP", "Restart the pump")
 		b.visit(elm, "/Unknown", "no such copy")
 		b.visit(elm, "/Ops/Runbook", "Open on oak")
-		b.await(figuresShown + ` && document.querySelector("img[src$=png]").naturalWidth > 0`)
+		b.await(figuresShown + ` && document.querySelector("img[src*=png]").naturalWidth > 0`)
 		b.await(`document.querySelector(".formula.alone").textContent.includes("77")`)
 		b.editOffline(elm, "Phones", "100", "300")
 		b.inspect(elm, map[string]string{"offline-page": "/Ops/Runbook", "offline-list": "/-/offline", "offline-editor": "/Phones?edit"})
