@@ -15,6 +15,12 @@ type Ancestor struct{ Title, Address string }
 // lastDate matches the date that ends a byline, in the forms that are unambiguous.
 var lastDate = regexp.MustCompile(`(\w{3} \d{1,2}, \d{4}|\d{1,2}\.\d{1,2}\.\d{4}|\d{4}-\d\d-\d\d)$`)
 
+// isConfluenceFolder reports whether n is the view of a folder of the page tree, which has a byline and no text.
+func isConfluenceFolder(n *html.Node) bool {
+	return attribute(n, "id") == "content" && hasClass(n, "view") && attribute(n.Parent, "id") == "main" &&
+		attribute(firstElement(n.Parent), "id") == "main-header"
+}
+
 // readMetadata reads the place and the authors of a Confluence page.
 func (d *Document) readMetadata(root *html.Node) {
 	if crumbs := find(root, func(n *html.Node) bool { return attribute(n, "id") == "breadcrumbs" }); crumbs != nil {

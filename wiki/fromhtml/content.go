@@ -29,10 +29,12 @@ type Document struct {
 	// last change, as far as the byline could be read.
 	Byline, Author string
 	Modified       time.Time
-	// Anchors has the words of each heading, by the ids that links use.
+	// Anchors has what a link names behind "#", by the ids of the HTML: mostly the words of a heading.
 	Anchors map[string]string
 	// HeadingAt may be set to find the heading of another page at which an address points.
 	HeadingAt func(address string) string
+	// Visible is the text that a browser shows of a file, without menus and formulas.
+	Visible string
 	// Dropped counts what the Markdown lacks, by description. [Document.Markdown] completes it.
 	Dropped map[string]int
 
@@ -70,23 +72,22 @@ func Read(source []byte) (*Document, error) {
 		d.readNotion(root)
 	}
 	main := mainPart(root)
-	if hasClass(main, "wiki-content") {
+	if hasClass(main, "wiki-content") || isConfluenceFolder(main) {
 		d.readMetadata(root)
 	}
 	addComments(root, main)
 	d.drop(layoutWords, visibleWords(root, main))
 	attached := attachments(root)
 	d.addresses(root, &d.Layout, main)
+	var visible strings.Builder
+	writeVisible(&visible, main)
+	d.Visible = visible.String()
 	d.remove(main, true)
 	if attached != nil {
 		d.addAttachments(main, attached)
 	}
 	d.addresses(main, &d.Links, nil)
-	for n := range main.Descendants() {
-		if level(n) > 0 {
-			d.addAnchors(n)
-		}
-	}
+	d.readAnchors(main)
 	d.content = main
 	return d, nil
 }
@@ -124,6 +125,9 @@ func mainPart(root *html.Node) *html.Node {
 			return index.Parent
 		}
 		return index
+	}
+	if folder := find(root, isConfluenceFolder); folder != nil {
+		return folder
 	}
 	for _, tag := range []atom.Atom{atom.Main, atom.Article} {
 		var found []*html.Node
@@ -190,13 +194,11 @@ var decoration = regexp.MustCompile(`^(breadcrumbs?|breadcrumb-section|page-meta
 func (d *Document) remove(n *html.Node, whole bool) {
 	for child := n.FirstChild; child != nil; {
 		next := child.NextSibling
-		role := attribute(child, "role")
 		switch {
 		case child.Type != html.ElementNode:
 		case slices.Contains(leftOut, child.DataAtom):
 			d.replaceObject(child)
-		case slices.Contains(invisible, child.DataAtom),
-			whole && (slices.Contains(furniture, child.DataAtom) || role == "navigation" || role == "contentinfo" || isDecoration(child)):
+		case slices.Contains(invisible, child.DataAtom), whole && isFurniture(child):
 			d.drop(layoutWords, visibleWords(child, nil))
 			n.RemoveChild(child)
 		default:
@@ -206,8 +208,14 @@ func (d *Document) remove(n *html.Node, whole bool) {
 	}
 }
 
+func isFurniture(n *html.Node) bool {
+	role := attribute(n, "role")
+	return slices.Contains(furniture, n.DataAtom) || role == "navigation" || role == "contentinfo" || isDecoration(n)
+}
+
 func isDecoration(n *html.Node) bool {
-	return decoration.MatchString(attribute(n, "id")) || slices.ContainsFunc(strings.Fields(attribute(n, "class")), decoration.MatchString)
+	namedByWords := level(n) > 0 || n.DataAtom == atom.Section // as a chapter "Navigation" is
+	return !namedByWords && decoration.MatchString(attribute(n, "id")) || slices.ContainsFunc(strings.Fields(attribute(n, "class")), decoration.MatchString)
 }
 
 // addresses collects the addresses of files below n, without those below except.
@@ -267,20 +275,4 @@ func (d *Document) addAttachments(content, section *html.Node) {
 func withoutQuery(address string) string {
 	address, _, _ = strings.Cut(address, "?")
 	return address
-}
-
-// addAnchors notes by which ids links lead to a heading.
-func (d *Document) addAnchors(heading *html.Node) {
-	words := textOf(heading)
-	note := func(n *html.Node) {
-		for _, key := range []string{"id", "name"} {
-			if id := attribute(n, key); id != "" {
-				d.Anchors[id] = words
-			}
-		}
-	}
-	note(heading)
-	for n := range heading.Descendants() {
-		note(n)
-	}
 }

@@ -198,7 +198,7 @@ func formula(tex string, display bool, parent *html.Node) *html.Node {
 		if isCell(n) {
 			tex = bars.Replace(tex)
 		}
-		oneLine = oneLine || isCell(n) || level(n) > 0 || slices.Contains(singleLines, n.DataAtom)
+		oneLine = oneLine || isCell(n) || level(n) > 0 || hasClass(n, "title") || slices.Contains(singleLines, n.DataAtom)
 	}
 	var lines []string
 	for line := range strings.Lines(tex) {

@@ -42,7 +42,7 @@ func TestMarkdown(t *testing.T) {
 		{
 			"lists of Word", wordItem("l0 level1", "·", "a") + wordItem("l0 level2", "o", "<b>b</b>") + wordItem("l0 level1", "·", "c") +
 				"<p>x</p>" + wordItem("l1 level1", "3.", "d") + "\n" + wordItem("l1 level2", "a)", "e"),
-			"- a\n  - **b**\n- c\n\nx\n\n3. d\n\n   1. e",
+			"- a\n  - **b**\n- c\n\nx\n\n3. d\n\n   a) e",
 		},
 		{"task of Google Docs", `<ul><li role="checkbox" aria-checked="true"><img src="data:," aria-roledescription="checkbox"><p>a</p></ul>`, "- [x] a"},
 		{"quotation", "<blockquote><p>a</p><p>b</p></blockquote>", "> a\n>\n> b"},

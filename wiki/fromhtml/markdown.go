@@ -20,6 +20,9 @@ import (
 // Markdown returns the text, which ends with a line break unless it is empty. Call it once,
 // as it changes the document.
 func (d *Document) Markdown(names Names) (string, error) {
+	labelLists(d.content, noList)
+	d.placeBookmarks()
+	splitCode(d.content)
 	d.applyFormats(d.content, nil, nil)
 	d.prepare(d.content, names, false)
 	joinTexts(d.content)

@@ -56,6 +56,12 @@ func (d *Document) prepareElement(n *html.Node, names Names) {
 		d.picture(n, names)
 	case atom.Span, atom.Font:
 		unwrap(n)
+	case atom.Rp:
+		n.Parent.RemoveChild(n)
+	case atom.Rt: // the reading above a word
+		n.InsertBefore(text("("), n.FirstChild)
+		n.AppendChild(text(")"))
+		unwrap(n)
 	case atom.Input:
 		if attribute(n, "type") != "hidden" {
 			d.drop(lostObjects, 1)
@@ -145,13 +151,16 @@ func callout(n *html.Node) {
 		if !ok || !hasClass(n, "confluence-information-macro") {
 			continue
 		}
-		title := ""
+		title := element(atom.P, verbatim("[!"+kind+"]", "x"))
 		if first := find(n, func(n *html.Node) bool { return hasClass(n, "title") }); first != nil {
-			title = " " + textOf(first)
 			first.Parent.RemoveChild(first)
+			(&line{}).join(first)
+			title.AppendChild(text(" "))
+			title.AppendChild(first)
+			unwrap(first)
 		}
 		rename(n, atom.Blockquote)
-		n.InsertBefore(element(atom.P, verbatim("[!"+kind+"]"+title, "x")), n.FirstChild)
+		n.InsertBefore(title, n.FirstChild)
 		return
 	}
 }
@@ -196,28 +205,15 @@ func (d *Document) link(n *html.Node, names Names) {
 			n.AppendChild(text(file))
 		}
 	}
-	if heading, ok := d.Anchors[strings.TrimPrefix(address, "#")]; ok && strings.HasPrefix(address, "#") {
-		if !wikilink(n, "#"+heading) {
-			d.drop(lostAnchors, 1)
-			unwrap(n)
-		}
-		return
-	}
-	name, ok := names(address)
-	heading := ""
-	if _, anchor, _ := strings.Cut(address, "#"); ok && anchor != "" {
-		if d.HeadingAt != nil {
-			heading = d.HeadingAt(address)
-		}
-		if heading == "" {
-			d.drop(lostAnchors, 1)
-		}
-	}
+	name, heading, ok := d.targetOf(address, names)
 	switch {
 	case heading != "" && wikilink(n, name+"#"+heading):
 		return
 	case heading != "":
-		address = markdown.URL(name) + "#" + url.PathEscape(strings.ReplaceAll(heading, "#", ""))
+		address = "#" + url.PathEscape(heading)
+		if name != "" {
+			address = markdown.URL(name) + address
+		}
 	case ok && !strings.HasPrefix(name, page.FilesFolder) && wikilink(n, name):
 		return
 	case ok:
@@ -234,6 +230,23 @@ func (d *Document) link(n *html.Node, names Names) {
 		(&line{}).join(n)
 		wrap(n, []atom.Atom{atom.P})
 	}
+}
+
+// targetOf returns the page or file of the wiki to which an address leads, and the heading there. The name is empty
+// for a heading of this page.
+func (d *Document) targetOf(address string, names Names) (name, heading string, ok bool) {
+	if heading, ok = d.Anchors[localID(address)]; !ok {
+		name, ok = names(address)
+	}
+	if _, anchor, _ := strings.Cut(address, "#"); ok && anchor != "" && heading == "" {
+		if d.HeadingAt != nil {
+			heading = d.HeadingAt(address)
+		}
+		if heading == "" {
+			d.drop(lostAnchors, 1)
+		}
+	}
+	return name, strings.ReplaceAll(heading, "#", ""), ok // no anchor has that sign, and a link would end there
 }
 
 // isAddress reports whether an address works from everywhere.

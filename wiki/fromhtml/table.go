@@ -157,7 +157,7 @@ type line struct {
 }
 
 func (l *line) join(n *html.Node) {
-	number := 0
+	number := numberOr(attribute(n, "start"), 1) - 1
 	for child := n.FirstChild; child != nil; {
 		next := child.NextSibling
 		switch {

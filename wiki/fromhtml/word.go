@@ -15,7 +15,7 @@ import (
 var (
 	wordItem   = regexp.MustCompile(`mso-list:\s*(l\d+) level([1-9])\b`)
 	wordMarker = regexp.MustCompile(`mso-list:\s*Ignore`)
-	wordNumber = regexp.MustCompile(`^\(?(\d{1,6}|[a-zA-Z]{1,6})[.)]|^\d`)
+	wordNumber = regexp.MustCompile(`\pL[.)]|\pN|\p{Han}|\pL\pL`)
 )
 
 // openList is a list that the next paragraph may continue.
@@ -41,13 +41,12 @@ func gatherWordLists(n *html.Node) {
 
 // addWordItem moves a paragraph into the list of its level, and returns the lists that are then open, the outermost first.
 func addWordItem(open []openList, paragraph *html.Node, name, level string) []openList {
-	number := wordNumber.FindStringSubmatch(takeWordMarker(paragraph))
+	marker := takeWordMarker(paragraph)
 	open = slices.DeleteFunc(open, func(o openList) bool { return o.level > level || o.level == level && o.name != name })
 	if len(open) == 0 || open[len(open)-1].level != level {
 		list := element(atom.Ul)
-		if number != nil {
+		if wordNumber.MatchString(marker) {
 			rename(list, atom.Ol)
-			list.Attr = []html.Attribute{{Key: "start", Val: number[1]}} // a letter counts as 1
 		}
 		if len(open) == 0 {
 			paragraph.Parent.InsertBefore(list, paragraph)
@@ -58,6 +57,7 @@ func addWordItem(open []openList, paragraph *html.Node, name, level string) []op
 	}
 	paragraph.Parent.RemoveChild(paragraph)
 	rename(paragraph, atom.Li)
+	paragraph.Attr = []html.Attribute{{Key: labelKey, Val: marker}}
 	open[len(open)-1].list.AppendChild(paragraph)
 	return open
 }

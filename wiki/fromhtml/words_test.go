@@ -19,7 +19,7 @@ import (
 type anyPage struct{}
 
 func (anyPage) Resolve(target string, _ bool) (string, bool)          { return target, true }
-func (anyPage) Exists(string) bool                                    { return true }
+func (anyPage) Exists(name string) bool                               { return !strings.Contains(name, "#") }
 func (anyPage) File(string, bool) (string, bool, bool)                { return "", false, false }
 func (anyPage) Page() string                                          { return "Here" }
 func (anyPage) Read(context.Context, string) (markdown.Source, error) { return markdown.Source{}, nil }
