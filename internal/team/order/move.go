@@ -15,7 +15,7 @@ import (
 
 const (
 	// maxEntries is how many entries of a folder can be arranged, from its top.
-	maxEntries = 1000
+	maxEntries = api.MaxArranged
 	// minEntries is how many entries a record lists at least, by which it tells a renamed folder from a page that left.
 	minEntries = 10
 )
@@ -96,13 +96,18 @@ func (t *Table) arrange(ctx context.Context, by route.Principal, moved string, p
 	}
 	names = slices.Insert(names, to, name)
 	names = names[:min(len(names), max(to+1, len(order.Of(folder))+1, minEntries))]
+	return t.store(ctx, folder, names, keys[folder])
+}
+
+// store replaces the records of a folder, which have some keys, by one. The caller holds writing.
+func (t *Table) store(ctx context.Context, folder string, names, keys []string) (err error) {
 	entries := make([]entry, len(names))
 	for i, name := range names {
 		if entries[i], err = t.entryOf(ctx, folder, name); err != nil {
 			return err
 		}
 	}
-	key, others := rand.Text(), keys[folder]
+	key, others := rand.Text(), keys
 	if len(others) > 0 {
 		key, others = others[0], others[1:]
 	}

@@ -20,6 +20,17 @@ func (t *Table) Routes() []route.Route {
 			return t.Move(c.Context(), c.Principal(), request)
 		}).Accepts(route.Of[api.OrderRequest]()),
 	}, {
+		Method: http.MethodGet, Path: route.V1 + "order", Permission: route.ReadSome, Summary: "Lists the folders that were arranged by hand.",
+		Handler: route.Returns(func(c route.Call) (api.List[api.FolderOrder], error) {
+			orders, err := t.List(c.Context(), c.Principal())
+			return api.List[api.FolderOrder]{Items: orders}, err
+		}),
+	}, {
+		Method: http.MethodPut, Path: route.V1 + "order", Permission: route.EditSome, Summary: "Sets the order of whole folders.",
+		Handler: route.JSON(func(c route.Call, request api.ArrangeRequest) (api.ArrangeResponse, error) {
+			return t.Arrange(c.Context(), c.Principal(), request)
+		}),
+	}, {
 		Method: http.MethodDelete, Path: route.V1 + "order", Permission: route.EditSome, Summary: "Forgets how a folder was arranged.",
 		Query: []route.Param{route.String("folder", "Empty for the top of the wiki.")},
 		Handler: route.NoContent(func(c route.Call) error {

@@ -16,6 +16,8 @@ func (c *contract) arrangement() {
 	c.do(204, "PUT", "favourites?page=A", "")
 	c.do(200, "GET", "favourites", "")
 	c.do(204, "DELETE", "favourites?page=A", "")
+	c.do(200, "PUT", "order", `{"folders": [{"folder": "", "names": ["A"]}]}`)
+	c.do(200, "GET", "order", "")
 	c.do(204, "DELETE", "order?folder=", "")
 }
 
@@ -125,6 +127,22 @@ func TestOrderAndRights(t *testing.T) {
 	ann.want(303, "POST", "/-/order", "down=Docs/A&next=/")
 	ann.awaitMenu("Docs", "Z A")
 	bob.awaitMenu("Docs", "Hidden Z A")
+
+	for _, step := range []struct {
+		by                 caller
+		method, body, want string
+	}{
+		{ann, "GET", "", `"items":[{"folder":"Docs","names":["Z","A"]}]`},
+		{ann, "PUT", `{"folders": [{"folder": "Docs", "names": ["Z", "A"]}]}`, `{}`},
+		{ann, "PUT", `{"folders": [{"folder": "Docs", "names": ["A", "Z"]}]}`, `{"kept":["Docs"]}`},
+		{ann, "PUT", `{"folders": [{"folder": "Fixed", "names": ["B"]}, {"folder": "Docs/../Fixed", "names": ["B"]}]}`, `{"refused":["Fixed","Docs/../Fixed"]}`},
+		{ann, "PUT", `{"folders": [{"folder": "Docs", "names": ["A", "Hidden", "../Fixed/B", "Z"]}], "overwrite": true}`, `{}`},
+		{bob, "GET", "", `"items":[{"folder":"Docs","names":["A","Z"]}]`},
+	} {
+		if got := step.by.want(200, step.method, "order", step.body); !strings.Contains(got, step.want) {
+			t.Errorf("%s %s: got %s, want %s", step.method, step.body, got, step.want)
+		}
+	}
 }
 
 func TestFavourites(t *testing.T) {
