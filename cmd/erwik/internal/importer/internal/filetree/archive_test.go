@@ -133,6 +133,39 @@ func TestArchiveEncodings(t *testing.T) {
 	}
 }
 
+// TestArchiveHasOneEncoding: in GBK, 图片 happens to be valid UTF-8.
+func TestArchiveHasOneEncoding(t *testing.T) {
+	const pictures, screenshot = "\xcd\xbc\xc6\xac", "\xbd\xd8\xcd\xbc"
+	for _, c := range []struct {
+		undeclared   []string
+		chosen, want string
+		warns        bool
+	}{
+		{[]string{pictures, screenshot + "\xca\xd7\xd2\xb3"}, "", "Größe 图片 截图首页", true},
+		{[]string{pictures, screenshot}, "gbk", "Größe 图片 截图", false},
+		{[]string{pictures}, "gbk", "Größe 图片", true},
+		{[]string{"图片", "截图"}, "", "Größe 图片 截图", false}, // as macOS writes them
+	} {
+		var b bytes.Buffer
+		w := zip.NewWriter(&b)
+		for i, name := range append([]string{"Größe"}, c.undeclared...) {
+			if _, err := w.CreateHeader(&zip.FileHeader{Name: name, NonUTF8: i > 0}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if err := w.Close(); err != nil {
+			t.Fatal(err)
+		}
+		opened, err := openZip(t, b.String(), c.chosen)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := filesOf(t, opened); got != c.want || (len(opened.Warnings) > 0) != c.warns {
+			t.Errorf("%q as %q: %q, %q", c.undeclared, c.chosen, got, opened.Warnings)
+		}
+	}
+}
+
 func TestArchiveIsRefused(t *testing.T) {
 	whole := zipOf(t, "a.md", "text")
 	nested := whole

@@ -14,26 +14,32 @@ import (
 	"golang.org/x/text/encoding/ianaindex"
 )
 
-// decodeNames brings the names of entries to UTF-8. Windows writes them in the code page of its
-// language, and does not say which.
+// flagUTF8 says that the name of an entry is UTF-8; see appendix D of PKWARE's APPNOTE.
+const flagUTF8 = 1 << 11
+
+// decodeNames brings the names of entries to UTF-8. Those that do not declare it have one encoding: macOS writes
+// UTF-8, and Windows the code page of its language, in which some words happen to be valid UTF-8.
 func (a *archive) decodeNames(files []*zip.File) error {
 	var unknown []*zip.File
 	var names []string
 	for _, f := range files {
-		if name := unicodePath(f); name != "" {
+		name := unicodePath(f)
+		if name != "" {
 			f.Name = name
 		}
-		if !utf8.ValidString(f.Name) {
+		declared := utf8.ValidString(f.Name) && (name != "" || f.Flags&flagUTF8 != 0)
+		if !declared && strings.ContainsFunc(f.Name, func(r rune) bool { return r >= utf8.RuneSelf }) {
 			unknown = append(unknown, f)
 			names = append(names, f.Name)
 		}
 	}
-	if len(unknown) == 0 {
+	all := strings.Join(names, "\n")
+	if len(unknown) == 0 || a.encoding == "" && utf8.ValidString(all) {
 		return nil
 	}
 	label := a.encoding
 	if label == "" {
-		label = guessEncoding(strings.Join(names, "\n"))
+		label = guessEncoding(all)
 	}
 	codePage, err := findEncoding(label)
 	if err != nil {
@@ -48,6 +54,9 @@ func (a *archive) decodeNames(files []*zip.File) error {
 	if a.encoding == "" {
 		a.Warnings = append(a.Warnings, fmt.Sprintf("the names in the archive are not UTF-8, and were read as %s, "+
 			"such as %.200q. If that is wrong, choose another encoding with --zip-encoding", label, unknown[0].Name))
+	} else if utf8.ValidString(all) && unknown[0].Name != names[0] {
+		a.Warnings = append(a.Warnings, fmt.Sprintf("the names in the archive were read as %s, such as %.200q. "+
+			"If that should be %.200q, leave out --zip-encoding", label, unknown[0].Name, names[0]))
 	}
 	return nil
 }
