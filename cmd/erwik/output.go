@@ -1,6 +1,9 @@
 package main
 
-import "github.com/erwik/erwik/storage"
+import (
+	"github.com/erwik/erwik/cmd/erwik/internal/exporter"
+	"github.com/erwik/erwik/storage"
+)
 
 // What --json prints for commands whose result is not a response of the node.
 type (
@@ -16,11 +19,12 @@ type (
 		Warnings []string       `json:"warnings"`
 	}
 	exportOutput struct {
-		Failed  int     `json:"failed"`
-		Files   int     `json:"files"`
-		Pages   int     `json:"pages"`
-		Seconds float64 `json:"seconds"`
-		Partial bool    `json:"partial,omitempty"` // access rules may have hidden pages and files
+		Failed  int            `json:"failed"`
+		Files   int            `json:"files"`
+		Pages   int            `json:"pages"`
+		Seconds float64        `json:"seconds"`
+		Partial bool           `json:"partial,omitempty"` // access rules may have hidden pages and files
+		Stale   exporter.Stale `json:"stale,omitzero"`
 	}
 	downloadOutput struct {
 		File string `json:"file"`

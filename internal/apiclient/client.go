@@ -114,3 +114,17 @@ func (c *Client) explain(err error) error {
 	}
 	return fmt.Errorf("connect to %s: %w\n  Is the node running? To use another node, set --node or ERWIK_NODE", c.URL, err)
 }
+
+// Status returns the HTTP status of an error, or 0 if it is no response of a node.
+func Status(err error) int {
+	if p, ok := errors.AsType[*api.Problem](err); ok {
+		return p.Status
+	}
+	return 0
+}
+
+// IsUnknownRoute reports whether a node of an earlier release lacks the route of a request. It is only for routes
+// that never answer 404 themselves.
+func IsUnknownRoute(err error) bool {
+	return Status(err) == http.StatusNotFound || Status(err) == http.StatusMethodNotAllowed
+}

@@ -1,0 +1,117 @@
+package exporter
+
+import (
+	"encoding/json"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/storage"
+)
+
+// fakeNode has the attachments of one commit, in states that a real node is hard to hold in.
+type fakeNode struct {
+	status           api.Status
+	files            []string
+	outdated, cutOff bool
+}
+
+func newFakeNode(files ...string) *fakeNode {
+	return &fakeNode{files: files, status: api.Status{Ready: true, Vector: map[storage.LogID]uint64{{}: 1}}}
+}
+
+func (n *fakeNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if n.outdated {
+		w.Header().Set(api.OutdatedHeader, "true")
+	}
+	out := json.NewEncoder(w)
+	switch path.Base(r.URL.Path) {
+	case "status":
+		out.Encode(n.status)
+	case "pages", "order":
+		io.WriteString(w, `{"items": []}`)
+	case "files":
+		out.Encode(api.List[api.File]{Items: api.Map(n.files, func(name string) api.File { return api.File{Path: name, Heads: []storage.Hash{{1}}} })})
+	case storage.Hash{1}.String():
+		out.Encode(api.Story{Sequence: 1})
+	default:
+		if n.cutOff {
+			w.Header().Set("Content-Length", "100")
+			return
+		}
+		io.WriteString(w, "content")
+	}
+}
+
+func (n *fakeNode) prune(t *testing.T, dir string) (Result, error) {
+	server := httptest.NewServer(n)
+	defer server.Close()
+	return Run(t.Context(), apiclient.Client{URL: server.URL}, dir, Options{Prune: true, Progress: func(string, int, int) {}})
+}
+
+// goodCopy returns the folder of an export with one file, which must be whole when check is called.
+func goodCopy(t *testing.T) (dir string, check func()) {
+	dir = t.TempDir()
+	if _, err := newFakeNode("docs/a.txt").prune(t, dir); err != nil {
+		t.Fatal(err)
+	}
+	return dir, func() {
+		t.Helper()
+		if content, err := os.ReadFile(filepath.Join(dir, "docs/a.txt")); string(content) != "content" {
+			t.Fatalf("the copy has %q, %v", content, err)
+		}
+	}
+}
+
+func TestOnlyACompleteExportPrunes(t *testing.T) {
+	dir, check := goodCopy(t)
+	for state, change := range map[string]func(*fakeNode){
+		"copying":             func(n *fakeNode) { n.status.Copying = &api.Copy{} },
+		"not ready":           func(n *fakeNode) { n.status.Ready = false },
+		"partly closed":       func(n *fakeNode) { n.status.Partial = true },
+		"behind since then":   func(n *fakeNode) { n.outdated = true },
+		"told of the commit":  func(n *fakeNode) { n.status.Vector = nil },
+		"with a failing file": func(n *fakeNode) { n.files = []string{"docs"} },
+	} {
+		n := newFakeNode()
+		change(n)
+		if r, err := n.prune(t, dir); err != nil || !slices.Equal(r.Stale.Unknown, []string{"docs/a.txt"}) {
+			t.Errorf("%s: %+v, %v", state, r, err)
+		}
+		check()
+	}
+	r, err := newFakeNode().prune(t, dir)
+	if left, _ := os.ReadDir(dir); err != nil || len(r.Stale.Pruned) != 1 || len(left) != 1 {
+		t.Errorf("in the end: %+v, %v, and %v is left", r, err, left)
+	}
+}
+
+func TestCutDownloadKeepsTheOldFile(t *testing.T) {
+	dir, check := goodCopy(t)
+	n := newFakeNode("docs/a.txt")
+	n.cutOff = true
+	_, err := n.prune(t, dir)
+	if left, _ := os.ReadDir(filepath.Join(dir, "docs")); err == nil || len(left) != 1 {
+		t.Errorf("got %v, and %v is left", err, left)
+	}
+	check()
+}
+
+// TestRenameToTheSameFile: the link stands for a file system that ignores case.
+func TestRenameToTheSameFile(t *testing.T) {
+	dir, check := goodCopy(t)
+	if err := os.Symlink("docs", filepath.Join(dir, "Docs")); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := newFakeNode("Docs/a.txt").prune(t, dir); err != nil {
+		t.Fatal(err)
+	}
+	check()
+}
