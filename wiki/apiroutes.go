@@ -109,6 +109,7 @@ func (h *Handler) apiRoutes() []route.Route {
 			Query: []route.Param{paramBase, paramAuthor, paramSummary, route.String("sha256", "The checksum of the body; required."),
 				route.String("source", "Identifies the imported folder; required."), route.String("related", "Another name of the source; repeatable."),
 				route.String("unrelated", "true says that earlier imports with this source were of another folder."),
+				route.String("time", "When the file was written, as in RFC 3339. It counts only for the operator."),
 				route.String("overwrite", "true replaces edits made in the wiki.")}},
 	}
 }

@@ -53,7 +53,7 @@ a conflict that keeps both texts. --dry-run predicts all this.`,
 	c.Flags().StringSliceVar(&f.base, "base", nil, `commits from which the files are derived; "current" is the same as --overwrite`)
 	c.Flags().StringVar(&f.branch, "branch", "", "branch of a git repository or bundle (default: HEAD, main or master)")
 	c.Flags().StringVar(&f.into, "into", "", "put all pages and files below this `PREFIX`")
-	c.Flags().StringVar(&f.zipEncoding, "zip-encoding", "", "`ENCODING` of names in a zip archive that are not UTF-8, such as cp850 or gbk (default: a guess)")
+	c.Flags().StringVar(&f.zipEncoding, "zip-encoding", "", "`ENCODING` of names in a zip archive that declare none, such as cp850 or gbk (default: a guess)")
 	c.Flags().BoolVar(&f.overwrite, "overwrite", false, "replace the wiki's versions, and restore deleted pages; their history stays")
 	c.Flags().BoolVar(&f.dryRun, "dry-run", false, "show what would be imported, and change nothing")
 	c.Flags().BoolVar(&f.noHistory, "no-history", false, "import only the current files of a git repository, MediaWiki or DokuWiki")
@@ -144,6 +144,9 @@ func (a *app) runImport(c *cobra.Command, path string, f *importFlags) error {
 	}
 	for _, err := range r.summary.Refused {
 		fmt.Fprintf(a.stderr, "erwik: %v\n", err)
+	}
+	if r.summary.Exported && r.result.Done+r.result.Files > 0 && (keyErr != nil || node.Operator == node.Editor) {
+		a.warn([]string{"an export keeps its dates only with the operator key; for that, run the import on the node's machine, with --data"})
 	}
 	if err := a.warnOfClosed(c, r, f); err != nil {
 		return err

@@ -13,8 +13,28 @@ import (
 // warnOfClosed names what the source hides from some readers, before anything is written. On a terminal, it asks
 // whether to go on.
 func (a *app) warnOfClosed(c *cobra.Command, r importReport, f *importFlags) error {
-	if len(r.summary.Closed) == 0 {
+	warning := closedWarning(c, r, f)
+	if warning == "" {
 		return nil
+	}
+	if f.dryRun || a.keyboard() == nil || r.result.Pages+r.result.Files == 0 {
+		a.warn([]string{warning})
+		return nil
+	}
+	if !a.agrees(warning) {
+		return errors.New("nothing was imported; set the rules, and import again")
+	}
+	return nil
+}
+
+// closedWarning returns "" for a source that hides nothing.
+func closedWarning(c *cobra.Command, r importReport, f *importFlags) string {
+	if r.summary.ClosedExport {
+		return "the source is an export of a wiki with closed pages. An import brings no access rules along, " +
+			"so check who can read here:  erwik access ls"
+	}
+	if len(r.summary.Closed) == 0 {
+		return ""
 	}
 	data := ""
 	if c.Flags().Changed("data") {
@@ -27,12 +47,5 @@ func (a *app) warnOfClosed(c *cobra.Command, r importReport, f *importFlags) err
 	for _, name := range r.summary.Closed {
 		fmt.Fprintf(&warning, "\n  erwik access set %s --read admins --write admins%s", words.Quote(name), data)
 	}
-	if f.dryRun || a.keyboard() == nil || r.result.Pages+r.result.Files == 0 {
-		a.warn([]string{warning.String()})
-		return nil
-	}
-	if !a.agrees(warning.String()) {
-		return errors.New("nothing was imported; set the rules, and import again")
-	}
-	return nil
+	return warning.String()
 }

@@ -108,6 +108,7 @@ var importers = map[string][]string{
 	"github.com/tetratelabs/wazero":      {"internal/compute/runtime"},
 	"github.com/landlock-lsm":            {"internal/compute/runtime"},
 	"golang.org/x/image":                 {"wiki/internal/thumbnail"},
+	"github.com/beevik/etree":            {"cmd/erwik/internal/importer/internal/wordml"},
 	"github.com/bep/imagemeta":           {"wiki/internal/thumbnail"},
 	"golang.org/x/mod":                   {"internal/compute/runtime"},
 	"golang.org/x/sync":                  {"internal/compute/broker", "internal/compute/runtime"},

@@ -58,12 +58,18 @@ func (h *Handler) ImportFile(w http.ResponseWriter, r *http.Request) error {
 	if query.Get("sha256") != sum {
 		return server.BadRequest("sha256", "the body has the SHA-256 %s; the file changed or was cut off", sum)
 	}
+	item := api.ImportItem{Path: mux.Vars(r)["path"], SHA256: sum, Author: query.Get("author"), Summary: query.Get("summary")}
+	if query.Has("time") {
+		if item.Time, err = time.Parse(time.RFC3339, query.Get("time")); err != nil {
+			return server.BadRequest("time", "%v", err)
+		}
+	}
 	return h.ingest(w, r, api.ImportRequest{
 		ImportOptions: api.ImportOptions{
 			Source: query.Get("source"), Related: query["related"], Unrelated: query.Get("unrelated") == "true",
 			Base: query["base"], Overwrite: query.Get("overwrite") == "true",
 		},
-		Items: []api.ImportItem{{Path: mux.Vars(r)["path"], SHA256: sum, Author: query.Get("author"), Summary: query.Get("summary")}},
+		Items: []api.ImportItem{item},
 	}, content)
 }
 

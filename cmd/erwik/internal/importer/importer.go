@@ -39,6 +39,8 @@ type Node interface {
 	Submit(ctx context.Context, request api.ImportRequest) (api.ImportResponse, error)
 	// Upload imports one file.
 	Upload(ctx context.Context, options api.ImportOptions, item api.ImportItem, content io.Reader, size int64) (api.ImportResponse, error)
+	// Arrange sets the order of folders.
+	Arrange(ctx context.Context, request api.ArrangeRequest) (api.ArrangeResponse, error)
 	// Stream sends revisions to POST import, and returns the response body while it does.
 	Stream(ctx context.Context, revisions io.Reader) (io.ReadCloser, error)
 	// Names lists the pages and files whose names begin with prefix.

@@ -67,7 +67,7 @@ func (n *Remote) predictLegacy(ctx context.Context, o api.ImportOptions, item ap
 		name = page.FilesFolder + name
 	}
 	history, _, err := apiclient.Get[api.List[struct{}]](ctx, n.Editor, "history/"+url.PathEscape(name), url.Values{"limit": {"1"}})
-	if statusOf(err) == http.StatusNotFound || err == nil && len(history.Items) == 0 {
+	if apiclient.Status(err) == http.StatusNotFound || err == nil && len(history.Items) == 0 {
 		return api.ImportCreated, nil
 	}
 	if err != nil {
@@ -93,7 +93,7 @@ func (n *Remote) compareLegacy(ctx context.Context, item api.ImportItem) (live, 
 		return live, live && files.Items[0].SHA256 == item.SHA256, err
 	}
 	p, _, err := apiclient.Get[api.Page](ctx, n.Editor, "pages/"+url.PathEscape(item.Path), nil)
-	if statusOf(err) == http.StatusNotFound {
+	if apiclient.Status(err) == http.StatusNotFound {
 		return false, false, nil
 	}
 	return true, p.Text == item.Text, err

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
@@ -30,7 +31,7 @@ func (n *Remote) Submit(ctx context.Context, request api.ImportRequest) (api.Imp
 		return n.submitLegacy(ctx, request)
 	}
 	response, _, err := apiclient.Send[api.ImportResponse](ctx, n.Operator, http.MethodPost, "import/items", request)
-	switch status := statusOf(err); {
+	switch status := apiclient.Status(err); {
 	case n.Operator != n.Editor && (status == http.StatusUnauthorized || status == http.StatusForbidden):
 		n.Operator = n.Editor
 	case status == http.StatusNotFound:
@@ -41,17 +42,9 @@ func (n *Remote) Submit(ctx context.Context, request api.ImportRequest) (api.Imp
 	return n.Submit(ctx, request)
 }
 
-// statusOf returns 0 unless err is a response of the node.
-func statusOf(err error) int {
-	if p, ok := errors.AsType[*api.Problem](err); ok {
-		return p.Status
-	}
-	return 0
-}
-
 // refusesItem reports whether the import can go on with the next item.
 func refusesItem(err error) bool {
-	return statusOf(err)/100 == 4 && statusOf(err) != http.StatusUnauthorized
+	return apiclient.Status(err)/100 == 4 && apiclient.Status(err) != http.StatusUnauthorized
 }
 
 // Upload implements Node.
@@ -63,6 +56,9 @@ func (n *Remote) Upload(ctx context.Context, o api.ImportOptions, item api.Impor
 	if o.Unrelated {
 		query.Set("unrelated", "true")
 	}
+	if !item.Time.IsZero() {
+		query.Set("time", item.Time.Format(time.RFC3339))
+	}
 	if n.legacy {
 		return n.uploadLegacy(ctx, o, item, content, size)
 	}
@@ -72,6 +68,12 @@ func (n *Remote) Upload(ctx context.Context, o api.ImportOptions, item api.Impor
 	if refusesItem(err) {
 		return api.ImportResponse{Items: []api.ImportResult{{Path: item.Path, Outcome: api.ImportFailed, Detail: err.Error()}}}, nil
 	}
+	return response, err
+}
+
+// Arrange implements Node.
+func (n *Remote) Arrange(ctx context.Context, request api.ArrangeRequest) (api.ArrangeResponse, error) {
+	response, _, err := apiclient.Send[api.ArrangeResponse](ctx, n.Operator, http.MethodPut, "order", request)
 	return response, err
 }
 
@@ -102,7 +104,7 @@ func (n *Remote) Secrets(ctx context.Context) (secret.Digests, error) {
 	for _, client := range []*apiclient.Client{n.Operator, n.Editor} {
 		response, _, err := apiclient.Get[api.ImportSecrets](ctx, client, "import/secrets", nil)
 		refused := []int{http.StatusUnauthorized, http.StatusForbidden, http.StatusNotFound}
-		if !slices.Contains(refused, statusOf(err)) {
+		if !slices.Contains(refused, apiclient.Status(err)) {
 			return response.Paths, err
 		}
 	}
@@ -121,7 +123,7 @@ func (n *Remote) LastSource(ctx context.Context, name, prefix string) (source st
 		source = r.Source
 		return errFound
 	})
-	if errors.Is(err, errFound) || statusOf(err) == http.StatusNotFound {
+	if errors.Is(err, errFound) || apiclient.Status(err) == http.StatusNotFound {
 		return source, nil
 	}
 	return "", err

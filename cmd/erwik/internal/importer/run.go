@@ -49,6 +49,9 @@ func (im *Import) Run(ctx context.Context, node Node) (*Result, error) {
 	if err := im.showStartPage(ctx, node, r, false); err != nil {
 		return nil, err
 	}
+	if err := im.arrange(ctx, node, r); err != nil {
+		return nil, err
+	}
 	last, err := node.Submit(ctx, api.ImportRequest{ImportOptions: im.request})
 	if err != nil {
 		return nil, err
@@ -85,6 +88,9 @@ func (im *Import) item(ctx context.Context, e *entry) (item api.ImportItem, err 
 		return item, err
 	case e.Sum != "":
 		item = api.ImportItem{Path: e.Name, SHA256: e.Sum}
+		if im.folder != nil {
+			im.folder.Export.Credit(&item, e.File, e.Sum)
+		}
 	default:
 		item, err = im.readPage(ctx, e.Item)
 		e.telling = isTelling(item.Text)

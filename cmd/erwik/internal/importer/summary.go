@@ -20,6 +20,8 @@ type Summary struct {
 	Git                     *gitsource.Report // nil for other kinds
 	Engine                  string            // such as "MediaWiki", or empty
 	Closed                  []string          // pages and folders that not everybody may read in the source
+	Exported                bool              // the source is an export with a manifest
+	ClosedExport            bool              // and its wiki had closed pages
 	Refused                 []error           // files that the wiki cannot store
 	Renamed                 report.Group
 	Borrowed                report.Group   // files from beside the source
@@ -39,6 +41,8 @@ func (im *Import) Summary() Summary {
 	}
 	switch {
 	case im.folder != nil:
+		s.Exported = !im.folder.Export.IsEmpty()
+		s.ClosedExport = im.folder.Export.WasClosed()
 		s.Renamed = im.folder.Renamed()
 		s.Skipped = append(s.Skipped, im.folder.Skipped()...)
 	case im.engine != nil:

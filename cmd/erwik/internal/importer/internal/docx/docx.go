@@ -1,21 +1,25 @@
 // Package docx converts a Word document to Markdown, with pandoc.
 //
 // Pictures, tables, footnotes and formulas are kept. Comments become footnotes, and tracked deletions are struck out.
+// Package wordml prepares the document.
 package docx
 
 import (
 	"archive/zip"
+	"bytes"
 	"context"
 	_ "embed"
 	"fmt"
 	"io"
+	"maps"
+	"net/http"
 	"net/url"
 	"path"
-	"regexp"
 	"strings"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/draft"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/pandoc"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/wordml"
 	"github.com/erwik/erwik/wiki/fromhtml"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -29,55 +33,76 @@ var filter string
 // Document is a converted one.
 type Document struct {
 	Markdown string
+	Visible  string         // the text that Word shows
 	Dropped  map[string]int // by description
 }
 
-// Store makes an attachment of a picture, and returns its name, or "". The ending has a dot.
-type Store func(content []byte, ending string) (name string)
+// Source is where a document lies.
+type Source struct {
+	// Store makes an attachment of a picture, and returns its name, or "". The ending has a dot.
+	Store func(content []byte, ending string) (name string)
+	// Find finds the file to which a link leads.
+	Find fromhtml.Names
+}
 
 // Convert converts a document. The error is a [*pandoc.Refusal] if the document is at fault.
-func Convert(ctx context.Context, program *pandoc.Program, file io.ReaderAt, size int64, store Store) (Document, error) {
+func Convert(ctx context.Context, program *pandoc.Program, file io.ReaderAt, size int64, source Source) (Document, error) {
 	archive, err := open(file, size)
 	if err != nil {
 		return Document{}, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, pandoc.Timeout)
-	defer cancel()
-	source, err := program.Convert(ctx, io.NewSectionReader(file, 0, size), filter, "--from=docx", "--track-changes=all")
-	if err != nil {
-		return Document{}, err
-	}
-	missed := findOverlooked(archive)
-	source += missed.quotation(source)
-	html, err := fromhtml.Paste([]byte(source))
+	reduced, err := wordml.Reduce(archive)
 	if err != nil {
 		return Document{}, &pandoc.Refusal{Why: err.Error()}
 	}
-	html.Anchors = anchors([]byte(source))
-	text, err := html.Markdown(func(address string) (string, bool) {
-		name := ""
-		if content := picture(archive, address); content != nil {
-			name = store(content, strings.ToLower(path.Ext(address)))
+	html, err := program.Convert(ctx, bytes.NewReader(reduced.Archive), filter, "--from=docx", "--track-changes=all", "--wrap=none")
+	if err != nil {
+		return Document{}, err
+	}
+	html = marks.Replace(html)
+	d, err := toMarkdown([]byte(html), func(address string) (string, bool) {
+		content := picture(archive, address)
+		if content == nil {
+			return source.Find(address)
 		}
+		name := source.Store(content, endingOf(address, content))
 		return page.FilesFolder + name, name != ""
 	})
-	text = draft.Restore(text)
-	if err != nil || len(text) > page.MaxText {
-		return Document{}, &pandoc.Refusal{Why: fromhtml.ErrTooLarge.Error()}
+	if err != nil {
+		return Document{}, &pandoc.Refusal{Why: err.Error()}
 	}
-	if missed.linked > 0 {
-		html.Dropped["pictures that a document only links to"] = missed.linked
+	d.Visible = reduced.Visible
+	maps.Copy(d.Dropped, reduced.Dropped)
+	if lost := reduced.Pictures - strings.Count(html, "<img "); lost > 0 {
+		d.Dropped["pictures that pandoc cannot read"] = lost
 	}
-	for _, part := range archive.File {
-		if unread.MatchString(part.Name) {
-			html.Dropped["headers, footers, charts, diagrams and embedded objects"]++
-		}
+	if lost := reduced.Formulas - strings.Count(html, ` data-tex="`); lost > 0 {
+		d.Dropped["formulas that pandoc cannot read"] = lost
 	}
-	return Document{Markdown: text, Dropped: html.Dropped}, nil
+	return d, nil
 }
 
-// unread matches the parts of a document that pandoc does not convert.
-var unread = regexp.MustCompile(`^word/(header\d*\.xml|footer\d*\.xml|charts/chart\d*\.xml|diagrams/data\d*\.xml|embeddings/[^/]+)$`)
+// marks turns those of a reduced document into HTML.
+var marks = strings.NewReplacer(
+	wordml.LabelStart, `<span class="list-label">`,
+	wordml.LabelEnd, "</span>",
+	`<a href="#`+wordml.AddressMark, `<a href="`,
+	"<embed ", "<img ", // pandoc goes by the ending
+)
+
+func toMarkdown(html []byte, names fromhtml.Names) (Document, error) {
+	d, err := fromhtml.Paste(html)
+	if err != nil {
+		return Document{}, err
+	}
+	d.Anchors = anchors(html)
+	text, err := d.Markdown(names)
+	text = draft.Restore(text)
+	if err == nil && len(text) > page.MaxText {
+		err = fromhtml.ErrTooLarge
+	}
+	return Document{Markdown: text, Dropped: d.Dropped}, err
+}
 
 func open(file io.ReaderAt, size int64) (*zip.Reader, error) {
 	archive, err := zip.NewReader(file, size)
@@ -105,7 +130,7 @@ func anchors(source []byte) map[string]string {
 
 // picture returns the part of a document at an address, or nil.
 func picture(archive *zip.Reader, address string) []byte {
-	name, err := url.PathUnescape(address)
+	name, err := url.PathUnescape(strings.TrimPrefix(address, "/"))
 	if err != nil || !strings.HasPrefix(name, "media/") {
 		return nil
 	}
@@ -121,4 +146,13 @@ func picture(archive *zip.Reader, address string) []byte {
 		}
 	}
 	return nil
+}
+
+// endingOf returns the ending for a picture. Word calls a screenshot .tmp.
+func endingOf(address string, content []byte) string {
+	kind, isImage := strings.CutPrefix(http.DetectContentType(content), "image/")
+	if isImage && !page.FileName(address).IsImage() {
+		return "." + kind
+	}
+	return strings.ToLower(path.Ext(address))
 }

@@ -16,14 +16,15 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/pandoc"
 )
 
-func convert(t *testing.T, document []byte, store Store) (Document, error) {
+func convert(t *testing.T, document []byte, store func([]byte, string) string) (Document, error) {
 	t.Helper()
 	program, err := pandoc.Find(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer program.Close()
-	return Convert(t.Context(), program, bytes.NewReader(document), int64(len(document)), store)
+	find := func(address string) (string, bool) { return "Other", address == "Other.docx" }
+	return Convert(t.Context(), program, bytes.NewReader(document), int64(len(document)), Source{Store: store, Find: find})
 }
 
 const source = `---

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/url"
 	"path"
-	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
@@ -27,10 +27,9 @@ type Options struct {
 	Progress        func(stage string, done, total int)
 }
 
-// AddPages makes a page of each Word document among the attachments, which it remains. One that cannot be
+// AddPages makes a page of each of some attachments, which remain. One that cannot be
 // converted is an error only if the source has nothing else.
-func AddPages(ctx context.Context, inv *inventory.Inventory, o Options) error {
-	documents := slices.DeleteFunc(slices.Clone(inv.Files), func(s inventory.Item) bool { return !IsFile(s.File) })
+func AddPages(ctx context.Context, inv *inventory.Inventory, documents []inventory.Item, o Options) error {
 	if len(documents) == 0 {
 		return nil
 	}
@@ -79,7 +78,8 @@ func addDocument(ctx context.Context, inv *inventory.Inventory, o Options, progr
 		return err
 	}
 	defer file.Close()
-	document, err := Convert(ctx, program, file, size, inv.AddPicture)
+	find := func(address string) (string, bool) { return inv.LinkName(linkedFile(s.File, address)) }
+	document, err := Convert(ctx, program, file, size, Source{Store: inv.AddPicture, Find: find})
 	if err != nil {
 		return err
 	}
@@ -89,8 +89,20 @@ func addDocument(ctx context.Context, inv *inventory.Inventory, o Options, progr
 	for reason, n := range document.Dropped {
 		inv.Report.Drop(reason, s.File, n)
 	}
+	if err := inv.Measure(ctx, s.File, document.Visible, document.Markdown); err != nil {
+		return err
+	}
 	taken[string(name)] = true
 	item := &api.ImportItem{Path: string(name), Text: document.Markdown, Author: o.Author, Summary: o.Summary}
 	inv.History.Tips = append(inv.History.Tips, item)
 	return nil
+}
+
+// linkedFile returns the path that a relative address in a document means, or "".
+func linkedFile(from, address string) string {
+	u, err := url.Parse(address)
+	if err != nil || u.Scheme != "" || u.Host != "" || u.Path == "" {
+		return ""
+	}
+	return path.Join(path.Dir(from), strings.ReplaceAll(u.Path, `\`, "/"))
 }

@@ -1,4 +1,4 @@
--- Prepares a Word document for HTML. Formulas and the marks of footnotes become Markdown, in the form that Verbatim
+-- Prepares a Word document for HTML. The marks of footnotes become Markdown, in the form that Verbatim
 -- of package draft gives it.
 
 local notes = {}
@@ -17,9 +17,14 @@ local function footnote(inlines)
 end
 
 local function formula(math)
-  local mark = math.mathtype == "DisplayMath" and "$$" or "$"
-  local tex = math.text:gsub("[ \t\r\n]+", " "):gsub("^ ", ""):gsub(" $", "")
-  return verbatim(mark .. tex .. mark)
+  local class = math.mathtype == "DisplayMath" and "display" or "inline"
+  return pandoc.Span({}, { class = class, ["data-tex"] = math.text })
+end
+
+-- A footnote is one line.
+local function note(n)
+  local line = pandoc.Span(pandoc.utils.blocks_to_inlines(n.content, { pandoc.Space() }))
+  return footnote(pandoc.walk_inline(line, { Math = function(m) return pandoc.Math("InlineMath", m.text) end }).content)
 end
 
 local function span(s)
@@ -28,34 +33,16 @@ local function span(s)
     inlines:extend(s.content)
     return footnote(inlines)
   end
-  if s.classes:includes("deletion") then
-    return pandoc.Strikeout(s.content)
-  end
-  return s.content
+  return s.identifier == "" and s.content or nil -- a bookmark stays
 end
 
 local function document(doc)
-  local blocks = pandoc.List()
-  if doc.meta.title then
-    blocks:insert(pandoc.Header(1, pandoc.utils.stringify(doc.meta.title)))
-  end
-  -- Pandoc takes paragraphs with these styles out of the text.
-  for _, key in ipairs({ "subtitle", "author", "date", "abstract" }) do
-    local values = doc.meta[key] or {}
-    if pandoc.utils.type(values) ~= "List" then
-      values = doc.meta[key] and { values } or {}
-    end
-    for _, value in ipairs(values) do
-      blocks:insert(pandoc.Para(pandoc.utils.stringify(value)))
-    end
-  end
-  blocks:extend(doc.blocks)
-  blocks:extend(notes)
-  return pandoc.Pandoc(blocks)
+  doc.blocks:extend(notes)
+  return doc
 end
 
 return {
-  { Math = formula },
-  { Span = span, Note = function(note) return footnote(pandoc.utils.blocks_to_inlines(note.content, { pandoc.Space() })) end },
+  { Span = span, Note = note },
   { Pandoc = document },
+  { Math = formula },
 }

@@ -14,6 +14,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -146,7 +147,26 @@ func (s *federatedSite) revisions(ctx context.Context, p fedwiki.Page) (all []ap
 		}
 		all, parents = append(all, line), []string{line.Source}
 	}
-	return all, nil
+	if len(all) == 0 {
+		return nil, nil
+	}
+	return all, s.inv.Measure(ctx, p.Title, visibleText(p), all[len(all)-1].Text)
+}
+
+// unshown matches tags, entities and the addresses of links.
+var unshown = regexp.MustCompile(`<[^<>]*>|&#?\w+;|\[https?://\S+|\]\([^()\s]*\)`)
+
+// visibleText returns the words of a page, without the items that are Markdown already or stay as they are.
+func visibleText(p fedwiki.Page) string {
+	var b strings.Builder
+	for _, item := range p.Story {
+		switch item["type"] {
+		case "paragraph", "html", "pagefold", "image", "reference":
+			text, _ := item["text"].(string)
+			b.WriteString(unshown.ReplaceAllString(text, " ") + "\n")
+		}
+	}
+	return b.String()
 }
 
 // convert resolves links by slug, as Federated Wiki does, and makes attachments of images.

@@ -8,9 +8,11 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"slices"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/docx"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/dokuwiki"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/exported"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/naming"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/notion"
@@ -21,6 +23,9 @@ import (
 
 // Source is a tree of files, in which Markdown, web pages and an export of Notion may be mixed.
 type Source struct {
+	// Export has the files that a manifest lists. They are none of the other kinds, whatever they look like.
+	Export *exported.Export
+
 	inv    *inventory.Inventory
 	site   *website.Site
 	notion *notion.Export
@@ -33,8 +38,13 @@ func Read(ctx context.Context, inv *inventory.Inventory, names *naming.Table, wo
 		return nil, err
 	}
 	inv.Exclude(dokuwiki.Exclusion(files))
-	f := &Source{inv: inv, site: website.New(inv, names, files)}
-	for _, file := range files {
+	export, err := exported.Read(inv, files)
+	if err != nil {
+		return nil, err
+	}
+	unlisted := slices.DeleteFunc(slices.Clone(files), export.Has)
+	f := &Source{Export: export, inv: inv, site: website.New(inv, names, unlisted)}
+	for _, file := range unlisted {
 		if inv.Admit(file) && !f.site.Take(file) {
 			inv.Enter(file)
 		}
@@ -46,6 +56,8 @@ func Read(ctx context.Context, inv *inventory.Inventory, names *naming.Table, wo
 	if err != nil {
 		return nil, err
 	}
+	documents := slices.DeleteFunc(slices.Clone(inv.Files), func(s inventory.Item) bool { return !docx.IsFile(s.File) })
+	export.Enter(files)
 	if inv.Empty() {
 		return nil, errors.New("the folder is empty")
 	}
@@ -53,7 +65,7 @@ func Read(ctx context.Context, inv *inventory.Inventory, names *naming.Table, wo
 	if f.site.IsExport() { // its Word documents are attachments of its pages
 		return f, nil
 	}
-	return f, docx.AddPages(ctx, inv, word)
+	return f, docx.AddPages(ctx, inv, documents, word)
 }
 
 // AssignNames names all files that have a choice. Call it again when the table of names has changed.
@@ -62,6 +74,13 @@ func (f *Source) AssignNames() {
 	maps.Copy(names, f.notion.Names())
 	f.inv.Rename(names)
 	f.notion.Relink(names)
+	f.inv.StartPage = f.inv.NameOf(f.site.StartFile())
+}
+
+// Order returns the order of the pages in their folders, where the source has one. Call it after they were read.
+func (f *Source) Order() []api.FolderOrder {
+	sequence := slices.Concat(f.site.Sequence(), f.notion.Sequence())
+	return append(f.Export.Order(), f.inv.OrderOf(sequence)...)
 }
 
 // FlatName returns the name that a page of Confluence has without its ancestors.
@@ -75,9 +94,19 @@ func (f *Source) Flatten() {
 
 // ReadPage returns a page as the wiki gets it. The error is a *report.Refusal if the wiki cannot store it.
 func (f *Source) ReadPage(ctx context.Context, p inventory.Item) (api.ImportItem, error) {
+	item, err := f.convert(ctx, p)
+	if err != nil {
+		return item, err
+	}
+	return item, f.notion.NoteOrder(ctx, p.File, item.Text)
+}
+
+func (f *Source) convert(ctx context.Context, p inventory.Item) (api.ImportItem, error) {
 	switch {
+	case f.Export.Has(p.File):
+		return f.Export.ReadPage(ctx, p)
 	case website.IsHTML(p.File):
-		return f.site.Convert(p, f.notion.Find)
+		return f.site.Convert(ctx, p, f.notion.Find)
 	case f.notion.Has(p.File):
 		return f.notion.ReadPage(ctx, p)
 	}
@@ -87,7 +116,7 @@ func (f *Source) ReadPage(ctx context.Context, p inventory.Item) (api.ImportItem
 // Renamed counts the files whose names in the wiki are not their paths. Web pages are named by their titles, so all count.
 func (f *Source) Renamed() report.Group { return f.inv.Renamed(f.site.Files()) }
 
-// Skipped counts the files that web pages and Notion do without. Some groups may be empty.
+// Skipped counts the files that web pages, Notion and exports do without. Some groups may be empty.
 func (f *Source) Skipped() []report.Group {
-	return []report.Group{f.site.Layout(), f.notion.Views()}
+	return []report.Group{f.site.Layout(), f.notion.Views(), f.Export.Gone()}
 }

@@ -14,6 +14,9 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
+// FS returns the tree.
+func (inv *Inventory) FS() fs.FS { return inv.tree.FS }
+
 // List returns the regular files of the tree, outside of .git.
 func (inv *Inventory) List() (files []string, err error) {
 	if inv.tree.Only != "" {
@@ -68,16 +71,26 @@ func (inv *Inventory) Add(file string) {
 
 // Admit reports whether a file may be imported, by its path. Otherwise it records why not.
 func (inv *Inventory) Admit(file string) bool {
+	switch {
+	case !inv.MayPublish(file):
+	case folder.IsTemporary(file):
+		inv.temporary.Add(file)
+	case folder.PlaceholderOf(file) != "":
+		inv.Report.Refuse(file, errors.New("skipped, because it is a cloud placeholder; download the file first"))
+	default:
+		return true
+	}
+	return false
+}
+
+// MayPublish is the part of Admit that keeps secrets out.
+func (inv *Inventory) MayPublish(file string) bool {
 	err := inv.CheckPlace(file)
 	switch {
 	case err != nil:
 		inv.Report.Refuse(file, err)
-	case folder.IsTemporary(file):
-		inv.temporary.Add(file)
 	case inv.exclusion.Matches != nil && inv.exclusion.Matches(file):
 		inv.excluded.Add(file)
-	case folder.PlaceholderOf(file) != "":
-		inv.Report.Refuse(file, errors.New("skipped, because it is a cloud placeholder; download the file first"))
 	default:
 		return true
 	}
@@ -114,17 +127,25 @@ func (inv *Inventory) enterPage(file, bare, markdownFile string) {
 		return
 	}
 	s := Item{Name: inv.Place(string(name)), File: file}
-	inv.note(s, false)
 	inv.noteIfRenamed(s, bare)
-	inv.Pages = append(inv.Pages, s)
+	inv.EnterAs(s, false)
 }
 
 // EnterAttachment lists a file that was admitted as an attachment, whatever its type. The name lacks the prefix.
 func (inv *Inventory) EnterAttachment(file, name string) {
 	s := Item{Name: inv.Place(name), File: file}
-	inv.note(s, true)
 	inv.noteIfRenamed(s, file)
-	inv.Files = append(inv.Files, s)
+	inv.EnterAs(s, true)
+}
+
+// EnterAs lists a file that may be published as a page or an attachment, under exactly the name of the item.
+func (inv *Inventory) EnterAs(s Item, isAttachment bool) {
+	inv.note(s, isAttachment)
+	if isAttachment {
+		inv.Files = append(inv.Files, s)
+	} else {
+		inv.Pages = append(inv.Pages, s)
+	}
 }
 
 // noteIfRenamed records an item whose name is not the one that its path suggests.

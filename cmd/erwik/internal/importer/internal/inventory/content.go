@@ -19,6 +19,7 @@ import (
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/gitsource"
+	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -62,7 +63,11 @@ func (inv *Inventory) ReadMarkdown(ctx context.Context, p Item, find Finder) (st
 		return "", err
 	}
 	if mdx.IsFile(p.File) || mdx.UsesComponents(text) {
+		prose := mdx.Prose(string(markdown.WithoutProperties([]byte(text))))
 		text = inv.fromMDX(p, text)
+		if err := inv.MeasureRewrite(ctx, p.File, prose, text); err != nil {
+			return "", err
+		}
 	}
 	return inv.MapLinks(ctx, p, text, find)
 }

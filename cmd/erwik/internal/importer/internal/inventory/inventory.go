@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/loss"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/wiki/markdown"
@@ -44,6 +45,7 @@ type Inventory struct {
 	checkFile func(file string, content io.Reader) error
 	exclusion Exclusion
 	renderer  *markdown.Renderer
+	meter     *loss.Meter
 
 	tree    *filetree.Tree // nil unless the source is a folder, an archive or a single file
 	openRaw Opener
@@ -74,7 +76,7 @@ type Item struct {
 // New returns an empty inventory. Before files are added, UseTree, UseRoot or UseOpener must say how to read them.
 func New(cfg Config) *Inventory {
 	inv := &Inventory{
-		Path: cfg.Path, Report: report.New(), secrets: cfg.Secrets, checkFile: cfg.CheckFile, renderer: markdown.New(),
+		Path: cfg.Path, Report: report.New(), secrets: cfg.Secrets, checkFile: cfg.CheckFile, renderer: markdown.New(), meter: loss.NewMeter(),
 		targets: map[string]bool{}, byFile: map[string]string{}, linkNames: map[string]string{},
 		moved: map[string]bool{}, endings: map[string]bool{}, optional: newOptionalFiles(), embedded: map[string][]byte{},
 		temporary: report.Group{Reason: "temporary file"}, links: report.Group{Reason: "link or special file"},

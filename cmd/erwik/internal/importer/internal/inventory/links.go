@@ -111,3 +111,12 @@ func (inv *Inventory) relocate(r markdown.Reference, written string) string {
 	}
 	return written
 }
+
+// LinksIn returns the links of a Markdown text, in their order.
+func (inv *Inventory) LinksIn(ctx context.Context, text string) ([]markdown.Reference, error) {
+	outline, err := inv.renderer.Outline(ctx, []byte(text))
+	if err != nil {
+		return nil, err
+	}
+	return outline.Links, nil
+}

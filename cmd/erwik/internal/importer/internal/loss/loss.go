@@ -24,12 +24,20 @@ func NewMeter() *Meter { return &Meter{renderer: markdown.New()} }
 // Missing returns the words of the plain text visible that a page with this Markdown lacks, in their order. A word
 // that the source has twice and the page once is missing once. It fails only with the error of ctx.
 func (m *Meter) Missing(ctx context.Context, visible, text string) ([]string, error) {
-	rendered, err := m.renderer.Render(ctx, []byte(text), picturesOnly{})
+	shown, err := m.Shown(ctx, text)
 	if err != nil {
 		return nil, err
 	}
-	shown := textOf(rendered.Whole()) + " " + strings.Join(rendered.Tags, " ")
 	return subtract(split(visible), split(shown)), nil
+}
+
+// Shown returns the plain text that a page with this Markdown shows. It fails only with the error of ctx.
+func (m *Meter) Shown(ctx context.Context, text string) (string, error) {
+	rendered, err := m.renderer.Render(ctx, []byte(text), blankWiki{})
+	if err != nil {
+		return "", err
+	}
+	return textOf(rendered.Whole()) + " " + strings.Join(rendered.Tags, " "), nil
 }
 
 // subtract matches each word of a page with one of the source, and returns those that are left. Words with the same
@@ -70,20 +78,20 @@ func pairAt(words []word, i int) [2]string {
 	return [2]string{words[i].key, words[i+1].key}
 }
 
-// picturesOnly implements [markdown.Links] for a wiki that has every picture, and no page that could be embedded.
-type picturesOnly struct{}
+// blankWiki implements [markdown.Links] for a wiki that has every picture and every page, all of them empty.
+type blankWiki struct{}
 
-func (picturesOnly) Resolve(target string, _ bool) (string, bool) { return target, true }
+func (blankWiki) Resolve(target string, _ bool) (string, bool) { return target, true }
 
-func (picturesOnly) Exists(name string) bool { return strings.HasPrefix(name, page.FilesFolder) }
+func (blankWiki) Exists(name string) bool { return !strings.Contains(name, "#") }
 
-func (picturesOnly) File(target string, _ bool) (name string, image, ok bool) {
+func (blankWiki) File(target string, _ bool) (name string, image, ok bool) {
 	image = page.FileName(target).IsImage()
 	return page.FilesFolder + path.Base(target), image, image
 }
 
-func (picturesOnly) Page() string { return "" }
+func (blankWiki) Page() string { return "" }
 
-func (picturesOnly) Read(context.Context, string) (markdown.Source, error) {
-	return markdown.Source{}, nil
+func (blankWiki) Read(context.Context, string) (markdown.Source, error) {
+	return markdown.Source{Links: blankWiki{}}, nil
 }

@@ -73,6 +73,8 @@ func textOf(page []byte) string {
 		switch {
 		case t.Type == html.TextToken:
 			text.WriteString(t.Data)
+		case t.DataAtom == atom.Input:
+			text.WriteString(boxOf(t))
 		case t.DataAtom == apart || !slices.Contains(withinWord, t.DataAtom):
 			text.WriteByte(' ')
 		}
@@ -81,4 +83,12 @@ func textOf(page []byte) string {
 		}
 	}
 	return text.String() + descriptions.String()
+}
+
+// boxOf returns the sign for which the check box of a task stands.
+func boxOf(input html.Token) string {
+	if slices.ContainsFunc(input.Attr, func(a html.Attribute) bool { return a.Key == "checked" }) {
+		return "☒"
+	}
+	return "☐"
 }

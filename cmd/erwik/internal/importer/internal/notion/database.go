@@ -1,6 +1,7 @@
 package notion
 
 import (
+	"context"
 	"encoding/csv"
 	"errors"
 	"fmt"
@@ -94,7 +95,7 @@ func separatorOf(header string) rune {
 
 // convertDatabase returns the page of a database. The titles of its rows lead to their pages, as long as the
 // page has room for that.
-func (n *Export) convertDatabase(file string) (string, error) {
+func (n *Export) convertDatabase(ctx context.Context, file string) (string, error) {
 	rows, err := n.readRows(file)
 	if err != nil {
 		return "", err
@@ -107,7 +108,8 @@ func (n *Export) convertDatabase(file string) (string, error) {
 	if len(text) > page.MaxText {
 		return "", report.NewRefusal(file, fmt.Errorf("its table has more than %d bytes; split it", page.MaxText))
 	}
-	return text, nil
+	cells := strings.Join(slices.Concat(rows...), "\n")
+	return text, n.inv.Measure(ctx, file, unshown.ReplaceAllString(cells, " "), text)
 }
 
 // tableOf writes rows as a table. pages are those of the rows, by the letters of their titles.

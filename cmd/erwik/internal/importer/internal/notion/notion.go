@@ -35,6 +35,7 @@ type exportPage struct {
 	file, id string
 	title    string   // as the last part of a name
 	columns  []string // of a database
+	subpages []string // their files, in the order of the links to them
 }
 
 // Export has the pages of Notion in a source.

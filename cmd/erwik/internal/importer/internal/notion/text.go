@@ -18,21 +18,24 @@ var (
 		`[^\s\[\]:]*?([0-9a-f]{32})(?:(?:_all)?\.(?:md|csv|html))?(?:[?#][^\s()]*)?\)`)
 	// notionRelation matches how a property names another page: "Title (address)".
 	notionRelation = regexp.MustCompile(`([^,\s][^\n]*?) \((\S*?([0-9a-f]{32})(?:\.md|\.csv|\.html|\?pvs=\d+)?)\)(, |$)`)
-	calloutIcon    = regexp.MustCompile(`^(?:<img src="[^"]*"[^>]*>|([\p{So}\p{Sk}ℹ‼⁉\x{FE0F}\x{200D}]+))[ \t]*`)
-	bareAddress    = regexp.MustCompile(`^https?://[^\s<>|]+$`)
+	// unshown matches what Notion does not show: the tags of callouts, and the addresses of relations.
+	unshown     = regexp.MustCompile(`<aside>\s*(<img[^>]*>)?|</aside>| \(\S*[0-9a-f]{32}\S*\)`)
+	calloutIcon = regexp.MustCompile(`^(?:<img src="[^"]*"[^>]*>|([\p{So}\p{Sk}ℹ‼⁉\x{FE0F}\x{200D}]+))[ \t]*`)
+	bareAddress = regexp.MustCompile(`^https?://[^\s<>|]+$`)
 )
 
 // ReadPage returns a Markdown page or a database of the export as the wiki gets it.
 func (n *Export) ReadPage(ctx context.Context, p inventory.Item) (api.ImportItem, error) {
 	if isCSV(p.File) {
-		text, err := n.convertDatabase(p.File)
+		text, err := n.convertDatabase(ctx, p.File)
 		return api.ImportItem{Path: p.Name, Text: text}, err
 	}
 	text, err := n.inv.ReadMarkdown(ctx, p, n.Find)
 	if err != nil {
 		return api.ImportItem{}, err
 	}
-	return api.ImportItem{Path: p.Name, Text: n.convertMarkdown(p, text)}, nil
+	converted := n.convertMarkdown(p, text)
+	return api.ImportItem{Path: p.Name, Text: converted}, n.inv.MeasureRewrite(ctx, p.File, unshown.ReplaceAllString(text, " "), converted)
 }
 
 // convertMarkdown rewrites the links to pages, the callouts and the properties in a Markdown page of Notion.

@@ -21,6 +21,8 @@ var (
 	addressTitle = regexp.MustCompile(`/display/([^/]+)/(.+)$`)
 	// attached matches the attachments of a Confluence page, whatever their type.
 	attached = regexp.MustCompile(`(?:^|/)attachments/\d+/\d+\.\w+$`)
+	// homeIcon matches the picture that follows the home page in the index of a space.
+	homeIcon = regexp.MustCompile(`/home_page_\d+\.\w+$`)
 	// spaceTitle matches the title of an export's index: the key and the name of the space.
 	spaceTitle = regexp.MustCompile(`^(\S+) \(.*\)$`)
 )
@@ -57,12 +59,38 @@ func (w *Site) index(file string, d *fromhtml.Document) {
 	}
 	if key := spaceTitle.FindStringSubmatch(d.Title); key != nil && path.Base(file) == "index.html" {
 		w.spaces[strings.ToUpper(key[1])] = path.Dir(file)
+		for _, address := range d.Links {
+			w.sequence = append(w.sequence, fileOfAddress(file, address))
+		}
+		if at := slices.IndexFunc(d.Links, homeIcon.MatchString); at > 0 {
+			w.homes = append(w.homes, fileOfAddress(file, d.Links[at-1]))
+		}
 	}
 	title := path.Dir(file) + "/" + d.Title
 	if _, ambiguous := w.byTitle[title]; ambiguous {
 		file = ""
 	}
 	w.byTitle[title] = file
+}
+
+// Sequence returns the files of Confluence's pages in the order of their page tree.
+func (w *Site) Sequence() []string {
+	if !w.exported || w.flatten {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(w.sequence), func(file string) bool { return !IsHTML(file) })
+}
+
+// StartFile returns the file with which readers begin: the home page of a single space, or the index of a site. It
+// may be empty, or none of the source.
+func (w *Site) StartFile() string {
+	switch {
+	case len(w.homes) == 1:
+		return w.homes[0]
+	case len(w.files) > 1 && len(w.files) == len(w.inv.Pages):
+		return "index.html"
+	}
+	return ""
 }
 
 // nest returns the names that a page can have below its ancestors. flat has those of all pages without ancestors.

@@ -5,6 +5,7 @@
 package website
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"net/url"
@@ -40,6 +41,8 @@ type Site struct {
 	byID      map[string]string            // files
 	byTitle   map[string]string            // files, by directory and title
 	spaces    map[string]string            // directories, by the key of their Confluence space
+	sequence  []string                     // files, as the indexes of the spaces list them
+	homes     []string                     // the files of their home pages
 }
 
 // New returns a site without pages. files are all files of the source.
@@ -257,7 +260,7 @@ func (w *Site) readHTML(name string) (*fromhtml.Document, error) {
 }
 
 // Convert returns the Markdown of a page. Its links lead to the names in the wiki.
-func (w *Site) Convert(p inventory.Item, find inventory.Finder) (item api.ImportItem, err error) {
+func (w *Site) Convert(ctx context.Context, p inventory.Item, find inventory.Finder) (item api.ImportItem, err error) {
 	d, err := w.readHTML(p.File)
 	if err != nil {
 		return item, err
@@ -295,5 +298,5 @@ func (w *Site) Convert(p inventory.Item, find inventory.Finder) (item api.Import
 	if d.Modified.Unix() > 0 {
 		item.Time = d.Modified.Add(12 * time.Hour) // the same day in most time zones
 	}
-	return item, nil
+	return item, w.inv.Measure(ctx, p.File, d.Visible, text)
 }

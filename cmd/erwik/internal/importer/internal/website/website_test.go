@@ -28,7 +28,7 @@ func TestPagesAreNamedByTheirTitles(t *testing.T) {
 	}
 	inv.Rename(site.Names(func(string) bool { return false }))
 	read := func(_ context.Context, p inventory.Item) (api.ImportItem, error) {
-		return site.Convert(p, func(string) string { return "" })
+		return site.Convert(t.Context(), p, func(string) string { return "" })
 	}
 	inventorytest.Want(t, inv, read, map[string]string{"Plan": "[[Budget|file]]", "Budget": "[[Plan|server]]", "c_3": "one", "d_4": "two"})
 }

@@ -1,0 +1,147 @@
+// Package exported reads the files that the manifest of an export lists. They keep their names and kinds, and nothing
+// in them is converted.
+//
+// A manifest only replaces guesses. Its files pass the same checks for secrets as any others, and the node checks
+// the rights.
+package exported
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
+	"github.com/erwik/erwik/cmd/erwik/internal/manifest"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/words"
+)
+
+// Export has the listed files of a source. It is empty if the source has no manifest.
+type Export struct {
+	inv      *inventory.Inventory
+	manifest manifest.Manifest
+	entries  map[string]manifest.Entry // by path in NFC, since macOS may decompose names
+	gone     report.Group
+}
+
+// Read reads the manifest at the top of the inventory's tree, if its files have one.
+func Read(inv *inventory.Inventory, files []string) (*Export, error) {
+	x := &Export{inv: inv, entries: map[string]manifest.Entry{}, gone: report.Group{Reason: "deleted or renamed in the exported wiki"}}
+	for _, file := range files {
+		if file != manifest.File && path.Base(file) == manifest.File {
+			inv.Report.Warn(fmt.Sprintf("%q is an export; it keeps its names, authors and order only if you import it by itself", path.Dir(file)))
+		}
+	}
+	if !slices.Contains(files, manifest.File) {
+		return x, nil
+	}
+	var err error
+	x.manifest, err = manifest.Read(inv.FS())
+	if err != nil {
+		return nil, fmt.Errorf("%w\n  Export again, or remove that file to import the folder like any other", err)
+	}
+	for _, e := range x.manifest.Entries {
+		x.entries[norm.NFC.String(e.Path)] = e
+	}
+	x.warnOfMissing(files)
+	return x, nil
+}
+
+func (x *Export) warnOfMissing(files []string) {
+	found := map[string]bool{}
+	for _, file := range files {
+		found[norm.NFC.String(file)] = true
+	}
+	var missing []string
+	for _, e := range x.manifest.Entries {
+		if !e.Gone && !found[norm.NFC.String(e.Path)] {
+			missing = append(missing, strconv.Quote(e.Path))
+		}
+	}
+	if len(missing) > 0 {
+		x.inv.Report.Warn(fmt.Sprintf("the source lacks %s of its export: %s", words.Count(len(missing), "file"), words.List(missing)))
+	}
+}
+
+func (x *Export) entry(file string) (e manifest.Entry, listed bool) {
+	e, listed = x.entries[norm.NFC.String(file)]
+	return e, listed
+}
+
+// Has reports whether a file is the manifest, or listed by it.
+func (x *Export) Has(file string) bool {
+	_, listed := x.entry(file)
+	return listed || file == manifest.File
+}
+
+// Enter enters those of some files that the manifest lists.
+func (x *Export) Enter(files []string) {
+	for _, file := range files {
+		e, listed := x.entry(file)
+		switch {
+		case !listed || !x.inv.MayPublish(file):
+		case e.Gone && x.isUnchanged(file, e):
+			x.gone.Add(file)
+		default:
+			x.inv.EnterAs(inventory.Item{Name: x.inv.Prefix + e.Name, File: file}, e.Kind == manifest.Attachment)
+		}
+	}
+}
+
+func (x *Export) isUnchanged(file string, e manifest.Entry) bool {
+	if e.Kind == manifest.Page {
+		text, err := x.inv.ReadText(file)
+		return err == nil && sumOf(text) == e.SHA256
+	}
+	sum, err := x.inv.HashFile(file)
+	return err == nil && sum == e.SHA256
+}
+
+// sumOf is for a text that was read, so line ends that git has converted are no change.
+func sumOf(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text))) }
+
+// ReadPage is the [inventory.PageReader] for listed pages.
+func (x *Export) ReadPage(ctx context.Context, p inventory.Item) (api.ImportItem, error) {
+	text, err := x.inv.ReadText(p.File)
+	if err != nil {
+		return api.ImportItem{}, err
+	}
+	item := api.ImportItem{Path: p.Name, Text: text}
+	x.Credit(&item, p.File, sumOf(text))
+	if x.inv.Prefix != "" {
+		item.Text, err = x.inv.MapLinks(ctx, p, text, nil)
+	}
+	return item, err
+}
+
+// Credit gives an item the author and the time of its file, unless somebody has changed that since the export.
+func (x *Export) Credit(item *api.ImportItem, file, sum string) {
+	if e, listed := x.entry(file); listed && e.SHA256 == sum {
+		item.Author, item.Time = e.Author, e.Time
+	}
+}
+
+// IsEmpty reports whether no file is listed.
+func (x *Export) IsEmpty() bool { return len(x.entries) == 0 }
+
+// WasClosed reports whether access rules restricted the reading of the exported wiki.
+func (x *Export) WasClosed() bool { return x.manifest.Closed }
+
+// Gone counts the stale files that are left out.
+func (x *Export) Gone() report.Group { return x.gone }
+
+// Order returns the order of the exported folders, under their names in the wiki.
+func (x *Export) Order() []api.FolderOrder {
+	return api.Map(x.manifest.Order, func(o api.FolderOrder) api.FolderOrder {
+		// path.Join would let ".." lead out of the prefix.
+		o.Folder = strings.TrimSuffix(x.inv.Prefix+o.Folder, "/")
+		return o
+	})
+}
