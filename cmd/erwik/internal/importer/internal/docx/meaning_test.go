@@ -117,3 +117,11 @@ func randomDocument(random *rand.Rand) (d word.Document, shown []string) {
 	}
 	return d, shown
 }
+
+func TestBinomialIsNoFraction(t *testing.T) {
+	const stacked = `<m:f><m:fPr><m:type m:val="noBar"/></m:fPr><m:num><m:r><m:t>n</m:t></m:r></m:num><m:den><m:r><m:t>k</m:t></m:r></m:den></m:f>`
+	got, err := convert(t, document("<p><m:oMath>"+stacked+"</m:oMath></p>").Pack(t), nil)
+	if err != nil || !strings.HasPrefix(got.Markdown, `$\begin{matrix} n \\ k`) {
+		t.Errorf("got %q, %v", got.Markdown, err)
+	}
+}

@@ -52,11 +52,19 @@ func newNumbering(part *etree.Element, s styles) numbering {
 	return all
 }
 
+// plainLevels leaves pandoc nothing to interpret in the definitions of lists, such as a box for a bullet.
+func plainLevels(part *etree.Element) {
+	for _, level := range descendants(part, "w:lvl") {
+		remove(level, "w:pPr")
+		set(level, "w:lvlText", "-")
+	}
+}
+
 func newList(abstract *etree.Element) *list {
 	l := &list{counters: &counters{}}
 	for _, level := range children(abstract, "w:lvl") {
 		if depth, valid := depthOf(level); valid {
-			l.levels[depth], l.starts[depth] = level, number(level, "w:start")
+			l.levels[depth], l.starts[depth] = level.Copy(), number(level, "w:start")
 		}
 	}
 	return l
@@ -66,7 +74,7 @@ func (l list) withOverrides(num *etree.Element) *list {
 	for _, override := range children(num, "w:lvlOverride") {
 		depth, valid := depthOf(override)
 		if level := child(override, "w:lvl"); valid && level != nil {
-			l.levels[depth] = level
+			l.levels[depth] = level.Copy()
 		}
 		if start := child(override, "w:lvl", "w:start"); valid && start != nil {
 			l.starts[depth] = number(start)
@@ -170,8 +178,9 @@ func (r *reducer) numberParagraphs(story *etree.Element) {
 		if !exact {
 			r.Dropped[unknownFormats]++
 		}
-		isItem := !r.styles.isHeading(styleOf(paragraph)) && (label != "" || l.hasBullets(depth))
+		isItem := r.styles.heading(styleOf(paragraph)) == "" && (label != "" || l.hasBullets(depth))
 		if isItem {
+			remove(properties(paragraph), "w:ind") // pandoc 2 would quote it
 			place := properties(paragraph).CreateElement("w:numPr")
 			set(place, "w:ilvl", strconv.Itoa(depth))
 			set(place, "w:numId", id)

@@ -11,7 +11,7 @@ import (
 // unwrap is the rule that replaces an element by its content. Tracked deletions are struck out.
 func unwrap(e *etree.Element) []*etree.Element {
 	switch e.FullTag() {
-	case "w:customXmlPr", "w:smartTagPr", "w:pPrChange", "w:rPrChange", "w:proofErr", "w:lastRenderedPageBreak":
+	case "w:customXmlPr", "w:smartTagPr", "w:pPrChange", "w:rPrChange", "w:proofErr", "w:lastRenderedPageBreak", "w:pBdr":
 		return nil
 	case "w:customXml", "w:smartTag", "w:dir", "w:bdo", "w:ins", "w:moveTo":
 		return takeChildren(e)
@@ -23,6 +23,10 @@ func unwrap(e *etree.Element) []*etree.Element {
 		e.Tag = "t"
 	case "w:delInstrText":
 		e.Tag = "instrText"
+	case "m:f":
+		if attribute(child(e, "m:fPr", "m:type"), "m:val") == "noBar" {
+			return keep(stack(e))
+		}
 	case "w:fldSimple":
 		return complexField(e)
 	}
@@ -33,6 +37,18 @@ func unwrap(e *etree.Element) []*etree.Element {
 		return takeChildren(child(e, "Choice"))
 	}
 	return keep(e)
+}
+
+// stack returns a matrix for a fraction without a bar, as in a binomial coefficient. pandoc 2 would draw the bar.
+func stack(fraction *etree.Element) *etree.Element {
+	matrix := etree.NewElement("m:m")
+	for _, tag := range []string{"m:num", "m:den"} {
+		cell := matrix.CreateElement("m:mr").CreateElement("m:e")
+		for _, part := range takeChildren(child(fraction, tag)) {
+			cell.AddChild(part)
+		}
+	}
+	return matrix
 }
 
 func strikeOut(deletion *etree.Element) []*etree.Element {
@@ -75,6 +91,7 @@ func liftTextBoxes(paragraph *etree.Element) []*etree.Element {
 	if is(paragraph, "w:p") {
 		for _, box := range descendants(paragraph, "w:txbxContent") {
 			blocks = append(blocks, takeChildren(box)...)
+			box.Tag = "lifted" // pandoc 3 would take the empty box for the whole paragraph
 		}
 	}
 	return blocks
@@ -95,12 +112,18 @@ func anchorComments(story *etree.Element) {
 	}
 }
 
-// flattenTable is the rule for notes, which become one line.
-func flattenTable(e *etree.Element) []*etree.Element {
-	if is(e, "w:tbl") || is(e, "w:tr") || is(e, "w:tc") {
-		return slices.DeleteFunc(takeChildren(e), func(inner *etree.Element) bool { return !is(inner, "w:p") })
+// joinParagraphs makes one paragraph of a note, also of its tables.
+func joinParagraphs(note *etree.Element) {
+	paragraphs := descendants(note, "w:p")
+	takeChildren(note)
+	joined := note.CreateElement("w:p")
+	for _, paragraph := range paragraphs {
+		remove(paragraph, "w:pPr")
+		for _, part := range takeChildren(paragraph) {
+			joined.AddChild(part)
+		}
+		joined.AddChild(runLike(nil, text(" ")))
 	}
-	return keep(e)
 }
 
 // maxColumns is the most that a table of Word has.

@@ -17,7 +17,7 @@ const maxAncestors = 20
 type styles map[string]*etree.Element
 
 var (
-	headingStyle = regexp.MustCompile(`(?i)^(heading \d|title)$`)
+	headingStyle = regexp.MustCompile(`^heading \d\b`)
 	// movedStyle matches the styles whose paragraphs pandoc takes out of the text.
 	movedStyle = regexp.MustCompile(`(?i)^(subtitle|author|date|abstract( title)?|((table|image) )?caption)$`)
 )
@@ -27,13 +27,17 @@ func takeStyles(part *etree.Element) styles {
 	all := styles{}
 	for _, style := range children(part, "w:style") {
 		all[attribute(style, "w:styleId")] = style.Copy()
+	}
+	for _, style := range children(part, "w:style") {
 		remove(child(style, "w:pPr"), "w:numPr")
-		switch name := value(style, "w:name"); {
-		case strings.EqualFold(name, "title"):
-			set(style, "w:name", "heading 1")
+		switch name, heading := value(style, "w:name"), all.heading(attribute(style, "w:styleId")); {
+		case heading != "":
+			set(style, "w:name", heading)
 		case movedStyle.MatchString(name):
 			set(style, "w:name", "plain "+name)
 			remove(style, "w:basedOn") // a subtitle would be a heading
+		case strings.EqualFold(name, "Intense Quote"):
+			set(style, "w:name", "Quote")
 		}
 	}
 	return all
@@ -61,13 +65,19 @@ func (s styles) inherited(id string, path ...string) *etree.Element {
 	return nil
 }
 
-func (s styles) isHeading(id string) bool {
+// heading returns the name of the built-in heading that a style counts as, or "".
+func (s styles) heading(id string) string {
 	for style := range s.lineage(id) {
-		if headingStyle.MatchString(value(style, "w:name")) {
-			return true
+		switch name := strings.ToLower(value(style, "w:name")); {
+		case name == "title":
+			return "heading 1"
+		case headingStyle.MatchString(name):
+			return headingStyle.FindString(name)
+		case movedStyle.MatchString(name):
+			return ""
 		}
 	}
-	return false
+	return ""
 }
 
 // has reports whether a run has a property, by itself, by its style, or by that of its paragraph.

@@ -115,6 +115,7 @@ func (r *reducer) readDefinitions() error {
 	r.styles = takeStyles(styles)
 	lists, err := r.read("word/numbering.xml")
 	r.numbering = newNumbering(lists, r.styles)
+	plainLevels(lists)
 	return err
 }
 
@@ -157,7 +158,7 @@ func (r *reducer) reduceText() error {
 				return nil
 			}
 			r.reduce(note)
-			rewrite(note, flattenTable)
+			joinParagraphs(note)
 			r.countObjects(note)
 			return keep(note)
 		})
