@@ -21,6 +21,16 @@ func isConfluenceFolder(n *html.Node) bool {
 		attribute(firstElement(n.Parent), "id") == "main-header"
 }
 
+// joinContents moves the further parts of a page's text into the first.
+func joinContents(first *html.Node) {
+	for _, n := range slices.Collect(first.Parent.ChildNodes()) {
+		if n != first && hasClass(n, "wiki-content") {
+			n.Parent.RemoveChild(n)
+			first.AppendChild(n)
+		}
+	}
+}
+
 // readMetadata reads the place and the authors of a Confluence page.
 func (d *Document) readMetadata(root *html.Node) {
 	if crumbs := find(root, func(n *html.Node) bool { return attribute(n, "id") == "breadcrumbs" }); crumbs != nil {

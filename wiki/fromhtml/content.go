@@ -35,6 +35,8 @@ type Document struct {
 	HeadingAt func(address string) string
 	// Visible is the text that a browser shows of a file, without menus and formulas.
 	Visible string
+	// Around are the texts that were taken for menus, headers and footers, without links, title and byline.
+	Around []string
 	// Dropped counts what the Markdown lacks, by description. [Document.Markdown] completes it.
 	Dropped map[string]int
 
@@ -82,6 +84,7 @@ func Read(source []byte) (*Document, error) {
 	var visible strings.Builder
 	writeVisible(&visible, main)
 	d.Visible = visible.String()
+	d.readAround(root, main, attached, false)
 	d.remove(main, true)
 	if attached != nil {
 		d.addAttachments(main, attached)
@@ -118,6 +121,7 @@ func decode(source []byte) ([]byte, error) {
 // mainPart returns the element that has the text of a page, or all of it.
 func mainPart(root *html.Node) *html.Node {
 	if wiki := find(root, func(n *html.Node) bool { return hasClass(n, "wiki-content") }); wiki != nil {
+		joinContents(wiki)
 		return wiki
 	}
 	if index := find(root, func(n *html.Node) bool { return attribute(n, "id") == "main-content" }); index != nil {

@@ -166,6 +166,14 @@ func TestLinksArriveAtTheirSections(t *testing.T) {
 	}
 }
 
+func TestPartsOfConfluence(t *testing.T) {
+	const tip = `<div class="confluence-information-macro confluence-information-macro-tip">b</div>`
+	_, page := render(t, markdown.New(), `<div class="wiki-content"><table><tr><td>a<td>`+tip+`</table></div><div class="wiki-content">c</div>`)
+	if got := reading(t, page); got != "a (tip) b c" {
+		t.Errorf("it reads %q", got)
+	}
+}
+
 func TestVisible(t *testing.T) {
 	d, err := fromhtml.Read([]byte(`<title>t</title><nav>menu</nav><p>un<b>real</b><p>a<br>b<button>Send</button><span data-tex="x"></span>c`))
 	if err != nil {

@@ -168,6 +168,10 @@ func (l *line) join(n *html.Node) {
 		case child.DataAtom == atom.Br, child.DataAtom == atom.Hr:
 			n.RemoveChild(child)
 			l.pending = l.begun
+		case strings.HasPrefix(attribute(child, asWritten), "[!"): // a line cannot hold a callout
+			kind, _, _ := strings.Cut(child.Attr[0].Val[len("[!"):], "]")
+			child.Attr[0].Val = "(" + kind + ")"
+			l.word(child)
 		case child.DataAtom == atom.Pre:
 			l.pending = l.begun
 			l.code(child)

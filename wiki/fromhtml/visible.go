@@ -30,3 +30,22 @@ func writeVisible(b *strings.Builder, n *html.Node) {
 
 // standApart are further elements that are never a part of a word.
 var standApart = []atom.Atom{atom.Img, atom.Input, atom.Option, atom.Rt, atom.Legend}
+
+// readAround collects the texts below n that writeVisible leaves out of main. kept says that n is a part of the text.
+// The list of attachments may be nil.
+func (d *Document) readAround(n, main, attached *html.Node, kept bool) {
+	kept = n == main || kept && !isFurniture(n)
+	switch {
+	case n.Type == html.TextNode:
+		words := strings.Join(strings.Fields(n.Data), " ")
+		if !kept && words != "" && (d.Title == "" || !strings.HasSuffix(words, d.Title)) {
+			d.Around = append(d.Around, words)
+		}
+	case n == attached, n.DataAtom == atom.A, n.DataAtom == atom.Nav, slices.Contains(invisible, n.DataAtom):
+	case hasClass(n, "toc-macro"), hasClass(n, "page-metadata") && textOf(n) == d.Byline:
+	default:
+		for child := range n.ChildNodes() {
+			d.readAround(child, main, attached, kept)
+		}
+	}
+}

@@ -86,12 +86,13 @@ func TestOrderOfNotion(t *testing.T) {
 func TestConversionsAreMeasured(t *testing.T) {
 	id := strings.Repeat("a", 32)
 	_, inv := read(t, map[string]string{
-		"form.html":                "<nav>Menu</nav><p>Press <button>Send now</button>",
+		"form.html":                "<nav>Menu</nav><p>Press <button>Send now</button><footer>Imprint</footer>",
+		"news.html":                "<p>Cancelled</p><main>Party</main><footer>Imprint</footer>",
 		"whole.mdx":                "import A from './a'\n\n<A b={{c: '>'}}>\n    See [this](https://example.org).\n</A>\n",
 		"Plan " + id + ".md":       "# Plan\n\n<aside>\n💡 Mind the gap\n\n</aside>\n",
 		"List b" + id[1:] + ".csv": "Name,Of\na|b %%c%%,Plan (Plan%20" + id + ".md)\n",
 	})
-	if got := fmt.Sprint(inv.Report.Losses()); got != "[{form.html 2 [Send now]}]" {
+	if got := fmt.Sprint(inv.Report.Losses()); got != "[{form.html 2 [Send now]} {news.html 1 [Cancelled]}]" {
 		t.Errorf("the losses are %s", got)
 	}
 }

@@ -34,6 +34,7 @@ type Site struct {
 	exported bool         // files are named by the ids of their pages
 	flatten  bool         // Confluence's pages get no tree
 
+	around    map[string]int    // how many files have a text beside their content
 	titles    map[string]string // by file
 	ancestors map[string][]fromhtml.Ancestor
 	flat      map[string]string            // by file: the name that a nested page has without its ancestors
@@ -50,7 +51,7 @@ func New(inv *inventory.Inventory, names *naming.Table, files []string) *Site {
 	return &Site{
 		inv: inv, names: names, exported: slices.ContainsFunc(files, fileID.MatchString),
 		layout: report.Group{Reason: "layout of web pages"}, flat: map[string]string{}, anchors: map[string]map[string]string{},
-		titles: map[string]string{}, ancestors: map[string][]fromhtml.Ancestor{},
+		around: map[string]int{}, titles: map[string]string{}, ancestors: map[string][]fromhtml.Ancestor{},
 		byID: map[string]string{}, byTitle: map[string]string{}, spaces: map[string]string{},
 	}
 }
@@ -121,6 +122,7 @@ func (w *Site) AddPages() error {
 			return err
 		}
 		w.index(file, d)
+		w.countAround(d)
 		w.titles[file], w.ancestors[file] = d.Title, d.Ancestors
 		for _, address := range d.Links {
 			used[fileOfAddress(file, address)] = true
@@ -298,5 +300,5 @@ func (w *Site) Convert(ctx context.Context, p inventory.Item, find inventory.Fin
 	if d.Modified.Unix() > 0 {
 		item.Time = d.Modified.Add(12 * time.Hour) // the same day in most time zones
 	}
-	return item, w.inv.Measure(ctx, p.File, d.Visible, text)
+	return item, w.inv.Measure(ctx, p.File, w.visibleText(d), text)
 }
