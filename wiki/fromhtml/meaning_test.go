@@ -168,7 +168,7 @@ func TestLinksArriveAtTheirSections(t *testing.T) {
 
 func TestPartsOfConfluence(t *testing.T) {
 	const tip = `<div class="confluence-information-macro confluence-information-macro-tip">b</div>`
-	_, page := render(t, markdown.New(), `<div class="wiki-content"><table><tr><td>a<td>`+tip+`</table></div><div class="wiki-content">c</div>`)
+	_, page := render(t, markdown.New(), `<div class="wiki-content"><table><tr><td>a<td>`+tip+`</table></div><div class="wiki-content"><iframe src="" />c</div>`)
 	if got := reading(t, page); got != "a (tip) b c" {
 		t.Errorf("it reads %q", got)
 	}

@@ -76,13 +76,26 @@ func parse(source []byte) (*html.Node, error) {
 			}
 		case html.StartTagToken, html.SelfClosingTagToken:
 			b.endText()
-			b.startTag(z.Token())
+			t := z.Token()
+			b.startTag(t)
+			if kind == html.SelfClosingTagToken && slices.Contains(swallowing, t.DataAtom) {
+				z.NextIsNotRawText()
+				b.endTag(t.DataAtom)
+			}
 		case html.EndTagToken:
 			b.endText()
-			b.hidden, b.script = false, nil
-			b.end(z.Token().DataAtom)
+			b.endTag(z.Token().DataAtom)
 		}
 	}
+}
+
+// swallowing are the elements that would hide the rest of a page if they were not closed. Exports in the style of
+// XHTML close them with "/>", which HTML ignores.
+var swallowing = []atom.Atom{atom.Iframe, atom.Script, atom.Style, atom.Textarea, atom.Title}
+
+func (b *builder) endTag(tag atom.Atom) {
+	b.hidden, b.script = false, nil
+	b.end(tag)
 }
 
 func (b *builder) startTag(t html.Token) {
