@@ -20,9 +20,19 @@ type anchorReader struct {
 	pending  []string        // ids since the last words
 }
 
-func (d *Document) readAnchors(content *html.Node) {
+// permalinks returns the addresses that a page offers to others, as Sphinx does for each function.
+func permalinks(content *html.Node) (addresses []string) {
+	for n := range content.Descendants() {
+		if hasClass(n, "headerlink") {
+			addresses = append(addresses, attribute(n, "href"))
+		}
+	}
+	return addresses
+}
+
+func (d *Document) readAnchors(content *html.Node, permalinks []string) {
 	r := anchorReader{Document: d, linked: map[string]bool{}, headings: map[string]int{}}
-	for _, address := range d.Links {
+	for _, address := range slices.Concat(d.Links, permalinks) {
 		r.linked[localID(address)] = true
 	}
 	r.read(content)

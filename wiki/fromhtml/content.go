@@ -85,12 +85,13 @@ func Read(source []byte) (*Document, error) {
 	writeVisible(&visible, main)
 	d.Visible = visible.String()
 	d.readAround(root, main, attached, false)
+	offered := permalinks(main)
 	d.remove(main, true)
 	if attached != nil {
 		d.addAttachments(main, attached)
 	}
 	d.addresses(main, &d.Links, nil)
-	d.readAnchors(main)
+	d.readAnchors(main, offered)
 	d.content = main
 	return d, nil
 }

@@ -2,6 +2,7 @@ package fromhtml
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -21,6 +22,7 @@ const (
 	lostLinks    = "targets of links"
 	lostAnchors  = "anchors of links"
 	lostGeometry = "table layouts"
+	lostHiding   = "the hiding of words, so that pages show them"
 )
 
 // invisible are the elements whose text a browser does not show.
@@ -44,6 +46,20 @@ func visibleWords(n, except *html.Node) (words int) {
 		words += visibleWords(child, except)
 	}
 	return words
+}
+
+var hidingStyle = regexp.MustCompile(`(?i)\b(display\s*:\s*none|visibility\s*:\s*hidden)`)
+
+// countHidden counts the hidden words below n. They stay, because a script may show them, as it does with tabs.
+func (d *Document) countHidden(n *html.Node) {
+	for child := range n.ChildNodes() {
+		marked := slices.ContainsFunc(child.Attr, func(a html.Attribute) bool { return a.Key == "hidden" })
+		if marked || hidingStyle.MatchString(attribute(child, "style")) {
+			d.drop(lostHiding, visibleWords(child, nil))
+		} else {
+			d.countHidden(child)
+		}
+	}
 }
 
 // replaceObject replaces an element that pages cannot hold by a link to its content or by its

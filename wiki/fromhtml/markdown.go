@@ -20,6 +20,7 @@ import (
 // Markdown returns the text, which ends with a line break unless it is empty. Call it once,
 // as it changes the document.
 func (d *Document) Markdown(names Names) (string, error) {
+	d.countHidden(d.content)
 	labelLists(d.content, noList)
 	d.placeBookmarks()
 	splitCode(d.content)

@@ -174,6 +174,13 @@ func TestPartsOfConfluence(t *testing.T) {
 	}
 }
 
+func TestPermalinkKeepsItsPlace(t *testing.T) {
+	text, _ := render(t, markdown.New(), `<p id="unused">a<p id="m.sum">b<a class="headerlink" href="#m.sum">¶</a>`)
+	if text != "a\n\n<span id=\"at-m-sum\"></span>b\n" {
+		t.Errorf("got %q", text)
+	}
+}
+
 func TestVisible(t *testing.T) {
 	d, err := fromhtml.Read([]byte(`<title>t</title><nav>menu</nav><p>un<b>real</b><p>a<br>b<button>Send</button><span data-tex="x"></span>c`))
 	if err != nil {

@@ -110,11 +110,12 @@ func TestEveryWordIsShownOrCounted(t *testing.T) {
 }
 
 func TestDropped(t *testing.T) {
-	d, err := fromhtml.Read([]byte(`<nav>a b</nav><img src="no.png"><a href="no.html">c</a><a name="x">d</a><canvas></canvas>`))
+	d, err := fromhtml.Read([]byte(`<nav>a b</nav><img src="no.png"><a href="no.html">c</a><a name="x">d</a><canvas></canvas><p hidden>e</p><b style="display: none">f g</b>`))
 	if err == nil {
 		_, err = d.Markdown(names)
 	}
 	want := map[string]int{"words of menus, headers and footers": 2, "images that were not found": 1, "targets of links": 1, "controls, drawings, formulas and players": 1}
+	want["the hiding of words, so that pages show them"] = 3
 	if err != nil || !maps.Equal(d.Dropped, want) {
 		t.Errorf("%v, %v", d, err)
 	}
