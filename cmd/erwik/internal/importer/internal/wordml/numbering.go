@@ -167,20 +167,25 @@ func (r *reducer) numberParagraphs(story *etree.Element) {
 	for _, paragraph := range descendants(story, "w:p") {
 		id, depth := r.placeOf(paragraph)
 		l := r.numbering[id]
-		counts := l != nil && l.levels[depth] != nil && r.isCounted(paragraph)
+		counts := l != nil && l.levels[depth] != nil && isCounted(paragraph)
+		hidden := isEmpty(paragraph) && r.styles.has(child(paragraph, "w:pPr"), styleOf(paragraph), "w:vanish")
 		remove(child(paragraph, "w:pPr"), "w:numPr")
 		remove(child(paragraph, "w:pPr"), "w:rPr")
 		if !counts {
 			continue
 		}
 		l.advance(depth)
+		if hidden { // Word itself adds such paragraphs, to let a list begin at 2.1
+			continue
+		}
 		label, exact := l.label(depth)
 		if !exact {
 			r.Dropped[unknownFormats]++
 		}
 		isItem := r.styles.heading(styleOf(paragraph)) == "" && (label != "" || l.hasBullets(depth))
 		if isItem {
-			remove(properties(paragraph), "w:ind") // pandoc 2 would quote it
+			remove(properties(paragraph), "w:ind")
+			properties(paragraph).CreateElement("w:ind").CreateAttr("w:left", "0") // pandoc 2 quotes what a style indents
 			place := properties(paragraph).CreateElement("w:numPr")
 			set(place, "w:ilvl", strconv.Itoa(depth))
 			set(place, "w:numId", id)
@@ -194,12 +199,10 @@ func (r *reducer) numberParagraphs(story *etree.Element) {
 	}
 }
 
-// isCounted reports whether a paragraph is there in print, once all tracked changes are accepted.
-func (r *reducer) isCounted(paragraph *etree.Element) bool {
+// isCounted reports whether a paragraph stays when all tracked changes are accepted, and is more than a section break.
+func isCounted(paragraph *etree.Element) bool {
 	mark := child(paragraph, "w:pPr")
-	if child(mark, "w:rPr", "w:del") != nil {
-		return false
-	}
-	unseen := r.styles.has(mark, styleOf(paragraph), "w:vanish") || child(mark, "w:sectPr") != nil
-	return !unseen || len(descendants(paragraph, "w:r")) > 0
+	return child(mark, "w:rPr", "w:del") == nil && (child(mark, "w:sectPr") == nil || !isEmpty(paragraph))
 }
+
+func isEmpty(paragraph *etree.Element) bool { return len(descendants(paragraph, "r")) == 0 }

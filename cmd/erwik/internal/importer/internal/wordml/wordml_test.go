@@ -106,6 +106,15 @@ func TestLabels(t *testing.T) {
 	}
 }
 
+func TestHiddenParagraphIsCounted(t *testing.T) {
+	unseen := strings.Replace(word.Item("1", "0", ""), "</pPr>", "<rPr><vanish/></rPr></pPr>", 1)
+	lists := word.List("1", word.Level("0", "decimal", "%1", "")+word.Level("1", "decimal", "%1.%2", ""))
+	got := string(reduce(t, word.Document{Body: unseen + unseen + word.Item("1", "1", "{x}"), Numbering: lists}).Archive)
+	if strings.Count(got, LabelStart) != 1 || !strings.Contains(got, LabelStart+"2.1"+LabelEnd) {
+		t.Errorf("got %q", got)
+	}
+}
+
 func TestOtherPrefixes(t *testing.T) {
 	const body = `<x:p xmlns:x="http://schemas.openxmlformats.org/wordprocessingml/2006/main">` +
 		`<x:r><x:rPr><x:vanish x:val="0"/></x:rPr><x:t>a</x:t></x:r><x:r><x:rPr><x:vanish/></x:rPr><x:t>b</x:t></x:r></x:p>`
