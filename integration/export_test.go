@@ -22,7 +22,7 @@ import (
 var (
 	awkwardNames = []string{
 		"_drafts", "Plan " + strings.Repeat("ab", 16), "what?", "a:b", `a\b`, "100%", "%2E", "%3F", "--", "-rf", "CON", "HEAD", "end.",
-		"Größe", "größe", "会议记录", "a#b", "~lock", "index", "attachments", "x.markdown", "🙂 [1]", "Imported",
+		"Größe", "größe", "会议记录", "a#b", "~lock", "index", "attachments", "x.markdown", "🙂 [1]", "Imported", "index.md", "index.png",
 	}
 	awkwardEndings = []string{".html", "_12.html", ".docx", ".mdx", ".MD", ".csv", ".zip", "~", ".tmp", ".swp", ".icloud", ".png"}
 	awkwardTexts   = []string{

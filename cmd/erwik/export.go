@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"path/filepath"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -26,6 +27,7 @@ A second export to the folder names the files whose pages were deleted or rename
 			result, err := exporter.Run(c.Context(), *a.api(""), args[0], exporter.Options{Prune: prune, Progress: bar.set})
 			bar.finish()
 			a.warn(result.Warnings)
+			a.warnOfMovedAside(result.Replaced, args[0])
 			if err != nil {
 				return err
 			}
@@ -41,7 +43,9 @@ A second export to the folder names the files whose pages were deleted or rename
 
 func (a *app) printExport(r exporter.Result, dir string, took time.Duration) error {
 	if a.json {
-		return a.printJSON(exportOutput{Pages: r.Pages, Files: r.Files, Failed: len(r.Failed), Seconds: took.Seconds(), Partial: r.Partial, Stale: r.Stale})
+		return a.printJSON(exportOutput{
+			Pages: r.Pages, Files: r.Files, Failed: len(r.Failed), Seconds: took.Seconds(), Partial: r.Partial, Stale: r.Stale, Replaced: r.Replaced,
+		})
 	}
 	what := words.Count(r.Pages, "page")
 	if r.Files > 0 {
@@ -49,17 +53,26 @@ func (a *app) printExport(r exporter.Result, dir string, took time.Duration) err
 	}
 	fmt.Fprintf(a.stdout, "exported %s to %s in %.1f s\n", what, dir, took.Seconds())
 	if len(r.Stale.Pruned) > 0 {
-		fmt.Fprintf(a.stdout, "removed %s\n", staleFiles(r.Stale.Pruned))
+		fmt.Fprintf(a.stdout, "removed %s\n", someFiles(r.Stale.Pruned, "stale file"))
 	}
 	return nil
 }
+
+func (a *app) warnOfMovedAside(files []string, dir string) {
+	if len(files) > 0 {
+		fmt.Fprintf(a.stderr, "erwik: replaced %s, but %s. The earlier files are in %s\n",
+			someFiles(files, "file"), lacksVersions, filepath.Join(dir, exporter.ReplacedFolder))
+	}
+}
+
+const lacksVersions = "this node lacks the exported versions, so it is behind or has another wiki"
 
 // judgeExport says in what the folder differs from the wiki, and fails if the export did not do what was asked.
 func (a *app) judgeExport(r exporter.Result, prune bool) error {
 	if r.Partial {
 		fmt.Fprintln(a.stderr, "erwik: the export lacks what access rules hide from you. For all of it, set ERWIK_EDIT_TOKEN to an admin's token")
 	}
-	doubt := cmp.Or(r.Incomplete, "this node lacks the exported versions, so it is behind or has another wiki")
+	doubt := cmp.Or(r.Incomplete, lacksVersions)
 	for _, stale := range []struct {
 		files []string
 		why   string
@@ -70,7 +83,7 @@ func (a *app) judgeExport(r exporter.Result, prune bool) error {
 		{r.Stale.Unlisted, "not in this export, and not listed by an earlier one"},
 	} {
 		if len(stale.files) > 0 {
-			fmt.Fprintf(a.stderr, "erwik: kept %s: %s\n", staleFiles(stale.files), stale.why)
+			fmt.Fprintf(a.stderr, "erwik: kept %s: %s\n", someFiles(stale.files, "stale file"), stale.why)
 		}
 	}
 	for _, err := range r.Failed {
@@ -85,6 +98,6 @@ func (a *app) judgeExport(r exporter.Result, prune bool) error {
 	return nil
 }
 
-func staleFiles(files []string) string {
-	return words.Count(len(files), "stale file") + " " + examples(files[:min(len(files), maxOutcomeNames)], len(files))
+func someFiles(files []string, kind string) string {
+	return words.Count(len(files), kind) + " " + examples(files[:min(len(files), maxOutcomeNames)], len(files))
 }

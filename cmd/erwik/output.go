@@ -19,12 +19,13 @@ type (
 		Warnings []string       `json:"warnings"`
 	}
 	exportOutput struct {
-		Failed  int            `json:"failed"`
-		Files   int            `json:"files"`
-		Pages   int            `json:"pages"`
-		Seconds float64        `json:"seconds"`
-		Partial bool           `json:"partial,omitempty"` // access rules may have hidden pages and files
-		Stale   exporter.Stale `json:"stale,omitzero"`
+		Failed   int            `json:"failed"`
+		Files    int            `json:"files"`
+		Pages    int            `json:"pages"`
+		Seconds  float64        `json:"seconds"`
+		Partial  bool           `json:"partial,omitempty"` // access rules may have hidden pages and files
+		Stale    exporter.Stale `json:"stale,omitzero"`
+		Replaced []string       `json:"replaced,omitempty"`
 	}
 	downloadOutput struct {
 		File string `json:"file"`

@@ -1,9 +1,9 @@
 // Package exporter copies the pages and files of a node into a folder, with a manifest from which an import makes the
 // same wiki.
 //
-// A file is replaced only by a whole new version. It is removed only on request, if nobody has changed it, and if the
-// node holds the very commits that it was exported from. So an empty node, an older backup or another wiki never
-// empties a good copy.
+// A file is replaced only by a whole new version, and removed only on request. Its content is given up only if the node
+// holds the very commits that it was exported from. So an empty node, an older backup or another wiki never destroys a
+// good copy.
 package exporter
 
 import (
@@ -35,6 +35,8 @@ type Result struct {
 	// Incomplete says why the export may lack something, if it may. Nothing counts as gone then.
 	Incomplete string
 	Stale      Stale
+	// Replaced are the paths whose earlier versions the node lacks. These are now in [ReplacedFolder].
+	Replaced []string
 }
 
 // export is one run.
@@ -46,7 +48,7 @@ type export struct {
 	folder  *folder
 	earlier manifest.Manifest
 	entries map[string]manifest.Entry // by path: the earlier ones, until they are replaced or removed
-	current map[identity]bool         // what the wiki has, also if it could not be written
+	current map[identity]string       // the paths of what the wiki has, also if it could not be written
 }
 
 // identity tells the pages and files of a wiki apart.
@@ -62,7 +64,7 @@ func Run(ctx context.Context, node apiclient.Client, dir string, o Options) (Res
 		return Result{}, err
 	}
 	defer folder.Close()
-	e := &export{Options: o, node: &node, folder: folder, entries: map[string]manifest.Entry{}, current: map[identity]bool{}}
+	e := &export{Options: o, node: &node, folder: folder, entries: map[string]manifest.Entry{}, current: map[identity]string{}}
 	if err := e.readStatus(ctx); err != nil {
 		return Result{}, err
 	}
@@ -71,6 +73,7 @@ func Run(ctx context.Context, node apiclient.Client, dir string, o Options) (Res
 	err = e.run(ctx, &m)
 	// Also after an error, the manifest must describe the files that were written.
 	err = errors.Join(err, e.writeManifest(m))
+	e.Replaced = folder.replaced
 	return e.Result, err
 }
 
@@ -114,7 +117,7 @@ func (e *export) writeManifest(m manifest.Manifest) error {
 	slices.SortFunc(m.Entries, func(a, b manifest.Entry) int { return strings.Compare(a.Path, b.Path) })
 	text, err := m.Encode()
 	if err == nil {
-		_, err = e.folder.write(manifest.File, bytes.NewReader(text))
+		_, err = e.folder.write(manifest.File, bytes.NewReader(text), false)
 	}
 	if err != nil {
 		return fmt.Errorf("export %s: %w", manifest.File, err)

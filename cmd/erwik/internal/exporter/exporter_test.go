@@ -9,6 +9,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/erwik/erwik/internal/api"
@@ -78,7 +79,7 @@ func TestOnlyACompleteExportPrunes(t *testing.T) {
 		"partly closed":       func(n *fakeNode) { n.status.Partial = true },
 		"behind since then":   func(n *fakeNode) { n.outdated = true },
 		"told of the commit":  func(n *fakeNode) { n.status.Vector = nil },
-		"with a failing file": func(n *fakeNode) { n.files = []string{"docs"} },
+		"with a failing file": func(n *fakeNode) { n.files = []string{strings.Repeat("?", 200)} },
 	} {
 		n := newFakeNode()
 		change(n)

@@ -9,18 +9,25 @@ import (
 	"io"
 	"os"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/internal/lib/errno"
 )
 
+const (
+	// ReplacedFolder has the files that an export has replaced, although the node lacked their versions.
+	ReplacedFolder = ".erwik.replaced"
+	// partPrefix begins the name of a file that is being written.
+	partPrefix = ".erwik.part."
+)
+
 // folder is the directory of an export. No path leads out of it.
 type folder struct {
 	*os.Root
-	written map[string]string   // paths, by their lower case
-	bySum   map[string][]string // the same paths, by the SHA-256 of their content
+	written  map[string]string   // paths, by their lower case
+	bySum    map[string][]string // the same paths, by the SHA-256 of their content
+	replaced []string            // paths whose earlier files are in ReplacedFolder
 }
 
 // pathError means that the folder cannot store a file under one path. It can still store others.
@@ -37,15 +44,19 @@ func openFolder(dir string) (*folder, error) {
 	return &folder{Root: root, written: map[string]string{}, bySum: map[string][]string{}}, nil
 }
 
-// write replaces a file once all of its content has come, and returns its SHA-256.
-func (f *folder) write(file string, content io.Reader) (string, error) {
-	temporary := path.Join(path.Dir(file), ".erwik.part."+rand.Text())
+// write replaces a file once all of its content has come, and returns its SHA-256. With keepOld, other content
+// moves to ReplacedFolder.
+func (f *folder) write(file string, content io.Reader, keepOld bool) (string, error) {
+	temporary := path.Join(path.Dir(file), partPrefix+rand.Text())
 	out, err := f.begin(file, temporary)
 	if err != nil {
 		return "", blamePath(err)
 	}
 	sum, err := checksum(io.TeeReader(content, out))
 	err = errors.Join(err, out.Close())
+	if err == nil && keepOld {
+		err = blamePath(f.moveAside(file, sum))
+	}
 	if err == nil {
 		err = blamePath(f.Rename(temporary, file))
 	}
@@ -57,13 +68,27 @@ func (f *folder) write(file string, content io.Reader) (string, error) {
 	return sum, nil
 }
 
+// moveAside keeps a file under its checksum, unless that is the one of its successor.
+func (f *folder) moveAside(file, successor string) error {
+	sum, err := f.sumOf(file)
+	if errors.Is(err, os.ErrNotExist) || err == nil && (sum == successor || sum == "") {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	aside := path.Join(ReplacedFolder, withSuffix(file, "."+sum[:12]))
+	if err := f.MkdirAll(path.Dir(aside), 0o700); err != nil {
+		return err
+	}
+	f.replaced = append(f.replaced, file)
+	return f.Rename(file, aside)
+}
+
 // begin creates the temporary file for a new version. Nobody can read it who could not read the old one.
 func (f *folder) begin(file, temporary string) (*os.File, error) {
 	if err := f.MkdirAll(path.Dir(file), 0o755); err != nil {
 		return nil, err
-	}
-	if other := f.written[strings.ToLower(file)]; other != "" && f.sameFile(other, file) {
-		return nil, fmt.Errorf("same name as %q in this folder", other)
 	}
 	mode := os.FileMode(0o666)
 	old, err := f.Stat(file)
@@ -71,8 +96,6 @@ func (f *folder) begin(file, temporary string) (*os.File, error) {
 	case errors.Is(err, os.ErrNotExist):
 	case err != nil:
 		return nil, err
-	case old.IsDir():
-		return nil, fmt.Errorf("%s is a directory", file)
 	default:
 		mode = old.Mode().Perm()
 	}
@@ -133,22 +156,4 @@ func (f *folder) prune(file string) error {
 		}
 	}
 	return nil
-}
-
-// harmlessDash matches a part of a path whose escaped dash no program takes for an option, and that has no other escape.
-var harmlessDash = regexp.MustCompile(`^%2D(-?[^-A-Za-z%]|--)[^%]*$`)
-
-// withDashes writes the dashes that begin names such as ----.jpg, so that links to them work in other programs. A file
-// that an earlier export has written keeps its name.
-func (f *folder) withDashes(file string) string {
-	parts := strings.Split(file, "/")
-	for i, part := range parts {
-		if !harmlessDash.MatchString(part) {
-			continue
-		}
-		if _, err := f.Lstat(path.Join(parts[:i+1]...)); err != nil {
-			parts[i] = "-" + strings.TrimPrefix(part, "%2D")
-		}
-	}
-	return strings.Join(parts, "/")
 }

@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/manifest"
@@ -69,7 +70,7 @@ func (e *export) copyAll(ctx context.Context) error {
 }
 
 func (e *export) copyPage(ctx context.Context, name string) error {
-	if e.current[identity{manifest.Page, name}] {
+	if e.current[identity{manifest.Page, name}] != "" {
 		return nil
 	}
 	p, _, err := apiclient.Get[api.Page](ctx, e.node, "pages/"+escape(name), nil)
@@ -85,11 +86,11 @@ func (e *export) copyPage(ctx context.Context, name string) error {
 	}
 	e.noteConflict(name, p.Conflict)
 	e.Progress("exporting", e.Pages+1, int(e.status.Pages))
-	return e.write(entry, strings.NewReader(p.Text), &e.Pages)
+	return e.write(ctx, entry, strings.NewReader(p.Text), &e.Pages)
 }
 
 func (e *export) copyFile(ctx context.Context, f api.File) error {
-	if e.current[identity{manifest.Attachment, f.Path}] {
+	if e.current[identity{manifest.Attachment, f.Path}] != "" {
 		return nil
 	}
 	entry := manifest.Entry{
@@ -105,7 +106,7 @@ func (e *export) copyFile(ctx context.Context, f api.File) error {
 	}
 	defer response.Body.Close()
 	e.noteConflict(f.Path, f.Conflict)
-	return e.write(entry, response.Body, &e.Files)
+	return e.write(ctx, entry, response.Body, &e.Files)
 }
 
 func (e *export) noteConflict(name string, conflict bool) {
@@ -115,9 +116,17 @@ func (e *export) noteConflict(name string, conflict bool) {
 }
 
 // write writes the file of an entry, and counts it.
-func (e *export) write(entry manifest.Entry, content io.Reader, count *int) (err error) {
-	entry.Path = e.folder.withDashes(entry.Path)
-	entry.SHA256, err = e.folder.write(entry.Path, content)
+func (e *export) write(ctx context.Context, entry manifest.Entry, content io.Reader, count *int) error {
+	usual := e.folder.withDashes(entry.Path)
+	entry.Path = e.folder.withoutClash(usual)
+	if entry.Path != usual {
+		e.Warnings = append(e.Warnings, fmt.Sprintf("%q is written as %q, because its path is taken", entry.Name, entry.Path))
+	}
+	known, err := e.knowsEarlier(ctx, entry)
+	if err != nil {
+		return err
+	}
+	entry.SHA256, err = e.folder.write(entry.Path, content, !known)
 	if _, unfit := errors.AsType[pathError](err); unfit {
 		e.fail(entry, err)
 		return nil
@@ -125,15 +134,25 @@ func (e *export) write(entry manifest.Entry, content io.Reader, count *int) (err
 	if err != nil {
 		return fmt.Errorf("export %q: %w", entry.Name, err)
 	}
-	e.current[identity{entry.Kind, entry.Name}] = true
+	e.current[identity{entry.Kind, entry.Name}] = entry.Path
 	e.entries[entry.Path] = entry
 	*count++
 	return nil
 }
 
+// knowsEarlier reports whether the node has the version that an entry replaces, if there is one. Otherwise the folder
+// may have its only copy.
+func (e *export) knowsEarlier(ctx context.Context, entry manifest.Entry) (bool, error) {
+	earlier, listed := e.entries[entry.Path]
+	if !listed || slices.Equal(earlier.Heads, entry.Heads) {
+		return true, nil
+	}
+	return e.held(ctx, earlier.Heads)
+}
+
 // fail records a page or file that was not written. The export continues.
 func (e *export) fail(entry manifest.Entry, err error) {
-	e.current[identity{entry.Kind, entry.Name}] = true
+	e.current[identity{entry.Kind, entry.Name}] = entry.Path
 	e.Failed = append(e.Failed, fmt.Errorf("%q: %w", entry.Name, err))
 	e.Incomplete = cmp.Or(e.Incomplete, "some pages or files were not exported")
 }

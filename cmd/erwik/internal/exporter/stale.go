@@ -32,7 +32,7 @@ type Stale struct {
 func (e *export) settleStale(ctx context.Context) error {
 	for _, earlier := range e.earlier.Entries {
 		entry := e.entries[earlier.Path]
-		if e.current[identity{entry.Kind, entry.Name}] {
+		if e.current[identity{entry.Kind, entry.Name}] == entry.Path {
 			continue
 		}
 		if err := e.settle(ctx, entry); err != nil {
@@ -73,7 +73,8 @@ func (e *export) settle(ctx context.Context, entry manifest.Entry) error {
 	return nil
 }
 
-// findUnlisted names the visible files that somebody has added, or that a release without manifests has left.
+// findUnlisted names the visible files that somebody has added, or that a release without manifests has left. It
+// removes what an interrupted export was writing.
 func (e *export) findUnlisted() error {
 	return fs.WalkDir(e.folder.FS(), ".", func(file string, d fs.DirEntry, err error) error {
 		if err != nil || file == "." { // what cannot be read, such as lost+found, is no part of the copy
@@ -85,6 +86,8 @@ func (e *export) findUnlisted() error {
 			return fs.SkipAll
 		case hidden && d.IsDir():
 			return fs.SkipDir
+		case strings.HasPrefix(d.Name(), partPrefix):
+			return e.folder.Remove(file)
 		case !hidden && !d.IsDir() && !e.lists(file):
 			e.Stale.Unlisted = append(e.Stale.Unlisted, file)
 		}
