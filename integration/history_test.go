@@ -231,7 +231,7 @@ func TestImportHistory(t *testing.T) {
 		t.Fatalf("export: %v: %s", err, text)
 	}
 	realGit(t, "", "", "clone", "-q", "-b", "main", repository, tree)
-	if out, err := exec.Command("diff", "-r", "-x", ".git", "-x", ".d", "-x", "%2Ed", "-x", "..md", "-x", "%2E.md", tree, exported).CombinedOutput(); err != nil {
+	if out, err := exec.Command("diff", "-r", "-x", ".git", "-x", ".d", "-x", "%2Ed", "-x", "..md", "-x", "%2E.md", "-x", ".erwik.export", tree, exported).CombinedOutput(); err != nil {
 		t.Errorf("the exported folder differs: %v: %s", err, out)
 	}
 }

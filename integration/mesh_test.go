@@ -165,7 +165,7 @@ func TestImportThenJoin(t *testing.T) {
 	if out, err := harness.Run("export", exported, "--node", "http://"+e2.Address); err != nil {
 		t.Fatalf("export: %v: %s", err, out)
 	}
-	if out, err := exec.Command("diff", "-r", "-x", "..md", "-x", "%2E.md", folder, exported).CombinedOutput(); err != nil {
+	if out, err := exec.Command("diff", "-r", "-x", "..md", "-x", "%2E.md", "-x", ".erwik.export", folder, exported).CombinedOutput(); err != nil {
 		t.Errorf("the exported folder differs: %v: %s", err, out)
 	}
 }

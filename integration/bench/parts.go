@@ -148,7 +148,7 @@ func (b *bench) copy() error {
 	if err := run(b.erwik, "export", out, "--node", "http://"+z.address); err != nil {
 		return err
 	}
-	if err := run("diff", "-r", "-x", "LICENSE*", "-x", "..md", "-x", "%2E.md", folder, out); err != nil {
+	if err := run("diff", "-r", "-x", "LICENSE*", "-x", "..md", "-x", "%2E.md", "-x", ".erwik.export", folder, out); err != nil {
 		return err
 	}
 	fmt.Printf("export in %.2f s; the folder is equal byte for byte, but for the name of ..md\n", time.Since(begin).Seconds())
