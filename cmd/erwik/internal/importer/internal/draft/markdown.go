@@ -27,7 +27,7 @@ func (d *Draft) Markdown(body string) (string, error) {
 	if d.expanded > maxExpanded {
 		return "", fromhtml.ErrTooLarge
 	}
-	document, err := fromhtml.Paste([]byte(source))
+	document, err := fromhtml.Paste([]byte(repeatInBlocks(source)))
 	if err != nil {
 		return "", err
 	}

@@ -133,6 +133,7 @@ func (d *Draft) Heading(level int, html, source string) string {
 // Cell is a cell of a table.
 type Cell struct {
 	HTML          string
+	Style         string // from [Style]
 	Header        bool
 	Columns, Rows int // that it spans; 0 means 1
 }
@@ -147,17 +148,20 @@ func Table(caption string, rows [][]*Cell) string {
 		}
 		b.WriteString("<tr>")
 		for _, cell := range row {
-			tag, spans := "td", ""
+			tag, attributes := "td", ""
 			if cell.Header {
 				tag = "th"
 			}
 			if cell.Columns > 1 {
-				spans += fmt.Sprintf(` colspan="%d"`, cell.Columns)
+				attributes += fmt.Sprintf(` colspan="%d"`, cell.Columns)
 			}
 			if cell.Rows > 1 {
-				spans += fmt.Sprintf(` rowspan="%d"`, cell.Rows)
+				attributes += fmt.Sprintf(` rowspan="%d"`, cell.Rows)
 			}
-			fmt.Fprintf(&b, "<%s%s>%s</%s>", tag, spans, cell.HTML, tag)
+			if cell.Style != "" {
+				attributes += ` style="` + cell.Style + `"`
+			}
+			fmt.Fprintf(&b, "<%s%s>%s</%s>", tag, attributes, cell.HTML, tag)
 		}
 		b.WriteString("</tr>")
 	}

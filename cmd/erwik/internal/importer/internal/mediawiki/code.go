@@ -2,7 +2,6 @@ package mediawiki
 
 import (
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/draft"
@@ -41,9 +40,13 @@ var breakTag = regexp.MustCompile(`(?i)</?br\s*/?>\n?`)
 // that is never closed was meant as code, as in List<b>.
 func (c *conversion) plainCode(code, lineBreak string) string {
 	closed := map[string]bool{"code": true, "tt": true}
+	meaningful := map[string]bool{"sub": true, "sup": true, "s": true, "strike": true, "del": true}
 	for _, found := range inlineTag.FindAllStringSubmatch(code, -1) {
 		if found[1] == "/" {
 			closed[strings.ToLower(found[2])] = true
+		}
+		if draft.Style(found[0]) != "" {
+			meaningful[strings.ToLower(found[2])] = true
 		}
 	}
 	code = breakTag.ReplaceAllLiteralString(code, lineBreak)
@@ -52,8 +55,8 @@ func (c *conversion) plainCode(code, lineBreak string) string {
 		switch {
 		case !closed[name]:
 			return written
-		case slices.Contains([]string{"sub", "sup", "s", "strike", "del"}, name):
-			return c.d.Inline(written, written)
+		case meaningful[name]:
+			return c.anchor(written) + c.d.Inline(written, written)
 		}
 		return c.anchor(written)
 	})

@@ -56,7 +56,7 @@ func (c *conversion) table(lines []string) (token string, n int) {
 		t.read(lines[n])
 		n++
 	}
-	return c.d.Block(c.anchor(lines[0])+c.tableHTML(t), "") + after, n
+	return c.d.Block(c.anchor(lines[0])+styled(lines[0], c.tableHTML(t)), "") + after, n
 }
 
 func (t *tableParts) read(written string) {
@@ -106,12 +106,14 @@ func (c *conversion) tableHTML(t *tableParts) string {
 	defer func() { c.tables-- }()
 	var caption strings.Builder
 	for _, text := range t.outside {
-		caption.WriteString(c.cellHTML(text))
+		caption.WriteString(styled(text.attributes, c.cellHTML(text)))
 	}
 	rows := make([][]*draft.Cell, len(t.rows))
 	for i, row := range t.rows {
+		rowStyle := ""
 		for _, in := range row {
-			out := &draft.Cell{HTML: c.cellHTML(in), Header: in.header}
+			rowStyle += draft.Style(in.ofRow)
+			out := &draft.Cell{HTML: c.cellHTML(in), Header: in.header, Style: rowStyle + draft.Style(in.attributes)}
 			out.Columns, _ = strconv.Atoi(valueOf(in.attributes, "colspan")) // 0 without one
 			out.Rows, _ = strconv.Atoi(valueOf(in.attributes, "rowspan"))
 			rows[i] = append(rows[i], out)
@@ -126,4 +128,12 @@ func (c *conversion) cellHTML(in *cell) string {
 		text = c.d.Text("") + anchors + text // it is not the beginning of a line, so it begins no list
 	}
 	return c.blocks(text)
+}
+
+// styled strikes or hides the HTML of blocks if the attributes say so.
+func styled(attributes, blocks string) string {
+	if css := draft.Style(attributes); css != "" {
+		return `<div style="` + css + `">` + blocks + "</div>"
+	}
+	return blocks
 }

@@ -46,12 +46,38 @@ var examples = [][2]string{
 	{"<center>a</center><center>b</center>", "a\n\nb"},
 	{"<ol>\n<li>a</li>\n\n<li>b\n</ol>\n<blockquote>\n c\n\nd</blockquote>", "1. a\n2. b\n\n> c\n>\n> d"},
 	{"<table><tr><th>a</th>\n\n<th>b</th></tr>\n\n <tr><td>c\n\nd<td>e</table>", "| a | b |\n|---|---|\n| c<br>d | e |"},
+	{"<s>\n* a\n\nb\n</s>\nc", "- ~~a~~\n\n~~b~~ c"},
+	{"a <del>b\n\nc</del> d", "a ~~b~~\n\n~~c~~ d"},
+	{"* <STRIKE>a\n* [[B]]</strike>\n* c", "- ~~a~~\n- ~~[[B]]~~\n- c"},
+	{"<span style='text-decoration:line-through'>a\n\n<span>b</span> c</span> d", "~~a~~\n\n~~b c~~ d"},
+	{"<s>\n a\n</s>", "´´´\n~~a~~\n´´´"},
+	{"<code>a <span style='text-decoration:line-through'>b</span></code>", "´a´ ~~´b´~~"},
+	{
+		"{|\n! a !! b\n|- style='text-decoration:line-through'\n| c || d\n|-\n| style='text-decoration: line-through' | e || f\n|}",
+		"| a | b |\n|---|---|\n| ~~c~~ | ~~d~~ |\n| ~~e~~ | f |",
+	},
+	{"{| style='text-decoration:line-through'\n|+ a\n! b !! c\n|}", "~~a~~\n\n| ~~b~~ | ~~c~~ |\n|---|---|"},
 	{"asked\n:answered\n::again", "asked\n\n> answered\n>\n> > again"},
 	{
 		"{| class=x\n|+ Boats\n! A !! B\n|- style=\"a\"\n| align=left | - [[C|d]] || <math>|x|</math> || extra\n|}",
 		"Boats\n\n| A | B |  |\n|---|---|---|\n| - [d](/C) | $\\|x\\|$ | extra |",
 	},
 	{"{|\n| colspan=2 | wide\n|-\n| a || b", "<table>\n<tr>\n<td colspan=\"2\">wide</td>\n</tr>\n<tr>\n<td>a</td>\n<td>b</td>\n</tr>\n</table>"},
+}
+
+func TestHiddenWordsAreCounted(t *testing.T) {
+	for _, text := range []string{
+		"a <div style='display:none'>b c</div> d",
+		"a <span style='display:none'>b\n* c</span> d",
+		"<code>a <span style='display:none'>b c</span></code>",
+		"{| style='display:none'\n| b || c\n|}",
+		"{|\n! a !! d\n|- style='display:none'\n| b || c\n|}",
+		"{|\n|+ style='display:none' | b\n|-\n| style='display:none' | c || d\n|}",
+	} {
+		w := wikiOf(t, "A", text)
+		w.Histories(t)
+		want(t, w.Lines(), "A drops 2 the hiding of words, so that pages show them")
+	}
 }
 
 func FuzzWikitext(f *testing.F) {
