@@ -54,6 +54,10 @@ func TestFind(t *testing.T) {
 		"doku.php data/pages/a/b.txt data/media/a.png": "data",
 		"w/doku.php w/data/pages/a.txt w/data/attic/a": "w/data",
 		"pages/a.md pages/b.txt media/a.png":           "",
+		"conf/interwiki.conf data/pages/a.txt":         "data",
+		"w/conf/local.php w/data/pages/a.txt":          "w/data",
+		"conf/nginx.conf data/pages/a.txt":             "",
+		"conf/local.php data/pages/a.md":               "",
 		"pages/a.txt":                                  "",
 		"notes.md old/pages/a.txt old/meta/a.changes":  "",
 	} {
@@ -84,6 +88,10 @@ var examples = [][2]string{
 		`''git push --force "a"'' ''see [[:start]]'' <ann@example.org>`,
 		`´git push --force "a"´ ´see´ [[start]] [ann@example.org](mailto:ann@example.org)`,
 	},
+	{"a <del>b\n\n  * c\n  * d</del> e", "a ~~b~~\n\n- ~~c~~\n- ~~d~~ e"},
+	{"<del>a\n\n<del>b</del>", "\\<del>a\n\n~~b~~"},
+	{"^ A ^ B ^\n|c|{{tag>in_work}}|", "---\ntags: [\"in-work\"]\n---\n\n| A | B |\n|---|---|\n| c | in work |"},
+	{"It is {{tag>a b}}.\n{{tag>c}} {{tag>a}}", "---\ntags: [\"a\", \"b\", \"c\"]\n---\n\nIt is a, b."},
 	{"> one\n> two\n>> three", "> one\n>\n> two\n>\n> > three"},
 	{"{{tag>boats sea}}{{page>other}} ~~NOTOC~~", "---\ntags: [\"boats\", \"sea\"]\n---\n\n´{{page>other}}´"},
 	{"text\n^ A ^ B ^\n| [[:start|s]] | **b** | \n", "text\n\n| A | B |\n|---|---|\n| [[start\\|s]] | **b** |"},
@@ -92,6 +100,12 @@ var examples = [][2]string{
 		"<table>\n<tr>\n<td colspan=\"2\">wide</td>\n</tr>\n" +
 			"<tr>\n<td rowspan=\"2\">a</td>\n<td>b</td>\n</tr>\n<tr>\n<td>c</td>\n</tr>\n</table>",
 	},
+}
+
+func TestHiddenWordsAreCounted(t *testing.T) {
+	w := read(t, folderOf("pages/a.txt", "</WRAP>a <wrap hide>b</wrap>\n<WRAP left hide>\n  * <wrap em>c</wrap>\n\nd\n</WRAP>\ne"))
+	want(t, w.Histories(t)["a"][0].Text, "a b\n\n- c\n\nd e")
+	want(t, w.Lines(), "a drops 1 layouts of boxes\na drops 3 the hiding of words, so that pages show them")
 }
 
 func FuzzMarkup(f *testing.F) {

@@ -52,7 +52,7 @@ func isData(files fs.FS, dir string) bool {
 		info, err := fs.Stat(files, path.Join(dir, name))
 		return err == nil && info.IsDir()
 	}
-	if !has("pages") || !has("meta") && !has("attic") && !has("media") {
+	if !has("pages") || !has("meta") && !has("attic") && !has("media") && !hasConf(files, dir) {
 		return false
 	}
 	lead := 0 // notebooks in Markdown have such folders, too
@@ -66,6 +66,20 @@ func isData(files fs.FS, dir string) bool {
 		return nil
 	})
 	return lead > 0
+}
+
+// confFiles are files by which DokuWiki's folder "conf" differs from that of another program.
+var confFiles = []string{
+	"dokuwiki.php", "local.php", "local.php.dist", "acl.auth.php", "users.auth.php", "plugins.local.php",
+	"acronyms.conf", "interwiki.conf", "interwiki.local.conf", "smileys.conf", "wordblock.conf",
+}
+
+// hasConf reports whether the settings of a DokuWiki lie beside a folder.
+func hasConf(files fs.FS, dir string) bool {
+	return dir != "." && slices.ContainsFunc(confFiles, func(name string) bool {
+		_, err := fs.Stat(files, path.Join(path.Dir(dir), "conf", name))
+		return err == nil
+	})
 }
 
 // reader reads the folder.

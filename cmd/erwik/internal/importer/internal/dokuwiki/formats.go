@@ -58,3 +58,20 @@ func (c *conversion) line(text string) string {
 	}
 	return html.EscapeString(text)
 }
+
+// struckLines replaces <del> and </del> by tokens where they stand in different lines, and so perhaps in two blocks.
+func (c *conversion) struckLines(text string) string {
+	const start, end = "<del>", "</del>"
+	parts := strings.Split(text, start)
+	var b strings.Builder
+	b.WriteString(parts[0])
+	for _, part := range parts[1:] {
+		struck, rest, closed := strings.Cut(part, end)
+		if closed && strings.Contains(struck, "\n") {
+			b.WriteString(c.d.Inline(start, start) + struck + c.d.Inline(end, end) + rest)
+		} else {
+			b.WriteString(start + part)
+		}
+	}
+	return b.String()
+}

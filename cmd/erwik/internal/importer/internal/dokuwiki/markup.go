@@ -19,14 +19,18 @@ const (
 // conversion is that of one revision.
 type conversion struct {
 	*site
-	d  *draft.Draft
-	id string
+	d     *draft.Draft
+	id    string
+	wraps []bool // for each open <WRAP>, whether it hides
 }
 
 // Convert implements [oldwiki.Markup].
 func (s *site) Convert(d *draft.Draft, p *oldwiki.Page, text string) string {
 	c := &conversion{site: s, d: d, id: p.Title}
 	text = c.footnotes(c.tokens("\n" + text))
+	if s.settings.readsOwnMarkup() {
+		text = c.struckLines(text)
+	}
 	if s.settings.readsMarkdown() {
 		return c.markdownBlocks(text)
 	}
@@ -127,7 +131,7 @@ func (c *conversion) pair(s *draft.Scanner, start string) string {
 	case start == "[[":
 		return c.d.Inline(c.link(inside), source)
 	}
-	return c.d.Inline(c.embed(inside), source)
+	return c.d.Inline(c.embed(inside)+c.tagWords(s, inside), source)
 }
 
 func (c *conversion) tag(s *draft.Scanner, start string) string {
@@ -141,11 +145,10 @@ func (c *conversion) tag(s *draft.Scanner, start string) string {
 		return c.d.Block("<blockquote><p>"+c.line(title)+"</p>", "")
 	case name == "color":
 		return c.d.Text("")
+	case name == "wrap" && start[1] == '/':
+		return c.closeWrap()
 	case name == "wrap":
-		if start[1] != '/' {
-			c.d.Changes[lostBoxes]++
-		}
-		return c.d.Text("")
+		return c.openWrap(options)
 	}
 	content, closed := s.Until("</" + name + ">")
 	switch {
