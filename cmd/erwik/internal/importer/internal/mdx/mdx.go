@@ -29,7 +29,6 @@ var (
 	partialImport      = regexp.MustCompile(`import\s+(\w+)[^'"]*\sfrom\s+['"]([^'"]+\.mdx?)['"]`)
 	tagStart           = regexp.MustCompile(`^<(/?)([A-Z][\w.]*|iframe)(\s|/?>)`)
 	endTag             = regexp.MustCompile(`</([A-Z][\w.]*|iframe)\s*>`)
-	tagValue           = regexp.MustCompile(`([\w-]+)=\{?(?:"([^"]*)"|'([^']*)')`)
 )
 
 // IsFile reports whether a file is MDX, by its name.
@@ -275,12 +274,13 @@ func (m *mdxPage) writeTag(tag string, alone bool) {
 	if !empty {
 		m.indents = append(m.indents, -1)
 	}
-	values := map[string]string{}
-	for _, found := range tagValue.FindAllStringSubmatch(tag, -1) {
-		values[found[1]] = strings.Join(strings.Fields(found[2]+found[3]), " ")
-	}
+	values := properties(tag)
+	text := textOf(values)
 	title := mdtext.Escape(cmp.Or(values["title"], values["label"], values["summary"], values["alt"], values["value"]))
 	address := cmp.Or(values["src"], values["href"], values["url"], values["to"])
+	if address != "" && title == "" {
+		title, text = text, ""
+	}
 	shown := ""
 	switch name := m.partials[start[2]]; {
 	case name != "":
@@ -291,12 +291,16 @@ func (m *mdxPage) writeTag(tag string, alone bool) {
 		shown = "[" + cmp.Or(title, mdtext.Escape(address)) + "](<" + address + ">)"
 	case title != "":
 		shown = "**" + title + "**"
-	case empty:
+	case text == "" && (empty || strings.HasPrefix(m.rest, "</"+start[2]+">")):
 		m.dropped++
+		if m.inSentence() {
+			m.out.WriteString(`\[` + mdtext.Escape(start[2]) + "]")
+		}
 	}
+	shown = strings.TrimSpace(shown + " " + text)
 	switch {
 	case shown == "":
-	case alone:
+	case alone && (shown != text || !m.inSentence()):
 		m.beginBlock()
 		m.out.WriteString(shown + "\n")
 	case empty, strings.HasPrefix(m.rest, "</"):
