@@ -48,6 +48,9 @@ func (im *Import) Predict(ctx context.Context, node Node) (*Result, error) {
 			return nil, err
 		}
 	}
+	if err := im.warnDiffering(ctx, node); err != nil {
+		return nil, err
+	}
 	r := im.newResult()
 	for _, e := range im.entries {
 		r.add(e)
