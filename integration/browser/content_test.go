@@ -50,6 +50,50 @@ func TestBrowserCommonTeX(t *testing.T) {
 	b.visit(n, "/Paper", "preamble.sty did not load")
 }
 
+func TestBrowserNumbersEquations(t *testing.T) {
+	t.Parallel()
+	n, b := harness.NewNode(t, "elm").Start().AwaitReady(), newDefaultBrowser(t)
+	n.MustPut("Lemma", `\begin{align}e\label{a}\\f\label{inner}\end{align}
+
+See \eqref{a} and \eqref{long}.`)
+	n.MustPut("Paper", `![[Lemma]]
+
+\begin{equation}\abs{x} = \norm*{y}\label{a}\end{equation}
+
+![[Lemma]]
+
+\begin{multline}\label{long} a \\ b \\[2pt] \begin{cases}1\\2\end{cases}\end{multline}
+
+\begin{eqnarray}a &=& 1 \\ b &=& 2\label{last}\end{eqnarray}
+
+See \eqref{a}, \eqref{inner} and \eqref{last}.`)
+	b.visit(n, "/Paper", "Paper")
+	const references = `[...document.querySelectorAll(".tml-ref")]`
+	b.await(references + `.map((a) => a.textContent).join("") === "(1)(6)(4)(6)(3)(2)(8)" && !document.querySelector(".unshown")`)
+	b.await(references + `.every((a) => {
+		const tag = document.getElementById(a.getAttribute("href").slice(1)).querySelector(".tml-eqn");
+		return a.textContent === "(" + ([...document.querySelectorAll(".tml-eqn")].indexOf(tag) + 1) + ")";
+	})`)
+}
+
+func TestBrowserPreambleLoadsOrSaysSo(t *testing.T) {
+	t.Parallel()
+	n, b := harness.NewNode(t, "elm").Start().AwaitReady(), newDefaultBrowser(t)
+	wide := strings.Join(strings.Split(`\newcommand{\own}{4711}`, ""), "\x00")
+	for _, tt := range []struct{ folder, preamble, want string }{
+		{"Little", "\xff\xfe" + wide + "\x00", "4711"},
+		{"Big", "\xfe\xff\x00" + wide, "4711"},
+		{"Unmarked", wide + "\x00", "preamble.sty did not load"},
+		{"Paired", `\DeclarePairedDelimiter{\own}{(}{)}`, `cannot be read: \DeclarePairedDelimiter`},
+	} {
+		n.MustPut(tt.folder+"/Paper", `$\own$`)
+		if _, _, err := n.Do("PUT", "/-/files/"+tt.folder+"/preamble.sty", nil, strings.NewReader(tt.preamble)); err != nil {
+			t.Fatal(err)
+		}
+		b.visit(n, "/"+tt.folder+"/Paper", tt.want)
+	}
+}
+
 func TestBrowserAsksAboutAPosition(t *testing.T) {
 	t.Parallel()
 	n, b := harness.NewNode(t, "elm").Start().AwaitReady(), newBrowser(t)

@@ -19,7 +19,7 @@ const maxFormulaLines = 500
 type delimiters struct{ open, close string }
 
 // environment matches the start of those that LaTeX sets as formulas without other delimiters.
-var environment = regexp.MustCompile(`^\\begin(\{(?:equation|align|alignat|gather|multline)\*?\})`)
+var environment = regexp.MustCompile(`^\\begin(\{(?:equation|align|alignat|gather|multline|eqnarray)\*?\})`)
 
 const environmentStart = `\begin{`
 

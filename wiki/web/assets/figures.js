@@ -1,5 +1,5 @@
 // Shows formulas and diagrams. Their libraries load only when a text has one.
-/* global commonMacros, element, onText, resolveReferences, spellLabels, temml */
+/* global adaptEnvironments, commonMacros, element, onText, resolveReferences, spellLabels, temml */
 "use strict";
 
 (function () {
@@ -65,17 +65,30 @@
     return statements;
   }
 
+  /**
+   * decode returns the text of a file in UTF-8, or in UTF-16 with a byte order mark. It is null if the file is no such text.
+   * @param {ArrayBuffer} file
+   */
+  function decode(file) {
+    const mark = file.byteLength < 2 ? 0 : new DataView(file).getUint16(0);
+    const text = new TextDecoder({ 0xFFFE: "utf-16le", 0xFEFF: "utf-16be" }[mark] ?? "utf-8").decode(file);
+    return text.includes("\0") ? null : text;
+  }
+
   // fetchPreamble resolves to the text of the file with the page's macros: empty if there is none, null if it does not load.
   async function fetchPreamble() {
     if (!addresses.macros) return ""; // a guest gets nothing from outside the page
     try {
       const response = await fetch(addresses.macros, { signal: AbortSignal.timeout(patience) });
       if (!response.ok) return null;
-      return response.headers.get("Content-Type")?.startsWith("text/html") ? "" : await response.text(); // only pages have macros
+      return response.headers.get("Content-Type")?.startsWith("text/html") ? "" : decode(await response.arrayBuffer()); // only pages have macros
     } catch {
       return null;
     }
   }
+
+  // definition matches the commands by which LaTeX and its packages define something for formulas.
+  const definition = /\\(?:Declare(?:Math|Paired)[a-z]+|(?:new|renew|provide|declare)[a-z]*(?:command|cmd|environment)[a-z]*|[egx]?def|let)\b/i;
 
   // loadMacros resolves to the macros of the preamble. It passes over what only LaTeX knows, such as \usepackage.
   async function loadMacros(sources) {
@@ -91,8 +104,7 @@
         temml.render(tex, element("span"), { macros: more, throwOnError: true });
         macros = more;
       } catch {
-        const definesMacro = tex !== statement;
-        if (definesMacro) problem ||= tr("This definition in preamble.sty cannot be read: %s", statement.trim().slice(0, 80));
+        if (definition.test(statement)) problem ||= tr("This definition in preamble.sty cannot be read: %s", statement.trim().slice(0, 80));
       }
     }
     if (problem && !document.querySelector(".unshown.preamble")) explain(sources[0].closest(".code") ?? sources[0], new Error(problem), "preamble");
@@ -108,11 +120,11 @@
   // showFormula sets a formula with the macros of the earlier ones in its text. A comment is a text of its own.
   function showFormula(source, macrosOf, preamble) {
     const text = source.textContent, isBlock = source.localName === "pre";
-    const displayMode = isBlock || /^(\$\$|\\\[|\$?\\begin\{(align|alignat|equation|gather|multline)\*?\})/.test(text);
+    const displayMode = isBlock || /^(\$\$|\\\[|\$?\\begin\{(align|alignat|equation|gather|multline|eqnarray)\*?\})/.test(text);
     const shown = element("span", { className: displayMode ? "formula alone" : "formula" });
     const tex = isBlock ? text : withoutDelimiters(text);
     const around = source.closest(".text"), macros = { ...macrosOf.get(around) ?? preamble }; // a copy, since an error leaves local ones in it
-    temml.render(spellLabels(lasting(tex)), shown, { displayMode, macros, throwOnError: true, maxSize: [50, 500] });
+    temml.render(spellLabels(adaptEnvironments(lasting(tex))), shown, { displayMode, macros, throwOnError: true, maxSize: [50, 500] });
     macrosOf.set(around, macros);
     shown.dataset.tex = tex; // it survives copying
     for (const styled of shown.querySelectorAll("[style]")) styled.style.cssText = styled.getAttribute("style"); // the policy ignores the attribute

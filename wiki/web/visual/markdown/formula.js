@@ -13,7 +13,7 @@ const reference = /^\\eqref\{[^{}\\\n]{1,100}\}/;
  * Returns the end that belongs to the environment with which a text begins, if that is a formula by itself.
  * @param {string} text
  */
-export const environmentEnd = (text) => /^\\begin\{(equation|align|alignat|gather|multline)\*?\}/.exec(text)?.[0].replace("begin", "end");
+export const environmentEnd = (text) => /^\\begin\{(equation|align|alignat|gather|multline|eqnarray)\*?\}/.exec(text)?.[0].replace("begin", "end");
 
 /** @param {string} letters */
 function countWords(letters) {
