@@ -103,7 +103,7 @@ var doubtful = []struct{ name, base, a, b, warning, proposal string }{
 	},
 	{
 		"Chinese number", "预算是三千五百元。\n", "预算是四千五百元。\n", "预算是三千八百元。\n",
-		"the number or date “四千八百元”", choice("预算是四千五百元。", "预算是三千八百元。"),
+		"the number or date “算是四千八百元”", choice("预算是四千五百元。", "预算是三千八百元。"),
 	},
 	{
 		"Japanese date", "会議は2026年3月5日です。\n", "会議は2026年4月5日です。\n", "会議は2026年3月9日です。\n",
@@ -115,11 +115,11 @@ var doubtful = []struct{ name, base, a, b, warning, proposal string }{
 	},
 	{
 		"fraction", "需要三分之一同意。\n", "需要五分之一同意。\n", "需要三分之二同意。\n",
-		"the number or date “五分之二”", choice("需要五分之一同意。", "需要三分之二同意。"),
+		"the number or date “需要五分之二同”", choice("需要五分之一同意。", "需要三分之二同意。"),
 	},
 	{
-		"a number that the page has elsewhere", "去年四千八百。\n\n今年三千五百。\n", "去年四千八百。\n\n今年四千五百。\n", "去年四千八百。\n\n今年三千八百。\n",
-		"the number or date “四千八百”", "",
+		"a number that the page has elsewhere", "今年四千八百。\n\n今年三千五百。\n", "今年四千八百。\n\n今年四千五百。\n", "今年四千八百。\n\n今年三千八百。\n",
+		"the number or date “今年四千八百”", "",
 	},
 	{
 		"new column", table, table + "| east | 3 |\n", "| Pump | Year | Limit |\n|---|---|---|\n| north | 1 | 4 |\n| west | 7 | 2 |\n",
@@ -158,11 +158,40 @@ func TestDoubtfulMerges(t *testing.T) {
 	}
 }
 
+func TestValuesWithAnyUnit(t *testing.T) {
+	for _, values := range [][3]string{
+		{"上午九点", "下午九点", "上午十点"},
+		{"午前9時30分", "午後9時30分", "午前9時45分"},
+		{"1時間30分", "2時間30分", "1時間45分"},
+		{"两小时三十分钟", "三小时三十分钟", "两小时五十分钟"},
+		{"2 小时 30 分钟", "3 小时 30 分钟", "2 小时 50 分钟"},
+		{"平成5年3月", "令和5年3月", "平成5年4月"},
+		{"一米七五", "两米七五", "一米七八"},
+		{"1メートル75", "2メートル75", "1メートル78"},
+		{"三十五度", "负三十五度", "三十八度"},
+		{"三十五斤", "四十五斤", "三十五吨"},
+	} {
+		for _, around := range []string{"%s", "合同写明%s请确认。"} {
+			line := func(i int) string { return fmt.Sprintf(around, values[i]) }
+			m, clean := merged(t, line(0)+"\n", line(1)+"\n", line(2)+"\n")
+			if got := mergecheck.Warnings(m); !clean || len(got) != 1 {
+				t.Errorf("%s: clean %v, warnings %q", line(0), clean, got)
+			}
+			proposal, err := mergecheck.Propose(t.Context(), m)
+			if got := proposal.WithMarkers("a", "b", 7); err != nil || got != choice(line(1), line(2)) {
+				t.Errorf("proposal (%v):\n%s", err, got)
+			}
+		}
+	}
+}
+
 func TestHarmlessMerges(t *testing.T) {
 	const log = "The meter in the cellar showed 1200 units on Monday.\n"
 	for _, tt := range []struct{ name, base, a, b string }{
 		{"items", "- milk\n", "- milk\n- bread\n", "- milk\n- bread rolls\n"},
 		{"two numbers", "预算三千元，五人参加。\n", "预算四千元，五人参加。\n", "预算三千元，八人参加。\n"},
+		{"two numbers in a clause", "三个苹果和五个梨\n", "四个苹果和五个梨\n", "三个苹果和八个梨\n"},
+		{"a number and a word", "三千元整的货款\n", "四千元整的货款\n", "三千元整的定金\n"},
 		{"one numeral twice", "买水泵，修水井。\n", "买一台水泵，修水井。\n", "买水泵，修一口水井。\n"},
 		{"like items", "- milk\n", "- milk\n- Buy two pumps for the east well\n", "- milk\n- Buy two pumps for the west well\n"},
 		{"lines of a log", log, log + strings.Replace(log, "1200", "1300", 1), log + strings.Replace(log, "1200", "1400", 1)},
