@@ -59,3 +59,18 @@ func TestFormsCountInPagesOfTheirLanguage(t *testing.T) {
 		}
 	}
 }
+
+func TestWhichFormComesFirst(t *testing.T) {
+	for query, texts := range map[string][2]string{
+		"worte":         {"Das sind die Worte, die wir in der langen Sitzung von ihm und von ihr hatten.", "Ein Make-up aus Worten und Worten."},
+		"distributions": {"Les distributions sont dans la liste de nos serveurs.", "The distribution of the distribution."},
+		"Müller":        {"Frau Müller, Hauptweg 7, Bonn", "Muller GmbH"},
+		"backup":        {"# Backups\n\nThe backups of the backups.", "The office has a printer, a kitchen and a backup."},
+	} {
+		x := indexOf(t, map[string]string{"Winner": texts[0], "Other": texts[1]})
+		results, _, err := x.Search(t.Context(), query, 0, 10)
+		if err != nil || len(results) != 2 || results[0].Name != "Winner" {
+			t.Errorf("%s: %v, %v", query, results, err)
+		}
+	}
+}

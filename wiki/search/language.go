@@ -29,6 +29,9 @@ const (
 
 	languageCount           = iota
 	inAny         languages = 1<<languageCount - 1
+
+	// withAccents is no language. The terms of the index have no accents, so it notes which pages have any.
+	withAccents languages = 1 << languageCount
 )
 
 // minShare says how much of a page must be in a language: an eighth of what is in its main one.
@@ -53,18 +56,22 @@ var telltales = sync.OnceValue(func() map[string]languages {
 	return all
 })
 
-// languagesOf returns those in which a text may be written. Without any sign, these are all.
+// languagesOf returns those in which a text may be written. Without any sign, these are all. English counts only
+// as the main one: its forms are found in every page, and the set only decides whether they rank as exact.
 func languagesOf(text, foldedText string) languages {
 	counts := countTelltales(foldedText)
 	most := slices.Max(counts[:])
-	if most == 0 && strings.ContainsFunc(text, isAccented) {
-		return inAny &^ inEnglish
-	}
 	set := inRussian // its stemmer changes no other script
 	for bit, count := range counts {
 		if count*minShare >= most {
 			set |= 1 << bit
 		}
+	}
+	if strings.ContainsFunc(text, isAccented) {
+		set |= withAccents
+	}
+	if english := counts[0]; english < most || most == 0 && set&withAccents != 0 {
+		set &^= inEnglish
 	}
 	if strings.ContainsFunc(text, isUmlaut) {
 		set |= inGerman
@@ -87,7 +94,9 @@ func countTelltales(foldedText string) (counts [languageCount]int) {
 	return counts
 }
 
-func isAccented(r rune) bool { return r >= utf8.RuneSelf && unicode.Is(unicode.Latin, r) }
+func isAccented(r rune) bool {
+	return r >= utf8.RuneSelf && (unicode.Is(unicode.Latin, r) || '\u0300' <= r && r <= '\u036f')
+}
 
 func isUmlaut(r rune) bool {
 	return r >= utf8.RuneSelf && strings.ContainsRune("äöüÄÖÜ\u0308", r)

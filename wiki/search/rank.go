@@ -57,9 +57,8 @@ type scorer struct {
 	typos     bool           // similar words count
 	marks     map[string]int // words of the index that have matched, with the number of their part
 	part      int
-	// exact is positive for the documents that have the current part as it was typed, or by the rules of English if
-	// they may be English.
-	exact scores
+	// typed counts the fields that have the current part as it was typed, and typedInEnglish those of English pages.
+	typed, typedInEnglish int
 }
 
 // rarity is the inverse document frequency.
@@ -110,7 +109,7 @@ func (s *scorer) applySymbol(found scores, p part) {
 func (s *scorer) add(found scores, score float32, field string, terms ...string) {
 	for p := range s.postings(field, terms...) {
 		found[p.doc] += score
-		s.exact[p.doc] = 1
+		s.noteTyped(p.doc)
 	}
 }
 
@@ -119,17 +118,6 @@ type variant struct {
 	terms  []string
 	weight float32   // in any page; 1 if it was typed
 	formIn languages // in pages of these, it has sameStemWeight
-}
-
-// exactIn returns the languages of the pages that the variant ranks among the exact matches.
-func (v variant) exactIn() languages {
-	switch v.weight {
-	case 1:
-		return inAny
-	case 0:
-		return 0
-	}
-	return inEnglish
 }
 
 // mark has snippets show some terms for the current part.
@@ -148,7 +136,6 @@ func (s *scorer) addField(found scores, f scoredField, variants ...variant) {
 	perWord := lengthBias / f.usual
 	for _, v := range variants {
 		counts := v.weight > 0
-		exactIn := v.exactIn()
 		for p := range s.postings(f.name, v.terms...) {
 			weight, writtenIn := v.weight, s.languages[p.doc]
 			if writtenIn&v.formIn != 0 {
@@ -157,8 +144,10 @@ func (s *scorer) addField(found scores, f scoredField, variants ...variant) {
 			if weight == 0 {
 				continue
 			}
-			if writtenIn&exactIn != 0 {
-				s.exact[p.doc] = 1
+			if v.weight == 1 {
+				s.noteTyped(p.doc)
+			} else if v.weight > 0 {
+				s.noteEnglishForm(p.doc)
 			}
 			if s.frequency[p.doc] == 0 {
 				s.touched = append(s.touched, int32(p.doc))
@@ -200,9 +189,7 @@ func (s *scorer) addWord(found scores, forms forms) {
 	for _, term := range longer {
 		for p := range s.postings(fieldParts, term) {
 			found[p.doc] = max(found[p.doc], partWeight)
-			if s.languages[p.doc]&inEnglish != 0 {
-				s.exact[p.doc] = 1
-			}
+			s.noteEnglishForm(p.doc)
 		}
 	}
 	s.addCompounds(found, forms)

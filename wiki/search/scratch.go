@@ -6,9 +6,10 @@ import "slices"
 // would be most of a query's garbage.
 type scratch struct {
 	size      int
-	frequency scores   // all zero between calls of addField
-	touched   []int32  // the documents with a frequency
-	spare     []scores // all zero
+	frequency scores      // all zero between calls of addField
+	touched   []int32     // the documents with a frequency
+	spare     []scores    // all zero
+	exact     []exactness // for the current part
 	tallies   []tally
 	hits      []hit
 }
@@ -21,6 +22,7 @@ func (x *Index) takeScratch(size int) *scratch {
 	}
 	s.size = size
 	s.frequency = resized(s.frequency, size)
+	s.exact = slices.Grow(s.exact[:0], size)[:size] // each part clears it
 	return s
 }
 

@@ -109,8 +109,6 @@ type hit struct {
 
 // find returns the pages that match a query, in no order.
 func (s *scorer) find(q query) []hit {
-	s.exact = s.newScores()
-	defer s.release(s.exact)
 	hits, words := s.gather(q)
 	complete := countComplete(hits)
 	if complete == 0 && words > 0 && !q.question && !q.runOn {
@@ -180,12 +178,10 @@ func (s *scorer) gather(q query) (hits []hit, words int) {
 			s.tallyPieces(tallies, p)
 			continue
 		}
-		clear(s.exact)
+		s.resetExact()
 		s.tallyPart(tallies, p)
 		if p.isWord() && !q.question { // a question has its words in whatever form its grammar needs
-			for doc, exact := range s.exact {
-				tallies[doc].exact += uint8(isPositive(exact))
-			}
+			s.tallyExact(tallies, p)
 		}
 	}
 	if words == 0 {

@@ -64,7 +64,7 @@ func (r *reader) readLanguages(s *scorch.SegmentSnapshot) []languages {
 	if !r.ok(err) {
 		return all
 	}
-	for set := range inAny + 1 {
+	for set := range (inAny | withAccents) + 1 {
 		list, err := dictionary.PostingsList([]byte(set.term()), nil, nil)
 		if !r.ok(err) {
 			break
