@@ -71,7 +71,7 @@ func narrow(ctx context.Context, file []byte, width int) []byte {
 	var encoded []byte
 	switch {
 	case format == "png":
-		encoded = encodePNG(small)
+		encoded = slices.Insert(encodePNG(small), pngHeaderEnd, colourChunks(file)...)
 	case c.ColorModel == color.YCbCrModel:
 		encoded = encodeJPEG(small, colourProfile(file))
 	default: // the profile is for other channels than those of the copy
@@ -99,6 +99,26 @@ func colourProfile(file []byte) (profile []byte) {
 		}
 	}
 	return profile
+}
+
+// pngHeaderEnd is the length of the signature and the first chunk of a PNG.
+const pngHeaderEnd = 33
+
+// colourChunks returns those of a PNG that say what its colours mean.
+func colourChunks(file []byte) (chunks []byte) {
+	const colourTypeAt, hasColour, frame = 25, 2, 12 // the frame of a chunk is its length, type and checksum
+	for rest := file[min(len(file), pngHeaderEnd):]; len(rest) >= frame; {
+		end, kind := frame+int64(binary.BigEndian.Uint32(rest)), string(rest[4:8])
+		if kind == "IDAT" || end > int64(len(rest)) {
+			break
+		}
+		isProfile := kind == "iCCP" && file[colourTypeAt]&hasColour != 0 // one for grey does not fit the channels of the copy
+		if isProfile || slices.Contains([]string{"cICP", "sRGB", "gAMA", "cHRM"}, kind) {
+			chunks = append(chunks, rest[:end]...)
+		}
+		rest = rest[end:]
+	}
+	return chunks
 }
 
 func encodeJPEG(picture image.Image, profile []byte) []byte {

@@ -2,11 +2,14 @@ package thumbnail
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
+	"hash/crc32"
 	"image"
 	"image/color"
 	"image/draw"
 	"image/jpeg"
+	"image/png"
 	"slices"
 	"testing"
 )
@@ -33,6 +36,25 @@ func TestCopyIsUprightAndKeepsItsColours(t *testing.T) {
 	}
 	if _, err := m.Copy(t.Context(), "a", bytes.NewReader(file), 800); !errors.Is(err, ErrUnusable) {
 		t.Errorf("a copy wider than the picture: %v", err)
+	}
+}
+
+func TestCopyOfPNGKeepsItsProfile(t *testing.T) {
+	chunk := func(kind, data string) []byte {
+		framed := append(binary.BigEndian.AppendUint32(nil, uint32(len(data))), kind+data...)
+		return binary.BigEndian.AppendUint32(framed, crc32.ChecksumIEEE(framed[4:]))
+	}
+	note, profile := chunk("tEXt", "Title\x00Home"), chunk("iCCP", "P3\x00\x00colours")
+	size := image.Rect(0, 0, 1400, 700)
+	for picture, keeps := range map[image.Image]bool{image.NewRGBA(size): true, image.NewGray(size): false} {
+		file := slices.Insert(encodePNG(picture), pngHeaderEnd, slices.Concat(note, profile)...)
+		small := narrow(t.Context(), file, 200)
+		if _, err := png.Decode(bytes.NewReader(small)); err != nil {
+			t.Fatal(err)
+		}
+		if bytes.Contains(small, profile) != keeps || bytes.Contains(small, note) {
+			t.Errorf("the copy of %T begins with %.90q", picture, small)
+		}
 	}
 }
 
