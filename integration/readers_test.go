@@ -120,3 +120,28 @@ func TestFileMoveKeepsReaders(t *testing.T) {
 		}
 	}
 }
+
+func TestMoveNamesPagesWithBrokenLinks(t *testing.T) {
+	t.Parallel()
+	n := harness.NewNode(t, "e1").Start().AwaitReady()
+	if _, _, err := n.Do("PUT", "/-/files/Art/logo.jpg", nil, strings.NewReader("content")); err != nil {
+		t.Fatal(err)
+	}
+	n.MustPut("Art/Guide", "text\n")
+	for _, name := range []string{"Open/Short", "Fixed/Short", "HR/Short"} {
+		n.MustPut(name, "![[logo.jpg]] [[Guide]]\n")
+	}
+	n.MustPut("Fixed/Full", "![[Art/logo.jpg]] [a](../Art/logo.jpg) [[Art/Guide]]\n")
+	n.AddUser("hana", "admin")
+	bob := n.AddUser("bob", "editor")
+	n.Restrict("HR", "hana", "hana")
+	n.Restrict("Fixed", "hana,bob", "hana")
+	for _, args := range [][]string{{"file", "mv", "Art/logo.jpg", "Art/sign.jpg"}, {"page", "mv", "Art/Guide", "Art/Manual"}} {
+		cmd := exec.Command(harness.Binary(), append(args, "--node", "http://"+n.Address)...)
+		cmd.Env = append(os.Environ(), "ERWIK_EDIT_TOKEN="+bob)
+		out, err := cmd.CombinedOutput()
+		if err != nil || !strings.Contains(string(out), "no longer lead to their target, in Fixed/Short\n") {
+			t.Errorf("%v: %v: %s", args, err, out)
+		}
+	}
+}

@@ -21,6 +21,7 @@ import (
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/lib/geotag"
 	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/wiki/page"
 )
 
 func (a *app) fileCommand() *cobra.Command {
@@ -120,6 +121,11 @@ func screenPhoto(file io.Reader, removeGPS bool) (upload io.Reader, hasPosition 
 	return io.MultiReader(bytes.NewReader(photo), in), geotag.Has(photo), err
 }
 
+func isFileName(name string) bool {
+	_, err := page.ParseFileName(name)
+	return err == nil
+}
+
 func (a *app) fileMove() *cobra.Command {
 	var e editFlags
 	var yes, closeOld bool
@@ -133,6 +139,9 @@ func (a *app) fileMove() *cobra.Command {
 				Author: e.author, Summary: e.summary, Confirm: yes, CloseOld: closeOld,
 			}
 			moved, raw, err := apiclient.Send[api.Moved](c.Context(), a.api(""), http.MethodPost, "move", body)
+			if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == "bad_name" && isFileName(args[0]) && isFileName(args[1]) {
+				return errors.New("the node runs a release that cannot rename files; upgrade it") // it took them for names of pages
+			}
 			if err != nil {
 				return err
 			}

@@ -80,7 +80,7 @@ func keysOf(e *entry) []string {
 	return keys
 }
 
-// candidates returns copies of the pages with a link that can mean one of the targets.
+// candidates returns copies of the readable pages with a link that can mean one of the targets.
 func (c *Catalog) candidates(targets ...*entry) (all []*entry) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -92,7 +92,7 @@ func (c *Catalog) candidates(targets ...*entry) (all []*entry) {
 	}
 	for key := range keys {
 		for _, e := range c.linking[key] {
-			if !seen[e] && c.writes.Has(e.name) {
+			if !seen[e] && c.reads.Has(e.name) {
 				seen[e] = true
 				all = append(all, new(*e))
 			}

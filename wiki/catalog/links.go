@@ -61,6 +61,8 @@ type links struct {
 	writers route.Writers // nil without access rules
 	// onContest, if not nil, is called for each embed that other rules could lead elsewhere.
 	onContest func()
+	// redirects has the old names of a planned move, if they count as leading on.
+	redirects map[string]*entry
 }
 
 func (l *links) lookup(target string, file bool) lookup {
@@ -177,7 +179,7 @@ func withHyphens(name string) string { return strings.ReplaceAll(name, " ", "-")
 // Exists implements markdown.Links.
 func (l *links) Exists(name string) bool {
 	if !l.isShown() {
-		return l.exists(name)
+		return l.exists(name) || l.redirects[name] != nil
 	}
 	pages := l.catalog.pages
 	l.trace.Pages.Add(stamp.Heads, name)

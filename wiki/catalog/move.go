@@ -47,7 +47,8 @@ type Moved struct {
 	Accepted []page.Name
 	// Left are the files that stay, although they lie below the old name, or have other readers than their page now.
 	Left []string
-	// Warnings say in English who still gets the text, or gets it now, against the rule of the new name.
+	// Warnings say in English who still gets the text, or gets it now, against the rule of the new name, and in which
+	// pages links break.
 	Warnings []string
 	// Unconfirmed names the nodes that may still show the page to those whom the move has shut out.
 	Unconfirmed []string

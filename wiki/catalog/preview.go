@@ -38,6 +38,14 @@ func (p preview) Before(from page.Name) markdown.Links { return p.before.linksOf
 
 func (p preview) After(from page.Name) markdown.Links { return p.after.linksOf(from) }
 
+func (p preview) Redirected(from page.Name) markdown.Links {
+	after := p.after.linksOf(from)
+	after.redirects = p.before.moved.byName
+	return after
+}
+
+func (p preview) MayWrite(name page.Name) bool { return p.before.writes.Has(string(name)) }
+
 func (p preview) Candidates() iter.Seq2[page.Name, []markdown.Reference] {
 	moved := slices.Collect(maps.Values(p.before.moved.byName))
 	moved = slices.AppendSeq(moved, maps.Values(p.after.moved.byName))
@@ -111,6 +119,6 @@ func (m *moving) find(q lookup) (name string, ok bool) {
 	return found.name, true
 }
 
-func (m *moving) linksOf(from page.Name) markdown.Links {
+func (m *moving) linksOf(from page.Name) *links {
 	return &links{finder: m, catalog: m.Catalog, from: from, writers: m.writers}
 }

@@ -19,6 +19,7 @@ func Files(ctx context.Context, w Wiki, author string, names map[string]string) 
 		return err
 	}
 	p := &plan{wiki: w, readers: readers, names: names, links: NewRelinker(w, names), updated: map[page.Name]bool{}}
+	p.broken = map[page.Name]bool{}
 	concerned := append(slices.Sorted(maps.Keys(names)), p.links.LinkingPages()...)
 	planStep := func(i int) (page.Step, error) { return p.planDrafts(ctx, concerned[i]) }
 	steps := make([]page.Step, len(concerned))

@@ -32,7 +32,11 @@ type LinkIndex interface {
 type Preview interface {
 	Before(from page.Name) markdown.Links
 	After(from page.Name) markdown.Links
-	// Candidates yields the links of each page that the mover may write, and that the move may concern.
+	// Redirected is After, where the full old names exist, too, since they lead on.
+	Redirected(from page.Name) markdown.Links
+	// MayWrite reports whether the mover may change a page.
+	MayWrite(name page.Name) bool
+	// Candidates yields the links of each page that the mover may read, and that the move may concern.
 	Candidates() iter.Seq2[page.Name, []markdown.Reference]
 }
 
@@ -51,7 +55,7 @@ func relinkerUnder(planned *scoped.Plan, w Wiki, names map[string]string) *Relin
 	return &Relinker{names: names, preview: w.Links.Preview(names, planned), markdown: w.Markdown}
 }
 
-// LinkingPages returns the pages that do not move, and have links that the move concerns: to
+// LinkingPages returns the writable pages that do not move, and have links that the move concerns: to
 // moved pages, or to pages whose short names moved ones take over. They are sorted.
 func (r *Relinker) LinkingPages() []string {
 	var linking []string
@@ -60,7 +64,7 @@ func (r *Relinker) LinkingPages() []string {
 			was, want, still := r.leads(l, from, from)
 			return was != want || !still
 		}
-		if r.names[string(from)] == "" && slices.ContainsFunc(links, isConcerned) {
+		if r.names[string(from)] == "" && r.preview.MayWrite(from) && slices.ContainsFunc(links, isConcerned) {
 			linking = append(linking, string(from))
 		}
 	}
@@ -86,10 +90,26 @@ func (r *Relinker) leads(l markdown.Reference, from, renamed page.Name) (was, wa
 func (r *Relinker) Rewrite(
 	ctx context.Context, from *page.Page, renamed page.Name, may func(l markdown.Reference, target string) bool,
 ) (text []byte, changed bool, err error) {
+	result, err := r.rewrite(ctx, from, renamed, may)
+	return result.text, result.changed, err
+}
+
+// rewritten is a page after a move.
+type rewritten struct {
+	text    []byte
+	changed bool
+	kept    []markdown.Reference // has all links that should have changed, and have not
+}
+
+func (r *Relinker) rewrite(
+	ctx context.Context, from *page.Page, renamed page.Name, may func(l markdown.Reference, target string) bool,
+) (rewritten, error) {
 	outline, err := r.markdown.Outline(ctx, from.Text)
 	if err != nil {
-		return nil, false, err
+		return rewritten{}, err
 	}
+	var text []byte
+	var kept []markdown.Reference
 	last := 0
 	for _, l := range outline.Links {
 		l = l.Meant(r.preview.Before(from.Name))
@@ -99,6 +119,7 @@ func (r *Relinker) Rewrite(
 			continue
 		}
 		if !may(l, want) {
+			kept = append(kept, l)
 			continue
 		}
 		var written string
@@ -109,16 +130,17 @@ func (r *Relinker) Rewrite(
 		}
 		inProperties := l.Start < frontmatter.Length(from.Text)
 		if written == "" || written == strings.TrimSpace(string(from.Text[l.Start:l.End])) || inProperties && strings.ContainsAny(written, `'"\`) {
-			continue // the old address leads on
+			kept = append(kept, l)
+			continue
 		}
 		text = append(append(text, from.Text[last:l.Start]...), written...)
 		last = l.End
 	}
 	text = append(text, from.Text[last:]...)
 	if last == 0 || len(text) > page.MaxText {
-		return from.Text, false, nil
+		return rewritten{text: from.Text, kept: outline.Links}, nil
 	}
-	return text, true, nil
+	return rewritten{text: text, changed: true, kept: kept}, nil
 }
 
 // wikiTarget returns how a wikilink is written after a move, if it led to the page was and
@@ -135,6 +157,9 @@ func (r *Relinker) wikiTarget(l markdown.Reference, from page.Name, was, want st
 	whole := renamed
 	if l.Embed && !leadsThere(whole) && leadsThere("/"+whole) { // a name at the top would count as a short one
 		whole = "/" + whole
+	}
+	if strings.HasPrefix(want, page.FilesFolder) && !leadsThere(whole) { // a page has the name, too
+		whole = "/" + want
 	}
 	if strings.Contains(written, "/") || strings.EqualFold(written, old) {
 		return markdown.WikiTarget(whole + heading)
@@ -170,6 +195,12 @@ func (r *Relinker) markdownTarget(l markdown.Reference, from, renamed page.Name,
 			return ""
 		default:
 			target = relative(renamed.Folder(), target)
+		}
+	}
+	if file {
+		name, _ := markdown.Reference{Target: prefix + target, Embed: l.Embed}.Find(r.preview.After(renamed))
+		if name != want { // a page has the name, too
+			prefix, target = "/", want
 		}
 	}
 	if mdsuffix.Has(l.Target) && !file {

@@ -30,7 +30,7 @@ func (p *plan) planOneFile() error {
 		return fmt.Errorf("move %q: %w", name, page.ErrNoFile)
 	}
 	if p.wiki.Pages.FileLive(page.FileName(p.to)) {
-		return &page.EditError{Field: "to", Why: "a file has this name already"}
+		return fmt.Errorf("move %q to %q: %w", name, p.to, &page.EditError{Field: "to", Why: "a file has this name already"})
 	}
 	return p.enter(name.Shown(), page.FilesFolder+p.to)
 }

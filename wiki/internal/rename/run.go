@@ -64,8 +64,9 @@ type plan struct {
 	isFolder bool
 	isFile   bool // one file moves; from and to lack page.FilesFolder, like the names of rules
 	readers  *scoped.Plan
-	names    map[string]string   // old names of pages and files, to new ones
-	links    *Relinker           // nil if links stay
+	names    map[string]string // old names of pages and files, to new ones
+	links    *Relinker
+	broken   map[page.Name]bool  // whether links of a page break, by its new name
 	updated  map[page.Name]bool  // pages whose links change, by their new names
 	accepted []page.Name         // see Result
 	ownFiles []string            // that stay below the old name
@@ -79,8 +80,9 @@ func Run(ctx context.Context, w Wiki, r Request) (*Result, error) {
 		return nil, err
 	}
 	concerned := slices.SortedFunc(maps.Keys(p.names), pagesFirst)
+	p.links = relinkerUnder(p.readers, w, p.names)
+	p.broken = p.links.endangered()
 	if r.UpdateLinks {
-		p.links = relinkerUnder(p.readers, w, p.names)
 		concerned = append(concerned, p.links.LinkingPages()...)
 	}
 	steps := make([]page.Step, len(concerned))
@@ -101,6 +103,7 @@ func Run(ctx context.Context, w Wiki, r Request) (*Result, error) {
 	if err == nil && !r.DryRun && p.change.Narrows() {
 		result.Unconfirmed = p.readers.Unconfirmed(ctx)
 	}
+	result.Warnings = append(result.Warnings, p.linkWarnings()...)
 	result.Updated = slices.Sorted(maps.Keys(p.updated))
 	result.Accepted = slices.Compact(slices.Sorted(slices.Values(p.accepted)))
 	return result, err

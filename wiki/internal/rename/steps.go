@@ -113,9 +113,10 @@ func (p *plan) relink(ctx context.Context, from *page.Page, renamed page.Name) (
 	delete(p.updated, renamed)
 	// Some readers of the page may not know the new name. The old address then leads on.
 	isKnown := func(_ markdown.Reference, target string) bool { return !p.readers.Widens(target, string(renamed)) }
-	text, changed, err := p.links.Rewrite(ctx, from, renamed, isKnown)
-	if changed {
+	result, err := p.links.rewrite(ctx, from, renamed, isKnown)
+	p.broken[renamed] = p.links.breaks(result.kept, from.Name, renamed)
+	if result.changed {
 		p.updated[renamed] = true
 	}
-	return text, err
+	return result.text, err
 }

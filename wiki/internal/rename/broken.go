@@ -1,0 +1,57 @@
+package rename
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/wiki/markdown"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// This file finds the links that a move breaks. Only the full old name leads on, so a short link must be rewritten.
+
+// maxNamed is how many pages a warning names.
+const maxNamed = 100
+
+// breaks reports whether one of some links of a page loses its target if it stays as it is.
+func (r *Relinker) breaks(links []markdown.Reference, from, renamed page.Name) bool {
+	return slices.ContainsFunc(links, func(l markdown.Reference) bool {
+		was, _, still := r.leads(l, from, renamed)
+		if still {
+			return false
+		}
+		name, _ := l.Find(r.preview.Redirected(renamed))
+		return name != was
+	})
+}
+
+// endangered tells for pages that the mover may read, by their new names, whether a link breaks unless it is rewritten.
+func (r *Relinker) endangered() map[page.Name]bool {
+	pages := map[page.Name]bool{}
+	for from, links := range r.preview.Candidates() {
+		renamed := cmp.Or(page.Name(r.names[string(from)]), from)
+		pages[renamed] = r.breaks(links, from, renamed)
+	}
+	return pages
+}
+
+// linkWarnings names the pages in which links break.
+func (p *plan) linkWarnings() []string {
+	var names []string
+	for name, isBroken := range p.broken {
+		if isBroken {
+			names = append(names, string(name))
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	slices.Sort(names)
+	list := strings.Join(names[:min(len(names), maxNamed)], ", ")
+	if len(names) > maxNamed {
+		list += fmt.Sprintf(" and %d more", len(names)-maxNamed)
+	}
+	return []string{"links that were not changed no longer lead to their target, in " + list}
+}
