@@ -147,6 +147,7 @@ function nameOfLoss(what) {
     "targets of links": tr("targets of links"),
     "anchors of links": tr("anchors of links"),
     "table layouts": tr("table layouts"),
+    "the hiding of words, so that pages show them": tr("the hiding of words, so that pages show them"),
   };
   return names[what] ?? what;
 }
