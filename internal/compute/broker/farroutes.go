@@ -40,10 +40,11 @@ func (b *Broker) announce(context.Context) error {
 	return b.announcements.Put("", announcement{Quiet: idle >= listenLinger})
 }
 
-// listens reports whether a node's broker has listeners.
+// listens reports whether a node's broker has listeners. A restart removes the announcement a moment before the peer,
+// and a route that was begun in that moment would still cost the line a handshake.
 func (b *Broker) listens(node storage.NodeID) bool {
-	return !slices.ContainsFunc(b.announcements.All(), func(f fact.Fact[announcement]) bool {
-		return f.Owner == node && f.Value.Quiet
+	return slices.ContainsFunc(b.announcements.All(), func(f fact.Fact[announcement]) bool {
+		return f.Owner == node && !f.Value.Quiet
 	})
 }
 

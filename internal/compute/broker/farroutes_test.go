@@ -71,3 +71,19 @@ func TestFarRoutesHaveTheirOwnSlots(t *testing.T) {
 		t.Errorf("the routes open after %v, want %v", slots, want)
 	}
 }
+
+func TestNoFarRouteWithoutAnnouncement(t *testing.T) {
+	var facts facttest.Map
+	store := memoryStore(t)
+	b := &Broker{cfg: Config{Store: store}, announcements: fact.Open[announcement](facts.At(store.Node()))}
+	must(t, b.announcements.Put("", announcement{Quiet: true}))
+	restarted := &peer{id: storage.NodeID{1}}
+	restarted.path.Store(&Path{Slow: true})
+	if b.wantsRoute(restarted) {
+		t.Error("a route is wanted to a broker that has not announced itself")
+	}
+	must(t, fact.Open[announcement](facts.At(restarted.id)).Put("", announcement{}))
+	if !b.wantsRoute(restarted) {
+		t.Error("no route is wanted to a broker that listens, or to an older release")
+	}
+}
