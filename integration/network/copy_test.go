@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -147,6 +148,7 @@ func TestFirstCopyShowsCurrentPages(t *testing.T) {
 	if marked > 0 && os.Getenv("ERWIK_TIMING") != "" {
 		t.Error("on an idle machine, all responses must be current")
 	}
+	wantGit(t, "", e1, e2)
 }
 
 // TestFirstCopyAtSecondHand: e3 knows only e2, which is copying. Both restart without their source. At no moment
@@ -195,6 +197,7 @@ func TestFirstCopyAtSecondHand(t *testing.T) {
 		return nil
 	})
 	e3.WantRead("/Page.md", http.StatusOK, "revision-19-5")
+	wantGit(t, "", e1, e2, e3)
 }
 
 // TestCatchingUpObeysMissedRules: a node returns to a wiki that has got its first rule meanwhile. Until that
@@ -236,6 +239,7 @@ func TestCatchingUpObeysMissedRules(t *testing.T) {
 		return nil
 	})
 	e2.WantRead("/Open.md", http.StatusOK, "the new text")
+	wantGit(t, regexp.MustCompile(`erwu_\S+`).FindString(operateOn(w, e1, "user token ann")), e1, e2)
 }
 
 // TestFarSiteStartsFromBackup follows the guide: the history travels by hand, and only later saves cross the line.
@@ -273,4 +277,5 @@ func TestFarSiteStartsFromBackup(t *testing.T) {
 	if bytes := w.Traffic("e1") - before; bytes > 500_000 {
 		t.Errorf("%d bytes crossed the line: the history came again", bytes)
 	}
+	wantGit(t, "", e1, far)
 }

@@ -188,4 +188,5 @@ func TestFileOverSlowLink(t *testing.T) {
 		t.Errorf("%d bytes were fetched and %d of chunks that were begun made use of, for a file of %d", total, had, len(data))
 	}
 	t.Logf("%d bytes had come; the rest %v after the link was mended", kept, took.Round(time.Millisecond))
+	wantGit(t, "", e1, e2)
 }

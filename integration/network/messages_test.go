@@ -118,6 +118,7 @@ func TestMessagesOnSlowLink(t *testing.T) {
 	if queued := w.Queued("e1"); queued > 8<<10 {
 		t.Errorf("%d bytes wait on the link", queued)
 	}
+	wantGit(t, "", all...)
 }
 
 func endOf(events message.Events) (err error) {
