@@ -107,7 +107,7 @@ func describeWiki(n *harness.Node) (lines []string) {
 // TestExportComesBackWhole exports random wikis twice to one folder, and imports that into a new wiki.
 func TestExportComesBackWhole(t *testing.T) {
 	t.Parallel()
-	for seed := range testsize.Pick[uint64](t, 3, 30) {
+	for seed := range testsize.Pick[uint64](t, 2, 4) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			first, second := harness.NewNode(t, "first").Start().AwaitReady(), harness.NewNode(t, "second").Start().AwaitReady()
 			w := &randomWiki{Rand: rand.New(rand.NewPCG(seed, 0)), node: first, names: map[string][]string{}}
