@@ -15,7 +15,7 @@ func TestHistoryOfAMerge(t *testing.T) {
 	a.pullFrom(b)
 	a.awaitBody("/Runbook?history", "History of Runbook: Database failover")
 	body := a.get("/Runbook?history").Body.String()
-	for text, want := range map[string]int{">Current<": 0, "Merged into the current text": 2, ">Read<": 3, ">Restore<": 3, ">one → ONE<": 1, "Runbook<small>Database failover": 1} {
+	for text, want := range map[string]int{">Current<": 0, "Merged into the current text": 2, ">Read<": 3, ">Restore<": 3, ">one → ONE<": 1, `"page">Database failover</a>`: 1} {
 		if got := strings.Count(body, text); got != want {
 			t.Errorf("%q is there %d times, want %d", text, got, want)
 		}

@@ -7,7 +7,7 @@ import (
 
 // Belongings returns what finds the files and old names that the rules of their pages do not cover.
 func (c *Catalog) Belongings() route.Belongings {
-	return belongings.Finder{Wiki: c.forRenames(), Names: c.visibleNames}
+	return belongings.Finder{Wiki: c.WithLinks(), Names: c.visibleNames}
 }
 
 // visibleNames returns the names of all pages and files that the caller may read.

@@ -43,7 +43,7 @@ type entries struct {
 	loading  atomic.Bool   // Load is running, and looks up the links itself
 	waiters  atomic.Int32  // calls of await
 	contexts *lru.Cache[linkID, string]
-	names    atomic.Uint64 // changes when a name, an alias or a weight comes or goes
+	names    atomic.Uint64 // changes when a name, a title, an alias or a weight comes or goes
 	stamps   *stamp.Table
 	rules    atomic.Pointer[knownRules] // replaced under mu
 
@@ -190,6 +190,9 @@ func (c *Catalog) put(e *entry) {
 		c.remove(old)
 		c.add(e)
 		return
+	}
+	if old.title != e.title {
+		c.names.Add(1)
 	}
 	c.unlink(old)
 	old.head, old.title, old.tags, old.links = e.head, e.title, e.tags, e.links

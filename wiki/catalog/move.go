@@ -52,6 +52,8 @@ type Moved struct {
 	Warnings []string
 	// Unconfirmed names the nodes that may still show the page to those whom the move has shut out.
 	Unconfirmed []string
+	// Broken are the pages in which links no longer lead to their target, by their new names.
+	Broken []page.Name
 }
 
 // Move renames a page or folder, and changes the links to it. Old addresses lead to the new
@@ -65,10 +67,11 @@ type Moved struct {
 // [page.ErrInConflict], [page.ErrBusy] if the page was edited since Base, and those of
 // storage.
 func (c *Catalog) Move(ctx context.Context, m Move) (*Moved, error) {
-	result, err := rename.Run(ctx, c.forRenames(), rename.Request(m))
+	result, err := rename.Run(ctx, c.WithLinks(), rename.Request(m))
 	return (*Moved)(result), err
 }
 
-func (c *Catalog) forRenames() rename.Wiki {
+// WithLinks returns the wiki of the caller, for changes that must know the links between its pages.
+func (c *Catalog) WithLinks() rename.Wiki {
 	return rename.Wiki{Pages: c.pages, Readers: c.Readers, Markdown: c.markdown, Links: linkIndex{c}}
 }

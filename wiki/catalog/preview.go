@@ -32,6 +32,15 @@ func (x linkIndex) Preview(names map[string]string, planned *scoped.Plan) rename
 	return preview{before, after}
 }
 
+func (x linkIndex) PreviewCopy(names map[string]string, planned *scoped.Plan) rename.Preview {
+	before, after := x.beforeAndAfter(names)
+	after.writers = planned.Writers()
+	for _, original := range before.moved.byName {
+		after.moved.add(new(*original))
+	}
+	return preview{before, after}
+}
+
 type preview struct{ before, after *moving }
 
 func (p preview) Before(from page.Name) markdown.Links { return p.before.linksOf(from) }

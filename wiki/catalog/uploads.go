@@ -42,7 +42,7 @@ func (c *Catalog) SplitUploads(ctx context.Context, name page.FileName, self sto
 	if err != nil || c.pages.FileLive(renamed) || c.Readers.Widens(name.Shown(), renamed.Shown()) {
 		return nil // there is no such name to give
 	}
-	relinker := rename.NewRelinker(c.forRenames(), map[string]string{name.Shown(): renamed.Shown()})
+	relinker := rename.NewRelinker(c.WithLinks(), map[string]string{name.Shown(): renamed.Shown()})
 	linking := relinker.LinkingPages()
 	if len(linking) > maxSplitPages {
 		return nil

@@ -254,6 +254,9 @@ func (h *Handler) fileAction(w http.ResponseWriter, r *http.Request, name page.F
 	if err != nil {
 		return err
 	}
+	if name != "" && form.Get("action") == "move" {
+		return h.moveFile(w, r, name, form)
+	}
 	if name == "" || form.Get("action") != "delete" {
 		return server.BadRequest("form", "send a file as multipart/form-data, or action=delete to the address of one")
 	}

@@ -103,7 +103,7 @@ func (h *Handler) backlinks(ctx context.Context, name page.Name) (*web.Backlinks
 	if err != nil || len(links) == 0 {
 		return nil, err
 	}
-	show := &web.Backlinks{Items: linkItems(links)}
+	show := &web.Backlinks{Items: h.linkItems(links)}
 	if next != "" {
 		show.More = "/-/backlinks" + server.PageURL(name)
 	}

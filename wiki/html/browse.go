@@ -50,6 +50,7 @@ func (h *Handler) folderPage(w http.ResponseWriter, r *http.Request, folder stri
 		show.Links = []web.Link{{URL: "/-/tags", Text: h.Lang.T("Tags")}, {URL: "/-/wanted", Text: h.Lang.T("Wanted pages")}, {URL: "/-/orphans", Text: h.Lang.T("Pages without links to them")}, {URL: "/-/deleted", Text: h.Lang.T("Deleted pages")}}
 	} else if name, err := page.ParseName(folder); err == nil {
 		show.Chrome = h.pageChrome(r, name, "folder")
+		show.Chrome.Title = h.shownTitle(name)
 		show.Links = []web.Link{{URL: "/-/recent" + changeFilter{folder: folder}.query(""), Text: h.Lang.T("Recent changes")}}
 		show.Chrome.Missing, show.Chrome.NoIndex = true, false
 	}
@@ -61,8 +62,12 @@ func (h *Handler) folderPage(w http.ResponseWriter, r *http.Request, folder stri
 	}
 	hasLetters := len(children) >= minLetters && lettersAreInRuns(children)
 	last := ""
-	for _, c := range children {
-		item := web.FolderItem{Link: web.Link{URL: markdown.URL(c.Path), Text: c.Name}, Pages: c.Pages}
+	for i, branch := range h.branchesOf(children) {
+		c := children[i]
+		item := web.FolderItem{Link: branch.Link, Pages: c.Pages}
+		if branch.Title != "" || hasLetters && firstLetter(item.Text) != firstLetter(c.Name) {
+			item.Text += " (" + c.Name + ")"
+		}
 		if c.Pages > 0 && (c.Page || h.Catalog.IndexOf(c.Path) != "") {
 			item.URL = folderURL(c.Path)
 		}
@@ -181,7 +186,7 @@ func cursorOf(r *http.Request) page.Name { return page.Name(r.URL.Query().Get("c
 // namesPage lists pages by name. Next is the cursor for the rest, or empty.
 func (h *Handler) namesPage(w http.ResponseWriter, r *http.Request, show *web.List, names []page.Name, next page.Name) error {
 	for _, name := range names {
-		show.Items = append(show.Items, pageItem(name))
+		show.Items = append(show.Items, h.pageItem(name))
 	}
 	if next != "" {
 		query := r.URL.Query()
@@ -220,7 +225,7 @@ func (h *Handler) BacklinksPage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	show := &web.List{Chrome: h.Chrome(r, h.Lang.T("Pages that link to %s", name)), Empty: h.Lang.T("No page links to it."), Items: linkItems(links), Notices: notices}
+	show := &web.List{Chrome: h.Chrome(r, h.Lang.T("Pages that link to %s", name)), Empty: h.Lang.T("No page links to it."), Items: h.linkItems(links), Notices: notices}
 	if next != "" {
 		show.NextURL = r.URL.EscapedPath() + "?cursor=" + url.QueryEscape(next)
 	}
@@ -376,7 +381,7 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, name page.Nam
 	if err != nil {
 		return err
 	}
-	show.Updated = linkItems(slices.DeleteFunc(links, func(l catalog.Backlink) bool { // links of starter pages do not change
+	show.Updated = h.linkItems(slices.DeleteFunc(links, func(l catalog.Backlink) bool { // links of starter pages do not change
 		from, err := h.Pages.Page(r.Context(), l.Name)
 		return err == nil && from.Starter || !h.Principal.Writes.Has(string(l.Name)) || h.Readers.Widens(to, string(l.Name))
 	}))

@@ -2,7 +2,6 @@ package html
 
 import (
 	"net/http"
-	"strings"
 
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
@@ -73,14 +72,14 @@ func (h *Handler) describePage(c *web.Chrome, r *http.Request, name page.Name, a
 	if name == starter.Home && active == "" {
 		c.Active = "home"
 	}
-	folder := ""
-	for part := range strings.SplitSeq(name.Folder(), "/") {
-		if part != "" {
-			folder += part
-			c.Folders = append(c.Folders, web.Link{URL: markdown.URL(folder), Text: part})
-			folder += "/"
-		}
-	}
+	c.Folders = h.breadcrumbs(name)
+}
+
+// questionChrome returns the frame of a form about a page or folder.
+func (h *Handler) questionChrome(r *http.Request, name page.Name, active string) *web.Chrome {
+	c := h.pageChrome(r, name, active)
+	c.Title, c.Asks, c.Missing = h.shownTitle(name), true, !h.Pages.IsLive(name)
+	return c
 }
 
 // Revision describes a commit for a list.

@@ -237,6 +237,12 @@ func (h *Handler) actOnce(w http.ResponseWriter, r *http.Request, f *pageForm) e
 	case "delete":
 		e.Delete = true
 		return h.afterSave(w, r, e, h.saveEdit)
+	case "duplicate":
+		return h.duplicate(w, r, e, f.values)
+	case "delete-folder":
+		return h.deleteFolder(w, r, e, f.values.Get("digest"))
+	case "restore-folder":
+		return h.restoreFolder(w, r, e, f.values.Get("rev"))
 	case "restore":
 		return h.afterSave(w, r, e, h.Pages.Restore)
 	case "revert", "undo":
@@ -287,12 +293,9 @@ func (h *Handler) rename(w http.ResponseWriter, r *http.Request, m catalog.Move)
 	if err != nil {
 		return err
 	}
-	if len(moved.Unconfirmed) > 0 {
-		return h.showUnconfirmed(w, r, moved)
-	}
+	notices := h.moveNotices(m, moved)
 	if !h.Pages.IsLive(moved.Name) { // a folder without a page of its own
-		http.Redirect(w, r, server.PageURL(moved.Name), http.StatusSeeOther)
-		return nil
+		return h.leadOn(w, r, moved.Name, server.PageURL(moved.Name), notices)
 	}
 	pairs := []string{"from", strings.TrimSuffix(m.From, "/")}
 	if !joins { // else Undo would move pages that were there before
@@ -304,8 +307,7 @@ func (h *Handler) rename(w http.ResponseWriter, r *http.Request, m catalog.Move)
 	if below {
 		pairs = append(pairs, "below", "1") // for Undo
 	}
-	http.Redirect(w, r, withQuery(moved.Name, pairs...), http.StatusSeeOther)
-	return nil
+	return h.leadOn(w, r, moved.Name, withQuery(moved.Name, pairs...), notices)
 }
 
 // tick changes a task item of the text that the reader sees, which may not be the newest.

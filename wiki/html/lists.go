@@ -140,7 +140,11 @@ func (h *Handler) diffPage(w http.ResponseWriter, r *http.Request, name page.Nam
 	if d.From != nil {
 		show.From = new(h.Revision(d.From))
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Diff{DiffData: show})
+	screen, err := h.formatDiff(r.Context(), d, show)
+	if err != nil {
+		return err
+	}
+	return screens.Respond(w, r, http.StatusOK, h.Web, screen)
 }
 
 // renamedBy returns the present name of the page that a revision has renamed, and its name before. Both are empty
@@ -223,7 +227,7 @@ func (h *Handler) ConflictsPage(w http.ResponseWriter, r *http.Request) error {
 		newest, address := p.Newest(), server.PageURL(p.Name)
 		when := web.At(newest.Author.When())
 		show.Items = append(show.Items, web.ListItem{
-			Link: web.Link{URL: address, Text: string(p.Name)}, Time: &when,
+			Link: web.Link{URL: address, Text: h.titleInFolder(p.Name)}, Time: &when,
 			Note: h.Lang.T("%d versions, the newest by %s", p.Distinct, h.author(&storage.Commit{Author: newest.Author})),
 		})
 	}

@@ -50,12 +50,7 @@ const menuCacheBytes = budget.Menus / 2
 
 // menu returns the list of pages, open as far as a page.
 func (h *Handler) menu(open string) template.HTML {
-	return h.menuWith(open, h.Catalog.Heading(page.Name(open)))
-}
-
-// menuWith is menu for a page with this heading.
-func (h *Handler) menuWith(open, heading string) template.HTML {
-	html, err := h.Web.Tree(h.tree("", open, heading))
+	html, err := h.Web.Tree(h.tree("", open))
 	if err != nil {
 		h.Log.Error("menu", "err", err)
 		return ""
@@ -77,21 +72,17 @@ func (h *Handler) level(folder, first string) menuLevel {
 		limit -= topBranches
 	}
 	children, next := h.Catalog.Arranged(folder, state.order.Of(folder), first, limit)
-	level := menuLevel{state, children, api.Map(children, branchOf), next}
+	level := menuLevel{state, children, h.branchesOf(children), next}
 	cost := 128 + len(folder) + len(first)
-	for _, c := range children {
-		cost += 160 + 2*len(c.Path)
+	for i, c := range children {
+		cost += 160 + 2*len(c.Path) + len(level.branches[i].Text)
 	}
 	h.menus.Put(key, level, cost)
 	return level
 }
 
-func branchOf(c catalog.Child) web.Branch {
-	return web.Branch{Link: web.Link{URL: markdown.URL(c.Path), Text: c.Name}, Pages: c.Pages}
-}
-
-// tree returns the menu below a folder, open as far as a page, which has this heading.
-func (h *Handler) tree(folder, open, heading string) []web.Branch {
+// tree returns the menu below a folder, open as far as a page.
+func (h *Handler) tree(folder, open string) []web.Branch {
 	rest, isInside := strings.CutPrefix(open, folder+"/")
 	here, _, _ := strings.Cut(rest, "/")
 	if !isInside && folder != "" {
@@ -109,11 +100,9 @@ func (h *Handler) tree(folder, open, heading string) []web.Branch {
 	}
 	for i, c := range level.children {
 		b := level.branches[i]
-		if c.Path == open {
-			b.Current, b.Title = true, heading
-		}
+		b.Current = c.Path == open
 		if b.Open = isHere(c) && c.Pages > 0; b.Open {
-			b.Below = h.tree(c.Path, open, heading)
+			b.Below = h.tree(c.Path, open)
 		}
 		all = append(all, b)
 	}
@@ -132,7 +121,7 @@ func (h *Handler) gap(folder, from string) web.Branch {
 // menuPart serves GET /-/pages?in=&from=&part=menu, a list for the menu without a page around it.
 func (h *Handler) menuPart(w http.ResponseWriter, r *http.Request, folder string) error {
 	children, next := h.Catalog.Arranged(folder, h.Order().Of(folder), r.URL.Query().Get("from"), moreBranches)
-	branches := api.Map(children, branchOf)
+	branches := h.branchesOf(children)
 	if next != "" {
 		branches = append(branches, h.gap(folder, next))
 	}

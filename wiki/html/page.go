@@ -57,6 +57,12 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 		return h.editPage(w, r, name)
 	case query.Has("delete"):
 		return h.deletePage(w, r, name, http.StatusOK)
+	case query.Has("duplicate"):
+		return h.duplicatePage(w, r, name, h.nameOfCopy(name), refusedMove{})
+	case query.Has("delete-folder"):
+		return h.deleteFolderPage(w, r, name, http.StatusOK)
+	case query.Has("deleted-folder"):
+		return h.deletedFolderPage(w, r, name, query.Get("deleted-folder"))
 	case query.Has("move"):
 		return h.movePage(w, r, name, cmp.Or(query.Get("to"), string(name)), refusedMove{})
 	case query.Has("history"):
@@ -161,9 +167,9 @@ func (h *Handler) livePage(w http.ResponseWriter, r *http.Request, p *page.Page)
 }
 
 // linkItems lists the pages that link to another one.
-func linkItems(links []catalog.Backlink) (all []web.ListItem) {
+func (h *Handler) linkItems(links []catalog.Backlink) (all []web.ListItem) {
 	for _, l := range links {
-		all = append(all, web.ListItem{Link: web.Link{URL: server.PageURL(l.Name), Text: string(l.Name)}, Note: l.Context})
+		all = append(all, web.ListItem{Link: web.Link{URL: server.PageURL(l.Name), Text: h.titleInFolder(l.Name)}, Note: l.Context})
 	}
 	return all
 }
@@ -286,7 +292,7 @@ func (h *Handler) missingPage(w http.ResponseWriter, r *http.Request, p *page.Pa
 	chrome.Missing = true
 	show := &web.Missing{Chrome: chrome}
 	for _, name := range to {
-		show.Moved = append(show.Moved, pageItem(name))
+		show.Moved = append(show.Moved, h.pageItem(name))
 	}
 	if p.Latest != nil {
 		show.Deleted, show.Undo = new(h.Revision(p.Latest)), r.URL.Query().Has("saved")
@@ -298,9 +304,9 @@ func (h *Handler) missingPage(w http.ResponseWriter, r *http.Request, p *page.Pa
 	if err != nil {
 		return err
 	}
-	show.LinkedFrom, show.Linked = linkItems(links), h.linkedWords(len(links))
+	show.LinkedFrom, show.Linked = h.linkItems(links), h.linkedWords(len(links))
 	for _, s := range h.Catalog.Suggest(p.Name.Title(), 3) {
-		show.Similar = append(show.Similar, pageItem(s.Name))
+		show.Similar = append(show.Similar, h.pageItem(s.Name))
 	}
 	return screens.Respond(w, r, http.StatusNotFound, h.Web, screens.Missing{MissingData: show})
 }
@@ -323,8 +329,8 @@ func (h *Handler) linkedWords(n int) string {
 	return h.Lang.T("%d pages link to it.", n)
 }
 
-func pageItem(name page.Name) web.ListItem {
-	return web.ListItem{Link: web.Link{URL: server.PageURL(name), Text: name.Title()}, Note: name.Folder()}
+func (h *Handler) pageItem(name page.Name) web.ListItem {
+	return web.ListItem{Link: web.Link{URL: server.PageURL(name), Text: h.shownTitle(name)}, Note: name.Folder()}
 }
 
 // deletePage asks whether to delete a page, again if it has changed since the question.
@@ -337,12 +343,16 @@ func (h *Handler) deletePage(w http.ResponseWriter, r *http.Request, name page.N
 		return page.ErrNoPage
 	}
 	show := &web.Delete{Chrome: h.pageChrome(r, name, "delete"), Base: JoinBase(p.Heads)}
-	show.Chrome.Asks = true
+	show.Chrome.Title, show.Chrome.Asks = h.shownTitle(name), true
 	links, _, err := h.Catalog.Backlinks(r.Context(), string(name), "", shownBacklinks)
 	if err != nil {
 		return err
 	}
 	show.Linked, show.Notices = h.linkedWords(len(links)), h.copyNotices(p)
+	if h.Catalog.Count(string(name)) > 0 {
+		whole := web.Link{URL: server.PageURL(name) + "?delete-folder", Text: h.Lang.T("Delete folder")}
+		show.Notices = append(show.Notices, web.Notice{Text: h.Lang.T("The pages below it stay."), Links: []web.Link{whole}})
+	}
 	if status == http.StatusConflict {
 		show.Notices = []web.Notice{{
 			Class: "warn", Text: h.Lang.T("%s changed this page since you opened it.", h.author(p.Latest)),

@@ -40,12 +40,24 @@ func (h *Handler) askAgain(w http.ResponseWriter, r *http.Request, f *pageForm, 
 	return screens.Respond(w, r, http.StatusConflict, h.Web, screens.Confirm{ConfirmData: show})
 }
 
-// showUnconfirmed follows a move that has shut readers out, but may not have reached all nodes.
-func (h *Handler) showUnconfirmed(w http.ResponseWriter, r *http.Request, moved *catalog.Moved) error {
-	show := screens.Notices{Chrome: h.Chrome(r, moved.Name.Title()), Notices: []web.Notice{{
-		Class: "warn", Text: h.asSentence(h.Lang.Translate(route.UnconfirmedNote(moved.Unconfirmed))),
-		Links: []web.Link{{URL: server.PageURL(moved.Name), Text: h.Lang.T("Continue")}},
-	}}}
+// moveNotices names the links that a move has broken, and the nodes that may still serve readers whom it has shut out.
+func (h *Handler) moveNotices(m catalog.Move, moved *catalog.Moved) (all []web.Notice) {
+	if m.UpdateLinks {
+		all = screens.BrokenNotices(h.Lang, moved.Broken)
+	}
+	if len(moved.Unconfirmed) > 0 {
+		all = append(all, web.Notice{Class: "warn", Text: h.asSentence(h.Lang.Translate(route.UnconfirmedNote(moved.Unconfirmed)))})
+	}
+	return all
+}
+
+// leadOn ends a form at an address of a page. If there are notices, it shows them first.
+func (h *Handler) leadOn(w http.ResponseWriter, r *http.Request, name page.Name, address string, notices []web.Notice) error {
+	if len(notices) == 0 {
+		http.Redirect(w, r, address, http.StatusSeeOther)
+		return nil
+	}
+	show := screens.Notices{Chrome: h.Chrome(r, name.Title()), Notices: notices, Next: address}
 	return screens.Respond(w, r, http.StatusOK, h.Web, show)
 }
 

@@ -42,6 +42,7 @@ func (h *Handler) RecentPage(w http.ResponseWriter, r *http.Request) error {
 		}
 		shown += len(row)
 	}
+	h.showTitles(show.Days)
 	next, err := changes.cursor()
 	if err != nil {
 		return err
@@ -71,14 +72,19 @@ func (h *Handler) showRow(days *[]web.Day, row []storage.Revision, filter change
 func (h *Handler) whatChanged(changes []web.Revision) string {
 	all := len(changes)
 	pages := len(slices.DeleteFunc(changes, func(r web.Revision) bool { return r.File }))
+	return h.Lang.T("changed %s", h.pagesAndFiles(pages, all-pages))
+}
+
+// pagesAndFiles names both numbers, unless they are 0.
+func (h *Handler) pagesAndFiles(pages, files int) string {
 	var counts []string
 	if pages > 0 {
 		counts = append(counts, h.Lang.T("%d pages", pages))
 	}
-	if pages < all {
-		counts = append(counts, h.Lang.T("%d files", all-pages))
+	if files > 0 {
+		counts = append(counts, h.Lang.T("%d files", files))
 	}
-	return h.Lang.T("changed %s", h.Lang.List(counts))
+	return h.Lang.List(counts)
 }
 
 // showMany adds an import or the like as one line. Row has its newest changes.

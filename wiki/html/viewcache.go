@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -44,7 +45,7 @@ type frameInputs struct {
 
 	// These are compared, with the heads and the text, after a stamp says that one was touched.
 	stamps    *stamp.Inputs
-	heading   string
+	folders   []web.Link
 	closed    bool
 	backlinks *web.Backlinks
 }
@@ -87,7 +88,7 @@ func (h *Handler) isFrameCurrent(ctx context.Context, name page.Name, f *frameIn
 	if err != nil || !slices.EqualFunc(heads, f.text.heads, isSame) || !h.isCurrent(f.text) {
 		return false
 	}
-	if f.heading != h.Catalog.Heading(name) || f.closed != h.Readers.IsClosed(string(name)) {
+	if !slices.Equal(f.folders, h.breadcrumbs(name)) || f.closed != h.Readers.IsClosed(string(name)) {
 		return false
 	}
 	backlinks, err := h.backlinks(ctx, name)
@@ -119,7 +120,7 @@ func (h *Handler) serveAndCache(w http.ResponseWriter, r *http.Request, p *page.
 func (h *Handler) newFrame(r *http.Request, p *page.Page, text *cachedPage) (*cachedFrame, error) {
 	f := frameInputs{
 		text: text, surroundings: h.surroundings(), rules: h.RightsChanged(),
-		latest: p.Latest.Hash, spread: h.spreadOf(p.Latest.Hash), heading: h.Catalog.Heading(p.Name),
+		latest: p.Latest.Hash, spread: h.spreadOf(p.Latest.Hash),
 	}
 	var err error
 	f.backlinks, err = h.backlinks(r.Context(), p.Name)
@@ -133,7 +134,7 @@ func (h *Handler) newFrame(r *http.Request, p *page.Page, text *cachedPage) (*ca
 	chrome.Pages, chrome.Tree, chrome.Backlinks = -1, viewcache.Gap, f.backlinks
 	show := h.around(r, chrome, p, text.doc)
 	show.Body = viewcache.Gap
-	f.closed = chrome.Closed
+	f.closed, f.folders = chrome.Closed, chrome.Folders
 	html := bytes.NewBuffer(make([]byte, 0, usualFrameBytes))
 	err = screens.Write(html, h.Web, screens.Page{PageData: show})
 	if err != nil {
@@ -156,9 +157,13 @@ func (h *Handler) inputsOf(name page.Name, f *frameInputs) *stamp.Inputs {
 	inputs.Include(f.text.trace.Pages)
 	inputs.Add(stamp.Heads, string(name))
 	inputs.Add(stamp.Around, string(name))
+	for folder := name.Folder(); folder != ""; folder = page.Name(folder).Folder() {
+		inputs.Add(stamp.Around, folder) // for its title
+	}
 	if f.backlinks != nil {
 		for _, from := range f.backlinks.Items {
-			inputs.Add(stamp.Heads, from.Text) // for the words around its link
+			linking, _ := url.PathUnescape(from.URL[1:]) // linkItems has escaped it
+			inputs.Add(stamp.Heads, linking)             // for the words around its link
 		}
 	}
 	return inputs
@@ -167,7 +172,7 @@ func (h *Handler) inputsOf(name page.Name, f *frameInputs) *stamp.Inputs {
 // cacheView gives a frame the present navigation, and keeps the result.
 func (h *Handler) cacheView(key viewKey, frame *cachedFrame) (*cachedView, error) {
 	state := h.menuState() // before the names are looked at
-	menu := h.menuWith(string(key.name), frame.Inputs.heading)
+	menu := h.menu(string(key.name))
 	form, err := h.findForm(h.Catalog.Count(""))
 	if err != nil {
 		return nil, err

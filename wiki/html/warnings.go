@@ -90,7 +90,7 @@ func (h *Handler) addMergesToCheck(r *http.Request, show *web.List, cursor strin
 	}
 	for _, p := range pages {
 		show.Further.Items = append(show.Further.Items, web.ListItem{
-			Link: web.Link{URL: server.PageURL(p.Name), Text: string(p.Name)},
+			Link: web.Link{URL: server.PageURL(p.Name), Text: h.titleInFolder(p.Name)},
 			Note: h.listWarnings(p.Warnings), Time: new(web.At(p.Latest.Author.When())),
 		})
 	}

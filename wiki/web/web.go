@@ -112,7 +112,7 @@ type State struct{ Class, Text string }
 // Branch is a page or folder in the menu.
 type Branch struct {
 	Link
-	Title   string // the heading of the page, if it says more than its name
+	Title   string // a second line, which tells it from another of the same text
 	Pages   int    // in this folder and below
 	Open    bool
 	Current bool

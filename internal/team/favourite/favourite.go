@@ -25,6 +25,8 @@ const maxFavourites = 100
 type Wiki interface {
 	pageref.Locator
 	Revision(ctx context.Context, name string) (commit storage.Hash, exists bool, err error)
+	// Heading returns the title of a page, or "" if that only repeats its name.
+	Heading(name string) string
 }
 
 // Lists is safe for concurrent use. It starts no goroutine.

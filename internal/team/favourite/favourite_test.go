@@ -23,6 +23,8 @@ func (fullWiki) Revision(context.Context, string) (storage.Hash, bool, error) {
 	return storage.Hash{}, true, nil
 }
 
+func (fullWiki) Heading(string) string { return "" }
+
 func open(t *testing.T, store *storage.Store) *Lists {
 	lists := Open(store, fullWiki{})
 	t.Cleanup(func() { lists.Close() })

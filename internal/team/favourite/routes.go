@@ -14,9 +14,19 @@ var pageHTML string
 
 var renderPage = route.Template[view](pageHTML)
 
+// titledFavourite has a title if that differs from the name of its page.
+type titledFavourite struct {
+	api.Favourite
+	Title string `json:"title,omitempty"`
+}
+
+func (l *Lists) titled(name string) titledFavourite {
+	return titledFavourite{api.Favourite{Path: name}, l.wiki.Heading(name)}
+}
+
 // view is what page.html shows.
 type view struct {
-	Items []string
+	Items []titledFavourite
 	Offer string // a page that the user is about to add
 }
 
@@ -30,9 +40,9 @@ func (l *Lists) Routes() []route.Route {
 	const list, html = route.V1 + "favourites", "/-/favourites"
 	page := route.String("page", "The name of a page.")
 	return []route.Route{
-		row(http.MethodGet, list, "Lists the user's favourites.", route.Returns(func(c route.Call) (api.List[api.Favourite], error) {
+		row(http.MethodGet, list, "Lists the user's favourites.", route.Returns(func(c route.Call) (api.List[titledFavourite], error) {
 			names, err := l.Of(c.Principal())
-			return api.ListOf(api.Map(names, func(name string) api.Favourite { return api.Favourite{Path: name} }), ""), err
+			return api.ListOf(api.Map(names, l.titled), ""), err
 		})),
 		row(http.MethodPut, list, "Adds a favourite.", route.NoContent(func(c route.Call) error {
 			return l.Add(c.Context(), c.Principal(), c.Query("page"))
@@ -50,7 +60,7 @@ func (l *Lists) page(c route.Call) (route.Page, error) {
 	if err != nil {
 		return route.Page{}, err
 	}
-	v := view{Items: names}
+	v := view{Items: api.Map(names, l.titled)}
 	if offer := c.Query("page"); !slices.Contains(names, offer) {
 		v.Offer = offer
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -37,18 +38,24 @@ func (r *Relinker) endangered() map[page.Name]bool {
 	return pages
 }
 
-// linkWarnings names the pages in which links break.
-func (p *plan) linkWarnings() []string {
-	var names []string
+// brokenPages returns the pages in which links break, sorted.
+func (p *plan) brokenPages() []page.Name {
+	var names []page.Name
 	for name, isBroken := range p.broken {
 		if isBroken {
-			names = append(names, string(name))
+			names = append(names, name)
 		}
 	}
-	if len(names) == 0 {
+	slices.Sort(names)
+	return names
+}
+
+// linkWarnings names the pages in which links break.
+func linkWarnings(broken []page.Name) []string {
+	if len(broken) == 0 {
 		return nil
 	}
-	slices.Sort(names)
+	names := api.Map(broken, func(name page.Name) string { return string(name) })
 	list := strings.Join(names[:min(len(names), maxNamed)], ", ")
 	if len(names) > maxNamed {
 		list += fmt.Sprintf(" and %d more", len(names)-maxNamed)

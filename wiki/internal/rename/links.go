@@ -26,6 +26,8 @@ type LinkIndex interface {
 	AllLinkers(file string) []string
 	// Preview returns where links lead around a move from old names to new ones. planned is nil if no rule changes.
 	Preview(names map[string]string, planned *scoped.Plan) Preview
+	// PreviewCopy is Preview where the old names stay.
+	PreviewCopy(names map[string]string, planned *scoped.Plan) Preview
 }
 
 // Preview resolves links as before a move, and as after it. It stays the same while the move is saved.

@@ -46,6 +46,7 @@ type Result struct {
 	Left        []string
 	Warnings    []string
 	Unconfirmed []string
+	Broken      []page.Name
 }
 
 // Wiki is the wiki as the mover may use it.
@@ -103,7 +104,8 @@ func Run(ctx context.Context, w Wiki, r Request) (*Result, error) {
 	if err == nil && !r.DryRun && p.change.Narrows() {
 		result.Unconfirmed = p.readers.Unconfirmed(ctx)
 	}
-	result.Warnings = append(result.Warnings, p.linkWarnings()...)
+	result.Broken = p.brokenPages()
+	result.Warnings = append(result.Warnings, linkWarnings(result.Broken)...)
 	result.Updated = slices.Sorted(maps.Keys(p.updated))
 	result.Accepted = slices.Compact(slices.Sorted(slices.Values(p.accepted)))
 	return result, err

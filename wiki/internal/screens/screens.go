@@ -51,6 +51,7 @@ func (Feature) templateName() string { return "feature" }
 type Notices struct {
 	*web.Chrome
 	Notices []web.Notice
+	Next    string // the address to which it leads, or empty
 }
 
 func (Notices) templateName() string { return "only notices" }

@@ -1,4 +1,4 @@
-// Lets editors put the tree in order, by dragging or with Alt and the arrow keys. A drop on another folder leads to
+// Lets editors put the tree in order, by dragging or with Alt and the arrow keys. A drop on a page or folder leads to
 // the form that renames.
 /* global pagePath, pathOfBranch, sendChange, tellInMenu, whyFailed */
 "use strict";
@@ -35,13 +35,18 @@
     });
   }
 
+  /** askToMove opens the form that renames. @param {string} path @param {string} folder with its slash */
+  function askToMove(path, folder) {
+    location.assign(pagePath(path) + "?move&" + new URLSearchParams({ to: folder + nameOf(path) }));
+  }
+
   /** placeAt returns where a drop would put the dragged item. @param {DragEvent} event @returns {DropPlace | null} */
   function placeAt(event) {
     const link = /** @type {Element} */ (event.target).closest?.("a"), item = link?.closest("li");
     if (!dragged || !link || !item || dragged.contains(item) || !pathOf(item)) return null;
     const { top, height } = link.getBoundingClientRect(), part = (event.clientY - top) / height;
-    const isFolder = link.querySelector(".i") !== null, isParent = item === dragged.parentElement?.parentElement;
-    if (isFolder && part > 0.25 && (part < 0.75 || link.nextElementSibling)) return isParent ? null : { item, side: "into" };
+    const isParent = item === dragged.parentElement?.parentElement;
+    if (part > 0.25 && (part < 0.75 || link.nextElementSibling)) return isParent ? null : { item, side: "into" };
     return { item, side: part < 0.5 ? "before" : "after" };
   }
 
@@ -72,7 +77,16 @@
     event.preventDefault();
     const path = pathOf(dragged), folder = place.side === "into" ? pathOf(place.item) + "/" : folderOf(pathOf(place.item));
     if (place.side !== "into" && folder === folderOf(path)) move(dragged, place.item, place.side);
-    else location.assign(pagePath(path) + "?move&" + new URLSearchParams({ to: folder + nameOf(path) }));
+    else askToMove(path, folder);
+  });
+  // Without Shift, these keys are the browser's Back and Forward.
+  tree.addEventListener("keydown", (event) => {
+    const item = /** @type {Element} */ (event.target).closest("li"), isIn = event.key === "ArrowRight";
+    if (!item || !pathOf(item) || !event.altKey || !event.shiftKey || !isIn && event.key !== "ArrowLeft") return;
+    event.preventDefault();
+    const path = pathOf(item), above = item.previousElementSibling;
+    if (isIn && above && pathOf(above)) askToMove(path, pathOf(above) + "/");
+    if (!isIn && folderOf(path)) askToMove(path, folderOf(folderOf(path).slice(0, -1)));
   });
   tree.addEventListener("keydown", (event) => {
     const item = /** @type {Element} */ (event.target).closest("li"), isUp = event.key === "ArrowUp";

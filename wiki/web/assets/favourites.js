@@ -6,12 +6,12 @@
   const { user, page } = document.body.dataset, favourites = document.querySelector("[data-favourites]");
 
   async function showFavourites() {
-    /** @type {{items: {path: string}[]} | null} */
+    /** @type {{items: {path: string, title?: string}[]} | null} */
     const list = await fetch("/-/api/v1/favourites").then((response) => response.ok ? response.json() : null).catch(() => null);
     if (!list || !favourites) return;
     const paths = list.items.map(({ path }) => path), place = document.querySelector("[data-favourite]");
-    favourites.querySelector("ul")?.replaceChildren(...paths.map((path) =>
-      element("li", {}, element("a", { href: pagePath(path), title: path }, path.replace(/.*\//, "")))));
+    favourites.querySelector("ul")?.replaceChildren(...list.items.map(({ path, title }) =>
+      element("li", {}, element("a", { href: pagePath(path), title: path }, title ?? path.replace(/.*\//, "")))));
     favourites.toggleAttribute("hidden", paths.length === 0);
     if (!place || !page) return;
     const star = place.querySelector("button") ?? element("button", { className: "link" }, ...place.firstChild?.childNodes ?? []);

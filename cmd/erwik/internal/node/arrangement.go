@@ -9,6 +9,7 @@ import (
 	"github.com/erwik/erwik/internal/team/favourite"
 	"github.com/erwik/erwik/internal/team/order"
 	"github.com/erwik/erwik/wiki/catalog"
+	"github.com/erwik/erwik/wiki/page"
 )
 
 // arrangement holds the features by which people arrange the menu.
@@ -32,3 +33,5 @@ func (w *teamWiki) Entries(folder string, first []string, most int) []string {
 	children, _ := w.wiki.Catalog.Arranged(folder, first, "", most)
 	return api.Map(children, func(c catalog.Child) string { return c.Name })
 }
+
+func (w *teamWiki) Heading(name string) string { return w.wiki.Catalog.Heading(page.Name(name)) }

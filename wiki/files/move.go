@@ -1,0 +1,64 @@
+package files
+
+import (
+	"errors"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/wiki/catalog"
+	"github.com/erwik/erwik/wiki/internal/scoped"
+	"github.com/erwik/erwik/wiki/internal/screens"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// moveFile serves the form that renames a file and changes the links to it.
+func (h *Handler) moveFile(w http.ResponseWriter, r *http.Request, name page.FileName, form url.Values) error {
+	e, err := fileEdit(name, form.Get, form["base"])
+	if err != nil {
+		return err
+	}
+	to := strings.TrimSpace(form.Get("to"))
+	if strings.HasSuffix(to, "/") {
+		to += name.Title()
+	}
+	moved, err := h.Move(w, r, catalog.Move{
+		From: name.Shown(), To: to, Base: e.Base, Author: e.Author, Summary: e.Summary,
+		UpdateLinks: true, Interactive: true, Confirm: form.Get("confirm") == to,
+	})
+	if why := h.whyNotMoved(err); why != "" {
+		return screens.Respond(w, r, http.StatusConflict, h.Web, screens.MoveFile{
+			Chrome: h.Chrome(r, name.Title()), Notices: []web.Notice{{Class: "warn", Text: why}},
+			Address: fileURL(name), Base: form.Get("base"), To: to, Confirm: errors.Is(err, scoped.ErrChange),
+		})
+	}
+	if err != nil {
+		return err
+	}
+	next := route.PagePath(string(moved.Name)) + "?history"
+	notices := screens.BrokenNotices(h.Lang, moved.Broken)
+	if len(moved.Unconfirmed) > 0 {
+		notices = append(notices, web.Notice{Class: "warn", Text: h.Lang.Translate(route.UnconfirmedNote(moved.Unconfirmed))})
+	}
+	if len(notices) > 0 {
+		return screens.Respond(w, r, http.StatusOK, h.Web, screens.Notices{Chrome: h.Chrome(r, moved.Name.Title()), Notices: notices, Next: next})
+	}
+	http.Redirect(w, r, next, http.StatusSeeOther)
+	return nil
+}
+
+// whyNotMoved describes an error that another name or a confirmation resolves. It is empty for all others.
+func (h *Handler) whyNotMoved(err error) string {
+	if change, ok := errors.AsType[*scoped.ChangeError](err); ok {
+		return h.Lang.T("Not renamed yet: %s.", change.In(h.Lang))
+	}
+	if name, ok := errors.AsType[*page.NameError](err); ok {
+		return h.Lang.T("This name is refused: %s.", h.Lang.Explain(name.Why))
+	}
+	if field, ok := errors.AsType[*page.EditError](err); ok && field.Field == "to" {
+		return h.Lang.T("This name is refused: %s.", h.Lang.Explain(field.Why))
+	}
+	return ""
+}

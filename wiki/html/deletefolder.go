@@ -1,0 +1,107 @@
+package html
+
+import (
+	"net/http"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/problem"
+	"github.com/erwik/erwik/wiki/internal/screens"
+	"github.com/erwik/erwik/wiki/internal/subtree"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// shownDeleted is how many pages the question about a folder names.
+const shownDeleted = 10
+
+func (h *Handler) subtree(name page.Name) subtree.Folder {
+	return subtree.Folder{Name: name, Wiki: h.Catalog.WithLinks(), Store: h.Store}
+}
+
+// deleteFolderPage serves GET /{folder}?delete-folder. It asks again if the folder has changed since the question.
+func (h *Handler) deleteFolderPage(w http.ResponseWriter, r *http.Request, name page.Name, status int) error {
+	d, err := h.subtree(name).Plan(r.Context())
+	if err != nil {
+		return err
+	}
+	show := screens.DeleteFolder{
+		Chrome: h.questionChrome(r, name, "delete"), What: h.pagesAndFiles(len(d.Pages), d.Files), Kept: d.Kept, Digest: d.Digest(),
+		Items: api.Map(d.Pages[:min(len(d.Pages), shownDeleted)], h.pageItem), More: max(0, len(d.Pages)-shownDeleted),
+	}
+	if status == http.StatusConflict {
+		show.Notices = []web.Notice{{Class: "warn", Text: h.Lang.T("Not deleted yet: the folder has changed since you opened this list.")}}
+	}
+	w.Header().Set("Cache-Control", "no-store")
+	return screens.Respond(w, r, status, h.Web, show)
+}
+
+// deleteFolder serves the answer.
+func (h *Handler) deleteFolder(w http.ResponseWriter, r *http.Request, e page.Edit, digest string) error {
+	if h.Copying() != nil { // the rest of the folder may be still to come
+		return problem.ErrNotCopied
+	}
+	folder := h.subtree(e.Name)
+	d, err := folder.Plan(r.Context())
+	if err != nil {
+		return err
+	}
+	if d.Digest() != digest {
+		return h.deleteFolderPage(w, r, e.Name, http.StatusConflict)
+	}
+	saved, err := h.Save(w, r, func() (page.Saved, error) {
+		first, err := folder.Delete(r.Context(), d, e.Author)
+		return page.Saved{Commit: first}, err
+	})
+	if saved.Commit == nil {
+		return err
+	}
+	var notices []web.Notice
+	if err != nil { // the part that is deleted still needs its Undo
+		detail, _ := h.wordsOf(err)
+		notices = []web.Notice{{Class: "bad", Text: h.asSentence(detail)}}
+	}
+	h.awaitLists(w, r) // for the menu
+	return h.leadOn(w, r, e.Name, withQuery(e.Name, "deleted-folder", saved.Commit.Hash.String()), notices)
+}
+
+// deletedFolderPage serves GET /{folder}?deleted-folder=COMMIT, which offers to undo a deletion.
+func (h *Handler) deletedFolderPage(w http.ResponseWriter, r *http.Request, name page.Name, rev string) error {
+	first, err := storage.ParseHash(rev)
+	if err != nil {
+		return server.BadRequest("deleted-folder", "%v", err)
+	}
+	deletions, err := h.subtree(name).Deleted(first)
+	if err != nil {
+		return err
+	}
+	w.Header().Set("Cache-Control", "no-store")
+	if len(deletions) == 0 {
+		return h.leadOn(w, r, name, server.PageURL(name), nil)
+	}
+	files := 0
+	for _, c := range deletions {
+		if _, isFile := page.FileOfPath(c.Path); isFile {
+			files++
+		}
+	}
+	show := screens.DeletedFolder{Chrome: h.questionChrome(r, name, "delete"), What: h.pagesAndFiles(len(deletions)-files, files), First: rev}
+	return screens.Respond(w, r, http.StatusOK, h.Web, show)
+}
+
+// restoreFolder serves its button.
+func (h *Handler) restoreFolder(w http.ResponseWriter, r *http.Request, e page.Edit, rev string) error {
+	first, err := storage.ParseHash(rev)
+	if err != nil {
+		return server.BadRequest("rev", "%v", err)
+	}
+	_, err = h.Save(w, r, func() (page.Saved, error) {
+		return page.Saved{}, h.subtree(e.Name).Restore(r.Context(), first, e.Author)
+	})
+	if err != nil {
+		return err
+	}
+	h.awaitLists(w, r) // or the folder would still seem to be missing
+	return h.leadOn(w, r, e.Name, server.PageURL(e.Name), nil)
+}

@@ -1,0 +1,80 @@
+package html
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/wiki/internal/rename"
+	"github.com/erwik/erwik/wiki/internal/screens"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// maxCopyNumber is how many names are tried for a copy.
+const maxCopyNumber = 100
+
+// nameOfCopy suggests a name beside a page. No page has had it, since the copy would continue that one's history.
+func (h *Handler) nameOfCopy(name page.Name) string {
+	first := h.Lang.T("%s (copy)", string(name))
+	free := first
+	for number := 2; number <= maxCopyNumber && h.Pages.Holds(page.Name(free)); number++ {
+		free = fmt.Sprint(first, " ", number)
+	}
+	return free
+}
+
+// duplicatePage serves GET /{page}?duplicate, the question for the name of the copy.
+func (h *Handler) duplicatePage(w http.ResponseWriter, r *http.Request, name page.Name, to string, last refusedMove) error {
+	if !h.Pages.IsLive(name) {
+		return page.ErrNoPage
+	}
+	readers, err := h.Readers.Plan()
+	if err != nil {
+		return err
+	}
+	show := screens.Duplicate{Chrome: h.questionChrome(r, name, "duplicate"), To: to, HasRule: readers.HasRule(string(name))}
+	status := http.StatusOK
+	if notice := h.whyNotMoved(last.why, to); notice != nil {
+		show.Confirm, show.LeavesRule = errors.Is(last.why, server.ErrReadersChange), !last.form.Has("rule")
+		if show.Confirm {
+			notice.Text = h.asSentence(h.aboutReaders(last.why))
+		}
+		status, show.Notices = http.StatusConflict, []web.Notice{*notice}
+	}
+	w.Header().Set("Cache-Control", "no-store")
+	return screens.Respond(w, r, status, h.Web, show)
+}
+
+// duplicate serves the answer.
+func (h *Handler) duplicate(w http.ResponseWriter, r *http.Request, e page.Edit, form url.Values) error {
+	to := strings.TrimSpace(form.Get("to"))
+	if strings.HasSuffix(to, "/") {
+		to += e.Name.Title()
+	}
+	request := rename.CopyRequest{From: e.Name, Author: e.Author, WithRule: form.Has("rule"), Confirm: form.Get("confirm") == to}
+	var redirected []page.Name
+	_, err := h.Save(w, r, func() (_ page.Saved, err error) {
+		request.To, err = page.ParseName(to)
+		if err == nil {
+			redirected, err = rename.Copy(r.Context(), h.Catalog.WithLinks(), request)
+		}
+		return page.Saved{}, err
+	})
+	if h.whyNotMoved(err, to) != nil {
+		return h.duplicatePage(w, r, e.Name, to, refusedMove{err, form})
+	}
+	if err != nil {
+		return err
+	}
+	redirects := api.Redirects{Incomplete: len(redirected) > shownUpdated}
+	for _, name := range redirected[:min(len(redirected), shownUpdated)] {
+		redirects.Pages = append(redirects.Pages, string(name))
+	}
+	h.awaitLists(w, r) // so that the menu has the copy, and short links find its files
+	return h.leadOn(w, r, request.To, withQuery(request.To, "saved", ""), screens.RedirectNotices(h.Lang, redirects))
+}

@@ -1,0 +1,80 @@
+package screens
+
+import (
+	"html/template"
+
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// Duplicate asks for the name of a copy.
+type Duplicate struct {
+	*web.Chrome
+	Notices             []web.Notice
+	To                  string
+	Confirm             bool // the copy would have wider readers
+	HasRule, LeavesRule bool // as in [web.Move]
+}
+
+func (Duplicate) templateName() string { return "duplicate" }
+
+// DeleteFolder asks whether to delete a folder.
+type DeleteFolder struct {
+	*web.Chrome
+	Notices []web.Notice
+	What    string // how many pages and files; empty if there are none
+	Items   []web.ListItem
+	More    int // pages beyond Items
+	Kept    int
+	Digest  string
+}
+
+func (DeleteFolder) templateName() string { return "delete-folder" }
+
+// DeletedFolder offers to undo the deletion of a folder.
+type DeletedFolder struct {
+	*web.Chrome
+	What  string // as in [DeleteFolder]
+	First string // commit of the deletion
+}
+
+func (DeletedFolder) templateName() string { return "deleted-folder" }
+
+// MoveFile asks for the new name of a file.
+type MoveFile struct {
+	*web.Chrome
+	Notices           []web.Notice
+	Address, Base, To string
+	Confirm           bool // the move changes who can read
+}
+
+func (MoveFile) templateName() string { return "move-file" }
+
+// FormattedDiff is a [Diff] that shows the page as readers see it, above the source.
+type FormattedDiff struct {
+	*DiffData
+	Parts      []template.HTML // with unchanged text between them
+	Incomplete bool            // only the source shows all changes
+}
+
+func (FormattedDiff) templateName() string { return "diff-formatted" }
+
+// maxBrokenShown is how many pages [BrokenNotices] names.
+const maxBrokenShown = 100
+
+// BrokenNotices tells whoever has renamed something in which pages links have broken.
+func BrokenNotices(lang i18n.Language, broken []page.Name) []web.Notice {
+	if len(broken) == 0 {
+		return nil
+	}
+	notice := web.Notice{Class: "warn", Text: lang.T("Renamed. Links that could not be changed no longer lead to their target, in:")}
+	for _, name := range broken[:min(len(broken), maxBrokenShown)] {
+		notice.Links = append(notice.Links, web.Link{URL: server.PageURL(name), Text: string(name)})
+	}
+	if len(broken) > maxBrokenShown {
+		return []web.Notice{notice, {Text: lang.T("And %d more pages", len(broken)-maxBrokenShown)}}
+	}
+	return []web.Notice{notice}
+}
