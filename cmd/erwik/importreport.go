@@ -81,6 +81,12 @@ func (a *app) printImport(r importReport, took time.Duration) error {
 	return err
 }
 
+// describeUpload is the report of an import in the browser.
+func describeUpload(summary importer.Summary, result *importer.Result) string {
+	r := importReport{kind: importer.Folder, summary: summary, result: result}
+	return r.describeSource() + r.describeOutcomes(true)
+}
+
 // describeSource says what an import takes, renames, skips and drops.
 func (r importReport) describeSource() string {
 	var b strings.Builder

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/farm"
+	"github.com/erwik/erwik/cmd/erwik/internal/webimport"
 	"github.com/erwik/erwik/events"
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/compute/runtime/child"
@@ -28,6 +29,9 @@ func main() {
 	}
 	if len(os.Args) == 2 && os.Args[1] == farm.Argument {
 		os.Exit(farmWiki())
+	}
+	if len(os.Args) == 2 && os.Args[1] == webimport.Argument {
+		os.Exit(webimport.Main(describeUpload))
 	}
 	os.Exit(run(context.Background(), os.Args[1:], os.Getenv, os.Stdin, os.Stdout, os.Stderr))
 }

@@ -37,7 +37,7 @@ func partsOf(file string) []string {
 	case "writing.js":
 		return []string{"form.js", "places.js", "source.js", "switch.js", "keep.js", "upload.js", "clipboard.js", "paste.js", file}
 	case "wiki.js":
-		return []string{"dom.js", "times.js", "controls.js", file, "search.js", "offline.js", "tree.js", "arrange.js", "favourites.js"}
+		return []string{"dom.js", "times.js", "controls.js", file, "search.js", "offline.js", "tree.js", "arrange.js", "favourites.js", "progress.js"}
 	case "style.css":
 		return []string{file, "comments.css", "access.css"}
 

@@ -61,6 +61,10 @@ type Options struct {
 	Author, Summary string         // where the source names none
 	Secrets         secret.Digests // of the node's files that must stay out
 	Progress        func(stage string, done, total int)
+	// Uploaded says that the source is one file from another machine. Its name identifies it, and nothing around it is read.
+	Uploaded bool
+	// PandocMemory, unless it is 0, replaces the usual bound of pandoc's heap, in bytes.
+	PandocMemory int64
 }
 
 // Kind is a kind of source.
@@ -90,7 +94,7 @@ func Detect(path string) (Kind, error) {
 		return MediaWiki, nil
 	case info.IsDir() && gitsource.IsRepository(path):
 		return Git, nil
-	case info.IsDir(), filetree.IsArchive(path), page.IsPageFile(filepath.Base(path)), mdx.IsFile(path), website.IsHTML(path), docx.IsFile(path):
+	case info.IsDir(), IsArchiveOrDocument(path):
 		return Folder, nil
 	case strings.EqualFold(filepath.Ext(path), ".json"):
 		return Federated, nil
@@ -105,6 +109,11 @@ func Detect(path string) (Kind, error) {
 		return 0, fmt.Errorf("import: %s %w", path, whyUnknown(f, string(start[:n])))
 	}
 	return Git, nil
+}
+
+// IsArchiveOrDocument reports whether a file is of the kind [Folder] by its name.
+func IsArchiveOrDocument(path string) bool {
+	return filetree.IsArchive(path) || page.IsPageFile(filepath.Base(path)) || mdx.IsFile(path) || website.IsHTML(path) || docx.IsFile(path)
 }
 
 // otherPackers are the programs whose files cannot be read, by the first bytes of these.
@@ -152,10 +161,14 @@ func Open(ctx context.Context, path string, kind Kind, o Options) (*Import, erro
 	if err != nil {
 		return nil, fmt.Errorf("import: %w", err)
 	}
+	if o.Uploaded {
+		location = "upload:" + filepath.Base(path)
+	}
+	source := inventory.Config{Path: path, Into: o.Into, Secrets: o.Secrets, CheckFile: engine.RefuseMediaWiki, Alone: o.Uploaded}
 	im := &Import{
 		options:   o,
 		request:   api.ImportOptions{Source: location, Base: o.Base, Overwrite: o.Overwrite},
-		inventory: inventory.New(inventory.Config{Path: path, Into: o.Into, Secrets: o.Secrets, CheckFile: engine.RefuseMediaWiki}),
+		inventory: inventory.New(source),
 		names:     naming.NewTable(),
 	}
 	im.readPage = im.inventory.ReadPage
@@ -189,6 +202,7 @@ func (im *Import) openTree(ctx context.Context, path string) error {
 		return im.openDokuWiki(ctx, t.FS)
 	}
 	word := docx.Options{Author: im.options.Author, Summary: im.options.Summary, Progress: im.options.Progress}
+	word.Memory = im.options.PandocMemory
 	im.folder, err = folder.Read(ctx, im.inventory, im.names, word)
 	if err != nil {
 		return err
@@ -213,7 +227,9 @@ func (im *Import) openDokuWiki(ctx context.Context, files fs.FS) error {
 
 func (im *Import) startEngine() (err error) {
 	o := im.options
-	im.engine, err = engine.Start(im.inventory, engine.Options{NoHistory: o.NoHistory, Author: o.Author, Summary: o.Summary, Progress: o.Progress})
+	im.engine, err = engine.Start(im.inventory, engine.Options{
+		NoHistory: o.NoHistory, Author: o.Author, Summary: o.Summary, Progress: o.Progress, PandocMemory: o.PandocMemory,
+	})
 	return err
 }
 

@@ -42,6 +42,7 @@ func (n *Node) routes() []route.Route {
 		n.accessWeb.Routes(),
 		n.teamRoutes(),
 		n.arrangement.routes(),
+		n.imports.Routes(),
 		n.toll.Routes(n.runtime),
 		n.cfg.unlessHosted(registry.Handlers{Registry: services.Typed{Services: n.services}, Payee: n.toll.OwnerOf}.Routes()),
 	)

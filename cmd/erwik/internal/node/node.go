@@ -15,6 +15,7 @@ import (
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/quorum"
 	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
+	"github.com/erwik/erwik/cmd/erwik/internal/webimport"
 	"github.com/erwik/erwik/internal/commons/toll"
 	"github.com/erwik/erwik/internal/compute/broker"
 	"github.com/erwik/erwik/internal/compute/kv"
@@ -85,6 +86,7 @@ type Node struct {
 	urls         publicurl.Table
 	team         team
 	arrangement  arrangement
+	imports      *webimport.Service
 	closeWiki    func() error
 	quorum       *quorum.Quorum
 	main         *gitmain.Main
@@ -165,6 +167,7 @@ func (n *Node) steps() []func() error {
 		n.pinBlobs,
 		n.openTeam,
 		n.openArrangement,
+		func() error { return openImports(n) },
 	)
 	if n.cfg.DryRun {
 		steps = append(steps, n.mountWiki)

@@ -51,6 +51,7 @@ func (n *Node) parts() []part {
 		{name: "mesh", entries: []string{addressName, "tokens.json", "tokens.json.lock", behind.FileName}, findings: n.joinFindings},
 		{name: "vouchers", findings: n.voucherFindings},
 		{name: "twins", findings: func() []api.Finding { return twinFindings(n.member, n.store.Node()) }},
+		{name: "import", entries: []string{importName}, findings: func() []api.Finding { return n.imports.Findings() }},
 		{name: "caches", entries: []string{"search", catalogName, "git", "quorum"}},
 
 		{

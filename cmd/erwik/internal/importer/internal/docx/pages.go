@@ -23,6 +23,7 @@ func IsFile(file string) bool {
 
 // Options configure the import of Word documents.
 type Options struct {
+	Memory          int64  // see [pandoc.Program]
 	Author, Summary string // of the pages
 	Progress        func(stage string, done, total int)
 }
@@ -43,6 +44,7 @@ func AddPages(ctx context.Context, inv *inventory.Inventory, documents []invento
 		return err
 	}
 	defer program.Close()
+	program.Memory = o.Memory
 	taken := map[string]bool{}
 	for _, s := range inv.Pages {
 		taken[s.Name] = true

@@ -29,6 +29,7 @@ import (
 
 // Options configure the import of another wiki engine.
 type Options struct {
+	PandocMemory    int64  // see [pandoc.Program]
 	NoHistory       bool   // only the current texts count
 	Author, Summary string // where a revision has none
 	Progress        func(stage string, done, total int)
@@ -105,6 +106,7 @@ func (e *Source) ReadDokuWiki(ctx context.Context, files fs.FS) error {
 		if err != nil {
 			return err
 		}
+		program.Memory = e.options.PandocMemory
 		e.program = program
 	}
 	return e.convertCurrent(ctx)

@@ -23,6 +23,7 @@ type Config struct {
 	Path    string
 	Into    page.Name      // the folder that receives everything
 	Secrets secret.Digests // of the node's files that must stay out
+	Alone   bool           // no static folder above the source is read
 	// CheckFile may refuse an attachment by its content, of which it reads as much as it needs. It may be nil.
 	CheckFile func(file string, content io.Reader) error
 }
@@ -81,6 +82,7 @@ func New(cfg Config) *Inventory {
 		moved: map[string]bool{}, endings: map[string]bool{}, optional: newOptionalFiles(), embedded: map[string][]byte{},
 		temporary: report.Group{Reason: "temporary file"}, links: report.Group{Reason: "link or special file"},
 	}
+	inv.optional.looked = cfg.Alone
 	if cfg.Into != "" {
 		inv.Prefix = string(cfg.Into) + "/"
 	}

@@ -6,6 +6,7 @@ package pandoc
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -44,6 +45,9 @@ func (r *Refusal) Error() string { return r.Why }
 
 // Program is an installed pandoc. It is safe for concurrent use.
 type Program struct {
+	// Memory, unless it is 0, replaces maxMemory. Set it before the first conversion.
+	Memory int64
+
 	path string
 	dir  string // in which it runs
 }
@@ -92,7 +96,7 @@ func (p *Program) checkVersion(ctx context.Context) error {
 
 // command prepares a process, whose messages go to the returned buffer.
 func (p *Program) command(ctx context.Context, args ...string) (*exec.Cmd, *capped) {
-	limits := []string{"+RTS", "-M" + strconv.Itoa(maxMemory), "-RTS", "--sandbox", "--data-dir", p.dir}
+	limits := []string{"+RTS", "-M" + strconv.FormatInt(cmp.Or(p.Memory, maxMemory), 10), "-RTS", "--sandbox", "--data-dir", p.dir}
 	cmd := exec.CommandContext(ctx, p.path, append(limits, args...)...)
 	messages := &capped{room: maxMessage}
 	cmd.Dir = p.dir
