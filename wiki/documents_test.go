@@ -97,6 +97,7 @@ func TestFormattedDiff(t *testing.T) {
 		"item":    {"- a\n- c\n", "- a\n- b\n- c\n", "<li>a</li><li><ins>b</ins></li>", false},
 		"cell":    {"|a|\n|-|\n|1|", "|a|\n|-|\n|2|", "<td><del>1</del><ins>2</ins></td>", false},
 		"task":    {"a\n\n- [ ] b", "longer\n\n- [ ] b", "<li><input", false},
+		"struck":  {"~~a~~ b", "~~a~~ c", "<s>a</s> <del>b</del>", false},
 		"markup":  {"`a`", "`<script>`", "<ins>&lt;script&gt;</ins>", false},
 		"formula": {"$x+1$", "$x+2$", "$x+2$</span></ins>", false},
 		"comment": {"a <!-- x -->", "b <!-- y -->", "<ins>b</ins>", true},

@@ -119,7 +119,7 @@ func (h *Handler) diffPage(w http.ResponseWriter, r *http.Request, name page.Nam
 		return err
 	}
 	show.Hunks, show.Left = web.DiffHunks(hunks), left
-	show.Chrome.Missing = !p.Live
+	show.Chrome.Title, show.Chrome.Missing = h.shownTitle(name), !p.Live
 	if d.To != nil {
 		show.To = new(h.Revision(d.To))
 	}

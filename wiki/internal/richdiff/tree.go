@@ -73,10 +73,14 @@ func elementOf(n *html.Node) *node {
 		isJump := a.Key == "href" && strings.HasPrefix(a.Val, "#") // its target is not shown
 		return isOffset || isJump || a.Key == "open"
 	})
-	if n.DataAtom == atom.H1 { // the screen has a title of its own
+	switch n.DataAtom {
+	case atom.H1: // the screen has a title of its own
 		n.Data = "h2"
-	}
-	if n.DataAtom == atom.Details { // or it would hide its changes
+	case atom.Del: // the author's own, which must not look like a change
+		n.Data = "s"
+	case atom.Ins:
+		n.Data = "u"
+	case atom.Details: // or it would hide its changes
 		attributes = append(attributes, html.Attribute{Key: "open"})
 	}
 	e := &node{children: childrenOf(n), isFigure: slices.ContainsFunc(attributes, marksFigure)}

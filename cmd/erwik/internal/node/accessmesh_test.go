@@ -89,7 +89,7 @@ func TestLostRightsAtAnAbsentNode(t *testing.T) {
 			}
 		}
 		o.root.want(201, "POST", "move", `{"from": "Bulk0", "to": "Plan/0", "confirm": true}`, "have it: far")
-		o.root.want(200, "POST", "/Bulk1", "action=move&to=Plan/1&confirm=Plan/1", "have it: far", `href="/Plan/1"`)
+		o.root.want(200, "POST", "/Bulk1", "action=move&to=Plan/1&confirm=Plan/1", "have it: far", `href="/Plan/1?from=Bulk1`)
 		leo := decoded[api.User](t, o.root.want(200, "GET", "users/leo", ""))
 		o.root.want(200, "POST", "/-/admin/users/"+leo.ID, "action=remove", "have it: far", `href="/-/admin/users"`)
 

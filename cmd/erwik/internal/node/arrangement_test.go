@@ -160,7 +160,7 @@ func TestFavourites(t *testing.T) {
 	bob.want(201, "POST", "move", `{"from": "Plan", "to": "Old"}`)
 	bob.create("Plan", "another page")
 	bob.want(201, "POST", "move", `{"from": "Menu", "to": "Board/Menu", "confirm": true}`)
-	ann.await("favourites", `[{"path":"Home"},{"path":"Old"}]`)
+	ann.await("favourites", `[{"path":"Home","title":"Welcome"},{"path":"Old"}]`)
 	ann.want(303, "POST", "/-/favourites", "remove=Old")
-	ann.want(200, "GET", "favourites", "", `[{"path":"Home"}]`)
+	ann.want(200, "GET", "favourites", "", `[{"path":"Home","title":"Welcome"}]`)
 }
