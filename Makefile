@@ -37,7 +37,7 @@ wiki/web/libs/texvc.js.gz: $(NPM)
 	@for file in $(WEB_LIBS); do gzip -9n <node_modules/$$file >wiki/web/libs/$${file##*/}.gz || exit 1; done
 wiki/web/libs/visual.js.gz: $(NPM) $(shell find wiki/web/visual -name '*.js' -o -name '*.css')
 	@set -o pipefail; node_modules/.bin/esbuild wiki/web/visual/index.js --bundle --minify --format=esm --loader:.css=text \
-	  --banner:js='/*! With CodeMirror and Lezer, (c) Marijn Haverbeke and others, MIT licence. See NOTICES of erwik. */' \
+	  --banner:js='/*! With CodeMirror and Lezer, (c) Marijn Haverbeke and others, and gemoji, (c) Titus Wormer, MIT licence. See NOTICES of erwik. */' \
 	  --log-level=warning | gzip -9n >$@.part && mv $@.part $@
 image: web-libs build .env ## build the container image erwik (Docker); then: docker compose up
 	@bash deploy/image-files '$(CA_BUNDLE)' $(BUILDFLAGS)

@@ -23,6 +23,12 @@ func TestConvert(t *testing.T) {
 		`<a href="http://example.com/None">a</a> <a href="/Plan">b</a>`:        "[a](http://example.com/None) b\n",
 		`<a href="http://example.com/-/recent">a</a>`:                          "[a](http://example.com/-/recent)\n",
 		"": "",
+
+		`<h2>A<a class="anchor" href="http://example.com/Plan#a">#</a></h2>`:    "## A\n",
+		`a <a class="tag" href="http://example.com/-/tags?tag=b_c">#b_c</a>`:    "a #b_c\n",
+		`<a href="http://example.com/Plan#a-b">http://example.com/Plan#a-b</a>`: "[[Plan#a-b]]\n",
+		`<a href="http://example.com/None?edit">None</a>`:                       "[[None]]\n",
+		`<a href="http://example.com/Plan?history">a</a>`:                       "[a](http://example.com/Plan?history)\n",
 	} {
 		if got := convert(html); got != want {
 			t.Errorf("%s: %q, want %q", html, got, want)
@@ -35,4 +41,10 @@ func TestConvert(t *testing.T) {
 	wantStatus(t, w.json("POST", api+"convert", fields{"html": strings.Repeat("x", fromhtml.MaxHTML+1)}), 413)
 	wantStatus(t, w.json("POST", api+"convert", fields{"html": strings.Repeat("<br>", fromhtml.MaxHTML/4)}), 413)
 	wantStatus(t, w.do("POST", api+"convert", "{", "Content-Type", "application/json"), 400)
+}
+
+func TestOpenMarkLeavesAddressWhole(t *testing.T) {
+	w := newWorld(t, nil)
+	w.put("Setup", "It takes ~5 minutes, see https://example.com/guide#:~:text=setup\n\n_a https://example.com/_/b_.\n")
+	wantBody(t, w.get("/Setup"), "takes ~5 minutes", `href="https://example.com/guide#:~:text=setup"`, "/_/b</a></em>.")
 }

@@ -52,6 +52,7 @@ var changing = map[string]struct{ body, contentType string }{
 	"POST /-/files/":                     {uploadBody, uploadType},
 	"POST /-/files/Page":                 {uploadBody, uploadType},
 	"POST /page.json":                    {"text=x&base=current&action=save", "application/x-www-form-urlencoded"},
+	"POST /-/new":                        {"title=New&text=x&action=save", "application/x-www-form-urlencoded"},
 	"POST /Page":                         {"text=x&base=current&action=save", "application/x-www-form-urlencoded"},
 }
 
@@ -120,7 +121,7 @@ func TestEditToken(t *testing.T) {
 		method, target, _ := strings.Cut(name, " ")
 		for _, authorization := range []string{"", "Bearer", "Bearer ", "Bearer wrong", "Basic secret", "secret"} {
 			answer := w.do(method, target, request.body, "Content-Type", request.contentType, "Authorization", authorization)
-			if want := map[bool]int{true: 401, false: 403}[target != "/Page" && target != "/page.json"]; answer.Code != want {
+			if want := map[bool]int{true: 401, false: 403}[target != "/Page" && target != "/page.json" && target != "/-/new"]; answer.Code != want {
 				t.Errorf("%s with %q: status %d, want %d", name, authorization, answer.Code, want)
 			}
 		}

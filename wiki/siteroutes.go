@@ -62,6 +62,8 @@ func (h *Handler) siteRoutes() []route.Route {
 			Handler: responds(h.html(inHTML.OfflinePage), html)},
 		{Method: "GET", Path: "/-/new", Permission: route.ReadSome, Summary: "Shows the form for a new page.",
 			Handler: responds(h.html(inHTML.NewPage), html)},
+		{Method: "POST", Path: "/-/new", Permission: route.EditSome, Summary: "Saves a new page, which its title names.",
+			Handler: responds(h.html(inHTML.PostPage), html).Accepts(form), Challenge: h.html(inHTML.PostPage)},
 		{Method: "GET", Path: "/-/name", Permission: route.ReadSome, Summary: "Keeps the name of the reader.",
 			Handler: responds(h.html(inHTML.NameForm), html)},
 		{Method: "POST", Path: "/-/name", Permission: route.ReadSome, Summary: "Keeps the name of the reader.",

@@ -72,7 +72,7 @@ func TestBrowserArranges(t *testing.T) {
 	b.click(branch("Docs") + " .i")
 	b.awaitBranches("Docs", "C A")
 	b.click("[data-new]")
-	b.await(`document.activeElement.value === "Log/" && document.activeElement.selectionStart === 4`)
+	b.await(`document.activeElement.name === "title" && document.activeElement.form.elements.in.value === "Log"`)
 
 	b.visit(n, "/Docs/A", "Favourite")
 	n.Kill()

@@ -33,7 +33,10 @@ func foundTeam(t *testing.T) firstTeam {
 	team.bob.visit(n, "/", "forgot the password")
 	team.bob.visit(n, strings.TrimPrefix(link, "http://"+n.Address), "used up")
 	ann.invite(team.bob, "bob", "Bob Ødegård")
+	bobsLink := ann.shownSecret()
 	ann.invite(team.li, "li", "李明")
+	ann.click(fmt.Sprintf(`[data-secret][value=%q] + button`, bobsLink))
+	ann.awaitText("Copied")
 	return team
 }
 

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/chromedp/chromedp"
+
 	"github.com/erwik/erwik/integration/internal/harness"
 )
 
@@ -126,4 +128,26 @@ func TestBrowserCopiesBelongToOneUser(t *testing.T) {
 		b.await(`location.pathname === "/" && sessionStorage.asked.includes("unsent edits of: Diary")`)
 		wantStored("Secrets", false)
 	})
+}
+
+// TestBrowserContinuesMergedOfflineEdit: the draft changes an item that the offline edit has added. Merged on the old
+// base, the page would get both forms of it.
+func TestBrowserContinuesMergedOfflineEdit(t *testing.T) {
+	t.Parallel()
+	n, b := harness.NewNode(t, "elm").Start().AwaitReady(), newBrowser(t)
+	n.MustPut("List", "Monday\n\n- milk\n")
+	b.keepOffline(n, "List", "milk")
+	b.do(chromedp.Navigate("about:blank"))
+	n.MustPut("List", "Friday\n\n- milk\n", "current")
+	n.Stop()
+	b.editOffline(n, "List", "milk", "milk\n- bread")
+	b.visit(n, "/List?edit", "merged when the node is back")
+	b.write("bread", "six rolls")
+	b.awaitText("Draft kept")
+	n.Start().AwaitReady()
+	b.awaitText("Your edits are saved")
+	b.draft(n, "List", "Monday\n\n- milk\n- six rolls\n")
+	b.click(saveButton)
+	b.await(pageSaved)
+	wantPageText(n, "List", "Friday\n\n- milk\n- six rolls\n")
 }

@@ -127,3 +127,14 @@ func TestBrowserSlowPaste(t *testing.T) {
 	b.click("[data-converting] button")
 	b.await(`document.querySelector("textarea").value === "Ropes" && document.querySelector("[data-converting]").hidden`)
 }
+
+func TestBrowserPastesOwnAddress(t *testing.T) {
+	t.Parallel()
+	nodes, b := harness.Mesh(t, "elm", "oak"), newDefaultBrowser(t)
+	nodes[0].MustPut("Team/Plan", "## Goals\n")
+	b.editor(nodes[0], "New")
+	b.await(`document.querySelector("[data-elsewhere] a") || (location.reload(), false)`)
+	b.typeText("See ")
+	b.paste("text/plain", "http://"+nodes[1].Address+"/Team/Plan#goals")
+	b.awaitWritten("See [[Team/Plan#goals]]")
+}

@@ -156,6 +156,7 @@ func (h *Handler) PutPage(w http.ResponseWriter, r *http.Request) error {
 	if err := server.SetBase(&e, body.Base); err != nil {
 		return err
 	}
+	e.Beside = body.KeepBoth && r.URL.Query().Get("verbatim") == "1"
 	err = h.saveJSON(w, r, e)
 	_, conflict := errors.AsType[*page.ConflictError](err)
 	conflict = conflict || errors.Is(err, page.ErrUnknownBase) && h.Copying() != nil // a neighbor could not merge it

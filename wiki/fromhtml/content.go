@@ -53,6 +53,7 @@ func Paste(source []byte) (*Document, error) {
 	d := &Document{content: root, Dropped: map[string]int{}, classes: classFormats(root)}
 	d.keepSources(root)
 	gatherWordLists(root)
+	removePageControls(root)
 	d.remove(root, false)
 	return d, nil
 }

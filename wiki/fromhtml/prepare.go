@@ -205,7 +205,13 @@ func (d *Document) link(n *html.Node, names Names) {
 			n.AppendChild(text(file))
 		}
 	}
+	if restoreTag(n) {
+		return
+	}
 	name, heading, ok := d.targetOf(address, names)
+	if ok && name != "" && isAddress(address) && plainWords(n) == address {
+		showName(n, name, heading)
+	}
 	switch {
 	case heading != "" && wikilink(n, name+"#"+heading):
 		return

@@ -232,37 +232,31 @@ func (h *Handler) BacklinksPage(w http.ResponseWriter, r *http.Request) error {
 	return screens.Respond(w, r, http.StatusOK, h.Web, screens.List{ListData: show})
 }
 
-// NewPage serves GET /-/new?name=, the question for the name of a new page.
+// NewPage serves GET /-/new, the editor of a page that has no name yet. With ?name=, it leads to the editor of that
+// name, or asks for a better one.
 func (h *Handler) NewPage(w http.ResponseWriter, r *http.Request) error {
-	show := &web.NewPage{Chrome: h.Chrome(r, h.Lang.T("New page")), Name: strings.Trim(r.URL.Query().Get("name"), " /")}
+	wanted := strings.Trim(r.URL.Query().Get("name"), " /")
+	if wanted == "" {
+		return h.editUnnamed(w, r)
+	}
+	show := &web.NewPage{Chrome: h.Chrome(r, h.Lang.T("New page")), Name: wanted}
 	show.Chrome.Asks = true
-	if show.Name != "" {
-		name, err := page.ParseName(show.Name)
-		twin := page.Name("")
-		if err == nil {
-			twin = h.twinOf(name)
-		}
-		switch {
-		case err != nil:
-			detail, _ := h.wordsOf(err)
-			show.Notices = []web.Notice{{Class: "bad", Text: h.asSentence(detail)}}
-		case twin != "":
-			show.Notices = []web.Notice{{Class: "warn", Text: h.Lang.T("There is a page “%s” already.", twin), Links: []web.Link{
-				{URL: server.PageURL(twin), Text: h.Lang.T("Open it")}, {URL: h.createURL(name), Text: h.Lang.T("Write “%s” all the same", name)},
-			}}}
-		default:
-			http.Redirect(w, r, h.createURL(name), http.StatusSeeOther)
-			return nil
-		}
+	name, err := page.ParseName(wanted)
+	twin := page.Name("")
+	if err == nil {
+		twin = h.twinOf(name)
 	}
-	if beside, err := page.ParseName(r.URL.Query().Get("beside")); err == nil && show.Name == "" {
-		show.Name = h.siblingFolder(beside) // which has the same readers
-		if h.Catalog.Count(string(beside)) > 0 {
-			show.Name = string(beside) + "/"
-		}
-	}
-	if folder, err := page.ParseName(r.URL.Query().Get("in")); err == nil && show.Name == "" {
-		show.Name = string(folder) + "/"
+	switch {
+	case err != nil:
+		detail, _ := h.wordsOf(err)
+		show.Notices = []web.Notice{{Class: "bad", Text: h.asSentence(detail)}}
+	case twin != "":
+		show.Notices = []web.Notice{{Class: "warn", Text: h.Lang.T("There is a page “%s” already.", twin), Links: []web.Link{
+			{URL: server.PageURL(twin), Text: h.Lang.T("Open it")}, {URL: h.createURL(name), Text: h.Lang.T("Write “%s” all the same", name)},
+		}}}
+	default:
+		http.Redirect(w, r, h.createURL(name), http.StatusSeeOther)
+		return nil
 	}
 	return screens.Respond(w, r, http.StatusOK, h.Web, screens.NewPage{NewPageData: show})
 }

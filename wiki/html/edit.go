@@ -118,8 +118,12 @@ func (h *Handler) editor(r *http.Request, p *page.Page) *web.Edit {
 }
 
 // fillIn puts into the editor what the form held.
-func (h *Handler) fillIn(show *web.Edit, f *pageForm) {
+func (h *Handler) fillIn(r *http.Request, show *web.Edit, f *pageForm) {
 	show.Text, show.Base, show.Marker = f.text, f.values.Get("base"), f.marker()
+	if f.naming != nil {
+		h.showUnnamed(r, show, *f.naming)
+		show.Text = f.values.Get("text") // without the title
+	}
 	show.Summary, show.Author, show.Others = f.values.Get("summary"), f.values.Get("author"), f.values.Get("others")
 	show.Login = cmp.Or(show.Login, f.values.Get("login"))
 }
@@ -137,8 +141,9 @@ type pageForm struct {
 	name      page.Name
 	values    url.Values
 	text      string
-	confirmed bool // the author has accepted wider readers; see act
-	undo      bool // text is the result of an undo that conflicts with later edits
+	confirmed bool    // the author has accepted wider readers; see act
+	undo      bool    // text is the result of an undo that conflicts with later edits
+	naming    *naming // of a page that this form names
 }
 
 // marker returns the length of the conflict markers that the editor put into the
@@ -161,6 +166,9 @@ func (h *Handler) PostPage(w http.ResponseWriter, r *http.Request) error {
 	values, err := h.ReadForm(w, r)
 	if values == nil {
 		return err
+	}
+	if r.URL.Path == newPagePath {
+		return h.postUnnamed(w, r, values, err)
 	}
 	raw := mux.Vars(r)["page"]
 	if raw == "" {
@@ -377,7 +385,7 @@ func (h *Handler) failEdit(w http.ResponseWriter, r *http.Request, f *pageForm, 
 		show.Heading, show.Chrome.Title, show.Chrome.URL = h.Lang.T("Not saved"), h.Lang.T("Not saved"), r.URL.EscapedPath()
 	}
 	show.CanManage = false
-	h.fillIn(show, f)
+	h.fillIn(r, show, f)
 	show.NeedToken = errors.Is(err, server.ErrNoToken)
 	detail, next := h.wordsOf(err)
 	notice := web.Notice{Class: "bad", Text: h.Lang.T("Not saved. Your text is still below.") + " " + h.asSentence(detail) + " " + h.asSentence(next)}
@@ -474,7 +482,7 @@ func (h *Handler) previewPage(w http.ResponseWriter, r *http.Request, f *pageFor
 		return err
 	}
 	show := h.editor(r, p)
-	h.fillIn(show, f)
+	h.fillIn(r, show, f)
 	if show.Preview, err = h.preview(r, f.name, f.text); err != nil {
 		return err
 	}

@@ -19,6 +19,7 @@ const (
 
 // offerTemplates lets a new page start from a page in Templates/: the one in ?template=, or else a choice.
 func (h *Handler) offerTemplates(r *http.Request, show *web.Edit, name page.Name) error {
+	title := namingOf(r.URL.Query()).title
 	if chosen := r.URL.Query().Get("template"); chosen != "" {
 		from, err := page.ParseName(templateFolder + strings.TrimPrefix(chosen, templateFolder))
 		if err != nil {
@@ -32,13 +33,20 @@ func (h *Handler) offerTemplates(r *http.Request, show *web.Edit, name page.Name
 			return nil
 		}
 		text, err := h.withLinksFrom(r.Context(), p.Text, p.Name, name)
-		show.Text = fillTemplate(text, name.Title(), time.Now().In(zoneOf(r)))
+		show.Text = fillTemplate(text, cmp.Or(title, name.Title()), time.Now().In(zoneOf(r)))
+		if err == nil && title != "" {
+			show.Text, err = h.withTemplateTitle(r.Context(), show.Text, name, title)
+		}
 		return err
 	}
 	all, _, err := h.Pages.Pages(templateFolder, "", shownTemplates)
 	for _, t := range all {
 		short := strings.TrimPrefix(string(t.Name), templateFolder)
-		show.Templates = append(show.Templates, web.Link{URL: withQuery(name, "edit", "", "new", "", "template", short), Text: short})
+		query := []string{"edit", "", "new", "", "template", short}
+		if title != "" {
+			query = append(query, "title", title)
+		}
+		show.Templates = append(show.Templates, web.Link{URL: withQuery(name, query...), Text: short})
 	}
 	return err
 }

@@ -152,13 +152,20 @@ func beforeMarkup(s []byte, pc parser.Context) []byte {
 		if end+1 < len(s) {
 			next = s[end+1]
 		}
-		closes := bytes.IndexByte(open, c) >= 0 && (c == '*' || c == next || c != '=' && !util.IsAlphaNumeric(next))
+		closes := bytes.IndexByte(open, c) >= 0 && (c == '*' || c == next || c != '=' && !goesOn(s[end+1:]))
 		if closes || util.IsSpace(c) || c == '`' || c == '*' && next == '*' || c == '[' && next == '^' {
 			break
 		}
 	}
 	stateOf(pc).budget.spend(costStep * end)
 	return s[:end]
+}
+
+// goesOn reports whether the text behind a single mark is more of an address, as in "#:~:text" and "/_/page".
+func goesOn(s []byte) bool {
+	const mostSigns = 3
+	s = bytes.TrimLeft(s[:min(len(s), mostSigns+1)], ":/=.#?%(+-")
+	return len(s) > 0 && util.IsAlphaNumeric(s[0])
 }
 
 // openMarks returns the characters of the emphasis that is probably open. goldmark matches marks only at

@@ -43,6 +43,8 @@ func partsOf(file string) []string {
 
 	case "comments.js":
 		return []string{"unsent.js", file}
+	case "editor.js":
+		return []string{"naming.js", "threads.js", file}
 	case "tools.js":
 		return []string{"complete.js", file}
 	}

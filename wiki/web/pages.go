@@ -137,6 +137,8 @@ type Edit struct {
 	Elsewhere []Link // the same editor on other nodes
 	// LineBreaks is whether the wiki shows a single line break as one.
 	LineBreaks bool
+	// Naming has the fields title, in and fixed of a page that gets its name when it is saved. It is nil for any other.
+	Naming map[string]string
 }
 
 // History is the list of a page's revisions.

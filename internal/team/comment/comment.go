@@ -305,6 +305,18 @@ func (b *Board) Suggest(by route.Principal, page, words string) ([]api.Mentionab
 	return roster.Suggest(by, words), nil
 }
 
+// Mentioned returns the readers of a page whom a text mentions, so that the page can show their names.
+func (b *Board) Mentioned(by route.Principal, page, text string) ([]api.Mentionable, error) {
+	if !by.CanRead(page) {
+		return nil, route.ErrNoPage
+	}
+	roster, err := mention.Load(b.people, text, page)
+	if err != nil {
+		return nil, err
+	}
+	return roster.Mentioned(text), nil
+}
+
 // person returns the present names of a user. Without one, it has only the other name.
 func (b *Board) person(id, otherwise string) api.Person {
 	if id == "" {

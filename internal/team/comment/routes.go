@@ -38,8 +38,15 @@ func (b *Board) Routes() []route.Route {
 	}, {
 		Method: "GET", Path: route.V1 + "mentionable/{path:(?s:.+)}", Permission: route.Account, Limit: route.Costly,
 		Summary: "Lists users and groups that can read a page, to complete a mention.",
-		Query:   []route.Param{route.String("q", "A part of a login, a display name or a group's name.")},
+		Query: []route.Param{
+			route.String("q", "A part of a login, a display name or a group's name."),
+			route.String("text", "Instead of q: lists the users whom this text mentions."),
+		},
 		Handler: route.Returns(func(c route.Call) (api.List[api.Mentionable], error) {
+			if text := c.Query("text"); text != "" {
+				found, err := b.Mentioned(c.Principal(), c.Var("path"), text)
+				return api.ListOf(found, ""), err
+			}
 			found, err := b.Suggest(c.Principal(), c.Var("path"), c.Query("q"))
 			return api.ListOf(found, ""), err
 		}),

@@ -128,6 +128,7 @@
   }
 
   function mark() {
+    if (document.querySelector("[data-editor]")) return document.dispatchEvent(new Event("wiki:threads")); // for threads.js
     const versions = texts().map((text) => [text, text.textContent]), marked = [], passages = new Map();
     const rangesOf = (words, around) => versions.flatMap(([text, all]) => {
       const place = find(all, words, around);
@@ -181,7 +182,7 @@
 
   section.addEventListener("focusin", async ({ target }) => {
     if (!target.matches("textarea") || !document.body.dataset.user) return;
-    await need("complete");
+    if (typeof completeIn === "undefined") await need("complete"); // the editor has it
     if (!completed.has(target)) completeIn(target, completePeople);
     completed.add(target);
   });
@@ -206,8 +207,7 @@
     if (box) Object.assign(offer.style, { top: scrollY + box.bottom + 8 + "px", left: Math.min(box.left, innerWidth - 120) + "px" });
   });
   document.addEventListener("wiki:comments", ({ detail }) => { if (!detail || detail.page === page) load(); });
-  document.addEventListener("wiki:figures", mark);
-  document.addEventListener("wiki:text", mark);
+  if (texts().length > 0) for (const name of ["figures", "text", "mentions"]) document.addEventListener("wiki:" + name, mark);
   wide.addEventListener("change", mark);
   section.before(offer);
   reportSave();

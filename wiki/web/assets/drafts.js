@@ -5,7 +5,8 @@
 /**
  * @typedef {object} Draft
  * @property {string} key
- * @property {string} page for a comment, see drafts.commentsOf.
+ * @property {string} page for a comment, see drafts.commentsOf. It is "-/new" while the page has no name.
+ * @property {Record<string, string>} [naming] holds the title and the folder of such a page.
  * @property {string} [user] hides it from all others.
  * @property {string} text
  * @property {number} at
@@ -91,13 +92,13 @@ const drafts = (function () {
     of: async (page) => (await run("readonly", (all) => all.index("page").getAll(page)))
       .filter((d) => !d.user || d.user === document.body.dataset.user).sort((a, b) => b.at - a.at),
     /** asFragment packs a draft for the address of another node's editor. @param {Draft} draft */
-    asFragment: ({ text, base, marker }) => inAddress + encodeURIComponent(JSON.stringify({ text, base, marker })),
+    asFragment: ({ text, base, marker, naming }) => inAddress + encodeURIComponent(JSON.stringify({ text, base, marker, naming })),
     /** adopt keeps what this tab has brought from another node. @param {string} name is the page's name there. @param {string} page */
     async adopt(name, page) {
       const packed = sessionStorage.getItem(brought + name);
       if (!packed) return;
-      const { text, base, marker } = JSON.parse(packed), { user } = document.body.dataset;
-      await put({ key: "brought " + Date.now(), page, user, text: String(text), base: String(base), marker: String(marker), at: Date.now() });
+      const { text, base, marker, naming } = JSON.parse(packed), { user } = document.body.dataset;
+      await put({ key: "brought " + Date.now(), page, user, text: String(text), base: String(base), marker: String(marker), naming, at: Date.now() });
       sessionStorage.removeItem(brought + name);
     },
   };

@@ -1,5 +1,5 @@
 // Starts the editor of a page from its parts. Without scripts the form works too.
-/* global askChoices, followNews, followWithPreview, newSaver, partOf, startWriting */
+/* global askChoices, followNews, followThreads, followTitle, followWithPreview, namingOf, newSaver, partOf, startWriting */
 "use strict";
 
 (function () {
@@ -56,7 +56,9 @@
       next.dispatchEvent(new Event("editor", { bubbles: true })); // for the other scripts
       main.querySelector(".callout")?.scrollIntoView({ block: "start" });
     });
-    followNews(form, writing, saver, closed);
+    if (namingOf(form)) followTitle(form, writing.editor, () => tellZone(form));
+    else followNews(form, writing, saver, closed);
+    followThreads(writing.editor, closed);
     askChoices(form, writing.editor);
     form.addEventListener("submit", (event) => {
       event.preventDefault();

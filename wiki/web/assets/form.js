@@ -1,5 +1,5 @@
 // What the scripts of the editor share: its bars, its status line and its requests.
-/* global element, partOf, sendChange */
+/* global element, fieldOf, partOf, sendChange */
 "use strict";
 
 /** @typedef {import("../visual/interface.js").Editor} Editor */
@@ -11,6 +11,18 @@
 
 /** editedPage returns the name of the page that is being edited. */
 function editedPage() { return document.body.dataset.page ?? ""; }
+
+/** namingOf returns the fields that will name a new page, or nothing if the page has a name. @param {HTMLFormElement} form */
+function namingOf(form) {
+  if (!("unnamed" in form.dataset)) return undefined;
+  return Object.fromEntries(["in", "title", "fixed"].map((name) => [name, fieldOf(form, name).value]));
+}
+
+/** askForName resolves to the node's editor for the title of a new page, or to null. @param {HTMLFormElement} form */
+async function askForName(form) {
+  const html = await fetch("/-/new?" + new URLSearchParams(namingOf(form))).then((response) => response.text()).catch(() => "");
+  return /** @type {HTMLElement | null} */ (new DOMParser().parseFromString(html, "text/html").querySelector("[data-unnamed]"));
+}
 
 /** say puts words into the status line below the text. @param {HTMLFormElement} form @param {string} words */
 function say(form, words) { partOf(form, "draft").textContent = words; }

@@ -1,5 +1,5 @@
 // Keeps the draft of an open editor, and brings it back by itself.
-/* global askWorker, button, drafts, editedPage, fieldOf, localeOfPage, say, showBar */
+/* global askWorker, button, drafts, editedPage, fieldOf, localeOfPage, namingOf, say, showBar */
 "use strict";
 
 /**
@@ -21,8 +21,8 @@
  * @returns {KeptDraft}
  */
 function keepDraft(form, editor, before, closed) {
-  const page = editedPage(), base = fieldOf(form, "base"), marker = fieldOf(form, "marker");
-  const opened = { text: editor.text(), base: base.value, marker: marker.value, continues: before.continues };
+  const naming = namingOf(form), page = naming ? "-/new" : editedPage(), base = fieldOf(form, "base"), marker = fieldOf(form, "marker");
+  const opened = { text: editor.text(), base: base.value, marker: marker.value, continues: before.continues, naming };
   const query = new URLSearchParams(location.search), start = query.get("template") ?? query.get("rev") ?? "";
   const tabs = new BroadcastChannel("erwik drafts"); // asks which drafts are open
   let key = before.key ?? drafts.newKey(), { continues } = before;
@@ -36,7 +36,7 @@ function keepDraft(form, editor, before, closed) {
   /** @returns {Draft} */
   function current() {
     const { user } = document.body.dataset;
-    return { key, page, user, text: editor.text(), base: base.value, marker: marker.value, at: Date.now(), went, start, continues };
+    return { key, page, user, text: editor.text(), base: base.value, marker: marker.value, at: Date.now(), went, start, continues, naming: namingOf(form) };
   }
 
   async function keep(node = went) {
@@ -60,6 +60,10 @@ function keepDraft(form, editor, before, closed) {
     marker.value = draft.marker ?? "";
     continues = draft.continues;
     editor.load(draft.text);
+    if (naming) {
+      for (const name of Object.keys(naming)) fieldOf(form, name).value = draft.naming?.[name] ?? "";
+      fieldOf(form, "title").dispatchEvent(new Event("input"));
+    }
     isDirty = false;
   }
 
@@ -96,9 +100,10 @@ function keepDraft(form, editor, before, closed) {
     }));
   }
 
-  /** isOverruled reports whether the writer has just asked for a template or an old version instead. @param {Draft} old */
+  /** isOverruled reports whether the writer has just asked for a template, an old version or another new page instead. @param {Draft} old */
   function isOverruled(old) {
     const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType("navigation"));
+    if (naming) return navigation?.type === "navigate" && !query.has("edit");
     return start !== "" && (old.start !== start || navigation?.type === "navigate");
   }
 
@@ -107,7 +112,7 @@ function keepDraft(form, editor, before, closed) {
     const all = (await drafts.of(page).catch(() => [])).filter((draft) => draft.key !== key);
     const isNew = (/** @type {Draft} */ draft) => draft.text.trimEnd() !== opened.text.trimEnd();
     all.filter((draft) => !isNew(draft)).forEach((draft) => remove(draft.key));
-    const old = all.find((draft) => isNew(draft) && !draft.went) ?? all.find(isNew);
+    const old = all.find((draft) => draft.key === query.get("draft")) ?? all.find((draft) => isNew(draft) && !draft.went) ?? all.find(isNew);
     if (!old) return;
     if (old.went) offer(old, tr("Your draft of %s went to %s. This is the page as it is saved here.", timeOf(old), old.went));
     else if (isChanged() || isOverruled(old)) offer(old, tr("Your draft of %s is kept, too.", timeOf(old)));
@@ -128,7 +133,8 @@ function keepDraft(form, editor, before, closed) {
     if (!continues) return;
     const sent = (await askWorker("state")).sent?.find(({ id }) => id === continues);
     if (!sent) return;
-    base.value = sent.base?.join(" ") ?? base.value;
+    // If no commit has its text, the old base would merge it a second time. Without a base, the node asks what to keep.
+    base.value = sent.base?.join(" ") ?? "";
     continues = undefined;
   }
 
@@ -136,6 +142,7 @@ function keepDraft(form, editor, before, closed) {
     isDirty = true;
     went = "";
   });
+  if (naming) fieldOf(form, "title").addEventListener("input", (event) => event.isTrusted && editor.text() !== "" && keep());
   editor.onPause(async () => {
     if (!isDirty) return;
     if (!await keep()) say(form, tr("The draft is NOT kept: the storage of this browser is full. Copy your text before you leave."));

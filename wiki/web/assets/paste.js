@@ -1,6 +1,6 @@
 // Text from other programs keeps its links, headings, lists, tables and pictures: the node turns it
 // into Markdown. The writer is told whatever is left out.
-/* global button, clipboardHTML, pagePath, post, say, showBar, whyFailed */
+/* global button, clipboardHTML, element, pagePath, partOf, post, say, showBar, whyFailed */
 "use strict";
 
 /**
@@ -110,10 +110,19 @@ function acceptPaste(form, editor, mark, uploads) {
     }
   }
 
+  /** linkToOwnPage returns HTML for an address of one of the nodes, of which the node makes a wikilink, or else "". @param {string} address */
+  function linkToOwnPage(address) {
+    const nodes = [location, ...partOf(form, "elsewhere").querySelectorAll("a")];
+    if (!editor.isVisual() || /\s/.test(address) || !nodes.some(({ origin }) => address.startsWith(origin + "/"))) return "";
+    const { from, to } = editor.selection(), words = editor.text().slice(from, to);
+    const hasMarkup = /[\n\\`*_[\]<>~$|&=]/.test(words);
+    return hasMarkup ? "" : element("a", { href: address }, words || address).outerHTML;
+  }
+
   /** @param {ClipboardEvent} event */
   function take({ clipboardData: data }) {
     if (!data) return false;
-    const html = data.getData("text/html"), plain = data.getData("text/plain"), files = Array.from(data.files);
+    const plain = data.getData("text/plain"), html = linkToOwnPage(plain.trim()) || data.getData("text/html"), files = Array.from(data.files);
     const pasted = clipboardHTML.parse(html);
     const isOnlyFiles = files.length > 0 && !pasted.body.textContent?.trim() && pasted.images.length <= files.length;
     if (!isOnlyFiles && !editor.isLocked() && clipboardHTML.hasForm(pasted)) {

@@ -107,7 +107,7 @@
     if (e.key === "/") { e.preventDefault(); field.focus(); field.select(); }
     const edit = document.querySelector("[data-edit]");
     if (e.key === "e" && edit) edit.click();
-    if (e.key === "n") document.querySelector("[data-new]")?.click();
+    if (e.key === "n" && !document.querySelector(".write:not([hidden])")) document.querySelector("[data-new]")?.click();
     if (e.key === "?") document.getElementById("ui:keys").showPopover();
   });
 })();

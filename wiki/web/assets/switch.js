@@ -1,5 +1,5 @@
 // The switch between the visual editor and the textarea. The other scripts see one editor, whichever is shown.
-/* global askWorker, button, editedPage, fieldOf, partOf, showBar, textareaEditor */
+/* global askWorker, button, editedPage, fieldOf, mentions, partOf, showBar, textareaEditor */
 "use strict";
 
 /**
@@ -10,6 +10,7 @@
  * @property {(listener: () => void) => void} onSwitch
  * @property {(receiver: Receiver) => void} receiveWith
  * @property {() => boolean} isVisual is also true while the visual editor loads.
+ * @property {VisualEditor["followPassages"]} followPassages holds until the next switch, and does nothing in the textarea.
  * @property {() => boolean} isLocked
  * @property {() => boolean} hasMarkers reports whether the markers of a conflict are still in the text.
  */
@@ -48,6 +49,7 @@ function openEditor(form, closed) {
   const pause = 300; // ms
   const field = /** @type {HTMLTextAreaElement} */ (form.elements.namedItem("text"));
   const parent = partOf(form, "visual-script"), { visualScript = "", icons = "" } = parent.dataset;
+  const titleField = /** @type {HTMLInputElement | null} */ (form.elements.namedItem("title"));
   const choices = { visual: partOf(form, "use=visual"), markdown: partOf(form, "use=markdown") };
   /** @type {{change: ((changes: Change[]) => void)[], pause: (() => void)[], switch: (() => void)[]}} */
   const listeners = { change: [], pause: [], switch: [] };
@@ -121,10 +123,14 @@ function openEditor(form, closed) {
       if (why) return giveUp(why);
       form.classList.add("is-visual");
       const onTooSlow = (/** @type {string} */ why) => queueMicrotask(() => giveUp(why)); // once it has done with the key
-      visual = createVisualEditor({ ...host, parent, text, icons, page: editedPage(), lineBreaks: "lineBreaks" in parent.dataset, onTooSlow });
+      visual = createVisualEditor({
+        ...host, parent, text, icons, titleField, onTooSlow, page: editedPage(), lineBreaks: "lineBreaks" in parent.dataset,
+        mentions: typeof mentions === "undefined" ? undefined : mentions,
+      });
     } catch (error) {
       reportError(error);
       form.classList.remove("is-visual");
+      if (titleField) field.before(titleField);
       parent.replaceChildren();
       return giveUp(tr("The visual editor did not start."));
     }
@@ -137,6 +143,7 @@ function openEditor(form, closed) {
     if (!visual) return;
     const range = visual.selection(), hadFocus = parent.contains(document.activeElement);
     source.show(visual.text());
+    if (titleField) field.before(titleField);
     visual.destroy();
     visual = undefined;
     parent.replaceChildren();
@@ -185,10 +192,10 @@ function openEditor(form, closed) {
   partOf(form, "switch").hidden = !visualScript;
   choices.visual.addEventListener("click", () => choose("visual"));
   choices.markdown.addEventListener("click", () => choose("markdown"));
-  field.addEventListener("compositionstart", () => { isComposing = true; }); // a switch would drop the half-written word
-  field.addEventListener("compositionend", () => {
+  form.addEventListener("compositionstart", () => { isComposing = !visual; }); // a switch would drop the half-written word
+  form.addEventListener("compositionend", () => {
     isComposing = false;
-    if (wanted) setTimeout(update);
+    if (wanted && !visual) setTimeout(update);
   });
   closed.addEventListener("abort", () => {
     clearTimeout(timer);
@@ -213,6 +220,7 @@ function openEditor(form, closed) {
     onPause: (listener) => listeners.pause.push(listener),
     onSwitch: (listener) => listeners.switch.push(listener),
     receiveWith: (next) => { receiver = next; },
+    followPassages: (passages, onMove) => visual?.followPassages(passages, onMove),
     isVisual,
     isLocked: () => isLocked,
     hasMarkers,

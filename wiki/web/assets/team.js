@@ -3,7 +3,8 @@
 "use strict";
 
 (function () {
-  const { page, user, me } = document.body.dataset;
+  const { user, me } = document.body.dataset;
+  const page = document.querySelector("[data-unnamed]") ? "" : document.body.dataset.page;
   const read = (path) => fetch("/-/api/v1/" + path).then((r) => r.ok ? r.json() : null).catch(() => null);
   const send = (method, path) => fetch("/-/api/v1/" + path, { method, keepalive: true }).catch(() => null);
   const editing = Boolean(document.querySelector("[data-editor]"));

@@ -1,6 +1,6 @@
 // Files that people drop on a text, paste or choose. They are uploaded below the name of the
 // page, so that its rule covers them, and the text names them.
-/* global button, element, fieldOf, pagePath, partOf, say, sendChange, showBar, whyFailed */
+/* global askForName, button, element, fieldOf, namingOf, pagePath, partOf, say, sendChange, showBar, whyFailed */
 "use strict";
 
 /** @typedef {{path: string, link: string}} Uploaded */
@@ -59,6 +59,13 @@ function acceptFiles(form, editor, mark, fail) {
     return choice;
   }
 
+  /** fixName resolves to the folder for the files of a new page, whose name then stays. It is "" while the title gives none. */
+  async function fixName() {
+    const title = fieldOf(form, "title").value, folder = (await askForName(form))?.dataset.uploads;
+    if (folder) fieldOf(form, "fixed").value ||= title;
+    return folder;
+  }
+
   /**
    * upload sends a file. If there is another one of its name, it gets a new name.
    * @param {File} file
@@ -67,7 +74,8 @@ function acceptFiles(form, editor, mark, fail) {
    * @returns {Promise<Uploaded | null>}
    */
   async function upload(file, isPasted, gps = "ask") {
-    const [name, ending] = nameOf(file, isPasted), folder = form.dataset.uploads;
+    const [name, ending] = nameOf(file, isPasted), folder = namingOf(form) ? await fixName() : form.dataset.uploads;
+    if (folder === "" && namingOf(form)) return refuse(file, tr("the page needs a title of its own first."));
     if (folder === undefined) return refuse(file, tr("files cannot be added offline."));
     for (let tries = 1; ; tries++) {
       const suffix = tries === 1 ? "" : tries < 4 ? "-" + tries : "-" + now() + "-" + tries;
@@ -112,10 +120,13 @@ function acceptFiles(form, editor, mark, fail) {
       return true;
     }
     const place = mark({ from: at, to: at });
+    let space = ""; // the textarea gives each file a line
     for (const file of files) {
       inTurn(async () => {
         const uploaded = await upload(file, isPasted);
-        if (uploaded) place.put("![[" + uploaded.link + "]]");
+        if (!uploaded) return;
+        place.put(space + "![[" + uploaded.link + "]]");
+        space = editor.isVisual() ? " " : "";
       });
     }
     inTurn(place.release);

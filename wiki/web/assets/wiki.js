@@ -156,7 +156,7 @@
       last = JSON.parse(sessionStorage.getItem("erwik cancelled"));
       sessionStorage.removeItem("erwik cancelled");
     } catch (_) { /* storage is switched off */ }
-    if (!last || last.page !== page) return;
+    if (!last || last.page !== page && !last.naming) return;
     const toast = document.createElement("div"), undo = document.createElement("button");
     toast.className = "toast";
     toast.dataset.toast = "";
@@ -164,7 +164,7 @@
     undo.className = "btn";
     undo.textContent = tr("Undo");
     undo.addEventListener("click", () => {
-      drafts.put(last).finally(() => location.assign(location.pathname + "?edit"));
+      drafts.put(last).finally(() => location.assign((last.naming ? "/-/new" : location.pathname) + "?edit"));
     });
     toast.append(tr("Your changes are discarded."), undo);
     document.body.append(toast);

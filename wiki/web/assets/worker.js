@@ -139,9 +139,13 @@ function refresh() {
   });
 }
 
+// isInConflict reports whether the versions of a page do not merge. In doubt, the writer is asked to look.
+const isInConflict = (name) => fetch(apiPath(name)).then((response) => response.json()).then((page) => page.conflict ?? true, () => true);
+
 // sendEdit saves an edit. One that conflicts becomes a listed conflict; one that is refused stays here.
+// Its commit has exactly its text, so that a draft which continues it has a true base.
 async function sendEdit({ id, user, page, text, base, author, language = "en" }) {
-  const response = await fetch(apiPath(page), {
+  const response = await fetch(apiPath(page) + "?verbatim=1", {
     method: "PUT", redirect: "manual", headers: { "Content-Type": "application/json", "Erwik-Expect-User": user, "Erwik-Language": language },
     body: JSON.stringify({ text, base, author, summary: "edited offline", keep_both: true }),
   });
@@ -152,7 +156,7 @@ async function sendEdit({ id, user, page, text, base, author, language = "en" })
   }
   const { path, commit, heads, merged, warning, warnings = [] } = saved;
   const notes = [warning, ...warnings.map((text) => "it was merged; please check it, since " + text)].filter(Boolean);
-  const conflict = heads.length > 1 && notes.length === 0;
+  const conflict = heads.length > 1 && notes.length === 0 && await isInConflict(path);
   if (conflict) notes.push("it conflicts with another one");
   await update((state) => {
     state.edits = state.edits.filter((edit) => edit.id !== id);

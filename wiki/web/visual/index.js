@@ -3,15 +3,17 @@
 //   markdown/  reads source as blocks and tokens, writes them back, and checks that the result reads as it was meant
 //   edit/      what keys and buttons do, as transactions; like markdown/, it needs no browser
 //   view/      shows the source as the page, and takes input
-import { EditorState, Transaction } from "@codemirror/state";
+import { ChangeSet, EditorState, Text, Transaction } from "@codemirror/state";
 import { settleComposition } from "./edit/guard.js";
 import { insertMarkdown } from "./edit/insert.js";
 import { firstTextPlace, snap } from "./edit/motion.js";
+import { difference } from "./markdown/write.js";
 import { run } from "./view/dom.js";
 import { adoptStyles } from "./view/style.js";
 import { Surface } from "./view/surface.js";
+import { Title } from "./view/title.js";
 
-/** @import { Range, VisualEditor, VisualOptions } from "./interface.js" */
+/** @import { Change, Range, VisualEditor, VisualOptions } from "./interface.js" */
 
 /** In characters, and in containers around one block. */
 const most = { page: 600000, line: 50000, depth: 40 };
@@ -34,13 +36,20 @@ export function objection(text) {
  * @returns {VisualEditor}
  */
 export function createVisualEditor(options) {
-  const surface = new Surface(options);
+  const title = new Title(options);
+  let isApplying = false;
+  /** @param {Change[]} changes */
+  function onChange(changes) {
+    if (!isApplying) title.report(changes, view.state.doc);
+  }
+  const surface = new Surface({ ...options, text: title.take(options.text), onChange }, title.field);
   const { view } = surface;
   /** @type {(range: Range) => Range} */
-  const clipped = ({ from, to }) => ({ from: Math.min(from, view.state.doc.length), to: Math.min(to, view.state.doc.length) });
+  const clipped = ({ from, to }) => ({ from: Math.min(title.inBody(from), view.state.doc.length), to: Math.min(title.inBody(to), view.state.doc.length) });
+  const text = () => title.join(view.state.doc.toString());
   return {
-    text: () => view.state.doc.toString(),
-    selection: () => ({ from: view.state.selection.main.from, to: view.state.selection.main.to }),
+    text,
+    selection: () => ({ from: title.inPage(view.state.selection.main.from), to: title.inPage(view.state.selection.main.to) }),
     select(range) {
       const { from, to } = clipped(range);
       view.dispatch({ selection: to > 0 ? { anchor: from, head: to } : { anchor: firstTextPlace(view.state) }, scrollIntoView: true });
@@ -53,13 +62,22 @@ export function createVisualEditor(options) {
       view.dispatch({ ...spec, ...!takesCursor && { selection: undefined, scrollIntoView: false }, filter: false });
     },
     apply(changes) {
-      view.dispatch({ changes, annotations: Transaction.addToHistory.of(false), filter: false });
+      const old = Text.of(text().split("\n"));
+      const isInBody = (/** @type {Change} */ { from, to }) => to < title.at || from >= title.inPage(title.at);
+      const inBody = view.state.changes(changes.filter(isInBody).map((change) => ({ ...change, ...clipped(change) })));
+      const body = title.take(ChangeSet.of(changes, old.length).apply(old).toString());
+      const atTitle = ChangeSet.of(difference(inBody.apply(view.state.doc).toString(), body, 0), inBody.newLength);
+      isApplying = true;
+      view.dispatch({ changes: inBody.compose(atTitle), annotations: Transaction.addToHistory.of(false), filter: false });
+      isApplying = false;
+      options.onChange(changes);
       view.dispatch({ selection: snap(view.state, view.state.selection.main) });
     },
     lock(isLocked) {
       run(view, settleComposition);
       view.dispatch({ effects: surface.lock.reconfigure(EditorState.readOnly.of(isLocked)) });
     },
+    followPassages: surface.passages.follow,
     focus: () => surface.focus(),
     destroy: () => surface.destroy(),
   };

@@ -25,11 +25,28 @@
  */
 
 /**
+ * Mentions knows the names of people. The document gets the event "wiki:mentions" when it has learnt more.
+ * @typedef {object} Mentions
+ * @property {(text: string, cursor?: number) => (Range & {name: string})[]} find leaves out the word at the cursor.
+ * @property {(root: Element) => void} showIn
+ */
+
+/** @typedef {{quote: string, before: string, after: string}} Passage is what a comment is about. */
+
+/**
+ * @typedef {object} PassagePlaces
+ * @property {(number | undefined)[]} tops are where the passages would be in the window, if the text were not scrolled.
+ * @property {number} scrolled
+ */
+
+/**
  * What the visual editor needs from the page around it.
  * @typedef {object} VisualOptions
  * @property {HTMLElement} parent gets the toolbar and the text.
  * @property {string} text
  * @property {string} page is the name by which links and pictures resolve.
+ * @property {HTMLInputElement | null} titleField names a new page. The editor moves it above the text.
+ * @property {Mentions} [mentions]
  * @property {string} icons is the address of icons.svg.
  * @property {boolean} lineBreaks is the wiki's setting: a single line break shows as a break.
  * @property {(changes: Change[]) => void} onChange hears of every change, also of those by replace and apply.
@@ -40,6 +57,6 @@
  * @property {(why: string) => void} onTooSlow is called once if typing lags on this page.
  */
 
-/** @typedef {Editor & {destroy: () => void}} VisualEditor */
+/** @typedef {Editor & {destroy: () => void, followPassages: (passages: Passage[], onMove: (places: PassagePlaces) => void) => void}} VisualEditor */
 
 export {};

@@ -72,7 +72,7 @@ func TestNewPagesInClosedFolder(t *testing.T) {
 	o.hana.create("HR/Cases", "[[Warning]] [[Guides/Two]] [[2026/Carl]]")
 	o.hana.await("/-/wanted", `href="/HR/Warning"`)
 	o.hana.want(200, "GET", "/HR/Cases", "", `href="/HR/Warning`, `href="/Guides/Two`, `href="/HR/2026/Carl`, "data-closed")
-	o.hana.want(200, "GET", "/-/new?beside=HR/Cases", "", `value="HR/"`)
+	o.hana.want(200, "GET", "/-/new?beside=HR/Cases", "", `name="in" value="HR"`)
 	o.hana.want(200, "GET", "/HR/Warning?edit", "", "Who can read this page: hana and admins.")
 	o.hana.want(200, "GET", "/hr/Review?edit", "", "all users and admins", "not in the closed folder “HR”", "/HR/Review?edit")
 	o.rita.lacks("/hr/Review?edit", "HR")

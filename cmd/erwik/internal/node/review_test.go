@@ -73,6 +73,9 @@ func TestCompletionNamesOnlyReaders(t *testing.T) {
 	operator.restrict("Board", "ann", "ann")
 	ann.want(200, "GET", "mentionable/New?q=B", "", `"name":"bob"`)
 	ann.wantWithout("mentionable/Board/Pay", "bob")
+	ann.want(200, "GET", "mentionable/New?text=@Bob.", "", `"name":"bob"`)
+	ann.wantWithout("mentionable/Board/Pay?text=@bob", "bob")
+	bob.want(404, "GET", "mentionable/Board/Pay?text=@ann", "")
 	bob.want(403, "GET", "mentionable/Board/Pay", "")
 	operator.node.bearer(t, "").want(401, "GET", "mentionable/New", "")
 }

@@ -58,7 +58,19 @@ func (h *Handler) inviteUser(c route.Call, form url.Values) (outcome, error) {
 func (h *Handler) showLink(c route.Call, request api.InvitationRequest) (outcome, error) {
 	link, err := h.invite(c, request)
 	about := []any{request.Name, wording{c.Language()}.moment(link.Expires)}
-	return outcome{Done: i18n.Mark("Send this link to %s. It works once, until %s."), about: about, Secret: link.URL}, err
+	return outcome{Done: i18n.Mark("Send this link to %s. It works once, until %s."), about: about, Secret: link.URL, Invitee: request.Name}, err
+}
+
+// invitationLink is shown only once by the node, which does not keep it. So the form carries it to the next page.
+type invitationLink struct{ Invitee, URL string }
+
+// earlierLinks returns the links that a form carries, the newest first.
+func earlierLinks(form url.Values) (links []invitationLink) {
+	invitees, addresses := form["invitee"], form["link"]
+	for i := range min(len(invitees), len(addresses)) {
+		links = append(links, invitationLink{invitees[i], addresses[i]})
+	}
+	return links
 }
 
 func (h *Handler) changeUser(c route.Call, form url.Values) (outcome, error) {

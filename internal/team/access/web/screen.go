@@ -27,6 +27,7 @@ type outcome struct {
 	Done     string // a message
 	about    []any  // its arguments
 	Secret   string // shown once, for copying
+	Invitee  string // whom Secret invites
 	Warnings []string
 	Notes    []i18n.Message // warnings with their keys
 	// Each of the rest replaces the page. A step also does that after an error.
@@ -43,9 +44,10 @@ type view[Data any] struct {
 	outcome
 	Text    template.HTML // of Done
 	Problem *route.Error
-	Onward  string     // where the form would have led, had there been nothing to note
-	Bare    bool       // a script shows it in a dialog
-	Form    url.Values // of a refused form, so that nothing must be typed again; otherwise the query
+	Onward  string           // where the form would have led, had there been nothing to note
+	Earlier []invitationLink // that the page has shown before this form was sent
+	Bare    bool             // a script shows it in a dialog
+	Form    url.Values       // of a refused form, so that nothing must be typed again; otherwise the query
 }
 
 func (s screen[Data]) routes(h *Handler, path string, permission route.Permission, summary string) []route.Route {
@@ -76,6 +78,7 @@ func (s screen[Data]) serve(h *Handler, c route.Call) (err error) {
 		if err != nil {
 			return err
 		}
+		v.Earlier = earlierLinks(form)
 		result, err := s.act(c, form)
 		switch {
 		case errors.As(err, &v.Problem):

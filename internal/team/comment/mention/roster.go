@@ -208,3 +208,16 @@ func (r *Roster) Suggest(by route.Principal, words string) (found []api.Mentiona
 	}
 	return found
 }
+
+// Mentioned returns the users whom a text mentions and who can read the page, each once.
+func (r *Roster) Mentioned(text string) (found []api.Mentionable) {
+	seen := map[string]bool{}
+	for m := range r.Scan(text) {
+		user, isUser := r.users[Fold(m.Name)]
+		if isUser && !seen[user.ID] && r.canRead(user) {
+			seen[user.ID] = true
+			found = append(found, api.Mentionable{Person: user.Person()})
+		}
+	}
+	return found
+}

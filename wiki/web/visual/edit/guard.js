@@ -1,6 +1,7 @@
 // Every change that the browser makes for the writer passes here: typing, corrections of spelling, dropped text.
 import { EditorSelection, EditorState, StateEffect, StateField, Transaction } from "@codemirror/state";
 import { difference } from "../markdown/write.js";
+import { corner } from "./cells.js";
 import { checked, refuse } from "./excerpt.js";
 import { pending } from "./format.js";
 import { layout } from "./layout.js";
@@ -82,4 +83,4 @@ function check(transaction) {
 }
 
 /** All that the state of a visual editor needs, apart from its history. */
-export const editing = [layout, openedSource, pending, composition, EditorState.transactionFilter.of(check)];
+export const editing = [layout, openedSource, pending, corner, composition, EditorState.transactionFilter.of(check)];

@@ -10,6 +10,7 @@ import { blocksIn, checked, commit, endOf, excerptAround, refuse, selectionIn, s
 import { marksAt } from "./format.js";
 import { layout } from "./layout.js";
 import { isInSource, openSource, replaceSource } from "./source.js";
+import { continueItem } from "./structure.js";
 import { fillCells } from "./table.js";
 import { remove, replaceText } from "./text.js";
 
@@ -47,6 +48,7 @@ function detach(block) {
  * @param {Block[]} fresh
  */
 function insertBlocks({ blocks }, { block, index }, fresh) {
+  if (fresh[0].kind !== "paragraph" && !isItem(chainOf(fresh[0].parent)[0])) continueItem(blocks, block);
   const at = blocks.indexOf(block);
   const item = itemBegunBy(blocks, block);
   const rest = tokensOf(block).slice(index);

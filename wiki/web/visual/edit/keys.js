@@ -1,8 +1,11 @@
 // What each key does, as far as it does not depend on the lines on the screen.
 import { findClusterBreak } from "@codemirror/state";
+import { cellAtCursor, clearCells, corner, extendCells, setCorner } from "./cells.js";
 import { selectionIn } from "./excerpt.js";
 import { toggleFormat } from "./format.js";
 import { leaveSource, moveCursor } from "./motion.js";
+import { moveBlocks } from "./reorder.js";
+import { openFence } from "./shortcuts.js";
 import { openedSource, replaceSource } from "./source.js";
 import { reshaping, setHeading, shiftItems, tick, toggleList, toggleQuote } from "./structure.js";
 import { cellBelow, moveColumn, moveRow, nextCell, paragraphBeside } from "./table.js";
@@ -38,20 +41,31 @@ const eraseInSource = (isForward, step) => (state) => {
 };
 
 /** @type {(isForward: boolean, step: Step) => Action} */
-export const eraseKey = (isForward, step) => first(eraseInSource(isForward, step), erase(isForward, step));
+export const eraseKey = (isForward, step) => first(clearCells, eraseInSource(isForward, step), erase(isForward, step));
 
 /** @type {Action} */
 function indentCode(state) {
   const { start, isEmpty } = selectionIn(state);
-  return isEmpty && start.block.kind === "code" ? replaceText(state, state.selection.main, "\t", "input.type") : null;
+  if (!isEmpty || start.block.kind !== "code") return null;
+  const nested = start.index === 0 && !start.block.parent ? shiftItems(true)(state) : null;
+  return nested?.changes ? nested : replaceText(state, state.selection.main, "\t", "input.type");
 }
+
+/** @type {(action: Action) => Action} */
+const withCells = (action) => (state) => state.field(corner) ? action(state) : null;
+
+/**
+ * The first row of a table stays the first, so it moves the whole table.
+ * @type {(step: 1 | -1) => Action}
+ */
+const moveRowOrBlock = (step) => (state) => (cellAtCursor(state)?.row ? moveRow : moveBlocks)(step)(state);
 
 /**
  * The actions by key. Right means forward.
  * @type {Record<string, Action>}
  */
 export const keys = {
-  "Enter": first(enterInSource, cellBelow, enter),
+  "Enter": first(enterInSource, cellBelow, openFence, enter),
   "Shift-Enter": first(enterInSource, breakLine),
   "Mod-Enter": first((state) => tick(state.doc.lineAt(state.selection.main.head).from)(state), paragraphBeside(true)),
   "Mod-Shift-Enter": paragraphBeside(false),
@@ -62,17 +76,19 @@ export const keys = {
   "Word-Delete": eraseKey(true, "word"),
   "Tab": first(nextCell(1), indentCode, shiftItems(true)),
   "Shift-Tab": first(nextCell(-1), shiftItems(false)),
-  "Escape": leaveSource(true),
+  "Escape": first(withCells(() => ({ effects: setCorner.of(null) })), leaveSource(true)),
   "ArrowLeft": moveCursor(false, "character", false),
   "ArrowRight": moveCursor(true, "character", false),
-  "Shift-ArrowLeft": moveCursor(false, "character", true),
-  "Shift-ArrowRight": moveCursor(true, "character", true),
+  "Shift-ArrowLeft": first(withCells(extendCells(0, -1)), moveCursor(false, "character", true)),
+  "Shift-ArrowRight": first(withCells(extendCells(0, 1)), moveCursor(true, "character", true)),
+  "Shift-ArrowUp": withCells(extendCells(-1, 0)),
+  "Shift-ArrowDown": withCells(extendCells(1, 0)),
   "Word-ArrowLeft": moveCursor(false, "word", false),
   "Word-ArrowRight": moveCursor(true, "word", false),
   "Shift-Word-ArrowLeft": moveCursor(false, "word", true),
   "Shift-Word-ArrowRight": moveCursor(true, "word", true),
-  "Alt-ArrowUp": moveRow(-1),
-  "Alt-ArrowDown": moveRow(1),
+  "Alt-ArrowUp": moveRowOrBlock(-1),
+  "Alt-ArrowDown": moveRowOrBlock(1),
   "Alt-Shift-ArrowUp": moveColumn(-1),
   "Alt-Shift-ArrowDown": moveColumn(1),
   "Mod-b": toggleFormat("strong"),
@@ -87,4 +103,5 @@ export const keys = {
   "Mod-Shift-1": reshaping(setHeading(1)),
   "Mod-Shift-2": reshaping(setHeading(2)),
   "Mod-Shift-3": reshaping(setHeading(3)),
+  "Mod-Shift-4": reshaping(setHeading(4)),
 };

@@ -2,6 +2,7 @@
 import { EditorSelection } from "@codemirror/state";
 import { isDivider, isOpaque } from "../markdown/blocks.js";
 import { cellAt, readTable, textOfCell } from "../markdown/table.js";
+import { extendCells } from "./cells.js";
 import { blockAt, cellWith, endOf, excerptAround, lastIndexOf, placeOf, pointAt, selectedWhole, selectionIn, startOf } from "./excerpt.js";
 import { layout } from "./layout.js";
 import { contentOf, isInSource, openedSource, openSource } from "./source.js";
@@ -145,7 +146,7 @@ export const moveCursor = (isForward, step, extend) => (state) => {
   if (!extend && selectedWhole(state)) return leaveBlock(isForward)(state);
   if (!main.empty && !extend) return select(isForward ? main.to : main.from);
   const isInCell = cellWith(excerptAround(state, { from: main.head, to: main.head }), main) !== null;
-  const { excerpt, block, other } = blocksAtCursor(state, isForward);
+  const { excerpt, other } = blocksAtCursor(state, isForward);
   const cell = isInCell ? selectionIn(state, { from: main.head, to: main.head }) : null;
   const point = cell?.start ?? pointAt(excerpt, main.head, main.head > main.anchor ? -1 : 1);
   const index = isOpaque(point.block) ? Number(isForward) : indexBeside(point, isForward, step);
@@ -154,7 +155,7 @@ export const moveCursor = (isForward, step, extend) => (state) => {
     return select(extend ? main.anchor : head, head);
   }
   if (!extend) return (isInCell ? leaveCell(isForward, false) : leaveBlock(isForward))(state);
-  if (isInCell) return select(placeOf(excerpt, startOf(block)), placeOf(excerpt, endOf(block)));
+  if (isInCell) return extendCells(0, isForward ? 1 : -1)(state);
   return other ? select(main.anchor, placeOf(excerpt, isForward === isOpaque(other) ? endOf(other) : startOf(other))) : {};
 };
 
@@ -165,7 +166,7 @@ export const moveCursor = (isForward, step, extend) => (state) => {
 export const selectAll = (state) => select(hasProperties(state) ? state.field(layout).units[1]?.from ?? 0 : 0, state.doc.length);
 
 /** @param {EditorState} state */
-const hasProperties = (state) => /^(---|\+\+\+)\n\S/.test(state.sliceDoc(0, 5));
+export const hasProperties = (state) => /^(---|\+\+\+)\n\S/.test(state.sliceDoc(0, 5));
 
 /**
  * Returns the first place in text, where a cursor opens no source.

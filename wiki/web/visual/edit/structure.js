@@ -2,7 +2,9 @@
 import { isOpaque, itemBegunBy, newBlock } from "../markdown/blocks.js";
 import { chainOf, isItem, move, nest, nextItem } from "../markdown/container.js";
 import { splice, tokensOf, typed, wordsOf } from "../markdown/tokens.js";
+import { isEmpty } from "../markdown/write.js";
 import { blockAt, blocksIn, commit, endOf, excerptAround, refuse, selectionIn, startOf } from "./excerpt.js";
+import { isInSource } from "./source.js";
 
 /** @import { Block } from "../markdown/blocks.js" */
 /** @import { Container } from "../markdown/container.js" */
@@ -89,12 +91,66 @@ function indent(blocks, item) {
 }
 
 /**
- * Tab and Shift+Tab in a list.
+ * Takes the marker off an empty item, which goes on as a part of the item above. It reports whether there is one.
+ * @param {Block[]} blocks
+ * @param {Block} block
+ */
+export function continueItem(blocks, block) {
+  const item = block.kind === "paragraph" && isEmpty(block) ? itemBegunBy(blocks, block) : null;
+  const above = item && itemBefore(blocks, item);
+  if (!above) return false;
+  move(blocks, item, above);
+  setLevel(block, 0);
+  return true;
+}
+
+/**
+ * Moves blocks into the item above them, with the quotations that they stand in.
+ * @type {Reshape}
+ */
+function nestBlocks(blocks, chosen) {
+  const chain = chainOf(chosen[0].parent);
+  for (let depth = chain.length; depth >= 0; depth--) {
+    const parent = chain[depth - 1] ?? null;
+    const whole = wholeWithin(blocks, chosen, parent);
+    const above = chainOf(blocks[blocks.indexOf(whole[0]) - 1]?.parent ?? null)[depth];
+    if (isItem(above) && above.parent === parent) return move(whole, parent, above);
+    if (isItem(parent)) break;
+  }
+  return tr("To leave the text, press Esc and then Tab.");
+}
+
+/**
+ * Returns the chosen blocks of a container, and all that share a further container with one of them.
+ * @param {Block[]} blocks
+ * @param {Block[]} chosen
+ * @param {Container | null} parent
+ */
+function wholeWithin(blocks, chosen, parent) {
+  const childOf = (/** @type {Block} */ block) => block.parent === parent ? block : chainOf(block.parent).find((inner) => inner.parent === parent);
+  const children = new Set(chosen.map(childOf).filter(Boolean));
+  return blocks.filter((block) => children.has(childOf(block)));
+}
+
+/**
+ * Moves blocks out of their item, with all that follows them in it.
+ * @type {Reshape}
+ */
+function unnestBlocks(blocks, chosen) {
+  const item = itemOf(chosen[0]);
+  if (!item) return tr("To leave the text, press Esc and then Tab.");
+  move(onwards(blocks, wholeWithin(blocks, chosen, item)[0]), item, item.parent);
+}
+
+/**
+ * Tab and Shift+Tab. They always apply, or else the next keys would go to the form around the editor.
  * @param {boolean} isInwards
  * @returns {Action}
  */
 export const shiftItems = (isInwards) => (state) => {
-  if (!itemOf(selectionIn(state).start.block)) return null;
+  const { excerpt, start } = selectionIn(state);
+  if (isInSource(state) || start.block.kind === "cell") return shiftWhole(isInwards)(state);
+  if (!itemBegunBy(excerpt.blocks, start.block)) return reshaping(isInwards ? nestBlocks : unnestBlocks)(state);
   return reshaping((blocks, chosen) => {
     /** @type {(Container | null)[]} */
     const items = chosen.map(itemOf);
@@ -107,6 +163,20 @@ export const shiftItems = (isInwards) => (state) => {
       else if (!indent(blocks, item)) return tr("The first item of a list cannot be indented: it needs one above it.");
     }
   })(state);
+};
+
+/**
+ * Is shiftItems for the table or figure that the cursor is in.
+ * @type {(isInwards: boolean) => Action}
+ */
+const shiftWhole = (isInwards) => (state) => {
+  const { main } = state.selection;
+  const excerpt = excerptAround(state, main);
+  const block = blockAt(excerpt, main.head, 1);
+  const why = (isInwards ? nestBlocks : unnestBlocks)(excerpt.blocks, [block]);
+  if (why) return refuse(why);
+  const done = commit(excerpt, startOf(block));
+  return block.kind === "figure" && done.changes ? { ...done, selection: { anchor: state.changes(done.changes).mapPos(main.head, 1) } } : done;
 };
 
 /**
@@ -125,7 +195,7 @@ export const toggleList = (kind) => (blocks, chosen) => {
     return;
   }
   for (const block of texts.filter((block) => listKindOf(block.parent) !== kind)) {
-    const old = isItem(block.parent) ? block.parent : null;
+    const old = itemBegunBy(blocks, block);
     const like = kind === "number" ? { kind, marker: "1. " } : { kind: /** @type {const} */ ("bullet"), marker: "- " };
     let item = old?.kind === like.kind ? { ...old } : nest(old ? old.parent : block.parent, { ...like, isFirst: true });
     if (old) move(blocks, old, item);
@@ -154,7 +224,7 @@ export const setHeading = (level) => (blocks, chosen) => {
   const texts = chosen.filter((block) => !isOpaque(block) && block.kind !== "title" && (block.kind !== "code" || chosen.length === 1));
   if (texts.length === 0) return tr("Only paragraphs and code can become headings or text.");
   for (const block of texts) {
-    if (level > 0) leaveLists(blocks, block);
+    if (level > 0 && itemBegunBy(blocks, block)) leaveLists(blocks, block);
     if (block.level !== level || block.kind === "code") setLevel(block, level);
   }
 };
@@ -163,15 +233,17 @@ export const setHeading = (level) => (blocks, chosen) => {
 export const quoteOf = (block) => chainOf(block.parent).findLast((container) => container.kind === "quote") ?? null;
 
 /**
- * Puts blocks into a new quotation, with the whole items that they are part of. It returns the first of them.
+ * Puts blocks into a new quotation, with the whole items that they begin. It returns the quotation.
  * @param {Block[]} blocks
  * @param {Block[]} chosen
  */
 function wrapInQuote(blocks, chosen) {
-  const outermost = new Set(chosen.map((block) => chainOf(block.parent)[0]).filter(Boolean));
-  const whole = blocks.filter((block) => chosen.includes(block) || outermost.has(chainOf(block.parent)[0]));
-  move(whole, null, nest(null, { kind: "quote", marker: "> " }));
-  return whole[0];
+  if (chosen.length === 1) continueItem(blocks, chosen[0]);
+  const item = chosen[0].parent;
+  const staysInItem = isItem(item) && !itemBegunBy(blocks, chosen[0]) && chosen.every((block) => chainOf(block.parent).includes(item));
+  const quote = nest(staysInItem ? item : null, { kind: "quote", marker: "> " });
+  move(wholeWithin(blocks, chosen, quote.parent), quote.parent, quote);
+  return quote;
 }
 
 /**
@@ -198,16 +270,32 @@ export function toggleQuote(blocks, chosen) {
  * @type {(kind: string) => Reshape}
  */
 export const setCallout = (kind) => (blocks, chosen) => {
-  const quote = quoteOf(chosen[0]);
-  const first = blocks.find((block) => quote && chainOf(block.parent).includes(quote)) ?? wrapInQuote(blocks, chosen);
+  const quote = quoteOf(chosen[0]) ?? wrapInQuote(blocks, chosen);
+  const [first] = blocks.filter((block) => chainOf(block.parent).includes(quote));
   const head = `[!${kind}]`;
   if (first.kind !== "title") {
-    blocks.splice(blocks.indexOf(first), 0, newBlock("title", quote ?? chainOf(first.parent)[0], { head }));
+    blocks.splice(blocks.indexOf(first), 0, newBlock("title", quote, { head }));
     return;
   }
   splice(first, 0, 0, []);
   first.head = first.head.replace(/^\[![^\]|]*(.*?\])|^\*\*\w+\*\*/, (_, rest) => `[!${kind}${rest ?? "]"}`);
 };
+
+/**
+ * Makes a callout that readers unfold. A first paragraph becomes its title.
+ * @type {Reshape}
+ */
+export function makeToggle(blocks, chosen) {
+  const quote = quoteOf(chosen[0]) ?? wrapInQuote(blocks, chosen);
+  const [first] = blocks.filter((block) => chainOf(block.parent).includes(quote));
+  const head = `[!${/^\[!(.*?)\]/.exec(first.head)?.[1] ?? "note"}]- `;
+  if (first.parent === quote && (first.kind === "paragraph" || first.kind === "title")) {
+    splice(first, 0, 0, []);
+    Object.assign(first, { kind: "title", head });
+  } else {
+    blocks.splice(blocks.indexOf(first), 0, newBlock("title", quote, { head }));
+  }
+}
 
 /**
  * Makes one block of code of the selected ones, or text of code.
@@ -220,6 +308,7 @@ export function toggleCode(state) {
   if (chosen.length === 1 && chosen[0].kind === "code") return reshaping(setHeading(0))(state);
   if (chosen.some((block) => isOpaque(block) || block.kind === "cell" || block.kind === "title")) return refuse(tr("Only paragraphs and headings can become a block of code."));
   const tokens = typed(chosen.map((block) => wordsOf(tokensOf(block))).join("\n"), "code");
+  if (chosen.length === 1) continueItem(blocks, chosen[0]);
   const code = newBlock("code", chosen[0].parent, { head: "```", tokens });
   blocks.splice(blocks.indexOf(chosen[0]), chosen.length, code);
   return commit(selection.excerpt, endOf(code));

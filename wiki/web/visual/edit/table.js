@@ -26,7 +26,7 @@ import { paragraphAfter, remove } from "./text.js";
 
 /** The most cells that a table gets by pasting. */
 const mostCells = 20000;
-const emptyCell = "  ";
+export const emptyCell = "  ";
 const headerIsFixed = tr("The first row names the columns, so it stays the first.");
 
 /** @type {(table: Table, row: Row) => Line} */
@@ -44,7 +44,7 @@ const emptyRow = (grid) => ({ source: null, cells: Array(widthOf(grid)).fill(emp
  * Changes the cells of a line, after giving it those that it lacks.
  * @type {(line: Line, width: number, change?: (cells: string[]) => void) => void}
  */
-function changeCells(line, width, change) {
+export function changeCells(line, width, change) {
   while (line.cells.length < width) line.cells.push(emptyCell);
   change?.(line.cells);
   line.source = null;
@@ -63,7 +63,7 @@ function changeColumns(grid, change) {
  * @param {Regrid} regrid
  * @returns {TransactionSpec | null}
  */
-function editTable(state, range, regrid) {
+export function editTable(state, range, regrid) {
   const excerpt = excerptAround(state, range);
   const cell = cellWith(excerpt, range);
   if (!cell) return null;

@@ -6,7 +6,7 @@ import { isSpace, newToken, splice, tokensOf, typed, wordsOf } from "../markdown
 import { isEmpty } from "../markdown/write.js";
 import { commit, endOf, lastIndexOf, placeOf, refuse, selectionIn, sizeOf, startOf } from "./excerpt.js";
 import { marksAt, setPending } from "./format.js";
-import { leaveQuote, outdent, setLevel } from "./structure.js";
+import { continueItem, leaveQuote, outdent, setLevel } from "./structure.js";
 
 /** @import { EditorState, TransactionSpec } from "@codemirror/state" */
 /** @import { Range } from "../interface.js" */
@@ -242,7 +242,7 @@ export function indexBeside({ block, index }, isForward, step) {
  */
 function eraseBorder(excerpt, block, isForward) {
   const { blocks } = excerpt;
-  if (!isForward && simplify(blocks, block)) return commit(excerpt, startOf(block));
+  if (!isForward && (continueItem(blocks, block) || simplify(blocks, block))) return commit(excerpt, startOf(block));
   const other = blocks[blocks.indexOf(block) + (isForward ? 1 : -1)];
   if (!other) return {};
   const [first, second] = isForward ? [block, other] : [other, block];

@@ -1,5 +1,6 @@
 // The parser of the text within one block. It follows wiki/markdown.
-import { parser as commonmark, Autolink } from "@lezer/markdown";
+import { parser as commonmark } from "@lezer/markdown";
+import { address } from "./address.js";
 import { formulaEnd } from "./formula.js";
 
 /** @import { DelimiterType, InlineContext, InlineParser, MarkdownParser } from "@lezer/markdown" */
@@ -177,7 +178,7 @@ function brackets(labels) {
   };
 }
 
-const base = commonmark.configure([Autolink, {
+const base = commonmark.configure([{
   remove: ["LinkReference", "IndentedCode", "FencedCode", "Blockquote", "HorizontalRule", "BulletList", "OrderedList", "ATXHeading", "HTMLBlock", "SetextHeading"],
   defineNodes: ["Wikilink", "Embed", "Emoji", "Formula", "Footnote", "Hidden", "Tag", "Strikethrough", "Highlight", "Element", "Mark"],
   parseInline: [
@@ -191,6 +192,7 @@ const base = commonmark.configure([Autolink, {
     formula,
     delimiter,
     element,
+    address,
   ],
 }]);
 

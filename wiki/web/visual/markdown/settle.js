@@ -1,4 +1,5 @@
 // Finds the Markdown that reads back as the blocks that an edit meant, with as few repairs as it needs.
+import { addressesIn } from "./address.js";
 import { bodyOf, isOpaque } from "./blocks.js";
 import { chainOf, openedBetween } from "./container.js";
 import { isLiteral } from "./inline.js";
@@ -88,13 +89,26 @@ function isRisky(tokens, i) {
 }
 
 /**
- * Escapes the punctuation that a test picks.
+ * Escapes the punctuation that a test picks. In an address, a backslash would be a part of it.
  * @param {Token[]} tokens
  * @param {(token: Token, i: number) => boolean | undefined} isPicked
  */
 function escape(tokens, isPicked) {
   const canEscape = (/** @type {Token} */ token) => token.kind === "char" && /^[!-/:-@[-`{-~]$/.test(token.source) && !token.marks.some(isLiteral);
-  return tokens.filter((token, i) => canEscape(token) && isPicked(token, i)).map((token) => change(token, { source: "\\" + token.source }));
+  const inAddress = new Set(addressesIn(tokens).flat());
+  return tokens.filter((token, i) => canEscape(token) && !inAddress.has(token) && isPicked(token, i)).map((token) => change(token, { source: "\\" + token.source }));
+}
+
+/**
+ * Writes an address as <…>, which ends where it is meant to.
+ * @param {Token[]} run
+ * @returns {Undo[]}
+ */
+function enclose(run) {
+  const shows = wordsOf(run);
+  if (!/^\w+:\/\/[\p{L}\d]/u.test(shows)) return [];
+  const undos = run.map((token, i) => change(token, i === 0 ? { kind: "link", source: `<${shows}>`, shows } : { source: "", shows: "" }));
+  return [() => undos.forEach((undo) => undo())];
 }
 
 /** @param {Token[]} tokens */
@@ -123,6 +137,7 @@ function respell(mark, tokens) {
  */
 const repairs = [
   (tokens) => escape(tokens, (token, i) => token.isTyped && isRisky(tokens, i)),
+  (tokens) => addressesIn(tokens).flat().filter((token) => token.source !== token.shows).map((token) => change(token, { source: token.shows })),
   (tokens) => marksNear(tokens).flatMap((mark) => respell(mark, tokens)),
   (tokens) => escape(tokens, (token, i) => token.isNear && isRisky(tokens, i)),
   (tokens) => tokens.filter((token) => token.isNear && token.source.includes("\n")).map((token) => {
@@ -132,12 +147,14 @@ const repairs = [
   }),
   (tokens) => {
     const old = tokens.map((token) => token.marks);
-    trimMarks(tokens, (token) => Boolean(token.isNear) && token.kind === "char" && /^[\s\p{P}]$/u.test(token.shows));
+    const inAddress = new Set(addressesIn(tokens).flat());
+    trimMarks(tokens, (token) => Boolean(token.isNear) && !inAddress.has(token) && token.kind === "char" && /^[\s\p{P}]$/u.test(token.shows));
     const trimmed = tokens.flatMap((token, i) => token.marks.length === old[i].length ? [] : [{ token, marks: old[i] }]);
     return [() => trimmed.forEach(({ token, marks }) => Object.assign(token, { marks }))];
   },
   (tokens) => escape(tokens, (_, i) => isRisky(tokens, i)),
   (tokens) => marksNear(tokens).filter(isDelimited).map((mark) => change(mark, { open: `<${mark.tag}>`, close: `</${mark.tag}>` })),
+  (tokens) => addressesIn(tokens).flatMap(enclose),
   (tokens) => escape(tokens, (token) => token.isNear),
   // An escaped bracket may begin a formula, and what stands beside a formula or an address may undo or extend it.
   (tokens) => tokens.filter((token) => token.isNear && token.kind === "char" && !token.marks.some(isLiteral) && token.shows.length === 1)
@@ -158,7 +175,7 @@ export function settle(draft, read) {
   tidy(draft.blocks);
   const texts = draft.blocks.filter((block) => block.isEdited && block.kind !== "code").map(liveTokens);
   const steps = repairs.map((repair) => () => texts.flatMap(repair));
-  steps.splice(3, 0, () => [change(draft, { hasNewGaps: true, before: "", after: draft.after.replace(/^\n[\s>]*?(\n?)$/, "\n$1") })]);
+  steps.splice(4, 0, () => [change(draft, { hasNewGaps: true, before: "", after: draft.after.replace(/^\n[\s>]*?(\n?)$/, "\n$1") })]);
   draft.hasNewGaps = false;
   /** @type {Undo[]} */
   let made = [];

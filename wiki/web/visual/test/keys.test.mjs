@@ -1,19 +1,26 @@
 import "./messages.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { copyCells, tableFromTabs } from "../edit/cells.js";
 import { settleComposition } from "../edit/guard.js";
 import { copySelection, insertBlock, insertFormula, insertMarkdown } from "../edit/insert.js";
 import { setLink } from "../edit/link.js";
 import { selectAll } from "../edit/motion.js";
-import { reshaping, setCallout, setHeading, setLanguage, toggleCode, toggleList, toggleQuote } from "../edit/structure.js";
+import { setPicture } from "../edit/picture.js";
+import { moveBlocks } from "../edit/reorder.js";
+import { findWords, replaceMatches, shownText } from "../edit/search.js";
+import { makeToggle, reshaping, setCallout, setHeading, setLanguage, toggleCode, toggleList, toggleQuote } from "../edit/structure.js";
 import * as table from "../edit/table.js";
 import { replaceText } from "../edit/text.js";
+import { cutTitle, retitle, titleOf } from "../markdown/title.js";
 import { Writer } from "./writer.mjs";
 
 const [back, del, enter, tab, untab, bold, right] = ["@Backspace", "@Delete", "@Enter", "@Tab", "@Shift-Tab", "@Mod-b", "@ArrowRight"];
 const paste = (markdown) => (state) => insertMarkdown(state, state.selection.main, markdown);
 const list = (kind) => reshaping(toggleList(kind));
 const compose = (text) => (state) => ({ ...state.replaceSelection(text), userEvent: "input.type.compose" });
+const replace = (words, by) => (state) => replaceMatches(state, findWords(shownText(state), words, false), by).spec;
+const [up, down] = ["@Alt-ArrowUp", "@Alt-ArrowDown"];
 const grid = "| a | b |\n|---|--:|\n| c¦ | d |\n| e | f |\n";
 
 // Each case has a text, what the writer does, and the text afterwards.
@@ -36,6 +43,55 @@ const cases = {
     ["x¦- a", [back], "\\- a"],
     ["a\nb¦\nc", [back], "a\nc"],
     ["‹a› b", [back], "b"],
+  ],
+  addresses: [
+    ["¦", ["the _config.yml file: https://example.com/a_b"], "the \\_config.yml file: https://example.com/a_b"],
+    ["¦", ["Set _id, see https://example.com/user_list"], "Set \\_id, see https://example.com/user_list"],
+    ["¦", ["~5 min https://example.com/#:~:text=a"], "\\~5 min https://example.com/#:~:text=a"],
+    ["https://example.com/a ¦[[P]]", [back], "<https://example.com/a>[[P]]"],
+    ["https://example.com/a ¦\\_b", [back], "https://example.com/a_b"],
+  ],
+  nesting: [
+    ["1. a¦\n2. b", [enter, toggleCode, "x"], "1. a\n\n   ```\n   x\n   ```\n2. b"],
+    ["1. a¦", [enter, back, "x", enter, "b"], "1. a\n\n   x\n2. b"],
+    ["1. a¦", [enter, back, back, "x"], "1. ax"],
+    ["1. a\n\nx¦\n\n2. b", [tab], "1. a\n\n   x\n2. b"],
+    ["1. a\n\n   x¦", [untab], "1. a\n\nx"],
+    ["- a\n\n```\n¦x\n```", [tab], "- a\n\n  ```\n  x\n  ```"],
+    ["- a\n\n> x\n>\n> y¦", [tab], "- a\n\n  > x\n  >\n  > y"],
+    ["- a\n\n‹|x|\n|-|›", [tab], "- a\n\n  |x|\n  |-|"],
+    ["1. a¦", [enter, reshaping(setCallout("tip")), "x"], "1. a\n\n   > [!tip]\n   > x"],
+    ["1. a¦", [enter, back, "- x"], "1. a\n   - x"],
+    ["1. a\n2. b\n\nx¦", [enter, "3. c"], "1. a\n2. b\n\nx\n\n3. c"],
+  ],
+  reordering: [
+    ["a\n\n__b__¦\n", [up, "x"], "__bx__\n\na\n"],
+    ["1. a\n2. b¦\n    * c\n3. d", [up], "1. b\n    * c\n2. a\n3. d"],
+    ["9. a¦\n   b\n10. c", [down, "x"], "9. c\n10. ax\n    b"],
+    ["- a\n  - b\n  - c¦\n- d", [up, up], "- a\n  - c\n  - b\n- d"],
+    ["x¦\n\n- a\n- b", [down, down], "- a\n- b\n\nx"],
+    ["‹a\n\nb›\n\nc\n\nd", [moveBlocks(2)], "c\n\nd\n\na\n\nb"],
+    ["a\n\n|h¦|\n|-|", [up], "|h|\n|-|\n\na"],
+    ["---\na: b\n---\n\nc¦", [up], "---\na: b\n---\n\nc"],
+    ["a¦\n\n```\nopen\n", [down], "a\n\n```\nopen\n"],
+  ],
+  pictures: [
+    ["‹![[a.png]]›", [setPicture({ size: "240" }), setPicture({ description: "A b" })], "![[a.png|A b|240]]"],
+    ['‹![b|30x20](a.png "t")›', [setPicture({ size: "" })], '![b](a.png "t")'],
+    ["|‹![[a.png\\|b]]›|\n|-|", [setPicture({ size: "240" })], "|![[a.png\\|b\\|240]]|\n|-|"],
+    ["‹![[a.png]]›", [setPicture({ description: "2024" })], "![[a.png]]"],
+  ],
+  replacing: [
+    ["Cat **cat** [cat](/cat) [[cat]]\n\n|cat|\n|-|", [replace("cat", "a|b")], "a|b **a|b** [a|b](/cat) [[cat]]\n\n|a\\|b|\n|-|"],
+    ["a **b**\nc d", [replace("a b c", "x")], "x d"],
+    ["aaa", [replace("a", "aa")], "aaaaaa"],
+    ["a a", [replace("a", "b"), "@Mod-z"], "a a"],
+  ],
+  completing: [
+    ["¦", ["```python", enter, "x"], "```python\nx\n```"],
+    ["¦", ["```mermaid", enter, "x"], "```mermaid\nx\n```"],
+    ["¦", [":smile: user:x:1"], "😄 user:x:1"],
+    ["¦", [reshaping(makeToggle), "More", enter, "x"], "> [!note]- More\n> x"],
   ],
   joining: [
     ["a\n\n¦b", [back], "ab"],
@@ -80,7 +136,7 @@ const cases = {
     ["¦", ["1. a", enter, "b"], "1. a\n2. b"],
     ["¦", ["[] a"], "- [ ] a"],
     ["¦", ["> a"], "> a"],
-    ["¦", ["```a*"], "```\na*\n```"],
+    ["¦", ["``` a*"], "```\na*\n```"],
     ["a\n\n¦", ["---b"], "a\n\n***\n\nb"],
     ["¦", ["a **b c** `d` ~~e~~ f"], "a **b c** `d` ~~e~~ f"],
     ["see ¦", ["[[ADR]] x"], "see [[ADR]] x"],
@@ -227,5 +283,28 @@ test("a copy has whole marks", () => {
   for (const [text, ...want] of [["## a **b‹c** [d›e](/x)", "**c** [d](/x)", "c d"], ["- a‹b\n  - c›d", "- b\n  - c", "b\nc"]]) {
     const { markdown, words } = copySelection(new Writer(text).state);
     assert.deepEqual([markdown, words], want);
+  }
+});
+
+test("a range of cells is copied and cleared", () => {
+  const writer = new Writer(grid);
+  for (const key of ["@Shift-ArrowRight", "@Shift-ArrowDown"]) writer.do(key);
+  const { words, markdown } = copyCells(writer.state);
+  assert.equal(words, "c\td\ne\tf");
+  assert.equal(tableFromTabs(words, 2), markdown);
+  writer.do(del);
+  assert.equal(writer.text, "| a | b |\n|---|--:|\n|  |  |\n|  |  |\n");
+  writer.do(paste(markdown));
+  assert.equal(writer.text, grid.replace("¦", ""));
+  assert.equal(tableFromTabs("\tindented\n\tcode", 2), "");
+});
+
+test("a title changes alone", () => {
+  for (const [text, heading] of [["# a\n\nb", "# a\n\n"], ["---\na: b\n---\n\nc\n=\n\nd", "\nc\n=\n"], ["```\n# a\n```", ""], ["# a\n# b", null], ["> # a", null]]) {
+    assert.equal(cutTitle(text).heading, heading);
+  }
+  for (const [heading, words, want] of [["#  a `b` #\n", "x b", "#  x `b` #\n"], ["# \n\n", "*a*", "# \\*a*\n\n"], ["# a {#id}\n", "ab ", "# ab {#id}\n"]]) {
+    assert.equal(retitle(heading, words), want);
+    assert.equal(titleOf(want), words);
   }
 });

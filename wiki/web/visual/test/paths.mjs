@@ -37,7 +37,7 @@ test("minutes are written without one Markdown character", async (t) => {
   await tab.button("Text", "Heading 2");
   await tab.press("Minutes", enter, "We ", "@Control+b", "all agreed", "@Control+b", " on ", "@Control+k", "Hom");
   await tab.page.waitForSelector("dialog [role=option]");
-  await tab.press("@ArrowDown", enter, enter, enter, "/task", enter, "Order paper", enter, "@Tab", "Ask for prices", enter, enter, enter);
+  await tab.press(enter, enter, enter, "/task", enter, "Order paper", enter, "@Tab", "Ask for prices", enter, enter, enter);
   await tab.button("Insert a table");
   await tab.press("Who", "@Tab", "What", "@Tab");
   await tab.button("Column", "Remove column");
@@ -76,7 +76,13 @@ test("keys move over what is shown", async (t) => {
   const cases = [
     ["a\n\n## b\n", ["@ArrowDown", "@Home", "x", "@End", "y"], "a\n\n## xby\n"],
     ["- a **b**\n- c\n", ["@End", "x", "@ArrowDown", "@Home", "y"], "- a **bx**\n- yc\n"],
-    ["# T\n\n**a**\n\n- b\n", ["@Control+a", "x"], "# x\n"],
+    ["# T\n\n## S\n\n**a**\n\n- b\n", ["@Control+a", "x"], "# T\n\n## x\n"],
+    ["# T", ["x"], "# T\n\nx"],
+    ["# `T` a\n\nb\n", ["@Escape", "@Shift+Tab", "@End", "x", enter, "y"], "# `T` ax\n\nyb\n"],
+    ["b\n", ["@Escape", "@Shift+Tab", "@Control+a", "Q3/Q4"], "# Q3/Q4\n\nb\n"],
+    ["a\n", ["@End", "@Tab", "b", "@Shift+Tab", enter, "/emoji", enter, "tad", enter], "ab\n\n🎉\n"],
+    ["a\n\n|b|c|\n|-|-|\n|d|e|\n", ["@ArrowDown", "@Shift+ArrowDown", "@Control+x", "@Tab", "@Control+v"], "a\n\n|  | b |\n|-|-|\n|  | d |\n"],
+    ["a\n\n".repeat(500) + "|far|\n|-|\n", ["@Control+f", "far", "@Escape", "near"], "a\n\n".repeat(500) + "|near|\n|-|\n"],
     ["a **b** c\n", ["@Shift+ArrowRight", "@Shift+ArrowRight", "@Shift+ArrowRight", "@Control+x", "@End", "@Control+v"], "ca **b**\n"],
     ["a\n", ["@End", "@Shift+Enter", "b", enter, "c", back, back, "d"], "a<br>bd\n"],
     ["a\n\n|h|\n|-|\n|c|\n\nb\n", ["@ArrowDown", "1", "@ArrowDown", "2", "@ArrowDown", "3", "@ArrowUp", "4"], "a\n\n|1h|\n|-|\n|c24|\n\n3b\n"],
@@ -123,7 +129,31 @@ test("the mouse finds the place that it points at", async (t) => {
   await tab.page.mouse.down();
   await tab.page.mouse.move(to.x, to.y, { steps: 4 });
   await tab.page.mouse.up();
-  await tab.page.waitForSelector(".v-grid.v-selected");
+  await tab.press("@Delete");
+  assert.match(await tab.text(), /\n\| {2}\| {2}\|\n\|-\|-\|\n\| {2}\| {2}\|\n/);
+});
+
+test("random clicks and tabs never lose the keyboard", async (t) => {
+  await open(t, "Focus", "alpha\n\n| bravo | delta |\n|-|-|\n| hotel | india |\n\n- kilo\n\n## lima\n\n|oscar|\n|-|\n\n```\ntango\n```\n");
+  const words = (await tab.text()).match(/\w+/g);
+  for (let i = 1, seed = 1; i <= 30; i++) {
+    seed = seed * 48271 % 2147483647;
+    const word = words[seed % words.length];
+    await tab.clickWord(word);
+    await tab.press("@End", ...[[], ["@Tab"], ["@Shift+Tab"]][(seed >> 8) % 3], "Z");
+    assert.equal((await tab.text()).split("Z").length - 1, i, `step ${i}, at ${word}`);
+  }
+});
+
+test("a handle drags a block", async (t) => {
+  await open(t, "Dragged", "1. one\n2. two\n3. three\n");
+  const [from, to] = [await tab.placeOf("three"), await tab.placeOf("one")];
+  await tab.page.mouse.move(from.x, from.y);
+  await tab.page.hover(".v-handle");
+  await tab.page.mouse.down();
+  await tab.page.mouse.move(to.x, to.y - 8, { steps: 4 });
+  await tab.page.mouse.up();
+  assert.equal(await tab.text(), "1. three\n2. one\n3. two\n");
 });
 
 test("the switch keeps text and cursor", async (t) => {
@@ -177,10 +207,41 @@ if (program.startsWith("chromium")) { // only its protocol has input methods and
     }
   });
 
+  test("the menu of blocks waits for an input method", async (t) => {
+    const protocol = await tab.page.createCDPSession();
+    await tab.page.setExtraHTTPHeaders({ "Accept-Language": "zh-CN" });
+    await tab.page.setBypassServiceWorker(true);
+    t.after(() => tab.page.setExtraHTTPHeaders({}));
+    await open(t, "Pinyin");
+    await tab.press("/head", enter, "a", enter, "/");
+    for (const text of ["b", "biao", "biao'g"]) await protocol.send("Input.imeSetComposition", { text, selectionStart: text.length, selectionEnd: text.length });
+    await protocol.send("Input.insertText", { text: "表格" });
+    await tab.press(enter);
+    assert.match(await tab.text(), /^## a\n\n\| {2}\|/);
+  });
+
   test("axe-core finds nothing, and nothing scrolls sideways", async (t) => {
-    await open(t, "Looks", sample);
+    await put(url, prefix + "Looks", sample + "\n> [!note]- More\n> Folded\n\nLast\n");
+    const body = JSON.stringify({ text: "Is that too early?", author: "Ann", quote: "Freeze" });
+    await fetch(`${url}/-/api/v1/comments/${prefix}Looks`, { method: "POST", headers: { "Content-Type": "application/json" }, body });
+    await tab.page.setViewport({ width: 1280, height: 800 });
+    await open(t, "Looks");
+    await tab.page.waitForFunction(() => {
+      const [passage, thread] = [".v-commented", ".thread"].map((part) => document.querySelector(part)?.getBoundingClientRect());
+      return passage && Math.abs(passage.top - thread.top) < 30 && thread.left > passage.right;
+    });
+    assert.ok(await tab.page.$eval(".v-text", (text) => text.clientHeight) >= 600);
+    await tab.press("@Control+End", enter);
+    await pastePicture();
     await tab.page.evaluate(axe.source);
-    const states = { text: () => tab.clickWord("Freeze"), menu: () => tab.button("Insert"), cell: () => tab.clickWord("Rollout"), link: () => tab.press("@Control+k") };
+    const states = {
+      text: () => tab.clickWord("Freeze"),
+      menu: () => tab.button("Insert"),
+      cells: () => tab.clickWord("Rollout").then(() => tab.press("@Shift+ArrowUp")),
+      link: () => tab.press("@Control+k"),
+      picture: () => tab.page.click(".cm-line .v-figure img"),
+      find: () => tab.press("@Control+f", "re"),
+    };
     for (const [width, scheme] of [[1280, "light"], [360, "dark"], [360, "light"], [1280, "dark"]]) {
       await tab.page.setViewport({ width, height: 900 });
       await tab.page.emulateMediaFeatures([{ name: "prefers-color-scheme", value: scheme }]);

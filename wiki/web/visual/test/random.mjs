@@ -28,11 +28,13 @@ const parts = [
   "```go\nx\n\ny\n```",
   "中文**粗体。**和_x_ 10<sup>6</sup> $a^2$ z",
   "* loose\n\n* list  \nbreak\n\n  ```\n  code\n  ```",
+  "Set _id in ~5 min, see https://example.com/user_list and www.example.org/a_b now",
   "Under\n-----",
   "$$\nx\n$$",
 ];
 const punctuation = "*_#|`[]()<>.~=$\\-+!:&%1";
-const keyNames = [...Object.keys(keys), ...Array(4).fill(["Backspace", "Delete", "Enter", "Mod-b"]).flat()];
+const addresses = [" https://example.com/a_b ", " https://example.com/#:~:text=a ", " https://example.com/_/a_(b)?c=*d "];
+const keyNames = [...Object.keys(keys), ...Array(4).fill(["Backspace", "Delete", "Enter", "Mod-b", "Tab"]).flat()];
 const offers = [...choices.blocks, ...choices.inCell].filter(({ does }) => typeof does === "function");
 const extensions = [rendering.of({ figures: null, lineBreaks: false }), decorations];
 
@@ -47,6 +49,8 @@ function nextStep(hasPunctuation, copied) {
   const [key, offer] = [any(keyNames), any(offers)];
   const target = any(["Page", "https://example.org/", ""]);
   const typed = hasPunctuation && random(4) > 0 ? any(punctuation) : any(["x", " ", "y ", "字"]);
+  const address = any(addresses);
+  if (kind === 0 && hasPunctuation) return [address, address];
   if (kind < 7) return [JSON.stringify(typed), typed];
   if (kind < 16) return [key, "@" + key];
   if (kind < 18) return [offer.label, offer.does];
@@ -65,14 +69,20 @@ function strayMarker(text) {
   return /[*#[\]`>\\~=]/.exec(shown.join(""))?.[0];
 }
 
+// The words of a link are no address, so they may have escapes.
+function isInLink(state) {
+  const { block, index } = selectionIn(state).start;
+  return tokensOf(block)[index - 2]?.marks.some((mark) => mark.tag === "a");
+}
+
 const figuresOf = (text) => readPage(text).filter((block) => block.kind === "figure").map(bodyOf).join();
 
 const judge = new Judge(url);
-const counts = { edits: 0, refused: 0, stale: 0, stray: 0, lookDifferent: 0, crashed: 0 };
+const counts = { edits: 0, refused: 0, stale: 0, stray: 0, lookDifferent: 0, crashed: 0, tabLost: 0, addressCut: 0 };
 for (let run = 0; run < Number(process.argv[4]); run++) {
   const hasPunctuation = run % 2 === 0;
   const chosen = parts.filter(() => random(3) === 0).sort(() => random(3) - 1);
-  const writer = new Writer(chosen.map((part) => hasPunctuation ? part : part.replace(/ \$a.2\$/, "")).join("\n\n") + "\n", extensions);
+  const writer = new Writer(chosen.map((part) => hasPunctuation ? part : part.replace(/ \$a.2\$|~(?=5)/, "")).join("\n\n") + "\n", extensions);
   let copied = "p";
   for (let i = 0; i < 20; i++) {
     const at = random(writer.text.length + 1);
@@ -85,6 +95,7 @@ for (let run = 0; run < Number(process.argv[4]); run++) {
       const marked = `${text.slice(start, main.from)}‹${text.slice(main.from, main.to)}›${text.slice(main.to, main.to + 40)}`;
       console.log(`${kind} in run ${run}: ${name} on ${JSON.stringify(marked)}\n  gives ${JSON.stringify(writer.text.slice(start, main.to + 50))} ${detail}`);
     };
+    if (!keys.Tab(writer.state) || !keys["Shift-Tab"](writer.state)) report("tabLost");
     if (writer.state.field(openedSource)) continue; // there, the writer types Markdown
     try {
       if (!main.empty && !/\$|\|/.test(writer.state.sliceDoc(main.from, main.to))) copied = copySelection(writer.state).markdown || copied;
@@ -96,6 +107,7 @@ for (let run = 0; run < Number(process.argv[4]); run++) {
     if (writer.said.startsWith("Nothing was changed")) report("refused");
     if (writer.text === text) continue;
     counts.edits++;
+    if (addresses.includes(step) && !isInLink(writer.state) && !writer.text.includes(step.trim())) report("addressCut");
     const fresh = EditorState.create({ doc: writer.text, extensions: [editing, extensions] });
     const difference = await judge.difference(writer.text);
     if (!writer.state.field(openedSource) && described(writer.state) !== described(fresh)) report("stale");

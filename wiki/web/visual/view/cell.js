@@ -1,7 +1,8 @@
 // The editor in the table's cell that has the cursor. It only shows the cell and takes input: the page's view keeps
 // the text, the selection and the history.
-import { EditorSelection, EditorState, StateEffect, StateField, Transaction } from "@codemirror/state";
+import { EditorSelection, EditorState, Transaction } from "@codemirror/state";
 import { Decoration, EditorView } from "@codemirror/view";
+import { corner, selectedCells, setCorner } from "../edit/cells.js";
 import { cellWith, excerptAround } from "../edit/excerpt.js";
 import { layout } from "../edit/layout.js";
 import { openedSource, openSource } from "../edit/source.js";
@@ -11,22 +12,15 @@ import { difference } from "../markdown/write.js";
 import { openedMark } from "./decorate.js";
 import { run } from "./dom.js";
 import { rendering } from "./figures.js";
+import { currentMatch } from "./find.js";
 import { paintCell } from "./grid.js";
+import { highlights } from "./highlight.js";
 import { decorateInline } from "./inline.js";
 
-/** @import { Extension, StateEffectType } from "@codemirror/state" */
-/** @import { DecorationSet } from "@codemirror/view" */
+/** @import { Extension } from "@codemirror/state" */
 /** @import { Change } from "../interface.js" */
 
-/** @type {StateEffectType<DecorationSet>} */
-const show = StateEffect.define();
-
-/** @type {StateField<DecorationSet>} */
-const shown = StateField.define({
-  create: () => Decoration.none,
-  update: (old, tr) => tr.effects.find((effect) => effect.is(show))?.value ?? old.map(tr.changes),
-  provide: (field) => EditorView.decorations.from(field),
-});
+const { set: show, field: shown } = highlights();
 
 /**
  * Returns the cell that is nearest to the pointer.
@@ -51,6 +45,8 @@ export class CellEditor {
     this.view = null;
     /** Where the text of the cell begins in the page. */
     this.at = 0;
+    /** @type {Element[]} */
+    this.shaded = [];
     page.contentDOM.addEventListener("mousedown", (event) => this.enterByClick(event), true);
     page.contentDOM.addEventListener("focus", () => this.view?.focus());
   }
@@ -63,8 +59,19 @@ export class CellEditor {
     const grid = grids.find((grid) => grid.contains(target) || isBeside(grid.getBoundingClientRect()));
     const table = grid?.querySelector("table");
     const isOnScrollbar = target === table && event.offsetY > table.clientHeight;
-    if (!grid || !table || isOnScrollbar || target.closest(".v-bullet")) return;
+    if (isOnScrollbar || target.closest(".v-bullet input")) return;
+    const hasRange = this.page.state.field(corner) !== null;
+    if (hasRange && event.button === 0) this.page.dispatch({ effects: setCorner.of(null) });
+    if (!grid || !table) {
+      this.close(); // or it would take the focus back from the page
+      return;
+    }
     const { row, column } = cellNear(table, event);
+    if (event.shiftKey && this.view && table.contains(this.view.dom) && !this.view.dom.contains(target)) {
+      event.preventDefault();
+      this.page.dispatch({ effects: setCorner.of({ row, column }) });
+      return;
+    }
     const isEntering = !this.view?.dom.contains(target);
     if (isEntering) {
       event.preventDefault();
@@ -76,13 +83,10 @@ export class CellEditor {
     document.addEventListener("mouseup", () => dragging.abort(), { signal: dragging.signal });
     document.addEventListener("mousemove", (move) => {
       const now = move.buttons === 1 && table.isConnected ? cellNear(table, move) : null;
-      if (now?.row === row && now.column === column) {
-        if (isEntering) this.selectTo(move, true);
-        return;
-      }
-      dragging.abort();
-      const { from, to } = this.page.lineBlockAt(this.page.posAtDOM(grid));
-      if (now) this.page.dispatch({ selection: { anchor: from, head: to } });
+      const isInFirst = now?.row === row && now.column === column;
+      if (now) this.page.dispatch({ effects: setCorner.of(isInFirst ? null : now) });
+      else dragging.abort();
+      if (isInFirst && isEntering) this.selectTo(move, true);
     }, { signal: dragging.signal });
   }
 
@@ -136,6 +140,15 @@ export class CellEditor {
     if (cell) paintCell(cell, this.page);
   }
 
+  /** Shades the selected range of cells. */
+  shade() {
+    for (const cell of this.shaded) cell.classList.remove("v-chosen");
+    const range = selectedCells(this.page.state);
+    const rows = range ? Array.from(this.view?.dom.closest("table")?.rows ?? []).slice(range.top, range.bottom + 1) : [];
+    this.shaded = range ? rows.flatMap((row) => Array.from(row.cells).slice(range.left, range.right + 1)) : [];
+    for (const cell of this.shaded) cell.classList.add("v-chosen");
+  }
+
   /**
    * Follows the page's selection and text.
    * @param {boolean} hasFocus tells whether the editor had the focus before the page changed.
@@ -161,6 +174,7 @@ export class CellEditor {
     const opened = source && { from: Math.max(0, source.from - found.from), to: Math.min(text.length, source.to - found.from) };
     const ranges = decorateInline(readCell(text, state.field(layout).parser).origin, 0, { ...state.facet(rendering), opened });
     if (opened && opened.from < opened.to) ranges.push(openedMark.range(opened.from, opened.to));
+    if (!hasFocus && !main.empty && main.from >= found.from) ranges.push(currentMatch.range(main.from - found.from, main.to - found.from));
     const within = (/** @type {number} */ place) => Math.max(0, place - found.from);
     const selection = { anchor: within(main.anchor), head: within(main.head) };
     this.at = found.from;

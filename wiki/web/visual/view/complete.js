@@ -1,4 +1,4 @@
-// The menus that open while typing: blocks behind a slash, pages behind [[, and people behind @.
+// The menus that open while typing: blocks behind a slash, pages behind [[, people behind @, and emoji behind a colon.
 import { commit, selectionIn } from "../edit/excerpt.js";
 import { wikilink } from "../edit/link.js";
 import { isInSource } from "../edit/source.js";
@@ -6,6 +6,7 @@ import { decodeTarget, isLiteral } from "../markdown/inline.js";
 import { splice, tokensOf, typed } from "../markdown/tokens.js";
 import { blocks, inCell, matching } from "./choices.js";
 import { run } from "./dom.js";
+import { findEmoji } from "./emoji.js";
 import { PageFinder } from "./pages.js";
 import { PeopleFinder, typedMention } from "./people.js";
 
@@ -26,17 +27,18 @@ function typedBefore(state) {
 }
 
 /**
- * Replaces all from the last trigger up to the cursor, by a link to a page or by nothing.
+ * Replaces all from the last trigger up to the cursor, by a link to a page or else by words.
  * @param {string} trigger
  * @param {string} page
+ * @param {string} [words]
  * @returns {Action}
  */
-const replaceTrigger = (trigger, page) => (state) => {
+const replaceTrigger = (trigger, page, words = "") => (state) => {
   const { excerpt, start: { block, index } } = selectionIn(state);
   const tokens = tokensOf(block);
   const from = tokens.slice(0, index).findLastIndex((_, i) => Array.from(trigger).every((char, k) => tokens[i + k]?.shows === char));
   if (from < 0) return null;
-  const link = page ? [wikilink(page, tokens[from].marks)] : [];
+  const link = page ? [wikilink(page, tokens[from].marks)] : typed(words, block.kind, tokens[from].marks);
   splice(block, from, index, link);
   return commit(excerpt, { block, index: from + link.length });
 };
@@ -63,6 +65,24 @@ export class Completion {
     this.finder = new PageFinder();
     this.people = new PeopleFinder();
     this.isAfterSlash = false;
+    /** An input method is composing behind the slash. Its letters so far need not match anything. */
+    this.isComposing = false;
+    this.wantsEmoji = false;
+  }
+
+  /** Types a colon, behind which the writer can narrow the choice. */
+  offerEmoji() {
+    const { view } = this.surface;
+    view.dispatch({ ...view.state.replaceSelection(":"), userEvent: "input.type" });
+    this.wantsEmoji = true;
+    this.showEmoji("");
+  }
+
+  /** @param {string} typed */
+  showEmoji(typed) {
+    const { surface } = this;
+    const pick = (/** @type {string} */ emoji) => () => run(surface.view, replaceTrigger(":", "", emoji));
+    surface.openMenu(findEmoji(typed).map(({ name, emoji }) => ({ label: `${emoji} ${name.replaceAll("_", " ")}`, pick: pick(emoji) })), null);
   }
 
   /**
@@ -71,12 +91,17 @@ export class Completion {
    */
   async follow(change) {
     const { surface } = this;
+    if (!change.docChanged && surface.active.composing) return;
     const isTyping = change.isUserEvent("input.type") || change.isUserEvent("delete.backward");
     const { words, isCell } = isTyping ? typedBefore(change.state) : { words: "", isCell: false };
     const slash = /(?:^|\s)\/((?:[\p{L}\d][\p{L}\d ]{0,30})?)$/u.exec(words);
     const page = /\[\[([^[\]|\n]+)$/.exec(words)?.[1].trim();
     const mention = typedMention(words);
-    this.isAfterSlash = slash !== null && (this.isAfterSlash && surface.menu.isOpen || slash[1] === "" && change.isUserEvent("input.type"));
+    const goesOn = this.isComposing || this.isAfterSlash && surface.menu.isOpen;
+    this.isComposing = goesOn && change.isUserEvent("input.type.compose");
+    this.wantsEmoji &&= surface.menu.isOpen;
+    const emoji = (this.wantsEmoji ? /:([\w+-]*)$/ : /(?:^|\s):([a-z][\w+-]+)$/).exec(words)?.[1];
+    this.isAfterSlash = slash !== null && (goesOn || slash[1] === "" && change.isUserEvent("input.type"));
     this.cancel();
     surface.menu.close();
     if (slash && this.isAfterSlash) {
@@ -86,6 +111,9 @@ export class Completion {
       const pages = await this.finder.find(page);
       const pick = (/** @type {string} */ link) => () => run(surface.view, replaceTrigger("[[", decodeTarget(link)));
       if (pages) surface.openMenu(pages.map(({ path, link }) => ({ label: path, pick: pick(link) })), null);
+    } else if (emoji !== undefined) {
+      this.showEmoji(emoji);
+      if (!this.wantsEmoji) surface.menu.choose(-1); // it may be a word such as :root
     } else if (mention !== undefined) {
       const people = await this.people.find(mention);
       if (!people) return;

@@ -148,6 +148,7 @@ class Painter {
     const isDone = /x/i.test(chainOf(block.parent).findLast((container) => container.box)?.box ?? "");
     const isEmpty = origin.textFrom === origin.textTo;
     const names = [kind === "heading" ? "v-h" + level : "v-" + kind, isItem(block.parent) && "v-item", isDone && "v-done", isEmpty && "v-empty"];
+    if (kind === "title" && /\][+-]/.test(block.head)) names.push("v-toggle");
     /** @type {Record<string, string>} */
     const attributes = kind === "heading" && !isEmpty ? { "role": "heading", "aria-level": String(level) } : {};
     if (kind === "title" && isEmpty) attributes["data-kind"] = calloutKind(block.head).replaceAll("-", " ");

@@ -1,5 +1,6 @@
 // Shows what is not text: formulas and diagrams by the page's own script, and the rest as the node renders it.
 import { Facet } from "@codemirror/state";
+import { readPicture } from "../edit/picture.js";
 import { element } from "./dom.js";
 
 /** @import { Atom } from "../markdown/inline.js" */
@@ -40,6 +41,8 @@ export class Figures {
     /** @type {Promise<unknown>} */
     this.last = Promise.resolve();
     this.isAnnounced = false;
+    /** @type {{file: string, image: Element | null} | null} */
+    this.lastPicture = null;
   }
 
   /**
@@ -84,7 +87,9 @@ export class Figures {
    * @param {boolean} isBlock
    */
   async fill(host, source, isBlock) {
-    host.append(element("span", { className: "v-hidden" }, source));
+    const file = isBlock ? null : readPicture(source);
+    const earlier = file && this.lastPicture?.file === file.open + file.close && this.lastPicture.image; // while its description is typed
+    host.append(earlier ? earlier.cloneNode() : element("span", { className: "v-hidden" }, source));
     const html = await this.render(standAlone(source, isBlock));
     const template = element("template", { innerHTML: html ?? "" });
     template.content.querySelector(".footnotes")?.remove();
@@ -97,6 +102,7 @@ export class Figures {
     for (const part of content.querySelectorAll("[id]")) part.removeAttribute("id");
     for (const part of content.querySelectorAll("a, summary, input")) part.setAttribute("tabindex", "-1");
     host.replaceChildren(...content.childNodes);
+    if (file) this.lastPicture = { file: file.open + file.close, image: host.querySelector("img") };
     this.announce();
   }
 
@@ -134,8 +140,10 @@ export class Figures {
   }
 }
 
+/** @typedef {{figures: Figures, lineBreaks: boolean, mentions?: import("../interface.js").Mentions}} Rendering */
+
 /**
  * How a page is shown.
- * @type {Facet<{figures: Figures, lineBreaks: boolean}, {figures: Figures, lineBreaks: boolean}>}
+ * @type {Facet<Rendering, Rendering>}
  */
 export const rendering = Facet.define({ combine: (values) => values[0] });

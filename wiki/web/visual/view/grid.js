@@ -20,6 +20,7 @@ import { paintInline } from "./inline.js";
 export function paintCell(cell, { state }) {
   const block = readCell(cell.dataset.source ?? "", state.field(layout).parser);
   cell.replaceChildren(paintInline(block, state.facet(rendering).figures));
+  if (cell.dataset.source?.includes("@")) state.facet(rendering).mentions?.showIn(cell);
 }
 
 export class Grid extends WidgetType {

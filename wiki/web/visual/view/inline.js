@@ -1,5 +1,6 @@
 // Shows the text of one block: its markers vanish, and its formats appear.
 import { Decoration } from "@codemirror/view";
+import { readPicture } from "../edit/picture.js";
 import { contentOf, openSource } from "../edit/source.js";
 import { withoutMargins } from "../markdown/blocks.js";
 import { inlineOf, tokensOf } from "../markdown/tokens.js";
@@ -49,7 +50,7 @@ function atomElement({ kind, shows }, source, figures) {
 }
 
 /**
- * Makes a click select a picture, or open the source of any other figure, as a second click on a picture does.
+ * Makes a click select a picture, or open the source of any other figure, as a second click on a picture in HTML does.
  * @param {HTMLElement} host
  * @param {EditorView} view
  * @param {number} length of the source.
@@ -61,7 +62,8 @@ function openOnClick(host, view, length) {
     const from = view.posAtDOM(host);
     const { main } = view.state.selection;
     const isSelected = main.from === from && main.to === from + length;
-    if (event.target instanceof HTMLImageElement && !isSelected) view.dispatch({ selection: { anchor: from, head: from + length } });
+    const hasBar = readPicture(view.state.sliceDoc(from, from + length)) !== null;
+    if (event.target instanceof HTMLImageElement && (hasBar || !isSelected)) view.dispatch({ selection: { anchor: from, head: from + length } });
     else view.dispatch({ selection: { anchor: from + contentOf(view.state.sliceDoc(from, from + length)).to }, effects: openSource.of({ from, to: from + length, isBlock: false }) });
     view.focus();
   });

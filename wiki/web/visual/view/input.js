@@ -1,6 +1,7 @@
 // The clipboard and input methods, for the page's view and for that of a cell.
 import { redo, undo } from "@codemirror/commands";
 import { EditorView } from "@codemirror/view";
+import { clearCells, copyCells, tableFromTabs } from "../edit/cells.js";
 import { selectionIn } from "../edit/excerpt.js";
 import { settleComposition } from "../edit/guard.js";
 import { copySelection, insertMarkdown } from "../edit/insert.js";
@@ -32,6 +33,8 @@ const pasteText = (text, isLiteral) => (state) => {
   if (isInSource(state)) return replaceSource(state, main, text);
   const words = main.empty ? "" : linkAt(state)?.words;
   if (!isLiteral && words && !webAddress.test(words) && webAddress.test(text.trim())) return setLink({ words, target: text.trim() })(state);
+  const table = !isLiteral && text.includes("\t") && tableFromTabs(text, selectionIn(state).start.block.kind === "cell" ? 1 : 2);
+  if (table && !/^\s*([-*•]|\d+[.)])\t/.test(text)) return insertMarkdown(state, main, table); // not a list from a word processor
   if (!isLiteral && signsOfMarkdown.test(text)) return insertMarkdown(state, main, text);
   const isIndented = /\S.*\n(\t| {2})\s*\S/.test(text) && selectionIn(state).start.block.kind === "paragraph"; // only code keeps that
   if (!isLiteral && isIndented) return insertMarkdown(state, main, "```\n" + text.replace(/\n+$/, "") + "\n```");
@@ -48,8 +51,9 @@ export function inputOf(surface, onPaste) {
   /** @param {ClipboardEvent} event */
   function copy(event) {
     const { state } = surface.view;
-    if (state.selection.main.empty || !event.clipboardData) return true;
-    const { markdown, words, blocks } = copySelection(state);
+    const cells = copyCells(state);
+    if (state.selection.main.empty && !cells || !event.clipboardData) return true;
+    const { markdown, words, blocks } = cells ?? copySelection(state);
     event.clipboardData.setData("text/plain", words);
     if (markdown) {
       event.clipboardData.setData("text/markdown", markdown);
@@ -61,12 +65,13 @@ export function inputOf(surface, onPaste) {
 
   /** @param {ClipboardEvent} event */
   function paste(event) {
+    run(surface.view, clearCells);
     const { state } = surface.view;
     const isCode = isInSource(state) || selectionIn(state).start.block.kind === "code";
     const markdown = isCode || isShifted || !event.clipboardData ? "" : copiedMarkdown(event.clipboardData);
     const text = event.clipboardData?.getData("text/plain").replace(/\r\n?/g, "\n");
     if (markdown) surface.view.dispatch(insertMarkdown(state, state.selection.main, markdown));
-    else if ((isCode && text || !onPaste(event)) && text) run(surface.view, pasteText(text, isShifted || isCode));
+    else if (((isCode || isShifted) && text || !onPaste(event)) && text) run(surface.view, pasteText(text, isShifted || isCode));
     return true;
   }
 

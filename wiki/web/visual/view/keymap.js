@@ -2,6 +2,7 @@
 import { redo, standardKeymap, undo } from "@codemirror/commands";
 import { Prec } from "@codemirror/state";
 import { Direction, EditorView, keymap } from "@codemirror/view";
+import { extendCells } from "../edit/cells.js";
 import { endOf, placeOf, selectedWhole, startOf } from "../edit/excerpt.js";
 import { keys } from "../edit/keys.js";
 import { blocksAtCursor, leaveBlock, leaveCell, leaveSource, selectAll } from "../edit/motion.js";
@@ -69,7 +70,10 @@ export function keysOf(surface) {
   return [
     Prec.highest(EditorView.domEventHandlers({ keydown: (event) => surface.menu.takeKey(event), blur: () => surface.menu.close() })),
     keymap.of([
+      { key: "Enter", run: () => surface.picture.focus() },
       ...bindings,
+      { key: "Shift-ArrowUp", run: (view) => view !== surface.view && isLevelWith(view, 0) && run(surface.view, extendCells(-1, 0)) },
+      { key: "Shift-ArrowDown", run: (view) => view !== surface.view && isLevelWith(view, view.state.doc.length) && run(surface.view, extendCells(1, 0)) },
       { key: "ArrowUp", run: (view) => moveVertically(surface.view, view, false) },
       { key: "ArrowDown", run: (view) => moveVertically(surface.view, view, true) },
       { key: "Home", run: toLineEdge(false, false), shift: toLineEdge(false, true) },

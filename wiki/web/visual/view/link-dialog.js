@@ -28,7 +28,9 @@ function completePages(field, dialog) {
     const pages = words && !isAddress(words) && await finder.find(words);
     if (!pages) return;
     const choices = pages.map(({ path, link }) => ({ label: path, pick: () => { field.value = decodeTarget(link); } }));
-    menu.open(choices, field, field.getBoundingClientRect(), -1);
+    const exact = pages.findIndex(({ path, link }) => [path, link].some((name) => name.toLowerCase() === words.toLowerCase()));
+    if (exact < 0 && pages.length > 0) choices.push({ label: tr("Link to the new page “%s”", words), pick: () => {} });
+    menu.open(choices, field, field.getBoundingClientRect(), exact >= 0 || words.includes("#") ? -1 : 0);
   });
 }
 

@@ -10,10 +10,15 @@ import { Completion } from "./complete.js";
 import { decorations } from "./decorate.js";
 import { element, run } from "./dom.js";
 import { Figures, rendering } from "./figures.js";
+import { FindBar, matchMarks } from "./find.js";
+import { Handle } from "./handle.js";
 import { inputOf } from "./input.js";
 import { keysOf } from "./keymap.js";
 import { editLink } from "./link-dialog.js";
+import { mentionNames } from "./mentions.js";
 import { Menu } from "./menu.js";
+import { passageMarks, Passages } from "./passages.js";
+import { PictureBar } from "./picture-bar.js";
 import { Toolbar } from "./toolbar.js";
 
 /** @import { Transaction } from "@codemirror/state" */
@@ -24,18 +29,24 @@ import { Toolbar } from "./toolbar.js";
 /** The editor gives up after so many keys in a row have each taken so many milliseconds. */
 const lag = { keys: 8, time: 400 };
 
+const overrulesTitle = tr("A Heading 1 in the text overrules the title. Use Heading 2 for sections.");
+
 export class Surface {
-  /** @param {VisualOptions} options */
-  constructor(options) {
-    const { parent, text, page, lineBreaks } = options;
+  /**
+   * @param {VisualOptions} options
+   * @param {HTMLInputElement} title
+   */
+  constructor(options, title) {
+    const { parent, text, page, lineBreaks, mentions } = options;
     const input = [keysOf(this), inputOf(this, options.onPaste)];
     const label = EditorView.contentAttributes.of({ "aria-label": tr("Text of the page"), "tabindex": "0" });
     this.options = options;
     this.lock = new Compartment();
     this.ended = new AbortController();
     this.slowKeys = 0;
-    const how = rendering.of({ figures: new Figures(page), lineBreaks });
-    const state = EditorState.create({ doc: text, extensions: [how, editing, decorations, history(), input, label, this.lock.of([])] });
+    const how = rendering.of({ figures: new Figures(page), lineBreaks, mentions });
+    const marks = [mentionNames, matchMarks.field, passageMarks.field, EditorView.updateListener.of((update) => this.passages.update(update))];
+    const state = EditorState.create({ doc: text, extensions: [how, editing, decorations, marks, history(), input, label, this.lock.of([])] });
     this.text = element("div", { className: "text v-text" });
     this.text.style.setProperty("--v-placeholder", JSON.stringify(tr("Write here, or type / for headings, lists and tables.")));
     this.notice = element("p", { className: "v-notice", role: "status" });
@@ -45,8 +56,27 @@ export class Surface {
     this.completion = new Completion(this);
     this.view = new EditorView({ parent: this.text, state, dispatchTransactions: (all) => this.update(all) });
     this.cell = new CellEditor(this.view, input);
+    this.passages = new Passages(this.view);
+    this.find = new FindBar(this);
+    this.picture = new PictureBar(this);
+    this.handle = new Handle(this);
+    this.showTitle(title);
     this.listen();
     this.view.dispatch({ selection: { anchor: firstTextPlace(state) } });
+  }
+
+  /** @param {HTMLInputElement} field scrolls with the text. */
+  showTitle(field) {
+    const { signal } = this.ended;
+    const hasFocus = document.activeElement === field;
+    this.view.scrollDOM.prepend(field);
+    if (hasFocus) field.focus();
+    field.addEventListener("beforeinput", (event) => this.view.state.readOnly && event.preventDefault(), { signal });
+    field.addEventListener("keydown", (event) => {
+      if (event.isComposing || event.key !== "Enter" && event.key !== "ArrowDown") return;
+      event.preventDefault(); // Enter would save the page
+      this.focus();
+    }, { signal });
   }
 
   listen() {
@@ -55,6 +85,7 @@ export class Surface {
     const measure = () => view.requestMeasure();
     document.addEventListener("wiki:figures", measure, { signal });
     document.addEventListener("wiki:text", measure, { signal });
+    document.addEventListener("wiki:mentions", () => view.dispatch({}), { signal });
     text.addEventListener("load", measure, true);
     text.addEventListener("mousedown", (event) => this.clickBelow(event), true);
     text.addEventListener("dragover", (event) => event.dataTransfer?.types.includes("Files") && event.preventDefault());
@@ -89,10 +120,12 @@ export class Surface {
     const hasFocus = this.view.hasFocus || Boolean(this.cell.view?.hasFocus);
     this.view.update(all);
     this.cell.follow(hasFocus);
-    this.toolbar.update(this.view.state);
+    this.cell.shade();
+    this.picture.update();
+    const { level } = this.toolbar.update(this.view.state);
     this.outlineSelected();
     for (const tr of all) {
-      const words = tr.effects.find((effect) => effect.is(notice))?.value;
+      const words = tr.effects.find((effect) => effect.is(notice))?.value ?? (level === 1 && tr.docChanged ? overrulesTitle : undefined);
       if (words || tr.docChanged || tr.selection) this.notice.textContent = words ?? "";
       if (tr.docChanged || !tr.newSelection.eq(tr.startState.selection)) this.completion.follow(tr);
       if (tr.docChanged) this.report(tr);
@@ -116,6 +149,8 @@ export class Surface {
     /** @type {Change[]} */
     const changes = [];
     tr.changes.iterChanges((from, to, _, __, text) => changes.push({ from, to, insert: text.toString() }));
+    this.handle.hide();
+    this.find.onChange();
     this.options.onChange(changes);
   }
 
@@ -132,6 +167,7 @@ export class Surface {
   perform({ does }) {
     if (does === "link") editLink(this.view, () => this.focus());
     else if (does === "file") this.options.chooseFile();
+    else if (does === "emoji") this.completion.offerEmoji();
     else run(this.view, does);
   }
 

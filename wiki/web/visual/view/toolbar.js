@@ -55,9 +55,10 @@ export class Toolbar {
     const insert = this.menuButton(tr("Insert"), () => this.style.disabled ? choices.inCell : choices.blocks);
     const back = this.button({ ariaLabel: tr("Undo"), title: `${tr("Undo")} (${mod} Z)` }, () => undo(surface.view), icon(icons, "undo"));
     const forth = this.button({ ariaLabel: tr("Redo"), title: `${tr("Redo")} (${mod} Y)`, className: "btn v-redo" }, () => redo(surface.view), icon(icons, "undo"));
+    const find = this.button({ ariaLabel: tr("Find and replace"), title: `${tr("Find and replace")} (${mod} F)` }, () => surface.find.open(), icon(icons, "search"));
     const help = element("a", { className: "end", href: "/Help/Editing", target: "_blank", rel: "noopener", tabIndex: -1 }, tr("Help"));
     this.dom = element("div", { className: "tools", role: "toolbar", ariaLabel: tr("Formatting") },
-      this.style, separator(), ...formats, separator(), ...lists, ...this.forTables, ...files, insert, separator(), back, forth, help);
+      this.style, separator(), ...formats, separator(), ...lists, ...this.forTables, ...files, insert, separator(), back, forth, find, help);
     this.dom.addEventListener("keydown", (event) => this.moveFocus(event));
     formats[0].tabIndex = 0;
   }
@@ -103,7 +104,10 @@ export class Toolbar {
     if (event.key === "Escape") this.surface.focus();
   }
 
-  /** @param {EditorState} state */
+  /**
+   * Shows what is at the cursor, and returns the level of the heading there.
+   * @param {EditorState} state
+   */
   update(state) {
     const { from, to } = state.selection.main;
     const selection = selectionIn(state, { from, to: Math.min(to, from + 5000) }); // a long selection is judged by its start
@@ -116,5 +120,6 @@ export class Toolbar {
     this.style.disabled = isCell;
     const name = kind === "heading" ? tr("Heading %d", level) : kind === "code" ? tr("Code") : tr("Text");
     if (this.style.children[0].textContent !== name) this.style.children[0].textContent = name;
+    return { level };
   }
 }

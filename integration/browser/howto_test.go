@@ -1,0 +1,85 @@
+//go:build browser
+
+package browser
+
+import (
+	"regexp"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
+
+	"github.com/erwik/erwik/integration/internal/harness"
+)
+
+// press types into whatever has the focus.
+func (b *browser) press(keys string) {
+	b.t.Helper()
+	for _, key := range keys {
+		b.do(keystroke(key))
+	}
+}
+
+// pasteScreenshot pastes a picture that is 900 px wide.
+func (b *browser) pasteScreenshot() {
+	b.t.Helper()
+	b.script(`const canvas = Object.assign(document.createElement("canvas"), {width: 900, height: 400});
+		Object.assign(canvas.getContext("2d"), {fillStyle: "steelblue"}).fillRect(0, 0, 900, 400);
+		canvas.toBlob((blob) => {
+			const clipboardData = new DataTransfer();
+			clipboardData.items.add(new File([blob], "image.png", {type: "image/png"}));
+			document.activeElement.dispatchEvent(new ClipboardEvent("paste", {clipboardData, bubbles: true, cancelable: true}));
+		})`)
+}
+
+const howToText = "# Print/scan setup\n\n" +
+	"1. Switch the copier on\n" +
+	"2. Open a terminal\n" +
+	"3. Add the copier\n\n   ```\n   lpadmin office\n   ```\n" +
+	"4. Check the dialog\n\n   ![[SCREENSHOT|The dialog|240]]\n" +
+	"5. Send a test page\n\n" +
+	"- [ ] @ann orders paper\n"
+
+// writeHowTo writes howToText with the keyboard alone and without one Markdown character, and saves it.
+func (b *browser) writeHowTo() {
+	b.press("n")
+	b.awaitEditor()
+	b.await(`document.activeElement.name === "title" && document.activeElement.value === ""`)
+	b.press("Print/scan setup\r/numb\rOpen a terminal\rAdd the printer\r/code\rlpadmin office\r\r\rCheck the dialog\r\b")
+	b.pasteScreenshot()
+	b.await(`document.querySelector(".v-figure img")?.naturalWidth === 900`)
+	b.do(chromedp.KeyEvent(kb.ArrowLeft, chromedp.KeyModifiers(kb.ModifierShift)))
+	b.press("\r\r\t\t\tThe dialog\r") // to the picture's bar, Narrow, and on to the description
+	b.press("\rSend a test page\rSwitch the printer on\r\r/task\r@ann orders paper")
+	b.await(`document.querySelector(".v-text .mention")?.textContent === "@Ann Müller"`)
+	b.press(kb.ArrowUp)
+	for range 4 {
+		b.do(chromedp.KeyEvent(kb.ArrowUp, chromedp.KeyModifiers(kb.ModifierAlt)))
+	}
+	b.do(chromedp.KeyEvent("f", chromedp.KeyModifiers(kb.ModifierCtrl)))
+	b.press("printer\tcopier\t\t\r")
+	b.awaitText("Replaced: 2.")
+	b.inspectShown("howto")
+	b.do(chromedp.KeyEvent("s", chromedp.KeyModifiers(kb.ModifierCtrl)))
+	b.await(pageSaved)
+}
+
+func TestHowToWithoutMarkdown(t *testing.T) {
+	t.Parallel()
+	nodes := harness.Mesh(t, "elm", "oak")
+	elm, b := nodes[0], newDefaultBrowser(t)
+	b.do(chromedp.Navigate(elm.SetupLink()))
+	b.submit("Invite your team", "name", "ann", "display", "Ann Müller", "password", harness.Password, "again", harness.Password)
+	b.visit(elm, "/", "New page")
+
+	b.writeHowTo()
+	b.await(`location.pathname === "/Print-scan%20setup" && document.querySelector("h1").textContent === "Print/scan setup"`)
+	b.await(`document.querySelectorAll(".text > ol > li").length === 5 && document.querySelector(".text li img").width === 240`)
+	b.await(`document.querySelector(".text li img").src.includes("/-/files/Print-scan%20setup/")`)
+	b.await(`document.querySelector(".text .mention")?.dataset.called === "@Ann Müller"`)
+	b.inspectShown("howto-saved")
+	saved := regexp.MustCompile(`[^\[]*\.png`).ReplaceAllString(b.editor(elm, "Print-scan setup"), "SCREENSHOT")
+	if saved != howToText {
+		t.Errorf("saved:\n%s\nwant:\n%s", saved, howToText)
+	}
+}

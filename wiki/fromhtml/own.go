@@ -1,0 +1,56 @@
+package fromhtml
+
+import (
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+
+	"golang.org/x/net/html"
+	"golang.org/x/net/html/atom"
+
+	"github.com/erwik/erwik/wiki/markdown"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// This file reads back what was copied from a page of the wiki itself.
+
+// removePageControls removes what a page's scripts add to its text: links to headings, and buttons that copy code.
+func removePageControls(root *html.Node) {
+	for _, n := range slices.Collect(root.Descendants()) {
+		isAnchor := n.DataAtom == atom.A && hasClass(n, "anchor") && textOf(n) == "#"
+		isButton := n.DataAtom == atom.Button && hasClass(n, "copy") && hasClass(n.Parent, "code")
+		if isAnchor || isButton {
+			n.Parent.RemoveChild(n)
+		}
+	}
+}
+
+var tagWords = regexp.MustCompile(`^#[\p{L}\p{M}\p{N}_/-]+$`)
+
+// restoreTag writes the link of a tag as that tag. It returns false for any other link.
+func restoreTag(link *html.Node) bool {
+	if !hasClass(link, "tag") {
+		return false
+	}
+	words := plainWords(link)
+	address, err := url.Parse(attribute(link, "href"))
+	if err != nil || !tagWords.MatchString(words) || address.RequestURI() != markdown.TagURL(words[1:]) {
+		return false
+	}
+	link.Parent.InsertBefore(verbatim(words, words), link)
+	link.Parent.RemoveChild(link)
+	return true
+}
+
+// showName makes a link show the name of its page or file, because an address names one node.
+func showName(link *html.Node, name, heading string) {
+	words := strings.TrimPrefix(name, page.FilesFolder)
+	if heading != "" {
+		words += "#" + heading
+	}
+	for link.FirstChild != nil {
+		link.RemoveChild(link.FirstChild)
+	}
+	link.AppendChild(text(mark.Replace(words)))
+}

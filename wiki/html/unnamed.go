@@ -1,0 +1,140 @@
+package html
+
+import (
+	"cmp"
+	"errors"
+	"net/http"
+	"net/url"
+
+	"github.com/erwik/erwik/wiki/internal/screens"
+	"github.com/erwik/erwik/wiki/internal/through"
+	"github.com/erwik/erwik/wiki/markdown"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// newPagePath is the address of the editor of a page that has no name yet.
+const newPagePath = "/-/new"
+
+// editUnnamed serves that editor. Its script asks again with ?title=, to show what a title would lead to.
+func (h *Handler) editUnnamed(w http.ResponseWriter, r *http.Request) error {
+	query := r.URL.Query()
+	if beside, err := page.ParseName(query.Get("beside")); err == nil {
+		query.Set("in", h.siblingFolder(beside)) // which has the same readers
+		if h.Catalog.Count(string(beside)) > 0 {
+			query.Set("in", string(beside))
+		}
+	}
+	n := namingOf(query)
+	if _, err := page.ParseName(n.folder); err != nil {
+		n.folder = ""
+	}
+	name, objection := h.nameFor(n)
+	show := h.editor(r, &page.Page{Name: name, View: &page.View{}})
+	h.showUnnamed(r, show, n)
+	if objection == nil {
+		show.Notices = append(h.twinNotices(name), screens.RedirectNotices(h.Lang, h.Catalog.Redirects(string(name)))...)
+		if err := h.offerTemplates(r, show, name); err != nil {
+			return err
+		}
+	} else if n.title != "" {
+		show.Notices = []web.Notice{*objection}
+	}
+	show.Notices = append(show.Notices, h.whyReadOnly(name)...)
+	show.Author = keptAuthor(r)
+	show.NeedToken = !h.Principal.Accounts && !h.Guard.MayEdit(r)
+	w.Header().Set("Cache-Control", "no-store")
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Edit{EditData: show})
+}
+
+// nameFor returns the name of a new page. If there is an objection, the name only stands in for one in its folder.
+func (h *Handler) nameFor(n naming) (name page.Name, objection *web.Notice) {
+	standIn, err := naming{folder: n.folder, title: "…"}.name()
+	if err != nil {
+		standIn = "…"
+	}
+	if n.title == "" {
+		return standIn, &web.Notice{Class: "warn", Text: h.Lang.T("Give the page a title.")}
+	}
+	name, err = n.name()
+	if err != nil {
+		detail, _ := h.wordsOf(err)
+		return standIn, &web.Notice{Class: "warn", Text: h.asSentence(detail) + " " + h.Lang.T("Choose another title.")}
+	}
+	if twin := h.twinOf(name); twin != "" || h.Pages.Exists(string(name)) {
+		return standIn, h.nameTaken(cmp.Or(twin, name))
+	}
+	return name, nil
+}
+
+func (h *Handler) nameTaken(name page.Name) *web.Notice {
+	return &web.Notice{
+		Class: "warn", Text: h.Lang.T("There is a page “%s” already.", name) + " " + h.Lang.T("Choose another title."),
+		Links: []web.Link{{URL: server.PageURL(name), Text: h.Lang.T("Open it")}},
+	}
+}
+
+// showUnnamed turns an editor into one whose title field names the page.
+func (h *Handler) showUnnamed(r *http.Request, show *web.Edit, n naming) {
+	show.Naming = map[string]string{"in": n.folder, "title": n.title, "fixed": n.fixed}
+	show.Chrome.Title, show.Chrome.URL = h.Lang.T("New page"), markdown.URL(n.folder)
+	show.Elsewhere = h.elsewhere(r, newPagePath+"?edit")
+	if name, err := n.name(); err != nil || string(name) != show.Chrome.Page {
+		show.Uploads = "" // files wait for the name
+	}
+}
+
+// postUnnamed saves a new page under the name that its title gives. readErr is that of reading the form.
+func (h *Handler) postUnnamed(w http.ResponseWriter, r *http.Request, values url.Values, readErr error) error {
+	values.Del("base") // so the node refuses the text if a page takes the name meanwhile
+	if values.Get("action") != "preview" {
+		values.Set("action", "save")
+	}
+	n := namingOf(values)
+	name, objection := h.nameFor(n)
+	f := &pageForm{name: name, values: values, naming: &n, text: string(page.PlainText([]byte(values.Get("text"))))}
+	if readErr != nil {
+		return h.failEdit(w, r, f, readErr)
+	}
+	if _, err := h.Authorize(w, r, values); err != nil {
+		return h.failEdit(w, r, f, err)
+	}
+	wanted, err := n.name()
+	if err != nil || n.title == "" {
+		return h.refuseTitle(w, r, f, http.StatusBadRequest, objection)
+	}
+	if f.text, err = h.withTitle(r.Context(), f.text, wanted, n.title); err != nil {
+		return h.failEdit(w, r, f, err)
+	}
+	if objection != nil && !h.hasText(r, wanted, f.text) {
+		return h.refuseTitle(w, r, f, http.StatusConflict, objection)
+	}
+	f.name = wanted
+	err = h.act(w, r, f)
+	if _, isTaken := errors.AsType[*page.ConflictError](err); isTaken {
+		return h.refuseTitle(w, r, f, http.StatusConflict, h.nameTaken(wanted))
+	}
+	if err != nil {
+		return h.failEdit(w, r, f, err)
+	}
+	return nil
+}
+
+// hasText reports whether a page has exactly a text, as after a save whose answer was lost.
+func (h *Handler) hasText(r *http.Request, name page.Name, text string) bool {
+	p, err := through.Read(h.Server, nil, r, name)
+	return err == nil && p.Live && string(p.Text) == text
+}
+
+// refuseTitle shows the editor again, and asks for another title.
+func (h *Handler) refuseTitle(w http.ResponseWriter, r *http.Request, f *pageForm, status int, why *web.Notice) error {
+	if f.naming.title != "" {
+		f.naming.fixed = ""
+	}
+	show := h.editor(r, &page.Page{Name: f.name, View: &page.View{}})
+	h.fillIn(r, show, f)
+	show.Notices = []web.Notice{{Class: "bad", Text: h.Lang.T("Not saved. Your text is still below.") + " " + why.Text, Links: why.Links}}
+	w.Header().Set("Cache-Control", "no-store")
+	return screens.Respond(w, r, status, h.Web, screens.Edit{EditData: show})
+}

@@ -1,0 +1,85 @@
+// The title field above the text. The view has only the body, so this also translates between its places and the page's.
+import { cutTitle, retitle, titleOf, titlePlace } from "../markdown/title.js";
+import { difference } from "../markdown/write.js";
+import { element } from "./dom.js";
+
+/** @import { Change, VisualOptions } from "../interface.js" */
+
+export class Title {
+  /** @param {VisualOptions} options */
+  constructor({ titleField, page, onChange }) {
+    this.onChange = onChange;
+    this.name = page.slice(page.lastIndexOf("/") + 1);
+    /** A new page brings its own field, and gets its heading from the node. */
+    this.isInText = !titleField;
+    this.field = titleField ?? element("input", { className: "page-title", ariaLabel: tr("Title"), placeholder: this.name, dir: "auto", autocomplete: "off" });
+    /** Where the heading stands in the body. */
+    this.at = 0;
+    this.heading = "";
+    /** The heading as it was read. Each edit starts from it, so that typing back restores its bytes. */
+    this.original = "";
+    if (this.isInText) this.field.addEventListener("input", () => this.edit());
+  }
+
+  /**
+   * Shows the title of a text, and returns its body.
+   * @param {string} text
+   */
+  take(text) {
+    if (!this.isInText) return text;
+    const { heading, body } = cutTitle(text);
+    this.at = titlePlace(body);
+    this.heading = this.original = heading ?? "";
+    this.field.value = heading ? titleOf(heading) : this.name;
+    this.field.readOnly = heading === null;
+    this.field.title = heading === null ? tr("A Heading 1 in the text overrules the title. Use Heading 2 for sections.") : "";
+    return body;
+  }
+
+  edit() {
+    const words = this.field.value;
+    const needsNone = words.trim() === "" || words === this.name && this.original === "";
+    const heading = needsNone ? "" : retitle(this.original || (this.at > 0 ? "\n# \n" : "# \n\n"), words);
+    if (heading === null) this.field.value = titleOf(this.heading);
+    else this.setHeading(heading);
+  }
+
+  /** @param {string} heading */
+  setHeading(heading) {
+    const change = difference(this.heading, heading, this.at);
+    this.heading = heading;
+    this.onChange([change]);
+  }
+
+  /**
+   * Reports changes of the body as those of the page.
+   * @param {Change[]} changes
+   * @param {import("@codemirror/state").Text} body is the result.
+   */
+  report(changes, body) {
+    const growth = changes.reduce((sum, { from, to, insert }) => sum + insert.length - (to - from), 0);
+    const getsFirstText = body.length - growth === this.at && changes[0].from === this.at;
+    if (getsFirstText && this.original) { // the heading has ended the page so far
+      this.original = this.original.replace(/\n{0,2}$/, "\n\n");
+      if (this.heading) this.setHeading(this.heading.replace(/\n{0,2}$/, "\n\n"));
+    }
+    const outer = changes.map(({ from, to, insert }) => ({ from: this.inPage(from), to: this.inPage(to), insert }));
+    if (changes[0].from <= this.at) this.at = titlePlace(body.toString());
+    this.onChange(outer);
+  }
+
+  /** @param {string} body */
+  join(body) {
+    return body.slice(0, this.at) + this.heading + body.slice(this.at);
+  }
+
+  /** @param {number} place in the body. */
+  inPage(place) {
+    return place < this.at ? place : place + this.heading.length;
+  }
+
+  /** @param {number} place in the page. */
+  inBody(place) {
+    return place < this.at ? place : Math.max(this.at, place - this.heading.length);
+  }
+}
