@@ -46,11 +46,13 @@ const (
 	guardedBackup = 4
 	// extendedBackup says in its description whether it is guarded; see [Store.MarkExtended].
 	extendedBackup = 5
-	unreadEntry    = "database/unread."
-	aboutEntry     = "about"
-	databasePart   = "database/"
-	chunkPart      = "chunks/"
-	backupStep     = 1 << 20 // bytes of the database in one entry, or a little more
+	// mountsBackup differs from that only in its number; see [Store.MarkMounts].
+	mountsBackup = 6
+	unreadEntry  = "database/unread."
+	aboutEntry   = "about"
+	databasePart = "database/"
+	chunkPart    = "chunks/"
+	backupStep   = 1 << 20 // bytes of the database in one entry, or a little more
 )
 
 // Backup describes a backup.
@@ -73,7 +75,7 @@ type description struct {
 	Backup
 	// Restricted: see [Store.MarkRestricted]. Earlier releases say it by the format alone.
 	Restricted *bool `json:"restricted,omitempty"`
-	Guarded    bool  `json:"guarded,omitempty"` // only in an extendedBackup
+	Guarded    bool  `json:"guarded,omitempty"` // from extendedBackup on
 }
 
 // formatText returns the content of the file "format" after a restore.
@@ -84,8 +86,11 @@ func (d description) formatText() string {
 	} else if d.isRestricted() {
 		text = datadir.RestrictedText
 	}
-	if d.Format == extendedBackup {
+	switch d.Format {
+	case extendedBackup:
 		return datadir.ExtendedText + text
+	case mountsBackup:
+		return datadir.MountsText + text
 	}
 	return text
 }
@@ -159,9 +164,11 @@ func (s *Store) describe(ctx context.Context, about *description, supplement Sup
 	}
 	about.Incomplete += extra.unexpected()
 	about.Restricted = new(datadir.IsRestricted(s.fs, s.cfg.Dir))
-	_, extended, _ := s.readFormat()
+	_, extension, _ := s.readFormat()
 	switch {
-	case extended || len(extra.Volumes) > 0:
+	case extension == datadir.MountsText:
+		about.Format, about.Guarded = mountsBackup, s.isGuarded()
+	case extension != "" || len(extra.Volumes) > 0:
 		about.Format, about.Guarded = extendedBackup, s.isGuarded()
 	case s.isGuarded():
 		about.Format = guardedBackup
@@ -352,8 +359,8 @@ func readBackup(r io.Reader, fn func(name string, content []byte) error) (about 
 	if errors.Is(err, io.EOF) || err == nil && (name != aboutEntry || json.Unmarshal(content, &about) != nil) {
 		err = fmt.Errorf("%w: it does not begin with its description", archive.ErrDamaged)
 	}
-	if err == nil && (about.Format < backupFormat || about.Format > extendedBackup) {
-		err = fmt.Errorf("%w: the backup has format %d, this program reads up to %d. Use a newer erwik", ErrFormat, about.Format, extendedBackup)
+	if err == nil && (about.Format < backupFormat || about.Format > mountsBackup) {
+		err = fmt.Errorf("%w: the backup has format %d, this program reads up to %d. Use a newer erwik", ErrFormat, about.Format, mountsBackup)
 	}
 	for err == nil {
 		if name, content, err = in.Next(); err == nil {

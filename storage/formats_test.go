@@ -13,14 +13,18 @@ import (
 // TestMarksAreIndependent: in any order, each mark outlasts the others, and a backup.
 func TestMarksAreIndependent(t *testing.T) {
 	restrict, guard, extend := (*Store).MarkRestricted, (*Store).MarkGuarded, (*Store).MarkExtended
+	mount := (*Store).MarkMounts
 	for _, c := range []struct {
-		marks []func(*Store) error
-		base  string
+		marks  []func(*Store) error
+		text   string
+		backup int
 	}{
-		{[]func(*Store) error{extend, extend}, datadir.FormatText},
-		{[]func(*Store) error{extend, restrict}, datadir.RestrictedText},
-		{[]func(*Store) error{restrict, extend, guard}, datadir.GuardedText},
-		{[]func(*Store) error{guard, extend, restrict}, datadir.GuardedText},
+		{[]func(*Store) error{extend, extend}, datadir.ExtendedText + datadir.FormatText, extendedBackup},
+		{[]func(*Store) error{extend, restrict}, datadir.ExtendedText + datadir.RestrictedText, extendedBackup},
+		{[]func(*Store) error{restrict, extend, guard}, datadir.ExtendedText + datadir.GuardedText, extendedBackup},
+		{[]func(*Store) error{guard, extend, restrict}, datadir.ExtendedText + datadir.GuardedText, extendedBackup},
+		{[]func(*Store) error{mount, extend, restrict}, datadir.MountsText + datadir.RestrictedText, mountsBackup},
+		{[]func(*Store) error{guard, extend, mount, mount}, datadir.MountsText + datadir.GuardedText, mountsBackup},
 	} {
 		fs := vfs.NewMem()
 		s, err := Open(Config{Dir: "/first", FS: fs})
@@ -33,13 +37,13 @@ func TestMarksAreIndependent(t *testing.T) {
 		var backup bytes.Buffer
 		err = errors.Join(err, s.Backup(t.Context(), &backup), s.Close())
 		about, restoreErr := Restore(t.Context(), Config{Dir: "/second", FS: fs}, &backup, false)
-		if err := errors.Join(err, restoreErr); err != nil || about.Format != extendedBackup {
+		if err := errors.Join(err, restoreErr); err != nil || about.Format != c.backup {
 			t.Fatalf("backup format %d: %v", about.Format, err)
 		}
 		for _, dir := range []string{"/first", "/second"} {
 			text, _ := datadir.ReadFile(fs, dir+"/format")
-			if _, err := datadir.CheckFormat(fs, dir); err != nil || string(text) != datadir.ExtendedText+c.base {
-				t.Errorf("%s has %q, want %q below format 4: %v", dir, text, c.base, err)
+			if _, err := datadir.CheckFormat(fs, dir); err != nil || string(text) != c.text {
+				t.Errorf("%s has %q, want %q: %v", dir, text, c.text, err)
 			}
 		}
 	}

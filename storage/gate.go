@@ -3,7 +3,6 @@ package storage
 import (
 	"context"
 	"path/filepath"
-	"strings"
 
 	"github.com/erwik/erwik/storage/datadir"
 )
@@ -51,29 +50,34 @@ func (s *Store) MarkGuarded() error {
 
 // MarkExtended raises the format of the data directory to 4, and that of its backups to 5, for ever. Nothing else
 // changes, but releases that would run services without their volumes and other newer settings refuse both.
-func (s *Store) MarkExtended() error {
+func (s *Store) MarkExtended() error { return s.extendFormat(datadir.ExtendedText) }
+
+// MarkMounts raises the format of the data directory to 5, and that of its backups to 6, for ever. Nothing else
+// changes, but releases that would run services without their mounts refuse both.
+func (s *Store) MarkMounts() error { return s.extendFormat(datadir.MountsText) }
+
+// extendFormat never lowers the format.
+func (s *Store) extendFormat(to string) error {
 	s.marking.Lock()
 	defer s.marking.Unlock()
-	base, extended, err := s.readFormat()
-	if err != nil || extended {
+	base, extension, err := s.readFormat()
+	if err != nil || extension == to || extension == datadir.MountsText {
 		return err
 	}
-	return datadir.WriteFile(s.fs, s.cfg.Dir, datadir.FormatName, []byte(datadir.ExtendedText+base))
+	return datadir.WriteFile(s.fs, s.cfg.Dir, datadir.FormatName, []byte(to+base))
 }
 
-// readFormat returns the text of format 1, 2 or 3, and whether that of format 4 precedes it.
-func (s *Store) readFormat() (base string, extended bool, err error) {
+// readFormat returns the text of format 1, 2 or 3, and that of a later format if one precedes it.
+func (s *Store) readFormat() (base, extension string, err error) {
 	text, err := datadir.ReadFile(s.fs, filepath.Join(s.cfg.Dir, datadir.FormatName))
-	base, extended = strings.CutPrefix(string(text), datadir.ExtendedText)
-	return base, extended, err
+	extension, base = datadir.SplitFormat(string(text))
+	return base, extension, err
 }
 
 // writeFormat replaces the base that readFormat returns. The caller holds marking.
 func (s *Store) writeFormat(base string) error {
-	if _, extended, _ := s.readFormat(); extended {
-		base = datadir.ExtendedText + base
-	}
-	return datadir.WriteFile(s.fs, s.cfg.Dir, datadir.FormatName, []byte(base))
+	_, extension, _ := s.readFormat()
+	return datadir.WriteFile(s.fs, s.cfg.Dir, datadir.FormatName, []byte(extension+base))
 }
 
 func (s *Store) isGuarded() bool {

@@ -25,6 +25,8 @@ const (
 	GuardedText = "erwik data directory, format 3\n"
 	// ExtendedText precedes one of these three once services use what release f1db717 would misread.
 	ExtendedText = "erwik data directory, format 4\n"
+	// MountsText replaces ExtendedText once services use what release 924e44bb would misread.
+	MountsText = "erwik data directory, format 5\n"
 	// UnfinishedText is the content of FormatName while a backup is restored.
 	UnfinishedText  = "erwik data directory, unfinished restore\n"
 	KeyName         = "node.key"
@@ -41,7 +43,7 @@ var ErrUnfinished = errors.New("storage: unfinished restore")
 func CheckFormat(fs vfs.FS, dir string) (fresh bool, err error) {
 	path := filepath.Join(dir, FormatName)
 	b, err := ReadFile(fs, path)
-	base := strings.TrimPrefix(string(b), ExtendedText)
+	_, base := SplitFormat(string(b))
 	switch {
 	case errors.Is(err, os.ErrNotExist):
 		return true, nil
@@ -52,10 +54,20 @@ func CheckFormat(fs vfs.FS, dir string) (fresh bool, err error) {
 	case string(b) == UnfinishedText:
 		return false, fmt.Errorf("%w: restore the backup again", ErrUnfinished)
 	case namesNewerFormat(string(b)):
-		return false, fmt.Errorf("%w: %s has %q, this program reads formats 1 to 4. Use a newer erwik. Nothing was changed. "+
+		return false, fmt.Errorf("%w: %s has %q, this program reads formats 1 to 5. Use a newer erwik. Nothing was changed. "+
 			"If no newer one has used the directory, this file is damaged: delete it", ErrFormat, path, strings.TrimSpace(string(b)))
 	}
 	return false, fmt.Errorf("%w: %s: not a data directory of erwik", ErrCorrupt, path)
+}
+
+// SplitFormat divides the content of FormatName into the line of format 4 or 5, if it has one, and the rest.
+func SplitFormat(text string) (extension, base string) {
+	for _, line := range []string{ExtendedText, MountsText} {
+		if rest, found := strings.CutPrefix(text, line); found {
+			return line, rest
+		}
+	}
+	return "", text
 }
 
 // namesNewerFormat reports whether a later release may have written text. Any other unknown text is damage.
@@ -65,10 +77,10 @@ func namesNewerFormat(text string) bool {
 	return err == nil && number > 3
 }
 
-// IsRestricted reports whether a data directory has format 2 or 3, also below format 4.
+// IsRestricted reports whether a data directory has format 2 or 3, also below a later one.
 func IsRestricted(fs vfs.FS, dir string) bool {
 	b, err := ReadFile(fs, filepath.Join(dir, FormatName))
-	base := strings.TrimPrefix(string(b), ExtendedText)
+	_, base := SplitFormat(string(b))
 	return err == nil && (base == RestrictedText || base == GuardedText)
 }
 
