@@ -18,6 +18,9 @@ const (
 	dropMemory = 24 * time.Hour
 )
 
+const mendMail = "correct --smtp, --smtp-password-file or --mail-from, and restart; if the fault was the server's, " +
+	"`erwik mail test ADDRESS` resumes it. The node also tries again, at most once an hour"
+
 // troubles is what has gone wrong apart from single recipients.
 type troubles struct {
 	failure   error // of the last attempt to queue
@@ -56,14 +59,21 @@ func (s *Sender) Findings() (all []api.Finding) {
 		p = s.mailer.paused()
 	}
 	if !p.retry.IsZero() {
-		add(api.LevelAct, fmt.Sprint("all mail is paused: ", p.cause.delivery(p.retry)),
-			"correct --smtp, --smtp-password-file or --mail-from, and restart; if the fault was the server's, "+
-				"`erwik mail test ADDRESS` resumes it. The node also tries again, at most once an hour")
+		add(api.LevelAct, fmt.Sprint("all mail is paused: ", p.cause.delivery(p.retry)), mendMail)
 	}
+	var blocked []queue
 	for _, q := range s.outbox.all() {
-		if q.User == "" || p.retry.IsZero() {
+		switch {
+		case q.User != "" && !p.retry.IsZero():
+		case q.isBlocked():
+			blocked = append(blocked, q)
+		default:
 			s.examine(q, add)
 		}
+	}
+	if len(blocked) > 0 {
+		users := api.Map(blocked, func(q queue) string { return s.describe(q.recipient) })
+		add(api.LevelAct, fmt.Sprintf("mail to %s is refused, and kept: %s", words.List(users), blocked[0].Last), mendMail)
 	}
 	s.examineClosed(add)
 	if time.Since(t.droppedAt) < dropMemory {
@@ -76,7 +86,7 @@ func (s *Sender) Findings() (all []api.Finding) {
 // examine reports the troubles of one recipient.
 func (s *Sender) examine(q queue, add func(level, text, do string)) {
 	if q.Gone {
-		add(api.LevelAct, fmt.Sprintf("%s gets no more events: its receiver has responded with 410", s.describe(q.recipient)),
+		add(api.LevelAct, fmt.Sprintf("%s gets no more events: its receiver has responded with %d", s.describe(q.recipient), q.Last.Status),
 			fmt.Sprintf("erwik webhook rm %s; or, if the receiver is back: erwik webhook resend %[1]s", q.Webhook))
 		return
 	}

@@ -54,12 +54,12 @@ func (s *Sender) mail(ctx context.Context, to recipient) {
 	s.send(ctx, letter{Msg: message, offer: offer, settle: settle})
 }
 
-// send hands over a mail. If that ends a pause, all others follow.
+// send hands over a mail. If that ends a pause, or is a test that succeeds, all others follow.
 func (s *Sender) send(ctx context.Context, l letter) {
 	before := s.mailer.paused()
-	s.mailer.send(ctx, l, s.clock())
+	taken := s.mailer.send(ctx, l, s.clock())
 	after := s.mailer.paused()
-	if !before.retry.IsZero() && after.retry.IsZero() {
+	if !before.retry.IsZero() && after.retry.IsZero() || l.isTest && taken {
 		s.outbox.resumeMail()
 		s.wake.Notify()
 	}

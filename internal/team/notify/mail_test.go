@@ -136,12 +136,13 @@ func TestMailInDoubtKeepsItsIDAndItsItems(t *testing.T) {
 
 func TestPermanentAndTemporaryFailuresDiffer(t *testing.T) {
 	const waits, dropped, paused = "1 wait for the user ann: ", "refused, and is dropped: ", "all mail is paused: "
+	const kept = "mail to the user ann is refused, and kept: "
 	for _, c := range []struct {
 		step, reply, finding string
 		connections          int // in the first 4 s
 	}{
 		{"greeting", hangUp, waits + "greeting: EOF", 3},
-		{"greeting", "554 not now", waits + "greeting: 554", 3},
+		{"greeting", "554 not now", kept + "status 554: greeting", 3},
 		{"AUTH", "454 try later", waits + "status 454: try later", 9},
 		{"AUTH", "534 use an app password", paused + "status 534: use an app password", 3},
 		{"AUTH", "535 wrong", paused + "status 535: wrong (in response to the login)", 2},
@@ -149,11 +150,18 @@ func TestPermanentAndTemporaryFailuresDiffer(t *testing.T) {
 		{"MAIL", "553 not yours", paused + "status 553: not yours (in response to the sender)", 1},
 		{"RCPT", "450 greylisted", waits + "status 450", 3},
 		{"RCPT", "552 full", waits + "status 552", 3},
-		{"RCPT", "554 5.7.1 Relay access denied", waits + "status 554", 1},
+		{"RCPT", "554 5.7.1 Relay access denied", kept + "status 554", 1},
 		{"RCPT", "530 log in first", paused + "status 530", 1},
-		{"RCPT", "550 no\x1b[2J such user", dropped + "status 550: no [2J such user", 1},
+		{"RCPT", "550 \x1b[2Jno such user", dropped + "status 550: [2Jno such user", 1},
 		{".", "451 later", waits + "status 451", 3},
-		{".", "554 spam", dropped + "status 554: spam", 1},
+		{"RCPT", "550 5.1.1 try another", dropped + "status 550", 1},
+		{"RCPT", "553 5.7.1 Sender address rejected", kept + "status 553", 1},
+		{"RCPT", "550 5.1.0 Sender address rejected: User unknown", kept + "status 550", 1},
+		{"RCPT", "550 Unrouteable address; Sender verify failed", kept + "status 550", 1},
+		{".", "554 5.2.252 SendAsDenied", kept + "status 554", 1},
+		{".", "550 5.4.5 Daily user sending limit exceeded", kept + "status 550", 1},
+		{".", "554 spam", kept + "status 554: spam", 1},
+		{".", "552 5.3.4 too large", dropped + "status 552", 1},
 	} {
 		t.Run(c.step+" "+c.reply, func(t *testing.T) {
 			inMailWorld(t, func(t *testing.T, w *world, o *office) {
@@ -205,6 +213,31 @@ func TestWrongPasswordPausesAllMail(t *testing.T) {
 				pass(pollEvery)
 				o.wantCommands("RCPT TO:<g@", 1)
 				o.wantCommands("RCPT TO:<ann@", 1)
+				w.wantFinding("[]")
+			})
+		})
+	}
+}
+
+func TestMailOfARefusedSenderIsSentLater(t *testing.T) {
+	for name, resume := range map[string]func(*world, *office){
+		"a test":    func(w *world, _ *office) { w.testMail("admin@club.example") },
+		"a restart": func(_ *world, o *office) { o.restart() },
+		"time":      func(*world, *office) { pass(pauseTime) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			inMailWorld(t, func(t *testing.T, w *world, o *office) {
+				o.play(map[string]string{"RCPT": "553 5.7.1 not owned by user wiki"})
+				w.locked(func() { w.others = strings.Fields("b c") })
+				w.edit("A")
+				pass(10 * time.Minute)
+				if all := w.sender.Findings(); len(all) != 1 || all[0].Level != api.LevelAct {
+					t.Errorf("%+v", all)
+				}
+				o.play(nil)
+				resume(w, o)
+				pass(pollEvery)
+				o.wantCommands("RCPT TO:<ann@", 2)
 				w.wantFinding("[]")
 			})
 		})

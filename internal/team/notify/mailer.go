@@ -66,21 +66,22 @@ func (m *mailer) setPause(p pause) {
 	m.pause = p
 }
 
-// send calls l.settle once.
-func (m *mailer) send(ctx context.Context, l letter, now time.Time) {
+// send calls l.settle once, and reports whether the server has taken the mail.
+func (m *mailer) send(ctx context.Context, l letter, now time.Time) bool {
 	c, failure := m.begin(ctx, l, now)
 	if c == nil {
 		l.settle(failure)
-		return
+		return false
 	}
 	defer c.close()
 	l.offer()
 	response, err := c.transmit(ctx, l.Msg)
 	if err != nil {
-		l.settle(judge("the text", err))
-		return
+		l.settle(keepUnless(blamesText, judge("the text", err)))
+		return false
 	}
 	l.settle(attempt{verdict: accepted, status: statusOK, text: response})
+	return true
 }
 
 // begin returns a session that is ready for the text, or else why there is none.
@@ -109,18 +110,7 @@ func (m *mailer) begin(ctx context.Context, l letter, now time.Time) (*session, 
 	if failure.status == statusNoRoom {
 		failure.verdict = postponed
 	}
-	if failure.verdict == refused && refusesToRelay(failure.text) { // other recipients may be the server's own
-		failure.verdict, failure.wait = postponed, pauseTime
-	}
-	return nil, failure
-}
-
-// refusesToRelay reports whether a refusal is about the server's settings, and not about the address. Postfix, Exim,
-// Sendmail and Exchange each have their own words for it.
-func refusesToRelay(response string) bool {
-	response = strings.ToLower(response)
-	phrases := []string{"relay access denied", "relay not permitted", "relaying denied", "unable to relay"}
-	return slices.ContainsFunc(phrases, func(phrase string) bool { return strings.Contains(response, phrase) })
+	return nil, keepUnless(blamesRecipient, failure)
 }
 
 // open does the steps that are the same for all mails: it connects, logs in, and names the sender.
@@ -169,7 +159,9 @@ func (m *mailer) login(ctx context.Context) (*session, attempt) {
 			break
 		}
 		if err != nil {
-			return nil, failed(err)
+			failure = failed(err)
+			failure.status, _ = replyOf(err)
+			return nil, failure
 		}
 		if m.server.user == "" {
 			return c, attempt{}

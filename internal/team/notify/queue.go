@@ -65,6 +65,11 @@ func (q *queue) isDue(now time.Time) bool {
 	return len(q.Waiting) > 0 && !q.Gone && !now.Before(q.Due) && !now.Before(q.NotBefore)
 }
 
+// isBlocked reports whether a mail waits although the server's refusal was a permanent one.
+func (q *queue) isBlocked() bool {
+	return q.User != "" && q.Failures > 0 && len(q.Waiting) > 0 && q.Last.Status >= 500 && q.Last.Status != statusNoRoom
+}
+
 // push appends as many activities as have room, and returns their number.
 func (q *queue) push(activities []api.Activity) int {
 	fit := min(len(activities), maxQueued-len(q.Waiting))
@@ -103,7 +108,11 @@ func (q *queue) settle(a attempt, now time.Time) (dropped int) {
 func (q *queue) postpone(wait time.Duration, now time.Time) (expired int) {
 	q.Failures++
 	q.Due = now.Add(task.Backoff{First: time.Second, Max: maxBackoff}.After(q.Failures))
-	if wait > 0 {
+	switch {
+	case wait == 0:
+	case q.User != "": // a restart, which may bring other settings, ends this pause
+		q.Due = now.Add(wait)
+	default:
 		q.NotBefore = now.Add(min(wait, maxRetryAfter))
 	}
 	isOld := func(a api.Activity) bool { return now.Sub(a.Time) > maxAge }

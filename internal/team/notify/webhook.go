@@ -19,7 +19,6 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/lib/retryafter"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 )
@@ -143,11 +142,10 @@ func (s *Sender) post(ctx context.Context, hook webhook, a api.Activity) attempt
 	}
 	defer response.Body.Close()
 	body, _ := io.ReadAll(io.LimitReader(response.Body, 4*maxResponse)) // the status decides, even if this breaks off
-	wait, _ := retryafter.Parse(response.Header, s.clock())
 	return attempt{
-		verdict: verdictOf(response.StatusCode), count: 1, status: response.StatusCode,
+		verdict: hook.verdictOf(response.StatusCode), count: 1, status: response.StatusCode,
 		text: cmp.Or(strings.TrimSpace(string(body)), http.StatusText(response.StatusCode)),
-		wait: wait,
+		wait: hook.pauseOf(response.Header, s.clock()),
 	}
 }
 
@@ -172,20 +170,4 @@ func (s *Sender) request(ctx context.Context, hook webhook, a api.Activity) (*ht
 		"Webhook-Signature": {"v1," + base64.StdEncoding.EncodeToString(mac.Sum(nil))},
 	}
 	return request, checkHost(request.URL.Hostname())
-}
-
-func verdictOf(status int) verdict {
-	switch status {
-	case http.StatusGone:
-		return gone
-	case http.StatusProxyAuthRequired, http.StatusRequestTimeout, http.StatusTooEarly, http.StatusTooManyRequests:
-		return postponed
-	}
-	switch status / 100 {
-	case 2:
-		return accepted
-	case 4:
-		return refused
-	}
-	return postponed
 }
