@@ -14,6 +14,8 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"regexp"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -36,7 +38,7 @@ type fakeProvider struct {
 
 type answer struct {
 	Claims string // of the ID token, without braces
-	Info   string // empty: status 401
+	Info   string // empty: status 401; a number: that status
 	Error  string // of the token endpoint
 }
 
@@ -52,6 +54,9 @@ func (p *fakeProvider) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		info := strings.TrimPrefix(r.Header.Get("Authorization"), "Bearer -")
 		if info == "" {
 			w.WriteHeader(http.StatusUnauthorized)
+		}
+		if status, err := strconv.Atoi(info); err == nil {
+			w.WriteHeader(status)
 		}
 		fmt.Fprint(w, info)
 	default:
@@ -229,6 +234,7 @@ func TestLogoutReachesTheProvider(t *testing.T) {
 		prompts := browser.signOn(303, "", ann).Get("prompt")
 		_, next := browser.follow("POST", "/-/logout", "")
 		_, next = browser.follow("GET", next, "")
+		next, _, _ = strings.Cut(next, "&id_token_hint=")
 		for range 2 {
 			prompts += "," + browser.signOn(303, "", ann).Get("prompt")
 		}
@@ -236,6 +242,49 @@ func TestLogoutReachesTheProvider(t *testing.T) {
 			t.Errorf("%s: the logout leads to %s; prompts %q", metadata, next, prompts)
 		}
 	}
+}
+
+func TestLogoutReturnsTheIDToken(t *testing.T) {
+	t.Parallel()
+	n := startWith(t, &fakeProvider{metadata: `"end_session_endpoint": "https://id.example/end",`}).node
+	hint := regexp.MustCompile(`id_token_hint=[\w-]+\.([\w-]+)\.[\w-]+"`)
+	for _, filler := range []string{"short", strings.Repeat("long", 2000)} {
+		browser := newJar(t, n)
+		browser.signOn(303, "", answer{Claims: fmt.Sprintf(`"sub": "1", "filler": %q`, filler)})
+		if w, _ := browser.follow("GET", "/-/login/oidc/logout", ""); hint.Match(w.Body.Bytes()) {
+			t.Error("a mere link ends the session at the provider")
+		}
+		_, next := browser.follow("POST", "/-/logout", "")
+		w, _ := browser.follow("GET", next, "")
+		found := hint.FindStringSubmatch(w.Body.String())
+		if found == nil {
+			t.Fatalf("no token in %s", w.Body)
+		}
+		claims, _ := base64.RawURLEncoding.DecodeString(found[1])
+		if size := len(fmt.Sprint(w.Header())); !strings.Contains(string(claims), filler) || size > 4<<10 {
+			t.Errorf("%d bytes of headers, and the claims %.100s", size, claims)
+		}
+	}
+}
+
+func TestOutageOfUserInfoChangesNobody(t *testing.T) {
+	t.Parallel()
+	operator := startWith(t, &fakeProvider{})
+	operator.want(204, "PATCH", "groups/hr", `{"add_outside": ["HR"]}`)
+	signOn := func(status int, text, claims, info string) {
+		t.Helper()
+		newJar(t, operator.node).signOn(status, text, answer{Claims: claims, Info: info})
+	}
+	signOn(303, "", `"sub": "1"`, `{"sub": "1", "preferred_username": "ann", "name": "Ann A", "groups": ["HR"]}`)
+	for _, outage := range []string{"503", "429", "<h1>Maintenance</h1>"} {
+		signOn(303, "", `"sub": "1"`, outage)
+		operator.want(200, "GET", "users/ann", "", `"groups":["hr"]`, "Ann A")
+		signOn(502, "UserInfo endpoint is not available", `"sub": "2"`, outage)
+	}
+	signOn(303, "", `"sub": "2"`, `{"sub": "2", "preferred_username": "bob"}`)
+	operator.want(200, "GET", "users/bob", "", `"subject":"2"`)
+	signOn(303, "", `"sub": "1", "groups": []`, "503")
+	operator.want(200, "GET", "users/ann", "", `"groups":[]`)
 }
 
 func TestLogoutBehindAProxy(t *testing.T) {

@@ -41,9 +41,18 @@ type Reader struct {
 
 // NeedsUserInfo reports whether an ID token lacks something that the UserInfo endpoint may have.
 func (r Reader) NeedsUserInfo(token Set) bool {
-	lacksGroups := r.GroupsClaim != "" && token.find(r.GroupsClaim) == nil
 	_, judged := token.verdict()
-	return lacksGroups || !judged || token.text("email") == "" || token.text("preferred_username") == "" || token.text("name") == ""
+	return r.LacksGroups(token) || r.LacksProfile(token) || !judged || token.text("name") == ""
+}
+
+// LacksGroups reports whether groups are wanted, and an ID token does not list them.
+func (r Reader) LacksGroups(token Set) bool {
+	return r.GroupsClaim != "" && token.find(r.GroupsClaim) == nil
+}
+
+// LacksProfile reports whether an ID token has no user name or no address.
+func (r Reader) LacksProfile(token Set) bool {
+	return token.text("preferred_username") == "" || token.text("email") == ""
 }
 
 // Read prefers the ID token, which is signed, to the UserInfo response.

@@ -56,6 +56,9 @@ func (svc *Service) saveUser(ctx context.Context, s *directory.State, c Claims) 
 	if id != "" {
 		return id, svc.refresh(ctx, s, id, c)
 	}
+	if c.Outage != nil && c.Outage.LacksProfile { // a name is for good
+		return "", c.Outage.Refusal
+	}
 	return svc.create(ctx, s, c)
 }
 
@@ -68,6 +71,9 @@ func (svc *Service) create(ctx context.Context, s *directory.State, c Claims) (i
 		return "", route.Refuse(http.StatusForbidden, "removed", "ask an admin", "the account of the identity %q was removed", c.Subject)
 	}
 	if err := admit(s.Settings.SignUp, c); err != nil {
+		if c.Outage != nil && !s.Settings.SignUp.InvitedOnly { // the missing claims may admit them
+			return "", c.Outage.Refusal
+		}
 		svc.cfg.Logger.Warn("single sign-on: a newcomer is refused", "issuer", c.Issuer, "why", err)
 		return "", err
 	}
@@ -102,7 +108,8 @@ func (svc *Service) refresh(ctx context.Context, s *directory.State, id string, 
 		why := audit.Note(route.Identity{Name: u.Name}, "got %s from the provider", news)
 		return s.UpdateUser(ctx, id, u, why)
 	}
-	if u.ClaimedEmail == old.ClaimedEmail && !needsRenewal(s, old, svc.cfg.Clock()) {
+	renews := u.ClaimedAt != old.ClaimedAt && needsRenewal(s, old, svc.cfg.Clock())
+	if u.ClaimedEmail == old.ClaimedEmail && !renews {
 		return nil
 	}
 	err := s.UpdateUser(ctx, id, u, record.Note{})
@@ -119,7 +126,9 @@ func (svc *Service) withClaims(s *directory.State, u directory.User, c Claims) d
 	if c.Issuer == directory.ProxyIssuer {
 		return u
 	}
-	u.Claimed, u.ClaimedAt = svc.groupsToKeep(s, c), svc.cfg.Clock().Unix()
+	if c.Outage == nil || !c.Outage.LacksGroups {
+		u.Claimed, u.ClaimedAt = svc.groupsToKeep(s, c), svc.cfg.Clock().Unix()
+	}
 	if c.Email == "" {
 		return u
 	}

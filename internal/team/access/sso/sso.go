@@ -59,8 +59,17 @@ type Claims struct {
 	Domain          string // see [claims.Person]
 	Groups          []string
 	Problems        []claims.Problem // for the log
+	// Outage is why the provider has not told all that it knows, or nil. A missing claim is then unknown, not empty.
+	Outage *Outage
 	// Invitation is the code of a link that the person has brought, or empty.
 	Invitation string
+}
+
+// Outage describes a login during which the UserInfo endpoint has failed.
+type Outage struct {
+	LacksGroups  bool  // the ID token does not list them
+	LacksProfile bool  // it has no user name or no address, from which an account is made or found
+	Refusal      error // asks the person to try again
 }
 
 // Identity returns the issuer and the subject.

@@ -96,7 +96,7 @@ func (h *Handler) beginInvited(c route.Call) error {
 // forward sends the browser to another site. After a form, the pages' security policy allows no redirect there.
 // Without a target, it explains that only the proxy can end a login.
 func (h *Handler) forward(c route.Call, title, target string) error {
-	if target != "" {
+	if target != "" && len(target) <= maxHeaderValue { // otherwise the page's link must do
 		c.W.Header().Set("Refresh", "0; url="+target)
 	}
 	load := func(route.Call) (string, error) { return target, nil }
@@ -149,6 +149,9 @@ func (h *Handler) finishOIDC(c route.Call) error {
 	if err := h.setSession(c, session); err != nil {
 		return err
 	}
+	if p.endSession != "" {
+		h.idTokens.keep(c, idTokenOf(token), time.Until(session.Expires))
+	}
 	setCookie(c, leftCookie, "", oidcPath, -time.Second)
 	c.Redirect(attempt.Get("next"))
 	return nil
@@ -172,13 +175,20 @@ func (h *Handler) afterLogout(c route.Call) string {
 func (h *Handler) leave(c route.Call) error {
 	u, err := h.Accounts.UserByID(actor(c).User)
 	byProxy := err == nil && u.Login == "proxy"
-	if h.LogoutURL != "" || byProxy {
+	if byProxy {
 		return h.forward(c, i18n.Mark("Log out"), h.LogoutURL)
 	}
-	p, err := h.discovered(c.Context())
-	if err != nil || p.endSession == "" { // the next login makes the provider ask again
+	var idToken string
+	if actor(c).User == "" { // or any site could link here, and end the provider's session unasked
+		idToken = h.idTokens.take(c)
+	}
+	target := h.LogoutURL
+	if p, err := h.discovered(c.Context()); err == nil {
+		target = p.logoutURL(h.LogoutURL, idToken)
+	}
+	if target == "" { // the next login makes the provider ask again
 		c.Redirect("/")
 		return nil
 	}
-	return h.forward(c, i18n.Mark("Log out"), p.endSession)
+	return h.forward(c, i18n.Mark("Log out"), target)
 }

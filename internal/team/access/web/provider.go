@@ -1,12 +1,14 @@
 package web
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -64,6 +66,18 @@ func discover(ctx context.Context, cfg OIDC) (*provider, error) {
 		p.endSession = end.String()
 	}
 	return p, nil
+}
+
+// logoutURL returns the configured address, or else the discovered one. Only the provider's own endpoint gets the
+// ID token.
+func (p *provider) logoutURL(configured, idToken string) string {
+	target := cmp.Or(configured, p.endSession)
+	endpoint, _, _ := strings.Cut(p.endSession, "?")
+	base, query, _ := strings.Cut(target, "?")
+	if idToken == "" || endpoint == "" || base != endpoint {
+		return target
+	}
+	return base + "?" + strings.TrimPrefix(query+"&id_token_hint="+url.QueryEscape(idToken), "&")
 }
 
 // discovered finds the provider on first use, so that a node starts and takes passwords while that is away.
@@ -129,8 +143,7 @@ func isBadCode(err error) bool {
 // claimsOf verifies the ID token, which is enough to log in. Many providers keep the rest at their UserInfo endpoint.
 func (p *provider) claimsOf(ctx context.Context, token *oauth2.Token, nonce string) (sso.Claims, error) {
 	ctx = withTimeout(ctx)
-	raw, _ := token.Extra("id_token").(string)
-	id, err := p.found.Verifier(&oidc.Config{ClientID: p.ClientID}).Verify(ctx, raw)
+	id, err := p.found.Verifier(&oidc.Config{ClientID: p.ClientID}).Verify(ctx, idTokenOf(token))
 	if err != nil {
 		return sso.Claims{}, err
 	}
@@ -143,21 +156,54 @@ func (p *provider) claimsOf(ctx context.Context, token *oauth2.Token, nonce stri
 	}
 	reader := claims.Reader{Issuer: p.Issuer, GroupsClaim: p.GroupsClaim}
 	var problems []claims.Problem
+	var outage *sso.Outage
 	if reader.NeedsUserInfo(signed) && p.found.UserInfoEndpoint() != "" {
 		info, err = p.userInfo(ctx, token, id.Subject)
 		if err != nil {
 			problems = append(problems, claims.Problem{Claim: "all at the UserInfo endpoint", Why: fmt.Sprintf("%.300s", err)})
+		}
+		if errors.Is(err, errOutage) {
+			outage = &sso.Outage{LacksGroups: reader.LacksGroups(signed), LacksProfile: reader.LacksProfile(signed), Refusal: providerError(err)}
 		}
 	}
 	person := reader.Read(signed, info)
 	return sso.Claims{
 		Issuer: p.Issuer, Subject: id.Subject, Name: person.Name, Email: person.Email, Domain: person.Domain,
 		DisplayName: person.DisplayName, Groups: person.Groups, Problems: append(problems, person.Problems...),
+		Outage: outage,
 	}, nil
 }
 
+func idTokenOf(token *oauth2.Token) string {
+	raw, _ := token.Extra("id_token").(string)
+	return raw
+}
+
+// errOutage means that the UserInfo endpoint may well have claims. One that refuses, as that of AD FS does, has none.
+var errOutage = errors.New("the UserInfo endpoint is not available")
+
+// statusRecorder notes the status of a response, which go-oidc reports only as text.
+type statusRecorder struct{ status int }
+
+func (s *statusRecorder) RoundTrip(r *http.Request) (*http.Response, error) {
+	response, err := http.DefaultTransport.RoundTrip(r)
+	if err == nil {
+		s.status = response.StatusCode
+	}
+	return response, err
+}
+
+func (s *statusRecorder) isRefusal() bool {
+	return s.status/100 == 4 && s.status != http.StatusRequestTimeout && s.status != http.StatusTooManyRequests
+}
+
 func (p *provider) userInfo(ctx context.Context, token *oauth2.Token, subject string) (claims.Set, error) {
+	var last statusRecorder
+	ctx = oidc.ClientContext(ctx, &http.Client{Timeout: providerWait, Transport: &last})
 	response, err := p.found.UserInfo(ctx, oauth2.StaticTokenSource(token))
+	if err != nil && !last.isRefusal() {
+		return nil, fmt.Errorf("%w: %w", errOutage, err)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -60,6 +60,7 @@ type Handler struct {
 	templates func(i18n.Language) parsed
 	provider  atomic.Pointer[provider] // nil until it was discovered
 	health    providerHealth
+	idTokens  idTokens
 }
 
 //go:embed templates
@@ -73,7 +74,7 @@ type parsed struct {
 
 // New returns a handler.
 func New(cfg Config) *Handler {
-	h := &Handler{Config: cfg, forGuests: guestHandler{&cfg}, forOwners: personalHandler{&cfg}}
+	h := &Handler{Config: cfg, forGuests: guestHandler{&cfg}, forOwners: personalHandler{&cfg}, idTokens: newIDTokens()}
 	h.templates = i18n.Each(func(lang i18n.Language) parsed {
 		t, err := lang.ParseFS(template.New("").Funcs(wording{lang}.funcs()).Funcs(template.FuncMap{
 			"settingsForm": settingsForm,
