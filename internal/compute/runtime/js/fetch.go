@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -116,8 +117,18 @@ func (in *invocation) send(method, address string, headers [][2]string, body []b
 	return promise
 }
 
+// literalInPath matches an escape, or a character that browsers leave in a path, but package url does not.
+var literalInPath = regexp.MustCompile(`%[[:xdigit:]]{2}|[%|^]`)
+
+// forNetURL escapes those characters, which servers read the same, and drops the fragment.
+func forNetURL(address string) string {
+	address, _, _ = strings.Cut(address, "#")
+	front, _, _ := strings.Cut(address, "?")
+	return escapeSingles(literalInPath, front) + address[len(front):]
+}
+
 func (in *invocation) exchange(ctx context.Context, method, address string, headers [][2]string, body []byte, redirect string) (*http.Response, []byte, error) {
-	r, err := http.NewRequestWithContext(ctx, method, address, bytes.NewReader(body))
+	r, err := http.NewRequestWithContext(ctx, method, forNetURL(address), bytes.NewReader(body))
 	if err != nil {
 		return nil, nil, err
 	}

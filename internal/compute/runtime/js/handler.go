@@ -100,8 +100,8 @@ func (h *handler) compile(source string, isModule bool) (err error) {
 			return err
 		}
 	}
-	if h.script, err = compile(source, isModule); err == nil && mentionsWeb.MatchString(source) {
-		h.web, err = compileWeb()
+	if h.script, err = compile(source, isModule); err == nil {
+		h.web, err = compileWeb(source)
 	}
 	return err
 }

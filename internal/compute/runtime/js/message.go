@@ -57,8 +57,11 @@ func parseQuery(raw string) url.Values {
 	return (&url.URL{RawQuery: escapeLiterals(raw)}).Query()
 }
 
-func escapeLiterals(raw string) string {
-	return escapeOrLiteral.ReplaceAllStringFunc(raw, func(match string) string {
+func escapeLiterals(raw string) string { return escapeSingles(escapeOrLiteral, raw) }
+
+// escapeSingles escapes those matches of a pattern that are one character.
+func escapeSingles(pattern *regexp.Regexp, raw string) string {
+	return pattern.ReplaceAllStringFunc(raw, func(match string) string {
 		if len(match) == 1 {
 			return url.QueryEscape(match)
 		}

@@ -137,6 +137,11 @@
       return natives.parseURL(String(address), base === undefined ? "" : String(base)) !== null;
     }
 
+    /** @param {unknown} address @param {unknown} [base] */
+    static parse(address, base) {
+      return URL.canParse(address, base) ? new URL(address, base) : null;
+    }
+
     static {
       for (const part of ["href", "protocol", "username", "password", "host", "hostname", "port", "pathname", "search", "hash"]) {
         Object.defineProperty(this.prototype, part, {

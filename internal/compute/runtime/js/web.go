@@ -27,15 +27,29 @@ var (
 	urlSource string
 	//go:embed web.js
 	webSource string
+	//go:embed extras.js
+	extrasSource string
 )
 
 // mentionsWeb matches the scripts that get these APIs. The others are spared their cost, which each call has anew.
 var mentionsWeb = regexp.MustCompile(`URL|Text(En|De)coder|atob|btoa|crypto|fetch|Headers|Request|Response|(set|clear)Timeout|queueMicrotask`)
 
-func compileWeb() ([]*goja.Program, error) {
+// mentionsExtras matches the scripts that also get extras.js.
+var mentionsExtras = regexp.MustCompile(`localeCompare|console\s*\.\s*(assert|clear|count|dir|group|table|time|trace)`)
+
+// compileWeb returns the programs that a script needs, of which there may be none.
+func compileWeb(script string) ([]*goja.Program, error) {
+	needsExtras := mentionsExtras.MatchString(script)
+	if !needsExtras && !mentionsWeb.MatchString(script) {
+		return nil, nil
+	}
 	urls, urlErr := goja.Compile("url.js", urlSource, true)
 	rest, err := goja.Compile("web.js", webSource, true)
-	return []*goja.Program{urls, rest}, errors.Join(urlErr, err)
+	if !needsExtras {
+		return []*goja.Program{urls, rest}, errors.Join(urlErr, err)
+	}
+	extras, extrasErr := goja.Compile("extras.js", extrasSource, true)
+	return []*goja.Program{extras, urls, rest}, errors.Join(extrasErr, urlErr, err)
 }
 
 // bindWeb defines the globals, and returns what the last program has for the handler.
@@ -55,6 +69,7 @@ func (in *invocation) bindWeb(programs []*goja.Program) (*goja.Object, error) {
 		return in.sum(hmac.New(in.hashNamed(name), key), data)
 	})
 	natives.Set("equal", hmac.Equal)
+	natives.Set("compare", new(comparer).compare)
 	natives.Set("parseURL", in.parseURL)
 	natives.Set("changeURL", in.changeURL)
 	natives.Set("decodeParameter", decodeParameter)

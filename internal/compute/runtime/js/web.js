@@ -5,6 +5,7 @@
 /**
  * @typedef {object} Natives
  * @property {(method: string, url: string, headers: string[][], body: Uint8Array, redirect: string) => Promise<Received>} send
+ * @property {(address: string, base: string) => {href: string} | null} parseURL
  * @property {(text: string) => ArrayBuffer} encode
  * @property {(bytes: Uint8Array) => string} decode
  * @property {(bytes: Uint8Array) => boolean} isUTF8
@@ -38,6 +39,16 @@
 
     encode(text = "") {
       return new Uint8Array(natives.encode(String(text)));
+    }
+
+    /** @param {string} text @param {Uint8Array} target */
+    encodeInto(text, target) {
+      const bytes = this.encode(text);
+      let written = Math.min(bytes.length, target.length);
+      while (written < bytes.length && (bytes[written] & 0xc0) === 0x80) written--; // only whole characters
+      const part = bytes.subarray(0, written);
+      target.set(part);
+      return { read: natives.decode(part).length, written };
     }
   }
 
@@ -177,7 +188,7 @@
       const old = input instanceof Request ? input : null;
       super(options.body ?? old?.body, options.headers ?? old?.headers);
       /** @type {string} */
-      this.url = old?.url ?? String(input);
+      this.url = old?.url ?? natives.parseURL(String(input), "")?.href ?? String(input); // fetch names what is wrong with it
       /** @type {string} */
       this.method = String(options.method ?? old?.method ?? "GET").toUpperCase();
       /** @type {string} */
@@ -286,7 +297,7 @@
 
   return {
     /** @type {(method: string, url: string, headers: string[][], body: ArrayBuffer) => Request} */
-    request: (method, url, headers, body) => new Request(url, { method, headers, body: body.byteLength > 0 ? body : null }),
+    request: (method, url, headers, body) => Object.assign(new Request("", { method, headers, body: body.byteLength > 0 ? body : null }), { url }),
 
     /**
      * Calls the method fetch of a default export. The response waits for what that gives to waitUntil.

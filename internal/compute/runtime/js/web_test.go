@@ -73,6 +73,24 @@ func TestWebAPIs(t *testing.T) {
 	}
 }
 
+func TestFetchParsesItsAddressAsBrowsersDo(t *testing.T) {
+	wantResults(t, Host{}, map[string]string{
+		`return fetch("http://b.service.erwik/s?q=red boat&r=Möwe#100%")`: "GET /b/s?q=red%20boat&r=M%C3%B6we ",
+		`return fetch(" HTTP://B.service.erwik/a/../100%/x%2Fy|z")`:       "GET /b/100%25/x%2Fy%7Cz ",
+	})
+}
+
+func TestRarerAPIs(t *testing.T) {
+	wantResults(t, Host{}, map[string]string{
+		`console.time("t"); console.assert(true, "no"); console.assert(false, "yes"); console.timeEnd("t"); return ""`:              "Assertion failed: yes\nt: ",
+		`console.table([{a: 1}]); console.count(); return ""`:                                                                       "[{\"a\":1}]\ndefault: 1",
+		`return URL.parse("/a") + URL.parse("b", "http://c/").href`:                                                                 "nullhttp://c/b",
+		`return JSON.stringify(new TextEncoder().encodeInto("a😀€", new Uint8Array(7)))`:                                             `{"read":3,"written":5}`,
+		`return ["a10", "a2"].sort((a, b) => a.localeCompare(b, undefined, {numeric: true})).join()`:                                "a2,a10",
+		`return ["ä".localeCompare("z"), "ä".localeCompare("z", "sv"), "ä".localeCompare("A", "de", {sensitivity: "base"})].join()`: "-1,1,0",
+	})
+}
+
 func TestModules(t *testing.T) {
 	for source, want := range map[string]string{
 		"export default async (r) => r.path": "/a",
