@@ -86,6 +86,9 @@ func changeSettings(spec api.ServiceSpec, given *pflag.FlagSet, unsetEnv []strin
 			o.Command = shellCommand(o.command)
 		}
 	}
+	if o.Schedule == "" && !given.Changed("schedule-path") {
+		o.SchedulePath = ""
+	}
 	if !given.Changed("max") {
 		o.Max = max(o.Max, o.Min)
 	}

@@ -45,7 +45,7 @@ Running a name again deploys a new version, with only the settings given this ti
 erwik redeploy keeps the others. If it fails to build or start, the old version keeps serving.`,
 		Example: `  erwik run https://git.example/shop.git#main:api --min 2 --data wiki
   erwik run wiki:Greeter --min 0 --data wiki
-  erwik run ./express-app --driver process --data wiki
+  erwik run ./express-app --driver process --mount data --data wiki
   erwik run ./tool --driver process --build make --command './tool --port $PORT' --data wiki`,
 	}
 	options.flags(c.Flags())

@@ -49,7 +49,8 @@ func (o *runOptions) settingFlags(f *pflag.FlagSet) {
 	f.BoolVar(&o.External, "external", false, "let callers from outside use it")
 	f.StringArrayVar(&o.Hosts, "host", nil, "domain name that leads to it at every node, with --external; repeatable")
 	f.BoolVar(&o.Volume, "volume", false, "give a process or container the lasting directory $DATA_DIR, on one host")
-	f.StringArrayVar(&o.env, "env", nil, "KEY=VALUE for its environment; repeatable")
+	f.StringArrayVar(&o.Mounts, "mount", nil, "folder or file of the app to keep on its volume, such as data; implies --volume; repeatable")
+	f.StringArrayVar(&o.env, "env", nil, "KEY=VALUE for its environment, in which $DATA_DIR and $PORT are expanded; repeatable")
 	f.StringVar(&o.Poll, "poll", o.Poll, "how often to look for a new commit; 0 = never")
 	f.StringVar(&o.Memory, "memory", o.Memory, "memory limit of an instance")
 	f.StringVar(&o.Timeout, "timeout", o.Timeout, "time limit until a response begins")
@@ -66,6 +67,7 @@ func (o *runOptions) settingFlags(f *pflag.FlagSet) {
 	f.StringVar(&o.Cooldown, "cooldown", o.Cooldown, "how long the load must be low for that")
 	f.BoolVar(&o.Stateful, "stateful", false, "keep calls with one Erwik-Transaction header on one instance")
 	f.StringVar(&o.Schedule, "schedule", "", "call it at these times, written as in a crontab, in UTC")
+	f.StringVar(&o.SchedulePath, "schedule-path", "", "path to which those calls are posted (default /)")
 	f.StringVar(&o.On, "on", "", "call it for each message of this subject")
 	f.StringVar(&o.To, "to", "", "publish its responses to those calls to this subject")
 	f.StringArrayVar(&o.Subjects, "subject", nil, "subject that it may publish and subscribe to; repeatable")
@@ -75,7 +77,7 @@ func (o *runOptions) settingFlags(f *pflag.FlagSet) {
 	f.StringVar(&o.Doc, "doc", "", "wiki page or URL that describes it")
 	f.StringVar(&o.Build, "build", "", "shell command that runs once in the source, and whose result is deployed (default: from the source)")
 	f.StringVar(&o.command, "command", "", "shell command that starts a process or container")
-	f.BoolVar(&o.confirmed, "yes", false, "accept that the first use of newer settings shuts out release f1db717")
+	f.BoolVar(&o.confirmed, "yes", false, "accept that the first use of newer settings shuts out older releases, and a release step after a failed trial")
 }
 
 // resolve returns the checked settings. Flags override the file.

@@ -117,7 +117,7 @@ var importers = map[string][]string{
 	"github.com/prometheus":              {"wiki", "integration"}, // integration: the parser of what a node gives
 	"github.com/spf13":                   {"cmd/erwik"},
 	"github.com/schollz/progressbar":     {"cmd/erwik"},
-	"github.com/BurntSushi/toml":         {"cmd/erwik"},
+	"github.com/BurntSushi/toml":         {"cmd/erwik", "internal/compute/runtime"},
 	"github.com/vishvananda/netlink":     {"cmd/erwik-shape"},
 	"github.com/coreos/go-systemd":       {"cmd/erwik"},
 	"github.com/coreos/go-oidc":          {"internal/team/access"},

@@ -19,6 +19,7 @@ type ServiceSpec struct {
 	Sidecars []Sidecar         `json:"sidecars,omitempty"`
 	Env      map[string]string `json:"env,omitempty"`
 	Volume   bool              `json:"volume,omitempty"` // it has a lasting directory, and runs only on the host of that
+	Mounts   []string          `json:"mounts,omitempty"` // paths of the app that lie on the volume; they imply Volume
 	Check    string            `json:"check,omitempty"`  // a path that a healthy instance answers with 2xx
 
 	Memory      string `json:"memory"`
@@ -36,11 +37,12 @@ type ServiceSpec struct {
 	ScaleDown int               `json:"scale_down"`
 	Cooldown  string            `json:"cooldown"`
 
-	Schedule string   `json:"schedule,omitempty"` // when it is called, as in a crontab, in UTC
-	On       string   `json:"on,omitempty"`       // the subject for whose messages it is called
-	To       string   `json:"to,omitempty"`       // the subject of its responses to them
-	Subjects []string `json:"subjects,omitempty"` // that its code may use
-	Buckets  []string `json:"buckets,omitempty"`
+	Schedule     string   `json:"schedule,omitempty"`      // when it is called, as in a crontab, in UTC
+	SchedulePath string   `json:"schedule_path,omitempty"` // of those calls; empty means /
+	On           string   `json:"on,omitempty"`            // the subject for whose messages it is called
+	To           string   `json:"to,omitempty"`            // the subject of its responses to them
+	Subjects     []string `json:"subjects,omitempty"`      // that its code may use
+	Buckets      []string `json:"buckets,omitempty"`
 	// AllowHosts are what fetch in a script may reach besides services, each as host or host:port.
 	AllowHosts []string `json:"allow_hosts,omitempty"`
 

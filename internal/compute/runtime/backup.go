@@ -76,13 +76,22 @@ func (i *instance) startGuest(d driver.Driver, p *driver.Program) (err error) {
 }
 
 func (i *instance) stopGuest() {
-	if i.hasVolume() {
-		use := i.r.useOf(i.v.Spec.Name)
-		use.Lock()
-		defer use.Unlock()
+	handover, due := i.handover()
+	if !due && !i.hasVolume() {
+		i.guest.Stop()
+		return
+	}
+	use := i.r.useOf(i.v.Spec.Name)
+	use.Lock()
+	defer use.Unlock()
+	if use.by == i {
 		use.by = nil
 	}
-	i.guest.Stop()
+	if due {
+		i.handOver(handover)
+	} else {
+		i.guest.Stop()
+	}
 }
 
 // hold keeps everything from changing the directory of a service, until release.
@@ -98,10 +107,8 @@ func (r *Runtime) hold(ctx context.Context, service string) (release func() erro
 			}
 			return func() error { use.Unlock(); return nil }, nil
 		}
-		select {
-		case <-i.ready:
+		if i.hasServed() { // before, it may not have started all its processes, and a pause would count against its start
 			return i.pause(ctx, use.Unlock)
-		default: // it may not have started all its processes, and a pause would count against its start
 		}
 		use.Unlock()
 		if !task.Sleep(ctx, 50*time.Millisecond) {
@@ -148,6 +155,12 @@ func (c *VolumeCopies) Supplement(ctx context.Context, to *storage.Supplement) e
 			to.Lacks = append(to.Lacks, storage.BackupItem{Kind: "volume", Count: 1, Names: []string{service}, Why: err.Error()})
 		} else {
 			to.Volumes, held.Names, held.Count = append(to.Volumes, file), append(held.Names, service), held.Count+1
+		}
+		if c.Runtime == nil {
+			continue
+		}
+		if item, found := c.Runtime.strayItem(ctx, service); found {
+			to.Lacks = append(to.Lacks, item)
 		}
 	}
 	if held.Count > 0 {

@@ -14,10 +14,12 @@ import (
 	"github.com/erwik/erwik/internal/compute/runtime/placement"
 	"github.com/erwik/erwik/internal/compute/runtime/scratch"
 	"github.com/erwik/erwik/internal/state/blob"
+	"github.com/erwik/erwik/storage"
 )
 
-// buildAnywhere has a version built and tried by the best-ranked host that can, which is likely to run it too.
-func (r *Runtime) buildAnywhere(ctx context.Context, v *version, report progress) error {
+// buildAnywhere has a version built and tried by the best-ranked host that can, which is likely to run it too. It
+// returns that host.
+func (r *Runtime) buildAnywhere(ctx context.Context, v *version, lenient bool, report progress) (storage.NodeID, error) {
 	hosts := r.hosts()
 	var refusals []string
 	ranked := r.rank(hosts, v)
@@ -29,27 +31,25 @@ func (r *Runtime) buildAnywhere(ctx context.Context, v *version, report progress
 		if !driver.Offered(h.Drivers, v.Plan.Driver) {
 			continue
 		}
-		a, err := r.ask(ctx, h.id, request{Op: opBuild, Version: v}, report)
+		a, err := r.ask(ctx, h.id, request{Op: opBuild, Version: v, Lenient: lenient}, report)
+		v.Untried = a.Untried
 		if v.product = cmp.Or(a.Product, v.product); err == nil || a.Faulty {
-			return err
+			return h.id, err
 		}
 		refusals = append(refusals, fmt.Sprintf("%s: %v", h.name, err))
 	}
-	return cmp.Or(context.Cause(ctx), fmt.Errorf("no host can build and start it: %s", strings.Join(refusals, "; ")))
+	return storage.NodeID{}, cmp.Or(context.Cause(ctx), fmt.Errorf("no host can build and start it: %s", strings.Join(refusals, "; ")))
 }
 
 // buildAndTry builds a version unless it has an artifact, and sees whether it becomes healthy.
-func (r *Runtime) buildAndTry(ctx context.Context, v version, report progress) (reply, error) {
+func (r *Runtime) buildAndTry(ctx context.Context, v version, lenient bool, report progress) (reply, error) {
 	if !driver.Offered(r.cfg.Drivers, v.Plan.Driver) || v.Platform != "" && v.Platform != build.Platform {
 		return reply{}, errors.New("it does not run such programs")
 	}
 	if err := v.check(); err != nil {
 		return reply{}, err
 	}
-	log := newLineWriter(func(text string) {
-		r.logs.add(v.Spec.Name, v.ID, text)
-		report(strings.TrimPrefix(text, "erwik: "))
-	})
+	log := r.reportingLog(&v, report)
 	defer log.Close()
 	if v.Source != "" && !r.artifacts.Has(ctx, v.Artifact) {
 		if err := r.build(ctx, &v, log); errors.Is(err, build.ErrToolchain) {
@@ -62,16 +62,40 @@ func (r *Runtime) buildAndTry(ctx context.Context, v version, report progress) (
 	trial := newInstance(r, &v, new(counters))
 	trial.log, trial.onTrial = log, true
 	defer context.AfterFunc(ctx, func() { trial.end(context.Cause(ctx)) })()
-	if err := trial.run(trial.staysHealthy); err != nil {
-		// A process or container also depends on what its host has installed.
-		return reply{Faulty: driver.Sandboxed(v.Plan.Driver), Product: v.product}, fmt.Errorf("the service failed to start: %w", err)
+	err := trial.run(trial.examine)
+	a := reply{Product: v.product, Untried: err != nil && v.ReleaseID != ""}
+	if a.Untried && lenient && ctx.Err() == nil {
+		log.note("warning: it goes on, because it may need its release step to start; the trial has failed: %v", err)
+	} else if err != nil {
+		a.Faulty = driver.Sandboxed(v.Plan.Driver) // a process or container also depends on what its host has installed
+		return a, fmt.Errorf("the service failed to start: %w", err)
 	}
 	for _, id := range v.blobs() {
 		if err := r.artifacts.Replicate(ctx, id); err != nil {
 			log.note("warning: only one node holds this version so far: %v", err)
 		}
 	}
-	return reply{Product: v.product}, nil
+	return a, nil
+}
+
+// reportingLog returns a log of a version that whoever deploys sees too. The caller closes it.
+func (r *Runtime) reportingLog(v *version, report progress) *lineWriter {
+	return newLineWriter(func(text string) {
+		r.logs.add(v.Spec.Name, v.ID, text)
+		report(strings.TrimPrefix(text, "erwik: "))
+	})
+}
+
+// examine ends a trial, and warns of what it has shown about the program.
+func (i *instance) examine() error {
+	if err := i.staysHealthy(); err != nil {
+		return err
+	}
+	i.warnOfStrayFiles("its start")
+	if i.v.Plan.Driver == driver.Process && i.guest.ListensOnAllAddresses(i.ctx) {
+		i.log.note("warning: it listens on all addresses, not only on $HOST, so callers can bypass the gateway unless a firewall stops them")
+	}
+	return nil
 }
 
 // build sets the product of a version.

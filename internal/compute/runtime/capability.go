@@ -2,9 +2,11 @@ package runtime
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -13,9 +15,31 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// Capability says that a node obeys the settings that release f1db717 would drop without a word; see
-// [version.newSettings].
-const Capability = "apps"
+const (
+	// Capability says that a node obeys the settings that release f1db717 would drop without a word.
+	Capability = "apps"
+	// MountsCapability says the same of release 924e44bb.
+	MountsCapability = "mounts"
+)
+
+// extension is a set of settings that an older release would ignore.
+type extension struct {
+	capability string
+	older      string // that release
+	bornOp     string // asks a node whether a release with the capability has created it
+	used       func(*version) []string
+	mark       func(*storage.Store) error
+}
+
+func appsExtension() extension {
+	return extension{Capability, "f1db717", opBorn, (*version).appSettings, (*storage.Store).MarkExtended}
+}
+
+func mountsExtension() extension {
+	return extension{MountsCapability, "924e44bb", opBornWithMounts, (*version).mountSettings, (*storage.Store).MarkMounts}
+}
+
+func extensions() []extension { return []extension{appsExtension(), mountsExtension()} }
 
 // Capabilities is the part of [capability.Tracker] that the runtime uses.
 type Capabilities interface {
@@ -25,7 +49,7 @@ type Capabilities interface {
 }
 
 // bornState names a stored value: the node's store was empty when a release with the capability opened it.
-const bornState = "runtime/born-with-apps"
+func (e extension) bornState() string { return "runtime/born-with-" + e.capability }
 
 // founderTime bounds the question to the founder of the mesh.
 const founderTime = 5 * time.Second
@@ -35,25 +59,26 @@ func NoteBirth(store *storage.Store) error {
 	if store.LastArrival() > 0 || store.DiskFull() {
 		return nil
 	}
-	return store.PutState(storage.State{Name: bornState, Value: []byte("1")})
+	born := func(e extension) storage.State { return storage.State{Name: e.bornState(), Value: []byte("1")} }
+	return store.PutState(api.Map(extensions(), born)...)
 }
 
-// capabilityGate guards the first use of the settings that need [Capability], since that use ends rollback.
+// capabilityGate guards the first use of each extension, since that use ends rollback.
 type capabilityGate struct {
 	store         *storage.Store
 	capabilities  Capabilities
 	log           *slog.Logger
-	isBornCapable func(ctx context.Context, node storage.NodeID) bool // asks that node
+	isBornCapable func(ctx context.Context, node storage.NodeID, e extension) bool // asks that node
 }
 
 // bornCapable reports whether a release with the capability has created this node.
-func (g capabilityGate) bornCapable() (bool, error) {
-	stored, err := g.store.ReadState(bornState)
+func (g capabilityGate) bornCapable(e extension) (bool, error) {
+	stored, err := g.store.ReadState(e.bornState())
 	return len(stored) > 0, err
 }
 
 // foundedCapable reports whether a release with the capability has created the wiki. In doubt, it has not.
-func (g capabilityGate) foundedCapable(ctx context.Context) bool {
+func (g capabilityGate) foundedCapable(ctx context.Context, e extension) bool {
 	ctx, cancel := context.WithTimeout(ctx, founderTime)
 	defer cancel()
 	founder := g.store.Node()
@@ -62,16 +87,28 @@ func (g capabilityGate) foundedCapable(ctx context.Context) bool {
 			founder = member
 		}
 	}
-	return g.isBornCapable(ctx, founder)
+	return g.isBornCapable(ctx, founder, e)
 }
 
-// newSettings names what a version has that needs the capability.
-func (v *version) newSettings() (names []string) {
+// setting is something that a version may use.
+type setting struct {
+	name string
+	used bool
+}
+
+func namesOfUsed(all []setting) (names []string) {
+	for _, s := range all {
+		if s.used {
+			names = append(names, s.name)
+		}
+	}
+	return names
+}
+
+// appSettings names what a version has that needs [Capability].
+func (v *version) appSettings() []string {
 	s := &v.Spec
-	for _, setting := range []struct {
-		name string
-		used bool
-	}{
+	return namesOfUsed([]setting{
 		{"--build", s.Build != ""},
 		{"a detected build or start", s.Build == "" && v.Plan.Extended()},
 		{"async, export or web APIs in a script", v.Plan.Web},
@@ -81,22 +118,41 @@ func (v *version) newSettings() (names []string) {
 		{"--volume", s.Volume},
 		{"--schedule", s.Schedule != ""},
 		{"--grace", s.grace() != duration(api.DefaultGrace)},
-	} {
-		if setting.used {
-			names = append(names, setting.name)
-		}
+	})
+}
+
+// mountSettings names what a version has that needs [MountsCapability].
+func (v *version) mountSettings() []string {
+	return namesOfUsed([]setting{
+		{"--mount", len(v.Spec.Mounts) > 0},
+		{"--schedule-path", v.Spec.SchedulePath != ""},
+		{"the expansion of $DATA_DIR or $PORT in --env", v.Expand},
+		{"the release step", v.ReleaseID != ""},
+	})
+}
+
+// admit refuses a version with flags that the mesh cannot use yet. What release 924e44bb deploys is never refused: it
+// then runs as it did there, with a warning.
+func (g capabilityGate) admit(ctx context.Context, v *version, confirmed bool, report progress) error {
+	err := g.mayActivate(ctx, mountsExtension(), v, confirmed)
+	refusal, refused := errors.AsType[*route.Error](err)
+	if refused && len(v.Spec.Mounts) == 0 && v.Spec.SchedulePath == "" {
+		report.printf("warning: this version runs without %s: %s; %s", strings.Join(v.mountSettings(), " and "), refusal.Detail, refusal.Next)
+		v.Expand, v.ReleaseID = false, ""
+	} else if err != nil {
+		return err
 	}
-	return names
+	return g.mayActivate(ctx, appsExtension(), v, confirmed)
 }
 
 // mayActivate refuses the first version that needs the capability, unless all members have that, and nobody is
 // surprised that it ends rollback.
-func (g capabilityGate) mayActivate(ctx context.Context, v *version, confirmed bool) error {
-	settings := strings.Join(v.newSettings(), " and ")
-	if settings == "" || g.capabilities.Active(Capability) {
+func (g capabilityGate) mayActivate(ctx context.Context, e extension, v *version, confirmed bool) error {
+	settings := strings.Join(e.used(v), " and ")
+	if settings == "" || g.capabilities.Active(e.capability) {
 		return nil
 	}
-	lacking, unheard, err := g.capabilities.Lacking(Capability)
+	lacking, unheard, err := g.capabilities.Lacking(e.capability)
 	switch {
 	case err != nil:
 		return err
@@ -106,35 +162,43 @@ func (g capabilityGate) mayActivate(ctx context.Context, v *version, confirmed b
 	case len(unheard) > 0:
 		return route.Refuse(http.StatusConflict, "held_back", "start, forget or ban them",
 			"this node has not heard what these nodes support: %s", strings.Join(unheard, ", "))
-	case !confirmed && !g.foundedCapable(ctx):
+	case !confirmed && !g.foundedCapable(ctx, e):
 		return route.Refuse(http.StatusConflict, "confirm", "to go ahead, deploy with --yes, or add confirm=true to the query",
-			"after the first use of %s, release f1db717 can neither link to this mesh nor open its data directories and backups", settings)
+			"after the first use of %s, release %s can neither link to this mesh nor open its data directories and backups", settings, e.older)
 	}
 	return nil
 }
 
-// activate precedes the record of a version that mayActivate has allowed.
+// activate precedes the record of a version that admit has allowed.
 func (g capabilityGate) activate(ctx context.Context, v *version) error {
-	if len(v.newSettings()) == 0 {
-		return nil
+	for _, e := range extensions() {
+		if !e.isUsedBy(v) {
+			continue
+		}
+		if err := g.capabilities.Activate(ctx, e.capability); err != nil {
+			return fmt.Errorf("activate the capability %w", err)
+		}
+		if err := e.mark(g.store); err != nil {
+			return err
+		}
 	}
-	if err := g.capabilities.Activate(ctx, Capability); err != nil {
-		return fmt.Errorf("activate the capability %w", err)
-	}
-	return g.store.MarkExtended()
+	return nil
 }
+
+func (e extension) isUsedBy(v *version) bool { return len(e.used(v)) > 0 }
 
 // shutOutOlder keeps older releases from opening a store with deployments that they would misread.
 func (g capabilityGate) shutOutOlder(all map[string]deployment) {
+	var versions []*version
 	for _, d := range all {
-		for _, v := range d.versions() {
-			if len(v.newSettings()) == 0 {
-				continue
-			}
-			if err := g.store.MarkExtended(); err != nil {
-				g.log.Error("raise the format of the data directory", "err", err)
-			}
-			return
+		versions = append(versions, d.versions()...)
+	}
+	for _, e := range extensions() {
+		if !slices.ContainsFunc(versions, e.isUsedBy) {
+			continue
+		}
+		if err := e.mark(g.store); err != nil {
+			g.log.Error("raise the format of the data directory", "err", err)
 		}
 	}
 }

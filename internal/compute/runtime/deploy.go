@@ -28,6 +28,7 @@ type order struct {
 	path      string   // of an upload
 	projects  []string // the IDs of an upload from a git checkout
 	again     bool     // it keeps the source of the current version
+	polled    bool     // a new commit has caused it
 	confirmed bool     // the version may activate the capability
 }
 
@@ -62,32 +63,11 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 	if err := cmp.Or(s.check(), v.Spec.checkFor(v.Plan)); err != nil {
 		return nil, err
 	}
-	if err := r.gate.mayActivate(ctx, v, o.confirmed); err != nil {
+	v.follow(old, o)
+	if err := r.gate.admit(ctx, v, o.confirmed, report); err != nil {
 		return nil, err
 	}
-	if old.Current == nil && len(s.Hosts) == 0 && v.Plan.Driver != driver.JS {
-		report("note: a web app with logins, or with paths that begin with /, needs a name of its own: --external --host NAME")
-	}
-	if v.Plan.Tree && old.Current != nil && old.Current.Plan.Driver == driver.Wasm && !old.Current.Plan.Tree {
-		report("warning: unlike the last version, this one can read the files of its source; if it serves its folder, callers get them")
-	}
-	if s.External && s.Account != "" && s.Spend == nil {
-		report.printf("note: if it calls paid services, outside callers spend its owner's credits; --spend N caps that")
-	}
-	r.adviseOnFlow(old, &s, report)
-	for _, reason := range r.lostDomains(&s) {
-		report.printf("warning: %s", reason)
-	}
-	for _, earlier := range old.versions() {
-		v.Number = max(v.Number, earlier.Number+1)
-		if v.Source != "" && v.Source == earlier.Source && reflect.DeepEqual(v.Plan, earlier.Plan) {
-			v.product = earlier.product
-		}
-	}
-	v.ID = fmt.Sprintf("v%d-%s", v.Number, randomID(4))
-	if s.Volume {
-		v.Home = old.Home
-	}
+	r.advise(old, v, report)
 	if err := r.awaitRoom(ctx, v); err != nil {
 		return nil, err
 	}
@@ -99,9 +79,15 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 			return nil, err
 		}
 	}
-	if err := r.buildAnywhere(ctx, v, report); err != nil {
+	r.warnOfLoss(ctx, old, v, report)
+	builder, err := r.buildAnywhere(ctx, v, mayFailTrial(old, o), report)
+	if err != nil {
+		if v.Untried {
+			hint = releaseHint
+		}
 		return nil, err
 	}
+	hint = "" // the plan works
 	if err := r.gate.activate(ctx, v); err != nil {
 		return nil, err
 	}
@@ -109,8 +95,9 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 		if _, err := r.ask(ctx, v.Home.Node, request{Op: opCreateVolume, Service: s.Name}, nil); err != nil {
 			return nil, fmt.Errorf("create the volume on %s: %w", v.Home.Name, err)
 		}
-	} else if !s.Volume && old.Home != nil {
-		report.printf("warning: without --volume, this version does not get the data on %s, which is kept", old.Home.Name)
+	}
+	if err := r.release(ctx, v, builder, report); err != nil {
+		return nil, err
 	}
 	v.Time = time.Now().UTC()
 	note := record.Note{Author: o.actor, Message: i18n.Format("deployed %s of the service %s", v.ID, s.Name)}
@@ -119,6 +106,29 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 		next.Seen = old.Seen
 	}
 	return v, r.rollOut(ctx, old, next, note, report)
+}
+
+// follow completes a version that has its plan, as the next one of a deployment.
+func (v *version) follow(old deployment, o order) {
+	s := &v.Spec
+	for _, earlier := range old.versions() {
+		v.Number = max(v.Number, earlier.Number+1)
+		if v.Source != "" && v.Source == earlier.Source && reflect.DeepEqual(v.Plan, earlier.Plan) {
+			v.product = earlier.product
+		}
+	}
+	v.ID = fmt.Sprintf("v%d-%s", v.Number, randomID(4))
+	if s.Volume {
+		v.Home = old.Home
+	}
+	if v.Plan.Release != "" {
+		v.ReleaseID = v.ID
+	}
+	v.Expand = v.refersToVariables()
+	v.Defaults = !driver.Sandboxed(v.Plan.Driver)
+	if (o.again || o.polled) && old.Current.Plan.Driver == v.Plan.Driver { // NODE_ENV may choose its database
+		v.Defaults = old.Current.Defaults
+	}
 }
 
 // awaitRoom allows for a host that has just joined, and for a service that was just stopped.

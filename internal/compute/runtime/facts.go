@@ -89,6 +89,7 @@ type instanceFact struct {
 	Load    int       `json:"load,omitempty"`
 	Reason  string    `json:"reason"`
 	Since   time.Time `json:"since"`
+	Stray   string    `json:"stray,omitempty"` // where it has written outside its volume
 }
 
 func (i instanceFact) live() bool { return i.State == starting || i.State == running }

@@ -19,6 +19,7 @@ func (r *Runtime) Findings() (all []api.Finding) {
 	all = r.volumeFindings(hosts)
 	for _, name := range slices.Sorted(maps.Keys(deployments)) {
 		all = append(all, deployments[name].findings(hosts)...)
+		all = append(all, r.strayFindings(&deployments[name].Current.Spec, hosts)...)
 		for _, reason := range r.lostDomains(&deployments[name].Current.Spec) {
 			all = append(all, api.Finding{Level: api.LevelAct, About: "service " + name, Text: reason, Do: "deploy it with another --host"})
 		}

@@ -5,10 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"net/http"
 	"time"
 
+	"github.com/erwik/erwik/internal/compute/runtime/child"
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
 	"github.com/erwik/erwik/internal/lib/task"
 )
@@ -18,7 +17,7 @@ const engineSlack = 32 << 20
 
 // watchProcess returns why the guest must end: its process has exited, or has exceeded its memory.
 func (i *instance) watchProcess(healthy <-chan struct{}) error {
-	limit, errMemory := i.v.Spec.memory(), fmt.Errorf("out of memory: the limit is %s", i.v.Spec.Memory)
+	limit, errMemory := i.v.Spec.memory(), child.OutOfMemory(i.v.Spec.Memory, i.v.Spec.memory())
 	sandboxed := driver.Sandboxed(i.v.Plan.Driver)
 	var measure <-chan time.Time // Docker enforces the limit itself
 	if i.v.Plan.Driver == driver.Process {
@@ -43,30 +42,6 @@ func (i *instance) watchProcess(healthy <-chan struct{}) error {
 	}
 }
 
-// check asks for the service's check path. Without one, any response to "OPTIONS *" will do, which no handler sees.
-func (i *instance) check(ctx context.Context) error {
-	path := i.v.Spec.Check
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://localhost"+path, nil)
-	if err != nil {
-		return err
-	}
-	if path == "" {
-		r.Method, r.URL.Opaque = http.MethodOptions, "*"
-	}
-	response, err := i.client.RoundTrip(r)
-	if err != nil {
-		return errNoResponse
-	}
-	defer response.Body.Close()
-	io.CopyN(io.Discard, response.Body, 4<<10)
-	if path != "" && response.StatusCode/100 != 2 {
-		return fmt.Errorf("its health check returns %d", response.StatusCode)
-	}
-	return nil
-}
-
-var errNoResponse = errors.New("it does not respond on $PORT")
-
 func (i *instance) awaitHealth() error {
 	limit := startTime
 	if d := i.v.Plan.Driver; d == driver.Wasm || d == driver.Container {
@@ -89,6 +64,9 @@ func (i *instance) awaitHealth() error {
 			return nil
 		}
 		if !task.Sleep(ctx, min(2*time.Millisecond+time.Since(begun)/20, reconcileEvery)) {
+			if err == errNoResponse {
+				err = fmt.Errorf("%w; if it reads its port from another variable, add --env 'NAME=$PORT'", err)
+			}
 			return cmp.Or(context.Cause(i.ctx), fmt.Errorf("not healthy after %s: %w", time.Since(begun).Round(time.Second), err))
 		}
 	}
@@ -124,9 +102,12 @@ func (i *instance) watchHealth() error {
 		case <-i.ctx.Done():
 			return context.Cause(i.ctx)
 		}
-		ctx, cancel := context.WithTimeout(i.ctx, suspectTime)
-		err := i.check(ctx)
-		cancel()
+		var err error
+		if suspect || i.traffic.unansweredSince(passed) || !i.probe() {
+			ctx, cancel := context.WithTimeout(i.ctx, suspectTime)
+			err = i.check(ctx)
+			cancel()
+		}
 		if err != nil && i.pauses.since(passed) { // a backup has held it
 			passed = time.Now()
 			continue

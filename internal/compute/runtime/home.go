@@ -41,7 +41,7 @@ func (s *spec) checkVolume() error {
 	if s.Volume && (s.Min > 1 || s.PerNode) {
 		return route.BadRequest("volume", "one instance uses it, so it goes with neither --per-node nor a --min above 1")
 	}
-	return nil
+	return s.checkMounts()
 }
 
 // chooseHome returns the best host for a new volume. A host that has a directory of the service comes first.
@@ -52,8 +52,12 @@ func (r *Runtime) chooseHome(v *version, report progress) (*home, error) {
 		return nil, fmt.Errorf("no host has room for it: %s", hosts.obstacles(v))
 	}
 	at := slices.IndexFunc(able, func(p placement.Host) bool { return slices.Contains(hosts[p.ID].Volumes, v.Spec.Name) })
+	exists := at >= 0
+	if !exists && len(v.Spec.Mounts) > 0 && len(v.Spec.Prefer) == 0 { // its mounts begin with the files of that instance
+		at = slices.IndexFunc(able, func(p placement.Host) bool { return p.Outdated })
+	}
 	h := hosts[able[max(0, at)].ID]
-	if at >= 0 {
+	if exists {
 		report.printf("its volume is the directory that %s already has", h.name)
 	} else {
 		report.printf("its volume will be on %s", h.name)
@@ -86,9 +90,13 @@ func (s *hosted) volumeUsers() []*instance {
 	return slices.DeleteFunc(slices.Clone(s.instances), func(i *instance) bool { return !i.v.Spec.Volume })
 }
 
-// yieldVolume retires the users of the directory, to make way for a version, and returns them.
-func (s *hosted) yieldVolume(v *version) []*instance {
+// yieldVolume retires the users of the directory, to make way for a version, and returns them. Before a handover,
+// all instances are users.
+func (s *hosted) yieldVolume(v *version, handover bool) []*instance {
 	users, reason := s.volumeUsers(), "the next version needs the volume"
+	if handover {
+		users = slices.Clone(s.instances)
+	}
 	if !v.mayRunOn(s.node) {
 		reason = "the service now uses the volume on " + v.Home.Name
 	}

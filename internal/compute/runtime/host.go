@@ -68,6 +68,9 @@ func (h *host) reconcile(all map[string]deployment, hosts hostViews) (busy bool)
 			if i.State == running {
 				i.Load = i.traffic.load()
 			}
+			if paths := i.strayPaths.Load(); paths != nil {
+				i.Stray = *paths
+			}
 		}
 		h.publish(s)
 	}
@@ -108,7 +111,7 @@ func (h *host) view() *hostView {
 
 func (h *host) place(s *hosted, v *version, hosts hostViews) {
 	if !v.mayRunOn(h.r.self) {
-		s.yieldVolume(v)
+		s.yieldVolume(v, false)
 	}
 	switch d := s.planner.Decide(time.Now(), v.Spec.placement(), h.r.rank(hosts, v), h.r.self.String()); d.Action {
 	case placement.Start:
@@ -136,7 +139,7 @@ func (h *host) start(s *hosted, v *version, reason string) *instance {
 	}
 	i := newInstance(h.r, v, &s.counters)
 	if v.Spec.Volume {
-		i.after = s.yieldVolume(v)
+		i.after = s.yieldVolume(v, len(h.r.handoverTo(v).Mounts) > 0)
 	}
 	i.enter(starting, reason)
 	if !h.r.tasks.Go(func(context.Context) { h.keep(s, i) }) {

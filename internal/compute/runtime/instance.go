@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/net/netutil"
@@ -24,7 +25,7 @@ import (
 
 // instance is one guest, from fetching its artifact to its end.
 type instance struct {
-	instanceFact // State, Reason, Since and Load are guarded by the host's lock
+	instanceFact // State, Reason, Since, Load and Stray are guarded by the host's lock
 
 	r       *Runtime
 	v       *version
@@ -36,6 +37,8 @@ type instance struct {
 	onTrial bool
 	after   []*instance // they must be gone before it gets the volume
 	pauses  pauses
+
+	strayPaths atomic.Pointer[string] // the next value of Stray
 
 	ctx     context.Context
 	end     context.CancelCauseFunc
@@ -73,7 +76,7 @@ func (r *Runtime) withProgram(ctx context.Context, v *version, use func(*driver.
 	p := &driver.Program{
 		Image: v.Image, Command: s.Command, Sidecars: s.Sidecars, Env: s.Env, Memory: s.memory(), Timeout: s.timeout(),
 		CPUs: s.CPUs, Grace: s.grace(), Cache: r.scratch.CodeCache(v.Artifact), Log: io.Discard,
-		AllowHosts: s.AllowHosts,
+		AllowHosts: s.AllowHosts, Mounts: s.Mounts, Expand: v.Expand, Defaults: v.Defaults,
 	}
 	if v.Plan.Driver == driver.Process {
 		p.Command, p.Built = v.command(), v.Plan.Build != "" || v.Plan.Start != ""
@@ -130,6 +133,9 @@ func (i *instance) run(use func() error) (err error) {
 	if err != nil {
 		return err
 	}
+	if err := i.releaseOnVolume(); err != nil {
+		return err
+	}
 	return i.r.withProgram(i.ctx, i.v, func(p *driver.Program) (err error) {
 		p.Log, p.Calls = i.log, i.hostCalls()
 		p.Trial = i.onTrial
@@ -151,6 +157,7 @@ func (i *instance) run(use func() error) (err error) {
 		watching.Go(func() { i.end(i.watchProcess(healthy)) })
 		if err = i.awaitHealth(); err == nil {
 			close(healthy)
+			watching.Go(i.watchFiles)
 			err = use()
 		}
 		i.end(err)
@@ -177,7 +184,7 @@ func (i *instance) serve(registered func()) error {
 		return err
 	}
 	i.mark("quarantined", "it is draining")
-	if i.v.Spec.Volume { // its successor waits, and so do the calls that it refuses
+	if _, due := i.handover(); due || i.v.Spec.Volume { // its successor waits, and so do the calls that it refuses
 		ctx, cancel := context.WithTimeout(i.ctx, i.v.Spec.grace())
 		defer cancel()
 		for !i.traffic.closeIfIdle() && task.Sleep(ctx, 20*time.Millisecond) {
@@ -190,6 +197,15 @@ func (i *instance) serve(registered func()) error {
 		}
 	}
 	return errRetired
+}
+
+func (i *instance) hasServed() bool {
+	select {
+	case <-i.ready:
+		return true
+	default:
+		return false
+	}
 }
 
 func (i *instance) mark(state, reason string) {

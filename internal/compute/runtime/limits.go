@@ -10,6 +10,7 @@ const (
 	maxSpec        = 64 << 10 // bytes of JSON
 	maxDescription = 10 << 10 // of these, for doc, source and endpoints
 	maxDomains     = 16       // of one service
+	maxMounts      = 16
 	maxSidecars    = 8
 	maxLabels      = 4 << 10 // bytes of all labels of a host
 	maxInstances   = 16      // of one service on one host, with the draining ones

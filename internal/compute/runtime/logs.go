@@ -82,7 +82,8 @@ func (r *Runtime) gatherLogs(ctx context.Context, service string, cursor url.Val
 	return all
 }
 
-// lineWriter splits output into printable lines, and drops what exceeds their length or rate.
+// lineWriter splits output into printable lines, and drops what exceeds their length or rate, or tells of
+// a health check.
 type lineWriter struct {
 	mu        sync.Mutex
 	emit      func(text string)
@@ -90,6 +91,7 @@ type lineWriter struct {
 	second    time.Time
 	count     int // of lines in this second
 	exhausted bool
+	check     checkLine
 }
 
 func newLineWriter(emit func(text string)) *lineWriter { return &lineWriter{emit: emit} }
@@ -124,7 +126,9 @@ func (w *lineWriter) flush() {
 		w.exhausted = true
 	}
 	if w.count++; w.count <= maxLogRate {
-		w.emit(clip(string(bytes.TrimRight(w.line, "\r\n")), maxLogLine))
+		if text := string(bytes.TrimRight(w.line, "\r\n")); !w.check.take(text) {
+			w.emit(clip(text, maxLogLine))
+		}
 	} else if w.count == maxLogRate+1 {
 		w.emit(fmt.Sprintf("erwik: more than %d lines in a second; the rest is dropped", maxLogRate))
 	}

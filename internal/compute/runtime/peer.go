@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/compute/runtime/stray"
 	"github.com/erwik/erwik/internal/lib/jsonline"
 	"github.com/erwik/erwik/storage"
 )
@@ -27,6 +28,11 @@ const (
 	opLogs         = "logs"
 	opBorn         = "born" // say whether a release with [Capability] has created the node
 	opEnd          = "end"  // end the instances of a stopped service
+
+	// Nodes with [MountsCapability] also know these.
+	opBornWithMounts = "born-with-mounts"
+	opRelease        = "release" // run the release step of a version without a volume
+	opStray          = "stray"   // say which files the instances of a service lose when a version replaces them
 )
 
 const (
@@ -40,6 +46,7 @@ type request struct {
 	Service string   `json:"service,omitempty"`
 	After   int64    `json:"after,omitempty"`
 	Version *version `json:"version,omitempty"`
+	Lenient bool     `json:"lenient,omitempty"` // a failed trial is only a warning
 }
 
 type reply struct {
@@ -52,6 +59,9 @@ type reply struct {
 	Found    bool          `json:"found,omitempty"` // the answer to a question
 	Instance string        `json:"instance,omitempty"`
 	Lines    []api.LogLine `json:"lines,omitempty"`
+	Untried  bool          `json:"untried,omitempty"` // a version with a release step has failed its trial
+	Stray    stray.Report  `json:"stray,omitzero"`
+	Taken    []string      `json:"taken,omitempty"` // the mounts that begin with stray files
 }
 
 // progress shows a line to whoever deploys. It is not called concurrently.
@@ -59,7 +69,7 @@ type progress func(line string)
 
 func (p progress) printf(format string, args ...any) { p(fmt.Sprintf(format, args...)) }
 
-// ask sends a request to a node, which may be this one. Only builds need report.
+// ask sends a request to a node, which may be this one. Only builds and release steps need report.
 func (r *Runtime) ask(ctx context.Context, node storage.NodeID, q request, report progress) (reply, error) {
 	if node == r.self {
 		return r.answer(ctx, q, report)
@@ -89,9 +99,9 @@ func (r *Runtime) ask(ctx context.Context, node storage.NodeID, q request, repor
 	}
 }
 
-// askBorn reports whether a release with [Capability] has created a node. In doubt, it has not.
-func (r *Runtime) askBorn(ctx context.Context, node storage.NodeID) bool {
-	a, err := r.ask(ctx, node, request{Op: opBorn}, nil)
+// askBorn reports whether a release with an extension has created a node. In doubt, it has not.
+func (r *Runtime) askBorn(ctx context.Context, node storage.NodeID, e extension) bool {
+	a, err := r.ask(ctx, node, request{Op: e.bornOp}, nil)
 	return err == nil && a.Found
 }
 
@@ -133,7 +143,11 @@ func (r *Runtime) serve(conn net.Conn) {
 func (r *Runtime) answer(ctx context.Context, q request, report progress) (reply, error) {
 	switch {
 	case q.Op == opBuild && q.Version != nil:
-		return r.buildAndTry(ctx, *q.Version, report)
+		return r.buildAndTry(ctx, *q.Version, q.Lenient, report)
+	case q.Op == opRelease && q.Version != nil:
+		return reply{}, r.releaseWithoutVolume(ctx, q.Version, report)
+	case q.Op == opStray && q.Version != nil:
+		return r.strayReply(ctx, q.Version)
 	case q.Op == opWake:
 		id, err := r.host.wake(ctx, q.Service)
 		return reply{Instance: id}, err
@@ -142,7 +156,10 @@ func (r *Runtime) answer(ctx context.Context, q request, report progress) (reply
 	case q.Op == opRemoveVolume && validService(q.Service):
 		return reply{}, cmp.Or(r.host.removeVolume(ctx, q.Service), r.shareOffer(ctx))
 	case q.Op == opBorn:
-		born, err := r.gate.bornCapable()
+		born, err := r.gate.bornCapable(appsExtension())
+		return reply{Found: born}, err
+	case q.Op == opBornWithMounts:
+		born, err := r.gate.bornCapable(mountsExtension())
 		return reply{Found: born}, err
 	case q.Op == opEnd:
 		return reply{}, r.host.end(ctx, q.Service)

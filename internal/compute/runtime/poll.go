@@ -62,7 +62,7 @@ func (p *polled) poll(r *Runtime, d deployment, repository build.Repository) err
 	if err != nil || known || head == p.failed && time.Since(p.failedAt) < retryCommit {
 		return err
 	}
-	_, err = r.deploy(r.ctx, d, order{spec: d.Current.Spec}, func(string) {})
+	_, err = r.deploy(r.ctx, d, order{spec: d.Current.Spec, polled: true}, func(string) {})
 	if err == nil || errors.Is(err, errBusy) || errors.Is(err, errOvertaken) || r.ctx.Err() != nil {
 		return nil
 	}

@@ -39,6 +39,15 @@ type version struct {
 	Home     *home          `json:"home,omitempty"` // the only host of a version with a volume
 	Plan     build.Plan     `json:"plan"`
 	product
+
+	// The versions of earlier releases have none of the following, and so run as they did.
+
+	// Defaults gives a process NODE_ENV, HOST and python, and lets health checks do without requests.
+	Defaults bool `json:"defaults,omitempty"`
+	Expand   bool `json:"expand,omitempty"` // $PORT and $DATA_DIR in the values of its variables
+	// ReleaseID is set if the plan's release step runs. Unlike ID, it stays when the volume moves.
+	ReleaseID string `json:"release_id,omitempty"`
+	Untried   bool   `json:"untried,omitempty"` // it has failed its trial, which has no release step
 }
 
 // product is what a build adds to a version.

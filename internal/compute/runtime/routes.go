@@ -90,6 +90,7 @@ func (r *Runtime) readSpec(c route.Call) (s spec, all map[string]deployment, err
 	if err := c.Host.ReadJSON(c.W, c.R, &s); err != nil {
 		return s, nil, err
 	}
+	s.normalize()
 	all, err = r.deployments()
 	if err := cmp.Or(err, s.check(), domainsOf(all).refuseTaken(&s)); err != nil {
 		return s, nil, err
@@ -166,6 +167,7 @@ func (r *Runtime) rollback(c route.Call) error {
 	action := i18n.Format("rolled the service %s back to %s", d.Current.Spec.Name, d.Previous.ID)
 	note := record.Note{Author: c.Principal().Actor(), Message: action}
 	return r.stream(c, func(ctx context.Context, report progress) (*version, error) {
+		r.warnOfLoss(ctx, d, d.Previous, report)
 		return d.Previous, r.rollOut(ctx, d, deployment{Current: d.Previous, Previous: d.Current, Seen: d.Seen, Home: d.Home}, note, report)
 	})
 }

@@ -1,11 +1,15 @@
 package runtime
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
 	"net/http"
+	"regexp"
+	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -25,6 +29,36 @@ func parseSchedule(text string) (cron.Schedule, error) {
 		return nil, errors.New("that day never comes")
 	}
 	return schedule, err
+}
+
+// toSunday matches a day of the week, or a range of them, that ends with Sunday as the seventh.
+var toSunday = regexp.MustCompile(`^(?:([0-7]|mon|tue|wed|thu|fri|sat)-)?(?:7|sun)(?:/([1-9]))?$`)
+
+// sundayAsZero rewrites a schedule in which Sunday is day 7, as crontab(5) allows. Neither the parser nor the nodes
+// of older releases take that.
+func sundayAsZero(text string) string {
+	fields := strings.Fields(text)
+	if _, err := parseSchedule(text); err == nil || len(fields) != 5 {
+		return text
+	}
+	var days []string
+	for item := range strings.SplitSeq(fields[4], ",") {
+		match := toSunday.FindStringSubmatch(strings.ToLower(item))
+		if match == nil {
+			days = append(days, item)
+			continue
+		}
+		first, err := strconv.Atoi(cmp.Or(match[1], "7"))
+		if err != nil {
+			first = slices.Index(strings.Fields("sun mon tue wed thu fri sat"), match[1])
+		}
+		step, _ := strconv.Atoi(cmp.Or(match[2], "1"))
+		for day := first; day <= 7; day += step {
+			days = append(days, strconv.Itoa(day%7))
+		}
+	}
+	fields[4] = strings.Join(days, ",")
+	return strings.Join(fields, " ")
 }
 
 func (s *spec) checkSchedule() error {
@@ -92,7 +126,7 @@ func (r *Runtime) keepsTime(v *version, hosts hostViews) bool {
 func (r *Runtime) callScheduled(v *version, at time.Time) error {
 	ctx, cancel := context.WithTimeout(r.ctx, startTime+drainTime)
 	defer cancel()
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "/", http.NoBody)
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, cmp.Or(v.Spec.SchedulePath, "/"), http.NoBody)
 	if err != nil {
 		return err
 	}

@@ -46,6 +46,14 @@ func TestSchedules(t *testing.T) {
 	}
 }
 
+func TestSevenIsSunday(t *testing.T) {
+	for days, want := range map[string]string{"7": "0", "5-7": "5,6,0", "2,1-7/3": "2,1,4,0", "SAT-SUN": "6,0", "sun": "sun", "*/7": "*/7", "17": "17"} {
+		if got := sundayAsZero("7 7 7 7 " + days); got != "7 7 7 7 "+want {
+			t.Errorf("%s: %s", days, got)
+		}
+	}
+}
+
 func TestChangesShowNoSecret(t *testing.T) {
 	old, next := webSpec(), webSpec()
 	old.From, old.Price, old.Env = "https://ann:hush@git.example/a", 2, map[string]string{"A": "hush", "B": "hush", "SAME": ""}

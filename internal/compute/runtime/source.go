@@ -61,7 +61,7 @@ func (r sourceReader) keepSource(ctx context.Context, v, earlier *version, repor
 // detect sets the plan for a folder of a version's source.
 func (r sourceReader) detect(ctx context.Context, v *version, dir string, report progress) (hint string, err error) {
 	s := &v.Spec
-	d, err := r.artifacts.Detect(ctx, v.Source, dir, build.Wishes{Driver: s.Driver, Build: s.Build, Command: len(s.Command) > 0})
+	d, err := r.artifacts.Detect(ctx, v.Source, dir, build.Wishes{Driver: s.Driver, Build: s.Build, Command: len(s.Command) > 0, Volume: s.Volume})
 	if err != nil {
 		return "", err
 	}
@@ -69,6 +69,9 @@ func (r sourceReader) detect(ctx context.Context, v *version, dir string, report
 	report.printf("found %s, for the %s driver", d.Found, d.Driver)
 	if d.Start != "" {
 		report.printf("it starts with: %s", clip(d.Start, maxReason))
+	}
+	for _, part := range d.LeftOut {
+		report("left out: " + clip(part, maxLogLine))
 	}
 	return d.Hint, nil
 }

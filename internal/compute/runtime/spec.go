@@ -6,7 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"path"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -31,14 +33,23 @@ var (
 func validService(name string) bool { return len(name) <= 63 && validName.MatchString(name) }
 
 // CheckSpec returns an error that names the first invalid setting.
-func CheckSpec(s api.ServiceSpec) error { return (*spec)(&s).check() }
+func CheckSpec(given api.ServiceSpec) error {
+	s := spec(given)
+	s.normalize()
+	return s.check()
+}
+
+// normalize brings the settings of a request into the form in which they are stored.
+func (s *spec) normalize() {
+	s.Volume = s.Volume || len(s.Mounts) > 0
+	s.Schedule = sundayAsZero(s.Schedule)
+}
 
 func (s *spec) check() error {
 	between := func(text string, low, high time.Duration) bool {
 		return duration(text) >= low && duration(text) <= high
 	}
 	_, badDriver := driver.Named(cmp.Or(s.Driver, driver.Wasm))
-	_, badCheck := url.ParseRequestURI(s.Check)
 	for _, rule := range []struct {
 		field string
 		ok    bool
@@ -60,7 +71,9 @@ func (s *spec) check() error {
 		{"grace", s.grace() >= 0 && s.grace() <= child.MaxGrace, "a time such as 10s, up to 5m"},
 		{"cooldown", between(s.Cooldown, time.Second, 24*time.Hour), "a time such as 1m, from 1s to 24h"},
 		{"poll", duration(s.Poll) == 0 || duration(s.Poll) >= 100*time.Millisecond, "a time such as 1m, from 100ms, or 0 for never"},
-		{"check", s.Check == "" || badCheck == nil && s.Check[0] == '/', "a path such as /health"},
+		{"check", s.Check == "" || isPath(s.Check), "a path such as /health"},
+		{"schedule-path", s.SchedulePath == "" || isPath(s.SchedulePath) && !strings.HasPrefix(s.SchedulePath, "//") && s.Schedule != "",
+			"a path such as /cron, and a --schedule"},
 		{"build", !strings.ContainsRune(s.Build, 0), "a shell command"},
 		{"sidecars", len(s.Sidecars) <= maxSidecars, fmt.Sprint("at most ", maxSidecars)},
 		{"endpoints", fits(s.description(), maxDescription), fmt.Sprintf("at most %d KiB, with doc and source", maxDescription>>10)},
@@ -84,14 +97,20 @@ func (s *spec) check() error {
 // checkFor refuses settings that the driver would ignore or misread.
 func (s *spec) checkFor(plan build.Plan) error {
 	container := plan.Driver == driver.Container
-	if !fits(plan.Start, maxSpec) {
-		return errors.New("the source's start command is too long")
+	if !fits(plan.Start+plan.Release+plan.Build, 2*maxSpec) {
+		return errors.New("the source's commands are too long")
 	}
 	if driver.Sandboxed(plan.Driver) && len(s.Command)+len(s.Sidecars) > 0 {
 		return errors.New("a command or sidecar needs --driver process or container")
 	}
 	if plan.Driver != driver.JS && len(s.AllowHosts) > 0 {
 		return errors.New("--allow-host is for fetch in the js driver; it would neither open nor close anything here")
+	}
+	if driver.Sandboxed(plan.Driver) && len(s.Mounts) > 0 {
+		return errors.New("--mount needs --driver process or container")
+	}
+	if !container && slices.ContainsFunc(s.Mounts, path.IsAbs) {
+		return errors.New("a process can --mount only paths within its own folder, such as data; point its settings at $DATA_DIR instead")
 	}
 	if driver.Sandboxed(plan.Driver) && s.Volume {
 		return errors.New("--volume needs --driver process or container")
@@ -110,6 +129,11 @@ func (s *spec) checkFor(plan build.Plan) error {
 		}
 	}
 	return nil
+}
+
+func isPath(text string) bool {
+	_, err := url.ParseRequestURI(text)
+	return err == nil && text[0] == '/'
 }
 
 func fits[T any](value T, size int) bool {

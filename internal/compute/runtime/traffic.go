@@ -24,6 +24,7 @@ type traffic struct {
 	busy           time.Duration // the integral of the working calls since begun
 	called         bool
 	responded      time.Time
+	unanswered     time.Time
 	reported       int
 }
 
@@ -85,11 +86,19 @@ func (t *traffic) record(begun time.Time, response *http.Response) {
 	if response == nil || response.StatusCode >= 500 {
 		t.errors.Add(1)
 	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
 	if response != nil {
-		t.mu.Lock()
-		defer t.mu.Unlock()
 		t.responded = now
+	} else {
+		t.unanswered = now
 	}
+}
+
+func (t *traffic) unansweredSince(when time.Time) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.unanswered.After(when)
 }
 
 func (t *traffic) respondedSince(when time.Time) bool {

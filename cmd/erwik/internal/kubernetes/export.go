@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/compute/runtime/driver"
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
@@ -110,6 +111,11 @@ func translate(spec api.ServiceSpec, image string) (w workload, notes []string, 
 	if cooldown > maxStabilization {
 		notes = append(notes, "cooldown is one hour, the most that an autoscaler allows")
 	}
+	data := spec.Env[driver.DataVariable]
+	if spec.Volume {
+		data = "/data"
+	}
+	spec.Env = driver.Expand(spec.Env, "8080", data) // as the template and the notes have them
 	w = workload{
 		ServiceSpec: spec, MemoryBytes: words.ParseSize(spec.Memory), Stabilization: int(min(cooldown, maxStabilization).Seconds()),
 		Containers: []api.Sidecar{{Image: image, Command: spec.Command}},
@@ -148,6 +154,7 @@ func differences(spec *api.ServiceSpec) (notes []string) {
 		{!spec.PerNode, "it scales by CPU use instead of open calls, which needs a metrics server"},
 		{!spec.PerNode && spec.Min == 0, "min is 1, because an autoscaler does not scale to zero"},
 		{spec.Volume, "the volume stays on the mesh: mount a claim at /data, set DATA_DIR, and run one pod"},
+		{len(spec.Mounts) > 0, "each --mount needs a volumeMount with a subPath of that claim: " + strings.Join(spec.Mounts, ", ")},
 		{len(spec.Hosts) > 0, "the names of --host need an Ingress"},
 		{spec.Schedule != "", "the calls of --schedule need a CronJob"},
 		{spec.Stateful, "calls stick to a pod by the client's address instead of " + api.TransactionHeader},

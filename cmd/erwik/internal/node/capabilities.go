@@ -14,6 +14,7 @@ func supported() []string {
 	return []string{
 		"records", directory.Capability, runtimeCapability, toll.Capability, kvCapability, clock.Capability,
 		directory.EpochCapability, directory.LoginsCapability, runtime.Capability, vouchersCapability, quorum.QuietCapability,
+		runtime.MountsCapability,
 	}
 }
 

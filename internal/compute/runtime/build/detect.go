@@ -39,6 +39,8 @@ type Plan struct {
 	Build string `json:"build,omitempty"` // a shell command that runs in Dir, before any compiler
 	Start string `json:"start,omitempty"` // a shell command, for a service that names none
 	Web   bool   `json:"web,omitempty"`   // the script is a module, makes promises, or uses APIs of the web
+
+	Release string `json:"release,omitempty"` // a shell command that runs once before a version serves
 }
 
 // Extended reports whether release f1db717 would misread the plan.
@@ -53,6 +55,7 @@ func (p Plan) Works() bool { return p.Language != verbatim || p.Build != "" }
 type Wishes struct {
 	Driver, Build string
 	Command       bool // the service says how it is started
+	Volume        bool
 }
 
 // Detection is a plan, with what to tell whoever deploys.
@@ -60,6 +63,10 @@ type Detection struct {
 	Plan
 	Found string // what the source is
 	Hint  string // what else may work, if the plan fails
+	// LeftOut has a line for each part of the source that says how to deploy it, and that the plan does not follow.
+	LeftOut []string
+
+	uses []string // the manifests that Build reads
 }
 
 // source is the folder of a bundle that is to be run.
@@ -94,6 +101,11 @@ func Detect(from io.Reader, dir string, wishes Wishes) (Detection, error) {
 	if wishes.Build != "" && wishes.Command { // the two say it all
 		d.Language, d.Files, d.Main = verbatim, nil, ""
 	}
+	if d.Start != "" { // a compiled program does not have the name that its Procfile knows
+		declared, _ := s.procfile()
+		d.Release = declared.Release
+	}
+	d.LeftOut = s.leftOut(d)
 	return d, err
 }
 
@@ -101,7 +113,8 @@ func Detect(from io.Reader, dir string, wishes Wishes) (Detection, error) {
 func telling(name string) bool {
 	return !strings.Contains(name, "/") &&
 		(slices.Contains([]string{".go", ".js", ".py"}, strings.ToLower(path.Ext(name))) ||
-			slices.Contains([]string{packageFile, requirementsFile, procfile}, name))
+			slices.Contains([]string{packageFile, requirementsFile, procfile, pyprojectFile, pnpmLock, "go.mod", "config.toml"}, name) ||
+			strings.HasPrefix(name, "next.config."))
 }
 
 func (s source) detect() (Detection, error) {
@@ -118,13 +131,16 @@ func (s source) detect() (Detection, error) {
 	case s.Build != "" && (s.Driver == driver.JS || s.Driver == driver.Wasm):
 		file := map[string]string{driver.JS: "index.js", driver.Wasm: "main.wasm"}[s.Driver]
 		return Detection{Plan: Plan{Driver: s.Driver, Files: []string{file}}, Found: "a build that makes " + file}, nil
-	case s.Driver == driver.Static || s.Driver == "" && s.has(indexPage) && app.Start == "":
+	case s.Driver == driver.Static || s.Driver == "" && s.isSite(app):
 		return s.site()
 	case err != nil:
 		return app, err
 	case isApp && s.Driver != driver.Process:
 		return app, fmt.Errorf("found %s, which runs only outside a sandbox, with the rights of the node's user: add --driver process", app.Found)
 	case s.Driver == driver.Process:
+		if s.buildsSite() {
+			app.Hint = staticHint
+		}
 		return app, s.needStart(app)
 	}
 	return Detection{}, s.nothingToRun()
@@ -164,7 +180,18 @@ func (s source) wishes(drivers ...string) bool {
 
 func (s source) has(name string) bool { return slices.Contains(s.Names, name) }
 
-// matching returns the visible files that lie directly in the folder, and match a pattern in lower case.
+// firstOf returns the first of some files that the folder has, or "".
+func (s source) firstOf(names ...string) string {
+	if at := slices.IndexFunc(names, s.has); at >= 0 {
+		return names[at]
+	}
+	return ""
+}
+
+// text returns that of a file without its byte order mark, or "".
+func (s source) text(name string) string { return strings.TrimPrefix(s.Texts[name], "\ufeff") }
+
+// matching returns the visible files that match a pattern in lower case.
 func (s source) matching(pattern string) []string {
 	return slices.DeleteFunc(slices.Clone(s.Names), func(name string) bool {
 		match, _ := path.Match(pattern, strings.ToLower(name))
@@ -187,6 +214,10 @@ func (s source) isFunction(scripts []string) bool {
 		return true
 	}
 	text, known := s.Texts[scripts[0]]
+	manifest, _ := s.packageJSON()
+	if strings.HasSuffix(scripts[0], ".config.js") && manifest.Scripts.Build != "" { // it exports a function to a tool
+		return false
+	}
 	return len(scripts) == 1 && (!known || definesHandle.MatchString(text) || exportsHandler.MatchString(text))
 }
 
@@ -225,17 +256,24 @@ func (s source) goCommand() Detection {
 	return Detection{Plan: plan, Found: "Go, in " + plan.Main}
 }
 
+const staticHint = "to serve it as a static site, add --driver static"
+
+// needsSystem matches the modules of Go that cannot work in WebAssembly: databases and their clients.
+var needsSystem = regexp.MustCompile(`sqlite|bolt|badger|pebble|jackc/pgx|lib/pq|mysql|redis|mongo`)
+
 // alternative says how else a source may run than with the driver that its files suggest.
 func (s source) alternative(chosen string) string {
 	app, isApp, _ := s.app()
 	switch {
 	case s.Driver != "":
+	case chosen == driver.Container && s.mainFolder() != "" && (s.Volume || needsSystem.MatchString(s.text("go.mod"))):
+		return fmt.Sprintf("to compile %s instead of building the Dockerfile, and run it outside a sandbox, add --driver process", s.mainFolder())
 	case chosen == driver.Container && s.mainFolder() != "":
 		return fmt.Sprintf("to compile %s instead of building the Dockerfile, add --driver wasm", s.mainFolder())
-	case chosen != driver.Wasm && isApp && app.Start != "":
+	case chosen != driver.Wasm && s.isSite(app):
+		return staticHint
+	case chosen != driver.Wasm && isApp:
 		return fmt.Sprintf("to run it as %s, outside a sandbox, add --driver process", app.Found)
-	case chosen != driver.Wasm && s.has(indexPage):
-		return "to serve it as a static site, add --driver static"
 	}
 	return ""
 }

@@ -2,6 +2,8 @@ package build
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -65,11 +67,30 @@ func TestDetect(t *testing.T) {
 		{`index.html|index.js|package.json={"scripts":{"build":"vite build"}}`, Wishes{}, "static  ; npm install && npm run build; ;"},
 		{"README", Wishes{Driver: "static"}, "needs index.html"},
 		{"a.c", Wishes{Driver: "process", Build: "make", Command: true}, "process  ; make; ;"},
+		{"Dockerfile|cmd/a/a.go|go.mod=require github.com/mattn/go-sqlite3 v1", Wishes{}, "add --driver process"},
+
+		{`a.config.js=export default function () {}|package.json={"scripts":{"build":"node b","start":"node b --watch"}}`, Wishes{}, "static  ; npm install && npm run build; ;"},
+		{`package.json={"scripts":{"build":"npx @11ty/eleventy","start":"npx @11ty/eleventy --serve --quiet"}}`, Wishes{}, "static  ;"},
+		{`package.json={"scripts":{"build":"astro build","start":"astro dev"}}`, process, "astro dev; to serve it as a static site"},
+		{`package.json={"scripts":{"build":"vite build","start":"vite build && node s"}}`, Wishes{}, "found a Node.js app"},
+		{`package.json={"scripts":{"build":"next build"}}|next.config.mjs=  output: 'export',`, Wishes{}, "static  ;"},
+		{`package.json={"scripts":{"build":"next build","start":"next start"},"dependencies":{"next":"^16.1"}}`, process, "'scripts.build=next build --webpack' &&"},
+		{`package.json={"scripts":{"build":"next build --turbopack","start":"x"},"dependencies":{"next":"15"}}`, process, "'scripts.build=next build' &&"},
+		{"hugo.toml|content/a.md", Wishes{}, "static  ; hugo; ;"},
+		{"hugo.toml|index.html", Wishes{}, "static  ; ; ;"},
+		{"mkdocs.yml|app.py", Wishes{}, "found a Python app"},
+		{"index.html|pyproject.toml=[project.scripts]\na='a:b'", Wishes{}, "static  ; ; ;"},
+		{express + "|pnpm-lock.yaml=lockfileVersion: '6.0'", process, "--package pnpm@8 --call 'pnpm install"},
+		{`server.js|package-lock.json|pnpm-lock.yaml|package.json={"packageManager":"pnpm@10.1.0+sha512.a"}`, process, "pnpm@10.1.0 --call"},
+		{"main.py=api = FastAPI()|pyproject.toml=\ufeff[project]\r\ndependencies=['a>=1', 'b']", process, ".python -- 'a>=1' b; python3 -m uvicorn main:api"},
+		{"pyproject.toml=[project.scripts]\nshop='shop:main'", process, ".python .; shop;"},
+		{"app.py|pyproject.toml=[tool.ruff]", process, "process  ; ; python3 app.py;"},
+		{"app.py|pyproject.toml=[tool.poetry.dependencies]\npython='^3'\na='^0.2.1'\nb={version='~1.2',extras=['x','y']}\nc='*'\nd='2.0'", process, "-- 'a>=0.2.1,<0.3' 'b[x,y]>=1.2,<1.3' c d==2.0;"},
+		{"app.py|pyproject.toml=[tool.poetry.dependencies]\na={git='x'}", process, ".python .;"},
+		{"app.py=Flask(\nif __name__ == '__main__':\r\n  with a:\r\n    create()\r\n  app.run(\r\n    port=1\r\n  )\r\n", process, `run_path("app.py"`},
 		{"Dockerfile", Wishes{Build: "make"}, "takes no --build"},
 	} {
-		packed := bundle.Reader(tree(c.files), ".")
-		d, err := Detect(packed, ".", c.wishes)
-		packed.Close()
+		d, err := detectIn(c.files, c.wishes)
 		got := fmt.Sprintf("%s %s %s; %s; %s; %s", d.Driver, d.Language, d.Main, d.Build, d.Start, d.Hint)
 		if err != nil {
 			got = err.Error()
@@ -78,4 +99,39 @@ func TestDetect(t *testing.T) {
 			t.Errorf("%s with %+v: %q, want %q", c.files, c.wishes, got, c.want)
 		}
 	}
+}
+
+func detectIn(files string, wishes Wishes) (Detection, error) {
+	packed := bundle.Reader(tree(files), ".")
+	defer packed.Close()
+	return Detect(packed, ".", wishes)
+}
+
+func TestWhatIsLeftOutIsNamed(t *testing.T) {
+	for files, want := range map[string][]string{
+		"Procfile=\ufeff# a\r\nrelease: r\r\n\r\nweb: w\r\n|requirements.txt":        nil,
+		"Procfile=web: first\nworker: a\nweb: second":                                {`"web: first"`, `"worker: a"`},
+		"main.go|Procfile=release: bin/migrate":                                      {`"release: bin/migrate"`},
+		`server.js|yarn.lock|.nvmrc|fly.toml|package.json={"engines":{"node":"22"}}`: {"fly.toml:", "yarn.lock:", ".nvmrc:", "Node.js 22"},
+		"app.py|Pipfile|pyproject.toml=[":                                            {"pyproject.toml, Pipfile:", "cannot be read"},
+		"app.py=Flask(\nif __name__ == '__main__':\n db.drop_all()\n app.run()":      {"__main__ in app.py"},
+		"app.py=Flask(\nif __name__ == '__main__':\n app.run()":                      nil,
+	} {
+		d, err := detectIn(files, Wishes{Driver: "process"})
+		if err != nil || !slices.EqualFunc(d.LeftOut, want, strings.Contains) {
+			t.Errorf("%q: %q, %v", files, d.LeftOut, err)
+		}
+	}
+}
+
+func FuzzDetect(f *testing.F) {
+	f.Add("Flask(\nif __name__ == '__main__':\n a\n app.run()", "[tool.poetry.dependencies]\na='^0.0'", "web: a\nrelease: b")
+	f.Fuzz(func(t *testing.T, script, project, processes string) {
+		texts := map[string]string{"app.py": script, pyprojectFile: project, procfile: processes}
+		s := source{Outline: bundle.Outline{Names: slices.Collect(maps.Keys(texts)), Texts: texts}, Wishes: Wishes{Driver: "process"}}
+		d, err := s.detect()
+		if err != nil || d.Start == "" || strings.Contains(d.Build, "\n") || len(s.leftOut(d)) > 2*maxProcfileLines {
+			t.Errorf("%+v, %v", d, err)
+		}
+	})
 }

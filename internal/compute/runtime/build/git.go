@@ -99,10 +99,25 @@ func (r Repository) Fetch(ctx context.Context, work string, log io.Writer) (head
 			[]string{"git", "archive", "--output", file, "FETCH_HEAD"},
 			[]string{"git", "rev-parse", "FETCH_HEAD"})
 		if err == nil {
+			r.logLeftOut(ctx, work, log)
 			break
 		}
 	}
 	return head, file, err
+}
+
+// logLeftOut names what git archive leaves out of the commit that was fetched.
+func (r Repository) logLeftOut(ctx context.Context, work string, log io.Writer) {
+	for _, part := range []struct{ file, pattern, what string }{
+		{"*.gitattributes", `^[^#].*[[:space:]]export-ignore`, "what .gitattributes keeps out of archives"},
+		{".gitmodules", `^[[:space:]]*path[[:space:]]*=`, "submodules; deploy a checkout that has them"},
+	} {
+		// grep also fails if it finds nothing.
+		found, _ := r.git(ctx, work, io.Discard, []string{"git", "grep", "-h", "-E", part.pattern, "FETCH_HEAD", "--", part.file})
+		if found != "" {
+			fmt.Fprintf(log, "left out: %s: %s\n", part.what, strings.Join(strings.Fields(strings.ReplaceAll(found, "\n", ", ")), " "))
+		}
+	}
 }
 
 // git runs commands with the git settings and SSH keys of the node's user, and returns what they print.

@@ -20,6 +20,21 @@ import (
 	"github.com/erwik/erwik/internal/compute/runtime/pipe"
 )
 
+// withCgo runs a go build, which follows the package as its arguments. It turns cgo on only if a package outside the
+// standard library has C code, because the program then needs the C library of its hosts. Some can do without.
+const withCgo = `
+needs=$(CGO_ENABLED=1 "$1" list -e -deps -buildvcs=false -modcacherw -f '{{if and .CgoFiles (not .Standard)}}{{.ImportPath}}{{end}}' "$0")
+if [ -z "$needs" ]; then
+	exec "$@"
+elif command -v cc >/dev/null; then
+	echo "erwik: building with cgo, for" $needs
+	CGO_ENABLED=1 CC=cc "$@" && exit
+	echo "erwik: warning: the build with cgo has failed, so it is tried without"
+else
+	echo "erwik: warning: this host has no cc (in Debian: gcc and libc6-dev), so it builds without the C code of" $needs
+fi
+exec "$@"`
+
 func (b *Build) forGo(ctx context.Context) (*toolchain, error) {
 	text, err := query(ctx, "go", "env", "-json", "GOROOT", "GOVERSION", "GOPROXY", "GOSUMDB", "GONOSUMDB")
 	if err != nil {
@@ -42,6 +57,7 @@ func (b *Build) forGo(ctx context.Context) (*toolchain, error) {
 	}}
 	importPath, err := b.importPath(settings["GOVERSION"])
 	if err != nil || b.Driver != driver.Wasm {
+		t.steps[0] = append([]string{"/bin/sh", "-c", withCgo, "./" + b.Main}, t.steps[0]...)
 		return t, err
 	}
 	t.env = append(t.env, "GOOS=wasip1", "GOARCH=wasm")

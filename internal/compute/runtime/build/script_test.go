@@ -33,6 +33,9 @@ func TestBuildCommand(t *testing.T) {
 		{"static", "true", "there is no index.html in dist"},
 		{"process", "cat " + hidden + "/key", "Permission denied"},
 		{"process", "touch " + cache + "/poison", "Permission denied"},
+		{"process", fmt.Sprintf("cat /proc/%d/cmdline", os.Getpid()), "Permission denied"},
+		{"process", `NODE_OPTIONS=--no-warnings node -p '"uses " + (process.memoryUsage().rss > 1e6)'`, "uses true"},
+		{"process", `python -c 'print("six", 2 * 3)'`, "six 6"},
 		// dd holds its buffer for as long as nobody reads from the pipe.
 		{"process", `setsid sh -c 'dd if=/dev/zero bs=400M count=1 | sleep 60' & wait`, "out of memory"},
 	} {

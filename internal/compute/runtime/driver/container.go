@@ -7,6 +7,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"net"
 	"os"
@@ -14,6 +15,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/erwik/erwik/internal/compute/runtime/child"
 )
@@ -21,6 +23,8 @@ import (
 const (
 	containerPort = "8080"
 	containerData = "/data"
+	// dockerTime bounds one command that the node itself gives to the engine, such as a pull.
+	dockerTime = 3 * time.Minute
 )
 
 // container runs an image on Docker's default bridge. Sidecars share its network namespace.
@@ -44,26 +48,84 @@ func (container) plan(ctx context.Context, p *Program, g *Guest) (job child.Job,
 			return job, err
 		}
 	}
-	if p.Artifact != nil {
-		file, err := p.saveArtifact()
-		if err != nil {
-			return job, err
-		}
-		c.Steps = append(c.Steps, []string{"docker", "load", "--quiet", "--input", file})
-	}
 	names := []string{"erwik-" + strings.ToLower(rand.Text())}
-	addContainer(c, p, names[0], "--publish="+g.address+":"+containerPort, p.Image, p.Command)
+	files := layer{container: names[0], image: p.Image, scratch: p.Dir}
+	g.files = files
+	if err := provideImage(ctx, c, p); err != nil {
+		return job, err
+	}
+	binds, err := files.binds(ctx, p)
+	if err != nil {
+		return job, err
+	}
+	shared := volumeFlags(binds)
+	addContainer(c, p, names[0], append([]string{"--publish=" + g.address + ":" + containerPort}, shared...), p.Image, p.Command)
 	for i, sidecar := range p.Sidecars {
 		names = append(names, fmt.Sprintf("%s-%d", names[0], i+1))
-		addContainer(c, p, names[i+1], "--network=container:"+names[0], cmp.Or(sidecar.Image, p.Image), sidecar.Command)
+		flags := append([]string{"--network=container:" + names[0]}, shared...)
+		addContainer(c, p, names[i+1], flags, cmp.Or(sidecar.Image, p.Image), sidecar.Command)
 	}
 	g.containers = names
 	c.Cleanup = [][]string{
 		append([]string{"docker", "stop", "-t", fmt.Sprint(math.Ceil(p.Grace.Seconds()))}, names...),
 		append([]string{"docker", "rm", "--force", "--volumes"}, names...),
 	}
-	env := strings.Join(p.environment(containerPort, node), "\n") // in a file, to keep it out of the process list
+	env := strings.Join(p.environment(containerPort, containerData, node), "\n") // in a file, to keep it out of the process list
 	return child.Job{Commands: c}, os.WriteFile(filepath.Join(p.Dir, "env"), []byte(env), 0o600)
+}
+
+// provideImage gets the image into the engine. Only mounts need it before the start.
+func provideImage(ctx context.Context, c *child.Commands, p *Program) error {
+	if p.Artifact != nil {
+		file, err := p.saveArtifact()
+		if err != nil {
+			return err
+		}
+		load := []string{"docker", "load", "--quiet", "--input", file}
+		if len(p.Mounts) == 0 {
+			c.Steps = append(c.Steps, load)
+			return nil
+		}
+		_, err = docker(ctx, load[1:]...)
+		return err
+	}
+	if len(p.Mounts) == 0 {
+		return nil
+	}
+	_, err := docker(ctx, "image", "inspect", "--", p.Image)
+	if err != nil {
+		_, err = docker(ctx, "pull", "--quiet", "--", p.Image)
+	}
+	return err
+}
+
+// volumeFlags returns those of docker run for some folders, by their paths in the container.
+func volumeFlags(binds map[string]string) (flags []string) {
+	if len(binds) == 0 {
+		return nil
+	}
+	for _, target := range slices.Sorted(maps.Keys(binds)) {
+		flags = append(flags, "--mount=type=bind,"+csvField("source="+binds[target])+","+csvField("target="+target))
+	}
+	if os.Geteuid() != 0 { // the node must be able to back up and delete the files
+		flags = append(flags, fmt.Sprintf("--user=%d:%d", os.Geteuid(), os.Getegid()))
+	}
+	return append(flags, "--env="+DataVariable+"="+containerData)
+}
+
+func csvField(text string) string { return `"` + strings.ReplaceAll(text, `"`, `""`) + `"` }
+
+// docker runs a command, and returns what it prints.
+func docker(ctx context.Context, args ...string) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, dockerTime)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, "docker", args...)
+	cmd.Env = child.DockerEnv()
+	out, err := cmd.Output()
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
+		err = fmt.Errorf("docker %s: %w: %.200s", args[0], err, bytes.TrimSpace(exit.Stderr))
+	}
+	return string(out), err
 }
 
 // shareVolume lets the user of any image write to a new directory. The folder above it keeps others out.
@@ -75,33 +137,23 @@ func shareVolume(dir string) error {
 	return os.Chmod(dir, 0o777)
 }
 
-func addContainer(c *child.Commands, p *Program, name, network, image string, command []string) {
+func addContainer(c *child.Commands, p *Program, name string, flags []string, image string, command []string) {
 	run := []string{
-		"docker", "run", "--detach", "--name", name, "--label=erwik", network, "--env-file=env",
+		"docker", "run", "--detach", "--name", name, "--label=erwik", "--env-file=env",
 		"--security-opt=no-new-privileges", "--log-driver=local", "--log-opt=max-size=1m",
 		fmt.Sprint("--memory=", p.Memory), fmt.Sprint("--cpus=", p.CPUs),
 	}
-	if p.Volume != "" {
-		source := `"source=` + strings.ReplaceAll(p.Volume, `"`, `""`) + `"` // a field of CSV
-		run = append(run, "--mount=type=bind,"+source+",target="+containerData, "--env="+DataVariable+"="+containerData)
-		if os.Geteuid() != 0 { // the node must be able to back up and delete the files
-			run = append(run, fmt.Sprintf("--user=%d:%d", os.Geteuid(), os.Getegid()))
-		}
-	}
-	c.Steps = append(c.Steps, slices.Concat(run, []string{"--", image}, command))
+	c.Steps = append(c.Steps, slices.Concat(run, flags, []string{"--", image}, command))
 	c.Daemons = append(c.Daemons, []string{"docker", "logs", "--follow", name}) // it ends with the container
 }
 
 // bridgeAddress returns the address at which containers reach this machine.
 func bridgeAddress(ctx context.Context) (string, error) {
-	cmd := exec.CommandContext(ctx, "docker", "network", "inspect", "bridge",
-		"--format", `{{index .Options "com.docker.network.bridge.name"}}`)
-	cmd.Env = child.DockerEnv()
-	name, err := cmd.Output()
+	name, err := docker(ctx, "network", "inspect", "bridge", "--format", `{{index .Options "com.docker.network.bridge.name"}}`)
 	if err != nil {
 		return "", fmt.Errorf("the Docker engine is not available: %w", err)
 	}
-	bridge, err := net.InterfaceByName(string(bytes.TrimSpace(name)))
+	bridge, err := net.InterfaceByName(strings.TrimSpace(name))
 	if err != nil {
 		return "", fmt.Errorf("the Docker engine must run on this machine: find its bridge: %w", err)
 	}

@@ -34,9 +34,6 @@ const (
 	Static    = "static" // every host has it
 )
 
-// DataVariable names the volume to a guest.
-const DataVariable = "DATA_DIR"
-
 // maxConnections bounds the connections of a guest to its node.
 const maxConnections = 4096
 
@@ -52,13 +49,17 @@ type Program struct {
 	AllowHosts []string // that a script may fetch from
 	Trial      bool     // the version is not deployed yet
 	Env        map[string]string
+	Expand     bool // Env may refer to $PORT and $DATA_DIR
+	Defaults   bool // a process gets what hosting platforms give to apps
+	OneOff     bool // the command of a process is to end, and has no sidecars
 	Memory     int64
 	Timeout    time.Duration
 	CPUs       int
 	Grace      time.Duration // between SIGTERM and SIGKILL
 
-	Volume string // the lasting directory; may be empty
-	Lock   string // a file to keep locked while any process may use Volume; may be empty
+	Volume string   // the lasting directory; may be empty
+	Mounts []string // the paths that lie on it
+	Lock   string   // a file to keep locked while any process may use Volume; may be empty
 
 	Dir   string // an empty folder, which the caller removes in the end
 	Cache string // a folder that all guests with this artifact share
@@ -123,6 +124,7 @@ type Guest struct {
 	network, address string
 	cleanup          []func()
 	containers       []string
+	files            workspace // nil in a sandbox
 }
 
 // Start starts a guest, which the caller must Stop. ctx bounds only the start.
@@ -138,6 +140,17 @@ func Start(ctx context.Context, d Driver, p *Program) (*Guest, error) {
 // Dial connects to the guest's HTTP server.
 func (g *Guest) Dial(ctx context.Context) (net.Conn, error) {
 	return new(net.Dialer).DialContext(ctx, g.network, g.address)
+}
+
+// ListensOnAllAddresses reports whether a process is known to take connections that do not come from its node.
+func (g *Guest) ListensOnAllAddresses(ctx context.Context) bool {
+	_, port, err := net.SplitHostPort(g.address)
+	if err != nil {
+		return false
+	}
+	dialer := net.Dialer{Timeout: 100 * time.Millisecond}
+	conn, err := dialer.DialContext(ctx, "tcp", net.JoinHostPort("127.0.0.2", port))
+	return err == nil && conn.Close() == nil
 }
 
 // Stop ends the guest, and waits for that.
@@ -199,11 +212,4 @@ func (p *Program) saveArtifact() (string, error) {
 	}
 	_, err = io.Copy(file, p.Artifact)
 	return file.Name(), errors.Join(err, file.Close())
-}
-
-func (p *Program) environment(port, node string) (env []string) {
-	for name, value := range p.Env {
-		env = append(env, name+"="+value)
-	}
-	return append(env, "PORT="+port, "ERWIK_NODE="+node)
 }

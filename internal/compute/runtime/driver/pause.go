@@ -1,11 +1,8 @@
 package driver
 
 import (
-	"bytes"
 	"context"
 	"errors"
-	"fmt"
-	"os/exec"
 	"time"
 
 	"github.com/erwik/erwik/internal/compute/runtime/child"
@@ -41,10 +38,6 @@ func (g *Guest) Resume() error {
 }
 
 func (g *Guest) docker(ctx context.Context, verb string) error {
-	cmd := exec.CommandContext(ctx, "docker", append([]string{verb}, g.containers...)...)
-	cmd.Env = child.DockerEnv()
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("docker %s: %w: %.200s", verb, err, bytes.TrimSpace(out))
-	}
-	return nil
+	_, err := docker(ctx, append([]string{verb}, g.containers...)...)
+	return err
 }

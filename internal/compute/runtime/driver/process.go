@@ -2,6 +2,8 @@ package driver
 
 import (
 	"context"
+	"os"
+	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -20,9 +22,12 @@ const (
 // process runs commands in a copy of the built source, with the rights of the node's user.
 type process struct{}
 
-func (process) plan(_ context.Context, p *Program, g *Guest) (job child.Job, err error) {
+func (process) plan(ctx context.Context, p *Program, g *Guest) (job child.Job, err error) {
 	home := filepath.Join(p.Dir, "app")
 	if err := bundle.Unpack(p.Artifact, home); err != nil {
+		return job, err
+	}
+	if g.files, err = openWorkDir(ctx, home, p); err != nil {
 		return job, err
 	}
 	node, err := g.serveCalls("127.0.0.1", p.Calls)
@@ -30,11 +35,36 @@ func (process) plan(_ context.Context, p *Program, g *Guest) (job child.Job, err
 		return job, err
 	}
 	port, err := g.pickPort()
-	env := []string{"PATH=" + SearchPath, "HOME=" + home}
+	if err != nil {
+		return job, err
+	}
+	env, err := p.processDefaults(home)
+	env = append(env, p.environment(port, p.Volume, node)...)
+	c := &child.Commands{Dir: home, Env: env, Grace: p.Grace, Lock: p.Lock}
+	if p.OneOff {
+		c.Steps = [][]string{p.Command}
+		return child.Job{Commands: c}, err
+	}
+	c.Daemons = [][]string{p.Command}
+	for _, sidecar := range p.Sidecars {
+		c.Daemons = append(c.Daemons, sidecar.Command)
+	}
+	return child.Job{Commands: c}, err
+}
+
+// processDefaults returns the variables that those of the service override.
+func (p *Program) processDefaults(home string) (env []string, err error) {
+	search := []string{SearchPath}
 	if p.Built {
 		python := filepath.Join(home, PythonPackages)
-		search := []string{filepath.Join(home, "node_modules", ".bin"), filepath.Join(python, "bin"), SearchPath}
-		env = append(env, "PATH="+strings.Join(search, ":"), "PYTHONPATH="+python, "PYTHONUNBUFFERED=1")
+		search = []string{filepath.Join(home, "node_modules", ".bin"), filepath.Join(python, "bin"), SearchPath}
+		env = append(env, "PYTHONPATH="+python, "PYTHONUNBUFFERED=1")
+	}
+	if p.Defaults {
+		shims := filepath.Join(p.Dir, "bin")
+		search = append(search, shims)
+		env = append(env, "NODE_ENV=production", "HOST=127.0.0.1", "PYTHONUNBUFFERED=1")
+		err = ProvidePython(shims)
 	}
 	if p.Volume != "" {
 		env = append(env, DataVariable+"="+p.Volume)
@@ -42,9 +72,27 @@ func (process) plan(_ context.Context, p *Program, g *Guest) (job child.Job, err
 	if p.CPUs > 0 {
 		env = append(env, "GOMAXPROCS="+strconv.Itoa(p.CPUs))
 	}
-	c := &child.Commands{Dir: home, Env: append(env, p.environment(port, node)...), Daemons: [][]string{p.Command}, Grace: p.Grace, Lock: p.Lock}
-	for _, sidecar := range p.Sidecars {
-		c.Daemons = append(c.Daemons, sidecar.Command)
+	return append(env, "PATH="+strings.Join(search, ":"), "HOME="+home), err
+}
+
+// Installed returns the path of one of the host's programs, or "".
+func Installed(program string) string {
+	for _, dir := range filepath.SplitList(SearchPath) {
+		if file, err := exec.LookPath(filepath.Join(dir, program)); err == nil {
+			return file
+		}
 	}
-	return child.Job{Commands: c}, err
+	return ""
+}
+
+// ProvidePython makes a folder, with the command python if the host has only python3, as Debian does.
+func ProvidePython(dir string) error {
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return err
+	}
+	python := Installed("python3")
+	if python == "" || Installed("python") != "" {
+		return nil
+	}
+	return os.Symlink(python, filepath.Join(dir, "python"))
 }

@@ -13,6 +13,9 @@ import (
 // maxSocketPath is the length of a Unix socket's path that all systems accept.
 const maxSocketPath = 100
 
+// wasmPort is the value of $PORT that package wasm gives to a module.
+const wasmPort = "8080"
+
 // sandbox runs a script or a WebAssembly module inside the child.
 type sandbox struct{ wasm bool }
 
@@ -25,6 +28,7 @@ func (s sandbox) plan(_ context.Context, p *Program, g *Guest) (job child.Job, e
 		return job, err
 	}
 	if s.wasm {
+		box.Env = p.variables(wasmPort, "")
 		if err := p.prepareFiles(box); err != nil {
 			return job, err
 		}

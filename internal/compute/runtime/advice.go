@@ -1,0 +1,46 @@
+package runtime
+
+import (
+	"github.com/erwik/erwik/internal/compute/runtime/driver"
+	"github.com/erwik/erwik/internal/compute/runtime/stray"
+)
+
+// advise tells whoever deploys what may surprise them about a version.
+func (r *Runtime) advise(old deployment, v *version, report progress) {
+	s := &v.Spec
+	if old.Current == nil && len(s.Hosts) == 0 && v.Plan.Driver != driver.JS {
+		report("note: a web app with logins, or with paths that begin with /, needs a name of its own: --external --host NAME")
+	}
+	if v.Plan.Tree && old.Current != nil && old.Current.Plan.Driver == driver.Wasm && !old.Current.Plan.Tree {
+		report("warning: unlike the last version, this one can read the files of its source; if it serves its folder, callers get them")
+	}
+	if s.External && s.Account != "" && s.Spend == nil {
+		report.printf("note: if it calls paid services, outside callers spend its owner's credits; --spend N caps that")
+	}
+	r.adviseOnFlow(old, s, report)
+	for _, reason := range r.lostDomains(s) {
+		report.printf("warning: %s", reason)
+	}
+	if last := old.Current; last != nil && last.Plan.Driver == driver.Process && !last.Defaults && v.Defaults {
+		report("note: unlike the last version, this one gets NODE_ENV=production and HOST=127.0.0.1, unless --env sets them")
+	}
+	adviseOnData(old, v, report)
+}
+
+func adviseOnData(old deployment, v *version, report progress) {
+	s := &v.Spec
+	if driver.Refers(s.Env, driver.DataVariable) && !s.hasDataVariable() && !driver.Sandboxed(v.Plan.Driver) {
+		report("warning: --env refers to $DATA_DIR, which this version does not have; add --volume")
+	}
+	if !s.Volume && old.Home != nil {
+		report.printf("warning: without --volume, this version does not get the data on %s, which is kept", old.Home.Name)
+	}
+	if old.Current == nil {
+		return
+	}
+	for _, mount := range old.Current.Spec.Mounts {
+		if !stray.Covered(s.Mounts, mount) {
+			report.printf("warning: this version does not get the data in %s, which is kept; to give it that, add %s", mount, mountFlags([]string{mount}))
+		}
+	}
+}

@@ -1,0 +1,101 @@
+package runtime
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"regexp"
+	"strings"
+	"time"
+)
+
+// This file checks the health of a guest once, and keeps that out of its log.
+
+const (
+	// probeTime is how long a guest has to close a probe's connection, before it gets a request instead.
+	probeTime = 500 * time.Millisecond
+	// checkLineTime is how long after the start of a check its line may appear in the guest's output.
+	checkLineTime = time.Second
+)
+
+// check asks for the service's check path. Without one, any response to "OPTIONS *" will do.
+func (i *instance) check(ctx context.Context) error {
+	path := i.v.Spec.Check
+	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://localhost"+path, nil)
+	if err != nil {
+		return err
+	}
+	if path == "" {
+		r.Method, r.URL.Opaque = http.MethodOptions, "*"
+	}
+	i.log.expectCheck(r.URL.Path)
+	response, err := i.client.RoundTrip(r)
+	if err != nil {
+		return errNoResponse
+	}
+	defer response.Body.Close()
+	io.CopyN(io.Discard, response.Body, 4<<10)
+	if path != "" && response.StatusCode/100 != 2 {
+		return fmt.Errorf("its health check returns %d", response.StatusCode)
+	}
+	return nil
+}
+
+var errNoResponse = errors.New("it does not respond on $PORT")
+
+// probe reports whether a server closes a connection that has ended without a request. Servers do not log that, and
+// no handler sees it. Unlike a mere connection, which the kernel accepts, it needs the program to run.
+func (i *instance) probe() bool {
+	if !i.v.Defaults || i.v.Spec.Check != "" {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(i.ctx, probeTime)
+	defer cancel()
+	conn, err := i.guest.Dial(ctx)
+	if err != nil {
+		return false
+	}
+	defer conn.Close()
+	tcp, isTCP := conn.(*net.TCPConn)
+	if !isTCP || errors.Join(tcp.SetDeadline(time.Now().Add(probeTime)), tcp.CloseWrite()) != nil {
+		return false
+	}
+	_, err = io.Copy(io.Discard, tcp)
+	return err == nil
+}
+
+// defaultCheckLine matches how servers log "OPTIONS *", or that they do not know this method.
+var defaultCheckLine = regexp.MustCompile(`OPTIONS.*(\*|%2A)|\*.*OPTIONS|'OPTIONS'`)
+
+// checkLine recognises the line that a check leaves in an access log.
+type checkLine struct {
+	path  string // empty for the default check
+	until time.Time
+}
+
+// take reports whether a line is that of the check. A path takes only one, so other calls of it stay in the log.
+func (c *checkLine) take(line string) bool {
+	if time.Now().After(c.until) {
+		return false
+	}
+	if c.path == "" {
+		return defaultCheckLine.MatchString(line)
+	}
+	for word := range strings.FieldsFuncSeq(line, func(r rune) bool { return strings.ContainsRune(" \t\"'=?,\x1b", r) }) {
+		if word == c.path && strings.Contains(line, http.MethodGet) {
+			c.until = time.Time{}
+			return true
+		}
+	}
+	return false
+}
+
+// expectCheck precedes a check of a path, which is empty for the default one.
+func (w *lineWriter) expectCheck(path string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.check = checkLine{path: path, until: time.Now().Add(checkLineTime)}
+}

@@ -1,0 +1,102 @@
+package stray
+
+import (
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"slices"
+	"strings"
+)
+
+// maxEntries bounds one walk. It is twice what a source may have.
+const maxEntries = 100_000
+
+// Folder is the working directory of a process, as it was before the start. It is safe for concurrent use.
+type Folder struct {
+	dir     string
+	before  map[string]stamp
+	hasCode map[string]bool // by folder, at any depth
+}
+
+// stamp tells the versions of a file apart.
+type stamp struct {
+	kind           fs.FileMode
+	size, modified int64
+}
+
+// Snapshot remembers what a folder holds.
+func Snapshot(dir string) *Folder {
+	f := &Folder{dir: dir, before: list(dir), hasCode: map[string]bool{".": true}}
+	for name := range f.before {
+		for above := path.Dir(name); isCode(name) && !f.hasCode[above]; above = path.Dir(above) {
+			f.hasCode[above] = true
+		}
+	}
+	return f
+}
+
+// list follows no link, and so stays out of mounts. It skips what vanishes meanwhile.
+func list(dir string) map[string]stamp {
+	all := make(map[string]stamp)
+	fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return nil
+		case len(all) >= maxEntries:
+			return fs.SkipAll
+		case entry.IsDir() && isDisposable(entry.Name()):
+			return fs.SkipDir
+		}
+		if info, err := entry.Info(); err == nil {
+			all[name] = stamp{entry.Type(), info.Size(), info.ModTime().UnixNano()}
+		}
+		return nil
+	})
+	return all
+}
+
+func isCode(name string) bool {
+	const extensions = ".js .mjs .cjs .jsx .ts .tsx .py .go .rs .c .rb .php .sh .sql .prisma .html .css .ejs .pug .tmpl"
+	return slices.Contains(strings.Fields(extensions), path.Ext(name))
+}
+
+// Files returns those that are new or changed, in the order of their paths.
+func (f *Folder) Files() (files []File) {
+	now := list(f.dir)
+	for _, name := range slices.Sorted(maps.Keys(now)) {
+		if now[name].kind.IsRegular() && now[name] != f.before[name] {
+			files = append(files, File{Path: name, Mount: f.mountFor(name)})
+		}
+	}
+	return files
+}
+
+// mountFor prefers the topmost folder that the program has made, then the file's own folder, then the file.
+func (f *Folder) mountFor(name string) string {
+	var made string
+	for at := name; at != "."; at = path.Dir(at) {
+		was, existed := f.before[at]
+		if was.kind == fs.ModeSymlink { // the program has replaced a mount
+			return ""
+		}
+		if !existed && at != name {
+			made = at
+		}
+	}
+	switch {
+	case made != "" && NamesFile(made):
+		return made + "/"
+	case made != "":
+		return made
+	case !f.hasCode[path.Dir(name)]:
+		return path.Dir(name)
+	}
+	for _, suffix := range Journals() {
+		name = strings.TrimSuffix(name, suffix)
+	}
+	if _, existed := f.before[name]; existed || NamesFile(name) {
+		return name
+	}
+	return ""
+}

@@ -1,0 +1,166 @@
+package runtime
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/compute/runtime/driver"
+	"github.com/erwik/erwik/internal/compute/runtime/stray"
+	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/storage"
+)
+
+// This file tells people of the files that a program writes outside its volume.
+
+const (
+	// strayEvery is how often a host looks for them, to tell the other nodes.
+	strayEvery = time.Minute
+	// strayTime bounds one look, also at another node.
+	strayTime = 10 * time.Second
+)
+
+func (i *instance) strayFiles(ctx context.Context, h driver.Handover) (lost stray.Report, taken []string, err error) {
+	ctx, cancel := context.WithTimeout(ctx, strayTime)
+	defer cancel()
+	files, taken, err := i.guest.StrayFiles(ctx, h)
+	return stray.Summarize(files), taken, err
+}
+
+// remedy says how to keep stray files. It names all mounts, because a redeployment replaces their list.
+func (s *spec) remedy(files stray.Report) string {
+	var ways []string
+	if files.Unmountable != "" {
+		ways = append(ways, fmt.Sprintf("no mount can keep %s, so point a setting of the program at $DATA_DIR, with --volume", files.Unmountable))
+	}
+	if mounts := stray.Merge(s.Mounts, files.Mounts...); !slices.Equal(mounts, s.Mounts) {
+		ways = append(ways, fmt.Sprintf("to keep such files:  erwik redeploy %s %s", s.Name, mountFlags(mounts)))
+	}
+	if len(ways) == 0 {
+		return "the mounts have other content"
+	}
+	return clip(strings.Join(ways, "; "), maxLogLine)
+}
+
+func (s *spec) outside() string {
+	if s.Volume {
+		return "outside its volume"
+	}
+	return "without a volume"
+}
+
+// warnOfStrayFiles looks at a trial or a release step, so that the warning comes before there is data to lose.
+func (i *instance) warnOfStrayFiles(writer string) {
+	files, _, _ := i.strayFiles(i.ctx, driver.Handover{}) // doctor reports a failure
+	if s := &i.v.Spec; files.Count > 0 {
+		i.log.note("warning: %s writes %s, which does not last: %s; %s", writer, s.outside(), files, s.remedy(files))
+	}
+}
+
+// watchFiles keeps the instance's strayPaths up to date, until its end. They change rarely, because they are shared.
+func (i *instance) watchFiles() {
+	for task.Sleep(i.ctx, strayEvery) {
+		if files, _, err := i.strayFiles(i.ctx, driver.Handover{}); err == nil {
+			paths := strings.TrimSpace(strings.Join(files.Mounts, " ") + " " + files.Unmountable)
+			i.strayPaths.Store(new(clip(paths, maxReason)))
+		}
+	}
+}
+
+// serving returns the instance of a service that takes its calls at this node, or nil.
+func (h *host) serving(service string) *instance {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if s := h.services[service]; s != nil {
+		for _, i := range s.instances {
+			if i.State == running {
+				return i
+			}
+		}
+	}
+	return nil
+}
+
+// strayReply says what this node loses when a version is deployed.
+func (r *Runtime) strayReply(ctx context.Context, next *version) (a reply, err error) {
+	if i := r.host.serving(next.Spec.Name); i != nil {
+		a.Stray, a.Taken, err = i.strayFiles(ctx, r.handoverTo(next))
+	}
+	return a, err
+}
+
+// warnOfLoss names the files that end with the instances of old, which a version will replace.
+func (r *Runtime) warnOfLoss(ctx context.Context, old deployment, next *version, report progress) {
+	if old.Current == nil || driver.Sandboxed(old.Current.Plan.Driver) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, strayTime)
+	defer cancel()
+	hosts := r.hosts()
+	for _, id := range slices.Sorted(maps.Keys(hosts)) {
+		h := hosts[id]
+		if !h.place(next).Outdated {
+			continue
+		}
+		a, err := r.ask(ctx, h.id, request{Op: opStray, Version: next}, nil)
+		if err != nil {
+			report.printf("note: %s has not told whether its instance has written files, which would end with it: %v", h.name, err)
+		}
+		if len(a.Taken) > 0 {
+			report.printf("what the instance on %s has written to %s moves to the volume", h.name, words.List(a.Taken))
+		}
+		if a.Stray.Count > 0 {
+			report.printf("warning: this ends what the instance on %s has written %s: %s; %s",
+				h.name, old.Current.Spec.outside(), clip(a.Stray.String(), maxLogLine), next.Spec.remedy(a.Stray))
+		}
+	}
+}
+
+// strayFindings looks at this node's instance of a service, and repeats what other hosts have shared.
+func (r *Runtime) strayFindings(s *spec, hosts hostViews) (all []api.Finding) {
+	add := func(level, text, do string) {
+		all = append(all, api.Finding{Level: level, About: "service " + s.Name, Text: clip(text, maxLogLine), Do: do})
+	}
+	for _, id := range slices.Sorted(maps.Keys(hosts)) {
+		h := hosts[id]
+		for _, i := range h.instances[s.Name] {
+			if i.Stray != "" && i.State == running && h.id != r.self {
+				add(api.LevelNote, fmt.Sprintf("on %s, it has written %s: %s", h.name, s.outside(), i.Stray), "run  erwik doctor  there")
+			}
+		}
+	}
+	i := r.host.serving(s.Name)
+	if i == nil {
+		return all
+	}
+	files, _, err := i.strayFiles(r.ctx, driver.Handover{})
+	text := fmt.Sprintf("it has written %s, which no backup holds and a restart loses: %s", s.outside(), files)
+	switch {
+	case err != nil:
+		add(api.LevelNote, "it is not known which files it has written: "+err.Error(), "try again")
+	case files.Count == 0:
+	case s.Volume && r.volumeOf(i.v).IsEmpty():
+		add(api.LevelAct, "its volume is empty, and "+text, s.remedy(files))
+	default:
+		add(api.LevelNote, text, s.remedy(files))
+	}
+	return all
+}
+
+// strayItem says what a backup of a volume lacks.
+func (r *Runtime) strayItem(ctx context.Context, service string) (item storage.BackupItem, found bool) {
+	i := r.host.serving(service)
+	if i == nil {
+		return item, false
+	}
+	files, _, _ := i.strayFiles(ctx, driver.Handover{}) // doctor reports a failure
+	return storage.BackupItem{
+		Kind: "stray file", Count: files.Count, Names: api.Map(files.Paths, func(name string) string { return clip(name, maxReason) }),
+		Why: "the service " + service + " writes outside its volume; see erwik doctor", Expected: true,
+	}, files.Count > 0
+}

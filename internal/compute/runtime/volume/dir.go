@@ -1,0 +1,99 @@
+package volume
+
+import (
+	"cmp"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+
+	"github.com/erwik/erwik/storage/datadir"
+)
+
+// OwnPrefix begins the names in a volume that are not its program's.
+const OwnPrefix = ".erwik-"
+
+// Dir is the volume of one service. Whoever changes it must keep its program from running.
+type Dir string
+
+// Path returns the place of a mount.
+func (d Dir) Path(mount string) string { return filepath.Join(string(d), filepath.FromSlash(mount)) }
+
+// Lacks reports whether a mount is known to have no place yet.
+func (d Dir) Lacks(mount string) bool {
+	_, err := os.Lstat(d.Path(mount))
+	return errors.Is(err, fs.ErrNotExist)
+}
+
+// IsEmpty reports whether a volume is known to hold no file of its program.
+func (d Dir) IsEmpty() bool {
+	return nil == fs.WalkDir(os.DirFS(string(d)), ".", func(name string, entry fs.DirEntry, err error) error {
+		if err == nil && !entry.IsDir() && !strings.HasPrefix(name, OwnPrefix) {
+			return fs.ErrExist
+		}
+		return err
+	})
+}
+
+// Seed moves a file or folder to the place of a mount, unless that exists. After a crash, it is there whole or not
+// at all.
+func (d Dir) Seed(mount, from string) error {
+	if !d.Lacks(mount) {
+		return nil
+	}
+	partial, place := d.Path(OwnPrefix+"partial"), d.Path(mount)
+	if err := removeAll(partial); err != nil {
+		return err
+	}
+	defer removeAll(partial)
+	err := os.Rename(from, partial)
+	if errors.Is(err, syscall.EXDEV) { // the volume is on another disk
+		err = copyAll(from, partial)
+	}
+	if err != nil {
+		return err
+	}
+	if err := cmp.Or(syncAll(partial), os.MkdirAll(filepath.Dir(place), 0o755)); err != nil {
+		return err
+	}
+	if err := os.Rename(partial, place); err != nil {
+		return err
+	}
+	return cmp.Or(datadir.SyncDir(nil, filepath.Dir(place)), datadir.SyncDir(nil, string(d)))
+}
+
+func copyAll(from, to string) error {
+	source, err := os.Open(from)
+	if err != nil {
+		return err
+	}
+	defer source.Close()
+	info, err := source.Stat()
+	if err != nil {
+		return err
+	}
+	if info.IsDir() {
+		return os.CopyFS(to, os.DirFS(from))
+	}
+	target, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, info.Mode())
+	if err != nil {
+		return err
+	}
+	_, err = target.ReadFrom(source)
+	return errors.Join(err, target.Close())
+}
+
+func syncAll(top string) error {
+	return filepath.WalkDir(top, func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.Type()&^fs.ModeDir != 0 {
+			return err
+		}
+		file, err := os.Open(name)
+		if err != nil {
+			return err
+		}
+		return errors.Join(file.Sync(), file.Close())
+	})
+}
