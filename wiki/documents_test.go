@@ -98,6 +98,7 @@ func TestFormattedDiff(t *testing.T) {
 		"cell":    {"|a|\n|-|\n|1|", "|a|\n|-|\n|2|", "<td><del>1</del><ins>2</ins></td>", false},
 		"task":    {"a\n\n- [ ] b", "longer\n\n- [ ] b", "<li><input", false},
 		"struck":  {"~~a~~ b", "~~a~~ c", "<s>a</s> <del>b</del>", false},
+		"long":    {"a", strings.Repeat("a,", 30_000), `class="lines`, true},
 		"markup":  {"`a`", "`<script>`", "<ins>&lt;script&gt;</ins>", false},
 		"formula": {"$x+1$", "$x+2$", "$x+2$</span></ins>", false},
 		"comment": {"a <!-- x -->", "b <!-- y -->", "<ins>b</ins>", true},

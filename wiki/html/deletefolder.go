@@ -102,6 +102,8 @@ func (h *Handler) restoreFolder(w http.ResponseWriter, r *http.Request, e page.E
 	if err != nil {
 		return err
 	}
-	h.awaitLists(w, r) // or the folder would still seem to be missing
+	if err := h.Catalog.Await(r.Context()); err != nil { // or pages would still seem to be missing
+		return err
+	}
 	return h.leadOn(w, r, e.Name, server.PageURL(e.Name), nil)
 }

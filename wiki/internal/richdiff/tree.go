@@ -37,9 +37,16 @@ func wordsOf(text string) (words []*node) {
 	return words
 }
 
+// maxWords bounds the memory of a comparison. Spaces and signs count, also those of tags.
+const maxWords = 50_000
+
+func hasTooManyWords(text []byte) bool {
+	return len(text) > maxWords && len(wordPattern.FindAllIndex(text, maxWords+1)) > maxWords
+}
+
 // parse returns the blocks of a text, and whether that is within the limits.
 func parse(t Text) (blocks []*node, fits bool) {
-	if max(len(t.Source), len(t.HTML)) > MaxBytes {
+	if max(len(t.Source), len(t.HTML)) > MaxBytes || hasTooManyWords(t.Source) || hasTooManyWords(t.HTML) {
 		return nil, false
 	}
 	root := &html.Node{Type: html.ElementNode, DataAtom: atom.Div, Data: "div"}

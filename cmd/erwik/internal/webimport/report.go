@@ -26,6 +26,9 @@ type report struct {
 
 func newReport(s importer.Summary, r *importer.Result, describe Describer) *report {
 	warnings := slices.Concat(r.Warnings, api.Map(s.Refused, error.Error))
+	if s.Engine != "" {
+		warnings = append(warnings, "the history of "+s.Engine+" is left out; the command erwik import takes it along")
+	}
 	return &report{
 		Pages: r.Pages, Files: r.Files, Failed: r.Failed, Conflicts: len(r.Outcomes[api.ImportConflict]),
 		Details: cut(describe(s, r)), Warnings: cut(strings.Join(warnings, "\n")),
