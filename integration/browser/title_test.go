@@ -50,3 +50,19 @@ func TestBrowserMergesTitleIn(t *testing.T) {
 	b.press(" too")
 	b.awaitWritten("---\na: bc\n---\n\n# Newer\n\nmine too\n\nTWO\n")
 }
+
+func TestBrowserKeepsUnnamedPageOffline(t *testing.T) {
+	t.Parallel()
+	n, b := harness.NewNode(t, "elm").Start().AwaitReady(), newBrowser(t)
+	n.MustPut("Team", "people\n")
+	b.keepOffline(n, "Team", "people")
+	b.visit(n, "/-/new?in=Team", "Create Team/")
+	b.press("Plan\rmine")
+	b.awaitText("Draft kept")
+	n.Stop()
+	b.do(chromedp.Reload())
+	b.awaitText("Your text is safe")
+	b.press("\r")
+	b.awaitText("Edit Team/Plan")
+	b.awaitWritten("mine")
+}

@@ -24,18 +24,31 @@
     note.textContent = state.problem || (found.length ? "" : tr("This browser has no such copy."));
   }
 
-  function askName() {
+  /** unnamedDraft returns the draft of a new page that the writer comes back to. */
+  async function unnamedDraft() {
+    const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType("navigation"));
+    const kept = navigation?.type === "navigate" && !query.has("edit") ? [] : await drafts.of(name).catch(() => []);
+    return kept.find((draft) => draft.key === query.get("draft")) ?? kept.at(0);
+  }
+
+  /** @param {Draft} [draft] goes on under the name. */
+  function askName(draft) {
     const form = /** @type {HTMLFormElement} */ (partOf(document, "new-page")), field = fieldOf(form, "name");
     partOf(document, "title").textContent = document.title = tr("New page");
     field.value = query.get("name") ?? (query.has("in") ? query.get("in") + "/" : (query.get("beside") ?? "").replace(/[^/]*$/, ""));
+    if (draft?.naming) field.value = (draft.naming.in && draft.naming.in + "/") + (draft.naming.fixed || draft.naming.title).replaceAll("/", "-");
     form.hidden = false;
-    note.textContent = "";
+    note.textContent = draft ? tr("Your text is safe in this browser.") : "";
     field.focus();
-    form.addEventListener("submit", (event) => {
+    form.addEventListener("submit", async (event) => {
       event.preventDefault();
       const wanted = field.value.normalize().split("/").map((part) => part.trim()).filter(Boolean).join("/");
-      if (!wanted || /(^|\/)\.|^-(\/|$)/.test(wanted)) note.textContent = tr("A name cannot be empty, and no part of it can begin with a dot.");
-      else location.assign(pagePath(wanted) + "?edit&new");
+      if (!wanted || /(^|\/)\.|^-(\/|$)/.test(wanted)) {
+        note.textContent = tr("A name cannot be empty, and no part of it can begin with a dot.");
+        return;
+      }
+      if (draft) await drafts.put({ ...draft, page: wanted, naming: undefined });
+      location.assign(pagePath(wanted) + "?edit&new");
     });
   }
 
@@ -112,7 +125,7 @@
     await draft.restore();
   }
 
-  if (name === "-/new") return askName();
+  if (name === "-/new") return askName(await unnamedDraft());
   const opened = query.has("edit") && await textToEdit();
   if (opened) return edit(opened);
   const created = state.edits.findLast((edit) => edit.page === name);

@@ -51,7 +51,8 @@ export function marksAt(state, { start, isEmpty }) {
   if (!isEmpty) return tokens[start.index]?.marks ?? [];
   const left = tokens.slice(0, start.index).findLast((token) => !isSpace(token))?.marks ?? [];
   const known = (/** @type {Mark} */ mark) => left.find((other) => other.tag === mark.tag && other.target === mark.target) ?? { ...mark };
-  return state.field(pending)?.map(known) ?? marksBeside(start);
+  const depthOf = (/** @type {Mark} */ mark) => left.includes(mark) ? left.indexOf(mark) : left.length; // another order would close them
+  return state.field(pending)?.map(known).sort((a, b) => depthOf(a) - depthOf(b)) ?? marksBeside(start);
 }
 
 /**

@@ -5,7 +5,7 @@ import { isLiteral } from "../markdown/inline.js";
 import { isSpace, newToken, splice, tokensOf, typed, wordsOf } from "../markdown/tokens.js";
 import { isEmpty } from "../markdown/write.js";
 import { commit, endOf, lastIndexOf, placeOf, refuse, selectionIn, sizeOf, startOf } from "./excerpt.js";
-import { marksAt, setPending } from "./format.js";
+import { marksAt, pending, setPending } from "./format.js";
 import { continueItem, leaveQuote, outdent, setLevel } from "./structure.js";
 
 /** @import { EditorState, TransactionSpec } from "@codemirror/state" */
@@ -105,6 +105,20 @@ export function insertText(blocks, point, text, marks) {
 }
 
 /**
+ * Makes characters again of an address that the last key had to write as <…>, so that typing goes on within it.
+ * @param {Point} point is moved behind them.
+ */
+function reopenAddress(point) {
+  const { block, index } = point;
+  const [address, next] = [tokensOf(block)[index - 1], tokensOf(block)[index]];
+  const isNeeded = next && !isSpace(next);
+  if (address?.kind !== "link" || address.source[0] !== "<" || !isNeeded) return;
+  const characters = typed(address.shows, block.kind, address.marks);
+  splice(block, index - 1, index, characters);
+  point.index += characters.length - 1;
+}
+
+/**
  * Replaces a range by text that shows as it is.
  * @param {EditorState} state
  * @param {Range} range
@@ -122,6 +136,7 @@ export function replaceText(state, range, text, userEvent) {
   const takesBlocks = text === "" && first !== last && selection.start.index === 0 && selection.end.index === sizeOf(last);
   const start = remove(excerpt, isBesideWhole ? endOf(first) : selection.start, isBesideWhole ? endOf(first) : selection.end);
   while (takesBlocks && start.block.kind !== "title" && isEmpty(start.block) && simplify(excerpt.blocks, start.block));
+  if (userEvent === "input.type" && state.field(pending)) reopenAddress(start);
   const before = tokensOf(start.block).slice(0, start.index);
   const word = before.findLastIndex((token) => !isSpace(token));
   const goingOn = marks.filter((mark) => before[word]?.marks.includes(mark)); // bold goes on after a space

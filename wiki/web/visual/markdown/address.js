@@ -79,7 +79,7 @@ export const address = {
 export function addressesIn(tokens) {
   const isPlain = (/** @type {Token} */ token) => token.kind === "char" && !token.marks.some((mark) => mark.tag === "a" || isLiteral(mark));
   const text = tokens.map((token) => isPlain(token) && token.shows[0] || " ").join("");
-  const found = text.matchAll(/(?<![a-z\d])(?:(?:https?|ssh|sftp|smb|ftps?):|www\.)[^\s<>|]*/gi);
+  const found = text.matchAll(/(?<![a-z\d])(?:(?:https?|ssh|sftp|smb|ftps?):(?:\/\/[\p{L}\d][^\s<>|]*|\/{0,2})|www\.[^\s<>|]*)/giu);
   return Array.from(found, ({ 0: { length }, index }) => {
     const run = tokens.slice(index, index + length);
     const end = run.findIndex(({ marks }) => marks.length !== run[0].marks.length || marks.some((mark) => !run[0].marks.includes(mark)));

@@ -45,6 +45,7 @@ const cases = {
     ["‹a› b", [back], "b"],
   ],
   addresses: [
+    ["¦[[P]]", ["https://example.com/a_b "], "https://example.com/a_b [[P]]"],
     ["¦", ["the _config.yml file: https://example.com/a_b"], "the \\_config.yml file: https://example.com/a_b"],
     ["¦", ["Set _id, see https://example.com/user_list"], "Set \\_id, see https://example.com/user_list"],
     ["¦", ["~5 min https://example.com/#:~:text=a"], "\\~5 min https://example.com/#:~:text=a"],
@@ -107,6 +108,7 @@ const cases = {
     ["```\na\n```\n\n¦b", [back, "x"], "```\nax\n```\n\nb"],
   ],
   typing: [
+    ["¦", [bold, "@Mod-i", "abc"], "***abc***"],
     ["a **‹b›** c", ["xy"], "a **xy** c"],
     ["__ab¦__ x", ["c"], "__abc__ x"],
     ["¦", ["2 * 3 *a* b|c"], "2 * 3 *a\\* b|c"],

@@ -145,6 +145,18 @@ test("random clicks and tabs never lose the keyboard", async (t) => {
   }
 });
 
+test("a copied page comes back as it was", async (t) => {
+  const text = "Notes on [[Home]].\n\n## Agenda\n\nThe budget. #finance\n";
+  await put(url, prefix + "Copied", text);
+  await tab.page.goto(`${url}/${prefix}Copied`);
+  await tab.page.$eval("article .text", (shown) => document.getSelection().selectAllChildren(shown));
+  await tab.press("@Control+c");
+  await open(t, "Pasted");
+  await tab.press("@Control+v");
+  await tab.page.waitForSelector(".v-h2");
+  assert.equal(await tab.text(), text);
+});
+
 test("a handle drags a block", async (t) => {
   await open(t, "Dragged", "1. one\n2. two\n3. three\n");
   const [from, to] = [await tab.placeOf("three"), await tab.placeOf("one")];
@@ -218,6 +230,16 @@ if (program.startsWith("chromium")) { // only its protocol has input methods and
     await protocol.send("Input.insertText", { text: "表格" });
     await tab.press(enter);
     assert.match(await tab.text(), /^## a\n\n\| {2}\|/);
+  });
+
+  test("a new page fits above a keyboard, and axe-core finds nothing in it", async () => {
+    await tab.page.setViewport({ width: 360, height: 420 });
+    await tab.page.goto(url + "/-/new");
+    await tab.page.waitForSelector(".v-text .page-title:focus");
+    const [tools, text, foot] = await tab.page.$$eval("[role=toolbar], .v-text, .foot", (parts) => parts.map((part) => part.getBoundingClientRect().toJSON()));
+    assert.ok(tools.height < 60 && text.height > 240 && text.bottom <= foot.top, JSON.stringify([tools, text, foot]));
+    await tab.page.evaluate(axe.source);
+    assert.deepEqual((await tab.page.evaluate(() => globalThis.axe.run())).violations, []);
   });
 
   test("axe-core finds nothing, and nothing scrolls sideways", async (t) => {

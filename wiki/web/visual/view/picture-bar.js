@@ -40,12 +40,13 @@ export class PictureBar {
     return !this.dom.hidden;
   }
 
-  /** Puts the bar above the picture, as far as the window has room. */
+  /** Outlines the picture, and puts the bar above it as far as the window has room. */
   place() {
     const { active, text, dom } = this.surface;
     if (this.dom.hidden) return;
     const { from } = active.state.selection.main;
     const host = Array.from(active.contentDOM.querySelectorAll("span.v-figure")).find((figure) => active.posAtDOM(figure) === from);
+    host?.querySelector("img")?.classList.add("v-selected");
     const [picture, room, origin] = [host?.querySelector("img") ?? host ?? text, text, dom].map((part) => part.getBoundingClientRect());
     const top = Math.min(picture.top, room.bottom) - this.dom.offsetHeight - margin;
     const left = Math.min(picture.left, room.right - this.dom.offsetWidth - margin);
@@ -55,6 +56,7 @@ export class PictureBar {
 
   update() {
     const picture = selectedPicture(this.surface.view.state);
+    if (!this.dom.hidden) this.surface.text.querySelector("img.v-selected")?.classList.remove("v-selected");
     this.dom.hidden = !picture;
     if (!picture) return;
     this.buttons.forEach((button, i) => { button.ariaPressed = String(widths[i].size === picture.size); });
