@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/http"
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -101,8 +102,14 @@ func (w *Writer) addAsset(file string, source []byte) (address string) {
 	return Static + name
 }
 
-// prepareAsset minifies a script, and compresses any file.
+// styleComment is exact for the wiki's own style sheet, whose strings have no such signs.
+var styleComment = regexp.MustCompile(`(?s)/\*.*?\*/`)
+
+// prepareAsset minifies a script, drops the comments of the style sheet, and compresses any file.
 func prepareAsset(file string, source []byte) (*assetBody, error) {
+	if file == "style.css" {
+		source = styleComment.ReplaceAll(source, nil)
+	}
 	if path.Ext(file) == ".js" {
 		var small bytes.Buffer
 		if err := js.Minify(minify.New(), &small, bytes.NewReader(source), nil); err != nil {
