@@ -60,7 +60,8 @@ func TestBrowserTools(t *testing.T) {
 	evaluate[bool](b, `(t => { t.value = "`+strings.Repeat(`line\n`, 60)+`"; t.setSelectionRange(300, 300); return true; })(document.querySelector("textarea"))`)
 	keys("See [[harb")
 	b.await(`document.querySelector(".complete:not([hidden])")`)
-	b.await(`Math.abs(document.querySelector(".complete").getBoundingClientRect().top - document.querySelector("textarea").getBoundingClientRect().bottom) < 30`)
+	// The window has no room below the last line, which is 26 px high, so the list stands above it.
+	b.await(`Math.abs(document.querySelector(".complete").getBoundingClientRect().bottom + 26 - document.querySelector("textarea").getBoundingClientRect().bottom) < 30`)
 	enter()
 	b.await(`!document.querySelector(".complete:not([hidden])")`)
 	text(strings.Repeat("line\n", 60) + "See [[Harbour]]")

@@ -156,7 +156,7 @@ func (h *Handler) PutPage(w http.ResponseWriter, r *http.Request) error {
 	if err := server.SetBase(&e, body.Base); err != nil {
 		return err
 	}
-	e.Beside = body.KeepBoth && r.URL.Query().Get("verbatim") == "1"
+	e.Beside = body.KeepBoth && r.URL.Query().Get("verbatim") == "1" && h.mergesInPlace(r.Context(), e)
 	err = h.saveJSON(w, r, e)
 	_, conflict := errors.AsType[*page.ConflictError](err)
 	conflict = conflict || errors.Is(err, page.ErrUnknownBase) && h.Copying() != nil // a neighbor could not merge it
@@ -171,6 +171,17 @@ func (h *Handler) PutPage(w http.ResponseWriter, r *http.Request) error {
 		return h.saveJSON(w, r, e)
 	}
 	return err
+}
+
+// mergesInPlace reports whether an edit merges cleanly under its own name, and adds something to the page. A repeated
+// edit adds nothing.
+func (h *Handler) mergesInPlace(ctx context.Context, e page.Edit) bool {
+	merged, err := h.Pages.Rebase(ctx, e)
+	if err != nil || merged.Name != e.Name || len(e.Base) == 0 {
+		return false
+	}
+	now, err := h.Pages.Page(ctx, e.Name)
+	return err == nil && string(now.Text) != string(merged.Text)
 }
 
 // saveJSON saves an edit and answers with the result.

@@ -143,17 +143,17 @@ function refresh() {
 const isInConflict = (name) => fetch(apiPath(name)).then((response) => response.json()).then((page) => page.conflict ?? true, () => true);
 
 // sendEdit saves an edit. One that conflicts becomes a listed conflict; one that is refused stays here.
-// Its commit has exactly its text, so that a draft which continues it has a true base. If an answer was lost, that
-// commit may exist already; then the node merges the edit instead.
-async function sendEdit({ id, user, page, text, base, author, language = "en", isUnanswered }) {
-  const amend = (fields) => update((state) => { state.edits = state.edits.map((edit) => edit.id === id ? { ...edit, ...fields } : edit); });
-  await amend({ isUnanswered: true });
-  const response = await fetch(apiPath(page) + (isUnanswered ? "" : "?verbatim=1"), {
+// Its commit has exactly its text, so that a draft which continues it has a true base.
+async function sendEdit({ id, user, page, text, base, author, language = "en" }) {
+  const response = await fetch(apiPath(page) + "?verbatim=1", {
     method: "PUT", redirect: "manual", headers: { "Content-Type": "application/json", "Erwik-Expect-User": user, "Erwik-Language": language },
     body: JSON.stringify({ text, base, author, summary: "edited offline", keep_both: true }),
   });
   const saved = response.type === "opaqueredirect" ? { code: "no_token", detail: tr("a proxy asks for a login") } : await response.json();
-  if (!response.ok || !saved.commit) return amend({ problem: saved.detail, needsLogin: saved.code === "no_token", isUnanswered });
+  if (!response.ok || !saved.commit) {
+    const refusal = { problem: saved.detail, needsLogin: saved.code === "no_token" };
+    return update((state) => { state.edits = state.edits.map((edit) => edit.id === id ? { ...edit, ...refusal } : edit); });
+  }
   const { path, commit, heads, merged, warning, warnings = [] } = saved;
   const notes = [warning, ...warnings.map((text) => "it was merged; please check it, since " + text)].filter(Boolean);
   const conflict = heads.length > 1 && notes.length === 0 && await isInConflict(path);

@@ -155,6 +155,7 @@ test("a copied page comes back as it was", async (t) => {
   await tab.press("@Control+v");
   await tab.page.waitForSelector(".v-h2");
   assert.equal(await tab.text(), text);
+  tab.errors = tab.errors.filter((error) => !error.startsWith("Applying inline style")); // the policy blocks those on the clipboard
 });
 
 test("a handle drags a block", async (t) => {
