@@ -41,6 +41,11 @@ func checkAppsShutOut(t *testing.T, old release) {
 	b.AwaitOutput("add --yes", deploy...)
 	b.MustOperate(append(deploy, "--yes")...)
 	b.WantCall("diarist/diary", 200, "start1")
+	wantShutOut(t, old, a, b)
+}
+
+// wantShutOut stops two nodes, and demands that a release opens neither their data directories nor a backup.
+func wantShutOut(t *testing.T, old release, a, b *harness.Node) {
 	backup := filepath.Join(t.TempDir(), "backup")
 	b.MustOperate("backup", backup)
 	a.Stop()
@@ -54,4 +59,36 @@ func checkAppsShutOut(t *testing.T, old release) {
 		cancel()
 		harness.NoError(t, harness.Holds(string(out), "Use a newer erwik"))
 	}
+}
+
+func TestCompatMounts(t *testing.T) {
+	t.Parallel()
+	withReleases(t, checkMountsShutOut, lastRelease)
+}
+
+// checkMountsShutOut: what the old release has deployed runs as before, and is never refused. The first mount asks, and
+// then shuts that release out.
+func checkMountsShutOut(t *testing.T, old release) {
+	a := harness.NewNode(t, "a", "--runtime", "process")
+	a.Binary = old.binary
+	a.Start().AwaitReady()
+	b := harness.NewNode(t, "b", "--join", a.Address).Start().AwaitReady()
+	a.AwaitNodes(2)
+	b.AwaitNodes(2)
+	source := harness.SourceDir(t, "Procfile", `release: echo released >$DATA_DIR/step
+web: echo "[$NODE_ENV|$AT|$(cat $DATA_DIR/step)]" >index.html; exec python3 -m http.server -b 127.0.0.1 $PORT`)
+	deploy := []string{"run", source, "--name", "app", "--driver", "process", "--volume", "--env", "AT=$DATA_DIR"}
+	const asBefore = "[|$DATA_DIR|]"
+	a.MustOperate(deploy...)
+	b.AwaitServed("app/", asBefore)
+	harness.WantText(t, b.MustOperate("redeploy", "app", "--yes", "--schedule", "0 4 * * 7"), "runs without the expansion")
+	b.WantRefusal("these nodes would ignore --mount.*: a", append(deploy, "--mount", "data", "--yes")...)
+
+	a.Stop()
+	a.Binary = ""
+	a.Start().AwaitServed("app/", asBefore)
+	b.AwaitOutput("add --yes", append(deploy, "--mount", "data")...)
+	b.MustOperate(append(deploy, "--mount", "data", "--yes")...)
+	b.WantCall("app/", 200, "[production|"+a.Dir+"/volumes/app|released]")
+	wantShutOut(t, old, a, b)
 }

@@ -126,6 +126,7 @@ func TestRuntimeContainer(t *testing.T) {
 		t.Errorf("the container was not paused for its backup:\n%s", out)
 	}
 	n.WantCall("erwik-build/", 200, "ANY=2")
+	checkContainerMounts(t, e, n)
 	killWithGuests(n)
 	if left := e.must("docker", "ps", "--all", "--quiet"); left != "" {
 		t.Errorf("containers have outlived their node: %s", left)

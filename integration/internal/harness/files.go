@@ -40,9 +40,8 @@ func ContentOf(t testing.TB, file string) []byte {
 func SourceDir(t testing.TB, files ...string) string {
 	dir := t.TempDir()
 	for file := range slices.Chunk(files, 2) {
-		if err := os.WriteFile(filepath.Join(dir, file[0]), []byte(file[1]), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		name := filepath.Join(dir, file[0])
+		NoError(t, os.MkdirAll(filepath.Dir(name), 0o755), os.WriteFile(name, []byte(file[1]), 0o644))
 	}
 	return dir
 }

@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 )
@@ -70,27 +71,32 @@ func (i *instance) probe() bool {
 // defaultCheckLine matches how servers log "OPTIONS *", or that they do not know this method.
 var defaultCheckLine = regexp.MustCompile(`OPTIONS.*(\*|%2A)|\*.*OPTIONS|'OPTIONS'`)
 
+// structuredCheckLine matches a log of fields, which may have another path in place of the star.
+var structuredCheckLine = regexp.MustCompile(`(?i:method)\W{1,4}OPTIONS`)
+
 // checkLine recognises the line that a check leaves in an access log.
 type checkLine struct {
 	path  string // empty for the default check
 	until time.Time
 }
 
-// take reports whether a line is that of the check. A path takes only one, so other calls of it stay in the log.
+// take reports whether a line is that of the check. Of those that a real call could cause, it takes only one.
 func (c *checkLine) take(line string) bool {
-	if time.Now().After(c.until) {
+	switch {
+	case time.Now().After(c.until):
 		return false
-	}
-	if c.path == "" {
-		return defaultCheckLine.MatchString(line)
-	}
-	for word := range strings.FieldsFuncSeq(line, func(r rune) bool { return strings.ContainsRune(" \t\"'=?,\x1b", r) }) {
-		if word == c.path && strings.Contains(line, http.MethodGet) {
-			c.until = time.Time{}
-			return true
-		}
+	case c.path == "" && defaultCheckLine.MatchString(line):
+		return true
+	case c.path == "" && structuredCheckLine.MatchString(line), logsGet(line, c.path):
+		c.until = time.Time{}
+		return true
 	}
 	return false
+}
+
+func logsGet(line, path string) bool {
+	words := strings.FieldsFunc(line, func(r rune) bool { return strings.ContainsRune(" \t\"'=?,\x1b", r) })
+	return strings.Contains(line, http.MethodGet) && slices.Contains(words, path)
 }
 
 // expectCheck precedes a check of a path, which is empty for the default one.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
@@ -23,15 +24,18 @@ const (
 func (s source) app() (d Detection, found bool, err error) {
 	d.Driver = driver.Process
 	var kinds, builds []string
-	for _, detect := range []func() (Detection, error){s.procfile, s.python, s.node} {
+	for _, detect := range []func() (Detection, error){s.procfile, s.python, s.node, s.django} {
 		part, failure := detect()
-		if err = cmp.Or(err, failure); part.Found != "" {
+		if err = cmp.Or(err, failure); part.Found != "" && !slices.Contains(kinds, part.Found) {
 			kinds = append(kinds, part.Found)
 		}
 		if part.Build != "" {
 			builds = append(builds, part.Build)
 		}
-		d.Start = cmp.Or(d.Start, part.Start)
+		if d.Start == "" {
+			d.Start, d.Release = part.Start, cmp.Or(d.Release, part.Release)
+		}
+		d.Hint = cmp.Or(d.Hint, part.Hint)
 		d.uses = append(d.uses, part.uses...)
 	}
 	d.Found, d.Build = strings.Join(kinds, " and "), strings.Join(builds, " && ")

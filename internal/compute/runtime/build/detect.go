@@ -101,10 +101,6 @@ func Detect(from io.Reader, dir string, wishes Wishes) (Detection, error) {
 	if wishes.Build != "" && wishes.Command { // the two say it all
 		d.Language, d.Files, d.Main = verbatim, nil, ""
 	}
-	if d.Start != "" { // a compiled program does not have the name that its Procfile knows
-		declared, _ := s.procfile()
-		d.Release = declared.Release
-	}
 	d.LeftOut = s.leftOut(d)
 	return d, err
 }
@@ -227,12 +223,15 @@ func (s source) mayBeMain(name string) bool {
 	return !known || err != nil || file.Name.Name == "main"
 }
 
-// commands returns the folders cmd/NAME that have Go files.
+// commands returns the folders cmd/NAME that have Go files, or else cmd itself, beside a package.
 func (s source) commands() (folders []string) {
 	for _, name := range s.Names {
 		if match, _ := path.Match("cmd/*/*.go", name); match {
 			folders = append(folders, path.Dir(name))
 		}
+	}
+	if folders == nil && len(s.matching("*.go")) > 0 && len(s.matching("cmd/*.go")) > 0 {
+		return []string{"cmd"}
 	}
 	slices.Sort(folders)
 	return slices.Compact(folders)

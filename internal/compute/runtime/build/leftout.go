@@ -23,7 +23,7 @@ const (
 	versionManifests = ".nvmrc .node-version .python-version .tool-versions runtime.txt"
 	// platformManifests configure other ways to host.
 	platformManifests = "Dockerfile docker-compose.yml docker-compose.yaml compose.yml compose.yaml " +
-		"app.json heroku.yml fly.toml render.yaml netlify.toml vercel.json"
+		"app.json heroku.yml fly.toml render.yaml netlify.toml vercel.json .env.example .env.sample"
 )
 
 func (s source) leftOut(d Detection) (lines []string) {

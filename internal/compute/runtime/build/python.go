@@ -43,6 +43,16 @@ func (s source) python() (d Detection, err error) {
 	return d, nil
 }
 
+// django is for a project that does not say how it is hosted. It gets Django's own server, as Flask apps get Flask's.
+func (s source) django() (d Detection, err error) {
+	if strings.Contains(s.text("manage.py"), "DJANGO_SETTINGS_MODULE") && (!s.has(indexPage) || s.Driver == driver.Process) {
+		d.Found = "a Python app"
+		d.Release = "python3 manage.py migrate --noinput"
+		d.Start = "python3 manage.py runserver --noreload 127.0.0.1:$PORT"
+	}
+	return d, nil
+}
+
 func (s source) pythonScript() string { return s.firstOf("app.py", "wsgi.py", "main.py", "server.py") }
 
 func (s source) pythonStart(script string) string {

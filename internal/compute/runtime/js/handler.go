@@ -118,7 +118,7 @@ func lacking(names []string) string {
 	if slices.Contains(names, "module") || slices.Contains(names, "exports") {
 		text += " For module.exports, write export default."
 	}
-	return text + "\nTo run a server on Node.js instead, add: --driver process --command 'node FILE'"
+	return text + "\nTo run a server on Node.js instead, add --driver process --command 'node FILE'"
 }
 
 func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
