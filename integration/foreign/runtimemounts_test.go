@@ -172,7 +172,7 @@ USER 1000
 STOPSIGNAL KILL
 CMD ["/server"]`)
 	e.must("gcc", "-static", "-o", source+"/server", source+"/scribe.c")
-	harness.WantText(t, n.MustOperate("run", source, "--name", "scribe", "--mount", "data"), "--mount data --mount /srv")
+	harness.WantText(t, n.MustOperate("run", source, "--name", "scribe", "--driver", "container", "--mount", "data"), "--mount data --mount /srv")
 	n.WantCall("scribe/a", 200, "[seed/a][seed/a]")
 	_, advice, _ := strings.Cut(n.AwaitFinding(".*scribe.*outside its volume.*: /srv/"), "erwik ")
 	n.MustOperate(strings.Fields(advice)...)

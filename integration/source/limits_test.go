@@ -132,6 +132,7 @@ var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"internal/compute/runtime", "`--mount`", "maxMounts"},
 	{"internal/compute/runtime", "release step", "releaseTime"},
 	{"internal/compute/runtime/stray", "search for files outside a volume", "maxEntries maxNamed"},
+	{"internal/compute/runtime/bundle", "result of a build for `process`", "maxBuiltFiles maxBuiltBytes"},
 	{"internal/compute/runtime", "names of `--host`", "maxDomains"},
 	{"internal/compute/runtime", "draining", "drainTime"},
 	{"internal/compute/runtime/child", "`--grace`", "MaxGrace"},

@@ -36,10 +36,10 @@ func (i *instance) strayFiles(ctx context.Context, h driver.Handover) (lost stra
 func (s *spec) remedy(files stray.Report) string {
 	var ways []string
 	if files.Unmountable != "" {
-		ways = append(ways, fmt.Sprintf("no mount can keep %s, so point a setting of the program at $DATA_DIR, with --volume", files.Unmountable))
+		ways = append(ways, fmt.Sprintf("no mount suits %s: if it must last, point a setting of the program at $DATA_DIR", files.Unmountable))
 	}
 	if mounts := stray.Merge(s.Mounts, files.Mounts...); !slices.Equal(mounts, s.Mounts) {
-		ways = append(ways, fmt.Sprintf("to keep such files:  erwik redeploy %s %s", s.Name, mountFlags(mounts)))
+		ways = append(ways, fmt.Sprintf("to keep its data:  erwik redeploy %s %s", s.Name, mountFlags(mounts)))
 	}
 	if len(ways) == 0 {
 		return "the mounts have other content"

@@ -15,20 +15,27 @@ import (
 	"strings"
 )
 
-// The limits of a bundle's content.
+// The limits of a source, and of the result of a build, which also has its libraries.
 const (
-	maxBytes = 512 << 20
-	maxFiles = 50_000
+	maxBytes      = 512 << 20
+	maxFiles      = 50_000
+	maxBuiltBytes = 2 << 30
+	maxBuiltFiles = 200_000
 )
 
-var errTooLarge = fmt.Errorf("the source has more than %d files or %d MiB", maxFiles, maxBytes>>20)
-
 // budget counts entries against the limits.
-type budget struct{ files, bytes int64 }
+type budget struct {
+	built        bool
+	files, bytes int64
+}
 
 func (b *budget) take(size int64) error {
-	if b.files++; b.files > maxFiles || size > maxBytes-b.bytes {
-		return errTooLarge
+	what, files, bytes := "the source", int64(maxFiles), int64(maxBytes)
+	if b.built {
+		what, files, bytes = "the result of the build", maxBuiltFiles, maxBuiltBytes
+	}
+	if b.files++; b.files > files || size > bytes-b.bytes {
+		return fmt.Errorf("%s has more than %d files or %d MiB", what, files, bytes>>20)
 	}
 	b.bytes += size
 	return nil
@@ -38,9 +45,13 @@ func (b *budget) take(size int64) error {
 func Pack(to io.Writer, fsys fs.FS, name string) error { return pack(to, fsys, name, false) }
 
 func pack(to io.Writer, fsys fs.FS, name string, whole bool) error {
-	zip := gzip.NewWriter(to)
+	level := gzip.DefaultCompression
+	if whole { // hundreds of megabytes would take longer than their build
+		level = gzip.BestSpeed
+	}
+	zip, _ := gzip.NewWriterLevel(to, level) // both are valid
 	out := tar.NewWriter(zip)
-	var used budget
+	used := budget{built: whole}
 	err := fs.WalkDir(fsys, name, func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || name == "." {
 			return err
@@ -111,12 +122,11 @@ func reader(fsys fs.FS, name string, whole bool) io.ReadCloser {
 }
 
 // walk visits the entries of an archive, with cleaned names.
-func walk(from io.Reader, visit func(*tar.Header, io.Reader) error) error {
+func walk(from io.Reader, used budget, visit func(*tar.Header, io.Reader) error) error {
 	zip, err := gzip.NewReader(from)
 	if err != nil {
 		return fmt.Errorf("the source is not a gzipped tar archive: %w", err)
 	}
-	var used budget
 	for in := tar.NewReader(zip); ; {
 		header, err := in.Next()
 		if err == io.EOF {
@@ -151,7 +161,7 @@ const (
 func ReadOutline(from io.Reader, dir string, wanted func(name string) bool) (Outline, error) {
 	o, room := Outline{Texts: make(map[string]string)}, int64(maxTexts)
 	prefix := strings.TrimPrefix(path.Clean(dir)+"/", "./")
-	err := walk(from, func(h *tar.Header, content io.Reader) error {
+	err := walk(from, budget{}, func(h *tar.Header, content io.Reader) error {
 		name, inside := strings.CutPrefix(h.Name, prefix)
 		if !inside || h.Typeflag == tar.TypeDir {
 			return nil
@@ -168,7 +178,12 @@ func ReadOutline(from io.Reader, dir string, wanted func(name string) bool) (Out
 }
 
 // Unpack creates a folder from an archive. Its symbolic links may point anywhere, so read it through [os.Root].
-func Unpack(from io.Reader, dir string) error {
+func Unpack(from io.Reader, dir string) error { return unpack(from, dir, budget{}) }
+
+// UnpackWhole is Unpack for what [WholeReader] may return.
+func UnpackWhole(from io.Reader, dir string) error { return unpack(from, dir, budget{built: true}) }
+
+func unpack(from io.Reader, dir string, used budget) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
@@ -177,7 +192,7 @@ func Unpack(from io.Reader, dir string) error {
 		return err
 	}
 	defer root.Close()
-	return walk(from, func(h *tar.Header, content io.Reader) error {
+	return walk(from, used, func(h *tar.Header, content io.Reader) error {
 		if err := root.MkdirAll(path.Dir(h.Name), 0o755); err != nil {
 			return err
 		}

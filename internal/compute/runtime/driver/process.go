@@ -24,7 +24,7 @@ type process struct{}
 
 func (process) plan(ctx context.Context, p *Program, g *Guest) (job child.Job, err error) {
 	home := filepath.Join(p.Dir, "app")
-	if err := bundle.Unpack(p.Artifact, home); err != nil {
+	if err := bundle.UnpackWhole(p.Artifact, home); err != nil {
 		return job, err
 	}
 	if g.files, err = openWorkDir(ctx, home, p); err != nil {

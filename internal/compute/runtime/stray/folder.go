@@ -61,6 +61,13 @@ func isCode(name string) bool {
 	return slices.Contains(strings.Fields(extensions), path.Ext(name))
 }
 
+// isAsset reports whether a file lies among those for browsers. Programs make such files anew at each start, and some
+// fail when they list the folder and meet a link to a file that is not there yet.
+func isAsset(name string) bool {
+	top, _, _ := strings.Cut(name, "/")
+	return slices.Contains([]string{"assets", "public", "static"}, top)
+}
+
 // Files returns those that are new or changed, in the order of their paths.
 func (f *Folder) Files() (files []File) {
 	now := list(f.dir)
@@ -95,7 +102,7 @@ func (f *Folder) mountFor(name string) string {
 	for _, suffix := range Journals() {
 		name = strings.TrimSuffix(name, suffix)
 	}
-	if _, existed := f.before[name]; existed || NamesFile(name) {
+	if _, existed := f.before[name]; existed || NamesFile(name) && !isAsset(name) {
 		return name
 	}
 	return ""

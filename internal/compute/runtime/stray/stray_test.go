@@ -29,6 +29,7 @@ func TestMountKeepsTheFileAndHidesNoCode(t *testing.T) {
 		"app.db app.db-wal":                           "2 [app.db] ",
 		"src/db.sqlite":                               "1 [src/db.sqlite] ",
 		"state.d/a":                                   "1 [state.d/] ",
+		"public/manifest.json":                        "1 [] public/manifest.json",
 		"counter":                                     "1 [] counter",
 		"linked.json":                                 "1 [] linked.json",
 		"mounted/a src/__pycache__/a.pyc node_modules/.cache/a": "0 [] ",
