@@ -67,7 +67,7 @@ func hintedDeployments() map[string]hinted {
 		},
 		"release": {
 			files:   []string{"app.py", python, "Procfile", "release: touch data/schema"},
-			earlier: process, flags: process + "--mount data --env NEEDS=data/schema", hints: 1,
+			earlier: process + "--mount data", flags: process + "--mount data --env NEEDS=data/schema", hints: 1,
 		},
 	}
 }

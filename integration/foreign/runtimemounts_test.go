@@ -102,6 +102,21 @@ func TestRuntimeConventions(t *testing.T) {
 	}
 }
 
+// TestRuntimeServerThatNeedsRequests: a program that an empty connection ends gets none after its trial.
+func TestRuntimeServerThatNeedsRequests(t *testing.T) {
+	t.Parallel()
+	n := harness.HostMesh(t, "process")[0]
+	n.MustOperate(runNotepad(harness.SourceDir(t, "app.py", `
+import os, socket
+server, checks = socket.create_server(("127.0.0.1", int(os.environ["PORT"]))), b""
+while True:
+    with server.accept()[0] as client:
+        checks += b"x" * (client.recv(9999).split()[0] == b"OPTIONS")
+        client.sendall(b"HTTP/1.0 200 OK\r\n\r\n" + checks)
+`))...)
+	n.AwaitServed("pad/", "xxx")
+}
+
 func withRelease(t *testing.T, step string) string {
 	return harness.SourceDir(t, "app.py", notepad, "Procfile", "web: python app.py\nrelease: "+step)
 }

@@ -32,7 +32,7 @@ func (r *Runtime) buildAnywhere(ctx context.Context, v *version, lenient bool, r
 			continue
 		}
 		a, err := r.ask(ctx, h.id, request{Op: opBuild, Version: v, Lenient: lenient}, report)
-		v.Untried = a.Untried
+		v.Untried, v.Probes = a.Untried, a.Probes
 		if v.product = cmp.Or(a.Product, v.product); err == nil || a.Faulty {
 			return h.id, err
 		}
@@ -62,8 +62,13 @@ func (r *Runtime) buildAndTry(ctx context.Context, v version, lenient bool, repo
 	trial := newInstance(r, &v, new(counters))
 	trial.log, trial.onTrial = log, true
 	defer context.AfterFunc(ctx, func() { trial.end(context.Cause(ctx)) })()
-	err := trial.run(trial.examine)
-	a := reply{Product: v.product, Untried: err != nil && v.ReleaseID != ""}
+	a := reply{Product: v.product}
+	err := trial.run(func() error {
+		err := trial.examine()
+		a.Probes = err == nil && trial.takesProbes()
+		return err
+	})
+	a.Untried = err != nil && v.ReleaseID != ""
 	if a.Untried && lenient && ctx.Err() == nil {
 		log.note("warning: it goes on, because it may need its release step to start; the trial has failed: %v", err)
 	} else if err != nil {
@@ -86,7 +91,7 @@ func (r *Runtime) reportingLog(v *version, report progress) *lineWriter {
 	})
 }
 
-// examine ends a trial, and warns of what it has shown about the program.
+// examine repeats the check of a trial, and warns of what it has shown about the program.
 func (i *instance) examine() error {
 	if err := i.staysHealthy(); err != nil {
 		return err

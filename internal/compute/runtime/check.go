@@ -11,6 +11,9 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/erwik/erwik/internal/compute/runtime/driver"
+	"github.com/erwik/erwik/internal/lib/task"
 )
 
 // This file checks the health of a guest once, and keeps that out of its log.
@@ -18,6 +21,8 @@ import (
 const (
 	// probeTime is how long a guest has to close a probe's connection, before it gets a request instead.
 	probeTime = 500 * time.Millisecond
+	// trialProbes allows for a program that still tells of its start.
+	trialProbes = 3
 	// checkLineTime is how long after the start of a check its line may appear in the guest's output.
 	checkLineTime = time.Second
 )
@@ -47,12 +52,9 @@ func (i *instance) check(ctx context.Context) error {
 
 var errNoResponse = errors.New("it does not respond on $PORT")
 
-// probe reports whether a server closes a connection that has ended without a request. Servers do not log that, and
+// probe reports whether a server closes a connection that has ended without a request. Few servers log that, and
 // no handler sees it. Unlike a mere connection, which the kernel accepts, it needs the program to run.
 func (i *instance) probe() bool {
-	if !i.v.Defaults || i.v.Spec.Check != "" {
-		return false
-	}
 	ctx, cancel := context.WithTimeout(i.ctx, probeTime)
 	defer cancel()
 	conn, err := i.guest.Dial(ctx)
@@ -66,6 +68,23 @@ func (i *instance) probe() bool {
 	}
 	_, err = io.Copy(io.Discard, tcp)
 	return err == nil
+}
+
+// takesProbes ends a trial, and reports whether the guest has stayed alive and silent after a probe.
+func (i *instance) takesProbes() bool {
+	if driver.Sandboxed(i.v.Plan.Driver) || i.v.Spec.Check != "" {
+		return false
+	}
+	for range trialProbes {
+		before := i.log.written()
+		if !i.probe() || !task.Sleep(i.ctx, trialPause) {
+			return false
+		}
+		if i.log.written() == before {
+			return i.probe() // the first may have ended only its server
+		}
+	}
+	return false
 }
 
 // defaultCheckLine matches how servers log "OPTIONS *", or that they do not know this method.

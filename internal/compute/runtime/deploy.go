@@ -125,7 +125,7 @@ func (v *version) follow(old deployment, o order) {
 		v.ReleaseID = v.ID
 	}
 	v.Expand = v.refersToVariables()
-	v.Defaults = !driver.Sandboxed(v.Plan.Driver)
+	v.Defaults = v.Plan.Driver == driver.Process
 	if (o.again || o.polled) && old.Current.Plan.Driver == v.Plan.Driver { // NODE_ENV may choose its database
 		v.Defaults = old.Current.Defaults
 	}

@@ -57,7 +57,12 @@ func (i *instance) awaitHealth() error {
 			defer time.AfterFunc(max(i.v.Spec.timeout(), 5*suspectTime), cancel).Stop()
 		}
 		err := errNoResponse
-		if !loaded.IsZero() || !driver.Sandboxed(i.v.Plan.Driver) {
+		switch {
+		case i.v.Probes && i.v.Plan.Driver == driver.Process: // for a container, Docker's proxy would answer
+			if i.probe() {
+				return nil
+			}
+		case !loaded.IsZero() || !driver.Sandboxed(i.v.Plan.Driver):
 			err = i.check(ctx)
 		}
 		if err == nil {
@@ -72,7 +77,7 @@ func (i *instance) awaitHealth() error {
 	}
 }
 
-// staysHealthy ends a trial. A program may answer once while it starts, and then hang or exit.
+// staysHealthy is part of a trial. A program may answer once while it starts, and then hang or exit.
 func (i *instance) staysHealthy() error {
 	if d := i.v.Plan.Driver; d == driver.JS || d == driver.Static { // erwik's own server answers the checks
 		return nil
@@ -103,7 +108,7 @@ func (i *instance) watchHealth() error {
 			return context.Cause(i.ctx)
 		}
 		var err error
-		if suspect || i.traffic.unansweredSince(passed) || !i.probe() {
+		if !i.v.Probes || suspect || i.traffic.unansweredSince(passed) || !i.probe() {
 			ctx, cancel := context.WithTimeout(i.ctx, suspectTime)
 			err = i.check(ctx)
 			cancel()

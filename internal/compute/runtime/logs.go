@@ -90,6 +90,7 @@ type lineWriter struct {
 	line      []byte
 	second    time.Time
 	count     int // of lines in this second
+	total     int // of bytes
 	exhausted bool
 	check     checkLine
 }
@@ -112,6 +113,7 @@ func (w *lineWriter) split(p []byte) (flood bool) {
 	if time.Since(w.second) >= time.Second {
 		w.second, w.count = time.Now(), 0
 	}
+	w.total += len(p)
 	for part := range bytes.Lines(p) {
 		w.line = append(w.line, part[:min(len(part), maxLogLine+1-len(w.line))]...)
 		if part[len(part)-1] == '\n' {
@@ -149,6 +151,12 @@ func (w *lineWriter) note(format string, args ...any) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.emit(clip("erwik: "+fmt.Sprintf(format, args...), maxLogLine))
+}
+
+func (w *lineWriter) written() int {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.total
 }
 
 // outOfMemory reports whether a Go runtime has said so. Its exit status does not tell.

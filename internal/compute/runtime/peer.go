@@ -60,6 +60,7 @@ type reply struct {
 	Instance string        `json:"instance,omitempty"`
 	Lines    []api.LogLine `json:"lines,omitempty"`
 	Untried  bool          `json:"untried,omitempty"` // a version with a release step has failed its trial
+	Probes   bool          `json:"probes,omitempty"`  // see [version.Probes]
 	Stray    stray.Report  `json:"stray,omitzero"`
 	Taken    []string      `json:"taken,omitempty"` // the mounts that begin with stray files
 }

@@ -42,9 +42,10 @@ type version struct {
 
 	// The versions of earlier releases have none of the following, and so run as they did.
 
-	// Defaults gives a process NODE_ENV, HOST and python, and lets health checks do without requests.
+	// Defaults gives a process NODE_ENV, HOST and python.
 	Defaults bool `json:"defaults,omitempty"`
 	Expand   bool `json:"expand,omitempty"` // $PORT and $DATA_DIR in the values of its variables
+	Probes   bool `json:"probes,omitempty"` // its trial has shown that health checks need no requests
 	// ReleaseID is set if the plan's release step runs. Unlike ID, it stays when the volume moves.
 	ReleaseID string `json:"release_id,omitempty"`
 	Untried   bool   `json:"untried,omitempty"` // it has failed its trial, which has no release step
