@@ -91,7 +91,7 @@ fuzz: ## run each fuzz target for 20 s (FUZZTIME), two at a time
 fuzz-decoders: ## run the fuzz targets of what comes from outside for 10 s each, two at a time
 	@set -o pipefail; .ci/suite decoders --list | xargs -P 2 -I{} .ci/fuzz {} 10s
 
-NIGHTLY := $(addprefix nightly-,chaos drill mesh disk idle lines nodes kills kubernetes race fuzz vet)
+NIGHTLY := $(addprefix nightly-,chaos drill mesh disk idle lines nodes kills apps kubernetes race fuzz vet)
 nightly: test-deps build ## faults in the whole product, mutants, 10,000 seeds, damaged disks, idle links, fifty nodes, live fuzzing
 	$(MAKE) -j1 --keep-going $(NIGHTLY)
 $(NIGHTLY): nightly-%:
