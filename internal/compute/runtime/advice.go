@@ -3,6 +3,7 @@ package runtime
 import (
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
 	"github.com/erwik/erwik/internal/compute/runtime/stray"
+	"github.com/erwik/erwik/internal/lib/words"
 )
 
 // advise tells whoever deploys what may surprise them about a version.
@@ -35,12 +36,15 @@ func adviseOnData(old deployment, v *version, report progress) {
 	if !s.Volume && old.Home != nil {
 		report.printf("warning: without --volume, this version does not get the data on %s, which is kept", old.Home.Name)
 	}
-	if old.Current == nil {
-		return
+	if old.Current != nil {
+		warnOfDroppedMounts(old.Current, v, report)
 	}
-	for _, mount := range old.Current.Spec.Mounts {
-		if !stray.Covered(s.Mounts, mount) {
-			report.printf("warning: this version does not get the data in %s, which is kept; to give it that, add %s", mount, mountFlags([]string{mount}))
+}
+
+func warnOfDroppedMounts(from, to *version, report progress) {
+	for _, mount := range from.Spec.Mounts {
+		if !stray.Covered(to.Spec.Mounts, mount) {
+			report.printf("warning: %s does not get the data in %s, which the volume keeps; to give it that, add --mount %s", to.ID, mount, words.Quote(mount))
 		}
 	}
 }

@@ -159,7 +159,7 @@ func (c *VolumeCopies) Supplement(ctx context.Context, to *storage.Supplement) e
 		if c.Runtime == nil {
 			continue
 		}
-		if item, found := c.Runtime.strayItem(ctx, service); found {
+		if item, found := c.Runtime.host.strayItem(ctx, service); found {
 			to.Lacks = append(to.Lacks, item)
 		}
 	}

@@ -195,6 +195,7 @@ func (r *Runtime) rollOut(ctx context.Context, old, next deployment, note record
 			if backErr := r.replace(v.Spec.Name, next, old, note); backErr != nil || old.Current == nil {
 				return errors.Join(fmt.Errorf("%w\n  see why: erwik logs %s", err, v.Spec.Name), backErr)
 			}
+			warnOfDroppedMounts(v, old.Current, report)
 			return fmt.Errorf("%w\n  %s returns; see why: erwik logs %s", err, old.Current.ID, v.Spec.Name)
 		case done:
 			task.Sleep(ctx, reconcileEvery) // until the gateways have read the same facts

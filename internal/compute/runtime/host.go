@@ -139,7 +139,7 @@ func (h *host) start(s *hosted, v *version, reason string) *instance {
 	}
 	i := newInstance(h.r, v, &s.counters)
 	if v.Spec.Volume {
-		i.after = s.yieldVolume(v, len(h.r.handoverTo(v).Mounts) > 0)
+		i.after = s.yieldVolume(v, len(h.handoverTo(v).Mounts) > 0)
 	}
 	i.enter(starting, reason)
 	if !h.r.tasks.Go(func(context.Context) { h.keep(s, i) }) {

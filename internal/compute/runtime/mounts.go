@@ -57,17 +57,15 @@ func (v *version) refersToVariables() bool {
 	return driver.Refers(s.Env, driver.PortVariable) || driver.Refers(s.Env, driver.DataVariable) && s.hasDataVariable()
 }
 
-func (r *Runtime) volumeOf(v *version) volume.Dir { return volume.Dir(r.volumes.Path(v.Spec.Name)) }
-
 // handoverTo returns the mounts that a version has on this node, as far as its volume does not have them yet.
-func (r *Runtime) handoverTo(v *version) driver.Handover {
-	h := driver.Handover{Volume: r.volumeOf(v)}
+func (h *host) handoverTo(v *version) driver.Handover {
+	to := driver.Handover{Volume: h.r.volumes.Dir(v.Spec.Name)}
 	for _, mount := range v.Spec.Mounts {
-		if v.mayRunOn(r.self) && h.Volume.Lacks(mount) {
-			h.Mounts = append(h.Mounts, mount)
+		if v.mayRunOn(h.r.self) && to.Volume.Lacks(mount) {
+			to.Mounts = append(to.Mounts, mount)
 		}
 	}
-	return h
+	return to
 }
 
 // handover reports whether the version that replaces an instance has new mounts. They begin with the instance's
@@ -77,7 +75,7 @@ func (i *instance) handover() (h driver.Handover, due bool) {
 	if err != nil || !i.hasServed() || d.id() == i.Version || !i.r.volumes.Has(i.v.Spec.Name) {
 		return h, false
 	}
-	h = i.r.handoverTo(d.Current)
+	h = i.r.host.handoverTo(d.Current)
 	return h, len(h.Mounts) > 0
 }
 

@@ -148,7 +148,7 @@ func (r *Runtime) answer(ctx context.Context, q request, report progress) (reply
 	case q.Op == opRelease && q.Version != nil:
 		return reply{}, r.releaseWithoutVolume(ctx, q.Version, report)
 	case q.Op == opStray && q.Version != nil:
-		return r.strayReply(ctx, q.Version)
+		return r.host.strayReply(ctx, q.Version)
 	case q.Op == opWake:
 		id, err := r.host.wake(ctx, q.Service)
 		return reply{Instance: id}, err

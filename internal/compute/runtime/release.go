@@ -57,7 +57,7 @@ func (i *instance) releaseOnVolume() error {
 	if i.v.ReleaseID == "" || !i.hasVolume() {
 		return nil
 	}
-	dir := i.r.volumeOf(i.v)
+	dir := i.r.volumes.Dir(i.v.Spec.Name)
 	done, err := dir.Releases()
 	if err != nil {
 		return err
@@ -108,7 +108,7 @@ func (i *instance) awaitRelease() error {
 		result.Failure = err.Error()
 	}
 	if i.hasVolume() {
-		err = errors.Join(err, i.r.volumeOf(i.v).NoteRelease(result))
+		err = errors.Join(err, i.r.volumes.Dir(i.v.Spec.Name).NoteRelease(result))
 	}
 	return err
 }

@@ -87,9 +87,9 @@ func (h *host) serving(service string) *instance {
 }
 
 // strayReply says what this node loses when a version is deployed.
-func (r *Runtime) strayReply(ctx context.Context, next *version) (a reply, err error) {
-	if i := r.host.serving(next.Spec.Name); i != nil {
-		a.Stray, a.Taken, err = i.strayFiles(ctx, r.handoverTo(next))
+func (h *host) strayReply(ctx context.Context, next *version) (a reply, err error) {
+	if i := h.serving(next.Spec.Name); i != nil {
+		a.Stray, a.Taken, err = i.strayFiles(ctx, h.handoverTo(next))
 	}
 	return a, err
 }
@@ -144,7 +144,7 @@ func (r *Runtime) strayFindings(s *spec, hosts hostViews) (all []api.Finding) {
 	case err != nil:
 		add(api.LevelNote, "it is not known which files it has written: "+err.Error(), "try again")
 	case files.Count == 0:
-	case s.Volume && r.volumeOf(i.v).IsEmpty():
+	case s.Volume && r.volumes.Dir(s.Name).IsEmpty():
 		add(api.LevelAct, "its volume is empty, and "+text, s.remedy(files))
 	default:
 		add(api.LevelNote, text, s.remedy(files))
@@ -153,8 +153,8 @@ func (r *Runtime) strayFindings(s *spec, hosts hostViews) (all []api.Finding) {
 }
 
 // strayItem says what a backup of a volume lacks.
-func (r *Runtime) strayItem(ctx context.Context, service string) (item storage.BackupItem, found bool) {
-	i := r.host.serving(service)
+func (h *host) strayItem(ctx context.Context, service string) (item storage.BackupItem, found bool) {
+	i := h.serving(service)
 	if i == nil {
 		return item, false
 	}

@@ -55,7 +55,7 @@ func (s source) node() (d Detection, err error) {
 	var lock string
 	d.Build, lock = s.nodeBuild(manifest)
 	d.uses = []string{packageFile, lock}
-	if s.firstOf("config/config.json", "config/config.js", "knexfile.js") != "" { // Sequelize and Knex have a database for each
+	if manifest.dependency("sequelize") != "" || s.has("knexfile.js") { // these choose their database by it
 		d.Hint = "if it has no settings for NODE_ENV=production, add --env NODE_ENV=development"
 	}
 	// npm itself would stay in memory, and pass on a second SIGTERM.

@@ -18,6 +18,9 @@ const OwnPrefix = ".erwik-"
 // Dir is the volume of one service. Whoever changes it must keep its program from running.
 type Dir string
 
+// Dir returns the volume of a service.
+func (f Folder) Dir(service string) Dir { return Dir(f.Path(service)) }
+
 // Path returns the place of a mount.
 func (d Dir) Path(mount string) string { return filepath.Join(string(d), filepath.FromSlash(mount)) }
 
