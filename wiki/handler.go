@@ -80,6 +80,9 @@ func (h *Handler) Mount(features server.Config) error {
 	if features.Order != nil {
 		h.Order = features.Order
 	}
+	if features.Created != nil {
+		h.Created = features.Created
+	}
 	if features.Credits != nil {
 		h.Credits = features.Credits
 	}

@@ -98,6 +98,9 @@ func (h *Handler) layout(w http.ResponseWriter, r *http.Request, p route.Page) e
 	}
 	view := h.site.ViewOf(r, h.Guard.Identify(r))
 	show := screens.Feature{Chrome: view.Chrome(r, p.Title), Body: p.Body}
+	if r.URL.Path == "/-/work" {
+		show.Active = "work"
+	}
 	return screens.Respond(w, r, cmp.Or(p.Status, http.StatusOK), view.Web, show)
 }
 

@@ -30,6 +30,7 @@ func (b *bench) parts() []part {
 		{name: "second-node", run: b.secondNode, method: secondNodeMethod},
 		{name: "notes", run: b.notes, method: notesMethod, needs: []string{"sqlite3"}},
 		{name: "start", run: b.start, method: startMethod},
+		{name: "work", run: b.work, method: workMethod},
 		{name: "saves", run: b.saves, method: savesMethod},
 		{name: "replication", run: b.replication, method: replicationMethod},
 		{name: "editor", run: b.editor, method: editorMethod, needs: []string{"node", "chromium-headless-shell"}},

@@ -3,6 +3,7 @@
 package browser
 
 import (
+	"fmt"
 	"regexp"
 	"testing"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"github.com/erwik/erwik/integration/internal/harness"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // press types into whatever has the focus.
@@ -82,4 +84,41 @@ func TestHowToWithoutMarkdown(t *testing.T) {
 	if saved != howToText {
 		t.Errorf("saved:\n%s\nwant:\n%s", saved, howToText)
 	}
+
+	b.visit(elm, "/Print-scan%20setup", "Stop watching")
+	b.enterOn("[data-more] summary", "Duplicate")
+	b.enterOn(`a[href$="?duplicate"]`, "The copy gets")
+	b.enterOn("[name=to]", "orders paper")
+	newDefaultBrowser(t).tickCopiedTask(nodes[1])
+}
+
+// tickCopiedTask finds the task of the copy under My work, and ticks it with the keyboard.
+func (b *browser) tickCopiedTask(n *harness.Node) {
+	const copied = `.tasks li:has(a[href*="copy"])`
+	b.visit(n, "/-/login", "forgot the password")
+	b.submit("My work", "name", "ann", "password", harness.Password)
+	timing.Eventually(b.t, "both tasks", func() error {
+		b.visit(n, "/-/work", "Open tasks")
+		if count := evaluate[int](b, `document.querySelectorAll(".tasks li").length`); count != 2 {
+			return fmt.Errorf("%d are listed", count)
+		}
+		return nil
+	})
+	b.do(chromedp.EmulateViewport(1280, 900))
+	b.press("n")
+	b.awaitEditor()
+	b.press("TonerHalf a thought")
+	b.await(`(drafts.of().then((all) => { window.kept = all[0]?.text }), window.kept?.includes("thought") === true)`)
+	b.visit(n, "/", "My work")
+	b.enterOn(`nav a[href="/-/work"]`, "Drafts in this browser")
+	b.do(chromedp.Focus(chromedp.CSS(copied + " [name=done]")))
+	b.press(" ")
+	b.await(`document.querySelector('` + copied + ` form').dataset.task === "done"`)
+	b.inspectWithAxe("work")
+
+	b.visit(n, "/-/inbox", "Watch the pages that I create")
+	b.inspectWithAxe("inbox-created")
+	b.visit(n, "/-/work", "Toner")
+	b.await(`document.querySelectorAll(".tasks li").length === 1 && !document.querySelector('` + copied + `')`)
+	b.enterOn("[data-drafts] a", "Half a thought")
 }

@@ -44,7 +44,7 @@ func foreignScreens(t *testing.T) (*harness.Node, *browser, map[string]string) {
 	for name := range strings.FieldsSeq("edit history diff blame move delete") {
 		screens[name] = "/Цех/План?" + name
 	}
-	for name := range strings.FieldsSeq(`pages recent deleted conflicts nodes services tags wanted orphans new name offline inbox favourites
+	for name := range strings.FieldsSeq(`pages recent deleted conflicts nodes services tags wanted orphans new name offline inbox work favourites
 		comments settings profile admin/users admin/groups admin/rules admin/sharing admin/logins admin/audit`) {
 		screens[strings.ReplaceAll(name, "/", "-")] = "/-/" + name
 	}

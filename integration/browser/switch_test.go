@@ -201,7 +201,7 @@ func TestBrowserMergeIn(t *testing.T) {
 	inBothEditors(t, func(t *testing.T, b *browser) {
 		n, editor := harness.NewNode(t, "e1").Start().AwaitReady(), b.choice
 		n.MustPut("Page", "one\n\ntwo\n\nthree\n")
-		b.visit(n, "/Page?edit", "1 node")
+		b.visit(n, "/Page?edit", "Save")
 		b.selectWords("two", editor)
 		b.do(chromedp.KeyEvent("mine"))
 		n.MustPut("Page", "one and more\n\ntwo\n\nTHREE\n", "current")

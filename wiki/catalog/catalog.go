@@ -17,6 +17,7 @@ import (
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/internal/snapshot"
 	"github.com/erwik/erwik/wiki/internal/stamp"
+	"github.com/erwik/erwik/wiki/internal/taskindex"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -58,6 +59,7 @@ type entries struct {
 	folders map[string]int // how many pages lie below
 	// weighted has the pages whose weights count in each folder, by name.
 	weighted map[string][]*entry
+	assigned taskindex.Index
 }
 
 // maxTitle is how much of a title is kept, in bytes.
@@ -74,7 +76,8 @@ type entry struct {
 	aliases []string
 	tags    []string
 	links   []link
-	leads   []lead // where the links lead, each name once and in their order
+	tasks   *PageTasks // nil without any
+	leads   []lead     // where the links lead, each name once and in their order
 }
 
 // newEntry returns the entry of a page that has not been parsed.
@@ -103,7 +106,7 @@ func New(pages *page.Service, renderer *markdown.Renderer) *Catalog {
 	c.entries = &entries{
 		whole: c, markdown: renderer, loaded: make(chan struct{}), news: make(chan struct{}),
 		contexts: lru.New[linkID, string](contextBytes, nil), stamps: stamp.NewTable(),
-		index: newIndex(), graph: newGraph(),
+		index: newIndex(), graph: newGraph(), assigned: taskindex.New(),
 		ordered: btree.NewG(32, func(a, b *entry) bool { return a.key < b.key }),
 		tags:    make(map[string]*tag), folders: make(map[string]int), weighted: make(map[string][]*entry),
 	}
@@ -172,6 +175,7 @@ func (c *Catalog) parse(ctx context.Context, p *page.Page) (*entry, error) {
 		e.title = strings.ToValidUTF8(outline.Title[:min(len(outline.Title), maxTitle)], "")
 	}
 	e.aliases, e.tags = outline.Properties.Aliases, outline.Tags()
+	e.tasks = tasksOf(p, outline)
 	e.weight.value, e.weight.isSet = property.Weight(p.Text)
 	e.links = make([]link, len(outline.Links))
 	for i, l := range outline.Links {
@@ -196,6 +200,7 @@ func (c *Catalog) put(e *entry) {
 	}
 	c.unlink(old)
 	old.head, old.title, old.tags, old.links = e.head, e.title, e.tags, e.links
+	old.tasks = e.tasks
 	c.link(old)
 }
 
@@ -258,8 +263,11 @@ func (c *Catalog) count(name string, n int) {
 	c.folders[""] += n
 }
 
-// link enters the tags and links of a page.
+// link enters the tasks, tags and links of a page.
 func (c *Catalog) link(e *entry) {
+	if e.tasks != nil {
+		c.assigned.Add(e.name, e.tasks.Tasks)
+	}
 	c.stale[e] = true
 	c.hasStale.Store(true)
 	c.stamps.Touch(stamp.Around, e.name)
@@ -277,8 +285,11 @@ func (c *Catalog) link(e *entry) {
 	}
 }
 
-// unlink forgets the tags and links of a page.
+// unlink forgets the tasks, tags and links of a page.
 func (c *Catalog) unlink(e *entry) {
+	if e.tasks != nil {
+		c.assigned.Remove(e.name, e.tasks.Tasks)
+	}
 	c.stamps.Touch(stamp.Around, e.name)
 	for _, l := range e.leads {
 		c.stamps.Touch(stamp.Around, l.to)

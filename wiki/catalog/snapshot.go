@@ -59,6 +59,9 @@ func (c *Catalog) toKeep(e *entry) *snapshot.Entry {
 	}
 	kept := &snapshot.Entry{Name: e.name, Head: e.head, Title: e.title, Aliases: e.aliases, Tags: e.tags}
 	kept.Weight, kept.HasWeight = e.weight.value, e.weight.isSet
+	if e.tasks != nil {
+		kept.Tasks = e.tasks.Tasks
+	}
 	kept.Links = make([]snapshot.Link, len(e.links))
 	for i, l := range e.links {
 		r := l.reference()
@@ -72,6 +75,9 @@ func restored(kept *snapshot.Entry) *entry {
 	e := newEntry(page.Name(kept.Name))
 	e.head, e.title, e.aliases, e.tags = kept.Head, kept.Title, kept.Aliases, kept.Tags
 	e.weight = weight{kept.Weight, kept.HasWeight}
+	if len(kept.Tasks) > 0 {
+		e.tasks = &PageTasks{kept.Name, kept.Head, kept.Tasks}
+	}
 	e.links = make([]link, len(kept.Links))
 	for i, l := range kept.Links {
 		e.links[i] = link{l.Target + l.Label, int32(len(l.Target)), l.Start, l.Context, l.Wiki, l.Embed}

@@ -46,7 +46,7 @@ func TestSnapshotCountsForEqualHeads(t *testing.T) {
 	_, pages := newCatalog(t)
 	for i := range count {
 		text := fmt.Sprintf("---\naliases: Alias %d\n---\n# Title %d\n\n#tag%d [[Alias %d]] and [[label|Two]]\n", i, i, i%3, i+2)
-		mustSave(t, pages, fmt.Sprint("a/P", i), text+"\nSee [words](../Other.md).\n")
+		mustSave(t, pages, fmt.Sprint("a/P", i), text+"\nSee [words](../Other.md).\n\n- [ ] @ann reads it\n")
 	}
 	mustSave(t, pages, "a/Two", "always read")
 	file := &snapshot.File{
@@ -82,11 +82,11 @@ func TestSnapshotCountsForEqualHeads(t *testing.T) {
 	}
 }
 
-// everything adds names, titles and tags to [lists].
+// everything adds names, titles, tags and tasks to [lists].
 func everything(t *testing.T, c *catalog.Catalog) []any {
 	children, _ := c.Children("a", "", 1000)
 	tags, _ := c.Tags("", 1000)
-	all := append(lists(t, c), children, tags)
+	all := append(lists(t, c), children, tags, c.Tasks([]string{"ann"}))
 	for _, child := range children {
 		all = append(all, c.Heading(page.Name(child.Path)))
 	}

@@ -28,6 +28,9 @@ func authorOf(w http.ResponseWriter, r *http.Request, form url.Values) string {
 	return name
 }
 
+// TypedName returns the name that a reader without an account has given, or "".
+func TypedName(r *http.Request) string { return keptAuthor(r) }
+
 // keptAuthor returns the name that the browser has kept, or "".
 func keptAuthor(r *http.Request) string {
 	cookie, err := r.Cookie(authorCookie)

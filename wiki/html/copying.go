@@ -76,5 +76,9 @@ func (h *Handler) absentPage(w http.ResponseWriter, r *http.Request, p through.R
 
 // saveEdit is the [saveFunc] of edits and deletions.
 func (h *Handler) saveEdit(ctx context.Context, e page.Edit) (page.Saved, error) {
-	return through.Save(ctx, h.Server, e)
+	saved, err := through.Save(ctx, h.Server, e)
+	if err == nil {
+		h.noteCreation(ctx, saved)
+	}
+	return saved, err
 }

@@ -71,6 +71,9 @@ func (h *Handler) duplicate(w http.ResponseWriter, r *http.Request, e page.Edit,
 	if err != nil {
 		return err
 	}
+	if copied, err := h.Pages.Page(r.Context(), request.To); err == nil {
+		h.noteCreation(r.Context(), page.Saved{Name: copied.Name, Commit: copied.Latest, Created: true})
+	}
 	redirects := api.Redirects{Incomplete: len(redirected) > shownUpdated}
 	for _, name := range redirected[:min(len(redirected), shownUpdated)] {
 		redirects.Pages = append(redirects.Pages, string(name))

@@ -123,6 +123,8 @@ type Config struct {
 	LoginPage route.Func
 	// Team is whether Routes has comments, watching and who is editing, so that pages offer them.
 	Team bool
+	// Created gets each page that a user creates in the browser. It may be nil.
+	Created func(ctx context.Context, by route.Principal, page string, commit storage.Hash) error
 	// LineBreaks reports whether single line breaks are shown. Nil: they are not.
 	LineBreaks func() bool
 	// Order returns how editors have arranged the tree; Routes then has the means to do so. Nil: they cannot.

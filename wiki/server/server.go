@@ -74,6 +74,9 @@ type Server struct {
 	ShowError func(w http.ResponseWriter, r *http.Request, err error)
 	// Principal is the caller for whom [Server.For] has made this view. It is zero in a wiki without accounts.
 	Principal route.Principal
+	// Created is that of [Config].
+	Created func(ctx context.Context, by route.Principal, page string, commit storage.Hash) error
+
 	*shared
 }
 
@@ -128,6 +131,7 @@ func New(cfg Config) (*Server, error) {
 	if s.Ready == nil {
 		s.Ready = func() (bool, string) { return true, "" }
 	}
+	s.Created = cfg.Created
 	if s.Team, s.Credits, s.LineBreaks = cfg.Team, cfg.Credits, cfg.LineBreaks; s.LineBreaks == nil {
 		s.LineBreaks = func() bool { return false }
 	}

@@ -65,6 +65,7 @@ func (s *Server) For(p route.Principal) *Server {
 		Private:    whole.Private,
 		Team:       whole.Team,
 		LineBreaks: whole.LineBreaks,
+		Created:    whole.Created,
 		Credits:    whole.Credits,
 		Markdown:   whole.Markdown,
 		Metrics:    whole.Metrics,

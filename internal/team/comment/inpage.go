@@ -174,6 +174,8 @@ func (m *PageMentions) note(ctx context.Context, writer route.Principal, c *stor
 		return api.Notified{Nobody: names[:min(len(names), maxMentions)], NeedsLogin: true}, nil
 	}
 	reach := roster.Resolve(writer, names[:min(len(names), maxMentions)], nil)
+	isWriter := func(name string) bool { return mention.Fold(name) == mention.Fold(writer.Name) }
+	reach.Report.Nobody = slices.DeleteFunc(reach.Report.Nobody, isWriter) // that is how people give themselves a task
 	reach.Report.Omitted += max(0, len(names)-maxMentions)
 	m.noting.Lock()
 	defer m.noting.Unlock()

@@ -14,7 +14,6 @@ type inbox struct {
 	api.Watches
 	User    string
 	Entries []api.InboxItem
-	Offer   string // a page that the user may want to watch
 }
 
 func (l *Lists) inbox(by route.Principal) (inbox, error) {
@@ -28,23 +27,41 @@ func (l *Lists) inbox(by route.Principal) (inbox, error) {
 			box.Items = append(box.Items, cmp.Or(name, "/"))
 		}
 	}
-	activities, err := l.newest(by, interest)
-	if err != nil {
-		return inbox{}, err
-	}
-	read, err := l.marks.read(by.User, api.Map(activities, func(a api.Activity) string { return markOf(a.ID) }))
-	if err != nil {
-		return inbox{}, err
-	}
-	for _, a := range activities {
-		a.DisplayName = l.wiki.DisplayName(a.User)
-		item := api.InboxItem{Activity: a, Read: read[markOf(a.ID)]}
-		box.Entries = append(box.Entries, item)
+	box.Entries, err = l.items(by, interest)
+	for _, item := range box.Entries {
 		if !item.Read {
 			box.Unread++
 		}
 	}
-	return box, nil
+	return box, err
+}
+
+func (l *Lists) items(by route.Principal, i interest) (items []api.InboxItem, err error) {
+	activities, err := l.newest(by, i)
+	if err != nil {
+		return nil, err
+	}
+	read, err := l.marks.read(by.User, api.Map(activities, func(a api.Activity) string { return markOf(a.ID) }))
+	if err != nil {
+		return nil, err
+	}
+	for _, a := range activities {
+		a.DisplayName = l.wiki.DisplayName(a.User)
+		items = append(items, api.InboxItem{Activity: a, Read: read[markOf(a.ID)]})
+	}
+	return items, nil
+}
+
+// mentions returns those of the inbox that the user would have without watches, so busy pages displace none.
+func (l *Lists) mentions(by route.Principal) ([]api.InboxItem, error) {
+	items, err := l.items(by, interest{user: by.User})
+	return slices.DeleteFunc(items, func(item api.InboxItem) bool { return !slices.Contains(item.Mentioned, by.User) }), err
+}
+
+// UnreadMentions returns those in pages and comments, the newest first.
+func (l *Lists) UnreadMentions(by route.Principal) ([]api.InboxItem, error) {
+	items, err := l.mentions(by)
+	return slices.DeleteFunc(items, func(item api.InboxItem) bool { return item.Read }), err
 }
 
 // newest returns the activities of an inbox. Of the changes of a page, only the last one is among them.
@@ -78,7 +95,7 @@ func (l *Lists) newest(by route.Principal, i interest) ([]api.Activity, error) {
 	return kept, nil
 }
 
-// markRead ignores IDs that are not in the inbox.
+// markRead ignores IDs that are neither in the inbox nor among the mentions.
 func (l *Lists) markRead(ctx context.Context, by route.Principal, ids []string) error {
 	if err := by.CheckOwnLists(); err != nil {
 		return err
@@ -89,9 +106,16 @@ func (l *Lists) markRead(ctx context.Context, by route.Principal, ids []string) 
 	if err != nil {
 		return err
 	}
+	mentions, err := l.mentions(by)
+	if err != nil {
+		return err
+	}
 	var fresh []string
 	needed := map[string]bool{}
-	for _, item := range box.Entries {
+	for _, item := range slices.Concat(box.Entries, mentions) {
+		if needed[markOf(item.ID)] {
+			continue
+		}
 		needed[markOf(item.ID)] = true
 		if !item.Read && slices.Contains(ids, item.ID) {
 			fresh = append(fresh, markOf(item.ID))

@@ -55,6 +55,9 @@ func (l *Lists) namesOf(w watch) (present, former []string, err error) {
 
 // foldersOf returns the present names of the folder of a watch, as far as they have pages.
 func (l *Lists) foldersOf(w watch) ([]string, error) {
+	if w.Created { // it follows its page alone, which also spares each inbox maxCreated queries
+		return nil, nil
+	}
 	for _, ref := range w.Below {
 		place, err := l.locate(ref)
 		if err != nil {
@@ -75,18 +78,23 @@ type interest struct {
 }
 
 func (l *Lists) interestOf(user string) (interest, error) {
-	watches, err := l.of(user)
+	created, err := l.created.of(user)
+	if err != nil {
+		return interest{}, err
+	}
+	watches, err := l.watches.of(user)
 	if err != nil {
 		return interest{}, err
 	}
 	i := interest{user, map[string]time.Time{}, map[string]time.Time{}}
-	for _, w := range watches {
+	for _, w := range slices.Concat(watches, created) {
 		present, former, err := l.namesOf(w.watch)
 		if err != nil {
 			return interest{}, err
 		}
-		keepEarliest(i.since, present, w.Since)
-		keepEarliest(i.ever, slices.Concat(present, former), w.Since)
+		since := w.Since.Truncate(time.Second) // as commits have it
+		keepEarliest(i.since, present, since)
+		keepEarliest(i.ever, slices.Concat(present, former), since)
 	}
 	return i, nil
 }
@@ -166,10 +174,15 @@ func (l *Lists) concerning(i interest, a api.Activity, canRead func(name string)
 // Distribute returns the activities that concern each user, by ID. They keep the names that they were made under.
 // It checks no rights.
 func (l *Lists) Distribute(activities []api.Activity) (map[string][]api.Activity, error) {
-	users, err := l.watchers()
+	creators, err := l.created.watchers()
 	if err != nil {
 		return nil, err
 	}
+	users, err := l.watches.watchers()
+	if err != nil {
+		return nil, err
+	}
+	users = append(users, creators...)
 	byUser := map[string][]api.Activity{}
 	for _, a := range activities {
 		users = append(users, slices.Concat(a.Mentioned, a.Answered, a.Authors)...)

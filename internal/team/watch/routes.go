@@ -12,7 +12,25 @@ import (
 //go:embed inbox.html
 var inboxHTML string
 
-var renderInbox = route.Template[inbox](inboxHTML)
+var renderInbox = route.Template[inboxPage](inboxHTML)
+
+type inboxPage struct {
+	inbox
+	wiki           Wiki
+	Offer          string // a page that the user may want to watch
+	WatchesCreated bool
+}
+
+// Title returns what the page calls a name of the inbox, all of which the user may read.
+func (p inboxPage) Title(name string) string { return p.wiki.Title(name) }
+
+// Titled returns an activity whose headline has the title of its page.
+func (p inboxPage) Titled(a api.Activity) api.Activity {
+	if a.Kind != api.PageDeleted { // another page may have its name by now
+		a.Page = p.Title(a.Page)
+	}
+	return a
+}
 
 // Routes returns the inbox and the watch list of the calling user.
 func (l *Lists) Routes() []route.Route {
@@ -52,9 +70,12 @@ func (l *Lists) page(c route.Call) (route.Page, error) {
 	if err != nil {
 		return route.Page{}, err
 	}
+	watchesCreated, err := l.watchesCreated(box.User)
+	if err != nil {
+		return route.Page{}, err
+	}
 	c.NoStore()
-	box.Offer = c.Query("page")
-	body, err := renderInbox(c.Language(), box)
+	body, err := renderInbox(c.Language(), inboxPage{box, l.wiki, c.Query("page"), watchesCreated})
 	return route.Page{Title: c.Language().T("Inbox"), Body: body}, err
 }
 
@@ -64,6 +85,8 @@ func (l *Lists) act(c route.Call) error {
 	case err != nil:
 	case form.Has("read"):
 		err = l.markRead(c.Context(), c.Principal(), form["read"])
+	case form.Has("preferences"):
+		err = l.setWatchesCreated(c.Context(), c.Principal(), form.Has("created"))
 	default:
 		err = l.Set(c.Context(), c.Principal(), form.Get("watch")+form.Get("unwatch"), form.Has("watch"))
 	}

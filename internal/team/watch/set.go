@@ -3,6 +3,7 @@ package watch
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"net/http"
 	"slices"
 	"strings"
@@ -26,25 +27,16 @@ func (l *Lists) Set(ctx context.Context, by route.Principal, name string, watchi
 	}
 	l.setting.Lock()
 	defer l.setting.Unlock()
-	own, err := l.of(by.User)
+	own, err := l.watches.of(by.User)
 	if err != nil {
 		return err
 	}
-	var matching, lost []stored
-	for _, w := range own {
-		present, _, err := l.namesOf(w.watch)
-		if err != nil {
-			return err
-		}
-		if len(present) == 0 {
-			lost = append(lost, w)
-		}
-		if slices.Contains(present, name) {
-			matching = append(matching, w)
-		}
+	matching, lost, err := l.covering(own, name)
+	if err != nil {
+		return err
 	}
 	if !watching {
-		return l.end(ctx, by, name, matching, own)
+		return errors.Join(l.end(ctx, by, name, matching, own), l.endCreated(ctx, by.User, name))
 	}
 	if len(matching) > 0 {
 		return nil
@@ -53,7 +45,7 @@ func (l *Lists) Set(ctx context.Context, by route.Principal, name string, watchi
 		return route.Refuse(http.StatusConflict, "limit", "watch their folders instead",
 			"you watch %d pages and folders, which is the limit", maxWatches)
 	}
-	if err := l.remove(ctx, lost, own); err != nil {
+	if err := l.watches.remove(ctx, lost, own); err != nil {
 		return err
 	}
 	return l.begin(ctx, by, name, time.Now().UTC().Truncate(time.Second)) // as commits have it
@@ -111,28 +103,22 @@ func (l *Lists) end(ctx context.Context, by route.Principal, name string, matchi
 			}
 		}
 	}
-	return l.remove(ctx, matching, own)
+	return l.watches.remove(ctx, matching, own)
 }
 
-// remove deletes some of a user's watches. Concurrent ones under the same keys get keys of their own.
-func (l *Lists) remove(ctx context.Context, unwanted, own []stored) error {
-	keys := map[string]bool{}
-	for _, w := range unwanted {
-		keys[w.key] = true
-	}
+// covering returns the watches that cover a name now, and those that cover nothing.
+func (l *Lists) covering(own []stored, name string) (matching, lost []stored, err error) {
 	for _, w := range own {
-		isUnwanted := slices.ContainsFunc(unwanted, func(u stored) bool { return u.key == w.key && u.version == w.version })
-		if isUnwanted || !keys[w.key] {
-			continue
+		present, _, err := l.namesOf(w.watch)
+		if err != nil {
+			return nil, nil, err
 		}
-		if err := l.watches.Put(ctx, besideKey(w.watch), w.watch); err != nil {
-			return err
+		if len(present) == 0 {
+			lost = append(lost, w)
 		}
-	}
-	for key := range keys {
-		if err := l.watches.Delete(ctx, key); err != nil {
-			return err
+		if slices.Contains(present, name) {
+			matching = append(matching, w)
 		}
 	}
-	return nil
+	return matching, lost, nil
 }

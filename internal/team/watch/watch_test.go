@@ -30,6 +30,8 @@ func (w *testWiki) Activities(q api.ActivityQuery) ([]api.Activity, error) {
 	return slices.DeleteFunc(slices.Clone(w.activities), func(a api.Activity) bool { return !q.Wanted(a) }), w.err
 }
 
+func (w *testWiki) Title(name string) string { return name }
+
 func (w *testWiki) Locate(ref pageref.Ref) (pageref.Place, error) { return pageref.At(ref.Page), nil }
 
 func (w *testWiki) Revision(context.Context, string) (storage.Hash, bool, error) {
@@ -231,7 +233,7 @@ func TestListsEqualThoseFromScratch(t *testing.T) {
 			}
 			fresh := lists{Open(mesh.Stores[at], wiki), t}
 			got, want := l.box(user("ann")), fresh.box(user("ann"))
-			if !reflect.DeepEqual([]any{got, l.byUser, l.marks.byUser}, []any{want, fresh.byUser, fresh.marks.byUser}) {
+			if !reflect.DeepEqual([]any{got, l.watches.byUser, l.marks.byUser}, []any{want, fresh.watches.byUser, fresh.marks.byUser}) {
 				t.Fatalf("seed %d, step %d:\n got %v\nwant %v", seed, step, got, want)
 			}
 			must(t, fresh.Close())

@@ -21,6 +21,7 @@ import (
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/datadir"
+	"github.com/erwik/erwik/wiki/markdown"
 )
 
 const (
@@ -38,6 +39,7 @@ type Entry struct {
 	Weight        float64
 	HasWeight     bool
 	Links         []Link
+	Tasks         []markdown.Task
 }
 
 // Link is a link of a page.

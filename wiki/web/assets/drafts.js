@@ -88,7 +88,7 @@ const drafts = (function () {
     move: (from, to) => Promise.all([move(from, to), move(commentsOf(from), commentsOf(to))]),
     /** by returns the drafts of a logged-in user. @param {string} user @returns {Promise<Draft[]>} */
     by: async (user) => (await run("readonly", (all) => all.getAll())).filter((d) => d.user === user),
-    /** of returns the reader's drafts of a page, the newest first. @param {string} page @returns {Promise<Draft[]>} */
+    /** of returns the reader's drafts of a page, or of all, the newest first. @param {string} [page] @returns {Promise<Draft[]>} */
     of: async (page) => (await run("readonly", (all) => all.index("page").getAll(page)))
       .filter((d) => !d.user || d.user === document.body.dataset.user).sort((a, b) => b.at - a.at),
     /** asFragment packs a draft for the address of another node's editor. @param {Draft} draft */

@@ -213,6 +213,7 @@
         const all = p.nodes.have >= p.nodes.of;
         const words = all ? tr("on all %d nodes", p.nodes.of) : tr("on %d of %d nodes", p.nodes.have, p.nodes.of);
         spread.textContent = words;
+        spread.dataset.spread = all ? "whole" : "partial";
         const note = document.querySelector("[data-spread-note]");
         if (note && p.nodes.have > 1) note.textContent = " " + tr("It is %s.", words);
         if (p.nodes.have < p.nodes.of) setTimeout(() => refresh(tries - 1), tries > 28 ? 150 : 1000);

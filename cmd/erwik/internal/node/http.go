@@ -87,7 +87,7 @@ func (n *Node) mountWiki() error {
 		Registry: panelRegistry{services.Typed{Services: n.services}, n.runtime},
 		Git:      n.gitStatus, Folders: n.folderStatus, Backup: n.writeBackup, Sources: []metrics.Source{n.samples},
 		Team: true, LineBreaks: n.team.settings.LineBreaks, Credits: n.toll.CreditsEnabled,
-		Order: n.arrangement.order.Current,
+		Order: n.arrangement.order.Current, Created: n.team.watches.WatchCreated,
 	})
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/erwik/erwik/internal/team/presence"
 	"github.com/erwik/erwik/internal/team/setting"
 	"github.com/erwik/erwik/internal/team/watch"
+	"github.com/erwik/erwik/internal/team/work"
 )
 
 // team holds the features by which people work together on pages.
@@ -58,7 +59,7 @@ func (n *Node) teamRoutes() []route.Route {
 	t := &n.team
 	return slices.Concat(
 		t.comments.Routes(), t.watches.Routes(), n.accessWeb.NamingUnconfirmed(t.sender.Routes()),
-		t.editors.Routes(), t.settings.Routes(),
+		t.editors.Routes(), t.settings.Routes(), work.Overview{Wiki: workWiki{&teamWiki{n}}}.Routes(),
 		t.mentions.Routes(), agent.Routes(n.wiki, n.cfg.Version),
 	)
 }

@@ -23,7 +23,7 @@ func (c *contract) team() {
 	c.do(200, "POST", "users", `{"name": "kim", "role": "admin"}`)
 	c.do(200, "POST", "comments/A", `{"text": "@kim"}`)
 	c.token = decoded[api.Token](c.T, string(c.do(200, "POST", "users/kim/tokens", "{}"))).Secret
-	for path := range strings.FieldsSeq("comments/A editors/A settings webhooks watches inbox") {
+	for path := range strings.FieldsSeq("comments/A editors/A settings webhooks watches inbox tasks") {
 		c.do(200, "GET", path, "")
 	}
 	c.do(200, "POST", "inbox", `{"ids": []}`)

@@ -51,6 +51,10 @@ func (w *teamWiki) Locate(ref pageref.Ref) (pageref.Place, error) {
 
 func (w *teamWiki) Widens(from, to string) bool { return w.wiki.Readers.Widens(from, to) }
 
+func (w *teamWiki) Title(name string) string {
+	return cmp.Or(w.wiki.Catalog.Heading(page.Name(name)), name)
+}
+
 func (w *teamWiki) Byline(id string) string { return w.access.DisplayName(id) }
 
 func plain(names []page.Name) []string {
@@ -93,7 +97,11 @@ func (*teamWiki) ParseAuthor(name string) (string, error) {
 }
 
 func (w *teamWiki) Activities(q api.ActivityQuery) ([]api.Activity, error) {
-	changes, changesErr := w.wiki.RecentActivity(q.Wanted)
+	var changes []api.Activity
+	var changesErr error
+	if len(q.Folders) > 0 { // changes concern only those who watch
+		changes, changesErr = w.wiki.RecentActivity(q.Wanted)
+	}
 	comments, err := w.team.comments.Activities(q)
 	mentions, mentionsErr := w.team.mentions.Activities(q)
 	return slices.Concat(changes, comments, mentions), cmp.Or(changesErr, err, mentionsErr)

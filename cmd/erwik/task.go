@@ -1,0 +1,48 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/url"
+
+	"github.com/spf13/cobra"
+
+	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/team/work"
+)
+
+func (a *app) taskCommand() *cobra.Command {
+	c := &cobra.Command{
+		Use: "task", Short: "List the open tasks in pages", Args: onlyCommands,
+		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
+	}
+	c.AddCommand(a.taskList())
+	return c
+}
+
+func (a *app) taskList() *cobra.Command {
+	var name string
+	c := a.client(&cobra.Command{
+		Use: "ls", Short: "List the open tasks that mention you or your groups", Args: cobra.NoArgs,
+		Long: "List the open tasks that mention you or your groups.\n\n" +
+			"You are the user of ERWIK_EDIT_TOKEN. Without a user, it lists those that mention anybody.",
+		Example: "  erwik task ls --for ann",
+		RunE: func(c *cobra.Command, _ []string) error {
+			all := []json.RawMessage{}
+			err := apiclient.Each(c.Context(), a.api(""), "tasks", url.Values{"for": {name}}, func(task work.Task, raw json.RawMessage) error {
+				if a.json {
+					all = append(all, raw)
+					return nil
+				}
+				_, err := fmt.Fprintf(a.stdout, "%s\t%s\n", task.Path, task.Text)
+				return err
+			})
+			if err == nil && a.json {
+				err = a.printJSON(all)
+			}
+			return err
+		},
+	})
+	c.Flags().StringVar(&name, "for", "", "list those that mention this name instead")
+	return c
+}

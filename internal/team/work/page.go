@@ -1,0 +1,71 @@
+package work
+
+import (
+	"cmp"
+	_ "embed"
+	"strings"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
+)
+
+const pagePath = "/-/work"
+
+//go:embed page.html
+var pageHTML string
+
+var render = route.Template[view](pageHTML)
+
+type view struct {
+	By         route.Principal
+	For        string // empty for a user's own tasks
+	IsComplete bool
+	Tasks      api.List[Task]
+	Mentions   []mention
+	Edited     []Edited
+}
+
+type mention struct {
+	api.Activity
+	Says string
+}
+
+// Address returns that of a page.
+func (view) Address(name string) string { return route.PagePath(name) }
+
+// Folder tells pages with equal titles apart.
+func (view) Folder(name string) string { return name[:max(0, strings.LastIndexByte(name, '/'))] }
+
+func (o Overview) page(c route.Call) (page route.Page, err error) {
+	v := view{By: c.Principal(), For: nameIn(c.Query("for")), IsComplete: o.Wiki.AwaitIndex(c.Context())}
+	typed := o.Wiki.TypedName(c.R)
+	if v.By.User == "" {
+		firstName, _, _ := strings.Cut(typed, " ") // a mention is one word
+		v.For = cmp.Or(v.For, firstName)
+	}
+	if v.Tasks, err = o.tasks(v.By, v.For, c.Query("cursor"), listLength); err != nil {
+		return page, err
+	}
+	if v.Mentions, err = o.mentions(c); err != nil {
+		return page, err
+	}
+	if v.Edited, err = o.Wiki.Edited(v.By, typed, recentPages); err != nil {
+		return page, err
+	}
+	c.NoStore()
+	body, err := render(c.Language(), v)
+	return route.Page{Title: c.Language().T("My work"), Body: body}, err
+}
+
+func (o Overview) mentions(c route.Call) ([]mention, error) {
+	by := c.Principal()
+	if !by.Can(route.Account) {
+		return nil, nil
+	}
+	unread, err := o.Wiki.UnreadMentions(by)
+	return api.Map(unread, func(item api.InboxItem) mention {
+		titled := item.Activity
+		titled.Page = o.Wiki.Title(item.Page)
+		return mention{item.Activity, titled.HeadlineIn(c.Language(), by.User)}
+	}), err
+}

@@ -1,0 +1,169 @@
+// Package work shows people what waits for them: open tasks, unread mentions, and the pages that they have lately
+// edited. It stores nothing. The browser adds its drafts.
+package work
+
+import (
+	"context"
+	"iter"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/storage"
+)
+
+// docs/LIMITS.md lists these limits.
+const (
+	listLength  = 100 // tasks, unless the caller asks for another number
+	maxList     = 1000
+	recentPages = 10
+)
+
+// Task is an unticked box whose words mention somebody.
+type Task struct {
+	Path   string       `json:"path"`
+	Title  string       `json:"title"` // of the page
+	Text   string       `json:"text"`  // without markup
+	ID     string       `json:"id"`    // unique in the page
+	Commit storage.Hash `json:"commit"`
+	Offset int          `json:"offset"` // of the box in the page's text, in bytes
+}
+
+// Query asks for tasks.
+type Query struct {
+	// For is a name as it stands behind "@". Empty: the user and their groups, or anybody if there is no user.
+	For string
+	// From leaves out the pages whose names sort before it.
+	From string
+}
+
+// Tick closes a task, or opens it again.
+type Tick struct {
+	Commit storage.Hash // of the page, whatever its name and text are by now
+	ID     string
+	Done   bool
+}
+
+// Edited is a page that somebody has changed.
+type Edited struct {
+	Path, Title string
+	Time        time.Time
+}
+
+// Wiki gives only what the caller may read.
+type Wiki interface {
+	// AwaitIndex waits briefly for the index of tasks, and reports whether that has all saves so far.
+	AwaitIndex(context.Context) bool
+	// Tasks are ordered by path and offset.
+	Tasks(route.Principal, Query) (iter.Seq[Task], error)
+	// Tick reports false if the task is no longer there as it was.
+	Tick(route.Call, Tick) (found bool, err error)
+	// Edited returns the last pages of a user, or else of a typed name, or else of anybody.
+	Edited(by route.Principal, typed string, most int) ([]Edited, error)
+	UnreadMentions(route.Principal) ([]api.InboxItem, error)
+	// Title returns what lists call a page.
+	Title(name string) string
+	// TypedName returns the name that a visitor has given, or "".
+	TypedName(*http.Request) string
+}
+
+// Overview serves the page and the list of tasks.
+type Overview struct{ Wiki Wiki }
+
+// Routes returns them.
+func (o Overview) Routes() []route.Route {
+	whose := route.String("for", "The name that the tasks mention. Default: the user and their groups.")
+	cursor := route.String("cursor", "The value next of the previous response.")
+	return []route.Route{{
+		Method: "GET", Path: route.V1 + "tasks", Summary: "Lists open tasks, by page.",
+		Permission: route.ReadSome, Limit: route.Costly, Handler: route.Returns(o.list),
+		Query: []route.Param{whose, cursor, route.Int("limit", "The most tasks in the response.")},
+	}, {
+		Method: "GET", Path: pagePath, Summary: "Shows the caller's tasks, mentions and recent pages.",
+		Permission: route.ReadSome, Limit: route.Costly, Handler: route.HTML(o.page), Query: []route.Param{whose, cursor},
+	}, {
+		Method: "POST", Path: pagePath, Summary: "Ticks a task.",
+		Permission: route.EditSome, Handler: route.Handler{Serve: o.tick, Request: route.FormBody()},
+	}}
+}
+
+func (o Overview) list(c route.Call) (list api.List[Task], err error) {
+	limit := listLength
+	if text := c.Query("limit"); text != "" {
+		limit, err = strconv.Atoi(text)
+		if err != nil || limit < 1 {
+			return list, route.BadRequest("limit", "%.40q is not a number above 0", text)
+		}
+	}
+	if !o.Wiki.AwaitIndex(c.Context()) {
+		c.Warn("the node is still reading pages, so tasks may be missing")
+	}
+	c.NoStore()
+	return o.tasks(c.Principal(), nameIn(c.Query("for")), c.Query("cursor"), min(limit, maxList))
+}
+
+// nameIn returns a name without the "@" that people may type before it.
+func nameIn(text string) string { return strings.TrimPrefix(strings.TrimSpace(text), "@") }
+
+// tasks returns one part of the list. A cursor is the place of its first task, which ticks do not move.
+func (o Overview) tasks(by route.Principal, name, cursor string, limit int) (list api.List[Task], err error) {
+	first, err := parseCursor(cursor)
+	if err != nil {
+		return list, err
+	}
+	all, err := o.Wiki.Tasks(by, Query{For: name, From: first.Path})
+	if err != nil {
+		return list, err
+	}
+	var items []Task
+	for task := range all {
+		if task.Path == first.Path && task.Offset < first.Offset {
+			continue
+		}
+		if len(items) == limit {
+			return api.ListOf(items, strconv.Itoa(task.Offset)+":"+task.Path), nil
+		}
+		items = append(items, task)
+	}
+	return api.ListOf(items, ""), nil
+}
+
+func parseCursor(cursor string) (Task, error) {
+	if cursor == "" {
+		return Task{}, nil
+	}
+	digits, path, _ := strings.Cut(cursor, ":")
+	offset, err := strconv.Atoi(digits)
+	if err != nil || path == "" {
+		return Task{}, route.BadRequest("cursor", "%.40q is none that this list has given", cursor)
+	}
+	return Task{Path: path, Offset: offset}, nil
+}
+
+func (o Overview) tick(c route.Call) error {
+	form, err := c.Form()
+	if err != nil {
+		return err
+	}
+	commit, err := storage.ParseHash(form.Get("commit"))
+	if err != nil {
+		return route.BadRequest("commit", "%v", err)
+	}
+	found, err := o.Wiki.Tick(c, Tick{Commit: commit, ID: form.Get("task"), Done: form.Has("done")})
+	if err != nil {
+		return err
+	}
+	if !found {
+		return route.Refuse(http.StatusConflict, "conflict", "tick it on its page", "the task has changed, or its page has a conflict")
+	}
+	if form.Has("return") { // the button for browsers without scripts
+		c.Redirect((&url.URL{Path: pagePath, RawQuery: c.R.URL.RawQuery}).String())
+		return nil
+	}
+	c.W.WriteHeader(http.StatusNoContent)
+	return nil
+}

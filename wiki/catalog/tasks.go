@@ -1,0 +1,47 @@
+package catalog
+
+import (
+	"bytes"
+	"cmp"
+	"strings"
+
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/taskindex"
+	"github.com/erwik/erwik/wiki/markdown"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// PageTasks holds the open tasks of a page that may mention somebody. It never changes.
+type PageTasks struct {
+	Page   string
+	Commit storage.Hash // by which the page is found after a rename
+	Tasks  []markdown.Task
+}
+
+// templates is the folder whose tasks are nobody's yet. A tick there would show in each new page.
+const templates = "Templates/"
+
+// tasksOf returns nil for a page without such tasks.
+func tasksOf(p *page.Page, outline *markdown.Outline) *PageTasks {
+	if p.Latest == nil || bytes.IndexByte(p.Text, '@') < 0 || strings.HasPrefix(string(p.Name), templates) {
+		return nil
+	}
+	tasks := taskindex.Assigned(outline.Tasks())
+	if len(tasks) == 0 {
+		return nil
+	}
+	return &PageTasks{string(p.Name), cmp.Or(p.TextCommit(), p.Latest).Hash, tasks}
+}
+
+// Tasks returns the visible pages in whose open tasks a mention begins like one of the names, ordered by their
+// names. The caller decides which tasks really mean these.
+func (c *Catalog) Tasks(names []string) (found []*PageTasks) {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	for _, name := range c.assigned.Pages(names) {
+		if e := c.byName[name]; !c.hides(e) {
+			found = append(found, e.tasks)
+		}
+	}
+	return found
+}
