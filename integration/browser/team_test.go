@@ -149,7 +149,7 @@ func TestBrowserTeam(t *testing.T) {
 	bob.inspect(oak, map[string]string{"runbook": "/Runbook", "comments": "/-/comments/Runbook", "inbox": "/-/inbox", "templates": "/Check?edit"})
 	bob.editor(oak, "Runbook")
 	ann.awaitText("bob is editing this page too")
-	bob.visit(oak, "/-/inbox", "ann mentioned you on Runbook")
+	bob.visit(oak, "/-/inbox", "ann mentioned you on Restart the pump")
 	ann.await(`document.querySelector("[data-editors]").hidden`)
 }
 
