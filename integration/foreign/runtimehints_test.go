@@ -7,6 +7,7 @@ import (
 	"go/scanner"
 	"go/token"
 	"io/fs"
+	"maps"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -58,7 +59,7 @@ func hintedDeployments() map[string]hinted {
 			flags: process + "--command 'node serve.js'", hints: 1,
 		},
 		"memory":  {files: []string{"app.py", "import time\nheld = b'x' * 140_000_000\ntime.sleep(3)" + python}, flags: process, hints: 1},
-		"port":    {files: []string{"app.py", strings.Replace(python, `environ["PORT"]`, `getenv("NAME", 0)`, 1)}, flags: process, hints: 1},
+		"address": {files: []string{"app.py", strings.Replace(python, `environ["PORT"]`, `getenv("NAME", 0)`, 1)}, flags: process, hints: 1},
 		"volume":  {files: []string{"app.py", python}, flags: process + "--env 'DB=$DATA_DIR/db'", hints: 1},
 		"unmount": {files: []string{"app.py", python}, earlier: process + "--mount data", flags: process, hints: 1},
 		"knex": {
@@ -82,9 +83,14 @@ func TestRuntimeHints(t *testing.T) {
 	var mu sync.Mutex
 	var followed []string
 	var running sync.WaitGroup
-	for name, d := range hintedDeployments() {
+	all := hintedDeployments()
+	turns := make(chan struct{}, 3) // a node takes few uploads at once
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		d := all[name]
 		source := harness.SourceDir(t, d.files...)
+		turns <- struct{}{}
 		running.Go(func() {
+			defer func() { <-turns }()
 			hints, err := d.follow(n, name, source)
 			if err != nil || len(hints) != d.hints {
 				t.Errorf("%s, after %q: %v", name, hints, err)
@@ -95,7 +101,10 @@ func TestRuntimeHints(t *testing.T) {
 		})
 	}
 	running.Wait()
-	for name := range hintedDeployments() {
+	if t.Failed() {
+		return
+	}
+	for name := range all {
 		n.AwaitServed(name+"/", "answers")
 	}
 	for _, pattern := range hintsInSource(t) {
