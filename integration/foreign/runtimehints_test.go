@@ -51,6 +51,7 @@ func hintedDeployments() map[string]hinted {
 		"boxed-site": {files: []string{"Dockerfile", "", "package.json", makesSite}, hints: 1},
 		"boxed-go":   {files: []string{"Dockerfile", "", "cmd/a/a.go", plainGo}, hints: 1},
 		"boxed-cgo":  {files: []string{"Dockerfile", "", "cmd/a/a.go", withC}, flags: "--mount data", hints: 1},
+		"wasm-port":  {files: []string{"main.go", strings.Replace(plainGo, `"PORT"`, `"NAME"`, 1)}, flags: "--timeout 15s", hints: 1},
 		"cgo":        {files: []string{"main.go", withC}, hints: 1},
 		"built":      {files: []string{"Dockerfile", "", "serve.js", nodeServer}, flags: "--build true", hints: 2},
 		"no-site":    {files: []string{"package.json", `{"scripts": {"build": "cp src/a serve.js"}}`, "src/a", nodeServer}, hints: 2},
@@ -152,8 +153,8 @@ func hintsInSource(t *testing.T) (patterns []*regexp.Regexp) {
 		code := harness.ContentOf(t, name)
 		s.Init(token.NewFileSet().AddFile(name, -1, len(code)), code, nil, 0)
 		for _, kind, literal := s.Scan(); kind != token.EOF; _, kind, literal = s.Scan() {
-			text, _ := strconv.Unquote(literal) // empty for other tokens
-			if line := hint.FindString(text); line != "" {
+			text, _ := strconv.Unquote(literal)                                   // empty for other tokens
+			if line := strings.Trim(hint.FindString(text), "\t\")"); line != "" { // it may be in code for a guest
 				patterns = append(patterns, regexp.MustCompile(verb.ReplaceAllString(regexp.QuoteMeta(line), ".*")))
 			}
 		}

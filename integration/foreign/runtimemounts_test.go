@@ -11,8 +11,9 @@ import (
 	"github.com/erwik/erwik/integration/internal/harness"
 )
 
-// notepad has never heard of erwik. /PATH?TEXT appends to a file, and /db?TEXT to a database; /env shows its
-// variables. It logs each request, and does not start without the file that NEEDS names.
+// notepad has never heard of erwik. /PATH?TEXT appends to a file, by a rename if that is JSON, and /db?TEXT to a
+// database; /env shows its variables.
+// It logs each request, and does not start without the file that NEEDS names.
 const notepad = `
 import http.server, os, sqlite3
 if "NEEDS" in os.environ: open(os.environ["NEEDS"])
@@ -26,7 +27,11 @@ def serve(name, text):
         return "".join(row[0] for row in db.execute("select text from notes"))
     if text:
         os.makedirs(os.path.dirname(name) or ".", exist_ok=True)
-        with open(name, "a") as file: file.write(text)
+        if name.endswith(".json"):
+            with open("new", "w") as file: file.write(serve(name, "") + text)
+            os.rename("new", name)
+        else:
+            with open(name, "a") as file: file.write(text)
     return open(name).read() if os.path.exists(name) else ""
 class Handler(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
@@ -79,6 +84,55 @@ func TestRuntimeMounts(t *testing.T) {
 			n.WantCall("pad/db", 200, "[row23]")
 		})
 	}
+}
+
+func TestRuntimeFileThatIsSavedByRenaming(t *testing.T) {
+	t.Parallel()
+	n := harness.HostMesh(t, "process")[0]
+	n.MustOperate(runNotepad(harness.SourceDir(t, "app.py", notepad), "--mount", "db.json")...)
+	n.WantCall("pad/db.json?1", 200, "[1]")
+	if out := n.MustOperate("redeploy", "pad"); strings.Contains(out, "warning") {
+		t.Error(out)
+	}
+	n.WantCall("pad/db.json?2", 200, "[12]")
+	n.Kill()
+	n.Start().AwaitServed("pad/db.json", "[12]")
+	n.WantCall("pad/db.json?3", 200, "[123]")
+	backup, _, _ := n.BackUp()
+	n.Stop()
+	n.LoseDisk().MustOperate("restore", backup)
+	n.Start().AwaitServed("pad/db.json", "[123]")
+}
+
+// TestRuntimeMountsChange: a mount fails, is rolled back, widened, left out and added again, and loses no file.
+func TestRuntimeMountsChange(t *testing.T) {
+	t.Parallel()
+	n := harness.HostMesh(t, "process")[0]
+	source, volume := harness.SourceDir(t, "app.py", notepad, "var/seed", "seed"), filepath.Join(n.Dir, "volumes/pad")
+	n.MustOperate(runNotepad(source)...)
+	n.WantCall("pad/var/up/f?1", 200, "[1]")
+	n.WantRefusal("returns", runNotepad(withRelease(t, "exit 3"), "--mount", "var/up")...)
+	n.AwaitServed("pad/var/up/f", "[1]")
+
+	n.WantCall("pad/var/g?2", 200, "[2]")
+	n.MustOperate("redeploy", "pad", "--mount", "var")
+	n.MustOperate("rollback", "pad")
+	for name, want := range map[string]string{"up/f": "[1]", "g": "[2]", "seed": "[seed]"} {
+		n.WantCall("pad/var/"+name, 200, want)
+	}
+
+	n.MustOperate("redeploy", "pad", "--mount", "")
+	n.WantCall("pad/var/g?other", 200, "[other]")
+	n.WantCall("pad/scratch?lost", 200, "[lost]")
+	harness.WantText(t, n.MustOperate("redeploy", "pad", "--mount", "var"), "set aside")
+	n.WantCall("pad/var/g", 200, "[2]")
+	if aside, _ := filepath.Glob(volume + "/.erwik-aside/*/var/g"); len(aside) != 1 {
+		t.Errorf("set aside: %q", aside)
+	}
+	n.AwaitOutput("end with the instance: scratch", "logs", "pad")
+
+	harness.NoError(t, os.RemoveAll(volume+"/var"))
+	n.WantRefusal("--mount var: the volume has lost this folder", "redeploy", "pad")
 }
 
 func TestRuntimeConventions(t *testing.T) {

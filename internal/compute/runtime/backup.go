@@ -77,21 +77,15 @@ func (i *instance) startGuest(d driver.Driver, p *driver.Program) (err error) {
 
 func (i *instance) stopGuest() {
 	handover, due := i.handover()
-	if !due && !i.hasVolume() {
-		i.guest.Stop()
-		return
+	if due || i.hasVolume() {
+		use := i.r.useOf(i.v.Spec.Name)
+		use.Lock()
+		defer use.Unlock()
+		if use.by == i {
+			use.by = nil
+		}
 	}
-	use := i.r.useOf(i.v.Spec.Name)
-	use.Lock()
-	defer use.Unlock()
-	if use.by == i {
-		use.by = nil
-	}
-	if due {
-		i.handOver(handover)
-	} else {
-		i.guest.Stop()
-	}
+	i.handOver(handover)
 }
 
 // hold keeps everything from changing the directory of a service, until release.

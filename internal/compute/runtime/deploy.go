@@ -79,7 +79,9 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 			return nil, err
 		}
 	}
-	r.warnOfLoss(ctx, old, v, report)
+	if err := r.warnOfLoss(ctx, old, v, report); err != nil && !o.confirmed {
+		return nil, err
+	}
 	builder, err := r.buildAnywhere(ctx, v, mayFailTrial(old, o), report)
 	if err != nil {
 		if v.Untried {
@@ -101,7 +103,7 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 	}
 	v.Time = time.Now().UTC()
 	note := record.Note{Author: o.actor, Message: i18n.Format("deployed %s of the service %s", v.ID, s.Name)}
-	next := deployment{Current: v, Previous: old.Current, Seen: v.Revision, Home: cmp.Or(v.Home, old.Home)}
+	next := deployment{Current: v, Previous: old.Current.withMountsOf(v), Seen: v.Revision, Home: cmp.Or(v.Home, old.Home)}
 	if o.again { // a rollback lasts
 		next.Seen = old.Seen
 	}
@@ -128,6 +130,10 @@ func (v *version) follow(old deployment, o order) {
 	v.Defaults = v.Plan.Driver == driver.Process
 	if (o.again || o.polled) && old.Current.Plan.Driver == v.Plan.Driver { // NODE_ENV may choose its database
 		v.Defaults = old.Current.Defaults
+		wasLiteral := old.Current.refersToVariables() && !old.Current.Expand
+		if wasLiteral && maps.Equal(s.Env, old.Current.Spec.Env) && !o.confirmed { // it may be a password
+			v.Expand = false
+		}
 	}
 }
 
@@ -191,7 +197,7 @@ func (r *Runtime) rollOut(ctx context.Context, old, next deployment, note record
 		switch {
 		case err != nil:
 			note.Message = i18n.Format("took back %s of the service %s, which no host could start", v.ID, v.Spec.Name)
-			old.Home = next.Home
+			old.Current, old.Previous, old.Home = next.Previous, old.Previous.withMountsOf(v), next.Home
 			if backErr := r.replace(v.Spec.Name, next, old, note); backErr != nil || old.Current == nil {
 				return errors.Join(fmt.Errorf("%w\n  see why: erwik logs %s", err, v.Spec.Name), backErr)
 			}

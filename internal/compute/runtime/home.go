@@ -90,11 +90,11 @@ func (s *hosted) volumeUsers() []*instance {
 	return slices.DeleteFunc(slices.Clone(s.instances), func(i *instance) bool { return !i.v.Spec.Volume })
 }
 
-// yieldVolume retires the users of the directory, to make way for a version, and returns them. Before a handover,
-// all instances are users.
-func (s *hosted) yieldVolume(v *version, handover bool) []*instance {
+// yieldVolume retires the users of the directory, to make way for a version, and returns them. Mounts make all
+// instances users, because they hand over their files.
+func (s *hosted) yieldVolume(v *version) []*instance {
 	users, reason := s.volumeUsers(), "the next version needs the volume"
-	if handover {
+	if len(v.Spec.Mounts) > 0 && v.mayRunOn(s.node) {
 		users = slices.Clone(s.instances)
 	}
 	if !v.mayRunOn(s.node) {

@@ -111,7 +111,7 @@ func (h *host) view() *hostView {
 
 func (h *host) place(s *hosted, v *version, hosts hostViews) {
 	if !v.mayRunOn(h.r.self) {
-		s.yieldVolume(v, false)
+		s.yieldVolume(v)
 	}
 	switch d := s.planner.Decide(time.Now(), v.Spec.placement(), h.r.rank(hosts, v), h.r.self.String()); d.Action {
 	case placement.Start:
@@ -139,7 +139,7 @@ func (h *host) start(s *hosted, v *version, reason string) *instance {
 	}
 	i := newInstance(h.r, v, &s.counters)
 	if v.Spec.Volume {
-		i.after = s.yieldVolume(v, len(h.handoverTo(v).Mounts) > 0)
+		i.after = s.yieldVolume(v)
 	}
 	i.enter(starting, reason)
 	if !h.r.tasks.Go(func(context.Context) { h.keep(s, i) }) {

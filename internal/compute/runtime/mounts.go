@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -57,35 +58,62 @@ func (v *version) refersToVariables() bool {
 	return driver.Refers(s.Env, driver.PortVariable) || driver.Refers(s.Env, driver.DataVariable) && s.hasDataVariable()
 }
 
-// handoverTo returns the mounts that a version has on this node, as far as its volume does not have them yet.
-func (h *host) handoverTo(v *version) driver.Handover {
-	to := driver.Handover{Volume: h.r.volumes.Dir(v.Spec.Name)}
+// withMountsOf returns a version as it must run if it returns after a later one, whose mounts have taken its files.
+func (v *version) withMountsOf(later *version) *version {
+	if v == nil || v.Plan.Driver != later.Plan.Driver {
+		return v
+	}
+	next := *v
+	s := &next.Spec
+	s.Mounts = stray.Merge(s.Mounts, later.Spec.Mounts...)
+	if !s.Volume {
+		next.ReleaseID = "" // it has run
+	}
+	s.Volume, s.Min, s.PerNode, next.Home = true, min(s.Min, 1), false, later.Home
+	if slices.Equal(s.Mounts, v.Spec.Mounts) || next.check() != nil {
+		return v
+	}
+	return next.at(later.Home)
+}
+
+// handoverTo returns the mounts that a version has on this node, and the instance does not. They begin with the
+// instance's files, or the advice to add a mount would lose all that was written until then.
+func (i *instance) handoverTo(v *version) driver.Handover {
+	to := driver.Handover{Volume: i.r.volumes.Dir(v.Spec.Name)}
 	for _, mount := range v.Spec.Mounts {
-		if v.mayRunOn(h.r.self) && to.Volume.Lacks(mount) {
+		if v.mayRunOn(i.r.self) && !stray.Covered(i.v.Spec.Mounts, mount) {
 			to.Mounts = append(to.Mounts, mount)
 		}
 	}
 	return to
 }
 
-// handover reports whether the version that replaces an instance has new mounts. They begin with the instance's
-// files, or the advice to add a mount would lose all that was written until then.
+// handover is handoverTo for the current version.
 func (i *instance) handover() (h driver.Handover, due bool) {
 	d, err := i.r.deployment(i.v.Spec.Name)
-	if err != nil || !i.hasServed() || d.id() == i.Version || !i.r.volumes.Has(i.v.Spec.Name) {
+	if err != nil || !i.hasServed() || !i.r.volumes.Has(i.v.Spec.Name) {
 		return h, false
 	}
-	h = i.r.host.handoverTo(d.Current)
+	h = i.handoverTo(d.Current)
 	return h, len(h.Mounts) > 0
 }
 
-// handOver stops the guest. The caller holds the volume's use.
+// handOver stops the guest, and logs what becomes of its files. If there are mounts, the caller holds the volume's use.
 func (i *instance) handOver(h driver.Handover) {
-	taken, err := i.guest.HandOver(context.WithoutCancel(i.ctx), h)
-	if err != nil {
+	if !i.hasServed() {
+		i.guest.Stop()
+		return
+	}
+	service := i.v.Spec.Name
+	fate, err := i.guest.HandOver(context.WithoutCancel(i.ctx), h)
+	if moved := slices.Concat(fate.Taken, fate.Aside); err == nil && len(moved) > 0 {
+		i.log.note("moved to the volume: %s", words.List(moved))
+	} else if err != nil && len(h.Mounts) > 0 {
 		i.log.note("its files could not be moved to the volume: %v", err)
-		i.r.cfg.Logger.Error("move the files of an instance to its volume", "service", i.v.Spec.Name, "err", err)
-	} else if len(taken) > 0 {
-		i.log.note("moved to the volume: %s", words.List(taken))
+		i.r.cfg.Logger.Error("move the files of an instance to its volume", "service", service, "err", err)
+	}
+	if fate.Lost.Count > 0 {
+		i.log.note("warning: these files end with the instance: %s; %s", fate.Lost, i.v.Spec.remedy(fate.Lost))
+		i.r.cfg.Logger.Warn("files end with their instance", "service", service, "files", fate.Lost.String())
 	}
 }

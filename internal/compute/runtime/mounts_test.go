@@ -5,6 +5,8 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/erwik/erwik/internal/compute/runtime/driver"
+	"github.com/erwik/erwik/internal/compute/runtime/stray"
 	"github.com/erwik/erwik/internal/lib/timing"
 )
 
@@ -27,6 +29,20 @@ func TestStrayFilesOfAnotherHostAreReported(t *testing.T) {
 		version := m.change("deployments", webRequest).Version
 		m.say("a", "web", `[{"version":"`+version+`","state":"running","stray":"data"}]`)
 		wantText(t, m.Findings(), "on a, it has written without a volume: data")
+	})
+}
+
+func TestMountOnAnotherHostAsks(t *testing.T) {
+	inMesh(t, Offer{}, func(t *testing.T, m *mesh) {
+		m.active = true
+		m.addHosts("a", "b")
+		m.obey()
+		m.change("deployments", webRequest)
+		m.respond(func(string, request) reply {
+			return reply{Stray: driver.Fate{Lost: stray.Summarize([]stray.File{{Path: "/srv/f", Mount: "/srv"}})}}
+		})
+		last := m.change("deployments", `{"name":"web","from":"image:web","mounts":["/srv"],"prefer":{"node":"b"}}`)
+		wantText(t, last.Code+": "+last.Error, "confirm: the files on a cannot move to a volume on b; --prefer node=a")
 	})
 }
 

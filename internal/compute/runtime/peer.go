@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/compute/runtime/stray"
+	"github.com/erwik/erwik/internal/compute/runtime/driver"
 	"github.com/erwik/erwik/internal/lib/jsonline"
 	"github.com/erwik/erwik/storage"
 )
@@ -61,8 +61,7 @@ type reply struct {
 	Lines    []api.LogLine `json:"lines,omitempty"`
 	Untried  bool          `json:"untried,omitempty"` // a version with a release step has failed its trial
 	Probes   bool          `json:"probes,omitempty"`  // see [version.Probes]
-	Stray    stray.Report  `json:"stray,omitzero"`
-	Taken    []string      `json:"taken,omitempty"` // the mounts that begin with stray files
+	Stray    driver.Fate   `json:"stray,omitzero"`
 }
 
 // progress shows a line to whoever deploys. It is not called concurrently.

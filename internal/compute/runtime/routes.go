@@ -168,7 +168,7 @@ func (r *Runtime) rollback(c route.Call) error {
 	note := record.Note{Author: c.Principal().Actor(), Message: action}
 	return r.stream(c, func(ctx context.Context, report progress) (*version, error) {
 		warnOfDroppedMounts(d.Current, d.Previous, report)
-		r.warnOfLoss(ctx, d, d.Previous, report)
+		_ = r.warnOfLoss(ctx, d, d.Previous, report) // a rollback never asks
 		return d.Previous, r.rollOut(ctx, d, deployment{Current: d.Previous, Previous: d.Current, Seen: d.Seen, Home: d.Home}, note, report)
 	})
 }

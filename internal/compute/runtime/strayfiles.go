@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -11,8 +12,10 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
 	"github.com/erwik/erwik/internal/compute/runtime/stray"
+	"github.com/erwik/erwik/internal/compute/runtime/volume"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -25,11 +28,11 @@ const (
 	strayTime = 10 * time.Second
 )
 
-func (i *instance) strayFiles(ctx context.Context, h driver.Handover) (lost stray.Report, taken []string, err error) {
+func (i *instance) strayFiles(ctx context.Context) (stray.Report, error) {
 	ctx, cancel := context.WithTimeout(ctx, strayTime)
 	defer cancel()
-	files, taken, err := i.guest.StrayFiles(ctx, h)
-	return stray.Summarize(files), taken, err
+	fate, err := i.guest.StrayFiles(ctx, driver.Handover{})
+	return fate.Lost, err
 }
 
 // remedy says how to keep stray files. It names all mounts, because a redeployment replaces their list.
@@ -39,10 +42,14 @@ func (s *spec) remedy(files stray.Report) string {
 		ways = append(ways, fmt.Sprintf("no mount suits %s: if it must last, point a setting of the program at $DATA_DIR", files.Unmountable))
 	}
 	if mounts := stray.Merge(s.Mounts, files.Mounts...); !slices.Equal(mounts, s.Mounts) {
-		ways = append(ways, fmt.Sprintf("to keep its data:  erwik redeploy %s %s", s.Name, mountFlags(mounts)))
+		flags := mountFlags(mounts)
+		if s.Min > 1 || s.PerNode {
+			flags += " --min 1 --per-node=false"
+		}
+		ways = append(ways, fmt.Sprintf("to keep its data:  erwik redeploy %s %s", s.Name, flags))
 	}
 	if len(ways) == 0 {
-		return "the mounts have other content"
+		return "only the files on the host of the volume move to its mounts"
 	}
 	return clip(strings.Join(ways, "; "), maxLogLine)
 }
@@ -56,7 +63,7 @@ func (s *spec) outside() string {
 
 // warnOfStrayFiles looks at a trial or a release step, so that the warning comes before there is data to lose.
 func (i *instance) warnOfStrayFiles(writer string) {
-	files, _, _ := i.strayFiles(i.ctx, driver.Handover{}) // doctor reports a failure
+	files, _ := i.strayFiles(i.ctx) // doctor reports a failure
 	if s := &i.v.Spec; files.Count > 0 {
 		i.log.note("warning: %s writes %s, which does not last: %s; %s", writer, s.outside(), files, s.remedy(files))
 	}
@@ -65,7 +72,7 @@ func (i *instance) warnOfStrayFiles(writer string) {
 // watchFiles keeps the instance's strayPaths up to date, until its end. They change rarely, because they are shared.
 func (i *instance) watchFiles() {
 	for task.Sleep(i.ctx, strayEvery) {
-		if files, _, err := i.strayFiles(i.ctx, driver.Handover{}); err == nil {
+		if files, err := i.strayFiles(i.ctx); err == nil {
 			paths := strings.TrimSpace(strings.Join(files.Mounts, " ") + " " + files.Unmountable)
 			i.strayPaths.Store(new(clip(paths, maxReason)))
 		}
@@ -89,15 +96,16 @@ func (h *host) serving(service string) *instance {
 // strayReply says what this node loses when a version is deployed.
 func (h *host) strayReply(ctx context.Context, next *version) (a reply, err error) {
 	if i := h.serving(next.Spec.Name); i != nil {
-		a.Stray, a.Taken, err = i.strayFiles(ctx, h.handoverTo(next))
+		a.Stray, err = i.guest.StrayFiles(ctx, i.handoverTo(next))
 	}
 	return a, err
 }
 
-// warnOfLoss names the files that end with the instances of old, which a version will replace.
-func (r *Runtime) warnOfLoss(ctx context.Context, old deployment, next *version, report progress) {
+// warnOfLoss names the files that end with the instances of old, which a version will replace. It returns a
+// refusal if a mount is meant to keep some of them, but is on another host.
+func (r *Runtime) warnOfLoss(ctx context.Context, old deployment, next *version, report progress) (refusal error) {
 	if old.Current == nil || driver.Sandboxed(old.Current.Plan.Driver) {
-		return
+		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, strayTime)
 	defer cancel()
@@ -111,13 +119,27 @@ func (r *Runtime) warnOfLoss(ctx context.Context, old deployment, next *version,
 		if err != nil {
 			report.printf("note: %s has not told whether its instance has written files, which would end with it: %v", h.name, err)
 		}
-		if len(a.Taken) > 0 {
-			report.printf("what the instance on %s has written to %s moves to the volume", h.name, words.List(a.Taken))
+		reportFate(a.Stray, h.name, old.Current, next, report)
+		isMounted := func(name string) bool { return stray.Covered(next.Spec.Mounts, name) }
+		if lost := a.Stray.Lost; !next.mayRunOn(h.id) && slices.ContainsFunc(slices.Concat(lost.Paths, lost.Mounts), isMounted) {
+			refusal = route.Refuse(http.StatusConflict, "confirm", "to go ahead, deploy with --yes, or add confirm=true to the query",
+				"the files on %s cannot move to a volume on %s; --prefer node=%[1]s puts a new volume where they are", h.name, next.Home.Name)
 		}
-		if a.Stray.Count > 0 {
-			report.printf("warning: this ends what the instance on %s has written %s: %s; %s",
-				h.name, old.Current.Spec.outside(), clip(a.Stray.String(), maxLogLine), next.Spec.remedy(a.Stray))
-		}
+	}
+	return refusal
+}
+
+func reportFate(fate driver.Fate, host string, old, next *version, report progress) {
+	if len(fate.Taken) > 0 {
+		report.printf("what the instance on %s has written to %s moves to the volume", host, words.List(fate.Taken))
+	}
+	if len(fate.Aside) > 0 {
+		report.printf("warning: the volume has %s already; what the instance on %s has written there is set aside in volumes/%s/%s",
+			words.List(fate.Aside), host, next.Spec.Name, volume.AsideName)
+	}
+	if fate.Lost.Count > 0 {
+		report.printf("warning: this ends what the instance on %s has written %s: %s; %s",
+			host, old.Spec.outside(), clip(fate.Lost.String(), maxLogLine), next.Spec.remedy(fate.Lost))
 	}
 }
 
@@ -138,12 +160,14 @@ func (r *Runtime) strayFindings(s *spec, hosts hostViews) (all []api.Finding) {
 	if i == nil {
 		return all
 	}
-	files, _, err := i.strayFiles(r.ctx, driver.Handover{})
+	files, err := i.strayFiles(r.ctx)
 	text := fmt.Sprintf("it has written %s, which no backup holds and a restart loses: %s", s.outside(), files)
 	switch {
 	case err != nil:
 		add(api.LevelNote, "it is not known which files it has written: "+err.Error(), "try again")
 	case files.Count == 0:
+	case files.Unmountable != "" && stray.Covered(s.Mounts, files.Unmountable):
+		add(api.LevelAct, "it has replaced the link of a mount, so "+text, s.remedy(files))
 	case s.Volume && r.volumes.Dir(s.Name).IsEmpty():
 		add(api.LevelAct, "its volume is empty, and "+text, s.remedy(files))
 	default:
@@ -158,7 +182,7 @@ func (h *host) strayItem(ctx context.Context, service string) (item storage.Back
 	if i == nil {
 		return item, false
 	}
-	files, _, _ := i.strayFiles(ctx, driver.Handover{}) // doctor reports a failure
+	files, _ := i.strayFiles(ctx) // doctor reports a failure
 	return storage.BackupItem{
 		Kind: "stray file", Count: files.Count, Names: api.Map(files.Paths, func(name string) string { return clip(name, maxReason) }),
 		Why: "the service " + service + " writes outside its volume; see erwik doctor", Expected: true,

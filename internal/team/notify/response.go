@@ -27,14 +27,22 @@ func (w webhook) isDiscord() bool {
 	return w.Format == api.FormatDiscord || w.Format != "" && discordAddress.MatchString(w.URL)
 }
 
+// discordVersion returns 0 for an address without one.
+func (w webhook) discordVersion() (version int) {
+	if match := discordAddress.FindStringSubmatch(w.URL); match != nil {
+		version, _ = strconv.Atoi(match[1])
+	}
+	return version
+}
+
 // pauseOf returns how long a receiver wants to be left alone.
 func (w webhook) pauseOf(header http.Header, now time.Time) time.Duration {
 	pause, _ := retryafter.Parse(header, now)
 	if w.Format == "" {
 		return pause
 	}
-	if match := discordAddress.FindStringSubmatch(w.URL); match != nil {
-		if version, _ := strconv.Atoi(match[1]); version < discordSeconds {
+	if w.isDiscord() {
+		if w.discordVersion() < discordSeconds {
 			pause /= 1000
 		}
 		// This header counts seconds in all versions, and so also holds if Discord raises its default.

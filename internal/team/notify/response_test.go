@@ -16,7 +16,8 @@ func TestPauseIsReadInItsUnit(t *testing.T) {
 		{"discord", "/api/v10/webhooks/1/x", "2", "", 2 * time.Second},
 		{"discord", "/api/webhooks/1/x", "3", "2.5", 2500 * time.Millisecond},
 		{"slack", "/services/x", "30", "", 30 * time.Second},
-		{"discord", "/behind/a/proxy", "1500", "", maxChatPause},
+		{"discord", "/behind/a/proxy", "3000", "", 3 * time.Second},
+		{"slack", "/services/x", "1500", "", maxChatPause},
 		{"", "/api/webhooks/1/x", "1500", "", 1500 * time.Second},
 	} {
 		hook := webhook{URL: "https://chat.example" + c.path, Format: c.format}

@@ -276,7 +276,7 @@ func TestOutageOfUserInfoChangesNobody(t *testing.T) {
 		newJar(t, operator.node).signOn(status, text, answer{Claims: claims, Info: info})
 	}
 	signOn(303, "", `"sub": "1"`, `{"sub": "1", "preferred_username": "ann", "name": "Ann A", "groups": ["HR"]}`)
-	for _, outage := range []string{"503", "429", "<h1>Maintenance</h1>"} {
+	for _, outage := range []string{"503", "404", "429", "<h1>Maintenance</h1>"} {
 		signOn(303, "", `"sub": "1"`, outage)
 		operator.want(200, "GET", "users/ann", "", `"groups":["hr"]`, "Ann A")
 		signOn(502, "UserInfo endpoint is not available", `"sub": "2"`, outage)

@@ -67,9 +67,11 @@ func (s source) asItIs(app Detection) Detection {
 
 // needStart refuses an app that does not say how it is started.
 func (s source) needStart(app Detection) error {
-	switch {
+	switch _, unreadable := s.pyproject(); {
 	case app.Start != "":
 		return nil
+	case unreadable != nil:
+		return unreadable
 	case app.Build != "" && s.Build == "":
 		return fmt.Errorf("found %s, but not how to start it: write a Procfile with the line web: COMMAND, or add --command COMMAND --build %s",
 			app.Found, words.Quote(app.Build))

@@ -184,8 +184,10 @@ func (s source) firstOf(names ...string) string {
 	return ""
 }
 
-// text returns that of a file without its byte order mark, or "".
-func (s source) text(name string) string { return strings.TrimPrefix(s.Texts[name], "\ufeff") }
+// text returns that of a file without its byte order mark and carriage returns, or "".
+func (s source) text(name string) string {
+	return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(strings.TrimPrefix(s.Texts[name], "\ufeff"))
+}
 
 // matching returns the visible files that match a pattern in lower case.
 func (s source) matching(pattern string) []string {
@@ -278,6 +280,9 @@ func (s source) alternative(chosen string) string {
 }
 
 func (s source) nothingToRun() error {
+	if _, err := s.pyproject(); err != nil {
+		return err
+	}
 	if folders := s.commands(); len(folders) > 1 {
 		return fmt.Errorf("found several Go programs: %.500s; name the folder of one, as in URL#HEAD:%s",
 			strings.Join(folders, ", "), path.Join(s.dir, folders[0]))

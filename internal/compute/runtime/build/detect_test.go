@@ -79,6 +79,8 @@ func TestDetect(t *testing.T) {
 		{"cmd/main.go|lib.go=package lib", Wishes{}, "wasm Go cmd;"},
 		{"Dockerfile|manage.py=DJANGO_SETTINGS_MODULE", Wishes{}, "to run it as a Python app"},
 		{"manage.py=DJANGO_SETTINGS_MODULE", process, "; python3 manage.py runserver"},
+		{"Procfile=release: r\rweb: w\r", process, "; w;"},
+		{"pyproject.toml=```", process, "pyproject.toml cannot be read"},
 		{"hugo.toml|content/a.md", Wishes{}, "static  ; hugo; ;"},
 		{"hugo.toml|index.html", Wishes{}, "static  ; ; ;"},
 		{"mkdocs.yml|app.py", Wishes{}, "found a Python app"},

@@ -44,7 +44,7 @@ func (s source) leftOut(d Detection) (lines []string) {
 		name(installManifests, "nothing is installed from there")
 	}
 	if _, err := s.pyproject(); err != nil {
-		lines = append(lines, fmt.Sprintf("%s: it cannot be read: %.200v", pyprojectFile, err))
+		lines = append(lines, err.Error())
 	}
 	name(versionManifests, "the host's release of the language counts")
 	manifest, _ := s.packageJSON()

@@ -30,10 +30,10 @@ type pyproject struct {
 
 // pyproject returns the zero value if the file is missing or invalid.
 func (s source) pyproject() (p pyproject, err error) {
-	if _, err := toml.Decode(s.text(pyprojectFile), &p); err != nil || !s.has(pyprojectFile) {
-		return pyproject{}, err
+	if _, err := toml.Decode(s.text(pyprojectFile), &p); err != nil {
+		return pyproject{}, fmt.Errorf("%s cannot be read: %w", pyprojectFile, err)
 	}
-	p.inSrc = len(s.matching("src/*/__init__.py")) > 0
+	p.inSrc = s.has(pyprojectFile) && len(s.matching("src/*/__init__.py")) > 0
 	return p, nil
 }
 

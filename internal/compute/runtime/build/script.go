@@ -41,7 +41,7 @@ func (b *Build) forScript(ctx context.Context) (*toolchain, error) {
 	t.paths = append(t.paths, os.Getenv("NODE_EXTRA_CA_CERTS"), os.Getenv("PIP_CERT"))
 	t.env = append(child.Inherit("NPM_CONFIG_REGISTRY", "NODE_EXTRA_CA_CERTS", "PIP_INDEX_URL", "PIP_CERT", "GOPROXY"),
 		"PATH="+search, "CI=true", "GIT_CONFIG_NOSYSTEM=1", "GOFLAGS=-modcacherw", "GOTOOLCHAIN=local",
-		"PIP_DISABLE_PIP_VERSION_CHECK=1", "PIP_ROOT_USER_ACTION=ignore", "NEXT_TELEMETRY_DISABLED=1", "LANG=C.UTF-8",
+		"PIP_DISABLE_PIP_VERSION_CHECK=1", "PIP_ROOT_USER_ACTION=ignore", "NEXT_TELEMETRY_DISABLED=1", "LANG=C.UTF-8", "NO_COLOR=1",
 		"NPM_CONFIG_UPDATE_NOTIFIER=false", "NPM_CONFIG_AUDIT=false", "NPM_CONFIG_FUND=false")
 	if _, err := os.Stat("/usr/include/node/node_api.h"); err == nil && driver.Installed("node") != "/usr/local/bin/node" {
 		t.env = append(t.env, "npm_config_nodedir=/usr") // native modules then need no download of these headers

@@ -12,6 +12,8 @@ import (
 	"runtime"
 	"strings"
 	"time"
+
+	"github.com/erwik/erwik/internal/compute/runtime/volume"
 )
 
 // Argument is the only argument of a child. Its job arrives as JSON on standard input, whose end means "stop".
@@ -67,8 +69,23 @@ type Commands struct {
 	FileSize int64         // limit of each written file; 0: none
 	Lock     string        // a file that stays locked while any of the commands runs; empty: none
 	Grace    time.Duration // between SIGTERM and SIGKILL
+	// Links are written back while the commands run, and after their end, even if the node has died.
+	Links     volume.Links
+	LinksLock string // a file that whoever does that keeps locked
 	// Confine applies to the steps. They run below a second child, because a confined one cannot see its descendants.
 	Confine *Confinement
+}
+
+// WriteBack does that for the links. Nobody else can until release, which must be called unless it is nil.
+func (c *Commands) WriteBack(ctx context.Context) (release func() error, err error) {
+	if len(c.Links) == 0 {
+		return nil, nil
+	}
+	lock, err := Lock(ctx, c.LinksLock)
+	if err != nil {
+		return nil, err
+	}
+	return lock.Close, c.Links.WriteBack()
 }
 
 // Confinement lists all that confined commands may use.

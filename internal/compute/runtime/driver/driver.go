@@ -124,7 +124,9 @@ type Guest struct {
 	network, address string
 	cleanup          []func()
 	containers       []string
-	files            workspace // nil in a sandbox
+	files            workspace       // nil in a sandbox
+	commands         *child.Commands // of a process
+	releaseLinks     func() error    // during its pause; may be nil
 }
 
 // Start starts a guest, which the caller must Stop. ctx bounds only the start.

@@ -96,7 +96,10 @@ func (l layer) binds(ctx context.Context, p *Program) (map[string]string, error)
 		if stray.Within(containerData, target) && dir.Lacks(mount) && hadData {
 			continue // an earlier version has kept its files there, by --volume alone
 		}
-		if err := l.seedFromImage(ctx, dir, mount, target); err != nil {
+		if err = l.seedFromImage(ctx, dir, mount, target); err == nil {
+			err = dir.Provide(mount, false)
+		}
+		if err != nil {
 			return nil, fmt.Errorf("--mount %s: %w", mount, err)
 		}
 		binds[target] = dir.Path(mount)

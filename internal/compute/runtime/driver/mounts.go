@@ -3,7 +3,6 @@ package driver
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/erwik/erwik/internal/compute/runtime/stray"
@@ -19,50 +18,70 @@ type workspace interface {
 	seed(ctx context.Context, to volume.Dir, mount string) error
 }
 
-// Handover says which mounts the next version of a guest has. The zero value means none.
+// Handover has the mounts that the next version of a guest adds. The zero value means none.
 type Handover struct {
 	Volume volume.Dir
 	Mounts []string
 }
 
-// StrayFiles returns what a guest has written outside its volume, as far as a handover would not save it. taken are
-// the mounts that save the rest: those that the volume does not have yet.
-func (g *Guest) StrayFiles(ctx context.Context, h Handover) (lost []stray.File, taken []string, err error) {
+// Fate says what a handover does with the files that a guest has written outside its volume.
+type Fate struct {
+	Lost  stray.Report `json:"lost,omitzero"`
+	Taken []string     `json:"taken,omitempty"` // the mounts that begin with such files
+	Aside []string     `json:"aside,omitempty"` // those that the volume has already, whose files are set aside
+}
+
+// StrayFiles predicts a handover.
+func (g *Guest) StrayFiles(ctx context.Context, h Handover) (fate Fate, err error) {
 	if g.files == nil {
-		return nil, nil, nil
+		return fate, nil
 	}
-	if lost, err = g.files.strayFiles(ctx); err != nil {
-		return nil, nil, err
+	lost, err := g.files.strayFiles(ctx)
+	if err != nil {
+		return fate, err
 	}
 	for _, mount := range h.Mounts {
 		resolved, err := g.files.resolve(ctx, mount)
 		if err != nil {
-			return nil, nil, err
+			return fate, err
 		}
-		isSaved := func(f stray.File) bool { return stray.Within(resolved, f.Path) }
-		if h.Volume.Lacks(mount) && slices.ContainsFunc(lost, isSaved) {
-			lost, taken = slices.DeleteFunc(lost, isSaved), append(taken, mount)
+		before := len(lost)
+		lost = slices.DeleteFunc(lost, func(f stray.File) bool { return stray.Within(resolved, f.Path) })
+		switch {
+		case len(lost) == before:
+		case h.Volume.Lacks(mount):
+			fate.Taken = append(fate.Taken, mount)
+		default:
+			fate.Aside = append(fate.Aside, mount)
 		}
 	}
-	return lost, taken, nil
+	fate.Lost = stray.Summarize(lost)
+	return fate, nil
 }
 
-// HandOver is Stop for a guest whose stray files seed the new mounts of its next version.
-func (g *Guest) HandOver(ctx context.Context, h Handover) (taken []string, err error) {
+// HandOver is Stop for a guest that may have stray files.
+func (g *Guest) HandOver(ctx context.Context, h Handover) (Fate, error) {
 	if g.containers == nil {
 		g.Stop() // it may save its data only now
-	} else { // their files end with them
-		defer g.Stop()
+	} else {
+		defer g.Stop() // its files end with it
+	}
+	if g.containers != nil && len(h.Mounts) > 0 {
 		defer g.Resume()
 		if err := g.Pause(ctx); err != nil {
-			return nil, err
+			return Fate{}, err
 		}
 	}
-	_, taken, err = g.StrayFiles(ctx, h)
-	for _, mount := range taken {
-		if failure := g.files.seed(ctx, h.Volume, mount); failure != nil {
-			err = errors.Join(err, fmt.Errorf("%s: %w", mount, failure))
-		}
+	fate, err := g.StrayFiles(ctx, h)
+	for _, mount := range fate.Taken {
+		err = errors.Join(err, g.files.seed(ctx, h.Volume, mount))
 	}
-	return taken, err
+	for _, mount := range fate.Aside {
+		aside, failure := h.Volume.Aside()
+		if failure == nil {
+			failure = g.files.seed(ctx, aside, mount)
+		}
+		err = errors.Join(err, failure)
+	}
+	return fate, err
 }

@@ -18,10 +18,15 @@ func (g *Guest) Pause(ctx context.Context) error {
 	if g.containers != nil {
 		return g.docker(ctx, "pause")
 	}
-	if p, ok := g.runner.(*child.Process); ok {
-		return p.Pause(ctx)
+	p, ok := g.runner.(*child.Process)
+	if !ok || g.commands == nil {
+		return errors.ErrUnsupported
 	}
-	return errors.ErrUnsupported
+	err := p.Pause(ctx)
+	if err == nil {
+		g.releaseLinks, err = g.commands.WriteBack(ctx)
+	}
+	return err
 }
 
 // Resume ends a pause.
@@ -33,6 +38,10 @@ func (g *Guest) Resume() error {
 	}
 	if p, ok := g.runner.(*child.Process); ok {
 		p.Resume()
+	}
+	if release := g.releaseLinks; release != nil {
+		g.releaseLinks = nil
+		return release()
 	}
 	return nil
 }

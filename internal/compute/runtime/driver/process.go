@@ -27,7 +27,8 @@ func (process) plan(ctx context.Context, p *Program, g *Guest) (job child.Job, e
 	if err := bundle.UnpackWhole(p.Artifact, home); err != nil {
 		return job, err
 	}
-	if g.files, err = openWorkDir(ctx, home, p); err != nil {
+	files, err := openWorkDir(ctx, home, p)
+	if err != nil {
 		return job, err
 	}
 	node, err := g.serveCalls("127.0.0.1", p.Calls)
@@ -41,6 +42,8 @@ func (process) plan(ctx context.Context, p *Program, g *Guest) (job child.Job, e
 	env, err := p.processDefaults(home)
 	env = append(env, p.environment(port, p.Volume, node)...)
 	c := &child.Commands{Dir: home, Env: env, Grace: p.Grace, Lock: p.Lock}
+	c.Links, c.LinksLock = files.links, filepath.Join(p.Dir, "links.lock")
+	g.files, g.commands = files, c
 	if p.OneOff {
 		c.Steps = [][]string{p.Command}
 		return child.Job{Commands: c}, err

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 
 	"github.com/erwik/erwik/internal/compute/runtime/stray"
 	"github.com/erwik/erwik/internal/compute/runtime/volume"
@@ -16,12 +17,13 @@ import (
 // workDir is the workspace of a process. Its mounts are symbolic links, which need no privilege.
 type workDir struct {
 	path     string
+	links    volume.Links
 	snapshot *stray.Folder
 }
 
 // openWorkDir links the mounts of a program into its unpacked artifact.
 func openWorkDir(ctx context.Context, dir string, p *Program) (*workDir, error) {
-	w := &workDir{path: dir}
+	w := &workDir{path: dir, links: volume.Links{}}
 	for _, mount := range p.Mounts {
 		if err := w.link(ctx, volume.Dir(p.Volume), mount); err != nil {
 			return nil, fmt.Errorf("--mount %s: %w", mount, err)
@@ -35,12 +37,11 @@ func (w *workDir) link(ctx context.Context, to volume.Dir, mount string) error {
 	if err := w.seed(ctx, to, mount); err != nil {
 		return err
 	}
-	needed := to.Path(mount)
-	if stray.NamesFile(mount) || !to.Lacks(mount) {
-		needed = filepath.Dir(needed)
-	}
-	if err := os.MkdirAll(needed, 0o755); err != nil {
+	if err := to.Provide(mount, stray.NamesFile(mount)); err != nil {
 		return err
+	}
+	if info, err := os.Stat(to.Path(mount)); err != nil || !info.IsDir() {
+		w.links[filepath.Join(w.path, mount)] = to.Path(mount)
 	}
 	root, err := os.OpenRoot(w.path) // the links of a source may lead anywhere
 	if err != nil {
@@ -70,6 +71,10 @@ func (w *workDir) seed(_ context.Context, to volume.Dir, mount string) error {
 		case errors.Is(err, fs.ErrNotExist):
 		case err != nil:
 			return err
+		case info.Mode()&fs.ModeSymlink != 0:
+			if _, err := root.Stat(name); err == nil {
+				return errors.New("the source has a link there; mount its target")
+			}
 		case info.Mode().IsRegular(), info.IsDir() && suffix == "":
 			if err := to.Seed(name, filepath.Join(w.path, name)); err != nil {
 				return err
@@ -79,6 +84,9 @@ func (w *workDir) seed(_ context.Context, to volume.Dir, mount string) error {
 	return nil
 }
 
-func (w *workDir) strayFiles(context.Context) ([]stray.File, error) { return w.snapshot.Files(), nil }
+func (w *workDir) strayFiles(context.Context) ([]stray.File, error) {
+	isKept := func(f stray.File) bool { return w.links[filepath.Join(w.path, f.Path)] != "" }
+	return slices.DeleteFunc(w.snapshot.Files(), isKept), nil
+}
 
 func (w *workDir) resolve(_ context.Context, mount string) (string, error) { return mount, nil }

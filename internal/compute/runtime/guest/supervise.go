@@ -37,6 +37,7 @@ func supervise(ctx context.Context, c *child.Commands) error {
 		f.inherited = []*os.File{lock} // so that it outlasts this process, if that is killed
 	}
 	defer cleanUp(c)
+	defer keepLinks(c)()
 	defer f.reapOrphans()()
 	if err := runSteps(ctx, c, f); err != nil || len(c.Daemons) == 0 {
 		f.end(c.Grace)

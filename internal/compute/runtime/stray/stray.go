@@ -78,7 +78,8 @@ func Journals() []string { return []string{"-journal", "-wal", "-shm"} }
 
 // NamesFile reports whether a mount that does not exist yet is a file: it has an extension, and no final slash.
 func NamesFile(mount string) bool {
-	return !strings.HasSuffix(mount, "/") && path.Ext(strings.TrimPrefix(path.Base(mount), ".")) != ""
+	name := path.Base(mount)
+	return !strings.HasSuffix(mount, "/") && (name == ".env" || path.Ext(strings.TrimPrefix(name, ".")) != "")
 }
 
 // isDisposable reports whether a name is that of a folder of packages or caches.

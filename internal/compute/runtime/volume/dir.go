@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 	"syscall"
+	"time"
 
 	"github.com/erwik/erwik/storage/datadir"
 )
@@ -24,12 +25,6 @@ func (f Folder) Dir(service string) Dir { return Dir(f.Path(service)) }
 // Path returns the place of a mount.
 func (d Dir) Path(mount string) string { return filepath.Join(string(d), filepath.FromSlash(mount)) }
 
-// Lacks reports whether a mount is known to have no place yet.
-func (d Dir) Lacks(mount string) bool {
-	_, err := os.Lstat(d.Path(mount))
-	return errors.Is(err, fs.ErrNotExist)
-}
-
 // IsEmpty reports whether a volume is known to hold no file of its program.
 func (d Dir) IsEmpty() bool {
 	return nil == fs.WalkDir(os.DirFS(string(d)), ".", func(name string, entry fs.DirEntry, err error) error {
@@ -40,12 +35,8 @@ func (d Dir) IsEmpty() bool {
 	})
 }
 
-// Seed moves a file or folder to the place of a mount, unless that exists. After a crash, it is there whole or not
-// at all.
-func (d Dir) Seed(mount, from string) error {
-	if !d.Lacks(mount) {
-		return nil
-	}
+// move gives a file or folder the place of a mount. After a crash, it is there whole or not at all.
+func (d Dir) move(mount, from string) error {
 	partial, place := d.Path(OwnPrefix+"partial"), d.Path(mount)
 	if err := removeAll(partial); err != nil {
 		return err
@@ -85,7 +76,7 @@ func copyAll(from, to string) error {
 		return err
 	}
 	_, err = target.ReadFrom(source)
-	return errors.Join(err, target.Close())
+	return errors.Join(err, target.Close(), os.Chtimes(to, time.Time{}, info.ModTime()))
 }
 
 func syncAll(top string) error {

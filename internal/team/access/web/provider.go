@@ -194,7 +194,9 @@ func (s *statusRecorder) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 func (s *statusRecorder) isRefusal() bool {
-	return s.status/100 == 4 && s.status != http.StatusRequestTimeout && s.status != http.StatusTooManyRequests
+	// A proxy that has lost its backend may respond with 404.
+	passing := []int{http.StatusNotFound, http.StatusRequestTimeout, http.StatusTooManyRequests}
+	return s.status/100 == 4 && !slices.Contains(passing, s.status)
 }
 
 func (p *provider) userInfo(ctx context.Context, token *oauth2.Token, subject string) (claims.Set, error) {
