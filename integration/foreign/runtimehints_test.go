@@ -51,7 +51,7 @@ func hintedDeployments() map[string]hinted {
 		"boxed-site": {files: []string{"Dockerfile", "", "package.json", makesSite}, hints: 1},
 		"boxed-go":   {files: []string{"Dockerfile", "", "cmd/a/a.go", plainGo}, hints: 1},
 		"boxed-cgo":  {files: []string{"Dockerfile", "", "cmd/a/a.go", withC}, flags: "--mount data", hints: 1},
-		"wasm-port":  {files: []string{"main.go", strings.Replace(plainGo, `"PORT"`, `"NAME"`, 1)}, flags: "--timeout 15s", hints: 1},
+		"wasm-port":  {files: []string{"main.go", strings.Replace(plainGo, `os.Getenv("PORT")`, `max("3000", os.Getenv("NAME"))`, 1)}, flags: "--timeout 15s", hints: 1},
 		"cgo":        {files: []string{"main.go", withC}, hints: 1},
 		"built":      {files: []string{"Dockerfile", "", "serve.js", nodeServer}, flags: "--build true", hints: 2},
 		"no-site":    {files: []string{"package.json", `{"scripts": {"build": "cp src/a serve.js"}}`, "src/a", nodeServer}, hints: 2},

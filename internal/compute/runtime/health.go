@@ -69,7 +69,7 @@ func (i *instance) awaitHealth() error {
 			return nil
 		}
 		if !task.Sleep(ctx, min(2*time.Millisecond+time.Since(begun)/20, reconcileEvery)) {
-			if err == errNoResponse {
+			if err == errNoResponse && !driver.Sandboxed(i.v.Plan.Driver) {
 				err = fmt.Errorf("%w; if it reads its port from another variable, add --env 'NAME=$PORT'", err)
 			}
 			return cmp.Or(context.Cause(i.ctx), fmt.Errorf("not healthy after %s: %w", time.Since(begun).Round(time.Second), err))
