@@ -29,6 +29,7 @@ type Result struct {
 type comparison struct {
 	out            strings.Builder
 	removed, added map[string]int // how often each word was marked
+	unsure         bool           // a marked row may have pushed cells out of their columns
 }
 
 // Compare compares two versions. Its only error is that of ctx.
@@ -43,7 +44,7 @@ func Compare(ctx context.Context, before, after Text) (Result, error) {
 	if len(parts) == 0 {
 		return Result{}, ctx.Err()
 	}
-	return Result{Parts: parts, Incomplete: !c.covers(ctx, before.Source, after.Source)}, ctx.Err()
+	return Result{Parts: parts, Incomplete: c.unsure || !c.covers(ctx, before.Source, after.Source)}, ctx.Err()
 }
 
 // blocks compares the top level, and leaves out long stretches without a change.
@@ -95,16 +96,28 @@ func (c *comparison) replace(ctx context.Context, removed, added []*node) {
 		}
 		c.mark(removed[done:i], "del", c.removed)
 		c.mark(added[:at], "ins", c.added)
-		c.out.WriteString(old.start)
-		for _, r := range align(ctx, old.children, added[at].children) {
-			c.keep(r.same)
-			c.replace(ctx, r.removed, r.added)
-		}
-		c.out.WriteString(old.end)
+		c.within(ctx, old, added[at])
 		done, added = i+1, added[at+1:]
 	}
 	c.mark(removed[done:], "del", c.removed)
 	c.mark(added, "ins", c.added)
+}
+
+// within writes an element with the changes to its content. Cells are paired by their columns, not by their words.
+func (c *comparison) within(ctx context.Context, old, now *node) {
+	c.unsure = c.unsure || old.spansRows || now.spansRows
+	c.out.WriteString(old.start)
+	if old.isRow && len(old.children) == len(now.children) {
+		for i, cell := range old.children {
+			c.within(ctx, cell, now.children[i])
+		}
+	} else {
+		for _, r := range align(ctx, old.children, now.children) {
+			c.keep(r.same)
+			c.replace(ctx, r.removed, r.added)
+		}
+	}
+	c.out.WriteString(old.end)
 }
 
 // mark wraps nodes in an element, and counts their words. Blocks have it inside, since a list or table allows no other.

@@ -40,3 +40,24 @@ func TestUnchangedBlocksAreLeftOut(t *testing.T) {
 		t.Errorf("got %+v, %v", result, err)
 	}
 }
+
+func TestCellsKeepTheirColumns(t *testing.T) {
+	toHTML := strings.NewReplacer(";", "<tr>", "|", "<td>", "^", "<td rowspan=2>")
+	table := func(rows string) Text { return Text{[]byte(rows), []byte("<table>" + toHTML.Replace(rows))} }
+	short := strings.NewReplacer("<table><tbody>", "(", "</tbody></table>", ")", "<tr>", ";", "</tr>", "", "<td>", "|", "</td>", "",
+		"<del>", "-", "</del>", "", "<ins>", "+", "</ins>", "")
+	for _, c := range []struct{ before, after, want string }{
+		{";|Ann|duty||", ";|Ann||duty|", "[(;|Ann|-duty|+duty|)]"},
+		{";|Bob||duty|", ";|Bob|duty||", "[(;|Bob|+duty|-duty|)]"},
+		{";|a|b|c", ";|b|c|d", "[(;|-a+b|-b+c|-c+d)]"},
+		{";|a;|1", ";|b|a;||1", "[(;|-a;|-1)(;|+b|+a;||+1)]"},
+	} {
+		result, err := Compare(t.Context(), table(c.before), table(c.after))
+		if got := short.Replace(fmt.Sprint(result.Parts)); err != nil || got != c.want {
+			t.Errorf("%s to %s: got %s, %v", c.before, c.after, got, err)
+		}
+	}
+	if result, err := Compare(t.Context(), table(";^a|b;|c"), table(";^a|b;|d")); err != nil || !result.Incomplete {
+		t.Errorf("with a cell of two rows: got %+v, %v", result, err)
+	}
+}

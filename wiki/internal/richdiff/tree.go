@@ -21,10 +21,13 @@ type node struct {
 	key        string // one line, which is equal for equal nodes
 	isBlock    bool
 	isFigure   bool // a script draws it from its text, so it changes as a whole
+	isRow      bool
+	columns    string // of a row, or of the first row of a table: the start tags of its cells
+	spansRows  bool   // it is or holds a cell of several rows
 }
 
 func (n *node) corresponds(other *node) bool {
-	return len(n.children) > 0 && !n.isFigure && n.start == other.start
+	return len(n.children) > 0 && !n.isFigure && n.start == other.start && n.columns == other.columns
 }
 
 // wordPattern matches a word, a run of spaces, or one other character. Chinese and Japanese go by characters.
@@ -98,8 +101,28 @@ func elementOf(n *html.Node) *node {
 		e.end = "</" + n.Data + ">"
 	}
 	e.isBlock = isBlock(n) && !e.isFigure
+	e.noteGrid(n.DataAtom, attributes)
 	e.key = fmt.Sprintf("%.16x", sha256.Sum256([]byte(e.start+keyLines(e.children))))
 	return e
+}
+
+// noteGrid records what decides in which column a cell shows.
+func (n *node) noteGrid(tag atom.Atom, attributes []html.Attribute) {
+	n.isRow = tag == atom.Tr
+	n.spansRows = slices.ContainsFunc(attributes, func(a html.Attribute) bool { return a.Key == "rowspan" })
+	var columns strings.Builder
+	for _, child := range n.children {
+		n.spansRows = n.spansRows || child.spansRows
+		switch tag {
+		case atom.Tr:
+			columns.WriteString(child.start)
+		case atom.Table, atom.Thead, atom.Tbody:
+			if columns.Len() == 0 {
+				columns.WriteString(child.columns)
+			}
+		}
+	}
+	n.columns = columns.String()
 }
 
 func marksFigure(a html.Attribute) bool {
