@@ -98,6 +98,7 @@ func (p *copyPlan) nameFiles() error {
 	}
 	files := slices.DeleteFunc(LiveFilesOf(p.wiki, page.Name(p.from)), p.isLinkedByOthers)
 	files = slices.Compact(slices.Sorted(slices.Values(append(files, p.ownFiles...))))
+	files = slices.DeleteFunc(files, p.staysClosed)
 	if len(files) > maxCopiedFiles {
 		return &page.EditError{Field: "from", Why: fmt.Sprintf("the page has more than %d files", maxCopiedFiles)}
 	}
@@ -111,6 +112,12 @@ func (p *copyPlan) nameFiles() error {
 		files = slices.DeleteFunc(files, func(file string) bool { return captured[p.names[file]] == nil })
 	}
 	return nil
+}
+
+// staysClosed reports whether a file is closed to some readers of the original and of the copy. Consent to the readers
+// of the text does not cover it, so the copy only links to it.
+func (p *copyPlan) staysClosed(file string) bool {
+	return p.readers.Widens(file, p.from) && p.readers.Widens(file, p.to)
 }
 
 // freeName returns a name for the copy of a file that was not tried yet, and notes it.

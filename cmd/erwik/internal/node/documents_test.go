@@ -51,3 +51,13 @@ func TestDeleteFolderObeysRules(t *testing.T) {
 	o.hana.want(303, "POST", "/F", "action=delete-folder&digest="+digest)
 	o.root.awaitMenu("F", "Fixed Secret")
 }
+
+func TestDuplicateLeavesClosedFile(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t, Config{})
+	o.hana.attach("HR/pay.csv")
+	o.hana.create("Open", "[[HR/pay.csv]]")
+	o.hana.want(303, "POST", "/Open", "action=duplicate&to=Copy")
+	o.hana.want(200, "GET", "/Copy", "", `href="/-/files/HR/pay.csv`)
+	o.hana.want(404, "GET", "/-/files/Copy/pay.csv", "")
+}
