@@ -51,15 +51,18 @@ func (s *renderState) heading(n *ast.Heading, source []byte) {
 
 // plainText returns the words below n, without those of pictures.
 func plainText(n ast.Node, source []byte) string {
-	return wordsOf(n, source, nil)
+	return wordsOf(n, source, nil, nil)
 }
 
 // wordsOf is plainText. For the nodes in marks, it notes where their words begin.
-func wordsOf(n ast.Node, source []byte, marks map[ast.Node]int) string {
+func wordsOf(n ast.Node, source []byte, marks map[ast.Node]int, omitted map[ast.Node]bool) string {
 	var b strings.Builder
 	err := ast.Walk(n, func(n ast.Node, entering bool) (ast.WalkStatus, error) {
 		if !entering {
 			return ast.WalkContinue, nil
+		}
+		if omitted[n] {
+			return ast.WalkSkipChildren, nil
 		}
 		if _, isMarked := marks[n]; isMarked {
 			marks[n] = b.Len()

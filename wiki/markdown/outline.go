@@ -218,7 +218,7 @@ func (o *Outline) placeLinks() {
 	for _, r := range o.Links {
 		block := blockOf(r.node)
 		if _, done := o.words[block]; !done && block != nil {
-			o.words[block] = wordsOf(block, o.source, o.places)
+			o.words[block] = wordsOf(block, o.source, o.places, nil)
 		}
 	}
 }

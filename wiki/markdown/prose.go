@@ -16,14 +16,18 @@ var codeTag = regexp.MustCompile(`(?i)^<(/?)(?:code|kbd|samp|tt)[\s>]`)
 func (o *Outline) Prose() string {
 	var b strings.Builder
 	if o.root != nil {
-		o.writeProse(&b, o.root)
+		o.writeProse(&b, o.root, nil)
 	}
 	return b.String()
 }
 
-func (o *Outline) writeProse(b *strings.Builder, parent ast.Node) {
+func (o *Outline) writeProse(b *strings.Builder, parent ast.Node, omitted map[ast.Node]bool) {
 	inCode := false
 	for n := parent.FirstChild(); n != nil; n = n.NextSibling() {
+		if omitted[n] {
+			b.WriteByte(' ')
+			continue
+		}
 		switch n := n.(type) {
 		case *ast.RawHTML:
 			if tag := codeTag.FindSubmatch(n.Segments.Value(o.source)); tag != nil {
@@ -43,7 +47,7 @@ func (o *Outline) writeProse(b *strings.Builder, parent ast.Node) {
 			if inCode {
 				continue
 			}
-			o.writeProse(b, n)
+			o.writeProse(b, n, omitted)
 			if n.Type() == ast.TypeBlock && n.HasChildren() && n.FirstChild().Type() == ast.TypeInline {
 				b.WriteByte('\n')
 			}

@@ -3,13 +3,14 @@ package markdown
 import (
 	"crypto/sha256"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/yuin/goldmark/ast"
 	extast "github.com/yuin/goldmark/extension/ast"
 )
 
-// Task is a list item with a box. Its words are those of its first paragraph.
+// Task is a list item with a box. Its words are those of its first paragraph that are not struck through.
 type Task struct {
 	// ID finds the task in a later revision, as long as its words stay. Tasks with equal words also depend on their
 	// number, order and headings, so that none is taken for another.
@@ -57,8 +58,30 @@ func (o *Outline) Tasks() (all []Task) {
 
 func (o *Outline) taskOf(box *extast.TaskCheckBox) Task {
 	var prose strings.Builder
-	o.writeProse(&prose, box.Parent())
-	words := strings.Fields(wordsOf(box.Parent(), o.source, nil))
+	struck := map[ast.Node]bool{}
+	o.findStruck(box.Parent(), struck)
+	o.writeProse(&prose, box.Parent(), struck)
+	words := strings.Fields(wordsOf(box.Parent(), o.source, nil, struck))
 	at, _ := box.AttributeString("task")
 	return Task{At: at.(int), Done: box.IsChecked, Text: strings.Join(words, " "), Prose: prose.String()}
+}
+
+// strikeTag matches the tags of HTML around struck words, and captures the slash of one that closes.
+var strikeTag = regexp.MustCompile(`(?i)^<(/?)(?:s|del|strike)[\s>]`)
+
+// findStruck notes which nodes below parent are struck through.
+func (o *Outline) findStruck(parent ast.Node, struck map[ast.Node]bool) {
+	inTag := false
+	for n := parent.FirstChild(); n != nil; n = n.NextSibling() {
+		if raw, isHTML := n.(*ast.RawHTML); isHTML {
+			if tag := strikeTag.FindSubmatch(raw.Segments.Value(o.source)); tag != nil {
+				inTag = len(tag[1]) == 0
+			}
+		}
+		if inTag || n.Kind() == extast.KindStrikethrough {
+			struck[n] = true
+		} else {
+			o.findStruck(n, struck)
+		}
+	}
 }

@@ -17,7 +17,8 @@
       return;
     }
     fieldOf(form, "done").checked = form.dataset.task === "done";
-    const detail = response?.status === 409 ? tr("somebody changed this task. Reload the page") : "";
+    let detail = response?.status === 409 ? tr("somebody changed this task. Reload the page") : "";
+    if (response?.headers.has("Erwik-Conflict")) detail = tr("the page has a conflict. Open it, and resolve that first");
     form.append(element("b", { role: "alert" }, tr("Not saved: %s", whyFailed(response, detail))));
   }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/team/work"
+	"github.com/erwik/erwik/storage"
 )
 
 // wantTasks reads a list of tasks in parts of two.
@@ -89,6 +90,15 @@ func TestWorkTicksAfterEditsAndRenames(t *testing.T) {
 	})
 }
 
+func TestWorkLeavesOutStruckWords(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		ann := startAsOperator(t, Config{}).addUser("ann", api.RoleEditor)
+		ann.create("A", "- [ ] ~~@ann~~ @bob pay ~~100~~ 200\n- [ ] <s>@ann</s> @bob *<del>not</del> do*\n")
+		ann.wantTasks("", "")
+		ann.wantTasks("bob", "A: @bob pay 200; A: @bob do")
+	})
+}
+
 func TestWorkWithoutAccounts(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		visitor := startAsOperator(t, Config{})
@@ -121,5 +131,27 @@ func TestCreatingInTheBrowserWatches(t *testing.T) {
 		ann.want(303, "POST", "/-/inbox", "preferences=&created=on")
 		ann.want(303, "POST", "/D", "text=one")
 		ann.want(200, "GET", "watches", "", `["Copy","D"]`)
+	})
+}
+
+func TestRefusedTickNamesConflict(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		ann := startAsOperator(t, Config{}).addUser("ann", api.RoleEditor)
+		const text = "- [ ] @ann calls\n\n"
+		ann.create("A", text+"one\n")
+		task := ann.wantTasks("", "A: @ann calls")[0]
+		for _, word := range []string{"two\n", "three\n"} {
+			draft := storage.Draft{
+				Kind: storage.KindPage, Path: "A.md", Content: []byte(text + word),
+				Parents: []storage.Hash{task.Commit}, Author: storage.Ident{Name: "a"},
+			}
+			if _, err := ann.node.store.Save(t.Context(), draft); err != nil {
+				t.Fatal(err)
+			}
+		}
+		w := ann.send("POST", "/-/work", tickForm(task)+"&done")
+		if w.Code != 409 || w.Header().Get("Erwik-Conflict") == "" || !strings.Contains(w.Body.String(), "unresolved edit conflict") {
+			t.Errorf("got %d, %v: %s", w.Code, w.Header(), w.Body)
+		}
 	})
 }

@@ -65,8 +65,12 @@ func (w workWiki) Tick(c route.Call, tick work.Tick) (found bool, err error) {
 	}
 	view := w.wiki.For(by)
 	p, err := view.Pages.Page(ctx, place.Names[0])
-	if err != nil || !p.Live || p.Conflict { // a save would decide the conflict
+	if err != nil || !p.Live {
 		return false, err
+	}
+	if p.Conflict { // a save would decide it
+		c.W.Header().Set("Erwik-Conflict", "page") // for the script, since the answer is HTML
+		return false, route.Refuse(http.StatusConflict, "conflict", "resolve the conflict first", "the page has an unresolved edit conflict")
 	}
 	outline, err := view.Markdown.Outline(ctx, p.Text)
 	if err != nil {
