@@ -18,6 +18,7 @@ type Describer func(importer.Summary, *importer.Result) string
 type report struct {
 	Pages, Files, Failed int
 	Conflicts            int
+	Changed              string // the names of what the wiki has already, and the import changes
 	Details              string
 	Warnings             string // a line each
 	HasClosed            bool   // not everybody may read all of the source
@@ -29,8 +30,10 @@ func newReport(s importer.Summary, r *importer.Result, describe Describer) *repo
 	if s.Engine != "" {
 		warnings = append(warnings, "the history of "+s.Engine+" is left out; the command erwik import takes it along")
 	}
+	changed := slices.Concat(r.Outcomes[api.ImportUpdated], r.Outcomes[api.ImportMerged], r.Outcomes[api.ImportOverwritten])
 	return &report{
-		Pages: r.Pages, Files: r.Files, Failed: r.Failed, Conflicts: len(r.Outcomes[api.ImportConflict]),
+		Changed: cut(strings.Join(changed, ", ")),
+		Pages:   r.Pages, Files: r.Files, Failed: r.Failed, Conflicts: len(r.Outcomes[api.ImportConflict]),
 		Details: cut(describe(s, r)), Warnings: cut(strings.Join(warnings, "\n")),
 		HasClosed: s.ClosedExport || len(s.Closed) > 0, Closed: cut(strings.Join(s.Closed, ", ")),
 	}

@@ -203,3 +203,16 @@ func TestGatePassesOnlyImports(t *testing.T) {
 		}
 	}
 }
+
+func TestPreviewNamesWhatIsReplaced(t *testing.T) {
+	s := newSite(t)
+	if r := s.importAll("Notes.md", "first"); r.Changed != "" {
+		t.Errorf("the first import changes %q", r.Changed)
+	}
+	s.send("Notes.md", "unrelated").Want(t, 303, "")
+	preview := s.settle()
+	must(t, preview.Failure)
+	if preview.Report.Changed != "In/Notes" {
+		t.Errorf("the preview is %+v", preview.Report)
+	}
+}
