@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strings"
 
 	"github.com/erwik/erwik/internal/route"
@@ -14,6 +15,9 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
+// typeEnding matches an ending such as ".png" or ".7z", but not that of "plan v1.2".
+var typeEnding = regexp.MustCompile(`\.[0-9]?[A-Za-z][A-Za-z0-9]*$`)
+
 // moveFile serves the form that renames a file and changes the links to it.
 func (h *Handler) moveFile(w http.ResponseWriter, r *http.Request, name page.FileName, form url.Values) error {
 	e, err := fileEdit(name, form.Get, form["base"])
@@ -23,6 +27,9 @@ func (h *Handler) moveFile(w http.ResponseWriter, r *http.Request, name page.Fil
 	to := strings.TrimSpace(form.Get("to"))
 	if strings.HasSuffix(to, "/") {
 		to += name.Title()
+	}
+	if to != "" && !typeEnding.MatchString(to) { // the ending decides how pages show the file
+		to += typeEnding.FindString(name.Title())
 	}
 	moved, err := h.Move(w, r, catalog.Move{
 		From: name.Shown(), To: to, Base: e.Base, Author: e.Author, Summary: e.Summary,
