@@ -1,7 +1,9 @@
 package wiki_test
 
 import (
+	"html"
 	"net/url"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -35,7 +37,7 @@ func TestDuplicate(t *testing.T) {
 	wantStatus(t, w.form("/None", "action", "duplicate", "to", "X"), 404)
 
 	wantStatus(t, w.form("/T/How", "action", "duplicate", "to", "U/New"), 303)
-	wantBody(t, w.get("/U/New"), `src="/-/files/U/New/a.png`, `href="/-/files/U/New/old.pdf`, `href="/T/Other"`, ">New</h1>")
+	w.awaitBody("/U/New", `src="/-/files/U/New/a.png`, `href="/-/files/U/New/old.pdf`, `href="/T/Other"`, ">New</h1>")
 	wantBody(t, w.get("/-/files/U/New/b.png"), "T/How/b.png")
 }
 
@@ -67,6 +69,48 @@ func TestDeleteFolderAndUndo(t *testing.T) {
 	wantBody(t, w.get("/None?delete-folder"), "It has nothing that you can delete.")
 }
 
+func TestFolderUndoIsFoundAgain(t *testing.T) {
+	w := newWorld(t, nil)
+	w.put("F/A", "# Alpha\n")
+	w.put("F/B", "![[own.png]] ![](beside.png)\n")
+	for _, file := range []string{"F/A/other.png", "F/B/own.png", "F/beside.png"} {
+		w.putFile(file, file, 201, "")
+	}
+	wantStatus(t, w.form("/F", "action", "delete-folder", "digest", field(t, w.get("/F?delete-folder"), "digest")), 303)
+	offerAt := func(address string) string {
+		link := regexp.MustCompile(`href="([^"]+)">Restore the folder`).FindStringSubmatch(w.get(address).Body.String())
+		if link == nil {
+			t.Fatalf("%s offers no undo", address)
+		}
+		return html.UnescapeString(link[1])
+	}
+	for _, address := range []string{"/F", "/F/B", "/-/deleted"} {
+		wantBody(t, w.get(offerAt(address)), "Deleted: 2 pages and 3 files")
+	}
+	wantBody(t, w.get("/-/deleted"), ">F / Alpha<", ">F/B<")
+	w.awaitBody("/-/new?in=F&title=Draft", "The folder “F” no longer exists.")
+
+	wantBody(t, w.form("/F/B", "action", "restore"), "are still deleted", "Restore the folder")
+	for file, status := range map[string]int{"F/A/other.png": 404, "F/B/own.png": 200, "F/beside.png": 200} {
+		wantStatus(t, w.get("/-/files/"+file), status)
+	}
+	wantStatus(t, w.form("/F", "action", "restore-folder", "rev", field(t, w.get(offerAt("/F")), "rev")), 303)
+	wantStatus(t, w.get("/F/A.md"), 200)
+	wantStatus(t, w.get("/-/files/F/A/other.png"), 200)
+}
+
+func TestEditorNamesRenamedFolder(t *testing.T) {
+	w := newWorld(t, nil)
+	w.put("HR", "text\n")
+	wantStatus(t, w.form("/HR", "action", "move", "to", "Board/HR"), 303)
+	w.awaitBody("/-/new?in=HR&title=Layoffs", "The folder “HR” was renamed to “Board/HR”.")
+	for _, folder := range []string{"Board/HR", "Unused"} {
+		if strings.Contains(w.get("/-/new?title=Layoffs&in="+folder).Body.String(), "the old place") {
+			t.Errorf("the editor warns of %s", folder)
+		}
+	}
+}
+
 func TestFormRenamesFile(t *testing.T) {
 	w := newWorld(t, nil)
 	w.putFile("P/a.png", "a", 201, "")
@@ -78,6 +122,10 @@ func TestFormRenamesFile(t *testing.T) {
 		t.Errorf("the form leads to %q", got)
 	}
 	wantBody(t, w.get("/P.md"), "![[船.png]]")
+	for _, step := range [][3]string{{"b.png", "c", "c.png"}, {"c.png", "v1.2", "v1.2.png"}, {"v1.2.png", "d.jpg", "d.jpg"}} {
+		wantStatus(t, w.form("/-/files/P/"+step[0], "action", "move", "to", "P/"+step[1]), 303)
+		wantStatus(t, w.get("/-/files/P/"+step[2]), 200)
+	}
 }
 
 func TestFormNamesBrokenLinks(t *testing.T) {

@@ -53,6 +53,13 @@ func (h *Handler) folderPage(w http.ResponseWriter, r *http.Request, folder stri
 		show.Chrome.Title = h.shownTitle(name)
 		show.Links = []web.Link{{URL: "/-/recent" + changeFilter{folder: folder}.query(""), Text: h.Lang.T("Recent changes")}}
 		show.Chrome.Missing, show.Chrome.NoIndex = true, false
+		notices, err := h.lastDeletionNotices(name)
+		if err != nil {
+			return err
+		}
+		for _, notice := range notices {
+			show.Links = append(show.Links, notice.Links...)
+		}
 	}
 	first, after := h.Order().Of(folder), r.URL.Query().Get("cursor")
 	show.ByHand = len(first) > 0 && show.Chrome.Arranges && h.Principal.Writes.Has(folder)

@@ -67,10 +67,16 @@ func (h *Handler) deleteFolder(w http.ResponseWriter, r *http.Request, e page.Ed
 }
 
 // deletedFolderPage serves GET /{folder}?deleted-folder=COMMIT, which offers to undo a deletion.
+// The commit is its first one, or with &whole any of them.
 func (h *Handler) deletedFolderPage(w http.ResponseWriter, r *http.Request, name page.Name, rev string) error {
 	first, err := storage.ParseHash(rev)
 	if err != nil {
 		return server.BadRequest("deleted-folder", "%v", err)
+	}
+	if r.URL.Query().Has("whole") {
+		if first, err = h.subtree(name).First(first); err != nil {
+			return err
+		}
 	}
 	deletions, err := h.subtree(name).Deleted(first)
 	if err != nil {
@@ -86,7 +92,7 @@ func (h *Handler) deletedFolderPage(w http.ResponseWriter, r *http.Request, name
 			files++
 		}
 	}
-	show := screens.DeletedFolder{Chrome: h.questionChrome(r, name, "delete"), What: h.pagesAndFiles(len(deletions)-files, files), First: rev}
+	show := screens.DeletedFolder{Chrome: h.questionChrome(r, name, "delete"), What: h.pagesAndFiles(len(deletions)-files, files), First: first.String()}
 	return screens.Respond(w, r, http.StatusOK, h.Web, show)
 }
 
@@ -106,4 +112,54 @@ func (h *Handler) restoreFolder(w http.ResponseWriter, r *http.Request, e page.E
 		return err
 	}
 	return h.leadOn(w, r, e.Name, server.PageURL(e.Name), nil)
+}
+
+// undoLink leads to the offer to undo the deletion of a folder, given one of its commits.
+func (h *Handler) undoLink(folder page.Name, c *storage.Commit) web.Link {
+	return web.Link{URL: withQuery(folder, "deleted-folder", c.Hash.String(), "whole", "1"), Text: h.Lang.T("Restore the folder")}
+}
+
+// deletedFolderNotices says so if a commit has deleted a name together with its folder.
+func (h *Handler) deletedFolderNotices(name page.Name, c *storage.Commit) []web.Notice {
+	folder := subtree.DeletedBy(c, name)
+	if folder == "" || h.Principal.Accounts && !h.Principal.Writes.Has(string(name)) {
+		return nil
+	}
+	return []web.Notice{{Text: h.Lang.T("The folder “%s” was deleted.", folder), Links: []web.Link{h.undoLink(folder, c)}}}
+}
+
+// lastDeletionNotices is deletedFolderNotices for the address of a page or folder.
+func (h *Handler) lastDeletionNotices(name page.Name) ([]web.Notice, error) {
+	c, err := h.subtree(name).LastDeletion()
+	return h.deletedFolderNotices(name, c), err
+}
+
+// restorePage serves the button of a deleted page. One that went with its folder gets its files back, too.
+func (h *Handler) restorePage(w http.ResponseWriter, r *http.Request, e page.Edit) error {
+	gone, err := h.Pages.Page(r.Context(), e.Name)
+	if err != nil {
+		return err
+	}
+	folder := subtree.DeletedBy(gone.Latest, e.Name)
+	if folder == "" {
+		return h.afterSave(w, r, e, h.Pages.Restore)
+	}
+	left := 0
+	saved, err := h.Save(w, r, func() (page.Saved, error) {
+		saved, err := h.Pages.Restore(r.Context(), e)
+		if err == nil {
+			left, err = h.subtree(folder).RestoreFilesOf(r.Context(), saved.Name, gone.Latest.Hash, e.Author)
+		}
+		return saved, err
+	})
+	if err != nil {
+		return err
+	}
+	var notices []web.Notice
+	if left > 0 {
+		text := h.Lang.T("The page is restored. Other files of the folder “%s” are still deleted, and may be missing from it.", folder)
+		notices = []web.Notice{{Class: "warn", Text: text, Links: []web.Link{h.undoLink(folder, gone.Latest)}}}
+	}
+	h.awaitLists(w, r) // so that short links find the files
+	return h.leadOn(w, r, saved.Name, withQuery(saved.Name, "saved", saved.Commit.Hash.String()), notices)
 }

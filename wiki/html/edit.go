@@ -252,7 +252,7 @@ func (h *Handler) actOnce(w http.ResponseWriter, r *http.Request, f *pageForm) e
 	case "restore-folder":
 		return h.restoreFolder(w, r, e, f.values.Get("rev"))
 	case "restore":
-		return h.afterSave(w, r, e, h.Pages.Restore)
+		return h.restorePage(w, r, e)
 	case "revert", "undo":
 		rev, err := storage.ParseHash(f.values.Get("rev"))
 		if err != nil {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/screens"
+	"github.com/erwik/erwik/wiki/internal/subtree"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
@@ -188,17 +189,28 @@ func (h *Handler) DeletedPage(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	show := &web.Recent{Chrome: h.Chrome(r, h.Lang.T("Deleted pages"))}
+	var notices []web.Notice
+	offered := map[page.Name]bool{}
 	for _, p := range pages {
 		c, _, err := h.Pages.Revision(p.Name, p.Heads[0].Hash)
 		if err != nil {
 			return err
 		}
+		if folder := subtree.DeletedBy(c, p.Name); !offered[folder] {
+			offer := h.deletedFolderNotices(p.Name, c)
+			offered[folder] = len(offer) > 0
+			notices = append(notices, offer...)
+		}
 		rev := h.Revision(c)
+		rev.Page = withFolder(p.Name, h.lastTitle(r.Context(), p.Name, c))
 		day := dayOf(&show.Days, rev, readerZone(r))
 		day.Items = append(day.Items, rev)
 	}
 	if before != 0 {
 		show.NextURL = "/-/deleted?cursor=" + server.CursorOf(before)
+	}
+	if len(notices) > 0 {
+		return screens.Respond(w, r, http.StatusOK, h.Web, screens.DeletedWithFolders{RecentData: show, Notices: notices})
 	}
 	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Deleted{RecentData: show})
 }

@@ -283,7 +283,11 @@ func (h *Handler) missingPage(w http.ResponseWriter, r *http.Request, p *page.Pa
 			return nil
 		}
 	}
-	if p.Latest == nil && followsLink(r) && h.Principal.Writes.Has(string(p.Name)) && !h.reader(r).account.ReadOnly {
+	notices, err := h.lastDeletionNotices(p.Name)
+	if err != nil {
+		return err
+	}
+	if p.Latest == nil && len(notices) == 0 && followsLink(r) && h.Principal.Writes.Has(string(p.Name)) && !h.reader(r).account.ReadOnly {
 		w.Header().Set("Cache-Control", "no-store")
 		http.Redirect(w, r, server.PageURL(p.Name)+"?edit", http.StatusSeeOther)
 		return nil
@@ -307,6 +311,9 @@ func (h *Handler) missingPage(w http.ResponseWriter, r *http.Request, p *page.Pa
 	show.LinkedFrom, show.Linked = h.linkItems(links), h.linkedWords(len(links))
 	for _, s := range h.Catalog.Suggest(p.Name.Title(), 3) {
 		show.Similar = append(show.Similar, h.pageItem(s.Name))
+	}
+	if len(notices) > 0 {
+		return screens.Respond(w, r, http.StatusNotFound, h.Web, screens.MissingWithFolder{MissingData: show, Notices: notices})
 	}
 	return screens.Respond(w, r, http.StatusNotFound, h.Web, screens.Missing{MissingData: show})
 }

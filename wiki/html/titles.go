@@ -2,8 +2,10 @@ package html
 
 import (
 	"cmp"
+	"context"
 	"slices"
 
+	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -19,11 +21,33 @@ func (h *Handler) shownTitle(name page.Name) string {
 
 // titleInFolder is shownTitle for a list that mixes folders.
 func (h *Handler) titleInFolder(name page.Name) string {
-	title := h.Catalog.Heading(name)
+	return withFolder(name, h.Catalog.Heading(name))
+}
+
+func withFolder(name page.Name, title string) string {
 	if title == "" || name.Folder() == "" {
 		return cmp.Or(title, string(name))
 	}
 	return name.Folder() + " / " + title
+}
+
+// titleBytes is how much of a deleted page is searched for its title.
+const titleBytes = 8 << 10
+
+// lastTitle returns the title that a page had before a deletion, or "" if the reader gets none.
+func (h *Handler) lastTitle(ctx context.Context, name page.Name, deletion *storage.Commit) string {
+	if len(deletion.Parents) == 0 {
+		return ""
+	}
+	_, text, err := h.Pages.Revision(name, deletion.Parents[0])
+	if err != nil {
+		return ""
+	}
+	outline, err := h.Markdown.Outline(ctx, text[:min(len(text), titleBytes)])
+	if err != nil {
+		return ""
+	}
+	return outline.Title
 }
 
 // branchesOf lists entries of one folder. Those that share a title have their names below it.

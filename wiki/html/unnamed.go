@@ -41,11 +41,36 @@ func (h *Handler) editUnnamed(w http.ResponseWriter, r *http.Request) error {
 	} else if n.title != "" {
 		show.Notices = []web.Notice{*objection}
 	}
+	aboutFolder, err := h.formerFolderNotices(page.Name(n.folder))
+	if err != nil {
+		return err
+	}
+	show.Notices = append(show.Notices, aboutFolder...)
 	show.Notices = append(show.Notices, h.whyReadOnly(name)...)
 	show.Author = keptAuthor(r)
 	show.NeedToken = !h.Principal.Accounts && !h.Guard.MayEdit(r)
 	w.Header().Set("Cache-Control", "no-store")
 	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Edit{EditData: show})
+}
+
+// formerFolderNotices warns if the folder of a new page was renamed or has gone, as it may while a draft waits.
+func (h *Handler) formerFolderNotices(folder page.Name) ([]web.Notice, error) {
+	if folder == "" || h.Pages.IsLive(folder) || h.Catalog.Count(string(folder)) > 0 {
+		return nil, nil
+	}
+	former, err := h.Store.Paths(string(folder)+"/", "", 1)
+	if err != nil || len(former) == 0 && !h.Pages.Holds(folder) {
+		return nil, err
+	}
+	to, err := h.Pages.FolderMovedTo(folder)
+	if err != nil {
+		return nil, err
+	}
+	what := h.Lang.T("The folder “%s” no longer exists.", folder)
+	if to = cmp.Or(h.Pages.RenamedTo(folder), to); to != "" {
+		what = h.Lang.T("The folder “%s” was renamed to “%s”.", folder, to)
+	}
+	return []web.Notice{{Class: "warn", Text: what + " " + h.Lang.T("This page would be saved in the old place, which may have other readers.")}}, nil
 }
 
 // nameFor returns the name of a new page. If there is an objection, the name only stands in for one in its folder.

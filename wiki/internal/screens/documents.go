@@ -42,6 +42,22 @@ type DeletedFolder struct {
 
 func (DeletedFolder) templateName() string { return "deleted-folder" }
 
+// MissingWithFolder is a [Missing] that leads to the undo of a deleted folder.
+type MissingWithFolder struct {
+	*MissingData
+	Notices []web.Notice
+}
+
+func (MissingWithFolder) templateName() string { return "missing-with-folder" }
+
+// DeletedWithFolders is a [Deleted] that leads to the undo of deleted folders.
+type DeletedWithFolders struct {
+	*RecentData
+	Notices []web.Notice
+}
+
+func (DeletedWithFolders) templateName() string { return "deleted-with-folders" }
+
 // MoveFile asks for the new name of a file.
 type MoveFile struct {
 	*web.Chrome

@@ -80,7 +80,11 @@ func (d *Deletion) Digest() string {
 // Delete saves a deletion, and returns its first commit, which [Folder.Restore] takes. That is also set if a later
 // part fails. What was edited since the plan stays.
 func (f Folder) Delete(ctx context.Context, d *Deletion, author string) (*storage.Commit, error) {
-	summary := fmt.Sprintf("deleted the folder “%s”", f.Name.Title())
 	keep := func(int) (page.Step, error) { return nil, nil }
-	return f.Wiki.Pages.Move(editkind.NewContext(ctx, editkind.Edit), author, summary, slices.Clone(d.steps), keep)
+	return f.Wiki.Pages.Move(editkind.NewContext(ctx, editkind.Edit), author, summaryOf(f.Name), slices.Clone(d.steps), keep)
+}
+
+// summaryOf is the message of each commit that deletes a folder. Stored deletions are recognized by it, so it must stay.
+func summaryOf(folder page.Name) string {
+	return fmt.Sprintf("deleted the folder “%s”", folder.Title())
 }

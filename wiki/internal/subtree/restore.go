@@ -3,21 +3,34 @@ package subtree
 import (
 	"context"
 	"errors"
+	"slices"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/editkind"
 	"github.com/erwik/erwik/wiki/page"
 )
 
 // Deleted returns the commits of the deletion that began with one, as far as they still stand and the caller may undo them.
-func (f Folder) Deleted(first storage.Hash) (all []*storage.Commit, err error) {
-	start, err := f.Store.Revision(first)
-	if errors.Is(err, storage.ErrNotFound) {
-		return nil, page.ErrNoRevision
-	}
+func (f Folder) Deleted(first storage.Hash) ([]*storage.Commit, error) {
+	start, err := f.revision(first)
 	if err != nil {
 		return nil, err
 	}
+	all, err := f.standing(func(r storage.Revision) bool { return continues(r, start) })
+	return api.Map(all, func(r storage.Revision) *storage.Commit { return r.Commit }), err
+}
+
+func (f Folder) revision(h storage.Hash) (storage.Revision, error) {
+	r, err := f.Store.Revision(h)
+	if errors.Is(err, storage.ErrNotFound) {
+		return r, page.ErrNoRevision
+	}
+	return r, err
+}
+
+// standing returns a wanted deletion of each page and file that the caller may restore.
+func (f Folder) standing(wanted func(storage.Revision) bool) (all []storage.Revision, err error) {
 	err = f.walk(func(name string, p storage.PathHeads) error {
 		if isLive(p.Heads) || !f.Wiki.Readers.MayWrite(name) {
 			return nil
@@ -27,8 +40,8 @@ func (f Folder) Deleted(first storage.Hash) (all []*storage.Commit, err error) {
 			if err != nil {
 				return err
 			}
-			if continues(r, start) {
-				all = append(all, r.Commit)
+			if wanted(r) {
+				all = append(all, r)
 				break
 			}
 		}
@@ -55,6 +68,33 @@ func (f Folder) Restore(ctx context.Context, first storage.Hash, author string) 
 		}
 	}
 	return nil
+}
+
+// RestoreFilesOf brings back the files that went with the deletion of a page which is back: those directly below it,
+// and those that it links to by their paths. It returns how many other files stay deleted.
+func (f Folder) RestoreFilesOf(ctx context.Context, name page.Name, deletion storage.Hash, author string) (left int, err error) {
+	later, err := f.Deleted(deletion) // files are deleted after all pages
+	if err != nil {
+		return 0, err
+	}
+	if err := f.Wiki.Links.Await(ctx); err != nil {
+		return 0, err
+	}
+	linked := f.Wiki.Links.LinkedFiles(name)
+	for _, c := range later {
+		file, isFile := page.FileOfPath(c.Path)
+		if !isFile {
+			continue
+		}
+		if page.Name(file).Folder() != string(name) && !slices.Contains(linked, page.Name(file.Shown())) {
+			left++
+			continue
+		}
+		if err := f.restoreOne(ctx, c, author); err != nil {
+			return 0, err
+		}
+	}
+	return left, nil
 }
 
 func (f Folder) restoreOne(ctx context.Context, deletion *storage.Commit, author string) error {
