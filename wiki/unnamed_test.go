@@ -8,7 +8,7 @@ import (
 
 func TestTitleNamesNewPage(t *testing.T) {
 	w := newWorld(t, nil)
-	wantBody(t, w.get("/-/new?in=Team"), `name="in" value="Team"`, `name="title" value=""`, `data-uploads=""`)
+	wantBody(t, w.get("/-/new?in=Team"), `name="in" value="Team"`, `name="title"></textarea>`, `data-uploads=""`)
 	wantBody(t, w.get("/-/new?in=Team&title=a/b"), "Create Team/a-b", `data-uploads="Team/a-b/"`)
 	long := strings.Repeat("字", 70)
 	for _, c := range []struct{ title, fixed, text, name, want string }{
@@ -16,6 +16,9 @@ func TestTitleNamesNewPage(t *testing.T) {
 		{" Q3/Q4  plan", "", "x\n", "Q3-Q4 plan", "# Q3/Q4 plan\n\nx\n"},
 		{"../*a*", "", "", "-*a*", `# \.\.\/\*a\*` + "\n"},
 		{".NET", "", "---\na: b\n---\nx\n", "NET", "---\na: b\n---\n\n# .NET\n\nx\n"},
+		{"Pay", "", "# A\n\n~~~\n# b\n~~~\n\n## C\n", "Pay", "# Pay\n\n## A\n\n~~~\n# b\n~~~\n\n### C\n"},
+		{"Q1/Q2", "", "x\n\n# A\n", "Q1-Q2", "# Q1/Q2\n\nx\n\n## A\n"},
+		{"Own", "", "# Own\n\n## A\n", "Own", "# Own\n\n## A\n"},
 		{"Later", "First", "x\n", "First", "# Later\n\nx\n"},
 		{long, "", "", long[:198], "# " + long + "\n"},
 	} {
@@ -36,7 +39,7 @@ func TestNewPageLandsOnNoOther(t *testing.T) {
 	for title, status := range map[string]int{"A/B": 409, "a-b": 409, "": 400, "system": 400, "..": 400} {
 		answer := w.form("/-/new", "title", title, "text", "my words", "base", "current")
 		wantStatus(t, answer, status)
-		wantBody(t, answer, "\nmy words</textarea>", `action="/-/new"`, `name="title" value="`+title+`"`)
+		wantBody(t, answer, "\nmy words</textarea>", `action="/-/new"`, `name="title">`+title+`</textarea>`)
 	}
 	if w.store.Stats().Commits != before {
 		t.Error("a refused title has made a commit")

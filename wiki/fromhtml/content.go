@@ -54,6 +54,7 @@ func Paste(source []byte) (*Document, error) {
 	d.keepSources(root)
 	gatherWordLists(root)
 	removePageControls(root)
+	restoreMentions(root)
 	d.remove(root, false)
 	return d, nil
 }

@@ -216,3 +216,10 @@ func TestHeadingOfMediaWiki(t *testing.T) {
 		t.Errorf("got %q, %v", got, err)
 	}
 }
+
+func TestCopiedMention(t *testing.T) {
+	got, err := paste(`<p>do <span class="mention" title="@li" style="font-weight: 600"><span style="font-size: 0px">@li</span></span> now</p>`)
+	if err != nil || strings.TrimSpace(got) != "do @li now" {
+		t.Errorf("%q, %v", got, err)
+	}
+}

@@ -26,6 +26,17 @@ func removePageControls(root *html.Node) {
 	}
 }
 
+// restoreMentions writes each mention as its login. Browsers copy its look too, which would count as bold.
+func restoreMentions(root *html.Node) {
+	for _, n := range slices.Collect(root.Descendants()) {
+		login := attribute(n, "title")
+		if n.DataAtom != atom.A && hasClass(n, "mention") && strings.HasPrefix(login, "@") {
+			n.Parent.InsertBefore(text(login), n)
+			n.Parent.RemoveChild(n)
+		}
+	}
+}
+
 var tagWords = regexp.MustCompile(`^#[\p{L}\p{M}\p{N}_/-]+$`)
 
 // restoreTag writes the link of a tag as that tag. It returns false for any other link.

@@ -5,9 +5,12 @@ import (
 	"context"
 	"net/url"
 	"regexp"
+	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/erwik/erwik/internal/lib/frontmatter"
+	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -36,13 +39,50 @@ func (n naming) name() (page.Name, error) {
 var (
 	asciiPunctuation = regexp.MustCompile(`[[:punct:]]`)
 	firstHeading     = regexp.MustCompile(`^\s*# .*\n*`)
+	headingMarker    = regexp.MustCompile(`^[ >]*#{1,5}[ \t]`)
 )
 
-// withTitle begins a text with a heading, unless the page has that title without one.
+// lowerHeadings moves the headings that begin with "#" one level down. Such lines also occur in code and properties,
+// so it numbers them in a copy, and lets the parser tell which are headings.
+func (h *Handler) lowerHeadings(ctx context.Context, text string) (string, error) {
+	const endOfNumber = "\uE000" // a private-use character
+	lines := strings.SplitAfter(text, "\n")
+	var numbered []byte
+	for i, line := range lines {
+		if marker := headingMarker.FindString(line); marker != "" {
+			line = marker + strconv.Itoa(i) + endOfNumber + line[len(marker):]
+		}
+		numbered = append(numbered, line...)
+	}
+	outline, err := h.Markdown.Outline(ctx, numbered)
+	if err != nil {
+		return text, err
+	}
+	isHeading := map[string]bool{}
+	for _, heading := range outline.Headings {
+		if number, _, found := strings.Cut(heading.Text, endOfNumber); found {
+			isHeading[number] = true
+		}
+	}
+	for i, line := range lines {
+		if isHeading[strconv.Itoa(i)] {
+			lines[i] = strings.Replace(line, "#", "##", 1)
+		}
+	}
+	return strings.Join(lines, ""), nil
+}
+
+// withTitle begins a text with a heading, unless the page has that title without one. A title must be the only
+// heading of level 1, so others make way.
 func (h *Handler) withTitle(ctx context.Context, text string, name page.Name, title string) (string, error) {
 	outline, err := h.Markdown.Outline(ctx, []byte(text))
 	if err != nil || cmp.Or(outline.Title, name.Title()) == title {
 		return text, err
+	}
+	if slices.ContainsFunc(outline.Headings, func(heading markdown.Heading) bool { return heading.Level == 1 }) {
+		if text, err = h.lowerHeadings(ctx, text); err != nil {
+			return text, err
+		}
 	}
 	heading := "# " + title + "\n"
 	alone, err := h.Markdown.Outline(ctx, []byte(heading))

@@ -22,7 +22,7 @@ function followTitle(form, editor, onNamed) {
   });
   field.addEventListener("keydown", (event) => {
     if (event.key !== "Enter" || event.isComposing) return;
-    event.preventDefault(); // it would save the page
+    event.preventDefault(); // a title has no line breaks
     editor.focus();
   });
   field.setSelectionRange(field.value.length, field.value.length);

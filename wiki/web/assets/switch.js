@@ -49,7 +49,7 @@ function openEditor(form, closed) {
   const pause = 300; // ms
   const field = /** @type {HTMLTextAreaElement} */ (form.elements.namedItem("text"));
   const parent = partOf(form, "visual-script"), { visualScript = "", icons = "" } = parent.dataset;
-  const titleField = /** @type {HTMLInputElement | null} */ (form.elements.namedItem("title"));
+  const titleField = /** @type {HTMLTextAreaElement | null} */ (form.elements.namedItem("title"));
   const choices = { visual: partOf(form, "use=visual"), markdown: partOf(form, "use=markdown") };
   /** @type {{change: ((changes: Change[]) => void)[], pause: (() => void)[], switch: (() => void)[]}} */
   const listeners = { change: [], pause: [], switch: [] };

@@ -4,7 +4,7 @@
 
 (function () {
   document.addEventListener("editor", (e) => start(e.target.elements.text));
-  const first = document.querySelector("[data-editor] textarea");
+  const first = document.querySelector("[data-editor] textarea[name=text]");
   if (first) start(first);
 
   function start(text) {

@@ -45,7 +45,7 @@
  * @property {HTMLElement} parent gets the toolbar and the text.
  * @property {string} text
  * @property {string} page is the name by which links and pictures resolve.
- * @property {HTMLInputElement | null} titleField names a new page. The editor moves it above the text.
+ * @property {HTMLTextAreaElement | null} titleField names a new page. The editor moves it above the text.
  * @property {Mentions} [mentions]
  * @property {string} icons is the address of icons.svg.
  * @property {boolean} lineBreaks is the wiki's setting: a single line break shows as a break.

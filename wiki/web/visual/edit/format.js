@@ -3,6 +3,7 @@ import { StateEffect, StateField } from "@codemirror/state";
 import { isOpaque } from "../markdown/blocks.js";
 import { isLiteral } from "../markdown/inline.js";
 import { isSpace, splice, tokensOf } from "../markdown/tokens.js";
+import { corner } from "./cells.js";
 import { blocksIn, commit, refuse, selectionIn } from "./excerpt.js";
 import { isInSource } from "./source.js";
 
@@ -118,7 +119,7 @@ export const toggleFormat = (tag) => (state) => {
   const mark = { tag, open: markers[tag], close: markers[tag] };
   const isOn = formatsAt(state, selection).includes(tag);
   const hasText = selection.isEmpty ? selection.start.block.kind !== "code" : selectedTokens(selection).length > 0;
-  if (isInSource(state) || !hasText) return refuse(tr("Only text can be formatted, not code, formulas or whole tables."));
+  if (isInSource(state) || state.field(corner) || !hasText) return refuse(tr("Only text can be formatted, not code, formulas or whole tables."));
   if (selection.isEmpty) {
     const rest = marksAt(state, selection).filter((other) => other.tag !== tag);
     return { effects: setPending.of(isOn ? rest : [...rest, mark]) };

@@ -67,13 +67,18 @@ function insertBlocks({ blocks }, { block, index }, fresh) {
 }
 
 /**
- * Returns the start of the text behind a block. It begins a paragraph if there is none.
+ * Returns the start of the text behind a block. It begins a paragraph if there is none, and where typing would
+ * else run into unrelated text: behind a divider, and in an item.
  * @param {Excerpt} excerpt
  * @param {Block} block
+ * @param {Block} current had the cursor.
  */
-function textAfter({ blocks }, block) {
+function textAfter({ blocks }, block, current) {
   const at = blocks.indexOf(block) + 1;
-  if (!blocks[at] || isOpaque(blocks[at])) blocks.splice(at, 0, newBlock("paragraph", null));
+  const next = blocks[at];
+  const needsLine = block.body === divider || isItem(block.parent);
+  const isUnrelated = next?.origin && next !== current;
+  if (!next || isOpaque(next) || needsLine && isUnrelated) blocks.splice(at, 0, newBlock("paragraph", needsLine ? block.parent : null));
   return startOf(blocks[at]);
 }
 
@@ -132,7 +137,7 @@ export function insertMarkdown(state, range, markdown, entersLast = false) {
   } else {
     insertBlocks(excerpt, end, fresh);
     const last = fresh[fresh.length - 1];
-    end = isOpaque(last) && !entersLast ? textAfter(excerpt, last) : endOf(last);
+    end = isOpaque(last) && !entersLast ? textAfter(excerpt, last, end.block) : endOf(last);
   }
   const done = commit(excerpt, end, end, { userEvent: "input.paste" });
   return done.changes ? done : append(state, range.to, markdown);

@@ -35,11 +35,14 @@ export function selectedPicture(state) {
   return isOneToken ? readPicture(tokensOf(start.block)[start.index]?.source ?? "") : null;
 }
 
+/** @param {string} words */
+export const canDescribe = (words) => !/[[\]|\\]|^\d{1,4}(x\d{1,4})?$/.test(words);
+
 /** @type {(wanted: Partial<Picture>) => Action} */
 export const setPicture = (wanted) => (state) => {
   const old = selectedPicture(state);
   if (!old) return null;
-  if (/[[\]|\\]|^\d{1,4}(x\d{1,4})?$/.test(wanted.description ?? "")) return refuse(tr("A description needs words, and cannot have any of these: %s", "[ ] | \\"));
+  if (!canDescribe(wanted.description ?? "")) return refuse(tr("A description needs words, and cannot have any of these: %s", "[ ] | \\"));
   const { open, close, description, size } = { ...old, ...wanted };
   const options = [description, size].filter(Boolean).join("|");
   const source = open + (options && close === "]]" ? "|" : "") + options + close;

@@ -1,18 +1,19 @@
 // Finds words in what a page shows, whatever markers stand between them in its source.
 import { isolateHistory } from "@codemirror/commands";
 import { EditorState } from "@codemirror/state";
-import { readCell } from "../markdown/blocks.js";
+import { isOpaque, readCell } from "../markdown/blocks.js";
 import { readTable, textOfCell } from "../markdown/table.js";
-import { tokensOf } from "../markdown/tokens.js";
+import { inlineOf, tokensOf } from "../markdown/tokens.js";
 import { checked, excerptAround } from "./excerpt.js";
 import { editing } from "./guard.js";
+import { canMention } from "./mention.js";
 import { replaceText } from "./text.js";
 
-/** @import { Passage, Range } from "../interface.js" */
+/** @import { Mentions, Passage, Range } from "../interface.js" */
 /** @import { Block } from "../markdown/blocks.js" */
 
 /**
- * A Match is text that can be replaced, or else lies in the name of a linked page or in the source of a figure.
+ * A Match is text that can be replaced, or else lies in an address, the name of a page or person, or the source of a figure.
  * @typedef {Range & {isText: boolean}} Match
  */
 
@@ -21,10 +22,25 @@ import { replaceText } from "./text.js";
 export const mostMatches = 1000;
 
 /**
+ * Returns where each bare address ends, by its start.
+ * @param {Block} block
+ * @returns {Map<number, number>}
+ */
+function bareAddresses(block) {
+  const { origin } = block;
+  if (!origin || isOpaque(block)) return new Map();
+  const addresses = inlineOf(origin).addresses.filter(({ isTag }) => !isTag);
+  return new Map(addresses.map(({ from, to }) => [origin.textFrom + from, origin.textFrom + to]));
+}
+
+/**
  * @param {EditorState} state
+ * @param {Mentions} [mentions] puts names in place of logins.
  * @returns {Shown}
  */
-export function shownText(state) {
+export function shownText(state, mentions) {
+  const { blocks, source } = excerptAround(state, { from: 0, to: state.doc.length });
+  const mentionAt = new Map(mentions?.find(source).map((mention) => [mention.from, mention]));
   /** @type {Shown} */
   const shown = { text: "", places: [] };
   /** @type {(words: string, from: number, to: number, isText: boolean) => void} */
@@ -34,10 +50,21 @@ export function shownText(state) {
   }
   /** @type {(block: Block, at: number) => void} */
   function addBlock(block, at) {
-    for (const { kind, shows, from, to } of tokensOf(block)) add(shows || "\n", at + from, at + to, kind !== "link");
+    const addresses = bareAddresses(block);
+    let endOfAddress = 0;
+    let endOfMention = 0;
+    for (const token of tokensOf(block)) {
+      const { kind, shows, from, to } = token;
+      const mention = mentionAt.get(at + from);
+      endOfAddress = addresses.get(from) ?? endOfAddress;
+      if (mention && from >= endOfAddress && canMention(block, token)) {
+        add(mention.name, mention.from, mention.to, false);
+        endOfMention = mention.to - at;
+      }
+      if (from >= endOfMention) add(shows || "\n", at + from, at + to, kind !== "link" && from >= endOfAddress);
+    }
     add("\n", -1, -1, false);
   }
-  const { blocks, source } = excerptAround(state, { from: 0, to: state.doc.length });
   for (const block of blocks) {
     const { kind, origin } = block;
     const cells = kind === "table" ? readTable(origin).rows.flatMap((row) => row.cells) : [];

@@ -32,7 +32,7 @@ function reshapeBy(marker, blocks, block, last) {
   const beginsNext = parent?.kind === "number" ? number === parent.number + 1 : parent?.kind === "bullet" && /^[-*+]$/.test(marker);
   if (isItem(parent) && beginsNext) return () => move(blocks.slice(blocks.indexOf(block)), parent, nextItem(parent));
   if (!parent && last > 0 && number === last + 1) return () => move([block], null, nest(null, { kind: "number", marker: marker + " ", isFirst: true }));
-  if (/^#{1,6}$/.test(marker)) return setHeading(marker.length);
+  if (/^#{1,6}$/.test(marker)) return setHeading(Math.max(2, marker.length)); // level 1 is the title
   if (/^[-*+]$/.test(marker)) return toggleList("bullet");
   if (marker === ">") return parent?.kind === "quote" ? null : toggleQuote;
   return number === 1 && parent?.kind !== "number" ? toggleList("number") : null; // other numbers begin dates and sentences

@@ -224,6 +224,7 @@ export const setHeading = (level) => (blocks, chosen) => {
   const texts = chosen.filter((block) => !isOpaque(block) && block.kind !== "title" && (block.kind !== "code" || chosen.length === 1));
   if (texts.length === 0) return tr("Only paragraphs and code can become headings or text.");
   for (const block of texts) {
+    if (level > 0 && chosen.length === 1) continueItem(blocks, block);
     if (level > 0 && itemBegunBy(blocks, block)) leaveLists(blocks, block);
     if (block.level !== level || block.kind === "code") setLevel(block, level);
   }

@@ -42,15 +42,19 @@ export function cutTitle(text) {
 const wordOf = (token) => token.kind === "hidden" ? "" : (token.shows || token.source).replaceAll("\n", " ");
 
 /** @param {string} heading */
-export const titleOf = (heading) => read(heading).flatMap(tokensOf).map(wordOf).join("");
+const shownBy = (heading) => read(heading).flatMap(tokensOf).map(wordOf).join("");
+
+/** @param {string} heading */
+export const titleOf = (heading) => shownBy(heading).trimEnd();
 
 /**
  * Returns a heading that shows other words, and keeps the formats of those that stay. It is null if there is none.
  * @param {string} heading
- * @param {string} words
+ * @param {string} title
  */
-export function retitle(heading, words) {
-  const old = titleOf(heading);
+export function retitle(heading, title) {
+  const old = shownBy(heading);
+  const words = title.trimEnd() + old.slice(old.trimEnd().length); // the space before an anchor stays
   if (old === words) return heading;
   const blocks = read(heading);
   const [block] = blocks.filter(({ level }) => level === 1);

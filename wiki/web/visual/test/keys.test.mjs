@@ -5,6 +5,7 @@ import { copyCells, tableFromTabs } from "../edit/cells.js";
 import { settleComposition } from "../edit/guard.js";
 import { copySelection, insertBlock, insertFormula, insertMarkdown } from "../edit/insert.js";
 import { setLink } from "../edit/link.js";
+import { eraseMention } from "../edit/mention.js";
 import { selectAll } from "../edit/motion.js";
 import { setPicture } from "../edit/picture.js";
 import { moveBlocks } from "../edit/reorder.js";
@@ -19,13 +20,17 @@ const [back, del, enter, tab, untab, bold, right] = ["@Backspace", "@Delete", "@
 const paste = (markdown) => (state) => insertMarkdown(state, state.selection.main, markdown);
 const list = (kind) => reshaping(toggleList(kind));
 const compose = (text) => (state) => ({ ...state.replaceSelection(text), userEvent: "input.type.compose" });
-const replace = (words, by) => (state) => replaceMatches(state, findWords(shownText(state), words, false), by).spec;
+const mentions = { find: (text) => Array.from(text.matchAll(/@li\b/g), ({ index }) => ({ from: index, to: index + 3, name: "@李华" })) };
+const replace = (words, by) => (state) => replaceMatches(state, findWords(shownText(state, mentions), words, false), by).spec;
 const [up, down] = ["@Alt-ArrowUp", "@Alt-ArrowDown"];
 const grid = "| a | b |\n|---|--:|\n| c¦ | d |\n| e | f |\n";
 
 // Each case has a text, what the writer does, and the text afterwards.
 const cases = {
   deleting: [
+    ["a @li¦ b", [eraseMention(mentions, false)], "a  b"],
+    ["a ¦@li b", [eraseMention(mentions, true)], "a  b"],
+    ["`@li¦ b`", [eraseMention(mentions, false)], "`@li b`"],
     ["a **b**¦ c", [back], "a  c"],
     ["a **bc**¦ d", [back], "a **b** d"],
     ["a **¦bc** d", [back], "a**bc** d"],
@@ -53,6 +58,9 @@ const cases = {
     ["https://example.com/a ¦\\_b", [back], "https://example.com/a_b"],
   ],
   nesting: [
+    ["1. a¦\n2. b", [enter, reshaping(setHeading(2)), "x"], "1. a\n\n   ## x\n2. b"],
+    ["1. a¦\n2. b", [enter, insertBlock("***"), "x"], "1. a\n\n   ***\n\n   x\n\n2. b"],
+    ["a¦\n\nb", [enter, insertBlock("***"), "x"], "a\n\n***\n\nx\n\nb"],
     ["1. a¦\n2. b", [enter, toggleCode, "x"], "1. a\n\n   ```\n   x\n   ```\n2. b"],
     ["1. a¦", [enter, back, "x", enter, "b"], "1. a\n\n   x\n2. b"],
     ["1. a¦", [enter, back, back, "x"], "1. ax"],
@@ -83,6 +91,8 @@ const cases = {
     ["‹![[a.png]]›", [setPicture({ description: "2024" })], "![[a.png]]"],
   ],
   replacing: [
+    ["@li likes `@li`\n\n|@li li|\n|-|", [replace("li", "bi")], "@li bikes `@bi`\n\n|@li bi|\n|-|"],
+    ["- https://x.org/dev/a dev\n\n|dev@x.org dev|\n|-|", [replace("dev", "a b")], "- https://x.org/dev/a a b\n\n|dev@x.org a b|\n|-|"],
     ["Cat **cat** [cat](/cat) [[cat]]\n\n|cat|\n|-|", [replace("cat", "a|b")], "a|b **a|b** [a|b](/cat) [[cat]]\n\n|a\\|b|\n|-|"],
     ["a **b**\nc d", [replace("a b c", "x")], "x d"],
     ["aaa", [replace("a", "aa")], "aaaaaa"],
@@ -134,6 +144,7 @@ const cases = {
     ["`a` b¦ `", [compose("`"), settleComposition], "`a` b\\` `"],
   ],
   shortcuts: [
+    ["¦", ["# T"], "## T"],
     ["¦", ["## T", enter, "- a"], "## T\n\n- a"],
     ["¦", ["1. a", enter, "b"], "1. a\n2. b"],
     ["¦", ["[] a"], "- [ ] a"],
@@ -281,6 +292,10 @@ test("a refused edit says why", () => {
   }
 });
 
+test("a mention is found by its name", () => {
+  assert.deepEqual(findWords(shownText(new Writer("a @li").state, mentions), "李华", false), [{ from: 2, to: 5, isText: false }]);
+});
+
 test("a copy has whole marks", () => {
   for (const [text, ...want] of [["## a **b‹c** [d›e](/x)", "**c** [d](/x)", "c d"], ["- a‹b\n  - c›d", "- b\n  - c", "b\nc"]]) {
     const { markdown, words } = copySelection(new Writer(text).state);
@@ -294,6 +309,8 @@ test("a range of cells is copied and cleared", () => {
   const { words, markdown } = copyCells(writer.state);
   assert.equal(words, "c\td\ne\tf");
   assert.equal(tableFromTabs(words, 2), markdown);
+  writer.do(bold);
+  assert.match(writer.said, /Only text/);
   writer.do(del);
   assert.equal(writer.text, "| a | b |\n|---|--:|\n|  |  |\n|  |  |\n");
   writer.do(paste(markdown));
@@ -305,7 +322,7 @@ test("a title changes alone", () => {
   for (const [text, heading] of [["# a\n\nb", "# a\n\n"], ["---\na: b\n---\n\nc\n=\n\nd", "\nc\n=\n"], ["```\n# a\n```", ""], ["# a\n# b", null], ["> # a", null]]) {
     assert.equal(cutTitle(text).heading, heading);
   }
-  for (const [heading, words, want] of [["#  a `b` #\n", "x b", "#  x `b` #\n"], ["# \n\n", "*a*", "# \\*a*\n\n"], ["# a {#id}\n", "ab ", "# ab {#id}\n"]]) {
+  for (const [heading, words, want] of [["#  a `b` #\n", "x b", "#  x `b` #\n"], ["# \n\n", "*a*", "# \\*a*\n\n"], ["# a {#id}\n", "ab", "# ab {#id}\n"], ["# a {#id}\n", "a b", "# a b {#id}\n"]]) {
     assert.equal(retitle(heading, words), want);
     assert.equal(titleOf(want), words);
   }

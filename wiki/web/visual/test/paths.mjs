@@ -37,7 +37,7 @@ test("minutes are written without one Markdown character", async (t) => {
   await tab.button("Text", "Heading 2");
   await tab.press("Minutes", enter, "We ", "@Control+b", "all agreed", "@Control+b", " on ", "@Control+k", "Hom");
   await tab.page.waitForSelector("dialog [role=option]");
-  await tab.press(enter, enter, enter, "/task", enter, "Order paper", enter, "@Tab", "Ask for prices", enter, enter, enter);
+  await tab.press(enter, enter, "/task", enter, "Order paper", enter, "@Tab", "Ask for prices", enter, enter, enter);
   await tab.button("Insert a table");
   await tab.press("Who", "@Tab", "What", "@Tab");
   await tab.button("Column", "Remove column");
@@ -77,6 +77,11 @@ test("keys move over what is shown", async (t) => {
     ["a\n\n## b\n", ["@ArrowDown", "@Home", "x", "@End", "y"], "a\n\n## xby\n"],
     ["- a **b**\n- c\n", ["@End", "x", "@ArrowDown", "@Home", "y"], "- a **bx**\n- yc\n"],
     ["# T\n\n## S\n\n**a**\n\n- b\n", ["@Control+a", "x"], "# T\n\n## x\n"],
+    ["---\na: b\n---\n# T\n\nc\n", [back, back], "# T\n\nc\n"],
+    ["---\na: b\n---\n# T\n\nc\n", [back, back, "@Control+z"], "---\na: b\n---\n# T\n\nc\n"],
+    ["a\n", ["@End", " /emoji rocke", enter], "a 🚀\n"],
+    ["a ![[b.png|c]]\n", ["@End", "@Shift+ArrowLeft", enter, "@Tab", "@Tab", "@Tab", "d [", enter, back, "e", enter], "a ![[b.png|d e]]\n"],
+    ["a ![[b.png|c]]\n", ["@End", "@Shift+ArrowLeft", enter, "@Tab", "@Tab", "@Tab", "d | e", "@Escape"], "a ![[b.png|c]]\n"],
     ["# T", ["x"], "# T\n\nx"],
     ["# `T` a\n\nb\n", ["@Escape", "@Shift+Tab", "@End", "x", enter, "y"], "# `T` ax\n\nyb\n"],
     ["b\n", ["@Escape", "@Shift+Tab", "@Control+a", "Q3/Q4"], "# Q3/Q4\n\nb\n"],
@@ -156,6 +161,13 @@ test("a copied page comes back as it was", async (t) => {
   await tab.page.waitForSelector(".v-h2");
   assert.equal(await tab.text(), text);
   tab.errors = tab.errors.filter((error) => !error.startsWith("Applying inline style")); // the policy blocks those on the clipboard
+});
+
+test("a long title wraps", async (t) => {
+  await open(t, "Long", `# ${"Many words ".repeat(8)}\n\na\n`);
+  await tab.page.waitForFunction(() => document.querySelector(".page-title").rows > 1);
+  await tab.press("@Escape", "@Shift+Tab", "@Control+a", "Short");
+  assert.equal(await tab.page.$eval(".page-title", (field) => field.rows), 1);
 });
 
 test("a handle drags a block", async (t) => {

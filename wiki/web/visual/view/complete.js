@@ -78,10 +78,13 @@ export class Completion {
     this.showEmoji("");
   }
 
-  /** @param {string} typed */
-  showEmoji(typed) {
+  /**
+   * @param {string} typed
+   * @param {string} [trigger] begins what the emoji replaces.
+   */
+  showEmoji(typed, trigger = ":") {
     const { surface } = this;
-    const pick = (/** @type {string} */ emoji) => () => run(surface.view, replaceTrigger(":", "", emoji));
+    const pick = (/** @type {string} */ emoji) => () => run(surface.view, replaceTrigger(trigger, "", emoji));
     surface.openMenu(findEmoji(typed).map(({ name, emoji }) => ({ label: `${emoji} ${name.replaceAll("_", " ")}`, pick: pick(emoji) })), null);
   }
 
@@ -104,7 +107,10 @@ export class Completion {
     this.isAfterSlash = slash !== null && (goesOn || slash[1] === "" && change.isUserEvent("input.type"));
     this.cancel();
     surface.menu.close();
-    if (slash && this.isAfterSlash) {
+    const emojiName = /^emoji (.*)/i.exec(slash?.[1] ?? "")?.[1];
+    if (emojiName !== undefined && this.isAfterSlash) {
+      this.showEmoji(emojiName.trim().replaceAll(" ", "_"), "/");
+    } else if (slash && this.isAfterSlash) {
       surface.offer(matching(isCell ? inCell : blocks, slash[1]), null, () => run(surface.view, replaceTrigger("/", "")));
       if (slash[0] !== words && slash[1] !== "") surface.menu.choose(-1); // in a sentence, it may be a path, and Enter may only end that
     } else if (page) {

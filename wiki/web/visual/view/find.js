@@ -42,6 +42,7 @@ export class FindBar {
     this.words.addEventListener("input", () => this.go(0));
     this.dom.addEventListener("keydown", (event) => this.takeKey(event));
     document.addEventListener("keydown", (event) => this.openByKey(event), { signal: surface.ended.signal });
+    document.addEventListener("wiki:mentions", () => this.onChange(), { signal: surface.ended.signal });
     surface.ended.signal.addEventListener("abort", () => clearTimeout(this.timer));
     surface.text.before(this.dom);
   }
@@ -87,7 +88,7 @@ export class FindBar {
 
   matches() {
     if (this.dom.hidden || this.words.value === "") return [];
-    this.shown ??= shownText(this.view.state);
+    this.shown ??= shownText(this.view.state, this.surface.options.mentions);
     return findWords(this.shown, this.words.value, this.matchesCase.checked);
   }
 

@@ -5,6 +5,7 @@ import { Direction, EditorView, keymap } from "@codemirror/view";
 import { extendCells } from "../edit/cells.js";
 import { endOf, placeOf, selectedWhole, startOf } from "../edit/excerpt.js";
 import { keys } from "../edit/keys.js";
+import { eraseMention } from "../edit/mention.js";
 import { blocksAtCursor, leaveBlock, leaveCell, leaveSource, selectAll } from "../edit/motion.js";
 import { openedSource } from "../edit/source.js";
 import { isOpaque } from "../markdown/blocks.js";
@@ -71,6 +72,8 @@ export function keysOf(surface) {
     Prec.highest(EditorView.domEventHandlers({ keydown: (event) => surface.menu.takeKey(event), blur: () => surface.menu.close() })),
     keymap.of([
       { key: "Enter", run: () => surface.picture.focus() },
+      { key: "Backspace", run: () => run(surface.view, eraseMention(surface.options.mentions, false)) },
+      { key: "Delete", run: () => run(surface.view, eraseMention(surface.options.mentions, true)) },
       ...bindings,
       { key: "Shift-ArrowUp", run: (view) => view !== surface.view && isLevelWith(view, 0) && run(surface.view, extendCells(-1, 0)) },
       { key: "Shift-ArrowDown", run: (view) => view !== surface.view && isLevelWith(view, view.state.doc.length) && run(surface.view, extendCells(1, 0)) },

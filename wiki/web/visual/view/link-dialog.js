@@ -20,7 +20,9 @@ function completePages(field, dialog) {
     finder.cancel();
     menu.close();
   }
-  field.addEventListener("keydown", (event) => menu.takeKey(event));
+  field.addEventListener("keydown", (event) => {
+    if (menu.takeKey(event) && event.key === "Enter") field.form?.requestSubmit(); // Tab only fills the name in
+  });
   field.addEventListener("blur", close);
   field.addEventListener("input", async () => {
     const words = field.value.trim();

@@ -1,5 +1,5 @@
 // The bar at a selected picture, with its widths and its description.
-import { selectedPicture, setPicture } from "../edit/picture.js";
+import { canDescribe, selectedPicture, setPicture } from "../edit/picture.js";
 import { element, run } from "./dom.js";
 
 /** @import { Surface } from "./surface.js" */
@@ -17,11 +17,24 @@ export class PictureBar {
     ));
     this.description = element("input", { className: "in", placeholder: tr("Description"), ariaLabel: tr("Description"), maxLength: 300, autocomplete: "off" });
     this.dom = element("div", { className: "v-picture", role: "group", ariaLabel: tr("Picture"), hidden: true }, ...this.buttons, this.description);
-    this.description.addEventListener("input", () => run(surface.view, setPicture({ description: this.description.value.trim() })));
+    /** The description when its field got the focus. */
+    this.before = "";
+    this.description.addEventListener("focus", () => { this.before = selectedPicture(surface.view.state)?.description ?? ""; });
+    this.description.addEventListener("input", () => this.describe());
     this.dom.addEventListener("keydown", (event) => this.takeKey(event));
     surface.view.scrollDOM.addEventListener("scroll", () => this.place());
     surface.text.addEventListener("load", () => this.place(), true);
     surface.dom.append(this.dom);
+  }
+
+  /** Writes the typed description, and reports whether it could. If not, the old one returns, so that no half stays. */
+  describe() {
+    const { view } = this.surface;
+    const description = this.description.value.trim();
+    const fits = canDescribe(description);
+    if (!fits) run(view, setPicture({ description: this.before }));
+    run(view, setPicture({ description }));
+    return fits;
   }
 
   /** @param {KeyboardEvent} event */
@@ -29,6 +42,7 @@ export class PictureBar {
     const isDone = event.target === this.description && (event.key === "Enter" || event.key === "Tab" && !event.shiftKey);
     if (event.isComposing || !isDone && event.key !== "Escape") return;
     event.preventDefault();
+    if (isDone && this.description.value !== this.before && !this.describe()) return;
     const { view } = this.surface;
     this.surface.focus();
     view.dispatch({ selection: { anchor: view.state.selection.main.to } }); // the next key must not replace the picture

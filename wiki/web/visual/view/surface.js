@@ -19,6 +19,7 @@ import { mentionNames } from "./mentions.js";
 import { Menu } from "./menu.js";
 import { passageMarks, Passages } from "./passages.js";
 import { PictureBar } from "./picture-bar.js";
+import { fitTitle } from "./title.js";
 import { Toolbar } from "./toolbar.js";
 
 /** @import { Transaction } from "@codemirror/state" */
@@ -34,7 +35,7 @@ const overrulesTitle = tr("A Heading 1 in the text overrules the title. Use Head
 export class Surface {
   /**
    * @param {VisualOptions} options
-   * @param {HTMLInputElement} title
+   * @param {HTMLTextAreaElement} title
    */
   constructor(options, title) {
     const { parent, text, page, lineBreaks, mentions } = options;
@@ -65,16 +66,21 @@ export class Surface {
     this.view.dispatch({ selection: { anchor: firstTextPlace(state) } });
   }
 
-  /** @param {HTMLInputElement} field scrolls with the text. */
+  /** @param {HTMLTextAreaElement} field scrolls with the text. */
   showTitle(field) {
     const { signal } = this.ended;
     const hasFocus = document.activeElement === field;
     this.view.scrollDOM.prepend(field);
     if (hasFocus) field.focus();
+    const resizes = new ResizeObserver(() => fitTitle(field));
+    resizes.observe(this.text);
+    signal.addEventListener("abort", () => resizes.disconnect());
+    field.addEventListener("input", () => fitTitle(field), { signal });
     field.addEventListener("beforeinput", (event) => this.view.state.readOnly && event.preventDefault(), { signal });
     field.addEventListener("keydown", (event) => {
-      if (event.isComposing || event.key !== "Enter" && event.key !== "ArrowDown") return;
-      event.preventDefault(); // Enter would save the page
+      const goesBelow = event.key === "ArrowDown" && (field.rows === 1 || field.selectionEnd === field.value.length);
+      if (event.isComposing || event.key !== "Enter" && !goesBelow) return;
+      event.preventDefault(); // a title has no line breaks
       this.focus();
     }, { signal });
   }

@@ -5,6 +5,18 @@ import { element } from "./dom.js";
 
 /** @import { Change, VisualOptions } from "../interface.js" */
 
+const mostRows = 8;
+
+/**
+ * Makes the field as high as its wrapped words. Not every browser has field-sizing.
+ * @param {HTMLTextAreaElement} field
+ */
+export function fitTitle(field) {
+  const overhang = 8; // pixels by which tall letters may exceed their line
+  field.rows = 1;
+  while (field.rows < mostRows && field.scrollHeight > field.clientHeight + overhang) field.rows++;
+}
+
 export class Title {
   /** @param {VisualOptions} options */
   constructor({ titleField, page, onChange }) {
@@ -12,12 +24,14 @@ export class Title {
     this.name = page.slice(page.lastIndexOf("/") + 1);
     /** A new page brings its own field, and gets its heading from the node. */
     this.isInText = !titleField;
-    this.field = titleField ?? element("input", { className: "page-title", ariaLabel: tr("Title"), placeholder: this.name, dir: "auto", autocomplete: "off" });
+    this.field = titleField ?? element("textarea", { className: "page-title", ariaLabel: tr("Title"), placeholder: this.name, dir: "auto", autocomplete: "off" });
     /** Where the heading stands in the body. */
     this.at = 0;
     this.heading = "";
     /** The heading as it was read. Each edit starts from it, so that typing back restores its bytes. */
     this.original = "";
+    /** Below properties, the blank line behind the heading is part of the body. */
+    this.sharesBlank = false;
     if (this.isInText) this.field.addEventListener("input", () => this.edit());
   }
 
@@ -31,13 +45,15 @@ export class Title {
     this.at = titlePlace(body);
     this.heading = this.original = heading ?? "";
     this.field.value = heading ? titleOf(heading) : this.name;
+    this.sharesBlank = Boolean(heading) && this.at > 0 && body[this.at] === "\n";
+    fitTitle(this.field);
     this.field.readOnly = heading === null;
     this.field.title = heading === null ? tr("A Heading 1 in the text overrules the title. Use Heading 2 for sections.") : "";
     return body;
   }
 
   edit() {
-    const words = this.field.value;
+    const words = this.field.value.replaceAll("\n", " ");
     const needsNone = words.trim() === "" || words === this.name && this.original === "";
     const heading = needsNone ? "" : retitle(this.original || (this.at > 0 ? "\n# \n" : "# \n\n"), words);
     if (heading === null) this.field.value = titleOf(this.heading);
@@ -51,6 +67,12 @@ export class Title {
     this.onChange([change]);
   }
 
+  /** @param {string} breaks */
+  endHeading(breaks) {
+    this.original = this.original.replace(/\n{0,2}$/, breaks);
+    if (this.heading) this.setHeading(this.heading.replace(/\n{0,2}$/, breaks));
+  }
+
   /**
    * Reports changes of the body as those of the page.
    * @param {Change[]} changes
@@ -59,13 +81,14 @@ export class Title {
   report(changes, body) {
     const growth = changes.reduce((sum, { from, to, insert }) => sum + insert.length - (to - from), 0);
     const getsFirstText = body.length - growth === this.at && changes[0].from === this.at;
-    if (getsFirstText && this.original) { // the heading has ended the page so far
-      this.original = this.original.replace(/\n{0,2}$/, "\n\n");
-      if (this.heading) this.setHeading(this.heading.replace(/\n{0,2}$/, "\n\n"));
-    }
+    if (getsFirstText && this.original) this.endHeading("\n\n"); // it has ended the page so far
     const outer = changes.map(({ from, to, insert }) => ({ from: this.inPage(from), to: this.inPage(to), insert }));
+    const hadProperties = this.at > 0;
     if (changes[0].from <= this.at) this.at = titlePlace(body.toString());
     this.onChange(outer);
+    if (this.sharesBlank && hadProperties !== this.at > 0) { // the blank line goes with them, and Undo brings it back
+      this.endHeading(body.sliceString(this.at, this.at + 1) === "\n" ? "\n" : "\n\n");
+    }
   }
 
   /** @param {string} body */
