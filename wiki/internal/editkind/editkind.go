@@ -34,6 +34,14 @@ const (
 	Import Kind = "import@erwik.invalid"
 )
 
+// FolderDeletion marks an [Edit] that deletes a page or file along with its folder. The node has written its summary.
+const FolderDeletion Kind = "folder-deletion@erwik.invalid"
+
+// DeletesFolder reports whether a commit has that mark.
+func DeletesFolder(c *storage.Commit) bool {
+	return c.Import == "" && Kind(c.Committer.Email) == FolderDeletion
+}
+
 // namedMove marks a [Move] whose summary the node has written, with [MoveSummary].
 const namedMove = "named-move@erwik.invalid"
 
@@ -50,6 +58,8 @@ func Of(c *storage.Commit) Kind {
 		return mark
 	case namedMove:
 		return Move
+	case FolderDeletion:
+		return Edit
 	}
 	return guess(c)
 }

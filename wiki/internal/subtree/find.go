@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/editkind"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -19,7 +20,7 @@ const (
 // DeletedBy returns the folder at or above a name to whose deletion a commit belongs, or "".
 // Of nested folders that are called alike it takes the outer one, which includes the other.
 func DeletedBy(c *storage.Commit, name page.Name) (folder page.Name) {
-	if c == nil || c.Kind != storage.KindDelete {
+	if c == nil || c.Kind != storage.KindDelete || !editkind.DeletesFolder(c) {
 		return ""
 	}
 	for ; name != ""; name = page.Name(name.Folder()) {
