@@ -11,7 +11,8 @@ import (
 	"github.com/erwik/erwik/internal/lib/timing"
 )
 
-// startSites starts the compose file with two sites, unchanged, beside the other one. check waits for it.
+// startSites starts the compose file with two sites, unchanged, beside the other one. check waits for it, and
+// then ends it: each health check of its containers starts several processes.
 func (e *engine) startSites() (check func()) {
 	compose := func(args ...string) (string, error) {
 		return e.try("docker-compose", append([]string{"--project-name", "sites", "--file", "docker-compose.sites.yml"}, args...)...)
@@ -35,6 +36,9 @@ func (e *engine) startSites() (check func()) {
 			e.t.Fatalf("start the two sites: %v: %s", err, out)
 		}
 		e.checkSites()
+		if out, err := compose("kill"); err != nil {
+			e.t.Fatalf("end the two sites: %v: %s", err, out)
+		}
 	}
 }
 

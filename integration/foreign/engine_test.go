@@ -82,6 +82,8 @@ func (e *engine) start(socket string) {
 	cmd := exec.Command("nsenter", "--net=/run/netns/"+e.space, "unshare", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc",
 		// The engine's files stay in memory: writing them out would stall the syncs of parallel tests.
 		"sh", "-ec", `mkdir "$0"; mount -t tmpfs tmpfs "$0"; exec "$@"`, in("data"),
+		// A health check has 5 s, and must not spend them behind the compilers of parallel tests.
+		"nice", "-n", "-10",
 		"dockerd", "--host", socket, "--data-root", in("data"), "--exec-root", in("exec"), "--pidfile", in("pid"), "--config-file", in("daemon.json"))
 	cmd.Env, cmd.Stdout, cmd.Stderr = e.env, e.log, e.log
 	cmd.SysProcAttr = harness.DieWithParent()

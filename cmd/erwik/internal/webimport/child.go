@@ -15,7 +15,7 @@ import (
 	"github.com/erwik/erwik/internal/apiclient"
 )
 
-// Argument, as the only one, makes the program call [Main].
+// Argument makes the program call [Main], if it is the only one.
 const Argument = "import-upload"
 
 const (
