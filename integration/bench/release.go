@@ -10,7 +10,7 @@ import (
 )
 
 // lastRelease is the commit with which rows compare that have no peer and no limit.
-const lastRelease = "f1db717"
+const lastRelease = "924e44bb"
 
 // released returns a bench whose nodes run the last release, in the same folder. The first call on a machine
 // builds it from the history of this repository, where the compatibility tests keep it too.
