@@ -105,24 +105,45 @@ func (b *bench) accounts() error {
 		return err
 	}
 	defer closed.stop()
-	admin := b.operatorOf(closed, "closed")
-	admin.addAccounts()
-	cookies, err := admin.cookies()
+	old, err := b.releasedNodeWith("released", folder)
 	if err != nil {
 		return err
 	}
+	defer old.stop()
+	cookies, err := b.logIn(closed, "closed")
+	if err != nil {
+		return err
+	}
+	oldCookies, err := b.logIn(old, "released")
+	if err != nil {
+		return err
+	}
+	group{closed, old}.rest()
 	word := url.QueryEscape(strings.Fields(newWriter().words(1))[0])
 	for _, work := range [][2]string{{"views of a hot page", "/f0/Hot"}, {"searches", "/-/api/v1/search?limit=10&q=" + word}} {
-		loggedIn := func(client, _ int, buf []byte) []byte {
-			return fmt.Appendf(buf, "GET %s HTTP/1.1\r\nHost: localhost\r\nCookie: %s\r\n\r\n", work[1], cookies[client])
-		}
-		ours, limit, err := b.alternate(b.loading(closed, viewers, loggedIn), b.loading(open, viewers, get(work[1])))
+		got, err := b.guardedRates(
+			b.loading(closed, viewers, getWithCookies(work[1], cookies)),
+			b.loading(old, viewers, getWithCookies(work[1], oldCookies)),
+			b.loading(open, viewers, get(work[1])))
 		if err != nil {
 			return err
 		}
-		b.add(row{work[0] + " by logged-in users", ours.rate, "/s", "open wiki", limit.rate, atLeast(0.8)})
+		b.add(got.row(work[0]+" by logged-in users", "open wiki"))
 	}
 	return b.revocation()
+}
+
+// logIn gives a node its accounts, and returns a cookie for each connection.
+func (b *bench) logIn(p *process, name string) (cookies []string, err error) {
+	admin := b.operatorOf(p, name)
+	admin.addAccounts()
+	return admin.cookies()
+}
+
+func getWithCookies(path string, cookies []string) requests {
+	return func(client, _ int, buf []byte) []byte {
+		return fmt.Appendf(buf, "GET %s HTTP/1.1\r\nHost: localhost\r\nCookie: %s\r\n\r\n", path, cookies[client])
+	}
 }
 
 // revocation measures from the request that revokes a token until ten nodes refuse it.

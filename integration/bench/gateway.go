@@ -11,7 +11,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"strconv"
-	"strings"
 	"time"
 )
 
@@ -39,16 +38,18 @@ func (b *bench) gateway() error {
 		return err
 	}
 	defer node.stop()
-	r, err := http.NewRequest(http.MethodPut, "http://"+node.address+"/-/api/v1/services/page/one", strings.NewReader(`{"address":"`+program.address+`"}`))
+	old, err := b.releasedNode("released")
 	if err != nil {
 		return err
 	}
-	r.Header.Set("Content-Type", "application/json")
-	answer, err := http.DefaultClient.Do(r)
-	if err != nil {
-		return err
+	defer old.stop()
+	for name, p := range map[string]*process{"gateway": node, "released": old} {
+		admin := b.operatorOf(p, name)
+		admin.send(http.MethodPut, "services/page/one", `{"address":"`+program.address+`"}`)
+		if admin.err != nil {
+			return admin.err
+		}
 	}
-	answer.Body.Close()
 	const address = "127.0.0.1:8399"
 	config := filepath.Join(b.dir, "nginx.conf")
 	if err := os.WriteFile(config, fmt.Appendf(nil, nginxConfig, b.dir, program.address, address), 0o600); err != nil {
@@ -60,21 +61,18 @@ func (b *bench) gateway() error {
 	}
 	defer nginx.Wait()
 	defer nginx.Process.Signal(os.Interrupt)
-	time.Sleep(time.Second) // until both lead to the program
-	var ratios []float64
-	for range b.rounds {
-		ours, err := b.wrk("http://" + node.address + "/-/call/page/")
-		if err != nil {
-			return err
+	time.Sleep(time.Second) // until all lead to the program
+	calling := func(url string) func() (result, error) {
+		return func() (result, error) {
+			perSecond, err := b.wrk(url)
+			return result{rate: perSecond}, err
 		}
-		theirs, err := b.wrk("http://" + address + "/")
-		if err != nil {
-			return err
-		}
-		ratios = append(ratios, ours/theirs)
-		fmt.Printf("calls a second over erwik %.0f, over nginx %.0f\n", ours, theirs)
 	}
-	b.bar("gateway throughput, relative to nginx", median(ratios), 0.5, "", true)
+	got, err := b.guardedRates(calling(node.callURL("page")), calling(old.callURL("page")), calling("http://"+address+"/"))
+	if err != nil {
+		return err
+	}
+	b.add(got.row("gateway throughput", "nginx"))
 	return nil
 }
 

@@ -59,7 +59,8 @@ type idleLoad struct {
 	percent float64 // of one core
 }
 
-// idleLoads waits until processes are idle, and then watches all of them for a time.
+// idleLoads waits until processes are idle, and then watches all of them for a time. The second is the
+// guard of the first, so they are watched for longer while that is in doubt.
 func idleLoads(length time.Duration, all ...*process) ([]idleLoad, error) {
 	for _, p := range all {
 		p.rest()
@@ -72,17 +73,22 @@ func idleLoads(length time.Duration, all ...*process) ([]idleLoad, error) {
 			return nil, err
 		}
 	}
-	time.Sleep(length)
-	loads, seconds := make([]idleLoad, len(all)), time.Since(begin).Seconds()
-	for i, p := range all {
-		after, err := p.activity()
-		if err != nil {
-			return nil, err
+	loads := make([]idleLoad, len(all))
+	watch := func() error {
+		time.Sleep(length)
+		seconds := time.Since(begin).Seconds()
+		for i, p := range all {
+			after, err := p.activity()
+			if err != nil {
+				return err
+			}
+			loads[i].wakeUps = float64(after.wakeUps-before[i].wakeUps) / seconds
+			loads[i].percent = 100 * (after.cpu - before[i].cpu).Seconds() / seconds
 		}
-		loads[i].wakeUps = float64(after.wakeUps-before[i].wakeUps) / seconds
-		loads[i].percent = 100 * (after.cpu - before[i].cpu).Seconds() / seconds
+		return nil
 	}
-	return loads, nil
+	err := repeatUntilClear(1, watch, func() bool { return costGuard(loads[1].percent).isClear(loads[0].percent) })
+	return loads, err
 }
 
 // idle measures a single node beside one of the last release, and the founder of a mesh of three.
@@ -114,7 +120,7 @@ func (b *bench) idle() error {
 	}
 	alone, released, meshed := loads[0], loads[1], loads[2]
 	b.add(row{work: "wake-ups of an idle node", figure: alone.wakeUps, unit: "/s", target: atMost(100)})
-	b.add(row{"its CPU, share of one core", alone.percent, "%", lastRelease, released.percent, atMost(0.5)})
+	b.add(guardedCost("its CPU, share of one core", alone.percent, released.percent, "%"))
 	b.add(row{work: "wake-ups of the idle founder of a mesh of three", figure: meshed.wakeUps, unit: "/s"})
 	return nil
 }

@@ -1,7 +1,7 @@
 //go:build linux
 
 // Command bench measures erwik beside its peers and the limits of the bare operations, and writes one report.
-// The exit status is 1 if a part fails or a target is missed.
+// The exit status is 1 if a part or a guard fails, or a target is missed.
 //
 //	go run ./integration/bench -erwik bin/erwik [-only saves,views] [-out FILE]
 //
@@ -95,7 +95,7 @@ func (b *bench) run(only, out string) error {
 		failures = append(failures, fmt.Errorf("no row begins with the headline %q", headlines()[at].work))
 	}
 	if b.missed > 0 {
-		failures = append(failures, fmt.Errorf("targets missed: %d", b.missed))
+		failures = append(failures, fmt.Errorf("targets missed and guards failed: %d", b.missed))
 	}
 	return errors.Join(failures...)
 }

@@ -56,6 +56,12 @@ func (r *messageRig) run(start func() (*process, error)) *process {
 	return &process{}
 }
 
+func (r *messageRig) stop() {
+	for _, p := range r.started {
+		p.stop()
+	}
+}
+
 func (r *messageRig) erwik(name string, args ...string) *process {
 	return r.run(func() (*process, error) { return r.node(name, args...) })
 }
@@ -83,40 +89,54 @@ func (r *messageRig) traffic(p *process) (sum float64) {
 }
 
 func (b *bench) messages() error {
-	r := &messageRig{bench: b}
-	defer func() {
-		for _, p := range r.started {
-			p.stop()
-		}
-	}()
+	release, err := b.released()
+	if err != nil {
+		return err
+	}
+	r, old := &messageRig{bench: b}, &messageRig{bench: release}
+	defer r.stop()
+	defer old.stop()
 	idle, _ := r.broker("idle1")
 	r.broker("idle2", "--join", idle.address)
 	plain := r.erwik("none1")
 	r.erwik("none2", "--join", plain.address)
 	first, near := r.broker("near")
 	_, far := r.broker("far", "--join", first.address)
+	oldFirst, oldNear := old.broker("released-near")
+	old.broker("released-far", "--join", oldFirst.address)
 	single, _ := r.broker("single")
 	bare := r.run(func() (*process, error) { return b.limit("nats") })
 	stream := r.run(func() (*process, error) { return b.limit("jetstream") })
-	if r.err != nil {
-		return r.err
+	if err := cmp.Or(r.err, old.err); err != nil {
+		return err
 	}
-	err := cmp.Or(b.keptMessages(single, stream), b.liveMessages("on one node", near, near, bare, 0.9))
+	err = cmp.Or(b.keptMessages(single, stream), b.messagesOnOneNode(near, oldNear, bare))
 	memory := idle.anonymous() - plain.anonymous()
 	begin, before := time.Now(), r.traffic(idle)-r.traffic(plain)
-	err = cmp.Or(err, b.liveMessages("across nodes", near, far, bare, 0.5))
+	err = cmp.Or(err, b.messagesAcrossNodes(near, far, bare))
 	time.Sleep(20*time.Second - time.Since(begin)) // five heartbeats of the mesh
 	b.bar("traffic that a broker adds to an idle link", (r.traffic(idle)-r.traffic(plain)-before)/time.Since(begin).Seconds(), 5, "B/s", false)
 	b.bar("anonymous memory that an idle broker adds", float64(memory)/(1<<20), 10, "MiB", false)
 	return cmp.Or(err, r.err)
 }
 
-func (b *bench) liveMessages(where, from, to string, bare *process, bound float64) error {
+func (b *bench) messagesOnOneNode(ours, released string, bare *process) error {
+	through := func(broker string) func() (result, error) {
+		return func() (result, error) { return b.publishing(broker, broker) }
+	}
+	got, err := b.guardedRates(through(ours), through(released), through(bare.address))
+	if err == nil {
+		b.add(got.row("live messages on one node", "nats-server"))
+	}
+	return err
+}
+
+func (b *bench) messagesAcrossNodes(from, to string, bare *process) error {
 	ours, limit, err := b.alternate(
 		func() (result, error) { return b.publishing(from, to) },
 		func() (result, error) { return b.publishing(bare.address, bare.address) })
 	if err == nil {
-		b.add(row{"live messages " + where, ours.rate, "/s", "nats-server", limit.rate, atLeast(bound)})
+		b.add(row{"live messages across nodes", ours.rate, "/s", "nats-server", limit.rate, atLeast(0.5)})
 	}
 	return err
 }

@@ -18,12 +18,14 @@ const notesMethod = "Ten and a hundred copies of the notes: 2,260 and 22,600 pag
 	"indexing has ended. One client asks for 20 results with snippets. Keyword queries are common and rare words, pairs " +
 	"and phrases; the others are the 30 of the ranking test. SQLite answers over a pipe, with Porter stems and BM25, " +
 	"but without prefixes or a total. All times are set against its mean time for a keyword query. Each query is asked " +
-	"six times after one pass that warms caches, except in the row after the restart."
+	"six times after one pass that warms caches, except in the row after the restart. Rows with a guard are medians " +
+	"of such rounds, beside a node of the last release that has imported the same pages."
 
 // notesTargets are those of one size of wiki.
 type notesTargets struct {
 	disk, index, afterImport, afterRestart target
 	median, slowest                        target // of searches, relative to SQLite's mean
+	guardsOthers                           bool   // the other queries have guards in place of those two
 }
 
 func (b *bench) notes() error {
@@ -34,7 +36,7 @@ func (b *bench) notes() error {
 	if err != nil {
 		return err
 	}
-	want := notesTargets{afterImport: atMost(180), afterRestart: atMost(100), median: atMost(0.29), slowest: atMost(1.45)}
+	want := notesTargets{afterImport: atMost(180), afterRestart: atMost(100), median: atMost(0.29), slowest: atMost(1.45), guardsOthers: true}
 	if b.corpus != "" { // generated pages are longer
 		want.index = atMost(70)
 	}
@@ -53,6 +55,13 @@ func (b *bench) notesTimes(copies int, want notesTargets) (recent time.Duration,
 	if err := b.writeNotes(folder, copies); err != nil {
 		return 0, err
 	}
+	var old *process
+	if want.guardsOthers {
+		if old, err = b.releasedNodeWith(name+"-released", folder); err != nil {
+			return 0, err
+		}
+		defer old.stop()
+	}
 	node, err := b.nodeWith(name, folder)
 	if err != nil {
 		return 0, err
@@ -61,7 +70,7 @@ func (b *bench) notesTimes(copies int, want notesTargets) (recent time.Duration,
 	b.add(row{work: label + "idle memory after the import", figure: node.idleMemory(), unit: "MiB", target: want.afterImport})
 	imported, diskErr := megabytesIn(data)
 	listed, err := load(node.address, 1, b.length, get("/-/recent"))
-	if err = errors.Join(err, diskErr, b.searchTimes(node, folder, label, want)); err != nil {
+	if err = errors.Join(err, diskErr, b.searchTimes(node, old, folder, label, want)); err != nil {
 		return 0, err
 	}
 	node.stop()
@@ -131,11 +140,11 @@ func labelledQueries() (all []string) {
 	return all
 }
 
-func (b *bench) searchTimes(node *process, folder, label string, want notesTargets) error {
+// searchTimes adds the rows of searches. Only guards need old, the node of the last release.
+func (b *bench) searchTimes(node, old *process, folder, label string, want notesTargets) error {
 	keywords, err1 := timeQueries(keywordQueries(), node.search)
-	questions, err2 := timeQueries(labelledQueries(), node.search)
-	sqlite, err3 := timeSQLite(folder, keywordQueries())
-	if err := errors.Join(err1, err2, err3); err != nil {
+	sqlite, err2 := timeSQLite(folder, keywordQueries())
+	if err := errors.Join(err1, err2); err != nil {
 		return err
 	}
 	add := func(work string, took time.Duration, t target) {
@@ -144,10 +153,33 @@ func (b *bench) searchTimes(node *process, folder, label string, want notesTarge
 	add("keyword search, median", keywords.p50, want.median)
 	add("keyword search, 99th percentile", keywords.p99, want.slowest)
 	b.add(row{label + "keyword searches", keywords.rate, "/s", "SQLite FTS5", sqlite.rate, target{}})
-	add("other queries, median", questions.p50, want.median)
-	add("other queries, 99th percentile", questions.p99, want.slowest)
+	var others, released result
+	var err error
+	if want.guardsOthers {
+		others, released, err = b.guardedQueries(node, old)
+		want.median, want.slowest = costGuard(ms(released.p50)), costGuard(ms(released.p99))
+	} else {
+		others, err = node.timeOtherQueries()
+	}
+	if err != nil {
+		return err
+	}
+	add("other queries, median", others.p50, want.median)
+	add("other queries, 99th percentile", others.p99, want.slowest)
 	return nil
 }
+
+func (b *bench) guardedQueries(node, old *process) (ours, released result, err error) {
+	now := &side[result]{name: "erwik", measure: node.timeOtherQueries}
+	before := &side[result]{name: lastRelease, measure: old.timeOtherQueries}
+	err = repeatUntilClear(2*b.rounds, inTurns(now, before), func() bool {
+		ours, released = medianResult(now.results), medianResult(before.results)
+		return costGuard(ms(released.p50)).isClear(ms(ours.p50)) && costGuard(ms(released.p99)).isClear(ms(ours.p99))
+	})
+	return ours, released, err
+}
+
+func (p *process) timeOtherQueries() (result, error) { return timeQueries(labelledQueries(), p.search) }
 
 func (p *process) search(query string) error {
 	_, err := fetch("http://"+p.address+"/-/api/v1/search?limit=20&q="+url.QueryEscape(query), `"snippet"`)

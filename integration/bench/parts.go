@@ -155,31 +155,6 @@ func (b *bench) copy() error {
 	return nil
 }
 
-// alternate runs rounds of both sides, which take turns at going first, and returns the medians.
-func (b *bench) alternate(ours, limit func() (result, error)) (r, l result, err error) {
-	sides := [2]func() (result, error){ours, limit}
-	var results [2][]result
-	for round := range b.rounds {
-		for _, side := range [2]int{round % 2, 1 - round%2} {
-			got, err := sides[side]()
-			if err != nil {
-				return r, l, fmt.Errorf("%s: %w", [2]string{"erwik", "limit"}[side], err)
-			}
-			results[side] = append(results[side], got)
-		}
-	}
-	return medianResult(results[0]), medianResult(results[1]), nil
-}
-
-func medianResult(rounds []result) result {
-	var rates []float64
-	var p50, p99 []time.Duration
-	for _, r := range rounds {
-		rates, p50, p99 = append(rates, r.rate), append(p50, r.p50), append(p99, r.p99)
-	}
-	return result{median(rates), median(p50), median(p99)}
-}
-
 // size: saves and views must cost at 100,000 pages what they cost at 1,000.
 func (b *bench) size() error {
 	small, err := b.filled("small", 1000)

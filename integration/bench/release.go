@@ -9,7 +9,7 @@ import (
 	"runtime"
 )
 
-// lastRelease is the commit with which rows compare that have no peer and no limit.
+// lastRelease is the commit with which guards compare, and rows that have no peer and no limit.
 const lastRelease = "924e44bb"
 
 // released returns a bench whose nodes run the last release, in the same folder. The first call on a machine
@@ -26,6 +26,24 @@ func (b *bench) released() (*bench, error) {
 		}
 	}
 	return &bench{erwik: binary, dir: b.dir, rounds: b.rounds, length: b.length, corpus: b.corpus, generatorCore: -1}, nil
+}
+
+// releasedNode is node for the last release.
+func (b *bench) releasedNode(name string) (*process, error) {
+	release, err := b.released()
+	if err != nil {
+		return nil, err
+	}
+	return release.node(name)
+}
+
+// releasedNodeWith is nodeWith for the last release.
+func (b *bench) releasedNodeWith(name, folder string) (*process, error) {
+	release, err := b.released()
+	if err != nil {
+		return nil, err
+	}
+	return release.nodeWith(name, folder)
 }
 
 func buildRelease(binary string) error {

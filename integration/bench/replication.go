@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"os"
+	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -16,7 +18,7 @@ const (
 	replicationMethod = "A mesh of twelve nodes. Six are frozen until their links have ended, the others save 960 short pages, " +
 		"and the six catch up. The figures are their CPU time for each save and node. Until a node has all, it bounds " +
 		"how fast a mesh heals; until it is idle, it includes the catalog, search and `main`. In the last row all are " +
-		"connected, and one node saves 20 pages a second. One round."
+		"connected, and one node saves 20 pages a second. Each round has a new mesh, and the figures are medians."
 
 	meshHalf    = 6
 	savesOfEach = 160
@@ -33,18 +35,30 @@ func (b *bench) replication() error {
 	if err != nil {
 		return err
 	}
-	now, err := b.replicate("now")
+	ours := &side[replicationCost]{name: "erwik", measure: b.replicate}
+	released := &side[replicationCost]{name: lastRelease, measure: release.replicate}
+	var now, before replicationCost
+	err = repeatUntilClear(b.rounds, inTurns(ours, released), func() bool {
+		now, before = medianCost(ours.results), medianCost(released.results)
+		return costGuard(before.untilEqual).isClear(now.untilEqual) && costGuard(before.live).isClear(now.live)
+	})
 	if err != nil {
 		return err
 	}
-	before, err := release.replicate("before")
-	if err != nil {
-		return err
-	}
-	b.add(row{"CPU for each replicated save, until the node has all", now.untilEqual, "ms", lastRelease, before.untilEqual, atMost(0.33)})
-	b.add(row{"the same, until it is idle", now.untilIdle, "ms", lastRelease, before.untilIdle, atMost(1)})
-	b.add(row{"the same for saves that arrive one by one", now.live, "ms", lastRelease, before.live, atMost(1)})
+	b.add(guardedCost("CPU for each replicated save, until the node has all", now.untilEqual, before.untilEqual, "ms"))
+	b.add(row{"the same, until it is idle", now.untilIdle, "ms", lastRelease, before.untilIdle, atMost(0.7)})
+	b.add(guardedCost("the same for saves that arrive one by one", now.live, before.live, "ms"))
 	return nil
+}
+
+func medianCost(rounds []replicationCost) replicationCost {
+	var untilEqual, untilIdle, live []float64
+	for _, r := range rounds {
+		untilEqual = append(untilEqual, r.untilEqual)
+		untilIdle = append(untilIdle, r.untilIdle)
+		live = append(live, r.live)
+	}
+	return replicationCost{median(untilEqual), median(untilIdle), median(live)}
 }
 
 // group is some nodes of a mesh.
@@ -100,11 +114,16 @@ func (g group) await(source *process) (time.Duration, error) {
 	return time.Duration(used.Load()) / time.Duration(len(g)), err
 }
 
-func (b *bench) replicate(name string) (cost replicationCost, err error) {
+// replicate runs one round, in a mesh of its own.
+func (b *bench) replicate() (cost replicationCost, err error) {
 	var all group
 	var join []string
 	for i := range 2 * meshHalf {
-		p, err := b.node(fmt.Sprint(name, "-", i), join...)
+		name := fmt.Sprint("node-", i)
+		if err := os.RemoveAll(filepath.Join(b.dir, name)); err != nil { // of the round before
+			return cost, err
+		}
+		p, err := b.node(name, join...)
 		if err != nil {
 			return cost, err
 		}

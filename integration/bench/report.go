@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// row is one line of the report. The target applies to figure/peerFigure if there is a peer, and else to figure.
+// row is one line of the report. A target applies to figure/peerFigure if there is a peer, and else to figure.
 type row struct {
 	work       string
 	figure     float64
@@ -21,31 +21,14 @@ type row struct {
 	target     target
 }
 
-// target bounds a value. The zero target accepts all.
-type target struct {
-	sign  string
-	bound float64
-}
-
-func atLeast(bound float64) target { return target{"≥", bound} }
-func atMost(bound float64) target  { return target{"≤", bound} }
-
-func (t target) accepts(v float64) bool {
-	return t.sign == "" || t.sign == "≥" && v >= t.bound || t.sign == "≤" && v <= t.bound
-}
-
 // add prints a row, and appends it to the report.
 func (b *bench) add(r row) {
-	value, unit, peer, ratio, verdict := r.figure, r.unit, "", "", ""
+	peer, ratio := "", ""
 	if r.peer != "" {
-		value, unit = r.figure/r.peerFigure, ""
-		peer, ratio = r.peer+": "+quantity(r.peerFigure, r.unit), threeDigits(value)
+		peer, ratio = r.peer+": "+quantity(r.peerFigure, r.unit), threeDigits(r.figure/r.peerFigure)
 	}
-	if r.target.sign != "" {
-		verdict = r.target.sign + " " + quantity(r.target.bound, unit)
-	}
-	if !r.target.accepts(value) {
-		verdict += ", **missed**"
+	verdict, isMet := r.verdict()
+	if !isMet {
 		b.missed++
 	}
 	line := fmt.Sprintf("| %s | %s | %s | %s | %s |\n", r.work, quantity(r.figure, r.unit), peer, ratio, verdict)
@@ -80,7 +63,7 @@ func threeDigits(v float64) string {
 func (b *bench) endSection(p part, failed bool) {
 	fmt.Fprintf(&b.sections, "\n## %s\n\n%s\n", p.name, p.method)
 	if b.rows.Len() > 0 {
-		fmt.Fprintf(&b.sections, "\n| work | figure | peer or limit | ratio | target |\n|---|--:|---|--:|---|\n%s", &b.rows)
+		fmt.Fprintf(&b.sections, "\n| work | figure | peer or limit | ratio | target or guard |\n|---|--:|---|--:|---|\n%s", &b.rows)
 	}
 	if failed {
 		b.sections.WriteString("\n**This part failed, so rows are missing.**\n")
@@ -112,14 +95,18 @@ func headlines() []headline {
 }
 
 const reportHead = "# Benchmarks\n\n" +
-	"| work | figure | peer or limit | ratio | target | method |\n|---|--:|---|--:|---|---|\n%s\n" +
+	"| work | figure | peer or limit | ratio | target or guard | method |\n|---|--:|---|--:|---|---|\n%s\n" +
 	"The sections have the methods, and all further rows. Each uses another wiki and load, so figures are comparable only within a row.\n" +
 	"`make bench` writes this page from one run. `go run ./integration/bench -only NAME` repeats one section.\n" +
 	"`make bench-quick BASE=COMMIT` compares views, saves, search and idle memory with a build of another commit.\n" + `
 - **Hardware:** %d cores (%s), which servers and load generators share; %s/%s, %s.
 - **Method:** all traffic is on loopback. Rates are medians of %d rounds of %s, in which erwik and its peer alternate.
-  CPU times include the work that a node leaves for later, unless the row says otherwise. f1db717 is the last release.
-  The ratio is erwik's figure divided by the peer's. Where there is a ratio, the target applies to it.
+  CPU times include the work that a node leaves for later, unless the row says otherwise.
+  The ratio is erwik's figure divided by the peer's.
+- **Targets** are fixed bounds. Where there is a ratio, the target applies to it.
+- **Guards** catch regressions: the figure may be at most a tenth worse than that of the last release, ` + lastRelease + `,
+  which takes turns with this build in the same run. A rate with a guard gets twice the rounds. While a figure is more than
+  a twentieth worse, its rounds are repeated, at most twice. All rounds count.
 - **Input:** %s
 `
 

@@ -14,7 +14,7 @@ const savesMethod = "Pages of 1,500 bytes. Each save goes to a page of its own, 
 	"signs a commit and writes its keys in one synced Pebble batch. The bare one only writes a batch, and there each client " +
 	"rewrites eight pages."
 
-// countedSaves is the number of saves whose CPU time is measured.
+// countedSaves is the number of saves whose CPU time is measured in one round.
 const countedSaves = 2000
 
 // putDistinct saves pages of 1,500 bytes, each time another.
@@ -41,55 +41,75 @@ func (b *bench) saves() error {
 		return err
 	}
 	defer node.stop()
-	if err := b.cpuOfSaves(node); err != nil {
-		return err
-	}
-	for _, c := range []struct {
-		limit, peer, work string
-		ours, theirs      requests
-		target            target
-	}{
-		{"signed-save", "limit that signs", "saves", putDistinct("D"), putDistinct("D"), atLeast(0.75)},
-		{"save", "Go and Pebble", "saves of few pages", putOwn("P"), putOwn("P"), target{}},
-	} {
-		limit, err := b.limit(c.limit)
-		if err != nil {
-			return err
-		}
-		defer limit.stop()
-		for _, clients := range []int{1, 32, 128} {
-			ours, theirs, err := b.alternate(b.resting(node, clients, c.ours), b.loading(limit, clients, c.theirs))
-			if err != nil {
-				return err
-			}
-			b.add(row{fmt.Sprint(c.work, " at concurrency ", clients), ours.rate, "/s", c.peer, theirs.rate, c.target})
-		}
-	}
-	return nil
-}
-
-// cpuOfSaves compares a node without pages with one of the last release.
-func (b *bench) cpuOfSaves(node *process) error {
-	release, err := b.released()
-	if err != nil {
-		return err
-	}
-	old, err := release.node("released")
+	old, err := b.releasedNode("released")
 	if err != nil {
 		return err
 	}
 	defer old.stop()
-	var each [2]float64
-	for i, p := range []*process{node, old} {
-		p.rest()
-		used, err := p.cpuUntilIdle(func() error { return p.send(countedSaves, putDistinct("C")) })
+	if err := b.cpuOfSaves(node, old); err != nil {
+		return err
+	}
+	if err := b.distinctSaves(node, old); err != nil {
+		return err
+	}
+	return b.savesOfFewPages(node)
+}
+
+func (b *bench) distinctSaves(node, old *process) error {
+	limit, err := b.limit("signed-save")
+	if err != nil {
+		return err
+	}
+	defer limit.stop()
+	ours, released, theirs := putDistinct("D"), putDistinct("D"), putDistinct("D")
+	for _, clients := range []int{1, 32, 128} {
+		got, err := b.guardedRates(b.resting(node, clients, ours), b.resting(old, clients, released), b.loading(limit, clients, theirs))
 		if err != nil {
 			return err
 		}
-		each[i] = ms(used / countedSaves)
+		b.add(got.row(fmt.Sprint("saves at concurrency ", clients), "limit that signs"))
 	}
-	b.add(row{"CPU for each save, until the node is idle again", each[0], "ms", lastRelease, each[1], atMost(1)})
 	return nil
+}
+
+func (b *bench) savesOfFewPages(node *process) error {
+	limit, err := b.limit("save")
+	if err != nil {
+		return err
+	}
+	defer limit.stop()
+	for _, clients := range []int{1, 32, 128} {
+		ours, theirs, err := b.alternate(b.resting(node, clients, putOwn("P")), b.loading(limit, clients, putOwn("P")))
+		if err != nil {
+			return err
+		}
+		b.add(row{fmt.Sprint("saves of few pages at concurrency ", clients), ours.rate, "/s", "Go and Pebble", theirs.rate, target{}})
+	}
+	return nil
+}
+
+// cpuOfSaves compares a node with one of the last release. Both begin without pages.
+func (b *bench) cpuOfSaves(node, old *process) error {
+	group{node, old}.rest()
+	now := &side[float64]{name: "erwik", measure: node.countingSaves()}
+	before := &side[float64]{name: lastRelease, measure: old.countingSaves()}
+	err := repeatUntilClear(b.rounds, inTurns(now, before), func() bool {
+		return costGuard(median(before.results)).isClear(median(now.results))
+	})
+	if err != nil {
+		return err
+	}
+	b.add(guardedCost("CPU for each save, until the node is idle again", median(now.results), median(before.results), "ms"))
+	return nil
+}
+
+// countingSaves returns a round that gives the CPU time for each save, in ms.
+func (p *process) countingSaves() func() (float64, error) {
+	saves := putDistinct("C")
+	return func() (float64, error) {
+		used, err := p.cpuUntilIdle(func() error { return p.send(countedSaves, saves) })
+		return ms(used) / countedSaves, err
+	}
 }
 
 // send makes a number of requests, one after the other.

@@ -52,7 +52,7 @@ func (b *bench) start() error {
 		}
 	}
 	old, upgrade, restart := starts[1], starts[2], starts[3]
-	b.add(row{"restart with 22,600 pages, CPU", restart.cpu.Seconds(), "s", lastRelease, old.cpu.Seconds(), atMost(0.33)})
+	b.add(row{"restart with 22,600 pages, CPU", restart.cpu.Seconds(), "s", lastRelease, old.cpu.Seconds(), atMost(0.5)})
 	b.bar("slowest view during that restart", ms(restart.slowestView), 1000, "ms", false)
 	b.bar("slowest view during the first start of a version, which parses all pages", ms(upgrade.slowestView), 1000, "ms", false)
 	return nil

@@ -20,7 +20,8 @@ const (
 
 	viewsMethod = "A wiki of 2,000 generated pages with links, 4 KB on average, each viewed once before. The limit is a bare " +
 		"`net/http` server that writes the bytes of the hot page, which has the average size, from memory. " +
-		"First views are those of pages that nobody has viewed since the import; their CPU counts until the node is idle."
+		"First views are those of pages that nobody has viewed since the import. Both builds serve them once, " +
+		"in turns of 100 pages, and their CPU counts until the node is idle."
 )
 
 // requests makes the i-th request of a client; see load.
@@ -91,6 +92,11 @@ func (b *bench) views() error {
 		return err
 	}
 	defer node.stop()
+	old, err := b.releasedNodeWith("views-released", folder)
+	if err != nil {
+		return err
+	}
+	defer old.stop()
 	page, err := fetch("http://"+node.address+"/f0/Hot", "wikilink")
 	if err = errors.Join(err, writeFile(filepath.Join(b.dir, "page.html"), page)); err != nil {
 		return err
@@ -101,45 +107,39 @@ func (b *bench) views() error {
 	}
 	defer bare.stop()
 	hot := get("/f0/Hot")
-	ours, limit, err := b.alternate(b.loading(node, viewers, hot), b.loading(bare, viewers, hot))
+	hotRates, err := b.guardedRates(b.loading(node, viewers, hot), b.loading(old, viewers, hot), b.loading(bare, viewers, hot))
 	if err != nil {
 		return err
 	}
 	work := fmt.Sprintf("views of a hot page of %d KB, 64 connections", len(page)/1000)
-	b.add(row{work, ours.rate, "/s", "net/http", limit.rate, atLeast(0.75)})
-	if ours, err = load(node.address, 8, b.length, hot); err != nil {
+	b.add(hotRates.row(work, "net/http"))
+	ours, err := load(node.address, 8, b.length, hot)
+	if err != nil {
 		return err
 	}
 	b.bar("page view while 8 clients read as fast as they can, 99th percentile", ms(ours.p99), 30, "ms", false)
-	if err := b.firstViews(node, folder); err != nil {
+	if err := b.firstViews(node, old); err != nil {
 		return err
 	}
 	return b.viewsDuringSaves(node, bare)
 }
 
-// firstViews views each page once, here and in the last release. They take turns, a part of the pages each.
-func (b *bench) firstViews(node *process, folder string) error {
-	release, err := b.released()
-	if err != nil {
-		return err
-	}
-	old, err := release.nodeWith("views-released", folder)
-	if err != nil {
-		return err
-	}
-	defer old.stop()
-	var used [2]time.Duration
-	for round := range b.rounds {
-		first, end := round*viewedPages/b.rounds, (round+1)*viewedPages/b.rounds
-		for i, p := range []*process{node, old} {
-			cpu, err := p.cpuUntilIdle(func() error { return p.viewEach(first, end) })
-			if err != nil {
+// firstViews views each page once, here and in the last release. Short turns give both the same noise.
+func (b *bench) firstViews(node, old *process) error {
+	const turn = 100 // pages
+	both := group{node, old}
+	both.rest()
+	nodeBefore, oldBefore := node.processor(), old.processor()
+	for first := 0; first < viewedPages; first += turn {
+		for _, p := range both {
+			if err := p.viewEach(first, first+turn); err != nil {
 				return err
 			}
-			used[i] += cpu
 		}
 	}
-	b.add(row{"first view of a page, CPU", ms(used[0]) / viewedPages, "ms", lastRelease, ms(used[1]) / viewedPages, atMost(0.5)})
+	both.rest()
+	ours, released := node.processor()-nodeBefore, old.processor()-oldBefore
+	b.add(guardedCost("first view of a page, CPU", ms(ours)/viewedPages, ms(released)/viewedPages, "ms"))
 	return nil
 }
 
