@@ -96,7 +96,7 @@ var importers = map[string][]string{
 	"github.com/yuin/goldmark":           {"wiki"},
 	"github.com/JohannesKaufmann":        {"wiki"}, // HTML to Markdown
 	"github.com/microcosm-cc/bluemonday": {"wiki"},
-	"github.com/blevesearch":             {"wiki", "cmd/erwik/internal/node"}, // node: its tests move the workers into a bubble
+	"github.com/blevesearch":             {"wiki"},
 	"github.com/google/btree":            {"wiki"},
 	"golang.org/x/text":                  {"internal/lib/i18n", "internal/operate/https", "internal/team/access", "internal/team/comment", "internal/compute/runtime", "wiki", "cmd/erwik"},
 	"golang.org/x/net":                   {"internal/operate/https", "cmd/erwik", "internal/compute/broker", "wiki", "services", "internal/compute/runtime", "internal/team/notify"},

@@ -14,7 +14,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/blevesearch/bleve/v2"
 	"github.com/blevesearch/bleve/v2/index/scorch"
 
 	"github.com/erwik/erwik/storage/datadir"
@@ -91,12 +90,8 @@ type segmentState struct {
 }
 
 // verify reads the segments that are new, have changed, or were verified long ago.
-func (s *segments) verify(index bleve.Index) error {
-	inner, err := index.Advanced()
-	if err != nil {
-		return err
-	}
-	reader, err := inner.Reader()
+func (s *segments) verify(index *engine) error {
+	reader, err := index.Reader()
 	if err != nil {
 		return err
 	}

@@ -12,8 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/blevesearch/bleve/v2"
-	"github.com/blevesearch/bleve/v2/index/scorch"
+	index "github.com/blevesearch/bleve_index_api"
 
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/wiki/internal/pace"
@@ -59,7 +58,7 @@ type Index struct {
 	starters []page.Change // for a rebuild; they belong to the writer
 
 	mu       sync.RWMutex // held for reading while bleve is used
-	bleve    bleve.Index  // belongs to the writer while damage is set, and is nil after Close
+	bleve    *engine      // belongs to the writer while damage is set, and is nil after Close
 	damage   atomic.Pointer[error]
 	damaged  task.Signal // wakes the writer
 	segments segments
@@ -82,16 +81,8 @@ func Open(dir string, pages *page.Service, renderer *markdown.Renderer, log *slo
 	return x, nil
 }
 
-func bleveConfig() map[string]any {
-	return map[string]any{ // the folder is a cache
-		"unsafe_batch": true, "bolt_timeout": "5s",
-		"scorchPersisterOptions": map[string]any{"PersisterNapTimeMSec": persistWait.Milliseconds()},
-		"scorchMergePlanOptions": map[string]any{"FloorSegmentSize": smallFile, "MaxSegmentsPerTier": filesPerTier},
-	}
-}
-
 // open opens the index in dir if it is intact and of this format, or else an empty one.
-func open(dir string, log *slog.Logger) (index bleve.Index, err error) {
+func open(dir string, log *slog.Logger) (index *engine, err error) {
 	if dir == "" {
 		return create(dir)
 	}
@@ -103,8 +94,8 @@ func open(dir string, log *slog.Logger) (index bleve.Index, err error) {
 		if err != nil || string(found) != format { // formats up to 7 lack the file
 			return nil
 		}
-		old, err := bleve.OpenUsing(dir, bleveConfig())
-		if err != nil { // no damage: it was closed before bleve had persisted anything
+		old, err := openEngine(dir)
+		if err != nil { // no damage: its files are as bleve has left them
 			log.Debug("the search index is incomplete", "err", err)
 			return nil
 		}
@@ -121,14 +112,14 @@ func open(dir string, log *slog.Logger) (index bleve.Index, err error) {
 }
 
 // create replaces dir by an empty index.
-func create(dir string) (bleve.Index, error) {
+func create(dir string) (*engine, error) {
 	if dir == "" {
-		return bleve.NewUsing("", bleve.NewIndexMapping(), scorch.Name, scorch.Name, nil)
+		return openEngine(dir)
 	}
 	if err := errors.Join(os.RemoveAll(dir), os.MkdirAll(filepath.Dir(dir), 0o700)); err != nil {
 		return nil, err
 	}
-	index, err := bleve.NewUsing(dir, bleve.NewIndexMapping(), scorch.Name, scorch.Name, bleveConfig())
+	index, err := openEngine(dir)
 	if err != nil {
 		return nil, err
 	}
@@ -141,8 +132,8 @@ func create(dir string) (bleve.Index, error) {
 // Position returns the position in the change feed up to which all changes are indexed.
 func (x *Index) Position() uint64 {
 	var value []byte
-	err := x.use(func(index bleve.Index) (err error) {
-		value, err = index.GetInternal([]byte("position"))
+	err := x.use(func(index *engine) (err error) {
+		value, err = index.internal("position")
 		return err
 	})
 	if err != nil || len(value) != 8 {
@@ -237,14 +228,14 @@ func (x *Index) writeBatch(c page.Change, wait time.Duration) {
 		break
 	}
 	defer pace.Begin(x.pages.Position).Yield(x.running, nil)
-	err := x.use(func(index bleve.Index) error { return x.apply(index, b) })
+	err := x.use(func(index *engine) error { return x.apply(index, b) })
 	if err != nil && x.running.Err() == nil { // later batches would move the position past these pages
 		x.damage.CompareAndSwap(nil, &err)
 	}
 }
 
 // apply writes a batch to an index.
-func (x *Index) apply(index bleve.Index, b *batch) error {
+func (x *Index) apply(to *engine, b *batch) error {
 	documents := index.NewBatch()
 	for _, c := range b.pages {
 		x.addTo(documents, c)
@@ -255,7 +246,7 @@ func (x *Index) apply(index bleve.Index, b *batch) error {
 	if b.last > 0 {
 		documents.SetInternal([]byte("position"), binary.BigEndian.AppendUint64(nil, b.last))
 	}
-	return index.Batch(documents)
+	return to.Batch(documents)
 }
 
 // textOf returns the length of a page's text.
@@ -267,7 +258,7 @@ func textOf(c page.Change) int {
 }
 
 // addTo puts the current state of a page into a batch.
-func (x *Index) addTo(batch *bleve.Batch, c page.Change) {
+func (x *Index) addTo(batch *index.Batch, c page.Change) {
 	id := string(c.Name)
 	if c.File {
 		return
@@ -280,7 +271,5 @@ func (x *Index) addTo(batch *bleve.Batch, c page.Change) {
 	if err != nil {
 		return // the node stops
 	}
-	if err := batch.IndexAdvanced(newDocument(c.Page, outline)); err != nil {
-		x.log.Error("index a page for the search", "page", id, "err", err)
-	}
+	batch.Update(newDocument(c.Page, outline))
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/blevesearch/bleve/v2"
 	"github.com/blevesearch/bleve/v2/index/scorch"
 	index "github.com/blevesearch/bleve_index_api"
 	segment "github.com/blevesearch/scorch_segment_api/v2"
@@ -29,12 +28,8 @@ type reader struct {
 	ends         []uint64
 }
 
-func newReader(ctx context.Context, x bleve.Index, names *nameCache) (*reader, error) {
-	inner, err := x.Advanced()
-	if err != nil {
-		return nil, err
-	}
-	snapshot, err := inner.Reader()
+func newReader(ctx context.Context, x *engine, names *nameCache) (*reader, error) {
+	snapshot, err := x.Reader()
 	if err != nil {
 		return nil, err
 	}

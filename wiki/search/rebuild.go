@@ -5,26 +5,26 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/blevesearch/bleve/v2"
-
 	"github.com/erwik/erwik/storage/datadir"
 )
 
 // ErrRebuilding means that the index was damaged, and does not have all pages again yet.
 var ErrRebuilding = errors.New("the search index is being rebuilt")
 
+var errClosed = errors.New("the search index is closed")
+
 // rebuildPause is the time between two attempts to rebuild the index.
 const rebuildPause = 10 * time.Second
 
 // use calls fn with the verified index. Damage makes the writer rebuild it.
-func (x *Index) use(fn func(bleve.Index) error) error {
+func (x *Index) use(fn func(*engine) error) error {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
 	if x.damage.Load() != nil {
 		return ErrRebuilding
 	}
 	if x.bleve == nil {
-		return bleve.ErrorIndexClosed
+		return errClosed
 	}
 	err := guarded(func() error {
 		if err := x.segments.verify(x.bleve); err != nil {
@@ -79,7 +79,7 @@ func (x *Index) rebuild(damage error) {
 }
 
 // fill indexes all pages that exist now.
-func (x *Index) fill(index bleve.Index) error {
+func (x *Index) fill(index *engine) error {
 	b, end := newBatch(), x.pages.Position()
 	for _, c := range x.starters {
 		b.add(c)

@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/blevesearch/bleve/v2"
-
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -43,7 +41,7 @@ func (x *Index) SearchVisible(
 	if err != nil || len(q.parts) == 0 || skip >= MaxFound {
 		return nil, 0, err
 	}
-	err = x.use(func(index bleve.Index) (err error) {
+	err = x.use(func(index *engine) (err error) {
 		r, err := newReader(ctx, index, &x.names)
 		if err != nil {
 			return err

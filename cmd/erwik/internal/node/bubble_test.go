@@ -3,8 +3,6 @@ package node
 import (
 	"testing"
 
-	"github.com/blevesearch/bleve/v2"
-
 	"github.com/erwik/erwik/internal/lib/memnet"
 )
 
@@ -18,29 +16,8 @@ func inBubble(t *testing.T, test func(*testing.T)) {
 	t.Helper()
 	bubbleNetwork = new(memnet.Network)
 	defer func() { bubbleNetwork = nil }()
-	memnet.Bubble(t, func(t *testing.T) {
-		useOwnAnalysisQueue(t)
-		test(t)
-	})
+	memnet.Bubble(t, test)
 }
-
-// useOwnAnalysisQueue replaces the workers that all search indexes of the process share, because they may not
-// use the channels of a bubble.
-func useOwnAnalysisQueue(t *testing.T) {
-	shared := bleve.Config
-	own := newLike(shared) // a copy would close the shared queue
-	own.Cache = shared.Cache
-	own.DefaultHighlighter = shared.DefaultHighlighter
-	own.SetAnalysisQueueSize(2)
-	bleve.Config = own
-	t.Cleanup(func() {
-		own.Shutdown()
-		bleve.Config = shared
-	})
-}
-
-// newLike is new for a type that is not exported.
-func newLike[T any](*T) *T { return new(T) }
 
 // onTestNetwork puts a node on the network of the bubble, if there is one.
 func onTestNetwork(cfg Config) Config {
