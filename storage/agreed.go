@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sort"
 	"strings"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -187,6 +188,26 @@ func (s *Store) Quorums(more ...format.QuorumID) (all []format.QuorumID, err err
 	}
 	slices.SortFunc(all, s.CompareQuorums)
 	return all, err
+}
+
+// LastDecision returns the most important quorum, and the number of its last decision. That is 0 without any.
+func (s *Store) LastDecision() (format.QuorumID, uint64, error) {
+	all, err := s.Quorums()
+	if err != nil || len(all) == 0 {
+		return format.QuorumID{}, 0, err
+	}
+	q := all[0]
+	lacks := func(i int) bool {
+		found, readErr := s.History(format.DecisionPath(q, q.First+uint64(i)), 0, 1)
+		err = errors.Join(err, readErr)
+		return len(found) == 0
+	}
+	bound := 1
+	for !lacks(bound) && bound < 1<<30 {
+		bound *= 2
+	}
+	count := sort.Search(bound, lacks)
+	return q, q.First + uint64(count) - 1, err
 }
 
 // CompareQuorums returns a negative number if a is more important than b.

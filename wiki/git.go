@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/githttp"
 	"github.com/erwik/erwik/wiki/gitmain"
 	"github.com/erwik/erwik/wiki/gitrepo"
@@ -17,12 +16,9 @@ import (
 
 // ServeGit serves the branch main below /wiki.git. Call it before the first request.
 func (h *Handler) ServeGit(main *gitmain.Main) {
-	h.OnMain = func(commit storage.Hash) bool {
-		repo, err := main.Repo()
-		return err == nil && repo.Has(commit)
-	}
+	h.OnMain = main.Has
 	h.git = &githttp.Handler{Config: githttp.Config{
-		Repo: main.Repo, Refresh: main.Refresh, Warning: main.Warning, Push: main.Push,
+		Repo: main.Repo, Refresh: main.Refresh, Build: main.Build, Progress: main.Progress, Warning: main.Warning, Push: main.Push,
 		Enter: func(r *http.Request) (leave func(), err error) {
 			return h.Limits.Packs.Enter(r.Context(), h.ClientOf(r))
 		},

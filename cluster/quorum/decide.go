@@ -52,7 +52,8 @@ func (q *Quorum) Decide(d *format.Decision) error {
 	if v == nil {
 		return ErrNoLeader
 	}
-	e := entry{d.Number, format.DecisionPath(d.Quorum, d.Number), string(d.Encode())}
+	e := entryOf(d)
+	q.proposed.Store(new(*d))
 	if err := v.apply(command{Decision: &e}); err != nil {
 		return fmt.Errorf("decision %d: %w", d.Number, err)
 	}
@@ -60,6 +61,10 @@ func (q *Quorum) Decide(d *format.Decision) error {
 		return fmt.Errorf("decision %d: %w", d.Number, err)
 	}
 	return nil
+}
+
+func entryOf(d *format.Decision) entry {
+	return entry{d.Number, format.DecisionPath(d.Quorum, d.Number), string(d.Encode())}
 }
 
 // Synced returns the last sequence of each span that a majority of the voters has on disk.

@@ -8,6 +8,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -71,6 +72,8 @@ type Quorum struct {
 	suspended    error                // see Suspended
 	lastLed      time.Time            // when a leader was last known, or the start
 
+	proposed atomic.Pointer[format.Decision] // the last one of Decide; Raft's log lacks its result
+
 	connsMu sync.Mutex // may be taken while mu is held
 	conns   map[*memberConn]storage.NodeID
 	silent  map[storage.NodeID]silence
@@ -80,6 +83,7 @@ type Quorum struct {
 	unfit map[storage.NodeID]unfit
 	slow  map[storage.NodeID]time.Time // since when the link to a voter is slow
 
+	noted          *voter    // see noteVoter
 	misplacedSince time.Time // this node leads, although another site should vote
 	polled         time.Time // when mustTakeOver last asked the other nodes
 	lostLog        bool      // damaged state was set aside, so this node has voted before
@@ -141,6 +145,7 @@ func (q *Quorum) manage() {
 		return
 	}
 	v := q.current()
+	q.noteVoter(v)
 	switch {
 	case q.mustTakeOver(v):
 		q.takeOver()
@@ -174,6 +179,18 @@ func (q *Quorum) manage() {
 	}
 }
 
+// noteVoter notifies once of each start of Raft.
+func (q *Quorum) noteVoter(v *voter) {
+	started := v != nil && v != q.noted
+	q.noted = v
+	q.mu.Lock()
+	notify := q.notify
+	q.mu.Unlock()
+	if started {
+		notify()
+	}
+}
+
 func (q *Quorum) pathTo(node storage.NodeID) mesh.Path {
 	if q.cfg.Paths == nil {
 		return mesh.Path{Next: node}
@@ -186,6 +203,9 @@ func (q *Quorum) current() *voter {
 	defer q.mu.Unlock()
 	return q.voter
 }
+
+// InRaft reports whether this node votes, or gets Raft's log in order to. So it may come to lead.
+func (q *Quorum) InRaft() bool { return q.current() != nil }
 
 func (q *Quorum) setLeads(leads bool) {
 	q.mu.Lock()
@@ -285,13 +305,17 @@ func (q *Quorum) publish(e *entry) error {
 	if err != nil || saved {
 		return err
 	}
+	d := q.proposed.Load()
+	if d == nil || entryOf(d) != *e {
+		d = &format.Decision{} // of another leader, so its result is not known
+	}
 	_, err = q.cfg.Store.Save(q.ctx, storage.Draft{
-		Kind: storage.KindDecision, Path: e.Path, Content: []byte(e.Text), Author: storage.Ident{Name: "erwik"}, Message: "decision\n",
+		Kind: storage.KindDecision, Path: e.Path, Content: []byte(e.Text), Author: storage.Ident{Name: "erwik"}, Message: d.Message(),
 	})
 	return err
 }
 
-// Notify calls fn when this node begins or ends to lead, and when it requests a push.
+// Notify calls fn when this node joins Raft, begins or ends to lead, and when it requests a push.
 func (q *Quorum) Notify(fn func()) {
 	q.mu.Lock()
 	defer q.mu.Unlock()

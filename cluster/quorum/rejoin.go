@@ -2,14 +2,11 @@ package quorum
 
 import (
 	"errors"
-	"math"
 	"slices"
-	"sort"
 	"time"
 
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/storage/format"
 )
 
 const (
@@ -96,15 +93,8 @@ func (q *Quorum) mustTakeOver(v *voter) bool {
 // takeOver begins a new quorum after the last decision of the most important one. If main ends elsewhere, its
 // owner calls Recover with the right number.
 func (q *Quorum) takeOver() {
-	next := uint64(1)
-	all, err := q.cfg.Store.Quorums()
-	if len(all) > 0 {
-		next = all[0].First + uint64(sort.Search(math.MaxInt32, func(i int) bool {
-			found, readErr := q.cfg.Store.History(format.DecisionPath(all[0], all[0].First+uint64(i)), 0, 1)
-			err = errors.Join(err, readErr)
-			return len(found) == 0
-		}))
-	}
+	_, last, err := q.cfg.Store.LastDecision()
+	next := last + 1
 	if err == nil {
 		q.log.Warn("too few nodes can vote about git; this one begins a new quorum", "decision", next)
 		err = q.Recover(next)

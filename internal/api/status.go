@@ -31,6 +31,8 @@ type Status struct {
 	Folders      []Folder                `json:"folders,omitempty"`
 	// Copying is set while the node lacks commits, in a first copy or after an absence.
 	Copying *Copy `json:"copying,omitempty"`
+	// MainDeferred means that the node builds main at its first use. Main is then null if it is not known.
+	MainDeferred bool `json:"main_deferred,omitempty"`
 	// Partial means that access rules may hide pages and files from the caller. Pages leaves those out, and Files is 0.
 	Partial bool `json:"partial,omitempty"`
 	// Data is the data directory, quoted for a shell. Only readers at this machine see it.

@@ -68,6 +68,9 @@ type Decision struct {
 	Time   int64
 	Rules  uint64
 	Logs   []LogHead
+	// Result is the newest commit of main after the decision, or zero if the leader has not named it. It is no part
+	// of the text, and main does not depend on it; see [Decision.Message].
+	Result Hash
 }
 
 // Push names a git commit, and the commit of this wiki that holds its objects.
@@ -111,6 +114,31 @@ func (d *Decision) Encode() []byte {
 	return b
 }
 
+// resultPrefix begins the message of a decision that names its result.
+const resultPrefix = "decision\n\nResult: "
+
+// Message returns the message of the decision's commit. It holds the result, because older releases refuse a text
+// with further lines.
+func (d *Decision) Message() string {
+	if d.Result.IsZero() || d.Push != nil {
+		return "decision\n"
+	}
+	return resultPrefix + d.Result.String() + "\n"
+}
+
+// resultIn returns the result of the decision in a commit with some message. Any message is valid.
+func (d *Decision) resultIn(message string) Hash {
+	if d.Push != nil {
+		return d.Push.Tip
+	}
+	text, named := strings.CutPrefix(message, resultPrefix)
+	result, err := ParseHash(strings.TrimSuffix(text, "\n"))
+	if !named || err != nil {
+		return Hash{}
+	}
+	return result
+}
+
 // ParseDecision reads the decision in c. It accepts only the text that Encode writes.
 func ParseDecision(c *Commit, content []byte) (*Decision, error) {
 	refuse := func(what string) (*Decision, error) { return nil, fmt.Errorf("%w: decision: %s", ErrInvalid, what) }
@@ -128,6 +156,7 @@ func ParseDecision(c *Commit, content []byte) (*Decision, error) {
 	if !bytes.Equal(d.Encode(), content) {
 		return refuse("not in its one canonical form")
 	}
+	d.Result = d.resultIn(c.Message)
 	return d, nil
 }
 

@@ -45,3 +45,17 @@ func TestDecision(t *testing.T) {
 		}
 	}
 }
+
+func TestResultOfDecision(t *testing.T) {
+	d := &Decision{Quorum: QuorumID{Term: 1, First: 1}, Number: 1, Result: Hash{0xab}}
+	named := "decision\n\nResult: ab" + strings.Repeat("0", 38) + "\n"
+	if got := d.Message(); got != named {
+		t.Errorf("the message is %q", got)
+	}
+	for message, want := range map[string]Hash{named: d.Result, "decision\n": {}, named[:30]: {}, d.Result.String(): {}} {
+		c := &Commit{Kind: KindDecision, Path: DecisionPath(d.Quorum, 1), Message: message}
+		if got, err := ParseDecision(c, d.Encode()); err != nil || got.Result != want {
+			t.Errorf("%q: %+v, %v", message, got, err)
+		}
+	}
+}

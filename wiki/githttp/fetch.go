@@ -2,7 +2,6 @@ package githttp
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -17,90 +16,40 @@ type fetcher struct {
 	out     pktWriter
 	want    gitrepo.Fetch
 	offsets bool
+	banded  bool   // the whole response has side bands
 	warning string // git prints it before the pack
 	done    bool   // the client has listed all that it has
 }
 
-// v2 answers one command of protocol 2.
-func (f *fetcher) v2() error {
-	command, args, inArgs := "", []string{}, false
-	for more := true; more; {
-		kind, line, err := f.in.next()
-		switch {
-		case err != nil:
-			return err
-		case kind == pktDelimiter:
-			inArgs = true
-		case kind != pktData:
-			more = false
-		case inArgs:
-			args = append(args, line)
-		default:
-			if name, ok := strings.CutPrefix(line, "command="); ok {
-				command = name
-			}
-		}
+// line writes a line of the response, outside of the pack.
+func (f *fetcher) line(format string, args ...any) {
+	if f.banded {
+		fmt.Fprintf(band{f.out, bandData}, format, args...)
+	} else {
+		f.out.line(format, args...)
 	}
-	switch command {
-	case "":
-		return nil
-	case "ls-refs":
-		f.list(args)
-		return nil
-	case "fetch":
-		return f.fetchV2(args)
-	}
-	return fmt.Errorf("unknown command %q", command)
 }
 
-// list answers ls-refs.
-func (f *fetcher) list(args []string) {
-	tip, _ := f.repo.Tip()
-	for _, name := range []string{"HEAD", branch} {
-		wanted, prefixes := false, 0
-		for _, arg := range args {
-			if prefix, ok := strings.CutPrefix(arg, "ref-prefix "); ok {
-				prefixes++
-				wanted = wanted || strings.HasPrefix(name, prefix)
-			}
-		}
-		target := ""
-		if name == "HEAD" {
-			target = " symref-target:" + branch
-		}
-		switch {
-		case prefixes > 0 && !wanted:
-		case !tip.IsZero():
-			if !slices.Contains(args, "symrefs") {
-				target = ""
-			}
-			f.out.line("%s %s%s\n", tip, name, target)
-		case name == "HEAD" && slices.Contains(args, "unborn"):
-			f.out.line("unborn HEAD%s\n", target)
-		}
-	}
-	f.out.flush()
-}
-
-func (f *fetcher) fetchV2(args []string) error {
+// v2 answers the command fetch of protocol 2.
+func (f *fetcher) v2(args []string) error {
 	for _, arg := range args {
 		if err := f.arg(arg); err != nil {
 			return err
 		}
 	}
 	if !f.done {
-		f.out.line("acknowledgments\n")
+		f.line("acknowledgments\n")
 		if len(f.want.Haves) == 0 {
-			f.out.line("NAK\n")
+			f.line("NAK\n")
 		}
 		for _, h := range f.want.Haves {
-			f.out.line("ACK %s\n", h)
+			f.line("ACK %s\n", h)
 		}
 		if !f.repo.Ready(&f.want) {
 			f.out.flush()
 			return nil
 		}
-		f.out.line("ready\n")
+		f.line("ready\n")
 		f.out.delimiter()
 	}
 	cut, err := f.repo.Cut(&f.want)
@@ -108,7 +57,7 @@ func (f *fetcher) fetchV2(args []string) error {
 		return err
 	}
 	if f.want.Deepens() {
-		f.out.line("shallow-info\n")
+		f.line("shallow-info\n")
 		f.writeCut(cut)
 		f.out.delimiter()
 	}
@@ -122,7 +71,7 @@ func (f *fetcher) pack(cut gitrepo.Cut, bands bool, title string) error {
 		return err
 	}
 	if title != "" {
-		f.out.line("%s", title)
+		f.line("%s", title)
 	}
 	if !bands {
 		return pack.Write(f.out, f.offsets)
@@ -139,10 +88,10 @@ func (f *fetcher) pack(cut gitrepo.Cut, bands bool, title string) error {
 
 func (f *fetcher) writeCut(cut gitrepo.Cut) {
 	for _, h := range cut.Added {
-		f.out.line("shallow %s", h)
+		f.line("shallow %s", h)
 	}
 	for _, h := range cut.Removed {
-		f.out.line("unshallow %s", h)
+		f.line("unshallow %s", h)
 	}
 }
 
@@ -179,6 +128,8 @@ func (f *fetcher) arg(line string) (err error) {
 		f.want.Thin = true
 	case "ofs-delta":
 		f.offsets = true
+	case sidebandAll:
+		f.banded = true
 	case "done":
 		f.done = true
 	}

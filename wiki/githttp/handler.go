@@ -38,6 +38,10 @@ type Config struct {
 	Repo func() (*gitrepo.Repo, error)
 	// Refresh waits a moment, so that a fetch also brings the saves of the last second. Git shows its error.
 	Refresh func(ctx context.Context) error
+	// Build waits until the repository has what this node knows of main. Refresh includes that. It may be nil.
+	Build func(ctx context.Context) error
+	// Progress describes what Build waits for. It may be nil.
+	Progress func() Progress
 	// Warning returns a line that git prints with a pack, or "". It may be nil.
 	Warning func() string
 	// Push makes a commit the newest one of main. The pack has the objects that the repository
@@ -58,23 +62,17 @@ func (h *Handler) References(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	respond(w, service+"-advertisement", func(p pktWriter) error {
-		if service == uploadPack {
-			if err := h.Refresh(r.Context()); err != nil {
-				return err
-			}
+		building, err := h.awaitReferences(w, r, p, service)
+		if err != nil {
+			return err
+		}
+		if service == uploadPack && isV2(r) {
+			advertiseCommands(p, building)
+			return nil
 		}
 		repo, err := h.Repo()
 		if err != nil {
 			return err
-		}
-		p.line("# service=%s\n", service)
-		p.flush()
-		if service == uploadPack && isV2(r) {
-			for _, line := range []string{"version 2", "agent=" + agent, "ls-refs=unborn", "fetch=shallow", "object-format=sha1"} {
-				p.line("%s\n", line)
-			}
-			p.flush()
-			return nil
 		}
 		advertise(p, repo, service)
 		return nil
@@ -119,22 +117,63 @@ func (h *Handler) Fetch(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	respond(w, uploadPack+"-result", func(p pktWriter) error {
-		leave, err := h.Enter(r)
-		if err != nil {
-			return errors.New("too many clients fetch at this moment; try again soon")
+		if isV2(r) {
+			return h.answerCommand(w, r, p, request)
 		}
-		defer leave()
-		warning := "" // the same in each attempt
-		if h.Warning != nil {
-			warning = h.Warning()
+		if err := h.build(r.Context()); err != nil {
+			return err
 		}
-		return h.surviveRebuild(r.Context(), p, func(repo *gitrepo.Repo, out pktWriter) error {
-			f := &fetcher{repo: repo, in: pktReader{bufio.NewReader(bytes.NewReader(request))}, out: out, warning: warning}
-			if isV2(r) {
-				return f.v2()
-			}
+		return h.fetch(r, p, func(f *fetcher) error {
+			f.in = readerOf(request)
 			return f.v0()
 		})
+	})
+}
+
+func readerOf(request []byte) pktReader { return pktReader{bufio.NewReader(bytes.NewReader(request))} }
+
+// answerCommand answers a request of protocol 2.
+func (h *Handler) answerCommand(w http.ResponseWriter, r *http.Request, p pktWriter, request []byte) error {
+	c, err := readCommand(readerOf(request))
+	if err != nil {
+		return err
+	}
+	switch c.name {
+	case "":
+		return nil
+	case "ls-refs":
+		tip, err := h.awaitTip(r.Context())
+		if err != nil {
+			return err
+		}
+		listReferences(p, tip, c.args)
+		return nil
+	case "fetch":
+		if err := h.awaitObjects(r.Context(), w, c); err != nil {
+			return err
+		}
+		built := h.progressLine(c, ", done.") // with the pack, because git 2.39 drops a whole line before it
+		return h.fetch(r, p, func(f *fetcher) error {
+			f.warning = strings.TrimSpace(built + "\n" + f.warning)
+			return f.v2(c.args)
+		})
+	}
+	return fmt.Errorf("unknown command %q", c.name)
+}
+
+// fetch waits for its turn, and then calls answer, which it may do twice.
+func (h *Handler) fetch(r *http.Request, p pktWriter, answer func(*fetcher) error) error {
+	leave, err := h.Enter(r)
+	if err != nil {
+		return errors.New("too many clients fetch at this moment; try again soon")
+	}
+	defer leave()
+	warning := "" // the same in each attempt
+	if h.Warning != nil {
+		warning = h.Warning()
+	}
+	return h.surviveRebuild(r.Context(), p, func(repo *gitrepo.Repo, out pktWriter) error {
+		return answer(&fetcher{repo: repo, out: out, warning: warning})
 	})
 }
 
@@ -146,6 +185,9 @@ func (h *Handler) Receive(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	respond(w, receivePack+"-result", func(p pktWriter) error {
+		if err := h.build(r.Context()); err != nil {
+			return err
+		}
 		repo, err := h.Repo()
 		if err != nil {
 			return err

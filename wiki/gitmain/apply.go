@@ -106,14 +106,44 @@ func (m *Main) reset(former storage.Hash) error {
 	return m.load(m.db)
 }
 
-// applyLogs makes a commit of main from the commits of the wiki that a decision names.
+// applyLogs adds the commit of a decision about saves.
 func (m *Main) applyLogs(d *format.Decision) error {
+	c, err := m.changeOf(d)
+	if err != nil {
+		return err
+	}
+	return c.Commit()
+}
+
+// proposal is a decision whose change the leader has computed already.
+type proposal struct {
+	number uint64
+	followed
+	change *gitrepo.Change
+}
+
+// takeProposed returns the change of the last proposal if that was d, or nil. It forgets the proposal.
+func (m *Main) takeProposed(d *format.Decision) *gitrepo.Change {
+	p := m.proposed
+	m.proposed = proposal{}
+	if p.change == nil || p.number == d.Number && p.followed == followedOf(d) && p.change.Current(m.repo) {
+		return p.change
+	}
+	p.change.Drop()
+	return nil
+}
+
+// changeOf makes a commit of main from the commits of the wiki that a decision names.
+func (m *Main) changeOf(d *format.Decision) (*gitrepo.Change, error) {
+	if c := m.takeProposed(d); c != nil {
+		return c, nil
+	}
 	if d.Rules != m.cfg.Rules {
-		return fmt.Errorf("it needs version %d of the merge rules, and this node has %d; update erwik on all nodes", d.Rules, m.cfg.Rules)
+		return nil, fmt.Errorf("it needs version %d of the merge rules, and this node has %d; update erwik on all nodes", d.Rules, m.cfg.Rules)
 	}
 	edits, err := m.read(d.Logs)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	c := m.repo.Begin(nil)
 	t := &treeChange{m: m, c: c, logs: make(map[storage.LogID]format.LogHead, len(d.Logs))}
@@ -123,7 +153,7 @@ func (m *Main) applyLogs(d *format.Decision) error {
 	for path, revisions := range edits.byPath {
 		if err := t.path(path, revisions, edits.recompute[path]); err != nil {
 			c.Drop()
-			return fmt.Errorf("%s: %w", path, err)
+			return nil, fmt.Errorf("%s: %w", path, err)
 		}
 	}
 	for _, l := range d.Logs {
@@ -134,9 +164,9 @@ func (m *Main) applyLogs(d *format.Decision) error {
 	m.setState(c, d)
 	if err := t.commit(d, edits.all); err != nil {
 		c.Drop()
-		return err
+		return nil, err
 	}
-	return c.Commit()
+	return c, nil
 }
 
 func (m *Main) setState(c *gitrepo.Change, d *format.Decision) {

@@ -47,7 +47,7 @@ func (m *Main) awaitCatchUp(ctx context.Context) (caughtUp bool, err error) {
 		if now := m.progress(); now != seen {
 			seen, moved = now, time.Now()
 		}
-		if time.Since(moved) >= stallTime {
+		if time.Since(moved) >= stallTime && !m.applying.Load() {
 			return false, nil
 		}
 		select {

@@ -60,14 +60,25 @@ const maxCopies = 100
 // decision returns the decision of a quorum that follows a commit of main, or nil if it is not here. There can be
 // several after a voter was restored from an old backup. Then the one with the smallest text counts.
 func (m *Main) decision(q format.QuorumID, number uint64, after storage.Hash) (least *format.Decision, err error) {
-	found, err := m.cfg.Store.History(format.DecisionPath(q, number), 0, maxCopies)
-	if err != nil {
-		return nil, err
-	}
-	if len(found) > 1 {
+	copies, err := m.copiesOf(q, number)
+	if len(copies) > 1 {
 		m.mu.Lock()
 		m.merge.wanted = true
 		m.mu.Unlock()
+	}
+	for _, d := range copies {
+		if d.After == after && (least == nil || bytes.Compare(d.Encode(), least.Encode()) < 0) {
+			least = d
+		}
+	}
+	return least, err
+}
+
+// copiesOf returns the decisions of a quorum that have one number.
+func (m *Main) copiesOf(q format.QuorumID, number uint64) (all []*format.Decision, err error) {
+	found, err := m.cfg.Store.History(format.DecisionPath(q, number), 0, maxCopies)
+	if err != nil {
+		return nil, err
 	}
 	for _, r := range found {
 		text, err := m.cfg.Store.Content(r.Hash)
@@ -78,11 +89,9 @@ func (m *Main) decision(q format.QuorumID, number uint64, after storage.Hash) (l
 		if err != nil {
 			return nil, err
 		}
-		if d.After == after && (least == nil || bytes.Compare(text, least.Encode()) < 0) {
-			least = d
-		}
+		all = append(all, d)
 	}
-	return least, nil
+	return all, nil
 }
 
 // next returns the decision after a commit of main, or nil. A quorum makes all decisions until a more important one

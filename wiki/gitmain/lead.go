@@ -60,6 +60,7 @@ func (m *Main) lead() time.Duration {
 	}
 	if len(d.Logs) > 0 {
 		m.turn = turn{reset: began}
+		m.nameResult(d)
 		return m.decide(d)
 	}
 	if pushed != nil { // the voters will have the edits of the push in a moment

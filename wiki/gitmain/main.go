@@ -61,6 +61,11 @@ type Config struct {
 	Copying func() *api.Copy
 	// OtherSite reports whether a node stands at another site, so that its pushes need a turn. Nil: none does.
 	OtherSite func(storage.NodeID) bool
+	// Needed reports whether this node has to build main although nobody uses it, because it may come to lead. It
+	// is asked again when Quorum notifies. Nil: always.
+	Needed func() bool
+	// Unindexed returns how many commits the catalog or the search has yet to read. They go first. Nil: none.
+	Unindexed func() uint64
 }
 
 // Main is the branch main on this node.
@@ -77,16 +82,18 @@ type Main struct {
 	maxStep  int           // stepSize, except in tests
 
 	// These belong to the goroutine.
-	brake      *pace.Brake
-	quorum     format.QuorumID // of the last decision
-	number     uint64          // of the last decision
-	decided    time.Time       // when the last decision was made here
-	behind     bool            // there are more edits than fit into a decision
-	atAuthor   bool            // it ended where the author changes
-	remade     bool            // main was made again, because this node had computed another commit
-	turn       turn
-	stuckSince time.Time // since when this node leads a quorum that can't go on
-	saved      struct {  // the last push whose edits were saved, and the ends of their logs
+	brake       *pace.Brake
+	quorum      format.QuorumID // of the last decision
+	number      uint64          // of the last decision
+	decided     time.Time       // when the last decision was made here
+	behind      bool            // there are more edits than fit into a decision
+	atAuthor    bool            // it ended where the author changes
+	remade      bool            // main was made again, because this node had computed another commit
+	turn        turn
+	proposed    proposal
+	placeholder bool      // db is in memory; see openPlaceholder
+	stuckSince  time.Time // since when this node leads a quorum that can't go on
+	saved       struct {  // the last push whose edits were saved, and the ends of their logs
 		tip  storage.Hash
 		ends map[storage.LogID]uint64
 	}
@@ -109,10 +116,13 @@ type Main struct {
 	// waitingSince is since when saves wait although no decision is applied, or zero.
 	waitingSince time.Time
 
-	applying atomic.Bool   // the goroutine applies decisions, or has not begun
-	fetches  atomic.Int32  // that wait for that
-	applied  atomic.Uint64 // copy of number
-	mirrors  sync.Map      // address → error of the last push
+	applying   atomic.Bool   // the goroutine applies decisions, or has not begun
+	incomplete atomic.Bool   // the last decision that it tried lacks commits or files
+	used       atomic.Bool   // somebody has asked for main since the start
+	deferred   atomic.Bool   // main waits for its first use, or for the end of the build that this has begun
+	fetches    atomic.Int32  // that wait for decisions to be applied
+	applied    atomic.Uint64 // copy of number
+	mirrors    sync.Map      // address → error of the last push
 }
 
 // request is a push that waits for a decision of this node.
@@ -142,8 +152,11 @@ func Open(cfg Config) (*Main, error) {
 	if cfg.Copying == nil {
 		m.cfg.Copying = func() *api.Copy { return nil }
 	}
+	if cfg.Unindexed == nil {
+		m.cfg.Unindexed = func() uint64 { return 0 }
+	}
 	m.applying.Store(!m.readOnly)
-	m.brake = pace.NewBrake(m.cfg.Copying, cfg.Store.LastArrival)
+	m.brake = pace.NewBrake(m.urgentWork, m.urgentProgress)
 	m.unwatch = cfg.Store.Watch(m.committed)
 	cfg.Quorum.Notify(m.wakeUp)
 	m.wg.Go(m.run)
@@ -205,6 +218,9 @@ func (m *Main) Close() error {
 	m.wg.Wait()
 	if m.prepared.change != nil {
 		m.prepared.change.Drop()
+	}
+	if m.proposed.change != nil {
+		m.proposed.change.Drop()
 	}
 	return m.db.Close()
 }
@@ -302,98 +318,6 @@ func (m *Main) wakeUp() {
 	select {
 	case m.wake <- struct{}{}:
 	default:
-	}
-}
-
-// run applies decisions, and makes them while this node leads.
-func (m *Main) run() {
-	for {
-		old := m.db
-		known := old.Err() != nil
-		wait := m.step()
-		full := m.cfg.Store.DiskFull() // then no other node is to blame
-		m.mu.Lock()
-		if m.saves == m.included || full {
-			m.waitingSince = time.Time{}
-		} else if m.waitingSince.IsZero() {
-			m.waitingSince = m.cfg.Clock()
-		}
-		close(m.changed)
-		m.changed = make(chan struct{})
-		m.mu.Unlock()
-		damaged := m.db.Damaged()
-		if known && m.db == old { // the step could not replace it
-			damaged = nil
-		}
-		timer := time.NewTimer(wait)
-		select {
-		case <-m.ctx.Done():
-			timer.Stop()
-			return
-		case <-m.wake:
-		case <-damaged:
-		case <-timer.C:
-		}
-		timer.Stop()
-	}
-}
-
-// step does what can be done now. It returns when to look again, if nothing happens before.
-func (m *Main) step() (wait time.Duration) {
-	if m.readOnly {
-		return time.Hour
-	}
-	if damage := m.db.Err(); damage != nil {
-		if err := m.rebuild(damage); err != nil {
-			m.fail(err)
-			return time.Minute
-		}
-	}
-	m.applying.Store(true)
-	wait, done := m.applyAll()
-	m.applying.Store(false)
-	if !done {
-		return wait
-	}
-	m.fail(nil)
-	return m.lead()
-}
-
-// applyAll applies the decisions that are here. If it is not done, it returns when to try again.
-func (m *Main) applyAll() (wait time.Duration, done bool) {
-	for m.ctx.Err() == nil {
-		began, work := time.Now(), pace.Begin(m.cfg.Pages.Position)
-		applied, err := m.applyNext()
-		if !applied || err != nil {
-			m.settle(err == nil)
-		}
-		if errors.Is(err, storage.ErrDiskFull) {
-			return time.Second, false
-		}
-		if errors.Is(err, errIncomplete) {
-			m.fail(nil)
-			return max(retryEvery, 10*time.Since(began)), false // a large decision takes long to try
-		}
-		if err != nil {
-			m.fail(err)
-			return time.Minute, false
-		}
-		if !applied {
-			break
-		}
-		work.Yield(m.ctx, m.isAwaited)
-		m.brake.Hold(m.ctx, m.isAwaited)
-	}
-	return 0, true
-}
-
-// settle publishes where main stands, if all decisions are applied.
-func (m *Main) settle(complete bool) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.merge.settled, m.merge.quorum = nil, m.quorum
-	if tip, _ := m.repo.Tip(); complete {
-		m.merge.settled = &position{m.db, m.repo, m.quorum, m.number, tip}
 	}
 }
 

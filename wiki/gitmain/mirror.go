@@ -35,6 +35,7 @@ func (m *Main) Mirror(url string) error {
 	if err != nil {
 		return err
 	}
+	m.use()
 	m.wg.Go(func() { m.mirror(to) })
 	return nil
 }

@@ -28,6 +28,9 @@ func (m *Main) openFirstTable() error {
 	if m.readOnly {
 		return m.openReadOnly()
 	}
+	if m.mayDefer() {
+		return m.openPlaceholder()
+	}
 	err := m.openTable()
 	if errors.Is(err, table.ErrDamaged) {
 		return m.rebuild(err)

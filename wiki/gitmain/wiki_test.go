@@ -107,7 +107,7 @@ func (s *single) Decide(d *format.Decision) error {
 		return fmt.Errorf("decision %d, want %d", d.Number, s.last)
 	}
 	_, err := s.store.Save(context.Background(), storage.Draft{
-		Kind: storage.KindDecision, Path: format.DecisionPath(d.Quorum, d.Number), Content: d.Encode(), Author: storage.Ident{Name: "erwik"}, Message: "decision\n",
+		Kind: storage.KindDecision, Path: format.DecisionPath(d.Quorum, d.Number), Content: d.Encode(), Author: storage.Ident{Name: "erwik"}, Message: d.Message(),
 	})
 	return err
 }
@@ -168,13 +168,7 @@ func newWikiAt(t testing.TB, clock func() time.Time) *wiki {
 	if err != nil {
 		t.Fatal(err)
 	}
-	h := githttp.Handler{Config: githttp.Config{Repo: w.main.Repo, Refresh: w.main.Refresh, Push: w.main.Push, Enter: func(*http.Request) (func(), error) { return func() {}, nil }}}
-	h.Warning = w.main.Warning
-	mux := http.NewServeMux()
-	mux.HandleFunc("GET /wiki.git/info/refs", h.References)
-	mux.HandleFunc("POST /wiki.git/git-upload-pack", h.Fetch)
-	mux.HandleFunc("POST /wiki.git/git-receive-pack", h.Receive)
-	server := httptest.NewServer(mux)
+	server := serve(w.main)
 	w.url = server.URL + "/wiki.git"
 	t.Cleanup(func() {
 		server.Close()
@@ -186,6 +180,18 @@ func newWikiAt(t testing.TB, clock func() time.Time) *wiki {
 		}
 	})
 	return w
+}
+
+func serve(m *Main) *httptest.Server {
+	h := githttp.Handler{Config: githttp.Config{
+		Repo: m.Repo, Refresh: m.Refresh, Build: m.Build, Progress: m.Progress, Warning: m.Warning, Push: m.Push,
+		Enter: func(*http.Request) (func(), error) { return func() {}, nil },
+	}}
+	mux := http.NewServeMux()
+	mux.HandleFunc("GET /wiki.git/info/refs", h.References)
+	mux.HandleFunc("POST /wiki.git/git-upload-pack", h.Fetch)
+	mux.HandleFunc("POST /wiki.git/git-receive-pack", h.Receive)
+	return httptest.NewServer(mux)
 }
 
 func (w *wiki) save(name, text string) {

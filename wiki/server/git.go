@@ -15,6 +15,7 @@ func GitURL(r *http.Request) string {
 type GitStatus struct {
 	Main      string   // the newest commit, or empty
 	Decisions uint64   // number of the last decision about it
+	Deferred  bool     // this node builds the branch at its first use; Main is empty if it is not known
 	Voter     bool     // this node takes part in the decisions
 	Voters    []string // names of the nodes that do, as far as this one knows
 	Leader    string   // the one that proposes decisions, or empty

@@ -30,6 +30,12 @@ func (l *followerLag) isFar(last uint64) bool {
 // CatalogLags reports whether the catalog is far behind the store, as after a copy or a large import.
 func (s *Server) CatalogLags() bool { return s.catalogLag.isFar(s.whole.Store.LastArrival()) }
 
+// Unindexed returns how many commits the catalog or the search has yet to read.
+func (s *Server) Unindexed() uint64 {
+	reached := min(s.catalogLag.reached.Load(), s.searchLag.reached.Load())
+	return max(s.whole.Store.LastArrival(), reached) - reached
+}
+
 // SearchLags reports whether the search index is far behind the store, as after a copy, a large import, or a
 // start without an index.
 func (s *Server) SearchLags() bool {

@@ -24,7 +24,7 @@ func (n *Node) openGit() (err error) {
 	}
 	n.main, err = gitmain.Open(gitmain.Config{
 		Store: n.store, Pages: n.wiki.Pages, Quorum: n.quorum, Dir: filepath.Join(s.Data, "git"), Rules: merge.RulesVersion, Logger: n.log,
-		Readers: n.wiki.Readers, Copying: n.member.Copying,
+		Readers: n.wiki.Readers, Copying: n.member.Copying, Needed: n.quorum.InRaft, Unindexed: n.wiki.Unindexed,
 		OtherSite: func(id storage.NodeID) bool {
 			path := n.member.PathTo(id)
 			return path.Distant || path.OtherSite
@@ -46,7 +46,8 @@ func (n *Node) openGit() (err error) {
 // gitStatus returns the state of the branch main.
 func (n *Node) gitStatus() server.GitStatus {
 	q := n.quorum.Status()
-	s := server.GitStatus{Voter: q.Voter, Term: q.Term, Decisions: n.main.Decisions()}
+	main, err := n.main.State()
+	s := server.GitStatus{Voter: q.Voter, Term: q.Term, Decisions: main.Decisions, Deferred: main.Deferred}
 	names := func(ids ...storage.NodeID) (all []string) {
 		for _, id := range ids {
 			all = append(all, cmp.Or(n.member.NameOf(id), id.Short()))
@@ -57,9 +58,8 @@ func (n *Node) gitStatus() server.GitStatus {
 	if !q.Leader.IsZero() {
 		s.Leader = names(q.Leader)[0]
 	}
-	repo, err := n.main.Repo()
-	if tip, _ := repo.Tip(); !tip.IsZero() {
-		s.Main = tip.String()
+	if !main.Tip.IsZero() {
+		s.Main = main.Tip.String()
 	}
 	switch {
 	case err != nil:

@@ -117,12 +117,21 @@ func (n *Node) onForget(_ context.Context, request api.NodeRequest) (api.NodeRes
 }
 
 // onRecover is the operator's call that begins a new quorum.
-func (n *Node) onRecover(route.Call) (api.Empty, error) {
-	if !n.Quorum.IsLost() {
+func (n *Node) onRecover(c route.Call) (api.Empty, error) {
+	if n.Quorum.IsLost() { // only a build tells after which decision this node can go on
+		if err := n.Main.Build(c.Context()); err != nil {
+			return api.Empty{}, err
+		}
+	}
+	if !n.Quorum.IsLost() { // also if the voters have returned meanwhile
 		return api.Empty{}, refuse("there is nothing to do; erwik doctor lists problems",
 			"recover: nothing is lost; enough of the nodes that agree on the history for git can be reached")
 	}
-	return api.Empty{}, n.Quorum.Recover(n.Main.Decisions() + 1)
+	main, err := n.Main.State()
+	if main.Deferred {
+		return api.Empty{}, refuse("run the command on another node", "recover: %v", err)
+	}
+	return api.Empty{}, n.Quorum.Recover(main.Decisions + 1)
 }
 
 // refuse returns the response to a call of the operator that does not fit the state of the node. next says what to do

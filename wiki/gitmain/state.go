@@ -1,0 +1,77 @@
+package gitmain
+
+import (
+	"bytes"
+	"cmp"
+
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
+	"github.com/erwik/erwik/wiki/githttp"
+)
+
+// State says where main stands.
+type State struct {
+	Decisions uint64       // the number of the last one
+	Tip       storage.Hash // zero if main is empty
+	// Deferred means that this node has not built main. Tip is then the result that the last decision names, and
+	// zero if it names none.
+	Deferred bool
+}
+
+// State returns where main stands, without building it. An error says why git is not served.
+func (m *Main) State() (State, error) {
+	deferred := m.deferred.Load() // before Repo, which a build replaces
+	repo, unserved := m.Repo()
+	if deferred {
+		number, result, err := m.lastDecision()
+		return State{Decisions: number, Tip: result, Deferred: true}, cmp.Or(unserved, err)
+	}
+	tip, _ := repo.Tip()
+	return State{Decisions: m.Decisions(), Tip: tip}, unserved
+}
+
+// Progress tells a git client how far [Main.Build] is.
+func (m *Main) Progress() githttp.Progress {
+	applied := m.Decisions()
+	last, result, err := m.lastDecision()
+	if err != nil || last <= applied { // the build reports the error
+		return githttp.Progress{Done: applied, Total: applied}
+	}
+	p := githttp.Progress{Done: applied, Total: last}
+	hasAll := m.cfg.Copying() == nil && m.cfg.Store.Stats().Incomplete == 0
+	if hasAll && m.applying.Load() && !m.incomplete.Load() {
+		p.Tip = result
+	}
+	return p
+}
+
+// lastDecision returns the number and the result of the most important quorum's last decision. Main ends there,
+// except for the moments after two histories have met. The result is zero if it is not known.
+func (m *Main) lastDecision() (number uint64, result storage.Hash, err error) {
+	quorum, number, err := m.cfg.Store.LastDecision()
+	if err != nil || number == 0 {
+		return 0, result, err
+	}
+	copies, err := m.copiesOf(quorum, number)
+	for _, d := range copies {
+		if !bytes.Equal(d.Encode(), copies[0].Encode()) {
+			return number, storage.Hash{}, nil // only a build tells which one counts
+		}
+		result = cmp.Or(result, d.Result)
+	}
+	return number, result, err
+}
+
+// nameResult computes the commit of a decision about saves before the leader makes it, so that nodes which defer main
+// know its tip. A decision that leaves out waiting edits names none, because a clone must not end there.
+func (m *Main) nameResult(d *format.Decision) {
+	if m.behind {
+		return
+	}
+	c, err := m.changeOf(d)
+	if err != nil {
+		return // applying the decision tries again, and reports it
+	}
+	d.Result, _ = c.Tip()
+	m.proposed = proposal{d.Number, followedOf(d), c}
+}
