@@ -16,7 +16,7 @@ export RAPID_SEED ?= 1
 export ALL_TAGS := browser,network,foreign,compat,deploy,nightly
 # The root certificates that go into the image.
 CA_BUNDLE ?= $(firstword $(wildcard /etc/ssl/certs/ca-certificates.crt /etc/pki/tls/certs/ca-bundle.crt /etc/ssl/ca-bundle.pem /etc/ssl/cert.pem))
-WEB_LIBS := mermaid/dist/mermaid.min.js temml/dist/temml.min.js temml/dist/Temml-Local.css temml/dist/Temml.woff2 temml/contrib/mhchem/mhchem.min.js temml/contrib/texvc/texvc.js
+WEB_LIBS := temml/dist/temml.min.js temml/dist/Temml-Local.css temml/dist/Temml.woff2 temml/contrib/mhchem/mhchem.min.js temml/contrib/texvc/texvc.js
 NPM := node_modules/.package-lock.json
 
 .PHONY: $(shell sed -n 's/^\([a-z][a-z -]*\):.*/\1/p' Makefile)
@@ -29,12 +29,15 @@ run: build ## build, and serve a wiki on :8000 from the folder data
 	./bin/erwik serve --data $(DATA) --runtime wasm,js
 build: ## build the static binary bin/erwik
 	@{ command -v npm >/dev/null && $(MAKE) -s web-libs; } || echo "Without npm and its registry, there is no visual editor, and diagrams and formulas appear as source." >&2
-	$(GO) build $(BUILDFLAGS) -ldflags '$(LDFLAGS)' -o bin/erwik ./cmd/erwik
-web-libs: wiki/web/libs/texvc.js.gz wiki/web/libs/visual.js.gz ## fetch the libraries for diagrams and formulas, and bundle the visual editor, with npm
+	@echo "Compiling. The first build takes minutes, and lists about 1,100 packages as it goes." >&2
+	$(GO) build -v $(BUILDFLAGS) -ldflags '$(LDFLAGS)' -o bin/erwik ./cmd/erwik
+web-libs: wiki/web/libs/texvc.js.gz wiki/web/libs/mermaid.json.gz wiki/web/libs/visual.js.gz ## fetch the libraries for diagrams and formulas, and bundle the visual editor, with npm
 $(NPM): package-lock.json
 	npm ci
 wiki/web/libs/texvc.js.gz: $(NPM)
 	@for file in $(WEB_LIBS); do gzip -9n <node_modules/$$file >wiki/web/libs/$${file##*/}.gz || exit 1; done
+wiki/web/libs/mermaid.json.gz: $(NPM) wiki/web/split-mermaid.mjs
+	@rm -f wiki/web/libs/mermaid*.gz && node wiki/web/split-mermaid.mjs wiki/web/libs
 wiki/web/libs/visual.js.gz: $(NPM) $(shell find wiki/web/visual -name '*.js' -o -name '*.css')
 	@set -o pipefail; node_modules/.bin/esbuild wiki/web/visual/index.js --bundle --minify --format=esm --loader:.css=text \
 	  --banner:js='/*! With CodeMirror and Lezer, (c) Marijn Haverbeke and others, and gemoji, (c) Titus Wormer, MIT licence. See NOTICES of erwik. */' \

@@ -23,7 +23,8 @@ func TestBrowserSharing(t *testing.T) {
 	bob.visit(n, "/", "Your folder")
 	bob.click(`a[href="/-/personal"]`)
 	bob.await(`location.pathname === "/People/bob"`)
-	bob.createPage(n, "People/bob/Offer", "The area is $r^2$ at most.")
+	bob.createPage(n, "People/bob/Offer", "The area is $r^2$ at most.\n\n"+pieChart)
+	bob.awaitDiagrams(1)
 	team.li.visit(n, "/People/bob/Offer", "There is no page")
 	bob.openSharing()
 	bob.click("[name=guest_link]")
@@ -35,6 +36,7 @@ func TestBrowserSharing(t *testing.T) {
 
 	guest.do(chromedp.Navigate(link))
 	guest.await(`document.querySelector("article math") && !document.querySelector("nav, a")`)
+	guest.awaitDiagrams(1)
 	guest.inspectShown("guest")
 	ann.inspect(n, map[string]string{"sharing": "/-/admin/sharing"})
 	bob.script(`document.querySelector("[data-guests]").scrollIntoView()`)

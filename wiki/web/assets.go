@@ -31,23 +31,22 @@ type asset func() (*assetBody, error)
 
 type assetBody struct{ plain, packed []byte } // packed by gzip
 
-// partsOf returns the files that are served as one under a name. A browser fetches them all at its
-// first view, also for offline use, and that view must fit a slow line.
+// partsOf returns the files that are served as one under a name, since each request costs a round trip.
+// A first view fetches all but editor.js, also for offline use, and that view must fit a slow line.
 func partsOf(file string) []string {
 	switch file {
 	case "writing.js":
 		return []string{"form.js", "places.js", "source.js", "switch.js", "keep.js", "upload.js", "clipboard.js", "paste.js", file}
 	case "wiki.js":
-		return []string{"dom.js", "times.js", "controls.js", file, "search.js", "offline.js", "tree.js", "arrange.js", "favourites.js", "progress.js"}
+		return []string{
+			"messages.js", "drafts.js", "dom.js", "times.js", "controls.js", file, "search.js", "offline.js", "tree.js", "arrange.js",
+			"favourites.js", "progress.js", "login.js", "mentions.js", "figures.js", "team.js", "unsent.js", "comments.js",
+		}
 	case "style.css":
-		return []string{file, "comments.css", "access.css"}
-
-	case "comments.js":
-		return []string{"unsent.js", file}
+		return []string{file, "comments.css", "access.css", "editor.css"}
 	case "editor.js":
-		return []string{"naming.js", "threads.js", file}
-	case "tools.js":
-		return []string{"complete.js", file}
+		return append(partsOf("writing.js"),
+			"complete.js", "tools.js", "blocks.js", "preview.js", "save.js", "news.js", "choose.js", "naming.js", "threads.js", file)
 	}
 	return []string{file}
 }
@@ -55,6 +54,10 @@ func partsOf(file string) []string {
 // addAssets gives each file of the folder assets an address, which changes with its bytes.
 func (w *Writer) addAssets() error {
 	files, err := assets.ReadDir("assets")
+	if err != nil {
+		return err
+	}
+	catalogues, err := scriptCatalogues()
 	if err != nil {
 		return err
 	}
@@ -67,23 +70,33 @@ func (w *Writer) addAssets() error {
 		if file == "frame.js" { // its frame can load nothing
 			file, source = "frame.html", fmt.Appendf(nil, "<!doctype html><title>Diagrams</title><body><script>%s</script>", source)
 		}
-		if file != "messages.js" {
-			w.addresses[file] = w.addAsset(file, source)
+		if !slices.Contains(partsOf(file), "messages.js") {
+			w.addresses[file] = w.addAsset(file, nil, source)
 			continue
 		}
-		for _, lang := range append(i18n.Languages(), i18n.Pseudo) {
-			catalogue, err := lang.ScriptMessages()
-			if err != nil {
-				return err
-			}
-			w.addresses[messagesFile(lang)] = w.addAsset(file, slices.Concat([]byte("const catalogue = "), catalogue, []byte(";\n"), source))
+		for lang, catalogue := range catalogues {
+			w.addresses[translatedFile(lang, file)] = w.addAsset(file, catalogue, source)
 		}
+		w.addresses[file] = w.addresses[translatedFile(i18n.English, file)]
 	}
 	return nil
 }
 
-// messagesFile is the key of a language's messages.js among the addresses.
-func messagesFile(lang i18n.Language) string { return lang.Tag() + "/messages.js" }
+// scriptCatalogues returns the statement that messages.js needs before it, in each language.
+func scriptCatalogues() (map[i18n.Language][]byte, error) {
+	catalogues := make(map[i18n.Language][]byte)
+	for _, lang := range append(i18n.Languages(), i18n.Pseudo) {
+		messages, err := lang.ScriptMessages()
+		if err != nil {
+			return nil, err
+		}
+		catalogues[lang] = fmt.Appendf(nil, "'use strict';\nconst catalogue = %s;\n", messages) // the directive counts only at the top
+	}
+	return catalogues, nil
+}
+
+// translatedFile is the key among the addresses of a script that has the messages of a language.
+func translatedFile(lang i18n.Language, file string) string { return lang.Tag() + "/" + file }
 
 func readParts(file string) (source []byte, err error) {
 	for _, part := range partsOf(file) {
@@ -96,9 +109,12 @@ func readParts(file string) (source []byte, err error) {
 	return source, nil
 }
 
-func (w *Writer) addAsset(file string, source []byte) (address string) {
-	name := fmt.Sprintf("%.6x/%s", sha256.Sum256(source), file)
-	w.assets[name] = sync.OnceValues(func() (*assetBody, error) { return prepareAsset(file, source) })
+func (w *Writer) addAsset(file string, prefix, source []byte) (address string) {
+	sum := sha256.New()
+	sum.Write(prefix)
+	sum.Write(source)
+	name := fmt.Sprintf("%.6x/%s", sum.Sum(nil), file)
+	w.assets[name] = sync.OnceValues(func() (*assetBody, error) { return prepareAsset(file, slices.Concat(prefix, source)) })
 	return Static + name
 }
 

@@ -14,8 +14,8 @@ import (
 func (w *Writer) functions() template.FuncMap {
 	return template.FuncMap{
 		"asset": w.Asset, "icon": w.icon, "initial": initial, "standsFor": standsFor,
-		"messages": func() string { return w.Asset(messagesFile(w.lang)) },
-		"ago":      w.ago, "moment": w.moment, "day": w.day, "full": w.full,
+		"translated": func(file string) string { return w.Asset(translatedFile(w.lang, file)) },
+		"ago":        w.ago, "moment": w.moment, "day": w.day, "full": w.full,
 		"backlog": w.backlog, "linkOf": func(e MeshEdge) MeshLink { return e.link },
 		"what": func(r Revision) string { return r.what(w.lang) },
 	}

@@ -6,20 +6,29 @@ import (
 	"embed"
 	"fmt"
 	"io"
+	"io/fs"
 	"net/http"
 	"path"
+	"slices"
+	"strings"
 )
 
 //go:embed libs
 var libraries embed.FS
 
-// libraryNames are the files of make web-libs. They share a folder, because the style sheet names the font.
-var libraryNames = []string{"mermaid.min.js", "temml.min.js", "mhchem.min.js", "texvc.js", "Temml-Local.css", "Temml.woff2", "visual.js"}
+// libraryNames are the files of make web-libs, besides the parts of Mermaid. All share a folder, because the
+// style sheet names the font, and mermaid.json the parts.
+var libraryNames = []string{"mermaid.js", "mermaid.json", "temml.min.js", "mhchem.min.js", "texvc.js", "Temml-Local.css", "Temml.woff2", "visual.js"}
 
 // addLibraries gives addresses to the libraries that the binary has. They stay in it, compressed.
 func (w *Writer) addLibraries() {
+	names := slices.Clone(libraryNames)
+	parts, _ := fs.Glob(libraries, "libs/mermaid-*.gz") // the pattern is valid
+	for _, part := range parts {
+		names = append(names, strings.TrimSuffix(path.Base(part), ".gz"))
+	}
 	sum := sha256.New()
-	for _, name := range libraryNames {
+	for _, name := range names {
 		file, err := libraries.Open("libs/" + name + ".gz")
 		if err != nil {
 			return
@@ -27,7 +36,7 @@ func (w *Writer) addLibraries() {
 		_, _ = file.(io.Seeker).Seek(-8, io.SeekEnd) // gzip ends in a checksum and the length
 		_, _ = io.Copy(sum, file)
 	}
-	for _, name := range libraryNames {
+	for _, name := range names {
 		w.addresses[name] = fmt.Sprintf("%s%.6x/%s", Static, sum.Sum(nil), name)
 	}
 }
@@ -53,7 +62,7 @@ const framePolicy = "sandbox allow-scripts; default-src 'none'; script-src 'unsa
 
 var contentTypes = map[string]string{
 	".css": "text/css; charset=utf-8", ".js": "text/javascript; charset=utf-8", ".svg": "image/svg+xml",
-	".html": "text/html; charset=utf-8", ".woff2": "font/woff2",
+	".html": "text/html; charset=utf-8", ".woff2": "font/woff2", ".json": "application/json",
 }
 
 func setAssetHeaders(h http.Header, r *http.Request, name string) {

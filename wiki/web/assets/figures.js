@@ -1,9 +1,11 @@
 // Shows formulas and diagrams. Their libraries load only when a text has one.
-/* global adaptEnvironments, commonMacros, element, onText, resolveReferences, spellLabels, temml */
+/* global adaptEnvironments, askWorker, commonMacros, element, onText, resolveReferences, spellLabels, temml */
 "use strict";
 
 (function () {
   const addresses = document.currentScript.dataset;
+  if (!addresses.diagramFrame) return; // this is no page
+  const notLoaded = tr("The library did not load. Reload the page.");
   const missing = tr("This build of erwik shows only the source. Build it where npm is installed.");
   const patience = 20000; // ms for one diagram
   const most = { diagrams: 100, formulas: 5000, preamble: 100000 }; // of one text; the last in characters
@@ -13,7 +15,7 @@
   function load(part) {
     return new Promise((loaded, failed) => {
       part.onload = () => loaded(part);
-      part.onerror = () => failed(new Error(tr("The library did not load. Reload the page.")));
+      part.onerror = () => failed(new Error(notLoaded));
       document.body.append(part);
     });
   }
@@ -131,22 +133,51 @@
     (source.closest(".code") ?? source).replaceWith(shown);
   }
 
+  /** fetchLibrary resolves to the text of a file of Mermaid. A redirect, as to a login form, is a failure. @param {string | URL} address */
+  async function fetchLibrary(address) {
+    const text = await fetch(address, { redirect: "error" }).then((response) => response.ok ? response.text() : "").catch(() => "");
+    if (!text) throw new Error(notLoaded);
+    return text;
+  }
+
+  // openFrame resolves to the frame, which has the core of Mermaid, and to the names of the parts that it may ask for.
   async function openFrame() {
-    const [frame, response] = await Promise.all([
-      load(element("iframe", { src: addresses.diagramFrame, className: "workshop", title: tr("Draws diagrams") })), fetch(addresses.diagramScript),
+    const [frame, library, parts] = await Promise.all([
+      load(element("iframe", { src: addresses.diagramFrame, className: "workshop", title: tr("Draws diagrams") })),
+      fetchLibrary(addresses.diagramScript), fetchLibrary(addresses.diagramParts),
     ]);
-    frame.contentWindow.postMessage({ library: await response.text() }, "*");
-    return frame.contentWindow;
+    frame.contentWindow.postMessage({ library }, "*");
+    return { frame: frame.contentWindow, parts: JSON.parse(parts) };
+  }
+
+  /** fetchPart answers the frame, which can choose among the parts and name no other address. @param {string} part @param {string[]} parts */
+  async function fetchPart(part, parts) {
+    if (!parts.includes(part)) throw new Error(notLoaded);
+    const script = await fetchLibrary(new URL(part, location.origin + addresses.diagramParts));
+    if (addresses.worker) askWorker("keepDiagramPart", { page: document.body.dataset.page, part });
+    return { script };
+  }
+
+  /** drawIn has the frame draw a diagram. Time on the line does not count. @param {{frame: Window, parts: string[]}} opened @param {string} diagram */
+  function drawIn({ frame, parts }, diagram) {
+    return new Promise((done) => {
+      const channel = new MessageChannel(), startTimer = () => setTimeout(done, patience, { error: tr("This diagram takes too long.") });
+      let timer = startTimer(), loading = 0, failure = null;
+      channel.port1.onmessage = async ({ data, ports }) => {
+        clearTimeout(timer);
+        if (!data.part) return done(failure ?? data);
+        loading++;
+        ports[0].postMessage(await fetchPart(data.part, parts).catch(() => failure = { error: notLoaded }));
+        if (--loading === 0) timer = startTimer();
+      };
+      frame.postMessage({ diagram }, "*", [channel.port2]);
+    });
   }
 
   // draw resolves to an SVG for each color scheme, or to an error. The frame gets one diagram at a time.
   async function draw(diagram) {
-    const frame = await (frameLoaded ??= openFrame()), channel = new MessageChannel();
-    drawing = drawing.then(() => new Promise((done) => {
-      setTimeout(done, patience, { error: tr("This diagram takes too long.") });
-      channel.port1.onmessage = ({ data }) => done(data);
-      frame.postMessage({ diagram }, "*", [channel.port2]);
-    }));
+    const opened = await (frameLoaded ??= openFrame());
+    drawing = drawing.then(() => drawIn(opened, diagram));
     return drawing;
   }
 

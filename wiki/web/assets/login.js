@@ -4,6 +4,7 @@
 "use strict";
 
 (function () {
+  if (!document.body.dataset.user) return;
   const reportEvery = 10000; // ms
   const ask = (headers) => fetch("/-/login", { method: "HEAD", headers }).catch(() => null);
   let reported = Date.now(); // opening the page has counted

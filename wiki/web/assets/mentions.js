@@ -2,8 +2,10 @@
 /* global element, onText, pagePath */
 "use strict";
 
-/** @type {import("../visual/interface.js").Mentions} */
+/** @type {import("../visual/interface.js").Mentions | undefined} */
 const mentions = (function () {
+  const { user, page } = document.body.dataset;
+  if (!user || !page || !document.currentScript?.hasAttribute("data-team")) return undefined;
   const mostAsked = 1000, inOneRequest = 50;
   const unspaced = String.raw`[\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{sc=Hang}\p{sc=Thai}\p{sc=Laoo}\p{sc=Khmr}\p{sc=Mymr}]`;
   const candidate = new RegExp(String.raw`(?<=^|[^\p{L}\p{N}/\\]|${unspaced})@[\p{L}\p{N}][\p{L}\p{N}\p{M}._+@~-]{0,63}`, "gu");

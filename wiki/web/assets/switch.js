@@ -125,7 +125,7 @@ function openEditor(form, closed) {
       const onTooSlow = (/** @type {string} */ why) => queueMicrotask(() => giveUp(why)); // once it has done with the key
       visual = createVisualEditor({
         ...host, parent, text, icons, titleField, onTooSlow, page: editedPage(), lineBreaks: "lineBreaks" in parent.dataset,
-        mentions: typeof mentions === "undefined" ? undefined : mentions,
+        mentions,
       });
     } catch (error) {
       reportError(error);

@@ -3,6 +3,7 @@
 "use strict";
 
 (function () {
+  if (!document.currentScript.hasAttribute("data-team")) return;
   const { user, me } = document.body.dataset;
   const page = document.querySelector("[data-unnamed]") ? "" : document.body.dataset.page;
   const read = (path) => fetch("/-/api/v1/" + path).then((r) => r.ok ? r.json() : null).catch(() => null);

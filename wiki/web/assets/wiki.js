@@ -14,7 +14,8 @@
     state.ariaLabel = state.firstElementChild.textContent = e.detail.text;
   });
   document.addEventListener("visibilitychange", listen);
-  document.addEventListener("DOMContentLoaded", listen); // once all scripts listen
+  if (document.currentScript.async) listen(); // later.js has started it, and no script follows
+  else document.addEventListener("DOMContentLoaded", listen); // once all scripts listen
   enrich();
   cancelled();
   const toast = document.querySelector("[data-toast]");

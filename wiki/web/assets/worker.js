@@ -14,7 +14,8 @@ const inFolder = (name, folder) => folder === "/" || (name + "/").startsWith(fol
 const copyOf = (address) => caches.match(address, { cacheName: "copies", ignoreVary: true });
 
 // The state: reader; pages, each with name, title, version, parts and the time it was kept; whether the visual
-// editor was used; and the folders, edits, sent edits and notes of all users. See OfflineState in offline.js.
+// editor was used, and which parts of Mermaid; and the folders, edits, sent edits and notes of all users.
+// See OfflineState in offline.js.
 async function readState() {
   const stored = await caches.match(stateKey, { cacheName: "state" });
   return stored ? stored.json() : { reader: "/", pages: [], folders: [], edits: [], shellParts: [], refreshed: 0 };
@@ -62,14 +63,25 @@ async function ask(address) {
   return response;
 }
 
+// diagramPartsOf returns the addresses of the parts of Mermaid that this browser has used. Only Mermaid can tell which
+// a page needs, and nobody may have opened the pages of a marked folder. So whoever marks one gets all parts.
+async function diagramPartsOf(html) {
+  const list = html.match(/ data-diagram-parts="(\/-\/static\/[^"]+)/)?.[1];
+  if (!list) return [];
+  const { diagramParts = [], folders } = await ownState();
+  const all = await (await copyOf(list) ?? await fetch(list)).json();
+  return all.filter((part) => folders.length > 0 || diagramParts.includes(part)).map((part) => new URL(part, location.origin + list).pathname);
+}
+
 // partsOf fetches the scripts, styles and images of a page. A part that is kept already has no response.
 async function partsOf(html) {
-  const hasFormulas = /class="math"|data-language="math"/i.test(html);
+  const hasFormulas = /class="math"|data-language="math"/i.test(html), hasDiagrams = /data-language="mermaid"/i.test(html);
   const { usesVisual, folders } = await ownState();
-  const attributes = ["src", "href", (usesVisual || folders.length > 0) && "data-visual-script", hasFormulas && "data-math-\\w+", /data-language="mermaid"/i.test(html) && "data-diagram-\\w+"];
+  const attributes = ["src", "href", (usesVisual || folders.length > 0) && "data-visual-script", hasFormulas && "data-math-\\w+", hasDiagrams && "data-diagram-\\w+"];
   const find = (pattern) => new Set(Array.from(html.matchAll(pattern), (match) => match[1].replaceAll("&#39;", "'").replaceAll("&amp;", "&")));
   const parts = new Map();
-  for (const asset of find(new RegExp(` (?:${attributes.filter(Boolean).join("|")})="(/-/static/[^"#]+)`, "g"))) {
+  const named = find(new RegExp(` (?:${attributes.filter(Boolean).join("|")})="(/-/static/[^"#]+)`, "g"));
+  for (const asset of [...named, ...hasDiagrams ? await diagramPartsOf(html) : []]) {
     parts.set(asset, await copyOf(asset) ? null : await fetch(asset));
   }
   const macros = hasFormulas ? find(/ data-macros="([^"]+)/g) : [];
@@ -96,7 +108,10 @@ async function store(address, response, more, enter) {
   });
 }
 
-async function keep(name) {
+// keep makes one copy of a page at a time, lest an earlier one with fewer parts replace a later one.
+const keep = (name) => navigator.locks.request("keep " + name, () => copyPage(name));
+
+async function copyPage(name) {
   const [html, json] = [await ask(pagePath(name)), await ask(apiPath(name))];
   if (!html.ok || !json.ok) return evict(name);
   const { title, heads } = await json.clone().json(), { folders } = await ownState();
@@ -184,6 +199,14 @@ const requests = {
     if ((await readState()).usesVisual) return;
     await navigator.locks.request("refresh", () => update((state) => { Object.assign(state, { usesVisual: true, refreshed: 0 }); }));
     await refresh();
+  },
+  // keepDiagramPart adds a part of Mermaid to the copy of a page, if there is one, and to later copies with diagrams.
+  keepDiagramPart: async ({ page, part }) => {
+    await update((state) => { state.diagramParts = [...new Set(state.diagramParts).add(part)]; });
+    await navigator.locks.request("keep " + page, async () => {
+      const kept = (await readState()).pages.find(({ name }) => name === page);
+      if (kept && !kept.parts.some((address) => address.endsWith("/" + part))) await copyPage(page);
+    });
   },
   sync: async ({ page }) => {
     await sendEdits();
