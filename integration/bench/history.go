@@ -6,12 +6,10 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"io/fs"
 	"math/rand/v2"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"time"
 )
 
@@ -74,7 +72,7 @@ func (b *bench) history() error {
 	b.add(row{"import of a history", imported.Seconds(), "s", "git clone --bare", median(gits).Seconds(), wantImport})
 	b.add(row{"first copy of a history", median(ours).Seconds(), "s", "git clone --bare", median(gits).Seconds(), want})
 	b.add(row{"its traffic", median(ourBytes) / 1e6, "MB", "git clone --bare", median(gitBytes) / 1e6, atMost(0.7)})
-	return b.historyDisk("history-b0", revisions)
+	return diskBench{b}.historyDisk("history-b0", a, revisions)
 }
 
 // historySource returns a bundle and the repository that it is of.
@@ -181,48 +179,4 @@ func (b *bench) copyHistory(name string, a *process, revisions int, pa *proxy) (
 		return 0, 0, err
 	}
 	return time.Since(begin), pa.count() + pb.count(), nil
-}
-
-// historyDisk measures what a copy takes on the disk, without the search index, once the
-// write-ahead log has been merged into tables, which a restart does.
-func (b *bench) historyDisk(name string, revisions int) error {
-	z, err := b.node(name)
-	if err != nil {
-		return err
-	}
-	z.stop()
-	total := int64(0)
-	err = filepath.WalkDir(filepath.Join(b.dir, name), func(_ string, d fs.DirEntry, err error) error {
-		if err == nil && d.IsDir() && d.Name() == "search" {
-			return fs.SkipDir
-		}
-		if err == nil && d.Type().IsRegular() {
-			info, infoErr := d.Info()
-			if infoErr == nil {
-				total += info.Size()
-			}
-			return infoErr
-		}
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	packs, err := filepath.Glob(filepath.Join(b.dir, "git", "history.git", "objects", "pack", "*"))
-	if err != nil {
-		return err
-	}
-	git := int64(0)
-	for _, p := range packs {
-		if strings.HasSuffix(p, ".pack") || strings.HasSuffix(p, ".idx") {
-			info, err := os.Stat(p)
-			if err != nil {
-				return err
-			}
-			git += info.Size()
-		}
-	}
-	fmt.Printf("disk: %d bytes, git's pack and index %d\n", total, git)
-	b.bar("disk for each revision of a history", float64(total)/float64(revisions), 600, "bytes", false)
-	return nil
 }

@@ -88,12 +88,15 @@ func (r *messageRig) traffic(p *process) (sum float64) {
 	return sum
 }
 
-func (b *bench) messages() error {
+// messagesBench is the part that measures the broker.
+type messagesBench struct{ *bench }
+
+func (b messagesBench) messages() error {
 	release, err := b.released()
 	if err != nil {
 		return err
 	}
-	r, old := &messageRig{bench: b}, &messageRig{bench: release}
+	r, old := &messageRig{bench: b.bench}, &messageRig{bench: release}
 	defer r.stop()
 	defer old.stop()
 	idle, _ := r.broker("idle1")
@@ -120,7 +123,7 @@ func (b *bench) messages() error {
 	return cmp.Or(err, r.err)
 }
 
-func (b *bench) messagesOnOneNode(ours, released string, bare *process) error {
+func (b messagesBench) messagesOnOneNode(ours, released string, bare *process) error {
 	through := func(broker string) func() (result, error) {
 		return func() (result, error) { return b.publishing(broker, broker) }
 	}
@@ -131,7 +134,7 @@ func (b *bench) messagesOnOneNode(ours, released string, bare *process) error {
 	return err
 }
 
-func (b *bench) messagesAcrossNodes(from, to string, bare *process) error {
+func (b messagesBench) messagesAcrossNodes(from, to string, bare *process) error {
 	ours, limit, err := b.alternate(
 		func() (result, error) { return b.publishing(from, to) },
 		func() (result, error) { return b.publishing(bare.address, bare.address) })
@@ -142,7 +145,7 @@ func (b *bench) messagesAcrossNodes(from, to string, bare *process) error {
 }
 
 // publishing keeps a few windows of messages in flight, and fails if one is lost.
-func (b *bench) publishing(from, to string) (result, error) {
+func (b messagesBench) publishing(from, to string) (result, error) {
 	publisher, err := nats.Connect(from)
 	subscriber, subscriberErr := nats.Connect(to)
 	defer publisher.Close()
@@ -181,7 +184,7 @@ func (b *bench) publishing(from, to string) (result, error) {
 	return result{rate: float64(sent) / time.Since(begin).Seconds()}, err
 }
 
-func (b *bench) keptMessages(node, stream *process) error {
+func (b messagesBench) keptMessages(node, stream *process) error {
 	admin := b.operatorOf(node, "single")
 	admin.send(http.MethodPut, "retention/kept", "{}")
 	post := func(_, i int, buf []byte) []byte {
@@ -194,7 +197,7 @@ func (b *bench) keptMessages(node, stream *process) error {
 	return err
 }
 
-func (b *bench) streaming(address string) (result, error) {
+func (b messagesBench) streaming(address string) (result, error) {
 	conn, err := nats.Connect(address)
 	if err != nil {
 		return result{}, err

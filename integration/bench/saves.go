@@ -35,7 +35,10 @@ func (b *bench) resting(p *process, clients int, r requests) func() (result, err
 	}
 }
 
-func (b *bench) saves() error {
+// savesBench is the part that measures saves.
+type savesBench struct{ *bench }
+
+func (b savesBench) saves() error {
 	node, err := b.node("saves")
 	if err != nil {
 		return err
@@ -55,7 +58,7 @@ func (b *bench) saves() error {
 	return b.savesOfFewPages(node)
 }
 
-func (b *bench) distinctSaves(node, old *process) error {
+func (b savesBench) distinctSaves(node, old *process) error {
 	limit, err := b.limit("signed-save")
 	if err != nil {
 		return err
@@ -72,7 +75,7 @@ func (b *bench) distinctSaves(node, old *process) error {
 	return nil
 }
 
-func (b *bench) savesOfFewPages(node *process) error {
+func (b savesBench) savesOfFewPages(node *process) error {
 	limit, err := b.limit("save")
 	if err != nil {
 		return err
@@ -89,7 +92,7 @@ func (b *bench) savesOfFewPages(node *process) error {
 }
 
 // cpuOfSaves compares a node with one of the last release. Both begin without pages.
-func (b *bench) cpuOfSaves(node, old *process) error {
+func (b savesBench) cpuOfSaves(node, old *process) error {
 	group{node, old}.rest()
 	now := &side[float64]{name: "erwik", measure: node.countingSaves()}
 	before := &side[float64]{name: lastRelease, measure: old.countingSaves()}

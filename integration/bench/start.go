@@ -19,8 +19,9 @@ const (
 	startViews     = 30
 	startViewEvery = 100 * time.Millisecond
 
-	startMethod = "The last release imports a hundred copies of the notes, 22,600 pages, and restarts twice. Then this build takes over " +
-		"its data directory, and restarts too. CPU counts from the start of the process until it is idle. From the moment it " +
+	startMethod = "The last release imports a hundred copies of the notes, 22,600 pages, and restarts. Then this build takes over " +
+		"a copy of its data directory, and both restart in turns. CPU is the median, because some starts compact the store. " +
+		"It counts from the start of the process until it is idle. From the moment it " +
 		"listens, a reader asks for 30 different pages, ten a second."
 )
 
@@ -45,17 +46,38 @@ func (b *bench) start() error {
 		return err
 	}
 	node.stop()
-	var starts [4]started // the first one finishes what the import has left, which may pause for longer than rest waits
-	for i, build := range []*bench{release, release, b, b} {
-		if starts[i], err = build.startAndView("start", paths); err != nil {
-			return err
-		}
+	// This start finishes what the import has left, which may pause for longer than rest waits.
+	if _, err := release.startAndView("start", paths); err != nil {
+		return err
 	}
-	old, upgrade, restart := starts[1], starts[2], starts[3]
+	if err := run("cp", "-a", filepath.Join(b.dir, "start"), filepath.Join(b.dir, "upgraded")); err != nil {
+		return err
+	}
+	upgrade, err := b.startAndView("upgraded", paths)
+	if err != nil {
+		return err
+	}
+	now := &side[started]{name: "erwik", measure: func() (started, error) { return b.startAndView("upgraded", paths) }}
+	before := &side[started]{name: lastRelease, measure: func() (started, error) { return release.startAndView("start", paths) }}
+	if err := repeat(2*b.rounds, inTurns(now, before)); err != nil {
+		return err
+	}
+	restart, old := summarizeStarts(now.results), summarizeStarts(before.results)
 	b.add(row{"restart with 22,600 pages, CPU", restart.cpu.Seconds(), "s", lastRelease, old.cpu.Seconds(), atMost(0.5)})
-	b.bar("slowest view during that restart", ms(restart.slowestView), 1000, "ms", false)
+	b.bar("slowest view during those restarts", ms(restart.slowestView), 1000, "ms", false)
 	b.bar("slowest view during the first start of a version, which parses all pages", ms(upgrade.slowestView), 1000, "ms", false)
 	return nil
+}
+
+// summarizeStarts returns the median CPU time, and the slowest view of all.
+func summarizeStarts(starts []started) (all started) {
+	var cpu []time.Duration
+	for _, s := range starts {
+		cpu = append(cpu, s.cpu)
+		all.slowestView = max(all.slowestView, s.slowestView)
+	}
+	all.cpu = median(cpu)
+	return all
 }
 
 // somePages returns the addresses of so many pages from all parts of a folder.
