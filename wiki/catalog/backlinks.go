@@ -103,22 +103,22 @@ func (c *Catalog) candidates(targets ...*entry) (all []*entry) {
 
 // linkKeys returns the last parts of the names that a link can mean, in lower case, with and
 // without the ending of a file. Each "#" can belong to the name or begin a heading.
-func linkKeys(l markdown.Reference) (keys []string) {
-	target := strings.ToLower(l.Target)
+func linkKeys(l markdown.Reference) []string {
+	return fillLinkKeys(make([]string, 0, 8), l) // this is inlined, so most lists stay on the stack
+}
+
+func fillLinkKeys(keys []string, l markdown.Reference) []string {
 	if !l.Wiki {
-		target = path.Base(target)
-		return slices.Compact([]string{target, mdsuffix.Trim(target)})
+		target := path.Base(strings.ToLower(l.Target))
+		return slices.Compact(append(keys, target, mdsuffix.Trim(target)))
 	}
-	for at := len(target); at > 0; at = strings.LastIndexByte(target[:at], '#') {
-		name := strings.Trim(target[:at], " /")
-		key := lastPart(name)
-		keys = append(keys, asNamespace(name), key, mdsuffix.Trim(key), withHyphens(key))
-		if len(keys) >= maxLinkKeys {
-			break
+	for _, written := range [...]string{l.Target, l.Label} {
+		target, limit := strings.ToLower(written), len(keys)+maxLinkKeys
+		for at := len(target); at > 0 && len(keys) < limit; at = strings.LastIndexByte(target[:at], '#') {
+			name := strings.Trim(target[:at], " /")
+			key := lastPart(name)
+			keys = append(keys, asNamespace(name), key, mdsuffix.Trim(key), withHyphens(key))
 		}
-	}
-	if l.Label != "" {
-		keys = append(keys, linkKeys(markdown.Reference{Target: l.Label, Wiki: true})...)
 	}
 	return slices.Compact(keys)
 }

@@ -71,6 +71,7 @@ type entry struct {
 	folded  string       // the name in lower case; index.add sets it
 	key     string       // the order of pages
 	head    storage.Hash // what was parsed; zero if the page stays out of snapshots
+	depth   int32        // how many folders the name has; index.add sets it
 	title   string
 	weight  weight
 	aliases []string
@@ -239,6 +240,7 @@ func (c *Catalog) remove(e *entry) {
 
 // turn notes that links can lead elsewhere, since a page has come or gone.
 func (c *Catalog) turn(e *entry) {
+	c.destinations = nil
 	for _, key := range keysOf(e) {
 		c.staleKeys[key] = true
 		c.stamps.Touch(stamp.Names, key)

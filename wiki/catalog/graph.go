@@ -26,6 +26,8 @@ type graph struct {
 	stale     map[*entry]bool // pages whose links must be looked up again
 	staleKeys map[string]bool // all pages with such links are stale
 	hasStale  atomic.Bool     // one of those two has entries; it may be read without the lock
+
+	destinations destinations // nil unless there are stale pages
 }
 
 // lead says where a link of a page leads.
@@ -78,8 +80,15 @@ func (c *Catalog) lookUpStale() {
 	}
 }
 
-// staleEntries returns the pages whose links must be looked up again.
+// staleEntries returns the pages whose links must be looked up again. They are ordered by name: neighbors link to
+// the same pages, which are then in the processor's cache, and lists of backlinks grow at their ends.
 func (c *Catalog) staleEntries() []*entry {
+	stale := c.collectStale()
+	slices.SortFunc(stale, nameOrder)
+	return stale
+}
+
+func (c *Catalog) collectStale() []*entry {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for key := range c.staleKeys {
@@ -104,6 +113,7 @@ func (c *Catalog) lookUpSlice(pages []*entry, limit int) (left []*entry) {
 	}
 	if len(c.stale)+len(c.staleKeys) == 0 {
 		c.stale = make(map[*entry]bool)
+		c.destinations = nil
 		c.hasStale.Store(false)
 	}
 	return pages
@@ -111,14 +121,15 @@ func (c *Catalog) lookUpSlice(pages []*entry, limit int) (left []*entry) {
 
 // lookUpLinks finds where the links of a page lead. The caller holds the lock.
 func (c *Catalog) lookUpLinks(e *entry) {
-	var leads []lead
+	leads := make([]lead, 0, 32) // on the stack, for most pages
 	from := c.indexedLinks(e, c.rules.Load().writers)
 	if from.HasRules() {
 		from.onContest = func() { c.contested[e] = true }
 	}
 	delete(c.contested, e)
+	remembered := c.remember(from)
 	for i, l := range e.links {
-		to, exists := l.reference().Find(from)
+		to, exists := l.reference().Find(remembered)
 		if !exists && to != "" {
 			to = cmp.Or(string(c.pages.RenamedTo(page.Name(to))), to)
 		}
@@ -129,7 +140,7 @@ func (c *Catalog) lookUpLinks(e *entry) {
 	slices.SortStableFunc(leads, func(a, b lead) int { return strings.Compare(a.to, b.to) })
 	leads = slices.CompactFunc(leads, func(a, b lead) bool { return a.to == b.to })
 	if !slices.Equal(leads, e.leads) {
-		c.setLeads(e, leads)
+		c.setLeads(e, append([]lead(nil), leads...))
 	}
 }
 
@@ -145,10 +156,19 @@ func (c *Catalog) setLeads(e *entry, leads []lead) {
 		c.stamps.Touch(stamp.Around, l.to)
 	}
 	for _, l := range leads {
-		c.relist(l.to, func() { insert(c.linked, l.to, e, nameOrder) })
+		c.addBacklink(l.to, e)
 		c.stamps.Touch(stamp.Around, l.to)
 	}
 	e.leads = leads
+}
+
+// addBacklink notes that a page links to a name.
+func (c *Catalog) addBacklink(to string, from *entry) {
+	if others := c.linked[to]; len(others) > 0 && c.byName[to] != nil { // neither an orphan nor wanted, as most are
+		c.linked[to] = with(others, from, nameOrder)
+		return
+	}
+	c.relist(to, func() { insert(c.linked, to, from, nameOrder) })
 }
 
 // relist keeps the lists of wanted pages and orphans current while change adds or removes a

@@ -14,7 +14,7 @@ import (
 type index struct {
 	byName  map[string]*entry
 	byFold  map[string][]*entry // by the name in lower case
-	byEnd   map[string][]*entry // by the last part of the name, in lower case
+	byEnd   map[string][]*entry // by the last part of the name, and by the last two, in lower case
 	byAlias map[string][]*entry // by the alias in lower case
 }
 
@@ -28,8 +28,12 @@ func newIndex() index {
 func (x index) add(e *entry) {
 	x.byName[e.name] = e
 	e.folded = strings.ToLower(e.name)
+	e.depth = int32(strings.Count(e.name, "/"))
 	insert(x.byFold, e.folded, e, compare)
 	insert(x.byEnd, lastPart(e.folded), e, compare)
+	if e.depth > 1 { // otherwise they are the whole name, which byFold has
+		insert(x.byEnd, lastTwoParts(e.folded), e, compare)
+	}
 	for _, alias := range e.aliases {
 		insert(x.byAlias, strings.ToLower(alias), e, compare)
 	}
@@ -39,12 +43,13 @@ func (x index) remove(e *entry) {
 	delete(x.byName, e.name)
 	drop(x.byFold, e.folded, e, compare)
 	drop(x.byEnd, lastPart(e.folded), e, compare)
+	drop(x.byEnd, lastTwoParts(e.folded), e, compare)
 	for _, alias := range e.aliases {
 		drop(x.byAlias, strings.ToLower(alias), e, compare)
 	}
 }
 
-// maxSameEnd is how many pages with the same last part of the name a link is compared
+// maxSameEnd is how many pages with the same end of the name a link is compared
 // with, in each folder around its page.
 const maxSameEnd = 1000
 
@@ -93,16 +98,16 @@ func (x index) best(q lookup, hidden map[string]bool) match {
 	if q.file {
 		root = page.FilesFolder
 	}
-	end, suffix := lastPart(folded), "/"+folded
+	end := lastTwoParts(folded)
 	for fit, list := range [...][]*entry{x.byFold[root+folded], x.byEnd[end], x.byAlias[folded]} {
 		fits := func(e *entry) bool {
 			return !hidden[e.name] && q.within.Has(e.name) && (q.admits == nil || q.admits(e.name)) && (fit == otherCapitals ||
-				e.isFile() == q.file && (fit == sameAlias || end == folded || strings.HasSuffix(e.folded, suffix)))
+				e.isFile() == q.file && (fit == sameAlias || end == folded || endsWithParts(e.folded, folded)))
 		}
 		for folder := q.folder; len(list) > 0; folder = page.Name(folder).Folder() {
-			shared := strings.TrimPrefix(folder+"/", "/")
-			if e := firstBelow(list, root+shared, fits); e != nil {
-				return match{e, fit, shared}
+			prefix := root + strings.TrimPrefix(folder+"/", "/")
+			if e := firstBelow(list, prefix, fits); e != nil {
+				return match{e, fit, e.name[len(root):len(prefix)]} // a part of the name needs no allocation
 			}
 			if folder == "" {
 				break
@@ -116,8 +121,8 @@ func (x index) best(q lookup, hidden map[string]bool) match {
 // entries are adjacent at each depth.
 func firstBelow(list []*entry, prefix string, fits func(*entry) bool) *entry {
 	for left := maxSameEnd; len(list) > 0; {
-		depth := strings.Count(list[0].name, "/")
-		level := list[:sort.Search(len(list), func(i int) bool { return strings.Count(list[i].name, "/") > depth })]
+		depth := list[0].depth
+		level := list[:sort.Search(len(list), func(i int) bool { return list[i].depth > depth })]
 		for _, e := range level[sort.Search(len(level), func(i int) bool { return level[i].name >= prefix }):] {
 			if left--; left < 0 || !strings.HasPrefix(e.name, prefix) {
 				break
@@ -146,22 +151,40 @@ func (x index) rival(q lookup) string {
 
 // compare orders pages with the same short name: fewest folders first, then by bytes.
 func compare(a, b *entry) int {
-	if n := strings.Count(a.name, "/") - strings.Count(b.name, "/"); n != 0 {
-		return n
+	if a.depth != b.depth {
+		return cmp.Compare(a.depth, b.depth)
 	}
 	return strings.Compare(a.name, b.name)
 }
 
 func nameOrder(a, b *entry) int { return strings.Compare(a.name, b.name) }
 
-func insert(index map[string][]*entry, key string, e *entry, order func(a, b *entry) int) {
-	at, found := slices.BinarySearchFunc(index[key], e, order)
-	if !found {
-		index[key] = slices.Insert(index[key], at, e)
+// ordering compares two entries of a sorted list.
+type ordering func(a, b *entry) int
+
+// with adds an entry to a sorted list, unless it is there.
+func with(list []*entry, e *entry, order ordering) []*entry {
+	if len(list) > 0 && list[len(list)-1] == e {
+		return list
+	}
+	if len(list) == 0 || order(list[len(list)-1], e) < 0 { // at a start, pages come in order
+		return append(list, e)
+	}
+	at, found := slices.BinarySearchFunc(list, e, order)
+	if found {
+		return list
+	}
+	return slices.Insert(list, at, e)
+}
+
+func insert(index map[string][]*entry, key string, e *entry, order ordering) {
+	list := index[key]
+	if longer := with(list, e, order); len(longer) > len(list) {
+		index[key] = longer
 	}
 }
 
-func drop(index map[string][]*entry, key string, e *entry, order func(a, b *entry) int) {
+func drop(index map[string][]*entry, key string, e *entry, order ordering) {
 	list := index[key]
 	if at, found := slices.BinarySearchFunc(list, e, order); found {
 		if list = slices.Delete(list, at, at+1); len(list) == 0 {
@@ -173,3 +196,15 @@ func drop(index map[string][]*entry, key string, e *entry, order func(a, b *entr
 }
 
 func lastPart(name string) string { return name[strings.LastIndexByte(name, '/')+1:] }
+
+// lastTwoParts returns a name with only its innermost folder.
+func lastTwoParts(name string) string {
+	folder := name[:max(0, strings.LastIndexByte(name, '/'))]
+	return name[strings.LastIndexByte(folder, '/')+1:]
+}
+
+// endsWithParts reports whether a name is end below some folder.
+func endsWithParts(name, end string) bool {
+	folder, found := strings.CutSuffix(name, end)
+	return found && strings.HasSuffix(folder, "/")
+}

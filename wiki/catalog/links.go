@@ -95,8 +95,9 @@ func (l *links) Resolve(target string, wiki bool) (string, bool) {
 		}
 	}
 	for _, name := range names {
-		for _, index := range indexNames {
-			if name, ok := l.find(l.lookup(name+"/"+index, false)); ok {
+		folder := strings.ToLower(name) // once, instead of in each lookup
+		for _, index := range foldedIndexNames {
+			if name, ok := l.find(l.lookup(folder+"/"+index, false)); ok {
 				return name, true
 			}
 		}
@@ -156,6 +157,9 @@ func (l *links) Rival(target string) string {
 
 // indexNames are the pages that stand for their folder, the preferred one first.
 var indexNames = []string{"index", "_index", "README"}
+
+// foldedIndexNames are indexNames in lower case.
+var foldedIndexNames = []string{"index", "_index", "readme"}
 
 // IndexOf returns the page that stands for a folder, or "".
 func (c *Catalog) IndexOf(folder string) page.Name {

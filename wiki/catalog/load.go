@@ -65,12 +65,12 @@ func (c *Catalog) enterNames(ctx context.Context) (unparsed []page.Name, err err
 
 func (c *Catalog) enterFiles(ctx context.Context) error {
 	for after := ""; ctx.Err() == nil; {
-		list, next, err := c.pages.Files("", after, page.MaxList)
+		list, next, err := c.pages.FileNames(after, page.MaxList)
 		if err != nil {
 			return err
 		}
-		for _, f := range list {
-			c.enter(newEntry(page.Name(f.Name.Shown())))
+		for _, name := range list {
+			c.enter(newEntry(page.Name(name.Shown())))
 		}
 		if next == "" {
 			return nil

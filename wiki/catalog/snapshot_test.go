@@ -2,6 +2,7 @@ package catalog_test
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"fmt"
 	"log/slog"
 	"reflect"
@@ -91,4 +92,24 @@ func everything(t *testing.T, c *catalog.Catalog) []any {
 		all = append(all, c.Heading(page.Name(child.Path)))
 	}
 	return all
+}
+
+func TestStartEntersOnlyLiveFiles(t *testing.T) {
+	_, pages := newCatalog(t)
+	empty := &storage.Manifest{SHA256: sha256.Sum256(nil)}
+	for _, e := range []page.FileEdit{
+		{Name: "a/kept.txt", Manifest: empty},
+		{Name: "a/gone.txt", Manifest: empty},
+		{Name: "a/gone.txt", Delete: true, OnTop: true},
+	} {
+		if _, err := pages.SaveFile(t.Context(), e); err != nil {
+			t.Fatal(err)
+		}
+	}
+	c, _ := loaded(t, pages, nil)
+	for target, want := range map[string]string{"kept.txt": "a/kept.txt", "gone.txt": "gone.txt"} {
+		if got, _, _ := c.LinksOf("Home").File(target, true); got != page.FilesFolder+want {
+			t.Errorf("%s leads to %s, want %s", target, got, want)
+		}
+	}
 }

@@ -138,10 +138,23 @@ func (s *Service) FindFiles(prefix, text, after string, limit int) (files []*Fil
 	})
 }
 
+// FileNames lists the names of all live files, after a cursor. It reads only the heads.
+func (s *Service) FileNames(after string, limit int) (names []FileName, next string, err error) {
+	read := func(after string, limit int) ([]storage.PathHeads, error) { return s.store.Files("", after, limit) }
+	return collect(after, limit, read, func(p storage.PathHeads) (FileName, bool, error) {
+		name, ok := FileOfPath(p.Path)
+		return name, ok && hasFile(p.Heads), nil
+	})
+}
+
 // FileLive reports whether a file exists. It reads only the heads.
 func (s *Service) FileLive(name FileName) bool {
 	heads, err := s.store.Heads(name.Path())
-	return err == nil && slices.ContainsFunc(heads, func(h storage.Head) bool { return h.Kind == storage.KindFile })
+	return err == nil && hasFile(heads)
+}
+
+func hasFile(heads []storage.Head) bool {
+	return slices.ContainsFunc(heads, func(h storage.Head) bool { return h.Kind == storage.KindFile })
 }
 
 // FileEdit is a request to save or delete a file.

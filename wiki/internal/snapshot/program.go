@@ -2,10 +2,12 @@ package snapshot
 
 import (
 	"crypto/sha256"
+	"debug/elf"
 	"errors"
 	"fmt"
 	"io"
 	"os"
+	"regexp"
 	"sync"
 )
 
@@ -50,8 +52,30 @@ func sumOf(path string, started os.FileInfo) ([]byte, error) {
 		return nil, errors.New("the program was replaced since its start")
 	}
 	sum := sha256.New()
+	if id := buildID(file); id != nil { // it spares each start the reading of the whole program
+		sum.Write(id)
+		return sum.Sum(nil), nil
+	}
 	if _, err := io.Copy(sum, file); err != nil {
 		return nil, err
 	}
 	return sum.Sum(nil), nil
+}
+
+// buildID returns the ID that the go command gives an ELF program: four hashes, the last of which is that of the
+// content. It returns nil for other files, and for a fixed ID, which some build systems set.
+func buildID(program io.ReaderAt) []byte {
+	file, err := elf.NewFile(program)
+	if err != nil {
+		return nil
+	}
+	section := file.Section(".note.go.buildid")
+	if section == nil {
+		return nil
+	}
+	note, err := section.Data()
+	if err != nil {
+		return nil
+	}
+	return regexp.MustCompile(`[\w-]{20}(/[\w-]{20}){3}`).Find(note)
 }

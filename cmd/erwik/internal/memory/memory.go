@@ -15,6 +15,8 @@ const (
 	lookEvery = time.Second
 	// headroom is how much the heap may grow between two collections under load, in bytes.
 	headroom = 64 << 20
+	// maxPercent is the highest GOGC.
+	maxPercent = 200
 	// A process is idle after idleLooks in a row, before each of which it has allocated less than idleBytes.
 	idleLooks = 3
 	idleBytes = 1 << 20
@@ -27,7 +29,7 @@ const (
 // Tune controls the garbage collector of the whole process until ctx ends, and then restores its settings.
 // It keeps the memory limit at or below most bytes. If most is 0, it leaves the limit alone.
 func Tune(ctx context.Context, most int64) {
-	percent := 100
+	percent := maxPercent // a start is a burst, and most of it is over before the first look
 	defer debug.SetGCPercent(debug.SetGCPercent(percent))
 	limit := limitFor(0, most)
 	if most > 0 {
@@ -61,7 +63,7 @@ func Tune(ctx context.Context, most int64) {
 // percentFor returns GOGC for a live heap and the bytes allocated since the last look. Under a light load, collections
 // are rare without more room. The result is capped, because the heap may grow before the next look.
 func percentFor(live, allocated uint64) int {
-	return int(min(max(100*min(allocated, headroom)/max(live, 1), 100), 200))
+	return int(min(max(100*min(allocated, headroom)/max(live, 1), 100), maxPercent))
 }
 
 // limitFor returns the memory limit for a live heap. All buffers and caches are rarely full at once, and until they

@@ -1,0 +1,62 @@
+package catalog
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"testing"
+
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// Each link to a missing page also asks for the page "index" below it.
+func TestLookupSkipsSameNamesInOtherFolders(t *testing.T) {
+	x := newIndex()
+	for i := range 2 * maxSameEnd {
+		x.add(newEntry(page.Name(fmt.Sprintf("docs/Topic %04d/index", i))))
+	}
+	for target, want := range map[string]string{
+		"missing/index":         "",
+		"topic 1999/index":      "docs/Topic 1999/index",
+		"Docs/topic 1999/index": "docs/Topic 1999/index",
+		"ocs/topic 1999/index":  "",
+		"1999/index":            "",
+	} {
+		compared := 0
+		got, _ := x.find(lookup{target: target, admits: func(string) bool {
+			compared++
+			return true
+		}})
+		if got != want || compared > 1 {
+			t.Errorf("%q leads to %q after %d comparisons, want %q after at most one", target, got, compared, want)
+		}
+	}
+	for _, e := range x.byName {
+		x.remove(e)
+	}
+	if len(x.byEnd) > 0 {
+		t.Errorf("an empty index has %d ends of names", len(x.byEnd))
+	}
+}
+
+func TestRememberedDestinationsFollowNames(t *testing.T) {
+	random := rand.New(rand.NewPCG(3, 4))
+	pick := func(all ...string) string { return all[random.IntN(len(all))] }
+	name := func() string { return pick("", "a/", "a/b/", "b/") + pick("One", "one", "b", "index", "x.png") }
+	c := New(nil, nil)
+	for range 60 {
+		e := newEntry(page.Name(name()))
+		e.aliases = []string{pick("One", "Other")}
+		c.put(e)
+		c.remove(c.byName[name()])
+		c.put(newEntry(page.Name(page.FilesFolder + name())))
+		for range 200 {
+			target := pick(name(), "Other", "../One")
+			l := link{text: target + pick("", "One"), label: int32(len(target)), wiki: random.IntN(2) == 0}
+			from := c.indexedLinks(newEntry(page.Name(name())), nil)
+			want, wantExists := l.reference().Find(from)
+			if got, exists := l.reference().Find(c.remember(from)); got != want || exists != wantExists {
+				t.Fatalf("%+v in %s leads to %q (%t), want %q (%t)", l, from.from, got, exists, want, wantExists)
+			}
+		}
+	}
+}
