@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -150,8 +151,8 @@ func (m *Main) changeOf(d *format.Decision) (*gitrepo.Change, error) {
 	for _, l := range d.Logs {
 		t.logs[l.Log] = l
 	}
-	for path, revisions := range edits.byPath {
-		if err := t.path(path, revisions, edits.recompute[path]); err != nil {
+	for _, path := range slices.Sorted(maps.Keys(edits.byPath)) { // as the store has them
+		if err := t.path(path, edits.byPath[path], edits.recompute[path]); err != nil {
 			c.Drop()
 			return nil, fmt.Errorf("%s: %w", path, err)
 		}

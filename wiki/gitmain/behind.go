@@ -14,6 +14,8 @@ const (
 	warnLag = 100
 	// stallTime is how long a fetch waits for a main that is far behind and does not catch up.
 	stallTime = 5 * time.Second
+	// copyStallTime is the same during a copy, whose commits arrive in long runs.
+	copyStallTime = time.Minute
 )
 
 // Warning returns a line for git to print if main is well behind the wiki, and otherwise "".
@@ -47,7 +49,7 @@ func (m *Main) awaitCatchUp(ctx context.Context) (caughtUp bool, err error) {
 		if now := m.progress(); now != seen {
 			seen, moved = now, time.Now()
 		}
-		if time.Since(moved) >= stallTime && !m.applying.Load() {
+		if time.Since(moved) >= m.patience() && !m.applying.Load() {
 			return false, nil
 		}
 		select {
@@ -59,6 +61,14 @@ func (m *Main) awaitCatchUp(ctx context.Context) (caughtUp bool, err error) {
 		}
 	}
 	return true, nil
+}
+
+// patience returns how long a fetch waits without any progress.
+func (m *Main) patience() time.Duration {
+	if m.cfg.Copying() != nil && m.cfg.Quorum.Unavailable() == nil {
+		return copyStallTime
+	}
+	return stallTime
 }
 
 // isFarBehind reports whether main lacks more than one decision brings.

@@ -65,7 +65,26 @@ func (t *treeChange) path(path string, added []storage.Revision, again bool) err
 	} else {
 		t.c.Batch.Set(headsKey(path), format.AppendHeads(nil, heads))
 	}
+	if isOneText(old) && isOneText(heads) {
+		// The old text is the base of the delta. The store has it whole, and the repository as a chain of deltas.
+		_, _ = t.m.stageText(t.c, old[0].Hash) // after an error, that chain serves
+	}
 	return t.show(path, heads)
+}
+
+// isOneText reports whether readers see the text of a single commit at some heads.
+func isOneText(heads []storage.Head) bool {
+	return len(heads) == 1 && heads[0].Kind == storage.KindPage
+}
+
+// stageText stages the text of a commit, and returns its hash.
+func (m *Main) stageText(c *gitrepo.Change, commit storage.Hash) (storage.Hash, error) {
+	read := func() ([]byte, error) { return m.cfg.Store.Content(commit) }
+	text, err := read()
+	if err != nil {
+		return storage.Hash{}, err
+	}
+	return c.PutLater(text, read), nil
 }
 
 // show puts what readers see at some heads into the tree.
@@ -101,6 +120,10 @@ func (m *Main) blob(c *gitrepo.Change, path string, heads []storage.Head) (blob 
 	}
 	if name, ok := page.FileOfPath(path); ok {
 		return m.fileBlob(c, name, heads)
+	}
+	if isOneText(heads) {
+		blob, err = m.stageText(c, heads[0].Hash)
+		return blob, nil, err
 	}
 	name, _ := page.NameOfPath(path)
 	read := func() (*page.Page, error) { return m.cfg.Pages.PageAt(context.Background(), name, heads) }

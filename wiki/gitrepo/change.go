@@ -23,6 +23,7 @@ type Change struct {
 	staged  Objects
 	own     map[storage.Hash]Object // objects that this change makes
 	later   map[storage.Hash]func() ([]byte, error)
+	kept    int      // bytes of PutLater in own
 	commits []commit // of the repository, then the new ones
 	first   int      // the first new commit
 	numbers map[storage.Hash]uint32
@@ -75,8 +76,15 @@ func (c *Change) Put(kind Kind, data []byte) storage.Hash {
 	return h
 }
 
-// PutLater stages a blob that is read again when it is stored, so that it needs no memory.
+// maxKept bounds the bytes that a change keeps of the blobs of PutLater.
+const maxKept = 32 << 20
+
+// PutLater stages a blob. Once a change holds 32 MiB of these, it drops the data, and calls read when it needs it.
 func (c *Change) PutLater(data []byte, read func() ([]byte, error)) storage.Hash {
+	if c.kept+len(data) <= maxKept {
+		c.kept += len(data)
+		return c.Put(Blob, data)
+	}
 	h := format.HashObject(Blob.String(), data)
 	c.later[h] = read
 	return h

@@ -4,8 +4,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/go-git/go-git/v5/plumbing/format/packfile"
-
 	"github.com/erwik/erwik/storage"
 )
 
@@ -101,7 +99,7 @@ func (c *Change) chooseBase(s *stored, h, before storage.Hash) (base storage.Has
 		return base, nil
 	}
 	old, err := c.lookUp(before)
-	if err != nil {
+	if err != nil || old.file { // the table lacks the bytes of a file, even if a page has the same
 		return base, err
 	}
 	s.depth, s.earlier = old.depth+1, old.earlier
@@ -141,7 +139,7 @@ func (r *Repo) pack(h storage.Hash, o Object, base storage.Hash, from Objects) (
 				return it, err
 			}
 		case len(old.Data) > 0 && len(old.Data) <= maxDelta:
-			delta = packfile.DiffDelta(old.Data, o.Data)
+			delta = blobDelta(old.Data, o.Data)
 		}
 		if len(delta) > 0 && len(delta) < len(o.Data)*2/3 {
 			it.base, it.size, it.z = base, int64(len(delta)), r.deflate(delta)
