@@ -12,9 +12,10 @@ import (
 // occurrence of a word. This one gives a word a single location: its first position, and as the location's list of
 // numbers the distances to the later ones. [appendPositions] reads them.
 type field struct {
-	name    string
-	options index.FieldIndexingOptions
-	terms   iter.Seq[string]
+	name     string
+	options  index.FieldIndexingOptions
+	terms    iter.Seq[string]
+	expected int // about how many of them differ
 
 	length      int // set by Analyze, like frequencies
 	frequencies index.TokenFrequencies
@@ -22,7 +23,7 @@ type field struct {
 
 // textField is a field whose words have counts and positions. The text is folded.
 func textField(name, text string) *field {
-	return &field{name: name, options: index.IndexField | index.IncludeTermVectors, terms: strings.FieldsSeq(text)}
+	return &field{name: name, options: index.IndexField | index.IncludeTermVectors, terms: strings.FieldsSeq(text), expected: min(len(text)/12, 1000)}
 }
 
 // setField is a field that only has a term or lacks it.
@@ -65,11 +66,16 @@ func appendPositions(positions []uint64, p segment.Posting) []uint64 {
 
 // Analyze counts the terms. It and the following methods implement bleve's document.Field.
 func (f *field) Analyze() {
-	found := make(map[string]*occurrences)
+	found := make(map[string]*occurrences, f.expected)
+	var free []occurrences // allocated together
 	for term := range f.terms {
 		o := found[term]
 		if o == nil {
-			o = &occurrences{TokenFreq: index.TokenFreq{Term: []byte(term)}}
+			if len(free) == 0 {
+				free = make([]occurrences, min(len(found)+1, 64))
+			}
+			o, free = &free[0], free[1:]
+			o.Term = []byte(term)
 			found[term] = o
 		}
 		f.length++

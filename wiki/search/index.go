@@ -6,13 +6,16 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	index "github.com/blevesearch/bleve_index_api"
+	"golang.org/x/sync/errgroup"
 
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/wiki/internal/pace"
@@ -27,8 +30,9 @@ const format = "9"
 const formatName = "format"
 
 const (
-	// batchPages is how many pages are indexed together.
-	batchPages = 200
+	// segmentPages is how many pages are indexed together. A full batch keeps two cores busy.
+	segmentPages = 200
+	batchPages   = 2 * segmentPages
 	// batchBytes is how much text is indexed together.
 	batchBytes = 4 << 20
 	// batchWait is how long a change waits for others, and busyWait the same soon after
@@ -234,17 +238,28 @@ func (x *Index) writeBatch(c page.Change, wait time.Duration) {
 	}
 }
 
-// apply writes a batch to an index.
+// apply writes a batch to an index. Its segments are built at the same time.
 func (x *Index) apply(to *engine, b *batch) error {
+	var builders errgroup.Group
+	for changes := range slices.Chunk(slices.Collect(maps.Values(b.pages)), segmentPages) {
+		builders.Go(func() error {
+			return guarded(func() error { return x.addSegment(to, changes) })
+		})
+	}
+	if err := builders.Wait(); err != nil || b.last == 0 {
+		return err
+	}
+	return to.SetInternal([]byte("position"), binary.BigEndian.AppendUint64(nil, b.last))
+}
+
+// addSegment indexes changes of different pages.
+func (x *Index) addSegment(to *engine, changes []page.Change) error {
 	documents := index.NewBatch()
-	for _, c := range b.pages {
+	for _, c := range changes {
 		x.addTo(documents, c)
 	}
 	if err := x.running.Err(); err != nil { // addTo has left pages out
 		return err
-	}
-	if b.last > 0 {
-		documents.SetInternal([]byte("position"), binary.BigEndian.AppendUint64(nil, b.last))
 	}
 	return to.Batch(documents)
 }

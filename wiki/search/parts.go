@@ -29,8 +29,8 @@ func partsOf(texts ...string) string {
 			if symbol := withSymbols(text, w); symbol != "" {
 				parts[symbol] = true
 			}
-			for i := range word {
-				if i > 0 && beginsPart(word, i) {
+			for i, r := range word {
+				if i > 0 && (r < 'a' || r > 'z') && beginsPart(word, i) {
 					parts[fold(word[i:])] = true
 				}
 			}
@@ -66,6 +66,9 @@ func reversed(word string) string {
 // option -d or --force, with one hyphen. It returns "" for a plain word.
 func withSymbols(text string, w span) string {
 	before, after := text[:w.from], text[w.to:]
+	if strings.HasSuffix(before, " ") && strings.HasPrefix(after, " ") {
+		return ""
+	}
 	for _, suffix := range []string{"++", "#"} {
 		if rest, found := strings.CutPrefix(after, suffix); found {
 			if next, _ := utf8.DecodeRuneInString(rest); !unicode.IsLetter(next) || standsAlone(next) {

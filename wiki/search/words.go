@@ -17,6 +17,9 @@ func words(text string) iter.Seq[span] {
 	return func(yield func(span) bool) {
 		from, alone := -1, false
 		for at, r := range text {
+			if 'a' <= r && r <= 'z' && from >= 0 && !alone { // most characters, so they skip the calls below
+				continue
+			}
 			begins, next := inWord(r), standsAlone(r)
 			if from >= 0 && (begins && !alone && !next || r >= utf8.RuneSelf && clings(r)) {
 				continue
@@ -113,15 +116,31 @@ func fold(word string) string {
 	return norm.NFKC.String(letterForms.Replace(bare))
 }
 
+// isFolded reports whether a word has only small letters of ASCII and digits, and is not cut. Most words are such.
+func isFolded(word string) bool {
+	for _, c := range []byte(word) {
+		if c >= utf8.RuneSelf || 'A' <= c && c <= 'Z' {
+			return false
+		}
+	}
+	return len(word) <= maxWord
+}
+
 // folded returns the folded words of a text, with spaces between them. It has as many
 // words as words yields, so that places in the index are places in the text.
 func folded(text string) string {
 	var b strings.Builder
+	b.Grow(len(text))
 	for w := range words(text) {
 		if b.Len() > 0 {
 			b.WriteByte(' ')
 		}
-		word := fold(text[w.from:w.to])
+		word := text[w.from:w.to]
+		if isFolded(word) {
+			b.WriteString(word)
+			continue
+		}
+		word = fold(word)
 		if strings.ContainsAny(word, " \t\n") || word == "" {
 			word = "_"
 		}
