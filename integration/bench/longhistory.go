@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"time"
 )
 
@@ -19,7 +20,8 @@ const (
 
 	longHistoryMethod = "A generated history: 6,500 pages of 2 to 10 KB, and 69,000 revisions spread evenly over them. " +
 		"An empty node joins an idle one. The copy ends when their digests are equal. Search is usable when it finds as many " +
-		"pages as the sender's, and `main` when it is at the same commit. One round. The first run takes minutes longer: it leaves the " +
+		"pages as the sender's. Then another node joins, and git asks it for `main` at once; that is usable when the node has built " +
+		"it up to the sender's commit. One round each. The first run takes minutes longer: it leaves the " +
 		"repository and the data of the sending node in `erwik-tests/" + longCache + "`, in the user's cache folder."
 )
 
@@ -28,15 +30,6 @@ func (b *bench) longHistory() error {
 	if err != nil {
 		return err
 	}
-	if err := run("cp", "-a", filepath.Join(cache, "source"), b.dir); err != nil {
-		return err
-	}
-	source, err := b.node("source")
-	if err != nil {
-		return err
-	}
-	defer source.stop()
-	source.rest()
 	server, err := b.limitOf("git", cache)
 	if err != nil {
 		return err
@@ -50,64 +43,130 @@ func (b *bench) longHistory() error {
 		}
 		clones = append(clones, time.Since(begin))
 	}
-	return b.copyLongHistory(source, median(clones))
+	l := longBench{b, cache, median(clones)}
+	release, err := b.released()
+	if err != nil {
+		return err
+	}
+	var before time.Duration
+	err = l.join(release, func(j joining) (err error) {
+		before, err = j.cpuUntilIdle()
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if err := l.join(b, func(j joining) error { return l.withoutGit(j, before) }); err != nil {
+		return err
+	}
+	return l.join(b, l.withClone)
 }
 
-func (b *bench) copyLongHistory(source *process, cloned time.Duration) error {
-	addTime := func(work string, took time.Duration, t target) {
-		b.add(row{work, took.Seconds(), "s", "git clone --bare", cloned.Seconds(), t})
+// longBench lets nodes copy the long history.
+type longBench struct {
+	*bench
+	cache  string
+	cloned time.Duration // by git, from git's own server
+}
+
+// joining is a node that has just begun to copy from another.
+type joining struct {
+	source, joined *process
+	begin          time.Time
+	sourceCPU      time.Duration // at begin
+}
+
+// join measures an empty node of some build. Each gets a new sender, because three nodes would all vote.
+func (l longBench) join(build *bench, measure func(joining) error) error {
+	defer os.RemoveAll(filepath.Join(l.dir, "source"))
+	defer os.RemoveAll(filepath.Join(l.dir, "joined"))
+	if err := run("cp", "-a", filepath.Join(l.cache, "source"), l.dir); err != nil {
+		return err
 	}
-	sent, begin := source.processor(), time.Now()
-	joined, err := b.node("joined", "--join", source.address)
+	source, err := l.node("source")
 	if err != nil {
 		return err
 	}
-	defer joined.stop()
-	peak := joined.watchMemory()
-	err = awaitEvery(source, joined, longRevisions, 5*time.Minute, 50*time.Millisecond)
-	copied, received, most := time.Since(begin), joined.processor(), peak()
+	defer source.stop()
+	source.rest()
+	j := joining{source: source, begin: time.Now(), sourceCPU: source.processor()}
+	if j.joined, err = build.node("joined", "--join", source.address); err != nil {
+		return err
+	}
+	defer j.joined.stop()
+	return measure(j)
+}
+
+func (l longBench) addTime(work string, j joining, t target) {
+	l.add(row{work, time.Since(j.begin).Seconds(), "s", "git clone --bare", l.cloned.Seconds(), t})
+}
+
+// withoutGit takes the CPU time that the last release needs for the same.
+func (l longBench) withoutGit(j joining, release time.Duration) error {
+	peak := j.joined.watchMemory()
+	err := j.awaitCopy()
+	received, most := j.joined.processor(), peak()
 	if err != nil {
 		return err
 	}
-	addTime("first copy of a long history", copied, atMost(3))
-	search, main, err := awaitUsable(source, joined)
-	if err != nil {
+	l.addTime("first copy of a long history", j, atMost(3))
+	if err := j.awaitSearch(); err != nil {
 		return err
 	}
-	addTime("until search is usable", search.Sub(begin), target{})
-	addTime("until `main` is usable", main.Sub(begin), target{})
-	joined.rest()
-	b.add(row{work: "CPU of the sender", figure: (source.processor() - sent).Seconds(), unit: "s"})
-	b.add(row{work: "CPU of the receiver, until the copy ends", figure: received.Seconds(), unit: "s"})
-	b.add(row{work: "the same, until it is idle", figure: joined.processor().Seconds(), unit: "s"})
-	b.bar("its peak anonymous memory during the copy", float64(most)/(1<<20), 300, "MiB", false)
+	l.addTime("until search is usable", j, atMost(4))
+	j.joined.rest()
+	l.add(row{work: "CPU of the sender", figure: (j.source.processor() - j.sourceCPU).Seconds(), unit: "s"})
+	l.add(row{work: "CPU of the receiver, until the copy ends", figure: received.Seconds(), unit: "s"})
+	l.add(row{"the same, until it is idle, where nobody uses git", j.joined.processor().Seconds(), "s", lastRelease, release.Seconds(), atMost(0.45)})
+	l.bar("its peak anonymous memory during the copy", float64(most)/(1<<20), 300, "MiB", false)
 	return nil
 }
 
-// awaitUsable returns when the search and the branch main of a node that has copied were complete.
-func awaitUsable(source, joined *process) (search, main time.Time, err error) {
-	all, err := source.countFound("wiki")
+func (l longBench) withClone(j joining) error {
+	want, err := j.source.status()
 	if err != nil {
-		return search, main, err
+		return err
+	}
+	// In protocol 0, the first request of a clone is answered only once main is built.
+	out, err := exec.Command("git", "-c", "protocol.version=0", "ls-remote", "http://"+j.joined.address+"/wiki.git", "main").CombinedOutput()
+	if tip, _, _ := strings.Cut(string(out), "\t"); err != nil || tip != want.Main {
+		return fmt.Errorf("the new node has main at %q, want %s: %v", out, want.Main, err)
+	}
+	l.addTime("until `main` is usable, if a clone waits for it", j, atMost(7))
+	if err := j.awaitSearch(); err != nil {
+		return err
+	}
+	j.joined.rest()
+	l.add(row{work: "CPU of that receiver, until it is idle", figure: j.joined.processor().Seconds(), unit: "s"})
+	return nil
+}
+
+func (j joining) awaitCopy() error {
+	return awaitEvery(j.source, j.joined, longRevisions, 5*time.Minute, 50*time.Millisecond)
+}
+
+// awaitSearch waits until the new node finds as many pages as the sender.
+func (j joining) awaitSearch() error {
+	all, err := j.source.countFound("wiki")
+	if err != nil {
+		return err
 	}
 	for end := time.Now().Add(maxBusy); time.Now().Before(end); time.Sleep(250 * time.Millisecond) {
-		found, searchErr := joined.countFound("wiki")
-		theirs, theirErr := source.status()
-		ours, ourErr := joined.status()
-		if err := errors.Join(searchErr, theirErr, ourErr); err != nil {
-			return search, main, err
-		}
-		if search.IsZero() && found == all {
-			search = time.Now()
-		}
-		if main.IsZero() && ours.Main != "" && ours.Main == theirs.Main {
-			main = time.Now()
-		}
-		if !search.IsZero() && !main.IsZero() {
-			return search, main, nil
+		if found, err := j.joined.countFound("wiki"); err != nil || found == all {
+			return err
 		}
 	}
-	return search, main, fmt.Errorf("search or main is not complete %s after the copy", maxBusy)
+	return fmt.Errorf("search is not complete %s after the copy", maxBusy)
+}
+
+// cpuUntilIdle returns the CPU time of the new node after all of its work.
+func (j joining) cpuUntilIdle() (time.Duration, error) {
+	if err := j.awaitCopy(); err != nil {
+		return 0, err
+	}
+	err := j.awaitSearch()
+	j.joined.rest()
+	return j.joined.processor(), err
 }
 
 // countFound returns the number of pages that a search finds.

@@ -9,6 +9,8 @@
 // The leader makes a decision at most once a second, if pages or files have changed. All nodes then
 // read the new commits, merge the heads of each changed page, and make one commit of main.
 //
+// A node that cannot come to lead defers all this until somebody uses main; see [Config].Needed and [Main.Build].
+//
 // A git push is first checked and stored by the node that receives it. If the leader decides for it, its
 // commits become the next ones of main, unchanged. Then the leader saves its changes as edits of pages.
 // They follow the versions that the pusher had, so later saves are merged with them, or conflict.
