@@ -44,7 +44,7 @@ func TestMainBuiltAtDifferentTimes(t *testing.T) {
 	texts := map[string]string{}
 	edit := func(name string) {
 		texts[name], texts["Pushed-"+name] = "saved\n", "pushed\n"
-		first.PushPage("Pushed-"+name, "pushed\n")
+		first.PushFiles("Pushed-"+name+".md", "pushed\n")
 		all[1].MustPut(name, "saved\n")
 		harness.AwaitSameMain(t, timing.Patience, texts, first)
 	}
@@ -88,7 +88,7 @@ func TestDeferredMainRecognizesItsClone(t *testing.T) {
 	clone := all[0].PushFiles("Pushed.md", "pushed\n")
 	harness.AwaitEqual(t, all...)
 	awaitMainOf(t, all[0], all[1], true)
-	out, err := harness.Run("import", clone, "--node", "http://"+all[1].Address)
+	out, err := harness.Run("import", clone, "--node", "http://"+all[1].Address, "--data", all[1].Dir)
 	if err == nil || !strings.Contains(out, "clone of this wiki") {
 		t.Errorf("import of a clone: %v\n%s", err, out)
 	}

@@ -3,6 +3,7 @@ package search
 import (
 	"fmt"
 	"log/slog"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -44,7 +45,7 @@ func addSegment(t testing.TB, x *Index, texts map[string]string) {
 		}
 		b.add(page.Change{Page: p})
 	}
-	if err := x.apply(x.bleve, b); err != nil {
+	if err := x.addSegment(x.bleve, slices.Collect(maps.Values(b.pages))); err != nil {
 		t.Fatal(err)
 	}
 }
