@@ -45,6 +45,9 @@ func (b *bench) replication() error {
 	if err != nil {
 		return err
 	}
+	for i, cost := range ours.results {
+		fmt.Printf("ms for each save %.3g, with %s %.3g\n", cost, lastRelease, released.results[i])
+	}
 	b.add(guardedCost("CPU for each replicated save, until the node has all", now.untilEqual, before.untilEqual, "ms"))
 	b.add(row{"the same, until it is idle", now.untilIdle, "ms", lastRelease, before.untilIdle, atMost(0.7)})
 	b.add(guardedCost("the same for saves that arrive one by one", now.live, before.live, "ms"))

@@ -62,6 +62,9 @@ func (b *bench) start() error {
 	if err := repeat(2*b.rounds, inTurns(now, before)); err != nil {
 		return err
 	}
+	for i, s := range now.results {
+		fmt.Printf("CPU of a restart %s, with %s %s\n", s.cpu, lastRelease, before.results[i].cpu)
+	}
 	restart, old := summarizeStarts(now.results), summarizeStarts(before.results)
 	b.add(row{"restart with 22,600 pages, CPU", restart.cpu.Seconds(), "s", lastRelease, old.cpu.Seconds(), atMost(0.5)})
 	b.bar("slowest view during those restarts", ms(restart.slowestView), 1000, "ms", false)
