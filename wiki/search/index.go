@@ -30,11 +30,10 @@ const format = "9"
 const formatName = "format"
 
 const (
-	// segmentPages is how many pages are indexed together. A full batch keeps two cores busy.
-	segmentPages = 200
-	batchPages   = 2 * segmentPages
+	// batchPages is how many pages are indexed together.
+	batchPages = 1000
 	// batchBytes is how much text is indexed together.
-	batchBytes = 4 << 20
+	batchBytes = 3 << 20
 	// batchWait is how long a change waits for others, and busyWait the same soon after
 	// other changes. Each batch makes a file, which is merged with others later.
 	batchWait = 250 * time.Millisecond
@@ -238,28 +237,35 @@ func (x *Index) writeBatch(c page.Change, wait time.Duration) {
 	}
 }
 
-// apply writes a batch to an index. Its segments are built at the same time.
+// apply writes a batch to an index. Much text becomes two segments, which keep two cores busy.
 func (x *Index) apply(to *engine, b *batch) error {
+	changes := slices.Collect(maps.Values(b.pages))
+	if b.size < batchBytes/2 {
+		return x.addSegment(to, changes, b.last)
+	}
 	var builders errgroup.Group
-	for changes := range slices.Chunk(slices.Collect(maps.Values(b.pages)), segmentPages) {
+	for half := range slices.Chunk(changes, (len(changes)+1)/2) {
 		builders.Go(func() error {
-			return guarded(func() error { return x.addSegment(to, changes) })
+			return guarded(func() error { return x.addSegment(to, half, 0) })
 		})
 	}
-	if err := builders.Wait(); err != nil || b.last == 0 {
+	if err := builders.Wait(); err != nil {
 		return err
 	}
-	return to.SetInternal([]byte("position"), binary.BigEndian.AppendUint64(nil, b.last))
+	return x.addSegment(to, nil, b.last)
 }
 
-// addSegment indexes changes of different pages.
-func (x *Index) addSegment(to *engine, changes []page.Change) error {
+// addSegment indexes changes of different pages, and stores a position in the change feed unless it is 0.
+func (x *Index) addSegment(to *engine, changes []page.Change, position uint64) error {
 	documents := index.NewBatch()
 	for _, c := range changes {
 		x.addTo(documents, c)
 	}
 	if err := x.running.Err(); err != nil { // addTo has left pages out
 		return err
+	}
+	if position > 0 {
+		documents.SetInternal([]byte("position"), binary.BigEndian.AppendUint64(nil, position))
 	}
 	return to.Batch(documents)
 }

@@ -3,7 +3,6 @@ package search
 import (
 	"fmt"
 	"log/slog"
-	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -45,7 +44,7 @@ func addSegment(t testing.TB, x *Index, texts map[string]string) {
 		}
 		b.add(page.Change{Page: p})
 	}
-	if err := x.addSegment(x.bleve, slices.Collect(maps.Values(b.pages))); err != nil {
+	if err := x.apply(x.bleve, b); err != nil {
 		t.Fatal(err)
 	}
 }
