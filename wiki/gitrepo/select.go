@@ -20,7 +20,7 @@ type selection struct {
 	cut   Cut
 	items []item
 	sent  map[storage.Hash]bool
-	had   map[storage.Hash]bool // objects that the client has, filled only around shallow commits
+	had   map[storage.Hash]bool // objects that the client has, as far as bases and shallow commits tell
 	whole storage.Hash          // a tree that the client has, or gets
 }
 
@@ -75,6 +75,9 @@ func (r *Repo) Select(f *Fetch, k Cut) (*Pack, error) {
 func (p *Pack) Len() int { return len(p.items) }
 
 func (s *selection) put(it item) {
+	if !it.base.IsZero() && !s.sent[it.base] {
+		s.had[it.base] = true // a revert must not bring it again: git refuses a pack that holds one of its outside bases
+	}
 	s.sent[it.hash] = true
 	s.items = append(s.items, it)
 }
