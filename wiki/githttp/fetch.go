@@ -1,6 +1,7 @@
 package githttp
 
 import (
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -103,7 +104,8 @@ func (f *fetcher) arg(line string) (err error) {
 		// The branch may have moved since the client has listed it, so a want need not be the tip.
 		h, err := storage.ParseHash(value)
 		if err != nil || !f.repo.Has(h) {
-			return fmt.Errorf("upload-pack: not our ref %.60s", value)
+			// The warning says why a build has not reached the tip that the client was told.
+			return errors.New(strings.TrimSpace(fmt.Sprintf("upload-pack: not our ref %.60s\n%s", value, f.warning)))
 		}
 		f.want.Wants = append(f.want.Wants, h)
 	case "have":

@@ -152,7 +152,7 @@ func (h *Handler) answerCommand(w http.ResponseWriter, r *http.Request, p pktWri
 		if err := h.awaitObjects(r.Context(), w, c); err != nil {
 			return err
 		}
-		built := h.progressLine(c, ", done.") // with the pack, because git 2.39 drops a whole line before it
+		built := h.progressLine(c, "") // with the pack, because git 2.39 drops a whole line before it
 		return h.fetch(r, p, func(f *fetcher) error {
 			f.warning = strings.TrimSpace(built + "\n" + f.warning)
 			return f.v2(c.args)

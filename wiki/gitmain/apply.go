@@ -56,8 +56,8 @@ func (m *Main) apply(d *format.Decision) (err error) {
 	if tip, _ := m.repo.Tip(); d.After != tip {
 		return fmt.Errorf("decision %d follows %s, not %s", d.Number, d.After, tip)
 	}
-	if m.cfg.Store.DiskFull() { // Pebble panics if a write fails
-		return storage.ErrDiskFull
+	if err := m.checkSpace(); err != nil {
+		return err
 	}
 	if d.Push != nil {
 		err = m.applyPush(d)

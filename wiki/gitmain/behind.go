@@ -25,6 +25,8 @@ func (m *Main) Warning() string {
 	switch {
 	case err != nil:
 		return "warning: main may be behind the wiki: " + err.Error()
+	case lag > 0 && m.lacksSpace.Load():
+		return fmt.Sprintf("warning: main is about %d changes behind the wiki, because the disk of this node is nearly full; use another node", lag)
 	case lag >= warnLag:
 		return fmt.Sprintf("warning: main is about %d changes behind the wiki on this node; pull again later", lag)
 	case copying:

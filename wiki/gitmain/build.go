@@ -40,7 +40,7 @@ func (m *Main) awaitFirstUse() bool {
 
 // replacePlaceholder creates the table on disk.
 func (m *Main) replacePlaceholder() error {
-	if m.cfg.Store.DiskFull() {
+	if m.checkSpace() != nil {
 		return errNoSpace
 	}
 	placeholder := m.db

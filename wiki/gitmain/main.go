@@ -92,6 +92,7 @@ type Main struct {
 	turn        turn
 	proposed    proposal
 	placeholder bool      // db is in memory; see openPlaceholder
+	measured    time.Time // the free space
 	stuckSince  time.Time // since when this node leads a quorum that can't go on
 	saved       struct {  // the last push whose edits were saved, and the ends of their logs
 		tip  storage.Hash
@@ -118,6 +119,7 @@ type Main struct {
 
 	applying   atomic.Bool   // the goroutine applies decisions, or has not begun
 	incomplete atomic.Bool   // the last decision that it tried lacks commits or files
+	lacksSpace atomic.Bool   // see checkSpace
 	used       atomic.Bool   // somebody has asked for main since the start
 	deferred   atomic.Bool   // main waits for its first use, or for the end of the build that this has begun
 	fetches    atomic.Int32  // that wait for decisions to be applied

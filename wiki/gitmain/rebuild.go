@@ -12,7 +12,7 @@ import (
 // errRebuilding keeps clones from seeing a part of main as the whole.
 var errRebuilding = errors.New("the history for git was damaged on this node's disk and is being rebuilt; try again in a moment, or use another node")
 
-var errNoSpace = errors.New("this node has to rebuild the history for git, but its disk is full; use another node")
+var errNoSpace = errors.New("this node has to build the history for git, but its disk is full; use another node")
 
 // whyDamaged is what clients are told between the discovery of damage and the next step.
 func (m *Main) whyDamaged() error {

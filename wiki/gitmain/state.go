@@ -13,14 +13,14 @@ import (
 type State struct {
 	Decisions uint64       // the number of the last one
 	Tip       storage.Hash // zero if main is empty
-	// Deferred means that this node has not built main. Tip is then the result that the last decision names, and
-	// zero if it names none.
+	// Deferred means that this node has not built main, or has paused that for lack of space. Tip is then the result
+	// that the last decision names, and zero if it names none.
 	Deferred bool
 }
 
 // State returns where main stands, without building it. An error says why git is not served.
 func (m *Main) State() (State, error) {
-	deferred := m.deferred.Load() // before Repo, which a build replaces
+	deferred := m.deferred.Load() || m.lacksSpace.Load() && m.isFarBehind() // before Repo, which a build replaces
 	repo, unserved := m.Repo()
 	if deferred {
 		number, result, err := m.lastDecision()
@@ -39,7 +39,7 @@ func (m *Main) Progress() githttp.Progress {
 	}
 	p := githttp.Progress{Done: applied, Total: last}
 	hasAll := m.cfg.Copying() == nil && m.cfg.Store.Stats().Incomplete == 0
-	if hasAll && m.applying.Load() && !m.incomplete.Load() {
+	if hasAll && m.applying.Load() && !m.incomplete.Load() && !m.lacksSpace.Load() {
 		p.Tip = result
 	}
 	return p

@@ -3,6 +3,7 @@
 package operator
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -129,7 +130,8 @@ func (n *Node) onRecover(c route.Call) (api.Empty, error) {
 	}
 	main, err := n.Main.State()
 	if main.Deferred {
-		return api.Empty{}, refuse("run the command on another node", "recover: %v", err)
+		return api.Empty{}, refuse("free some space, or run the command on another node",
+			"recover: the history for git cannot be built here: %v", cmp.Or(err, storage.ErrDiskFull))
 	}
 	return api.Empty{}, n.Quorum.Recover(main.Decisions + 1)
 }

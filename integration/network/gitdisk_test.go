@@ -1,0 +1,39 @@
+//go:build network
+
+package network
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/erwik/erwik/integration/internal/harness"
+	"github.com/erwik/erwik/internal/lib/timing"
+)
+
+// A first clone neither hangs on a disk that has just filled up, nor takes the last room for saves.
+func TestFirstCloneOnFullDisk(t *testing.T) {
+	t.Parallel()
+	e1 := harness.NewNode(t, "e1").Start().AwaitReady()
+	e2 := harness.NewNode(t, "e2", "--join", e1.Address)
+	disk := onSmallDisk(t, e2)
+	e2.Start().AwaitReady()
+	var files []string
+	for i := range 2100 {
+		files = append(files, fmt.Sprint("P", i, ".md"), "x\n")
+	}
+	e1.MustOperate("import", harness.SourceDir(t, files...))
+	harness.AwaitEqual(t, e1, e2)
+	for _, free := range []int64{belowReserve, 23 << 20} {
+		disk.leave(free)
+		if out, err := harness.TryGit(t.TempDir(), "clone", e2.GitURL()); err == nil || !strings.Contains(out, "disk is full") {
+			t.Errorf("a clone with %d bytes free: %v: %s", free, err, out)
+		}
+	}
+	timing.Eventually(t, "a save", func() error {
+		_, _, err := e2.Put("Saved", "text\n")
+		return err
+	})
+	disk.leave(plentyFree)
+	harness.AwaitSameMain(t, timing.Patience, map[string]string{"Saved": "text\n", "P2099": "x\n"}, e2, e1)
+}
