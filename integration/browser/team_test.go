@@ -128,6 +128,10 @@ func TestBrowserTeam(t *testing.T) {
 	ann.click(".offer")
 	ann.say("[data-begin]", "Is it <b>blue</b>, @bob?")
 	bob.awaitText("Is it <b>blue</b>, @bob?")
+	ann.do(chromedp.Focus(chromedp.CSS(".thread .say textarea")))
+	bob.say(".thread .say", "Let me look.")
+	ann.awaitText("Let me look.")
+	ann.await(`document.activeElement.matches(".thread .say textarea")`) // or her next keys would be shortcuts
 
 	oak.Stop()
 	ann.say(".thread .say", "It was repainted.")

@@ -23,10 +23,11 @@
     });
   }
 
-  // show replaces the threads, and keeps what the reader is typing, and the last report on notifications.
+  // show replaces the threads, and keeps the fields that the reader is using, and the last report on notifications.
   function show(html) {
     const busy = Array.from(section.querySelectorAll(".say, .redo"))
-      .filter(({ elements: { text, quote } }) => text.value !== text.defaultValue || quote?.value || text.closest(".change[open]"));
+      .filter(({ elements: { text, quote } }) =>
+        text === document.activeElement || text.value !== text.defaultValue || quote?.value || text.closest(".change[open]"));
     const focused = document.activeElement, report = section.querySelector("[data-notified]"), about = report?.closest(".said").id;
     const problem = section.querySelector("[data-problem]"), failed = problem?.nextElementSibling;
     section.innerHTML = html; // escaped by the node
