@@ -32,6 +32,11 @@ func startAtSites(t *testing.T, sites string) (nodes []*Node) {
 // wantDecision saves a page, and waits until all nodes have a new decision about main.
 func wantDecision(t *testing.T, nodes []*Node) {
 	t.Helper()
+	for _, n := range nodes { // also those that do not vote
+		if err := n.main.Build(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
 	before := nodes[0].main.Decisions()
 	edit := page.Edit{Name: page.Name(fmt.Sprint("Page ", before)), Text: []byte("Text.\n"), Author: "Editor"}
 	if _, err := nodes[0].wiki.Pages.Save(t.Context(), edit); err != nil {
