@@ -204,7 +204,11 @@ func (n *Node) openCore() error {
 		found.Admitted = append(found.Admitted, mesh.Member{Node: id, Sponsor: n.cfg.Store.Sponsor(id)})
 	}
 	vector, unwatch := n.cfg.Store.WatchVector(n.committed)
-	n.unwatch = unwatch
+	unwatchErased := n.cfg.Store.WatchErased(func() { n.files.WakeUp() }) // a file that is whole again lacks its chunks
+	n.unwatch = func() {
+		unwatch()
+		unwatchErased()
+	}
 	for log, at := range vector {
 		found.Vector = append(found.Vector, head(log, at))
 	}

@@ -158,6 +158,9 @@ func (n *Node) serveHeads(request *pullconn.Request) ([]byte, error) {
 		if err != nil || len(seen) >= maxHeads || len(unpacked)+len(r.Content)+storage.MaxRecord > batch.MaxSize {
 			return r, false, err
 		}
+		if store.Erased().Has(h) && r.Erasable() { // the neighbor may not know of the erasure yet
+			r.Erased, r.Content = true, nil
+		}
 		if !seen[h] {
 			seen[h] = true
 			unpacked = batch.AppendRecord(unpacked, r, nil)

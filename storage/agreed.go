@@ -145,7 +145,7 @@ func (s *Store) Between(span Span, fn func(sequence uint64, r Revision) error) e
 		if c.Hash = a.hash; !c.Kind.HasHeads() {
 			continue
 		}
-		if err := fn(sequence, Revision{c, at.arrival, a.revoked}); err != nil {
+		if err := fn(sequence, Revision{s.shown(c), at.arrival, a.revoked}); err != nil {
 			return err
 		}
 	}

@@ -50,6 +50,7 @@ func (t *tx) applyWith(write func() error) error {
 	if gate := s.gate.Load(); gate != nil {
 		(*gate).BeforeVisible(t.committed)
 	}
+	s.noteStubs(t.stubs)
 	if err := s.heads.change(t.heads, write); err != nil {
 		return s.poison(err)
 	}

@@ -48,6 +48,8 @@ const (
 	extendedBackup = 5
 	// mountsBackup differs from that only in its number; see [Store.MarkMounts].
 	mountsBackup = 6
+	// erasedBackup may hold stubs; see [Store.MarkErased].
+	erasedBackup = 7
 	unreadEntry  = "database/unread."
 	aboutEntry   = "about"
 	databasePart = "database/"
@@ -91,6 +93,8 @@ func (d description) formatText() string {
 		return datadir.ExtendedText + text
 	case mountsBackup:
 		return datadir.MountsText + text
+	case erasedBackup:
+		return datadir.ErasedText + text
 	}
 	return text
 }
@@ -166,6 +170,8 @@ func (s *Store) describe(ctx context.Context, about *description, supplement Sup
 	about.Restricted = new(datadir.IsRestricted(s.fs, s.cfg.Dir))
 	_, extension, _ := s.readFormat()
 	switch {
+	case extension == datadir.ErasedText:
+		about.Format, about.Guarded = erasedBackup, s.isGuarded()
 	case extension == datadir.MountsText:
 		about.Format, about.Guarded = mountsBackup, s.isGuarded()
 	case extension != "" || len(extra.Volumes) > 0:
@@ -359,8 +365,8 @@ func readBackup(r io.Reader, fn func(name string, content []byte) error) (about 
 	if errors.Is(err, io.EOF) || err == nil && (name != aboutEntry || json.Unmarshal(content, &about) != nil) {
 		err = fmt.Errorf("%w: it does not begin with its description", archive.ErrDamaged)
 	}
-	if err == nil && (about.Format < backupFormat || about.Format > mountsBackup) {
-		err = fmt.Errorf("%w: the backup has format %d, this program reads up to %d. Use a newer erwik", ErrFormat, about.Format, mountsBackup)
+	if err == nil && (about.Format < backupFormat || about.Format > erasedBackup) {
+		err = fmt.Errorf("%w: the backup has format %d, this program reads up to %d. Use a newer erwik", ErrFormat, about.Format, erasedBackup)
 	}
 	for err == nil {
 		if name, content, err = in.Next(); err == nil {

@@ -136,7 +136,8 @@ func (s *Store) countRegular(deltas []Delta) int {
 	return len(deltas)
 }
 
-// continuesLog reports whether c is the next entry of a log without forks, and changes no revocation.
+// continuesLog reports whether c is the next entry of a log without forks, changes no revocation, and is
+// stored as it comes.
 func (t *tx) continuesLog(c *Commit) bool {
 	mu := &t.s.mu
 	if mu.detached.count > 0 || len(mu.detached.missing) > 0 { // a repair has left gaps
@@ -146,6 +147,9 @@ func (t *tx) continuesLog(c *Commit) bool {
 		return false
 	}
 	if c.Kind.ChangesMembers() && (c.Kind != KindAdmit || len(mu.bans)+len(mu.vouchers.bySigner) > 0) {
+		return false
+	}
+	if t.s.mustStrip(c) {
 		return false
 	}
 	l, _ := t.logState(c.Log)

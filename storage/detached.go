@@ -90,7 +90,8 @@ func (t *tx) reattach(r Record, at LogPlace, arrival uint64) error {
 	if p.revoked != t.s.revoked(at) { // it belongs to another branch now
 		t.recheck, t.recheckAll = true, true
 	}
-	t.committed = append(t.committed, Committed{Commit: r.Commit, Content: r.Content, At: at, Arrival: arrival, Heads: heads, Hidden: p.invalid || p.revoked, MembersChanged: r.Kind.ChangesMembers()})
+	hidden := p.invalid || p.revoked || r.Kind == KindRecord && t.s.isErased(r.Commit)
+	t.committed = append(t.committed, Committed{Commit: r.Commit, Content: r.Content, At: at, Arrival: arrival, Heads: heads, Hidden: hidden, MembersChanged: r.Kind.ChangesMembers()})
 	t.noteRecheck(r.Commit)
 	return errors.Join(
 		t.batch.Set(logKey(nil, l.number, at.Sequence), logIndex{r.Hash, arrival}.encode(nil), nil),

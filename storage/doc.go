@@ -50,6 +50,9 @@
 //  13. A store that was restored under a new key vouches for the logs of the old keys when it
 //     opens. Members accept these logs up to the vouched tips, and the old keys get no rights.
 //
+//  14. [Store.Erase] changes no hash, head or digest, and every signature still verifies. After [Store.Purge],
+//     no file of the store has the erased contents.
+//
 // If the disk is damaged, acknowledged saves that no neighbor has may be lost. The
 // high-water mark then raises [Stats].Regressed.
 //
@@ -112,6 +115,8 @@
 //	10 log(40) sequence(8) hash(20)      → arrival(8): a detached commit
 //	11 hash(20)                          → nothing; a missing parent of a visible commit
 //	12 hash(20)                          → nothing; a ban
+//	13 hash(20)                          → SHA-256 of the content of a stub
+//	14 hash(20)                          → nothing; the purge of that content is due
 //
 // The position of the scrub: version (1), start of the round(8), next arrival(8; 0:
 // it reads the index), next chunk of its file(4), commits, bytes and damages of this

@@ -6,7 +6,7 @@ import (
 )
 
 // Envelopes calls fn with the content of each durable, valid commit of [KindRecord] whose path begins
-// with prefix, in the order of the paths. It leaves out those that a ban has revoked.
+// with prefix, in the order of the paths. It leaves out those that a ban has revoked, and erased ones.
 //
 // It checks each commit itself, because a binary that did not know the kind has flagged it as invalid.
 func (s *Store) Envelopes(prefix string, fn func(path string, content []byte) error) error {
@@ -42,7 +42,7 @@ func (s *Store) RecordCommits(prefix string, fn func(r Revision, content []byte)
 			return err
 		}
 		r, err := s.checkedRecord(a.hash)
-		if err != nil || r.Kind != KindRecord {
+		if err != nil || r.Kind != KindRecord || s.isErased(r.Commit) {
 			return err
 		}
 		if checkContent(r.Commit, r.Content, nil) != nil {

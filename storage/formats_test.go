@@ -13,7 +13,7 @@ import (
 // TestMarksAreIndependent: in any order, each mark outlasts the others, and a backup.
 func TestMarksAreIndependent(t *testing.T) {
 	restrict, guard, extend := (*Store).MarkRestricted, (*Store).MarkGuarded, (*Store).MarkExtended
-	mount := (*Store).MarkMounts
+	mount, erase := (*Store).MarkMounts, (*Store).MarkErased
 	for _, c := range []struct {
 		marks  []func(*Store) error
 		text   string
@@ -25,6 +25,7 @@ func TestMarksAreIndependent(t *testing.T) {
 		{[]func(*Store) error{guard, extend, restrict}, datadir.ExtendedText + datadir.GuardedText, extendedBackup},
 		{[]func(*Store) error{mount, extend, restrict}, datadir.MountsText + datadir.RestrictedText, mountsBackup},
 		{[]func(*Store) error{guard, extend, mount, mount}, datadir.MountsText + datadir.GuardedText, mountsBackup},
+		{[]func(*Store) error{mount, erase, guard, mount, extend}, datadir.ErasedText + datadir.GuardedText, erasedBackup},
 	} {
 		fs := vfs.NewMem()
 		s, err := Open(Config{Dir: "/first", FS: fs})

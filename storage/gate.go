@@ -2,7 +2,10 @@ package storage
 
 import (
 	"context"
+	"errors"
+	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/erwik/erwik/storage/datadir"
 )
@@ -56,12 +59,20 @@ func (s *Store) MarkExtended() error { return s.extendFormat(datadir.ExtendedTex
 // changes, but releases that would run services without their mounts refuse both.
 func (s *Store) MarkMounts() error { return s.extendFormat(datadir.MountsText) }
 
+// MarkErased raises the format of the data directory to 6, and that of its backups to 7, for ever. Releases that
+// would show erased content, or cannot read stubs, refuse both. The store calls it before it writes a stub.
+func (s *Store) MarkErased() error { return s.extendFormat(datadir.ErasedText) }
+
 // extendFormat never lowers the format.
 func (s *Store) extendFormat(to string) error {
 	s.marking.Lock()
 	defer s.marking.Unlock()
 	base, extension, err := s.readFormat()
-	if err != nil || extension == to || extension == datadir.MountsText {
+	if errors.Is(err, os.ErrNotExist) { // a repair has set it aside
+		base, err = datadir.FormatText, nil
+	}
+	order := []string{datadir.ExtendedText, datadir.MountsText, datadir.ErasedText}
+	if err != nil || slices.Index(order, extension) >= slices.Index(order, to) {
 		return err
 	}
 	return datadir.WriteFile(s.fs, s.cfg.Dir, datadir.FormatName, []byte(to+base))

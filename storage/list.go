@@ -63,12 +63,12 @@ func (s *Store) appendShown(all []Revision, arrival uint64, entry []byte, revoke
 		return all, err
 	}
 	c.Hash = a.hash
-	return append(all, Revision{Commit: c, Arrival: arrival, Revoked: a.revoked}), nil
+	return append(all, Revision{Commit: s.shown(c), Arrival: arrival, Revoked: a.revoked}), nil
 }
 
 // Recent returns commits of pages and files that arrived before the given number, at
 // most limit. The newest arrival comes first. 0 starts at the newest. To continue, pass
-// the Arrival of the last one.
+// the Arrival of the last one. It leaves out erased commits, whose names may be secret too.
 func (s *Store) Recent(before uint64, limit int) ([]Revision, error) {
 	if !s.beginCall() {
 		return nil, ErrClosed
@@ -85,7 +85,7 @@ func (s *Store) Recent(before uint64, limit int) ([]Revision, error) {
 	var all []Revision
 	for ok := it.Last(); ok && len(all) < limit && err == nil; ok = it.Prev() {
 		var a arrivalEntry
-		if a, err = parseArrival(it.Value()); err != nil || a.invalid || a.revoked || !format.ListedPath(a.path) {
+		if a, err = parseArrival(it.Value()); err != nil || a.invalid || a.revoked || !format.ListedPath(a.path) || s.Erased().Has(a.hash) {
 			continue
 		}
 		p := location{arrival: binary.BigEndian.Uint64(it.Key()[1:]), path: a.path}

@@ -223,6 +223,9 @@ func (s *Store) RecheckChunks(h Hash) (missing int, err error) {
 	if err != nil {
 		return 0, fmt.Errorf("check chunks of commit %s: %w", h, err)
 	}
+	if s.Erased().IsStub(h) {
+		return 0, nil
+	}
 	content, err := s.readContent(p)
 	if err != nil {
 		return 0, fmt.Errorf("check chunks of commit %s: %w", h, err)

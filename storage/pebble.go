@@ -78,6 +78,7 @@ func (s *Store) openPebble(name string) error {
 		return fmt.Errorf("%w (%s)", err, files)
 	}
 	s.db, s.files, s.heads = db, files, newHeadsCache()
+	s.paced = paced
 	opts.EnsureDefaults()
 	s.tableOptions = opts.MakeWriterOptions(0, db.TableFormat())
 	return nil

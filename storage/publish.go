@@ -18,7 +18,7 @@ type Committed struct {
 	Arrival uint64   // local number; parents come before their children
 	Heads   []Head   // heads of the path after this commit
 	Own     bool     // saved here
-	Hidden  bool     // invalid, or revoked by a ban; it changes no page
+	Hidden  bool     // invalid, revoked by a ban, or an erased record; it changes no page
 
 	MembersChanged bool        // the members may have changed with this commit
 	Moved          []PathHeads // other paths whose heads changed because the members changed

@@ -92,7 +92,7 @@ func (s *Store) Commit(h Hash) (*Commit, error) {
 	return r.Commit, err
 }
 
-// Revision returns a visible commit with its arrival, or ErrNotFound.
+// Revision returns a visible commit with its arrival, or ErrNotFound. An erased one is masked.
 func (s *Store) Revision(h Hash) (Revision, error) {
 	if !s.beginCall() {
 		return Revision{}, ErrClosed
@@ -110,10 +110,10 @@ func (s *Store) Revision(h Hash) (Revision, error) {
 		return Revision{}, fmt.Errorf("read commit %s: %w", h, err)
 	}
 	c.Hash = h
-	return Revision{c, p.arrival, p.revoked}, nil
+	return Revision{s.shown(c), p.arrival, p.revoked}, nil
 }
 
-// Content returns the content of a commit; it is empty for a delete.
+// Content returns the content of a commit; it is empty for a delete. For an erased one it returns [ErrErased].
 func (s *Store) Content(h Hash) ([]byte, error) {
 	if !s.beginCall() {
 		return nil, ErrClosed
@@ -124,8 +124,13 @@ func (s *Store) Content(h Hash) ([]byte, error) {
 		return nil, fmt.Errorf("read content of commit %s: %w", h, err)
 	}
 	content, err := s.readContent(p)
+	if err == nil {
+		err = s.checkErased(h, p)
+	}
 	if err == nil && content == nil {
-		_, err = s.Record(h) // checks the hash
+		var r Record
+		r, err = s.Record(h) // checks the hash
+		content = r.Content  // it may just have been refilled
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read content of commit %s: %w", h, err)
@@ -133,7 +138,7 @@ func (s *Store) Content(h Hash) ([]byte, error) {
 	return content, nil
 }
 
-// Record returns any stored commit with its content, even an invalid one. It checks the
+// Record returns any stored commit with its content, even an invalid or hidden one. It checks the
 // bytes against the hash.
 func (s *Store) Record(h Hash) (Record, error) {
 	if !s.beginCall() {
@@ -169,10 +174,13 @@ func (s *Store) checkedRecord(h Hash) (Record, error) {
 
 func (s *Store) readRecord(p location) (Record, error) {
 	c, err := s.readEntry(p)
-	if err != nil {
-		return Record{}, err
+	if err != nil || c.Erased {
+		return Record{Commit: c}, err
 	}
 	content, err := s.readContent(p)
+	if err == nil && content == nil && c.Kind != KindDelete { // it may just have become a stub
+		c, err = s.readEntry(p)
+	}
 	return Record{Commit: c, Content: content}, err
 }
 

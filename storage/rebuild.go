@@ -29,6 +29,7 @@ const (
 	rebuildBatch = 4 << 20
 	sortArrival  = 0x80 // arrival, path → nothing
 	sortIndex    = 0x81 // arrival → value below keyArrival in the damaged database
+	sortStub     = 0x82 // arrival → log entry of a stub, which counts before the whole commit in an obsolete file
 	// readmitName begins the keys below keyMeta that list the members before a repair.
 	// Store.readmit admits them again.
 	readmitName = 'r'
@@ -44,7 +45,7 @@ type repairResult struct {
 	sponsors  map[NodeID][]NodeID       // by whom they were admitted
 	members   map[NodeID]bool           // those that surely were members
 	strangers map[NodeID]bool           // those whose logs came with a restore or a voucher
-	latest    map[string]recovery.Entry // newest values below keyState and keyUnusedChunk
+	latest    map[string]recovery.Entry // newest values below keyState, keyUnusedChunk and keyPurgeDue
 	recovered int                       // number of recovered commits
 	detached  int                       // number of detached commits among them
 	refused   int                       // number of entries that are incomplete or have a wrong signature
@@ -213,6 +214,9 @@ func (f *repairResult) collect(batch *pebble.Batch, e recovery.Entry) error {
 			if err := batch.Set(order, nil, nil); err != nil {
 				return err
 			}
+			if c, err := format.ParseEntry(e.Value); err == nil && c.Erased {
+				return batch.Set(append([]byte{sortStub}, rest[len(rest)-8:]...), e.Value, nil)
+			}
 		}
 		return batch.Set(e.Key, e.Value, nil)
 	case keyArrival:
@@ -230,7 +234,7 @@ func (f *repairResult) collect(batch *pebble.Batch, e recovery.Entry) error {
 		if len(rest) == 64 {
 			f.addAdmission(NodeID(rest[:32]), NodeID(rest[32:]))
 		}
-	case keyState, keyUnusedChunk:
+	case keyState, keyUnusedChunk, keyPurgeDue:
 		if old, known := f.latest[string(e.Key)]; !known || e.Number >= old.Number {
 			f.latest[string(e.Key)] = recovery.Entry{Value: bytes.Clone(e.Value), Number: e.Number, Deleted: e.Deleted}
 		}
@@ -310,7 +314,10 @@ func (s *Store) copyCommits(sorted *Store, found *repairResult) error {
 // sortedRecord reads a commit of the old database. ok is false if it is incomplete or
 // has a wrong signature.
 func (s *Store) sortedRecord(arrival uint64, path string) (r Record, invalid, ok bool, err error) {
-	entry, err := s.get(pageKey(nil, path, partEntry, arrival))
+	entry, err := s.get(binary.BigEndian.AppendUint64([]byte{sortStub}, arrival))
+	if errors.Is(err, ErrNotFound) {
+		entry, err = s.get(pageKey(nil, path, partEntry, arrival))
+	}
 	if err != nil {
 		return r, false, false, err
 	}
@@ -321,6 +328,9 @@ func (s *Store) sortedRecord(arrival uint64, path string) (r Record, invalid, ok
 	content, err := s.readContent(location{arrival: arrival, path: path})
 	if err != nil {
 		return r, false, false, err
+	}
+	if c.Erased {
+		content = nil
 	}
 	if r = (Record{Commit: c, Content: content}); r.Rebuild(&format.Buffers{}) != nil {
 		return r, false, false, nil

@@ -121,3 +121,19 @@ func TestMissingContent(t *testing.T) {
 		t.Errorf("empty text: got %q, %v", content, err)
 	}
 }
+
+// TestRepairAfterBackup: a table that is written while a snapshot is open has several values for a key.
+func TestRepairAfterBackup(t *testing.T) {
+	fs := vfs.NewMem()
+	s := openTest(t, fs, "a")
+	first := mustSave(t, s, page("P.md", "one"))[0]
+	snapshot := s.db.NewSnapshot()
+	mustSave(t, s, page("P.md", "two", first.Hash))
+	noError(t, s.db.Flush())
+	noError(t, snapshot.Close())
+	noError(t, s.writeRepair(repair{phase: repairWanted}))
+	noError(t, s.Close())
+	if got := openTest(t, fs, "a").Stats(); got != s.Stats() {
+		t.Errorf("the repair has left %+v of %+v", got, s.Stats())
+	}
+}

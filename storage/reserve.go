@@ -68,7 +68,7 @@ func (s *Store) checkDrafts(drafts []Draft, n int) error {
 }
 
 func (s *Store) isUrgent(d *Draft) bool {
-	if d.Kind == KindBan || d.Kind == KindAdmit || d.Kind == KindRecord && strings.HasPrefix(d.Path, voucher.Folder()) {
+	if d.Urgent || d.Kind == KindBan || d.Kind == KindAdmit || d.Kind == KindRecord && strings.HasPrefix(d.Path, voucher.Folder()) {
 		return true
 	}
 	return slices.ContainsFunc(s.cfg.Urgent, func(prefix string) bool { return strings.HasPrefix(d.Path, prefix) })

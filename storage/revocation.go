@@ -467,7 +467,10 @@ func (t *tx) recomputeHeads(path string) (err error) {
 			if err != nil {
 				return err
 			}
-			sum := format.ContentSum(c.Kind, path, content)
+			sum := c.SHA256
+			if !c.Erased {
+				sum = format.ContentSum(c.Kind, path, content)
+			}
 			now = append(now, Head{Hash: c.Hash, Kind: c.Kind, Generation: c.Generation, Arrival: c.arrival, Sum: [8]byte(sum[:8])})
 		}
 		if !c.revoked || covered[c.Hash] {

@@ -27,6 +27,8 @@ type Draft struct {
 	Import     string
 	// CommitterEmail replaces the node's address in the commit, unless it is empty.
 	CommitterEmail string
+	// Urgent lets it use half of the disk's reserve; see [Config].Urgent.
+	Urgent bool
 }
 
 // Save commits all drafts in one synced batch, or none, and returns their commits in

@@ -344,6 +344,9 @@ func (s *Store) scrubChunk(p *scrubPosition, h Hash, m *Manifest) {
 	if lacked, known := s.isMissingChunk(id); known == nil && lacked && errors.Is(err, ErrNotFound) {
 		return // it has not arrived yet
 	}
+	if s.Erased().IsStub(h) {
+		return // since it was read
+	}
 	p.now.Found++
 	if !errors.Is(err, ErrNotFound) {
 		s.log.Error("file chunk unreadable", "chunk", id.String(), "err", err)

@@ -146,6 +146,8 @@ func parseMembersCopy(b []byte) (nodes []NodeID, values []State, err error) {
 
 // writeMembersCopy writes the file.
 func (s *Store) writeMembersCopy() error {
+	s.copying.Lock() // or the scrub could overwrite the copy of a purge with older values
+	defer s.copying.Unlock()
 	values := s.strangersValue()
 	size := 0
 	err := s.scan([]byte{keyState}, func(key, value []byte) error {

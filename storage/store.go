@@ -19,6 +19,7 @@ import (
 	"github.com/erwik/erwik/storage/chunk"
 	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/storage/format"
+	"github.com/erwik/erwik/storage/internal/engine"
 )
 
 // Config holds the settings of a store. Only Dir is required.
@@ -57,6 +58,9 @@ type Store struct {
 	lock      io.Closer
 	gate      atomic.Pointer[Gate]
 	marking   sync.Mutex // see MarkRestricted
+	copying   sync.Mutex // see writeMembersCopy
+	paced     *engine.PacedFS
+	erased    erasedState
 
 	// mu is the lock of the write path. It is held while commits get their sequence and
 	// signature and are applied to Pebble, never during a sync. Lock order: mu, pub.mu.
@@ -316,6 +320,9 @@ func (s *Store) loadState() error {
 		return err
 	}
 	if err := s.checkArrivals(); err != nil {
+		return err
+	}
+	if err := s.loadStubs(); err != nil {
 		return err
 	}
 	if err := s.loadDetached(); err != nil {

@@ -400,7 +400,7 @@ func TestTwoProcessesOnOneDirectory(t *testing.T) {
 func TestNewerFormatIsRefused(t *testing.T) {
 	fs := vfs.NewMem()
 	openTest(t, fs, "e1").Close()
-	if err := datadir.WriteFile(fs, "/data", datadir.FormatName, []byte("erwik data directory, format 6\n")); err != nil {
+	if err := datadir.WriteFile(fs, "/data", datadir.FormatName, []byte("erwik data directory, format 7\n")); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := Open(Config{Dir: "/data", FS: fs}); !errors.Is(err, ErrFormat) || !strings.Contains(err.Error(), "newer") {

@@ -35,6 +35,7 @@ type tx struct {
 	changedCommits map[uint64]bool // arrivals of commits that this batch revokes, or makes valid again
 	usedChunks     []ChunkID       // chunks that belong to a commit from now on
 	incomplete     int             // new files with missing chunks
+	stubs          []*Commit
 	committed      []Committed
 	pagesWritten   bool // the entries and contents are in tables; see bulk.go
 
@@ -158,6 +159,10 @@ func (t *tx) addCommit(r Record, parents []commitInfo, at LogPlace, from source)
 		return broken
 	}
 	invalid, revoked := broken != nil, t.s.revoked(at)
+	if !invalid && t.s.mustStrip(c) {
+		c, content = stubOf(c), nil
+		r = Record{Commit: c}
+	}
 	var old []Head
 	var replaced []Hash
 	if !invalid && c.Kind.HasHeads() { // all reads come before the first change
@@ -177,6 +182,7 @@ func (t *tx) addCommit(r Record, parents []commitInfo, at LogPlace, from source)
 		return fmt.Errorf("add commit %s: %w", c.Hash, err)
 	}
 	done := Committed{Commit: c, Content: content, At: at, Arrival: arrival, Own: from == fromSave, Hidden: invalid || revoked, MembersChanged: c.Kind.ChangesMembers()}
+	done.Hidden = done.Hidden || c.Kind == KindRecord && t.s.isErased(c)
 	var err error
 	switch {
 	case invalid || !c.Kind.HasHeads():
@@ -219,6 +225,7 @@ func checkContent(c *Commit, content []byte, parents []commitInfo) error {
 // indexKind adds what only commits of this kind write to the batch.
 func (t *tx) indexKind(c *Commit, content []byte, arrival uint64) error {
 	switch {
+	case c.Erased:
 	case c.Kind.HasChunks():
 		return t.indexFile(content, arrival)
 	case c.Kind == KindAdmit:
@@ -245,6 +252,9 @@ func (t *tx) writeCommit(r Record, where location, at LogPlace, from source) err
 	} else {
 		l := t.advanceLog(c, at, arrival)
 		err = errors.Join(err, set(logKey(key[:0], l.number, at.Sequence), logIndex{c.Hash, arrival}.encode(value[:0])))
+	}
+	if c.Erased {
+		err = errors.Join(err, t.indexStub(c))
 	}
 	if c.Import != "" && !where.invalid {
 		err = errors.Join(err, set(importKey(key[:0], c.Import+"\x00"+c.Path), c.Hash[:]))

@@ -48,6 +48,7 @@ const (
 	KindURLs         Kind = 18 // where people reach the owner; its key is empty
 	KindTwin         Kind = 19 // the owner has found another process with its key; its key is empty
 	KindSite         Kind = 20 // the site at which the owner stands, as its operator states it; its key is empty
+	KindErasures     Kind = 21 // how far the owner has carried out the erasures; its key is empty
 )
 
 // Entry is a fact that its owner has signed.

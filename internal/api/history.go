@@ -30,6 +30,8 @@ type Revision struct {
 	Sequence   uint64        `json:"sequence"`
 	From       *Origin       `json:"from,omitempty"`
 	Source     string        `json:"source,omitempty"` // what it was imported from: a git commit
+	Erased     bool          `json:"erased,omitempty"` // its text, summary and author are gone
+	ErasedBy   string        `json:"erased_by,omitempty"`
 }
 
 // Diff is the response of GET diff/{path}.

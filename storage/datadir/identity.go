@@ -27,6 +27,8 @@ const (
 	ExtendedText = "erwik data directory, format 4\n"
 	// MountsText replaces ExtendedText once services use what release 924e44bb would misread.
 	MountsText = "erwik data directory, format 5\n"
+	// ErasedText replaces either once the wiki has an erasure. Log entries may be stubs.
+	ErasedText = "erwik data directory, format 6\n"
 	// UnfinishedText is the content of FormatName while a backup is restored.
 	UnfinishedText  = "erwik data directory, unfinished restore\n"
 	KeyName         = "node.key"
@@ -54,15 +56,15 @@ func CheckFormat(fs vfs.FS, dir string) (fresh bool, err error) {
 	case string(b) == UnfinishedText:
 		return false, fmt.Errorf("%w: restore the backup again", ErrUnfinished)
 	case namesNewerFormat(string(b)):
-		return false, fmt.Errorf("%w: %s has %q, this program reads formats 1 to 5. Use a newer erwik. Nothing was changed. "+
+		return false, fmt.Errorf("%w: %s has %q, this program reads formats 1 to 6. Use a newer erwik. Nothing was changed. "+
 			"If no newer one has used the directory, this file is damaged: delete it", ErrFormat, path, strings.TrimSpace(string(b)))
 	}
 	return false, fmt.Errorf("%w: %s: not a data directory of erwik", ErrCorrupt, path)
 }
 
-// SplitFormat divides the content of FormatName into the line of format 4 or 5, if it has one, and the rest.
+// SplitFormat divides the content of FormatName into the line of format 4, 5 or 6, if it has one, and the rest.
 func SplitFormat(text string) (extension, base string) {
-	for _, line := range []string{ExtendedText, MountsText} {
+	for _, line := range []string{ExtendedText, MountsText, ErasedText} {
 		if rest, found := strings.CutPrefix(text, line); found {
 			return line, rest
 		}

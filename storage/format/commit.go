@@ -51,6 +51,8 @@ type Commit struct {
 	Import     string // hex hash of the imported revision, or ""
 	Signature  [ed25519.SignatureSize]byte
 	Message    string
+	// Erased marks a stub, whose log entry has Tree and SHA256, or the result of [Commit.Masked].
+	Erased bool
 }
 
 // Encode returns the git form of c. Parse accepts only this form.

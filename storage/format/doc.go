@@ -34,12 +34,13 @@
 // its length as a uvarint.
 //
 //	1      version (1)
-//	1      flags: 1 renamed, 2 imported
+//	1      flags: 1 renamed, 2 imported, 4 stub
 //	..     kind · generation · 40 log (32 key, 8 random, big endian) · sequence
 //	20     hash of the previous commit of the log
 //	..     number of parents, 20 each
 //	..     author: name, address, seconds, zone minutes (zigzag) · committer likewise
 //	..     path · if renamed: path, 20 hash · if imported: hash as bytes · message
+//	52     if a stub: 20 tree, 32 SHA-256
 //	64     signature
 //
 // # Files

@@ -17,7 +17,8 @@ const (
 
 	recordHasFrom   = 1 << 0
 	recordHasImport = 1 << 1
-	recordFlags     = recordHasFrom | recordHasImport
+	recordErased    = 1 << 2
+	recordFlags     = recordHasFrom | recordHasImport | recordErased
 )
 
 // AppendEntry appends the log entry of c.
@@ -28,6 +29,9 @@ func (c *Commit) AppendEntry(b []byte) []byte {
 	}
 	if c.Import != "" {
 		flags |= recordHasImport
+	}
+	if c.Erased {
+		flags |= recordErased
 	}
 	b = append(b, recordVersion, flags)
 	b = appendBytes(b, string(c.Kind))
@@ -51,6 +55,10 @@ func (c *Commit) AppendEntry(b []byte) []byte {
 		b = appendBytes(b, string(raw))
 	}
 	b = appendBytes(b, c.Message)
+	if c.Erased {
+		b = append(b, c.Tree[:]...)
+		b = append(b, c.SHA256[:]...)
+	}
 	return append(b, c.Signature[:]...)
 }
 
@@ -66,7 +74,7 @@ func appendBytes(b []byte, s string) []byte {
 }
 
 // ParseEntry reads exactly what AppendEntry writes. It leaves Tree, SHA256 and Hash
-// unset, because they depend on the content.
+// unset, because they depend on the content. A stub has the first two.
 func ParseEntry(b []byte) (*Commit, error) {
 	if len(b) > MaxRecord {
 		return nil, fmt.Errorf("%w: log entry of %d bytes, at most %d", ErrTooLarge, len(b), MaxRecord)
@@ -106,6 +114,11 @@ func ParseEntry(b []byte) (*Commit, error) {
 		}
 	}
 	c.Message = r.text(MaxMessage)
+	c.Erased = flags&recordErased != 0
+	if c.Erased {
+		r.hash(&c.Tree)
+		copy(c.SHA256[:], r.take(len(c.SHA256)))
+	}
 	copy(c.Signature[:], r.take(len(c.Signature)))
 	if len(r.rest) != 0 {
 		r.fail("trailing bytes")

@@ -88,6 +88,9 @@ func ParseEnvelope(content []byte) (*Envelope, error) {
 }
 
 func checkRecord(c *Commit, content []byte) error {
+	if c.Erased && len(c.Parents) == 0 {
+		return nil
+	}
 	e, err := ParseEnvelope(content)
 	if err != nil {
 		return err

@@ -90,8 +90,7 @@ func checkFile(c *Commit, content []byte) error {
 	if strings.HasSuffix(c.Path, PageSuffix) || !ListedPath(c.Path) {
 		return fmt.Errorf("%w: path is not a file's", ErrInvalid)
 	}
-	_, err := ParseManifest(content)
-	return err
+	return checkManifest(c, content)
 }
 
 func checkDelete(c *Commit, content []byte) error {
@@ -125,6 +124,5 @@ func checkPush(c *Commit, content []byte) error {
 	if _, ok := strings.CutPrefix(c.Path, pushFolder); !ok || len(c.Parents) != 0 {
 		return fmt.Errorf("%w: not a push", ErrInvalid)
 	}
-	_, err := ParseManifest(content)
-	return err
+	return checkManifest(c, content)
 }

@@ -9,8 +9,11 @@ import (
 )
 
 // Complete sets the fields that depend on the content: SHA256 and Tree. The sum is that
-// of [ContentSum], or zero if the caller does not know it.
+// of [ContentSum], or zero if the caller does not know it. A stub is complete already.
 func (c *Commit) Complete(content []byte, sum [32]byte) {
+	if c.Erased {
+		return
+	}
 	if c.SHA256 = sum; sum == [32]byte{} {
 		c.SHA256 = ContentSum(c.Kind, c.Path, content)
 	}
@@ -71,10 +74,13 @@ func (c *Commit) Verify(content []byte) error {
 	if err := c.CheckFields(); err != nil {
 		return err
 	}
-	if c.SHA256 != ContentSum(c.Kind, c.Path, content) {
+	if err := c.checkStub(content); err != nil {
+		return err
+	}
+	if !c.Erased && c.SHA256 != ContentSum(c.Kind, c.Path, content) {
 		return fmt.Errorf("%w: SHA-256 of commit %s does not match its content", ErrInvalid, c.Hash)
 	}
-	if c.Tree != buildTree(c.Kind, c.Path, content, nil) {
+	if !c.Erased && c.Tree != buildTree(c.Kind, c.Path, content, nil) {
 		return fmt.Errorf("%w: tree of commit %s does not match its content", ErrInvalid, c.Hash)
 	}
 	var buf Buffers
@@ -98,6 +104,9 @@ func (r Record) Rebuild(buf *Buffers) error {
 		return fmt.Errorf("%w: content of %d bytes, at most %d", ErrTooLarge, len(r.Content), MaxContent)
 	}
 	if err := r.CheckFields(); err != nil {
+		return err
+	}
+	if err := r.checkStub(r.Content); err != nil {
 		return err
 	}
 	r.Complete(r.Content, [32]byte{})

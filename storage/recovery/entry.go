@@ -38,8 +38,8 @@ func isSet(kind pebble.InternalKeyKind) bool {
 // prefixBundle is Pebble's default for its key schema.
 const prefixBundle = 16
 
-// ReadTable calls fn for every entry of a table that can be read. It returns a text
-// for each damaged block.
+// ReadTable calls fn for every entry of a table that can be read, but may leave out one that a later entry
+// of the table overwrites. It returns a text for each damaged block.
 func ReadTable(fs vfs.FS, path string, fn func(Entry) error) (damaged []string, err error) {
 	unread := func(err error) ([]string, error) {
 		return []string{fmt.Sprintf("%s: no block is readable: %v (%s)", path, err, cockroach.FlattenDetails(err))}, nil
@@ -71,12 +71,16 @@ func ReadTable(fs vfs.FS, path string, fn func(Entry) error) (damaged []string, 
 			continue
 		}
 		var it colblk.DataBlockIter
-		it.InitOnce(&schema, pebble.DefaultComparer, nil) // values are never outside their block
+		older := newOlderValue(zeroOf(it.First).V)
+		it.InitOnce(&schema, pebble.DefaultComparer, older)
 		if err := it.InitHandle(pebble.DefaultComparer, handle, block.NoTransforms); err != nil {
 			damaged = append(damaged, fmt.Sprintf("%s: %d bytes from offset %d: %v", path, at.Length, at.Offset, err))
 			continue
 		}
 		for kv := it.First(); kv != nil; kv = it.Next() {
+			if older.take() {
+				continue
+			}
 			kind := kv.K.Kind()
 			e := Entry{Key: kv.K.UserKey, Value: kv.InPlaceValue(), Number: uint64(kv.K.SeqNum()), Deleted: !isSet(kind)}
 			if err := fn(e); err != nil {

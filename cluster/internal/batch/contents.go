@@ -21,7 +21,7 @@ func (c *Cache) Get(h storage.Hash) ([]byte, bool) { return c.cache.Get(h) }
 
 // Add keeps the content of a commit, and drops the oldest ones if necessary.
 func (c *Cache) Add(r storage.Record) {
-	if _, twice := c.cache.Get(r.Hash); !twice {
+	if _, twice := c.cache.Get(r.Hash); !twice && !r.Erased {
 		c.cache.Put(r.Hash, r.Content, len(r.Content)+200)
 	}
 }

@@ -148,6 +148,9 @@ func (p *Puller) run(ctx context.Context, wanted mesh.Pull) {
 // FetchSpans fetches ranges of logs from a neighbor, unknown to the observer.
 func (p *Puller) FetchSpans(ctx context.Context, peer storage.NodeID, spans []storage.Span) error {
 	_, err := p.pullSpans(ctx, peer, 0, spans, 0)
+	if errors.Is(err, batch.ErrNoDeltaBase) { // it is erased here
+		_, err = p.pullSpans(ctx, peer, 0, spans, requestNoDeltas)
+	}
 	return err
 }
 

@@ -73,6 +73,15 @@ func (c *Cache[K, V]) Delete(key K) {
 	}
 }
 
+// Clear takes all values out of the cache.
+func (c *Cache[K, V]) Clear() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for c.order.Len() > 0 {
+		c.remove(c.order.Back())
+	}
+}
+
 // Cost returns the number of values and what they cost together.
 func (c *Cache[K, V]) Cost() (values, cost int) {
 	c.mu.Lock()

@@ -5,8 +5,9 @@
 // Every version stays in the logs for ever, and every member can read it. Frequent or short-lived data
 // belongs in the replicated map.
 //
-// A table reads all versions at its first use, and again when the members change. In between, it folds each new
-// version into what it holds. A feature that derives an index or a sum keeps it up to date with a [Feed].
+// A table reads all versions at its first use, and again when the members change or something is erased. In between,
+// it folds each new version into what it holds.
+// A feature that derives an index or a sum keeps it up to date with a [Feed].
 package record
 
 import (
@@ -25,7 +26,7 @@ import (
 type Table[V any] struct {
 	store      *storage.Store
 	recordType string
-	unwatch    func()
+	unwatch    []func()
 
 	writing sync.Mutex // makes the writes of this node follow one another, and guards the next two
 	log     storage.LogID
@@ -44,13 +45,18 @@ func Open[V any](store *storage.Store, recordType string) *Table[V] {
 	t.arrivals.folder = format.RecordFolder(recordType)
 	t.arrivals.changed = make(chan struct{}, 1)
 	t.arrivals.outdateAll()
-	t.unwatch = store.Watch(t.arrivals.add)
+	t.unwatch = []func(){store.Watch(t.arrivals.add)}
+	if (&format.Commit{Kind: format.KindRecord, Path: t.arrivals.folder}).Erasable() {
+		t.unwatch = append(t.unwatch, store.WatchErased(t.arrivals.outdateAll))
+	}
 	return t
 }
 
 // Close stops following the store. It cannot fail.
 func (t *Table[V]) Close() error {
-	t.unwatch()
+	for _, cancel := range t.unwatch {
+		cancel()
+	}
 	return nil
 }
 

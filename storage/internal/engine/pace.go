@@ -2,6 +2,7 @@ package engine
 
 import (
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -18,6 +19,9 @@ const retryPause = time.Second
 type PacedFS struct {
 	vfs.FS
 	full atomic.Bool
+
+	recycling      sync.Mutex
+	recyclingStops int
 }
 
 // Pace wraps the file system of one database.

@@ -1,0 +1,240 @@
+package storage
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/erwik/erwik/storage/format"
+)
+
+const (
+	keyStub     = 0x13 // commit hash → SHA-256 of its former content
+	keyPurgeDue = 0x14 // commit hash → nothing: its former content may still be in files
+)
+
+func stubKey(h Hash) []byte { return append([]byte{keyStub}, h[:]...) }
+
+func purgeDueKey(h Hash) []byte { return append([]byte{keyPurgeDue}, h[:]...) }
+
+// stubOf needs a complete commit.
+func stubOf(c *Commit) *Commit {
+	stub := *c
+	stub.Erased = true
+	return &stub
+}
+
+// stubbing is one call of [Store.Erase].
+type stubbing struct {
+	s      *Store
+	batch  *pebble.Batch
+	stubs  []*Commit
+	files  map[uint64]bool  // the arrivals of those that name chunks
+	chunks map[ChunkID]bool // which those name
+}
+
+// Erase turns commits into stubs in one synced batch, and removes the chunks that no other commit names. It skips
+// commits that are not here, are not erasable, or are invalid. Logs, heads and the digest stay as they are.
+//
+// The bytes stay in the files of the database until [Store.Purge].
+func (s *Store) Erase(ctx context.Context, commits []Hash) error {
+	if !s.beginCall() {
+		return ErrClosed
+	}
+	defer s.endCall()
+	s.erased.writing.Lock()
+	defer s.erased.writing.Unlock()
+	e := &stubbing{s: s, batch: s.db.NewBatch(), files: map[uint64]bool{}, chunks: map[ChunkID]bool{}}
+	defer e.batch.Close()
+	for _, h := range slices.Compact(slices.SortedFunc(slices.Values(commits), Hash.Compare)) {
+		if err := errors.Join(e.add(h), ctx.Err()); err != nil {
+			return fmt.Errorf("erase commit %s: %w", h, err)
+		}
+	}
+	if len(e.stubs) == 0 {
+		return nil
+	}
+	before := s.Erased()
+	err := e.commit(ctx)
+	if slices.ContainsFunc(e.stubs, func(c *Commit) bool { return !before.Has(c.Hash) }) {
+		s.erased.announce()
+	}
+	return err
+}
+
+func (e *stubbing) add(h Hash) error {
+	p, err := e.s.readLocation(h)
+	if errors.Is(err, ErrNotFound) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	r, err := e.s.checkedRecord(h)
+	if err != nil || r.Erased || !r.Erasable() {
+		return err
+	}
+	if isInvalid(r, p.invalid) { // its stub would be valid on a new node
+		return nil
+	}
+	if r.Kind.HasChunks() {
+		e.files[p.arrival] = true
+		for _, id := range chunksOf(r.Content) {
+			e.chunks[id] = true
+		}
+	}
+	stub := stubOf(r.Commit)
+	e.stubs = append(e.stubs, stub)
+	return errors.Join(
+		e.batch.Set(pageKey(nil, p.path, partEntry, p.arrival), stub.AppendEntry(nil), nil),
+		e.batch.Delete(pageKey(nil, p.path, partContent, p.arrival), nil),
+		e.batch.Set(stubKey(h), stub.SHA256[:], nil),
+		e.batch.Set(purgeDueKey(h), nil, nil),
+	)
+}
+
+// isInvalid checks records again, because a binary that did not know their kind has flagged them all.
+func isInvalid(r Record, flagged bool) bool {
+	return flagged && (r.Kind != KindRecord || checkContent(r.Commit, r.Content, nil) != nil)
+}
+
+// chunksOf returns nothing for a content that is no manifest.
+func chunksOf(content []byte) []ChunkID {
+	m, err := format.ParseManifest(content)
+	if err != nil {
+		return nil
+	}
+	return m.Chunks
+}
+
+func (e *stubbing) commit(ctx context.Context) error {
+	s := e.s
+	if err := s.checkUrgent(2 * e.batch.Len()); err != nil {
+		return err
+	}
+	if err := s.MarkErased(); err != nil {
+		return err
+	}
+	scanned := s.appliedArrival()
+	if err := e.keepSharedChunks(ctx); err != nil {
+		return err
+	}
+	s.chunkUse.moveMu.Lock()
+	defer s.chunkUse.moveMu.Unlock()
+	if err := e.apply(scanned); err != nil {
+		return err
+	}
+	unused := slices.Collect(maps.Keys(e.chunks))
+	defer s.chunks.Show(unused)
+	if err := s.awaitSync(e.batch); err != nil {
+		return err
+	}
+	return s.removeChunks(unused)
+}
+
+// keepSharedChunks reads all manifests, because chunks have no reference counts.
+func (e *stubbing) keepSharedChunks(ctx context.Context) error {
+	if len(e.chunks) == 0 {
+		return nil
+	}
+	hasChunks := func(c *Commit) bool { return c.Kind.HasChunks() }
+	return e.s.Scan(ctx, hasChunks, func(r Revision, content []byte) error {
+		if !e.files[r.Arrival] {
+			e.keep(content)
+		}
+		return nil
+	})
+}
+
+func (e *stubbing) keep(manifest []byte) {
+	for _, id := range chunksOf(manifest) {
+		delete(e.chunks, id)
+	}
+}
+
+// apply writes the batch without waiting for the disk, and hides the chunks that go. Commits up to the arrival
+// scanned do not name those.
+func (e *stubbing) apply(scanned uint64) error {
+	s := e.s
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.mu.failed != nil {
+		return s.mu.failed
+	}
+	for arrival := scanned + 1; arrival <= s.mu.counters.arrival && len(e.chunks) > 0; arrival++ {
+		r, err := s.readArrival(arrival)
+		if err != nil {
+			return err
+		}
+		if r.Kind.HasChunks() {
+			e.keep(r.Content)
+		}
+	}
+	incomplete, err := e.dropMissingChunks()
+	for id := range e.chunks { // after a crash, the next start removes them
+		err = errors.Join(err, e.batch.Set(unusedChunkKey(nil, id), nil, nil))
+	}
+	if err != nil {
+		return err
+	}
+	s.noteStubs(e.stubs) // first, so that no reader takes a missing content for an empty one
+	if err := s.db.ApplyNoSyncWait(e.batch, pebble.Sync); err != nil {
+		return s.poison(err)
+	}
+	s.mu.incomplete -= incomplete
+	for id := range e.chunks {
+		s.chunks.Hide(id)
+	}
+	return nil
+}
+
+// dropMissingChunks ends the fetching of the files, and returns how many of them were incomplete.
+func (e *stubbing) dropMissingChunks() (int, error) {
+	incomplete := map[uint64]bool{}
+	for arrival := range e.files {
+		prefix := missingChunkKey(nil, arrival, 0)[:9]
+		err := e.s.scan(prefix, func(key, value []byte) error {
+			m, err := parseMissingChunk(slices.Concat(prefix, key), value)
+			if err != nil {
+				return err
+			}
+			incomplete[arrival] = true
+			return deleteMissing(e.batch, m)
+		})
+		if err != nil {
+			return 0, err
+		}
+	}
+	return len(incomplete), nil
+}
+
+// awaitSync waits for a batch that was applied. The caller does not hold Store.mu.
+func (s *Store) awaitSync(batch *pebble.Batch) error {
+	err := batch.SyncWait()
+	if err == nil {
+		return nil
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.poison(err)
+}
+
+// mustStrip reports whether a commit that arrives whole is to be stored as a stub.
+func (s *Store) mustStrip(c *Commit) bool {
+	return !c.Erased && s.Erased().hidden[c.Hash].Final && c.Erasable()
+}
+
+// indexStub notes a commit that is a stub from its arrival on.
+func (t *tx) indexStub(c *Commit) error {
+	if len(t.stubs) == 0 {
+		if err := t.s.MarkErased(); err != nil {
+			return err
+		}
+	}
+	t.stubs = append(t.stubs, c)
+	return t.batch.Set(stubKey(c.Hash), c.SHA256[:], nil)
+}

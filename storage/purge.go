@@ -1,0 +1,209 @@
+package storage
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/storage/recovery"
+)
+
+// Deleting a key leaves its value in three places: a table until that is compacted, a write-ahead log, and the
+// unused end of a log that Pebble has recycled.
+
+const (
+	// readerPatience is how long a purge waits for those who read an earlier state of the database.
+	readerPatience = 10 * time.Second
+	purgePoll      = 20 * time.Millisecond
+)
+
+var errOldReader = errors.New("storage: a running backup or copy still reads the old data")
+
+// Unpurged returns the commits that [Store.Erase] has made stubs, until [Store.MarkPurged] gets them.
+func (s *Store) Unpurged() (due []Hash, err error) {
+	if !s.beginCall() {
+		return nil, ErrClosed
+	}
+	defer s.endCall()
+	err = s.scan([]byte{keyPurgeDue}, func(key, _ []byte) error {
+		if len(key) != len(Hash{}) {
+			return fmt.Errorf("%w: mark of a purge with %d bytes", ErrCorrupt, len(key))
+		}
+		due = append(due, Hash(key))
+		return nil
+	})
+	return due, err
+}
+
+// MarkPurged notes that neither the store nor any other part of the node has a copy of these contents.
+func (s *Store) MarkPurged(commits []Hash) error {
+	if !s.beginCall() {
+		return ErrClosed
+	}
+	defer s.endCall()
+	batch := s.db.NewBatch()
+	defer batch.Close()
+	for _, h := range commits {
+		if err := batch.Delete(purgeDueKey(h), nil); err != nil {
+			return err
+		}
+	}
+	return s.commitUnsynced(batch)
+}
+
+// Purge removes the former contents of [Store.Unpurged] from the store's files, and all former values of [State].
+// It also deletes what repairs have set aside. Saves go on meanwhile. It fails while a backup runs, and can be repeated.
+func (s *Store) Purge(ctx context.Context) error {
+	if !s.beginCall() {
+		return ErrClosed
+	}
+	defer s.endCall()
+	for _, step := range []func(context.Context) error{s.purgeCopies, s.purgeTables, s.awaitOldTables, s.purgeLogs} {
+		if err := step(ctx); err != nil {
+			return fmt.Errorf("purge: %w", err)
+		}
+	}
+	return nil
+}
+
+// purgeCopies deals with the files outside the database.
+func (s *Store) purgeCopies(context.Context) error {
+	if err := s.fs.RemoveAll(filepath.Join(s.cfg.Dir, damagedName)); err != nil {
+		return err
+	}
+	if err := s.checkUrgent(startSlack); err != nil { // Pebble would repeat a failing compaction without end
+		return err
+	}
+	s.chunkUse.moveMu.Lock()
+	defer s.chunkUse.moveMu.Unlock()
+	return errors.Join(s.chunks.RemoveParts(s.isMissingChunk), s.writeMembersCopy())
+}
+
+func (s *Store) purgeTables(ctx context.Context) error {
+	err := awaitReaders(ctx, func() (bool, error) { return s.db.Metrics().Snapshots.Count == 0, nil })
+	if err != nil {
+		return err
+	}
+	ranges, err := s.repeatDeletions()
+	if err != nil {
+		return err
+	}
+	for _, r := range ranges {
+		if err := s.db.Compact(ctx, r.Start, r.End, false); err != nil {
+			return s.databaseError(err)
+		}
+	}
+	return nil
+}
+
+// repeatDeletions returns the ranges to compact. While a snapshot is open, a value and its deletion may sink into
+// the last level together, which Pebble rewrites only for newer keys from above.
+func (s *Store) repeatDeletions() ([]pebble.KeyRange, error) {
+	s.erased.writing.Lock()
+	defer s.erased.writing.Unlock()
+	due, err := s.Unpurged()
+	if err != nil {
+		return nil, err
+	}
+	batch := s.db.NewBatch()
+	defer batch.Close()
+	states := pebble.KeyRange{Start: []byte{keyState}, End: []byte{keyState + 1}} // neither key is in use
+	if err := errors.Join(batch.Delete(states.Start, nil), batch.Delete(states.End, nil)); err != nil {
+		return nil, err
+	}
+	ranges, paths := []pebble.KeyRange{states}, map[string]bool{}
+	for _, h := range due {
+		if !s.Erased().IsStub(h) { // it was refilled, or lost in a repair
+			continue
+		}
+		p, err := s.readLocation(h)
+		if err != nil {
+			return nil, err
+		}
+		if err := batch.Delete(pageKey(nil, p.path, partContent, p.arrival), nil); err != nil {
+			return nil, err
+		}
+		if !paths[p.path] {
+			paths[p.path] = true
+			ranges = append(ranges, pebble.KeyRange{
+				Start: pageKey(nil, p.path, partContent, 0),
+				End:   pageKey(nil, p.path, partContent, math.MaxUint64),
+			})
+		}
+	}
+	return ranges, s.commitUnsynced(batch)
+}
+
+// awaitOldTables returns when each table on the disk has turned out to be current, or was deleted. Open iterators
+// keep the inputs of a compaction.
+func (s *Store) awaitOldTables(ctx context.Context) error {
+	old, err := s.databaseFiles(recovery.IsTable)
+	if err != nil {
+		return err
+	}
+	return awaitReaders(ctx, func() (bool, error) {
+		levels, err := s.db.SSTables()
+		if err != nil {
+			return false, s.databaseError(err)
+		}
+		for _, table := range slices.Concat(levels...) {
+			delete(old, table.BackingSSTNum.String()+".sst")
+		}
+		old, err = s.databaseFiles(func(name string) bool { return old[name] })
+		return len(old) == 0, err
+	})
+}
+
+// purgeLogs makes Pebble begin new write-ahead logs until it has replaced all that it keeps.
+func (s *Store) purgeLogs(ctx context.Context) error {
+	defer s.paced.StopRecycling()()
+	old, err := s.databaseFiles(recovery.IsLog)
+	for err == nil && len(old) > 0 {
+		if err := s.flush(ctx); err != nil {
+			return err
+		}
+		task.Sleep(ctx, purgePoll) // Pebble deletes in the background
+		old, err = s.databaseFiles(func(name string) bool { return old[name] })
+	}
+	return err
+}
+
+func (s *Store) flush(ctx context.Context) error {
+	flushed, err := s.db.AsyncFlush()
+	if err != nil {
+		return s.databaseError(err)
+	}
+	task.Wait(ctx, 0, flushed)
+	return ctx.Err()
+}
+
+func (s *Store) databaseFiles(want func(name string) bool) (map[string]bool, error) {
+	names, err := s.fs.List(filepath.Join(s.cfg.Dir, databaseName))
+	wanted := map[string]bool{}
+	for _, name := range names {
+		if want(name) {
+			wanted[name] = true
+		}
+	}
+	return wanted, err
+}
+
+func awaitReaders(ctx context.Context, gone func() (bool, error)) error {
+	ctx, cancel := context.WithTimeoutCause(ctx, readerPatience, errOldReader)
+	defer cancel()
+	for {
+		if done, err := gone(); done || err != nil {
+			return err
+		}
+		if !task.Sleep(ctx, purgePoll) {
+			return context.Cause(ctx)
+		}
+	}
+}

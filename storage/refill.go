@@ -1,0 +1,87 @@
+package storage
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/cockroachdb/pebble/v2"
+)
+
+// Refill gives stubs their contents back, in one synced batch. It skips commits that are whole or hidden. If a
+// content is not the one that was signed, it returns ErrInvalid and changes nothing. The chunks of a file count as
+// missing afterwards, so neighbors send them.
+func (s *Store) Refill(contents map[Hash][]byte) error {
+	if !s.beginCall() {
+		return ErrClosed
+	}
+	defer s.endCall()
+	s.erased.writing.Lock()
+	defer s.erased.writing.Unlock()
+	records, size, err := s.completeStubs(contents)
+	if err != nil || len(records) == 0 {
+		return err
+	}
+	if err := s.checkUrgent(2 * size); err != nil {
+		return err
+	}
+	t, err := s.applyRefill(records)
+	defer t.batch.Close()
+	if err != nil {
+		return err
+	}
+	defer s.erased.announce()
+	return s.awaitSync(t.batch)
+}
+
+// completeStubs returns the verified records, and about how many bytes they have.
+func (s *Store) completeStubs(contents map[Hash][]byte) (records []Record, size int, err error) {
+	set := s.Erased()
+	for h, content := range contents {
+		if _, hidden := set.hidden[h]; hidden || !set.IsStub(h) {
+			continue
+		}
+		r, err := s.checkedRecord(h)
+		if err != nil {
+			return nil, 0, err
+		}
+		r.Erased, r.Content = false, content
+		if err := errors.Join(r.Verify(content), r.CheckContent(content)); err != nil {
+			return nil, 0, fmt.Errorf("refill commit %s: %w", h, err)
+		}
+		records = append(records, r)
+		size += recordSize(r)
+	}
+	return records, size, nil
+}
+
+// applyRefill returns its tx after an error too.
+func (s *Store) applyRefill(records []Record) (*tx, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	t := s.begin()
+	if s.mu.failed != nil {
+		return t, s.mu.failed
+	}
+	var whole []*Commit
+	for _, r := range records {
+		p, err := s.readLocation(r.Hash)
+		if err != nil {
+			return t, err
+		}
+		err = errors.Join(t.writePage(r, p.arrival), t.batch.Delete(stubKey(r.Hash), nil))
+		if err == nil && r.Kind.HasChunks() {
+			err = t.indexFile(r.Content, p.arrival)
+		}
+		if err != nil {
+			return t, err
+		}
+		whole = append(whole, r.Commit)
+	}
+	if err := s.db.ApplyNoSyncWait(t.batch, pebble.Sync); err != nil {
+		return t, s.poison(err)
+	}
+	s.mu.incomplete += t.incomplete
+	s.chunkUse.markUsed(t.usedChunks)
+	s.noteStubs(whole)
+	return t, nil
+}
