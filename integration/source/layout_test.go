@@ -76,7 +76,7 @@ func imports(s source) (paths []string) {
 
 // importers lists the packages that may import a library.
 var importers = map[string][]string{
-	"github.com/cockroachdb/pebble":      {"storage", "integration"}, // integration: the bench's bare Pebble server
+	"github.com/cockroachdb/pebble":      {"storage", "integration", "internal/canary"}, // integration: the bench's bare Pebble server
 	"github.com/cockroachdb/errors":      {"storage"},
 	"github.com/go-git/go-git":           {"storage", "wiki"}, // wiki: repositories to import
 	"github.com/go-git/go-billy":         {"storage", "wiki"},
@@ -96,7 +96,7 @@ var importers = map[string][]string{
 	"github.com/yuin/goldmark":           {"wiki"},
 	"github.com/JohannesKaufmann":        {"wiki"}, // HTML to Markdown
 	"github.com/microcosm-cc/bluemonday": {"wiki"},
-	"github.com/blevesearch":             {"wiki"},
+	"github.com/blevesearch":             {"wiki", "internal/canary"},
 	"github.com/google/btree":            {"wiki"},
 	"golang.org/x/text":                  {"internal/lib/i18n", "internal/operate/https", "internal/team/access", "internal/team/comment", "internal/compute/runtime", "wiki", "cmd/erwik"},
 	"golang.org/x/net":                   {"internal/operate/https", "cmd/erwik", "internal/compute/broker", "wiki", "services", "internal/compute/runtime", "internal/team/notify"},

@@ -91,7 +91,7 @@ type blamer struct {
 
 // traceEdit is trace for the revisions of the same page that an edit was made on.
 func (b *blamer) traceEdit(ctx context.Context, e blamedEdit, text []byte) error {
-	parents, err := b.s.lineage.Predecessors(e.Commit)
+	parents, err := b.s.caches().lineage.Predecessors(e.Commit)
 	if err != nil {
 		return err
 	}
@@ -119,7 +119,7 @@ func (b *blamer) trace(ctx context.Context, e blamedEdit, text []byte, parents [
 			break
 		}
 		if parent.Kind == storage.KindDelete { // the page was restored
-			earlier, err := b.s.lineage.Predecessors(parent)
+			earlier, err := b.s.caches().lineage.Predecessors(parent)
 			if err != nil {
 				return err
 			}

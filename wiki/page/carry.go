@@ -63,12 +63,12 @@ func (s *Service) sortHeads(p *Page) (present []storage.Hash, late []lineage.Lat
 		return nil, nil, err
 	}
 	if len(p.Heads) == 2 && len(common) == 1 {
-		quiet, err := s.lineage.OnlyEditedSince(p.Heads, []storage.Hash{common[0].Hash})
+		quiet, err := s.caches().lineage.OnlyEditedSince(p.Heads, []storage.Hash{common[0].Hash})
 		if err != nil || quiet {
 			return p.Heads, nil, err
 		}
 	}
-	return s.lineage.SplitHeads(p.Name.Path(), p.Heads)
+	return s.caches().lineage.SplitHeads(p.Name.Path(), p.Heads)
 }
 
 // placeLateEdits returns the commits that put some edits of p where they belong, and the summary of the commit that

@@ -37,6 +37,7 @@ type File struct {
 	Heads    []storage.Hash // sorted
 	Live     bool           // not deleted
 	Conflict bool
+	erased   bool           // a head is an erased upload, which counts as no version
 	Shown    *FileVersion   // nil if it is not Live
 	Versions []*FileVersion // in a conflict: all heads that differ
 }
@@ -56,6 +57,10 @@ func (s *Service) FileAt(name FileName, heads []storage.Head) (*File, error) {
 	f := &File{Name: name, Heads: hashes(heads)}
 	var kinds []storage.Head // the first of each that differ
 	for _, h := range heads {
+		if h.Kind == storage.KindFile && s.isErased(h.Hash) {
+			f.erased = true
+			continue
+		}
 		same := func(k storage.Head) bool { return k.Kind == h.Kind && k.Sum == h.Sum }
 		if !slices.ContainsFunc(kinds, same) {
 			kinds = append(kinds, h)
@@ -143,18 +148,18 @@ func (s *Service) FileNames(after string, limit int) (names []FileName, next str
 	read := func(after string, limit int) ([]storage.PathHeads, error) { return s.store.Files("", after, limit) }
 	return collect(after, limit, read, func(p storage.PathHeads) (FileName, bool, error) {
 		name, ok := FileOfPath(p.Path)
-		return name, ok && hasFile(p.Heads), nil
+		return name, ok && s.hasFile(p.Heads), nil
 	})
 }
 
 // FileLive reports whether a file exists. It reads only the heads.
 func (s *Service) FileLive(name FileName) bool {
 	heads, err := s.store.Heads(name.Path())
-	return err == nil && hasFile(heads)
+	return err == nil && s.hasFile(heads)
 }
 
-func hasFile(heads []storage.Head) bool {
-	return slices.ContainsFunc(heads, func(h storage.Head) bool { return h.Kind == storage.KindFile })
+func (s *Service) hasFile(heads []storage.Head) bool {
+	return slices.ContainsFunc(heads, func(h storage.Head) bool { return h.Kind == storage.KindFile && !s.isErased(h.Hash) })
 }
 
 // FileEdit is a request to save or delete a file.
@@ -279,7 +284,7 @@ func (s *Service) fileBase(ctx context.Context, e *FileEdit) (*File, error) {
 		return nil, err
 	}
 	switch {
-	case e.Delete && !cur.Live:
+	case e.Delete && !cur.Live && !cur.erased:
 		return nil, fmt.Errorf("delete file %q: %w", e.Name, ErrNoFile)
 	case e.OnTop, !cur.Live && len(e.Base) == 0, sameSet(cur.Heads, e.Base):
 		return cur, nil

@@ -114,7 +114,7 @@ func (s *Service) trailOf(folder Name, ref storage.Hash) (trail, error) {
 		if !inside {
 			break
 		}
-		moves, err := s.lineage.RenamesAfter(c)
+		moves, err := s.caches().lineage.RenamesAfter(c)
 		if err != nil {
 			return t, err
 		}

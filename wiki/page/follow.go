@@ -28,7 +28,7 @@ func (s *Service) followPage(e *Edit, cur *View) error {
 		if e.Beside && cur.Live { // it is carried later, if it has missed a rename
 			return nil
 		}
-		quiet, err := s.lineage.OnlyEditedSince(cur.Heads, e.Base)
+		quiet, err := s.caches().lineage.OnlyEditedSince(cur.Heads, e.Base)
 		if err != nil || quiet {
 			return err
 		}

@@ -16,7 +16,7 @@ func (s *Service) Lineage(name Name, before uint64, limit int) ([]storage.Revisi
 	if !s.Holds(name) {
 		return nil, nil
 	}
-	extents, err := s.lineage.Extents(name.Path())
+	extents, err := s.caches().lineage.Extents(name.Path())
 	if err != nil {
 		return nil, err
 	}
@@ -52,7 +52,7 @@ func (s *Service) revisionsOf(at lineage.Extent, before uint64, limit int) (foun
 			break
 		}
 		before = batch[len(batch)-1].Arrival
-		own, err := s.lineage.Select(at, batch)
+		own, err := s.caches().lineage.Select(at, batch)
 		if err != nil {
 			return nil, err
 		}
@@ -67,5 +67,5 @@ func (s *Service) OwnParents(c *storage.Commit) ([]storage.Hash, error) {
 	if _, isPage := NameOfPath(c.Path); !isPage || c.From != nil || len(c.Parents) < 2 {
 		return c.Parents, nil
 	}
-	return s.lineage.Predecessors(c)
+	return s.caches().lineage.Predecessors(c)
 }

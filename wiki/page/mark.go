@@ -90,8 +90,13 @@ func mark(ctx context.Context, g Graph, base *View, sources []source) (Marked, e
 
 // Marked returns the versions of a page in conflict as one text.
 func (s *Service) Marked(ctx context.Context, p *Page) (Marked, error) {
-	key := setKey(p.Heads)
-	if m, ok := s.marked.Get(key); ok {
+	key, marked := setKey(p.Heads), s.caches().marked
+	for _, v := range p.Versions { // p may have been read before an erasure
+		if v.Commit.Erased {
+			key += v.Commit.Hash.String()
+		}
+	}
+	if m, ok := marked.Get(key); ok {
 		return m, nil
 	}
 	select {
@@ -105,7 +110,7 @@ func (s *Service) Marked(ctx context.Context, p *Page) (Marked, error) {
 		return Marked{}, fmt.Errorf("merge versions of %q: %w", p.Name, err)
 	}
 	m.Left += p.Omitted()
-	s.marked.Put(key, m, len(m.Text)+256)
+	marked.Put(key, m, len(m.Text)+256)
 	return m, nil
 }
 

@@ -66,7 +66,7 @@ func (m merger) mergeTwo(a []byte, tipsA []storage.Hash, b []byte, tipsB []stora
 	}
 	bases := make([]Version, len(commits))
 	for i, c := range commits {
-		if c.Kind == storage.KindDelete {
+		if c.Kind == storage.KindDelete || c.Erased { // an older base would bring removed text back
 			return conflict, nil
 		}
 		bases[i] = Version{Commit: c, Heads: []storage.Hash{c.Hash}}

@@ -47,7 +47,7 @@ func (s *Service) renamesBy(h storage.Hash) ([]*lineage.Rename, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read commit %s: %w", h, err)
 	}
-	return s.lineage.RenamesBy(gone)
+	return s.caches().lineage.RenamesBy(gone)
 }
 
 // Leads reports whether the address of a page or file shows one: it exists, or was renamed.

@@ -20,7 +20,7 @@ func (s *Service) OldNames(name string) ([]string, error) {
 	if !s.Holds(Name(name)) {
 		return nil, nil
 	}
-	extents, err := s.lineage.Extents(pathOf(name))
+	extents, err := s.caches().lineage.Extents(pathOf(name))
 	if err != nil {
 		return nil, err
 	}
@@ -47,7 +47,7 @@ func (s *Service) renamedFile(old string) Name {
 	for moves := 0; err == nil && len(renames) > 0 && moves < maxMoves; moves++ {
 		arrival := renames[0].Arrival
 		present, _ = ShownPath(arrival.Path)
-		renames, err = s.lineage.RenamesAfter(arrival)
+		renames, err = s.caches().lineage.RenamesAfter(arrival)
 	}
 	if err != nil || len(renames) > 0 || !s.Exists(present) {
 		return ""

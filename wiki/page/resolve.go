@@ -74,7 +74,7 @@ func (s *Service) reference(ref storage.Hash) (*storage.Commit, error) {
 
 // follow goes forward from some commits through all renames of their pages.
 func (s *Service) follow(from ...*storage.Commit) (Place, error) {
-	locations, err := s.lineage.Follow(from...)
+	locations, err := s.caches().lineage.Follow(from...)
 	if err != nil {
 		return Place{}, err
 	}

@@ -44,7 +44,7 @@ func (s *Service) Restore(ctx context.Context, e Edit) (Saved, error) {
 		return s.Restore(ctx, e)
 	}
 	for v := p.View; v.Latest != nil; {
-		before, err := s.lineage.Predecessors(v.Latest) // its parents may include an edit of a page that had the name earlier
+		before, err := s.caches().lineage.Predecessors(v.Latest) // its parents may include an edit of a page that had the name earlier
 		if err == nil {
 			v, err = s.viewOf(ctx, sortedSet(before))
 		}

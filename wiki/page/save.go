@@ -212,7 +212,7 @@ func (s *Service) viewForEdit(ctx context.Context, e *Edit, sum [32]byte, heads 
 		return v, showsSame(e, v), nil
 	}
 	v = &View{Heads: set, Live: true, Distinct: 1}
-	if e.Delete || [8]byte(sum[:8]) != heads[0].Sum {
+	if e.Delete || [8]byte(sum[:8]) != heads[0].Sum || s.isErased(heads[0].Hash) {
 		return v, false, nil
 	}
 	if v.Text, err = s.store.Content(heads[0].Hash); err != nil {

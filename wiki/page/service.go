@@ -7,11 +7,11 @@ import (
 	"fmt"
 	"log/slog"
 	"strings"
+	"sync/atomic"
 	"time"
 
-	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/lineage"
+	"github.com/erwik/erwik/wiki/internal/erased"
 )
 
 // Store is the part of package storage that the service uses; *storage.Store implements it.
@@ -70,11 +70,10 @@ type Service struct {
 	filtered   bool
 	clock      func() time.Time
 	log        *slog.Logger
-	views      *lru.Cache[string, *View]  // views of pages with several heads
-	marked     *lru.Cache[string, Marked] // texts with conflict markers, of pages in conflict
-	lineage    *lineage.Index             // of whole
-	viewing    chan struct{}              // slots for merges of heads
-	merging    chan struct{}              // slots for merges of edits
+	erasures   erased.Store // of whole
+	cached     *atomic.Pointer[caches]
+	viewing    chan struct{} // slots for merges of heads
+	merging    chan struct{} // slots for merges of edits
 }
 
 // fetchTime is how long an edit waits for a base that only others have.
@@ -106,13 +105,9 @@ func NewService(cfg Config) *Service {
 		fetch: cfg.Fetch, starter: cfg.Starter, clock: cfg.Clock, crossing: cfg.CheckReaders,
 		mayCarry: cfg.MayCarry,
 		log:      cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)),
-		views:    lru.New[string, *View](viewCacheCost, nil),
-		marked:   lru.New[string, Marked](viewCacheCost, nil),
-		viewing:  make(chan struct{}, maxViewMerges), merging: make(chan struct{}, maxEditMerges),
+		erasures: erased.In(cfg.Store), cached: new(atomic.Pointer[caches]),
+		viewing: make(chan struct{}, maxViewMerges), merging: make(chan struct{}, maxEditMerges),
 	}
-	s.lineage = lineage.NewIndex(lineage.IndexConfig{
-		Store: cfg.Store, IsPage: isPagePath, CacheBytes: lineageCacheCost, MaxRenames: maxMoves,
-	})
 	if s.clock == nil {
 		s.clock = time.Now
 	}
@@ -169,7 +164,7 @@ func (s *Service) PageAt(ctx context.Context, name Name, heads []storage.Head) (
 // merges are expensive. It also bounds how many merges run at the same time.
 func (s *Service) viewOf(ctx context.Context, heads []storage.Hash) (*View, error) {
 	if len(heads) > 1 {
-		if v, ok := s.views.Get(setKey(heads)); ok {
+		if v, ok := s.caches().views.Get(setKey(heads)); ok {
 			return s.reread(v)
 		}
 		select {
@@ -188,8 +183,8 @@ func (s *Service) viewWithin(ctx context.Context, heads []storage.Hash) (*View, 
 	if len(heads) == 1 {
 		return ViewOf(ctx, s.store, heads)
 	}
-	key := setKey(heads)
-	if v, ok := s.views.Get(key); ok {
+	key, views := setKey(heads), s.caches().views
+	if v, ok := views.Get(key); ok {
 		return s.reread(v)
 	}
 	v, err := ViewOf(ctx, s.whole, heads)
@@ -200,7 +195,7 @@ func (s *Service) viewWithin(ctx context.Context, heads []storage.Hash) (*View, 
 	for _, version := range v.Versions {
 		cost += len(version.Text)
 	}
-	s.views.Put(key, v, cost)
+	views.Put(key, v, cost)
 	return s.reread(v)
 }
 

@@ -43,7 +43,7 @@ func (s *Service) acrossNames(d *Difference) (edits []*storage.Commit, err error
 		if c.Path == d.From.Path && c.Generation < d.From.Generation {
 			continue
 		}
-		before, err := s.lineage.Predecessors(c)
+		before, err := s.caches().lineage.Predecessors(c)
 		if err != nil {
 			return nil, err
 		}

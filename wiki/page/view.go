@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/wiki/internal/mergecheck"
 )
 
@@ -16,8 +17,8 @@ import (
 // maxVersionBytes.
 const MaxShown = 64
 
-// Graph is where a view reads commits. Visible commits never change, so the view of a set of
-// heads never changes either.
+// Graph is where a view reads commits. The view of a set of heads changes only when one of them, or of
+// their ancestors, is erased.
 type Graph interface {
 	// Commit returns a visible commit, or storage.ErrNotFound.
 	Commit(h storage.Hash) (*storage.Commit, error)
@@ -140,10 +141,8 @@ func (v *View) single(g Graph) error {
 		return nil
 	}
 	v.Live = true
-	if v.Text, err = g.Content(c.Hash); err != nil {
-		return fmt.Errorf("read text of head %s: %w", c.Hash, err)
-	}
-	return nil
+	v.Text, err = textOf(g, c)
+	return err
 }
 
 func sortedSet(heads []storage.Hash) []storage.Hash {
@@ -158,6 +157,7 @@ func sortedSet(heads []storage.Hash) []storage.Hash {
 // identity identifies a version by its text. A deletion differs from an empty text.
 type identity struct {
 	deleted bool
+	erased  bool
 	text    [sha256.Size]byte
 }
 
@@ -192,7 +192,7 @@ func (v *View) group(g Graph) ([]Version, error) {
 		if version.Text, err = textOf(g, c); err != nil {
 			return nil, err
 		}
-		id := identity{version.Deleted, sha256.Sum256(version.Text)}
+		id := identity{version.Deleted, c.Erased && !version.Deleted, sha256.Sum256(version.Text)}
 		if i, known := index[id]; known {
 			versions[i].Heads = append(versions[i].Heads, h)
 			continue
@@ -211,8 +211,8 @@ func (v *View) group(g Graph) ([]Version, error) {
 // merge sets the text of v to a merge of the versions, or marks v as a conflict.
 func (v *View) merge(ctx context.Context, g Graph, versions []Version) error {
 	v.Live = true
-	deleted := slices.ContainsFunc(versions, func(x Version) bool { return x.Deleted })
-	if !deleted && len(versions) == v.Distinct {
+	lacksText := slices.ContainsFunc(versions, func(x Version) bool { return x.Deleted || x.Commit.Erased })
+	if !lacksText && len(versions) == v.Distinct {
 		var warnings []string
 		m := newMerger(ctx, g)
 		m.onClean = func(step mergecheck.Merge) { warnings = mergecheck.Add(warnings, mergecheck.Warnings(step)...) }
@@ -236,10 +236,13 @@ func (v *View) merge(ctx context.Context, g Graph, versions []Version) error {
 	return nil
 }
 
-// textOf returns the text of a commit, nothing for a delete.
+// textOf returns the text of a commit, nothing for a delete, and a mark for an erased one.
 func textOf(g Graph, c *storage.Commit) ([]byte, error) {
 	if c.Kind != storage.KindPage {
 		return nil, nil
+	}
+	if c.Erased {
+		return []byte(format.ErasedMark), nil
 	}
 	text, err := g.Content(c.Hash)
 	if err != nil {
