@@ -130,7 +130,7 @@ Each flag of "erwik serve" has a variable too: ERWIK_ and the name of the flag.`
 	root.AddCommand(a.deploymentCommands()...)
 	root.AddCommand(a.userCommand(), a.groupCommand(), a.accessCommand(), a.loginsCommand())
 	root.AddCommand(a.webhookCommand(), a.mailCommand(), a.settingsCommand(), a.mcpCommand())
-	root.AddCommand(a.topicCommand(), a.kvCommand())
+	root.AddCommand(a.topicCommand(), a.kvCommand(), a.eraseCommand())
 	refuseUnknownHelp(root)
 	return root
 }

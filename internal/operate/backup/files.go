@@ -95,14 +95,19 @@ func (s *Schedule) fill(ctx context.Context, file *os.File) (lacking int, err er
 	return incomplete, nil
 }
 
-// prune removes the oldest backups, but never the newest complete one.
-func (s *Schedule) prune(all []Entry) error {
-	for i, e := range all[:max(0, len(all)-s.cfg.Keep)] {
-		if e.Incomplete || slices.ContainsFunc(all[i+1:], func(later Entry) bool { return !later.Incomplete }) {
-			if err := os.Remove(s.file(e)); err != nil {
-				return err
-			}
+// prune removes the oldest backups, but never the newest complete one. It returns those that stay.
+func (s *Schedule) prune(all []Entry) (kept []Entry, err error) {
+	surplus := len(all) - s.cfg.Keep
+	if s.endsEarly(all) {
+		surplus--
+	}
+	for i, e := range all {
+		goes := i < surplus && (e.Incomplete || slices.ContainsFunc(all[i+1:], func(later Entry) bool { return !later.Incomplete }))
+		if !goes {
+			kept = append(kept, e)
+		} else if err := os.Remove(s.file(e)); err != nil {
+			return append(kept, all[i:]...), err
 		}
 	}
-	return nil
+	return kept, nil
 }

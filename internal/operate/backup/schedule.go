@@ -42,12 +42,15 @@ type Config struct {
 	// Write writes a backup, and Verify reads one. It counts what the backup lacks.
 	Write  func(context.Context, io.Writer) error
 	Verify func(io.Reader) (lacking int, err error)
-	Logger *slog.Logger
+	// ErasedAt returns when the node has last destroyed content, or zero. It may be nil.
+	ErasedAt func() time.Time
+	Logger   *slog.Logger
 }
 
 // Status is the state of a [Schedule].
 type Status struct {
 	Last    Entry     // the newest backup; zero without one
+	All     []Entry   // the oldest first
 	Overdue time.Time // when the next one is half an interval late
 	Failure error     // of the last attempt
 	Future  []string  // files that are dated later than now
@@ -58,6 +61,7 @@ type Schedule struct {
 	cfg     Config
 	began   time.Time
 	running *task.Group
+	erased  task.Signal
 
 	mu     sync.Mutex
 	status Status
@@ -70,7 +74,8 @@ func Start(cfg Config) *Schedule {
 	s := &Schedule{cfg: cfg, began: time.Now(), running: task.NewGroup(context.Background())}
 	s.running.Go(func(ctx context.Context) {
 		for ctx.Err() == nil {
-			task.Sleep(ctx, s.step(ctx))
+			erased := s.erased.Changed()
+			task.Wait(ctx, s.step(ctx), erased)
 		}
 	})
 	return s
@@ -89,20 +94,22 @@ func (s *Schedule) step(ctx context.Context) time.Duration {
 		if status.Last = (Entry{}); len(earlier) > 0 {
 			status.Last = earlier[len(earlier)-1]
 		}
+		status.All = earlier
 		s.report(status)
 	}
 	if err == nil && len(earlier) == 0 && s.tooEarly() {
 		return time.Second
 	}
-	if now := time.Now().Truncate(time.Second); err == nil && now.Sub(status.Last.Time) >= s.cfg.Every {
+	if now := time.Now().Truncate(time.Second); err == nil && !now.Before(s.dueAfter(status.Last)) {
 		var written Entry
 		if written, err = s.write(ctx, now); err == nil {
 			s.cfg.Logger.Info("backup written", "file", s.file(written))
-			status.Last, earlier = written, append(earlier, written)
+			status.Last = written
+			earlier, err = s.dropEarly(append(earlier, written))
 		}
 	}
 	if err == nil {
-		err = s.prune(earlier)
+		status.All, err = s.prune(earlier)
 	}
 	status.Failure = err
 	s.report(status)
@@ -110,7 +117,7 @@ func (s *Schedule) step(ctx context.Context) time.Duration {
 		s.cfg.Logger.Error("backup failed", "err", err)
 		return min(retryAfter, s.cfg.Every)
 	}
-	return min(max(time.Until(status.Last.Time.Add(s.cfg.Every)), time.Second), checkEvery)
+	return min(max(time.Until(s.dueAfter(status.Last)), time.Second), checkEvery)
 }
 
 // tooEarly reports whether the first backup should wait, at most until it is overdue. It would be the newest in the

@@ -167,6 +167,9 @@ func (m *PageMentions) noteEdit(ctx context.Context, hash storage.Hash) error {
 func (m *PageMentions) note(ctx context.Context, writer route.Principal, c *storage.Commit) (api.Notified, error) {
 	page := strings.TrimSuffix(c.Path, storage.PageSuffix)
 	roster, names, excerpt, err := m.added(ctx, page, c)
+	if errors.Is(err, storage.ErrErased) { // the edit or its base, so nobody can tell what is new
+		return api.Notified{}, nil
+	}
 	if err != nil || len(names) == 0 {
 		return api.Notified{}, err
 	}

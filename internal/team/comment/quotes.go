@@ -54,10 +54,10 @@ func (b *Board) lostQuotes(ctx context.Context, page string, threads []api.Threa
 	return lost, nil
 }
 
-// text returns nothing for a commit that is not here yet.
+// text returns nothing for a commit that is not here yet, or erased.
 func (b *Board) text(commit storage.Hash) ([]byte, error) {
 	text, err := b.store.Content(commit)
-	if errors.Is(err, storage.ErrNotFound) {
+	if errors.Is(err, storage.ErrNotFound) || errors.Is(err, storage.ErrErased) {
 		return nil, nil
 	}
 	return text, err

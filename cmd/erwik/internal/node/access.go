@@ -15,6 +15,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/runtime"
 	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/internal/operate/erase/ledger"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access"
 	"github.com/erwik/erwik/internal/team/access/accounts"
@@ -84,7 +85,7 @@ func (n *Node) openAccess() error {
 		},
 		Joining: n.awaitsWiki, Stuck: n.stuck,
 		EverHeld:      func(folder string) (bool, error) { return everHeld(n.wiki, n.store, folder) }, // the wiki opens later
-		Audited:       append(notify.RecordPrefixes(), runtime.RecordPrefix),
+		Audited:       append(notify.RecordPrefixes(), runtime.RecordPrefix, ledger.RecordPrefix),
 		MergeAccounts: a.Merge, Journals: journals, Logger: n.log, Clock: time.Now,
 	})
 	n.onClose(n.access.Close)

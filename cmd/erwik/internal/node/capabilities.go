@@ -5,6 +5,7 @@ import (
 	"github.com/erwik/erwik/internal/commons/toll"
 	"github.com/erwik/erwik/internal/compute/runtime"
 	"github.com/erwik/erwik/internal/operate/clock"
+	"github.com/erwik/erwik/internal/operate/erase"
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/team/access/directory"
 )
@@ -14,7 +15,7 @@ func supported() []string {
 	return []string{
 		"records", directory.Capability, runtimeCapability, toll.Capability, kvCapability, clock.Capability,
 		directory.EpochCapability, directory.LoginsCapability, runtime.Capability, vouchersCapability, quorum.QuietCapability,
-		runtime.MountsCapability,
+		runtime.MountsCapability, erase.Capability,
 	}
 }
 

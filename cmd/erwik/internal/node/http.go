@@ -43,6 +43,7 @@ func (n *Node) routes() []route.Route {
 		n.teamRoutes(),
 		n.arrangement.routes(),
 		n.imports.Routes(),
+		n.erasures.service.Routes(),
 		n.toll.Routes(n.runtime),
 		n.cfg.unlessHosted(registry.Handlers{Registry: services.Typed{Services: n.services}, Payee: n.toll.OwnerOf}.Routes()),
 	)

@@ -87,6 +87,7 @@ type Node struct {
 	team         team
 	arrangement  arrangement
 	imports      *webimport.Service
+	erasures     erasures
 	closeWiki    func() error
 	quorum       *quorum.Quorum
 	main         *gitmain.Main
@@ -122,6 +123,7 @@ func newNode(cfg Config) *Node {
 	n := &Node{cfg: cfg, log: cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)), feed: server.NewFeed(), failed: make(chan error, 1)}
 	n.accessOpen, n.guesses = make(chan struct{}), guess.ForTokens()
 	n.proxies = doctor.NewProxies(cfg.Proxies)
+	n.erasures.node = n
 	n.opened = make(chan struct{})
 	return n
 }
@@ -145,6 +147,7 @@ func (n *Node) steps() []func() error {
 		n.listen,
 		n.openStore,
 		n.checkReadOnlyStart,
+		n.erasures.hide,
 		n.openMesh,
 		n.openCapabilities,
 		n.openAccess,
@@ -168,6 +171,7 @@ func (n *Node) steps() []func() error {
 		n.openTeam,
 		n.openArrangement,
 		func() error { return openImports(n) },
+		n.erasures.open,
 	)
 	if n.cfg.DryRun {
 		steps = append(steps, n.mountWiki)
@@ -188,6 +192,7 @@ func (n *Node) steps() []func() error {
 			n.keepCertificate,
 			n.noteAddress,
 			n.serveHTTP,
+			n.erasures.start,
 		)
 	}
 	return steps

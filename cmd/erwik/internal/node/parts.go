@@ -2,6 +2,8 @@ package node
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -20,17 +22,21 @@ import (
 	"github.com/erwik/erwik/internal/team/access/journal"
 	"github.com/erwik/erwik/internal/team/notify"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/metrics"
 )
 
 // checkTime is how long doctor waits for the checks of the parts. Those that take longer say so in their findings.
 const checkTime = 4 * time.Second
 
+// forgetTime is how long one part may hold up the others at an erasure. It is asked again afterwards.
+const forgetTime = 5 * time.Minute
+
 // catalogName is the folder for the snapshot of the catalog.
 const catalogName = "catalog"
 
 // part is something that stores data or works in the background. It runs its own repair, and answers for its data
-// to doctor, to the metrics and to backups. All fields but the name are optional.
+// to doctor, the metrics, backups and erasures. All fields but the name are optional.
 type part struct {
 	name string
 	// entries are the files and folders of the data directory that belong to it.
@@ -41,28 +47,44 @@ type part struct {
 	findings func() []api.Finding
 	// backup adds its data, and says what the backup holds and lacks. It also works while the node is stopped.
 	backup func(ctx context.Context, b *backupPlan) error
+	// forget returns when the part has no copy of what is erased now. It is repeated after a crash or an error.
+	// A part that stores anything has either this or noContent.
+	forget func(ctx context.Context) error
+	// noContent says what it stores in place of the content of pages, files and comments.
+	noContent string
 }
+
+const ofPrograms = "the data of programs"
 
 // parts lists all parts, also those that are switched off: their data may still be there.
 func (n *Node) parts() []part {
 	return []part{
 		// Package doctor examines the store, the mesh and the caches further, and package storage backs up the store.
-		{name: "store", entries: []string{"format", "lock", "node.key", "operator.key", "pebble", "incoming", "chunks", "mark", "pool", "repair", "damaged"}},
-		{name: "mesh", entries: []string{addressName, "tokens.json", "tokens.json.lock", behind.FileName}, findings: n.joinFindings},
+		{
+			name:    "store",
+			entries: []string{"format", "lock", "node.key", "operator.key", "pebble", "incoming", "chunks", "mark", "pool", "repair", "damaged"},
+			forget:  n.store.Purge,
+		},
+		{name: "mesh", entries: []string{addressName, "tokens.json", "tokens.json.lock", behind.FileName}, findings: n.joinFindings, noContent: "addresses and tokens"},
 		{name: "vouchers", findings: n.voucherFindings},
 		{name: "twins", findings: func() []api.Finding { return twinFindings(n.member, n.store.Node()) }},
-		{name: "import", entries: []string{importName}, findings: func() []api.Finding { return n.imports.Findings() }},
-		{name: "caches", entries: []string{"search", catalogName, "git", "quorum"}},
+		{name: "import", entries: []string{importName}, findings: func() []api.Finding { return n.imports.Findings() }, forget: n.imports.Forget},
+		{name: "caches", entries: []string{"search", catalogName}, forget: func(ctx context.Context) error { return n.wiki.Forget(ctx) }},
+		{name: "git", entries: []string{"git"}, forget: n.main.Forget},
+		{name: "quorum", entries: []string{"quorum"}, noContent: "hashes"},
+		{name: "erasures", findings: n.erasures.service.Findings},
+		foldersPart(n.folders),
 
 		{
 			name:     "files",
 			check:    func(ctx context.Context) { n.files.Check(ctx) },
 			findings: func() []api.Finding { return n.files.Findings() },
 		}, {
-			name:     "access",
-			entries:  []string{journal.FileName},
-			findings: func() []api.Finding { return append(n.access.Findings(), n.accessWeb.Personal.Findings()...) },
-			backup:   fromStore(n.store, directory.Supplement),
+			name:      "access",
+			entries:   []string{journal.FileName},
+			findings:  func() []api.Finding { return append(n.access.Findings(), n.accessWeb.Personal.Findings()...) },
+			backup:    fromStore(n.store, directory.Supplement),
+			noContent: "accounts and logins",
 		}, {
 			name:     "provider",
 			check:    func(ctx context.Context) { n.accessWeb.Check(ctx) },
@@ -79,23 +101,26 @@ func (n *Node) parts() []part {
 			check:    func(ctx context.Context) { n.clocks.Check(ctx) },
 			findings: func() []api.Finding { return n.clocks.Findings() },
 		}, {
-			name:     "blobs",
-			entries:  []string{blobsName},
-			check:    func(ctx context.Context) { n.blobs.Check(ctx) },
-			findings: func() []api.Finding { return n.blobs.Findings() },
-			backup:   n.backupBlobs,
+			name:      "blobs",
+			entries:   []string{blobsName},
+			check:     func(ctx context.Context) { n.blobs.Check(ctx) },
+			findings:  func() []api.Finding { return n.blobs.Findings() },
+			backup:    n.backupBlobs,
+			noContent: ofPrograms,
 		}, {
-			name:     "services",
-			entries:  []string{"runtime", volume.FolderName},
-			findings: func() []api.Finding { return append(n.runtime.Findings(), volume.In(n.cfg.Data).Findings()...) },
-			backup:   func(ctx context.Context, b *backupPlan) error { return b.volumes.Supplement(ctx, &b.Supplement) },
+			name:      "services",
+			entries:   []string{"runtime", volume.FolderName},
+			findings:  func() []api.Finding { return append(n.runtime.Findings(), volume.In(n.cfg.Data).Findings()...) },
+			backup:    func(ctx context.Context, b *backupPlan) error { return b.volumes.Supplement(ctx, &b.Supplement) },
+			noContent: ofPrograms,
 		},
 		n.messagesPart(),
 		upstreamPart(n.broker),
 		{
-			name:     "credits",
-			findings: func() []api.Finding { return n.toll.CreditFindings() },
-			backup:   fromStore(n.store, credit.Supplement),
+			name:      "credits",
+			findings:  func() []api.Finding { return n.toll.CreditFindings() },
+			backup:    fromStore(n.store, credit.Supplement),
+			noContent: "amounts",
 		}, {
 			name:     "policy",
 			findings: func() []api.Finding { return n.toll.PolicyFindings() },
@@ -103,6 +128,7 @@ func (n *Node) parts() []part {
 			name:     "notifications",
 			findings: func() []api.Finding { return n.team.sender.Findings() },
 			backup:   fromStore(n.store, notify.Supplement),
+			forget:   n.team.sender.Forget,
 		},
 		certificatePart(n.certificate, n.serviceCertificates),
 		schedulePart(n.backups),
@@ -123,9 +149,10 @@ func fromStore(store *storage.Store, supplement func(*storage.Supplement, *stora
 func (n *Node) messagesPart() part {
 	dir := filepath.Join(n.cfg.Data, topicsName)
 	p := part{
-		name:     "messages",
-		entries:  []string{topicsName, topicsName + retain.IndexSuffix},
-		findings: func() []api.Finding { return broker.Unattended(dir) },
+		name:      "messages",
+		noContent: ofPrograms + ", and the names of changed pages",
+		entries:   []string{topicsName, topicsName + retain.IndexSuffix},
+		findings:  func() []api.Finding { return broker.Unattended(dir) },
 		backup: func(_ context.Context, b *backupPlan) error {
 			return broker.Supplement(&b.Supplement, n.store, dir, b.messages)
 		},
@@ -145,7 +172,7 @@ func upstreamPart(b *broker.Broker) part {
 }
 
 func certificatePart(own *https.Keeper, ofServices *https.Services) part {
-	p := part{name: "certificate", entries: []string{"acme"}}
+	p := part{name: "certificate", entries: []string{"acme"}, noContent: "keys"}
 	if own != nil {
 		p.findings = func() []api.Finding {
 			all := []api.Finding{own.Finding()}
@@ -161,9 +188,33 @@ func certificatePart(own *https.Keeper, ofServices *https.Services) part {
 func schedulePart(backups *backup.Schedule) part {
 	p := part{name: "backups"}
 	if backups != nil {
-		p.findings = backups.Findings
+		p.findings, p.forget = backups.Findings, backups.Forget
 	}
 	return p
+}
+
+func foldersPart(folders []*folder.Folder) part {
+	return part{name: "folders", forget: func(ctx context.Context) (err error) {
+		for _, f := range folders {
+			err = errors.Join(err, f.Forget(ctx))
+		}
+		return err
+	}}
+}
+
+// forgetErased asks every part, also after one has failed. The store comes last, because the others keep state in it.
+func forgetErased(ctx context.Context, parts []part) (failures error) {
+	for _, p := range slices.Backward(parts) {
+		if p.forget == nil {
+			continue
+		}
+		limited, cancel := context.WithTimeout(ctx, forgetTime)
+		if err := p.forget(limited); err != nil {
+			failures = errors.Join(failures, fmt.Errorf("%s: %w", p.name, err))
+		}
+		cancel()
+	}
+	return failures
 }
 
 // askParts has every part check itself, and returns all findings.

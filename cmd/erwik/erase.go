@@ -1,0 +1,146 @@
+package main
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/term"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/apiclient"
+)
+
+var errNotErased = errors.New("nothing was erased, and an erasure cannot be undone\n  to go ahead, add --yes")
+
+func (a *app) eraseCommand() *cobra.Command {
+	text := a.eraser(api.EraseText, &cobra.Command{
+		Use: "text", Short: "Erase all revisions, files and comments that have a text", Args: noSecretArguments,
+		Long: `Erase all revisions, files and comments that have a text, which is read from the terminal or standard input.
+
+Current pages and comments get [erased] in its place. Earlier revisions lose their whole text, and files
+are deleted. Case matters.`,
+		Example: "  erwik erase text --data wiki --reason \"leaked password\" --yes",
+	})
+	revision := a.eraser(api.EraseRevision, &cobra.Command{
+		Use: "revision PAGE REV...", Short: "Erase some revisions of a page", Args: cobra.MinimumNArgs(2),
+		Long: `Erase some revisions of a page, as erwik page log lists them. If one is the current revision, the page goes
+back to the one before. For a file, PAGE is /-/files/PATH.`,
+	})
+	page := a.eraser(api.ErasePage, &cobra.Command{
+		Use: "page PAGE", Short: "Erase all revisions of a page, also under earlier names, and its comments", Args: cobra.ExactArgs(1),
+	})
+	file := a.eraser(api.EraseFile, &cobra.Command{
+		Use: "file PATH", Short: "Erase all revisions of a file", Args: cobra.ExactArgs(1),
+	})
+	list := a.forAdmin(&cobra.Command{
+		Use: "ls", Short: "List the erasures, and the nodes and backups that still have their content", Args: cobra.NoArgs,
+	}, func(c adminCall) error {
+		all, _, err := apiclient.Get[api.List[api.Erasure]](c.ctx, c.client, "erasures", nil)
+		if err != nil {
+			return err
+		}
+		return printErasures(c, all.Items)
+	})
+	return parent(&cobra.Command{
+		Use: "erase", Short: "Take a password or personal data out of the history of all nodes",
+		Long: `Take a password or personal data out of the history of all nodes. This cannot be undone.
+
+Without --yes, each command only shows what would go, what it does to the git branch main, and what it cannot reach.`,
+	}, text, revision, page, file, list, a.eraseConfirm())
+}
+
+// noSecretArguments does not repeat them, as cobra would.
+func noSecretArguments(_ *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		return nil
+	}
+	return usageError{errors.New("the text is read from the terminal or standard input; remove this command from your shell's history")}
+}
+
+func (a *app) eraser(kind string, command *cobra.Command) *cobra.Command {
+	request := api.EraseRequest{Kind: kind}
+	command.Flags().BoolVar(&request.Yes, "yes", false, "erase, and accept that the first erasure shuts out older releases")
+	command.Flags().StringVar(&request.Reason, "reason", "", "why; admins see it for ever")
+	return a.forAdmin(command, func(c adminCall) (err error) {
+		if kind != api.EraseText {
+			request.Path, request.Revisions = strings.TrimPrefix(c.args[0], "/"), c.args[1:]
+		} else if request.Text, err = readSecretText(a); err != nil {
+			return err
+		}
+		plan, raw, err := apiclient.Send[api.ErasePlan](c.ctx, c.client, http.MethodPost, "erasures", request)
+		if err != nil {
+			return err
+		}
+		if err := c.print(raw, "%s", describePlan(plan)); err != nil || plan.Erased {
+			return err
+		}
+		return errNotErased
+	})
+}
+
+// readSecretText reads a terminal without echo. It reads all lines there, or those of a pasted key would go to the shell.
+func readSecretText(a *app) (string, error) {
+	keyboard := a.keyboard()
+	if keyboard == nil {
+		return decodeText("standard input", a.stdin)
+	}
+	fmt.Fprint(a.stderr, "Type or paste the text, which is not shown. Then press Ctrl-D: ")
+	defer fmt.Fprintln(a.stderr)
+	state, err := term.MakeRaw(int(keyboard.Fd()))
+	if err != nil {
+		return "", err
+	}
+	text, err := readKeys(bufio.NewReader(keyboard))
+	return text, errors.Join(err, term.Restore(int(keyboard.Fd()), state))
+}
+
+func readKeys(keys io.RuneReader) (string, error) {
+	const ctrlC, ctrlD, rubout = 3, 4, 0x7f
+	var typed []rune
+	for {
+		key, _, err := keys.ReadRune()
+		switch {
+		case err != nil:
+			return "", err
+		case key == ctrlC:
+			return "", errors.New("cancelled")
+		case key == ctrlD:
+			return string(typed), nil
+		case key == rubout, key == '\b':
+			typed = typed[:max(0, len(typed)-1)]
+		default:
+			typed = append(typed, key)
+		}
+	}
+}
+
+func (a *app) eraseConfirm() *cobra.Command {
+	var request api.EraseConfirmation
+	command := a.forAdmin(&cobra.Command{
+		Use: "confirm [ID...]", Short: "Let this node destroy what exceeds its daily limit",
+		Long: `Let this node destroy what exceeds its daily limit of 1,000 revisions, and is only hidden so far.
+
+The limit keeps a stolen node from destroying the wiki. So this needs the operator key, and counts for one node.`,
+	}, func(c adminCall) error {
+		request.IDs = c.args
+		held, _, err := apiclient.Send[api.List[api.Erasure]](c.ctx, c.client, http.MethodPost, "erasures/confirm", request)
+		if err != nil {
+			return err
+		}
+		if len(held.Items) == 0 {
+			return c.print([]byte("[]"), "no erasure waits on this node\n")
+		}
+		if err := printErasures(c, held.Items); err != nil || request.Yes {
+			return err
+		}
+		return errNotErased
+	})
+	command.Flags().BoolVar(&request.Yes, "yes", false, "destroy it")
+	command.Flags().StringVar(&request.Reason, "reason", "", "why, for the audit log")
+	return command
+}

@@ -1,0 +1,58 @@
+package erase
+
+import (
+	"context"
+	"net/http"
+	"slices"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/internal/operate/erase/ledger"
+	"github.com/erwik/erwik/internal/route"
+)
+
+// confirm returns the erasures that this node holds, and lets it destroy them if the request says so. It counts for
+// this node alone, and needs its operator: a stolen node can sign any record, also one that makes an admin.
+func (s *Service) confirm(ctx context.Context, by route.Principal, request api.EraseConfirmation) ([]api.Erasure, error) {
+	if err := checkLine(request.Reason); err != nil {
+		return nil, err
+	}
+	release, err := s.takeTurn(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer release()
+	held := slices.DeleteFunc(slices.Clone(s.cfg.Ledger.All()), func(e *ledger.Erasure) bool {
+		return s.stateHere(e) != api.ErasureHeld || len(request.IDs) > 0 && !slices.Contains(request.IDs, e.ID)
+	})
+	for _, id := range request.IDs {
+		if !slices.ContainsFunc(held, func(e *ledger.Erasure) bool { return e.ID == id }) {
+			return nil, route.Refuse(http.StatusNotFound, "not_held", "see erwik erase ls", "no erasure %.40q waits on this node", id)
+		}
+	}
+	if request.Yes {
+		for _, e := range held {
+			if err := s.release(ctx, by, e, request.Reason); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return s.describeAll(held), nil
+}
+
+func (s *Service) release(ctx context.Context, by route.Principal, e *ledger.Erasure, reason string) error {
+	action := i18n.Format("confirmed the erasure %s, with the reason: %s", e.ID, words.OrDash(reason))
+	if err := s.cfg.Audit(ctx, by.Identity, "erasure "+e.ID, action); err != nil {
+		return err
+	}
+	for _, r := range e.Valid() {
+		if s.cfg.Ledger.Progress(r).Stage >= ledger.Searched {
+			continue
+		}
+		if err := s.cfg.Ledger.SetProgress(r, ledger.Progress{Confirmed: true}); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,161 @@
+package erase
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/internal/operate/erase/ledger"
+	"github.com/erwik/erwik/internal/operate/erase/selection"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/storage"
+)
+
+// plan has its sentences in a form that can be translated.
+type plan struct {
+	api.ErasePlan
+	effects, unreachable []i18n.Message
+}
+
+// in returns the plan with its sentences.
+func (p *plan) in(translate func(i18n.Message) string) api.ErasePlan {
+	whole := p.ErasePlan
+	whole.Effects, whole.Unreachable = api.Map(p.effects, translate), api.Map(p.unreachable, translate)
+	return whole
+}
+
+func (s *Service) planOf(ctx context.Context, selected *selection.Selection) (*plan, error) {
+	rewrite, pushes, err := s.cfg.Git.Plan(ctx, selected.At(selected.Paths()...), holdsOf(selected))
+	if err != nil {
+		return nil, err
+	}
+	counts, remains := selected.Counts, s.remains(selected.Remains)
+	if len(counts) == 0 && len(pushes) == 0 {
+		return nil, nothingToErase(remains)
+	}
+	p := &plan{ErasePlan: api.ErasePlan{
+		Plan: fingerprint(selected.Commits()), Items: []api.ErasedItem{}, Main: rewrite, Pushes: len(pushes),
+		Revisions: counts[storage.KindPage] + counts[storage.KindFile] + counts[storage.KindDelete], Comments: counts[storage.KindRecord],
+	}}
+	for _, path := range selected.Paths() {
+		outcome, err := selected.Outcome(ctx, path)
+		if err != nil {
+			return nil, err
+		}
+		p.Items = append(p.Items, api.ErasedItem{Path: s.cfg.Wiki.NameOf(path), Revisions: selected.At(path), Current: outcome})
+	}
+	p.unreachable = append(remains, s.outOfReach(selected)...)
+	p.effects, err = s.effects(rewrite, selected.Cost()+len(pushes))
+	return p, err
+}
+
+func nothingToErase(remains []i18n.Message) error {
+	refusal := &route.Error{
+		Status: http.StatusNotFound, Code: "nothing_to_erase", Detail: i18n.Phrase("this node has nothing of that to erase"),
+		Next: i18n.Phrase("check the spelling and the case; it may be erased already, or not have arrived here"),
+	}
+	if len(remains) > 0 {
+		refusal.Next = remains[0]
+	}
+	return refusal
+}
+
+func fingerprint(commits []storage.Hash) string {
+	sum := sha256.New()
+	for _, h := range slices.SortedFunc(slices.Values(commits), storage.Hash.Compare) {
+		sum.Write(h[:])
+	}
+	return fmt.Sprintf("%.12x", sum.Sum(nil))
+}
+
+func (s *Service) effects(rewrite api.MainRewrite, cost int) (all []i18n.Message, err error) {
+	if rewrite.Dropped == 0 {
+		all = append(all, i18n.Phrase("the git branch main does not have it yet, and keeps its commits"))
+	} else {
+		all = append(all, i18n.Format("the git branch main is rewritten (steps kept: %d, made anew: %d), and clones must be reset",
+			rewrite.Kept, rewrite.Dropped))
+	}
+	if len(rewrite.Files) > 0 {
+		all = append(all, i18n.Format("these files exist only in git, and are lost: %s", words.List(rewrite.Files)))
+	}
+	all = append(all, i18n.Phrase("each node deletes what its repairs have set aside in the folder damaged"))
+	if cost > s.cfg.Ledger.Allowance() {
+		all = append(all, i18n.Format("this exceeds %d revisions in a day, so each node only hides them until its operator runs: erwik erase confirm",
+			ledger.DailyLimit))
+	}
+	if !s.cfg.Capabilities.Active(Capability) {
+		all = append(all, i18n.Phrase("after this first erasure, older versions of erwik can neither join nor open the data"))
+	}
+	nodes, err := s.holdingBack()
+	if len(nodes) > 0 {
+		refusal := heldBack(nodes)
+		all = append(all, refusal.Detail, refusal.Next)
+	}
+	return all, err
+}
+
+// remains says what stays in the wiki itself.
+func (s *Service) remains(r selection.Remains) (all []i18n.Message) {
+	list := func(paths map[string]bool) string {
+		return words.List(api.Map(slices.Sorted(maps.Keys(paths)), s.cfg.Wiki.NameOf))
+	}
+	if len(r.Copies) > 0 {
+		all = append(all, i18n.Format("all or some of the content stays in other revisions of %s; erase those too, or the text", list(r.Copies)))
+	}
+	if len(r.Names) > 0 {
+		all = append(all, i18n.Format("the text stays in these names, until you erase the page or file: %s", list(r.Names)))
+	}
+	if len(r.Unread) > 0 {
+		all = append(all, i18n.Format("these files have not fully arrived here, and were not searched: %s", list(r.Unread)))
+	}
+	if len(r.Authors) > 0 {
+		all = append(all, i18n.Format("the text names an author, who stays visible at other revisions of %s", list(r.Authors)))
+	}
+	if len(r.Summaries) > 0 {
+		all = append(all, i18n.Format("the text stays on the disks, hidden, in summaries of %s", list(r.Summaries)))
+	}
+	if len(r.Files) > 0 {
+		all = append(all, i18n.Format("the files of the page stay, until you erase them: %s", list(r.Files)))
+	}
+	return all
+}
+
+func (s *Service) outOfReach(selected *selection.Selection) (all []i18n.Message) {
+	if selected.Pattern != nil {
+		all = append(all, i18n.Phrase("pictures and packed files, such as PDF and Word, are not searched"))
+	}
+	if away := s.away(); len(away) > 0 {
+		all = append(all, i18n.Format("these nodes keep it until they return: %s", words.List(away)))
+	}
+	if backups := s.cfg.Backups(time.Now()); len(backups) > 0 {
+		all = append(all, i18n.Format("these scheduled backups keep it: %s", words.List(backups)))
+	}
+	return append(all,
+		i18n.Phrase("names, summaries and authors of the revisions are hidden, but stay on the disks"),
+		i18n.Phrase("earlier backups, clones, exports, mails, the data of services, and banned or forgotten nodes keep their copies"),
+		i18n.Phrase("a short secret can be guessed from what stays, so change a password in any case"),
+	)
+}
+
+// away returns the names of the members that an erasure does not reach now.
+func (s *Service) away() (names []string) {
+	peers := s.cfg.Mesh.Peers()
+	for _, node := range s.others() {
+		if !slices.Contains(peers, node) {
+			names = append(names, s.cfg.Mesh.NameOf(node))
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+func (s *Service) others() []storage.NodeID {
+	return slices.DeleteFunc(slices.Clone(s.cfg.Mesh.CountedMembers()), func(id storage.NodeID) bool { return id == s.cfg.Store.Node() })
+}

@@ -1,0 +1,188 @@
+package erase
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/internal/operate/erase/pattern"
+	"github.com/erwik/erwik/internal/operate/erase/selection"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
+)
+
+const (
+	filesFolder  = "-/files/"
+	maxReason    = 500 // bytes
+	maxRevisions = 1000
+	minRevision  = 7 // digits
+)
+
+var (
+	errTooMany = route.Refuse(http.StatusConflict, "limit", "erase less at a time",
+		"one erasure takes at most %d revisions", selection.MaxCommits)
+	errPlanChanged = route.Refuse(http.StatusConflict, "conflict", "look at the preview again",
+		"the wiki has changed since the preview, and nothing was erased")
+)
+
+// erase returns what a request takes away, and does it if the request says so.
+func (s *Service) erase(ctx context.Context, by route.Principal, request api.EraseRequest) (*plan, error) {
+	release, err := s.takeTurn(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer release()
+	selected, err := s.selectFor(ctx, request)
+	if errors.Is(err, selection.ErrTooMany) || err == nil && len(selected.Targets) > selection.MaxCommits {
+		return nil, errTooMany
+	}
+	if err != nil {
+		return nil, err
+	}
+	selected.Reason = strings.TrimSpace(request.Reason)
+	if err := checkReason(selected); err != nil {
+		return nil, err
+	}
+	p, err := s.planOf(ctx, selected)
+	if err != nil || !request.Yes {
+		return p, err
+	}
+	if request.Plan != "" && request.Plan != p.Plan {
+		return nil, errPlanChanged
+	}
+	if err := s.activate(ctx); err != nil {
+		return nil, err
+	}
+	p.ID, err = s.record(ctx, by.Actor(), selected)
+	p.Erased = err == nil
+	return p, err
+}
+
+// record cleans the heads first, so that whoever gets the record has them.
+func (s *Service) record(ctx context.Context, by string, selected *selection.Selection) (id string, err error) {
+	if err := s.addPushes(ctx, selected); err != nil {
+		return "", err
+	}
+	ctx = context.WithoutCancel(ctx) // clean heads alone would look like an erasure
+	if err := selected.Clean(ctx, by); err != nil {
+		return "", err
+	}
+	return s.cfg.Ledger.Add(ctx, selected.Value, by, i18n.Phrase("erased content from the history").String())
+}
+
+func (s *Service) addPushes(ctx context.Context, selected *selection.Selection) error {
+	_, pushes, err := s.cfg.Git.Prepare(ctx, selected.At(selected.Paths()...), holdsOf(selected))
+	if err != nil {
+		return err
+	}
+	return selected.Add(pushes...)
+}
+
+func checkReason(selected *selection.Selection) error {
+	if selected.Pattern.Has(selected.Reason) {
+		return route.BadRequest("reason", "it has the text to erase, and would be kept for ever")
+	}
+	return checkLine(selected.Reason)
+}
+
+func checkLine(reason string) error {
+	if len(reason) > maxReason || strings.ContainsFunc(reason, unicode.IsControl) {
+		return route.BadRequest("reason", "it is one line of at most %d bytes", maxReason)
+	}
+	return nil
+}
+
+func (s *Service) selectFor(ctx context.Context, r api.EraseRequest) (*selection.Selection, error) {
+	isText, isRevision := r.Kind == api.EraseText, r.Kind == api.EraseRevision
+	switch {
+	case !isText && !isRevision && r.Kind != api.ErasePage && r.Kind != api.EraseFile,
+		isText && r.Path != "", !isText && r.Text != "", isRevision != (len(r.Revisions) > 0):
+		return nil, route.BadRequest("kind", "text takes a text, revision a path and revisions, and page and file a path")
+	case isText:
+		return s.selectText(ctx, r.Text)
+	case r.Kind == api.EraseFile:
+		r.Path = filesFolder + strings.TrimPrefix(r.Path, filesFolder)
+	}
+	path, err := s.cfg.Wiki.PathOf(r.Path)
+	switch {
+	case err != nil:
+		return nil, err
+	case isRevision:
+		return s.selectRevisions(ctx, path, r.Revisions)
+	case strings.HasPrefix(r.Path, filesFolder):
+		return s.selector.File(ctx, path)
+	}
+	return s.selector.Page(ctx, func() ([]storage.Hash, error) { return s.cfg.Wiki.AllCommits(path) })
+}
+
+func (s *Service) selectText(ctx context.Context, text string) (*selection.Selection, error) {
+	p, err := pattern.New(text)
+	if errors.Is(err, pattern.ErrMark) {
+		return nil, route.BadRequest("text", "it is a part of %s, which would take its place", format.ErasedMark)
+	}
+	if err != nil || len(text) > pattern.MaxLength {
+		return nil, route.BadRequest("text", "it must have %d to %d bytes of UTF-8", pattern.MinLength, pattern.MaxLength)
+	}
+	return s.selector.Text(ctx, p)
+}
+
+func (s *Service) selectRevisions(ctx context.Context, path string, revisions []string) (*selection.Selection, error) {
+	if len(revisions) > maxRevisions {
+		return nil, route.Refuse(http.StatusConflict, "limit", "erase less at a time", "one erasure takes at most %d revisions", maxRevisions)
+	}
+	all, err := s.cfg.Wiki.History(path)
+	if err != nil {
+		return nil, err
+	}
+	names := api.Map(all, storage.Hash.String)
+	var commits []storage.Hash
+	for _, revision := range revisions {
+		begins := func(name string) bool { return strings.HasPrefix(name, revision) }
+		at := slices.IndexFunc(names, begins)
+		if at < 0 || len(revision) < minRevision || slices.ContainsFunc(names[at+1:], begins) {
+			return nil, route.Refuse(http.StatusNotFound, "no_revision", "copy at least seven digits from its history",
+				"%.40q does not name exactly one revision of %s", revision, s.cfg.Wiki.NameOf(path))
+		}
+		commits = append(commits, all[at])
+	}
+	return s.selector.Revisions(ctx, path, commits)
+}
+
+// holdingBack returns the nodes that keep the mesh from its first erasure.
+func (s *Service) holdingBack() ([]string, error) {
+	if s.cfg.Capabilities.Active(Capability) {
+		return nil, nil
+	}
+	lacking, unheard, err := s.cfg.Capabilities.Lacking(Capability)
+	return append(lacking, unheard...), err
+}
+
+func heldBack(nodes []string) *route.Error {
+	return &route.Error{
+		Status: http.StatusConflict, Code: "held_back",
+		Detail: i18n.Format("these nodes have not announced that they can erase: %s", words.List(nodes)),
+		Next: i18n.Format("start them with this version of erwik, or do without them: erwik network forget %s",
+			words.Quote(nodes[0])),
+	}
+}
+
+func (s *Service) activate(ctx context.Context) error {
+	nodes, err := s.holdingBack()
+	if err != nil {
+		return err
+	}
+	if len(nodes) > 0 {
+		return heldBack(nodes)
+	}
+	if err := s.cfg.Capabilities.Activate(ctx, Capability); err != nil {
+		return err
+	}
+	return s.cfg.Store.MarkErased()
+}

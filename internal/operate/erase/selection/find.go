@@ -1,0 +1,201 @@
+package selection
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/operate/erase/pattern"
+	"github.com/erwik/erwik/storage"
+)
+
+// Text selects the revisions, files and comments that have a text.
+func (f Selector) Text(ctx context.Context, p *pattern.Pattern) (*Selection, error) {
+	s := f.begin(api.EraseText)
+	s.Pattern = p
+	if err := s.scan(ctx, storage.Kind.Listed, s.search); err != nil {
+		return nil, err
+	}
+	return s, s.addComments(ctx)
+}
+
+// search adds a revision if its content or its summary has the text.
+func (s *Selection) search(r storage.Revision, content []byte) error {
+	m, err := s.find(r.Commit, content)
+	if errors.Is(err, storage.ErrNotFound) {
+		s.Remains.Unread[r.Path] = true
+	} else if err != nil {
+		return err
+	}
+	inSummary := s.Pattern.Has(r.Message)
+	if inSummary {
+		s.Remains.Summaries[r.Path] = true
+	}
+	if m.Found() || inSummary {
+		s.add(r.Commit, m)
+	}
+	if s.Pattern.Has(r.Path) {
+		s.Remains.Names[r.Path] = true
+	}
+	if s.Pattern.Has(r.Author.Name) || s.Pattern.Has(r.Author.Email) {
+		s.Remains.Authors[r.Path] = true
+	}
+	return nil
+}
+
+func (s *Selection) find(c *storage.Commit, content []byte) (pattern.Match, error) {
+	if c.Kind == storage.KindPage {
+		return s.Pattern.Find(content), nil
+	}
+	text, err := s.open(c, content)
+	if err != nil {
+		return pattern.Match{}, err
+	}
+	defer text.Close()
+	return s.Pattern.FindIn(text)
+}
+
+// open returns the bytes of a commit to which the place of a match refers.
+func (s *Selection) open(c *storage.Commit, content []byte) (io.ReadCloser, error) {
+	switch c.Kind {
+	case storage.KindFile:
+		m, err := storage.ParseManifest(content)
+		if err != nil {
+			return nil, err
+		}
+		return s.store.OpenFile(m), nil
+	case storage.KindRecord:
+		content = s.commentTexts(c.Path, content)
+	}
+	return io.NopCloser(bytes.NewReader(content)), nil
+}
+
+// Revisions selects some revisions of the page or file that stands at a path now, and what comments quote of them.
+func (f Selector) Revisions(ctx context.Context, path string, commits []storage.Hash) (*Selection, error) {
+	s := f.begin(api.EraseRevision)
+	if err := s.Add(commits...); err != nil {
+		return nil, err
+	}
+	for _, path := range append(s.Paths(), path) {
+		if err := s.noteInherited(path); err != nil {
+			return nil, err
+		}
+	}
+	return s, s.addComments(ctx)
+}
+
+// noteInherited notes a path if a revision that stays has a line that its erased parent has brought in.
+func (s *Selection) noteInherited(path string) error {
+	revisions, err := s.store.Revisions(path)
+	if err != nil {
+		return err
+	}
+	for _, r := range revisions {
+		for _, parent := range predecessors(r.Commit) {
+			if s.has(r.Hash) || r.Kind != storage.KindPage || !s.has(parent) {
+				continue
+			}
+			inherits, err := s.inherits(r.Hash, parent)
+			if inherits || err != nil {
+				s.Remains.Copies[path] = true
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (s *Selection) inherits(child, parent storage.Hash) (bool, error) {
+	before, err := s.survivor(parent)
+	erased, erasedErr := s.store.Record(parent)
+	after, afterErr := s.store.Record(child)
+	if err := errors.Join(err, erasedErr, afterErr); err != nil {
+		return false, err
+	}
+	old, kept := lineSet(before.Content), lineSet(after.Content)
+	for line := range lineSet(erased.Content) {
+		if line != "" && !old[line] && kept[line] {
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
+func lineSet(text []byte) map[string]bool {
+	lines := map[string]bool{}
+	for line := range strings.Lines(string(text)) {
+		lines[strings.TrimSpace(line)] = true
+	}
+	return lines
+}
+
+// predecessors returns the parents of a commit. For a rename it returns the revision that was renamed, since the
+// parents belong to whatever had the new name before.
+func predecessors(c *storage.Commit) []storage.Hash {
+	if c.From != nil && c.Kind != storage.KindDelete {
+		return []storage.Hash{c.From.Commit}
+	}
+	return c.Parents
+}
+
+// Page selects all commits of a page, and its comments.
+func (f Selector) Page(ctx context.Context, commits func() ([]storage.Hash, error)) (*Selection, error) {
+	s := f.begin(api.ErasePage) // first, so that an edit is either listed or late
+	all, err := commits()
+	if err == nil {
+		err = s.Add(all...)
+	}
+	if err != nil {
+		return nil, err
+	}
+	for _, path := range s.Paths() {
+		files, err := s.store.Files(strings.TrimSuffix(path, storage.PageSuffix)+"/", "", MaxCommits)
+		if err != nil {
+			return nil, err
+		}
+		for _, file := range files {
+			if !s.store.Erased().Has(file.Heads[0].Hash) {
+				s.Remains.Files[file.Path] = true
+			}
+		}
+	}
+	return s, s.addComments(ctx)
+}
+
+// File selects all commits at a path. A moved file does not name its earlier path, so it also selects the revisions of
+// deleted files that have the same bytes.
+func (f Selector) File(ctx context.Context, path string) (*Selection, error) {
+	s := f.begin(api.EraseFile)
+	revisions, err := s.store.Revisions(path)
+	if err != nil {
+		return nil, err
+	}
+	for _, r := range slices.Backward(revisions) {
+		s.add(r.Commit, pattern.Match{})
+	}
+	contents, err := s.contentsOf(s.Commits())
+	if err != nil {
+		return nil, err
+	}
+	return s, s.scan(ctx, storage.Kind.Listed, func(r storage.Revision, content []byte) error {
+		if r.Kind == storage.KindDelete && slices.ContainsFunc(r.Parents, s.has) {
+			s.add(r.Commit, pattern.Match{})
+		}
+		if r.Kind != storage.KindFile || r.Path == path || !contents.has(content) {
+			return nil
+		}
+		heads, err := s.store.Heads(r.Path)
+		if slices.ContainsFunc(heads, isLive) {
+			s.Remains.Copies[r.Path] = true
+		} else {
+			s.add(r.Commit, pattern.Match{})
+		}
+		return err
+	})
+}
+
+func isLive(h storage.Head) bool { return h.Kind != storage.KindDelete }

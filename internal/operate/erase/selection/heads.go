@@ -1,0 +1,190 @@
+package selection
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/operate/erase/pattern"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
+)
+
+// What becomes of the version that readers see; see [api.ErasedItem].
+const (
+	Kept     = "kept"
+	Cleaned  = "cleaned"
+	Reverted = "reverted"
+	Deleted  = "deleted"
+)
+
+const (
+	// cleanerAddress marks the commits that take the place of erased heads.
+	cleanerAddress = "erasure@erwik.invalid"
+	// maxAttempts is how often a path is cleaned anew because somebody has saved it meanwhile.
+	maxAttempts = 20
+)
+
+func isCleaning(c *storage.Commit) bool { return c.Author.Email == cleanerAddress }
+
+// Clean saves successors of the targets that readers see, and merges whose base will be gone. If a whole page or file
+// goes, its deletion becomes a target too, which hides the name.
+func (s *Selection) Clean(ctx context.Context, by string) error {
+	for _, path := range s.Paths() {
+		err := s.cleanPath(ctx, path, by)
+		for attempt := 1; errors.Is(err, storage.ErrHeadsMoved) && attempt < maxAttempts; attempt++ {
+			err = s.cleanPath(ctx, path, by)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return s.cleanComments(ctx)
+}
+
+func (s *Selection) cleanPath(ctx context.Context, path, by string) error {
+	c, err := s.cleaningOf(ctx, path)
+	if err != nil || len(c.drafts) == 0 {
+		return err
+	}
+	for i := range c.drafts {
+		d := &c.drafts[i]
+		d.Path, d.Message, d.Urgent = path, format.ErasedMark, true
+		d.Author = storage.Ident{Name: by, Email: cleanerAddress}
+	}
+	c.drafts[0].CheckHeads, c.drafts[0].IfHeads = true, hashes(c.heads)
+	commits, err := s.store.Save(ctx, c.drafts...)
+	if err == nil && s.takesAll() && commits[0].Kind == storage.KindDelete {
+		s.add(commits[0], pattern.Match{})
+	}
+	return err
+}
+
+// Outcome returns what [Selection.Clean] would do at a path.
+func (s *Selection) Outcome(ctx context.Context, path string) (string, error) {
+	c, err := s.cleaningOf(ctx, path)
+	return c.outcome, err
+}
+
+// cleaning is what one path needs.
+type cleaning struct {
+	heads   []storage.Head
+	drafts  []storage.Draft
+	outcome string
+}
+
+func (s *Selection) cleaningOf(ctx context.Context, path string) (cleaning, error) {
+	heads, view, err := s.view(ctx, path)
+	if err != nil {
+		return cleaning{}, err
+	}
+	c := cleaning{heads: heads, outcome: Kept}
+	going := slices.DeleteFunc(slices.Clone(heads), func(h storage.Head) bool { return !isLive(h) || !s.has(h.Hash) })
+	reverts := s.Kind == api.EraseRevision && s.earlier == nil
+	switch {
+	case len(going) == 0:
+		if view.Merged {
+			c.drafts = s.onAllHeads(heads, view)
+		} else if !slices.ContainsFunc(heads, isLive) {
+			c.outcome = Deleted
+		}
+	case s.takesAll():
+		err = s.remove(&c)
+	case view.Live && !view.Conflict && !reverts:
+		c.drafts, c.outcome = s.onAllHeads(heads, view), Cleaned
+	default:
+		for _, h := range going {
+			err = errors.Join(err, s.replace(&c, h.Hash, reverts))
+		}
+	}
+	return c, err
+}
+
+// view is empty for a file. It does not merge a head that another record has erased, which would bring that back.
+func (s *Selection) view(ctx context.Context, path string) ([]storage.Head, View, error) {
+	heads, err := s.store.Heads(path)
+	if err != nil || len(heads) == 0 || !strings.HasSuffix(path, storage.PageSuffix) {
+		return heads, View{}, err
+	}
+	isGone := func(h storage.Head) bool { return isLive(h) && s.store.Erased().Has(h.Hash) && !s.has(h.Hash) }
+	if slices.ContainsFunc(heads, isGone) || len(heads) > storage.MaxParents {
+		return heads, View{Live: true, Conflict: true}, nil
+	}
+	view, err := s.wiki.View(ctx, Graph{s.store}, hashes(heads))
+	return heads, view, err
+}
+
+func (s *Selection) onAllHeads(heads []storage.Head, view View) []storage.Draft {
+	return []storage.Draft{{Kind: storage.KindPage, Parents: hashes(heads), Content: s.Pattern.Replace(view.Text)}}
+}
+
+// remove deletes a page or file. If another one has the same name, that stays, and without a conflict.
+func (s *Selection) remove(c *cleaning) error {
+	d := storage.Draft{Kind: storage.KindDelete}
+	c.outcome = Deleted
+	for _, h := range c.heads {
+		isOther := !s.has(h.Hash) && !s.store.Erased().Has(h.Hash)
+		if isOther && (!isLive(h) || c.outcome == Kept) {
+			continue
+		}
+		d.Parents = append(d.Parents, h.Hash)
+		if isOther {
+			content, err := s.store.Content(h.Hash)
+			if err != nil {
+				return err
+			}
+			d.Kind, d.Content, c.outcome = h.Kind, content, Kept
+		}
+	}
+	c.drafts = []storage.Draft{d}
+	return nil
+}
+
+// replace adds the successor of one head.
+func (s *Selection) replace(c *cleaning, head storage.Hash, reverts bool) error {
+	read, outcome := s.store.Record, Cleaned
+	if reverts {
+		read, outcome = s.survivor, Reverted
+	}
+	r, err := read(head)
+	if err != nil {
+		return err
+	}
+	d := storage.Draft{Kind: r.Kind, Content: r.Content, Parents: []storage.Hash{head}}
+	switch {
+	case r.Kind == storage.KindPage:
+		d.Content = s.Pattern.Replace(r.Content)
+	case r.Kind == storage.KindDelete, s.matches[head].Found(): // changed bytes would break most files
+		d.Kind, d.Content, outcome = storage.KindDelete, nil, Deleted
+	}
+	c.drafts, c.outcome = append(c.drafts, d), outcome
+	return nil
+}
+
+// survivor returns the nearest ancestor that readers can still get, or else a deletion.
+func (s *Selection) survivor(of storage.Hash) (storage.Record, error) {
+	visited := map[storage.Hash]bool{}
+	for open := []storage.Hash{of}; len(open) > 0; open = open[1:] {
+		r, err := s.store.Revision(open[0])
+		if errors.Is(err, storage.ErrNotFound) || visited[open[0]] {
+			continue
+		}
+		if err != nil {
+			return storage.Record{}, err
+		}
+		if !r.Erased && !r.Revoked && !s.has(r.Hash) {
+			return s.store.Record(r.Hash)
+		}
+		visited[r.Hash] = true
+		if r.From == nil { // the texts before a rename may have had fewer readers
+			open = append(open, r.Parents...)
+		}
+	}
+	return storage.Record{Commit: &storage.Commit{Kind: storage.KindDelete}}, nil
+}
+
+func hashes(heads []storage.Head) []storage.Hash {
+	return api.Map(heads, func(h storage.Head) storage.Hash { return h.Hash })
+}

@@ -1,0 +1,254 @@
+package selection
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"io"
+	"slices"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/operate/erase/ledger"
+	"github.com/erwik/erwik/internal/operate/erase/pattern"
+	"github.com/erwik/erwik/storage"
+)
+
+// maxForms is how many spellings of an erased text a node looks for.
+const maxForms = 8
+
+// Late selects the copies that the writer of a record could not see. Call it while this node still has the contents of
+// the record's targets.
+func (f Selector) Late(ctx context.Context, r *ledger.Record) (*Selection, error) {
+	s := f.begin(r.Kind)
+	s.earlier, s.listed = r, map[storage.Hash]bool{}
+	l := &lateSearch{Selection: s}
+	if err := l.readTargets(); err != nil {
+		return nil, err
+	}
+	notComment := func(k storage.Kind) bool { return k != storage.KindRecord }
+	if err := s.scan(ctx, notComment, l.visit); err != nil {
+		return nil, err
+	}
+	if err := l.followEdits(ctx); err != nil {
+		return nil, err
+	}
+	return s, s.addComments(ctx)
+}
+
+type lateSearch struct {
+	*Selection
+	contents contentSet
+	texts    map[storage.Hash]bool // targets that are revisions of pages, whose descendants may be copies
+	edits    []storage.Revision    // all that were not searched before
+}
+
+// readTargets learns from the targets that are here what was erased.
+func (l *lateSearch) readTargets() (err error) {
+	l.texts = map[storage.Hash]bool{}
+	var forms []string
+	var here []storage.Hash
+	first := l.earlier.Commit.Arrival
+	for _, t := range l.earlier.Targets {
+		l.listed[t.Commit] = true
+		r, err := l.store.Revision(t.Commit)
+		if errors.Is(err, storage.ErrNotFound) || err == nil && !r.Erasable() {
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		here, first = append(here, t.Commit), min(first, r.Arrival)
+		l.byPath[r.Path] = nil
+		l.texts[t.Commit] = r.Kind == storage.KindPage
+		form, err := l.readMatch(t)
+		if err != nil {
+			return err
+		}
+		if form != "" && len(forms) < maxForms && !slices.Contains(forms, form) {
+			forms = append(forms, form)
+		}
+	}
+	if l.earlier.IsLate() {
+		l.since = first
+	}
+	l.Pattern, _ = pattern.New(forms...) // without one, edits are kept for a review
+	l.contents, err = l.contentsOf(here)
+	return err
+}
+
+// readMatch returns the erased text, or "" if this node does not have it.
+func (l *lateSearch) readMatch(t ledger.Target) (string, error) {
+	if !t.Found() || t.Length > pattern.MaxMatch {
+		return "", nil
+	}
+	r, err := l.store.Record(t.Commit)
+	if err != nil || r.Erased {
+		return "", err
+	}
+	content, err := l.open(r.Commit, r.Content)
+	if err != nil {
+		return "", err
+	}
+	defer content.Close()
+	form := make([]byte, t.Length)
+	if _, err = io.CopyN(io.Discard, content, t.At); err == nil {
+		_, err = io.ReadFull(content, form)
+	}
+	if errors.Is(err, storage.ErrNotFound) || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
+		return "", nil
+	}
+	return string(form), err
+}
+
+// mayBeCopy is false for a commit whose author may have known of the erasure, and has written the same on purpose. If
+// that is wrong, the author's own node finds it.
+func (s *Selection) mayBeCopy(r storage.Revision) bool {
+	return s.earlier == nil || r.Arrival > s.since && (r.Arrival < s.earlier.Commit.Arrival || s.isOwn(r))
+}
+
+func (s *Selection) isOwn(r storage.Revision) bool { return r.Log.Node == s.store.Node() }
+
+func (l *lateSearch) visit(r storage.Revision, content []byte) error {
+	record := l.earlier.Commit
+	if r.Kind == storage.KindPush {
+		isOlder := r.Arrival < record.Arrival && (l.isOwn(r) || r.Committer.Time <= record.Committer.Time)
+		if isOlder && !l.ledger.Names(r.Hash) {
+			l.UnseenPushes = append(l.UnseenPushes, r.Hash)
+		}
+		return nil
+	}
+	l.edits = append(l.edits, r)
+	if !l.mayBeCopy(r) {
+		return nil
+	}
+	if l.Pattern != nil {
+		return l.search(r, content)
+	}
+	if l.Kind == api.EraseText || isCleaning(r.Commit) || !l.contents.has(content) {
+		return nil
+	}
+	if _, samePath := l.byPath[r.Path]; samePath && l.takesAll() { // it was restored
+		l.add(r.Commit, pattern.Match{})
+		l.texts[r.Hash] = r.Kind == storage.KindPage
+	} else {
+		l.Review = append(l.Review, r.Hash)
+	}
+	return nil
+}
+
+// takesAll reports whether a whole page or file goes.
+func (s *Selection) takesAll() bool { return s.Kind == api.ErasePage || s.Kind == api.EraseFile }
+
+// followEdits deals with the edits that were made on erased revisions, where no text tells which of them are copies.
+func (l *lateSearch) followEdits(ctx context.Context) error {
+	slices.SortFunc(l.edits, func(a, b storage.Revision) int { return cmp.Compare(a.Arrival, b.Arrival) })
+	switch {
+	case l.takesAll():
+		l.addDescendants()
+	case l.Kind == api.EraseRevision:
+		for path, edits := range l.ownDescendants() {
+			if err := l.addMerged(ctx, path, edits); err != nil {
+				return err
+			}
+		}
+	case l.Pattern == nil && slices.ContainsFunc(l.earlier.Targets, ledger.Target.Found):
+		l.reviewUnsearched()
+	}
+	slices.SortFunc(l.Review, storage.Hash.Compare)
+	l.Review = slices.DeleteFunc(slices.Compact(l.Review), l.takes)
+	return nil
+}
+
+func (l *lateSearch) followsText(r storage.Revision) bool {
+	isText := func(h storage.Hash) bool { return l.texts[h] }
+	return r.Kind == storage.KindPage && !isCleaning(r.Commit) && slices.ContainsFunc(predecessors(r.Commit), isText)
+}
+
+// addDescendants ends at deletions: what follows one is a new page. A new upload has nothing of the old file.
+func (l *lateSearch) addDescendants() {
+	for _, r := range l.edits {
+		l.texts[r.Hash] = l.texts[r.Hash] || l.followsText(r)
+		if l.texts[r.Hash] || r.Kind == storage.KindDelete && slices.ContainsFunc(r.Parents, l.takes) {
+			l.add(r.Commit, pattern.Match{})
+		}
+	}
+}
+
+func (l *lateSearch) ownDescendants() map[string]map[storage.Hash]bool {
+	byPath := map[string]map[storage.Hash]bool{}
+	for _, r := range l.edits {
+		if !l.followsText(r) {
+			continue
+		}
+		l.texts[r.Hash] = true
+		if !l.isOwn(r) {
+			continue
+		}
+		if byPath[r.Path] == nil {
+			byPath[r.Path] = map[storage.Hash]bool{}
+		}
+		byPath[r.Path][r.Hash] = true
+	}
+	return byPath
+}
+
+// addMerged adds late edits if their work lives on in a merge with what the eraser has left. Otherwise they stay.
+func (l *lateSearch) addMerged(ctx context.Context, path string, edits map[storage.Hash]bool) error {
+	revisions, err := l.store.Revisions(path)
+	if err != nil {
+		return err
+	}
+	seen := map[storage.Hash]bool{} // the record may omit the logs of some ancestors
+	for _, r := range revisions {
+		if !seen[r.Hash] && !l.earlier.Seen.Has(r.Commit) {
+			continue
+		}
+		delete(edits, r.Hash)
+		for _, parent := range r.Parents {
+			seen[parent] = true
+		}
+	}
+	heads, view, err := l.view(ctx, path)
+	if err != nil {
+		return err
+	}
+	isMerged := !view.Conflict && slices.ContainsFunc(heads, func(h storage.Head) bool { return !l.texts[h.Hash] })
+	for _, r := range slices.Backward(revisions) {
+		if edits[r.Hash] && isMerged {
+			l.add(r.Commit, pattern.Match{})
+		} else if edits[r.Hash] {
+			l.Review = append(l.Review, r.Hash)
+		}
+	}
+	return nil
+}
+
+// reviewUnsearched is for a node that cannot read the text anywhere, although its own edits may have it: an earlier
+// erasure has taken the revisions from which they come.
+func (l *lateSearch) reviewUnsearched() {
+	for _, r := range l.edits {
+		_, samePath := l.byPath[r.Path]
+		isMerge := isCleaning(r.Commit) && len(r.Parents) > 1
+		followsErased := slices.ContainsFunc(r.Parents, l.store.Erased().Has) && !l.ledger.Names(r.Hash)
+		if samePath && l.isOwn(r) && l.mayBeCopy(r) && r.Kind == storage.KindPage && followsErased && !isMerge {
+			l.Review = append(l.Review, r.Hash)
+		}
+	}
+}
+
+type contentSet map[[sha256.Size]byte]bool
+
+func (c contentSet) has(content []byte) bool { return len(content) > 0 && c[sha256.Sum256(content)] }
+
+func (s *Selection) contentsOf(commits []storage.Hash) (contentSet, error) {
+	set := contentSet{}
+	for _, h := range commits {
+		r, err := s.store.Record(h)
+		if err != nil {
+			return nil, err
+		}
+		set[sha256.Sum256(r.Content)] = true
+	}
+	return set, nil
+}
