@@ -166,16 +166,20 @@ func (f Selector) Page(ctx context.Context, commits func() ([]storage.Hash, erro
 	return s, s.addComments(ctx)
 }
 
-// File selects all commits at a path. A moved file does not name its earlier path, so it also selects the revisions of
-// deleted files that have the same bytes.
+// File selects all commits at a path, and those of the file before it was moved there.
 func (f Selector) File(ctx context.Context, path string) (*Selection, error) {
 	s := f.begin(api.EraseFile)
 	revisions, err := s.store.Revisions(path)
 	if err != nil {
 		return nil, err
 	}
+	var earlier []storage.Hash
 	for _, r := range slices.Backward(revisions) {
 		s.add(r.Commit, pattern.Match{})
+		earlier = append(earlier, predecessors(r.Commit)...)
+	}
+	if err := s.addUploads(earlier); err != nil {
+		return nil, err
 	}
 	contents, err := s.contentsOf(s.Commits())
 	if err != nil {
@@ -185,17 +189,29 @@ func (f Selector) File(ctx context.Context, path string) (*Selection, error) {
 		if r.Kind == storage.KindDelete && slices.ContainsFunc(r.Parents, s.has) {
 			s.add(r.Commit, pattern.Match{})
 		}
-		if r.Kind != storage.KindFile || r.Path == path || !contents.has(content) {
-			return nil
-		}
-		heads, err := s.store.Heads(r.Path)
-		if slices.ContainsFunc(heads, isLive) {
+		if r.Kind == storage.KindFile && !s.has(r.Hash) && contents.has(content) {
 			s.Remains.Copies[r.Path] = true
-		} else {
-			s.add(r.Commit, pattern.Match{})
 		}
-		return err
+		return nil
 	})
+}
+
+// addUploads adds revisions of a file with their ancestors, back to a deletion.
+func (s *Selection) addUploads(open []storage.Hash) error {
+	for ; len(open) > 0; open = open[1:] {
+		c, err := s.store.Commit(open[0])
+		if errors.Is(err, storage.ErrNotFound) {
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		if c.Kind == storage.KindFile && !s.has(c.Hash) {
+			s.add(c, pattern.Match{})
+			open = append(open, predecessors(c)...)
+		}
+	}
+	return nil
 }
 
 func isLive(h storage.Head) bool { return h.Kind != storage.KindDelete }

@@ -169,7 +169,9 @@ func (l *lateSearch) followsText(r storage.Revision) bool {
 func (l *lateSearch) addDescendants() {
 	for _, r := range l.edits {
 		l.texts[r.Hash] = l.texts[r.Hash] || l.followsText(r)
-		if l.texts[r.Hash] || r.Kind == storage.KindDelete && slices.ContainsFunc(r.Parents, l.takes) {
+		moves := r.Kind == storage.KindFile && r.From != nil && l.takes(r.From.Commit)
+		deletes := r.Kind == storage.KindDelete && slices.ContainsFunc(r.Parents, l.takes)
+		if l.texts[r.Hash] || moves || deletes {
 			l.add(r.Commit, pattern.Match{})
 		}
 	}
