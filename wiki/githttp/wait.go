@@ -83,7 +83,7 @@ func (h *Handler) awaitReferences(w http.ResponseWriter, r *http.Request, p pktW
 		building = service == uploadPack && isV2(r) && !h.progress().Tip.IsZero()
 		return building
 	})
-	if err == nil {
+	if err == nil && !building {
 		_, err = h.Repo()
 	}
 	if err == nil || sent > 0 {
@@ -98,11 +98,11 @@ func (h *Handler) awaitTip(ctx context.Context) (tip storage.Hash, err error) {
 		tip = h.progress().Tip
 		return !tip.IsZero()
 	})
-	if err != nil {
+	if err != nil || !tip.IsZero() {
 		return tip, err
 	}
 	repo, err := h.Repo()
-	if err == nil && tip.IsZero() {
+	if err == nil {
 		tip, _ = repo.Tip()
 	}
 	return tip, err

@@ -32,6 +32,38 @@ func (m *Main) applyPush(d *format.Decision) error {
 	return c.Commit()
 }
 
+// nextPush returns a parcel or a push that can be decided, or nil, and when to look again.
+func (m *Main) nextPush() (*format.Push, time.Duration) {
+	parcel := m.nextParcel()
+	if parcel == nil {
+		return m.nextRequest()
+	}
+	if m.votersHave(parcel) && m.isSound(parcel.Hash) {
+		return &format.Push{Pack: parcel.Hash}, 0
+	}
+	push, _ := m.nextRequest()
+	return push, retryEvery
+}
+
+// isSound reports whether a parcel can be applied.
+func (m *Main) isSound(parcel storage.Hash) bool {
+	c, err := m.changeOfParcel(parcel)
+	if err == nil {
+		c.Drop()
+	}
+	return err == nil
+}
+
+// votersHave reports whether a majority of the voters has a commit and its chunks.
+func (m *Main) votersHave(c *storage.Commit) bool {
+	at, err := m.cfg.Store.Place(c)
+	if err != nil {
+		return false
+	}
+	synced, err := m.cfg.Quorum.Synced(m.ctx, []storage.Span{{Log: at.Log, After: at.Sequence - 1, UpTo: at.Sequence}})
+	return err == nil && synced[0] >= at.Sequence
+}
+
 // nextRequest returns a push that follows the tip of main, or nil, and when to look again.
 func (m *Main) nextRequest() (*format.Push, time.Duration) {
 	m.mu.Lock()
@@ -70,12 +102,7 @@ func (m *Main) ready(p *format.Push) (ready, over bool) {
 	if err != nil {
 		return false, false
 	}
-	at, err := m.cfg.Store.Place(r.Commit)
-	if err != nil {
-		return false, false
-	}
-	synced, err := m.cfg.Quorum.Synced(m.ctx, []storage.Span{{Log: at.Log, After: at.Sequence - 1, UpTo: at.Sequence}})
-	if missing, missingErr := m.cfg.Store.MissingBytes(r.Arrival); err != nil || missingErr != nil || missing > 0 || synced[0] < at.Sequence {
+	if missing, err := m.cfg.Store.MissingBytes(r.Arrival); err != nil || missing > 0 || !m.votersHave(r.Commit) {
 		return false, false
 	}
 	manifest, err := m.manifest(p.Pack)

@@ -19,6 +19,7 @@ var errIncomplete = errors.New("commits or files are still missing")
 
 // applyNext applies the next decision, if there is one.
 func (m *Main) applyNext() (applied bool, err error) {
+	m.broken = false
 	quorums, err := m.cfg.Store.Quorums()
 	if err != nil || len(quorums) == 0 {
 		return false, err
@@ -44,6 +45,10 @@ func (m *Main) applyNext() (applied bool, err error) {
 		}
 		return again, err
 	}
+	if isErasedPush(m.cfg.Store, d) {
+		m.breakOff()
+		return false, nil
+	}
 	err = m.apply(d)
 	return err == nil, err
 }
@@ -59,9 +64,14 @@ func (m *Main) apply(d *format.Decision) (err error) {
 	if err := m.checkSpace(); err != nil {
 		return err
 	}
-	if d.Push != nil {
+	switch {
+	case isSeal(d):
+		err = m.applySeal(d)
+	case isParcel(d):
+		err = m.applyParcel(d)
+	case d.Push != nil:
 		err = m.applyPush(d)
-	} else {
+	default:
 		err = m.applyLogs(d)
 	}
 	if errors.Is(err, storage.ErrNotFound) {
@@ -79,6 +89,7 @@ func (m *Main) apply(d *format.Decision) (err error) {
 	m.waitingSince = time.Time{}
 	m.mu.Unlock()
 	m.number, m.quorum, m.decided = d.Number, d.Quorum, m.cfg.Clock()
+	m.sealed, m.stored, m.delivered = m.sealed.at(d), m.erased.set, isParcel(d)
 	m.applied.Store(d.Number)
 	return nil
 }
@@ -98,6 +109,7 @@ func (m *Main) reset(former storage.Hash) error {
 	batch := m.db.NewBatch()
 	batch.DeleteRange([]byte{0}, []byte{0xff})
 	batch.Set([]byte{'F'}, tips)
+	batch.Set([]byte(erasedKey), m.erased.encode())
 	if err := batch.Commit(table.Synced); err != nil {
 		return err
 	}
@@ -112,6 +124,10 @@ func (m *Main) applyLogs(d *format.Decision) error {
 	c, err := m.changeOf(d)
 	if err != nil {
 		return err
+	}
+	if m.erased.set != m.cfg.Store.Erased() {
+		c.Drop()
+		return errErasedChanged
 	}
 	return c.Commit()
 }
@@ -173,6 +189,15 @@ func (m *Main) changeOf(d *format.Decision) (*gitrepo.Change, error) {
 func (m *Main) setState(c *gitrepo.Change, d *format.Decision) {
 	c.Batch.Set([]byte{'S'}, append(binary.BigEndian.AppendUint64(nil, d.Number), d.Quorum.String()...))
 	c.Batch.Set(followedKey(d.Number), followedOf(d).encode())
+	if sealed := m.sealed.at(d); isSeal(d) || sealed != m.sealed {
+		c.Batch.Set([]byte(sealedKey), binary.BigEndian.AppendUint64(nil, uint64(sealed)))
+	}
+	if m.stored != m.erased.set {
+		c.Batch.Set([]byte(erasedKey), m.erased.encode())
+	}
+	if m.rewriting.Load() {
+		c.Batch.Set([]byte(rewritingKey), nil)
+	}
 }
 
 // edits are the commits that a decision adds.

@@ -29,6 +29,7 @@ func (m *Main) openPlaceholder() error {
 // awaitFirstUse returns when main has to be built. It returns false after Close.
 func (m *Main) awaitFirstUse() bool {
 	for m.placeholder && !m.used.Load() && !m.cfg.Needed() {
+		m.fail(m.followErased())
 		select {
 		case <-m.wake:
 		case <-m.ctx.Done():
@@ -62,7 +63,7 @@ func (m *Main) use() {
 // ctx ends or main is closed before; [Main.Repo] tells whether git can be served.
 func (m *Main) Build(ctx context.Context) error {
 	m.use()
-	if _, err := m.Repo(); err != nil {
+	if _, err := m.Repo(); err != nil && !errors.Is(err, errRewriting) {
 		return nil
 	}
 	m.fetches.Add(1)
@@ -76,6 +77,7 @@ func (m *Main) Build(ctx context.Context) error {
 	if !built {
 		return errBacklog
 	}
+	_ = m.awaitRewrite(ctx) // Repo tells that, and a recovery must go on without
 	return nil
 }
 

@@ -80,6 +80,10 @@ func (m *Main) copiesOf(q format.QuorumID, number uint64) (all []*format.Decisio
 	if err != nil {
 		return nil, err
 	}
+	return m.parseDecisions(found)
+}
+
+func (m *Main) parseDecisions(found []storage.Revision) (all []*format.Decision, err error) {
 	for _, r := range found {
 		text, err := m.cfg.Store.Content(r.Hash)
 		if err != nil {
@@ -147,15 +151,22 @@ func (m *Main) strayed(quorums []format.QuorumID) (bool, error) {
 	return false, nil
 }
 
-// computedOther returns an error if the next decision follows another commit than this node has computed. It makes
-// main again before, once.
+// computedOther returns an error if the next decision follows another commit than this node has computed, and no
+// erasure explains that. It makes main again before, once.
 func (m *Main) computedOther(tip storage.Hash) (again bool, err error) {
 	if m.number == 0 {
 		return false, nil
 	}
-	next, err := m.cfg.Store.History(format.DecisionPath(m.quorum, m.number+1), 0, 1)
+	next, err := m.copiesOf(m.quorum, m.number+1)
 	if err != nil || len(next) == 0 {
 		return false, err
+	}
+	if slices.ContainsFunc(next, func(d *format.Decision) bool { return d.After == tip }) {
+		return false, nil // it has just arrived, and wakes the goroutine
+	}
+	if slices.ContainsFunc(next, m.erasureExplains) {
+		m.breakOff()
+		return false, nil
 	}
 	now, err := m.followedAt(m.number)
 	if err != nil {

@@ -67,12 +67,11 @@ func (m *Main) heads(old []storage.Head, added []storage.Revision) ([]storage.He
 		}
 		head := storage.Head{Hash: r.Hash, Kind: r.Kind, Generation: r.Generation}
 		if r.Kind == storage.KindFile {
-			content, err := m.cfg.Store.Content(r.Hash)
+			stored, err := m.cfg.Store.Record(r.Hash) // it has the sum even if it is erased
 			if err != nil {
 				return nil, err
 			}
-			sum := storage.ContentSum(r.Kind, r.Path, content)
-			head.Sum = [8]byte(sum[:8])
+			head.Sum = [8]byte(stored.SHA256[:8])
 		}
 		now = append(now, head)
 	}

@@ -26,16 +26,20 @@ func (j *judge) name(e gitrepo.Edit) error {
 	if e.Blob.IsZero() {
 		return nil
 	}
-	for name := range strings.SplitSeq(e.Path, "/") {
-		if name == "" || name == "." || name == ".." || isDotGit(name) {
-			return fmt.Errorf("%s: git refuses this name in a clone", e.Path)
-		}
+	if harmsClone(e.Path) {
+		return fmt.Errorf("%s: git refuses this name in a clone", e.Path)
 	}
 	switch e.Mode {
 	case gitrepo.ModeFile, gitrepo.ModeExecutable, "100664", gitrepo.ModeLink, gitrepo.ModeSubmodule:
 		return nil
 	}
 	return fmt.Errorf("%s has the mode %s", e.Path, e.Mode)
+}
+
+func harmsClone(path string) bool {
+	return slices.ContainsFunc(strings.Split(path, "/"), func(name string) bool {
+		return name == "" || name == "." || name == ".." || isDotGit(name)
+	})
 }
 
 // content checks the files that the newest commit changes.

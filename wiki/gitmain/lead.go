@@ -35,16 +35,20 @@ func (m *Main) lead() time.Duration {
 	}
 	tip, _ := m.repo.Tip()
 	d := &format.Decision{Quorum: quorum, Number: m.number + 1, After: tip, Time: m.cfg.Clock().Unix(), Rules: m.cfg.Rules}
+	if m.needsSeal(d) {
+		m.makeSeal(d)
+		return m.decide(d)
+	}
 	waits := time.Minute
 	began := m.cfg.Clock()
 	if pushed == nil {
 		m.noteFarPushes()
-		if d.Push, waits = m.nextRequest(); d.Push != nil {
+		if d.Push, waits = m.nextPush(); d.Push != nil {
 			d.Time, d.Rules = 0, 0
 			m.turn = turn{reset: began}
 			return m.decide(d)
 		}
-		if m.isHeld() || m.isFarPushesTurn() {
+		if !m.rewriting.Load() && (m.isHeld() || m.isFarPushesTurn()) {
 			return retryEvery
 		}
 		if due := m.due(); due > 0 {
@@ -73,21 +77,31 @@ func (m *Main) lead() time.Duration {
 const stuckTime = 10 * time.Second
 
 // leadAgain begins a new quorum if this one can't go on with main for some time. Its voters were restored from an old
-// backup, or two wikis were joined.
+// backup, two wikis were joined, or an erasure has ended the chain.
 func (m *Main) leadAgain() time.Duration {
 	now := m.cfg.Clock()
 	if m.stuckSince.IsZero() {
 		m.stuckSince = now
 	}
-	if now.Sub(m.stuckSince) < stuckTime {
+	if now.Sub(m.stuckSince) < stuckTime && !m.mayHurry() {
 		return time.Second
 	}
-	m.stuckSince = time.Time{}
+	m.stuckSince, m.hurries = time.Time{}, false
 	m.log.Warn("the voters do not know all decisions about the git branch main; they begin again", "decisions", m.number)
 	if err := m.cfg.Quorum.Recover(m.number + 1); err != nil {
 		m.log.Error("begin a new quorum for git", "err", err)
 	}
 	return time.Second
+}
+
+// mayHurry reports whether this node has just followed an erasure, so that there is no decision to wait for. The wait
+// also lets a leader notice that it is cut off, so it asks the voters instead.
+func (m *Main) mayHurry() bool {
+	if !m.hurries {
+		return false
+	}
+	_, err := m.cfg.Quorum.Synced(m.ctx, []storage.Span{{Log: m.cfg.Store.OwnLog()}})
+	return err == nil
 }
 
 // enoughKept is how many decisions that still count end the search for revoked ones.
@@ -136,7 +150,7 @@ func (m *Main) due() time.Duration {
 	switch {
 	case m.upToDate():
 		return time.Minute
-	case m.atAuthor:
+	case m.atAuthor, m.rewriting.Load():
 		every = turnEvery
 	case m.behind, m.cfg.Quorum.Requested(storage.Hash{}):
 		every = wantedEvery
@@ -146,12 +160,13 @@ func (m *Main) due() time.Duration {
 	return every - m.cfg.Clock().Sub(m.decided)
 }
 
-// isAwaited reports whether a git client may be waiting for main.
+// isAwaited reports whether a git client or an erasure may be waiting for main.
 func (m *Main) isAwaited() bool {
 	m.mu.Lock()
 	pushes, unserved := slices.Clone(m.requests), m.failed != nil
+	mustForget := m.erased.set != m.cfg.Store.Erased() && m.forgets.Load() > 0
 	m.mu.Unlock()
-	return unserved || m.fetches.Load() > 0 || m.cfg.Quorum.Requested(storage.Hash{}) ||
+	return unserved || mustForget || m.fetches.Load() > 0 || m.cfg.Quorum.Requested(storage.Hash{}) ||
 		slices.ContainsFunc(pushes, func(r request) bool { return m.cfg.Quorum.Requested(r.push.Tip) })
 }
 

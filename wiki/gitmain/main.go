@@ -75,7 +75,7 @@ type Main struct {
 	ctx      context.Context
 	cancel   context.CancelFunc
 	wg       sync.WaitGroup
-	unwatch  func()
+	unwatch  []func()
 	wake     chan struct{}
 	checking chan struct{} // one push is checked at a time, because it needs memory
 	readOnly bool          // the disk was full at the start, so main stays as it is
@@ -98,6 +98,13 @@ type Main struct {
 		tip  storage.Hash
 		ends map[storage.LogID]uint64
 	}
+	sealed    fingerprint              // holds for the last decision
+	stored    *storage.ErasedSet       // what the table has under erasedKey, if that is known
+	goal      map[storage.LogID]uint64 // of a rewrite; see findGoal
+	broken    bool                     // an erasure ends the chain at the last decision
+	discarded bool                     // this node has deleted its table for the present rewrite
+	hurries   bool                     // and has begun no quorum since
+	delivered bool                     // the last decision was a parcel, which names no result
 
 	mu       sync.Mutex
 	db       *table.Table // only the goroutine replaces db and repo, so it reads them without mu
@@ -116,6 +123,17 @@ type Main struct {
 	merge     reconciliation
 	// waitingSince is since when saves wait although no decision is applied, or zero.
 	waitingSince time.Time
+	erased       erasedView     // only the goroutine replaces this and forgetErr
+	forgetErr    error          // why an outdated table is not deleted
+	served       []storage.Hash // the commits of the last table that was deleted
+	strays       uint64         // counts the decisions that have come out of turn
+
+	forgets    atomic.Int32                      // calls of Forget that wait
+	rewriting  atomic.Bool                       // main is not whole, because of an erasure
+	unopened   atomic.Bool                       // the folder may hold a table that could not be opened
+	sideErased atomic.Pointer[storage.ErasedSet] // under which the files of withSide were written, or nil
+	gone       atomic.Pointer[gone]
+	lastSeal   lastSeal
 
 	applying   atomic.Bool   // the goroutine applies decisions, or has not begun
 	incomplete atomic.Bool   // the last decision that it tried lacks commits or files
@@ -144,7 +162,7 @@ func Open(cfg Config) (*Main, error) {
 	if m.log == nil {
 		m.log = slog.New(slog.DiscardHandler)
 	}
-	if err := os.RemoveAll(m.sideDir()); err != nil { // left by a crash
+	if err := errors.Join(os.RemoveAll(m.sideDir()), os.RemoveAll(m.trashDir())); err != nil { // left by a crash
 		return nil, fmt.Errorf("open git branch: %w", err)
 	}
 	if err := m.openFirstTable(); err != nil {
@@ -159,7 +177,7 @@ func Open(cfg Config) (*Main, error) {
 	}
 	m.applying.Store(!m.readOnly)
 	m.brake = pace.NewBrake(m.urgentWork, m.urgentProgress)
-	m.unwatch = cfg.Store.Watch(m.committed)
+	m.unwatch = []func(){cfg.Store.Watch(m.committed), cfg.Store.WatchErased(m.wakeUp)}
 	cfg.Quorum.Notify(m.wakeUp)
 	m.wg.Go(m.run)
 	m.wg.Go(m.reconcile)
@@ -187,8 +205,13 @@ func (m *Main) load(db *table.Table) error {
 	if err != nil && !errors.Is(err, table.ErrNotFound) {
 		return err
 	}
+	erased, err := m.loadErased(db)
+	if err != nil {
+		return err
+	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	m.erased = erased
 	m.db, m.repo, m.merge = db, repo, reconciliation{wanted: true, since: time.Now()}
 	for tip := range slices.Chunk(former, len(storage.Hash{})) {
 		m.merge.former = append(m.merge.former, storage.Hash(tip))
@@ -215,15 +238,12 @@ func (m *Main) manifest(commit storage.Hash) (*storage.Manifest, error) {
 
 // Close ends the goroutine and closes the table.
 func (m *Main) Close() error {
-	m.unwatch()
+	for _, unwatch := range m.unwatch {
+		unwatch()
+	}
 	m.cancel()
 	m.wg.Wait()
-	if m.prepared.change != nil {
-		m.prepared.change.Drop()
-	}
-	if m.proposed.change != nil {
-		m.proposed.change.Drop()
-	}
+	m.dropChanges()
 	return m.db.Close()
 }
 
@@ -245,6 +265,16 @@ func (m *Main) Decisions() uint64 { return m.applied.Load() }
 
 // Repo returns the repository, or an error if git can't be served.
 func (m *Main) Repo() (*gitrepo.Repo, error) {
+	outdated := m.isOutdated(m.cfg.Store.Erased())
+	repo, err := m.soundRepo()
+	if err == nil && (outdated || m.rewriting.Load()) {
+		err = m.whyRewriting()
+	}
+	return repo, err
+}
+
+// soundRepo is Repo without regard to erasures.
+func (m *Main) soundRepo() (*gitrepo.Repo, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.failed == nil && m.db.Err() != nil {
@@ -267,12 +297,17 @@ func (m *Main) committed(all []storage.Committed) {
 		case c.Kind == storage.KindDecision:
 			urgent = true
 			q, number, err := format.ParseDecisionPath(c.Path)
-			m.merge.wanted = m.merge.wanted || number != m.applied.Load()+1 || q != m.merge.quorum
+			if number != m.applied.Load()+1 || q != m.merge.quorum {
+				m.merge.wanted = true
+				m.strays++
+			}
 			if err == nil && number <= m.applied.Load() {
 				if old := m.late[q]; len(m.late) < maxLate && (old == 0 || number < old) {
 					m.late[q] = number
 				}
 			}
+		case c.Kind == storage.KindPush && c.Path == parcelPath():
+			urgent = true
 		case c.Kind == storage.KindPush:
 			tip, err := storage.ParseHash(path.Base(c.Path)) // watchers get invalid commits, too
 			if err == nil && !c.Hidden && c.Path == format.PushPath(tip) {

@@ -33,12 +33,15 @@ func (m *Main) mergeSide(repo *gitrepo.Repo, side *Main) error {
 	if tip.IsZero() || repo.Has(tip) {
 		return nil
 	}
+	if err := side.ctx.Err(); err != nil {
+		return err
+	}
 	if _, err := side.savePushed(); err != nil { // its leader may have stopped right after a push
 		return err
 	}
-	m.awaitSaves()
+	m.awaitSaves(side.ctx)
 	for moved := 0; !repo.Has(tip); {
-		err := m.mergeStep(repo, side.repo)
+		err := m.mergeStep(side.ctx, repo, side.repo)
 		if errors.Is(err, githttp.ErrFetchFirst) && moved < mergeTries {
 			moved++
 		} else if err != nil {
@@ -50,15 +53,15 @@ func (m *Main) mergeSide(repo *gitrepo.Repo, side *Main) error {
 }
 
 // awaitSaves gives the pages of the other history a moment to reach main, so that the merge commit has them.
-func (m *Main) awaitSaves() {
-	ctx, cancel := context.WithTimeout(m.ctx, firstTime)
+func (m *Main) awaitSaves(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, firstTime)
 	defer cancel()
 	defer m.cfg.Quorum.Request(storage.Hash{})()
 	m.await(ctx, m.upToDate)
 }
 
 // mergeStep merges as much of another repository as fits into one pack.
-func (m *Main) mergeStep(repo, other *gitrepo.Repo) error {
+func (m *Main) mergeStep(ctx context.Context, repo, other *gitrepo.Repo) error {
 	if now, _ := m.Repo(); now != repo {
 		return errors.New("main was made again meanwhile")
 	}
@@ -73,10 +76,10 @@ func (m *Main) mergeStep(repo, other *gitrepo.Repo) error {
 		}
 		base, merge, err := m.writeMerge(pack, repo, other, missing[len(missing)-1])
 		if err == nil { // the leader bounds how far a pack expands, too
-			_, err = gitsource.OpenPack(m.ctx, pack.data)
+			_, err = gitsource.OpenPack(ctx, pack.data)
 		}
 		if err == nil {
-			return m.pushMerge(base, merge, pack.data)
+			return m.pushMerge(ctx, base, merge, pack.data)
 		}
 		if len(missing) == 1 {
 			return fmt.Errorf("commit %s: %w", missing[0], err)
@@ -99,12 +102,12 @@ func (m *Main) isHeld() bool {
 	return m.cfg.Clock().Before(m.merge.hold)
 }
 
-func (m *Main) pushMerge(base, merge storage.Hash, pack []byte) error {
-	upload, err := m.cfg.Store.Upload(m.ctx, bytes.NewReader(pack), storage.MaxFile)
+func (m *Main) pushMerge(ctx context.Context, base, merge storage.Hash, pack []byte) error {
+	upload, err := m.cfg.Store.Upload(ctx, bytes.NewReader(pack), storage.MaxFile)
 	if err != nil {
 		return err
 	}
-	return errors.Join(m.submit(m.ctx, base, merge, upload.Manifest(), func(string) {}), upload.Release())
+	return errors.Join(m.submit(ctx, base, merge, upload.Manifest(), func(string) {}), upload.Release())
 }
 
 // writeMerge writes a pack with a merge of base, the tip of main, and a commit of another repository.

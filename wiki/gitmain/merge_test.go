@@ -20,9 +20,14 @@ func (w *wiki) takeOver(number uint64) {
 	timing.Until(w.t, "main has all saves", w.main.upToDate)
 	at, err := w.main.followedAt(number)
 	w.must(err)
+	w.decideInstead(number, at.after)
+}
+
+func (w *wiki) decideInstead(number uint64, after storage.Hash) {
+	w.t.Helper()
 	w.must(w.quorum.Recover(number))
 	id, _, _ := w.quorum.Leading()
-	w.must(w.quorum.Decide(&format.Decision{Quorum: id, Number: number, After: at.after, Time: 1, Rules: merge.RulesVersion}))
+	w.must(w.quorum.Decide(&format.Decision{Quorum: id, Number: number, After: after, Time: 1, Rules: merge.RulesVersion}))
 }
 
 // pullMerge waits until a clone has fast-forwarded to a merge.

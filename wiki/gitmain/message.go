@@ -15,17 +15,25 @@ const (
 	maxAuthors = 20
 )
 
-// commitText returns a commit of main. All its bytes follow from the decision.
+// commitText returns a commit of main. All its bytes follow from the decision and the erased set.
 func commitText(tree, parent storage.Hash, time int64, edits []storage.Revision) []byte {
-	edits = slices.Clone(edits)
+	all := len(edits)
+	edits = slices.DeleteFunc(slices.Clone(edits), func(e storage.Revision) bool { return e.Erased })
 	slices.SortFunc(edits, func(a, b storage.Revision) int {
 		return cmp.Or(cmp.Compare(a.Author.Time, b.Author.Time), a.Hash.Compare(b.Hash))
 	})
+	author, message := describe(edits)
+	if len(edits) == 0 && all > 0 {
+		author.Time, message = time, "Leave out erased edits"
+	}
+	return encodeCommit(tree, parent, time, author, message)
+}
+
+func encodeCommit(tree, parent storage.Hash, time int64, author storage.Ident, message string) []byte {
 	b := fmt.Appendf(nil, "tree %s\n", tree)
 	if !parent.IsZero() {
 		b = fmt.Appendf(b, "parent %s\n", parent)
 	}
-	author, message := describe(edits)
 	zone, sign := author.Zone, '+'
 	if zone < 0 {
 		zone, sign = -zone, '-'

@@ -89,7 +89,10 @@ func (m *Main) mirror(to remote) {
 		if m.ctx.Err() != nil {
 			return
 		}
-		repo, _ := m.Repo()
+		repo, err := m.Repo()
+		if err != nil {
+			continue
+		}
 		if tip, err := m.pushTo(m.ctx, repo, to); err == nil {
 			m.mirrors.Delete(where)
 			done, wait = tip, mirrorEvery
@@ -146,10 +149,11 @@ func (m *Main) pushStep(ctx context.Context, repo *gitrepo.Repo, to remote) (tip
 		request = packp.NewReferenceUpdateRequestFromCapabilities(refs.Capabilities)
 		old = storage.Hash(refs.References[string(plumbing.Main)])
 	}
-	if !old.IsZero() && !repo.Has(old) {
-		return tip, fmt.Errorf("its branch main has commit %s, which this wiki does not have; push to an empty repository", old)
+	base, err := m.mirrorBase(ctx, repo, old)
+	if err != nil {
+		return tip, err
 	}
-	tip, pack, err := nextStep(repo, old, m.maxStep)
+	tip, pack, err := nextStep(repo, base, m.maxStep)
 	if err != nil || pack == nil {
 		return tip, err
 	}
@@ -165,6 +169,24 @@ func (m *Main) pushStep(ctx context.Context, repo *gitrepo.Repo, to remote) (tip
 		err = report.Error()
 	}
 	return tip, err
+}
+
+// mirrorBase returns the commit from which a mirror goes on: its tip, or zero if an erasure has dropped that.
+func (m *Main) mirrorBase(ctx context.Context, repo *gitrepo.Repo, tip storage.Hash) (base storage.Hash, err error) {
+	if tip.IsZero() || repo.Has(tip) {
+		return tip, nil
+	}
+	dropped, err := m.mayOverwrite(ctx, repo, tip)
+	own, _ := repo.Tip()
+	switch {
+	case err != nil || repo.Has(tip): // main has caught up
+		return tip, err
+	case !dropped:
+		return base, fmt.Errorf("its branch main has commit %s, which this wiki does not have; push to an empty repository", tip)
+	case own.IsZero():
+		return base, errors.New("it still has what was erased, and no commit is left to replace that; save any page")
+	}
+	return base, nil
 }
 
 // nextStep returns a descendant of old whose pack has at most limit bytes, or else the first one. Without any,

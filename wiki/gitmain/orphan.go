@@ -2,6 +2,7 @@ package gitmain
 
 import (
 	"cmp"
+	"context"
 	"encoding/binary"
 	"errors"
 	"os"
@@ -87,7 +88,7 @@ func (all *orphans) add(store *storage.Store, q format.QuorumID, number uint64, 
 		if err != nil {
 			return err
 		}
-		if seen[followedOf(d)] {
+		if seen[followedOf(d)] || isErasedPush(store, d) {
 			continue
 		}
 		seen[followedOf(d)] = true
@@ -176,16 +177,28 @@ func (all *orphans) replay(side *Main, to *orphan) error {
 // sideDir is the folder of the branch that withSide makes.
 func (m *Main) sideDir() string { return m.cfg.Dir + ".merge" }
 
-// withSide calls fn with an empty, temporary branch that follows no decisions by itself.
+// withSide calls fn with an empty, temporary branch that follows no decisions by itself. An erasure ends its context.
 func (m *Main) withSide(fn func(side *Main) error) (err error) {
 	if m.cfg.Store.DiskFull() {
 		return storage.ErrDiskFull
 	}
-	side := &Main{cfg: m.cfg, log: m.log, ctx: m.ctx}
+	ctx, cancel := context.WithCancel(m.ctx)
+	defer cancel()
+	defer m.cfg.Store.WatchErased(cancel)()
+	erased := m.cfg.Store.Erased()
+	m.sideErased.Store(erased)
+	side := &Main{cfg: m.cfg, log: m.log, ctx: ctx}
 	side.cfg.Dir = m.sideDir()
-	defer func() { err = errors.Join(err, os.RemoveAll(side.cfg.Dir)) }()
+	defer func() {
+		left := os.RemoveAll(side.cfg.Dir)
+		if left == nil {
+			m.sideErased.Store(nil)
+		}
+		err = errors.Join(err, left)
+	}()
 	if err := side.openTable(); err != nil {
 		return err
 	}
+	side.erased = viewOf(erased)
 	return errors.Join(fn(side), side.db.Close())
 }

@@ -73,6 +73,9 @@ func (m *Main) Push(ctx context.Context, tip storage.Hash, pack io.Reader, repor
 
 // submit asks the leader to move main from base to tip, whose objects are in a stored pack, and waits for the decision.
 func (m *Main) submit(ctx context.Context, base, tip storage.Hash, pack *storage.Manifest, report func(string)) error {
+	if _, err := m.Repo(); errors.Is(err, errRewriting) { // the pack was checked before that erasure
+		return err
+	}
 	readers := scoped.FromContext(ctx)
 	if err := readers.NoteSent(ctx, tip.String(), i18n.Format("sent a git push that ends in %.10s", tip)); err != nil {
 		return err
@@ -186,6 +189,13 @@ func (m *Main) check(ctx context.Context, tip storage.Hash, manifest *storage.Ma
 			c.Drop()
 		}
 	}()
+	gone, err := m.findGone(ctx, repo)
+	if err != nil {
+		return base, nil, err
+	}
+	if err := gone.checkCommits(c, tip, report); err != nil {
+		return base, nil, err
+	}
 	base, old := repo.Tip()
 	now, tree := c.Tip()
 	if now != tip || !base.IsZero() && !c.Follows(tip, base) {
@@ -193,6 +203,9 @@ func (m *Main) check(ctx context.Context, tip storage.Hash, manifest *storage.Ma
 	}
 	j := judge{c: c, old: old, report: report}
 	if err := c.Edits(base, j.name); err != nil {
+		return base, nil, err
+	}
+	if err := gone.checkContents(c, base, report); err != nil {
 		return base, nil, err
 	}
 	if err := c.Differences(old, tree, j.content); err != nil {

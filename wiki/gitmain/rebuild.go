@@ -55,6 +55,7 @@ func (m *Main) openReadOnly() error {
 	if m.db != nil {
 		return nil
 	}
+	m.unopened.Store(true)
 	return m.adopt(table.OpenReadOnly("", m.log))
 }
 

@@ -59,7 +59,7 @@ func (m *Main) mergeDue() (delay time.Duration, due bool) {
 	defer m.mu.Unlock()
 	at := m.merge.settled
 	switch {
-	case at == nil:
+	case at == nil || m.rewriting.Load():
 		return 0, false
 	case leads:
 		goesOn := last == at.number && (quorum == at.quorum || quorum.First == last+1)
@@ -120,6 +120,9 @@ func (m *Main) reconcileOnce() error {
 	err := m.mergeOrphans(*at)
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if m.db != at.db { // the new table looks for its own orphans
+		return nil
+	}
 	if m.merge.settled != nil && m.repo == at.repo && !m.merge.wanted && err == nil && m.lacksFormer() {
 		m.log.Warn("a ban has revoked the decisions about a former tip of the git branch main", "commit", m.merge.former[0].String())
 		m.merge.former = nil

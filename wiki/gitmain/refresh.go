@@ -27,6 +27,9 @@ var errBacklog = errors.New("this node is still building the history for git; tr
 // served; see [Main.Warning].
 func (m *Main) Refresh(ctx context.Context) error {
 	m.awaitServed(ctx)
+	if err := m.awaitRewrite(ctx); err != nil {
+		return err
+	}
 	if m.deferred.Load() { // the build is to end with the saves of the last moment
 		defer m.cfg.Quorum.Request(storage.Hash{})()
 	}

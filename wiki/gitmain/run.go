@@ -47,14 +47,12 @@ func (m *Main) run() {
 
 // step does what can be done now. It returns when to look again, if nothing happens before.
 func (m *Main) step() (wait time.Duration) {
+	if err := m.ensureTable(); err != nil {
+		m.fail(err)
+		return time.Second
+	}
 	if m.readOnly {
 		return time.Hour
-	}
-	if m.placeholder {
-		if err := m.replacePlaceholder(); err != nil {
-			m.fail(err)
-			return time.Second
-		}
 	}
 	if damage := m.db.Err(); damage != nil {
 		if err := m.rebuild(damage); err != nil {
@@ -64,6 +62,11 @@ func (m *Main) step() (wait time.Duration) {
 	}
 	m.applying.Store(true)
 	wait, done := m.applyAll()
+	if done {
+		if err := m.finishRewrite(); err != nil && m.ctx.Err() == nil {
+			m.log.Warn("check whether the git branch main is whole", "err", err)
+		}
+	}
 	m.deferred.Store(false)
 	m.applying.Store(false)
 	if !done {
@@ -73,11 +76,29 @@ func (m *Main) step() (wait time.Duration) {
 	return m.lead()
 }
 
+// ensureTable deletes a table that an erasure has outdated, and creates one if there is none.
+func (m *Main) ensureTable() error {
+	if err := m.followErased(); err != nil || m.readOnly || !m.placeholder {
+		return err
+	}
+	if err := m.replacePlaceholder(); err != nil {
+		return err
+	}
+	return m.followErased()
+}
+
 // applyAll applies the decisions that are here. If it is not done, it returns when to try again.
 func (m *Main) applyAll() (wait time.Duration, done bool) {
 	for m.ctx.Err() == nil {
+		if err := m.ensureTable(); err != nil {
+			m.fail(err)
+			return time.Second, false
+		}
 		began, work := time.Now(), pace.Begin(m.cfg.Pages.Position)
 		applied, err := m.applyNext()
+		if m.erased.set != m.cfg.Store.Erased() { // that may be why it has failed
+			continue
+		}
 		m.incomplete.Store(errors.Is(err, errIncomplete))
 		if !applied || err != nil {
 			m.settle(err == nil)
@@ -107,8 +128,8 @@ func (m *Main) settle(complete bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.merge.settled, m.merge.quorum = nil, m.quorum
-	if tip, _ := m.repo.Tip(); complete {
-		m.merge.settled = &position{m.db, m.repo, m.quorum, m.number, tip}
+	if complete {
+		m.merge.settled = m.position()
 	}
 }
 

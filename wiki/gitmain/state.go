@@ -3,6 +3,7 @@ package gitmain
 import (
 	"bytes"
 	"cmp"
+	"errors"
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
@@ -12,7 +13,7 @@ import (
 // State says where main stands.
 type State struct {
 	Decisions uint64       // the number of the last one
-	Tip       storage.Hash // zero if main is empty
+	Tip       storage.Hash // zero if main is empty, or away after an erasure
 	// Deferred means that this node has not built main, or has paused that for lack of space. Tip is then the result
 	// that the last decision names, and zero if it names none.
 	Deferred bool
@@ -25,6 +26,9 @@ func (m *Main) State() (State, error) {
 	if deferred {
 		number, result, err := m.lastDecision()
 		return State{Decisions: number, Tip: result, Deferred: true}, cmp.Or(unserved, err)
+	}
+	if errors.Is(unserved, errRewriting) {
+		return State{Decisions: m.Decisions()}, unserved
 	}
 	tip, _ := repo.Tip()
 	return State{Decisions: m.Decisions(), Tip: tip}, unserved
@@ -51,6 +55,9 @@ func (m *Main) lastDecision() (number uint64, result storage.Hash, err error) {
 	quorum, number, err := m.cfg.Store.LastDecision()
 	if err != nil || number == 0 {
 		return 0, result, err
+	}
+	if current, err := m.isCurrent(quorum, number); err != nil || !current {
+		return number, result, err
 	}
 	copies, err := m.copiesOf(quorum, number)
 	for _, d := range copies {

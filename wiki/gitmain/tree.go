@@ -35,8 +35,10 @@ type treeChange struct {
 
 func headsKey(path string) []byte { return append([]byte{'H'}, path...) }
 
-func (m *Main) headsOf(path string) ([]storage.Head, error) {
-	value, err := m.db.Get(headsKey(path))
+func (m *Main) headsOf(path string) ([]storage.Head, error) { return headsIn(m.db, path) }
+
+func headsIn(db *table.Table, path string) ([]storage.Head, error) {
+	value, err := db.Get(headsKey(path))
 	if errors.Is(err, table.ErrNotFound) {
 		return nil, nil
 	}
@@ -50,6 +52,7 @@ func (m *Main) headsOf(path string) ([]storage.Head, error) {
 func (t *treeChange) path(path string, added []storage.Revision, again bool) error {
 	old, err := t.m.headsOf(path)
 	if err == nil && again {
+		t.c.Batch.Set(revokedKey(path), nil)
 		old = nil
 		added, err = t.counted(path)
 	}
@@ -87,12 +90,13 @@ func (m *Main) stageText(c *gitrepo.Change, commit storage.Hash) (storage.Hash, 
 	return c.PutLater(text, read), nil
 }
 
-// show puts what readers see at some heads into the tree.
+// show puts what readers see at some heads into the tree. Erased heads do not count, since even a name may be secret.
 func (t *treeChange) show(path string, heads []storage.Head) error {
 	file, ok := gitPath(path)
 	if !ok {
 		return nil
 	}
+	heads = slices.DeleteFunc(slices.Clone(heads), func(h storage.Head) bool { return t.m.erased.commits[h.Hash] })
 	blob, others, err := t.m.blob(t.c, path, heads)
 	if err != nil {
 		return err
@@ -125,8 +129,12 @@ func (m *Main) blob(c *gitrepo.Change, path string, heads []storage.Head) (blob 
 		blob, err = m.stageText(c, heads[0].Hash)
 		return blob, nil, err
 	}
-	name, _ := page.NameOfPath(path)
-	read := func() (*page.Page, error) { return m.cfg.Pages.PageAt(context.Background(), name, heads) }
+	hashes := make([]storage.Hash, len(heads))
+	for i, h := range heads {
+		hashes[i] = h.Hash
+	}
+	// A cached view may be that of another erased set.
+	read := func() (*page.View, error) { return page.ViewOf(context.Background(), m.cfg.Store, hashes) }
 	p, err := read()
 	if err != nil || !p.Live {
 		return blob, nil, err

@@ -43,6 +43,14 @@ func (p *Pack) Object(h storage.Hash) (kind byte, content []byte, err error) {
 	return byte(o.kind), append([]byte{}, o.content...), nil
 }
 
+// Hashes lists all objects, in no order.
+func (p *Pack) Hashes() (all []storage.Hash) {
+	for h := range p.db.packs[0].byHash {
+		all = append(all, storage.Hash(h))
+	}
+	return all
+}
+
 // Commit describes a commit in the words of the wiki.
 type Commit struct {
 	Author  string // "name <address>"

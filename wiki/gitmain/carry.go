@@ -1,0 +1,156 @@
+package gitmain
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
+	"github.com/erwik/erwik/wiki/gitrepo"
+)
+
+const (
+	// maxCargo bounds the bytes of the files that one erasure carries over.
+	maxCargo = 256 << 20
+	// maxWalked bounds the entries of trees that are read in one pack, and maxWalkedPath the bytes of their paths.
+	maxWalked     = 1 << 20
+	maxWalkedPath = 4096
+	// headerSize is about what a file takes in a parcel beside its content.
+	headerSize = 2048
+)
+
+// cargo collects what pushes have done to the files that only git has, for parcels.
+type cargo struct {
+	source storage.Hash // the first of the pushes
+	files  map[string]carried
+	size   int
+	lost   []string // paths that cannot be carried
+}
+
+func newCargo() *cargo { return &cargo{files: make(map[string]carried)} }
+
+// add takes a version of a file that is newer than those before.
+func (g *cargo) add(f carried) {
+	old := g.files[f.path]
+	if g.size+len(f.data)-len(old.data) > maxCargo {
+		g.lost = append(g.lost, f.path)
+		return
+	}
+	g.size += len(f.data) - len(old.data)
+	f.replaces = append(old.replaces, f.replaces...)
+	g.files[f.path] = f
+}
+
+// addChanges takes what differs between two commits of a repository.
+func (g *cargo) addChanges(repo *gitrepo.Repo, from, to storage.Hash) error {
+	c := repo.Begin(nil)
+	defer c.Drop()
+	return c.Differences(c.TreeOf(from), c.TreeOf(to), func(e gitrepo.Edit) error {
+		if !canCarry(e.Path, e.Mode) {
+			return nil
+		}
+		old, err := c.BlobAt(c.TreeOf(from), e.Path)
+		if err != nil {
+			return err
+		}
+		f := carried{path: e.Path, mode: e.Mode, replaces: []string{old.String()}}
+		if !e.Blob.IsZero() {
+			if f.data, err = c.Content(e.Blob); err != nil {
+				return err
+			}
+		}
+		g.add(f)
+		return nil
+	})
+}
+
+// addPush takes the files of a push whose history is not at hand. A pack shows new contents, but neither what they
+// replace, nor deletions and renames.
+func (g *cargo) addPush(p *unpacked) {
+	for _, f := range p.files {
+		g.add(f)
+	}
+	type item struct {
+		path, mode string
+		hash       storage.Hash
+	}
+	var queue []item
+	for _, tree := range linksOf(p.object(p.tip), "tree") {
+		queue = append(queue, item{"", gitrepo.ModeFolder, tree})
+	}
+	for i := 0; i < len(queue); i++ {
+		at := queue[i]
+		o := p.object(at.hash)
+		if o.Kind == gitrepo.Blob && at.path != "" && canCarry(at.path[1:], at.mode) {
+			g.add(carried{path: at.path[1:], mode: at.mode, data: o.Data})
+		}
+		for rest := o.Data; o.Kind == gitrepo.Tree && len(rest) > 0 && len(queue) < maxWalked; {
+			e, err := gitrepo.ParseEntry(rest)
+			if err != nil || len(at.path)+len(e.Name) > maxWalkedPath {
+				break
+			}
+			queue = append(queue, item{at.path + "/" + string(e.Name), e.Mode, e.Hash})
+			rest = rest[e.Size:]
+		}
+	}
+}
+
+// leaveOut removes the files that have something erased.
+func (g *cargo) leaveOut(t *traces) {
+	for path, f := range g.files {
+		if t.inFile(f) {
+			delete(g.files, path)
+			g.lost = append(g.lost, path)
+		}
+	}
+}
+
+// ship saves a cargo as parcels. What cannot be saved is lost, because an erasure must not wait for it.
+func (m *Main) ship(ctx context.Context, g *cargo) {
+	var parcels [][]carried
+	size := 0
+	for _, path := range slices.Sorted(maps.Keys(g.files)) {
+		f := g.files[path]
+		if len(parcels) == 0 || size+len(f.data) > m.maxStep {
+			parcels, size = append(parcels, nil), 0
+		}
+		parcels[len(parcels)-1] = append(parcels[len(parcels)-1], f)
+		size += len(f.data) + headerSize
+	}
+	for _, files := range parcels {
+		if err := m.saveParcel(ctx, g.source, files); err != nil {
+			m.log.Error("files that only git has are lost in an erasure; push them again from a clone", "files", len(files), "err", err)
+			for _, f := range files {
+				g.lost = append(g.lost, f.path)
+			}
+		}
+	}
+}
+
+// carryPastUndo saves the files of the pushes that main is about to drop because an erasure no longer counts. Nobody
+// has prepared that. If anything else is erased at once, it saves nothing, since the files may have that.
+func (m *Main) carryPastUndo(set *storage.ErasedSet) {
+	erased, restored := m.erased.changes(set)
+	if len(erased) > 0 {
+		return
+	}
+	t := m.placesOf(restored)
+	var chain []*format.Decision
+	at := m.position()
+	all, err := m.allDecisions(m.ctx)
+	if err == nil {
+		chain, err = at.chain(all)
+	}
+	g, dropped := newCargo(), false
+	for _, d := range chain {
+		dropped = dropped || t.inDecision(d)
+		if err == nil && dropped && d.Push != nil && !isParcel(d) {
+			err = g.addChanges(at.repo, d.After, d.Push.Tip)
+		}
+	}
+	if err != nil {
+		m.log.Error("files that only git has may be lost; push them again from a clone", "err", err)
+	}
+	m.ship(m.ctx, g)
+}

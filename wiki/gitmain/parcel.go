@@ -1,0 +1,234 @@
+package gitmain
+
+import (
+	"archive/tar"
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
+	"github.com/erwik/erwik/wiki/gitrepo"
+)
+
+// Files that only git has would go with the pushes that an erasure drops. A parcel carries them over. It is a push
+// without a tip, since the history that it will follow does not exist yet. Its content is a tar archive. It reaches all
+// nodes like any commit, and whoever leads decides for it. Each node then makes the same commit from it.
+
+const (
+	// parcelMessage begins the message of a parcel. The push follows whose erasure makes it due, or zeros for at once.
+	parcelMessage = "git files\n\nOf: "
+	// The records of a file in the archive.
+	modeRecord     = "ERWIK.mode"
+	replacesRecord = "ERWIK.replaces"
+	// maxReplaced bounds the earlier versions that a parcel names for one file.
+	maxReplaced = 1000
+)
+
+func parcelPath() string { return format.PushPath(storage.Hash{}) }
+
+func isParcel(d *format.Decision) bool { return d.Push != nil && d.Push.Tip.IsZero() }
+
+func deliveredKey(parcel storage.Hash) []byte { return append([]byte{'C'}, parcel[:]...) }
+
+// sourceOf returns the push whose erasure makes a parcel due.
+func sourceOf(parcel *storage.Commit) (storage.Hash, error) {
+	return storage.ParseHash(strings.TrimSpace(strings.TrimPrefix(parcel.Message, parcelMessage)))
+}
+
+// carried is a file in a parcel.
+type carried struct {
+	path     string
+	mode     string // empty: it is deleted
+	data     []byte
+	replaces []string // the blobs of its earlier versions
+}
+
+// canCarry reports whether only git has a file, and a push could have left it on main.
+func canCarry(path, mode string) bool {
+	if _, _, inWiki := wikiPath(path); inWiki || strings.HasPrefix(path, ".erwik/") || harmsClone(path) {
+		return false
+	}
+	return slices.Contains([]string{"", gitrepo.ModeFile, gitrepo.ModeExecutable, "100664"}, mode)
+}
+
+func encodeParcel(files []carried) ([]byte, error) {
+	var b bytes.Buffer
+	w := tar.NewWriter(&b)
+	for _, f := range files {
+		replaces := strings.Join(f.replaces[:min(len(f.replaces), maxReplaced)], " ")
+		records := map[string]string{modeRecord: f.mode, replacesRecord: replaces}
+		if err := w.WriteHeader(&tar.Header{Name: f.path, Size: int64(len(f.data)), PAXRecords: records}); err != nil {
+			return nil, err
+		}
+		if _, err := w.Write(f.data); err != nil {
+			return nil, err
+		}
+	}
+	err := w.Close()
+	return b.Bytes(), err
+}
+
+func parseParcel(data []byte) (files []carried, err error) {
+	r := tar.NewReader(bytes.NewReader(data))
+	left := int64(len(data)) // sparse files could be larger
+	for {
+		h, err := r.Next()
+		if errors.Is(err, io.EOF) {
+			return files, nil
+		}
+		if err != nil {
+			return nil, err
+		}
+		f := carried{path: h.Name, mode: h.PAXRecords[modeRecord], replaces: strings.Fields(h.PAXRecords[replacesRecord])}
+		if h.Typeflag != tar.TypeReg || h.Size > left || !canCarry(f.path, f.mode) {
+			return nil, fmt.Errorf("a parcel cannot carry %.200q", f.path)
+		}
+		left -= h.Size
+		if f.data, err = io.ReadAll(r); err != nil {
+			return nil, err
+		}
+		files = append(files, f)
+	}
+}
+
+// readPush returns the pack of a push, or the archive of a parcel.
+func (m *Main) readPush(r storage.Revision) ([]byte, error) {
+	if missing, err := m.cfg.Store.MissingBytes(r.Arrival); err != nil || missing > 0 {
+		return nil, cmp.Or(err, errIncomplete)
+	}
+	file, err := m.openFile(r.Hash)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	return io.ReadAll(file)
+}
+
+func (m *Main) readParcel(r storage.Revision) ([]carried, error) {
+	data, err := m.readPush(r)
+	if err != nil {
+		return nil, err
+	}
+	return parseParcel(data)
+}
+
+// saveParcel stores a parcel, unless an equal one waits already.
+func (m *Main) saveParcel(ctx context.Context, source storage.Hash, files []carried) (err error) {
+	data, err := encodeParcel(files)
+	if err != nil {
+		return err
+	}
+	upload, err := m.cfg.Store.Upload(ctx, bytes.NewReader(data), storage.MaxFile)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, upload.Release()) }()
+	draft := storage.Draft{
+		Kind: storage.KindPush, Path: parcelPath(), Content: upload.Manifest().Encode(), Author: storage.Ident{Name: "git"},
+		Message: parcelMessage + source.String() + "\n", Urgent: true,
+	}
+	parcels, err := m.cfg.Store.Revisions(parcelPath())
+	if err != nil {
+		return err
+	}
+	for _, r := range parcels {
+		content, err := m.cfg.Store.Content(r.Hash)
+		if err == nil && !r.Revoked && r.Message == draft.Message && bytes.Equal(content, draft.Content) {
+			return nil
+		}
+	}
+	_, err = m.cfg.Store.Save(ctx, draft)
+	return err
+}
+
+// nextParcel returns the oldest parcel that is due and not on main, or nil. Its chunks may be on their way, but one
+// that lacks them for long must not keep main away.
+func (m *Main) nextParcel() (coming *storage.Commit) {
+	parcels, err := m.cfg.Store.Revisions(parcelPath())
+	if err != nil {
+		m.log.Warn("look for files that an erasure has taken from the git branch main", "err", err)
+	}
+	for _, r := range slices.Backward(parcels) {
+		source, err := sourceOf(r.Commit)
+		due := err == nil && !r.Revoked && (source.IsZero() || m.erased.commits[source])
+		if !due || mayHave(m.db, deliveredKey(r.Hash)) {
+			continue
+		}
+		_, err = m.readParcel(r)
+		if err == nil {
+			return r.Commit
+		}
+		if errors.Is(err, errIncomplete) && time.Since(r.Committer.When()).Abs() < decisionTime {
+			coming = r.Commit
+		}
+	}
+	return coming
+}
+
+// applyParcel adds a commit with the files of a parcel, unless main has them.
+func (m *Main) applyParcel(d *format.Decision) error {
+	c, err := m.changeOfParcel(d.Push.Pack)
+	if err != nil {
+		return err
+	}
+	m.setState(c, d)
+	c.Batch.Set(deliveredKey(d.Push.Pack), nil)
+	c.Batch.Delete([]byte{'P'})
+	return c.Commit()
+}
+
+func (m *Main) changeOfParcel(parcel storage.Hash) (*gitrepo.Change, error) {
+	r, err := m.cfg.Store.Revision(parcel)
+	if err != nil {
+		return nil, err
+	}
+	files, err := m.readParcel(r)
+	if err != nil {
+		return nil, err
+	}
+	c := m.repo.Begin(nil)
+	if err := commitParcel(c, r.Commit, files); err != nil {
+		c.Drop()
+		return nil, err
+	}
+	return c, nil
+}
+
+// commitParcel merges the files like those of another history. Their ancestors are the versions that they replace.
+func commitParcel(c *gitrepo.Change, parcel *storage.Commit, files []carried) error {
+	tip, ours := c.Tip()
+	var before, after []gitrepo.File
+	for _, f := range files {
+		own, err := c.BlobAt(ours, f.path)
+		if err != nil {
+			return err
+		}
+		if slices.Contains(f.replaces, own.String()) {
+			before = append(before, gitrepo.File{Path: f.path, Blob: own})
+		}
+		if f.mode != "" {
+			after = append(after, gitrepo.File{Path: f.path, Blob: c.Put(gitrepo.Blob, f.data), Mode: f.mode})
+		}
+	}
+	ancestor, _, err := c.ChangeFiles(gitrepo.EmptyTree, before)
+	if err != nil {
+		return err
+	}
+	theirs, _, err := c.ChangeFiles(gitrepo.EmptyTree, after)
+	if err != nil {
+		return err
+	}
+	tree, err := mergeTrees(c, ancestor, ours, theirs, fmt.Sprintf("%s%.10s/", clashFolder, theirs))
+	if err != nil || tree == ours {
+		return err
+	}
+	author := storage.Ident{Name: "erwik", Time: parcel.Committer.Time}
+	return c.Add(c.Put(gitrepo.Commit, encodeCommit(tree, tip, author.Time, author, "Keep the files that only git has")))
+}

@@ -1,0 +1,140 @@
+package gitmain
+
+import (
+	"cmp"
+	"context"
+	"encoding/binary"
+	"sync"
+
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
+)
+
+// The commit that a decision makes depends on what is erased. So a leader states its erased set in a seal: a decision
+// that changes nothing. It holds for the seal itself and for the quorum's decisions up to the next one. Each quorum
+// begins with the empty set. Seals never choose the chain. They tell an erasure from a fault where the chain ends, and
+// they tell which of the commits that decisions name are dropped.
+
+// fingerprint stands for a set of erased commits. That of the empty set is 0.
+type fingerprint int64
+
+func fingerprintOf(set *storage.ErasedSet) (f fingerprint) {
+	for h := range set.All() {
+		f ^= fingerprint(binary.BigEndian.Uint64(h[:]) >> 1)
+	}
+	return f
+}
+
+// isSeal reports whether a decision has a fingerprint in the place of its time.
+func isSeal(d *format.Decision) bool { return d.Push == nil && len(d.Logs) == 0 && d.Rules == 0 }
+
+// at returns the fingerprint that holds for a decision, if f holds for the one before it.
+func (f fingerprint) at(d *format.Decision) fingerprint {
+	switch {
+	case isSeal(d):
+		return fingerprint(d.Time)
+	case d.Number == d.Quorum.First:
+		return 0
+	}
+	return f
+}
+
+// needsSeal reports whether the leader has to make a seal in the place of a decision.
+func (m *Main) needsSeal(d *format.Decision) bool {
+	goesOn := d.Number == d.Quorum.First && m.rewriting.Load() // which all nodes must learn, even if no edit waits
+	return m.sealed.at(d) != m.erased.fingerprint || goesOn || m.delivered
+}
+
+func (m *Main) makeSeal(d *format.Decision) {
+	d.Time, d.Rules = int64(m.erased.fingerprint), 0
+	if m.upToDate() && m.nextParcel() == nil {
+		d.Result = d.After
+	}
+}
+
+func (m *Main) applySeal(d *format.Decision) error {
+	if d.Number == d.Quorum.First {
+		m.rewriting.Store(true)
+	}
+	c := m.repo.Begin(nil)
+	m.setState(c, d)
+	return c.Commit()
+}
+
+// erasureExplains reports whether the next decision may follow another commit because its leader had another erased set.
+func (m *Main) erasureExplains(next *format.Decision) bool {
+	theirs := m.sealed.at(next)
+	if theirs != 0 {
+		return theirs != m.erased.fingerprint
+	}
+	for h := range m.erased.commits {
+		if m.mayHold(m.db, m.repo, h) {
+			return true
+		}
+	}
+	return false
+}
+
+// eachDecision calls fn with all stored decisions, revoked ones too, and the fingerprints that hold for them. The most
+// important quorum comes first.
+func (m *Main) eachDecision(ctx context.Context, fn func(*format.Decision, fingerprint)) error {
+	quorums, err := m.cfg.Store.Quorums()
+	if err != nil {
+		return err
+	}
+	for _, q := range quorums {
+		var sealed fingerprint
+		for n, more := q.First, true; more; n++ {
+			found, err := m.cfg.Store.Revisions(format.DecisionPath(q, n))
+			if err = cmp.Or(err, ctx.Err()); err != nil {
+				return err
+			}
+			copies, err := m.parseDecisions(found[:min(len(found), maxCopies)])
+			if err != nil {
+				return err
+			}
+			for _, d := range copies {
+				sealed = sealed.at(d)
+				fn(d, sealed)
+			}
+			more = len(copies) > 0
+		}
+	}
+	return nil
+}
+
+// lastSeal remembers which fingerprint holds for a decision, so that a search for a seal ends there.
+type lastSeal struct {
+	mu     sync.Mutex
+	quorum format.QuorumID
+	number uint64
+	sealed fingerprint
+}
+
+// isCurrent reports whether a decision was made under the erased set of this node. It needs no built main.
+func (m *Main) isCurrent(quorum format.QuorumID, number uint64) (bool, error) {
+	own := fingerprintOf(m.cfg.Store.Erased())
+	last := &m.lastSeal
+	last.mu.Lock()
+	defer last.mu.Unlock()
+	if own == 0 && last.sealed == 0 { // most wikis have no seal to find
+		return true, nil
+	}
+	var sealed fingerprint
+	for n := number; n >= quorum.First; n-- {
+		if quorum == last.quorum && n == last.number {
+			sealed = last.sealed
+			break
+		}
+		copies, err := m.copiesOf(quorum, n)
+		if err != nil || len(copies) == 0 {
+			return false, err
+		}
+		if isSeal(copies[0]) {
+			sealed = sealed.at(copies[0])
+			break
+		}
+	}
+	last.quorum, last.number, last.sealed = quorum, number, sealed
+	return sealed == own, nil
+}
