@@ -22,14 +22,25 @@
 // The decisions off that chain are orphans. The leader replays them in a temporary repository, and pushes a merge
 // of their tip and main. Until then, a node that has served their commits refuses git.
 //
+// # Erasures
+//
+// Main leaves out erased commits. If the erased set changes in a commit that main has read, the node deletes its table
+// and replays the decisions (forget.go). The first affected one now makes another commit, so the next one does not
+// follow; an erased push ends the chain, too. The leader begins a new quorum there, and git waits until that has
+// decided the later edits again (rewrite.go). The old decisions attach nowhere, so they are not merged.
+//
+// Leaders state their erased set in seals (seal.go), by which any node knows the dropped commits (gone.go). Parcels
+// carry over the files that only git has (parcel.go).
+//
 // # Guarantees
 //
-//  1. Commits of main depend only on the decisions, and on the commits that these name.
+//  1. Commits of main depend only on the decisions, the commits that these name, and the erased set.
 //  2. A save that a majority of the voters has is on main soon after.
-//  3. Each decision holds the hash of the commit before it. A node that computes another one reports
-//     an error, and does not serve git.
+//  3. Each decision holds the hash of the commit before it. A node that computes another one does not
+//     serve git, and reports an error unless an erasure explains it.
 //  4. The cost of a decision depends on the changes, not on the size of the wiki.
-//  5. A commit that was on main on any node becomes an ancestor of main on all, unless a ban revokes its decision.
+//  5. A commit that was on main on any node becomes an ancestor of main on all, unless a ban revokes its decision
+//     or an erasure drops it.
 //
 // # Goroutines
 //
@@ -46,4 +57,9 @@
 //	'O' number(8), the value of 'D' → tip after an orphan(20)
 //	'L' log(40)  → sequence(8), hash(20): how far main contains the log
 //	'H' path     → heads of the path on main, as in package storage
+//	'E'          → the erased commits for which the table is valid(20 each)
+//	'T'          → fingerprint that holds for the last decision(8), once there was a seal
+//	'W'          → nothing: main is not whole yet after an erasure
+//	'R' path     → nothing: a ban has taken commits of the path off main
+//	'C' hash(20) → nothing: main has the files of this parcel
 package gitmain

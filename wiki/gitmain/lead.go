@@ -150,7 +150,9 @@ func (m *Main) due() time.Duration {
 	switch {
 	case m.upToDate():
 		return time.Minute
-	case m.atAuthor, m.rewriting.Load():
+	case m.rewriting.Load():
+		return 0
+	case m.atAuthor:
 		every = turnEvery
 	case m.behind, m.cfg.Quorum.Requested(storage.Hash{}):
 		every = wantedEvery

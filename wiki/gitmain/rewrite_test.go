@@ -86,7 +86,7 @@ func (s *scenario) step() {
 	}
 }
 
-// eraseMerges erases the packs of merges that have erased edits, as each real erasure does.
+// eraseMerges erases the packs of merges of orphans, which may have erased edits.
 func (s *scenario) eraseMerges() {
 	s.must(s.store.Scan(s.t.Context(), func(c *storage.Commit) bool { return c.Kind == storage.KindPush }, func(r storage.Revision, _ []byte) error {
 		s.hidden[r.Hash] = storage.Erasure{By: "admin"}
