@@ -93,7 +93,7 @@ func TestFileEdits(t *testing.T) {
 	third := w.putFile("a.txt", "three", 200, "?base=current&author=Bob&summary=again")
 	for rev, want := range map[string]string{first: "one", second: "two", third: "three"} {
 		got := w.get("/-/files/a.txt?rev=" + rev)
-		if got.Body.String() != want || !strings.Contains(got.Header().Get("Cache-Control"), "immutable") {
+		if got.Body.String() != want || got.Header().Get("Cache-Control") != "no-cache" {
 			t.Errorf("revision %s: %q", rev, got.Body)
 		}
 	}

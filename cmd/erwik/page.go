@@ -93,6 +93,9 @@ func (a *app) printSaved(verb string, s api.Saved, raw json.RawMessage, err erro
 	if s.SameLine {
 		merged += "; both edits changed the same line, see: erwik page diff " + words.Quote(s.Path)
 	}
+	if s.Warning != "" {
+		fmt.Fprintf(a.stderr, "warning: %s: %s\n", s.Path, s.Warning)
+	}
 	a.warnOfMerge(s.Path, s.Warnings)
 	a.warnOfRedirects(s.Path, s.Redirects)
 	return a.print(raw, "%s %s %s%s\n", verb, s.Path, shortHash(&s.Commit), merged)
@@ -299,6 +302,11 @@ func (a *app) pageLog() *cobra.Command {
 			w := tabwriter.NewWriter(a.stdout, 0, 0, 2, ' ', 0)
 			for _, r := range list.Items {
 				what, _, _ := strings.Cut(r.Summary, "\n")
+				if r.ErasedBy != "" {
+					what = "(erased by " + r.ErasedBy + ")"
+				} else if r.Erased {
+					what = "(erased)"
+				}
 				if r.Kind == "delete" {
 					what = strings.TrimSpace("(deleted) " + what)
 				}
@@ -330,9 +338,6 @@ func (a *app) pageDiff() *cobra.Command {
 					return err
 				}
 				to = list.Items[0].Commit.String()
-				if len(list.Items[0].Parents) > 0 {
-					from = list.Items[0].Parents[0].String()
-				}
 			}
 			if len(args) > 1 {
 				from = args[1]

@@ -100,6 +100,9 @@ func inEntries(read entryReader, path string, text []byte) (found bool, err erro
 		found = found || bytes.Contains(e.Key, text) || bytes.Contains(e.Value, text) || inDeflated(e.Value, text)
 		return nil
 	})
+	if err == nil && !found {
+		_, err = os.Stat(path) // so does one that has vanished
+	}
 	return found, err
 }
 

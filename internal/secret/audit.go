@@ -16,6 +16,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 const (
@@ -31,6 +32,7 @@ type leak struct {
 	Kind   Kind           `json:"kind"`
 	Node   storage.NodeID `json:"node"`
 	Digest string         `json:"digest,omitempty"` // of an operator key
+	Commit storage.Hash   `json:"commit,omitzero"`
 }
 
 // progress is what an audit stores, so that each revision is read once.
@@ -155,6 +157,12 @@ func (a *Audit) step(p *progress) error {
 
 func (a *Audit) inspect(p *progress, r storage.Revision) error {
 	text, err := a.cfg.Store.Content(r.Hash)
+	if errors.Is(err, storage.ErrErased) {
+		if !a.cfg.Store.Erased().IsStub(r.Hash) && len(p.Pending) < maxPending { // a ban may show it again
+			p.Pending = append(p.Pending, r.Hash)
+		}
+		return nil
+	}
 	if err != nil {
 		return err
 	}
@@ -172,7 +180,7 @@ func (a *Audit) inspect(p *progress, r storage.Revision) error {
 		return err
 	case isSecret && found.Kind != CutOff && len(p.Leaks) < maxLeaks:
 		name, _ := a.cfg.FileName(r.Path)
-		p.Leaks = append(p.Leaks, leak{name, found.Kind, found.Node, digestOfKey(found.operatorKey)})
+		p.Leaks = append(p.Leaks, leak{name, found.Kind, found.Node, digestOfKey(found.operatorKey), r.Hash})
 	}
 	return a.reading.Context().Err()
 }
@@ -253,6 +261,9 @@ func (a *Audit) Findings() (all []api.Finding) {
 	byNode := map[storage.NodeID][]leak{}
 	var withOperatorKey []string
 	for _, l := range leaks {
+		if a.cfg.Store.Erased().Has(l.Commit) { // the key has leaked all the same
+			l.Name = format.ErasedMark
+		}
 		if l.Kind == OperatorKey { // only its own node can tell whether it is in use
 			if l.Digest == digestOfKey(a.cfg.OperatorKey) {
 				withOperatorKey = append(withOperatorKey, l.Name)

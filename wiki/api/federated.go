@@ -104,6 +104,9 @@ func (h *Handler) journal(name page.Name, title string, p *page.Page) ([]fedwiki
 		if size > maxJournalBytes {
 			break
 		}
+		if rev.Erased {
+			continue
+		}
 		_, text, err := h.Pages.Revision(name, rev.Hash)
 		if err != nil {
 			return nil, err

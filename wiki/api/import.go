@@ -11,6 +11,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/metrics"
 	"github.com/erwik/erwik/wiki/page"
@@ -111,6 +112,17 @@ func (h *Handler) importOne(r *http.Request, im *page.Importer, number int, line
 			return nil
 		}
 		record.From = &page.Origin{Name: from, Source: in.From.Source}
+	}
+	wasErased, err := h.Pages.Erasures().Recognises(storage.KindPage, name.Path(), page.PlainText(record.Text))
+	if err != nil {
+		return err
+	}
+	if wasErased && in.Parents == nil {
+		im.Tally.Skipped++
+		return nil
+	}
+	if wasErased { // later revisions name it as their parent
+		record.Text, record.Author, record.Summary = []byte(format.ErasedMark), format.ErasedMark, ""
 	}
 	return im.Add(r.Context(), number, record)
 }

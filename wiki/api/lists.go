@@ -55,7 +55,7 @@ func (h *Handler) listPages(w http.ResponseWriter, r *http.Request, limit int) (
 	}
 }
 
-func revisionEntries(revisions []storage.Revision) []api.Revision {
+func (h *Handler) revisionEntries(revisions []storage.Revision) []api.Revision {
 	items := make([]api.Revision, len(revisions))
 	for i, c := range revisions {
 		items[i] = api.Revision{
@@ -63,10 +63,11 @@ func revisionEntries(revisions []storage.Revision) []api.Revision {
 			Author: c.Author.Name, User: scoped.UserOf(c.Commit), Time: c.Author.When(), Node: c.Committer.Name,
 			Summary: c.Message, Parents: orEmpty(c.Parents), Generation: c.Generation,
 			Log: c.Log, Sequence: c.Sequence, Source: c.Import,
+			Erased: c.Erased, ErasedBy: h.Pages.Erasures().By(c.Hash),
 		}
 		sender := scoped.SenderOf(c.Commit)
 		items[i].Sender, items[i].SenderID = sender.Name, sender.User
-		if c.From != nil {
+		if c.From != nil && !c.Erased {
 			items[i].From = &api.Origin{Path: server.ShownPath(c.From.Path), Commit: c.From.Commit}
 		}
 	}
@@ -127,7 +128,7 @@ func (h *Handler) revisionList(w http.ResponseWriter, r *http.Request, list func
 		return err
 	}
 	revisions, next := server.CutList(limit, revisions)
-	return server.AnswerJSON(w, r, http.StatusOK, api.ListOf(revisionEntries(revisions), next))
+	return server.AnswerJSON(w, r, http.StatusOK, api.ListOf(h.revisionEntries(revisions), next))
 }
 
 func (h *Handler) GetDiff(w http.ResponseWriter, r *http.Request) error {

@@ -13,6 +13,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
+	"github.com/erwik/erwik/wiki/internal/erased"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/internal/through"
 	"github.com/erwik/erwik/wiki/page"
@@ -22,6 +23,9 @@ import (
 func (h *Handler) saveAnswerOf(s page.Saved) api.Saved {
 	a := api.Saved{Path: string(s.Name), Commit: s.Commit.Hash, Heads: orEmpty(s.Heads), Merged: s.Merged, SameLine: s.SameLine}
 	a.Warnings = s.Warnings
+	if s.WasErased {
+		a.Warning = erased.Warning
+	}
 	if s.Created && s.Commit.Kind != storage.KindDelete {
 		a.Redirects = h.Catalog.Redirects(string(s.Name))
 	}
@@ -53,6 +57,7 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 	if rev := query.Get("rev"); rev != "" {
 		return h.apiRevision(w, r, name, rev)
 	}
+	erasures := h.Pages.Erasures().Now()
 	p, err := through.Read(h.Server, w, r, name)
 	if err != nil {
 		return err
@@ -60,7 +65,7 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 	if !p.Live {
 		return p.NoPage(r.Context(), h.Server)
 	}
-	etag := server.ETagOfHeads(p.Heads)
+	etag := erasures.ETag(server.ETagOfHeads(p.Heads), p.Heads)
 	w.Header()["Etag"] = []string{etag}
 	if match := r.Header.Get("If-None-Match"); match != "" && !p.Outdated && server.ETagMatches(match, etag) {
 		w.WriteHeader(http.StatusNotModified)
@@ -200,7 +205,7 @@ func (h *Handler) saveWithWarning(w http.ResponseWriter, r *http.Request, e page
 		w.Header().Set("Location", server.APIPrefix+"v1/pages"+server.PageURL(e.Name))
 	}
 	response := h.saveAnswerOf(saved)
-	response.Warning = warning
+	response.Warning = cmp.Or(warning, response.Warning)
 	return server.AnswerJSON(w, r, status, response)
 }
 
@@ -211,11 +216,11 @@ func (h *Handler) save(w http.ResponseWriter, r *http.Request, e page.Edit) (pag
 	conditional := header.Get("If-Match") != "" || header.Get("If-None-Match") != ""
 	if conditional {
 		e.OnTop = e.OnTop || len(e.Base) == 0 && header.Get("If-Match") != ""
-		e.Allow = func(heads []storage.Hash, exists bool) error { return checkMatch(r, heads, exists) }
+		e.Allow = func(heads []storage.Hash, exists bool) error { return h.checkMatch(r, heads, exists) }
 	}
 	if (e.OnTop || conditional) && h.ReadRemote != nil && (h.Copying() != nil || !h.Pages.Holds(e.Name)) {
 		if p, err := through.Read(h.Server, nil, r, e.Name); err == nil && p.From != "" {
-			if err := checkMatch(r, p.Heads, p.Live); err != nil {
+			if err := h.checkMatch(r, p.Heads, p.Live); err != nil {
 				return page.Saved{}, err
 			}
 			if e.Allow = nil; e.OnTop {
@@ -228,11 +233,11 @@ func (h *Handler) save(w http.ResponseWriter, r *http.Request, e page.Edit) (pag
 }
 
 // checkMatch compares the heads of a page with the headers If-Match and If-None-Match.
-func checkMatch(r *http.Request, heads []storage.Hash, exists bool) error {
+func (h *Handler) checkMatch(r *http.Request, heads []storage.Hash, exists bool) error {
 	if !exists {
 		return server.CheckMatch(r, "")
 	}
-	return server.CheckMatch(r, server.ETagOfHeads(heads))
+	return server.CheckMatch(r, h.Pages.Erasures().Now().ETag(server.ETagOfHeads(heads), heads))
 }
 
 func (h *Handler) DeletePage(w http.ResponseWriter, r *http.Request) error {

@@ -46,6 +46,7 @@ type entries struct {
 	contexts *lru.Cache[linkID, string]
 	names    atomic.Uint64 // changes when a name, a title, an alias or a weight comes or goes
 	stamps   *stamp.Table
+	saving   sync.Mutex                 // held while the snapshot changes
 	rules    atomic.Pointer[knownRules] // replaced under mu
 
 	mu      sync.RWMutex  // guards all below

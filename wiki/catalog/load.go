@@ -47,7 +47,7 @@ func (c *Catalog) enterNames(ctx context.Context) (unparsed []page.Name, err err
 			return nil, err
 		}
 		for _, p := range list {
-			if k := kept[string(p.Name)]; k != nil && len(p.Heads) == 1 && p.Heads[0].Hash == k.Head {
+			if k := kept[string(p.Name)]; k != nil && len(p.Heads) == 1 && p.Heads[0].Hash == k.Head && !c.isErased(k.Head) {
 				c.enter(restored(k))
 			} else {
 				c.enter(newEntry(p.Name))

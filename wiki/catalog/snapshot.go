@@ -1,6 +1,9 @@
 package catalog
 
 import (
+	"os"
+
+	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/snapshot"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -12,8 +15,10 @@ const (
 	unsavedShare = 20
 )
 
-// SaveSnapshot writes a snapshot if one is due. Only one goroutine at a time may call it.
+// SaveSnapshot writes a snapshot if one is due.
 func (c *Catalog) SaveSnapshot() error {
+	c.saving.Lock()
+	defer c.saving.Unlock()
 	pages, unsaved := c.dueForSnapshot()
 	if len(pages) == 0 {
 		return nil
@@ -31,6 +36,21 @@ func (c *Catalog) SaveSnapshot() error {
 	return err
 }
 
+// DropSnapshot removes the snapshot. The next one has nothing of what is erased now.
+func (c *Catalog) DropSnapshot() error {
+	if c.Snapshot == nil {
+		return nil
+	}
+	c.saving.Lock()
+	defer c.saving.Unlock()
+	c.mu.Lock()
+	c.unsaved = c.ordered.Len()
+	c.mu.Unlock()
+	return os.RemoveAll(c.Snapshot.Dir)
+}
+
+func (c *Catalog) isErased(h storage.Hash) bool { return c.pages.Erasures().Now().Has(h) }
+
 // dueForSnapshot returns all pages if a snapshot is due, and how many the last one lacks.
 func (c *Catalog) dueForSnapshot() (pages []*entry, unsaved int) {
 	c.mu.RLock()
@@ -47,14 +67,15 @@ func (c *Catalog) dueForSnapshot() (pages []*entry, unsaved int) {
 
 // mayKeep reports whether a page belongs into a snapshot.
 func (c *Catalog) mayKeep(p *page.Page) bool {
-	return c.Snapshot != nil && !p.File && len(p.Heads) == 1 && !c.Snapshot.Omits(p.Text)
+	isMark := p.Latest != nil && p.Latest.Erased
+	return c.Snapshot != nil && !p.File && len(p.Heads) == 1 && !isMark && !c.Snapshot.Omits(p.Text)
 }
 
 // toKeep returns an entry as a snapshot keeps it, or nil.
 func (c *Catalog) toKeep(e *entry) *snapshot.Entry {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	if e.head.IsZero() {
+	if e.head.IsZero() || c.isErased(e.head) {
 		return nil
 	}
 	kept := &snapshot.Entry{Name: e.name, Head: e.head, Title: e.title, Aliases: e.aliases, Tags: e.tags}

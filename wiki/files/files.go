@@ -15,6 +15,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/erased"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -58,7 +59,7 @@ func (h *Handler) Get(w http.ResponseWriter, r *http.Request) error {
 		if v.Manifest == nil {
 			return page.ErrNoFile
 		}
-		w.Header().Set("Cache-Control", "public, max-age=31536000, immutable")
+		w.Header()["Cache-Control"] = server.ValueNoCache // it may be erased
 		if h.Audience(name.Shown()) != "" {
 			w.Header().Set("Cache-Control", "private, no-cache")
 		}
@@ -80,6 +81,9 @@ func (h *Handler) Get(w http.ResponseWriter, r *http.Request) error {
 
 // goneFile leads to the present name of a renamed file. As for pages, programs that ask for JSON get an error instead.
 func (h *Handler) goneFile(w http.ResponseWriter, r *http.Request, f *page.File) error {
+	if err := h.Pages.Erasures().Check(f.Heads...); err != nil {
+		return err
+	}
 	to := h.Pages.RenamedTo(page.Name(f.Name.Shown()))
 	if to == "" || strings.HasPrefix(r.Header.Get("Accept"), "application/json") {
 		return h.missingFile(w, r, f)
@@ -202,6 +206,9 @@ func (h *Handler) Put(w http.ResponseWriter, r *http.Request) error {
 	saved, m, err := h.saveFile(w, r, e, r.Body, query.Get("gps"))
 	if err != nil {
 		return err
+	}
+	if saved.WasErased {
+		api.AddWarning(w.Header(), erased.Warning)
 	}
 	status := http.StatusOK
 	var redirects api.Redirects

@@ -101,11 +101,16 @@ func (h *Handler) filePage(w http.ResponseWriter, r *http.Request, name page.Fil
 	}
 	show := &web.File{Chrome: h.Chrome(r, name.Title()), Name: string(name), URL: fileURL(name), Live: f.Live, Image: f.Live && name.IsImage(), Form: h.fileForm(r)}
 	show.Chrome.NoIndex = true
+	show.EraseURL = screens.EraseURL(h.Guard.Identify(r), name.Shown(), "")
 	show.Form.Action, show.Form.Fixed, show.Form.Base = show.URL, true, html.JoinBase(f.Heads)
 	if f.Conflict {
 		show.Versions = len(f.Versions)
 	}
 	for _, c := range revisions {
+		if c.Erased {
+			show.Items = append(show.Items, web.FileRow{Revision: h.Revision(c.Commit)})
+			continue
+		}
 		v, err := h.Pages.FileRevision(name, c.Hash)
 		if err != nil {
 			return err
@@ -121,6 +126,7 @@ func (h *Handler) filePage(w http.ResponseWriter, r *http.Request, name page.Fil
 	if err != nil {
 		return err
 	}
+	remarks = append(remarks, screens.ErasedAgain(h.Lang, r)...)
 	if r.URL.Query().Has("redirects") {
 		remarks = append(remarks, h.redirectNotices(name)...)
 	}
@@ -137,7 +143,7 @@ func (h *Handler) missingFile(w http.ResponseWriter, r *http.Request, f *page.Fi
 		return err
 	}
 	show.Chrome.Title, show.Missing = f.Name.Title(), string(f.Name)
-	if len(f.Heads) > 0 {
+	if len(f.Heads) > h.Pages.Erasures().Now().Count(f.Heads) {
 		show.HistoryURL = fileURL(f.Name) + "?history"
 	}
 	w.Header().Del("Cache-Control")
@@ -243,6 +249,9 @@ func (h *Handler) uploadPart(w http.ResponseWriter, r *http.Request, name page.F
 	next := fileURL(name) + "?history"
 	if saved.Created && !h.Catalog.Redirects(name.Shown()).IsZero() {
 		next += "&redirects"
+	}
+	if saved.WasErased {
+		next += "&erased"
 	}
 	http.Redirect(w, r, next, http.StatusSeeOther)
 	return nil

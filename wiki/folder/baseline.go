@@ -26,6 +26,10 @@ type baseline struct {
 	Older [][]storage.Hash `json:"older,omitempty"`
 	// HeldAt is the git path to which the file has moved without its page, because more people can read there.
 	HeldAt string `json:"held_at,omitempty"`
+	// Erased is how many of Heads were erased already when the file was written.
+	Erased int `json:"erased,omitempty"`
+	// Doubted says that the changed file may hold erased content. Removing it then deletes no page.
+	Doubted bool `json:"doubted,omitempty"`
 
 	checked bool // the file was compared with the page since the start
 }

@@ -8,6 +8,7 @@ type situation struct {
 	live     bool // readers see the page
 	conflict bool // the page is in conflict
 	newer    bool // the page has other heads since then
+	erased   bool // what the file shows has been erased since, or is readable again
 	equal    bool // the file shows what readers see
 }
 
@@ -38,7 +39,7 @@ func (s situation) decide() action {
 		return accept
 	case !s.known || s.changed:
 		return takeIn
-	case !s.newer || s.conflict:
+	case !s.newer || s.conflict && !s.erased:
 		return nothing
 	case !s.live:
 		return removeFile

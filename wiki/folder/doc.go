@@ -23,4 +23,6 @@
 //  4. Links, hidden files, and the copies that editors make are neither read nor written.
 //  5. No backup, data directory, node key or file of [Config.Secrets] is read into the wiki.
 //  6. Files of closed pages enter no wiki that lacks their rules, until a user adopts the folder.
+//  7. A file that shows an erased revision is rewritten or removed. If a user has changed it, it stays, and is
+//     listed instead of saved (erased.go).
 package folder

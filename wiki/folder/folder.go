@@ -70,7 +70,8 @@ type Folder struct {
 	polling     bool           // some directories are not watched
 	descriptors map[string]int // held for each watched directory
 
-	moving sync.Mutex // see checkReaders
+	comparing sync.RWMutex // held for reading by each comparison
+	moving    sync.Mutex   // see checkReaders
 
 	marking sync.Mutex // guards marked and the marker; it is locked before mu
 	marked  marked
@@ -133,6 +134,7 @@ func (f *Folder) start() {
 	}
 	position := f.cfg.Store.LastArrival()
 	rules := f.cfg.Rules.Changed()
+	defer f.cfg.Pages.Erasures().Watch(f.addErased)()
 	f.scan(true)
 	f.done.Go(func() { f.follow(position) })
 	f.watch(rules)

@@ -20,6 +20,9 @@ func (f *Folder) takeMove(ctx context.Context, c *compared) (*baseline, error) {
 	}
 	from := old.git
 	step, heads, err := f.planMove(ctx, from, c.shown.git)
+	if step == nil && err == nil && f.showsErased(old.baseline) {
+		return nil, errMayBeErased
+	}
 	if step == nil || err != nil {
 		return nil, err
 	}
@@ -32,7 +35,7 @@ func (f *Folder) takeMove(ctx context.Context, c *compared) (*baseline, error) {
 	f.notGone(from)
 	// The next comparison reads the file again, and saves what changed on the way.
 	moved := &baseline{File: c.baseline.File, Heads: old.Heads, Sum: old.Sum, Older: old.Older, checked: true}
-	if slices.Equal(heads, old.Heads) { // otherwise the page is newer than the file
+	if slices.Equal(heads, old.Heads) && !f.showsErased(old.baseline) { // otherwise the page is newer than the file
 		moved.Heads = []storage.Hash{commit.Hash}
 	}
 	return moved, nil

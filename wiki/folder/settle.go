@@ -11,6 +11,7 @@ import (
 
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/erased"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -41,11 +42,14 @@ type compared struct {
 	baseline *baseline // as the comparison needs it
 	disk     *diskFile
 	shown    *shown
+	erasures *erased.State // before the page was read
 	do       action
 }
 
 // settle makes a file and its page equal.
 func (f *Folder) settle(git string) {
+	f.comparing.RLock()
+	defer f.comparing.RUnlock()
 	root, err := f.openRoot()
 	if err != nil {
 		return // the next scan adds it again
@@ -108,7 +112,7 @@ func cannotHold(err error) bool {
 
 // compare reads a file and its page, and decides what to do.
 func (f *Folder) compare(ctx context.Context, root *os.Root, git string) (c *compared, err error) {
-	c = &compared{root: root, before: f.baselines.get(git)}
+	c = &compared{root: root, before: f.baselines.get(git), erasures: f.cfg.Pages.Erasures().Now()}
 	c.baseline = c.before
 	if c.shown, err = f.show(ctx, git); err != nil {
 		return nil, err
@@ -140,6 +144,8 @@ func (f *Folder) compare(ctx context.Context, root *os.Root, git string) (c *com
 	}
 	n, d := c.baseline, c.disk
 	s := situation{known: n.known(), there: d.there, live: c.shown.live, conflict: c.shown.conflict, newer: !slices.Equal(n.Heads, c.shown.heads)}
+	s.erased = c.erasures.Count(n.Heads) != n.Erased
+	s.newer = s.newer || s.erased || n.Doubted
 	s.changed = d.there && (!s.known || d.size != n.Size || d.time != n.Time)
 	if d.there && (s.changed || s.newer) {
 		if c.disk, err = readChecked(root, n.File, c.shown.isPage(), secret.Check); err != nil {
@@ -158,7 +164,9 @@ func (f *Folder) compare(ctx context.Context, root *os.Root, git string) (c *com
 			}
 		}
 		if !s.changed && s.known && !s.newer {
-			f.baselines.update(git, c.before, &baseline{File: n.File, Heads: n.Heads, Sum: n.Sum, Size: c.disk.size, Time: c.disk.time, Older: n.Older, checked: true})
+			f.baselines.update(git, c.before, &baseline{
+				File: n.File, Heads: n.Heads, Sum: n.Sum, Size: c.disk.size, Time: c.disk.time, Older: n.Older, Erased: n.Erased, checked: true,
+			})
 		}
 	}
 	if d.there || !s.known {
@@ -176,9 +184,13 @@ func (f *Folder) apply(ctx context.Context, c *compared) (err error) {
 	case accept:
 		if c.disk.there {
 			next = c.baseline.updated(c.disk, c.shown.heads)
+			next.Erased = c.erasures.Count(next.Heads)
 		}
 	case takeIn:
 		next, err = f.takeIn(ctx, c)
+		if errors.Is(err, errMayBeErased) {
+			f.doubt(c)
+		}
 	case writeOut:
 		next, err = f.writeOut(ctx, c)
 	case removeFile:

@@ -51,7 +51,7 @@ func (f *Folder) textAt(ctx context.Context, heads []storage.Hash) (string, erro
 	}
 	if name, ok := page.FileOfPath(c.Path); ok && c.Kind == storage.KindFile {
 		v, err := f.cfg.Pages.FileRevision(name, c.Hash)
-		if errors.Is(err, page.ErrNoRevision) { // a ban has revoked it
+		if errors.Is(err, page.ErrNoRevision) || errors.Is(err, storage.ErrErased) { // a ban has revoked it, or it is erased
 			return c.Hash.String(), nil
 		}
 		if err != nil {

@@ -84,6 +84,9 @@ func (f *Folder) findBaseline(root *os.Root, file string) error {
 		return nil
 	}
 	for _, r := range revisions {
+		if r.Erased {
+			continue
+		}
 		content, err := f.cfg.Store.Content(r.Hash)
 		if err != nil {
 			return err

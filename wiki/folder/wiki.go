@@ -2,6 +2,7 @@ package folder
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -83,7 +84,7 @@ func (f *Folder) findRevision(c *compared) ([]storage.Hash, error) {
 		if slices.Contains(c.baseline.Heads, r.Hash) && c.disk.time > c.baseline.Time {
 			return nil, nil
 		}
-		if r.Revoked || r.Kind != storage.KindPage {
+		if r.Revoked || r.Erased || r.Kind != storage.KindPage {
 			continue
 		}
 		old, err := f.cfg.Store.Content(r.Hash)
@@ -135,9 +136,12 @@ func (f *Folder) savePage(ctx context.Context, c *compared) (page.Saved, error) 
 	if err != nil {
 		return page.Saved{}, err
 	}
+	if err := cmp.Or(f.checkOrigin(c), f.checkContent(c, storage.KindPage, text)); err != nil {
+		return page.Saved{}, err
+	}
 	name, _ := page.NameOfPath(c.shown.git)
 	e := page.Edit{Name: name, Text: text, Base: c.baseline.Heads, Beside: true, Author: f.cfg.Author}
-	stale, err := f.mayBeStale(ctx, c.baseline, string(text))
+	stale, err := f.checkBuffer(ctx, c.baseline, string(text))
 	if err != nil {
 		return page.Saved{}, err
 	}
@@ -146,6 +150,9 @@ func (f *Folder) savePage(ctx context.Context, c *compared) (page.Saved, error) 
 	}
 	saved, err := f.cfg.Pages.Save(ctx, e)
 	if conflict := (*page.ConflictError)(nil); errors.As(err, &conflict) { // it was moved and edited
+		if conflict.Erased {
+			return page.Saved{}, errMayBeErased
+		}
 		e.Name, e.Base = conflict.Name, nil
 		return f.cfg.Pages.Save(ctx, e)
 	}
@@ -157,6 +164,9 @@ func (f *Folder) savePage(ctx context.Context, c *compared) (page.Saved, error) 
 }
 
 func (f *Folder) saveFile(ctx context.Context, c *compared) (page.Saved, error) {
+	if err := f.checkOrigin(c); err != nil {
+		return page.Saved{}, err
+	}
 	in, err := c.root.Open(c.baseline.File)
 	if errors.Is(err, fs.ErrNotExist) {
 		return page.Saved{}, errChanged
@@ -178,9 +188,12 @@ func (f *Folder) saveFile(ctx context.Context, c *compared) (page.Saved, error) 
 
 // saveUpload saves an attachment whose content is in the store.
 func (f *Folder) saveUpload(ctx context.Context, c *compared, m *storage.Manifest, content io.ReaderAt) (page.Saved, error) {
+	if err := f.checkContent(c, storage.KindFile, m.Encode()); err != nil {
+		return page.Saved{}, err
+	}
 	name, _ := page.FileOfPath(c.shown.git)
 	e := page.FileEdit{Name: name, Manifest: m, Base: c.baseline.Heads, Beside: true, Author: f.cfg.Author}
-	stale, err := f.mayBeStale(ctx, c.baseline, attachmentText(m, func(w io.Writer) error {
+	stale, err := f.checkBuffer(ctx, c.baseline, attachmentText(m, func(w io.Writer) error {
 		_, err := io.Copy(w, io.NewSectionReader(content, 0, m.Size))
 		return err
 	}))
@@ -230,7 +243,12 @@ func (f *Folder) writeOut(ctx context.Context, c *compared) (*baseline, error) {
 			return nil, err
 		}
 	}
-	return c.baseline.updated(written, c.shown.from), nil
+	next := c.baseline.updated(written, c.shown.from)
+	next.Erased = c.erasures.Count(next.Heads)
+	if c.baseline.Doubted && !c.disk.there { // the user has taken the doubtful text away
+		next.Older = nil
+	}
+	return next, nil
 }
 
 func (f *Folder) copyChunks(ctx context.Context, w io.Writer, v *page.FileVersion) error {

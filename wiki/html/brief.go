@@ -33,7 +33,7 @@ func (h *Handler) describeEdits(ctx context.Context, name page.Name, edits []*we
 			return err
 		}
 		d, err := h.Pages.Diff(ctx, name, storage.Hash{}, hash)
-		if errors.Is(err, page.ErrNoRevision) { // the one before is revoked
+		if errors.Is(err, page.ErrNoRevision) || errors.Is(err, storage.ErrErased) { // the one before is revoked, or just erased
 			continue
 		}
 		if err != nil {

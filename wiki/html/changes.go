@@ -71,18 +71,19 @@ func (f changeFilter) query(cursor string) string {
 // changeReader reads changes, the newest first. It leaves out the deletes of old names after
 // a rename.
 type changeReader struct {
-	h      *Handler
-	filter changeFilter
-	batch  []storage.Revision // read but not taken
-	from   uint64             // where the next batch begins
-	taken  uint64             // arrival of the last change that was taken or left out
-	left   int                // how many may still be read
-	end    bool               // the store has no more
+	h        *Handler
+	filter   changeFilter
+	batch    []storage.Revision // read but not taken
+	from     uint64             // where the next batch begins
+	taken    uint64             // arrival of the last change that was taken or left out
+	left     int                // how many may still be read
+	erasures uint64             // their state before the first read
+	end      bool               // the store has no more
 }
 
 // readChanges returns a reader of the changes before an arrival number; 0 is the newest.
 func (h *Handler) readChanges(filter changeFilter, before uint64) *changeReader {
-	return &changeReader{h: h, filter: filter, from: before, left: maxChanges}
+	return &changeReader{h: h, filter: filter, from: before, left: maxChanges, erasures: h.Pages.Erasures().Now().Serial}
 }
 
 // peek returns the next change, or nil after the last one that may be read.

@@ -98,7 +98,12 @@ func (h *Handler) Revision(c *storage.Commit) web.Revision {
 	r.PageURL = markdown.URL(r.Page)
 	r.URL = r.PageURL + "?rev=" + r.Hash
 	r.DiffURL = r.PageURL + "?diff=.." + r.Hash
-	if c.From != nil {
+	if c.Erased {
+		r.Erased, r.Unverified, r.Summary = true, false, h.Lang.T("Erased")
+		if by := h.Pages.Erasures().By(c.Hash); by != "" {
+			r.Summary = h.Lang.T("Erased by %s", by)
+		}
+	} else if c.From != nil {
 		r.From = server.ShownPath(c.From.Path)
 	}
 	return r

@@ -78,6 +78,10 @@ func (h *Handler) showConflict(show *web.Edit, c *page.ConflictError) string {
 			"Keep a copy, and ask whoever moved the page, or an admin, for access.")
 	}
 	show.Base = JoinBase(c.Current.Heads)
+	erased := h.Lang.T("Not saved yet: the version that you edited was erased. Your text may hold what was erased: remove that before you save.")
+	if c.Erased && !c.Current.Live {
+		return erased
+	}
 	if !c.Current.Live {
 		return h.Lang.T("Not saved yet: %s deleted this page while you wrote. Save again to bring it back with your text.", h.author(c.Current.Latest))
 	}
@@ -89,6 +93,8 @@ func (h *Handler) showConflict(show *web.Edit, c *page.ConflictError) string {
 	}
 	show.Others = h.people(others)
 	switch {
+	case c.Erased:
+		return erased
 	case len(c.Warnings) > 0:
 		return h.askAboutWarnings(h.people(others), c)
 	case c.Marked.Marker == 0:

@@ -29,14 +29,14 @@ func (h *Handler) copyNotices(p through.Reading) []web.Notice {
 }
 
 // copiedPage shows a page that a neighbor has sent, or that may be outdated. No cache keeps the result.
-func (h *Handler) copiedPage(w http.ResponseWriter, r *http.Request, p through.Reading) error {
+func (h *Handler) copiedPage(w http.ResponseWriter, r *http.Request, p through.Reading, erasures uint64) error {
 	switch {
 	case !p.Live:
 		return h.absentPage(w, r, p)
 	case p.Conflict:
 		return h.conflictPage(w, r, p.Page)
 	}
-	text, err := h.document(r.Context(), p.Page)
+	text, err := h.document(r.Context(), p.Page, erasures)
 	if err != nil {
 		return err
 	}

@@ -59,10 +59,19 @@ func New(s *server.Server, site string, cacheBytes int) (*Handler, error) {
 		rendered:   lru.New[textKey, *cachedPage](cacheBytes, nil),
 		views:      viewcache.New[viewKey, frameInputs, menuState](viewCacheFactor * cacheBytes),
 	}}
+	s.Pages.Erasures().OnChange(h.dropContents)
 	s.ShowError = h.showError
 	s.Metrics.Add(h.samples)
 	s.Every(nodesFor, h.sendNodes())
 	return h, nil
+}
+
+// dropContents frees what an erasure has made outdated.
+func (c *caches) dropContents() {
+	c.views.Clear()
+	c.rendered.Clear()
+	c.rows.Clear()
+	c.Thumbnails.Clear()
 }
 
 // samples gives the size of the cache.

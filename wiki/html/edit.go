@@ -462,6 +462,9 @@ func (h *Handler) afterSave(w http.ResponseWriter, r *http.Request, e page.Edit,
 	if saved.Merged {
 		pairs = append(pairs, "merged", JoinBase(e.Base))
 	}
+	if saved.WasErased {
+		pairs = append(pairs, "erased", "1")
+	}
 	if saved.SameLine {
 		pairs = append(pairs, "sameline", "1")
 	}

@@ -49,7 +49,7 @@ func (h *Handler) RecentFeed(w http.ResponseWriter, r *http.Request) error {
 	english := h.Principal // like the API
 	english.Language = i18n.English
 	h = h.ViewFor(english)
-	etag := fmt.Sprintf(`"%.12s-%d%s"`, h.Store.Node(), h.Store.LastArrival(), h.Principal.User)
+	etag := fmt.Sprintf(`"%.12s-%d%s%s"`, h.Store.Node(), h.Store.LastArrival(), h.Principal.User, h.Pages.Erasures().Now().Tag)
 	header := w.Header()
 	header.Set("ETag", etag)
 	header["Cache-Control"] = server.ValueNoCache

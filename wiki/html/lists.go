@@ -41,6 +41,9 @@ func (h *Handler) historyPage(w http.ResponseWriter, r *http.Request, name page.
 	}
 	show := &web.History{Chrome: h.pageChrome(r, name, "history"), Base: JoinBase(p.Heads)}
 	show.Chrome.Missing, show.Heading = !p.Live, h.Catalog.Heading(name)
+	if len(revisions) > 0 {
+		show.EraseURL = screens.EraseURL(h.Guard.Identify(r), string(name), "")
+	}
 	if p.Conflict {
 		show.Several = h.Lang.T("In conflict")
 	} else if len(p.Heads) > 1 {
@@ -56,9 +59,9 @@ func (h *Handler) historyPage(w http.ResponseWriter, r *http.Request, name page.
 	if err := h.describeEdits(r.Context(), name, shown); err != nil {
 		return err
 	}
-	if len(shown) > 1 {
+	if readable := slices.DeleteFunc(slices.Clone(shown), func(r *web.Revision) bool { return r.Erased }); len(readable) > 1 {
 		show.CanCompare, show.Compare = true, r.URL.Query().Has("compare")
-		show.From, show.To = shown[1].Hash, shown[0].Hash
+		show.From, show.To = readable[1].Hash, readable[0].Hash
 	}
 	for _, rev := range shown {
 		day := dayOf(&show.Days, *rev, readerZone(r))
@@ -134,7 +137,7 @@ func (h *Handler) diffPage(w http.ResponseWriter, r *http.Request, name page.Nam
 		show.Undo, old = edits[0].Hash.String(), old[1:]
 	}
 	for _, c := range old {
-		if c != nil && c.Kind == storage.KindPage && !(len(p.Heads) == 1 && p.Heads[0] == c.Hash) {
+		if c != nil && !c.Erased && c.Kind == storage.KindPage && !(len(p.Heads) == 1 && p.Heads[0] == c.Hash) {
 			show.Revert = append(show.Revert, h.Revision(c))
 		}
 	}

@@ -29,9 +29,10 @@ type many struct {
 // manyKey is the place of a change in a filtered list. The row before it is kept, so that it is
 // read only once.
 type manyKey struct {
-	filter changeFilter
-	at     uint64
-	scope  string
+	filter   changeFilter
+	at       uint64
+	scope    string
+	erasures uint64
 }
 
 // inRow reports whether a change belongs to the same row as the one after it.
@@ -71,7 +72,7 @@ func (r *changeReader) row() ([]storage.Revision, *many, error) {
 func (r *changeReader) rest(c *storage.Revision) (*many, error) {
 	all := &many{oldest: *c}
 	for {
-		if known, ok := r.h.rows.Get(manyKey{r.filter, all.oldest.Arrival, r.h.Principal.Reads.Key()}); ok {
+		if known, ok := r.h.rows.Get(manyKey{r.filter, all.oldest.Arrival, r.h.Principal.Reads.Key(), r.erasures}); ok {
 			all.add(&known)
 			r.jump(all.oldest.Arrival)
 			continue
@@ -82,7 +83,7 @@ func (r *changeReader) rest(c *storage.Revision) (*many, error) {
 		}
 		if older == nil || !inRow(older, &all.oldest) {
 			if all.changes > 0 {
-				r.h.rows.Put(manyKey{r.filter, c.Arrival, r.h.Principal.Reads.Key()}, *all, 1)
+				r.h.rows.Put(manyKey{r.filter, c.Arrival, r.h.Principal.Reads.Key(), r.erasures}, *all, 1)
 			}
 			all.cut = older == nil && !r.end
 			return all, nil

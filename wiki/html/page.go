@@ -72,6 +72,7 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 	case query.Has("macros"):
 		return h.macros(w, r, name)
 	}
+	erasures := h.Pages.Erasures().Now().Serial
 	p, err := through.Read(h.Server, w, r, name)
 	if err != nil {
 		return err
@@ -86,13 +87,13 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 	}
 	switch {
 	case p.From != "" || p.Outdated:
-		return h.copiedPage(w, r, p)
+		return h.copiedPage(w, r, p, erasures)
 	case !p.Live:
 		return h.missingPage(w, r, p.Page)
 	case p.Conflict:
 		return h.conflictPage(w, r, p.Page)
 	}
-	return h.livePage(w, r, p.Page)
+	return h.livePage(w, r, p.Page, erasures)
 }
 
 // redirectTo sends the reader to a page's one address.
@@ -117,6 +118,7 @@ func (h *Handler) rawText(w http.ResponseWriter, r *http.Request, raw string) er
 			return err
 		}
 	} else {
+		erasures := h.Pages.Erasures().Now()
 		p, err := through.Read(h.Server, w, r, name)
 		if err != nil {
 			return err
@@ -125,7 +127,7 @@ func (h *Handler) rawText(w http.ResponseWriter, r *http.Request, raw string) er
 			return p.NoPage(r.Context(), h.Server)
 		}
 		text = p.Text
-		etag := server.ETagOfHeads(p.Heads)
+		etag := erasures.ETag(server.ETagOfHeads(p.Heads), p.Heads)
 		w.Header()["Etag"] = []string{etag}
 		if match := r.Header.Get("If-None-Match"); match != "" && !p.Outdated && server.ETagMatches(match, etag) {
 			w.WriteHeader(http.StatusNotModified)
@@ -138,9 +140,9 @@ func (h *Handler) rawText(w http.ResponseWriter, r *http.Request, raw string) er
 	return nil
 }
 
-// livePage sends a page.
-func (h *Handler) livePage(w http.ResponseWriter, r *http.Request, p *page.Page) error {
-	text, err := h.document(r.Context(), p)
+// livePage sends a page, which was read after a state of the erasures.
+func (h *Handler) livePage(w http.ResponseWriter, r *http.Request, p *page.Page, erasures uint64) error {
+	text, err := h.document(r.Context(), p, erasures)
 	if err != nil {
 		return err
 	}
@@ -162,6 +164,7 @@ func (h *Handler) livePage(w http.ResponseWriter, r *http.Request, p *page.Page)
 	if show.Chrome.Backlinks, err = h.backlinks(r.Context(), p.Name); err != nil {
 		return err
 	}
+	show.Notices = append(show.Notices, screens.ErasedAgain(h.Lang, r)...)
 	show.Saved = h.savedNotice(r, p)
 	return h.answerArticle(w, r, show)
 }
@@ -249,6 +252,9 @@ func (h *Handler) oldPage(w http.ResponseWriter, r *http.Request, name page.Name
 	if c.Kind == storage.KindDelete {
 		notice.Text = h.Lang.T("%s deleted the page with this change.", h.author(c))
 	}
+	if erase := screens.EraseURL(h.Guard.Identify(r), string(name), rev); erase != "" && !c.Erased {
+		notice.Links = append(notice.Links, web.Link{URL: erase, Text: h.Lang.T("Erase…")})
+	}
 	show.Notices = []web.Notice{notice}
 	return h.answerArticle(w, r, show)
 }
@@ -298,7 +304,12 @@ func (h *Handler) missingPage(w http.ResponseWriter, r *http.Request, p *page.Pa
 	for _, name := range to {
 		show.Moved = append(show.Moved, h.pageItem(name))
 	}
-	if p.Latest != nil {
+	switch {
+	case p.Latest == nil:
+	case p.Latest.Erased && h.Pages.Erasures().Now().Count(p.Latest.Parents) > 0:
+		notices = append(notices, web.Notice{Text: h.Lang.T("This page was erased.")})
+	default:
+		show.EraseURL = screens.EraseURL(h.Guard.Identify(r), string(p.Name), "")
 		show.Deleted, show.Undo = new(h.Revision(p.Latest)), r.URL.Query().Has("saved")
 	}
 	if show.OutOfSight, err = h.Pages.OutOfSight(p); err != nil {

@@ -50,20 +50,21 @@ type cachedPage struct {
 	doc        *markdown.Document
 	trace      stamp.Trace
 	lineBreaks bool
+	erasures   uint64          // their state before the page was read
 	rules      <-chan struct{} // closed when rights change, on which embeds and links to missing pages depend
 }
 
 // document returns the rendered text of a page, from the cache if its heads and links are
 // the same as then.
-func (h *Handler) document(ctx context.Context, p *page.Page) (*cachedPage, error) {
-	if e, ok := h.rendered.Get(textKey{h.scoped(p.Name), h.Lang}); ok && slices.Equal(e.heads, p.Heads) && h.isCurrent(e) {
+func (h *Handler) document(ctx context.Context, p *page.Page, erasures uint64) (*cachedPage, error) {
+	if e, ok := h.rendered.Get(textKey{h.scoped(p.Name), h.Lang}); ok && e.erasures == erasures && slices.Equal(e.heads, p.Heads) && h.isCurrent(e) {
 		return e, nil
 	}
 	h.awaitCatalog(ctx)
 	stamps := h.Catalog.Stamps()
 	now := stamps.Now() // like the settings, before the links are looked at
 	e := &cachedPage{
-		heads: p.Heads, lineBreaks: h.LineBreaks(), rules: h.RightsChanged(),
+		heads: p.Heads, erasures: erasures, lineBreaks: h.LineBreaks(), rules: h.RightsChanged(),
 		trace: stamp.Trace{Targets: stamps.Inputs(now), Pages: stamps.Inputs(now)},
 	}
 	doc, err := h.renderLimited(ctx, p.Text, h.Catalog.TracedLinksOf(p.Name, e.trace), h.Markdown.Render)

@@ -76,7 +76,7 @@ func (h *Handler) isFrameCurrent(ctx context.Context, name page.Name, f *frameIn
 	if f.surroundings != h.surroundings() || f.spread != h.spreadOf(f.latest) {
 		return false
 	}
-	if f.rules != h.RightsChanged() || f.text.lineBreaks != h.LineBreaks() {
+	if f.rules != h.RightsChanged() || f.text.lineBreaks != h.LineBreaks() || f.text.erasures != h.Pages.Erasures().Now().Serial {
 		return false
 	}
 	now := h.Catalog.Stamps().Now()

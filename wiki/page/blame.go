@@ -19,7 +19,8 @@ type BlamedLine struct {
 	Text   string // without its line break
 	// By is the edit that wrote the line. Nil: the text comes with the program.
 	By *storage.Commit
-	// Earlier: an edit before By may have written it. The search ended there, for its cost.
+	// Earlier: an edit before By may have written it. The search ended there, for its cost, or has stepped over
+	// an erased revision.
 	Earlier bool
 }
 
@@ -101,6 +102,7 @@ func (b *blamer) traceEdit(ctx context.Context, e blamedEdit, text []byte) error
 // trace gives the lines of an edit to the first of its parents that has them, and the rest to the
 // edit itself.
 func (b *blamer) trace(ctx context.Context, e blamedEdit, text []byte, parents []storage.Hash) error {
+	skipped := false
 	ended, seen := false, make(map[storage.Hash]bool)
 	for queue := slices.Clone(parents); len(queue) > 0 && len(e.lines) > 0; queue = queue[1:] {
 		if seen[queue[0]] {
@@ -118,7 +120,8 @@ func (b *blamer) trace(ctx context.Context, e blamedEdit, text []byte, parents [
 		if ended = b.budget <= 0; ended {
 			break
 		}
-		if parent.Kind == storage.KindDelete { // the page was restored
+		if parent.Kind == storage.KindDelete || parent.Erased { // it has no text to compare
+			skipped = skipped || parent.Kind == storage.KindPage
 			earlier, err := b.s.caches().lineage.Predecessors(parent)
 			if err != nil {
 				return err
@@ -152,7 +155,7 @@ func (b *blamer) trace(ctx context.Context, e blamedEdit, text []byte, parents [
 		}
 	}
 	for _, l := range e.lines {
-		b.lines[l.line].By, b.lines[l.line].Earlier = e.Commit, ended
+		b.lines[l.line].By, b.lines[l.line].Earlier = e.Commit, ended || skipped
 	}
 	return nil
 }

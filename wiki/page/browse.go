@@ -19,7 +19,8 @@ const MaxList = 1000
 // short list and a cursor.
 const maxScanned = 2000
 
-// Revision reads an old revision of a name, or one that its page had under an earlier name.
+// Revision reads an old revision of a name, or one that its page had under an earlier name. For an erased
+// text, the error is a *[storage.ErasedError].
 func (s *Service) Revision(name Name, h storage.Hash) (*storage.Commit, []byte, error) {
 	c, err := s.store.Commit(h)
 	if errors.Is(err, storage.ErrNotFound) || err == nil && !isPageKind(c.Kind) {
@@ -37,9 +38,12 @@ func (s *Service) Revision(name Name, h storage.Hash) (*storage.Commit, []byte, 
 	if r, err := s.store.Revision(h); err != nil || r.Revoked {
 		return nil, nil, fmt.Errorf("revision %s of %q: %w", h, name, errors.Join(ErrNoRevision, err))
 	}
-	text, err := textOf(s.store, c)
+	if c.Kind == storage.KindDelete {
+		return c, nil, nil
+	}
+	text, err := s.store.Content(h)
 	if err != nil {
-		return nil, nil, err
+		return nil, nil, fmt.Errorf("read text of %s: %w", h, err)
 	}
 	return c, text, nil
 }
@@ -78,7 +82,7 @@ type Difference struct {
 }
 
 // Diff compares two revisions. If to is zero, it is the current text. If from is zero,
-// it is the first parent of to, or the latest of the merged heads.
+// it is the first parent of to, or the latest of the merged heads. It steps over erased parents.
 func (s *Service) Diff(ctx context.Context, name Name, from, to storage.Hash) (*Difference, error) {
 	d := &Difference{Name: name}
 	var err error
@@ -103,7 +107,9 @@ func (s *Service) Diff(ctx context.Context, name Name, from, to storage.Hash) (*
 		d.heads = []storage.Hash{to}
 	}
 	if from.IsZero() && d.To != nil && len(d.To.Parents) > 0 {
-		from = d.To.Parents[0]
+		if from, err = s.lastReadable(d.To.Parents[0]); err != nil {
+			return nil, err
+		}
 	}
 	if !from.IsZero() {
 		if d.From, d.Before, err = s.Revision(name, from); err != nil {
@@ -177,9 +183,9 @@ func (s *Service) NewestPages(prefix string, before uint64, limit int) (pages []
 }
 
 // NewestDeleted lists deleted pages, as NewestPages does. It leaves out old names of
-// renamed pages.
+// renamed pages, and erased ones.
 func (s *Service) NewestDeleted(before uint64, limit int) (pages []Listed, next uint64, err error) {
-	pages, next, err = s.newest("", before, limit, func(heads []storage.Head) bool { return len(heads) > 0 && !hasText(heads) })
+	pages, next, err = s.newest("", before, limit, func(heads []storage.Head) bool { return !hasText(heads) && !s.areErased(heads) })
 	if err != nil {
 		return nil, 0, err
 	}

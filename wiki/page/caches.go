@@ -2,13 +2,13 @@ package page
 
 import (
 	"github.com/erwik/erwik/internal/lib/lru"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/erased"
 	"github.com/erwik/erwik/wiki/internal/lineage"
 )
 
 // caches hold what was derived from the whole store while one set of commits was erased.
 type caches struct {
-	erased  *storage.ErasedSet
+	erased  *erased.State
 	views   *lru.Cache[string, *View]  // views of pages with several heads
 	marked  *lru.Cache[string, Marked] // texts with conflict markers, of pages in conflict
 	lineage *lineage.Index
@@ -17,7 +17,7 @@ type caches struct {
 // caches returns those that are valid now. Take them before reading the store: a result that an erasure overtakes
 // then goes into caches that nobody asks any more.
 func (s *Service) caches() *caches {
-	old, now := s.cached.Load(), s.erasures.Erased()
+	old, now := s.cached.Load(), s.erasures.Now()
 	if old != nil && old.erased == now {
 		return old
 	}

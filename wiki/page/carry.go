@@ -32,7 +32,7 @@ func (s *Service) CarryEdits(ctx context.Context, name Name, self storage.NodeID
 		if err != nil {
 			return err
 		}
-		if edited.Latest.Log.Node != self {
+		if edited.Latest.Log.Node != self || s.erasures.Check(left.Heads...) != nil {
 			continue
 		}
 		drafts, summary, err := s.placeLateEdits(ctx, p, left.Missed, edited)

@@ -2,6 +2,7 @@ package page
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"iter"
 	"sync/atomic"
@@ -23,7 +24,7 @@ type Change struct {
 // Changes is the change feed. It yields each page and file that changed after a
 // position, in its current state, and then waits for more until ctx ends. Position 0
 // yields all of them, but no starter pages. A page that changes quickly may come once
-// for several edits, and pages may come again after a ban or a restart.
+// for several edits, and pages may come again after a ban, an erasure or a restart.
 //
 // The feed never delays a save. After an error it ends; start again from the last
 // position. When ctx ends, it usually ends without an error.
@@ -31,9 +32,16 @@ func (s *Service) Changes(ctx context.Context, after uint64) iter.Seq2[Change, e
 	return func(yield func(Change, error) bool) {
 		w := newChangeWatch(s.store)
 		defer w.cancel()
+		defer s.erasures.Watch(w.wake)()
+		turns := 0
 		for {
 			if w.old.Swap(false) {
 				after = 0
+			}
+			turned := s.erasures.Turned(turns)
+			turns += len(turned)
+			if after > 0 && !s.yieldTurned(ctx, turned, after, yield) {
+				return
 			}
 			commits, next, err := s.store.Arrivals(after, changeBatch)
 			if err != nil {
@@ -88,12 +96,53 @@ func newChangeWatch(store Store) *changeWatch {
 			}
 			w.last = max(w.last, c.Arrival)
 		}
-		select {
-		case w.news <- struct{}{}:
-		default: // a signal is waiting already
-		}
+		w.wake()
 	})
 	return w
+}
+
+func (w *changeWatch) wake() {
+	select {
+	case w.news <- struct{}{}:
+	default: // a signal is waiting already
+	}
+}
+
+// yieldTurned repeats the pages that may read differently, because some commits have become erased or readable. It
+// reports whether the feed goes on.
+func (s *Service) yieldTurned(ctx context.Context, turned []storage.Hash, position uint64, yield func(Change, error) bool) bool {
+	done := map[string]bool{}
+	for _, h := range turned {
+		var p *Page
+		path, err := s.pathShowing(h)
+		if path != "" && !done[path] {
+			done[path] = true
+			p, err = s.changed(ctx, storage.Arrival{Number: position, Path: path})
+		}
+		if err == nil && p == nil {
+			continue
+		}
+		if !yield(Change{p, position}, err) || err != nil {
+			return false
+		}
+	}
+	return true
+}
+
+// pathShowing returns the path of a commit if that is its head, or may be a part of its merge. Otherwise it returns "".
+func (s *Service) pathShowing(h storage.Hash) (string, error) {
+	c, err := s.store.Commit(h)
+	if errors.Is(err, storage.ErrNotFound) {
+		return "", nil
+	}
+	if err != nil || c.Kind == storage.KindDelete {
+		return "", err
+	}
+	heads, err := s.store.Heads(c.Path)
+	if len(heads) > 1 || len(heads) == 1 && heads[0].Hash == h {
+		return c.Path, nil
+	}
+	return "", err
 }
 
 // changed returns the page that a commit changed. It returns nil if a later commit changed the

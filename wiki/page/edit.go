@@ -32,7 +32,8 @@ type Edit struct {
 	// OnTop replaces the current text without a merge; Base is ignored.
 	OnTop bool
 	// Beside saves the text as it is, on Base alone, as a node does that is cut off. So
-	// the edit cannot fail: readers see its merge with newer edits, or a conflict.
+	// the edit cannot fail: readers see its merge with newer edits, or a conflict. Only an erased Base
+	// refuses it, because readers would see the erased text again.
 	Beside bool
 	// Ask refuses a merge that has warnings, with a *[ConflictError].
 	Ask bool
@@ -45,6 +46,7 @@ type Edit struct {
 	Confirm    bool
 	oldPath    string // former path of the page, if the editor opened it before a move
 	lost       bool   // the page of Base is not the one at Name, so the two must not be merged
+	onErased   bool   // a text of Base is erased
 	outOfSight bool   // it is lost, because its page has moved to where the caller may not read
 }
 
@@ -59,6 +61,7 @@ type Saved struct {
 	Created   bool // the page did not exist or was deleted
 	Merged    bool // the text saved is a merge of the edit and newer ones
 	Unchanged bool // no commit was made
+	WasErased bool // exactly this content had been erased here
 	SameLine  bool // the edit and newer ones changed the same line, and it merged
 	// Warnings say why the merge with newer edits may have changed the meaning.
 	Warnings []string
@@ -88,6 +91,8 @@ type ConflictError struct {
 	// OutOfSight says that the edited page was moved to where the caller may not read it. Current is then its
 	// deletion or another page, and saving on top of that would publish the text again.
 	OutOfSight bool
+	// Erased says that the edit was begun on a revision that is erased by now, so Yours may hold what was erased.
+	Erased bool
 	// Warnings are set if the edit merges, but [Edit.Ask] has refused that.
 	Warnings []string
 }
@@ -97,6 +102,8 @@ func (e *ConflictError) Error() string {
 	switch {
 	case e.OutOfSight:
 		return fmt.Sprintf("save %q: %s", e.Name, movedOutOfSight)
+	case e.Erased:
+		return fmt.Sprintf("save %q: the version that you edited was erased, and your text may hold what was erased", e.Name)
 	case len(e.Warnings) > 0:
 		return fmt.Sprintf("save %q: a merge with a newer edit could change the meaning: %s", e.Name, strings.Join(e.Warnings, "; "))
 	case e.Current.Conflict:
@@ -119,7 +126,7 @@ func (e *ConflictError) Size() int {
 // newConflict returns a *[ConflictError] for an edit and the current view, or ctx's
 // error. The editor has not seen the heads in newer.
 func (s *Service) newConflict(ctx context.Context, e *Edit, base, cur *View, newer []storage.Hash) error {
-	c := &ConflictError{Name: e.Name, Current: cur, Yours: e.Text, Deletes: e.Delete, OutOfSight: e.outOfSight}
+	c := &ConflictError{Name: e.Name, Current: cur, Yours: e.Text, Deletes: e.Delete, OutOfSight: e.outOfSight, Erased: e.onErased}
 	if base.Live {
 		c.Base = base.Text
 	}

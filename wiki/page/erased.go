@@ -1,10 +1,13 @@
 package page
 
 import (
+	"errors"
 	"fmt"
 	"math"
+	"slices"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/erased"
 )
 
 // AllCommits returns every commit of the page that has a name, or had it when it was deleted: also those under its
@@ -37,4 +40,39 @@ func (s *Service) withRevoked(path string) ([]storage.Revision, error) {
 	return store.Revisions(path)
 }
 
-func (s *Service) isErased(h storage.Hash) bool { return s.erasures.Erased().Has(h) }
+func (s *Service) isErased(h storage.Hash) bool { return s.erasures.Now().Has(h) }
+
+// Erasures returns what is erased in the whole store.
+func (s *Service) Erasures() *erased.Tracker { return s.erasures }
+
+// areErased reports whether all of some heads are erased. Their name then belongs in no list.
+func (s *Service) areErased(heads []storage.Head) bool {
+	return !slices.ContainsFunc(heads, func(h storage.Head) bool { return !s.isErased(h.Hash) })
+}
+
+// hasErasedBase reports whether an edit was begun on a text that is erased by now. A head does not count: its
+// editor has seen the mark.
+func (s *Service) hasErasedBase(e *Edit, heads []storage.Hash) bool {
+	return slices.ContainsFunc(e.Base, func(h storage.Hash) bool {
+		return !slices.Contains(heads, h) && s.erasures.Check(h) != nil
+	})
+}
+
+// lastReadable goes back from a commit to the first of its page that is not erased. It returns zero if there is none.
+func (s *Service) lastReadable(h storage.Hash) (storage.Hash, error) {
+	for s.isErased(h) {
+		c, err := s.whole.Commit(h)
+		if err != nil {
+			return storage.Hash{}, err
+		}
+		before, err := s.caches().lineage.Predecessors(c)
+		if err != nil || len(before) == 0 {
+			return storage.Hash{}, err
+		}
+		h = before[0]
+		if _, err := s.store.Commit(h); errors.Is(err, storage.ErrNotFound) { // its name may be hidden
+			return storage.Hash{}, nil
+		}
+	}
+	return h, nil
+}

@@ -70,6 +70,9 @@ func (s *Service) FileAt(name FileName, heads []storage.Head) (*File, error) {
 	f.Conflict = f.Live && len(kinds) > 1
 	for _, h := range kinds[:min(len(kinds), MaxShown)] {
 		v, err := s.fileVersion(h.Hash)
+		if errors.Is(err, storage.ErrErased) && s.isErased(h.Hash) { // just now
+			return s.FileAt(name, heads)
+		}
 		if err != nil {
 			return nil, fmt.Errorf("read file %q: %w", name, err)
 		}
@@ -105,10 +108,11 @@ func (s *Service) fileVersion(h storage.Hash) (*FileVersion, error) {
 
 // FileRevision reads an old revision of a file.
 func (s *Service) FileRevision(name FileName, h storage.Hash) (*FileVersion, error) {
-	v, err := s.fileVersion(h)
-	if errors.Is(err, storage.ErrNotFound) || err == nil && (v.Path != name.Path() || v.Revoked) {
+	r, err := s.store.Revision(h)
+	if errors.Is(err, storage.ErrNotFound) || err == nil && (r.Path != name.Path() || r.Revoked) {
 		return nil, fmt.Errorf("revision %s of file %q: %w", h, name, ErrNoRevision)
 	}
+	v, err := s.fileVersion(h)
 	if err != nil {
 		return nil, fmt.Errorf("read revision %s of file %q: %w", h, name, err)
 	}
@@ -258,6 +262,10 @@ func (s *Service) SaveFile(ctx context.Context, e FileEdit) (Saved, error) {
 			d.Content = e.Manifest.Encode()
 		}
 		editkind.Mark(&d, editkind.FromContext(ctx, editkind.Edit))
+		wasErased, err := s.erasures.Recognises(d.Kind, d.Path, d.Content)
+		if err != nil {
+			return Saved{}, fmt.Errorf("save file %q: %w", e.Name, err)
+		}
 		commits, err := s.store.Save(ctx, d)
 		if errors.Is(err, storage.ErrHeadsMoved) {
 			continue
@@ -267,7 +275,7 @@ func (s *Service) SaveFile(ctx context.Context, e FileEdit) (Saved, error) {
 		}
 		heads := append(left, commits[0].Hash)
 		slices.SortFunc(heads, storage.Hash.Compare)
-		return Saved{Commit: commits[0], Heads: heads, Created: !cur.Live}, nil
+		return Saved{Commit: commits[0], Heads: heads, Created: !cur.Live, WasErased: wasErased}, nil
 	}
 	return Saved{}, fmt.Errorf("save file %q: %w", e.Name, ErrBusy)
 }

@@ -13,9 +13,11 @@ import (
 // that page's names, and none of other pages. Of a rename, it lists the commit under the new name. Revisions
 // under a name that the caller may not read are left out.
 func (s *Service) Lineage(name Name, before uint64, limit int) ([]storage.Revision, error) {
-	if !s.Holds(name) {
-		return nil, nil
+	heads, err := s.store.Heads(pathOf(string(name)))
+	if err != nil || len(heads) == 0 {
+		return nil, err
 	}
+	isErased := s.areErased(heads) && !hasText(heads)
 	extents, err := s.caches().lineage.Extents(name.Path())
 	if err != nil {
 		return nil, err
@@ -25,6 +27,9 @@ func (s *Service) Lineage(name Name, before uint64, limit int) ([]storage.Revisi
 	for _, at := range extents {
 		if len(all) == limit && at.Last < all[limit-1].Arrival {
 			break
+		}
+		if isErased && at.Path != name.Path() { // its earlier names are gone with it
+			continue
 		}
 		found, err := s.revisionsOf(at, before, limit)
 		if err != nil {

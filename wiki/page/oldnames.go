@@ -17,8 +17,9 @@ func pathOf(shown string) string {
 
 // OldNames returns the other names under which a page or file has revisions that the caller may read, sorted.
 func (s *Service) OldNames(name string) ([]string, error) {
-	if !s.Holds(Name(name)) {
-		return nil, nil
+	heads, err := s.store.Heads(pathOf(name))
+	if err != nil || s.areErased(heads) && !s.Exists(name) {
+		return nil, err
 	}
 	extents, err := s.caches().lineage.Extents(pathOf(name))
 	if err != nil {

@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -61,7 +62,10 @@ func (s *Service) Restore(ctx context.Context, e Edit) (Saved, error) {
 func (s *Service) restore(ctx context.Context, e *Edit, gone, last *View) (Saved, error) {
 	versions := []Version{{Text: last.Text}}
 	if last.Conflict {
-		versions = slices.DeleteFunc(slices.Clone(last.Versions), func(v Version) bool { return v.Deleted })
+		versions = slices.DeleteFunc(slices.Clone(last.Versions), func(v Version) bool { return v.Deleted || v.Commit.Erased })
+	}
+	if len(versions) == 0 || last.Clean() && last.Latest.Erased {
+		return Saved{}, fmt.Errorf("restore %q: %w", e.Name, cmp.Or(s.erasures.Check(last.Heads...), ErrBusy))
 	}
 	drafts := make([]storage.Draft, len(versions))
 	for i, v := range versions {

@@ -32,12 +32,16 @@ func (s *Service) Save(ctx context.Context, e Edit) (Saved, error) {
 			return nil
 		}
 		editkind.Mark(&p.draft, editkind.FromContext(ctx, editkind.Edit))
+		wasErased, err := s.erasures.Recognises(p.draft.Kind, p.draft.Path, p.draft.Content)
+		if err != nil {
+			return fmt.Errorf("save %q: %w", e.Name, err)
+		}
 		commits, err := s.store.Save(ctx, p.draft)
 		if err != nil {
 			return fmt.Errorf("save %q: %w", e.Name, err)
 		}
 		saved = p.saved
-		saved.Commit = commits[0]
+		saved.Commit, saved.WasErased = commits[0], wasErased
 		saved.Heads = append(saved.Heads, commits[0].Hash)
 		slices.SortFunc(saved.Heads, storage.Hash.Compare)
 		if e.Beside && len(saved.Heads) > 1 {
@@ -160,12 +164,13 @@ func (s *Service) planCommit(ctx context.Context, e *Edit, heads []storage.Head,
 	case e.OnTop || !cur.Live || sameSet(set, e.Base):
 		newer = nil
 	}
-	if len(newer) == 0 {
+	e.onErased = outdated && !e.Delete && s.hasErasedBase(e, set)
+	if len(newer) == 0 && !e.onErased {
 		p := s.draftOf(e, e.Text, cur, false)
 		p.draft.Sum = sum
 		return p, nil
 	}
-	if e.Beside && e.oldPath == "" && !e.outOfSight {
+	if e.Beside && e.oldPath == "" && !e.outOfSight && !e.onErased {
 		return s.draftBeside(e, cur, newer), nil
 	}
 	if !hasSlot {
@@ -324,6 +329,9 @@ func (s *Service) missingBase(base []storage.Hash, paths ...string) ([]storage.H
 // place for it. It also returns the texts of the merge, with that of e as side A.
 func (s *Service) mergeEdit(ctx context.Context, e *Edit, cur *View, newer []storage.Hash) (result merge.Result, texts mergecheck.Merge, err error) {
 	base := &View{}
+	if e.onErased {
+		return result, texts, s.newConflict(ctx, e, base, cur, newer)
+	}
 	if len(e.Base) > 0 {
 		if base, err = s.viewWithin(ctx, sortedSet(e.Base)); err != nil {
 			return result, texts, fmt.Errorf("read base of the edit of %q: %w", e.Name, err)
@@ -332,7 +340,7 @@ func (s *Service) mergeEdit(ctx context.Context, e *Edit, cur *View, newer []sto
 	if len(e.Base) == 0 { // the editor may have seen a text that comes with the program
 		base.Text, base.Live = s.starter(e.Name)
 	}
-	if e.Delete || e.lost || !cur.Live || !base.Live {
+	if e.Delete || e.lost || !cur.Live || !base.Live || s.erasures.Check(newer...) != nil {
 		return result, texts, s.newConflict(ctx, e, base, cur, newer)
 	}
 	if base.Clean() && cur.Clean() {

@@ -70,7 +70,7 @@ type Service struct {
 	filtered   bool
 	clock      func() time.Time
 	log        *slog.Logger
-	erasures   erased.Store // of whole
+	erasures   *erased.Tracker // of whole
 	cached     *atomic.Pointer[caches]
 	viewing    chan struct{} // slots for merges of heads
 	merging    chan struct{} // slots for merges of edits
@@ -105,9 +105,10 @@ func NewService(cfg Config) *Service {
 		fetch: cfg.Fetch, starter: cfg.Starter, clock: cfg.Clock, crossing: cfg.CheckReaders,
 		mayCarry: cfg.MayCarry,
 		log:      cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)),
-		erasures: erased.In(cfg.Store), cached: new(atomic.Pointer[caches]),
+		erasures: erased.Track(cfg.Store), cached: new(atomic.Pointer[caches]),
 		viewing: make(chan struct{}, maxViewMerges), merging: make(chan struct{}, maxEditMerges),
 	}
+	s.erasures.OnChange(func() { s.cached.Store(nil) })
 	if s.clock == nil {
 		s.clock = time.Now
 	}
@@ -222,13 +223,14 @@ func (s *Service) Holds(name Name) bool {
 	return err == nil && len(heads) > 0
 }
 
-// Version returns a text that differs after each edit of the page. It reads only the heads.
+// Version returns a text that differs after each edit or erasure of the page. It reads only the heads.
 func (s *Service) Version(name Name) string {
 	heads, err := s.store.Heads(name.Path())
 	if err != nil {
 		return "" // the page is read again
 	}
-	return setKey(hashes(heads))
+	set := hashes(heads)
+	return setKey(set) + s.erasures.Now().TagOf(set)
 }
 
 // Exists reports whether readers see a page of this name, or a file with this name below

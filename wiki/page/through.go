@@ -12,6 +12,9 @@ import (
 func Through(ctx context.Context, name Name, heads int, records []storage.Record) (*Page, error) {
 	g := make(remoteGraph, len(records))
 	for _, r := range records {
+		if r.Erased { // a stub travels with its author and summary
+			r.Commit = r.Masked()
+		}
 		g[r.Hash] = r
 	}
 	var hashes []storage.Hash

@@ -65,6 +65,9 @@ func (s *Service) Undo(ctx context.Context, e Edit, rev storage.Hash) (Saved, er
 	if err != nil {
 		return Saved{}, err
 	}
+	if err := s.erasures.Check(c.Parents...); err != nil {
+		return Saved{}, err
+	}
 	if before.Conflict {
 		return Saved{}, ErrInConflict
 	}

@@ -55,6 +55,7 @@ type Index struct {
 	log      *slog.Logger
 	dir      string
 	changes  chan page.Change
+	clears   chan chan error
 	stop     context.CancelFunc
 	running  context.Context
 	writer   sync.WaitGroup
@@ -79,6 +80,7 @@ func Open(dir string, pages *page.Service, renderer *markdown.Renderer, log *slo
 		return nil, fmt.Errorf("open search index: %w", err)
 	}
 	x := &Index{pages: pages, markdown: renderer, log: log, dir: dir, bleve: opened, changes: make(chan page.Change)}
+	x.clears = make(chan chan error)
 	x.running, x.stop = context.WithCancel(context.Background())
 	x.writer.Go(x.write)
 	return x, nil
@@ -189,6 +191,8 @@ func (x *Index) write() {
 			}
 			x.writeBatch(c, wait)
 			last = time.Now()
+		case done := <-x.clears:
+			done <- x.clear()
 		case <-damaged:
 		case <-x.running.Done():
 		}

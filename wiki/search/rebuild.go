@@ -55,7 +55,11 @@ func (x *Index) rebuild(damage error) {
 	old := x.bleve
 	x.bleve, x.names = nil, nameCache{} // the next index uses the same segment ids
 	x.mu.Unlock()
-	if err := errors.Join(guarded(old.Close), setAside(x.dir, damage, x.log)); err != nil {
+	var closeErr error
+	if old != nil { // else clear has failed to create it
+		closeErr = guarded(old.Close)
+	}
+	if err := errors.Join(closeErr, setAside(x.dir, damage, x.log)); err != nil {
 		x.log.Warn("drop the damaged search index", "err", err)
 	}
 	for x.running.Err() == nil {

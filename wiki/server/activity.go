@@ -21,6 +21,7 @@ type activityLog struct {
 	mu       sync.Mutex
 	changes  []api.Activity
 	position uint64
+	erasures uint64 // the state of the erasures when it was read
 	readAt   uint64 // the last arrival when it was last read from its beginning; later bans make it outdated
 }
 
@@ -43,7 +44,8 @@ func (s *Server) RecentActivity(wanted func(api.Activity) bool) (found []api.Act
 func (s *Server) updateActivity(log *activityLog) error {
 	last := s.Store.LastArrival()
 	first := last - min(last, maxActivity)
-	if log.position <= first {
+	if erasures := s.Pages.Erasures().Now().Serial; log.position <= first || log.erasures != erasures {
+		log.erasures = erasures
 		log.changes, log.position, log.readAt = nil, first, last
 	}
 	for log.position < last {

@@ -32,24 +32,27 @@ func (s *Server) Follow(position uint64, fn func(page.Change)) {
 
 // follow is Follow. It also calls fn without a page when all changes have come.
 func (s *Server) follow(position uint64, fn func(page.Change)) {
-	s.following.Go(func() {
-		rest := s.newFollowerRest()
-		for s.running.Err() == nil {
-			for change, err := range s.Pages.Changes(s.running, position) {
-				if err != nil {
-					if s.running.Err() == nil {
-						s.Log.Error("follow changes", "err", err)
-					}
-					break
+	s.following.Go(func() { s.readFeed(s.running, position, fn) })
+}
+
+// readFeed is the work of a follower, until ctx ends.
+func (s *Server) readFeed(ctx context.Context, position uint64, fn func(page.Change)) {
+	rest := s.newFollowerRest(ctx)
+	for ctx.Err() == nil {
+		for change, err := range s.Pages.Changes(ctx, position) {
+			if err != nil || ctx.Err() != nil {
+				if ctx.Err() == nil {
+					s.Log.Error("follow changes", "err", err)
 				}
-				position = change.Position
-				rest.begin()
-				fn(change)
-				rest.end(change)
+				break
 			}
-			pause(s.running, followPause)
+			position = change.Position
+			rest.begin()
+			fn(change)
+			rest.end(change)
 		}
-	})
+		pause(ctx, followPause)
+	}
 }
 
 // followAll calls load, which reads all pages, and then fn with each change since. It
@@ -106,13 +109,17 @@ func (s *Server) fillSearch() {
 	if position == 0 { // a new index lacks everything, however little that is
 		s.searchLag.goal.Store(s.Store.LastArrival())
 	}
-	s.following.Go(func() {
+	ctx, stop := context.WithCancel(s.running)
+	done := make(chan struct{})
+	s.indexer.stop, s.indexer.done = stop, done
+	s.Background(func() {
+		defer close(done)
 		for _, name := range starter.Names() {
 			if p, err := s.Pages.Page(s.running, name); err == nil && p.Starter {
 				s.Search.Add(page.Change{Page: p})
 			}
 		}
-		s.follow(position, s.index)
+		s.readFeed(ctx, position, s.index)
 	})
 }
 

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"context"
 	"time"
 
 	"github.com/erwik/erwik/wiki/internal/pace"
@@ -17,6 +18,7 @@ const (
 
 // followerRest decides when a follower of the change feed gives way to saves and copies.
 type followerRest struct {
+	ctx    context.Context // of the follower
 	s      *Server
 	brake  *pace.Brake
 	seen   uint64 // the last arrival at the last rest
@@ -24,8 +26,8 @@ type followerRest struct {
 	since  time.Time // when the present work began, which includes reading the page; zero while the feed is empty
 }
 
-func (s *Server) newFollowerRest() *followerRest {
-	return &followerRest{s: s, brake: pace.NewBrake(s.Copying, s.Store.LastArrival), seen: s.Store.LastArrival()}
+func (s *Server) newFollowerRest(ctx context.Context) *followerRest {
+	return &followerRest{ctx: ctx, s: s, brake: pace.NewBrake(s.Copying, s.Store.LastArrival), seen: s.Store.LastArrival()}
 }
 
 // begin is called before a change is handled.
@@ -39,7 +41,7 @@ func (r *followerRest) begin() {
 func (r *followerRest) end(c page.Change) {
 	r.worked += time.Since(r.since)
 	if c.Page != nil {
-		r.brake.Hold(r.s.running, func() bool { return r.s.lastSave.Load() > c.Position || r.s.Catalog.IsAwaited() })
+		r.brake.Hold(r.ctx, func() bool { return r.s.lastSave.Load() > c.Position || r.s.Catalog.IsAwaited() })
 	}
 	if r.worked >= followBurst {
 		if last := r.s.Store.LastArrival(); last != r.seen && !r.s.Catalog.IsAwaited() {
@@ -57,6 +59,6 @@ func (r *followerRest) end(c page.Change) {
 // rest pauses, and goes on doing so while commits arrive by the hundreds.
 func (r *followerRest) rest() {
 	step := pace.Begin(r.s.Store.LastArrival)
-	pause(r.s.running, min(restFactor*r.worked, maxRest))
-	step.Yield(r.s.running, r.s.Catalog.IsAwaited)
+	pause(r.ctx, min(restFactor*r.worked, maxRest))
+	step.Yield(r.ctx, r.s.Catalog.IsAwaited)
 }

@@ -100,6 +100,8 @@ type shared struct {
 	stop        context.CancelFunc
 	lastSave    atomic.Uint64 // arrival of the last page or file that was saved here
 	stopWatch   func()
+	stopErased  func()
+	indexer     indexer
 	catalogLag  followerLag
 	searchLag   followerLag
 	searchOwes  atomic.Uint64 // position of the last page of a backlog, until the index has it
@@ -187,6 +189,7 @@ func New(cfg Config) (*Server, error) {
 		stampCommits(stamps, commits)
 		s.countCommits(commits)
 	})
+	s.stopErased = s.Pages.Erasures().Watch(stamps.TouchAll)
 	s.running, s.stop = context.WithCancel(context.Background())
 	s.followState()
 	s.fillSearch()
@@ -252,6 +255,7 @@ func (s *Server) Every(interval time.Duration, fn func()) {
 // served continue.
 func (s *Server) Close() {
 	s.stopWatch()
+	s.stopErased()
 	s.MeshEvents.Close()
 	s.PageEvents.Close()
 	s.NodeEvents.Close()

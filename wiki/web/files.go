@@ -46,4 +46,5 @@ type File struct {
 	Items    []FileRow
 	NextURL  string
 	Form     FileForm
+	EraseURL string // empty unless the reader may erase
 }

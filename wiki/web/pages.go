@@ -35,6 +35,7 @@ type Missing struct {
 	Linked     string     // how many pages link here, as a sentence
 	LinkedFrom []ListItem
 	Similar    []ListItem
+	EraseURL   string // empty unless the reader may erase
 }
 
 // Folder lists the pages of a folder, or all of them.
@@ -153,6 +154,7 @@ type History struct {
 	// Compare lets readers choose two versions. From and To are chosen at first.
 	CanCompare, Compare bool
 	From, To            string
+	EraseURL            string // empty unless the reader may erase
 }
 
 // DiffLine is one line of a diff.

@@ -170,6 +170,7 @@ type Revision struct {
 	File        bool   // the revision belongs to a file; Page is then its address below "/"
 	FileName    string // its name alone
 	Deleted     bool
+	Erased      bool
 	First       bool // no revision is before it
 	Current     bool
 	Edits       int // how many edits of one author a list shows here; 0: one

@@ -42,7 +42,7 @@ const maxTouched = 10_000
 // Tracker remembers places. It is not safe for concurrent use. Close it before its store.
 type Tracker struct {
 	wiki    Locator
-	unwatch func()
+	unwatch []func()
 	places  map[Ref]Place
 	byName  map[string]map[Ref]bool // by each name in Via
 
@@ -55,12 +55,23 @@ type Tracker struct {
 func Track(store *storage.Store, wiki Locator) *Tracker {
 	t := &Tracker{wiki: wiki}
 	t.Clear()
-	t.unwatch = store.Watch(t.note)
+	t.unwatch = []func(){store.Watch(t.note), store.WatchErased(t.doubtAll)}
 	return t
 }
 
 // Close stops following the store.
-func (t *Tracker) Close() { t.unwatch() }
+func (t *Tracker) Close() {
+	for _, cancel := range t.unwatch {
+		cancel()
+	}
+}
+
+// doubtAll follows an erasure: a page that is erased as a whole has no place.
+func (t *Tracker) doubtAll() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.all = true
+}
 
 // Clear forgets all places.
 func (t *Tracker) Clear() { t.places, t.byName = map[Ref]Place{}, map[string]map[Ref]bool{} }

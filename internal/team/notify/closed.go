@@ -91,8 +91,12 @@ func (s *Sender) examineClosed(add func(level, text, do string)) {
 	}
 }
 
-// withholds reports whether a webhook leaves an activity out, because its page was or is under a closed name.
+// withholds reports whether a webhook leaves an activity out, because it is erased, or its page was or is under a
+// closed name.
 func (s *Sender) withholds(hook webhook, a api.Activity) (bool, error) {
+	if s.isErased(a) {
+		return true, nil
+	}
 	if !hook.SkipClosed {
 		return false, nil
 	}

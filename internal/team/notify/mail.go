@@ -32,7 +32,7 @@ func (s *Sender) mail(ctx context.Context, to recipient) {
 		settle(failed(reader.Refusal))
 		return
 	}
-	visible, err := s.visibleTo(reader, batch)
+	visible, err := s.visibleTo(reader, slices.DeleteFunc(slices.Clone(batch), s.isErased))
 	if err != nil {
 		settle(failed(err))
 		return

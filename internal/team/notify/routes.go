@@ -156,7 +156,7 @@ func (s *Sender) testHook(c route.Call) (api.Delivery, error) {
 
 func (s *Sender) listRefused(c route.Call) (api.List[api.RefusedEvent], error) {
 	to, _, err := s.findHook(c)
-	return api.ListOf(s.outbox.get(to).Aside, ""), err
+	return api.ListOf(s.withoutErased(s.outbox.get(to).Aside), ""), err
 }
 
 // resend moves the refused events to the end of the queue, as far as it has room.

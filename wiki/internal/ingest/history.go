@@ -65,7 +65,7 @@ func (b *Batch) history(ctx context.Context, path string, own func(*revision) bo
 			if renamed == nil {
 				renamed = r.From
 			}
-			if size > maxHistoryBytes && !own(r) {
+			if size > maxHistoryBytes && !own(r) && !r.Erased {
 				continue
 			}
 			if r.content, err = b.content(r.Commit); err != nil {
@@ -95,6 +95,9 @@ func (b *Batch) history(ctx context.Context, path string, own func(*revision) bo
 }
 
 func (b *Batch) content(c *storage.Commit) (string, error) {
+	if c.Erased {
+		return "", nil
+	}
 	text, err := b.Store.Content(c.Hash)
 	if err != nil || c.Kind != storage.KindFile {
 		return string(text), err

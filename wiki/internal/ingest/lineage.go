@@ -15,6 +15,7 @@ const maxCompared = 64
 // lineage is how an item relates to the history of its target.
 type lineage struct {
 	known   bool      // the wiki has had this version since the source's last import
+	erased  bool      // the item may be derived from an erased revision
 	base    *revision // from which the item is derived; nil if that is uncertain
 	last    *revision // of this source
 	witness *revision // of another origin: the equal revision, or the most likely base
@@ -48,7 +49,12 @@ func (b *Batch) trace(ctx context.Context, in *incoming, t *target) (l lineage, 
 		}
 	}
 	if in.First != "" {
-		if _, continued, err := b.Store.Imported(in.First, in.draft.Path); !continued || err != nil {
+		_, continued, err := b.Store.Imported(in.First, in.draft.Path)
+		if err != nil {
+			return l, err
+		}
+		if !continued {
+			l.erased, err = b.hasErased(t.path)
 			return l, err
 		}
 	}
@@ -59,6 +65,12 @@ func (b *Batch) trace(ctx context.Context, in *incoming, t *target) (l lineage, 
 	history, err := b.history(ctx, t.path, own)
 	if err != nil || len(history) == 0 {
 		return l, err
+	}
+	isErased := func(r *revision) bool { return r.Erased }
+	doubtful := history[0].Erased || !own(history[0]) && slices.ContainsFunc(history, isErased)
+	history = slices.DeleteFunc(history, isErased)
+	if doubtful && !slices.ContainsFunc(history, func(r *revision) bool { return r.content == in.content }) {
+		return lineage{erased: true}, nil
 	}
 	if own(history[0]) {
 		l.last = history[0]

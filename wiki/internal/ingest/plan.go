@@ -81,7 +81,13 @@ func (b *Batch) plan(ctx context.Context, item api.ImportItem) (*plan, error) {
 			return failure(item, fmt.Errorf("%w. If that is intended, give it the new name in the source", err)), nil
 		}
 	}
+	if skip, err := b.planErased(ctx, in, t); skip != nil || err != nil {
+		return skip, err
+	}
 	p := &plan{ImportResult: api.ImportResult{Path: t.name, Outcome: api.ImportUnchanged, Incomplete: t.incomplete}}
+	if err := b.noteErased(p, in); err != nil {
+		return nil, err
+	}
 	switch {
 	case in.Deleted && (t.vacant || !t.live):
 	case t.vacant:
@@ -151,7 +157,7 @@ func (b *Batch) reconcile(ctx context.Context, p *plan, in *incoming, t *target)
 		parents = []storage.Hash{l.base.Hash}
 	}
 	p.save(api.ImportConflict, in, t, parents)
-	if t.conflict || in.isFile() || in.Deleted {
+	if t.conflict || in.isFile() || in.Deleted || b.Pages.Erasures().Check(t.heads...) != nil {
 		return nil
 	}
 	merged, err := merge.Three(ctx, l.base.content, in.content, t.content)

@@ -11,19 +11,24 @@ import (
 // All returns all commits of the page that has a path, or had it when it was deleted, sorted. If the page has left
 // the path, it returns where that is now. list gives the commits of a path, with the revoked ones.
 func (x *Index) All(path string, list func(path string) ([]storage.Revision, error)) (all []storage.Hash, movedTo string, err error) {
-	var own []storage.Hash
+	var own, ended []storage.Hash
 	var renames []*Rename
 	err = x.withTable(path, func(t *table, heads []storage.Head) {
 		for _, h := range heads {
 			m := t.of(h.Hash, h.Generation)
 			if m.hasOpen() {
 				own = append(own, h.Hash)
+			} else if len(m.renames()) == 0 {
+				ended = append(ended, h.Hash)
 			}
 			renames = append(renames, m.renames()...)
 		}
 	})
 	if err != nil {
 		return nil, "", err
+	}
+	if len(own) == 0 { // it may be erased already
+		own = ended
 	}
 	if len(own) == 0 && len(renames) > 0 {
 		movedTo, err = x.lastPath(renames)

@@ -14,10 +14,11 @@
 //   - A commit without parents begins a segment. So does one whose parents' segments have all ended.
 //   - The deletion of a rename ends the segments of its parents.
 //   - The arrival of a rename begins a segment, and ends those of its parents.
+//   - An erased deletion ends the segments of its parents if all its ancestors in them are erased too.
 //   - Every other commit, a plain deletion too, is in the segments of its parents, except those that have ended.
 //
-// The segments of a commit depend only on its ancestors. So nodes with the same commits agree, in whatever order
-// those have come.
+// The segments of a commit depend only on its ancestors. So nodes with the same commits and erasures agree, in
+// whatever order those have come. An index is valid for one set of erased commits.
 //
 // The package knows nothing of readers: its caller filters the paths that it returns. It starts no goroutine.
 package lineage

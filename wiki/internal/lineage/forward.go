@@ -15,7 +15,7 @@ import (
 type Presence int
 
 const (
-	// Gone means that it was renamed away, or that another page was renamed onto its deletion.
+	// Gone means that it was renamed away or erased, or that another page was renamed onto its deletion.
 	Gone Presence = iota
 	// Present means that readers see it there.
 	Present

@@ -54,7 +54,7 @@ type segment struct {
 // segmentEnd is a commit that ends a segment.
 type segmentEnd struct {
 	commit storage.Hash
-	rename *Rename // nil if another page was renamed onto the path
+	rename *Rename // nil if another page was renamed onto the path, or the page was erased
 }
 
 // isOpen reports whether the page is still under the segment's path, if only as a deleted one.

@@ -121,14 +121,47 @@ func (t *table) applyDeletion(g ancestry.Commits, c *storage.Commit, inherited m
 		t.missing = append(t.missing, c.Previous)
 		return inherited, nil
 	}
-	if err != nil || rename == nil {
+	if err != nil {
 		return inherited, err
+	}
+	if rename == nil {
+		return t.applyPlainDeletion(g, c, inherited)
 	}
 	inherited.end(segmentEnd{c.Hash, rename})
 	if t.departures == nil {
 		t.departures = map[storage.Hash]departure{}
 	}
 	t.departures[rename.Arrival.Hash] = departure{rename, inherited.segments}
+	return membership{segments: inherited.segments, ended: true}, nil
+}
+
+// applyPlainDeletion ends the segments of a page that is erased as a whole.
+func (t *table) applyPlainDeletion(g ancestry.Commits, c *storage.Commit, inherited membership) (membership, error) {
+	if !c.Erased {
+		return inherited, nil
+	}
+	seen := map[storage.Hash]bool{}
+	for queue := slices.Clone(c.Parents); len(queue) > 0; queue = queue[1:] {
+		if seen[queue[0]] {
+			continue
+		}
+		seen[queue[0]] = true
+		before, err := g.Commit(queue[0])
+		switch {
+		case errors.Is(err, storage.ErrNotFound):
+		case err != nil:
+			return inherited, err
+		case before.Path == c.Path && !t.of(before.Hash, before.Generation).overlaps(inherited): // of another page
+		case !before.Erased:
+			return inherited, nil
+		case before.Path != c.Path: // the last revision under an earlier name stands for all
+		case before.From != nil:
+			queue = append(queue, before.From.Commit)
+		default:
+			queue = append(queue, before.Parents...)
+		}
+	}
+	inherited.end(segmentEnd{commit: c.Hash})
 	return membership{segments: inherited.segments, ended: true}, nil
 }
 

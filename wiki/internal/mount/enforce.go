@@ -26,7 +26,7 @@ func (h *Host) enforce(row route.Route) server.Action {
 			w.Header()["Vary"] = []string{"Cookie, Authorization"}
 		}
 		if tagged {
-			w.Header()["Erwik-Reader"] = h.Guard.ReaderTag(p)
+			w.Header()["Erwik-Reader"] = h.readerTag(p)
 		}
 		switch expected := r.Header["Erwik-Expect-User"]; {
 		case expected != nil && expected[0] != p.User: // an edit that was made offline
@@ -178,3 +178,12 @@ func (w *guardedWriter) ReadFrom(from io.Reader) (int64, error) {
 }
 
 func (w *guardedWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+
+// readerTag also changes with each erasure, so that browsers drop their offline copies.
+func (h *Host) readerTag(p route.Principal) []string {
+	tag := h.Guard.ReaderTag(p)
+	if erasures := h.Pages.Erasures().Now(); !erasures.IsEmpty() {
+		return []string{tag[0] + erasures.Tag}
+	}
+	return tag
+}

@@ -8,6 +8,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -37,6 +38,13 @@ func Of(err error) route.Error {
 	if conflict, ok := errors.AsType[*page.FileConflictError](err); ok {
 		return response(http.StatusConflict, "conflict", textOf(err), adviceOnFile(conflict))
 	}
+	if gone, ok := errors.AsType[*storage.ErasedError](err); ok {
+		detail := i18n.Phrase("this version was erased")
+		if gone.By != "" {
+			detail = i18n.Format("this version was erased by %s", gone.By)
+		}
+		return response(http.StatusGone, "erased", detail, "the history lists the other versions")
+	}
 	if known, ok := errors.AsType[responder](err); ok {
 		return ofResponder(known)
 	}
@@ -65,6 +73,8 @@ func adviceOnPage(conflict *page.ConflictError) string {
 	switch {
 	case conflict.OutOfSight:
 		return "keep your text, and " + api.NextOutOfSight
+	case conflict.Erased:
+		return "remove what was erased from your text, then save with base set to heads"
 	case conflict.Current.Conflict:
 		return "merge yours with all versions, then save with base set to heads"
 	case !conflict.Current.Live:

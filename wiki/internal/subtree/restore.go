@@ -40,7 +40,7 @@ func (f Folder) standing(wanted func(storage.Revision) bool) (all []storage.Revi
 			if err != nil {
 				return err
 			}
-			if wanted(r) {
+			if !r.Erased && wanted(r) && f.Wiki.Pages.Erasures().Check(r.Parents...) == nil {
 				all = append(all, r)
 				break
 			}

@@ -32,6 +32,8 @@ type content struct {
 	text string
 }
 
+var errErased = errors.New("the version before was erased")
+
 var errBuiltUpon = errors.New("others have changed the same lines since")
 
 // tasksOf sorts edits by their pages, whatever those were called at the time.
@@ -117,6 +119,9 @@ func contentOf(p *page.Page) (content, error) {
 }
 
 func (u *undo) contentAt(ctx context.Context, name page.Name, heads ...storage.Hash) (content, error) {
+	if err := u.pages.Erasures().Check(heads...); err != nil {
+		return content{}, errErased
+	}
 	p, err := u.pages.PageAt(ctx, name, api.Map(heads, func(h storage.Hash) storage.Head { return storage.Head{Hash: h} }))
 	if err != nil {
 		return content{}, err

@@ -216,6 +216,9 @@ func (u *undo) file(ctx context.Context, path string, runs []run) (outcome strin
 	edit := page.FileEdit{Name: name, Base: present.Heads, Author: u.Author, Summary: u.summary}
 	for _, commit := range runs[0].before {
 		before, err := u.pages.FileRevision(name, commit)
+		if errors.Is(err, storage.ErrErased) {
+			return "", errErased
+		}
 		if err != nil {
 			return "", err
 		}

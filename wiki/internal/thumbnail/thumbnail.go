@@ -51,6 +51,9 @@ func NewMaker() *Maker {
 	return &Maker{make(chan struct{}, 1), lru.New[string, []byte](keptBytes, nil)}
 }
 
+// Clear drops all pictures.
+func (m *Maker) Clear() { m.kept.Clear() }
+
 // Of returns the middle square of a picture, as a small PNG. id is equal for equal files.
 func (m *Maker) Of(ctx context.Context, id string, file io.Reader) ([]byte, error) {
 	return m.get(ctx, id, file, shrink)

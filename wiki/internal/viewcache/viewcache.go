@@ -83,6 +83,9 @@ func (c *Cache[Key, Inputs, State]) Get(key Key) (v *View[Inputs, State], found 
 	return c.views.Get(key)
 }
 
+// Clear drops all views.
+func (c *Cache[Key, Inputs, State]) Clear() { c.views.Clear() }
+
 // Put fills the gaps of a frame, and keeps the result if there is room.
 func (c *Cache[Key, Inputs, State]) Put(key Key, frame *Frame[Inputs], navigation Navigation[State]) *View[Inputs, State] {
 	buffer := c.buffer()

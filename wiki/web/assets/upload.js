@@ -90,7 +90,9 @@ function acceptFiles(form, editor, mark, fail) {
       }
       if (!response?.ok || !about) return refuse(file, whyFailed(response?.ok ? null : response, about?.detail));
       const redirected = about.redirects?.pages?.join(", ");
-      if (redirected) say(form, tr("Uploaded %s. It takes the place of another file in: %s", about.path, redirected));
+      const warning = response.headers.get("Erwik-Warning");
+      if (warning) say(form, tr("Uploaded %s.", about.path) + " (" + decodeURIComponent(warning) + ")");
+      else if (redirected) say(form, tr("Uploaded %s. It takes the place of another file in: %s", about.path, redirected));
       else say(form, tr("Uploaded %s.", about.path));
       return about;
     }

@@ -45,6 +45,7 @@ func (f *Files) Check(ctx context.Context) {
 	err := f.verify(ctx)
 	f.mu.Lock()
 	f.failure = err
+	maps.DeleteFunc(f.broken, f.isErased)
 	broken := slices.Collect(maps.Keys(f.broken))
 	f.mu.Unlock()
 	for _, chunk := range broken {
@@ -93,6 +94,9 @@ func (f *Files) verifyRevision(arrival storage.Arrival) (read int64, err error) 
 		return 0, err
 	}
 	text, err := f.Store.Content(revisions[0].Hash)
+	if errors.Is(err, storage.ErrErased) {
+		return 0, nil
+	}
 	if err != nil {
 		return 0, err
 	}
@@ -120,6 +124,12 @@ func (f *Files) verifyRevision(arrival storage.Arrival) (read int64, err error) 
 	return manifest.Size, err
 }
 
+// isErased reports whether the revision that lacks a chunk no longer needs it.
+func (f *Files) isErased(chunk storage.MissingChunk, name string) bool {
+	revisions, err := f.Store.History(page.FileName(name).Path(), chunk.Arrival+1, 1)
+	return err == nil && len(revisions) == 1 && revisions[0].Erased
+}
+
 func (f *Files) noteBroken(chunk storage.MissingChunk, name string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -138,6 +148,7 @@ func (f *Files) Findings() (all []api.Finding) {
 	if f.failure != nil {
 		all = append(all, advise(api.LevelAct, "files", fmt.Sprint("they cannot be checked: ", f.failure), "check the disk"))
 	}
+	maps.DeleteFunc(f.broken, f.isErased)
 	var lacking, back []string
 	for chunk, name := range f.broken {
 		if f.Store.HasChunk(chunk.ID) {

@@ -93,6 +93,14 @@ func (im *Import) newResult() *Result {
 // add counts an entry. The stream counts the revisions that it has sent.
 func (r *Result) add(e *entry) {
 	outcome := e.result.Outcome
+	tellsOfErasure := e.result.Detail != "" && outcome != api.ImportFailed
+	if tellsOfErasure {
+		r.Warnings = append(r.Warnings, e.result.Path+": "+e.result.Detail)
+	}
+	if tellsOfErasure && outcome == api.ImportKeptDeleted { // its page need not be deleted
+		r.Skipped++
+		return
+	}
 	if e.tip == nil || !e.tip.Deleted || outcome != api.ImportUnchanged {
 		r.Outcomes[outcome] = append(r.Outcomes[outcome], e.result.Path)
 	}

@@ -58,6 +58,8 @@ type status struct {
 	Report   *report
 	Failure  error
 	Wrote    bool // the import has begun
+
+	finished chan struct{} // closed when it has ended
 }
 
 // Service is safe for concurrent use.
@@ -123,7 +125,7 @@ func (s *Service) claim() (job context.Context, approved <-chan struct{}, err er
 	if s.status.Phase != idle && s.status.Phase != ended {
 		return nil, nil, errBusy
 	}
-	s.status, s.approved = status{ID: rand.Text(), Phase: receiving}, make(chan struct{})
+	s.status, s.approved = status{ID: rand.Text(), Phase: receiving, finished: make(chan struct{})}, make(chan struct{})
 	job, s.cancel = context.WithCancelCause(s.jobs.Context())
 	return job, s.approved, nil
 }
@@ -136,6 +138,7 @@ func (s *Service) finish(result *report, failure error) {
 	s.cancel(nil)
 	s.leftover, s.expires = leftover, time.Now().Add(maxWait)
 	s.status.Phase, s.status.Report, s.status.Failure = ended, result, failure
+	close(s.status.finished)
 }
 
 // work shows the preview of an upload, and imports it once that is approved.

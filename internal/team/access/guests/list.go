@@ -12,6 +12,7 @@ import (
 	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/internal/team/access/rules"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // Offer is what a link for a page would show.
@@ -84,6 +85,9 @@ func (svc *Service) list(by route.Principal, folder string, wanted func(s *direc
 			if !by.CanRead(name) { // its maker must not learn where the page has gone
 				shown = l.Page
 			}
+			if svc.isErased(l) {
+				shown = format.ErasedMark
+			}
 			if wanted(s, l, name) && route.Contains(folder, shown) {
 				links = append(links, api.GuestLink{ID: id, Page: shown, Maker: makerOf(s, l), State: state, Created: l.Created, Expires: l.Expires})
 				break
@@ -100,4 +104,13 @@ func makerOf(s *directory.State, l link) string {
 		return audit.Operator
 	}
 	return s.UserName(l.Maker)
+}
+
+// isErased reports whether the page of a link was erased as a whole, and so its name.
+func (svc *Service) isErased(l link) bool {
+	if !svc.cfg.Store.Erased().Has(l.Commit) {
+		return false
+	}
+	place, err := svc.cfg.Wiki.Resolve(l.Commit)
+	return err != nil || len(place.Names)+len(place.Deleted) == 0
 }
