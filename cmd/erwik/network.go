@@ -237,7 +237,9 @@ saves that this node already has stay; later ones are not shown. Bans that the n
 issued itself no longer count. The nodes that it admitted stay members, unless you add
 --with-admitted. A node can't ban its own sponsor, through which it joined. This needs
 the operator key, so run it on the machine of the node. "erwik network bans" lists all
-bans, and "erwik network unban" takes them back.`, request, func(node string, b api.Banned) string {
+bans, and "erwik network unban" takes them back.
+
+The ban also revokes those of its erasures that wait here for "erwik erase confirm".`, request, func(node string, b api.Banned) string {
 		if b.Warning != "" {
 			fmt.Fprintf(a.stderr, "warning: %s: %s\n", node, b.Warning)
 		}

@@ -101,3 +101,19 @@ func TestFailuresKeepOldBackups(t *testing.T) {
 			"erwik-a-20000101T040300Z.incomplete.backup", "erwik-a-20000101T050300Z.incomplete.backup")
 	})
 }
+
+func TestErasuresDisplaceNoBackup(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		cfg := hourly(t)
+		run(t, cfg, 70*time.Minute, api.LevelOK, " old")
+		for range 3 {
+			erased := time.Now()
+			cfg.ErasedAt = func() time.Time { return erased }
+			run(t, cfg, time.Minute, api.LevelOK, " old")
+		}
+		const early = "erwik-a-20000101T011201Z.backup"
+		wantFiles(t, cfg.Dir, "erwik-a-20000101T000000Z.backup", "erwik-a-20000101T010000Z.backup", early)
+		run(t, cfg, time.Hour, api.LevelOK, " old")
+		wantFiles(t, cfg.Dir, early, "erwik-a-20000101T021201Z.backup")
+	})
+}

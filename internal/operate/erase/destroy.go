@@ -67,7 +67,11 @@ func (s *Service) search(ctx context.Context, e *ledger.Erasure, r *ledger.Recor
 	if p.Paid {
 		cost = 0
 	}
-	exceeds := func() bool { return !p.Confirmed && cost > s.cfg.Ledger.Allowance() }
+	allowance := s.cfg.Ledger.Allowance()
+	if s.cfg.Ledger.Progress(e.First()).Stage == ledger.Held { // its records go together
+		allowance = 0
+	}
+	exceeds := func() bool { return !p.Confirmed && cost > allowance }
 	if exceeds() {
 		return s.cfg.Ledger.SetProgress(r, p)
 	}

@@ -155,7 +155,7 @@ func (w openWork) finding(ids string) api.Finding {
 	switch {
 	case w.state == api.ErasureHeld:
 		return finding(api.LevelAct, "see who has erased with  erwik erase ls . If that is right, run on that node  erwik erase confirm --data DIR . "+
-			"If not, ban the node that signed it, from a time before",
+			"If not, ban the node that signed it, also on that node",
 			"%s only hides %s, because it destroys at most %d revisions a day", w.node, ids, ledger.DailyLimit)
 	case w.state == api.ErasureUnknown:
 		return finding(api.LevelAct, "start it. If it will not return, wipe its disk, and run  erwik network forget "+words.Quote(w.node)+" --data DIR",

@@ -52,7 +52,7 @@ func (n *Node) routes() []route.Route {
 func (n *Node) operatorRoutes() []route.Route {
 	operated := &operator.Node{
 		Store: n.store, Member: n.member, Quorum: n.quorum, Main: n.main, Folders: n.folders,
-		Restrictions: n.access.Directory.Restrictions, ForgetWarning: n.forgetWarning,
+		Restrictions: n.access.Directory.Restrictions, ForgetWarning: n.forgetWarning, RevokeErasures: n.erasures.ledger.RevokeHeld,
 	}
 	return operated.Routes()
 }

@@ -35,6 +35,21 @@ func wantAllClaimed(t testing.TB, n *Node) {
 	}
 }
 
+// TestEveryPartForgets: a part that stores anything must say what an erasure means to it. TestErasedEverywhere in
+// package integration checks the answers against the disk.
+func TestEveryPartForgets(t *testing.T) {
+	parts := new(Node).parts()
+	for _, p := range parts {
+		stores := len(p.entries) > 0 || p.backup != nil
+		if stores && (p.forget == nil) == (p.noContent == "") {
+			t.Errorf("the part %s needs either forget or noContent", p.name)
+		}
+	}
+	if parts[0].name != "store" {
+		t.Error("the store must be the first part, so that it forgets last")
+	}
+}
+
 func TestManualListsAllEntries(t *testing.T) {
 	manual, err := os.ReadFile("../../../../docs/BACKUP.md")
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 	"github.com/erwik/erwik/cluster/quorum"
 	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/folder"
@@ -24,6 +25,9 @@ import (
 
 // Node is the parts of a node on which the operator's calls act.
 type Node struct {
+	// RevokeErasures follows a ban, and returns the erasures that no longer count.
+	RevokeErasures func(context.Context) ([]string, error)
+
 	Store   *storage.Store
 	Member  *cluster.Node
 	Quorum  *quorum.Quorum
@@ -84,6 +88,13 @@ func (n *Node) onBan(ctx context.Context, request api.BanRequest) (api.Banned, e
 	}
 	banned, err := n.Member.Ban(ctx, request.Node, request.WithAdmitted)
 	banned.Warning = n.banWarning(banned.Node)
+	if err != nil {
+		return api.Banned(banned), err
+	}
+	revoked, err := n.RevokeErasures(ctx)
+	if len(revoked) > 0 {
+		banned.Warning = strings.TrimSpace(banned.Warning + "\nthese erasures are revoked, and what they hid is shown again: " + words.List(revoked))
+	}
 	return api.Banned(banned), err
 }
 

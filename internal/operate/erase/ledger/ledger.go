@@ -150,6 +150,30 @@ func (l *Ledger) AddLate(ctx context.Context, e *Erasure, v Value) error {
 	return l.refresh()
 }
 
+// RevokeHeld takes back, on all nodes, what banned nodes have erased and this node has only hidden. It returns the IDs
+// of those erasures. Call it after a ban, which by itself keeps all records that have arrived. What this node has
+// destroyed stays erased: that may be a password, from long before the signer was stolen.
+func (l *Ledger) RevokeHeld(ctx context.Context) (ids []string, err error) {
+	if err := l.refresh(); err != nil {
+		return nil, err
+	}
+	var held []storage.Hash
+	for _, e := range l.All() {
+		for _, r := range e.Valid() {
+			p := l.Progress(r)
+			if p.Stage < Searched && !p.Confirmed && l.store.IsBanned(r.Commit.Log.Node) {
+				held, ids = append(held, r.Commit.Hash), append(ids, e.ID)
+			}
+		}
+	}
+	for some := range slices.Chunk(held, maxTargets) {
+		if _, err := l.save(ctx, Value{Revokes: some}, l.store.Name(), ""); err != nil {
+			return nil, err
+		}
+	}
+	return slices.Compact(ids), l.refresh()
+}
+
 func (l *Ledger) save(ctx context.Context, v Value, author, note string) ([]*storage.Commit, error) {
 	drafts, err := v.drafts(rand.Text(), author, note)
 	if err != nil {

@@ -32,14 +32,16 @@ type Target struct {
 
 // Value is what a record says. It holds no byte of the content, and no name.
 type Value struct {
-	Kind    string   `json:"kind"`
+	Kind    string   `json:"kind,omitempty"`
 	Reason  string   `json:"reason,omitempty"`
-	Targets []Target `json:"targets"`
-	Seen    Seen     `json:"seen"`
+	Targets []Target `json:"targets,omitempty"`
+	Seen    Seen     `json:"seen,omitempty"`
 	// Of is set if the targets are late copies: it is the commit of the record that an admin has made.
 	Of storage.Hash `json:"of,omitzero"`
 	// Review lists late edits that may have the content, and were kept.
 	Review []storage.Hash `json:"review,omitempty"`
+	// Revokes makes this record no erasure. It lists others, which do not count while their signers are banned.
+	Revokes []storage.Hash `json:"revokes,omitempty"`
 }
 
 // Commits returns those of the targets.
@@ -114,7 +116,23 @@ func read(store *storage.Store) ([]*Erasure, error) {
 		x, y := a.Commit, b.Commit
 		return cmp.Or(cmp.Compare(x.Committer.Time, y.Committer.Time), x.Log.Compare(y.Log), cmp.Compare(x.Sequence, y.Sequence))
 	})
-	return group(records), err
+	return group(applyRevocations(store, records)), err
+}
+
+// applyRevocations returns the other records.
+func applyRevocations(store *storage.Store, records []*Record) []*Record {
+	revoked := map[storage.Hash]bool{}
+	for _, r := range records {
+		for _, h := range r.Revokes {
+			revoked[h] = revoked[h] || !r.Commit.Revoked
+		}
+	}
+	for _, r := range records {
+		if revoked[r.Commit.Hash] && store.IsBanned(r.Commit.Log.Node) {
+			r.Commit.Revoked = true
+		}
+	}
+	return slices.DeleteFunc(records, func(r *Record) bool { return len(r.Revokes) > 0 })
 }
 
 func group(records []*Record) (all []*Erasure) {
