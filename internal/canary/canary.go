@@ -1,4 +1,5 @@
 // Package canary lets tests find a text in the files of a node, also where it is compressed.
+// It changes nothing there, and takes no lock, so the node may be running.
 package canary
 
 import (
