@@ -170,7 +170,7 @@ func (e eraseBench) isDone() (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	var list struct{ Items []struct{ Done bool } }
+	var list []struct{ Done bool }
 	err = json.Unmarshal(out, &list)
-	return len(list.Items) > 0 && list.Items[0].Done, err
+	return len(list) > 0 && list[0].Done, err
 }
