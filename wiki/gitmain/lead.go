@@ -87,7 +87,11 @@ func (m *Main) leadAgain() time.Duration {
 		return time.Second
 	}
 	m.stuckSince, m.hurries = time.Time{}, false
-	m.log.Warn("the voters do not know all decisions about the git branch main; they begin again", "decisions", m.number)
+	if m.rewriting.Load() {
+		m.log.Info("the voters begin again where an erasure has ended the git branch main", "decisions", m.number)
+	} else {
+		m.log.Warn("the voters do not know all decisions about the git branch main; they begin again", "decisions", m.number)
+	}
 	if err := m.cfg.Quorum.Recover(m.number + 1); err != nil {
 		m.log.Error("begin a new quorum for git", "err", err)
 	}
