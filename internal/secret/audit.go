@@ -298,7 +298,7 @@ func (a *Audit) findingAbout(node storage.NodeID, leaks []leak) api.Finding {
 	}
 	name := a.cfg.NameOf(node)
 	text := fmt.Sprintf("attachments or their history hold %s %s, so their readers have its key: %s", what, name, words.List(names))
-	steps := []string{"history cannot be purged, so replace the keys", a.newKeySteps(node, name)}
+	steps := []string{"an erasure does not reach those who have read it, so replace the keys", a.newKeySteps(node, name)}
 	if kind == Backup {
 		steps = append(steps, "A backup also holds all closed pages, the password hashes, the secrets of webhooks and the "+
 			"variables of deployed services: replace those passwords and secrets")

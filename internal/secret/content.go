@@ -1,5 +1,5 @@
-// Package secret recognises what must never become a page or an attachment, because a wiki's history cannot be
-// purged: backups and node keys by their content, and other secrets by their paths. It guards against accidents;
+// Package secret recognises what must never become a page or an attachment, because it is on all nodes at
+// once: backups and node keys by their content, and other secrets by their paths. It guards against accidents;
 // whoever can read a secret can always disguise it.
 package secret
 

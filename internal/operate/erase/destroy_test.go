@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
-	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/memnet"
@@ -90,12 +89,11 @@ func TestCrashAfterEachStep(t *testing.T) {
 	disk := vfs.NewCrashableMem()
 	var watching atomic.Bool
 	crashes := make(chan *vfs.MemFS, 100)
-	s := open(t, errorfs.Wrap(disk, errorfs.InjectorFunc(func(op errorfs.Op) error {
-		if watching.Load() && op.Kind == errorfs.OpFileSyncData {
+	s := open(t, vfs.WithLogging(disk, func(operation string, _ ...any) {
+		if watching.Load() && strings.HasPrefix(operation, "sync-data") {
 			crashes <- disk.CrashClone(vfs.CrashCloneCfg{})
 		}
-		return nil
-	})))
+	}))
 	selected := leak(t, s)
 	watching.Store(true)
 	_, err := s.record(t.Context(), "admin", selected)

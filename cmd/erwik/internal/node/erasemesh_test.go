@@ -137,6 +137,26 @@ func TestLateConflictIsKeptForReview(t *testing.T) {
 	})
 }
 
+// TestSecondErasureAsksForReview: the second text can be read only in a revision that the laptop gets as a stub.
+func TestSecondErasureAsksForReview(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		m := newSplitMesh(t, 2)
+		office := m.nodes[0]
+		office.create("Servers", servers("top", leaked, "second"))
+		awaitSameLogs(m.nodes...)
+		m.restart(1, true).overwrite("Servers", servers("top", "x"+leaked, "second"))
+		for _, text := range []string{leaked, "second"} {
+			office.eraseText(text)
+			timing.Pause(time.Minute)
+		}
+		m.restart(1, false)
+		awaitErased(leaked, m.nodes...)
+		awaitDiagnosis(t, office.node, "of Servers was made without knowing", true)
+		office.eraseText("second")
+		awaitDiagnosis(t, office.node, "without knowing", false)
+	})
+}
+
 func TestSleepingNodeHoldsErasureBack(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		m := newSplitMesh(t, 2)

@@ -184,7 +184,7 @@ func (f pageFeed) changes(ctx context.Context, after uint64) iter.Seq2[broker.Pa
 	return func(yield func(broker.PageChange, error) bool) {
 		for c, err := range f.pages.Changes(ctx, after) {
 			change := broker.PageChange{Position: c.Position}
-			if err == nil && c.Page != nil && !c.File && c.Latest != nil {
+			if err == nil && c.Page != nil && !c.File && c.Latest != nil && !c.Latest.Erased {
 				change.Page = &api.ChangedPage{Path: string(c.Name), Commit: c.Latest.Hash.String(), Deleted: !c.Live}
 				change.Origin = c.Latest.Log.Node
 			}
