@@ -121,7 +121,7 @@ func (s *Service) selectLate(ctx context.Context, r *ledger.Record) (*selection.
 }
 
 func (s *Service) recordLate(ctx context.Context, e *ledger.Erasure, late *selection.Selection) error {
-	if len(late.At(late.Paths()...)) > 0 {
+	if len(late.Targets) > late.Counts[storage.KindRecord] {
 		if err := s.addPushes(ctx, late); err != nil {
 			return err
 		}

@@ -70,7 +70,7 @@ func (n *Node) parts() []part {
 		{name: "twins", findings: func() []api.Finding { return twinFindings(n.member, n.store.Node()) }},
 		{name: "import", entries: []string{importName}, findings: func() []api.Finding { return n.imports.Findings() }, forget: n.imports.Forget},
 		{name: "caches", entries: []string{"search", catalogName}, forget: func(ctx context.Context) error { return n.wiki.Forget(ctx) }},
-		{name: "git", entries: []string{"git"}, forget: n.main.Forget},
+		{name: "git", entries: []string{"git", "git.merge", "git.erased"}, forget: n.main.Forget},
 		{name: "quorum", entries: []string{"quorum"}, noContent: "hashes"},
 		{name: "erasures", findings: n.erasures.service.Findings},
 		foldersPart(n.folders),
