@@ -88,7 +88,7 @@ func TestErasedEverywhere(t *testing.T) {
 		return nil
 	})
 	oldBackup, _, _ := e1.BackUp()
-	e2.AwaitFinding(`backup is .* old`)
+	e2.AwaitFinding(`ok +backup: .* old`)
 
 	harness.WantText(t, eraseLeak(e1), "5 revisions", "main is rewritten", "change a password")
 	clone := awaitNoLeak(t, after, e1, e2) // e2 builds main only now

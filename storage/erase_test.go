@@ -290,3 +290,13 @@ func TestCrashDuringErasure(t *testing.T) {
 		noError(t, left.Close())
 	}
 }
+
+func TestGoldenStub(t *testing.T) {
+	entry := stubOf(goldenFile().Commit).AppendEntry(nil)
+	golden(t, "stub.entry", entry)
+	c, err := ParseEntry(entry)
+	noError(t, err)
+	if err := (Record{Commit: c}).Check(); err != nil || c.Hash != goldenFile().Hash {
+		t.Errorf("the stub has the hash %s: %v", c.Hash, err)
+	}
+}

@@ -63,7 +63,12 @@ func (c caller) head(name string) string {
 func TestNoRouteShowsErasedText(t *testing.T) {
 	t.Parallel()
 	operator := startAsOperator(t, Config{})
-	commit := plantCanary(operator)
+	plantCanary(operator) // its text is in names too, which stay
+	operator.overwrite(canaryPage, strings.ReplaceAll(operator.want(200, "GET", "/"+canaryPage+".md", ""), canaryText, leaked))
+	operator.want(200, "PUT", "/-/files/"+canaryPage+".txt?base=current", leaked)
+	operator.comment(canaryPage, leaked, "")
+	operator.await("search?q=walrus", leaked)
+	commit := operator.head(canaryPage)
 	admin := operator.addUser("admin", api.RoleAdmin)
 	reads := slices.DeleteFunc(probes(operator, commit), func(p probe) bool { return p.method != "GET" })
 	showing := func() (found []probe) {
@@ -72,7 +77,7 @@ func TestNoRouteShowsErasedText(t *testing.T) {
 			if w.Code == 500 {
 				t.Errorf("%v: %s", p, w.Body)
 			}
-			if strings.Contains(w.Body.String(), canaryText) {
+			if strings.Contains(w.Body.String(), leaked) {
 				found = append(found, p)
 			}
 		}
@@ -81,7 +86,7 @@ func TestNoRouteShowsErasedText(t *testing.T) {
 	if before := len(showing()); before < 100 {
 		t.Fatalf("only %d routes show the text before", before)
 	}
-	admin.eraseText(canaryText)
+	admin.eraseText(leaked)
 	admin.want(410, "GET", "/"+canaryPage+"?rev="+commit, "", "admin")
 	operator.await("erasures", `"done":true`)
 	if found := showing(); found != nil {
@@ -174,7 +179,7 @@ func TestErasePageAndFileUnderAllNames(t *testing.T) {
 		awaitErased(leaked, c)
 		c.wantSource("Draft", "another page")
 		c.want(200, "GET", "comments/Draft", "", "another comment")
-		for _, path := range []string{"recent", "pages", "files", "history/Draft", "erasures", "/-/recent"} {
+		for _, path := range []string{"recent", "pages", "files", "history/Draft", "erasures", "/-/recent", "/-/deleted", "/-/nodes"} {
 			c.wantWithout(path, "Applicant", "scan.txt")
 		}
 		c.want(404, "POST", "erasures", `{"kind": "page", "path": "Applicant"}`)

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"encoding/json"
 	"errors"
 	"math"
 	"strings"
@@ -54,5 +55,13 @@ func TestAllowanceReturnsAfterADay(t *testing.T) {
 	}}
 	if got := l.Allowance(); got != DailyLimit-300 {
 		t.Errorf("allowance %d", got)
+	}
+}
+
+func TestStoredForm(t *testing.T) {
+	v := Value{Kind: "text", Reason: "why", Seen: Seen{7: 3}, Targets: []Target{{storage.Hash{1}, pattern.Match{At: 5, Length: 9}}}}
+	const want = `{"kind":"text","reason":"why","targets":[{"commit":"0100000000000000000000000000000000000000","at":5,"length":9}],"seen":{"7":3}}`
+	if got, err := json.Marshal(v); string(got) != want {
+		t.Errorf("%s, %v", got, err)
 	}
 }
