@@ -24,13 +24,13 @@ func (s *Store) Refill(contents map[Hash][]byte) error {
 	if err := s.checkUrgent(2 * size); err != nil {
 		return err
 	}
-	t, err := s.applyRefill(records)
-	defer t.batch.Close()
-	if err != nil {
+	batch := s.db.NewBatch()
+	defer batch.Close()
+	if err := s.applyRefill(batch, records); err != nil {
 		return err
 	}
 	defer s.erased.announce()
-	return s.awaitSync(t.batch)
+	return s.awaitSync(batch)
 }
 
 // completeStubs returns the verified records, and about how many bytes they have.
@@ -54,34 +54,34 @@ func (s *Store) completeStubs(contents map[Hash][]byte) (records []Record, size 
 	return records, size, nil
 }
 
-// applyRefill returns its tx after an error too.
-func (s *Store) applyRefill(records []Record) (*tx, error) {
+// applyRefill writes the batch without waiting for the disk.
+func (s *Store) applyRefill(batch *pebble.Batch, records []Record) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	t := s.begin()
+	t := s.beginIn(batch, 0)
 	if s.mu.failed != nil {
-		return t, s.mu.failed
+		return s.mu.failed
 	}
 	var whole []*Commit
 	for _, r := range records {
 		p, err := s.readLocation(r.Hash)
 		if err != nil {
-			return t, err
+			return err
 		}
 		err = errors.Join(t.writePage(r, p.arrival), t.batch.Delete(stubKey(r.Hash), nil))
 		if err == nil && r.Kind.HasChunks() {
 			err = t.indexFile(r.Content, p.arrival)
 		}
 		if err != nil {
-			return t, err
+			return err
 		}
 		whole = append(whole, r.Commit)
 	}
 	if err := s.db.ApplyNoSyncWait(t.batch, pebble.Sync); err != nil {
-		return t, s.poison(err)
+		return s.poison(err)
 	}
 	s.mu.incomplete += t.incomplete
 	s.chunkUse.markUsed(t.usedChunks)
 	s.noteStubs(whole)
-	return t, nil
+	return nil
 }
