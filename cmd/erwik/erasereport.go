@@ -7,6 +7,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/internal/operate/erase"
 	"github.com/erwik/erwik/internal/operate/erase/selection"
 	"github.com/erwik/erwik/storage"
 )
@@ -39,9 +40,12 @@ func listRevisions(item api.ErasedItem) string {
 func printErasures(c adminCall, all []api.Erasure) error {
 	err := printItems(c, all, "ID\tTIME\tBY\tNODE\tKIND\tCOMMITS\tSTATE\tREASON", func(e api.Erasure) []string {
 		state := "not done"
-		if e.Revoked {
+		switch {
+		case e.Revoked:
 			state = "revoked"
-		} else if e.Done {
+		case e.Done && len(e.Review) > 0:
+			state = "done, but see below"
+		case e.Done:
 			state = "done"
 		}
 		return []string{e.ID, localTime(e.Time), e.By, e.Node, e.Kind, strconv.Itoa(e.Commits), state, e.Reason}
@@ -74,8 +78,8 @@ func remainsOf(e api.Erasure) (lines []string) {
 			lines = append(lines, n.Name+" has an older backup: "+file)
 		}
 	}
-	for _, item := range e.Review {
-		lines = append(lines, fmt.Sprintf("a late edit was kept, and may have it: %s %s", item.Path, listRevisions(item)))
+	if len(e.Review) > 0 {
+		lines = append(lines, "these late edits may still have it: "+erase.ListEdits(e.Review), erase.ReviewAdvice(e.Kind))
 	}
 	return lines
 }

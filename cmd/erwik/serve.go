@@ -19,6 +19,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/lograte"
 	"github.com/erwik/erwik/cmd/erwik/internal/memory"
 	"github.com/erwik/erwik/cmd/erwik/internal/node"
+	"github.com/erwik/erwik/cmd/erwik/internal/procs"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/words"
 )
@@ -77,6 +78,23 @@ func (a *app) serve(ctx context.Context, s *settings) error {
 	}
 }
 
+// raiseProcsAfterErasures keeps saves quick while main and the search index are made again, until stop is called.
+func raiseProcsAfterErasures(ctx context.Context, n *node.Node) (stop func()) {
+	erased := make(chan struct{}, 1)
+	unwatch := n.Store().WatchErased(func() {
+		select {
+		case erased <- struct{}{}:
+		default:
+		}
+	})
+	running := task.NewGroup(ctx)
+	running.Go(func(ctx context.Context) { procs.Raise(ctx, erased) })
+	return func() {
+		unwatch()
+		running.Close()
+	}
+}
+
 // repairEvery is the shortest time between two restarts for a repair.
 const repairEvery = time.Minute
 
@@ -96,6 +114,9 @@ func (a *app) serveOnce(ctx context.Context, s *settings, log *slog.Logger, sign
 	}
 	if err != nil {
 		return false, err
+	}
+	if a.getenv("GOMAXPROCS") == "" {
+		defer raiseProcsAfterErasures(ctx, n)()
 	}
 	if s.DryRun {
 		if err = n.TryFolders(ctx, a.stdout); err == nil {

@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/erwik/erwik/internal/operate/erase/ledger"
+	"github.com/erwik/erwik/internal/operate/erase/pattern"
 	"github.com/erwik/erwik/internal/operate/erase/selection"
 	"github.com/erwik/erwik/storage"
 )
@@ -22,7 +24,7 @@ func (s *Service) carryOut(ctx context.Context) error {
 	defer s.mu.Unlock()
 	s.failure = ""
 	if err != nil {
-		s.failure = fmt.Sprintf("%.300s", err)
+		s.failure = fmt.Sprintf("%.300s", strings.ReplaceAll(err.Error(), "\n", "; "))
 	}
 	s.failed.Notify()
 	return err
@@ -35,6 +37,7 @@ func (s *Service) stubAll(ctx context.Context) error {
 		return err
 	}
 	defer release()
+	pass := &searchPass{Service: s}
 	tried := map[storage.Hash]bool{}
 	for before := -1; len(tried) > before; { // a search may add a record
 		before = len(tried)
@@ -42,7 +45,7 @@ func (s *Service) stubAll(ctx context.Context) error {
 			for _, r := range e.Valid() {
 				if !tried[r.Commit.Hash] {
 					tried[r.Commit.Hash] = true
-					err = errors.Join(err, s.search(ctx, e, r))
+					err = errors.Join(err, pass.search(ctx, e, r))
 				}
 			}
 		}
@@ -50,9 +53,15 @@ func (s *Service) stubAll(ctx context.Context) error {
 	return errors.Join(err, s.stub(ctx))
 }
 
+// searchPass holds the erased texts that a node has read, until it makes the stubs.
+type searchPass struct {
+	*Service
+	texts []*pattern.Pattern
+}
+
 // search deals with the late copies of a record, or holds it if that would exceed the daily limit. The copies count
 // too: otherwise a stolen node could name one common word, and leave the rest to the others.
-func (s *Service) search(ctx context.Context, e *ledger.Erasure, r *ledger.Record) error {
+func (s *searchPass) search(ctx context.Context, e *ledger.Erasure, r *ledger.Record) error {
 	p := s.cfg.Ledger.Progress(r)
 	if p.Stage >= ledger.Searched {
 		return nil
@@ -103,10 +112,13 @@ func (s *Service) countWhole(r *ledger.Record) (count int) {
 	return count
 }
 
-func (s *Service) selectLate(ctx context.Context, r *ledger.Record) (*selection.Selection, error) {
-	late, err := s.selector.Late(ctx, r)
+func (s *searchPass) selectLate(ctx context.Context, r *ledger.Record) (*selection.Selection, error) {
+	late, err := s.selector.Late(ctx, r, s.texts)
 	if err != nil {
 		return nil, err
+	}
+	if late.Pattern != nil {
+		s.texts = append(s.texts, late.Pattern)
 	}
 	for _, push := range late.UnseenPushes {
 		goes, err := s.cfg.Git.MustErasePush(ctx, push, holdsOf(late))

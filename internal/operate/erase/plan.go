@@ -121,8 +121,11 @@ func (s *Service) remains(r selection.Remains) (all []i18n.Message) {
 	if len(r.Summaries) > 0 {
 		all = append(all, i18n.Format("the text stays on the disks, hidden, in summaries of %s", list(r.Summaries)))
 	}
-	if len(r.Files) > 0 {
-		all = append(all, i18n.Format("the files of the page stay, until you erase them: %s", list(r.Files)))
+	if len(r.Below) > 0 {
+		all = append(all, i18n.Format("what lies below the page stays, until you erase it: %s", list(r.Below)))
+	}
+	if len(r.Mentions) > 0 {
+		all = append(all, i18n.Format("the name stays in texts or summaries of %s, until you erase it as a text", list(r.Mentions)))
 	}
 	return all
 }

@@ -1,6 +1,7 @@
 package erase
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -136,9 +137,9 @@ func (s *Service) Findings() (all []api.Finding) {
 			"these scheduled backups of %s are older than an erasure, and may have its content: %s", node, words.List(files)))
 	}
 	for _, e := range erasures {
-		for _, item := range s.toReview(e, time.Now().Add(-reviewTime)) {
-			all = append(all, finding(api.LevelNote, "read it, and erase again if it does",
-				"revision %.10s of %s was made without knowing of the erasure %s, and may have its content", item.Revisions[0], item.Path, e.ID))
+		if items := s.toReview(e, time.Now().Add(-reviewTime)); len(items) > 0 {
+			all = append(all, finding(api.LevelNote, ReviewAdvice(e.First().Kind),
+				"these edits were made without knowing of the erasure %s, and may have its content: %s", e.ID, ListEdits(items)))
 		}
 	}
 	slices.SortFunc(all, func(a, b api.Finding) int { return strings.Compare(a.Text, b.Text) })
@@ -146,6 +147,21 @@ func (s *Service) Findings() (all []api.Finding) {
 		all = append(all, finding(api.LevelOK, "", "all are done on all nodes"))
 	}
 	return append(all, s.refills.findings()...)
+}
+
+// ListEdits names the edits of [api.Erasure].Review.
+func ListEdits(items []api.ErasedItem) string {
+	return words.List(api.Map(items, func(item api.ErasedItem) string {
+		return fmt.Sprintf("%s %.10s", cmp.Or(item.Path, "a comment"), item.Revisions[0])
+	}))
+}
+
+// ReviewAdvice says what to do about those edits after an erasure of some kind.
+func ReviewAdvice(kind string) string {
+	if kind == api.EraseText {
+		return "run  erwik erase text  again; if that finds nothing, they do not have it"
+	}
+	return "read them, and erase those that do"
 }
 
 // openWork is why a node is not done.

@@ -123,11 +123,10 @@ func TestErasureRefusals(t *testing.T) {
 func TestEraseRevisionByForm(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		admin := startAsOperator(t, Config{}).addUser("admin", api.RoleAdmin)
-		first := admin.create("Servers", "web\n")
+		admin.create("Servers", "web\n")
 		admin.overwrite("Servers", "web\n"+leaked+"\n")
 		rev := admin.head("Servers")
 		admin.want(200, "POST", "comments/Servers", `{"text": "remove that", "quote": "web", "after": " `+leaked+`"}`)
-		admin.want(200, "POST", "erasures", `{"kind": "revision", "path": "Servers", "revisions": ["`+first[:7]+`"]}`, "stays in other revisions")
 		admin.want(200, "GET", "/-/erase?path=Servers&rev="+rev, "", `value="`+rev)
 		form := url.Values{"kind": {"revision"}, "path": {"Servers"}, "rev": {rev}, "reason": {"<b>wrong"}}
 		preview := admin.want(200, "POST", "/-/erase", form.Encode(), "goes back to the revision before")
@@ -184,5 +183,19 @@ func TestErasePageAndFileUnderAllNames(t *testing.T) {
 		}
 		c.want(404, "POST", "erasures", `{"kind": "page", "path": "Applicant"}`)
 		c.create("Applicant", "a new page")
+	})
+}
+
+func TestPreviewNamesWhatStays(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		c := startAsOperator(t, Config{})
+		first := c.create("Applicant", "# Applicant\n\npassword "+leaked+"\n")
+		c.overwrite("Applicant", "# Applicant\n\nnow "+leaked+" is changed\n")
+		c.want(200, "POST", "erasures", `{"kind": "revision", "path": "Applicant", "revisions": ["`+first[:7]+`"]}`, "other revisions of Applicant")
+		c.create("Twin", "# Twin\n\nnow "+leaked+" is changed\n")
+		c.create("Applicant/Notes", "text")
+		c.create("List", "[[Applicant]]")
+		c.want(200, "POST", "erasures", `{"kind": "page", "path": "Applicant"}`,
+			"other revisions of Twin;", "erase it: Applicant/Notes", "summaries of List,")
 	})
 }

@@ -132,27 +132,53 @@ func TestLateConflictIsKeptForReview(t *testing.T) {
 		m.restart(1, true).overwrite("Servers", "a day's work\n")
 		office.erase(api.EraseRequest{Kind: api.EraseRevision, Path: "Servers", Revisions: []string{office.head("Servers")}})
 		m.restart(1, false)
-		awaitDiagnosis(t, office.node, "of Servers was made without knowing", true)
+		awaitDiagnosis(t, office.node, "may have its content: Servers", true)
 		office.want(200, "GET", "pages/Servers", "", "a day's work")
 	})
 }
 
-// TestSecondErasureAsksForReview: the second text can be read only in a revision that the laptop gets as a stub.
-func TestSecondErasureAsksForReview(t *testing.T) {
+// TestErasuresInARow: the later texts stand only in revisions that the laptop gets as stubs.
+func TestErasuresInARow(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		m := newSplitMesh(t, 2)
-		office := m.nodes[0]
-		office.create("Servers", servers("top", leaked, "second"))
+		office, texts := m.nodes[0], []string{leaked, "zqsecond", "zqthird"}
+		all := strings.Join(texts, " and ")
+		office.create("Servers", all)
 		awaitSameLogs(m.nodes...)
-		m.restart(1, true).overwrite("Servers", servers("top", "x"+leaked, "second"))
-		for _, text := range []string{leaked, "second"} {
+		laptop := m.restart(1, true)
+		laptop.create("Notes", "copied: "+all)
+		laptop.comment("Servers", all, "")
+		for _, text := range texts {
 			office.eraseText(text)
 			timing.Pause(time.Minute)
 		}
 		m.restart(1, false)
-		awaitErased(leaked, m.nodes...)
-		awaitDiagnosis(t, office.node, "of Servers was made without knowing", true)
-		office.eraseText("second")
+		for _, text := range texts {
+			awaitErased(text, m.nodes...)
+		}
+		office.wantSource("Notes", "copied: [erased] and [erased] and [erased]")
+		office.wantWithout("erasures", "review")
+	})
+}
+
+// TestUnsearchedEditsAreNamed: each node has destroyed its only source of the other's text.
+func TestUnsearchedEditsAreNamed(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		m := newSplitMesh(t, 2)
+		office := m.nodes[0]
+		office.comment("Home", leaked+" and zqsecond", "")
+		awaitSameLogs(m.nodes...)
+		m.restart(1, true).eraseText("zqsecond")
+		office.eraseText(leaked)
+		timing.Pause(time.Minute)
+		m.restart(1, false)
+		timing.Until(t, "both erasures ask for a review", func() bool {
+			return strings.Count(fmt.Sprint(office.node.erasures.service.Findings()), "may have its content: a comment") == 2
+		})
+		for _, text := range []string{leaked, "zqsecond"} {
+			office.eraseText(text)
+			awaitErased(text, m.nodes...)
+		}
 		awaitDiagnosis(t, office.node, "without knowing", false)
 	})
 }

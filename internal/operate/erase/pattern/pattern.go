@@ -80,12 +80,15 @@ func isPunctuation(r rune) bool {
 	return r < utf8.RuneSelf && (unicode.IsPunct(r) || unicode.IsSymbol(r))
 }
 
+// gap matches what may stand for blanks: the line breaks of Markdown, also in a quote, and those of HTML, URLs and JSON.
+const gap = `(?:\\?\r?\n[ \t>]*|[\s\v\x85\pZ]|(?i:<br ?/?>|%20|%0a|%0d)|&nbsp;|&#(?:32|x20|10);|\\[nrt])+`
+
 func expression(text string) string {
 	entities := map[rune]string{'&': "&amp;|", '<': "&lt;|", '>': "&gt;|", '"': "&quot;|"}
 	var b strings.Builder
 	for i, word := range strings.Fields(text) {
 		if i > 0 {
-			b.WriteString(`(?:[\s\v\x85\pZ]|%20)+`)
+			b.WriteString(gap)
 		}
 		for _, r := range word {
 			literal := regexp.QuoteMeta(string(r))
@@ -150,6 +153,7 @@ func (p *Pattern) FindIn(r io.Reader) (Match, error) {
 func (p *Pattern) Replace(content []byte) []byte {
 	for mark := []byte(format.ErasedMark); p.Find(content).Found(); mark = nil {
 		content = p.forms.ReplaceAllLiteral(content, mark)
+		content = bytes.ReplaceAll(content, []byte("[["+format.ErasedMark+"]]"), mark) // or it would be a link
 	}
 	return content
 }

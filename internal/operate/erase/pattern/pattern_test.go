@@ -16,6 +16,8 @@ func TestReplace(t *testing.T) {
 		{"first line\r\nsecond", "first\u00a0line\n  second!", "[erased]!"},
 		{"Ren\u00e9e", "Rene\u0301e", "[erased]"},
 		{"密码", "这是密码。", "这是[erased]。"},
+		{"one\ntwo", "one<br>two, one\\\ntwo, \"one\\ntwo\"\n> one\n> two", "[erased], [erased], \"[erased]\"\n> [erased]"},
+		{"Some Name", "see [[Some Name]]", "see [erased]"},
 		{"]abc", "]abcabc", "[erased"},
 	} {
 		p, err := New(c.text)

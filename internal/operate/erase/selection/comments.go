@@ -7,7 +7,6 @@ import (
 	"errors"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/operate/erase/pattern"
@@ -70,10 +69,9 @@ func (s *Selection) cleanComment(ctx context.Context, path string, value []byte)
 	isLost := func(word string) bool {
 		return bytes.Contains(erased, []byte(word)) && !bytes.Contains(kept, []byte(word))
 	}
-	separates := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
 	return s.wiki.Rewrite(path, value, func(text string, excerpt bool) string {
 		text = string(s.Pattern.Replace([]byte(text)))
-		if excerpt && slices.ContainsFunc(strings.FieldsFunc(text, separates), isLost) {
+		if excerpt && slices.ContainsFunc(strings.FieldsFunc(text, separatesWords), isLost) {
 			return format.ErasedMark
 		}
 		return text
@@ -189,7 +187,9 @@ func (s *Selection) saveSuccessor(ctx context.Context, path string, v version, a
 	if err := s.wiki.CarryRules(ctx, names...); err != nil {
 		return err
 	}
-	author := storage.Ident{Name: s.store.Name(), Email: cleanerAddress}
-	_, err = s.store.Save(ctx, storage.Draft{Kind: storage.KindRecord, Path: path, Content: content, Author: author, Urgent: true})
+	author := storage.Ident{Name: s.store.Name()}
+	_, err = s.store.Save(ctx, storage.Draft{
+		Kind: storage.KindRecord, Path: path, Content: content, Author: author, CommitterEmail: cleanerAddress, Urgent: true,
+	})
 	return err
 }

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"io"
 	"slices"
-	"strings"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/operate/erase/pattern"
@@ -37,6 +36,9 @@ func (s *Selection) search(r storage.Revision, content []byte) error {
 	}
 	if m.Found() || inSummary {
 		s.add(r.Commit, m)
+	}
+	if s.ledger.Names(r.Hash) {
+		return nil
 	}
 	if s.Pattern.Has(r.Path) {
 		s.Remains.Names[r.Path] = true
@@ -88,51 +90,6 @@ func (f Selector) Revisions(ctx context.Context, path string, commits []storage.
 	return s, s.addComments(ctx)
 }
 
-// noteInherited notes a path if a revision that stays has a line that its erased parent has brought in.
-func (s *Selection) noteInherited(path string) error {
-	revisions, err := s.store.Revisions(path)
-	if err != nil {
-		return err
-	}
-	for _, r := range revisions {
-		for _, parent := range predecessors(r.Commit) {
-			if s.has(r.Hash) || r.Kind != storage.KindPage || !s.has(parent) {
-				continue
-			}
-			inherits, err := s.inherits(r.Hash, parent)
-			if inherits || err != nil {
-				s.Remains.Copies[path] = true
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-func (s *Selection) inherits(child, parent storage.Hash) (bool, error) {
-	before, err := s.survivor(parent)
-	erased, erasedErr := s.store.Record(parent)
-	after, afterErr := s.store.Record(child)
-	if err := errors.Join(err, erasedErr, afterErr); err != nil {
-		return false, err
-	}
-	old, kept := lineSet(before.Content), lineSet(after.Content)
-	for line := range lineSet(erased.Content) {
-		if line != "" && !old[line] && kept[line] {
-			return true, nil
-		}
-	}
-	return false, nil
-}
-
-func lineSet(text []byte) map[string]bool {
-	lines := map[string]bool{}
-	for line := range strings.Lines(string(text)) {
-		lines[strings.TrimSpace(line)] = true
-	}
-	return lines
-}
-
 // predecessors returns the parents of a commit. For a rename it returns the revision that was renamed, since the
 // parents belong to whatever had the new name before.
 func predecessors(c *storage.Commit) []storage.Hash {
@@ -152,16 +109,8 @@ func (f Selector) Page(ctx context.Context, commits func() ([]storage.Hash, erro
 	if err != nil {
 		return nil, err
 	}
-	for _, path := range s.Paths() {
-		files, err := s.store.Files(strings.TrimSuffix(path, storage.PageSuffix)+"/", "", MaxCommits)
-		if err != nil {
-			return nil, err
-		}
-		for _, file := range files {
-			if !s.store.Erased().Has(file.Heads[0].Hash) {
-				s.Remains.Files[file.Path] = true
-			}
-		}
+	if err := s.noteTraces(ctx); err != nil {
+		return nil, err
 	}
 	return s, s.addComments(ctx)
 }

@@ -21,13 +21,13 @@ const (
 )
 
 const (
-	// cleanerAddress marks the commits that take the place of erased heads.
+	// cleanerAddress marks the commits that take the place of erased heads. As the committer's, no request can set it.
 	cleanerAddress = "erasure@erwik.invalid"
 	// maxAttempts is how often a path is cleaned anew because somebody has saved it meanwhile.
 	maxAttempts = 20
 )
 
-func isCleaning(c *storage.Commit) bool { return c.Author.Email == cleanerAddress }
+func isCleaning(c *storage.Commit) bool { return c.Committer.Email == cleanerAddress }
 
 // Clean saves successors of the targets that readers see, and merges whose base will be gone. If a whole page or file
 // goes, its deletion becomes a target too, which hides the name.
@@ -52,7 +52,7 @@ func (s *Selection) cleanPath(ctx context.Context, path, by string) error {
 	for i := range c.drafts {
 		d := &c.drafts[i]
 		d.Path, d.Message, d.Urgent = path, format.ErasedMark, true
-		d.Author = storage.Ident{Name: by, Email: cleanerAddress}
+		d.Author, d.CommitterEmail = storage.Ident{Name: by}, cleanerAddress
 	}
 	c.drafts[0].CheckHeads, c.drafts[0].IfHeads = true, hashes(c.heads)
 	commits, err := s.store.Save(ctx, c.drafts...)

@@ -18,11 +18,11 @@ import (
 const maxForms = 8
 
 // Late selects the copies that the writer of a record could not see. Call it while this node still has the contents of
-// the record's targets.
-func (f Selector) Late(ctx context.Context, r *ledger.Record) (*Selection, error) {
+// the record's targets. known are the texts of earlier erasures, as far as it has learnt them.
+func (f Selector) Late(ctx context.Context, r *ledger.Record, known []*pattern.Pattern) (*Selection, error) {
 	s := f.begin(r.Kind)
 	s.earlier, s.listed = r, map[storage.Hash]bool{}
-	l := &lateSearch{Selection: s}
+	l := &lateSearch{Selection: s, known: known}
 	if err := l.readTargets(); err != nil {
 		return nil, err
 	}
@@ -38,6 +38,7 @@ func (f Selector) Late(ctx context.Context, r *ledger.Record) (*Selection, error
 
 type lateSearch struct {
 	*Selection
+	known    []*pattern.Pattern
 	contents contentSet
 	texts    map[storage.Hash]bool // targets that are revisions of pages, whose descendants may be copies
 	edits    []storage.Revision    // all that were not searched before
@@ -82,7 +83,7 @@ func (l *lateSearch) readMatch(t ledger.Target) (string, error) {
 	if !t.Found() || t.Length > pattern.MaxMatch {
 		return "", nil
 	}
-	r, err := l.store.Record(t.Commit)
+	r, err := l.reconstruct(t.Commit, len(l.known))
 	if err != nil || r.Erased {
 		return "", err
 	}
@@ -99,6 +100,25 @@ func (l *lateSearch) readMatch(t ledger.Target) (string, error) {
 		return "", nil
 	}
 	return string(form), err
+}
+
+// reconstruct reads a commit. If two texts were erased from a page in a row, the second stands only in the revision that
+// has cleaned the first, and that arrives as a stub. So it repeats up to some cleanings, as far as the hashes agree.
+func (l *lateSearch) reconstruct(h storage.Hash, cleanings int) (storage.Record, error) {
+	r, err := l.store.Record(h)
+	if err != nil || !r.Erased || cleanings == 0 || r.Kind != storage.KindPage || !isCleaning(r.Commit) || len(r.Parents) != 1 {
+		return r, err
+	}
+	parent, err := l.reconstruct(r.Parents[0], cleanings-1)
+	if errors.Is(err, storage.ErrNotFound) {
+		return r, nil
+	}
+	for _, p := range l.known {
+		if text := p.Replace(parent.Content); storage.ContentSum(r.Kind, r.Path, text) == r.SHA256 {
+			r.Erased, r.Content = false, text
+		}
+	}
+	return r, err
 }
 
 // mayBeCopy is false for a commit whose author may have known of the erasure, and has written the same on purpose. If
@@ -153,7 +173,9 @@ func (l *lateSearch) followEdits(ctx context.Context) error {
 			}
 		}
 	case l.Pattern == nil && slices.ContainsFunc(l.earlier.Targets, ledger.Target.Found):
-		l.reviewUnsearched()
+		if err := l.reviewUnsearched(ctx); err != nil {
+			return err
+		}
 	}
 	slices.SortFunc(l.Review, storage.Hash.Compare)
 	l.Review = slices.DeleteFunc(slices.Compact(l.Review), l.takes)
@@ -226,17 +248,17 @@ func (l *lateSearch) addMerged(ctx context.Context, path string, edits map[stora
 	return nil
 }
 
-// reviewUnsearched is for a node that cannot read the text anywhere, although its own edits may have it: an earlier
-// erasure has taken the revisions from which they come.
-func (l *lateSearch) reviewUnsearched() {
-	for _, r := range l.edits {
-		_, samePath := l.byPath[r.Path]
-		isMerge := isCleaning(r.Commit) && len(r.Parents) > 1
-		followsErased := slices.ContainsFunc(r.Parents, l.store.Erased().Has) && !l.ledger.Names(r.Hash)
-		if samePath && l.isOwn(r) && l.mayBeCopy(r) && r.Kind == storage.KindPage && followsErased && !isMerge {
+// reviewUnsearched is for a node that cannot read the text anywhere: it never had the targets, or another erasure has
+// taken them. Any of its own edits may have the text, so only a repeated erasure can tell.
+func (l *lateSearch) reviewUnsearched(ctx context.Context) error {
+	hasText := func(k storage.Kind) bool { return k != storage.KindDelete && k != storage.KindPush }
+	return l.scan(ctx, hasText, func(r storage.Revision, _ []byte) error {
+		isLate := r.Arrival < l.earlier.Commit.Arrival || isCleaning(r.Commit)
+		if isLate && l.isOwn(r) && l.mayBeCopy(r) && !l.ledger.Names(r.Hash) {
 			l.Review = append(l.Review, r.Hash)
 		}
-	}
+		return nil
+	})
 }
 
 type contentSet map[[sha256.Size]byte]bool

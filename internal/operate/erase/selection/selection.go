@@ -86,22 +86,12 @@ type Selection struct {
 	since   uint64                         // the arrival after which copies of those can have been made
 }
 
-// Remains holds sets of paths.
-type Remains struct {
-	Names     map[string]bool // that have the text
-	Authors   map[string]bool // with revisions whose author's name has it
-	Summaries map[string]bool // with revisions whose summary has it
-	Unread    map[string]bool // files that are not wholly here
-	Copies    map[string]bool // that keep all or some of the content
-	Files     map[string]bool // that lie below an erased page
-}
-
 func (f Selector) begin(kind string) *Selection {
 	set := func() map[string]bool { return map[string]bool{} }
 	return &Selection{
 		Value:   ledger.Value{Kind: kind, Seen: ledger.SeenOf(f.Store.Vector())},
 		Counts:  map[storage.Kind]int{},
-		Remains: Remains{set(), set(), set(), set(), set(), set()},
+		Remains: Remains{set(), set(), set(), set(), set(), set(), set()},
 		store:   f.Store, ledger: f.Ledger, wiki: f.Wiki,
 		matches: map[storage.Hash]pattern.Match{}, byPath: map[string][]storage.Hash{},
 	}

@@ -1,0 +1,125 @@
+package selection
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"strings"
+	"unicode"
+
+	"github.com/erwik/erwik/internal/operate/erase/pattern"
+	"github.com/erwik/erwik/storage"
+)
+
+// This file finds what an erasure leaves, so that the preview can warn of it. It erases none of that.
+
+// minSample is the length in bytes from which a line tells a copy of its page.
+const minSample = 12
+
+// Remains holds sets of paths.
+type Remains struct {
+	Names     map[string]bool // that have the text
+	Authors   map[string]bool // with revisions whose author's name has it
+	Summaries map[string]bool // with revisions whose summary has it
+	Unread    map[string]bool // files that are not wholly here
+	Copies    map[string]bool // that keep all or some of the content
+	Below     map[string]bool // that lie below an erased page
+	Mentions  map[string]bool // whose texts or summaries have its name
+}
+
+// noteInherited notes a path if a revision that stays has a word that its erased parent has brought in.
+func (s *Selection) noteInherited(path string) error {
+	revisions, err := s.store.Revisions(path)
+	if err != nil {
+		return err
+	}
+	for _, r := range revisions {
+		for _, parent := range predecessors(r.Commit) {
+			if s.has(r.Hash) || r.Kind != storage.KindPage || !s.has(parent) {
+				continue
+			}
+			inherits, err := s.inherits(r.Hash, parent)
+			if inherits || err != nil {
+				s.Remains.Copies[path] = true
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (s *Selection) inherits(child, parent storage.Hash) (bool, error) {
+	before, err := s.survivor(parent)
+	erased, erasedErr := s.store.Record(parent)
+	after, afterErr := s.store.Record(child)
+	if err := errors.Join(err, erasedErr, afterErr); err != nil {
+		return false, err
+	}
+	old, kept := wordSet(before.Content), wordSet(after.Content)
+	for word := range wordSet(erased.Content) {
+		if len(word) >= pattern.MinLength && !old[word] && kept[word] {
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
+func separatesWords(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
+
+func wordSet(text []byte) map[string]bool {
+	words := map[string]bool{}
+	for word := range strings.FieldsFuncSeq(string(text), separatesWords) {
+		words[word] = true
+	}
+	return words
+}
+
+// noteTraces notes what lies below a page, repeats its text, or names it.
+func (s *Selection) noteTraces(ctx context.Context) error {
+	var names, folders []string
+	for _, path := range s.Paths() {
+		name := strings.TrimSuffix(path, storage.PageSuffix)
+		folders = append(folders, name+"/")
+		if _, err := pattern.New(name); err == nil {
+			names = append(names, name)
+		}
+	}
+	named, _ := pattern.New(names...) // short names are everywhere
+	sample, err := s.longestLine()
+	if err != nil {
+		return err
+	}
+	return s.scan(ctx, storage.Kind.Listed, func(r storage.Revision, content []byte) error {
+		if s.has(r.Hash) || s.ledger.Names(r.Hash) {
+			return nil
+		}
+		for _, folder := range folders {
+			if strings.HasPrefix(r.Path, folder) {
+				s.Remains.Below[r.Path] = true
+			}
+		}
+		if len(sample) >= minSample && bytes.Contains(content, sample) {
+			s.Remains.Copies[r.Path] = true
+		}
+		if named.Has(r.Message) || r.Kind == storage.KindPage && named.Find(content).Found() {
+			s.Remains.Mentions[r.Path] = true
+		}
+		return nil
+	})
+}
+
+// longestLine returns that of the targets, without headings, which a duplicate changes.
+func (s *Selection) longestLine() (longest []byte, err error) {
+	for _, t := range s.Targets {
+		r, err := s.store.Record(t.Commit)
+		if err != nil {
+			return nil, err
+		}
+		for line := range bytes.Lines(r.Content) {
+			if line = bytes.TrimSpace(line); len(line) > len(longest) && line[0] != '#' {
+				longest = line
+			}
+		}
+	}
+	return longest, nil
+}
