@@ -35,12 +35,12 @@ func (e *erasures) hide() (err error) {
 }
 
 func (e *erasures) open() (err error) {
-	n := e.node
+	n, done := e.node, forgotten{}
 	e.service, err = erase.New(erase.Config{
 		Store: n.store, Ledger: e.ledger, Wiki: eraseWiki{node: n}, Git: eraseGit{n.main}, Mesh: eraseMesh{uniqueNames{n.member}},
 		Reports: n.facts(replicated.KindErasures), Capabilities: n.capabilities, Logger: n.log,
 		Audit: n.access.Audit.NoteActivity, Backups: e.backupsBefore,
-		Forget: func(ctx context.Context) error { return forgetErased(ctx, n.parts()) },
+		Forget: func(ctx context.Context) error { return done.ask(ctx, n.parts(), n.store.Erased()) },
 	})
 	if err != nil {
 		return err

@@ -202,17 +202,26 @@ func foldersPart(folders []*folder.Folder) part {
 	}}
 }
 
-// forgetErased asks every part, also after one has failed. The store comes last, because the others keep state in it.
-func forgetErased(ctx context.Context, parts []part) (failures error) {
+// forgotten notes for each part what was erased when it last forgot. So while one keeps failing, such as a folder whose
+// disk is away, the others are not asked again and again.
+type forgotten map[string]*storage.ErasedSet
+
+// ask goes on after a part has failed. The store comes last, and again after any other, because those keep state in it.
+func (done forgotten) ask(ctx context.Context, parts []part, erased *storage.ErasedSet) (failures error) {
+	store := parts[0]
 	for _, p := range slices.Backward(parts) {
-		if p.forget == nil {
+		if p.forget == nil || done[p.name] == erased {
 			continue
 		}
 		limited, cancel := context.WithTimeout(ctx, forgetTime)
-		if err := p.forget(limited); err != nil {
-			failures = errors.Join(failures, fmt.Errorf("%s: %w", p.name, err))
-		}
+		err := p.forget(limited)
 		cancel()
+		if err != nil {
+			failures = errors.Join(failures, fmt.Errorf("%s: %w", p.name, err))
+			continue
+		}
+		delete(done, store.name)
+		done[p.name] = erased
 	}
 	return failures
 }

@@ -2,6 +2,7 @@ package node
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -48,6 +49,34 @@ func TestEveryPartForgets(t *testing.T) {
 	if parts[0].name != "store" {
 		t.Error("the store must be the first part, so that it forgets last")
 	}
+}
+
+func TestOnlyFailedPartsForgetAgain(t *testing.T) {
+	var asked []string
+	failing := "folders"
+	parts := api.Map([]string{"store", "folders", "import"}, func(name string) part {
+		return part{name: name, forget: func(context.Context) error {
+			if asked = append(asked, name); name == failing {
+				return os.ErrNotExist
+			}
+			return nil
+		}}
+	})
+	done, erased := forgotten{}, new(storage.ErasedSet)
+	want := func(names string) {
+		t.Helper()
+		asked = nil
+		err := done.ask(t.Context(), parts, erased)
+		if strings.Join(asked, " ") != names || (err != nil) != (failing != "") {
+			t.Errorf("asked %v, want %s: %v", asked, names, err)
+		}
+	}
+	want("import folders store")
+	want("folders")
+	failing = ""
+	want("folders store")
+	erased = new(storage.ErasedSet)
+	want("import folders store")
 }
 
 func TestManualListsAllEntries(t *testing.T) {
