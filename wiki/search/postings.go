@@ -3,7 +3,6 @@ package search
 import (
 	"iter"
 
-	"github.com/blevesearch/bleve/v2/index/scorch"
 	segment "github.com/blevesearch/scorch_segment_api/v2"
 )
 
@@ -21,6 +20,7 @@ type cursor struct {
 	list     segment.PostingsList
 	iterator segment.PostingsIterator
 	at       segment.Posting
+	located  segment.PostingsIterator // of phrases: it decodes positions, so it visits only documents with all terms
 }
 
 // postings yields the visible documents that have terms one after the other. Loops over it must not nest.
@@ -34,8 +34,12 @@ func (r *reader) postings(field string, terms ...string) iter.Seq[posting] {
 		}
 		cursors, segments, first := r.cursors[:len(terms)], r.snapshot.Segments(), 0
 		for i, dictionary := range r.dictionariesOf(field) {
-			if r.start(cursors, terms, segments[i], dictionary) {
+			if r.start(cursors, terms, dictionary) {
+				deleted := segments[i].Deleted()
 				for p, count := r.next(cursors); p != nil; p, count = r.next(cursors) {
+					if deleted != nil && deleted.Contains(uint32(p.Number())) {
+						continue
+					}
 					doc := first + int(p.Number())
 					if r.sees(doc) && !yield(posting{doc, float32(count), fieldLength(p)}) {
 						return
@@ -70,15 +74,20 @@ func (r *reader) dictionariesOf(field string) []segment.TermDictionary {
 }
 
 // start puts each cursor before the first posting of its term. It reports whether the segment has all terms.
-func (r *reader) start(cursors []cursor, terms []string, s *scorch.SegmentSnapshot, dictionary segment.TermDictionary) bool {
+// Deleted documents are included: to leave them out, the segment would copy each list, and walk both copies.
+func (r *reader) start(cursors []cursor, terms []string, dictionary segment.TermDictionary) bool {
+	isWord := len(terms) == 1
 	for i, term := range terms {
 		c := &cursors[i]
 		r.term = append(r.term[:0], term...)
-		list, err := dictionary.PostingsList(r.term, s.Deleted(), c.list)
+		list, err := dictionary.PostingsList(r.term, nil, c.list)
 		if !r.ok(err) || list.Count() == 0 {
 			return false
 		}
-		c.list, c.iterator, c.at = list, list.Iterator(true, true, len(terms) > 1, c.iterator), nil
+		c.list, c.iterator, c.at = list, list.Iterator(isWord, isWord, false, c.iterator), nil
+		if !isWord {
+			c.located = list.Iterator(true, true, true, c.located)
+		}
 	}
 	return true
 }
@@ -93,7 +102,7 @@ func (r *reader) next(cursors []cursor) (segment.Posting, int) {
 		if len(cursors) == 1 {
 			return p, int(p.Frequency())
 		}
-		if cursors[0].at = p; !r.align(cursors) {
+		if cursors[0].at = p; !r.align(cursors) || !r.locate(cursors) {
 			return nil, 0
 		}
 		if count := r.countPhrases(cursors); count > 0 {
@@ -116,6 +125,19 @@ func (r *reader) align(cursors []cursor) bool {
 		if agreed++; c.at.Number() > doc {
 			doc, agreed = c.at.Number(), 1
 		}
+	}
+	return true
+}
+
+// locate gives aligned cursors the positions of their terms.
+func (r *reader) locate(cursors []cursor) bool {
+	for i := range cursors {
+		c := &cursors[i]
+		located, err := c.located.Advance(c.at.Number())
+		if !r.ok(err) || located == nil {
+			return false
+		}
+		c.at = located
 	}
 	return true
 }
