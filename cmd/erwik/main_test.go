@@ -33,7 +33,8 @@ func TestMain(m *testing.M) {
 
 // TestScripts runs the scripts that scriptFiles matches. "node NAME [args]" starts a node
 // with the data directory NAME. It sets $NAME to the URL, and $NAME_address to
-// HOST:PORT. "stop NAME" ends it. "hash NAME" sets $NAME to the last printed short hash. "await TEXT COMMAND"
+// HOST:PORT. "stopnode NAME" ends it; "stop" is testscript's own, and ends the script as passed.
+// "hash NAME" sets $NAME to the last printed short hash. "await TEXT COMMAND"
 // repeats a command until it prints the text.
 func TestScripts(t *testing.T) {
 	files, err := filepath.Glob(scriptFiles)
@@ -51,7 +52,7 @@ func TestScripts(t *testing.T) {
 			e.Values["test"] = e.T()
 			return nil
 		},
-		Cmds: map[string]func(*testscript.TestScript, bool, []string){"node": startNode, "stop": stopNode, "hash": readHash, "await": awaitOutput, "zip": writeZip},
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){"node": startNode, "stopnode": stopNode, "hash": readHash, "await": awaitOutput, "zip": writeZip},
 	})
 }
 
@@ -126,7 +127,7 @@ func startNode(ts *testscript.TestScript, neg bool, args []string) {
 
 func stopNode(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 1 {
-		ts.Fatalf("usage: stop NAME")
+		ts.Fatalf("usage: stopnode NAME")
 	}
 	ts.Value("stop").(map[string]func())[args[0]]()
 }
