@@ -11,8 +11,14 @@ import (
 	"github.com/erwik/erwik/internal/lib/timing"
 )
 
-// A first clone does not take the last room for saves, even if the disk has only just filled up.
+// A first clone neither hangs on a disk that has just filled up, nor takes the last room for saves.
 func TestFirstCloneOnFullDisk(t *testing.T) {
+	t.Parallel()
+	t.Run("below the reserve", func(t *testing.T) { cloneOnFullDisk(t, belowReserve) })
+	t.Run("a little above it", func(t *testing.T) { cloneOnFullDisk(t, 21<<20) })
+}
+
+func cloneOnFullDisk(t *testing.T, free int64) {
 	t.Parallel()
 	e1 := harness.NewNode(t, "e1").Start().AwaitReady()
 	e2 := harness.NewNode(t, "e2", "--join", e1.Address)
@@ -24,9 +30,12 @@ func TestFirstCloneOnFullDisk(t *testing.T) {
 	}
 	e1.MustOperate("import", harness.SourceDir(t, files...))
 	harness.AwaitEqual(t, e1, e2)
-	disk.leave(21 << 20) // a little above the reserve
+	disk.leave(free)
 	if out, err := harness.TryGit(t.TempDir(), "clone", e2.GitURL()); err == nil || !strings.Contains(out, "disk is full") {
 		t.Errorf("a clone: %v: %s", err, out)
+	}
+	if free == belowReserve {
+		disk.leave(plentyFree)
 	}
 	timing.Eventually(t, "a save", func() error {
 		_, _, err := e2.Put("Saved", "text\n")

@@ -4,12 +4,22 @@ import (
 	"bytes"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/wiki/page"
 )
+
+// moveIn makes a file appear whole. On a busy machine, write may leave it empty for long enough to be synced so.
+func (s *shared) moveIn(file, text string) {
+	s.t.Helper()
+	outside := filepath.Join(s.t.TempDir(), "file")
+	s.must(os.WriteFile(outside, []byte(text), 0o666))
+	s.must(os.MkdirAll(filepath.Dir(s.path(file)), 0o777))
+	s.must(os.Rename(outside, s.path(file)))
+}
 
 func TestSecretsStayOut(t *testing.T) {
 	t.Parallel()
@@ -21,12 +31,12 @@ func TestSecretsStayOut(t *testing.T) {
 	var backup bytes.Buffer
 	s.must(s.store.Backup(t.Context(), &backup))
 	key := "erwik node key 1\n" + strings.Repeat("ab", 32) + "\n"
-	s.write("old/format", datadir.FormatText)
+	s.moveIn("old/format", datadir.FormatText)
 	for file, text := range map[string]string{
 		"holiday.jpg": backup.String(), "Key.md": "Our key:\n\n" + key, "Plain.md": key, "conf/token": "abcdefgh",
 		"old/pebble/000001.log": "closed pages", "Settings.md": "secret = 'x'\n",
 	} {
-		s.write(file, text)
+		s.moveIn(file, text)
 	}
 	s.await("seven secrets", func() error {
 		if withheld := s.sync.Status().Withheld; len(withheld) != 7 {
@@ -43,7 +53,7 @@ func TestSecretsStayOut(t *testing.T) {
 	files, _, err := s.pages.Files("", "", page.MaxList)
 	s.must(err)
 	if settings, _ := os.ReadFile(s.path("Settings.md")); len(files) > 0 || string(settings) != "secret = 'x'\n" {
-		t.Errorf("%d attachments; the settings are %q", len(files), settings)
+		t.Errorf("attachments: %+v; the settings are %q", files, settings)
 	}
 }
 
