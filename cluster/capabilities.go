@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/erwik/erwik/cluster/internal/carried"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/internal/lib/cause"
@@ -39,11 +40,17 @@ func (n *Node) readRequired() error {
 	return err
 }
 
-// Announcements returns the capabilities of each node that can be reached. Release b2de6ee has none.
+// Announcements returns the capabilities of each node that can be reached, or is carried. Release b2de6ee has none.
 // A node whose announcement must still be on its way is left out.
 func (n *Node) Announcements() map[storage.NodeID][]string {
 	all, showedNone := make(map[storage.NodeID][]string), n.showedNone()
+	n.syncCarried()
 	n.do(func(c *mesh.Core, _ mesh.Time) {
+		n.eachCarried(c, func(id storage.NodeID, m carried.Member) {
+			if len(m.Capabilities) > 0 { // otherwise the writer of the state may not have heard them
+				all[id] = slices.Clone(m.Capabilities)
+			}
+		})
 		for _, id := range c.Reachable() {
 			sameRelease := c.EventRecord(id).Version == n.cfg.Version
 			if id == n.self || showedNone[id] || !sameRelease {
@@ -71,7 +78,9 @@ func (n *Node) showedNone() map[storage.NodeID]bool {
 // CountedMembers returns the members that are neither banned nor forgotten, this node included.
 func (n *Node) CountedMembers() []storage.NodeID {
 	members := n.cfg.Store.Members()
-	n.do(func(c *mesh.Core, _ mesh.Time) { members = slices.DeleteFunc(members, c.Forgotten) })
+	n.do(func(c *mesh.Core, _ mesh.Time) {
+		members = slices.DeleteFunc(members, func(id storage.NodeID) bool { return n.forgotten(c, id) })
+	})
 	return members
 }
 

@@ -23,7 +23,7 @@ func (n *Node) Network(what string) (list any, err error) {
 	n.do(func(c *mesh.Core, _ mesh.Time) {
 		switch what {
 		case "nodes":
-			list = c.Nodes()
+			list = n.nodes(c)
 		case "links":
 			list = c.Links()
 		case "routes":
@@ -72,12 +72,11 @@ func (n *Node) Spread(h storage.Hash) (have, of int, took time.Duration) {
 	n.coreMu.Lock()
 	defer n.coreMu.Unlock()
 	if err != nil {
-		_, of = n.core.Spread(storage.LogID{}, 0)
+		_, of = n.spread(storage.LogID{}, 0)
 		return 0, of, 0
 	}
-	have, of = n.core.Spread(at.Log, at.UpTo)
-	have = max(have, 1) // this node has it, even if the core does not know yet
-	if have >= of {
+	have, of = n.spread(at.Log, at.UpTo)
+	if have >= of && !n.anyCarried(n.core) { // the core has timed the network only
 		took = n.core.SpreadTime(h)
 	}
 	return have, of, took
@@ -136,9 +135,9 @@ func (n *Node) Forget(node string) (storage.NodeID, error) {
 	var found []mesh.NodeInfo
 	ok := false
 	n.do(func(c *mesh.Core, now mesh.Time) {
-		found = named(c, node)
+		found = n.named(c, node)
 		if len(found) == 1 {
-			ok = c.Forget(now, found[0].ID)
+			ok = c.Forget(now, found[0].ID) || found[0].State == mesh.StateCarried
 		}
 	})
 	unlisted := n.membersByID(node)
@@ -151,13 +150,13 @@ func (n *Node) Forget(node string) (storage.NodeID, error) {
 	case !ok:
 		return storage.NodeID{}, fmt.Errorf("forget node %q: %w", node, ErrSelf)
 	}
-	return found[0].ID, nil
+	return found[0].ID, n.carried.Forget(found[0].ID)
 }
 
 // named returns the nodes with an id or a name. Nodes with the same name also have
 // longer names.
-func named(c *mesh.Core, node string) (found []mesh.NodeInfo) {
-	all := c.Nodes()
+func (n *Node) named(c *mesh.Core, node string) (found []mesh.NodeInfo) {
+	all := n.nodes(c)
 	for _, info := range all {
 		if info.Name == node || info.ID.String() == node {
 			found = append(found, info)
@@ -206,7 +205,7 @@ func (n *Node) bans() []api.Ban {
 	bans := n.cfg.Store.Bans()
 	n.do(func(c *mesh.Core, _ mesh.Time) {
 		for _, b := range bans {
-			all = append(all, api.Ban{Node: b.Node, Name: b.Name, By: c.NodeName(b.By), At: b.At, Void: b.Void})
+			all = append(all, api.Ban{Node: b.Node, Name: b.Name, By: n.nodeName(c, b.By), At: b.At, Void: b.Void})
 		}
 	})
 	return all
@@ -219,7 +218,7 @@ type Banned api.Banned
 // [storage.Store.Ban]. An unknown node can be banned by its id.
 func (n *Node) Ban(ctx context.Context, node string, withAdmitted bool) (b Banned, err error) {
 	var found []mesh.NodeInfo
-	n.do(func(c *mesh.Core, _ mesh.Time) { found = named(c, node) })
+	n.do(func(c *mesh.Core, _ mesh.Time) { found = n.named(c, node) })
 	if len(found) == 0 {
 		found = n.banned(node)
 	}
@@ -237,7 +236,7 @@ func (n *Node) Ban(ctx context.Context, node string, withAdmitted bool) (b Banne
 	var names []string
 	n.do(func(c *mesh.Core, _ mesh.Time) {
 		for _, id := range admitted {
-			names = append(names, c.NodeName(id))
+			names = append(names, n.nodeName(c, id))
 		}
 	})
 	b.Admitted = append(b.Admitted, names...)

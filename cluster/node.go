@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/internal/batch"
+	"github.com/erwik/erwik/cluster/internal/carried"
 	"github.com/erwik/erwik/cluster/internal/files"
 	"github.com/erwik/erwik/cluster/internal/join"
 	"github.com/erwik/erwik/cluster/internal/jointoken"
@@ -107,6 +108,7 @@ type Node struct {
 	behind  atomic.Bool   // see Behind
 	copy    copyState
 	loans   loans
+	carried *carried.Table
 
 	protocols    protocols
 	capabilities capabilities
@@ -148,6 +150,9 @@ func Open(cfg Config) (*Node, error) {
 	if n.cert, err = n.certificate(nil); err != nil {
 		return nil, err
 	}
+	if n.carried, err = carried.Open(cfg.Store, n); err != nil {
+		return nil, fmt.Errorf("start mesh: %w", err)
+	}
 	if err := n.openCore(); err != nil {
 		return nil, fmt.Errorf("start mesh: %w", err)
 	}
@@ -159,6 +164,7 @@ func Open(cfg Config) (*Node, error) {
 	}
 	n.observeCopy()
 	n.wg.Go(n.loop)
+	n.wg.Go(n.followCarried)
 	n.files.Start(n.wg.Go)
 	for _, address := range cfg.Join {
 		n.spawn(func() { n.joiner.Run(address, jointoken.Token(cfg.Token)) })
@@ -377,6 +383,7 @@ func (n *Node) updateMembers() {
 		}
 	})
 	n.updateVouched()
+	n.syncCarried()
 	n.admissions.notify()
 	for _, id := range out {
 		n.conns.closePeer(id, errNotAdmitted)

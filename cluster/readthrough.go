@@ -94,6 +94,8 @@ func (n *Node) NameOf(id storage.NodeID) (name string) {
 	n.do(func(c *mesh.Core, _ mesh.Time) {
 		if r := c.EventRecord(id); r != nil {
 			name = r.Name
+		} else if m, isCarried := n.carriedMember(c, id); isCarried {
+			name = m.Name
 		}
 	})
 	return name

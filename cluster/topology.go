@@ -26,7 +26,9 @@ func apiNode(n mesh.NodeInfo) api.Node {
 func apiLink(l mesh.LinkRow) api.Link { return api.Link(l) }
 
 // Nodes lists all nodes by name.
-func (t Topology) Nodes() []api.Node { return api.Map(readCore(t.node, (*mesh.Core).Nodes), apiNode) }
+func (t Topology) Nodes() []api.Node {
+	return api.Map(readCore(t.node, t.node.nodes), t.node.describeNode)
+}
 
 // Links lists both directions of all links.
 func (t Topology) Links() []api.Link { return api.Map(readCore(t.node, (*mesh.Core).Links), apiLink) }

@@ -22,6 +22,7 @@ const (
 	StateAlive       NodeState = "alive"
 	StateUnreachable NodeState = "unreachable" // for a moment
 	StateDead        NodeState = "dead"
+	StateCarried     NodeState = "carried" // only sticks reach it; the shell knows that, not the core
 )
 
 // NodeInfo is an item of network/nodes.

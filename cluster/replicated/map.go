@@ -49,6 +49,7 @@ const (
 	KindTwin         Kind = 19 // the owner has found another process with its key; its key is empty
 	KindSite         Kind = 20 // the site at which the owner stands, as its operator states it; its key is empty
 	KindErasures     Kind = 21 // how far the owner has carried out the erasures; its key is empty
+	KindCarried      Kind = 22 // what a stick has told the owner about a member; its key is that member's id in text
 )
 
 // Entry is a fact that its owner has signed.

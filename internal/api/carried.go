@@ -12,6 +12,8 @@ type CarriedState struct {
 	Written time.Time      `json:"written"` // by its clock
 	// Members are the node itself, and the others that it knows from its own network.
 	Members []CarriedMember `json:"members"`
+	// Forgotten are the members of its own network that an operator has removed.
+	Forgotten []storage.NodeID `json:"forgotten,omitempty"`
 	// Vector is its version vector.
 	Vector map[storage.LogID]CarriedPosition `json:"vector"`
 	// MissingBytes is how much it lacks of the files whose commits it has.
@@ -32,4 +34,19 @@ type CarriedMember struct {
 type CarriedPosition struct {
 	Sequence uint64       `json:"sequence"`
 	Tip      storage.Hash `json:"tip"`
+}
+
+// AnnouncementState and a node ID name the stored state with that node's last capabilities, separated by spaces.
+const AnnouncementState = "capabilities/"
+
+// Carried describes a member that sticks reach, and the network does not.
+type Carried struct {
+	// Written is when its site wrote the newest state that has come here, by the clock there.
+	Written time.Time `json:"written"`
+	// Known is false if the node that wrote the state had no fast path to the member. The rest is zero then.
+	Known bool `json:"known"`
+	// Lacks is how many commits of this node it has not confirmed. They may be on a stick already.
+	Lacks uint64 `json:"lacks_commits"`
+	// MissingBytes is how much it lacked of the files whose commits it had.
+	MissingBytes int64 `json:"missing_bytes"`
 }

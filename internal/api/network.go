@@ -11,12 +11,14 @@ type Node struct {
 	ID         string  `json:"id"`
 	Name       string  `json:"name"` // "e1", or "e1~abcd" if two nodes have the name
 	Address    string  `json:"address"`
-	State      string  `json:"state"` // "self", "alive", "unreachable" or "dead"
+	State      string  `json:"state"` // "self", "alive", "unreachable", "dead" or "carried"
 	Version    string  `json:"version"`
 	MergeRules uint64  `json:"merge_rules"`
 	RTT        float64 `json:"rtt_ms"`             // of the own link; 0 without one
 	Via        string  `json:"via"`                // the first node on the path, if there is no own link
 	Backbone   bool    `json:"backbone,omitempty"` // others find it dialable, fast and reliable
+	// Carried is set in the state "carried".
+	Carried *Carried `json:"carried,omitempty"`
 }
 
 // Neighbor is a node with a direct link.

@@ -141,6 +141,22 @@ func (f *Fetcher) WakeUp() {
 	}
 }
 
+// Delivered ends the fetches of chunks that have come another way, and wakes their readers.
+func (f *Fetcher) Delivered() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for id, at := range f.flight {
+		if f.store.HasChunk(id) {
+			at.cancel()
+		}
+	}
+	for id, u := range f.urgent {
+		if f.store.HasChunk(id) {
+			u.finish()
+		}
+	}
+}
+
 // LinkUp handles a new link. Its neighbor is asked again for all chunks.
 func (f *Fetcher) LinkUp(peer storage.NodeID) {
 	f.mu.Lock()

@@ -30,12 +30,12 @@ func (f *Fetcher) Describe(line *api.Line, from storage.NodeID, onlySource bool)
 		rate = assumedFileRate
 	}
 	line.In.Files = f.store.Stats().Incomplete
-	line.In.FileBytes = f.missingBytes()
+	line.In.FileBytes = f.MissingBytes()
 	line.In.Time += float64(line.In.FileBytes) / rate
 }
 
-// missingBytes adds up the first maxScan missing chunks.
-func (f *Fetcher) missingBytes() (bytes int64) {
+// MissingBytes adds up the first maxScan missing chunks.
+func (f *Fetcher) MissingBytes() (bytes int64) {
 	store := f.store
 	missing, err := store.MissingChunks(storage.MissingChunk{}, maxScan)
 	if err != nil {

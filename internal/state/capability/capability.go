@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/state/record"
@@ -35,7 +36,7 @@ type Mesh interface {
 var ErrHeldBack = errors.New("not supported by all nodes")
 
 const (
-	statePrefix = "capabilities/" // and a node ID → its last announcement
+	statePrefix = api.AnnouncementState
 	retryAfter  = time.Second
 )
 
@@ -75,7 +76,7 @@ func (t *Tracker) Close() error {
 	return errors.Join(t.running.Close(), t.activations.Close())
 }
 
-// noteAnnouncements stores what the reachable nodes announce, so that it still counts while they sleep.
+// noteAnnouncements stores what the reachable and the carried nodes announce, so that it still counts while they sleep.
 func (t *Tracker) noteAnnouncements() error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
