@@ -68,10 +68,36 @@ func (n *Node) lastAnnouncements() (map[storage.NodeID][]string, error) {
 }
 
 // NoteCarried stores what the newest verified state of each other member says, and tells the nodes that can be reached.
+// It also ends the pulls and fetches for what the stick has brought.
 func (n *Node) NoteCarried(states []api.CarriedState) error {
 	n.updateMembers()
-	n.files.Delivered()
+	n.endOutrunTransfers()
 	return n.carried.Note(states, time.Now())
+}
+
+func (n *Node) endOutrunTransfers() {
+	n.files.Delivered()
+	n.do(func(c *mesh.Core, now mesh.Time) {
+		for _, id := range c.Outrun() {
+			n.pulls.Abort(id)
+			c.PullAborted(now, id)
+		}
+	})
+}
+
+// separateCarried takes the carried members out of the peers, whose silence is a failure.
+func (n *Node) separateCarried(h *Health) {
+	if !n.HasCarried() {
+		return
+	}
+	for _, node := range n.Topology().Nodes() {
+		if node.Carried == nil {
+			continue
+		}
+		h.Carried = append(h.Carried, node)
+		h.Peers = slices.DeleteFunc(h.Peers, func(p PeerHealth) bool { return p.ID.String() == node.ID })
+		h.Alarms = slices.DeleteFunc(h.Alarms, func(a Alarm) bool { return a.Kind == mesh.AlarmDead && a.Node == node.Name })
+	}
 }
 
 // followCarried keeps the carried members up to date until the node closes.
@@ -149,6 +175,10 @@ func (n *Node) nodes(c *mesh.Core) []mesh.NodeInfo {
 	}
 	slices.SortFunc(all, func(a, b mesh.NodeInfo) int { return cmp.Compare(a.Name, b.Name) })
 	return all
+}
+
+func (n *Node) graph(c *mesh.Core) mesh.GraphInfo {
+	return mesh.GraphInfo{Nodes: n.nodes(c), Links: c.Links()}
 }
 
 // nodeName is [mesh.Core.NodeName], also for carried members. The caller holds coreMu.

@@ -164,7 +164,10 @@ func (c *connections) beginPullDial(peer storage.NodeID) (done func(), wait <-ch
 func (c *connections) pullWith(peer storage.NodeID) *pullconn.Conn {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.pulls[peer]
+	if p := c.pulls[peer]; p != nil && !p.Closed() { // its reader removes a closed one a moment later
+		return p
+	}
+	return nil
 }
 
 // sharesPull reports whether both ends make do with one pull connection, because a handshake takes them long.

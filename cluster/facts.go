@@ -31,7 +31,7 @@ func (n *Node) Network(what string) (list any, err error) {
 		case "pending":
 			list = c.Pending()
 		case "graph":
-			list = c.Graph()
+			list = n.graph(c)
 		default:
 			err = fmt.Errorf("cluster: unknown list %q", what)
 		}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -168,6 +169,8 @@ type Health struct {
 	FilesStalled time.Duration
 	// Unmet are the addresses of Config.Join that have not led to a member since empty nodes founded this mesh.
 	Unmet []string
+	// Carried are the members that only sticks reach. They are not among Peers.
+	Carried []api.Node
 }
 
 // Health returns the state of this node and its mesh.
@@ -193,6 +196,7 @@ func (n *Node) Health() Health {
 	}
 	n.health.mu.Unlock()
 	h.Unmet = n.unmetAmong(&h)
+	n.separateCarried(&h)
 	return h
 }
 

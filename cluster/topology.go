@@ -35,8 +35,8 @@ func (t Topology) Links() []api.Link { return api.Map(readCore(t.node, (*mesh.Co
 
 // Graph returns the nodes and links of one moment.
 func (t Topology) Graph() api.Graph {
-	g := readCore(t.node, (*mesh.Core).Graph)
-	return api.Graph{Nodes: api.Map(g.Nodes, apiNode), Links: api.Map(g.Links, apiLink)}
+	g := readCore(t.node, t.node.graph)
+	return api.Graph{Nodes: api.Map(g.Nodes, t.node.describeNode), Links: api.Map(g.Links, apiLink)}
 }
 
 // Routes lists the route to each other node.

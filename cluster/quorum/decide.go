@@ -30,10 +30,18 @@ var ErrNoLeader = errors.New("git has to wait: most of the nodes that agree on i
 
 // Unavailable returns ErrNoLeader if no decisions can be made now, or nil.
 func (q *Quorum) Unavailable() error {
-	if _, _, leads := q.Leading(); leads || len(q.cfg.Mesh.List(replicated.KindQuorum)) > 0 {
+	switch {
+	case q.hasLeader():
 		return nil
+	case q.decidedElsewhere():
+		return errCarried()
 	}
 	return ErrNoLeader
+}
+
+func (q *Quorum) hasLeader() bool {
+	_, _, leads := q.Leading()
+	return leads || len(q.cfg.Mesh.List(replicated.KindQuorum)) > 0
 }
 
 // IsLost reports whether most voters can't be reached, none is known, or they have long failed to elect a leader.

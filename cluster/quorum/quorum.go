@@ -246,7 +246,12 @@ func (q *Quorum) mayFound() bool {
 	if all, err := q.cfg.Store.Quorums(); err != nil || len(all) > 0 {
 		return false
 	}
-	return q.self == slices.MinFunc(q.cfg.Store.Members(), func(a, b storage.NodeID) int {
+	return q.self == q.founder()
+}
+
+// founder returns the member through which the others have joined.
+func (q *Quorum) founder() storage.NodeID {
+	return slices.MinFunc(q.cfg.Store.Members(), func(a, b storage.NodeID) int {
 		return cmp.Or(cmp.Compare(q.cfg.Store.Distance(a), q.cfg.Store.Distance(b)), a.Compare(b))
 	})
 }

@@ -43,7 +43,7 @@ func (q *Quorum) finishCatchUp(v *voter) {
 
 // Leaderless returns for how long this node has known no leader, or 0.
 func (q *Quorum) Leaderless() time.Duration {
-	led := q.Unavailable() == nil
+	led := q.hasLeader()
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if led {
@@ -78,7 +78,8 @@ func (q *Quorum) mustTakeOver(v *voter) bool {
 		}
 		forgotten := q.cfg.Mesh.List(replicated.KindForgotten)
 		return !slices.ContainsFunc(q.cfg.Store.Members(), func(id storage.NodeID) bool {
-			return id != q.self && !slices.ContainsFunc(forgotten, func(e *replicated.Entry) bool { return e.Key == id.String() }) && !abstains(id)
+			removed := slices.ContainsFunc(forgotten, func(e *replicated.Entry) bool { return e.Key == id.String() })
+			return id != q.self && !removed && !q.isBystander(id, reachable) && !abstains(id)
 		})
 	}
 	voters, lost := voterIDs(v.members()), 0

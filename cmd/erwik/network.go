@@ -74,6 +74,9 @@ func printNodes(w io.Writer, rows []api.Node) {
 		if n.RTT > 0 {
 			rtt = fmt.Sprintf("%.1fms", n.RTT)
 		}
+		if n.Carried != nil {
+			n.Version += "  " + n.Carried.Describe(time.Now())
+		}
 		if n.Backbone {
 			n.Version += "  backbone"
 		}

@@ -3,6 +3,7 @@ package api
 import (
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -49,4 +50,26 @@ type Carried struct {
 	Lacks uint64 `json:"lacks_commits"`
 	// MissingBytes is how much it lacked of the files whose commits it had.
 	MissingBytes int64 `json:"missing_bytes"`
+}
+
+// Age is how old the state is. A clock that is ahead gives 0.
+func (c *Carried) Age(now time.Time) time.Duration { return max(0, now.Sub(c.Written)) }
+
+// Describe returns such as "last carried 9 days ago; lacks 41 commits".
+func (c *Carried) Describe(now time.Time) string {
+	const day = 24 * time.Hour
+	age := words.Duration(c.Age(now))
+	if days := int(c.Age(now) / day); days >= 2 {
+		age = words.Count(days, "day")
+	}
+	text := "last carried " + age + " ago; "
+	switch {
+	case !c.Known:
+		return text + "what it lacks is known at its own site"
+	case c.MissingBytes > 0:
+		return text + "lacks " + words.Count(c.Lacks, "commit") + " and " + words.Size(uint64(c.MissingBytes)) + " of files"
+	case c.Lacks > 0:
+		return text + "lacks " + words.Count(c.Lacks, "commit")
+	}
+	return text + "lacks nothing"
 }

@@ -39,6 +39,8 @@ type NeighborReport struct {
 	ErrorAge    float64 `json:"last_error_s,omitempty"`
 	Clock       float64 `json:"clock_ahead_s"` // seconds, at least; 0 means not ahead
 	ClockBehind float64 `json:"clock_behind_s,omitempty"`
+	// Carried is set if only sticks reach the node. Link is "carried" then.
+	Carried *Carried `json:"carried,omitempty"`
 }
 
 // Report is the response of doctor.

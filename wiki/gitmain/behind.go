@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -27,6 +28,8 @@ func (m *Main) Warning() string {
 		return "warning: main may be behind the wiki: " + err.Error()
 	case lag > 0 && m.lacksSpace.Load():
 		return fmt.Sprintf("warning: main is about %d changes behind the wiki, because the disk of this node is nearly full; use another node", lag)
+	case lag > 0 && errors.Is(m.cfg.Quorum.Unavailable(), cause.ErrDecidedElsewhere):
+		return "warning: main is that of the last delivery; newer edits follow when a stick has gone to the deciding site and back"
 	case lag >= warnLag:
 		return fmt.Sprintf("warning: main is about %d changes behind the wiki on this node; pull again later", lag)
 	case copying:

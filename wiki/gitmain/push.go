@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
@@ -162,6 +163,9 @@ func (m *Main) awaitLeader(ctx context.Context, limit time.Duration, what string
 // check reads a pushed pack, and returns why it can't be on main. base is the tip of main that
 // it follows.
 func (m *Main) check(ctx context.Context, tip storage.Hash, manifest *storage.Manifest, report func(string)) (base storage.Hash, edits []edit, err error) {
+	if err := m.cfg.Quorum.Unavailable(); errors.Is(err, cause.ErrDecidedElsewhere) {
+		return base, nil, fmt.Errorf("%w. Pages can still be edited in the browser", err)
+	}
 	if err := m.awaitLeader(ctx, decisionTime, "a leader to take your commits", report, func() bool { return m.cfg.Quorum.Unavailable() == nil }); err != nil {
 		return base, nil, err
 	}

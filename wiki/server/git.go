@@ -21,5 +21,6 @@ type GitStatus struct {
 	Leader    string   // the one that proposes decisions, or empty
 	Term      uint64   // how often a leader was elected
 	Waits     bool     // most voters can't be reached, so the branch gets no new edits
+	Carried   bool     // the decisions come by stick
 	Problem   string   // why this node does not serve git, or empty
 }

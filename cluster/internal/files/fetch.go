@@ -175,7 +175,7 @@ func (f *Fetcher) fetchChunk(ctx context.Context, q queue, m storage.MissingChun
 		}
 		at += int64(got)
 	}
-	err := store.FinishPart(m.ID)
+	err := f.changePart(ctx, func() error { return store.FinishPart(m.ID) })
 	switch {
 	case errors.Is(err, storage.ErrInvalid) && first > 0:
 		return fmt.Errorf("%w: %w", errMixed, err)
@@ -223,7 +223,7 @@ func (f *Fetcher) fetchPiece(ctx context.Context, q queue, m storage.MissingChun
 		if size != int64(m.Size) {
 			return fmt.Errorf("%w: %d bytes, want %d", errWrongSize, size, m.Size)
 		}
-		return f.store.AddPart(ctx, m.ID, at, data)
+		return f.changePart(ctx, func() error { return f.store.AddPart(ctx, m.ID, at, data) })
 	})
 	if errors.Is(err, errPiece) {
 		f.node.Count("file_piece", 1)

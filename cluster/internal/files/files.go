@@ -69,6 +69,8 @@ type Fetcher struct {
 	log   *slog.Logger
 	wake  [queues]chan struct{}
 
+	partsMu sync.RWMutex // a delivery holds it alone; taken before mu
+
 	mu     sync.Mutex
 	urgent map[storage.ChunkID]*urgentChunk
 	flight map[storage.ChunkID]*flight

@@ -66,13 +66,17 @@ type Puller struct {
 	holders atomic.Int32 // pulls that collect commits; see intake
 
 	mu        sync.Mutex
-	cancels   map[uint64]context.CancelFunc // of the running pulls
-	searching map[storage.LogID]bool        // logs with a running search for a fork
+	cancels   map[uint64]context.CancelCauseFunc // of the running pulls
+	conns     map[uint64]*pullconn.Conn          // of those that have one
+	searching map[storage.LogID]bool             // logs with a running search for a fork
 }
 
 // New returns a puller whose work ends with life.
 func New(life context.Context, cfg Config) *Puller {
-	return &Puller{life: life, cfg: cfg, cancels: make(map[uint64]context.CancelFunc), searching: make(map[storage.LogID]bool)}
+	return &Puller{
+		life: life, cfg: cfg, cancels: make(map[uint64]context.CancelCauseFunc),
+		conns: make(map[uint64]*pullconn.Conn), searching: make(map[storage.LogID]bool),
+	}
 }
 
 // Start begins a pull that the core wants. It does not wait.
@@ -83,7 +87,7 @@ func (p *Puller) Start(wanted mesh.Pull) {
 
 // begin returns the context of a pull, which Cancel ends.
 func (p *Puller) begin(id uint64) context.Context {
-	ctx, cancel := context.WithCancel(p.life)
+	ctx, cancel := context.WithCancelCause(p.life)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.cancels[id] = cancel
@@ -95,10 +99,32 @@ func (p *Puller) Cancel(id uint64) {
 	p.mu.Lock()
 	cancel := p.cancels[id]
 	delete(p.cancels, id)
+	delete(p.conns, id)
 	p.mu.Unlock()
 	if cancel != nil {
-		cancel()
+		cancel(nil)
 	}
+}
+
+// Abort is Cancel, and closes the pull's connection: the rest of a frame could fill a slow line for a quarter of an hour.
+func (p *Puller) Abort(id uint64) {
+	p.mu.Lock()
+	conn, cancel := p.conns[id], p.cancels[id]
+	p.mu.Unlock()
+	if cancel != nil {
+		cancel(errAborted)
+	}
+	if conn != nil {
+		conn.Close(errAborted)
+	}
+}
+
+var errAborted = errors.New("cluster: the commits have come another way")
+
+func (p *Puller) noteConn(id uint64, conn *pullconn.Conn) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.conns[id] = conn
 }
 
 // Running reports whether a pull that was given to Start has not ended yet.
@@ -118,6 +144,7 @@ func (p *Puller) run(ctx context.Context, wanted mesh.Pull) {
 	conn, err := p.cfg.Node.PullConn(ctx, wanted.From) // the time to connect says nothing about the speed of the link
 	start, bytes := time.Now(), 0
 	if err == nil {
+		p.noteConn(wanted.ID, conn)
 		before := conn.Received()
 		bytes, err = p.pullSpans(ctx, wanted.From, wanted.ID, spans, 0)
 		if conn.Received() == before && time.Since(start) > pullSilence {
@@ -131,6 +158,9 @@ func (p *Puller) run(ctx context.Context, wanted mesh.Pull) {
 	// The core has cancelled the pull, or the node closes. Cancel also ends ctx.
 	cancelled := ctx.Err() != nil
 	p.Cancel(wanted.ID)
+	if errors.Is(context.Cause(ctx), errAborted) {
+		return
+	}
 	if !cancelled || conn == nil {
 		p.cfg.Observer.Pulled(wanted.From, err)
 	}
@@ -164,6 +194,9 @@ func (p *Puller) pullSpans(ctx context.Context, peer storage.NodeID, pull uint64
 	body := []byte{flags}
 	for _, s := range spans {
 		body = appendSpan(body, s)
+	}
+	if err := ctx.Err(); err != nil { // nobody would read the response
+		return 0, err
 	}
 	a, err := conn.Ask(pullconn.FrameRequest, body)
 	if err != nil {

@@ -64,6 +64,9 @@ func (o *observer) watchServices(elapsed time.Duration) {
 func (o *observer) watchNodes(elapsed time.Duration) trust.Opinions {
 	own := trust.Opinions{}
 	for _, node := range o.parties.Nodes() {
+		if node.Carried != nil { // it cannot be watched from here
+			continue
+		}
 		party, up := api.NodeParty.Of(node.ID), node.State == "self" || node.State == "alive"
 		o.scores.Watched(party, up, elapsed, api.Seconds(node.RTT/1000))
 		dialable, _ := o.dialable.Load(node.ID)

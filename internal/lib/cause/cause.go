@@ -6,14 +6,15 @@ import "errors"
 
 // The causes.
 var (
-	ErrLacksCapability = errors.New("the other node lacks a capability that the mesh uses")
-	ErrHandshake       = errors.New("the far end is not the expected node")
-	ErrOtherKey        = errors.New("another node answers at the address")
-	ErrTurnedAway      = errors.New("the other node has refused the handshake")
-	ErrJoinRefused     = errors.New("the other node has refused the join")
-	ErrBanned          = errors.New("this node is banned")
-	ErrPeerFull        = errors.New("the disk of the other node is full")
-	ErrMerging         = errors.New("two histories of the git branch are being merged")
+	ErrLacksCapability  = errors.New("the other node lacks a capability that the mesh uses")
+	ErrHandshake        = errors.New("the far end is not the expected node")
+	ErrOtherKey         = errors.New("another node answers at the address")
+	ErrTurnedAway       = errors.New("the other node has refused the handshake")
+	ErrJoinRefused      = errors.New("the other node has refused the join")
+	ErrBanned           = errors.New("this node is banned")
+	ErrPeerFull         = errors.New("the disk of the other node is full")
+	ErrMerging          = errors.New("two histories of the git branch are being merged")
+	ErrDecidedElsewhere = errors.New("the decisions about git come by stick")
 )
 
 type marked struct {

@@ -94,6 +94,9 @@ func (n *Node) Diagnose(ctx context.Context) *api.Report {
 		}
 		r.Neighbors = append(r.Neighbors, report)
 	}
+	for _, node := range h.Carried {
+		r.Neighbors = append(r.Neighbors, carriedReport(node, time.Now()))
+	}
 	for _, f := range r.Findings {
 		r.OK = r.OK && f.Level != api.LevelAct
 	}

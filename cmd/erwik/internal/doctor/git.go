@@ -41,6 +41,9 @@ func (n *Node) gitFindings(peers []cluster.PeerHealth) (all []api.Finding) {
 	switch {
 	case unserved != nil && !merging:
 		return append(all, advise(api.LevelAct, "git", "this node does not serve git: "+unserved.Error(), "pages are not affected"))
+	case s.Carried:
+		return append(all, api.Finding{Level: api.LevelOK, About: "git",
+			Text: "a site that only a stick reaches decides the history; clones get main as of the last delivery, and pushes are refused"})
 	case n.Quorum.Unavailable() != nil && (s.Decisions > 0 || merging):
 		return append(all, n.leaderlessFinding(peers))
 	case s.Leader != "" && n.Main.Stalled() > stallTolerance && !n.Quorum.Slow():
@@ -63,7 +66,7 @@ const lineElectionTolerance = 3 * time.Minute
 func (n *Node) leaderlessFinding(peers []cluster.PeerHealth) api.Finding {
 	voters, reachable := n.Quorum.Status().Voters, n.Member.Reachable()
 	if len(voters) == 0 { // any member could be one
-		voters = n.Store.Members()
+		voters = slices.DeleteFunc(n.Store.Members(), n.Member.IsCarried)
 	}
 	var away, distant []string
 	for _, id := range voters {

@@ -17,7 +17,7 @@ import (
 
 // meshFindings reports a node without neighbors, unless it still has to join them.
 func meshFindings(h *cluster.Health) []api.Finding {
-	if len(h.Peers) > 0 || !h.Ready || h.JoinError != nil {
+	if len(h.Peers)+len(h.Carried) > 0 || !h.Ready || h.JoinError != nil {
 		return nil
 	}
 	return []api.Finding{{Level: api.LevelOK, About: "mesh", Text: "this is the only node; to add one, run  erwik token --data DIR"}}

@@ -21,7 +21,11 @@ const stuckEffects = "saves are refused, also those of other nodes, and closed p
 
 // stallFindings reports stalls that belong to no known node.
 func stallFindings(h *cluster.Health) (all []api.Finding) {
-	if h.FilesStalled >= lagTolerance {
+	switch stalled := h.FilesStalled >= lagTolerance; {
+	case stalled && len(h.Carried) > 0:
+		all = append(all, advise(api.LevelNote, "files", "parts of files are missing, and may have to come by stick",
+			carryAdvice+";  erwik file ls  names them"))
+	case stalled:
 		all = append(all, advise(api.LevelAct, "files", "parts of files are missing, and none has arrived for "+words.Duration(h.FilesStalled),
 			"start the node on which they were uploaded, or upload them again;  erwik file ls  names them"))
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/quorum"
+	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/gitmain"
 	"github.com/erwik/erwik/wiki/merge"
@@ -64,6 +65,8 @@ func (n *Node) gitStatus() server.GitStatus {
 	switch {
 	case err != nil:
 		s.Problem = err.Error()
+	case errors.Is(n.quorum.Unavailable(), cause.ErrDecidedElsewhere):
+		s.Carried = true
 	case n.quorum.Unavailable() != nil:
 		s.Waits = true
 	}
