@@ -75,6 +75,12 @@ func (n *Node) NoteCarried(states []api.CarriedState) error {
 	return n.carried.Note(states, time.Now())
 }
 
+// DeliverChunk stores a chunk from a stick, and ends a running fetch of it. It returns [storage.ErrInvalid] if the bytes
+// do not match the name.
+func (n *Node) DeliverChunk(ctx context.Context, id storage.ChunkID, data []byte) error {
+	return n.files.Deliver(ctx, id, data)
+}
+
 func (n *Node) endOutrunTransfers() {
 	n.files.Delivered()
 	n.do(func(c *mesh.Core, now mesh.Time) {

@@ -262,7 +262,7 @@ func (h *Handler) spreadWords(s server.NodesEntry) string {
 	switch others := s.Of - s.Have; {
 	case others <= 0:
 		return h.Lang.T("It is on all %d nodes.", s.Of)
-	case s.Have <= 1:
+	case s.Have <= 1 && h.nodes.get(h).carried == 0:
 		return h.Lang.T("The other %d nodes get it when they are back.", others)
 	default:
 		return h.Lang.T("It is on %d of %d nodes so far.", s.Have, s.Of)

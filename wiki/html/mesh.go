@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/internal/screens"
@@ -38,6 +39,9 @@ type meshNode struct {
 
 // reached reports whether this node can reach n, or is it.
 func (n meshNode) reached() bool { return n.State == "self" || n.State == "alive" }
+
+// carried reports whether only sticks reach n.
+func (n meshNode) carried() bool { return n.Carried != nil }
 
 // NodesPage serves GET /-/nodes.
 func (h *Handler) NodesPage(w http.ResponseWriter, r *http.Request) error {
@@ -69,6 +73,8 @@ func (h *Handler) describeGit(s server.GitStatus) string {
 	switch {
 	case s.Problem != "":
 		return h.Lang.T("This node does not serve git at the moment: %s. Pages are not affected.", h.explain(s.Problem))
+	case s.Carried:
+		return h.Lang.T("Clones get the history as of the last stick, and pushes are refused here. Pages are not affected.")
 	case s.Waits && s.Decisions > 0:
 		return h.Lang.T("Clones get no new edits at the moment, because most of these nodes can't be reached: %s. You can go on editing pages; git follows later.", strings.Join(s.Voters, ", "))
 	}
@@ -111,13 +117,16 @@ func (h *Handler) meshNodes() []meshNode {
 
 // describeNodes fills the first sentence and the table of nodes.
 func (h *Handler) describeNodes(show *web.Mesh, nodes []meshNode) {
-	var away, late, others []string
+	var away, late, others, carried []string
 	own := slices.IndexFunc(nodes, func(n meshNode) bool { return n.State == "self" })
 	for _, n := range nodes {
 		row := web.MeshNode{Name: n.Name, Address: n.Address}
 		switch {
 		case n.State == "self":
 			row.Text = h.Lang.T("This node")
+		case n.carried():
+			row.State = web.State{Class: "off", Text: h.describeCarried(n.Carried)}
+			carried = append(carried, n.Name)
 		case !n.reached():
 			row.State = web.State{Class: "warn", Text: h.Lang.T("Not reachable")}
 			away = append(away, n.Name)
@@ -137,7 +146,7 @@ func (h *Handler) describeNodes(show *web.Mesh, nodes []meshNode) {
 		if n.Via != "" {
 			row.Text = h.Lang.T("%s, through %s", row.Text, n.Via)
 		}
-		if own >= 0 && n.MergeRules != nodes[own].MergeRules {
+		if own >= 0 && !n.carried() && n.MergeRules != nodes[own].MergeRules {
 			others = append(others, n.Name)
 		}
 		show.Nodes = append(show.Nodes, row)
@@ -146,7 +155,9 @@ func (h *Handler) describeNodes(show *web.Mesh, nodes []meshNode) {
 		show.OtherRules = h.people(others)
 	}
 	pages := h.Lang.T("%d pages", h.Catalog.Count(""))
-	switch all := len(nodes); {
+	switch all := len(nodes) - len(carried); {
+	case len(carried) > 0 && len(away)+len(late) == 0:
+		show.Text, show.Detail = h.Lang.T("All is well"), h.Lang.T("Edits travel to and from %s on a stick.", h.people(carried))
 	case all <= 1:
 		show.Text, show.Detail = h.Lang.T("This wiki runs on one machine"), h.Lang.T("It holds %s. A second machine would keep a copy of each.", pages)
 	case len(away) == all-1:
@@ -164,6 +175,18 @@ func (h *Handler) describeNodes(show *web.Mesh, nodes []meshNode) {
 	default:
 		show.Text, show.Detail = h.Lang.T("All is well"), h.Lang.T("All %d nodes answer, and each has all %s.", all, pages)
 	}
+}
+
+// describeCarried says when a member was last carried, and what it lacks.
+func (h *Handler) describeCarried(c *api.Carried) string {
+	parts := []string{h.Lang.T("Last carried on %s", h.Lang.Date(c.Written))}
+	if c.Lacks > 0 {
+		parts = append(parts, h.Lang.T("Still needs %d edits", c.Lacks))
+	}
+	if c.MissingBytes > 0 {
+		parts = append(parts, h.Lang.T("Still needs %s of files", words.Size(uint64(c.MissingBytes))))
+	}
+	return strings.Join(parts, " · ")
 }
 
 // nodeServices adds the services that run on each node.

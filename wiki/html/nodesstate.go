@@ -78,6 +78,10 @@ func (h *Handler) headerState() (meshState, []meshNode) {
 		return meshState{copying: true, waiting: c.Missing == 0, percent: int(c.Percent())}, nodes
 	}
 	for _, n := range nodes {
+		if n.carried() {
+			state.all--
+			state.carried++
+		}
 		if n.reached() {
 			state.reached++
 			if n.behind == 0 {
@@ -91,6 +95,7 @@ func (h *Handler) headerState() (meshState, []meshNode) {
 // meshState is the state of the mesh for the header of every page, and an event for open browsers.
 type meshState struct {
 	all, reached, synced int
+	carried              int // not among all
 	copying, waiting     bool
 	percent              int // of the copy
 }
@@ -104,6 +109,8 @@ func (s meshState) words(lang i18n.Language) web.State {
 		return web.State{Class: "warn", Text: lang.T("Copying the wiki: %d %%", s.percent)}
 	case s.all == 0: // the mesh could not be read
 		return web.State{Class: "off", Text: lang.T("Nodes")}
+	case s.carried > 0 && s.synced == s.all:
+		return web.State{Text: lang.T("Nodes: %d here, %d by stick", s.all, s.carried)}
 	case s.all == 1:
 		return web.State{Class: "off", Text: lang.T("1 node")}
 	case s.reached == 1:
