@@ -2,6 +2,7 @@ package storage
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"sync"
@@ -163,4 +164,43 @@ func (s *Store) FinishPart(id ChunkID) error {
 		return err
 	}
 	return s.finishMove([]ChunkID{id})
+}
+
+// PutMissingChunk stores a whole chunk if a commit lacks it, also while it is being fetched. It returns ErrInvalid if the
+// bytes do not match the name.
+func (s *Store) PutMissingChunk(ctx context.Context, id ChunkID, data []byte) (stored bool, err error) {
+	if !s.beginCall() {
+		return false, ErrClosed
+	}
+	defer s.endCall()
+	if missing, err := s.isMissingChunk(id); err != nil || !missing {
+		return false, err
+	}
+	if len(data) > MaxChunk || sha256.Sum256(data) != id {
+		return false, fmt.Errorf("%w: wrong bytes for chunk %s", ErrInvalid, id)
+	}
+	if err := s.checkSpace(len(data)); err != nil {
+		return false, err
+	}
+	path, err := s.chunks.Create(ctx, data)
+	if err == nil {
+		stored, err = s.moveIfMissing(path, id)
+	}
+	if !stored && path != "" {
+		_ = s.fs.Remove(path) // or the next start does
+	}
+	return stored, err
+}
+
+func (s *Store) moveIfMissing(path string, id ChunkID) (moved bool, err error) {
+	s.chunkUse.moveMu.Lock()
+	defer s.chunkUse.moveMu.Unlock()
+	if missing, err := s.isMissingChunk(id); err != nil || !missing {
+		return false, err
+	}
+	if err := s.chunks.Move(path, id); err != nil {
+		s.chunks.Show([]ChunkID{id})
+		return false, err
+	}
+	return true, s.finishMove([]ChunkID{id})
 }

@@ -66,20 +66,45 @@ func (s *Store) Erase(ctx context.Context, commits []Hash) error {
 	return err
 }
 
-func (e *stubbing) add(h Hash) error {
-	p, err := e.s.readLocation(h)
+// readErasable returns a complete commit, and whether it is here and can become a stub.
+func (s *Store) readErasable(h Hash) (r Record, p location, erasable bool, err error) {
+	p, err = s.readLocation(h)
 	if errors.Is(err, ErrNotFound) {
-		return nil
+		return r, p, false, nil
 	}
 	if err != nil {
-		return err
+		return r, p, false, err
 	}
-	r, err := e.s.checkedRecord(h)
+	r, err = s.checkedRecord(h)
 	if err != nil || r.Erased || !r.Erasable() {
-		return err
+		return r, p, false, err
 	}
-	if isInvalid(r, p.invalid) { // its stub would be valid on a new node
-		return nil
+	return r, p, !isInvalid(r, p.invalid), nil // the stub of an invalid commit would be valid on a new node
+}
+
+// WithoutErased returns a stored commit as it is, or its stub if it is hidden. It is for copies that no erasure can reach.
+func (s *Store) WithoutErased(r Record) (Record, error) {
+	if r.Erased || !s.Erased().Has(r.Hash) {
+		return r, nil
+	}
+	if !s.beginCall() {
+		return r, ErrClosed
+	}
+	defer s.endCall()
+	stored, _, erasable, err := s.readErasable(r.Hash)
+	switch {
+	case err != nil || stored.Commit == nil:
+		return r, err
+	case erasable:
+		return Record{Commit: stubOf(stored.Commit)}, nil
+	}
+	return stored, nil
+}
+
+func (e *stubbing) add(h Hash) error {
+	r, p, erasable, err := e.s.readErasable(h)
+	if !erasable {
+		return err
 	}
 	if r.Kind.HasChunks() {
 		e.files[p.arrival] = true

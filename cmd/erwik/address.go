@@ -50,7 +50,12 @@ func (a *app) findNode(c *cobra.Command) {
 	if data == nil || !data.Changed || c.Flags().Lookup("node") == nil || c.Flags().Changed("node") || a.getenv("ERWIK_NODE") != "" {
 		return
 	}
-	if host, port, ok := node.NotedAddress(data.Value.String()); ok {
+	a.useNodeOf(data.Value.String())
+}
+
+// useNodeOf makes the command ask the node of a data directory, if that has noted its address.
+func (a *app) useNodeOf(data string) {
+	if host, port, ok := node.NotedAddress(data); ok {
 		a.node = "http://" + net.JoinHostPort(cmp.Or(host, "127.0.0.1"), port)
 	}
 }

@@ -126,7 +126,7 @@ Each flag of "erwik serve" has a variable too: ERWIK_ and the name of the flag.`
 	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return usageError{err} })
 	root.AddCommand(a.serveCommand(), a.labCommand(), a.tokenCommand(), a.statusCommand(), a.doctorCommand(), a.pageCommand(), a.fileCommand(), a.conflictsCommand(), a.searchCommand(), a.taskCommand(),
 		a.importCommand(), a.exportCommand(), a.backupCommand(), a.restoreCommand(), a.folderCommand(), a.networkCommand(), a.serviceCommand(), a.robinCommand(), a.versionCommand())
-	root.AddCommand(a.creditCommand(), a.idCommand(), a.trustCommand(), a.policyCommand(), a.farmCommand())
+	root.AddCommand(a.carryCommand(), a.creditCommand(), a.idCommand(), a.trustCommand(), a.policyCommand(), a.farmCommand())
 	root.AddCommand(a.deploymentCommands()...)
 	root.AddCommand(a.userCommand(), a.groupCommand(), a.accessCommand(), a.loginsCommand())
 	root.AddCommand(a.webhookCommand(), a.mailCommand(), a.settingsCommand(), a.mcpCommand())

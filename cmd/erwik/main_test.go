@@ -52,7 +52,9 @@ func TestScripts(t *testing.T) {
 			e.Values["test"] = e.T()
 			return nil
 		},
-		Cmds: map[string]func(*testscript.TestScript, bool, []string){"node": startNode, "stopnode": stopNode, "hash": readHash, "await": awaitOutput, "zip": writeZip},
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){
+			"node": startNode, "stopnode": stopNode, "hash": readHash, "await": awaitOutput, "zip": writeZip, "keepcode": keepCode,
+		},
 	})
 }
 
@@ -62,6 +64,15 @@ func readHash(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Fatalf("usage: hash NAME, after a command that prints one")
 	}
 	ts.Setenv(args[0], hash)
+}
+
+// keepCode writes the code of an invitation to a file.
+func keepCode(ts *testscript.TestScript, neg bool, args []string) {
+	found := regexp.MustCompile(`(?m)^Code: +(\S+)`).FindStringSubmatch(ts.ReadFile("stdout"))
+	if neg || len(args) != 1 || found == nil {
+		ts.Fatalf("usage: keepcode FILE, after a command that prints one")
+	}
+	ts.Check(os.WriteFile(ts.MkAbs(args[0]), []byte(found[1]), 0o600))
 }
 
 func awaitOutput(ts *testscript.TestScript, neg bool, args []string) {

@@ -41,7 +41,7 @@ func (s *settings) secrets(getenv func(string) string, file map[string]any) erro
 		}
 		s.Secret, s.weakSecret = token.Secret, len(s.Secret) < advisedSecret
 	}
-	if s.tokenFile != "" {
+	if s.tokenFile != "" && s.JoinCarried == "" {
 		if s.Token != "" {
 			return usageError{errors.New("--token-file and --token: use only one of them")}
 		}

@@ -65,10 +65,15 @@ func (a *app) serve(ctx context.Context, s *settings) error {
 	if s.weakSecret {
 		log.Warn("the shared secret is short, and may be guessed; replace it on all nodes with one from: erwik token secret", "advised_bytes", advisedSecret)
 	}
+	defer a.preserveOwner(s.Data, existingNode)()
+	if s.JoinCarried != "" {
+		if err := a.joinCarried(ctx, s); err != nil {
+			return fmt.Errorf("--join-carried: %w", err)
+		}
+	}
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT)
 	defer signal.Stop(signals)
-	defer a.preserveOwner(s.Data, existingNode)()
 	var ready sync.Once
 	for starts := 0; ; starts++ {
 		again, err := a.serveOnce(ctx, s, log, signals, starts, &ready)

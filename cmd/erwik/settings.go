@@ -38,8 +38,9 @@ func (s *settings) flags(f *pflag.FlagSet) {
 	f.StringVar(&s.MeshSite, "mesh-site", "",
 		"where this node stands, such as an office; one link joins two sites. The wiki's name is --site (default: inferred)")
 	f.StringArrayVar(&s.Join, "join", nil, "HOST:PORT of a node to join; repeatable; harmless after the join")
+	f.StringVar(&s.JoinCarried, "join-carried", "", "join without a network, by the stick in this folder and the code of \"erwik carry --invite\"; harmless after the join")
 	f.StringVar(&s.Token, "token", "", "join token that \"erwik token\" printed on the other node")
-	f.StringVar(&s.tokenFile, "token-file", "", "file with the join token; hides it from the process list")
+	f.StringVar(&s.tokenFile, "token-file", "", "file with the join token, or the code for --join-carried; hides it from the process list")
 	f.StringVar(&s.secretFile, "secret-file", "", "file with the secret that all nodes share (or set ERWIK_SECRET)")
 	f.StringVar(&s.TLSCert, "tls-cert", "", "certificate for HTTPS; reloaded when it changes")
 	f.StringVar(&s.TLSKey, "tls-key", "", "private key of the certificate")

@@ -202,7 +202,7 @@ func (n *Node) OpenToEdits() bool {
 // SetupLink returns a link that creates the first admin, or "". Only the node that has founded a wiki offers one.
 // More people may read a log than a terminal, so a link for that is made only while the wiki is new.
 func (n *Node) SetupLink(origin string, forLog bool) (string, error) {
-	if len(n.cfg.Join) > 0 || forLog && !n.access.Unclaimed() {
+	if n.cfg.joins() || forLog && !n.access.Unclaimed() {
 		return "", nil
 	}
 	return n.accessWeb.SetupLink(origin)

@@ -12,6 +12,7 @@ import (
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cmd/erwik/internal/operator"
 	"github.com/erwik/erwik/internal/compute/runtime"
+	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/merge"
@@ -143,7 +144,7 @@ func ExplainData(dir string, err error) error {
 	case errors.As(err, &path):
 		return fmt.Errorf("lock data directory %s: %w; choose another with --data", dir, path)
 	}
-	return fmt.Errorf("data directory %s: in use by another erwik; stop it, or choose another with --data", dir)
+	return cause.Mark(fmt.Errorf("data directory %s: in use by another erwik; stop it, or choose another with --data", dir), storage.ErrLocked)
 }
 
 // pageName returns the name of a page or file for events, or "".

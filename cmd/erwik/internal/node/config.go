@@ -32,6 +32,7 @@ type Config struct {
 
 	Join          []string
 	Token, Secret string
+	JoinCarried   string // the folder of an invitation, which the caller has taken with [Offline]
 
 	TLSCert, TLSKey string
 	ACME            https.ACME
@@ -101,6 +102,9 @@ func (s *Config) Check() error {
 			return fmt.Errorf("--join %q: want HOST:PORT of a node, such as e1:8000", address)
 		}
 	}
+	if s.JoinCarried != "" && (s.Token != "" || s.DryRun) {
+		return errors.New("--join-carried goes with neither --token nor --dry-run; it reads the code from the terminal, or from --token-file")
+	}
 	if err := s.CheckToken(); err != nil {
 		return err
 	}
@@ -128,6 +132,9 @@ func (s *Config) Check() error {
 	}
 	return cmp.Or(s.checkHTTPS(), s.checkBackups(), s.checkServices(), s.checkMessaging())
 }
+
+// joins reports whether the node was told to join a wiki, and not to found one.
+func (s *Config) joins() bool { return len(s.Join) > 0 || s.JoinCarried != "" }
 
 // CheckToken refuses an invalid join token. Otherwise the node would use it as a
 // secret, and never join.

@@ -44,6 +44,7 @@ func (n *Node) routes() []route.Route {
 		n.arrangement.routes(),
 		n.imports.Routes(),
 		n.erasures.service.Routes(),
+		n.carrier.host.Routes(),
 		n.toll.Routes(n.runtime),
 		n.cfg.unlessHosted(registry.Handlers{Registry: services.Typed{Services: n.services}, Payee: n.toll.OwnerOf}.Routes()),
 	)
@@ -129,6 +130,7 @@ func (n *Node) serveHTTP() error {
 	}
 	web := newServer(handler, n.log)
 	web.RegisterOnShutdown(n.services.EndWaits)
+	web.RegisterOnShutdown(n.carrier.endVisits)
 	if n.broker != nil {
 		web.RegisterOnShutdown(n.broker.EndSubscriptions)
 	}

@@ -88,6 +88,7 @@ type Node struct {
 	arrangement  arrangement
 	imports      *webimport.Service
 	erasures     erasures
+	carrier      carrier
 	closeWiki    func() error
 	quorum       *quorum.Quorum
 	main         *gitmain.Main
@@ -124,6 +125,7 @@ func newNode(cfg Config) *Node {
 	n.accessOpen, n.guesses = make(chan struct{}), guess.ForTokens()
 	n.proxies = doctor.NewProxies(cfg.Proxies)
 	n.erasures.node = n
+	n.carrier.node = n
 	n.opened = make(chan struct{})
 	return n
 }
@@ -151,6 +153,7 @@ func (n *Node) steps() []func() error {
 		n.openMesh,
 		n.openCapabilities,
 		n.openAccess,
+		n.carrier.open,
 	}
 	if !n.cfg.DryRun {
 		steps = append(steps, n.endLogins)

@@ -73,6 +73,7 @@ func (n *Node) parts() []part {
 		{name: "git", entries: []string{"git", "git.merge", "git.erased"}, forget: n.main.Forget},
 		{name: "quorum", entries: []string{"quorum"}, noContent: "hashes"},
 		{name: "erasures", findings: n.erasures.service.Findings},
+		{name: "carrying", findings: n.carrier.service.Findings, noContent: "the states of other nodes"},
 		foldersPart(n.folders),
 
 		{

@@ -37,13 +37,13 @@ func Open(store *storage.Store, log *slog.Logger) (*Ledger, error) {
 		return nil, fmt.Errorf("read erasures: %w", err)
 	}
 	l := &Ledger{store: store, progress: progress}
-	if err := l.refresh(); err != nil {
+	if err := l.Refresh(); err != nil {
 		return nil, err
 	}
 	l.unwatch = store.Watch(l.note)
 	l.running = task.NewGroup(context.Background())
 	loop := task.Loop{What: "hide erased content", Logger: log, Retry: time.Second, Wake: task.On(l.arrived.Changed)}
-	loop.Start(l.running, func(context.Context) error { return l.refresh() })
+	loop.Start(l.running, func(context.Context) error { return l.Refresh() })
 	return l, nil
 }
 
@@ -68,7 +68,8 @@ func (l *Ledger) note(commits []storage.Committed) {
 // Changed returns a channel that is closed when erasures or their progress may have changed, or a stub has arrived.
 func (l *Ledger) Changed() <-chan struct{} { return l.changed.Changed() }
 
-func (l *Ledger) refresh() error {
+// Refresh hides at once what the stored erasures name. Otherwise that follows their arrival by a moment.
+func (l *Ledger) Refresh() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	erasures, err := read(l.store)
@@ -132,7 +133,7 @@ func (l *Ledger) Add(ctx context.Context, v Value, by, note string) (id string, 
 	if err != nil {
 		return "", err
 	}
-	return idOf(commits[0]), l.refresh()
+	return idOf(commits[0]), l.Refresh()
 }
 
 // AddLate saves the late copies that this node has found. Its allowance has paid for them already.
@@ -147,14 +148,14 @@ func (l *Ledger) AddLate(ctx context.Context, e *Erasure, v Value) error {
 			return err
 		}
 	}
-	return l.refresh()
+	return l.Refresh()
 }
 
 // RevokeHeld takes back, on all nodes, what banned nodes have erased and this node has only hidden. It returns the IDs
 // of those erasures. Call it after a ban, which by itself keeps all records that have arrived. What this node has
 // destroyed stays erased: that may be a password, from long before the signer was stolen.
 func (l *Ledger) RevokeHeld(ctx context.Context) (ids []string, err error) {
-	if err := l.refresh(); err != nil {
+	if err := l.Refresh(); err != nil {
 		return nil, err
 	}
 	var held []storage.Hash
@@ -171,7 +172,7 @@ func (l *Ledger) RevokeHeld(ctx context.Context) (ids []string, err error) {
 			return nil, err
 		}
 	}
-	return slices.Compact(ids), l.refresh()
+	return slices.Compact(ids), l.Refresh()
 }
 
 func (l *Ledger) save(ctx context.Context, v Value, author, note string) ([]*storage.Commit, error) {

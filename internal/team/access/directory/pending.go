@@ -55,6 +55,25 @@ func (d *Directory) AddPending(versions []Pending) (err error) {
 	return nil
 }
 
+// SetCarried replaces the versions that a stick has told of. They count like those of AddPending, but no link brings
+// their commits, so ForgetPending leaves them.
+func (d *Directory) SetCarried(versions []Pending) error {
+	var carried pending
+	for _, version := range versions {
+		if err := carried.add(version); err != nil {
+			return err
+		}
+	}
+	d.folding.Lock()
+	defer d.folding.Unlock()
+	if d.views == nil {
+		d.views = newViews(d.tables)
+	}
+	d.views.carried, d.views.indexed = carried, nil
+	d.announceChange()
+	return nil
+}
+
 // ForgetPending is for a node that has caught up. Only a version whose commit has been lost still counts then.
 func (d *Directory) ForgetPending() {
 	d.folding.Lock()
@@ -99,8 +118,15 @@ func (p *pending) of(recordType string) map[string]newest {
 }
 
 // valuesWith is values, narrowed by the pending versions that have not arrived since.
-func (v *view[V]) valuesWith(p *pending) map[string]V {
+func (v *view[V]) valuesWith(all []*pending) map[string]V {
 	values := v.values()
+	for _, p := range all {
+		v.narrowBy(p, values)
+	}
+	return values
+}
+
+func (v *view[V]) narrowBy(p *pending, values map[string]V) {
 	for key, versions := range p.of(v.table.Type()) {
 		var held record.Record[V]
 		if c := v.current[key]; c != nil {
@@ -112,5 +138,4 @@ func (v *view[V]) valuesWith(p *pending) map[string]V {
 			}
 		}
 	}
-	return values
 }

@@ -33,6 +33,7 @@ type views struct {
 	removals    *view[removal] // hands its keys on to removed
 	removed     *sync.Map      // only grows, because a revoked removal still counts
 	pending     pending
+	carried     pending
 	indexed     *State // nil if outdated
 	version     uint64 // of indexed
 }
@@ -88,23 +89,26 @@ func (v *views) index() *State {
 		userNames: names{}, groupNames: names{}, externals: map[ExternalID]string{}, rules: map[string]Rule{},
 		governing: map[string]Rule{}, removals: v.removed,
 	}
-	for id := range v.pending.of(v.removals.table.Type()) {
-		v.removed.Store(id, nil)
+	early := []*pending{&v.pending, &v.carried}
+	for _, p := range early {
+		for id := range p.of(v.removals.table.Type()) {
+			v.removed.Store(id, nil)
+		}
 	}
 	maps.DeleteFunc(v.tokens.current, func(id string, _ *combined[Token]) bool { return s.IsRemoved(id) })
 	maps.DeleteFunc(v.groups.current, func(id string, _ *combined[Group]) bool { return s.IsRemoved(id) })
-	s.users, s.UpdateUser = v.users.valuesWith(&v.pending), v.users.updater()
-	s.groups, s.UpdateGroup = v.groups.valuesWith(&v.pending), v.groups.updater()
-	s.passwords, s.tokens, s.Epoch = v.passwords.valuesWith(&v.pending), v.tokens.values(), epochOf(v.epochs.values())
+	s.users, s.UpdateUser = v.users.valuesWith(early), v.users.updater()
+	s.groups, s.UpdateGroup = v.groups.valuesWith(early), v.groups.updater()
+	s.passwords, s.tokens, s.Epoch = v.passwords.valuesWith(early), v.tokens.values(), epochOf(v.epochs.values())
 	s.Settings, s.updateSettings = v.settings.values()[settingsKey], v.settings.updater()
-	s.standings, s.UpdateStanding = v.standings.valuesWith(&v.pending), v.standings.updater()
+	s.standings, s.UpdateStanding = v.standings.valuesWith(early), v.standings.updater()
 	s.factors, s.UpdateFactor = v.factors.values(), v.factors.updater()
 	s.Guarded = len(v.activations.current)+len(v.settings.current)+len(s.standings)+len(s.factors) > 0 // whichever arrives first
-	for key, r := range v.rules.valuesWith(&v.pending) {
+	for key, r := range v.rules.valuesWith(early) {
 		s.rules[strings.TrimPrefix(key, "/")] = r
 	}
 	s.displays, s.languages, s.hadUsers = v.displays.values(), v.languages.values(), len(s.users) > 0
-	s.Sharing, s.updateSharing = v.sharing.valuesWith(&v.pending)[sharingKey], v.sharing.updater()
+	s.Sharing, s.updateSharing = v.sharing.valuesWith(early)[sharingKey], v.sharing.updater()
 	s.owners = v.owners.values()
 	v.likeness = s.indexDisplayNames(v.likeness)
 	s.index()

@@ -1,0 +1,78 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net"
+
+	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/internal/operate/carry"
+	"github.com/erwik/erwik/internal/operate/carry/medium"
+	"github.com/erwik/erwik/internal/team/access/prefetch"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/merge"
+)
+
+// carrier connects package carry to the node.
+type carrier struct {
+	node      *Node
+	service   *carry.Service
+	host      *medium.Host
+	endVisits context.CancelFunc
+}
+
+func (c *carrier) open() error {
+	n := c.node
+	rules := &prefetch.Carried{Store: n.store, Directory: n.access.Directory}
+	c.service = carry.New(carry.Config{Store: n.store, Mesh: n.member, Greeter: greeter{n}, Rules: rules, Erasures: n.erasures.ledger})
+	c.host = &medium.Host{Visit: c.service.Visit}
+	c.host.Life, c.endVisits = context.WithCancel(context.Background())
+	return rules.Reload()
+}
+
+// Offline opens only what a stick needs of a node that does not run, without a network or a quorum, and calls use.
+// Without a name in cfg, the node keeps its last one. If it runs, the error is [storage.ErrLocked].
+func Offline(cfg Config, use func(*carry.Service) error) (err error) {
+	cfg.Join, cfg.Damaged = nil, nil
+	if cfg.Name == "" {
+		if cfg.Name, err = lastName(cfg.Data); err != nil {
+			return err
+		}
+	}
+	n := newNode(cfg)
+	close(n.opened)
+	defer func() { err = errors.Join(err, n.Close()) }()
+	for _, step := range []func() error{n.openStore, n.erasures.hide, n.carrier.openMesh, n.openCapabilities, n.openAccess, n.carrier.open} {
+		if err := step(); err != nil {
+			return err
+		}
+	}
+	return use(n.carrier.service)
+}
+
+func lastName(dir string) (string, error) {
+	store, err := storage.Open(storage.Config{Dir: dir})
+	if err != nil {
+		return "", ExplainData(dir, err)
+	}
+	name, err := storedName(store)
+	return cmp.Or(name, store.Name()), errors.Join(err, store.Close())
+}
+
+func (c *carrier) openMesh() (err error) {
+	n := c.node
+	n.member, err = cluster.Open(cluster.Config{
+		Store: n.store, Dir: n.cfg.Data, Name: n.cfg.Name, Version: n.cfg.Version, MergeRules: merge.RulesVersion,
+		PageName: pageName, Capabilities: supported(),
+		Dial: func(context.Context, string) (net.Conn, error) { return nil, errors.New("the node is stopped") },
+	})
+	if err != nil {
+		return err
+	}
+	n.onClose(func() error {
+		n.member.Close()
+		return nil
+	})
+	return n.noteName()
+}

@@ -1,0 +1,170 @@
+// Package carry makes a stick a link of the mesh. A delivery is a pull that is written to a folder.
+//
+// At each visit, a node takes in what the stick has (intake.go), works out what the others lack (plan.go), removes what
+// is no longer needed (prune.go), and writes its state and a delivery (deliver.go). It always counts from the last state
+// that a receiver has signed, never from what it has sent. So whatever happens to a stick costs only time.
+package carry
+
+import (
+	"context"
+	"crypto/ed25519"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/operate/carry/medium"
+	"github.com/erwik/erwik/storage"
+)
+
+// Mesh is the node's part in the mesh.
+type Mesh interface {
+	CarriedState() (api.CarriedState, error)
+	NoteCarried(states []api.CarriedState) error
+	CountedMembers() []storage.NodeID
+	// Required returns the capabilities without which a node is refused.
+	Required() []string
+	NameOf(node storage.NodeID) string
+
+	WriteFrames(spans []storage.Span, frameSize int, prepare func(storage.Record) (_ storage.Record, asDelta bool), emit func(frame []byte, commits int) error) error
+	ReadFrames(ctx context.Context, frames [][]byte, withStubs bool) (stored, left int, err error)
+}
+
+// Greeter lets both sides of a join learn about each other's wiki.
+type Greeter interface {
+	Greeting(ctx context.Context) (json.RawMessage, error)
+	Accept(ctx context.Context, peer storage.NodeID, greeting json.RawMessage) error
+}
+
+// Rules lets changes of access take effect before their commits, which a partial delivery may lack.
+type Rules interface {
+	// Export returns the changes that follow a version vector, or nil.
+	Export(after map[storage.LogID]uint64) ([]byte, error)
+	Import(exported []byte) error
+	// Reload drops the imported changes whose commits are here.
+	Reload() error
+}
+
+// Erasures is the ledger of erasures.
+type Erasures interface {
+	// Refresh hides what the commits that have just arrived erase.
+	Refresh() error
+	// Unexplained returns the stubs that should have their contents.
+	Unexplained() []storage.Hash
+}
+
+// Config connects the service to its node. All fields are required.
+type Config struct {
+	Store    *storage.Store
+	Mesh     Mesh
+	Greeter  Greeter
+	Rules    Rules
+	Erasures Erasures
+}
+
+// Service carries for one node. It starts no goroutine.
+type Service struct {
+	cfg  Config
+	self storage.NodeID
+	busy sync.Mutex // held during a visit
+}
+
+// New returns the service of a node.
+func New(cfg Config) *Service { return &Service{cfg: cfg, self: cfg.Store.Node()} }
+
+// visit is one call of [Service.Visit].
+type visit struct {
+	*Service
+	ctx      context.Context
+	request  api.CarryRequest
+	progress func(api.CarryProgress)
+	report   api.CarryReport
+
+	stick   *stick
+	states  states
+	joining *joining // nil unless this node waits for its admission
+	refused map[storage.NodeID]bool
+}
+
+// Visit is a [medium.Visit]: it takes in what a stick has, and leaves what the others lack.
+func (s *Service) Visit(ctx context.Context, m medium.Medium, request api.CarryRequest, progress func(api.CarryProgress)) (api.CarryReport, error) {
+	if !s.busy.TryLock() {
+		return api.CarryReport{}, errors.New("the node is busy with another stick; wait for that command to end")
+	}
+	defer s.busy.Unlock()
+	v := &visit{Service: s, ctx: ctx, request: request, progress: progress, refused: map[storage.NodeID]bool{}}
+	v.report.From, v.report.For = []string{}, []string{}
+	v.report.NotCarried = []string{"messages", "objects", "the list of services", "their sources and volumes"}
+	err := v.run(m)
+	return v.report, err
+}
+
+func (v *visit) run(m medium.Medium) error {
+	if err := v.open(m); err != nil {
+		return err
+	}
+	if err := v.takeIn(); err != nil {
+		return fmt.Errorf("take in: %w", err)
+	}
+	p, err := v.makePlan()
+	if err != nil {
+		return err
+	}
+	if err := v.deliver(p); err != nil {
+		return fmt.Errorf("write to the stick: %w", err)
+	}
+	return nil
+}
+
+func (v *visit) open(m medium.Medium) (err error) {
+	store := v.cfg.Store
+	if !store.IsMember(v.self) {
+		return errors.New("this node is banned from the mesh. Export its pages, then join again with a new data directory")
+	}
+	if v.states, err = loadStates(store); err != nil {
+		return err
+	}
+	if v.joining, err = v.pendingJoin(); err != nil {
+		return err
+	}
+	keys := []ed25519.PrivateKey{store.Key()}
+	if v.joining != nil {
+		keys = append(keys, v.joining.Code.key())
+	}
+	v.stick, err = scan(v.ctx, m, keys...)
+	return err
+}
+
+func (v *visit) warn(format string, args ...any) {
+	v.report.Warnings = append(v.report.Warnings, fmt.Sprintf(format, args...))
+}
+
+// refuse makes the visit ignore and remove the files of a node.
+func (v *visit) refuse(node storage.NodeID, name, why string) {
+	if !v.refused[node] {
+		v.refused[node] = true
+		v.report.Refusals = append(v.report.Refusals, fmt.Sprintf("nothing was taken from %s: %s", name, why))
+	}
+}
+
+// nameOf also works before the mesh has been told of a state.
+func (v *visit) nameOf(node storage.NodeID) string {
+	if s := v.states[node]; s != nil {
+		return s.name()
+	}
+	if name := v.cfg.Mesh.NameOf(node); name != "" {
+		return name
+	}
+	return node.Short()
+}
+
+func (v *visit) namesOf(nodes []storage.NodeID) []string {
+	names := []string{}
+	for _, node := range nodes {
+		names = append(names, v.nameOf(node))
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}

@@ -1,0 +1,135 @@
+package carry
+
+import (
+	"cmp"
+	"errors"
+	"io"
+	"maps"
+	"slices"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/storage"
+)
+
+// This file delivers the contents of files.
+
+// attachment is a commit that names chunks.
+type attachment struct {
+	time     int64
+	sequence uint64
+	chunks   chunkList
+}
+
+func chunksOf(r storage.Record) chunkList {
+	if !r.Kind.HasChunks() {
+		return nil
+	}
+	manifest, err := storage.ParseManifest(r.Content)
+	if err != nil { // a stub, or an invalid commit
+		return nil
+	}
+	return manifest.Chunks
+}
+
+func (d *delivery) noteFile(r storage.Record) {
+	if chunks := chunksOf(r); chunks != nil {
+		d.files[r.Hash] = attachment{r.Committer.Time, r.Sequence, chunks}
+	}
+}
+
+// wantedChunks returns those that are here and that a receiver lacks, the newest first, with their sizes. The list may
+// repeat one, or have one without a size.
+func (d *delivery) wantedChunks() (order chunkList, sizes map[storage.ChunkID]int64) {
+	store := d.cfg.Store
+	newestFirst := func(a, b attachment) int {
+		return cmp.Or(cmp.Compare(b.time, a.time), cmp.Compare(b.sequence, a.sequence))
+	}
+	for _, a := range slices.SortedFunc(maps.Values(d.files), newestFirst) {
+		order = append(order, a.chunks...)
+	}
+	for _, s := range d.receivers {
+		order = append(order, s.Missing...)
+	}
+	sizes = map[storage.ChunkID]int64{}
+	for _, id := range order {
+		if _, size, err := store.ReadChunkAt(id, storage.MaxChunk, nil); err == nil { // at the end, nothing is read
+			sizes[id] = size
+		}
+	}
+	erased := store.Erased()
+	for commit := range erased.All() { // hidden files keep their chunks until they are destroyed
+		if erased.IsStub(commit) {
+			continue
+		}
+		if r, err := store.Record(commit); err == nil {
+			for _, id := range chunksOf(r) {
+				delete(sizes, id)
+			}
+		}
+	}
+	return order, sizes
+}
+
+func (d *delivery) writeChunks() error {
+	order, wanted := d.wantedChunks()
+	for _, size := range wanted {
+		d.report.Left.FileBytes += size
+	}
+	d.reuseChunks(wanted)
+	parts := d.out.parts(kindChunks, func(i item) { d.countChunk(int64(len(i.data))) })
+	total := len(wanted)
+	for _, id := range order {
+		size, isWanted := wanted[id]
+		if !isWanted {
+			continue
+		}
+		delete(wanted, id)
+		d.progress(api.CarryProgress{Stage: "writing files", Done: total - len(wanted), Total: total})
+		data, err := d.readChunk(id, size)
+		if errors.Is(err, storage.ErrNotFound) { // it is damaged here, and counts as left
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		if err := parts.add(item{data: data, chunk: id}); err != nil {
+			return err
+		}
+	}
+	return parts.flush()
+}
+
+func (d *delivery) countChunk(size int64) {
+	d.report.Went.FileBytes += size
+	d.report.Left.FileBytes -= size
+}
+
+// reuseChunks keeps the intact parts of which all is still wanted, and takes their chunks out of wanted.
+func (d *delivery) reuseChunks(wanted map[storage.ChunkID]int64) {
+	for _, f := range slices.Clone(d.out.spare) {
+		if slices.ContainsFunc(f.Chunks, func(id storage.ChunkID) bool { return wanted[id] == 0 }) {
+			continue
+		}
+		if f.size == 0 {
+			d.stick.body(f)
+		}
+		if f.err != nil || !d.out.reuse(f) {
+			continue
+		}
+		for _, id := range f.Chunks {
+			d.countChunk(wanted[id])
+			delete(wanted, id)
+		}
+	}
+}
+
+func (d *delivery) readChunk(id storage.ChunkID, size int64) ([]byte, error) {
+	chunk, err := d.cfg.Store.OpenChunk(id)
+	if err != nil {
+		return nil, err
+	}
+	defer chunk.Close()
+	data := make([]byte, size)
+	_, err = io.ReadFull(io.NewSectionReader(chunk, 0, size), data)
+	return data, err
+}

@@ -1,0 +1,204 @@
+package carry
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/operate/carry/envelope"
+	"github.com/erwik/erwik/storage"
+)
+
+// maxPasses bounds how often the files are tried. One can wait for another: for earlier commits, or an admission.
+const maxPasses = 8
+
+func (v *visit) takeIn() error {
+	for range maxPasses {
+		before := v.report.Came.Commits
+		if err := runAll(v.checkWriters, v.takeRules, v.takeCommits); err != nil {
+			return err
+		}
+		if v.report.Came.Commits == before {
+			break
+		}
+	}
+	err := runAll(v.cfg.Erasures.Refresh, v.cfg.Rules.Reload, v.takeStates, v.takeContents, v.takeChunks, v.finishJoin)
+	if err != nil {
+		return err
+	}
+	return context.Cause(v.ctx)
+}
+
+func runAll(steps ...func() error) error {
+	for _, step := range steps {
+		if err := step(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkWriters admits newcomers, and refuses those who are banned or outdated.
+func (v *visit) checkWriters() error {
+	store := v.cfg.Store
+	former := store.FormerMembers()
+	for _, f := range v.stick.files {
+		if slices.Contains(former, f.writer) {
+			v.refuse(f.writer, v.nameOf(f.writer), "it is banned")
+		}
+	}
+	checked := map[storage.NodeID]bool{}
+	for _, f := range slices.Backward(v.stick.untaken(kindStates)) {
+		if v.refused[f.writer] || checked[f.writer] {
+			continue
+		}
+		s, _ := v.stick.readStates(f)
+		if s == nil {
+			continue
+		}
+		checked[s.Node] = true
+		lacked := s.lacksOneOf(v.cfg.Mesh.Required())
+		switch {
+		case lacked != "":
+			v.refuse(s.Node, s.name(), fmt.Sprintf("the mesh uses %q, which its release does not support; upgrade it", lacked))
+		case !store.IsMember(s.Node) && s.Proof != nil && s.Proof.Sponsor == v.self:
+			if err := v.admit(s); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (v *visit) trusts(f *file) bool { return v.cfg.Store.IsMember(f.writer) && !v.refused[f.writer] }
+
+// trusted returns the untaken files of a kind that members have written.
+func (v *visit) trusted(k kind) []*file {
+	return slices.DeleteFunc(v.stick.untaken(k), func(f *file) bool { return !v.trusts(f) })
+}
+
+func (v *visit) takeRules() error {
+	for _, f := range v.trusted(kindRules) {
+		if body, ok := v.stick.body(f); ok {
+			if err := v.cfg.Rules.Import(body); err != nil {
+				return err
+			}
+			f.taken = true
+		}
+	}
+	return nil
+}
+
+// lacksRules reports whether a part might bring pages without the rules that have closed them.
+func (v *visit) lacksRules(part *file) bool {
+	return part.HasRules && !slices.ContainsFunc(v.stick.files, func(f *file) bool {
+		return f.Kind == kindRules && f.err == nil && f.writer == part.writer && f.Counter == part.Counter
+	})
+}
+
+// takeCommits also reads the parts of strangers, which may hold their own admission. The store verifies each commit.
+func (v *visit) takeCommits() error {
+	parts := v.stick.untaken(kindCommits)
+	for i, f := range parts {
+		v.progress(api.CarryProgress{Stage: "reading commits", Done: i, Total: len(parts)})
+		if v.refused[f.writer] || v.lacksRules(f) {
+			continue
+		}
+		frames, ok := parseBody(v.stick, f, parseItems)
+		if !ok {
+			continue
+		}
+		stored, left, err := v.cfg.Mesh.ReadFrames(v.ctx, frames, v.trusts(f))
+		v.report.Came.Commits += uint64(stored)
+		if err != nil {
+			return err
+		}
+		f.taken = left == 0
+	}
+	return nil
+}
+
+// takeStates follows the commits, which say who is a member.
+func (v *visit) takeStates() error {
+	store := v.cfg.Store
+	var writers []storage.NodeID
+	for _, f := range v.trusted(kindStates) {
+		own, relayed := v.stick.readStates(f)
+		if own == nil {
+			continue
+		}
+		for _, signed := range append(relayed, own.signed) {
+			s, err := parseState(signed)
+			if err != nil || !store.IsMember(s.Node) {
+				continue
+			}
+			if err := v.states.keep(store, s); err != nil {
+				return err
+			}
+		}
+		f.taken = true
+		if f.writer != v.self {
+			writers = append(writers, f.writer)
+		}
+	}
+	v.report.From = v.namesOf(writers)
+	return v.cfg.Mesh.NoteCarried(api.Map(v.states.ofOthers(store), func(s *state) api.CarriedState { return s.CarriedState }))
+}
+
+func (v *visit) takeContents() error {
+	for _, f := range v.trusted(kindContents) {
+		contents, ok := parseBody(v.stick, f, parseContents)
+		if !ok {
+			continue
+		}
+		err := v.cfg.Store.Refill(contents)
+		if err != nil && !errors.Is(err, storage.ErrInvalid) {
+			return err
+		}
+		f.taken = true
+	}
+	return nil
+}
+
+func (v *visit) takeChunks() error {
+	parts := v.trusted(kindChunks)
+	for i, f := range parts {
+		v.progress(api.CarryProgress{Stage: "reading files", Done: i, Total: len(parts)})
+		if !v.hasAll(f.Chunks) {
+			if err := v.takeChunksOf(f); err != nil {
+				return err
+			}
+		}
+		f.taken = v.hasAll(f.Chunks)
+	}
+	return nil
+}
+
+func (v *visit) hasAll(chunks chunkList) bool {
+	return !slices.ContainsFunc(chunks, func(id storage.ChunkID) bool { return !v.cfg.Store.HasChunk(id) })
+}
+
+func (v *visit) takeChunksOf(f *file) error {
+	items, ok := parseBody(v.stick, f, parseItems)
+	if !ok {
+		return nil
+	}
+	if len(items) != len(f.Chunks) {
+		f.err = envelope.ErrDamaged
+		return nil
+	}
+	for i, id := range f.Chunks {
+		stored, err := v.cfg.Store.PutMissingChunk(v.ctx, id, items[i])
+		switch {
+		case errors.Is(err, storage.ErrInvalid):
+			f.err = envelope.ErrDamaged
+		case err != nil:
+			return err
+		case stored:
+			v.report.Came.FileBytes += int64(len(items[i]))
+		}
+	}
+	return nil
+}
