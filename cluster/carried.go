@@ -68,21 +68,14 @@ func (n *Node) lastAnnouncements() (map[storage.NodeID][]string, error) {
 }
 
 // NoteCarried stores what the newest verified state of each other member says, and tells the nodes that can be reached.
-// It also ends the pulls and fetches for what the stick has brought.
+// It also ends the pulls for what the stick has brought.
 func (n *Node) NoteCarried(states []api.CarriedState) error {
 	n.updateMembers()
-	n.endOutrunTransfers()
+	n.endOutrunPulls()
 	return n.carried.Note(states, time.Now())
 }
 
-// DeliverChunk stores a chunk from a stick, and ends a running fetch of it. It returns [storage.ErrInvalid] if the bytes
-// do not match the name.
-func (n *Node) DeliverChunk(ctx context.Context, id storage.ChunkID, data []byte) error {
-	return n.files.Deliver(ctx, id, data)
-}
-
-func (n *Node) endOutrunTransfers() {
-	n.files.Delivered()
+func (n *Node) endOutrunPulls() {
 	n.do(func(c *mesh.Core, now mesh.Time) {
 		for _, id := range c.Outrun() {
 			n.pulls.Abort(id)

@@ -81,6 +81,9 @@ func (f *Fetcher) choose(q queue, sources, healthy []storage.NodeID) (m storage.
 		}
 	}
 	for _, u := range f.urgent {
+		if f.store.HasChunk(u.ID) { // it has come by stick
+			u.finish()
+		}
 		if u.over {
 			continue
 		}
@@ -158,6 +161,7 @@ func (f *Fetcher) fetchChunk(ctx context.Context, q queue, m storage.MissingChun
 		}
 		at = 0
 	}
+	onDisk := store.HasChunk(m.ID) // and yet missing, as after a failed write; a whole fetch repairs that
 	first, looked, begun := at, time.Now(), time.Now()
 	for at < int64(m.Size) {
 		if err := f.waitForPages(ctx, q); err != nil {
@@ -170,12 +174,15 @@ func (f *Fetcher) fetchChunk(ctx context.Context, q queue, m storage.MissingChun
 			looked = time.Now()
 		}
 		got, err := f.fetchPiece(ctx, q, m, from, at)
+		if store.HasChunk(m.ID) && (!onDisk || store.Stats().Incomplete == 0) { // it has come by stick
+			return store.DropPart(m.ID)
+		}
 		if err != nil {
 			return err
 		}
 		at += int64(got)
 	}
-	err := f.changePart(ctx, func() error { return store.FinishPart(m.ID) })
+	err := store.FinishPart(m.ID)
 	switch {
 	case errors.Is(err, storage.ErrInvalid) && first > 0:
 		return fmt.Errorf("%w: %w", errMixed, err)
@@ -223,7 +230,7 @@ func (f *Fetcher) fetchPiece(ctx context.Context, q queue, m storage.MissingChun
 		if size != int64(m.Size) {
 			return fmt.Errorf("%w: %d bytes, want %d", errWrongSize, size, m.Size)
 		}
-		return f.changePart(ctx, func() error { return f.store.AddPart(ctx, m.ID, at, data) })
+		return f.store.AddPart(ctx, m.ID, at, data)
 	})
 	if errors.Is(err, errPiece) {
 		f.node.Count("file_piece", 1)

@@ -69,8 +69,6 @@ type Fetcher struct {
 	log   *slog.Logger
 	wake  [queues]chan struct{}
 
-	partsMu sync.RWMutex // a delivery holds it alone; taken before mu
-
 	mu     sync.Mutex
 	urgent map[storage.ChunkID]*urgentChunk
 	flight map[storage.ChunkID]*flight
@@ -139,22 +137,6 @@ func (f *Fetcher) WakeUp() {
 		select {
 		case wake <- struct{}{}:
 		default:
-		}
-	}
-}
-
-// Delivered ends the fetches of chunks that have come another way, and wakes their readers.
-func (f *Fetcher) Delivered() {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	for id, at := range f.flight {
-		if f.store.HasChunk(id) {
-			at.cancel()
-		}
-	}
-	for id, u := range f.urgent {
-		if f.store.HasChunk(id) {
-			u.finish()
 		}
 	}
 }
