@@ -2,9 +2,12 @@ package wiki
 
 import (
 	"fmt"
+	"net/http"
+
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/catalog"
+	"github.com/erwik/erwik/wiki/internal/proposal"
 	"github.com/erwik/erwik/wiki/internal/rename"
 	"github.com/erwik/erwik/wiki/internal/takeback"
 	"github.com/erwik/erwik/wiki/page"
@@ -77,6 +80,10 @@ func (h *Handler) apiRoutes() []route.Route {
 			Handler: responds(h.api(inAPI.GetBlame), route.Of[api.List[api.BlamedLine]]()), Query: []route.Param{paramLimit, paramCursor}},
 		{Method: "GET", Path: route.V1 + "conflicts", Permission: route.ReadSome, Limit: route.Costly, Summary: "Lists pages and files in conflict.",
 			Handler: responds(h.api(inAPI.ListConflicts), route.Of[api.List[api.Conflict]]()), Query: []route.Param{paramLimit, paramCursor}},
+		{Method: "GET", Path: route.V1 + "proposals", Permission: route.ReadSome, Limit: route.Costly, Summary: "Proposes texts for conflicts of added lines, on pages that the caller may edit.",
+			Handler: responds(h.listProposals, route.Of[api.List[api.ProposedText]]()), Query: []route.Param{paramCursor}},
+		{Method: "POST", Path: route.V1 + "proposals/accept", Permission: route.EditSome, Summary: "Resolves conflicts with their proposals.",
+			Handler: route.JSON(h.acceptProposals)},
 		{Method: "GET", Path: route.V1 + "merges", Permission: route.ReadSome, Limit: route.Costly, Summary: "Lists pages whose merge may have changed the meaning.",
 			Handler: responds(h.api(inAPI.ListMerges), route.Of[api.List[api.MergeToCheck]]()), Query: []route.Param{paramLimit, paramCursor}},
 		{Method: "GET", Path: route.V1 + "recent", Permission: route.ReadSome, Limit: route.Costly, Summary: "Lists the last changes.",
@@ -133,4 +140,17 @@ func (h *Handler) undo(c route.Call, request api.UndoRequest) (list api.List[api
 	}
 	all, err := takeback.Run(c.Context(), view.Store, view.Pages, request, mayMove)
 	return api.ListOf(all, ""), err
+}
+
+func (h *Handler) listProposals(c route.Call) error {
+	all, next, err := proposal.List(c.Context(), h.For(c.Principal()), c.R.URL.Query().Get("cursor"))
+	if err != nil {
+		return err
+	}
+	return server.AnswerJSON(c.W, c.R, http.StatusOK, api.ListOf(all, next))
+}
+
+func (h *Handler) acceptProposals(c route.Call, request api.AcceptRequest) (api.List[api.AcceptedProposal], error) {
+	results, err := proposal.Accept(c.W, c.R, h.For(c.Principal()), request)
+	return api.ListOf(results, ""), err
 }

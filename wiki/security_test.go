@@ -33,6 +33,8 @@ var changing = map[string]struct{ body, contentType string }{
 	"POST /-/api/v1/move":                {`{"from":"Page","to":"New"}`, "application/json"},
 	"POST /-/api/v1/revert":              {`{"path":"Page","rev":"REV"}`, "application/json"},
 	"POST /-/api/v1/restore":             {`{"path":"Gone"}`, "application/json"},
+	"POST /-/api/v1/proposals/accept":    {`{"pages":[]}`, "application/json"},
+	"POST /-/conflicts":                  {"proposal=:Page", "application/x-www-form-urlencoded"},
 	"POST /-/api/v1/undo":                {`{"by":"ann","since":"2020-01-01T00:00:00Z"}`, "application/json"},
 	"POST /-/api/v1/import":              {`{"path":"New","text":"x"}`, "application/x-ndjson"},
 	"POST /-/api/v1/import/items":        {`{"source":"s","items":[{"path":"New","text":"x"}]}`, "application/json"},

@@ -70,6 +70,8 @@ func (h *Handler) siteRoutes() []route.Route {
 			Handler: responds(h.html(inHTML.Name), html).Accepts(form)},
 		{Method: "GET", Path: "/-/conflicts", Permission: route.ReadSome, Limit: route.Costly, Summary: "Shows pages and files in conflict.",
 			Handler: responds(h.html(inHTML.ConflictsPage), html)},
+		{Method: "POST", Path: "/-/conflicts", Permission: route.EditSome, Summary: "Accepts the proposals for conflicts from a form.",
+			Handler: responds(h.html(inHTML.AcceptProposals), html).Accepts(form)},
 		{Method: "GET", Path: "/-/login", Permission: route.Public, Summary: "Takes the edit token.",
 			Handler: responds(h.loginForm, html)},
 		{Method: "POST", Path: "/-/login", Permission: route.Public, Summary: "Takes the edit token.",

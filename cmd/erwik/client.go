@@ -33,7 +33,7 @@ func (a *app) printWarnings(warnings []string) {
 func (a *app) warnOfLag(path string) {
 	resource, _, _ := strings.Cut(strings.TrimPrefix(path, apiclient.Prefix), "/")
 	switch resource {
-	case "search", "pages", "files", "history", "blame", "conflicts", "merges":
+	case "search", "pages", "files", "history", "blame", "conflicts", "merges", "proposals":
 		a.lagWarning.Do(func() {
 			fmt.Fprintln(a.stderr, "warning: the node is catching up, so this may be incomplete or old; try again later")
 		})

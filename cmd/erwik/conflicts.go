@@ -16,7 +16,7 @@ import (
 )
 
 func (a *app) conflictsCommand() *cobra.Command {
-	return a.client(&cobra.Command{
+	c := a.client(&cobra.Command{
 		Use: "conflicts", Short: "List pages in conflict, and warn of merges to check", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := a.listConflicts(c.Context()); err != nil {
@@ -25,6 +25,8 @@ func (a *app) conflictsCommand() *cobra.Command {
 			return a.warnOfMerges(c.Context())
 		},
 	})
+	c.AddCommand(a.acceptProposalsCommand())
+	return c
 }
 
 func (a *app) listConflicts(ctx context.Context) error {
@@ -57,6 +59,89 @@ func (a *app) warnOfMerges(ctx context.Context) error {
 	})
 	if problem, ok := errors.AsType[*api.Problem](err); ok && problem.Status == http.StatusNotFound {
 		return nil // an older node checks no merges
+	}
+	return err
+}
+
+func (a *app) acceptProposalsCommand() *cobra.Command {
+	var dryRun bool
+	var by string
+	c := a.client(&cobra.Command{
+		Use: "accept", Short: "Resolve the conflicts that consist only of added lines", Args: cobra.NoArgs,
+		Long: `Where the versions of a page differ only by added lines and their order, erwik
+proposes a text that has each of those lines once. This command saves it, for all
+such pages that you may edit. Other conflicts stay. With --dry-run --json, it
+prints the proposed texts.`,
+		RunE: func(c *cobra.Command, _ []string) error {
+			var err error
+			if dryRun {
+				err = a.listProposals(c.Context())
+			} else {
+				err = a.acceptProposals(c.Context(), by)
+			}
+			if apiclient.IsUnknownRoute(err) {
+				return errors.New("this node is too old to propose texts; upgrade it")
+			}
+			return err
+		},
+	})
+	c.Flags().BoolVar(&dryRun, "dry-run", false, "list the pages, and save nothing")
+	c.Flags().StringVar(&by, "author", author(a.getenv), "your name in the history (ERWIK_AUTHOR)")
+	return c
+}
+
+const noProposal = "no page that you may edit has a proposal; for other conflicts, see: erwik conflicts"
+
+func (a *app) listProposals(ctx context.Context) error {
+	var all []api.ProposedText
+	err := apiclient.Each(ctx, a.api(""), "proposals", url.Values{}, func(p api.ProposedText, _ json.RawMessage) error {
+		all = append(all, p)
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	if a.json {
+		return a.printJSON(api.ListOf(all, ""))
+	}
+	if len(all) == 0 {
+		fmt.Fprintln(a.stderr, noProposal)
+	}
+	for _, p := range all {
+		fmt.Fprintln(a.stdout, "would accept", p.Path)
+	}
+	return nil
+}
+
+// acceptProposals sends one page at a time, so that it can say what was saved before an error.
+func (a *app) acceptProposals(ctx context.Context, by string) error {
+	var all []api.AcceptedProposal
+	left := 0
+	err := apiclient.Each(ctx, a.api(""), "proposals", url.Values{}, func(p api.ProposedText, _ json.RawMessage) error {
+		request := api.AcceptRequest{Pages: []api.SeenPage{{Path: p.Path, Heads: p.Heads}}, Author: by}
+		results, _, err := apiclient.Send[api.List[api.AcceptedProposal]](ctx, a.api(""), http.MethodPost, "proposals/accept", request)
+		for _, result := range results.Items {
+			all = append(all, result)
+			if result.Outcome != api.ProposalAccepted {
+				left++
+			}
+			if !a.json {
+				fmt.Fprintln(a.stdout, result.Outcome, result.Path)
+			}
+		}
+		return err
+	})
+	if err != nil && len(all) == 0 {
+		return err
+	}
+	if err == nil && left > 0 {
+		err = fmt.Errorf("%d of %d proposals were not accepted; run the command again", left, len(all))
+	}
+	if a.json {
+		return errors.Join(err, a.printJSON(api.ListOf(all, "")))
+	}
+	if len(all) == 0 {
+		fmt.Fprintln(a.stderr, noProposal)
 	}
 	return err
 }

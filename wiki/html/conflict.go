@@ -67,7 +67,11 @@ func (h *Handler) conflictPage(w http.ResponseWriter, r *http.Request, p *page.P
 			}
 		}
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Conflict{ConflictData: show})
+	screen, err := h.conflictScreen(r, show, p)
+	if err != nil {
+		return err
+	}
+	return screens.Respond(w, r, http.StatusOK, h.Web, screen)
 }
 
 // showConflict puts the text of an edit and the texts of others into the editor, as

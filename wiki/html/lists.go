@@ -254,7 +254,11 @@ func (h *Handler) ConflictsPage(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.List{ListData: show})
+	screen, err := h.conflictsScreen(r, show)
+	if err != nil {
+		return err
+	}
+	return screens.Respond(w, r, http.StatusOK, h.Web, screen)
 }
 
 // spreadWords describes how many nodes hold a revision.

@@ -56,11 +56,14 @@ func (h *Handler) showAcceptedByMove(r *http.Request, show *web.Page) {
 	}
 }
 
-// accept saves the merged text that the reader has seen, on all its heads.
+// accept saves the merged or proposed text that the reader has seen, on all its heads.
 func (h *Handler) accept(w http.ResponseWriter, r *http.Request, e page.Edit) error {
 	p, err := h.Pages.Page(r.Context(), e.Name)
 	if err != nil {
 		return err
+	}
+	if p.Conflict && slices.Equal(p.Heads, e.Base) {
+		return h.acceptProposal(w, r, p, e.Author)
 	}
 	if !slices.Equal(p.Heads, e.Base) || len(p.Warnings) == 0 {
 		return server.BadRequest("base", "the page has changed; reload it, and check it again")

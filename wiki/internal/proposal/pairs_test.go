@@ -1,0 +1,163 @@
+package proposal
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+type site struct {
+	t     *testing.T
+	store *storage.Store
+	pages *page.Service
+}
+
+func newSite(t *testing.T, name string) *site {
+	store, err := storage.Open(storage.Config{Dir: "data", FS: vfs.NewMem(), Name: name})
+	check(t, err)
+	t.Cleanup(func() { check(t, store.Close()) })
+	return &site{t, store, page.NewService(page.Config{Store: store})}
+}
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func (s *site) page(name page.Name) *page.Page {
+	p, err := s.pages.Page(s.t.Context(), name)
+	check(s.t, err)
+	return p
+}
+
+func (s *site) proposal(name page.Name) string {
+	text, err := For(s.t.Context(), s.store, s.page(name))
+	check(s.t, err)
+	return text
+}
+
+// commit saves with a fixed time, because the order of hashes decides on merges.
+func (s *site) commit(name page.Name, text string, parents ...storage.Hash) storage.Hash {
+	draft := storage.Draft{Kind: storage.KindPage, Path: name.Path(), Content: []byte(text), Parents: parents, Author: storage.Ident{Name: "Ann", Time: 1}}
+	commits, err := s.store.Save(s.t.Context(), draft)
+	check(s.t, err)
+	return commits[0].Hash
+}
+
+func (s *site) give(to *site) {
+	var spans []storage.Span
+	for log, sequence := range s.store.Vector() {
+		if at := to.store.Position(log).Sequence; at < sequence {
+			spans = append(spans, storage.Span{Log: log, After: at})
+		}
+	}
+	var records []storage.Record
+	check(s.t, s.store.Range(spans, func(r storage.Record) bool {
+		r.Content = slices.Clone(r.Content)
+		records = append(records, r)
+		return true
+	}))
+	if len(records) > 0 {
+		got, err := to.store.Receive(s.t.Context(), records)
+		check(s.t, err)
+		check(s.t, got.First)
+	}
+}
+
+func meet(sites ...*site) {
+	for _, from := range sites {
+		for _, to := range sites {
+			from.give(to)
+		}
+	}
+}
+
+// TestSitesThatMeetInPairs: three sites only append items. Each conflict gets a proposal with every item once.
+func TestSitesThatMeetInPairs(t *testing.T) {
+	const pages, rounds = 500, 6
+	random := rand.New(rand.NewPCG(1, 1))
+	sites := []*site{newSite(t, "elm"), newSite(t, "oak"), newSite(t, "ash")}
+	for _, s := range sites[1:] {
+		check(t, sites[0].store.Admit(t.Context(), s.store.Node(), "node"))
+		check(t, s.store.Admit(t.Context(), sites[0].store.Node(), "elm"))
+	}
+	var names []page.Name
+	written := map[page.Name]string{}
+	for i := range pages {
+		name := page.Name(fmt.Sprint("List", i))
+		names = append(names, name)
+		written[name] = "# List\n\n```\na\n```\n\n```\na\n```\n\n- first\n"
+		sites[0].commit(name, written[name])
+	}
+	meet(sites...)
+	for round := range rounds {
+		for i, s := range sites {
+			for _, name := range names {
+				item := fmt.Sprintf("- item %d of site %d in round %d\n", random.IntN(1000), i, round)
+				if random.IntN(2) != 0 {
+					continue
+				}
+				p := s.page(name)
+				text := string(p.Text)
+				if p.Conflict {
+					if text = s.proposal(name); text == "" {
+						t.Errorf("round %d: no proposal for\n%s", round, versionsOf(p))
+						continue
+					}
+				}
+				s.commit(name, text+item, p.Heads...)
+				written[name] += item
+			}
+		}
+		meet(sites[round%3], sites[(round+1)%3])
+	}
+	meet(sites...)
+
+	conflicts, doubled := 0, 0
+	for _, name := range names {
+		p := sites[0].page(name)
+		want := slices.Sorted(strings.Lines(written[name]))
+		if !p.Conflict {
+			if len(p.Text) > len(written[name]) {
+				doubled++
+			}
+			continue
+		}
+		conflicts++
+		for _, s := range sites[:2] {
+			text := s.proposal(name)
+			if !slices.Equal(slices.Sorted(strings.Lines(text)), want) {
+				t.Errorf("%s: the proposal\n%s\nfor\n%s", name, text, versionsOf(p))
+				break
+			}
+			_, err := s.pages.Save(t.Context(), Edit(s.pages, p, text, "Ann"))
+			check(t, err)
+		}
+	}
+	t.Logf("of %d pages, %d were in conflict, and %d merged with a doubled item", pages, conflicts, doubled)
+	if conflicts < pages/50 {
+		t.Errorf("only %d conflicts", conflicts)
+	}
+	meet(sites...)
+	for _, name := range names {
+		if sites[2].page(name).Conflict {
+			t.Errorf("%s is in conflict after two sites have accepted", name)
+		}
+	}
+}
+
+func versionsOf(p *page.Page) (all string) {
+	for _, version := range p.Versions {
+		all += string(version.Text) + "=======\n"
+	}
+	return all
+}
