@@ -1,11 +1,13 @@
 package proposal
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -20,7 +22,9 @@ type site struct {
 }
 
 func newSite(t *testing.T, name string) *site {
-	store, err := storage.Open(storage.Config{Dir: "data", FS: vfs.NewMem(), Name: name})
+	keys := rand.NewChaCha8(sha256.Sum256([]byte(name))) // the ID of the log goes into hashes
+	clock := func() time.Time { return time.Unix(1, 0) }
+	store, err := storage.Open(storage.Config{Dir: "data", FS: vfs.NewMem(), Name: name, Host: "test", Clock: clock, Random: keys})
 	check(t, err)
 	t.Cleanup(func() { check(t, store.Close()) })
 	return &site{t, store, page.NewService(page.Config{Store: store})}
@@ -83,8 +87,25 @@ func meet(sites ...*site) {
 
 // TestSitesThatMeetInPairs: three sites only append items. Each conflict gets a proposal with every item once.
 func TestSitesThatMeetInPairs(t *testing.T) {
-	const pages, rounds = 500, 6
-	random := rand.New(rand.NewPCG(1, 1))
+	for name, plan := range map[string]schedule{
+		"six rounds":           {seed: 0, pages: 500, rounds: 6},
+		"accepting on the way": {seed: 1, pages: 100, rounds: 8, accepts: true},
+		"doubled items":        {seed: 4, pages: 120, rounds: 14, oneWay: true},
+	} {
+		t.Run(name, plan.run)
+	}
+}
+
+type schedule struct {
+	seed          uint64
+	pages, rounds int
+	accepts       bool // sites go on from a proposal; otherwise they leave a conflict alone
+	oneWay        bool // the third site gets a delivery, too, with which some merges double items
+}
+
+func (plan schedule) run(t *testing.T) {
+	pages, rounds := plan.pages, plan.rounds
+	random := rand.New(rand.NewPCG(plan.seed, 1))
 	sites := []*site{newSite(t, "elm"), newSite(t, "oak"), newSite(t, "ash")}
 	for _, s := range sites[1:] {
 		check(t, sites[0].store.Admit(t.Context(), s.store.Node(), "node"))
@@ -99,14 +120,18 @@ func TestSitesThatMeetInPairs(t *testing.T) {
 		sites[0].commit(name, written[name])
 	}
 	meet(sites...)
+	pair := 0
 	for round := range rounds {
 		for i, s := range sites {
 			for _, name := range names {
 				item := fmt.Sprintf("- item %d of site %d in round %d\n", random.IntN(1000), i, round)
-				if random.IntN(2) != 0 {
+				if random.IntN(3) == 0 {
 					continue
 				}
 				p := s.page(name)
+				if p.Conflict && !plan.accepts {
+					continue
+				}
 				text := string(p.Text)
 				if p.Conflict {
 					if text = s.proposal(name); text == "" {
@@ -118,7 +143,13 @@ func TestSitesThatMeetInPairs(t *testing.T) {
 				written[name] += item
 			}
 		}
-		meet(sites[round%3], sites[(round+1)%3])
+		if plan.oneWay {
+			pair += random.IntN(3)
+			sites[pair%3].give(sites[(pair+2)%3])
+		} else {
+			pair += 1 + random.IntN(2)
+		}
+		meet(sites[pair%3], sites[(pair+1)%3])
 	}
 	meet(sites...)
 
@@ -127,12 +158,12 @@ func TestSitesThatMeetInPairs(t *testing.T) {
 		p := sites[0].page(name)
 		want := slices.Sorted(strings.Lines(written[name]))
 		if !p.Conflict {
-			if len(p.Text) > len(written[name]) {
-				doubled++
-			}
 			continue
 		}
 		conflicts++
+		if slices.ContainsFunc(p.Versions, hasDoubledItem) {
+			doubled++
+		}
 		for _, s := range sites[:2] {
 			text := s.proposal(name)
 			if !slices.Equal(slices.Sorted(strings.Lines(text)), want) {
@@ -143,9 +174,9 @@ func TestSitesThatMeetInPairs(t *testing.T) {
 			check(t, err)
 		}
 	}
-	t.Logf("of %d pages, %d were in conflict, and %d merged with a doubled item", pages, conflicts, doubled)
-	if conflicts < pages/50 {
-		t.Errorf("only %d conflicts", conflicts)
+	t.Logf("of %d pages, %d were in conflict, %d of them with a doubled item", pages, conflicts, doubled)
+	if conflicts < pages/50 || plan.oneWay && doubled == 0 {
+		t.Error("the schedule no longer makes the conflicts that it is for")
 	}
 	meet(sites...)
 	for _, name := range names {
@@ -160,4 +191,10 @@ func versionsOf(p *page.Page) (all string) {
 		all += string(version.Text) + "=======\n"
 	}
 	return all
+}
+
+func hasDoubledItem(version page.Version) bool {
+	_, list, _ := strings.Cut(string(version.Text), "- first\n")
+	items := slices.Sorted(strings.Lines(list))
+	return len(slices.Compact(items)) < len(items)
 }
