@@ -40,6 +40,7 @@ func (b *bench) parts() []part {
 		{name: "latency", run: b.latency, method: "From a PUT on node A to the event that node B sends after its own disk sync."},
 		{name: "copy", run: b.copy, needs: []string{"git", "diff"}, method: "One node imports 7,426 pages, and an empty one joins."},
 		{name: "history", run: b.history, needs: git, method: "One node imports the history. Empty nodes join, until their digests are equal. " + diskMethod},
+		{name: "carry", run: carryBench{b}.measure, needs: git, method: carryMethod},
 		{name: "erase", run: b.erase, needs: git, method: eraseMethod},
 		{name: "long-history", run: b.longHistory, needs: git, method: longHistoryMethod},
 		{name: "dump", run: b.dump, method: dumpMethod},

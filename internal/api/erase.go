@@ -83,6 +83,7 @@ type ErasureNode struct {
 	State   string   `json:"state"`
 	Problem string   `json:"problem,omitempty"`
 	Backups []string `json:"backups,omitempty"` // its scheduled backups from before the erasure
+	Carried bool     `json:"carried,omitempty"` // its state is unknown until a stick comes from there
 }
 
 // EraseConfirmation is the body of POST erasures/confirm.
@@ -90,4 +91,10 @@ type EraseConfirmation struct {
 	IDs    []string `json:"ids,omitempty"` // default: all that the node holds
 	Reason string   `json:"reason,omitempty"`
 	Yes    bool     `json:"yes,omitempty"`
+}
+
+// ErasureCompletion says which nodes have carried out all of some erasures.
+type ErasureCompletion struct {
+	Known string           `json:"known"` // the fingerprint of their records
+	Nodes []storage.NodeID `json:"nodes"`
 }

@@ -47,8 +47,10 @@ type Rules interface {
 	Reload() error
 }
 
-// Erasures is the ledger of erasures.
+// Erasures is the node's part in erasing.
 type Erasures interface {
+	Completion() api.ErasureCompletion
+	NoteCompletion(api.ErasureCompletion) error
 	// Refresh hides what the commits that have just arrived erase.
 	Refresh() error
 	// Unexplained returns the stubs that should have their contents.

@@ -24,7 +24,7 @@ func (v *visit) takeIn() error {
 			break
 		}
 	}
-	err := runAll(v.cfg.Erasures.Refresh, v.cfg.Rules.Reload, v.takeStates, v.takeContents, v.takeChunks, v.finishJoin)
+	err := runAll(v.cfg.Erasures.Refresh, v.cfg.Rules.Reload, v.takeStates, v.takeContents, v.takeChunks, v.shareStates, v.finishJoin)
 	if err != nil {
 		return err
 	}
@@ -144,7 +144,17 @@ func (v *visit) takeStates() error {
 		}
 	}
 	v.report.From = v.namesOf(writers)
-	return v.cfg.Mesh.NoteCarried(api.Map(v.states.ofOthers(store), func(s *state) api.CarriedState { return s.CarriedState }))
+	return nil
+}
+
+// shareStates tells the other parts of the node. It comes last, because the mesh then ends the pulls that are outrun.
+func (v *visit) shareStates() error {
+	others := v.states.ofOthers(v.cfg.Store)
+	err := v.cfg.Mesh.NoteCarried(api.Map(others, func(s *state) api.CarriedState { return s.CarriedState }))
+	for _, s := range others {
+		err = errors.Join(err, v.cfg.Erasures.NoteCompletion(s.Completion))
+	}
+	return err
 }
 
 func (v *visit) takeContents() error {

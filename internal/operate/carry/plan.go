@@ -75,6 +75,7 @@ func (v *visit) newState(p *plan) (s *state, err error) {
 		return nil, err
 	}
 	s.Missing = api.Map(missing, func(m storage.MissingChunk) storage.ChunkID { return m.ID })
+	s.Completion = v.cfg.Erasures.Completion()
 	s.Stubs = v.cfg.Erasures.Unexplained()
 	s.Stubs = s.Stubs[:min(len(s.Stubs), maxStubs)]
 	if v.joining != nil {

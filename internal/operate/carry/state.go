@@ -40,6 +40,8 @@ type state struct {
 	Greeting json.RawMessage `json:"greeting,omitempty"` // of both sides of a join
 	Proof    *proof          `json:"proof,omitempty"`
 
+	Completion api.ErasureCompletion `json:"completion,omitzero"`
+
 	signed []byte // the signature, then the JSON
 }
 

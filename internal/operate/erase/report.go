@@ -27,6 +27,8 @@ type report struct {
 	Problem string            `json:"problem,omitempty"`
 	Backups []string          `json:"backups,omitempty"` // the oldest first
 	Older   map[string]int    `json:"older,omitempty"`   // erasure → how many of those are older
+	// Carried are the carried members that have done all.
+	Carried []storage.NodeID `json:"carried,omitempty"`
 }
 
 func (s *Service) stateHere(e *ledger.Erasure) string {
@@ -62,6 +64,8 @@ func recordsOf(erasures ...*ledger.Erasure) (commits []storage.Hash) {
 
 func (s *Service) reportOn(all []*ledger.Erasure) report {
 	r := report{Known: fingerprint(recordsOf(all...)), Open: map[string]string{}, Older: map[string]int{}, Problem: s.problem()}
+	r.Carried = s.carriedOf(s.othersDone(all))
+	r.Carried = r.Carried[:min(len(r.Carried), maxReported)]
 	backups := s.cfg.Backups(s.cfg.Ledger.DestroyedAt(all...))
 	r.Backups = api.Map(backups[:min(len(backups), maxReported)], filepath.Base)
 	for _, e := range slices.Backward(all) {
@@ -92,6 +96,7 @@ func (s *Service) exchangeReports(context.Context) error {
 		}
 		done := slices.DeleteFunc(slices.Clone(all), func(e *ledger.Erasure) bool { return f.Value.Open[e.ID] != "" })
 		err = errors.Join(err, s.noteDone(f.Owner, recordsOf(done...)))
+		err = errors.Join(err, s.NoteCompletion(api.ErasureCompletion{Known: known, Nodes: f.Value.Carried}))
 	}
 	return err
 }

@@ -72,6 +72,8 @@ type Mesh interface {
 	// CountedMembers returns those that are neither banned nor forgotten.
 	CountedMembers() []storage.NodeID
 	NameOf(storage.NodeID) string
+	// IsCarried reports whether only sticks reach a member.
+	IsCarried(storage.NodeID) bool
 	// Peers returns the reachable nodes that have the [Capability], the nearest first.
 	Peers() []storage.NodeID
 	OpenStream(ctx context.Context, node storage.NodeID, name string) (net.Conn, error)

@@ -108,7 +108,7 @@ func (s *Service) at(e *ledger.Erasure, m member) api.ErasureNode {
 	case m.reachable:
 		n.State, n.Problem = api.ErasureWorking, m.report.Problem
 	default:
-		n.State = api.ErasureUnknown
+		n.State, n.Carried = api.ErasureUnknown, s.cfg.Mesh.IsCarried(m.id)
 	}
 	return n
 }
@@ -121,7 +121,7 @@ func (s *Service) Findings() (all []api.Finding) {
 	for _, e := range s.describeAll(erasures) {
 		for _, n := range e.Nodes {
 			if n.State != api.ErasureDone {
-				work := openWork{n.Name, n.State, n.Problem}
+				work := openWork{n.Name, n.State, n.Problem, n.Carried}
 				open[work] = append(open[work], e.ID)
 			}
 			if len(n.Backups) > len(backups[n.Name]) {
@@ -165,7 +165,10 @@ func ReviewAdvice(kind string) string {
 }
 
 // openWork is why a node is not done.
-type openWork struct{ node, state, problem string }
+type openWork struct {
+	node, state, problem string
+	carried              bool
+}
 
 func (w openWork) finding(ids string) api.Finding {
 	switch {
@@ -173,6 +176,8 @@ func (w openWork) finding(ids string) api.Finding {
 		return finding(api.LevelAct, "see who has erased with  erwik erase ls . If that is right, run on that node  erwik erase confirm --data DIR . "+
 			"If not, ban the node that signed it, also on that node",
 			"%s only hides %s, because it destroys at most %d revisions a day", w.node, ids, ledger.DailyLimit)
+	case w.carried:
+		return finding(api.LevelNote, "take a stick there and back", "no stick has told yet that %s has finished %s", w.node, ids)
 	case w.state == api.ErasureUnknown:
 		return finding(api.LevelAct, "start it. If it will not return, wipe its disk, and run  erwik network forget "+words.Quote(w.node)+" --data DIR",
 			"%s is away, and may still have the content of %s", w.node, ids)

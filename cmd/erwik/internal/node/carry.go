@@ -9,6 +9,8 @@ import (
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/internal/operate/carry"
 	"github.com/erwik/erwik/internal/operate/carry/medium"
+	"github.com/erwik/erwik/internal/operate/erase"
+	"github.com/erwik/erwik/internal/operate/erase/ledger"
 	"github.com/erwik/erwik/internal/team/access/prefetch"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/merge"
@@ -22,10 +24,17 @@ type carrier struct {
 	endVisits context.CancelFunc
 }
 
+// carryErasures implements [carry.Erasures].
+type carryErasures struct {
+	*ledger.Ledger
+	*erase.Service
+}
+
 func (c *carrier) open() error {
 	n := c.node
 	rules := &prefetch.Carried{Store: n.store, Directory: n.access.Directory}
-	c.service = carry.New(carry.Config{Store: n.store, Mesh: n.member, Greeter: greeter{n}, Rules: rules, Erasures: n.erasures.ledger})
+	erasures := carryErasures{n.erasures.ledger, n.erasures.service}
+	c.service = carry.New(carry.Config{Store: n.store, Mesh: n.member, Greeter: greeter{n}, Rules: rules, Erasures: erasures})
 	c.host = &medium.Host{Visit: c.service.Visit}
 	c.host.Life, c.endVisits = context.WithCancel(context.Background())
 	return rules.Reload()
@@ -43,7 +52,8 @@ func Offline(cfg Config, use func(*carry.Service) error) (err error) {
 	n := newNode(cfg)
 	close(n.opened)
 	defer func() { err = errors.Join(err, n.Close()) }()
-	for _, step := range []func() error{n.openStore, n.erasures.hide, n.carrier.openMesh, n.openCapabilities, n.openAccess, n.carrier.open} {
+	steps := []func() error{n.openStore, n.erasures.hide, n.carrier.openMesh, n.openCapabilities, n.openAccess, n.erasures.open, n.carrier.open}
+	for _, step := range steps {
 		if err := step(); err != nil {
 			return err
 		}

@@ -153,7 +153,6 @@ func (n *Node) steps() []func() error {
 		n.openMesh,
 		n.openCapabilities,
 		n.openAccess,
-		n.carrier.open,
 	}
 	if !n.cfg.DryRun {
 		steps = append(steps, n.endLogins)
@@ -175,6 +174,7 @@ func (n *Node) steps() []func() error {
 		n.openArrangement,
 		func() error { return openImports(n) },
 		n.erasures.open,
+		n.carrier.open,
 	)
 	if n.cfg.DryRun {
 		steps = append(steps, n.mountWiki)
