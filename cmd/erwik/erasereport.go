@@ -67,6 +67,8 @@ func remainsOf(e api.Erasure) (lines []string) {
 		switch {
 		case n.State == api.ErasureHeld:
 			lines = append(lines, n.Name+" only hides it, until its operator runs: erwik erase confirm "+e.ID)
+		case n.Carried:
+			lines = append(lines, n.Name+" may still have it, until a stick from there says otherwise")
 		case n.State == api.ErasureUnknown:
 			lines = append(lines, n.Name+" is away, and may still have it")
 		case n.Problem != "":

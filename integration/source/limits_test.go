@@ -63,6 +63,13 @@ var limitRows = []struct{ label, constants string }{
 // packageLimitRows does the same for the rows whose constants may be in any file of a package.
 var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"internal/operate/publicurl", "public URLs that a node announces", "maxURLs maxURLLength"},
+	{"internal/operate/carry/envelope", "file on a stick", "MaxFile"},
+	{"internal/operate/carry/medium", "files on a stick", "MaxFiles"},
+	{"internal/operate/carry/envelope", "readers of a stick", "MaxRecipients"},
+	{"internal/operate/carry", "invitations by stick", "maxInvitations invitationTTL"},
+	{"internal/operate/carry", "what one state asks for", "maxMissing maxStubs"},
+	{"internal/operate/carry", "state of a node", "maxState maxStates"},
+	{"internal/team/access/prefetch", "changes of access ahead of a delivery", "maxExported"},
 	{"internal/team/favourite", "favourites", "maxFavourites"},
 	{"internal/api", "order by hand", "MaxArranged"},
 	{"wiki/search", "search query", "maxQuery maxQueryParts"},

@@ -96,5 +96,5 @@ type EraseConfirmation struct {
 // ErasureCompletion says which nodes have carried out all of some erasures.
 type ErasureCompletion struct {
 	Known string           `json:"known"` // the fingerprint of their records
-	Nodes []storage.NodeID `json:"nodes"`
+	Nodes []format.NodeID `json:"nodes"`
 }

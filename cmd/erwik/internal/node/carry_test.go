@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"os"
+	"path/filepath"
 	"slices"
 	"testing"
 
@@ -200,5 +202,25 @@ func TestTwoWikisShareAStick(t *testing.T) {
 		village.carry(stick)
 		village.want(200, "GET", "/Plan.md", "", "text")
 		club.want(404, "GET", "/Plan.md", "")
+	})
+}
+
+// A stick that the first release with sticks has written. It is never made again. The clock of a bubble begins before
+// its invitation expires.
+func TestStickOfFormat1Opens(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		stick := newStick()
+		paths, _ := filepath.Glob("testdata/stick-1/*")
+		for _, path := range paths {
+			data, err := os.ReadFile(path)
+			if err != nil {
+				t.Fatal(err)
+			}
+			stick.put(filepath.Base(path), data)
+		}
+		village := joinByStick(t, "village", stick, "BD7P-QEHE-2CWO-37CC-XOXY-Z2PK")
+		village.wantClosed("Salaries")
+		village.want(200, "GET", "/Salaries.md", "", "4711")
+		village.want(200, "GET", "/-/files/ledger.csv", "", "content of ledger.csv")
 	})
 }
