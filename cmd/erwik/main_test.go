@@ -53,7 +53,7 @@ func TestScripts(t *testing.T) {
 			return nil
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
-			"node": startNode, "stopnode": stopNode, "hash": readHash, "await": awaitOutput, "zip": writeZip, "keepcode": keepCode,
+			"node": startNode, "stopnode": stopNode, "hash": readHash, "await": awaitOutput, "zip": writeZip, "keepcode": keepCode, "awaitmatch": awaitMatch,
 		},
 	})
 }
@@ -79,11 +79,18 @@ func awaitOutput(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 2 {
 		ts.Fatalf("usage: await TEXT COMMAND")
 	}
+	awaitMatch(ts, neg, append([]string{regexp.QuoteMeta(args[0])}, args[1:]...))
+}
+
+func awaitMatch(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) < 2 {
+		ts.Fatalf("usage: awaitmatch PATTERN COMMAND")
+	}
 	timing.Eventually(ts.Value("test").(testing.TB), strings.Join(args[1:], " "), func() error {
 		if err := ts.Exec(args[1], args[2:]...); err != nil {
 			return err
 		}
-		if output := ts.ReadFile("stdout"); !strings.Contains(output, args[0]) {
+		if output := ts.ReadFile("stdout"); !regexp.MustCompile(args[0]).MatchString(output) {
 			return fmt.Errorf("no %q in %q", args[0], output)
 		}
 		return nil

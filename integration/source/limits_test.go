@@ -70,6 +70,7 @@ var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"internal/operate/carry", "what one state asks for", "maxMissing maxStubs"},
 	{"internal/operate/carry", "state of a node", "maxState maxStates"},
 	{"internal/team/access/prefetch", "changes of access ahead of a delivery", "maxExported"},
+	{"wiki/internal/proposal", "proposals for conflicts", "maxPages maxWork maxBatchWork maxGenerations"},
 	{"internal/team/favourite", "favourites", "maxFavourites"},
 	{"internal/api", "order by hand", "MaxArranged"},
 	{"wiki/search", "search query", "maxQuery maxQueryParts"},

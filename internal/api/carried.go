@@ -4,26 +4,26 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // CarriedState is what a node says about itself and its site on a stick.
 type CarriedState struct {
-	Node    storage.NodeID `json:"node"`
+	Node    format.NodeID `json:"node"`
 	Written time.Time      `json:"written"` // by its clock
 	// Members are the node itself, and the others that it knows from its own network.
 	Members []CarriedMember `json:"members"`
 	// Forgotten are the members of its own network that an operator has removed.
-	Forgotten []storage.NodeID `json:"forgotten,omitempty"`
+	Forgotten []format.NodeID `json:"forgotten,omitempty"`
 	// Vector is its version vector.
-	Vector map[storage.LogID]CarriedPosition `json:"vector"`
+	Vector map[format.LogID]CarriedPosition `json:"vector"`
 	// MissingBytes is how much it lacks of the files whose commits it has.
 	MissingBytes int64 `json:"missing_bytes,omitempty"`
 }
 
 // CarriedMember describes a member in a [CarriedState].
 type CarriedMember struct {
-	Node         storage.NodeID `json:"node"`
+	Node         format.NodeID `json:"node"`
 	Name         string         `json:"name"`
 	Version      string         `json:"version,omitempty"`
 	Capabilities []string       `json:"capabilities,omitempty"`
@@ -34,7 +34,7 @@ type CarriedMember struct {
 // CarriedPosition is the end of a log.
 type CarriedPosition struct {
 	Sequence uint64       `json:"sequence"`
-	Tip      storage.Hash `json:"tip"`
+	Tip      format.Hash `json:"tip"`
 }
 
 // AnnouncementState and a node ID name the stored state with that node's last capabilities, separated by spaces.

@@ -143,7 +143,7 @@ func TestHalfAnInvitationShowsNothing(t *testing.T) {
 		town.create("Salaries", "the sum is 4711")
 		town.addBallast()
 		town.addUser("ann", api.RoleAdmin)
-		town.restrict("", "ann", "ann")
+		town.restrict("/", "ann", "ann")
 		stick := newStick()
 		village := joinByStick(t, "village", stick, town.carryWith(stick, api.CarryRequest{Invite: true, Max: 40_000}).Invitation.Code)
 		village.wantClosed("Salaries")
@@ -204,7 +204,9 @@ func TestErasureTravelsByStick(t *testing.T) {
 		if town.carryWith(old, api.CarryRequest{All: true}); old.shows(town, leaked) {
 			t.Error("the stick keeps erased text")
 		}
-		tour(stick, town, village, town, village, town, village, town)
+		for range 5 { // both erase the late edit, and each must hear that the other has done both
+			tour(stick, town, village)
+		}
 		awaitErased(leaked, town, village)
 		town.want(200, "GET", "/Servers.md", "", "late")
 		if stick.shows(town, leaked) {
@@ -222,7 +224,7 @@ func TestStubIsRefilledByStick(t *testing.T) {
 		if err := errors.Join(err, village.node.store.Erase(t.Context(), []storage.Hash{commit})); err != nil {
 			t.Fatal(err)
 		}
-		village.want(404, "GET", "/Plan.md", "")
+		village.want(200, "GET", "/Plan.md", "", "[erased]")
 		tour(stick, village, town, village)
 		village.want(200, "GET", "/Plan.md", "", "the text")
 	})
