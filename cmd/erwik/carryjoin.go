@@ -29,8 +29,13 @@ func (a *app) joinCarried(ctx context.Context, s *settings) (err error) {
 	return node.Offline(s.Config, func(service *carry.Service) error {
 		standing, err := service.Standing()
 		switch {
-		case err != nil || standing == carry.Member:
+		case err != nil:
 			return err
+		case standing == carry.Member:
+			if hasCarriedFiles(s.JoinCarried) {
+				a.printWarnings([]string{"this node is in a mesh already, so the stick was not read; for that, run erwik carry"})
+			}
+			return nil
 		case standing == carry.Alone && invitation == nil:
 			if invitation, err = a.openInvitation(ctx, s); err != nil {
 				return err

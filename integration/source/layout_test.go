@@ -87,7 +87,8 @@ var importers = map[string][]string{
 	"github.com/sony/gobreaker":          {"services"},
 	"github.com/nats-io/nats.go":         {"events", "internal/compute/broker", "integration"},
 	"github.com/nats-io/nats-server":     {"events", "internal/compute/broker", "integration"},
-	"github.com/klauspost/compress":      {"cluster", "internal/secret", "storage", "wiki"},
+	"github.com/klauspost/compress":      {"cluster", "internal/operate/carry", "internal/secret", "storage", "wiki", "cmd/erwik/internal/node"}, // tests of the last look into sticks
+	"filippo.io/age":                     {"internal/operate/carry/envelope"},
 	"github.com/mikelolasagasti/xz":      {"internal/secret"},
 	"github.com/invopop/jsonschema":      {"internal/route"},
 	"github.com/getkin/kin-openapi":      {"cmd/erwik/internal/node"}, // tests of the OpenAPI document
@@ -113,7 +114,7 @@ var importers = map[string][]string{
 	"golang.org/x/mod":                   {"internal/compute/runtime"},
 	"golang.org/x/sync":                  {"internal/compute/broker", "internal/compute/runtime", "wiki/search"},
 	"golang.org/x/time":                  {"internal/secret/guess", "internal/commons/trust", "internal/compute/broker", "internal/team/access", "services"},
-	"golang.org/x/crypto":                {"internal/operate/https", "internal/team/access", "cluster"},
+	"golang.org/x/crypto":                {"internal/operate/carry/envelope", "internal/operate/https", "internal/team/access", "cluster"},
 	"github.com/prometheus":              {"wiki", "integration"}, // integration: the parser of what a node gives
 	"github.com/spf13":                   {"cmd/erwik"},
 	"github.com/schollz/progressbar":     {"cmd/erwik"},
@@ -131,7 +132,7 @@ var importers = map[string][]string{
 	"golang.org/x/term":                  {"cmd/erwik"},
 	"golang.org/x/tools":                 {"integration/internal/typecheck"},
 	"go.yaml.in/yaml":                    {"integration", "wiki"}, // alert rules; front matter
-	"github.com/fsnotify/fsnotify":       {"wiki"},
+	"github.com/fsnotify/fsnotify":       {"wiki", "integration/network"},
 	"golang.org/x/sys":                   {"cluster", "integration", "wiki", "internal/compute/runtime"},
 	"pgregory.net/rapid":                 {"storage", "events", "cluster", "wiki", "internal/team/access"}, // property tests
 	"github.com/chromedp":                {"integration"},                                                  // browser tests

@@ -64,6 +64,8 @@ type Config struct {
 	Greeter  Greeter
 	Rules    Rules
 	Erasures Erasures
+	// AwaitDecision waits a moment for git's main to get what has just come, so that the decision goes back at once.
+	AwaitDecision func(context.Context)
 }
 
 // Service carries for one node. It starts no goroutine.
@@ -110,6 +112,7 @@ func (v *visit) run(m medium.Medium) error {
 	if err := v.takeIn(); err != nil {
 		return fmt.Errorf("take in: %w", err)
 	}
+	v.cfg.AwaitDecision(v.ctx)
 	p, err := v.makePlan()
 	if err != nil {
 		return err

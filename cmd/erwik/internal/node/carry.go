@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"time"
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/internal/operate/carry"
@@ -34,10 +35,26 @@ func (c *carrier) open() error {
 	n := c.node
 	rules := &prefetch.Carried{Store: n.store, Directory: n.access.Directory}
 	erasures := carryErasures{n.erasures.ledger, n.erasures.service}
-	c.service = carry.New(carry.Config{Store: n.store, Mesh: n.member, Greeter: greeter{n}, Rules: rules, Erasures: erasures})
+	c.service = carry.New(carry.Config{
+		Store: n.store, Mesh: n.member, Greeter: greeter{n}, Rules: rules, Erasures: erasures, AwaitDecision: c.awaitDecision,
+	})
 	c.host = &medium.Host{Visit: c.service.Visit}
 	c.host.Life, c.endVisits = context.WithCancel(context.Background())
 	return rules.Reload()
+}
+
+// decisionTime is how long a stick waits for a decision about main.
+const decisionTime = 5 * time.Second
+
+// awaitDecision does not make a node build main that has not needed it so far.
+func (c *carrier) awaitDecision(ctx context.Context) {
+	n := c.node
+	if n.main == nil || n.quorum.Unavailable() != nil || n.gitStatus().Deferred {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, decisionTime)
+	defer cancel()
+	_ = n.main.Refresh(ctx) // otherwise it goes with the next stick
 }
 
 // Offline opens only what a stick needs of a node that does not run, without a network or a quorum, and calls use.
