@@ -10,7 +10,7 @@ import (
 // CarriedState is what a node says about itself and its site on a stick.
 type CarriedState struct {
 	Node    format.NodeID `json:"node"`
-	Written time.Time      `json:"written"` // by its clock
+	Written time.Time     `json:"written"` // by its clock
 	// Members are the node itself, and the others that it knows from its own network.
 	Members []CarriedMember `json:"members"`
 	// Forgotten are the members of its own network that an operator has removed.
@@ -24,16 +24,16 @@ type CarriedState struct {
 // CarriedMember describes a member in a [CarriedState].
 type CarriedMember struct {
 	Node         format.NodeID `json:"node"`
-	Name         string         `json:"name"`
-	Version      string         `json:"version,omitempty"`
-	Capabilities []string       `json:"capabilities,omitempty"`
+	Name         string        `json:"name"`
+	Version      string        `json:"version,omitempty"`
+	Capabilities []string      `json:"capabilities,omitempty"`
 	// Near says that fast links led to it, so that it gets whatever is delivered to the state's node.
 	Near bool `json:"near,omitempty"`
 }
 
 // CarriedPosition is the end of a log.
 type CarriedPosition struct {
-	Sequence uint64       `json:"sequence"`
+	Sequence uint64      `json:"sequence"`
 	Tip      format.Hash `json:"tip"`
 }
 

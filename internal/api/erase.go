@@ -95,6 +95,6 @@ type EraseConfirmation struct {
 
 // ErasureCompletion says which nodes have carried out all of some erasures.
 type ErasureCompletion struct {
-	Known string           `json:"known"` // the fingerprint of their records
+	Known string          `json:"known"` // the fingerprint of their records
 	Nodes []format.NodeID `json:"nodes"`
 }
