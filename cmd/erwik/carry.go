@@ -59,7 +59,8 @@ code of --invite: erwik serve --join-carried FOLDER.`,
 
 // withCarrier calls use with the visit of the node, which may be stopped.
 func (a *app) withCarrier(c *cobra.Command, data string, use func(medium.Visit) error) error {
-	if !c.Flags().Changed("node") && a.getenv("ERWIK_NODE") == "" {
+	isNamed := c.Flags().Changed("node") || a.getenv("ERWIK_NODE") != ""
+	if !isNamed || c.Flags().Changed("data") {
 		if _, err := storage.ReadNodeID(data); err != nil {
 			return err
 		}
@@ -67,6 +68,8 @@ func (a *app) withCarrier(c *cobra.Command, data string, use func(medium.Visit) 
 		if !errors.Is(err, storage.ErrLocked) {
 			return err
 		}
+	}
+	if !isNamed {
 		a.useNodeOf(data)
 	}
 	key, err := a.findKey(c, data)

@@ -32,7 +32,7 @@ type Mesh interface {
 	ReadFrames(ctx context.Context, frames [][]byte, withStubs bool) (stored, left int, err error)
 }
 
-// Greeter lets both sides of a join learn about each other's wiki.
+// Greeter tells a newcomer which access rules it must wait for.
 type Greeter interface {
 	Greeting(ctx context.Context) (json.RawMessage, error)
 	Accept(ctx context.Context, peer storage.NodeID, greeting json.RawMessage) error
@@ -118,7 +118,7 @@ func (v *visit) run(m medium.Medium) error {
 		return err
 	}
 	if err := v.deliver(p); err != nil {
-		return fmt.Errorf("write to the stick: %w", err)
+		return fmt.Errorf("the stick was read, but cannot be written, so the changes of this node need another try or another stick: %w", err)
 	}
 	return nil
 }

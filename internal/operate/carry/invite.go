@@ -74,7 +74,8 @@ func (v *visit) invitations() (carried []invitation, err error) {
 	return append(carried, fresh), putStored(v.cfg.Store, invitationsState, append(all, fresh))
 }
 
-// admit makes the node of a state with a proof a member, or refuses it.
+// admit makes the node of a state with a proof a member, or refuses it. It needs no greeting: the node began
+// empty, so its accounts are those of this wiki.
 func (v *visit) admit(s *state) error {
 	all, err := readStored[[]invitation](v.cfg.Store, invitationsState)
 	if err != nil {
@@ -83,10 +84,6 @@ func (v *visit) admit(s *state) error {
 	used, err := findInvitation(all, s)
 	if err != nil {
 		v.refuse(s.Node, s.name(), err.Error()+". If you know that node, invite it again: erwik carry FOLDER --invite")
-		return nil
-	}
-	if err := v.cfg.Greeter.Accept(v.ctx, s.Node, s.Greeting); err != nil {
-		v.refuse(s.Node, s.name(), err.Error())
 		return nil
 	}
 	used.UsedBy = s.Node

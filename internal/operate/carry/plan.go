@@ -81,7 +81,7 @@ func (v *visit) newState(p *plan) (s *state, err error) {
 	if v.joining != nil {
 		s.Proof = v.joining.Code.prove(v.self, v.joining.Sponsor)
 	}
-	if v.joining != nil || len(p.Invited) > 0 { // after the vector, so that it names all rules among those commits
+	if len(p.Invited) > 0 { // after the vector, so that it names all rules among those commits
 		if s.Greeting, err = v.cfg.Greeter.Greeting(v.ctx); err != nil {
 			return nil, err
 		}

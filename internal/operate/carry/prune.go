@@ -116,7 +116,8 @@ func (v *visit) warnOfStrangers() {
 		}
 	}
 	if len(strangers) > 0 {
-		v.warn("the stick has files of %s, which is no member here. A new node's stick must first go to the node that has invited it",
+		v.warn("the node with the ID %s… wrote to the stick, and its admission has not arrived here. "+
+			"If it has just joined by a stick, go to the node that invited it first. Otherwise run erwik carry --all there",
 			words.List(v.namesOf(strangers)))
 	}
 }

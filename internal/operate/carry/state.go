@@ -37,7 +37,7 @@ type state struct {
 	Missing  chunkList       `json:"missing,omitempty"`
 	Stubs    []storage.Hash  `json:"stubs,omitempty"`
 	Erased   string          `json:"erased,omitempty"`   // see erasedDigest
-	Greeting json.RawMessage `json:"greeting,omitempty"` // of both sides of a join
+	Greeting json.RawMessage `json:"greeting,omitempty"` // of a sponsor
 	Proof    *proof          `json:"proof,omitempty"`
 
 	Completion api.ErasureCompletion `json:"completion,omitzero"`

@@ -54,8 +54,12 @@ func (n *Node) storeFindings() []api.Finding {
 		all = append(all, api.Finding{Level: api.LevelNote, About: "saves", Text: "parents are missing, and are being fetched: " + words.Count(s.Pending, "commit")})
 	}
 	if s.Incomplete > 0 {
+		do := "wait; if files stay incomplete, start the nodes that have them, or upload the same content again"
+		if n.Member.HasCarried() {
+			do += ". Those of a carried member come with the next round trip of a stick"
+		}
 		all = append(all, advise(api.LevelNote, "files", fmt.Sprintf("incomplete: %s (%s)", words.Count(s.Incomplete, "file revision"), listed(incompleteNames(n.Store))),
-			"wait; if files stay incomplete, start the nodes that have them, or upload the same content again"))
+			do))
 	}
 	return all
 }

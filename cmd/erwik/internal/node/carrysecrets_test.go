@@ -150,7 +150,8 @@ func TestHalfAnInvitationShowsNothing(t *testing.T) {
 		if ready, _ := village.node.Ready(); ready {
 			t.Error("the node is ready without its rules")
 		}
-		tour(stick, town, village)
+		wantSentence(t, town.carry(stick).Admitted, "village")
+		tour(stick, village)
 		village.wantClosed("Salaries")
 		village.want(200, "GET", "/Salaries.md", "", "4711")
 	})

@@ -62,12 +62,11 @@ func (n *Node) gitStatus() server.GitStatus {
 	if !main.Tip.IsZero() {
 		s.Main = main.Tip.String()
 	}
+	s.Carried = errors.Is(n.quorum.Unavailable(), cause.ErrDecidedElsewhere)
 	switch {
 	case err != nil:
 		s.Problem = err.Error()
-	case errors.Is(n.quorum.Unavailable(), cause.ErrDecidedElsewhere):
-		s.Carried = true
-	case n.quorum.Unavailable() != nil:
+	case !s.Carried && n.quorum.Unavailable() != nil:
 		s.Waits = true
 	}
 	return s

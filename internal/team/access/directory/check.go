@@ -14,7 +14,8 @@ import (
 
 // The refusals of callers who have no rights at present.
 var (
-	ErrAwaiting = route.Refuse(http.StatusServiceUnavailable, "joining", "try again in a moment, or use another node",
+	ErrAwaiting = route.Refuse(http.StatusServiceUnavailable, "joining",
+		"try again in a moment, or use another node; a node without a network needs the next stick",
 		"this node is still copying the access rules")
 	ErrRemoved   = route.Refuse(http.StatusForbidden, "removed", "ask an admin", "this account was removed")
 	ErrSuspended = route.Refuse(http.StatusForbidden, "suspended", "ask an admin", "this account is suspended")
