@@ -150,7 +150,7 @@ func (n *Node) awaitsFirstCommit() (awaits, founder bool) {
 	sponsor, _ := n.joiner.Sponsor()
 	if sponsor.IsZero() {
 		founder = n.joiner.Founds()
-		return !founder && !n.hasMetNodes(), founder
+		return !founder && !n.hasMetNodes() && !n.HasCarried(), founder
 	}
 	if n.copy.begun {
 		return false, false

@@ -98,6 +98,8 @@ func (h host) ListChanged() <-chan struct{} { return h.n.ListChanged() }
 
 func (h host) HasPathTo(peer storage.NodeID) bool { return !h.n.pathTo(peer).Next.IsZero() }
 
+func (h host) IsCarried(peer storage.NodeID) bool { return h.n.IsCarried(peer) }
+
 func (h host) AddressesOf(peer storage.NodeID) []string { return h.n.AddressesOf(peer) }
 
 func (h host) RefusedJoin(address string, err error) { h.n.health.refusedJoin(address, err) }

@@ -54,6 +54,9 @@ func (j *Joiner) Try(a Attempt) error {
 	switch {
 	case rejoins && j.cfg.Secret != "":
 		secret = j.cfg.Secret
+	case member && secret == "" && j.cfg.Node.IsCarried(peer):
+		j.setOccupant(a.Address, peer)
+		return j.askForRecords(conn, peer)
 	case member && (secret == "" || a.settled):
 		j.setOccupant(a.Address, peer)
 		return nil

@@ -39,6 +39,8 @@ type Node interface {
 	ListChanged() <-chan struct{}
 	// HasPathTo reports whether working links lead to a node.
 	HasPathTo(peer storage.NodeID) bool
+	// IsCarried reports whether only sticks reach a member.
+	IsCarried(peer storage.NodeID) bool
 	// AddressesOf returns those in the record of a node.
 	AddressesOf(peer storage.NodeID) []string
 	// Count adds to the inputs that were refused for a reason.

@@ -38,6 +38,9 @@ func (j *Joiner) Serve(conn *tls.Conn, from storage.NodeID) error {
 	if err != nil {
 		return err
 	}
+	if asked.Carried {
+		return j.serveRecords(conn, from, asked, refuse)
+	}
 	exporter, err := joinwire.Exporter(conn)
 	if err != nil {
 		return err

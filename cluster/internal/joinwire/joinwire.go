@@ -47,6 +47,7 @@ type Message struct {
 	Greeting json.RawMessage `json:"greeting,omitempty"` // see cluster.Greeter; older releases ignore it
 	Seeking  bool            `json:"seeking,omitempty"`  // the wiki that it was told to join may be elsewhere; older releases ignore it
 	Standing                 // older releases ignore it
+	Carried  bool            `json:"carried,omitempty"` // a member asks only for the entries; older releases refuse that
 	Error    string          `json:"error,omitempty"`
 	Code     string          `json:"code,omitempty"` // names some errors
 }
@@ -69,7 +70,7 @@ type Standing struct {
 }
 
 // Introduction holds the nodes and entries of a mesh. A node sends it only to a far end that has
-// proved that it knows the secret.
+// proved that it knows the secret, or is a member.
 type Introduction struct {
 	Known     []storage.NodeID `json:"known,omitempty"`
 	Entries   [][]byte         `json:"entries,omitempty"`

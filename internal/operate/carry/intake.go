@@ -134,6 +134,7 @@ func (v *visit) takeStates() error {
 			if err != nil || !store.IsMember(s.Node) {
 				continue
 			}
+			v.warnOfTwin(s)
 			if err := v.states.keep(store, s); err != nil {
 				return err
 			}
@@ -145,6 +146,14 @@ func (v *visit) takeStates() error {
 	}
 	v.report.From = v.namesOf(writers)
 	return nil
+}
+
+// warnOfTwin notices a state with this node's key that it has not written.
+func (v *visit) warnOfTwin(s *state) {
+	if last := v.states[v.self]; s.Node == v.self && (last == nil || last.Counter < s.Counter) {
+		v.warn("the stick has a later state of this node than it has written. After a restore, that is right once. Otherwise a copy " +
+			"of its data directory is in use, and both miss edits: carry the copy's edits off on a stick of its own, and invite a new node for it")
+	}
 }
 
 // shareStates tells the other parts of the node. It comes last, because the mesh then ends the pulls that are outrun.

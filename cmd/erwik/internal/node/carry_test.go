@@ -12,6 +12,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/testsize"
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/internal/operate/carry/medium"
 )
 
@@ -182,6 +183,7 @@ func TestCarryAfterRestores(t *testing.T) {
 		tour(stick, village, town, village, town)
 		village = restored(t, village, backup, RestoreOptions{})
 		village.create("After", "the restore")
+		wantSentence(t, village.carry(stick).Warnings, "a later state of this node")
 		tour(stick, village, town, village)
 		wantSameDigest(t, town, village)
 
@@ -222,5 +224,22 @@ func TestStickOfFormat1Opens(t *testing.T) {
 		village.wantClosed("Salaries")
 		village.want(200, "GET", "/Salaries.md", "", "4711")
 		village.want(200, "GET", "/-/files/ledger.csv", "", "content of ledger.csv")
+	})
+}
+
+func TestCarriedMemberGetsALine(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		town := startAsOperator(t, Config{Name: "town"})
+		stick := newStick()
+		village := joinByStick(t, "village", stick, town.invite(stick))
+		village.stop()
+		cfg := village.node.cfg
+		cfg.Join = []string{town.node.Addr().String()}
+		village = startAsOperator(t, cfg)
+		timing.Until(t, "a node without an admission is refused", func() bool { return town.node.member.Dropped()["join_refused"] > 0 })
+		town.carry(stick)
+		village.create("Online", "at last")
+		town.await("/Online.md", "at last")
+		awaitSameWiki(town, village)
 	})
 }

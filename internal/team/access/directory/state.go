@@ -162,7 +162,8 @@ func (d *Directory) AwaitsAdmin(s *State) bool {
 func (s *State) Findings() (all []api.Finding) {
 	if s.Awaiting() {
 		all = append(all, Finding(api.LevelAct, "this node serves nothing until it has the access rules",
-			"wait; if the node that it joined is lost, join another with a new token. If an older release has restored that node with --as-new, upgrade it"))
+			"wait; if the node that it joined is lost, join another with a new token. If an older release has restored that node with --as-new, upgrade it. "+
+				"A node without a network gets them with the next stick"))
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.userNames)) {
 		ids := s.userNames.matching(name)
