@@ -57,6 +57,9 @@ func TestBrowserTools(t *testing.T) {
 		b.click(`[data-wrap="## "]`)
 		text(want)
 	}
+	// The note about the draft, which comes after any pause, would make room below the field.
+	b.await(`document.body.innerText.includes("Draft kept")`)
+	evaluate[string](b, `document.querySelector("form [data-draft]").style.display = "none"`)
 	evaluate[bool](b, `(t => { t.value = "`+strings.Repeat(`line\n`, 60)+`"; t.setSelectionRange(300, 300); return true; })(document.querySelector("textarea"))`)
 	keys("See [[harb")
 	b.await(`document.querySelector(".complete:not([hidden])")`)
