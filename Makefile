@@ -31,15 +31,15 @@ build: ## build the static binary bin/erwik
 	@{ command -v npm >/dev/null && $(MAKE) -s web-libs; } || echo "Without npm and its registry, there is no visual editor, and diagrams and formulas appear as source." >&2
 	@echo "Compiling. The first build takes minutes, and lists about 1,100 packages as it goes." >&2
 	$(GO) build -v $(BUILDFLAGS) -ldflags '$(LDFLAGS)' -o bin/erwik ./cmd/erwik
-web-libs: wiki/web/libs/texvc.js.gz wiki/web/libs/mermaid.json.gz wiki/web/libs/visual.js.gz ## fetch the libraries for diagrams and formulas, and bundle the visual editor, with npm
+web-libs: wiki/web/libs/texvc.js.gz wiki/web/libs/mermaid.json.gz wiki/web/libs/visual.js.gz wiki/web/libs/together.js.gz ## fetch the libraries for diagrams and formulas, and bundle the scripts of the editor, with npm
 $(NPM): package-lock.json
 	npm ci
 wiki/web/libs/texvc.js.gz: $(NPM)
 	@for file in $(WEB_LIBS); do gzip -9n <node_modules/$$file >wiki/web/libs/$${file##*/}.gz || exit 1; done
 wiki/web/libs/mermaid.json.gz: $(NPM) wiki/web/split-mermaid.mjs
 	@rm -f wiki/web/libs/mermaid*.gz && node wiki/web/split-mermaid.mjs wiki/web/libs
-wiki/web/libs/visual.js.gz: $(NPM) $(shell find wiki/web/visual -name '*.js' -o -name '*.css')
-	@set -o pipefail; node_modules/.bin/esbuild wiki/web/visual/index.js --bundle --minify --format=esm --loader:.css=text \
+wiki/web/libs/visual.js.gz wiki/web/libs/together.js.gz: wiki/web/libs/%.js.gz: $(NPM) $(shell find wiki/web/visual wiki/web/together -name '*.js' -o -name '*.css')
+	@set -o pipefail; node_modules/.bin/esbuild wiki/web/$*/index.js --bundle --minify --format=esm --loader:.css=text \
 	  --banner:js='/*! With CodeMirror and Lezer, (c) Marijn Haverbeke and others, and gemoji, (c) Titus Wormer, MIT licence. See NOTICES of erwik. */' \
 	  --log-level=warning | gzip -9n >$@.part && mv $@.part $@
 image: web-libs build .env ## build the container image erwik (Docker); then: docker compose up
@@ -69,8 +69,8 @@ lint-scripts: $(NPM) ## ESLint and tsc find nothing to change
 	node_modules/.bin/eslint --max-warnings 0
 	node_modules/.bin/tsc
 	node_modules/.bin/tsc --project internal/compute/runtime/js
-test-scripts: $(NPM) ## run the unit tests of the visual editor
-	node --test $$(find wiki/web/visual -name '*.test.mjs')
+test-scripts: $(NPM) ## run the unit tests of the editor's scripts
+	node --test $$(find wiki/web/visual wiki/web/together -name '*.test.mjs')
 race: ## run the unit tests and whole nodes with the race detector
 	@.ci/test race
 compat: test-deps ## check the Go API, commands, rolling upgrades and rollbacks against the releases, built from history

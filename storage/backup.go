@@ -50,11 +50,13 @@ const (
 	mountsBackup = 6
 	// erasedBackup may hold stubs; see [Store.MarkErased].
 	erasedBackup = 7
-	unreadEntry  = "database/unread."
-	aboutEntry   = "about"
-	databasePart = "database/"
-	chunkPart    = "chunks/"
-	backupStep   = 1 << 20 // bytes of the database in one entry, or a little more
+	// sessionsBackup differs from that only in its number; see [Store.MarkSessions].
+	sessionsBackup = 8
+	unreadEntry    = "database/unread."
+	aboutEntry     = "about"
+	databasePart   = "database/"
+	chunkPart      = "chunks/"
+	backupStep     = 1 << 20 // bytes of the database in one entry, or a little more
 )
 
 // Backup describes a backup.
@@ -95,6 +97,8 @@ func (d description) formatText() string {
 		return datadir.MountsText + text
 	case erasedBackup:
 		return datadir.ErasedText + text
+	case sessionsBackup:
+		return datadir.SessionsText + text
 	}
 	return text
 }
@@ -170,6 +174,8 @@ func (s *Store) describe(ctx context.Context, about *description, supplement Sup
 	about.Restricted = new(datadir.IsRestricted(s.fs, s.cfg.Dir))
 	_, extension, _ := s.readFormat()
 	switch {
+	case extension == datadir.SessionsText:
+		about.Format, about.Guarded = sessionsBackup, s.isGuarded()
 	case extension == datadir.ErasedText:
 		about.Format, about.Guarded = erasedBackup, s.isGuarded()
 	case extension == datadir.MountsText:
@@ -365,8 +371,8 @@ func readBackup(r io.Reader, fn func(name string, content []byte) error) (about 
 	if errors.Is(err, io.EOF) || err == nil && (name != aboutEntry || json.Unmarshal(content, &about) != nil) {
 		err = fmt.Errorf("%w: it does not begin with its description", archive.ErrDamaged)
 	}
-	if err == nil && (about.Format < backupFormat || about.Format > erasedBackup) {
-		err = fmt.Errorf("%w: the backup has format %d, this program reads up to %d. Use a newer erwik", ErrFormat, about.Format, erasedBackup)
+	if err == nil && (about.Format < backupFormat || about.Format > sessionsBackup) {
+		err = fmt.Errorf("%w: the backup has format %d, this program reads up to %d. Use a newer erwik", ErrFormat, about.Format, sessionsBackup)
 	}
 	for err == nil {
 		if name, content, err = in.Next(); err == nil {

@@ -63,6 +63,10 @@ func (s *Store) MarkMounts() error { return s.extendFormat(datadir.MountsText) }
 // would show erased content, or cannot read stubs, refuse both. The store calls it before it writes a stub.
 func (s *Store) MarkErased() error { return s.extendFormat(datadir.ErasedText) }
 
+// MarkSessions raises the format of the data directory to 7, and that of its backups to 8, for ever. Nothing else
+// changes, but releases that would merge the commits of people who write together differently refuse both.
+func (s *Store) MarkSessions() error { return s.extendFormat(datadir.SessionsText) }
+
 // extendFormat never lowers the format.
 func (s *Store) extendFormat(to string) error {
 	s.marking.Lock()
@@ -71,7 +75,7 @@ func (s *Store) extendFormat(to string) error {
 	if errors.Is(err, os.ErrNotExist) { // a repair has set it aside
 		base, err = datadir.FormatText, nil
 	}
-	order := []string{datadir.ExtendedText, datadir.MountsText, datadir.ErasedText}
+	order := []string{datadir.ExtendedText, datadir.MountsText, datadir.ErasedText, datadir.SessionsText}
 	if err != nil || slices.Index(order, extension) >= slices.Index(order, to) {
 		return err
 	}

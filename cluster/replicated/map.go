@@ -50,6 +50,7 @@ const (
 	KindSite         Kind = 20 // the site at which the owner stands, as its operator states it; its key is empty
 	KindErasures     Kind = 21 // how far the owner has carried out the erasures; its key is empty
 	KindCarried      Kind = 22 // what a stick has told the owner about a member; its key is that member's id in text
+	KindTogether     Kind = 23 // a session that the owner hosts, in which people write together; or an invitation to one
 )
 
 // Entry is a fact that its owner has signed.

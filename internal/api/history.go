@@ -18,8 +18,9 @@ type Revision struct {
 	Path       string        `json:"path"`
 	Kind       format.Kind   `json:"kind"`
 	Author     string        `json:"author"`
-	User       string        `json:"user,omitempty"`   // the ID of the author, if logged in; otherwise the name is a claim
-	Sender     string        `json:"sender,omitempty"` // the name of the logged-in user who imported or pushed it
+	User       string        `json:"user,omitempty"`       // the ID of the author, if logged in; otherwise the name is a claim
+	CoAuthors  []CoAuthor    `json:"co_authors,omitempty"` // who have written it together with the author
+	Sender     string        `json:"sender,omitempty"`     // the name of the logged-in user who imported or pushed it
 	SenderID   string        `json:"sender_id,omitempty"`
 	Time       time.Time     `json:"time"`
 	Node       string        `json:"node"`
@@ -32,6 +33,12 @@ type Revision struct {
 	Source     string        `json:"source,omitempty"` // what it was imported from: a git commit
 	Erased     bool          `json:"erased,omitempty"` // its text, summary and author are gone
 	ErasedBy   string        `json:"erased_by,omitempty"`
+}
+
+// CoAuthor is somebody who has written a revision together with its author.
+type CoAuthor struct {
+	Name string `json:"name"`
+	User string `json:"user,omitempty"` // the ID, if logged in; otherwise the name is a claim
 }
 
 // Diff is the response of GET diff/{path}.

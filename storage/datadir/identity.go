@@ -29,6 +29,8 @@ const (
 	MountsText = "erwik data directory, format 5\n"
 	// ErasedText replaces either once the wiki has an erasure. Log entries may be stubs.
 	ErasedText = "erwik data directory, format 6\n"
+	// SessionsText replaces any of those once people may write together. Commits may have marks that decide merges.
+	SessionsText = "erwik data directory, format 7\n"
 	// UnfinishedText is the content of FormatName while a backup is restored.
 	UnfinishedText  = "erwik data directory, unfinished restore\n"
 	KeyName         = "node.key"
@@ -56,15 +58,15 @@ func CheckFormat(fs vfs.FS, dir string) (fresh bool, err error) {
 	case string(b) == UnfinishedText:
 		return false, fmt.Errorf("%w: restore the backup again", ErrUnfinished)
 	case namesNewerFormat(string(b)):
-		return false, fmt.Errorf("%w: %s has %q, this program reads formats 1 to 6. Use a newer erwik. Nothing was changed. "+
+		return false, fmt.Errorf("%w: %s has %q, this program reads formats 1 to 7. Use a newer erwik. Nothing was changed. "+
 			"If no newer one has used the directory, this file is damaged: delete it", ErrFormat, path, strings.TrimSpace(string(b)))
 	}
 	return false, fmt.Errorf("%w: %s: not a data directory of erwik", ErrCorrupt, path)
 }
 
-// SplitFormat divides the content of FormatName into the line of format 4, 5 or 6, if it has one, and the rest.
+// SplitFormat divides the content of FormatName into the line of a format from 4 on, if it has one, and the rest.
 func SplitFormat(text string) (extension, base string) {
-	for _, line := range []string{ExtendedText, MountsText, ErasedText} {
+	for _, line := range []string{ExtendedText, MountsText, ErasedText, SessionsText} {
 		if rest, found := strings.CutPrefix(text, line); found {
 			return line, rest
 		}

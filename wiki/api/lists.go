@@ -7,6 +7,7 @@ import (
 	"github.com/gorilla/mux"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/scoped"
@@ -61,9 +62,12 @@ func (h *Handler) revisionEntries(revisions []storage.Revision) []api.Revision {
 		items[i] = api.Revision{
 			Commit: c.Hash, Path: server.ShownPath(c.Path), Kind: c.Kind,
 			Author: c.Author.Name, User: scoped.UserOf(c.Commit), Time: c.Author.When(), Node: c.Committer.Name,
-			Summary: c.Message, Parents: orEmpty(c.Parents), Generation: c.Generation,
+			Summary: coedit.Summary(c.Commit), Parents: orEmpty(c.Parents), Generation: c.Generation,
 			Log: c.Log, Sequence: c.Sequence, Source: c.Import,
 			Erased: c.Erased, ErasedBy: h.Pages.Erasures().By(c.Hash),
+		}
+		for _, w := range coedit.MarkOf(c.Commit).CoAuthors {
+			items[i].CoAuthors = append(items[i].CoAuthors, api.CoAuthor{Name: w.Name, User: w.User})
 		}
 		sender := scoped.SenderOf(c.Commit)
 		items[i].Sender, items[i].SenderID = sender.Name, sender.User

@@ -6,7 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 const (
@@ -50,10 +52,9 @@ func describe(edits []storage.Revision) (author storage.Ident, message string) {
 	}
 	author = edits[len(edits)-1].Author
 	if len(edits) == 1 {
-		return author, summary(edits[0])
+		return author, summary(edits[0]) + coAuthorTrailers(edits, author)
 	}
 	var paths []string
-	var authors []string
 	var list strings.Builder
 	for i, e := range edits {
 		if i < maxListed {
@@ -61,10 +62,6 @@ func describe(edits []storage.Revision) (author storage.Ident, message string) {
 		}
 		if !slices.Contains(paths, e.Path) {
 			paths = append(paths[:min(len(paths), 1)], e.Path)
-		}
-		name := fmt.Sprintf("%s <%s>", e.Author.Name, e.Author.Email)
-		if (e.Author.Name != author.Name || e.Author.Email != author.Email) && len(authors) < maxAuthors && !slices.Contains(authors, name) {
-			authors = append(authors, name)
 		}
 	}
 	if len(edits) > maxListed {
@@ -74,14 +71,30 @@ func describe(edits []storage.Revision) (author storage.Ident, message string) {
 	if len(paths) == 1 {
 		title += " of " + shown(paths[0])
 	}
-	message = title + "\n\n" + strings.TrimSuffix(list.String(), "\n")
-	for i, name := range authors {
-		if i == 0 {
-			message += "\n"
+	return author, title + "\n\n" + strings.TrimSuffix(list.String(), "\n") + coAuthorTrailers(edits, author)
+}
+
+// coAuthorTrailers names the other authors of some edits, and those who have written one of them together.
+func coAuthorTrailers(edits []storage.Revision, author storage.Ident) string {
+	var lines []string
+	add := func(name, address string) {
+		line := fmt.Sprintf("\nCo-authored-by: %s <%s>", name, address)
+		if (name != author.Name || address != author.Email) && len(lines) < maxAuthors && !slices.Contains(lines, line) {
+			lines = append(lines, line)
 		}
-		message += "\nCo-authored-by: " + name
 	}
-	return author, message
+	for _, e := range edits {
+		add(e.Author.Name, e.Author.Email)
+		for _, w := range coedit.MarkOf(e.Commit).CoAuthors {
+			if format.CheckIdentText(w.Name) == nil && format.CheckIdentText(w.Address()) == nil {
+				add(w.Name, w.Address())
+			}
+		}
+	}
+	if len(lines) == 0 {
+		return ""
+	}
+	return "\n" + strings.Join(lines, "")
 }
 
 // summary returns one line about an edit.
@@ -94,7 +107,7 @@ func summary(e storage.Revision) string {
 		what = "Add "
 	}
 	line := what + shown(e.Path)
-	if first, _, _ := strings.Cut(strings.TrimSpace(e.Message), "\n"); first != "" {
+	if first, _, _ := strings.Cut(strings.TrimSpace(coedit.Summary(e.Commit)), "\n"); first != "" {
 		line = shown(e.Path) + ": " + first
 	}
 	return strings.ToValidUTF8(line[:min(len(line), 500)], "")

@@ -3,6 +3,7 @@ package html
 import (
 	"net/http"
 
+	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/scoped"
@@ -86,10 +87,10 @@ func (h *Handler) questionChrome(r *http.Request, name page.Name, active string)
 func (h *Handler) Revision(c *storage.Commit) web.Revision {
 	r := web.Revision{
 		Hash: c.Hash.String(), Short: c.Hash.String()[:10], Page: server.ShownPath(c.Path),
-		Author: h.byline(c), Unverified: h.Principal.Accounts && scoped.UserOf(c) == "" && c.Author.Name != anonymous, Node: c.Committer.Name, Summary: c.Message,
+		Author: h.byline(c), Unverified: h.Principal.Accounts && scoped.UserOf(c) == "" && c.Author.Name != anonymous, Node: c.Committer.Name, Summary: coedit.Summary(c),
 		Time: web.At(c.Author.When()), Deleted: c.Kind == storage.KindDelete, First: len(c.Parents) == 0,
 	}
-	if scoped.UserOf(c) != "" && r.Author != c.Author.Name {
+	if scoped.UserOf(c) != "" && h.author(c) != c.Author.Name {
 		r.Login = c.Author.Name
 	}
 	if name, ok := page.FileOfPath(c.Path); ok {

@@ -3,6 +3,7 @@ package html
 import (
 	"slices"
 
+	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/scoped"
@@ -95,7 +96,7 @@ func (r *changeReader) rest(c *storage.Revision) (*many, error) {
 
 // describe describes a single change.
 func describe(c *storage.Revision) *many {
-	m := &many{changes: 1, did: "edited", noun: "pages", message: c.Message, authors: []string{scoped.Byline(person(c.Author.Name), c.Commit)}, oldest: *c}
+	m := &many{changes: 1, did: "edited", noun: "pages", message: coedit.Summary(c.Commit), authors: []string{scoped.Byline(person(c.Author.Name), c.Commit)}, oldest: *c}
 	if _, file := page.FileOfPath(c.Path); file {
 		m.noun = "files"
 	}

@@ -12,6 +12,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/problem"
@@ -89,8 +90,29 @@ func (h *Handler) author(c *storage.Commit) string {
 	return c.Author.Name
 }
 
-// byline is the author of a commit, with its sender if that is somebody else.
+// writers returns the author of a commit, and those who have written it together with them.
+func (h *Handler) writers(c *storage.Commit) []string {
+	names := []string{h.author(c)}
+	for _, w := range coedit.MarkOf(c).CoAuthors {
+		switch {
+		case w.User != "":
+			names = append(names, cmp.Or(h.DisplayName(w.User), w.Name))
+		case w.Name == anonymous:
+			names = append(names, h.Lang.T("Anonymous"))
+		case h.Principal.Accounts:
+			names = append(names, h.Lang.T("%s (not logged in)", w.Name))
+		default:
+			names = append(names, w.Name)
+		}
+	}
+	return names
+}
+
+// byline is the writers of a commit, or its author with its sender if that is somebody else.
 func (h *Handler) byline(c *storage.Commit) string {
+	if coedit.IsMarked(c) {
+		return h.Lang.List(h.writers(c))
+	}
 	if sender := scoped.SenderOf(c).Name; sender != "" && sender != c.Author.Name {
 		return h.Lang.T("%s (sent by %s)", h.author(c), sender)
 	}

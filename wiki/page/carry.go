@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/ancestry"
 	"github.com/erwik/erwik/wiki/internal/editkind"
@@ -118,7 +119,11 @@ func (s *Service) carriedDrafts(ctx context.Context, r *lineage.Rename, edited *
 	if err != nil || !target.Live {
 		return nil, err
 	}
-	if edited.Conflict || target.Conflict {
+	late, shared, err := s.lateChanges(r, edited, present)
+	if err != nil {
+		return nil, err
+	}
+	if edited.Conflict || target.Conflict || shared {
 		return conflictingDrafts(to, edited), nil
 	}
 	merged, err := newMerger(ctx, s.store).mergeTwo(edited.Text, edited.Heads, target.Text, r.Deletion.Parents)
@@ -130,6 +135,9 @@ func (s *Service) carriedDrafts(ctx context.Context, r *lineage.Rename, edited *
 		return conflictingDrafts(to, edited), nil
 	}
 	d := copyOf(edited.Latest, to, text)
+	if len(late) > 0 {
+		markCopy(&d, edited.Latest, late)
+	}
 	d.Parents = present[:min(len(present), storage.MaxParents)]
 	d.IfHeads, d.CheckHeads = p.Heads, true
 	return []storage.Draft{d}, nil
@@ -150,5 +158,8 @@ func conflictingDrafts(to Name, edited *View) (drafts []storage.Draft) {
 func copyOf(by *storage.Commit, to Name, text []byte) storage.Draft {
 	d := storage.Draft{Kind: storage.KindPage, Path: to.Path(), Content: text, Author: by.Author, Message: by.Message}
 	editkind.MarkCopy(&d, by)
+	if coedit.IsMarked(by) {
+		markCopy(&d, by, coedit.MarkOf(by).Changes)
+	}
 	return d
 }

@@ -68,7 +68,13 @@ func mark(ctx context.Context, g Graph, base *View, sources []source) (Marked, e
 		merger := newMerger(ctx, g)
 		merger.byLine = marks // no word may move across a marker
 		result, err := merger.mergeTwo([]byte(m.Text), heads, s.text, s.heads)
-		if err == nil && result.Sections == nil && base != nil {
+		overBase := err == nil && result.Sections == nil && base != nil
+		if overBase {
+			var shared bool
+			shared, err = shareTypedText(g, heads, s.heads)
+			overBase = err == nil && !shared // the base lacks that text, so a merge over it could double it
+		}
+		if overBase {
 			result, err = merger.mergeThree(string(base.Text), m.Text, string(s.text))
 		} else if err == nil && result.Sections == nil {
 			result, err = merge.Two(ctx, m.Text, string(s.text))

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/editkind"
 	"github.com/erwik/erwik/wiki/internal/scoped"
@@ -83,7 +84,7 @@ func (s *Server) activityOf(arrivals []storage.Arrival, position, next uint64, o
 	arrivals = slices.DeleteFunc(arrivals, func(a storage.Arrival) bool { return a.Ban })
 	revisions, err := s.whole.Store.Recent(next+1, len(arrivals))
 	for _, r := range slices.Backward(revisions) {
-		if r.Arrival <= position || own && r.Log.Node != s.Node {
+		if r.Arrival <= position || own && r.Log.Node != s.Node || coedit.MarkOf(r.Commit).Quiet {
 			continue
 		}
 		a := api.Activity{

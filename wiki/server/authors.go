@@ -3,6 +3,7 @@ package server
 import (
 	"slices"
 
+	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/editkind"
 	"github.com/erwik/erwik/wiki/internal/scoped"
@@ -28,9 +29,14 @@ func (*Server) WriterOf(c *storage.Commit) string {
 func (s *Server) AuthorsOf(name page.Name) (users []string, err error) {
 	revisions, err := s.whole.Pages.Lineage(name, 0, maxAuthorRevisions)
 	for _, r := range revisions {
-		user := s.WriterOf(r.Commit)
-		if user != "" && !r.Revoked && len(users) < maxAuthors && !slices.Contains(users, user) {
-			users = append(users, user)
+		writers := []string{s.WriterOf(r.Commit)}
+		for _, w := range coedit.MarkOf(r.Commit).CoAuthors {
+			writers = append(writers, w.User)
+		}
+		for _, user := range writers {
+			if user != "" && !r.Revoked && len(users) < maxAuthors && !slices.Contains(users, user) {
+				users = append(users, user)
+			}
 		}
 	}
 	return users, err

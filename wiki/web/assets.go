@@ -46,7 +46,8 @@ func partsOf(file string) []string {
 		return []string{file, "comments.css", "access.css", "editor.css"}
 	case "editor.js":
 		return append(partsOf("writing.js"),
-			"complete.js", "tools.js", "blocks.js", "preview.js", "save.js", "news.js", "choose.js", "naming.js", "threads.js", file)
+			"complete.js", "tools.js", "blocks.js", "preview.js", "save.js", "news.js", "choose.js", "naming.js", "threads.js",
+			"invite.js", file)
 	}
 	return []string{file}
 }

@@ -18,7 +18,7 @@ var libraries embed.FS
 
 // libraryNames are the files of make web-libs, besides the parts of Mermaid. All share a folder, because the
 // style sheet names the font, and mermaid.json the parts.
-var libraryNames = []string{"mermaid.js", "mermaid.json", "temml.min.js", "mhchem.min.js", "texvc.js", "Temml-Local.css", "Temml.woff2", "visual.js"}
+var libraryNames = []string{"mermaid.js", "mermaid.json", "temml.min.js", "mhchem.min.js", "texvc.js", "Temml-Local.css", "Temml.woff2", "visual.js", "together.js"}
 
 // addLibraries gives addresses to the libraries that the binary has. They stay in it, compressed.
 func (w *Writer) addLibraries() {

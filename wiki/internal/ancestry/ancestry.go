@@ -73,35 +73,51 @@ func (w *walk) next() (*storage.Commit, int) {
 	return c, marks
 }
 
-// BestCommon returns the common ancestors of both sides, sorted by hash, that
-// are not ancestors of another common ancestor. A tip is an ancestor of itself.
+// Fork is how two sides of a history differ. A tip is an ancestor of itself.
+type Fork struct {
+	// Bases are the common ancestors, sorted by hash, that are not ancestors of another common ancestor.
+	Bases []*storage.Commit
+	// OnlyA and OnlyB are the ancestors of just one side, children before their parents.
+	OnlyA, OnlyB []*storage.Commit
+}
+
+// BestCommon returns the Bases of [ForkOf].
 func BestCommon(g Commits, a, b []storage.Hash) ([]*storage.Commit, error) {
+	fork, err := ForkOf(g, a, b)
+	return fork.Bases, err
+}
+
+// ForkOf compares the ancestors of two sets of tips.
+func ForkOf(g Commits, a, b []storage.Hash) (Fork, error) {
 	w := newWalk(g)
 	for side, tips := range [][]storage.Hash{a, b} {
 		for _, h := range tips {
 			if err := w.mark(h, reachA<<side); err != nil {
-				return nil, err
+				return Fork{}, err
 			}
 		}
 	}
-	var found []*storage.Commit
+	var f Fork
 	for w.fresh > 0 {
 		c, marks := w.next()
-		if marks&(reachA|reachB) == reachA|reachB {
-			if marks&stale == 0 {
-				found = append(found, c)
-			}
+		switch marks {
+		case reachA:
+			f.OnlyA = append(f.OnlyA, c)
+		case reachB:
+			f.OnlyB = append(f.OnlyB, c)
+		case reachA | reachB:
+			f.Bases = append(f.Bases, c)
 			marks |= stale
 		}
 		for _, p := range c.Parents {
 			if err := w.mark(p, marks); err != nil {
-				return nil, err
+				return Fork{}, err
 			}
 		}
 	}
-	found = slices.DeleteFunc(found, func(c *storage.Commit) bool { return w.marks[c.Hash]&stale != 0 })
-	slices.SortFunc(found, func(x, y *storage.Commit) int { return x.Hash.Compare(y.Hash) })
-	return found, nil
+	f.Bases = slices.DeleteFunc(f.Bases, func(c *storage.Commit) bool { return w.marks[c.Hash]&stale != 0 })
+	slices.SortFunc(f.Bases, func(x, y *storage.Commit) int { return x.Hash.Compare(y.Hash) })
+	return f, nil
 }
 
 // NotAncestors returns the heads that are neither tips nor ancestors of a tip.

@@ -13,6 +13,7 @@ import (
 	"context"
 	"strings"
 
+	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -46,7 +47,7 @@ func DeletesFolder(c *storage.Commit) bool {
 const namedMove = "named-move@erwik.invalid"
 
 // UserDomain ends the address of a logged-in user. As a committer's address, it takes the place of the mark [Import].
-const UserDomain = "@users.erwik.invalid"
+const UserDomain = coedit.UserDomain
 
 // Of returns the kind of a commit.
 func Of(c *storage.Commit) Kind {
@@ -58,7 +59,7 @@ func Of(c *storage.Commit) Kind {
 		return mark
 	case namedMove:
 		return Move
-	case FolderDeletion:
+	case FolderDeletion, coedit.CommitterAddress:
 		return Edit
 	}
 	return guess(c)

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -110,7 +111,7 @@ func Redacted(c *storage.Commit, canRead func(name string) bool) string {
 // WithoutMovedNames returns the summary of a commit for recipients who may not know both names of a rename.
 func WithoutMovedNames(c *storage.Commit) string {
 	kind := Of(c)
-	summary := strings.TrimSpace(c.Message)
+	summary := strings.TrimSpace(coedit.Summary(c))
 	if (kind == Move || kind == Import) && strings.HasPrefix(summary, movePrefix) {
 		return moveWithoutNames
 	}

@@ -21,6 +21,8 @@ const (
 type Merge struct {
 	Base, A, B string
 	Result     string
+	// Crossed is set if the sides have several best common ancestors, because each has merged the same edits.
+	Crossed bool
 }
 
 // span is a range of bytes in a text.
@@ -58,7 +60,10 @@ func (m Merge) findings() []finding {
 	if m.Result == m.A || m.Result == m.B { // somebody has written just that
 		return nil
 	}
-	return slices.Concat(m.lostProperties(), m.doubleDefinitions(), m.brokenCitations(), m.repeatedInsertions(), m.misfitRows(), m.inventedNumbers())
+	return slices.Concat(
+		m.lostProperties(), m.doubleDefinitions(), m.brokenCitations(), m.repeatedInsertions(), m.misfitRows(), m.inventedNumbers(),
+		m.surplusWords(),
+	)
 }
 
 // line is a line of a text, without its line break.

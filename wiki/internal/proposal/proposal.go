@@ -2,7 +2,8 @@
 //
 // Nodes that meet in pairs unite the same insertions in different orders, and the merge rules take that for a
 // conflict. A proposal has each line once. It is no part of those rules: a page changes only when somebody accepts it.
-// It depends only on the heads and their ancestors, so nodes that accept it independently save the same text.
+// A conflict of people who wrote together has another one: see [page.Unite].
+// A proposal depends only on the heads and their ancestors, so nodes that accept it independently save the same text.
 package proposal
 
 import (
@@ -43,7 +44,10 @@ func propose(ctx context.Context, g page.Graph, p *page.Page) (text string, work
 	}
 	h := &history{ctx: ctx, graph: g, ids: lineIDs{}, revisions: map[storage.Hash]*revision{}}
 	h.oldest = max(p.Latest.Generation, maxGenerations) - maxGenerations
-	text, err = h.resolve(p.Versions)
+	text, err = page.Unite(ctx, h, p.View)
+	if err == nil && text == "" {
+		text, err = h.resolve(p.Versions)
+	}
 	isRemote := errors.Is(err, storage.ErrNotFound) // a node that is still copying shows pages of others
 	if isRemote || errors.Is(err, errNone) || len(text) > page.MaxText {
 		return "", h.work.spent, nil

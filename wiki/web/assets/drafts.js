@@ -48,6 +48,8 @@ const drafts = (function () {
   const put = (draft) => run("readwrite", (all) => all.put(draft));
   /** commentsOf returns the name under which a page's comments are kept. No page can have it. @param {string} page */
   const commentsOf = (page) => "-/comments/" + page;
+  /** sharedOf returns the same for the drafts of people who write a page together. @param {string} page */
+  const sharedOf = (page) => "-/together/" + page;
 
   /** @param {string} from @param {string} to */
   const move = (from, to) => run("readwrite", (all) => {
@@ -79,13 +81,14 @@ const drafts = (function () {
   return {
     put,
     commentsOf,
+    sharedOf,
     newKey: () => Date.now().toString(36) + Math.random().toString(36).slice(2, 8),
     /** leave keeps a draft while its page closes, for which put would be too slow. @param {Draft} draft */
     leave: (draft) => localStorage.setItem(left + draft.key, JSON.stringify(draft)),
     /** @param {string} key */
     remove: (key) => run("readwrite", (all) => all.delete(key)),
     /** move gives the drafts of a page that was renamed to its new name. @param {string} from @param {string} to */
-    move: (from, to) => Promise.all([move(from, to), move(commentsOf(from), commentsOf(to))]),
+    move: (from, to) => Promise.all([move(from, to), move(commentsOf(from), commentsOf(to)), move(sharedOf(from), sharedOf(to))]),
     /** by returns the drafts of a logged-in user. @param {string} user @returns {Promise<Draft[]>} */
     by: async (user) => (await run("readonly", (all) => all.getAll())).filter((d) => d.user === user),
     /** of returns the reader's drafts of a page, or of all, the newest first. @param {string} [page] @returns {Promise<Draft[]>} */

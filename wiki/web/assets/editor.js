@@ -1,5 +1,5 @@
 // Starts the editor of a page from its parts. Without scripts the form works too.
-/* global askChoices, followNews, followThreads, followTitle, followWithPreview, namingOf, newSaver, partOf, startWriting */
+/* global askChoices, followNews, followThreads, followTitle, followWithPreview, namingOf, newSaver, offerTogether, partOf, startWriting */
 "use strict";
 
 (function () {
@@ -58,6 +58,7 @@
     });
     if (namingOf(form)) followTitle(form, writing.editor, () => tellZone(form));
     else followNews(form, writing, saver, closed);
+    if (!namingOf(form)) offerTogether(form, writing, closed);
     followThreads(writing.editor, closed);
     askChoices(form, writing.editor);
     form.addEventListener("submit", (event) => {

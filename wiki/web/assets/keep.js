@@ -9,6 +9,8 @@
  * @property {(went?: string) => Promise<boolean>} keep stores it now, and reports whether the browser has it.
  *   went is the node to which the writer takes it.
  * @property {() => Promise<void>} forget
+ * @property {() => void} handOver leaves the stored draft as it is, because the editor is about to show a shared text.
+ * @property {() => Promise<boolean>} keepAsNew goes on after that, with another draft.
  * @property {() => Promise<void>} restore continues the newest draft of the page.
  * @property {() => Promise<void>} followSent moves the base to the offline edit that the text includes, if the node has that by now.
  */
@@ -27,7 +29,7 @@ function keepDraft(form, editor, before, closed) {
   const tabs = new BroadcastChannel("erwik drafts"); // asks which drafts are open
   let key = before.key ?? drafts.newKey(), { continues } = before;
   let restored = "", went = "";
-  let isDirty = false, isKept = true, writing = 0;
+  let isDirty = false, isKept = true, isHandedOver = false, writing = 0;
 
   const isChanged = () => editor.text() !== opened.text;
   const timeOf = (/** @type {Draft} */ { at }) => new Date(at).toLocaleString(localeOfPage(), { dateStyle: "medium", timeStyle: "short" });
@@ -52,6 +54,17 @@ function keepDraft(form, editor, before, closed) {
     isDirty = false;
     isKept = true;
     return remove(key);
+  }
+
+  function handOver() {
+    isHandedOver = true;
+    isDirty = false;
+    key = drafts.newKey();
+  }
+
+  function keepAsNew() {
+    isHandedOver = false;
+    return keep();
   }
 
   /** show replaces the text and its base together, so that Undo cannot part them. @param {Partial<Draft> & {text: string}} draft */
@@ -113,7 +126,7 @@ function keepDraft(form, editor, before, closed) {
     const isNew = (/** @type {Draft} */ draft) => draft.text.trimEnd() !== opened.text.trimEnd();
     all.filter((draft) => !isNew(draft)).forEach((draft) => remove(draft.key));
     const old = all.find((draft) => draft.key === query.get("draft")) ?? all.find((draft) => isNew(draft) && !draft.went) ?? all.find(isNew);
-    if (!old) return;
+    if (!old || isHandedOver) return;
     if (old.went) offer(old, tr("Your draft of %s went to %s. This is the page as it is saved here.", timeOf(old), old.went));
     else if (isChanged() || isOverruled(old)) offer(old, tr("Your draft of %s is kept, too.", timeOf(old)));
     else resume(old);
@@ -139,7 +152,7 @@ function keepDraft(form, editor, before, closed) {
   }
 
   editor.onChange(() => {
-    isDirty = true;
+    isDirty = !isHandedOver;
     went = "";
   });
   if (naming) fieldOf(form, "title").addEventListener("input", (event) => event.isTrusted && editor.text() !== "" && keep());
@@ -155,5 +168,5 @@ function keepDraft(form, editor, before, closed) {
   addEventListener("pagehide", () => { if (isDirty || writing > 0) drafts.leave(current()); }, { signal: closed });
   addEventListener("beforeunload", (event) => { if (!isKept) event.preventDefault(); }, { signal: closed });
 
-  return { current, isChanged, keep, forget, restore, followSent };
+  return { current, isChanged, keep, forget, handOver, keepAsNew, restore, followSent };
 }

@@ -133,7 +133,7 @@ async function askWorker(type, fields) {
     event.preventDefault();
     const { edits } = await askWorker("reconnect"), unsaved = await drafts.by(user).catch(() => []);
     const pages = [...new Set([...edits, ...unsaved].map((edit) => "naming" in edit && edit.naming ? edit.naming.title || tr("New page") : edit.page))].map((name) =>
-      name.startsWith(drafts.commentsOf("")) ? tr("a comment on %s", name.slice(drafts.commentsOf("").length)) : name);
+      name.startsWith(drafts.commentsOf("")) ? tr("a comment on %s", name.slice(drafts.commentsOf("").length)) : name.replace(drafts.sharedOf(""), ""));
     if (pages.length && !confirm(tr("Logging out discards your unsent edits of: %s", pages.join(", ")))) return;
     await Promise.all([askWorker("clear"), ...unsaved.map((draft) => drafts.remove(draft.key))]);
     /** @type {HTMLFormElement} */ (event.target).submit();

@@ -39,6 +39,8 @@ function textareaEditor(field, host) {
     let from = 0, tail = 0;
     while (tail < behindCursor && old[old.length - 1 - tail] === now[now.length - 1 - tail]) tail++;
     while (from < shorter - tail && old[from] === now[from]) from++;
+    if (/[\ud800-\udbff]/.test(old[from - 1] ?? "")) from--; // a change never splits a character
+    if (/[\udc00-\udfff]/.test(old[old.length - tail] ?? "")) tail--;
     known = now;
     host.onChange([{ from, to: old.length - tail, insert: now.slice(from, now.length - tail) }]);
   }
@@ -73,14 +75,15 @@ function textareaEditor(field, host) {
 
   /** apply sets the whole value, after which the browser has nothing to undo. @param {Change[]} changes */
   function apply(changes) {
-    const { from, to } = selection(), top = field.scrollTop, old = field.value;
+    const { from, to } = selection(), top = field.scrollTop, old = field.value, direction = field.selectionDirection;
     let text = "", done = 0;
     for (const change of changes) {
       text += old.slice(done, change.from) + change.insert;
       done = change.to;
     }
     show(text + old.slice(done));
-    field.setSelectionRange(mapPosition(from, changes), mapPosition(to, changes));
+    const end = mapPosition(to, changes); // a selection does not grow over what is inserted at its start
+    field.setSelectionRange(from < to ? Math.min(end, mapPosition(from + 1, changes) - 1) : end, end, direction);
     field.scrollTop = top;
     host.onChange(changes);
   }

@@ -11,6 +11,8 @@
  * @property {(receiver: Receiver) => void} receiveWith
  * @property {() => boolean} isVisual is also true while the visual editor loads.
  * @property {VisualEditor["followPassages"]} followPassages holds until the next switch, and does nothing in the textarea.
+ * @property {VisualEditor["showCursors"]} showCursors does nothing in the textarea.
+ * @property {() => boolean} isComposing reports whether an input method is in the middle of a word.
  * @property {() => boolean} isLocked
  * @property {() => boolean} hasMarkers reports whether the markers of a conflict are still in the text.
  */
@@ -221,6 +223,8 @@ function openEditor(form, closed) {
     onSwitch: (listener) => listeners.switch.push(listener),
     receiveWith: (next) => { receiver = next; },
     followPassages: (passages, onMove) => visual?.followPassages(passages, onMove),
+    showCursors: (cursors) => visual?.showCursors(cursors),
+    isComposing: () => visual?.isComposing() ?? isComposing,
     isVisual,
     isLocked: () => isLocked,
     hasMarkers,

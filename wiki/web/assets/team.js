@@ -23,6 +23,7 @@
     const others = list?.items.filter((e) => e.tab !== tab && (e.user ? e.user !== user : e.name !== me)) ?? [];
     const names = [...new Set(others.map(nameOf))], who = new Intl.ListFormat(document.documentElement.lang).format(names);
     Object.assign(document.querySelector("[data-editors]"), { hidden: names.length === 0, textContent: sayEditing(who, names.length > 1) });
+    if (editing && names.length > 0) document.dispatchEvent(new Event("wiki:others"));
   }
 
   function nameOf({ name, display_name: called }) {

@@ -45,7 +45,7 @@
     if (document.hidden || source || !window.EventSource) return;
     const send = (name, detail) => document.dispatchEvent(new CustomEvent("wiki:" + name, { detail }));
     source = new EventSource("/-/api/v1/changes?nodes");
-    for (const name of ["change", "editors", "comments"]) source.addEventListener(name, (e) => send(name, JSON.parse(e.data)));
+    for (const name of ["change", "editors", "comments", "together"]) source.addEventListener(name, (e) => send(name, JSON.parse(e.data)));
     source.addEventListener("nodes", async (e) => send("nodes", await inOwnWords(JSON.parse(e.data))));
     source.addEventListener("open", () => send("editors")); // they may have changed without the stream
     source.addEventListener("error", (e) => setTimeout(() => {

@@ -34,6 +34,10 @@
       const name = page.slice(drafts.commentsOf("").length);
       return { href: pagePath(name), textContent: tr("Comment on %s", await titleOf(name)) };
     }
+    if (page.startsWith(drafts.sharedOf(""))) {
+      const name = page.slice(drafts.sharedOf("").length);
+      return { href: pagePath(name) + "?edit", textContent: await titleOf(name) };
+    }
     const href = pagePath(page) + "?edit&draft=" + encodeURIComponent(key);
     return { href, textContent: naming ? naming.title || tr("Page without a title") : await titleOf(page) };
   }

@@ -4,10 +4,11 @@
 //   edit/      what keys and buttons do, as transactions; like markdown/, it needs no browser
 //   view/      shows the source as the page, and takes input
 import { ChangeSet, EditorState, Text, Transaction } from "@codemirror/state";
-import { settleComposition } from "./edit/guard.js";
+import { isComposing, settleComposition } from "./edit/guard.js";
 import { insertMarkdown } from "./edit/insert.js";
 import { firstTextPlace, snap } from "./edit/motion.js";
 import { difference } from "./markdown/write.js";
+import { setCursors } from "./view/cursors.js";
 import { run } from "./view/dom.js";
 import { adoptStyles } from "./view/style.js";
 import { Surface } from "./view/surface.js";
@@ -68,16 +69,22 @@ export function createVisualEditor(options) {
       const body = title.take(ChangeSet.of(changes, old.length).apply(old).toString());
       const atTitle = ChangeSet.of(difference(inBody.apply(view.state.doc).toString(), body, 0), inBody.newLength);
       isApplying = true;
-      view.dispatch({ changes: inBody.compose(atTitle), annotations: Transaction.addToHistory.of(false), filter: false });
+      view.dispatch({ changes: inBody.compose(atTitle), annotations: [Transaction.addToHistory.of(false), Transaction.remote.of(true)], filter: false });
       isApplying = false;
       options.onChange(changes);
-      view.dispatch({ selection: snap(view.state, view.state.selection.main) });
+      const snapped = snap(view.state, view.state.selection.main);
+      if (!snapped.eq(view.state.selection.main)) view.dispatch({ selection: snapped });
     },
     lock(isLocked) {
       run(view, settleComposition);
       view.dispatch({ effects: surface.lock.reconfigure(EditorState.readOnly.of(isLocked)) });
     },
     followPassages: surface.passages.follow,
+    showCursors(cursors) {
+      const inBody = cursors.map((cursor) => ({ ...cursor, at: clipped({ from: cursor.at, to: cursor.at }).from }));
+      view.dispatch({ effects: setCursors.of(inBody) });
+    },
+    isComposing: () => isComposing(view.state) || surface.active.compositionStarted || title.isComposing,
     focus: () => surface.focus(),
     destroy: () => surface.destroy(),
   };

@@ -57,6 +57,16 @@
  * @property {(why: string) => void} onTooSlow is called once if typing lags on this page.
  */
 
-/** @typedef {Editor & {destroy: () => void, followPassages: (passages: Passage[], onMove: (places: PassagePlaces) => void) => void}} VisualEditor */
+/** @typedef {{id: string, name: string, at: number}} Cursor is that of another writer. */
+
+/**
+ * @typedef {object} VisualParts
+ * @property {(passages: Passage[], onMove: (places: PassagePlaces) => void) => void} followPassages
+ * @property {(cursors: Cursor[]) => void} showCursors
+ * @property {() => boolean} isComposing is true until the word of an input method has been checked.
+ * @property {() => void} destroy
+ */
+
+/** @typedef {Editor & VisualParts} VisualEditor */
 
 export {};

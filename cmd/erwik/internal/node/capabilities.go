@@ -8,6 +8,7 @@ import (
 	"github.com/erwik/erwik/internal/operate/erase"
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/team/access/directory"
+	"github.com/erwik/erwik/internal/team/together"
 )
 
 // supported lists the capabilities of this binary. A name is never removed.
@@ -15,7 +16,7 @@ func supported() []string {
 	return []string{
 		"records", directory.Capability, runtimeCapability, toll.Capability, kvCapability, clock.Capability,
 		directory.EpochCapability, directory.LoginsCapability, runtime.Capability, vouchersCapability, quorum.QuietCapability,
-		runtime.MountsCapability, erase.Capability,
+		runtime.MountsCapability, erase.Capability, together.Capability,
 	}
 }
 

@@ -41,6 +41,7 @@ func (n *Node) routes() []route.Route {
 		n.messagingRoutes(),
 		n.accessWeb.Routes(),
 		n.teamRoutes(),
+		n.together.Routes(),
 		n.arrangement.routes(),
 		n.imports.Routes(),
 		n.erasures.service.Routes(),
@@ -131,6 +132,7 @@ func (n *Node) serveHTTP() error {
 	web := newServer(handler, n.log)
 	web.RegisterOnShutdown(n.services.EndWaits)
 	web.RegisterOnShutdown(n.carrier.endVisits)
+	web.RegisterOnShutdown(n.together.EndStreams)
 	if n.broker != nil {
 		web.RegisterOnShutdown(n.broker.EndSubscriptions)
 	}

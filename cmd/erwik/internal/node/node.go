@@ -34,6 +34,7 @@ import (
 	"github.com/erwik/erwik/internal/team/access/behind"
 	"github.com/erwik/erwik/internal/team/access/guests"
 	accessweb "github.com/erwik/erwik/internal/team/access/web"
+	"github.com/erwik/erwik/internal/team/together"
 	"github.com/erwik/erwik/services"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki"
@@ -85,6 +86,7 @@ type Node struct {
 	wiki         *wiki.Handler
 	urls         publicurl.Table
 	team         team
+	together     *together.Service
 	arrangement  arrangement
 	imports      *webimport.Service
 	erasures     erasures
@@ -171,6 +173,7 @@ func (n *Node) steps() []func() error {
 		n.openRuntime,
 		n.pinBlobs,
 		n.openTeam,
+		func() error { return openTogether(n) },
 		n.openArrangement,
 		func() error { return openImports(n) },
 		n.erasures.open,
@@ -191,6 +194,7 @@ func (n *Node) steps() []func() error {
 			n.serveRemoteSaves,
 			n.startRuntime,
 			n.startTeam,
+			func() error { return startTogether(n) },
 			n.startToll,
 			n.keepCertificate,
 			n.noteAddress,

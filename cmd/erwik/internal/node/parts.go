@@ -131,6 +131,7 @@ func (n *Node) parts() []part {
 			backup:   fromStore(n.store, notify.Supplement),
 			forget:   n.team.sender.Forget,
 		},
+		togetherPart(n),
 		certificatePart(n.certificate, n.serviceCertificates),
 		schedulePart(n.backups),
 	}

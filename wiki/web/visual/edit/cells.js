@@ -1,5 +1,5 @@
 // A range of cells. It reaches from the cell with the cursor to a corner, until the cursor moves.
-import { StateEffect, StateField } from "@codemirror/state";
+import { StateEffect, StateField, Transaction } from "@codemirror/state";
 import { newBlock, readCell } from "../markdown/blocks.js";
 import { tokensOf, wordsOf } from "../markdown/tokens.js";
 import { cellWith, excerptAround } from "./excerpt.js";
@@ -19,6 +19,7 @@ export const corner = StateField.define({
   update(old, tr) {
     const asked = tr.effects.find((effect) => effect.is(setCorner));
     if (asked) return asked.value;
+    if (tr.annotation(Transaction.remote)) return old;
     const isDragged = tr.isUserEvent("select.pointer"); // the first cell goes on selecting its text
     return tr.docChanged || !isDragged && !tr.newSelection.eq(tr.startState.selection) ? null : old;
   },

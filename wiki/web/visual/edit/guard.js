@@ -30,6 +30,11 @@ const composition = StateField.define({
   },
 });
 
+/** @param {EditorState} state */
+export function isComposing(state) {
+  return state.field(composition) !== null;
+}
+
 /**
  * Returns the edit that a change of the text stands for.
  * @param {EditorState} state

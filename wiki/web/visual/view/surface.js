@@ -1,12 +1,13 @@
 // Puts the parts of the visual editor together.
 import { history } from "@codemirror/commands";
-import { Compartment, EditorState } from "@codemirror/state";
+import { Compartment, EditorState, Transaction } from "@codemirror/state";
 import { EditorView } from "@codemirror/view";
 import { notice } from "../edit/excerpt.js";
 import { editing } from "../edit/guard.js";
 import { blocksAtCursor, firstTextPlace, leaveBlock } from "../edit/motion.js";
 import { CellEditor } from "./cell.js";
 import { Completion } from "./complete.js";
+import { otherCursors } from "./cursors.js";
 import { decorations } from "./decorate.js";
 import { element, run } from "./dom.js";
 import { Figures, rendering } from "./figures.js";
@@ -22,7 +23,6 @@ import { PictureBar } from "./picture-bar.js";
 import { fitTitle } from "./title.js";
 import { Toolbar } from "./toolbar.js";
 
-/** @import { Transaction } from "@codemirror/state" */
 /** @import { Change, VisualOptions } from "../interface.js" */
 /** @import { Offer } from "./choices.js" */
 /** @import { Choice } from "./menu.js" */
@@ -46,7 +46,7 @@ export class Surface {
     this.ended = new AbortController();
     this.slowKeys = 0;
     const how = rendering.of({ figures: new Figures(page), lineBreaks, mentions });
-    const marks = [mentionNames, matchMarks.field, passageMarks.field, EditorView.updateListener.of((update) => this.passages.update(update))];
+    const marks = [mentionNames, otherCursors, matchMarks.field, passageMarks.field, EditorView.updateListener.of((update) => this.passages.update(update))];
     const state = EditorState.create({ doc: text, extensions: [how, editing, decorations, marks, history(), input, label, this.lock.of([])] });
     this.text = element("div", { className: "text v-text" });
     this.text.style.setProperty("--v-placeholder", JSON.stringify(tr("Write here, or type / for headings, lists and tables.")));
@@ -131,6 +131,11 @@ export class Surface {
     const { level } = this.toolbar.update(this.view.state);
     this.outlineSelected();
     for (const tr of all) {
+      if (tr.annotation(Transaction.remote)) { // another writer's key leaves menus and notices as they are
+        this.handle.hide();
+        this.find.onChange();
+        continue;
+      }
       const words = tr.effects.find((effect) => effect.is(notice))?.value ?? (level === 1 && tr.docChanged ? overrulesTitle : undefined);
       if (words || tr.docChanged || tr.selection) this.notice.textContent = words ?? "";
       if (tr.docChanged || !tr.newSelection.eq(tr.startState.selection)) this.completion.follow(tr);

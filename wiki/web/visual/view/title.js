@@ -32,7 +32,10 @@ export class Title {
     this.original = "";
     /** Below properties, the blank line behind the heading is part of the body. */
     this.sharesBlank = false;
+    this.isComposing = false;
     if (this.isInText) this.field.addEventListener("input", () => this.edit());
+    this.field.addEventListener("compositionstart", () => { this.isComposing = true; });
+    this.field.addEventListener("compositionend", () => { this.isComposing = false; });
   }
 
   /**
@@ -43,8 +46,11 @@ export class Title {
     if (!this.isInText) return text;
     const { heading, body } = cutTitle(text);
     this.at = titlePlace(body);
-    this.heading = this.original = heading ?? "";
-    this.field.value = heading ? titleOf(heading) : this.name;
+    const isBeingTyped = document.activeElement === this.field && heading === this.heading; // another writer has changed the body
+    if (!isBeingTyped) {
+      this.heading = this.original = heading ?? "";
+      this.field.value = heading ? titleOf(heading) : this.name;
+    }
     this.sharesBlank = Boolean(heading) && this.at > 0 && body[this.at] === "\n";
     fitTitle(this.field);
     this.field.readOnly = heading === null;

@@ -1,0 +1,205 @@
+package together
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/erwik/erwik/internal/coedit"
+	"github.com/erwik/erwik/internal/team/together/session"
+)
+
+const (
+	// returnTime is how long a host waits for writers whose streams have ended, as in a reload, before it saves.
+	returnTime = time.Minute
+	// retryTime is the pause after the text has failed to catch up or to be saved.
+	retryTime = 3 * time.Second
+	// manyTabs have unsaved changes, which are saved early so that their mark stays within its limit.
+	manyTabs = coedit.MaxTabs - 2*maxWriters
+)
+
+// tend does what a host does unasked, and returns how long it may sleep. It takes mu itself.
+func (r *room) tend(ctx context.Context) time.Duration {
+	reachable := r.cfg.Mesh.Reachable()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !r.isHost {
+		return tick
+	}
+	for f := range r.followers {
+		if !slices.Contains(reachable, f.node) {
+			r.dropFollower(f)
+		}
+	}
+	r.checkRights()
+	r.share()
+	if r.isIdle() {
+		return max(tick, keepFor-time.Since(r.emptySince))
+	}
+	if r.isHolding() {
+		return tick
+	}
+	r.catchUpIfBehind(ctx)
+	if r.closed == "" {
+		r.saveIfDue(ctx)
+	}
+	if r.closed == "" && r.journal.IsLong() {
+		r.setProblem(r.problemOf(r.writeJournal(session.MaxRecent)))
+	}
+	if len(r.writers) == 0 {
+		return retryTime
+	}
+	return tick
+}
+
+// isAbandoned reports whether nobody has needed the room for so long that it can end. Text that could not be saved in
+// all that time stays only in the drafts of its writers.
+func (r *room) isAbandoned() bool {
+	if r.journal == nil {
+		return len(r.tabs) == 0 && time.Since(r.emptySince) > returnTime
+	}
+	mustSave := len(r.log.Unsaved()) > 0 && r.problem != problemGone && r.problem != problemRights
+	return len(r.writers) == 0 && time.Since(r.emptySince) >= keepFor && !mustSave
+}
+
+func (r *room) catchUpIfBehind(ctx context.Context) {
+	heads, err := r.cfg.Pages.Heads(r.log.Page())
+	if err == nil && slices.Equal(heads, r.log.Base()) {
+		if r.problem == problemConflict || r.problem == problemGone {
+			r.setProblem("")
+		}
+		return
+	}
+	if slices.Equal(heads, r.triedHeads) && time.Since(r.triedAt) < retryTime {
+		return
+	}
+	r.triedHeads, r.triedAt = heads, time.Now()
+	r.catchUp(ctx)
+}
+
+// catchUp merges the page's newer commits into the text, or notes why it cannot. It may close the room.
+func (r *room) catchUp(ctx context.Context) {
+	page := r.log.Page()
+	err := r.log.CatchUp(ctx, r.cfg.Pages)
+	if errors.Is(err, coedit.ErrOverlap) {
+		if err = r.save(ctx, session.Saving{}); err == nil {
+			err = r.log.CatchUp(ctx, r.cfg.Pages)
+		}
+	}
+	if errors.Is(err, coedit.ErrErased) {
+		r.close(endErased)
+		return
+	}
+	r.setProblem(r.problemOf(err))
+	if r.log.Page() != page {
+		r.rights = nil
+		r.checkRights()
+	}
+}
+
+func (r *room) saveIfDue(ctx context.Context) {
+	unsaved := r.log.Unsaved()
+	if len(unsaved) == 0 || r.unsavedSince.IsZero() {
+		r.unsavedSince = time.Now()
+	}
+	allHaveLeft := len(r.writers) == 0 && time.Since(r.emptySince) > returnTime && !r.log.IsFinished()
+	isDue := allHaveLeft || time.Since(r.unsavedSince) >= saveEvery || len(unsaved) >= manyTabs
+	if !isDue || r.problem == problemGone || time.Since(r.failingSince) < retryTime {
+		return
+	}
+	if err := r.save(ctx, session.Saving{Last: allHaveLeft}); err != nil {
+		r.failingSince = time.Now()
+		r.setProblem(r.problemOf(err))
+	} else if r.problem != problemConflict {
+		r.setProblem("")
+	}
+}
+
+var errNoRights = errors.New("no writer may write the page")
+
+// save needs the rights of a present writer, or of one who has made an unsaved change.
+func (r *room) save(ctx context.Context, how session.Saving) error {
+	candidates := append(r.log.Writers(), r.lastWriter)
+	for _, w := range r.writers {
+		candidates = append(candidates, w.By)
+	}
+	mayWrite := func(w coedit.Writer) bool { return w.Name != "" && r.mayWrite(w, r.log.Page()) }
+	allowed := slices.IndexFunc(candidates, mayWrite)
+	if allowed < 0 && len(r.log.Unsaved()) == 0 {
+		return nil
+	}
+	if allowed < 0 {
+		return errNoRights
+	}
+	how.By = candidates[allowed]
+	err := r.log.Save(ctx, r.cfg.Pages, how)
+	if err == nil {
+		r.unsavedSince = time.Now()
+	}
+	return err
+}
+
+// saveAtStop lets a backup of the stopped node have the text. It takes mu itself.
+func (r *room) saveAtStop() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.isHost && !r.isHolding() && r.problem != problemGone {
+		r.problemOf(r.save(context.Background(), session.Saving{}))
+	}
+}
+
+// problemOf logs an unexpected error, unless the last one has not been overcome yet.
+func (r *room) problemOf(err error) problem {
+	switch {
+	case err == nil:
+		return ""
+	case errors.Is(err, coedit.ErrConflict), errors.Is(err, coedit.ErrOverlap):
+		return problemConflict
+	case errors.Is(err, coedit.ErrGone), errors.Is(err, coedit.ErrErased):
+		return problemGone
+	case errors.Is(err, coedit.ErrNoProposal):
+		return problemByHand
+	case errors.Is(err, errNoRights):
+		return problemRights
+	}
+	if r.problem != problemFailed && !errors.Is(err, context.Canceled) {
+		r.cfg.Logger.Warn("cannot store what people write together", "session", r.id, "err", err)
+	}
+	return problemFailed
+}
+
+// perform carries out the command of a writer.
+func (r *room) perform(ctx context.Context, c command) problem {
+	if r.writers[c.Tab] == nil || r.isHolding() {
+		return problemAway
+	}
+	by := r.writers[c.Tab].By
+	if r.catchUp(ctx); r.closed != "" {
+		return problemGone
+	}
+	if r.writers[c.Tab] == nil { // the page has moved out of its sight
+		return problemRights
+	}
+	how := session.Saving{Summary: c.Summary, Last: c.Name == commandDone}
+	switch {
+	case c.Name == commandDone && len(r.writers) > 1:
+		r.leave(c.Tab)
+		return ""
+	case c.Name == commandDone && r.problem == problemGone && len(r.log.Unsaved()) > 0:
+		return problemGone
+	}
+	if err := r.save(ctx, how); err != nil {
+		return r.problemOf(err)
+	}
+	switch c.Name {
+	case commandDone:
+		r.leave(c.Tab)
+	case commandUnite:
+		if err := r.cfg.Pages.Unite(ctx, r.log.Draft(), by); err != nil {
+			return r.problemOf(err)
+		}
+		r.catchUp(ctx)
+	}
+	return ""
+}

@@ -1,0 +1,89 @@
+package page
+
+import (
+	"context"
+	"slices"
+
+	"github.com/erwik/erwik/internal/coedit"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/ancestry"
+	"github.com/erwik/erwik/wiki/internal/union"
+)
+
+// maxUnited is how many versions [Unite] takes.
+const maxUnited = 24
+
+// Unite returns a text with all that the versions of a conflict have added, if people have written one of them
+// together. Otherwise it returns "". The result depends only on the heads.
+func Unite(ctx context.Context, g Graph, v *View) (string, error) {
+	lacksText := slices.ContainsFunc(v.Versions, func(x Version) bool { return x.Deleted || x.Commit.Erased })
+	if !v.Conflict || lacksText || v.Omitted() > 0 || len(v.Versions) > maxUnited {
+		return "", nil
+	}
+	text, heads := string(v.Versions[0].Text), slices.Clone(v.Versions[0].Heads)
+	var steps []union.Texts
+	isOfSession := false
+	for _, next := range v.Versions[1:] {
+		fork, err := ancestry.ForkOf(g, heads, next.Heads)
+		if err != nil {
+			return "", err
+		}
+		isOfSession = isOfSession || slices.ContainsFunc(slices.Concat(fork.OnlyA, fork.OnlyB), coedit.IsMarked)
+		step := union.Texts{B: string(next.Text)}
+		if step.Base, step.Share, err = lastSharedText(ctx, g, fork); err != nil {
+			return "", err
+		}
+		steps = append(steps, step)
+		heads = append(heads, next.Heads...)
+	}
+	if !isOfSession {
+		return "", nil
+	}
+	for _, step := range steps {
+		var err error
+		step.A = text
+		if text, err = union.Of(ctx, step); err != nil || len(text) > MaxText {
+			return "", err
+		}
+	}
+	return text, nil
+}
+
+// lastSharedText returns the latest text whose changes both sides have, such as the one that a node has saved when it
+// took a session over. It reports whether they may share more than that.
+func lastSharedText(ctx context.Context, g Graph, f ancestry.Fork) (text string, shareMore bool, err error) {
+	heldByA, ownOfA := splitCovered(f.OnlyA, coedit.ChangesOf(f.OnlyB))
+	heldByB, ownOfB := splitCovered(f.OnlyB, coedit.ChangesOf(f.OnlyA))
+	shared := tipsOf(slices.Concat(f.Bases, heldByA, heldByB))
+	if len(shared) == 0 {
+		return "", true, nil
+	}
+	hashes := make([]storage.Hash, len(shared))
+	for i, c := range shared {
+		hashes[i] = c.Hash
+	}
+	view, err := ViewOf(ctx, g, hashes)
+	if err != nil {
+		return "", false, err
+	}
+	shareMore = len(shared) > 1 || coedit.ChangesOf(ownOfA).Overlaps(coedit.ChangesOf(ownOfB))
+	if view.Latest == nil || view.Latest.Erased || !view.Live {
+		return "", true, nil
+	}
+	return string(view.Text), shareMore, nil
+}
+
+// splitCovered divides the commits of one side, children first, into those that add nothing to the other side, and the rest.
+func splitCovered(commits []*storage.Commit, other coedit.Changes) (covered, own []*storage.Commit) {
+	isOwn := map[storage.Hash]bool{}
+	for _, c := range slices.Backward(commits) {
+		followsOwn := slices.ContainsFunc(c.Parents, func(p storage.Hash) bool { return isOwn[p] })
+		if followsOwn || !isCovered(c, other) {
+			isOwn[c.Hash] = true
+			own = append(own, c)
+		} else {
+			covered = append(covered, c)
+		}
+	}
+	return covered, own
+}

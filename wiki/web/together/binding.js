@@ -1,0 +1,109 @@
+// Keeps the editor on the screen and the client's text the same, in both directions.
+/* global fieldOf */
+import { corrections, cross, listOf, setOf, unpack } from "./changes.js";
+import { History, takeUndoKeys } from "./undo.js";
+
+/** @import { ChangeSet } from "@codemirror/state" */
+/** @import { Change } from "../visual/interface.js" */
+/** @import { Packed } from "./changes.js" */
+/** @import { Client, Entry } from "./client.js" */
+
+export class Binding {
+  /**
+   * Shows the client's text. If the editor has that already, the cursor and the history stay.
+   * @param {HTMLFormElement} form
+   * @param {PageEditor} editor
+   * @param {Client} client
+   * @param {() => void} onEdit hears of each change by the writer.
+   * @param {AbortSignal} ended
+   */
+  constructor(form, editor, client, onEdit, ended) {
+    this.editor = editor;
+    this.client = client;
+    this.onEdit = onEdit;
+    this.field = fieldOf(form, "text");
+    this.history = new History();
+    this.isApplying = false;
+    /** @type {ChangeSet | null} What the writer has changed since `watch`. */
+    this.watched = null;
+    if (editor.text() !== client.doc.toString()) editor.load(client.doc.toString());
+    editor.onChange((changes) => {
+      if (!this.isApplying && !ended.aborted) this.notice(changes);
+    });
+    editor.onSwitch(() => { this.history = new History(); });
+    takeUndoKeys(this.field, (direction) => this.step(direction), ended);
+  }
+
+  /** @param {Change[]} list */
+  notice(list) {
+    const changes = setOf(list, this.client.doc.length);
+    if (!this.editor.isVisual()) this.history.edit(changes, this.client.doc, performance.now());
+    this.record(changes);
+    if (corrections(changes).length > 0) queueMicrotask(() => this.correct()); // once the editor has done with the key
+  }
+
+  /** @param {ChangeSet} changes */
+  record(changes) {
+    this.client.edit(changes);
+    this.watched &&= this.watched.compose(changes);
+    this.onEdit();
+  }
+
+  correct() {
+    const changes = setOf(corrections(this.client.pending), this.client.doc.length);
+    this.record(changes);
+    this.show(changes);
+  }
+
+  /** @param {"undo" | "redo"} direction */
+  step(direction) {
+    const changes = this.editor.isLocked() ? undefined : this.history.take(direction, this.client.doc);
+    if (!changes) return;
+    this.record(changes);
+    this.apply(changes);
+    changes.iterChangedRanges((_, __, ___, end) => this.field.setSelectionRange(end, end));
+  }
+
+  /** @param {ChangeSet} changes */
+  apply(changes) {
+    this.isApplying = true;
+    try {
+      this.editor.apply(listOf(changes));
+    } finally {
+      this.isApplying = false;
+    }
+  }
+
+  /** @param {ChangeSet} changes are not the writer's. */
+  show(changes) {
+    if (changes.empty) return;
+    this.history.hear(changes);
+    this.apply(changes);
+  }
+
+  /** @param {Entry[]} entries */
+  hear(entries) {
+    const all = entries.map((entry) => this.client.hear(entry));
+    if (all.length > 0) this.show(all.reduce((sum, changes) => sum.compose(changes)));
+  }
+
+  /** Returns the text, and notes from now on how the writer changes it. */
+  watch() {
+    this.watched = setOf([], this.client.doc.length);
+    return this.client.doc.toString();
+  }
+
+  /**
+   * Goes on with another client, and keeps what the writer has typed since `watch`.
+   * @param {Client} client
+   * @param {Packed} toClient leads from the text that `watch` has returned to that of the client.
+   */
+  moveTo(client, toClient) {
+    const typed = this.watched ?? setOf([], this.client.doc.length);
+    const { own, theirs } = cross(typed, unpack(toClient, typed.length));
+    this.watched = null;
+    this.client = client;
+    client.edit(own);
+    this.show(theirs);
+  }
+}

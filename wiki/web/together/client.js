@@ -1,0 +1,106 @@
+// The text of one tab: what the host has confirmed, and the writer's own changes on top of that. It needs no browser.
+//
+// It uses CodeMirror's sets of changes, but not its collab package. That joins the entries of a batch before it maps
+// over them, so its result depends on how they were batched; and it cannot join keys into one change for a slow line.
+import { ChangeSet } from "@codemirror/state";
+import { cross, joined, pack, textOf, unpack } from "./changes.js";
+
+/** @import { Packed } from "./changes.js" */
+/** @typedef {{seq: number, changes: ChangeSet}} Numbered is a change that may have been sent, so it can grow no more. */
+/** @typedef {{seq?: number, changes: Packed}} Entry has a number if it is the tab's own. */
+/** @typedef {{confirmed: string, queue: Required<Entry>[], seq: number}} StoredClient */
+
+/** A draft may be older than the last changes that its tab has sent. Their numbers must not be used again. */
+const leapAfterRestore = 1000000;
+
+export class Client {
+  /** @param {string} text */
+  constructor(text) {
+    this.confirmed = textOf(text);
+    /** @type {Numbered[]} */
+    this.queue = [];
+    /** What follows the queue, and has no number yet. */
+    this.pending = ChangeSet.empty(text.length);
+    this.doc = this.confirmed;
+    /** The last number that was used. */
+    this.seq = 0;
+  }
+
+  /** @param {StoredClient} stored */
+  static restore({ confirmed, queue, seq }) {
+    const client = new Client(confirmed);
+    for (const own of queue) {
+      const changes = unpack(own.changes, client.doc.length);
+      client.queue.push({ seq: own.seq, changes });
+      client.doc = changes.apply(client.doc);
+    }
+    client.pending = ChangeSet.empty(client.doc.length);
+    client.seq = seq + leapAfterRestore;
+    return client;
+  }
+
+  /**
+   * The pending changes get the number under which they will be sent, perhaps together with later ones.
+   * @returns {StoredClient}
+   */
+  store() {
+    const all = this.pending.empty ? this.queue : [...this.queue, { seq: this.seq + 1, changes: this.pending }];
+    return { confirmed: this.confirmed.toString(), queue: all.map(({ seq, changes }) => ({ seq, changes: pack(changes) })), seq: this.seq + 1 };
+  }
+
+  get isConfirmed() {
+    return this.queue.length === 0 && this.pending.empty;
+  }
+
+  /** @param {ChangeSet} changes are the writer's. */
+  edit(changes) {
+    this.pending = joined(this.pending.compose(changes));
+    this.doc = changes.apply(this.doc);
+  }
+
+  /** Gives the pending changes a number. It returns the last number of the queue, or 0 if that is empty. */
+  freeze() {
+    if (!this.pending.empty) {
+      this.queue.push({ seq: ++this.seq, changes: this.pending });
+      this.pending = ChangeSet.empty(this.doc.length);
+    }
+    return this.queue.at(-1)?.seq ?? 0;
+  }
+
+  /**
+   * Returns the one change that may be under way. It applies to the confirmed text.
+   * @returns {Numbered | undefined}
+   */
+  next() {
+    if (this.queue.length === 0) this.freeze();
+    return this.queue[0];
+  }
+
+  /**
+   * Takes an entry of the log, and returns what it changes in the writer's text.
+   * @param {Entry} entry
+   */
+  hear(entry) {
+    const before = this.confirmed;
+    let theirs = unpack(entry.changes, before.length);
+    this.confirmed = theirs.apply(before);
+    if (entry.seq && entry.seq === this.queue[0]?.seq) {
+      const [{ changes: own }] = this.queue.splice(0, 1);
+      if (JSON.stringify(pack(own)) === JSON.stringify(entry.changes)) return ChangeSet.empty(this.doc.length);
+      theirs = joined(own.invert(before).compose(theirs)); // a restored draft has had only its beginning
+    }
+    for (const own of this.queue) ({ own: own.changes, theirs } = cross(own.changes, theirs));
+    ({ own: this.pending, theirs } = cross(this.pending, theirs));
+    this.doc = theirs.apply(this.doc);
+    return theirs;
+  }
+
+  /**
+   * Returns where a place of the confirmed text is in the writer's.
+   * @param {number} place
+   */
+  placeOf(place) {
+    const own = [...this.queue.map(({ changes }) => changes), this.pending];
+    return own.reduce((at, changes) => changes.mapPos(at, -1), Math.min(place, this.confirmed.length));
+  }
+}

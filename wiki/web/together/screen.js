@@ -1,0 +1,186 @@
+// What the editor shows and does during a session: who writes, what is wrong, Save and Done.
+/* global button, fieldOf, localeOfPage, pagePath, partOf, say, showBar, whyFailed */
+import { Session } from "./session.js";
+
+/** @import { Client } from "./client.js" */
+/** @import { Problem } from "./stream.js" */
+/** @typedef {{words: string, action?: [label: string, act: () => unknown]}} Notice */
+
+/** After so many milliseconds without an answer, the bar says so, and later offers to go on without the host. */
+const warnAfter = 4500, takeOverAfter = 30000;
+
+/** @param {Problem} problem */
+function explain(problem) {
+  switch (problem) {
+    case "conflict": return tr("The page also has another version, which does not merge with this text.");
+    case "gone": return tr("This page was deleted or moved, so the text is no longer saved by itself. It stays in this browser. Save keeps it under the old name.");
+    case "rights": return tr("Nobody here may edit this page any more, so the text is not saved. It stays in this browser.");
+    case "by_hand": return tr("These versions cannot be put together by themselves. Resolve the conflict on the page.");
+    case "failed": return tr("The node that hosts this session cannot store the text.");
+    default: return tr("The node that hosts this session does not answer.");
+  }
+}
+
+export class Screen {
+  /**
+   * @param {HTMLFormElement} form
+   * @param {Writing} writing
+   * @param {{key: string, page: string, ticket: string, client: Client}} start
+   */
+  constructor(form, writing, start) {
+    this.form = form;
+    this.writing = writing;
+    /** @type {Record<string, string>} The words that each bar has, so that a button is not replaced under the pointer. */
+    this.shown = {};
+    this.isBusy = false;
+    form.dataset.shared = ""; // the other scripts now neither save nor keep the text
+    for (const bar of ["news", "restored", "unsaved"]) showBar(form, bar, "");
+    this.session = new Session(form, writing.editor, start, () => this.update());
+
+    const { signal } = this.session.ended;
+    const cancel = partOf(document, "cancel"), label = cancel.textContent;
+    cancel.textContent = tr("Done");
+    signal.addEventListener("abort", () => { cancel.textContent = label; });
+    cancel.addEventListener("click", (event) => this.take(event, () => this.leave()), { capture: true, signal });
+    form.addEventListener("submit", (event) => {
+      if (event.submitter?.getAttribute("value") !== "preview") this.take(event, () => this.save());
+    }, { capture: true, signal });
+    addEventListener("pageshow", (event) => event.persisted && location.reload());
+  }
+
+  /** @param {Event} event @param {() => Promise<unknown>} act */
+  take(event, act) {
+    event.preventDefault();
+    event.stopImmediatePropagation();
+    this.run(act);
+  }
+
+  /** @param {() => Promise<unknown>} act */
+  async run(act) {
+    if (this.isBusy) return;
+    this.isBusy = true;
+    await act().finally(() => { this.isBusy = false; });
+  }
+
+  /** @param {string} bar @param {Notice} notice */
+  show(bar, { words, action }) {
+    const shown = words + action?.[0];
+    if (this.shown[bar] === shown) return;
+    this.shown[bar] = shown;
+    showBar(this.form, bar, words, ...action ? [button(...action)] : []);
+  }
+
+  update() {
+    const { session } = this;
+    if (session.ended.signal.aborted) return;
+    if (session.end === "erased") return void this.goOnAlone();
+    if (session.end === "over") return void this.finish();
+    const names = [...new Set(session.news.writers?.filter(({ own }) => !own).map(({ name }) => name === "anonymous" ? tr("Anonymous") : name))];
+    const who = new Intl.ListFormat(document.documentElement.lang).format(names);
+    const company = names.length > 0 ? tr("You are writing together with %s.", who) : tr("You are writing together. Nobody else is here now.");
+    this.show("together", { words: company });
+    this.show("together-trouble", this.trouble());
+  }
+
+  /** @returns {Notice} */
+  trouble() {
+    const { session } = this;
+    const { problem, host, away = 0 } = session.news;
+    const where = session.keeper.isKept ? tr("Your text is safe in this browser.") : tr("This browser cannot keep your text: copy it before you leave.");
+    const now = performance.now(), waited = session.held.length > 0 ? 0 : now - session.waitsSince;
+    switch (session.end) {
+      case "forbidden": return { words: tr("You may no longer edit this page, or your login has ended. The others do not see what you type.") + " " + where };
+      case "full": return { words: tr("This session has as many writers as it can take. The others do not see what you type.") + " " + where };
+      case "unknown": return { words: tr("This node does not know this session any more. Copy what you need."), action: [tr("Discard draft"), () => this.discard()] };
+      case "stranded": return { words: this.whyStranded() + " " + where };
+    }
+    if (session.isTooLong) return { words: tr("The page is too long. Your changes are sent once you have shortened it.") };
+    const lost = tr("The others do not see what you type.") + " " + where;
+    if (now - session.heardAt > warnAfter) return { words: tr("No answer from this node.") + " " + lost };
+    if (Math.max(away, waited) > warnAfter || problem === "failed") {
+      const why = problem === "away" || problem === "failed" ? explain(problem) : tr("Your last changes are not confirmed yet.");
+      const mayTakeOver = host !== undefined && Math.max(away, waited) > takeOverAfter;
+      return { words: why + " " + lost, action: mayTakeOver ? [tr("Continue on this node"), () => this.run(() => this.takeOver())] : undefined };
+    }
+    if (problem === "conflict") return { words: explain(problem), action: [tr("Keep what both added"), () => this.run(() => this.unite())] };
+    return { words: problem && problem !== "away" ? explain(problem) : "" };
+  }
+
+  whyStranded() {
+    const { failure } = this.session;
+    if (failure) return tr("Not saved: %s", whyFailed(failure.response, failure.detail));
+    return tr("The session has gone on without your last changes. Stop typing for a moment, and they are saved beside it.");
+  }
+
+  /**
+   * Has the host carry out a command, and says why if that fails.
+   * @param {"save" | "unite" | "take_over"} command
+   * @param {string} done
+   */
+  async command(command, done) {
+    const { body, response, detail } = await this.session.command(command, fieldOf(this.form, "summary").value);
+    if (!body) say(this.form, tr("Not saved: %s", whyFailed(response, detail)));
+    else say(this.form, body.problem ? explain(body.problem) : done);
+    this.writing.editor.focus();
+    return body?.problem;
+  }
+
+  async save() {
+    say(this.form, tr("Saving …"));
+    if (!await this.writing.ready()) return say(this.form, tr("Not saved yet, because a file is missing. To save without it, save again."));
+    if (!await this.session.isConfirmedSoon()) return say(this.form, tr("Not saved, because your last changes are not confirmed yet."));
+    const problem = await this.command("save", tr("Saved for everybody, %s.", new Date().toLocaleTimeString(localeOfPage())));
+    if (problem === "") fieldOf(this.form, "summary").value = "";
+  }
+
+  unite() {
+    return this.command("unite", tr("The text has what both versions added. Check the places where both wrote."));
+  }
+
+  async takeOver() {
+    const problem = await this.command("take_over", tr("This node hosts the session now."));
+    if (problem === "gone") this.session.rescue(true); // it has no copy of the session
+  }
+
+  /** Done leaves only once another node or the page has the text, or else the draft stays. */
+  async leave() {
+    const { session } = this;
+    await this.writing.ready();
+    const isConfirmed = await session.isConfirmedSoon();
+    const problem = isConfirmed ? (await session.command("done", fieldOf(this.form, "summary").value)).body?.problem : undefined;
+    const canSave = (problem === undefined || problem === "away") && (!session.end || session.end === "stranded");
+    if (canSave) await Promise.race([session.rescue(true), new Promise((done) => setTimeout(done, takeOverAfter / 3))]);
+    if (canSave && session.end !== "over") return say(this.form, tr("Not saved yet: no answer from this node."));
+    session.stop();
+    await (problem === "" || canSave ? session.keeper.forget() : session.keeper.leave());
+    location.assign(pagePath(session.page));
+  }
+
+  /** The text is saved, and there is no session to go on with. */
+  async finish() {
+    const { session } = this;
+    session.stop();
+    this.writing.editor.lock(true);
+    this.form.addEventListener("submit", (event) => this.take(event, async () => {}), { capture: true });
+    this.show("together-trouble", { words: "" });
+    this.show("together", { words: tr("The session has ended. Your text is saved."), action: [tr("Edit again"), () => location.reload()] });
+    await session.keeper.forget();
+  }
+
+  async discard() {
+    this.session.stop();
+    await this.session.keeper.forget();
+    location.reload();
+  }
+
+  /** After an erasure, the text becomes an ordinary draft. Without a base, saving it asks what to keep. */
+  async goOnAlone() {
+    this.session.stop();
+    delete this.form.dataset.shared;
+    fieldOf(this.form, "base").value = "";
+    this.show("together", { words: "" });
+    this.show("together-trouble", { words: tr("A version of this page was erased, so the session has ended. Your text may hold what was erased: remove that before you save.") });
+    await this.writing.draft.keepAsNew();
+    await this.session.keeper.forget();
+  }
+}

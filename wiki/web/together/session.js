@@ -1,0 +1,216 @@
+// A tab in a session: it sends the writer's changes one at a time, and shows those of the others.
+import { Binding } from "./binding.js";
+import { pack } from "./changes.js";
+import { Client } from "./client.js";
+import { Keeper } from "./draft.js";
+import { ask, listen } from "./stream.js";
+
+/** @import { News, Problem, Seat } from "./stream.js" */
+/** @typedef {{response: Response | null, detail?: string}} Failure */
+
+/** In milliseconds. */
+const time = {
+  tick: 100,
+  repeat: 2000, // an unconfirmed change, after the pause between changes
+  reconnect: 1000,
+  refused: 5000, // the next try after the node has ended the stream
+  quiet: 800, // without a key, before the whole text is saved
+  composing: 15000, // for which a word of an input method holds up the changes of others, without a key
+  confirm: 12000, // that a command waits for the writer's changes
+};
+const mostBytes = 1 << 20;
+
+/** @param {number} ms */
+const sleep = (ms) => new Promise((done) => setTimeout(done, ms));
+
+export class Session {
+  /**
+   * @param {HTMLFormElement} form
+   * @param {PageEditor} editor
+   * @param {{key: string, page: string, ticket: string, client: Client}} start
+   * @param {() => void} onState hears of all that the bars show.
+   */
+  constructor(form, editor, { key, page, ticket, client }, onState) {
+    this.editor = editor;
+    this.page = page;
+    this.ticket = ticket;
+    this.onState = onState;
+    this.ended = new AbortController();
+    this.stream = new AbortController();
+    this.binding = new Binding(form, editor, client, () => this.edited(), this.ended.signal);
+    this.keeper = new Keeper(key, () => this, this.ended.signal);
+
+    /** @type {News} The last that was shown. */
+    this.news = {};
+    /** @type {News[]} What waits for an input method. */
+    this.held = [];
+    /** @type {News["end"] | "over"} Why the tab takes no part now. Once it is stranded, it never sends a change again. */
+    this.end = undefined;
+    /** @type {Failure | null} Why the text of a stranded tab is not saved. */
+    this.failure = null;
+    this.isTooLong = false;
+    this.heardAt = this.editedAt = performance.now();
+    /** Since when the oldest unconfirmed change has been waiting, and the oldest without a number. */
+    this.waitsSince = this.pendingSince = client.isConfirmed ? Infinity : performance.now();
+    this.sent = { seq: 0, at: -Infinity, selection: "", isUnderWay: false };
+
+    const ticks = setInterval(() => this.tick(), time.tick);
+    this.ended.signal.addEventListener("abort", () => clearInterval(ticks));
+    addEventListener("beforeunload", (event) => this.client.isConfirmed || event.preventDefault(), { signal: this.ended.signal });
+    this.follow();
+  }
+
+  get client() {
+    return this.binding.client;
+  }
+
+  stop() {
+    this.ended.abort();
+    this.stream.abort();
+    this.editor.showCursors([]);
+  }
+
+  edited() {
+    this.editedAt = performance.now();
+    this.pendingSince = Math.min(this.pendingSince, this.editedAt);
+    this.waitsSince = Math.min(this.waitsSince, this.editedAt);
+    this.keeper.keepSoon();
+    setTimeout(() => this.send());
+  }
+
+  tick() {
+    this.takeHeld();
+    if (this.client.isConfirmed) this.waitsSince = this.pendingSince = Infinity; // the writer may have taken a key back
+    this.send();
+    this.onState();
+  }
+
+  /** Listens to the node, and connects again whenever that ends. */
+  async follow() {
+    const { signal } = this.stream = new AbortController();
+    while (!signal.aborted) {
+      this.held = []; // the ticket is that of the text before them
+      await listen(this.ticket, (news) => signal.aborted || this.hear(news), signal);
+      await sleep(this.end ? time.refused : time.reconnect);
+    }
+  }
+
+  /** @param {News} news */
+  hear(news) {
+    this.heardAt = performance.now();
+    this.end = news.end;
+    if (news.end === "stranded") this.rescue(false);
+    if (!news.end) this.held.push(news);
+    this.tick();
+  }
+
+  /** A change by another writer would end the word of an input method, so it waits for that. */
+  takeHeld() {
+    const isComposing = this.editor.isComposing() && performance.now() - this.editedAt < time.composing;
+    while (this.held.length > 0 && !this.stream.signal.aborted) {
+      const [news] = this.held;
+      if (isComposing && news.entries?.some(({ seq, changes }) => !seq && changes.length > 0)) return;
+      this.held.shift();
+      this.take(news);
+    }
+  }
+
+  /** @param {News} news */
+  take(news) {
+    const waited = this.client.queue.length;
+    this.binding.hear(news.entries ?? []);
+    if (this.client.queue.length < waited) this.waitsSince = this.client.queue.length > 0 ? performance.now() : this.pendingSince;
+    this.page = news.page ?? this.page;
+    this.ticket = news.ticket ?? this.ticket;
+    this.news = news;
+    if (news.ticket) this.keeper.keepSoon();
+    const others = (news.writers ?? []).filter(({ own, head }) => !own && head >= 0);
+    this.editor.showCursors(others.map(({ tab, name, head }) => ({ id: tab, name, at: this.client.placeOf(head) })));
+  }
+
+  /** Sends the next change, or else the selection if the others have another. */
+  async send() {
+    const { client, sent } = this;
+    const own = this.news.writers?.find((writer) => writer.own);
+    const waited = performance.now() - sent.at, pause = this.news.pause ?? time.tick;
+    if (!own || this.end || this.ended.signal.aborted || this.news.problem === "away" || sent.isUnderWay || waited < pause) return;
+    if (client.queue.length === 0) {
+      this.isTooLong = 3 * client.doc.length > mostBytes && new Blob([client.doc.toString()]).size > mostBytes;
+      if (this.isTooLong) return;
+      this.pendingSince = Infinity;
+    }
+    const change = client.next();
+    const { from, to } = this.editor.selection();
+    if (change && (change.seq !== sent.seq || waited > pause + time.repeat)) {
+      sent.seq = change.seq;
+      await this.post({ seq: change.seq, changes: pack(change.changes) });
+    } else if (!change && own.head !== to && sent.selection !== `${own.head} ${to}`) {
+      sent.selection = `${own.head} ${to}`;
+      await this.post({ selection: [from, to] });
+    }
+  }
+
+  /** @param {object} request */
+  async post(request) {
+    Object.assign(this.sent, { at: performance.now(), isUnderWay: true });
+    await ask("changes", { ticket: this.ticket, ...request }, 10); // only an entry confirms it
+    this.sent.isUnderWay = false;
+  }
+
+  /** Waits until the host has all that the writer has typed so far, and reports whether it does. */
+  async isConfirmedSoon() {
+    const now = performance.now();
+    const isWaiting = () => this.waitsSince <= now && !this.client.isConfirmed;
+    while (isWaiting() && !this.end && this.news.problem !== "away" && performance.now() - now < time.confirm) await sleep(20);
+    return !isWaiting() && !this.end;
+  }
+
+  /**
+   * @param {"save" | "unite" | "done" | "take_over"} command
+   * @param {string} [summary]
+   * @returns {Promise<Failure & {body?: {problem: Problem}}>}
+   */
+  command(command, summary) {
+    return ask("commands", { ticket: this.ticket, command, summary }, 60);
+  }
+
+  /**
+   * Has the node save the whole text, because the session cannot take this tab's changes. It tries until that works.
+   * The tab then joins anew, unless it leaves or the session is over.
+   * @param {boolean} leaves
+   */
+  async rescue(leaves) {
+    if (this.stream.signal.aborted) return;
+    this.stream.abort();
+    this.end = "stranded";
+    while (!this.ended.signal.aborted) {
+      if (this.editor.isComposing() || performance.now() - this.editedAt < time.quiet) { // or a word would be torn in two
+        await sleep(time.tick);
+        continue;
+      }
+      const request = { ticket: this.ticket, seq: this.client.freeze(), text: this.binding.watch(), leaves };
+      /** @type {Failure & {body?: {erased?: boolean, seat?: Seat}}} */
+      const { body, ...failure } = await ask("drafts", request, 30);
+      this.failure = body ? null : failure;
+      if (body?.seat) return this.rejoin(body.seat);
+      if (body && (body.erased || this.client.pending.empty)) {
+        this.end = body.erased ? "erased" : "over";
+        return this.onState();
+      }
+      if (!body) await sleep(time.refused);
+    }
+  }
+
+  /** @param {Seat} seat */
+  rejoin({ ticket, text, changes }) {
+    this.binding.moveTo(new Client(text), changes);
+    this.ticket = ticket;
+    this.news = {};
+    this.end = undefined;
+    this.sent.seq = 0;
+    this.heardAt = performance.now();
+    this.waitsSince = this.pendingSince = this.client.isConfirmed ? Infinity : performance.now();
+    this.keeper.keep();
+    this.follow();
+  }
+}

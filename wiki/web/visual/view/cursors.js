@@ -1,0 +1,90 @@
+// The cursors of other writers. They lie in a layer above the text, where they disturb neither typing nor input methods.
+import { StateEffect, StateField } from "@codemirror/state";
+import { layer } from "@codemirror/view";
+import { cellWith, excerptAround } from "../edit/excerpt.js";
+import { element } from "./dom.js";
+
+/** @import { StateEffectType } from "@codemirror/state" */
+/** @import { EditorView, LayerMarker } from "@codemirror/view" */
+/** @import { Cursor } from "../interface.js" */
+
+/** @type {StateEffectType<Cursor[]>} */
+export const setCursors = StateEffect.define();
+
+/** @type {StateField<Cursor[]>} */
+const cursors = StateField.define({
+  create: () => /** @type {Cursor[]} */ ([]),
+  update(old, tr) {
+    const set = tr.effects.find((effect) => effect.is(setCursors))?.value;
+    return set ?? (tr.docChanged && old.length > 0 ? old.map((cursor) => ({ ...cursor, at: tr.changes.mapPos(cursor.at, -1) })) : old);
+  },
+});
+
+/** @implements {LayerMarker} */
+class Marker {
+  /**
+   * @param {Cursor} cursor
+   * @param {{left: number, top: number, height: number}} box
+   */
+  constructor({ id, name }, box) {
+    this.name = name;
+    this.hue = Array.from(id).reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) % 360, 0);
+    this.box = box;
+  }
+
+  /** @param {Marker} other */
+  eq(other) {
+    return JSON.stringify(this) === JSON.stringify(other);
+  }
+
+  draw() {
+    const { left, top, height } = this.box;
+    const marker = element("div", { className: "v-cursor" }, element("span", {}, this.name));
+    Object.assign(marker.style, { left: left + "px", top: top + "px", height: height + "px" });
+    marker.style.setProperty("--v-hue", String(this.hue));
+    return marker;
+  }
+}
+
+/**
+ * A table is one widget, so the view has no place for a cursor in it. That stands behind the text of its cell.
+ * @param {EditorView} view
+ * @param {number} at
+ */
+function placeInTable(view, at) {
+  const excerpt = excerptAround(view.state, { from: at, to: at });
+  const found = cellWith(excerpt, { from: at, to: at });
+  if (!found) return null;
+  const grids = Array.from(view.contentDOM.querySelectorAll(":scope > .v-grid"));
+  const grid = grids.find((grid) => view.posAtDOM(grid) === excerpt.at + found.block.origin.from);
+  const cell = grid?.querySelector("table")?.rows[found.row]?.cells[found.column];
+  if (!cell) return null;
+  const text = document.createRange();
+  text.selectNodeContents(cell);
+  const last = Array.from(text.getClientRects()).at(-1);
+  return last ? { left: last.right, top: last.top, bottom: last.bottom } : cell.getBoundingClientRect();
+}
+
+/** @param {EditorView} view */
+function markersOf(view) {
+  const { scrollDOM, viewport } = view;
+  const visible = view.state.field(cursors).filter(({ at }) => at >= viewport.from && at <= viewport.to);
+  if (visible.length === 0) return [];
+  const origin = scrollDOM.getBoundingClientRect();
+  return visible.flatMap((cursor) => {
+    const place = placeInTable(view, cursor.at) ?? view.coordsAtPos(cursor.at, -1);
+    if (!place) return [];
+    const left = place.left - origin.left + scrollDOM.scrollLeft, top = place.top - origin.top + scrollDOM.scrollTop;
+    return [new Marker(cursor, { left, top, height: place.bottom - place.top })];
+  });
+}
+
+export const otherCursors = [
+  cursors,
+  layer({
+    above: true,
+    class: "v-cursors",
+    markers: markersOf,
+    update: ({ state, startState, viewportChanged }) => state.field(cursors) !== startState.field(cursors) || viewportChanged,
+  }),
+];
