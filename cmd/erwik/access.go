@@ -14,7 +14,6 @@ import (
 	"unicode"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
@@ -25,7 +24,6 @@ func (a *app) groupCommand() *cobra.Command {
 	var outside []string
 	add := a.forAdmin(&cobra.Command{
 		Use: "add GROUP [NAME...]", Short: "Add users to a group, which is created if need be", Args: cobra.MinimumNArgs(1),
-		Example: "  erwik group add board ann bob\n  erwik group add hr --outside '/Staff/HR Team'",
 	}, func(c adminCall) error { return c.changeGroup(api.GroupRequest{Add: c.args[1:], AddOutside: outside}) })
 	add.Flags().StringArrayVar(&outside, "outside", nil, "a `name` by which single sign-on may claim the group; repeatable")
 	remove := a.forAdmin(&cobra.Command{
@@ -90,7 +88,6 @@ func (a *app) accessSet() *cobra.Command {
 WHO is a list, with commas, of everyone, users, admins, @group and names. / is the whole
 wiki; the longest matching folder wins. Admins may always read and write. With their own
 token, users may set rules within their personal folder.`,
-		Example: "  erwik access set / --read everyone --write users\n  erwik access set Board --read @board --write @board",
 	}, func(c adminCall) error {
 		if request.Folder = c.args[0]; len(request.Read) == 0 || len(request.Write) == 0 {
 			return usageError{errors.New("give both --read and --write")}
@@ -171,20 +168,4 @@ func (c adminCall) checkAccess() error {
 	_, err = fmt.Fprintf(c.stdout, "rule:   %s (read %s; write %s)\nread:   %s\nwrite:  %s\n",
 		rights.Rule.Folder, rights.Rule.Read, rights.Rule.Write, describe(rights.Readers), describe(rights.Writers))
 	return err
-}
-
-// accountFlags adds the flags of serve about single sign-on.
-func (s *settings) accountFlags(f *pflag.FlagSet) {
-	a := &s.Accounts
-	f.StringVar(&a.OIDC.Issuer, "oidc-issuer", "", "URL of an OpenID provider for single sign-on")
-	f.StringVar(&a.OIDC.ClientID, "oidc-client-id", "", "the wiki's client ID there")
-	f.StringVar(&s.oidcSecretFile, "oidc-secret-file", "", "file with the client secret, unless the client is public")
-	f.StringArrayVar(&a.OIDC.Scopes, "oidc-scope", nil, "scope besides openid, profile and email, such as groups; repeatable")
-	f.StringVar(&a.OIDC.GroupsClaim, "oidc-groups-claim", "groups", "the claim that lists a user's groups, or a path with dots to it; '' is none")
-	f.StringVar(&a.AuthHeader, "auth-header", "", "header by which the --proxy names the logged-in user, such as Remote-User")
-	f.StringVar(&a.GroupsHeader, "auth-groups-header", "", "header by which it names the user's groups, with commas or bars")
-	f.StringVar(&a.NameHeader, "auth-name-header", "", "header by which it gives the user's display name, such as Remote-Name")
-	f.StringVar(&a.LogoutURL, "sso-logout-url", "", "where a logout ends the session of the proxy, or of a provider that announces no such address")
-	f.StringVar(&a.Role, "sso-role", "reader", "role of users who come by single sign-on for the first time")
-	f.BoolVar(&a.Merge, "merge-accounts", false, "join although both wikis have accounts; the admins of each become admins of both")
 }

@@ -47,7 +47,7 @@ func localAddress() string {
 // directory.
 func (a *app) findNode(c *cobra.Command) {
 	data := c.Flags().Lookup("data")
-	if data == nil || !data.Changed || c.Flags().Lookup("node") == nil || c.Flags().Changed("node") || a.getenv("ERWIK_NODE") != "" {
+	if data == nil || !data.Changed || c.Flags().Lookup("node") == nil || a.nodeIsNamed(c) {
 		return
 	}
 	a.useNodeOf(data.Value.String())

@@ -15,6 +15,7 @@ import (
 	"github.com/schollz/progressbar/v3"
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/credential"
 	"github.com/erwik/erwik/cmd/erwik/internal/node"
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/lib/errno"
@@ -22,8 +23,8 @@ import (
 )
 
 func (a *app) backupCommand() *cobra.Command {
-	data, messages := "", false
-	c := a.client(&cobra.Command{
+	messages := false
+	c := a.nodeFlags(credential.Operator, &cobra.Command{
 		Use: "backup FILE", Short: "Copy the whole node to one file, while it runs", Args: cobra.ExactArgs(1),
 		Long: `Copy the whole node to one file: pages, history, attachments, accounts, objects,
 deployed services, members and keys, as of one moment. People can go on saving. Kept
@@ -32,7 +33,6 @@ messages are included only with --messages. The command names whatever the file 
 The file contains the private key of the node, so only its owner can read it. This needs
 the operator key, so run it on the machine of the node, with --data. It also works while
 the node is stopped. "erwik restore" makes a node from the file.`,
-		Example: "  erwik backup wiki.backup --data wiki\n  erwik backup - --data wiki | ssh other.example 'cat >wiki.backup'",
 		RunE: func(c *cobra.Command, args []string) error {
 			if info, err := os.Stat(args[0]); err == nil && !info.Mode().IsRegular() {
 				return usageError{fmt.Errorf("backup: %s is not a file; for standard output, use -", args[0])}
@@ -42,6 +42,7 @@ the node is stopped. "erwik restore" makes a node from the file.`,
 			}
 			ctx, stop := untilSignal(c.Context())
 			defer stop()
+			data := dataOf(c)
 			defer a.preserveOwner(data, existingNode)()
 			from, err := a.openBackup(ctx, c, data, messages)
 			if err != nil {
@@ -51,7 +52,6 @@ the node is stopped. "erwik restore" makes a node from the file.`,
 			return a.writeBackup(from, args[0], messages)
 		},
 	})
-	a.dataFlag(c, &data)
 	c.Flags().BoolVar(&messages, "messages", false, "include the kept messages that the node holds")
 	return c
 }
@@ -68,20 +68,19 @@ func untilSignal(ctx context.Context) (context.Context, context.CancelFunc) {
 // stopped.
 func (a *app) openBackup(ctx context.Context, c *cobra.Command, data string, messages bool) (io.ReadCloser, error) {
 	named := c.Flags().Changed("data") || a.getenv("ERWIK_DATA") != ""
-	asked := c.Flags().Changed("node") || a.getenv("ERWIK_NODE") != ""
+	asked := a.nodeIsNamed(c)
 	if named && !asked {
 		from, err := openStopped(ctx, data, messages)
 		if !errors.Is(err, storage.ErrLocked) {
 			return from, err
 		}
 	}
-	key, err := a.findKey(c, data)
-	if err != nil {
+	if err := a.authenticate(credential.Operator, c); err != nil {
 		return nil, err
 	}
-	a.gatherBlobs(ctx, a.api(key))
+	a.gatherBlobs(ctx, a.api())
 	request := apiclient.Request{Path: apiclient.Prefix + "backup", Query: url.Values{"messages": {strconv.FormatBool(messages)}}}
-	response, err := a.api(key).Open(ctx, request)
+	response, err := a.api().Open(ctx, request)
 	if errno.IsRefused(err) && !named && !asked {
 		return openStopped(ctx, data, messages)
 	}

@@ -19,7 +19,7 @@ func (a *app) pageBlame() *cobra.Command {
 		RunE: func(c *cobra.Command, args []string) error {
 			var lines []api.BlamedLine
 			all, width := []json.RawMessage{}, 0
-			err := apiclient.Each(c.Context(), a.api(""), "blame/"+pagePath(args[0]), url.Values{}, func(l api.BlamedLine, raw json.RawMessage) error {
+			err := apiclient.Each(c.Context(), a.api(), "blame/"+pagePath(args[0]), url.Values{}, func(l api.BlamedLine, raw json.RawMessage) error {
 				l.Author = api.Byline(l.Author, l.Sender)
 				lines, all, width = append(lines, l), append(all, raw), max(width, utf8.RuneCountInString(l.Author))
 				return nil

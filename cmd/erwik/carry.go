@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/credential"
 	"github.com/erwik/erwik/cmd/erwik/internal/node"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
@@ -21,8 +22,8 @@ import (
 
 func (a *app) carryCommand() *cobra.Command {
 	var request api.CarryRequest
-	var data, limit string
-	c := a.client(&cobra.Command{
+	var limit string
+	c := a.nodeFlags(credential.Operator, &cobra.Command{
 		Use: "carry FOLDER", Short: "Exchange changes with other nodes by a USB stick", Args: cobra.ExactArgs(1),
 		Long: `Take in what a stick has, and leave on it what the other nodes lack: pages, files,
 comments and accounts. It is the same command at both ends, every time. The stick is
@@ -31,13 +32,13 @@ encrypted, and losing it costs only time.
 This needs the operator key, so run it on the machine of the node, with --data. It also
 works while the node is stopped. A node that has no network joins with the stick and the
 code of --invite: erwik serve --join-carried FOLDER.`,
-		Example: "  erwik carry /media/stick --data wiki\n  erwik carry /media/stick --data wiki --invite",
 		RunE: func(c *cobra.Command, args []string) error {
 			if request.Max = words.ParseSize(limit); request.Max == 0 && c.Flags().Changed("max") {
 				return usageError{fmt.Errorf("--max %q: want a size such as 4GiB", limit)}
 			}
 			ctx, stop := untilSignal(c.Context())
 			defer stop()
+			data := dataOf(c)
 			defer a.preserveOwner(data, existingNode)()
 			var report api.CarryReport
 			err := a.withCarrier(c, data, func(visit medium.Visit) (err error) {
@@ -50,7 +51,6 @@ code of --invite: erwik serve --join-carried FOLDER.`,
 			return a.printCarried(a.stdout, report)
 		},
 	})
-	a.dataFlag(c, &data)
 	c.Flags().StringVar(&limit, "max", "", "leave at most this much, such as 4GiB: commits first, then the newest files (default: what fits)")
 	c.Flags().BoolVar(&request.All, "all", false, "assume that the other nodes have nothing")
 	c.Flags().BoolVar(&request.Invite, "invite", false, "also write the whole wiki for a new node, and print its code")
@@ -59,7 +59,7 @@ code of --invite: erwik serve --join-carried FOLDER.`,
 
 // withCarrier calls use with the visit of the node, which may be stopped.
 func (a *app) withCarrier(c *cobra.Command, data string, use func(medium.Visit) error) error {
-	isNamed := c.Flags().Changed("node") || a.getenv("ERWIK_NODE") != ""
+	isNamed := a.nodeIsNamed(c)
 	if !isNamed || c.Flags().Changed("data") {
 		if _, err := storage.ReadNodeID(data); err != nil {
 			return err
@@ -72,11 +72,10 @@ func (a *app) withCarrier(c *cobra.Command, data string, use func(medium.Visit) 
 	if !isNamed {
 		a.useNodeOf(data)
 	}
-	key, err := a.findKey(c, data)
-	if err != nil {
+	if err := a.authenticate(credential.Operator, c); err != nil {
 		return err
 	}
-	err = use(medium.Lend(a.api(key)))
+	err := use(medium.Lend(a.api()))
 	if apiclient.IsUnknownRoute(err) {
 		return errors.New("the node runs a release that cannot carry; upgrade it")
 	}

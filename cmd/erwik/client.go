@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -17,11 +16,6 @@ import (
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
-
-// api returns the client for the node. Without an operator key, it sends the edit token.
-func (a *app) api(key string) *apiclient.Client {
-	return &apiclient.Client{URL: a.node, Key: cmp.Or(key, a.getenv("ERWIK_EDIT_TOKEN")), Advise: a.hint, Outdated: a.warnOfLag, Warn: a.printWarnings}
-}
 
 func (a *app) printWarnings(warnings []string) {
 	for _, warning := range warnings {

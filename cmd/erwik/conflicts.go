@@ -32,7 +32,7 @@ func (a *app) conflictsCommand() *cobra.Command {
 func (a *app) listConflicts(ctx context.Context) error {
 	all := []json.RawMessage{}
 	w := tabwriter.NewWriter(a.stdout, 0, 0, 2, ' ', 0)
-	err := apiclient.Each(ctx, a.api(""), "conflicts", url.Values{}, func(p api.Conflict, raw json.RawMessage) error {
+	err := apiclient.Each(ctx, a.api(), "conflicts", url.Values{}, func(p api.Conflict, raw json.RawMessage) error {
 		all = append(all, raw)
 		if a.json {
 			return nil
@@ -53,7 +53,7 @@ func (a *app) listConflicts(ctx context.Context) error {
 }
 
 func (a *app) warnOfMerges(ctx context.Context) error {
-	err := apiclient.Each(ctx, a.api(""), "merges", url.Values{}, func(m api.MergeToCheck, _ json.RawMessage) error {
+	err := apiclient.Each(ctx, a.api(), "merges", url.Values{}, func(m api.MergeToCheck, _ json.RawMessage) error {
 		a.warnOfMerge(m.Path, m.Warnings)
 		return nil
 	})
@@ -94,7 +94,7 @@ const noProposal = "no page that you may edit has a proposal; for other conflict
 
 func (a *app) listProposals(ctx context.Context) error {
 	var all []api.ProposedText
-	err := apiclient.Each(ctx, a.api(""), "proposals", url.Values{}, func(p api.ProposedText, _ json.RawMessage) error {
+	err := apiclient.Each(ctx, a.api(), "proposals", url.Values{}, func(p api.ProposedText, _ json.RawMessage) error {
 		all = append(all, p)
 		return nil
 	})
@@ -117,9 +117,9 @@ func (a *app) listProposals(ctx context.Context) error {
 func (a *app) acceptProposals(ctx context.Context, by string) error {
 	var all []api.AcceptedProposal
 	left := 0
-	err := apiclient.Each(ctx, a.api(""), "proposals", url.Values{}, func(p api.ProposedText, _ json.RawMessage) error {
+	err := apiclient.Each(ctx, a.api(), "proposals", url.Values{}, func(p api.ProposedText, _ json.RawMessage) error {
 		request := api.AcceptRequest{Pages: []api.SeenPage{{Path: p.Path, Heads: p.Heads}}, Author: by}
-		results, _, err := apiclient.Send[api.List[api.AcceptedProposal]](ctx, a.api(""), http.MethodPost, "proposals/accept", request)
+		results, _, err := apiclient.Send[api.List[api.AcceptedProposal]](ctx, a.api(), http.MethodPost, "proposals/accept", request)
 		for _, result := range results.Items {
 			all = append(all, result)
 			if result.Outcome != api.ProposalAccepted {

@@ -16,19 +16,6 @@ import (
 	"github.com/erwik/erwik/internal/apiclient"
 )
 
-// forAnybody is forAdmin for commands that also work without credentials.
-func (a *app) forAnybody(c *cobra.Command, run func(adminCall) error) *cobra.Command {
-	asAdmin := a.forAdmin(c, run).RunE
-	c.RunE = func(c *cobra.Command, args []string) error {
-		data := c.Flags().Lookup("data")
-		if _, err := a.findKey(c, data.Value.String()); err == nil || data.Changed {
-			return asAdmin(c, args)
-		}
-		return run(adminCall{a, c.Context(), a.api(""), args})
-	}
-	return c
-}
-
 // printResponse gets a path, and prints it as JSON or by describe.
 func printResponse[Response any](c adminCall, path string, query url.Values, describe func(Response) string) error {
 	response, raw, err := apiclient.Get[Response](c.ctx, c.client, path, query)
@@ -57,7 +44,7 @@ func (a *app) creditCommand() *cobra.Command {
 		Use: "credit", Short: "Show and move the credits that pay for services",
 		Long: `Show and move the credits that pay for services.
 
-An account is a user, node:NAME or key:HEX. Yours is that of the token in ERWIK_EDIT_TOKEN or, with --data, the node's.`,
+An account is a user, node:NAME or key:HEX. Yours is that of your token or, with --data, the node's.`,
 	},
 		a.forAdmin(enable, func(c adminCall) error {
 			return c.change(apiclient.Request{Method: http.MethodPost, Path: "credit/enable"}, "credits are enabled")

@@ -9,28 +9,23 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/credential"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
 func (a *app) doctorCommand() *cobra.Command {
-	data := ""
-	c := a.client(&cobra.Command{
+	return a.clientOf(credential.Doctor, &cobra.Command{
 		Use: "doctor", Short: "Find problems of the node and its mesh; exit status 1 if you must act", Args: cobra.NoArgs,
 		Long: `Find problems of the node and its mesh, and show how to solve them.
 
 Each finding begins with ok, note or ACT. ACT means that you must do something; then
-the exit status is 1. For a node on another machine, set ERWIK_EDIT_TOKEN to its
-edit token.`,
+the exit status is 1. A node on another machine needs an admin's token, or its edit token.`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			key, err := a.optionalKey(c, data)
-			if err != nil {
-				return err
-			}
 			ctx, cancel := context.WithTimeout(c.Context(), answerTime)
 			defer cancel()
-			r, raw, err := apiclient.Get[api.Report](ctx, a.api(key), "doctor", nil)
+			r, raw, err := apiclient.Get[api.Report](ctx, a.api(), "doctor", nil)
 			if err != nil {
 				return a.noDiagnosis(err)
 			}
@@ -45,8 +40,6 @@ edit token.`,
 			return err
 		},
 	})
-	a.dataFlag(c, &data)
-	return c
 }
 
 // noDiagnosis adds advice to an error if the node did not answer.

@@ -24,7 +24,6 @@ func (a *app) eraseCommand() *cobra.Command {
 
 Current pages and comments get [erased] in its place. Earlier revisions lose their whole text, and files
 are deleted. Case matters.`,
-		Example: "  erwik erase text --data wiki --reason \"leaked password\" --yes",
 	})
 	revision := a.eraser(api.EraseRevision, &cobra.Command{
 		Use: "revision PAGE REV...", Short: "Erase some revisions of a page", Args: cobra.MinimumNArgs(2),

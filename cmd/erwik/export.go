@@ -20,11 +20,12 @@ func (a *app) exportCommand() *cobra.Command {
 authors and dates, so that an import of the folder gives the same pages and files.
 History, comments and access rules are only in a backup.
 
+The export has what you may read. With --data, that includes all closed pages.
+
 A second export to the folder names the files whose pages were deleted or renamed.`,
-		Example: "  erwik export backup/2026-11-21\n  erwik export mirror --prune",
 		RunE: func(c *cobra.Command, args []string) error {
 			start, bar := time.Now(), &stageBar{app: a}
-			result, err := exporter.Run(c.Context(), *a.api(""), args[0], exporter.Options{Prune: prune, Progress: bar.set})
+			result, err := exporter.Run(c.Context(), *a.api(), args[0], exporter.Options{Prune: prune, Progress: bar.set})
 			bar.finish()
 			a.warn(result.Warnings)
 			a.warnOfMovedAside(result.Replaced, args[0])
@@ -70,7 +71,7 @@ const lacksVersions = "this node lacks the exported versions, so it is behind or
 // judgeExport says in what the folder differs from the wiki, and fails if the export did not do what was asked.
 func (a *app) judgeExport(r exporter.Result, prune bool) error {
 	if r.Partial {
-		fmt.Fprintln(a.stderr, "erwik: the export lacks what access rules hide from you. For all of it, set ERWIK_EDIT_TOKEN to an admin's token")
+		fmt.Fprintln(a.stderr, "erwik: the export lacks what access rules hide from you. For all of it, add --data DIR, or set ERWIK_EDIT_TOKEN to an admin's token")
 	}
 	doubt := cmp.Or(r.Incomplete, lacksVersions)
 	for _, stale := range []struct {

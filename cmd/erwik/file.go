@@ -27,9 +27,6 @@ import (
 func (a *app) fileCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "file", Short: "Upload and download attachments",
-		Example: `  erwik file put img/net.png ~/net.png -m "the new network"
-  erwik file get img/net.png -o net.png
-  erwik file ls img/`,
 		Args: onlyCommands,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
@@ -44,8 +41,8 @@ func (e *editFlags) query() url.Values {
 }
 
 // sendFile uploads or deletes a file. length -1 means unknown.
-func (a *app) sendFile(ctx context.Context, method, name string, body io.Reader, length int64, key string, e *editFlags) (s api.SavedFile, raw json.RawMessage, err error) {
-	return apiclient.Do[api.SavedFile](ctx, a.api(key), apiclient.Request{Method: method, Path: filePath(name), Query: e.query(), Body: body, Length: length, ContentType: "application/octet-stream"})
+func (a *app) sendFile(ctx context.Context, method, name string, body io.Reader, length int64, e *editFlags) (s api.SavedFile, raw json.RawMessage, err error) {
+	return apiclient.Do[api.SavedFile](ctx, a.api(), apiclient.Request{Method: method, Path: filePath(name), Query: e.query(), Body: body, Length: length, ContentType: "application/octet-stream"})
 }
 
 func (a *app) filePut() *cobra.Command {
@@ -53,7 +50,6 @@ func (a *app) filePut() *cobra.Command {
 	var allowEmpty, removeGPS bool
 	c := e.add(a, a.client(&cobra.Command{
 		Use: "put PATH [FILE]", Short: "Upload a file from disk or standard input", Args: cobra.RangeArgs(1, 2),
-		Example: "  erwik file put img/net.png ~/net.png -m \"the new network\"",
 		RunE: func(c *cobra.Command, args []string) error {
 			input := bufio.NewReader(a.stdin)
 			body, length := io.Reader(input), int64(-1)
@@ -84,7 +80,7 @@ func (a *app) filePut() *cobra.Command {
 			if err != nil {
 				return fmt.Errorf("nothing was saved: %w", err)
 			}
-			s, raw, err := a.sendFile(c.Context(), http.MethodPut, args[0], body, length, "", &e)
+			s, raw, err := a.sendFile(c.Context(), http.MethodPut, args[0], body, length, &e)
 			if err != nil {
 				return err
 			}
@@ -131,14 +127,13 @@ func (a *app) fileMove() *cobra.Command {
 	var yes, closeOld bool
 	c := e.add(a, a.client(&cobra.Command{
 		Use: "mv FROM TO", Short: "Rename a file, and change the links to it", Args: cobra.ExactArgs(2),
-		Example: "  erwik file mv IMG_0042.jpg Shop/front.jpg",
 		RunE: func(c *cobra.Command, args []string) error {
 			const folder = "-/files/"
 			body := api.MoveRequest{
 				From: folder + args[0], To: folder + args[1], Base: e.base,
 				Author: e.author, Summary: e.summary, Confirm: yes, CloseOld: closeOld,
 			}
-			moved, raw, err := apiclient.Send[api.Moved](c.Context(), a.api(""), http.MethodPost, "move", body)
+			moved, raw, err := apiclient.Send[api.Moved](c.Context(), a.api(), http.MethodPost, "move", body)
 			if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == "bad_name" && isFileName(args[0]) && isFileName(args[1]) {
 				return errors.New("the node runs a release that cannot rename files; upgrade it") // it took them for names of pages
 			}
@@ -158,13 +153,12 @@ func (a *app) fileGet() *cobra.Command {
 	var rev, out string
 	c := a.client(&cobra.Command{
 		Use: "get PATH", Short: "Download a file", Args: cobra.ExactArgs(1),
-		Example: "  erwik file get img/net.png -o net.png",
 		RunE: func(c *cobra.Command, args []string) error {
 			query := url.Values{}
 			if rev != "" {
 				query.Set("rev", rev)
 			}
-			response, err := a.api("").Open(c.Context(), apiclient.Request{Path: filePath(args[0]), Query: query})
+			response, err := a.api().Open(c.Context(), apiclient.Request{Path: filePath(args[0]), Query: query})
 			if err != nil {
 				return orCreate(err, "erwik file put", args[0])
 			}
@@ -219,7 +213,7 @@ func (a *app) fileRemove() *cobra.Command {
 	return e.add(a, a.client(&cobra.Command{
 		Use: "rm PATH", Short: "Delete a file; its history stays", Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			s, raw, err := a.sendFile(c.Context(), http.MethodDelete, args[0], nil, 0, "", &e)
+			s, raw, err := a.sendFile(c.Context(), http.MethodDelete, args[0], nil, 0, &e)
 			if err != nil {
 				return err
 			}
@@ -230,7 +224,7 @@ func (a *app) fileRemove() *cobra.Command {
 
 // eachFile calls fn with each file whose name begins with prefix.
 func (a *app) eachFile(ctx context.Context, prefix string, fn func(f api.File, raw json.RawMessage) error) error {
-	return apiclient.Each(ctx, a.api(""), "files", url.Values{"prefix": {prefix}}, fn)
+	return apiclient.Each(ctx, a.api(), "files", url.Values{"prefix": {prefix}}, fn)
 }
 
 func (a *app) fileList() *cobra.Command {

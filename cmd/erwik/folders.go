@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/credential"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/lib/words"
@@ -49,8 +50,8 @@ adopts it. "erwik status" shows the folders.`,
 }
 
 func (a *app) folderAdoptCommand() *cobra.Command {
-	data, yes := "", false
-	c := a.client(&cobra.Command{
+	yes := false
+	c := a.clientOf(credential.Operator, &cobra.Command{
 		Use: "adopt DIR", Short: "Sync a folder of another wiki with this one", Args: cobra.ExactArgs(1),
 		Long: `Sync a folder although its marker names another wiki, names access rules that this
 node lacks, or cannot be read.
@@ -58,15 +59,11 @@ node lacks, or cannot be read.
 Its files become pages under the rules of this wiki, also those that were closed. So set
 the rules first; "erwik doctor" prints the commands.`,
 		RunE: func(c *cobra.Command, args []string) error {
-			key, err := a.findKey(c, data)
-			if err != nil {
-				return err
-			}
 			dir, err := filepath.Abs(args[0])
 			if err != nil {
 				return err
 			}
-			_, raw, err := apiclient.Send[api.Empty](c.Context(), a.api(key), http.MethodPost, "folder/adopt", api.AdoptRequest{Dir: dir, Confirm: yes})
+			_, raw, err := apiclient.Send[api.Empty](c.Context(), a.api(), http.MethodPost, "folder/adopt", api.AdoptRequest{Dir: dir, Confirm: yes})
 			if err != nil {
 				return err
 			}
@@ -74,26 +71,18 @@ the rules first; "erwik doctor" prints the commands.`,
 		},
 	})
 	c.Flags().BoolVar(&yes, "yes", false, "accept that everybody can read pages that were closed")
-	a.dataFlag(c, &data)
 	return c
 }
 
 func (a *app) folderCall(verb, about, done string) *cobra.Command {
-	data := ""
-	c := a.client(&cobra.Command{
+	return a.clientOf(credential.Operator, &cobra.Command{
 		Use: verb, Short: about, Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			key, err := a.findKey(c, data)
-			if err != nil {
-				return err
-			}
-			response, raw, err := apiclient.Send[api.FolderResponse](c.Context(), a.api(key), http.MethodPost, "folder/"+verb, api.Empty{})
+			response, raw, err := apiclient.Send[api.FolderResponse](c.Context(), a.api(), http.MethodPost, "folder/"+verb, api.Empty{})
 			if err != nil {
 				return err
 			}
 			return a.print(raw, "%s: %d\n", done, response.Files)
 		},
 	})
-	a.dataFlag(c, &data)
-	return c
 }

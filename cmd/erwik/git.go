@@ -5,13 +5,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/credential"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
 )
 
 func (a *app) networkRecover() *cobra.Command {
-	data := ""
-	c := a.client(&cobra.Command{
+	return a.clientOf(credential.Operator, &cobra.Command{
 		Use: "recover", Short: "Restore git after a majority of its voters was lost", Args: cobra.NoArgs,
 		Long: `Restore git after a majority of its voters was lost for good.
 
@@ -21,17 +21,11 @@ lost nodes will not come back soon: commits that only they had are missing from 
 until they return, and are merged then. This needs the operator key, so run it on the
 machine of the node.`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			key, err := a.findKey(c, data)
-			if err != nil {
-				return err
-			}
-			_, raw, err := apiclient.Send[api.Empty](c.Context(), a.api(key), http.MethodPost, "network/recover", api.Empty{})
+			_, raw, err := apiclient.Send[api.Empty](c.Context(), a.api(), http.MethodPost, "network/recover", api.Empty{})
 			if err != nil {
 				return err
 			}
 			return a.print(raw, "%s", "git goes on; this node decides about its history now\n")
 		},
 	})
-	a.dataFlag(c, &data)
-	return c
 }

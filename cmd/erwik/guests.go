@@ -46,7 +46,6 @@ func (a *app) linkAdd() *cobra.Command {
 
 Guests get the current text, and those of its files that lie directly below the page. The link follows
 renames, and is suspended while the page has fewer readers than now.`,
-		Example: "  erwik access link add Sales/Offer --ttl 48h",
 	}, func(c adminCall) error {
 		if ttl <= 0 {
 			return usageError{errors.New("--ttl must be above 0: every guest link expires")}

@@ -24,8 +24,6 @@ func (a *app) hint(p *api.Problem, method, path string) string {
 			return fmt.Sprintf("see: %s%s?history", strings.TrimSuffix(a.node, "/"), path)
 		}
 		return "see: erwik page log PATH"
-	case "no_token":
-		return "set the variable ERWIK_EDIT_TOKEN to the edit token, or to a token from: erwik user token NAME --data DIR"
 	case "confirm":
 		return "to go ahead, add --yes"
 	case "readers_change":
@@ -33,8 +31,6 @@ func (a *app) hint(p *api.Problem, method, path string) string {
 			`if that is intended, send "confirm": true`, "to go ahead, add --yes",
 			`"attachments": true`, "--attachments", `"close_old": true`, "--close-old",
 		).Replace(p.Next)
-	case "not_operator":
-		return fmt.Sprintf("the node at %s has another operator key. Name its data directory with --data, or set ERWIK_OPERATOR_KEY to the content of its operator.key", a.node)
 	case "conflict":
 		heads := strings.Join(p.Heads, ",")
 		if isFile && method == http.MethodDelete {

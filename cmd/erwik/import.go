@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/credential"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer"
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/wiki/folder"
@@ -18,14 +19,14 @@ import (
 // importFlags are the flags of erwik import.
 type importFlags struct {
 	editFlags
-	data, branch, into           string
+	branch, into                 string
 	zipEncoding, files           string
 	dryRun, noHistory, overwrite bool
 }
 
 func (a *app) importCommand() *cobra.Command {
 	var f importFlags
-	c := a.client(&cobra.Command{
+	c := a.clientOf(credential.Import, &cobra.Command{
 		Use: "import SOURCE", Short: "Import a folder, a zip archive or a page, or a git repository with its history", Args: cobra.ExactArgs(1),
 		Long: `Import a folder, an Obsidian vault, an export of Confluence or Notion, a zip archive
 of any of these, a single page, a git repository or a git bundle.
@@ -46,8 +47,7 @@ with their history, too. With pandoc on PATH, Word documents (.docx) become page
 Repeating an import changes nothing. A changed source file is merged with later edits
 in the wiki, and deleted pages stay deleted. An unrelated page of the same name becomes
 a conflict that keeps both texts. --dry-run predicts all this.`,
-		Example: "  erwik import ~/notes --into Team -m \"my notes\"\n  erwik import wiki.bundle --data wiki --dry-run",
-		RunE:    func(c *cobra.Command, args []string) error { return a.runImport(c, args[0], &f) },
+		RunE: func(c *cobra.Command, args []string) error { return a.runImport(c, args[0], &f) },
 	})
 	f.addAuthor(a, c)
 	c.Flags().StringSliceVar(&f.base, "base", nil, `commits from which the files are derived; "current" is the same as --overwrite`)
@@ -58,7 +58,6 @@ a conflict that keeps both texts. --dry-run predicts all this.`,
 	c.Flags().BoolVar(&f.dryRun, "dry-run", false, "show what would be imported, and change nothing")
 	c.Flags().BoolVar(&f.noHistory, "no-history", false, "import only the current files of a git repository, MediaWiki or DokuWiki")
 	c.Flags().StringVar(&f.files, "files", "", "`FOLDER` with the uploads of a MediaWiki (default: images beside the dump)")
-	a.dataFlag(c, &f.data)
 	return c
 }
 
@@ -112,11 +111,15 @@ func (a *app) runImport(c *cobra.Command, path string, f *importFlags) error {
 	if warning := folder.ImportWarning(path); warning != "" {
 		a.warn([]string{warning})
 	}
-	key, keyErr := a.findKey(c, f.data)
+	_, keyErr := a.choose(credential.Operator, c)
 	if err := f.checkKey(kind, keyErr); err != nil {
 		return err
 	}
-	start, node, bar := time.Now(), &importer.Remote{Operator: a.api(key), Editor: a.api("")}, &stageBar{app: a}
+	editor, err := a.choose(credential.Visitor, c)
+	if err != nil {
+		return err
+	}
+	start, node, bar := time.Now(), &importer.Remote{Operator: a.api(), Editor: a.apiWith(editor)}, &stageBar{app: a}
 	defer bar.finish()
 	options.Progress = bar.set
 	if options.Secrets, err = node.Secrets(c.Context()); err != nil && !f.dryRun {

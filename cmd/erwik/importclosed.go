@@ -13,7 +13,7 @@ import (
 // warnOfClosed names what the source hides from some readers, before anything is written. On a terminal, it asks
 // whether to go on.
 func (a *app) warnOfClosed(c *cobra.Command, r importReport, f *importFlags) error {
-	warning := closedWarning(c, r, f)
+	warning := closedWarning(c, r)
 	if warning == "" {
 		return nil
 	}
@@ -28,7 +28,7 @@ func (a *app) warnOfClosed(c *cobra.Command, r importReport, f *importFlags) err
 }
 
 // closedWarning returns "" for a source that hides nothing.
-func closedWarning(c *cobra.Command, r importReport, f *importFlags) string {
+func closedWarning(c *cobra.Command, r importReport) string {
 	if r.summary.ClosedExport {
 		return "the source is an export of a wiki with closed pages. An import brings no access rules along, " +
 			"so check who can read here:  erwik access ls"
@@ -38,7 +38,7 @@ func closedWarning(c *cobra.Command, r importReport, f *importFlags) string {
 	}
 	data := ""
 	if c.Flags().Changed("data") {
-		data = " --data " + words.Quote(f.data)
+		data = " --data " + words.Quote(dataOf(c))
 	}
 	var warning strings.Builder
 	fmt.Fprintf(&warning, "%s closes %s to some readers, and its access rules are not imported. Unless a rule of this wiki "+

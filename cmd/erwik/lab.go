@@ -26,11 +26,6 @@ nodes share. The lab needs no root, and leaves no files.
 
 With --keep, the nodes run until Ctrl-C. Control them from another terminal:
 erwik lab cut e1-e3, mend e1-e3, kill e2, start e2, list.`,
-		Example: `  erwik lab --throttle e1-e3=2kbps
-  erwik lab --nodes 4 --throttle e1,e2-e3,e4=2kbps
-  erwik lab --nodes 4 --mesh-site e1,e2=town --mesh-site e3,e4=village
-  erwik lab --nodes 5 --saves 5 --keep
-  erwik lab cut e1-e2`,
 		Args: onlyCommands,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if !c.Flags().Changed("every") && len(o.Throttle) == 0 {
@@ -65,7 +60,7 @@ erwik lab cut e1-e3, mend e1-e3, kill e2, start e2, list.`,
 
 // labControls returns the commands that control a running lab.
 func (a *app) labControls() []*cobra.Command {
-	control := func(verb, arg, about, example string) *cobra.Command {
+	control := func(verb, arg, about string) *cobra.Command {
 		c := &cobra.Command{
 			Use: strings.TrimSpace(verb + " " + arg), Short: about, Args: cobra.NoArgs,
 			RunE: func(c *cobra.Command, args []string) error {
@@ -73,11 +68,11 @@ func (a *app) labControls() []*cobra.Command {
 			},
 		}
 		if arg != "" {
-			c.Args, c.Example = cobra.ExactArgs(1), "  erwik lab "+example
+			c.Args = cobra.ExactArgs(1)
 		}
 		return c
 	}
-	list := control("list", "", "List the nodes of the running lab", "")
+	list := control("list", "", "List the nodes of the running lab")
 	list.RunE = func(c *cobra.Command, _ []string) error {
 		if a.json {
 			return lab.Ask(c.Context(), a.stdout, "list", "json")
@@ -86,10 +81,10 @@ func (a *app) labControls() []*cobra.Command {
 	}
 	list.Flags().BoolVar(&a.json, "json", false, "print JSON")
 	return []*cobra.Command{
-		control("cut", "LINK", "Cut a link of the running lab", "cut e1-e3"),
-		control("mend", "LINK", "Mend a link that was cut", "mend e1-e3"),
-		control("kill", "NODE", "Kill a node", "kill e2"),
-		control("start", "NODE", "Start a node that was killed", "start e2"),
+		control("cut", "LINK", "Cut a link of the running lab"),
+		control("mend", "LINK", "Mend a link that was cut"),
+		control("kill", "NODE", "Kill a node"),
+		control("start", "NODE", "Start a node that was killed"),
 		list,
 	}
 }

@@ -36,7 +36,6 @@ func (a *app) loginsSet() *cobra.Command {
 		Long: `Change how people may log in, on all nodes. Settings that you do not name stay.
 
 With --yes alone, it changes none, and lets users set up a second factor.`,
-		Example: "  erwik logins set --second-factor all --lifetime 168h --idle-timeout 1h --yes",
 	}
 	f := c.Flags()
 	lifetime := f.String("lifetime", "", "`duration` after which a login ends (at first 720h)")

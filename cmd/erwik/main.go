@@ -6,15 +6,14 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"runtime/debug"
 	"strings"
 	"sync"
 
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/credential"
 	"github.com/erwik/erwik/cmd/erwik/internal/farm"
 	"github.com/erwik/erwik/cmd/erwik/internal/webimport"
-	"github.com/erwik/erwik/events"
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/compute/runtime/child"
 	"github.com/erwik/erwik/internal/compute/runtime/guest"
@@ -56,6 +55,7 @@ type app struct {
 	stdout, stderr io.Writer
 	node           string
 	json           bool
+	credential     credential.Credential
 	lagWarning     sync.Once
 }
 
@@ -66,8 +66,6 @@ func run(ctx context.Context, args []string, getenv func(string) string, stdin i
 	root := a.root()
 	root.SetArgs(args)
 	root.SetIn(stdin)
-	root.SetOut(stdout)
-	root.SetErr(stderr)
 	command, err := root.ExecuteContextC(ctx)
 	if err == nil {
 		return exitOK
@@ -101,37 +99,24 @@ func isUsage(err error) bool {
 
 func (a *app) root() *cobra.Command {
 	root := &cobra.Command{
-		Use:   "erwik",
-		Short: "A wiki that runs as a mesh: every node serves and accepts every page",
-		Long: `erwik is a wiki that runs as a mesh. Every node serves and accepts every page,
-even while it is disconnected.
-
-Start a wiki:            erwik serve --data wiki
-Invite another machine:  erwik token --data wiki
-Join from that machine:  erwik serve --data wiki --join FIRST:8000 --token TOKEN
-Write a page:            erwik page put Home -m "begin" < Home.md
-
-Environment variables:
-  ERWIK_NODE          URL of the node (--node)
-  ERWIK_EDIT_TOKEN    a user's token or the edit token, if the node needs one
-  ERWIK_AUTHOR        your name in the history (--author)
-  ERWIK_DATA          data directory of the node (--data)
-  ERWIK_OPERATOR_KEY  operator key, if the data directory is on another machine
-Each flag of "erwik serve" has a variable too: ERWIK_ and the name of the flag.`,
+		Use:           "erwik",
+		Short:         "A wiki that runs as a mesh: every node serves and accepts every page",
 		SilenceErrors: true, SilenceUsage: true,
 		PersistentPreRun: func(c *cobra.Command, _ []string) { a.prepare(c) },
 		Args:             onlyCommands,
 		RunE:             func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
+	root.SetOut(a.stdout)
+	root.SetErr(a.stderr)
 	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return usageError{err} })
 	root.AddCommand(a.serveCommand(), a.labCommand(), a.tokenCommand(), a.statusCommand(), a.doctorCommand(), a.pageCommand(), a.fileCommand(), a.conflictsCommand(), a.searchCommand(), a.taskCommand(),
 		a.importCommand(), a.exportCommand(), a.backupCommand(), a.restoreCommand(), a.folderCommand(), a.networkCommand(), a.serviceCommand(), a.robinCommand(), a.versionCommand())
 	root.AddCommand(a.carryCommand(), a.creditCommand(), a.idCommand(), a.trustCommand(), a.policyCommand(), a.farmCommand())
 	root.AddCommand(a.deploymentCommands()...)
-	root.AddCommand(a.userCommand(), a.groupCommand(), a.accessCommand(), a.loginsCommand())
+	root.AddCommand(a.userCommand(), a.groupCommand(), a.accessCommand(), a.loginsCommand(), a.loginCommand(), a.logoutCommand())
 	root.AddCommand(a.webhookCommand(), a.mailCommand(), a.settingsCommand(), a.mcpCommand())
 	root.AddCommand(a.topicCommand(), a.kvCommand(), a.eraseCommand())
-	refuseUnknownHelp(root)
+	addHelp(root)
 	return root
 }
 
@@ -152,67 +137,4 @@ func onlyCommands(c *cobra.Command, args []string) error {
 		return usageError{fmt.Errorf("unknown command %q of %s", args[0], c.Name())}
 	}
 	return usageError{fmt.Errorf("unknown command %q", args[0])}
-}
-
-// refuseUnknownHelp makes "erwik help" fail for unknown commands.
-func refuseUnknownHelp(root *cobra.Command) {
-	root.InitDefaultHelpCmd()
-	help, _, err := root.Find([]string{"help"})
-	if err != nil || help == root {
-		return
-	}
-	help.Run = nil
-	help.RunE = func(_ *cobra.Command, args []string) error {
-		topic, rest, err := root.Find(args)
-		if err != nil || len(rest) > 0 {
-			return usageError{fmt.Errorf("help %q: unknown command; see erwik help", strings.Join(args, " "))}
-		}
-		topic.InitDefaultHelpFlag()
-		return topic.Help()
-	}
-}
-
-// client adds the flags of all commands that call a node.
-func (a *app) client(c *cobra.Command) *cobra.Command {
-	node := a.getenv("ERWIK_NODE")
-	if node == "" {
-		node = "http://127.0.0.1:8000"
-	}
-	c.Flags().StringVar(&a.node, "node", node, "URL of the node (ERWIK_NODE); set ERWIK_EDIT_TOKEN if the node needs an edit token")
-	c.Flags().BoolVar(&a.json, "json", false, "print JSON")
-	return c
-}
-
-func (a *app) versionCommand() *cobra.Command {
-	c := &cobra.Command{
-		Use: "version", Short: "Print the version", Args: cobra.NoArgs,
-		RunE: func(*cobra.Command, []string) error {
-			if a.json {
-				return a.printJSON(map[string]string{"version": programVersion()})
-			}
-			_, err := fmt.Fprintln(a.stdout, "erwik", programVersion())
-			return err
-		},
-	}
-	c.Flags().BoolVar(&a.json, "json", false, "print JSON")
-	return c
-}
-
-func programVersion() string {
-	if version != "" {
-		return shortVersion(version)
-	}
-	if info, ok := debug.ReadBuildInfo(); ok && info.Main.Version != "" {
-		return shortVersion(info.Main.Version)
-	}
-	return "unknown"
-}
-
-// shortVersion returns a version that other nodes accept. Of one that Go has made from a commit, such as
-// v0.0.0-20261221153534-1a1bee305ccd, it is the commit.
-func shortVersion(v string) string {
-	if len(v) > events.MaxVersion {
-		v = v[strings.LastIndexByte(v, '-')+1:]
-	}
-	return v[:min(len(v), events.MaxVersion)]
 }

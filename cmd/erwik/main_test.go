@@ -28,7 +28,7 @@ func TestMain(m *testing.M) {
 	if err := timing.Overlap(4); err != nil { // scripts wait for their nodes
 		log.Fatal(err)
 	}
-	testscript.Main(m, map[string]func(){"erwik": main})
+	testscript.Main(m, map[string]func(){"erwik": main, "guest": serveAsGuest})
 }
 
 // TestScripts runs the scripts that scriptFiles matches. "node NAME [args]" starts a node
@@ -36,12 +36,14 @@ func TestMain(m *testing.M) {
 // HOST:PORT. "stopnode NAME" ends it; "stop" is testscript's own, and ends the script as passed.
 // "hash NAME" sets $NAME to the last printed short hash. "await TEXT COMMAND"
 // repeats a command until it prints the text.
-func TestScripts(t *testing.T) {
-	files, err := filepath.Glob(scriptFiles)
+func TestScripts(t *testing.T) { testscript.Run(t, scriptParams(t, scriptFiles)) }
+
+func scriptParams(t *testing.T, pattern string) testscript.Params {
+	files, err := filepath.Glob(pattern)
 	if err != nil || len(files) == 0 {
-		t.Fatalf("no scripts in %s: %v", scriptFiles, err)
+		t.Fatalf("no scripts in %s: %v", pattern, err)
 	}
-	testscript.Run(t, testscript.Params{
+	return testscript.Params{
 		Files: files,
 		Setup: func(e *testscript.Env) error {
 			e.Setenv("ERWIK_SECRET", "a secret for the tests")
@@ -55,7 +57,7 @@ func TestScripts(t *testing.T) {
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"node": startNode, "stopnode": stopNode, "hash": readHash, "await": awaitOutput, "zip": writeZip, "keepcode": keepCode, "awaitmatch": awaitMatch,
 		},
-	})
+	}
 }
 
 func readHash(ts *testscript.TestScript, neg bool, args []string) {

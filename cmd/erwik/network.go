@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/credential"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/lib/words"
@@ -40,18 +41,10 @@ func (a *app) networkCommand() *cobra.Command {
 }
 
 func networkList[List any](a *app, what, about string, show func(io.Writer, List)) *cobra.Command {
-	data := ""
-	c := a.client(&cobra.Command{
+	return a.clientOf(credential.Network, &cobra.Command{
 		Use: what, Short: about, Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			key, err := a.optionalKey(c, data)
-			if err != nil {
-				return err
-			}
-			if a.getenv("ERWIK_EDIT_TOKEN") != "" && !c.Flags().Changed("data") {
-				key = "" // ERWIK_DATA may be that of another node than the token is for
-			}
-			list, raw, err := apiclient.Get[List](c.Context(), a.api(key), "network/"+what, nil)
+			list, raw, err := apiclient.Get[List](c.Context(), a.api(), "network/"+what, nil)
 			if err != nil {
 				return err
 			}
@@ -63,8 +56,6 @@ func networkList[List any](a *app, what, about string, show func(io.Writer, List
 			return w.Flush()
 		},
 	})
-	a.dataFlag(c, &data)
-	return c
 }
 
 func printNodes(w io.Writer, rows []api.Node) {
@@ -154,7 +145,7 @@ func (a *app) networkEvents() *cobra.Command {
 			if format != "" {
 				query.Set("format", format)
 			}
-			response, err := a.api("").Open(c.Context(), apiclient.Request{Path: "/-/api/v1/events", Query: query})
+			response, err := a.api().Open(c.Context(), apiclient.Request{Path: "/-/api/v1/events", Query: query})
 			if err != nil {
 				return err
 			}
@@ -180,23 +171,16 @@ func (a *app) networkEvents() *cobra.Command {
 
 // operatorCall is a command that calls network/VERB with the operator key.
 func operatorCall[Request, Response any](a *app, verb, about, long string, request func(node string) Request, text func(node string, r Response) string) *cobra.Command {
-	data := ""
-	c := a.client(&cobra.Command{
+	return a.clientOf(credential.Operator, &cobra.Command{
 		Use: verb + " NODE", Short: about, Args: cobra.ExactArgs(1), Long: long,
 		RunE: func(c *cobra.Command, args []string) error {
-			key, err := a.findKey(c, data)
-			if err != nil {
-				return err
-			}
-			response, raw, err := apiclient.Send[Response](c.Context(), a.api(key), http.MethodPost, "network/"+verb, request(args[0]))
+			response, raw, err := apiclient.Send[Response](c.Context(), a.api(), http.MethodPost, "network/"+verb, request(args[0]))
 			if err != nil {
 				return err
 			}
 			return a.print(raw, "%s", text(args[0], response))
 		},
 	})
-	a.dataFlag(c, &data)
-	return c
 }
 
 func (a *app) networkForget() *cobra.Command {
@@ -276,7 +260,7 @@ func (a *app) statusCommand() *cobra.Command {
 		RunE: func(c *cobra.Command, _ []string) error {
 			ctx, cancel := context.WithTimeout(c.Context(), answerTime)
 			defer cancel()
-			s, raw, err := apiclient.Get[api.Status](ctx, a.api(""), "status", nil)
+			s, raw, err := apiclient.Get[api.Status](ctx, a.api(), "status", nil)
 			if err != nil {
 				return err
 			}

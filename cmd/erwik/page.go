@@ -21,9 +21,6 @@ import (
 func (a *app) pageCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "page", Short: "Read and edit pages",
-		Example: `  erwik page get Guides/Install
-  erwik page put Guides/Install -m "add arm64" < Install.md
-  erwik page log Guides/Install`,
 		Args: onlyCommands,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
@@ -35,7 +32,6 @@ func (a *app) pageGet() *cobra.Command {
 	var rev string
 	c := a.client(&cobra.Command{
 		Use: "get PATH", Short: "Print the text of a page", Args: cobra.ExactArgs(1),
-		Example: "  erwik page get Guides/Install\n  erwik page get Guides/Install --rev 9f3c2ab…",
 		RunE: func(c *cobra.Command, args []string) error {
 			query := url.Values{}
 			if rev != "" {
@@ -45,7 +41,7 @@ func (a *app) pageGet() *cobra.Command {
 				}
 				query.Set("rev", full)
 			}
-			p, raw, err := apiclient.Get[api.Page](c.Context(), a.api(""), "pages/"+pagePath(args[0]), query)
+			p, raw, err := apiclient.Get[api.Page](c.Context(), a.api(), "pages/"+pagePath(args[0]), query)
 			if err != nil {
 				return orCreate(err, "erwik page put", args[0])
 			}
@@ -113,7 +109,6 @@ func (a *app) pagePut() *cobra.Command {
 	var allowEmpty, yes bool
 	c := e.add(a, a.client(&cobra.Command{
 		Use: "put PATH [FILE]", Short: "Save a page from a file or standard input", Args: cobra.RangeArgs(1, 2),
-		Example: "  erwik page put Guides/Install -m \"add arm64\" < Install.md",
 		RunE: func(c *cobra.Command, args []string) error {
 			text, err := readText(a, args[1:], allowEmpty)
 			if err != nil {
@@ -124,7 +119,7 @@ func (a *app) pagePut() *cobra.Command {
 				return err
 			}
 			request := api.SaveRequest{Text: new(string(text)), Summary: e.summary, Author: e.author, Base: base, Confirm: yes}
-			saved, raw, err := apiclient.Send[api.Saved](c.Context(), a.api(""), http.MethodPut, "pages/"+pagePath(args[0]), request)
+			saved, raw, err := apiclient.Send[api.Saved](c.Context(), a.api(), http.MethodPut, "pages/"+pagePath(args[0]), request)
 			if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == "conflict" {
 				if file := path.Base(args[0]) + ".mine.md"; os.WriteFile(file, text, 0o600) == nil {
 					return fmt.Errorf("%w\n  your text is in %s", err, file)
@@ -148,7 +143,7 @@ func (a *app) pageRemove() *cobra.Command {
 				return err
 			}
 			query := url.Values{"base": {strings.Join(base, ",")}, "summary": {e.summary}, "author": {e.author}}
-			saved, raw, err := apiclient.Do[api.Saved](c.Context(), a.api(""), apiclient.Request{Method: http.MethodDelete, Path: apiclient.Prefix + "pages/" + pagePath(args[0]), Query: query})
+			saved, raw, err := apiclient.Do[api.Saved](c.Context(), a.api(), apiclient.Request{Method: http.MethodDelete, Path: apiclient.Prefix + "pages/" + pagePath(args[0]), Query: query})
 			return a.printSaved("deleted", saved, raw, err)
 		},
 	}))
@@ -170,7 +165,7 @@ func (a *app) pageMove() *cobra.Command {
 				}
 				body.Base = base
 			}
-			moved, raw, err := apiclient.Send[api.Moved](c.Context(), a.api(""), http.MethodPost, "move", body)
+			moved, raw, err := apiclient.Send[api.Moved](c.Context(), a.api(), http.MethodPost, "move", body)
 			if err != nil {
 				return err
 			}
@@ -203,7 +198,6 @@ func (a *app) pageRevert() *cobra.Command {
 	var yes bool
 	c := e.add(a, a.client(&cobra.Command{
 		Use: "revert PATH [COMMIT]", Short: "Restore an old revision of a page", Args: cobra.RangeArgs(1, 2),
-		Example: "  erwik page revert Guides/Install 9f3c2ab…",
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 2 {
 				rev = args[1]
@@ -220,7 +214,7 @@ func (a *app) pageRevert() *cobra.Command {
 				return err
 			}
 			body := api.RevertRequest{Path: args[0], Rev: full, Author: e.author, Summary: e.summary, Base: base, Confirm: yes}
-			saved, raw, err := apiclient.Send[api.Saved](c.Context(), a.api(""), http.MethodPost, "revert", body)
+			saved, raw, err := apiclient.Send[api.Saved](c.Context(), a.api(), http.MethodPost, "revert", body)
 			return a.printSaved("reverted", saved, raw, err)
 		},
 	}))
@@ -235,7 +229,7 @@ func (a *app) pageRestore() *cobra.Command {
 		Use: "restore PATH", Short: "Restore a deleted page", Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			body := api.RestoreRequest{Path: args[0], Author: e.author, Summary: e.summary}
-			saved, raw, err := apiclient.Send[api.Saved](c.Context(), a.api(""), http.MethodPost, "restore", body)
+			saved, raw, err := apiclient.Send[api.Saved](c.Context(), a.api(), http.MethodPost, "restore", body)
 			return a.printSaved("restored", saved, raw, err)
 		},
 	})
@@ -255,9 +249,9 @@ func (a *app) fullHash(c *cobra.Command, name, begin string) (string, error) {
 		}
 		return nil
 	}
-	err := apiclient.Each(c.Context(), a.api(""), "history/"+pagePath(name), url.Values{}, collect)
+	err := apiclient.Each(c.Context(), a.api(), "history/"+pagePath(name), url.Values{}, collect)
 	if err == nil && len(found) == 0 { // the page may have had it under another name
-		err = apiclient.Each(c.Context(), a.api(""), "history/"+pagePath(name), url.Values{"follow": {"1"}}, collect)
+		err = apiclient.Each(c.Context(), a.api(), "history/"+pagePath(name), url.Values{"follow": {"1"}}, collect)
 	}
 	if err != nil {
 		return "", err
@@ -292,7 +286,7 @@ func (a *app) pageLog() *cobra.Command {
 			if follow {
 				query.Set("follow", "1")
 			}
-			list, raw, err := apiclient.Get[api.List[api.Revision]](c.Context(), a.api(""), "history/"+pagePath(args[0]), query)
+			list, raw, err := apiclient.Get[api.List[api.Revision]](c.Context(), a.api(), "history/"+pagePath(args[0]), query)
 			if err != nil {
 				return err
 			}
@@ -333,7 +327,7 @@ func (a *app) pageDiff() *cobra.Command {
 			if len(args) > 2 {
 				to = args[2]
 			} else {
-				list, _, err := apiclient.Get[api.List[api.Revision]](c.Context(), a.api(""), "history/"+pagePath(name), url.Values{"limit": {"1"}})
+				list, _, err := apiclient.Get[api.List[api.Revision]](c.Context(), a.api(), "history/"+pagePath(name), url.Values{"limit": {"1"}})
 				if err != nil {
 					return err
 				}
@@ -353,7 +347,7 @@ func (a *app) pageDiff() *cobra.Command {
 				}
 				query.Set(key, hash)
 			}
-			d, raw, err := apiclient.Get[api.Diff](c.Context(), a.api(""), "diff/"+pagePath(name), query)
+			d, raw, err := apiclient.Get[api.Diff](c.Context(), a.api(), "diff/"+pagePath(name), query)
 			if err != nil {
 				return err
 			}
@@ -368,7 +362,7 @@ func (a *app) pageList() *cobra.Command {
 		RunE: func(c *cobra.Command, args []string) error {
 			all := []json.RawMessage{}
 			query := url.Values{"order": {"name"}, "prefix": {strings.Join(args, "")}}
-			err := apiclient.Each(c.Context(), a.api(""), "pages", query, func(p api.PageItem, raw json.RawMessage) error {
+			err := apiclient.Each(c.Context(), a.api(), "pages", query, func(p api.PageItem, raw json.RawMessage) error {
 				if a.json {
 					all = append(all, raw)
 					return nil

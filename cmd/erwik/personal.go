@@ -39,7 +39,6 @@ func (a *app) personalOn() *cobra.Command {
 
 PARENT is People, unless you name another. It must be empty, and gets a rule for admins only.
 From then on only admins can clone the wiki with git, because a clone holds every page.`,
-		Example: "  erwik access personal on\n  erwik access personal on --outside",
 	}
 	outside := on.Flags().Bool("outside", false, "let owners also share with visitors and guests; --outside=false ends that")
 	confirmed := on.Flags().Bool("yes", false, "accept that the first rule shuts out older releases; a new wiki does not ask")

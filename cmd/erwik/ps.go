@@ -15,17 +15,10 @@ import (
 )
 
 func (a *app) psCommand() *cobra.Command {
-	var data string
-	c := a.client(&cobra.Command{
+	return a.client(&cobra.Command{
 		Use: "ps", Short: "List the instances of deployed services", Args: cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) (err error) {
-			key := ""
-			if c.Flags().Changed("data") {
-				if key, err = a.findKey(c, data); err != nil {
-					return err
-				}
-			}
-			list, _, err := apiclient.Get[api.List[api.Deployment]](c.Context(), a.api(key), "deployments", url.Values{"stopped": {"true"}})
+		RunE: func(c *cobra.Command, _ []string) error {
+			list, _, err := apiclient.Get[api.List[api.Deployment]](c.Context(), a.api(), "deployments", url.Values{"stopped": {"true"}})
 			if err != nil {
 				return err
 			}
@@ -39,8 +32,6 @@ func (a *app) psCommand() *cobra.Command {
 			return a.printJSON(instances)
 		},
 	})
-	a.dataFlag(c, &data)
-	return c
 }
 
 func (a *app) printDeployments(all []api.Deployment) error {

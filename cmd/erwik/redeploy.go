@@ -24,7 +24,6 @@ func (a *app) redeployCommand() *cobra.Command {
 		Long: `Deploy the current source of a service again. Only the settings that you give change;
 without any, the service is restarted. --env and --prefer add to the present ones. Other
 repeatable flags replace their list, and an empty value clears it.`,
-		Example: "  erwik redeploy shop --env MODE=live --unset-env DEBUG --memory 512MiB --data wiki",
 	}
 	var given runOptions
 	given.settingFlags(c.Flags())

@@ -30,7 +30,6 @@ its own until it joins another node.
 Users that were removed after the backup are back, and so are the logins and tokens that
 were ended since, unless another node still knows better. --end-logins ends all logins,
 links and tokens on all nodes, when this one starts. Passwords stay.`,
-		Example: "  erwik restore wiki.backup --data wiki\n  ssh other.example 'cat wiki.backup' | erwik restore - --data copy --as-new",
 		RunE: func(c *cobra.Command, args []string) error {
 			ctx, stop := untilSignal(c.Context())
 			defer stop()
@@ -69,8 +68,7 @@ links and tokens on all nodes, when this one starts. Passwords stay.`,
 			return err
 		},
 	}
-	a.dataFlag(c, &data)
-	c.Flags().Lookup("data").Usage = "data directory to make (ERWIK_DATA)"
+	c.Flags().StringVar(&data, "data", a.dataByDefault(), "data directory to make (ERWIK_DATA)")
 	c.Flags().BoolVar(&options.AsNew, "as-new", false, "give the copy a new key, so that it can run beside the old node")
 	c.Flags().BoolVar(&options.EndLogins, "end-logins", false, "end all logins and tokens of all users, on all nodes")
 	c.Flags().BoolVar(&a.json, "json", false, "print JSON")

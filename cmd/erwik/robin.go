@@ -31,8 +31,8 @@ once a minute. A zone keeps its records while no instance works. Addresses such 
 
 The key is in --key-file or ERWIK_ZONE_KEY:
 a TSIG key as NAME:SECRET or ALGORITHM:NAME:SECRET for rfc2136, else the token of the
-provider. Run this on one machine only.`,
-		Example: "  erwik robin example.org --service echo --every 100 --server ns1.example.org:53\n  erwik robin example.org --service echo --provider digitalocean --dry-run",
+provider. For rfc2136, name the server, as in --server ns1.example.org:53.
+Run this on one machine only.`,
 		RunE: func(c *cobra.Command, args []string) error {
 			z, err := o.open(a, args[0])
 			if err != nil {
@@ -40,7 +40,7 @@ provider. Run this on one machine only.`,
 			}
 			o.Name = cmp.Or(o.Name, o.Service+"."+args[0])
 			o.Once = o.Once || o.dryRun && o.Every == 0
-			return robin.Run(c.Context(), o.Options, a.api(""), z, a.stdout, a.stderr)
+			return robin.Run(c.Context(), o.Options, a.api(), z, a.stdout, a.stderr)
 		},
 	})
 	f := c.Flags()

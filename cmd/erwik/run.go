@@ -24,6 +24,9 @@ import (
 	"github.com/erwik/erwik/storage/datadir"
 )
 
+// shortNames are those of deploymentCommands, which stand both below erwik service and below erwik.
+var shortNames = []string{"run", "redeploy", "ps", "logs", "stop", "rollback", "volume"}
+
 // deploymentCommands returns the commands about services that the mesh runs itself.
 func (a *app) deploymentCommands() []*cobra.Command {
 	return []*cobra.Command{
@@ -38,15 +41,12 @@ func (a *app) runCommand() *cobra.Command {
 		Long: `Build a service, and keep it running on the nodes that have --runtime. The command
 returns when the service is healthy. It needs an admin's token, or the operator key (--data).
 
-SOURCE is a git URL with an optional #ref:dir, a directory, a .wasm or .js file,
+SOURCE is a git URL with an optional #ref:dir, such as
+https://git.example/shop.git#main:api, a directory, a .wasm or .js file,
 wiki:Page with an optional #revision, or image:NAME.
 
 Running a name again deploys a new version, with only the settings given this time;
 erwik redeploy keeps the others. If it fails to build or start, the old version keeps serving.`,
-		Example: `  erwik run https://git.example/shop.git#main:api --min 2 --data wiki
-  erwik run wiki:Greeter --min 0 --data wiki
-  erwik run ./express-app --driver process --mount data --data wiki
-  erwik run ./tool --driver process --build make --command './tool --port $PORT' --data wiki`,
 	}
 	options.flags(c.Flags())
 	return a.forAdmin(c, func(call adminCall) error {

@@ -17,11 +17,9 @@ func (a *app) searchCommand() *cobra.Command {
 	limit := 20
 	c := a.client(&cobra.Command{
 		Use: "search QUERY", Short: "Find pages by their words", Args: cobra.MinimumNArgs(1),
-		Example: `  erwik search flat tyre
-  erwik search '"flat tyre" in:Guides by:ann'`,
 		RunE: func(c *cobra.Command, args []string) error {
 			query := url.Values{"q": {strings.Join(args, " ")}, "limit": {strconv.Itoa(limit)}}
-			found, raw, err := apiclient.Get[api.SearchResponse](c.Context(), a.api(""), "search", query)
+			found, raw, err := apiclient.Get[api.SearchResponse](c.Context(), a.api(), "search", query)
 			if err != nil {
 				return err
 			}

@@ -16,6 +16,7 @@ import (
 	"github.com/coreos/go-systemd/v22/daemon"
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
 	"github.com/erwik/erwik/cmd/erwik/internal/lograte"
 	"github.com/erwik/erwik/cmd/erwik/internal/memory"
 	"github.com/erwik/erwik/cmd/erwik/internal/node"
@@ -28,9 +29,11 @@ func (a *app) serveCommand() *cobra.Command {
 	var s settings
 	c := &cobra.Command{
 		Use: "serve", Short: "Serve the wiki, and join a mesh", Args: cobra.NoArgs,
-		Example: `  erwik serve --data wiki
-  erwik serve --listen 127.0.0.1:0 --data wiki --name e2 --join e1:8000 --token erw1.…
-  ERWIK_SECRET=… erwik serve --join e1:8000`,
+		Long: `Serve the wiki, and join a mesh. No flag is needed: the wiki is then at
+http://127.0.0.1:8000.
+
+Each flag also has a variable, such as ERWIK_BACKUP_DIR for --backup-dir, and a key
+in the file of --config. A flag overrides its variable, and that overrides the file.`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := s.fill(c, a.getenv); err != nil {
 				return err
@@ -65,6 +68,7 @@ func (a *app) serve(ctx context.Context, s *settings) error {
 	if s.weakSecret {
 		log.Warn("the shared secret is short, and may be guessed; replace it on all nodes with one from: erwik token secret", "advised_bytes", advisedSecret)
 	}
+	logLacks(ctx, log)
 	defer a.preserveOwner(s.Data, existingNode)()
 	if s.JoinCarried != "" {
 		if err := a.joinCarried(ctx, s); err != nil {
@@ -80,6 +84,16 @@ func (a *app) serve(ctx context.Context, s *settings) error {
 		if !again || err != nil {
 			return err
 		}
+	}
+}
+
+// logLacks says once what this binary was built without.
+func logLacks(ctx context.Context, log *slog.Logger) {
+	if !log.Enabled(ctx, slog.LevelInfo) { // the wikis of a farm start often, and need not look
+		return
+	}
+	for _, lack := range doctor.BinaryFindings() {
+		log.Info(lack.Text, "do", lack.Do)
 	}
 }
 

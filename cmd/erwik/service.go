@@ -28,10 +28,12 @@ import (
 
 func (a *app) serviceCommand() *cobra.Command {
 	c := &cobra.Command{
-		Use: "service", Short: "Register programs as services, and see where they run", Args: onlyCommands,
+		Use: "service", Short: "Deploy or register programs, and see where they run", Args: onlyCommands,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
-	c.AddCommand(a.serviceRegister(), a.serviceList(), a.serviceDescribe(), a.serviceRemove(), a.serviceWatch(), a.serviceExport())
+	addCommandGroup(c, "Commands for services that the mesh runs", append(a.deploymentCommands(), a.serviceExport())...)
+	addCommandGroup(c, "Commands for programs that you run yourself", a.serviceRegister(), a.serviceRemove())
+	addCommandGroup(c, "Commands for both", a.serviceList(), a.serviceDescribe(), a.serviceWatch())
 	return c
 }
 
@@ -45,8 +47,6 @@ func (a *app) serviceRegister() *cobra.Command {
 
 All nodes then lead to it: by DNS, at /-/call/SERVICE/, and as http://SERVICE.service.erwik:8000/.
 The node checks the instance, and remembers it over a restart.`,
-		Example: `  erwik service register echo --address :9000 --check http:/health
-  erwik service register echo --address 10.0.0.5:9000 --file echo.json`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if file != "" {
 				text, err := readTextFile(file)
@@ -81,7 +81,7 @@ The node checks the instance, and remembers it over a restart.`,
 				i.ID = instanceID(i.Address)
 				before = a.addressesOf(c.Context(), args[0], i.ID)
 			}
-			_, raw, err := apiclient.Send[api.Instance](c.Context(), a.api(""), http.MethodPut, "services/"+url.PathEscape(args[0])+"/"+url.PathEscape(i.ID), i)
+			_, raw, err := apiclient.Send[api.Instance](c.Context(), a.api(), http.MethodPut, "services/"+url.PathEscape(args[0])+"/"+url.PathEscape(i.ID), i)
 			if err != nil {
 				return err
 			}
@@ -118,7 +118,7 @@ The node checks the instance, and remembers it over a restart.`,
 
 // addressesOf returns the addresses of the instances with an ID, or none if the node does not tell.
 func (a *app) addressesOf(ctx context.Context, service, id string) (addresses []string) {
-	list, _, err := apiclient.Get[api.InstanceList](ctx, a.api(""), "services/"+url.PathEscape(service), nil)
+	list, _, err := apiclient.Get[api.InstanceList](ctx, a.api(), "services/"+url.PathEscape(service), nil)
 	if err != nil {
 		return nil
 	}
@@ -148,7 +148,7 @@ func (a *app) awaitCheck(ctx context.Context, service, id string) (state, reason
 	defer cancel()
 	index := uint64(0)
 	for {
-		list, _, err := apiclient.Get[api.InstanceList](ctx, a.api(""), "services/"+url.PathEscape(service), url.Values{"wait": {"1s"}, "index": {strconv.FormatUint(index, 10)}})
+		list, _, err := apiclient.Get[api.InstanceList](ctx, a.api(), "services/"+url.PathEscape(service), url.Values{"wait": {"1s"}, "index": {strconv.FormatUint(index, 10)}})
 		if err != nil {
 			return state, reason
 		}
@@ -199,7 +199,7 @@ func (a *app) serviceList() *cobra.Command {
 	return a.client(&cobra.Command{
 		Use: "ls", Short: "List all services", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			list, raw, err := apiclient.Get[api.ServiceList](c.Context(), a.api(""), "services", nil)
+			list, raw, err := apiclient.Get[api.ServiceList](c.Context(), a.api(), "services", nil)
 			if err != nil {
 				return err
 			}
@@ -230,7 +230,7 @@ func (a *app) serviceDescribe() *cobra.Command {
 	return a.client(&cobra.Command{
 		Use: "describe SERVICE", Short: "List the instances of a service and their state", Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			list, raw, err := apiclient.Get[api.InstanceList](c.Context(), a.api(""), "services/"+url.PathEscape(args[0]), nil)
+			list, raw, err := apiclient.Get[api.InstanceList](c.Context(), a.api(), "services/"+url.PathEscape(args[0]), nil)
 			if err != nil {
 				return err
 			}
@@ -254,7 +254,7 @@ func (a *app) serviceRemove() *cobra.Command {
 	return a.client(&cobra.Command{
 		Use: "rm SERVICE ID", Short: "Remove an instance, at the node where it was registered", Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
-			_, _, err := apiclient.Do[api.Empty](c.Context(), a.api(""), apiclient.Request{Method: http.MethodDelete, Path: apiclient.Prefix + "services/" + url.PathEscape(args[0]) + "/" + url.PathEscape(args[1])})
+			_, _, err := apiclient.Do[api.Empty](c.Context(), a.api(), apiclient.Request{Method: http.MethodDelete, Path: apiclient.Prefix + "services/" + url.PathEscape(args[0]) + "/" + url.PathEscape(args[1])})
 			if err != nil {
 				return err
 			}
@@ -270,7 +270,7 @@ func (a *app) serviceWatch() *cobra.Command {
 			index, last := uint64(0), make(map[string]string)
 			for {
 				query := url.Values{"wait": {"30s"}, "index": {strconv.FormatUint(index, 10)}}
-				list, _, err := apiclient.Get[api.InstanceList](c.Context(), a.api(""), "services/"+url.PathEscape(args[0]), query)
+				list, _, err := apiclient.Get[api.InstanceList](c.Context(), a.api(), "services/"+url.PathEscape(args[0]), query)
 				if err != nil {
 					if errors.Is(err, context.Canceled) {
 						return nil

@@ -15,7 +15,6 @@ import (
 func (a *app) serviceExport() *cobra.Command {
 	c := &cobra.Command{
 		Use: "export NAME", Short: "Print Kubernetes manifests for a deployed container service", Args: cobra.ExactArgs(1),
-		Example: "  erwik service export shop --kubernetes --data wiki | kubectl apply -f -",
 	}
 	chosen := c.Flags().Bool("kubernetes", false, "the format: YAML for kubectl")
 	image := c.Flags().String("image", "", "image that the cluster pulls (default: that of an image: source)")

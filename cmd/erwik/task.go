@@ -25,11 +25,10 @@ func (a *app) taskList() *cobra.Command {
 	c := a.client(&cobra.Command{
 		Use: "ls", Short: "List the open tasks that mention you or your groups", Args: cobra.NoArgs,
 		Long: "List the open tasks that mention you or your groups.\n\n" +
-			"You are the user of ERWIK_EDIT_TOKEN. Without a user, it lists those that mention anybody.",
-		Example: "  erwik task ls --for ann",
+			"You are the user whose token is sent. Without a user, it lists those that mention anybody.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			all := []json.RawMessage{}
-			err := apiclient.Each(c.Context(), a.api(""), "tasks", url.Values{"for": {name}}, func(task work.Task, raw json.RawMessage) error {
+			err := apiclient.Each(c.Context(), a.api(), "tasks", url.Values{"for": {name}}, func(task work.Task, raw json.RawMessage) error {
 				if a.json {
 					all = append(all, raw)
 					return nil

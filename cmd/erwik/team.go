@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
@@ -22,9 +21,9 @@ import (
 func (a *app) mcpCommand() *cobra.Command {
 	return a.client(&cobra.Command{
 		Use: "mcp", Short: "Offer the wiki to an AI agent, by the Model Context Protocol on standard input", Args: cobra.NoArgs,
-		Long: "Offer the wiki to an AI agent, by the Model Context Protocol on standard input.\n\nIt acts with the name and rights of ERWIK_EDIT_TOKEN.",
+		Long: "Offer the wiki to an AI agent, by the Model Context Protocol on standard input.\n\nIt acts with the name and rights of the credential that it sends.",
 		RunE: func(c *cobra.Command, _ []string) error {
-			return agent.ServeStream(c.Context(), a.api(""), programVersion(), a.stdin, a.stdout)
+			return agent.ServeStream(c.Context(), a.api(), programVersion(), a.stdin, a.stdout)
 		},
 	})
 }
@@ -34,12 +33,11 @@ func (a *app) pageUndo() *cobra.Command {
 	var since string
 	c := a.client(&cobra.Command{
 		Use: "undo --by NAME --since TIME", Short: "Take back one author's edits, and keep everybody else's", Args: cobra.NoArgs,
-		Example: "  erwik page undo --by agent --since 2h --dry-run",
 		RunE: func(c *cobra.Command, _ []string) (err error) {
 			if request.Since, err = parseSince(since); request.By == "" || err != nil {
 				return usageError{cmp.Or(err, errors.New("--by is missing"))}
 			}
-			list, raw, err := apiclient.Send[api.List[api.Undone]](c.Context(), a.api(""), http.MethodPost, "undo", request)
+			list, raw, err := apiclient.Send[api.List[api.Undone]](c.Context(), a.api(), http.MethodPost, "undo", request)
 			if err != nil {
 				return err
 			}
@@ -123,11 +121,4 @@ func (a *app) settingsCommand() *cobra.Command {
 		}
 		return a.print(raw, "line-breaks: %t\nreaders-comment: %t\n", s.LineBreaks, s.ReadersComment)
 	})
-}
-
-// mailFlags adds the flags of serve about e-mail.
-func (s *settings) mailFlags(f *pflag.FlagSet) {
-	f.StringVar(&s.Mail.Server, "smtp", "", "mail server for notifications: smtp://USER@HOST:587 or smtps://USER@HOST:465")
-	f.StringVar(&s.smtpPasswordFile, "smtp-password-file", "", "file with its password")
-	f.StringVar(&s.Mail.From, "mail-from", "", "the sender of mails, such as wiki@example.org")
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/cmd/erwik/internal/credential"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/lib/words"
@@ -14,16 +15,14 @@ import (
 )
 
 func (a *app) tokenCommand() *cobra.Command {
-	var data string
 	var ttl time.Duration
 	var uses int
-	c := a.client(&cobra.Command{
+	c := a.clientOf(credential.Visitor, &cobra.Command{
 		Use: "token", Short: "Create a token that lets another node join", Args: cobra.NoArgs,
 		Long: `Create a token that lets another node join this one.
 
 The token is written into the data directory of the node, so run this on its machine. Name
 the node by --data or --node.`,
-		Example: "  erwik token --data wiki --ttl 1h",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if ttl <= 0 {
 				return usageError{fmt.Errorf("--ttl %s: want more than 0", ttl)}
@@ -31,7 +30,7 @@ the node by --data or --node.`,
 			if uses < 1 {
 				return usageError{fmt.Errorf("--uses %d: want 1 or more", uses)}
 			}
-			data, id, err := a.ownerOfToken(c, data)
+			data, id, err := a.ownerOfToken(c, dataOf(c))
 			if err != nil {
 				return err
 			}
@@ -57,7 +56,7 @@ can join one another without tokens.`,
 			return err
 		},
 	})
-	a.dataFlag(c, &data)
+	delete(c.Annotations, orderAnnotation) // what counts is the right to write to the data directory
 	c.Flags().DurationVar(&ttl, "ttl", 24*time.Hour, "validity of the token")
 	c.Flags().IntVar(&uses, "uses", 1, "number of nodes that can join with it")
 	return c
@@ -69,7 +68,7 @@ func (a *app) ownerOfToken(c *cobra.Command, data string) (dir string, id storag
 	var s api.Status
 	isNamed := c.Flags().Changed("node") || a.getenv("ERWIK_NODE") != "" && a.getenv("ERWIK_DATA") == ""
 	if isNamed && !c.Flags().Changed("data") {
-		if s, _, err = apiclient.Get[api.Status](c.Context(), a.api(""), "status", nil); err != nil {
+		if s, _, err = apiclient.Get[api.Status](c.Context(), a.api(), "status", nil); err != nil {
 			return "", id, err
 		}
 		if s.Data == "" {

@@ -22,7 +22,7 @@ import (
 func (a *app) userCommand() *cobra.Command {
 	return parent(&cobra.Command{
 		Use: "user", Short: "Manage accounts and their tokens",
-		Long: "Manage accounts and their tokens. This needs the operator key (--data), or an admin's token in ERWIK_EDIT_TOKEN.",
+		Long: "Manage accounts and their tokens. This needs the operator key (--data), or an admin's token.",
 	}, a.userAdd(), a.userList(), a.userRemove(), a.userSet(), a.userPassword(), a.userInvite(), a.userToken(),
 		a.userInvitations(), a.userLogins(), a.userSuspend(), a.userResume(), a.userResetFactor())
 }
@@ -51,7 +51,6 @@ func (a *app) userAdd() *cobra.Command {
 	var file string
 	c := a.forAdmin(&cobra.Command{
 		Use: "add NAME --role ROLE", Short: "Add a user", Args: cobra.ExactArgs(1),
-		Example: "  erwik user add deploy --role editor --data wiki",
 	}, func(c adminCall) (err error) {
 		if request.Name = c.args[0]; request.Role == "" {
 			return usageError{errors.New("--role is missing: reader, editor or admin")}
@@ -227,7 +226,7 @@ func (a *app) userToken() *cobra.Command {
 	var list bool
 	c := &cobra.Command{
 		Use: "token NAME", Short: "Print a new token of a user, or list or revoke tokens", Args: cobra.ExactArgs(1),
-		Long: "Print a new token of a user. It works as Authorization: Bearer, in ERWIK_EDIT_TOKEN and as git's password.",
+		Long: "Print a new token of a user. It works as Authorization: Bearer, in ERWIK_EDIT_TOKEN,\nwith \"erwik login\", and as git's password.",
 	}
 	f := c.Flags()
 	f.Int64Var(&request.Spend, "spend", 0, "credits that it may spend in all (default: none)")

@@ -47,10 +47,12 @@ func readSurface(t *testing.T) surface {
 }
 
 var (
-	helpCommand = regexp.MustCompile(`(?m)^  ([a-z][\w-]*) `)
-	helpFlag    = regexp.MustCompile(`(?m)^ +(?:(-\w), )?--([\w-]+)`)
-	metricLine  = regexp.MustCompile(`(?m)^(erwik_\w+)\{(.*)\} `)
-	metricLabel = regexp.MustCompile(`(\w+)="`)
+	// helpCommands matches a list of subcommands, and helpCommand the names in a line of it, or of the overview.
+	helpCommands = regexp.MustCompile(`(?m)^(?:Available Commands|Commands for .*):\n(?:  .*\n)+`)
+	helpCommand  = regexp.MustCompile(`(?m)^  ([a-z][\w-]*(?:, [a-z][\w-]*)*) `)
+	helpFlag     = regexp.MustCompile(`(?m)^ +(?:(-\w), )?--([\w-]+)`)
+	metricLine   = regexp.MustCompile(`(?m)^(erwik_\w+)\{(.*)\} `)
+	metricLabel  = regexp.MustCompile(`(\w+)="`)
 )
 
 // enumerate returns the part of the surface that a node's binary and its source list by themselves.
@@ -71,7 +73,7 @@ func (s surface) addCommand(n *harness.Node, words ...string) {
 	help := string(out)
 	name := strings.Join(append([]string{"erwik"}, words...), " ")
 	s.add("command", name)
-	help, flags, _ := strings.Cut(help, "\nFlags:\n")
+	help, flags, _ := strings.Cut(help, "\nFlags")
 	for _, m := range helpFlag.FindAllStringSubmatch(flags, -1) {
 		if m[2] == "help" {
 			continue
@@ -83,9 +85,14 @@ func (s surface) addCommand(n *harness.Node, words ...string) {
 			s.add("variable", "ERWIK_"+strings.ToUpper(strings.ReplaceAll(m[2], "-", "_")))
 		}
 	}
-	_, commands, _ := strings.Cut(help, "\nAvailable Commands:\n")
+	commands := strings.Join(helpCommands.FindAllString(help, -1), "")
+	if len(words) == 0 && commands == "" { // from 0.5.0 on, the help of erwik itself is an overview
+		commands = help
+	}
 	for _, m := range helpCommand.FindAllStringSubmatch(commands, -1) {
-		s.addCommand(n, append(slices.Clone(words), m[1])...)
+		for sub := range strings.SplitSeq(m[1], ", ") {
+			s.addCommand(n, append(slices.Clone(words), sub)...)
+		}
 	}
 }
 

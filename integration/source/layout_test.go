@@ -127,7 +127,7 @@ var importers = map[string][]string{
 	"github.com/mtibben/confusables":     {"internal/team/access/likeness"},
 	"github.com/modelcontextprotocol":    {"internal/team/agent"},
 	"github.com/wneessen/go-mail":        {"internal/team/notify"},
-	"github.com/emersion/go-smtp":        {"cmd/erwik/internal/node"}, // the mail server of tests
+	"github.com/emersion/go-smtp":        {"cmd/erwik"}, // the mail server of tests
 	"golang.org/x/oauth2":                {"internal/team/access"},
 	"golang.org/x/term":                  {"cmd/erwik"},
 	"golang.org/x/tools":                 {"integration/internal/typecheck"},

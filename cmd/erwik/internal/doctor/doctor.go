@@ -83,6 +83,7 @@ func (n *Node) Diagnose(ctx context.Context) *api.Report {
 	r.Findings = append(r.Findings, n.gitFindings(h.Peers)...)
 	r.Findings = append(r.Findings, voterFindings(sites, n.Git.Leader)...)
 	r.Findings = append(r.Findings, n.capabilityFindings()...)
+	r.Findings = append(r.Findings, BinaryFindings()...)
 	r.Findings = append(r.Findings, n.Features...)
 	for i := range h.Peers {
 		report := n.neighborReport(&h.Peers[i], placeOf(h.Peers[i].Name, sites))
