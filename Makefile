@@ -2,7 +2,7 @@
 SHELL := /bin/bash
 export GO ?= go
 DOCKER ?= docker
-VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unknown)
+VERSION ?= $(shell deploy/version)
 LDFLAGS := -s -w -X main.version=$(VERSION)
 DATA ?= data
 # All targets compile alike, because each variant compiles all dependencies again. Only the race detector needs cgo.

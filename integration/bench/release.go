@@ -9,8 +9,11 @@ import (
 	"runtime"
 )
 
-// lastRelease is the commit with which guards compare, and rows that have no peer and no limit.
-const lastRelease = "924e44bb"
+// lastRelease is the one with which guards compare, and rows that have no peer and no limit.
+const (
+	lastRelease       = "0.4.0"
+	lastReleaseCommit = "924e44bb"
+)
 
 // released returns a bench whose nodes run the last release, in the same folder. The first call on a machine
 // builds it from the history of this repository, where the compatibility tests keep it too.
@@ -19,7 +22,7 @@ func (b *bench) released() (*bench, error) {
 	if err != nil {
 		return nil, err
 	}
-	binary := filepath.Join(cache, "erwik-tests", "releases", lastRelease+"-"+runtime.Version())
+	binary := filepath.Join(cache, "erwik-tests", "releases", lastReleaseCommit+"-"+runtime.Version())
 	if _, err := os.Stat(binary); err != nil {
 		if err := buildRelease(binary); err != nil {
 			return nil, fmt.Errorf("build %s: %w", lastRelease, err)
@@ -57,9 +60,9 @@ func buildRelease(binary string) error {
 	defer os.RemoveAll(tree)
 	archive, built := filepath.Join(tree, "source.tar"), filepath.Join(tree, "built")
 	for _, command := range [][]string{
-		{"git", "archive", "-o", archive, lastRelease},
+		{"git", "archive", "-o", archive, lastReleaseCommit},
 		{"tar", "-C", tree, "-xf", archive},
-		{"go", "build", "-C", tree, "-buildvcs=false", "-ldflags", "-X main.version=" + lastRelease, "-o", built, "./cmd/erwik"},
+		{"go", "build", "-C", tree, "-buildvcs=false", "-ldflags", "-X main.version=" + lastReleaseCommit, "-o", built, "./cmd/erwik"},
 	} {
 		if err := run(command[0], command[1:]...); err != nil {
 			return err

@@ -25,7 +25,7 @@ var mustDiffer = map[string]struct {
 	complaints []string
 }{
 	"TestRuntimeScripts": {
-		reason:     "the js trial only warns of a script that loads, as f1db717 has deployed those; so it replaces the service",
+		reason:     "the js trial only warns of a script that loads, as 0.3.0 has deployed those; so it replaces the service",
 		complaints: []string{`want a failure with "lacks Buffer"`, "the function failed"},
 	},
 }

@@ -49,6 +49,6 @@ func TestInstallWithGo(t *testing.T) {
 		"GOPROXY=file://"+atTop(t, "go", "env", "GOMODCACHE")+"/cache/download",
 		"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=url.file://"+top+".insteadOf", "GIT_CONFIG_VALUE_0=https://"+module,
 		"go", "install", module+"/cmd/erwik@"+commit)
-	version := strings.TrimPrefix(atTop(t, bin+"/erwik", "version"), "erwik ")
-	harness.NoError(t, harness.Holds(atTop(t, "git", "rev-parse", version+"^{commit}"), commit))
+	_, built, _ := strings.Cut(atTop(t, bin+"/erwik", "version"), "+g")
+	harness.NoError(t, harness.Holds(atTop(t, "git", "rev-parse", built+"^{commit}"), commit))
 }

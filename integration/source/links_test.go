@@ -146,6 +146,9 @@ func resolve(top fs.FS, page, target string) error {
 		return err
 	}
 	prose := codeBlock.ReplaceAllString(string(text), "")
+	if strings.Contains(prose, `<a id="`+anchor+`">`) { // the former anchor of a heading
+		return nil
+	}
 	for _, match := range heading.FindAllStringSubmatch(prose, -1) {
 		words := unslugged.ReplaceAllString(strings.ToLower(match[1]), "")
 		if strings.ReplaceAll(words, " ", "-") == anchor {

@@ -32,11 +32,11 @@ type extension struct {
 }
 
 func appsExtension() extension {
-	return extension{Capability, "f1db717", opBorn, (*version).appSettings, (*storage.Store).MarkExtended}
+	return extension{Capability, "0.3.0", opBorn, (*version).appSettings, (*storage.Store).MarkExtended}
 }
 
 func mountsExtension() extension {
-	return extension{MountsCapability, "924e44bb", opBornWithMounts, (*version).mountSettings, (*storage.Store).MarkMounts}
+	return extension{MountsCapability, "0.4.0", opBornWithMounts, (*version).mountSettings, (*storage.Store).MarkMounts}
 }
 
 func extensions() []extension { return []extension{appsExtension(), mountsExtension()} }

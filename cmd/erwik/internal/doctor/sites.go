@@ -109,7 +109,7 @@ func voterFindings(sites api.Sites, leader string) []api.Finding {
 			"To move them across a slow one, see docs/GIT.md")}
 }
 
-// olderNodes names the reachable nodes with release f1db717 or an earlier one, none of which has the clock capability.
+// olderNodes names the reachable nodes with release 0.3.0 or an earlier one, none of which has the clock capability.
 func (n *Node) olderNodes() (names []string) {
 	lacking, _, _ := n.Lacking(clock.Capability) // capabilityFindings reports a failure
 	for _, node := range n.Member.Topology().Nodes() {

@@ -12,7 +12,7 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// A node of release b2de6ee cannot merge an import with later edits. The client therefore saves only what
+// A node of release 0.2.0 cannot merge an import with later edits. The client therefore saves only what
 // is new, and reports what differs.
 
 func (n *Remote) submitLegacy(ctx context.Context, request api.ImportRequest) (response api.ImportResponse, err error) {

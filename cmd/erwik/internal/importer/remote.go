@@ -22,7 +22,7 @@ type Remote struct {
 	// Operator may have the key of another node, or none; Editor is used then.
 	Operator, Editor *apiclient.Client
 
-	legacy bool // the node runs release b2de6ee
+	legacy bool // the node runs release 0.2.0
 }
 
 // Submit implements Node.
