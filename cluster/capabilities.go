@@ -40,7 +40,7 @@ func (n *Node) readRequired() error {
 	return err
 }
 
-// Announcements returns the capabilities of each node that can be reached, or is carried. Release b2de6ee has none.
+// Announcements returns the capabilities of each node that can be reached, or is carried. Release 0.2.0 has none.
 // A node whose announcement must still be on its way is left out.
 func (n *Node) Announcements() map[storage.NodeID][]string {
 	all, showedNone := make(map[storage.NodeID][]string), n.showedNone()

@@ -106,7 +106,7 @@ func TestStreamsAgainstTheLink(t *testing.T) {
 	})
 }
 
-// TestCallBackWithoutSignals is the exchange that release b2de6ee has for calls.
+// TestCallBackWithoutSignals is the exchange that release 0.2.0 has for calls.
 func TestCallBackWithoutSignals(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		var f firewalls

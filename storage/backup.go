@@ -38,7 +38,7 @@ import (
 // again, and what must not exist twice: votes about main, and join tokens.
 const (
 	backupFormat = 1
-	// laterBackup is the same format, for what release b2de6ee must refuse: access rules and blobs.
+	// laterBackup is the same format, for what release 0.2.0 must refuse: access rules and blobs.
 	laterBackup = 2
 	// messagesBackup also has kept messages.
 	messagesBackup = 3
@@ -70,7 +70,7 @@ type Backup struct {
 	Commits    uint64    `json:"commits"`
 	Incomplete int       `json:"incomplete"` // files of which this node lacked chunks, and what else it should have had
 	Members    int       `json:"members"`    // of the mesh, this node included
-	// Inventory is nil if the backup does not say, as those of release f1db717 and earlier do not.
+	// Inventory is nil if the backup does not say, as those of release 0.3.0 and earlier do not.
 	Inventory *Inventory `json:"inventory,omitempty"`
 }
 

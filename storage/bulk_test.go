@@ -296,7 +296,7 @@ func wantRepairKeepsSave(t *testing.T, s *Store, disk vfs.FS) {
 	}
 }
 
-// An interrupted copy of release 924e44bb leaves a file from whose number Pebble counts on.
+// An interrupted copy of release 0.4.0 leaves a file from whose number Pebble counts on.
 func TestRepairWithHighFileNumbers(t *testing.T) {
 	disk := vfs.NewMem()
 	openTest(t, disk, "e1").Close()

@@ -7,7 +7,7 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// legacyVersion is the first byte of the frames and the node records of release 6f13a3f. Its stored
+// legacyVersion is the first byte of the frames and the node records of release 0.1.0. Its stored
 // records are read; its frames are only recognized.
 const legacyVersion = 1
 

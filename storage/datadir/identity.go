@@ -23,9 +23,9 @@ const (
 	RestrictedText = "erwik data directory, format 2\n"
 	// GuardedText replaces either once the wiki restricts logins. The data is laid out the same.
 	GuardedText = "erwik data directory, format 3\n"
-	// ExtendedText precedes one of these three once services use what release f1db717 would misread.
+	// ExtendedText precedes one of these three once services use what release 0.3.0 would misread.
 	ExtendedText = "erwik data directory, format 4\n"
-	// MountsText replaces ExtendedText once services use what release 924e44bb would misread.
+	// MountsText replaces ExtendedText once services use what release 0.4.0 would misread.
 	MountsText = "erwik data directory, format 5\n"
 	// ErasedText replaces either once the wiki has an erasure. Log entries may be stubs.
 	ErasedText = "erwik data directory, format 6\n"

@@ -75,7 +75,7 @@ func Parse(text string) (Token, error) {
 type issued struct {
 	Secret  string           `json:"secret"`
 	Expires time.Time        `json:"expires"`
-	Uses    int              `json:"uses"` // nodes that may join with it; release 6f13a3f wrote none, which counts as 1
+	Uses    int              `json:"uses"` // nodes that may join with it; release 0.1.0 wrote none, which counts as 1
 	Used    []storage.NodeID `json:"used,omitempty"`
 }
 

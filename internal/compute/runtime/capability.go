@@ -16,9 +16,9 @@ import (
 )
 
 const (
-	// Capability says that a node obeys the settings that release f1db717 would drop without a word.
+	// Capability says that a node obeys the settings that release 0.3.0 would drop without a word.
 	Capability = "apps"
-	// MountsCapability says the same of release 924e44bb.
+	// MountsCapability says the same of release 0.4.0.
 	MountsCapability = "mounts"
 )
 
@@ -131,7 +131,7 @@ func (v *version) mountSettings() []string {
 	})
 }
 
-// admit refuses a version with flags that the mesh cannot use yet. What release 924e44bb deploys is never refused: it
+// admit refuses a version with flags that the mesh cannot use yet. What release 0.4.0 deploys is never refused: it
 // then runs as it did there, with a warning.
 func (g capabilityGate) admit(ctx context.Context, v *version, confirmed bool, report progress) error {
 	err := g.mayActivate(ctx, mountsExtension(), v, confirmed)

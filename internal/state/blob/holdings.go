@@ -115,7 +115,7 @@ func (s *Store) serveList(to Node, conn net.Conn) {
 	s.send(to, conn, bytes.NewReader(text))
 }
 
-// list asks a node which blobs it has. One of release f1db717 declines that, and is asked for each wanted one.
+// list asks a node which blobs it has. One of release 0.3.0 declines that, and is asked for each wanted one.
 // It reports whether the node has answered.
 func (s *Store) list(ctx context.Context, peer Peer, wanted []ID) bool {
 	at := time.Now()

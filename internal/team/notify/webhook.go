@@ -50,7 +50,7 @@ func (w webhook) host() string {
 }
 
 // tableOf returns where a webhook is stored. An older node must not find one whose fields it would ignore: release
-// f1db717 would post users' text to a chat with its mentions, and 924e44bb would tell of closed pages.
+// 0.3.0 would post users' text to a chat with its mentions, and 0.4.0 would tell of closed pages.
 func (s *Sender) tableOf(hook webhook) *record.Table[webhook] {
 	switch {
 	case hook.SkipClosed:

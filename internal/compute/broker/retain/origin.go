@@ -30,7 +30,7 @@ type origin struct {
 // storedOrigin is the content of those files.
 type storedOrigin struct {
 	origin
-	Sum string `json:"sum,omitempty"` // release f1db717 writes none
+	Sum string `json:"sum,omitempty"` // release 0.3.0 writes none
 }
 
 func (o origin) sum() string {

@@ -32,7 +32,7 @@ type Plan struct {
 	Language string   `json:"language,omitempty"` // empty if nothing is compiled
 	Dir      string   `json:"dir,omitempty"`      // within the source
 	Files    []string `json:"files,omitempty"`    // in Dir, or in Main: the script, the module, or the files to compile
-	// Tree lets a wasm guest read Dir. Release f1db717 ignores it, and the guest then finds no files.
+	// Tree lets a wasm guest read Dir. Release 0.3.0 ignores it, and the guest then finds no files.
 	Tree bool `json:"tree,omitempty"`
 
 	Main  string `json:"main,omitempty"`  // the Go package to compile, below Dir
@@ -43,7 +43,7 @@ type Plan struct {
 	Release string `json:"release,omitempty"` // a shell command that runs once before a version serves
 }
 
-// Extended reports whether release f1db717 would misread the plan.
+// Extended reports whether release 0.3.0 would misread the plan.
 func (p Plan) Extended() bool {
 	return p.Main != "" || p.Build != "" || p.Start != "" || p.Driver == driver.Static
 }
@@ -142,7 +142,7 @@ func (s source) detect() (Detection, error) {
 	return Detection{}, s.nothingToRun()
 }
 
-// byFiles applies the rules of release f1db717, so that what it has deployed keeps its driver.
+// byFiles applies the rules of release 0.3.0, so that what it has deployed keeps its driver.
 func (s source) byFiles() (d Detection, found bool, err error) {
 	compiled := []string{driver.Wasm, driver.Process}
 	for _, rule := range []struct {

@@ -33,7 +33,7 @@ func TestDetect(t *testing.T) {
 		{express + "|src/main.js", Wishes{Driver: "js", Build: "bundle"}, "js  ; bundle; ;"},
 		{"main.go", Wishes{}, "add --driver process"},
 		{"package.json={}|index.js=export default async () => 1", Wishes{}, "js  ; ; ;"},
-		// As in release f1db717.
+		// As in release 0.3.0.
 		{"Dockerfile|main.go|app.js|Procfile=web: x", Wishes{}, "wasm Go ; ; ;"},
 		{"Dockerfile|main.go", Wishes{Driver: "container"}, "container Dockerfile ; ; ;"},
 		{"Cargo.toml", process, "process Rust ; ; ;"},

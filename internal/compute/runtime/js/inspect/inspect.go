@@ -16,14 +16,14 @@ import (
 // Needs describes a script. It is empty for one that does not parse; the engine then says why.
 type Needs struct {
 	Module bool // it has exports
-	// Web means that it is a module, makes promises or uses an API of the web, which release f1db717 lacks.
+	// Web means that it is a module, makes promises or uses an API of the web, which release 0.3.0 lacks.
 	Web bool
 	// Lacking names what it uses although the driver does not have it, in the order of the alphabet.
 	Lacking []string
 }
 
 const (
-	// webGlobals are those that the driver has since release f1db717.
+	// webGlobals are those that the driver has since release 0.3.0.
 	webGlobals = "URL URLSearchParams TextEncoder TextDecoder atob btoa crypto fetch Headers Request Response " +
 		"setTimeout clearTimeout queueMicrotask"
 	// foreignGlobals are those of Node.js and browsers that it lacks.
