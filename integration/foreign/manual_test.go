@@ -3,13 +3,17 @@
 package foreign
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
+	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 
@@ -17,25 +21,33 @@ import (
 	"github.com/erwik/erwik/internal/lib/timing"
 )
 
-// TestManual runs the console blocks of the documents. Replication and health checks are asynchronous,
-// so a command is repeated until it succeeds with the documented output.
+// TestManual runs the console blocks of the documents, each document in a shell of its own.
 func TestManual(t *testing.T) {
 	t.Parallel()
-	for _, file := range []string{"../../README.md", "../../docs/SERVICES.md", "../../docs/RUNTIME.md", "../../docs/MESSAGING.md"} {
-		t.Run(filepath.Base(file), func(t *testing.T) {
+	follow := func(name string, files ...string) {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			shell := newManualShell(t)
-			for _, step := range manualSteps(t, file) {
-				if line, background := strings.CutSuffix(step.command, " &"); background {
-					shell.start(line)
-				} else {
-					timing.Eventually(t, step.command, func() error { return shell.check(step) })
+			for _, file := range files {
+				for _, step := range manualSteps(t, "../../"+file) {
+					shell.follow(step)
 				}
 			}
 		})
 	}
+	follow("README.md", "README.md")
+	// These start their own nodes.
+	for _, name := range strings.Fields("TUTORIAL MESH SHARING BACKUP TROUBLESHOOTING FARM SERVICES RUNTIME MESSAGING CREDITS") {
+		follow(name+".md", "docs/"+name+".md")
+	}
+	// These use the node that the index of the manual starts.
+	for _, name := range strings.Fields("WRITING TEAM IMPORT GIT CARRY ACCESS LOGINS SSO SECURITY ERASE OPERATING") {
+		follow(name+".md", "docs/README.md", "docs/"+name+".md")
+	}
 }
 
 // manualStep is a command and lines of its output, in any order. An ellipsis matches any text.
+// If the output begins as erwik's errors do, the command must fail.
 type manualStep struct {
 	command string
 	output  []string
@@ -50,7 +62,14 @@ func manualSteps(t *testing.T, file string) (steps []manualStep) {
 	for _, block := range regexp.MustCompile("(?s)```console(\n.*?)\n```").FindAllStringSubmatch(string(text), -1) {
 		for _, step := range strings.Split(block[1], "\n$ ")[1:] {
 			lines := strings.Split(step, "\n")
-			steps = append(steps, manualStep{lines[0], lines[1:]})
+			end := 1
+			if strings.HasSuffix(lines[0], "<<'EOF'") {
+				end = slices.Index(lines, "EOF") + 1
+			}
+			if end == 0 {
+				t.Fatalf("%s: %s lacks its EOF", file, lines[0])
+			}
+			steps = append(steps, manualStep{strings.Join(lines[:end], "\n"), lines[end:]})
 		}
 	}
 	if len(steps) == 0 {
@@ -64,6 +83,7 @@ type manualShell struct {
 	t           *testing.T
 	space, home string
 	env         []string
+	jobs        []func() // each ends a background command; the first is %1
 }
 
 func newManualShell(t *testing.T) *manualShell {
@@ -79,7 +99,7 @@ func newManualShell(t *testing.T) *manualShell {
 	return &manualShell{t, harness.NewNetwork(t, "reader").Namespace("reader"), home, []string{
 		"PATH=" + bin + ":" + os.Getenv("PATH"), "HOME=" + home, "USER=ann",
 		"GIT_CONFIG_NOSYSTEM=1", "GIT_AUTHOR_NAME=ann", "GIT_COMMITTER_NAME=ann", "EMAIL=ann@example.org",
-	}}
+	}, nil}
 }
 
 func (s *manualShell) command(ctx context.Context, line string) *exec.Cmd {
@@ -90,27 +110,76 @@ func (s *manualShell) command(ctx context.Context, line string) *exec.Cmd {
 	return cmd
 }
 
-// start runs a command until the test ends.
+// follow takes one step. Replication and health checks are asynchronous, so a command is repeated until it has
+// the documented output. Each command gets a new bash, so jobs and variables are kept here.
+func (s *manualShell) follow(step manualStep) {
+	s.t.Helper()
+	if line, ok := strings.CutSuffix(step.command, " &"); ok {
+		s.start(line)
+	} else if job, ok := strings.CutPrefix(step.command, "kill %"); ok {
+		number, err := strconv.Atoi(job)
+		if err != nil || number < 1 || number > len(s.jobs) {
+			s.t.Fatalf("%s: there are %d jobs", step.command, len(s.jobs))
+		}
+		s.jobs[number-1]()
+	} else if assignment, ok := strings.CutPrefix(step.command, "export "); ok {
+		s.export(assignment)
+	} else {
+		timing.Eventually(s.t, step.command, func() error { return s.check(step) })
+	}
+}
+
+// start runs a command as a job, at most until the test ends. Like a reader, it waits until a node is ready.
 func (s *manualShell) start(line string) {
 	s.t.Helper()
-	var out strings.Builder
+	log, err := os.Create(filepath.Join(s.t.TempDir(), "log"))
+	harness.NoError(s.t, err)
+	defer log.Close()
 	cmd := s.command(s.t.Context(), line)
-	cmd.Stdout, cmd.Stderr = &out, &out
-	if err := cmd.Start(); err != nil {
-		s.t.Fatal(err)
-	}
+	cmd.Stdout, cmd.Stderr = log, log
+	harness.NoError(s.t, cmd.Start())
+	wait := sync.OnceValue(cmd.Wait)
 	s.t.Cleanup(func() {
-		if err := cmd.Wait(); s.t.Failed() {
-			s.t.Logf("%s: %v\n%s", line, err, &out)
+		if err := wait(); s.t.Failed() {
+			s.t.Logf("%s: %v\n%s", line, err, harness.ContentOf(s.t, log.Name()))
 		}
+	})
+	s.jobs = append(s.jobs, func() {
+		harness.NoError(s.t, cmd.Process.Signal(syscall.SIGTERM))
+		harness.NoError(s.t, wait())
+	})
+	if strings.HasPrefix(line, "erwik serve ") {
+		timing.Until(s.t, line, func() bool { return bytes.Contains(harness.ContentOf(s.t, log.Name()), []byte("ready node=")) })
+	}
+}
+
+// export sets a variable for all later commands.
+func (s *manualShell) export(assignment string) {
+	s.t.Helper()
+	name, _, _ := strings.Cut(assignment, "=")
+	timing.Eventually(s.t, assignment, func() error {
+		out, err := s.run(assignment + `; printf '\n%s' "$` + name + `"`)
+		if err != nil {
+			return fmt.Errorf("%w: %s", err, out)
+		}
+		s.env = append(s.env, name+"="+string(out[bytes.LastIndexByte(out, '\n')+1:]))
+		return nil
 	})
 }
 
-func (s *manualShell) check(step manualStep) error {
+func (s *manualShell) run(line string) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(s.t.Context(), timing.Patience)
 	defer cancel()
-	out, err := s.command(ctx, step.command).CombinedOutput()
-	if err != nil {
+	return s.command(ctx, line).CombinedOutput()
+}
+
+func (s *manualShell) check(step manualStep) error {
+	out, err := s.run(step.command)
+	refusal := len(step.output) > 0 && strings.HasPrefix(step.output[0], "erwik: ")
+	if refusal && err == nil {
+		return fmt.Errorf("it should fail: %s", out)
+	}
+	if !refusal && err != nil {
 		return fmt.Errorf("%w: %s", err, out)
 	}
 	for _, line := range step.output {
