@@ -69,9 +69,10 @@ func (a *app) acceptProposalsCommand() *cobra.Command {
 	c := a.client(&cobra.Command{
 		Use: "accept", Short: "Resolve the conflicts that consist only of added lines", Args: cobra.NoArgs,
 		Long: `Where the versions of a page differ only by added lines and their order, erwik
-proposes a text that has each of those lines once. This command saves it, for all
-such pages that you may edit. Other conflicts stay. With --dry-run --json, it
-prints the proposed texts.`,
+proposes a text that has each of those lines once. Where people wrote together, it
+proposes what each version added. This command saves the proposal, for all such
+pages that you may edit. Other conflicts stay. With --dry-run --json, it prints the
+proposed texts.`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			var err error
 			if dryRun {

@@ -49,6 +49,8 @@ erwik erase confirm --data wiki
 
 erwik settings --data wiki
 erwik settings --line-breaks --data wiki
+erwik together --data wiki
+erwik together enable --data wiki
 erwik mail test ann@example.org --data wiki
 erwik webhook add https://chat.example/hook --format slack --skip-closed --data wiki
 erwik webhook ls --data wiki

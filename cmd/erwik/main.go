@@ -114,7 +114,7 @@ func (a *app) root() *cobra.Command {
 	root.AddCommand(a.carryCommand(), a.creditCommand(), a.idCommand(), a.trustCommand(), a.policyCommand(), a.farmCommand())
 	root.AddCommand(a.deploymentCommands()...)
 	root.AddCommand(a.userCommand(), a.groupCommand(), a.accessCommand(), a.loginsCommand(), a.loginCommand(), a.logoutCommand())
-	root.AddCommand(a.webhookCommand(), a.mailCommand(), a.settingsCommand(), a.mcpCommand())
+	root.AddCommand(a.webhookCommand(), a.mailCommand(), a.settingsCommand(), a.togetherCommand(), a.mcpCommand())
 	root.AddCommand(a.topicCommand(), a.kvCommand(), a.eraseCommand())
 	addHelp(root)
 	return root

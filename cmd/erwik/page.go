@@ -307,7 +307,11 @@ func (a *app) pageLog() *cobra.Command {
 				if follow {
 					what = r.Path + "\t" + what
 				}
-				fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", shortHash(&r.Commit), localTime(r.Time), api.Byline(r.Author, r.Sender), r.Node, what)
+				by := api.Byline(r.Author, r.Sender)
+				for _, other := range r.CoAuthors {
+					by += ", " + other.Name
+				}
+				fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", shortHash(&r.Commit), localTime(r.Time), by, r.Node, what)
 			}
 			return w.Flush()
 		},

@@ -1,0 +1,44 @@
+package main
+
+import (
+	"errors"
+	"net/http"
+
+	"github.com/spf13/cobra"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/lib/words"
+)
+
+func (a *app) togetherCommand() *cobra.Command {
+	enable := a.forAdmin(&cobra.Command{
+		Use: "enable", Short: "Let people write a page together, on all nodes", Args: cobra.NoArgs,
+		Long: `Afterwards the editor offers "Write together" to people who edit the same page.
+All nodes must run a release that has this feature. It cannot be switched off again,
+and no node can go back to an older release.`,
+	}, func(call adminCall) error {
+		now, raw, err := apiclient.Send[api.Together](call.ctx, call.client, http.MethodPut, "together", struct{}{})
+		return a.printTogether(now, raw, err)
+	})
+	c := a.forAdmin(&cobra.Command{Use: "together", Short: "Show whether people can write a page together", Args: cobra.NoArgs},
+		func(call adminCall) error {
+			return a.printTogether(apiclient.Get[api.Together](call.ctx, call.client, "together", nil))
+		})
+	c.AddCommand(enable)
+	return c
+}
+
+func (a *app) printTogether(now api.Together, raw []byte, err error) error {
+	switch {
+	case apiclient.IsUnknownRoute(err):
+		return errors.New("this node is too old for writing together; upgrade it")
+	case err != nil:
+		return err
+	case now.Active:
+		return a.print(raw, "writing together is switched on\n")
+	case len(now.HeldBackBy) > 0:
+		return a.print(raw, "writing together is off, and these nodes hold it back: %s\n", words.List(now.HeldBackBy))
+	}
+	return a.print(raw, "writing together is off; to switch it on: erwik together enable\n")
+}
