@@ -13,17 +13,20 @@ import (
 type proxy struct {
 	listener net.Listener
 	target   chan string // holds it once it is known
+	line     *slowLine   // nil: full speed
 	total    atomic.Int64
 	mu       sync.Mutex
 	open     map[net.Conn]bool
 }
 
-func newProxy() (*proxy, error) {
+func newProxy() (*proxy, error) { return newSlowProxy(nil) }
+
+func newSlowProxy(line *slowLine) (*proxy, error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, err
 	}
-	p := &proxy{listener: l, target: make(chan string, 1), open: make(map[net.Conn]bool)}
+	p := &proxy{listener: l, line: line, target: make(chan string, 1), open: make(map[net.Conn]bool)}
 	go func() {
 		for {
 			c, err := l.Accept()
@@ -72,6 +75,9 @@ func (p *proxy) pass(near net.Conn) {
 // Write counts.
 func (p *proxy) Write(b []byte) (int, error) {
 	p.total.Add(int64(len(b)))
+	if p.line != nil {
+		p.line.carry(len(b))
+	}
 	return len(b), nil
 }
 

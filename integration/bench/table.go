@@ -38,6 +38,7 @@ func (b *bench) parts() []part {
 		{name: "search", run: b.search, method: "Ranking on one copy of the notes."},
 		{name: "size", run: b.size, method: "The same load on a wiki of 100,000 short pages and on one of 1,000."},
 		{name: "latency", run: b.latency, method: "From a PUT on node A to the event that node B sends after its own disk sync."},
+		{name: "together", run: b.together, method: togetherMethod},
 		{name: "copy", run: b.copy, needs: []string{"git", "diff"}, method: "One node imports 7,426 pages, and an empty one joins."},
 		{name: "history", run: b.history, needs: git, method: "One node imports the history. Empty nodes join, until their digests are equal. " + diskMethod},
 		{name: "carry", run: carryBench{b}.measure, needs: git, method: carryMethod},

@@ -34,7 +34,11 @@ func sharedRuns(ctx context.Context, a, b []string, beginsLine bool) ([]run, err
 			runs = append(runs, run{a: inA, b: inB, length: 1})
 		}
 	}
-	if min(weightOf(a), weightOf(b)) < certainWeight { // so little is what was under way when a node failed
+	matched := 0
+	for _, r := range runs {
+		matched += weightOf(a[r.a : r.a+r.length])
+	}
+	if matched == min(weightOf(a), weightOf(b)) { // one insertion has all words of the other
 		return slices.DeleteFunc(runs, func(r run) bool { return weightOf(a[r.a:r.a+r.length]) == 0 }), nil
 	}
 	var shared []run

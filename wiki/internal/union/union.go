@@ -56,6 +56,7 @@ func Of(ctx context.Context, t Texts) (string, error) {
 	}
 	out := &writer{ctx: ctx, share: t.Share}
 	for i := range len(base) + 1 {
+		out.beforeText = i < len(base) && base[i] != "\n"
 		if err := out.both(a.added[i], b.added[i]); err != nil {
 			return "", err
 		}
@@ -71,6 +72,8 @@ type writer struct {
 	ctx    context.Context
 	share  bool
 	tokens []string
+	// beforeText is set if the base's line goes on behind the present place.
+	beforeText bool
 }
 
 // write puts a space between two words that would run together.
@@ -158,7 +161,7 @@ func (w *writer) wholeLines(a, b []string) {
 		a, b = b, a
 	}
 	w.write(a...)
-	if a[len(a)-1] != "\n" && b[0] != "\n" && worddiff.IsWord(a[len(a)-1]) {
+	if !w.beforeText && a[len(a)-1] != "\n" && b[0] != "\n" && worddiff.IsWord(a[len(a)-1]) {
 		w.write("\n")
 	}
 	w.write(b...)

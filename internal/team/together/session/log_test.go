@@ -1,0 +1,57 @@
+package session
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/erwik/erwik/internal/coedit"
+	"github.com/erwik/erwik/internal/team/together/changeset"
+)
+
+// The simulation in cmd/erwik/internal/togethersim tests the rules as a whole.
+
+func insert(l *Log, tab string, seq, version uint64, at int, text string) error {
+	change := Change{Tab: tab, Seq: seq, Version: version, Changes: changeset.Set{{From: at, To: at, Insert: text}}}
+	return l.Submit(change, coedit.Writer{Name: tab})
+}
+
+func TestLateAndRepeatedChanges(t *testing.T) {
+	l := Begin("id", coedit.Draft{Text: "one two"})
+	err := errors.Join(insert(l, "ann", 1, 0, 0, "zero "), insert(l, "bob", 1, 0, 3, "!"), insert(l, "ann", 1, 0, 0, "zero "))
+	if err != nil || l.Text() != "zero one! two" {
+		t.Errorf("the text is %q: %v", l.Text(), err)
+	}
+	if writers := l.Writers(); len(writers) != 2 || writers[0].Name != "ann" {
+		t.Errorf("the writers are %v", writers)
+	}
+}
+
+func TestLogsOfTwoHostsDiffer(t *testing.T) {
+	first := Begin("id", coedit.Draft{})
+	start := first.Position()
+	second := Restore(first.Snapshot(0))
+	if err := errors.Join(insert(first, "ann", 1, 0, 0, "a"), insert(second, "bob", 1, 0, 0, "b")); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := second.Resume("ann", first.Position(), 1); !errors.Is(err, ErrStranded) || !second.Has(start) {
+		t.Errorf("the second log continues the first: %v", err)
+	}
+}
+
+func TestRecentEntriesAreBounded(t *testing.T) {
+	l := Begin("id", coedit.Draft{})
+	start, long := l.Position(), strings.Repeat("x", 100_000)
+	for seq := uint64(1); seq <= 100; seq++ {
+		change := Change{Tab: "ann", Seq: seq, Version: seq - 1, Changes: changeset.Set{{To: l.Len(), Insert: long}}}
+		if err := l.Submit(change, coedit.Writer{Name: "ann"}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if l.cost > MaxRecent || l.Has(start) || !errors.Is(insert(l, "bob", 1, 0, 0, "late"), ErrStranded) {
+		t.Errorf("the log keeps %d bytes", l.cost)
+	}
+	if copied := Restore(l.Snapshot(300_000)); copied.Position() != l.Position() || len(copied.recent) != 2 {
+		t.Errorf("a copy is at %v with %d entries, and the log at %v", copied.Position(), len(copied.recent), l.Position())
+	}
+}
