@@ -1,4 +1,4 @@
-//go:build network && linux
+//go:build network
 
 package network
 

@@ -173,6 +173,9 @@ var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"internal/commons/trust", "scored parties", "maxParties"},
 	{"internal/commons/policy", "policy script", "maxScript"},
 	{"internal/commons/policy", "results of a policy", "maxTiers maxPrice"},
+	{"internal/team/together", "writing together", "maxWriters maxSessions maxInvitations inviteTime"},
+	{"internal/team/together", "unsaved text of a session", "saveEvery returnTime keepFor"},
+	{"internal/team/together/session", "changes that a session keeps for tabs that were cut off", "MaxRecent maxTabs"},
 	{"cmd/erwik/internal/farm", "wikis of a farm", "maxWikis"},
 	{"cmd/erwik", "connections of a farm", "farmConnections"},
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/erwik/erwik/wiki/internal/worddiff"
 )
 
-// certainWeight is the weight from which on equal words are no coincidence: four words, or eight characters of a
-// script without spaces.
-const certainWeight = 8
+// From these weights on, equal words are no coincidence: four words with which two lines begin, or eight anywhere. A
+// character of a script without spaces counts as half a word.
+const certainAtStart, certainAnywhere = 8, 16
 
 // run is tokens that two insertions have in common, with their places in each.
 type run struct{ a, b, length int }
@@ -50,25 +50,27 @@ func sharedRuns(ctx context.Context, a, b []string, beginsLine bool) ([]run, err
 	return shared, nil
 }
 
-// withoutCoincidence returns the part of a run that is taken for shared.
+// withoutCoincidence returns the part of a run that is taken for shared. It doubts only the parts of lines at its ends.
 func (r run) withoutCoincidence(a, b []string, beginsLine bool) (run, bool) {
-	// Behind a line break, two new lines may begin alike, as all items of a list do.
-	tokens := a[r.a : r.a+r.length]
+	continuesBase := r.a == 0 && r.b == 0 && !beginsLine
+	startsLine := startsLineAt(a, r.a) && startsLineAt(b, r.b)
+	firstLine := lineEnd(a[r.a : r.a+r.length])
+	if !continuesBase && !startsLine && weightOf(a[r.a:r.a+firstLine]) < certainAnywhere {
+		r = run{a: r.a + firstLine, b: r.b + firstLine, length: r.length - firstLine}
+	}
+
+	// Two new lines may begin alike, as all items of a list do.
+	tokens, restOfA, restOfB := a[r.a:r.a+r.length], a[r.a+r.length:], b[r.b+r.length:]
 	lastLine := len(tokens)
 	for lastLine > 0 && tokens[lastLine-1] != "\n" {
 		lastLine--
 	}
-	endsLine := endsLineAt(a, r.a+r.length) || endsLineAt(b, r.b+r.length)
-	if lastLine > 0 && !endsLine && weightOf(tokens[lastLine:]) < certainWeight && !isCutWord(a[r.a+r.length:], b[r.b+r.length:]) {
-		r.length = lastLine - 1
-		tokens, endsLine = tokens[:r.length], true
+	isNewLine := lastLine > 0 || startsLine
+	endsLine := lineEnd(restOfA) == 0 || lineEnd(restOfB) == 0 || isCutWord(restOfA, restOfB)
+	if isNewLine && !endsLine && weightOf(tokens[lastLine:]) < certainAtStart {
+		r.length = max(0, lastLine-1)
 	}
-	endsLine = endsLine || isCutWord(a[r.a+r.length:], b[r.b+r.length:])
-
-	weight := weightOf(tokens)
-	continuesBase := r.a == 0 && r.b == 0 && !beginsLine
-	startsLine := startsLineAt(a, r.a) && startsLineAt(b, r.b) || slices.Contains(tokens, "\n")
-	return r, weight >= certainWeight || weight > 0 && (continuesBase || startsLine && endsLine)
+	return r, weightOf(tokens[:r.length]) > 0
 }
 
 func isCutWord(a, b []string) bool {
@@ -76,8 +78,6 @@ func isCutWord(a, b []string) bool {
 }
 
 func startsLineAt(tokens []string, at int) bool { return at == 0 || tokens[at-1] == "\n" }
-
-func endsLineAt(tokens []string, at int) bool { return at == len(tokens) || tokens[at] == "\n" }
 
 // weightOf ignores signs such as the dash of a list item.
 func weightOf(tokens []string) (weight int) {
