@@ -183,6 +183,63 @@ func TestBrowserTogether(t *testing.T) {
 	bob.awaitWritten("alpha\n\nbeta private\n" + table)
 }
 
+// TestBrowserTogetherAtOnePlace: in the title and at the end of a line, each writer's words stay whole.
+func TestBrowserTogetherAtOnePlace(t *testing.T) {
+	t.Parallel()
+	elm, oak := togetherMesh(t, "# Meeting\n\nMiddle.\n\n- item\n\nEnd.\n")
+	ann, bob := newDefaultBrowser(t).editAs("Ann", elm.Address), newDefaultBrowser(t).editAs("Bob", oak.Address)
+	meet(ann, bob)
+	const title = `document.querySelector(".page-title")`
+	ann.script(title + `.focus(); ` + title + `.setSelectionRange(0, 0)`)
+	bob.script(title + `.focus(); ` + title + `.setSelectionRange(7, 7)`)
+	for i := range len("Our team ") {
+		ann.keys("Our team "[i : i+1])
+		bob.await(fmt.Sprintf(`%s.value.startsWith(%q)`, title, "Our team "[:i+1]))
+		bob.keys(" on a day"[i : i+1])
+		ann.await(fmt.Sprintf(`%s.value.endsWith(%q)`, title, strings.TrimSpace("Meeting"+" on a day"[:i+1])))
+	}
+	for _, b := range []*browser{ann, bob} {
+		b.await(title + `.value === "Our team Meeting on a day"`)
+	}
+
+	const holds = `document.querySelector("textarea[name=text]").value.includes(%q)`
+	for _, c := range []struct{ line, afterFirst, afterBoth, want string }{
+		{"Middle.", "Middle.\n\n\n\n-", "Middle.\n\n\n\n\n\n-", "Middle.\n\nbob\n\nann\n\n-"},
+		{"item", "- item\n- \n", "- item\n- \n- \n", "- item\n- bob\n- ann\n"},
+	} {
+		ann.typeAfter(c.line, "")
+		bob.typeAfter(c.line, "")
+		ann.keys("\r")
+		bob.await(fmt.Sprintf(holds, c.afterFirst))
+		bob.keys("\r")
+		ann.await(fmt.Sprintf(holds, c.afterBoth))
+		ann.keys("ann")
+		bob.keys("bob")
+		ann.await(fmt.Sprintf(holds, c.want))
+	}
+}
+
+// TestBrowserTogetherThenAlone: whoever cannot go on in a session can take the text out of it.
+func TestBrowserTogetherThenAlone(t *testing.T) {
+	t.Parallel()
+	elm, oak := togetherMesh(t, "alpha\n")
+	ann, bob := newBrowser(t).editAs("Ann", elm.Address), newBrowser(t).editAs("Bob", oak.Address)
+	meet(ann, bob)
+	bob.typeAfter("alpha", " beta")
+	ann.awaitWritten("alpha beta\n")
+	elm.Send("", "DELETE", "pages/Notes?base=current", "")
+	bob.awaitText("This page was deleted or moved")
+	bob.pressInBar("Edit alone")
+	bob.awaitText("Your text is an ordinary draft now")
+	bob.click(saveButton)
+	bob.awaitText("Not saved yet")
+	bob.awaitWritten("alpha beta\n")
+	bob.click(saveButton)
+	bob.await(pageSaved)
+	ann.await(`!` + troubleBar + `.innerText.includes("deleted")`)
+	ann.awaitWritten("alpha beta\n")
+}
+
 // TestBrowserTogetherReloadsWhileCutOff: the keys that the host has not got come back, and reach it once.
 func TestBrowserTogetherReloadsWhileCutOff(t *testing.T) {
 	t.Parallel()
@@ -250,7 +307,7 @@ func TestBrowserTogetherOutlivesItsHost(t *testing.T) {
 	tooLate := after(timing.Patience)
 	writeUntil(func() bool { return tooLate() || evaluate[bool](bob, `Boolean(`+troubleBar+`.querySelector("button"))`) }, func() {})
 	bob.pressInBar("Continue on this node")
-	bob.awaitText("This node hosts the session now")
+	bob.awaitText("The session goes on")
 	writeUntil(after(5*time.Second), func() {})
 	elm.Start().AwaitReady()
 	writeUntil(after(max(5*time.Second, time.Minute-time.Since(began))), func() {})

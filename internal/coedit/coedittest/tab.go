@@ -199,7 +199,10 @@ func (t *Tab) Await(ctx context.Context, holds func() bool) error {
 const repeatAfter = 3 * time.Second
 
 // Type inserts words at a place of the confirmed text, or at its end if that is negative. It returns when they are confirmed.
-func (t *Tab) Type(ctx context.Context, at int, words string) error {
+func (t *Tab) Type(ctx context.Context, at int, words string) error { return t.Replace(ctx, at, 0, words) }
+
+// Replace is [Tab.Type] over so many UTF-16 units.
+func (t *Tab) Replace(ctx context.Context, at, length int, words string) error {
 	if err := t.Await(ctx, func() bool { return len(t.State().Writers) > 0 }); err != nil {
 		return err
 	}
@@ -209,7 +212,7 @@ func (t *Tab) Type(ctx context.Context, at int, words string) error {
 	}
 	t.sent++
 	seq := t.sent
-	request := map[string]any{"ticket": t.state.Ticket, "seq": seq, "changes": [][3]any{{at, at, words}}}
+	request := map[string]any{"ticket": t.state.Ticket, "seq": seq, "changes": [][3]any{{at, at + length, words}}}
 	t.mu.Unlock()
 	isConfirmed := func() bool {
 		t.mu.Lock()

@@ -51,7 +51,7 @@ func open(t *testing.T, fs vfs.FS) *Service {
 	noError(t, err)
 	t.Cleanup(func() { noError(t, errors.Join(records.Close(), store.Close())) })
 	forget := func(context.Context) error { return store.PutState(storage.State{Name: "copy"}) }
-	s, err := New(Config{Store: store, Ledger: records, Wiki: plainWiki{}, Git: plainWiki{}, Forget: forget})
+	s, err := New(Config{Store: store, Ledger: records, Wiki: plainWiki{}, Git: plainWiki{}, Sessions: noSessions{}, Forget: forget})
 	noError(t, err)
 	return s
 }
@@ -162,3 +162,9 @@ func TestFailingPartIsAskedAgain(t *testing.T) {
 	s.cfg.Forget = forget
 	wantDone(t, s)
 }
+
+type noSessions struct{}
+
+func (noSessions) Unsaved(func(string) bool) []string { return nil }
+
+func (noSessions) Forget(context.Context) error { return nil }

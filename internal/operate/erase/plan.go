@@ -37,6 +37,9 @@ func (s *Service) planOf(ctx context.Context, selected *selection.Selection) (*p
 		return nil, err
 	}
 	counts, remains := selected.Counts, s.remains(selected.Remains)
+	for _, page := range s.cfg.Sessions.Unsaved(selected.Pattern.Has) {
+		remains = append(remains, i18n.Format("people are writing “%s” together, and their unsaved text has it; have them save, and erase again", page))
+	}
 	if len(counts) == 0 && len(pushes) == 0 {
 		return nil, nothingToErase(remains)
 	}

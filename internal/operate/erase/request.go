@@ -50,6 +50,11 @@ func (s *Service) erase(ctx context.Context, by route.Principal, request api.Era
 	if err := checkReason(selected); err != nil {
 		return nil, err
 	}
+	if request.Yes { // also if no commit has it, and so no erasure follows
+		if err := s.cfg.Sessions.Forget(ctx); err != nil {
+			return nil, err
+		}
+	}
 	p, err := s.planOf(ctx, selected)
 	if err != nil || !request.Yes {
 		return p, err

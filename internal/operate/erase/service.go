@@ -88,6 +88,7 @@ type Config struct {
 	Wiki         Wiki
 	Git          Git
 	Mesh         Mesh
+	Sessions     Sessions
 	Reports      fact.Kind
 	Capabilities *capability.Tracker
 	Logger       *slog.Logger
@@ -97,6 +98,14 @@ type Config struct {
 	Backups func(before time.Time) []string
 	// Audit adds an entry to the audit log.
 	Audit func(ctx context.Context, by route.Identity, topic string, action i18n.Message) error
+}
+
+// Sessions are those of people who write together. They hold text that no commit has.
+type Sessions interface {
+	// Unsaved returns the pages whose unsaved text at this node is wanted.
+	Unsaved(isWanted func(text string) bool) []string
+	// Forget drops from this node's disk what was typed and deleted again.
+	Forget(context.Context) error
 }
 
 // Service is safe for concurrent use. Its owner calls [Service.Run].

@@ -62,6 +62,9 @@ type following struct {
 	awaySince time.Time        // valid without a link
 	isUnknown bool             // the host has answered that it does not have the session
 	wanted    session.Position // of the tab for which the room was opened
+	// announced is the latest term that another node has announced, at announcedAt.
+	announced   term
+	announcedAt time.Time
 }
 
 // tab is a browser tab that hears of the session from this node.
@@ -143,6 +146,9 @@ func (r *room) chooseRole() (storage.NodeID, role) {
 	}
 	if r.closed != "" {
 		return storage.NodeID{}, roleNone
+	}
+	if found && latest != r.announced {
+		r.announced, r.announcedAt = latest, time.Now()
 	}
 	r.setHost(r.journal != nil && !(found && latest.isAfter(r.term)))
 	switch {

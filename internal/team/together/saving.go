@@ -34,6 +34,9 @@ func (r *room) tend(ctx context.Context) time.Duration {
 	}
 	r.checkRights()
 	r.share()
+	if r.isIdle() && r.journal.HasEntries() { // they have what was typed and deleted again, such as a pasted password
+		r.setProblem(r.problemOf(r.writeJournal(0)))
+	}
 	if r.isIdle() {
 		return max(tick, keepFor-time.Since(r.emptySince))
 	}

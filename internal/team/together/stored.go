@@ -109,6 +109,19 @@ func (s *Service) Forget(context.Context) (err error) {
 	return errors.Join(err, readErr)
 }
 
+// Unsaved returns the pages whose text in a session at this node is wanted, and has unsaved changes.
+func (s *Service) Unsaved(isWanted func(text string) bool) (pages []string) {
+	for _, r := range s.allRooms() {
+		r.mu.Lock()
+		if r.log != nil && len(r.log.Unsaved()) > 0 && isWanted(r.log.Text()) {
+			pages = append(pages, r.log.Page())
+		}
+		r.mu.Unlock()
+	}
+	slices.Sort(pages)
+	return pages
+}
+
 // forget takes mu itself.
 func (r *room) forget() error {
 	r.mu.Lock()
@@ -159,15 +172,15 @@ func Supplement(extra *storage.Supplement, dir string) error {
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
-	unsaved := 0
+	var pages []string
 	for _, file := range files {
-		if journal.HasUnsaved(filepath.Join(dir, file.Name())) {
-			unsaved++
+		if page := journal.UnsavedPage(filepath.Join(dir, file.Name())); page != "" {
+			pages = append(pages, page)
 		}
 	}
-	if unsaved > 0 {
-		const why = "people are writing together, and the latest text is not saved yet"
-		extra.Lacks = append(extra.Lacks, storage.BackupItem{Kind: "session", Count: unsaved, Why: why, Expected: true})
+	if len(pages) > 0 {
+		const why = "people are writing together, and have not saved yet"
+		extra.Lacks = append(extra.Lacks, storage.BackupItem{Kind: "unsaved text", Count: len(pages), Names: pages, Why: why, Expected: true})
 	}
 	return nil
 }

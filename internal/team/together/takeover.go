@@ -10,8 +10,12 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// askTime is how long a takeover waits for the logs of other followers.
-const askTime = 5 * time.Second
+const (
+	// askTime is how long a takeover waits for the logs of other followers.
+	askTime = 5 * time.Second
+	// connectTime is how long a node that has just taken over is given to answer, before another can take its place.
+	connectTime = 30 * time.Second
+)
 
 // takeOver makes this node the host, with the longest log that it finds. If the old host goes on too, it saves its half
 // when the two meet. takeOver takes mu itself.
@@ -25,7 +29,8 @@ func (r *room) takeOver(ctx context.Context) problem {
 	if r.log == nil {
 		return problemGone
 	}
-	if r.isHost || r.term != before || found && latest.isAfter(before) { // somebody has been quicker
+	isNew := found && latest.isAfter(before) && (latest != r.announced || time.Since(r.announcedAt) < connectTime)
+	if r.isHost || r.term != before || isNew { // somebody has been quicker
 		return ""
 	}
 	if r.log.Position() == h.Position {
@@ -35,7 +40,7 @@ func (r *room) takeOver(ctx context.Context) problem {
 			}
 		}
 	}
-	r.term = term{Number: before.Number + 1, Host: r.cfg.Self}
+	r.term = term{Number: max(before.Number, latest.Number) + 1, Host: r.cfg.Self}
 	if err := r.writeJournal(session.MaxRecent); err != nil {
 		r.term = before
 		return r.problemOf(err)

@@ -1,6 +1,6 @@
 // Keeps the editor on the screen and the client's text the same, in both directions.
 /* global fieldOf */
-import { corrections, cross, listOf, setOf, unpack } from "./changes.js";
+import { atCursor, corrections, cross, listOf, setOf, unpack } from "./changes.js";
 import { History, takeUndoKeys } from "./undo.js";
 
 /** @import { ChangeSet } from "@codemirror/state" */
@@ -36,7 +36,7 @@ export class Binding {
 
   /** @param {Change[]} list */
   notice(list) {
-    const changes = setOf(list, this.client.doc.length);
+    const changes = setOf(atCursor(list, this.client.doc, this.editor.selection().to), this.client.doc.length);
     if (!this.editor.isVisual()) this.history.edit(changes, this.client.doc, performance.now());
     this.record(changes);
     if (corrections(changes).length > 0) queueMicrotask(() => this.correct()); // once the editor has done with the key

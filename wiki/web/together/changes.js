@@ -4,6 +4,9 @@ import { ChangeSet, Text } from "@codemirror/state";
 /** @import { Change } from "../visual/interface.js" */
 /** @typedef {[from: number, to: number, insert: string][]} Packed */
 
+/** How far an insertion is moved to the cursor, in UTF-16 units. */
+const mostSlide = 1000;
+
 /** @param {string} text */
 export function textOf(text) {
   return Text.of(text.split("\n"));
@@ -69,4 +72,20 @@ export function corrections(set) {
     }
   });
   return found;
+}
+
+/**
+ * Moves an insertion back to where the writer has made it. An editor reports the last place at which it gives the same
+ * text, such as behind another writer's new line; that writer's cursor would then end up in this one's line.
+ * @param {Change[]} changes
+ * @param {Text} doc is the text before them.
+ * @param {number} cursor is the writer's afterwards.
+ */
+export function atCursor(changes, doc, cursor) {
+  if (changes.length !== 1 || changes[0].from !== changes[0].to) return changes;
+  const [{ from, insert }] = changes;
+  const start = cursor - insert.length;
+  if (start < 0 || start >= from || from - start > mostSlide) return changes;
+  const passed = doc.sliceString(start, from), both = passed + insert;
+  return both.endsWith(passed) ? [{ from: start, to: start, insert: both.slice(0, insert.length) }] : changes;
 }

@@ -8,6 +8,7 @@ import { Session } from "./session.js";
 
 /** After so many milliseconds without an answer, the bar says so, and later offers to go on without the host. */
 const warnAfter = 4500, takeOverAfter = 30000;
+const unknownBase = "f".repeat(40);
 
 /** @param {Problem} problem */
 function explain(problem) {
@@ -73,12 +74,12 @@ export class Screen {
   update() {
     const { session } = this;
     if (session.ended.signal.aborted) return;
-    if (session.end === "erased") return void this.goOnAlone();
+    if (session.end === "erased") return void this.goOnAlone(tr("A version of this page was erased, so the session has ended. Your text may hold what was erased: remove that before you save."));
     if (session.end === "over") return void this.finish();
     const names = [...new Set(session.news.writers?.filter(({ own }) => !own).map(({ name }) => name === "anonymous" ? tr("Anonymous") : name))];
     const who = new Intl.ListFormat(document.documentElement.lang).format(names);
     const company = names.length > 0 ? tr("You are writing together with %s.", who) : tr("You are writing together. Nobody else is here now.");
-    this.show("together", { words: company });
+    this.show("together", { words: session.end ? "" : company });
     this.show("together-trouble", this.trouble());
   }
 
@@ -88,11 +89,13 @@ export class Screen {
     const { problem, host, away = 0 } = session.news;
     const where = session.keeper.isKept ? tr("Your text is safe in this browser.") : tr("This browser cannot keep your text: copy it before you leave.");
     const now = performance.now(), waited = session.held.length > 0 ? 0 : now - session.waitsSince;
+    /** @type {Notice["action"]} */
+    const alone = [tr("Edit alone"), () => this.goOnAlone(tr("Your text is an ordinary draft now. Saving it asks what to keep."))];
     switch (session.end) {
-      case "forbidden": return { words: tr("You may no longer edit this page, or your login has ended. The others do not see what you type.") + " " + where };
-      case "full": return { words: tr("This session has as many writers as it can take. The others do not see what you type.") + " " + where };
-      case "unknown": return { words: tr("This node does not know this session any more. Copy what you need."), action: [tr("Discard draft"), () => this.discard()] };
-      case "stranded": return { words: this.whyStranded() + " " + where };
+      case "forbidden": return { words: tr("You may no longer edit this page, or your login has ended. The others do not see what you type.") + " " + where, action: alone };
+      case "full": return { words: tr("This session has as many writers as it can take. The others do not see what you type.") + " " + where, action: alone };
+      case "unknown": return { words: tr("This node does not know this session any more.") + " " + where, action: alone };
+      case "stranded": return { words: this.whyStranded() + " " + where, action: session.failure ? alone : undefined };
     }
     if (session.isTooLong) return { words: tr("The page is too long. Your changes are sent once you have shortened it.") };
     const lost = tr("The others do not see what you type.") + " " + where;
@@ -102,8 +105,11 @@ export class Screen {
       const mayTakeOver = host !== undefined && Math.max(away, waited) > takeOverAfter;
       return { words: why + " " + lost, action: mayTakeOver ? [tr("Continue on this node"), () => this.run(() => this.takeOver())] : undefined };
     }
-    if (problem === "conflict") return { words: explain(problem), action: [tr("Keep what both added"), () => this.run(() => this.unite())] };
-    return { words: problem && problem !== "away" ? explain(problem) : "" };
+    if (problem === "conflict") {
+      const words = session.wasRescued ? tr("What you wrote while you were cut off is saved, as another version of the page.") : explain(problem);
+      return { words, action: [tr("Keep what both added"), () => this.run(() => this.unite())] };
+    }
+    return problem && problem !== "away" ? { words: explain(problem), action: alone } : { words: "" };
   }
 
   whyStranded() {
@@ -138,7 +144,7 @@ export class Screen {
   }
 
   async takeOver() {
-    const problem = await this.command("take_over", tr("This node hosts the session now."));
+    const problem = await this.command("take_over", tr("The session goes on."));
     if (problem === "gone") this.session.rescue(true); // it has no copy of the session
   }
 
@@ -167,19 +173,17 @@ export class Screen {
     await session.keeper.forget();
   }
 
-  async discard() {
-    this.session.stop();
-    await this.session.keeper.forget();
-    location.reload();
-  }
-
-  /** After an erasure, the text becomes an ordinary draft. Without a base, saving it asks what to keep. */
-  async goOnAlone() {
+  /**
+   * Makes the text an ordinary draft. Its base is one that no node has, so that saving merges nothing unasked: others
+   * may save the same words.
+   * @param {string} words
+   */
+  async goOnAlone(words) {
     this.session.stop();
     delete this.form.dataset.shared;
-    fieldOf(this.form, "base").value = "";
+    fieldOf(this.form, "base").value = unknownBase;
     this.show("together", { words: "" });
-    this.show("together-trouble", { words: tr("A version of this page was erased, so the session has ended. Your text may hold what was erased: remove that before you save.") });
+    this.show("together-trouble", { words });
     await this.writing.draft.keepAsNew();
     await this.session.keeper.forget();
   }

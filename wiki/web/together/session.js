@@ -49,6 +49,8 @@ export class Session {
     /** @type {Failure | null} Why the text of a stranded tab is not saved. */
     this.failure = null;
     this.isTooLong = false;
+    /** Whether the tab has joined anew, and a conflict that has its text may still be open. */
+    this.wasRescued = false;
     this.heardAt = this.editedAt = performance.now();
     /** Since when the oldest unconfirmed change has been waiting, and the oldest without a number. */
     this.waitsSince = this.pendingSince = client.isConfirmed ? Infinity : performance.now();
@@ -122,6 +124,7 @@ export class Session {
     if (this.client.queue.length < waited) this.waitsSince = this.client.queue.length > 0 ? performance.now() : this.pendingSince;
     this.page = news.page ?? this.page;
     this.ticket = news.ticket ?? this.ticket;
+    if (this.news.problem === "conflict" && !news.problem) this.wasRescued = false;
     this.news = news;
     if (news.ticket) this.keeper.keepSoon();
     const others = (news.writers ?? []).filter(({ own, head }) => !own && head >= 0);
@@ -207,6 +210,7 @@ export class Session {
     this.ticket = ticket;
     this.news = {};
     this.end = undefined;
+    this.wasRescued = changes.some(([from, to]) => from < to); // some of the writer's text has left the screen
     this.sent.seq = 0;
     this.heardAt = performance.now();
     this.waitsSince = this.pendingSince = this.client.isConfirmed ? Infinity : performance.now();

@@ -39,7 +39,8 @@ func (e *erasures) open() (err error) {
 	e.service, err = erase.New(erase.Config{
 		Store: n.store, Ledger: e.ledger, Wiki: eraseWiki{node: n}, Git: eraseGit{n.main}, Mesh: eraseMesh{uniqueNames{n.member}},
 		Reports: n.facts(replicated.KindErasures), Capabilities: n.capabilities, Logger: n.log,
-		Audit: n.access.Audit.NoteActivity, Backups: e.backupsBefore,
+		Sessions: n.together,
+		Audit:    n.access.Audit.NoteActivity, Backups: e.backupsBefore,
 		Forget: func(ctx context.Context) error { return done.ask(ctx, n.parts(), n.store.Erased()) },
 	})
 	if err != nil {

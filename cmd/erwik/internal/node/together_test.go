@@ -13,10 +13,12 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/canary"
 	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/internal/coedit/coedittest"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/internal/team/together"
+	"github.com/erwik/erwik/storage"
 )
 
 func (c *contract) together() {
@@ -308,8 +310,9 @@ func TestErasureReachesSessions(t *testing.T) {
 					m.bob.command("save", "")
 				} else {
 					m.nodes[0].create("Other", leaked)
-					change := fmt.Sprintf(`{"ticket": %q, "seq": 2, "changes": [[4, %d, ""]]}`, m.bob.State().Ticket, 4+len(leaked))
-					m.bobUser.want(200, "POST", "together/changes", change)
+					if err := m.bob.Replace(t.Context(), 4, len(leaked), ""); err != nil {
+						t.Fatal(err)
+					}
 					m.ann.awaitText("one ")
 				}
 				m.ann.write(0, "unsaved ")
@@ -331,6 +334,44 @@ func TestErasureReachesSessions(t *testing.T) {
 			})
 		})
 	}
+}
+
+// TestErasureOfUnsavedText: no commit has the text, so no erasure follows.
+func TestErasureOfUnsavedText(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		m := newMeeting(t, "")
+		operator := m.nodes[0]
+		request := fmt.Sprintf(`{"kind": "text", "text": %q, "yes": true}`, leaked)
+		typeAndDelete := func(between func()) {
+			m.ann.write(0, leaked)
+			between()
+			if err := m.ann.Replace(t.Context(), 0, len(leaked), "x"); err != nil {
+				t.Fatal(err)
+			}
+		}
+		wantGone := func() {
+			t.Helper()
+			if hits, err := canary.Find(operator.node.cfg.Data, leaked); err != nil || hits != nil {
+				t.Fatal(hits, err)
+			}
+		}
+		typeAndDelete(func() {
+			operator.want(404, "POST", "erasures", request, "people are writing “Team/Notes” together")
+			var lacks storage.Supplement
+			err := together.Supplement(&lacks, filepath.Join(operator.node.cfg.Data, together.FolderName))
+			if err != nil || len(lacks.Lacks) != 1 || lacks.Lacks[0].Names[0] != "Team/Notes" {
+				t.Errorf("a backup says that it lacks %+v: %v", lacks.Lacks, err)
+			}
+		})
+		operator.want(404, "POST", "erasures", request, "check the spelling")
+		wantGone()
+
+		typeAndDelete(func() {})
+		m.ann.Close()
+		m.bob.Close()
+		timing.Pause(2 * time.Minute)
+		wantGone()
+	})
 }
 
 func TestBothHalvesOfASplitWrite(t *testing.T) {

@@ -82,6 +82,8 @@ func (s setup) shortened() string {
 }
 
 // TestTogether checks that each word that nobody has deleted ends once on the page, whatever fails.
+//
+//suite:together
 func TestTogether(t *testing.T) {
 	t.Parallel()
 	count := *seedCount

@@ -43,6 +43,7 @@ type Header struct {
 type File struct {
 	path           string
 	size, appended int64
+	hasEntries     bool
 }
 
 // Write makes a journal, or replaces one so that a crash leaves the old or the new.
@@ -58,7 +59,7 @@ func Write(path string, h Header) (*File, error) {
 	if err := datadir.WriteFile(nil, filepath.Dir(path), filepath.Base(path), line); err != nil {
 		return nil, err
 	}
-	return &File{path: path, size: int64(len(line))}, nil
+	return &File{path: path, size: int64(len(line)), hasEntries: len(h.Snapshot.Recent) > 0}, nil
 }
 
 func encode[T Header | session.Entry](value T) ([]byte, error) {
@@ -94,8 +95,12 @@ func (f *File) Append(e session.Entry) error {
 	}
 	f.size += int64(len(line))
 	f.appended += int64(len(line))
+	f.hasEntries = true
 	return file.Close()
 }
+
+// HasEntries reports whether the journal has more than the latest text.
+func (f *File) HasEntries() bool { return f.hasEntries }
 
 // IsLong reports whether the journal should be written anew.
 func (f *File) IsLong() bool { return f.appended > maxAppended }
@@ -129,17 +134,22 @@ func Load(path string) (Loaded, error) {
 	}
 	l, size, damage := parse(content)
 	l.File, l.Modified = &File{path: path, size: size, appended: size}, info.ModTime()
+	l.File.hasEntries = l.Log != nil && l.Log.Position() != l.Snapshot.Start
 	if l.Log != nil && size < info.Size() {
 		err = os.Truncate(path, size)
 	}
 	return l, errors.Join(damage, err)
 }
 
-// HasUnsaved reports whether a journal has changes that no commit holds. It changes nothing, so the host may be writing.
-func HasUnsaved(path string) bool {
+// UnsavedPage returns the page of a journal that has changes which no commit holds, or "". It changes nothing, so the
+// host may be writing.
+func UnsavedPage(path string) string {
 	content, _ := os.ReadFile(path) // one that cannot be read has none
 	l, _, _ := parse(content)
-	return l.Log != nil && len(l.Log.Unsaved()) > 0
+	if l.Log == nil || len(l.Log.Unsaved()) == 0 {
+		return ""
+	}
+	return l.Log.Page()
 }
 
 // parse also returns how many bytes are sound.

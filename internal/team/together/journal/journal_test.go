@@ -46,7 +46,7 @@ func TestCrashAtEveryByte(t *testing.T) {
 		}
 		want := "abc"[:strings.Count(string(content[:size]), "\n")-1]
 		l, err := Load(path)
-		if err != nil || l.Term != 2 || l.Log.Text() != want || HasUnsaved(path) != (want != "") {
+		if err != nil || l.Term != 2 || l.Log.Text() != want || (UnsavedPage(path) == "P") != (want != "") {
 			t.Fatalf("%d bytes: %+v, %v", size, l, err)
 		}
 		if size%20 != 0 { // each append waits for the disk

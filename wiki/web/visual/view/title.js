@@ -46,16 +46,40 @@ export class Title {
     if (!this.isInText) return text;
     const { heading, body } = cutTitle(text);
     this.at = titlePlace(body);
-    const isBeingTyped = document.activeElement === this.field && heading === this.heading; // another writer has changed the body
-    if (!isBeingTyped) {
-      this.heading = this.original = heading ?? "";
-      this.field.value = heading ? titleOf(heading) : this.name;
-    }
+    const before = this.heading;
+    const isBeingTyped = document.activeElement === this.field;
+    if (!isBeingTyped || heading !== before) this.heading = this.original = heading ?? "";
+    if (isBeingTyped && heading !== null) this.follow(this.wordsOf(before), this.wordsOf(heading));
+    else this.field.value = this.wordsOf(this.heading);
     this.sharesBlank = Boolean(heading) && this.at > 0 && body[this.at] === "\n";
     fitTitle(this.field);
     this.field.readOnly = heading === null;
     this.field.title = heading === null ? tr("A Heading 1 in the text overrules the title. Use Heading 2 for sections.") : "";
     return body;
+  }
+
+  /** @param {string} heading */
+  wordsOf(heading) {
+    return heading ? titleOf(heading) : this.name;
+  }
+
+  /**
+   * Shows another writer's change of the title. The cursor stays, and so does a space that was just typed at the end.
+   * @param {string} before
+   * @param {string} words
+   */
+  follow(before, words) {
+    const { field } = this;
+    if (before === words) return;
+    if (!field.value.startsWith(before)) {
+      field.value = words;
+      return;
+    }
+    const { from, to, insert } = difference(before, words, 0);
+    const moved = (/** @type {number} */ at) => at <= from ? at : Math.max(at, to) + insert.length - (to - from);
+    const [start, end] = [moved(field.selectionStart), moved(field.selectionEnd)];
+    field.setRangeText(insert, from, to);
+    field.setSelectionRange(start, end);
   }
 
   edit() {
