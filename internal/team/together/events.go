@@ -164,7 +164,7 @@ func (r *room) nextEvent(t *ticket, present *tab) (e event, host storage.NodeID,
 	switch {
 	case !r.isConnected():
 		e.Problem, e.Away = problemAway, time.Since(r.awaySince).Milliseconds()
-	case r.link != nil && r.link.isDistant:
+	case r.link != nil && r.link.isSlow():
 		e.Pause = distantPause.Milliseconds()
 	}
 	return e, r.term.Host, true

@@ -19,12 +19,15 @@ const (
 	maxQueued = 8 * maxWriters
 	// A stream that brings nothing for so long after a change is opened anew.
 	nearSilence, distantSilence = 10 * time.Second, 5 * time.Minute
+	// slowRoundTrip is that of a change on a line that has become slow, before the mesh has measured it again.
+	slowRoundTrip = 800 * time.Millisecond
 )
 
 // link is the stream of a follower to the host. Its fields need the lock of the room.
 type link struct {
 	host      storage.NodeID
-	isDistant bool
+	isDistant bool          // as the mesh says
+	roundTrip time.Duration // of the last change
 	queue     chan request
 	cancel    context.CancelFunc
 
@@ -39,10 +42,19 @@ type sentChange struct {
 	at  time.Time
 }
 
+func (l *link) isSlow() bool { return l.isDistant || l.roundTrip > slowRoundTrip }
+
+// heard notes that the host has confirmed a change.
+func (l *link) heard(e session.Entry) {
+	if last, found := l.sent[e.Tab]; found && last.seq == e.Seq {
+		l.roundTrip = time.Since(last.at)
+	}
+}
+
 // send never blocks. It spares a slow line the repeats of a change that is still under way.
 func (l *link) send(q request) {
 	if c := q.Change; c != nil {
-		if last := l.sent[c.Tab]; l.isDistant && last.seq == c.Seq && time.Since(last.at) < returnTime {
+		if last := l.sent[c.Tab]; l.isSlow() && last.seq == c.Seq && time.Since(last.at) < returnTime {
 			return
 		}
 		l.sent[c.Tab] = sentChange{seq: c.Seq, at: time.Now()}
@@ -157,14 +169,16 @@ func (r *room) linkEnded(l *link, isUnknown bool) {
 // watchLink ends a stream that leads nowhere or is no longer needed. It takes mu itself.
 func (r *room) watchLink(ctx context.Context, l *link) {
 	defer l.cancel()
-	silence := nearSilence
-	if l.isDistant {
-		silence = distantSilence
-	}
 	for task.Sleep(ctx, tick) {
 		latest, found := r.board.latestHost(r.id)
 		isReachable := slices.Contains(r.cfg.Mesh.Reachable(), l.host)
+		isDistant := r.cfg.Mesh.IsDistant(l.host)
 		r.mu.Lock()
+		l.isDistant = isDistant
+		silence := nearSilence
+		if l.isSlow() {
+			silence = distantSilence
+		}
 		isReplaced := found && latest.Host != l.host && (r.link != l || latest.isAfter(r.term))
 		isSilent := !l.waiting.IsZero() && time.Since(l.waiting) > silence
 		isOver := r.closed != "" || r.isHost || r.isAbandoned()
@@ -227,6 +241,7 @@ func (r *room) apply(ctx context.Context, l *link, u update) error {
 		r.connect(l, *u.Welcome)
 	}
 	for _, e := range u.Entries {
+		l.heard(e)
 		if err := r.log.Append(e); err != nil {
 			return err
 		}
