@@ -26,13 +26,14 @@ func (s *Schedule) noteOthers() {
 			others[match[1]] = stored{entry.Name(), match[2]}
 		}
 	}
-	warned := len(s.foreignFindings()) > 0
 	s.mu.Lock()
 	s.others = others
 	s.mu.Unlock()
-	if found := s.foreignFindings(); len(found) > 0 && !warned {
+	found := s.foreignFindings()
+	if len(found) > 0 && !s.warned {
 		s.cfg.Logger.Warn(found[0].Text, "next", found[0].Do)
 	}
+	s.warned = len(found) > 0
 }
 
 func (s *Schedule) foreignFindings() []api.Finding {
@@ -40,6 +41,9 @@ func (s *Schedule) foreignFindings() []api.Finding {
 	others := s.others
 	s.mu.Unlock()
 	if len(others) == 0 || s.cfg.Known == nil {
+		return nil
+	}
+	if s.copying() { // it does not know yet which nodes the wiki has
 		return nil
 	}
 	known, newest := s.cfg.Known(), stored{}

@@ -62,6 +62,7 @@ type Schedule struct {
 	began   time.Time
 	running *task.Group
 	erased  task.Signal
+	warned  bool // of the backups of unknown nodes; only step uses it
 
 	mu     sync.Mutex
 	status Status
@@ -123,10 +124,12 @@ func (s *Schedule) step(ctx context.Context) time.Duration {
 // tooEarly reports whether the first backup should wait, at most until it is overdue. It would be the newest in the
 // directory, and so the one that gets restored, although the wiki is not here yet, or may be lost with a disk.
 func (s *Schedule) tooEarly() bool {
-	copying := s.cfg.Copying != nil && s.cfg.Copying()
+	copying := s.copying()
 	lost := s.cfg.Empty != nil && s.cfg.Empty() && len(s.foreignFindings()) > 0
 	return (copying || lost) && time.Now().Before(s.Status().Overdue)
 }
+
+func (s *Schedule) copying() bool { return s.cfg.Copying != nil && s.cfg.Copying() }
 
 func (s *Schedule) report(status Status) {
 	s.mu.Lock()
