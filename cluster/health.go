@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"net"
 	"slices"
 	"sync"
@@ -195,6 +196,9 @@ func (n *Node) Health() Health {
 			LostAdmission: p.readmit, ClockAhead: p.ahead})
 	}
 	n.health.mu.Unlock()
+	if unknown, ok := errors.AsType[unknownNodeError](h.Stranger.Err); ok && n.cfg.Store.Accepts(unknown.id) {
+		h.Stranger = Incident{} // its admission has arrived since
+	}
 	h.Unmet = n.unmetAmong(&h)
 	n.separateCarried(&h)
 	return h

@@ -36,10 +36,16 @@ const (
 	protoBack = "erwik-back"
 )
 
-var (
-	errNotAdmitted = errors.New("cluster: node is not a member")
-	errUnknownNode = fmt.Errorf("%w, and never was", errNotAdmitted)
-)
+var errNotAdmitted = errors.New("cluster: node is not a member")
+
+// unknownNodeError is errNotAdmitted for a node that never was a member.
+type unknownNodeError struct{ id storage.NodeID }
+
+func (e unknownNodeError) Error() string {
+	return fmt.Sprintf("%v, and never was: %s", errNotAdmitted, e.id)
+}
+
+func (unknownNodeError) Unwrap() error { return errNotAdmitted }
 
 // introductionID marks the extension of a certificate that holds an introduction. It is below
 // the arc for examples, because only erwik reads it.
@@ -119,7 +125,7 @@ func (n *Node) serverTLS(proto string) *tls.Config {
 		if proto != protoJoin && !n.awaitAdmission(id) {
 			n.count("not_admitted")
 			if !n.cfg.Store.Accepts(id) {
-				return fmt.Errorf("%w: %s", errUnknownNode, id)
+				return unknownNodeError{id}
 			}
 			return fmt.Errorf("%w: %s", errNotAdmitted, id)
 		}

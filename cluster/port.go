@@ -318,7 +318,7 @@ func (p *Port) secure(conn net.Conn, web *webConn, asked func()) error {
 	}})
 	if err := secure.HandshakeContext(p.node.ctx); err != nil {
 		p.node.count("handshake")
-		if errors.Is(err, errUnknownNode) {
+		if _, unknown := errors.AsType[unknownNodeError](err); unknown {
 			p.node.health.refusedStranger(addressOf(conn.RemoteAddr()), err)
 		}
 		conn.Close()
