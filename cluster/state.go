@@ -34,6 +34,17 @@ func (n *Node) Ready() (bool, error) { return n.joiner.Ready() }
 // by now. It is cheap, and lags by a moment.
 func (n *Node) Behind() bool { return n.behind.Load() }
 
+// CaughtUp reports whether a neighbor with the whole wiki has listed its logs, and no neighbor has commits that are
+// missing here. It is also true if Config.Join names no other node.
+func (n *Node) CaughtUp() bool {
+	if n.joiner.Alone() {
+		return true
+	}
+	n.coreMu.Lock()
+	defer n.coreMu.Unlock()
+	return n.core.Holding().Confirmed && n.core.Lacking() == 0
+}
+
 func (n *Node) count(reason string) { n.countN(reason, 1) }
 
 func (n *Node) countN(reason string, times int) {

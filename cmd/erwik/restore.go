@@ -22,7 +22,9 @@ func (a *app) restoreCommand() *cobra.Command {
 missing. A file that was changed or cut off is refused, and leaves nothing.
 
 The restored node takes the place of the old one, which must never run again. Saves that
-were made after the backup come back from the other nodes.
+were made after the backup come back from the other nodes. Start it with its old flags,
+and with --join and a token of a running node: if the backup is older than the access
+rules, the node is otherwise open to everybody until it meets another.
 
 With --as-new, the copy can run beside the old node. It gets a new key, and is a wiki of
 its own until it joins another node.
@@ -82,6 +84,9 @@ func restoreWarnings(b storage.Backup, options node.RestoreOptions) []string {
 		warnings = append(warnings, "the backup is from an earlier release: it has no kept messages, and does not say "+
 			"whether it lacks objects or deployed services. After the start, erwik doctor does")
 	}
+	if outdated := outdatedRules(b, options.AsNew); outdated != "" {
+		warnings = append(warnings, outdated)
+	}
 	if !node.MayHaveUsers(b) {
 		return warnings
 	}
@@ -93,21 +98,36 @@ func restoreWarnings(b storage.Backup, options node.RestoreOptions) []string {
 	return append(warnings, back, "old logins and tokens work again in the same way. To end all of them, restore with --end-logins")
 }
 
+// outdatedRules warns of a backup that may be older than the rules of its wiki, or than its mesh. It may return "".
+func outdatedRules(b storage.Backup, asNew bool) string {
+	const join = "start it with  --join HOST:PORT --token TOKEN  of a running node, even if it never had these flags"
+	switch {
+	case !node.ListsRules(b):
+		return "the backup lists no access rules. If the wiki was closed later, this node is OPEN: anybody can edit, and the edits " +
+			"spread to all nodes. To prevent that, " + join + ". If no other node is left, close the wiki before others can reach it"
+	case b.Members == 1 && !asNew:
+		return "the backup knows no other node. If the wiki has others by now, this node follows its old access rules until they " +
+			"find it. To prevent that, " + join
+	}
+	return ""
+}
+
 // afterRestore returns what to do next.
 func afterRestore(b storage.Backup, data string, asNew bool) string {
 	serve, name := "erwik serve --data "+words.Quote(data), words.Quote(b.Name)
 	if nodeOf(b) != b.Name {
 		name = "NAME"
 	}
+	const oldFlags = "Add the flags or the --config that it had, such as --listen, --url and --runtime: a backup does not hold them.\n"
 	switch {
 	case asNew:
 		return "To join the wiki again:   " + serve + " --name NAME --join HOST:PORT --token TOKEN\n" +
 			"As a wiki of its own:     " + serve + " --name NAME\n"
 	case b.Members > 1:
-		return "Start the node:  " + serve + " --name " + name + "\n" +
+		return "Start the node:  " + serve + " --name " + name + "\n" + oldFlags +
 			"The old node must never run again. Later saves come back from the other nodes.\n" +
 			"When the node has found them, look for problems:  erwik doctor\n"
 	}
-	return "Start the node:  " + serve + " --name " + name + "\nThe old node must never run again.\n" +
+	return "Start the node:  " + serve + " --name " + name + "\n" + oldFlags + "The old node must never run again.\n" +
 		"If it has joined a mesh since the backup, or has a new address, add:  --join HOST:PORT --token TOKEN\n"
 }

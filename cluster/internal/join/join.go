@@ -156,6 +156,13 @@ func (j *Joiner) Founds() bool {
 	return len(j.cfg.Join) == 0 || j.member && j.own > 0
 }
 
+// Alone reports whether Config.Join names no other node.
+func (j *Joiner) Alone() bool {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return j.own == len(j.cfg.Join)
+}
+
 func (j *Joiner) setJoinError(err error) {
 	j.mu.Lock()
 	defer j.mu.Unlock()

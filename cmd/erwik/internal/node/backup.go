@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"slices"
 
 	"github.com/erwik/erwik/internal/commons/credit"
 	"github.com/erwik/erwik/internal/compute/kv"
@@ -98,7 +99,7 @@ type RestoreOptions struct {
 // Restore makes the data directory dir from a backup.
 func Restore(ctx context.Context, dir string, from io.Reader, o RestoreOptions) (storage.Backup, error) {
 	options := storage.RestoreOptions{AsNew: o.AsNew, Keep: []string{credit.SharedState}}
-	options.Set = append(options.Set, folder.Restored())
+	options.Set = append(options.Set, folder.Restored(), storage.State{Name: restoredState, Value: []byte{1}})
 	if o.EndLogins {
 		options.Set = append(options.Set, directory.EndLogins())
 	}
@@ -110,16 +111,13 @@ func Restore(ctx context.Context, dir string, from io.Reader, o RestoreOptions) 
 }
 
 // MayHaveUsers is false only if a backup says that it has none.
-func MayHaveUsers(b storage.Backup) bool {
-	if b.Inventory == nil {
-		return true
-	}
-	for _, item := range b.Inventory.Holds {
-		if item.Kind == directory.BackupKind {
-			return true
-		}
-	}
-	return false
+func MayHaveUsers(b storage.Backup) bool { return b.Inventory == nil || lists(b, directory.BackupKind) }
+
+// ListsRules reports whether a backup says that it has access rules. Those of release 0.4.0 and earlier never do.
+func ListsRules(b storage.Backup) bool { return lists(b, directory.RuleBackupKind) }
+
+func lists(b storage.Backup, kind string) bool {
+	return b.Inventory != nil && slices.ContainsFunc(b.Inventory.Holds, func(item storage.BackupItem) bool { return item.Kind == kind })
 }
 
 func (n *Node) endLogins() error { return n.access.Directory.EndLoginsIfAsked(context.Background()) }

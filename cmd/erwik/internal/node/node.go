@@ -67,6 +67,7 @@ type Node struct {
 	capabilities *capability.Tracker
 	access       *access.Control
 	behind       *behind.Mark
+	restore      restoreDoubt
 	guests       *guests.Service
 	accessWeb    *accessweb.Handler
 	accessOpen   chan struct{} // closed once access is set
@@ -157,7 +158,7 @@ func (n *Node) steps() []func() error {
 		n.openAccess,
 	}
 	if !n.cfg.DryRun {
-		steps = append(steps, n.endLogins)
+		steps = append(steps, n.endLogins, n.doubtRestore)
 	}
 	steps = append(steps,
 		n.openClocks,

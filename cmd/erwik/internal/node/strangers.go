@@ -2,6 +2,7 @@ package node
 
 import (
 	"encoding/json"
+	"slices"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
@@ -31,5 +32,5 @@ func (g greeter) United(strangers []storage.NodeID) {
 }
 
 func (n *Node) joinFindings() []api.Finding {
-	return append(n.foundingFindings(), n.strangers.Findings(n.store, time.Now())...)
+	return slices.Concat(n.foundingFindings(), n.restoreFindings(), n.strangers.Findings(n.store, time.Now()))
 }

@@ -11,7 +11,7 @@ import (
 
 // Doubts are the reasons why the records of this node may not be those of its wiki.
 type Doubts struct {
-	Joining bool // the node is empty and still has to join a wiki, whose rules it cannot know
+	Joining bool // the node is empty or restored, and still has to join a wiki, whose rules it cannot know
 	Stuck   bool // it cannot store commits that it has learned of, which may take rights away
 }
 
