@@ -57,10 +57,11 @@ func (process) plan(ctx context.Context, p *Program, g *Guest) (job child.Job, e
 
 // processDefaults returns the variables that those of the service override.
 func (p *Program) processDefaults(home string) (env []string, err error) {
-	search := []string{SearchPath}
+	modules := filepath.Join(home, "node_modules", ".bin")
+	search := []string{SearchPath, modules} // a service without a build may count on getting the host's programs
 	if p.Built {
 		python := filepath.Join(home, PythonPackages)
-		search = []string{filepath.Join(home, "node_modules", ".bin"), filepath.Join(python, "bin"), SearchPath}
+		search = []string{modules, filepath.Join(python, "bin"), SearchPath}
 		env = append(env, "PYTHONPATH="+python, "PYTHONUNBUFFERED=1")
 	}
 	if p.Defaults {
