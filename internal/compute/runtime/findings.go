@@ -18,7 +18,7 @@ func (r *Runtime) Findings() (all []api.Finding) {
 	hosts := r.hosts()
 	all = r.volumeFindings(hosts)
 	for _, name := range slices.Sorted(maps.Keys(deployments)) {
-		all = append(all, deployments[name].findings(hosts)...)
+		all = append(all, r.deploymentFindings(deployments[name], hosts)...)
 		all = append(all, r.strayFindings(&deployments[name].Current.Spec, hosts)...)
 		for _, reason := range r.lostDomains(&deployments[name].Current.Spec) {
 			all = append(all, api.Finding{Level: api.LevelAct, About: "service " + name, Text: reason, Do: "deploy it with another --host"})
@@ -31,7 +31,7 @@ func (r *Runtime) Findings() (all []api.Finding) {
 	return all
 }
 
-func (d deployment) findings(hosts hostViews) (all []api.Finding) {
+func (r *Runtime) deploymentFindings(d deployment, hosts hostViews) (all []api.Finding) {
 	v := d.Current
 	name := v.Spec.Name
 	add := func(level, text, do string) {
@@ -40,9 +40,13 @@ func (d deployment) findings(hosts hostViews) (all []api.Finding) {
 	instances, shortage := hosts.sample(name).instances, hosts.shortage(v)
 	onDemand := v.Spec.Min == 0 && !v.Spec.PerNode
 	switch {
-	case v.Home != nil && hosts[v.Home.Node.String()] == nil:
+	case v.Home != nil && v.Home.Node == r.self && len(r.cfg.Drivers) == 0:
+		add(api.LevelAct, "it is down: its volume is on this node, "+v.Home.Name+", which runs without --runtime",
+			"restart this node with  --runtime "+v.Plan.Driver)
+	case hosts.lackHome(v):
 		add(api.LevelAct, "it is down: "+hosts.obstacles(v), fmt.Sprintf(
-			"start %s,  or restore its backup on another host, and run  erwik volume rebind %s NODE", v.Home.Name, name))
+			"start %s with  --runtime %s,  or restore its backup on another host, and run  erwik volume rebind %s NODE",
+			v.Home.Name, v.Plan.Driver, name))
 	case instances == 0 && hosts.able(v) == 0:
 		add(api.LevelAct, "it runs nowhere: "+hosts.obstacles(v), fmt.Sprintf(
 			"start a node with  --runtime %s,  or read  erwik logs %s.  If it is not needed:  erwik stop %[2]s", v.Plan.Driver, name))

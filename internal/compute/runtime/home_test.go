@@ -51,6 +51,15 @@ func TestVolumeMovesOnlyByRebinding(t *testing.T) {
 	})
 }
 
+func TestNodeWithAVolumeSaysThatItLacksRuntime(t *testing.T) {
+	inMesh(t, Offer{}, func(t *testing.T, m *mesh) {
+		here := &home{m.self, "self"}
+		v := &version{ID: "v1", Spec: webSpec(), Home: here}
+		must(t, m.replace("web", deployment{}, deployment{Current: v, Home: here}, record.Note{}))
+		wantText(t, m.Findings(), "its volume is on this node, self, which runs without --runtime")
+	})
+}
+
 func TestHostTakesBackAVersionThatHasDisplacedAnother(t *testing.T) {
 	inMesh(t, Offer{}, func(t *testing.T, m *mesh) {
 		here := &home{m.self, "self"}
