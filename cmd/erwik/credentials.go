@@ -22,10 +22,10 @@ type --data DIR; else the token in ERWIK_EDIT_TOKEN; else the token that
 "erwik login" has stored for that scheme, host and port. The operator key is
 ERWIK_OPERATOR_KEY, or else the file operator.key in the data directory.
 Commands such as page, search and export never use it unless you type --data.
-Import, and commands that manage a node or a wiki, also look for it by
-themselves, some of them before ERWIK_EDIT_TOKEN: the help of each command gives
-its exact order. They take the data directory from ERWIK_DATA, or else use the
-default one, whose key goes only to a node on this machine.`
+Import, and commands that manage a node or a wiki, look for the key even without
+--data: in the directory that ERWIK_DATA names, or else in the default one, whose
+key goes only to a node on this machine. Such a command may send the key although
+ERWIK_EDIT_TOKEN is set. The help of each command ends with its exact order.`
 
 // orderAnnotation is the key of a command's annotation that says where it looks for a credential.
 const orderAnnotation = "credentials"
@@ -102,7 +102,7 @@ func refusesCaller(p *api.Problem) bool {
 
 // adviseRefused says which credential was tried, and what to do.
 func (a *app) adviseRefused(p *api.Problem, sent credential.Credential) string {
-	advice := p.Next
+	tried, advice := sent.String(), p.Next
 	switch {
 	case p.Status != http.StatusUnauthorized: // the node knows the caller, and says what they lack
 	case sent.Type == credential.OperatorKey:
@@ -112,13 +112,18 @@ func (a *app) adviseRefused(p *api.Problem, sent credential.Credential) string {
 		advice = "only the operator can do this. Run it on the machine of the node, with --data DIR"
 	case sent.Type == credential.Login:
 		advice = fmt.Sprintf("store a new token: erwik login %s; or go on without one: erwik logout %[1]s", sent.From)
+	case sent.Type == credential.Token:
+		tried += ", which the node has not accepted"
+		if p.Code == route.CodeLogin {
+			advice = "correct that variable, or unset it. A user's token comes from: erwik user token NAME --data DIR"
+		}
 	case p.Code == route.CodeLogin:
 		advice = "set the variable ERWIK_EDIT_TOKEN to the edit token, or to a token from: erwik user token NAME --data DIR"
 	}
 	if sent.Type == credential.None && p.Code != "not_operator" {
 		advice += fmt.Sprintf("\n  or store a user's token: erwik login %s; or, on the node's machine, add --data DIR", a.node)
 	}
-	return fmt.Sprintf("tried: %s\n  %s", sent, advice)
+	return fmt.Sprintf("tried: %s\n  %s", tried, advice)
 }
 
 // calling completes a command whose work is a function of an [adminCall].

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/credential"
 	"github.com/erwik/erwik/cmd/erwik/internal/exporter"
 	"github.com/erwik/erwik/internal/lib/words"
 )
@@ -20,10 +21,16 @@ func (a *app) exportCommand() *cobra.Command {
 authors and dates, so that an import of the folder gives the same pages and files.
 History, comments and access rules are only in a backup.
 
-The export has what you may read. With --data, that includes all closed pages.
+The export has what you may read. With --data, that includes all closed pages. With a token
+in ERWIK_EDIT_TOKEN, or one that "erwik login" has stored, it includes the closed pages of
+that user. For an export to publish, use none of them; "erwik logout" removes a login.
 
 A second export to the folder names the files whose pages were deleted or renamed.`,
 		RunE: func(c *cobra.Command, args []string) error {
+			if a.credential.Type == credential.Login { // unlike the other credentials, nothing in the call shows it
+				a.printWarnings([]string{fmt.Sprintf("using %s, so the export may hold pages that visitors cannot read. "+
+					"To export as a visitor, first run: erwik logout %s", a.credential, a.credential.From)})
+			}
 			start, bar := time.Now(), &stageBar{app: a}
 			result, err := exporter.Run(c.Context(), *a.api(), args[0], exporter.Options{Prune: prune, Progress: bar.set})
 			bar.finish()

@@ -46,7 +46,7 @@ func (a *app) farmServe() *cobra.Command {
 	f.Uint32Var(&s.Billing.TrafficPrice, "traffic-price", 10, "credits per GiB")
 	return a.onFarm(c, func(dir farm.Dir, _ string) error {
 		s.Dir, s.Log, s.Logger = dir, verbatim(a.stderr), slog.New(slog.NewTextHandler(a.stderr, nil))
-		if err := s.complete(c.Context(), a.getenv("ERWIK_EDIT_TOKEN")); err != nil {
+		if err := s.complete(c.Context(), strings.TrimSpace(a.getenv("ERWIK_EDIT_TOKEN"))); err != nil {
 			return err
 		}
 		return a.serveFarm(c.Context(), &s)

@@ -33,8 +33,8 @@ Services:
   run, redeploy, ps, logs, stop, rollback, volume   Short for: service run, …
 More:
   help, version, completion     Try: erwik help page put
-Commands ask the node at --node or ERWIK_NODE, with your login, ERWIK_EDIT_TOKEN
-or --data DIR. See: erwik help credentials, erwik help variables
+Commands ask the node at --node or ERWIK_NODE, with --data DIR, ERWIK_EDIT_TOKEN
+or else your login. See: erwik help credentials, erwik help variables
 `
 
 const variablesHelp = `Commands read these variables:

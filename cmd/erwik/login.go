@@ -85,7 +85,7 @@ func (a *app) readToken() (token string, err error) {
 func checkToken(ctx context.Context, origin credential.Origin, token string) error {
 	ctx, cancel := context.WithTimeout(ctx, answerTime)
 	defer cancel()
-	client := &apiclient.Client{URL: string(origin), Key: token, HTTP: origin.Client()}
+	client := &apiclient.Client{URL: string(origin), Key: token, HTTP: origin.Client(), IfDown: "Is the node running, and is that its URL?"}
 	id, _, err := apiclient.Get[api.Identity](ctx, client, "identity", nil)
 	if p, ok := errors.AsType[*api.Problem](err); ok && p.Status == http.StatusUnauthorized {
 		p.Next = fmt.Sprintf("create a token at %s/-/profile, or with: erwik user token NAME --data DIR", origin)

@@ -161,7 +161,7 @@ func (a *app) stopCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "stop NAME", Short: "Stop a deployed service, and forget its versions", Args: cobra.ExactArgs(1),
 		Long: `Stop a deployed service, and forget its versions. Its instances finish their open calls
-first, and erwik ps lists them until then.`,
+first, and erwik service ps lists them until then.`,
 	}
 	now := c.Flags().Bool("now", false, "do not wait for open calls, and return when the instances have ended")
 	return a.forAdmin(c, func(call adminCall) error {

@@ -31,6 +31,8 @@ type Client struct {
 	HTTP *http.Client // nil: the default client
 	// Advise, if not nil, replaces the advice of a problem, which speaks of HTTP requests.
 	Advise func(p *api.Problem, method, path string) string
+	// IfDown, if not empty, replaces the advice for a node that cannot be reached, which speaks of --node.
+	IfDown string
 	// Outdated, if not nil, gets the path of each read that the node has marked as perhaps incomplete or old.
 	Outdated func(path string)
 	// Warn, if not nil, gets what the node says in [api.WarningHeader].
@@ -112,7 +114,8 @@ func (c *Client) explain(err error) error {
 	if untrusted, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
 		return fmt.Errorf("connect to %s: certificate not trusted: %w\n  Set SSL_CERT_FILE to the certificate of its authority, or use the host name in the certificate", c.URL, untrusted.Err)
 	}
-	return fmt.Errorf("connect to %s: %w\n  Is the node running? To use another node, set --node or ERWIK_NODE", c.URL, err)
+	advice := cmp.Or(c.IfDown, "Is the node running? To use another node, set --node or ERWIK_NODE")
+	return fmt.Errorf("connect to %s: %w\n  %s", c.URL, err, advice)
 }
 
 // Status returns the HTTP status of an error, or 0 if it is no response of a node.

@@ -78,7 +78,7 @@ type Call struct {
 	NodeNamed bool   // by --node or ERWIK_NODE
 	Data      string // the directory of --data, else that of ERWIK_DATA, else the default one
 	DataTyped bool   // by --data
-	// Warn is told of a stored login that cannot be read. The command goes on without it.
+	// Warn is told of a stored login that others can read, or that cannot be read. The command goes on.
 	Warn func(error)
 }
 
@@ -100,15 +100,15 @@ type Credential struct {
 	From   string // a variable, a file, or the address of a login
 }
 
-// Choose returns the first credential that a command finds. It fails if --data names a directory without a key, and if
-// the command is of no use without a credential.
+// Choose returns the first credential that a command finds. It fails if --data names a directory without a key, if
+// the credential cannot be sent, and if the command is of no use without one.
 func Choose(kind Kind, call Call) (Credential, error) {
 	var noKey error
 	for _, p := range kind.places() {
 		found, err := call.lookAt(p)
 		switch {
 		case found.Type != None:
-			return found, nil
+			return found, found.check()
 		case err != nil && p == typedData:
 			return Credential{}, missing(kind, err)
 		case err != nil:
@@ -134,10 +134,10 @@ func missing(kind Kind, cause error) error {
 
 // lookAt returns the credential in one place. The error says why an operator key is not there.
 func (c Call) lookAt(p place) (Credential, error) {
-	token := c.Getenv(tokenVariable)
+	token := c.secretIn(tokenVariable)
 	switch {
 	case p == typedData && c.DataTyped,
-		p == keyInEnv && c.Getenv(keyVariable) != "",
+		p == keyInEnv && c.secretIn(keyVariable) != "",
 		p == keyOnDisk,
 		p == keyOfOwn && c.Getenv(dataVariable) != "" && !c.NodeNamed:
 		return c.operatorKey()
@@ -150,9 +150,12 @@ func (c Call) lookAt(p place) (Credential, error) {
 	return Credential{}, nil
 }
 
+// secretIn ignores the white space that a file's line end or a paste leaves in a variable.
+func (c Call) secretIn(variable string) string { return strings.TrimSpace(c.Getenv(variable)) }
+
 // operatorKey never returns the key of the default data directory for another machine.
 func (c Call) operatorKey() (Credential, error) {
-	if key := c.Getenv(keyVariable); key != "" {
+	if key := c.secretIn(keyVariable); key != "" {
 		return Credential{OperatorKey, key, keyVariable}, nil
 	}
 	if !c.DataTyped && c.Getenv(dataVariable) == "" && !IsHere(c.Node) {
@@ -170,12 +173,16 @@ func (c Call) login() Credential {
 	if err != nil { // the request will say so
 		return Credential{}
 	}
-	token, err := LoginsOf(c.Getenv).Token(origin)
+	logins := LoginsOf(c.Getenv)
+	token, err := logins.Token(origin)
 	if err != nil {
 		if !errors.Is(err, ErrNoLogin) {
 			c.Warn(err)
 		}
 		return Credential{}
+	}
+	if err := logins.checkPrivate(origin); err != nil {
+		c.Warn(err)
 	}
 	return Credential{Login, token, string(origin)}
 }
@@ -187,6 +194,15 @@ func IsHere(node string) bool {
 		return false
 	}
 	return u.Hostname() == "localhost" || net.ParseIP(u.Hostname()).IsLoopback()
+}
+
+// check refuses a secret that no header of HTTP can hold.
+func (c Credential) check() error {
+	at := strings.IndexFunc(c.Secret, func(r rune) bool { return r < ' ' && r != '\t' || r == 0x7f })
+	if at < 0 {
+		return nil
+	}
+	return fmt.Errorf("%s has the invalid character %q at byte %d\n  Copy it again, as one line", c, c.Secret[at], at+1)
 }
 
 // String names a credential, without its secret.

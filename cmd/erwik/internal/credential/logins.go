@@ -9,9 +9,11 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strconv"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage/datadir"
 )
@@ -97,6 +99,15 @@ func (l Logins) Token(o Origin) (string, error) {
 		return "", fmt.Errorf("read your login: %s is damaged; replace it: erwik login %s", l.File(o), o)
 	}
 	return token, nil
+}
+
+// checkPrivate fails if the mode of a login's file lets others read it. On Windows, modes do not tell.
+func (l Logins) checkPrivate(o Origin) error {
+	info, err := os.Stat(l.File(o))
+	if err != nil || runtime.GOOS == "windows" || info.Mode().Perm()&0o044 == 0 {
+		return nil
+	}
+	return fmt.Errorf("other users may be able to read your login; run: chmod 600 %s", words.Quote(l.File(o)))
 }
 
 // IsUserToken reports whether a text has the form of a user's token.
