@@ -73,7 +73,8 @@ func isLink(text string) bool {
 func (n *Node) openAccess() error {
 	a := &n.cfg.Accounts
 	alone := len(n.store.Members()) == 1 // joins wait for the end of this step
-	n.behind, n.restore.alone = behind.Open(n.cfg.Data, alone, n.log), alone
+	n.restore.node, n.restore.alone = n, alone
+	n.behind = behind.Open(n.cfg.Data, alone, n.log)
 	n.onClose(func() error {
 		n.stuck() // marks what the node has learned in its last moment
 		return nil
@@ -84,7 +85,7 @@ func (n *Node) openAccess() error {
 		SSO: sso.Options{
 			Issuer: a.OIDC.Issuer, UserHeader: a.AuthHeader, GroupsHeader: a.GroupsHeader, NameHeader: a.NameHeader, Role: api.Role(a.Role),
 		},
-		Joining: n.joining, Stuck: n.stuck,
+		Joining: func() bool { return n.awaitsWiki() || n.restore.lasts() }, Stuck: n.stuck,
 		EverHeld:      func(folder string) (bool, error) { return everHeld(n.wiki, n.store, folder) }, // the wiki opens later
 		Audited:       append(notify.RecordPrefixes(), runtime.RecordPrefix, ledger.RecordPrefix),
 		MergeAccounts: a.Merge, Journals: journals, Logger: n.log, Clock: time.Now,
@@ -146,9 +147,6 @@ func everHeld(w *wiki.Handler, store *storage.Store, folder string) (bool, error
 // awaitsWiki reports whether this node is empty, and has not yet joined the mesh that it was told to.
 func (n *Node) awaitsWiki() bool { return !n.member.Joined() && n.store.Stats().Commits == 0 }
 
-// joining reports whether this node has yet to learn the rules of the mesh that it was told to join.
-func (n *Node) joining() bool { return n.awaitsWiki() || n.awaitsMesh() }
-
 // stuck reports whether this node has learned of commits that it cannot store.
 func (n *Node) stuck() bool { return n.behind.Stuck(n.member.Behind(), n.store.RefusesCommits) }
 
@@ -200,7 +198,7 @@ func (g greeter) Accept(ctx context.Context, peer storage.NodeID, greeting json.
 // join, it assumes a wiki without rules.
 func (n *Node) OpenToEdits() bool {
 	unlocked := n.cfg.EditToken == ""
-	return unlocked && n.joining() || n.access.Identify(nil, route.Credentials{Unlocked: unlocked}).Can(route.Edit)
+	return unlocked && n.access.Directory.Doubts().Joining || n.access.Identify(nil, route.Credentials{Unlocked: unlocked}).Can(route.Edit)
 }
 
 // SetupLink returns a link that creates the first admin, or "". Only the node that has founded a wiki offers one.

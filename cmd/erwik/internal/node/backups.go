@@ -36,7 +36,7 @@ func (n *Node) startBackups() error {
 	n.backups = backup.Start(backup.Config{
 		Plan: n.cfg.Backups, Node: n.store.Node().Short(), Logger: n.log, Data: data, ErasedAt: n.erasures.destroyedAt,
 		Known:   func() map[string]bool { return knownNodes(n.store) },
-		Copying: func() bool { return n.member.Copying() != nil || n.access.Directory.Waiting() || n.awaitsMesh() },
+		Copying: func() bool { return n.member.Copying() != nil || n.access.Directory.Waiting() || n.restore.lasts() },
 		Empty:   func() bool { return n.store.Stats().Commits == 0 },
 		Write:   func(ctx context.Context, w io.Writer) error { return n.writeBackup(ctx, w, n.cfg.Backups.Messages) },
 		Verify: func(r io.Reader) (int, error) {

@@ -18,48 +18,51 @@ const restoredState = "node/restored"
 
 // restoreDoubt is the wait of a restored node for its mesh.
 type restoreDoubt struct {
+	node  *Node
 	waits atomic.Bool
 	alone bool // the node knew no other member at its start
 }
 
-// doubtRestore begins the wait, if there is a reason for it.
-func (n *Node) doubtRestore() error {
+// begin starts the wait, if there is a reason for it.
+func (d *restoreDoubt) begin() error {
+	n := d.node
 	restored, err := n.store.ReadState(restoredState)
 	if err != nil || len(restored) == 0 {
 		return err
 	}
 	visitor := n.access.Identify(nil, route.Credentials{Unlocked: n.cfg.EditToken == ""})
 	if !visitor.Can(route.EditSome) || len(n.cfg.Join) == 0 {
-		n.forgetRestore()
+		d.forget()
 		return nil
 	}
-	n.restore.waits.Store(true)
+	d.waits.Store(true)
 	return nil
 }
 
-// awaitsMesh reports whether the wait goes on. A first join ends it early, because that names the rules to wait for.
-func (n *Node) awaitsMesh() bool {
-	if !n.restore.waits.Load() {
+// lasts reports whether the wait goes on. A first join ends it early, because that names the rules to wait for.
+func (d *restoreDoubt) lasts() bool {
+	if !d.waits.Load() {
 		return false
 	}
-	admitted := n.restore.alone && n.member.Joined() && len(n.store.Members()) > 1
+	n := d.node
+	admitted := d.alone && n.member.Joined() && len(n.store.Members()) > 1
 	if !admitted && !n.member.CaughtUp() {
 		return true
 	}
-	if n.restore.waits.Swap(false) {
-		n.forgetRestore()
+	if d.waits.Swap(false) {
+		d.forget()
 	}
 	return false
 }
 
-func (n *Node) forgetRestore() {
-	if err := n.store.PutState(storage.State{Name: restoredState}); err != nil { // the next start only waits again
-		n.log.Warn("store that the restore is over", "err", err)
+func (d *restoreDoubt) forget() {
+	if err := d.node.store.PutState(storage.State{Name: restoredState}); err != nil { // the next start only waits again
+		d.node.log.Warn("store that the restore is over", "err", err)
 	}
 }
 
-func (n *Node) restoreFindings() []api.Finding {
-	if !n.awaitsMesh() {
+func (d *restoreDoubt) findings() []api.Finding {
+	if !d.lasts() {
 		return nil
 	}
 	return []api.Finding{directory.Finding(api.LevelNote,
