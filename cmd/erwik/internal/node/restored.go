@@ -2,6 +2,7 @@ package node
 
 import (
 	"sync/atomic"
+	"time"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
@@ -11,7 +12,10 @@ import (
 
 // A backup that lets visitors edit may be older than the rules of its wiki. So a node that was restored from one, and is
 // told to join, takes no edits of visitors until it has heard from the mesh. Without --join it cannot wait: it may be
-// the last node of an open wiki.
+// the last node of an open wiki. For the same reason the wait has a limit: a node that is cut off takes edits.
+
+// restoreWait is that limit, from each start on.
+const restoreWait = 2 * time.Minute
 
 // restoredState is set by a restore, and stays until the node has no reason to wait.
 const restoredState = "node/restored"
@@ -20,7 +24,8 @@ const restoredState = "node/restored"
 type restoreDoubt struct {
 	node  *Node
 	waits atomic.Bool
-	alone bool // the node knew no other member at its start
+	until time.Time // set before waits
+	alone bool      // the node knew no other member at its start
 }
 
 // begin starts the wait, if there is a reason for it.
@@ -35,6 +40,7 @@ func (d *restoreDoubt) begin() error {
 		d.forget()
 		return nil
 	}
+	d.until = time.Now().Add(restoreWait)
 	d.waits.Store(true)
 	return nil
 }
@@ -47,7 +53,7 @@ func (d *restoreDoubt) lasts() bool {
 	n := d.node
 	admitted := d.alone && n.member.Joined() && len(n.store.Members()) > 1
 	if !admitted && !n.member.CaughtUp() {
-		return true
+		return time.Now().Before(d.until)
 	}
 	if d.waits.Swap(false) {
 		d.forget()
@@ -62,8 +68,14 @@ func (d *restoreDoubt) forget() {
 }
 
 func (d *restoreDoubt) findings() []api.Finding {
-	if !d.lasts() {
+	isWaiting := d.lasts()
+	if !d.waits.Load() {
 		return nil
+	}
+	if !isWaiting {
+		return []api.Finding{directory.Finding(api.LevelNote,
+			"this node was restored, has not reached its mesh, and takes edits of visitors, although the wiki may have been closed since the backup",
+			"name a running node with --join. If no other node is left, start this one without --join")}
 	}
 	return []api.Finding{directory.Finding(api.LevelNote,
 		"this node was restored, and takes no edits of visitors until it has caught up with its mesh, which may have closed the wiki",

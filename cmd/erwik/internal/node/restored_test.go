@@ -85,6 +85,11 @@ func TestLastRestoredNodeOfAnOpenWikiTakesVisitors(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		m := newSplitMesh(t, 2)
 		cfg := restoreCutOff(t, m.nodes[1], backupOf(m.nodes[1]), m.nodes[0].node.Addr().String())
+		waiting := start(t, cfg)
+		timing.Pause(restoreWait)
+		caller{t, waiting, nil}.create("Early", "the wait has a limit")
+		awaitDiagnosis(t, waiting, "has not reached its mesh", true)
+		stop(t, waiting)
 		join := cfg.Join
 		cfg.Join = nil
 		n := start(t, cfg)
