@@ -22,7 +22,7 @@ const (
 	// unknownTime is how long a node waits to hear of another host, if the last one does not have the session.
 	unknownTime = 10 * time.Second
 	// A tab sends its changes at most so often. Across a slow line, the headers of packets cost more than keys.
-	nearPause, distantPause = 100 * time.Millisecond, 2 * time.Second
+	nearPause, distantPause = 100 * time.Millisecond, 2500 * time.Millisecond
 )
 
 // event is all that a tab has yet to hear. With End, it has nothing else. Without a Ticket, the text is unchanged.
