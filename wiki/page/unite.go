@@ -20,10 +20,14 @@ func Unite(ctx context.Context, g Graph, v *View) (string, error) {
 	if !v.Conflict || lacksText || v.Omitted() > 0 || len(v.Versions) > maxUnited {
 		return "", nil
 	}
-	text, heads := string(v.Versions[0].Text), slices.Clone(v.Versions[0].Heads)
+	versions, err := withoutEarlierStates(g, v.Versions)
+	if err != nil {
+		return "", err
+	}
+	text, heads := string(versions[0].Text), slices.Clone(versions[0].Heads)
 	var steps []union.Texts
-	isOfSession := false
-	for _, next := range v.Versions[1:] {
+	isOfSession := len(versions) < len(v.Versions)
+	for _, next := range versions[1:] {
 		fork, err := ancestry.ForkOf(g, heads, next.Heads)
 		if err != nil {
 			return "", err
@@ -40,13 +44,34 @@ func Unite(ctx context.Context, g Graph, v *View) (string, error) {
 		return "", nil
 	}
 	for _, step := range steps {
-		var err error
 		step.A = text
 		if text, err = union.Of(ctx, step); err != nil || len(text) > MaxText {
 			return "", err
 		}
 	}
 	return text, nil
+}
+
+// withoutEarlierStates drops the versions that another one continues, as a rescued draft does its host's last save.
+// United in between, they could let a third version come into the middle of a sentence.
+func withoutEarlierStates(g Graph, all []Version) ([]Version, error) {
+	kept := slices.Clone(all)
+	for i := len(kept) - 1; i >= 0; i-- {
+		for j, other := range kept {
+			if i == j {
+				continue
+			}
+			fork, err := ancestry.ForkOf(g, kept[i].Heads, other.Heads)
+			if err != nil {
+				return nil, err
+			}
+			if len(fork.Bases) > 0 && addsNothing(fork.OnlyA, coedit.ChangesOf(fork.OnlyB)) {
+				kept = slices.Delete(kept, i, i+1)
+				break
+			}
+		}
+	}
+	return kept, nil
 }
 
 // lastSharedText returns the latest text whose changes both sides have, such as the one that a node has saved when it

@@ -111,10 +111,14 @@ func (r *room) saveIfDue(ctx context.Context) {
 	if !isDue || r.problem == problemGone || time.Since(r.failingSince) < retryTime {
 		return
 	}
-	if err := r.save(ctx, session.Saving{Last: allHaveLeft}); err != nil {
+	err := r.save(ctx, session.Saving{Last: allHaveLeft})
+	switch {
+	case err != nil:
 		r.failingSince = time.Now()
 		r.setProblem(r.problemOf(err))
-	} else if r.problem != problemConflict {
+	case allHaveLeft && !r.log.IsFinished(): // the page has all of it, in a conflict that may stay for long
+		r.close(endStranded)
+	case r.problem != problemConflict:
 		r.setProblem("")
 	}
 }

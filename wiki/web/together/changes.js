@@ -50,12 +50,13 @@ export function joined(set) {
 }
 
 /**
- * Transforms two sets of one text, so that each can follow the other. The host has taken theirs first.
+ * Transforms two sets of one text, so that each can follow the other. The host has taken theirs first. At one place, own
+ * insertions go before theirs: behind them is where that writer types next.
  * @param {ChangeSet} own
  * @param {ChangeSet} theirs
  */
 export function cross(own, theirs) {
-  return { own: joined(own.map(theirs)), theirs: joined(theirs.map(own, true)) };
+  return { own: joined(own.map(theirs, true)), theirs: joined(theirs.map(own)) };
 }
 
 /**

@@ -90,7 +90,7 @@ export class Screen {
     const where = session.keeper.isKept ? tr("Your text is safe in this browser.") : tr("This browser cannot keep your text: copy it before you leave.");
     const now = performance.now(), waited = session.held.length > 0 ? 0 : now - session.waitsSince;
     /** @type {Notice["action"]} */
-    const alone = [tr("Edit alone"), () => this.goOnAlone(tr("Your text is an ordinary draft now. Saving it asks what to keep."))];
+    const alone = [tr("Edit alone"), () => this.goOnAlone(tr("Your text is an ordinary draft now."))];
     switch (session.end) {
       case "forbidden": return { words: tr("You may no longer edit this page, or your login has ended. The others do not see what you type.") + " " + where, action: alone };
       case "full": return { words: tr("This session has as many writers as it can take. The others do not see what you type.") + " " + where, action: alone };

@@ -66,12 +66,17 @@ export function createVisualEditor(options) {
       const old = Text.of(text().split("\n"));
       const isInBody = (/** @type {Change} */ { from, to }) => to < title.at || from >= title.inPage(title.at);
       const inBody = view.state.changes(changes.filter(isInBody).map((change) => ({ ...change, ...clipped(change) })));
+      const inTitle = title.cursorInPage();
       const body = title.take(ChangeSet.of(changes, old.length).apply(old).toString());
       const atTitle = ChangeSet.of(difference(inBody.apply(view.state.doc).toString(), body, 0), inBody.newLength);
       isApplying = true;
       view.dispatch({ changes: inBody.compose(atTitle), annotations: [Transaction.addToHistory.of(false), Transaction.remote.of(true)], filter: false });
       isApplying = false;
       options.onChange(changes);
+      if (inTitle !== null && title.field.readOnly) { // a second Heading 1 has come, so the writer's own is in the text now
+        view.dispatch({ selection: { anchor: ChangeSet.of(changes, old.length).mapPos(inTitle, -1) }, scrollIntoView: true });
+        surface.focus();
+      }
       const snapped = snap(view.state, view.state.selection.main);
       if (!snapped.eq(view.state.selection.main)) view.dispatch({ selection: snapped });
     },

@@ -285,6 +285,40 @@ func TestSessionFollowsItsPage(t *testing.T) {
 	})
 }
 
+// TestSessionMissesARename: the host saves while it is cut off from the node that renames the page.
+func TestSessionMissesARename(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		m := newMeeting(t, "one\n")
+		m.bob.Close()
+		m.restart(1, true).rename("Team/Notes", "Team/Minutes")
+		for _, word := range []string{"two\n", "three\n"} {
+			m.ann.write(-1, word)
+			m.ann.command("save", "")
+		}
+		m.ann.write(-1, "four\n")
+		m.restart(1, false)
+		m.ann.await("the new name", func(s coedittest.State) bool { return s.Page == "Team/Minutes" && s.Problem == "" })
+		m.ann.command("save", "")
+		awaitSameLogs(m.nodes...)
+		m.nodes[1].wantSource("Team/Minutes", "one\ntwo\nthree\nfour\n")
+		m.nodes[1].wantWithout("conflicts", "Team")
+	})
+}
+
+func TestLeavingBringsNoDeletedPageBack(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		m := newMeeting(t, "one")
+		for _, word := range []string{" two", " three"} {
+			m.ann.write(-1, word)
+			m.ann.command("save", "")
+		}
+		m.nodes[0].want(200, "DELETE", "pages/Team/Notes?base=current", "")
+		m.bob.command("done", "")
+		m.ann.command("done", "")
+		m.nodes[0].want(404, "GET", "pages/Team/Notes", "")
+	})
+}
+
 func TestUnsavedTextStaysWithItsReaders(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		m := newMeeting(t, "one")

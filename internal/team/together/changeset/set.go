@@ -79,11 +79,12 @@ func (s Set) Joined() (joined Set) {
 
 // After returns the set that has the effect of s once earlier has changed the same text. Each insertion stays, also
 // within a range that the other set removes. Where two changes begin at one place, the one that removes less goes
-// first, and of equal ones the earlier.
-func (s Set) After(earlier Set) Set { return s.transform(earlier, false) }
+// first, and of equal ones the later. The other way round, it would stand just where the earlier writer types next, and
+// their words would be mixed letter by letter.
+func (s Set) After(earlier Set) Set { return s.transform(earlier, true) }
 
 // Before is the counterpart of [Set.After]: a.After(b) following b gives the same text as b.Before(a) following a.
-func (s Set) Before(later Set) Set { return s.transform(later, true) }
+func (s Set) Before(later Set) Set { return s.transform(later, false) }
 
 // transform walks through the old text, from one end of a range to the next.
 func (s Set) transform(other Set, goesFirst bool) (result Set) {

@@ -45,7 +45,12 @@ func (l *Log) Save(ctx context.Context, pages coedit.Pages, how Saving) error {
 	if err != nil {
 		return err
 	}
-	announcesEnd := how.Last && l.lastCommit == Quiet && len(c.Unsaved) == 0
+	heads, err := pages.Heads(l.page)
+	if err != nil {
+		return err
+	}
+	// Beside other heads, a commit without a change could bring a deleted page back.
+	announcesEnd := how.Last && l.lastCommit == Quiet && len(c.Unsaved) == 0 && slices.Equal(heads, l.base)
 	if held && !announcesEnd {
 		return nil
 	}

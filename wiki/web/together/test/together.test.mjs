@@ -67,6 +67,27 @@ test("tabs agree with the host, also after they were restored from older drafts"
   }
 });
 
+test("words that are typed at one place at once stay whole", () => {
+  for (let seed = 1; seed <= 200; seed++) {
+    const random = randomOf(seed), log = [];
+    const tabs = ["alpha", "XRAY", "012"].map((word) => ({ word, typed: 0, cursor: 0, heard: 0, sent: 0, client: new Client("") }));
+    for (let step = 0; step < 300; step++) {
+      const tab = tabs[random(3)], { client } = tab, act = random(3);
+      if (act === 0 && tab.typed < tab.word.length) {
+        client.edit(setOf([{ from: tab.cursor, to: tab.cursor++, insert: tab.word[tab.typed++] }], client.doc.length));
+      } else if (act === 1 && client.next()?.seq > tab.sent) {
+        const changes = log.slice(tab.heard).reduce((own, entry) => cross(own, unpack(entry.changes, own.length)).own, client.next().changes);
+        log.push({ tab, seq: tab.sent = client.next().seq, changes: pack(changes) });
+      } else if (act === 2 && tab.heard < log.length) {
+        const entry = log[tab.heard++];
+        tab.cursor = client.hear({ changes: entry.changes, seq: entry.tab === tab ? entry.seq : 0 }).mapPos(tab.cursor, -1);
+      }
+    }
+    const text = tabs[0].client.doc.toString();
+    for (const { word } of tabs) assert.ok(text.includes(word), `seed ${seed}: ${text}`);
+  }
+});
+
 test("undo leaves the words of others, also within one's own", () => {
   const history = new History();
   const typed = setOf([{ from: 0, to: 0, insert: "mine" }], 0), theirs = setOf([{ from: 2, to: 2, insert: "X" }], 4);

@@ -58,6 +58,15 @@ export class Title {
     return body;
   }
 
+  /** Returns where the field's cursor is in the page, or null if the writer is not typing in a heading there. */
+  cursorInPage() {
+    const { field, heading } = this;
+    if (document.activeElement !== field || heading === "") return null;
+    const start = heading.indexOf(field.value.trim(), heading.indexOf("#") + 1);
+    const end = heading.trimEnd().length; // for a title with formats
+    return this.at + (start < 0 ? end : Math.min(end, start + field.selectionEnd));
+  }
+
   /** @param {string} heading */
   wordsOf(heading) {
     return heading ? titleOf(heading) : this.name;
