@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -119,15 +120,20 @@ func (c *chaos) showLogs() {
 	}
 }
 
-// work runs each activity against random nodes. stop first waits until each has succeeded.
+// work runs each activity against random nodes. stop first waits until each has succeeded. Those that have, end
+// at once: on a busy machine, a push loses each race against the saves.
 func (c *chaos) work(seed uint64) (stop func()) {
 	ctx, cancel := context.WithCancel(c.T.Context())
 	var workers sync.WaitGroup
 	c.T.Cleanup(workers.Wait)
+	var isStopping atomic.Bool
+	isDone := func(kind string) bool {
+		return ctx.Err() != nil || isStopping.Load() && slices.ContainsFunc(c.recorded(kind), operation.promised)
+	}
 	for i, act := range activities() {
 		workers.Go(func() {
 			random := rand.New(rand.NewPCG(seed, uint64(i+1)))
-			for number := 0; ctx.Err() == nil; number++ {
+			for number := 0; !isDone(act.kind); number++ {
 				c.perform(act, operation{kind: act.kind, number: number, node: c.nodes[random.IntN(len(c.nodes))]})
 				select {
 				case <-time.After(act.every * c.leisure):
@@ -137,6 +143,7 @@ func (c *chaos) work(seed uint64) (stop func()) {
 		})
 	}
 	return func() {
+		isStopping.Store(true)
 		for _, act := range activities() {
 			timing.Eventually(c.T, "a successful "+act.kind, func() error {
 				if all := c.recorded(act.kind); !slices.ContainsFunc(all, operation.promised) {
