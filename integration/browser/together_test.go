@@ -305,7 +305,9 @@ func TestBrowserTogetherOutlivesItsHost(t *testing.T) {
 		}
 	})
 	tooLate := after(timing.Patience)
-	writeUntil(func() bool { return tooLate() || evaluate[bool](bob, `Boolean(`+troubleBar+`.querySelector("button"))`) }, func() {})
+	writeUntil(func() bool {
+		return tooLate() || evaluate[bool](bob, `Boolean(`+troubleBar+`.querySelector("button"))`)
+	}, func() {})
 	bob.pressInBar("Continue on this node")
 	bob.awaitText("The session goes on")
 	writeUntil(after(5*time.Second), func() {})

@@ -199,7 +199,9 @@ func (t *Tab) Await(ctx context.Context, holds func() bool) error {
 const repeatAfter = 3 * time.Second
 
 // Type inserts words at a place of the confirmed text, or at its end if that is negative. It returns when they are confirmed.
-func (t *Tab) Type(ctx context.Context, at int, words string) error { return t.Replace(ctx, at, 0, words) }
+func (t *Tab) Type(ctx context.Context, at int, words string) error {
+	return t.Replace(ctx, at, 0, words)
+}
 
 // Replace is [Tab.Type] over so many UTF-16 units.
 func (t *Tab) Replace(ctx context.Context, at, length int, words string) error {
