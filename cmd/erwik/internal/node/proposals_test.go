@@ -54,7 +54,7 @@ func TestAcceptProposals(t *testing.T) {
 	operator.restrict("Locked", "editor", "admins")
 	operator.restrict("Vault", "admins", "admins")
 
-	view := editor.want(200, "GET", "/One", "", "each of those lines once", `value="accept"`)
+	view := editor.want(200, "GET", "/One", "", "What they share stands once", `value="accept"`)
 	add["One"]("- tea\n")
 	editor.want(400, "POST", "/One", "action=accept&"+hiddenFields(view, "base"))
 	view = editor.want(200, "GET", "/One", "")
@@ -62,7 +62,7 @@ func TestAcceptProposals(t *testing.T) {
 	editor.want(200, "GET", "pages/One", "", `"conflict":false`, "salt", "rice", "oil", "tea")
 
 	admin.want(200, "GET", "/Locked/List", "", `value="accept"`)
-	if view := editor.want(200, "GET", "/Locked/List", "", "each of those lines once"); strings.Contains(view, `value="accept"`) {
+	if view := editor.want(200, "GET", "/Locked/List", "", "What they share stands once"); strings.Contains(view, `value="accept"`) {
 		t.Error("a page that the reader may not edit has the button")
 	}
 	editor.want(200, "GET", "/-/conflicts", "", "Pages with a proposal: 2")
