@@ -435,9 +435,13 @@ func TestTablesAreCached(t *testing.T) {
 		}
 		return s.db.Metrics().BlockCache.Misses
 	}
-	if once, twice := misses(), misses(); once == 0 || twice != once {
-		t.Errorf("%d blocks were read the first time, %d more the second", once, twice-once)
-	}
+	// A compaction in between reads blocks too, and makes new tables.
+	timing.Eventually(t, "a second read needs no block from the disk", func() error {
+		if once, twice := misses(), misses(); once == 0 || twice != once {
+			return fmt.Errorf("%d blocks were read the first time, %d more the second", once, twice-once)
+		}
+		return nil
+	})
 }
 
 // testKey returns a fixed key.
