@@ -18,8 +18,8 @@ import (
 	"github.com/erwik/erwik/integration/internal/harness"
 )
 
-// mustDiffer lists the tests of the last release that must fail now, by a text in each of their complaints. Any other
-// complaint of such a test still counts.
+// mustDiffer lists the tests of the last release that must fail now, by a text in each of their messages, logs
+// included. Any other complaint of such a test still counts.
 var mustDiffer = map[string]struct {
 	reason     string
 	complaints []string
@@ -27,6 +27,14 @@ var mustDiffer = map[string]struct {
 	"TestRuntimeScripts": {
 		reason:     "the js trial only warns of a script that loads, as 0.3.0 has deployed those; so it replaces the service",
 		complaints: []string{`want a failure with "lacks Buffer"`, "the function failed"},
+	},
+	"TestImportThenJoin": {
+		reason:     "an export has a manifest, which the imported folder lacks",
+		complaints: []string{"imported 2000 pages", "first copy of 2000 pages", "/exported: .erwik.export\n"},
+	},
+	"TestImportHistory": {
+		reason:     "an export has a manifest, which the checkout lacks",
+		complaints: []string{"0 failed", "288 pages", "288 pages", "/exported: .erwik.export\n"},
 	},
 	"TestScripts/texts": {
 		reason:     "an export gives another path to a page whose own is taken, instead of failing",
