@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"log/slog"
+	"os"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -13,9 +14,25 @@ import (
 	"github.com/erwik/erwik/storage/format"
 )
 
+// windowsFS refuses to sync a file that is open only for reading, as Windows does.
+type windowsFS struct{ vfs.FS }
+
+func (w windowsFS) Open(name string, options ...vfs.OpenOption) (vfs.File, error) {
+	file, err := w.FS.Open(name, options...)
+	if err != nil {
+		return nil, err
+	}
+	return readOnlyFile{file}, nil
+}
+
+type readOnlyFile struct{ vfs.File }
+
+func (readOnlyFile) Sync() error     { return os.ErrPermission }
+func (readOnlyFile) SyncData() error { return os.ErrPermission }
+
 func newDir(t *testing.T) (*Dir, vfs.FS) {
 	t.Helper()
-	fs := vfs.NewMem()
+	fs := windowsFS{vfs.NewMem()}
 	d := NewDir(fs, "/data/chunks", "/data/damaged", slog.New(slog.DiscardHandler))
 	if err := d.Open(); err != nil {
 		t.Fatal(err)
@@ -82,6 +99,13 @@ func TestDamagedChunkIsKept(t *testing.T) {
 	}
 	if d.Has(id) {
 		t.Error("the damaged chunk is still available")
+	}
+}
+
+func TestRemovedPartIsNotWrong(t *testing.T) {
+	d, _ := newDir(t)
+	if err := d.CheckPart(ID{7}); !errors.Is(err, os.ErrNotExist) {
+		t.Errorf("CheckPart = %v, want that the part does not exist", err)
 	}
 }
 

@@ -117,7 +117,7 @@ func (d *Dir) DropPart(id ID) error {
 // CheckPart checks the bytes of a fetched chunk against its name, and syncs them. It
 // removes wrong bytes and returns ErrInvalid.
 func (d *Dir) CheckPart(id ID) error {
-	file, err := d.fs.Open(d.partPath(id))
+	file, err := d.openPart(id)
 	if err != nil {
 		return fmt.Errorf("open fetched chunk %s: %w", id, err)
 	}
@@ -135,6 +135,17 @@ func (d *Dir) CheckPart(id ID) error {
 		return errors.Join(err, d.DropPart(id))
 	}
 	return nil
+}
+
+// openPart opens a part that exists. It asks for write access, without which Windows syncs no file.
+func (d *Dir) openPart(id ID) (vfs.File, error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	// OpenReadWrite would create a removed part anew, and its sender would be blamed for wrong bytes.
+	if _, err := d.fs.Stat(d.partPath(id)); err != nil {
+		return nil, err
+	}
+	return d.fs.OpenReadWrite(d.partPath(id), vfs.WriteCategoryUnspecified)
 }
 
 // MovePart is Move for a fetched chunk.
