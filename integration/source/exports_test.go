@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// baselineFile lists what release 924e44bb exports. It never grows.
-	baselineFile = "testdata/exports-924e44bb.txt"
+	// baselineFile lists what release 85bb5bed exports. It never grows.
+	baselineFile = "testdata/exports-85bb5bed.txt"
 	// additionsFile lists what has been exported since, with the reasons.
 	additionsFile = "testdata/exports-added.txt"
 )
