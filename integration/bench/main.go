@@ -36,7 +36,8 @@ type bench struct {
 	rows       strings.Builder       // of the running part, in Markdown
 	sections   strings.Builder       // of the finished parts
 
-	generatorCore int // on which generators of load run; -1: all
+	generatorCore   int // on which generators of load run; -1: all
+	internetOptions internetOptions
 }
 
 func main() {
@@ -61,6 +62,7 @@ func main() {
 	flag.DurationVar(&b.length, "length", time.Second, "of one round")
 	flag.StringVar(&only, "only", "", "comma-separated parts to run instead of the usual ones")
 	flag.StringVar(&out, "out", "", "file that gets the figures as a table of Markdown")
+	b.internetOptions.addFlags()
 	flag.Parse()
 	if err := b.run(only, out); err != nil {
 		fmt.Fprintln(os.Stderr, "bench:", err)

@@ -100,7 +100,7 @@ const reportHead = "# Benchmarks\n\n" +
 	"`make bench` writes this page from one run. `go run ./integration/bench -only NAME` repeats one section.\n" +
 	"`make bench-quick BASE=COMMIT` compares views, saves, search and idle memory with a build of another commit.\n" + `
 - **Hardware:** %d cores (%s), which servers and load generators share; %s/%s, %s.
-- **Method:** all traffic is on loopback. Rates are medians of %d rounds of %s, in which erwik and its peer alternate.
+- **Method:** all traffic stays on one machine. Rates are medians of %d rounds of %s, in which erwik and its peer alternate.
   CPU times include the work that a node leaves for later, unless the row says otherwise.
   The ratio is erwik's figure divided by the peer's.
 - **Targets** are fixed bounds. Where there is a ratio, the target applies to it.

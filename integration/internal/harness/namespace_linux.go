@@ -1,45 +1,16 @@
 package harness
 
 import (
-	"context"
 	"fmt"
 	"math"
-	"net"
 	"os"
 	"os/exec"
-	"path/filepath"
-	"runtime"
 	"strings"
 	"syscall"
 	"testing"
 
 	"golang.org/x/sys/unix"
 )
-
-// DialIn connects from inside a namespace: the socket is made by a thread that
-// is there for that moment.
-func DialIn(ctx context.Context, space, address string) (conn net.Conn, err error) {
-	runtime.LockOSThread()
-	defer runtime.UnlockOSThread()
-	home, err := os.Open("/proc/thread-self/ns/net")
-	if err != nil {
-		return nil, err
-	}
-	defer home.Close()
-	there, err := os.Open(filepath.Join("/run/netns", space))
-	if err != nil {
-		return nil, err
-	}
-	defer there.Close()
-	if err := unix.Setns(int(there.Fd()), unix.CLONE_NEWNET); err != nil {
-		return nil, err
-	}
-	conn, err = (&net.Dialer{}).DialContext(ctx, "tcp", address)
-	if back := unix.Setns(int(home.Fd()), unix.CLONE_NEWNET); back != nil {
-		panic(back) // this thread must not go on in another network
-	}
-	return conn, err
-}
 
 // insideVariable tells a test binary that MainInNamespaces has started it.
 const insideVariable = "ERWIK_TEST_NAMESPACES"

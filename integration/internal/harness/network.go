@@ -10,23 +10,43 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	"github.com/erwik/erwik/integration/internal/wan"
 )
 
-// Network is a set of network namespaces, one for each host, on one bridge in
-// a namespace of its own. Nothing in it reaches any other network.
+// Network is a set of network namespaces, one for each host. Nothing in it reaches any other network.
 type Network struct {
 	T      testing.TB
 	prefix string
 	Hosts  []string
 }
 
-// NewNetwork makes the namespaces; host i has the address 10.79.0.<i+1>.
-func NewNetwork(t testing.TB, hosts ...string) *Network {
+func describeNetwork(t testing.TB, hosts []string) *Network {
 	t.Helper()
 	if os.Geteuid() != 0 {
 		t.Fatal("this test makes network namespaces: it needs root, or a package that uses MainInNamespaces")
 	}
-	w := &Network{T: t, prefix: fmt.Sprintf("erwik-%x-", rand.Uint64()), Hosts: hosts}
+	return &Network{T: t, prefix: fmt.Sprintf("erwik-%x-", rand.Uint64()), Hosts: hosts}
+}
+
+// NewInternet is NewNetwork for hosts that are far apart.
+func NewInternet(t testing.TB, path wan.Path, hosts ...string) *Network {
+	t.Helper()
+	w := describeNetwork(t, hosts)
+	var ends []wan.Host
+	for _, host := range hosts {
+		ends = append(ends, wan.Host{Namespace: w.Namespace(host), Path: path})
+	}
+	paths, err := wan.New(ends...)
+	NoError(t, err)
+	t.Cleanup(func() { NoError(t, paths.Close()) })
+	return w
+}
+
+// NewNetwork makes the namespaces, on one bridge in a namespace of its own. Host i has the address 10.79.0.<i+1>.
+func NewNetwork(t testing.TB, hosts ...string) *Network {
+	t.Helper()
+	w := describeNetwork(t, hosts)
 	sw := w.Namespace("sw")
 	t.Cleanup(func() {
 		for _, h := range append(hosts, "sw") {
@@ -56,7 +76,7 @@ func (w *Network) Namespace(host string) string { return w.prefix + host }
 func (w *Network) IP(host string) string {
 	for i, h := range w.Hosts {
 		if h == host {
-			return fmt.Sprintf("10.79.0.%d", i+1)
+			return wan.IP(i)
 		}
 	}
 	w.T.Fatalf("no host %s", host)
@@ -82,6 +102,11 @@ func (w *Network) Node(host string, args ...string) *Node {
 	n.Address = ":8000"
 	n.Client = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 64, DialContext: w.dialer(host)}}
 	return n
+}
+
+// DialIn connects from inside a namespace.
+func DialIn(ctx context.Context, space, address string) (net.Conn, error) {
+	return wan.Dial(ctx, space, address)
 }
 
 // dialer connects to the node on a host from inside that host's namespace.
