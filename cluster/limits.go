@@ -48,8 +48,8 @@ const (
 	// is dropped, and its sender repeats it.
 	maxInboxFrom = 256
 	// writeProgress is how long a client may read nothing of an answer. The node closes
-	// the connection after this time, at the earliest after half of it. sendBuffer is the
-	// size of the connection's send buffer in the kernel.
+	// the connection after this time. maxUnsent bounds the bytes that wait in the kernel of
+	// Linux, besides those on their way to the client.
 	writeProgress = 5 * time.Minute
-	sendBuffer    = 64 << 10
+	maxUnsent     = 64 << 10
 )

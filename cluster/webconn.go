@@ -5,7 +5,6 @@ import (
 	"net"
 	"os"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/gather"
@@ -19,9 +18,11 @@ type webConn struct {
 	host string
 	once sync.Once
 
-	pace  bool        // writes need progress
-	given atomic.Bool // the caller has set a write deadline
-	until time.Time   // deadline of writes; only for the writer
+	patience time.Duration // how long a write may make no progress; 0 means for ever
+	deadline struct {
+		sync.Mutex
+		isGiven bool // the caller has set one for writes
+	}
 
 	gather gather.Writer
 }
@@ -40,42 +41,55 @@ func (c *webConn) NetConn() net.Conn { return c.Conn }
 
 // paced starts the check of write progress.
 func (c *webConn) paced() {
-	c.pace = true
-	if t, ok := c.Conn.(*net.TCPConn); ok {
-		// A small buffer, because the kernel would otherwise hide a stalled reader
-		// for hours.
-		_ = t.SetWriteBuffer(sendBuffer)
-	}
+	c.patience = writeProgress
+	limitUnsent(c.Conn, maxUnsent)
 }
 
 // SetWriteDeadline implements net.Conn.
 func (c *webConn) SetWriteDeadline(t time.Time) error {
-	c.given.Store(!t.IsZero())
+	c.deadline.Lock()
+	defer c.deadline.Unlock()
+	c.deadline.isGiven = !t.IsZero()
 	return c.Conn.SetWriteDeadline(t)
 }
 
 // Gatherer implements gather.Conn.
 func (c *webConn) Gatherer() *gather.Writer { return &c.gather }
 
-// Write implements net.Conn. It fails if the client reads nothing for writeProgress, or
-// for half of that time or more.
+// Write implements net.Conn. It fails if the client reads nothing for writeProgress.
 func (c *webConn) Write(b []byte) (int, error) { return c.gather.Write(b, c.write) }
 
-func (c *webConn) write(b []byte) (int, error) {
-	if !c.pace || c.given.Load() {
+func (c *webConn) write(b []byte) (written int, err error) {
+	if c.patience == 0 || !c.setNextLook() {
 		return c.Conn.Write(b)
 	}
-	written := 0
-	for {
-		if now := time.Now(); c.until.Sub(now) < writeProgress/2 {
-			c.until = now.Add(writeProgress)
-			_ = c.Conn.SetWriteDeadline(c.until)
-		}
-		n, err := c.Conn.Write(b)
+	var acknowledged uint64
+	for idleLooks := 0; idleLooks < progressLooks; {
+		var n int
+		n, err = c.Conn.Write(b[written:])
 		written += n
-		if err == nil || n == 0 || !errors.Is(err, os.ErrDeadlineExceeded) {
-			return written, err
+		if !errors.Is(err, os.ErrDeadlineExceeded) || !c.setNextLook() {
+			break
 		}
-		b = b[n:]
+		// On a thin line, the kernel sends for minutes before it takes more.
+		before := acknowledged
+		acknowledged = acknowledgedBytes(c.Conn)
+		if n > 0 || acknowledged != before {
+			idleLooks = 0
+		} else {
+			idleLooks++
+		}
 	}
+	return written, err
+}
+
+// setNextLook sets the time at which a blocked write looks for progress. It returns false if the caller's deadline holds.
+func (c *webConn) setNextLook() bool {
+	c.deadline.Lock()
+	defer c.deadline.Unlock()
+	if c.deadline.isGiven {
+		return false
+	}
+	_ = c.Conn.SetWriteDeadline(time.Now().Add(c.patience / progressLooks)) // if it is closed, the write fails
+	return true
 }

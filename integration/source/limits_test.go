@@ -28,7 +28,7 @@ var limitRows = []struct{ label, constants string }{
 	{"HTTP/2 connection", "maxStreams maxUnread maxFrame"},
 	{"keep-alive", "idleTime"},
 	{"request body", "bodyProgress bodyWindow skipTime"},
-	{"slow reader", "writeProgress sendBuffer"},
+	{"slow reader", "writeProgress maxUnsent"},
 	{"views, also cached ones", "maxViews maxViewsWaiting"},
 	{"histories, diffs, lists", "maxCostly maxCostlyWaiting"},
 	{"saves with a complete body", "maxSaves maxSavesWaiting"},
