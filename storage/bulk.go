@@ -66,10 +66,10 @@ func (s *Store) ReceiveBulk(ctx context.Context, deltas []Delta) (n int, err err
 	defer s.endCall()
 	s.bulk.Lock()
 	defer s.bulk.Unlock()
-	s.chunks.NoteActivity()
 	all := make([]pulled, s.countRegular(deltas))
 	for i := range all {
 		all[i].Delta = deltas[i]
+		s.noteActivity(deltas[i].Kind)
 	}
 	n, err = s.receiveRuns(ctx, all)
 	if n > 0 && err == nil {

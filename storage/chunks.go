@@ -15,8 +15,9 @@ import (
 // chunkUse records which chunks on the disk belong to no commit yet. Lock order:
 // moveMu, Store.mu, mu.
 type chunkUse struct {
-	moveMu sync.Mutex // held while chunks move to their place or are removed
-	mu     struct {
+	moveMu     sync.Mutex // held while chunks move to their place or are removed
+	throttleMu sync.Mutex // held, with no other lock, while an upload yields to saves
+	mu         struct {
 		sync.Mutex
 		unused map[ChunkID]int // chunks without a commit → number of uploads that need them
 	}

@@ -56,10 +56,12 @@ func (s *Store) Receive(ctx context.Context, records []Record) (Received, error)
 		return result, ErrClosed
 	}
 	defer s.endCall()
-	s.chunks.NoteActivity()
 	fresh := s.verify(s.dropHeld(records, &result), &result)
 	if len(fresh) == 0 {
 		return result, nil
+	}
+	for _, r := range fresh {
+		s.noteActivity(r.Kind)
 	}
 	t, err := s.applyReceived(fresh, &result)
 	if err != nil || t == nil {

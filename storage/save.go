@@ -67,7 +67,9 @@ func (s *Store) Save(ctx context.Context, drafts ...Draft) ([]*Commit, error) {
 		return nil, ErrClosed
 	}
 	defer s.endCall()
-	s.chunks.NoteActivity()
+	for _, c := range commits {
+		s.noteActivity(c.Kind)
+	}
 	if len(drafts) == 1 {
 		if err := s.saveGrouped(&drafts[0], commits[0]); err != nil {
 			return nil, fmt.Errorf("save %.100q: %w", drafts[0].Path, err)

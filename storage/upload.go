@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -44,20 +45,21 @@ func (s *Store) Upload(ctx context.Context, r io.Reader, most int64) (*Upload, e
 
 func (u *Upload) read(ctx context.Context, r io.Reader, most int64) error {
 	whole := sha256.New()
-	buffer := make([]byte, MaxChunk)
+	buffer := make([]byte, 0, readStep) // enough for most files
 	for {
 		sum := sha256.New()
-		n, ended, err := u.s.readChunk(ctx, r, buffer, io.MultiWriter(sum, whole))
+		data, ended, err := u.s.readChunk(ctx, r, buffer, io.MultiWriter(sum, whole))
 		if err != nil {
 			return err
 		}
-		if u.manifest.Size += int64(n); u.manifest.Size > most {
+		buffer = data[:0]
+		if u.manifest.Size += int64(len(data)); u.manifest.Size > most {
 			return fmt.Errorf("%w: file of more than %d bytes", ErrTooLarge, most)
 		}
-		if n > 0 {
+		if len(data) > 0 {
 			id := ChunkID(sum.Sum(nil))
 			u.manifest.Chunks = append(u.manifest.Chunks, id)
-			if err := u.addChunk(ctx, id, buffer[:n]); err != nil {
+			if err := u.addChunk(ctx, id, data); err != nil {
 				return err
 			}
 		}
@@ -68,22 +70,26 @@ func (u *Upload) read(ctx context.Context, r io.Reader, most int64) error {
 	}
 }
 
-// readChunk reads until buffer is full or r has ended, and writes the same to sums.
+// readChunk appends to data until it is a whole chunk or r has ended, and writes the same to sums.
 // Unlike io.ReadFull it returns an unexpected end of r as an error.
-func (s *Store) readChunk(ctx context.Context, r io.Reader, buffer []byte, sums io.Writer) (n int, ended bool, err error) {
-	for n < len(buffer) && err == nil {
+func (s *Store) readChunk(ctx context.Context, r io.Reader, data []byte, sums io.Writer) (_ []byte, ended bool, err error) {
+	for len(data) < MaxChunk && err == nil {
+		n := len(data)
+		if n == cap(data) {
+			data = slices.Grow(data, MaxChunk-n)
+		}
 		var more int
-		more, err = r.Read(buffer[n:min(len(buffer), n+readStep)])
-		sums.Write(buffer[n : n+more]) // a hash returns no error
-		n += more
-		if waitErr := s.chunks.Throttle(ctx, more); waitErr != nil {
-			return n, false, waitErr
+		more, err = r.Read(data[n:min(cap(data), MaxChunk, n+readStep)])
+		data = data[:n+more]
+		sums.Write(data[n:]) // a hash returns no error
+		if waitErr := s.throttleUpload(ctx, more); waitErr != nil {
+			return data, false, waitErr
 		}
 	}
 	if errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
-		return n, true, nil
+		return data, true, nil
 	}
-	return n, false, err
+	return data, false, err
 }
 
 // addChunk writes a chunk, unless it is here already.

@@ -108,6 +108,7 @@ var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"internal/team/notify", "response to a webhook", "sendTimeout maxResponse maxRetryAfter"},
 	{"internal/team/notify", "mail server", "maxMailing stepTimeout confirmTimeout"},
 	{"wiki/internal/takeback", "`page undo`", "maxEdits"},
+	{"cmd/erwik/internal/importer", "files that an import sends at once", "maxUploads maxUploadBytes"},
 	{"wiki/fromhtml", "imported HTML file", "MaxHTML maxNodes"},
 	{"cmd/erwik/internal/importer/internal/inventory", "images in `data:` URLs", "maxEmbedded"},
 	{"cmd/erwik/internal/importer/internal/filetree", "imported zip archive", "maxEntries maxNesting freeUnpacked maxRatio maxUnpacked"},

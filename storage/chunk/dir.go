@@ -128,8 +128,13 @@ func (d *Dir) Create(ctx context.Context, data []byte) (path string, err error) 
 	return path, nil
 }
 
-// write writes data in small steps, because saves wait for the same disk.
+// write writes data in small steps while the node is busy, because saves wait for the same disk.
+// Otherwise it writes all at once: on macOS and Windows each step is a whole sync.
 func (d *Dir) write(ctx context.Context, file vfs.File, at int64, data []byte) error {
+	if !d.Busy() {
+		_, err := file.WriteAt(data, at)
+		return err
+	}
 	for done := 0; done < len(data); done += stepSize {
 		end := min(len(data), done+stepSize)
 		if _, err := file.WriteAt(data[done:end:end], at+int64(done)); err != nil {

@@ -37,7 +37,7 @@ import (
 type Node interface {
 	// Submit imports pages, or predicts the outcomes for pages and files.
 	Submit(ctx context.Context, request api.ImportRequest) (api.ImportResponse, error)
-	// Upload imports one file.
+	// Upload imports one file. Several calls run at once.
 	Upload(ctx context.Context, options api.ImportOptions, item api.ImportItem, content io.Reader, size int64) (api.ImportResponse, error)
 	// Arrange sets the order of folders.
 	Arrange(ctx context.Context, request api.ArrangeRequest) (api.ArrangeResponse, error)

@@ -67,13 +67,7 @@ func (im *Import) save(ctx context.Context, node Node, entries []*entry) error {
 		return err
 	}
 	files := filter(entries, func(e *entry) bool { return e.Sum != "" && (e.writes() || e.result.Incomplete) })
-	for i, e := range files {
-		if err := im.upload(ctx, node, e); err != nil {
-			return fmt.Errorf("import %s: %w", e.File, err)
-		}
-		im.options.Progress("uploading", i+1, len(files))
-	}
-	return nil
+	return im.uploadAll(ctx, node, files)
 }
 
 // item reads what the node needs to know about an entry.
@@ -134,23 +128,6 @@ func (im *Import) submit(ctx context.Context, node Node, entries []*entry, dryRu
 		request.Items, size = append(request.Items, item), size+n
 	}
 	return flush()
-}
-
-func (im *Import) upload(ctx context.Context, node Node, e *entry) error {
-	item, err := im.item(ctx, e)
-	if err != nil {
-		return err
-	}
-	content, size, err := im.inventory.Open(e.File)
-	if err != nil {
-		return err
-	}
-	defer content.Close()
-	response, err := node.Upload(ctx, im.request, item, content, size)
-	if err != nil {
-		return err
-	}
-	return setResults([]*entry{e}, response)
 }
 
 func setResults(entries []*entry, response api.ImportResponse) error {

@@ -19,6 +19,8 @@ type activity struct{}
 // NoteActivity lists an action that changes no record, such as an import. Repetitions of a topic within a minute
 // are left out.
 func (a *Log) NoteActivity(ctx context.Context, by route.Identity, topic string, action i18n.Message) error {
+	a.noting.Lock()
+	defer a.noting.Unlock()
 	key, now := by.User+" "+topic, a.clock()
 	if last, found := a.noted.Get(key); found && now.Sub(last) < noteEvery {
 		return nil

@@ -85,6 +85,7 @@ type Log struct {
 
 	activities *record.Table[activity]
 	noted      *lru.Cache[string, time.Time] // when NoteActivity last wrote, by user and topic
+	noting     sync.Mutex                    // held by NoteActivity, because the requests of an import overlap
 
 	mu      sync.Mutex
 	entries []entry // the oldest first

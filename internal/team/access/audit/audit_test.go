@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/erwik/erwik/internal/api"
@@ -32,6 +33,22 @@ func TestAuditPages(t *testing.T) {
 	want(0, 2, "[added the reader cy added the reader bob] true <nil>")
 	want(2, 2, "[added the editor ann] false <nil>")
 	want(9, 2, "[] false <nil>")
+}
+
+func TestOverlappingRequestsAreOneActivity(t *testing.T) {
+	r := NewReplica(t, "a")
+	var requests sync.WaitGroup
+	for range 8 {
+		requests.Go(func() {
+			if err := r.Audit.NoteActivity(t.Context(), route.Identity{User: "u"}, "photos", i18n.Text("imported")); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	requests.Wait()
+	if entries := oldestFirst(r); len(entries) != 1 {
+		t.Errorf("got %d entries, want one", len(entries))
+	}
 }
 
 // TestEntriesAreTranslated: each entry reads the same if an older release has stored only its text.
